@@ -38,15 +38,15 @@ func reply(to envelope, action, body string) string {
 	return message(action, body, headers...)
 }
 
-// subscriptions lists the one there is, for a host that has reached this collector at that address with a certificate of that issuer.
-func subscriptions(address string, issuer *x509.Certificate, channels []string, bookmark string) string {
+// enumerateResponse lists the one there is, for a host that has reached this collector at that address with a certificate of that issuer.
+func enumerateResponse(address string, issuer *x509.Certificate, channels []string, bookmark string) string {
 	var selects []string
 	for _, c := range channels {
 		selects = append(selects, element(`Select Path="`+html.EscapeString(c)+`"`, "*"))
 	}
 	version := strings.ToUpper(uuid.NewSHA1(uuid.NameSpaceURL, fmt.Append(nil, address, channels)).String()) // a host subscribes anew when it changes
 	target := element("a:Address", html.EscapeString("https://"+address+"/wsman/subscriptions/"+version+"/1")) + element("a:ReferenceProperties", element("e:Identifier", version))
-	proof := element(`c:Policy xmlns:c="http://schemas.xmlsoap.org/ws/2002/12/policy" xmlns:auth="http://schemas.microsoft.com/wbem/wsman/1/authentication"`,
+	authPolicy := element(`c:Policy xmlns:c="http://schemas.xmlsoap.org/ws/2002/12/policy" xmlns:auth="http://schemas.microsoft.com/wbem/wsman/1/authentication"`,
 		element("c:ExactlyOne", element("c:All", element(`auth:Authentication Profile="http://schemas.dmtf.org/wbem/wsman/1/wsman/secprofile/https/mutual"`,
 			element("auth:ClientCertificate", element(`auth:Thumbprint Role="issuer"`, fmt.Sprintf("%X", sha1.Sum(issuer.Raw)))))))) // how Windows names a certificate
 	if bookmark != "" {
@@ -55,8 +55,8 @@ func subscriptions(address string, issuer *x509.Certificate, channels []string, 
 	subscribe := message("http://schemas.xmlsoap.org/ws/2004/08/eventing/Subscribe",
 		element("e:Subscribe",
 			element("e:EndTo", target),
-			element(`e:Delivery Mode="`+events+`"`,
-				element("w:Heartbeats", "PT300.000S"), element("e:NotifyTo", target, proof), element(`w:ConnectionRetry Total="5"`, "PT60.0S"), element("w:MaxTime", "PT10.000S"),
+			element(`e:Delivery Mode="`+actionEvents+`"`,
+				element("w:Heartbeats", "PT300.000S"), element("e:NotifyTo", target, authPolicy), element(`w:ConnectionRetry Total="5"`, "PT60.0S"), element("w:MaxTime", "PT10.000S"),
 				element(`w:MaxEnvelopeSize Policy="Notify"`, fmt.Sprint(envelopeBytes)), element("w:ContentEncoding", "UTF-16")),
 			element(`w:Filter Dialect="http://schemas.microsoft.com/win/2004/08/events/eventquery"`, element("QueryList", element(`Query Id="0"`, selects...))),
 			bookmark, element("w:SendBookmarks")),

@@ -12,11 +12,11 @@ import (
 
 // Actions of the messages that are answered.
 const (
-	enumerate = "http://schemas.xmlsoap.org/ws/2004/09/enumeration/Enumerate"
-	events    = "http://schemas.dmtf.org/wbem/wsman/1/wsman/Events"
-	heartbeat = "http://schemas.dmtf.org/wbem/wsman/1/wsman/Heartbeat"
-	dropped   = "http://schemas.dmtf.org/wbem/wsman/1/wsman/DroppedEvents"
-	ack       = "http://schemas.dmtf.org/wbem/wsman/1/wsman/Ack"
+	actionEnumerate     = "http://schemas.xmlsoap.org/ws/2004/09/enumeration/Enumerate"
+	actionEvents        = "http://schemas.dmtf.org/wbem/wsman/1/wsman/Events"
+	actionHeartbeat     = "http://schemas.dmtf.org/wbem/wsman/1/wsman/Heartbeat"
+	actionDroppedEvents = "http://schemas.dmtf.org/wbem/wsman/1/wsman/DroppedEvents"
+	actionAck           = "http://schemas.dmtf.org/wbem/wsman/1/wsman/Ack"
 )
 
 // envelope is what is read of a host's message.
@@ -52,8 +52,8 @@ func parse(body []byte) (e envelope, err error) {
 	return e, err
 }
 
-// isOf tells whether an event names that host as its computer. Either may be without its domain.
-func isOf(event, host string) bool {
+// isFromHost tells whether an event names that host as its computer. Either may be without its domain.
+func isFromHost(event, host string) bool {
 	system, _, _ := strings.Cut(event, "</System>")
 	_, rest, _ := strings.Cut(system, "<Computer>")
 	computer, _, _ := strings.Cut(strings.ToLower(rest), "</computer>")

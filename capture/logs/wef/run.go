@@ -20,10 +20,10 @@ import (
 )
 
 const (
-	bodyMax     = 2 * envelopeBytes
-	bookmarkMax = 16 << 10
-	readersMax  = 32 // messages in memory at once
-	patience    = 30 * time.Second
+	bodyMax        = 2 * envelopeBytes
+	bookmarkMax    = 16 << 10
+	readersMax     = 32 // messages in memory at once
+	requestTimeout = 30 * time.Second
 )
 
 // Run implements logs.Input.
@@ -40,7 +40,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	handler := &collector{in: in, channels: c.Channels, readers: make(chan struct{}, readersMax)}
 	server := &http.Server{
 		Handler: handler, BaseContext: func(net.Listener) context.Context { return ctx },
-		ReadTimeout: patience, WriteTimeout: 2 * patience, MaxHeaderBytes: 16 << 10, ErrorLog: slog.NewLogLogger(in.Log().Handler(), slog.LevelDebug),
+		ReadTimeout: requestTimeout, WriteTimeout: 2 * requestTimeout, MaxHeaderBytes: 16 << 10, ErrorLog: slog.NewLogLogger(in.Log().Handler(), slog.LevelDebug),
 	}
 	defer context.AfterFunc(ctx, func() { _ = l.Close() })()
 	err = server.Serve(tls.NewListener(logs.Guard(in, l), secure))
@@ -52,11 +52,11 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 }
 
 type collector struct {
-	in       logs.Intake
-	channels []string
-	readers  chan struct{}
-	requests logs.Requests
-	reading  sync.Map // hosts that hold a place among those, or wait for one
+	in          logs.Intake
+	channels    []string
+	readers     chan struct{}
+	requests    logs.Requests
+	activeHosts sync.Map // hosts that hold a place among those, or wait for one
 }
 
 func (c *collector) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -65,11 +65,11 @@ func (c *collector) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if len(leaf.DNSNames) > 0 {
 		host = leaf.DNSNames[0]
 	}
-	if _, twice := c.reading.LoadOrStore(host, true); twice {
+	if _, busy := c.activeHosts.LoadOrStore(host, true); busy {
 		http.Error(w, "one message at a time", http.StatusServiceUnavailable)
 		return
 	}
-	defer c.reading.Delete(host)
+	defer c.activeHosts.Delete(host)
 	select {
 	case c.readers <- struct{}{}:
 		defer func() { <-c.readers }()
@@ -93,7 +93,7 @@ func (c *collector) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "that is no message of WS-Management", http.StatusBadRequest)
 		return
 	}
-	switch answer, err := c.answer(r, host, from, e); {
+	switch answer, err := c.handleMessage(r, host, from, e); {
 	case err != nil:
 		http.Error(w, "the events cannot be stored now", http.StatusServiceUnavailable)
 	case answer == "":
@@ -105,22 +105,22 @@ func (c *collector) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func (c *collector) answer(r *http.Request, host string, from *logs.Sender, e envelope) (string, error) {
+func (c *collector) handleMessage(r *http.Request, host string, from *logs.Sender, e envelope) (string, error) {
 	switch e.Action {
-	case enumerate:
+	case actionEnumerate:
 		chain := r.TLS.VerifiedChains[0]
 		bookmark, err := c.in.Position(host)
-		return reply(e, enumerate+"Response", subscriptions(r.Host, chain[min(1, len(chain)-1)], c.channels, string(bookmark))), err
-	case events:
-		return reply(e, ack, ""), c.requests.Store(func() error { return c.store(r.Context(), host, from, e) })
-	case heartbeat:
+		return reply(e, actionEnumerate+"Response", enumerateResponse(r.Host, chain[min(1, len(chain)-1)], c.channels, string(bookmark))), err
+	case actionEvents:
+		return reply(e, actionAck, ""), c.requests.Store(func() error { return c.store(r.Context(), host, from, e) })
+	case actionHeartbeat:
 		from.Heard(time.Now())
-	case dropped:
+	case actionDroppedEvents:
 		from.Dropped(1)
 	default: // the end of a talk, or of the subscription
 		return "", nil
 	}
-	return reply(e, ack, ""), nil
+	return reply(e, actionAck, ""), nil
 }
 
 // store refuses only before the first event: the host would send all of them again.
@@ -128,11 +128,11 @@ func (c *collector) store(ctx context.Context, host string, from *logs.Sender, e
 	if err := cmp.Or(ctx.Err(), c.in.Open(logs.Refuse).Commit(ctx)); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*patience)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*requestTimeout)
 	defer cancel()
 	out := c.in.Open(logs.Wait)
 	for _, text := range e.Events {
-		if !isOf(text, host) {
+		if !isFromHost(text, host) {
 			from.Malformed("computer", []byte(text), time.Now())
 		} else if err := out.Line(from, []byte(strings.TrimSpace(text))); err != nil {
 			return err

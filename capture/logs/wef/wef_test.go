@@ -70,30 +70,30 @@ func TestAHostSubscribesAndDelivers(t *testing.T) {
 		}
 	}
 	post(nil, 200)
-	post(sent(enumerate), 200, `<Select Path="Security">*</Select>`, fmt.Sprintf("%X", sha1.Sum(der)), "https://"+in.At()+"/wsman/subscriptions/")
+	post(sent(actionEnumerate), 200, `<Select Path="Security">*</Select>`, fmt.Sprintf("%X", sha1.Sum(der)), "https://"+in.At()+"/wsman/subscriptions/")
 	in.SetFull(true)
-	if post(sent(events, "PC1"), 503); len(in.Positions()) > 0 {
+	if post(sent(actionEvents, "PC1"), 503); len(in.Positions()) > 0 {
 		t.Error("the bookmark has moved past what was not stored")
 	}
 	in.SetFull(false)
-	post(sent(events, "PC1.example.org", "dc.example.org", "pc1.other.org"), 200, ack, "<a:RelatesTo>uuid:1<")
+	post(sent(actionEvents, "PC1.example.org", "dc.example.org", "pc1.other.org"), 200, actionAck, "<a:RelatesTo>uuid:1<")
 	in.Committed(1)
-	post(sent(heartbeat), 200, ack)
-	post(sent(enumerate), 200, bookmark)
+	post(sent(actionHeartbeat), 200, actionAck)
+	post(sent(actionEnumerate), 200, bookmark)
 	post([]byte("<broken"), 400)
 	proof = nil
-	post(sent(events, "PC1"), 0)
+	post(sent(actionEvents, "PC1"), 0)
 	if lines := in.Lines(1); len(lines) != 1 || !strings.Contains(lines[0], "张") || !slices.Equal(in.Faults(), []string{"pc1.example.org: computer 2", "pc1.example.org: envelope 1"}) {
 		t.Errorf("%q, %q", lines, in.Faults())
 	}
 }
 
 func FuzzParse(f *testing.F) {
-	f.Add(sent(events, "pc1"))
+	f.Add(sent(actionEvents, "pc1"))
 	f.Fuzz(func(_ *testing.T, body []byte) {
 		e, _ := parse(body)
 		for _, text := range e.Events {
-			isOf(text, "pc1")
+			isFromHost(text, "pc1")
 		}
 	})
 }
