@@ -11,14 +11,14 @@ import (
 )
 
 const (
-	envelopeBytes = 512_000 // that hosts are told to keep to
+	envelopeBytes = 512_000 // maximum envelope size announced to hosts
 	anonymous     = "http://schemas.xmlsoap.org/ws/2004/08/addressing/role/anonymous"
 	namespaces    = `xmlns:s="http://www.w3.org/2003/05/soap-envelope" xmlns:a="http://schemas.xmlsoap.org/ws/2004/08/addressing" ` +
 		`xmlns:e="http://schemas.xmlsoap.org/ws/2004/08/eventing" xmlns:n="http://schemas.xmlsoap.org/ws/2004/09/enumeration" ` +
 		`xmlns:w="http://schemas.dmtf.org/wbem/wsman/1/wsman.xsd" xmlns:p="http://schemas.microsoft.com/wbem/wsman/1/wsman.xsd"`
 )
 
-// element writes one, whose opening may carry attributes. Its content is XML already.
+// element returns an XML element. opening is its name with any attributes; content must already be XML.
 func element(opening string, content ...string) string {
 	name, _, _ := strings.Cut(opening, " ")
 	return "<" + opening + ">" + strings.Join(content, "") + "</" + name + ">"
@@ -38,17 +38,18 @@ func reply(to envelope, action, body string) string {
 	return message(action, body, headers...)
 }
 
-// enumerateResponse lists the one there is, for a host that has reached this collector at that address with a certificate of that issuer.
+// enumerateResponse returns the body that lists the only subscription. address is where the host reached this
+// collector, and issuer is the CA of the host's certificate.
 func enumerateResponse(address string, issuer *x509.Certificate, channels []string, bookmark string) string {
 	var selects []string
 	for _, c := range channels {
 		selects = append(selects, element(`Select Path="`+html.EscapeString(c)+`"`, "*"))
 	}
-	version := strings.ToUpper(uuid.NewSHA1(uuid.NameSpaceURL, fmt.Append(nil, address, channels)).String()) // a host subscribes anew when it changes
+	version := strings.ToUpper(uuid.NewSHA1(uuid.NameSpaceURL, fmt.Append(nil, address, channels)).String()) // a host resubscribes when the version changes
 	target := element("a:Address", html.EscapeString("https://"+address+"/wsman/subscriptions/"+version+"/1")) + element("a:ReferenceProperties", element("e:Identifier", version))
 	authPolicy := element(`c:Policy xmlns:c="http://schemas.xmlsoap.org/ws/2002/12/policy" xmlns:auth="http://schemas.microsoft.com/wbem/wsman/1/authentication"`,
 		element("c:ExactlyOne", element("c:All", element(`auth:Authentication Profile="http://schemas.dmtf.org/wbem/wsman/1/wsman/secprofile/https/mutual"`,
-			element("auth:ClientCertificate", element(`auth:Thumbprint Role="issuer"`, fmt.Sprintf("%X", sha1.Sum(issuer.Raw)))))))) // how Windows names a certificate
+			element("auth:ClientCertificate", element(`auth:Thumbprint Role="issuer"`, fmt.Sprintf("%X", sha1.Sum(issuer.Raw)))))))) // Windows identifies certificates by SHA-1 thumbprint
 	if bookmark != "" {
 		bookmark = element("w:Bookmark", bookmark)
 	}

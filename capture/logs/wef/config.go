@@ -2,14 +2,14 @@ package wef
 
 import "fengsui/capture/logs"
 
-// Config is one collector.
+// Config configures one collector.
 type Config struct {
 	Listen   string
-	Clients  string // PEM file
+	Clients  string // PEM file of the CAs of the hosts' certificates
 	Channels []string
 }
 
-// New returns the default.
+// New returns the default configuration.
 func New() *Config {
 	return &Config{Listen: "0.0.0.0:5986", Channels: []string{"Security", "System", "Microsoft-Windows-Sysmon/Operational", "Microsoft-Windows-PowerShell/Operational"}}
 }

@@ -1,7 +1,9 @@
-// Package wef is a collector for Windows Event Forwarding: source-initiated subscriptions of WS-Management (DSP0226, MS-WSMV) over HTTPS.
+// Package wef is a collector for Windows Event Forwarding: source-initiated subscriptions of WS-Management (DSP0226,
+// MS-WSMV) over HTTPS.
 //
-// A host proves itself by its certificate, asks which subscriptions there are, and delivers events as XML. They are acknowledged once they are on disk, and
-// the host's bookmark is kept with them, so that its own logs are the buffer. A host speaks only for the computer that its certificate names.
+// A host authenticates with its certificate, enumerates the subscriptions, and delivers events as XML. Events are
+// acknowledged once they are on disk, and the host's bookmark is stored with them, so the host's own logs act as the
+// buffer. A host may send events only for the computer that its certificate names.
 //
-// There is no Kerberos, and compression is not offered.
+// Kerberos and compression are not supported.
 package wef

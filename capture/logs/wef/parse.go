@@ -10,7 +10,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 )
 
-// Actions of the messages that are answered.
+// WS-Management actions that the collector handles or sends.
 const (
 	actionEnumerate     = "http://schemas.xmlsoap.org/ws/2004/09/enumeration/Enumerate"
 	actionEvents        = "http://schemas.dmtf.org/wbem/wsman/1/wsman/Events"
@@ -19,7 +19,7 @@ const (
 	actionAck           = "http://schemas.dmtf.org/wbem/wsman/1/wsman/Ack"
 )
 
-// envelope is what is read of a host's message.
+// envelope holds the parts of a host's SOAP message that the collector uses.
 type envelope struct {
 	Action    string `xml:"Header>Action"`
 	Message   string `xml:"Header>MessageID"`
@@ -37,7 +37,7 @@ func parse(body []byte) (e envelope, err error) {
 			return e, err
 		}
 	}
-	// Events carry signs that XML forbids. To refuse them would have the host send the same batch for ever.
+	// Events may contain characters that XML forbids. Rejecting them would make the host resend the same batch forever.
 	d := xml.NewDecoder(bytes.NewReader(bytes.Map(func(r rune) rune {
 		if r < ' ' && r != '\t' && r != '\n' && r != '\r' || r == 0xfffe || r == 0xffff {
 			return '\ufffd'
@@ -52,7 +52,7 @@ func parse(body []byte) (e envelope, err error) {
 	return e, err
 }
 
-// isFromHost tells whether an event names that host as its computer. Either may be without its domain.
+// isFromHost reports whether an event names host as its computer. Either name may lack its domain.
 func isFromHost(event, host string) bool {
 	system, _, _ := strings.Cut(event, "</System>")
 	_, rest, _ := strings.Cut(system, "<Computer>")

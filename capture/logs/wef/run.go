@@ -56,7 +56,7 @@ type collector struct {
 	channels    []string
 	readers     chan struct{}
 	requests    logs.Requests
-	activeHosts sync.Map // hosts that hold a place among those, or wait for one
+	activeHosts sync.Map // hosts that hold or wait for a slot in readers
 }
 
 func (c *collector) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -78,10 +78,10 @@ func (c *collector) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	host = strings.ToLower(host)
-	at, _ := netip.ParseAddrPort(r.RemoteAddr) // it is TCP
+	at, _ := netip.ParseAddrPort(r.RemoteAddr) // a TCP address always parses
 	from := c.in.Sender(host, at.Addr().Unmap())
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, bodyMax))
-	if err == nil && len(body) == 0 { // Windows first tries whether it is let in
+	if err == nil && len(body) == 0 { // Windows first probes authentication with an empty request
 		return
 	}
 	var e envelope
@@ -99,9 +99,9 @@ func (c *collector) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case answer == "":
 		w.WriteHeader(http.StatusNoContent)
 	default:
-		wide, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(answer) // every text has one
+		wide, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(answer) // encoding to UTF-16 cannot fail
 		w.Header().Set("Content-Type", "application/soap+xml;charset=UTF-16")
-		_, _ = io.WriteString(w, wide) // who has no answer sends again
+		_, _ = io.WriteString(w, wide) // a host that gets no response resends
 	}
 }
 
@@ -117,13 +117,14 @@ func (c *collector) handleMessage(r *http.Request, host string, from *logs.Sende
 		from.Heard(time.Now())
 	case actionDroppedEvents:
 		from.Dropped(1)
-	default: // the end of a talk, or of the subscription
+	default: // End or SubscriptionEnd
 		return "", nil
 	}
 	return reply(e, actionAck, ""), nil
 }
 
-// store refuses only before the first event: the host would send all of them again.
+// store writes the events and the bookmark of a message. It refuses for backpressure only before the first event,
+// because the host would resend all of them.
 func (c *collector) store(ctx context.Context, host string, from *logs.Sender, e envelope) error {
 	if err := cmp.Or(ctx.Err(), c.in.Open(logs.Refuse).Commit(ctx)); err != nil {
 		return err
