@@ -26,18 +26,18 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 
 // NewReader makes what one goroutine reads lines with: it adds to e what a line of a file says. logs.ErrSkip: the line is none of the log's.
 func NewReader() func(file string, line []byte, e *event.Event) error {
-	r := &reader{files: map[string]*columns{}, begin: begin}
+	r := &reader{files: map[string]*columns{}, readHeader: readHeader}
 	return r.read
 }
 
-const beginBytes = 16 << 10
+const maxHeaderBytes = 16 << 10
 
-// begin returns the first lines of a file: they name its columns, and may have been read before this node started.
-func begin(path string) ([]byte, error) {
+// readHeader returns the first lines of a file: they name its columns, and may have been read before this node started.
+func readHeader(path string) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
 	defer f.Close()
-	return io.ReadAll(io.LimitReader(f, beginBytes))
+	return io.ReadAll(io.LimitReader(f, maxHeaderBytes))
 }

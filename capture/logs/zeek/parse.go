@@ -15,8 +15,8 @@ import (
 	"fengsui/capture/logs"
 )
 
-// names are the places of Zeek's columns. Those of one log begin with its name.
-var names = logs.Names{
+// fieldNames are the places of Zeek's columns. Those of one log begin with its name.
+var fieldNames = logs.Names{
 	"id.orig_h": event.SourceIP, "id.orig_p": event.SourcePort, "id.resp_h": event.DestinationIP, "id.resp_p": event.DestinationPort,
 	"proto": event.NetworkTransport, "service": event.NetworkProtocol, "community_id": event.NetworkCommunityID, "vlan": event.NetworkVLANID,
 
@@ -42,26 +42,26 @@ var names = logs.Names{
 
 // columns are what the head of a tab separated log says.
 type columns struct {
-	log       string
-	names     []string
-	separator string
-	within    string // between the items of a list
-	empty     string
-	unset     string
+	log          string
+	names        []string
+	separator    string
+	setSeparator string // between the items of a list
+	empty        string
+	unset        string
 }
 
 const filesMax = 4096
 
 type reader struct {
-	parser fastjson.Parser
-	files  map[string]*columns
-	begin  func(path string) ([]byte, error)
+	parser     fastjson.Parser
+	files      map[string]*columns
+	readHeader func(path string) ([]byte, error)
 }
 
 // read makes an event of a line of a file.
 func (r *reader) read(file string, line []byte, e *event.Event) error {
 	if len(line) > 0 && line[0] == '{' {
-		return r.object(file, line, e)
+		return r.readJSON(file, line, e)
 	}
 	c := r.files[file]
 	if c == nil {
@@ -71,24 +71,24 @@ func (r *reader) read(file string, line []byte, e *event.Event) error {
 		c = newColumns()
 		r.files[file] = c
 		if len(line) > 0 && line[0] != '#' { // the file goes on where it was left
-			text, err := r.begin(file)
+			text, err := r.readHeader(file)
 			if err != nil {
 				return fmt.Errorf("read the columns of %s: %w", file, err)
 			}
 			for head := range bytes.SplitSeq(text, []byte("\n")) {
-				c.head(head)
+				c.parseHeaderLine(head)
 			}
 		}
 	}
 	if len(line) == 0 || line[0] == '#' {
-		c.head(line)
+		c.parseHeaderLine(line)
 		return logs.ErrSkip
 	}
 	if len(c.names) == 0 {
 		return fmt.Errorf("read %s: it has no #fields", file)
 	}
-	what := logOf(c.log, file)
-	begun(e, what, line)
+	logName := logNameOf(c.log, file)
+	initEvent(e, logName, line)
 	at := 0
 	for value := range strings.SplitSeq(string(line), c.separator) {
 		if at == len(c.names) {
@@ -100,21 +100,21 @@ func (r *reader) read(file string, line []byte, e *event.Event) error {
 		case value == c.unset || value == c.empty:
 		case name == "ts":
 			setTime(e, value)
-		case strings.Contains(value, c.within) && listed(what, name):
-			e.Strs(place(e, what, name), strings.Split(value, c.within))
+		case strings.Contains(value, c.setSeparator) && isListColumn(logName, name):
+			e.Strs(fieldFor(e, logName, name), strings.Split(value, c.setSeparator))
 		default:
-			logs.Put(e, place(e, what, name), []byte(unescape(value)))
+			logs.Put(e, fieldFor(e, logName, name), []byte(unescape(value)))
 		}
 	}
 	return nil
 }
 
 func newColumns() *columns {
-	return &columns{separator: "\t", within: ",", empty: "(empty)", unset: "-"}
+	return &columns{separator: "\t", setSeparator: ",", empty: "(empty)", unset: "-"}
 }
 
-// head reads a line that begins with '#'.
-func (c *columns) head(line []byte) {
+// parseHeaderLine reads a line that begins with '#'.
+func (c *columns) parseHeaderLine(line []byte) {
 	name, rest, _ := strings.Cut(strings.TrimRight(string(line), "\r"), " ")
 	if name == "#separator" {
 		if s := unescape(rest); s != "" {
@@ -126,7 +126,7 @@ func (c *columns) head(line []byte) {
 	switch name {
 	case "#set_separator":
 		if rest != "" {
-			c.within = rest
+			c.setSeparator = rest
 		}
 	case "#empty_field":
 		c.empty = rest
@@ -158,9 +158,9 @@ func unescape(s string) string {
 	return b.String()
 }
 
-// listed tells which columns are lists; elsewhere a comma is one.
-func listed(what, name string) bool {
-	n, ok := names[what+"."+name]
+// isListColumn tells which columns are lists; elsewhere a comma is one.
+func isListColumn(logName, name string) bool {
+	n, ok := fieldNames[logName+"."+name]
 	if !ok {
 		return false
 	}
@@ -168,28 +168,28 @@ func listed(what, name string) bool {
 	return list
 }
 
-func place(e *event.Event, what, name string) event.Name {
-	if n, ok := names[what+"."+name]; ok {
+func fieldFor(e *event.Event, logName, name string) event.Name {
+	if n, ok := fieldNames[logName+"."+name]; ok {
 		return n
 	}
-	if n, ok := names[name]; ok {
+	if n, ok := fieldNames[name]; ok {
 		return n
 	}
-	return e.Name("zeek." + what + "." + name)
+	return e.Name("zeek." + logName + "." + name)
 }
 
-// object reads a line of JSON.
-func (r *reader) object(file string, line []byte, e *event.Event) error {
+// readJSON reads a line of JSON.
+func (r *reader) readJSON(file string, line []byte, e *event.Event) error {
 	v, err := r.parser.ParseBytes(line)
 	if err != nil {
 		return fmt.Errorf("read a line of Zeek: %w", err)
 	}
-	said := v.GetStringBytes("_path")
-	if said == nil {
-		said = v.GetStringBytes("@stream")
+	declared := v.GetStringBytes("_path")
+	if declared == nil {
+		declared = v.GetStringBytes("@stream")
 	}
-	what := logOf(string(said), file)
-	begun(e, what, line)
+	logName := logNameOf(string(declared), file)
+	initEvent(e, logName, line)
 	v.GetObject().Visit(func(key []byte, v *fastjson.Value) {
 		name := string(key)
 		if rest, ok := strings.CutPrefix(name, "id_"); ok {
@@ -208,9 +208,9 @@ func (r *reader) object(file string, line []byte, e *event.Event) error {
 			for _, item := range v.GetArray() {
 				list = append(list, text(item))
 			}
-			e.Strs(place(e, what, name), list)
+			e.Strs(fieldFor(e, logName, name), list)
 		default:
-			logs.Put(e, place(e, what, name), []byte(text(v)))
+			logs.Put(e, fieldFor(e, logName, name), []byte(text(v)))
 		}
 	})
 	return nil
@@ -223,18 +223,18 @@ func text(v *fastjson.Value) string {
 	return v.String()
 }
 
-// logOf is the name of the log: as it says, or as its file is called.
-func logOf(said, file string) string {
-	if said == "" {
-		said, _, _ = strings.Cut(path.Base(file), ".")
+// logNameOf is the name of the log: as it says, or as its file is called.
+func logNameOf(declared, file string) string {
+	if declared == "" {
+		declared, _, _ = strings.Cut(path.Base(file), ".")
 	}
-	return said
+	return declared
 }
 
-// begun says what kind of event a log's lines are.
-func begun(e *event.Event, what string, line []byte) {
+// initEvent says what kind of event a log's lines are.
+func initEvent(e *event.Event, logName string, line []byte) {
 	e.Kind, e.Class = "zeek", event.ClassTraffic
-	switch what {
+	switch logName {
 	case "conn":
 		e.Kind = event.KindFlow
 	case "dns":
@@ -251,15 +251,15 @@ func begun(e *event.Event, what string, line []byte) {
 	}
 	e.Str(event.ObserverProduct, "Zeek")
 	e.Str(event.LogsourceProduct, "zeek")
-	e.Str(event.LogsourceService, what)
+	e.Str(event.LogsourceService, logName)
 	e.Bytes(event.EventOriginal, line)
 }
 
 // setTime reads seconds since 1970, or RFC 3339.
 func setTime(e *event.Event, s string) {
 	if f, err := strconv.ParseFloat(s, 64); err == nil && f > 0 && f < math.MaxUint32 {
-		whole, part := math.Modf(f)
-		e.Time = time.Unix(int64(whole), int64(math.Round(part*1e6))*1000).UnixNano()
+		seconds, fraction := math.Modf(f)
+		e.Time = time.Unix(int64(seconds), int64(math.Round(fraction*1e6))*1000).UnixNano()
 	} else if at, err := time.Parse(time.RFC3339Nano, s); err == nil {
 		e.Time = at.UnixNano()
 	}

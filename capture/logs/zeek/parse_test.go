@@ -38,7 +38,7 @@ func TestRecords(t *testing.T) {
 	dns := map[string]string{
 		"source.ip": "10.47.1.100", "destination.port": "53", "dns.question.name": "ise.example", "dns.answers.data": "a.example,134.71.3.16", "zeek.dns.AA": "F", "zeek.dns.rtt": "",
 	}
-	r := &reader{files: map[string]*columns{}, begin: func(string) ([]byte, error) { return nil, errors.New("no need") }}
+	r := &reader{files: map[string]*columns{}, readHeader: func(string) ([]byte, error) { return nil, errors.New("no need") }}
 	for line := range strings.SplitSeq(strings.TrimSpace(head), "\n") {
 		if err := r.read("x.log", []byte(line), nil); !errors.Is(err, logs.ErrSkip) {
 			t.Fatalf("%s: %v", line, err)
@@ -46,7 +46,7 @@ func TestRecords(t *testing.T) {
 	}
 	f(r, "x.log", dnsLine, "dns", event.ClassTraffic, dns)
 	// After a restart the columns are found at the beginning of the file.
-	f(&reader{files: map[string]*columns{}, begin: func(string) ([]byte, error) { return []byte(head + dnsLine), nil }}, "x.log", dnsLine, "dns", event.ClassTraffic, dns)
+	f(&reader{files: map[string]*columns{}, readHeader: func(string) ([]byte, error) { return []byte(head + dnsLine), nil }}, "x.log", dnsLine, "dns", event.ClassTraffic, dns)
 	f(r, "notice.log", `{"ts":1521911720.865716,"id.orig_h":"10.1.1.1","note":"Scan::Port_Scan","msg":"scanned"}`, "zeek", event.ClassAlert, map[string]string{"rule.name": "Scan::Port_Scan", "source.ip": "10.1.1.1"})
 	f(r, "all.log", `{"@stream":"conn","ts":"2018-03-24T17:15:20.865716Z","id_resp_p":445,"orig_bytes":39}`, "flow", event.ClassTraffic, map[string]string{"destination.port": "445", "source.bytes": "39"})
 }
@@ -56,7 +56,7 @@ func FuzzRead(f *testing.F) {
 	f.Add([]byte(`{"ts":1,"a":[1,2],"id_orig_h":"x"}`))
 	f.Add([]byte("#separator \\x\n#fields\ta\nb"))
 	f.Fuzz(func(_ *testing.T, text []byte) {
-		r := &reader{files: map[string]*columns{}, begin: func(string) ([]byte, error) { return text, nil }}
+		r := &reader{files: map[string]*columns{}, readHeader: func(string) ([]byte, error) { return text, nil }}
 		for line := range strings.SplitSeq(string(text), "\n") {
 			var e event.Event
 			e.Reset("zeek", time.Time{})
