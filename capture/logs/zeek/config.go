@@ -10,10 +10,10 @@ import (
 	"fengsui/capture/logs/tail"
 )
 
-// Config is an input of Zeek's logs.
+// Config configures an input that follows Zeek logs.
 type Config struct{ tail.Config }
 
-// New returns the default.
+// New returns the default configuration.
 func New() *Config { return &Config{*tail.New()} }
 
 // Run implements logs.Input.
@@ -24,7 +24,8 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	}))
 }
 
-// NewReader makes what one goroutine reads lines with: it adds to e what a line of a file says. logs.ErrSkip: the line is none of the log's.
+// NewReader returns a function that parses one line of the named file into e. The function returns logs.ErrSkip for
+// header and empty lines, and is not safe for concurrent use.
 func NewReader() func(file string, line []byte, e *event.Event) error {
 	r := &reader{files: map[string]*columns{}, readHeader: readHeader}
 	return r.read
@@ -32,7 +33,8 @@ func NewReader() func(file string, line []byte, e *event.Event) error {
 
 const maxHeaderBytes = 16 << 10
 
-// readHeader returns the first lines of a file: they name its columns, and may have been read before this node started.
+// readHeader returns the first lines of a file. They name its columns, and may have been consumed before this node
+// started.
 func readHeader(path string) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {

@@ -1,3 +1,3 @@
-// Package zeek reads what a Zeek elsewhere has seen: its logs, tab separated or JSON. Notices become alerts of another vendor's device, connections
-// and transactions become traffic like our own.
+// Package zeek reads the logs of an external Zeek sensor, tab-separated or JSON. Notices are stored as third-party
+// alerts, and connections and transactions as ordinary traffic events.
 package zeek

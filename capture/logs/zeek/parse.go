@@ -15,7 +15,7 @@ import (
 	"fengsui/capture/logs"
 )
 
-// fieldNames are the places of Zeek's columns. Those of one log begin with its name.
+// fieldNames maps Zeek's columns to event fields. Columns that are specific to one log are prefixed with its name.
 var fieldNames = logs.Names{
 	"id.orig_h": event.SourceIP, "id.orig_p": event.SourcePort, "id.resp_h": event.DestinationIP, "id.resp_p": event.DestinationPort,
 	"proto": event.NetworkTransport, "service": event.NetworkProtocol, "community_id": event.NetworkCommunityID, "vlan": event.NetworkVLANID,
@@ -40,7 +40,7 @@ var fieldNames = logs.Names{
 	"notice.note": event.RuleName, "notice.msg": event.Message, "weird.name": event.RuleName,
 }
 
-// columns are what the head of a tab separated log says.
+// columns holds the header of a tab-separated log.
 type columns struct {
 	log          string
 	names        []string
@@ -58,7 +58,7 @@ type reader struct {
 	readHeader func(path string) ([]byte, error)
 }
 
-// read makes an event of a line of a file.
+// read parses one line of a file into e.
 func (r *reader) read(file string, line []byte, e *event.Event) error {
 	if len(line) > 0 && line[0] == '{' {
 		return r.readJSON(file, line, e)
@@ -70,7 +70,7 @@ func (r *reader) read(file string, line []byte, e *event.Event) error {
 		}
 		c = newColumns()
 		r.files[file] = c
-		if len(line) > 0 && line[0] != '#' { // the file goes on where it was left
+		if len(line) > 0 && line[0] != '#' { // reading resumed in the middle of the file
 			text, err := r.readHeader(file)
 			if err != nil {
 				return fmt.Errorf("read the columns of %s: %w", file, err)
@@ -113,7 +113,7 @@ func newColumns() *columns {
 	return &columns{separator: "\t", setSeparator: ",", empty: "(empty)", unset: "-"}
 }
 
-// parseHeaderLine reads a line that begins with '#'.
+// parseHeaderLine parses a line that begins with '#'.
 func (c *columns) parseHeaderLine(line []byte) {
 	name, rest, _ := strings.Cut(strings.TrimRight(string(line), "\r"), " ")
 	if name == "#separator" {
@@ -158,7 +158,7 @@ func unescape(s string) string {
 	return b.String()
 }
 
-// isListColumn tells which columns are lists; elsewhere a comma is one.
+// isListColumn reports whether a column holds a list. In other columns, a comma is literal text.
 func isListColumn(logName, name string) bool {
 	n, ok := fieldNames[logName+"."+name]
 	if !ok {
@@ -178,7 +178,7 @@ func fieldFor(e *event.Event, logName, name string) event.Name {
 	return e.Name("zeek." + logName + "." + name)
 }
 
-// readJSON reads a line of JSON.
+// readJSON parses one JSON line into e.
 func (r *reader) readJSON(file string, line []byte, e *event.Event) error {
 	v, err := r.parser.ParseBytes(line)
 	if err != nil {
@@ -223,7 +223,7 @@ func text(v *fastjson.Value) string {
 	return v.String()
 }
 
-// logNameOf is the name of the log: as it says, or as its file is called.
+// logNameOf returns the declared name of the log, or derives it from the file name.
 func logNameOf(declared, file string) string {
 	if declared == "" {
 		declared, _, _ = strings.Cut(path.Base(file), ".")
@@ -231,7 +231,7 @@ func logNameOf(declared, file string) string {
 	return declared
 }
 
-// initEvent says what kind of event a log's lines are.
+// initEvent sets the kind, class and common fields of an event from the named log.
 func initEvent(e *event.Event, logName string, line []byte) {
 	e.Kind, e.Class = "zeek", event.ClassTraffic
 	switch logName {
@@ -246,7 +246,7 @@ func initEvent(e *event.Event, logName string, line []byte) {
 	case "files":
 		e.Kind = event.KindFile
 	case "notice":
-		e.Class, e.Severity = event.ClassAlert, event.SeverityMedium // Zeek grades nothing
+		e.Class, e.Severity = event.ClassAlert, event.SeverityMedium // Zeek notices have no severity
 		e.Str(event.EventKind, "alert")
 	}
 	e.Str(event.ObserverProduct, "Zeek")
