@@ -11,16 +11,16 @@ var accountLabels = [...]string{"用户名", "用户", "账号", "帐号", "账�
 // accountQuotes may stand around it. Never written.
 var accountQuotes = [...][2]string{{"'", "'"}, {`"`, `"`}, {"`", "'"}, {"[", "]"}, {"(", ")"}, {"【", "】"}, {"“", "”"}, {"（", "）"}, {"「", "」"}}
 
-// accountIn finds the first name behind a label: "user (li)", "用户li登录失败", "账号：张三，".
-func accountIn(b []byte) (begin, end int) {
-	text := viewOf(b)
+// findAccount finds the first name behind a label: "user (li)", "用户li登录失败", "账号：张三，".
+func findAccount(b []byte) (begin, end int) {
+	text := unsafeString(b)
 	for i := range len(text) {
-		if c := text[i]; c < 0xe5 && (c|0x20 != 'u' && c != 'p' || i > 0 && text[i-1] < 0x80 && wordByte(text[i-1])) {
+		if c := text[i]; c < 0xe5 && (c|0x20 != 'u' && c != 'p' || i > 0 && text[i-1] < 0x80 && isWordByte(text[i-1])) {
 			continue
 		}
 		for _, label := range accountLabels {
 			if rest, ok := strings.CutPrefix(text[i:], label); ok {
-				if name, left := accountAt(rest, label[0] >= 0x80 || label == "principal" && strings.HasPrefix(rest, " ")); name != "" {
+				if name, left := parseAccountAfterLabel(rest, label[0] >= 0x80 || label == "principal" && strings.HasPrefix(rest, " ")); name != "" {
 					return len(text) - left, len(text) - left + len(name)
 				}
 				break
@@ -30,9 +30,9 @@ func accountIn(b []byte) (begin, end int) {
 	return 0, 0
 }
 
-// accountAt reads the name behind a label, and tells how much text is left where it begins. bare allows one without quotes, which in English
+// parseAccountAfterLabel reads the name behind a label, and tells how much text is left where it begins. bare allows one without quotes, which in English
 // could be any word.
-func accountAt(text string, bare bool) (name string, left int) {
+func parseAccountAfterLabel(text string, allowUnquoted bool) (name string, remaining int) {
 	rest := strings.TrimLeft(text, " :：=")
 	declared := strings.ContainsAny(text[:len(text)-len(rest)], ":：=")
 	for _, q := range accountQuotes {
@@ -48,15 +48,15 @@ func accountAt(text string, bare bool) (name string, left int) {
 		if c >= 0x80 { // a Chinese name needs a sign at either end
 			return !declared || rest[0] < 0x80 || c < '一' || c > '鿿'
 		}
-		return !wordByte(byte(c)) && !strings.ContainsRune(`.-_@\$`, c)
+		return !isWordByte(byte(c)) && !strings.ContainsRune(`.-_@\$`, c)
 	})
 	if n < 0 {
 		n = len(rest)
 	}
 	name = strings.TrimRight(rest[:n], ".")
-	_, _, address := dotted(bytesOf(name))
+	_, _, address := parseIPv4Prefix(unsafeBytes(name))
 	label := strings.HasPrefix(rest[n:], ":") || strings.HasPrefix(rest[n:], "：") || strings.EqualFold(name, "ip") || strings.EqualFold(name, "id")
-	if !bare || address || label || n > accountMax || n > len("欧阳某某") && rest[0] >= 0x80 {
+	if !allowUnquoted || address || label || n > accountMax || n > len("欧阳某某") && rest[0] >= 0x80 {
 		return "", 0
 	}
 	return name, len(rest)

@@ -8,7 +8,7 @@ func TestPacksWithoutASetAreTheBuiltinOnes(t *testing.T) {
 		t.Fatal(err)
 	}
 	p := NewPacks(nil)
-	if name := set.Names()[0]; !p.Has(name) || p.inUse() != set {
+	if name := set.Names()[0]; !p.Has(name) || p.current() != set {
 		t.Errorf("the built-in pack %s is not in use", name)
 	}
 }

@@ -7,17 +7,17 @@ import (
 	"unicode/utf8"
 )
 
-// envelope reads CEF or LEEF: a header of values between bars, then pairs. Both have backslash escapes.
-type envelope struct {
+// cefStep reads CEF or LEEF: a header of values between bars, then pairs. Both have backslash escapes.
+type cefStep struct {
 	leef   bool
 	header []int // slots, behind the format's version
-	keys   *index
-	rest   restOf
+	keys   *keyIndex
+	rest   passthroughRule
 }
 
-func (c *compiler) compileEnvelope(n node, format string) step {
-	s := &envelope{leef: format == "leef", keys: c.keys, rest: restOf{"", format}}
-	c.members(n, nil)
+func (c *compiler) compileCEF(n yamlNode, format string) step {
+	s := &cefStep{leef: format == "leef", keys: c.keys, rest: passthroughRule{"", format}}
+	c.dispatchMembers(n, nil)
 	names := []string{"vendor", "product", "version", "id", "name", "level"}
 	if s.leef {
 		names = names[:4]
@@ -28,15 +28,15 @@ func (c *compiler) compileEnvelope(n node, format string) step {
 	return s
 }
 
-func (s *envelope) source() int { return slotMessage }
+func (s *cefStep) source() int { return slotMessage }
 
-func (s *envelope) run(w *work, from span) bool {
+func (s *cefStep) run(w *parseState, from span) bool {
 	text := w.text(from)
 	at := bytes.IndexByte(text, '|') + 1
 	if at == 0 {
 		return false
 	}
-	second := bytes.IndexByte(text[:at], '2') >= 0
+	isVersion2 := bytes.IndexByte(text[:at], '2') >= 0
 	for _, slot := range s.header {
 		if at > len(text) {
 			return false
@@ -48,28 +48,28 @@ func (s *envelope) run(w *work, from span) bool {
 			}
 			end++
 		}
-		w.put(slot, w.unescaped(span{from.from + int32(at), from.from + int32(end)}, `\|=`, nil))
+		w.setSlot(slot, w.unescapeCEF(span{from.from + int32(at), from.from + int32(end)}, `\|=`, nil))
 		at = end + 1
 	}
 	if at >= len(text) {
 		return true
 	}
-	between, escapes := []byte(" "), `\|=nr`
+	delim, escapes := []byte(" "), `\|=nr`
 	if s.leef {
 		var size int
-		between, size = leefDelimiter(w, text[at:], second)
+		delim, size = leefDelimiter(w, text[at:], isVersion2)
 		at, escapes = at+size, `\|=`
 	}
-	s.pairs(w, span{from.from + int32(at), from.to}, between, escapes)
+	s.parsePairs(w, span{from.from + int32(at), from.to}, delim, escapes)
 	return true
 }
 
 // leefDelimiter reads the delimiter that LEEF 2.0 names before its pairs, and the length of that field. Where none is named it is a tab, or what senders
 // and relays put in its place.
-func leefDelimiter(w *work, text []byte, named bool) (between []byte, size int) {
+func leefDelimiter(w *parseState, text []byte, named bool) (delim []byte, size int) {
 	if named {
 		if bytes.HasPrefix(text, []byte("||")) || bytes.HasPrefix(text, []byte(`\||`)) {
-			return bytesOf("|"), bytes.Index(text, []byte("||")) + 2
+			return unsafeBytes("|"), bytes.Index(text, []byte("||")) + 2
 		}
 		end := bytes.IndexByte(text[:min(len(text), len("0x0000|"))], '|')
 		field := text[:max(end, 0)]
@@ -78,24 +78,24 @@ func leefDelimiter(w *work, text []byte, named bool) (between []byte, size int) 
 		}
 		digits := bytes.TrimPrefix(bytes.TrimPrefix(field, []byte("0")), []byte(`\`))
 		if utf8.RuneCount(field) == 1 {
-			between = field
+			delim = field
 		} else if len(digits) > 1 && digits[0]|0x20 == 'x' {
-			if r, err := strconv.ParseUint(viewOf(digits[1:]), 16, 16); err == nil {
-				start := len(w.spare)
-				w.spare = utf8.AppendRune(w.spare, rune(r))
-				between = w.spare[start:]
+			if r, err := strconv.ParseUint(unsafeString(digits[1:]), 16, 16); err == nil {
+				start := len(w.scratch)
+				w.scratch = utf8.AppendRune(w.scratch, rune(r))
+				delim = w.scratch[start:]
 			}
 		}
-		if len(between) > 0 && (between[0] != '\t' || bytes.IndexByte(text[size:], '\t') >= 0) {
-			return between, size
+		if len(delim) > 0 && (delim[0] != '\t' || bytes.IndexByte(text[size:], '\t') >= 0) {
+			return delim, size
 		}
 	}
-	for _, sign := range [...]string{"\t", "#011", "^", "|", "¦", `\t`} {
-		if i := bytes.Index(text[size:], bytesOf(sign)); i >= 0 && (sign == "\t" || keyLength(text[size+i+len(sign):]) > 0) {
-			return bytesOf(sign), size
+	for _, candidate := range [...]string{"\t", "#011", "^", "|", "¦", `\t`} {
+		if i := bytes.Index(text[size:], unsafeBytes(candidate)); i >= 0 && (candidate == "\t" || keyLength(text[size+i+len(candidate):]) > 0) {
+			return unsafeBytes(candidate), size
 		}
 	}
-	return bytesOf(" "), size
+	return unsafeBytes(" "), size
 }
 
 // keyLength returns the length of the key that text begins with, 0 unless "=" follows it.
@@ -104,15 +104,15 @@ func keyLength(text []byte) int {
 		if c == '=' {
 			return i
 		}
-		if !wordByte(c) && c < utf8.RuneSelf && c != '[' && c != ']' {
+		if !isWordByte(c) && c < utf8.RuneSelf && c != '[' && c != ']' {
 			break
 		}
 	}
 	return 0
 }
 
-// pairs reads the pairs. A value ends at a delimiter that is not escaped and that a key follows.
-func (s *envelope) pairs(w *work, from span, between []byte, escapes string) {
+// parsePairs reads the pairs. A value ends at a delimiter that is not escaped and that a key follows.
+func (s *cefStep) parsePairs(w *parseState, from span, delim []byte, escapes string) {
 	text := w.text(from)
 	var name []byte
 	value := 0
@@ -120,31 +120,31 @@ func (s *envelope) pairs(w *work, from span, between []byte, escapes string) {
 		if name == nil {
 			return
 		}
-		v := w.unescaped(span{from.from + int32(value), from.from + int32(value+len(bytes.TrimRight(text[value:end], " \t")))}, escapes, between)
-		if slot := s.keys.get(name); slot >= slotsOwn {
-			w.put(slot, v)
+		v := w.unescapeCEF(span{from.from + int32(value), from.from + int32(value+len(bytes.TrimRight(text[value:end], " \t")))}, escapes, delim)
+		if slot := s.keys.get(name); slot >= firstPackSlot {
+			w.setSlot(slot, v)
 		}
-		w.unasked(&s.rest, name, v)
+		w.addExtra(&s.rest, name, v)
 	}
 	for i, first := 0, true; i < len(text); first = false {
 		next := i
 		switch {
-		case bytes.HasPrefix(text[i:], between):
-			next += len(between)
+		case bytes.HasPrefix(text[i:], delim):
+			next += len(delim)
 		case text[i] == '\t' && !s.leef:
 			next++
-		case text[i] == '\\' && between[0] != ' ' && between[0] != '\t':
+		case text[i] == '\\' && delim[0] != ' ' && delim[0] != '\t':
 			i += 2
 			continue
 		case !first:
 			i++
 			continue
 		}
-		if s.leef && next < len(text) && text[next] == ' ' && between[0] != ' ' {
+		if s.leef && next < len(text) && text[next] == ' ' && delim[0] != ' ' {
 			next++
 		}
 		n := keyLength(text[next:])
-		if n == 0 || between[0] != ' ' && bytes.Contains(text[next:next+n], between) {
+		if n == 0 || delim[0] != ' ' && bytes.Contains(text[next:next+n], delim) {
 			i++
 			continue
 		}
@@ -152,13 +152,13 @@ func (s *envelope) pairs(w *work, from span, between []byte, escapes string) {
 		name, value = text[next:next+n], next+n+1
 		i = value
 	}
-	flush(max(value, len(bytes.TrimSuffix(text, between))))
+	flush(max(value, len(bytes.TrimSuffix(text, delim))))
 }
 
-// unescaped undoes the escapes of a piece of the line. A backslash before any other character shows that the sender does not escape backslashes,
+// unescapeCEF undoes the escapes of a piece of the line. A backslash before any other character shows that the sender does not escape backslashes,
 // as in C:\temp\new: then only those before "=" and "|" go.
-func (w *work) unescaped(v span, escapes string, delimiter []byte) span {
-	text := w.text(v)
+func (ps *parseState) unescapeCEF(v span, escapes string, delimiter []byte) span {
+	text := ps.text(v)
 	if bytes.IndexByte(text, '\\') < 0 {
 		return v
 	}
@@ -176,7 +176,7 @@ func (w *work) unescaped(v span, escapes string, delimiter []byte) span {
 			}
 		}
 	}
-	start := len(w.spare)
+	start := len(ps.scratch)
 	for i := 0; i < len(text); i++ {
 		c := text[i]
 		if c == '\\' && escaped(i+1) {
@@ -188,7 +188,7 @@ func (w *work) unescaped(v span, escapes string, delimiter []byte) span {
 				c = '\r'
 			}
 		}
-		w.spare = append(w.spare, c)
+		ps.scratch = append(ps.scratch, c)
 	}
-	return w.made(start)
+	return ps.scratchSpan(start)
 }

@@ -2,77 +2,77 @@ package normalize
 
 import "bytes"
 
-// columns reads values by their position: CSV with quotes, or fields between any other sign.
-type columns struct {
-	from    int
-	between string
-	quote   byte // 0: none
-	slots   []int
-	least   int
+// csvStep reads values by their position: CSV with quotes, or fields between any other sign.
+type csvStep struct {
+	from       int
+	separator  string
+	quote      byte // 0: none
+	slots      []int
+	minColumns int
 }
 
-func (c *compiler) compileColumns(n node) step {
-	k := &columns{from: slotMessage, between: ",", quote: '"'}
-	c.members(n, map[string]func(node){
-		"from":    func(v node) { k.from = c.slot(v, c.text(v)) },
-		"between": func(v node) { k.between = c.text(v) },
-		"quote": func(v node) {
+func (c *compiler) compileCSV(n yamlNode) step {
+	k := &csvStep{from: slotMessage, separator: ",", quote: '"'}
+	c.dispatchMembers(n, map[string]func(yamlNode){
+		"from":    func(v yamlNode) { k.from = c.slot(v, c.text(v)) },
+		"between": func(v yamlNode) { k.separator = c.text(v) },
+		"quote": func(v yamlNode) {
 			k.quote = 0
 			if q := c.text(v); q != "" {
 				k.quote = q[0]
 			}
 		},
-		"least": func(v node) { k.least = c.number(v) },
-		"columns": func(v node) {
+		"least": func(v yamlNode) { k.minColumns = c.number(v) },
+		"columns": func(v yamlNode) {
 			for _, name := range c.texts(v) {
 				k.slots = append(k.slots, c.slot(v, name))
 			}
 		},
 	})
-	if k.between == "" || len(k.slots) == 0 {
-		c.fail(n.wrong("a csv reader needs columns, and a sign between them"))
-		k.between = ","
+	if k.separator == "" || len(k.slots) == 0 {
+		c.fail(n.errorf("a csv reader needs columns, and a sign between them"))
+		k.separator = ","
 	}
 	return k
 }
 
-func (k *columns) source() int { return k.from }
+func (s *csvStep) source() int { return s.from }
 
-func (k *columns) run(w *work, from span) bool {
+func (s *csvStep) run(w *parseState, from span) bool {
 	text := w.text(from)
 	at, n := 0, 0
 	var found [slotsMax]span
-	for ; n < len(k.slots) && at <= len(text); n++ {
-		v, next := k.value(w, text, at, from.from)
+	for ; n < len(s.slots) && at <= len(text); n++ {
+		v, next := s.parseValue(w, text, at, from.from)
 		found[n] = v
 		at = next
 	}
-	if n < k.least {
+	if n < s.minColumns {
 		return false
 	}
 	for i := range n {
-		if k.slots[i] > 0 {
-			w.put(k.slots[i], found[i])
+		if s.slots[i] > 0 {
+			w.setSlot(s.slots[i], found[i])
 		}
 	}
 	return n > 0
 }
 
-// value reads one value and tells where the next begins. In quotes the sign between values is text, and two quotes are one.
-func (k *columns) value(w *work, text []byte, at int, base int32) (span, int) {
-	if k.quote == 0 || at == len(text) || text[at] != k.quote {
-		i := bytes.Index(text[at:], bytesOf(k.between))
+// parseValue reads one value and tells where the next begins. In quotes the sign between values is text, and two quotes are one.
+func (s *csvStep) parseValue(w *parseState, text []byte, at int, base int32) (span, int) {
+	if s.quote == 0 || at == len(text) || text[at] != s.quote {
+		i := bytes.Index(text[at:], unsafeBytes(s.separator))
 		if i < 0 {
 			return span{base + int32(at), base + int32(len(text))}, len(text) + 1
 		}
-		return span{base + int32(at), base + int32(at+i)}, at + i + len(k.between)
+		return span{base + int32(at), base + int32(at+i)}, at + i + len(s.separator)
 	}
 	from, doubled := at+1, false
 	for at = from; at < len(text); at++ {
-		if text[at] != k.quote {
+		if text[at] != s.quote {
 			continue
 		}
-		if at+1 < len(text) && text[at+1] == k.quote {
+		if at+1 < len(text) && text[at+1] == s.quote {
 			doubled = true
 			at++
 			continue
@@ -82,18 +82,18 @@ func (k *columns) value(w *work, text []byte, at int, base int32) (span, int) {
 	at = min(at, len(text))
 	v := span{base + int32(from), base + int32(at)}
 	if doubled {
-		start := len(w.spare)
+		start := len(w.scratch)
 		for i := from; i < at; i++ {
-			w.spare = append(w.spare, text[i])
-			if text[i] == k.quote {
+			w.scratch = append(w.scratch, text[i])
+			if text[i] == s.quote {
 				i++
 			}
 		}
-		v = w.made(start)
+		v = w.scratchSpan(start)
 	}
-	i := bytes.Index(text[at:], bytesOf(k.between))
+	i := bytes.Index(text[at:], unsafeBytes(s.separator))
 	if i < 0 {
 		return v, len(text) + 1
 	}
-	return v, at + i + len(k.between)
+	return v, at + i + len(s.separator)
 }

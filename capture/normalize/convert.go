@@ -13,11 +13,11 @@ import (
 	"fengsui/capture/logs"
 )
 
-// kind is how a value is read.
-type kind uint8
+// valueKind is how a value is read.
+type valueKind uint8
 
 const (
-	asText kind = iota
+	asText valueKind = iota
 	asInt
 	asUint
 	asFloat
@@ -36,14 +36,14 @@ const (
 	asDomain // a name without the port or the dot behind it
 )
 
-// kinds are the types that a pack can name. Without one, the dictionary's type of the field is taken. Never written.
-var kinds = map[string]kind{
+// valueKinds are the types that a pack can name. Without one, the dictionary's type of the field is taken. Never written.
+var valueKinds = map[string]valueKind{
 	"text": asText, "int": asInt, "float": asFloat, "bool": asBool, "time": asTime, "utc": asUTC, "ip": asIP, "mac": asMAC, "port": asPort,
 	"bytes": asBytes, "duration": asDuration, "cve": asCVE, "list": asList, "name": asName,
 }
 
-// kindOf returns the kind of a field that a pack does not say.
-func kindOf(name string, t event.Type) kind {
+// defaultKind returns the kind of a field that a pack does not say.
+func defaultKind(name string, t event.Type) valueKind {
 	switch {
 	case name == "@timestamp":
 		return asTime
@@ -56,26 +56,26 @@ func kindOf(name string, t event.Type) kind {
 	case strings.HasSuffix(name, ".domain") || name == "dns.question.name":
 		return asDomain
 	}
-	return [...]kind{
+	return [...]valueKind{
 		event.TypeText: asText, event.TypeInt: asInt, event.TypeUint: asUint, event.TypeFloat: asFloat, event.TypeBool: asBool,
 		event.TypeTime: asTime, event.TypeIP: asIP, event.TypeMAC: asMAC,
 	}[t]
 }
 
-// put writes a value under a name if it is of the kind.
-func (m *emit) put(w *work, name event.Name, v []byte) bool {
+// writeTyped writes a value under a name if it is of the kind.
+func (m *fieldMapping) writeTyped(w *parseState, name event.Name, v []byte) bool {
 	e := w.event
 	if m.list && m.as != asCVE {
-		return m.items(w, name, v)
+		return m.writeList(w, name, v)
 	}
 	switch m.as {
 	case asInt, asUint, asBytes:
-		n, rest, ok := number(v)
+		n, rest, ok := parseIntPrefix(v)
 		if !ok {
 			return false
 		}
 		if m.as == asBytes {
-			n *= multiple(rest)
+			n *= byteMultiplier(rest)
 		}
 		if n < 0 {
 			e.Int(name, n)
@@ -83,13 +83,13 @@ func (m *emit) put(w *work, name event.Name, v []byte) bool {
 			e.Uint(name, uint64(n))
 		}
 	case asPort:
-		n, ok := port(v)
+		n, ok := parsePort(v)
 		if !ok {
 			return false
 		}
 		e.Uint(name, n)
 	case asFloat, asDuration:
-		f, err := strconv.ParseFloat(viewOf(numeral(v)), 64)
+		f, err := strconv.ParseFloat(unsafeString(decimalPrefix(v)), 64)
 		if err != nil {
 			return false
 		}
@@ -101,7 +101,7 @@ func (m *emit) put(w *work, name event.Name, v []byte) bool {
 	case asBool:
 		e.Bool(name, len(v) > 0 && (v[0] == '1' || v[0]|0x20 == 't' || v[0]|0x20 == 'y'))
 	case asTime, asUTC:
-		at, _, ok := m.moment(w, v)
+		at, _, ok := m.parseTime(w, v)
 		e.At(name, at)
 		return ok
 	case asIP:
@@ -119,7 +119,7 @@ func (m *emit) put(w *work, name event.Name, v []byte) bool {
 	case asCVE:
 		return putCVEs(w, name, v)
 	case asHash:
-		e.Bytes(name, lower(w, v))
+		e.Bytes(name, toLower(w, v))
 	case asDomain:
 		e.Bytes(name, trimDomain(v))
 	case asName:
@@ -134,16 +134,16 @@ func (m *emit) put(w *work, name event.Name, v []byte) bool {
 }
 
 // putCVEs writes all CVE numbers in v as a list, and reports whether there were any.
-func putCVEs(w *work, name event.Name, v []byte) bool {
+func putCVEs(w *parseState, name event.Name, v []byte) bool {
 	e := w.event
 	found := 0
 	for {
-		start := len(w.spare)
+		start := len(w.scratch)
 		rest := appendCVE(w, v)
 		if rest == nil {
 			break
 		}
-		if id := viewOf(w.spare[start:]); found == 0 {
+		if id := unsafeString(w.scratch[start:]); found == 0 {
 			e.Strs(name, []string{id})
 		} else {
 			e.Further(id)
@@ -156,7 +156,7 @@ func putCVEs(w *work, name event.Name, v []byte) bool {
 // trimDomain removes a port and a final dot from a domain name.
 func trimDomain(v []byte) []byte {
 	if i := bytes.LastIndexByte(v, ':'); i > 0 && bytes.IndexByte(v[:i], ':') < 0 {
-		if n, rest, ok := number(v[i+1:]); ok && n > 0 && len(rest) == 0 {
+		if n, rest, ok := parseIntPrefix(v[i+1:]); ok && n > 0 && len(rest) == 0 {
 			v = v[:i]
 		}
 	}
@@ -166,19 +166,19 @@ func trimDomain(v []byte) []byte {
 	return v
 }
 
-// port reads a port, alone or behind an address: 192.0.2.1:80(ge0/1), 192.0.2.1/80, 192.0.2.1(80).
-func port(v []byte) (uint64, bool) {
+// parsePort reads a port, alone or behind an address: 192.0.2.1:80(ge0/1), 192.0.2.1/80, 192.0.2.1(80).
+func parsePort(v []byte) (uint64, bool) {
 	i := bytes.LastIndexByte(v, ':') + 1
-	version6 := i > 0 && bytes.IndexByte(v[:i-1], ':') >= 0 && bytes.IndexByte(v, '.') < 0 && bytes.IndexByte(v, ']') < 0
-	if i == 0 || version6 {
+	isIPv6 := i > 0 && bytes.IndexByte(v[:i-1], ':') >= 0 && bytes.IndexByte(v, '.') < 0 && bytes.IndexByte(v, ']') < 0
+	if i == 0 || isIPv6 {
 		i = bytes.LastIndexAny(v, "/(") + 1
 	}
-	n, rest, ok := number(v[i:])
+	n, rest, ok := parseIntPrefix(v[i:])
 	return uint64(n), ok && n > 0 && n <= 65535 && (len(rest) == 0 || rest[0] != '.' && rest[0] != ':')
 }
 
-// moment reads a point in time by the layout, or as any device writes it. zoned tells that the text names its zone.
-func (m *emit) moment(w *work, v []byte) (at time.Time, zoned, ok bool) {
+// parseTime reads a point in time by the layout, or as any device writes it. zoned tells that the text names its zone.
+func (m *fieldMapping) parseTime(w *parseState, v []byte) (at time.Time, zoned, ok bool) {
 	zone := w.hints.zone()
 	if m.as == asUTC {
 		zone = time.UTC
@@ -205,8 +205,8 @@ func trim(v []byte) []byte {
 	return v
 }
 
-// nothing tells that a value is one of the words for none.
-func nothing(v []byte) bool {
+// isPlaceholder tells that a value is one of the words for none.
+func isPlaceholder(v []byte) bool {
 	if len(v) > 9 {
 		return false
 	}
@@ -220,7 +220,7 @@ func nothing(v []byte) bool {
 	case 'n', 'N', 'u', 'U', '(', '<':
 		var small [9]byte
 		for i, c := range v {
-			small[i] = folded[c]
+			small[i] = caseFoldMap[c]
 		}
 		switch string(small[:len(v)]) {
 		case "null", "none", "nil", "n/a", "(null)", "(none)", "<null>", "unknown", "undefined":
@@ -231,10 +231,10 @@ func nothing(v []byte) bool {
 	return false
 }
 
-// number reads the number a value begins with: decimal, or hexadecimal with 0x.
-func number(v []byte) (n int64, rest []byte, ok bool) {
+// parseIntPrefix reads the number a value begins with: decimal, or hexadecimal with 0x.
+func parseIntPrefix(v []byte) (n int64, rest []byte, ok bool) {
 	if len(v) > 2 && v[0] == '0' && v[1]|0x20 == 'x' {
-		u, err := strconv.ParseUint(viewOf(v[2:]), 16, 63)
+		u, err := strconv.ParseUint(unsafeString(v[2:]), 16, 63)
 		return int64(u), nil, err == nil
 	}
 	negative := len(v) > 0 && v[0] == '-'
@@ -254,8 +254,8 @@ func number(v []byte) (n int64, rest []byte, ok bool) {
 	return n, v[i:], i > from
 }
 
-// numeral returns the decimal number a value begins with.
-func numeral(v []byte) []byte {
+// decimalPrefix returns the decimal number a value begins with.
+func decimalPrefix(v []byte) []byte {
 	for i, c := range v {
 		if c-'0' > 9 && c != '.' && c != '-' {
 			return v[:i]
@@ -264,8 +264,8 @@ func numeral(v []byte) []byte {
 	return v
 }
 
-// multiple reads the unit of a number of bytes.
-func multiple(unit []byte) int64 {
+// byteMultiplier reads the unit of a number of bytes.
+func byteMultiplier(unit []byte) int64 {
 	if unit = trim(unit); len(unit) == 0 {
 		return 1
 	}
@@ -283,13 +283,13 @@ func multiple(unit []byte) int64 {
 // parseAddr reads an address as devices write it: with a port, an interface or a length behind it, in brackets, mapped into version 6, and as
 // DPtech does, 4-0a010164.
 func parseAddr(v []byte) (netip.Addr, bool) {
-	if n, used, ok := dotted(v); ok && (used == len(v) || !wordByte(v[used])) {
+	if n, used, ok := parseIPv4Prefix(v); ok && (used == len(v) || !isWordByte(v[used])) {
 		var b [4]byte
 		binary.BigEndian.PutUint32(b[:], n)
 		return netip.AddrFrom4(b), true
 	}
 	if len(v) == 10 && v[0] == '4' && v[1] == '-' {
-		n, err := strconv.ParseUint(viewOf(v[2:]), 16, 32)
+		n, err := strconv.ParseUint(unsafeString(v[2:]), 16, 32)
 		var b [4]byte
 		binary.BigEndian.PutUint32(b[:], uint32(n))
 		return netip.AddrFrom4(b), err == nil
@@ -302,25 +302,25 @@ func parseAddr(v []byte) (netip.Addr, bool) {
 	for end < len(v) && (unhex(v[end]) < 16 || v[end] == ':' || v[end] == '.') {
 		end++
 	}
-	if end < 2 || end > 45 || bytes.IndexByte(v[:end], ':') < 0 || end < len(v) && wordByte(v[end]) {
+	if end < 2 || end > 45 || bytes.IndexByte(v[:end], ':') < 0 || end < len(v) && isWordByte(v[end]) {
 		return netip.Addr{}, false
 	}
-	if four, ok := bytes.CutPrefix(v, []byte("::ffff:")); ok && bytes.IndexByte(four, '.') > 0 {
-		return parseAddr(four) // a port may follow
+	if ipv4, ok := bytes.CutPrefix(v, []byte("::ffff:")); ok && bytes.IndexByte(ipv4, '.') > 0 {
+		return parseAddr(ipv4) // a port may follow
 	}
-	if four, ok := bytes.CutPrefix(v[:end], []byte("::")); ok && bytes.Count(four, []byte(".")) == 3 && bytes.IndexByte(four, ':') < 0 {
-		v, end = four, len(four) // as Qi'anxin writes version 4
+	if ipv4, ok := bytes.CutPrefix(v[:end], []byte("::")); ok && bytes.Count(ipv4, []byte(".")) == 3 && bytes.IndexByte(ipv4, ':') < 0 {
+		v, end = ipv4, len(ipv4) // as Qi'anxin writes version 4
 	}
-	a, err := netip.ParseAddr(viewOf(v[:end]))
+	a, err := netip.ParseAddr(unsafeString(v[:end]))
 	return a.Unmap(), err == nil
 }
 
-func wordByte(c byte) bool {
+func isWordByte(c byte) bool {
 	return c-'0' < 10 || c|0x20 >= 'a' && c|0x20 <= 'z' || c == '.' || c == '-' || c == '_'
 }
 
-// dotted reads 192.0.2.1 at the beginning and tells how long it is.
-func dotted(v []byte) (n uint32, used int, ok bool) {
+// parseIPv4Prefix reads 192.0.2.1 at the beginning and tells how long it is.
+func parseIPv4Prefix(v []byte) (n uint32, used int, ok bool) {
 	for part := range 4 {
 		if part > 0 {
 			if used >= len(v) || v[used] != '.' {
@@ -370,7 +370,7 @@ func parseMAC(v []byte) (mac [6]byte, ok bool) {
 }
 
 // appendCVE finds CVE-2021-44228 in a value, or takes one that is only the numbers, and returns what follows it.
-func appendCVE(w *work, v []byte) []byte {
+func appendCVE(w *parseState, v []byte) []byte {
 	for i := 0; i+13 <= len(v); i++ {
 		if v[i]|0x20 == 'c' && v[i+1]|0x20 == 'v' && v[i+2]|0x20 == 'e' && v[i+3] == '-' {
 			v = v[i+4:]
@@ -384,101 +384,101 @@ func appendCVE(w *work, v []byte) []byte {
 	if end < 9 || v[4] != '-' || v[0] != '1' && v[0] != '2' {
 		return nil
 	}
-	w.spare = append(append(w.spare, "CVE-"...), v[:end]...)
+	w.scratch = append(append(w.scratch, "CVE-"...), v[:end]...)
 	return v[end:]
 }
 
-// turn makes another text of a value.
-type turn func(w *work, v []byte) []byte
+// transform makes another text of a value.
+type transform func(w *parseState, v []byte) []byte
 
-// turns are the decodings that a pack can name. Never written.
-var turns = map[string]turn{"lower": lower, "upper": upper, "url": percent, "hex": hexadecimal, "base64": base64Text, "unescape": unescape, "username": account}
+// transforms are the decodings that a pack can name. Never written.
+var transforms = map[string]transform{"lower": toLower, "upper": toUpper, "url": decodePercent, "hex": decodeHex, "base64": decodeBase64, "unescape": unescape, "username": dropStopWord}
 
-func lower(w *work, v []byte) []byte {
-	start := len(w.spare)
+func toLower(w *parseState, v []byte) []byte {
+	start := len(w.scratch)
 	for _, c := range v {
 		if c >= 'A' && c <= 'Z' {
 			c += 'a' - 'A'
 		}
-		w.spare = append(w.spare, c)
+		w.scratch = append(w.scratch, c)
 	}
-	return w.spare[start:]
+	return w.scratch[start:]
 }
 
-func upper(w *work, v []byte) []byte {
-	start := len(w.spare)
+func toUpper(w *parseState, v []byte) []byte {
+	start := len(w.scratch)
 	for _, c := range v {
 		if c >= 'a' && c <= 'z' {
 			c -= 'a' - 'A'
 		}
-		w.spare = append(w.spare, c)
+		w.scratch = append(w.scratch, c)
 	}
-	return w.spare[start:]
+	return w.scratch[start:]
 }
 
-// percent decodes %2f. What is no such code stays.
-func percent(w *work, v []byte) []byte {
-	start := len(w.spare)
+// decodePercent decodes %2f. What is no such code stays.
+func decodePercent(w *parseState, v []byte) []byte {
+	start := len(w.scratch)
 	for i := 0; i < len(v); i++ {
 		if v[i] == '%' && i+2 < len(v) && unhex(v[i+1]) < 16 && unhex(v[i+2]) < 16 {
-			w.spare = append(w.spare, unhex(v[i+1])<<4|unhex(v[i+2]))
+			w.scratch = append(w.scratch, unhex(v[i+1])<<4|unhex(v[i+2]))
 			i += 2
 		} else {
-			w.spare = append(w.spare, v[i])
+			w.scratch = append(w.scratch, v[i])
 		}
 	}
-	return w.spare[start:]
+	return w.scratch[start:]
 }
 
-// hexadecimal decodes a text in digits, as auditd writes what holds spaces. Zeros between arguments become spaces; any other value stays, and so does
+// decodeHex decodes a text in digits, as auditd writes what holds spaces. Zeros between arguments become spaces; any other value stays, and so does
 // one in quotes: they say that it is written as it is.
-func hexadecimal(w *work, v []byte) []byte {
+func decodeHex(w *parseState, v []byte) []byte {
 	if len(v)%2 != 0 || len(v) < 4 {
 		return v
 	}
-	if at := w.place(v); at.from > 0 && w.line[at.from-1] == '"' {
+	if at := w.spanOf(v); at.from > 0 && w.line[at.from-1] == '"' {
 		return v
 	}
-	start := len(w.spare)
+	start := len(w.scratch)
 	for i := 0; i < len(v); i += 2 {
 		a, b := unhex(v[i]), unhex(v[i+1])
 		if a > 15 || b > 15 {
-			w.spare = w.spare[:start]
+			w.scratch = w.scratch[:start]
 			return v
 		}
 		c := a<<4 | b
 		if c == 0 {
 			c = ' '
 		}
-		w.spare = append(w.spare, c)
+		w.scratch = append(w.scratch, c)
 	}
-	return w.spare[start:]
+	return w.scratch[start:]
 }
 
-// base64Text decodes base64; what is none stays.
-func base64Text(w *work, v []byte) []byte {
-	start := len(w.spare)
-	w.spare = append(w.spare, make([]byte, base64.StdEncoding.DecodedLen(len(v)))...)
-	n, err := base64.StdEncoding.Decode(w.spare[start:], v)
+// decodeBase64 decodes base64; what is none stays.
+func decodeBase64(w *parseState, v []byte) []byte {
+	start := len(w.scratch)
+	w.scratch = append(w.scratch, make([]byte, base64.StdEncoding.DecodedLen(len(v)))...)
+	n, err := base64.StdEncoding.Decode(w.scratch[start:], v)
 	if err != nil {
-		w.spare = w.spare[:start]
+		w.scratch = w.scratch[:start]
 		return v
 	}
-	w.spare = w.spare[:start+n]
-	return w.spare[start:]
+	w.scratch = w.scratch[:start+n]
+	return w.scratch[start:]
 }
 
 // unescape takes the backslash from \= \| \\, as CEF writes them.
-func unescape(w *work, v []byte) []byte {
+func unescape(w *parseState, v []byte) []byte {
 	if bytes.IndexByte(v, '\\') < 0 {
 		return v
 	}
-	start := len(w.spare)
+	start := len(w.scratch)
 	for i := 0; i < len(v); i++ {
 		if v[i] == '\\' && i+1 < len(v) && strings.IndexByte(`=|\`, v[i+1]) >= 0 {
 			i++
 		}
-		w.spare = append(w.spare, v[i])
+		w.scratch = append(w.scratch, v[i])
 	}
-	return w.spare[start:]
+	return w.scratch[start:]
 }

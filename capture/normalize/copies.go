@@ -8,29 +8,29 @@ import (
 )
 
 // Copies lists the fields that take the values of a key as they are, in the packs for the logs of a product: rules ask by the vendor's names, too.
-func Copies(product, key string) []string { return copies()[[2]string{product, key}] }
+func Copies(product, key string) []string { return copiedFields()[[2]string{product, key}] }
 
-var copies = sync.OnceValue(func() map[[2]string][]string {
+var copiedFields = sync.OnceValue(func() map[[2]string][]string {
 	all := map[[2]string][]string{}
 	set, err := Compile(Builtin())
 	if err != nil {
 		return all // a test compiles them
 	}
 	for _, p := range set.packs {
-		product := p.constant(event.LogsourceProduct)
+		product := p.constantFor(event.LogsourceProduct)
 		if product == "" {
 			continue
 		}
-		p.each(func(m *emit) {
+		p.forEachMapping(func(m *fieldMapping) {
 			if m.to != toField || m.table != nil || m.joined {
 				return
 			}
-			field := m.own
+			field := m.customName
 			if field == "" {
 				field = m.name.String()
 			}
 			for _, s := range m.slots {
-				if at := [2]string{product, p.slots[s]}; s >= slotsOwn && !slices.Contains(all[at], field) {
+				if at := [2]string{product, p.slots[s]}; s >= firstPackSlot && !slices.Contains(all[at], field) {
 					all[at] = append(all[at], field)
 				}
 			}
@@ -45,24 +45,24 @@ func Verdict(word string) string {
 	if err != nil {
 		return ""
 	}
-	text, _ := tables["verdict"].of([]byte(word))
+	text, _ := tables["verdict"].lookup([]byte(word))
 	return text
 }
 
-// constant returns what a pack always writes into a field.
-func (p *pack) constant(name event.Name) (text string) {
-	for i := range p.emits {
-		if m := &p.emits[i]; m.to == toField && m.own == "" && m.name == name && len(m.constant) == 1 {
+// constantFor returns what a pack always writes into a field.
+func (p *pack) constantFor(name event.Name) (text string) {
+	for i := range p.mappings {
+		if m := &p.mappings[i]; m.to == toField && m.customName == "" && m.name == name && len(m.constant) == 1 {
 			text = m.constant[0]
 		}
 	}
 	return text
 }
 
-// each visits all that a pack writes.
-func (p *pack) each(do func(*emit)) {
-	for i := range p.emits {
-		do(&p.emits[i])
+// forEachMapping visits all that a pack writes.
+func (p *pack) forEachMapping(do func(*fieldMapping)) {
+	for i := range p.mappings {
+		do(&p.mappings[i])
 	}
 	for _, b := range p.branches {
 		for _, list := range b.cases {

@@ -7,22 +7,22 @@ import (
 	"fengsui/capture/event"
 )
 
-// emit writes one field of the event: a constant, or what stands in the first of its slots that says something.
-type emit struct {
-	target   int
-	to       destination
-	name     event.Name
-	own      string // a name that the dictionary does not know
-	constant []string
+// fieldMapping writes one field of the event: a constant, or what stands in the first of its slots that says something.
+type fieldMapping struct {
+	target     int
+	to         destination
+	name       event.Name
+	customName string // a name that the dictionary does not know
+	constant   []string
 
-	slots  []int
-	joined bool // all slots, with spaces between
-	turns  []turn
-	as     kind
-	list   bool
-	table  *table
-	layout string
-	unit   float64
+	slots      []int
+	joined     bool // all slots, with spaces between
+	transforms []transform
+	as         valueKind
+	list       bool
+	table      *table
+	layout     string
+	unit       float64
 }
 
 // destination is what of the event is written.
@@ -50,14 +50,14 @@ var tablesByTarget = map[string]string{
 	"severity": "risk", "event.type": "verdict", "event.outcome": "outcome", "network.transport": "transport",
 }
 
-// compileEmits reads {target: what}. A list of whats is tried in its order.
-func (c *compiler) compileEmits(n node) []emit {
+// compileMappings reads {target: what}. A list of whats is tried in its order.
+func (c *compiler) compileMappings(n yamlNode) []fieldMapping {
 	members, err := n.members()
 	c.fail(err)
-	var list []emit
+	var list []fieldMapping
 	for _, m := range members {
 		for _, v := range m.value.items() {
-			if e, ok := c.compileEmit(m, v); ok {
+			if e, ok := c.compileMapping(m, v); ok {
 				list = append(list, e)
 			}
 		}
@@ -65,20 +65,20 @@ func (c *compiler) compileEmits(n node) []emit {
 	return list
 }
 
-func (c *compiler) compileEmit(m pair, v node) (emit, bool) {
-	e := emit{target: c.target(m.at, m.key), to: destinations[m.key]}
+func (c *compiler) compileMapping(m yamlMember, v yamlNode) (fieldMapping, bool) {
+	e := fieldMapping{target: c.target(m.keyNode, m.key), to: destinations[m.key]}
 	typ := event.TypeText
 	if e.to == toField {
 		var ok bool
 		if e.name, ok = event.Lookup(m.key); ok {
 			typ, e.list = e.name.Type()
 		} else if !strings.Contains(m.key, ".") {
-			c.fail(m.at.wrong("%q is no field: docs/fields.md has the names, and others need a dot", m.key))
+			c.fail(m.keyNode.errorf("%q is no field: docs/fields.md has the names, and others need a dot", m.key))
 		} else {
-			e.own = m.key
+			e.customName = m.key
 		}
 	}
-	e.as = kindOf(m.key, typ)
+	e.as = defaultKind(m.key, typ)
 	text := c.text(v)
 	if constant, ok := strings.CutPrefix(text, "="); ok {
 		e.constant = []string{constant}
@@ -89,31 +89,31 @@ func (c *compiler) compileEmit(m pair, v node) (emit, bool) {
 	}
 	words := strings.Fields(text)
 	if len(words) == 0 {
-		c.fail(v.wrong("%s: expected a slot or =text", m.key))
+		c.fail(v.errorf("%s: expected a slot or =text", m.key))
 		return e, false
 	}
-	sign := "|"
+	separator := "|"
 	if strings.Contains(words[0], "+") {
-		sign, e.joined = "+", true
+		separator, e.joined = "+", true
 	}
-	for name := range strings.SplitSeq(words[0], sign) {
+	for name := range strings.SplitSeq(words[0], separator) {
 		e.slots = append(e.slots, c.slot(v, name))
 	}
-	if named := c.types(&e, v, m.key, words[1:]); !named && e.table == nil && tablesByTarget[m.key] != "" {
+	if named := c.compileModifiers(&e, v, m.key, words[1:]); !named && e.table == nil && tablesByTarget[m.key] != "" {
 		name := tablesByTarget[m.key]
 		e.table = c.tables[name]
 	}
 	return e, true
 }
 
-// types reads the words behind the slots, and tells whether one of them names a type.
-func (c *compiler) types(e *emit, v node, target string, words []string) (named bool) {
+// compileModifiers reads the words behind the slots, and tells whether one of them names a type.
+func (c *compiler) compileModifiers(e *fieldMapping, v yamlNode, target string, words []string) (named bool) {
 	for i, word := range words {
-		if t, ok := turns[word]; ok && (word != "username" || c.tables[word] == nil) { // older packs may have a table of that name
-			e.turns = append(e.turns, t)
+		if t, ok := transforms[word]; ok && (word != "username" || c.tables[word] == nil) { // older packs may have a table of that name
+			e.transforms = append(e.transforms, t)
 			continue
 		}
-		if k, ok := kinds[word]; ok {
+		if k, ok := valueKinds[word]; ok {
 			e.as, named = k, true
 			rest := strings.Join(words[i+1:], " ")
 			switch {
@@ -123,7 +123,7 @@ func (c *compiler) types(e *emit, v node, target string, words []string) (named 
 			case k == asDuration:
 				unit, err := time.ParseDuration("1" + rest)
 				if err != nil {
-					c.fail(v.wrong("%s: a duration needs the unit of its numbers: ns, us, ms, s, m, h", target))
+					c.fail(v.errorf("%s: a duration needs the unit of its numbers: ns, us, ms, s, m, h", target))
 				}
 				e.unit = float64(unit)
 				return named
@@ -133,17 +133,17 @@ func (c *compiler) types(e *emit, v node, target string, words []string) (named 
 		name := word
 		if word == "table" {
 			if i+1 == len(words) {
-				c.fail(v.wrong("%s: which table?", target))
+				c.fail(v.errorf("%s: which table?", target))
 				return named
 			}
 			name = words[i+1]
 		}
 		if e.table = c.tables[name]; e.table == nil {
-			c.fail(v.wrong("%s: %q is neither a type nor a table of this pack", target, name))
+			c.fail(v.errorf("%s: %q is neither a type nor a table of this pack", target, name))
 		} else if e.to == toSeverity {
 			for _, g := range e.table.texts[1:] {
-				if _, ok := grades[g]; !ok {
-					c.fail(v.wrong("table %s: %q is none of none, 低危, 中危, 高危, 危急", name, g))
+				if _, ok := severityByName[g]; !ok {
+					c.fail(v.errorf("table %s: %q is none of none, 低危, 中危, 高危, 危急", name, g))
 				}
 			}
 		}
@@ -152,25 +152,25 @@ func (c *compiler) types(e *emit, v node, target string, words []string) (named 
 	return named
 }
 
-func (c *compiler) checkConstant(e *emit, v node) bool {
+func (c *compiler) checkConstant(e *fieldMapping, v yamlNode) bool {
 	text := e.constant[0]
 	ok := true
 	switch e.to {
 	case toSeverity:
-		_, ok = grades[text]
+		_, ok = severityByName[text]
 	case toClass:
 		_, ok = classes[text]
 	case toTime:
 		ok = false
 	}
 	if !ok {
-		c.fail(v.wrong("%q cannot stand here", "="+text))
+		c.fail(v.errorf("%q cannot stand here", "="+text))
 	}
 	return ok
 }
 
-// grades are severities by the words of tables. Never written.
-var grades = map[string]event.Severity{
+// severityByName are severities by the words of tables. Never written.
+var severityByName = map[string]event.Severity{
 	"none": event.SeverityNone, "低危": event.SeverityLow, "中危": event.SeverityMedium, "高危": event.SeverityHigh, "危急": event.SeverityCritical,
 }
 
@@ -178,56 +178,56 @@ var grades = map[string]event.Severity{
 var classes = map[string]event.Class{"traffic": event.ClassTraffic, "log": event.ClassLog, "alert": event.ClassAlert}
 
 // run writes the field unless it was written before.
-func (m *emit) run(w *work) {
+func (m *fieldMapping) run(w *parseState) {
 	bit := uint64(1) << (m.target % 64)
-	if w.done[m.target/64]&bit != 0 {
+	if w.written[m.target/64]&bit != 0 {
 		return
 	}
 	if m.write(w) {
-		w.done[m.target/64] |= bit
+		w.written[m.target/64] |= bit
 	}
 }
 
-func (m *emit) write(w *work) bool {
+func (m *fieldMapping) write(w *parseState) bool {
 	if m.constant != nil {
-		return m.fixed(w)
+		return m.writeConstant(w)
 	}
 	if m.joined {
-		start := len(w.spare)
+		start := len(w.scratch)
 		for _, s := range m.slots {
-			if len(w.spare) > start {
-				w.spare = append(w.spare, ' ')
+			if len(w.scratch) > start {
+				w.scratch = append(w.scratch, ' ')
 			}
-			w.spare = append(w.spare, trim(w.text(w.slots[s]))...)
+			w.scratch = append(w.scratch, trim(w.text(w.slots[s]))...)
 		}
-		ok := m.value(w, w.spare[start:])
+		ok := m.writeValue(w, w.scratch[start:])
 		for _, s := range m.slots {
-			w.take(s, ok)
+			w.markConsumed(s, ok)
 		}
 		return ok
 	}
 	for _, s := range m.slots {
-		if v := w.slots[s]; !v.empty() && m.value(w, trim(w.text(v))) {
-			w.take(s, m.table == nil && !w.turned)
+		if v := w.slots[s]; !v.empty() && m.writeValue(w, trim(w.text(v))) {
+			w.markConsumed(s, m.table == nil && !w.transformed)
 			return true
 		}
 	}
 	return false
 }
 
-// take notes that a field has the text of a slot.
-func (w *work) take(slot int, whole bool) {
-	if whole {
-		w.taken[slot/64] |= 1 << (slot % 64)
+// markConsumed notes that a field has the text of a slot.
+func (ps *parseState) markConsumed(slot int, verbatim bool) {
+	if verbatim {
+		ps.consumed[slot/64] |= 1 << (slot % 64)
 	}
 }
 
-// fixed writes a constant.
-func (m *emit) fixed(w *work) bool {
+// writeConstant writes a constant.
+func (m *fieldMapping) writeConstant(w *parseState) bool {
 	text := m.constant[0]
 	switch m.to {
 	case toSeverity:
-		w.event.Severity = grades[text]
+		w.event.Severity = severityByName[text]
 	case toDataset:
 		w.event.Kind = text
 	case toClass:
@@ -245,54 +245,54 @@ func (m *emit) fixed(w *work) bool {
 	return true
 }
 
-func (m *emit) field(w *work) event.Name {
-	if m.own != "" {
-		return w.event.Name(m.own)
+func (m *fieldMapping) field(w *parseState) event.Name {
+	if m.customName != "" {
+		return w.event.Name(m.customName)
 	}
 	return m.name
 }
 
-// value writes what a slot holds, and tells whether it said something.
-func (m *emit) value(w *work, v []byte) bool {
+// writeValue writes what a slot holds, and tells whether it said something.
+func (m *fieldMapping) writeValue(w *parseState, v []byte) bool {
 	if len(v) == 0 {
 		return false
 	}
-	w.turned = false
-	for _, t := range m.turns {
+	w.transformed = false
+	for _, t := range m.transforms {
 		from := &v[0]
 		if v = t(w, v); len(v) == 0 {
 			return false
 		}
-		w.turned = w.turned || from != &v[0]
+		w.transformed = w.transformed || from != &v[0]
 	}
 	if m.table != nil {
-		text, ok := m.table.of(v)
-		if !ok || nothing(v) && m.table.choice.exact.get(v) == 0 {
+		text, ok := m.table.lookup(v)
+		if !ok || isPlaceholder(v) && m.table.choice.exact.get(v) == 0 {
 			return false
 		}
-		return m.chosen(w, text)
+		return m.writeTableResult(w, text)
 	}
-	if nothing(v) {
+	if isPlaceholder(v) {
 		return false
 	}
 	switch m.to {
 	case toTime:
-		at, zoned, ok := m.moment(w, v)
+		at, zoned, ok := m.parseTime(w, v)
 		if ok {
-			w.stamp(at, zoned)
+			w.setTime(at, zoned)
 		}
 		return ok
 	case toDataset:
 		return false
 	}
-	return m.put(w, m.field(w), v)
+	return m.writeTyped(w, m.field(w), v)
 }
 
-// chosen writes what a table gave.
-func (m *emit) chosen(w *work, text string) bool {
+// writeTableResult writes what a table gave.
+func (m *fieldMapping) writeTableResult(w *parseState, text string) bool {
 	switch m.to {
 	case toSeverity:
-		w.event.Severity = grades[text]
+		w.event.Severity = severityByName[text]
 	case toClass:
 		w.event.Class = classes[text]
 	case toDrop:

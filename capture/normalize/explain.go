@@ -43,48 +43,48 @@ func Explain(s *Set, line []byte, h *logs.Header, hints Hints, e *event.Event) *
 	return x
 }
 
-func (x *Explanation) read(p *pattern, ok bool, where stop) {
-	x.steps = append(x.steps, Step{Reader: p.source, Slot: "message", Fits: ok, At: where.at, Want: where.want})
+func (e *Explanation) recordPattern(p *pattern, ok bool, where mismatch) {
+	e.steps = append(e.steps, Step{Reader: p.source, Slot: "message", Fits: ok, At: where.at, Want: where.want})
 }
 
-func (x *Explanation) step(p *pack, s step, ok bool) {
-	x.steps = append(x.steps, Step{Reader: kindOfStep(s), Slot: p.slots[s.source()], Fits: ok})
+func (e *Explanation) recordStep(p *pack, s step, ok bool) {
+	e.steps = append(e.steps, Step{Reader: kindOfStep(s), Slot: p.slots[s.source()], Fits: ok})
 }
 
 func kindOfStep(s step) string {
 	switch s := s.(type) {
-	case *envelope:
+	case *cefStep:
 		return s.rest.to
-	case *proxies:
+	case *forwardedStep:
 		return "forwarded"
-	case *winText:
+	case *winTextStep:
 		return "windows_text"
-	case *pairs:
+	case *pairsStep:
 		return "pairs"
-	case *object:
+	case *jsonStep:
 		return "json"
-	case *markup:
+	case *xmlStep:
 		return "xml"
-	case *columns:
+	case *csvStep:
 		return "csv"
-	case *winEvent:
+	case *winEventStep:
 		return "windows"
-	case *expression:
+	case *regexStep:
 		return "regex"
-	case *speech:
+	case *freeTextStep:
 		return "speech"
-	case *parties:
+	case *sidesStep:
 		return "sides"
 	}
 	return "inside"
 }
 
-// tried is told when a pack has read, with its slots still there.
-func (x *Explanation) tried(w *work, p *pack, fits bool) {
-	t := Try{Pack: p.name, Fits: fits, Steps: x.steps}
-	x.steps = nil
-	used := p.used()
-	for i := slotsOwn; i < len(p.slots); i++ {
+// recordTry is told when a pack has read, with its slots still there.
+func (e *Explanation) recordTry(w *parseState, p *pack, matched bool) {
+	t := Try{Pack: p.name, Fits: matched, Steps: e.steps}
+	e.steps = nil
+	used := p.usedSlots()
+	for i := firstPackSlot; i < len(p.slots); i++ {
 		if w.slots[i].empty() {
 			continue
 		}
@@ -94,25 +94,25 @@ func (x *Explanation) tried(w *work, p *pack, fits bool) {
 			t.Unused = append(t.Unused, s)
 		}
 	}
-	for _, o := range w.others {
+	for _, o := range w.extras {
 		if o.rest == nil {
 			t.Unused = append(t.Unused, Slot{string(w.text(o.name)), string(w.text(o.value))})
 		}
 	}
-	x.Tries = append(x.Tries, t)
+	e.Tries = append(e.Tries, t)
 }
 
-// used tells of each slot whether anything is made of it.
-func (p *pack) used() [slotsMax]bool {
+// usedSlots tells of each slot whether anything is made of it.
+func (p *pack) usedSlots() [slotsMax]bool {
 	var used [slotsMax]bool
-	mark := func(list []emit) {
+	mark := func(list []fieldMapping) {
 		for i := range list {
 			for _, s := range list[i].slots {
 				used[s] = true
 			}
 		}
 	}
-	mark(p.emits)
+	mark(p.mappings)
 	for _, b := range p.branches {
 		for _, s := range b.slots {
 			used[s] = true

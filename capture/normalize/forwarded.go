@@ -2,40 +2,40 @@ package normalize
 
 import "bytes"
 
-// proxies finds X-Forwarded-For in an access log that patterns have read, and fills the slot "forwarded". It stands in the slot "tail", or before
+// forwardedStep finds X-Forwarded-For in an access log that patterns have read, and fills the slot "forwarded". It stands in the slot "tail", or before
 // the time. There it has shifted the client and the user, which are read again.
-type proxies struct{ forwarded, tail, time, ip, user, host int }
+type forwardedStep struct{ forwarded, tail, time, ip, user, host int }
 
-func (c *compiler) compileProxies(n node) step {
-	s := &proxies{forwarded: c.slot(n, "forwarded"), tail: c.slot(n, "tail"), time: c.slot(n, "time"), ip: c.slot(n, "ip"), user: c.slot(n, "user")}
-	c.members(n, map[string]func(node){"host": func(v node) { s.host = c.slot(v, c.text(v)) }})
+func (c *compiler) compileForwarded(n yamlNode) step {
+	s := &forwardedStep{forwarded: c.slot(n, "forwarded"), tail: c.slot(n, "tail"), time: c.slot(n, "time"), ip: c.slot(n, "ip"), user: c.slot(n, "user")}
+	c.dispatchMembers(n, map[string]func(yamlNode){"host": func(v yamlNode) { s.host = c.slot(v, c.text(v)) }})
 	return s
 }
 
-func (s *proxies) source() int { return slotMessage }
+func (s *forwardedStep) source() int { return slotMessage }
 
-func (s *proxies) run(w *work, from span) bool {
+func (s *forwardedStep) run(w *parseState, from span) bool {
 	if front := (span{from.from, w.slots[s.time].from - int32(len(" ["))}); s.host != 0 && !front.empty() && front.to < from.to {
 		if text := w.text(front); bytes.Count(text, []byte(" ")) > 2 || bytes.IndexByte(text, ',') >= 0 {
-			s.front(w, front)
+			s.parsePrefix(w, front)
 		}
 	}
 	for rest := w.slots[s.tail]; !rest.empty(); {
-		var g group
-		if g, rest = nextGroup(w, rest); g.addresses > 0 && (!g.port || g.quoted && !g.private) {
-			w.put(s.forwarded, g.span)
+		var g logToken
+		if g, rest = nextToken(w, rest); g.addresses > 0 && (!g.port || g.quoted && !g.private) {
+			w.setSlot(s.forwarded, g.span)
 		}
 	}
 	return !w.slots[s.forwarded].empty()
 }
 
-// front reads "client ident user" with forwarded addresses before, behind or instead of the client.
-func (s *proxies) front(w *work, rest span) {
-	var found [2]group
+// parsePrefix reads "client ident user" with forwarded addresses before, behind or instead of the client.
+func (s *forwardedStep) parsePrefix(w *parseState, rest span) {
+	var found [2]logToken
 	n := 0
 	for !rest.empty() && n < len(found) {
-		g, behind := nextGroup(w, rest)
-		if g.addresses > 0 && (n > 0 || !g.port || w.slots[s.ip].from != g.from || !nextIsAddress(w, behind)) {
+		g, after := nextToken(w, rest)
+		if g.addresses > 0 && (n > 0 || !g.port || w.slots[s.ip].from != g.from || !nextIsAddress(w, after)) {
 			found[n] = g
 			n++
 		} else if g.addresses > 0 { // a virtual host that is an address
@@ -43,7 +43,7 @@ func (s *proxies) front(w *work, rest span) {
 		} else if n > 0 && !bytes.Equal(w.text(g.span), []byte("unknown")) {
 			break
 		}
-		rest = behind
+		rest = after
 	}
 	if n == 0 {
 		return
@@ -57,7 +57,7 @@ func (s *proxies) front(w *work, rest span) {
 	if host := w.slots[s.host]; host.to > found[0].from {
 		w.slots[s.host] = span{}
 	}
-	_, rest = nextGroup(w, rest) // ident
+	_, rest = nextToken(w, rest) // ident
 	for text := w.text(rest); len(text) > 1 && (text[0] == ' ' || text[0] == '-' && text[1] == ' '); text = text[1:] {
 		rest.from++
 	}
@@ -67,21 +67,21 @@ func (s *proxies) front(w *work, rest span) {
 	}
 }
 
-// group is one value of a log line: a word, a text in quotes, or a list with commas.
-type group struct {
+// logToken is one value of a log line: a word, a text in quotes, or a list with commas.
+type logToken struct {
 	span
 	last                  span // address
 	items, addresses      int
 	quoted, port, private bool // port: behind its first address, as behind those of upstream servers
 }
 
-func nextIsAddress(w *work, from span) bool {
-	g, _ := nextGroup(w, from)
+func nextIsAddress(w *parseState, from span) bool {
+	g, _ := nextToken(w, from)
 	return g.addresses > 0
 }
 
-// nextGroup reads the next value. Of key=value it counts addresses only where the key says "forwarded" or "xff".
-func nextGroup(w *work, from span) (g group, rest span) {
+// nextToken reads the next value. Of key=value it counts addresses only where the key says "forwarded" or "xff".
+func nextToken(w *parseState, from span) (g logToken, rest span) {
 	text := w.text(from)
 	i := 0
 	for i < len(text) && (text[i] == ' ' || text[i] == '|') {
@@ -89,7 +89,7 @@ func nextGroup(w *work, from span) (g group, rest span) {
 	}
 	wanted := true
 	if n := keyLength(text[i:]); n > 0 {
-		wanted = holds(text[i:i+n], "forward") || holds(text[i:i+n], "xff")
+		wanted = containsFold(text[i:i+n], "forward") || containsFold(text[i:i+n], "xff")
 		i += n + 1
 	}
 	end, next := i, 0

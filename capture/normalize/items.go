@@ -9,8 +9,8 @@ import (
 
 const hexDigits = "0123456789abcdef"
 
-// items writes a list: values between commas, semicolons or bars, in quotes and brackets or not.
-func (m *emit) items(w *work, name event.Name, v []byte) bool {
+// writeList writes a list: values between commas, semicolons or bars, in quotes and brackets or not.
+func (m *fieldMapping) writeList(w *parseState, name event.Name, v []byte) bool {
 	var texts [16]string
 	var addrs [16]netip.Addr
 	n := 0
@@ -21,7 +21,7 @@ func (m *emit) items(w *work, name event.Name, v []byte) bool {
 		} else {
 			v = nil
 		}
-		if one = bytes.Trim(one, " \t\"'[]"); len(one) == 0 || nothing(one) {
+		if one = bytes.Trim(one, " \t\"'[]"); len(one) == 0 || isPlaceholder(one) {
 			continue
 		}
 		if m.as == asIP {
@@ -33,20 +33,20 @@ func (m *emit) items(w *work, name event.Name, v []byte) bool {
 		}
 		if m.as == asMAC {
 			if mac, ok := parseMAC(one); ok {
-				start := len(w.spare)
+				start := len(w.scratch)
 				for i, b := range mac {
 					if i > 0 {
-						w.spare = append(w.spare, ':')
+						w.scratch = append(w.scratch, ':')
 					}
-					w.spare = append(w.spare, hexDigits[b>>4], hexDigits[b&15])
+					w.scratch = append(w.scratch, hexDigits[b>>4], hexDigits[b&15])
 				}
-				one = w.spare[start:]
+				one = w.scratch[start:]
 			}
 		}
 		if i := bytes.IndexByte(one, '<'); i >= 0 && one[len(one)-1] == '>' {
 			one = one[i+1 : len(one)-1] // "A name" <a@example.com>
 		}
-		texts[n] = viewOf(one)
+		texts[n] = unsafeString(one)
 		n++
 	}
 	if m.as == asIP {

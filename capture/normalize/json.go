@@ -6,52 +6,52 @@ import (
 	"unicode/utf8"
 )
 
-// object reads JSON into slots that are named by path: {"a":{"b":1}} is a.b, and so is {"a":[{"b":1}]}. Of a list the first object counts; plain
+// jsonStep reads JSON into slots that are named by path: {"a":{"b":1}} is a.b, and so is {"a":[{"b":1}]}. Of a list the first object counts; plain
 // values of a list stay together. It begins at the first brace and reads what is there: words may stand before it, and most of an object that was cut is worth having.
-type object struct {
+type jsonStep struct {
 	from int
-	keys *index
-	rest []restOf
+	keys *keyIndex
+	rest []passthroughRule
 }
 
-// restOf keeps members that have no slot of their own: those below path are written as fields below to.
-type restOf struct{ path, to string }
+// passthroughRule keeps members that have no slot of their own: those below path are written as fields below to.
+type passthroughRule struct{ path, to string }
 
-func (c *compiler) compileObject(n node) step {
-	o := &object{from: slotMessage, keys: c.keys}
-	c.members(n, map[string]func(node){
-		"from": func(v node) { o.from = c.slot(v, c.text(v)) },
-		"rest": func(v node) { o.rest = c.rests(v) },
+func (c *compiler) compileJSON(n yamlNode) step {
+	o := &jsonStep{from: slotMessage, keys: c.keys}
+	c.dispatchMembers(n, map[string]func(yamlNode){
+		"from": func(v yamlNode) { o.from = c.slot(v, c.text(v)) },
+		"rest": func(v yamlNode) { o.rest = c.compilePassthroughRules(v) },
 	})
 	return o
 }
 
-// rests reads {path: prefix}.
-func (c *compiler) rests(n node) []restOf {
-	var list []restOf
+// compilePassthroughRules reads {path: prefix}.
+func (c *compiler) compilePassthroughRules(n yamlNode) []passthroughRule {
+	var list []passthroughRule
 	members, err := n.members()
 	c.fail(err)
 	for _, m := range members {
-		list = append(list, restOf{m.key, c.text(m.value)})
+		list = append(list, passthroughRule{m.key, c.text(m.value)})
 	}
 	return list
 }
 
-func (o *object) source() int { return o.from }
+func (j *jsonStep) source() int { return j.from }
 
-func (o *object) run(w *work, from span) bool {
-	s := jsonScan{object: o, w: w, text: w.text(from), base: from.from}
+func (j *jsonStep) run(w *parseState, from span) bool {
+	s := jsonScan{jsonStep: j, w: w, text: w.text(from), base: from.from}
 	w.path = w.path[:0]
 	if s.at = bytes.IndexByte(s.text, '{'); s.at < 0 {
 		return false
 	}
-	s.members(1)
+	s.parseObject(1)
 	return s.found > 0
 }
 
 type jsonScan struct {
-	*object
-	w     *work
+	*jsonStep
+	w     *parseState
 	text  []byte
 	base  int32
 	at    int
@@ -65,7 +65,7 @@ func (s *jsonScan) peek() byte {
 	return 0
 }
 
-func (s *jsonScan) space() {
+func (s *jsonScan) skipSpace() {
 	for s.at < len(s.text) && (s.text[s.at] <= ' ' || s.text[s.at] == ',') {
 		s.at++
 	}
@@ -74,11 +74,11 @@ func (s *jsonScan) space() {
 // depthMax is how deep JSON and XML are followed; what lies deeper is passed.
 const depthMax = 12
 
-// members reads an object from its brace on. It ends where the object or the text does.
-func (s *jsonScan) members(depth int) {
+// parseObject reads an object from its brace on. It ends where the object or the text does.
+func (s *jsonScan) parseObject(depth int) {
 	s.at++
 	for {
-		s.space()
+		s.skipSpace()
 		if s.peek() != '"' {
 			if s.peek() == '}' {
 				s.at++
@@ -87,8 +87,8 @@ func (s *jsonScan) members(depth int) {
 			}
 			return
 		}
-		name, ok := s.quoted()
-		s.space()
+		name, ok := s.parseString()
+		s.skipSpace()
 		if !ok || s.peek() != ':' && s.peek() != '=' { // some devices err
 			s.at = len(s.text)
 			return
@@ -99,58 +99,58 @@ func (s *jsonScan) members(depth int) {
 			s.w.path = append(s.w.path, '.')
 		}
 		s.w.path = append(s.w.path, s.w.text(name)...)
-		s.value(depth)
+		s.parseValue(depth)
 		s.w.path = s.w.path[:before]
 	}
 }
 
-func (s *jsonScan) value(depth int) {
-	s.space()
+func (s *jsonScan) parseValue(depth int) {
+	s.skipSpace()
 	switch c := s.peek(); {
 	case c == '{' && depth < depthMax:
-		s.members(depth + 1)
+		s.parseObject(depth + 1)
 	case c == '[' && depth < depthMax:
-		s.list(depth + 1)
+		s.parseArray(depth + 1)
 	case c == '{' || c == '[':
-		s.pass()
+		s.skipNested()
 	case c == '"':
-		v, _ := s.quoted()
-		s.leaf(v)
+		v, _ := s.parseString()
+		s.storeLeaf(v)
 	default:
-		s.leaf(s.bare())
+		s.storeLeaf(s.parseUnquoted())
 	}
 }
 
-// list reads objects one by one: what is filled stays. Plain values are kept as one text, a single one without its quotes.
-func (s *jsonScan) list(depth int) {
+// parseArray reads objects one by one: what is filled stays. Plain values are kept as one text, a single one without its quotes.
+func (s *jsonScan) parseArray(depth int) {
 	s.at++
-	s.space()
+	s.skipSpace()
 	from, count, last := s.at, 0, span{}
 	for {
-		s.space()
+		s.skipSpace()
 		switch s.peek() {
 		case ']', 0:
 			if count == 1 {
-				s.leaf(last)
+				s.storeLeaf(last)
 			} else if count > 1 {
-				s.leaf(span{s.base + int32(from), s.base + int32(s.at)})
+				s.storeLeaf(span{s.base + int32(from), s.base + int32(s.at)})
 			}
 			s.at = min(s.at+1, len(s.text))
 			return
 		case '{', '[':
-			s.value(depth)
+			s.parseValue(depth)
 		case '"':
-			last, _ = s.quoted()
+			last, _ = s.parseString()
 			count++
 		default:
-			last = s.bare()
+			last = s.parseUnquoted()
 			count++
 		}
 	}
 }
 
-// bare reads a number, a truth, null, or what somebody forgot to quote.
-func (s *jsonScan) bare() span {
+// parseUnquoted reads a number, a truth, null, or what somebody forgot to quote.
+func (s *jsonScan) parseUnquoted() span {
 	from := s.at
 	for s.at < len(s.text) && bytes.IndexByte([]byte(",}] \t\r\n"), s.text[s.at]) < 0 {
 		s.at++
@@ -162,13 +162,13 @@ func (s *jsonScan) bare() span {
 	return span{s.base + int32(from), s.base + int32(s.at)}
 }
 
-// pass skips an object or a list that lies too deep.
-func (s *jsonScan) pass() {
+// skipNested skips an object or a list that lies too deep.
+func (s *jsonScan) skipNested() {
 	open := 0
 	for s.at < len(s.text) {
 		switch s.text[s.at] {
 		case '"':
-			s.quoted()
+			s.parseString()
 			continue
 		case '{', '[':
 			open++
@@ -182,32 +182,32 @@ func (s *jsonScan) pass() {
 	}
 }
 
-func (s *jsonScan) leaf(v span) {
+func (s *jsonScan) storeLeaf(v span) {
 	s.found++
 	slot := s.keys.get(s.w.path)
 	if slot != 0 {
-		s.w.put(slot, v)
+		s.w.setSlot(slot, v)
 	}
-	kept := false
+	passedThrough := false
 	for i := range s.rest {
-		if below(s.w.path, s.rest[i].path) {
-			s.w.unasked(&s.rest[i], s.w.path, v)
-			kept = true
+		if isUnderPath(s.w.path, s.rest[i].path) {
+			s.w.addExtra(&s.rest[i], s.w.path, v)
+			passedThrough = true
 			break
 		}
 	}
-	if slot == 0 && !kept {
-		s.w.unasked(nil, s.w.path, v)
+	if slot == 0 && !passedThrough {
+		s.w.addExtra(nil, s.w.path, v)
 	}
 }
 
-// below tells that a path lies below another; everything lies below "".
-func below(path []byte, of string) bool {
-	return of == "" || len(path) > len(of) && path[len(of)] == '.' && string(path[:len(of)]) == of
+// isUnderPath tells that a path lies below another; everything lies below "".
+func isUnderPath(path []byte, prefix string) bool {
+	return prefix == "" || len(path) > len(prefix) && path[len(prefix)] == '.' && string(path[:len(prefix)]) == prefix
 }
 
-// quoted reads a string: a piece of the line, or its decoded text. ok is false when it is not closed.
-func (s *jsonScan) quoted() (v span, ok bool) {
+// parseString reads a string: a piece of the line, or its decoded text. ok is false when it is not closed.
+func (s *jsonScan) parseString() (v span, ok bool) {
 	s.at++
 	from := s.at
 	for ; s.at < len(s.text); s.at++ {
@@ -216,21 +216,21 @@ func (s *jsonScan) quoted() (v span, ok bool) {
 			s.at++
 			return span{s.base + int32(from), s.base + int32(s.at-1)}, true
 		case '\\':
-			return s.escaped(from)
+			return s.parseEscapedString(from)
 		}
 	}
 	return span{s.base + int32(from), s.base + int32(s.at)}, false
 }
 
-// escaped reads a string with escapes into the text beside the line.
-func (s *jsonScan) escaped(from int) (v span, ok bool) {
+// parseEscapedString reads a string with escapes into the text beside the line.
+func (s *jsonScan) parseEscapedString(from int) (v span, ok bool) {
 	w := s.w
-	start := len(w.spare)
+	start := len(w.scratch)
 	for i := from; i < len(s.text); i++ {
 		switch c := s.text[i]; c {
 		case '"':
 			s.at = i + 1
-			return w.made(start), true
+			return w.scratchSpan(start), true
 		case '\\':
 			i++
 			if i == len(s.text) {
@@ -238,16 +238,16 @@ func (s *jsonScan) escaped(from int) (v span, ok bool) {
 			}
 			switch c := s.text[i]; c {
 			case 'n':
-				w.spare = append(w.spare, '\n')
+				w.scratch = append(w.scratch, '\n')
 			case 't':
-				w.spare = append(w.spare, '\t')
+				w.scratch = append(w.scratch, '\t')
 			case 'r':
-				w.spare = append(w.spare, '\r')
+				w.scratch = append(w.scratch, '\r')
 			case 'b', 'f':
 			case 'u':
 				r := hex4(s.text, i+1)
 				if r < 0 {
-					w.spare = append(w.spare, '\\', 'u')
+					w.scratch = append(w.scratch, '\\', 'u')
 					continue
 				}
 				i += 4
@@ -257,16 +257,16 @@ func (s *jsonScan) escaped(from int) (v span, ok bool) {
 						i += 6
 					}
 				}
-				w.spare = utf8.AppendRune(w.spare, rune(r))
+				w.scratch = utf8.AppendRune(w.scratch, rune(r))
 			default:
-				w.spare = append(w.spare, c)
+				w.scratch = append(w.scratch, c)
 			}
 		default:
-			w.spare = append(w.spare, c)
+			w.scratch = append(w.scratch, c)
 		}
 	}
 	s.at = len(s.text)
-	return w.made(start), false
+	return w.scratchSpan(start), false
 }
 
 func hex4(text []byte, at int) int {

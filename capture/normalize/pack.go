@@ -15,25 +15,25 @@ type pack struct {
 	name     string
 	programs []string
 	markers  []string
-	begin    beginning
+	begin    startPosition
 	guess    bool
 	device   bool // it names a vendor, so the word behind the date is a host
 	zone     *time.Location
 
-	slots    []string // names by number
-	read     []*pattern
-	steps    []step
-	need     []int
-	branches []branch
-	emits    []emit
-	senders  []emit // who sent the line, unless that is said already
+	slots          []string // names by number
+	patterns       []*pattern
+	steps          []step
+	requiredSlots  []int
+	branches       []branch
+	mappings       []fieldMapping
+	senderMappings []fieldMapping // who sent the line, unless that is said already
 }
 
-// beginning is where the text that readers see begins.
-type beginning uint8
+// startPosition is where the text that readers see begins.
+type startPosition uint8
 
 const (
-	atMarker beginning = iota
+	atMarker startPosition = iota
 	atMessage
 	atHost
 	atTime
@@ -43,18 +43,18 @@ const (
 // step is a reader that fills slots from one.
 type step interface {
 	source() int
-	run(w *work, from span) bool
+	run(w *parseState, from span) bool
 }
 
-// inside fits patterns to a slot.
-type inside struct {
+// insideStep fits patterns to a slot.
+type insideStep struct {
 	slot     int
 	patterns []*pattern
 }
 
-func (s *inside) source() int { return s.slot }
+func (s *insideStep) source() int { return s.slot }
 
-func (s *inside) run(w *work, from span) bool {
+func (s *insideStep) run(w *parseState, from span) bool {
 	for _, p := range s.patterns {
 		if ok, _ := p.run(w, from); ok {
 			return true
@@ -66,14 +66,14 @@ func (s *inside) run(w *work, from span) bool {
 // branch writes what the value of a slot decides.
 type branch struct {
 	slots  []int
-	choice *choice
-	cases  [][]emit // by number
+	choice *valueMatcher
+	cases  [][]fieldMapping // by number
 }
 
 // compiler makes one pack of its text. It goes on after an error, so that whoever writes a pack sees all of them.
 type compiler struct {
 	pack    *pack
-	keys    *index
+	keys    *keyIndex
 	tables  map[string]*table
 	targets map[string]int
 	errs    []error
@@ -85,36 +85,36 @@ func (c *compiler) fail(err error) {
 	}
 }
 
-func (c *compiler) text(n node) string {
+func (c *compiler) text(n yamlNode) string {
 	s, err := n.text()
 	c.fail(err)
 	return s
 }
 
-func (c *compiler) texts(n node) []string {
+func (c *compiler) texts(n yamlNode) []string {
 	s, err := n.texts()
 	c.fail(err)
 	return s
 }
 
-func (c *compiler) truth(n node) bool {
+func (c *compiler) boolean(n yamlNode) bool {
 	s := c.text(n)
 	if s != "true" && s != "false" {
-		c.fail(n.wrong("expected true or false, found %q", s))
+		c.fail(n.errorf("expected true or false, found %q", s))
 	}
 	return s == "true"
 }
 
-func (c *compiler) number(n node) int {
+func (c *compiler) number(n yamlNode) int {
 	i, err := strconv.Atoi(c.text(n))
 	if err != nil || i < 0 {
-		c.fail(n.wrong("expected a number"))
+		c.fail(n.errorf("expected a number"))
 	}
 	return i
 }
 
-// members gives each member of a mapping to its reader; others are refused.
-func (c *compiler) members(n node, known map[string]func(node)) {
+// dispatchMembers gives each member of a mapping to its reader; others are refused.
+func (c *compiler) dispatchMembers(n yamlNode, known map[string]func(yamlNode)) {
 	members, err := n.members()
 	c.fail(err)
 	for _, m := range members {
@@ -127,24 +127,24 @@ func (c *compiler) members(n node, known map[string]func(node)) {
 			names = append(names, name)
 		}
 		slices.Sort(names)
-		c.fail(m.at.wrong("%q is not known here; what is: %s", m.key, strings.Join(names, ", ")))
+		c.fail(m.keyNode.errorf("%q is not known here; what is: %s", m.key, strings.Join(names, ", ")))
 	}
 }
 
 // slot returns the number of a slot, 0 for "_".
-func (c *compiler) slot(n node, name string) int {
+func (c *compiler) slot(n yamlNode, name string) int {
 	if name == "_" {
 		return 0
 	}
 	if name == "" {
-		c.fail(n.wrong("a slot needs a name"))
+		c.fail(n.errorf("a slot needs a name"))
 		return 0
 	}
 	if i := c.keys.get([]byte(name)); i != 0 {
 		return i
 	}
 	if len(c.pack.slots) == slotsMax {
-		c.fail(n.wrong("a pack has at most %d slots", slotsMax))
+		c.fail(n.errorf("a pack has at most %d slots", slotsMax))
 		return 0
 	}
 	c.pack.slots = append(c.pack.slots, name)
@@ -153,11 +153,11 @@ func (c *compiler) slot(n node, name string) int {
 }
 
 // target returns the number of a field that the pack writes.
-func (c *compiler) target(n node, name string) int {
+func (c *compiler) target(n yamlNode, name string) int {
 	i, ok := c.targets[name]
 	if !ok {
 		if i = len(c.targets); i == targetsMax {
-			c.fail(n.wrong("a pack writes at most %d fields", targetsMax))
+			c.fail(n.errorf("a pack writes at most %d fields", targetsMax))
 			return 0
 		}
 		c.targets[name] = i
@@ -166,8 +166,8 @@ func (c *compiler) target(n node, name string) int {
 }
 
 // compilePack makes a pack of its text. all are those it may be like, shared the tables that every pack can name.
-func compilePack(n node, all []node, shared map[string]*table) (*pack, error) {
-	c := &compiler{pack: &pack{}, keys: newIndex(&plain), tables: map[string]*table{}, targets: map[string]int{}}
+func compilePack(n yamlNode, all []yamlNode, shared map[string]*table) (*pack, error) {
+	c := &compiler{pack: &pack{}, keys: newKeyIndex(&caseSensitiveMap), tables: map[string]*table{}, targets: map[string]int{}}
 	for name, t := range shared {
 		c.tables[name] = t
 	}
@@ -175,13 +175,13 @@ func compilePack(n node, all []node, shared map[string]*table) (*pack, error) {
 	if err != nil {
 		return nil, err
 	}
-	members = c.alike(members, all)
+	members = c.inheritMembers(members, all)
 	// Names that others lean on come first, wherever they stand.
 	for _, m := range members {
 		switch m.key {
 		case "fold":
-			if c.truth(m.value) {
-				c.keys.as = &folded
+			if c.boolean(m.value) {
+				c.keys.byteMap = &caseFoldMap
 			}
 		case "tables":
 			c.compileTables(m.value)
@@ -192,7 +192,7 @@ func compilePack(n node, all []node, shared map[string]*table) (*pack, error) {
 		c.keys.set(name, i+1)
 	}
 	for _, m := range members {
-		c.section(m)
+		c.compileSection(m)
 	}
 	c.finish(n)
 	if len(c.errs) > 0 {
@@ -201,8 +201,8 @@ func compilePack(n node, all []node, shared map[string]*table) (*pack, error) {
 	return c.pack, nil
 }
 
-// alike adds to the members of a pack what it takes over from the pack it is like: all that is not about reading.
-func (c *compiler) alike(members []pair, all []node) []pair {
+// inheritMembers adds to the members of a pack what it takes over from the pack it is like: all that is not about reading.
+func (c *compiler) inheritMembers(members []yamlMember, all []yamlNode) []yamlMember {
 	for _, m := range members {
 		if m.key != "like" {
 			continue
@@ -210,7 +210,7 @@ func (c *compiler) alike(members []pair, all []node) []pair {
 		name := c.text(m.value)
 		for _, other := range all {
 			theirs, _ := other.members() // its own compiler reports what is wrong there
-			if !slices.ContainsFunc(theirs, func(t pair) bool { return t.key == "pack" && t.value.is(name) }) {
+			if !slices.ContainsFunc(theirs, func(t yamlMember) bool { return t.key == "pack" && t.value.isText(name) }) {
 				continue
 			}
 			for _, t := range theirs {
@@ -220,15 +220,15 @@ func (c *compiler) alike(members []pair, all []node) []pair {
 			}
 			return members
 		}
-		c.fail(m.value.wrong("there is no pack %q to be like", name))
+		c.fail(m.value.errorf("there is no pack %q to be like", name))
 	}
 	return members
 }
 
-// section reads one member of a pack. Readers run in the order in which they stand.
-func (c *compiler) section(m pair) {
+// compileSection reads one member of a pack. Readers run in the order in which they stand.
+func (c *compiler) compileSection(m yamlMember) {
 	p, v := c.pack, m.value
-	steps := func(compile func(node) step) {
+	steps := func(compile func(yamlNode) step) {
 		for _, i := range v.items() {
 			p.steps = append(p.steps, compile(i))
 		}
@@ -239,66 +239,66 @@ func (c *compiler) section(m pair) {
 	case "programs":
 		p.programs = c.texts(v)
 	case "marker":
-		p.markers = c.markers(v)
+		p.markers = c.compileMarkers(v)
 	case "begin":
-		c.beginning(v)
+		c.startPosition(v)
 	case "guess":
-		p.guess = c.truth(v)
+		p.guess = c.boolean(v)
 	case "zone":
-		c.zone(v)
+		c.compileZone(v)
 	case "need":
 		for _, name := range c.texts(v) {
-			p.need = append(p.need, c.slot(v, name))
+			p.requiredSlots = append(p.requiredSlots, c.slot(v, name))
 		}
 	case "read":
-		p.read = c.compilePatterns(v)
+		p.patterns = c.compilePatterns(v)
 	case "pairs":
 		steps(c.compilePairs)
 	case "json":
-		steps(c.compileObject)
+		steps(c.compileJSON)
 	case "xml":
-		steps(c.compileMarkup)
+		steps(c.compileXML)
 	case "csv":
-		steps(c.compileColumns)
+		steps(c.compileCSV)
 	case "windows":
 		steps(c.compileWinEvent)
 	case "windows_text":
 		steps(c.compileWinText)
 	case "cef", "leef":
-		steps(func(n node) step { return c.compileEnvelope(n, m.key) })
+		steps(func(n yamlNode) step { return c.compileCEF(n, m.key) })
 	case "forwarded":
-		steps(c.compileProxies)
+		steps(c.compileForwarded)
 	case "regex":
-		steps(c.compileExpression)
+		steps(c.compileRegex)
 	case "speech":
-		steps(c.compileSpeech)
+		steps(c.compileFreeText)
 	case "sides":
-		steps(c.compileParties)
+		steps(c.compileSides)
 	case "inside":
 		c.compileInside(v)
 	case "by":
 		c.compileBranches(v)
 	case "fields":
-		p.emits = append(p.emits, c.compileEmits(v)...)
+		p.mappings = append(p.mappings, c.compileMappings(v)...)
 	case "logsource":
-		c.logsource(v)
+		c.compileLogSource(v)
 	case "fold", "tables", "like":
 	default:
-		c.fail(m.at.wrong("%q is no part of a pack", m.key))
+		c.fail(m.keyNode.errorf("%q is no part of a pack", m.key))
 	}
 }
 
-func (c *compiler) markers(n node) []string {
+func (c *compiler) compileMarkers(n yamlNode) []string {
 	list := c.texts(n)
 	for _, m := range list {
 		if len(m) < markerMin {
-			c.fail(n.wrong("marker %q: at least %d bytes, or it stands in everything", m, markerMin))
+			c.fail(n.errorf("marker %q: at least %d bytes, or it stands in everything", m, markerMin))
 		}
 	}
 	return list
 }
 
-func (c *compiler) beginning(n node) {
+func (c *compiler) startPosition(n yamlNode) {
 	switch s := c.text(n); s {
 	case "marker":
 		c.pack.begin = atMarker
@@ -311,40 +311,40 @@ func (c *compiler) beginning(n node) {
 	case "date":
 		c.pack.begin = atDate
 	default:
-		c.fail(n.wrong("begin: %q is none of marker, message, host, time, date", s))
+		c.fail(n.errorf("begin: %q is none of marker, message, host, time, date", s))
 	}
 }
 
-func (c *compiler) zone(n node) {
+func (c *compiler) compileZone(n yamlNode) {
 	at, err := time.Parse("-07:00", c.text(n))
 	if err != nil {
-		c.fail(n.wrong("zone: expected a difference such as +08:00"))
+		c.fail(n.errorf("zone: expected a difference such as +08:00"))
 		return
 	}
 	_, offset := at.Zone()
 	c.pack.zone = time.FixedZone("", offset)
 }
 
-func (c *compiler) logsource(n node) {
+func (c *compiler) compileLogSource(n yamlNode) {
 	members, err := n.members()
 	c.fail(err)
 	for _, m := range members {
 		if m.key != "product" && m.key != "category" && m.key != "service" {
-			c.fail(m.at.wrong("a log source has product, category and service"))
+			c.fail(m.keyNode.errorf("a log source has product, category and service"))
 			continue
 		}
 		target := "fengsui.logsource." + m.key
 		name, _ := event.Lookup(target)
-		c.pack.emits = append(c.pack.emits, emit{target: c.target(m.at, target), name: name, constant: []string{c.text(m.value)}})
+		c.pack.mappings = append(c.pack.mappings, fieldMapping{target: c.target(m.keyNode, target), name: name, constant: []string{c.text(m.value)}})
 	}
 }
 
 // compileTables reads {name: {value: text}}.
-func (c *compiler) compileTables(n node) {
+func (c *compiler) compileTables(n yamlNode) {
 	tables, err := n.members()
 	c.fail(err)
 	for _, m := range tables {
-		t := &table{name: m.key, choice: newChoice(), texts: []string{""}}
+		t := &table{name: m.key, choice: newValueMatcher(), texts: []string{""}}
 		values, err := m.value.members()
 		c.fail(err)
 		for _, v := range values {
@@ -356,27 +356,27 @@ func (c *compiler) compileTables(n node) {
 }
 
 // compileInside reads {slot: [patterns]}.
-func (c *compiler) compileInside(n node) {
+func (c *compiler) compileInside(n yamlNode) {
 	members, err := n.members()
 	c.fail(err)
 	for _, m := range members {
-		c.pack.steps = append(c.pack.steps, &inside{slot: c.slot(m.at, m.key), patterns: c.compilePatterns(m.value)})
+		c.pack.steps = append(c.pack.steps, &insideStep{slot: c.slot(m.keyNode, m.key), patterns: c.compilePatterns(m.value)})
 	}
 }
 
 // compileBranches reads {slot: {value: {target: what}}}.
-func (c *compiler) compileBranches(n node) {
+func (c *compiler) compileBranches(n yamlNode) {
 	slots, err := n.members()
 	c.fail(err)
 	for _, m := range slots {
-		b := branch{choice: newChoice(), cases: [][]emit{nil}}
+		b := branch{choice: newValueMatcher(), cases: [][]fieldMapping{nil}}
 		for name := range strings.SplitSeq(m.key, "|") {
-			b.slots = append(b.slots, c.slot(m.at, name))
+			b.slots = append(b.slots, c.slot(m.keyNode, name))
 		}
 		values, err := m.value.members()
 		c.fail(err)
 		for _, v := range values {
-			b.cases = append(b.cases, c.compileEmits(v.value))
+			b.cases = append(b.cases, c.compileMappings(v.value))
 			b.choice.add(v.key, len(b.cases)-1)
 		}
 		c.pack.branches = append(c.pack.branches, b)
@@ -384,30 +384,30 @@ func (c *compiler) compileBranches(n node) {
 }
 
 // finish checks the whole and adds what every pack writes, unless it did: who sent the line.
-func (c *compiler) finish(n node) {
+func (c *compiler) finish(n yamlNode) {
 	p := c.pack
 	if p.name == "" {
-		c.fail(n.wrong("a pack needs a name: pack: …"))
+		c.fail(n.errorf("a pack needs a name: pack: …"))
 	}
 	if len(p.markers) == 0 && p.begin == atMarker {
 		p.begin = atMessage
 	}
-	if len(p.read) == 0 && len(p.steps) == 0 {
-		c.fail(n.wrong("a pack needs a reader: read, pairs, json, xml, csv or regex"))
+	if len(p.patterns) == 0 && len(p.steps) == 0 {
+		c.fail(n.errorf("a pack needs a reader: read, pairs, json, xml, csv or regex"))
 	}
 	if _, p.device = c.targets["observer.vendor"]; p.device {
-		c.sender(n, "observer.ip", slotHost, asIP)
-		c.sender(n, "observer.hostname", slotHost, asName)
+		c.addSenderMapping(n, "observer.ip", slotHost, asIP)
+		c.addSenderMapping(n, "observer.hostname", slotHost, asName)
 	} else {
-		c.sender(n, "host.ip", slotHost, asIP)
-		c.sender(n, "host.name", slotHost, asName)
-		c.sender(n, "process.name", slotProgram, asText)
+		c.addSenderMapping(n, "host.ip", slotHost, asIP)
+		c.addSenderMapping(n, "host.name", slotHost, asName)
+		c.addSenderMapping(n, "process.name", slotProgram, asText)
 	}
-	c.sender(n, "process.pid", slotPID, asUint)
+	c.addSenderMapping(n, "process.pid", slotPID, asUint)
 }
 
-func (c *compiler) sender(n node, target string, slot int, as kind) {
+func (c *compiler) addSenderMapping(n yamlNode, target string, slot int, as valueKind) {
 	name, _ := event.Lookup(target)
 	_, list := name.Type()
-	c.pack.senders = append(c.pack.senders, emit{target: c.target(n, target), name: name, slots: []int{slot}, as: as, list: list})
+	c.pack.senderMappings = append(c.pack.senderMappings, fieldMapping{target: c.target(n, target), name: name, slots: []int{slot}, as: as, list: list})
 }

@@ -11,41 +11,41 @@ type pattern struct {
 	name   string // what @case says when it fits
 	source string
 	head   string
-	parts  []part
+	parts  []patternPart
 }
 
-// part is a slot and the literal that ends it; "" ends it with the text.
-type part struct {
-	slot   int // 0: thrown away
-	most   bool
-	kind   wordKind
-	behind string
+// patternPart is a slot and the literal that ends it; "" ends it with the text.
+type patternPart struct {
+	slot    int // 0: thrown away
+	greedy  bool
+	kind    slotConstraint
+	literal string
 }
 
-// wordKind is what a slot must look like, or else the pattern does not fit.
-type wordKind uint8
+// slotConstraint is what a slot must look like, or else the pattern does not fit.
+type slotConstraint uint8
 
 const (
-	anything wordKind = iota
-	oneWord
-	digits
-	address
-	levelWord
+	matchAny slotConstraint = iota
+	matchWord
+	matchDigits
+	matchAddress
+	matchLevel
 )
 
 // partsMax is the most slots of a pattern.
 const partsMax = 24
 
 // compilePatterns reads a list of patterns. One with a name before it, "- login: …", puts that into the slot @case.
-func (c *compiler) compilePatterns(n node) []*pattern {
+func (c *compiler) compilePatterns(n yamlNode) []*pattern {
 	var list []*pattern
 	for _, i := range n.items() {
 		name := ""
-		patterns := []node{i}
-		if i.mapping() {
+		patterns := []yamlNode{i}
+		if i.isMapping() {
 			members, err := i.members()
 			if err != nil || len(members) != 1 {
-				c.fail(i.wrong("a pattern has at most one name"))
+				c.fail(i.errorf("a pattern has at most one name"))
 				continue
 			}
 			name, patterns = members[0].key, members[0].value.items()
@@ -61,7 +61,7 @@ func (c *compiler) compilePatterns(n node) []*pattern {
 }
 
 // compilePattern reads {slot}, {slot*} (as much as possible), {slot:word|int|ip|level} and {_}. "{{" is a brace.
-func (c *compiler) compilePattern(n node) *pattern {
+func (c *compiler) compilePattern(n yamlNode) *pattern {
 	source, err := n.text()
 	if err != nil {
 		c.fail(err)
@@ -89,147 +89,147 @@ func (c *compiler) compilePattern(n node) *pattern {
 	}
 	var more bool
 	for p.head, more = literal(); more; {
-		name, behind, closed := strings.Cut(rest, "}")
+		name, after, closed := strings.Cut(rest, "}")
 		if !closed {
-			c.fail(n.wrong("%q: a { is not closed", source))
+			c.fail(n.errorf("%q: a { is not closed", source))
 			return nil
 		}
-		rest = behind
+		rest = after
 		name, kind, _ := strings.Cut(name, ":")
-		q := part{}
+		q := patternPart{}
 		switch kind {
 		case "":
 		case "word":
-			q.kind = oneWord
+			q.kind = matchWord
 		case "int":
-			q.kind = digits
+			q.kind = matchDigits
 		case "ip":
-			q.kind = address
+			q.kind = matchAddress
 		case "level":
-			q.kind = levelWord
+			q.kind = matchLevel
 		default:
-			c.fail(n.wrong("%q: %q is none of word, int, ip, level", source, kind))
+			c.fail(n.errorf("%q: %q is none of word, int, ip, level", source, kind))
 		}
-		name, q.most = strings.CutSuffix(name, "*")
+		name, q.greedy = strings.CutSuffix(name, "*")
 		q.slot = c.slot(n, name)
-		if q.behind, more = literal(); q.behind == "" && more {
-			c.fail(n.wrong("%q: two slots need something between them", source))
+		if q.literal, more = literal(); q.literal == "" && more {
+			c.fail(n.errorf("%q: two slots need something between them", source))
 		}
 		p.parts = append(p.parts, q)
 	}
 	if len(p.parts) > partsMax {
-		c.fail(n.wrong("a pattern has at most %d slots", partsMax))
+		c.fail(n.errorf("a pattern has at most %d slots", partsMax))
 		return nil
 	}
 	return p
 }
 
-// stop is where a reader could not go on.
-type stop struct {
+// mismatch is where a reader could not go on.
+type mismatch struct {
 	at   int
 	want string
 }
 
 // run fits the pattern to a piece of the line and fills the slots, or says where it stopped and leaves them.
-func (p *pattern) run(w *work, from span) (bool, stop) {
+func (p *pattern) run(w *parseState, from span) (bool, mismatch) {
 	for !from.empty() && w.text(from)[0] == ' ' {
 		from.from++
 	}
 	text := w.text(from)
 	if len(text) < len(p.head) || string(text[:len(p.head)]) != p.head {
-		return false, stop{0, p.head}
+		return false, mismatch{0, p.head}
 	}
-	f := fitting{pattern: p, text: text, tries: triesMax}
-	if !f.fit(0, len(p.head)) {
-		return false, f.stop
+	f := matcher{pattern: p, text: text, backtracksLeft: backtracksMax}
+	if !f.match(0, len(p.head)) {
+		return false, f.furthest
 	}
 	for i := range p.parts {
 		if s := p.parts[i].slot; s > 0 {
-			w.put(s, span{from.from + f.found[i].from, from.from + f.found[i].to})
+			w.setSlot(s, span{from.from + f.found[i].from, from.from + f.found[i].to})
 		}
 	}
 	if p.name != "" {
-		start := len(w.spare)
-		w.spare = append(w.spare, p.name...)
-		w.put(slotCase, w.made(start))
+		start := len(w.scratch)
+		w.scratch = append(w.scratch, p.name...)
+		w.setSlot(slotCase, w.scratchSpan(start))
 	}
-	return true, stop{}
+	return true, mismatch{}
 }
 
-// triesMax is how often slots that take as much as possible may take less, all together.
-const triesMax = 64
+// backtracksMax is how often slots that take as much as possible may take less, all together.
+const backtracksMax = 64
 
-// fitting is one attempt.
-type fitting struct {
+// matcher is one attempt.
+type matcher struct {
 	*pattern
-	text  []byte
-	found [partsMax]span
-	tries int
-	stop  stop // of what came furthest
+	text           []byte
+	found          [partsMax]span
+	backtracksLeft int
+	furthest       mismatch // of what came furthest
 }
 
-// fit fits the parts from i on to the text from at on.
-func (f *fitting) fit(i, at int) bool {
-	for ; i < len(f.parts); i++ {
-		q := &f.parts[i]
-		end, next := len(f.text), len(f.text)
+// match fits the parts from i on to the text from at on.
+func (m *matcher) match(i, at int) bool {
+	for ; i < len(m.parts); i++ {
+		q := &m.parts[i]
+		end, next := len(m.text), len(m.text)
 		switch {
-		case q.behind == "" && q.kind != anything: // the text may go on
-			end = q.kind.reach(f.text, at)
-		case q.behind != "" && q.most:
-			return f.most(i, at)
-		case q.behind != "":
+		case q.literal == "" && q.kind != matchAny: // the text may go on
+			end = q.kind.tokenEnd(m.text, at)
+		case q.literal != "" && q.greedy:
+			return m.matchGreedy(i, at)
+		case q.literal != "":
 			j := 0
-			if len(q.behind) == 1 {
-				j = bytes.IndexByte(f.text[at:], q.behind[0])
+			if len(q.literal) == 1 {
+				j = bytes.IndexByte(m.text[at:], q.literal[0])
 			} else {
-				j = bytes.Index(f.text[at:], bytesOf(q.behind))
+				j = bytes.Index(m.text[at:], unsafeBytes(q.literal))
 			}
 			if j < 0 {
-				return f.stopped(at, q.behind)
+				return m.fail(at, q.literal)
 			}
-			end, next = at+j, at+j+len(q.behind)
+			end, next = at+j, at+j+len(q.literal)
 		}
-		if q.kind != anything && !q.kind.fits(trim(f.text[at:end])) {
-			return f.stopped(at, [...]string{"", "one word", "a number", "an address", "a level"}[q.kind])
+		if q.kind != matchAny && !q.kind.accepts(trim(m.text[at:end])) {
+			return m.fail(at, [...]string{"", "one word", "a number", "an address", "a level"}[q.kind])
 		}
-		f.found[i] = span{int32(at), int32(end)}
+		m.found[i] = span{int32(at), int32(end)}
 		at = next
 	}
 	return true
 }
 
-// most lets a slot take as much as the rest of the pattern leaves it.
-func (f *fitting) most(i, at int) bool {
-	q := &f.parts[i]
-	for end := len(f.text); f.tries > 0; f.tries-- {
-		j := bytes.LastIndex(f.text[at:end], bytesOf(q.behind))
+// matchGreedy lets a slot take as much as the rest of the pattern leaves it.
+func (m *matcher) matchGreedy(i, at int) bool {
+	q := &m.parts[i]
+	for end := len(m.text); m.backtracksLeft > 0; m.backtracksLeft-- {
+		j := bytes.LastIndex(m.text[at:end], unsafeBytes(q.literal))
 		if j < 0 {
 			break
 		}
 		end = at + j
-		if q.kind != anything && !q.kind.fits(trim(f.text[at:end])) {
+		if q.kind != matchAny && !q.kind.accepts(trim(m.text[at:end])) {
 			continue
 		}
-		if f.fit(i+1, end+len(q.behind)) {
-			f.found[i] = span{int32(at), int32(end)}
+		if m.match(i+1, end+len(q.literal)) {
+			m.found[i] = span{int32(at), int32(end)}
 			return true
 		}
-		end += len(q.behind) - 1
+		end += len(q.literal) - 1
 	}
-	return f.stopped(at, q.behind)
+	return m.fail(at, q.literal)
 }
 
-func (f *fitting) stopped(at int, want string) bool {
-	if at >= f.stop.at {
-		f.stop = stop{at, want}
+func (m *matcher) fail(at int, want string) bool {
+	if at >= m.furthest.at {
+		m.furthest = mismatch{at, want}
 	}
 	return false
 }
 
 // levelWords are the words of a severity that programs write into their logs. Never written.
-var levelWords = func() *index {
-	x := newIndex(&folded)
+var levelWords = func() *keyIndex {
+	x := newKeyIndex(&caseFoldMap)
 	for i, w := range strings.Fields("emergency emerg panic fatal alert critical crit severe error err warning warn notice info information informational debug trace verbose " +
 		"ftl wrn inf dbg 致命 严重 错误 警告") {
 		x.set(w, i+1)
@@ -237,11 +237,11 @@ var levelWords = func() *index {
 	return x
 }()
 
-// reach tells how far a last slot goes: to the end of its word, or of its digits.
-func (k wordKind) reach(text []byte, at int) int {
+// tokenEnd tells how far a last slot goes: to the end of its word, or of its digits.
+func (s slotConstraint) tokenEnd(text []byte, at int) int {
 	from := at
 	for ; at < len(text) && text[at] != ' '; at++ {
-		if k == digits && text[at]-'0' > 9 {
+		if s == matchDigits && text[at]-'0' > 9 {
 			return at
 		}
 	}
@@ -251,18 +251,18 @@ func (k wordKind) reach(text []byte, at int) int {
 	return at
 }
 
-func (k wordKind) fits(v []byte) bool {
-	switch k {
-	case oneWord:
+func (s slotConstraint) accepts(v []byte) bool {
+	switch s {
+	case matchWord:
 		return len(v) > 0 && bytes.IndexByte(v, ' ') < 0
-	case digits:
+	case matchDigits:
 		for _, c := range v {
 			if c-'0' > 9 {
 				return false
 			}
 		}
 		return len(v) > 0
-	case levelWord:
+	case matchLevel:
 		return levelWords.get(v) != 0
 	}
 	_, ok := parseAddr(v)

@@ -22,11 +22,11 @@ func (h *Hints) zone() *time.Location {
 	if h.Zone != nil {
 		return h.Zone
 	}
-	return unnamed
+	return defaultZone
 }
 
-// unnamed is +08:00 as the zone of times that name none: by it they are told from those that say +08:00. Never written.
-var unnamed = time.FixedZone("", chinatime.OffsetSeconds)
+// defaultZone is +08:00 as the zone of times that name none: by it they are told from those that say +08:00. Never written.
+var defaultZone = time.FixedZone("", chinatime.OffsetSeconds)
 
 func (h *Hints) now() time.Time {
 	if h.Received.IsZero() {
@@ -51,7 +51,7 @@ const KindUnread = "log"
 // Reader reads lines into events. It is working memory: one for each goroutine.
 type Reader struct {
 	packs *Packs
-	work  work
+	work  parseState
 	found []*pack
 	last  *pack // that read the last line
 }
@@ -64,48 +64,48 @@ func NewReader(p *Packs) *Reader { return &Reader{packs: p, found: make([]*pack,
 func (r *Reader) Line(line []byte, h *logs.Header, hints Hints, e *event.Event) Fate {
 	w := &r.work
 	w.event, w.hints, w.fate, w.header = e, hints, Read, h
-	w.line = end(line)
+	w.line = trimLineEnd(line)
 	e.Class = event.ClassLog
-	w.peel()
-	p := r.choose(r.packs.inUse())
+	w.unwrapRelayHeader()
+	p := r.choosePack(r.packs.current())
 	h = w.header // that of a relay may have stood before it
-	r.last, w.assumed = p, nil
+	r.last, w.assumedZone = p, nil
 	if !h.Time.IsZero() {
 		if e.Time = h.Time.UnixNano(); !h.Zoned {
-			w.assumed = hints.zone()
+			w.assumedZone = hints.zone()
 		}
 	}
 	if p == nil {
 		e.Kind, w.fate = KindUnread, Unread
-		w.bare()
-		w.derive(nil)
+		w.writeHeaderFields()
+		w.deriveFields(nil)
 	} else {
 		e.Kind = p.name
 		if p.zone != nil && !h.Zoned && hints.Zone == nil && !h.Time.IsZero() {
 			y, m, d := h.Time.Date()
 			e.Time = time.Date(y, m, d, h.Time.Hour(), h.Time.Minute(), h.Time.Second(), h.Time.Nanosecond(), p.zone).UnixNano()
-			w.assumed = p.zone
+			w.assumedZone = p.zone
 		}
-		w.write(p)
-		w.derive(p)
+		w.writeFields(p)
+		w.deriveFields(p)
 	}
 	w.event, w.header = nil, nil
 	return w.fate
 }
 
 // AssumedZone returns the zone in which the time of the last line was read; nil when it named its own, or had no time.
-func (r *Reader) AssumedZone() *time.Location { return r.work.assumed }
+func (r *Reader) AssumedZone() *time.Location { return r.work.assumedZone }
 
 // Known tells that the last line was read by a pack for its product, not by one that guesses.
 func (r *Reader) Known() bool {
-	return r.last != nil && !slices.Contains(r.packs.inUse().guesses, r.last)
+	return r.last != nil && !slices.Contains(r.packs.current().guessingPacks, r.last)
 }
 
 // Structured tells that the last line was read by a pack for JSON.
 func (r *Reader) Structured() bool {
 	return r.last != nil && slices.ContainsFunc(r.last.steps, func(s step) bool {
-		_, json := s.(*object)
-		_, windows := s.(*winEvent)
+		_, json := s.(*jsonStep)
+		_, windows := s.(*winEventStep)
 		return json || windows
 	})
 }
@@ -113,24 +113,24 @@ func (r *Reader) Structured() bool {
 // Listen makes the reader tell x how it reads the following lines.
 func (r *Reader) Listen(x *Explanation) { r.work.listener = x }
 
-// stamp sets the event's time to one that a pack has read.
-func (w *work) stamp(at time.Time, zoned bool) {
-	if w.event.Time, w.assumed = at.UnixNano(), nil; !zoned && at.Location() == w.hints.zone() {
-		w.assumed = at.Location()
+// setTime sets the event's time to one that a pack has read.
+func (ps *parseState) setTime(at time.Time, zoned bool) {
+	if ps.event.Time, ps.assumedZone = at.UnixNano(), nil; !zoned && at.Location() == ps.hints.zone() {
+		ps.assumedZone = at.Location()
 	}
 }
 
-// end takes the signs that end a message in some protocols.
-func end(line []byte) []byte {
+// trimLineEnd takes the signs that end a message in some protocols.
+func trimLineEnd(line []byte) []byte {
 	for len(line) > 0 && (line[len(line)-1] == 0 || line[len(line)-1] == '\n' || line[len(line)-1] == '\r') {
 		line = line[:len(line)-1]
 	}
 	return line
 }
 
-// peel takes the header of the device where one stands first in the message: a relay has put its own before it. What it does not say, the relay's says.
-func (w *work) peel() {
-	text := trim(w.header.Message)
+// unwrapRelayHeader takes the header of the device where one stands first in the message: a relay has put its own before it. What it does not say, the relay's says.
+func (ps *parseState) unwrapRelayHeader() {
+	text := trim(ps.header.Message)
 	if len(text) < 16 {
 		return
 	}
@@ -140,8 +140,8 @@ func (w *work) peel() {
 	if !month && !program && !console && text[0] != '<' {
 		return
 	}
-	w.peeled.Read(text, w.hints.now(), w.hints.zone())
-	inner, outer := &w.peeled, w.header
+	ps.deviceHeader.Read(text, ps.hints.now(), ps.hints.zone())
+	inner, outer := &ps.deviceHeader, ps.header
 	if console || inner.Priority >= 0 {
 		inner.TakeHost()
 	}
@@ -154,44 +154,44 @@ func (w *work) peel() {
 	if inner.Host == nil {
 		inner.Host = outer.Host
 	}
-	w.header = inner
+	ps.header = inner
 }
 
-// place returns where a piece of the line stands in it.
-func (w *work) place(piece []byte) span {
-	from := int32(cap(w.line) - cap(piece))
-	if to := from + int32(len(piece)); piece != nil && from >= 0 && to <= int32(len(w.line)) {
+// spanOf returns where a piece of the line stands in it.
+func (ps *parseState) spanOf(piece []byte) span {
+	from := int32(cap(ps.line) - cap(piece))
+	if to := from + int32(len(piece)); piece != nil && from >= 0 && to <= int32(len(ps.line)) {
 		return span{from, to}
 	}
 	return span{}
 }
 
-// rest returns where a piece that ends with the line begins in it.
-func (w *work) rest(piece []byte) int {
-	if s := w.place(piece[:0]); piece != nil {
+// suffixOffset returns where a piece that ends with the line begins in it.
+func (ps *parseState) suffixOffset(piece []byte) int {
+	if s := ps.spanOf(piece[:0]); piece != nil {
 		return int(s.from)
 	}
-	return len(w.line)
+	return len(ps.line)
 }
 
-// choose finds the pack that reads the line, and leaves its slots filled: that of the sender's setting, those of the program, those whose marker
+// choosePack finds the pack that reads the line, and leaves its slots filled: that of the sender's setting, those of the program, those whose marker
 // stands first, and in the end those that guess.
-func (r *Reader) choose(s *Set) *pack {
+func (r *Reader) choosePack(s *Set) *pack {
 	w := &r.work
-	message := w.rest(w.header.Message)
+	message := w.suffixOffset(w.header.Message)
 	var named *pack
 	if w.hints.Pack != "" {
-		if named = s.named(w.hints.Pack); named != nil && w.try(named, named.marked(w.line, message)) {
+		if named = s.packByName(w.hints.Pack); named != nil && w.tryPack(named, named.markerOffset(w.line, message)) {
 			return named
 		}
 	}
 	program := w.header.Program
 	if len(program) == 0 {
-		program = bytesOf(w.hints.Program)
+		program = unsafeBytes(w.hints.Program)
 	}
 	if len(program) > 0 {
 		for _, p := range s.byProgram(program) {
-			if p != named && w.try(p, p.marked(w.line, message)) {
+			if p != named && w.tryPack(p, p.markerOffset(w.line, message)) {
 				return p
 			}
 		}
@@ -201,117 +201,117 @@ func (r *Reader) choose(s *Set) *pack {
 			break
 		}
 		for _, p := range r.found {
-			if w.try(p, at) {
+			if w.tryPack(p, at) {
 				return p
 			}
 		}
 	}
-	for _, p := range s.guesses {
-		if w.try(p, w.rest(w.header.Body)) {
+	for _, p := range s.guessingPacks {
+		if w.tryPack(p, w.suffixOffset(w.header.Body)) {
 			return p
 		}
 	}
 	return nil
 }
 
-// marked returns where the first of the pack's markers stands, or else is.
-func (p *pack) marked(line []byte, or int) int {
+// markerOffset returns where the first of the pack's markers stands, or else is.
+func (p *pack) markerOffset(line []byte, fallback int) int {
 	if p.begin == atMarker {
 		for _, m := range p.markers {
-			if i := bytes.Index(line, bytesOf(m)); i >= 0 {
+			if i := bytes.Index(line, unsafeBytes(m)); i >= 0 {
 				return i
 			}
 		}
 	}
-	return or
+	return fallback
 }
 
-// try lets the readers of a pack fill its slots, and tells whether the pack reads this line.
-func (w *work) try(p *pack, marker int) bool {
-	outer := w.header
+// tryPack lets the readers of a pack fill its slots, and tells whether the pack reads this line.
+func (ps *parseState) tryPack(p *pack, marker int) bool {
+	outer := ps.header
 	if p.device && outer.Doubtful {
-		w.hosted = *outer
-		if w.hosted.TakeHost(); p.begin != atMarker || w.rest(w.hosted.Body) <= marker {
-			w.header = &w.hosted
+		ps.headerWithHost = *outer
+		if ps.headerWithHost.TakeHost(); p.begin != atMarker || ps.suffixOffset(ps.headerWithHost.Body) <= marker {
+			ps.header = &ps.headerWithHost
 		}
 	}
 	if p.begin == atMarker {
-		w.relayed(marker)
+		ps.parseRelayedHeader(marker)
 	}
-	fits := w.tryWith(w.header, p, marker)
-	if !fits {
-		w.header = outer
+	matched := ps.tryWithHeader(ps.header, p, marker)
+	if !matched {
+		ps.header = outer
 	}
-	return fits
+	return matched
 }
 
-// beforeMax is how much may stand between a relay's header and the marker of a message: another header.
-const beforeMax = 128
+// relayGapBytesMax is how much may stand between a relay's header and the marker of a message: another header.
+const relayGapBytesMax = 128
 
-// relayed reads what stands between the header and the marker. A relay puts its own header before that of the device, and the device is asked for.
-func (w *work) relayed(marker int) {
-	from := w.rest(w.header.Message)
-	if marker <= from || marker > from+beforeMax {
+// parseRelayedHeader reads what stands between the header and the marker. A relay puts its own header before that of the device, and the device is asked for.
+func (ps *parseState) parseRelayedHeader(marker int) {
+	from := ps.suffixOffset(ps.header.Message)
+	if marker <= from || marker > from+relayGapBytesMax {
 		return
 	}
-	before := w.line[from:marker]
-	w.inner.Read(before, w.hints.now(), w.hints.zone())
-	if w.inner.TakeHost(); w.inner.Time.IsZero() || w.inner.Inline {
-		w.inner = *w.header
+	before := ps.line[from:marker]
+	ps.relayedHeader.Read(before, ps.hints.now(), ps.hints.zone())
+	if ps.relayedHeader.TakeHost(); ps.relayedHeader.Time.IsZero() || ps.relayedHeader.Inline {
+		ps.relayedHeader = *ps.header
 	}
-	if last := trim(before); w.inner.Program == nil && len(last) > 1 && last[len(last)-1] == ':' { // "host NAME: " without a time
-		w.inner.Program = last[bytes.LastIndexByte(last, ' ')+1 : len(last)-1]
+	if last := trim(before); ps.relayedHeader.Program == nil && len(last) > 1 && last[len(last)-1] == ':' { // "host NAME: " without a time
+		ps.relayedHeader.Program = last[bytes.LastIndexByte(last, ' ')+1 : len(last)-1]
 	}
-	w.inner.Body, w.inner.Message = w.header.Body, w.header.Message
-	w.header = &w.inner
+	ps.relayedHeader.Body, ps.relayedHeader.Message = ps.header.Body, ps.header.Message
+	ps.header = &ps.relayedHeader
 }
 
-func (w *work) tryWith(h *logs.Header, p *pack, marker int) bool {
-	clear(w.slots[:len(p.slots)])
-	w.spare, w.others, w.windows.filled = w.spare[:0], w.others[:0], false
+func (ps *parseState) tryWithHeader(h *logs.Header, p *pack, marker int) bool {
+	clear(ps.slots[:len(p.slots)])
+	ps.scratch, ps.extras, ps.windows.filled = ps.scratch[:0], ps.extras[:0], false
 	begin := marker
 	switch {
 	case p.begin == atHost:
-		begin = w.rest(h.Body)
+		begin = ps.suffixOffset(h.Body)
 	case p.begin == atTime:
-		begin = w.rest(h.Body)
-		if host := w.place(h.Host); !host.empty() {
+		begin = ps.suffixOffset(h.Body)
+		if host := ps.spanOf(h.Host); !host.empty() {
 			begin = int(host.from)
 		}
 	case p.begin == atMessage:
-		begin = w.rest(h.Message)
+		begin = ps.suffixOffset(h.Message)
 	case p.begin == atDate:
-		if begin = w.rest(h.Message); begin+4 >= len(w.line) || w.line[begin]-'0' > 9 || w.line[begin+4] != '-' && w.line[begin+4] != '/' {
-			begin = w.rest(h.Line)
+		if begin = ps.suffixOffset(h.Message); begin+4 >= len(ps.line) || ps.line[begin]-'0' > 9 || ps.line[begin+4] != '-' && ps.line[begin+4] != '/' {
+			begin = ps.suffixOffset(h.Line)
 		}
 	}
-	for begin < len(w.line) && w.line[begin] == ' ' {
+	for begin < len(ps.line) && ps.line[begin] == ' ' {
 		begin++
 	}
-	w.slots[slotMessage] = span{int32(begin), int32(len(w.line))}
-	w.slots[slotHost], w.slots[slotProgram] = w.place(h.Host), w.place(h.Program)
-	w.slots[slotPID], w.slots[slotData], w.slots[slotID] = w.place(h.PID), w.place(h.Data), w.place(h.MsgID)
-	if from := w.rest(h.Message); p.begin == atMarker && from < begin {
-		w.slots[slotBefore] = span{int32(from), int32(begin)}
+	ps.slots[slotMessage] = span{int32(begin), int32(len(ps.line))}
+	ps.slots[slotHost], ps.slots[slotProgram] = ps.spanOf(h.Host), ps.spanOf(h.Program)
+	ps.slots[slotPID], ps.slots[slotData], ps.slots[slotID] = ps.spanOf(h.PID), ps.spanOf(h.Data), ps.spanOf(h.MsgID)
+	if from := ps.suffixOffset(h.Message); p.begin == atMarker && from < begin {
+		ps.slots[slotBefore] = span{int32(from), int32(begin)}
 	}
-	if h.Program == nil && w.hints.Program != "" {
-		w.spare = append(w.spare, w.hints.Program...)
-		w.slots[slotProgram] = w.made(0)
+	if h.Program == nil && ps.hints.Program != "" {
+		ps.scratch = append(ps.scratch, ps.hints.Program...)
+		ps.slots[slotProgram] = ps.scratchSpan(0)
 	}
-	fits := w.fits(p)
-	if w.listener != nil {
-		w.listener.tried(w, p, fits)
+	matched := ps.runSteps(p)
+	if ps.listener != nil {
+		ps.listener.recordTry(ps, p, matched)
 	}
-	return fits
+	return matched
 }
 
-func (w *work) fits(p *pack) bool {
-	message := w.slots[slotMessage]
-	begun := len(p.read) == 0
-	for _, read := range p.read {
-		ok, where := read.run(w, message)
-		if w.listener != nil {
-			w.listener.read(read, ok, where)
+func (ps *parseState) runSteps(p *pack) bool {
+	message := ps.slots[slotMessage]
+	begun := len(p.patterns) == 0
+	for _, read := range p.patterns {
+		ok, where := read.run(ps, message)
+		if ps.listener != nil {
+			ps.listener.recordPattern(read, ok, where)
 		}
 		if ok {
 			begun = true
@@ -322,113 +322,113 @@ func (w *work) fits(p *pack) bool {
 		return false
 	}
 	for i, s := range p.steps {
-		from := w.slots[s.source()]
-		ok := !from.empty() && s.run(w, from)
-		if w.listener != nil && !from.empty() {
-			w.listener.step(p, s, ok)
+		from := ps.slots[s.source()]
+		ok := !from.empty() && s.run(ps, from)
+		if ps.listener != nil && !from.empty() {
+			ps.listener.recordStep(p, s, ok)
 		}
-		if !ok && i == 0 && len(p.read) == 0 {
+		if !ok && i == 0 && len(p.patterns) == 0 {
 			return false
 		}
 	}
-	return w.has(p.need)
+	return ps.hasSlots(p.requiredSlots)
 }
 
-func (w *work) has(need []int) bool {
+func (ps *parseState) hasSlots(need []int) bool {
 	for _, s := range need {
-		if w.slots[s].empty() {
+		if ps.slots[s].empty() {
 			return false
 		}
 	}
 	return true
 }
 
-// write makes fields of the slots.
-func (w *work) write(p *pack) {
-	w.done, w.taken, w.left = [targetsMax / 64]uint64{}, [slotsMax / 64]uint64{}, 0
-	if w.windows.filled {
-		if w.adopt(); w.windows.event.Time != 0 {
-			w.assumed = nil
+// writeFields makes fields of the slots.
+func (ps *parseState) writeFields(p *pack) {
+	ps.written, ps.consumed, ps.leftovers = [targetsMax / 64]uint64{}, [slotsMax / 64]uint64{}, 0
+	if ps.windows.filled {
+		if ps.copyWindowsFields(); ps.windows.event.Time != 0 {
+			ps.assumedZone = nil
 		}
 	}
 	for i := range p.branches {
 		b := &p.branches[i]
 		var v []byte
 		for _, s := range b.slots {
-			if v = trim(w.text(w.slots[s])); len(v) > 0 {
+			if v = trim(ps.text(ps.slots[s])); len(v) > 0 {
 				break
 			}
 		}
-		list := b.cases[b.choice.of(v)]
+		list := b.cases[b.choice.match(v)]
 		for j := range list {
-			list[j].run(w)
+			list[j].run(ps)
 		}
 	}
-	for i := range p.emits {
-		p.emits[i].run(w)
+	for i := range p.mappings {
+		p.mappings[i].run(ps)
 	}
-	for i := range w.others {
-		switch o := &w.others[i]; {
-		case o.left:
-			w.keepLeft(o)
+	for i := range ps.extras {
+		switch o := &ps.extras[i]; {
+		case o.isLeftover:
+			ps.writeLeftover(o)
 		case o.rest != nil:
-			w.keep(o)
+			ps.writeExtra(o)
 		}
 	}
-	for i := range p.senders {
-		if w.event.Find(p.senders[i].name) == nil {
-			p.senders[i].run(w)
+	for i := range p.senderMappings {
+		if ps.event.Find(p.senderMappings[i].name) == nil {
+			p.senderMappings[i].run(ps)
 		}
 	}
 }
 
-// keep writes a member that has no slot under its own name.
-func (w *work) keep(o *other) {
-	v := w.text(o.value)
-	path := w.text(o.name)
+// writeExtra writes a member that has no slot under its own name.
+func (ps *parseState) writeExtra(o *extraMember) {
+	v := ps.text(o.value)
+	path := ps.text(o.name)
 	if len(o.rest.path) > 0 {
 		path = path[len(o.rest.path)+1:]
 	}
 	if len(v) == 0 || len(path) == 0 {
 		return
 	}
-	name, known := event.LookupAlias(viewOf(path))
+	name, known := event.LookupAlias(unsafeString(path))
 	if !known {
-		start := len(w.spare)
+		start := len(ps.scratch)
 		if o.rest.to != "" {
-			w.spare = append(append(w.spare, o.rest.to...), '.')
+			ps.scratch = append(append(ps.scratch, o.rest.to...), '.')
 		}
-		w.spare = append(w.spare, path...)
-		text := viewOf(w.spare[start:])
+		ps.scratch = append(ps.scratch, path...)
+		text := unsafeString(ps.scratch[start:])
 		if event.Ours(text) { // a device cannot know, and a forger must not say
 			return
 		}
-		name = w.event.Name(text)
+		name = ps.event.Name(text)
 		known = name.Known()
 	}
-	if known && w.event.Find(name) != nil {
+	if known && ps.event.Find(name) != nil {
 		return
 	}
 	typ, list := event.TypeText, false
 	if known {
 		typ, list = name.Type()
 	}
-	m := emit{as: kindOf(name.String(), typ), list: list}
-	if !m.put(w, name, v) {
-		w.event.Bytes(name, v)
+	m := fieldMapping{as: defaultKind(name.String(), typ), list: list}
+	if !m.writeTyped(ps, name, v) {
+		ps.event.Bytes(name, v)
 	}
 }
 
-// bare writes what the header of a line says that no pack reads.
-func (w *work) bare() {
-	h, e := w.header, w.event
+// writeHeaderFields writes what the header of a line says that no pack reads.
+func (ps *parseState) writeHeaderFields() {
+	h, e := ps.header, ps.event
 	if a, ok := parseAddr(h.Host); ok {
 		e.Addr(event.HostIP, a)
-	} else if len(h.Host) > 0 && !nothing(h.Host) {
+	} else if len(h.Host) > 0 && !isPlaceholder(h.Host) {
 		e.Bytes(event.HostName, h.Host)
 	}
 	e.Bytes(event.ProcessName, h.Program)
-	if n, _, ok := number(h.PID); ok {
+	if n, _, ok := parseIntPrefix(h.PID); ok {
 		e.Uint(event.ProcessPid, uint64(n))
 	}
 }

@@ -6,29 +6,29 @@ import (
 	"regexp/syntax"
 )
 
-// expression is a regular expression with named groups, for what no pattern can say. It costs a hundred times as much as a pattern and
+// regexStep is a regular expression with named groups, for what no pattern can say. It costs a hundred times as much as a pattern and
 // allocates, so it is tried only where its longest literal stands in the text.
-type expression struct {
-	from  int
-	needs string
-	find  *regexp.Regexp
-	slots []int // by group, 0: none
+type regexStep struct {
+	from            int
+	requiredLiteral string
+	re              *regexp.Regexp
+	slots           []int // by group, 0: none
 }
 
-func (c *compiler) compileExpression(n node) step {
-	x := &expression{from: slotMessage}
-	c.members(n, map[string]func(node){
-		"from": func(v node) { x.from = c.slot(v, c.text(v)) },
-		"find": func(v node) {
+func (c *compiler) compileRegex(n yamlNode) step {
+	x := &regexStep{from: slotMessage}
+	c.dispatchMembers(n, map[string]func(yamlNode){
+		"from": func(v yamlNode) { x.from = c.slot(v, c.text(v)) },
+		"find": func(v yamlNode) {
 			source := c.text(v)
 			find, err := regexp.Compile(source)
 			if err != nil {
-				c.fail(v.wrong("%w", err))
+				c.fail(v.errorf("%w", err))
 				return
 			}
-			x.find = find
+			x.re = find
 			if tree, err := syntax.Parse(source, syntax.Perl); err == nil {
-				x.needs = longest(tree.Simplify())
+				x.requiredLiteral = longestRequiredLiteral(tree.Simplify())
 			}
 			for _, name := range find.SubexpNames() {
 				slot := 0
@@ -39,14 +39,14 @@ func (c *compiler) compileExpression(n node) step {
 			}
 		},
 	})
-	if x.find == nil {
-		c.fail(n.wrong("a regex reader needs find"))
+	if x.re == nil {
+		c.fail(n.errorf("a regex reader needs find"))
 	}
 	return x
 }
 
-// longest returns the longest text without which the expression cannot match.
-func longest(r *syntax.Regexp) string {
+// longestRequiredLiteral returns the longest text without which the expression cannot match.
+func longestRequiredLiteral(r *syntax.Regexp) string {
 	switch r.Op {
 	case syntax.OpLiteral:
 		if r.Flags&syntax.FoldCase == 0 {
@@ -55,7 +55,7 @@ func longest(r *syntax.Regexp) string {
 	case syntax.OpConcat, syntax.OpCapture, syntax.OpPlus:
 		best := ""
 		for _, s := range r.Sub {
-			if t := longest(s); len(t) > len(best) {
+			if t := longestRequiredLiteral(s); len(t) > len(best) {
 				best = t
 			}
 		}
@@ -64,20 +64,20 @@ func longest(r *syntax.Regexp) string {
 	return ""
 }
 
-func (x *expression) source() int { return x.from }
+func (s *regexStep) source() int { return s.from }
 
-func (x *expression) run(w *work, from span) bool {
+func (s *regexStep) run(w *parseState, from span) bool {
 	text := w.text(from)
-	if x.needs != "" && !bytes.Contains(text, bytesOf(x.needs)) {
+	if s.requiredLiteral != "" && !bytes.Contains(text, unsafeBytes(s.requiredLiteral)) {
 		return false
 	}
-	at := x.find.FindSubmatchIndex(text)
+	at := s.re.FindSubmatchIndex(text)
 	if at == nil {
 		return false
 	}
-	for i, slot := range x.slots {
+	for i, slot := range s.slots {
 		if slot > 0 && at[2*i] >= 0 {
-			w.put(slot, span{from.from + int32(at[2*i]), from.from + int32(at[2*i+1])})
+			w.setSlot(slot, span{from.from + int32(at[2*i]), from.from + int32(at[2*i+1])})
 		}
 	}
 	return true

@@ -63,10 +63,10 @@ func Directory(dir string) ([]Source, error) {
 
 // Set is a number of packs, compiled. It never changes, so any number of goroutines read lines with it.
 type Set struct {
-	packs    []*pack
-	programs map[string][]*pack
-	markers  finder
-	guesses  []*pack
+	packs         []*pack
+	programs      map[string][]*pack
+	markers       markerFinder
+	guessingPacks []*pack
 }
 
 // Compile makes a set of packs. A later pack takes the place of an earlier one of the same name. All that is wrong is reported at once, each
@@ -98,11 +98,11 @@ func Compile(sources []Source) (*Set, error) {
 			s.markers.add(m, p)
 		}
 		if p.guess {
-			s.guesses = append(s.guesses, p)
+			s.guessingPacks = append(s.guessingPacks, p)
 		}
 	}
 	// Packs that know what they look for guess before those that take anything.
-	slices.SortStableFunc(s.guesses, func(a, b *pack) int { return cmp.Compare(a.general(), b.general()) })
+	slices.SortStableFunc(s.guessingPacks, func(a, b *pack) int { return cmp.Compare(a.generality(), b.generality()) })
 	return s, errors.Join(errs...)
 }
 
@@ -118,7 +118,7 @@ func CompileOverBuiltin(more []Source) (*Set, error) {
 var builtinSet = sync.OnceValues(func() (*Set, error) { return Compile(Builtin()) })
 
 // parseAll reads the texts of packs.
-func parseAll(sources []Source) (list []node, errs []error) {
+func parseAll(sources []Source) (list []yamlNode, errs []error) {
 	for _, source := range sources {
 		n, err := parse(source.File, source.Text)
 		if err != nil {
@@ -130,8 +130,8 @@ func parseAll(sources []Source) (list []node, errs []error) {
 	return list, errs
 }
 
-// general is 1 for a pack that has neither programs nor markers.
-func (p *pack) general() int {
+// generality is 1 for a pack that has neither programs nor markers.
+func (p *pack) generality() int {
 	if len(p.programs)+len(p.markers) == 0 {
 		return 1
 	}
@@ -182,9 +182,9 @@ func (s *Set) Names() []string {
 }
 
 // Has tells whether there is a pack of that name.
-func (s *Set) Has(name string) bool { return s.named(name) != nil }
+func (s *Set) Has(name string) bool { return s.packByName(name) != nil }
 
-func (s *Set) named(name string) *pack {
+func (s *Set) packByName(name string) *pack {
 	for _, p := range s.packs {
 		if p.name == name {
 			return p
@@ -198,7 +198,7 @@ func (s *Set) byProgram(program []byte) []*pack {
 	if list := s.programs[string(program)]; list != nil {
 		return list
 	}
-	if i := strings.IndexByte(viewOf(program), '/'); i > 0 {
+	if i := strings.IndexByte(unsafeString(program), '/'); i > 0 {
 		return s.programs[string(program[:i])]
 	}
 	return nil
@@ -214,8 +214,8 @@ func NewPacks(s *Set) *Packs {
 	return p
 }
 
-// inUse is the set in use. Where that is nil, it is the built-in one, which is compiled when it is first needed.
-func (p *Packs) inUse() *Set {
+// current is the set in use. Where that is nil, it is the built-in one, which is compiled when it is first needed.
+func (p *Packs) current() *Set {
 	if s := p.set.Load(); s != nil {
 		return s
 	}
@@ -227,7 +227,7 @@ func (p *Packs) inUse() *Set {
 }
 
 // Has tells whether the set in use has a pack of that name.
-func (p *Packs) Has(name string) bool { return p.inUse().Has(name) }
+func (p *Packs) Has(name string) bool { return p.current().Has(name) }
 
 // Use puts another set in the place of the one in use.
 func (p *Packs) Use(s *Set) { p.set.Store(s) }
@@ -235,21 +235,21 @@ func (p *Packs) Use(s *Set) { p.set.Store(s) }
 // markerMin is the shortest marker.
 const markerMin = 4
 
-// finder finds the first of many markers in a line, in one pass.
-type finder struct {
-	heads [1 << 12]uint8 // by four bytes: one more than the place in lists
-	lists [][]marked
+// markerFinder finds the first of many markers in a line, in one pass.
+type markerFinder struct {
+	buckets [1 << 12]uint8 // by four bytes: one more than the place in lists
+	lists   [][]markerEntry
 }
 
-type marked struct {
+type markerEntry struct {
 	text string
 	pack *pack
 }
 
-func headOf(four uint32) uint32 { return four * 2654435761 >> 20 }
+func hashPrefix(prefix uint32) uint32 { return prefix * 2654435761 >> 20 }
 
-func (f *finder) add(text string, p *pack) {
-	h := &f.heads[headOf(binary.LittleEndian.Uint32(bytesOf(text)))]
+func (f *markerFinder) add(text string, p *pack) {
+	h := &f.buckets[hashPrefix(binary.LittleEndian.Uint32(unsafeBytes(text)))]
 	if *h == 0 {
 		if len(f.lists) == 255 { // more share a list: slower, not wrong
 			*h = 255
@@ -259,21 +259,21 @@ func (f *finder) add(text string, p *pack) {
 		}
 	}
 	// The longest of those that stand at one place knows best.
-	list := append(f.lists[*h-1], marked{text, p})
-	slices.SortStableFunc(list, func(a, b marked) int { return cmp.Compare(len(b.text), len(a.text)) })
+	list := append(f.lists[*h-1], markerEntry{text, p})
+	slices.SortStableFunc(list, func(a, b markerEntry) int { return cmp.Compare(len(b.text), len(a.text)) })
 	f.lists[*h-1] = list
 }
 
 // next returns the packs whose markers stand at the first place from at on that has one, and that place; -1 when there is none.
-func (f *finder) next(line []byte, at int, found []*pack) ([]*pack, int) {
+func (f *markerFinder) next(line []byte, at int, found []*pack) ([]*pack, int) {
 	found = found[:0]
 	for ; at+4 <= len(line); at++ {
-		h := f.heads[headOf(binary.LittleEndian.Uint32(line[at:]))]
+		h := f.buckets[hashPrefix(binary.LittleEndian.Uint32(line[at:]))]
 		if h == 0 {
 			continue
 		}
 		for _, m := range f.lists[h-1] {
-			if strings.HasPrefix(viewOf(line[at:]), m.text) {
+			if strings.HasPrefix(unsafeString(line[at:]), m.text) {
 				found = append(found, m.pack)
 			}
 		}

@@ -1,35 +1,35 @@
 package normalize
 
-// parties puts two addresses in order where the line does not say who called whom: a service has a port of its own, a client one of those that are
+// sidesStep puts two addresses in order where the line does not say who called whom: a service has a port of its own, a client one of those that are
 // given out.
-type parties struct{ client, server int }
+type sidesStep struct{ client, server int }
 
 // Ports of services, and those that systems give to clients.
 const (
-	servicesMax = 1023
-	clientsMin  = 32768
+	servicePortMax   = 1023
+	ephemeralPortMin = 32768
 )
 
-func (c *compiler) compileParties(n node) step {
-	p := &parties{}
-	c.members(n, map[string]func(node){
-		"client": func(v node) { p.client = c.slot(v, c.text(v)) },
-		"server": func(v node) { p.server = c.slot(v, c.text(v)) },
+func (c *compiler) compileSides(n yamlNode) step {
+	p := &sidesStep{}
+	c.dispatchMembers(n, map[string]func(yamlNode){
+		"client": func(v yamlNode) { p.client = c.slot(v, c.text(v)) },
+		"server": func(v yamlNode) { p.server = c.slot(v, c.text(v)) },
 	})
 	if p.client == 0 || p.server == 0 {
-		c.fail(n.wrong("sides needs the slots of client and server"))
+		c.fail(n.errorf("sides needs the slots of client and server"))
 	}
 	return p
 }
 
-func (p *parties) source() int { return p.client }
+func (s *sidesStep) source() int { return s.client }
 
-func (p *parties) run(w *work, from span) bool {
-	to := w.slots[p.server]
-	a, ok := port(w.text(from))
-	b, too := port(w.text(to))
-	if ok && too && a < b && (a <= servicesMax || b >= clientsMin) {
-		w.slots[p.client], w.slots[p.server] = to, from
+func (s *sidesStep) run(w *parseState, from span) bool {
+	to := w.slots[s.server]
+	a, ok := parsePort(w.text(from))
+	b, okServer := parsePort(w.text(to))
+	if ok && okServer && a < b && (a <= servicePortMax || b >= ephemeralPortMin) {
+		w.slots[s.client], w.slots[s.server] = to, from
 	}
 	return true
 }

@@ -7,80 +7,80 @@ import (
 	"strings"
 )
 
-// speech reads what sentences say in any program's words: who came from where, and whether it was let in. It is for lines that no pattern knows,
+// freeTextStep reads what sentences say in any program's words: who came from where, and whether it was let in. It is for lines that no pattern knows,
 // and fills slots of its own: @from and @to are the first address of each side, with the port if one stands behind it, and @said is failure,
 // success or denied. With that, @user is the account that the sentence names.
-type speech struct{ slot, from, to, port, said, user int }
+type freeTextStep struct{ slot, from, to, port, verdict, user int }
 
-func (c *compiler) compileSpeech(n node) step {
-	s := &speech{slot: slotMessage, from: c.slot(n, "@from"), to: c.slot(n, "@to"), port: c.slot(n, "@port"), said: c.slot(n, "@said"), user: c.slot(n, "@user")}
-	c.members(n, map[string]func(node){"from": func(v node) { s.slot = c.slot(v, c.text(v)) }})
+func (c *compiler) compileFreeText(n yamlNode) step {
+	s := &freeTextStep{slot: slotMessage, from: c.slot(n, "@from"), to: c.slot(n, "@to"), port: c.slot(n, "@port"), verdict: c.slot(n, "@said"), user: c.slot(n, "@user")}
+	c.dispatchMembers(n, map[string]func(yamlNode){"from": func(v yamlNode) { s.slot = c.slot(v, c.text(v)) }})
 	return s
 }
 
-func (s *speech) source() int { return s.slot }
+func (s *freeTextStep) source() int { return s.slot }
 
-func (s *speech) run(w *work, from span) bool {
+func (s *freeTextStep) run(w *parseState, from span) bool {
 	text := w.text(from)
-	var of [3]span // by side
-	said := span{}
+	var bySide [3]span // by side
+	verdict := span{}
 	for i := range text {
-		if i > 0 && wordByte(text[i-1]) && text[i-1] != '-' && text[i] < 0x80 || !wordByte(text[i]) && text[i] < 0x80 && text[i] != ':' {
+		if i > 0 && isWordByte(text[i-1]) && text[i-1] != '-' && text[i] < 0x80 || !isWordByte(text[i]) && text[i] < 0x80 && text[i] != ':' {
 			continue
 		}
-		if said.empty() && i+4 <= len(text) {
+		if verdict.empty() && i+4 <= len(text) {
 			if word := verdictAt(text, i); word != "" {
-				start := len(w.spare)
-				w.spare = append(w.spare, word...)
-				said = w.made(start)
+				start := len(w.scratch)
+				w.scratch = append(w.scratch, word...)
+				verdict = w.scratchSpan(start)
 			}
 		}
 		if unhex(text[i]) < 16 || text[i] == ':' {
-			if n := addressAt(text[i:]); n > 0 && !inDate(text, i) {
-				if at := sideOf(text, i); of[at].empty() {
-					of[at] = span{from.from + int32(i), from.from + int32(i+n)}
+			if n := addressLen(text[i:]); n > 0 && !isInErlangDate(text, i) {
+				if at := sideOf(text, i); bySide[at].empty() {
+					bySide[at] = span{from.from + int32(i), from.from + int32(i+n)}
 				}
 			}
 		}
 	}
-	if of[sideFrom].empty() {
-		of[sideFrom], of[sideUnsaid] = of[sideUnsaid], span{}
+	if bySide[sideFrom].empty() {
+		bySide[sideFrom], bySide[sideUnknown] = bySide[sideUnknown], span{}
 	}
-	if at := of[sideFrom]; !at.empty() {
+	if at := bySide[sideFrom]; !at.empty() {
 		if port, ok := bytes.CutPrefix(bytes.TrimLeft(text[at.to-from.from:], ",] "), []byte("port ")); ok {
 			n := 0
 			for n < len(port) && port[n]-'0' < 10 {
 				n++
 			}
 			begin := from.to - int32(len(port))
-			w.put(s.port, span{begin, begin + int32(n)})
+			w.setSlot(s.port, span{begin, begin + int32(n)})
 		} else if high, low := groupedPort(text[at.from-from.from:], int(at.to-at.from)); low != nil {
-			start := len(w.spare)
-			w.spare = append(append(w.spare, high...), low...)
-			w.put(s.port, w.made(start))
+			start := len(w.scratch)
+			w.scratch = append(append(w.scratch, high...), low...)
+			w.setSlot(s.port, w.scratchSpan(start))
 		}
 	}
-	if !said.empty() {
-		if begin, end := accountIn(text); end > begin {
-			w.put(s.user, span{from.from + int32(begin), from.from + int32(end)})
+	if !verdict.empty() {
+		if begin, end := findAccount(text); end > begin {
+			w.setSlot(s.user, span{from.from + int32(begin), from.from + int32(end)})
 		}
 	}
-	w.put(s.from, of[sideFrom])
-	w.put(s.to, of[sideTo])
-	w.put(s.said, said)
-	return !of[sideFrom].empty() || !of[sideTo].empty() || !said.empty()
+	w.setSlot(s.from, bySide[sideFrom])
+	w.setSlot(s.to, bySide[sideTo])
+	w.setSlot(s.verdict, verdict)
+	return !bySide[sideFrom].empty() || !bySide[sideTo].empty() || !verdict.empty()
 }
 
-// inDate tells the end of Erlang's "15-Dec-2026::09:30:05" from an IPv6 address.
-func inDate(text []byte, at int) bool {
-	return at > 0 && text[at-1] == '-' && at+6 < len(text) && digits.fits(text[at:at+4]) && string(text[at+4:at+6]) == "::"
+// isInErlangDate tells the end of Erlang's "15-Dec-2026::09:30:05" from an IPv6 address.
+func isInErlangDate(text []byte, at int) bool {
+	return at > 0 && text[at-1] == '-' && at+6 < len(text) && matchDigits.accepts(text[at:at+4]) && string(text[at+4:at+6]) == "::"
 }
 
 // groupedPort returns the digits of a port that Java has written as a number, "192.0.2.1:51,234 ". The address ends at the comma.
 func groupedPort(text []byte, end int) (high, low []byte) {
 	_, high, _ = bytes.Cut(text[:end], []byte(":"))
 	rest := text[end:]
-	if len(high) > 2 || !digits.fits(high) || len(rest) < 4 || rest[0] != ',' || !digits.fits(rest[1:4]) || len(rest) > 4 && rest[4] != ' ' && rest[4] != '>' {
+	if len(high) > 2 || !matchDigits.accepts(high) || len(rest) < 4 || rest[0] != ',' || !matchDigits.accepts(rest[1:4]) || len(rest) > 4 && rest[4] != ' ' && rest[4] != '>' {
 		return nil, nil
 	}
 	return high, rest[1:4]
@@ -88,21 +88,21 @@ func groupedPort(text []byte, end int) (high, low []byte) {
 
 // verdictAt returns what the phrase at a place means. Words around a success may deny it.
 func verdictAt(text []byte, at int) string {
-	p := verdicts.at(text[at:])
-	if p.means == "locked" {
-		if !accountBefore(text[:at]) {
+	p := verdictPhrases.matchPrefix(text[at:])
+	if p.meaning == "locked" {
+		if !endsWithAccount(text[:at]) {
 			return ""
 		}
-		p.means = "failure"
+		p.meaning = "failure"
 	}
-	if p.means == "failure" && pastLock(viewOf(text), at, p.text) {
+	if p.meaning == "failure" && isUnlockMessage(unsafeString(text), at, p.text) {
 		return ""
 	}
-	if p.means != "success" {
-		return p.means
+	if p.meaning != "success" {
+		return p.meaning
 	}
-	before := strings.TrimRight(viewOf(text[:at]), " ")
-	after := strings.TrimLeft(viewOf(text[at+len(p.text):]), "fuly") // the rest of "successfully"
+	before := strings.TrimRight(unsafeString(text[:at]), " ")
+	after := strings.TrimLeft(unsafeString(text[at+len(p.text):]), "fuly") // the rest of "successfully"
 	for _, no := range [...]string{" not", "n't", " never", " not been", " not be", "未", "未能", "没有", "无法", "不能"} {
 		if strings.HasSuffix(before, no) {
 			return "failure"
@@ -118,17 +118,17 @@ func verdictAt(text []byte, at int) string {
 	if strings.HasSuffix(before, "验证码") || strings.HasSuffix(before, "退出") || strings.HasSuffix(before, "注销") { // a captcha or a logout lets nobody in
 		return ""
 	}
-	return p.means
+	return p.meaning
 }
 
-// lockWithin is how many bytes around a phrase can say whose lock it is, or that it was lifted.
-const lockWithin = 160
+// lockContextBytes is how many bytes around a phrase can say whose lock it is, or that it was lifted.
+const lockContextBytes = 160
 
-// accountBefore tells that a text ends with an account, "账号 li ": files and tables are locked too.
-func accountBefore(text []byte) bool {
-	text = text[max(0, len(text)-lockWithin):]
+// endsWithAccount tells that a text ends with an account, "账号 li ": files and tables are locked too.
+func endsWithAccount(text []byte) bool {
+	text = text[max(0, len(text)-lockContextBytes):]
 	for {
-		begin, end := accountIn(text)
+		begin, end := findAccount(text)
 		if end == begin {
 			return false
 		}
@@ -138,9 +138,9 @@ func accountBefore(text []byte) bool {
 	}
 }
 
-// pastLock tells that a phrase is why an account was locked, in a message that unlocks it. "请联系管理员解锁" unlocks nothing.
-func pastLock(text string, at int, phrase string) bool {
-	before, rest := text[max(0, at-lockWithin):at], text[at:min(len(text), at+lockWithin)]
+// isUnlockMessage tells that a phrase is why an account was locked, in a message that unlocks it. "请联系管理员解锁" unlocks nothing.
+func isUnlockMessage(text string, at int, phrase string) bool {
+	before, rest := text[max(0, at-lockContextBytes):at], text[at:min(len(text), at+lockContextBytes)]
 	if !strings.Contains(phrase, "锁定") && (!strings.HasSuffix(phrase, "错误") || !strings.Contains(rest, "锁定")) {
 		return false
 	}
@@ -158,20 +158,20 @@ func pastLock(text string, at int, phrase string) bool {
 
 // Sides of an address in a sentence.
 const (
-	sideUnsaid = iota
+	sideUnknown = iota
 	sideFrom
 	sideTo
 )
 
-// addressAt returns the length of the address that a text begins with, a port included; 0 when it is none, or a version or a name.
-func addressAt(text []byte) int {
-	if _, n, ok := dotted(text); ok {
+// addressLen returns the length of the address that a text begins with, a port included; 0 when it is none, or a version or a name.
+func addressLen(text []byte) int {
+	if _, n, ok := parseIPv4Prefix(text); ok {
 		end := n
 		if end+1 < len(text) && text[end] == ':' && text[end+1]-'0' < 10 {
 			for end++; end < len(text) && text[end]-'0' < 10; end++ {
 			}
 		}
-		if end == len(text) || !wordByte(text[end]) || text[end] == '.' && (end+1 == len(text) || !wordByte(text[end+1])) {
+		if end == len(text) || !isWordByte(text[end]) || text[end] == '.' && (end+1 == len(text) || !isWordByte(text[end+1])) {
 			return end
 		}
 		return 0
@@ -181,7 +181,7 @@ func addressAt(text []byte) int {
 		n++
 	}
 	n = len(bytes.TrimRight(text[:n], ".:"))
-	if n < 4 || bytes.Count(text[:n], []byte(":")) < 2 || n < len(text) && wordByte(text[n]) && text[n] != '.' {
+	if n < 4 || bytes.Count(text[:n], []byte(":")) < 2 || n < len(text) && isWordByte(text[n]) && text[n] != '.' {
 		return 0
 	}
 	if _, ok := parseAddr(text[:n]); !ok {
@@ -190,12 +190,12 @@ func addressAt(text []byte) int {
 	return n
 }
 
-// wordsBack is how many words before an address can say whose it is.
-const wordsBack = 4
+// lookbehindWords is how many words before an address can say whose it is.
+const lookbehindWords = 4
 
 // sideOf tells by the words before it whether an address is where something came from, or where it went.
 func sideOf(text []byte, at int) int {
-	for range wordsBack {
+	for range lookbehindWords {
 		for at > 0 && text[at-1] < 0x80 && (text[at-1]|0x20 < 'a' || text[at-1]|0x20 > 'z') {
 			if text[at-1] == '>' && at > 1 && (text[at-2] == '-' || text[at-2] == '=') {
 				return sideTo
@@ -209,9 +209,9 @@ func sideOf(text []byte, at int) int {
 		if at == end {
 			break
 		}
-		side := sides.get(text[at:end])
-		for _, s := range sidesInChinese {
-			if strings.HasSuffix(viewOf(text[at:end]), s.word) {
+		side := sideWords.get(text[at:end])
+		for _, s := range chineseSideWords {
+			if strings.HasSuffix(unsafeString(text[at:end]), s.word) {
 				side = s.side
 			}
 		}
@@ -219,12 +219,12 @@ func sideOf(text []byte, at int) int {
 			return side
 		}
 	}
-	return sideUnsaid
+	return sideUnknown
 }
 
-// sides are words before addresses. Behind those of the last number another may say it: "from host", "to the address". Never written.
-var sides = func() *index {
-	x := newIndex(&folded)
+// sideWords are words before addresses. Behind those of the last number another may say it: "from host", "to the address". Never written.
+var sideWords = func() *keyIndex {
+	x := newKeyIndex(&caseFoldMap)
 	for i, words := range []string{
 		"from by client source src attacker offender remote rhost peer caller user clientip srcip sourceip remoteip",
 		"to destination dst target server victim dstip serverip into against listening listen",
@@ -237,49 +237,49 @@ var sides = func() *index {
 	return x
 }()
 
-// sidesInChinese end what stands before an address, for no space divides these words. Never written.
-var sidesInChinese = [...]struct {
+// chineseSideWords end what stands before an address, for no space divides these words. Never written.
+var chineseSideWords = [...]struct {
 	word string
 	side int
 }{{"从", sideFrom}, {"来自", sideFrom}, {"源", sideFrom}, {"客户端", sideFrom}, {"攻击者", sideFrom}, {"到", sideTo}, {"访问", sideTo}, {"向", sideTo}, {"目的", sideTo}, {"目标", sideTo}, {"服务器", sideTo}, {"监听", sideTo}}
 
-// phrases finds which of many phrases a text begins with, whatever the case.
-type phrases struct {
-	heads [1 << 10]uint8 // by four bytes: one more than the place in lists
-	lists [][]phrase
+// phraseTable finds which of many phrases a text begins with, whatever the case.
+type phraseTable struct {
+	buckets [1 << 10]uint8 // by four bytes: one more than the place in lists
+	lists   [][]phrase
 }
 
-type phrase struct{ text, means string }
+type phrase struct{ text, meaning string }
 
-func headOfFolded(b []byte) uint32 {
-	return binary.LittleEndian.Uint32([]byte{folded[b[0]], folded[b[1]], folded[b[2]], folded[b[3]]}) * 2654435761 >> 22
+func hashFoldedPrefix(b []byte) uint32 {
+	return binary.LittleEndian.Uint32([]byte{caseFoldMap[b[0]], caseFoldMap[b[1]], caseFoldMap[b[2]], caseFoldMap[b[3]]}) * 2654435761 >> 22
 }
 
-func (p *phrases) at(text []byte) phrase {
-	h := p.heads[headOfFolded(text)]
+func (p *phraseTable) matchPrefix(text []byte) phrase {
+	h := p.buckets[hashFoldedPrefix(text)]
 	if h == 0 {
 		return phrase{}
 	}
 	for _, s := range p.lists[h-1] {
-		if len(text) >= len(s.text) && sameWords(text[:len(s.text)], s.text) {
+		if len(text) >= len(s.text) && equalNormalized(text[:len(s.text)], s.text) {
 			return s
 		}
 	}
 	return phrase{}
 }
 
-func sameWords(a []byte, b string) bool {
+func equalNormalized(a []byte, b string) bool {
 	for i, c := range a {
-		if folded[c] != folded[b[i]] {
+		if caseFoldMap[c] != caseFoldMap[b[i]] {
 			return false
 		}
 	}
 	return true
 }
 
-// verdicts are how programs say that somebody was let in or not. The first in a text counts. Never written.
-var verdicts = func() *phrases {
-	p := &phrases{}
+// verdictPhrases are how programs say that somebody was let in or not. The first in a text counts. Never written.
+var verdictPhrases = func() *phraseTable {
+	p := &phraseTable{}
 	for _, kind := range []phrase{
 		{"login failed|login fail|login failure|login incorrect|login attempt failed|failed login|failed to log in|failed to login|failed log in|logon failure|logon failed|authentication failed|authentication failure|" +
 			"authentication error|authentication unsuccessful|auth failed|auth failure|auth error|auth fail|failed authentication|failed to authenticate|failed password|failed web|failed ssh|failed smtp|failed imap|failed pop3|failed http|could not authenticate|" +
@@ -294,20 +294,20 @@ var verdicts = func() *phrases {
 		{"access denied|permission denied|access not allowed|not allowed to|connection rejected|connection refused by|relay attempt|relay access denied|has been blocked|was blocked|connection blocked|found in dns blacklist|spam attack detected|request blocked|unauthorized access|拒绝访问|禁止访问|已阻断", "denied"},
 	} {
 		for text := range strings.SplitSeq(kind.text, "|") {
-			h := &p.heads[headOfFolded([]byte(text))]
+			h := &p.buckets[hashFoldedPrefix([]byte(text))]
 			if *h == 0 {
 				p.lists = append(p.lists, nil)
 				*h = uint8(len(p.lists))
 			}
-			p.lists[*h-1] = append(p.lists[*h-1], phrase{text, kind.means})
+			p.lists[*h-1] = append(p.lists[*h-1], phrase{text, kind.meaning})
 		}
 	}
 	return p
 }()
 
-// notAccounts are words that follow "user" in sentences that name nobody. Never written.
-var notAccounts = func() *index {
-	x := newIndex(&folded)
+// accountStopWords are words that follow "user" in sentences that name nobody. Never written.
+var accountStopWords = func() *keyIndex {
+	x := newKeyIndex(&caseFoldMap)
 	for w := range strings.FieldsSeq(`a an the is was are has had have does did not no can cannot could may must will and or of to for from in on at by with as that
 		who which login logon logout logged logging log authentication authenticated authorization auth failed failure error name names id agent password account
 		accounts session sessions request requests data input information info list group groups interface mode space settings profile service already
@@ -317,9 +317,9 @@ var notAccounts = func() *index {
 	return x
 }()
 
-// account drops a value that is an ordinary word of a sentence.
-func account(_ *work, v []byte) []byte {
-	if notAccounts.get(bytes.TrimRight(v, ".,:;")) != 0 {
+// dropStopWord drops a value that is an ordinary word of a sentence.
+func dropStopWord(_ *parseState, v []byte) []byte {
+	if accountStopWords.get(bytes.TrimRight(v, ".,:;")) != 0 {
 		return nil
 	}
 	return v

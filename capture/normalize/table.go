@@ -2,10 +2,10 @@ package normalize
 
 import "strings"
 
-// plain and folded are how two keys are compared: a space in a key is the same as "_", and with folded so is "-", and the case of ASCII letters is
+// caseSensitiveMap and folded are how two keys are compared: a space in a key is the same as "_", and with folded so is "-", and the case of ASCII letters is
 // ignored.
 // Never written.
-var plain, folded = func() (p, f [256]byte) {
+var caseSensitiveMap, caseFoldMap = func() (p, f [256]byte) {
 	for i := range p {
 		c := byte(i)
 		if c == ' ' {
@@ -22,133 +22,135 @@ var plain, folded = func() (p, f [256]byte) {
 	return p, f
 }()
 
-// index finds numbers by short texts, without making a string of what is looked up. Changed only while packs are compiled.
-type index struct {
-	as    *[256]byte
-	cells []cell // a power of two
-	count int
+// keyIndex finds numbers by short texts, without making a string of what is looked up. Changed only while packs are compiled.
+type keyIndex struct {
+	byteMap *[256]byte
+	entries []indexEntry // a power of two
+	count   int
 }
 
-type cell struct {
+type indexEntry struct {
 	key   string
 	value int32 // 0: free
 }
 
-func newIndex(as *[256]byte) *index { return &index{as: as, cells: make([]cell, 16)} }
+func newKeyIndex(byteMap *[256]byte) *keyIndex {
+	return &keyIndex{byteMap: byteMap, entries: make([]indexEntry, 16)}
+}
 
-func (x *index) hash(key []byte) uint32 {
+func (k *keyIndex) hash(key []byte) uint32 {
 	h := uint32(len(key))
 	for _, c := range key {
-		h = h*0x01000193 ^ uint32(x.as[c])
+		h = h*0x01000193 ^ uint32(k.byteMap[c])
 	}
 	return h ^ h>>15
 }
 
 // set gives a key its number, which is above 0.
-func (x *index) set(key string, value int) {
-	if 2*x.count >= len(x.cells) {
-		old := x.cells
-		x.cells, x.count = make([]cell, 2*len(old)), 0
+func (k *keyIndex) set(key string, value int) {
+	if 2*k.count >= len(k.entries) {
+		old := k.entries
+		k.entries, k.count = make([]indexEntry, 2*len(old)), 0
 		for _, c := range old {
 			if c.value != 0 {
-				x.set(c.key, int(c.value))
+				k.set(c.key, int(c.value))
 			}
 		}
 	}
-	for i := x.hash([]byte(key)); ; i++ {
-		c := &x.cells[i&uint32(len(x.cells)-1)]
+	for i := k.hash([]byte(key)); ; i++ {
+		c := &k.entries[i&uint32(len(k.entries)-1)]
 		if c.value == 0 {
-			x.count++
-		} else if !x.same([]byte(key), c.key) {
+			k.count++
+		} else if !k.keysEqual([]byte(key), c.key) {
 			continue
 		}
-		*c = cell{key, int32(value)}
+		*c = indexEntry{key, int32(value)}
 		return
 	}
 }
 
 // get returns the number of a key, 0 when there is none.
-func (x *index) get(key []byte) int {
-	for i := x.hash(key); ; i++ {
-		c := &x.cells[i&uint32(len(x.cells)-1)]
-		if c.value == 0 || x.same(key, c.key) {
+func (k *keyIndex) get(key []byte) int {
+	for i := k.hash(key); ; i++ {
+		c := &k.entries[i&uint32(len(k.entries)-1)]
+		if c.value == 0 || k.keysEqual(key, c.key) {
 			return int(c.value)
 		}
 	}
 }
 
-func (x *index) same(a []byte, b string) bool {
+func (k *keyIndex) keysEqual(a []byte, b string) bool {
 	if len(a) != len(b) {
 		return false
 	}
 	for i, c := range a {
-		if x.as[c] != x.as[b[i]] {
+		if k.byteMap[c] != k.byteMap[b[i]] {
 			return false
 		}
 	}
 	return true
 }
 
-// choice finds a number by a value: exactly, then by patterns with * in their order, then the number of "*". Case is ignored.
-type choice struct {
-	exact *index
-	wild  []wildcard
-	other int
-	none  int // what a missing value gives: the number of "", else that of "*"
+// valueMatcher finds a number by a value: exactly, then by patterns with * in their order, then the number of "*". Case is ignored.
+type valueMatcher struct {
+	exact     *keyIndex
+	wildcards []wildcard
+	fallback  int
+	ifEmpty   int // what a missing value gives: the number of "", else that of "*"
 }
 
 type wildcard struct {
-	begins, holds, ends string
-	value               int
+	prefix, infix, suffix string
+	value                 int
 }
 
-func newChoice() *choice { return &choice{exact: newIndex(&folded)} }
+func newValueMatcher() *valueMatcher { return &valueMatcher{exact: newKeyIndex(&caseFoldMap)} }
 
 // add gives the alternatives of a key ("a|b|c*") their number.
-func (c *choice) add(keys string, value int) {
+func (m *valueMatcher) add(keys string, value int) {
 	for key := range strings.SplitSeq(keys, "|") {
 		key = strings.TrimSpace(key)
 		switch {
 		case key == "*":
-			c.other = value
+			m.fallback = value
 		case key == "":
-			c.none = value
+			m.ifEmpty = value
 		case !strings.Contains(key, "*"):
-			c.exact.set(key, value)
+			m.exact.set(key, value)
 		default:
 			w := wildcard{value: value}
 			parts := strings.Split(strings.ToLower(key), "*")
-			w.begins, w.ends = parts[0], parts[len(parts)-1]
+			w.prefix, w.suffix = parts[0], parts[len(parts)-1]
 			if len(parts) > 2 {
-				w.holds = parts[1]
+				w.infix = parts[1]
 			}
-			c.wild = append(c.wild, w)
+			m.wildcards = append(m.wildcards, w)
 		}
 	}
 }
 
-// of returns the number of a value, 0 when there is none.
-func (c *choice) of(value []byte) int {
+// match returns the number of a value, 0 when there is none.
+func (m *valueMatcher) match(value []byte) int {
 	if len(value) == 0 {
-		if c.none != 0 {
-			return c.none
+		if m.ifEmpty != 0 {
+			return m.ifEmpty
 		}
-		return c.other
+		return m.fallback
 	}
-	if n := c.exact.get(value); n != 0 {
+	if n := m.exact.get(value); n != 0 {
 		return n
 	}
-	for i := range c.wild {
-		w := &c.wild[i]
-		if len(value) >= len(w.begins)+len(w.holds)+len(w.ends) && sameFolded(value[:len(w.begins)], w.begins) &&
-			sameFolded(value[len(value)-len(w.ends):], w.ends) && (w.holds == "" || holds(value[len(w.begins):len(value)-len(w.ends)], w.holds)) {
+	for i := range m.wildcards {
+		w := &m.wildcards[i]
+		if len(value) >= len(w.prefix)+len(w.infix)+len(w.suffix) && equalFold(value[:len(w.prefix)], w.prefix) &&
+			equalFold(value[len(value)-len(w.suffix):], w.suffix) && (w.infix == "" || containsFold(value[len(w.prefix):len(value)-len(w.suffix)], w.infix)) {
 			return w.value
 		}
 	}
-	return c.other
+	return m.fallback
 }
 
-func sameFolded(a []byte, lower string) bool {
+func equalFold(a []byte, lower string) bool {
 	for i, c := range a {
 		if c >= 'A' && c <= 'Z' {
 			c += 'a' - 'A'
@@ -160,9 +162,9 @@ func sameFolded(a []byte, lower string) bool {
 	return true
 }
 
-func holds(text []byte, lower string) bool {
+func containsFold(text []byte, lower string) bool {
 	for i := 0; i+len(lower) <= len(text); i++ {
-		if sameFolded(text[i:i+len(lower)], lower) {
+		if equalFold(text[i:i+len(lower)], lower) {
 			return true
 		}
 	}
@@ -172,12 +174,12 @@ func holds(text []byte, lower string) bool {
 // table gives texts for values.
 type table struct {
 	name   string
-	choice *choice
+	choice *valueMatcher
 	texts  []string // by number
 }
 
-// of returns what the table has for a value; ok tells that it has something.
-func (t *table) of(value []byte) (text string, ok bool) {
-	n := t.choice.of(value)
+// lookup returns what the table has for a value; ok tells that it has something.
+func (t *table) lookup(value []byte) (text string, ok bool) {
+	n := t.choice.match(value)
 	return t.texts[n], n != 0
 }

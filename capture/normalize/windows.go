@@ -11,94 +11,94 @@ import (
 	"fengsui/capture/windows"
 )
 
-// winEvent reads a Windows event in any form in which it is sent, JSON or XML, and fills slots that have the names of its fields. All its fields go
+// winEventStep reads a Windows event in any form in which it is sent, JSON or XML, and fills slots that have the names of its fields. All its fields go
 // into the event under these names: rules ask for them.
-type winEvent struct {
-	from   int
-	keys   *index
-	markup *markup
+type winEventStep struct {
+	from      int
+	keys      *keyIndex
+	xmlParser *xmlStep
 }
 
-func (c *compiler) compileWinEvent(n node) step {
-	s := &winEvent{from: slotMessage, keys: c.keys}
-	c.members(n, map[string]func(node){"from": func(v node) { s.from = c.slot(v, c.text(v)) }})
-	s.markup = &markup{from: s.from, keys: newIndex(&plain), rest: []restOf{{"", "x"}}}
+func (c *compiler) compileWinEvent(n yamlNode) step {
+	s := &winEventStep{from: slotMessage, keys: c.keys}
+	c.dispatchMembers(n, map[string]func(yamlNode){"from": func(v yamlNode) { s.from = c.slot(v, c.text(v)) }})
+	s.xmlParser = &xmlStep{from: s.from, keys: newKeyIndex(&caseSensitiveMap), rest: []passthroughRule{{"", "x"}}}
 	return s
 }
 
-func (s *winEvent) source() int { return s.from }
+func (s *winEventStep) source() int { return s.from }
 
-// memory is what reading Windows events needs beside the rest of work.
-type memory struct {
+// windowsState is what reading Windows events needs beside the rest of work.
+type windowsState struct {
 	parser fastjson.Parser
 	event  event.Event // what was read, until the pack is known to read the line
 	filled bool
 }
 
-func (s *winEvent) run(w *work, from span) bool {
+func (s *winEventStep) run(w *parseState, from span) bool {
 	text := w.text(from)
 	e := &w.windows.event
 	e.Reset("", time.Time{})
-	if i := bytes.IndexAny(text, "{<"); i < 0 || text[i] == '{' && !s.object(w, e, text[i:]) || text[i] == '<' && !s.xml(w, e, from) {
+	if i := bytes.IndexAny(text, "{<"); i < 0 || text[i] == '{' && !s.parseJSON(w, e, text[i:]) || text[i] == '<' && !s.parseXML(w, e, from) {
 		return false
 	}
-	w.slotsOfWindows(s.keys)
+	w.fillWindowsSlots(s.keys)
 	return true
 }
 
-// slotsOfWindows fills the slots that have the names of fields of the Windows event.
-func (w *work) slotsOfWindows(keys *index) {
-	e := &w.windows.event
-	w.windows.filled = true
+// fillWindowsSlots fills the slots that have the names of fields of the Windows event.
+func (ps *parseState) fillWindowsSlots(keys *keyIndex) {
+	e := &ps.windows.event
+	ps.windows.filled = true
 	list := e.Fields()
 	for i := range list {
-		if slot := keys.get(bytesOf(e.NameOf(&list[i]))); slot != 0 {
-			start := len(w.spare)
-			w.spare = e.AppendValue(w.spare, &list[i])
-			w.put(slot, w.made(start))
+		if slot := keys.get(unsafeBytes(e.NameOf(&list[i]))); slot != 0 {
+			start := len(ps.scratch)
+			ps.scratch = e.AppendValue(ps.scratch, &list[i])
+			ps.setSlot(slot, ps.scratchSpan(start))
 		}
 	}
 }
 
-// winText reads the values of a Windows event from its text. Patterns have put the event's id and provider into their slots.
-type winText struct {
+// winTextStep reads the values of a Windows event from its text. Patterns have put the event's id and provider into their slots.
+type winTextStep struct {
 	from, id, provider int
-	keys               *index
+	keys               *keyIndex
 }
 
-func (c *compiler) compileWinText(n node) step {
-	s := &winText{from: slotMessage, id: c.slot(n, "winlog.event_id"), provider: c.slot(n, "winlog.provider_name"), keys: c.keys}
-	c.members(n, map[string]func(node){"from": func(v node) { s.from = c.slot(v, c.text(v)) }})
+func (c *compiler) compileWinText(n yamlNode) step {
+	s := &winTextStep{from: slotMessage, id: c.slot(n, "winlog.event_id"), provider: c.slot(n, "winlog.provider_name"), keys: c.keys}
+	c.dispatchMembers(n, map[string]func(yamlNode){"from": func(v yamlNode) { s.from = c.slot(v, c.text(v)) }})
 	return s
 }
 
-func (s *winText) source() int { return s.from }
+func (s *winTextStep) source() int { return s.from }
 
-func (s *winText) run(w *work, from span) bool {
+func (s *winTextStep) run(w *parseState, from span) bool {
 	e := &w.windows.event
 	e.Reset("", time.Time{})
-	id, _, _ := number(trim(w.text(w.slots[s.id])))
+	id, _, _ := parseIntPrefix(trim(w.text(w.slots[s.id])))
 	e.Uint(event.WinlogEventID, uint64(id))
-	windows.Text(e, uint64(id), viewOf(w.text(w.slots[s.provider])), viewOf(w.text(from)))
+	windows.Text(e, uint64(id), unsafeString(w.text(w.slots[s.provider])), unsafeString(w.text(from)))
 	windows.Complete(e)
 	e.Remove(event.WinlogEventID) // the pack writes it
-	w.slotsOfWindows(s.keys)
+	w.fillWindowsSlots(s.keys)
 	return true
 }
 
-func (s *winEvent) object(w *work, e *event.Event, text []byte) bool {
+func (s *winEventStep) parseJSON(w *parseState, e *event.Event, text []byte) bool {
 	v, err := w.windows.parser.ParseBytes(text)
 	return err == nil && windows.Object(e, v)
 }
 
-// xml gives the parts of <Event> by their path.
-func (s *winEvent) xml(w *work, e *event.Event, from span) bool {
-	before := len(w.others)
-	if !s.markup.run(w, from) {
+// parseXML gives the parts of <Event> by their path.
+func (s *winEventStep) parseXML(w *parseState, e *event.Event, from span) bool {
+	before := len(w.extras)
+	if !s.xmlParser.run(w, from) {
 		return false
 	}
 	found := false
-	for _, o := range w.others[before:] {
+	for _, o := range w.extras[before:] {
 		path, value := string(w.text(o.name)), string(w.text(o.value))
 		if part, ok := strings.CutPrefix(path, "System."); ok {
 			found = found || part == "EventID"
@@ -107,14 +107,14 @@ func (s *winEvent) xml(w *work, e *event.Event, from span) bool {
 			windows.Data(e, path[strings.LastIndexByte(path, '.')+1:], value)
 		}
 	}
-	w.others = w.others[:before]
+	w.extras = w.extras[:before]
 	windows.Complete(e)
 	return found
 }
 
-// adopt adds what was read of a Windows event.
-func (w *work) adopt() {
-	from, e := &w.windows.event, w.event
+// copyWindowsFields adds what was read of a Windows event.
+func (ps *parseState) copyWindowsFields() {
+	from, e := &ps.windows.event, ps.event
 	from.Disown()
 	if from.Time != 0 {
 		e.Time = from.Time

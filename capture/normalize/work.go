@@ -23,80 +23,80 @@ const (
 	slotBefore // what stands between the header and the marker
 	slotCase   // the name of the pattern that fitted
 	slotID     // of the message, by RFC 5424
-	slotsOwn
+	firstPackSlot
 )
 
 // slotsMax is how many slots a pack has at most.
 const slotsMax = 256
 
-// work is what one goroutine needs to read a line.
-type work struct {
-	line   []byte
-	spare  []byte // text that does not stand in the line as it is: decoded, joined, in small letters
-	path   []byte // of the member that is being read
-	slots  [slotsMax]span
-	others []other
-	done   [targetsMax / 64]uint64 // what has been written
-	taken  [slotsMax / 64]uint64   // slots of which a field has the very text
-	turned bool                    // the last value that was written is not the text of its slot
-	left   int                     // pairs that were kept because no field took them
+// parseState is what one goroutine needs to read a line.
+type parseState struct {
+	line        []byte
+	scratch     []byte // text that does not stand in the line as it is: decoded, joined, in small letters
+	path        []byte // of the member that is being read
+	slots       [slotsMax]span
+	extras      []extraMember
+	written     [targetsMax / 64]uint64 // what has been written
+	consumed    [slotsMax / 64]uint64   // slots of which a field has the very text
+	transformed bool                    // the last value that was written is not the text of its slot
+	leftovers   int                     // pairs that were kept because no field took them
 
-	event  *event.Event
-	header *logs.Header
-	peeled logs.Header // of the device, first in the message of a relay
-	inner  logs.Header // of the device, behind that of a relay
-	hosted logs.Header // with the doubtful word as its host, for the pack of a device
-	hints  Hints
-	fate   Fate
+	event          *event.Event
+	header         *logs.Header
+	deviceHeader   logs.Header // of the device, first in the message of a relay
+	relayedHeader  logs.Header // of the device, behind that of a relay
+	headerWithHost logs.Header // with the doubtful word as its host, for the pack of a device
+	hints          Hints
+	fate           Fate
 
-	windows memory
-	assumed *time.Location // the zone of the event's time, where the line named none
+	windows     windowsState
+	assumedZone *time.Location // the zone of the event's time, where the line named none
 
 	listener *Explanation // nil but in an explanation
 }
 
-// other is a member that is kept under its own name.
-type other struct {
-	rest        *restOf
+// extraMember is a member that is kept under its own name.
+type extraMember struct {
+	rest        *passthroughRule
 	slot        int
-	left        bool // kept only if no field took it as it is
+	isLeftover  bool // kept only if no field took it as it is
 	name, value span
 }
 
-// othersMax is how many members without a slot an event takes.
-const othersMax = 512
+// extrasMax is how many members without a slot an event takes.
+const extrasMax = 512
 
-func (w *work) text(s span) []byte {
-	if n := int32(len(w.line)); s.from >= n {
-		return w.spare[s.from-n : s.to-n]
+func (ps *parseState) text(s span) []byte {
+	if n := int32(len(ps.line)); s.from >= n {
+		return ps.scratch[s.from-n : s.to-n]
 	}
-	return w.line[s.from:s.to]
+	return ps.line[s.from:s.to]
 }
 
-// made returns the span of what was added to the spare text since start.
-func (w *work) made(start int) span {
-	n := int32(len(w.line))
-	return span{n + int32(start), n + int32(len(w.spare))}
+// scratchSpan returns the span of what was added to the spare text since start.
+func (ps *parseState) scratchSpan(start int) span {
+	n := int32(len(ps.line))
+	return span{n + int32(start), n + int32(len(ps.scratch))}
 }
 
-// put fills a slot. The first value stays.
-func (w *work) put(slot int, v span) {
-	if w.slots[slot].empty() {
-		w.slots[slot] = v
+// setSlot fills a slot. The first value stays.
+func (ps *parseState) setSlot(slot int, v span) {
+	if ps.slots[slot].empty() {
+		ps.slots[slot] = v
 	}
 }
 
-// unasked is told of members that have no slot, or whose rest is kept.
-func (w *work) unasked(rest *restOf, name []byte, v span) {
-	if rest == nil && w.listener == nil || v.empty() || len(w.others) >= othersMax {
+// addExtra is told of members that have no slot, or whose rest is kept.
+func (ps *parseState) addExtra(rest *passthroughRule, name []byte, v span) {
+	if rest == nil && ps.listener == nil || v.empty() || len(ps.extras) >= extrasMax {
 		return
 	}
-	start := len(w.spare)
-	w.spare = append(w.spare, name...)
-	w.others = append(w.others, other{rest: rest, name: w.made(start), value: v})
+	start := len(ps.scratch)
+	ps.scratch = append(ps.scratch, name...)
+	ps.extras = append(ps.extras, extraMember{rest: rest, name: ps.scratchSpan(start), value: v})
 }
 
-// viewOf and bytesOf read bytes as text and text as bytes without copying them. What bytesOf returns is never written.
-func viewOf(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
+// unsafeString and unsafeBytes read bytes as text and text as bytes without copying them. What unsafeBytes returns is never written.
+func unsafeString(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
-func bytesOf(s string) []byte { return unsafe.Slice(unsafe.StringData(s), len(s)) }
+func unsafeBytes(s string) []byte { return unsafe.Slice(unsafe.StringData(s), len(s)) }

@@ -6,42 +6,42 @@ import (
 	"unicode/utf8"
 )
 
-// markup reads XML into slots that are named by path, without the outermost element: <Event><System><EventID>1 is System.EventID. An attribute is
+// xmlStep reads XML into slots that are named by path, without the outermost element: <Event><System><EventID>1 is System.EventID. An attribute is
 // a member of its element; an element with a Name, as Windows writes <Data Name="Image">, is called by that. Namespaces, comments and
 // declarations are passed, and a document that was cut gives what it had.
-type markup struct {
+type xmlStep struct {
 	from int
-	keys *index
-	rest []restOf
+	keys *keyIndex
+	rest []passthroughRule
 }
 
-func (c *compiler) compileMarkup(n node) step {
-	m := &markup{from: slotMessage, keys: c.keys}
-	c.members(n, map[string]func(node){
-		"from": func(v node) { m.from = c.slot(v, c.text(v)) },
-		"rest": func(v node) { m.rest = c.rests(v) },
+func (c *compiler) compileXML(n yamlNode) step {
+	m := &xmlStep{from: slotMessage, keys: c.keys}
+	c.dispatchMembers(n, map[string]func(yamlNode){
+		"from": func(v yamlNode) { m.from = c.slot(v, c.text(v)) },
+		"rest": func(v yamlNode) { m.rest = c.compilePassthroughRules(v) },
 	})
 	return m
 }
 
-func (m *markup) source() int { return m.from }
+func (x *xmlStep) source() int { return x.from }
 
-func (m *markup) run(w *work, from span) bool {
+func (x *xmlStep) run(w *parseState, from span) bool {
 	s := xmlScan{w: w, text: w.text(from), base: from.from}
-	s.leaves = jsonScan{object: &object{keys: m.keys, rest: m.rest}, w: w}
+	s.leaves = jsonScan{jsonStep: &jsonStep{keys: x.keys, rest: x.rest}, w: w}
 	w.path = w.path[:0]
 	s.read()
 	return s.leaves.found > 0
 }
 
 type xmlScan struct {
-	leaves jsonScan
-	w      *work
-	text   []byte
-	base   int32
-	at     int
-	marks  [depthMax + 1]int // where the path of each open element begins
-	depth  int
+	leaves     jsonScan
+	w          *parseState
+	text       []byte
+	base       int32
+	at         int
+	pathStarts [depthMax + 1]int // where the path of each open element begins
+	depth      int
 }
 
 func (s *xmlScan) read() {
@@ -54,22 +54,22 @@ func (s *xmlScan) read() {
 		s.at += i + 1
 		switch s.text[s.at] {
 		case '?', '!':
-			s.past('>')
+			s.skipPast('>')
 		case '/':
 			if s.depth == 0 {
 				return
 			}
 			if from >= 0 && s.depth <= depthMax {
-				s.leaf(from, s.at-1)
+				s.storeLeaf(from, s.at-1)
 			}
 			from = -1
-			s.past('>')
+			s.skipPast('>')
 			if s.depth <= depthMax {
-				s.w.path = s.w.path[:s.marks[s.depth]]
+				s.w.path = s.w.path[:s.pathStarts[s.depth]]
 			}
 			s.depth--
 		default:
-			if s.open() {
+			if s.parseStartTag() {
 				from = s.at
 			} else {
 				from = -1
@@ -78,7 +78,7 @@ func (s *xmlScan) read() {
 	}
 }
 
-func (s *xmlScan) past(c byte) {
+func (s *xmlScan) skipPast(c byte) {
 	if i := bytes.IndexByte(s.text[s.at:], c); i >= 0 {
 		s.at += i + 1
 	} else {
@@ -86,42 +86,42 @@ func (s *xmlScan) past(c byte) {
 	}
 }
 
-// open reads a tag behind its <, and tells whether the element has content.
-func (s *xmlScan) open() bool {
-	name := s.name()
+// parseStartTag reads a tag behind its <, and tells whether the element has content.
+func (s *xmlScan) parseStartTag() bool {
+	name := s.parseName()
 	s.depth++
 	if s.depth > depthMax {
 		i := bytes.IndexByte(s.text[s.at:], '>')
-		s.past('>')
+		s.skipPast('>')
 		if i > 0 && s.text[s.at-2] == '/' {
 			s.depth--
 		}
 		return false
 	}
-	s.marks[s.depth] = len(s.w.path)
+	s.pathStarts[s.depth] = len(s.w.path)
 	if s.depth > 1 {
-		s.member(name)
+		s.pushPath(name)
 	}
 	for s.at < len(s.text) {
 		switch c := s.text[s.at]; {
 		case c <= ' ':
 			s.at++
 		case c == '/':
-			s.past('>')
-			s.w.path = s.w.path[:s.marks[s.depth]]
+			s.skipPast('>')
+			s.w.path = s.w.path[:s.pathStarts[s.depth]]
 			s.depth--
 			return false
 		case c == '>':
 			s.at++
 			return true
 		default:
-			s.attribute()
+			s.parseAttribute()
 		}
 	}
 	return false
 }
 
-func (s *xmlScan) name() []byte {
+func (s *xmlScan) parseName() []byte {
 	from := s.at
 	for s.at < len(s.text) && s.text[s.at] > ' ' && bytes.IndexByte([]byte("=/>"), s.text[s.at]) < 0 {
 		s.at++
@@ -130,15 +130,15 @@ func (s *xmlScan) name() []byte {
 	return name[bytes.IndexByte(name, ':')+1:]
 }
 
-func (s *xmlScan) member(name []byte) {
+func (s *xmlScan) pushPath(name []byte) {
 	if len(s.w.path) > 0 {
 		s.w.path = append(s.w.path, '.')
 	}
 	s.w.path = append(s.w.path, name...)
 }
 
-func (s *xmlScan) attribute() {
-	name := s.name()
+func (s *xmlScan) parseAttribute() {
+	name := s.parseName()
 	for s.at < len(s.text) && (s.text[s.at] == '=' || s.text[s.at] <= ' ') {
 		s.at++
 	}
@@ -146,61 +146,61 @@ func (s *xmlScan) attribute() {
 		s.at = min(s.at+1, len(s.text))
 		return
 	}
-	sign := s.text[s.at]
+	quote := s.text[s.at]
 	s.at++
 	from := s.at
-	s.past(sign)
+	s.skipPast(quote)
 	to := max(from, s.at-1)
 	before := len(s.w.path)
 	switch {
-	case s.depth > 2 && string(name) == "Name" && string(s.w.path[s.marks[s.depth]:]) == ".Data":
-		s.w.path = append(s.w.path[:s.marks[s.depth]+1], s.text[from:to]...)
+	case s.depth > 2 && string(name) == "Name" && string(s.w.path[s.pathStarts[s.depth]:]) == ".Data":
+		s.w.path = append(s.w.path[:s.pathStarts[s.depth]+1], s.text[from:to]...)
 	case s.depth > 1:
-		s.member(name)
-		s.leaf(from, to)
+		s.pushPath(name)
+		s.storeLeaf(from, to)
 		s.w.path = s.w.path[:before]
 	}
 }
 
-// leaf gives a piece of the text to its slot, with its entities decoded.
-func (s *xmlScan) leaf(from, to int) {
+// storeLeaf gives a piece of the text to its slot, with its entities decoded.
+func (s *xmlScan) storeLeaf(from, to int) {
 	text := s.text[from:to]
 	v := span{s.base + int32(from), s.base + int32(to)}
 	if bytes.IndexByte(text, '&') >= 0 {
-		start := len(s.w.spare)
-		s.entities(text)
-		v = s.w.made(start)
+		start := len(s.w.scratch)
+		s.decodeEntities(text)
+		v = s.w.scratchSpan(start)
 	}
 	if len(bytes.TrimSpace(text)) > 0 {
-		s.leaves.leaf(v)
+		s.leaves.storeLeaf(v)
 	}
 }
 
-func (s *xmlScan) entities(text []byte) {
+func (s *xmlScan) decodeEntities(text []byte) {
 	for len(text) > 0 {
 		i := bytes.IndexByte(text, '&')
 		if i < 0 {
 			break
 		}
-		s.w.spare = append(s.w.spare, text[:i]...)
+		s.w.scratch = append(s.w.scratch, text[:i]...)
 		text = text[i:]
 		end := bytes.IndexByte(text[:min(len(text), 12)], ';')
 		if end < 0 {
-			s.w.spare = append(s.w.spare, '&')
+			s.w.scratch = append(s.w.scratch, '&')
 			text = text[1:]
 			continue
 		}
 		switch name := string(text[1:end]); name {
 		case "lt":
-			s.w.spare = append(s.w.spare, '<')
+			s.w.scratch = append(s.w.scratch, '<')
 		case "gt":
-			s.w.spare = append(s.w.spare, '>')
+			s.w.scratch = append(s.w.scratch, '>')
 		case "amp":
-			s.w.spare = append(s.w.spare, '&')
+			s.w.scratch = append(s.w.scratch, '&')
 		case "quot":
-			s.w.spare = append(s.w.spare, '"')
+			s.w.scratch = append(s.w.scratch, '"')
 		case "apos":
-			s.w.spare = append(s.w.spare, '\'')
+			s.w.scratch = append(s.w.scratch, '\'')
 		default:
 			n, err := uint64(0), strconv.ErrSyntax
 			if len(name) > 2 && name[0] == '#' && name[1]|0x20 == 'x' {
@@ -209,12 +209,12 @@ func (s *xmlScan) entities(text []byte) {
 				n, err = strconv.ParseUint(name[1:], 10, 21)
 			}
 			if err != nil {
-				s.w.spare = append(s.w.spare, text[:end+1]...)
+				s.w.scratch = append(s.w.scratch, text[:end+1]...)
 			} else {
-				s.w.spare = utf8.AppendRune(s.w.spare, rune(n))
+				s.w.scratch = utf8.AppendRune(s.w.scratch, rune(n))
 			}
 		}
 		text = text[end+1:]
 	}
-	s.w.spare = append(s.w.spare, text...)
+	s.w.scratch = append(s.w.scratch, text...)
 }

@@ -10,29 +10,29 @@ import (
 	"fengsui/capture/yamltext"
 )
 
-// node is a piece of a pack's text that knows where it stands.
-type node struct {
+// yamlNode is a piece of a pack's text that knows where it stands.
+type yamlNode struct {
 	ast.Node
 	file string
 }
 
-// pair is a member of a mapping.
-type pair struct {
-	key   string
-	at    node // of the key
-	value node
+// yamlMember is a member of a mapping.
+type yamlMember struct {
+	key     string
+	keyNode yamlNode // of the key
+	value   yamlNode
 }
 
 // parse reads the text of packs: a YAML document each.
-func parse(file string, text []byte) ([]node, error) {
+func parse(file string, text []byte) ([]yamlNode, error) {
 	f, err := yamltext.Parse(text)
 	if err != nil {
 		return nil, fmt.Errorf("%s:%w", file, err)
 	}
-	var list []node
+	var list []yamlNode
 	for _, d := range f.Docs {
 		if d.Body != nil {
-			list = append(list, node{d.Body, file})
+			list = append(list, yamlNode{d.Body, file})
 		}
 	}
 	if list == nil {
@@ -41,14 +41,14 @@ func parse(file string, text []byte) ([]node, error) {
 	return list, nil
 }
 
-// wrong is an error at the node's place.
-func (n node) wrong(format string, args ...any) error {
+// errorf is an error at the node's place.
+func (n yamlNode) errorf(format string, args ...any) error {
 	at := n.GetToken().Position
 	return fmt.Errorf("%s:%d:%d: %w", n.file, at.Line, at.Column, fmt.Errorf(format, args...))
 }
 
-// mapping tells that the node is one.
-func (n node) mapping() bool {
+// isMapping tells that the node is one.
+func (n yamlNode) isMapping() bool {
 	switch n.Node.(type) {
 	case *ast.MappingNode, *ast.MappingValueNode:
 		return true
@@ -57,7 +57,7 @@ func (n node) mapping() bool {
 }
 
 // members returns the pairs of a mapping in their order.
-func (n node) members() ([]pair, error) {
+func (n yamlNode) members() ([]yamlMember, error) {
 	var values []*ast.MappingValueNode
 	switch m := n.Node.(type) {
 	case *ast.MappingNode:
@@ -67,32 +67,32 @@ func (n node) members() ([]pair, error) {
 	case *ast.NullNode:
 		return nil, nil
 	default:
-		return nil, n.wrong("expected a mapping, found %s", strings.ToLower(n.Type().String()))
+		return nil, n.errorf("expected a mapping, found %s", strings.ToLower(n.Type().String()))
 	}
-	list := make([]pair, 0, len(values))
+	list := make([]yamlMember, 0, len(values))
 	for _, v := range values {
-		list = append(list, pair{v.Key.GetToken().Value, node{v.Key, n.file}, node{v.Value, n.file}})
+		list = append(list, yamlMember{v.Key.GetToken().Value, yamlNode{v.Key, n.file}, yamlNode{v.Value, n.file}})
 	}
 	return list, nil
 }
 
 // items returns the values of a list; a single value is a list of one.
-func (n node) items() []node {
+func (n yamlNode) items() []yamlNode {
 	switch s := n.Node.(type) {
 	case *ast.SequenceNode:
-		list := make([]node, 0, len(s.Values))
+		list := make([]yamlNode, 0, len(s.Values))
 		for _, v := range s.Values {
-			list = append(list, node{v, n.file})
+			list = append(list, yamlNode{v, n.file})
 		}
 		return list
 	case *ast.NullNode:
 		return nil
 	}
-	return []node{n}
+	return []yamlNode{n}
 }
 
 // text returns a plain value as it was written.
-func (n node) text() (string, error) {
+func (n yamlNode) text() (string, error) {
 	switch s := n.Node.(type) {
 	case *ast.StringNode:
 		return s.Value, nil
@@ -101,19 +101,19 @@ func (n node) text() (string, error) {
 	case *ast.NullNode:
 		return "", nil
 	case *ast.MappingNode, *ast.MappingValueNode, *ast.SequenceNode:
-		return "", n.wrong("expected a text, found %s", strings.ToLower(n.Type().String()))
+		return "", n.errorf("expected a text, found %s", strings.ToLower(n.Type().String()))
 	}
 	return n.GetToken().Value, nil
 }
 
-// is tells that the node is a certain text.
-func (n node) is(text string) bool {
+// isText tells that the node is a certain text.
+func (n yamlNode) isText(text string) bool {
 	s, err := n.text()
 	return err == nil && s == text
 }
 
 // texts returns a list of plain values.
-func (n node) texts() ([]string, error) {
+func (n yamlNode) texts() ([]string, error) {
 	var list []string
 	var errs []error
 	for _, i := range n.items() {
