@@ -2,16 +2,18 @@ package normalize
 
 import "strings"
 
-// accountMax is the longest name that is looked for in a sentence.
+// accountMax is the maximum length in bytes of an account name in free text.
 const accountMax = 64
 
-// accountLabels stand before the name of an account; of two that begin alike the longer is first. Never written.
+// accountLabels are words that precede an account name. A label must come before any label that is its prefix.
+// Read-only.
 var accountLabels = [...]string{"用户名", "用户", "账号", "帐号", "账户", "帐户", "管理员", "username", "Username", "user", "User", "principal"}
 
-// accountQuotes may stand around it. Never written.
+// accountQuotes are the quote pairs that may surround an account name. Read-only.
 var accountQuotes = [...][2]string{{"'", "'"}, {`"`, `"`}, {"`", "'"}, {"[", "]"}, {"(", ")"}, {"【", "】"}, {"“", "”"}, {"（", "）"}, {"「", "」"}}
 
-// findAccount finds the first name behind a label: "user (li)", "用户li登录失败", "账号：张三，".
+// findAccount returns the position of the first account name that follows a label, as in "user (li)", "用户li登录失败" or
+// "账号：张三，".
 func findAccount(b []byte) (begin, end int) {
 	text := unsafeString(b)
 	for i := range len(text) {
@@ -30,8 +32,9 @@ func findAccount(b []byte) (begin, end int) {
 	return 0, 0
 }
 
-// parseAccountAfterLabel reads the name behind a label, and tells how much text is left where it begins. bare allows one without quotes, which in English
-// could be any word.
+// parseAccountAfterLabel parses the account name in text, which follows a label. remaining is the number of bytes from
+// the start of the name to the end of text. allowUnquoted accepts a name without quotes, which in English could be any
+// word.
 func parseAccountAfterLabel(text string, allowUnquoted bool) (name string, remaining int) {
 	rest := strings.TrimLeft(text, " :：=")
 	declared := strings.ContainsAny(text[:len(text)-len(rest)], ":：=")
@@ -45,7 +48,7 @@ func parseAccountAfterLabel(text string, allowUnquoted bool) (name string, remai
 		}
 	}
 	n := strings.IndexFunc(rest, func(c rune) bool {
-		if c >= 0x80 { // a Chinese name needs a sign at either end
+		if c >= 0x80 { // a Chinese name needs a delimiter on both sides
 			return !declared || rest[0] < 0x80 || c < '一' || c > '鿿'
 		}
 		return !isWordByte(byte(c)) && !strings.ContainsRune(`.-_@\$`, c)

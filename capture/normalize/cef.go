@@ -7,10 +7,11 @@ import (
 	"unicode/utf8"
 )
 
-// cefStep reads CEF or LEEF: a header of values between bars, then pairs. Both have backslash escapes.
+// cefStep parses CEF or LEEF: a header of values separated by "|", followed by key=value pairs. Both parts use
+// backslash escapes.
 type cefStep struct {
 	leef   bool
-	header []int // slots, behind the format's version
+	header []int // slots of the header values after the format version
 	keys   *keyIndex
 	rest   passthroughRule
 }
@@ -64,8 +65,9 @@ func (s *cefStep) run(w *parseState, from span) bool {
 	return true
 }
 
-// leefDelimiter reads the delimiter that LEEF 2.0 names before its pairs, and the length of that field. Where none is named it is a tab, or what senders
-// and relays put in its place.
+// leefDelimiter parses the delimiter field that precedes the pairs in LEEF 2.0, and returns the delimiter and the
+// field's length. If no delimiter is declared, it is a tab or one of the substitutes that senders and relays use for a
+// tab.
 func leefDelimiter(w *parseState, text []byte, named bool) (delim []byte, size int) {
 	if named {
 		if bytes.HasPrefix(text, []byte("||")) || bytes.HasPrefix(text, []byte(`\||`)) {
@@ -98,7 +100,7 @@ func leefDelimiter(w *parseState, text []byte, named bool) (delim []byte, size i
 	return unsafeBytes(" "), size
 }
 
-// keyLength returns the length of the key that text begins with, 0 unless "=" follows it.
+// keyLength returns the length of the key at the start of text, or 0 if no "=" follows it.
 func keyLength(text []byte) int {
 	for i, c := range text[:min(len(text), keyMax)] {
 		if c == '=' {
@@ -111,7 +113,7 @@ func keyLength(text []byte) int {
 	return 0
 }
 
-// parsePairs reads the pairs. A value ends at a delimiter that is not escaped and that a key follows.
+// parsePairs parses the key=value pairs. A value ends at an unescaped delimiter that is followed by a key.
 func (s *cefStep) parsePairs(w *parseState, from span, delim []byte, escapes string) {
 	text := w.text(from)
 	var name []byte
@@ -155,8 +157,8 @@ func (s *cefStep) parsePairs(w *parseState, from span, delim []byte, escapes str
 	flush(max(value, len(bytes.TrimSuffix(text, delim))))
 }
 
-// unescapeCEF undoes the escapes of a piece of the line. A backslash before any other character shows that the sender does not escape backslashes,
-// as in C:\temp\new: then only those before "=" and "|" go.
+// unescapeCEF removes the backslash escapes from v. A backslash before a character that is not in escapes shows that
+// the sender does not escape backslashes, as in C:\temp\new. In that case only those before "=" and "|" are removed.
 func (ps *parseState) unescapeCEF(v span, escapes string, delimiter []byte) span {
 	text := ps.text(v)
 	if bytes.IndexByte(text, '\\') < 0 {
@@ -169,7 +171,7 @@ func (ps *parseState) unescapeCEF(v span, escapes string, delimiter []byte) span
 		if text[i] == '\\' {
 			if i++; !escaped(i) {
 				escapes = "=|"
-				if bytes.Contains(text[1:], []byte(`\\`)) { // doubled within the value: it does, and escapes more than it should
+				if bytes.Contains(text[1:], []byte(`\\`)) { // the sender does escape backslashes, and other characters needlessly
 					escapes = `=|\`
 				}
 				break

@@ -2,7 +2,7 @@ package normalize
 
 import "bytes"
 
-// csvStep reads values by their position: CSV with quotes, or fields between any other sign.
+// csvStep parses values by position: CSV with quotes, or fields with any other separator.
 type csvStep struct {
 	from       int
 	separator  string
@@ -58,7 +58,8 @@ func (s *csvStep) run(w *parseState, from span) bool {
 	return n > 0
 }
 
-// parseValue reads one value and tells where the next begins. In quotes the sign between values is text, and two quotes are one.
+// parseValue parses one value and returns the offset of the next. Inside quotes, the separator is literal and a doubled
+// quote is one quote.
 func (s *csvStep) parseValue(w *parseState, text []byte, at int, base int32) (span, int) {
 	if s.quote == 0 || at == len(text) || text[at] != s.quote {
 		i := bytes.Index(text[at:], unsafeBytes(s.separator))

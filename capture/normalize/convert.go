@@ -13,7 +13,7 @@ import (
 	"fengsui/capture/logs"
 )
 
-// valueKind is how a value is read.
+// valueKind is the type as which a value is parsed.
 type valueKind uint8
 
 const (
@@ -32,17 +32,17 @@ const (
 	asCVE
 	asHash
 	asList
-	asName   // a text that is no address
-	asDomain // a name without the port or the dot behind it
+	asName   // text that is not an IP address
+	asDomain // a host name; a port or trailing dot is removed
 )
 
-// valueKinds are the types that a pack can name. Without one, the dictionary's type of the field is taken. Never written.
+// valueKinds are the types that a pack can specify. The default is the field's type in the event dictionary. Read-only.
 var valueKinds = map[string]valueKind{
 	"text": asText, "int": asInt, "float": asFloat, "bool": asBool, "time": asTime, "utc": asUTC, "ip": asIP, "mac": asMAC, "port": asPort,
 	"bytes": asBytes, "duration": asDuration, "cve": asCVE, "list": asList, "name": asName,
 }
 
-// defaultKind returns the kind of a field that a pack does not say.
+// defaultKind returns the kind of a field for which the pack specifies none.
 func defaultKind(name string, t event.Type) valueKind {
 	switch {
 	case name == "@timestamp":
@@ -62,7 +62,7 @@ func defaultKind(name string, t event.Type) valueKind {
 	}[t]
 }
 
-// writeTyped writes a value under a name if it is of the kind.
+// writeTyped parses v as m.as and writes it to the named field. It reports whether v was valid.
 func (m *fieldMapping) writeTyped(w *parseState, name event.Name, v []byte) bool {
 	e := w.event
 	if m.list && m.as != asCVE {
@@ -166,7 +166,7 @@ func trimDomain(v []byte) []byte {
 	return v
 }
 
-// parsePort reads a port, alone or behind an address: 192.0.2.1:80(ge0/1), 192.0.2.1/80, 192.0.2.1(80).
+// parsePort parses a port, alone or after an address: 192.0.2.1:80(ge0/1), 192.0.2.1/80, 192.0.2.1(80).
 func parsePort(v []byte) (uint64, bool) {
 	i := bytes.LastIndexByte(v, ':') + 1
 	isIPv6 := i > 0 && bytes.IndexByte(v[:i-1], ':') >= 0 && bytes.IndexByte(v, '.') < 0 && bytes.IndexByte(v, ']') < 0
@@ -177,7 +177,8 @@ func parsePort(v []byte) (uint64, bool) {
 	return uint64(n), ok && n > 0 && n <= 65535 && (len(rest) == 0 || rest[0] != '.' && rest[0] != ':')
 }
 
-// parseTime reads a point in time by the layout, or as any device writes it. zoned tells that the text names its zone.
+// parseTime parses a timestamp with m.layout or, without a layout, in any known device format. zoned reports whether
+// the text includes a time zone.
 func (m *fieldMapping) parseTime(w *parseState, v []byte) (at time.Time, zoned, ok bool) {
 	zone := w.hints.zone()
 	if m.as == asUTC {
@@ -194,7 +195,7 @@ func (m *fieldMapping) parseTime(w *parseState, v []byte) (at time.Time, zoned, 
 	return at, zoned, n > 0
 }
 
-// trim takes spaces from both ends.
+// trim removes spaces and control characters from both ends.
 func trim(v []byte) []byte {
 	for len(v) > 0 && v[0] <= ' ' {
 		v = v[1:]
@@ -205,7 +206,7 @@ func trim(v []byte) []byte {
 	return v
 }
 
-// isPlaceholder tells that a value is one of the words for none.
+// isPlaceholder reports whether v means "no value", such as "-" or "null". v must not be empty.
 func isPlaceholder(v []byte) bool {
 	if len(v) > 9 {
 		return false
@@ -231,7 +232,7 @@ func isPlaceholder(v []byte) bool {
 	return false
 }
 
-// parseIntPrefix reads the number a value begins with: decimal, or hexadecimal with 0x.
+// parseIntPrefix parses the integer at the start of v: decimal, or hexadecimal with 0x.
 func parseIntPrefix(v []byte) (n int64, rest []byte, ok bool) {
 	if len(v) > 2 && v[0] == '0' && v[1]|0x20 == 'x' {
 		u, err := strconv.ParseUint(unsafeString(v[2:]), 16, 63)
@@ -254,7 +255,7 @@ func parseIntPrefix(v []byte) (n int64, rest []byte, ok bool) {
 	return n, v[i:], i > from
 }
 
-// decimalPrefix returns the decimal number a value begins with.
+// decimalPrefix returns the decimal number at the start of v.
 func decimalPrefix(v []byte) []byte {
 	for i, c := range v {
 		if c-'0' > 9 && c != '.' && c != '-' {
@@ -264,7 +265,7 @@ func decimalPrefix(v []byte) []byte {
 	return v
 }
 
-// byteMultiplier reads the unit of a number of bytes.
+// byteMultiplier returns the number of bytes in a size unit such as "KB".
 func byteMultiplier(unit []byte) int64 {
 	if unit = trim(unit); len(unit) == 0 {
 		return 1
@@ -280,8 +281,8 @@ func byteMultiplier(unit []byte) int64 {
 	return 1
 }
 
-// parseAddr reads an address as devices write it: with a port, an interface or a length behind it, in brackets, mapped into version 6, and as
-// DPtech does, 4-0a010164.
+// parseAddr parses an IP address in the forms that devices use: followed by a port, interface or prefix length, in
+// brackets, IPv4-mapped, or as DPtech's 4-0a010164.
 func parseAddr(v []byte) (netip.Addr, bool) {
 	if n, used, ok := parseIPv4Prefix(v); ok && (used == len(v) || !isWordByte(v[used])) {
 		var b [4]byte
@@ -309,7 +310,7 @@ func parseAddr(v []byte) (netip.Addr, bool) {
 		return parseAddr(ipv4) // a port may follow
 	}
 	if ipv4, ok := bytes.CutPrefix(v[:end], []byte("::")); ok && bytes.Count(ipv4, []byte(".")) == 3 && bytes.IndexByte(ipv4, ':') < 0 {
-		v, end = ipv4, len(ipv4) // as Qi'anxin writes version 4
+		v, end = ipv4, len(ipv4) // Qi'anxin's notation for IPv4
 	}
 	a, err := netip.ParseAddr(unsafeString(v[:end]))
 	return a.Unmap(), err == nil
@@ -319,7 +320,7 @@ func isWordByte(c byte) bool {
 	return c-'0' < 10 || c|0x20 >= 'a' && c|0x20 <= 'z' || c == '.' || c == '-' || c == '_'
 }
 
-// parseIPv4Prefix reads 192.0.2.1 at the beginning and tells how long it is.
+// parseIPv4Prefix parses a dotted IPv4 address at the start of v. used is its length in bytes.
 func parseIPv4Prefix(v []byte) (n uint32, used int, ok bool) {
 	for part := range 4 {
 		if part > 0 {
@@ -341,10 +342,10 @@ func parseIPv4Prefix(v []byte) (n uint32, used int, ok bool) {
 	return n, used, true
 }
 
-// parseMAC reads twelve hexadecimal digits with any signs between them.
+// parseMAC parses twelve hexadecimal digits, optionally separated by ":", "-" or ".".
 func parseMAC(v []byte) (mac [6]byte, ok bool) {
 	n := 0
-	group := 0 // digits since the last sign: 0:0:5e leaves out zeros
+	group := 0 // digits since the last separator; 0:0:5e omits leading zeros
 	for i := 0; i <= len(v); i++ {
 		if i == len(v) || v[i] == ':' || v[i] == '-' || v[i] == '.' {
 			if group == 1 && n < 12 {
@@ -369,7 +370,8 @@ func parseMAC(v []byte) (mac [6]byte, ok bool) {
 	return mac, n == 12 && mac != [6]byte{}
 }
 
-// appendCVE finds CVE-2021-44228 in a value, or takes one that is only the numbers, and returns what follows it.
+// appendCVE finds an id such as CVE-2021-44228 in v, or accepts a bare 2021-44228, and appends it to w.scratch. It
+// returns the rest of v, or nil if there is no id.
 func appendCVE(w *parseState, v []byte) []byte {
 	for i := 0; i+13 <= len(v); i++ {
 		if v[i]|0x20 == 'c' && v[i+1]|0x20 == 'v' && v[i+2]|0x20 == 'e' && v[i+3] == '-' {
@@ -388,10 +390,10 @@ func appendCVE(w *parseState, v []byte) []byte {
 	return v[end:]
 }
 
-// transform makes another text of a value.
+// transform decodes or rewrites a value.
 type transform func(w *parseState, v []byte) []byte
 
-// transforms are the decodings that a pack can name. Never written.
+// transforms are the transforms that a pack can specify, by name. Read-only.
 var transforms = map[string]transform{"lower": toLower, "upper": toUpper, "url": decodePercent, "hex": decodeHex, "base64": decodeBase64, "unescape": unescape, "username": dropStopWord}
 
 func toLower(w *parseState, v []byte) []byte {
@@ -416,7 +418,7 @@ func toUpper(w *parseState, v []byte) []byte {
 	return w.scratch[start:]
 }
 
-// decodePercent decodes %2f. What is no such code stays.
+// decodePercent decodes escapes such as %2f. Invalid escapes are left unchanged.
 func decodePercent(w *parseState, v []byte) []byte {
 	start := len(w.scratch)
 	for i := 0; i < len(v); i++ {
@@ -430,8 +432,9 @@ func decodePercent(w *parseState, v []byte) []byte {
 	return w.scratch[start:]
 }
 
-// decodeHex decodes a text in digits, as auditd writes what holds spaces. Zeros between arguments become spaces; any other value stays, and so does
-// one in quotes: they say that it is written as it is.
+// decodeHex decodes hex-encoded text, which auditd uses for values that contain spaces. NULs between arguments become
+// spaces. A value that is not hexadecimal is returned unchanged, and so is a quoted value, because quotes mean that it
+// is not encoded.
 func decodeHex(w *parseState, v []byte) []byte {
 	if len(v)%2 != 0 || len(v) < 4 {
 		return v
@@ -455,7 +458,7 @@ func decodeHex(w *parseState, v []byte) []byte {
 	return w.scratch[start:]
 }
 
-// decodeBase64 decodes base64; what is none stays.
+// decodeBase64 decodes base64. Invalid input is returned unchanged.
 func decodeBase64(w *parseState, v []byte) []byte {
 	start := len(w.scratch)
 	w.scratch = append(w.scratch, make([]byte, base64.StdEncoding.DecodedLen(len(v)))...)
@@ -468,7 +471,7 @@ func decodeBase64(w *parseState, v []byte) []byte {
 	return w.scratch[start:]
 }
 
-// unescape takes the backslash from \= \| \\, as CEF writes them.
+// unescape removes the backslash from the CEF escapes \= \| and \\.
 func unescape(w *parseState, v []byte) []byte {
 	if bytes.IndexByte(v, '\\') < 0 {
 		return v

@@ -7,14 +7,15 @@ import (
 	"fengsui/capture/event"
 )
 
-// Copies lists the fields that take the values of a key as they are, in the packs for the logs of a product: rules ask by the vendor's names, too.
+// Copies returns the fields to which the built-in packs for product copy the value of key unchanged. Detection rules
+// need this because they may refer to a field by the vendor's key.
 func Copies(product, key string) []string { return copiedFields()[[2]string{product, key}] }
 
 var copiedFields = sync.OnceValue(func() map[[2]string][]string {
 	all := map[[2]string][]string{}
 	set, err := Compile(Builtin())
 	if err != nil {
-		return all // a test compiles them
+		return all // a test checks that the built-in packs compile
 	}
 	for _, p := range set.packs {
 		product := p.constantFor(event.LogsourceProduct)
@@ -39,7 +40,7 @@ var copiedFields = sync.OnceValue(func() map[[2]string][]string {
 	return all
 })
 
-// Verdict is what a vendor's word for what it did means: allowed, denied, or "" when it is neither.
+// Verdict maps a vendor's word for the action taken to "allowed" or "denied". It returns "" if the word means neither.
 func Verdict(word string) string {
 	tables, err := sharedTables()
 	if err != nil {
@@ -49,7 +50,7 @@ func Verdict(word string) string {
 	return text
 }
 
-// constantFor returns what a pack always writes into a field.
+// constantFor returns the constant that the pack always writes to the named field, or "".
 func (p *pack) constantFor(name event.Name) (text string) {
 	for i := range p.mappings {
 		if m := &p.mappings[i]; m.to == toField && m.customName == "" && m.name == name && len(m.constant) == 1 {
@@ -59,7 +60,7 @@ func (p *pack) constantFor(name event.Name) (text string) {
 	return text
 }
 
-// forEachMapping visits all that a pack writes.
+// forEachMapping calls do for every field mapping of the pack, including those in branches.
 func (p *pack) forEachMapping(do func(*fieldMapping)) {
 	for i := range p.mappings {
 		do(&p.mappings[i])

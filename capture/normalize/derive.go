@@ -6,7 +6,7 @@ import (
 	"fengsui/capture/event"
 )
 
-// deriveFields writes what follows from the fields that a pack wrote, so that no pack has to say it.
+// deriveFields writes the fields that follow from those already written, so that packs need not map them.
 func (ps *parseState) deriveFields(p *pack) {
 	if f := ps.event.Find(event.URLOriginal); f != nil {
 		ps.deriveURLParts(ps.splitRequestLine(ps.event.Raw(f)))
@@ -19,7 +19,7 @@ func (ps *parseState) deriveFields(p *pack) {
 	}
 }
 
-// deriveLevel writes the level that an application's line names behind its time, unless a pack did.
+// deriveLevel writes the log level that follows the timestamp of an application's line, unless the pack wrote one.
 func (ps *parseState) deriveLevel() {
 	word := ps.header.Level
 	if len(word) == 0 && ps.header.Host == nil && !ps.header.Time.IsZero() {
@@ -48,7 +48,8 @@ func celeryLevel(body []byte) []byte {
 	return word
 }
 
-// levelLetter finds a level of one letter: "[E]" behind the time, or glog's "E1203 " as a part of it. A letter that stands alone may be a word.
+// levelLetter finds a one-letter level: "[E]" after the timestamp, or glog's "E1203 " as part of it. A letter on its
+// own is ignored, because it may be a word.
 func levelLetter(line, body []byte) []byte {
 	var letter []byte
 	switch {
@@ -63,7 +64,8 @@ func levelLetter(line, body []byte) []byte {
 	return letter
 }
 
-// splitRequestLine takes "GET /a HTTP/1.1" apart where a log has that in the place of a URL, and returns the URL.
+// splitRequestLine handles a URL field that holds a request line such as "GET /a HTTP/1.1". It splits the line into
+// fields and returns the URL.
 func (ps *parseState) splitRequestLine(url []byte) []byte {
 	first, last := bytes.IndexByte(url, ' '), bytes.LastIndex(url, []byte(" HTTP/"))
 	if first < 3 || first >= last || len(bytes.TrimLeft(url[:first], "ABCDEFGHIJKLMNOPQRSTUVWXYZ")) > 0 {
@@ -77,7 +79,8 @@ func (ps *parseState) splitRequestLine(url []byte) []byte {
 	return url
 }
 
-// deriveURLParts writes the parts of a URL as it stood in a request: "/a?b", "http://host/a?b", "host/a?b" or "host:443". What the pack wrote stays.
+// deriveURLParts writes the components of a request target: "/a?b", "http://host/a?b", "host/a?b" or "host:443". It
+// does not overwrite fields that the pack wrote.
 func (ps *parseState) deriveURLParts(url []byte) {
 	fragment := bytes.IndexByte(url, '#')
 	if fragment >= 0 {
@@ -117,14 +120,15 @@ func (ps *parseState) setIfMissing(name event.Name, v []byte) {
 	}
 }
 
-// authLogPrograms are the programs whose lines Linux keeps in the log of authentication. Never written.
+// authLogPrograms are the programs whose lines Linux writes to the authentication log. Read-only.
 var authLogPrograms = map[string]bool{
 	"su": true, "login": true, "pkexec": true, "polkitd": true, "passwd": true, "chpasswd": true, "useradd": true, "userdel": true, "usermod": true,
 	"groupadd": true, "groupdel": true, "groupmod": true, "gpasswd": true, "chage": true, "chfn": true, "chsh": true, "newgrp": true, "gdm-password": true,
 	"lightdm": true, "doas": true, "runuser": true, "rlogin": true, "rexecd": true, "rshd": true, "systemd-logind": true,
 }
 
-// deriveLogSource says that a line is one of Linux's syslog where only the name of a program tells so: rules for words in them need no pack.
+// deriveLogSource marks the event as Linux syslog when only the program name indicates that, so that keyword rules
+// apply to such lines without a pack.
 func (ps *parseState) deriveLogSource() {
 	e, program := ps.event, ps.header.Program
 	if len(program) == 0 {
@@ -146,7 +150,8 @@ func (ps *parseState) deriveLogSource() {
 	}
 }
 
-// isUnixProgram tells the names of programs from what stands in their place in the lines of devices: these have capitals, numbers or signs.
+// isUnixProgram reports whether name looks like a Unix program. The tags that devices put in the same position have
+// capitals or other punctuation, or are numbers.
 func isUnixProgram(name []byte) bool {
 	letters := 0
 	for _, c := range name {

@@ -7,16 +7,16 @@ import (
 	"fengsui/capture/event"
 )
 
-// fieldMapping writes one field of the event: a constant, or what stands in the first of its slots that says something.
+// fieldMapping writes one field of the event, from a constant or from the first of its slots that has a usable value.
 type fieldMapping struct {
 	target     int
 	to         destination
 	name       event.Name
-	customName string // a name that the dictionary does not know
+	customName string // set if the field is not in the event dictionary
 	constant   []string
 
 	slots      []int
-	joined     bool // all slots, with spaces between
+	joined     bool // join all slots with spaces
 	transforms []transform
 	as         valueKind
 	list       bool
@@ -25,7 +25,7 @@ type fieldMapping struct {
 	unit       float64
 }
 
-// destination is what of the event is written.
+// destination is the part of the event that a mapping writes.
 type destination uint8
 
 const (
@@ -37,20 +37,20 @@ const (
 	toDrop
 )
 
-// destinations are the targets that are no fields. Never written.
+// destinations are the mapping targets that are not ordinary fields. Read-only.
 var destinations = map[string]destination{
 	"@timestamp": toTime, "severity": toSeverity, "event.dataset": toDataset, "route": toClass, "drop": toDrop,
 }
 
-// targetsMax is how many different fields a pack writes at most.
+// targetsMax is the maximum number of distinct fields that a pack writes.
 const targetsMax = 256
 
-// tablesByTarget are the shared tables of fields whose values are a choice. Never written.
+// tablesByTarget names the default lookup table for each field with enumerated values. Read-only.
 var tablesByTarget = map[string]string{
 	"severity": "risk", "event.type": "verdict", "event.outcome": "outcome", "network.transport": "transport",
 }
 
-// compileMappings reads {target: what}. A list of whats is tried in its order.
+// compileMappings compiles {target: source}. A list of sources is tried in order.
 func (c *compiler) compileMappings(n yamlNode) []fieldMapping {
 	members, err := n.members()
 	c.fail(err)
@@ -106,7 +106,8 @@ func (c *compiler) compileMapping(m yamlMember, v yamlNode) (fieldMapping, bool)
 	return e, true
 }
 
-// compileModifiers reads the words behind the slots, and tells whether one of them names a type.
+// compileModifiers compiles the transforms, type and table that follow the slot names. It reports whether a type was
+// given.
 func (c *compiler) compileModifiers(e *fieldMapping, v yamlNode, target string, words []string) (named bool) {
 	for i, word := range words {
 		if t, ok := transforms[word]; ok && (word != "username" || c.tables[word] == nil) { // older packs may have a table of that name
@@ -169,12 +170,12 @@ func (c *compiler) checkConstant(e *fieldMapping, v yamlNode) bool {
 	return ok
 }
 
-// severityByName are severities by the words of tables. Never written.
+// severityByName maps the severity names used in packs to severities. Read-only.
 var severityByName = map[string]event.Severity{
 	"none": event.SeverityNone, "低危": event.SeverityLow, "中危": event.SeverityMedium, "高危": event.SeverityHigh, "危急": event.SeverityCritical,
 }
 
-// classes are what route can name. Never written.
+// classes are the valid values of the target "route". Read-only.
 var classes = map[string]event.Class{"traffic": event.ClassTraffic, "log": event.ClassLog, "alert": event.ClassAlert}
 
 // run writes the field unless it was written before.
@@ -215,14 +216,13 @@ func (m *fieldMapping) write(w *parseState) bool {
 	return false
 }
 
-// markConsumed notes that a field has the text of a slot.
+// markConsumed records that a field holds the text of slot, if verbatim is true.
 func (ps *parseState) markConsumed(slot int, verbatim bool) {
 	if verbatim {
 		ps.consumed[slot/64] |= 1 << (slot % 64)
 	}
 }
 
-// writeConstant writes a constant.
 func (m *fieldMapping) writeConstant(w *parseState) bool {
 	text := m.constant[0]
 	switch m.to {
@@ -252,7 +252,7 @@ func (m *fieldMapping) field(w *parseState) event.Name {
 	return m.name
 }
 
-// writeValue writes what a slot holds, and tells whether it said something.
+// writeValue transforms and writes the value of a slot, and reports whether it was usable.
 func (m *fieldMapping) writeValue(w *parseState, v []byte) bool {
 	if len(v) == 0 {
 		return false
@@ -288,7 +288,7 @@ func (m *fieldMapping) writeValue(w *parseState, v []byte) bool {
 	return m.writeTyped(w, m.field(w), v)
 }
 
-// writeTableResult writes what a table gave.
+// writeTableResult writes the result of a table lookup.
 func (m *fieldMapping) writeTableResult(w *parseState, text string) bool {
 	switch m.to {
 	case toSeverity:

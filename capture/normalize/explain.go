@@ -5,36 +5,36 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Explanation is how a line was read, step by step: what `normalize test` prints.
+// Explanation is a step-by-step trace of how a line was parsed. `normalize test` prints it.
 type Explanation struct {
-	Tries []Try // packs in the order in which they were tried; the last one read the line if Fate says so
+	Tries []Try // in the order tried; the last one matched, unless Fate is Unread
 	Fate  Fate
 
 	steps []Step
 }
 
-// Try is one pack's attempt.
+// Try is the attempt to parse the line with one pack. Fits is true if the pack matched.
 type Try struct {
 	Pack   string
 	Fits   bool
 	Steps  []Step
 	Slots  []Slot // filled, in the order of the pack
-	Unused []Slot // filled, or found in the line, but asked for by nothing: the next mappings to write
+	Unused []Slot // filled or found in the line, but not mapped to any field
 }
 
-// Step is what one reader did.
+// Step is the result of one parsing step. Fits is true if it matched.
 type Step struct {
-	Reader string // the pattern, or the kind of reader
-	Slot   string // what it read
+	Reader string // the pattern, or the kind of step
+	Slot   string // the input slot
 	Fits   bool
-	At     int    // a pattern that does not fit: where it stopped in its slot
-	Want   string // and what it expected there
+	At     int    // for a failed pattern, the offset in the slot where matching stopped
+	Want   string // for a failed pattern, the text expected at that offset
 }
 
-// Slot is a name with what was found for it.
+// Slot is a slot's name and extracted value.
 type Slot struct{ Name, Value string }
 
-// Explain reads a line as a Reader does, and tells how.
+// Explain parses a line as a Reader does, and returns a trace.
 func Explain(s *Set, line []byte, h *logs.Header, hints Hints, e *event.Event) *Explanation {
 	r := NewReader(NewPacks(s))
 	x := &Explanation{}
@@ -79,7 +79,7 @@ func kindOfStep(s step) string {
 	return "inside"
 }
 
-// recordTry is told when a pack has read, with its slots still there.
+// recordTry records the attempt with pack p. It must be called while w still holds that pack's slots.
 func (e *Explanation) recordTry(w *parseState, p *pack, matched bool) {
 	t := Try{Pack: p.name, Fits: matched, Steps: e.steps}
 	e.steps = nil
@@ -102,7 +102,7 @@ func (e *Explanation) recordTry(w *parseState, p *pack, matched bool) {
 	e.Tries = append(e.Tries, t)
 }
 
-// usedSlots tells of each slot whether anything is made of it.
+// usedSlots reports for each slot whether a mapping, branch or step reads it.
 func (p *pack) usedSlots() [slotsMax]bool {
 	var used [slotsMax]bool
 	mark := func(list []fieldMapping) {

@@ -2,8 +2,9 @@ package normalize
 
 import "bytes"
 
-// forwardedStep finds X-Forwarded-For in an access log that patterns have read, and fills the slot "forwarded". It stands in the slot "tail", or before
-// the time. There it has shifted the client and the user, which are read again.
+// forwardedStep finds X-Forwarded-For in an access log line that patterns have already parsed, and fills the slot
+// "forwarded". The value is either in the slot "tail" or before the timestamp. In the second case it has shifted the
+// client and user fields, so those are parsed again.
 type forwardedStep struct{ forwarded, tail, time, ip, user, host int }
 
 func (c *compiler) compileForwarded(n yamlNode) step {
@@ -29,7 +30,7 @@ func (s *forwardedStep) run(w *parseState, from span) bool {
 	return !w.slots[s.forwarded].empty()
 }
 
-// parsePrefix reads "client ident user" with forwarded addresses before, behind or instead of the client.
+// parsePrefix parses "client ident user" with forwarded addresses before, after or instead of the client.
 func (s *forwardedStep) parsePrefix(w *parseState, rest span) {
 	var found [2]logToken
 	n := 0
@@ -67,12 +68,12 @@ func (s *forwardedStep) parsePrefix(w *parseState, rest span) {
 	}
 }
 
-// logToken is one value of a log line: a word, a text in quotes, or a list with commas.
+// logToken is one value of a log line: a word, a quoted string, or a comma-separated list.
 type logToken struct {
 	span
-	last                  span // address
+	last                  span // the last address
 	items, addresses      int
-	quoted, port, private bool // port: behind its first address, as behind those of upstream servers
+	quoted, port, private bool // port: the first address has a port, as upstream servers do
 }
 
 func nextIsAddress(w *parseState, from span) bool {
@@ -80,7 +81,7 @@ func nextIsAddress(w *parseState, from span) bool {
 	return g.addresses > 0
 }
 
-// nextToken reads the next value. Of key=value it counts addresses only where the key says "forwarded" or "xff".
+// nextToken parses the next value. For key=value, it counts addresses only if the key contains "forward" or "xff".
 func nextToken(w *parseState, from span) (g logToken, rest span) {
 	text := w.text(from)
 	i := 0

@@ -9,7 +9,7 @@ import (
 
 const hexDigits = "0123456789abcdef"
 
-// writeList writes a list: values between commas, semicolons or bars, in quotes and brackets or not.
+// writeList writes a list field. Items are separated by commas, semicolons or "|", and may be in quotes or brackets.
 func (m *fieldMapping) writeList(w *parseState, name event.Name, v []byte) bool {
 	var texts [16]string
 	var addrs [16]netip.Addr

@@ -6,15 +6,16 @@ import (
 	"unicode/utf8"
 )
 
-// jsonStep reads JSON into slots that are named by path: {"a":{"b":1}} is a.b, and so is {"a":[{"b":1}]}. Of a list the first object counts; plain
-// values of a list stay together. It begins at the first brace and reads what is there: words may stand before it, and most of an object that was cut is worth having.
+// jsonStep parses JSON into slots that are named by path: both {"a":{"b":1}} and {"a":[{"b":1}]} fill a.b. In an array
+// of objects the first value wins; an array of scalars stays one value. Parsing is lenient: it starts at the first
+// brace, because text may precede it, and keeps the parsed part of a truncated object.
 type jsonStep struct {
 	from int
 	keys *keyIndex
 	rest []passthroughRule
 }
 
-// passthroughRule keeps members that have no slot of their own: those below path are written as fields below to.
+// passthroughRule preserves members under their own names: those under path are written as fields under the prefix to.
 type passthroughRule struct{ path, to string }
 
 func (c *compiler) compileJSON(n yamlNode) step {
@@ -26,7 +27,7 @@ func (c *compiler) compileJSON(n yamlNode) step {
 	return o
 }
 
-// compilePassthroughRules reads {path: prefix}.
+// compilePassthroughRules compiles {path: prefix}.
 func (c *compiler) compilePassthroughRules(n yamlNode) []passthroughRule {
 	var list []passthroughRule
 	members, err := n.members()
@@ -71,10 +72,10 @@ func (s *jsonScan) skipSpace() {
 	}
 }
 
-// depthMax is how deep JSON and XML are followed; what lies deeper is passed.
+// depthMax is the maximum nesting depth of JSON and XML. Deeper content is skipped.
 const depthMax = 12
 
-// parseObject reads an object from its brace on. It ends where the object or the text does.
+// parseObject parses an object from its opening brace to its end, or to the end of the text.
 func (s *jsonScan) parseObject(depth int) {
 	s.at++
 	for {
@@ -83,13 +84,13 @@ func (s *jsonScan) parseObject(depth int) {
 			if s.peek() == '}' {
 				s.at++
 			} else {
-				s.at = len(s.text) // no JSON any more
+				s.at = len(s.text) // the rest is not JSON
 			}
 			return
 		}
 		name, ok := s.parseString()
 		s.skipSpace()
-		if !ok || s.peek() != ':' && s.peek() != '=' { // some devices err
+		if !ok || s.peek() != ':' && s.peek() != '=' { // some devices wrongly write "="
 			s.at = len(s.text)
 			return
 		}
@@ -121,7 +122,8 @@ func (s *jsonScan) parseValue(depth int) {
 	}
 }
 
-// parseArray reads objects one by one: what is filled stays. Plain values are kept as one text, a single one without its quotes.
+// parseArray parses an array. Objects are parsed in turn, and the first value for a slot wins. Scalars are stored as
+// one text; a single scalar is stored without its quotes.
 func (s *jsonScan) parseArray(depth int) {
 	s.at++
 	s.skipSpace()
@@ -149,20 +151,20 @@ func (s *jsonScan) parseArray(depth int) {
 	}
 }
 
-// parseUnquoted reads a number, a truth, null, or what somebody forgot to quote.
+// parseUnquoted parses a number, a boolean, null, or a string that lacks its quotes.
 func (s *jsonScan) parseUnquoted() span {
 	from := s.at
 	for s.at < len(s.text) && bytes.IndexByte([]byte(",}] \t\r\n"), s.text[s.at]) < 0 {
 		s.at++
 	}
 	if s.at == from && s.at < len(s.text) {
-		s.at++ // a sign that has no place here
+		s.at++ // skip an unexpected character
 		return span{}
 	}
 	return span{s.base + int32(from), s.base + int32(s.at)}
 }
 
-// skipNested skips an object or a list that lies too deep.
+// skipNested skips an object or array that is nested too deeply.
 func (s *jsonScan) skipNested() {
 	open := 0
 	for s.at < len(s.text) {
@@ -201,12 +203,13 @@ func (s *jsonScan) storeLeaf(v span) {
 	}
 }
 
-// isUnderPath tells that a path lies below another; everything lies below "".
+// isUnderPath reports whether path is a descendant of prefix. Every path is under "".
 func isUnderPath(path []byte, prefix string) bool {
 	return prefix == "" || len(path) > len(prefix) && path[len(prefix)] == '.' && string(path[:len(prefix)]) == prefix
 }
 
-// parseString reads a string: a piece of the line, or its decoded text. ok is false when it is not closed.
+// parseString returns a span of the line, or of the decoded text if the string has escapes. ok is false if the string
+// is not terminated.
 func (s *jsonScan) parseString() (v span, ok bool) {
 	s.at++
 	from := s.at
@@ -222,7 +225,7 @@ func (s *jsonScan) parseString() (v span, ok bool) {
 	return span{s.base + int32(from), s.base + int32(s.at)}, false
 }
 
-// parseEscapedString reads a string with escapes into the text beside the line.
+// parseEscapedString decodes a string with escapes into the scratch buffer.
 func (s *jsonScan) parseEscapedString(from int) (v span, ok bool) {
 	w := s.w
 	start := len(w.scratch)

@@ -2,10 +2,12 @@ package normalize
 
 import "fengsui/capture/event"
 
-// leftoverMax is how many pairs an event keeps that no field takes. Further ones are left out, and the event says so.
+// leftoverMax is the maximum number of leftover pairs (those that no field consumes) in an event. Further ones are
+// dropped, and the event is marked as truncated.
 const leftoverMax = 64
 
-// addLeftover keeps a pair under its own name, unless a field will take it as it is. What was taken for a key in the middle of a text is none.
+// addLeftover records a pair to be written under its own name, unless a field later consumes it verbatim. It ignores
+// keys with other than word characters, which are really fragments of free text.
 func (ps *parseState) addLeftover(rest *passthroughRule, k pairKey, v span) {
 	for !v.empty() && ps.text(v)[0] == ' ' {
 		v.from++
@@ -22,7 +24,7 @@ func (ps *parseState) addLeftover(rest *passthroughRule, k pairKey, v span) {
 	if before == extrasMax {
 		return
 	}
-	for i := range ps.extras { // the first value stays
+	for i := range ps.extras { // the first value wins
 		if o := &ps.extras[i]; o.isLeftover && string(ps.text(o.name)) == string(k.name) {
 			return
 		}
@@ -32,7 +34,7 @@ func (ps *parseState) addLeftover(rest *passthroughRule, k pairKey, v span) {
 	}
 }
 
-// writeLeftover writes a pair unless it is spared.
+// writeLeftover writes a leftover pair to the event, unless it should be skipped.
 func (ps *parseState) writeLeftover(o *extraMember) {
 	if ps.shouldSkipLeftover(o) {
 		return
@@ -44,7 +46,8 @@ func (ps *parseState) writeLeftover(o *extraMember) {
 	}
 }
 
-// shouldSkipLeftover tells of a pair that it need not be kept: a field has its text, or the event has enough of its kind.
+// shouldSkipLeftover reports whether a field already holds the pair's text, or the event has reached leftoverMax. It
+// counts the pair, and marks the event as truncated at the limit.
 func (ps *parseState) shouldSkipLeftover(o *extraMember) bool {
 	if ps.consumed[o.slot/64]>>(o.slot%64)&1 != 0 {
 		return true

@@ -10,26 +10,26 @@ import (
 	"fengsui/capture/event"
 )
 
-// pack is a compiled mapping pack: readers that fill slots, and emits that write fields from them. It never changes.
+// pack is a compiled mapping pack: steps that fill slots, and mappings that write fields from them. It is immutable.
 type pack struct {
 	name     string
 	programs []string
 	markers  []string
 	begin    startPosition
 	guess    bool
-	device   bool // it names a vendor, so the word behind the date is a host
+	device   bool // the pack sets observer.vendor, so the word after the date is a host name
 	zone     *time.Location
 
-	slots          []string // names by number
+	slots          []string // slot names, by slot number
 	patterns       []*pattern
 	steps          []step
 	requiredSlots  []int
 	branches       []branch
 	mappings       []fieldMapping
-	senderMappings []fieldMapping // who sent the line, unless that is said already
+	senderMappings []fieldMapping // default mappings for the host and process that sent the line
 }
 
-// startPosition is where the text that readers see begins.
+// startPosition is where in the line a pack starts to parse.
 type startPosition uint8
 
 const (
@@ -40,13 +40,13 @@ const (
 	atDate
 )
 
-// step is a reader that fills slots from one.
+// step parses the text of its source slot and fills other slots. The pack language calls it a reader.
 type step interface {
 	source() int
 	run(w *parseState, from span) bool
 }
 
-// insideStep fits patterns to a slot.
+// insideStep matches patterns against a slot.
 type insideStep struct {
 	slot     int
 	patterns []*pattern
@@ -63,14 +63,14 @@ func (s *insideStep) run(w *parseState, from span) bool {
 	return false
 }
 
-// branch writes what the value of a slot decides.
+// branch selects field mappings by the value of a slot.
 type branch struct {
 	slots  []int
 	choice *valueMatcher
-	cases  [][]fieldMapping // by number
+	cases  [][]fieldMapping // indexed by the result of choice
 }
 
-// compiler makes one pack of its text. It goes on after an error, so that whoever writes a pack sees all of them.
+// compiler compiles one pack. It continues after an error, so that the author sees all errors at once.
 type compiler struct {
 	pack    *pack
 	keys    *keyIndex
@@ -113,7 +113,7 @@ func (c *compiler) number(n yamlNode) int {
 	return i
 }
 
-// dispatchMembers gives each member of a mapping to its reader; others are refused.
+// dispatchMembers calls the handler in known for each member of a YAML mapping. An unknown key is an error.
 func (c *compiler) dispatchMembers(n yamlNode, known map[string]func(yamlNode)) {
 	members, err := n.members()
 	c.fail(err)
@@ -165,7 +165,8 @@ func (c *compiler) target(n yamlNode, name string) int {
 	return i
 }
 
-// compilePack makes a pack of its text. all are those it may be like, shared the tables that every pack can name.
+// compilePack compiles one pack. all holds the packs that it may inherit from with "like", and shared holds the tables
+// available to every pack.
 func compilePack(n yamlNode, all []yamlNode, shared map[string]*table) (*pack, error) {
 	c := &compiler{pack: &pack{}, keys: newKeyIndex(&caseSensitiveMap), tables: map[string]*table{}, targets: map[string]int{}}
 	for name, t := range shared {
@@ -176,7 +177,7 @@ func compilePack(n yamlNode, all []yamlNode, shared map[string]*table) (*pack, e
 		return nil, err
 	}
 	members = c.inheritMembers(members, all)
-	// Names that others lean on come first, wherever they stand.
+	// Compile "fold" and "tables" first, wherever they appear, because other sections depend on them.
 	for _, m := range members {
 		switch m.key {
 		case "fold":
@@ -201,7 +202,7 @@ func compilePack(n yamlNode, all []yamlNode, shared map[string]*table) (*pack, e
 	return c.pack, nil
 }
 
-// inheritMembers adds to the members of a pack what it takes over from the pack it is like: all that is not about reading.
+// inheritMembers appends the sections inherited from the pack named by "like": those that are not about parsing.
 func (c *compiler) inheritMembers(members []yamlMember, all []yamlNode) []yamlMember {
 	for _, m := range members {
 		if m.key != "like" {
@@ -209,7 +210,7 @@ func (c *compiler) inheritMembers(members []yamlMember, all []yamlNode) []yamlMe
 		}
 		name := c.text(m.value)
 		for _, other := range all {
-			theirs, _ := other.members() // its own compiler reports what is wrong there
+			theirs, _ := other.members() // errors are reported when that pack is compiled
 			if !slices.ContainsFunc(theirs, func(t yamlMember) bool { return t.key == "pack" && t.value.isText(name) }) {
 				continue
 			}
@@ -225,7 +226,7 @@ func (c *compiler) inheritMembers(members []yamlMember, all []yamlNode) []yamlMe
 	return members
 }
 
-// compileSection reads one member of a pack. Readers run in the order in which they stand.
+// compileSection compiles one top-level section of a pack. Steps run in the order in which they appear.
 func (c *compiler) compileSection(m yamlMember) {
 	p, v := c.pack, m.value
 	steps := func(compile func(yamlNode) step) {
@@ -339,7 +340,7 @@ func (c *compiler) compileLogSource(n yamlNode) {
 	}
 }
 
-// compileTables reads {name: {value: text}}.
+// compileTables compiles {name: {value: text}}.
 func (c *compiler) compileTables(n yamlNode) {
 	tables, err := n.members()
 	c.fail(err)
@@ -355,7 +356,7 @@ func (c *compiler) compileTables(n yamlNode) {
 	}
 }
 
-// compileInside reads {slot: [patterns]}.
+// compileInside compiles {slot: [patterns]}.
 func (c *compiler) compileInside(n yamlNode) {
 	members, err := n.members()
 	c.fail(err)
@@ -364,7 +365,7 @@ func (c *compiler) compileInside(n yamlNode) {
 	}
 }
 
-// compileBranches reads {slot: {value: {target: what}}}.
+// compileBranches compiles {slot: {value: {target: source}}}.
 func (c *compiler) compileBranches(n yamlNode) {
 	slots, err := n.members()
 	c.fail(err)
@@ -383,7 +384,7 @@ func (c *compiler) compileBranches(n yamlNode) {
 	}
 }
 
-// finish checks the whole and adds what every pack writes, unless it did: who sent the line.
+// finish validates the pack and adds the default mappings for the sender of the line.
 func (c *compiler) finish(n yamlNode) {
 	p := c.pack
 	if p.name == "" {

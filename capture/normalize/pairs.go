@@ -5,25 +5,26 @@ import (
 	"strings"
 )
 
-// pairsStep reads keys with values as vendors write them. Separators stand in values, quotes are not closed or not escaped, a sentence stands before
-// the first key, a space is missing or stands around the sign. What decides is what follows: a value ends where another key begins.
+// pairsStep parses key-value pairs leniently. Vendors put separators inside values, leave quotes unclosed or unescaped,
+// write a sentence before the first key, and omit spaces or add them around "=". The parser therefore looks ahead: a
+// value ends where another key begins.
 type pairsStep struct {
 	from          int
-	separators    []string // the first of these that stands in the text
-	assignOps     []string // any of these
-	quote         string   // any of these bytes
-	terminators   string   // signs that close the whole
-	freeText      []bool   // by slot: free text, ended only by keys that the pack knows
-	altSeparator  string   // another sign that ends a value where a key that the pack knows follows
-	lengths       bool     // Oracle's [8] before a value
-	minPairs      int      // fewer pairs: this is something else
+	separators    []string // between pairs; the one that occurs first in the text is used
+	assignOps     []string // between key and value; any of them
+	quote         string   // quote characters
+	terminators   string   // characters that may follow the last pair
+	freeText      []bool   // by slot: the value ends only at a key that the pack knows
+	altSeparator  string   // also ends a value, if a key that the pack knows follows
+	lengths       bool     // values have an Oracle length prefix such as [8]
+	minPairs      int      // the step fails with fewer pairs
 	keys          *keyIndex
 	rest          passthroughRule
-	keepRest      bool // rest is wanted
-	leftoversOnly bool // of rest only what no field took as it is
+	keepRest      bool // write pairs under their own names, as rest specifies
+	leftoversOnly bool // write only the pairs that no field consumed verbatim
 }
 
-// keyMax is the longest key.
+// keyMax is the maximum length of a key in bytes.
 const keyMax = 64
 
 func (c *compiler) compilePairs(n yamlNode) step {
@@ -59,7 +60,7 @@ func (c *compiler) compilePairs(n yamlNode) step {
 	return p
 }
 
-// pairKey is a key found in the text: its slot, 0 when nobody asks for it, and where the value begins.
+// pairKey is a key found in the text. slot is 0 if the pack does not use the key, and value is the offset of its value.
 type pairKey struct {
 	name  []byte
 	slot  int
@@ -95,7 +96,7 @@ func (p *pairsStep) run(w *parseState, from span) bool {
 	return n > 0 && n >= p.minPairs
 }
 
-// chooseSeparator picks the first of several signs that stands in the text.
+// chooseSeparator returns the configured separator that occurs first in text.
 func (p *pairsStep) chooseSeparator(text []byte) string {
 	best, at := p.separators[0], len(text)
 	if len(p.separators) > 1 {
@@ -105,7 +106,7 @@ func (p *pairsStep) chooseSeparator(text []byte) string {
 			}
 		}
 	}
-	if best == " " && len(p.separators) > 1 { // the space of a sentence before the pairs says nothing: "login failed, user=li, ip=…"
+	if best == " " && len(p.separators) > 1 { // ignore spaces in a leading sentence: "login failed, user=li, ip=…"
 		_, value, _ := bytes.Cut(text[at:], unsafeBytes(p.assignOps[0]))
 		if n := bytes.IndexByte(value, ' '); n > 0 && bytes.IndexByte(text[:at], p.assignOps[0][0]) < 0 && !bytes.ContainsAny(value[:n], `"'`) {
 			for _, s := range p.separators {
@@ -122,14 +123,16 @@ type pairScan struct {
 	*pairsStep
 	text          []byte
 	pairSeparator string
-	strayQuotes   int  // quotes that closed nothing
-	inBrackets    bool // a bracket opened the pairs, so a sentence may go on behind them
+	strayQuotes   int  // quotes that turned out not to enclose a value
+	inBrackets    bool // the pairs are in brackets, so a sentence may continue after them
 }
 
-// strayQuotesMax is how many quotes may turn out to be text: each costs a look at all that follows. Further ones are text at once.
+// strayQuotesMax limits failed attempts to parse a quoted value, because each one scans the rest of the text. Further
+// quotes are treated as literal text.
 const strayQuotesMax = 16
 
-// firstKey finds the first key. A sentence may stand before it: the key begins behind its last sign, or is its last word.
+// firstKey finds the first key. If a sentence precedes it, the key starts after the sentence's last punctuation mark,
+// or is its last word.
 func (s *pairScan) firstKey() (pairKey, bool) {
 	for at := 0; at < len(s.text); at++ {
 		n := s.assignOpLen(at)
@@ -157,21 +160,22 @@ func (s *pairScan) firstKey() (pairKey, bool) {
 	return pairKey{}, false
 }
 
-// canKeyStartAfter tells that a key may begin behind a byte.
+// canKeyStartAfter reports whether a key may start after the byte at offset i.
 func (s *pairScan) canKeyStartAfter(i int) bool {
 	switch c := s.text[i]; c {
 	case '(', '[', '{', ';', ',', '\n', '`':
 		return true
 	case '.', ':', '!':
 		return i+1 < len(s.text) && s.text[i+1] == ' '
-	case 0x88: // the end of （
+	case 0x88: // the last byte of （
 		return i > 1 && string(s.text[i-2:i+1]) == "（"
 	default:
 		return c == s.pairSeparator[0]
 	}
 }
 
-// keyAt reads a key at a place, behind separators that repeat. spaced allows spaces in it, known wants one that the pack knows.
+// keyAt parses a key at offset i, skipping repeated separators. spaced allows spaces in the key, and known requires a
+// key that the pack knows.
 func (s *pairScan) keyAt(i int, spaced, known bool) (pairKey, bool) {
 	for i < len(s.text) {
 		if s.text[i] == ' ' || s.text[i] == '`' {
@@ -204,7 +208,7 @@ func (s *pairScan) keyAt(i int, spaced, known bool) (pairKey, bool) {
 	return pairKey{}, false
 }
 
-// assignOpLen returns the length of the sign between key and value at a place, 0 when there is none.
+// assignOpLen returns the length of the key-value delimiter at offset j, or 0 if there is none.
 func (s *pairScan) assignOpLen(j int) int {
 	for _, op := range s.assignOps {
 		if j < len(s.text) && s.text[j] == op[0] && (len(op) == 1 || strings.HasPrefix(unsafeString(s.text[j:]), op)) {
@@ -231,7 +235,7 @@ func (s *pairScan) makeKey(from, to, value int, known bool) (pairKey, bool) {
 	}
 	name := s.text[from:to]
 	slot := s.keys.get(name)
-	if slot == 0 && s.pairSeparator[0] != ' ' { // a sentence stands before it
+	if slot == 0 && s.pairSeparator[0] != ' ' { // a sentence may precede the key
 		for i := to - 1; i > from; i-- {
 			if s.canKeyStartAfter(i - 1) {
 				name = trim(s.text[i:to])
@@ -243,7 +247,7 @@ func (s *pairScan) makeKey(from, to, value int, known bool) (pairKey, bool) {
 	return pairKey{name, slot, value}, slot != 0 || !known
 }
 
-// parseValue reads the value of a key and the key that follows it.
+// parseValue parses the value of k and the key that follows it.
 func (s *pairScan) parseValue(k pairKey) (v span, next pairKey, more bool) {
 	i := k.value
 	if s.lengths {
@@ -279,10 +283,12 @@ func (s *pairScan) parseValue(k pairKey) (v span, next pairKey, more bool) {
 	}
 }
 
-// altSeparatorBytesMax is the longest text in which a second sign ends values: looking for it costs the square of the length.
+// altSeparatorBytesMax is the longest text in which altSeparator is applied, because searching for it takes quadratic
+// time.
 const altSeparatorBytesMax = 8 << 10
 
-// findAltSeparator finds the other sign within a value, and the known key behind it.
+// findAltSeparator looks within a value for altSeparator followed by a known key. It returns the shortened value and
+// that key.
 func (s *pairScan) findAltSeparator(k pairKey, from, to int) (span, pairKey, bool) {
 	if s.altSeparator == "" || s.freeText[k.slot] || len(s.text) > altSeparatorBytesMax {
 		return span{}, pairKey{}, false
@@ -299,7 +305,6 @@ func (s *pairScan) findAltSeparator(k pairKey, from, to int) (span, pairKey, boo
 	}
 }
 
-// skipSpaces passes the spaces at a place.
 func (s *pairScan) skipSpaces(i int) int {
 	for i < len(s.text) && s.text[i] == ' ' {
 		i++
@@ -307,7 +312,7 @@ func (s *pairScan) skipSpaces(i int) int {
 	return i
 }
 
-// skipLengthPrefix passes "[8] ".
+// skipLengthPrefix skips a prefix such as "[8] ".
 func (s *pairScan) skipLengthPrefix(i int) int {
 	i = s.skipSpaces(i)
 	if i < len(s.text) && s.text[i] == '[' {
@@ -318,8 +323,8 @@ func (s *pairScan) skipLengthPrefix(i int) int {
 	return i
 }
 
-// parseQuoted reads a value in quotes. The closing one is that behind which a key begins, or nothing more comes. Quotes of which none closes the value
-// are text, unless it was cut off.
+// parseQuoted parses a quoted value. The closing quote is the one followed by a key or by the end of the pairs. If no
+// quote closes the value, ok is false and the quotes are literal text, unless the value was truncated.
 func (s *pairScan) parseQuoted(i int) (v span, next pairKey, more, ok bool) {
 	quote := s.text[i]
 	i++
@@ -341,7 +346,7 @@ func (s *pairScan) parseQuoted(i int) (v span, next pairKey, more, ok bool) {
 			closed = j
 		}
 	}
-	if closed >= 0 { // text without a key follows: it is passed
+	if closed >= 0 { // skip the text without a key that follows
 		if j := bytes.Index(s.text[closed+1:], unsafeBytes(s.pairSeparator)); j >= 0 {
 			next, more = s.keyAt(closed+1+j+len(s.pairSeparator), false, false)
 		}
@@ -354,7 +359,7 @@ func (s *pairScan) isSeparatorAt(j int) bool {
 	return j < len(s.text) && (s.text[j] == ' ' || s.text[j] == s.pairSeparator[0])
 }
 
-// isOnlyTerminatorsFrom tells that only closing signs follow.
+// isOnlyTerminatorsFrom reports whether only spaces, separators and terminators remain from offset j.
 func (s *pairScan) isOnlyTerminatorsFrom(j int) bool {
 	for ; j < len(s.text); j++ {
 		if c := s.text[j]; c != ' ' && c != s.pairSeparator[0] && strings.IndexByte(s.terminators, c) < 0 {
@@ -364,7 +369,8 @@ func (s *pairScan) isOnlyTerminatorsFrom(j int) bool {
 	return true
 }
 
-// bracketedEnd returns where the last value ends if the pairs stand in brackets within a sentence: at the last bracket that it did not open.
+// bracketedEnd returns the end of the last value. If the pairs are in brackets within a sentence, that is the last
+// closing bracket that the value did not open.
 func (s *pairScan) bracketedEnd(i int) int {
 	to, depth := len(s.text), 0
 	for j := i; s.inBrackets && j < len(s.text); j++ {
@@ -382,7 +388,8 @@ func (s *pairScan) bracketedEnd(i int) int {
 	return to
 }
 
-// lastValue takes the signs that close the whole from the last value, brackets only if they were not opened in it.
+// lastValue returns the last value without trailing terminators. It keeps a closing bracket that was opened within the
+// value.
 func (s *pairScan) lastValue(i int) span {
 	to := s.bracketedEnd(i)
 	for to > i {

@@ -5,24 +5,24 @@ import (
 	"strings"
 )
 
-// pattern cuts a text at literals: "Accepted {method} for {user*} from {ip}". The text must begin with the first literal, hold the others in
-// their order, and may go on behind the last.
+// pattern splits a text at literals, as in "Accepted {method} for {user*} from {ip}". The text must start with the
+// first literal and contain the others in order. It may continue after the last one.
 type pattern struct {
-	name   string // what @case says when it fits
+	name   string // stored in the slot @case on a match
 	source string
 	head   string
 	parts  []patternPart
 }
 
-// patternPart is a slot and the literal that ends it; "" ends it with the text.
+// patternPart is a slot and the literal that ends it. With an empty literal, the slot ends with the text.
 type patternPart struct {
-	slot    int // 0: thrown away
+	slot    int // 0: discard the value
 	greedy  bool
 	kind    slotConstraint
 	literal string
 }
 
-// slotConstraint is what a slot must look like, or else the pattern does not fit.
+// slotConstraint is the form that a slot's value must have for the pattern to match.
 type slotConstraint uint8
 
 const (
@@ -33,10 +33,11 @@ const (
 	matchLevel
 )
 
-// partsMax is the most slots of a pattern.
+// partsMax is the maximum number of slots in a pattern.
 const partsMax = 24
 
-// compilePatterns reads a list of patterns. One with a name before it, "- login: …", puts that into the slot @case.
+// compilePatterns compiles a list of patterns. A named pattern, such as "- login: …", stores its name in the slot @case
+// when it matches.
 func (c *compiler) compilePatterns(n yamlNode) []*pattern {
 	var list []*pattern
 	for _, i := range n.items() {
@@ -60,7 +61,8 @@ func (c *compiler) compilePatterns(n yamlNode) []*pattern {
 	return list
 }
 
-// compilePattern reads {slot}, {slot*} (as much as possible), {slot:word|int|ip|level} and {_}. "{{" is a brace.
+// compilePattern compiles a pattern with {slot}, {slot*} (greedy), {slot:word|int|ip|level} and {_}. "{{" is a literal
+// brace.
 func (c *compiler) compilePattern(n yamlNode) *pattern {
 	source, err := n.text()
 	if err != nil {
@@ -124,13 +126,14 @@ func (c *compiler) compilePattern(n yamlNode) *pattern {
 	return p
 }
 
-// mismatch is where a reader could not go on.
+// mismatch is the offset at which a pattern failed, and the text expected there.
 type mismatch struct {
 	at   int
 	want string
 }
 
-// run fits the pattern to a piece of the line and fills the slots, or says where it stopped and leaves them.
+// run matches the pattern against a span and fills the slots. On failure it leaves the slots unchanged and returns the
+// mismatch.
 func (p *pattern) run(w *parseState, from span) (bool, mismatch) {
 	for !from.empty() && w.text(from)[0] == ' ' {
 		from.from++
@@ -156,25 +159,25 @@ func (p *pattern) run(w *parseState, from span) (bool, mismatch) {
 	return true, mismatch{}
 }
 
-// backtracksMax is how often slots that take as much as possible may take less, all together.
+// backtracksMax limits the total backtracking of all greedy slots in one match.
 const backtracksMax = 64
 
-// matcher is one attempt.
+// matcher is the state of one attempt to match a pattern.
 type matcher struct {
 	*pattern
 	text           []byte
 	found          [partsMax]span
 	backtracksLeft int
-	furthest       mismatch // of what came furthest
+	furthest       mismatch // the mismatch at the highest offset
 }
 
-// match fits the parts from i on to the text from at on.
+// match matches parts[i:] against text[at:].
 func (m *matcher) match(i, at int) bool {
 	for ; i < len(m.parts); i++ {
 		q := &m.parts[i]
 		end, next := len(m.text), len(m.text)
 		switch {
-		case q.literal == "" && q.kind != matchAny: // the text may go on
+		case q.literal == "" && q.kind != matchAny: // the text may continue after the last slot
 			end = q.kind.tokenEnd(m.text, at)
 		case q.literal != "" && q.greedy:
 			return m.matchGreedy(i, at)
@@ -199,7 +202,7 @@ func (m *matcher) match(i, at int) bool {
 	return true
 }
 
-// matchGreedy lets a slot take as much as the rest of the pattern leaves it.
+// matchGreedy gives part i the longest value that lets the rest of the pattern match.
 func (m *matcher) matchGreedy(i, at int) bool {
 	q := &m.parts[i]
 	for end := len(m.text); m.backtracksLeft > 0; m.backtracksLeft-- {
@@ -227,7 +230,7 @@ func (m *matcher) fail(at int, want string) bool {
 	return false
 }
 
-// levelWords are the words of a severity that programs write into their logs. Never written.
+// levelWords are the log level names that programs use. Read-only.
 var levelWords = func() *keyIndex {
 	x := newKeyIndex(&caseFoldMap)
 	for i, w := range strings.Fields("emergency emerg panic fatal alert critical crit severe error err warning warn notice info information informational debug trace verbose " +
@@ -237,7 +240,7 @@ var levelWords = func() *keyIndex {
 	return x
 }()
 
-// tokenEnd tells how far a last slot goes: to the end of its word, or of its digits.
+// tokenEnd returns where a pattern's final slot ends: at the end of its word or its digits.
 func (s slotConstraint) tokenEnd(text []byte, at int) int {
 	from := at
 	for ; at < len(text) && text[at] != ' '; at++ {

@@ -10,12 +10,12 @@ import (
 	"fengsui/internal/chinatime"
 )
 
-// Hints are what is known of a line from elsewhere. The zero value knows nothing.
+// Hints holds information about a line that does not come from the line itself. All fields are optional.
 type Hints struct {
-	Pack     string         // the setting of the sender: this pack is tried first
-	Program  string         // where the line has no header: the service whose file it stands in
-	Zone     *time.Location // the setting of the sender, for times that do not say it
-	Received time.Time      // for times without a year; the zero time is now
+	Pack     string         // the pack configured for the sender; tried first
+	Program  string         // for lines without a header: the service that wrote the log file
+	Zone     *time.Location // the zone configured for the sender, for times without one
+	Received time.Time      // supplies a missing year; zero means the current time
 }
 
 func (h *Hints) zone() *time.Location {
@@ -25,7 +25,8 @@ func (h *Hints) zone() *time.Location {
 	return defaultZone
 }
 
-// defaultZone is +08:00 as the zone of times that name none: by it they are told from those that say +08:00. Never written.
+// defaultZone is UTC+8, for times without a zone. Its pointer identity distinguishes them from times that state +08:00.
+// Read-only.
 var defaultZone = time.FixedZone("", chinatime.OffsetSeconds)
 
 func (h *Hints) now() time.Time {
@@ -35,32 +36,32 @@ func (h *Hints) now() time.Time {
 	return h.Received
 }
 
-// Fate is what became of a line.
+// Fate is the outcome of parsing a line.
 type Fate uint8
 
-// Fates.
+// Values of Fate.
 const (
-	Unread  Fate = iota // no pack reads it: the event has what its header says
-	Read                // a pack read it; the event's kind is the pack's name
-	Dropped             // a pack read it and says that nobody needs it
+	Unread  Fate = iota // no pack matched; the event has only the header's fields
+	Read                // a pack matched; the event's kind is the pack's name
+	Dropped             // a pack matched and marked the line to be discarded
 )
 
-// KindUnread is the kind of events made of lines that no pack reads.
+// KindUnread is the event kind for lines that no pack matches.
 const KindUnread = "log"
 
-// Reader reads lines into events. It is working memory: one for each goroutine.
+// Reader converts lines to events. It holds scratch state, so each goroutine needs its own.
 type Reader struct {
 	packs *Packs
 	work  parseState
 	found []*pack
-	last  *pack // that read the last line
+	last  *pack // the pack that matched the last line
 }
 
-// NewReader returns a reader with the packs that are in use.
+// NewReader returns a Reader that uses the current Set of p.
 func NewReader(p *Packs) *Reader { return &Reader{packs: p, found: make([]*pack, 0, 8)} }
 
-// Line reads a line in UTF-8 and adds to e what it says: fields, kind, class, severity, and the time if there is one. h is the header of this
-// line. It allocates nothing unless a pack uses regular expressions.
+// Line parses a UTF-8 line and adds its fields, kind, class, severity and, if present, time to e. h is the parsed
+// header of the line. Line does not allocate unless a pack uses regular expressions.
 func (r *Reader) Line(line []byte, h *logs.Header, hints Hints, e *event.Event) Fate {
 	w := &r.work
 	w.event, w.hints, w.fate, w.header = e, hints, Read, h
@@ -68,7 +69,7 @@ func (r *Reader) Line(line []byte, h *logs.Header, hints Hints, e *event.Event) 
 	e.Class = event.ClassLog
 	w.unwrapRelayHeader()
 	p := r.choosePack(r.packs.current())
-	h = w.header // that of a relay may have stood before it
+	h = w.header // may have changed to the device's header, if a relay's came first
 	r.last, w.assumedZone = p, nil
 	if !h.Time.IsZero() {
 		if e.Time = h.Time.UnixNano(); !h.Zoned {
@@ -93,15 +94,16 @@ func (r *Reader) Line(line []byte, h *logs.Header, hints Hints, e *event.Event) 
 	return w.fate
 }
 
-// AssumedZone returns the zone in which the time of the last line was read; nil when it named its own, or had no time.
+// AssumedZone returns the zone assumed for the time of the last line. It returns nil if the line stated its zone or had
+// no time.
 func (r *Reader) AssumedZone() *time.Location { return r.work.assumedZone }
 
-// Known tells that the last line was read by a pack for its product, not by one that guesses.
+// Known reports whether the last line matched a product-specific pack rather than one that guesses.
 func (r *Reader) Known() bool {
 	return r.last != nil && !slices.Contains(r.packs.current().guessingPacks, r.last)
 }
 
-// Structured tells that the last line was read by a pack for JSON.
+// Structured reports whether the last line matched a pack for JSON or Windows events.
 func (r *Reader) Structured() bool {
 	return r.last != nil && slices.ContainsFunc(r.last.steps, func(s step) bool {
 		_, json := s.(*jsonStep)
@@ -110,17 +112,17 @@ func (r *Reader) Structured() bool {
 	})
 }
 
-// Listen makes the reader tell x how it reads the following lines.
+// Listen makes the Reader record a trace of the following lines in x.
 func (r *Reader) Listen(x *Explanation) { r.work.listener = x }
 
-// setTime sets the event's time to one that a pack has read.
+// setTime sets the event's time to one that a pack has parsed.
 func (ps *parseState) setTime(at time.Time, zoned bool) {
 	if ps.event.Time, ps.assumedZone = at.UnixNano(), nil; !zoned && at.Location() == ps.hints.zone() {
 		ps.assumedZone = at.Location()
 	}
 }
 
-// trimLineEnd takes the signs that end a message in some protocols.
+// trimLineEnd removes the trailing NUL, CR and LF bytes that some protocols add.
 func trimLineEnd(line []byte) []byte {
 	for len(line) > 0 && (line[len(line)-1] == 0 || line[len(line)-1] == '\n' || line[len(line)-1] == '\r') {
 		line = line[:len(line)-1]
@@ -128,14 +130,15 @@ func trimLineEnd(line []byte) []byte {
 	return line
 }
 
-// unwrapRelayHeader takes the header of the device where one stands first in the message: a relay has put its own before it. What it does not say, the relay's says.
+// unwrapRelayHeader switches to the device's own header if the message starts with one, which happens when a relay has
+// prepended its header. A missing time or host is taken from the relay's header.
 func (ps *parseState) unwrapRelayHeader() {
 	text := trim(ps.header.Message)
 	if len(text) < 16 {
 		return
 	}
 	month := text[0] >= 'A' && text[0] <= 'Z' && text[1] >= 'a' && text[3] == ' '
-	program := text[0] == '2' && text[10] == 'T' // programs begin their messages with a time too: the name of one must follow
+	program := text[0] == '2' && text[10] == 'T' // application messages also start with a time, so a program name must follow
 	console := (text[0] == '*' || text[0] == '%') && text[1] != '%'
 	if !month && !program && !console && text[0] != '<' {
 		return
@@ -157,7 +160,7 @@ func (ps *parseState) unwrapRelayHeader() {
 	ps.header = inner
 }
 
-// spanOf returns where a piece of the line stands in it.
+// spanOf returns the position in the line of piece, which is a subslice of it.
 func (ps *parseState) spanOf(piece []byte) span {
 	from := int32(cap(ps.line) - cap(piece))
 	if to := from + int32(len(piece)); piece != nil && from >= 0 && to <= int32(len(ps.line)) {
@@ -166,7 +169,7 @@ func (ps *parseState) spanOf(piece []byte) span {
 	return span{}
 }
 
-// suffixOffset returns where a piece that ends with the line begins in it.
+// suffixOffset returns the offset in the line of piece, which is a suffix of it.
 func (ps *parseState) suffixOffset(piece []byte) int {
 	if s := ps.spanOf(piece[:0]); piece != nil {
 		return int(s.from)
@@ -174,8 +177,9 @@ func (ps *parseState) suffixOffset(piece []byte) int {
 	return len(ps.line)
 }
 
-// choosePack finds the pack that reads the line, and leaves its slots filled: that of the sender's setting, those of the program, those whose marker
-// stands first, and in the end those that guess.
+// choosePack returns the pack that matches the line, with its slots filled, or nil. It tries the pack configured for
+// the sender, then the packs for the program, then packs in the order of their markers in the line, and finally the
+// packs that guess.
 func (r *Reader) choosePack(s *Set) *pack {
 	w := &r.work
 	message := w.suffixOffset(w.header.Message)
@@ -214,7 +218,7 @@ func (r *Reader) choosePack(s *Set) *pack {
 	return nil
 }
 
-// markerOffset returns where the first of the pack's markers stands, or else is.
+// markerOffset returns the offset of the first of the pack's markers that occurs in line, or fallback.
 func (p *pack) markerOffset(line []byte, fallback int) int {
 	if p.begin == atMarker {
 		for _, m := range p.markers {
@@ -226,7 +230,7 @@ func (p *pack) markerOffset(line []byte, fallback int) int {
 	return fallback
 }
 
-// tryPack lets the readers of a pack fill its slots, and tells whether the pack reads this line.
+// tryPack runs the steps of p to fill its slots, and reports whether p matches the line.
 func (ps *parseState) tryPack(p *pack, marker int) bool {
 	outer := ps.header
 	if p.device && outer.Doubtful {
@@ -245,10 +249,11 @@ func (ps *parseState) tryPack(p *pack, marker int) bool {
 	return matched
 }
 
-// relayGapBytesMax is how much may stand between a relay's header and the marker of a message: another header.
+// relayGapBytesMax is the maximum distance between a relay's header and the marker. It allows for one more header.
 const relayGapBytesMax = 128
 
-// parseRelayedHeader reads what stands between the header and the marker. A relay puts its own header before that of the device, and the device is asked for.
+// parseRelayedHeader parses the text between the header and the marker as a second header. A relay prepends its own
+// header to the device's, and the device's is the relevant one.
 func (ps *parseState) parseRelayedHeader(marker int) {
 	from := ps.suffixOffset(ps.header.Message)
 	if marker <= from || marker > from+relayGapBytesMax {
@@ -343,7 +348,7 @@ func (ps *parseState) hasSlots(need []int) bool {
 	return true
 }
 
-// writeFields makes fields of the slots.
+// writeFields writes the event's fields from the slots.
 func (ps *parseState) writeFields(p *pack) {
 	ps.written, ps.consumed, ps.leftovers = [targetsMax / 64]uint64{}, [slotsMax / 64]uint64{}, 0
 	if ps.windows.filled {
@@ -382,7 +387,7 @@ func (ps *parseState) writeFields(p *pack) {
 	}
 }
 
-// writeExtra writes a member that has no slot under its own name.
+// writeExtra writes an extra member to the event under its own name.
 func (ps *parseState) writeExtra(o *extraMember) {
 	v := ps.text(o.value)
 	path := ps.text(o.name)
@@ -400,7 +405,7 @@ func (ps *parseState) writeExtra(o *extraMember) {
 		}
 		ps.scratch = append(ps.scratch, path...)
 		text := unsafeString(ps.scratch[start:])
-		if event.Ours(text) { // a device cannot know, and a forger must not say
+		if event.Ours(text) { // reserved for this program; a sender must not be able to forge it
 			return
 		}
 		name = ps.event.Name(text)
@@ -419,7 +424,7 @@ func (ps *parseState) writeExtra(o *extraMember) {
 	}
 }
 
-// writeHeaderFields writes what the header of a line says that no pack reads.
+// writeHeaderFields writes the header's fields for a line that no pack matches.
 func (ps *parseState) writeHeaderFields() {
 	h, e := ps.header, ps.event
 	if a, ok := parseAddr(h.Host); ok {

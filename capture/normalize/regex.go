@@ -6,13 +6,13 @@ import (
 	"regexp/syntax"
 )
 
-// regexStep is a regular expression with named groups, for what no pattern can say. It costs a hundred times as much as a pattern and
-// allocates, so it is tried only where its longest literal stands in the text.
+// regexStep matches a regular expression with named groups, for formats that patterns cannot express. It is about a
+// hundred times slower than a pattern and allocates, so it runs only if the text contains its longest required literal.
 type regexStep struct {
 	from            int
 	requiredLiteral string
 	re              *regexp.Regexp
-	slots           []int // by group, 0: none
+	slots           []int // by capture group; 0: none
 }
 
 func (c *compiler) compileRegex(n yamlNode) step {
@@ -45,7 +45,7 @@ func (c *compiler) compileRegex(n yamlNode) step {
 	return x
 }
 
-// longestRequiredLiteral returns the longest text without which the expression cannot match.
+// longestRequiredLiteral returns the longest literal that every match of r must contain.
 func longestRequiredLiteral(r *syntax.Regexp) string {
 	switch r.Op {
 	case syntax.OpLiteral:

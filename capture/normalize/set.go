@@ -16,7 +16,7 @@ import (
 	"sync/atomic"
 )
 
-// Source is the text of a pack and what errors call it.
+// Source is the text of a pack, with the file name to use in errors.
 type Source struct {
 	File string
 	Text []byte
@@ -25,13 +25,13 @@ type Source struct {
 //go:embed packs
 var packs embed.FS
 
-// tablesFile has the tables that every pack can name.
+// tablesFile holds the lookup tables available to every pack.
 const tablesFile = "packs/tables.yaml"
 
-// Builtin returns the packs that come with the program.
+// Builtin returns the packs embedded in the program.
 func Builtin() []Source {
 	var list []Source
-	names, _ := fs.Glob(packs, "packs/*.yaml") // the pattern is good, and embedded files can be read
+	names, _ := fs.Glob(packs, "packs/*.yaml") // the pattern is valid, and embedded files are always readable
 	for _, name := range names {
 		if text, err := packs.ReadFile(name); err == nil && name != tablesFile {
 			list = append(list, Source{path.Base(name), text})
@@ -61,7 +61,7 @@ func Directory(dir string) ([]Source, error) {
 	return list, nil
 }
 
-// Set is a number of packs, compiled. It never changes, so any number of goroutines read lines with it.
+// Set is a collection of compiled packs. It is immutable and safe for concurrent use.
 type Set struct {
 	packs         []*pack
 	programs      map[string][]*pack
@@ -69,8 +69,8 @@ type Set struct {
 	guessingPacks []*pack
 }
 
-// Compile makes a set of packs. A later pack takes the place of an earlier one of the same name. All that is wrong is reported at once, each
-// with file, line and column.
+// Compile compiles packs into a Set. A later pack replaces an earlier one of the same name. All errors are reported
+// together, each with file, line and column.
 func Compile(sources []Source) (*Set, error) {
 	shared, err := sharedTables()
 	if err != nil {
@@ -101,12 +101,13 @@ func Compile(sources []Source) (*Set, error) {
 			s.guessingPacks = append(s.guessingPacks, p)
 		}
 	}
-	// Packs that know what they look for guess before those that take anything.
+	// Among the packs that guess, try those with programs or markers before the generic ones.
 	slices.SortStableFunc(s.guessingPacks, func(a, b *pack) int { return cmp.Compare(a.generality(), b.generality()) })
 	return s, errors.Join(errs...)
 }
 
-// CompileOverBuiltin makes a set of the packs that come with the program and more, which take the place of those of their names.
+// CompileOverBuiltin compiles the built-in packs together with more. A pack in more replaces a built-in pack of the
+// same name.
 func CompileOverBuiltin(more []Source) (*Set, error) {
 	if len(more) == 0 {
 		return builtinSet()
@@ -114,10 +115,10 @@ func CompileOverBuiltin(more []Source) (*Set, error) {
 	return Compile(append(Builtin(), more...))
 }
 
-// builtinSet takes 40 ms to compile, and is never written.
+// builtinSet compiles the built-in packs once, which takes 40 ms. The result is read-only.
 var builtinSet = sync.OnceValues(func() (*Set, error) { return Compile(Builtin()) })
 
-// parseAll reads the texts of packs.
+// parseAll parses the YAML of each source.
 func parseAll(sources []Source) (list []yamlNode, errs []error) {
 	for _, source := range sources {
 		n, err := parse(source.File, source.Text)
@@ -130,7 +131,7 @@ func parseAll(sources []Source) (list []yamlNode, errs []error) {
 	return list, errs
 }
 
-// generality is 1 for a pack that has neither programs nor markers.
+// generality is a sort key: 1 for a pack that has neither programs nor markers, and 0 otherwise.
 func (p *pack) generality() int {
 	if len(p.programs)+len(p.markers) == 0 {
 		return 1
@@ -138,7 +139,7 @@ func (p *pack) generality() int {
 	return 0
 }
 
-// sharedTables compiles the tables that every pack can name, once.
+// sharedTables compiles the tables available to every pack, once.
 var sharedTables = sync.OnceValues(func() (map[string]*table, error) {
 	text, err := packs.ReadFile(tablesFile)
 	if err != nil {
@@ -153,15 +154,15 @@ var sharedTables = sync.OnceValues(func() (map[string]*table, error) {
 	return c.tables, errors.Join(c.errs...)
 })
 
-// About says by what a pack is chosen.
+// About describes how a pack is selected for a line.
 type About struct {
 	Name     string   `json:"name"`
-	Programs []string `json:"programs"` // in the header
-	Markers  []string `json:"markers"`  // anywhere in the line
-	Guesses  bool     `json:"guesses"`  // when no other pack reads the line
+	Programs []string `json:"programs"` // matched against the header
+	Markers  []string `json:"markers"`  // matched anywhere in the line
+	Guesses  bool     `json:"guesses"`  // tried when no other pack matches
 }
 
-// About lists the packs by name.
+// About describes all packs, sorted by name.
 func (s *Set) About() []About {
 	list := make([]About, 0, len(s.packs))
 	for _, p := range s.packs {
@@ -171,7 +172,7 @@ func (s *Set) About() []About {
 	return list
 }
 
-// Names returns the names of the packs in their order.
+// Names returns the sorted names of the packs.
 func (s *Set) Names() []string {
 	var names []string
 	for _, p := range s.packs {
@@ -181,7 +182,7 @@ func (s *Set) Names() []string {
 	return names
 }
 
-// Has tells whether there is a pack of that name.
+// Has reports whether the set has a pack with the given name.
 func (s *Set) Has(name string) bool { return s.packByName(name) != nil }
 
 func (s *Set) packByName(name string) *pack {
@@ -193,7 +194,7 @@ func (s *Set) packByName(name string) *pack {
 	return nil
 }
 
-// byProgram returns the packs of a program: of postfix/smtpd those of postfix, too.
+// byProgram returns the packs for a program. A name such as postfix/smtpd falls back to the packs for postfix.
 func (s *Set) byProgram(program []byte) []*pack {
 	if list := s.programs[string(program)]; list != nil {
 		return list
@@ -204,17 +205,17 @@ func (s *Set) byProgram(program []byte) []*pack {
 	return nil
 }
 
-// Packs is where a running node keeps its set: readers take up a new one between two lines.
+// Packs holds the current Set of a running node. Readers switch to a new Set between lines.
 type Packs struct{ set atomic.Pointer[Set] }
 
-// NewPacks returns a place that holds a set. Nil stands for the built-in one, here and in Use.
+// NewPacks returns a Packs that holds s. A nil Set means the built-in one, here and in Use.
 func NewPacks(s *Set) *Packs {
 	p := &Packs{}
 	p.set.Store(s)
 	return p
 }
 
-// current is the set in use. Where that is nil, it is the built-in one, which is compiled when it is first needed.
+// current returns the Set in use. The built-in Set is compiled when it is first needed.
 func (p *Packs) current() *Set {
 	if s := p.set.Load(); s != nil {
 		return s
@@ -226,18 +227,18 @@ func (p *Packs) current() *Set {
 	return s
 }
 
-// Has tells whether the set in use has a pack of that name.
+// Has reports whether the current Set has a pack with the given name.
 func (p *Packs) Has(name string) bool { return p.current().Has(name) }
 
-// Use puts another set in the place of the one in use.
+// Use replaces the current Set.
 func (p *Packs) Use(s *Set) { p.set.Store(s) }
 
-// markerMin is the shortest marker.
+// markerMin is the minimum length of a marker in bytes.
 const markerMin = 4
 
 // markerFinder finds the first of many markers in a line, in one pass.
 type markerFinder struct {
-	buckets [1 << 12]uint8 // by four bytes: one more than the place in lists
+	buckets [1 << 12]uint8 // by hash of the first four bytes: index in lists plus one
 	lists   [][]markerEntry
 }
 
@@ -251,20 +252,21 @@ func hashPrefix(prefix uint32) uint32 { return prefix * 2654435761 >> 20 }
 func (f *markerFinder) add(text string, p *pack) {
 	h := &f.buckets[hashPrefix(binary.LittleEndian.Uint32(unsafeBytes(text)))]
 	if *h == 0 {
-		if len(f.lists) == 255 { // more share a list: slower, not wrong
+		if len(f.lists) == 255 { // further markers share a list, which is slower but correct
 			*h = 255
 		} else {
 			f.lists = append(f.lists, nil)
 			*h = uint8(len(f.lists))
 		}
 	}
-	// The longest of those that stand at one place knows best.
+	// Of the markers that match at one offset, the longest is the most specific.
 	list := append(f.lists[*h-1], markerEntry{text, p})
 	slices.SortStableFunc(list, func(a, b markerEntry) int { return cmp.Compare(len(b.text), len(a.text)) })
 	f.lists[*h-1] = list
 }
 
-// next returns the packs whose markers stand at the first place from at on that has one, and that place; -1 when there is none.
+// next finds the first offset, starting from at, where any marker occurs. It returns the packs of those markers and the
+// offset, or -1 if there is none.
 func (f *markerFinder) next(line []byte, at int, found []*pack) ([]*pack, int) {
 	found = found[:0]
 	for ; at+4 <= len(line); at++ {

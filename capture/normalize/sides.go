@@ -1,10 +1,10 @@
 package normalize
 
-// sidesStep puts two addresses in order where the line does not say who called whom: a service has a port of its own, a client one of those that are
-// given out.
+// sidesStep decides which of two addresses is the client when the line does not state the direction. It assumes that a
+// server has a well-known port or that a client has an ephemeral one.
 type sidesStep struct{ client, server int }
 
-// Ports of services, and those that systems give to clients.
+// Bounds of the well-known and the ephemeral port ranges.
 const (
 	servicePortMax   = 1023
 	ephemeralPortMin = 32768

@@ -7,9 +7,10 @@ import (
 	"strings"
 )
 
-// freeTextStep reads what sentences say in any program's words: who came from where, and whether it was let in. It is for lines that no pattern knows,
-// and fills slots of its own: @from and @to are the first address of each side, with the port if one stands behind it, and @said is failure,
-// success or denied. With that, @user is the account that the sentence names.
+// freeTextStep implements the pack section "speech". It extracts addresses and the outcome of a login or access from
+// free text, for lines that no pattern matches. It fills its own slots: @from and @to are the first source and
+// destination address, with the port if one follows, and @said is failure, success or denied. If there is an outcome,
+// @user is the account that the text names.
 type freeTextStep struct{ slot, from, to, port, verdict, user int }
 
 func (c *compiler) compileFreeText(n yamlNode) step {
@@ -22,7 +23,7 @@ func (s *freeTextStep) source() int { return s.slot }
 
 func (s *freeTextStep) run(w *parseState, from span) bool {
 	text := w.text(from)
-	var bySide [3]span // by side
+	var bySide [3]span // first address of each side
 	verdict := span{}
 	for i := range text {
 		if i > 0 && isWordByte(text[i-1]) && text[i-1] != '-' && text[i] < 0x80 || !isWordByte(text[i]) && text[i] < 0x80 && text[i] != ':' {
@@ -71,12 +72,14 @@ func (s *freeTextStep) run(w *parseState, from span) bool {
 	return !bySide[sideFrom].empty() || !bySide[sideTo].empty() || !verdict.empty()
 }
 
-// isInErlangDate tells the end of Erlang's "15-Dec-2026::09:30:05" from an IPv6 address.
+// isInErlangDate reports whether offset at is the year in a date such as "15-Dec-2026::09:30:05", which otherwise looks
+// like an IPv6 address.
 func isInErlangDate(text []byte, at int) bool {
 	return at > 0 && text[at-1] == '-' && at+6 < len(text) && matchDigits.accepts(text[at:at+4]) && string(text[at+4:at+6]) == "::"
 }
 
-// groupedPort returns the digits of a port that Java has written as a number, "192.0.2.1:51,234 ". The address ends at the comma.
+// groupedPort returns the digits of a port that Java has formatted with a thousands separator, as in "192.0.2.1:51,234
+// ". end is the offset of the comma.
 func groupedPort(text []byte, end int) (high, low []byte) {
 	_, high, _ = bytes.Cut(text[:end], []byte(":"))
 	rest := text[end:]
@@ -86,7 +89,8 @@ func groupedPort(text []byte, end int) (high, low []byte) {
 	return high, rest[1:4]
 }
 
-// verdictAt returns what the phrase at a place means. Words around a success may deny it.
+// verdictAt returns the outcome that the phrase at the given offset states, or "". Surrounding words can negate a
+// success.
 func verdictAt(text []byte, at int) string {
 	p := verdictPhrases.matchPrefix(text[at:])
 	if p.meaning == "locked" {
@@ -115,16 +119,17 @@ func verdictAt(text []byte, at int) string {
 			}
 		}
 	}
-	if strings.HasSuffix(before, "验证码") || strings.HasSuffix(before, "退出") || strings.HasSuffix(before, "注销") { // a captcha or a logout lets nobody in
+	if strings.HasSuffix(before, "验证码") || strings.HasSuffix(before, "退出") || strings.HasSuffix(before, "注销") { // a successful CAPTCHA or logout is not a login
 		return ""
 	}
 	return p.meaning
 }
 
-// lockContextBytes is how many bytes around a phrase can say whose lock it is, or that it was lifted.
+// lockContextBytes is how far around a phrase to look for the locked account, or for an unlock.
 const lockContextBytes = 160
 
-// endsWithAccount tells that a text ends with an account, "账号 li ": files and tables are locked too.
+// endsWithAccount reports whether text ends with an account, as in "账号 li ". The check is needed because files and
+// tables get locked too.
 func endsWithAccount(text []byte) bool {
 	text = text[max(0, len(text)-lockContextBytes):]
 	for {
@@ -138,7 +143,8 @@ func endsWithAccount(text []byte) bool {
 	}
 }
 
-// isUnlockMessage tells that a phrase is why an account was locked, in a message that unlocks it. "请联系管理员解锁" unlocks nothing.
+// isUnlockMessage reports whether the phrase describes an earlier lockout in a message that unlocks the account.
+// "请联系管理员解锁" (ask an administrator to unlock) does not count as an unlock.
 func isUnlockMessage(text string, at int, phrase string) bool {
 	before, rest := text[max(0, at-lockContextBytes):at], text[at:min(len(text), at+lockContextBytes)]
 	if !strings.Contains(phrase, "锁定") && (!strings.HasSuffix(phrase, "错误") || !strings.Contains(rest, "锁定")) {
@@ -156,14 +162,15 @@ func isUnlockMessage(text string, at int, phrase string) bool {
 	return false
 }
 
-// Sides of an address in a sentence.
+// Roles of an address in a sentence.
 const (
 	sideUnknown = iota
 	sideFrom
 	sideTo
 )
 
-// addressLen returns the length of the address that a text begins with, a port included; 0 when it is none, or a version or a name.
+// addressLen returns the length of the address at the start of text, including a port. It returns 0 if there is none,
+// or if it is part of a version number or a name.
 func addressLen(text []byte) int {
 	if _, n, ok := parseIPv4Prefix(text); ok {
 		end := n
@@ -190,10 +197,10 @@ func addressLen(text []byte) int {
 	return n
 }
 
-// lookbehindWords is how many words before an address can say whose it is.
+// lookbehindWords is how many words before an address are examined to find its role.
 const lookbehindWords = 4
 
-// sideOf tells by the words before it whether an address is where something came from, or where it went.
+// sideOf decides from the preceding words whether an address is a source or a destination.
 func sideOf(text []byte, at int) int {
 	for range lookbehindWords {
 		for at > 0 && text[at-1] < 0x80 && (text[at-1]|0x20 < 'a' || text[at-1]|0x20 > 'z') {
@@ -222,7 +229,8 @@ func sideOf(text []byte, at int) int {
 	return sideUnknown
 }
 
-// sideWords are words before addresses. Behind those of the last number another may say it: "from host", "to the address". Never written.
+// sideWords maps words that precede an address to its role. Words of the third group are neutral, so the search
+// continues before them, as in "from host" or "to the address". Read-only.
 var sideWords = func() *keyIndex {
 	x := newKeyIndex(&caseFoldMap)
 	for i, words := range []string{
@@ -237,15 +245,16 @@ var sideWords = func() *keyIndex {
 	return x
 }()
 
-// chineseSideWords end what stands before an address, for no space divides these words. Never written.
+// chineseSideWords are matched as suffixes of the text before an address, because Chinese has no spaces between words.
+// Read-only.
 var chineseSideWords = [...]struct {
 	word string
 	side int
 }{{"从", sideFrom}, {"来自", sideFrom}, {"源", sideFrom}, {"客户端", sideFrom}, {"攻击者", sideFrom}, {"到", sideTo}, {"访问", sideTo}, {"向", sideTo}, {"目的", sideTo}, {"目标", sideTo}, {"服务器", sideTo}, {"监听", sideTo}}
 
-// phraseTable finds which of many phrases a text begins with, whatever the case.
+// phraseTable finds which of many phrases a text starts with, ignoring case.
 type phraseTable struct {
-	buckets [1 << 10]uint8 // by four bytes: one more than the place in lists
+	buckets [1 << 10]uint8 // by hash of the first four bytes: index in lists plus one
 	lists   [][]phrase
 }
 
@@ -277,7 +286,8 @@ func equalNormalized(a []byte, b string) bool {
 	return true
 }
 
-// verdictPhrases are how programs say that somebody was let in or not. The first in a text counts. Never written.
+// verdictPhrases are the phrases with which programs report the outcome of a login or access. The first one in a text
+// wins. Read-only.
 var verdictPhrases = func() *phraseTable {
 	p := &phraseTable{}
 	for _, kind := range []phrase{
@@ -288,7 +298,7 @@ var verdictPhrases = func() *phraseTable {
 			"unauthorized login|unauthorised login|login denied|login rejected|login refused|tried to log in with|tried to login|authentication: failed|login not allowed|might not have worked|supplied wrong password|repeated login failures|not allowed to log in|" +
 			"unsuccessful login|login unsuccessful|authfail|account is locked|account locked|account has been locked|authenticate the locked user|" +
 			"登录系统失败|登录不成功|登录未成功|认证未通过|认证不通过|口令错误|用户不存在|账号不存在|鉴定故障|账号已锁定|账户已锁定|帐户已锁定|账号被锁定|账户被锁定|账号已被锁定|账户已被锁定|对锁定的用户|登录失败|登陆失败|认证失败|验证失败|鉴权失败|密码错误|密码不正确|用户名或密码", "failure"},
-		{"已被锁定|被锁定|已锁定", "locked"}, // a failure behind the name of an account
+		{"已被锁定|被锁定|已锁定", "locked"}, // a failure, if it follows an account name
 		{"login successful|login succeeded|login success|successful login|successfully logged in|logged in successfully|logon success|authentication succeeded|authentication successful|authentication success|" +
 			"authenticated successfully|successfully authenticated|accepted password|has logged in|logged in from|authenticated and granted|成功登录|登录系统成功|登录成功|登陆成功|认证成功|验证成功", "success"},
 		{"access denied|permission denied|access not allowed|not allowed to|connection rejected|connection refused by|relay attempt|relay access denied|has been blocked|was blocked|connection blocked|found in dns blacklist|spam attack detected|request blocked|unauthorized access|拒绝访问|禁止访问|已阻断", "denied"},
@@ -305,7 +315,7 @@ var verdictPhrases = func() *phraseTable {
 	return p
 }()
 
-// accountStopWords are words that follow "user" in sentences that name nobody. Never written.
+// accountStopWords are ordinary words that may follow "user" but are not account names. Read-only.
 var accountStopWords = func() *keyIndex {
 	x := newKeyIndex(&caseFoldMap)
 	for w := range strings.FieldsSeq(`a an the is was are has had have does did not no can cannot could may must will and or of to for from in on at by with as that
@@ -317,7 +327,7 @@ var accountStopWords = func() *keyIndex {
 	return x
 }()
 
-// dropStopWord drops a value that is an ordinary word of a sentence.
+// dropStopWord is the transform "username". It discards a value that is in accountStopWords.
 func dropStopWord(_ *parseState, v []byte) []byte {
 	if accountStopWords.get(bytes.TrimRight(v, ".,:;")) != 0 {
 		return nil

@@ -2,9 +2,8 @@ package normalize
 
 import "strings"
 
-// caseSensitiveMap and folded are how two keys are compared: a space in a key is the same as "_", and with folded so is "-", and the case of ASCII letters is
-// ignored.
-// Never written.
+// caseSensitiveMap and caseFoldMap normalize bytes for key comparison. Both treat a space as "_". caseFoldMap also
+// treats "-" as "_" and ignores ASCII case. Both are read-only.
 var caseSensitiveMap, caseFoldMap = func() (p, f [256]byte) {
 	for i := range p {
 		c := byte(i)
@@ -22,10 +21,11 @@ var caseSensitiveMap, caseFoldMap = func() (p, f [256]byte) {
 	return p, f
 }()
 
-// keyIndex finds numbers by short texts, without making a string of what is looked up. Changed only while packs are compiled.
+// keyIndex is a hash table from short keys to positive numbers, whose lookups do not allocate. It is modified only
+// while packs are compiled.
 type keyIndex struct {
 	byteMap *[256]byte
-	entries []indexEntry // a power of two
+	entries []indexEntry // the length is a power of two
 	count   int
 }
 
@@ -46,7 +46,7 @@ func (k *keyIndex) hash(key []byte) uint32 {
 	return h ^ h>>15
 }
 
-// set gives a key its number, which is above 0.
+// set maps key to value, which must be positive.
 func (k *keyIndex) set(key string, value int) {
 	if 2*k.count >= len(k.entries) {
 		old := k.entries
@@ -91,12 +91,13 @@ func (k *keyIndex) keysEqual(a []byte, b string) bool {
 	return true
 }
 
-// valueMatcher finds a number by a value: exactly, then by patterns with * in their order, then the number of "*". Case is ignored.
+// valueMatcher maps a value to a number, ignoring case. It tries exact keys, then wildcard patterns in order, then the
+// default "*".
 type valueMatcher struct {
 	exact     *keyIndex
 	wildcards []wildcard
 	fallback  int
-	ifEmpty   int // what a missing value gives: the number of "", else that of "*"
+	ifEmpty   int // the number of the key ""; if 0, an empty value gives fallback
 }
 
 type wildcard struct {
@@ -106,7 +107,7 @@ type wildcard struct {
 
 func newValueMatcher() *valueMatcher { return &valueMatcher{exact: newKeyIndex(&caseFoldMap)} }
 
-// add gives the alternatives of a key ("a|b|c*") their number.
+// add maps each alternative in keys ("a|b|c*") to value.
 func (m *valueMatcher) add(keys string, value int) {
 	for key := range strings.SplitSeq(keys, "|") {
 		key = strings.TrimSpace(key)
@@ -129,7 +130,7 @@ func (m *valueMatcher) add(keys string, value int) {
 	}
 }
 
-// match returns the number of a value, 0 when there is none.
+// match returns the number for value, or 0 if nothing matches.
 func (m *valueMatcher) match(value []byte) int {
 	if len(value) == 0 {
 		if m.ifEmpty != 0 {
@@ -171,14 +172,14 @@ func containsFold(text []byte, lower string) bool {
 	return false
 }
 
-// table gives texts for values.
+// table is a lookup table that maps values to strings.
 type table struct {
 	name   string
 	choice *valueMatcher
-	texts  []string // by number
+	texts  []string // indexed by the result of choice
 }
 
-// lookup returns what the table has for a value; ok tells that it has something.
+// lookup returns the table's entry for value. ok reports whether there is one.
 func (t *table) lookup(value []byte) (text string, ok bool) {
 	n := t.choice.match(value)
 	return t.texts[n], n != 0

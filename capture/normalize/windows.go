@@ -11,8 +11,8 @@ import (
 	"fengsui/capture/windows"
 )
 
-// winEventStep reads a Windows event in any form in which it is sent, JSON or XML, and fills slots that have the names of its fields. All its fields go
-// into the event under these names: rules ask for them.
+// winEventStep parses a Windows event in JSON or XML, and fills the slots that are named after its fields. All fields
+// are also copied to the event under those names, because detection rules refer to them.
 type winEventStep struct {
 	from      int
 	keys      *keyIndex
@@ -28,10 +28,10 @@ func (c *compiler) compileWinEvent(n yamlNode) step {
 
 func (s *winEventStep) source() int { return s.from }
 
-// windowsState is what reading Windows events needs beside the rest of work.
+// windowsState is the part of parseState that is used only for Windows events.
 type windowsState struct {
 	parser fastjson.Parser
-	event  event.Event // what was read, until the pack is known to read the line
+	event  event.Event // holds the parsed fields until the pack is known to match
 	filled bool
 }
 
@@ -46,7 +46,7 @@ func (s *winEventStep) run(w *parseState, from span) bool {
 	return true
 }
 
-// fillWindowsSlots fills the slots that have the names of fields of the Windows event.
+// fillWindowsSlots fills the slots that are named after fields of the Windows event.
 func (ps *parseState) fillWindowsSlots(keys *keyIndex) {
 	e := &ps.windows.event
 	ps.windows.filled = true
@@ -60,7 +60,8 @@ func (ps *parseState) fillWindowsSlots(keys *keyIndex) {
 	}
 }
 
-// winTextStep reads the values of a Windows event from its text. Patterns have put the event's id and provider into their slots.
+// winTextStep parses the values of a Windows event from its message text. Patterns must already have filled the slots
+// for the event's id and provider.
 type winTextStep struct {
 	from, id, provider int
 	keys               *keyIndex
@@ -91,7 +92,7 @@ func (s *winEventStep) parseJSON(w *parseState, e *event.Event, text []byte) boo
 	return err == nil && windows.Object(e, v)
 }
 
-// parseXML gives the parts of <Event> by their path.
+// parseXML parses an <Event> element and adds its parts to e according to their paths.
 func (s *winEventStep) parseXML(w *parseState, e *event.Event, from span) bool {
 	before := len(w.extras)
 	if !s.xmlParser.run(w, from) {
@@ -112,7 +113,7 @@ func (s *winEventStep) parseXML(w *parseState, e *event.Event, from span) bool {
 	return found
 }
 
-// copyWindowsFields adds what was read of a Windows event.
+// copyWindowsFields copies the parsed Windows event into the output event.
 func (ps *parseState) copyWindowsFields() {
 	from, e := &ps.windows.event, ps.event
 	from.Disown()

@@ -8,62 +8,62 @@ import (
 	"fengsui/capture/logs"
 )
 
-// span is a piece of the line or, from the line's length on, of the text that was made beside it.
+// span is a byte range of the line. Offsets from the line's length upward refer to the scratch buffer.
 type span struct{ from, to int32 }
 
 func (s span) empty() bool { return s.to <= s.from }
 
-// Slots that every pack has. Slot 0 is nobody's.
+// Slots that every pack has. Slot 0 means no slot.
 const (
 	slotMessage = iota + 1
 	slotHost
 	slotProgram
 	slotPID
 	slotData
-	slotBefore // what stands between the header and the marker
-	slotCase   // the name of the pattern that fitted
-	slotID     // of the message, by RFC 5424
+	slotBefore // the text between the header and the marker
+	slotCase   // the name of the pattern that matched
+	slotID     // the RFC 5424 MSGID
 	firstPackSlot
 )
 
-// slotsMax is how many slots a pack has at most.
+// slotsMax is the maximum number of slots in a pack.
 const slotsMax = 256
 
-// parseState is what one goroutine needs to read a line.
+// parseState is the per-goroutine state for parsing a line.
 type parseState struct {
 	line        []byte
-	scratch     []byte // text that does not stand in the line as it is: decoded, joined, in small letters
-	path        []byte // of the member that is being read
+	scratch     []byte // derived text: decoded, joined or lower-cased
+	path        []byte // path of the JSON or XML member being parsed
 	slots       [slotsMax]span
 	extras      []extraMember
-	written     [targetsMax / 64]uint64 // what has been written
-	consumed    [slotsMax / 64]uint64   // slots of which a field has the very text
-	transformed bool                    // the last value that was written is not the text of its slot
-	leftovers   int                     // pairs that were kept because no field took them
+	written     [targetsMax / 64]uint64 // bit set of the targets already written
+	consumed    [slotsMax / 64]uint64   // bit set of the slots whose text a field holds verbatim
+	transformed bool                    // the last value written differs from the text of its slot
+	leftovers   int                     // number of pairs that no field consumed
 
 	event          *event.Event
 	header         *logs.Header
-	deviceHeader   logs.Header // of the device, first in the message of a relay
-	relayedHeader  logs.Header // of the device, behind that of a relay
-	headerWithHost logs.Header // with the doubtful word as its host, for the pack of a device
+	deviceHeader   logs.Header // the device's header, found at the start of a relay's message
+	relayedHeader  logs.Header // the device's header, found between a relay's header and the marker
+	headerWithHost logs.Header // for a device's pack: the header with its ambiguous word taken as the host
 	hints          Hints
 	fate           Fate
 
 	windows     windowsState
-	assumedZone *time.Location // the zone of the event's time, where the line named none
+	assumedZone *time.Location // the zone of the event's time, if the line stated none
 
-	listener *Explanation // nil but in an explanation
+	listener *Explanation // nil unless tracing
 }
 
-// extraMember is a member that is kept under its own name.
+// extraMember is a parsed member that may be written to the event under its own name.
 type extraMember struct {
 	rest        *passthroughRule
 	slot        int
-	isLeftover  bool // kept only if no field took it as it is
+	isLeftover  bool // written only if no field consumed it verbatim
 	name, value span
 }
 
-// extrasMax is how many members without a slot an event takes.
+// extrasMax is the maximum number of extra members per event.
 const extrasMax = 512
 
 func (ps *parseState) text(s span) []byte {
@@ -73,20 +73,21 @@ func (ps *parseState) text(s span) []byte {
 	return ps.line[s.from:s.to]
 }
 
-// scratchSpan returns the span of what was added to the spare text since start.
+// scratchSpan returns the span of the text appended to w.scratch since offset start.
 func (ps *parseState) scratchSpan(start int) span {
 	n := int32(len(ps.line))
 	return span{n + int32(start), n + int32(len(ps.scratch))}
 }
 
-// setSlot fills a slot. The first value stays.
+// setSlot fills a slot if it is empty, so the first value wins.
 func (ps *parseState) setSlot(slot int, v span) {
 	if ps.slots[slot].empty() {
 		ps.slots[slot] = v
 	}
 }
 
-// addExtra is told of members that have no slot, or whose rest is kept.
+// addExtra records a member that a passthrough rule covers. With a nil rule, it records a member that has no slot, and
+// only while tracing.
 func (ps *parseState) addExtra(rest *passthroughRule, name []byte, v span) {
 	if rest == nil && ps.listener == nil || v.empty() || len(ps.extras) >= extrasMax {
 		return
@@ -96,7 +97,8 @@ func (ps *parseState) addExtra(rest *passthroughRule, name []byte, v span) {
 	ps.extras = append(ps.extras, extraMember{rest: rest, name: ps.scratchSpan(start), value: v})
 }
 
-// unsafeString and unsafeBytes read bytes as text and text as bytes without copying them. What unsafeBytes returns is never written.
+// unsafeString and unsafeBytes convert between bytes and strings without copying. The result of unsafeBytes must not be
+// modified.
 func unsafeString(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
 func unsafeBytes(s string) []byte { return unsafe.Slice(unsafe.StringData(s), len(s)) }

@@ -6,9 +6,10 @@ import (
 	"unicode/utf8"
 )
 
-// xmlStep reads XML into slots that are named by path, without the outermost element: <Event><System><EventID>1 is System.EventID. An attribute is
-// a member of its element; an element with a Name, as Windows writes <Data Name="Image">, is called by that. Namespaces, comments and
-// declarations are passed, and a document that was cut gives what it had.
+// xmlStep parses XML into slots that are named by path, without the root element: <Event><System><EventID>1 fills
+// System.EventID. An attribute is a member of its element. A Windows element such as <Data Name="Image"> is named by
+// its Name attribute. Namespaces, comments and declarations are skipped, and the parsed part of a truncated document is
+// kept.
 type xmlStep struct {
 	from int
 	keys *keyIndex
@@ -86,7 +87,7 @@ func (s *xmlScan) skipPast(c byte) {
 	}
 }
 
-// parseStartTag reads a tag behind its <, and tells whether the element has content.
+// parseStartTag parses a start tag after its "<", and reports whether the element has content.
 func (s *xmlScan) parseStartTag() bool {
 	name := s.parseName()
 	s.depth++
@@ -162,7 +163,7 @@ func (s *xmlScan) parseAttribute() {
 	}
 }
 
-// storeLeaf gives a piece of the text to its slot, with its entities decoded.
+// storeLeaf decodes the entities in text[from:to] and stores the result in the slot for the current path.
 func (s *xmlScan) storeLeaf(from, to int) {
 	text := s.text[from:to]
 	v := span{s.base + int32(from), s.base + int32(to)}

@@ -10,20 +10,20 @@ import (
 	"fengsui/capture/yamltext"
 )
 
-// yamlNode is a piece of a pack's text that knows where it stands.
+// yamlNode is a YAML node with the name of its file, for error messages.
 type yamlNode struct {
 	ast.Node
 	file string
 }
 
-// yamlMember is a member of a mapping.
+// yamlMember is a key and value of a YAML mapping.
 type yamlMember struct {
 	key     string
-	keyNode yamlNode // of the key
+	keyNode yamlNode // for the position in error messages
 	value   yamlNode
 }
 
-// parse reads the text of packs: a YAML document each.
+// parse parses a file in which each YAML document is one pack.
 func parse(file string, text []byte) ([]yamlNode, error) {
 	f, err := yamltext.Parse(text)
 	if err != nil {
@@ -41,13 +41,12 @@ func parse(file string, text []byte) ([]yamlNode, error) {
 	return list, nil
 }
 
-// errorf is an error at the node's place.
+// errorf returns an error prefixed with the node's file, line and column.
 func (n yamlNode) errorf(format string, args ...any) error {
 	at := n.GetToken().Position
 	return fmt.Errorf("%s:%d:%d: %w", n.file, at.Line, at.Column, fmt.Errorf(format, args...))
 }
 
-// isMapping tells that the node is one.
 func (n yamlNode) isMapping() bool {
 	switch n.Node.(type) {
 	case *ast.MappingNode, *ast.MappingValueNode:
@@ -91,7 +90,7 @@ func (n yamlNode) items() []yamlNode {
 	return []yamlNode{n}
 }
 
-// text returns a plain value as it was written.
+// text returns a scalar as it was written.
 func (n yamlNode) text() (string, error) {
 	switch s := n.Node.(type) {
 	case *ast.StringNode:
@@ -106,13 +105,13 @@ func (n yamlNode) text() (string, error) {
 	return n.GetToken().Value, nil
 }
 
-// isText tells that the node is a certain text.
+// isText reports whether the node is a scalar equal to text.
 func (n yamlNode) isText(text string) bool {
 	s, err := n.text()
 	return err == nil && s == text
 }
 
-// texts returns a list of plain values.
+// texts returns a list of scalars.
 func (n yamlNode) texts() ([]string, error) {
 	var list []string
 	var errs []error
