@@ -106,9 +106,9 @@ func Check(r *normalize.Reader, l Line, received time.Time) Result {
 		names = append(names, name)
 	}
 	slices.Sort(names)
-	got := values(&e)
+	got := fieldValues(&e)
 	for _, name := range names {
-		want := texts(l.Expect[name])
+		want := sortedStrings(l.Expect[name])
 		have := got[name]
 		if name == "@timestamp" {
 			if at, err := time.Parse(time.RFC3339Nano, want[0]); err == nil && at.UnixNano() == e.Time {
@@ -126,8 +126,8 @@ func Check(r *normalize.Reader, l Line, received time.Time) Result {
 // Grades are severities in words, by number. Never written.
 var Grades = [...]string{event.SeverityNone: "none", event.SeverityLow: "低危", event.SeverityMedium: "中危", event.SeverityHigh: "高危", event.SeverityCritical: "危急"}
 
-// values returns an event's fields as sets of texts.
-func values(e *event.Event) map[string][]string {
+// fieldValues returns an event's fields as sets of texts.
+func fieldValues(e *event.Event) map[string][]string {
 	all := map[string]any{}
 	dec := json.NewDecoder(bytes.NewReader(e.AppendJSON(nil)))
 	dec.UseNumber()
@@ -136,13 +136,13 @@ func values(e *event.Event) map[string][]string {
 	}
 	out := map[string][]string{}
 	for name, v := range all {
-		out[name] = texts(v)
+		out[name] = sortedStrings(v)
 	}
 	return out
 }
 
-// texts returns a value as a sorted set.
-func texts(v any) []string {
+// sortedStrings returns a value as a sorted set.
+func sortedStrings(v any) []string {
 	list, ok := v.([]any)
 	if !ok {
 		list = []any{v}
