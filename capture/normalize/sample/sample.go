@@ -1,7 +1,9 @@
-// Package sample reads lines of logs with what is expected of them, and says which expectations hold.
+// Package sample reads sample log lines with their expected fields, and checks the output of package normalize against
+// them.
 //
-// A file has one JSON object a line: {"raw": "…", "expect": {field: value}, "severity": "低危"}, or "raw_b64" where the bytes are no UTF-8. Fields
-// may be more than expected, lists are sets, @timestamp is an instant, and an empty expectation asks only that the line is kept.
+// A file has one JSON object per line: {"raw": "…", "expect": {field: value}, "severity": "低危"}, with "raw_b64" instead
+// of "raw" if the bytes are not UTF-8. The event may have more fields than expected, lists are compared as sets, and
+// @timestamp is compared as an instant. An empty expectation requires only that the line is kept.
 package sample
 
 import (
@@ -22,7 +24,7 @@ import (
 	"fengsui/capture/normalize"
 )
 
-// Line is a line and what is expected of it.
+// Line is a sample log line with its expected fields and severity.
 type Line struct {
 	File     string         `json:"-"`
 	Number   int            `json:"-"`
@@ -32,7 +34,7 @@ type Line struct {
 	Severity string         `json:"severity"`
 }
 
-// lineMax is the longest line of a file of samples.
+// lineMax is the maximum line length in a sample file, in bytes.
 const lineMax = 4 << 20
 
 // Read reads a file of samples.
@@ -64,19 +66,19 @@ func Read(path string) ([]Line, error) {
 // Difference is an expectation that does not hold.
 type Difference struct{ Field, Want, Got string }
 
-// Result is what became of a line.
+// Result is the outcome of checking one line. Wrong lists the fields that differ from the expectation.
 type Result struct {
 	Line     Line
-	Pack     string // "" when no pack read it
-	Fields   int    // expected
+	Pack     string // "" if no pack matched
+	Fields   int    // number of expected fields
 	Wrong    []Difference
-	Severity string // as read
+	Severity string // the parsed severity
 }
 
-// Whole tells that every expected field is there.
+// Whole reports whether every expected field has the expected value.
 func (r *Result) Whole() bool { return len(r.Wrong) == 0 }
 
-// Graded tells that the severity is the expected one, if one is.
+// Graded reports whether the severity is as expected, or none was expected.
 func (r *Result) Graded() bool { return r.Line.Severity == "" || r.Severity == r.Line.Severity }
 
 // Text returns a line as UTF-8: GB 18030 is converted.
@@ -89,7 +91,7 @@ func Text(raw []byte) []byte {
 	return raw
 }
 
-// Check reads a line and compares. received is when it came.
+// Check parses l and compares the event with its expectations. received is the line's arrival time.
 func Check(r *normalize.Reader, l Line, received time.Time) Result {
 	text := Text(l.Bytes)
 	var h logs.Header
@@ -123,10 +125,10 @@ func Check(r *normalize.Reader, l Line, received time.Time) Result {
 	return res
 }
 
-// Grades are severities in words, by number. Never written.
+// Grades holds the name of each severity, indexed by event.Severity. Read-only.
 var Grades = [...]string{event.SeverityNone: "none", event.SeverityLow: "低危", event.SeverityMedium: "中危", event.SeverityHigh: "高危", event.SeverityCritical: "危急"}
 
-// fieldValues returns an event's fields as sets of texts.
+// fieldValues returns each field of an event as a sorted set of strings.
 func fieldValues(e *event.Event) map[string][]string {
 	all := map[string]any{}
 	dec := json.NewDecoder(bytes.NewReader(e.AppendJSON(nil)))
@@ -141,7 +143,7 @@ func fieldValues(e *event.Event) map[string][]string {
 	return out
 }
 
-// sortedStrings returns a value as a sorted set.
+// sortedStrings returns a scalar or list as a sorted set of strings.
 func sortedStrings(v any) []string {
 	list, ok := v.([]any)
 	if !ok {
