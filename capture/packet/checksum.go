@@ -25,7 +25,7 @@ func (p *Packet) IPChecksum() Checksum {
 	if !p.csum.ipDone {
 		p.csum.ipDone = true
 		if p.IPVersion == 4 {
-			p.csum.ip = verdict(fold(sum(0, p.IPHeader)) == 0xffff)
+			p.csum.ip = checksumResult(fold(sum(0, p.IPHeader)) == 0xffff)
 		}
 	}
 	return p.csum.ip
@@ -56,22 +56,22 @@ func (p *Packet) verifyTransport() Checksum {
 		b = b[:8+len(p.Payload)]
 	case KindTCP, KindICMPv6:
 	case KindICMP:
-		return verdict(fold(sum(0, b)) == 0xffff)
+		return checksumResult(fold(sum(0, b)) == 0xffff)
 	default:
 		return ChecksumAbsent
 	}
-	return verdict(fold(sum(p.pseudoHeader(len(b)), b)) == 0xffff)
+	return checksumResult(fold(sum(p.pseudoHeader(len(b)), b)) == 0xffff)
 }
 
 func (p *Packet) pseudoHeader(n int) uint64 {
-	acc := swapped(uint16(n)) + swapped(uint16(p.Proto))
+	acc := toSumOrder(uint16(n)) + toSumOrder(uint16(p.Proto))
 	if p.IPVersion == 4 {
 		return sum(acc, p.IPHeader[12:20])
 	}
 	return sum(acc, p.IPHeader[8:40])
 }
 
-func verdict(good bool) Checksum {
+func checksumResult(good bool) Checksum {
 	if good {
 		return ChecksumGood
 	}
@@ -108,8 +108,8 @@ func sum(acc uint64, b []byte) uint64 {
 	return acc + carry
 }
 
-// swapped brings a number in network order into the order sum works in.
-func swapped(v uint16) uint64 { return uint64(bits.ReverseBytes16(v)) }
+// toSumOrder brings a number in network order into the order sum works in.
+func toSumOrder(v uint16) uint64 { return uint64(bits.ReverseBytes16(v)) }
 
 // fold returns the sixteen-bit sum in network order.
 func fold(acc uint64) uint16 {

@@ -54,12 +54,12 @@ func (p *Packet) decodeIPv4(b []byte) Event {
 		return p.fail(EventIPv4HeaderTooSmall)
 	}
 	total := int(binary.BigEndian.Uint16(b[2:]))
-	if total == 0 && (len(b) > 0xffff || p.byFrame) { // merged by the kernel beyond what the field can say
+	if total == 0 && (len(b) > 0xffff || p.useFrameLen) { // merged by the kernel beyond what the field can say
 		total = len(b)
 	}
 	if total < header {
 		if total == 0 && Proto(b[9]) == ProtoTCP {
-			p.noteZeroLength(b)
+			p.recordZeroLength(b)
 		}
 		return p.fail(EventIPv4LenBelowHeader)
 	}

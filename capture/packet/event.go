@@ -243,8 +243,8 @@ func (e Event) String() string {
 	return "unknown"
 }
 
-// formerNames are names of older rule files. Never written.
-var formerNames = map[string]Event{
+// legacyEventNames are names of older rule files. Never written.
+var legacyEventNames = map[string]Event{
 	"udp.hlen_invalid":               EventUDPLenInvalid,
 	"gre.version1_malformed_sre_hdr": EventGREv1Routing, // a version 1 header with routing is refused before its entries are read
 	"ipv4.frag.too_large":            EventIPv4FragTooLarge, "ipv4.frag.overlap": EventIPv4FragOverlap,
@@ -253,7 +253,7 @@ var formerNames = map[string]Event{
 
 // ParseEvent finds a decode event by name.
 func ParseEvent(name string) (Event, bool) {
-	if e, ok := formerNames[name]; ok {
+	if e, ok := legacyEventNames[name]; ok {
 		return e, true
 	}
 	for e := Event(1); e < EventCount; e++ {

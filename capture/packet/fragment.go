@@ -14,7 +14,7 @@ type DefragLimits struct {
 	Timeout      time.Duration // packet time a packet may take to arrive, 60 s
 }
 
-func (l *DefragLimits) fill() {
+func (l *DefragLimits) setDefaults() {
 	if l.TrackersMax <= 0 {
 		l.TrackersMax = 4096
 	}
@@ -55,29 +55,29 @@ type fragKey struct {
 }
 
 type fragTracker struct {
-	key        fragKey
-	next, prev *fragTracker
-	last       time.Duration // age of the capture at its latest fragment
-	data       []byte
-	parts      []fragPart // sorted by start
-	longest    int        // length of the longest part: how far back an overlap may begin
-	lead       int        // bytes from the packet's beginning without a hole
-	firm       int        // the same without fragments that die on their way
-	far        int        // where the last one of those that do not ends
-	shown      bool       // it was complete, but doubtful
-	total      int        // -1 until the last fragment has come
-	header     []byte     // of the first fragment
-	proto      Proto
-	haveFirst  bool
-	ttl        uint8 // highest of its fragments
-	totalTTL   uint8 // of the fragment that told the end
-	ext        uint16
-	events     EventSet
+	key                   fragKey
+	next, prev            *fragTracker
+	lastSeen              time.Duration // age of the capture at its latest fragment
+	data                  []byte
+	parts                 []fragPart // sorted by start
+	longest               int        // length of the longest part: how far back an overlap may begin
+	contiguous            int        // bytes from the packet's beginning without a hole
+	deliverableContiguous int        // the same without fragments that die on their way
+	deliverableEnd        int        // where the last one of those that do not ends
+	emitted               bool       // it was complete, but doubtful
+	total                 int        // -1 until the last fragment has come
+	header                []byte     // of the first fragment
+	proto                 Proto
+	haveFirst             bool
+	ttl                   uint8 // highest of its fragments
+	totalTTL              uint8 // of the fragment that told the end
+	ext                   uint16
+	events                EventSet
 }
 
 // NewDefragmenter returns an empty Defragmenter.
 func NewDefragmenter(l DefragLimits) *Defragmenter {
-	l.fill()
+	l.setDefaults()
 	return &Defragmenter{limits: l, trackers: make(map[fragKey]*fragTracker)}
 }
 
@@ -97,18 +97,18 @@ func (d *Defragmenter) GiveUp() {
 
 // Add takes a fragment. When it completes a packet, Add decodes that packet into whole and returns true; whole is valid
 // until the next call. An event of the packet (overlap) is added to whole, an event of the fragment to p.
-func (d *Defragmenter) Add(p, whole *Packet) bool {
+func (d *Defragmenter) Add(p, rebuilt *Packet) bool {
 	d.stats.Fragments++
 	d.expire(d.clock.At(p.Time))
 	start, end := int(p.FragOff), int(p.FragOff)+len(p.IPPayload)
 	if end > 0xffff {
-		p.Events.Add(pick(p, EventIPv4FragTooLarge, EventIPv6FragTooLarge))
+		p.Events.Add(eventForIPVersion(p, EventIPv4FragTooLarge, EventIPv6FragTooLarge))
 		d.stats.Refused++
 		return false
 	}
 	t := d.tracker(p)
 	if !t.add(p, start, end, d.limits.FragmentsMax, &d.bytes) {
-		p.Events.Add(pick(p, EventIPv4FragIgnored, EventIPv6FragIgnored))
+		p.Events.Add(eventForIPVersion(p, EventIPv4FragIgnored, EventIPv6FragIgnored))
 		d.stats.Refused++
 		return false
 	}
@@ -120,32 +120,32 @@ func (d *Defragmenter) Add(p, whole *Packet) bool {
 			return false
 		}
 	}
-	if !t.complete() {
+	if !t.isComplete() {
 		return false
 	}
-	doubtful := t.doubtful()
-	if doubtful && t.shown { // once is enough until all of it has come in fragments that arrive
+	dubious := t.isDubious()
+	if dubious && t.emitted { // once is enough until all of it has come in fragments that arrive
 		return false
 	}
-	t.shown = true
+	t.emitted = true
 	d.rebuild(t, p)
 	events, ext := t.events, t.ext
-	if !doubtful {
+	if !dubious {
 		d.drop(t)
 	}
-	whole.DecodeIP(p, d.out)
-	whole.Dubious = whole.Dubious || doubtful
-	whole.OrigLen += p.LinkLen // as if it had come in one frame
-	whole.Rebuilt, whole.Sound = true, false
-	whole.ExtHdrs |= ext
+	rebuilt.DecodeIP(p, d.out)
+	rebuilt.Dubious = rebuilt.Dubious || dubious
+	rebuilt.OrigLen += p.LinkLen // as if it had come in one frame
+	rebuilt.Rebuilt, rebuilt.Sound = true, false
+	rebuilt.ExtHdrs |= ext
 	for i := range events {
-		whole.Events[i] |= events[i]
+		rebuilt.Events[i] |= events[i]
 	}
 	d.stats.Rebuilt++
 	return true
 }
 
-func pick(p *Packet, v4, v6 Event) Event {
+func eventForIPVersion(p *Packet, v4, v6 Event) Event {
 	if p.IPVersion == 6 {
 		return v6
 	}
@@ -174,7 +174,7 @@ func (d *Defragmenter) tracker(p *Packet) *fragTracker {
 		d.bytes += cap(t.data)
 		d.trackers[k] = t
 	}
-	t.last = d.age
+	t.lastSeen = d.age
 	d.link(t)
 	return t
 }
@@ -190,14 +190,14 @@ func (t *fragTracker) add(p *Packet, start, end, partsMax int, bytes *int) bool 
 	}
 	if ttl > t.ttl {
 		t.ttl = ttl
-		t.weigh()
+		t.recomputeDeliverable()
 	}
 	if !p.MoreFrags {
 		switch {
 		case t.total < 0 || Dies(t.totalTTL, ttl):
 			t.total, t.totalTTL = end, ttl
 		case t.total != end:
-			t.events.Add(pick(p, EventIPv4FragOverlap, EventIPv6FragOverlap))
+			t.events.Add(eventForIPVersion(p, EventIPv4FragOverlap, EventIPv6FragOverlap))
 		}
 	}
 	if start == 0 && !t.haveFirst {
@@ -220,13 +220,13 @@ func (t *fragTracker) add(p *Packet, start, end, partsMax int, bytes *int) bool 
 		}
 		*bytes += cap(t.data) - before
 	}
-	t.place(p, start, end, ttl)
+	t.mergeFragment(p, start, end, ttl)
 	return true
 }
 
-// complete tells whether every byte has come. Hosts do not take a packet of which pieces lie beyond its end.
-func (t *fragTracker) complete() bool {
-	return t.total >= 0 && t.haveFirst && t.lead >= max(t.total, t.far)
+// isComplete tells whether every byte has come. Hosts do not take a packet of which pieces lie beyond its end.
+func (t *fragTracker) isComplete() bool {
+	return t.total >= 0 && t.haveFirst && t.contiguous >= max(t.total, t.deliverableEnd)
 }
 
 // rebuild writes the whole packet into d.out: the first fragment's header, without its fragmentation, and the data.
@@ -252,7 +252,7 @@ func (d *Defragmenter) rebuild(t *fragTracker, p *Packet) {
 
 func (d *Defragmenter) expire(age time.Duration) {
 	d.age = age
-	for d.head != nil && age-d.head.last > d.limits.Timeout {
+	for d.head != nil && age-d.head.lastSeen > d.limits.Timeout {
 		d.stats.TimedOut++
 		d.drop(d.head)
 	}

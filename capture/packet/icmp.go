@@ -10,7 +10,7 @@ func (p *Packet) decodeICMPv4(b []byte) Event {
 	h := &p.ICMP
 	h.Type, h.Code = b[0], b[1]
 	h.Rest = binary.BigEndian.Uint32(b[4:])
-	header := icmpv4Header(b)
+	header := icmpv4HeaderLen(b)
 	p.Transport, p.Payload = b[:header], b[header:]
 	switch h.Type {
 	case 0, 8, 13, 14, 15, 16, 17, 18:
@@ -33,12 +33,12 @@ func (p *Packet) decodeICMPv4(b []byte) Event {
 }
 
 // checkQuoted looks at the IP header inside an ICMP error.
-func (p *Packet) checkQuoted(version byte, header int, truncated, wrong Event) {
+func (p *Packet) checkQuoted(version byte, header int, truncated, badVersion Event) {
 	switch b := p.Payload; {
 	case len(b) < header:
 		p.Events.Add(truncated)
 	case b[0]>>4 != version:
-		p.Events.Add(wrong)
+		p.Events.Add(badVersion)
 	}
 }
 
@@ -63,8 +63,8 @@ func icmpv4Codes(t uint8) (known bool, codeMax uint8) {
 	return false, 0
 }
 
-// icmpv4Header is how long the header of a message is: eight bytes, and what some types have of fixed form behind them.
-func icmpv4Header(b []byte) int {
+// icmpv4HeaderLen is how long the header of a message is: eight bytes, and what some types have of fixed form behind them.
+func icmpv4HeaderLen(b []byte) int {
 	n := 8
 	switch b[0] {
 	case 9: // a router's addresses: so many, of so many words each

@@ -32,10 +32,10 @@ func (p *Packet) decodeIPv6(b []byte) Event {
 	if n > len(b)-40 {
 		return p.fail(EventIPv6Truncated)
 	}
-	if n == 0 && (len(b) > 0xffff+40 || p.byFrame) { // merged by the kernel beyond what the field can say
+	if n == 0 && (len(b) > 0xffff+40 || p.useFrameLen) { // merged by the kernel beyond what the field can say
 		n = len(b) - 40
 	} else if n == 0 && Proto(b[6]) == ProtoTCP {
-		p.noteZeroLength(b)
+		p.recordZeroLength(b)
 	}
 	first := binary.BigEndian.Uint32(b)
 	p.IPVersion = 6
@@ -77,7 +77,7 @@ func (p *Packet) decodeExtensions(next byte, b []byte) Event {
 			if n > len(b) {
 				return p.fail(EventIPv6ExtTruncated)
 			}
-			p.noteExtension(next, b[:n])
+			p.checkExtension(next, b[:n])
 			next, b = b[0], b[n:]
 		case 44:
 			if len(b) < 8 {
@@ -95,14 +95,14 @@ func (p *Packet) decodeExtensions(next byte, b []byte) Event {
 			if n > len(b) {
 				return p.fail(EventIPv6ExtTruncated)
 			}
-			p.noteOnce(ExtAH, EventIPv6ExtDuplicateAH)
+			p.markExtension(ExtAH, EventIPv6ExtDuplicateAH)
 			p.Dubious = true // nobody agreed on it, or its inside would not be readable as plain TCP
 			if b[2] != 0 || b[3] != 0 {
 				p.Events.Add(EventIPv6ExtAHReserved)
 			}
 			next, b = b[0], b[n:]
 		case 50:
-			p.noteOnce(ExtESP, EventIPv6ExtDuplicateEH)
+			p.markExtension(ExtESP, EventIPv6ExtDuplicateEH)
 			return p.decodeTransport()
 		case 59:
 			p.ExtHdrs |= ExtNone
@@ -120,18 +120,18 @@ func (p *Packet) decodeExtensions(next byte, b []byte) Event {
 	return p.fail(EventIPv6ExtTooMany)
 }
 
-func (p *Packet) noteOnce(bit uint16, twice Event) {
+func (p *Packet) markExtension(bit uint16, duplicate Event) {
 	if p.ExtHdrs&bit != 0 {
-		p.Events.Add(twice)
+		p.Events.Add(duplicate)
 	}
 	p.ExtHdrs |= bit
 }
 
-func (p *Packet) noteExtension(next byte, h []byte) {
+func (p *Packet) checkExtension(next byte, h []byte) {
 	switch next {
 	case 0:
 		p.Dubious = p.Dubious || p.ExtHdrs != 0 // it has to come first
-		p.noteOnce(ExtHopByHop, EventIPv6ExtDuplicateHH)
+		p.markExtension(ExtHopByHop, EventIPv6ExtDuplicateHH)
 		p.checkOptions(h[2:], EventIPv6HopUnknownOpt, EventIPv6HopOnlyPadding)
 	case 60:
 		// Two destination headers are legal, one before routing, one last (RFC 8200 4.1).
@@ -141,7 +141,7 @@ func (p *Packet) noteExtension(next byte, h []byte) {
 		p.ExtHdrs |= ExtDestination
 		p.checkOptions(h[2:], EventIPv6DstUnknownOpt, EventIPv6DstOnlyPadding)
 	case 43:
-		p.noteOnce(ExtRouting, EventIPv6ExtDuplicateRH)
+		p.markExtension(ExtRouting, EventIPv6ExtDuplicateRH)
 		p.Dubious = p.Dubious || h[3] != 0 || h[2] == 4 // for somebody else next, or segment routing, which hosts are not part of
 		if h[2] == 0 {
 			p.Events.Add(EventIPv6RHType0)
@@ -193,7 +193,7 @@ func (p *Packet) checkOptions(b []byte, unknown, onlyPadding Event) {
 
 // decodeFragmentHeader notes the fragment header and tells whether decoding ends here (a real fragment).
 func (p *Packet) decodeFragmentHeader(b []byte) bool {
-	p.noteOnce(ExtFragment, EventIPv6ExtDuplicateFH)
+	p.markExtension(ExtFragment, EventIPv6ExtDuplicateFH)
 	off := binary.BigEndian.Uint16(b[2:])
 	p.FragOff = off &^ 7
 	p.MoreFrags = off&1 != 0

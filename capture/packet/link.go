@@ -139,19 +139,19 @@ func (p *Packet) decodeOther(t uint16, b []byte) Event {
 		if len(b) < 6 {
 			return p.fail(EventVNTagTooSmall)
 		}
-		return p.again(b, 4, EventVNTagUnknownType)
+		return p.followEtherType(b, 4, EventVNTagUnknownType)
 	case EtherTypeBackbone: // flags and service 4, customer addresses 12, type 2
 		if len(b) < 18 {
 			return p.fail(EventIEEE8021ahTooSmall)
 		}
-		return p.again(b, 16, EventEthernetUnknownType)
+		return p.followEtherType(b, 16, EventEthernetUnknownType)
 	case EtherTypeETag:
 		if len(b) >= 8 {
-			return p.again(b, 6, EventEthernetUnknownType)
+			return p.followEtherType(b, 6, EventEthernetUnknownType)
 		}
 	case EtherTypeMACsec: // readable unless it is encrypted or changed; with a channel's identifier 8 bytes more
 		if len(b) >= 16 && b[0]&0x0c == 0 {
-			return p.again(b, 6+int(b[0]&0x20)/4, EventEthernetUnknownType)
+			return p.followEtherType(b, 6+int(b[0]&0x20)/4, EventEthernetUnknownType)
 		}
 	case EtherTypeDCE: // an outer header without type, then the frame
 		if len(b) < 16 {
@@ -163,7 +163,7 @@ func (p *Packet) decodeOther(t uint16, b []byte) Event {
 		return p.decodeEthernet(b[16:])
 	}
 	if t <= 1500 && len(b) > 8 && string(b[:6]) == "\xaa\xaa\x03\x00\x00\x00" { // 802.3 with SNAP (RFC 1042)
-		return p.again(b, 6, EventEthernetUnknownType)
+		return p.followEtherType(b, 6, EventEthernetUnknownType)
 	}
 	// 802.3 length fields (LLC), LLDP, … carry no IP: not an error of the packet. Behind a tag it is one to the rule language.
 	p.Events.Add(EventEthernetUnknownType)
@@ -176,8 +176,8 @@ func (p *Packet) decodeOther(t uint16, b []byte) Event {
 // shimsMax bounds headers inside each other that lead to another Ethernet type.
 const shimsMax = 4
 
-// again reads the type that stands at off and follows it, unless there have been too many such headers.
-func (p *Packet) again(b []byte, off int, unknown Event) Event {
+// followEtherType reads the type that stands at off and follows it, unless there have been too many such headers.
+func (p *Packet) followEtherType(b []byte, off int, unknown Event) Event {
 	if p.shims++; p.shims > shimsMax {
 		return p.fail(EventTunnelTooDeep)
 	}

@@ -6,15 +6,15 @@ import "encoding/binary"
 const mtu = 1500
 
 // ZeroLength tells whether the packet is TCP whose IP header says that its length is 0, as a sending host with segmentation offload writes it.
-func (p *Packet) ZeroLength() bool { return p.zeroAt > 0 }
+func (p *Packet) ZeroLength() bool { return p.zeroLengthOffset > 0 }
 
 // UseFrameLength decodes such a packet again with the length of its frame. It does nothing to other packets.
 func (p *Packet) UseFrameLength() {
-	if p.zeroAt == 0 || p.byFrame {
+	if p.zeroLengthOffset == 0 || p.useFrameLen {
 		return
 	}
-	b := p.Data[p.zeroAt-1:]
-	p.byFrame, p.Invalid, p.Events = true, EventNone, EventSet{}
+	b := p.Data[p.zeroLengthOffset-1:]
+	p.useFrameLen, p.Invalid, p.Events = true, EventNone, EventSet{}
 	if b[0]>>4 == 4 {
 		p.decodeIPv4(b)
 	} else {
@@ -22,10 +22,10 @@ func (p *Packet) UseFrameLength() {
 	}
 }
 
-// noteZeroLength remembers where the IP header b begins. b must reach to the end of the frame.
-func (p *Packet) noteZeroLength(b []byte) {
+// recordZeroLength remembers where the IP header b begins. b must reach to the end of the frame.
+func (p *Packet) recordZeroLength(b []byte) {
 	if at := len(p.Data) - len(b); at >= 0 && at < 0xffff && &p.Data[at] == &b[0] {
-		p.zeroAt = uint16(at + 1)
+		p.zeroLengthOffset = uint16(at + 1)
 	}
 }
 
@@ -35,7 +35,7 @@ func (p *Packet) Offloaded() bool {
 	if p.Kind != KindTCP || p.Rebuilt {
 		return false
 	}
-	if p.byFrame || len(p.IPHeader)+len(p.IPPayload) > mtu {
+	if p.useFrameLen || len(p.IPHeader)+len(p.IPPayload) > mtu {
 		return true
 	}
 	field := binary.BigEndian.Uint16(p.Transport[16:])

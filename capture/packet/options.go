@@ -77,7 +77,7 @@ func (p *Packet) decodeIPv4Options() {
 		} else if p.IPOpts&bit != 0 {
 			p.Events.Add(EventIPv4OptDuplicate)
 		}
-		if malformedIPOpt(b[0], b[:n]) {
+		if isMalformedIPOpt(b[0], b[:n]) {
 			p.Events.Add(EventIPv4OptMalformed)
 			p.Dubious = true
 		}
@@ -89,8 +89,8 @@ func (p *Packet) decodeIPv4Options() {
 	}
 }
 
-// malformedIPOpt checks what RFC 791 demands of routes and time stamps: room for whole slots and a pointer inside.
-func malformedIPOpt(t byte, o []byte) bool {
+// isMalformedIPOpt checks what RFC 791 demands of routes and time stamps: room for whole slots and a pointer inside.
+func isMalformedIPOpt(t byte, o []byte) bool {
 	switch t {
 	case 7, 131, 137: // routes: pointer from 4, slots of 4
 		if len(o) < 3 {
@@ -124,27 +124,27 @@ func (p *Packet) decodeTCPOptions(b []byte) {
 			p.Events.Add(EventTCPOptInvalidLen)
 			return
 		}
-		if !o.take(b[0], b[2:n], p) {
+		if !o.parseOption(b[0], b[2:n], p) {
 			p.Events.Add(EventTCPOptInvalidLen)
 		}
 		b = b[n:]
 	}
 }
 
-// take reads one option; false means its length does not fit its type.
-func (o *TCPOptions) take(kind byte, v []byte, p *Packet) bool {
+// parseOption reads one option; false means its length does not fit its type.
+func (o *TCPOptions) parseOption(kind byte, v []byte, p *Packet) bool {
 	switch kind {
 	case 2:
 		if len(v) != 2 {
 			return false
 		}
-		p.twice(o.HasMSS)
+		p.flagDuplicateOption(o.HasMSS)
 		o.HasMSS, o.MSS = true, binary.BigEndian.Uint16(v)
 	case 3:
 		if len(v) != 1 {
 			return false
 		}
-		p.twice(o.HasWScale)
+		p.flagDuplicateOption(o.HasWScale)
 		o.HasWScale, o.WScale = true, v[0]
 		if v[0] > 14 { // RFC 7323 2.3
 			p.Events.Add(EventTCPWScaleOverMax)
@@ -154,13 +154,13 @@ func (o *TCPOptions) take(kind byte, v []byte, p *Packet) bool {
 		if len(v) != 0 {
 			return false
 		}
-		p.twice(o.SACKPermitted)
+		p.flagDuplicateOption(o.SACKPermitted)
 		o.SACKPermitted = true
 	case 8:
 		if len(v) != 8 {
 			return false
 		}
-		if p.twice(o.HasTimestamp); o.HasTimestamp {
+		if p.flagDuplicateOption(o.HasTimestamp); o.HasTimestamp {
 			return true
 		}
 		o.HasTimestamp = true
@@ -178,7 +178,7 @@ func (o *TCPOptions) take(kind byte, v []byte, p *Packet) bool {
 	return true
 }
 
-func (p *Packet) twice(seen bool) {
+func (p *Packet) flagDuplicateOption(seen bool) {
 	if seen {
 		p.Events.Add(EventTCPOptDuplicate)
 	}

@@ -170,12 +170,12 @@ type Packet struct {
 	// Carrier marks a packet whose payload is another packet, which is looked at by itself.
 	Carrier bool
 
-	Invalid Event  // the event that stopped decoding, EventNone for a readable packet
-	Depth   uint8  // how many tunnels this packet was inside
-	shims   uint8  // headers inside each other that led to another Ethernet type
-	zeroAt  uint16 // where an IP header with length 0 begins, plus one
-	byFrame bool   // the frame's length stands for that 0
-	VNI     uint32 // network identifier of the VXLAN or GENEVE tunnel this packet was inside
+	Invalid          Event  // the event that stopped decoding, EventNone for a readable packet
+	Depth            uint8  // how many tunnels this packet was inside
+	shims            uint8  // headers inside each other that led to another Ethernet type
+	zeroLengthOffset uint16 // where an IP header with length 0 begins, plus one
+	useFrameLen      bool   // the frame's length stands for that 0
+	VNI              uint32 // network identifier of the VXLAN or GENEVE tunnel this packet was inside
 	// Events are the malformations and oddities seen while decoding.
 	Events EventSet
 

@@ -22,7 +22,7 @@ func (p *Packet) DecodeInner(inner *Packet) bool {
 		case ProtoESP:
 			return p.decodeClearESP(inner)
 		case ProtoEtherIP: // RFC 3378: version 3 and twelve zero bits
-			return len(p.IPPayload) > 16 && p.IPPayload[0] == 0x30 && p.IPPayload[1] == 0 && p.enter(inner, EtherTypeTEB, p.IPPayload[2:])
+			return len(p.IPPayload) > 16 && p.IPPayload[0] == 0x30 && p.IPPayload[1] == 0 && p.enterTunnel(inner, EtherTypeTEB, p.IPPayload[2:])
 		}
 	case p.Kind == KindUDP:
 		return p.decodeOverUDP(inner)
@@ -30,8 +30,8 @@ func (p *Packet) DecodeInner(inner *Packet) bool {
 	return false
 }
 
-// enter hands the inner bytes on unless the tunnels are too deep.
-func (p *Packet) enter(inner *Packet, etherType uint16, b []byte) bool {
+// enterTunnel hands the inner bytes on unless the tunnels are too deep.
+func (p *Packet) enterTunnel(inner *Packet, etherType uint16, b []byte) bool {
 	if p.Depth >= TunnelDepthMax {
 		p.Events.Add(EventTunnelTooDeep)
 		return false
@@ -49,17 +49,17 @@ func (p *Packet) enter(inner *Packet, etherType uint16, b []byte) bool {
 	return true
 }
 
-// guess is enter for tunnels that only look like one: it returns false unless an IP packet is inside.
-func (p *Packet) guess(inner *Packet, etherType uint16, b []byte) bool {
-	return p.Depth < TunnelDepthMax && p.enter(inner, etherType, b) && inner.IPVersion != 0 && inner.Invalid == EventNone
+// tryEnterTunnel is enter for tunnels that only look like one: it returns false unless an IP packet is inside.
+func (p *Packet) tryEnterTunnel(inner *Packet, etherType uint16, b []byte) bool {
+	return p.Depth < TunnelDepthMax && p.enterTunnel(inner, etherType, b) && inner.IPVersion != 0 && inner.Invalid == EventNone
 }
 
 // enterVNI does the same for a tunnel with a network identifier.
 func (p *Packet) enterVNI(inner *Packet, vni uint32, etherType uint16, b []byte) bool {
-	own := p.VNI
+	outerVNI := p.VNI
 	p.VNI = vni // for inner to inherit
-	ok := p.enter(inner, etherType, b)
-	p.VNI = own
+	ok := p.enterTunnel(inner, etherType, b)
+	p.VNI = outerVNI
 	return ok
 }
 
@@ -74,7 +74,7 @@ func (p *Packet) decodeIPIP(inner *Packet) bool {
 			p.Events.Add(EventIPv4InIPv6Version)
 			return false
 		}
-		return p.enter(inner, EtherTypeIPv4, b)
+		return p.enterTunnel(inner, EtherTypeIPv4, b)
 	}
 	if p.IPVersion == 6 && len(b) < 40 {
 		p.Events.Add(EventIPv6InIPv6TooSmall)
@@ -84,7 +84,7 @@ func (p *Packet) decodeIPIP(inner *Packet) bool {
 		p.Events.Add(EventIPv6InIPv6Version)
 		return false
 	}
-	return p.enter(inner, EtherTypeIPv6, b)
+	return p.enterTunnel(inner, EtherTypeIPv6, b)
 }
 
 // decodeGRE reads versions 0 (RFC 2784, 2890, with routing of RFC 1701) and 1 (PPTP, RFC 2637).
@@ -99,9 +99,9 @@ func (p *Packet) decodeGRE(inner *Packet) bool {
 	var e Event
 	switch flags & 7 {
 	case 0:
-		n, e = greHeader0(b, flags)
+		n, e = greV0HeaderLen(b, flags)
 	case 1:
-		n, e = greHeader1(b, flags, proto)
+		n, e = greV1HeaderLen(b, flags, proto)
 	default:
 		e = EventGREWrongVersion
 	}
@@ -112,7 +112,7 @@ func (p *Packet) decodeGRE(inner *Packet) bool {
 	b = b[n:]
 	switch proto {
 	case EtherTypeIPv4, EtherTypeIPv6, EtherTypeTEB, EtherTypeVLAN, EtherTypeMPLS:
-		return p.enter(inner, proto, b)
+		return p.enterTunnel(inner, proto, b)
 	case 0x880b: // PPP
 		if len(b) == 0 {
 			return false
@@ -129,24 +129,24 @@ func (p *Packet) decodeGRE(inner *Packet) bool {
 		if flags&0x1000 != 0 {
 			return p.decodeERSPAN(inner, b)
 		}
-		return flags == 0 && p.guess(inner, EtherTypeTEB, b)
+		return flags == 0 && p.tryEnterTunnel(inner, EtherTypeTEB, b)
 	case 0x22eb: // ERSPAN type III: 12 bytes, and 8 more when the last bit says so
 		if len(b) > 12 && b[0]>>4 == 2 {
 			if n = 12 + int(b[11]&1)*8; n < len(b) {
-				return p.guess(inner, EtherTypeTEB, b[n:])
+				return p.tryEnterTunnel(inner, EtherTypeTEB, b[n:])
 			}
 		}
 	case 0x883e: // WCCP: a redirect header of 4 bytes since version 2, none before
 		if len(b) > 4 && b[0]>>4 != 4 {
 			b = b[4:]
 		}
-		return p.guess(inner, EtherTypeIPv4, b)
+		return p.tryEnterTunnel(inner, EtherTypeIPv4, b)
 	}
 	return false
 }
 
-// greHeader0 returns where the payload of a version 0 header begins.
-func greHeader0(b []byte, flags uint16) (int, Event) {
+// greV0HeaderLen returns where the payload of a version 0 header begins.
+func greV0HeaderLen(b []byte, flags uint16) (int, Event) {
 	n := 4
 	switch {
 	case flags&0x0700 != 0:
@@ -174,8 +174,8 @@ func greHeader0(b []byte, flags uint16) (int, Event) {
 	return n, EventNone
 }
 
-// greHeader1 returns where the payload of a version 1 header begins.
-func greHeader1(b []byte, flags, proto uint16) (int, Event) {
+// greV1HeaderLen returns where the payload of a version 1 header begins.
+func greV1HeaderLen(b []byte, flags, proto uint16) (int, Event) {
 	switch {
 	case flags&0x8000 != 0:
 		return 0, EventGREv1Checksum
@@ -259,7 +259,7 @@ func (p *Packet) decodeAH(inner *Packet) bool {
 	if n < 12 || n >= len(b) {
 		return false
 	}
-	return p.unwrap(inner, Proto(b[0]), b[n:])
+	return p.decodeIPsecPayload(inner, Proto(b[0]), b[n:])
 }
 
 // decodeClearESP reads ESP without encryption (RFC 2410). Nothing in it says so: the trailer must fit, for one of the usual lengths of the check value,
@@ -272,20 +272,20 @@ func (p *Packet) decodeClearESP(inner *Packet) bool {
 			continue
 		}
 		pad, next := int(b[end-2]), Proto(b[end-1])
-		if stop := end - 2 - pad; (next == ProtoIPIP || next == ProtoIPv6) && stop >= 8+20 && p.unwrap(inner, next, b[8:stop]) {
+		if stop := end - 2 - pad; (next == ProtoIPIP || next == ProtoIPv6) && stop >= 8+20 && p.decodeIPsecPayload(inner, next, b[8:stop]) {
 			return true
 		}
 	}
 	return false
 }
 
-// unwrap decodes what followed a security header.
-func (p *Packet) unwrap(inner *Packet, next Proto, b []byte) bool {
+// decodeIPsecPayload decodes what followed a security header.
+func (p *Packet) decodeIPsecPayload(inner *Packet, next Proto, b []byte) bool {
 	switch next {
 	case ProtoIPIP:
-		return p.guess(inner, EtherTypeIPv4, b)
+		return p.tryEnterTunnel(inner, EtherTypeIPv4, b)
 	case ProtoIPv6:
-		return p.guess(inner, EtherTypeIPv6, b)
+		return p.tryEnterTunnel(inner, EtherTypeIPv6, b)
 	case ProtoTCP, ProtoUDP, ProtoICMP:
 		if p.Depth >= TunnelDepthMax {
 			return false

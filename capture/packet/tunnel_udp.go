@@ -4,21 +4,21 @@ import "encoding/binary"
 
 // Ports of the UDP tunnels.
 const (
-	portL2TP      = 1701
-	portGTP       = 2152
-	portTeredo    = 3544
-	portVXLAN     = 4789
-	portVXLANGPE  = 4790
-	portGeneve    = 6081
-	portMPLS      = 6635
-	portVXLANPrev = 8472 // what Linux used before there was a number, and many overlays still do
+	portL2TP        = 1701
+	portGTP         = 2152
+	portTeredo      = 3544
+	portVXLAN       = 4789
+	portVXLANGPE    = 4790
+	portGeneve      = 6081
+	portMPLS        = 6635
+	portVXLANLegacy = 8472 // what Linux used before there was a number, and many overlays still do
 )
 
 // decodeOverUDP follows the tunnels that UDP carries. The destination port names them.
 func (p *Packet) decodeOverUDP(inner *Packet) bool {
 	b := p.Payload
 	switch p.DstPort {
-	case portVXLAN, portVXLANPrev:
+	case portVXLAN, portVXLANLegacy:
 		return p.decodeVXLAN(inner)
 	case portVXLANGPE:
 		return p.decodeVXLANGPE(inner)
@@ -27,7 +27,7 @@ func (p *Packet) decodeOverUDP(inner *Packet) bool {
 	case portGTP:
 		return p.decodeGTP(inner)
 	case portMPLS:
-		return len(b) > 24 && p.guess(inner, EtherTypeMPLS, b)
+		return len(b) > 24 && p.tryEnterTunnel(inner, EtherTypeMPLS, b)
 	case portL2TP:
 		return p.decodeL2TP(inner)
 	}
@@ -78,9 +78,9 @@ func (p *Packet) decodeGTP(inner *Packet) bool {
 		return false
 	}
 	if b[0]>>4 == 6 {
-		return p.guess(inner, EtherTypeIPv6, b)
+		return p.tryEnterTunnel(inner, EtherTypeIPv6, b)
 	}
-	return p.guess(inner, EtherTypeIPv4, b)
+	return p.tryEnterTunnel(inner, EtherTypeIPv4, b)
 }
 
 // decodeL2TP reads data messages of version 2 (RFC 2661), which carry PPP.
@@ -167,5 +167,5 @@ func (p *Packet) decodeTeredo(inner *Packet) bool {
 	default:
 		return false
 	}
-	return p.enter(inner, EtherTypeIPv6, b)
+	return p.enterTunnel(inner, EtherTypeIPv6, b)
 }
