@@ -10,7 +10,7 @@ type Checksum uint8
 
 // Results of a verification.
 const (
-	ChecksumAbsent Checksum = iota // no checksum field that applies (UDP over IPv4 with zero, IPv6 header, a fragment)
+	ChecksumAbsent Checksum = iota // no applicable checksum (zero in UDP over IPv4, an IPv6 header, a fragment)
 	ChecksumGood
 	ChecksumBad
 )
@@ -20,7 +20,7 @@ type checksums struct {
 	ipDone, transportDone bool
 }
 
-// IPChecksum verifies the IPv4 header checksum, once.
+// IPChecksum verifies the IPv4 header checksum and caches the result.
 func (p *Packet) IPChecksum() Checksum {
 	if !p.csum.ipDone {
 		p.csum.ipDone = true
@@ -31,7 +31,7 @@ func (p *Packet) IPChecksum() Checksum {
 	return p.csum.ip
 }
 
-// TransportChecksum verifies the TCP, UDP, ICMP or ICMPv6 checksum, once.
+// TransportChecksum verifies the TCP, UDP, ICMP or ICMPv6 checksum and caches the result.
 func (p *Packet) TransportChecksum() Checksum {
 	if !p.csum.transportDone {
 		p.csum.transportDone = true
@@ -78,8 +78,9 @@ func checksumResult(good bool) Checksum {
 	return ChecksumBad
 }
 
-// sum adds b to a ones' complement accumulator (RFC 1071). The sum does not depend on byte order, so it is taken in the
-// machine's natural one, eight bytes at a time, and fold turns the result; acc therefore comes from swapped or from sum.
+// sum adds b to a ones' complement accumulator (RFC 1071). The sum does not depend on byte order, so it is computed in
+// little-endian order, eight bytes at a time, and fold swaps the result. acc must therefore come from toSumOrder or
+// sum.
 func sum(acc uint64, b []byte) uint64 {
 	var carry uint64
 	for len(b) >= 64 {
@@ -108,7 +109,7 @@ func sum(acc uint64, b []byte) uint64 {
 	return acc + carry
 }
 
-// toSumOrder brings a number in network order into the order sum works in.
+// toSumOrder converts a number from network byte order to the order that sum uses.
 func toSumOrder(v uint16) uint64 { return uint64(bits.ReverseBytes16(v)) }
 
 // fold returns the sixteen-bit sum in network order.

@@ -4,20 +4,21 @@ import "time"
 
 const (
 	clockSlack   = time.Second    // packets may be this much out of order
-	maxClockJump = 24 * time.Hour // longer than any silence: the clock was set
+	maxClockJump = 24 * time.Hour // a longer gap means that the clock was set
 )
 
-// Clock turns the times of packets into an age that never falls, by which flows and fragments grow old. A clock that is set back, ahead by years, or
-// to and fro (two machines stamping one capture) ends nothing before its time. The zero value is ready.
+// Clock converts packet timestamps to a monotonic age, which is used to expire flows and fragments. Nothing expires
+// early if the timestamps jump back, jump ahead by years, or alternate between two clocks, as when two machines stamp
+// one capture. The zero value is ready to use.
 type Clock struct {
-	latest, alternate time.Time // the latest packet, and the latest by the clock that was right before
+	latest, alternate time.Time // latest timestamps of the current and the previous clock
 	age               time.Duration
 }
 
-// At takes a packet's time and returns the age.
+// At advances the clock to a packet's timestamp and returns the age.
 func (c *Clock) At(now time.Time) time.Duration {
 	step := now.Sub(c.latest)
-	if step >= 0 && step <= clockSlack { // nearly always
+	if step >= 0 && step <= clockSlack { // the common case
 		c.latest = now
 		c.age += step
 		return c.age
@@ -25,7 +26,7 @@ func (c *Clock) At(now time.Time) time.Duration {
 	if step < 0 && step >= -clockSlack {
 		return c.age
 	}
-	if alternateStep := now.Sub(c.alternate); alternateStep.Abs() < step.Abs() { // it was set back again
+	if alternateStep := now.Sub(c.alternate); alternateStep.Abs() < step.Abs() { // the timestamps returned to the previous clock
 		c.latest, c.alternate = c.alternate, c.latest
 		step = alternateStep
 		if step < 0 && step >= -clockSlack {

@@ -6,16 +6,17 @@ import (
 	"time"
 )
 
-// Decode fills p from one frame, replacing everything it held. data is kept (not copied) until the next Decode. It
-// returns EventNone when the packet could be read as far as we understand it, else the event that stopped it; then Kind
-// tells how far it got, and nothing below the broken layer is set.
+// Decode overwrites p with the contents of one frame. p refers to data, without copying it, until the next Decode. It
+// returns EventNone if all supported layers were decoded, and otherwise the event that stopped decoding. In that case
+// Kind shows how far it got, and no fields of the layers inside the malformed one are set.
 func (p *Packet) Decode(at time.Time, data []byte, origLen int, link LinkType) Event {
-	*p = Packet{} // cleared in place; a composite literal with values would be built aside and copied
+	*p = Packet{} // clear in place; a composite literal with values would be built in a temporary and copied
 	p.Time, p.Data, p.OrigLen, p.Link = at, data, origLen, link
 	return p.decodeLink(data)
 }
 
-// DecodeIP fills p from a bare IP packet, as defragmentation and tunnels give it. The link layer is taken from outer.
+// DecodeIP fills p from a bare IP packet, as produced by defragmentation or a tunnel. The link layer is copied from
+// outer.
 func (p *Packet) DecodeIP(outer *Packet, data []byte) Event {
 	p.inherit(outer, data)
 	return p.decodeRaw(data)
@@ -35,7 +36,7 @@ func (p *Packet) inherit(outer *Packet, data []byte) {
 	}
 }
 
-// fail notes an event that makes the rest of the packet unreadable.
+// fail records an event that makes the rest of the packet unreadable.
 func (p *Packet) fail(e Event) Event {
 	p.Events.Add(e)
 	p.Invalid = e
@@ -54,7 +55,7 @@ func (p *Packet) decodeIPv4(b []byte) Event {
 		return p.fail(EventIPv4HeaderTooSmall)
 	}
 	total := int(binary.BigEndian.Uint16(b[2:]))
-	if total == 0 && (len(b) > 0xffff || p.useFrameLen) { // merged by the kernel beyond what the field can say
+	if total == 0 && (len(b) > 0xffff || p.useFrameLen) { // offloaded segment whose length is not in the header
 		total = len(b)
 	}
 	if total < header {
@@ -115,7 +116,7 @@ func (p *Packet) decodeTransport() Event {
 		}
 		return p.decodeICMPv6(b)
 	}
-	switch p.Proto { // others have no bytes of an application
+	switch p.Proto { // these protocols have no decoded application layer
 	case ProtoSCTP:
 		if len(b) < 12 {
 			return p.fail(EventSCTPTooSmall)

@@ -1,30 +1,42 @@
-// Package packet decodes one frame into a reusable Packet without allocating: link layer (Ethernet with VLAN and QinQ
-// tags, Linux cooked v1 and v2, BSD loopback, raw IP, PPP, Cisco HDLC, PPPoE sessions, MPLS, NSH, 802.1ah, VN-Tag,
-// FabricPath; PPPoE discovery and ARP are checked), IPv4 with options and fragments, IPv6 with bounded extension headers,
-// TCP with options, UDP, ICMP and ICMPv6, SCTP's ports. DecodeInner tells what a packet carries inside (GRE versions 0
-// and 1, ERSPAN, WCCP, IP in IP, 6in4, EtherIP, AH, ESP without encryption, VXLAN, GENEVE, GTP-U, L2TP, MPLS over UDP,
-// Teredo), Defragmenter puts fragments together.
+// Package packet decodes one frame into a reusable Packet without allocating. It decodes:
 //
-// It does not know flows and keeps no packet: everything in a Packet refers to the bytes handed to Decode, which belong
-// to the caller. Malformed input never panics; it sets an Event (named as the rule language's decode-event names it) and,
-// where nothing sensible can be read further, makes Decode return that event.
+//   - Link layers: Ethernet with VLAN and QinQ tags, Linux cooked v1 and v2, BSD loopback, raw IP, PPP, Cisco HDLC,
+//     PPPoE sessions, MPLS, NSH, 802.1ah, VN-Tag and FabricPath. PPPoE discovery and ARP are only validated.
+//   - IPv4 with options and fragments, and IPv6 with a bounded number of extension headers.
+//   - TCP with options, UDP, ICMP, ICMPv6, and the ports of SCTP.
 //
-// Checksums are verified only when asked for, once per packet.
+// DecodeInner decodes tunnelled packets: GRE versions 0 and 1, ERSPAN, WCCP, IP in IP, 6in4, EtherIP, AH, unencrypted
+// ESP, VXLAN, GENEVE, GTP-U, L2TP, MPLS over UDP and Teredo. Defragmenter reassembles IP fragments.
+//
+// The package does not track flows or retain packets. The slices in a Packet refer to the bytes passed to Decode, which
+// belong to the caller. Malformed input never causes a panic. It sets an Event, named as in the rule keyword
+// decode-event, and Decode returns that event if decoding cannot continue.
+//
+// Checksums are verified on demand, at most once per packet.
 //
 // # Limits
 //
-// VLAN tags: 3. MPLS labels: 16. Headers that lead to another Ethernet header or type: 4. Tunnels inside each other: 8. IPv6 extension headers: 64. Fragment trackers, bytes and time: see DefragLimits.
+//   - VLAN tags: 3.
+//   - MPLS labels: 16.
+//   - Headers that lead to another Ethernet header or EtherType: 4.
+//   - Nested tunnels: 8.
+//   - IPv6 extension headers: 64.
+//   - Fragment trackers, bytes and time: see DefragLimits.
 //
 // # Overlapping fragments
 //
-// Bytes that have come in order from the beginning stay, as on Linux. Else the fragment that began first keeps its bytes, and so do, over IPv4,
-// later ones unless the newer begins before and ends behind them: the policies of Windows hosts for IPv4 and of BSD for IPv6,
-// which are Suricata's defaults. Fragments that die on their way lose against all others, and while nothing better has come the
-// packet is Dubious: it is shown once so, and again when all of it has come in fragments that arrive. Every overlap sets an event on the completed packet.
+// Bytes that arrived in order from the start of the packet are never overwritten, as on Linux. Otherwise the fragment
+// that starts first keeps its bytes. For IPv4, a stored fragment that starts later also keeps them, unless the new
+// fragment starts before it and ends after it. These are the policies of Windows for IPv4 and of BSD for IPv6, which
+// are Suricata's defaults.
 //
-// # Sketch
+// Fragments that will not reach the host (see [Dies] and [Packet.Lost]) lose to all others. A packet that is complete
+// only with such fragments is returned once, marked Dubious, and again when deliverable fragments cover all of it.
+// Every overlap sets an event on the reassembled packet.
 //
-// One core at 700 000 packets/s leaves 1 400 ns a packet for everything; decode takes 40–60 ns of it.
+// # Cost
+//
+// At 700 000 packets/s, one core has 1 400 ns per packet for all processing. Decoding takes 40–60 ns of that.
 //
 // Concurrency: a Packet and a Defragmenter belong to one worker.
 package packet

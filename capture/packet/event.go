@@ -1,6 +1,6 @@
 package packet
 
-// Event is one malformation or oddity found while decoding. The zero value means none.
+// Event is a malformation or anomaly found while decoding. The zero value means none.
 type Event uint8
 
 // Decode events. Their order is internal; their names (String) are those of the rule language.
@@ -142,10 +142,10 @@ const (
 	EventERSPANTooSmall
 	EventERSPANVersion
 	EventERSPANVLANLayers
-	EventCount // not an event: how many there are
+	EventCount // the number of events; not an event itself
 )
 
-// eventNames is indexed by Event and never written.
+// eventNames is indexed by Event. Read-only.
 var eventNames = [EventCount]string{
 	EventNone:            "none",
 	EventLinkUnsupported: "link.unsupported", EventEthernetTooSmall: "ethernet.pkt_too_small",
@@ -235,7 +235,7 @@ var eventNames = [EventCount]string{
 	EventIPv6InIPv6TooSmall:      "ipv6.ipv6_in_ipv6_too_small", EventIPv6InIPv6Version: "ipv6.ipv6_in_ipv6_wrong_version",
 }
 
-// String returns the event's name as decode-event takes it ("ipv4.trunc_pkt").
+// String returns the event's name in the rule keyword decode-event, such as "ipv4.trunc_pkt".
 func (e Event) String() string {
 	if e < EventCount {
 		return eventNames[e]
@@ -243,10 +243,10 @@ func (e Event) String() string {
 	return "unknown"
 }
 
-// legacyEventNames are names of older rule files. Never written.
+// legacyEventNames holds the event names that older rule files use. Read-only.
 var legacyEventNames = map[string]Event{
 	"udp.hlen_invalid":               EventUDPLenInvalid,
-	"gre.version1_malformed_sre_hdr": EventGREv1Routing, // a version 1 header with routing is refused before its entries are read
+	"gre.version1_malformed_sre_hdr": EventGREv1Routing, // a version 1 header with routing is rejected before its entries are read
 	"ipv4.frag.too_large":            EventIPv4FragTooLarge, "ipv4.frag.overlap": EventIPv4FragOverlap,
 	"ipv6.frag.too_large": EventIPv6FragTooLarge, "ipv6.frag.overlap": EventIPv6FragOverlap,
 }
@@ -270,8 +270,8 @@ type EventSet [3]uint64
 // Add puts e into the set.
 func (s *EventSet) Add(e Event) { s[e>>6] |= 1 << (e & 63) }
 
-// Has tells whether e is in the set.
+// Has reports whether e is in the set.
 func (s *EventSet) Has(e Event) bool { return s[e>>6]&(1<<(e&63)) != 0 }
 
-// Empty tells whether nothing was found.
+// Empty reports whether the set has no events.
 func (s *EventSet) Empty() bool { return s[0]|s[1]|s[2] == 0 }

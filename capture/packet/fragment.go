@@ -6,12 +6,12 @@ import (
 	"time"
 )
 
-// DefragLimits bound a Defragmenter. A zero field takes the default in its comment.
+// DefragLimits bounds a Defragmenter. A zero field takes the default in its comment.
 type DefragLimits struct {
-	TrackersMax  int           // packets being put together at once, 4096; the oldest gives way
-	BytesMax     int           // bytes they hold together, 32 MiB; the oldest gives way
-	FragmentsMax int           // fragments of one packet, 8192 (65 535 bytes in eights); later ones are ignored
-	Timeout      time.Duration // packet time a packet may take to arrive, 60 s
+	TrackersMax  int           // packets in reassembly at once, 4096; the oldest is evicted
+	BytesMax     int           // total bytes buffered, 32 MiB; the oldest packet is evicted
+	FragmentsMax int           // fragments per packet, 8192 (65 535 bytes in units of 8); later ones are ignored
+	Timeout      time.Duration // packet time to wait for the next fragment, 60 s
 }
 
 func (l *DefragLimits) setDefaults() {
@@ -29,12 +29,12 @@ func (l *DefragLimits) setDefaults() {
 	}
 }
 
-// DefragStats count what a Defragmenter did.
+// DefragStats holds the counters of a Defragmenter.
 type DefragStats struct {
 	Fragments, Rebuilt, TimedOut, Evicted, Refused uint64
 }
 
-// Defragmenter puts IPv4 and IPv6 fragments together. See doc.go for the overlap policy.
+// Defragmenter reassembles IPv4 and IPv6 fragments. See the package comment for the overlap policy.
 type Defragmenter struct {
 	limits     DefragLimits
 	trackers   map[fragKey]*fragTracker
@@ -57,20 +57,20 @@ type fragKey struct {
 type fragTracker struct {
 	key                   fragKey
 	next, prev            *fragTracker
-	lastSeen              time.Duration // age of the capture at its latest fragment
+	lastSeen              time.Duration // Clock age at the latest fragment
 	data                  []byte
 	parts                 []fragPart // sorted by start
-	longest               int        // length of the longest part: how far back an overlap may begin
-	contiguous            int        // bytes from the packet's beginning without a hole
-	deliverableContiguous int        // the same without fragments that die on their way
-	deliverableEnd        int        // where the last one of those that do not ends
-	emitted               bool       // it was complete, but doubtful
-	total                 int        // -1 until the last fragment has come
-	header                []byte     // of the first fragment
+	longest               int        // length of the longest part, which bounds the search for overlaps
+	contiguous            int        // bytes received without a gap from the start of the packet
+	deliverableContiguous int        // like contiguous, but only from fragments that will reach the host
+	deliverableEnd        int        // highest end offset of the fragments that will reach the host
+	emitted               bool       // already returned once, as a dubious packet
+	total                 int        // payload length; -1 until the last fragment arrives
+	header                []byte     // IP header of the first fragment
 	proto                 Proto
 	haveFirst             bool
-	ttl                   uint8 // highest of its fragments
-	totalTTL              uint8 // of the fragment that told the end
+	ttl                   uint8 // highest TTL among the fragments
+	totalTTL              uint8 // TTL of the fragment that set total
 	ext                   uint16
 	events                EventSet
 }
@@ -84,10 +84,10 @@ func NewDefragmenter(l DefragLimits) *Defragmenter {
 // Stats returns the counters so far.
 func (d *Defragmenter) Stats() DefragStats { return d.stats }
 
-// Held is how many bytes the fragments take.
+// Held returns the number of bytes buffered for fragments.
 func (d *Defragmenter) Held() int { return d.bytes }
 
-// GiveUp forgets the older half of the packets that are not complete.
+// GiveUp evicts the older half of the incomplete packets.
 func (d *Defragmenter) GiveUp() {
 	for range (len(d.trackers) + 1) / 2 {
 		d.stats.Evicted++
@@ -95,8 +95,9 @@ func (d *Defragmenter) GiveUp() {
 	}
 }
 
-// Add takes a fragment. When it completes a packet, Add decodes that packet into whole and returns true; whole is valid
-// until the next call. An event of the packet (overlap) is added to whole, an event of the fragment to p.
+// Add stores the fragment p. If p completes a packet, Add decodes that packet into rebuilt and returns true; rebuilt is
+// valid until the next call. Events of the packet, such as an overlap, are added to rebuilt, and events of the fragment
+// to p.
 func (d *Defragmenter) Add(p, rebuilt *Packet) bool {
 	d.stats.Fragments++
 	d.expire(d.clock.At(p.Time))
@@ -124,7 +125,7 @@ func (d *Defragmenter) Add(p, rebuilt *Packet) bool {
 		return false
 	}
 	dubious := t.isDubious()
-	if dubious && t.emitted { // once is enough until all of it has come in fragments that arrive
+	if dubious && t.emitted { // return a dubious packet only once, then wait for deliverable fragments
 		return false
 	}
 	t.emitted = true
@@ -135,7 +136,7 @@ func (d *Defragmenter) Add(p, rebuilt *Packet) bool {
 	}
 	rebuilt.DecodeIP(p, d.out)
 	rebuilt.Dubious = rebuilt.Dubious || dubious
-	rebuilt.OrigLen += p.LinkLen // as if it had come in one frame
+	rebuilt.OrigLen += p.LinkLen // as if it had arrived in one frame
 	rebuilt.Rebuilt, rebuilt.Sound = true, false
 	rebuilt.ExtHdrs |= ext
 	for i := range events {
@@ -179,7 +180,7 @@ func (d *Defragmenter) tracker(p *Packet) *fragTracker {
 	return t
 }
 
-// add stores one fragment; false means it was refused.
+// add stores one fragment. It returns false if the fragment is rejected.
 func (t *fragTracker) add(p *Packet, start, end, partsMax int, bytes *int) bool {
 	if len(t.parts) >= partsMax {
 		return false
@@ -224,22 +225,23 @@ func (t *fragTracker) add(p *Packet, start, end, partsMax int, bytes *int) bool 
 	return true
 }
 
-// isComplete tells whether every byte has come. Hosts do not take a packet of which pieces lie beyond its end.
+// isComplete reports whether every byte has arrived. Hosts do not accept a packet that has fragments beyond its end.
 func (t *fragTracker) isComplete() bool {
 	return t.total >= 0 && t.haveFirst && t.contiguous >= max(t.total, t.deliverableEnd)
 }
 
-// rebuild writes the whole packet into d.out: the first fragment's header, without its fragmentation, and the data.
+// rebuild writes the reassembled packet to d.out: the first fragment's header with its fragment fields cleared, then
+// the data.
 func (d *Defragmenter) rebuild(t *fragTracker, p *Packet) {
 	d.out = append(d.out[:0], t.header...)
 	d.out = append(d.out, t.data[:t.total]...)
 	h := d.out
 	if p.IPVersion == 6 {
 		binary.BigEndian.PutUint16(h[4:], uint16(t.total))
-		h[6] = byte(t.proto) // headers before the fragment header are left out
+		h[6] = byte(t.proto) // headers before the fragment header are omitted
 		return
 	}
-	// The largest sum is 60 + 65535: cut what an IPv4 length cannot say.
+	// Header and data can reach 60 + 65535 bytes. Truncate them to the maximum IPv4 length.
 	if len(h) > 0xffff {
 		h = h[:0xffff]
 		d.out = h

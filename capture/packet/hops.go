@@ -1,9 +1,11 @@
 package packet
 
 const (
-	// lowTTL is fewer routers than a packet passes on its way to a host that is not beside the tap, and maxTTLVariation more than routes differ by.
+	// A TTL below lowTTL is too small to reach a host that is not close to the tap. Ordinary routes differ by less than
+	// maxTTLVariation hops.
 	lowTTL, maxTTLVariation = 8, 16
 )
 
-// Dies tells whether a packet with this TTL at the tap does not get where others of its sender, that have the usual one, do.
+// Dies reports whether a packet seen at the tap with this TTL will expire before it reaches the host, given the usual
+// TTL of its sender's packets.
 func Dies(ttl, usual uint8) bool { return ttl < lowTTL && usual > ttl && usual-ttl > maxTTLVariation }

@@ -25,14 +25,14 @@ func (p *Packet) decodeICMPv4(b []byte) Event {
 		p.Events.Add(EventICMPUnknownCode)
 	} else {
 		switch h.Type {
-		case 3, 4, 5, 11, 12: // errors quote the packet they speak of
+		case 3, 4, 5, 11, 12: // error messages quote the packet that caused them
 			p.checkQuoted(4, 20, EventICMPEmbeddedTruncated, EventICMPEmbeddedVersion)
 		}
 	}
 	return EventNone
 }
 
-// checkQuoted looks at the IP header inside an ICMP error.
+// checkQuoted validates the IP header quoted in an ICMP error.
 func (p *Packet) checkQuoted(version byte, header int, truncated, badVersion Event) {
 	switch b := p.Payload; {
 	case len(b) < header:
@@ -42,7 +42,7 @@ func (p *Packet) checkQuoted(version byte, header int, truncated, badVersion Eve
 	}
 }
 
-// icmpv4Codes tells whether a type is assigned and its highest code (IANA icmp-parameters).
+// icmpv4Codes reports whether a type is assigned, and returns its highest code (IANA icmp-parameters).
 func icmpv4Codes(t uint8) (known bool, codeMax uint8) {
 	switch t {
 	case 0, 4, 8, 10, 13, 14, 15, 16, 17, 18:
@@ -63,13 +63,13 @@ func icmpv4Codes(t uint8) (known bool, codeMax uint8) {
 	return false, 0
 }
 
-// icmpv4HeaderLen is how long the header of a message is: eight bytes, and what some types have of fixed form behind them.
+// icmpv4HeaderLen returns the header length of a message: eight bytes, plus the fixed fields of some types.
 func icmpv4HeaderLen(b []byte) int {
 	n := 8
 	switch b[0] {
-	case 9: // a router's addresses: so many, of so many words each
+	case 9: // router advertisement: address count times words per entry
 		n += int(b[4]) * int(b[5]) * 4
-	case 13, 14: // three times
+	case 13, 14: // three timestamps
 		n += 12
 	}
 	if n > len(b) {

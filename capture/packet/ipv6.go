@@ -32,7 +32,7 @@ func (p *Packet) decodeIPv6(b []byte) Event {
 	if n > len(b)-40 {
 		return p.fail(EventIPv6Truncated)
 	}
-	if n == 0 && (len(b) > 0xffff+40 || p.useFrameLen) { // merged by the kernel beyond what the field can say
+	if n == 0 && (len(b) > 0xffff+40 || p.useFrameLen) { // offloaded segment whose length is not in the header
 		n = len(b) - 40
 	} else if n == 0 && Proto(b[6]) == ProtoTCP {
 		p.recordZeroLength(b)
@@ -50,17 +50,17 @@ func (p *Packet) decodeIPv6(b []byte) Event {
 	return p.decodeExtensions(b[6], b[40:40+n])
 }
 
-// IPv6Headers returns the fixed header of an IPv6 packet with the extension headers behind it.
+// IPv6Headers returns the fixed header of an IPv6 packet and the extension headers that follow it.
 func (p *Packet) IPv6Headers() []byte {
 	h, rest := p.IPHeader, p.IPPayload
-	n := cap(h) - cap(rest) // both are slices of one frame, unless the payload was put together elsewhere
+	n := cap(h) - cap(rest) // both are slices of one frame, unless the payload was reassembled elsewhere
 	if p.ExtHdrs == 0 || rest == nil || n <= len(h) || cap(rest) > 0 && &h[:n+1][n] != &rest[:1][0] {
 		return h
 	}
 	return h[:n]
 }
 
-// decodeExtensions walks the extension headers. Its loop is bounded by a count, not by the packet's word.
+// decodeExtensions walks the extension headers. The loop is bounded by extHeadersMax, whatever the packet declares.
 func (p *Packet) decodeExtensions(next byte, b []byte) Event {
 	for range extHeadersMax {
 		p.Proto = Proto(next)
@@ -96,7 +96,7 @@ func (p *Packet) decodeExtensions(next byte, b []byte) Event {
 				return p.fail(EventIPv6ExtTruncated)
 			}
 			p.markExtension(ExtAH, EventIPv6ExtDuplicateAH)
-			p.Dubious = true // nobody agreed on it, or its inside would not be readable as plain TCP
+			p.Dubious = true // assume that the host has no security association for it and drops it
 			if b[2] != 0 || b[3] != 0 {
 				p.Events.Add(EventIPv6ExtAHReserved)
 			}
@@ -130,7 +130,7 @@ func (p *Packet) markExtension(bit uint16, duplicate Event) {
 func (p *Packet) checkExtension(next byte, h []byte) {
 	switch next {
 	case 0:
-		p.Dubious = p.Dubious || p.ExtHdrs != 0 // it has to come first
+		p.Dubious = p.Dubious || p.ExtHdrs != 0 // hop-by-hop must be the first extension header
 		p.markExtension(ExtHopByHop, EventIPv6ExtDuplicateHH)
 		p.checkOptions(h[2:], EventIPv6HopUnknownOpt, EventIPv6HopOnlyPadding)
 	case 60:
@@ -142,7 +142,7 @@ func (p *Packet) checkExtension(next byte, h []byte) {
 		p.checkOptions(h[2:], EventIPv6DstUnknownOpt, EventIPv6DstOnlyPadding)
 	case 43:
 		p.markExtension(ExtRouting, EventIPv6ExtDuplicateRH)
-		p.Dubious = p.Dubious || h[3] != 0 || h[2] == 4 // for somebody else next, or segment routing, which hosts are not part of
+		p.Dubious = p.Dubious || h[3] != 0 || h[2] == 4 // segments are left, or it is segment routing, in which hosts take no part
 		if h[2] == 0 {
 			p.Events.Add(EventIPv6RHType0)
 		}
@@ -155,7 +155,8 @@ func (p *Packet) checkExtension(next byte, h []byte) {
 	}
 }
 
-// checkOptions reads the options of a hop-by-hop or destination header. The two upper bits of an option's type say what a host does that does not know it.
+// checkOptions validates the options of a hop-by-hop or destination header. The top two bits of an option's type
+// specify what a host does if it does not know the option.
 func (p *Packet) checkOptions(b []byte, unknown, onlyPadding Event) {
 	padding, other := false, false
 	for len(b) > 0 {
@@ -175,10 +176,10 @@ func (p *Packet) checkOptions(b []byte, unknown, onlyPadding Event) {
 			if b[1] == 0 {
 				p.Events.Add(EventIPv6ZeroLenPadN)
 			}
-			p.Dubious = p.Dubious || b[1] > 5 || bytes.Count(b[2:2+int(b[1])], []byte{0}) != int(b[1]) // hosts want padding short and empty
+			p.Dubious = p.Dubious || b[1] > 5 || bytes.Count(b[2:2+int(b[1])], []byte{0}) != int(b[1]) // hosts require short, all-zero padding
 		case 0x05, 0xc2, 0xc9, 0x04, 0x06, 0x07, 0x26, 0x31, 0x63, 0x8b: // router alert, jumbo, home address, limits, …
 			other = true
-			p.Dubious = p.Dubious || b[0]&0xc0 == 0xc0 // no jumbogram, no mobile host
+			p.Dubious = p.Dubious || b[0]&0xc0 == 0xc0 // assume that the host accepts neither jumbograms nor Mobile IPv6
 		default:
 			other = true
 			p.Events.Add(unknown)
@@ -191,7 +192,8 @@ func (p *Packet) checkOptions(b []byte, unknown, onlyPadding Event) {
 	}
 }
 
-// decodeFragmentHeader notes the fragment header and tells whether decoding ends here (a real fragment).
+// decodeFragmentHeader decodes the fragment header. It reports whether the packet is a real fragment, in which case
+// decoding stops.
 func (p *Packet) decodeFragmentHeader(b []byte) bool {
 	p.markExtension(ExtFragment, EventIPv6ExtDuplicateFH)
 	off := binary.BigEndian.Uint16(b[2:])
@@ -201,7 +203,7 @@ func (p *Packet) decodeFragmentHeader(b []byte) bool {
 	if b[1] != 0 || off&6 != 0 {
 		p.Events.Add(EventIPv6FHReserved)
 	}
-	if p.FragOff == 0 && !p.MoreFrags { // an atomic fragment (RFC 6946): whole
+	if p.FragOff == 0 && !p.MoreFrags { // an atomic fragment (RFC 6946) is a complete packet
 		p.Events.Add(EventIPv6ExtUselessFH)
 		return false
 	}

@@ -5,7 +5,7 @@ import (
 	"strconv"
 )
 
-// EtherTypes that are followed.
+// EtherTypes that the decoder handles.
 const (
 	EtherTypeIPv4     = 0x0800
 	EtherTypeARP      = 0x0806
@@ -35,7 +35,7 @@ const (
 	pppMPLS       = 0x0281
 )
 
-// linkNames holds names of link types for messages, also of those we refuse. Never written.
+// linkNames holds the names of link types for messages, including unsupported types. Read-only.
 var linkNames = map[LinkType]string{
 	LinkNull: "BSD loopback", LinkEthernet: "Ethernet", 6: "Token Ring (802.5)", 7: "ARCNET", 8: "SLIP", LinkPPP: "PPP", 10: "FDDI",
 	LinkRawAlt: "raw IP", LinkRawBSD: "raw IP", LinkPPPHDLC: "PPP in HDLC framing", 51: "PPPoE", 100: "ATM RFC 1483", LinkRaw: "raw IP",
@@ -45,7 +45,7 @@ var linkNames = map[LinkType]string{
 	227: "CAN", LinkIPv4: "IPv4", LinkIPv6: "IPv6", 239: "NF log", 249: "USBPcap", 251: "Bluetooth LE", 253: "netlink", LinkSLL2: "Linux cooked v2",
 }
 
-// String names the link type.
+// String returns the name of the link type.
 func (l LinkType) String() string {
 	if n, ok := linkNames[l]; ok {
 		return n
@@ -53,7 +53,7 @@ func (l LinkType) String() string {
 	return "link type " + strconv.Itoa(int(l))
 }
 
-// Supported tells whether Decode can read frames of this link type.
+// Supported reports whether Decode can read frames of this link type.
 func (l LinkType) Supported() bool {
 	switch l {
 	case LinkNull, LinkEthernet, LinkPPP, LinkRawAlt, LinkRawBSD, LinkPPPHDLC, LinkRaw, LinkCHDLC, LinkLoop, LinkSLL, LinkIPv4, LinkIPv6, LinkSLL2:
@@ -122,7 +122,7 @@ func (p *Packet) decodeEtherType(t uint16, b []byte) Event {
 	}
 }
 
-// decodeOther follows what stands between Ethernet and IP on some networks.
+// decodeOther decodes the less common headers that can occur between Ethernet and IP.
 func (p *Packet) decodeOther(t uint16, b []byte) Event {
 	switch t {
 	case EtherTypePPPoES:
@@ -149,11 +149,11 @@ func (p *Packet) decodeOther(t uint16, b []byte) Event {
 		if len(b) >= 8 {
 			return p.followEtherType(b, 6, EventEthernetUnknownType)
 		}
-	case EtherTypeMACsec: // readable unless it is encrypted or changed; with a channel's identifier 8 bytes more
+	case EtherTypeMACsec: // readable unless encrypted or changed; a channel identifier adds 8 bytes
 		if len(b) >= 16 && b[0]&0x0c == 0 {
 			return p.followEtherType(b, 6+int(b[0]&0x20)/4, EventEthernetUnknownType)
 		}
-	case EtherTypeDCE: // an outer header without type, then the frame
+	case EtherTypeDCE: // an outer header without EtherType, then the frame
 		if len(b) < 16 {
 			return p.fail(EventDCETooSmall)
 		}
@@ -165,7 +165,8 @@ func (p *Packet) decodeOther(t uint16, b []byte) Event {
 	if t <= 1500 && len(b) > 8 && string(b[:6]) == "\xaa\xaa\x03\x00\x00\x00" { // 802.3 with SNAP (RFC 1042)
 		return p.followEtherType(b, 6, EventEthernetUnknownType)
 	}
-	// 802.3 length fields (LLC), LLDP, … carry no IP: not an error of the packet. Behind a tag it is one to the rule language.
+	// Frames with an 802.3 length field (LLC), LLDP and the like carry no IP, but are not malformed. After a VLAN tag,
+	// however, the rule language treats an unknown type as an error.
 	p.Events.Add(EventEthernetUnknownType)
 	if p.VLANs > 0 {
 		return p.fail(EventVLANUnknownType)
@@ -173,10 +174,10 @@ func (p *Packet) decodeOther(t uint16, b []byte) Event {
 	return EventNone
 }
 
-// shimsMax bounds headers inside each other that lead to another Ethernet type.
+// shimsMax limits the nested headers that lead to another EtherType.
 const shimsMax = 4
 
-// followEtherType reads the type that stands at off and follows it, unless there have been too many such headers.
+// followEtherType continues decoding with the EtherType at offset off, unless shimsMax is exceeded.
 func (p *Packet) followEtherType(b []byte, off int, unknown Event) Event {
 	if p.shims++; p.shims > shimsMax {
 		return p.fail(EventTunnelTooDeep)
@@ -188,7 +189,7 @@ func (p *Packet) followEtherType(b []byte, off int, unknown Event) Event {
 	return e
 }
 
-// decodeARP checks what an ARP packet for IPv4 over Ethernet says about itself (RFC 826).
+// decodeARP validates the header of an ARP packet for IPv4 over Ethernet (RFC 826).
 func (p *Packet) decodeARP(b []byte) Event {
 	switch {
 	case len(b) < 8:
@@ -204,7 +205,7 @@ func (p *Packet) decodeARP(b []byte) Event {
 	case b[5] != 4:
 		return p.fail(EventARPProtocolSize)
 	}
-	if op := binary.BigEndian.Uint16(b[6:]); op == 0 || op > 4 { // requests and replies, reverse ones too
+	if op := binary.BigEndian.Uint16(b[6:]); op == 0 || op > 4 { // requests and replies of ARP and RARP
 		return p.fail(EventARPOpcode)
 	}
 	return EventNone
@@ -247,8 +248,8 @@ func (p *Packet) decodeSLL2(b []byte) Event {
 	return p.decodeEtherType(binary.BigEndian.Uint16(b), b[20:])
 }
 
-// decodeNull reads the four-byte address family, whose byte order is that of the capturing host: families are small, so
-// the order that gives a small number is the right one.
+// decodeNull reads the four-byte address family, which is in the byte order of the capturing host. Families are small
+// numbers, so the order that gives a small number is the right one.
 func (p *Packet) decodeNull(b []byte) Event {
 	if len(b) < 4 {
 		return p.fail(EventNullTooSmall)
@@ -278,7 +279,7 @@ func (p *Packet) decodePPP(b []byte) Event {
 	return p.decodePPPProto(b, false)
 }
 
-// decodePPPProto reads the protocol field and what follows; session tells that PPPoE carries it.
+// decodePPPProto decodes the PPP protocol field and its payload. session is true if PPPoE carries the packet.
 func (p *Packet) decodePPPProto(b []byte, session bool) Event {
 	if len(b) < 2 {
 		return p.fail(EventPPPTooSmall)
@@ -312,13 +313,13 @@ func (p *Packet) decodePPPProto(b []byte, session bool) Event {
 		p.Events.Add(EventPPPUnsupported)
 		return EventNone
 	}
-	if proto >= 0x4000 && proto&1 == 1 { // RFC 1661 2: control protocols, LCP and its kin
+	if proto >= 0x4000 && proto&1 == 1 { // RFC 1661 2: control protocols such as LCP
 		if !session { // every PPPoE session begins with them
 			p.Events.Add(EventPPPUnsupported)
 		}
 		return EventNone
 	}
-	if proto == 0xfd { // compressed or encrypted (RFC 1962), as all data of PPTP are
+	if proto == 0xfd { // compressed or encrypted (RFC 1962), like all PPTP data
 		return EventNone
 	}
 	return p.fail(EventPPPWrongType)
@@ -340,7 +341,8 @@ func (p *Packet) decodePPPoE(b []byte) Event {
 	return p.decodePPPProto(b, true)
 }
 
-// decodeDiscovery checks the discovery stage of RFC 2516: codes, and that the tags fill the length.
+// decodeDiscovery validates a PPPoE discovery packet (RFC 2516): the code must be known, and the tags must fill the
+// length.
 func (p *Packet) decodeDiscovery(b []byte) Event {
 	if len(b) < 6 {
 		return p.fail(EventPPPoETooSmall)
@@ -419,8 +421,8 @@ func (p *Packet) decodeNSH(b []byte) Event {
 	return EventNone
 }
 
-// decodeMPLS passes the label stack (RFC 3032); what follows is told by the last label where that is reserved, else by
-// its first four bits.
+// decodeMPLS skips the label stack (RFC 3032). The payload type is given by the last label if that is reserved, and
+// otherwise by the payload's first four bits.
 func (p *Packet) decodeMPLS(b []byte) Event {
 	for range mplsLabelsMax {
 		if len(b) < 4 {
@@ -436,13 +438,13 @@ func (p *Packet) decodeMPLS(b []byte) Event {
 			p.EtherType = EtherTypeIPv4
 			return p.decodeIPv4(b)
 		case label == 1:
-			p.Events.Add(EventMPLSRouterAlert) // not at the bottom of a stack
+			p.Events.Add(EventMPLSRouterAlert) // not allowed at the bottom of the stack
 			return EventNone
 		case label == 2:
 			p.EtherType = EtherTypeIPv6
 			return p.decodeIPv6(b)
 		case label == 3:
-			p.Events.Add(EventMPLSImplicitNull) // never on a wire
+			p.Events.Add(EventMPLSImplicitNull) // must not appear on the wire
 			return EventNone
 		case label < 15:
 			p.Events.Add(EventMPLSReserved)

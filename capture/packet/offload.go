@@ -5,10 +5,12 @@ import "encoding/binary"
 // mtu is the largest IP packet on ordinary Ethernet.
 const mtu = 1500
 
-// ZeroLength tells whether the packet is TCP whose IP header says that its length is 0, as a sending host with segmentation offload writes it.
+// ZeroLength reports whether the packet is TCP with a length of 0 in its IP header, as written by a sending host that
+// uses segmentation offload.
 func (p *Packet) ZeroLength() bool { return p.zeroLengthOffset > 0 }
 
-// UseFrameLength decodes such a packet again with the length of its frame. It does nothing to other packets.
+// UseFrameLength decodes a [Packet.ZeroLength] packet again, using the length of its frame. It does nothing to other
+// packets.
 func (p *Packet) UseFrameLength() {
 	if p.zeroLengthOffset == 0 || p.useFrameLen {
 		return
@@ -22,15 +24,16 @@ func (p *Packet) UseFrameLength() {
 	}
 }
 
-// recordZeroLength remembers where the IP header b begins. b must reach to the end of the frame.
+// recordZeroLength records the offset of the IP header b. b must extend to the end of the frame.
 func (p *Packet) recordZeroLength(b []byte) {
 	if at := len(p.Data) - len(b); at >= 0 && at < 0xffff && &p.Data[at] == &b[0] {
 		p.zeroLengthOffset = uint16(at + 1)
 	}
 }
 
-// Offloaded tells whether a TCP segment looks as if it was captured before a network card finished it, or after a card merged it: its checksum field
-// is empty or holds only the sum of the pseudo header, or it is longer than a wire carries. A sender can forge the first two.
+// Offloaded reports whether a TCP segment appears to have been captured before a network card finished it, or after a
+// card merged it. That is the case if its checksum field is zero or holds only the sum of the pseudo header, or if it
+// exceeds the MTU. A sender can forge the first two conditions.
 func (p *Packet) Offloaded() bool {
 	if p.Kind != KindTCP || p.Rebuilt {
 		return false

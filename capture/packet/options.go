@@ -2,7 +2,7 @@ package packet
 
 import "encoding/binary"
 
-// IPv4 options seen, bits of Packet.IPOpts, named as the rule keyword ipopts names them.
+// Bits of Packet.IPOpts, one per IPv4 option, named as in the rule keyword ipopts.
 const (
 	IPOptEOL uint16 = 1 << iota
 	IPOptNOP
@@ -49,7 +49,7 @@ func ipOptBit(t byte) uint16 {
 func (p *Packet) decodeIPv4Options() {
 	b := p.IPOptions
 	if len(b)%8 != 0 {
-		p.Events.Add(EventIPv4OptPadRequired) // allowed by RFC 791; the rule language has a name for it
+		p.Events.Add(EventIPv4OptPadRequired) // allowed by RFC 791, but the rule language has an event for it
 	}
 	for len(b) > 0 {
 		switch b[0] {
@@ -82,14 +82,15 @@ func (p *Packet) decodeIPv4Options() {
 			p.Dubious = true
 		}
 		if bit&(IPOptLSRR|IPOptSSRR|IPOptCIPSO) != 0 {
-			p.Dubious = true // hosts take neither routes from strangers nor labels that nobody agreed on
+			p.Dubious = true // hosts drop source-routed packets and unconfigured security labels
 		}
 		p.IPOpts |= bit
 		b = b[n:]
 	}
 }
 
-// isMalformedIPOpt checks what RFC 791 demands of routes and time stamps: room for whole slots and a pointer inside.
+// isMalformedIPOpt reports whether an option violates RFC 791. Routes and timestamps need complete slots and a pointer
+// within the option.
 func isMalformedIPOpt(t byte, o []byte) bool {
 	switch t {
 	case 7, 131, 137: // routes: pointer from 4, slots of 4
@@ -131,7 +132,7 @@ func (p *Packet) decodeTCPOptions(b []byte) {
 	}
 }
 
-// parseOption reads one option; false means its length does not fit its type.
+// parseOption parses one option. It returns false if the length is invalid for the option's kind.
 func (o *TCPOptions) parseOption(kind byte, v []byte, p *Packet) bool {
 	switch kind {
 	case 2:

@@ -2,19 +2,20 @@ package packet
 
 import "sort"
 
-// fragPart is what one fragment brought to a packet.
+// fragPart is the byte range that one fragment contributed to a packet.
 type fragPart struct {
 	start, end int
-	ttl        uint8 // 0 when hosts drop it
+	ttl        uint8 // 0 if hosts drop the fragment
 }
 
-// mergeFragment writes a fragment's bytes where nobody has a better right to the place. See doc.go for the policy.
+// mergeFragment copies a fragment's bytes wherever no stored fragment takes precedence. See the package comment for the
+// policy.
 func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
 	first := sort.Search(len(t.parts), func(i int) bool { return t.parts[i].start > start })
 	for first > 0 && t.parts[first-1].start+t.longest > start {
 		first--
 	}
-	last, pos, coveredEnd := first, start, start // held: up to where fragments that do not give way to this one have the place
+	last, pos, coveredEnd := first, start, start // coveredEnd: end of the range covered by fragments that do not lose to this one
 	for ; last < len(t.parts) && t.parts[last].start < end; last++ {
 		if q := &t.parts[last]; q.end > start {
 			if !Dies(q.ttl, ttl) && q.start <= coveredEnd {
@@ -27,9 +28,9 @@ func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
 		t.events.Add(eventForIPVersion(p, EventIPv4FragOverlap, EventIPv6FragOverlap))
 	}
 	if end <= t.contiguous && end <= coveredEnd {
-		return // all of it is there, in order
+		return // all of its bytes have already arrived in order
 	}
-	from, begin, seen := start, start, false // from: up to where the place is given away; begin: where the part begins in the end
+	from, begin, seen := start, start, false // from: first offset not yet resolved; begin: final start of the new part
 	for i := first; i < last; i++ {
 		q := &t.parts[i]
 		if q.end <= start {
@@ -66,7 +67,7 @@ func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
 	t.insertPart(fragPart{start: min(begin, end), end: end, ttl: ttl})
 }
 
-// insertPart inserts a part behind those that begin at the same place.
+// insertPart inserts a part in sorted order, after any parts with the same start.
 func (t *fragTracker) insertPart(q fragPart) {
 	at := sort.Search(len(t.parts), func(i int) bool { return t.parts[i].start > q.start })
 	t.longest = max(t.longest, q.end-q.start)
@@ -84,7 +85,7 @@ func (t *fragTracker) insertPart(q fragPart) {
 	}
 }
 
-// recomputeDeliverable judges the parts again by the highest TTL.
+// recomputeDeliverable updates deliverableContiguous and deliverableEnd after the highest TTL has changed.
 func (t *fragTracker) recomputeDeliverable() {
 	t.deliverableContiguous, t.deliverableEnd = t.contiguousEnd(0, 0, t.ttl), 0
 	for i := range t.parts {
@@ -94,7 +95,8 @@ func (t *fragTracker) recomputeDeliverable() {
 	}
 }
 
-// contiguousEnd tells how far the parts from the given one on go without a hole behind pos, without those that die where others have the usual TTL.
+// contiguousEnd returns the end of the gapless range that the parts from index at onward cover after pos. It skips
+// parts that will expire in transit, given the usual TTL.
 func (t *fragTracker) contiguousEnd(at, pos int, usual uint8) int {
 	for ; at < len(t.parts) && t.parts[at].start <= pos; at++ {
 		if q := &t.parts[at]; !Dies(q.ttl, usual) {
@@ -104,7 +106,8 @@ func (t *fragTracker) contiguousEnd(at, pos int, usual uint8) int {
 	return pos
 }
 
-// isDubious tells whether bytes of the packet, or its end, have come only in fragments that die on their way.
+// isDubious reports whether some of the packet's bytes, or its length, came only from fragments that will not reach the
+// host.
 func (t *fragTracker) isDubious() bool {
 	return t.deliverableContiguous < t.total || Dies(t.totalTTL, t.ttl)
 }

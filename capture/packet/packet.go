@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// Direction tells the two sides of a flow apart. ToServer is the direction of the side that opened the flow.
+// Direction distinguishes the two sides of a flow. ToServer is the direction of packets from the side that opened the
+// flow.
 type Direction uint8
 
 // Directions.
@@ -17,7 +18,7 @@ const (
 // Other returns the opposite direction.
 func (d Direction) Other() Direction { return d ^ 1 }
 
-// String returns "to_server" or "to_client", the words of the rule language.
+// String returns "to_server" or "to_client", as in the rule language.
 func (d Direction) String() string {
 	if d == ToServer {
 		return "to_server"
@@ -48,7 +49,7 @@ const (
 // Proto is an IP protocol number.
 type Proto uint8
 
-// IP protocols that are told apart.
+// IP protocols that the decoder recognizes.
 const (
 	ProtoICMP    Proto = 1
 	ProtoIPIP    Proto = 4
@@ -63,7 +64,7 @@ const (
 	ProtoSCTP    Proto = 132
 )
 
-// TCP flags, as they stand in the header.
+// TCP flags, with their bit values in the header.
 const (
 	FIN uint8 = 1 << iota
 	SYN
@@ -75,7 +76,7 @@ const (
 	CWR
 )
 
-// Kind tells which transport header was decoded.
+// Kind identifies the transport header that was decoded.
 type Kind uint8
 
 // Kinds of packets.
@@ -119,15 +120,15 @@ type ICMPHeader struct {
 	Rest       uint32 // the four bytes after the checksum: MTU, gateway, pointer
 }
 
-// Packet is one decoded packet. It is filled by Decode, reused from packet to packet by one owner, and refers to the
-// bytes of the frame: nothing in it outlives the frame.
+// Packet is one decoded packet. Decode fills it, and its single owner reuses it for each packet. It refers to the bytes
+// of the frame, so its contents are valid only as long as the frame is.
 type Packet struct {
 	Time    time.Time
 	Number  uint64   // position in its source, from 1; 0 for a pseudo packet
 	Link    LinkType //
 	Data    []byte   // the whole frame as captured
 	OrigLen int      // its length on the wire
-	LinkLen int      // bytes of it in front of the IP header
+	LinkLen int      // bytes before the IP header
 
 	SrcMAC, DstMAC [6]byte
 	HasMAC         bool
@@ -147,13 +148,13 @@ type Packet struct {
 	MoreFrags bool   //
 	FragOff   uint16 // fragment offset in bytes
 	Fragment  bool   // this packet is a fragment (MoreFrags or FragOff > 0)
-	Rebuilt   bool   // put together from fragments
-	Sound     bool   // the source vouches for the transport checksum
+	Rebuilt   bool   // reassembled from fragments
+	Sound     bool   // the capture source reports that the transport checksum is valid
 	IPHeader  []byte // with options (IPv4); fixed header only (IPv6)
 	IPOptions []byte // IPv4 options
 	IPOpts    uint16 // IPv4 options seen, a set of IPOpt* bits
-	Dubious   bool   // its IP header makes hosts drop it: see Lost
-	IPPayload []byte // what follows the IP header(s), cut to the length the header states
+	Dubious   bool   // hosts drop the packet because of its IP header; see Lost
+	IPPayload []byte // the bytes after the IP headers, limited to the length in the header
 	ExtHdrs   uint16 // IPv6 extension headers seen, a set of Ext* bits
 
 	Kind             Kind
@@ -163,33 +164,33 @@ type Packet struct {
 	Transport        []byte // transport header with options
 	Payload          []byte // application bytes
 
-	// Pseudo marks a packet the pipeline made up to have the rest of a flow inspected when the flow ends. It has
-	// addresses, ports and direction, but no Data, Payload or TCP flags.
+	// Pseudo marks a synthetic packet that the pipeline creates at the end of a flow, so that the remaining data is
+	// inspected. It has addresses, ports and direction, but no Data, Payload or TCP flags.
 	Pseudo bool
 
-	// Carrier marks a packet whose payload is another packet, which is looked at by itself.
+	// Carrier marks a packet whose payload is another packet, which is inspected separately.
 	Carrier bool
 
 	Invalid          Event  // the event that stopped decoding, EventNone for a readable packet
-	Depth            uint8  // how many tunnels this packet was inside
-	shims            uint8  // headers inside each other that led to another Ethernet type
-	zeroLengthOffset uint16 // where an IP header with length 0 begins, plus one
-	useFrameLen      bool   // the frame's length stands for that 0
+	Depth            uint8  // number of enclosing tunnels
+	shims            uint8  // nested headers that led to another EtherType
+	zeroLengthOffset uint16 // offset of an IP header with length 0, plus one
+	useFrameLen      bool   // use the frame's length instead of that 0
 	VNI              uint32 // network identifier of the VXLAN or GENEVE tunnel this packet was inside
-	// Events are the malformations and oddities seen while decoding.
+	// Events holds the malformations and anomalies seen while decoding.
 	Events EventSet
 
-	// InStream is set when the payload was taken into the TCP stream (pattern matching sees it there too).
+	// InStream is set if the payload was added to the TCP stream, where pattern matching also sees it.
 	InStream bool
-	// StreamEvents are what TCP tracking noticed about this packet, a set of stream.Event bits.
+	// StreamEvents is the set of stream.Event bits that TCP tracking raised for this packet.
 	StreamEvents [2]uint64
 
 	csum checksums
 }
 
-// Lost tells whether hosts drop the packet for its IP header (a wrong checksum, broken options, source routes, extension headers at the wrong place):
-// it reaches the tap, and nobody behind it.
+// Lost reports whether hosts drop the packet because of its IP header: a bad checksum, malformed options, a source
+// route, or misplaced extension headers. Such a packet reaches the tap, but not its destination.
 func (p *Packet) Lost() bool { return p.Dubious || p.IPChecksum() == ChecksumBad }
 
-// ICMP tells whether p is an ICMP packet of either version.
+// IsICMP reports whether p is an ICMP packet of either version.
 func (p *Packet) IsICMP() bool { return p.Kind == KindICMP || p.Kind == KindICMPv6 }

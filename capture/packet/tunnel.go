@@ -2,11 +2,11 @@ package packet
 
 import "encoding/binary"
 
-// TunnelDepthMax is how many tunnels inside each other are followed.
+// TunnelDepthMax is the maximum number of nested tunnels that are decoded.
 const TunnelDepthMax = 8
 
-// DecodeInner decodes what p carries in a tunnel into inner and returns true, or returns false when p is no tunnel we
-// follow. inner refers to the same bytes as p. A broken inner packet still returns true, with inner.Invalid set.
+// DecodeInner decodes the packet that p carries in a tunnel into inner, and reports whether p is a supported tunnel.
+// inner refers to the same bytes as p. For a malformed inner packet it still returns true, with inner.Invalid set.
 func (p *Packet) DecodeInner(inner *Packet) bool {
 	switch {
 	case p.Fragment || p.Invalid != EventNone:
@@ -30,7 +30,7 @@ func (p *Packet) DecodeInner(inner *Packet) bool {
 	return false
 }
 
-// enterTunnel hands the inner bytes on unless the tunnels are too deep.
+// enterTunnel decodes b into inner, unless tunnels are nested too deeply.
 func (p *Packet) enterTunnel(inner *Packet, etherType uint16, b []byte) bool {
 	if p.Depth >= TunnelDepthMax {
 		p.Events.Add(EventTunnelTooDeep)
@@ -49,12 +49,13 @@ func (p *Packet) enterTunnel(inner *Packet, etherType uint16, b []byte) bool {
 	return true
 }
 
-// tryEnterTunnel is enter for tunnels that only look like one: it returns false unless an IP packet is inside.
+// tryEnterTunnel is like enterTunnel, for tunnels that are recognized heuristically. It returns false unless b holds a
+// valid IP packet.
 func (p *Packet) tryEnterTunnel(inner *Packet, etherType uint16, b []byte) bool {
 	return p.Depth < TunnelDepthMax && p.enterTunnel(inner, etherType, b) && inner.IPVersion != 0 && inner.Invalid == EventNone
 }
 
-// enterVNI does the same for a tunnel with a network identifier.
+// enterVNI is like enterTunnel, for a tunnel with a virtual network identifier.
 func (p *Packet) enterVNI(inner *Packet, vni uint32, etherType uint16, b []byte) bool {
 	outerVNI := p.VNI
 	p.VNI = vni // for inner to inherit
@@ -125,12 +126,12 @@ func (p *Packet) decodeGRE(inner *Packet) bool {
 		inner.Depth = p.Depth + 1
 		inner.decodePPP(b)
 		return true
-	case 0x88be: // ERSPAN type II has a sequence number, type I no header of its own
+	case 0x88be: // ERSPAN type II has a GRE sequence number; type I has no header of its own
 		if flags&0x1000 != 0 {
 			return p.decodeERSPAN(inner, b)
 		}
 		return flags == 0 && p.tryEnterTunnel(inner, EtherTypeTEB, b)
-	case 0x22eb: // ERSPAN type III: 12 bytes, and 8 more when the last bit says so
+	case 0x22eb: // ERSPAN type III: 12 bytes, and 8 more if the last bit is set
 		if len(b) > 12 && b[0]>>4 == 2 {
 			if n = 12 + int(b[11]&1)*8; n < len(b) {
 				return p.tryEnterTunnel(inner, EtherTypeTEB, b[n:])
@@ -145,7 +146,7 @@ func (p *Packet) decodeGRE(inner *Packet) bool {
 	return false
 }
 
-// greV0HeaderLen returns where the payload of a version 0 header begins.
+// greV0HeaderLen validates a GRE version 0 header and returns its length.
 func greV0HeaderLen(b []byte, flags uint16) (int, Event) {
 	n := 4
 	switch {
@@ -154,7 +155,7 @@ func greV0HeaderLen(b []byte, flags uint16) (int, Event) {
 	case flags&0x00f8 != 0:
 		return 0, EventGREv0Flags
 	}
-	if flags&0xc000 != 0 { // checksum or routing present: both fields are there
+	if flags&0xc000 != 0 { // the checksum or routing flag implies both fields
 		n += 4
 	}
 	if flags&0x2000 != 0 {
@@ -174,7 +175,7 @@ func greV0HeaderLen(b []byte, flags uint16) (int, Event) {
 	return n, EventNone
 }
 
-// greV1HeaderLen returns where the payload of a version 1 header begins.
+// greV1HeaderLen validates a GRE version 1 header and returns its length.
 func greV1HeaderLen(b []byte, flags, proto uint16) (int, Event) {
 	switch {
 	case flags&0x8000 != 0:
@@ -249,7 +250,8 @@ func skipGRERoutes(b []byte, n int) int {
 	return -1
 }
 
-// decodeAH reads what an authentication header (RFC 4302) over IPv4 protects: a packet, or a transport header of this one.
+// decodeAH decodes the payload of an authentication header (RFC 4302) over IPv4, which is either an inner packet or
+// this packet's transport layer.
 func (p *Packet) decodeAH(inner *Packet) bool {
 	b := p.IPPayload
 	if len(b) < 12 {
@@ -262,8 +264,9 @@ func (p *Packet) decodeAH(inner *Packet) bool {
 	return p.decodeIPsecPayload(inner, Proto(b[0]), b[n:])
 }
 
-// decodeClearESP reads ESP without encryption (RFC 2410). Nothing in it says so: the trailer must fit, for one of the usual lengths of the check value,
-// and what it names must be there.
+// decodeClearESP decodes ESP with null encryption (RFC 2410). No field indicates null encryption, so it tries the usual
+// lengths of the integrity check value. The trailer must fit, and the payload must be of the protocol that the trailer
+// names.
 func (p *Packet) decodeClearESP(inner *Packet) bool {
 	b := p.IPPayload
 	for _, icv := range [...]int{12, 16, 0, 32} {
@@ -279,7 +282,7 @@ func (p *Packet) decodeClearESP(inner *Packet) bool {
 	return false
 }
 
-// decodeIPsecPayload decodes what followed a security header.
+// decodeIPsecPayload decodes the bytes that follow an AH or ESP header.
 func (p *Packet) decodeIPsecPayload(inner *Packet, next Proto, b []byte) bool {
 	switch next {
 	case ProtoIPIP:

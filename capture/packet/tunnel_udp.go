@@ -11,10 +11,10 @@ const (
 	portVXLANGPE    = 4790
 	portGeneve      = 6081
 	portMPLS        = 6635
-	portVXLANLegacy = 8472 // what Linux used before there was a number, and many overlays still do
+	portVXLANLegacy = 8472 // Linux's default from before the IANA assignment; many overlays still use it
 )
 
-// decodeOverUDP follows the tunnels that UDP carries. The destination port names them.
+// decodeOverUDP decodes UDP tunnels, which it recognizes by the destination port.
 func (p *Packet) decodeOverUDP(inner *Packet) bool {
 	b := p.Payload
 	switch p.DstPort {
@@ -34,7 +34,8 @@ func (p *Packet) decodeOverUDP(inner *Packet) bool {
 	return p.IPVersion == 4 && (p.DstPort == portTeredo || p.SrcPort == portTeredo) && p.decodeTeredo(inner)
 }
 
-// decodeVXLANGPE reads the generic extension, whose last reserved byte of the first word names what is inside.
+// decodeVXLANGPE decodes the VXLAN Generic Protocol Extension, in which the last byte of the first word gives the
+// payload type.
 func (p *Packet) decodeVXLANGPE(inner *Packet) bool {
 	b := p.Payload
 	if len(b) < 8+20 || b[0]&0x08 == 0 {
@@ -52,8 +53,8 @@ func (p *Packet) decodeVXLANGPE(inner *Packet) bool {
 	return false
 }
 
-// decodeGTP reads user data of mobile networks (3GPP TS 29.281): version 1, a G-PDU, its length exact; then the optional fields, all three there when
-// one is, and extension headers.
+// decodeGTP decodes the user data of mobile networks (GTP-U, 3GPP TS 29.281). The message must be a version 1 G-PDU
+// with an exact length. It skips extension headers and the three optional fields, which are all present if any one is.
 func (p *Packet) decodeGTP(inner *Packet) bool {
 	b := p.Payload
 	if len(b) < 8+20 || b[0]&0xf0 != 0x30 || b[1] != 0xff || int(binary.BigEndian.Uint16(b[2:])) != len(b)-8 {
@@ -96,7 +97,7 @@ func (p *Packet) decodeL2TP(inner *Packet) bool {
 	if b[0]&0x08 != 0 { // sequence numbers
 		n += 4
 	}
-	if b[0]&0x02 != 0 { // offset, and as much padding
+	if b[0]&0x02 != 0 { // offset size, then that much padding
 		if n += 2; n > len(b) {
 			return false
 		}
@@ -113,7 +114,7 @@ func (p *Packet) decodeL2TP(inner *Packet) bool {
 
 func (p *Packet) decodeVXLAN(inner *Packet) bool {
 	b := p.Payload
-	if len(b) < 8+14 || b[0]&0x08 == 0 { // the I flag says that the network identifier is valid
+	if len(b) < 8+14 || b[0]&0x08 == 0 { // the I flag marks the network identifier as valid
 		return false
 	}
 	if !p.enterVNI(inner, binary.BigEndian.Uint32(b[4:])>>8, EtherTypeTEB, b[8:]) {
@@ -142,8 +143,8 @@ func (p *Packet) decodeGeneve(inner *Packet) bool {
 	return false
 }
 
-// decodeTeredo accepts a payload only when it is exactly one IPv6 packet, with or without the authentication and origin
-// headers of RFC 4380: anything may use port 3544.
+// decodeTeredo accepts a payload only if it is exactly one IPv6 packet, with or without the authentication and origin
+// headers of RFC 4380. It is strict because other protocols may use port 3544 too.
 func (p *Packet) decodeTeredo(inner *Packet) bool {
 	b := p.Payload
 	if len(b) > 13 && b[0] == 0 && b[1] == 1 { // authentication: client and value lengths, nonce, confirmation
