@@ -27,21 +27,21 @@ type IP4 struct {
 }
 
 // Packet returns header and payload.
-func (h IP4) Packet(payload []byte) []byte {
-	if h.TTL == 0 {
-		h.TTL = 64
+func (i IP4) Packet(payload []byte) []byte {
+	if i.TTL == 0 {
+		i.TTL = 64
 	}
-	n := 20 + len(h.Options)
+	n := 20 + len(i.Options)
 	b := make([]byte, n, n+len(payload))
 	b[0] = 0x40 | byte(n/4)
 	binary.BigEndian.PutUint16(b[2:], uint16(n+len(payload)))
-	binary.BigEndian.PutUint16(b[4:], h.ID)
-	binary.BigEndian.PutUint16(b[6:], h.Frag)
-	b[8], b[9] = h.TTL, h.Proto
-	src, dst := h.Src.As4(), h.Dst.As4()
+	binary.BigEndian.PutUint16(b[4:], i.ID)
+	binary.BigEndian.PutUint16(b[6:], i.Frag)
+	b[8], b[9] = i.TTL, i.Proto
+	src, dst := i.Src.As4(), i.Dst.As4()
 	copy(b[12:], src[:])
 	copy(b[16:], dst[:])
-	copy(b[20:], h.Options)
+	copy(b[20:], i.Options)
 	binary.BigEndian.PutUint16(b[10:], ^onesSum(b))
 	return append(b, payload...)
 }

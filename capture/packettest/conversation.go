@@ -52,7 +52,7 @@ func (c *Capture) UDP(src, dst netip.AddrPort, payload []byte) {
 
 // Conversation is one TCP connection being written into a capture.
 type Conversation struct {
-	c          *Capture
+	capture    *Capture
 	addr       [2]netip.AddrPort // by packet.Direction of what they send
 	isn        [2]uint32
 	next       [2]uint32
@@ -66,72 +66,72 @@ type Conversation struct {
 // TCP begins a connection; nothing is sent yet.
 func (c *Capture) TCP(client, server netip.AddrPort) *Conversation {
 	return &Conversation{
-		c: c, addr: [2]netip.AddrPort{client, server}, isn: [2]uint32{1000, 0xfffffff0}, next: [2]uint32{1000, 0xfffffff0},
+		capture: c, addr: [2]netip.AddrPort{client, server}, isn: [2]uint32{1000, 0xfffffff0}, next: [2]uint32{1000, 0xfffffff0},
 		Window: 65535, MSS: 1460,
 	}
 }
 
 // Raw sends one segment with everything as given.
-func (v *Conversation) Raw(dir packet.Direction, seq, ack uint32, flags uint8, payload []byte) {
-	src, dst := v.addr[dir], v.addr[dir.Other()]
-	t := TCP{SrcPort: src.Port(), DstPort: dst.Port(), Seq: seq, Ack: ack, Flags: flags, Window: v.Window}
-	if v.Timestamps {
-		v.tsval++
-		t.Options = binary.BigEndian.AppendUint32([]byte{1, 1, 8, 10}, v.tsval)
+func (c *Conversation) Raw(dir packet.Direction, seq, ack uint32, flags uint8, payload []byte) {
+	src, dst := c.addr[dir], c.addr[dir.Other()]
+	t := TCP{SrcPort: src.Port(), DstPort: dst.Port(), Seq: seq, Ack: ack, Flags: flags, Window: c.Window}
+	if c.Timestamps {
+		c.tsval++
+		t.Options = binary.BigEndian.AppendUint32([]byte{1, 1, 8, 10}, c.tsval)
 		t.Options = binary.BigEndian.AppendUint32(t.Options, 0)
 	}
-	v.c.AddIP(src.Addr(), dst.Addr(), 6, t.Segment(src.Addr(), dst.Addr(), payload))
+	c.capture.AddIP(src.Addr(), dst.Addr(), 6, t.Segment(src.Addr(), dst.Addr(), payload))
 }
 
 // Handshake sends SYN, SYN/ACK, ACK.
-func (v *Conversation) Handshake() *Conversation {
-	v.Raw(packet.ToServer, v.next[0], 0, packet.SYN, nil)
-	v.next[0]++
-	v.Raw(packet.ToClient, v.next[1], v.next[0], packet.SYN|packet.ACK, nil)
-	v.next[1]++
-	v.Ack(packet.ToServer)
-	return v
+func (c *Conversation) Handshake() *Conversation {
+	c.Raw(packet.ToServer, c.next[0], 0, packet.SYN, nil)
+	c.next[0]++
+	c.Raw(packet.ToClient, c.next[1], c.next[0], packet.SYN|packet.ACK, nil)
+	c.next[1]++
+	c.Ack(packet.ToServer)
+	return c
 }
 
 // Ack sends an empty acknowledgement of all the other side has sent.
-func (v *Conversation) Ack(dir packet.Direction) *Conversation {
-	v.Raw(dir, v.next[dir], v.next[dir.Other()], packet.ACK, nil)
-	return v
+func (c *Conversation) Ack(dir packet.Direction) *Conversation {
+	c.Raw(dir, c.next[dir], c.next[dir.Other()], packet.ACK, nil)
+	return c
 }
 
 // Send sends data, cut into segments; the other side acknowledges at the end unless NoAutoAck is set.
-func (v *Conversation) Send(dir packet.Direction, data []byte) *Conversation {
+func (c *Conversation) Send(dir packet.Direction, data []byte) *Conversation {
 	for len(data) > 0 {
-		n := min(len(data), v.MSS)
-		v.Raw(dir, v.next[dir], v.next[dir.Other()], packet.ACK|packet.PSH, data[:n])
-		v.next[dir] += uint32(n)
+		n := min(len(data), c.MSS)
+		c.Raw(dir, c.next[dir], c.next[dir.Other()], packet.ACK|packet.PSH, data[:n])
+		c.next[dir] += uint32(n)
 		data = data[n:]
 	}
-	if !v.NoAutoAck {
-		v.Ack(dir.Other())
+	if !c.NoAutoAck {
+		c.Ack(dir.Other())
 	}
-	return v
+	return c
 }
 
 // Lose moves a side forward as if it had sent n bytes that the capture missed; the other side acknowledges them.
-func (v *Conversation) Lose(dir packet.Direction, n int) *Conversation {
-	v.next[dir] += uint32(n)
-	v.Ack(dir.Other())
-	return v
+func (c *Conversation) Lose(dir packet.Direction, n int) *Conversation {
+	c.next[dir] += uint32(n)
+	c.Ack(dir.Other())
+	return c
 }
 
 // Close sends FINs of both sides and their acknowledgements, the client first.
-func (v *Conversation) Close() *Conversation {
-	v.Raw(packet.ToServer, v.next[0], v.next[1], packet.FIN|packet.ACK, nil)
-	v.next[0]++
-	v.Raw(packet.ToClient, v.next[1], v.next[0], packet.FIN|packet.ACK, nil)
-	v.next[1]++
-	v.Ack(packet.ToServer)
-	return v
+func (c *Conversation) Close() *Conversation {
+	c.Raw(packet.ToServer, c.next[0], c.next[1], packet.FIN|packet.ACK, nil)
+	c.next[0]++
+	c.Raw(packet.ToClient, c.next[1], c.next[0], packet.FIN|packet.ACK, nil)
+	c.next[1]++
+	c.Ack(packet.ToServer)
+	return c
 }
 
 // Next returns the sequence number a side would use next.
-func (v *Conversation) Next(dir packet.Direction) uint32 { return v.next[dir] }
+func (c *Conversation) Next(dir packet.Direction) uint32 { return c.next[dir] }
 
 // Skip moves a side's sequence number without sending anything.
-func (v *Conversation) Skip(dir packet.Direction, n int) { v.next[dir] += uint32(n) }
+func (c *Conversation) Skip(dir packet.Direction, n int) { c.next[dir] += uint32(n) }

@@ -32,13 +32,13 @@ func (c *Capture) Pcap(order binary.AppendByteOrder, nano bool) []byte {
 	return b
 }
 
-// orders joins reading and appending, which binary.LittleEndian and BigEndian both do.
-type orders interface {
+// byteOrder joins reading and appending, which binary.LittleEndian and BigEndian both do.
+type byteOrder interface {
 	binary.ByteOrder
 	binary.AppendByteOrder
 }
 
-func block(order orders, kind uint32, body []byte) []byte {
+func encodeBlock(order byteOrder, kind uint32, body []byte) []byte {
 	for len(body)%4 != 0 {
 		body = append(body, 0)
 	}
@@ -50,12 +50,12 @@ func block(order orders, kind uint32, body []byte) []byte {
 }
 
 // PcapNG returns the capture as a pcapng file with nanosecond time stamps and one interface named eth9.
-func (c *Capture) PcapNG(order orders) []byte {
+func (c *Capture) PcapNG(order byteOrder) []byte {
 	head := order.AppendUint32(nil, 0x1a2b3c4d)
 	head = order.AppendUint16(head, 1)
 	head = order.AppendUint16(head, 0)
 	head = order.AppendUint64(head, ^uint64(0))
-	b := block(order, 0x0a0d0d0a, head)
+	b := encodeBlock(order, 0x0a0d0d0a, head)
 	iface := order.AppendUint16(nil, 1)
 	iface = order.AppendUint16(iface, 0)
 	iface = order.AppendUint32(iface, 65535)
@@ -66,7 +66,7 @@ func (c *Capture) PcapNG(order orders) []byte {
 	iface = order.AppendUint16(iface, 1)
 	iface = append(iface, 9, 0, 0, 0)
 	iface = order.AppendUint32(iface, 0)
-	b = append(b, block(order, 1, iface)...)
+	b = append(b, encodeBlock(order, 1, iface)...)
 	for i := range c.Frames {
 		f := &c.Frames[i]
 		ns := uint64(f.Time.UnixNano())
@@ -75,7 +75,7 @@ func (c *Capture) PcapNG(order orders) []byte {
 		e = order.AppendUint32(e, uint32(ns))
 		e = order.AppendUint32(e, uint32(len(f.Data)))
 		e = order.AppendUint32(e, uint32(f.OrigLen))
-		b = append(b, block(order, 6, append(e, f.Data...))...)
+		b = append(b, encodeBlock(order, 6, append(e, f.Data...))...)
 	}
 	return b
 }
