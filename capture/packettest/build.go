@@ -16,12 +16,12 @@ func Ethernet(etherType uint16, payload []byte, vlans ...uint16) []byte {
 	return append(b, payload...)
 }
 
-// IP4 is an IPv4 header in words.
+// IP4 describes an IPv4 header.
 type IP4 struct {
 	Src, Dst netip.Addr
 	Proto    uint8
 	ID       uint16
-	Frag     uint16 // flags and offset as they stand in the header
+	Frag     uint16 // flags and offset, as encoded in the header
 	TTL      uint8  // 64 when zero
 	Options  []byte // padded to four bytes by the caller
 }
@@ -58,7 +58,7 @@ func IP6(src, dst netip.Addr, next uint8, payload []byte) []byte {
 	return append(b, payload...)
 }
 
-// IP returns an IPv4 or IPv6 packet, as the addresses say.
+// IP returns an IPv4 or IPv6 packet, depending on the addresses.
 func IP(src, dst netip.Addr, proto uint8, payload []byte) []byte {
 	if src.Is4() {
 		return IP4{Src: src, Dst: dst, Proto: proto}.Packet(payload)
@@ -66,7 +66,7 @@ func IP(src, dst netip.Addr, proto uint8, payload []byte) []byte {
 	return IP6(src, dst, proto, payload)
 }
 
-// TCP is a TCP header in words.
+// TCP describes a TCP header.
 type TCP struct {
 	SrcPort, DstPort uint16
 	Seq, Ack         uint32
@@ -108,7 +108,8 @@ func UDP(src, dst netip.AddrPort, payload []byte) []byte {
 	return b
 }
 
-// ICMP returns a message (ICMPv6 when the addresses are IPv6) with the right checksum. rest is what follows the checksum.
+// ICMP returns an ICMP message with a correct checksum, or an ICMPv6 message for IPv6 addresses. rest holds the bytes
+// after the checksum.
 func ICMP(src, dst netip.Addr, kind, code uint8, rest []byte) []byte {
 	b := append([]byte{kind, code, 0, 0}, rest...)
 	if src.Is4() {

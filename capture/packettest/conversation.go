@@ -9,16 +9,16 @@ import (
 	"fengsui/capture/source"
 )
 
-// Start is when captures of this package begin.
+// Start returns the time at which this package's captures begin.
 func Start() time.Time { return time.Date(2026, 3, 1, 8, 0, 0, 0, time.UTC) }
 
-// Client and Server are the addresses conversations use unless told otherwise.
+// Client and Server are the default addresses for conversations.
 var (
 	Client = netip.MustParseAddrPort("192.168.1.10:40000")
 	Server = netip.MustParseAddrPort("203.0.113.5:80")
 )
 
-// Capture gathers frames, a millisecond apart.
+// Capture collects frames, by default one millisecond apart.
 type Capture struct {
 	Frames []source.Frame
 	Now    time.Time
@@ -53,11 +53,11 @@ func (c *Capture) UDP(src, dst netip.AddrPort, payload []byte) {
 // Conversation is one TCP connection being written into a capture.
 type Conversation struct {
 	capture    *Capture
-	addr       [2]netip.AddrPort // by packet.Direction of what they send
+	addr       [2]netip.AddrPort // indexed by the packet.Direction in which each side sends
 	isn        [2]uint32
 	next       [2]uint32
 	Window     uint16
-	MSS        int // larger sends are cut into segments
+	MSS        int // larger sends are split into segments
 	NoAutoAck  bool
 	Timestamps bool
 	tsval      uint32
@@ -71,7 +71,7 @@ func (c *Capture) TCP(client, server netip.AddrPort) *Conversation {
 	}
 }
 
-// Raw sends one segment with everything as given.
+// Raw sends one segment with exactly the given fields.
 func (c *Conversation) Raw(dir packet.Direction, seq, ack uint32, flags uint8, payload []byte) {
 	src, dst := c.addr[dir], c.addr[dir.Other()]
 	t := TCP{SrcPort: src.Port(), DstPort: dst.Port(), Seq: seq, Ack: ack, Flags: flags, Window: c.Window}
@@ -93,13 +93,13 @@ func (c *Conversation) Handshake() *Conversation {
 	return c
 }
 
-// Ack sends an empty acknowledgement of all the other side has sent.
+// Ack sends an empty segment that acknowledges all data from the other side.
 func (c *Conversation) Ack(dir packet.Direction) *Conversation {
 	c.Raw(dir, c.next[dir], c.next[dir.Other()], packet.ACK, nil)
 	return c
 }
 
-// Send sends data, cut into segments; the other side acknowledges at the end unless NoAutoAck is set.
+// Send sends data, split into segments. The other side acknowledges at the end, unless NoAutoAck is set.
 func (c *Conversation) Send(dir packet.Direction, data []byte) *Conversation {
 	for len(data) > 0 {
 		n := min(len(data), c.MSS)
@@ -113,7 +113,7 @@ func (c *Conversation) Send(dir packet.Direction, data []byte) *Conversation {
 	return c
 }
 
-// Lose moves a side forward as if it had sent n bytes that the capture missed; the other side acknowledges them.
+// Lose advances a side as if it had sent n bytes that the capture missed. The other side acknowledges them.
 func (c *Conversation) Lose(dir packet.Direction, n int) *Conversation {
 	c.next[dir] += uint32(n)
 	c.Ack(dir.Other())

@@ -32,7 +32,7 @@ func (c *Capture) Pcap(order binary.AppendByteOrder, nano bool) []byte {
 	return b
 }
 
-// byteOrder joins reading and appending, which binary.LittleEndian and BigEndian both do.
+// byteOrder combines reading and appending. binary.LittleEndian and binary.BigEndian both implement it.
 type byteOrder interface {
 	binary.ByteOrder
 	binary.AppendByteOrder
