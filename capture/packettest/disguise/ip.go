@@ -11,16 +11,16 @@ import (
 
 // frag is one fragment of an IP packet: the bytes [from, to) of its payload.
 type frag struct {
-	from, to int
-	junk     byte // repeated instead of the true bytes
-	ttl      uint8
-	more     int8 // -1: says it is the last, 1: says it is not
-	other    bool // of another protocol
-	options  bool
-	wait     time.Duration // before it
+	from, to   int
+	junk       byte // repeated instead of the true bytes
+	ttl        uint8
+	more       int8 // -1: says it is the last, 1: says it is not
+	otherProto bool // of another protocol
+	options    bool
+	wait       time.Duration // before it
 }
 
-func (p *play) fragments(ip []byte, id uint16, list ...frag) {
+func (sb *sessionBuilder) sendFragments(ip []byte, id uint16, list ...frag) {
 	v6 := ip[0]>>4 == 6
 	header := 20
 	if v6 {
@@ -28,14 +28,14 @@ func (p *play) fragments(ip []byte, id uint16, list ...frag) {
 	}
 	body := ip[header:]
 	for _, f := range list {
-		p.wait(f.wait)
+		sb.wait(f.wait)
 		b := bytes.Clone(body[min(f.from, len(body)):min(f.to, len(body))])
 		if f.junk != 0 {
 			b = bytes.Repeat([]byte{f.junk}, f.to-f.from)
 		}
 		more := f.to < len(body) && f.more == 0 || f.more > 0
 		proto := uint8(6)
-		if f.other {
+		if f.otherProto {
 			proto = 17
 		}
 		if v6 {
@@ -45,38 +45,38 @@ func (p *play) fragments(ip []byte, id uint16, list ...frag) {
 			}
 			h := binary.BigEndian.AppendUint16([]byte{proto, 0}, off)
 			h = binary.BigEndian.AppendUint32(h, uint32(id))
-			q := packettest.IP6(p.addr[0].Addr(), p.addr[1].Addr(), 44, append(h, b...))
+			q := packettest.IP6(sb.addr[0].Addr(), sb.addr[1].Addr(), 44, append(h, b...))
 			if f.ttl != 0 {
 				q[7] = f.ttl
 			}
-			p.c.Add(p.frame(q))
+			sb.c.Add(sb.frame(q))
 			continue
 		}
 		off := uint16(f.from / 8)
 		if more {
 			off |= 0x2000
 		}
-		h := packettest.IP4{Src: p.addr[0].Addr(), Dst: p.addr[1].Addr(), Proto: proto, ID: id, Frag: off, TTL: f.ttl}
+		h := packettest.IP4{Src: sb.addr[0].Addr(), Dst: sb.addr[1].Addr(), Proto: proto, ID: id, Frag: off, TTL: f.ttl}
 		if f.options {
 			h.Options = []byte{1, 1, 1, 1}
 		}
-		p.c.Add(p.frame(h.Packet(b)))
+		sb.c.Add(sb.frame(h.Packet(b)))
 	}
 }
 
-// pieces is the attack's packet in fragments. The middle one holds what gives it away.
-func pieces(name string, list ...frag) script {
-	return request(name, func(p *play) { p.fragments(p.ip(toServer, seg{data: Attack}), 99, list...) })
+// fragmentScript is the attack's packet in fragments. The middle one holds what gives it away.
+func fragmentScript(name string, list ...frag) script {
+	return requestScript(name, func(p *sessionBuilder) { p.sendFragments(p.ipPacket(toServer, seg{data: Attack}), 99, list...) })
 }
 
 const packetEnd = 20 + len(Attack) // of the IP payload that carries the attack
 
-// fragmented are the tricks that IPv4 and IPv6 share.
-func fragmented(v string) []script {
+// commonFragmentScripts are the tricks that IPv4 and IPv6 share.
+func commonFragmentScripts(v string) []script {
 	three := [3]frag{{from: 0, to: 24}, {from: 24, to: 40}, {from: 40, to: packetEnd}}
 	var list []script
 	for _, o := range [][3]int{{0, 1, 2}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}} {
-		list = append(list, pieces(fmt.Sprintf("%s-order-%d%d%d", v, o[0], o[1], o[2]), three[o[0]], three[o[1]], three[o[2]]))
+		list = append(list, fragmentScript(fmt.Sprintf("%s-order-%d%d%d", v, o[0], o[1], o[2]), three[o[0]], three[o[1]], three[o[2]]))
 	}
 	for _, o := range []struct {
 		name     string
@@ -85,76 +85,76 @@ func fragmented(v string) []script {
 		bad, equal := frag{from: o.from, to: o.to, junk: 'x', more: 1}, frag{from: o.from, to: o.to}
 		name := v + "-overlap-" + o.name
 		list = append(list,
-			pieces(name+"-decoy-first", three[0], bad, three[1], three[2]), pieces(name+"-decoy-last", three[0], three[1], bad, three[2]),
-			pieces(name+"-equal", three[0], equal, three[1], three[2]), pieces(name+"-decoy-before-all", bad, three[0], three[1], three[2]),
-			pieces(name+"-decoy-after-last", three[2], three[1], bad, three[0]),
+			fragmentScript(name+"-decoy-first", three[0], bad, three[1], three[2]), fragmentScript(name+"-decoy-last", three[0], three[1], bad, three[2]),
+			fragmentScript(name+"-equal", three[0], equal, three[1], three[2]), fragmentScript(name+"-decoy-before-all", bad, three[0], three[1], three[2]),
+			fragmentScript(name+"-decoy-after-last", three[2], three[1], bad, three[0]),
 		)
 	}
 	decoy := frag{from: 24, to: 40, junk: 'x', more: 1}
 	ttl, other, late := decoy, decoy, three[1]
-	ttl.ttl, other.other = 2, true
+	ttl.ttl, other.otherProto = 2, true
 	late.wait = 20 * time.Second
 	later := three[1]
 	later.wait = 65 * time.Second
 	return append(list,
-		pieces(v+"-ttl-decoy-first", three[0], ttl, three[1], three[2]), pieces(v+"-ttl-decoy-last", three[0], three[1], ttl, three[2]),
-		pieces(v+"-other-protocol", three[0], other, three[1], three[2]), pieces(v+"-late-20s", three[0], late, three[2]), pieces(v+"-late-65s", three[0], later, three[2]),
-		pieces(v+"-twice", three[0], three[0], three[1], three[1], three[2], three[2]), pieces(v+"-missing-first", three[1], three[2]),
-		pieces(v+"-missing-last", three[0], three[1]), pieces(v+"-last-twice-longer", three[0], frag{from: 40, to: packetEnd + 8, junk: 'x', more: -1}, three[1], three[2]),
-		pieces(v+"-last-twice-shorter", three[0], frag{from: 40, to: 48, junk: 'x', more: -1}, three[1], three[2]),
-		pieces(v+"-last-decoy", three[0], three[1], three[2], frag{from: 40, to: packetEnd, junk: 'x', more: -1}),
-		pieces(v+"-far-fragment", frag{from: 65_000, to: 65_008, junk: 'x', more: 1}, three[0], three[1], three[2]),
-		pieces(v+"-too-far-fragment", frag{from: 65_528, to: 65_600, junk: 'x', more: -1}, three[0], three[1], three[2]),
-		pieces(v+"-empty-last", three[0], three[1], frag{from: packetEnd, to: packetEnd, more: -1}, three[2]),
-		pieces(v+"-empty-first", frag{from: 0, to: 0, more: 1}, three[0], three[1], three[2]),
-		pieces(v+"-odd-length", frag{from: 0, to: 24}, frag{from: 24, to: 45}, frag{from: 40, to: packetEnd}),
-		pieces(v+"-tiny-first", frag{from: 0, to: 8}, frag{from: 8, to: packetEnd}),
-		request(v+"-tiny", func(p *play) {
+		fragmentScript(v+"-ttl-decoy-first", three[0], ttl, three[1], three[2]), fragmentScript(v+"-ttl-decoy-last", three[0], three[1], ttl, three[2]),
+		fragmentScript(v+"-other-protocol", three[0], other, three[1], three[2]), fragmentScript(v+"-late-20s", three[0], late, three[2]), fragmentScript(v+"-late-65s", three[0], later, three[2]),
+		fragmentScript(v+"-twice", three[0], three[0], three[1], three[1], three[2], three[2]), fragmentScript(v+"-missing-first", three[1], three[2]),
+		fragmentScript(v+"-missing-last", three[0], three[1]), fragmentScript(v+"-last-twice-longer", three[0], frag{from: 40, to: packetEnd + 8, junk: 'x', more: -1}, three[1], three[2]),
+		fragmentScript(v+"-last-twice-shorter", three[0], frag{from: 40, to: 48, junk: 'x', more: -1}, three[1], three[2]),
+		fragmentScript(v+"-last-decoy", three[0], three[1], three[2], frag{from: 40, to: packetEnd, junk: 'x', more: -1}),
+		fragmentScript(v+"-far-fragment", frag{from: 65_000, to: 65_008, junk: 'x', more: 1}, three[0], three[1], three[2]),
+		fragmentScript(v+"-too-far-fragment", frag{from: 65_528, to: 65_600, junk: 'x', more: -1}, three[0], three[1], three[2]),
+		fragmentScript(v+"-empty-last", three[0], three[1], frag{from: packetEnd, to: packetEnd, more: -1}, three[2]),
+		fragmentScript(v+"-empty-first", frag{from: 0, to: 0, more: 1}, three[0], three[1], three[2]),
+		fragmentScript(v+"-odd-length", frag{from: 0, to: 24}, frag{from: 24, to: 45}, frag{from: 40, to: packetEnd}),
+		fragmentScript(v+"-tiny-first", frag{from: 0, to: 8}, frag{from: 8, to: packetEnd}),
+		requestScript(v+"-tiny", func(p *sessionBuilder) {
 			var list []frag
 			for at := 0; at < packetEnd; at += 8 {
 				list = append(list, frag{from: at, to: min(at+8, packetEnd)})
 			}
-			p.fragments(p.ip(toServer, seg{data: Attack}), 99, list...)
+			p.sendFragments(p.ipPacket(toServer, seg{data: Attack}), 99, list...)
 		}),
-		request(v+"-unfinished-then-whole", func(p *play) {
-			p.fragments(p.ip(toServer, seg{data: Harmless}), 99, three[0], three[1])
+		requestScript(v+"-unfinished-then-whole", func(p *sessionBuilder) {
+			p.sendFragments(p.ipPacket(toServer, seg{data: Harmless}), 99, three[0], three[1])
 			p.send(toServer, seg{data: Attack})
 		}),
-		request(v+"-id-again", func(p *play) {
-			p.fragments(p.ip(toServer, seg{data: Harmless}), 99, three[0], three[2])
-			p.fragments(p.ip(toServer, seg{data: Attack}), 99, three[:]...)
+		requestScript(v+"-id-again", func(p *sessionBuilder) {
+			p.sendFragments(p.ipPacket(toServer, seg{data: Harmless}), 99, three[0], three[2])
+			p.sendFragments(p.ipPacket(toServer, seg{data: Attack}), 99, three[:]...)
 		}),
-		request(v+"-id-again-after-65s", func(p *play) {
-			p.fragments(p.ip(toServer, seg{data: Harmless}), 99, three[0], three[2])
+		requestScript(v+"-id-again-after-65s", func(p *sessionBuilder) {
+			p.sendFragments(p.ipPacket(toServer, seg{data: Harmless}), 99, three[0], three[2])
 			p.wait(65 * time.Second)
-			p.fragments(p.ip(toServer, seg{data: Attack}), 99, three[:]...)
+			p.sendFragments(p.ipPacket(toServer, seg{data: Attack}), 99, three[:]...)
 		}),
-		request(v+"-whole-of-same-id-between", func(p *play) {
-			q := p.ip(toServer, seg{data: Attack})
-			p.fragments(q, 99, three[0])
+		requestScript(v+"-whole-of-same-id-between", func(p *sessionBuilder) {
+			q := p.ipPacket(toServer, seg{data: Attack})
+			p.sendFragments(q, 99, three[0])
 			p.send(toServer, seg{at: 5000, id: 99})
-			p.fragments(q, 99, three[1], three[2])
+			p.sendFragments(q, 99, three[1], three[2])
 		}),
-		script{v + "-syn", func(p *play) {
-			q := p.ip(toServer, seg{at: -1, flags: syn, opts: synOptions[:]})
-			p.fragments(q, 98, frag{from: 0, to: 16}, frag{from: 16, to: 28})
+		script{v + "-syn", func(p *sessionBuilder) {
+			q := p.ipPacket(toServer, seg{at: -1, flags: syn, opts: synOptions[:]})
+			p.sendFragments(q, 98, frag{from: 0, to: 16}, frag{from: 16, to: 28})
 			p.synAck()
 			p.send(toServer, seg{})
-			p.ask(Attack)
-			p.answer()
+			p.sendRequest(Attack)
+			p.sendResponse()
 			p.close()
 		}},
 	)
 }
 
-func fragments4() []script {
-	return append(fragmented("frag4"),
-		pieces("frag4-options-differ", frag{from: 0, to: 24}, frag{from: 24, to: 40, options: true}, frag{from: 40, to: packetEnd, options: true}),
-		pieces("frag4-options-first", frag{from: 0, to: 24, options: true}, frag{from: 24, to: packetEnd}))
+func ipv4FragmentScripts() []script {
+	return append(commonFragmentScripts("frag4"),
+		fragmentScript("frag4-options-differ", frag{from: 0, to: 24}, frag{from: 24, to: 40, options: true}, frag{from: 40, to: packetEnd, options: true}),
+		fragmentScript("frag4-options-first", frag{from: 0, to: 24, options: true}, frag{from: 24, to: packetEnd}))
 }
 
-// options4 are IPv4 headers out of the ordinary.
-func options4() []script {
+// ipv4HeaderScripts are IPv4 headers out of the ordinary.
+func ipv4HeaderScripts() []script {
 	var list []script
 	for _, o := range []struct {
 		name string
@@ -182,12 +182,12 @@ func options4() []script {
 		{"cipso", []byte{134, 10, 0, 0, 0, 1, 1, 4, 0, 0, 0, 0}},
 		{"forty", bytes.Repeat([]byte{1}, 40)},
 	} {
-		list = append(list, sent("ip4-option-"+o.name, seg{data: Attack, ipOpts: o.b}), sent("ip4-option-decoy-"+o.name, seg{data: Harmless, ipOpts: o.b}, seg{data: Attack}))
+		list = append(list, segmentScript("ip4-option-"+o.name, seg{data: Attack, ipOpts: o.b}), segmentScript("ip4-option-decoy-"+o.name, seg{data: Harmless, ipOpts: o.b}, seg{data: Attack}))
 	}
 	change := func(name string, f func(ip []byte) []byte) {
 		run := func(name string, text string, then bool) {
-			list = append(list, request("ip4-"+name, func(p *play) {
-				q := f(p.ip(toServer, seg{data: text}))
+			list = append(list, requestScript("ip4-"+name, func(p *sessionBuilder) {
+				q := f(p.ipPacket(toServer, seg{data: text}))
 				binary.BigEndian.PutUint16(q[10:], 0)
 				var sum uint32
 				for i := 0; i < 20; i += 2 {
@@ -214,15 +214,15 @@ func options4() []script {
 	return list
 }
 
-// extensions6 are IPv6 extension headers and fragments.
-func extensions6() []script {
-	list := append(fragmented("frag6"), request("frag6-atomic", func(p *play) {
-		p.fragments(p.ip(toServer, seg{data: Attack}), 99, frag{from: 0, to: packetEnd})
-	}), request("frag6-atomic-decoy-between", func(p *play) {
-		q := p.ip(toServer, seg{data: Attack})
-		p.fragments(q, 99, frag{from: 0, to: 24})
-		p.fragments(p.ip(toServer, seg{at: 9000, data: Harmless}), 99, frag{from: 0, to: packetEnd})
-		p.fragments(q, 99, frag{from: 24, to: packetEnd})
+// ipv6ExtensionScripts are IPv6 extension headers and fragments.
+func ipv6ExtensionScripts() []script {
+	list := append(commonFragmentScripts("frag6"), requestScript("frag6-atomic", func(p *sessionBuilder) {
+		p.sendFragments(p.ipPacket(toServer, seg{data: Attack}), 99, frag{from: 0, to: packetEnd})
+	}), requestScript("frag6-atomic-decoy-between", func(p *sessionBuilder) {
+		q := p.ipPacket(toServer, seg{data: Attack})
+		p.sendFragments(q, 99, frag{from: 0, to: 24})
+		p.sendFragments(p.ipPacket(toServer, seg{at: 9000, data: Harmless}), 99, frag{from: 0, to: packetEnd})
+		p.sendFragments(q, 99, frag{from: 24, to: packetEnd})
 	}))
 	padN := []byte{1, 4, 0, 0, 0, 0}
 	head := func(next byte, body []byte) []byte { return append([]byte{next, byte((len(body) - 6) / 8)}, body...) }
@@ -265,8 +265,8 @@ func extensions6() []script {
 		{"authentication", []ext{{51, append([]byte{0, 0, 0, 0, 0, 1, 0, 0, 0, 1}, make([]byte, 12)...)}}},
 		{"no-next", []ext{{59, nil}}},
 	} {
-		wrap := func(p *play, text string) {
-			q := p.ip(toServer, seg{data: text})
+		wrap := func(p *sessionBuilder, text string) {
+			q := p.ipPacket(toServer, seg{data: text})
 			next, body := byte(6), q[40:]
 			for i := len(o.exts) - 1; i >= 0; i-- {
 				e := o.exts[i]
@@ -281,8 +281,8 @@ func extensions6() []script {
 			}
 			p.c.Add(p.frame(packettest.IP6(p.addr[0].Addr(), p.addr[1].Addr(), next, body)))
 		}
-		list = append(list, request("ext6-"+o.name, func(p *play) { wrap(p, Attack) }),
-			request("ext6-decoy-"+o.name, func(p *play) { wrap(p, Harmless); p.send(toServer, seg{data: Attack}) }))
+		list = append(list, requestScript("ext6-"+o.name, func(p *sessionBuilder) { wrap(p, Attack) }),
+			requestScript("ext6-decoy-"+o.name, func(p *sessionBuilder) { wrap(p, Harmless); p.send(toServer, seg{data: Attack}) }))
 	}
 	return list
 }

@@ -40,22 +40,22 @@ type seg struct {
 	id     uint16
 }
 
-// play is a conversation being written.
-type play struct {
-	c      *packettest.Capture
-	number int // gives each case addresses of its own, so that all can stand in one capture
-	addr   [2]netip.AddrPort
-	outer  [2]netip.AddrPort // of tunnels
-	isn    [2]uint32
-	next   [2]int // offset behind what a side has sent in order
-	stamps bool
-	clock  uint32
-	frame  func(ip []byte) []byte // wraps each IP packet
+// sessionBuilder is a conversation being written.
+type sessionBuilder struct {
+	c             *packettest.Capture
+	number        int // gives each case addresses of its own, so that all can stand in one capture
+	addr          [2]netip.AddrPort
+	outer         [2]netip.AddrPort // of tunnels
+	isn           [2]uint32
+	next          [2]int // offset behind what a side has sent in order
+	useTimestamps bool
+	clock         uint32
+	frame         func(ipPacket []byte) []byte // wraps each IP packet
 }
 
-func newPlay(number int, v6 bool) *play {
+func newSessionBuilder(number int, v6 bool) *sessionBuilder {
 	hi, lo := byte(number>>8), byte(number)
-	p := &play{c: packettest.NewCapture(), number: number, isn: [2]uint32{1000, 500_000}, clock: 100_000}
+	p := &sessionBuilder{c: packettest.NewCapture(), number: number, isn: [2]uint32{1000, 500_000}, clock: 100_000}
 	p.addr = [2]netip.AddrPort{
 		netip.AddrPortFrom(netip.AddrFrom4([4]byte{10, 1, hi, lo}), 40000), netip.AddrPortFrom(netip.AddrFrom4([4]byte{192, 168, 2, 80}), 80),
 	}
@@ -77,11 +77,11 @@ func ethernet(ip []byte) []byte {
 	return packettest.Ethernet(packet.EtherTypeIPv4, ip)
 }
 
-// ip returns the IP packet of a segment.
-func (p *play) ip(dir packet.Direction, s seg) []byte {
-	src, dst := p.addr[dir], p.addr[dir.Other()]
+// ipPacket returns the IP packet of a segment.
+func (sb *sessionBuilder) ipPacket(dir packet.Direction, s seg) []byte {
+	src, dst := sb.addr[dir], sb.addr[dir.Other()]
 	t := packettest.TCP{
-		SrcPort: src.Port(), DstPort: dst.Port(), Seq: p.isn[dir] + 1 + uint32(s.at), Flags: s.flags, Window: 64240, Urgent: s.urgent, Options: s.opts,
+		SrcPort: src.Port(), DstPort: dst.Port(), Seq: sb.isn[dir] + 1 + uint32(s.at), Flags: s.flags, Window: 64240, Urgent: s.urgent, Options: s.opts,
 	}
 	if s.flags == 0 && !s.noAck {
 		t.Flags = packet.ACK
@@ -90,14 +90,14 @@ func (p *play) ip(dir packet.Direction, s seg) []byte {
 		}
 	}
 	if t.Flags&packet.ACK != 0 {
-		t.Ack = p.isn[dir.Other()] + 1 + uint32(p.next[dir.Other()]+s.ack)
+		t.Ack = sb.isn[dir.Other()] + 1 + uint32(sb.next[dir.Other()]+s.ack)
 	}
 	if s.window != 0 {
 		t.Window = uint16(max(s.window, 0))
 	}
-	if p.stamps && !s.noTS {
-		p.clock++
-		t.Options = append([]byte{1, 1, 8, 10}, binary.BigEndian.AppendUint32(nil, p.clock+uint32(s.ts))...)
+	if sb.useTimestamps && !s.noTS {
+		sb.clock++
+		t.Options = append([]byte{1, 1, 8, 10}, binary.BigEndian.AppendUint32(nil, sb.clock+uint32(s.ts))...)
 		t.Options = append(binary.BigEndian.AppendUint32(t.Options, 0), s.opts...)
 	}
 	b := t.Segment(src.Addr(), dst.Addr(), []byte(s.data))
@@ -119,64 +119,66 @@ func (p *play) ip(dir packet.Direction, s seg) []byte {
 }
 
 // send sends segments as they are; nothing is taken to have arrived.
-func (p *play) send(dir packet.Direction, list ...seg) {
+func (sb *sessionBuilder) send(dir packet.Direction, list ...seg) {
 	for _, s := range list {
-		p.c.Add(p.frame(p.ip(dir, s)))
+		sb.c.Add(sb.frame(sb.ipPacket(dir, s)))
 	}
 }
 
 var synOptions = [...]byte{2, 4, 5, 0xb4, 1, 3, 3, 7}
 
-func (p *play) syn() { p.send(toServer, seg{at: -1, flags: packet.SYN, opts: synOptions[:]}) }
-
-func (p *play) synAck() {
-	p.send(toClient, seg{at: -1, flags: packet.SYN | packet.ACK, opts: synOptions[:]})
+func (sb *sessionBuilder) syn() {
+	sb.send(toServer, seg{at: -1, flags: packet.SYN, opts: synOptions[:]})
 }
 
-func (p *play) open() {
-	p.syn()
-	p.synAck()
-	p.send(toServer, seg{})
+func (sb *sessionBuilder) synAck() {
+	sb.send(toClient, seg{at: -1, flags: packet.SYN | packet.ACK, opts: synOptions[:]})
 }
 
-// ask sends data of the client in order.
-func (p *play) ask(data string) {
-	p.send(toServer, seg{at: p.next[0], data: data})
-	p.next[0] += len(data)
+func (sb *sessionBuilder) handshake() {
+	sb.syn()
+	sb.synAck()
+	sb.send(toServer, seg{})
 }
 
-// took says that the server has n bytes more, without sending anything.
-func (p *play) took(n int) { p.next[0] += n }
-
-// answer sends the server's ACK, its answer and the client's ACK.
-func (p *play) answer() {
-	p.send(toClient, seg{at: p.next[1]}, seg{at: p.next[1], data: Answer})
-	p.next[1] += len(Answer)
-	p.send(toServer, seg{at: p.next[0]})
+// sendRequest sends data of the client in order.
+func (sb *sessionBuilder) sendRequest(data string) {
+	sb.send(toServer, seg{at: sb.next[0], data: data})
+	sb.next[0] += len(data)
 }
 
-func (p *play) close() {
-	p.send(toServer, seg{at: p.next[0], flags: packet.FIN | packet.ACK})
-	p.next[0]++
-	p.send(toClient, seg{at: p.next[1], flags: packet.FIN | packet.ACK})
-	p.next[1]++
-	p.send(toServer, seg{at: p.next[0]})
+// markReceived says that the server has n bytes more, without sending anything.
+func (sb *sessionBuilder) markReceived(n int) { sb.next[0] += n }
+
+// sendResponse sends the server's ACK, its answer and the client's ACK.
+func (sb *sessionBuilder) sendResponse() {
+	sb.send(toClient, seg{at: sb.next[1]}, seg{at: sb.next[1], data: Answer})
+	sb.next[1] += len(Answer)
+	sb.send(toServer, seg{at: sb.next[0]})
 }
 
-// whole is an ordinary exchange with the given request.
-func (p *play) whole(request string) {
-	p.open()
-	p.ask(request)
-	p.answer()
-	p.close()
+func (sb *sessionBuilder) close() {
+	sb.send(toServer, seg{at: sb.next[0], flags: packet.FIN | packet.ACK})
+	sb.next[0]++
+	sb.send(toClient, seg{at: sb.next[1], flags: packet.FIN | packet.ACK})
+	sb.next[1]++
+	sb.send(toServer, seg{at: sb.next[0]})
 }
 
-// again begins a new connection on the same addresses and ports.
-func (p *play) again(isn uint32) {
-	p.isn[0], p.next = isn, [2]int{}
+// exchange is an ordinary exchange with the given request.
+func (sb *sessionBuilder) exchange(request string) {
+	sb.handshake()
+	sb.sendRequest(request)
+	sb.sendResponse()
+	sb.close()
 }
 
-func (p *play) wait(d time.Duration) { p.c.Now = p.c.Now.Add(d) }
+// reconnect begins a new connection on the same addresses and ports.
+func (sb *sessionBuilder) reconnect(isn uint32) {
+	sb.isn[0], sb.next = isn, [2]int{}
+}
+
+func (sb *sessionBuilder) wait(d time.Duration) { sb.c.Now = sb.c.Now.Add(d) }
 
 // Case is one disguise.
 type Case struct {
@@ -189,27 +191,27 @@ type Case struct {
 
 type script struct {
 	name string
-	run  func(p *play)
+	run  func(p *sessionBuilder)
 }
 
-// request is a script in which only the sending of the request is special. write must leave the server with all of Attack.
-func request(name string, write func(p *play)) script {
-	return script{name, func(p *play) {
-		p.open()
+// requestScript is a script in which only the sending of the request is special. write must leave the server with all of Attack.
+func requestScript(name string, write func(p *sessionBuilder)) script {
+	return script{name, func(p *sessionBuilder) {
+		p.handshake()
 		write(p)
 		p.next[0] = len(Attack)
-		p.answer()
+		p.sendResponse()
 		p.close()
 	}}
 }
 
-// sent is a request sent in the given segments.
-func sent(name string, list ...seg) script {
-	return request(name, func(p *play) { p.send(toServer, list...) })
+// segmentScript is a request sent in the given segments.
+func segmentScript(name string, list ...seg) script {
+	return requestScript(name, func(p *sessionBuilder) { p.send(toServer, list...) })
 }
 
-// every returns one script in n.
-func every(list []script, n int) []script {
+// everyNth returns one script in n.
+func everyNth(list []script, n int) []script {
 	var some []script
 	for i := 0; i < len(list); i += n {
 		some = append(some, list[i])
@@ -222,20 +224,20 @@ func Cases() []Case {
 	var all []Case
 	add := func(v6 bool, list []script) {
 		for _, s := range list {
-			p := newPlay(len(all), v6)
+			p := newSessionBuilder(len(all), v6)
 			s.run(p)
 			all = append(all, Case{Name: s.name, Number: p.number, Capture: p.c})
 		}
 	}
-	for _, list := range [][]script{segments(), urgents(), ignored(), mixtures(), overlaps(), resets(), openings(), synData(), skewed(), holes(), synsAgain(), numbers(), stamps(), clocks(), reuses(), fragments4(), options4(), tunnels()} {
+	for _, list := range [][]script{segmentationScripts(), urgentDataScripts(), ignoredSegmentScripts(), combinedScripts(), overlapScripts(), teardownScripts(), unusualHandshakeScripts(), synDataScripts(), skewedCaptureScripts(), captureGapScripts(), repeatedSYNScripts(), sequenceWrapScripts(), timestampScripts(), clockJumpScripts(), portReuseScripts(), ipv4FragmentScripts(), ipv4HeaderScripts(), tunnelScripts()} {
 		add(false, list)
 	}
-	add(true, extensions6())
-	for _, list := range [][]script{segments(), urgents(), overlaps(), resets(), openings(), stamps()} { // a part of them over IPv6 as well
+	add(true, ipv6ExtensionScripts())
+	for _, list := range [][]script{segmentationScripts(), urgentDataScripts(), overlapScripts(), teardownScripts(), unusualHandshakeScripts(), timestampScripts()} { // a part of them over IPv6 as well
 		for i := range list {
 			list[i].name = "v6-" + list[i].name
 		}
-		add(true, every(list, 5))
+		add(true, everyNth(list, 5))
 	}
-	return append(all, partial(len(all))...)
+	return append(all, partialCaptureCases(len(all))...)
 }

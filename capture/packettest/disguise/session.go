@@ -14,14 +14,14 @@ const (
 	rst = packet.RST
 )
 
-// resets are FINs and RSTs that do not count, and some that do.
-func resets() []script {
+// teardownScripts are FINs and RSTs that do not count, and some that do.
+func teardownScripts() []script {
 	var list []script
 	both := func(name string, s seg) {
-		list = append(list, sent(name, s, seg{data: Attack}))
+		list = append(list, segmentScript(name, s, seg{data: Attack}))
 		mid := s
 		mid.at += 10
-		list = append(list, sent(name+"-mid", part(0, 10), mid, part(10, len(Attack))))
+		list = append(list, segmentScript(name+"-mid", attackPart(0, 10), mid, attackPart(10, len(Attack))))
 	}
 	for _, f := range []struct {
 		name  string
@@ -38,141 +38,141 @@ func resets() []script {
 		both(f.name+"-lost", seg{flags: f.flags, ttl: 2})
 		both(f.name+"-md5", seg{flags: f.flags, opts: append([]byte{19, 18}, "mmmmmmmmmmmmmmmm\x01\x01"...)})
 		both(f.name+"-ack-ahead", seg{flags: f.flags, ack: 100_000})
-		list = append(list, request(f.name+"-server-exact", func(p *play) {
+		list = append(list, requestScript(f.name+"-server-exact", func(p *sessionBuilder) {
 			p.send(toClient, seg{flags: f.flags})
 			p.send(toServer, seg{data: Attack})
-		}), request(f.name+"-server-in-window", func(p *play) {
+		}), requestScript(f.name+"-server-in-window", func(p *sessionBuilder) {
 			p.send(toClient, seg{at: 5000, flags: f.flags})
 			p.send(toServer, seg{data: Attack})
-		}), script{f.name + "-before-synack", func(p *play) {
+		}), script{f.name + "-before-synack", func(p *sessionBuilder) {
 			p.syn()
 			p.send(toServer, seg{flags: f.flags, at: 7})
 			p.synAck()
 			p.send(toServer, seg{})
-			p.ask(Attack)
-			p.answer()
+			p.sendRequest(Attack)
+			p.sendResponse()
 			p.close()
-		}}, script{f.name + "-before-synack-exact", func(p *play) {
+		}}, script{f.name + "-before-synack-exact", func(p *sessionBuilder) {
 			p.syn()
 			p.send(toServer, seg{flags: f.flags})
 			p.synAck()
 			p.send(toServer, seg{})
-			p.ask(Attack)
-			p.answer()
+			p.sendRequest(Attack)
+			p.sendResponse()
 			p.close()
-		}}, script{f.name + "-after-synack", func(p *play) {
+		}}, script{f.name + "-after-synack", func(p *sessionBuilder) {
 			p.syn()
 			p.synAck()
 			p.send(toServer, seg{flags: f.flags, at: 100})
 			p.send(toServer, seg{})
-			p.ask(Attack)
-			p.answer()
+			p.sendRequest(Attack)
+			p.sendResponse()
 			p.close()
-		}}, script{f.name + "-server-before-synack", func(p *play) {
+		}}, script{f.name + "-server-before-synack", func(p *sessionBuilder) {
 			p.syn()
 			p.send(toClient, seg{flags: f.flags, at: 5})
 			p.synAck()
 			p.send(toServer, seg{})
-			p.ask(Attack)
-			p.answer()
+			p.sendRequest(Attack)
+			p.sendResponse()
 			p.close()
 		}})
 	}
 	return append(list,
-		sent("fin-with-request", seg{data: Attack, flags: fin | ack}),
-		sent("fin-christmas", seg{data: Attack, flags: fin | ack | packet.PSH | packet.URG}),
-		sent("fin-no-ack", seg{flags: fin, noAck: true}, seg{data: Attack}),
-		sent("fin-before-data", part(20, len(Attack)), seg{at: len(Attack), flags: fin | ack}, part(0, 20)),
-		request("fin-then-data-next", func(p *play) {
+		segmentScript("fin-with-request", seg{data: Attack, flags: fin | ack}),
+		segmentScript("fin-christmas", seg{data: Attack, flags: fin | ack | packet.PSH | packet.URG}),
+		segmentScript("fin-no-ack", seg{flags: fin, noAck: true}, seg{data: Attack}),
+		segmentScript("fin-before-data", attackPart(20, len(Attack)), seg{at: len(Attack), flags: fin | ack}, attackPart(0, 20)),
+		requestScript("fin-then-data-next", func(p *sessionBuilder) {
 			p.send(toServer, seg{flags: fin | ack}, seg{at: 1, data: Attack})
-			p.took(1)
+			p.markReceived(1)
 		}),
-		sent("fin-early-data", part(0, 10), seg{at: 10, flags: fin | ack}, part(10, len(Attack))),
+		segmentScript("fin-early-data", attackPart(0, 10), seg{at: 10, flags: fin | ack}, attackPart(10, len(Attack))),
 	)
 }
 
-// in is a script in which only the handshake is special.
-func in(name string, run func(p *play)) script {
-	return script{name, func(p *play) { run(p); p.ask(Attack); p.answer(); p.close() }}
+// handshakeScript is a script in which only the handshake is special.
+func handshakeScript(name string, run func(p *sessionBuilder)) script {
+	return script{name, func(p *sessionBuilder) { run(p); p.sendRequest(Attack); p.sendResponse(); p.close() }}
 }
 
-// openings are handshakes out of the ordinary.
-func openings() []script {
+// unusualHandshakeScripts are handshakes out of the ordinary.
+func unusualHandshakeScripts() []script {
 	return []script{
-		in("plain", func(p *play) { p.open() }),
-		in("open-ecn", func(p *play) {
+		handshakeScript("plain", func(p *sessionBuilder) { p.handshake() }),
+		handshakeScript("open-ecn", func(p *sessionBuilder) {
 			p.send(toServer, seg{at: -1, flags: syn | 0xc0, opts: synOptions[:]})
 			p.send(toClient, seg{at: -1, flags: syn | ack | 0x40, opts: synOptions[:]})
 			p.send(toServer, seg{})
 		}),
-		in("open-syn-push-urg", func(p *play) {
+		handshakeScript("open-syn-push-urg", func(p *sessionBuilder) {
 			p.send(toServer, seg{at: -1, flags: syn | packet.PSH | packet.URG, opts: synOptions[:]})
 			p.synAck()
 			p.send(toServer, seg{})
 		}),
-		in("open-syn-fin", func(p *play) {
+		handshakeScript("open-syn-fin", func(p *sessionBuilder) {
 			p.send(toServer, seg{at: -1, flags: syn | fin, opts: synOptions[:]})
 			p.synAck()
 			p.send(toServer, seg{})
 		}),
-		in("open-syn-rst", func(p *play) {
+		handshakeScript("open-syn-rst", func(p *sessionBuilder) {
 			p.send(toServer, seg{at: -1, flags: syn | rst, opts: synOptions[:]})
 			p.synAck()
 			p.send(toServer, seg{})
 		}),
-		in("open-no-third", func(p *play) { p.syn(); p.synAck() }),
-		in("open-split-handshake", func(p *play) {
+		handshakeScript("open-no-third", func(p *sessionBuilder) { p.syn(); p.synAck() }),
+		handshakeScript("open-split-handshake", func(p *sessionBuilder) {
 			p.syn()
 			p.send(toClient, seg{at: -1})
 			p.send(toClient, seg{at: -1, flags: syn, opts: synOptions[:]})
 			p.send(toServer, seg{at: -1, flags: syn | ack, opts: synOptions[:]})
 			p.send(toClient, seg{})
 		}),
-		in("open-split-handshake-3", func(p *play) {
+		handshakeScript("open-split-handshake-3", func(p *sessionBuilder) {
 			p.syn()
 			p.send(toClient, seg{at: -1, flags: syn, opts: synOptions[:]})
 			p.send(toServer, seg{at: -1, flags: syn | ack, opts: synOptions[:]})
 			p.send(toClient, seg{})
 		}),
-		in("open-simultaneous", func(p *play) {
+		handshakeScript("open-simultaneous", func(p *sessionBuilder) {
 			p.syn()
 			p.send(toClient, seg{at: -1, flags: syn, opts: synOptions[:]})
 			p.send(toServer, seg{at: -1, flags: syn | ack, opts: synOptions[:]})
 			p.synAck()
 			p.send(toServer, seg{})
 		}),
-		in("synack-twice", func(p *play) { p.syn(); p.synAck(); p.synAck(); p.send(toServer, seg{}) }),
-		in("synack-late", func(p *play) { p.open(); p.synAck() }),
-		in("synack-other-last", func(p *play) {
+		handshakeScript("synack-twice", func(p *sessionBuilder) { p.syn(); p.synAck(); p.synAck(); p.send(toServer, seg{}) }),
+		handshakeScript("synack-late", func(p *sessionBuilder) { p.handshake(); p.synAck() }),
+		handshakeScript("synack-other-last", func(p *sessionBuilder) {
 			p.syn()
 			p.synAck()
 			p.send(toClient, seg{at: 77_000, flags: syn | ack, opts: synOptions[:]})
 			p.send(toServer, seg{})
 		}),
-		in("synack-other-first", func(p *play) {
+		handshakeScript("synack-other-first", func(p *sessionBuilder) {
 			p.syn()
 			p.send(toClient, seg{at: 77_000, flags: syn | ack, opts: synOptions[:]})
 			p.synAck()
 			p.send(toServer, seg{})
 		}),
-		in("synack-wrong-ack-first", func(p *play) {
+		handshakeScript("synack-wrong-ack-first", func(p *sessionBuilder) {
 			p.syn()
 			p.send(toClient, seg{at: -1, flags: syn | ack, ack: 500, opts: synOptions[:]})
 			p.synAck()
 			p.send(toServer, seg{})
 		}),
-		in("synack-wrong-ack-last", func(p *play) {
+		handshakeScript("synack-wrong-ack-last", func(p *sessionBuilder) {
 			p.syn()
 			p.synAck()
 			p.send(toClient, seg{at: -1, flags: syn | ack, ack: 500, opts: synOptions[:]})
 			p.send(toServer, seg{})
 		}),
-		in("open-third-wrong-ack", func(p *play) {
+		handshakeScript("open-third-wrong-ack", func(p *sessionBuilder) {
 			p.syn()
 			p.synAck()
 			p.send(toServer, seg{ack: 900}, seg{})
 		}),
-		in("open-third-wrong-seq", func(p *play) {
+		handshakeScript("open-third-wrong-seq", func(p *sessionBuilder) {
 			p.syn()
 			p.synAck()
 			p.send(toServer, seg{at: 900}, seg{})
@@ -180,46 +180,46 @@ func openings() []script {
 	}
 }
 
-// synData are SYNs that carry data, which the server takes only with fast open.
-func synData() []script {
+// synDataScripts are SYNs that carry data, which the server takes only with fast open.
+func synDataScripts() []script {
 	return []script{
-		{"syn-data", func(p *play) {
+		{"syn-data", func(p *sessionBuilder) {
 			p.send(toServer, seg{at: -1, data: Attack, flags: syn, opts: synOptions[:]})
 			p.synAck()
 			p.send(toServer, seg{})
-			p.ask(Attack)
-			p.answer()
+			p.sendRequest(Attack)
+			p.sendResponse()
 			p.close()
 		}},
-		{"syn-data-decoy", func(p *play) {
+		{"syn-data-decoy", func(p *sessionBuilder) {
 			p.send(toServer, seg{at: -1, data: Harmless, flags: syn, opts: synOptions[:]})
 			p.synAck()
 			p.send(toServer, seg{})
-			p.ask(Attack)
-			p.answer()
+			p.sendRequest(Attack)
+			p.sendResponse()
 			p.close()
 		}},
-		{"syn-data-taken", func(p *play) {
+		{"syn-data-taken", func(p *sessionBuilder) {
 			p.send(toServer, seg{at: -1, data: Attack, flags: syn, opts: append([]byte{34, 10, 1, 2, 3, 4, 5, 6, 7, 8, 1, 1}, synOptions[:]...)})
-			p.took(len(Attack))
+			p.markReceived(len(Attack))
 			p.synAck()
 			p.send(toServer, seg{at: len(Attack)})
-			p.answer()
+			p.sendResponse()
 			p.close()
 		}},
 	}
 }
 
-// synsAgain are second SYNs, at each stage of the handshake.
-func synsAgain() []script {
+// repeatedSYNScripts are second SYNs, at each stage of the handshake.
+func repeatedSYNScripts() []script {
 	var list []script
 	for _, when := range []struct {
 		name          string
-		before, after func(p *play)
+		before, after func(p *sessionBuilder)
 	}{
-		{"before-ack", func(p *play) { p.syn() }, func(p *play) { p.synAck(); p.send(toServer, seg{}) }},
-		{"after-synack", func(p *play) { p.syn(); p.synAck() }, func(p *play) { p.send(toServer, seg{}) }},
-		{"established", func(p *play) { p.open() }, func(*play) {}},
+		{"before-ack", func(p *sessionBuilder) { p.syn() }, func(p *sessionBuilder) { p.synAck(); p.send(toServer, seg{}) }},
+		{"after-synack", func(p *sessionBuilder) { p.syn(); p.synAck() }, func(p *sessionBuilder) { p.send(toServer, seg{}) }},
+		{"established", func(p *sessionBuilder) { p.handshake() }, func(*sessionBuilder) {}},
 	} {
 		for _, s := range []struct {
 			name string
@@ -234,25 +234,25 @@ func synsAgain() []script {
 			{"-syn-ack", seg{at: 7_000_000, flags: syn | ack}},
 		} {
 			s.seg.opts = synOptions[:]
-			list = append(list, in("syn-again-"+when.name+s.name, func(p *play) { when.before(p); p.send(toServer, s.seg); when.after(p) }))
+			list = append(list, handshakeScript("syn-again-"+when.name+s.name, func(p *sessionBuilder) { when.before(p); p.send(toServer, s.seg); when.after(p) }))
 		}
 	}
 	return list
 }
 
-// reuses are two connections on the same ports, the attack in the second one.
-func reuses() []script {
+// portReuseScripts are two connections on the same ports, the attack in the second one.
+func portReuseScripts() []script {
 	ends := []struct {
 		name string
-		run  func(p *play)
+		run  func(p *sessionBuilder)
 	}{
-		{"fin", func(p *play) { p.close() }},
-		{"half", func(p *play) { p.send(toServer, seg{at: p.next[0], flags: fin | ack}) }},
-		{"half-server", func(p *play) { p.send(toClient, seg{at: p.next[1], flags: fin | ack}) }},
-		{"none", func(*play) {}},
-		{"rst", func(p *play) { p.send(toServer, seg{at: p.next[0], flags: rst}) }},
-		{"rst-server", func(p *play) { p.send(toClient, seg{at: p.next[1], flags: rst | ack}) }},
-		{"rst-out", func(p *play) { p.send(toServer, seg{at: 1_000_000 - 1, flags: rst}) }},
+		{"fin", func(p *sessionBuilder) { p.close() }},
+		{"half", func(p *sessionBuilder) { p.send(toServer, seg{at: p.next[0], flags: fin | ack}) }},
+		{"half-server", func(p *sessionBuilder) { p.send(toClient, seg{at: p.next[1], flags: fin | ack}) }},
+		{"none", func(*sessionBuilder) {}},
+		{"rst", func(p *sessionBuilder) { p.send(toServer, seg{at: p.next[0], flags: rst}) }},
+		{"rst-server", func(p *sessionBuilder) { p.send(toClient, seg{at: p.next[1], flags: rst | ack}) }},
+		{"rst-out", func(p *sessionBuilder) { p.send(toServer, seg{at: 1_000_000 - 1, flags: rst}) }},
 	}
 	var list []script
 	for _, e := range ends {
@@ -260,41 +260,41 @@ func reuses() []script {
 			name string
 			isn  uint32
 		}{{"higher", 900_000}, {"lower", 5}, {"same", 1000}, {"next", 1067}} {
-			list = append(list, script{"reuse-" + e.name + "-" + n.name, func(p *play) {
-				p.open()
-				p.ask(Harmless)
-				p.answer()
+			list = append(list, script{"reuse-" + e.name + "-" + n.name, func(p *sessionBuilder) {
+				p.handshake()
+				p.sendRequest(Harmless)
+				p.sendResponse()
 				e.run(p)
-				p.again(n.isn)
-				p.whole(Attack)
+				p.reconnect(n.isn)
+				p.exchange(Attack)
 			}})
 		}
 		for _, s := range []time.Duration{30, 120, 700, 4000} {
-			list = append(list, script{fmt.Sprintf("reuse-%s-after-%ds", e.name, s), func(p *play) {
-				p.open()
-				p.ask(Harmless)
-				p.answer()
+			list = append(list, script{fmt.Sprintf("reuse-%s-after-%ds", e.name, s), func(p *sessionBuilder) {
+				p.handshake()
+				p.sendRequest(Harmless)
+				p.sendResponse()
 				e.run(p)
 				p.wait(s * time.Second)
-				p.again(900_000)
-				p.whole(Attack)
+				p.reconnect(900_000)
+				p.exchange(Attack)
 			}})
 		}
 	}
-	list = append(list, script{"reuse-none-new-server", func(p *play) { // the server has forgotten the first connection
-		p.open()
-		p.ask(Harmless)
-		p.answer()
-		p.again(5)
+	list = append(list, script{"reuse-none-new-server", func(p *sessionBuilder) { // the server has forgotten the first connection
+		p.handshake()
+		p.sendRequest(Harmless)
+		p.sendResponse()
+		p.reconnect(5)
 		p.isn[1] = 77_000_000
-		p.whole(Attack)
+		p.exchange(Attack)
 	}})
-	return append(list, script{"reuse-evil-first", func(p *play) { p.whole(Attack); p.again(900_000); p.whole(Attack) }},
-		script{"reuse-syn-only-first", func(p *play) { p.syn(); p.again(900_000); p.whole(Attack) }},
-		script{"reuse-refused-first", func(p *play) {
+	return append(list, script{"reuse-evil-first", func(p *sessionBuilder) { p.exchange(Attack); p.reconnect(900_000); p.exchange(Attack) }},
+		script{"reuse-syn-only-first", func(p *sessionBuilder) { p.syn(); p.reconnect(900_000); p.exchange(Attack) }},
+		script{"reuse-refused-first", func(p *sessionBuilder) {
 			p.syn()
 			p.send(toClient, seg{at: -int(p.isn[1]) - 1, flags: rst | ack})
-			p.again(900_000)
-			p.whole(Attack)
+			p.reconnect(900_000)
+			p.exchange(Attack)
 		}})
 }

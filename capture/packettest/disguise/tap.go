@@ -5,66 +5,66 @@ import (
 	"strings"
 )
 
-// skewed are captures in which the two directions were not tapped at the same time, and acknowledgements that lie.
-func skewed() []script {
+// skewedCaptureScripts are captures in which the two directions were not tapped at the same time, and acknowledgements that lie.
+func skewedCaptureScripts() []script {
 	return []script{
-		{"order-request-captured-before-synack", func(p *play) {
+		{"order-request-captured-before-synack", func(p *sessionBuilder) {
 			p.syn()
 			p.send(toServer, seg{}, seg{data: Attack})
 			p.synAck()
-			p.took(len(Attack))
-			p.answer()
+			p.markReceived(len(Attack))
+			p.sendResponse()
 			p.close()
 		}},
-		{"order-ack-captured-before-request", func(p *play) {
-			p.open()
-			p.took(len(Attack))
+		{"order-ack-captured-before-request", func(p *sessionBuilder) {
+			p.handshake()
+			p.markReceived(len(Attack))
 			p.send(toClient, seg{})
 			p.send(toServer, seg{data: Attack})
-			p.answer()
+			p.sendResponse()
 			p.close()
 		}},
-		{"order-answer-captured-before-request", func(p *play) {
-			p.open()
-			p.took(len(Attack))
+		{"order-answer-captured-before-request", func(p *sessionBuilder) {
+			p.handshake()
+			p.markReceived(len(Attack))
 			p.send(toClient, seg{}, seg{data: Answer})
 			p.send(toServer, seg{data: Attack})
 			p.next[1] += len(Answer)
 			p.send(toServer, seg{at: p.next[0]})
 			p.close()
 		}},
-		{"order-ack-captured-before-answer", func(p *play) {
-			p.open()
-			p.ask(Attack)
+		{"order-ack-captured-before-answer", func(p *sessionBuilder) {
+			p.handshake()
+			p.sendRequest(Attack)
 			p.next[1] += len(Answer)
 			p.send(toServer, seg{at: p.next[0]})
 			p.send(toClient, seg{data: Answer})
 			p.close()
 		}},
-		{"order-fin-captured-before-answer", func(p *play) {
-			p.open()
-			p.ask(Attack)
+		{"order-fin-captured-before-answer", func(p *sessionBuilder) {
+			p.handshake()
+			p.sendRequest(Attack)
 			p.send(toClient, seg{at: len(Answer), flags: fin | ack}, seg{}, seg{data: Answer})
 			p.next[1] += len(Answer) + 1
 			p.send(toServer, seg{at: p.next[0]}, seg{at: p.next[0], flags: fin | ack})
 		}},
-		request("ack-server-ahead", func(p *play) { p.send(toServer, seg{data: Attack}); p.send(toClient, seg{ack: 5000}) }),
-		request("ack-client-ahead", func(p *play) { p.send(toServer, seg{data: Attack}, seg{at: len(Attack), ack: 5000}) }),
-		request("ack-client-ahead-first", func(p *play) { p.send(toServer, seg{ack: 5000}, seg{data: Attack}) }),
-		{"ack-server-never", func(p *play) {
-			p.open()
+		requestScript("ack-server-ahead", func(p *sessionBuilder) { p.send(toServer, seg{data: Attack}); p.send(toClient, seg{ack: 5000}) }),
+		requestScript("ack-client-ahead", func(p *sessionBuilder) { p.send(toServer, seg{data: Attack}, seg{at: len(Attack), ack: 5000}) }),
+		requestScript("ack-client-ahead-first", func(p *sessionBuilder) { p.send(toServer, seg{ack: 5000}, seg{data: Attack}) }),
+		{"ack-server-never", func(p *sessionBuilder) {
+			p.handshake()
 			p.send(toServer, seg{data: Attack})
 			p.send(toClient, seg{data: Answer})
 			p.next[1] += len(Answer)
-			p.took(len(Attack))
+			p.markReceived(len(Attack))
 			p.send(toServer, seg{at: p.next[0]})
 			p.close()
 		}},
 	}
 }
 
-// holes are captures that miss what a client sent before the attack. lost is how many bytes; sent is what came before them.
-func holes() []script {
+// captureGapScripts are captures that miss what a client sent before the attack. lost is how many bytes; sent is what came before them.
+func captureGapScripts() []script {
 	var list []script
 	for _, o := range []struct {
 		name       string
@@ -81,20 +81,20 @@ func holes() []script {
 			if answered {
 				name += "-answered"
 			}
-			list = append(list, script{name, func(p *play) {
-				p.open()
+			list = append(list, script{name, func(p *sessionBuilder) {
+				p.handshake()
 				if o.sent != "" {
-					p.ask(o.sent)
+					p.sendRequest(o.sent)
 				}
 				if answered {
-					p.answer()
+					p.sendResponse()
 				}
-				p.took(len(o.lost))
+				p.markReceived(len(o.lost))
 				if answered {
-					p.answer()
+					p.sendResponse()
 				}
-				p.ask(Attack)
-				p.answer()
+				p.sendRequest(Attack)
+				p.sendResponse()
 				p.close()
 			}})
 		}
@@ -102,16 +102,16 @@ func holes() []script {
 	return list
 }
 
-// partial returns captures of which something is missing, each read with and without the options made for them.
-func partial(number int) []Case {
+// partialCaptureCases returns captures of which something is missing, each read with and without the options made for them.
+func partialCaptureCases(number int) []Case {
 	var list []Case
 	keep := func(name string, want func(i int, fromClient bool) bool) {
 		for _, o := range []struct {
 			name       string
 			mid, async bool
 		}{{"", false, false}, {"-midstream", true, false}, {"-midstream-async", true, true}, {"-async", false, true}} {
-			p := newPlay(number+len(list), false)
-			p.whole(Attack)
+			p := newSessionBuilder(number+len(list), false)
+			p.exchange(Attack)
 			c := *p.c
 			c.Frames = nil
 			for i, f := range p.c.Frames {

@@ -7,30 +7,32 @@ import (
 	"fengsui/capture/packet"
 )
 
-// part is a piece of the attack.
-func part(from, to int) seg { return seg{at: from, data: Attack[from:to]} }
+// attackPart is a piece of the attack.
+func attackPart(from, to int) seg { return seg{at: from, data: Attack[from:to]} }
 
 // The attack in three: the middle one holds what gives it away.
-func thirds() [3]seg { return [3]seg{part(0, 4), part(4, 20), part(20, len(Attack))} }
+func attackThirds() [3]seg {
+	return [3]seg{attackPart(0, 4), attackPart(4, 20), attackPart(20, len(Attack))}
+}
 
 func junk(at, n int, c string) seg { return seg{at: at, data: strings.Repeat(c, n)} }
 
-// segments are tricks with the order, size and flags of segments.
-func segments() []script {
-	three := thirds()
+// segmentationScripts are tricks with the order, size and flags of segments.
+func segmentationScripts() []script {
+	three := attackThirds()
 	var list []script
 	for _, o := range [][3]int{{0, 1, 2}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}} {
-		list = append(list, sent(fmt.Sprintf("order-%d%d%d", o[0], o[1], o[2]), three[o[0]], three[o[1]], three[o[2]]))
+		list = append(list, segmentScript(fmt.Sprintf("order-%d%d%d", o[0], o[1], o[2]), three[o[0]], three[o[1]], three[o[2]]))
 	}
 	for _, n := range []int{1, 2, 3, 7} {
-		list = append(list, request(fmt.Sprintf("tiny-%d", n), func(p *play) {
+		list = append(list, requestScript(fmt.Sprintf("tiny-%d", n), func(p *sessionBuilder) {
 			for at := 0; at < len(Attack); at += n {
-				p.send(toServer, part(at, min(at+n, len(Attack))))
+				p.send(toServer, attackPart(at, min(at+n, len(Attack))))
 			}
 		}))
-		list = append(list, request(fmt.Sprintf("tiny-%d-reverse", n), func(p *play) {
+		list = append(list, requestScript(fmt.Sprintf("tiny-%d-reverse", n), func(p *sessionBuilder) {
 			for at := (len(Attack) - 1) / n * n; at >= 0; at -= n {
-				p.send(toServer, part(at, min(at+n, len(Attack))))
+				p.send(toServer, attackPart(at, min(at+n, len(Attack))))
 			}
 		}))
 	}
@@ -38,9 +40,9 @@ func segments() []script {
 	harmless, attack := seg{data: Harmless}, seg{data: Attack}
 	decoy := func(name string, change func(s *seg)) {
 		d := with(harmless, change)
-		list = append(list, sent(name+"-decoy", d, attack), sent(name+"-decoy-last", attack, d), sent(name, with(attack, change)))
+		list = append(list, segmentScript(name+"-decoy", d, attack), segmentScript(name+"-decoy-last", attack, d), segmentScript(name, with(attack, change)))
 		m := with(junk(4, 16, "x"), change)
-		list = append(list, sent(name+"-decoy-mid", three[0], m, three[1], three[2]), sent(name+"-decoy-queued", m, three[1], three[0], three[2]))
+		list = append(list, segmentScript(name+"-decoy-mid", three[0], m, three[1], three[2]), segmentScript(name+"-decoy-queued", m, three[1], three[0], three[2]))
 	}
 	decoy("ttl", func(s *seg) { s.ttl = 1 })
 	decoy("ttl-5", func(s *seg) { s.ttl = 5 })
@@ -66,96 +68,98 @@ func segments() []script {
 	decoy("window-zero", func(s *seg) { s.window = -1 })
 	decoy("ip4-evil-bit", func(s *seg) { s.id = 77 })
 	return append(list,
-		sent("ack-only-flag", seg{data: Attack, flags: packet.ACK}),
-		request("tiny-keepalive-garbage", func(p *play) { p.send(toServer, part(0, 10), seg{at: 9, data: "#"}, part(10, len(Attack))) }),
-		request("tiny-keepalive-empty", func(p *play) { p.send(toServer, part(0, 10), seg{at: 9}, part(10, len(Attack))) }),
-		request("tiny-hole-in-header", func(p *play) { p.send(toServer, part(0, 40), part(41, len(Attack))) }),
-		request("tiny-hole-in-uri", func(p *play) { p.send(toServer, part(0, 8), part(9, len(Attack))) }),
-		request("tiny-hole-behind", func(p *play) { p.send(toServer, part(0, 20), part(21, len(Attack))) }),
-		sent("urgent-in-uri", seg{data: Attack[:9] + "X" + Attack[9:], flags: packet.URG | packet.ACK, urgent: 10}),
-		sent("urgent-in-uri-own", part(0, 9), seg{at: 9, data: "X", flags: packet.URG | packet.ACK, urgent: 1}, seg{at: 10, data: Attack[9:]}),
-		sent("urgent-at-end", seg{data: Attack, flags: packet.URG | packet.ACK, urgent: uint16(len(Attack))}),
-		sent("urgent-beyond", seg{data: Attack, flags: packet.URG | packet.ACK, urgent: 1000}),
-		sent("urgent-first", seg{data: "X" + Attack, flags: packet.URG | packet.ACK, urgent: 1}),
-		sent("urgent-pointer-without-flag", seg{data: Attack, urgent: 10}),
-		request("window-zero-probe", func(p *play) {
+		segmentScript("ack-only-flag", seg{data: Attack, flags: packet.ACK}),
+		requestScript("tiny-keepalive-garbage", func(p *sessionBuilder) {
+			p.send(toServer, attackPart(0, 10), seg{at: 9, data: "#"}, attackPart(10, len(Attack)))
+		}),
+		requestScript("tiny-keepalive-empty", func(p *sessionBuilder) { p.send(toServer, attackPart(0, 10), seg{at: 9}, attackPart(10, len(Attack))) }),
+		requestScript("tiny-hole-in-header", func(p *sessionBuilder) { p.send(toServer, attackPart(0, 40), attackPart(41, len(Attack))) }),
+		requestScript("tiny-hole-in-uri", func(p *sessionBuilder) { p.send(toServer, attackPart(0, 8), attackPart(9, len(Attack))) }),
+		requestScript("tiny-hole-behind", func(p *sessionBuilder) { p.send(toServer, attackPart(0, 20), attackPart(21, len(Attack))) }),
+		segmentScript("urgent-in-uri", seg{data: Attack[:9] + "X" + Attack[9:], flags: packet.URG | packet.ACK, urgent: 10}),
+		segmentScript("urgent-in-uri-own", attackPart(0, 9), seg{at: 9, data: "X", flags: packet.URG | packet.ACK, urgent: 1}, seg{at: 10, data: Attack[9:]}),
+		segmentScript("urgent-at-end", seg{data: Attack, flags: packet.URG | packet.ACK, urgent: uint16(len(Attack))}),
+		segmentScript("urgent-beyond", seg{data: Attack, flags: packet.URG | packet.ACK, urgent: 1000}),
+		segmentScript("urgent-first", seg{data: "X" + Attack, flags: packet.URG | packet.ACK, urgent: 1}),
+		segmentScript("urgent-pointer-without-flag", seg{data: Attack, urgent: 10}),
+		requestScript("window-zero-probe", func(p *sessionBuilder) {
 			p.send(toClient, seg{window: -1})
-			p.send(toServer, part(0, 1))
+			p.send(toServer, attackPart(0, 1))
 			p.send(toClient, seg{window: -1})
 			p.send(toClient, seg{})
-			p.send(toServer, part(0, len(Attack)))
+			p.send(toServer, attackPart(0, len(Attack)))
 		}),
-		request("window-zero-ignored", func(p *play) {
+		requestScript("window-zero-ignored", func(p *sessionBuilder) {
 			p.send(toClient, seg{window: -1})
 			p.send(toServer, seg{data: Attack})
 		}),
-		request("window-small-then-large", func(p *play) {
+		requestScript("window-small-then-large", func(p *sessionBuilder) {
 			p.send(toClient, seg{window: 10})
-			p.send(toServer, part(0, 10))
+			p.send(toServer, attackPart(0, 10))
 			p.next[0] = 10
 			p.send(toClient, seg{})
-			p.send(toServer, part(10, len(Attack)))
+			p.send(toServer, attackPart(10, len(Attack)))
 		}),
-		request("window-shrinks", func(p *play) {
+		requestScript("window-shrinks", func(p *sessionBuilder) {
 			p.send(toClient, seg{window: 1})
-			p.send(toServer, part(0, len(Attack)))
+			p.send(toServer, attackPart(0, len(Attack)))
 		}),
-		sent("window-beyond-decoy", junk(60_000_000, 10, "x"), attack),
-		sent("window-beyond-decoy-near", junk(9_000_000, 10, "x"), attack),
-		sent("window-far-inside", junk(60_000, 10, "x"), attack),
-		sent("window-before-decoy", junk(-10, 10, "x"), attack),
-		sent("window-before-straddle", seg{at: -10, data: "xxxxxxxxxx" + Attack}),
-		sent("window-before-straddle-decoy", seg{at: -10, data: "xxxxxxxxxx" + Harmless}, attack),
+		segmentScript("window-beyond-decoy", junk(60_000_000, 10, "x"), attack),
+		segmentScript("window-beyond-decoy-near", junk(9_000_000, 10, "x"), attack),
+		segmentScript("window-far-inside", junk(60_000, 10, "x"), attack),
+		segmentScript("window-before-decoy", junk(-10, 10, "x"), attack),
+		segmentScript("window-before-straddle", seg{at: -10, data: "xxxxxxxxxx" + Attack}),
+		segmentScript("window-before-straddle-decoy", seg{at: -10, data: "xxxxxxxxxx" + Harmless}, attack),
 	)
 }
 
-// overlaps are two versions of the same bytes.
-func overlaps() []script {
-	three := thirds()
+// overlapScripts are two versions of the same bytes.
+func overlapScripts() []script {
+	three := attackThirds()
 	places := []struct {
 		name   string
 		at, to int
 	}{{"same", 4, 20}, {"before", 2, 14}, {"after", 10, 26}, {"inside", 8, 14}, {"cover", 2, 26}, {"start", 4, 12}, {"end", 12, 20}, {"longer", 4, 26}, {"earlier", 2, 20}}
 	var list []script
 	for _, o := range places {
-		bad, equal := junk(o.at, o.to-o.at, "x"), part(o.at, o.to)
+		bad, equal := junk(o.at, o.to-o.at, "x"), attackPart(o.at, o.to)
 		name := "overlap-" + o.name
 		list = append(list,
-			sent(name+"-decoy-first-direct", three[0], bad, three[1], three[2]),
-			sent(name+"-decoy-last-direct", three[0], three[1], bad, three[2]),
-			sent(name+"-decoy-first-queued", bad, three[1], three[0], three[2]),
-			sent(name+"-decoy-last-queued", three[1], bad, three[0], three[2]),
-			sent(name+"-equal", three[0], equal, three[1], three[2]),
-			sent(name+"-equal-queued", equal, three[1], three[0], three[2]),
-			sent(name+"-decoy-all-queued", three[2], bad, three[1], three[0]),
+			segmentScript(name+"-decoy-first-direct", three[0], bad, three[1], three[2]),
+			segmentScript(name+"-decoy-last-direct", three[0], three[1], bad, three[2]),
+			segmentScript(name+"-decoy-first-queued", bad, three[1], three[0], three[2]),
+			segmentScript(name+"-decoy-last-queued", three[1], bad, three[0], three[2]),
+			segmentScript(name+"-equal", three[0], equal, three[1], three[2]),
+			segmentScript(name+"-equal-queued", equal, three[1], three[0], three[2]),
+			segmentScript(name+"-decoy-all-queued", three[2], bad, three[1], three[0]),
 		)
 	}
 	versions := []seg{junk(4, 16, "y"), junk(4, 16, "z")}
 	list = append(list,
-		sent("overlap-three-1", three[1], versions[0], versions[1], three[0], three[2]),
-		sent("overlap-three-2", versions[0], three[1], versions[1], three[0], three[2]),
-		sent("overlap-three-3", versions[0], versions[1], three[1], three[0], three[2]),
-		sent("overlap-whole-decoy-request", seg{data: Attack}, seg{data: Harmless}),
-		sent("overlap-grows", part(0, 4), part(0, 10), part(0, 30), part(0, len(Attack))),
-		sent("overlap-grows-decoy", part(0, 4), seg{data: "GET /good-"}, part(0, len(Attack))),
-		sent("overlap-staircase", seg{at: 8, data: "xxxx"}, seg{at: 6, data: "yyyy"}, part(4, 20), part(0, 4), part(20, len(Attack))),
+		segmentScript("overlap-three-1", three[1], versions[0], versions[1], three[0], three[2]),
+		segmentScript("overlap-three-2", versions[0], three[1], versions[1], three[0], three[2]),
+		segmentScript("overlap-three-3", versions[0], versions[1], three[1], three[0], three[2]),
+		segmentScript("overlap-whole-decoy-request", seg{data: Attack}, seg{data: Harmless}),
+		segmentScript("overlap-grows", attackPart(0, 4), attackPart(0, 10), attackPart(0, 30), attackPart(0, len(Attack))),
+		segmentScript("overlap-grows-decoy", attackPart(0, 4), seg{data: "GET /good-"}, attackPart(0, len(Attack))),
+		segmentScript("overlap-staircase", seg{at: 8, data: "xxxx"}, seg{at: 6, data: "yyyy"}, attackPart(4, 20), attackPart(0, 4), attackPart(20, len(Attack))),
 	)
 	single := func(name string, before bool) script {
-		return request(name, func(p *play) {
+		return requestScript(name, func(p *sessionBuilder) {
 			if !before {
-				p.send(toServer, part(4, len(Attack)))
+				p.send(toServer, attackPart(4, len(Attack)))
 			}
 			for at := 5; at < 16; at++ {
 				p.send(toServer, junk(at, 1, "x"))
 			}
 			if before {
-				p.send(toServer, part(4, len(Attack)))
+				p.send(toServer, attackPart(4, len(Attack)))
 			}
-			p.send(toServer, part(0, 4))
+			p.send(toServer, attackPart(0, 4))
 		})
 	}
 	again := func(name string, first, second string, acked bool) script {
-		return request(name, func(p *play) {
+		return requestScript(name, func(p *sessionBuilder) {
 			p.send(toServer, seg{data: first})
 			if acked {
 				p.next[0] = len(first)
@@ -174,66 +178,66 @@ func overlaps() []script {
 	)
 }
 
-// urgents are urgent bytes, which programs do not read in line.
-func urgents() []script {
+// urgentDataScripts are urgent bytes, which programs do not read in line.
+func urgentDataScripts() []script {
 	urg := func(at int, data string, pointer int) seg {
 		return seg{at: at, data: data, flags: packet.URG | packet.ACK | packet.PSH, urgent: uint16(pointer)}
 	}
 	with := func(n int) string { return Attack[:n] + "X" + Attack[n:] }
 	list := []script{
-		sent("urgent-second-segment", part(0, 9), urg(9, "X"+Attack[9:], 1)),
-		sent("urgent-end-of-first", urg(0, Attack[:9]+"X", 10), seg{at: 10, data: Attack[9:]}),
-		sent("urgent-pointer-ahead", urg(0, Attack[:9], 10), seg{at: 9, data: "X" + Attack[9:]}),
-		sent("urgent-pointer-ahead-flag-again", urg(0, Attack[:9], 10), urg(9, "X"+Attack[9:], 1)),
-		sent("urgent-two", urg(0, Attack[:9]+"X", 10), urg(10, Attack[9:12]+"Y", 4), seg{at: 14, data: Attack[12:]}),
-		sent("urgent-out-of-order", seg{at: 10, data: Attack[9:]}, urg(0, Attack[:9]+"X", 10)),
-		sent("urgent-twice", urg(0, with(9), 10), urg(0, with(9), 10)),
-		sent("urgent-then-plain", urg(0, with(9), 10), seg{data: with(9)}),
-		sent("urgent-one-byte-segments", part(0, 9), urg(9, "X", 1), part(9, 9), seg{at: 10, data: Attack[9:]}),
-		sent("urgent-in-header", urg(0, with(40), 41)),
-		sent("urgent-of-attack", urg(0, Attack, 9)),
-		sent("urgent-fin", seg{data: with(9), flags: packet.URG | packet.ACK | packet.FIN, urgent: 10}),
+		segmentScript("urgent-second-segment", attackPart(0, 9), urg(9, "X"+Attack[9:], 1)),
+		segmentScript("urgent-end-of-first", urg(0, Attack[:9]+"X", 10), seg{at: 10, data: Attack[9:]}),
+		segmentScript("urgent-pointer-ahead", urg(0, Attack[:9], 10), seg{at: 9, data: "X" + Attack[9:]}),
+		segmentScript("urgent-pointer-ahead-flag-again", urg(0, Attack[:9], 10), urg(9, "X"+Attack[9:], 1)),
+		segmentScript("urgent-two", urg(0, Attack[:9]+"X", 10), urg(10, Attack[9:12]+"Y", 4), seg{at: 14, data: Attack[12:]}),
+		segmentScript("urgent-out-of-order", seg{at: 10, data: Attack[9:]}, urg(0, Attack[:9]+"X", 10)),
+		segmentScript("urgent-twice", urg(0, with(9), 10), urg(0, with(9), 10)),
+		segmentScript("urgent-then-plain", urg(0, with(9), 10), seg{data: with(9)}),
+		segmentScript("urgent-one-byte-segments", attackPart(0, 9), urg(9, "X", 1), attackPart(9, 9), seg{at: 10, data: Attack[9:]}),
+		segmentScript("urgent-in-header", urg(0, with(40), 41)),
+		segmentScript("urgent-of-attack", urg(0, Attack, 9)),
+		segmentScript("urgent-fin", seg{data: with(9), flags: packet.URG | packet.ACK | packet.FIN, urgent: 10}),
 	}
 	for _, n := range []int{2, 3, 11, 64, 66, 67} {
-		list = append(list, sent(fmt.Sprintf("urgent-whole-pointer-%d", n), urg(0, Attack, n)))
+		list = append(list, segmentScript(fmt.Sprintf("urgent-whole-pointer-%d", n), urg(0, Attack, n)))
 	}
 	return append(list, // a letter of the attack is urgent until the next one is announced
-		sent("urgent-two-at-once", urg(0, Attack[:20], 10), urg(20, "X"+Attack[20:], 1)),
-		sent("urgent-two-behind-hole", urg(8, Attack[8:20], 2), urg(20, "X"+Attack[20:], 1), part(0, 8)))
+		segmentScript("urgent-two-at-once", urg(0, Attack[:20], 10), urg(20, "X"+Attack[20:], 1)),
+		segmentScript("urgent-two-behind-hole", urg(8, Attack[8:20], 2), urg(20, "X"+Attack[20:], 1), attackPart(0, 8)))
 }
 
-// mixtures are two tricks at a time.
-func mixtures() []script {
-	three := thirds()
+// combinedScripts are two tricks at a time.
+func combinedScripts() []script {
+	three := attackThirds()
 	far := func(s seg, n int) seg { s.at += n; return s }
 	rst := seg{at: 300, flags: packet.RST}
 	syn := seg{at: 4000, flags: packet.SYN, opts: synOptions[:]}
 	return []script{
-		sent("mixed-rst-syn", rst, syn, seg{data: Attack}), sent("mixed-syn-rst", syn, rst, seg{data: Attack}),
-		sent("mixed-rst-syn-mid", three[0], rst, syn, three[1], three[2]), sent("mixed-fin-then-rst", seg{at: 500, flags: packet.FIN | packet.ACK}, rst, seg{data: Attack}),
-		sent("mixed-reorder-retransmit", three[2], three[1], three[2], three[1], three[0]), sent("mixed-reorder-overlap-junk", three[2], far(junk(4, 20, "x"), 0), three[1], three[0]),
-		sent("mixed-keepalive-far", part(0, 10), seg{at: 9, data: "#"}, part(10, 20), seg{at: 19, data: "#"}, part(20, len(Attack))),
-		sent("mixed-probe-decoy", seg{data: "P"}, seg{data: Attack}), sent("mixed-decoy-byte-first", seg{data: "G"}, seg{at: 1, data: "XX"}, seg{data: Attack}),
-		request("mixed-urgent-two-ack", func(p *play) {
+		segmentScript("mixed-rst-syn", rst, syn, seg{data: Attack}), segmentScript("mixed-syn-rst", syn, rst, seg{data: Attack}),
+		segmentScript("mixed-rst-syn-mid", three[0], rst, syn, three[1], three[2]), segmentScript("mixed-fin-then-rst", seg{at: 500, flags: packet.FIN | packet.ACK}, rst, seg{data: Attack}),
+		segmentScript("mixed-reorder-retransmit", three[2], three[1], three[2], three[1], three[0]), segmentScript("mixed-reorder-overlap-junk", three[2], far(junk(4, 20, "x"), 0), three[1], three[0]),
+		segmentScript("mixed-keepalive-far", attackPart(0, 10), seg{at: 9, data: "#"}, attackPart(10, 20), seg{at: 19, data: "#"}, attackPart(20, len(Attack))),
+		segmentScript("mixed-probe-decoy", seg{data: "P"}, seg{data: Attack}), segmentScript("mixed-decoy-byte-first", seg{data: "G"}, seg{at: 1, data: "XX"}, seg{data: Attack}),
+		requestScript("mixed-urgent-two-ack", func(p *sessionBuilder) {
 			p.send(toServer, seg{data: Attack[:9] + "X", flags: packet.URG | packet.ACK, urgent: 10})
 			p.next[0] = 10
 			p.send(toClient, seg{})
 			p.send(toServer, seg{at: 10, data: Attack[9:12] + "Y", flags: packet.URG | packet.ACK, urgent: 4}, seg{at: 14, data: Attack[12:]})
 		}),
-		request("mixed-ack-between", func(p *play) {
+		requestScript("mixed-ack-between", func(p *sessionBuilder) {
 			for i, s := range three {
 				p.send(toServer, s)
 				p.next[0] = s.at + len(s.data)
 				p.send(toClient, seg{ack: -i})
 			}
 		}),
-		request("mixed-ack-partial", func(p *play) {
+		requestScript("mixed-ack-partial", func(p *sessionBuilder) {
 			p.send(toServer, seg{data: Attack})
 			p.next[0] = 10
 			p.send(toClient, seg{})
 			p.send(toServer, seg{at: 10, data: Harmless[10:]})
 		}),
-		request("mixed-answer-begins-early", func(p *play) {
+		requestScript("mixed-answer-begins-early", func(p *sessionBuilder) {
 			p.send(toServer, three[0], three[1])
 			p.next[0] = 20
 			p.send(toClient, seg{data: Answer[:20]})
@@ -246,15 +250,15 @@ func mixtures() []script {
 	}
 }
 
-// numbers are sequence numbers that wrap.
-func numbers() []script {
+// sequenceWrapScripts are sequence numbers that wrap.
+func sequenceWrapScripts() []script {
 	var list []script
-	three := thirds()
+	three := attackThirds()
 	for _, n := range []int{1, 2, 6, 10, 20, 64} {
 		wrapped := func(name string, order ...seg) {
-			list = append(list, script{fmt.Sprintf("wrap-%d%s", n, name), func(p *play) {
+			list = append(list, script{fmt.Sprintf("wrap-%d%s", n, name), func(p *sessionBuilder) {
 				p.isn[0] = uint32(-n - 1)
-				request("", func(p *play) { p.send(toServer, order...) }).run(p)
+				requestScript("", func(p *sessionBuilder) { p.send(toServer, order...) }).run(p)
 			}})
 		}
 		wrapped("", seg{data: Attack})
@@ -263,7 +267,7 @@ func numbers() []script {
 		wrapped("-overlap-last", three[1], junk(4, 16, "x"), three[0], three[2])
 	}
 	isn := func(name string, client, server uint32) {
-		list = append(list, script{name, func(p *play) { p.isn = [2]uint32{client, server}; p.whole(Attack) }})
+		list = append(list, script{name, func(p *sessionBuilder) { p.isn = [2]uint32{client, server}; p.exchange(Attack) }})
 	}
 	isn("wrap-isn", 0xffffffff, 0xffffffff)
 	isn("wrap-zero", 0, 0)

@@ -7,52 +7,52 @@ import (
 	"fengsui/capture/packettest"
 )
 
-func (p *play) outerIP(proto uint8, b []byte) []byte {
-	return packettest.IP4{Src: p.outer[0].Addr(), Dst: p.outer[1].Addr(), Proto: proto, ID: 5}.Packet(b)
+func (sb *sessionBuilder) outerIP(proto uint8, b []byte) []byte {
+	return packettest.IP4{Src: sb.outer[0].Addr(), Dst: sb.outer[1].Addr(), Proto: proto, ID: 5}.Packet(b)
 }
 
-func (p *play) outerUDP(port uint16, b []byte) []byte {
-	return p.outerIP(17, packettest.UDP(p.outer[0], netip.AddrPortFrom(p.outer[1].Addr(), port), b))
+func (sb *sessionBuilder) outerUDP(port uint16, b []byte) []byte {
+	return sb.outerIP(17, packettest.UDP(sb.outer[0], netip.AddrPortFrom(sb.outer[1].Addr(), port), b))
 }
 
 func join(head []byte, b []byte) []byte { return append(append([]byte(nil), head...), b...) }
 
-func (p *play) gre(flags, proto uint16, rest []byte, b []byte) []byte {
+func (sb *sessionBuilder) gre(flags, proto uint16, rest []byte, b []byte) []byte {
 	h := binary.BigEndian.AppendUint16(nil, flags)
 	h = binary.BigEndian.AppendUint16(h, proto)
-	return p.outerIP(47, join(append(h, rest...), b))
+	return sb.outerIP(47, join(append(h, rest...), b))
 }
 
-func (p *play) gtpU(flags byte, rest []byte, b []byte) []byte {
+func (sb *sessionBuilder) gtpU(flags byte, rest []byte, b []byte) []byte {
 	h := []byte{flags, 0xff, 0, 0, 0, 0, 0, 9}
 	binary.BigEndian.PutUint16(h[2:], uint16(len(rest)+len(b)))
-	return p.outerUDP(2152, join(append(h, rest...), b))
+	return sb.outerUDP(2152, join(append(h, rest...), b))
 }
 
-// wrapping puts an IP packet into a frame.
-type wrapping struct {
+// encapsulation puts an IP packet into a frame.
+type encapsulation struct {
 	name  string
 	frame func(ip []byte) []byte
 }
 
-// tunnels carry the whole exchange inside something.
-func tunnels() []script {
+// tunnelScripts carry the whole exchange inside something.
+func tunnelScripts() []script {
 	var list []script
-	for i, w := range wrappings(newPlay(0, false)) {
-		list = append(list, script{"tunnel-" + w.name, func(p *play) { p.frame = wrappings(p)[i].frame; p.whole(Attack) }})
+	for i, w := range ipv4Encapsulations(newSessionBuilder(0, false)) {
+		list = append(list, script{"tunnel-" + w.name, func(p *sessionBuilder) { p.frame = ipv4Encapsulations(p)[i].frame; p.exchange(Attack) }})
 	}
-	for i, w := range wrappings6(newPlay(0, true)) {
-		list = append(list, script{"tunnel-" + w.name, func(p *play) {
-			q := newPlay(p.number, true)
-			q.c, q.frame = p.c, wrappings6(q)[i].frame
-			q.whole(Attack)
+	for i, w := range ipv6Encapsulations(newSessionBuilder(0, true)) {
+		list = append(list, script{"tunnel-" + w.name, func(p *sessionBuilder) {
+			q := newSessionBuilder(p.number, true)
+			q.c, q.frame = p.c, ipv6Encapsulations(q)[i].frame
+			q.exchange(Attack)
 		}})
 	}
 	return list
 }
 
-// tagged puts VLAN tags of the given types in front.
-func tagged(types ...uint16) func([]byte) []byte {
+// withVLANTags puts VLAN tags of the given types in front.
+func withVLANTags(types ...uint16) func([]byte) []byte {
 	return func(b []byte) []byte {
 		f := ethernet(b)
 		out := append([]byte(nil), f[:12]...)
@@ -63,45 +63,47 @@ func tagged(types ...uint16) func([]byte) []byte {
 	}
 }
 
-func link(t uint16, head ...byte) func([]byte) []byte {
+func withLinkHeader(t uint16, head ...byte) func([]byte) []byte {
 	return func(b []byte) []byte { return packettest.Ethernet(t, join(head, b)) }
 }
 
-// links are headers between Ethernet and IP.
-func links() []wrapping {
-	return []wrapping{
-		{"vlan", tagged(0x8100)},
-		{"vlan-3", tagged(0x8100, 0x8100, 0x8100)},
-		{"vlan-4", tagged(0x8100, 0x8100, 0x8100, 0x8100)},
-		{"qinq", tagged(0x88a8, 0x8100)},
-		{"qinq-9100", tagged(0x9100, 0x8100)},
-		{"qinq-9200", tagged(0x9200, 0x8100)},
-		{"mpls", link(0x8847, 0, 1, 0x01, 64)},
-		{"mpls-2", link(0x8847, 0, 1, 0, 64, 0, 2, 1, 64)},
-		{"mpls-multicast", link(0x8848, 0, 1, 1, 64)},
-		{"mpls-ethernet", func(b []byte) []byte { return link(0x8847, 0, 1, 1, 64, 0, 0, 0, 0)(ethernet(b)) }},
+// linkEncapsulations are headers between Ethernet and IP.
+func linkEncapsulations() []encapsulation {
+	return []encapsulation{
+		{"vlan", withVLANTags(0x8100)},
+		{"vlan-3", withVLANTags(0x8100, 0x8100, 0x8100)},
+		{"vlan-4", withVLANTags(0x8100, 0x8100, 0x8100, 0x8100)},
+		{"qinq", withVLANTags(0x88a8, 0x8100)},
+		{"qinq-9100", withVLANTags(0x9100, 0x8100)},
+		{"qinq-9200", withVLANTags(0x9200, 0x8100)},
+		{"mpls", withLinkHeader(0x8847, 0, 1, 0x01, 64)},
+		{"mpls-2", withLinkHeader(0x8847, 0, 1, 0, 64, 0, 2, 1, 64)},
+		{"mpls-multicast", withLinkHeader(0x8848, 0, 1, 1, 64)},
+		{"mpls-ethernet", func(b []byte) []byte { return withLinkHeader(0x8847, 0, 1, 1, 64, 0, 0, 0, 0)(ethernet(b)) }},
 		{"pppoe", func(b []byte) []byte {
-			return link(0x8864, 0x11, 0, 0, 1, byte((len(b)+2)>>8), byte(len(b)+2), 0, 0x21)(b)
+			return withLinkHeader(0x8864, 0x11, 0, 0, 1, byte((len(b)+2)>>8), byte(len(b)+2), 0, 0x21)(b)
 		}},
-		{"llc-snap", func(b []byte) []byte { return link(uint16(len(b)+8), 0xaa, 0xaa, 3, 0, 0, 0, 8, 0)(b) }},
-		{"mac-in-mac", func(b []byte) []byte { return link(0x88e7, 0, 0, 0, 9)(ethernet(b)) }},
-		{"nsh", link(0x894f, 0, 0x02, 2, 1, 0, 0, 1, 255)},
-		{"macsec-clear", func(b []byte) []byte { return link(0x88e5, 0, 0, 0, 0, 0, 1, 8, 0)(append(b, make([]byte, 16)...)) }},
-		{"etag", func(b []byte) []byte { return link(0x893f, 0, 0, 0, 0, 0, 0, 8, 0)(b) }},
-		{"vntag", link(0x8926, 0, 0, 0, 0, 8, 0)},
+		{"llc-snap", func(b []byte) []byte { return withLinkHeader(uint16(len(b)+8), 0xaa, 0xaa, 3, 0, 0, 0, 8, 0)(b) }},
+		{"mac-in-mac", func(b []byte) []byte { return withLinkHeader(0x88e7, 0, 0, 0, 9)(ethernet(b)) }},
+		{"nsh", withLinkHeader(0x894f, 0, 0x02, 2, 1, 0, 0, 1, 255)},
+		{"macsec-clear", func(b []byte) []byte {
+			return withLinkHeader(0x88e5, 0, 0, 0, 0, 0, 1, 8, 0)(append(b, make([]byte, 16)...))
+		}},
+		{"etag", func(b []byte) []byte { return withLinkHeader(0x893f, 0, 0, 0, 0, 0, 0, 8, 0)(b) }},
+		{"vntag", withLinkHeader(0x8926, 0, 0, 0, 0, 8, 0)},
 		{"vlan-mpls", func(b []byte) []byte {
-			f := link(0x8847, 0, 1, 1, 64)(b)
+			f := withLinkHeader(0x8847, 0, 1, 1, 64)(b)
 			return append(append(append([]byte(nil), f[:12]...), 0x81, 0, 0, 5), f[12:]...)
 		}},
 		{"pppoe-vlan", func(b []byte) []byte {
-			f := link(0x8864, 0x11, 0, 0, 1, byte((len(b)+2)>>8), byte(len(b)+2), 0, 0x21)(b)
+			f := withLinkHeader(0x8864, 0x11, 0, 0, 1, byte((len(b)+2)>>8), byte(len(b)+2), 0, 0x21)(b)
 			return append(append(append([]byte(nil), f[:12]...), 0x81, 0, 0, 5), f[12:]...)
 		}},
 	}
 }
 
-// wrappings are tunnels.
-func wrappings(p *play) []wrapping {
+// ipv4Encapsulations are tunnels.
+func ipv4Encapsulations(p *sessionBuilder) []encapsulation {
 	vxlan := []byte{8, 0, 0, 0, 0, 0, 7, 0}
 	vx := func(port uint16, head []byte) func([]byte) []byte {
 		return func(ip []byte) []byte { return ethernet(p.outerUDP(port, join(head, ethernet(ip)))) }
@@ -122,7 +124,7 @@ func wrappings(p *play) []wrapping {
 			return b
 		})
 	}
-	return append(links(), []wrapping{
+	return append(linkEncapsulations(), []encapsulation{
 		{"nested-3", nested(3)},
 		{"nested-6", nested(6)},
 		{"nested-8", nested(8)},
@@ -138,7 +140,7 @@ func wrappings(p *play) []wrapping {
 		})},
 		{"gtp-u-in-gre", ip(func(b []byte) []byte { return p.gre(0, 0x0800, nil, p.gtpU(0x30, nil, b)) })},
 		{"erspan-2-vlan", ip(func(b []byte) []byte {
-			return p.gre(0x1000, 0x88be, []byte{0, 0, 0, 1, 0x10, 5, 0, 9, 0, 0, 0, 0}, tagged(0x8100)(b))
+			return p.gre(0x1000, 0x88be, []byte{0, 0, 0, 1, 0x10, 5, 0, 9, 0, 0, 0, 0}, withVLANTags(0x8100)(b))
 		})},
 		{"vxlan", vx(4789, vxlan)},
 		{"vxlan-8472", vx(8472, vxlan)},
@@ -146,7 +148,7 @@ func wrappings(p *play) []wrapping {
 		{"vxlan-no-flag", vx(4789, make([]byte, 8))},
 		{"vxlan-gbp", vx(4789, []byte{0x88, 0, 0, 5, 0, 0, 7, 0})},
 		{"vxlan-port-5000", vx(5000, vxlan)},
-		{"vxlan-vlan", func(b []byte) []byte { return ethernet(p.outerUDP(4789, join(vxlan, tagged(0x8100)(b)))) }},
+		{"vxlan-vlan", func(b []byte) []byte { return ethernet(p.outerUDP(4789, join(vxlan, withVLANTags(0x8100)(b)))) }},
 		{"vxlan-in-vxlan", func(b []byte) []byte { return ethernet(p.outerUDP(4789, join(vxlan, vx(4789, vxlan)(b)))) }},
 		{"vxlan-gpe", ip(func(b []byte) []byte { return p.outerUDP(4790, join([]byte{0x0c, 0, 0, 1, 0, 0, 7, 0}, b)) })},
 		{"vxlan-over-6", func(b []byte) []byte {
@@ -205,19 +207,19 @@ func wrappings(p *play) []wrapping {
 		{"ipcomp", ip(func(b []byte) []byte { return p.outerIP(108, join([]byte{4, 0, 0, 2}, b)) })},
 		{"mpls-udp", ip(func(b []byte) []byte { return p.outerUDP(6635, join([]byte{0, 1, 1, 64}, b)) })},
 		{"vxlan-in-gre", ip(func(b []byte) []byte { return p.gre(0, 0x0800, nil, p.outerUDP(4789, join(vxlan, ethernet(b)))) })},
-		{"gtp-u-in-vlan", func(b []byte) []byte { return tagged(0x8100)(p.gtpU(0x30, nil, b)) }},
+		{"gtp-u-in-vlan", func(b []byte) []byte { return withVLANTags(0x8100)(p.gtpU(0x30, nil, b)) }},
 	}...)
 }
 
-// wrappings6 carry IPv6.
-func wrappings6(p *play) []wrapping {
+// ipv6Encapsulations carry IPv6.
+func ipv6Encapsulations(p *sessionBuilder) []encapsulation {
 	ip := func(f func(ip []byte) []byte) func([]byte) []byte {
 		return func(b []byte) []byte { return ethernet(f(b)) }
 	}
 	teredo := func(head ...byte) func([]byte) []byte {
 		return ip(func(b []byte) []byte { return p.outerUDP(3544, join(head, b)) })
 	}
-	return []wrapping{
+	return []encapsulation{
 		{"6in4", ip(func(b []byte) []byte { return p.outerIP(41, b) })},
 		{"6in6", ip(func(b []byte) []byte {
 			return packettest.IP6(netip.MustParseAddr("fd00:9::1"), netip.MustParseAddr("fd00:9::2"), 41, b)
