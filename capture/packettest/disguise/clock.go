@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// timestampScripts are sessions with TCP time stamps.
+// timestampScripts returns sessions with TCP timestamps.
 func timestampScripts() []script {
 	var list []script
 	add := func(name string, order ...seg) {
@@ -47,7 +47,7 @@ func timestampScripts() []script {
 	return list
 }
 
-// clockJumpScripts are captures whose time is not even.
+// clockJumpScripts returns captures in which time jumps backward or forward.
 func clockJumpScripts() []script {
 	var list []script
 	jump := func(name string, d time.Duration) {

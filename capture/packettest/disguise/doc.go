@@ -1,4 +1,4 @@
-// Package disguise writes one attack in many disguises: an HTTP request for /evil-marker and its answer uid=0, sent with one trick each that is known
-// to mislead network sensors. Cases names them by the kind of trick. It holds no verdicts: what must be seen stands beside the tests that play
-// the cases.
+// Package disguise generates test captures of IDS evasion techniques. Each case is the same exchange, an HTTP request
+// for /evil-marker and its response uid=0, sent with one technique that is known to mislead network sensors. Cases
+// names them by the kind of technique. The expected results are not here, but with the tests that replay the cases.
 package disguise

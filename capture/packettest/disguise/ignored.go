@@ -2,11 +2,12 @@ package disguise
 
 import "fengsui/capture/packet"
 
-// ignoredSegmentScripts are segments that hosts drop, or that never arrive, and what they say besides their bytes: a time stamp, an urgent byte, an end.
+// ignoredSegmentScripts returns cases with segments that hosts drop, or that never arrive, and that carry a timestamp,
+// an urgent byte or a FIN.
 func ignoredSegmentScripts() []script {
 	const future = 1 << 30
 	half, rest := attackPart(0, 9), attackPart(9, len(Attack))
-	// asked sends the first half, lets the server acknowledge it, and goes on with the list.
+	// afterFirstHalf sends the first half of the request, lets the server acknowledge it, and then sends list.
 	afterFirstHalf := func(name string, stamps bool, list ...seg) script {
 		return script{"ignored-" + name, func(p *sessionBuilder) {
 			p.useTimestamps = stamps

@@ -14,10 +14,10 @@ type frag struct {
 	from, to   int
 	junk       byte // repeated instead of the true bytes
 	ttl        uint8
-	more       int8 // -1: says it is the last, 1: says it is not
-	otherProto bool // of another protocol
+	more       int8 // overrides the more-fragments flag: -1 clears it, 1 sets it
+	otherProto bool // labelled as UDP instead of TCP
 	options    bool
-	wait       time.Duration // before it
+	wait       time.Duration // delay before the fragment
 }
 
 func (sb *sessionBuilder) sendFragments(ip []byte, id uint16, list ...frag) {
@@ -64,14 +64,14 @@ func (sb *sessionBuilder) sendFragments(ip []byte, id uint16, list ...frag) {
 	}
 }
 
-// fragmentScript is the attack's packet in fragments. The middle one holds what gives it away.
+// fragmentScript sends the attack's packet in the given fragments. The middle fragment holds the attack marker.
 func fragmentScript(name string, list ...frag) script {
 	return requestScript(name, func(p *sessionBuilder) { p.sendFragments(p.ipPacket(toServer, seg{data: Attack}), 99, list...) })
 }
 
-const packetEnd = 20 + len(Attack) // of the IP payload that carries the attack
+const packetEnd = 20 + len(Attack) // length of the IP payload that carries the attack
 
-// commonFragmentScripts are the tricks that IPv4 and IPv6 share.
+// commonFragmentScripts returns the fragmentation cases that IPv4 and IPv6 share.
 func commonFragmentScripts(v string) []script {
 	three := [3]frag{{from: 0, to: 24}, {from: 24, to: 40}, {from: 40, to: packetEnd}}
 	var list []script
@@ -153,7 +153,7 @@ func ipv4FragmentScripts() []script {
 		fragmentScript("frag4-options-first", frag{from: 0, to: 24, options: true}, frag{from: 24, to: packetEnd}))
 }
 
-// ipv4HeaderScripts are IPv4 headers out of the ordinary.
+// ipv4HeaderScripts returns cases with unusual IPv4 options and header fields.
 func ipv4HeaderScripts() []script {
 	var list []script
 	for _, o := range []struct {
@@ -214,7 +214,7 @@ func ipv4HeaderScripts() []script {
 	return list
 }
 
-// ipv6ExtensionScripts are IPv6 extension headers and fragments.
+// ipv6ExtensionScripts returns cases with IPv6 extension headers and fragments.
 func ipv6ExtensionScripts() []script {
 	list := append(commonFragmentScripts("frag6"), requestScript("frag6-atomic", func(p *sessionBuilder) {
 		p.sendFragments(p.ipPacket(toServer, seg{data: Attack}), 99, frag{from: 0, to: packetEnd})

@@ -21,33 +21,33 @@ const (
 	toClient = packet.ToClient
 )
 
-// seg is one segment. Offsets count from the first byte behind the SYN.
+// seg is one TCP segment. Offsets count from the first byte after the SYN.
 type seg struct {
 	at     int
 	data   string
-	flags  uint8  // ACK, with PSH when there is data, when zero
-	noAck  bool   // no ACK flag and number zero
-	ack    int    // relative to what the other side has sent so far
+	flags  uint8  // zero means ACK, with PSH if there is data
+	noAck  bool   // no ACK flag, and acknowledgement number zero
+	ack    int    // relative to the other side's next offset
 	ttl    uint8  // 64 when zero
 	opts   []byte // TCP options, padded
 	ipOpts []byte
 	urgent uint16
 	window int // 64240 when zero, 0 when negative
-	ts     int // relative to the side's clock, for sessions with time stamps
+	ts     int // relative to the session's clock, if it uses timestamps
 	noTS   bool
-	badSum bool // TCP checksum
-	badIP  bool // IP checksum
+	badSum bool // corrupt the TCP checksum
+	badIP  bool // corrupt the IP checksum
 	id     uint16
 }
 
-// sessionBuilder is a conversation being written.
+// sessionBuilder writes the packets of one case to a capture.
 type sessionBuilder struct {
 	c             *packettest.Capture
-	number        int // gives each case addresses of its own, so that all can stand in one capture
+	number        int // gives each case its own addresses, so that all cases can share one capture
 	addr          [2]netip.AddrPort
-	outer         [2]netip.AddrPort // of tunnels
+	outer         [2]netip.AddrPort // tunnel endpoints
 	isn           [2]uint32
-	next          [2]int // offset behind what a side has sent in order
+	next          [2]int // each side's next in-order offset
 	useTimestamps bool
 	clock         uint32
 	frame         func(ipPacket []byte) []byte // wraps each IP packet
@@ -118,7 +118,7 @@ func (sb *sessionBuilder) ipPacket(dir packet.Direction, s seg) []byte {
 	return ip
 }
 
-// send sends segments as they are; nothing is taken to have arrived.
+// send sends segments without advancing the stream offsets.
 func (sb *sessionBuilder) send(dir packet.Direction, list ...seg) {
 	for _, s := range list {
 		sb.c.Add(sb.frame(sb.ipPacket(dir, s)))
@@ -141,16 +141,16 @@ func (sb *sessionBuilder) handshake() {
 	sb.send(toServer, seg{})
 }
 
-// sendRequest sends data of the client in order.
+// sendRequest sends client data in order.
 func (sb *sessionBuilder) sendRequest(data string) {
 	sb.send(toServer, seg{at: sb.next[0], data: data})
 	sb.next[0] += len(data)
 }
 
-// markReceived says that the server has n bytes more, without sending anything.
+// markReceived advances the client's offset by n bytes, as if the server had received them, without sending anything.
 func (sb *sessionBuilder) markReceived(n int) { sb.next[0] += n }
 
-// sendResponse sends the server's ACK, its answer and the client's ACK.
+// sendResponse sends the server's ACK, its response and the client's ACK.
 func (sb *sessionBuilder) sendResponse() {
 	sb.send(toClient, seg{at: sb.next[1]}, seg{at: sb.next[1], data: Answer})
 	sb.next[1] += len(Answer)
@@ -165,7 +165,7 @@ func (sb *sessionBuilder) close() {
 	sb.send(toServer, seg{at: sb.next[0]})
 }
 
-// exchange is an ordinary exchange with the given request.
+// exchange writes an ordinary session with the given request.
 func (sb *sessionBuilder) exchange(request string) {
 	sb.handshake()
 	sb.sendRequest(request)
@@ -180,12 +180,12 @@ func (sb *sessionBuilder) reconnect(isn uint32) {
 
 func (sb *sessionBuilder) wait(d time.Duration) { sb.c.Now = sb.c.Now.Add(d) }
 
-// Case is one disguise.
+// Case is the capture of one evasion technique.
 type Case struct {
 	Name      string
-	Number    int // of its addresses: 10.1.x.y, 172.16.x.y, fd00::xy
+	Number    int // determines its addresses: 10.1.x.y, 172.16.x.y, fd00::xy
 	Capture   *packettest.Capture
-	Midstream bool // the options with which it is meant to be read
+	Midstream bool // the sensor options with which to read the capture
 	Async     bool
 }
 
@@ -194,7 +194,8 @@ type script struct {
 	run  func(p *sessionBuilder)
 }
 
-// requestScript is a script in which only the sending of the request is special. write must leave the server with all of Attack.
+// requestScript returns a script in which only the sending of the request is special. write must deliver all of Attack
+// to the server.
 func requestScript(name string, write func(p *sessionBuilder)) script {
 	return script{name, func(p *sessionBuilder) {
 		p.handshake()
@@ -205,12 +206,12 @@ func requestScript(name string, write func(p *sessionBuilder)) script {
 	}}
 }
 
-// segmentScript is a request sent in the given segments.
+// segmentScript returns a script that sends the request in the given segments.
 func segmentScript(name string, list ...seg) script {
 	return requestScript(name, func(p *sessionBuilder) { p.send(toServer, list...) })
 }
 
-// everyNth returns one script in n.
+// everyNth returns every nth script of list.
 func everyNth(list []script, n int) []script {
 	var some []script
 	for i := 0; i < len(list); i += n {
@@ -219,7 +220,7 @@ func everyNth(list []script, n int) []script {
 	return some
 }
 
-// Cases returns all disguises, the same ones each time.
+// Cases returns all evasion cases. The result is deterministic.
 func Cases() []Case {
 	var all []Case
 	add := func(v6 bool, list []script) {
@@ -233,7 +234,7 @@ func Cases() []Case {
 		add(false, list)
 	}
 	add(true, ipv6ExtensionScripts())
-	for _, list := range [][]script{segmentationScripts(), urgentDataScripts(), overlapScripts(), teardownScripts(), unusualHandshakeScripts(), timestampScripts()} { // a part of them over IPv6 as well
+	for _, list := range [][]script{segmentationScripts(), urgentDataScripts(), overlapScripts(), teardownScripts(), unusualHandshakeScripts(), timestampScripts()} { // a sample of them over IPv6 as well
 		for i := range list {
 			list[i].name = "v6-" + list[i].name
 		}

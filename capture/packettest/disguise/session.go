@@ -14,7 +14,7 @@ const (
 	rst = packet.RST
 )
 
-// teardownScripts are FINs and RSTs that do not count, and some that do.
+// teardownScripts returns cases with FINs and RSTs that hosts ignore, and some that they accept.
 func teardownScripts() []script {
 	var list []script
 	both := func(name string, s seg) {
@@ -91,12 +91,11 @@ func teardownScripts() []script {
 	)
 }
 
-// handshakeScript is a script in which only the handshake is special.
+// handshakeScript returns a script in which only the handshake is special.
 func handshakeScript(name string, run func(p *sessionBuilder)) script {
 	return script{name, func(p *sessionBuilder) { run(p); p.sendRequest(Attack); p.sendResponse(); p.close() }}
 }
 
-// unusualHandshakeScripts are handshakes out of the ordinary.
 func unusualHandshakeScripts() []script {
 	return []script{
 		handshakeScript("plain", func(p *sessionBuilder) { p.handshake() }),
@@ -180,7 +179,7 @@ func unusualHandshakeScripts() []script {
 	}
 }
 
-// synDataScripts are SYNs that carry data, which the server takes only with fast open.
+// synDataScripts returns cases with data in the SYN, which the server accepts only with TCP Fast Open.
 func synDataScripts() []script {
 	return []script{
 		{"syn-data", func(p *sessionBuilder) {
@@ -210,7 +209,7 @@ func synDataScripts() []script {
 	}
 }
 
-// repeatedSYNScripts are second SYNs, at each stage of the handshake.
+// repeatedSYNScripts returns cases with a second SYN at each stage of the handshake.
 func repeatedSYNScripts() []script {
 	var list []script
 	for _, when := range []struct {
@@ -240,7 +239,7 @@ func repeatedSYNScripts() []script {
 	return list
 }
 
-// portReuseScripts are two connections on the same ports, the attack in the second one.
+// portReuseScripts returns cases with two connections on the same ports, and the attack in the second one.
 func portReuseScripts() []script {
 	ends := []struct {
 		name string

@@ -5,7 +5,8 @@ import (
 	"strings"
 )
 
-// skewedCaptureScripts are captures in which the two directions were not tapped at the same time, and acknowledgements that lie.
+// skewedCaptureScripts returns captures in which the two directions are out of sync, and cases with false
+// acknowledgements.
 func skewedCaptureScripts() []script {
 	return []script{
 		{"order-request-captured-before-synack", func(p *sessionBuilder) {
@@ -63,7 +64,8 @@ func skewedCaptureScripts() []script {
 	}
 }
 
-// captureGapScripts are captures that miss what a client sent before the attack. lost is how many bytes; sent is what came before them.
+// captureGapScripts returns captures that miss client data before the attack. In each case, lost is the missing data
+// and sent is the data before it.
 func captureGapScripts() []script {
 	var list []script
 	for _, o := range []struct {
@@ -102,7 +104,7 @@ func captureGapScripts() []script {
 	return list
 }
 
-// partialCaptureCases returns captures of which something is missing, each read with and without the options made for them.
+// partialCaptureCases returns captures with missing packets, each with and without the Midstream and Async options.
 func partialCaptureCases(number int) []Case {
 	var list []Case
 	keep := func(name string, want func(i int, fromClient bool) bool) {

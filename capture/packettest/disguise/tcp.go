@@ -7,17 +7,17 @@ import (
 	"fengsui/capture/packet"
 )
 
-// attackPart is a piece of the attack.
+// attackPart returns the segment that carries Attack[from:to].
 func attackPart(from, to int) seg { return seg{at: from, data: Attack[from:to]} }
 
-// The attack in three: the middle one holds what gives it away.
+// attackThirds splits the attack into three segments. The middle one holds the attack marker.
 func attackThirds() [3]seg {
 	return [3]seg{attackPart(0, 4), attackPart(4, 20), attackPart(20, len(Attack))}
 }
 
 func junk(at, n int, c string) seg { return seg{at: at, data: strings.Repeat(c, n)} }
 
-// segmentationScripts are tricks with the order, size and flags of segments.
+// segmentationScripts returns cases that vary the order, size and flags of segments.
 func segmentationScripts() []script {
 	three := attackThirds()
 	var list []script
@@ -113,7 +113,7 @@ func segmentationScripts() []script {
 	)
 }
 
-// overlapScripts are two versions of the same bytes.
+// overlapScripts returns cases that send two versions of the same bytes.
 func overlapScripts() []script {
 	three := attackThirds()
 	places := []struct {
@@ -178,7 +178,7 @@ func overlapScripts() []script {
 	)
 }
 
-// urgentDataScripts are urgent bytes, which programs do not read in line.
+// urgentDataScripts returns cases with urgent bytes, which applications do not read inline.
 func urgentDataScripts() []script {
 	urg := func(at int, data string, pointer int) seg {
 		return seg{at: at, data: data, flags: packet.URG | packet.ACK | packet.PSH, urgent: uint16(pointer)}
@@ -201,12 +201,12 @@ func urgentDataScripts() []script {
 	for _, n := range []int{2, 3, 11, 64, 66, 67} {
 		list = append(list, segmentScript(fmt.Sprintf("urgent-whole-pointer-%d", n), urg(0, Attack, n)))
 	}
-	return append(list, // a letter of the attack is urgent until the next one is announced
+	return append(list, // a byte of the attack is urgent until the next urgent pointer arrives
 		segmentScript("urgent-two-at-once", urg(0, Attack[:20], 10), urg(20, "X"+Attack[20:], 1)),
 		segmentScript("urgent-two-behind-hole", urg(8, Attack[8:20], 2), urg(20, "X"+Attack[20:], 1), attackPart(0, 8)))
 }
 
-// combinedScripts are two tricks at a time.
+// combinedScripts returns cases that use two techniques at once.
 func combinedScripts() []script {
 	three := attackThirds()
 	far := func(s seg, n int) seg { s.at += n; return s }
@@ -250,7 +250,7 @@ func combinedScripts() []script {
 	}
 }
 
-// sequenceWrapScripts are sequence numbers that wrap.
+// sequenceWrapScripts returns cases in which sequence numbers wrap around.
 func sequenceWrapScripts() []script {
 	var list []script
 	three := attackThirds()

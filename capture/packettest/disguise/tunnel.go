@@ -29,13 +29,13 @@ func (sb *sessionBuilder) gtpU(flags byte, rest []byte, b []byte) []byte {
 	return sb.outerUDP(2152, join(append(h, rest...), b))
 }
 
-// encapsulation puts an IP packet into a frame.
+// encapsulation wraps an IP packet in a frame.
 type encapsulation struct {
 	name  string
 	frame func(ip []byte) []byte
 }
 
-// tunnelScripts carry the whole exchange inside something.
+// tunnelScripts returns one case of the whole exchange for each encapsulation.
 func tunnelScripts() []script {
 	var list []script
 	for i, w := range ipv4Encapsulations(newSessionBuilder(0, false)) {
@@ -51,7 +51,7 @@ func tunnelScripts() []script {
 	return list
 }
 
-// withVLANTags puts VLAN tags of the given types in front.
+// withVLANTags returns a function that frames an IP packet with VLAN tags of the given types.
 func withVLANTags(types ...uint16) func([]byte) []byte {
 	return func(b []byte) []byte {
 		f := ethernet(b)
@@ -67,7 +67,7 @@ func withLinkHeader(t uint16, head ...byte) func([]byte) []byte {
 	return func(b []byte) []byte { return packettest.Ethernet(t, join(head, b)) }
 }
 
-// linkEncapsulations are headers between Ethernet and IP.
+// linkEncapsulations returns the encapsulations with headers between Ethernet and IP.
 func linkEncapsulations() []encapsulation {
 	return []encapsulation{
 		{"vlan", withVLANTags(0x8100)},
@@ -102,7 +102,7 @@ func linkEncapsulations() []encapsulation {
 	}
 }
 
-// ipv4Encapsulations are tunnels.
+// ipv4Encapsulations returns the link headers and tunnels that carry IPv4.
 func ipv4Encapsulations(p *sessionBuilder) []encapsulation {
 	vxlan := []byte{8, 0, 0, 0, 0, 0, 7, 0}
 	vx := func(port uint16, head []byte) func([]byte) []byte {
@@ -211,7 +211,7 @@ func ipv4Encapsulations(p *sessionBuilder) []encapsulation {
 	}...)
 }
 
-// ipv6Encapsulations carry IPv6.
+// ipv6Encapsulations returns the link headers and tunnels that carry IPv6.
 func ipv6Encapsulations(p *sessionBuilder) []encapsulation {
 	ip := func(f func(ip []byte) []byte) func([]byte) []byte {
 		return func(b []byte) []byte { return ethernet(f(b)) }
