@@ -18,8 +18,8 @@ import (
 )
 
 const (
-	sessionsASecond = 50
-	pcapHeaderBytes = 24
+	sessionsPerSecond = 50
+	pcapHeaderBytes   = 24
 )
 
 func main() {
@@ -54,13 +54,13 @@ func write(out io.Writer, seed uint64, size int) error {
 	if _, err := out.Write(packettest.NewCapture().Pcap(binary.LittleEndian, false)); err != nil {
 		return err
 	}
-	o := newOffice(seed)
+	o := newGenerator(seed)
 	var open [][]source.Frame // what is left of each session
-	for second, made := packettest.Start(), 0; made < size || len(open) > 0; second = second.Add(time.Second) {
-		for i := 0; i < sessionsASecond && made < size; i++ {
+	for second, generatedBytes := packettest.Start(), 0; generatedBytes < size || len(open) > 0; second = second.Add(time.Second) {
+		for i := 0; i < sessionsPerSecond && generatedBytes < size; i++ {
 			frames := o.session(second.Add(time.Duration(o.r.Int64N(int64(time.Second)))))
 			for _, f := range frames {
-				made += len(f.Data)
+				generatedBytes += len(f.Data)
 			}
 			open = append(open, frames)
 		}
