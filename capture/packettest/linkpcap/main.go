@@ -36,7 +36,7 @@ func main() {
 	}
 }
 
-// writeFile leaves no half capture under the name: make would take it for a whole one.
+// writeFile writes to a temporary file and renames it, because make would treat a partial capture as complete.
 func writeFile(name string, seed uint64, size int) error {
 	f, err := os.Create(name + ".part")
 	if err != nil {
@@ -49,13 +49,13 @@ func writeFile(name string, seed uint64, size int) error {
 	return os.Rename(f.Name(), name)
 }
 
-// write begins sessions until their frames have the size, and writes the frames in the order of their times.
+// write generates sessions until their frames total size bytes, and writes the frames in time order.
 func write(out io.Writer, seed uint64, size int) error {
 	if _, err := out.Write(packettest.NewCapture().Pcap(binary.LittleEndian, false)); err != nil {
 		return err
 	}
 	o := newGenerator(seed)
-	var open [][]source.Frame // what is left of each session
+	var open [][]source.Frame // the unwritten frames of each session
 	for second, generatedBytes := packettest.Start(), 0; generatedBytes < size || len(open) > 0; second = second.Add(time.Second) {
 		for i := 0; i < sessionsPerSecond && generatedBytes < size; i++ {
 			frames := o.session(second.Add(time.Duration(o.r.Int64N(int64(time.Second)))))

@@ -23,7 +23,7 @@ const (
 	browser     = "Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/126.0.0.0 Safari/537.36"
 )
 
-// generator makes sessions.
+// generator generates the sessions of a simulated office network.
 type generator struct {
 	r        *rand.Rand
 	noise    *rand.ChaCha8
@@ -80,14 +80,14 @@ func (g *generator) resolve(c *packettest.Capture, client netip.Addr, name strin
 	c.UDP(resolver, from, slices.Concat(id, []byte{0x81, 0x80, 0, 1, 0, 1, 0, 0, 0, 0}, question, []byte{0xc0, 12, 0, 1, 0, 1, 0, 0, 1, 44, 0, 4}, address.AsSlice()))
 }
 
-// send has every second segment acknowledged.
+// send sends data with an acknowledgement after every second segment.
 func send(v *packettest.Conversation, dir packet.Direction, data []byte) {
 	for part := range slices.Chunk(data, 2*v.MSS) {
 		v.Send(dir, part)
 	}
 }
 
-// lengthPrefixed puts the length of some bytes in front of them, in two bytes.
+// lengthPrefixed concatenates parts and prepends their two-byte length.
 func lengthPrefixed(parts ...[]byte) []byte {
 	body := slices.Concat(parts...)
 	return append(binary.BigEndian.AppendUint16(nil, uint16(len(body))), body...)
@@ -99,7 +99,7 @@ func (g *generator) hello(kind byte, suites []byte, extensions ...[]byte) []byte
 	return append([]byte{22, 3, 3}, lengthPrefixed([]byte{kind, 0}, body)...)
 }
 
-// appDataRecords returns records of application data with so many bytes in them.
+// appDataRecords returns TLS application data records with n bytes of payload in total.
 func (g *generator) appDataRecords(n int) (records []byte) {
 	for ; n > 0; n -= recordBytes {
 		size := min(n, recordBytes)
@@ -108,7 +108,8 @@ func (g *generator) appDataRecords(n int) (records []byte) {
 	return records
 }
 
-// tlsSession sends a few requests, seconds apart. The sizes of responses are log-normal: 6 KB in the median, and at most 20 MB.
+// tlsSession sends a few requests, seconds apart. Response sizes are log-normal, with a median of 6 KB and a maximum of
+// 20 MB.
 func (g *generator) tlsSession(c *packettest.Capture, v *packettest.Conversation, name string) {
 	extension := func(kind byte, body ...[]byte) []byte { return append([]byte{0, kind}, lengthPrefixed(body...)...) }
 	x25519, changeCipher := []byte{0, 29}, []byte{20, 3, 3, 0, 1, 1}
