@@ -14,14 +14,14 @@ const Tag = "weak-password"
 
 const lengthMin = 8
 
-// stems are what people, and makers of devices, put digits behind.
-var stems = []string{
+// commonStems are what people, and makers of devices, put digits behind.
+var commonStems = []string{
 	"admin", "administrator", "changeme", "cisco", "default", "guest", "huawei", "iloveyou", "letmein", "oracle", "p@ssw0rd", "p@ssword", "passw0rd", "passwd",
 	"password", "root", "system", "test", "user", "welcome", "woaini",
 }
 
-// walks go along the alphabet or the keyboard.
-const walks = "abcdefghijklmnopqrstuvwxyz qwertyuiop asdfghjkl zxcvbnm qaz2wsx3edc4rfv qaz@wsx#edc q2w3e4r5t6y qazwsxedc qweasdzxc"
+// keyboardWalks go along the alphabet or the keyboard.
+const keyboardWalks = "abcdefghijklmnopqrstuvwxyz qwertyuiop asdfghjkl zxcvbnm qaz2wsx3edc4rfv qaz@wsx#edc q2w3e4r5t6y qazwsxedc qweasdzxc"
 
 // Mark adds the tag if the password is weak. A guest's is none.
 func Mark(e *event.Event, user, password []byte) {
@@ -35,6 +35,6 @@ func Weak(user, password string) bool {
 	user, password = strings.ToLower(user), strings.ToLower(password)
 	stem := strings.Trim(password, "0123456789!@#$%*._-")
 	user, _, _ = strings.Cut(user, "@")
-	return len(password) < lengthMin || password == user || stem == user || slices.Contains(stems, stem) || strings.Contains(walks, stem) ||
+	return len(password) < lengthMin || password == user || stem == user || slices.Contains(commonStems, stem) || strings.Contains(keyboardWalks, stem) ||
 		strings.Trim(stem, stem[:1]) == ""
 }
