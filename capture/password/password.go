@@ -1,5 +1,5 @@
-// Package password marks the event of a login whose password crossed the wire in clear and is easy to guess. The password itself never enters an event, so only
-// the parser that saw it can tell.
+// Package password tags the event of a login whose password was sent in cleartext and is easy to guess. The password
+// itself never enters an event, so the parser that saw it must do the check.
 package password
 
 import (
@@ -9,28 +9,28 @@ import (
 	"fengsui/capture/event"
 )
 
-// Tag stands among the tags of such an event.
+// Tag is the event tag of a login with a weak password.
 const Tag = "weak-password"
 
 const lengthMin = 8
 
-// commonStems are what people, and makers of devices, put digits behind.
+// commonStems are words to which people and device vendors commonly append digits.
 var commonStems = []string{
 	"admin", "administrator", "changeme", "cisco", "default", "guest", "huawei", "iloveyou", "letmein", "oracle", "p@ssw0rd", "p@ssword", "passw0rd", "passwd",
 	"password", "root", "system", "test", "user", "welcome", "woaini",
 }
 
-// keyboardWalks go along the alphabet or the keyboard.
+// keyboardWalks holds runs of adjacent characters in the alphabet or on the keyboard.
 const keyboardWalks = "abcdefghijklmnopqrstuvwxyz qwertyuiop asdfghjkl zxcvbnm qaz2wsx3edc4rfv qaz@wsx#edc q2w3e4r5t6y qazwsxedc qweasdzxc"
 
-// Mark adds the tag if the password is weak. A guest's is none.
+// Mark adds Tag to e if the password is weak. The guest logins anonymous and ftp are exempt.
 func Mark(e *event.Event, user, password []byte) {
 	if name := strings.ToLower(string(user)); name != "anonymous" && name != "ftp" && Weak(name, string(password)) {
 		e.Strs(event.Tags, []string{Tag})
 	}
 }
 
-// Weak tells whether a password is easy to guess.
+// Weak reports whether a password is easy to guess.
 func Weak(user, password string) bool {
 	user, password = strings.ToLower(user), strings.ToLower(password)
 	stem := strings.Trim(password, "0123456789!@#$%*._-")
