@@ -9,63 +9,63 @@ import (
 )
 
 const (
-	expectMax = 1024             // announced flows that are waited for; the oldest is forgotten beyond it
-	expectFor = 30 * time.Second // of packet time
+	maxExpectedFlows = 1024             // announced flows that are waited for; the oldest is forgotten beyond it
+	expectedFlowTTL  = 30 * time.Second // of packet time
 )
 
-// expected is a flow that a parser has announced.
-type expected struct {
+// expectedFlow is a flow that a parser has announced.
+type expectedFlow struct {
 	proto.Expectation
 	until time.Time
 }
 
-// expect takes the announcements of a parser call.
-func (w *Pipeline) expect() {
-	for _, e := range w.ctx.Expected {
-		if len(w.expected) >= expectMax {
-			w.expected = append(w.expected[:0], w.expected[1:]...)
+// addExpectedFlows takes the announcements of a parser call.
+func (pi *Pipeline) addExpectedFlows() {
+	for _, e := range pi.ctx.Expected {
+		if len(pi.expected) >= maxExpectedFlows {
+			pi.expected = append(pi.expected[:0], pi.expected[1:]...)
 		}
-		w.expected = append(w.expected, expected{e, w.ctx.Now.Add(expectFor)})
+		pi.expected = append(pi.expected, expectedFlow{e, pi.ctx.Now.Add(expectedFlowTTL)})
 	}
-	w.ctx.Expected = nil
+	pi.ctx.Expected = nil
 }
 
-// welcome gives a new TCP flow the protocol that another flow has announced for it.
-func (w *Pipeline) welcome(p *packet.Packet, f *flow.Flow, l *layer) {
-	kept := w.expected[:0]
+// matchExpectedFlow gives a new TCP flow the protocol that another flow has announced for it.
+func (pi *Pipeline) matchExpectedFlow(p *packet.Packet, f *flow.Flow, l *flowState) {
+	kept := pi.expected[:0]
 	found := false
-	for _, e := range w.expected {
+	for _, e := range pi.expected {
 		switch {
 		case p.Time.After(e.until):
 			continue
 		case !found && f.Kind == packet.KindTCP && e.Server == f.Server && (!e.Client.IsValid() || e.Client == f.Client.Addr()):
 			found = true
-			w.assign(f, l, e.App, e.Data)
+			pi.assignProtocol(f, l, e.App, e.Data)
 			continue
 		}
 		kept = append(kept, e)
 	}
-	clear(w.expected[len(kept):])
-	w.expected = kept
+	clear(pi.expected[len(kept):])
+	pi.expected = kept
 }
 
-// assign makes a flow one of a named protocol without recognition.
-func (w *Pipeline) assign(f *flow.Flow, l *layer, app flow.App, data any) {
-	for i := range w.protocols {
-		q := &w.protocols[i]
+// assignProtocol makes a flow one of a named protocol without recognition.
+func (pi *Pipeline) assignProtocol(f *flow.Flow, l *flowState, app flow.App, data any) {
+	for i := range pi.protocols {
+		q := &pi.protocols[i]
 		if q.App != app {
 			continue
 		}
 		f.App, f.AppDir, f.AppDone = app, [2]flow.App{app, app}, [2]bool{true, true}
 		liftDepth(f, q)
-		w.wantFrames(f, l)
+		pi.attachFramer(f, l)
 		switch {
 		case q.NewExpected != nil:
 			l.parser = q.NewExpected(data)
 		case q.New != nil:
 			l.parser = q.New(f.TCP == nil)
 		default:
-			w.stopApp(f, l)
+			pi.stopApp(f, l)
 		}
 		return
 	}

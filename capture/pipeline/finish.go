@@ -8,18 +8,18 @@ import (
 )
 
 // endFlow is the table's call for a flow that ends: the rest of its streams is parsed and inspected, then it is recorded.
-func (w *Pipeline) endFlow(f *flow.Flow) {
-	l := f.Layer.(*layer)
-	saved := w.ctx // a flow may end while a packet of another one is being handled
-	w.ctx = proto.NewContext(f, f.Last, &l.live)
-	w.ctx.Files = w.cfg.Files
+func (pi *Pipeline) endFlow(f *flow.Flow) {
+	l := f.Layer.(*flowState)
+	saved := pi.ctx // a flow may end while a packet of another one is being handled
+	pi.ctx = proto.NewContext(f, f.Last, &l.live)
+	pi.ctx.Files = pi.cfg.Files
 	if f.TCP != nil {
-		w.countSession(f)
-		w.makePseudo(f, flow.ToServer)
-		w.makePseudo(f, flow.ToClient)
+		pi.countSession(f)
+		pi.makePseudo(f, flow.ToServer)
+		pi.makePseudo(f, flow.ToClient)
 		f.TCP.Flush()
-		w.feed(&w.pseudo[0], f, l, flow.ToServer)
-		w.feed(&w.pseudo[1], f, l, flow.ToClient)
+		pi.feedParser(&pi.pseudo[0], f, l, flow.ToServer)
+		pi.feedParser(&pi.pseudo[1], f, l, flow.ToClient)
 	}
 	if l.parser != nil {
 		for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
@@ -29,47 +29,47 @@ func (w *Pipeline) endFlow(f *flow.Flow) {
 				if f.TCP != nil {
 					rest = f.TCP.Ready(dir)
 				}
-				l.parser.End(&w.ctx, dir, rest)
+				l.parser.End(&pi.ctx, dir, rest)
 			}
 		}
-		w.after(l)
+		pi.afterParserCall(l)
 	}
 	var rest [2]bool
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
-		rest[dir] = l.live.Changed[dir] || l.frames.Waiting(dir) || w.raws[dir] || len(w.insp) > 0 && f.TCP != nil && f.TCP.Pending(dir) > 0
+		rest[dir] = l.live.Changed[dir] || l.frames.Waiting(dir) || pi.streamInspected[dir] || len(pi.inspectors) > 0 && f.TCP != nil && f.TCP.Pending(dir) > 0
 	}
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
 		if rest[dir] {
-			w.makePseudo(f, dir)
+			pi.makePseudo(f, dir)
 			l.flush[dir] = true
-			w.inspect(&w.pseudo[dir], f, l, dir)
+			pi.inspect(&pi.pseudo[dir], f, l, dir)
 		}
 	}
 	for _, tx := range l.live.Overflow() {
-		w.stats.TxLost++
-		w.txEvent(f, tx)
+		pi.stats.TxLost++
+		pi.finishTx(f, tx)
 	}
 	for _, tx := range l.live.List {
-		w.txEvent(f, tx)
+		pi.finishTx(f, tx)
 	}
-	for _, in := range w.insp {
+	for _, in := range pi.inspectors {
 		in.FlowEnd(f)
 	}
-	w.stats.FlowsByApp[f.App&63]++
-	if w.sink != nil {
-		w.ev.Reset(event.KindFlow, f.Last)
-		f.Record(&w.ev)
-		w.sink.Event(&w.ev)
+	pi.stats.FlowsByApp[f.App&63]++
+	if pi.sink != nil {
+		pi.ev.Reset(event.KindFlow, f.Last)
+		f.Record(&pi.ev)
+		pi.sink.Event(&pi.ev)
 	}
 	if f.TCP != nil {
-		w.streams.Release(f.TCP)
+		pi.streams.Release(f.TCP)
 	}
-	w.dropLayer(l)
-	w.ctx = saved
+	pi.releaseFlowState(l)
+	pi.ctx = saved
 }
 
 // makePseudo makes the packet on which the rest of a flow is inspected.
-func (w *Pipeline) makePseudo(f *flow.Flow, dir flow.Direction) {
+func (pi *Pipeline) makePseudo(f *flow.Flow, dir flow.Direction) {
 	src, dst := f.Client, f.Server
 	if dir == flow.ToClient {
 		src, dst = dst, src
@@ -78,41 +78,41 @@ func (w *Pipeline) makePseudo(f *flow.Flow, dir flow.Direction) {
 	if src.Addr().Is6() {
 		version = 6
 	}
-	w.pseudo[dir] = packet.Packet{
+	pi.pseudo[dir] = packet.Packet{
 		Time: f.Last, Pseudo: true, IPVersion: version, Src: src.Addr(), Dst: dst.Addr(), Proto: f.Proto, Kind: f.Kind,
 		SrcPort: src.Port(), DstPort: dst.Port(), VLAN: f.VLAN, VLANs: f.VLANs,
 	}
 }
 
-func (w *Pipeline) emitTx(f *flow.Flow, tx proto.Transaction) {
+func (pi *Pipeline) emitTx(f *flow.Flow, tx proto.Transaction) {
 	s := tx.Base()
-	w.ev.Reset(tx.Protocol(), s.Begun)
-	f.Header(&w.ev)
-	w.ev.Uint(event.TXID, s.TxID)
-	tx.Event(&w.ev)
-	w.ev.Strs(event.TXAnomalies, s.Anomalies)
-	w.sink.Event(&w.ev)
+	pi.ev.Reset(tx.Protocol(), s.Begun)
+	f.Header(&pi.ev)
+	pi.ev.Uint(event.TXID, s.TxID)
+	tx.Event(&pi.ev)
+	pi.ev.Strs(event.TXAnomalies, s.Anomalies)
+	pi.sink.Event(&pi.ev)
 	if c, ok := tx.(proto.FileCarrier); ok {
-		w.emitFiles(f, tx, c)
+		pi.emitFiles(f, tx, c)
 	}
 }
 
 // emitFiles makes an event of each file of a transaction that is over.
-func (w *Pipeline) emitFiles(f *flow.Flow, tx proto.Transaction, c proto.FileCarrier) {
+func (pi *Pipeline) emitFiles(f *flow.Flow, tx proto.Transaction, c proto.FileCarrier) {
 	s := tx.Base()
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
 		for _, file := range c.Files(dir) {
 			if !file.TakeLog() {
 				continue
 			}
-			w.stats.Files++
-			w.ev.Reset(event.KindFile, s.Begun)
-			f.Header(&w.ev)
-			w.ev.Uint(event.TXID, s.TxID)
-			w.ev.Str(event.FileDirection, [2]string{"to_server", "to_client"}[dir])
-			file.Event(&w.ev)
-			w.cfg.Files.Finish(file, &w.ev)
-			w.sink.Event(&w.ev)
+			pi.stats.Files++
+			pi.ev.Reset(event.KindFile, s.Begun)
+			f.Header(&pi.ev)
+			pi.ev.Uint(event.TXID, s.TxID)
+			pi.ev.Str(event.FileDirection, [2]string{"to_server", "to_client"}[dir])
+			file.Event(&pi.ev)
+			pi.cfg.Files.Finish(file, &pi.ev)
+			pi.sink.Event(&pi.ev)
 		}
 	}
 }

@@ -76,76 +76,76 @@ func (c *Config) Faults(s *Stats) []Fault {
 	return list
 }
 
-// sender is what one end of a session has shown of its checksums.
-type sender uint8
+// checksumState is what one end of a session has shown of its checksums.
+type checksumState uint8
 
 const (
-	senderUnknown  sender = iota
-	senderOffloads        // wrong from its first segment on
-	senderSums            // right in a segment that counts
+	checksumUnknown   checksumState = iota
+	checksumOffloaded               // wrong from its first segment on
+	checksumValid                   // right in a segment that counts
 )
 
-// checksumFits tells whether a segment is used. A host cannot open a session with wrong checksums, so if they are wrong from the start the fault is the
+// acceptChecksum tells whether a segment is used. A host cannot open a session with wrong checksums, so if they are wrong from the start the fault is the
 // capture's. Once a sender has shown right ones, a wrong one is damage or a decoy.
-func (w *Pipeline) checksumFits(p *packet.Packet, l *layer) bool {
+func (pi *Pipeline) acceptChecksum(p *packet.Packet, l *flowState) bool {
 	from := &l.senders[0] // by address and port, since a flow may be turned round
 	if p.SrcPort < p.DstPort || p.SrcPort == p.DstPort && p.Src.Less(p.Dst) {
 		from = &l.senders[1]
 	}
-	if w.cfg.IgnoreChecksums || p.TransportChecksum() != packet.ChecksumBad {
+	if pi.cfg.IgnoreChecksums || p.TransportChecksum() != packet.ChecksumBad {
 		// A host that offloads still sums some bare acknowledgements itself, and one of 65536 unfinished checksums is right by chance.
-		if *from == senderUnknown || *from == senderOffloads && (p.TCP.Flags&packet.SYN != 0 || len(p.Payload) > 0 && !p.Offloaded()) {
-			*from = senderSums
+		if *from == checksumUnknown || *from == checksumOffloaded && (p.TCP.Flags&packet.SYN != 0 || len(p.Payload) > 0 && !p.Offloaded()) {
+			*from = checksumValid
 		}
-		p.Dubious = p.Dubious || p.ZeroLength() && !w.cfg.IgnoreChecksums
+		p.Dubious = p.Dubious || p.ZeroLength() && !pi.cfg.IgnoreChecksums
 		return true
 	}
 	switch {
-	case w.cfg.Repairs.Offload && *from != senderSums:
-		*from = senderOffloads
-	case w.cfg.Repairs.Offload && len(p.Payload) > 0 && p.Offloaded(), p.ZeroLength():
+	case pi.cfg.Repairs.Offload && *from != checksumValid:
+		*from = checksumOffloaded
+	case pi.cfg.Repairs.Offload && len(p.Payload) > 0 && p.Offloaded(), p.ZeroLength():
 		p.Dubious = true // only large segments are offloaded, or it is a decoy: its bytes count unless others come for their place
 	default:
-		w.stats.BadChecksum++
+		pi.stats.BadChecksum++
 		return false
 	}
-	w.stats.Mirror.Offloaded++
+	pi.stats.Mirror.Offloaded++
 	return true
 }
 
-// zeroLength counts a packet with length 0, and has it decoded if that is wanted.
-func (w *Pipeline) zeroLength(p *packet.Packet) {
-	w.stats.Mirror.ZeroLength++
-	if w.cfg.Repairs.ZeroLength {
+// handleZeroLength counts a packet with length 0, and has it decoded if that is wanted.
+func (pi *Pipeline) handleZeroLength(p *packet.Packet) {
+	pi.stats.Mirror.ZeroLength++
+	if pi.cfg.Repairs.ZeroLength {
 		p.UseFrameLength()
 	}
 }
 
-// orient looks at a segment of a session that is not established yet, and returns its direction. A session that is picked up in mid-stream is turned
+// inferDirection looks at a segment of a session that is not established yet, and returns its direction. A session that is picked up in mid-stream is turned
 // round if the ports say that its first packet came from the server.
-func (w *Pipeline) orient(p *packet.Packet, f *flow.Flow, dir flow.Direction) flow.Direction {
+func (pi *Pipeline) inferDirection(p *packet.Packet, f *flow.Flow, dir flow.Direction) flow.Direction {
 	if p.TCP.Flags&(packet.SYN|packet.ACK) == packet.SYN && dir == flow.ToServer && f.Count[dir].Packets == 1 &&
 		f.TCPFlags[flow.ToClient]&packet.SYN != 0 && f.Opening == (stream.Opening{}) {
-		w.stats.Mirror.SynAckFirst++
+		pi.stats.Mirror.SynAckFirst++
 	}
-	if !w.streams.PicksUp(f.TCP, p) {
+	if !pi.streams.PicksUp(f.TCP, p) {
 		return dir
 	}
 	const privileged, ephemeral = 1024, 32768
 	if c, s := f.Client.Port(), f.Server.Port(); c < privileged && s >= privileged || c < ephemeral && s >= ephemeral {
-		w.table.Swap(f)
+		pi.table.Swap(f)
 		return dir.Other()
 	}
 	return dir
 }
 
 // countSession looks at a TCP flow that ends.
-func (w *Pipeline) countSession(f *flow.Flow) {
+func (pi *Pipeline) countSession(f *flow.Flow) {
 	flags, both := f.TCPFlags[0]|f.TCPFlags[1], f.TCPFlags[0]&f.TCPFlags[1]
 	if f.Count[0].Payload+f.Count[1].Payload == 0 || flags&packet.ACK == 0 {
 		return
 	}
-	m := &w.stats.Mirror
+	m := &pi.stats.Mirror
 	m.Sessions++
 	switch {
 	case !f.SeenBoth():

@@ -5,8 +5,8 @@ import (
 	"fengsui/capture/proto"
 )
 
-// adopted notes what is odd about a flow whose protocol one direction has just shown, and has the other direction looked at when it comes.
-func (w *Pipeline) adopted(f *flow.Flow, l *layer, dir flow.Direction, q *proto.Protocol) {
+// recordDetectionAnomalies notes what is odd about a flow whose protocol one direction has just shown, and has the other direction looked at when it comes.
+func (pi *Pipeline) recordDetectionAnomalies(f *flow.Flow, l *flowState, dir flow.Direction, q *proto.Protocol) {
 	if l.wantsTLS && f.App != flow.AppTLS {
 		f.AppEvents |= flow.AppEventNoTLS
 	}
@@ -17,20 +17,20 @@ func (w *Pipeline) adopted(f *flow.Flow, l *layer, dir flow.Direction, q *proto.
 	if dir == flow.ToClient && q.ClientFirst && f.TCP.Size(flow.ToServer) == 0 {
 		f.AppEvents |= flow.AppEventWrongDirection
 	}
-	l.second = len(w.insp) > 0 && q.BothSides
+	l.checkSecond = len(pi.inspectors) > 0 && q.BothSides
 	l.secondDir = dir.Other()
 }
 
 // secondBytesMin is how much of the other direction tells that it is not recognised.
 const secondBytesMin = 16
 
-// lookAtSecond tries to recognise the first bytes of the direction that did not decide the flow's protocol.
-func (w *Pipeline) lookAtSecond(f *flow.Flow, l *layer, b []byte) {
-	l.second = false
-	w.probe = proto.Probe{
+// checkSecondDirection tries to recognise the first bytes of the direction that did not decide the flow's protocol.
+func (pi *Pipeline) checkSecondDirection(f *flow.Flow, l *flowState, b []byte) {
+	l.checkSecond = false
+	pi.probe = proto.Probe{
 		Dir: l.secondDir, Data: b[:min(len(b), proto.DetectBytesMax)], ServerPort: f.Server.Port(), ClientPort: f.Client.Port(),
 	}
-	found, _, pending := proto.Detect(w.protocols, &w.probe)
+	found, _, pending := proto.Detect(pi.protocols, &pi.probe)
 	switch {
 	case found != nil && found.App == f.App:
 	case found != nil && found.BothSides:

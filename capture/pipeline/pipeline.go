@@ -45,31 +45,31 @@ type Config struct {
 
 // Pipeline is one worker. See doc.go for the order of things.
 type Pipeline struct {
-	cfg       Config
-	insp      []Inspector
-	sink      Sink
-	share     *budget.Share
-	table     *flow.Table
-	streams   *stream.Assembler
-	defrag    *packet.Defragmenter
-	parts     budget.Account // what defrag holds
-	protocols []proto.Protocol
-	stats     Stats
-	published atomic.Pointer[Stats]
+	cfg           Config
+	inspectors    []Inspector
+	sink          Sink
+	share         *budget.Share
+	table         *flow.Table
+	streams       *stream.Assembler
+	defrag        *packet.Defragmenter
+	defragAccount budget.Account // what defrag holds
+	protocols     []proto.Protocol
+	stats         Stats
+	published     atomic.Pointer[Stats]
 
-	pkts   [packet.TunnelDepthMax + 3]packet.Packet
-	pseudo [2]packet.Packet // by direction, see makePseudo
-	ctx    proto.Context
-	probe  proto.Probe     // here, so that recognition allocates nothing
-	chunks []*stream.Chunk // shown for the current packet
-	shown  int
-	raws   [2]bool // chunks were shown by direction since Packet was last called
-	ev     event.Event
-	free   []*layer
-	number uint64
+	pkts            [packet.TunnelDepthMax + 3]packet.Packet
+	pseudo          [2]packet.Packet // by direction, see makePseudo
+	ctx             proto.Context
+	probe           proto.Probe     // here, so that recognition allocates nothing
+	chunks          []*stream.Chunk // shown for the current packet
+	chunksUsed      int
+	streamInspected [2]bool // chunks were shown by direction since Packet was last called
+	ev              event.Event
+	free            []*flowState
+	packetNumber    uint64
 
-	expected []expected // flows that parsers have announced
-	told     time.Time  // packet time of the last publication
+	expected      []expectedFlow // flows that parsers have announced
+	lastPublished time.Time      // packet time of the last publication
 }
 
 // New returns a worker. It starts nothing. sink may be nil.
@@ -91,22 +91,22 @@ func New(cfg Config, insp []Inspector, sink Sink) *Pipeline {
 		cfg.Budget = budget.New(0)
 	}
 	w := &Pipeline{
-		cfg: cfg, insp: insp, sink: sink, share: cfg.Budget.Join(), streams: stream.NewAssembler(cfg.Stream),
+		cfg: cfg, inspectors: insp, sink: sink, share: cfg.Budget.Join(), streams: stream.NewAssembler(cfg.Stream),
 		defrag: packet.NewDefragmenter(cfg.Defrag), protocols: registry.Protocols(cfg.Limits),
 	}
-	w.share.Open(&w.parts, fragments{w})
+	w.share.Open(&w.defragAccount, defragHolder{w})
 	w.table = flow.NewTable(cfg.Flow, w.endFlow)
 	w.publish()
 	return w
 }
 
 // Run feeds the worker from src until the input ends or ctx is cancelled, then flushes. The error is the source's.
-func (w *Pipeline) Run(ctx context.Context, src source.Source) error {
+func (pi *Pipeline) Run(ctx context.Context, src source.Source) error {
 	err := src.Run(ctx, func(f *source.Frame) error {
-		w.Frame(f)
+		pi.Frame(f)
 		return nil
 	})
-	w.Flush()
+	pi.Flush()
 	if err != nil {
 		return fmt.Errorf("reading packets: %w", err)
 	}
@@ -114,48 +114,48 @@ func (w *Pipeline) Run(ctx context.Context, src source.Source) error {
 }
 
 // Frame takes one frame. A frame without data only moves the clock (live sources send them while nothing arrives).
-func (w *Pipeline) Frame(f *source.Frame) {
+func (pi *Pipeline) Frame(f *source.Frame) {
 	if len(f.Data) == 0 && f.OrigLen == 0 {
-		w.Tick(f.Time)
+		pi.Tick(f.Time)
 		return
 	}
-	w.FrameAt(w.number+1, f)
+	pi.FrameAt(pi.packetNumber+1, f)
 }
 
 // FrameAt is Frame for a worker that gets a share of a source: the frame has a number of its own.
-func (w *Pipeline) FrameAt(number uint64, f *source.Frame) {
-	w.number = number
-	w.stats.Packets++
-	w.stats.Bytes += uint64(len(f.Data))
-	p := &w.pkts[0]
+func (pi *Pipeline) FrameAt(number uint64, f *source.Frame) {
+	pi.packetNumber = number
+	pi.stats.Packets++
+	pi.stats.Bytes += uint64(len(f.Data))
+	p := &pi.pkts[0]
 	p.Decode(f.Time, f.Data, f.OrigLen, f.Link)
-	p.Number, p.Sound = w.number, f.Sound
-	w.packet(p, 0)
-	w.share.Settle()
-	if w.stats.Packets%publishEvery == 0 || f.Time.Sub(w.told).Abs() >= publishAfter {
-		w.told = f.Time
-		w.publish()
+	p.Number, p.Sound = pi.packetNumber, f.Sound
+	pi.processPacket(p, 0)
+	pi.share.Settle()
+	if pi.stats.Packets%publishEvery == 0 || f.Time.Sub(pi.lastPublished).Abs() >= publishAfter {
+		pi.lastPublished = f.Time
+		pi.publish()
 	}
 }
 
 // Tick moves the clock without a packet, so that flows end while nothing arrives.
-func (w *Pipeline) Tick(now time.Time) {
-	w.table.Tick(now)
-	w.publish()
+func (pi *Pipeline) Tick(now time.Time) {
+	pi.table.Tick(now)
+	pi.publish()
 }
 
 // Close leaves the worker's share of the budget to the others. The worker is not used afterwards, but for its counters.
-func (w *Pipeline) Close() { w.share.Leave() }
+func (pi *Pipeline) Close() { pi.share.Leave() }
 
 // Flush ends all flows. The worker can go on afterwards.
-func (w *Pipeline) Flush() {
-	w.table.Flush()
-	w.publish()
+func (pi *Pipeline) Flush() {
+	pi.table.Flush()
+	pi.publish()
 }
 
 // Transactions returns the live transactions of a flow, oldest first, for inspectors.
 func Transactions(f *flow.Flow) []proto.Transaction {
-	if l, ok := f.Layer.(*layer); ok && l != nil {
+	if l, ok := f.Layer.(*flowState); ok && l != nil {
 		return l.live.List
 	}
 	return nil

@@ -30,8 +30,8 @@ var cutAfter = [LevelMax + 1]uint64{1: 512 << 10, 2: 128 << 10, 3: 32 << 10, lev
 // bulkBytes is from when on a flow counts as bulk.
 const bulkBytes = 1 << 20
 
-// loadEvery is how many packets pass between looks at the load.
-const loadEvery = 64
+// loadPollPackets is how many packets pass between looks at the load.
+const loadPollPackets = 64
 
 // ShedStats count what was shed because of load or for want of memory.
 type ShedStats struct {
@@ -52,21 +52,21 @@ func lowPriority(f *flow.Flow) bool {
 	return f.Count[0].Payload+f.Count[1].Payload > bulkBytes
 }
 
-// look asks for the load now and then.
-func (w *Pipeline) look() {
-	if w.stats.Packets%loadEvery == 0 {
-		w.stats.Shed.Level = int64(min(max(w.cfg.Load.Level(), 0), LevelMax))
+// pollLoad asks for the load now and then.
+func (pi *Pipeline) pollLoad() {
+	if pi.stats.Packets%loadPollPackets == 0 {
+		pi.stats.Shed.Level = int64(min(max(pi.cfg.Load.Level(), 0), LevelMax))
 	}
 }
 
-// relieve sheds what the level asks for. It returns true when the packet needs nothing more than to be counted.
-func (w *Pipeline) relieve(p *packet.Packet, f *flow.Flow, l *layer, dir flow.Direction) bool {
-	shed, n := &w.stats.Shed, uint64(len(p.Payload))
+// shedLoad sheds what the level asks for. It returns true when the packet needs nothing more than to be counted.
+func (pi *Pipeline) shedLoad(p *packet.Packet, f *flow.Flow, l *flowState, dir flow.Direction) bool {
+	shed, n := &pi.stats.Shed, uint64(len(p.Payload))
 	if f.LetGo {
 		shed.FlowPackets++
 		shed.FlowBytes += n
 		if p.Kind == packet.KindTCP && f.Kind == packet.KindTCP {
-			w.follow(p, f, dir) // the end of the flow must still be seen
+			pi.trackSegment(p, f, dir) // the end of the flow must still be seen
 		}
 		return true
 	}
@@ -75,10 +75,10 @@ func (w *Pipeline) relieve(p *packet.Packet, f *flow.Flow, l *layer, dir flow.Di
 		f.Cut[dir] = true
 		shed.Cuts++
 		if f.TCP != nil {
-			if len(w.insp) > 0 {
-				w.raw(p, f, dir) // what has gathered is still shown
+			if len(pi.inspectors) > 0 {
+				pi.inspectStream(p, f, dir) // what has gathered is still shown
 			}
-			w.streams.StopRaw(f.TCP, dir)
+			pi.streams.StopRaw(f.TCP, dir)
 		}
 	}
 	if f.Cut[dir] {
@@ -87,20 +87,20 @@ func (w *Pipeline) relieve(p *packet.Packet, f *flow.Flow, l *layer, dir flow.Di
 	if shed.Level < levelLow || n == 0 {
 		return false
 	}
-	if w.cfg.LowPriority(f) || shed.Level == levelAll && f.Count[0].Payload+f.Count[1].Payload > 2*limit {
-		w.letGo(f, l)
+	if pi.cfg.LowPriority(f) || shed.Level == levelAll && f.Count[0].Payload+f.Count[1].Payload > 2*limit {
+		pi.shedFlow(f, l)
 	}
 	return false // this packet is the last to be seen
 }
 
-// letGo stops parsing and inspection of a flow.
-func (w *Pipeline) letGo(f *flow.Flow, l *layer) {
+// shedFlow stops parsing and inspection of a flow.
+func (pi *Pipeline) shedFlow(f *flow.Flow, l *flowState) {
 	f.LetGo = true
-	w.stats.Shed.Flows++
+	pi.stats.Shed.Flows++
 	l.dropFrames()
-	w.stopApp(f, l)
+	pi.stopApp(f, l)
 	if f.TCP != nil {
-		w.streams.StopRaw(f.TCP, flow.ToServer)
-		w.streams.StopRaw(f.TCP, flow.ToClient)
+		pi.streams.StopRaw(f.TCP, flow.ToServer)
+		pi.streams.StopRaw(f.TCP, flow.ToClient)
 	}
 }

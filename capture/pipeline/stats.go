@@ -45,8 +45,8 @@ func (s *Stats) InvalidBy() map[string]uint64 {
 }
 
 // Stats returns the counters as of at most 4096 packets or a second of packet time ago; after Flush they are exact.
-func (w *Pipeline) Stats() Stats {
-	if s := w.published.Load(); s != nil {
+func (pi *Pipeline) Stats() Stats {
+	if s := pi.published.Load(); s != nil {
 		return *s
 	}
 	return Stats{}
@@ -58,36 +58,36 @@ const (
 )
 
 // publish hands a copy of the counters to readers in other goroutines.
-func (w *Pipeline) publish() {
-	w.table.Limit(w.share.Part(w.cfg.Flow.FlowsMax)) // workers come and go
+func (pi *Pipeline) publish() {
+	pi.table.Limit(pi.share.Part(pi.cfg.Flow.FlowsMax)) // workers come and go
 	s := new(Stats)
-	*s = w.stats
-	s.Defrag = w.defrag.Stats()
-	s.Flows = w.table.Stats()
-	s.Stream = w.streams.Stats()
-	s.Shed.Budget = w.share.Stats()
-	w.published.Store(s)
+	*s = pi.stats
+	s.Defrag = pi.defrag.Stats()
+	s.Flows = pi.table.Stats()
+	s.Stream = pi.streams.Stats()
+	s.Shed.Budget = pi.share.Stats()
+	pi.published.Store(s)
 }
 
 // Sum adds the counters of several workers. Peaks are added too: they are bounds then, not what stood at one time.
 func Sum(list ...Stats) Stats {
 	var sum Stats
 	for i := range list {
-		add(reflect.ValueOf(&sum).Elem(), reflect.ValueOf(&list[i]).Elem())
+		addCounters(reflect.ValueOf(&sum).Elem(), reflect.ValueOf(&list[i]).Elem())
 	}
 	return sum
 }
 
-// add adds the numbers of a structure, field by field: a counter that is added to Stats cannot be forgotten here.
-func add(to, from reflect.Value) {
+// addCounters adds the numbers of a structure, field by field: a counter that is added to Stats cannot be forgotten here.
+func addCounters(to, from reflect.Value) {
 	switch to.Kind() {
 	case reflect.Struct:
 		for i := range to.NumField() {
-			add(to.Field(i), from.Field(i))
+			addCounters(to.Field(i), from.Field(i))
 		}
 	case reflect.Array:
 		for i := range to.Len() {
-			add(to.Index(i), from.Index(i))
+			addCounters(to.Index(i), from.Index(i))
 		}
 	case reflect.Uint64:
 		to.SetUint(to.Uint() + from.Uint())

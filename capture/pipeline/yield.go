@@ -7,23 +7,23 @@ import (
 )
 
 const (
-	// keptTimes is how often a transaction keeps a byte it has read: as sent, taken apart, and as rules want it.
-	keptTimes = 3
-	// keptMax bounds what is noted so: bodies are files and note themselves.
-	keptMax = 256 << 10
+	// txCopyFactor is how often a transaction keeps a byte it has read: as sent, taken apart, and as rules want it.
+	txCopyFactor = 3
+	// maxTxChargeBytes bounds what is noted so: bodies are files and note themselves.
+	maxTxChargeBytes = 256 << 10
 )
 
-// note books what the newest transaction keeps of the n bytes its parser has just read.
-func (l *layer) note(n int) {
-	if last := len(l.live.List) - 1; last >= 0 && n > 0 {
-		if s := l.live.List[last].Base(); s.Held() < keptMax {
-			s.Hold(min(n*keptTimes, keptMax))
+// chargeTx books what the newest transaction keeps of the n bytes its parser has just read.
+func (fs *flowState) chargeTx(n int) {
+	if last := len(fs.live.List) - 1; last >= 0 && n > 0 {
+		if s := fs.live.List[last].Base(); s.Held() < maxTxChargeBytes {
+			s.Hold(min(n*txCopyFactor, maxTxChargeBytes))
 		}
 	}
 }
 
-// release takes what a transaction keeps out of the books.
-func release(tx proto.Transaction) {
+// releaseTx takes what a transaction keeps out of the books.
+func releaseTx(tx proto.Transaction) {
 	tx.Base().Free()
 	if c, ok := tx.(proto.FileCarrier); ok {
 		for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
@@ -34,77 +34,77 @@ func release(tx proto.Transaction) {
 	}
 }
 
-// weigh books what the flow's stream holds.
-func (l *layer) weigh() {
-	if l.f.TCP == nil {
+// chargeStream books what the flow's stream holds.
+func (fs *flowState) chargeStream() {
+	if fs.f.TCP == nil {
 		return
 	}
-	if n := l.f.TCP.Held(); n != l.stream {
-		l.live.Account.Take(budget.Streams, n-l.stream)
-		l.stream = n
+	if n := fs.f.TCP.Held(); n != fs.streamBytes {
+		fs.live.Account.Take(budget.Streams, n-fs.streamBytes)
+		fs.streamBytes = n
 	}
 }
 
-// fragments is the holder of what waits to be put together. Its oldest half gives way.
-type fragments struct{ w *Pipeline }
+// defragHolder is the holder of what waits to be put together. Its oldest half gives way.
+type defragHolder struct{ w *Pipeline }
 
-func (h fragments) GiveWay() {
+func (h defragHolder) GiveWay() {
 	h.w.defrag.GiveUp()
-	h.weigh()
+	h.updateCharge()
 }
 
-func (h fragments) weigh() {
-	if n := h.w.defrag.Held() - int(h.w.parts.Held()); n != 0 {
-		h.w.parts.Take(budget.Fragments, n)
+func (h defragHolder) updateCharge() {
+	if n := h.w.defrag.Held() - int(h.w.defragAccount.Held()); n != 0 {
+		h.w.defragAccount.Take(budget.Fragments, n)
 	}
 }
 
 // GiveWay implements budget.Holder: the flow that holds the most must hold less. First its transactions end that wait for
 // their other half, judged and recorded as far as they have come; what still arrives for them makes new ones. Where that is
 // not possible or not enough, the flow is let go: it is counted and recorded, but no longer read.
-func (l *layer) GiveWay() {
-	w, f := l.w, l.f
-	defer l.weigh()
+func (fs *flowState) GiveWay() {
+	w, f := fs.w, fs.f
+	defer fs.chargeStream()
 	if f.LetGo {
 		return
 	}
-	w.ctx = proto.NewContext(f, f.Last, &l.live)
+	w.ctx = proto.NewContext(f, f.Last, &fs.live)
 	w.ctx.Files = w.cfg.Files
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
-		if l.live.Changed[dir] || l.frames.Waiting(dir) {
+		if fs.live.Changed[dir] || fs.frames.Waiting(dir) {
 			w.makePseudo(f, dir)
-			w.inspect(&w.pseudo[dir], f, l, dir)
+			w.inspect(&w.pseudo[dir], f, fs, dir)
 		}
 	}
-	if l.forget() == 0 {
-		w.letGo(f, l)
-		if l.parser != nil {
-			l.parser.End(&w.ctx, flow.ToServer, nil)
-			l.parser.End(&w.ctx, flow.ToClient, nil)
-			w.after(l)
-			l.parser, l.ended = nil, [2]bool{true, true}
+	if fs.evictTxs() == 0 {
+		w.shedFlow(f, fs)
+		if fs.parser != nil {
+			fs.parser.End(&w.ctx, flow.ToServer, nil)
+			fs.parser.End(&w.ctx, flow.ToClient, nil)
+			w.afterParserCall(fs)
+			fs.parser, fs.ended = nil, [2]bool{true, true}
 		}
-		l.forget()
+		fs.evictTxs()
 	}
 }
 
-// forget ends the transactions that the parser can do without; where there is no parser any more, all.
-func (l *layer) forget() int {
-	p, able := l.parser.(proto.Forgetter)
-	if !able && l.parser != nil {
+// evictTxs ends the transactions that the parser can do without; where there is no parser any more, all.
+func (fs *flowState) evictTxs() int {
+	p, canForget := fs.parser.(proto.Forgetter)
+	if !canForget && fs.parser != nil {
 		return 0
 	}
-	kept := l.live.List[:0]
-	for _, tx := range l.live.List {
-		if able && !p.Forget(tx) {
+	kept := fs.live.List[:0]
+	for _, tx := range fs.live.List {
+		if canForget && !p.Forget(tx) {
 			kept = append(kept, tx)
 			continue
 		}
-		l.w.txEvent(l.f, tx)
+		fs.w.finishTx(fs.f, tx)
 	}
-	n := len(l.live.List) - len(kept)
-	clear(l.live.List[len(kept):])
-	l.live.List = kept
-	l.w.stats.TxLost += uint64(n)
+	n := len(fs.live.List) - len(kept)
+	clear(fs.live.List[len(kept):])
+	fs.live.List = kept
+	fs.w.stats.TxLost += uint64(n)
 	return n
 }
