@@ -8,11 +8,11 @@ import (
 )
 
 const (
-	// unconsumedMax bounds what a parser may leave unconsumed before it is taken to be lost.
+	// unconsumedMax is the most that a parser may leave unconsumed before it is considered to have failed.
 	unconsumedMax = 256 << 10
-	// undetectedMax bounds what is kept of one direction while only the other could still tell the protocol.
+	// undetectedMax limits the bytes buffered for one direction while only the other could still identify the protocol.
 	undetectedMax = 64 << 10
-	// datagramProbes is how many datagrams of a direction recognition looks at.
+	// datagramProbes is the number of datagrams per direction that protocol detection examines.
 	datagramProbes    = 2
 	maxFreeFlowStates = 1024
 	restartsMax       = 256 // times a flow may change its protocol
@@ -44,8 +44,8 @@ func (pi *Pipeline) releaseFlowState(l *flowState) {
 	}
 }
 
-// feedParser gives the parser what has become visible of one direction. Each turn of its loop consumes bytes or passes a hole,
-// and there are only so many of both in a window.
+// feedParser passes the newly available bytes of one direction to the parser. The loop terminates because each
+// iteration consumes bytes or skips a gap, and a window has a finite number of both.
 func (pi *Pipeline) feedParser(p *packet.Packet, f *flow.Flow, l *flowState, dir flow.Direction) {
 	s := f.TCP
 	for !l.noApp {
@@ -104,17 +104,17 @@ func (pi *Pipeline) parse(f *flow.Flow, l *flowState, dir flow.Direction, b []by
 	case v == proto.Stop:
 		pi.stopApp(f, l)
 	case v == proto.Sealed:
-		if l.frames == nil { // encrypted records are frames too: where these are wanted the parser reads on
+		if l.frames == nil { // encrypted records are frames too, so parsing continues if frames are wanted
 			pi.stopApp(f, l)
 		}
 		if !f.NoPayload {
-			f.NoPayload, f.NoPayloadAt = true, pi.packetNumber // what has gathered is still shown once
+			f.NoPayload, f.NoPayloadAt = true, pi.packetNumber // buffered bytes are still inspected once
 			l.flush = [2]bool{true, true}
 		}
 	}
 }
 
-// afterParserCall notes what a parser call did.
+// afterParserCall collects the flush requests, expected flows and transaction changes from a parser call.
 func (pi *Pipeline) afterParserCall(l *flowState) {
 	for d := range l.flush {
 		l.flush[d] = l.flush[d] || pi.ctx.Flush[d]
@@ -126,7 +126,7 @@ func (pi *Pipeline) afterParserCall(l *flowState) {
 	l.dirty = l.dirty || l.live.Changed[0] || l.live.Changed[1]
 }
 
-// restartDetection begins recognition anew at the current place of both directions.
+// restartDetection restarts protocol detection at the current position of both directions.
 func (pi *Pipeline) restartDetection(f *flow.Flow, l *flowState) {
 	l.parser.End(&pi.ctx, flow.ToServer, nil)
 	l.parser.End(&pi.ctx, flow.ToClient, nil)
@@ -142,7 +142,7 @@ func (pi *Pipeline) restartDetection(f *flow.Flow, l *flowState) {
 	f.AppDone = [2]bool{}
 	f.AppDir = [2]flow.App{}
 	if pi.ctx.Next != flow.AppUnknown {
-		if pi.ctx.Next != flow.AppTLS { // whether TLS really comes is seen by its first bytes
+		if pi.ctx.Next != flow.AppTLS { // TLS must be confirmed by its first bytes
 			pi.assignProtocol(f, l, pi.ctx.Next, pi.ctx.NextData)
 		}
 		pi.ctx.Next, pi.ctx.NextData = flow.AppUnknown, nil
@@ -158,7 +158,7 @@ func (pi *Pipeline) stopApp(f *flow.Flow, l *flowState) {
 	}
 }
 
-// skipGaps passes holes of a direction that has no parser; its bytes are only matched raw.
+// skipGaps skips the gaps of a direction that has no parser; its bytes are only matched raw.
 func (pi *Pipeline) skipGaps(p *packet.Packet, f *flow.Flow, l *flowState, dir flow.Direction) {
 	for hole := f.TCP.Hole(dir); hole > 0; hole = f.TCP.Hole(dir) {
 		pi.inspectBeforeGap(p, f, dir)
@@ -166,8 +166,8 @@ func (pi *Pipeline) skipGaps(p *packet.Packet, f *flow.Flow, l *flowState, dir f
 	}
 }
 
-// inspectBeforeGap shows what lies before a hole: it cannot be shown together with what lies behind. Where the packet that proves the hole is the other side's,
-// a pseudo packet stands for this one.
+// inspectBeforeGap inspects the bytes before a gap, because they must not be joined with the bytes after it. If the
+// packet that reveals the gap is from the other direction, a pseudo packet is used instead.
 func (pi *Pipeline) inspectBeforeGap(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	if len(pi.inspectors) == 0 || f.TCP.Pending(dir) == 0 {
 		return
@@ -182,7 +182,7 @@ func (pi *Pipeline) inspectBeforeGap(p *packet.Packet, f *flow.Flow, dir flow.Di
 	pi.chunksUsed, pi.streamInspected = 0, [2]bool{}
 }
 
-// handleGap tells the parser of a hole and goes on behind it.
+// handleGap reports a gap to the parser and continues after it.
 func (pi *Pipeline) handleGap(p *packet.Packet, f *flow.Flow, l *flowState, dir flow.Direction, hole int64) {
 	stream.Note(p, stream.EventGap)
 	pi.inspectBeforeGap(p, f, dir)
@@ -202,7 +202,7 @@ func (pi *Pipeline) handleGap(p *packet.Packet, f *flow.Flow, l *flowState, dir 
 	}
 }
 
-// detect tries to recognise the protocol from one direction. It returns true when it turned the flow round.
+// detect tries to detect the protocol from one direction. It reports whether it swapped the flow's client and server.
 func (pi *Pipeline) detect(p *packet.Packet, f *flow.Flow, l *flowState, dir flow.Direction, b []byte) bool {
 	l.examinedBytes[dir] = len(b)
 	if !f.AppDone[dir] {
@@ -236,7 +236,8 @@ func (pi *Pipeline) detect(p *packet.Packet, f *flow.Flow, l *flowState, dir flo
 	return false
 }
 
-// setDetectedProtocol gives the flow its protocol and parser, and the parser what the other direction has gathered.
+// setDetectedProtocol sets the flow's protocol and parser, and feeds the parser the buffered bytes of the other
+// direction.
 func (pi *Pipeline) setDetectedProtocol(p *packet.Packet, f *flow.Flow, l *flowState, dir flow.Direction, q *proto.Protocol) {
 	f.App, f.AppDir[dir], f.AppDone[dir] = q.App, q.App, true
 	pi.recordDetectionAnomalies(f, l, dir, q)
@@ -256,21 +257,21 @@ func (pi *Pipeline) setDetectedProtocol(p *packet.Packet, f *flow.Flow, l *flowS
 	}
 }
 
-// inheritProtocol ends recognition of the second direction with its first bytes: it is of the protocol of the first.
+// inheritProtocol ends detection for the second direction at its first bytes, by giving it the protocol of the first.
 func inheritProtocol(f *flow.Flow, dir flow.Direction) {
 	if !f.AppDone[dir] {
 		f.AppDir[dir], f.AppDone[dir] = f.App, true
 	}
 }
 
-// liftDepth takes the depth limit off protocols that carry files whole, as Suricata does.
+// liftDepth removes the stream depth limit for protocols that carry entire files, as Suricata does.
 func liftDepth(f *flow.Flow, q *proto.Protocol) {
 	if q.Whole && f.TCP != nil {
 		f.TCP.LiftDepth()
 	}
 }
 
-// concludeDetection gives up once neither direction can tell.
+// concludeDetection gives up detection once neither direction can identify the protocol.
 func (pi *Pipeline) concludeDetection(f *flow.Flow, l *flowState) {
 	if f.AppDone[0] && f.AppDone[1] && l.parser == nil && !l.noApp {
 		if l.wantsTLS {
@@ -294,7 +295,7 @@ func (pi *Pipeline) feedDatagram(p *packet.Packet, f *flow.Flow, l *flowState, d
 		if found, _, _ := proto.Detect(pi.protocols, &pi.probe); found != nil {
 			pi.setDetectedProtocol(p, f, l, dir, found)
 		} else {
-			f.AppDir[dir] = flow.AppFailed // unless the next one tells
+			f.AppDir[dir] = flow.AppFailed // unless the next datagram is recognised
 			if l.probes[dir] >= datagramProbes {
 				f.AppDone[dir] = true
 				pi.concludeDetection(f, l)

@@ -1,43 +1,52 @@
-// Package pipeline joins the stages: one Pipeline is one worker that takes a packet from frame to verdict before it looks
-// at the next (run to completion, one owner, no locks).
+// Package pipeline connects the stages of packet processing. A Pipeline is one worker, which takes a packet from frame
+// to verdict before it starts the next (run to completion, one owner, no locks).
 //
 // # Order for each packet
 //
-//  1. Decode. A packet that cannot be read is counted by reason and shown to inspectors (Packet with f == nil).
-//  2. A fragment is shown to inspectors without flow and given to the defragmenter; a completed packet then takes all the
-//     steps by itself (p.Rebuilt). A tunnel's inner packet does the same after its outer one.
-//  3. Flow: found or made, counted. f.Established() is the state before this packet.
-//  4. TCP: the stream takes the packet, unless its checksum is bad and validation is on (such a segment is never used,
-//     but still shown to inspectors). Bytes that this packet acknowledges go to the protocol parser first (they are the
-//     other direction's), then bytes of its own direction, which become visible only when the session has ended or is
-//     one-sided. UDP: the datagram goes to the parser. Transactions advance here.
-//  5. Inspectors, each in turn, for the direction of this packet only:
-//     Stream, for each new chunk of that direction: when 2560 bytes have gathered, when the parser completed a message,
-//     or at the end of the direction;
-//     Transaction, for each transaction whose side of that direction advanced, oldest first;
-//     Packet.
-//     What Stream and Transaction were given stays valid until Packet returns, so an inspector may collect and judge in
-//     its own order (Suricata judges packet and stream rules before transaction rules).
-//  6. Transactions that are complete on both sides and have been shown become events.
+// Step 1: decoding. A packet that cannot be decoded is counted by reason and passed to the inspectors (Packet with f ==
+// nil).
 //
-// This is Suricata's IDS mode: a request is parsed when the server acknowledges it and judged on the client's next
-// packet; what is left is judged when the flow ends, on a pseudo packet (p.Pseudo) for each direction that has something
-// left, ToServer first. FlowEnd comes last, then the flow's event.
+// Step 2: fragments and tunnels. A fragment is passed to the inspectors without a flow, and to the defragmenter. The
+// reassembled packet then goes through all steps (p.Rebuilt). A tunnel's inner packet does the same after its outer
+// packet.
+//
+// Step 3: the flow is found or created, and the packet is counted. f.Established() is the state before this packet.
+//
+// Step 4: reassembly and parsing, where transactions advance. A TCP segment is added to the stream, unless its checksum
+// is bad and validation is on; such a segment is never used, but inspectors still see it. The bytes that this packet
+// acknowledges, which are the other direction's, go to the protocol parser first. Bytes of its own direction follow,
+// but only if the session has ended or is one-sided. A UDP datagram goes straight to the parser.
+//
+// Step 5: the inspectors are called in turn, only for the direction of this packet:
+//   - Stream, for each new chunk: after 2560 bytes, a complete message, or the end of the direction;
+//   - Transaction, for each transaction that advanced in that direction, oldest first;
+//   - Packet.
+//
+// The arguments of Stream and Transaction stay valid until Packet returns, so an inspector may collect them and
+// evaluate them in its own order. Suricata evaluates packet and stream rules before transaction rules.
+//
+// Step 6: transactions that are complete on both sides and have been inspected become events.
+//
+// This is Suricata's IDS mode: a request is parsed when the server acknowledges it, and evaluated on the client's next
+// packet. When the flow ends, the remaining data is evaluated on a pseudo packet (p.Pseudo) for each direction that has
+// any, ToServer first. FlowEnd comes last, followed by the flow's event.
 //
 // Flows end by packet time, or when Flush is called at the end of the input. Run calls it.
 //
-// # What is held
+// # Memory budget
 //
-// All workers of a process share one budget of bytes for what they hold of traffic (package budget, 128 MB): streams,
-// fragments, transactions, the first bytes of files, decoders. When it is full, what holds the most gives way. Of a flow
-// first its transactions that wait for their other half, then all of it; of packets that are being put together the older
-// half (yield.go). All is counted. Workers share the number of flows as well (flow.Config, 200 000).
+// All workers of a process share one memory budget for traffic (package budget, 128 MB): streams, fragments,
+// transactions, the first bytes of files, and decoders. When it is exhausted, the largest holder must free memory. A
+// flow first ends its transactions that wait for their other half, and is then shed entirely. The defragmenter drops
+// the older half of its incomplete packets (memory.go). All of this is counted. Workers also share the limit on flows
+// (flow.Config, 200 000).
 //
-// # Sketch
+// # Cost
 //
-// Without inspectors and sinks the budget is 1 400 ns a packet (700 000 packets/s): decode 50, flow 80, stream 150, the
-// rest for parsers. Memory: flow table and streams as their packages say; a parser is 200 B to a few KiB, an HTTP
-// transaction holds at most its header (64 KiB) and two bodies (100 KiB each) by default.
+// Without inspectors and sinks, the time budget is 1 400 ns per packet (700 000 packets/s): 50 for decoding, 80 for the
+// flow, 150 for the stream, and the rest for parsers. Packages flow and stream document their own memory use. A parser
+// takes 200 B to a few KiB. By default an HTTP transaction holds at most its header (64 KiB) and two bodies (100 KiB
+// each).
 //
-// Concurrency: everything of a Pipeline belongs to one goroutine, except Stats, which any may call.
+// Concurrency: a Pipeline belongs to one goroutine, except for Stats, which any goroutine may call.
 package pipeline

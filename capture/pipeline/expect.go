@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	maxExpectedFlows = 1024             // announced flows that are waited for; the oldest is forgotten beyond it
-	expectedFlowTTL  = 30 * time.Second // of packet time
+	maxExpectedFlows = 1024             // beyond this the oldest is dropped
+	expectedFlowTTL  = 30 * time.Second // in packet time
 )
 
 // expectedFlow is a flow that a parser has announced.
@@ -19,7 +19,7 @@ type expectedFlow struct {
 	until time.Time
 }
 
-// addExpectedFlows takes the announcements of a parser call.
+// addExpectedFlows records the flows that a parser call has announced.
 func (pi *Pipeline) addExpectedFlows() {
 	for _, e := range pi.ctx.Expected {
 		if len(pi.expected) >= maxExpectedFlows {
@@ -49,7 +49,7 @@ func (pi *Pipeline) matchExpectedFlow(p *packet.Packet, f *flow.Flow, l *flowSta
 	pi.expected = kept
 }
 
-// assignProtocol makes a flow one of a named protocol without recognition.
+// assignProtocol sets a flow's protocol without detection.
 func (pi *Pipeline) assignProtocol(f *flow.Flow, l *flowState, app flow.App, data any) {
 	for i := range pi.protocols {
 		q := &pi.protocols[i]

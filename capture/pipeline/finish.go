@@ -7,7 +7,8 @@ import (
 	"fengsui/capture/proto"
 )
 
-// endFlow is the table's call for a flow that ends: the rest of its streams is parsed and inspected, then it is recorded.
+// endFlow is the flow table's callback for a flow that ends. It parses and inspects the rest of the flow's streams, and
+// then emits its event.
 func (pi *Pipeline) endFlow(f *flow.Flow) {
 	l := f.Layer.(*flowState)
 	saved := pi.ctx // a flow may end while a packet of another one is being handled
@@ -97,7 +98,7 @@ func (pi *Pipeline) emitTx(f *flow.Flow, tx proto.Transaction) {
 	}
 }
 
-// emitFiles makes an event of each file of a transaction that is over.
+// emitFiles emits an event for each file of a finished transaction.
 func (pi *Pipeline) emitFiles(f *flow.Flow, tx proto.Transaction, c proto.FileCarrier) {
 	s := tx.Base()
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {

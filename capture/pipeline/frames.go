@@ -6,7 +6,7 @@ import (
 	"fengsui/capture/proto"
 )
 
-// attachFramer gives a flow whose protocol has just been told a framer, if rules look at frames of that protocol.
+// attachFramer gives a flow a framer once its protocol is known, if rules inspect frames of that protocol.
 func (pi *Pipeline) attachFramer(f *flow.Flow, l *flowState) {
 	if pi.cfg.Frames == nil || len(pi.inspectors) == 0 {
 		return
@@ -42,7 +42,7 @@ func (pi *Pipeline) inspectFrames(p *packet.Packet, f *flow.Flow, l *flowState, 
 	})
 }
 
-// endFrames completes the flow's frames: its parser reads no more.
+// endFrames completes the flow's frames when its parser stops reading.
 func (fs *flowState) endFrames() {
 	if fs.frames != nil {
 		fs.frames.End(flow.ToServer)
@@ -50,7 +50,7 @@ func (fs *flowState) endFrames() {
 	}
 }
 
-// dropFrames lets go of the frames of a flow that is no longer inspected.
+// dropFrames discards the frames of a flow that is no longer inspected.
 func (fs *flowState) dropFrames() {
 	if fs.frames != nil {
 		fs.endFrames()

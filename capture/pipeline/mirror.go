@@ -6,8 +6,8 @@ import (
 	"fengsui/capture/stream"
 )
 
-// Repairs say which faults of mirror ports and offloading network cards a worker makes up for. The zero value is none, as with Suricata's defaults.
-// Faults are counted either way.
+// Repairs selects the faults of mirror ports and offloading network cards for which a worker compensates. The zero
+// value selects none, like Suricata's defaults. Faults are counted either way.
 type Repairs struct {
 	// Offload uses the segments of a sender whose checksums are wrong from its first segment on. Those of other senders are still validated.
 	Offload bool
@@ -17,7 +17,7 @@ type Repairs struct {
 	stream.Repairs
 }
 
-// AllRepairs is what a node does by default.
+// AllRepairs returns Repairs with everything enabled, which is a node's default.
 func AllRepairs() Repairs {
 	return Repairs{Offload: true, ZeroLength: true, VLAN: flow.VLANAuto, Repairs: stream.Repairs{SynAckFirst: true, OneSided: true, Midstream: true}}
 }
@@ -47,14 +47,14 @@ const (
 	FaultMidstream   FaultKind = "midstream"
 )
 
-// Fault is how often one kind was seen: in Count of Of segments or sessions.
+// Fault reports that one kind of fault was seen in Count out of Of segments or sessions.
 type Fault struct {
 	Kind      FaultKind
 	Count, Of uint64
-	Handled   bool // the traffic was inspected all the same
+	Handled   bool // the traffic was inspected despite the fault
 }
 
-// Faults lists every kind, also those that were not seen, for counters s of workers with this configuration.
+// Faults lists every kind of fault, including those not seen. s holds the counters of workers with this configuration.
 func (c *Config) Faults(s *Stats) []Fault {
 	m, r := &s.Mirror, &c.Repairs
 	oneSided := m.OneSided
@@ -76,24 +76,26 @@ func (c *Config) Faults(s *Stats) []Fault {
 	return list
 }
 
-// checksumState is what one end of a session has shown of its checksums.
+// checksumState records whether one endpoint of a session sends valid checksums.
 type checksumState uint8
 
 const (
 	checksumUnknown   checksumState = iota
-	checksumOffloaded               // wrong from its first segment on
-	checksumValid                   // right in a segment that counts
+	checksumOffloaded               // invalid from the first segment on
+	checksumValid                   // valid in a conclusive segment
 )
 
-// acceptChecksum tells whether a segment is used. A host cannot open a session with wrong checksums, so if they are wrong from the start the fault is the
-// capture's. Once a sender has shown right ones, a wrong one is damage or a decoy.
+// acceptChecksum reports whether a segment should be used, given its checksum. A host cannot open a session with bad
+// checksums, so if they are bad from the start, the capture is at fault. Once a sender has sent valid ones, a bad one
+// means corruption or an evasion attempt.
 func (pi *Pipeline) acceptChecksum(p *packet.Packet, l *flowState) bool {
-	from := &l.senders[0] // by address and port, since a flow may be turned round
+	from := &l.senders[0] // by address and port, because client and server may be swapped
 	if p.SrcPort < p.DstPort || p.SrcPort == p.DstPort && p.Src.Less(p.Dst) {
 		from = &l.senders[1]
 	}
 	if pi.cfg.IgnoreChecksums || p.TransportChecksum() != packet.ChecksumBad {
-		// A host that offloads still sums some bare acknowledgements itself, and one of 65536 unfinished checksums is right by chance.
+		// A host that offloads still computes the checksum of some bare ACKs itself, and one in 65536 unfinished
+		// checksums is valid by chance.
 		if *from == checksumUnknown || *from == checksumOffloaded && (p.TCP.Flags&packet.SYN != 0 || len(p.Payload) > 0 && !p.Offloaded()) {
 			*from = checksumValid
 		}
@@ -104,7 +106,7 @@ func (pi *Pipeline) acceptChecksum(p *packet.Packet, l *flowState) bool {
 	case pi.cfg.Repairs.Offload && *from != checksumValid:
 		*from = checksumOffloaded
 	case pi.cfg.Repairs.Offload && len(p.Payload) > 0 && p.Offloaded(), p.ZeroLength():
-		p.Dubious = true // only large segments are offloaded, or it is a decoy: its bytes count unless others come for their place
+		p.Dubious = true // large-segment offload or evasion; the bytes count unless others replace them
 	default:
 		pi.stats.BadChecksum++
 		return false
@@ -113,7 +115,8 @@ func (pi *Pipeline) acceptChecksum(p *packet.Packet, l *flowState) bool {
 	return true
 }
 
-// handleZeroLength counts a packet with length 0, and has it decoded if that is wanted.
+// handleZeroLength counts a packet whose IP length is 0, and decodes it with the frame's length if that repair is
+// enabled.
 func (pi *Pipeline) handleZeroLength(p *packet.Packet) {
 	pi.stats.Mirror.ZeroLength++
 	if pi.cfg.Repairs.ZeroLength {
@@ -121,8 +124,8 @@ func (pi *Pipeline) handleZeroLength(p *packet.Packet) {
 	}
 }
 
-// inferDirection looks at a segment of a session that is not established yet, and returns its direction. A session that is picked up in mid-stream is turned
-// round if the ports say that its first packet came from the server.
+// inferDirection returns the direction of a segment of a session that is not established yet. For a session picked up
+// midstream, it swaps client and server if the ports suggest that the first packet came from the server.
 func (pi *Pipeline) inferDirection(p *packet.Packet, f *flow.Flow, dir flow.Direction) flow.Direction {
 	if p.TCP.Flags&(packet.SYN|packet.ACK) == packet.SYN && dir == flow.ToServer && f.Count[dir].Packets == 1 &&
 		f.TCPFlags[flow.ToClient]&packet.SYN != 0 && f.Opening == (stream.Opening{}) {
@@ -139,7 +142,7 @@ func (pi *Pipeline) inferDirection(p *packet.Packet, f *flow.Flow, dir flow.Dire
 	return dir
 }
 
-// countSession looks at a TCP flow that ends.
+// countSession updates MirrorStats for a TCP flow that ends.
 func (pi *Pipeline) countSession(f *flow.Flow) {
 	flags, both := f.TCPFlags[0]|f.TCPFlags[1], f.TCPFlags[0]&f.TCPFlags[1]
 	if f.Count[0].Payload+f.Count[1].Payload == 0 || flags&packet.ACK == 0 {

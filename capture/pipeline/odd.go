@@ -5,7 +5,8 @@ import (
 	"fengsui/capture/proto"
 )
 
-// recordDetectionAnomalies notes what is odd about a flow whose protocol one direction has just shown, and has the other direction looked at when it comes.
+// recordDetectionAnomalies records the anomalies of a flow whose protocol was just detected from one direction, and
+// schedules a check of the other direction.
 func (pi *Pipeline) recordDetectionAnomalies(f *flow.Flow, l *flowState, dir flow.Direction, q *proto.Protocol) {
 	if l.wantsTLS && f.App != flow.AppTLS {
 		f.AppEvents |= flow.AppEventNoTLS
@@ -21,7 +22,7 @@ func (pi *Pipeline) recordDetectionAnomalies(f *flow.Flow, l *flowState, dir flo
 	l.secondDir = dir.Other()
 }
 
-// secondBytesMin is how much of the other direction tells that it is not recognised.
+// secondBytesMin is the number of bytes that the second direction needs before it counts as unrecognised.
 const secondBytesMin = 16
 
 // checkSecondDirection tries to recognise the first bytes of the direction that did not decide the flow's protocol.

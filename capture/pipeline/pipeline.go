@@ -17,7 +17,7 @@ import (
 	"fengsui/capture/stream"
 )
 
-// Config says how a worker treats traffic. The zero value is what an IDS does by default.
+// Config configures a worker. The zero value gives the usual defaults of an IDS.
 type Config struct {
 	// IgnoreChecksums uses TCP segments whose checksum is wrong, for captures taken on a host that leaves checksums to
 	// its card. By default they are not used.
@@ -26,20 +26,23 @@ type Config struct {
 	AsyncOneside    bool // follow TCP sessions of which one direction is seen
 	NoTunnels       bool // do not look into GRE, IP in IP, VXLAN, GENEVE, Teredo
 	Repairs         Repairs
-	// RawChunk is how many new bytes of a stream gather before inspectors see them, 2560 when zero. A parser's
-	// completed message is shown at once.
+	// RawChunk is the number of new stream bytes that are buffered before inspectors see them; zero means 2560. A
+	// message that a parser has completed is inspected at once.
 	RawChunk int
 	Flow     flow.Config
 	Stream   stream.Config // Midstream, AsyncOneway and Raw are set from the above and from whether there are inspectors
 	Defrag   packet.DefragLimits
 	Limits   registry.Limits // of the protocol parsers
-	Files    *file.Config    // what is kept and computed of files; nil is the default
-	// Frames names the frames of a protocol that inspectors want to be shown; it is asked when a flow is recognised. nil: none.
+	Files    *file.Config    // the data to keep and compute for files; nil is the default
+	// Frames returns the names of a protocol's frames that inspectors want. It is called when a flow's protocol is
+	// detected. nil means no frames.
 	Frames func(flow.App) []string
-	Load   Load // says when work must be shed, see shed.go; nil is never
-	// Budget bounds what is held for traffic, for all workers of the process together. nil: one of its own.
+	Load   Load // controls load shedding, see shed.go; nil disables it
+	// Budget limits the memory that all workers of the process hold for traffic. If it is nil, the worker creates its
+	// own.
 	Budget *budget.Budget
-	// LowPriority says which flows are let go first when work must be shed. nil: those whose protocol is unknown or cannot be read, and bulk.
+	// LowPriority selects the flows that are shed first under load. The default selects bulk flows, and flows whose
+	// protocol is unknown or unreadable.
 	LowPriority func(f *flow.Flow) bool
 }
 
@@ -52,7 +55,7 @@ type Pipeline struct {
 	table         *flow.Table
 	streams       *stream.Assembler
 	defrag        *packet.Defragmenter
-	defragAccount budget.Account // what defrag holds
+	defragAccount budget.Account // memory held by defrag
 	protocols     []proto.Protocol
 	stats         Stats
 	published     atomic.Pointer[Stats]
@@ -60,10 +63,10 @@ type Pipeline struct {
 	pkts            [packet.TunnelDepthMax + 3]packet.Packet
 	pseudo          [2]packet.Packet // by direction, see makePseudo
 	ctx             proto.Context
-	probe           proto.Probe     // here, so that recognition allocates nothing
-	chunks          []*stream.Chunk // shown for the current packet
+	probe           proto.Probe     // reused, so that detection does not allocate
+	chunks          []*stream.Chunk // passed to inspectors for the current packet
 	chunksUsed      int
-	streamInspected [2]bool // chunks were shown by direction since Packet was last called
+	streamInspected [2]bool // by direction: Stream was called since the last call of Packet
 	ev              event.Event
 	free            []*flowState
 	packetNumber    uint64
@@ -122,7 +125,7 @@ func (pi *Pipeline) Frame(f *source.Frame) {
 	pi.FrameAt(pi.packetNumber+1, f)
 }
 
-// FrameAt is Frame for a worker that gets a share of a source: the frame has a number of its own.
+// FrameAt is like Frame, for a worker that gets only part of a source. The caller supplies the frame's number.
 func (pi *Pipeline) FrameAt(number uint64, f *source.Frame) {
 	pi.packetNumber = number
 	pi.stats.Packets++
@@ -144,7 +147,7 @@ func (pi *Pipeline) Tick(now time.Time) {
 	pi.publish()
 }
 
-// Close leaves the worker's share of the budget to the others. The worker is not used afterwards, but for its counters.
+// Close returns the worker's share of the budget to the other workers. Only Stats may be called afterwards.
 func (pi *Pipeline) Close() { pi.share.Leave() }
 
 // Flush ends all flows. The worker can go on afterwards.

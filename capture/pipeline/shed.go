@@ -6,7 +6,7 @@ import (
 	"fengsui/capture/packet"
 )
 
-// Load tells how much work must be shed. Level is called by the worker every 64 packets and may be called by any goroutine.
+// Load reports how much work must be shed. The worker calls Level every 64 packets, and any goroutine may call it.
 type Load interface {
 	// Level is 0 for a worker that keeps up, up to LevelMax.
 	Level() int
@@ -15,33 +15,34 @@ type Load interface {
 // LevelMax is the highest level of shedding.
 const LevelMax = 6
 
-// The declared order. Levels up to levelCut shorten how much payload of a direction is matched, headers, protocols and transactions are not touched.
-// From levelLow on flows that matter least are let go: they are still counted and recorded, but neither parsed nor inspected. levelAll lets every flow
-// go once its beginning has been seen. What has been shed of a flow stays so: taking up in its middle would tell nonsense.
+// The order of load shedding. Levels up to levelCut reduce how much payload is matched per direction; headers,
+// protocols and transactions are unaffected. From levelLow on, low-priority flows are shed: they are still counted and
+// recorded, but neither parsed nor inspected. levelAll sheds every flow once its beginning has been seen. Shedding is
+// permanent for a flow, because resuming in the middle would give wrong results.
 const (
 	levelCut = 4
 	levelLow = 5
 	levelAll = 6
 )
 
-// cutAfter is how many payload bytes of a direction are matched, by level. Never written.
+// cutAfter is the number of payload bytes that are matched per direction, by level. It is read-only.
 var cutAfter = [LevelMax + 1]uint64{1: 512 << 10, 2: 128 << 10, 3: 32 << 10, levelCut: 8 << 10, levelLow: 8 << 10, levelAll: 8 << 10}
 
-// bulkBytes is from when on a flow counts as bulk.
+// bulkBytes is the payload size above which a flow counts as bulk.
 const bulkBytes = 1 << 20
 
-// loadPollPackets is how many packets pass between looks at the load.
+// loadPollPackets is the number of packets between polls of the load level.
 const loadPollPackets = 64
 
-// ShedStats count what was shed because of load or for want of memory.
+// ShedStats counts the work that was shed because of load or lack of memory.
 type ShedStats struct {
-	Level       int64        // now
+	Level       int64        // current level
 	Cuts        uint64       // directions of which payload was no longer matched
 	CutBytes    uint64       // payload bytes that were not matched
-	Flows       uint64       // flows let go
-	FlowPackets uint64       // their packets from then on
-	FlowBytes   uint64       // and payload bytes
-	Budget      budget.Stats // what is held for traffic, and what gave way because that was too much
+	Flows       uint64       // flows that were shed
+	FlowPackets uint64       // their packets after shedding
+	FlowBytes   uint64       // their payload bytes after shedding
+	Budget      budget.Stats // memory held for traffic, and evictions when it exceeded the budget
 }
 
 // lowPriority is the default of Config.LowPriority: flows whose protocol is not known or cannot be read, and bulk.
@@ -52,14 +53,14 @@ func lowPriority(f *flow.Flow) bool {
 	return f.Count[0].Payload+f.Count[1].Payload > bulkBytes
 }
 
-// pollLoad asks for the load now and then.
+// pollLoad reads the load level every loadPollPackets packets.
 func (pi *Pipeline) pollLoad() {
 	if pi.stats.Packets%loadPollPackets == 0 {
 		pi.stats.Shed.Level = int64(min(max(pi.cfg.Load.Level(), 0), LevelMax))
 	}
 }
 
-// shedLoad sheds what the level asks for. It returns true when the packet needs nothing more than to be counted.
+// shedLoad sheds work according to the current level. It returns true if the packet needs no further processing.
 func (pi *Pipeline) shedLoad(p *packet.Packet, f *flow.Flow, l *flowState, dir flow.Direction) bool {
 	shed, n := &pi.stats.Shed, uint64(len(p.Payload))
 	if f.LetGo {
@@ -76,7 +77,7 @@ func (pi *Pipeline) shedLoad(p *packet.Packet, f *flow.Flow, l *flowState, dir f
 		shed.Cuts++
 		if f.TCP != nil {
 			if len(pi.inspectors) > 0 {
-				pi.inspectStream(p, f, dir) // what has gathered is still shown
+				pi.inspectStream(p, f, dir) // buffered bytes are still inspected
 			}
 			pi.streams.StopRaw(f.TCP, dir)
 		}
@@ -90,7 +91,7 @@ func (pi *Pipeline) shedLoad(p *packet.Packet, f *flow.Flow, l *flowState, dir f
 	if pi.cfg.LowPriority(f) || shed.Level == levelAll && f.Count[0].Payload+f.Count[1].Payload > 2*limit {
 		pi.shedFlow(f, l)
 	}
-	return false // this packet is the last to be seen
+	return false // this packet is still processed
 }
 
 // shedFlow stops parsing and inspection of a flow.

@@ -9,7 +9,7 @@ import (
 	"fengsui/capture/stream"
 )
 
-// Stats are a worker's counters, a plain copy.
+// Stats is a snapshot of a worker's counters.
 type Stats struct {
 	Packets, Bytes uint64 // frames taken from the source
 	IPv4, IPv6     uint64
@@ -27,9 +27,9 @@ type Stats struct {
 	FlowsByApp     [64]uint64 // ended flows by flow.App
 	Transactions   [64]uint64 // transaction events by flow.App
 	Files          uint64     // file events
-	TxLost         uint64     // transactions let go because a flow had too many
+	TxLost         uint64     // transactions dropped because a flow had too many
 	ParserFailed   uint64     // flows whose parser gave up
-	Shed           ShedStats  // what was not done because of load
+	Shed           ShedStats  // work skipped because of load
 	Mirror         MirrorStats
 }
 
@@ -59,7 +59,7 @@ const (
 
 // publish hands a copy of the counters to readers in other goroutines.
 func (pi *Pipeline) publish() {
-	pi.table.Limit(pi.share.Part(pi.cfg.Flow.FlowsMax)) // workers come and go
+	pi.table.Limit(pi.share.Part(pi.cfg.Flow.FlowsMax)) // the number of workers may have changed
 	s := new(Stats)
 	*s = pi.stats
 	s.Defrag = pi.defrag.Stats()
@@ -69,7 +69,8 @@ func (pi *Pipeline) publish() {
 	pi.published.Store(s)
 }
 
-// Sum adds the counters of several workers. Peaks are added too: they are bounds then, not what stood at one time.
+// Sum adds the counters of several workers. Peaks are added too, so they become upper bounds rather than simultaneous
+// values.
 func Sum(list ...Stats) Stats {
 	var sum Stats
 	for i := range list {
@@ -78,7 +79,8 @@ func Sum(list ...Stats) Stats {
 	return sum
 }
 
-// addCounters adds the numbers of a structure, field by field: a counter that is added to Stats cannot be forgotten here.
+// addCounters adds the numbers in a struct field by field. It uses reflection so that a new counter in Stats cannot be
+// missed.
 func addCounters(to, from reflect.Value) {
 	switch to.Kind() {
 	case reflect.Struct:

@@ -7,29 +7,29 @@ import (
 	"fengsui/capture/stream"
 )
 
-// flowState is what the pipeline keeps for a flow beside its TCP session.
+// flowState is the pipeline's state for a flow, besides its TCP session. It is stored in Flow.Layer.
 type flowState struct {
 	w             *Pipeline
 	f             *flow.Flow
 	live          proto.Live
 	parser        proto.Parser
-	frames        *proto.Framer // nil unless rules look at frames of its protocol
+	frames        *proto.Framer // nil unless rules inspect frames of the protocol
 	noApp         bool          // recognition failed, or the parser is done
-	examinedBytes [2]int        // bytes the last look at a direction saw, so that the same bytes are not looked at twice
-	probes        [2]int        // datagrams looked at
+	examinedBytes [2]int        // by direction, so that the same bytes are not examined twice
+	probes        [2]int        // datagrams examined by detection
 	ended         [2]bool
-	flush         [2]bool // show raw bytes at the next chance
-	dirty         bool    // some transaction advanced since log looked
+	flush         [2]bool // inspect the raw stream at the next opportunity
+	dirty         bool    // a transaction advanced since emitFinishedTxs ran
 	restarts      int
 
-	checkSecond bool // the other direction is to be looked at once, see checkSecondDirection
+	checkSecond bool // secondDir must be checked once; see checkSecondDirection
 	secondDir   flow.Direction
 	wantsTLS    bool // TLS was announced
-	streamBytes int  // bytes its stream holds, as booked
+	streamBytes int  // stream bytes charged to the budget
 	senders     [2]checksumState
 }
 
-// processPacket takes a decoded packet through all stages, then what it carries inside.
+// processPacket runs a decoded packet through all stages, and then any packet that it carries.
 func (pi *Pipeline) processPacket(p *packet.Packet, level int) {
 	if p.ZeroLength() {
 		pi.handleZeroLength(p)
@@ -48,7 +48,7 @@ func (pi *Pipeline) processPacket(p *packet.Packet, level int) {
 		}
 		return
 	}
-	// The tunnel's header is read first: what is wrong with it is an event of the outer packet.
+	// The tunnel header is decoded first, because its errors are events of the outer packet.
 	inner := !pi.cfg.NoTunnels && level+1 < len(pi.pkts) && p.DecodeInner(&pi.pkts[level+1])
 	p.Carrier = inner
 	pi.processFlowPacket(p)
@@ -97,7 +97,7 @@ func (pi *Pipeline) inspectPacket(p *packet.Packet, f *flow.Flow, dir flow.Direc
 	}
 }
 
-// processFlowPacket is steps 3 to 6 of doc.go.
+// processFlowPacket runs steps 3 to 6 of the package comment.
 func (pi *Pipeline) processFlowPacket(p *packet.Packet) {
 	f, dir, fresh := pi.table.Packet(p)
 	if f == nil {
@@ -140,8 +140,8 @@ func (pi *Pipeline) processFlowPacket(p *packet.Packet) {
 	}
 }
 
-// processTCP takes a segment and feeds the parser. It returns the packet's direction, which a flow picked up in the middle may
-// have changed.
+// processTCP adds a segment to its session and feeds the parser. It returns the packet's direction, which may have
+// changed if the flow was picked up midstream.
 func (pi *Pipeline) processTCP(p *packet.Packet, f *flow.Flow, l *flowState, dir flow.Direction) flow.Direction {
 	s := f.TCP
 	if s.State < stream.StateEstablished {
@@ -161,12 +161,12 @@ func (pi *Pipeline) processTCP(p *packet.Packet, f *flow.Flow, l *flowState, dir
 	}
 	client := f.Client
 	pi.feedParser(p, f, l, dir.Other())
-	if f.Client != client { // recognition turned the flow round
+	if f.Client != client { // detection swapped client and server
 		dir = dir.Other()
 		client = f.Client
 	}
 	if !s.Async && !s.Finished(dir) {
-		return dir // nothing of its own direction can have become visible
+		return dir // no bytes of its own direction can have become available
 	}
 	pi.feedParser(p, f, l, dir)
 	if f.Client != client {
@@ -175,13 +175,13 @@ func (pi *Pipeline) processTCP(p *packet.Packet, f *flow.Flow, l *flowState, dir
 	return dir
 }
 
-// trackSegment takes a segment into its session. It returns whether the segment fits.
+// trackSegment adds a segment to its session, and reports whether the segment was accepted.
 func (pi *Pipeline) trackSegment(p *packet.Packet, f *flow.Flow, dir flow.Direction) bool {
 	if !pi.acceptChecksum(p, f.Layer.(*flowState)) || !pi.streams.Packet(f.TCP, p, dir) {
 		return false
 	}
 	if f.TCP.Unconfirmed() {
-		return true // it stays among the new flows, which give way first: anybody can forge one side
+		return true // it stays in StateNew, which is evicted first, because one side is easy to spoof
 	}
 	switch f.TCP.State {
 	case stream.StateEstablished, stream.StateFinWait1, stream.StateFinWait2, stream.StateClosing, stream.StateCloseWait:
@@ -192,7 +192,7 @@ func (pi *Pipeline) trackSegment(p *packet.Packet, f *flow.Flow, dir flow.Direct
 	return true
 }
 
-// inspect is step 5: stream chunks, transactions, packet.
+// inspect runs step 5 of the package comment: stream chunks, transactions, then the packet.
 func (pi *Pipeline) inspect(p *packet.Packet, f *flow.Flow, l *flowState, dir flow.Direction) {
 	if len(pi.inspectors) == 0 {
 		if l.live.Changed[dir] {
@@ -231,7 +231,7 @@ func (pi *Pipeline) inspect(p *packet.Packet, f *flow.Flow, l *flowState, dir fl
 	}
 }
 
-// clearChanges takes the place of inspectors when there are none.
+// clearChanges marks the transactions of a direction as inspected when there are no inspectors.
 func (pi *Pipeline) clearChanges(l *flowState, dir flow.Direction) {
 	l.live.Changed[dir] = false
 	for _, tx := range l.live.List {
@@ -258,7 +258,7 @@ func (pi *Pipeline) inspectStream(p *packet.Packet, f *flow.Flow, dir flow.Direc
 	}
 }
 
-// emitFinishedTxs is step 6: transactions that are over become events and leave the list.
+// emitFinishedTxs runs step 6 of the package comment: finished transactions become events and leave the list.
 func (pi *Pipeline) emitFinishedTxs(f *flow.Flow, l *flowState) {
 	if l.live.Lost > 0 {
 		for _, tx := range l.live.Overflow() {
@@ -280,7 +280,7 @@ func (pi *Pipeline) emitFinishedTxs(f *flow.Flow, l *flowState) {
 	l.live.List = kept
 }
 
-// isFinished tells whether both sides are complete and shown.
+// isFinished reports whether both sides of tx are complete and inspected.
 func (pi *Pipeline) isFinished(tx proto.Transaction) bool {
 	s := tx.Base()
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {

@@ -7,13 +7,14 @@ import (
 )
 
 const (
-	// txCopyFactor is how often a transaction keeps a byte it has read: as sent, taken apart, and as rules want it.
+	// txCopyFactor is the number of copies that a transaction keeps of each byte: raw, parsed, and normalized for
+	// rules.
 	txCopyFactor = 3
-	// maxTxChargeBytes bounds what is noted so: bodies are files and note themselves.
+	// maxTxChargeBytes limits this estimate, because bodies are files, which charge the budget themselves.
 	maxTxChargeBytes = 256 << 10
 )
 
-// chargeTx books what the newest transaction keeps of the n bytes its parser has just read.
+// chargeTx charges the newest transaction for the n bytes that its parser has just read.
 func (fs *flowState) chargeTx(n int) {
 	if last := len(fs.live.List) - 1; last >= 0 && n > 0 {
 		if s := fs.live.List[last].Base(); s.Held() < maxTxChargeBytes {
@@ -22,7 +23,7 @@ func (fs *flowState) chargeTx(n int) {
 	}
 }
 
-// releaseTx takes what a transaction keeps out of the books.
+// releaseTx returns the memory of a transaction and its files to the budget.
 func releaseTx(tx proto.Transaction) {
 	tx.Base().Free()
 	if c, ok := tx.(proto.FileCarrier); ok {
@@ -34,7 +35,7 @@ func releaseTx(tx proto.Transaction) {
 	}
 }
 
-// chargeStream books what the flow's stream holds.
+// chargeStream updates the budget with the bytes that the flow's stream holds.
 func (fs *flowState) chargeStream() {
 	if fs.f.TCP == nil {
 		return
@@ -45,7 +46,7 @@ func (fs *flowState) chargeStream() {
 	}
 }
 
-// defragHolder is the holder of what waits to be put together. Its oldest half gives way.
+// defragHolder is the budget.Holder for fragments that await reassembly. Under memory pressure it drops the older half.
 type defragHolder struct{ w *Pipeline }
 
 func (h defragHolder) GiveWay() {
@@ -59,9 +60,10 @@ func (h defragHolder) updateCharge() {
 	}
 }
 
-// GiveWay implements budget.Holder: the flow that holds the most must hold less. First its transactions end that wait for
-// their other half, judged and recorded as far as they have come; what still arrives for them makes new ones. Where that is
-// not possible or not enough, the flow is let go: it is counted and recorded, but no longer read.
+// GiveWay implements budget.Holder, and is called on the flow that holds the most memory. It first ends the
+// transactions that wait for their other half, after inspecting and recording them in their current state; later data
+// for them starts new transactions. If that is impossible or not enough, the flow is shed: it is counted and recorded,
+// but no longer parsed.
 func (fs *flowState) GiveWay() {
 	w, f := fs.w, fs.f
 	defer fs.chargeStream()
@@ -88,7 +90,8 @@ func (fs *flowState) GiveWay() {
 	}
 }
 
-// evictTxs ends the transactions that the parser can do without; where there is no parser any more, all.
+// evictTxs ends the transactions that the parser can forget, or all of them if there is no parser. It returns their
+// number.
 func (fs *flowState) evictTxs() int {
 	p, canForget := fs.parser.(proto.Forgetter)
 	if !canForget && fs.parser != nil {
