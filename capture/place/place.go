@@ -24,14 +24,14 @@ type Place struct{ Country, Region, City, Operator string }
 
 // Table finds places by address.
 type Table struct {
-	starts []uint32 // where each piece begins, in order; it goes up to the next
-	which  []uint32 // its place, 0 = none
-	places []Place
+	starts     []uint32 // where each piece begins, in order; it goes up to the next
+	placeIndex []uint32 // its place, 0 = none
+	places     []Place
 }
 
 const (
-	rangesMax = 4_000_000
-	fileMax   = 1 << 30 // unpacked
+	rangesMax    = 4_000_000
+	maxFileBytes = 1 << 30 // unpacked
 )
 
 // Open reads a file, which may be packed with gzip.
@@ -47,7 +47,7 @@ func Open(path string) (*Table, error) {
 			return nil, fmt.Errorf("unpack %s: %w", path, err)
 		}
 	}
-	t, err := Read(io.LimitReader(r, fileMax))
+	t, err := Read(io.LimitReader(r, maxFileBytes))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
@@ -97,25 +97,25 @@ func Read(r io.Reader) (*Table, error) {
 			n = uint32(len(t.places))
 			numbers[p], t.places = n, append(t.places, p)
 		}
-		spans = append(spans, span{number(first), number(last), n})
+		spans = append(spans, span{ipv4ToUint32(first), ipv4ToUint32(last), n})
 	}
-	t.lay(spans)
+	t.flatten(spans)
 	return t, nil
 }
 
-func number(a netip.Addr) uint32 {
+func ipv4ToUint32(a netip.Addr) uint32 {
 	b := a.As4()
 	return binary.BigEndian.Uint32(b[:])
 }
 
-// lay turns ranges, which may lie in each other, into pieces beside each other.
-func (t *Table) lay(spans []span) {
+// flatten turns ranges, which may lie in each other, into pieces beside each other.
+func (t *Table) flatten(spans []span) {
 	slices.SortStableFunc(spans, func(a, b span) int { return cmp.Or(cmp.Compare(a.first, b.first), cmp.Compare(b.last, a.last)) })
 	begin := func(at, place uint32) {
 		if n := len(t.starts); n > 0 && t.starts[n-1] == at {
-			t.which[n-1] = place
+			t.placeIndex[n-1] = place
 		} else {
-			t.starts, t.which = append(t.starts, at), append(t.which, place)
+			t.starts, t.placeIndex = append(t.starts, at), append(t.placeIndex, place)
 		}
 	}
 	var open []span // around the present place, the widest first
@@ -148,14 +148,14 @@ func (t *Table) Find(a netip.Addr) (Place, bool) {
 	if a = a.Unmap(); t == nil || !a.Is4() {
 		return Place{}, false
 	}
-	i, exact := slices.BinarySearch(t.starts, number(a))
+	i, exact := slices.BinarySearch(t.starts, ipv4ToUint32(a))
 	if !exact {
 		i--
 	}
-	if i < 0 || t.which[i] == 0 {
+	if i < 0 || t.placeIndex[i] == 0 {
 		return Place{}, false
 	}
-	return t.places[t.which[i]], true
+	return t.places[t.placeIndex[i]], true
 }
 
 // Tag adds where an event's source and destination are, unless the event says it.
