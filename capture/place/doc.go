@@ -1,6 +1,6 @@
-// Package place knows where public IPv4 addresses are: country, province, city, and whose they are. The ranges come from a file in CSV, such as one
-// made of ip2region's data: first address, last address, country, province, city, operator. Several may be joined; where they overlap, the narrower
-// range counts.
+// Package place geolocates public IPv4 addresses: country, province, city and network operator. The ranges come from a
+// CSV file, such as one made from ip2region's data, with the columns first address, last address, country, province,
+// city and operator. Files may be concatenated; where ranges overlap, the narrower one wins.
 //
-// Concurrency: a Table does not change.
+// Concurrency: a Table is immutable.
 package place

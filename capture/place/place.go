@@ -19,22 +19,22 @@ import (
 	"fengsui/capture/event"
 )
 
-// Place is what is known of a range. An empty text is not known.
+// Place is the location and operator of a range. An empty field is unknown.
 type Place struct{ Country, Region, City, Operator string }
 
 // Table finds places by address.
 type Table struct {
-	starts     []uint32 // where each piece begins, in order; it goes up to the next
-	placeIndex []uint32 // its place, 0 = none
+	starts     []uint32 // sorted start of each interval, which ends where the next begins
+	placeIndex []uint32 // each interval's index in places, 0 = none
 	places     []Place
 }
 
 const (
 	rangesMax    = 4_000_000
-	maxFileBytes = 1 << 30 // unpacked
+	maxFileBytes = 1 << 30 // after decompression
 )
 
-// Open reads a file, which may be packed with gzip.
+// Open reads a file, which may be gzip-compressed.
 func Open(path string) (*Table, error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -57,7 +57,7 @@ func Open(path string) (*Table, error) {
 // span is one line of a file.
 type span struct{ first, last, place uint32 }
 
-// Read reads the ranges of a file. A first line with names is passed over.
+// Read reads the ranges of a file. A header line is skipped.
 func Read(r io.Reader) (*Table, error) {
 	t, numbers := &Table{places: []Place{{}}}, map[Place]uint32{}
 	var spans []span
@@ -69,7 +69,7 @@ func Read(r io.Reader) (*Table, error) {
 			break
 		}
 		if err != nil {
-			return nil, err // it names the line
+			return nil, err // the error includes the line number
 		}
 		line, _ := lines.FieldPos(0)
 		if len(record) < 3 {
@@ -82,7 +82,7 @@ func Read(r io.Reader) (*Table, error) {
 		first, err1 := netip.ParseAddr(record[0])
 		last, err2 := netip.ParseAddr(record[1])
 		if err := errors.Join(err1, err2); err != nil || !first.Is4() || !last.Is4() || last.Less(first) {
-			if line == 1 && !strings.ContainsAny(record[0], ".．。") { // a mistyped range is no line of names
+			if line == 1 && !strings.ContainsAny(record[0], ".．。") { // a mistyped range is not a header line
 				continue
 			}
 			return nil, fmt.Errorf("line %d: %q to %q is no range of IPv4 addresses", line, record[0], record[1])
@@ -108,7 +108,7 @@ func ipv4ToUint32(a netip.Addr) uint32 {
 	return binary.BigEndian.Uint32(b[:])
 }
 
-// flatten turns ranges, which may lie in each other, into pieces beside each other.
+// flatten turns ranges, which may be nested, into adjacent intervals that do not overlap.
 func (t *Table) flatten(spans []span) {
 	slices.SortStableFunc(spans, func(a, b span) int { return cmp.Or(cmp.Compare(a.first, b.first), cmp.Compare(b.last, a.last)) })
 	begin := func(at, place uint32) {
@@ -118,7 +118,7 @@ func (t *Table) flatten(spans []span) {
 			t.starts, t.placeIndex = append(t.starts, at), append(t.placeIndex, place)
 		}
 	}
-	var open []span // around the present place, the widest first
+	var open []span // ranges that contain the current address, widest first
 	close := func(before uint64) {
 		for len(open) > 0 && uint64(open[len(open)-1].last) < before {
 			end := open[len(open)-1].last
@@ -143,7 +143,7 @@ func (t *Table) flatten(spans []span) {
 	close(1 << 32)
 }
 
-// Find returns where an address is.
+// Find returns the location of an address.
 func (t *Table) Find(a netip.Addr) (Place, bool) {
 	if a = a.Unmap(); t == nil || !a.Is4() {
 		return Place{}, false
@@ -158,7 +158,7 @@ func (t *Table) Find(a netip.Addr) (Place, bool) {
 	return t.places[t.placeIndex[i]], true
 }
 
-// Tag adds where an event's source and destination are, unless the event says it.
+// Tag adds the locations of an event's source and destination, unless the event already has them.
 func (t *Table) Tag(e *event.Event) {
 	if t == nil {
 		return
