@@ -50,13 +50,13 @@ type Framer struct {
 	account *budget.Account
 	app     flow.App
 	wanted  []wantedFrame
-	list    [2][]*Frame // not yet shown complete
+	pending [2][]*Frame // not yet shown complete
 	lost    uint64
 
 	// What the parser is reading.
-	dir   flow.Direction
-	input []byte
-	place int64
+	dir          flow.Direction
+	input        []byte
+	streamOffset int64
 }
 
 // wantedFrame is a name that somebody asks for, with its latest frame in each direction.
@@ -70,166 +70,166 @@ type wantedFrame struct {
 func NewFramer(account *budget.Account) *Framer { return &Framer{account: account} }
 
 // Want says which protocol the flow speaks from here on, and which of its frames are wanted.
-func (r *Framer) Want(app flow.App, names []string) {
-	r.app, r.wanted = app, make([]wantedFrame, len(names))
+func (fr *Framer) Want(app flow.App, names []string) {
+	fr.app, fr.wanted = app, make([]wantedFrame, len(names))
 	for i, name := range names {
-		r.wanted[i].name = name
+		fr.wanted[i].name = name
 	}
 }
 
 // Stream has p read b, which begins at that place of its direction's stream.
-func (r *Framer) Stream(p Parser, c *Context, dir flow.Direction, place uint64, b []byte) (int, Verdict) {
-	r.dir, r.input, r.place = dir, b, int64(place)
-	for i := range r.wanted {
-		if f := r.wanted[i].open[dir]; f != nil && f.next < r.place { // its end may have been lost with the bytes between
+func (fr *Framer) Stream(p Parser, c *Context, dir flow.Direction, offset uint64, b []byte) (int, Verdict) {
+	fr.dir, fr.input, fr.streamOffset = dir, b, int64(offset)
+	for i := range fr.wanted {
+		if f := fr.wanted[i].open[dir]; f != nil && f.next < fr.streamOffset { // its end may have been lost with the bytes between
 			f.done = true
 		}
 	}
-	if w := r.find(StreamFrame); w != nil && w.end[dir] == 0 {
-		r.begin(w, r.place, unbounded)
+	if w := fr.find(StreamFrame); w != nil && w.end[dir] == 0 {
+		fr.begin(w, fr.streamOffset, unbounded)
 	}
-	return r.read(p, c)
+	return fr.read(p, c)
 }
 
 // Datagram has p read b, with which all its frames end.
-func (r *Framer) Datagram(p Parser, c *Context, dir flow.Direction, b []byte) (int, Verdict) {
-	r.dir, r.input = dir, b
-	n, v := r.read(p, c)
-	r.place += int64(len(b))
-	r.End(dir)
+func (fr *Framer) Datagram(p Parser, c *Context, dir flow.Direction, b []byte) (int, Verdict) {
+	fr.dir, fr.input = dir, b
+	n, v := fr.read(p, c)
+	fr.streamOffset += int64(len(b))
+	fr.End(dir)
 	return n, v
 }
 
-func (r *Framer) read(p Parser, c *Context) (int, Verdict) {
-	c.Frames = r
-	n, v := p.Data(c, r.dir, r.input)
-	for _, f := range r.list[r.dir] {
+func (fr *Framer) read(p Parser, c *Context) (int, Verdict) {
+	c.Frames = fr
+	n, v := p.Data(c, fr.dir, fr.input)
+	for _, f := range fr.pending[fr.dir] {
 		switch {
 		case f.done:
 		case f.open: // what the parser has left may be the next frame's
-			r.fill(f, min(n, len(r.input)))
+			fr.fill(f, min(n, len(fr.input)))
 		default:
-			r.fill(f, len(r.input))
+			fr.fill(f, len(fr.input))
 		}
 	}
-	c.Frames, r.input = nil, nil
+	c.Frames, fr.input = nil, nil
 	return n, v
 }
 
 // fill gives a frame its share of the first n bytes of the input.
-func (r *Framer) fill(f *Frame, n int) {
-	reached := r.place + int64(n)
-	from := max(f.next, r.place)
+func (fr *Framer) fill(f *Frame, n int) {
+	reached := fr.streamOffset + int64(n)
+	from := max(f.next, fr.streamOffset)
 	if to := min(f.end, reached, from+int64(frameBytesMax-len(f.Data))); from < to {
-		f.Data, f.next = append(f.Data, r.input[from-r.place:to-r.place]...), to
-		r.account.Take(budget.Messages, int(to-from))
-		f.Touch(r.dir)
+		f.Data, f.next = append(f.Data, fr.input[from-fr.streamOffset:to-fr.streamOffset]...), to
+		fr.account.Take(budget.Messages, int(to-from))
+		f.Touch(fr.dir)
 	}
 	f.done = f.end <= reached || len(f.Data) == frameBytesMax
 }
 
 // Mark says that a frame of size bytes begins at b[from]; it may reach beyond b. Marking the same frame again, as a parser does that waits for the rest
 // of a record, changes nothing.
-func (r *Framer) Mark(name string, b []byte, from, size int) {
-	if r != nil {
-		r.mark(name, b, from, size)
+func (fr *Framer) Mark(name string, b []byte, from, size int) {
+	if fr != nil {
+		fr.mark(name, b, from, size)
 	}
 }
 
 // Record marks a record of size bytes at the start of b as a whole, its header of head bytes, and what follows that.
-func (r *Framer) Record(whole, header, data string, b []byte, head, size int) {
-	if r != nil {
-		r.record(whole, header, data, b, head, size)
+func (fr *Framer) Record(whole, header, data string, b []byte, head, size int) {
+	if fr != nil {
+		fr.record(whole, header, data, b, head, size)
 	}
 }
 
-func (r *Framer) record(whole, header, data string, b []byte, head, size int) {
-	r.mark(whole, b, 0, size)
-	r.mark(header, b, 0, min(head, size))
-	r.mark(data, b, head, size-head)
+func (fr *Framer) record(whole, header, data string, b []byte, head, size int) {
+	fr.mark(whole, b, 0, size)
+	fr.mark(header, b, 0, min(head, size))
+	fr.mark(data, b, head, size-head)
 }
 
-func (r *Framer) mark(name string, b []byte, from, size int) {
-	w, start := r.locate(name, b, from)
+func (fr *Framer) mark(name string, b []byte, from, size int) {
+	w, start := fr.locate(name, b, from)
 	if w == nil || size <= 0 {
 		return
 	}
-	if end := start + int64(size); start != w.start[r.dir] || end != w.end[r.dir] {
-		r.begin(w, start, end)
+	if end := start + int64(size); start != w.start[fr.dir] || end != w.end[fr.dir] {
+		fr.begin(w, start, end)
 	}
 }
 
 // Open says that a frame whose end is not known yet begins at b[from], unless one of that name is open.
-func (r *Framer) Open(name string, b []byte, from int) {
-	if w, start := r.locate(name, b, from); w != nil && w.open[r.dir] == nil {
-		f := r.begin(w, start, unbounded)
-		w.open[r.dir], f.open = f, true
+func (fr *Framer) Open(name string, b []byte, from int) {
+	if w, start := fr.locate(name, b, from); w != nil && w.open[fr.dir] == nil {
+		f := fr.begin(w, start, unbounded)
+		w.open[fr.dir], f.open = f, true
 	}
 }
 
 // Close ends the open frame of that name, if there is one, in front of b[to].
-func (r *Framer) Close(name string, b []byte, to int) {
-	if w, end := r.locate(name, b, to); w != nil && w.open[r.dir] != nil {
-		f := w.open[r.dir]
-		w.open[r.dir], f.open, f.end = nil, false, end
+func (fr *Framer) Close(name string, b []byte, to int) {
+	if w, end := fr.locate(name, b, to); w != nil && w.open[fr.dir] != nil {
+		f := w.open[fr.dir]
+		w.open[fr.dir], f.open, f.end = nil, false, end
 	}
 }
 
-func (r *Framer) find(name string) *wantedFrame {
-	for i := range r.wanted {
-		if r.wanted[i].name == name {
-			return &r.wanted[i]
+func (fr *Framer) find(name string) *wantedFrame {
+	for i := range fr.wanted {
+		if fr.wanted[i].name == name {
+			return &fr.wanted[i]
 		}
 	}
 	return nil
 }
 
 // locate finds a wanted name and the place of b[at] in the stream. Bytes that a parser has put together or decoded have no place, and so no frames.
-func (r *Framer) locate(name string, b []byte, at int) (*wantedFrame, int64) {
-	if r == nil || len(b) == 0 {
+func (fr *Framer) locate(name string, b []byte, at int) (*wantedFrame, int64) {
+	if fr == nil || len(b) == 0 {
 		return nil, 0
 	}
-	offset := cap(r.input) - cap(b)
-	if offset < 0 || offset >= len(r.input) || &r.input[offset] != &b[0] {
+	offset := cap(fr.input) - cap(b)
+	if offset < 0 || offset >= len(fr.input) || &fr.input[offset] != &b[0] {
 		return nil, 0
 	}
-	return r.find(name), r.place + int64(offset+at)
+	return fr.find(name), fr.streamOffset + int64(offset+at)
 }
 
-func (r *Framer) begin(w *wantedFrame, start, end int64) *Frame {
-	w.start[r.dir], w.end[r.dir] = start, end
-	f := &Frame{State: State{OneSide: true, Only: r.dir}, App: r.app, Name: w.name, next: start, end: end}
-	if len(r.list[r.dir]) == framesMax {
-		r.lost++
+func (fr *Framer) begin(w *wantedFrame, start, end int64) *Frame {
+	w.start[fr.dir], w.end[fr.dir] = start, end
+	f := &Frame{State: State{OneSide: true, Only: fr.dir}, App: fr.app, Name: w.name, next: start, end: end}
+	if len(fr.pending[fr.dir]) == framesMax {
+		fr.lost++
 		return f
 	}
-	r.account.Take(budget.Messages, frameCost)
-	r.list[r.dir] = append(r.list[r.dir], f)
+	fr.account.Take(budget.Messages, frameCost)
+	fr.pending[fr.dir] = append(fr.pending[fr.dir], f)
 	return f
 }
 
 // End completes the frames of a direction with what they have.
-func (r *Framer) End(dir flow.Direction) {
-	for _, f := range r.list[dir] {
+func (fr *Framer) End(dir flow.Direction) {
+	for _, f := range fr.pending[dir] {
 		f.done = true
 	}
 }
 
 // Waiting tells whether a direction has frames that were not shown complete.
-func (r *Framer) Waiting(dir flow.Direction) bool { return r != nil && len(r.list[dir]) > 0 }
+func (fr *Framer) Waiting(dir flow.Direction) bool { return fr != nil && len(fr.pending[dir]) > 0 }
 
 // Show visits the frames of a direction that have grown or are complete, and lets go of the complete ones. It returns how many were left out since the
 // last call because there were too many.
-func (r *Framer) Show(dir flow.Direction, visit func(*Frame)) (lost uint64) {
-	r.list[dir] = slices.DeleteFunc(r.list[dir], func(f *Frame) bool {
+func (fr *Framer) Show(dir flow.Direction, visit func(*Frame)) (lost uint64) {
+	fr.pending[dir] = slices.DeleteFunc(fr.pending[dir], func(f *Frame) bool {
 		if (f.TakeChange(dir) || f.done) && len(f.Data) > 0 {
 			visit(f)
 		}
 		if f.done {
-			r.account.Give(budget.Messages, frameCost+len(f.Data))
+			fr.account.Give(budget.Messages, frameCost+len(f.Data))
 		}
 		return f.done
 	})
-	lost, r.lost = r.lost, 0
+	lost, fr.lost = fr.lost, 0
 	return lost
 }

@@ -77,12 +77,12 @@ func (c *Context) Begin(tx Transaction) {
 	s := tx.Base()
 	s.TxID, s.Begun, s.live = c.Flow.TxCount, c.Now, c.live
 	c.Flow.TxCount++
-	s.Hold(txBytes)
+	s.Hold(txBaseBytes)
 	c.live.add(tx)
 }
 
-// txBytes is what a transaction is taken to hold before it has read anything.
-const txBytes = 3 << 10
+// txBaseBytes is what a transaction is taken to hold before it has read anything.
+const txBaseBytes = 3 << 10
 
 // Parser reads one flow's protocol. It is made for one flow.
 type Parser interface {
@@ -106,16 +106,16 @@ const TransactionsMax = 512
 
 // Live is the list of a flow's transactions that are not over, oldest first.
 type Live struct {
-	List    []Transaction
-	Lost    uint64         // let go because there were too many
-	Changed [2]bool        // some transaction has advanced, by direction
-	Account budget.Account // what the flow holds
-	over    []Transaction
+	List     []Transaction
+	Lost     uint64         // let go because there were too many
+	Changed  [2]bool        // some transaction has advanced, by direction
+	Account  budget.Account // what the flow holds
+	overflow []Transaction
 }
 
 func (l *Live) add(tx Transaction) {
 	if len(l.List) >= TransactionsMax {
-		l.over = append(l.over, l.List[0])
+		l.overflow = append(l.overflow, l.List[0])
 		l.List = append(l.List[:0], l.List[1:]...)
 		l.Lost++
 	}
@@ -124,8 +124,8 @@ func (l *Live) add(tx Transaction) {
 
 // Overflow returns the transactions that were pushed out and forgets them.
 func (l *Live) Overflow() []Transaction {
-	o := l.over
-	l.over = nil
+	o := l.overflow
+	l.overflow = nil
 	return o
 }
 
