@@ -10,23 +10,23 @@ const (
 	No    Match = iota
 	Maybe       // more bytes are needed
 	Yes
-	// Reversed: yes, but these bytes come from the other side than the flow's direction says (the flow was picked up in
-	// the middle).
+	// Reversed is a match, but the bytes come from the opposite side to the flow's direction, because the flow was
+	// picked up midstream.
 	Reversed
 )
 
-// Probe is what a recogniser sees: the first bytes of one direction.
+// Probe is the input of a Recogniser: the first bytes of one direction.
 type Probe struct {
 	Dir                    flow.Direction
 	Data                   []byte
-	Datagram               bool // UDP: Data is whole
+	Datagram               bool // Data is a complete UDP datagram
 	ServerPort, ClientPort uint16
 }
 
-// Port tells whether either port is n.
+// Port reports whether either port is n.
 func (p *Probe) Port(n uint16) bool { return p.ServerPort == n || p.ClientPort == n }
 
-// Recogniser judges whether bytes belong to its protocol.
+// Recogniser decides whether bytes belong to its protocol.
 type Recogniser func(p *Probe) Match
 
 // Protocol is one entry of the registry.
@@ -41,14 +41,15 @@ type Protocol struct {
 	NewExpected func(data any) Parser
 
 	ClientFirst bool // the client has to speak first
-	BothSides   bool // recognition knows how either side begins: where it does not, that side speaks something else
-	Whole       bool // carries files of any size: its streams are followed to their end
+	BothSides   bool // both sides' first bytes are recognisable, so a side that does not match speaks another protocol
+	Whole       bool // carries files of any size, so its streams have no depth limit
 }
 
 // DetectBytesMax is how many bytes of a direction recognition looks at before it gives up.
 const DetectBytesMax = 1024
 
-// Detect asks every protocol of the list. It returns the first that says yes; pending tells that some want more bytes.
+// Detect runs the Recogniser of each protocol in list, and returns the first match. pending is true if there is no
+// match yet but some protocol needs more bytes.
 func Detect(list []Protocol, p *Probe) (found *Protocol, reversed, pending bool) {
 	for i := range list {
 		q := &list[i]

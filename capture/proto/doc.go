@@ -1,26 +1,27 @@
-// Package proto is the frame that application protocol parsers fit into: the Parser and Transaction interfaces, the
-// recognition of protocols by content, and what parsers share. The parsers are the sub-packages; package registry lists
-// them.
+// Package proto is the framework for application protocol parsers: the Parser and Transaction interfaces, protocol
+// detection by content, and shared helpers. The parsers are in the sub-packages, and package registry lists them.
 //
-// A parser is fed contiguous, acknowledged bytes of each direction, tells how much it consumed, and begins transactions.
-// It is told of gaps and of the end of each direction. It bounds everything it keeps, never trusts a length before the
-// bytes are there, and never panics: each has a fuzz target.
+// A parser is fed the contiguous, acknowledged bytes of each direction, returns how many it consumed, and begins
+// transactions. It is notified of gaps and of the end of each direction. It bounds everything it keeps, never trusts a
+// length before the bytes have arrived, and never panics. Each parser has a fuzz target.
 //
-// A parser also says where the records of its protocol lie (Context.Frames); a Framer copies those that rules ask for.
+// A parser also marks the boundaries of its protocol's records (Context.Frames), and a Framer copies the records that
+// rules need.
 //
-// Recognition looks at content first; ports only decide between readings that content leaves open (Probe.ServerPort).
-// Either direction may decide. A protocol without parser (recognised only) gives flows their name and nothing else.
+// Detection uses content first; ports only resolve cases that the content leaves ambiguous (Probe.ServerPort). Either
+// direction may decide. A protocol without a parser is only detected, and gives flows nothing but their protocol name.
 //
 // # Adding a protocol
 //
-// A protocol is a package of its own here: parser and transaction. Its fields in events may have any name (Event.Name); those that stand in
-// capture/event/dictionary.yaml are constants, cost less and are documented. Three places get an entry:
+// Each protocol is a sub-package with a parser and a transaction type. Its event fields may have any name (Event.Name);
+// those listed in capture/event/dictionary.yaml are constants, cost less and are documented. Three places need an
+// entry:
 //
 //   - capture/flow/app.go names it, for rules, flows and records;
-//   - capture/proto/registry lists its parser and what is special about it (and the capture that shows it, in the tests);
-//   - analyze/signature/field says what rules may ask of it.
+//   - capture/proto/registry lists its parser and properties (and, in the tests, a sample capture);
+//   - analyze/signature/field defines the fields that rules may match.
 //
-// Nothing else knows protocols by name. A test (registry/made_up_test.go) adds one that way.
+// No other code knows protocols by name. A test (registry/made_up_test.go) adds a protocol in this way.
 //
 // Concurrency: parsers and transactions belong to the worker of their flow.
 package proto

@@ -9,25 +9,25 @@ import (
 	"fengsui/capture/flow"
 )
 
-// StreamFrame names the frame that every protocol on TCP has: all that one side sends.
+// StreamFrame is the name of the frame that every TCP protocol has: the entire stream of one side.
 const StreamFrame = "stream"
 
 const (
 	frameBytesMax = 256 << 10 // a longer frame ends here
-	framesMax     = 4096      // of one direction that wait to be shown
-	frameCost     = 256       // bytes that a frame is taken to hold beside its data
+	framesMax     = 4096      // per direction, waiting to be inspected
+	frameCost     = 256       // estimated overhead per frame, in bytes
 	unbounded     = math.MaxInt64
 )
 
-// Frame is a named part of what one side sent, byte for byte: a record, its header, a line. Inspectors are shown it like a transaction of one side,
-// while it grows and when it is complete. It has no ID and makes no event.
+// Frame is an exact copy of a named part of one side's data, such as a record, its header, or a line. Inspectors
+// receive it like a one-sided transaction, while it grows and when it is complete. It has no ID and produces no event.
 type Frame struct {
 	State
 	App  flow.App
 	Name string
-	Data []byte // without what the capture has lost
+	Data []byte // excludes bytes lost in capture
 
-	next, end int64 // places in the stream: of the next byte to take, and behind the last
+	next, end int64 // stream offsets of the next byte to copy, and of the frame's end
 	open      bool  // the parser has yet to find its end
 	done      bool
 }
@@ -44,32 +44,33 @@ func (f *Frame) Complete(flow.Direction) bool { return f.done }
 // Event implements Transaction.
 func (f *Frame) Event(*event.Event) {}
 
-// Framer cuts frames out of one flow. The parser only says where they are, by pieces of the bytes it was given; the framer copies those that are wanted,
-// also where they go on in bytes that the parser passes over. The methods for parsers do nothing on a nil Framer, which nearly all flows have.
+// Framer extracts frames from one flow. The parser only marks their positions, using subslices of its input. The Framer
+// copies the wanted frames, even where they continue into bytes that the parser skips. The methods for parsers do
+// nothing on a nil Framer, which nearly all flows have.
 type Framer struct {
 	account *budget.Account
 	app     flow.App
 	wanted  []wantedFrame
-	pending [2][]*Frame // not yet shown complete
+	pending [2][]*Frame // frames not yet inspected in their complete form
 	lost    uint64
 
-	// What the parser is reading.
+	// The input of the current parser call.
 	dir          flow.Direction
 	input        []byte
 	streamOffset int64
 }
 
-// wantedFrame is a name that somebody asks for, with its latest frame in each direction.
+// wantedFrame is a requested frame name, with its latest frame in each direction.
 type wantedFrame struct {
 	name       string
 	start, end [2]int64
 	open       [2]*Frame
 }
 
-// NewFramer makes a framer that books what it holds on account.
+// NewFramer returns a Framer that charges its memory to account.
 func NewFramer(account *budget.Account) *Framer { return &Framer{account: account} }
 
-// Want says which protocol the flow speaks from here on, and which of its frames are wanted.
+// Want sets the flow's protocol from here on, and the names of its wanted frames.
 func (fr *Framer) Want(app flow.App, names []string) {
 	fr.app, fr.wanted = app, make([]wantedFrame, len(names))
 	for i, name := range names {
@@ -77,11 +78,11 @@ func (fr *Framer) Want(app flow.App, names []string) {
 	}
 }
 
-// Stream has p read b, which begins at that place of its direction's stream.
+// Stream calls p with b, which begins at the given offset of its direction's stream.
 func (fr *Framer) Stream(p Parser, c *Context, dir flow.Direction, offset uint64, b []byte) (int, Verdict) {
 	fr.dir, fr.input, fr.streamOffset = dir, b, int64(offset)
 	for i := range fr.wanted {
-		if f := fr.wanted[i].open[dir]; f != nil && f.next < fr.streamOffset { // its end may have been lost with the bytes between
+		if f := fr.wanted[i].open[dir]; f != nil && f.next < fr.streamOffset { // its end may have been lost in a gap
 			f.done = true
 		}
 	}
@@ -91,7 +92,7 @@ func (fr *Framer) Stream(p Parser, c *Context, dir flow.Direction, offset uint64
 	return fr.read(p, c)
 }
 
-// Datagram has p read b, with which all its frames end.
+// Datagram calls p with b. All frames end with the datagram.
 func (fr *Framer) Datagram(p Parser, c *Context, dir flow.Direction, b []byte) (int, Verdict) {
 	fr.dir, fr.input = dir, b
 	n, v := fr.read(p, c)
@@ -106,7 +107,7 @@ func (fr *Framer) read(p Parser, c *Context) (int, Verdict) {
 	for _, f := range fr.pending[fr.dir] {
 		switch {
 		case f.done:
-		case f.open: // what the parser has left may be the next frame's
+		case f.open: // unconsumed bytes may belong to the next frame
 			fr.fill(f, min(n, len(fr.input)))
 		default:
 			fr.fill(f, len(fr.input))
@@ -116,7 +117,7 @@ func (fr *Framer) read(p Parser, c *Context) (int, Verdict) {
 	return n, v
 }
 
-// fill gives a frame its share of the first n bytes of the input.
+// fill copies the frame's part of the first n input bytes into it.
 func (fr *Framer) fill(f *Frame, n int) {
 	reached := fr.streamOffset + int64(n)
 	from := max(f.next, fr.streamOffset)
@@ -128,15 +129,16 @@ func (fr *Framer) fill(f *Frame, n int) {
 	f.done = f.end <= reached || len(f.Data) == frameBytesMax
 }
 
-// Mark says that a frame of size bytes begins at b[from]; it may reach beyond b. Marking the same frame again, as a parser does that waits for the rest
-// of a record, changes nothing.
+// Mark declares that a frame of size bytes begins at b[from]; it may extend beyond b. Marking the same frame again, as
+// a parser does while it waits for the rest of a record, has no effect.
 func (fr *Framer) Mark(name string, b []byte, from, size int) {
 	if fr != nil {
 		fr.mark(name, b, from, size)
 	}
 }
 
-// Record marks a record of size bytes at the start of b as a whole, its header of head bytes, and what follows that.
+// Record marks three frames for a record of size bytes at the start of b: the whole record, its header of head bytes,
+// and the data after the header.
 func (fr *Framer) Record(whole, header, data string, b []byte, head, size int) {
 	if fr != nil {
 		fr.record(whole, header, data, b, head, size)
@@ -167,7 +169,7 @@ func (fr *Framer) Open(name string, b []byte, from int) {
 	}
 }
 
-// Close ends the open frame of that name, if there is one, in front of b[to].
+// Close ends the open frame of that name, if there is one, just before b[to].
 func (fr *Framer) Close(name string, b []byte, to int) {
 	if w, end := fr.locate(name, b, to); w != nil && w.open[fr.dir] != nil {
 		f := w.open[fr.dir]
@@ -184,7 +186,8 @@ func (fr *Framer) find(name string) *wantedFrame {
 	return nil
 }
 
-// locate finds a wanted name and the place of b[at] in the stream. Bytes that a parser has put together or decoded have no place, and so no frames.
+// locate returns the wanted frame of that name and the stream offset of b[at]. Bytes that a parser has reassembled or
+// decoded have no stream offset, and so no frames.
 func (fr *Framer) locate(name string, b []byte, at int) (*wantedFrame, int64) {
 	if fr == nil || len(b) == 0 {
 		return nil, 0
@@ -208,18 +211,18 @@ func (fr *Framer) begin(w *wantedFrame, start, end int64) *Frame {
 	return f
 }
 
-// End completes the frames of a direction with what they have.
+// End marks the frames of a direction as complete, with the data that they have so far.
 func (fr *Framer) End(dir flow.Direction) {
 	for _, f := range fr.pending[dir] {
 		f.done = true
 	}
 }
 
-// Waiting tells whether a direction has frames that were not shown complete.
+// Waiting reports whether a direction has frames that Show has not yet delivered as complete.
 func (fr *Framer) Waiting(dir flow.Direction) bool { return fr != nil && len(fr.pending[dir]) > 0 }
 
-// Show visits the frames of a direction that have grown or are complete, and lets go of the complete ones. It returns how many were left out since the
-// last call because there were too many.
+// Show calls visit for each frame of a direction that has grown or is complete, and discards the complete ones. It
+// returns the number of frames dropped since the last call because there were too many.
 func (fr *Framer) Show(dir flow.Direction, visit func(*Frame)) (lost uint64) {
 	fr.pending[dir] = slices.DeleteFunc(fr.pending[dir], func(f *Frame) bool {
 		if (f.TakeChange(dir) || f.done) && len(f.Data) > 0 {

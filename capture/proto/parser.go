@@ -9,24 +9,24 @@ import (
 	"fengsui/capture/flow"
 )
 
-// Verdict is what a parser says after looking at bytes.
+// Verdict is the result of a parser call.
 type Verdict uint8
 
 // Verdicts.
 const (
-	// Continue: call again when there is more.
+	// Continue asks to be called again when more data arrives.
 	Continue Verdict = iota
-	// Stop: nothing further to read in this flow; its protocol stays known, and its bytes are still matched as such.
+	// Stop ends parsing of the flow. Its protocol stays known, and its bytes are still matched raw.
 	Stop
-	// Sealed: all that follows is encrypted, so that it need not be matched either.
+	// Sealed means that the rest of the flow is encrypted, so it need not be matched either.
 	Sealed
-	// Fail: the bytes are not what they should be; parsing ends, the flow keeps its protocol's name.
+	// Fail means that the bytes are invalid. Parsing ends, and the flow keeps its protocol name.
 	Fail
-	// Restart: what follows is another protocol, to be recognised anew (HTTP CONNECT, Upgrade).
+	// Restart means that another protocol follows and must be detected (HTTP CONNECT, Upgrade).
 	Restart
 )
 
-// Context is what a parser may use during a call.
+// Context is the state that a parser may use during a call.
 type Context struct {
 	Now  time.Time // of the packet
 	Flow *flow.Flow
@@ -34,13 +34,13 @@ type Context struct {
 	Flush [2]bool
 	// Malformed counts messages that could not be read at all.
 	Malformed uint64
-	// Next says, with the verdict Restart, that the flow goes on as this protocol, whose NewExpected gets NextData.
-	// AppUnknown leaves it to recognition.
+	// Next, together with the verdict Restart, names the protocol with which the flow continues. That protocol's
+	// NewExpected gets NextData. AppUnknown leaves the choice to detection.
 	Next     flow.App
 	NextData any
-	// Files says what is kept and computed of files; nil is the default.
+	// Files selects the data to keep and compute for files; nil is the default.
 	Files *file.Config
-	// Frames is told where records lie, during Data; nil when no rule looks at them.
+	// Frames receives the positions of records during Data. It is nil if no rule inspects them.
 	Frames *Framer
 	// Expected are the flows that parsers have announced during this call; the pipeline takes them.
 	Expected []Expectation
@@ -50,21 +50,22 @@ type Context struct {
 
 // Expectation announces a TCP flow that this one has negotiated (an FTP data connection).
 type Expectation struct {
-	Server netip.AddrPort // where it will be opened to
-	Client netip.Addr     // who will open it; invalid is anyone
+	Server netip.AddrPort // destination of the expected flow
+	Client netip.Addr     // its source; the zero value matches any
 	App    flow.App
 	Data   any // for Protocol.NewExpected
 }
 
-// Expect announces a flow. What does not come within half a minute of packet time is forgotten.
+// Expect announces a flow. The expectation expires after 30 seconds of packet time.
 func (c *Context) Expect(e Expectation) { c.Expected = append(c.Expected, e) }
 
-// NewFile begins a file that goes in a direction.
+// NewFile begins a file that is transferred in direction dir.
 func (c *Context) NewFile(dir flow.Direction, name []byte) *file.File {
 	return file.New(c.Files, dir, name).Charge(c.Account())
 }
 
-// Account notes what parsers and what they make hold for the flow. Transactions and files note themselves.
+// Account returns the flow's memory account, for parsers and the objects that they create. Transactions and files
+// charge it themselves.
 func (c *Context) Account() *budget.Account {
 	if c.live == nil {
 		return nil
@@ -81,35 +82,37 @@ func (c *Context) Begin(tx Transaction) {
 	c.live.add(tx)
 }
 
-// txBaseBytes is what a transaction is taken to hold before it has read anything.
+// txBaseBytes is the estimated size of a transaction before it has read anything.
 const txBaseBytes = 3 << 10
 
-// Parser reads one flow's protocol. It is made for one flow.
+// Parser parses the protocol of a single flow.
 type Parser interface {
-	// Data gets the unconsumed bytes of a direction, at least one, in order without a gap; for UDP one whole datagram.
-	// It returns how many bytes it is done with; the rest comes again, with more behind it. What it wants to keep it copies.
+	// Data receives the unconsumed bytes of a direction: at least one, in order and without gaps, or one whole datagram
+	// for UDP. It returns the number of bytes consumed; the rest is passed again with more data appended. The parser
+	// must copy any bytes that it keeps.
 	Data(c *Context, dir flow.Direction, b []byte) (int, Verdict)
-	// Gap tells that n bytes are lost behind rest, the bytes it had left unconsumed. rest does not come again.
+	// Gap reports that n bytes were lost after rest, the bytes left unconsumed. rest is not passed again.
 	Gap(c *Context, dir flow.Direction, rest []byte, n int64) Verdict
-	// End tells that a direction is over; rest is what it had left unconsumed. Called once for each direction.
+	// End reports the end of a direction; rest holds the bytes left unconsumed. It is called once for each direction.
 	End(c *Context, dir flow.Direction, rest []byte)
 }
 
-// Forgetter is a parser that can go on without a transaction that is not over. Others end when their flow must hold less.
+// Forgetter is a parser that can drop an unfinished transaction and continue. Other parsers are stopped when their flow
+// must free memory.
 type Forgetter interface {
-	// Forget drops tx, unless it is being read just now: false. What comes for it later begins a transaction of its own.
+	// Forget drops tx, or returns false if tx is currently being parsed. Later data for it begins a new transaction.
 	Forget(tx Transaction) bool
 }
 
-// TransactionsMax bounds the transactions of a flow that wait for their other half; the oldest is let go beyond it.
+// TransactionsMax limits the transactions of a flow that wait for their other half. Beyond it, the oldest is dropped.
 const TransactionsMax = 512
 
-// Live is the list of a flow's transactions that are not over, oldest first.
+// Live is the list of a flow's unfinished transactions, oldest first.
 type Live struct {
 	List     []Transaction
-	Lost     uint64         // let go because there were too many
+	Lost     uint64         // dropped because there were too many
 	Changed  [2]bool        // some transaction has advanced, by direction
-	Account  budget.Account // what the flow holds
+	Account  budget.Account // memory held by the flow
 	overflow []Transaction
 }
 

@@ -17,7 +17,7 @@ type Transaction interface {
 	ID() uint64       // counts from 0 within the flow
 	// Progress says how far one side is. The numbers are constants of the concrete package and only grow.
 	Progress(dir flow.Direction) int
-	// Complete tells whether a side can make no further progress.
+	// Complete reports whether a side can make no further progress.
 	Complete(dir flow.Direction) bool
 	// Event fills e (already Reset by the caller, addresses set) with the transaction's fields.
 	Event(e *event.Event)
@@ -29,19 +29,20 @@ type FileCarrier interface {
 	Files(dir flow.Direction) []*file.File
 }
 
-// State is what all transactions share. It is embedded.
+// State holds the fields common to all transactions, which embed it.
 type State struct {
 	TxID  uint64
 	Begun time.Time // packet time of its first byte
-	// Ext belongs to the inspector: what it knows about this transaction between calls. Nil at first.
+	// Ext holds the inspector's own state for this transaction between calls. It is initially nil.
 	Ext any
-	// Anomalies are protocol oddities seen so far, named as app-layer-event names them after the protocol's dot
-	// ("invalid_response_chunk_len"); repeated ones are listed once.
+	// Anomalies lists the protocol anomalies seen so far, each once. The names are those of app-layer-event without the
+	// protocol prefix, such as "invalid_response_chunk_len".
 	Anomalies []string
 	// OneSide is set when the transaction consists of one direction only (a DNS message): the other never advances.
 	OneSide bool
 	Only    flow.Direction // that direction
-	// Revised says of a side that what had been final has gained something, as headers do by a trailer. The inspector looks again and clears it.
+	// Revised is set for a side whose final data has been extended, as HTTP headers are by a trailer. The inspector
+	// examines the side again and clears the flag.
 	Revised [2]bool
 
 	live    *Live
@@ -65,7 +66,7 @@ func (s *State) Touch(dir flow.Direction) {
 	}
 }
 
-// TakeChange tells whether a side has advanced since the last call. The pipeline calls it before the inspectors.
+// TakeChange reports whether a side has advanced since the last call. The pipeline calls it before the inspectors.
 func (s *State) TakeChange(dir flow.Direction) bool {
 	if s.changes[dir] == s.seen[dir] {
 		return false
@@ -74,7 +75,7 @@ func (s *State) TakeChange(dir flow.Direction) bool {
 	return true
 }
 
-// Hold notes n more bytes that the transaction keeps.
+// Hold charges n more bytes that the transaction keeps to the flow's memory account.
 func (s *State) Hold(n int) {
 	if s.live != nil {
 		s.held += n
@@ -82,10 +83,10 @@ func (s *State) Hold(n int) {
 	}
 }
 
-// Held tells what the transaction was taken to keep.
+// Held returns the bytes charged by Hold.
 func (s *State) Held() int { return s.held }
 
-// Free gives back what was noted by Hold: the transaction is over.
+// Free returns the bytes charged by Hold when the transaction has finished.
 func (s *State) Free() {
 	if s.live != nil {
 		s.live.Account.Give(budget.Messages, s.held)
@@ -93,14 +94,14 @@ func (s *State) Free() {
 	}
 }
 
-// TakeLog tells, once, that the transaction's event is due.
+// TakeLog reports whether the transaction's event is still to be logged. It returns true only on the first call.
 func (s *State) TakeLog() bool {
 	was := s.logged
 	s.logged = true
 	return !was
 }
 
-// Anomaly adds an oddity unless it is listed already.
+// Anomaly adds an anomaly unless it is already listed.
 func (s *State) Anomaly(name string) {
 	for _, a := range s.Anomalies {
 		if a == name {
@@ -110,8 +111,8 @@ func (s *State) Anomaly(name string) {
 	s.Anomalies = append(s.Anomalies, name)
 }
 
-// Changed tells whether a side has advanced since TakeChange.
+// Changed reports whether a side has advanced since the last TakeChange.
 func (s *State) Changed(dir flow.Direction) bool { return s.changes[dir] != s.seen[dir] }
 
-// Pending tells whether either side has advanced and was not shown yet.
+// Pending reports whether either side has advanced and has not been inspected yet.
 func (s *State) Pending() bool { return s.Changed(flow.ToServer) || s.Changed(flow.ToClient) }
