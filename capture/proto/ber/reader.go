@@ -89,7 +89,7 @@ func (r *Reader) Next() (Element, error) {
 	if r.depth >= DepthMax {
 		return Element{}, ErrDepth
 	}
-	e, n, err := element(r.rest, r.depth)
+	e, n, err := readElement(r.rest, r.depth)
 	if err != nil {
 		return Element{}, err
 	}
@@ -180,8 +180,8 @@ func Size(b []byte) (int, error) {
 	return e.Header + n, err
 }
 
-// element reads the element at the start of b and tells its size.
-func element(b []byte, depth int) (Element, int, error) {
+// readElement reads the element at the start of b and tells its size.
+func readElement(b []byte, depth int) (Element, int, error) {
 	e, size, err := Head(b)
 	if err != nil {
 		return Element{}, 0, err
