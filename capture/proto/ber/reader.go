@@ -2,7 +2,7 @@ package ber
 
 import "errors"
 
-// Errors of reading. ErrShort means that the element may become readable with more bytes; the others are final.
+// Decoding errors. ErrShort means that the element may become readable with more bytes; the others are final.
 var (
 	ErrShort  = errors.New("element is not complete")
 	ErrLength = errors.New("length is not valid")
@@ -55,28 +55,28 @@ type Element struct {
 	depth      int
 }
 
-// Constructed tells whether the contents are elements.
+// Constructed reports whether the contents are nested elements.
 func (e *Element) Constructed() bool { return e.ID&constructedBit != 0 }
 
-// Reader reads elements one after the other.
+// Reader reads a sequence of elements.
 type Reader struct {
 	rest  []byte
 	depth int
 }
 
-// NewReader reads the elements of b.
+// NewReader returns a Reader for the elements of b.
 func NewReader(b []byte) Reader { return Reader{rest: b} }
 
-// Inside reads the elements inside e.
+// Inside returns a Reader for the elements nested in e.
 func (e *Element) Inside() Reader { return Reader{rest: e.Body, depth: e.depth + 1} }
 
-// More tells whether bytes are left.
+// More reports whether unread bytes remain.
 func (r *Reader) More() bool { return len(r.rest) > 0 }
 
-// Rest returns what is left.
+// Rest returns the unread bytes.
 func (r *Reader) Rest() []byte { return r.rest }
 
-// Peek returns the identifier octet of the next element, 0 (which no element of a schema has) at the end.
+// Peek returns the identifier octet of the next element. At the end it returns 0, which no element of a schema has.
 func (r *Reader) Peek() byte {
 	if len(r.rest) == 0 {
 		return 0
@@ -84,7 +84,7 @@ func (r *Reader) Peek() byte {
 	return r.rest[0]
 }
 
-// Next reads an element and goes past it. After an error nothing has been read.
+// Next reads the next element. On error, it consumes nothing.
 func (r *Reader) Next() (Element, error) {
 	if r.depth >= DepthMax {
 		return Element{}, ErrDepth
@@ -97,7 +97,7 @@ func (r *Reader) Next() (Element, error) {
 	return e, nil
 }
 
-// Expect reads an element that must have this identifier octet; another one is left unread and gives ErrType.
+// Expect reads the next element if it has this identifier octet. Otherwise it consumes nothing and returns ErrType.
 func (r *Reader) Expect(id byte) (Element, error) {
 	if len(r.rest) > 0 && r.rest[0] != id {
 		return Element{}, ErrType
@@ -114,8 +114,8 @@ func (r *Reader) Optional(id byte) (e Element, ok bool) {
 	return e, err == nil
 }
 
-// Head reads identifier and length at the start of b. size is how many octets the whole element has, -1 when its length is
-// indefinite. The contents need not be there; ErrShort means that not even the head is.
+// Head reads the identifier and length at the start of b. size is the size of the whole element in octets, or -1 if its
+// length is indefinite. The contents need not be present; ErrShort means that the header itself is incomplete.
 func Head(b []byte) (e Element, size int, err error) {
 	if len(b) < 2 {
 		return Element{}, 0, ErrShort
@@ -163,14 +163,15 @@ func Head(b []byte) (e Element, size int, err error) {
 		}
 		n = n<<8 | int(b[e.Header])
 		e.Header++
-		if e.Header > 64 { // leading zeros are legal, but not without end
+		if e.Header > 64 { // leading zeros are legal, but must be bounded
 			return Element{}, 0, ErrLength
 		}
 	}
 	return e, e.Header + n, nil
 }
 
-// Size returns how many octets the element at the start of b has; ErrShort when more of it must come to tell.
+// Size returns the size in octets of the element at the start of b, or ErrShort if more bytes are needed to determine
+// it.
 func Size(b []byte) (int, error) {
 	e, size, err := Head(b)
 	if err != nil || size >= 0 {
@@ -180,7 +181,7 @@ func Size(b []byte) (int, error) {
 	return e.Header + n, err
 }
 
-// readElement reads the element at the start of b and tells its size.
+// readElement returns the element at the start of b and its size.
 func readElement(b []byte, depth int) (Element, int, error) {
 	e, size, err := Head(b)
 	if err != nil {
@@ -202,7 +203,8 @@ func readElement(b []byte, depth int) (Element, int, error) {
 	return e, size, nil
 }
 
-// endOfContents returns how many octets of b there are up to and with the two zero octets that end an indefinite length.
+// endOfContents returns the number of octets in b up to and including the two zero octets that end an indefinite
+// length.
 func endOfContents(b []byte, depth int) (int, error) {
 	open, at := 1, 0 // how many indefinite elements are open
 	for {

@@ -4,8 +4,8 @@ import "strconv"
 
 const arcsMax = 64
 
-// Int returns the contents as a signed number (INTEGER, ENUMERATED, implicitly tagged ones); false when there are no or
-// more than eight octets.
+// Int returns the contents as a signed number (INTEGER, ENUMERATED, or implicitly tagged). It returns false if the
+// contents are empty or longer than eight octets.
 func (e *Element) Int() (int64, bool) {
 	if len(e.Body) == 0 || len(e.Body) > 8 {
 		return 0, false
@@ -17,8 +17,8 @@ func (e *Element) Int() (int64, bool) {
 	return n, true
 }
 
-// Uint returns the contents as an unsigned number: a leading zero octet is allowed for, a set sign bit is read as a digit
-// (senders forget the zero). False when it does not fit 64 bits.
+// Uint returns the contents as an unsigned number. Leading zero octets are skipped, and a set sign bit counts as a
+// value bit, because senders forget the leading zero. It returns false if the number does not fit 64 bits.
 func (e *Element) Uint() (uint64, bool) {
 	b := e.Body
 	if len(b) == 0 {
@@ -37,10 +37,10 @@ func (e *Element) Uint() (uint64, bool) {
 	return n, true
 }
 
-// Bool returns the contents as a truth value; everything but zero is true.
+// Bool returns the contents as a boolean; any non-zero octet is true.
 func (e *Element) Bool() bool { return len(e.Body) == 1 && e.Body[0] != 0 }
 
-// Octets returns the bytes of a string. One that was sent in pieces (constructed, X.690 8.7.3) is put together.
+// Octets returns the bytes of a string. The pieces of a constructed string (X.690 8.7.3) are concatenated.
 func (e *Element) Octets() []byte {
 	if !e.Constructed() {
 		return e.Body
@@ -57,7 +57,7 @@ func (e *Element) Octets() []byte {
 	return out
 }
 
-// AppendOID appends an object identifier in dotted form; false when the contents are none.
+// AppendOID appends an object identifier in dotted form. It returns false if the contents are not a valid one.
 func (e *Element) AppendOID(dst []byte) ([]byte, bool) {
 	if len(e.Body) == 0 || e.Body[len(e.Body)-1]&0x80 != 0 {
 		return dst, false
@@ -86,7 +86,7 @@ func (e *Element) AppendOID(dst []byte) ([]byte, bool) {
 	return dst, true
 }
 
-// OID returns an object identifier in dotted form, "" when the contents are none.
+// OID returns an object identifier in dotted form, or "" if the contents are not a valid one.
 func (e *Element) OID() string {
 	b, ok := e.AppendOID(nil)
 	if !ok {
