@@ -17,15 +17,15 @@ type Exchange struct {
 }
 
 // Progress implements that part of proto.Transaction.
-func (x *Exchange) Progress(dir flow.Direction) int {
+func (e *Exchange) Progress(dir flow.Direction) int {
 	switch {
-	case x.Over, dir == flow.ToServer && x.Requested:
+	case e.Over, dir == flow.ToServer && e.Requested:
 		return Done
-	case dir == flow.ToClient && x.Answering:
+	case dir == flow.ToClient && e.Answering:
 		return Begun
 	}
 	return NotStarted
 }
 
 // Complete implements that part of proto.Transaction.
-func (x *Exchange) Complete(dir flow.Direction) bool { return x.Progress(dir) == Done }
+func (e *Exchange) Complete(dir flow.Direction) bool { return e.Progress(dir) == Done }

@@ -19,7 +19,7 @@ func Shapes(sql []byte) (list []Shape) {
 	var tokens []token
 	for {
 		t := lex.next()
-		if t.kind != end && (t.kind != sign || t.body[0] != ';') {
+		if t.kind != end && (t.kind != punctuation || t.body[0] != ';') {
 			if len(tokens) < tokensMax {
 				tokens = append(tokens, t)
 			}
@@ -36,7 +36,7 @@ func Shapes(sql []byte) (list []Shape) {
 
 func shapeOf(tokens []token) Shape {
 	s := Shape{Whole: len(tokens) < tokensMax}
-	r := &reader{tokens: tokens, named: map[string]bool{}}
+	r := &reader{tokens: tokens, cteNames: map[string]bool{}}
 	r.read(&s.Operation)
 	if s.Operation == "COPY" && len(r.objects) == 0 { // of a query
 		r.at = 1
@@ -46,7 +46,7 @@ func shapeOf(tokens []token) Shape {
 	for i, t := range tokens {
 		switch rest := tokens[i+1:]; t.upper {
 		case "WHERE", "OR":
-			s.Whole = alwaysTrue(rest)
+			s.Whole = isAlwaysTrue(rest)
 		case "LIMIT", "TOP", "FETCH", "GROUP":
 			s.Whole = false
 		case "COUNT", "SUM", "MIN", "MAX", "AVG":
@@ -60,8 +60,8 @@ func shapeOf(tokens []token) Shape {
 	return s
 }
 
-// alwaysTrue knows the conditions that people write for "all rows": TRUE and 1=1, with nothing behind them but an order.
-func alwaysTrue(c []token) bool {
+// isAlwaysTrue knows the conditions that people write for "all rows": TRUE and 1=1, with nothing behind them but an order.
+func isAlwaysTrue(c []token) bool {
 	if i := slices.IndexFunc(c, func(t token) bool { return t.upper == "ORDER" }); i >= 0 {
 		c = c[:i]
 	}

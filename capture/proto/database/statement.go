@@ -17,24 +17,24 @@ var aliasStop = map[string]bool{
 	"CHANGE": true, "ENGINE": true, "CASCADE": true, "RESTRICT": true, "WHEN": true, "OUTPUT": true, "OPTION": true, "FROM": true, "INTO": true, "TO": true, "AS": true,
 }
 
-// noise are words that may stand between the word that announces a table and its name. Never written.
-var noise = map[string]bool{"IF": true, "NOT": true, "EXISTS": true, "ONLY": true, "LATERAL": true, "LOW_PRIORITY": true, "IGNORE": true, "TABLE": true, "DELAYED": true, "QUICK": true}
+// tableModifiers are words that may stand between the word that announces a table and its name. Never written.
+var tableModifiers = map[string]bool{"IF": true, "NOT": true, "EXISTS": true, "ONLY": true, "LATERAL": true, "LOW_PRIORITY": true, "IGNORE": true, "TABLE": true, "DELAYED": true, "QUICK": true}
 
-// innerFrom are functions in whose brackets FROM announces no table. Never written.
-var innerFrom = map[string]bool{"EXTRACT": true, "SUBSTRING": true, "SUBSTR": true, "TRIM": true, "OVERLAY": true, "POSITION": true}
+// functionsWithFrom are functions in whose brackets FROM announces no table. Never written.
+var functionsWithFrom = map[string]bool{"EXTRACT": true, "SUBSTRING": true, "SUBSTR": true, "TRIM": true, "OVERLAY": true, "POSITION": true}
 
 // reader gathers the objects of one statement.
 type reader struct {
-	tokens  []token
-	at      int
-	objects []string
-	named   map[string]bool // common table expressions: no tables
+	tokens   []token
+	at       int
+	objects  []string
+	cteNames map[string]bool // common table expressions: no tables
 }
 
 // Statement names the operation of SQL text (its first word, the main verb behind WITH) and the tables it speaks of.
 func Statement(sql []byte) (operation string, objects []string) {
 	lex := lexer{b: sql}
-	r := &reader{named: map[string]bool{}}
+	r := &reader{cteNames: map[string]bool{}}
 	for len(r.tokens) < tokensMax {
 		t := lex.next()
 		if t.kind == end {
@@ -59,12 +59,12 @@ func (r *reader) read(operation *string) {
 	for ; r.at < len(r.tokens); r.at++ {
 		t := r.tokens[r.at]
 		switch {
-		case t.kind == sign && t.body[0] == '(':
+		case t.kind == punctuation && t.body[0] == '(':
 			before := r.peek(-1)
-			skipFrom = append(skipFrom, before.kind == word && innerFrom[before.upper])
+			skipFrom = append(skipFrom, before.kind == word && functionsWithFrom[before.upper])
 			depth++
 			continue
-		case t.kind == sign && t.body[0] == ')':
+		case t.kind == punctuation && t.body[0] == ')':
 			if depth > 0 {
 				depth--
 				skipFrom = skipFrom[:depth]
@@ -79,8 +79,8 @@ func (r *reader) read(operation *string) {
 				*operation = t.upper
 			}
 		}
-		if with && r.peek(1).upper == "AS" && r.peek(2).kind == sign && r.peek(2).body[0] == '(' {
-			r.named[string(t.body)] = true
+		if with && r.peek(1).upper == "AS" && r.peek(2).kind == punctuation && r.peek(2).body[0] == '(' {
+			r.cteNames[string(t.body)] = true
 		}
 		if *operation == "" {
 			*operation = t.upper
@@ -89,14 +89,14 @@ func (r *reader) read(operation *string) {
 		if len(skipFrom) > 0 && skipFrom[depth-1] && t.upper == "FROM" {
 			continue
 		}
-		if r.announces(t.upper, *operation) {
-			r.list(t.upper)
+		if r.precedesTables(t.upper, *operation) {
+			r.readTableList(t.upper)
 		}
 	}
 }
 
-// announces tells whether tables stand behind a word.
-func (r *reader) announces(w, operation string) bool {
+// precedesTables tells whether tables stand behind a word.
+func (r *reader) precedesTables(w, operation string) bool {
 	before := r.peek(-1).upper
 	switch w {
 	case "FROM":
@@ -114,32 +114,32 @@ func (r *reader) announces(w, operation string) bool {
 	return false
 }
 
-// list takes the names behind an announcing word, separated by commas, with aliases between.
-func (r *reader) list(announcer string) {
+// readTableList takes the names behind an announcing word, separated by commas, with aliases between.
+func (r *reader) readTableList(keyword string) {
 	for range ObjectsMax {
-		for r.peek(1).kind == word && noise[r.peek(1).upper] {
+		for r.peek(1).kind == word && tableModifiers[r.peek(1).upper] {
 			r.at++
 		}
-		if !r.name(announcer == "FROM" || announcer == "JOIN") {
+		if !r.readTableName(keyword == "FROM" || keyword == "JOIN") {
 			return
 		}
-		if announcer == "INTO" || announcer == "COPY" {
+		if keyword == "INTO" || keyword == "COPY" {
 			return
 		}
-		if r.peek(1).upper == "AS" && r.peek(2).kind != sign {
+		if r.peek(1).upper == "AS" && r.peek(2).kind != punctuation {
 			r.at += 2
 		} else if n := r.peek(1); n.kind == quoted || n.kind == word && !aliasStop[n.upper] {
 			r.at++
 		}
-		if n := r.peek(1); n.kind != sign || n.body[0] != ',' {
+		if n := r.peek(1); n.kind != punctuation || n.body[0] != ',' {
 			return
 		}
 		r.at++
 	}
 }
 
-// name takes one name with its qualifiers; false when what follows is none (a subquery or, where one may stand, a function).
-func (r *reader) name(functions bool) bool {
+// readTableName takes one name with its qualifiers; false when what follows is none (a subquery or, where one may stand, a function).
+func (r *reader) readTableName(allowFunction bool) bool {
 	var full []byte
 	for range 5 {
 		t := r.peek(1)
@@ -148,10 +148,10 @@ func (r *reader) name(functions bool) bool {
 		}
 		full = append(full, t.body...)
 		r.at++
-		if dot := r.peek(1); dot.kind != sign || dot.body[0] != '.' {
+		if dot := r.peek(1); dot.kind != punctuation || dot.body[0] != '.' {
 			break
 		}
-		for r.peek(1).kind == sign && r.peek(1).body[0] == '.' {
+		for r.peek(1).kind == punctuation && r.peek(1).body[0] == '.' {
 			full = append(full, '.')
 			r.at++
 		}
@@ -159,10 +159,10 @@ func (r *reader) name(functions bool) bool {
 	if len(full) == 0 {
 		return false
 	}
-	if n := r.peek(1); functions && n.kind == sign && n.body[0] == '(' {
+	if n := r.peek(1); allowFunction && n.kind == punctuation && n.body[0] == '(' {
 		return false // a function that returns rows
 	}
-	if name := string(full[:min(len(full), TextMax)]); full[0] != '@' && !r.named[name] && !slices.Contains(r.objects, name) && len(r.objects) < ObjectsMax {
+	if name := string(full[:min(len(full), TextMax)]); full[0] != '@' && !r.cteNames[name] && !slices.Contains(r.objects, name) && len(r.objects) < ObjectsMax {
 		r.objects = append(r.objects, name)
 	}
 	return true
@@ -183,15 +183,15 @@ func Mask(sql []byte) []byte {
 			break
 		}
 		switch {
-		case (t.kind == text || t.kind == quoted) && secret > 0:
+		case (t.kind == stringLiteral || t.kind == quoted) && secret > 0:
 			out = append(append(out, sql[done:t.at]...), "'***'"...)
 			done, secret = t.end, 0
 		case t.kind == word && (t.upper == "PASSWORD" || t.upper == "IDENTIFIED"):
 			secret = 8 // IDENTIFIED WITH plugin BY, PASSWORD FOR 'me'@'host' =
-			if t.upper == "PASSWORD" && peekFor(lex) {
+			if t.upper == "PASSWORD" && nextIsFor(lex) {
 				secret = 0
 			}
-		case t.kind == sign && (t.body[0] == '=' || t.body[0] == '(') && endsWithPassword(sql[:t.at]):
+		case t.kind == punctuation && (t.body[0] == '=' || t.body[0] == '(') && isSetPassword(sql[:t.at]):
 			secret = 2
 		default:
 			secret--
@@ -200,11 +200,11 @@ func Mask(sql []byte) []byte {
 	return append(out, sql[done:]...)
 }
 
-// peekFor tells whether FOR stands next: SET PASSWORD FOR user = '…' names a user first.
-func peekFor(l lexer) bool { return l.next().upper == "FOR" }
+// nextIsFor tells whether FOR stands next: SET PASSWORD FOR user = '…' names a user first.
+func nextIsFor(l lexer) bool { return l.next().upper == "FOR" }
 
-// endsWithPassword tells whether "=" or "(" here begins the secret of SET PASSWORD FOR user = or PASSWORD(.
-func endsWithPassword(before []byte) bool {
+// isSetPassword tells whether "=" or "(" here begins the secret of SET PASSWORD FOR user = or PASSWORD(.
+func isSetPassword(before []byte) bool {
 	lex := lexer{b: before}
 	first, second := lex.next(), lex.next()
 	return first.upper == "SET" && second.upper == "PASSWORD"

@@ -8,10 +8,10 @@ type kind uint8
 const (
 	end kind = iota
 	word
-	quoted // an identifier in quotes of its dialect
-	text   // a string
+	quoted        // an identifier in quotes of its dialect
+	stringLiteral // a string
 	number
-	sign
+	punctuation
 )
 
 // token is a piece of a statement; body is without quotes, upper is the body of a word in upper case.
@@ -29,12 +29,12 @@ type lexer struct {
 	at int
 }
 
-func isWord(c byte) bool {
+func isWordByte(c byte) bool {
 	return c == '_' || c == '$' || c == '#' || c == '@' || c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= 0x80
 }
 
-// blank passes over white space and comments.
-func (l *lexer) blank() {
+// skipBlank passes over white space and comments.
+func (l *lexer) skipBlank() {
 	for l.at < len(l.b) {
 		rest := l.b[l.at:]
 		switch c := rest[0]; {
@@ -70,22 +70,22 @@ func (l *lexer) blank() {
 
 // next returns the next token.
 func (l *lexer) next() token {
-	l.blank()
+	l.skipBlank()
 	if l.at >= len(l.b) {
 		return token{kind: end, at: len(l.b), end: len(l.b)}
 	}
 	start := l.at
 	switch c := l.b[start]; {
 	case c == '\'':
-		return l.quote(text, '\'')
+		return l.readQuoted(stringLiteral, '\'')
 	case c == '"':
-		return l.quote(quoted, '"')
+		return l.readQuoted(quoted, '"')
 	case c == '`':
-		return l.quote(quoted, '`')
-	case c == '[' && l.bracket():
-		return l.quote(quoted, ']')
-	case isWord(c):
-		for l.at < len(l.b) && isWord(l.b[l.at]) {
+		return l.readQuoted(quoted, '`')
+	case c == '[' && l.atBracketedIdentifier():
+		return l.readQuoted(quoted, ']')
+	case isWordByte(c):
+		for l.at < len(l.b) && isWordByte(l.b[l.at]) {
 			l.at++
 		}
 		body := l.b[start:l.at]
@@ -96,11 +96,11 @@ func (l *lexer) next() token {
 		return token{k, body, string(bytes.ToUpper(body[:min(len(body), 32)])), start, l.at}
 	}
 	l.at++
-	return token{kind: sign, body: l.b[start:l.at], at: start, end: l.at}
+	return token{kind: punctuation, body: l.b[start:l.at], at: start, end: l.at}
 }
 
-// bracket tells whether "[" begins an identifier of Transact-SQL and not an array's index.
-func (l *lexer) bracket() bool {
+// atBracketedIdentifier tells whether "[" begins an identifier of Transact-SQL and not an array's index.
+func (l *lexer) atBracketedIdentifier() bool {
 	if l.at+1 >= len(l.b) {
 		return false
 	}
@@ -108,8 +108,8 @@ func (l *lexer) bracket() bool {
 	return c == '_' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= 0x80
 }
 
-// quote reads up to the closing quote; a doubled one stands for itself, and so does one behind a backslash in strings.
-func (l *lexer) quote(k kind, closing byte) token {
+// readQuoted reads up to the closing quote; a doubled one stands for itself, and so does one behind a backslash in strings.
+func (l *lexer) readQuoted(k kind, closing byte) token {
 	start := l.at
 	l.at++
 	var body []byte
