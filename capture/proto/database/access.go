@@ -22,12 +22,12 @@ const (
 	Failure
 )
 
-// Access is one access: a login or a statement with its answer.
+// Access is a login or a statement, with its response.
 type Access struct {
 	User      string
 	Database  string
-	Statement []byte // at most StatementMax, as sent
-	Cut       bool   // there was more
+	Statement []byte // as sent, at most StatementMax bytes
+	Cut       bool   // Statement was truncated
 	Operation string
 	Objects   []string
 	Outcome   Outcome
@@ -37,25 +37,25 @@ type Access struct {
 	HasRows   bool
 }
 
-// SetStatement keeps SQL text and reads operation and objects from it.
+// SetStatement stores SQL text and extracts its operation and objects.
 func (a *Access) SetStatement(sql []byte) {
 	a.Statement, a.Cut = wire.Keep(sql, StatementMax)
 	a.Operation, a.Objects = Statement(a.Statement)
 }
 
-// SetCommand keeps a command that is no SQL.
+// SetCommand stores a command that is not SQL.
 func (a *Access) SetCommand(operation string, text []byte, objects ...string) {
 	a.Statement, a.Cut = wire.Keep(text, StatementMax)
 	a.Operation, a.Objects = operation, objects
 }
 
-// Fail notes an error.
+// Fail records an error response.
 func (a *Access) Fail(code string, text []byte) {
 	a.Outcome, a.ErrorCode = Failure, code
 	a.Error, _ = wire.Keep(text, TextMax)
 }
 
-// Succeed notes success unless something has failed before.
+// Succeed records success, unless a failure was recorded before.
 func (a *Access) Succeed() {
 	if a.Outcome == Unknown {
 		a.Outcome = Success
@@ -68,7 +68,7 @@ func (a *Access) AddRows(n uint64) {
 	a.HasRows = true
 }
 
-// Event writes the access.
+// Event writes the access to e, with passwords masked.
 func (a *Access) Event(e *event.Event) {
 	e.Str(event.EventCategory, "database")
 	e.Str(event.DBUser, a.User)

@@ -1,11 +1,11 @@
-// Package database holds what access to a database is, whatever the protocol: who, which database, what statement, on
-// which objects, with what outcome. The database parsers fill an Access and have it written to events.
+// Package database is the protocol-independent model of a database access: user, database, statement, objects and
+// outcome. The database parsers fill in an Access, which is then written to an event.
 //
-// Statement names the operation and the tables of SQL text by a tokenizer, not a grammar: it knows comments, quoting and
-// the words behind which tables stand (FROM, INTO, UPDATE, JOIN, TABLE, …) in all dialects at once, and leaves out what
-// those words mean elsewhere. It can name a column as a table in SQL nobody writes, and misses tables named by strings.
-// Mask hides passwords that statements set.
+// Statement extracts the operation and the tables from SQL text with a tokenizer, not a grammar. It knows the comments,
+// the quoting and the keywords that precede table names (FROM, INTO, UPDATE, JOIN, TABLE, …) of all dialects at once,
+// and ignores other uses of those keywords. It can mistake a column for a table in very unusual SQL, and misses tables
+// named by strings. Mask hides the passwords that statements set.
 //
-// Limits: StatementMax bytes of a statement, ObjectsMax objects, TextMax bytes of names and messages. No state; any
-// goroutine may call.
+// Limits: StatementMax bytes of a statement, ObjectsMax objects, TextMax bytes of names and messages. The package has
+// no state, and its functions are safe for concurrent use.
 package database

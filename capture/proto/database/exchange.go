@@ -5,15 +5,15 @@ import "fengsui/capture/flow"
 // Progress of one side.
 const (
 	NotStarted = iota
-	Begun      // of the server's side: the answer has begun
+	Begun      // server side only: the response has begun
 	Done
 )
 
-// Exchange is how far a request and its answer are. Transactions embed it.
+// Exchange tracks the progress of a request and its response. Transactions embed it.
 type Exchange struct {
-	Requested bool // the request was read whole
-	Answering bool // the answer has begun
-	Over      bool // both sides are through, or will not come
+	Requested bool // the request was read completely
+	Answering bool // the response has begun
+	Over      bool // both sides are complete, or no more data will come
 }
 
 // Progress implements that part of proto.Transaction.

@@ -5,15 +5,15 @@ import (
 	"slices"
 )
 
-// Shape is what one statement does, as far as its words tell.
+// Shape summarises what one statement does, judging by its keywords.
 type Shape struct {
 	Operation string
 	Objects   []string
-	Whole     bool // no condition, limit or sum narrows it
-	Out       bool // it hands rows out in bulk: COPY TO, INTO OUTFILE
+	Whole     bool // affects all rows: no condition, limit or aggregate narrows it
+	Out       bool // exports rows in bulk: COPY TO, INTO OUTFILE
 }
 
-// Shapes reads each statement of a text: what is injected stands behind the first.
+// Shapes returns the shape of every statement in sql, because injected statements follow the first one.
 func Shapes(sql []byte) (list []Shape) {
 	lex := lexer{b: sql}
 	var tokens []token
@@ -38,7 +38,7 @@ func shapeOf(tokens []token) Shape {
 	s := Shape{Whole: len(tokens) < tokensMax}
 	r := &reader{tokens: tokens, cteNames: map[string]bool{}}
 	r.read(&s.Operation)
-	if s.Operation == "COPY" && len(r.objects) == 0 { // of a query
+	if s.Operation == "COPY" && len(r.objects) == 0 { // COPY (SELECT …)
 		r.at = 1
 		r.read(new(string))
 	}
@@ -60,7 +60,8 @@ func shapeOf(tokens []token) Shape {
 	return s
 }
 
-// isAlwaysTrue knows the conditions that people write for "all rows": TRUE and 1=1, with nothing behind them but an order.
+// isAlwaysTrue reports whether a condition is a common way to write "all rows": TRUE or 1=1, followed by at most an
+// ORDER BY.
 func isAlwaysTrue(c []token) bool {
 	if i := slices.IndexFunc(c, func(t token) bool { return t.upper == "ORDER" }); i >= 0 {
 		c = c[:i]

@@ -5,10 +5,10 @@ import (
 	"slices"
 )
 
-// tokensMax bounds the tokens of a statement that are looked at.
+// tokensMax bounds the tokens of a statement that are examined.
 const tokensMax = 2048
 
-// aliasStop are words that end a list of tables rather than name an alias. Never written.
+// aliasStop holds the keywords that end a list of tables and so cannot be an alias. It is read-only.
 var aliasStop = map[string]bool{
 	"WHERE": true, "SET": true, "ON": true, "USING": true, "GROUP": true, "ORDER": true, "HAVING": true, "LIMIT": true, "UNION": true, "VALUES": true, "VALUE": true,
 	"SELECT": true, "INNER": true, "LEFT": true, "RIGHT": true, "FULL": true, "CROSS": true, "NATURAL": true, "JOIN": true, "OUTER": true, "RETURNING": true, "FOR": true,
@@ -17,10 +17,10 @@ var aliasStop = map[string]bool{
 	"CHANGE": true, "ENGINE": true, "CASCADE": true, "RESTRICT": true, "WHEN": true, "OUTPUT": true, "OPTION": true, "FROM": true, "INTO": true, "TO": true, "AS": true,
 }
 
-// tableModifiers are words that may stand between the word that announces a table and its name. Never written.
+// tableModifiers holds the words that may come between a keyword such as FROM and the table name. It is read-only.
 var tableModifiers = map[string]bool{"IF": true, "NOT": true, "EXISTS": true, "ONLY": true, "LATERAL": true, "LOW_PRIORITY": true, "IGNORE": true, "TABLE": true, "DELAYED": true, "QUICK": true}
 
-// functionsWithFrom are functions in whose brackets FROM announces no table. Never written.
+// functionsWithFrom holds the functions in whose arguments FROM does not precede a table. It is read-only.
 var functionsWithFrom = map[string]bool{"EXTRACT": true, "SUBSTRING": true, "SUBSTR": true, "TRIM": true, "OVERLAY": true, "POSITION": true}
 
 // reader gathers the objects of one statement.
@@ -28,10 +28,11 @@ type reader struct {
 	tokens   []token
 	at       int
 	objects  []string
-	cteNames map[string]bool // common table expressions: no tables
+	cteNames map[string]bool // names of common table expressions, which are not tables
 }
 
-// Statement names the operation of SQL text (its first word, the main verb behind WITH) and the tables it speaks of.
+// Statement returns the operation of SQL text (its first word, or the main verb after WITH) and the tables that it
+// references.
 func Statement(sql []byte) (operation string, objects []string) {
 	lex := lexer{b: sql}
 	r := &reader{cteNames: map[string]bool{}}
@@ -54,7 +55,7 @@ func (r *reader) peek(n int) token {
 }
 
 func (r *reader) read(operation *string) {
-	var skipFrom []bool // by open bracket: FROM announces no table
+	var skipFrom []bool // per open parenthesis: FROM does not precede a table
 	with, depth := false, 0
 	for ; r.at < len(r.tokens); r.at++ {
 		t := r.tokens[r.at]
@@ -95,7 +96,7 @@ func (r *reader) read(operation *string) {
 	}
 }
 
-// precedesTables tells whether tables stand behind a word.
+// precedesTables reports whether the keyword w, at the current position, is followed by table names.
 func (r *reader) precedesTables(w, operation string) bool {
 	before := r.peek(-1).upper
 	switch w {
@@ -114,7 +115,7 @@ func (r *reader) precedesTables(w, operation string) bool {
 	return false
 }
 
-// readTableList takes the names behind an announcing word, separated by commas, with aliases between.
+// readTableList reads the comma-separated table names after keyword, skipping their aliases.
 func (r *reader) readTableList(keyword string) {
 	for range ObjectsMax {
 		for r.peek(1).kind == word && tableModifiers[r.peek(1).upper] {
@@ -138,7 +139,8 @@ func (r *reader) readTableList(keyword string) {
 	}
 }
 
-// readTableName takes one name with its qualifiers; false when what follows is none (a subquery or, where one may stand, a function).
+// readTableName reads one qualified name. It returns false if the next tokens are not a name, but a subquery or, with
+// allowFunction, a function call.
 func (r *reader) readTableName(allowFunction bool) bool {
 	var full []byte
 	for range 5 {
@@ -169,14 +171,14 @@ func (r *reader) readTableName(allowFunction bool) bool {
 }
 
 // Mask returns the statement with the strings that set passwords (IDENTIFIED BY '…', PASSWORD '…', PASSWORD = '…',
-// PASSWORD('…')) replaced by '***'. Without such it is the statement itself.
+// PASSWORD('…')) replaced by '***'. A statement without any is returned unchanged.
 func Mask(sql []byte) []byte {
 	if !bytes.Contains(bytes.ToUpper(sql), []byte("PASSWORD")) && !bytes.Contains(bytes.ToUpper(sql), []byte("IDENTIFIED")) {
 		return sql
 	}
 	lex := lexer{b: sql}
 	var out []byte
-	done, secret := 0, 0 // secret: how many tokens from here a string is one
+	done, secret := 0, 0 // secret: a string within this many tokens is a password
 	for range tokensMax {
 		t := lex.next()
 		if t.kind == end {
@@ -200,10 +202,11 @@ func Mask(sql []byte) []byte {
 	return append(out, sql[done:]...)
 }
 
-// nextIsFor tells whether FOR stands next: SET PASSWORD FOR user = '…' names a user first.
+// nextIsFor reports whether the next token is FOR. In SET PASSWORD FOR user = '…', a user name precedes the password.
 func nextIsFor(l lexer) bool { return l.next().upper == "FOR" }
 
-// isSetPassword tells whether "=" or "(" here begins the secret of SET PASSWORD FOR user = or PASSWORD(.
+// isSetPassword reports whether before starts with SET PASSWORD, so that a following "=" or "(" introduces the
+// password.
 func isSetPassword(before []byte) bool {
 	lex := lexer{b: before}
 	first, second := lex.next(), lex.next()

@@ -2,14 +2,14 @@ package database
 
 import "bytes"
 
-// kind is what a token is.
+// kind is the type of a token.
 type kind uint8
 
 const (
 	end kind = iota
 	word
-	quoted        // an identifier in quotes of its dialect
-	stringLiteral // a string
+	quoted // a quoted identifier, in any dialect
+	stringLiteral
 	number
 	punctuation
 )
@@ -19,11 +19,11 @@ type token struct {
 	kind  kind
 	body  []byte
 	upper string
-	at    int // of its first byte, quotes included
+	at    int // offset of its first byte, including quotes
 	end   int
 }
 
-// lexer cuts SQL text of any dialect into tokens.
+// lexer splits SQL text of any dialect into tokens.
 type lexer struct {
 	b  []byte
 	at int
@@ -33,7 +33,7 @@ func isWordByte(c byte) bool {
 	return c == '_' || c == '$' || c == '#' || c == '@' || c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= 0x80
 }
 
-// skipBlank passes over white space and comments.
+// skipBlank skips white space and comments.
 func (l *lexer) skipBlank() {
 	for l.at < len(l.b) {
 		rest := l.b[l.at:]
@@ -47,7 +47,7 @@ func (l *lexer) skipBlank() {
 			}
 			l.at += n
 		case bytes.HasPrefix(rest, []byte("/*")):
-			if len(rest) > 2 && rest[2] == '!' { // MySQL runs what stands in /*! */
+			if len(rest) > 2 && rest[2] == '!' { // MySQL executes the contents of /*! */
 				l.at += 3
 				for l.at < len(l.b) && l.b[l.at] >= '0' && l.b[l.at] <= '9' {
 					l.at++
@@ -99,7 +99,7 @@ func (l *lexer) next() token {
 	return token{kind: punctuation, body: l.b[start:l.at], at: start, end: l.at}
 }
 
-// atBracketedIdentifier tells whether "[" begins an identifier of Transact-SQL and not an array's index.
+// atBracketedIdentifier reports whether the current "[" begins a Transact-SQL identifier rather than an array index.
 func (l *lexer) atBracketedIdentifier() bool {
 	if l.at+1 >= len(l.b) {
 		return false
@@ -108,7 +108,8 @@ func (l *lexer) atBracketedIdentifier() bool {
 	return c == '_' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= 0x80
 }
 
-// readQuoted reads up to the closing quote; a doubled one stands for itself, and so does one behind a backslash in strings.
+// readQuoted reads up to the closing quote. A quote is escaped by doubling it, or in string literals also by a
+// backslash.
 func (l *lexer) readQuoted(k kind, closing byte) token {
 	start := l.at
 	l.at++
