@@ -7,14 +7,14 @@ import (
 )
 
 // Visitor is told of each PDU that belongs to a call; fresh tells that the call has just begun.
-type Visitor func(call *Call, dir flow.Direction, fresh bool)
+type Visitor func(call *Call, dir flow.Direction, isNew bool)
 
 // Association reads the PDUs of one connection or one open pipe.
 type Association struct {
 	interfaces []Interface
 	calls      []*Call // not answered, oldest first
-	rest       [2][]byte
-	held       int // bytes of stub data of calls
+	partial    [2][]byte
+	stubBytes  int // bytes of stub data of calls
 	// Malformed counts PDUs that could not be read.
 	Malformed uint64
 }
@@ -22,7 +22,7 @@ type Association struct {
 // Plausible tells whether b begins with, or is the beginning of, the header of a connection-oriented PDU.
 func Plausible(b []byte) bool {
 	if len(b) < headerBytes {
-		return len(b) >= 3 && b[0] == versionMajor && b[1] <= versionMinors && b[2] <= typeMax
+		return len(b) >= 3 && b[0] == versionMajor && b[1] <= maxMinorVersion && b[2] <= typeMax
 	}
 	_, ok := readHeader(b)
 	return ok
@@ -32,20 +32,20 @@ func Plausible(b []byte) bool {
 // incomplete fragment, at most 64 KiB. It returns false when the bytes are no PDUs; what it had kept is then dropped.
 func (a *Association) Feed(dir flow.Direction, b []byte, visit Visitor) bool {
 	for {
-		if kept := a.rest[dir]; len(kept) > 0 {
+		if buffered := a.partial[dir]; len(buffered) > 0 {
 			need := headerBytes
-			if len(kept) >= headerBytes {
-				h, _ := readHeader(kept)
+			if len(buffered) >= headerBytes {
+				h, _ := readHeader(buffered)
 				need = h.fragment
 			}
-			n := min(need-len(kept), len(b))
-			kept = append(kept, b[:n]...)
-			a.rest[dir], b = kept, b[n:]
-			if len(kept) < need {
+			n := min(need-len(buffered), len(b))
+			buffered = append(buffered, b[:n]...)
+			a.partial[dir], b = buffered, b[n:]
+			if len(buffered) < need {
 				return true
 			}
-			if len(kept) == headerBytes && need == headerBytes {
-				h, ok := readHeader(kept)
+			if len(buffered) == headerBytes && need == headerBytes {
+				h, ok := readHeader(buffered)
 				if !ok {
 					a.drop(dir)
 					return false
@@ -54,8 +54,8 @@ func (a *Association) Feed(dir flow.Direction, b []byte, visit Visitor) bool {
 					continue
 				}
 			}
-			a.PDU(dir, kept, visit)
-			a.rest[dir] = kept[:0]
+			a.PDU(dir, buffered, visit)
+			a.partial[dir] = buffered[:0]
 			continue
 		}
 		if len(b) == 0 {
@@ -67,7 +67,7 @@ func (a *Association) Feed(dir flow.Direction, b []byte, visit Visitor) bool {
 			return false
 		}
 		if n == 0 {
-			a.rest[dir] = append(a.rest[dir][:0], b...)
+			a.partial[dir] = append(a.partial[dir][:0], b...)
 			return true
 		}
 		b = b[n:]
@@ -76,11 +76,11 @@ func (a *Association) Feed(dir flow.Direction, b []byte, visit Visitor) bool {
 
 func (a *Association) drop(dir flow.Direction) {
 	a.Malformed++
-	a.rest[dir] = nil
+	a.partial[dir] = nil
 }
 
 // Lost tells that bytes of a direction are missing.
-func (a *Association) Lost(dir flow.Direction) { a.rest[dir] = nil }
+func (a *Association) Lost(dir flow.Direction) { a.partial[dir] = nil }
 
 // next reads the PDU at the start of b and returns its length, 0 when it is not whole.
 func (a *Association) next(dir flow.Direction, b []byte, visit Visitor) (int, bool) {
@@ -121,20 +121,20 @@ func (a *Association) PDU(dir flow.Direction, b []byte, visit Visitor) {
 	case BindAck, AlterContextResp:
 		ok = a.bindAck(dir, &h, b, visit)
 	case BindNak:
-		call, fresh := a.answered(&h, dir)
+		call, isNew := a.callForResponse(&h, dir)
 		if len(b) >= headerBytes+2 {
 			call.NakReason = h.order.Uint16(b[headerBytes:])
 		}
-		a.refuse(call)
-		a.tell(call, dir, &h, fresh, visit)
+		a.markRejected(call)
+		a.notify(call, dir, &h, isNew, visit)
 	}
 	if !ok {
 		a.Malformed++
 	}
 }
 
-// begin makes a call.
-func (a *Association) begin(h *header) *Call {
+// beginCall makes a call.
+func (a *Association) beginCall(h *header) *Call {
 	call := &Call{ID: h.call, Version: versionMajor}
 	if len(a.calls) >= callsMax {
 		a.forget(a.calls[0])
@@ -156,47 +156,47 @@ func (a *Association) find(id uint32) *Call {
 func (a *Association) forget(call *Call) {
 	for i, c := range a.calls {
 		if c == call {
-			a.held -= c.kept()
+			a.stubBytes -= c.storedStubBytes()
 			a.calls = append(a.calls[:i], a.calls[i+1:]...)
 			return
 		}
 	}
 }
 
-// answered returns the call a PDU answers, a new one when its request was not seen.
-func (a *Association) answered(h *header, dir flow.Direction) (call *Call, fresh bool) {
+// callForResponse returns the call a PDU answers, a new one when its request was not seen.
+func (a *Association) callForResponse(h *header, dir flow.Direction) (call *Call, isNew bool) {
 	if call = a.find(h.call); call != nil && call.Sides[dir].Done {
 		a.forget(call)
 		call = nil
 	}
 	if call == nil {
-		return a.begin(h), true
+		return a.beginCall(h), true
 	}
 	return call, false
 }
 
-// tell notes the fragment with its side and tells the visitor.
-func (a *Association) tell(call *Call, dir flow.Direction, h *header, fresh bool, visit Visitor) {
-	call.Sides[dir].note(h)
+// notify notes the fragment with its side and tells the visitor.
+func (a *Association) notify(call *Call, dir flow.Direction, h *header, isNew bool, visit Visitor) {
+	call.Sides[dir].recordHeader(h)
 	if call.Sides[0].Done && call.Sides[1].Done || dir == flow.ToClient && call.Sides[dir].Done {
 		a.forget(call)
 	}
-	visit(call, dir, fresh)
+	visit(call, dir, isNew)
 }
 
 func (a *Association) request(dir flow.Direction, h *header, b []byte, visit Visitor) {
 	call := a.find(h.call)
-	fresh := false
+	isNew := false
 	// The same ID may come again before the answer: the first-fragment flag then begins another call.
 	if call == nil || h.flags&flagFirst != 0 && call.Sides[dir].Seen || call.Sides[dir].Done {
-		call, fresh = a.begin(h), true
+		call, isNew = a.beginCall(h), true
 	}
 	fixed := requestBytes
 	if h.flags&flagObject != 0 && len(b) >= requestBytes+16 {
 		fixed += 16
 		call.Object, call.HasObject = readUUID(b[requestBytes:], h.little), true
 	}
-	if fresh {
+	if isNew {
 		call.ContextID, call.Opnum = h.order.Uint16(b[20:]), h.order.Uint16(b[22:])
 		for i := range a.interfaces {
 			if a.interfaces[i].ID == call.ContextID && a.interfaces[i].Result <= Accepted {
@@ -207,13 +207,13 @@ func (a *Association) request(dir flow.Direction, h *header, b []byte, visit Vis
 	}
 	s := &call.Sides[dir]
 	var body []byte
-	body, s.AuthType, s.AuthLevel = h.trailer(b, fixed)
-	s.add(body, &a.held)
-	a.tell(call, dir, h, fresh, visit)
+	body, s.AuthType, s.AuthLevel = h.splitTrailer(b, fixed)
+	s.appendStub(body, &a.stubBytes)
+	a.notify(call, dir, h, isNew, visit)
 }
 
 func (a *Association) response(dir flow.Direction, h *header, b []byte, visit Visitor) {
-	call, fresh := a.answered(h, dir)
+	call, isNew := a.callForResponse(h, dir)
 	s := &call.Sides[dir]
 	fixed := requestBytes
 	if h.kind == Fault && len(b) >= 32 {
@@ -221,9 +221,9 @@ func (a *Association) response(dir flow.Direction, h *header, b []byte, visit Vi
 		fixed = 32
 	}
 	var body []byte
-	body, s.AuthType, s.AuthLevel = h.trailer(b, fixed)
-	s.add(body, &a.held)
-	a.tell(call, dir, h, fresh, visit)
+	body, s.AuthType, s.AuthLevel = h.splitTrailer(b, fixed)
+	s.appendStub(body, &a.stubBytes)
+	a.notify(call, dir, h, isNew, visit)
 }
 
 // bind reads the presentation contexts a client offers (C706 12.6.4.3).
@@ -231,12 +231,12 @@ func (a *Association) bind(dir flow.Direction, h *header, b []byte, visit Visito
 	if len(b) < 28 {
 		return false
 	}
-	call := a.begin(h)
-	_, call.Sides[dir].AuthType, call.Sides[dir].AuthLevel = h.trailer(b, headerBytes)
-	at, whole := 28, true
+	call := a.beginCall(h)
+	_, call.Sides[dir].AuthType, call.Sides[dir].AuthLevel = h.splitTrailer(b, headerBytes)
+	at, complete := 28, true
 	for range int(b[24]) {
 		if len(b)-at < 4+syntaxBytes {
-			whole = false
+			complete = false
 			break
 		}
 		i := Interface{
@@ -251,14 +251,14 @@ func (a *Association) bind(dir flow.Direction, h *header, b []byte, visit Visito
 		if len(call.Interfaces) < contextsMax {
 			call.Interfaces = append(call.Interfaces, i)
 		}
-		a.offer(i)
+		a.storeContext(i)
 	}
-	a.tell(call, dir, h, true, visit)
-	return whole
+	a.notify(call, dir, h, true, visit)
+	return complete
 }
 
-// offer keeps a context, in the place of an older one with its ID.
-func (a *Association) offer(i Interface) {
+// storeContext keeps a context, in the place of an older one with its ID.
+func (a *Association) storeContext(i Interface) {
 	for j := range a.interfaces {
 		if a.interfaces[j].ID == i.ID {
 			a.interfaces[j] = i
@@ -272,12 +272,12 @@ func (a *Association) offer(i Interface) {
 
 // bindAck reads the results (C706 12.6.4.4).
 func (a *Association) bindAck(dir flow.Direction, h *header, b []byte, visit Visitor) bool {
-	call, fresh := a.answered(h, dir)
-	defer func() { a.tell(call, dir, h, fresh, visit) }()
+	call, isNew := a.callForResponse(h, dir)
+	defer func() { a.notify(call, dir, h, isNew, visit) }()
 	if len(b) < 26 {
 		return false
 	}
-	_, call.Sides[dir].AuthType, call.Sides[dir].AuthLevel = h.trailer(b, headerBytes)
+	_, call.Sides[dir].AuthType, call.Sides[dir].AuthLevel = h.splitTrailer(b, headerBytes)
 	at := 26 + int(h.order.Uint16(b[24:]))
 	if at > len(b) {
 		return false
@@ -296,17 +296,17 @@ func (a *Association) bindAck(dir flow.Direction, h *header, b []byte, visit Vis
 		if k < len(call.Interfaces) {
 			i := &call.Interfaces[k]
 			i.Result, i.Reason = int(h.order.Uint16(b[at:])), h.order.Uint16(b[at+2:])
-			a.offer(*i)
+			a.storeContext(*i)
 		}
 		at += 4 + syntaxBytes
 	}
 	return true
 }
 
-// refuse marks what a refused bind has offered.
-func (a *Association) refuse(call *Call) {
+// markRejected marks what a refused bind has offered.
+func (a *Association) markRejected(call *Call) {
 	for k := range call.Interfaces {
 		call.Interfaces[k].Result = ProviderRejected
-		a.offer(call.Interfaces[k])
+		a.storeContext(call.Interfaces[k])
 	}
 }

@@ -61,20 +61,20 @@ func (c *Call) IsRequest() bool {
 		!c.Sides[flow.ToServer].Seen && (c.Sides[flow.ToClient].Kind == Response || c.Sides[flow.ToClient].Kind == Fault)
 }
 
-// add takes a fragment's stub data. held counts what all open calls keep.
-func (s *Side) add(b []byte, held *int) {
+// appendStub takes a fragment's stub data. held counts what all open calls keep.
+func (s *Side) appendStub(b []byte, totalStored *int) {
 	s.StubBytes += len(b)
-	if room := min(StubMax-len(s.Stub), heldMax-*held, len(b)); room > 0 {
-		s.Stub = append(s.Stub, b[:room]...)
-		*held += room
+	if n := min(StubMax-len(s.Stub), maxTotalStubBytes-*totalStored, len(b)); n > 0 {
+		s.Stub = append(s.Stub, b[:n]...)
+		*totalStored += n
 	}
 }
 
-// kept is how many bytes of stub data a call keeps.
-func (c *Call) kept() int { return len(c.Sides[0].Stub) + len(c.Sides[1].Stub) }
+// storedStubBytes is how many bytes of stub data a call keeps.
+func (c *Call) storedStubBytes() int { return len(c.Sides[0].Stub) + len(c.Sides[1].Stub) }
 
-// note takes what the header of a fragment says.
-func (s *Side) note(h *header) {
+// recordHeader takes what the header of a fragment says.
+func (s *Side) recordHeader(h *header) {
 	s.Seen, s.Kind, s.Little = true, h.kind, h.little
 	s.First = s.First || h.flags&flagFirst != 0
 	s.Done = s.Done || h.flags&flagLast != 0

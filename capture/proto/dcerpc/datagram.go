@@ -13,29 +13,29 @@ const (
 	flagDGFragment = 0x04
 )
 
-// plausibleDatagram tells whether b is a connectionless PDU.
-func plausibleDatagram(b []byte) bool {
+// isPlausibleDatagram tells whether b is a connectionless PDU.
+func isPlausibleDatagram(b []byte) bool {
 	if len(b) < datagramBytes || b[0] != datagramMajor || b[1] > CancelAck || b[2]&0x81 != 0 || b[4]>>4 > 1 || b[4]&15 > 1 || b[5] > 3 || b[6] != 0 {
 		return false
 	}
-	o, _ := order(b[4])
+	o, _ := byteOrder(b[4])
 	n := int(o.Uint16(b[74:]))
 	return n == len(b)-datagramBytes || b[78] != 0 && n < len(b)-datagramBytes // an authentication trailer may follow
 }
 
-// packet reads one datagram.
-func (p *Parser) packet(c *proto.Context, dir flow.Direction, b []byte) {
-	if !plausibleDatagram(b) {
+// parseDatagram reads one datagram.
+func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
+	if !isPlausibleDatagram(b) {
 		c.Malformed++
 		return
 	}
-	o, little := order(b[4])
+	o, little := byteOrder(b[4])
 	kind, flags := b[1], b[2]
 	if kind != Request && kind != Response && kind != Fault && kind != Reject {
 		return
 	}
 	activity, sequence := readUUID(b[40:], little), o.Uint32(b[64:])
-	if p.answered(activity, sequence) {
+	if p.isAnswered(activity, sequence) {
 		return // sent again
 	}
 	var t *Transaction
@@ -48,7 +48,7 @@ func (p *Parser) packet(c *proto.Context, dir flow.Direction, b []byte) {
 		return
 	}
 	if t == nil {
-		t = p.call(c, activity, sequence)
+		t = p.beginDatagramCall(c, activity, sequence)
 		call := t.Call
 		call.Opnum, call.Object = o.Uint16(b[68:]), readUUID(b[8:], little)
 		call.HasObject = call.Object != UUID{}
@@ -68,27 +68,27 @@ func (p *Parser) packet(c *proto.Context, dir flow.Direction, b []byte) {
 	if (kind == Fault || kind == Reject) && len(body) >= 4 {
 		t.Call.Status = o.Uint32(body)
 	}
-	s.add(body, &p.a.held)
+	s.appendStub(body, &p.association.stubBytes)
 	t.Touch(dir)
 	if dir == flow.ToClient && s.Done {
 		t.end(flow.ToServer)
-		p.a.held -= t.Call.kept()
-		p.release(t)
+		p.association.stubBytes -= t.Call.storedStubBytes()
+		p.removeOpen(t)
 		if len(p.done) >= callsMax {
 			p.done = append(p.done[:0], p.done[1:]...)
 		}
-		p.done = append(p.done, exchange{activity, sequence})
+		p.done = append(p.done, datagramCallKey{activity, sequence})
 	}
 }
 
-// exchange names a connectionless call.
-type exchange struct {
+// datagramCallKey names a connectionless call.
+type datagramCallKey struct {
 	activity UUID
 	sequence uint32
 }
 
-// answered tells whether a call was answered in full.
-func (p *Parser) answered(activity UUID, sequence uint32) bool {
+// isAnswered tells whether a call was answered in full.
+func (p *Parser) isAnswered(activity UUID, sequence uint32) bool {
 	for _, x := range p.done {
 		if x.activity == activity && x.sequence == sequence {
 			return true
@@ -97,10 +97,10 @@ func (p *Parser) answered(activity UUID, sequence uint32) bool {
 	return false
 }
 
-// call begins a connectionless call and remembers it; the oldest beyond the limit is not waited for any more.
-func (p *Parser) call(c *proto.Context, activity UUID, sequence uint32) *Transaction {
+// beginDatagramCall begins a connectionless call and remembers it; the oldest beyond the limit is not waited for any more.
+func (p *Parser) beginDatagramCall(c *proto.Context, activity UUID, sequence uint32) *Transaction {
 	t := &Transaction{Call: &Call{ID: sequence, Version: datagramMajor, Activity: activity, Sequence: sequence}, UDP: true}
 	c.Begin(t)
-	p.hold(t)
+	p.addOpen(t)
 	return t
 }

@@ -148,8 +148,8 @@ func TestBounds(t *testing.T) {
 		d.Feed(flow.ToServer, request(o, 3, i+2, 0, 1, "x"))
 	}
 	p := d.Parser.(*Parser)
-	if len(p.open) > callsMax || len(p.a.calls) > callsMax {
-		t.Errorf("%d and %d calls held", len(p.open), len(p.a.calls))
+	if len(p.open) > callsMax || len(p.association.calls) > callsMax {
+		t.Errorf("%d and %d calls held", len(p.open), len(p.association.calls))
 	}
 	long := strings.Repeat("A", 4000)
 	d.Feed(flow.ToServer, request(o, 1, 900, 0, 1, long))
@@ -172,15 +172,15 @@ func TestHeld(t *testing.T) {
 	for i := range uint32(100) {
 		a.Feed(flow.ToServer, request(o, 1, i, 0, 1, long), visit)
 		a.Feed(flow.ToServer, request(o, 2, i, 0, 1, long), visit)
-		if a.held > heldMax {
-			t.Fatalf("%d bytes held", a.held)
+		if a.stubBytes > maxTotalStubBytes {
+			t.Fatalf("%d bytes held", a.stubBytes)
 		}
 	}
 	for i := range uint32(100) {
 		a.Feed(flow.ToClient, response(o, i, "x"), visit)
 	}
-	if len(calls) < 100 || a.held != 0 || len(a.calls) != 0 {
-		t.Errorf("%d calls seen, %d bytes and %d calls held at the end", len(calls), a.held, len(a.calls))
+	if len(calls) < 100 || a.stubBytes != 0 || len(a.calls) != 0 {
+		t.Errorf("%d calls seen, %d bytes and %d calls held at the end", len(calls), a.stubBytes, len(a.calls))
 	}
 }
 
@@ -286,8 +286,8 @@ func FuzzParser(f *testing.F) {
 		var a Association
 		for _, piece := range bytes.SplitAfter(b, []byte{0x10}) {
 			a.Feed(flow.ToServer, piece, func(*Call, flow.Direction, bool) {})
-			if len(a.rest[0]) > 65535 || len(a.interfaces) > contextsMax || len(a.calls) > callsMax {
-				t.Fatalf("%d bytes, %d interfaces, %d calls held", len(a.rest[0]), len(a.interfaces), len(a.calls))
+			if len(a.partial[0]) > 65535 || len(a.interfaces) > contextsMax || len(a.calls) > callsMax {
+				t.Fatalf("%d bytes, %d interfaces, %d calls held", len(a.partial[0]), len(a.interfaces), len(a.calls))
 			}
 		}
 	})

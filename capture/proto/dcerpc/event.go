@@ -15,7 +15,7 @@ func (t *Transaction) Event(e *event.Event) {
 		version = "4.0"
 	}
 	e.Str(event.DCERPCRPCVersion, version)
-	t.Call.Event(e, direct())
+	t.Call.Event(e, directFields())
 	if t.Call.IsRequest() && t.Call.Sides[flow.ToServer].Seen {
 		e.Uint(event.DCERPCReqOpnum, uint64(t.Call.Opnum)) // where EVE logs have it, outside SMB
 	}

@@ -15,8 +15,8 @@ type Fields struct {
 	Activity                         event.Name
 }
 
-// direct are the fields of a call outside SMB.
-func direct() *Fields {
+// directFields are the fields of a call outside SMB.
+func directFields() *Fields {
 	return &Fields{
 		Request: event.DCERPCRequest, Response: event.DCERPCResponse, CallID: event.DCERPCCallID, Opnum: event.DCERPCOpnum,
 		RequestFragments: event.DCERPCReqFragCnt, RequestBytes: event.DCERPCReqStubDataSize,

@@ -10,11 +10,11 @@ var Anomalies = []string{"malformed_data"}
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	datagram bool
-	a        Association
-	open     []*Transaction // a side is missing
-	done     []exchange     // answered, connectionless
-	lost     [2]bool
+	datagram    bool
+	association Association
+	open        []*Transaction    // a side is missing
+	done        []datagramCallKey // answered, connectionless
+	lost        [2]bool
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -28,7 +28,7 @@ var Frames = []string{"pdu", "hdr", "data"}
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	if p.datagram {
-		p.packet(c, dir, b)
+		p.parseDatagram(c, dir, b)
 		return len(b), proto.Continue
 	}
 	if p.lost[dir] {
@@ -37,10 +37,10 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		}
 		p.lost[dir] = false
 	}
-	visit := func(call *Call, dir flow.Direction, fresh bool) { p.visit(c, call, dir, fresh) }
-	done, bad := 0, p.a.Malformed
+	visit := func(call *Call, dir flow.Direction, isNew bool) { p.visit(c, call, dir, isNew) }
+	done, bad := 0, p.association.Malformed
 	for len(b) > done {
-		n, ok := p.a.next(dir, b[done:], visit)
+		n, ok := p.association.next(dir, b[done:], visit)
 		if !ok {
 			c.Malformed++
 			p.lost[dir] = true // another segment may begin with a header
@@ -57,26 +57,26 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		c.Frames.Record("pdu", "hdr", "data", b[done:], headerBytes, n)
 		done += n
 	}
-	c.Malformed += p.a.Malformed - bad
+	c.Malformed += p.association.Malformed - bad
 	return done, proto.Continue
 }
 
-func (p *Parser) visit(c *proto.Context, call *Call, dir flow.Direction, fresh bool) {
+func (p *Parser) visit(c *proto.Context, call *Call, dir flow.Direction, isNew bool) {
 	t, _ := call.Owner.(*Transaction)
-	if fresh || t == nil {
+	if isNew || t == nil {
 		t = &Transaction{Call: call}
 		call.Owner = t
 		c.Begin(t)
 		if dir == flow.ToClient { // the request was not seen and will not come
 			t.end(flow.ToServer)
 		}
-		p.hold(t)
+		p.addOpen(t)
 	}
 	if call.Sides[dir].Done {
 		c.Flush[dir] = true
 		if dir == flow.ToClient {
 			t.end(flow.ToServer)
-			p.release(t)
+			p.removeOpen(t)
 		}
 	}
 	t.Touch(dir)
@@ -85,13 +85,13 @@ func (p *Parser) visit(c *proto.Context, call *Call, dir flow.Direction, fresh b
 	}
 }
 
-// hold remembers a transaction that is not answered; the oldest beyond the limit is not waited for any more.
-func (p *Parser) hold(t *Transaction) {
+// addOpen remembers a transaction that is not answered; the oldest beyond the limit is not waited for any more.
+func (p *Parser) addOpen(t *Transaction) {
 	if len(p.open) >= callsMax {
 		old := p.open[0]
 		p.open = append(p.open[:0], p.open[1:]...)
 		if old.UDP {
-			p.a.held -= old.Call.kept()
+			p.association.stubBytes -= old.Call.storedStubBytes()
 		}
 		old.end(flow.ToServer)
 		old.end(flow.ToClient)
@@ -99,7 +99,7 @@ func (p *Parser) hold(t *Transaction) {
 	p.open = append(p.open, t)
 }
 
-func (p *Parser) release(t *Transaction) {
+func (p *Parser) removeOpen(t *Transaction) {
 	for i, o := range p.open {
 		if o == t {
 			p.open = append(p.open[:i], p.open[i+1:]...)

@@ -43,16 +43,16 @@ func TypeName(t uint8) string {
 }
 
 const (
-	headerBytes   = 16
-	requestBytes  = 24
-	trailerBytes  = 8 // of the authentication verifier before its token
-	contextsMax   = 64
-	callsMax      = 64
-	transfersMax  = 255
-	syntaxBytes   = 20
-	fragBytesMin  = headerBytes
-	versionMajor  = 5
-	versionMinors = 1
+	headerBytes     = 16
+	requestBytes    = 24
+	trailerBytes    = 8 // of the authentication verifier before its token
+	contextsMax     = 64
+	callsMax        = 64
+	transfersMax    = 255
+	syntaxBytes     = 20
+	fragBytesMin    = headerBytes
+	versionMajor    = 5
+	maxMinorVersion = 1
 )
 
 // Flags of connection-oriented PDUs (C706 12.6.3.1).
@@ -65,8 +65,8 @@ const (
 // StubMax is how many bytes of stub data are kept for a direction of a call.
 const StubMax = 128 << 10
 
-// heldMax is how many bytes of stub data all open calls of an association keep.
-const heldMax = 1 << 20
+// maxTotalStubBytes is how many bytes of stub data all open calls of an association keep.
+const maxTotalStubBytes = 1 << 20
 
 // UUID is an interface or object identifier in the order it is written as text.
 type UUID [16]byte
@@ -138,8 +138,8 @@ type header struct {
 	call        uint32
 }
 
-// order returns the byte order of a data representation (C706 14.1).
-func order(drep byte) (binary.ByteOrder, bool) {
+// byteOrder returns the byte order of a data representation (C706 14.1).
+func byteOrder(drep byte) (binary.ByteOrder, bool) {
 	if drep>>4 == 0 {
 		return binary.BigEndian, false
 	}
@@ -148,17 +148,17 @@ func order(drep byte) (binary.ByteOrder, bool) {
 
 // readHeader reads the common header; ok is false when these bytes, at least 16, are none.
 func readHeader(b []byte) (h header, ok bool) {
-	if b[0] != versionMajor || b[1] > versionMinors || b[2] > typeMax || b[4]>>4 > 1 || b[4]&15 > 1 || b[5] > 3 {
+	if b[0] != versionMajor || b[1] > maxMinorVersion || b[2] > typeMax || b[4]>>4 > 1 || b[4]&15 > 1 || b[5] > 3 {
 		return h, false
 	}
 	h.kind, h.flags = b[2], b[3]
-	h.order, h.little = order(b[4])
+	h.order, h.little = byteOrder(b[4])
 	h.fragment, h.auth, h.call = int(h.order.Uint16(b[8:])), int(h.order.Uint16(b[10:])), h.order.Uint32(b[12:])
 	return h, h.fragment >= fragBytesMin
 }
 
-// trailer returns the body of a fragment without authentication padding and verifier, and the verifier's type and level.
-func (h *header) trailer(pdu []byte, fixed int) (body []byte, kind, level uint8) {
+// splitTrailer returns the body of a fragment without authentication padding and verifier, and the verifier's type and level.
+func (h *header) splitTrailer(pdu []byte, fixed int) (body []byte, kind, level uint8) {
 	if h.auth == 0 || h.auth+trailerBytes > len(pdu)-fixed {
 		return pdu[fixed:], 0, 0
 	}

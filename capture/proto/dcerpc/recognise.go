@@ -9,12 +9,12 @@ import (
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if p.Datagram {
-		if plausibleDatagram(b) {
+		if isPlausibleDatagram(b) {
 			return proto.Yes
 		}
 		return proto.No
 	}
-	if len(b) > 0 && b[0] != versionMajor || len(b) > 1 && b[1] > versionMinors || len(b) > 2 && b[2] > typeMax {
+	if len(b) > 0 && b[0] != versionMajor || len(b) > 1 && b[1] > maxMinorVersion || len(b) > 2 && b[2] > typeMax {
 		return proto.No
 	}
 	if len(b) < headerBytes {
