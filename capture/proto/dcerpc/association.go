@@ -6,20 +6,20 @@ import (
 	"fengsui/capture/flow"
 )
 
-// Visitor is told of each PDU that belongs to a call; fresh tells that the call has just begun.
+// Visitor is called for each PDU that belongs to a call. isNew is true for the call's first PDU.
 type Visitor func(call *Call, dir flow.Direction, isNew bool)
 
 // Association reads the PDUs of one connection or one open pipe.
 type Association struct {
 	interfaces []Interface
-	calls      []*Call // not answered, oldest first
+	calls      []*Call // unanswered, oldest first
 	partial    [2][]byte
-	stubBytes  int // bytes of stub data of calls
+	stubBytes  int // bytes of stub data stored for open calls
 	// Malformed counts PDUs that could not be read.
 	Malformed uint64
 }
 
-// Plausible tells whether b begins with, or is the beginning of, the header of a connection-oriented PDU.
+// Plausible reports whether b begins with, or is the beginning of, the header of a connection-oriented PDU.
 func Plausible(b []byte) bool {
 	if len(b) < headerBytes {
 		return len(b) >= 3 && b[0] == versionMajor && b[1] <= maxMinorVersion && b[2] <= typeMax
@@ -28,8 +28,8 @@ func Plausible(b []byte) bool {
 	return ok
 }
 
-// Feed takes bytes of one direction, cut as they come (a pipe's writes need not end where fragments do). It keeps an
-// incomplete fragment, at most 64 KiB. It returns false when the bytes are no PDUs; what it had kept is then dropped.
+// Feed parses bytes of one direction, split arbitrarily: a pipe's writes need not end at fragment boundaries. It
+// buffers an incomplete fragment, at most 64 KiB. If the bytes are not PDUs, it drops the buffer and returns false.
 func (a *Association) Feed(dir flow.Direction, b []byte, visit Visitor) bool {
 	for {
 		if buffered := a.partial[dir]; len(buffered) > 0 {
@@ -79,10 +79,10 @@ func (a *Association) drop(dir flow.Direction) {
 	a.partial[dir] = nil
 }
 
-// Lost tells that bytes of a direction are missing.
+// Lost reports a gap in one direction, and drops its incomplete fragment.
 func (a *Association) Lost(dir flow.Direction) { a.partial[dir] = nil }
 
-// next reads the PDU at the start of b and returns its length, 0 when it is not whole.
+// next parses the PDU at the start of b and returns its length, or 0 if it is incomplete.
 func (a *Association) next(dir flow.Direction, b []byte, visit Visitor) (int, bool) {
 	if len(b) < headerBytes {
 		return 0, b[0] == versionMajor
@@ -98,7 +98,7 @@ func (a *Association) next(dir flow.Direction, b []byte, visit Visitor) (int, bo
 	return h.fragment, true
 }
 
-// PDU reads one whole PDU, its header known to be valid.
+// PDU parses one complete PDU.
 func (a *Association) PDU(dir flow.Direction, b []byte, visit Visitor) {
 	h, ok := readHeader(b)
 	if !ok || len(b) < h.fragment {
@@ -133,7 +133,7 @@ func (a *Association) PDU(dir flow.Direction, b []byte, visit Visitor) {
 	}
 }
 
-// beginCall makes a call.
+// beginCall adds a new open call, dropping the oldest at the limit.
 func (a *Association) beginCall(h *header) *Call {
 	call := &Call{ID: h.call, Version: versionMajor}
 	if len(a.calls) >= callsMax {
@@ -163,7 +163,7 @@ func (a *Association) forget(call *Call) {
 	}
 }
 
-// callForResponse returns the call a PDU answers, a new one when its request was not seen.
+// callForResponse returns the call that a PDU answers, or a new call if the request was not seen.
 func (a *Association) callForResponse(h *header, dir flow.Direction) (call *Call, isNew bool) {
 	if call = a.find(h.call); call != nil && call.Sides[dir].Done {
 		a.forget(call)
@@ -175,7 +175,7 @@ func (a *Association) callForResponse(h *header, dir flow.Direction) (call *Call
 	return call, false
 }
 
-// notify notes the fragment with its side and tells the visitor.
+// notify records a fragment's header in its side of the call, and calls the visitor.
 func (a *Association) notify(call *Call, dir flow.Direction, h *header, isNew bool, visit Visitor) {
 	call.Sides[dir].recordHeader(h)
 	if call.Sides[0].Done && call.Sides[1].Done || dir == flow.ToClient && call.Sides[dir].Done {
@@ -187,7 +187,7 @@ func (a *Association) notify(call *Call, dir flow.Direction, h *header, isNew bo
 func (a *Association) request(dir flow.Direction, h *header, b []byte, visit Visitor) {
 	call := a.find(h.call)
 	isNew := false
-	// The same ID may come again before the answer: the first-fragment flag then begins another call.
+	// A call ID may be reused before the answer arrives; the first-fragment flag then begins another call.
 	if call == nil || h.flags&flagFirst != 0 && call.Sides[dir].Seen || call.Sides[dir].Done {
 		call, isNew = a.beginCall(h), true
 	}
@@ -243,7 +243,7 @@ func (a *Association) bind(dir flow.Direction, h *header, b []byte, visit Visito
 			ID: h.order.Uint16(b[at:]), UUID: readUUID(b[at+4:], h.little),
 			Major: h.order.Uint16(b[at+20:]), Minor: h.order.Uint16(b[at+22:]), Result: Pending,
 		}
-		if !h.little { // the version is one 32-bit number, its low half the major one
+		if !h.little { // the version is one 32-bit number, with the major version in its low half
 			i.Major, i.Minor = i.Minor, i.Major
 		}
 		transfers := int(b[at+2])
@@ -257,7 +257,7 @@ func (a *Association) bind(dir flow.Direction, h *header, b []byte, visit Visito
 	return complete
 }
 
-// storeContext keeps a context, in the place of an older one with its ID.
+// storeContext stores a presentation context, replacing any with the same ID.
 func (a *Association) storeContext(i Interface) {
 	for j := range a.interfaces {
 		if a.interfaces[j].ID == i.ID {
@@ -303,7 +303,7 @@ func (a *Association) bindAck(dir flow.Direction, h *header, b []byte, visit Vis
 	return true
 }
 
-// markRejected marks what a refused bind has offered.
+// markRejected marks all contexts that a refused bind offered as rejected.
 func (a *Association) markRejected(call *Call) {
 	for k := range call.Interfaces {
 		call.Interfaces[k].Result = ProviderRejected

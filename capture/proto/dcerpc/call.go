@@ -13,7 +13,7 @@ const (
 
 // Interface is an offered or used presentation context.
 type Interface struct {
-	ID           uint16 // of the context
+	ID           uint16 // presentation context ID
 	UUID         UUID
 	Major, Minor uint16
 	Result       int
@@ -26,8 +26,8 @@ type Side struct {
 	Kind   uint8 // PDU type
 	First  bool  // its first fragment was seen
 	Done   bool  // its last fragment was seen
-	Little bool  // byte order of its numbers
-	// Stub is the stub data put together, at most StubMax bytes of StubBytes.
+	Little bool  // its numbers are little-endian
+	// Stub is the reassembled stub data, truncated to StubMax bytes. StubBytes is the full length.
 	Stub      []byte
 	StubBytes int
 	Fragments int
@@ -44,24 +44,24 @@ type Call struct {
 	ContextID  uint16
 	Object     UUID
 	HasObject  bool
-	Interfaces []Interface // bind: those offered; request: the one called, when its bind was seen
+	Interfaces []Interface // for a bind, those offered; for a request, the one called, if its bind was seen
 	// Endpoint is the secondary address of a bind's answer: a pipe or port.
 	Endpoint  []byte
 	NakReason uint16
 	Status    uint32 // of a fault or rejection
 	Activity  UUID   // version 4
 	Sequence  uint32 // version 4
-	// Owner is what the reader of the association keeps with the call.
+	// Owner is for the user of the Association to attach its own state to the call.
 	Owner any
 }
 
-// IsRequest tells whether the call is one of an operation (not a bind).
+// IsRequest reports whether the call invokes an operation, as opposed to a bind.
 func (c *Call) IsRequest() bool {
 	return c.Sides[flow.ToServer].Seen && c.Sides[flow.ToServer].Kind == Request ||
 		!c.Sides[flow.ToServer].Seen && (c.Sides[flow.ToClient].Kind == Response || c.Sides[flow.ToClient].Kind == Fault)
 }
 
-// appendStub takes a fragment's stub data. held counts what all open calls keep.
+// appendStub adds a fragment's stub data, within the limits. totalStored counts the stored bytes of all open calls.
 func (s *Side) appendStub(b []byte, totalStored *int) {
 	s.StubBytes += len(b)
 	if n := min(StubMax-len(s.Stub), maxTotalStubBytes-*totalStored, len(b)); n > 0 {
@@ -70,10 +70,9 @@ func (s *Side) appendStub(b []byte, totalStored *int) {
 	}
 }
 
-// storedStubBytes is how many bytes of stub data a call keeps.
 func (c *Call) storedStubBytes() int { return len(c.Sides[0].Stub) + len(c.Sides[1].Stub) }
 
-// recordHeader takes what the header of a fragment says.
+// recordHeader updates the side from the header of a fragment.
 func (s *Side) recordHeader(h *header) {
 	s.Seen, s.Kind, s.Little = true, h.kind, h.little
 	s.First = s.First || h.flags&flagFirst != 0

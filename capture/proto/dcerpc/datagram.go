@@ -13,7 +13,7 @@ const (
 	flagDGFragment = 0x04
 )
 
-// isPlausibleDatagram tells whether b is a connectionless PDU.
+// isPlausibleDatagram reports whether b looks like a connectionless PDU.
 func isPlausibleDatagram(b []byte) bool {
 	if len(b) < datagramBytes || b[0] != datagramMajor || b[1] > CancelAck || b[2]&0x81 != 0 || b[4]>>4 > 1 || b[4]&15 > 1 || b[5] > 3 || b[6] != 0 {
 		return false
@@ -23,7 +23,7 @@ func isPlausibleDatagram(b []byte) bool {
 	return n == len(b)-datagramBytes || b[78] != 0 && n < len(b)-datagramBytes // an authentication trailer may follow
 }
 
-// parseDatagram reads one datagram.
+// parseDatagram parses one connectionless PDU.
 func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
 	if !isPlausibleDatagram(b) {
 		c.Malformed++
@@ -36,7 +36,7 @@ func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
 	}
 	activity, sequence := readUUID(b[40:], little), o.Uint32(b[64:])
 	if p.isAnswered(activity, sequence) {
-		return // sent again
+		return // a retransmission
 	}
 	var t *Transaction
 	for _, u := range p.open {
@@ -81,13 +81,13 @@ func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
 	}
 }
 
-// datagramCallKey names a connectionless call.
+// datagramCallKey identifies a connectionless call.
 type datagramCallKey struct {
 	activity UUID
 	sequence uint32
 }
 
-// isAnswered tells whether a call was answered in full.
+// isAnswered reports whether a recent call was answered completely.
 func (p *Parser) isAnswered(activity UUID, sequence uint32) bool {
 	for _, x := range p.done {
 		if x.activity == activity && x.sequence == sequence {
@@ -97,7 +97,7 @@ func (p *Parser) isAnswered(activity UUID, sequence uint32) bool {
 	return false
 }
 
-// beginDatagramCall begins a connectionless call and remembers it; the oldest beyond the limit is not waited for any more.
+// beginDatagramCall begins a connectionless call and adds it to the open transactions.
 func (p *Parser) beginDatagramCall(c *proto.Context, activity UUID, sequence uint32) *Transaction {
 	t := &Transaction{Call: &Call{ID: sequence, Version: datagramMajor, Activity: activity, Sequence: sequence}, UDP: true}
 	c.Begin(t)

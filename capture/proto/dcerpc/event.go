@@ -17,11 +17,11 @@ func (t *Transaction) Event(e *event.Event) {
 	e.Str(event.DCERPCRPCVersion, version)
 	t.Call.Event(e, directFields())
 	if t.Call.IsRequest() && t.Call.Sides[flow.ToServer].Seen {
-		e.Uint(event.DCERPCReqOpnum, uint64(t.Call.Opnum)) // where EVE logs have it, outside SMB
+		e.Uint(event.DCERPCReqOpnum, uint64(t.Call.Opnum)) // the field that EVE logs use outside SMB
 	}
 }
 
-// Event adds the call's fields under the names that names gives them.
+// Event adds the call's fields to e, under the given names.
 func (c *Call) Event(e *event.Event, names *Fields) {
 	request, response := &c.Sides[flow.ToServer], &c.Sides[flow.ToClient]
 	if request.Seen {

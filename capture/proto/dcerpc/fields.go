@@ -2,20 +2,21 @@ package dcerpc
 
 import "fengsui/capture/event"
 
-// Fields are the names of a call's fields. A call in a named pipe has others than one over TCP, so that rules and searches can tell them apart.
+// Fields holds the event field names for a call. Calls in named pipes use different names from calls over TCP, so that
+// rules and searches can distinguish them.
 type Fields struct {
 	Request, Response                event.Name // PDU types
 	CallID, Opnum                    event.Name
 	RequestFragments, RequestBytes   event.Name
 	ResponseFragments, ResponseBytes event.Name
 	Object                           event.Name
-	Interfaces, Versions, Results    event.Name // beside each other
+	Interfaces, Versions, Results    event.Name // parallel lists
 	Endpoint, Status                 event.Name
 	AuthType, AuthLevel              event.Name
 	Activity                         event.Name
 }
 
-// directFields are the fields of a call outside SMB.
+// directFields returns the field names for a call outside SMB.
 func directFields() *Fields {
 	return &Fields{
 		Request: event.DCERPCRequest, Response: event.DCERPCResponse, CallID: event.DCERPCCallID, Opnum: event.DCERPCOpnum,

@@ -5,15 +5,15 @@ import (
 	"fengsui/capture/proto"
 )
 
-// Anomalies are the names Transaction.Anomalies can hold, those of app-layer-event:dcerpc. Never written.
+// Anomalies lists the names that Transaction.Anomalies can hold, as used by app-layer-event:dcerpc. It is read-only.
 var Anomalies = []string{"malformed_data"}
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
 	datagram    bool
 	association Association
-	open        []*Transaction    // a side is missing
-	done        []datagramCallKey // answered, connectionless
+	open        []*Transaction    // transactions that still lack a side
+	done        []datagramCallKey // recently answered connectionless calls
 	lost        [2]bool
 }
 
@@ -22,7 +22,7 @@ var _ proto.Parser = (*Parser)(nil)
 // New makes a parser.
 func New(datagram bool) proto.Parser { return &Parser{datagram: datagram} }
 
-// Frames are the names of the frames that the parser marks. Never written.
+// Frames lists the names of the frames that the parser marks. It is read-only.
 var Frames = []string{"pdu", "hdr", "data"}
 
 // Data implements proto.Parser.
@@ -43,7 +43,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		n, ok := p.association.next(dir, b[done:], visit)
 		if !ok {
 			c.Malformed++
-			p.lost[dir] = true // another segment may begin with a header
+			p.lost[dir] = true // a later segment may begin with a header
 			if len(p.open) > 0 {
 				t := p.open[len(p.open)-1]
 				t.Anomaly("malformed_data")
@@ -81,11 +81,11 @@ func (p *Parser) visit(c *proto.Context, call *Call, dir flow.Direction, isNew b
 	}
 	t.Touch(dir)
 	if dir == flow.ToServer {
-		t.Touch(flow.ToClient) // what is asked for is known to both sides
+		t.Touch(flow.ToClient) // the requested interface and operation also apply to the response side
 	}
 }
 
-// addOpen remembers a transaction that is not answered; the oldest beyond the limit is not waited for any more.
+// addOpen tracks an unanswered transaction. At the limit, it ends the oldest one.
 func (p *Parser) addOpen(t *Transaction) {
 	if len(p.open) >= callsMax {
 		old := p.open[0]

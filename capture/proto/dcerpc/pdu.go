@@ -28,7 +28,7 @@ const (
 	typeMax = Orphaned
 )
 
-// typeNames is indexed by PDU type and never written.
+// typeNames is indexed by PDU type. It is read-only.
 var typeNames = [...]string{
 	"REQUEST", "PING", "RESPONSE", "FAULT", "WORKING", "NOCALL", "REJECT", "ACK", "CL_CANCEL", "FACK", "CANCEL_ACK",
 	"BIND", "BINDACK", "BINDNAK", "ALTER_CONTEXT", "ALTER_CONTEXT_RESP", "AUTH3", "SHUTDOWN", "CO_CANCEL", "ORPHANED",
@@ -45,7 +45,7 @@ func TypeName(t uint8) string {
 const (
 	headerBytes     = 16
 	requestBytes    = 24
-	trailerBytes    = 8 // of the authentication verifier before its token
+	trailerBytes    = 8 // size of the authentication verifier without its token
 	contextsMax     = 64
 	callsMax        = 64
 	transfersMax    = 255
@@ -62,16 +62,16 @@ const (
 	flagObject = 0x80
 )
 
-// StubMax is how many bytes of stub data are kept for a direction of a call.
+// StubMax is the number of bytes of stub data that are stored for each direction of a call.
 const StubMax = 128 << 10
 
-// maxTotalStubBytes is how many bytes of stub data all open calls of an association keep.
+// maxTotalStubBytes bounds the stub data stored for all open calls of an association.
 const maxTotalStubBytes = 1 << 20
 
 // UUID is an interface or object identifier in the order it is written as text.
 type UUID [16]byte
 
-// AppendText appends the usual form, lower case with hyphens.
+// AppendText appends the canonical form: lower case, with hyphens.
 func (u UUID) AppendText(dst []byte) ([]byte, error) {
 	const digits = "0123456789abcdef"
 	for i, c := range u {
@@ -88,7 +88,7 @@ func (u UUID) String() string {
 	return string(b)
 }
 
-// ParseUUID reads the usual form.
+// ParseUUID parses the canonical form.
 func ParseUUID(s string) (u UUID, ok bool) {
 	if len(s) != 36 {
 		return u, false
@@ -138,7 +138,7 @@ type header struct {
 	call        uint32
 }
 
-// byteOrder returns the byte order of a data representation (C706 14.1).
+// byteOrder returns the byte order of a data representation (C706 14.1), and whether it is little-endian.
 func byteOrder(drep byte) (binary.ByteOrder, bool) {
 	if drep>>4 == 0 {
 		return binary.BigEndian, false
@@ -146,7 +146,7 @@ func byteOrder(drep byte) (binary.ByteOrder, bool) {
 	return binary.LittleEndian, true
 }
 
-// readHeader reads the common header; ok is false when these bytes, at least 16, are none.
+// readHeader parses the common header. b must have at least 16 bytes; ok is false if they are not a valid header.
 func readHeader(b []byte) (h header, ok bool) {
 	if b[0] != versionMajor || b[1] > maxMinorVersion || b[2] > typeMax || b[4]>>4 > 1 || b[4]&15 > 1 || b[5] > 3 {
 		return h, false
@@ -157,7 +157,8 @@ func readHeader(b []byte) (h header, ok bool) {
 	return h, h.fragment >= fragBytesMin
 }
 
-// splitTrailer returns the body of a fragment without authentication padding and verifier, and the verifier's type and level.
+// splitTrailer returns the body of a fragment without authentication padding and verifier, and the verifier's type and
+// level.
 func (h *header) splitTrailer(pdu []byte, fixed int) (body []byte, kind, level uint8) {
 	if h.auth == 0 || h.auth+trailerBytes > len(pdu)-fixed {
 		return pdu[fixed:], 0, 0
