@@ -82,9 +82,9 @@ func (t *Transaction) Event(e *event.Event) {
 		}
 	}
 	params := t.Option(OptParams)
-	asked := make([]int64, 0, len(params))
+	requested := make([]int64, 0, len(params))
 	for _, p := range params {
-		asked = append(asked, int64(p))
+		requested = append(requested, int64(p))
 	}
-	e.Ints(event.DHCPParams, asked)
+	e.Ints(event.DHCPParams, requested)
 }

@@ -111,14 +111,14 @@ func address(b []byte) netip.Addr {
 	return netip.AddrFrom4([4]byte(b))
 }
 
-// plausible judges the fixed part.
-func plausible(b []byte) bool {
+// isPlausible judges the fixed part.
+func isPlausible(b []byte) bool {
 	return len(b) >= fixedBytes && (b[0] == opRequest || b[0] == opReply) && b[2] <= hardwareMax && binary.BigEndian.Uint32(b[cookieAt:]) == cookie
 }
 
 // parse reads a message; false when it is none.
 func (t *Transaction) parse(b []byte) bool {
-	if !plausible(b) {
+	if !isPlausible(b) {
 		return false
 	}
 	t.Reply = b[0] == opReply
@@ -126,19 +126,19 @@ func (t *Transaction) parse(b []byte) bool {
 	t.XID = binary.BigEndian.Uint32(b[4:])
 	t.ClientIP, t.AssignedIP, t.NextServer, t.RelayIP = address(b[12:]), address(b[16:]), address(b[20:]), address(b[24:])
 	t.Hardware = append([]byte(nil), b[hardwareAddress:hardwareAddress+int(b[2])]...)
-	t.options(b[fixedBytes:])
+	t.parseOptions(b[fixedBytes:])
 	if o := t.Option(OptOverload); len(o) == 1 {
 		if o[0]&overloadFile != 0 {
-			t.options(b[fileAt:fileEnd])
+			t.parseOptions(b[fileAt:fileEnd])
 		}
 		if o[0]&overloadName != 0 {
-			t.options(b[nameAt:fileAt])
+			t.parseOptions(b[nameAt:fileAt])
 		}
 	}
 	return true
 }
 
-func (t *Transaction) options(b []byte) {
+func (t *Transaction) parseOptions(b []byte) {
 	for len(b) > 0 {
 		switch b[0] {
 		case optPad:
@@ -151,14 +151,14 @@ func (t *Transaction) options(b []byte) {
 			t.Anomaly("malformed_options")
 			return
 		}
-		t.option(b[0], b[2:2+int(b[1])])
+		t.addOption(b[0], b[2:2+int(b[1])])
 		b = b[2+int(b[1]):]
 	}
 	t.Anomaly("truncated_options")
 }
 
-// option adds an option or joins a further part to it (RFC 3396 7).
-func (t *Transaction) option(code uint8, data []byte) {
+// addOption adds an option or joins a further part to it (RFC 3396 7).
+func (t *Transaction) addOption(code uint8, data []byte) {
 	for i := range t.Options {
 		if o := &t.Options[i]; o.Code == code {
 			o.Data = append(o.Data, data[:min(len(data), max(0, optionBytesMax-len(o.Data)))]...)
@@ -172,7 +172,7 @@ func (t *Transaction) option(code uint8, data []byte) {
 
 // Recognise is the proto.Recogniser.
 func Recognise(p *proto.Probe) proto.Match {
-	if p.Datagram && plausible(p.Data) {
+	if p.Datagram && isPlausible(p.Data) {
 		return proto.Yes
 	}
 	return proto.No
