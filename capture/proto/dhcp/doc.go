@@ -1,9 +1,10 @@
-// Package dhcp reads DHCP for IPv4 (RFC 2131, options of RFC 2132, long options of RFC 3396, overloading of RFC 2132 9.3).
-// Each message is a transaction of its own, in its own direction.
+// Package dhcp parses DHCP for IPv4 (RFC 2131, options of RFC 2132, long options of RFC 3396, overloading of RFC 2132
+// 9.3). Each message is a separate transaction, in its own direction.
 //
-// Limits: 128 different options a message; the parts of one option are joined up to 4 KiB. A message whose options break
-// off keeps those before: events malformed_options (an option whose length cannot be) and truncated_options (no end).
+// Limits: 128 distinct options per message; the parts of one option are joined up to 4 KiB. If the options are damaged,
+// the preceding ones are kept and an anomaly is raised: malformed_options (an impossible length) or truncated_options
+// (no end option).
 //
-// Recognition: the magic cookie behind a plausible fixed part; the port does not matter. It does not read BOOTP without
-// cookie, nor DHCPv6. Concurrency: a parser belongs to the worker of its flow.
+// Recognition: the magic cookie after a plausible fixed part, on any port. BOOTP without the cookie and DHCPv6 are not
+// parsed. Concurrency: a parser belongs to the worker of its flow.
 package dhcp

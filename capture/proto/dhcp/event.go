@@ -10,7 +10,7 @@ import (
 	"fengsui/capture/event"
 )
 
-// messageTypes is indexed by the message type option (RFC 2132 9.6, 3203, 4388, 6926, 7724) and never written.
+// messageTypes is indexed by the message type option (RFC 2132 9.6, 3203, 4388, 6926, 7724). It is read-only.
 var messageTypes = [...]string{
 	"", "discover", "offer", "request", "decline", "ack", "nak", "release", "inform", "force_renew", "lease_query", "lease_unassigned",
 	"lease_unknown", "lease_active", "bulk_lease_query", "lease_query_done", "active_lease_query", "lease_query_status", "tls",

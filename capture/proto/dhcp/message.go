@@ -29,7 +29,7 @@ const (
 	OptBootFile     = 67
 	optPad          = 0
 	optEnd          = 255
-	fixedBytes      = 240 // with the cookie
+	fixedBytes      = 240 // including the magic cookie
 	cookie          = 0x63825363
 	optionsMax      = 128
 	optionBytesMax  = 4 << 10
@@ -51,7 +51,7 @@ const (
 	Done
 )
 
-// Anomalies lists the app-layer events the parser raises. Never written.
+// Anomalies lists the app-layer events that the parser raises. It is read-only.
 var Anomalies = []string{"malformed_options", "truncated_options"}
 
 // Option is one option, its parts joined.
@@ -67,7 +67,7 @@ type Transaction struct {
 	XID          uint32
 	HardwareType uint8
 	Hardware     []byte     // client hardware address
-	ClientIP     netip.Addr // zero address: invalid
+	ClientIP     netip.Addr // the zero Addr if the field is 0.0.0.0
 	AssignedIP   netip.Addr
 	NextServer   netip.Addr
 	RelayIP      netip.Addr
@@ -111,12 +111,12 @@ func address(b []byte) netip.Addr {
 	return netip.AddrFrom4([4]byte(b))
 }
 
-// isPlausible judges the fixed part.
+// isPlausible reports whether b starts with a valid fixed part.
 func isPlausible(b []byte) bool {
 	return len(b) >= fixedBytes && (b[0] == opRequest || b[0] == opReply) && b[2] <= hardwareMax && binary.BigEndian.Uint32(b[cookieAt:]) == cookie
 }
 
-// parse reads a message; false when it is none.
+// parse parses a message. It returns false if b is not DHCP.
 func (t *Transaction) parse(b []byte) bool {
 	if !isPlausible(b) {
 		return false
@@ -157,7 +157,7 @@ func (t *Transaction) parseOptions(b []byte) {
 	t.Anomaly("truncated_options")
 }
 
-// addOption adds an option or joins a further part to it (RFC 3396 7).
+// addOption adds an option, or appends a further part to it (RFC 3396 7).
 func (t *Transaction) addOption(code uint8, data []byte) {
 	for i := range t.Options {
 		if o := &t.Options[i]; o.Code == code {
