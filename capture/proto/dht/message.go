@@ -10,12 +10,12 @@ import (
 )
 
 const (
-	depthMax = 8
-	listMax  = 64
-	textMax  = 256
-	idBytes  = 20
-	node4    = idBytes + 6
-	node6    = idBytes + 18
+	depthMax      = 8
+	listMax       = 64
+	textMax       = 256
+	idBytes       = 20
+	nodeBytesIPv4 = idBytes + 6
+	nodeBytesIPv6 = idBytes + 18
 )
 
 // Message is what a datagram says.
@@ -35,8 +35,8 @@ type Message struct {
 	Error       []byte
 }
 
-// next cuts one bencoded value off b; ok is false when there is none.
-func next(b []byte, depth int) (value, rest []byte, ok bool) {
+// cutValue cuts one bencoded value off b; ok is false when there is none.
+func cutValue(b []byte, depth int) (value, rest []byte, ok bool) {
 	if len(b) == 0 || depth > depthMax {
 		return nil, b, false
 	}
@@ -48,17 +48,17 @@ func next(b []byte, depth int) (value, rest []byte, ok bool) {
 		}
 		return b[:end+1], b[end+1:], true
 	case c >= '0' && c <= '9':
-		_, rest, ok := text(b)
+		_, rest, ok := cutString(b)
 		return b[:len(b)-len(rest)], rest, ok
 	case c == 'l' || c == 'd':
 		rest := b[1:]
 		for len(rest) > 0 && rest[0] != 'e' {
 			if c == 'd' {
-				if _, rest, ok = text(rest); !ok {
+				if _, rest, ok = cutString(rest); !ok {
 					return nil, b, false
 				}
 			}
-			if _, rest, ok = next(rest, depth+1); !ok {
+			if _, rest, ok = cutValue(rest, depth+1); !ok {
 				return nil, b, false
 			}
 		}
@@ -70,8 +70,8 @@ func next(b []byte, depth int) (value, rest []byte, ok bool) {
 	return nil, b, false
 }
 
-// text reads a byte string.
-func text(b []byte) (s, rest []byte, ok bool) {
+// cutString reads a byte string.
+func cutString(b []byte) (s, rest []byte, ok bool) {
 	colon := bytes.IndexByte(b[:min(len(b), 8)], ':')
 	if colon < 1 {
 		return nil, b, false
@@ -91,19 +91,19 @@ func integer(b []byte) (int64, bool) {
 	return n, err == nil
 }
 
-// each calls f for every entry of a dictionary that is the whole of b.
-func each(b []byte, depth int, f func(key, value []byte)) bool {
-	whole, rest, ok := next(b, depth)
-	if !ok || len(rest) != 0 || whole[0] != 'd' {
+// forEachEntry calls f for every entry of a dictionary that is the whole of b.
+func forEachEntry(b []byte, depth int, f func(key, value []byte)) bool {
+	dict, rest, ok := cutValue(b, depth)
+	if !ok || len(rest) != 0 || dict[0] != 'd' {
 		return false
 	}
-	b = whole[1 : len(whole)-1]
+	b = dict[1 : len(dict)-1]
 	for len(b) > 0 {
-		key, after, ok := text(b)
+		key, after, ok := cutString(b)
 		if !ok {
 			return false
 		}
-		value, after, ok := next(after, depth+1)
+		value, after, ok := cutValue(after, depth+1)
 		if !ok {
 			return false
 		}
@@ -113,9 +113,9 @@ func each(b []byte, depth int, f func(key, value []byte)) bool {
 	return true
 }
 
-// str returns a byte string's bytes, bounded; nil when the value is none.
-func str(value []byte) []byte {
-	s, _, ok := text(value)
+// boundedString returns a byte string's bytes, bounded; nil when the value is none.
+func boundedString(value []byte) []byte {
+	s, _, ok := cutString(value)
 	if !ok {
 		return nil
 	}
@@ -126,18 +126,18 @@ func str(value []byte) []byte {
 // parse reads a datagram; false when it is malformed.
 func (m *Message) parse(b []byte) bool {
 	var arguments, answers, failure []byte
-	ok := each(b, 0, func(key, value []byte) {
+	ok := forEachEntry(b, 0, func(key, value []byte) {
 		switch string(key) {
 		case "t":
-			m.Transaction = str(value)
+			m.Transaction = boundedString(value)
 		case "y":
-			if s := str(value); len(s) == 1 {
+			if s := boundedString(value); len(s) == 1 {
 				m.Type = s[0]
 			}
 		case "q":
-			m.Request = str(value)
+			m.Request = boundedString(value)
 		case "v":
-			m.Client = str(value)
+			m.Client = boundedString(value)
 		case "a":
 			arguments = value
 		case "r":
@@ -151,40 +151,40 @@ func (m *Message) parse(b []byte) bool {
 	}
 	switch m.Type {
 	case 'q':
-		return m.Request != nil && arguments != nil && each(arguments, 1, m.field) && len(m.NodeID) == idBytes
+		return m.Request != nil && arguments != nil && forEachEntry(arguments, 1, m.parseField) && len(m.NodeID) == idBytes
 	case 'r':
-		return answers != nil && each(answers, 1, m.field) && len(m.NodeID) == idBytes
+		return answers != nil && forEachEntry(answers, 1, m.parseField) && len(m.NodeID) == idBytes
 	case 'e':
-		return m.failure(failure)
+		return m.parseError(failure)
 	}
 	return false
 }
 
-// field reads an argument or an answer.
-func (m *Message) field(key, value []byte) {
+// parseField reads an argument or an answer.
+func (m *Message) parseField(key, value []byte) {
 	switch string(key) {
 	case "id":
-		m.NodeID = str(value)
+		m.NodeID = boundedString(value)
 	case "target":
-		m.Target = str(value)
+		m.Target = boundedString(value)
 	case "info_hash":
-		m.InfoHash = str(value)
+		m.InfoHash = boundedString(value)
 	case "port":
 		m.Port, m.HasPort = integer(value)
 	case "nodes":
-		m.nodes(value, node4)
+		m.parseNodes(value, nodeBytesIPv4)
 	case "nodes6":
-		m.nodes(value, node6)
+		m.parseNodes(value, nodeBytesIPv6)
 	case "values":
 		if len(value) < 2 || value[0] != 'l' {
 			return
 		}
 		for rest := value[1 : len(value)-1]; len(rest) > 0 && len(m.Peers) < listMax; {
-			item, after, ok := next(rest, 2)
+			item, after, ok := cutValue(rest, 2)
 			if !ok {
 				return
 			}
-			if s, _, ok := text(item); ok {
+			if s, _, ok := cutString(item); ok {
 				if a, ok := endpoint(s); ok {
 					m.Peers = append(m.Peers, a)
 				}
@@ -194,9 +194,9 @@ func (m *Message) field(key, value []byte) {
 	}
 }
 
-// nodes reads compact node information: identifier, address, port.
-func (m *Message) nodes(value []byte, size int) {
-	s, _, ok := text(value)
+// parseNodes reads compact node information: identifier, address, port.
+func (m *Message) parseNodes(value []byte, size int) {
+	s, _, ok := cutString(value)
 	for ok && len(s) >= size && len(m.Nodes) < listMax {
 		if a, ok := endpoint(s[idBytes:size]); ok {
 			m.Nodes = append(m.Nodes, a)
@@ -214,18 +214,18 @@ func endpoint(b []byte) (netip.AddrPort, bool) {
 	return netip.AddrPortFrom(a, binary.BigEndian.Uint16(b[len(b)-2:])), ok
 }
 
-// failure reads an error: a list of code and message.
-func (m *Message) failure(b []byte) bool {
+// parseError reads an error: a list of code and message.
+func (m *Message) parseError(b []byte) bool {
 	if len(b) < 2 || b[0] != 'l' {
 		return false
 	}
-	code, rest, ok := next(b[1:len(b)-1], 2)
+	code, rest, ok := cutValue(b[1:len(b)-1], 2)
 	if !ok {
 		return false
 	}
 	if m.ErrorCode, ok = integer(code); !ok {
 		return false
 	}
-	m.Error = str(rest)
+	m.Error = boundedString(rest)
 	return m.Error != nil
 }

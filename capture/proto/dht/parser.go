@@ -80,8 +80,8 @@ func Recognise(p *proto.Probe) proto.Match {
 	if !bytes.Contains(b, []byte("1:y1:q")) && !bytes.Contains(b, []byte("1:y1:r")) && !bytes.Contains(b, []byte("1:y1:e")) {
 		return proto.No
 	}
-	kind := false
-	if each(b, 0, func(key, _ []byte) { kind = kind || string(key) == "y" }) && kind || bytes.HasPrefix(b, []byte("d1:")) {
+	hasType := false
+	if forEachEntry(b, 0, func(key, _ []byte) { hasType = hasType || string(key) == "y" }) && hasType || bytes.HasPrefix(b, []byte("d1:")) {
 		return proto.Yes
 	}
 	return proto.No
