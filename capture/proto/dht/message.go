@@ -18,12 +18,12 @@ const (
 	nodeBytesIPv6 = idBytes + 18
 )
 
-// Message is what a datagram says.
+// Message is the decoded content of one datagram.
 type Message struct {
 	Transaction []byte
-	Type        byte // q, r, e
+	Type        byte // q (query), r (response) or e (error)
 	Request     []byte
-	NodeID      []byte // of the sending node
+	NodeID      []byte // ID of the sending node
 	Target      []byte
 	InfoHash    []byte
 	Port        int64
@@ -35,7 +35,7 @@ type Message struct {
 	Error       []byte
 }
 
-// cutValue cuts one bencoded value off b; ok is false when there is none.
+// cutValue splits the first bencoded value from b. ok is false if b does not start with one.
 func cutValue(b []byte, depth int) (value, rest []byte, ok bool) {
 	if len(b) == 0 || depth > depthMax {
 		return nil, b, false
@@ -70,7 +70,7 @@ func cutValue(b []byte, depth int) (value, rest []byte, ok bool) {
 	return nil, b, false
 }
 
-// cutString reads a byte string.
+// cutString splits the first bencoded byte string from b.
 func cutString(b []byte) (s, rest []byte, ok bool) {
 	colon := bytes.IndexByte(b[:min(len(b), 8)], ':')
 	if colon < 1 {
@@ -91,7 +91,7 @@ func integer(b []byte) (int64, bool) {
 	return n, err == nil
 }
 
-// forEachEntry calls f for every entry of a dictionary that is the whole of b.
+// forEachEntry calls f for every entry of the dictionary in b. It returns false unless b is exactly one dictionary.
 func forEachEntry(b []byte, depth int, f func(key, value []byte)) bool {
 	dict, rest, ok := cutValue(b, depth)
 	if !ok || len(rest) != 0 || dict[0] != 'd' {
@@ -113,7 +113,7 @@ func forEachEntry(b []byte, depth int, f func(key, value []byte)) bool {
 	return true
 }
 
-// boundedString returns a byte string's bytes, bounded; nil when the value is none.
+// boundedString returns up to textMax bytes of a bencoded string, or nil if value is not a string.
 func boundedString(value []byte) []byte {
 	s, _, ok := cutString(value)
 	if !ok {
@@ -123,7 +123,7 @@ func boundedString(value []byte) []byte {
 	return s
 }
 
-// parse reads a datagram; false when it is malformed.
+// parse parses a datagram. It returns false if the datagram is malformed.
 func (m *Message) parse(b []byte) bool {
 	var arguments, answers, failure []byte
 	ok := forEachEntry(b, 0, func(key, value []byte) {
@@ -160,7 +160,7 @@ func (m *Message) parse(b []byte) bool {
 	return false
 }
 
-// parseField reads an argument or an answer.
+// parseField parses one entry of a query's arguments or of a response.
 func (m *Message) parseField(key, value []byte) {
 	switch string(key) {
 	case "id":
@@ -194,7 +194,7 @@ func (m *Message) parseField(key, value []byte) {
 	}
 }
 
-// parseNodes reads compact node information: identifier, address, port.
+// parseNodes parses compact node information: identifier, address, port.
 func (m *Message) parseNodes(value []byte, size int) {
 	s, _, ok := cutString(value)
 	for ok && len(s) >= size && len(m.Nodes) < listMax {
@@ -214,7 +214,7 @@ func endpoint(b []byte) (netip.AddrPort, bool) {
 	return netip.AddrPortFrom(a, binary.BigEndian.Uint16(b[len(b)-2:])), ok
 }
 
-// parseError reads an error: a list of code and message.
+// parseError parses an error: a list of code and message.
 func (m *Message) parseError(b []byte) bool {
 	if len(b) < 2 || b[0] != 'l' {
 		return false

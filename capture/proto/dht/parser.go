@@ -17,7 +17,7 @@ const (
 	Done
 )
 
-// Anomalies lists the app-layer events the parser raises. Never written.
+// Anomalies lists the app-layer events that the parser raises. It is read-only.
 var Anomalies = []string{"malformed_packet"}
 
 // Transaction is one message.
