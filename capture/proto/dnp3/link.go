@@ -43,19 +43,19 @@ func frameSize(b []byte) int {
 	return linkHead + user + 2*((user+linkBlock-1)/linkBlock)
 }
 
-// headRight tells whether the checksum of a frame's head is right.
-func headRight(b []byte) bool {
+// hasValidHeaderCRC tells whether the checksum of a frame's head is right.
+func hasValidHeaderCRC(b []byte) bool {
 	return len(b) >= linkHead && checksum(b[:linkHead-2]) == binary.LittleEndian.Uint16(b[linkHead-2:])
 }
 
-// user takes the checksums out of a whole frame's data; right is false when one is wrong.
-func user(frame, to []byte) (data []byte, right bool) {
-	right = headRight(frame)
+// appendUserData takes the checksums out of a whole frame's data; right is false when one is wrong.
+func appendUserData(frame, to []byte) (data []byte, valid bool) {
+	valid = hasValidHeaderCRC(frame)
 	for b := frame[linkHead:]; len(b) > 2; {
 		n := min(linkBlock, len(b)-2)
-		right = right && checksum(b[:n]) == binary.LittleEndian.Uint16(b[n:])
+		valid = valid && checksum(b[:n]) == binary.LittleEndian.Uint16(b[n:])
 		to = append(to, b[:n]...)
 		b = b[n+2:]
 	}
-	return to, right
+	return to, valid
 }

@@ -64,8 +64,8 @@ func indicationNames(bits uint16) (names []string) {
 	return names
 }
 
-// carries tells whether the objects of a fragment with this function bring data with them.
-func carries(code uint8) bool {
+// carriesData tells whether the objects of a fragment with this function bring data with them.
+func carriesData(code uint8) bool {
 	switch code {
 	case funcConfirm, funcRead, 7, 8, 9, 10, 13, 14, 20, 21, 22, 23:
 		return false

@@ -8,13 +8,13 @@ type Object struct{ Group, Variation uint8 }
 const objectsMax = 256
 
 // Size of a point: bytes, or bits when packed.
-type size struct {
+type pointSize struct {
 	bytes int
 	bits  int
 }
 
-// sizes of points by group and variation (IEEE 1815 annex A). Never written.
-var sizes = map[Object]size{
+// pointSizes of points by group and variation (IEEE 1815 annex A). Never written.
+var pointSizes = map[Object]pointSize{
 	{1, 1}: {bits: 1}, {1, 2}: {bytes: 1},
 	{2, 1}: {bytes: 1}, {2, 2}: {bytes: 7}, {2, 3}: {bytes: 3},
 	{3, 1}: {bits: 2}, {3, 2}: {bytes: 1},
@@ -43,11 +43,11 @@ var sizes = map[Object]size{
 }
 
 // sizeOf gives the size of a group's points; strings carry it as their variation.
-func sizeOf(o Object) (size, bool) {
+func sizeOf(o Object) (pointSize, bool) {
 	if o.Group >= 110 && o.Group <= 113 {
-		return size{bytes: int(o.Variation)}, true
+		return pointSize{bytes: int(o.Variation)}, true
 	}
-	s, ok := sizes[o]
+	s, ok := pointSizes[o]
 	return s, ok
 }
 
@@ -60,13 +60,13 @@ const (
 	objectsShort
 )
 
-// objects reads object headers (IEEE 1815 4.2.2.7). hasData tells whether points follow them.
-func objects(b []byte, hasData bool) (list []Object, end outcome) {
+// parseObjects reads object headers (IEEE 1815 4.2.2.7). hasData tells whether points follow them.
+func parseObjects(b []byte, hasData bool) (list []Object, end outcome) {
 	r := wire.NewReader(b)
 	for r.Len() > 0 && len(list) < objectsMax {
 		o := Object{r.U8(), r.U8()}
 		qualifier := r.U8()
-		n, variable, known := count(&r, qualifier)
+		n, variable, known := readRange(&r, qualifier)
 		if r.Short() {
 			return list, objectsShort
 		}
@@ -74,15 +74,15 @@ func objects(b []byte, hasData bool) (list []Object, end outcome) {
 		if !known {
 			return list, objectsUnknown
 		}
-		if end := points(&r, o, qualifier, n, variable, hasData); end != objectsRead {
+		if end := skipPoints(&r, o, qualifier, n, variable, hasData); end != objectsRead {
 			return list, end
 		}
 	}
 	return list, objectsRead
 }
 
-// count reads a header's range: how many points it speaks about. variable says that each point carries its own size.
-func count(r *wire.Reader, qualifier uint8) (n int64, variable, known bool) {
+// readRange reads a header's range: how many points it speaks about. variable says that each point carries its own size.
+func readRange(r *wire.Reader, qualifier uint8) (n int64, variable, known bool) {
 	span := func(from, to uint32) int64 { return max(int64(to)-int64(from)+1, 0) }
 	switch qualifier & 15 {
 	case 0, 3:
@@ -105,8 +105,8 @@ func count(r *wire.Reader, qualifier uint8) (n int64, variable, known bool) {
 	return 0, false, false
 }
 
-// points passes over what follows an object header.
-func points(r *wire.Reader, o Object, qualifier uint8, n int64, variable, hasData bool) outcome {
+// skipPoints passes over what follows an object header.
+func skipPoints(r *wire.Reader, o Object, qualifier uint8, n int64, variable, hasData bool) outcome {
 	prefix := int(qualifier >> 4 & 7)
 	indexBytes := [8]int{1: 1, 2: 2, 3: 4}[prefix]
 	sizeBytes := [8]int{4: 1, 5: 2, 6: 4}[prefix]
@@ -128,9 +128,9 @@ func points(r *wire.Reader, o Object, qualifier uint8, n int64, variable, hasDat
 			}
 			r.Skip(length)
 		}
-		return shortOr(r)
+		return outcomeOf(r)
 	}
-	each := int64(indexBytes)
+	bytesPerPoint := int64(indexBytes)
 	if hasData && n > 0 {
 		s, ok := sizeOf(o)
 		if !ok {
@@ -139,9 +139,9 @@ func points(r *wire.Reader, o Object, qualifier uint8, n int64, variable, hasDat
 		if s.bits > 0 && indexBytes == 0 {
 			return skip(r, (n*int64(s.bits)+7)/8)
 		}
-		each += int64(max(s.bytes, s.bits))
+		bytesPerPoint += int64(max(s.bytes, s.bits))
 	}
-	return skip(r, n*each)
+	return skip(r, n*bytesPerPoint)
 }
 
 func skip(r *wire.Reader, n int64) outcome {
@@ -149,10 +149,10 @@ func skip(r *wire.Reader, n int64) outcome {
 		return objectsShort
 	}
 	r.Skip(int(n))
-	return shortOr(r)
+	return outcomeOf(r)
 }
 
-func shortOr(r *wire.Reader) outcome {
+func outcomeOf(r *wire.Reader) outcome {
 	if r.Short() {
 		return objectsShort
 	}

@@ -18,19 +18,19 @@ const (
 	appSequence    = 0x0f
 )
 
-// half is one direction's reassembly.
-type half struct {
-	lost     bool   // bytes are passed over until a frame begins
-	open     bool   // a fragment has begun
-	next     uint8  // sequence number of the next segment
-	fragment []byte // gathered so far
-	cut      bool
-	bad      bool // a checksum in it is wrong
+// directionState is one direction's reassembly.
+type directionState struct {
+	lost      bool   // bytes are passed over until a frame begins
+	open      bool   // a fragment has begun
+	next      uint8  // sequence number of the next segment
+	fragment  []byte // gathered so far
+	truncated bool
+	badCRC    bool // a checksum in it is wrong
 }
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	half    [2]half
+	dirs    [2]directionState
 	data    []byte         // of one frame, without checksums
 	waiting []*Transaction // for their response, oldest first
 }
@@ -48,7 +48,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	case n == 0:
 		return proto.Maybe
 	}
-	if !headRight(p.Data) {
+	if !hasValidHeaderCRC(p.Data) {
 		return proto.No
 	}
 	if fromClient := p.Data[3]&fromMaster != 0; fromClient != (p.Dir == flow.ToServer) && p.ServerPort != 20000 {
@@ -59,12 +59,12 @@ func Recognise(p *proto.Probe) proto.Match {
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	h := &p.half[dir]
+	h := &p.dirs[dir]
 	done := 0
 	for done < len(b) {
 		rest := b[done:]
 		if h.lost {
-			n := start(rest)
+			n := findFrameStart(rest)
 			done += n
 			if h.lost = n == len(rest) || len(b)-done < linkHead; h.lost {
 				return done, proto.Continue
@@ -75,71 +75,71 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		switch {
 		case n < 0:
 			c.Malformed++
-			p.note(c, dir, "len_too_small")
+			p.raiseAnomaly(c, dir, "len_too_small")
 			h.lost = true
 			done++ // whatever this is, it is no frame
 			continue
 		case n == 0 || n > len(rest):
 			return done, proto.Continue
 		}
-		p.frame(c, dir, rest[:n])
+		p.parseFrame(c, dir, rest[:n])
 		done += n
 	}
 	return done, proto.Continue
 }
 
-// start finds where the next frame can begin.
-func start(b []byte) int {
+// findFrameStart finds where the next frame can begin.
+func findFrameStart(b []byte) int {
 	for i := 0; i < len(b); i++ {
 		n := bytes.IndexByte(b[i:], start0)
 		if n < 0 {
 			return len(b)
 		}
 		i += n
-		if rest := b[i:]; len(rest) < linkHead && frameSize(rest) == 0 || headRight(rest) {
+		if rest := b[i:]; len(rest) < linkHead && frameSize(rest) == 0 || hasValidHeaderCRC(rest) {
 			return i
 		}
 	}
 	return len(b)
 }
 
-// frame reads one whole link frame.
-func (p *Parser) frame(c *proto.Context, dir flow.Direction, b []byte) {
-	h := &p.half[dir]
-	data, right := user(b, p.data[:0])
+// parseFrame reads one whole link frame.
+func (p *Parser) parseFrame(c *proto.Context, dir flow.Direction, b []byte) {
+	h := &p.dirs[dir]
+	data, valid := appendUserData(b, p.data[:0])
 	p.data = data
-	if !right {
+	if !valid {
 		c.Malformed++
 		name := "bad_transport_crc"
-		if !headRight(b) {
+		if !hasValidHeaderCRC(b) {
 			name = "bad_link_crc"
 		}
-		p.note(c, dir, name)
-		h.bad = true
+		p.raiseAnomaly(c, dir, name)
+		h.badCRC = true
 	}
 	if len(data) == 0 {
 		return // a frame of the link layer's own
 	}
 	head := data[0]
 	if head&transportFirst != 0 {
-		*h = half{open: true, fragment: h.fragment[:0], bad: !right}
+		*h = directionState{open: true, fragment: h.fragment[:0], badCRC: !valid}
 	} else if !h.open || head&transportSeq != h.next {
 		h.open = false
 		return // its beginning is missing
 	}
 	h.next = (head + 1) & transportSeq
-	room := fragmentMax - len(h.fragment)
-	h.cut = h.cut || len(data)-1 > room
-	h.fragment = append(h.fragment, data[1:1+min(room, len(data)-1)]...)
+	free := fragmentMax - len(h.fragment)
+	h.truncated = h.truncated || len(data)-1 > free
+	h.fragment = append(h.fragment, data[1:1+min(free, len(data)-1)]...)
 	if head&transportFinal != 0 {
 		h.open = false
-		p.fragment(c, dir, binary.LittleEndian.Uint16(b[6:]), binary.LittleEndian.Uint16(b[4:]))
+		p.parseFragment(c, dir, binary.LittleEndian.Uint16(b[6:]), binary.LittleEndian.Uint16(b[4:]))
 		c.Flush[dir] = true
 	}
 }
 
-// note makes a transaction that only says what is wrong.
-func (p *Parser) note(c *proto.Context, dir flow.Direction, anomaly string) {
+// raiseAnomaly makes a transaction that only says what is wrong.
+func (p *Parser) raiseAnomaly(c *proto.Context, dir flow.Direction, anomaly string) {
 	t := &Transaction{}
 	t.OneSide, t.Only = true, dir
 	c.Begin(t)
@@ -147,13 +147,13 @@ func (p *Parser) note(c *proto.Context, dir flow.Direction, anomaly string) {
 	t.finish(dir)
 }
 
-// fragment reads a whole application fragment.
-func (p *Parser) fragment(c *proto.Context, dir flow.Direction, from, to uint16) {
-	h := &p.half[dir]
-	f := Fragment{Seen: true, Cut: h.cut}
+// parseFragment reads a whole application fragment.
+func (p *Parser) parseFragment(c *proto.Context, dir flow.Direction, from, to uint16) {
+	h := &p.dirs[dir]
+	f := Fragment{Seen: true, Cut: h.truncated}
 	if len(h.fragment) < 2 {
 		c.Malformed++
-		p.note(c, dir, "len_too_small")
+		p.raiseAnomaly(c, dir, "len_too_small")
 		return
 	}
 	f.Data = append([]byte(nil), h.fragment...)
@@ -166,8 +166,8 @@ func (p *Parser) fragment(c *proto.Context, dir flow.Direction, from, to uint16)
 		}
 	}
 	var end outcome
-	f.Objects, end = objects(body, carries(f.Function))
-	t := p.place(c, dir, &f)
+	f.Objects, end = parseObjects(body, carriesData(f.Function))
+	t := p.assignFragment(c, dir, &f)
 	if dir == flow.ToServer {
 		t.Master, t.Outstation = from, to
 	} else {
@@ -181,13 +181,13 @@ func (p *Parser) fragment(c *proto.Context, dir flow.Direction, from, to uint16)
 		t.Anomaly("unknown_object")
 	}
 	if dir == flow.ToClient && t.Side[flow.ToServer].Seen && f.Function != funcUnsolicited {
-		p.answered(t)
+		p.removeWaiting(t)
 	}
 	t.finish(dir)
 }
 
-// place puts a fragment into the transaction it belongs to.
-func (p *Parser) place(c *proto.Context, dir flow.Direction, f *Fragment) *Transaction {
+// assignFragment puts a fragment into the transaction it belongs to.
+func (p *Parser) assignFragment(c *proto.Context, dir flow.Direction, f *Fragment) *Transaction {
 	if dir == flow.ToClient && f.Function != funcUnsolicited {
 		for _, t := range p.waiting {
 			if t.Side[flow.ToServer].Sequence == f.Sequence && !t.done[dir] {
@@ -213,9 +213,9 @@ func (p *Parser) place(c *proto.Context, dir flow.Direction, f *Fragment) *Trans
 	return t
 }
 
-// answered stops waiting for a response. A response of several fragments repeats the sequence number with another FIR
+// removeWaiting stops waiting for a response. A response of several fragments repeats the sequence number with another FIR
 // bit; the first says what the transaction needs.
-func (p *Parser) answered(t *Transaction) {
+func (p *Parser) removeWaiting(t *Transaction) {
 	for i, w := range p.waiting {
 		if w == t {
 			p.waiting = append(p.waiting[:i], p.waiting[i+1:]...)
@@ -226,7 +226,7 @@ func (p *Parser) answered(t *Transaction) {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, _ int64) proto.Verdict {
-	p.half[dir] = half{lost: true}
+	p.dirs[dir] = directionState{lost: true}
 	return proto.Continue
 }
 
