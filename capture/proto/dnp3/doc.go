@@ -1,11 +1,11 @@
-// Package dnp3 reads DNP3 over TCP (IEEE 1815): link frames with their checksums, transport segments put together into
-// application fragments, function codes, internal indications and the objects a fragment names.
+// Package dnp3 parses DNP3 over TCP (IEEE 1815): link frames with their checksums, transport segments reassembled into
+// application fragments, function codes, internal indications and the objects that a fragment names.
 //
-// A transaction is a request with its response, matched by the application's sequence number; an unsolicited response is
-// one by itself. Points' values are passed over by their sizes; a group or variation whose size is not known ends the
-// reading of a fragment's objects, and says so.
+// A transaction is a request with its response, matched by the application sequence number; an unsolicited response is
+// a transaction by itself. The values of points are skipped by their sizes. A group or variation of unknown size stops
+// the parsing of a fragment's objects and raises unknown_object.
 //
-// Limits: a fragment 16 KiB (the standard's outstations take 2 KiB), 256 objects a fragment, 64 requests waiting. After a
-// gap, or a frame whose checksum is wrong, reading goes on at the next frame. Recognition: a link frame with a right
-// checksum, on any port. Concurrency: a parser belongs to the worker of its flow.
+// Limits: 16 KiB per fragment (the standard's outstations accept 2 KiB), 256 objects per fragment, 64 requests waiting.
+// After a gap or a bad checksum, parsing resumes at the next frame. Recognition: a link frame with a valid checksum, on
+// any port. Concurrency: a parser belongs to the worker of its flow.
 package dnp3

@@ -7,7 +7,7 @@ import (
 // Link layer (IEEE 1815 clause 9).
 const (
 	linkHead   = 10 // start, length, control, addresses, checksum
-	linkFixed  = 5  // of the length field: control and addresses
+	linkFixed  = 5  // bytes of the length field's count that are control and addresses
 	linkBlock  = 16 // bytes between checksums
 	userMax    = 250
 	start0     = 0x05
@@ -31,7 +31,8 @@ func checksum(b []byte) uint16 {
 	return ^crc
 }
 
-// frameSize tells how long the frame at b is with its checksums: 0 when more bytes are needed, negative when none begins so.
+// frameSize returns the size of the frame at the start of b, including checksums. It returns 0 if more bytes are
+// needed, and -1 if b does not start a frame.
 func frameSize(b []byte) int {
 	if len(b) > 0 && b[0] != start0 || len(b) > 1 && b[1] != start1 || len(b) > 2 && b[2] < linkFixed {
 		return -1
@@ -43,12 +44,13 @@ func frameSize(b []byte) int {
 	return linkHead + user + 2*((user+linkBlock-1)/linkBlock)
 }
 
-// hasValidHeaderCRC tells whether the checksum of a frame's head is right.
+// hasValidHeaderCRC reports whether the checksum of a frame's header is correct.
 func hasValidHeaderCRC(b []byte) bool {
 	return len(b) >= linkHead && checksum(b[:linkHead-2]) == binary.LittleEndian.Uint16(b[linkHead-2:])
 }
 
-// appendUserData takes the checksums out of a whole frame's data; right is false when one is wrong.
+// appendUserData appends the user data of a complete frame to to, without its checksums. valid is false if any checksum
+// is wrong.
 func appendUserData(frame, to []byte) (data []byte, valid bool) {
 	valid = hasValidHeaderCRC(frame)
 	for b := frame[linkHead:]; len(b) > 2; {

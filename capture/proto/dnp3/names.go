@@ -2,7 +2,7 @@ package dnp3
 
 import "strconv"
 
-// Function codes that are looked at (IEEE 1815 4.2.2.4).
+// Function codes that the parser treats specially (IEEE 1815 4.2.2.4).
 const (
 	funcConfirm     = 0
 	funcRead        = 1
@@ -13,7 +13,7 @@ const (
 	funcAuthAnswer  = 131
 )
 
-// functions are the names of function codes, as dnp3_func writes them. Never written.
+// functions maps function codes to their names in the dnp3_func keyword. It is read-only.
 var functions = map[uint8]string{
 	0: "confirm", 1: "read", 2: "write", 3: "select", 4: "operate", 5: "direct_operate", 6: "direct_operate_nr", 7: "immed_freeze",
 	8: "immed_freeze_nr", 9: "freeze_clear", 10: "freeze_clear_nr", 11: "freeze_at_time", 12: "freeze_at_time_nr", 13: "cold_restart",
@@ -23,7 +23,7 @@ var functions = map[uint8]string{
 	32: "authenticate_req", 33: "authenticate_err", 129: "response", 130: "unsolicited_response", 131: "authenticate_resp",
 }
 
-// FunctionName is the name of a function code, its number when it has none.
+// FunctionName returns the name of a function code, or its number if it has no name.
 func FunctionName(code uint8) string {
 	if name := functions[code]; name != "" {
 		return name
@@ -38,14 +38,14 @@ func Functions(visit func(name string, code uint8)) {
 	}
 }
 
-// indications are the names of the bits of the internal indications, from the lowest of the first octet on (IEEE 1815
-// 4.2.2.6), as dnp3_ind writes them. Never written.
+// indications holds the dnp3_ind names of the internal indication bits, starting at the lowest bit of the first octet
+// (IEEE 1815 4.2.2.6). It is read-only.
 var indications = [16]string{
 	"all_stations", "class_1_events", "class_2_events", "class_3_events", "need_time", "local_control", "device_trouble", "device_restart",
 	"no_func_code_support", "object_unknown", "parameter_error", "event_buffer_overflow", "already_executing", "config_corrupt", "reserved_2", "reserved_1",
 }
 
-// Indication gives the bit of an indication's name.
+// Indication returns the bit of the named internal indication.
 func Indication(name string) (bit uint16, ok bool) {
 	for i, n := range indications {
 		if n == name {
@@ -64,7 +64,7 @@ func indicationNames(bits uint16) (names []string) {
 	return names
 }
 
-// carriesData tells whether the objects of a fragment with this function bring data with them.
+// carriesData reports whether point data follows the object headers in a fragment with this function code.
 func carriesData(code uint8) bool {
 	switch code {
 	case funcConfirm, funcRead, 7, 8, 9, 10, 13, 14, 20, 21, 22, 23:

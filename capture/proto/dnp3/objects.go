@@ -2,18 +2,18 @@ package dnp3
 
 import "fengsui/capture/proto/wire"
 
-// Object names what a fragment speaks about.
+// Object identifies an object type by group and variation.
 type Object struct{ Group, Variation uint8 }
 
 const objectsMax = 256
 
-// Size of a point: bytes, or bits when packed.
+// pointSize is the size of a point in bytes, or in bits if points are packed.
 type pointSize struct {
 	bytes int
 	bits  int
 }
 
-// pointSizes of points by group and variation (IEEE 1815 annex A). Never written.
+// pointSizes holds the point size of each group and variation (IEEE 1815 annex A). It is read-only.
 var pointSizes = map[Object]pointSize{
 	{1, 1}: {bits: 1}, {1, 2}: {bytes: 1},
 	{2, 1}: {bytes: 1}, {2, 2}: {bytes: 7}, {2, 3}: {bytes: 3},
@@ -42,7 +42,7 @@ var pointSizes = map[Object]pointSize{
 	{121, 1}: {bytes: 7}, {122, 1}: {bytes: 13}, {122, 2}: {bytes: 11},
 }
 
-// sizeOf gives the size of a group's points; strings carry it as their variation.
+// sizeOf returns the point size of an object type. For strings, the variation is the size.
 func sizeOf(o Object) (pointSize, bool) {
 	if o.Group >= 110 && o.Group <= 113 {
 		return pointSize{bytes: int(o.Variation)}, true
@@ -51,7 +51,7 @@ func sizeOf(o Object) (pointSize, bool) {
 	return s, ok
 }
 
-// Outcome of reading a fragment's objects.
+// outcome is the result of parsing a fragment's objects.
 type outcome uint8
 
 const (
@@ -60,7 +60,7 @@ const (
 	objectsShort
 )
 
-// parseObjects reads object headers (IEEE 1815 4.2.2.7). hasData tells whether points follow them.
+// parseObjects parses object headers (IEEE 1815 4.2.2.7). hasData means that point data follows each header.
 func parseObjects(b []byte, hasData bool) (list []Object, end outcome) {
 	r := wire.NewReader(b)
 	for r.Len() > 0 && len(list) < objectsMax {
@@ -81,7 +81,8 @@ func parseObjects(b []byte, hasData bool) (list []Object, end outcome) {
 	return list, objectsRead
 }
 
-// readRange reads a header's range: how many points it speaks about. variable says that each point carries its own size.
+// readRange reads a header's range field and returns the number of points. variable means that each point carries its
+// own size.
 func readRange(r *wire.Reader, qualifier uint8) (n int64, variable, known bool) {
 	span := func(from, to uint32) int64 { return max(int64(to)-int64(from)+1, 0) }
 	switch qualifier & 15 {
@@ -105,7 +106,7 @@ func readRange(r *wire.Reader, qualifier uint8) (n int64, variable, known bool) 
 	return 0, false, false
 }
 
-// skipPoints passes over what follows an object header.
+// skipPoints skips the n points that follow an object header.
 func skipPoints(r *wire.Reader, o Object, qualifier uint8, n int64, variable, hasData bool) outcome {
 	prefix := int(qualifier >> 4 & 7)
 	indexBytes := [8]int{1: 1, 2: 2, 3: 4}[prefix]

@@ -18,21 +18,21 @@ const (
 	appSequence    = 0x0f
 )
 
-// directionState is one direction's reassembly.
+// directionState is the reassembly state of one direction.
 type directionState struct {
-	lost      bool   // bytes are passed over until a frame begins
+	lost      bool   // bytes are skipped until a frame begins
 	open      bool   // a fragment has begun
 	next      uint8  // sequence number of the next segment
-	fragment  []byte // gathered so far
+	fragment  []byte // the bytes reassembled so far
 	truncated bool
-	badCRC    bool // a checksum in it is wrong
+	badCRC    bool // a checksum in the fragment is wrong
 }
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
 	dirs    [2]directionState
-	data    []byte         // of one frame, without checksums
-	waiting []*Transaction // for their response, oldest first
+	data    []byte         // user data of the current frame, without checksums
+	waiting []*Transaction // requests without a response, oldest first
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -40,7 +40,7 @@ var _ proto.Parser = (*Parser)(nil)
 // New makes a parser.
 func New(bool) proto.Parser { return &Parser{} }
 
-// Recognise is the proto.Recogniser: a link frame whose head has the right checksum.
+// Recognise is the proto.Recogniser. It accepts a link frame with a valid header checksum.
 func Recognise(p *proto.Probe) proto.Match {
 	switch n := frameSize(p.Data); {
 	case n < 0:
@@ -77,7 +77,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			c.Malformed++
 			p.raiseAnomaly(c, dir, "len_too_small")
 			h.lost = true
-			done++ // whatever this is, it is no frame
+			done++ // not a frame: skip a byte and resynchronize
 			continue
 		case n == 0 || n > len(rest):
 			return done, proto.Continue
@@ -88,7 +88,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return done, proto.Continue
 }
 
-// findFrameStart finds where the next frame can begin.
+// findFrameStart returns the first offset at which a frame can begin, or len(b).
 func findFrameStart(b []byte) int {
 	for i := 0; i < len(b); i++ {
 		n := bytes.IndexByte(b[i:], start0)
@@ -103,7 +103,7 @@ func findFrameStart(b []byte) int {
 	return len(b)
 }
 
-// parseFrame reads one whole link frame.
+// parseFrame parses one complete link frame.
 func (p *Parser) parseFrame(c *proto.Context, dir flow.Direction, b []byte) {
 	h := &p.dirs[dir]
 	data, valid := appendUserData(b, p.data[:0])
@@ -118,14 +118,14 @@ func (p *Parser) parseFrame(c *proto.Context, dir flow.Direction, b []byte) {
 		h.badCRC = true
 	}
 	if len(data) == 0 {
-		return // a frame of the link layer's own
+		return // a link-layer frame without user data
 	}
 	head := data[0]
 	if head&transportFirst != 0 {
 		*h = directionState{open: true, fragment: h.fragment[:0], badCRC: !valid}
 	} else if !h.open || head&transportSeq != h.next {
 		h.open = false
-		return // its beginning is missing
+		return // the start of the fragment is missing
 	}
 	h.next = (head + 1) & transportSeq
 	free := fragmentMax - len(h.fragment)
@@ -138,7 +138,7 @@ func (p *Parser) parseFrame(c *proto.Context, dir flow.Direction, b []byte) {
 	}
 }
 
-// raiseAnomaly makes a transaction that only says what is wrong.
+// raiseAnomaly creates a transaction that only carries an anomaly.
 func (p *Parser) raiseAnomaly(c *proto.Context, dir flow.Direction, anomaly string) {
 	t := &Transaction{}
 	t.OneSide, t.Only = true, dir
@@ -147,7 +147,7 @@ func (p *Parser) raiseAnomaly(c *proto.Context, dir flow.Direction, anomaly stri
 	t.finish(dir)
 }
 
-// parseFragment reads a whole application fragment.
+// parseFragment parses a complete application fragment.
 func (p *Parser) parseFragment(c *proto.Context, dir flow.Direction, from, to uint16) {
 	h := &p.dirs[dir]
 	f := Fragment{Seen: true, Cut: h.truncated}
@@ -186,7 +186,7 @@ func (p *Parser) parseFragment(c *proto.Context, dir flow.Direction, from, to ui
 	t.finish(dir)
 }
 
-// assignFragment puts a fragment into the transaction it belongs to.
+// assignFragment stores a fragment in its transaction, which it creates if needed.
 func (p *Parser) assignFragment(c *proto.Context, dir flow.Direction, f *Fragment) *Transaction {
 	if dir == flow.ToClient && f.Function != funcUnsolicited {
 		for _, t := range p.waiting {
@@ -201,7 +201,7 @@ func (p *Parser) assignFragment(c *proto.Context, dir flow.Direction, f *Fragmen
 	c.Begin(t)
 	switch {
 	case dir == flow.ToClient || f.Function == funcConfirm || f.Function == funcDirectNoAck || f.Function == 8 || f.Function == 10 || f.Function == 12:
-		t.OneSide, t.Only = true, dir // nothing answers it
+		t.OneSide, t.Only = true, dir // no response is expected
 	default:
 		if len(p.waiting) >= waitingMax {
 			p.waiting[0].Anomaly("flooded")
@@ -213,8 +213,8 @@ func (p *Parser) assignFragment(c *proto.Context, dir flow.Direction, f *Fragmen
 	return t
 }
 
-// removeWaiting stops waiting for a response. A response of several fragments repeats the sequence number with another FIR
-// bit; the first says what the transaction needs.
+// removeWaiting stops waiting for a response to t. A multi-fragment response repeats the sequence number with a
+// different FIR bit; the transaction needs only the first fragment.
 func (p *Parser) removeWaiting(t *Transaction) {
 	for i, w := range p.waiting {
 		if w == t {

@@ -14,17 +14,17 @@ const (
 	Done
 )
 
-// Anomalies are the names Transaction.Anomalies can hold, those of app-layer-event:dnp3. Never written.
+// Anomalies lists the names that Transaction.Anomalies can hold, as used by app-layer-event:dnp3. It is read-only.
 var Anomalies = []string{"flooded", "len_too_small", "bad_link_crc", "bad_transport_crc", "unknown_object"}
 
 // Fragment is one side's application fragment.
 type Fragment struct {
 	Seen        bool
-	Data        []byte // whole, from the application header on, without link and transport layer
-	Cut         bool   // it is longer than what is kept
+	Data        []byte // from the application header on, without the link and transport layers
+	Cut         bool   // Data was truncated
 	Sequence    uint8
 	Function    uint8
-	Indications uint16 // of responses
+	Indications uint16 // responses only
 	Objects     []Object
 }
 
