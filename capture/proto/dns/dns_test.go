@@ -227,7 +227,7 @@ func FuzzMessage(f *testing.F) {
 				}
 			}
 		}
-		plausible(b, true)
+		isPlausible(b, true)
 	})
 }
 

@@ -2,23 +2,23 @@ package dns
 
 import "encoding/binary"
 
-// flaws are shapes of a message by which the parsers of resolvers and servers are attacked. They become anomalies of the transaction.
+// malformations are shapes of a message by which the parsers of resolvers and servers are attacked. They become anomalies of the transaction.
 // A message that merely ends early has none.
-type flaws uint8
+type malformations uint8
 
-// In the order of flawNames.
+// In the order of malformationNames.
 const (
-	flawName      flaws = 1 << iota // a name that expands beyond 255 bytes
-	flawPointer                     // a compression pointer into the header, or in a circle
-	flawOverrun                     // a name or text that does not end within its record
-	flawAddress                     // an address record of another size than an address
-	flawSignature                   // a key or signature that nearly fills a message, and overflows 16 bits with its name
-	flawKeyRecord                   // a TKEY query without its TKEY record
-	flawWork                        // NSEC3 iterations that only exhaust a validator
-	flawOption                      // an EDNS option that does not end within its record; faulty devices send these too
+	malformedName       malformations = 1 << iota // a name that expands beyond 255 bytes
+	malformedPointer                              // a compression pointer into the header, or in a circle
+	malformedOverrun                              // a name or text that does not end within its record
+	malformedAddress                              // an address record of another size than an address
+	malformedSignature                            // a key or signature that nearly fills a message, and overflows 16 bits with its name
+	malformedTKEY                                 // a TKEY query without its TKEY record
+	malformedIterations                           // NSEC3 iterations that only exhaust a validator
+	malformedOption                               // an EDNS option that does not end within its record; faulty devices send these too
 )
 
-var flawNames = [...]string{
+var malformationNames = [...]string{
 	"name_over_255", "invalid_pointer", "record_overrun", "invalid_address_length", "oversized_signature", "tkey_missing", "excessive_iterations", "invalid_option",
 }
 
@@ -43,48 +43,48 @@ func (p *parser) checkRecord(r *Record, off int) {
 	if size == 0 { // as in an update that deletes
 		return
 	}
-	whole := true
+	fits := true
 	switch r.Type {
 	case TypeA, TypeAAAA:
 		if r.Class == classInternet && (r.Type == TypeA && size != 4 || r.Type == TypeAAAA && size != 16) {
-			p.flaws |= flawAddress
+			p.malformations |= malformedAddress
 		}
 	case TypeNS, TypeCNAME, TypePTR, TypeDNAME:
-		whole = p.nameFits(off, off+size)
+		fits = p.nameFits(off, off+size)
 	case TypeMX:
-		whole = p.nameFits(off+2, off+size)
+		fits = p.nameFits(off+2, off+size)
 	case TypeSRV:
-		whole = p.nameFits(off+6, off+size)
+		fits = p.nameFits(off+6, off+size)
 	case TypeSOA:
-		whole = p.nameFits(off, off+size) && p.nameFits(p.skipName(off), off+size-20)
+		fits = p.nameFits(off, off+size) && p.nameFits(p.skipName(off), off+size-20)
 	case typeSIG, typeRRSIG, typeKEY, typeDNSKEY:
 		if size > signatureBytesMax {
-			p.flaws |= flawSignature
+			p.malformations |= malformedSignature
 		}
-		whole = r.Type == typeKEY || r.Type == typeDNSKEY || p.expand(off+signerAt, off+size)
+		fits = r.Type == typeKEY || r.Type == typeDNSKEY || p.checkUnreadName(off+signerAt, off+size)
 	case typeNSEC:
-		whole = p.expand(off, off+size)
+		fits = p.checkUnreadName(off, off+size)
 	case typeNSEC3:
 		if size >= 4 && binary.BigEndian.Uint16(r.Raw[2:]) > iterationsMax {
-			p.flaws |= flawWork
+			p.malformations |= malformedIterations
 		}
 	case TypeTXT:
 		at := 0
 		for at < size {
 			at += 1 + int(r.Raw[at])
 		}
-		whole = at == size
+		fits = at == size
 	case TypeOPT:
 		at := 0
 		for at+4 <= size {
 			at += 4 + int(binary.BigEndian.Uint16(r.Raw[at+2:]))
 		}
 		if at > size {
-			p.flaws |= flawOption
+			p.malformations |= malformedOption
 		}
 	}
-	if !whole {
-		p.flaws |= flawOverrun
+	if !fits {
+		p.malformations |= malformedOverrun
 	}
 }
 
@@ -105,8 +105,8 @@ func (p *parser) nameFits(off, end int) bool {
 	return false
 }
 
-// expand is nameFits for a name that data does not read. The name is not kept, and adds none of the anomalies that Parse returns.
-func (p *parser) expand(off, end int) bool {
+// checkUnreadName is nameFits for a name that data does not read. The name is not kept, and adds none of the anomalies that Parse returns.
+func (p *parser) checkUnreadName(off, end int) bool {
 	if !p.nameFits(off, end) {
 		return false
 	}
@@ -114,30 +114,30 @@ func (p *parser) expand(off, end int) bool {
 		c := int(p.msg[off])
 		if c&0xc0 == 0xc0 {
 			if off, jumps = c&0x3f<<8|int(p.msg[off+1]), jumps+1; off < headerBytes || jumps > jumpsMax {
-				p.flaws |= flawPointer
+				p.malformations |= malformedPointer
 				break
 			}
 		} else if off, length = off+1+c, length+1+c; length > nameTextMax {
-			p.flaws |= flawName
+			p.malformations |= malformedName
 			break
 		}
 	}
 	return true
 }
 
-// flawsOf returns all that a message has, once it is read.
-func (p *parser) flawsOf(m *Message) flaws {
-	if p.loop {
-		p.flaws |= flawPointer
+// malformationsOf returns all that a message has, once it is read.
+func (p *parser) malformationsOf(m *Message) malformations {
+	if p.pointerLoop {
+		p.malformations |= malformedPointer
 	}
-	if p.long {
-		p.flaws |= flawName
+	if p.nameTooLong {
+		p.malformations |= malformedName
 	}
-	if !m.Response && p.broken == "" && len(m.Questions) > 0 && m.Questions[0].Type == typeTKEY && len(m.Answers)+len(m.Additionals) > 0 &&
-		!hasType(m.Answers, typeTKEY) && !hasType(m.Additionals, typeTKEY) && !onlyOptions(m) {
-		p.flaws |= flawKeyRecord
+	if !m.Response && p.sectionAnomaly == "" && len(m.Questions) > 0 && m.Questions[0].Type == typeTKEY && len(m.Answers)+len(m.Additionals) > 0 &&
+		!hasType(m.Answers, typeTKEY) && !hasType(m.Additionals, typeTKEY) && !hasOnlyOPT(m) {
+		p.malformations |= malformedTKEY
 	}
-	return p.flaws
+	return p.malformations
 }
 
 func hasType(list []Record, kind uint16) bool {
@@ -149,7 +149,7 @@ func hasType(list []Record, kind uint16) bool {
 	return false
 }
 
-// onlyOptions tells a question as dig asks it.
-func onlyOptions(m *Message) bool {
+// hasOnlyOPT tells a question as dig asks it.
+func hasOnlyOPT(m *Message) bool {
 	return len(m.Answers) == 0 && len(m.Additionals) == 1 && m.Additionals[0].Type == TypeOPT
 }

@@ -46,7 +46,7 @@ func TestCraftedMessagesAreToldFromUnusualOnes(t *testing.T) {
 		for i, b := range [][]byte{c.crafted, c.unusual} {
 			d := prototest.New(New(true))
 			d.Feed(flow.ToClient, b)
-			got := slices.DeleteFunc(d.Live.List[0].Base().Anomalies, func(a string) bool { return !slices.Contains(flawNames[:], a) })
+			got := slices.DeleteFunc(d.Live.List[0].Base().Anomalies, func(a string) bool { return !slices.Contains(malformationNames[:], a) })
 			if !slices.Equal(got, []string{c.want}[i:]) {
 				t.Errorf("%s, message %d (%.60x): %v", c.want, i, b[31:], got)
 			}
@@ -60,7 +60,7 @@ func TestCraftedMessagesAreToldFromUnusualOnes(t *testing.T) {
 func TestCheckingRecordsAllocatesNothing(t *testing.T) {
 	b := message(7, 0x8180, 1, 1, 0, 0).question("example.com", TypeA).record(typeRRSIG, 60, slices.Concat(make([]byte, 18), labels("example.com"))...).b
 	p, at := parser{msg: b}, len(b)-31
-	if n := testing.AllocsPerRun(10, func() { p.checkRecord(&Record{Type: typeRRSIG, Raw: b[at:]}, at) }); n != 0 || p.flaws != 0 {
-		t.Errorf("%v allocations, flaws %b", n, p.flaws)
+	if n := testing.AllocsPerRun(10, func() { p.checkRecord(&Record{Type: typeRRSIG, Raw: b[at:]}, at) }); n != 0 || p.malformations != 0 {
+		t.Errorf("%v allocations, flaws %b", n, p.malformations)
 	}
 }

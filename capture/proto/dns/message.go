@@ -49,9 +49,9 @@ type parser struct {
 	msg   []byte
 	arena []byte // names and texts
 	// flags noted on the way
-	loop, long, labels bool
-	flaws              flaws
-	broken             string // the anomaly of the section that could not be read
+	pointerLoop, nameTooLong, tooManyLabels bool
+	malformations                           malformations
+	sectionAnomaly                          string // the anomaly of the section that could not be read
 }
 
 // Parse reads a message. It keeps no reference to b beyond m.Raw fields of records, which are parts of b. anomalies are
@@ -75,7 +75,7 @@ func (m *Message) Parse(b []byte) (anomalies []string, err error) {
 	for i, s := range sections {
 		n := int(binary.BigEndian.Uint16(b[6+2*i:]))
 		if off, err = p.records(s, off, n); err != nil {
-			p.broken = [3]string{"malformed_data", "invalid_authorities", "invalid_additionals"}[i]
+			p.sectionAnomaly = [3]string{"malformed_data", "invalid_authorities", "invalid_additionals"}[i]
 			break
 		}
 	}
@@ -84,17 +84,17 @@ func (m *Message) Parse(b []byte) (anomalies []string, err error) {
 			m.RCode |= uint16(r.TTL>>24) << 4 // RFC 6891 6.1.3
 		}
 	}
-	m.flaws = p.flawsOf(m)
+	m.malformations = p.malformationsOf(m)
 	return p.anomalies(m), nil
 }
 
 func (p *parser) anomalies(m *Message) []string {
 	var list []string
-	if p.labels {
+	if p.tooManyLabels {
 		list = append(list, "too_many_labels")
 	}
-	if p.broken != "" {
-		list = append(list, p.broken)
+	if p.sectionAnomaly != "" {
+		list = append(list, p.sectionAnomaly)
 	}
 	if m.Flags&0x0040 != 0 {
 		list = append(list, "z_flag_set")
@@ -102,10 +102,10 @@ func (p *parser) anomalies(m *Message) []string {
 	if m.Opcode >= 7 {
 		list = append(list, "invalid_opcode")
 	}
-	if p.loop {
+	if p.pointerLoop {
 		list = append(list, "infinite_loop")
 	}
-	if p.long {
+	if p.nameTooLong {
 		list = append(list, "name_too_long")
 	}
 	return list
@@ -151,7 +151,7 @@ func (p *parser) records(to *[]Record, off, n int) (int, error) {
 		}
 		r.Raw = p.msg[next : next+size]
 		if len(*to) < recordsMax && len(p.arena) < arenaBytesMax {
-			r.Data = p.data(&r, next)
+			r.Data = p.recordText(&r, next)
 			p.checkRecord(&r, next)
 			*to = append(*to, r)
 		}
@@ -176,7 +176,7 @@ func (p *parser) name(off int) ([]byte, int, bool) {
 				next = off + 1
 			}
 			if len(p.arena)-at > nameTextMax {
-				p.flaws |= flawName
+				p.malformations |= malformedName
 			}
 			return p.arena[at:len(p.arena):len(p.arena)], next, true
 		case c&0xc0 == 0xc0:
@@ -187,11 +187,11 @@ func (p *parser) name(off int) ([]byte, int, bool) {
 				next = off + 2
 			}
 			if jumps++; jumps > jumpsMax {
-				p.loop, p.labels = true, p.labels || len(p.arena) > at
+				p.pointerLoop, p.tooManyLabels = true, p.tooManyLabels || len(p.arena) > at
 				return p.arena[at:len(p.arena):len(p.arena)], next, true
 			}
 			if off = c&0x3f<<8 | int(p.msg[off+1]); off < headerBytes {
-				p.flaws |= flawPointer
+				p.malformations |= malformedPointer
 			}
 		case c&0xc0 != 0:
 			return nil, 0, false
@@ -200,7 +200,7 @@ func (p *parser) name(off int) ([]byte, int, bool) {
 				return nil, 0, false
 			}
 			if len(p.arena)-at+c+1 > nameBytesMax {
-				p.long = true
+				p.nameTooLong = true
 				if next < 0 {
 					next = p.skipName(off)
 				}
@@ -232,18 +232,18 @@ func (p *parser) skipName(off int) int {
 	return -1
 }
 
-// data returns the text form of record data at off.
-func (p *parser) data(r *Record, off int) []byte {
+// recordText returns the text form of record data at off.
+func (p *parser) recordText(r *Record, off int) []byte {
 	at := len(p.arena)
-	cut := func() []byte { return p.arena[at:len(p.arena):len(p.arena)] }
+	result := func() []byte { return p.arena[at:len(p.arena):len(p.arena)] }
 	num := func(n uint64) { p.arena = strconv.AppendUint(p.arena, n, 10) }
 	switch {
 	case r.Type == TypeA && len(r.Raw) == 4:
 		p.arena = netip.AddrFrom4([4]byte(r.Raw)).AppendTo(p.arena)
-		return cut()
+		return result()
 	case r.Type == TypeAAAA && len(r.Raw) == 16:
 		p.arena = netip.AddrFrom16([16]byte(r.Raw)).AppendTo(p.arena)
-		return cut()
+		return result()
 	case r.Type == TypeNS || r.Type == TypeCNAME || r.Type == TypePTR || r.Type == TypeDNAME:
 		if n, _, ok := p.name(off); ok {
 			return n
@@ -260,7 +260,7 @@ func (p *parser) data(r *Record, off int) []byte {
 		num(uint64(binary.BigEndian.Uint16(r.Raw[4:])))
 		p.arena = append(p.arena, ' ')
 		if _, _, ok := p.name(off + 6); ok {
-			return cut()
+			return result()
 		}
 	case r.Type == TypeSOA:
 		if text, ok := p.soa(off); ok {
@@ -272,7 +272,7 @@ func (p *parser) data(r *Record, off int) []byte {
 			p.arena = append(p.arena, b[1:1+n]...)
 			b = b[1+n:]
 		}
-		return cut()
+		return result()
 	}
 	p.arena = p.arena[:at]
 	return r.Raw
@@ -296,25 +296,25 @@ func (p *parser) soa(off int) ([]byte, bool) {
 	return p.arena[at:len(p.arena):len(p.arena)], true
 }
 
-// plausible judges a message by its shape. strict is for bytes that come from any port.
-func plausible(b []byte, strict bool) bool {
+// isPlausible judges a message by its shape. strict is for bytes that come from any port.
+func isPlausible(b []byte, strict bool) bool {
 	if len(b) < headerBytes {
 		return false
 	}
 	flags := binary.BigEndian.Uint16(b[2:])
 	qd, an := int(binary.BigEndian.Uint16(b[4:])), int(binary.BigEndian.Uint16(b[6:]))
 	ns, ar := int(binary.BigEndian.Uint16(b[8:])), int(binary.BigEndian.Uint16(b[10:]))
-	promised := an + ns + ar
-	if !strict && qd == 1 && promised == 1 { // lenient servers answer a question whose one further record is missing
-		promised = 0
+	declared := an + ns + ar
+	if !strict && qd == 1 && declared == 1 { // lenient servers answer a question whose one further record is missing
+		declared = 0
 	}
-	if 5*qd+11*promised > len(b)-headerBytes {
+	if 5*qd+11*declared > len(b)-headerBytes {
 		return false
 	}
 	p := parser{msg: b}
 	var m Message
 	off, err := p.questions(&m, min(qd, questionsMax))
-	if err != nil || p.loop || p.long {
+	if err != nil || p.pointerLoop || p.nameTooLong {
 		return false
 	}
 	if !strict {

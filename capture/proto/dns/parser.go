@@ -13,7 +13,7 @@ func RecogniseDNS(p *proto.Probe) proto.Match {
 	case p.Port(5353), p.Port(5355), p.Port(137): // multicast DNS, LLMNR, NetBIOS names: alike, but not DNS
 		return proto.No
 	case p.Datagram:
-		if plausible(p.Data, !p.Port(53)) {
+		if isPlausible(p.Data, !p.Port(53)) {
 			return proto.Yes
 		}
 		return proto.No
@@ -34,7 +34,7 @@ func recogniseTCP(p *proto.Probe) proto.Match {
 	case n < headerBytes:
 		return proto.No
 	case len(b) >= n:
-		if plausible(b[:n], !p.Port(53)) {
+		if isPlausible(b[:n], !p.Port(53)) {
 			return proto.Yes
 		}
 		return proto.No
@@ -51,7 +51,7 @@ func recogniseTCP(p *proto.Probe) proto.Match {
 
 // RecogniseMDNS is the proto.Recogniser of multicast DNS.
 func RecogniseMDNS(p *proto.Probe) proto.Match {
-	if p.Datagram && p.Port(5353) && plausible(p.Data, false) {
+	if p.Datagram && p.Port(5353) && isPlausible(p.Data, false) {
 		return proto.Yes
 	}
 	return proto.No
@@ -77,14 +77,14 @@ var Frames = []string{"pdu"}
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	if p.datagram {
-		p.message(c, dir, b)
+		p.parseMessage(c, dir, b)
 		return len(b), proto.Continue
 	}
 	done := 0
 	for len(b)-done >= 2 {
 		n := int(binary.BigEndian.Uint16(b[done:]))
 		if p.lost[dir] { // after a hole: wait for what looks like a message
-			if n < headerBytes || len(b)-done-2 < n || !plausible(b[done+2:done+2+n], true) {
+			if n < headerBytes || len(b)-done-2 < n || !isPlausible(b[done+2:done+2+n], true) {
 				return len(b), proto.Continue
 			}
 			p.lost[dir] = false
@@ -93,7 +93,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			break
 		}
 		if n > 0 {
-			p.message(c, dir, b[done+2:done+2+n])
+			p.parseMessage(c, dir, b[done+2:done+2+n])
 			c.Flush[dir] = true
 		}
 		done += 2 + n
@@ -104,11 +104,11 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 // Carried begins the transaction of a message that another protocol carries; nil when it cannot be read.
 func Carried(c *proto.Context, dir flow.Direction, b []byte) *Transaction {
 	p := Parser{datagram: true}
-	return p.message(c, dir, b)
+	return p.parseMessage(c, dir, b)
 }
 
-// message makes a transaction of one message.
-func (p *Parser) message(c *proto.Context, dir flow.Direction, b []byte) *Transaction {
+// parseMessage makes a transaction of one message.
+func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) *Transaction {
 	c.Frames.Mark("pdu", b, 0, len(b))
 	t := &Transaction{TCP: !p.datagram, MDNS: p.mdns}
 	t.OneSide, t.Only = true, dir
@@ -121,13 +121,13 @@ func (p *Parser) message(c *proto.Context, dir flow.Direction, b []byte) *Transa
 	for _, a := range anomalies {
 		t.Anomaly(a)
 	}
-	for i := 0; t.flaws>>i != 0 && !p.mdns; i++ { // devices are careless with multicast DNS
-		if t.flaws>>i&1 != 0 {
-			t.Anomaly(flawNames[i])
+	for i := 0; t.malformations>>i != 0 && !p.mdns; i++ { // devices are careless with multicast DNS
+		if t.malformations>>i&1 != 0 {
+			t.Anomaly(malformationNames[i])
 		}
 	}
 	// A flow whose first question was not captured has the server for its client.
-	if turned := c.Flow.Client.Port() == 53 && c.Flow.Server.Port() != 53; !p.mdns && !turned {
+	if reversed := c.Flow.Client.Port() == 53 && c.Flow.Server.Port() != 53; !p.mdns && !reversed {
 		if t.Response && dir == flow.ToServer {
 			t.Anomaly("not_a_request")
 		} else if !t.Response && dir == flow.ToClient {

@@ -33,16 +33,16 @@ type Record struct {
 
 // Message is one DNS message.
 type Message struct {
-	MsgID       uint16
-	Flags       uint16 // the second header word as sent
-	Response    bool
-	Opcode      uint8
-	flaws       flaws
-	RCode       uint16 // with the extended bits of an OPT record
-	Questions   []Question
-	Answers     []Record
-	Authorities []Record
-	Additionals []Record
+	MsgID         uint16
+	Flags         uint16 // the second header word as sent
+	Response      bool
+	Opcode        uint8
+	malformations malformations
+	RCode         uint16 // with the extended bits of an OPT record
+	Questions     []Question
+	Answers       []Record
+	Authorities   []Record
+	Additionals   []Record
 }
 
 // Transaction is one DNS message: as in Suricata 8, query and answer are separate transactions, each complete at once
