@@ -1,6 +1,7 @@
 package dns
 
-// Anomalies are the names Transaction.Anomalies can hold, those of the rule keyword app-layer-event:dns. Suricata lacks those of flaw.go. Never written.
+// Anomalies lists the names that Transaction.Anomalies can hold, as used by the rule keyword app-layer-event:dns.
+// Suricata lacks those of malformation.go. It is read-only.
 var Anomalies = []string{
 	"excessive_iterations", "infinite_loop", "invalid_additionals", "invalid_address_length", "invalid_authorities", "invalid_opcode", "invalid_option",
 	"invalid_pointer", "malformed_data", "name_over_255", "name_too_long", "not_a_request", "not_a_response", "oversized_signature", "record_overrun",

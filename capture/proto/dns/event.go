@@ -83,7 +83,7 @@ func TypeName(t uint16) string {
 	return "TYPE" + strconv.Itoa(int(t))
 }
 
-// rcodes is indexed by response code (IANA dns-parameters) and never written.
+// rcodes is indexed by response code (IANA dns-parameters). It is read-only.
 var rcodes = [...]string{
 	"NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED", "YXDOMAIN", "YXRRSET", "NXRRSET", "NOTAUTH", "NOTZONE",
 }

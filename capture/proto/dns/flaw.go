@@ -2,19 +2,19 @@ package dns
 
 import "encoding/binary"
 
-// malformations are shapes of a message by which the parsers of resolvers and servers are attacked. They become anomalies of the transaction.
-// A message that merely ends early has none.
+// malformations is a set of the message defects that are used to attack the parsers of resolvers and servers. They
+// become anomalies of the transaction. A message that is merely truncated has none.
 type malformations uint8
 
-// In the order of malformationNames.
+// The bits are in the order of malformationNames.
 const (
 	malformedName       malformations = 1 << iota // a name that expands beyond 255 bytes
-	malformedPointer                              // a compression pointer into the header, or in a circle
+	malformedPointer                              // a compression pointer into the header, or a pointer loop
 	malformedOverrun                              // a name or text that does not end within its record
-	malformedAddress                              // an address record of another size than an address
+	malformedAddress                              // an A or AAAA record of the wrong size
 	malformedSignature                            // a key or signature that nearly fills a message, and overflows 16 bits with its name
 	malformedTKEY                                 // a TKEY query without its TKEY record
-	malformedIterations                           // NSEC3 iterations that only exhaust a validator
+	malformedIterations                           // so many NSEC3 iterations that they only serve to exhaust a validator
 	malformedOption                               // an EDNS option that does not end within its record; faulty devices send these too
 )
 
@@ -31,16 +31,16 @@ const (
 	typeNSEC3  = 50
 	typeTKEY   = 249
 
-	nameTextMax       = 253      // 255 bytes as sent: RFC 1035 3.1
-	signatureBytesMax = 32 << 10 // RSA with 4096 bits takes 512
-	signerAt          = 18       // in the data of a signature
+	nameTextMax       = 253      // 255 bytes on the wire: RFC 1035 3.1
+	signatureBytesMax = 32 << 10 // 4096-bit RSA needs only 512
+	signerAt          = 18       // offset of the signer's name in a signature record
 	iterationsMax     = 2500     // RFC 5155 10.3
 )
 
-// checkRecord notes the flaws of a record whose data begin at off.
+// checkRecord records the malformations of a record whose data begins at off.
 func (p *parser) checkRecord(r *Record, off int) {
 	size := len(r.Raw)
-	if size == 0 { // as in an update that deletes
+	if size == 0 { // legal in an update that deletes records
 		return
 	}
 	fits := true
@@ -88,7 +88,8 @@ func (p *parser) checkRecord(r *Record, off int) {
 	}
 }
 
-// nameFits tells whether the name at off ends by end, and a pointer at its end stays within the message. It follows no pointer: data does that.
+// nameFits reports whether the name at off ends by end, and a pointer at its end stays within the message. It does not
+// follow pointers; recordText does.
 func (p *parser) nameFits(off, end int) bool {
 	for off < end {
 		switch c := int(p.msg[off]); {
@@ -105,7 +106,8 @@ func (p *parser) nameFits(off, end int) bool {
 	return false
 }
 
-// checkUnreadName is nameFits for a name that data does not read. The name is not kept, and adds none of the anomalies that Parse returns.
+// checkUnreadName is nameFits for a name that recordText does not read, and also checks its pointers and length. The
+// name is not stored, and adds none of the anomalies that Parse returns.
 func (p *parser) checkUnreadName(off, end int) bool {
 	if !p.nameFits(off, end) {
 		return false
@@ -125,7 +127,7 @@ func (p *parser) checkUnreadName(off, end int) bool {
 	return true
 }
 
-// malformationsOf returns all that a message has, once it is read.
+// malformationsOf returns all malformations of a message after it was parsed.
 func (p *parser) malformationsOf(m *Message) malformations {
 	if p.pointerLoop {
 		p.malformations |= malformedPointer
@@ -149,7 +151,7 @@ func hasType(list []Record, kind uint16) bool {
 	return false
 }
 
-// hasOnlyOPT tells a question as dig asks it.
+// hasOnlyOPT reports whether m has no answers and an OPT record as its only additional record, as in a query from dig.
 func hasOnlyOPT(m *Message) bool {
 	return len(m.Answers) == 0 && len(m.Additionals) == 1 && m.Additionals[0].Type == TypeOPT
 }

@@ -12,14 +12,14 @@ const (
 	headerBytes   = 12
 	nameBytesMax  = 1024
 	jumpsMax      = 128
-	recordsMax    = 1024 // records of a section that are kept
+	recordsMax    = 1024 // records stored per section
 	questionsMax  = 64
-	textBytesMax  = 4096      // of the text form of record data
-	arenaBytesMax = 256 << 10 // names and texts kept of one message
+	textBytesMax  = 4096      // size of the text form of record data
+	arenaBytesMax = 256 << 10 // names and texts stored per message
 	classInternet = 1
 )
 
-// Record types we give text to or name.
+// Record types that the parser decodes or names.
 const (
 	TypeA     = 1
 	TypeNS    = 2
@@ -47,15 +47,15 @@ var (
 // parser walks one message.
 type parser struct {
 	msg   []byte
-	arena []byte // names and texts
-	// flags noted on the way
+	arena []byte // backing storage of names and texts
+	// Anomalies found while parsing.
 	pointerLoop, nameTooLong, tooManyLabels bool
 	malformations                           malformations
 	sectionAnomaly                          string // the anomaly of the section that could not be read
 }
 
-// Parse reads a message. It keeps no reference to b beyond m.Raw fields of records, which are parts of b. anomalies are
-// app-layer-event names. An error means that not even header and questions could be read.
+// Parse parses a message. Only the Raw fields of records, and Data where it is the raw bytes, alias b. anomalies are
+// app-layer-event names. An error means that the header or the questions could not be parsed.
 func (m *Message) Parse(b []byte) (anomalies []string, err error) {
 	if len(b) < headerBytes {
 		return nil, fmt.Errorf("reading header: %w: %d bytes", ErrShort, len(b))
@@ -215,7 +215,7 @@ func (p *parser) name(off int) ([]byte, int, bool) {
 	}
 }
 
-// skipName finds the end of a name that is too long to keep; -1 when it has none.
+// skipName returns the end of the name at off without storing it, or -1 if the name does not end.
 func (p *parser) skipName(off int) int {
 	for off < len(p.msg) {
 		c := int(p.msg[off])
@@ -232,7 +232,7 @@ func (p *parser) skipName(off int) int {
 	return -1
 }
 
-// recordText returns the text form of record data at off.
+// recordText returns the text form of the record data at off.
 func (p *parser) recordText(r *Record, off int) []byte {
 	at := len(p.arena)
 	result := func() []byte { return p.arena[at:len(p.arena):len(p.arena)] }
@@ -296,7 +296,7 @@ func (p *parser) soa(off int) ([]byte, bool) {
 	return p.arena[at:len(p.arena):len(p.arena)], true
 }
 
-// isPlausible judges a message by its shape. strict is for bytes that come from any port.
+// isPlausible reports whether b looks like a DNS message. strict is for traffic on ports other than the standard one.
 func isPlausible(b []byte, strict bool) bool {
 	if len(b) < headerBytes {
 		return false
@@ -305,7 +305,7 @@ func isPlausible(b []byte, strict bool) bool {
 	qd, an := int(binary.BigEndian.Uint16(b[4:])), int(binary.BigEndian.Uint16(b[6:]))
 	ns, ar := int(binary.BigEndian.Uint16(b[8:])), int(binary.BigEndian.Uint16(b[10:]))
 	declared := an + ns + ar
-	if !strict && qd == 1 && declared == 1 { // lenient servers answer a question whose one further record is missing
+	if !strict && qd == 1 && declared == 1 { // lenient servers answer a query whose single extra record is missing
 		declared = 0
 	}
 	if 5*qd+11*declared > len(b)-headerBytes {

@@ -10,7 +10,7 @@ import (
 // RecogniseDNS is the proto.Recogniser of DNS.
 func RecogniseDNS(p *proto.Probe) proto.Match {
 	switch {
-	case p.Port(5353), p.Port(5355), p.Port(137): // multicast DNS, LLMNR, NetBIOS names: alike, but not DNS
+	case p.Port(5353), p.Port(5355), p.Port(137): // multicast DNS, LLMNR and NetBIOS names resemble DNS
 		return proto.No
 	case p.Datagram:
 		if isPlausible(p.Data, !p.Port(53)) {
@@ -39,7 +39,7 @@ func recogniseTCP(p *proto.Probe) proto.Match {
 		}
 		return proto.No
 	case !p.Port(53):
-		return proto.No // elsewhere the first message must come whole
+		return proto.No // on other ports, the first message must arrive complete
 	case len(b) < headerBytes:
 		return proto.Maybe
 	}
@@ -71,7 +71,7 @@ func New(datagram bool) proto.Parser { return &Parser{datagram: datagram} }
 // NewMDNS makes a parser of multicast DNS.
 func NewMDNS(datagram bool) proto.Parser { return &Parser{datagram: datagram, mdns: true} }
 
-// Frames are the names of the frames that the parser marks. Never written.
+// Frames lists the names of the frames that the parser marks. It is read-only.
 var Frames = []string{"pdu"}
 
 // Data implements proto.Parser.
@@ -83,7 +83,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	done := 0
 	for len(b)-done >= 2 {
 		n := int(binary.BigEndian.Uint16(b[done:]))
-		if p.lost[dir] { // after a hole: wait for what looks like a message
+		if p.lost[dir] { // after a gap, skip until the data looks like a message
 			if n < headerBytes || len(b)-done-2 < n || !isPlausible(b[done+2:done+2+n], true) {
 				return len(b), proto.Continue
 			}
@@ -101,13 +101,14 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return done, proto.Continue
 }
 
-// Carried begins the transaction of a message that another protocol carries; nil when it cannot be read.
+// Carried begins the transaction of a message that another protocol carries. It returns nil if the message cannot be
+// parsed.
 func Carried(c *proto.Context, dir flow.Direction, b []byte) *Transaction {
 	p := Parser{datagram: true}
 	return p.parseMessage(c, dir, b)
 }
 
-// parseMessage makes a transaction of one message.
+// parseMessage creates the transaction of one message.
 func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) *Transaction {
 	c.Frames.Mark("pdu", b, 0, len(b))
 	t := &Transaction{TCP: !p.datagram, MDNS: p.mdns}
@@ -121,12 +122,12 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) *T
 	for _, a := range anomalies {
 		t.Anomaly(a)
 	}
-	for i := 0; t.malformations>>i != 0 && !p.mdns; i++ { // devices are careless with multicast DNS
+	for i := 0; t.malformations>>i != 0 && !p.mdns; i++ { // harmless devices often send sloppy multicast DNS
 		if t.malformations>>i&1 != 0 {
 			t.Anomaly(malformationNames[i])
 		}
 	}
-	// A flow whose first question was not captured has the server for its client.
+	// If the first query of a flow was not captured, its client and server are swapped.
 	if reversed := c.Flow.Client.Port() == 53 && c.Flow.Server.Port() != 53; !p.mdns && !reversed {
 		if t.Response && dir == flow.ToServer {
 			t.Anomaly("not_a_request")
