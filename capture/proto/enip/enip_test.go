@@ -94,7 +94,7 @@ func TestIdentityByDatagram(t *testing.T) {
 
 func TestPath(t *testing.T) {
 	var m CIP
-	m.path([]byte("\x21\x00\x34\x12\x26\x00\x78\x56\x34\x12\x31\x00\x02\x00\x91\x03abc\x00\x01\x02\x12\x03\x31\x2e\x30\x00\x80\x01xx\x20\x09"))
+	m.parsePath([]byte("\x21\x00\x34\x12\x26\x00\x78\x56\x34\x12\x31\x00\x02\x00\x91\x03abc\x00\x01\x02\x12\x03\x31\x2e\x30\x00\x80\x01xx\x20\x09"))
 	if len(m.Classes) != 2 || m.Classes[0] != 0x1234 || m.Classes[1] != 9 || m.Instances[0] != 0x12345678 || m.Attributes[0] != 2 || m.Symbols[0] != "abc" {
 		t.Errorf("%+v", m)
 	}
@@ -181,7 +181,7 @@ func FuzzParser(f *testing.F) {
 			t.Fatal("not bounded")
 		}
 		var p PDU
-		p.cip(b, 0)
+		p.parseCIP(b, 0)
 		if len(p.CIP) > cipMax {
 			t.Fatal(len(p.CIP))
 		}

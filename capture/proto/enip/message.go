@@ -33,7 +33,7 @@ const (
 	serviceMultiple    = 0x0a
 	serviceUnconnected = 0x52
 	classConnections   = 0x06
-	answerBit          = 0x80
+	responseBit        = 0x80
 )
 
 const (
@@ -81,8 +81,8 @@ type PDU struct {
 	CIP          []CIP
 }
 
-// known tells whether a command exists.
-func known(c uint16) bool {
+// isKnownCommand tells whether a command exists.
+func isKnownCommand(c uint16) bool {
 	switch c {
 	case CommandNOP, CommandListServices, CommandListIdentity, CommandListInterfaces, CommandRegisterSession, CommandUnregisterSession,
 		CommandSendRRData, CommandSendUnitData, CommandIndicateStatus, CommandCancel:
@@ -91,9 +91,9 @@ func known(c uint16) bool {
 	return false
 }
 
-// plausible judges a header.
-func plausible(b []byte) bool {
-	return len(b) >= headerBytes && known(binary.LittleEndian.Uint16(b)) && binary.LittleEndian.Uint16(b[2:]) <= dataMax &&
+// isPlausibleHeader judges a header.
+func isPlausibleHeader(b []byte) bool {
+	return len(b) >= headerBytes && isKnownCommand(binary.LittleEndian.Uint16(b)) && binary.LittleEndian.Uint16(b[2:]) <= dataMax &&
 		binary.LittleEndian.Uint32(b[8:]) <= 0xffff && binary.LittleEndian.Uint32(b[20:]) == 0
 }
 
@@ -116,16 +116,16 @@ func (p *PDU) parse(b []byte) bool {
 		p.Version, p.HasVersion = in.LE16(), true
 		in.Skip(2)
 	case CommandListIdentity, CommandListServices, CommandListInterfaces:
-		return p.items(&in)
+		return p.parseItems(&in)
 	case CommandSendRRData, CommandSendUnitData:
 		in.Skip(6)
-		return p.items(&in)
+		return p.parseItems(&in)
 	}
 	return !in.Short()
 }
 
-// items reads the common packet format.
-func (p *PDU) items(r *wire.Reader) bool {
+// parseItems reads the common packet format.
+func (p *PDU) parseItems(r *wire.Reader) bool {
 	n := int(r.LE16())
 	for range min(n, itemsMax) {
 		kind := r.LE16()
@@ -136,7 +136,7 @@ func (p *PDU) items(r *wire.Reader) bool {
 		ok := true
 		switch kind {
 		case itemIdentity:
-			ok = p.identity(&in)
+			ok = p.parseIdentity(&in)
 		case itemServices:
 			p.Version, p.HasVersion = in.LE16(), true
 			p.Capabilities, p.HasService = in.LE16(), true
@@ -145,9 +145,9 @@ func (p *PDU) items(r *wire.Reader) bool {
 			ok = !in.Short()
 		case itemConnected:
 			in.Skip(2)
-			ok = !in.Short() && p.cip(in.Rest(), 0)
+			ok = !in.Short() && p.parseCIP(in.Rest(), 0)
 		case itemUnconnected:
-			ok = p.cip(in.Rest(), 0)
+			ok = p.parseCIP(in.Rest(), 0)
 		}
 		if !ok {
 			return false
@@ -156,7 +156,7 @@ func (p *PDU) items(r *wire.Reader) bool {
 	return !r.Short()
 }
 
-func (p *PDU) identity(r *wire.Reader) bool {
+func (p *PDU) parseIdentity(r *wire.Reader) bool {
 	p.Version, p.HasVersion = r.LE16(), true
 	r.Skip(16) // socket address
 	d := &Identity{Vendor: r.LE16(), DeviceType: r.LE16(), ProductCode: r.LE16(), Revision: r.LE16(), Status: r.LE16(), Serial: r.LE32()}
@@ -169,22 +169,22 @@ func (p *PDU) identity(r *wire.Reader) bool {
 	return true
 }
 
-// cip reads an explicit message and those wrapped in it.
-func (p *PDU) cip(b []byte, depth int) bool {
+// parseCIP reads an explicit message and those wrapped in it.
+func (p *PDU) parseCIP(b []byte, depth int) bool {
 	if len(b) == 0 || len(p.CIP) >= cipMax || depth >= wrapMax {
 		return true
 	}
 	r := wire.NewReader(b)
 	m := CIP{Service: r.U8()}
-	if m.Service&answerBit != 0 {
-		m.Service, m.Answer = m.Service&^answerBit, true
+	if m.Service&responseBit != 0 {
+		m.Service, m.Answer = m.Service&^responseBit, true
 		r.Skip(1)
 		m.Status = r.U8()
 		for range min(int(r.U8()), attributesMax) {
 			m.Extended = append(m.Extended, r.LE16())
 		}
 	} else {
-		m.path(r.Bytes(2 * int(r.U8())))
+		m.parsePath(r.Bytes(2 * int(r.U8())))
 	}
 	if r.Short() {
 		return false
@@ -204,17 +204,17 @@ func (p *PDU) cip(b []byte, depth int) bool {
 	p.CIP = append(p.CIP, m)
 	switch {
 	case m.Service == serviceMultiple:
-		return p.multiple(r.Rest(), depth)
+		return p.parseMultipleService(r.Rest(), depth)
 	case m.Service == serviceUnconnected && !m.Answer && len(m.Classes) > 0 && m.Classes[0] == classConnections:
 		r.Skip(2)
 		inner := r.Bytes(int(r.LE16()))
-		return !r.Short() && p.cip(inner, depth+1)
+		return !r.Short() && p.parseCIP(inner, depth+1)
 	}
 	return true
 }
 
-// multiple reads the messages of a multiple service packet: their number, where each begins, and they.
-func (p *PDU) multiple(b []byte, depth int) bool {
+// parseMultipleService reads the messages of a multiple service packet: their number, where each begins, and they.
+func (p *PDU) parseMultipleService(b []byte, depth int) bool {
 	r := wire.NewReader(b)
 	n := int(r.LE16())
 	at := make([]int, 0, min(n, cipMax)+1)
@@ -226,15 +226,15 @@ func (p *PDU) multiple(b []byte, depth int) bool {
 	}
 	at = append(at, len(b))
 	for i := 0; i+1 < len(at); i++ {
-		if at[i] > at[i+1] || at[i+1] > len(b) || !p.cip(b[at[i]:at[i+1]], depth+1) {
+		if at[i] > at[i+1] || at[i+1] > len(b) || !p.parseCIP(b[at[i]:at[i+1]], depth+1) {
 			return false
 		}
 	}
 	return true
 }
 
-// path reads the segments of a request path (volume 1, appendix C).
-func (m *CIP) path(b []byte) {
+// parsePath reads the segments of a request path (volume 1, appendix C).
+func (c *CIP) parsePath(b []byte) {
 	r := wire.NewReader(b)
 	for r.Len() > 0 && !r.Short() {
 		s := r.U8()
@@ -253,13 +253,13 @@ func (m *CIP) path(b []byte) {
 			default:
 				return
 			}
-			m.logical(s>>2&7, v)
+			c.addLogicalSegment(s>>2&7, v)
 		case s == 0x91: // symbol
 			n := int(r.U8())
 			name := r.Bytes(n)
 			r.Skip(n & 1)
-			if len(m.Symbols) < attributesMax && name != nil {
-				m.Symbols = append(m.Symbols, string(name[:min(n, textMax)]))
+			if len(c.Symbols) < attributesMax && name != nil {
+				c.Symbols = append(c.Symbols, string(name[:min(n, textMax)]))
 			}
 		case s&0xe0 == 0: // port
 			if s&0x10 != 0 {
@@ -276,15 +276,15 @@ func (m *CIP) path(b []byte) {
 	}
 }
 
-func (m *CIP) logical(kind uint8, v uint32) {
+func (c *CIP) addLogicalSegment(kind uint8, v uint32) {
 	to := (*[]uint32)(nil)
 	switch kind {
 	case 0:
-		to = &m.Classes
+		to = &c.Classes
 	case 1:
-		to = &m.Instances
+		to = &c.Instances
 	case 4:
-		to = &m.Attributes
+		to = &c.Attributes
 	default:
 		return
 	}

@@ -28,8 +28,8 @@ var Anomalies = []string{"too_many_transactions", "invalid_pdu"}
 // Transaction is a message with the other side's next one of the same command.
 type Transaction struct {
 	proto.State
-	PDUs [2]*PDU // by direction, nil: none
-	over bool
+	PDUs     [2]*PDU // by direction, nil: none
+	finished bool
 }
 
 var _ proto.Transaction = (*Transaction)(nil)
@@ -39,7 +39,7 @@ func (t *Transaction) Protocol() string { return "enip" }
 
 // Progress implements proto.Transaction.
 func (t *Transaction) Progress(dir flow.Direction) int {
-	if t.over || t.PDUs[dir] != nil {
+	if t.finished || t.PDUs[dir] != nil {
 		return Done
 	}
 	return NotStarted
@@ -87,7 +87,7 @@ func (t *Transaction) Event(e *event.Event) {
 				continue
 			}
 			services = append(services, int64(m.Service))
-			classes, instances, attributes = widen(classes, m.Classes), widen(instances, m.Instances), widen(attributes, m.Attributes)
+			classes, instances, attributes = appendInt64s(classes, m.Classes), appendInt64s(instances, m.Instances), appendInt64s(attributes, m.Attributes)
 			symbols = append(symbols, m.Symbols...)
 		}
 	}
@@ -99,7 +99,7 @@ func (t *Transaction) Event(e *event.Event) {
 	e.Ints(event.ENIPCipStatus, statuses)
 }
 
-func widen(to []int64, from []uint32) []int64 {
+func appendInt64s(to []int64, from []uint32) []int64 {
 	for _, n := range from {
 		to = append(to, int64(n))
 	}
@@ -135,7 +135,7 @@ func (p *PDU) event(e *event.Event) {
 // Recognise is the proto.Recogniser.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
-	if len(b) >= 2 && !known(binary.LittleEndian.Uint16(b)) {
+	if len(b) >= 2 && !isKnownCommand(binary.LittleEndian.Uint16(b)) {
 		return proto.No
 	}
 	if len(b) < headerBytes {
@@ -144,7 +144,7 @@ func Recognise(p *proto.Probe) proto.Match {
 		}
 		return proto.No
 	}
-	if !plausible(b) {
+	if !isPlausibleHeader(b) {
 		return proto.No
 	}
 	le := binary.LittleEndian
@@ -172,17 +172,17 @@ var _ proto.Parser = (*Parser)(nil)
 
 // New makes a parser.
 func New(datagram bool) proto.Parser {
-	return &Parser{datagram: datagram, frames: wire.Frames{Max: headerBytes + dataMax, Size: size, Sync: func(_ flow.Direction, b []byte) bool {
-		return plausible(b)
+	return &Parser{datagram: datagram, frames: wire.Frames{Max: headerBytes + dataMax, Size: messageSize, Sync: func(_ flow.Direction, b []byte) bool {
+		return isPlausibleHeader(b)
 	}}}
 }
 
-func size(_ flow.Direction, b []byte) int64 {
+func messageSize(_ flow.Direction, b []byte) int64 {
 	if len(b) < 4 {
 		return 0
 	}
 	n := int64(binary.LittleEndian.Uint16(b[2:]))
-	if n > dataMax || !known(binary.LittleEndian.Uint16(b)) {
+	if n > dataMax || !isKnownCommand(binary.LittleEndian.Uint16(b)) {
 		return -1
 	}
 	return headerBytes + n
@@ -191,7 +191,7 @@ func size(_ flow.Direction, b []byte) int64 {
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	if p.datagram {
-		p.message(c, dir, b)
+		p.parseMessage(c, dir, b)
 		return len(b), proto.Continue
 	}
 	done := 0
@@ -199,21 +199,21 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		f, ok := p.frames.Next(dir, b[done:])
 		done += f.Taken
 		if !ok {
-			p.broken(c, dir, &PDU{})
+			p.raiseInvalidPDU(c, dir, &PDU{})
 			return len(b), proto.Fail
 		}
 		if f.Bytes == nil {
 			return done, proto.Continue
 		}
-		p.message(c, dir, f.Bytes)
+		p.parseMessage(c, dir, f.Bytes)
 		c.Flush[dir] = true
 	}
 }
 
-// broken makes a transaction of what cannot be read.
-func (p *Parser) broken(c *proto.Context, dir flow.Direction, m *PDU) {
+// raiseInvalidPDU makes a transaction of what cannot be read.
+func (p *Parser) raiseInvalidPDU(c *proto.Context, dir flow.Direction, m *PDU) {
 	c.Malformed++
-	t := &Transaction{over: true}
+	t := &Transaction{finished: true}
 	t.PDUs[dir] = m
 	t.OneSide, t.Only = true, dir
 	t.Anomaly("invalid_pdu")
@@ -221,10 +221,10 @@ func (p *Parser) broken(c *proto.Context, dir flow.Direction, m *PDU) {
 	t.Touch(dir)
 }
 
-func (p *Parser) message(c *proto.Context, dir flow.Direction, b []byte) {
+func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) {
 	m := &PDU{}
 	if !m.parse(b) {
-		p.broken(c, dir, m)
+		p.raiseInvalidPDU(c, dir, m)
 		return
 	}
 	for i, t := range p.waiting {
@@ -252,7 +252,7 @@ func (p *Parser) message(c *proto.Context, dir flow.Direction, b []byte) {
 }
 
 func (p *Parser) finish(t *Transaction) {
-	t.over = true
+	t.finished = true
 	t.Touch(flow.ToServer)
 	t.Touch(flow.ToClient)
 }
