@@ -21,7 +21,7 @@ const (
 	CommandCancel            = 0x73
 )
 
-// Items of the common packet format and CIP services that are looked into.
+// Items of the common packet format and CIP services whose contents are parsed.
 const (
 	itemIdentity    = 0x0c
 	itemConnected   = 0xb1
@@ -48,17 +48,17 @@ const (
 
 // CIP is one explicit message.
 type CIP struct {
-	Service    uint8 // without the answer's bit
+	Service    uint8 // without the response bit
 	Answer     bool
-	Classes    []uint32 // of the path
+	Classes    []uint32 // from the request path
 	Instances  []uint32
-	Attributes []uint32 // of the path, and those a list service names
+	Attributes []uint32 // from the request path, and those that a list service names
 	Symbols    []string
-	Status     uint8 // of answers, as the next
+	Status     uint8 // responses only, like Extended
 	Extended   []uint16
 }
 
-// Identity is what a device says of itself.
+// Identity is a device's description of itself, from a ListIdentity response.
 type Identity struct {
 	Vendor, DeviceType, ProductCode, Revision, Status uint16
 	Serial                                            uint32
@@ -72,7 +72,7 @@ type PDU struct {
 	Session      uint32
 	Status       uint32
 	Context      uint64
-	Version      uint16 // of sessions, identities and services
+	Version      uint16 // protocol version, in session, identity and service messages
 	HasVersion   bool
 	Identity     *Identity
 	ServiceName  []byte
@@ -81,7 +81,6 @@ type PDU struct {
 	CIP          []CIP
 }
 
-// isKnownCommand tells whether a command exists.
 func isKnownCommand(c uint16) bool {
 	switch c {
 	case CommandNOP, CommandListServices, CommandListIdentity, CommandListInterfaces, CommandRegisterSession, CommandUnregisterSession,
@@ -91,13 +90,13 @@ func isKnownCommand(c uint16) bool {
 	return false
 }
 
-// isPlausibleHeader judges a header.
+// isPlausibleHeader reports whether b starts with a valid encapsulation header.
 func isPlausibleHeader(b []byte) bool {
 	return len(b) >= headerBytes && isKnownCommand(binary.LittleEndian.Uint16(b)) && binary.LittleEndian.Uint16(b[2:]) <= dataMax &&
 		binary.LittleEndian.Uint32(b[8:]) <= 0xffff && binary.LittleEndian.Uint32(b[20:]) == 0
 }
 
-// parse reads a whole message; false when what it carries breaks off.
+// parse parses a complete message. It returns false if the payload is truncated.
 func (p *PDU) parse(b []byte) bool {
 	r := wire.NewReader(b)
 	p.Command = r.LE16()
@@ -124,7 +123,7 @@ func (p *PDU) parse(b []byte) bool {
 	return !in.Short()
 }
 
-// parseItems reads the common packet format.
+// parseItems parses the common packet format.
 func (p *PDU) parseItems(r *wire.Reader) bool {
 	n := int(r.LE16())
 	for range min(n, itemsMax) {
@@ -169,7 +168,7 @@ func (p *PDU) parseIdentity(r *wire.Reader) bool {
 	return true
 }
 
-// parseCIP reads an explicit message and those wrapped in it.
+// parseCIP parses an explicit message and those wrapped in it.
 func (p *PDU) parseCIP(b []byte, depth int) bool {
 	if len(b) == 0 || len(p.CIP) >= cipMax || depth >= wrapMax {
 		return true
@@ -193,7 +192,7 @@ func (p *PDU) parseCIP(b []byte, depth int) bool {
 		list := r
 		count := list.LE16()
 		if m.Service == serviceSetList {
-			count = min(count, 1) // the values between have lengths of their own
+			count = min(count, 1) // values of unknown length separate the later attributes
 		}
 		for range min(int(count), attributesMax) {
 			if a := list.LE16(); !list.Short() {
@@ -213,7 +212,7 @@ func (p *PDU) parseCIP(b []byte, depth int) bool {
 	return true
 }
 
-// parseMultipleService reads the messages of a multiple service packet: their number, where each begins, and they.
+// parseMultipleService parses a multiple service packet: a count, the offsets, and the embedded messages.
 func (p *PDU) parseMultipleService(b []byte, depth int) bool {
 	r := wire.NewReader(b)
 	n := int(r.LE16())
@@ -233,7 +232,7 @@ func (p *PDU) parseMultipleService(b []byte, depth int) bool {
 	return true
 }
 
-// parsePath reads the segments of a request path (volume 1, appendix C).
+// parsePath parses the segments of a request path (volume 1, appendix C).
 func (c *CIP) parsePath(b []byte) {
 	r := wire.NewReader(b)
 	for r.Len() > 0 && !r.Short() {

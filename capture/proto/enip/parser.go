@@ -22,10 +22,10 @@ const (
 	waitingMax = 64
 )
 
-// Anomalies lists the app-layer events the parser raises. Never written.
+// Anomalies lists the app-layer events that the parser raises. It is read-only.
 var Anomalies = []string{"too_many_transactions", "invalid_pdu"}
 
-// Transaction is a message with the other side's next one of the same command.
+// Transaction is a message and the other side's next message with the same command.
 type Transaction struct {
 	proto.State
 	PDUs     [2]*PDU // by direction, nil: none
@@ -48,14 +48,15 @@ func (t *Transaction) Progress(dir flow.Direction) int {
 // Complete implements proto.Transaction.
 func (t *Transaction) Complete(dir flow.Direction) bool { return t.Progress(dir) == Done }
 
-// CommandNames maps commands to the rule language's words. Never written.
+// CommandNames maps commands to their names in the rule language. It is read-only.
 var CommandNames = map[uint16]string{
 	CommandNOP: "nop", CommandListServices: "list_services", CommandListIdentity: "list_identity", CommandListInterfaces: "list_interfaces",
 	CommandRegisterSession: "register_session", CommandUnregisterSession: "unregister_session", CommandSendRRData: "send_rr_data",
 	CommandSendUnitData: "send_unit_data", CommandIndicateStatus: "indicate_status", CommandCancel: "cancel",
 }
 
-// StatusNames maps status codes of the encapsulation (volume 2, table 2-3.3) to the rule language's words. Never written.
+// StatusNames maps encapsulation status codes (volume 2, table 2-3.3) to their names in the rule language. It is
+// read-only.
 var StatusNames = map[uint32]string{
 	0: "success", 1: "invalid_cmd", 2: "no_resources", 3: "incorrect_data", 0x64: "invalid_session", 0x65: "invalid_length",
 	0x69: "unsupported_protocol_rev", 0x6a: "encap_header_error",
@@ -210,7 +211,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	}
 }
 
-// raiseInvalidPDU makes a transaction of what cannot be read.
+// raiseInvalidPDU creates a transaction with the invalid_pdu anomaly for a message that cannot be parsed.
 func (p *Parser) raiseInvalidPDU(c *proto.Context, dir flow.Direction, m *PDU) {
 	c.Malformed++
 	t := &Transaction{finished: true}
@@ -240,7 +241,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) {
 	c.Begin(t)
 	t.Touch(dir)
 	if m.Command == CommandNOP || m.Command == CommandUnregisterSession || m.Status != 0 {
-		p.finish(t) // these have no answer
+		p.finish(t) // no response is expected
 		return
 	}
 	if len(p.waiting) >= waitingMax {
