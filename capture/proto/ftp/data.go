@@ -10,9 +10,9 @@ import (
 
 const (
 	listingMax = 4096
-	// patience is how many bytes of a data connection wait for the command that explains them: the control connection's
+	// maxBytesBeforeCommand is how many bytes of a data connection wait for the command that explains them: the control connection's
 	// bytes are read when they are acknowledged, which may be later.
-	patience = 64 << 10
+	maxBytesBeforeCommand = 64 << 10
 )
 
 // Transfer is what the control connection knows of a data connection.
@@ -21,8 +21,8 @@ type Transfer struct {
 	Name    []byte // its argument
 }
 
-// upload tells whether the client sends a file.
-func (t *Transfer) upload() bool {
+// isUpload tells whether the client sends a file.
+func (t *Transfer) isUpload() bool {
 	return t.Command == "STOR" || t.Command == "STOU" || t.Command == "APPE"
 }
 
@@ -67,28 +67,28 @@ func (t *DataTransaction) Event(e *event.Event) {
 	e.Bytes(event.FTPDataListing, t.Listing)
 }
 
-// touch tells inspectors of both sides.
-func (t *DataTransaction) touch() {
+// touchBothSides tells inspectors of both sides.
+func (t *DataTransaction) touchBothSides() {
 	t.Touch(flow.ToServer)
 	t.Touch(flow.ToClient)
 }
 
 // DataParser reads one data connection. It implements proto.Parser.
 type DataParser struct {
-	about *Transfer
-	tx    *DataTransaction
-	ended [2]bool
+	transfer *Transfer
+	tx       *DataTransaction
+	ended    [2]bool
 }
 
 var _ proto.Parser = (*DataParser)(nil)
 
 // NewData makes a parser of a data connection that a control connection has announced; data is its *Transfer.
 func NewData(data any) proto.Parser {
-	about, _ := data.(*Transfer)
-	if about == nil {
-		about = &Transfer{}
+	transfer, _ := data.(*Transfer)
+	if transfer == nil {
+		transfer = &Transfer{}
 	}
-	return &DataParser{about: about}
+	return &DataParser{transfer: transfer}
 }
 
 // RecogniseData is the proto.Recogniser of data connections: nothing in them says what they are.
@@ -96,10 +96,10 @@ func RecogniseData(*proto.Probe) proto.Match { return proto.No }
 
 // Data implements proto.Parser.
 func (p *DataParser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	if p.tx == nil && dir == flow.ToServer && !p.about.upload() && http.GoesOn(b) {
+	if p.tx == nil && dir == flow.ToServer && !p.transfer.isUpload() && http.GoesOn(b) {
 		return 0, proto.Restart // a request to a web server at the announced port
 	}
-	if p.tx == nil && p.about.Command == "" && len(b) < patience {
+	if p.tx == nil && p.transfer.Command == "" && len(b) < maxBytesBeforeCommand {
 		return 0, proto.Continue
 	}
 	p.write(c, dir, b)
@@ -109,7 +109,7 @@ func (p *DataParser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, 
 // begin begins the transaction.
 func (p *DataParser) begin(c *proto.Context) *DataTransaction {
 	if p.tx == nil {
-		p.tx = &DataTransaction{Command: p.about.Command, Name: p.about.Name, progress: Commanded}
+		p.tx = &DataTransaction{Command: p.transfer.Command, Name: p.transfer.Name, progress: Commanded}
 		c.Begin(p.tx)
 	}
 	return p.tx
@@ -136,7 +136,7 @@ func (p *DataParser) write(c *proto.Context, dir flow.Direction, b []byte) {
 	} else {
 		t.Listing = append(t.Listing, b[:min(len(b), listingMax-len(t.Listing))]...)
 	}
-	t.touch()
+	t.touchBothSides()
 }
 
 // Gap implements proto.Parser.
@@ -149,7 +149,7 @@ func (p *DataParser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n in
 	if f := p.file(c, dir); f != nil {
 		f.Gap(n)
 	}
-	t.touch()
+	t.touchBothSides()
 	return proto.Continue
 }
 
@@ -168,5 +168,5 @@ func (p *DataParser) End(c *proto.Context, dir flow.Direction, rest []byte) {
 	if p.ended[0] && p.ended[1] {
 		p.tx.progress = Done
 	}
-	p.tx.touch()
+	p.tx.touchBothSides()
 }

@@ -21,12 +21,12 @@ const (
 
 // Parser reads one control connection. It implements proto.Parser.
 type Parser struct {
-	lines    [2]line.Cutter
-	waiting  []*Transaction // without their final reply, oldest first
-	user     []byte
-	transfer *Transfer // the data connection that was announced last
-	flooded  bool      // too many commands without reply were noted
-	many     []byte    // the code of a reply of several lines that goes on
+	lines         [2]line.Cutter
+	waiting       []*Transaction // without their final reply, oldest first
+	user          []byte
+	transfer      *Transfer // the data connection that was announced last
+	flooded       bool      // too many commands without reply were noted
+	multilineCode []byte    // the code of a reply of several lines that goes on
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -51,16 +51,16 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		}
 		if dir == flow.ToServer {
 			c.Frames.Mark("command_line", l.Text, 0, len(l.Text))
-			p.command(c, l)
-		} else if v := p.reply(c, l); v != proto.Continue {
+			p.parseCommand(c, l)
+		} else if v := p.parseReply(c, l); v != proto.Continue {
 			return done, v
 		}
 	}
 	return done, proto.Continue
 }
 
-// command begins a transaction.
-func (p *Parser) command(c *proto.Context, l line.Line) {
+// parseCommand begins a transaction.
+func (p *Parser) parseCommand(c *proto.Context, l line.Line) {
 	b := bytes.TrimLeft(l.Text, "\xff\xf4\xf2 ") // Telnet's interrupt before ABOR (RFC 959 4.1.3)
 	if len(b) == 0 {
 		return
@@ -72,7 +72,7 @@ func (p *Parser) command(c *proto.Context, l line.Line) {
 	if l.Cut {
 		t.Anomaly("request_command_too_long")
 	}
-	p.act(c, t)
+	p.applyCommand(c, t)
 	t.User = p.user
 	t.progress[flow.ToServer] = Commanded
 	t.Touch(flow.ToServer)
@@ -87,35 +87,35 @@ func (p *Parser) command(c *proto.Context, l line.Line) {
 	p.waiting = append(p.waiting, t)
 }
 
-// name returns a command in the form in which commands are compared.
-func name(command []byte) string { return string(line.Fold(command, 8)) }
+// commandName returns a command in the form in which commands are compared.
+func commandName(command []byte) string { return string(line.Fold(command, 8)) }
 
-// secret tells whether a command's argument must not be shown.
-func secret(command []byte) bool {
-	switch name(command) {
+// hasSecretArgument tells whether a command's argument must not be shown.
+func hasSecretArgument(command []byte) bool {
+	switch commandName(command) {
 	case "PASS", "ACCT", "ADAT":
 		return true
 	}
 	return false
 }
 
-// act does what a command means for later ones.
-func (p *Parser) act(c *proto.Context, t *Transaction) {
-	switch cmd := name(t.Command); cmd {
+// applyCommand does what a command means for later ones.
+func (p *Parser) applyCommand(c *proto.Context, t *Transaction) {
+	switch cmd := commandName(t.Command); cmd {
 	case "USER":
 		p.user, _ = line.Clip(t.Data, userNameMax)
 	case "PORT", "EPRT":
 		t.Mode = Active
-		at, ok := hostPort(t.Data)
+		at, ok := parseHostPort(t.Data)
 		if cmd == "EPRT" {
-			at, ok = extended(t.Data, netip.Addr{})
+			at, ok = parseExtendedAddress(t.Data, netip.Addr{})
 		}
 		if !ok {
 			return
 		}
 		t.Port = at.Port()
 		t.Bounce = at.Addr() != c.Flow.Client.Addr().Unmap()
-		p.announce(c, c.Flow.Client.Addr(), at.Port(), c.Flow.Server.Addr())
+		p.expectDataFlow(c, c.Flow.Client.Addr(), at.Port(), c.Flow.Server.Addr())
 	case "PASV", "EPSV":
 		t.Mode = Passive
 	case "RETR", "STOR", "STOU", "APPE", "LIST", "NLST", "MLSD":
@@ -131,15 +131,15 @@ func (p *Parser) act(c *proto.Context, t *Transaction) {
 	}
 }
 
-// announce tells the pipeline of a data connection between the two hosts that speak here. What address they name is not believed: behind
+// expectDataFlow tells the pipeline of a data connection between the two hosts that speak here. What address they name is not believed: behind
 // address translation it is not the one seen, and a word in an FTP session must not say what connections of other hosts are.
-func (p *Parser) announce(c *proto.Context, to netip.Addr, port uint16, from netip.Addr) {
+func (p *Parser) expectDataFlow(c *proto.Context, to netip.Addr, port uint16, from netip.Addr) {
 	p.transfer = &Transfer{}
 	c.Expect(proto.Expectation{Server: netip.AddrPortFrom(to, port), Client: from, App: flow.AppFTPData, Data: p.transfer})
 }
 
-// hostPort reads h1,h2,h3,h4,p1,p2, wherever in b it begins.
-func hostPort(b []byte) (at netip.AddrPort, ok bool) {
+// parseHostPort reads h1,h2,h3,h4,p1,p2, wherever in b it begins.
+func parseHostPort(b []byte) (at netip.AddrPort, ok bool) {
 	for len(b) > 0 && (b[0] < '0' || b[0] > '9') {
 		b = b[1:]
 	}
@@ -165,8 +165,8 @@ func hostPort(b []byte) (at netip.AddrPort, ok bool) {
 	return netip.AddrPortFrom(netip.AddrFrom4([4]byte(n[:4])), uint16(n[4])<<8|uint16(n[5])), true
 }
 
-// extended reads |protocol|address|port| (RFC 2428), with any delimiter; an empty address means the given one.
-func extended(b []byte, own netip.Addr) (at netip.AddrPort, ok bool) {
+// parseExtendedAddress reads |protocol|address|port| (RFC 2428), with any delimiter; an empty address means the given one.
+func parseExtendedAddress(b []byte, addr netip.Addr) (at netip.AddrPort, ok bool) {
 	if len(b) < 4 {
 		return at, false
 	}
@@ -179,15 +179,15 @@ func extended(b []byte, own netip.Addr) (at netip.AddrPort, ok bool) {
 		return at, false
 	}
 	if len(parts[1]) > 0 {
-		if own, err = netip.ParseAddr(string(parts[1][:min(len(parts[1]), 64)])); err != nil {
+		if addr, err = netip.ParseAddr(string(parts[1][:min(len(parts[1]), 64)])); err != nil {
 			return at, false
 		}
 	}
-	return netip.AddrPortFrom(own.Unmap(), uint16(port)), own.IsValid()
+	return netip.AddrPortFrom(addr.Unmap(), uint16(port)), addr.IsValid()
 }
 
-// reply reads a line of the server.
-func (p *Parser) reply(c *proto.Context, l line.Line) proto.Verdict {
+// parseReply reads a line of the server.
+func (p *Parser) parseReply(c *proto.Context, l line.Line) proto.Verdict {
 	var t *Transaction
 	if len(p.waiting) > 0 {
 		t = p.waiting[0]
@@ -196,7 +196,7 @@ func (p *Parser) reply(c *proto.Context, l line.Line) proto.Verdict {
 		c.Begin(t)
 		p.waiting = append(p.waiting, t)
 	}
-	code, last := status(l.Text)
+	code, last := parseReplyCode(l.Text)
 	r := Reply{Text: l.Text}
 	if code != nil {
 		r.Code, r.Text = bytes.Clone(code), l.Text[min(codeDigits+1, len(l.Text)):]
@@ -215,26 +215,26 @@ func (p *Parser) reply(c *proto.Context, l line.Line) proto.Verdict {
 	t.Touch(flow.ToClient)
 	switch {
 	case code == nil: // inside a reply, or nothing we know
-		if p.many == nil {
+		if p.multilineCode == nil {
 			c.Malformed++
 			if t.Command == nil {
-				return p.final(c, t, 0, nil)
+				return p.handleLastReplyLine(c, t, 0, nil)
 			}
 		}
 		return proto.Continue
-	case p.many != nil && !(last && bytes.Equal(code, p.many)):
+	case p.multilineCode != nil && !(last && bytes.Equal(code, p.multilineCode)):
 		return proto.Continue
 	case !last:
-		p.many = bytes.Clone(code)
+		p.multilineCode = bytes.Clone(code)
 		return proto.Continue
 	}
-	p.many = nil
+	p.multilineCode = nil
 	n, _ := strconv.Atoi(string(code))
-	return p.final(c, t, n, l.Text)
+	return p.handleLastReplyLine(c, t, n, l.Text)
 }
 
-// status reads a line's code, nil when it has none, and whether it ends a reply.
-func status(b []byte) (code []byte, last bool) {
+// parseReplyCode reads a line's code, nil when it has none, and whether it ends a reply.
+func parseReplyCode(b []byte) (code []byte, last bool) {
 	if len(b) < codeDigits || len(b) > codeDigits && b[codeDigits] != ' ' && b[codeDigits] != '-' {
 		return nil, false
 	}
@@ -246,27 +246,27 @@ func status(b []byte) (code []byte, last bool) {
 	return b[:codeDigits], len(b) == codeDigits || b[codeDigits] == ' '
 }
 
-// final judges the last line of a reply.
-func (p *Parser) final(c *proto.Context, t *Transaction, code int, text []byte) proto.Verdict {
+// handleLastReplyLine judges the last line of a reply.
+func (p *Parser) handleLastReplyLine(c *proto.Context, t *Transaction, code int, text []byte) proto.Verdict {
 	if code > 0 && code < 200 {
 		return proto.Continue // preliminary: another one follows
 	}
 	switch {
 	case code == 227 && t.Mode == Passive:
-		if at, ok := hostPort(text[codeDigits:]); ok {
-			p.passive(c, t, at.Port())
+		if at, ok := parseHostPort(text[codeDigits:]); ok {
+			p.expectPassiveFlow(c, t, at.Port())
 		}
 	case code == 229 && t.Mode == Passive:
 		if _, inner, found := bytes.Cut(text, []byte{'('}); found {
 			inner, _, _ = bytes.Cut(inner, []byte{')'})
-			if at, ok := extended(inner, c.Flow.Server.Addr()); ok {
-				p.passive(c, t, at.Port())
+			if at, ok := parseExtendedAddress(inner, c.Flow.Server.Addr()); ok {
+				p.expectPassiveFlow(c, t, at.Port())
 			}
 		}
 	}
 	p.waiting = p.waiting[:copy(p.waiting, p.waiting[1:])]
 	t.finish()
-	if code == 234 && name(t.Command) == "AUTH" { // RFC 4217 4
+	if code == 234 && commandName(t.Command) == "AUTH" { // RFC 4217 4
 		for _, w := range p.waiting {
 			w.finish()
 		}
@@ -278,10 +278,10 @@ func (p *Parser) final(c *proto.Context, t *Transaction, code int, text []byte) 
 	return proto.Continue
 }
 
-// passive announces the connection a server offers.
-func (p *Parser) passive(c *proto.Context, t *Transaction, port uint16) {
+// expectPassiveFlow announces the connection a server offers.
+func (p *Parser) expectPassiveFlow(c *proto.Context, t *Transaction, port uint16) {
 	t.Port = port
-	p.announce(c, c.Flow.Server.Addr(), port, c.Flow.Client.Addr())
+	p.expectDataFlow(c, c.Flow.Server.Addr(), port, c.Flow.Client.Addr())
 }
 
 // Gap implements proto.Parser.
@@ -291,7 +291,7 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, _ int64) pr
 		for _, t := range p.waiting {
 			t.finish()
 		}
-		p.waiting, p.many = p.waiting[:0], nil
+		p.waiting, p.multilineCode = p.waiting[:0], nil
 	}
 	return proto.Continue
 }
@@ -300,7 +300,7 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, _ int64) pr
 func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
 	if dir == flow.ToServer {
 		if len(rest) > 0 && !p.lines[dir].Pending() {
-			p.command(c, line.Line{Text: rest})
+			p.parseCommand(c, line.Line{Text: rest})
 		}
 		return
 	}

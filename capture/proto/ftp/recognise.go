@@ -16,15 +16,15 @@ const greetingBytesMax = 512
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if p.Dir == flow.ToClient {
-		m := begins(b, "220 ", "220-")
+		m := matchPrefix(b, "220 ", "220-")
 		if m != proto.Yes {
 			return m
 		}
-		first, whole := firstLine(b)
+		first, complete := firstLine(b)
 		switch {
 		case bytes.Contains(bytes.ToLower(first), []byte("ftp")), p.Port(21):
 			return proto.Yes
-		case !whole:
+		case !complete:
 			return proto.Maybe
 		}
 		return proto.No
@@ -32,16 +32,16 @@ func Recognise(p *proto.Probe) proto.Match {
 	if p.Port(110) || p.Port(143) {
 		return proto.No
 	}
-	if m := begins(b, "AUTH TLS", "AUTH SSL", "EPSV", "EPRT |", "PASV\r\n"); m == proto.Yes {
+	if m := matchPrefix(b, "AUTH TLS", "AUTH SSL", "EPSV", "EPRT |", "PASV\r\n"); m == proto.Yes {
 		return m
 	}
 	if p.Port(21) {
-		if m := begins(b, "USER ", "PASS ", "PORT ", "AUTH ", "EPRT ", "EPSV", "PASV", "FEAT", "SYST", "OPTS ", "QUIT", "HELP", "HOST "); m != proto.No {
+		if m := matchPrefix(b, "USER ", "PASS ", "PORT ", "AUTH ", "EPRT ", "EPSV", "PASV", "FEAT", "SYST", "OPTS ", "QUIT", "HELP", "HOST "); m != proto.No {
 			return m
 		}
 		return proto.No
 	}
-	m := begins(b, "USER ", "EPRT |", "AUTH TLS", "AUTH SSL", "PASV\r\n")
+	m := matchPrefix(b, "USER ", "EPRT |", "AUTH TLS", "AUTH SSL", "PASV\r\n")
 	if m != proto.Yes {
 		return m
 	}
@@ -57,13 +57,13 @@ func Recognise(p *proto.Probe) proto.Match {
 }
 
 // firstLine returns the first line and whether it is whole, or as long as it will be looked at.
-func firstLine(b []byte) (first []byte, whole bool) {
-	first, _, whole = bytes.Cut(b[:min(len(b), greetingBytesMax)], []byte{'\n'})
-	return first, whole || len(b) >= greetingBytesMax
+func firstLine(b []byte) (first []byte, complete bool) {
+	first, _, complete = bytes.Cut(b[:min(len(b), greetingBytesMax)], []byte{'\n'})
+	return first, complete || len(b) >= greetingBytesMax
 }
 
-// begins tells whether b begins with one of the words, in either case.
-func begins(b []byte, words ...string) proto.Match {
+// matchPrefix tells whether b begins with one of the words, in either case.
+func matchPrefix(b []byte, words ...string) proto.Match {
 	best := proto.No
 	for _, w := range words {
 		n := min(len(b), len(w))

@@ -90,9 +90,9 @@ func (t *Transaction) Event(e *event.Event) {
 	e.Str(event.EventCategory, "network")
 	e.Bytes(event.FTPCommand, t.Command)
 	if len(t.Data) > 0 {
-		if secret(t.Command) {
+		if hasSecretArgument(t.Command) {
 			e.Str(event.FTPCommandData, masked)
-			if name(t.Command) == "PASS" && len(t.Replies) > 0 {
+			if commandName(t.Command) == "PASS" && len(t.Replies) > 0 {
 				password.Mark(e, t.User, t.Data)
 			}
 		} else {
