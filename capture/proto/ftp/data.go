@@ -10,18 +10,18 @@ import (
 
 const (
 	listingMax = 4096
-	// maxBytesBeforeCommand is how many bytes of a data connection wait for the command that explains them: the control connection's
-	// bytes are read when they are acknowledged, which may be later.
+	// maxBytesBeforeCommand is how many bytes of a data connection are held back until its command is known. The
+	// control connection's bytes are parsed when they are acknowledged, which may be later.
 	maxBytesBeforeCommand = 64 << 10
 )
 
-// Transfer is what the control connection knows of a data connection.
+// Transfer is the command that the control connection gave for a data connection.
 type Transfer struct {
 	Command string // RETR, STOR, STOU, APPE, LIST, NLST, MLSD; "" while none was given
 	Name    []byte // its argument
 }
 
-// isUpload tells whether the client sends a file.
+// isUpload reports whether the client sends a file.
 func (t *Transfer) isUpload() bool {
 	return t.Command == "STOR" || t.Command == "STOU" || t.Command == "APPE"
 }
@@ -32,7 +32,7 @@ type DataTransaction struct {
 	Command string
 	Name    []byte
 	Listing []byte // the beginning of a directory listing
-	Bytes   uint64 // of the transfer, gaps included
+	Bytes   uint64 // size of the transfer, including gaps
 
 	files    [2][]*file.File
 	progress int
@@ -67,7 +67,7 @@ func (t *DataTransaction) Event(e *event.Event) {
 	e.Bytes(event.FTPDataListing, t.Listing)
 }
 
-// touchBothSides tells inspectors of both sides.
+// touchBothSides marks both directions for inspection.
 func (t *DataTransaction) touchBothSides() {
 	t.Touch(flow.ToServer)
 	t.Touch(flow.ToClient)
@@ -91,13 +91,14 @@ func NewData(data any) proto.Parser {
 	return &DataParser{transfer: transfer}
 }
 
-// RecogniseData is the proto.Recogniser of data connections: nothing in them says what they are.
+// RecogniseData is the proto.Recogniser of data connections. It never matches, because their content does not identify
+// them.
 func RecogniseData(*proto.Probe) proto.Match { return proto.No }
 
 // Data implements proto.Parser.
 func (p *DataParser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	if p.tx == nil && dir == flow.ToServer && !p.transfer.isUpload() && http.GoesOn(b) {
-		return 0, proto.Restart // a request to a web server at the announced port
+		return 0, proto.Restart // an HTTP request that happens to use the announced port
 	}
 	if p.tx == nil && p.transfer.Command == "" && len(b) < maxBytesBeforeCommand {
 		return 0, proto.Continue
@@ -106,7 +107,7 @@ func (p *DataParser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, 
 	return len(b), proto.Continue
 }
 
-// begin begins the transaction.
+// begin returns the transaction, creating it on the first call.
 func (p *DataParser) begin(c *proto.Context) *DataTransaction {
 	if p.tx == nil {
 		p.tx = &DataTransaction{Command: p.transfer.Command, Name: p.transfer.Name, progress: Commanded}
@@ -115,7 +116,7 @@ func (p *DataParser) begin(c *proto.Context) *DataTransaction {
 	return p.tx
 }
 
-// file returns the file of a direction.
+// file returns the file of a direction, creating it if needed. It returns nil for a listing.
 func (p *DataParser) file(c *proto.Context, dir flow.Direction) *file.File {
 	t := p.tx
 	switch t.Command {

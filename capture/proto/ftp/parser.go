@@ -22,11 +22,11 @@ const (
 // Parser reads one control connection. It implements proto.Parser.
 type Parser struct {
 	lines         [2]line.Cutter
-	waiting       []*Transaction // without their final reply, oldest first
+	waiting       []*Transaction // commands without a final reply, oldest first
 	user          []byte
 	transfer      *Transfer // the data connection that was announced last
-	flooded       bool      // too many commands without reply were noted
-	multilineCode []byte    // the code of a reply of several lines that goes on
+	flooded       bool      // too_many_transactions was already raised
+	multilineCode []byte    // the code of the multi-line reply in progress
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -34,7 +34,7 @@ var _ proto.Parser = (*Parser)(nil)
 // New makes a parser of control connections.
 func New(bool) proto.Parser { return &Parser{} }
 
-// Frames are the names of the frames that the parser marks. Never written.
+// Frames lists the names of the frames that the parser marks. It is read-only.
 var Frames = []string{"command_line"}
 
 // Data implements proto.Parser.
@@ -59,7 +59,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return done, proto.Continue
 }
 
-// parseCommand begins a transaction.
+// parseCommand begins a transaction from a line of the client.
 func (p *Parser) parseCommand(c *proto.Context, l line.Line) {
 	b := bytes.TrimLeft(l.Text, "\xff\xf4\xf2 ") // Telnet's interrupt before ABOR (RFC 959 4.1.3)
 	if len(b) == 0 {
@@ -77,7 +77,7 @@ func (p *Parser) parseCommand(c *proto.Context, l line.Line) {
 	t.progress[flow.ToServer] = Commanded
 	t.Touch(flow.ToServer)
 	if len(p.waiting) >= waitingMax {
-		if !p.flooded { // once is enough
+		if !p.flooded { // raise the anomaly once per flow
 			p.flooded = true
 			t.Anomaly("too_many_transactions")
 		}
@@ -87,10 +87,10 @@ func (p *Parser) parseCommand(c *proto.Context, l line.Line) {
 	p.waiting = append(p.waiting, t)
 }
 
-// commandName returns a command in the form in which commands are compared.
+// commandName normalizes a command for comparison.
 func commandName(command []byte) string { return string(line.Fold(command, 8)) }
 
-// hasSecretArgument tells whether a command's argument must not be shown.
+// hasSecretArgument reports whether a command's argument must be masked.
 func hasSecretArgument(command []byte) bool {
 	switch commandName(command) {
 	case "PASS", "ACCT", "ADAT":
@@ -99,7 +99,7 @@ func hasSecretArgument(command []byte) bool {
 	return false
 }
 
-// applyCommand does what a command means for later ones.
+// applyCommand updates the session state from a command.
 func (p *Parser) applyCommand(c *proto.Context, t *Transaction) {
 	switch cmd := commandName(t.Command); cmd {
 	case "USER":
@@ -127,18 +127,19 @@ func (p *Parser) applyCommand(c *proto.Context, t *Transaction) {
 			return
 		}
 		p.transfer.Command, p.transfer.Name = cmd, t.Data
-		p.transfer = nil // the next one needs a connection of its own
+		p.transfer = nil // the next transfer needs a new connection
 	}
 }
 
-// expectDataFlow tells the pipeline of a data connection between the two hosts that speak here. What address they name is not believed: behind
-// address translation it is not the one seen, and a word in an FTP session must not say what connections of other hosts are.
+// expectDataFlow registers an expected data connection between this flow's two hosts. The address in the command is not
+// trusted: behind NAT it differs from the observed one, and an FTP session must not be able to classify the connections
+// of other hosts.
 func (p *Parser) expectDataFlow(c *proto.Context, to netip.Addr, port uint16, from netip.Addr) {
 	p.transfer = &Transfer{}
 	c.Expect(proto.Expectation{Server: netip.AddrPortFrom(to, port), Client: from, App: flow.AppFTPData, Data: p.transfer})
 }
 
-// parseHostPort reads h1,h2,h3,h4,p1,p2, wherever in b it begins.
+// parseHostPort parses h1,h2,h3,h4,p1,p2, starting at the first digit in b.
 func parseHostPort(b []byte) (at netip.AddrPort, ok bool) {
 	for len(b) > 0 && (b[0] < '0' || b[0] > '9') {
 		b = b[1:]
@@ -165,7 +166,8 @@ func parseHostPort(b []byte) (at netip.AddrPort, ok bool) {
 	return netip.AddrPortFrom(netip.AddrFrom4([4]byte(n[:4])), uint16(n[4])<<8|uint16(n[5])), true
 }
 
-// parseExtendedAddress reads |protocol|address|port| (RFC 2428), with any delimiter; an empty address means the given one.
+// parseExtendedAddress parses |protocol|address|port| (RFC 2428), with any delimiter. An empty address defaults to
+// addr.
 func parseExtendedAddress(b []byte, addr netip.Addr) (at netip.AddrPort, ok bool) {
 	if len(b) < 4 {
 		return at, false
@@ -186,7 +188,7 @@ func parseExtendedAddress(b []byte, addr netip.Addr) (at netip.AddrPort, ok bool
 	return netip.AddrPortFrom(addr.Unmap(), uint16(port)), addr.IsValid()
 }
 
-// parseReply reads a line of the server.
+// parseReply parses a line of the server.
 func (p *Parser) parseReply(c *proto.Context, l line.Line) proto.Verdict {
 	var t *Transaction
 	if len(p.waiting) > 0 {
@@ -214,7 +216,7 @@ func (p *Parser) parseReply(c *proto.Context, l line.Line) proto.Verdict {
 	}
 	t.Touch(flow.ToClient)
 	switch {
-	case code == nil: // inside a reply, or nothing we know
+	case code == nil: // inside a multi-line reply, or malformed
 		if p.multilineCode == nil {
 			c.Malformed++
 			if t.Command == nil {
@@ -233,7 +235,7 @@ func (p *Parser) parseReply(c *proto.Context, l line.Line) proto.Verdict {
 	return p.handleLastReplyLine(c, t, n, l.Text)
 }
 
-// parseReplyCode reads a line's code, nil when it has none, and whether it ends a reply.
+// parseReplyCode returns a line's code, or nil if it has none, and whether the line ends a reply.
 func parseReplyCode(b []byte) (code []byte, last bool) {
 	if len(b) < codeDigits || len(b) > codeDigits && b[codeDigits] != ' ' && b[codeDigits] != '-' {
 		return nil, false
@@ -246,7 +248,8 @@ func parseReplyCode(b []byte) (code []byte, last bool) {
 	return b[:codeDigits], len(b) == codeDigits || b[codeDigits] == ' '
 }
 
-// handleLastReplyLine judges the last line of a reply.
+// handleLastReplyLine processes the last line of a reply, and completes the transaction unless the reply is
+// preliminary.
 func (p *Parser) handleLastReplyLine(c *proto.Context, t *Transaction, code int, text []byte) proto.Verdict {
 	if code > 0 && code < 200 {
 		return proto.Continue // preliminary: another one follows
@@ -278,7 +281,7 @@ func (p *Parser) handleLastReplyLine(c *proto.Context, t *Transaction, code int,
 	return proto.Continue
 }
 
-// expectPassiveFlow announces the connection a server offers.
+// expectPassiveFlow registers the data connection that a server offers.
 func (p *Parser) expectPassiveFlow(c *proto.Context, t *Transaction, port uint16) {
 	t.Port = port
 	p.expectDataFlow(c, c.Flow.Server.Addr(), port, c.Flow.Client.Addr())
@@ -287,7 +290,7 @@ func (p *Parser) expectPassiveFlow(c *proto.Context, t *Transaction, port uint16
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, _ int64) proto.Verdict {
 	p.lines[dir].Lose()
-	if dir == flow.ToClient { // replies can no longer be told apart: begin anew
+	if dir == flow.ToClient { // replies can no longer be matched to commands, so reset
 		for _, t := range p.waiting {
 			t.finish()
 		}

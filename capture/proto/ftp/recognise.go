@@ -10,9 +10,9 @@ import (
 
 const greetingBytesMax = 512
 
-// Recognise is the proto.Recogniser of control connections: a greeting that names the protocol or comes from its port, or
-// a first command that no other protocol has. USER and PASS begin POP3 and IRC sessions too: USER must have one argument,
-// PASS needs the port.
+// Recognise is the proto.Recogniser of control connections. It accepts a greeting that names the protocol or comes from
+// its port, or a first command that no other protocol has. USER and PASS also begin POP3 and IRC sessions, so USER must
+// have exactly one argument, and PASS counts only on the FTP port.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if p.Dir == flow.ToClient {
@@ -56,13 +56,13 @@ func Recognise(p *proto.Probe) proto.Match {
 	return proto.Yes
 }
 
-// firstLine returns the first line and whether it is whole, or as long as it will be looked at.
+// firstLine returns the first line of b. complete is true if the line has ended or has reached greetingBytesMax.
 func firstLine(b []byte) (first []byte, complete bool) {
 	first, _, complete = bytes.Cut(b[:min(len(b), greetingBytesMax)], []byte{'\n'})
 	return first, complete || len(b) >= greetingBytesMax
 }
 
-// matchPrefix tells whether b begins with one of the words, in either case.
+// matchPrefix returns Yes if b begins with one of the words, ignoring case, and Maybe if b is a prefix of one.
 func matchPrefix(b []byte, words ...string) proto.Match {
 	best := proto.No
 	for _, w := range words {

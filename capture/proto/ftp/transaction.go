@@ -14,7 +14,8 @@ const (
 	Done       // the final reply was read, or none will come
 )
 
-// Anomalies are the names Transaction.Anomalies can hold, those of the rule keyword app-layer-event:ftp. Never written.
+// Anomalies lists the names that Transaction.Anomalies can hold, as used by the rule keyword app-layer-event:ftp. It is
+// read-only.
 var Anomalies = []string{"file_before_port", "file_without_name", "request_command_too_long", "response_command_too_long", "too_many_transactions"}
 
 // Mode says how a command sets up data connections.
@@ -41,8 +42,8 @@ func (m Mode) String() string {
 
 // Reply is one line of a reply.
 type Reply struct {
-	Code []byte // three digits, nil for a line without
-	Text []byte // what stands behind the code
+	Code []byte // three digits; nil if the line has no code
+	Text []byte // the text after the code
 }
 
 // Transaction is a command with its replies. The greeting has no command.
@@ -50,12 +51,12 @@ type Transaction struct {
 	proto.State
 	Command   []byte // as sent
 	Data      []byte // its argument
-	Line      []byte // both, as sent, without line end
+	Line      []byte // command and argument as sent, without the line end
 	Truncated bool   // the line was longer than the limit
 	Replies   []Reply
-	// ReplyTruncated: a reply line was longer than the limit, or there were too many.
+	// ReplyTruncated is set if a reply line was longer than the limit, or there were too many.
 	ReplyTruncated bool
-	User           []byte // who was to be logged in by then
+	User           []byte // the argument of the latest USER command
 	Mode           Mode
 	Port           uint16 // the data port that PORT, EPRT or the answer to PASV, EPSV names
 	Bounce         bool   // PORT or EPRT names an address that is not the client's
@@ -82,7 +83,7 @@ func (t *Transaction) finish() {
 	t.Touch(flow.ToClient)
 }
 
-// masked is what stands in an event in the place of a secret.
+// masked replaces a secret in an event.
 const masked = "********"
 
 // Event implements proto.Transaction.
