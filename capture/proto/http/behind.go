@@ -7,11 +7,11 @@ import (
 	"fengsui/capture/proto"
 )
 
-// behind reads what follows a message in the same bytes. Where that begins no other message it is more body than was
+// readTrailing reads what follows a message in the same bytes. Where that begins no other message it is more body than was
 // announced: servers that read on, and clients, take it so.
-func (p *Parser) behind(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
+func (p *Parser) readTrailing(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	h := &p.half[dir]
-	if h.stage == atAfter {
+	if h.stage == atTrailing {
 		if n := emptyLines(b); n > 0 {
 			return n, proto.Continue
 		}
@@ -20,26 +20,26 @@ func (p *Parser) behind(c *proto.Context, dir flow.Direction, b []byte) (int, pr
 		}
 	}
 	n := bytes.IndexByte(b, '\n') + 1
-	whole := n > 0
-	if !whole {
+	complete := n > 0
+	if !complete {
 		n = len(b)
 	}
-	if dir == flow.ToClient && answers(b) && (h.stage == atAfter || responseLike(b) == proto.Yes) || dir == flow.ToServer && asks(b[:n], whole) {
+	if dir == flow.ToClient && startsResponse(b) && (h.stage == atTrailing || responseLike(b) == proto.Yes) || dir == flow.ToServer && startsRequest(b[:n], complete) {
 		return 0, p.complete(c, dir)
 	}
 	h.tx.Anomaly([2]string{flow.ToServer: "request_body_unexpected", flow.ToClient: "response_body_unexpected"}[dir])
-	if h.body.to == nil {
+	if h.body.dst == nil {
 		p.startBody(h.tx, h, dir)
 	}
 	h.body.write(c, b[:n])
 	h.tx.Touch(dir)
-	h.glued = dir == flow.ToServer && !whole
+	h.midLine = dir == flow.ToServer && !complete
 	return n, proto.Continue
 }
 
-// answers tells whether b begins like a response, as loosely as clients look at it: "http" in any case behind white space.
+// startsResponse tells whether b begins like a response, as loosely as clients look at it: "http" in any case behind white space.
 // Where less than that has come, it may.
-func answers(b []byte) bool {
+func startsResponse(b []byte) bool {
 	for len(b) > 0 && isSpace(b[0]) {
 		b = b[1:]
 	}
@@ -47,9 +47,9 @@ func answers(b []byte) bool {
 	return equalFold(b[:n], "http"[:n])
 }
 
-// asks tells whether a line begins a request: a known method, or a word in capitals and a protocol at the end. Of a line that
+// startsRequest tells whether a line begins a request: a known method, or a word in capitals and a protocol at the end. Of a line that
 // is not whole the word must do.
-func asks(line []byte, whole bool) bool {
+func startsRequest(line []byte, complete bool) bool {
 	if requestLike(line) != proto.No {
 		return true
 	}
@@ -59,18 +59,18 @@ func asks(line []byte, whole bool) bool {
 			return false
 		}
 	}
-	return len(word) > 0 && (!whole || more && bytes.Contains(rest, []byte(" HTTP/")))
+	return len(word) > 0 && (!complete || more && bytes.Contains(rest, []byte(" HTTP/")))
 }
 
-// withdrawn tells, of a request whose body was refused before it came, whether the client goes on with its next request.
-func (p *Parser) withdrawn(b []byte) bool {
-	p.half[flow.ToServer].refused = false
+// isBodySkipped tells, of a request whose body was refused before it came, whether the client goes on with its next request.
+func (p *Parser) isBodySkipped(b []byte) bool {
+	p.half[flow.ToServer].expectRejected = false
 	line, _, _ := bytes.Cut(b, []byte{'\n'})
 	return requestLike(line) == proto.Yes && bytes.Contains(line, []byte(" HTTP/"))
 }
 
-// refuse notes that a request is turned down before its body has come, which it had asked leave for (RFC 9110 10.1.1).
-func (p *Parser) refuse(t *Transaction) {
+// recordExpectRejection notes that a request is turned down before its body has come, which it had asked leave for (RFC 9110 10.1.1).
+func (p *Parser) recordExpectRejection(t *Transaction) {
 	h := &p.half[flow.ToServer]
-	h.refused = t.Response.Status/100 == 4 && h.tx == t && h.stage == atLength && h.left == t.Request.ContentLength && equalFold(t.Request.Get("expect"), "100-continue")
+	h.expectRejected = t.Response.Status/100 == 4 && h.tx == t && h.stage == atLength && h.left == t.Request.ContentLength && equalFold(t.Request.Get("expect"), "100-continue")
 }

@@ -40,8 +40,8 @@ func bestFit(r rune) (c byte, ok bool) {
 	return '?', false
 }
 
-// looseRune reads a character as lenient servers do: longer forms than needed count. Where there is none, size is that of what was in vain.
-func looseRune(b []byte) (r rune, size int) {
+// decodeRuneLenient reads a character as lenient servers do: longer forms than needed count. Where there is none, size is that of what was in vain.
+func decodeRuneLenient(b []byte) (r rune, size int) {
 	more := 0
 	switch c := b[0]; {
 	case c < utf8.RuneSelf:

@@ -12,32 +12,32 @@ import (
 
 // body takes one message body: content codings are undone, the rest goes to what is kept and to the files it carries.
 type body struct {
-	tx   *Transaction
-	dir  flow.Direction
-	to   *Body
-	kit  *kit
-	c    *proto.Context // of the current call
-	dec  [codingsMax]*coding.Decoder
-	decs int
-	sink [codingsMax]coding.Sink // where the output of each decoder goes
-	file *file.File
-	form *form
-	lost bool
+	tx          *Transaction
+	dir         flow.Direction
+	dst         *Body
+	shared      *workerState
+	c           *proto.Context // of the current call
+	decoders    [codingsMax]*coding.Decoder
+	numDecoders int
+	sinks       [codingsMax]coding.Sink // where the output of each decoder goes
+	file        *file.File
+	form        *form
+	lost        bool
 
-	account *budget.Account
-	noted   int // what the decoders hold, as the account knows it
+	account        *budget.Account
+	accountedBytes int // what the decoders hold, as the account knows it
 }
 
-// kit is what the parsers of one worker share.
-type kit struct {
+// workerState is what the parsers of one worker share.
+type workerState struct {
 	limits Limits
 	pool   coding.Pool
 }
 
 // start prepares for the body of a message whose headers are read.
-func (g *body) start(t *Transaction, dir flow.Direction, k *kit) {
+func (bo *body) start(t *Transaction, dir flow.Direction, k *workerState) {
 	m := t.Side(dir)
-	*g = body{tx: t, dir: dir, to: &m.Body, kit: k}
+	*bo = body{tx: t, dir: dir, dst: &m.Body, shared: k}
 	for rest := m.Get("content-encoding"); len(rest) > 0; {
 		var word []byte
 		word, rest, _ = bytes.Cut(rest, []byte{','})
@@ -48,156 +48,156 @@ func (g *body) start(t *Transaction, dir flow.Direction, k *kit) {
 		switch {
 		case kind == coding.Identity:
 			continue
-		case g.decs == codingsMax:
+		case bo.numDecoders == codingsMax:
 			t.Anomaly("too_many_encoding_layers")
 			rest = nil
 			continue
 		}
 		if kind == coding.Other { // shown as sent
-			g.release()
+			bo.release()
 			return
 		}
-		g.dec[g.decs], g.sink[g.decs] = coding.New(kind, k.limits.DecodedBytesMax, &k.pool), g.layer(g.decs)
-		g.decs++
+		bo.decoders[bo.numDecoders], bo.sinks[bo.numDecoders] = coding.New(kind, k.limits.DecodedBytesMax, &k.pool), bo.sinkForLayer(bo.numDecoders)
+		bo.numDecoders++
 	}
 	if dir == flow.ToServer {
-		g.form = newForm(g, m.Get("content-type"))
+		bo.form = newForm(bo, m.Get("content-type"))
 	}
 }
 
 // write takes bytes of the body, transfer coding undone.
-func (g *body) write(c *proto.Context, b []byte) {
-	g.to.Wire += uint64(len(b))
-	g.c = c
+func (bo *body) write(c *proto.Context, b []byte) {
+	bo.dst.Wire += uint64(len(b))
+	bo.c = c
 	switch {
-	case g.lost: // encoded, behind a hole
-	case g.decs == 0:
-		g.show(b)
+	case bo.lost: // encoded, behind a hole
+	case bo.numDecoders == 0:
+		bo.writeDecoded(b)
 	default:
-		g.decode(b)
+		bo.decode(b)
 	}
 }
 
 // decode undoes the codings, the last one first.
-func (g *body) decode(b []byte) {
-	g.judge(g.dec[g.decs-1].Write(b, g.sink[g.decs-1]))
-	g.note()
+func (bo *body) decode(b []byte) {
+	bo.handleOutcome(bo.decoders[bo.numDecoders-1].Write(b, bo.sinks[bo.numDecoders-1]))
+	bo.updateAccount()
 }
 
-// note tells the flow's account what the decoders hold by now.
-func (g *body) note() {
+// updateAccount tells the flow's account what the decoders hold by now.
+func (bo *body) updateAccount() {
 	n := 0
-	for i := range g.decs {
-		n += g.dec[i].Held()
+	for i := range bo.numDecoders {
+		n += bo.decoders[i].Held()
 	}
-	g.account = g.c.Account()
-	g.account.Take(budget.Decoders, n-g.noted)
-	g.noted = n
+	bo.account = bo.c.Account()
+	bo.account.Take(budget.Decoders, n-bo.accountedBytes)
+	bo.accountedBytes = n
 }
 
-// layer is where the output of a decoder goes.
-func (g *body) layer(i int) coding.Sink {
+// sinkForLayer is where the output of a decoder goes.
+func (bo *body) sinkForLayer(i int) coding.Sink {
 	if i == 0 {
-		return g.keepOn
+		return bo.decodedSink
 	}
-	return func(b []byte) bool { return g.judge(g.dec[i-1].Write(b, g.sink[i-1])) }
+	return func(b []byte) bool { return bo.handleOutcome(bo.decoders[i-1].Write(b, bo.sinks[i-1])) }
 }
 
-// keepOn shows decoded bytes and tells whether more are wanted.
-func (g *body) keepOn(b []byte) bool {
-	g.show(b)
+// decodedSink shows decoded bytes and tells whether more are wanted.
+func (bo *body) decodedSink(b []byte) bool {
+	bo.writeDecoded(b)
 	return true
 }
 
-// judge notes how decoding went; it tells whether it goes on.
-func (g *body) judge(o coding.Outcome) bool {
+// handleOutcome notes how decoding went; it tells whether it goes on.
+func (bo *body) handleOutcome(o coding.Outcome) bool {
 	switch o {
 	case coding.Fine:
 		return true
 	case coding.Bomb:
-		g.tx.Anomaly("compression_bomb")
-		g.to.Truncated = true
-		if g.file != nil {
-			g.file.Abort()
+		bo.tx.Anomaly("compression_bomb")
+		bo.dst.Truncated = true
+		if bo.file != nil {
+			bo.file.Abort()
 		}
 	case coding.Plain: // not encoded at all, whatever the header says, as some servers do
-		g.tx.Anomaly("gzip_decompression_failed")
+		bo.tx.Anomaly("gzip_decompression_failed")
 		return true
 	}
 	return false
 }
 
-// show takes plain bytes.
-func (g *body) show(b []byte) {
-	g.to.Total += uint64(len(b))
-	if g.form != nil {
-		g.form.write(b)
+// writeDecoded takes plain bytes.
+func (bo *body) writeDecoded(b []byte) {
+	bo.dst.Total += uint64(len(b))
+	if bo.form != nil {
+		bo.form.write(b)
 	}
-	if g.file == nil && g.form == nil && g.tx.carriesFile(g.dir) {
-		g.file = g.tx.openFile(g.c, g.dir)
+	if bo.file == nil && bo.form == nil && bo.tx.carriesFile(bo.dir) {
+		bo.file = bo.tx.openFile(bo.c, bo.dir)
 	}
-	if g.file != nil {
-		g.file.Write(b)
-		g.to.Data = g.file.Data // the same bytes: kept once
-		g.to.Truncated = g.to.Truncated || g.to.Total > uint64(len(g.to.Data))
+	if bo.file != nil {
+		bo.file.Write(b)
+		bo.dst.Data = bo.file.Data // the same bytes: kept once
+		bo.dst.Truncated = bo.dst.Truncated || bo.dst.Total > uint64(len(bo.dst.Data))
 		return
 	}
-	room := g.kit.limits.BodyBytesMax - len(g.to.Data)
-	if len(b) > room {
-		g.to.Truncated = true
-		b = b[:max(room, 0)]
+	remaining := bo.shared.limits.BodyBytesMax - len(bo.dst.Data)
+	if len(b) > remaining {
+		bo.dst.Truncated = true
+		b = b[:max(remaining, 0)]
 	}
-	had := cap(g.to.Data)
-	g.to.Data = append(g.to.Data, b...)
-	g.tx.Hold(cap(g.to.Data) - had)
+	had := cap(bo.dst.Data)
+	bo.dst.Data = append(bo.dst.Data, b...)
+	bo.tx.Hold(cap(bo.dst.Data) - had)
 }
 
 // gap tells that n bytes are missing. What is encoded cannot be read behind them.
-func (g *body) gap(n int64) {
-	g.to.Truncated = true
-	if g.form != nil {
-		g.form.gap(n)
+func (bo *body) gap(n int64) {
+	bo.dst.Truncated = true
+	if bo.form != nil {
+		bo.form.gap(n)
 	}
-	if g.file != nil {
-		g.file.Gap(n)
+	if bo.file != nil {
+		bo.file.Gap(n)
 	}
-	if g.decs > 0 {
-		g.release()
-		g.lost = true
+	if bo.numDecoders > 0 {
+		bo.release()
+		bo.lost = true
 	}
 }
 
 // finish ends the body; whole tells that all of it has come.
-func (g *body) finish(c *proto.Context, whole bool) {
-	if g.to == nil || g.to.Done {
+func (bo *body) finish(c *proto.Context, complete bool) {
+	if bo.dst == nil || bo.dst.Done {
 		return
 	}
-	g.c = c
-	g.to.Done = true
-	for i := g.decs - 1; i >= 0; i-- {
-		g.judge(g.dec[i].Close(g.sink[i]))
+	bo.c = c
+	bo.dst.Done = true
+	for i := bo.numDecoders - 1; i >= 0; i-- {
+		bo.handleOutcome(bo.decoders[i].Close(bo.sinks[i]))
 	}
-	g.release()
-	if g.form != nil {
-		g.form.end(whole)
+	bo.release()
+	if bo.form != nil {
+		bo.form.end(complete)
 	}
-	if g.file != nil {
-		if whole {
-			g.file.Close()
+	if bo.file != nil {
+		if complete {
+			bo.file.Close()
 		} else {
-			g.file.Abort()
+			bo.file.Abort()
 		}
 	}
-	*g = body{}
+	*bo = body{}
 }
 
 // release gives the decoders back.
-func (g *body) release() {
-	for i := range g.decs {
-		g.dec[i].Release(&g.kit.pool)
-		g.dec[i] = nil
+func (bo *body) release() {
+	for i := range bo.numDecoders {
+		bo.decoders[i].Release(&bo.shared.pool)
+		bo.decoders[i] = nil
 	}
-	g.decs = 0
-	g.account.Give(budget.Decoders, g.noted)
-	g.noted = 0
+	bo.numDecoders = 0
+	bo.account.Give(budget.Decoders, bo.accountedBytes)
+	bo.accountedBytes = 0
 }

@@ -13,14 +13,14 @@ type Switched struct{ Tx *Transaction }
 // GoesOn tells whether a client that was given another protocol goes on in HTTP/1 all the same.
 func GoesOn(b []byte) bool { return requestLike(b) == proto.Yes }
 
-// asksSwitch tells whether what the client sends behind this request may be another protocol.
-func (t *Transaction) asksSwitch() bool {
+// requestsSwitch tells whether what the client sends behind this request may be another protocol.
+func (t *Transaction) requestsSwitch() bool {
 	r := &t.Request
-	return string(r.Method) == "CONNECT" || upgrade(&r.Message) != flow.AppUnknown
+	return string(r.Method) == "CONNECT" || upgradeProtocol(&r.Message) != flow.AppUnknown
 }
 
-// upgrade reads the Upgrade field (RFC 9110 7.8): the first protocol in it that we know.
-func upgrade(m *Message) flow.App {
+// upgradeProtocol reads the Upgrade field (RFC 9110 7.8): the first protocol in it that we know.
+func upgradeProtocol(m *Message) flow.App {
 	for v := m.Get("upgrade"); len(v) > 0; {
 		var word []byte
 		word, v, _ = bytes.Cut(v, []byte{','})
@@ -34,15 +34,15 @@ func upgrade(m *Message) flow.App {
 	return flow.AppUnknown
 }
 
-// announce tells the pipeline what the connection goes on with, where the answer says so. Behind CONNECT and unknown
+// setNextProtocol tells the pipeline what the connection goes on with, where the answer says so. Behind CONNECT and unknown
 // upgrades the protocol is recognised anew.
-func (t *Transaction) announce(c *proto.Context) {
+func (t *Transaction) setNextProtocol(c *proto.Context) {
 	if t.Response.Status != 101 {
 		return
 	}
-	app := upgrade(&t.Response.Message)
+	app := upgradeProtocol(&t.Response.Message)
 	if app == flow.AppUnknown {
-		app = upgrade(&t.Request.Message)
+		app = upgradeProtocol(&t.Request.Message)
 	}
 	if app != flow.AppUnknown {
 		c.Next, c.NextData = app, Switched{t}

@@ -21,7 +21,7 @@ func (t *Transaction) Event(e *event.Event) {
 		e.Bytes(event.URLDomain, q.Host)
 		e.Bytes(event.UserAgentOriginal, q.Get("user-agent"))
 		e.Bytes(event.HTTPRequestReferrer, q.Get("referer"))
-		e.Bytes(event.HTTPRequestMIMEType, mime(q.Get("content-type")))
+		e.Bytes(event.HTTPRequestMIMEType, mediaType(q.Get("content-type")))
 		if q.Body.Wire > 0 {
 			e.Uint(event.HTTPRequestBodyBytes, q.Body.Wire)
 		}
@@ -35,15 +35,15 @@ func (t *Transaction) Event(e *event.Event) {
 		if r.Status > 0 {
 			e.Uint(event.HTTPResponseStatusCode, uint64(r.Status))
 		}
-		e.Bytes(event.HTTPResponseMIMEType, mime(r.Get("content-type")))
+		e.Bytes(event.HTTPResponseMIMEType, mediaType(r.Get("content-type")))
 		e.Uint(event.HTTPResponseBodyBytes, r.Body.Wire)
 		e.Bytes(event.HTTPResponseServer, r.Get("server"))
 		e.Bytes(event.HTTPResponseLocation, r.Get("location"))
 	}
 }
 
-// mime is a Content-Type without its parameters.
-func mime(v []byte) []byte {
+// mediaType is a Content-Type without its parameters.
+func mediaType(v []byte) []byte {
 	v, _, _ = bytes.Cut(v, []byte{';'})
 	return bytes.TrimSpace(v)
 }

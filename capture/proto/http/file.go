@@ -27,11 +27,11 @@ func (t *Transaction) openFile(c *proto.Context, dir flow.Direction) *file.File 
 	f := c.NewFile(dir, t.bodyName(dir))
 	if dir == flow.ToClient && t.Response.Status == 206 || dir == flow.ToServer {
 		if v := t.Side(dir).Get("content-range"); v != nil {
-			first, whole, ok := ContentRange(v)
+			first, total, ok := ContentRange(v)
 			if !ok {
 				t.Anomaly("range_invalid")
 			}
-			f.Start, f.Whole = first, whole
+			f.Start, f.Whole = first, total
 		}
 	}
 	f.Expect(t.Side(dir).ContentLength)
@@ -130,7 +130,7 @@ func unquote(v []byte) []byte {
 }
 
 // ContentRange reads "bytes first-last/size" (RFC 9110 14.4). whole is 0 when the size is not known.
-func ContentRange(v []byte) (first, whole uint64, ok bool) {
+func ContentRange(v []byte) (first, total uint64, ok bool) {
 	v = bytes.TrimSpace(v)
 	if len(v) < 6 || !equalFold(v[:5], "bytes") || v[5] != ' ' {
 		return 0, 0, false
@@ -140,22 +140,22 @@ func ContentRange(v []byte) (first, whole uint64, ok bool) {
 	if !found || !ranged {
 		return 0, 0, false
 	}
-	first, ok1 := number(from)
-	last, ok2 := number(to)
+	first, ok1 := parseRangeNumber(from)
+	last, ok2 := parseRangeNumber(to)
 	if !ok1 || !ok2 || last < first {
 		return 0, 0, false
 	}
 	if string(size) == "*" {
 		return first, 0, true
 	}
-	whole, ok = number(size)
-	if !ok || last >= whole {
+	total, ok = parseRangeNumber(size)
+	if !ok || last >= total {
 		return 0, 0, false
 	}
-	return first, whole, true
+	return first, total, true
 }
 
-func number(b []byte) (uint64, bool) {
+func parseRangeNumber(b []byte) (uint64, bool) {
 	b = bytes.TrimSpace(b)
 	if len(b) == 0 || len(b) > 18 {
 		return 0, false

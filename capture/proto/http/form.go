@@ -26,13 +26,13 @@ const (
 
 // form takes a multipart body apart as it comes (RFC 7578): parts with a file name become files. Servers read forms of any multipart type.
 type form struct {
-	g        *body
-	boundary []byte // with the leading "--"
-	stage    formStage
-	carry    []byte // bytes that may belong to a boundary or header that goes on
-	file     *file.File
-	claimed  bool // the part has a file name but no byte yet
-	begun    bool // bytes of this part, or before the first, were passed
+	body         *body
+	boundary     []byte // with the leading "--"
+	stage        formStage
+	carry        []byte // bytes that may belong to a boundary or header that goes on
+	file         *file.File
+	awaitingData bool // the part has a file name but no byte yet
+	begun        bool // bytes of this part, or before the first, were passed
 }
 
 const multipart = "multipart/"
@@ -54,7 +54,7 @@ func newForm(g *body, contentType []byte) *form {
 		if len(b) == 0 || len(b) > boundaryMax {
 			break
 		}
-		return &form{g: g, boundary: append([]byte("--"), b...)}
+		return &form{body: g, boundary: append([]byte("--"), b...)}
 	}
 	g.tx.Anomaly("multipart_generic_error")
 	return nil
@@ -81,15 +81,15 @@ func (f *form) write(b []byte) {
 func (f *form) step(b []byte) int {
 	switch f.stage {
 	case inPreamble, inPart:
-		i := f.find(b)
+		i := f.findBoundary(b)
 		if i < 0 {
 			n := max(0, len(b)-len(f.boundary)-1) // a boundary with the line end before it may go on
 			f.begun = f.begun || n > 0
-			f.data(b[:n])
+			f.writePartData(b[:n])
 			return n
 		}
 		f.begun = false
-		f.data(trimLineEnd(b[:i]))
+		f.writePartData(trimLineEnd(b[:i]))
 		f.endPart()
 		f.stage = atBoundary
 		return i + len(f.boundary)
@@ -104,7 +104,7 @@ func (f *form) step(b []byte) int {
 		i := bytes.IndexByte(b, '\n')
 		if i < 0 {
 			if len(b) > boundaryMax {
-				f.g.tx.Anomaly("multipart_generic_error")
+				f.body.tx.Anomaly("multipart_generic_error")
 				f.stage = inPreamble
 				return len(b)
 			}
@@ -116,7 +116,7 @@ func (f *form) step(b []byte) int {
 		n := headersEnd(b, 0)
 		if n < 0 {
 			if len(b) > partHeadMax {
-				f.g.tx.Anomaly("multipart_invalid_header")
+				f.body.tx.Anomaly("multipart_invalid_header")
 				f.stage = inPart
 				return len(b)
 			}
@@ -129,8 +129,8 @@ func (f *form) step(b []byte) int {
 	return len(b) // epilogue
 }
 
-// find looks for a boundary at the beginning of a line.
-func (f *form) find(b []byte) int {
+// findBoundary looks for a boundary at the beginning of a line.
+func (f *form) findBoundary(b []byte) int {
 	for at := 0; ; {
 		i := bytes.Index(b[at:], f.boundary)
 		if i < 0 {
@@ -159,27 +159,27 @@ func (f *form) beginPart(head []byte) {
 		}
 		name, value, ok := bytes.Cut(line, []byte{':'})
 		if !ok {
-			f.g.tx.Anomaly("multipart_invalid_header")
+			f.body.tx.Anomaly("multipart_invalid_header")
 			continue
 		}
 		if !equalFold(bytes.TrimSpace(name), "content-disposition") {
 			continue
 		}
 		found = true
-		if file := DispositionName(value); len(file) > 0 && len(f.g.tx.files[flow.ToServer]) < partsMax {
-			f.file = f.g.c.NewFile(f.g.dir, f.g.tx.checkName(file))
-			f.g.tx.addFile(f.g.dir, f.file)
-			f.claimed = true
+		if file := DispositionName(value); len(file) > 0 && len(f.body.tx.files[flow.ToServer]) < partsMax {
+			f.file = f.body.c.NewFile(f.body.dir, f.body.tx.checkName(file))
+			f.body.tx.addFile(f.body.dir, f.file)
+			f.awaitingData = true
 		}
 	}
 	if !found {
-		f.g.tx.Anomaly("multipart_invalid_header")
+		f.body.tx.Anomaly("multipart_invalid_header")
 	}
 }
 
-func (f *form) data(b []byte) {
+func (f *form) writePartData(b []byte) {
 	if f.stage == inPart && f.file != nil && len(b) > 0 {
-		f.claimed = false
+		f.awaitingData = false
 		f.file.Write(b)
 	}
 }
@@ -188,17 +188,17 @@ func (f *form) endPart() {
 	if f.file == nil {
 		return
 	}
-	if f.claimed {
-		f.g.tx.Anomaly("multipart_no_filedata")
+	if f.awaitingData {
+		f.body.tx.Anomaly("multipart_no_filedata")
 	}
 	f.file.Close()
-	f.file, f.claimed = nil, false
+	f.file, f.awaitingData = nil, false
 }
 
 // gap loses bytes: the part it is in is cut, and what was carried is given to it.
 func (f *form) gap(n int64) {
 	if f.stage == inPart {
-		f.data(f.carry)
+		f.writePartData(f.carry)
 		if f.file != nil {
 			f.file.Gap(n)
 		}
@@ -209,13 +209,13 @@ func (f *form) gap(n int64) {
 }
 
 // end ends the form.
-func (f *form) end(whole bool) {
+func (f *form) end(complete bool) {
 	if f.stage == inPart {
-		f.data(f.carry)
+		f.writePartData(f.carry)
 	}
 	f.carry = nil
-	if f.stage != inEpilogue && whole {
-		f.g.tx.Anomaly("multipart_generic_error")
+	if f.stage != inEpilogue && complete {
+		f.body.tx.Anomaly("multipart_generic_error")
 	}
 	if f.file != nil {
 		f.file.Abort()

@@ -9,12 +9,12 @@ import (
 )
 
 // Kit is what the parsers of one worker share: limits and spare decoders.
-type Kit = kit
+type Kit = workerState
 
 // NewKit returns a kit for another framing of HTTP.
 func NewKit(l Limits) *Kit {
-	l.fill()
-	return &kit{limits: l}
+	l.setDefaults()
+	return &workerState{limits: l}
 }
 
 // Limits returns the limits, filled.
@@ -27,7 +27,7 @@ type BodyStream struct{ body body }
 func (s *BodyStream) Start(t *Transaction, dir flow.Direction, k *Kit) { s.body.start(t, dir, k) }
 
 // Started tells whether the body has begun and not ended.
-func (s *BodyStream) Started() bool { return s.body.to != nil }
+func (s *BodyStream) Started() bool { return s.body.dst != nil }
 
 // Write takes bytes of the body.
 func (s *BodyStream) Write(c *proto.Context, b []byte) { s.body.write(c, b) }
@@ -36,7 +36,7 @@ func (s *BodyStream) Write(c *proto.Context, b []byte) { s.body.write(c, b) }
 func (s *BodyStream) Gap(n int64) { s.body.gap(n) }
 
 // Finish ends the body; whole tells that all of it has come.
-func (s *BodyStream) Finish(c *proto.Context, whole bool) { s.body.finish(c, whole) }
+func (s *BodyStream) Finish(c *proto.Context, complete bool) { s.body.finish(c, complete) }
 
 // Advance moves a side forward and tells inspectors.
 func (t *Transaction) Advance(dir flow.Direction, to int) { t.advance(dir, to) }
@@ -117,7 +117,7 @@ func (t *Transaction) framedResponse(protocol string) {
 	t.ResponseSeen = true
 	r := &t.Response
 	r.StatCode, r.StatMsg, r.Status = r.Get(":status"), []byte{}, 0
-	if n, ok := decimal(r.StatCode); ok && len(r.StatCode) == 3 {
+	if n, ok := parseUint16(r.StatCode); ok && len(r.StatCode) == 3 {
 		r.Status = n
 		r.Line = strconv.AppendInt(append([]byte(protocol), ' '), int64(n), 10)
 	}

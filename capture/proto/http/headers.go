@@ -90,7 +90,7 @@ func (t *Transaction) readFields(dir flow.Direction, block []byte, l *Limits) []
 			break
 		}
 		// obs-fold (RFC 9112 5.2): a line that begins with white space continues the one before.
-		own := false
+		cloned := false
 		for len(block) > 0 && (block[0] == ' ' || block[0] == '\t' || block[0] == 0) {
 			var more []byte
 			more, block = nextLine(block)
@@ -98,8 +98,8 @@ func (t *Transaction) readFields(dir flow.Direction, block []byte, l *Limits) []
 			if len(more) == 0 {
 				break
 			}
-			if !own {
-				line, own = bytes.Clone(line), true
+			if !cloned {
+				line, cloned = bytes.Clone(line), true
 			}
 			line = append(append(line, ' '), more...)
 		}
@@ -215,8 +215,8 @@ func isCookie(dir flow.Direction, name []byte) bool {
 	return equalFold(name, "set-cookie")
 }
 
-// framing reads Content-Length and Transfer-Encoding.
-func (t *Transaction) framing(dir flow.Direction, m *Message) {
+// parseFraming reads Content-Length and Transfer-Encoding.
+func (t *Transaction) parseFraming(dir flow.Direction, m *Message) {
 	side := sideName(dir)
 	m.ContentLength = -1
 	if te := m.Get("transfer-encoding"); te != nil {

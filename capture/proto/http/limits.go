@@ -10,7 +10,7 @@ type Limits struct {
 	HeadersMax      int    // header fields of a message, 1024
 }
 
-func (l *Limits) fill() {
+func (l *Limits) setDefaults() {
 	set := func(v *int, d int) {
 		if *v <= 0 {
 			*v = d

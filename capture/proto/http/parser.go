@@ -11,55 +11,55 @@ import (
 type stage uint8
 
 const (
-	atStart    stage = iota // before a start line
-	atHeaders               // before the end of the header block
-	atLength                // in a body of known length
-	atClose                 // in a body that ends with the connection
-	atChunk                 // before a chunk-size line
-	atData                  // in a chunk
-	atDataEnd               // before the line end behind a chunk
-	atTrailer               // before the end of the trailer
-	atLost                  // behind a hole: looking for a start line
-	atProtocol              // behind a request line without protocol: what follows tells whether headers come
-	atAfter                 // behind the end of a message, in the same bytes: the next one, or more body than was announced
-	atLoose                 // in a body that came without a head, until something like a response comes
+	atStart        stage = iota // before a start line
+	atHeaders                   // before the end of the header block
+	atLength                    // in a body of known length
+	atClose                     // in a body that ends with the connection
+	atChunk                     // before a chunk-size line
+	atData                      // in a chunk
+	atDataEnd                   // before the line end behind a chunk
+	atTrailer                   // before the end of the trailer
+	atLost                      // behind a hole: looking for a start line
+	atProtocol                  // behind a request line without protocol: what follows tells whether headers come
+	atTrailing                  // behind the end of a message, in the same bytes: the next one, or more body than was announced
+	atHeadlessBody              // in a body that came without a head, until something like a response comes
 )
 
-// half is one direction of the parser.
-type half struct {
-	stage   stage
-	tx      *Transaction
-	left    int64 // bytes left of the body or chunk
-	scanned int   // of the unconsumed bytes, how many were searched for the end of the line or block
-	body    body
-	cut     bool // the message ends before its end
-	glued   bool // the next bytes go on in a line that is no request
-	refused bool // the answer has come before the body, which may therefore not come
+// halfState is one direction of the parser.
+type halfState struct {
+	stage          stage
+	tx             *Transaction
+	left           int64 // bytes left of the body or chunk
+	scanned        int   // of the unconsumed bytes, how many were searched for the end of the line or block
+	body           body
+	truncated      bool // the message ends before its end
+	midLine        bool // the next bytes go on in a line that is no request
+	expectRejected bool // the answer has come before the body, which may therefore not come
 }
 
-// pending is a request that waits for its response.
-type pending struct {
+// pendingRequest is a request that waits for its response.
+type pendingRequest struct {
 	tx     *Transaction // nil when it had to be let go
 	method string       // then all that is left of it: the response is read by it
 }
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	limits  *Limits
-	kit     *kit
-	half    [2]half
-	waiting []pending // requests without a response yet, oldest first
-	hold    bool      // the last request asked for another protocol: what the client sends waits for the answer
-	asked   bool      // a request has been read
-	tunnel  bool      // the server accepted CONNECT or an upgrade
+	limits     *Limits
+	kit        *workerState
+	half       [2]halfState
+	waiting    []pendingRequest // requests without a response yet, oldest first
+	holdClient bool             // the last request asked for another protocol: what the client sends waits for the answer
+	sawRequest bool             // a request has been read
+	tunnel     bool             // the server accepted CONNECT or an upgrade
 }
 
 var _ proto.Parser = (*Parser)(nil)
 
 // New returns a maker of parsers with these limits. The parsers of one maker belong to one worker.
 func New(l Limits) func(datagram bool) proto.Parser {
-	l.fill()
-	k := &kit{limits: l}
+	l.setDefaults()
+	k := &workerState{limits: l}
 	return func(bool) proto.Parser { return &Parser{limits: &k.limits, kit: k} }
 }
 
@@ -69,11 +69,11 @@ var Frames = []string{"request", "response"}
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	done, h := 0, &p.half[dir]
-	for done < len(b) && !p.waits(dir, b[done:]) {
+	for done < len(b) && !p.mustHold(dir, b[done:]) {
 		at, before := h.stage, h.tx
 		n, v := p.step(c, dir, b[done:])
 		if c.Frames != nil && h.tx != before {
-			h.mark(c.Frames, Frames[dir], b[done:], n)
+			h.markFrame(c.Frames, Frames[dir], b[done:], n)
 		}
 		done += n
 		if v != proto.Continue {
@@ -83,15 +83,15 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			break
 		}
 	}
-	if done == len(b) && (h.stage == atAfter || h.stage == atProtocol) { // HTTP/0.9: the request is its line
+	if done == len(b) && (h.stage == atTrailing || h.stage == atProtocol) { // HTTP/0.9: the request is its line
 		c.Frames.Close(Frames[dir], b, done)
 		return done, p.complete(c, dir)
 	}
 	return done, proto.Continue
 }
 
-// mark notes that a message has begun or ended with the first n bytes of b.
-func (h *half) mark(frames *proto.Framer, name string, b []byte, n int) {
+// markFrame notes that a message has begun or ended with the first n bytes of b.
+func (h *halfState) markFrame(frames *proto.Framer, name string, b []byte, n int) {
 	if h.tx == nil {
 		frames.Close(name, b, n)
 		return
@@ -100,12 +100,12 @@ func (h *half) mark(frames *proto.Framer, name string, b []byte, n int) {
 	frames.Open(name, b, 0)
 }
 
-// waits tells whether bytes of the client wait for the answer to its wish for another protocol. Those that begin a request
+// mustHold tells whether bytes of the client wait for the answer to its wish for another protocol. Those that begin a request
 // do not: it goes on in HTTP, and where only this side is captured no answer would ever come.
-func (p *Parser) waits(dir flow.Direction, b []byte) bool {
-	if dir == flow.ToServer && p.hold {
-		p.hold = requestLike(b) != proto.Yes
-		return p.hold
+func (p *Parser) mustHold(dir flow.Direction, b []byte) bool {
+	if dir == flow.ToServer && p.holdClient {
+		p.holdClient = requestLike(b) != proto.Yes
+		return p.holdClient
 	}
 	return false
 }
@@ -119,10 +119,10 @@ func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		return p.startLine(c, dir, b)
 	case atHeaders, atTrailer:
 		return p.headers(c, dir, b)
-	case atAfter, atLoose:
-		return p.behind(c, dir, b)
+	case atTrailing, atHeadlessBody:
+		return p.readTrailing(c, dir, b)
 	case atLength, atData:
-		if h.refused && p.withdrawn(b) {
+		if h.expectRejected && p.isBodySkipped(b) {
 			return 0, p.complete(c, dir)
 		}
 		n := int(min(int64(len(b)), h.left))
@@ -133,7 +133,7 @@ func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			if h.stage == atData {
 				h.stage = atDataEnd
 			} else {
-				h.stage = atAfter
+				h.stage = atTrailing
 			}
 		}
 		return n, proto.Continue
@@ -144,7 +144,7 @@ func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	case atDataEnd:
 		return p.chunkEnd(dir, b)
 	case atProtocol:
-		return p.protocolMissing(c, b)
+		return p.handleMissingProtocol(c, b)
 	}
 	return p.chunkSize(c, dir, b)
 }
@@ -160,12 +160,12 @@ func (p *Parser) startLine(c *proto.Context, dir flow.Direction, b []byte) (int,
 	i := bytes.IndexByte(b[min(h.scanned, len(b)):], '\n')
 	if i < 0 {
 		h.scanned = len(b)
-		if len(b) <= p.limits.HeaderBytesMax && (h.stage == atLost || dir == flow.ToServer || answers(b)) {
+		if len(b) <= p.limits.HeaderBytesMax && (h.stage == atLost || dir == flow.ToServer || startsResponse(b)) {
 			return 0, proto.Continue
 		}
 		if h.stage == atLost || dir == flow.ToClient {
 			h.scanned = 0
-			return len(b), p.noStart(c, dir, b)
+			return len(b), p.handleNonResponse(c, dir, b)
 		}
 		p.begin(c, dir).Anomaly("request_field_too_long")
 		return 0, proto.Fail
@@ -174,25 +174,25 @@ func (p *Parser) startLine(c *proto.Context, dir flow.Direction, b []byte) (int,
 	h.scanned = 0
 	line := bytes.TrimRight(b[:n-1], "\r")
 	if h.stage == atLost {
-		if dir == flow.ToServer && (h.glued || requestLike(line) == proto.No) || dir == flow.ToClient && responseLike(line) != proto.Yes {
-			h.glued = false
+		if dir == flow.ToServer && (h.midLine || requestLike(line) == proto.No) || dir == flow.ToClient && responseLike(line) != proto.Yes {
+			h.midLine = false
 			return n, proto.Continue
 		}
 	}
 	if dir == flow.ToServer {
-		return n, p.request(c, bytes.Clone(line))
+		return n, p.parseRequestLine(c, bytes.Clone(line))
 	}
-	if !answers(line) {
+	if !startsResponse(line) {
 		if len(line) <= 2 || n < len(b) && b[n] == 'H' { // clients pass over one odd line in front
 			return n, proto.Continue
 		}
-		return len(b), p.noStart(c, dir, b)
+		return len(b), p.handleNonResponse(c, dir, b)
 	}
-	return n, p.response(c, bytes.Clone(line))
+	return n, p.parseStatusLine(c, bytes.Clone(line))
 }
 
-// protocolMissing looks at what follows a request line that names no protocol: another request, or headers.
-func (p *Parser) protocolMissing(c *proto.Context, b []byte) (int, proto.Verdict) {
+// handleMissingProtocol looks at what follows a request line that names no protocol: another request, or headers.
+func (p *Parser) handleMissingProtocol(c *proto.Context, b []byte) (int, proto.Verdict) {
 	h := &p.half[flow.ToServer]
 	if n := emptyLines(b); n > 0 {
 		p.complete(c, flow.ToServer)
@@ -203,8 +203,8 @@ func (p *Parser) protocolMissing(c *proto.Context, b []byte) (int, proto.Verdict
 	return p.headers(c, flow.ToServer, b)
 }
 
-// noStart handles bytes of the server that begin no response: the body of an HTTP/0.9 response, or noise.
-func (p *Parser) noStart(c *proto.Context, dir flow.Direction, b []byte) proto.Verdict {
+// handleNonResponse handles bytes of the server that begin no response: the body of an HTTP/0.9 response, or noise.
+func (p *Parser) handleNonResponse(c *proto.Context, dir flow.Direction, b []byte) proto.Verdict {
 	h := &p.half[dir]
 	if h.stage == atLost || dir == flow.ToServer {
 		return proto.Continue
@@ -217,7 +217,7 @@ func (p *Parser) noStart(c *proto.Context, dir flow.Direction, b []byte) proto.V
 	t.advance(dir, InBody)
 	h.body.start(t, dir, p.kit)
 	h.body.write(c, b)
-	h.stage = atLoose
+	h.stage = atHeadlessBody
 	if t.RequestSeen && t.Request.Protocol == nil {
 		h.stage = atClose
 	}
@@ -259,16 +259,16 @@ func (p *Parser) begin(c *proto.Context, dir flow.Direction) *Transaction {
 	c.Begin(t)
 	h.tx = t
 	if dir == flow.ToServer {
-		t.RequestSeen, p.asked = true, true
+		t.RequestSeen, p.sawRequest = true, true
 		if len(p.waiting) >= waitingMax {
 			p.waiting = append(p.waiting[:0], p.waiting[1:]...)
 		}
-		p.waiting = append(p.waiting, pending{tx: t})
+		p.waiting = append(p.waiting, pendingRequest{tx: t})
 		return t
 	}
 	t.ResponseSeen = true
 	t.Anomaly("unable_to_match_response_to_request")
-	p.waiting = append(p.waiting, pending{tx: t}) // complete takes it out
+	p.waiting = append(p.waiting, pendingRequest{tx: t}) // complete takes it out
 	t.progress[flow.ToServer] = Done
 	t.Touch(flow.ToServer)
 	return t
@@ -290,7 +290,7 @@ func (p *Parser) headers(c *proto.Context, dir flow.Direction, b []byte) (int, p
 	h.scanned = 0
 	if h.stage == atTrailer {
 		h.tx.addTrailers(dir, bytes.Clone(b[:n]), p.limits)
-		h.stage = atAfter
+		h.stage = atTrailing
 		return n, proto.Continue
 	}
 	h.tx.parseHeaders(dir, bytes.Clone(b[:n]), p.limits)
@@ -304,25 +304,25 @@ func (p *Parser) headers(c *proto.Context, dir flow.Direction, b []byte) (int, p
 func (p *Parser) complete(c *proto.Context, dir flow.Direction) proto.Verdict {
 	h := &p.half[dir]
 	t := h.tx
-	h.body.finish(c, !h.cut)
-	if dir == flow.ToServer && !h.cut {
-		for _, name := range t.hostNotes {
+	h.body.finish(c, !h.truncated)
+	if dir == flow.ToServer && !h.truncated {
+		for _, name := range t.hostAnomalies {
 			t.Anomaly(name)
 		}
 	}
-	h.cut, h.refused = false, false
+	h.truncated, h.expectRejected = false, false
 	h.stage, h.tx, h.scanned = atStart, nil, 0
-	if h.glued {
+	if h.midLine {
 		h.stage = atLost
 	}
 	t.Side(dir).Body.Done = true
 	t.advance(dir, Done)
 	c.Flush[dir] = true
 	if dir == flow.ToServer {
-		p.hold = t.asksSwitch()
+		p.holdClient = t.requestsSwitch()
 		return proto.Continue
 	}
-	p.hold = false
+	p.holdClient = false
 	for i, w := range p.waiting {
 		if w.tx == t {
 			p.waiting = append(p.waiting[:i], p.waiting[i+1:]...)
@@ -330,7 +330,7 @@ func (p *Parser) complete(c *proto.Context, dir flow.Direction) proto.Verdict {
 		}
 	}
 	if p.tunnel {
-		t.announce(c)
+		t.setNextProtocol(c)
 		return proto.Restart
 	}
 	return proto.Continue
@@ -344,7 +344,7 @@ func (p *Parser) Forget(tx proto.Transaction) bool {
 	}
 	for i, w := range p.waiting {
 		if w.tx == t {
-			p.waiting[i] = pending{method: methodName(t.Request.Method)}
+			p.waiting[i] = pendingRequest{method: methodName(t.Request.Method)}
 		}
 	}
 	return true
@@ -402,13 +402,13 @@ func (p *Parser) abandon(c *proto.Context, dir flow.Direction, rest []byte) {
 	}
 	if h.stage == atHeaders && len(rest) > 0 {
 		t.parseHeaders(dir, bytes.Clone(rest), p.limits)
-		t.hosts(dir, c.Flow.Server.Port())
+		t.resolveHost(dir, c.Flow.Server.Port())
 	}
 	if h.stage == atChunk && len(rest) > 0 {
 		h.body.write(c, rest) // a size that never ended: the body is not in chunks
 	}
-	h.cut = h.stage != atClose && h.stage != atLoose
-	t.Side(dir).Body.Truncated = t.Side(dir).Body.Truncated || h.cut && h.stage != atHeaders
+	h.truncated = h.stage != atClose && h.stage != atHeadlessBody
+	t.Side(dir).Body.Truncated = t.Side(dir).Body.Truncated || h.truncated && h.stage != atHeaders
 	p.complete(c, dir)
 }
 
@@ -436,18 +436,18 @@ func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
 func (p *Parser) lastLine(c *proto.Context, dir flow.Direction, rest []byte) {
 	line := bytes.Clone(bytes.TrimRight(rest, "\r"))
 	if dir == flow.ToServer {
-		if p.asked && requestLike(line) == proto.No { // but what is all that the client sent is what the server answered
+		if p.sawRequest && requestLike(line) == proto.No { // but what is all that the client sent is what the server answered
 			return
 		}
-		p.request(c, line)
+		p.parseRequestLine(c, line)
 		if t := p.half[dir].tx; t != nil {
 			t.Anomaly("request_line_incomplete")
 		}
 	} else {
-		if !answers(line) {
-			p.noStart(c, dir, rest)
+		if !startsResponse(line) {
+			p.handleNonResponse(c, dir, rest)
 		} else {
-			p.response(c, line)
+			p.parseStatusLine(c, line)
 		}
 	}
 	p.abandon(c, dir, nil)

@@ -17,8 +17,8 @@ var methods = []string{
 	"BITS_POST", "CCM_POST", "SMS_POST",
 }
 
-// shared are the methods that other text protocols have as well: SIP, RTSP. Never written.
-var shared = []string{"OPTIONS", "SUBSCRIBE", "NOTIFY", "UPDATE", "INVALID"}
+// sharedMethods are the methods that other text protocols have as well: SIP, RTSP. Never written.
+var sharedMethods = []string{"OPTIONS", "SUBSCRIBE", "NOTIFY", "UPDATE", "INVALID"}
 
 // Recognise is the proto.Recogniser of HTTP/1.
 func Recognise(p *proto.Probe) proto.Match {
@@ -68,20 +68,20 @@ func requestLike(b []byte) proto.Match {
 			continue
 		}
 		if string(b[:len(m)]) == m && (b[len(m)] == ' ' || b[len(m)] == '\t') {
-			if !slices.Contains(shared, m) {
+			if !slices.Contains(sharedMethods, m) {
 				return proto.Yes
 			}
-			return plausibleLine(b[len(m):])
+			return matchHTTPRequestLine(b[len(m):])
 		}
 	}
 	return proto.No
 }
 
-// plausibleLine tells requests from other text protocols that share a word with HTTP (SIP's OPTIONS, RTSP, FTP-like
+// matchHTTPRequestLine tells requests from other text protocols that share a word with HTTP (SIP's OPTIONS, RTSP, FTP-like
 // dialects): what follows the URI, where it is there, must be HTTP.
-func plausibleLine(b []byte) proto.Match {
-	line, _, whole := bytes.Cut(b, []byte{'\n'})
-	if !whole {
+func matchHTTPRequestLine(b []byte) proto.Match {
+	line, _, complete := bytes.Cut(b, []byte{'\n'})
+	if !complete {
 		if len(b) > 64 {
 			return proto.Yes
 		}

@@ -7,9 +7,9 @@ import (
 	"fengsui/capture/proto"
 )
 
-// request reads a request line: method, target, protocol, separated by white space as loosely as servers read it. line
+// parseRequestLine reads a request line: method, target, protocol, separated by white space as loosely as servers read it. line
 // is kept.
-func (p *Parser) request(c *proto.Context, line []byte) proto.Verdict {
+func (p *Parser) parseRequestLine(c *proto.Context, line []byte) proto.Verdict {
 	h := &p.half[flow.ToServer]
 	t := p.begin(c, flow.ToServer)
 	r := &t.Request
@@ -30,7 +30,7 @@ func (p *Parser) request(c *proto.Context, line []byte) proto.Verdict {
 		}
 		t.splitTarget(rest)
 	}
-	t.normalise()
+	t.normaliseTarget()
 	bare := r.Protocol == nil
 	if !bare && !validProtocol(r.Protocol) {
 		t.Anomaly("request_invalid_protocol")
@@ -75,8 +75,8 @@ func validProtocol(b []byte) bool {
 	return len(b) == 8 && hasPrefix(b, "HTTP/") && b[5] >= '0' && b[5] <= '9' && b[6] == '.' && b[7] >= '0' && b[7] <= '9'
 }
 
-// normalise makes the normalised URI and the host the target names.
-func (t *Transaction) normalise() {
+// normaliseTarget makes the normalised URI and the host the target names.
+func (t *Transaction) normaliseTarget() {
 	r := &t.Request
 	connect := bytes.Equal(r.Method, []byte("CONNECT"))
 	authority, path, query, fragment := splitURI(r.RawURI, connect)
@@ -90,15 +90,15 @@ func (t *Transaction) normalise() {
 		if !valid {
 			t.Anomaly("request_uri_host_invalid")
 		}
-		if badPort(authority, port) {
+		if hasInvalidPort(authority, port) {
 			t.Anomaly("invalid_authority_port")
 		}
 		r.HostRaw, r.Host = authority, host
 	}
 }
 
-// hosts takes the host from the Host header unless the target named one.
-func (t *Transaction) hosts(dir flow.Direction, serverPort uint16) {
+// resolveHost takes the host from the Host header unless the target named one.
+func (t *Transaction) resolveHost(dir flow.Direction, serverPort uint16) {
 	if dir == flow.ToClient {
 		return
 	}
@@ -106,30 +106,30 @@ func (t *Transaction) hosts(dir flow.Direction, serverPort uint16) {
 	v := r.Get("host")
 	if v == nil {
 		if hasPrefix(r.Protocol, "HTTP/1.1") && r.Host == nil {
-			t.hostNote("missing_host_header")
+			t.deferHostAnomaly("missing_host_header")
 		}
 		return
 	}
 	host, port, valid := hostName(v)
 	if !valid {
-		t.hostNote("request_header_host_invalid")
+		t.deferHostAnomaly("request_header_host_invalid")
 	}
 	if port >= 0 && serverPort != 0 && port != int(serverPort) {
-		t.hostNote("request_server_port_tcp_port_mismatch")
+		t.deferHostAnomaly("request_server_port_tcp_port_mismatch")
 	}
 	if r.Host == nil {
 		r.Host, r.HostRaw = host, v
 	} else if !bytes.Equal(r.Host, host) {
-		t.hostNote("host_header_ambiguous")
+		t.deferHostAnomaly("host_header_ambiguous")
 	}
 }
 
-// hostNote keeps an oddity of the host until the request is whole: a request that is cut is not blamed for it, as Suricata
+// deferHostAnomaly keeps an oddity of the host until the request is whole: a request that is cut is not blamed for it, as Suricata
 // does not.
-func (t *Transaction) hostNote(name string) { t.hostNotes = append(t.hostNotes, name) }
+func (t *Transaction) deferHostAnomaly(name string) { t.hostAnomalies = append(t.hostAnomalies, name) }
 
-// authorization notes schemes that servers do not know.
-func (t *Transaction) authorization(v []byte) {
+// checkAuthScheme notes schemes that servers do not know.
+func (t *Transaction) checkAuthScheme(v []byte) {
 	scheme, _, _ := bytes.Cut(v, []byte{' '})
 	switch {
 	case v == nil, equalFold(scheme, "basic"), equalFold(scheme, "digest"), equalFold(scheme, "bearer"):
@@ -144,9 +144,9 @@ func (p *Parser) requestHeaders(c *proto.Context) proto.Verdict {
 	h := &p.half[flow.ToServer]
 	t := h.tx
 	r := &t.Request
-	t.hosts(flow.ToServer, c.Flow.Server.Port())
-	t.framing(flow.ToServer, &r.Message)
-	t.authorization(r.Get("authorization"))
+	t.resolveHost(flow.ToServer, c.Flow.Server.Port())
+	t.parseFraming(flow.ToServer, &r.Message)
+	t.checkAuthScheme(r.Get("authorization"))
 	t.advance(flow.ToServer, InBody)
 	switch {
 	case r.Chunked:
@@ -158,16 +158,16 @@ func (p *Parser) requestHeaders(c *proto.Context) proto.Verdict {
 			h.stage = atClose
 			break
 		}
-		if t.asksSwitch() {
+		if t.requestsSwitch() {
 			return p.complete(c, flow.ToServer)
 		}
-		h.stage = atAfter
+		h.stage = atTrailing
 		return proto.Continue
 	}
 	p.startBody(t, h, flow.ToServer)
 	return proto.Continue
 }
 
-func (p *Parser) startBody(t *Transaction, h *half, dir flow.Direction) {
+func (p *Parser) startBody(t *Transaction, h *halfState, dir flow.Direction) {
 	h.body.start(t, dir, p.kit)
 }

@@ -7,8 +7,8 @@ import (
 	"fengsui/capture/proto"
 )
 
-// response reads a status line. line is kept.
-func (p *Parser) response(c *proto.Context, line []byte) proto.Verdict {
+// parseStatusLine reads a status line. line is kept.
+func (p *Parser) parseStatusLine(c *proto.Context, line []byte) proto.Verdict {
 	h := &p.half[flow.ToClient]
 	t := p.begin(c, flow.ToClient)
 	r := &t.Response
@@ -31,7 +31,7 @@ func (p *Parser) response(c *proto.Context, line []byte) proto.Verdict {
 	if !validProtocol(r.Protocol) {
 		t.Anomaly("response_invalid_protocol")
 	}
-	if n, ok := decimal(r.StatCode); ok && n >= 100 && n <= 999 {
+	if n, ok := parseUint16(r.StatCode); ok && n >= 100 && n <= 999 {
 		r.Status = n
 	} else {
 		t.Anomaly("response_invalid_status")
@@ -46,7 +46,7 @@ func (p *Parser) responseHeaders(c *proto.Context) proto.Verdict {
 	h := &p.half[flow.ToClient]
 	t := h.tx
 	r := &t.Response
-	t.framing(flow.ToClient, &r.Message)
+	t.parseFraming(flow.ToClient, &r.Message)
 	method := t.Request.Method
 	switch {
 	case r.Status/100 == 1 && (r.Chunked || r.ContentLength > 0):
@@ -70,10 +70,10 @@ func (p *Parser) responseHeaders(c *proto.Context) proto.Verdict {
 		return p.complete(c, flow.ToClient)
 	case r.Status/100 == 1, r.Status == 204, r.Status == 304, bytes.Equal(method, []byte("HEAD")):
 		t.advance(flow.ToClient, InBody)
-		h.stage = atAfter // whatever the length says; a body that comes all the same is read
+		h.stage = atTrailing // whatever the length says; a body that comes all the same is read
 		return proto.Continue
 	}
-	p.refuse(t)
+	p.recordExpectRejection(t)
 	if r.Chunked && hasPrefix(r.Protocol, "HTTP/1.0") {
 		t.Anomaly("response_chunked_old_proto")
 	}
@@ -88,7 +88,7 @@ func (p *Parser) responseHeaders(c *proto.Context) proto.Verdict {
 	case r.ContentLength > 0:
 		h.stage, h.left = atLength, r.ContentLength
 	case r.ContentLength == 0:
-		h.stage = atAfter
+		h.stage = atTrailing
 	default:
 		h.stage = atClose
 	}

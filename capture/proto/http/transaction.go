@@ -93,10 +93,10 @@ type Transaction struct {
 	// RequestSeen and ResponseSeen tell whether that side exists at all (a response may come without its request).
 	RequestSeen, ResponseSeen bool
 
-	progress  [2]int
-	files     [2][]*file.File
-	continued bool     // 100 Continue was seen
-	hostNotes []string // oddities noted once the request is complete
+	progress      [2]int
+	files         [2][]*file.File
+	continued     bool     // 100 Continue was seen
+	hostAnomalies []string // oddities noted once the request is complete
 }
 
 // Protocol implements proto.Transaction.

@@ -39,9 +39,9 @@ func splitURI(raw []byte, connect bool) (authority, path, query, fragment []byte
 }
 
 // normalURI appends the normalised URI: path decoded and cleaned, query decoded, fragment.
-func normalURI(dst, path, query, fragment []byte, note func(string)) []byte {
+func normalURI(dst, path, query, fragment []byte, anomaly func(string)) []byte {
 	at := len(dst)
-	dst = decodePath(dst, path, note)
+	dst = decodePath(dst, path, anomaly)
 	dst = dst[:at+cleanPath(dst[at:])]
 	if query != nil {
 		dst = append(dst, '?')
@@ -55,7 +55,7 @@ func normalURI(dst, path, query, fragment []byte, note func(string)) []byte {
 }
 
 // decodePath appends the path with escapes undone once and separators made plain.
-func decodePath(dst, b []byte, note func(string)) []byte {
+func decodePath(dst, b []byte, anomaly func(string)) []byte {
 	at := len(dst)
 	put := func(c byte) {
 		dst = append(dst, c)
@@ -89,17 +89,17 @@ func decodePath(dst, b []byte, note func(string)) []byte {
 		put('%')
 	}
 	if doubled {
-		note("double_encoded_uri")
+		anomaly("double_encoded_uri")
 	}
-	return dst[:at+plainUTF8(dst[at:])]
+	return dst[:at+foldPathChars(dst[at:])]
 }
 
-// plainUTF8 makes one byte of each character that has one, as servers on Windows do, turns backslashes into slashes and joins repeated slashes, in place.
+// foldPathChars makes one byte of each character that has one, as servers on Windows do, turns backslashes into slashes and joins repeated slashes, in place.
 // Other characters stay as they are, so that rules can name them. It returns the new length.
-func plainUTF8(b []byte) int {
+func foldPathChars(b []byte) int {
 	n := 0
 	for i := 0; i < len(b); {
-		r, size := looseRune(b[i:])
+		r, size := decodeRuneLenient(b[i:])
 		c, ok := bestFit(r)
 		if !ok {
 			n += copy(b[n:], b[i:i+size])
@@ -202,7 +202,7 @@ func hostName(b []byte) (host []byte, port int, valid bool) {
 	}
 	port, valid = -1, true
 	if i := bytes.LastIndexByte(b, ':'); i >= 0 && bytes.IndexByte(b[i:], ']') < 0 {
-		port, valid = decimal(b[i+1:])
+		port, valid = parseUint16(b[i+1:])
 		b = b[:i]
 	}
 	host = bytes.TrimRight(bytes.ToLower(b), ".")
@@ -241,13 +241,13 @@ func validHost(b []byte) bool {
 	return true
 }
 
-// badPort tells whether an authority names a port that is none.
-func badPort(authority []byte, port int) bool {
+// hasInvalidPort tells whether an authority names a port that is none.
+func hasInvalidPort(authority []byte, port int) bool {
 	i := bytes.LastIndexByte(authority, ':')
 	return i >= 0 && bytes.IndexByte(authority[i:], ']') < 0 && (port <= 0 || port > 65535)
 }
 
-func decimal(b []byte) (int, bool) {
+func parseUint16(b []byte) (int, bool) {
 	if len(b) == 0 || len(b) > 5 {
 		return -1, false
 	}
