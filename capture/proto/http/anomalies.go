@@ -1,6 +1,7 @@
 package http
 
-// Anomalies are the names Transaction.Anomalies can hold, those of the rule keyword app-layer-event:http. Never written.
+// Anomalies lists the names that Transaction.Anomalies can hold, as used by the rule keyword app-layer-event:http. It
+// must not be modified.
 var Anomalies = []string{
 	"100_continue_already_seen", "abnormal_ce_header", "compression_bomb", "double_encoded_uri",
 	"duplicate_content_length_field_in_request", "duplicate_content_length_field_in_response", "failed_protocol_change",

@@ -7,8 +7,8 @@ import (
 	"fengsui/capture/proto"
 )
 
-// readTrailing reads what follows a message in the same bytes. Where that begins no other message it is more body than was
-// announced: servers that read on, and clients, take it so.
+// readTrailing handles bytes that directly follow a message. Unless they start a new message, they are treated as more
+// body than was declared, as clients and lenient servers do.
 func (p *Parser) readTrailing(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	h := &p.half[dir]
 	if h.stage == atTrailing {
@@ -37,8 +37,8 @@ func (p *Parser) readTrailing(c *proto.Context, dir flow.Direction, b []byte) (i
 	return n, proto.Continue
 }
 
-// startsResponse tells whether b begins like a response, as loosely as clients look at it: "http" in any case behind white space.
-// Where less than that has come, it may.
+// startsResponse reports whether b starts like a response, as leniently as clients check: "http" in any case, after
+// optional white space. A shorter prefix of that also matches.
 func startsResponse(b []byte) bool {
 	for len(b) > 0 && isSpace(b[0]) {
 		b = b[1:]
@@ -47,8 +47,8 @@ func startsResponse(b []byte) bool {
 	return equalFold(b[:n], "http"[:n])
 }
 
-// startsRequest tells whether a line begins a request: a known method, or a word in capitals and a protocol at the end. Of a line that
-// is not whole the word must do.
+// startsRequest reports whether a line starts a request: it has a known method, or an upper-case word and a protocol at
+// the end. For an incomplete line the word is enough.
 func startsRequest(line []byte, complete bool) bool {
 	if requestLike(line) != proto.No {
 		return true
@@ -62,14 +62,16 @@ func startsRequest(line []byte, complete bool) bool {
 	return len(word) > 0 && (!complete || more && bytes.Contains(rest, []byte(" HTTP/")))
 }
 
-// isBodySkipped tells, of a request whose body was refused before it came, whether the client goes on with its next request.
+// isBodySkipped reports whether the client, whose request was rejected before it sent the body, continues with its next
+// request instead. It clears the rejection flag.
 func (p *Parser) isBodySkipped(b []byte) bool {
 	p.half[flow.ToServer].expectRejected = false
 	line, _, _ := bytes.Cut(b, []byte{'\n'})
 	return requestLike(line) == proto.Yes && bytes.Contains(line, []byte(" HTTP/"))
 }
 
-// recordExpectRejection notes that a request is turned down before its body has come, which it had asked leave for (RFC 9110 10.1.1).
+// recordExpectRejection records whether a request with Expect: 100-continue was rejected before its body arrived (RFC
+// 9110 10.1.1).
 func (p *Parser) recordExpectRejection(t *Transaction) {
 	h := &p.half[flow.ToServer]
 	h.expectRejected = t.Response.Status/100 == 4 && h.tx == t && h.stage == atLength && h.left == t.Request.ContentLength && equalFold(t.Request.Get("expect"), "100-continue")

@@ -2,8 +2,8 @@ package http
 
 import "unicode/utf8"
 
-// bestFits are the characters that Windows takes for others when it makes one byte of each: every string begins with the byte and names those taken for it.
-// Full-width forms are not among them, they stand in the order of ASCII.
+// bestFits is the Windows best-fit mapping of characters to single bytes. Each string starts with a byte, followed by
+// the characters that map to it. Full-width forms are not listed, because they are in ASCII order and can be computed.
 var bestFits = foldTable([]string{
 	" \u2000\u2001\u2002\u2003\u2004\u2005\u2006\u3000", "!ǃ", "\"\u02ba\u030e", "%٪", "'\u02b9\u02bc\u02c8′",
 	"(⌠", ")⌡", "*∗", "+┌┐└┘├┼╒╓╔╕╖╗╘╙╚╛╜╝╪╫╬", "-‐‑−─┬┴═╤╥╦╧╨╩", "/⁄∕", "0₀", "1₁", "2₂", "3₃", "4⁴₄", "5⁵₅",
@@ -25,8 +25,8 @@ func foldTable(rows []string) map[rune]byte {
 	return table
 }
 
-// bestFit gives the byte that a server on Windows takes a character for: itself below 256, else what looks like it in ASCII. Without either ok is false, and
-// c a question mark.
+// bestFit returns the byte to which a Windows server maps r: r itself below 256, or else its ASCII look-alike. If there
+// is none, it returns '?' and false.
 func bestFit(r rune) (c byte, ok bool) {
 	switch {
 	case r < 0x100:
@@ -40,7 +40,8 @@ func bestFit(r rune) (c byte, ok bool) {
 	return '?', false
 }
 
-// decodeRuneLenient reads a character as lenient servers do: longer forms than needed count. Where there is none, size is that of what was in vain.
+// decodeRuneLenient decodes UTF-8 as lenient servers do, accepting overlong forms. For invalid input it returns
+// utf8.RuneError and the number of bytes to skip.
 func decodeRuneLenient(b []byte) (r rune, size int) {
 	more := 0
 	switch c := b[0]; {
@@ -62,7 +63,7 @@ func decodeRuneLenient(b []byte) (r rune, size int) {
 		r = r<<6 | rune(b[size]&0x3f)
 	}
 	if r >= 0xd800 && r < 0xe000 || r > utf8.MaxRune {
-		return utf8.RuneError, 1 // no character at all: its bytes stand for themselves
+		return utf8.RuneError, 1 // not a valid character, so treat its bytes individually
 	}
 	return r, size
 }

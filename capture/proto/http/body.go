@@ -10,13 +10,14 @@ import (
 	"fengsui/capture/proto/http/coding"
 )
 
-// body takes one message body: content codings are undone, the rest goes to what is kept and to the files it carries.
+// body processes one message body. It decodes the content codings, and passes the result to the stored Body and to the
+// files that it carries.
 type body struct {
 	tx          *Transaction
 	dir         flow.Direction
 	dst         *Body
 	shared      *workerState
-	c           *proto.Context // of the current call
+	c           *proto.Context // context of the current call
 	decoders    [codingsMax]*coding.Decoder
 	numDecoders int
 	sinks       [codingsMax]coding.Sink // where the output of each decoder goes
@@ -25,10 +26,10 @@ type body struct {
 	lost        bool
 
 	account        *budget.Account
-	accountedBytes int // what the decoders hold, as the account knows it
+	accountedBytes int // decoder memory currently charged to account
 }
 
-// workerState is what the parsers of one worker share.
+// workerState is the state shared by the parsers of one worker.
 type workerState struct {
 	limits Limits
 	pool   coding.Pool
@@ -65,12 +66,12 @@ func (bo *body) start(t *Transaction, dir flow.Direction, k *workerState) {
 	}
 }
 
-// write takes bytes of the body, transfer coding undone.
+// write consumes body bytes whose transfer coding has been removed.
 func (bo *body) write(c *proto.Context, b []byte) {
 	bo.dst.Wire += uint64(len(b))
 	bo.c = c
 	switch {
-	case bo.lost: // encoded, behind a hole
+	case bo.lost: // an encoded body cannot be decoded after a gap
 	case bo.numDecoders == 0:
 		bo.writeDecoded(b)
 	default:
@@ -84,7 +85,7 @@ func (bo *body) decode(b []byte) {
 	bo.updateAccount()
 }
 
-// updateAccount tells the flow's account what the decoders hold by now.
+// updateAccount charges the flow's account with the memory that the decoders currently hold.
 func (bo *body) updateAccount() {
 	n := 0
 	for i := range bo.numDecoders {
@@ -95,7 +96,7 @@ func (bo *body) updateAccount() {
 	bo.accountedBytes = n
 }
 
-// sinkForLayer is where the output of a decoder goes.
+// sinkForLayer returns the sink for the output of decoder i.
 func (bo *body) sinkForLayer(i int) coding.Sink {
 	if i == 0 {
 		return bo.decodedSink
@@ -103,13 +104,13 @@ func (bo *body) sinkForLayer(i int) coding.Sink {
 	return func(b []byte) bool { return bo.handleOutcome(bo.decoders[i-1].Write(b, bo.sinks[i-1])) }
 }
 
-// decodedSink shows decoded bytes and tells whether more are wanted.
+// decodedSink is the sink for fully decoded bytes. It always asks for more.
 func (bo *body) decodedSink(b []byte) bool {
 	bo.writeDecoded(b)
 	return true
 }
 
-// handleOutcome notes how decoding went; it tells whether it goes on.
+// handleOutcome records any anomaly in a decoder's outcome, and reports whether decoding continues.
 func (bo *body) handleOutcome(o coding.Outcome) bool {
 	switch o {
 	case coding.Fine:
@@ -120,14 +121,14 @@ func (bo *body) handleOutcome(o coding.Outcome) bool {
 		if bo.file != nil {
 			bo.file.Abort()
 		}
-	case coding.Plain: // not encoded at all, whatever the header says, as some servers do
+	case coding.Plain: // not encoded despite the header, as some servers send it
 		bo.tx.Anomaly("gzip_decompression_failed")
 		return true
 	}
 	return false
 }
 
-// writeDecoded takes plain bytes.
+// writeDecoded passes decoded bytes to the form, the file or the stored body.
 func (bo *body) writeDecoded(b []byte) {
 	bo.dst.Total += uint64(len(b))
 	if bo.form != nil {
@@ -138,7 +139,7 @@ func (bo *body) writeDecoded(b []byte) {
 	}
 	if bo.file != nil {
 		bo.file.Write(b)
-		bo.dst.Data = bo.file.Data // the same bytes: kept once
+		bo.dst.Data = bo.file.Data // share the file's bytes instead of copying them
 		bo.dst.Truncated = bo.dst.Truncated || bo.dst.Total > uint64(len(bo.dst.Data))
 		return
 	}
@@ -152,7 +153,7 @@ func (bo *body) writeDecoded(b []byte) {
 	bo.tx.Hold(cap(bo.dst.Data) - had)
 }
 
-// gap tells that n bytes are missing. What is encoded cannot be read behind them.
+// gap records that n bytes are missing. An encoded body cannot be decoded after a gap.
 func (bo *body) gap(n int64) {
 	bo.dst.Truncated = true
 	if bo.form != nil {
@@ -167,7 +168,7 @@ func (bo *body) gap(n int64) {
 	}
 }
 
-// finish ends the body; whole tells that all of it has come.
+// finish ends the body. complete is true if all of it has arrived.
 func (bo *body) finish(c *proto.Context, complete bool) {
 	if bo.dst == nil || bo.dst.Done {
 		return
@@ -191,7 +192,7 @@ func (bo *body) finish(c *proto.Context, complete bool) {
 	*bo = body{}
 }
 
-// release gives the decoders back.
+// release returns the decoders to the pool.
 func (bo *body) release() {
 	for i := range bo.numDecoders {
 		bo.decoders[i].Release(&bo.shared.pool)

@@ -7,19 +7,20 @@ import (
 	"fengsui/capture/proto"
 )
 
-// Switched is Context.NextData for the protocol a connection goes on with: the exchange that led there.
+// Switched is the Context.NextData for the protocol that a connection switches to. It holds the transaction that caused
+// the switch.
 type Switched struct{ Tx *Transaction }
 
-// GoesOn tells whether a client that was given another protocol goes on in HTTP/1 all the same.
+// GoesOn reports whether b, sent by a client after a protocol switch, is still HTTP/1.
 func GoesOn(b []byte) bool { return requestLike(b) == proto.Yes }
 
-// requestsSwitch tells whether what the client sends behind this request may be another protocol.
+// requestsSwitch reports whether the client may send another protocol after this request.
 func (t *Transaction) requestsSwitch() bool {
 	r := &t.Request
 	return string(r.Method) == "CONNECT" || upgradeProtocol(&r.Message) != flow.AppUnknown
 }
 
-// upgradeProtocol reads the Upgrade field (RFC 9110 7.8): the first protocol in it that we know.
+// upgradeProtocol returns the first known protocol in the Upgrade field (RFC 9110 7.8).
 func upgradeProtocol(m *Message) flow.App {
 	for v := m.Get("upgrade"); len(v) > 0; {
 		var word []byte
@@ -34,8 +35,8 @@ func upgradeProtocol(m *Message) flow.App {
 	return flow.AppUnknown
 }
 
-// setNextProtocol tells the pipeline what the connection goes on with, where the answer says so. Behind CONNECT and unknown
-// upgrades the protocol is recognised anew.
+// setNextProtocol tells the pipeline which protocol follows a 101 response. After CONNECT and unknown upgrades, the
+// protocol is detected again.
 func (t *Transaction) setNextProtocol(c *proto.Context) {
 	if t.Response.Status != 101 {
 		return

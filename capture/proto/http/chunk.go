@@ -8,8 +8,8 @@ import (
 	"fengsui/capture/proto"
 )
 
-// chunkSize reads a chunk-size line (RFC 9112 7.1) as loosely as servers and clients do: white space and empty lines in front,
-// anything behind the digits.
+// chunkSize parses a chunk-size line (RFC 9112 7.1) as leniently as servers and clients do: white space and empty lines
+// may precede the digits, and anything may follow them.
 func (p *Parser) chunkSize(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	h := &p.half[dir]
 	blank := 0
@@ -26,7 +26,8 @@ func (p *Parser) chunkSize(c *proto.Context, dir flow.Direction, b []byte) (int,
 	}
 	if digits == 0 || i < 0 {
 		h.tx.Anomaly("invalid_" + sideName(dir) + "_chunk_len")
-		// The header lies, or the chunks do: what follows is a body that ends with the connection, as readers take it.
+		// Either the header or the chunks are wrong. Like other readers, treat the rest as a body that ends with the
+		// connection.
 		h.stage = atClose
 		return 0, proto.Continue
 	}
@@ -35,7 +36,7 @@ func (p *Parser) chunkSize(c *proto.Context, dir flow.Direction, b []byte) (int,
 		h.tx.Anomaly(sideName(dir) + "_chunk_extension")
 	}
 	switch {
-	case size > math.MaxInt32: // nobody sends such a chunk: the line is passed over
+	case size > math.MaxInt32: // implausibly large: skip the line
 	case size == 0:
 		h.stage = atTrailer
 		h.tx.advance(dir, InTrailer)
@@ -45,7 +46,7 @@ func (p *Parser) chunkSize(c *proto.Context, dir flow.Direction, b []byte) (int,
 	return blank + i + 1, proto.Continue
 }
 
-// chunkNumber reads the hexadecimal digits that b begins with. What is beyond all chunks stays so.
+// chunkNumber parses the hexadecimal digits at the start of b. The value saturates at math.MaxInt32+1.
 func chunkNumber(b []byte) (n int64, digits int) {
 	for _, c := range b {
 		d, ok := hexDigit(c)

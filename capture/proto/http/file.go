@@ -13,7 +13,7 @@ func (t *Transaction) Files(dir flow.Direction) []*file.File { return t.files[di
 
 var _ proto.FileCarrier = (*Transaction)(nil)
 
-// carriesFile tells whether the body of a side is a file by itself.
+// carriesFile reports whether the body in a direction is itself a file.
 func (t *Transaction) carriesFile(dir flow.Direction) bool {
 	if dir == flow.ToClient {
 		return true
@@ -43,7 +43,7 @@ func (t *Transaction) addFile(dir flow.Direction, f *file.File) {
 	t.files[dir] = append(t.files[dir], f)
 }
 
-// bodyName is what Content-Disposition calls the body, else the path that was asked for.
+// bodyName returns the file name from Content-Disposition, or else the request path.
 func (t *Transaction) bodyName(dir flow.Direction) []byte {
 	if dir == flow.ToClient {
 		if name := DispositionName(t.Response.Get("content-disposition")); len(name) > 0 {
@@ -108,8 +108,8 @@ func nextParameter(v []byte) (item, rest []byte) {
 	return bytes.TrimSpace(v), nil
 }
 
-// unquote takes the quotes off; a missing end quote is forgiven. A backslash only hides a quote: clients send the paths of
-// Windows unescaped.
+// unquote removes the quotes, tolerating a missing closing quote. A backslash escapes only a quote, because clients
+// send Windows paths unescaped.
 func unquote(v []byte) []byte {
 	if len(v) == 0 || v[0] != '"' {
 		return v
@@ -129,7 +129,7 @@ func unquote(v []byte) []byte {
 	return out
 }
 
-// ContentRange reads "bytes first-last/size" (RFC 9110 14.4). whole is 0 when the size is not known.
+// ContentRange parses "bytes first-last/size" (RFC 9110 14.4). total is 0 if the size is unknown.
 func ContentRange(v []byte) (first, total uint64, ok bool) {
 	v = bytes.TrimSpace(v)
 	if len(v) < 6 || !equalFold(v[:5], "bytes") || v[5] != ' ' {

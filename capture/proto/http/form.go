@@ -7,12 +7,12 @@ import (
 	"fengsui/capture/flow"
 )
 
-// formStage is where a form stands.
+// formStage is the state of the multipart parser.
 type formStage uint8
 
 const (
 	inPreamble formStage = iota
-	atBoundary           // behind a boundary, before the end of its line
+	atBoundary           // after a boundary, before the end of its line
 	inPartHead
 	inPart
 	inEpilogue
@@ -24,15 +24,16 @@ const (
 	partsMax    = 1024 // files taken out of one form
 )
 
-// form takes a multipart body apart as it comes (RFC 7578): parts with a file name become files. Servers read forms of any multipart type.
+// form parses a multipart body incrementally (RFC 7578). Parts with a file name become files. Any multipart type is
+// accepted, as servers do.
 type form struct {
 	body         *body
 	boundary     []byte // with the leading "--"
 	stage        formStage
-	carry        []byte // bytes that may belong to a boundary or header that goes on
+	carry        []byte // bytes that may belong to an incomplete boundary or header
 	file         *file.File
 	awaitingData bool // the part has a file name but no byte yet
-	begun        bool // bytes of this part, or before the first, were passed
+	begun        bool // bytes of this part, or of the preamble, have been consumed
 }
 
 const multipart = "multipart/"
@@ -60,8 +61,8 @@ func newForm(g *body, contentType []byte) *form {
 	return nil
 }
 
-// write takes the next bytes. Each byte is looked at a bounded number of times: what is carried over is less than a
-// boundary, or a header within its limit.
+// write consumes the next bytes. Each byte is scanned a bounded number of times, because the carried-over data is
+// shorter than a boundary, or is a header within its limit.
 func (f *form) write(b []byte) {
 	if len(f.carry) > 0 {
 		b = append(f.carry, b...)
@@ -77,13 +78,13 @@ func (f *form) write(b []byte) {
 	}
 }
 
-// step takes what one stage reads: zero means that more is needed.
+// step consumes the bytes of the current stage and returns their number. Zero means that more input is needed.
 func (f *form) step(b []byte) int {
 	switch f.stage {
 	case inPreamble, inPart:
 		i := f.findBoundary(b)
 		if i < 0 {
-			n := max(0, len(b)-len(f.boundary)-1) // a boundary with the line end before it may go on
+			n := max(0, len(b)-len(f.boundary)-1) // hold back a possible partial boundary and its line end
 			f.begun = f.begun || n > 0
 			f.writePartData(b[:n])
 			return n
@@ -195,7 +196,7 @@ func (f *form) endPart() {
 	f.file, f.awaitingData = nil, false
 }
 
-// gap loses bytes: the part it is in is cut, and what was carried is given to it.
+// gap records n missing bytes. The current part receives the carried-over bytes and then the gap.
 func (f *form) gap(n int64) {
 	if f.stage == inPart {
 		f.writePartData(f.carry)
@@ -208,7 +209,7 @@ func (f *form) gap(n int64) {
 	f.carry = nil
 }
 
-// end ends the form.
+// end finishes the form. complete is true if the whole body has arrived.
 func (f *form) end(complete bool) {
 	if f.stage == inPart {
 		f.writePartData(f.carry)

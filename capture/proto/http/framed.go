@@ -8,42 +8,42 @@ import (
 	"fengsui/capture/proto"
 )
 
-// Kit is what the parsers of one worker share: limits and spare decoders.
+// Kit is the state shared by the parsers of one worker: limits and a pool of decoders.
 type Kit = workerState
 
-// NewKit returns a kit for another framing of HTTP.
+// NewKit returns a Kit for the parser of another HTTP framing, such as HTTP/2.
 func NewKit(l Limits) *Kit {
 	l.setDefaults()
 	return &workerState{limits: l}
 }
 
-// Limits returns the limits, filled.
+// Limits returns the limits, with defaults applied.
 func (k *Kit) Limits() *Limits { return &k.limits }
 
-// BodyStream takes a message body that another framing carries.
+// BodyStream processes a message body carried by another framing, such as HTTP/2.
 type BodyStream struct{ body body }
 
 // Start begins the body of a message whose fields are set.
 func (s *BodyStream) Start(t *Transaction, dir flow.Direction, k *Kit) { s.body.start(t, dir, k) }
 
-// Started tells whether the body has begun and not ended.
+// Started reports whether the body has begun and not ended.
 func (s *BodyStream) Started() bool { return s.body.dst != nil }
 
 // Write takes bytes of the body.
 func (s *BodyStream) Write(c *proto.Context, b []byte) { s.body.write(c, b) }
 
-// Gap loses bytes of the body.
+// Gap records that n bytes of the body are missing.
 func (s *BodyStream) Gap(n int64) { s.body.gap(n) }
 
-// Finish ends the body; whole tells that all of it has come.
+// Finish ends the body. complete is true if all of it has arrived.
 func (s *BodyStream) Finish(c *proto.Context, complete bool) { s.body.finish(c, complete) }
 
-// Advance moves a side forward and tells inspectors.
+// Advance raises the progress of a direction and marks it for inspection.
 func (t *Transaction) Advance(dir flow.Direction, to int) { t.advance(dir, to) }
 
-// SetFields fills one side from the fields of another framing, pseudo-fields (":method") among them, as Suricata shows
-// HTTP/2 in the buffers of HTTP: lines are put together, and the pseudo-fields stand among the headers. protocol is its
-// name in lines. fields is kept.
+// SetFields fills one direction from the header fields of another framing, including pseudo-fields such as ":method".
+// It follows the way Suricata exposes HTTP/2 in HTTP buffers: start lines are synthesized, with protocol as the
+// protocol name, and pseudo-fields appear among the headers. fields is retained.
 func (t *Transaction) SetFields(dir flow.Direction, fields []Header, protocol string) {
 	m := t.Side(dir)
 	*m = Message{Protocol: []byte(protocol), ContentLength: -1}
@@ -71,8 +71,8 @@ func (t *Transaction) SetFields(dir flow.Direction, fields []Header, protocol st
 	}
 }
 
-// joinField appends a field or joins it to an earlier one, without the oddities HTTP/1 notes: cookies come in pieces here
-// (RFC 9113 8.2.3).
+// joinField appends a field or joins it to an earlier one. Unlike in HTTP/1, a repetition is no anomaly, because HTTP/2
+// splits cookies into several fields (RFC 9113 8.2.3).
 func (t *Transaction) joinField(list []Header, f Header) []Header {
 	for i := range list {
 		if !bytes.EqualFold(list[i].Name, f.Name) {

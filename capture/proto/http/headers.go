@@ -6,8 +6,8 @@ import (
 	"fengsui/capture/flow"
 )
 
-// headersEnd finds the end of a header block: the offset behind its blank line, or -1. from is where an earlier look
-// ended, so that bytes are looked at once.
+// headersEnd returns the offset after the blank line that ends a header block, or -1. from is where an earlier search
+// ended, so that bytes are scanned only once.
 func headersEnd(b []byte, from int) int {
 	if hasPrefix(b, "\r\n") {
 		return 2
@@ -31,7 +31,7 @@ func headersEnd(b []byte, from int) int {
 	}
 }
 
-// isSpace tells what surrounds names and values without belonging to them; NUL counts, as it does for servers.
+// isSpace reports whether c is white space around names and values. That includes NUL, as it does for servers.
 func isSpace(c byte) bool { return c == ' ' || c >= '\t' && c <= '\r' || c == 0 }
 
 // trim takes white space off both ends. The result is never nil, also when nothing is left.
@@ -49,7 +49,7 @@ func trim(b []byte) []byte {
 	return b
 }
 
-// parseHeaders reads a header block (with or without its blank line) into m. block is kept.
+// parseHeaders parses a header block, with or without its blank line, into the message of dir. block is retained.
 func (t *Transaction) parseHeaders(dir flow.Direction, block []byte, l *Limits) {
 	m := t.Side(dir)
 	m.RawHeaders = block
@@ -57,7 +57,7 @@ func (t *Transaction) parseHeaders(dir flow.Direction, block []byte, l *Limits) 
 	t.buildViews(dir, m)
 }
 
-// addTrailers reads the fields behind a chunked body. Rules see them among the headers.
+// addTrailers parses the fields after a chunked body. Rules see them among the headers.
 func (t *Transaction) addTrailers(dir flow.Direction, block []byte, l *Limits) {
 	t.SetTrailers(dir, t.readFields(dir, block, l))
 }
@@ -109,7 +109,7 @@ func (t *Transaction) readFields(dir flow.Direction, block []byte, l *Limits) []
 			name, value = nil, line
 		}
 		value = trim(value)
-		if len(name) > 0 && isSpace(name[0]) { // it would continue a line that is not there
+		if len(name) > 0 && isSpace(name[0]) { // a continuation without a preceding line
 			t.Anomaly("invalid_" + side + "_field_folding")
 		}
 		if name = trim(name); dir == flow.ToServer && !isToken(name) {
@@ -120,7 +120,7 @@ func (t *Transaction) readFields(dir flow.Direction, block []byte, l *Limits) []
 	return list
 }
 
-// isToken tells whether a name has only the characters a field's name may have (RFC 9110 5.6.2).
+// isToken reports whether b has only characters that are valid in a field name (RFC 9110 5.6.2).
 func isToken(b []byte) bool {
 	for _, c := range b {
 		if c <= ' ' || c >= 0x7f || bytes.IndexByte([]byte(`()<>@,;:\"/[]?={}`), c) >= 0 {
@@ -130,7 +130,7 @@ func isToken(b []byte) bool {
 	return true
 }
 
-// sideName is the word anomalies have for a side.
+// sideName returns the word for a direction in anomaly names.
 func sideName(dir flow.Direction) string {
 	if dir == flow.ToClient {
 		return "response"
@@ -161,7 +161,7 @@ func (t *Transaction) addField(list []Header, name, value []byte, side string) [
 	return append(list, Header{Name: name, Value: value})
 }
 
-// nextLine returns a line without its end and what follows it.
+// nextLine splits b into its first line, without the line end, and the rest.
 func nextLine(b []byte) (line, rest []byte) {
 	i := bytes.IndexByte(b, '\n')
 	if i < 0 {
@@ -170,7 +170,7 @@ func nextLine(b []byte) (line, rest []byte) {
 	return bytes.TrimRight(b[:i], "\r"), b[i+1:]
 }
 
-// buildViews makes the buffers rules look at.
+// buildViews builds the buffers that rules inspect.
 func (t *Transaction) buildViews(dir flow.Direction, m *Message) {
 	size := 2*len(m.RawHeaders) + len(m.Line) + 8*len(m.Headers) + 8
 	arena := make([]byte, 0, size)

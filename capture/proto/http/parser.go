@@ -7,7 +7,7 @@ import (
 	"fengsui/capture/proto"
 )
 
-// stage is where one direction stands inside a message.
+// stage is the parser's state within a message, for one direction.
 type stage uint8
 
 const (
@@ -17,30 +17,30 @@ const (
 	atClose                     // in a body that ends with the connection
 	atChunk                     // before a chunk-size line
 	atData                      // in a chunk
-	atDataEnd                   // before the line end behind a chunk
+	atDataEnd                   // before the line end that follows a chunk
 	atTrailer                   // before the end of the trailer
-	atLost                      // behind a hole: looking for a start line
-	atProtocol                  // behind a request line without protocol: what follows tells whether headers come
-	atTrailing                  // behind the end of a message, in the same bytes: the next one, or more body than was announced
-	atHeadlessBody              // in a body that came without a head, until something like a response comes
+	atLost                      // after a gap, searching for a start line
+	atProtocol                  // after a request line without a protocol; the next bytes decide whether headers follow
+	atTrailing                  // directly after a message: the next message, or more body than was declared
+	atHeadlessBody              // in a body without a header, until something resembling a response arrives
 )
 
-// halfState is one direction of the parser.
+// halfState is the parser's state for one direction.
 type halfState struct {
 	stage          stage
 	tx             *Transaction
 	left           int64 // bytes left of the body or chunk
 	scanned        int   // of the unconsumed bytes, how many were searched for the end of the line or block
 	body           body
-	truncated      bool // the message ends before its end
-	midLine        bool // the next bytes go on in a line that is no request
-	expectRejected bool // the answer has come before the body, which may therefore not come
+	truncated      bool // the message ended prematurely
+	midLine        bool // the next bytes continue a line that is not a request
+	expectRejected bool // the response came before the body, so the body may never arrive
 }
 
-// pendingRequest is a request that waits for its response.
+// pendingRequest is a request that awaits its response.
 type pendingRequest struct {
-	tx     *Transaction // nil when it had to be let go
-	method string       // then all that is left of it: the response is read by it
+	tx     *Transaction // nil if the transaction was evicted
+	method string       // kept after eviction, because it determines how the response is parsed
 }
 
 // Parser reads one flow. It implements proto.Parser.
@@ -49,21 +49,21 @@ type Parser struct {
 	kit        *workerState
 	half       [2]halfState
 	waiting    []pendingRequest // requests without a response yet, oldest first
-	holdClient bool             // the last request asked for another protocol: what the client sends waits for the answer
+	holdClient bool             // the last request asked for a protocol switch, so client bytes wait for the response
 	sawRequest bool             // a request has been read
 	tunnel     bool             // the server accepted CONNECT or an upgrade
 }
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New returns a maker of parsers with these limits. The parsers of one maker belong to one worker.
+// New returns a parser factory with these limits. All parsers from one factory belong to one worker.
 func New(l Limits) func(datagram bool) proto.Parser {
 	l.setDefaults()
 	k := &workerState{limits: l}
 	return func(bool) proto.Parser { return &Parser{limits: &k.limits, kit: k} }
 }
 
-// Frames are the names of the frames that the parser marks. Never written.
+// Frames lists the names of the frames that the parser marks. It must not be modified.
 var Frames = []string{"request", "response"}
 
 // Data implements proto.Parser.
@@ -90,18 +90,19 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return done, proto.Continue
 }
 
-// markFrame notes that a message has begun or ended with the first n bytes of b.
+// markFrame records that a message has begun or ended within the first n bytes of b.
 func (h *halfState) markFrame(frames *proto.Framer, name string, b []byte, n int) {
 	if h.tx == nil {
 		frames.Close(name, b, n)
 		return
 	}
-	frames.Close(name, b, 0) // one whose end was lost
+	frames.Close(name, b, 0) // close a frame whose end was lost
 	frames.Open(name, b, 0)
 }
 
-// mustHold tells whether bytes of the client wait for the answer to its wish for another protocol. Those that begin a request
-// do not: it goes on in HTTP, and where only this side is captured no answer would ever come.
+// mustHold reports whether client bytes must wait for the response to a requested protocol switch. Bytes that start a
+// request do not wait: the client is continuing in HTTP, and if only its side is captured no response would ever
+// arrive.
 func (p *Parser) mustHold(dir flow.Direction, b []byte) bool {
 	if dir == flow.ToServer && p.holdClient {
 		p.holdClient = requestLike(b) != proto.Yes
@@ -110,8 +111,8 @@ func (p *Parser) mustHold(dir flow.Direction, b []byte) bool {
 	return false
 }
 
-// step reads as much as one stage takes: zero means that more bytes are needed. Only a change of stage may come without
-// consuming, and then the next stage consumes.
+// step consumes the bytes of the current stage and returns their number. Zero means that more input is needed, unless
+// the stage changed, in which case the next stage consumes.
 func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	h := &p.half[dir]
 	switch h.stage {
@@ -183,7 +184,7 @@ func (p *Parser) startLine(c *proto.Context, dir flow.Direction, b []byte) (int,
 		return n, p.parseRequestLine(c, bytes.Clone(line))
 	}
 	if !startsResponse(line) {
-		if len(line) <= 2 || n < len(b) && b[n] == 'H' { // clients pass over one odd line in front
+		if len(line) <= 2 || n < len(b) && b[n] == 'H' { // clients skip one stray line before the response
 			return n, proto.Continue
 		}
 		return len(b), p.handleNonResponse(c, dir, b)
@@ -191,7 +192,8 @@ func (p *Parser) startLine(c *proto.Context, dir flow.Direction, b []byte) (int,
 	return n, p.parseStatusLine(c, bytes.Clone(line))
 }
 
-// handleMissingProtocol looks at what follows a request line that names no protocol: another request, or headers.
+// handleMissingProtocol inspects the bytes after a request line without a protocol, which are either another request or
+// headers.
 func (p *Parser) handleMissingProtocol(c *proto.Context, b []byte) (int, proto.Verdict) {
 	h := &p.half[flow.ToServer]
 	if n := emptyLines(b); n > 0 {
@@ -203,7 +205,7 @@ func (p *Parser) handleMissingProtocol(c *proto.Context, b []byte) (int, proto.V
 	return p.headers(c, flow.ToServer, b)
 }
 
-// handleNonResponse handles bytes of the server that begin no response: the body of an HTTP/0.9 response, or noise.
+// handleNonResponse handles server bytes that do not start a response: the body of an HTTP/0.9 response, or noise.
 func (p *Parser) handleNonResponse(c *proto.Context, dir flow.Direction, b []byte) proto.Verdict {
 	h := &p.half[dir]
 	if h.stage == atLost || dir == flow.ToServer {
@@ -268,7 +270,7 @@ func (p *Parser) begin(c *proto.Context, dir flow.Direction) *Transaction {
 	}
 	t.ResponseSeen = true
 	t.Anomaly("unable_to_match_response_to_request")
-	p.waiting = append(p.waiting, pendingRequest{tx: t}) // complete takes it out
+	p.waiting = append(p.waiting, pendingRequest{tx: t}) // complete removes it
 	t.progress[flow.ToServer] = Done
 	t.Touch(flow.ToServer)
 	return t
@@ -336,7 +338,8 @@ func (p *Parser) complete(c *proto.Context, dir flow.Direction) proto.Verdict {
 	return proto.Continue
 }
 
-// Forget implements proto.Forgetter: of a request that waits for its answer only the method stays, which the answer is read by.
+// Forget implements proto.Forgetter. For a request that awaits its response only the method is kept, which is needed to
+// parse the response.
 func (p *Parser) Forget(tx proto.Transaction) bool {
 	t, ok := tx.(*Transaction)
 	if !ok || t == p.half[flow.ToServer].tx || t == p.half[flow.ToClient].tx {
@@ -360,7 +363,7 @@ func methodName(b []byte) string {
 	return "GET"
 }
 
-// advance moves a side forward and tells inspectors.
+// advance raises the progress of a direction and marks it for inspection.
 func (t *Transaction) advance(dir flow.Direction, to int) {
 	if t.progress[dir] < to {
 		t.progress[dir] = to
@@ -393,7 +396,7 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64)
 	return proto.Continue
 }
 
-// abandon ends a message that will not be completed, with what there is of it.
+// abandon ends a message that will not be completed, keeping the part received so far.
 func (p *Parser) abandon(c *proto.Context, dir flow.Direction, rest []byte) {
 	h := &p.half[dir]
 	t := h.tx
@@ -405,7 +408,7 @@ func (p *Parser) abandon(c *proto.Context, dir flow.Direction, rest []byte) {
 		t.resolveHost(dir, c.Flow.Server.Port())
 	}
 	if h.stage == atChunk && len(rest) > 0 {
-		h.body.write(c, rest) // a size that never ended: the body is not in chunks
+		h.body.write(c, rest) // an unterminated size line: the body is not really chunked
 	}
 	h.truncated = h.stage != atClose && h.stage != atHeadlessBody
 	t.Side(dir).Body.Truncated = t.Side(dir).Body.Truncated || h.truncated && h.stage != atHeaders
@@ -422,7 +425,7 @@ func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
 		p.lastLine(c, dir, rest)
 	}
 	if dir == flow.ToClient {
-		// Nothing will answer what still waits.
+		// The pending requests will never get a response.
 		for _, w := range p.waiting {
 			if t := w.tx; t != nil && t.progress[flow.ToClient] == NotStarted {
 				t.advance(flow.ToClient, Done)
@@ -436,7 +439,7 @@ func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
 func (p *Parser) lastLine(c *proto.Context, dir flow.Direction, rest []byte) {
 	line := bytes.Clone(bytes.TrimRight(rest, "\r"))
 	if dir == flow.ToServer {
-		if p.sawRequest && requestLike(line) == proto.No { // but what is all that the client sent is what the server answered
+		if p.sawRequest && requestLike(line) == proto.No { // if it is all that the client sent, parse it anyway: the server answered it
 			return
 		}
 		p.parseRequestLine(c, line)

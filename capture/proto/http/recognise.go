@@ -8,7 +8,8 @@ import (
 	"fengsui/capture/proto"
 )
 
-// methods that a stream may begin with: HTTP, WebDAV and its versioning (RFC 9110, 4918, 3253, 5789). Never written.
+// methods lists the methods that a stream may begin with: HTTP, WebDAV and its versioning (RFC 9110, 4918, 3253, 5789).
+// It is read-only.
 var methods = []string{
 	"GET", "POST", "HEAD", "PUT", "OPTIONS", "CONNECT", "DELETE", "TRACE", "PATCH", "PROPFIND", "PROPPATCH", "MKCOL", "COPY",
 	"MOVE", "LOCK", "UNLOCK", "REPORT", "SEARCH", "CHECKOUT", "CHECKIN", "UNCHECKOUT", "UPDATE", "LABEL", "MKWORKSPACE",
@@ -17,7 +18,7 @@ var methods = []string{
 	"BITS_POST", "CCM_POST", "SMS_POST",
 }
 
-// sharedMethods are the methods that other text protocols have as well: SIP, RTSP. Never written.
+// sharedMethods lists the methods that SIP or RTSP have as well. It is read-only.
 var sharedMethods = []string{"OPTIONS", "SUBSCRIBE", "NOTIFY", "UPDATE", "INVALID"}
 
 // Recognise is the proto.Recogniser of HTTP/1.
@@ -77,8 +78,8 @@ func requestLike(b []byte) proto.Match {
 	return proto.No
 }
 
-// matchHTTPRequestLine tells requests from other text protocols that share a word with HTTP (SIP's OPTIONS, RTSP, FTP-like
-// dialects): what follows the URI, where it is there, must be HTTP.
+// matchHTTPRequestLine distinguishes HTTP requests from other text protocols that share a method name, such as SIP's
+// OPTIONS or RTSP. It rejects a line that ends with the name of such a protocol.
 func matchHTTPRequestLine(b []byte) proto.Match {
 	line, _, complete := bytes.Cut(b, []byte{'\n'})
 	if !complete {

@@ -7,8 +7,8 @@ import (
 	"fengsui/capture/proto"
 )
 
-// parseRequestLine reads a request line: method, target, protocol, separated by white space as loosely as servers read it. line
-// is kept.
+// parseRequestLine parses a request line: method, target and protocol, separated by white space as leniently as servers
+// accept. line is retained.
 func (p *Parser) parseRequestLine(c *proto.Context, line []byte) proto.Verdict {
 	h := &p.half[flow.ToServer]
 	t := p.begin(c, flow.ToServer)
@@ -47,7 +47,8 @@ func (p *Parser) parseRequestLine(c *proto.Context, line []byte) proto.Verdict {
 	return proto.Continue
 }
 
-// splitTarget reads "target protocol". The target ends at the first space; white space inside it is the client's fault.
+// splitTarget parses "target protocol". The target ends at the first space, except that spaces before a final protocol
+// word belong to the target.
 func (t *Transaction) splitTarget(rest []byte) {
 	r := &t.Request
 	i := bytes.IndexByte(rest, ' ')
@@ -75,7 +76,7 @@ func validProtocol(b []byte) bool {
 	return len(b) == 8 && hasPrefix(b, "HTTP/") && b[5] >= '0' && b[5] <= '9' && b[6] == '.' && b[7] >= '0' && b[7] <= '9'
 }
 
-// normaliseTarget makes the normalised URI and the host the target names.
+// normaliseTarget sets the normalised URI, and the host if the target names one.
 func (t *Transaction) normaliseTarget() {
 	r := &t.Request
 	connect := bytes.Equal(r.Method, []byte("CONNECT"))
@@ -124,11 +125,11 @@ func (t *Transaction) resolveHost(dir flow.Direction, serverPort uint16) {
 	}
 }
 
-// deferHostAnomaly keeps an oddity of the host until the request is whole: a request that is cut is not blamed for it, as Suricata
-// does not.
+// deferHostAnomaly holds a host anomaly until the request is complete. As in Suricata, it is not raised for a truncated
+// request.
 func (t *Transaction) deferHostAnomaly(name string) { t.hostAnomalies = append(t.hostAnomalies, name) }
 
-// checkAuthScheme notes schemes that servers do not know.
+// checkAuthScheme records an anomaly for an unknown authorization scheme.
 func (t *Transaction) checkAuthScheme(v []byte) {
 	scheme, _, _ := bytes.Cut(v, []byte{' '})
 	switch {
@@ -139,7 +140,7 @@ func (t *Transaction) checkAuthScheme(v []byte) {
 	}
 }
 
-// requestHeaders decides what follows a request's header block.
+// requestHeaders chooses the stage that follows a request's header block.
 func (p *Parser) requestHeaders(c *proto.Context) proto.Verdict {
 	h := &p.half[flow.ToServer]
 	t := h.tx

@@ -7,12 +7,12 @@ import (
 	"fengsui/capture/proto"
 )
 
-// parseStatusLine reads a status line. line is kept.
+// parseStatusLine parses a status line. line is retained.
 func (p *Parser) parseStatusLine(c *proto.Context, line []byte) proto.Verdict {
 	h := &p.half[flow.ToClient]
 	t := p.begin(c, flow.ToClient)
 	r := &t.Response
-	*r = Response{Message: Message{Line: line, ContentLength: -1}} // what 100 Continue left is replaced
+	*r = Response{Message: Message{Line: line, ContentLength: -1}} // replaces any earlier 100 Continue
 	for len(line) > 0 && isSpace(line[0]) {
 		line = line[1:]
 	}
@@ -41,7 +41,7 @@ func (p *Parser) parseStatusLine(c *proto.Context, line []byte) proto.Verdict {
 	return proto.Continue
 }
 
-// responseHeaders decides what follows a response's header block (RFC 9112 6.3).
+// responseHeaders chooses the stage that follows a response's header block (RFC 9112 6.3).
 func (p *Parser) responseHeaders(c *proto.Context) proto.Verdict {
 	h := &p.half[flow.ToClient]
 	t := h.tx
@@ -70,7 +70,7 @@ func (p *Parser) responseHeaders(c *proto.Context) proto.Verdict {
 		return p.complete(c, flow.ToClient)
 	case r.Status/100 == 1, r.Status == 204, r.Status == 304, bytes.Equal(method, []byte("HEAD")):
 		t.advance(flow.ToClient, InBody)
-		h.stage = atTrailing // whatever the length says; a body that comes all the same is read
+		h.stage = atTrailing // ignore the declared length, but parse a body if one arrives anyway
 		return proto.Continue
 	}
 	p.recordExpectRejection(t)

@@ -31,7 +31,7 @@ type Body struct {
 	Done      bool   // no more will come
 }
 
-// Message is what request and response share.
+// Message holds the parts common to requests and responses.
 type Message struct {
 	Line     []byte   // request or status line without line end
 	Protocol []byte   // "HTTP/1.1" as sent
@@ -90,13 +90,13 @@ type Transaction struct {
 	proto.State
 	Request  Request
 	Response Response
-	// RequestSeen and ResponseSeen tell whether that side exists at all (a response may come without its request).
+	// RequestSeen and ResponseSeen report whether each side exists; a response may arrive without its request.
 	RequestSeen, ResponseSeen bool
 
 	progress      [2]int
 	files         [2][]*file.File
 	continued     bool     // 100 Continue was seen
-	hostAnomalies []string // oddities noted once the request is complete
+	hostAnomalies []string // raised once the request is complete
 }
 
 // Protocol implements proto.Transaction.

@@ -13,7 +13,7 @@ func splitURI(raw []byte, connect bool) (authority, path, query, fragment []byte
 		return raw, nil, nil, nil
 	}
 	if len(rest) > 0 && rest[0] != '/' {
-		// What stands before a colon is the scheme, whatever it looks like: servers that take such a target take the rest for the path.
+		// Any text before a colon is the scheme, because servers that accept such a target treat the rest as the path.
 		if i := bytes.IndexByte(rest, ':'); i >= 0 {
 			rest = rest[i+1:]
 			if len(rest) > 2 && rest[0] == '/' && rest[1] == '/' {
@@ -54,7 +54,7 @@ func normalURI(dst, path, query, fragment []byte, anomaly func(string)) []byte {
 	return dst
 }
 
-// decodePath appends the path with escapes undone once and separators made plain.
+// decodePath appends the path, percent-decoded once and with its separators normalised.
 func decodePath(dst, b []byte, anomaly func(string)) []byte {
 	at := len(dst)
 	put := func(c byte) {
@@ -94,8 +94,9 @@ func decodePath(dst, b []byte, anomaly func(string)) []byte {
 	return dst[:at+foldPathChars(dst[at:])]
 }
 
-// foldPathChars makes one byte of each character that has one, as servers on Windows do, turns backslashes into slashes and joins repeated slashes, in place.
-// Other characters stay as they are, so that rules can name them. It returns the new length.
+// foldPathChars works in place and returns the new length. It replaces each character that has a best-fit byte with
+// that byte, as Windows servers do, turns backslashes into slashes, and collapses repeated slashes. Other characters
+// are unchanged, so that rules can match them.
 func foldPathChars(b []byte) int {
 	n := 0
 	for i := 0; i < len(b); {
@@ -119,7 +120,7 @@ func foldPathChars(b []byte) int {
 	return n
 }
 
-// decodePercent appends b with escapes undone once; what is no escape stays.
+// decodePercent appends b, percent-decoded once. Invalid escapes are kept.
 func decodePercent(dst, b []byte) []byte {
 	for i := 0; i < len(b); i++ {
 		if b[i] == '%' {
@@ -209,7 +210,7 @@ func hostName(b []byte) (host []byte, port int, valid bool) {
 	return host, port, valid && validHost(host)
 }
 
-// validHost tells whether a name has the form of one (RFC 1123 2.1) or of an IPv6 address in brackets.
+// validHost reports whether b is a valid host name (RFC 1123 2.1) or an IPv6 address in brackets.
 func validHost(b []byte) bool {
 	if len(b) == 0 || len(b) > 255 {
 		return false
@@ -241,7 +242,7 @@ func validHost(b []byte) bool {
 	return true
 }
 
-// hasInvalidPort tells whether an authority names a port that is none.
+// hasInvalidPort reports whether an authority has a port that is not valid.
 func hasInvalidPort(authority []byte, port int) bool {
 	i := bytes.LastIndexByte(authority, ':')
 	return i >= 0 && bytes.IndexByte(authority[i:], ']') < 0 && (port <= 0 || port > 65535)
