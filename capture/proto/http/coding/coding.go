@@ -56,10 +56,10 @@ const (
 	// OutputDefault is how much a body may become.
 	OutputDefault = 64 << 20
 
-	headBytesMax   = 64 << 10 // of a gzip header
-	heldBytesMax   = 4096     // kept until something is decoded, in case it is not encoded at all
-	gatherBytesMax = 512 << 10
-	stepBytes      = 8192
+	headBytesMax      = 64 << 10 // of a gzip header
+	maxRawPrefixBytes = 4096     // kept until something is decoded, in case it is not encoded at all
+	maxZstdInputBytes = 512 << 10
+	stepBytes         = 8192
 )
 
 // Outcome says how decoding goes.
@@ -76,26 +76,26 @@ const (
 
 // Decoder undoes one coding.
 type Decoder struct {
-	kind    Kind
-	in, out uint64
-	most    uint64
-	pool    *Pool
-	outcome Outcome
-	ended   bool
-	held    []byte // input until the first output
-	plain   bool   // what comes is passed on as it is
-	form    form   // of DEFLATE
-	trial   []byte // output that may turn out to be none
-	head    []byte // of a gzip member or zlib stream, as far as it has come; what zstd gathers
-	body    bool   // behind that header
-	tail    int    // bytes of a gzip trailer still to skip
+	kind        Kind
+	in, out     uint64
+	maxOutput   uint64
+	pool        *Pool
+	outcome     Outcome
+	ended       bool
+	rawPrefix   []byte // input until the first output
+	passthrough bool   // what comes is passed on as it is
+	form        form   // of DEFLATE
+	tentative   []byte // output that may turn out to be none
+	head        []byte // of a gzip member or zlib stream, as far as it has come; what zstd gathers
+	inBody      bool   // behind that header
+	trailerLeft int    // bytes of a gzip trailer still to skip
 
-	inflate *Inflater
-	brotli  *brotli.Reader
-	window  int // of brotli
-	feed    feeder
-	sink    Sink
-	count   Sink
+	inflate     *Inflater
+	brotli      *brotli.Reader
+	window      int // of brotli
+	feed        feeder
+	sink        Sink
+	limitedSink Sink
 }
 
 // Pool is what the decoders of one worker share: spare inflaters, and the credit for output beyond all use.
@@ -145,18 +145,18 @@ func (p *Pool) get() *Inflater {
 }
 
 // New returns a decoder; most is the largest output, 0 is OutputDefault. pool may be nil.
-func New(kind Kind, most uint64, pool *Pool) *Decoder {
-	if most == 0 {
-		most = OutputDefault
+func New(kind Kind, maxOutput uint64, pool *Pool) *Decoder {
+	if maxOutput == 0 {
+		maxOutput = OutputDefault
 	}
-	d := &Decoder{kind: kind, most: most, pool: pool}
+	d := &Decoder{kind: kind, maxOutput: maxOutput, pool: pool}
 	switch kind {
 	case Gzip, Deflate:
 		d.inflate = pool.get()
 	case Brotli:
 		d.brotli = brotli.NewReader(&d.feed)
 	}
-	d.count = d.counted
+	d.limitedSink = d.emit
 	return d
 }
 
@@ -170,18 +170,18 @@ func (d *Decoder) Release(pool *Pool) {
 
 // What decoders hold beside their windows, about.
 const (
-	inflateHeld = 100 << 10
-	brotliHeld  = 64 << 10
+	inflateOverheadBytes = 100 << 10
+	brotliOverheadBytes  = 64 << 10
 )
 
 // Held tells how many bytes the decoder holds.
 func (d *Decoder) Held() int {
 	n := cap(d.head)
 	if d.inflate != nil {
-		n += inflateHeld
+		n += inflateOverheadBytes
 	}
 	if d.brotli != nil {
-		n += brotliHeld + d.window
+		n += brotliOverheadBytes + d.window
 	}
 	return n
 }
@@ -202,8 +202,8 @@ func brotliWindow(b byte) int {
 // Produced tells how many bytes were decoded.
 func (d *Decoder) Produced() uint64 { return d.out }
 
-// counted shows output and watches the limits.
-func (d *Decoder) counted(b []byte) bool {
+// emit shows output and watches the limits.
+func (d *Decoder) emit(b []byte) bool {
 	free := freeBytes + freeRatio*d.in
 	had := d.out
 	d.out += uint64(len(b))
@@ -214,7 +214,7 @@ func (d *Decoder) counted(b []byte) bool {
 		}
 		return false
 	}
-	if d.out > d.most || d.out > BombBytes && d.out > RatioMax*d.in {
+	if d.out > d.maxOutput || d.out > BombBytes && d.out > RatioMax*d.in {
 		d.outcome = Bomb
 		return false
 	}
@@ -234,33 +234,33 @@ func (d *Decoder) Write(b []byte, sink Sink) Outcome {
 	d.pool.earn(len(b))
 	d.sink = sink
 	defer func() { d.sink = nil }()
-	if d.plain {
-		d.counted(b)
+	if d.passthrough {
+		d.emit(b)
 		return d.outcome
 	}
-	var beyond []byte
+	var overflow []byte
 	if d.out == 0 {
-		n := min(len(b), heldBytesMax-len(d.held))
-		d.held = append(d.held, b[:n]...)
-		beyond = b[n:]
+		n := min(len(b), maxRawPrefixBytes-len(d.rawPrefix))
+		d.rawPrefix = append(d.rawPrefix, b[:n]...)
+		overflow = b[n:]
 	}
-	return d.judge(d.decode(b), beyond)
+	return d.updateOutcome(d.decode(b), overflow)
 }
 
-// judge says how decoding went. Where it failed before it showed anything, the input is shown.
-func (d *Decoder) judge(err error, beyond []byte) Outcome {
+// updateOutcome says how decoding went. Where it failed before it showed anything, the input is shown.
+func (d *Decoder) updateOutcome(err error, overflow []byte) Outcome {
 	switch {
 	case d.outcome != Fine:
 	case err == nil && d.out > 0:
-		d.held = nil
+		d.rawPrefix = nil
 	case err == nil:
 	case d.out > 0:
 		d.outcome = Failed
 	default:
-		held := d.held
-		d.plain, d.ended, d.held, d.head, d.trial = true, false, nil, nil, nil
-		if d.counted(held) && len(beyond) > 0 {
-			d.counted(beyond)
+		held := d.rawPrefix
+		d.passthrough, d.ended, d.rawPrefix, d.head, d.tentative = true, false, nil, nil, nil
+		if d.emit(held) && len(overflow) > 0 {
+			d.emit(overflow)
 		}
 		if d.outcome == Fine {
 			return Plain
@@ -272,23 +272,23 @@ func (d *Decoder) judge(err error, beyond []byte) Outcome {
 func (d *Decoder) decode(b []byte) error {
 	switch d.kind {
 	case Gzip, Deflate:
-		return d.zipped(b)
+		return d.decodeDeflate(b)
 	case Brotli:
-		return d.pull(b)
+		return d.decodeBrotli(b)
 	case Zstd:
-		d.head = append(d.head, b[:min(len(b), gatherBytesMax-len(d.head))]...)
-		if len(d.head) >= gatherBytesMax {
-			return d.zstd()
+		d.head = append(d.head, b[:min(len(b), maxZstdInputBytes-len(d.head))]...)
+		if len(d.head) >= maxZstdInputBytes {
+			return d.decodeZstd()
 		}
 	default:
-		d.counted(b)
+		d.emit(b)
 	}
 	return nil
 }
 
 // Close ends the input.
 func (d *Decoder) Close(sink Sink) Outcome {
-	if d.outcome != Fine || d.ended || d.plain {
+	if d.outcome != Fine || d.ended || d.passthrough {
 		return d.outcome
 	}
 	d.sink = sink
@@ -296,32 +296,32 @@ func (d *Decoder) Close(sink Sink) Outcome {
 	var err error
 	switch {
 	case d.kind == Zstd:
-		if err = d.zstd(); d.out > 0 {
+		if err = d.decodeZstd(); d.out > 0 {
 			err = nil
 		}
-	case (d.kind == Gzip || d.kind == Deflate) && !d.body && len(d.head) > 0:
+	case (d.kind == Gzip || d.kind == Deflate) && !d.inBody && len(d.head) > 0:
 		err = ErrFormat
-	case d.trial != nil:
-		d.settle()
+	case d.tentative != nil:
+		d.flushTentative()
 	}
-	return d.judge(err, nil)
+	return d.updateOutcome(err, nil)
 }
 
-// feeder hands the brotli reader what has come; errDry says that more will.
+// feeder hands the brotli reader what has come; errNeedInput says that more will.
 type feeder struct{ b []byte }
 
-var errDry = errors.New("no more input yet")
+var errNeedInput = errors.New("no more input yet")
 
 func (f *feeder) Read(p []byte) (int, error) {
 	if len(f.b) == 0 {
-		return 0, errDry
+		return 0, errNeedInput
 	}
 	n := copy(p, f.b)
 	f.b = f.b[n:]
 	return n, nil
 }
 
-func (d *Decoder) pull(b []byte) error {
+func (d *Decoder) decodeBrotli(b []byte) error {
 	if d.window == 0 && len(b) > 0 {
 		d.window = brotliWindow(b[0])
 	}
@@ -329,11 +329,11 @@ func (d *Decoder) pull(b []byte) error {
 	var buf [stepBytes]byte
 	for {
 		n, err := d.brotli.Read(buf[:])
-		if n > 0 && !d.counted(buf[:n]) {
+		if n > 0 && !d.emit(buf[:n]) {
 			return ErrFull
 		}
 		switch {
-		case errors.Is(err, errDry):
+		case errors.Is(err, errNeedInput):
 			return nil
 		case errors.Is(err, io.EOF):
 			d.ended = true
@@ -344,8 +344,8 @@ func (d *Decoder) pull(b []byte) error {
 	}
 }
 
-// zstd decodes what was gathered.
-func (d *Decoder) zstd() error {
+// decodeZstd decodes what was gathered.
+func (d *Decoder) decodeZstd() error {
 	d.ended = true
 	r, err := zstd.NewReader(bytes.NewReader(d.head), zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(16<<20), zstd.WithDecoderMaxWindow(8<<20))
 	if err != nil {
@@ -356,7 +356,7 @@ func (d *Decoder) zstd() error {
 	var buf [stepBytes]byte
 	for {
 		n, err := r.Read(buf[:])
-		if n > 0 && !d.counted(buf[:n]) {
+		if n > 0 && !d.emit(buf[:n]) {
 			return ErrFull
 		}
 		if errors.Is(err, io.EOF) {

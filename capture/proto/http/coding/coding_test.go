@@ -119,7 +119,7 @@ func TestNotTheCoding(t *testing.T) {
 	for _, kind := range []Kind{Gzip, Deflate, Brotli, Zstd} {
 		for _, text := range texts {
 			for _, size := range []int{1, 10, len(text)} {
-				if got, o := inPieces(New(kind, 0, nil), []byte(text), size); o != Fine || string(got) != text && len(text) < heldBytesMax {
+				if got, o := inPieces(New(kind, 0, nil), []byte(text), size); o != Fine || string(got) != text && len(text) < maxRawPrefixBytes {
 					t.Errorf("coding %d in pieces of %d: outcome %d, %q", kind, size, o, got[:min(len(got), 80)])
 				}
 			}

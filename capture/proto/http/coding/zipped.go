@@ -9,11 +9,11 @@ const (
 	formUnknown form = iota
 	formGzip
 	formZlib
-	formBare
+	formRaw
 )
 
-// zipped decodes gzip, zlib or bare DEFLATE, whichever the bytes are: servers mix the names up, and clients look.
-func (d *Decoder) zipped(b []byte) error {
+// decodeDeflate decodes gzip, zlib or bare DEFLATE, whichever the bytes are: servers mix the names up, and clients look.
+func (d *Decoder) decodeDeflate(b []byte) error {
 	if d.form == formUnknown {
 		d.head = append(d.head, b...)
 		if len(d.head) < 3 {
@@ -24,55 +24,55 @@ func (d *Decoder) zipped(b []byte) error {
 		case b[0] == 0x1f && b[1] == 0x8b:
 			d.form = formGzip
 		case b[0]&0xf == 8 && b[0]>>4 <= 7 && (int(b[0])<<8|int(b[1]))%31 == 0 && b[1]&0x20 == 0:
-			d.form, d.body, b = formZlib, true, b[2:]
+			d.form, d.inBody, b = formZlib, true, b[2:]
 		default:
-			d.form, d.body, d.trial = formBare, true, []byte{}
+			d.form, d.inBody, d.tentative = formRaw, true, []byte{}
 		}
 	}
 	if d.form == formGzip {
-		return d.gzip(b)
+		return d.decodeGzip(b)
 	}
-	sink := d.count
-	if d.trial != nil {
-		sink = func(p []byte) bool { d.trial = append(d.trial, p...); return true }
+	sink := d.limitedSink
+	if d.tentative != nil {
+		sink = func(p []byte) bool { d.tentative = append(d.tentative, p...); return true }
 	}
 	rest, err := d.inflate.Write(b, sink)
 	if err != nil {
 		return err
 	}
 	if d.inflate.Done() {
-		if d.trial != nil && len(rest) > 0 {
+		if d.tentative != nil && len(rest) > 0 {
 			return ErrFormat // a text that happens to begin like a stream
 		}
 		d.ended = true
 	}
-	if d.trial != nil && (d.ended || d.in >= heldBytesMax || len(d.trial) > headBytesMax) {
-		d.settle()
+	if d.tentative != nil && (d.ended || d.in >= maxRawPrefixBytes || len(d.tentative) > headBytesMax) {
+		d.flushTentative()
 	}
 	return nil
 }
 
-// settle shows what was decoded on trial.
-func (d *Decoder) settle() {
-	b := d.trial
-	d.trial = nil
+// flushTentative shows what was decoded on trial.
+func (d *Decoder) flushTentative() {
+	b := d.tentative
+	d.tentative = nil
 	if len(b) > 0 {
-		d.counted(b)
+		d.emit(b)
 	}
 }
 
-// gzip reads members one behind another (RFC 1952). What follows the last one is passed over.
-func (d *Decoder) gzip(b []byte) error {
+// decodeGzip reads members one behind another (RFC 1952). What follows the last one is passed over.
+func (d *Decoder) decodeGzip(b []byte) error {
 	for len(b) > 0 {
-		if d.tail > 0 {
-			n := min(d.tail, len(b))
-			d.tail -= n
+		if d.trailerLeft > 0 {
+			n := min(d.trailerLeft, len(b))
+			d.trailerLeft -= n
 			b = b[n:]
 			continue
 		}
-		if !d.body {
+		if !d.inBody {
 			d.head = append(d.head, b...)
-			n, ok := gzipHead(d.head)
+			n, ok := gzipHeaderLen(d.head)
 			switch {
 			case !ok && d.out > 0: // no further member
 				d.ended = true
@@ -83,24 +83,24 @@ func (d *Decoder) gzip(b []byte) error {
 				return nil
 			}
 			b = d.head[n:]
-			d.head, d.body = nil, true
+			d.head, d.inBody = nil, true
 			d.inflate.Reset()
 		}
-		rest, err := d.inflate.Write(b, d.count)
+		rest, err := d.inflate.Write(b, d.limitedSink)
 		if err != nil {
 			return err
 		}
 		if !d.inflate.Done() {
 			return nil
 		}
-		d.body, d.tail = false, 8
+		d.inBody, d.trailerLeft = false, 8
 		b = rest
 	}
 	return nil
 }
 
-// gzipHead returns the length of a member's header: 0 when it is not whole yet; ok is false when it is none.
-func gzipHead(b []byte) (n int, ok bool) {
+// gzipHeaderLen returns the length of a member's header: 0 when it is not whole yet; ok is false when it is none.
+func gzipHeaderLen(b []byte) (n int, ok bool) {
 	for i, c := range []byte{0x1f, 0x8b, 8} {
 		if i < len(b) && b[i] != c {
 			return 0, false
