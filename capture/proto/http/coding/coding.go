@@ -19,11 +19,11 @@ const (
 	Deflate
 	Brotli
 	Zstd
-	Other // known by name, not undone: compress, lzma
+	Other // recognised but not decoded: compress, lzma
 )
 
-// Parse reads one word of a Content-Encoding field. known is false for words that are no coding; those that contain the
-// name of one are taken for it, as servers and readers do.
+// Parse parses one token of a Content-Encoding field. known is false for a token that is not a coding. If such a token
+// contains "gzip" or "deflate", that coding is returned, as servers and clients do.
 func Parse(word []byte) (k Kind, known bool) {
 	w := bytes.ToLower(bytes.TrimSpace(word))
 	switch string(w) {
@@ -50,31 +50,32 @@ func Parse(word []byte) (k Kind, known bool) {
 }
 
 const (
-	// BombBytes and RatioMax tell a bomb: output beyond both. DEFLATE alone reaches 1032 times its input.
+	// Output that exceeds both BombBytes and RatioMax times the input is a decompression bomb. DEFLATE alone can reach
+	// 1032 times its input.
 	BombBytes = 1 << 20
 	RatioMax  = 2048
-	// OutputDefault is how much a body may become.
+	// OutputDefault is the default limit on the decoded size of a body.
 	OutputDefault = 64 << 20
 
 	headBytesMax      = 64 << 10 // of a gzip header
-	maxRawPrefixBytes = 4096     // kept until something is decoded, in case it is not encoded at all
+	maxRawPrefixBytes = 4096     // input kept until the first output, in case it is not encoded at all
 	maxZstdInputBytes = 512 << 10
 	stepBytes         = 8192
 )
 
-// Outcome says how decoding goes.
+// Outcome is the state of decoding.
 type Outcome uint8
 
 // Outcomes.
 const (
 	Fine   Outcome = iota
-	Plain          // the bytes are in no such coding: they are shown as they are, these and all that follow
-	Failed         // the coding is broken in its middle
-	Bomb           // the output is beyond all proportion, or beyond the limit
+	Plain          // the input is not in this coding, and is passed through from the start
+	Failed         // the data is corrupt after some output
+	Bomb           // the output exceeds the ratio or the size limit
 	Enough         // the sink wants no more
 )
 
-// Decoder undoes one coding.
+// Decoder decodes one content coding.
 type Decoder struct {
 	kind        Kind
 	in, out     uint64
@@ -82,32 +83,33 @@ type Decoder struct {
 	pool        *Pool
 	outcome     Outcome
 	ended       bool
-	rawPrefix   []byte // input until the first output
-	passthrough bool   // what comes is passed on as it is
-	form        form   // of DEFLATE
-	tentative   []byte // output that may turn out to be none
-	head        []byte // of a gzip member or zlib stream, as far as it has come; what zstd gathers
-	inBody      bool   // behind that header
+	rawPrefix   []byte // input received before the first output
+	passthrough bool   // input is passed through unchanged
+	form        form   // how the DEFLATE data is wrapped
+	tentative   []byte // output withheld until the input proves to be raw DEFLATE
+	head        []byte // partial gzip or zlib header, or buffered zstd input
+	inBody      bool   // the header has been consumed
 	trailerLeft int    // bytes of a gzip trailer still to skip
 
 	inflate     *Inflater
 	brotli      *brotli.Reader
-	window      int // of brotli
+	window      int // brotli window size
 	feed        feeder
 	sink        Sink
 	limitedSink Sink
 }
 
-// Pool is what the decoders of one worker share: spare inflaters, and the credit for output beyond all use.
+// Pool is shared by the decoders of one worker. It holds spare inflaters, and the credit that limits excessive output.
 type Pool struct {
 	free  []*Inflater
-	spent int64 // of the credit
+	spent int64 // credit used
 }
 
 const poolMax = 16
 
-// Output up to freeRatio times the input, and of each stream up to freeBytes, is free: pages and data come to that. What is
-// more costs credit, of which input earns some back, so that traffic made to unpack cannot keep a worker busy for long.
+// Output up to freeRatio times the input, plus freeBytes for each stream, is free; ordinary pages and data stay within
+// that. Further output costs credit, which input partly earns back, so that traffic crafted to expand cannot keep a
+// worker busy for long.
 const (
 	freeRatio   = 16
 	freeBytes   = 4 << 10
@@ -122,7 +124,7 @@ func (p *Pool) earn(n int) {
 	}
 }
 
-// spend takes credit for n bytes of output; it tells whether there was any left.
+// spend charges n bytes of output to the credit, and reports whether any credit was left.
 func (p *Pool) spend(n int) bool {
 	if p == nil {
 		return true
@@ -144,7 +146,7 @@ func (p *Pool) get() *Inflater {
 	return &Inflater{}
 }
 
-// New returns a decoder; most is the largest output, 0 is OutputDefault. pool may be nil.
+// New returns a decoder. maxOutput limits the decoded size; 0 means OutputDefault. pool may be nil.
 func New(kind Kind, maxOutput uint64, pool *Pool) *Decoder {
 	if maxOutput == 0 {
 		maxOutput = OutputDefault
@@ -168,13 +170,13 @@ func (d *Decoder) Release(pool *Pool) {
 	d.inflate, d.brotli, d.head = nil, nil, nil
 }
 
-// What decoders hold beside their windows, about.
+// Approximate memory use of decoders, excluding the brotli window.
 const (
 	inflateOverheadBytes = 100 << 10
 	brotliOverheadBytes  = 64 << 10
 )
 
-// Held tells how many bytes the decoder holds.
+// Held returns the number of bytes that the decoder holds.
 func (d *Decoder) Held() int {
 	n := cap(d.head)
 	if d.inflate != nil {
@@ -199,17 +201,17 @@ func brotliWindow(b byte) int {
 	return 1 << 17
 }
 
-// Produced tells how many bytes were decoded.
+// Produced returns the number of bytes decoded.
 func (d *Decoder) Produced() uint64 { return d.out }
 
-// emit shows output and watches the limits.
+// emit passes output to the sink and enforces the limits. It reports whether decoding may continue.
 func (d *Decoder) emit(b []byte) bool {
 	free := freeBytes + freeRatio*d.in
 	had := d.out
 	d.out += uint64(len(b))
 	if d.out > free && !d.pool.spend(len(b)) {
 		d.outcome = Bomb
-		if had < free { // what is free is always shown
+		if had < free { // always emit the free allowance
 			d.sink(b[:free-had])
 		}
 		return false
@@ -247,7 +249,8 @@ func (d *Decoder) Write(b []byte, sink Sink) Outcome {
 	return d.updateOutcome(d.decode(b), overflow)
 }
 
-// updateOutcome says how decoding went. Where it failed before it showed anything, the input is shown.
+// updateOutcome derives the outcome from a decoding error. If decoding failed before any output, it passes the input
+// through instead.
 func (d *Decoder) updateOutcome(err error, overflow []byte) Outcome {
 	switch {
 	case d.outcome != Fine:
@@ -307,7 +310,7 @@ func (d *Decoder) Close(sink Sink) Outcome {
 	return d.updateOutcome(err, nil)
 }
 
-// feeder hands the brotli reader what has come; errNeedInput says that more will.
+// feeder supplies the brotli reader with the input received so far, and then returns errNeedInput.
 type feeder struct{ b []byte }
 
 var errNeedInput = errors.New("no more input yet")
@@ -344,7 +347,7 @@ func (d *Decoder) decodeBrotli(b []byte) error {
 	}
 }
 
-// decodeZstd decodes what was gathered.
+// decodeZstd decodes the buffered input.
 func (d *Decoder) decodeZstd() error {
 	d.ended = true
 	r, err := zstd.NewReader(bytes.NewReader(d.head), zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(16<<20), zstd.WithDecoderMaxWindow(8<<20))

@@ -8,7 +8,7 @@ import (
 // Sink takes decoded bytes. They are valid during the call only. It returns false when it wants no more.
 type Sink func(b []byte) bool
 
-// ErrFormat says that bytes are not what their coding promises; ErrFull that the sink wants no more.
+// ErrFormat means that the input is not valid in its declared coding. ErrFull means that the sink wants no more output.
 var (
 	ErrFormat = errors.New("not in the promised format")
 	ErrFull   = errors.New("more than is wanted")
@@ -23,7 +23,7 @@ const (
 	longestMatch = 258
 )
 
-// inflateState is where an Inflater stands in its input.
+// inflateState is an Inflater's position in the DEFLATE format.
 type inflateState uint8
 
 const (
@@ -46,13 +46,13 @@ type Inflater struct {
 	fixed   bool // the tables are the fixed ones
 	stored  int  // bytes left of a stored block
 
-	// What a dynamic block's header has told so far.
+	// These fields hold the dynamic block header parsed so far.
 	literals, distances, codes, read int
 	lengths                          [32 + codesMax + 32]uint8
 
 	literal, distance huffmanTable
 	buf               [bufferBytes + longestMatch]byte
-	used, flushed     int // of buf
+	used, flushed     int // bytes of buf that are filled, and that were passed to the sink
 }
 
 // huffmanTable decodes one Huffman code: codes of up to bits by look-up, longer ones by counting.
@@ -63,21 +63,21 @@ type huffmanTable struct {
 	symbol [codesMax]uint16         // symbols by code
 }
 
-// Reset makes the decoder as new.
+// Reset restores the decoder's initial state.
 func (in *Inflater) Reset() {
 	in.bits, in.numBits, in.state, in.final, in.fixed, in.stored = 0, 0, atBlock, false, false, 0
 	in.used, in.flushed = 0, 0
 }
 
-// Again begins another message whose matches may reach back into what was decoded before (RFC 7692 7.2.2).
+// Again starts a new message whose matches may refer to earlier output (RFC 7692 7.2.2).
 func (in *Inflater) Again() {
 	in.bits, in.numBits, in.state, in.final, in.stored = 0, 0, atBlock, false, 0
 }
 
-// Done tells whether the last block has ended.
+// Done reports whether the last block has ended.
 func (in *Inflater) Done() bool { return in.state == atEnd }
 
-// Write decodes b and shows what it gives. It returns the bytes of b that lie behind the end of the data.
+// Write decodes b and passes the output to sink. It returns the bytes of b that follow the end of the compressed data.
 func (in *Inflater) Write(b []byte, sink Sink) (rest []byte, err error) {
 	for in.state != atEnd {
 		var more bool
@@ -94,7 +94,7 @@ func (in *Inflater) Write(b []byte, sink Sink) (rest []byte, err error) {
 	return b, err
 }
 
-// advance takes one step; more tells that it needs more input.
+// advance performs one decoding step. more is true if it needs more input.
 func (in *Inflater) advance(b []byte, sink Sink) (rest []byte, more bool, err error) {
 	b = in.refill(b)
 	switch in.state {
@@ -160,7 +160,7 @@ func (in *Inflater) advance(b []byte, sink Sink) (rest []byte, more bool, err er
 	return b, false, nil
 }
 
-// codeOrder is the order lengths of the code-length code come in (RFC 1951 3.2.7). Never written.
+// codeOrder is the order of the lengths of the code-length code (RFC 1951 3.2.7). It is read-only.
 var codeOrder = [19]uint8{16, 17, 18, 0, 8, 7, 9, 6, 10, 5, 11, 4, 12, 3, 13, 2, 14, 1, 15}
 
 // refill takes input until there are at least 56 bits or no more bytes.
@@ -187,7 +187,7 @@ func (in *Inflater) takeBits(n uint) uint64 {
 	return v
 }
 
-// unreadInput returns the input including the whole bytes that were taken from it and not used.
+// unreadInput returns b preceded by the whole bytes that are in the bit buffer but unused.
 func (in *Inflater) unreadInput(b []byte) []byte {
 	in.takeBits(in.numBits & 7)
 	if in.numBits == 0 {
@@ -303,8 +303,8 @@ func (in *Inflater) useFixed() {
 	in.distance.build(l[:32], distanceBits)
 }
 
-// lengthBase and distanceBase are the least values of length and distance symbols, with the number of extra bits in the
-// array behind each (RFC 1951 3.2.5). Never written.
+// lengthBase and distanceBase are the minimum values of the length and distance symbols; lengthExtra and distanceExtra
+// are their numbers of extra bits (RFC 1951 3.2.5). They are read-only.
 var (
 	lengthBase    = [29]uint16{3, 4, 5, 6, 7, 8, 9, 10, 11, 13, 15, 17, 19, 23, 27, 31, 35, 43, 51, 59, 67, 83, 99, 115, 131, 163, 195, 227, 258}
 	lengthExtra   = [29]uint8{0, 0, 0, 0, 0, 0, 0, 0, 1, 1, 1, 1, 2, 2, 2, 2, 3, 3, 3, 3, 4, 4, 4, 4, 5, 5, 5, 5, 0}
@@ -312,8 +312,8 @@ var (
 	distanceExtra = [30]uint8{0, 0, 0, 0, 1, 1, 2, 2, 3, 3, 4, 4, 5, 5, 6, 6, 7, 7, 8, 8, 9, 9, 10, 10, 11, 11, 12, 12, 13, 13}
 )
 
-// decode reads literals and matches until the block ends or input runs out. A symbol with all that belongs to it is at
-// most 48 bits, so that a refill before each is enough; when bits are missing in the middle of one, it is put back.
+// decode reads literals and matches until the block ends or the input runs out. A complete match takes at most 48 bits,
+// so one refill before each symbol is enough. If the input ends in the middle of one, the bit buffer is rewound.
 func (in *Inflater) decode(b []byte, sink Sink) (rest []byte, more bool, err error) {
 	for {
 		b = in.refill(b)
@@ -367,7 +367,8 @@ func (in *Inflater) decode(b []byte, sink Sink) (rest []byte, more bool, err err
 	}
 }
 
-// rewindOrFail says that a symbol is not whole yet (ok is 0), or does not exist.
+// rewindOrFail restores the bit buffer and asks for more input if a symbol is incomplete (ok is 0). It returns
+// ErrFormat if the symbol is invalid (ok is negative).
 func (in *Inflater) rewindOrFail(b []byte, ok int, bits uint64, have uint) ([]byte, bool, error) {
 	if ok < 0 {
 		return nil, false, ErrFormat
@@ -380,12 +381,12 @@ func (in *Inflater) rewindOrFail(b []byte, ok int, bits uint64, have uint) ([]by
 func (in *Inflater) copyMatch(back, n int) {
 	from, to := in.used-back, in.used
 	in.used += n
-	for done := 0; done < n; { // each round doubles what can be copied at once
+	for done := 0; done < n; { // each iteration doubles the length that one copy can take
 		done += copy(in.buf[to+done:to+n], in.buf[from:to+done])
 	}
 }
 
-// slide shows what was decoded and keeps the last window of it.
+// slide flushes the decoded output and keeps only the last window of it.
 func (in *Inflater) slide(sink Sink) bool {
 	ok := in.flush(sink)
 	keep := min(in.used, windowBytes)

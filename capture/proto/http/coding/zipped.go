@@ -12,7 +12,8 @@ const (
 	formRaw
 )
 
-// decodeDeflate decodes gzip, zlib or bare DEFLATE, whichever the bytes are: servers mix the names up, and clients look.
+// decodeDeflate decodes gzip, zlib or raw DEFLATE, detected from the bytes, because servers mix up the names and
+// clients detect the format too.
 func (d *Decoder) decodeDeflate(b []byte) error {
 	if d.form == formUnknown {
 		d.head = append(d.head, b...)
@@ -52,7 +53,7 @@ func (d *Decoder) decodeDeflate(b []byte) error {
 	return nil
 }
 
-// flushTentative shows what was decoded on trial.
+// flushTentative emits the output that was withheld.
 func (d *Decoder) flushTentative() {
 	b := d.tentative
 	d.tentative = nil
@@ -61,7 +62,7 @@ func (d *Decoder) flushTentative() {
 	}
 }
 
-// decodeGzip reads members one behind another (RFC 1952). What follows the last one is passed over.
+// decodeGzip decodes consecutive gzip members (RFC 1952). Data after the last one is skipped.
 func (d *Decoder) decodeGzip(b []byte) error {
 	for len(b) > 0 {
 		if d.trailerLeft > 0 {
@@ -99,7 +100,8 @@ func (d *Decoder) decodeGzip(b []byte) error {
 	return nil
 }
 
-// gzipHeaderLen returns the length of a member's header: 0 when it is not whole yet; ok is false when it is none.
+// gzipHeaderLen returns the length of a member's header, or 0 if it is incomplete. ok is false if b is not a gzip
+// header.
 func gzipHeaderLen(b []byte) (n int, ok bool) {
 	for i, c := range []byte{0x1f, 0x8b, 8} {
 		if i < len(b) && b[i] != c {
