@@ -9,16 +9,16 @@ import (
 	"fengsui/capture/proto/dns"
 )
 
-// question is a DNS message that a side of a stream carries (RFC 8484).
-type question struct {
-	b    []byte
-	over bool // longer than a message can be
+// dohMessage is a DNS message that a side of a stream carries (RFC 8484).
+type dohMessage struct {
+	b         []byte
+	discarded bool // longer than a message can be
 }
 
 const dnsBytesMax = 65535
 
-// newQuestion looks whether a side carries DNS: by its type, or in the query of the target.
-func newQuestion(t *Transaction, dir flow.Direction) *question {
+// newDoHMessage looks whether a side carries DNS: by its type, or in the query of the target.
+func newDoHMessage(t *Transaction, dir flow.Direction) *dohMessage {
 	if dir == flow.ToServer && string(t.Request.Method) == "GET" {
 		_, query, _ := bytes.Cut(t.Request.RawURI, []byte{'?'})
 		for len(query) > 0 {
@@ -31,35 +31,35 @@ func newQuestion(t *Transaction, dir flow.Direction) *question {
 			value = bytes.TrimRight(value, "=")
 			b := make([]byte, base64.RawURLEncoding.DecodedLen(len(value)))
 			if n, err := base64.RawURLEncoding.Decode(b, value); err == nil && n > 12 {
-				return &question{b: b[:n]}
+				return &dohMessage{b: b[:n]}
 			}
 		}
 	}
 	kind, _, _ := bytes.Cut(t.Side(dir).Get("content-type"), []byte{';'})
 	if string(bytes.ToLower(bytes.TrimSpace(kind))) == "application/dns-message" {
-		return &question{}
+		return &dohMessage{}
 	}
 	return nil
 }
 
 // write adds to the message; false means that it has become too long.
-func (q *question) write(b []byte) bool {
-	if len(q.b)+len(b) > dnsBytesMax {
-		q.over = true
+func (m *dohMessage) write(b []byte) bool {
+	if len(m.b)+len(b) > dnsBytesMax {
+		m.discarded = true
 		return false
 	}
-	q.b = append(q.b, b...)
+	m.b = append(m.b, b...)
 	return true
 }
 
-// done begins the transaction of the message, if it is one.
-func (q *question) done(c *proto.Context, dir flow.Direction) *dns.Transaction {
-	if q.over || len(q.b) == 0 {
+// finish begins the transaction of the message, if it is one.
+func (m *dohMessage) finish(c *proto.Context, dir flow.Direction) *dns.Transaction {
+	if m.discarded || len(m.b) == 0 {
 		return nil
 	}
 	c.Flow.App = flow.AppDoH2 // rules tell such connections from others
-	t := dns.Carried(c, dir, q.b)
-	q.b, q.over = nil, true
+	t := dns.Carried(c, dir, m.b)
+	m.b, m.discarded = nil, true
 	return t
 }
 

@@ -11,16 +11,16 @@ import (
 	"fengsui/capture/proto/http"
 )
 
-// newTable starts the header table of a direction anew.
-func (p *Parser) newTable(dir flow.Direction) {
+// resetTable starts the header table of a direction anew.
+func (p *Parser) resetTable(dir flow.Direction) {
 	h := &p.half[dir]
-	h.table = hpack.NewDecoder(4096, func(f hpack.HeaderField) { h.field(f) })
+	h.table = hpack.NewDecoder(4096, func(f hpack.HeaderField) { h.addField(f) })
 	h.table.SetAllowedMaxDynamicTableSize(tableBytesMax)
 	h.table.SetMaxStringLength(stringBytesMax)
 }
 
-// field takes one field of the block being read.
-func (h *half) field(f hpack.HeaderField) {
+// addField takes one field of the block being read.
+func (h *halfState) addField(f hpack.HeaderField) {
 	h.size += len(f.Name) + len(f.Value) + 32
 	if h.size > blockBytesMax || len(h.fields) >= fieldsMax {
 		return
@@ -40,7 +40,7 @@ func (p *Parser) headers(c *proto.Context, dir flow.Direction, s *stream, kind, 
 		}
 		b = b[1 : len(b)-int(b[0])]
 	}
-	h.block, h.pushed, h.over = s, false, flags&flagEnd != 0
+	h.block, h.pushed, h.headersEndStream = s, false, flags&flagEndStream != 0
 	switch {
 	case kind == FramePush:
 		if len(b) < 4 {
@@ -54,45 +54,45 @@ func (p *Parser) headers(c *proto.Context, dir flow.Direction, s *stream, kind, 
 			promised = t.Stream
 		}
 		t.Touch(dir)
-		h.block, h.pushed, h.over = p.stream(c, dir, promised), true, true
-		h.block.tx.Frames[dir].noteType(kind)
+		h.block, h.pushed, h.headersEndStream = p.stream(c, dir, promised), true, true
+		h.block.tx.Frames[dir].recordType(kind)
 	case flags&flagPriority != 0:
 		if len(b) < 5 {
 			t.Anomaly("invalid_frame_length")
 			return
 		}
-		t.Frames[dir].Priorities = noteValue(t.Frames[dir].Priorities, b[4])
+		t.Frames[dir].Priorities = appendBounded(t.Frames[dir].Priorities, b[4])
 		b = b[5:]
 	}
-	h.open, h.failed, h.first, h.fields, h.size = true, false, true, nil, 0
-	p.fragment(c, dir, flags, b)
+	h.blockOpen, h.failed, h.first, h.fields, h.size = true, false, true, nil, 0
+	p.decodeFragment(c, dir, flags, b)
 }
 
-// fragment decodes a piece of a header block.
-func (p *Parser) fragment(c *proto.Context, dir flow.Direction, flags byte, b []byte) {
+// decodeFragment decodes a piece of a header block.
+func (p *Parser) decodeFragment(c *proto.Context, dir flow.Direction, flags byte, b []byte) {
 	h := &p.half[dir]
 	t := h.block.tx
 	if h.first && len(b) > 0 {
 		h.first = false
-		t.Frames[dir].sizeUpdates(b)
+		t.Frames[dir].recordSizeUpdates(b)
 	}
 	if !h.failed {
 		if _, err := h.table.Write(b); err != nil {
-			p.badBlock(dir, err)
+			p.failBlock(dir, err)
 		}
 	}
 	if h.size > blockBytesMax || len(h.fields) >= fieldsMax {
 		t.Anomaly("request_too_many_headers")
 	}
-	if flags&flagHeaders != 0 {
+	if flags&flagEndHeaders != 0 {
 		p.endBlock(c, dir)
 		return
 	}
 	t.Touch(dir)
 }
 
-// badBlock notes a block that cannot be read.
-func (p *Parser) badBlock(dir flow.Direction, err error) {
+// failBlock notes a block that cannot be read.
+func (p *Parser) failBlock(dir flow.Direction, err error) {
 	h := &p.half[dir]
 	h.failed = true
 	name := "invalid_header"
@@ -100,11 +100,11 @@ func (p *Parser) badBlock(dir flow.Direction, err error) {
 		name = "header_integer_overflow"
 	}
 	h.block.tx.Anomaly(name)
-	p.newTable(dir)
+	p.resetTable(dir)
 }
 
-// sizeUpdates reads the changes of the table size a block begins with (RFC 7541 6.3): the library applies them in silence.
-func (f *Frames) sizeUpdates(b []byte) {
+// recordSizeUpdates reads the changes of the table size a block begins with (RFC 7541 6.3): the library applies them in silence.
+func (f *Frames) recordSizeUpdates(b []byte) {
 	for len(b) > 0 && b[0]&0xe0 == 0x20 {
 		n, shift := uint64(b[0]&0x1f), 0
 		b = b[1:]
@@ -122,7 +122,7 @@ func (f *Frames) sizeUpdates(b []byte) {
 				}
 			}
 		}
-		f.SizeUpdates = noteValue(f.SizeUpdates, n)
+		f.SizeUpdates = appendBounded(f.SizeUpdates, n)
 	}
 }
 
@@ -132,11 +132,11 @@ func (p *Parser) endBlock(c *proto.Context, dir flow.Direction) {
 	s, fields := h.block, h.fields
 	if !h.failed {
 		if err := h.table.Close(); err != nil {
-			p.badBlock(dir, err)
+			p.failBlock(dir, err)
 		}
 	}
-	over, pushed := h.over, h.pushed
-	h.open, h.block, h.fields = false, nil, nil
+	endsStream, pushed := h.headersEndStream, h.pushed
+	h.blockOpen, h.block, h.fields = false, nil, nil
 	side := dir
 	if pushed {
 		side = flow.ToServer // a promise is the request the client would have sent
@@ -144,7 +144,7 @@ func (p *Parser) endBlock(c *proto.Context, dir flow.Direction) {
 	t := s.tx
 	switch {
 	case t.Progress(side) >= http.Done:
-	case s.sent[side] && (s.body[side].Started() || over):
+	case s.headersSeen[side] && (s.body[side].Started() || endsStream):
 		t.SetTrailers(side, fields)
 		t.Advance(side, http.InTrailer)
 	default:
@@ -152,22 +152,22 @@ func (p *Parser) endBlock(c *proto.Context, dir flow.Direction) {
 	}
 	c.Flush[dir] = true
 	t.Touch(dir)
-	if over {
+	if endsStream {
 		p.endSide(c, side, s, true)
 	}
 }
 
 func (p *Parser) setFields(s *stream, side flow.Direction, fields []http.Header) {
 	t := s.tx
-	if side == flow.ToServer && twoHosts(fields) {
+	if side == flow.ToServer && hasHostMismatch(fields) {
 		t.Anomaly("authority_host_mismatch")
 	}
 	t.SetFields(side, fields, protocolName)
-	s.sent[side] = true
+	s.headersSeen[side] = true
 	s.dns[side] = nil
 	switch {
 	case side == flow.ToClient && t.Response.Status >= 100 && t.Response.Status < 200:
-		s.sent[side] = false // the final response comes under the same stream
+		s.headersSeen[side] = false // the final response comes under the same stream
 		t.Advance(side, http.InHeaders)
 		return
 	case side == flow.ToServer:
@@ -176,12 +176,12 @@ func (p *Parser) setFields(s *stream, side flow.Direction, fields []http.Header)
 			t.Anomaly("userinfo_in_uri")
 		}
 	}
-	s.dns[side] = newQuestion(t, side)
+	s.dns[side] = newDoHMessage(t, side)
 	t.Advance(side, http.InBody)
 }
 
-// twoHosts tells whether :authority and host disagree, so that a proxy and its server may each take another (RFC 9113 8.3.1).
-func twoHosts(fields []http.Header) bool {
+// hasHostMismatch tells whether :authority and host disagree, so that a proxy and its server may each take another (RFC 9113 8.3.1).
+func hasHostMismatch(fields []http.Header) bool {
 	var authority, host []byte
 	for _, f := range fields {
 		if string(f.Name) == ":authority" {

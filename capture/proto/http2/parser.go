@@ -11,41 +11,41 @@ import (
 )
 
 const (
-	headBytes      = 9
-	streamsMax     = 512
-	frameBytesMax  = 256<<10 - 1 - headBytes // of a frame that is read whole
-	blockBytesMax  = 64 << 10                // of a header list
-	fieldsMax      = 1024
-	tableBytesMax  = 64 << 10
-	stringBytesMax = 32 << 10
+	frameHeaderBytes = 9
+	streamsMax       = 512
+	frameBytesMax    = 256<<10 - 1 - frameHeaderBytes // of a frame that is read whole
+	blockBytesMax    = 64 << 10                       // of a header list
+	fieldsMax        = 1024
+	tableBytesMax    = 64 << 10
+	stringBytesMax   = 32 << 10
 
-	flagEnd      = 0x01 // END_STREAM, and ACK of settings and pings
-	flagHeaders  = 0x04 // END_HEADERS
-	flagPadded   = 0x08
-	flagPriority = 0x20
+	flagEndStream  = 0x01 // END_STREAM, and ACK of settings and pings
+	flagEndHeaders = 0x04 // END_HEADERS
+	flagPadded     = 0x08
+	flagPriority   = 0x20
 )
 
-// half is one direction of the parser.
-type half struct {
-	begun bool // the preface is past
-	skip  int  // bytes to pass over
+// halfState is one direction of the parser.
+type halfState struct {
+	prefaceDone bool // the preface is past
+	skip        int  // bytes to pass over
 
 	// The DATA frame being read.
-	data    *stream
-	left    int // its content still to come
-	padding int
-	ends    bool // it ends its side of the stream
+	data           *stream
+	left           int // its content still to come
+	padding        int
+	dataEndsStream bool // it ends its side of the stream
 
 	// The header block being read.
-	table  *hpack.Decoder
-	fields []http.Header
-	size   int
-	open   bool // CONTINUATION frames come
-	block  *stream
-	pushed bool // the block is of PUSH_PROMISE
-	over   bool // its HEADERS frame ends the side
-	failed bool
-	first  bool // no byte of the block was read
+	table            *hpack.Decoder
+	fields           []http.Header
+	size             int
+	blockOpen        bool // CONTINUATION frames come
+	block            *stream
+	pushed           bool // the block is of PUSH_PROMISE
+	headersEndStream bool // its HEADERS frame ends the side
+	failed           bool
+	first            bool // no byte of the block was read
 
 	lost    bool
 	highest uint32 // stream opened
@@ -53,19 +53,19 @@ type half struct {
 
 // stream is an open stream.
 type stream struct {
-	tx   *Transaction
-	body [2]http.BodyStream
-	sent [2]bool // a header block has come
-	dns  [2]*question
+	tx          *Transaction
+	body        [2]http.BodyStream
+	headersSeen [2]bool // a header block has come
+	dns         [2]*dohMessage
 }
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	kit     *http.Kit
-	half    [2]half
-	streams map[uint32]*stream
-	order   []uint32 // of opening
-	from    *http.Transaction
+	kit       *http.Kit
+	half      [2]halfState
+	streams   map[uint32]*stream
+	order     []uint32 // of opening
+	upgradeTx *http.Transaction
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -82,7 +82,7 @@ func NewExpected(l http.Limits) func(data any) proto.Parser {
 	return func(data any) proto.Parser {
 		p := newParser(k)
 		if s, ok := data.(http.Switched); ok {
-			p.from = s.Tx
+			p.upgradeTx = s.Tx
 		}
 		return p
 	}
@@ -91,9 +91,9 @@ func NewExpected(l http.Limits) func(data any) proto.Parser {
 func newParser(k *http.Kit) *Parser {
 	p := &Parser{kit: k, streams: map[uint32]*stream{}}
 	for dir := range p.half {
-		p.newTable(flow.Direction(dir))
+		p.resetTable(flow.Direction(dir))
 	}
-	p.half[flow.ToClient].begun = true // only the client begins with words
+	p.half[flow.ToClient].prefaceDone = true // only the client begins with words
 	return p
 }
 
@@ -102,8 +102,8 @@ var FrameNames = []string{"pdu", "hdr", "data"}
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	if p.from != nil {
-		p.upgraded(c)
+	if p.upgradeTx != nil {
+		p.adoptUpgradeRequest(c)
 	}
 	done := 0
 	for done < len(b) {
@@ -125,35 +125,35 @@ func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		h.skip -= n
 		return n, proto.Continue
 	case h.data != nil || h.left > 0:
-		return p.data(c, dir, b), proto.Continue
-	case !h.begun:
-		return p.preface(c, dir, b)
+		return p.readData(c, dir, b), proto.Continue
+	case !h.prefaceDone:
+		return p.readPreface(c, dir, b)
 	}
-	return p.frame(c, dir, b)
+	return p.readFrame(c, dir, b)
 }
 
-func (p *Parser) preface(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
+func (p *Parser) readPreface(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	n := min(len(b), len(preface))
 	if string(b[:n]) != preface[:n] {
 		if http.GoesOn(b) {
 			return 0, proto.Restart
 		}
-		p.half[dir].begun = true
-		if len(b) >= headBytes && plausible(b) { // picked up in the middle
-			return p.frame(c, dir, b)
+		p.half[dir].prefaceDone = true
+		if len(b) >= frameHeaderBytes && isPlausibleFrameHeader(b) { // picked up in the middle
+			return p.readFrame(c, dir, b)
 		}
-		p.note(c, dir, "invalid_client_magic")
+		p.connectionAnomaly(c, dir, "invalid_client_magic")
 		return 0, proto.Fail
 	}
 	if n < len(preface) {
 		return 0, proto.Continue
 	}
-	p.half[dir].begun = true
+	p.half[dir].prefaceDone = true
 	return n, proto.Continue
 }
 
-// plausible tells whether b begins with a frame header.
-func plausible(b []byte) bool {
+// isPlausibleFrameHeader tells whether b begins with a frame header.
+func isPlausibleFrameHeader(b []byte) bool {
 	n := int(b[0])<<16 | int(b[1])<<8 | int(b[2])
 	kind, id := b[3], binary.BigEndian.Uint32(b[5:])
 	switch kind {
@@ -175,14 +175,14 @@ func plausible(b []byte) bool {
 	return false
 }
 
-// note adds an oddity of the connection: to a transaction by itself.
-func (p *Parser) note(c *proto.Context, dir flow.Direction, name string) {
-	t := p.global(c, dir)
+// connectionAnomaly adds an oddity of the connection: to a transaction by itself.
+func (p *Parser) connectionAnomaly(c *proto.Context, dir flow.Direction, name string) {
+	t := p.beginConnectionTx(c, dir)
 	t.Anomaly(name)
 }
 
-// global begins the transaction of a frame of the connection: complete at once in both directions.
-func (p *Parser) global(c *proto.Context, dir flow.Direction) *Transaction {
+// beginConnectionTx begins the transaction of a frame of the connection: complete at once in both directions.
+func (p *Parser) beginConnectionTx(c *proto.Context, dir flow.Direction) *Transaction {
 	t := &Transaction{}
 	t.Request.ContentLength, t.Response.ContentLength = -1, -1
 	c.Begin(t)
@@ -197,56 +197,56 @@ func (p *Parser) global(c *proto.Context, dir flow.Direction) *Transaction {
 // protocolName is the protocol in lines.
 const protocolName = "HTTP/2"
 
-// frame reads one frame header, and the frame unless it is DATA.
-func (p *Parser) frame(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
+// readFrame reads one frame header, and the frame unless it is DATA.
+func (p *Parser) readFrame(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	h := &p.half[dir]
-	if len(b) < headBytes {
+	if len(b) < frameHeaderBytes {
 		return 0, proto.Continue
 	}
 	if h.lost {
-		if !plausible(b) {
+		if !isPlausibleFrameHeader(b) {
 			return 1, proto.Continue // each byte is looked at once: what follows a hole must line up
 		}
 		h.lost = false
 	}
 	n := int(b[0])<<16 | int(b[1])<<8 | int(b[2])
 	kind, flags, id := b[3], b[4], binary.BigEndian.Uint32(b[5:])&^(1<<31)
-	c.Frames.Record("pdu", "hdr", "data", b, headBytes, headBytes+n)
+	c.Frames.Record("pdu", "hdr", "data", b, frameHeaderBytes, frameHeaderBytes+n)
 	if kind == FrameData && id > 0 {
 		return p.beginData(c, dir, b, n, flags, id)
 	}
 	if n > frameBytesMax {
-		p.note(c, dir, "long_frame_data")
+		p.connectionAnomaly(c, dir, "long_frame_data")
 		h.skip = n
-		return headBytes, proto.Continue
+		return frameHeaderBytes, proto.Continue
 	}
-	if len(b) < headBytes+n {
+	if len(b) < frameHeaderBytes+n {
 		return 0, proto.Continue
 	}
-	p.control(c, dir, kind, flags, id, b[headBytes:headBytes+n])
-	return headBytes + n, proto.Continue
+	p.handleFrame(c, dir, kind, flags, id, b[frameHeaderBytes:frameHeaderBytes+n])
+	return frameHeaderBytes + n, proto.Continue
 }
 
 // beginData reads the head of a DATA frame; its content is taken as it comes.
 func (p *Parser) beginData(c *proto.Context, dir flow.Direction, b []byte, n int, flags byte, id uint32) (int, proto.Verdict) {
 	h := &p.half[dir]
-	taken := headBytes
+	taken := frameHeaderBytes
 	h.padding = 0
 	if flags&flagPadded != 0 && n > 0 {
-		if len(b) < headBytes+1 {
+		if len(b) < frameHeaderBytes+1 {
 			return 0, proto.Continue
 		}
-		h.padding = int(b[headBytes])
+		h.padding = int(b[frameHeaderBytes])
 		taken++
 		n--
 	}
 	s := p.stream(c, dir, id)
-	s.tx.Frames[dir].noteType(FrameData)
+	s.tx.Frames[dir].recordType(FrameData)
 	if h.padding > n {
 		s.tx.Anomaly("invalid_frame_data")
 		h.padding = n
 	}
-	h.data, h.left, h.ends = s, n-h.padding, flags&flagEnd != 0
+	h.data, h.left, h.dataEndsStream = s, n-h.padding, flags&flagEndStream != 0
 	s.tx.Touch(dir)
 	if h.left == 0 {
 		p.endData(c, dir)
@@ -254,13 +254,13 @@ func (p *Parser) beginData(c *proto.Context, dir flow.Direction, b []byte, n int
 	return taken, proto.Continue
 }
 
-// data takes content of a DATA frame.
-func (p *Parser) data(c *proto.Context, dir flow.Direction, b []byte) int {
+// readData takes content of a DATA frame.
+func (p *Parser) readData(c *proto.Context, dir flow.Direction, b []byte) int {
 	h := &p.half[dir]
 	n := min(h.left, len(b))
 	h.left -= n
 	if s := h.data; s != nil {
-		p.content(c, dir, s, b[:n])
+		p.writeBody(c, dir, s, b[:n])
 	}
 	if h.left == 0 {
 		p.endData(c, dir)
@@ -268,7 +268,7 @@ func (p *Parser) data(c *proto.Context, dir flow.Direction, b []byte) int {
 	return n
 }
 
-func (p *Parser) content(c *proto.Context, dir flow.Direction, s *stream, b []byte) {
+func (p *Parser) writeBody(c *proto.Context, dir flow.Direction, s *stream, b []byte) {
 	body := &s.body[dir]
 	if !body.Started() {
 		if s.tx.Progress(dir) >= http.Done {
@@ -289,26 +289,26 @@ func (p *Parser) endData(c *proto.Context, dir flow.Direction) {
 	s := h.data
 	h.data, h.skip = nil, h.padding
 	h.padding = 0
-	if s != nil && h.ends {
+	if s != nil && h.dataEndsStream {
 		p.endSide(c, dir, s, true)
 	}
 }
 
 // endSide completes one side of a stream.
-func (p *Parser) endSide(c *proto.Context, dir flow.Direction, s *stream, whole bool) {
+func (p *Parser) endSide(c *proto.Context, dir flow.Direction, s *stream, complete bool) {
 	t := s.tx
 	if t.Progress(dir) >= http.Done {
 		return
 	}
-	s.body[dir].Finish(c, whole)
-	if q := s.dns[dir]; q != nil && whole {
-		t.DNS[dir] = q.done(c, dir)
+	s.body[dir].Finish(c, complete)
+	if q := s.dns[dir]; q != nil && complete {
+		t.DNS[dir] = q.finish(c, dir)
 	}
 	t.Side(dir).Body.Done = true
 	t.Advance(dir, http.Done)
 	c.Flush[dir] = true
 	if t.Complete(dir.Other()) {
-		p.forget(t.Stream)
+		p.removeStream(t.Stream)
 	}
 }
 
@@ -336,16 +336,16 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, _ []byte, n int64) pr
 	if h.block != nil {
 		h.block.tx.Side(dir).Gap = true
 	}
-	h.data, h.left, h.padding, h.skip, h.open, h.block, h.fields = nil, 0, 0, 0, false, nil, nil
-	h.begun, h.lost = true, true
-	p.newTable(dir)
+	h.data, h.left, h.padding, h.skip, h.blockOpen, h.block, h.fields = nil, 0, 0, 0, false, nil, nil
+	h.prefaceDone, h.lost = true, true
+	p.resetTable(dir)
 	return proto.Continue
 }
 
 // End implements proto.Parser.
 func (p *Parser) End(c *proto.Context, dir flow.Direction, _ []byte) {
-	if p.from != nil {
-		p.upgraded(c)
+	if p.upgradeTx != nil {
+		p.adoptUpgradeRequest(c)
 	}
 	for _, id := range append([]uint32(nil), p.order...) {
 		if s := p.streams[id]; s != nil {

@@ -27,17 +27,17 @@ func Recognise(p *proto.Probe) proto.Match {
 	if p.Dir == flow.ToServer || b[0] != 0 {
 		return proto.No
 	}
-	if len(b) < headBytes {
+	if len(b) < frameHeaderBytes {
 		return proto.No // other protocols begin with zero bytes too: the client's side decides
 	}
 	n := int(b[1])<<8 | int(b[2])
-	if b[3] == FrameSettings && b[4] == 0 && n%6 == 0 && n <= 60 && binary.BigEndian.Uint32(b[5:]) == 0 && len(b) >= headBytes+n {
-		for s := b[headBytes : headBytes+n]; len(s) > 0; s = s[6:] {
+	if b[3] == FrameSettings && b[4] == 0 && n%6 == 0 && n <= 60 && binary.BigEndian.Uint32(b[5:]) == 0 && len(b) >= frameHeaderBytes+n {
+		for s := b[frameHeaderBytes : frameHeaderBytes+n]; len(s) > 0; s = s[6:] {
 			if s[0] != 0 || s[1] == 0 || s[1] > 8 {
 				return proto.No
 			}
 		}
-		if n == 0 && len(b) > headBytes && b[headBytes] != 0 {
+		if n == 0 && len(b) > frameHeaderBytes && b[frameHeaderBytes] != 0 {
 			return proto.No
 		}
 		return proto.Yes

@@ -36,8 +36,8 @@ func (p *Parser) stream(c *proto.Context, dir flow.Direction, id uint32) *stream
 	return s
 }
 
-// forget lets go of a stream that is complete.
-func (p *Parser) forget(id uint32) {
+// removeStream lets go of a stream that is complete.
+func (p *Parser) removeStream(id uint32) {
 	delete(p.streams, id)
 	if i := slices.Index(p.order, id); i >= 0 {
 		p.order = slices.Delete(p.order, i, i+1)
@@ -67,26 +67,26 @@ func (p *Parser) Forget(tx proto.Transaction) bool {
 		if s.body[0].Started() || s.body[1].Started() {
 			return false
 		}
-		p.forget(t.Stream)
+		p.removeStream(t.Stream)
 	}
 	return true
 }
 
-// upgraded makes stream 1 of the request that HTTP/1 has brought (RFC 7540 3.2), with its header fields as they were sent,
+// adoptUpgradeRequest makes stream 1 of the request that HTTP/1 has brought (RFC 7540 3.2), with its header fields as they were sent,
 // and its settings a frame of the connection.
-func (p *Parser) upgraded(c *proto.Context) {
-	from := p.from
-	p.from = nil
+func (p *Parser) adoptUpgradeRequest(c *proto.Context) {
+	from := p.upgradeTx
+	p.upgradeTx = nil
 	r := &from.Request
 	if v := r.Get("http2-settings"); v != nil {
-		t := p.global(c, flow.ToServer)
+		t := p.beginConnectionTx(c, flow.ToServer)
 		b, err := base64.RawURLEncoding.DecodeString(string(bytes.TrimRight(v, "=")))
 		if err != nil || len(b)%6 != 0 {
 			t.Anomaly("invalid_http1_settings")
 		}
 		f := &t.Frames[flow.ToServer]
-		f.noteType(FrameSettings)
-		f.settings(b)
+		f.recordType(FrameSettings)
+		f.recordSettings(b)
 	}
 	s := p.stream(c, flow.ToServer, 1)
 	fields := []http.Header{{Name: []byte(":method"), Value: r.Method}, {Name: []byte(":path"), Value: r.RawURI}}
@@ -100,39 +100,39 @@ func (p *Parser) upgraded(c *proto.Context) {
 		fields = append(fields, h)
 	}
 	s.tx.SetFields(flow.ToServer, fields, protocolName)
-	s.tx.Frames[flow.ToServer].noteType(FrameHeaders)
-	s.sent[flow.ToServer] = true
+	s.tx.Frames[flow.ToServer].recordType(FrameHeaders)
+	s.headersSeen[flow.ToServer] = true
 	p.endSide(c, flow.ToServer, s, true)
 }
 
-// control reads a frame that is not DATA.
-func (p *Parser) control(c *proto.Context, dir flow.Direction, kind, flags byte, id uint32, b []byte) {
+// handleFrame reads a frame that is not DATA.
+func (p *Parser) handleFrame(c *proto.Context, dir flow.Direction, kind, flags byte, id uint32, b []byte) {
 	h := &p.half[dir]
-	if h.open && (kind != FrameContinuation || h.block == nil || id != h.block.tx.Stream && !h.pushed) {
+	if h.blockOpen && (kind != FrameContinuation || h.block == nil || id != h.block.tx.Stream && !h.pushed) {
 		h.block.tx.Anomaly("invalid_frame_header")
 		p.endBlock(c, dir)
 	}
 	if kind == FrameContinuation {
-		if !h.open {
-			p.streamOrGlobal(c, dir, id).Anomaly("continuation_without_headers")
+		if !h.blockOpen {
+			p.streamOrConnectionTx(c, dir, id).Anomaly("continuation_without_headers")
 			return
 		}
-		h.block.tx.Frames[dir].noteType(kind)
-		p.fragment(c, dir, flags, b)
+		h.block.tx.Frames[dir].recordType(kind)
+		p.decodeFragment(c, dir, flags, b)
 		return
 	}
 	if id == 0 {
 		if kind == FrameSettings && len(b) == 0 {
 			return // nothing set, or an acknowledgement: no transaction, as in Suricata
 		}
-		p.connection(c, dir, kind, b)
+		p.handleConnectionFrame(c, dir, kind, b)
 		return
 	}
 	highest := h.highest
 	s := p.stream(c, dir, id)
 	t := s.tx
 	f := &t.Frames[dir]
-	f.noteType(kind)
+	f.recordType(kind)
 	switch kind {
 	case FrameHeaders, FramePush:
 		p.headers(c, dir, s, kind, flags, b)
@@ -140,13 +140,13 @@ func (p *Parser) control(c *proto.Context, dir flow.Direction, kind, flags byte,
 	case FramePriority:
 		h.highest = highest // it may name a stream that is opened much later, or never
 		if len(b) == 5 {
-			f.Priorities = noteValue(f.Priorities, b[4])
+			f.Priorities = appendBounded(f.Priorities, b[4])
 		} else {
 			t.Anomaly("invalid_frame_length")
 		}
 	case FrameReset:
 		if len(b) == 4 {
-			f.ErrorCodes = noteValue(f.ErrorCodes, be32(b))
+			f.ErrorCodes = appendBounded(f.ErrorCodes, be32(b))
 		} else {
 			t.Anomaly("invalid_frame_length")
 		}
@@ -156,7 +156,7 @@ func (p *Parser) control(c *proto.Context, dir flow.Direction, kind, flags byte,
 		return
 	case FrameWindow:
 		if len(b) == 4 {
-			f.Windows = noteValue(f.Windows, be32(b)&^(1<<31))
+			f.Windows = appendBounded(f.Windows, be32(b)&^(1<<31))
 		} else {
 			t.Anomaly("invalid_frame_length")
 		}
@@ -168,24 +168,24 @@ func be32(b []byte) uint32 {
 	return uint32(b[0])<<24 | uint32(b[1])<<16 | uint32(b[2])<<8 | uint32(b[3])
 }
 
-func (p *Parser) streamOrGlobal(c *proto.Context, dir flow.Direction, id uint32) *Transaction {
+func (p *Parser) streamOrConnectionTx(c *proto.Context, dir flow.Direction, id uint32) *Transaction {
 	if s := p.streams[id]; s != nil {
 		s.tx.Touch(dir)
 		return s.tx
 	}
-	return p.global(c, dir)
+	return p.beginConnectionTx(c, dir)
 }
 
-// connection reads a frame of stream 0.
-func (p *Parser) connection(c *proto.Context, dir flow.Direction, kind byte, b []byte) {
-	t := p.global(c, dir)
+// handleConnectionFrame reads a frame of stream 0.
+func (p *Parser) handleConnectionFrame(c *proto.Context, dir flow.Direction, kind byte, b []byte) {
+	t := p.beginConnectionTx(c, dir)
 	f := &t.Frames[dir]
-	f.noteType(kind)
+	f.recordType(kind)
 	bad := false
 	switch kind {
 	case FrameSettings:
 		bad = len(b)%6 != 0
-		f.settings(b)
+		f.recordSettings(b)
 		for _, s := range f.Settings {
 			if s.ID == 1 { // what the other side may make of its table
 				p.half[dir.Other()].table.SetAllowedMaxDynamicTableSize(min(s.Value, tableBytesMax))
@@ -195,11 +195,11 @@ func (p *Parser) connection(c *proto.Context, dir flow.Direction, kind byte, b [
 		bad = len(b) != 8
 	case FrameGoAway:
 		if bad = len(b) < 8; !bad {
-			f.ErrorCodes = noteValue(f.ErrorCodes, be32(b[4:]))
+			f.ErrorCodes = appendBounded(f.ErrorCodes, be32(b[4:]))
 		}
 	case FrameWindow:
 		if bad = len(b) != 4; !bad {
-			f.Windows = noteValue(f.Windows, be32(b)&^(1<<31))
+			f.Windows = appendBounded(f.Windows, be32(b)&^(1<<31))
 		}
 	case FrameData:
 		t.Anomaly("data_stream_zero")
@@ -212,9 +212,9 @@ func (p *Parser) connection(c *proto.Context, dir flow.Direction, kind byte, b [
 	t.Touch(dir)
 }
 
-func (f *Frames) settings(b []byte) {
+func (f *Frames) recordSettings(b []byte) {
 	for ; len(b) >= 6; b = b[6:] {
-		f.Settings = noteValue(f.Settings, Setting{uint16(b[0])<<8 | uint16(b[1]), be32(b[2:])})
+		f.Settings = appendBounded(f.Settings, Setting{uint16(b[0])<<8 | uint16(b[1]), be32(b[2:])})
 	}
 }
 

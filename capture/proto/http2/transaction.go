@@ -94,18 +94,18 @@ var _ proto.Transaction = (*Transaction)(nil)
 // valuesMax bounds the values of one kind that are noted for a side of a stream.
 const valuesMax = 64
 
-func noteValue[T any](list []T, v T) []T {
+func appendBounded[T any](list []T, v T) []T {
 	if len(list) >= valuesMax {
 		return list
 	}
 	return append(list, v)
 }
 
-func (f *Frames) noteType(kind uint8) {
+func (f *Frames) recordType(kind uint8) {
 	for _, k := range f.Types {
 		if k == kind {
 			return
 		}
 	}
-	f.Types = noteValue(f.Types, kind)
+	f.Types = appendBounded(f.Types, kind)
 }
