@@ -2,8 +2,8 @@ package http2
 
 import "fengsui/capture/proto/http"
 
-// Anomalies are the names Transaction.Anomalies can hold, those of the rule keyword app-layer-event:http2; those of bodies
-// and headers that package http notes are among them. Never written.
+// Anomalies lists the names that Transaction.Anomalies can hold, as used by the rule keyword app-layer-event:http2. It
+// includes the body and header anomalies of package http. It must not be modified.
 var Anomalies = append([]string{
 	"authority_host_mismatch", "continuation_without_headers", "data_stream_zero", "dns_request_too_long", "dns_response_too_long",
 	"extra_header_data", "failed_decompression", "header_integer_overflow", "invalid_client_magic", "invalid_frame_data", "invalid_frame_header",

@@ -1,20 +1,24 @@
-// Package http2 reads clear-text HTTP/2 (RFC 9113), begun with the client's preface or by an upgrade from HTTP/1 (h2c):
-// frames, HPACK header blocks, streams as transactions, bodies with their content codings as files.
+// Package http2 parses clear-text HTTP/2 (RFC 9113), started by the client's preface or by an upgrade from HTTP/1
+// (h2c). It decodes frames and HPACK header blocks, exposes streams as transactions, and exposes decoded bodies as
+// files.
 //
-// A stream is a transaction that embeds http.Transaction, so that everything rules ask of HTTP/1 can be asked of it; the
-// pseudo-fields (":path") stand among its headers, as Suricata shows them. A frame of stream 0 (settings, pings, window
-// updates, GOAWAY) is a transaction by itself, complete at once; settings that set nothing are none.
+// A stream's transaction embeds http.Transaction, so every rule keyword for HTTP/1 applies to it. As in Suricata,
+// pseudo-fields such as ":path" appear among its headers. Each frame on stream 0 (settings, ping, window update,
+// GOAWAY) is a separate transaction that is complete at once; an empty SETTINGS frame creates none.
 //
-// After an upgrade the request that asked for it is also the request of stream 1, and its settings a frame of the connection.
+// After an upgrade, the upgrade request is also the request of stream 1, and its settings become a connection-level
+// frame.
 //
-// DNS over HTTP/2: messages in bodies of type application/dns-message and in the dns parameter of a query (RFC 8484)
-// become transactions of DNS beside the stream's.
+// DNS over HTTP/2: messages in bodies of type application/dns-message and in the dns query parameter (RFC 8484) become
+// DNS transactions alongside the stream's.
 //
-// The header decoder is golang.org/x/net's, told to keep tables small. When a block cannot be read (or was lost in a hole)
-// the table of that direction starts anew: fields that refer to it are missing from then on, and noted.
+// Headers are decoded by golang.org/x/net's HPACK decoder, configured with small tables. If a block cannot be decoded
+// or is lost in a gap, that direction's table is reset. Fields that refer to the old table are missing from then on,
+// which is recorded as an anomaly.
 //
 // # Limits
 //
-// 512 open streams (older ones are closed), 256 KiB less one of a frame that is not DATA, 64 KiB and 1024 fields of a header
-// list, 64 KiB of a header table, 64 noted values of each kind for a stream; bodies as in package http.
+// The limits are 512 open streams (older ones are closed), 256 KiB minus one byte for a frame other than DATA, 64 KiB
+// and 1024 fields for a header list, 64 KiB for a header table, and 64 recorded values of each kind for a stream.
+// Bodies are limited as in package http.
 package http2

@@ -9,15 +9,16 @@ import (
 	"fengsui/capture/proto/dns"
 )
 
-// dohMessage is a DNS message that a side of a stream carries (RFC 8484).
+// dohMessage is a DNS message carried by one side of a stream (RFC 8484).
 type dohMessage struct {
 	b         []byte
-	discarded bool // longer than a message can be
+	discarded bool // too long for a DNS message, or already finished
 }
 
 const dnsBytesMax = 65535
 
-// newDoHMessage looks whether a side carries DNS: by its type, or in the query of the target.
+// newDoHMessage returns a dohMessage if a side carries DNS, according to its content type or the query of its target.
+// Otherwise it returns nil.
 func newDoHMessage(t *Transaction, dir flow.Direction) *dohMessage {
 	if dir == flow.ToServer && string(t.Request.Method) == "GET" {
 		_, query, _ := bytes.Cut(t.Request.RawURI, []byte{'?'})
@@ -52,12 +53,12 @@ func (m *dohMessage) write(b []byte) bool {
 	return true
 }
 
-// finish begins the transaction of the message, if it is one.
+// finish begins the DNS transaction for the message, or returns nil if there is no valid message.
 func (m *dohMessage) finish(c *proto.Context, dir flow.Direction) *dns.Transaction {
 	if m.discarded || len(m.b) == 0 {
 		return nil
 	}
-	c.Flow.App = flow.AppDoH2 // rules tell such connections from others
+	c.Flow.App = flow.AppDoH2 // lets rules distinguish DoH connections
 	t := dns.Carried(c, dir, m.b)
 	m.b, m.discarded = nil, true
 	return t

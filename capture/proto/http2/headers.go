@@ -11,7 +11,7 @@ import (
 	"fengsui/capture/proto/http"
 )
 
-// resetTable starts the header table of a direction anew.
+// resetTable creates an empty HPACK table for a direction.
 func (p *Parser) resetTable(dir flow.Direction) {
 	h := &p.half[dir]
 	h.table = hpack.NewDecoder(4096, func(f hpack.HeaderField) { h.addField(f) })
@@ -91,19 +91,20 @@ func (p *Parser) decodeFragment(c *proto.Context, dir flow.Direction, flags byte
 	t.Touch(dir)
 }
 
-// failBlock notes a block that cannot be read.
+// failBlock records that a header block cannot be decoded, and resets the table.
 func (p *Parser) failBlock(dir flow.Direction, err error) {
 	h := &p.half[dir]
 	h.failed = true
 	name := "invalid_header"
-	if strings.Contains(err.Error(), "varint") { // the library has no value for it
+	if strings.Contains(err.Error(), "varint") { // the library exports no error value for this
 		name = "header_integer_overflow"
 	}
 	h.block.tx.Anomaly(name)
 	p.resetTable(dir)
 }
 
-// recordSizeUpdates reads the changes of the table size a block begins with (RFC 7541 6.3): the library applies them in silence.
+// recordSizeUpdates records the table size updates at the start of a block (RFC 7541 6.3), which the library applies
+// without reporting them.
 func (f *Frames) recordSizeUpdates(b []byte) {
 	for len(b) > 0 && b[0]&0xe0 == 0x20 {
 		n, shift := uint64(b[0]&0x1f), 0
@@ -126,7 +127,7 @@ func (f *Frames) recordSizeUpdates(b []byte) {
 	}
 }
 
-// endBlock gives a side its fields.
+// endBlock finishes a header block and stores its fields in the transaction.
 func (p *Parser) endBlock(c *proto.Context, dir flow.Direction) {
 	h := &p.half[dir]
 	s, fields := h.block, h.fields
@@ -180,7 +181,8 @@ func (p *Parser) setFields(s *stream, side flow.Direction, fields []http.Header)
 	t.Advance(side, http.InBody)
 }
 
-// hasHostMismatch tells whether :authority and host disagree, so that a proxy and its server may each take another (RFC 9113 8.3.1).
+// hasHostMismatch reports whether :authority and host differ, in which case a proxy and its server may each use a
+// different one (RFC 9113 8.3.1).
 func hasHostMismatch(fields []http.Header) bool {
 	var authority, host []byte
 	for _, f := range fields {

@@ -25,14 +25,14 @@ const (
 	flagPriority   = 0x20
 )
 
-// halfState is one direction of the parser.
+// halfState is the parser's state for one direction.
 type halfState struct {
-	prefaceDone bool // the preface is past
+	prefaceDone bool // the preface has been consumed or is not expected
 	skip        int  // bytes to pass over
 
 	// The DATA frame being read.
 	data           *stream
-	left           int // its content still to come
+	left           int // content bytes still to come
 	padding        int
 	dataEndsStream bool // it ends its side of the stream
 
@@ -40,7 +40,7 @@ type halfState struct {
 	table            *hpack.Decoder
 	fields           []http.Header
 	size             int
-	blockOpen        bool // CONTINUATION frames come
+	blockOpen        bool // CONTINUATION frames are expected
 	block            *stream
 	pushed           bool // the block is of PUSH_PROMISE
 	headersEndStream bool // its HEADERS frame ends the side
@@ -48,7 +48,7 @@ type halfState struct {
 	first            bool // no byte of the block was read
 
 	lost    bool
-	highest uint32 // stream opened
+	highest uint32 // highest stream ID opened
 }
 
 // stream is an open stream.
@@ -64,19 +64,19 @@ type Parser struct {
 	kit       *http.Kit
 	half      [2]halfState
 	streams   map[uint32]*stream
-	order     []uint32 // of opening
+	order     []uint32 // stream IDs in order of opening
 	upgradeTx *http.Transaction
 }
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New returns a maker of parsers with these limits of HTTP. The parsers of one maker belong to one worker.
+// New returns a parser factory with these HTTP limits. All parsers from one factory belong to one worker.
 func New(l http.Limits) func(datagram bool) proto.Parser {
 	k := http.NewKit(l)
 	return func(bool) proto.Parser { return newParser(k) }
 }
 
-// NewExpected returns a maker of parsers for connections that HTTP/1 has upgraded; data is http.Switched.
+// NewExpected returns a parser factory for connections upgraded from HTTP/1; data is an http.Switched.
 func NewExpected(l http.Limits) func(data any) proto.Parser {
 	k := http.NewKit(l)
 	return func(data any) proto.Parser {
@@ -93,11 +93,11 @@ func newParser(k *http.Kit) *Parser {
 	for dir := range p.half {
 		p.resetTable(flow.Direction(dir))
 	}
-	p.half[flow.ToClient].prefaceDone = true // only the client begins with words
+	p.half[flow.ToClient].prefaceDone = true // only the client sends a preface string
 	return p
 }
 
-// FrameNames are the names of the frames that the parser marks. Never written.
+// FrameNames lists the names of the frames that the parser marks. It must not be modified.
 var FrameNames = []string{"pdu", "hdr", "data"}
 
 // Data implements proto.Parser.
@@ -116,7 +116,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return done, proto.Continue
 }
 
-// step reads the preface, a frame, or what has come of DATA; zero means that more bytes are needed.
+// step consumes the preface, a frame, or the available part of a DATA frame. Zero means that more input is needed.
 func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	h := &p.half[dir]
 	switch {
@@ -139,7 +139,7 @@ func (p *Parser) readPreface(c *proto.Context, dir flow.Direction, b []byte) (in
 			return 0, proto.Restart
 		}
 		p.half[dir].prefaceDone = true
-		if len(b) >= frameHeaderBytes && isPlausibleFrameHeader(b) { // picked up in the middle
+		if len(b) >= frameHeaderBytes && isPlausibleFrameHeader(b) { // the capture began in mid-connection
 			return p.readFrame(c, dir, b)
 		}
 		p.connectionAnomaly(c, dir, "invalid_client_magic")
@@ -152,7 +152,7 @@ func (p *Parser) readPreface(c *proto.Context, dir flow.Direction, b []byte) (in
 	return n, proto.Continue
 }
 
-// isPlausibleFrameHeader tells whether b begins with a frame header.
+// isPlausibleFrameHeader reports whether b begins with a plausible frame header.
 func isPlausibleFrameHeader(b []byte) bool {
 	n := int(b[0])<<16 | int(b[1])<<8 | int(b[2])
 	kind, id := b[3], binary.BigEndian.Uint32(b[5:])
@@ -175,13 +175,13 @@ func isPlausibleFrameHeader(b []byte) bool {
 	return false
 }
 
-// connectionAnomaly adds an oddity of the connection: to a transaction by itself.
+// connectionAnomaly records a connection-level anomaly in a transaction of its own.
 func (p *Parser) connectionAnomaly(c *proto.Context, dir flow.Direction, name string) {
 	t := p.beginConnectionTx(c, dir)
 	t.Anomaly(name)
 }
 
-// beginConnectionTx begins the transaction of a frame of the connection: complete at once in both directions.
+// beginConnectionTx begins the transaction for a connection-level frame. It is complete at once in both directions.
 func (p *Parser) beginConnectionTx(c *proto.Context, dir flow.Direction) *Transaction {
 	t := &Transaction{}
 	t.Request.ContentLength, t.Response.ContentLength = -1, -1
@@ -194,7 +194,7 @@ func (p *Parser) beginConnectionTx(c *proto.Context, dir flow.Direction) *Transa
 	return t
 }
 
-// protocolName is the protocol in lines.
+// protocolName is the protocol name in synthesized start lines.
 const protocolName = "HTTP/2"
 
 // readFrame reads one frame header, and the frame unless it is DATA.
@@ -205,7 +205,7 @@ func (p *Parser) readFrame(c *proto.Context, dir flow.Direction, b []byte) (int,
 	}
 	if h.lost {
 		if !isPlausibleFrameHeader(b) {
-			return 1, proto.Continue // each byte is looked at once: what follows a hole must line up
+			return 1, proto.Continue // after a gap, skip one byte at a time until a frame header is found
 		}
 		h.lost = false
 	}
@@ -227,7 +227,7 @@ func (p *Parser) readFrame(c *proto.Context, dir flow.Direction, b []byte) (int,
 	return frameHeaderBytes + n, proto.Continue
 }
 
-// beginData reads the head of a DATA frame; its content is taken as it comes.
+// beginData parses the header of a DATA frame. The content is consumed as it arrives.
 func (p *Parser) beginData(c *proto.Context, dir flow.Direction, b []byte, n int, flags byte, id uint32) (int, proto.Verdict) {
 	h := &p.half[dir]
 	taken := frameHeaderBytes

@@ -36,7 +36,7 @@ func (p *Parser) stream(c *proto.Context, dir flow.Direction, id uint32) *stream
 	return s
 }
 
-// removeStream lets go of a stream that is complete.
+// removeStream removes a stream from the open streams.
 func (p *Parser) removeStream(id uint32) {
 	delete(p.streams, id)
 	if i := slices.Index(p.order, id); i >= 0 {
@@ -45,7 +45,7 @@ func (p *Parser) removeStream(id uint32) {
 	for dir := range p.half {
 		h := &p.half[dir]
 		if h.data != nil && h.data.tx.Stream == id {
-			h.data = nil // what is left of its frame is passed over
+			h.data = nil // skip the rest of its frame
 			h.skip += h.left + h.padding
 			h.left, h.padding = 0, 0
 		}
@@ -72,8 +72,8 @@ func (p *Parser) Forget(tx proto.Transaction) bool {
 	return true
 }
 
-// adoptUpgradeRequest makes stream 1 of the request that HTTP/1 has brought (RFC 7540 3.2), with its header fields as they were sent,
-// and its settings a frame of the connection.
+// adoptUpgradeRequest turns the HTTP/1 upgrade request into stream 1 (RFC 7540 3.2), with its header fields as sent,
+// and its settings into a connection-level frame.
 func (p *Parser) adoptUpgradeRequest(c *proto.Context) {
 	from := p.upgradeTx
 	p.upgradeTx = nil
@@ -105,7 +105,7 @@ func (p *Parser) adoptUpgradeRequest(c *proto.Context) {
 	p.endSide(c, flow.ToServer, s, true)
 }
 
-// handleFrame reads a frame that is not DATA.
+// handleFrame handles any frame other than a stream's DATA.
 func (p *Parser) handleFrame(c *proto.Context, dir flow.Direction, kind, flags byte, id uint32, b []byte) {
 	h := &p.half[dir]
 	if h.blockOpen && (kind != FrameContinuation || h.block == nil || id != h.block.tx.Stream && !h.pushed) {
@@ -187,7 +187,7 @@ func (p *Parser) handleConnectionFrame(c *proto.Context, dir flow.Direction, kin
 		bad = len(b)%6 != 0
 		f.recordSettings(b)
 		for _, s := range f.Settings {
-			if s.ID == 1 { // what the other side may make of its table
+			if s.ID == 1 { // SETTINGS_HEADER_TABLE_SIZE limits the table of the other direction
 				p.half[dir.Other()].table.SetAllowedMaxDynamicTableSize(min(s.Value, tableBytesMax))
 			}
 		}

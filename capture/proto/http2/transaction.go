@@ -22,21 +22,21 @@ const (
 	FrameContinuation = 9
 )
 
-// FrameTypes are the names of frame types in rules, lower case. Never written.
+// FrameTypes maps the lower-case frame type names used in rules to their values. It must not be modified.
 var FrameTypes = map[string]uint64{
 	"data": FrameData, "headers": FrameHeaders, "priority": FramePriority, "rststream": FrameReset, "rst_stream": FrameReset,
 	"settings": FrameSettings, "pushpromise": FramePush, "push_promise": FramePush, "ping": FramePing, "goaway": FrameGoAway,
 	"windowupdate": FrameWindow, "window_update": FrameWindow, "continuation": FrameContinuation,
 }
 
-// ErrorCodes are the names of error codes in rules, lower case (RFC 9113 7). Never written.
+// ErrorCodes maps the lower-case error code names used in rules to their values (RFC 9113 7). It must not be modified.
 var ErrorCodes = map[string]uint64{
 	"no_error": 0, "protocol_error": 1, "internal_error": 2, "flow_control_error": 3, "settings_timeout": 4, "stream_closed": 5,
 	"frame_size_error": 6, "refused_stream": 7, "cancel": 8, "compression_error": 9, "connect_error": 10,
 	"enhance_your_calm": 11, "inadequate_security": 12, "http_1_1_required": 13,
 }
 
-// SettingNames are the names of settings in rules (RFC 9113 6.5.2, RFC 8441). Never written.
+// SettingNames maps the setting names used in rules to their IDs (RFC 9113 6.5.2, RFC 8441). It must not be modified.
 var SettingNames = map[string]uint16{
 	"SETTINGS_HEADER_TABLE_SIZE": 1, "SETTINGS_ENABLE_PUSH": 2, "SETTINGS_MAX_CONCURRENT_STREAMS": 3,
 	"SETTINGS_INITIAL_WINDOW_SIZE": 4, "SETTINGS_MAX_FRAME_SIZE": 5, "SETTINGS_MAX_HEADER_LIST_SIZE": 6,
@@ -49,7 +49,7 @@ type Setting struct {
 	Value uint32
 }
 
-// Frames is what one side's frames of a stream told.
+// Frames holds the values seen in the frames of one side of a stream.
 type Frames struct {
 	Types       []uint8 // each type once, in order of appearance
 	ErrorCodes  []uint32
