@@ -66,25 +66,25 @@ type Proposal struct {
 
 // Message is what a datagram says.
 type Message struct {
-	Major      uint8
-	Exchange   uint8
-	Flags      uint8
-	InitSPI    uint64
-	RespSPI    uint64
-	MessageID  uint32
-	Encrypted  bool
-	Payloads   []uint8
-	Proposals  []Proposal
-	Key        []byte // nil: none
-	KeyBytes   int
-	Nonce      []byte
-	NonceBytes int
-	Identity   []byte
-	Vendors    [][]byte
-	Notify     []uint16
-	known      bool // every proposal's protocol is one we know
-	valid      bool // every proposal has transforms
-	transforms int
+	Major          uint8
+	Exchange       uint8
+	Flags          uint8
+	InitSPI        uint64
+	RespSPI        uint64
+	MessageID      uint32
+	Encrypted      bool
+	Payloads       []uint8
+	Proposals      []Proposal
+	Key            []byte // nil: none
+	KeyBytes       int
+	Nonce          []byte
+	NonceBytes     int
+	Identity       []byte
+	Vendors        [][]byte
+	Notify         []uint16
+	protocolsKnown bool // every proposal's protocol is one we know
+	proposalsValid bool // every proposal has transforms
+	numTransforms  int
 }
 
 // v1Names maps attributes of version 1 to the rule language's names. Never written.
@@ -96,8 +96,8 @@ var v1Names = map[uint16]string{
 // v2Names is indexed by transform type of version 2. Never written.
 var v2Names = [...]string{typeEncryption: "alg_enc", typePRF: "alg_prf", typeIntegrity: "alg_auth", typeDH: "alg_dh"}
 
-// plausible judges a header.
-func plausible(b []byte) bool {
+// isPlausibleHeader judges a header.
+func isPlausibleHeader(b []byte) bool {
 	if len(b) < headerBytes || binary.BigEndian.Uint64(b) == 0 || uint64(binary.BigEndian.Uint32(b[24:])) != uint64(len(b)) {
 		return false
 	}
@@ -122,7 +122,7 @@ func (m *Message) parse(b []byte) bool {
 	if r.Short() || int64(size) != int64(len(b)) {
 		return false
 	}
-	m.known, m.valid = true, true
+	m.protocolsKnown, m.proposalsValid = true, true
 	if m.Major == 1 && m.Flags&flagV1Encrypt != 0 {
 		m.Encrypted = true
 		return true
@@ -140,51 +140,51 @@ func (m *Message) parse(b []byte) bool {
 		if r.Short() {
 			return false
 		}
-		if !m.payload(kind, body) {
+		if !m.parsePayload(kind, body) {
 			return false
 		}
 	}
 	return true
 }
 
-func (m *Message) payload(kind uint8, b []byte) bool {
-	two := m.Major == 2
+func (m *Message) parsePayload(kind uint8, b []byte) bool {
+	isV2 := m.Major == 2
 	switch {
-	case !two && kind == v1SA:
+	case !isV2 && kind == v1SA:
 		if len(b) < 8 {
 			return false
 		}
-		return m.proposals(b[8:]) // behind the domain of interpretation and the situation
-	case two && kind == v2SA:
-		return m.proposals(b)
-	case !two && kind == v1Key:
+		return m.parseProposals(b[8:]) // behind the domain of interpretation and the situation
+	case isV2 && kind == v2SA:
+		return m.parseProposals(b)
+	case !isV2 && kind == v1Key:
 		m.Key, _ = wire.Keep(b, keyMax)
 		m.KeyBytes = len(b)
-	case two && kind == v2Key:
+	case isV2 && kind == v2Key:
 		if len(b) < 4 {
 			return false
 		}
 		m.Key, _ = wire.Keep(b[4:], keyMax)
 		m.KeyBytes = len(b) - 4
-	case !two && kind == v1Nonce, two && kind == v2Nonce:
+	case !isV2 && kind == v1Nonce, isV2 && kind == v2Nonce:
 		m.Nonce, _ = wire.Keep(b, nonceMax)
 		m.NonceBytes = len(b)
-	case !two && kind == v1Identity, two && (kind == v2IDi || kind == v2IDr):
+	case !isV2 && kind == v1Identity, isV2 && (kind == v2IDi || kind == v2IDr):
 		if len(b) < 4 {
 			return false
 		}
 		m.Identity, _ = wire.Keep(b[4:], nonceMax)
-	case !two && kind == v1Vendor, two && kind == v2Vendor:
+	case !isV2 && kind == v1Vendor, isV2 && kind == v2Vendor:
 		if len(m.Vendors) < vendorsMax {
 			v, _ := wire.Keep(b, nonceMax)
 			m.Vendors = append(m.Vendors, v)
 		}
-	case !two && kind == v1Notify:
+	case !isV2 && kind == v1Notify:
 		if len(b) < 8 {
 			return false
 		}
 		m.Notify = append(m.Notify, binary.BigEndian.Uint16(b[6:]))
-	case two && kind == v2Notify:
+	case isV2 && kind == v2Notify:
 		if len(b) < 4 {
 			return false
 		}
@@ -193,8 +193,8 @@ func (m *Message) payload(kind uint8, b []byte) bool {
 	return true
 }
 
-// proposals reads the proposal substructures of a security association payload.
-func (m *Message) proposals(b []byte) bool {
+// parseProposals reads the proposal substructures of a security association payload.
+func (m *Message) parseProposals(b []byte) bool {
 	r := wire.NewReader(b)
 	for r.Len() > 0 && len(m.Proposals) < proposalsMax {
 		r.Skip(2)
@@ -205,28 +205,28 @@ func (m *Message) proposals(b []byte) bool {
 		if r.Short() || in.Short() {
 			return false
 		}
-		for in.Len() > 0 && m.transforms < transformsMax {
+		for in.Len() > 0 && m.numTransforms < transformsMax {
 			in.Skip(2)
 			body := in.Bytes(int(in.BE16()) - 4)
 			if in.Short() {
 				return false
 			}
-			t, ok := m.transform(body)
+			t, ok := m.parseTransform(body)
 			if !ok {
 				return false
 			}
 			p.Transforms = append(p.Transforms, t)
-			m.transforms++
+			m.numTransforms++
 		}
-		m.known = m.known && p.Protocol >= protoISAKMP && p.Protocol <= 4
-		m.valid = m.valid && count > 0 && int(count) == len(p.Transforms)
+		m.protocolsKnown = m.protocolsKnown && p.Protocol >= protoISAKMP && p.Protocol <= 4
+		m.proposalsValid = m.proposalsValid && count > 0 && int(count) == len(p.Transforms)
 		m.Proposals = append(m.Proposals, p)
 	}
 	return true
 }
 
-// transform reads one transform behind its generic header.
-func (m *Message) transform(b []byte) (list []Attribute, ok bool) {
+// parseTransform reads one transform behind its generic header.
+func (m *Message) parseTransform(b []byte) (list []Attribute, ok bool) {
 	r := wire.NewReader(b)
 	if m.Major == 2 {
 		kind := r.U8()

@@ -50,39 +50,39 @@ func (t *Transaction) Chosen() []Attribute {
 	return all
 }
 
-// judge raises what is wrong with the proposals of either side.
-func (t *Transaction) judge() {
+// checkProposals raises what is wrong with the proposals of either side.
+func (t *Transaction) checkProposals() {
 	if len(t.Proposals) == 0 {
 		return
 	}
-	if !t.valid {
+	if !t.proposalsValid {
 		t.Anomaly("invalid_proposal")
 	}
-	if !t.known {
+	if !t.protocolsKnown {
 		t.Anomaly("unknown_proposal")
 	}
-	answer := t.Only == flow.ToClient
-	if answer && len(t.Proposals) > 1 {
+	fromResponder := t.Only == flow.ToClient
+	if fromResponder && len(t.Proposals) > 1 {
 		t.Anomaly("multiple_server_proposal")
 	}
 	for _, p := range t.Proposals {
-		if p.Protocol == protoAH && (answer || t.Major == 2) {
+		if p.Protocol == protoAH && (fromResponder || t.Major == 2) {
 			t.Anomaly("no_encryption")
 		}
 		if t.Major == 2 && len(p.Transforms) > 0 { // the events speak of version 2, as those of the reference engine do
-			t.judgeProposal(p)
+			t.checkProposal(p)
 		}
 	}
 }
 
-// judgeProposal judges an offer or a choice of IKEv2: what is in it, and what it lacks.
-func (t *Transaction) judgeProposal(p Proposal) {
+// checkProposal judges an offer or a choice of IKEv2: what is in it, and what it lacks.
+func (t *Transaction) checkProposal(p Proposal) {
 	var group, integrity bool
 	for _, list := range p.Transforms {
 		for _, a := range list {
-			t.judgeTransform(a)
+			t.checkTransform(a)
 			group = group || a.Name == "alg_dh"
-			integrity = integrity || a.Name == "alg_auth" && a.Value != 0 || a.Name == "alg_enc" && authenticates(a.Value)
+			integrity = integrity || a.Name == "alg_auth" && a.Value != 0 || a.Name == "alg_enc" && isAEAD(a.Value)
 		}
 	}
 	if !group {
@@ -93,13 +93,13 @@ func (t *Transaction) judgeProposal(p Proposal) {
 	}
 }
 
-// authenticates tells the ciphers that need no integrity algorithm: CCM, GCM and ChaCha20-Poly1305.
-func authenticates(cipher uint32) bool {
+// isAEAD tells the ciphers that need no integrity algorithm: CCM, GCM and ChaCha20-Poly1305.
+func isAEAD(cipher uint32) bool {
 	return cipher >= 14 && cipher <= 16 || cipher >= 18 && cipher <= 20 || cipher >= 25 && cipher <= 31
 }
 
-// judgeTransform judges a transform of IKEv2 (IANA ikev2-parameters; RFC 8247).
-func (t *Transaction) judgeTransform(a Attribute) {
+// checkTransform judges a transform of IKEv2 (IANA ikev2-parameters; RFC 8247).
+func (t *Transaction) checkTransform(a Attribute) {
 	switch a.Name {
 	case "alg_enc":
 		if a.Value >= 1 && a.Value <= 9 || a.Value == 11 { // 64-bit blocks, NULL
@@ -114,12 +114,12 @@ func (t *Transaction) judgeTransform(a Attribute) {
 			t.Anomaly("weak_crypto_auth")
 		}
 	case "alg_dh":
-		t.group(a.Value)
+		t.checkDHGroup(a.Value)
 	}
 }
 
-// group judges a Diffie-Hellman group.
-func (t *Transaction) group(n uint32) {
+// checkDHGroup judges a Diffie-Hellman group.
+func (t *Transaction) checkDHGroup(n uint32) {
 	switch n {
 	case 0:
 		t.Anomaly("weak_crypto_nodh")
@@ -128,8 +128,8 @@ func (t *Transaction) group(n uint32) {
 	}
 }
 
-// strip takes the non-ESP marker away.
-func strip(b []byte) []byte {
+// stripNonESPMarker takes the non-ESP marker away.
+func stripNonESPMarker(b []byte) []byte {
 	if len(b) > 4 && binary.BigEndian.Uint32(b) == 0 {
 		return b[4:]
 	}
@@ -138,7 +138,7 @@ func strip(b []byte) []byte {
 
 // Recognise is the proto.Recogniser.
 func Recognise(p *proto.Probe) proto.Match {
-	if p.Datagram && plausible(strip(p.Data)) {
+	if p.Datagram && isPlausibleHeader(stripNonESPMarker(p.Data)) {
 		return proto.Yes
 	}
 	return proto.No
@@ -155,17 +155,17 @@ func New(bool) proto.Parser { return Parser{} }
 // Data implements proto.Parser.
 func (Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	n := len(b)
-	marked := strip(b)
-	if len(marked) == len(b) && (c.Flow.Server.Port() == portNAT || c.Flow.Client.Port() == portNAT) {
+	message := stripNonESPMarker(b)
+	if len(message) == len(b) && (c.Flow.Server.Port() == portNAT || c.Flow.Client.Port() == portNAT) {
 		return n, proto.Continue // ESP, a keep-alive
 	}
 	t := &Transaction{}
 	t.OneSide, t.Only = true, dir
-	if !t.parse(marked) {
+	if !t.parse(message) {
 		c.Malformed++
 		t.Anomaly("malformed_data")
 	}
-	t.judge()
+	t.checkProposals()
 	c.Begin(t)
 	t.Touch(dir)
 	return n, proto.Continue
