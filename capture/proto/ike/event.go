@@ -9,13 +9,13 @@ import (
 	"fengsui/capture/flow"
 )
 
-// exchangeNames maps exchange types (RFC 2408 3.1, 2409, 7296 3.1 and IANA) to names. Never written.
+// exchangeNames maps exchange types (RFC 2408 3.1, 2409, 7296 3.1 and IANA) to names. It is read-only.
 var exchangeNames = map[uint8]string{
 	1: "base", 2: "identity_protection", 3: "authentication_only", 4: "aggressive", 5: "informational", 32: "quick_mode", 33: "new_group",
 	34: "ike_sa_init", 35: "ike_auth", 36: "create_child_sa", 37: "informational", 38: "ike_session_resume", 43: "ike_intermediate",
 }
 
-// payloadNames maps payload types of both versions to names. Never written.
+// payloadNames maps the payload types of both versions to names. It is read-only.
 var payloadNames = map[uint8]string{
 	1: "SecurityAssociation", 2: "Proposal", 3: "Transform", 4: "KeyExchange", 5: "Identification", 6: "Certificate", 7: "CertificateRequest", 8: "Hash",
 	9: "Signature", 10: "Nonce", 11: "Notification", 12: "Delete", 13: "VendorID", 20: "NatDiscovery", 21: "NatOriginalAddress",

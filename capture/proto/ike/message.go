@@ -20,7 +20,7 @@ const (
 	protoESP      = 3
 )
 
-// Payload types of version 1 (RFC 2408 3.1) and 2 (RFC 7296 3.2), by what they carry.
+// Payload types of version 1 (RFC 2408 3.1) and version 2 (RFC 7296 3.2), paired by content.
 const (
 	v1SA, v2SA         = 1, 33
 	v1Key, v2Key       = 4, 34
@@ -64,7 +64,7 @@ type Proposal struct {
 	Transforms       [][]Attribute
 }
 
-// Message is what a datagram says.
+// Message is a parsed IKE message.
 type Message struct {
 	Major          uint8
 	Exchange       uint8
@@ -87,16 +87,16 @@ type Message struct {
 	numTransforms  int
 }
 
-// v1Names maps attributes of version 1 to the rule language's names. Never written.
+// v1Names maps version 1 attributes to their names in the rule language. It is read-only.
 var v1Names = map[uint16]string{
 	attrEncryption: "alg_enc", attrHash: "alg_hash", attrAuth: "alg_auth", attrGroup: "alg_dh", attrGroupType: "sa_group_type", attrLifeType: "sa_life_type",
 	attrLifeDuration: "sa_life_duration", attrPRF: "alg_prf", attrKeyLength: "sa_key_length", attrFieldSize: "sa_field_size",
 }
 
-// v2Names is indexed by transform type of version 2. Never written.
+// v2Names is indexed by version 2 transform type. It is read-only.
 var v2Names = [...]string{typeEncryption: "alg_enc", typePRF: "alg_prf", typeIntegrity: "alg_auth", typeDH: "alg_dh"}
 
-// isPlausibleHeader judges a header.
+// isPlausibleHeader reports whether b has a plausible IKE header.
 func isPlausibleHeader(b []byte) bool {
 	if len(b) < headerBytes || binary.BigEndian.Uint64(b) == 0 || uint64(binary.BigEndian.Uint32(b[24:])) != uint64(len(b)) {
 		return false
@@ -111,7 +111,7 @@ func isPlausibleHeader(b []byte) bool {
 	return false
 }
 
-// parse reads a datagram; false when its payloads break off.
+// parse parses a datagram. It returns false if the datagram is truncated or malformed.
 func (m *Message) parse(b []byte) bool {
 	r := wire.NewReader(b)
 	m.InitSPI, m.RespSPI = r.BE64(), r.BE64()
@@ -154,7 +154,7 @@ func (m *Message) parsePayload(kind uint8, b []byte) bool {
 		if len(b) < 8 {
 			return false
 		}
-		return m.parseProposals(b[8:]) // behind the domain of interpretation and the situation
+		return m.parseProposals(b[8:]) // skip the domain of interpretation and the situation
 	case isV2 && kind == v2SA:
 		return m.parseProposals(b)
 	case !isV2 && kind == v1Key:
@@ -225,7 +225,7 @@ func (m *Message) parseProposals(b []byte) bool {
 	return true
 }
 
-// parseTransform reads one transform behind its generic header.
+// parseTransform parses the part of a transform that follows its generic header.
 func (m *Message) parseTransform(b []byte) (list []Attribute, ok bool) {
 	r := wire.NewReader(b)
 	if m.Major == 2 {

@@ -15,7 +15,7 @@ const (
 
 const portNAT = 4500
 
-// Anomalies lists the app-layer events the parser raises. Never written.
+// Anomalies lists the app-layer events that the parser raises. It must not be modified.
 var Anomalies = []string{
 	"malformed_data", "weak_crypto_enc", "weak_crypto_prf", "weak_crypto_dh", "weak_crypto_auth", "weak_crypto_nodh", "weak_crypto_noauth",
 	"no_encryption", "invalid_proposal", "unknown_proposal", "multiple_server_proposal",
@@ -50,7 +50,7 @@ func (t *Transaction) Chosen() []Attribute {
 	return all
 }
 
-// checkProposals raises what is wrong with the proposals of either side.
+// checkProposals raises anomalies for the proposals of either side.
 func (t *Transaction) checkProposals() {
 	if len(t.Proposals) == 0 {
 		return
@@ -69,13 +69,13 @@ func (t *Transaction) checkProposals() {
 		if p.Protocol == protoAH && (fromResponder || t.Major == 2) {
 			t.Anomaly("no_encryption")
 		}
-		if t.Major == 2 && len(p.Transforms) > 0 { // the events speak of version 2, as those of the reference engine do
+		if t.Major == 2 && len(p.Transforms) > 0 { // as in the reference engine, these events apply only to version 2
 			t.checkProposal(p)
 		}
 	}
 }
 
-// checkProposal judges an offer or a choice of IKEv2: what is in it, and what it lacks.
+// checkProposal checks an offered or chosen IKEv2 proposal for weak and missing transforms.
 func (t *Transaction) checkProposal(p Proposal) {
 	var group, integrity bool
 	for _, list := range p.Transforms {
@@ -93,12 +93,12 @@ func (t *Transaction) checkProposal(p Proposal) {
 	}
 }
 
-// isAEAD tells the ciphers that need no integrity algorithm: CCM, GCM and ChaCha20-Poly1305.
+// isAEAD reports whether a cipher needs no integrity algorithm: CCM, GCM and ChaCha20-Poly1305.
 func isAEAD(cipher uint32) bool {
 	return cipher >= 14 && cipher <= 16 || cipher >= 18 && cipher <= 20 || cipher >= 25 && cipher <= 31
 }
 
-// checkTransform judges a transform of IKEv2 (IANA ikev2-parameters; RFC 8247).
+// checkTransform raises an anomaly for a weak IKEv2 transform (IANA ikev2-parameters; RFC 8247).
 func (t *Transaction) checkTransform(a Attribute) {
 	switch a.Name {
 	case "alg_enc":
@@ -118,7 +118,7 @@ func (t *Transaction) checkTransform(a Attribute) {
 	}
 }
 
-// checkDHGroup judges a Diffie-Hellman group.
+// checkDHGroup raises an anomaly for a missing or weak Diffie-Hellman group.
 func (t *Transaction) checkDHGroup(n uint32) {
 	switch n {
 	case 0:
@@ -128,7 +128,7 @@ func (t *Transaction) checkDHGroup(n uint32) {
 	}
 }
 
-// stripNonESPMarker takes the non-ESP marker away.
+// stripNonESPMarker removes the four zero bytes that precede an IKE message on port 4500.
 func stripNonESPMarker(b []byte) []byte {
 	if len(b) > 4 && binary.BigEndian.Uint32(b) == 0 {
 		return b[4:]
