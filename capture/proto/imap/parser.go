@@ -13,40 +13,40 @@ import (
 )
 
 const (
-	lineBytesMax  = 8 << 10
-	lineKeptMax   = 1024
-	requestsMax   = 64
-	responsesMax  = 256
-	waitingMax    = 128
-	mailsMax      = 32
-	filesMax      = 100
-	bodyKeptMax   = 16 << 10
-	tagBytesMax   = 64
-	userNameMax   = 256
-	mailboxMax    = 512
-	shortLiteral  = 512 // kept as part of a command
-	commandMax    = 32
-	sizeDigitsMax = 10
+	lineBytesMax    = 8 << 10
+	lineKeptMax     = 1024
+	requestsMax     = 64
+	responsesMax    = 256
+	waitingMax      = 128
+	mailsMax        = 32
+	filesMax        = 100
+	bodyKeptMax     = 16 << 10
+	tagBytesMax     = 64
+	userNameMax     = 256
+	mailboxMax      = 512
+	shortLiteralMax = 512 // kept as part of a command
+	commandMax      = 32
+	sizeDigitsMax   = 10
 )
 
-// half is one direction of the parser.
-type half struct {
-	lines  line.Cutter
-	left   int64        // bytes of the literal
-	mail   *mime.Reader // when it is a mail
-	text   []byte       // of a command's short literal, and the line before it
-	within bool         // the next line goes on behind a literal
+// directionState is one direction of the parser.
+type directionState struct {
+	lines        line.Cutter
+	literalLeft  int64        // bytes of the literal
+	mail         *mime.Reader // when it is a mail
+	text         []byte       // of a command's short literal, and the line before it
+	afterLiteral bool         // the next line goes on behind a literal
 }
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	c       *proto.Context
-	half    [2]half
-	tx      *Transaction   // whose command is being read
-	waiting []*Transaction // without their tagged response, oldest first
-	fetch   *Transaction   // whose response is being read
-	user    []byte
-	asked   bool // the client has sent something
+	ctx        *proto.Context
+	dirs       [2]directionState
+	tx         *Transaction   // whose command is being read
+	waiting    []*Transaction // without their tagged response, oldest first
+	fetch      *Transaction   // whose response is being read
+	user       []byte
+	clientSeen bool // the client has sent something
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -73,8 +73,8 @@ func Recognise(p *proto.Probe) proto.Match {
 	if !p.Port(143) {
 		return proto.No
 	}
-	first, _, whole := bytes.Cut(p.Data, []byte{'\n'})
-	if !whole {
+	first, _, complete := bytes.Cut(p.Data, []byte{'\n'})
+	if !complete {
 		if len(p.Data) > tagBytesMax+commandMax {
 			return proto.No
 		}
@@ -94,13 +94,13 @@ var Frames = []string{"pdu"}
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	p.c = c
-	h := &p.half[dir]
+	p.ctx = c
+	h := &p.dirs[dir]
 	done := 0
 	for done < len(b) {
-		if h.left > 0 {
-			n := int(min(h.left, int64(len(b)-done)))
-			p.literal(dir, b[done:done+n])
+		if h.literalLeft > 0 {
+			n := int(min(h.literalLeft, int64(len(b)-done)))
+			p.consumeLiteral(dir, b[done:done+n])
 			done += n
 			continue
 		}
@@ -114,8 +114,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		}
 		c.Frames.Mark("pdu", l.Text, 0, len(l.Text))
 		if dir == flow.ToServer {
-			p.request(l.Text)
-		} else if v := p.response(l.Text); v != proto.Continue {
+			p.parseRequest(l.Text)
+		} else if v := p.parseResponse(l.Text); v != proto.Continue {
 			return done, v
 		}
 	}
@@ -139,44 +139,44 @@ func literalSize(b []byte) (before []byte, n int64) {
 	return bytes.TrimSuffix(b[:i], []byte{'~'}), int64(v)
 }
 
-// request reads a line of the client.
-func (p *Parser) request(b []byte) {
-	h := &p.half[flow.ToServer]
-	p.asked = true
+// parseRequest reads a line of the client.
+func (p *Parser) parseRequest(b []byte) {
+	h := &p.dirs[flow.ToServer]
+	p.clientSeen = true
 	before, n := literalSize(b)
 	switch t := p.tx; {
-	case h.within && t != nil: // goes on behind a literal
+	case h.afterLiteral && t != nil: // goes on behind a literal
 		h.text = append(h.text, b[:min(len(b), lineKeptMax)]...)
 	case t != nil && t.sasl && !t.Complete(flow.ToClient):
 		t.keepRequest(b)
-		p.answer(t, b)
-		t.begin(flow.ToServer)
+		p.parseSASLResponse(t, b)
+		t.markBegun(flow.ToServer)
 		return
 	case t != nil && string(t.Command) == "IDLE" && bytes.EqualFold(b, []byte("DONE")):
 		t.keepRequest(b)
-		t.begin(flow.ToServer)
+		t.markBegun(flow.ToServer)
 		return
 	case len(b) == 0:
 		return
 	default:
 		h.text = append(h.text[:0], b[:min(len(b), lineKeptMax)]...)
-		p.command(b)
+		p.beginCommand(b)
 	}
 	t := p.tx
-	h.within = n >= 0
+	h.afterLiteral = n >= 0
 	if n > 0 {
-		h.left = n
+		h.literalLeft = n
 		if string(t.Command) == "APPEND" {
 			h.mail = p.newMail(t, flow.ToServer)
-		} else if len(before) < len(b) && len(h.text) >= len(b)-len(before) && n <= shortLiteral {
+		} else if len(before) < len(b) && len(h.text) >= len(b)-len(before) && n <= shortLiteralMax {
 			h.text = append(h.text[:len(h.text)-(len(b)-len(before))], '"')
 		}
 	}
-	if !h.within {
+	if !h.afterLiteral {
 		t.keepRequest(h.text)
-		p.arguments(t, h.text)
+		p.parseArguments(t, h.text)
 	}
-	t.begin(flow.ToServer)
+	t.markBegun(flow.ToServer)
 }
 
 // keepRequest keeps a line of the client.
@@ -187,8 +187,8 @@ func (t *Transaction) keepRequest(b []byte) {
 	}
 }
 
-// command begins the transaction of a command line.
-func (p *Parser) command(b []byte) {
+// beginCommand begins the transaction of a command line.
+func (p *Parser) beginCommand(b []byte) {
 	t := &Transaction{User: p.user}
 	tag, rest := line.Word(b)
 	word, rest := line.Word(rest)
@@ -198,10 +198,10 @@ func (p *Parser) command(b []byte) {
 		word, _ = line.Word(rest)
 		t.Command = append(append(t.Command, ' '), line.Fold(word, commandMax)...)
 	}
-	p.c.Begin(t)
+	p.ctx.Begin(t)
 	if len(t.Command) == 0 || len(tag) == 0 {
 		t.Anomaly("invalid_data")
-		p.c.Malformed++
+		p.ctx.Malformed++
 	}
 	t.sasl = string(t.Command) == "AUTHENTICATE"
 	p.tx = t
@@ -213,8 +213,8 @@ func (p *Parser) command(b []byte) {
 	p.waiting = append(p.waiting, t)
 }
 
-// astring takes an atom or a quoted string off the front of b.
-func astring(b []byte) (s, rest []byte) {
+// cutAString takes an atom or a quoted string off the front of b.
+func cutAString(b []byte) (s, rest []byte) {
 	b = bytes.TrimLeft(b, " ")
 	if len(b) == 0 || b[0] != '"' {
 		return line.Word(b)
@@ -235,27 +235,27 @@ func astring(b []byte) (s, rest []byte) {
 	return s, nil
 }
 
-// arguments looks at a whole command line.
-func (p *Parser) arguments(t *Transaction, b []byte) {
+// parseArguments looks at a whole command line.
+func (p *Parser) parseArguments(t *Transaction, b []byte) {
 	_, rest := line.Word(b)
 	_, rest = line.Word(rest)
 	switch string(t.Command) {
 	case "LOGIN":
-		user, _ := astring(rest)
+		user, _ := cutAString(rest)
 		p.user, _ = line.Clip(user, userNameMax)
 		t.User = p.user
 	case "AUTHENTICATE":
 		if _, initial := line.Word(rest); len(initial) > 0 {
-			p.answer(t, initial)
+			p.parseSASLResponse(t, initial)
 		}
 	case "SELECT", "EXAMINE", "APPEND":
-		box, _ := astring(rest)
+		box, _ := cutAString(rest)
 		t.Mailbox, _ = line.Clip(box, mailboxMax)
 	}
 }
 
-// answer looks for the user's name in an answer to a challenge.
-func (p *Parser) answer(t *Transaction, b []byte) {
+// parseSASLResponse looks for the user's name in an answer to a challenge.
+func (p *Parser) parseSASLResponse(t *Transaction, b []byte) {
 	plain, err := base64.StdEncoding.DecodeString(string(b[:min(len(b), lineBytesMax)]))
 	if err != nil || len(t.Requests) > 2 && len(t.User) > 0 {
 		return
@@ -301,7 +301,7 @@ func (p *Parser) newMail(t *Transaction, dir flow.Direction) *mime.Reader {
 				return nil
 			}
 			t.files++
-			return p.c.NewFile(dir, name)
+			return p.ctx.NewFile(dir, name)
 		},
 		Anomaly: func(name string) {
 			t.Anomaly(name)
@@ -315,10 +315,10 @@ func (p *Parser) newMail(t *Transaction, dir flow.Direction) *mime.Reader {
 	return r
 }
 
-// literal takes bytes of a literal.
-func (p *Parser) literal(dir flow.Direction, b []byte) {
-	h := &p.half[dir]
-	h.left -= int64(len(b))
+// consumeLiteral takes bytes of a literal.
+func (p *Parser) consumeLiteral(dir flow.Direction, b []byte) {
+	h := &p.dirs[dir]
+	h.literalLeft -= int64(len(b))
 	t := p.tx
 	if dir == flow.ToClient {
 		t = p.fetch
@@ -326,14 +326,14 @@ func (p *Parser) literal(dir flow.Direction, b []byte) {
 	switch {
 	case h.mail != nil:
 		h.mail.Write(b)
-		if h.left == 0 {
+		if h.literalLeft == 0 {
 			h.mail.Close()
 			h.mail = nil
 		}
 	case dir == flow.ToServer:
 		if len(h.text) < lineKeptMax {
 			h.text = append(h.text, bytes.ReplaceAll(b, []byte{'"'}, []byte{'\''})...)
-			if h.left == 0 {
+			if h.literalLeft == 0 {
 				h.text = append(h.text, '"')
 			}
 		}
@@ -345,28 +345,28 @@ func (p *Parser) literal(dir flow.Direction, b []byte) {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(c *proto.Context, dir flow.Direction, _ []byte, n int64) proto.Verdict {
-	p.c = c
-	h := &p.half[dir]
-	if n <= h.left && h.left > 0 {
-		h.left -= n
+	p.ctx = c
+	h := &p.dirs[dir]
+	if n <= h.literalLeft && h.literalLeft > 0 {
+		h.literalLeft -= n
 		if h.mail != nil {
 			h.mail.Gap(n)
-			if h.left == 0 {
+			if h.literalLeft == 0 {
 				h.mail.Close()
 				h.mail = nil
 			}
 		}
 		return proto.Continue
 	}
-	p.closeMail(dir)
-	h.left, h.within = 0, false
+	p.abortMail(dir)
+	h.literalLeft, h.afterLiteral = 0, false
 	h.lines.Lose()
 	return proto.Continue
 }
 
-// closeMail ends a mail whose end will not come.
-func (p *Parser) closeMail(dir flow.Direction) {
-	if h := &p.half[dir]; h.mail != nil {
+// abortMail ends a mail whose end will not come.
+func (p *Parser) abortMail(dir flow.Direction) {
+	if h := &p.dirs[dir]; h.mail != nil {
 		h.mail.Abort()
 		h.mail = nil
 	}
@@ -374,13 +374,13 @@ func (p *Parser) closeMail(dir flow.Direction) {
 
 // End implements proto.Parser.
 func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
-	p.c = c
-	h := &p.half[dir]
-	if dir == flow.ToServer && len(rest) > 0 && h.left == 0 && !h.lines.Pending() {
-		p.request(rest)
+	p.ctx = c
+	h := &p.dirs[dir]
+	if dir == flow.ToServer && len(rest) > 0 && h.literalLeft == 0 && !h.lines.Pending() {
+		p.parseRequest(rest)
 	}
-	p.closeMail(dir)
-	h.left = 0
+	p.abortMail(dir)
+	h.literalLeft = 0
 	if dir == flow.ToClient {
 		for _, t := range p.waiting {
 			t.finish()

@@ -8,15 +8,15 @@ import (
 	"fengsui/capture/proto/line"
 )
 
-// response reads a line of the server.
-func (p *Parser) response(b []byte) proto.Verdict {
-	h := &p.half[flow.ToClient]
+// parseResponse reads a line of the server.
+func (p *Parser) parseResponse(b []byte) proto.Verdict {
+	h := &p.dirs[flow.ToClient]
 	before, n := literalSize(b)
-	if h.within && p.fetch != nil { // goes on behind a literal
+	if h.afterLiteral && p.fetch != nil { // goes on behind a literal
 		t := p.fetch
 		t.keepResponse(b)
 		t.Touch(flow.ToClient)
-		p.literalNext(t, before, n)
+		p.expectLiteral(t, before, n)
 		return proto.Continue
 	}
 	word, rest := line.Word(b)
@@ -25,15 +25,15 @@ func (p *Parser) response(b []byte) proto.Verdict {
 	case len(word) == 0:
 		return proto.Continue
 	case string(word) == "*" || string(word) == "+":
-		t = p.untagged()
+		t = p.untaggedTransaction()
 	default:
-		return p.tagged(word, rest, b)
+		return p.parseTagged(word, rest, b)
 	}
 	t.keepResponse(b)
-	t.begin(flow.ToClient)
+	t.markBegun(flow.ToClient)
 	p.fetch = t
-	p.literalNext(t, before, n)
-	if t.Command == nil && !h.within {
+	p.expectLiteral(t, before, n)
+	if t.Command == nil && !h.afterLiteral {
 		t.finish()
 	}
 	return proto.Continue
@@ -47,27 +47,27 @@ func (t *Transaction) keepResponse(b []byte) {
 	}
 }
 
-// untagged returns the transaction an untagged response belongs to.
-func (p *Parser) untagged() *Transaction {
+// untaggedTransaction returns the transaction an untagged response belongs to.
+func (p *Parser) untaggedTransaction() *Transaction {
 	if len(p.waiting) > 0 {
 		return p.waiting[0]
 	}
 	t := &Transaction{User: p.user}
-	p.c.Begin(t)
+	p.ctx.Begin(t)
 	return t
 }
 
-// literalNext prepares for the literal a line announces.
-func (p *Parser) literalNext(t *Transaction, before []byte, n int64) {
-	h := &p.half[flow.ToClient]
-	h.within = n >= 0
+// expectLiteral prepares for the literal a line announces.
+func (p *Parser) expectLiteral(t *Transaction, before []byte, n int64) {
+	h := &p.dirs[flow.ToClient]
+	h.afterLiteral = n >= 0
 	if n <= 0 {
-		if t.Command == nil && !h.within {
+		if t.Command == nil && !h.afterLiteral {
 			t.finish()
 		}
 		return
 	}
-	h.left = n
+	h.literalLeft = n
 	if isMail(before) {
 		h.mail = p.newMail(t, flow.ToClient)
 	}
@@ -100,8 +100,8 @@ func isMail(b []byte) bool {
 	return len(section) == 0 || bytes.HasPrefix(section, []byte("HEADER"))
 }
 
-// tagged reads the response that ends a command.
-func (p *Parser) tagged(tag, rest, b []byte) proto.Verdict {
+// parseTagged reads the response that ends a command.
+func (p *Parser) parseTagged(tag, rest, b []byte) proto.Verdict {
 	at := -1
 	for i, t := range p.waiting {
 		if bytes.Equal(t.Tag, tag) {
@@ -112,22 +112,22 @@ func (p *Parser) tagged(tag, rest, b []byte) proto.Verdict {
 	status, _ := line.Word(rest)
 	word := string(line.Fold(status, 8))
 	if word != "OK" && word != "NO" && word != "BAD" {
-		t := p.untagged()
+		t := p.untaggedTransaction()
 		t.keepResponse(b)
 		t.Anomaly("invalid_data")
 		t.Touch(flow.ToClient)
 		if t.Command == nil {
 			t.finish()
 		}
-		p.c.Malformed++
+		p.ctx.Malformed++
 		return proto.Continue
 	}
 	if at < 0 {
 		t := &Transaction{User: p.user}
 		t.Tag, _ = line.Clip(tag, tagBytesMax)
-		p.c.Begin(t)
+		p.ctx.Begin(t)
 		t.keepResponse(b)
-		if p.asked { // else only the server is seen
+		if p.clientSeen { // else only the server is seen
 			t.Anomaly("request_not_found")
 		}
 		t.finish()
@@ -139,28 +139,28 @@ func (p *Parser) tagged(tag, rest, b []byte) proto.Verdict {
 	t.Status = []byte(word)
 	t.finish()
 	if word != "OK" {
-		if t == p.tx && p.half[flow.ToServer].left > 0 { // the literal that was announced is not wanted
-			p.closeMail(flow.ToServer)
-			p.half[flow.ToServer].left, p.half[flow.ToServer].within = 0, false
+		if t == p.tx && p.dirs[flow.ToServer].literalLeft > 0 { // the literal that was announced is not wanted
+			p.abortMail(flow.ToServer)
+			p.dirs[flow.ToServer].literalLeft, p.dirs[flow.ToServer].afterLiteral = 0, false
 		}
 		return proto.Continue
 	}
 	switch string(t.Command) {
 	case "STARTTLS":
-		p.c.Next = flow.AppTLS
-		return p.leave(proto.Restart)
+		p.ctx.Next = flow.AppTLS
+		return p.stopParsing(proto.Restart)
 	case "COMPRESS": // RFC 4978: what follows cannot be read
-		return p.leave(proto.Stop)
+		return p.stopParsing(proto.Stop)
 	}
 	return proto.Continue
 }
 
-// leave ends what is open and stops reading.
-func (p *Parser) leave(v proto.Verdict) proto.Verdict {
+// stopParsing ends what is open and stops reading.
+func (p *Parser) stopParsing(v proto.Verdict) proto.Verdict {
 	for _, w := range p.waiting {
 		w.finish()
 	}
 	p.waiting = nil
-	p.c.Flush = [2]bool{true, true}
+	p.ctx.Flush = [2]bool{true, true}
 	return v
 }

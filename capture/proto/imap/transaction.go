@@ -70,8 +70,8 @@ func (t *Transaction) Files(dir flow.Direction) []*file.File {
 	return list
 }
 
-// begin notes that a side has begun.
-func (t *Transaction) begin(dir flow.Direction) {
+// markBegun notes that a side has begun.
+func (t *Transaction) markBegun(dir flow.Direction) {
 	t.progress[dir] = max(t.progress[dir], Begun)
 	t.Touch(dir)
 }
@@ -86,8 +86,8 @@ func (t *Transaction) finish() {
 // masked is what stands in an event in the place of a secret.
 const masked = "********"
 
-// shownRequest returns a request line as an event may show it.
-func (t *Transaction) shownRequest(i int) string {
+// maskedRequest returns a request line as an event may show it.
+func (t *Transaction) maskedRequest(i int) string {
 	b := t.Requests[i]
 	switch string(t.Command) {
 	case "LOGIN", "AUTHENTICATE":
@@ -118,7 +118,7 @@ func (t *Transaction) Event(e *event.Event) {
 	e.Bytes(event.IMAPCommand, t.Command)
 	requests, responses := make([]string, len(t.Requests)), make([]string, len(t.Responses))
 	for i := range t.Requests {
-		requests[i] = t.shownRequest(i)
+		requests[i] = t.maskedRequest(i)
 	}
 	for i, r := range t.Responses {
 		responses[i] = string(r)
