@@ -24,37 +24,37 @@ const (
 	tagBytesMax     = 64
 	userNameMax     = 256
 	mailboxMax      = 512
-	shortLiteralMax = 512 // kept as part of a command
+	shortLiteralMax = 512 // literals up to this size are kept as part of the command
 	commandMax      = 32
 	sizeDigitsMax   = 10
 )
 
-// directionState is one direction of the parser.
+// directionState is the parser's state for one direction.
 type directionState struct {
 	lines        line.Cutter
-	literalLeft  int64        // bytes of the literal
-	mail         *mime.Reader // when it is a mail
-	text         []byte       // of a command's short literal, and the line before it
-	afterLiteral bool         // the next line goes on behind a literal
+	literalLeft  int64        // bytes remaining in the current literal
+	mail         *mime.Reader // set if the literal is a mail
+	text         []byte       // the command so far, including its short literals
+	afterLiteral bool         // the next line continues the one that announced a literal
 }
 
-// Parser reads one flow. It implements proto.Parser.
+// Parser parses one flow. It implements proto.Parser.
 type Parser struct {
 	ctx        *proto.Context
 	dirs       [2]directionState
-	tx         *Transaction   // whose command is being read
-	waiting    []*Transaction // without their tagged response, oldest first
-	fetch      *Transaction   // whose response is being read
+	tx         *Transaction   // transaction whose command is being read
+	waiting    []*Transaction // transactions that await their tagged response, oldest first
+	fetch      *Transaction   // transaction whose response is being read
 	user       []byte
 	clientSeen bool // the client has sent something
 }
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser.
 func New(bool) proto.Parser { return &Parser{} }
 
-// Recognise is the proto.Recogniser of IMAP: its greeting, or on its port a tagged command.
+// Recognise is the proto.Recogniser of IMAP. It matches the server's greeting, or a tagged command on port 143.
 func Recognise(p *proto.Probe) proto.Match {
 	if p.Dir == flow.ToClient {
 		best := proto.No
@@ -89,7 +89,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	return proto.No
 }
 
-// Frames are the names of the frames that the parser marks. Never written.
+// Frames lists the names of the frames that the parser marks. Read-only.
 var Frames = []string{"pdu"}
 
 // Data implements proto.Parser.
@@ -122,7 +122,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return done, proto.Continue
 }
 
-// literalSize reads {123}, {123+} or ~{123} at the end of a line and returns the line before it, -1 when there is none.
+// literalSize parses {123}, {123+} or ~{123} at the end of a line, and returns the text before it and the size. n is -1
+// if the line announces no literal.
 func literalSize(b []byte) (before []byte, n int64) {
 	if len(b) < 3 || b[len(b)-1] != '}' {
 		return b, -1
@@ -139,13 +140,13 @@ func literalSize(b []byte) (before []byte, n int64) {
 	return bytes.TrimSuffix(b[:i], []byte{'~'}), int64(v)
 }
 
-// parseRequest reads a line of the client.
+// parseRequest parses a line from the client.
 func (p *Parser) parseRequest(b []byte) {
 	h := &p.dirs[flow.ToServer]
 	p.clientSeen = true
 	before, n := literalSize(b)
 	switch t := p.tx; {
-	case h.afterLiteral && t != nil: // goes on behind a literal
+	case h.afterLiteral && t != nil: // continues the command after a literal
 		h.text = append(h.text, b[:min(len(b), lineKeptMax)]...)
 	case t != nil && t.sasl && !t.Complete(flow.ToClient):
 		t.keepRequest(b)
@@ -179,7 +180,7 @@ func (p *Parser) parseRequest(b []byte) {
 	t.markBegun(flow.ToServer)
 }
 
-// keepRequest keeps a line of the client.
+// keepRequest stores a line from the client.
 func (t *Transaction) keepRequest(b []byte) {
 	if len(t.Requests) < requestsMax {
 		b, _ = line.Clip(b, lineKeptMax)
@@ -187,7 +188,7 @@ func (t *Transaction) keepRequest(b []byte) {
 	}
 }
 
-// beginCommand begins the transaction of a command line.
+// beginCommand starts the transaction for a command line.
 func (p *Parser) beginCommand(b []byte) {
 	t := &Transaction{User: p.user}
 	tag, rest := line.Word(b)
@@ -213,7 +214,7 @@ func (p *Parser) beginCommand(b []byte) {
 	p.waiting = append(p.waiting, t)
 }
 
-// cutAString takes an atom or a quoted string off the front of b.
+// cutAString splits an atom or a quoted string from the front of b.
 func cutAString(b []byte) (s, rest []byte) {
 	b = bytes.TrimLeft(b, " ")
 	if len(b) == 0 || b[0] != '"' {
@@ -235,7 +236,7 @@ func cutAString(b []byte) (s, rest []byte) {
 	return s, nil
 }
 
-// parseArguments looks at a whole command line.
+// parseArguments extracts the user name or mailbox from a complete command line.
 func (p *Parser) parseArguments(t *Transaction, b []byte) {
 	_, rest := line.Word(b)
 	_, rest = line.Word(rest)
@@ -254,7 +255,7 @@ func (p *Parser) parseArguments(t *Transaction, b []byte) {
 	}
 }
 
-// parseSASLResponse looks for the user's name in an answer to a challenge.
+// parseSASLResponse extracts the user name from the client's response to a SASL challenge.
 func (p *Parser) parseSASLResponse(t *Transaction, b []byte) {
 	plain, err := base64.StdEncoding.DecodeString(string(b[:min(len(b), lineBytesMax)]))
 	if err != nil || len(t.Requests) > 2 && len(t.User) > 0 {
@@ -290,7 +291,7 @@ func (p *Parser) parseSASLResponse(t *Transaction, b []byte) {
 	}
 }
 
-// newMail begins a mail, nil when the transaction carries too many.
+// newMail starts a mail. It returns nil if the transaction already has too many.
 func (p *Parser) newMail(t *Transaction, dir flow.Direction) *mime.Reader {
 	if len(t.Mails[dir]) >= mailsMax {
 		return nil
@@ -315,7 +316,7 @@ func (p *Parser) newMail(t *Transaction, dir flow.Direction) *mime.Reader {
 	return r
 }
 
-// consumeLiteral takes bytes of a literal.
+// consumeLiteral processes the next bytes of a literal.
 func (p *Parser) consumeLiteral(dir flow.Direction, b []byte) {
 	h := &p.dirs[dir]
 	h.literalLeft -= int64(len(b))
@@ -364,7 +365,7 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, _ []byte, n int64) pr
 	return proto.Continue
 }
 
-// abortMail ends a mail whose end will not come.
+// abortMail ends a mail whose remaining bytes will not arrive.
 func (p *Parser) abortMail(dir flow.Direction) {
 	if h := &p.dirs[dir]; h.mail != nil {
 		h.mail.Abort()

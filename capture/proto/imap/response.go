@@ -8,11 +8,11 @@ import (
 	"fengsui/capture/proto/line"
 )
 
-// parseResponse reads a line of the server.
+// parseResponse parses a line from the server.
 func (p *Parser) parseResponse(b []byte) proto.Verdict {
 	h := &p.dirs[flow.ToClient]
 	before, n := literalSize(b)
-	if h.afterLiteral && p.fetch != nil { // goes on behind a literal
+	if h.afterLiteral && p.fetch != nil { // continues the response after a literal
 		t := p.fetch
 		t.keepResponse(b)
 		t.Touch(flow.ToClient)
@@ -39,7 +39,7 @@ func (p *Parser) parseResponse(b []byte) proto.Verdict {
 	return proto.Continue
 }
 
-// keepResponse keeps a line of the server.
+// keepResponse stores a line from the server.
 func (t *Transaction) keepResponse(b []byte) {
 	if len(t.Responses) < responsesMax {
 		b, _ = line.Clip(b, lineKeptMax)
@@ -47,7 +47,8 @@ func (t *Transaction) keepResponse(b []byte) {
 	}
 }
 
-// untaggedTransaction returns the transaction an untagged response belongs to.
+// untaggedTransaction returns the transaction that an untagged response belongs to, creating one if no command is
+// pending.
 func (p *Parser) untaggedTransaction() *Transaction {
 	if len(p.waiting) > 0 {
 		return p.waiting[0]
@@ -57,7 +58,7 @@ func (p *Parser) untaggedTransaction() *Transaction {
 	return t
 }
 
-// expectLiteral prepares for the literal a line announces.
+// expectLiteral prepares for the literal that a line announces.
 func (p *Parser) expectLiteral(t *Transaction, before []byte, n int64) {
 	h := &p.dirs[flow.ToClient]
 	h.afterLiteral = n >= 0
@@ -73,10 +74,10 @@ func (p *Parser) expectLiteral(t *Transaction, before []byte, n int64) {
 	}
 }
 
-// isMail tells whether what a FETCH response names last is a mail, or its header.
+// isMail reports whether the last item named in a FETCH response is a whole mail or its header.
 func isMail(b []byte) bool {
 	b = bytes.TrimRight(b, " ")
-	if i := bytes.LastIndexByte(b, '<'); i > 0 && len(b) > 0 && b[len(b)-1] == '>' { // a part of it, from an offset on
+	if i := bytes.LastIndexByte(b, '<'); i > 0 && len(b) > 0 && b[len(b)-1] == '>' { // a partial fetch, from an offset
 		if string(b[i:]) != "<0>" {
 			return false
 		}
@@ -100,7 +101,7 @@ func isMail(b []byte) bool {
 	return len(section) == 0 || bytes.HasPrefix(section, []byte("HEADER"))
 }
 
-// parseTagged reads the response that ends a command.
+// parseTagged parses the tagged response that ends a command.
 func (p *Parser) parseTagged(tag, rest, b []byte) proto.Verdict {
 	at := -1
 	for i, t := range p.waiting {
@@ -127,7 +128,7 @@ func (p *Parser) parseTagged(tag, rest, b []byte) proto.Verdict {
 		t.Tag, _ = line.Clip(tag, tagBytesMax)
 		p.ctx.Begin(t)
 		t.keepResponse(b)
-		if p.clientSeen { // else only the server is seen
+		if p.clientSeen { // otherwise only the server's direction is captured
 			t.Anomaly("request_not_found")
 		}
 		t.finish()
@@ -139,7 +140,7 @@ func (p *Parser) parseTagged(tag, rest, b []byte) proto.Verdict {
 	t.Status = []byte(word)
 	t.finish()
 	if word != "OK" {
-		if t == p.tx && p.dirs[flow.ToServer].literalLeft > 0 { // the literal that was announced is not wanted
+		if t == p.tx && p.dirs[flow.ToServer].literalLeft > 0 { // the server rejected the announced literal
 			p.abortMail(flow.ToServer)
 			p.dirs[flow.ToServer].literalLeft, p.dirs[flow.ToServer].afterLiteral = 0, false
 		}
@@ -149,13 +150,13 @@ func (p *Parser) parseTagged(tag, rest, b []byte) proto.Verdict {
 	case "STARTTLS":
 		p.ctx.Next = flow.AppTLS
 		return p.stopParsing(proto.Restart)
-	case "COMPRESS": // RFC 4978: what follows cannot be read
+	case "COMPRESS": // RFC 4978: the rest of the flow is compressed and cannot be parsed
 		return p.stopParsing(proto.Stop)
 	}
 	return proto.Continue
 }
 
-// stopParsing ends what is open and stops reading.
+// stopParsing finishes the pending transactions and returns v.
 func (p *Parser) stopParsing(v proto.Verdict) proto.Verdict {
 	for _, w := range p.waiting {
 		w.finish()

@@ -18,24 +18,24 @@ const (
 	Done // the tagged response was read, or none will come
 )
 
-// Anomalies are the names Transaction.Anomalies can hold, those of the rule keyword app-layer-event:imap and of the mails
-// within. Never written.
+// Anomalies lists the names that Transaction.Anomalies can hold: those of the rule keyword app-layer-event:imap, and
+// those of embedded mails. Read-only.
 var Anomalies = []string{
 	"invalid_data", "mime_invalid_base64", "mime_invalid_qp", "mime_long_boundary", "mime_long_enc_line", "mime_long_filename",
 	"mime_long_header_name", "mime_long_header_value", "mime_long_line", "mime_malformed_msg", "mime_parse_failed",
 	"request_not_found", "too_many_headers", "too_many_transactions",
 }
 
-// Transaction is a tagged command with its responses. What the server says unasked has no command.
+// Transaction is a tagged command with its responses. The transaction of an unsolicited response has no command.
 type Transaction struct {
 	proto.State
 	Tag     []byte
 	Command []byte // in upper case, "UID FETCH" with its prefix
-	// Requests and Responses are the lines without line end, secrets included. Literals are left out but for short ones of
-	// commands.
+	// Requests and Responses hold the lines without line endings, including secrets. Literals are omitted, except short
+	// ones in commands.
 	Requests, Responses [][]byte
 	Status              []byte          // of the tagged response: OK, NO, BAD
-	Mails               [2][]*mime.Mail // by the direction they go
+	Mails               [2][]*mime.Mail // indexed by direction
 	User                []byte
 	Mailbox             []byte // of SELECT, EXAMINE, APPEND
 
@@ -58,7 +58,7 @@ func (t *Transaction) Progress(dir flow.Direction) int { return t.progress[dir] 
 // Complete implements proto.Transaction.
 func (t *Transaction) Complete(dir flow.Direction) bool { return t.progress[dir] == Done }
 
-// Files implements proto.FileCarrier: the attachments of all mails of a direction.
+// Files implements proto.FileCarrier. It returns the attachments of all mails in one direction.
 func (t *Transaction) Files(dir flow.Direction) []*file.File {
 	if len(t.Mails[dir]) == 1 {
 		return t.Mails[dir][0].Files
@@ -70,7 +70,7 @@ func (t *Transaction) Files(dir flow.Direction) []*file.File {
 	return list
 }
 
-// markBegun notes that a side has begun.
+// markBegun records that a side has sent data.
 func (t *Transaction) markBegun(dir flow.Direction) {
 	t.progress[dir] = max(t.progress[dir], Begun)
 	t.Touch(dir)
@@ -83,10 +83,10 @@ func (t *Transaction) finish() {
 	t.Touch(flow.ToClient)
 }
 
-// masked is what stands in an event in the place of a secret.
+// masked replaces a secret in an event.
 const masked = "********"
 
-// maskedRequest returns a request line as an event may show it.
+// maskedRequest returns request line i with its secrets masked.
 func (t *Transaction) maskedRequest(i int) string {
 	b := t.Requests[i]
 	switch string(t.Command) {
