@@ -100,8 +100,8 @@ func (m *Message) ctcp() []byte {
 	return bytes.TrimSuffix(text[1:], []byte{1})
 }
 
-// dcc reads "DCC SEND name address port size"; nil when it is none.
-func (m *Message) dcc() *DCC {
+// parseDCC reads "DCC SEND name address port size"; nil when it is none.
+func (m *Message) parseDCC() *DCC {
 	word, rest := line.Word(m.ctcp())
 	if string(line.Fold(word, 8)) != "DCC" {
 		return nil
@@ -132,8 +132,8 @@ func (m *Message) dcc() *DCC {
 	return d
 }
 
-// secret tells whether the parameters from i on are a secret.
-func (m *Message) secret() (from int, ok bool) {
+// secretParams tells whether the parameters from i on are a secret.
+func (m *Message) secretParams() (from int, ok bool) {
 	switch m.Command {
 	case "PASS", "AUTHENTICATE":
 		return 0, true

@@ -24,12 +24,12 @@ func New(bool) proto.Parser { return &Parser{} }
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if p.Dir == flow.ToClient {
-		return serverFirst(b)
+		return recogniseServer(b)
 	}
-	first, rest, whole := bytes.Cut(b, []byte{'\n'})
+	first, rest, complete := bytes.Cut(b, []byte{'\n'})
 	word, args := line.Word(bytes.TrimRight(first, "\r"))
 	command := string(line.Fold(word, 8))
-	if !whole {
+	if !complete {
 		if len(b) < 512 && (len(args) > 0 || len(word) < 6) {
 			for _, w := range [...]string{"NICK", "USER", "PASS", "CAP"} {
 				if n := min(len(word), len(w)); command == w || command == w[:n] && n == len(word) {
@@ -68,8 +68,8 @@ func Recognise(p *proto.Probe) proto.Match {
 	return proto.No
 }
 
-// serverFirst judges the first line of a server.
-func serverFirst(b []byte) proto.Match {
+// recogniseServer judges the first line of a server.
+func recogniseServer(b []byte) proto.Match {
 	best := proto.No
 	for _, w := range [...]string{"NOTICE AUTH :", "NOTICE * :"} {
 		n := min(len(b), len(w))
@@ -84,14 +84,14 @@ func serverFirst(b []byte) proto.Match {
 	if len(b) == 0 || b[0] != ':' {
 		return best
 	}
-	first, _, whole := bytes.Cut(b[:min(len(b), 512)], []byte{'\n'})
+	first, _, complete := bytes.Cut(b[:min(len(b), 512)], []byte{'\n'})
 	_, rest := line.Word(first)
 	for _, w := range [...]string{"NOTICE ", "001 ", "020 ", "CAP "} {
 		if bytes.HasPrefix(rest, []byte(w)) {
 			return proto.Yes
 		}
 	}
-	if !whole && len(b) < 512 {
+	if !complete && len(b) < 512 {
 		return proto.Maybe
 	}
 	return proto.No
@@ -113,15 +113,15 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			continue
 		}
 		c.Frames.Mark("pdu", l.Text, 0, len(l.Text))
-		if v := p.message(c, dir, l); v != proto.Continue {
+		if v := p.parseMessage(c, dir, l); v != proto.Continue {
 			return done, v
 		}
 	}
 	return done, proto.Continue
 }
 
-// message reads one line.
-func (p *Parser) message(c *proto.Context, dir flow.Direction, l line.Line) proto.Verdict {
+// parseMessage reads one line.
+func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, l line.Line) proto.Verdict {
 	t := &Transaction{}
 	t.OneSide, t.Only = true, dir
 	ok := t.parse(l.Text)
@@ -138,11 +138,11 @@ func (p *Parser) message(c *proto.Context, dir flow.Direction, l line.Line) prot
 		dir == flow.ToClient && t.Command == "NICK" && len(t.Params) > 0 && bytes.Equal(t.Nick(), p.nick):
 		p.nick, _ = line.Clip(t.Params[0], nameBytesMax)
 	}
-	if ok && !l.Cut && quiet(t.Command, dir) {
+	if ok && !l.Cut && isIgnored(t.Command, dir) {
 		return proto.Continue
 	}
 	t.User = p.nick
-	t.DCC = t.dcc()
+	t.DCC = t.parseDCC()
 	c.Begin(t)
 	t.Touch(dir)
 	if dir == flow.ToClient && t.Command == "670" { // STARTTLS
@@ -153,8 +153,8 @@ func (p *Parser) message(c *proto.Context, dir flow.Direction, l line.Line) prot
 	return proto.Continue
 }
 
-// quiet tells whether a message says nothing worth an event.
-func quiet(command string, dir flow.Direction) bool {
+// isIgnored tells whether a message says nothing worth an event.
+func isIgnored(command string, dir flow.Direction) bool {
 	if command == "PING" || command == "PONG" {
 		return true
 	}
@@ -177,6 +177,6 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, _ int64) pr
 // End implements proto.Parser.
 func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
 	if len(rest) > 0 && !p.lines[dir].Pending() {
-		p.message(c, dir, line.Line{Text: rest})
+		p.parseMessage(c, dir, line.Line{Text: rest})
 	}
 }

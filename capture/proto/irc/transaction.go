@@ -45,7 +45,7 @@ func (t *Transaction) Event(e *event.Event) {
 	e.Bytes(event.IRCNick, t.Nick())
 	e.Bytes(event.IRCChannel, t.Channel())
 	params := make([]string, 0, len(t.Params))
-	from, secret := t.secret()
+	from, secret := t.secretParams()
 	for i, p := range t.Params {
 		if secret && i >= from {
 			params = append(params, masked)
