@@ -1,12 +1,12 @@
-// Package irc reads IRC (RFC 1459, 2812, IRCv3 message tags): each message of either side is a transaction of its own in
-// one direction. PING, PONG and most of the server's numeric replies (lists, message of the day) are read and passed over;
-// welcome, topic, nickname in use and errors are not.
+// Package irc parses IRC (RFC 1459, 2812, IRCv3 message tags). Each message from either side is a one-directional
+// transaction. PING, PONG and most numeric replies, such as lists and the message of the day, create no transaction.
+// Welcome, topic, nickname in use and errors do.
 //
-// CTCP requests and DCC offers (file, address, port, size) are read out of PRIVMSG and NOTICE. The flow DCC then opens is
-// not followed. After STARTTLS is accepted the flow goes on as TLS.
+// CTCP requests and DCC offers (file, address, port, size) are extracted from PRIVMSG and NOTICE. The flow that DCC
+// then opens is not followed. After STARTTLS is accepted, the flow continues as TLS.
 //
-// Secrets (PASS, OPER, AUTHENTICATE, what is told to NickServ) stay in the transaction and are masked in the event.
+// Secrets (PASS, OPER, AUTHENTICATE and messages to NickServ) remain in the transaction and are masked in the event.
 //
-// Limits: lines of 8 KiB (longer ones are cut), 15 parameters, nicknames and channels of 256 bytes. After a gap reading goes
-// on at the next line.
+// Limits: 8 KiB per line (longer lines are truncated), 15 parameters, and 256 bytes per nickname or channel. After a
+// gap, parsing resumes at the next line.
 package irc

@@ -23,15 +23,15 @@ type DCC struct {
 	Size uint64
 }
 
-// Message is one line.
+// Message is one parsed IRC line.
 type Message struct {
 	Line    []byte // as sent, without line end
-	Prefix  []byte // who sent it, without the colon
+	Prefix  []byte // the sender, without the colon
 	Command string // in upper case, or three digits
 	Params  [][]byte
 }
 
-// parse reads a line. It reports whether it is a message.
+// parse parses a line and reports whether it is a valid message.
 func (m *Message) parse(b []byte) bool {
 	m.Line, _ = line.Clip(b, lineBytesMax)
 	b = bytes.TrimLeft(m.Line, " ")
@@ -74,7 +74,7 @@ func (m *Message) Nick() []byte {
 	return nick
 }
 
-// Channel returns the channel a message is about, nil when it is about none.
+// Channel returns the channel that a message refers to, or nil.
 func (m *Message) Channel() []byte {
 	for _, p := range m.Params {
 		if len(p) > 1 && (p[0] == '#' || p[0] == '&' || p[0] == '+' && m.Command == "JOIN" || p[0] == '!') {
@@ -88,7 +88,7 @@ func (m *Message) Channel() []byte {
 	return nil
 }
 
-// ctcp returns the request within a PRIVMSG or NOTICE, nil when it is none.
+// ctcp returns the CTCP request in a PRIVMSG or NOTICE, or nil.
 func (m *Message) ctcp() []byte {
 	if m.Command != "PRIVMSG" && m.Command != "NOTICE" {
 		return nil
@@ -100,7 +100,7 @@ func (m *Message) ctcp() []byte {
 	return bytes.TrimSuffix(text[1:], []byte{1})
 }
 
-// parseDCC reads "DCC SEND name address port size"; nil when it is none.
+// parseDCC parses "DCC SEND name address port size". It returns nil if the message is not a DCC offer.
 func (m *Message) parseDCC() *DCC {
 	word, rest := line.Word(m.ctcp())
 	if string(line.Fold(word, 8)) != "DCC" {
@@ -132,7 +132,7 @@ func (m *Message) parseDCC() *DCC {
 	return d
 }
 
-// secretParams tells whether the parameters from i on are a secret.
+// secretParams reports whether the message has secret parameters, and returns the index at which they start.
 func (m *Message) secretParams() (from int, ok bool) {
 	switch m.Command {
 	case "PASS", "AUTHENTICATE":

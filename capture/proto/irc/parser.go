@@ -8,7 +8,7 @@ import (
 	"fengsui/capture/proto/line"
 )
 
-// Parser reads one flow. It implements proto.Parser.
+// Parser parses one flow. It implements proto.Parser.
 type Parser struct {
 	lines [2]line.Cutter
 	nick  []byte
@@ -16,11 +16,11 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser.
 func New(bool) proto.Parser { return &Parser{} }
 
-// Recognise is the proto.Recogniser of IRC: the client's registration (RFC 2812 3.1), with commands FTP has too only when
-// they have IRC's form, or the server's first notices.
+// Recognise is the proto.Recogniser of IRC. It matches the client's registration (RFC 2812 3.1) or the server's first
+// notices. Commands that FTP also has match only in their IRC form.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if p.Dir == flow.ToClient {
@@ -52,7 +52,7 @@ func Recognise(p *proto.Probe) proto.Match {
 		if words := bytes.Fields(args); len(words) >= 4 {
 			return proto.Yes
 		}
-	case "PASS": // registration goes on with another of these
+	case "PASS": // the next line must be another registration command
 		next, _, _ := bytes.Cut(rest, []byte{'\n'})
 		switch word, _ := line.Word(bytes.TrimRight(next, "\r")); string(line.Fold(word, 8)) {
 		case "NICK", "CAP":
@@ -68,7 +68,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	return proto.No
 }
 
-// recogniseServer judges the first line of a server.
+// recogniseServer checks whether the first line from a server is IRC.
 func recogniseServer(b []byte) proto.Match {
 	best := proto.No
 	for _, w := range [...]string{"NOTICE AUTH :", "NOTICE * :"} {
@@ -97,7 +97,7 @@ func recogniseServer(b []byte) proto.Match {
 	return proto.No
 }
 
-// Frames are the names of the frames that the parser marks. Never written.
+// Frames lists the names of the frames that the parser marks. Read-only.
 var Frames = []string{"pdu"}
 
 // Data implements proto.Parser.
@@ -120,7 +120,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return done, proto.Continue
 }
 
-// parseMessage reads one line.
+// parseMessage parses one line.
 func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, l line.Line) proto.Verdict {
 	t := &Transaction{}
 	t.OneSide, t.Only = true, dir
@@ -153,7 +153,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, l line.Line)
 	return proto.Continue
 }
 
-// isIgnored tells whether a message says nothing worth an event.
+// isIgnored reports whether a message is routine and needs no event.
 func isIgnored(command string, dir flow.Direction) bool {
 	if command == "PING" || command == "PONG" {
 		return true
@@ -165,7 +165,7 @@ func isIgnored(command string, dir flow.Direction) bool {
 	case "001", "332", "670", "691": // welcome, topic, STARTTLS
 		return false
 	}
-	return command < "400" // errors are told
+	return command < "400" // error replies are logged
 }
 
 // Gap implements proto.Parser.

@@ -12,7 +12,7 @@ const (
 	Done
 )
 
-// Anomalies are the names Transaction.Anomalies can hold. Never written.
+// Anomalies lists the names that Transaction.Anomalies can hold. Read-only.
 var Anomalies = []string{"invalid_message", "line_too_long"}
 
 // Transaction is one message.
@@ -20,7 +20,7 @@ type Transaction struct {
 	proto.State
 	Message
 	DCC  *DCC
-	User []byte // the client's nickname by then
+	User []byte // the client's nickname at the time of the message
 }
 
 var _ proto.Transaction = (*Transaction)(nil)
@@ -34,7 +34,7 @@ func (t *Transaction) Progress(flow.Direction) int { return Done }
 // Complete implements proto.Transaction.
 func (t *Transaction) Complete(flow.Direction) bool { return true }
 
-// masked is what stands in an event in the place of a secret.
+// masked replaces a secret in an event.
 const masked = "********"
 
 // Event implements proto.Transaction.
