@@ -15,9 +15,9 @@ package krb5
 var Anomalies = []string{"malformed_data", "weak_encryption"}
 
 const (
-	messageMax = 128 << 10
-	partsMax   = 16
-	partMax    = 4 << 10
-	etypesMax  = 64
-	markBytes  = 4
+	messageMax        = 128 << 10
+	partsMax          = 16
+	partMax           = 4 << 10
+	etypesMax         = 64
+	lengthPrefixBytes = 4
 )

@@ -42,18 +42,18 @@ func (m *Message) Parse(b []byte) error {
 	if err != nil || e.ID&0xe0 != ber.Application(0) {
 		return ErrMalformed
 	}
-	body, ok := sequence(&e)
+	body, ok := innerSequence(&e)
 	if !ok {
 		return ErrMalformed
 	}
 	*m = Message{Type: e.Tag}
 	switch m.Type {
 	case ASRequest, TGSRequest:
-		ok = m.request(body)
+		ok = m.parseRequest(body)
 	case ASReply, TGSReply:
-		ok = m.reply(body)
+		ok = m.parseReply(body)
 	case Error:
-		ok = m.failure(body)
+		ok = m.parseError(body)
 	default:
 		ok = m.Type == APRequest || m.Type == APReply
 	}
@@ -63,8 +63,8 @@ func (m *Message) Parse(b []byte) error {
 	return nil
 }
 
-// sequence reads the sequence inside an element.
-func sequence(e *ber.Element) (ber.Reader, bool) {
+// innerSequence reads the sequence inside an element.
+func innerSequence(e *ber.Element) (ber.Reader, bool) {
 	r := e.Inside()
 	seq, ok := r.Optional(ber.Sequence)
 	if !ok {
@@ -73,8 +73,8 @@ func sequence(e *ber.Element) (ber.Reader, bool) {
 	return seq.Inside(), true
 }
 
-// each calls visit for the tagged fields of a sequence; false when one cannot be read.
-func each(r ber.Reader, visit func(tag uint32, e *ber.Element) bool) bool {
+// forEachField calls visit for the tagged fields of a sequence; false when one cannot be read.
+func forEachField(r ber.Reader, visit func(tag uint32, e *ber.Element) bool) bool {
 	var e ber.Element // outside the loop, because it escapes
 	for r.More() {
 		var err error
@@ -88,24 +88,24 @@ func each(r ber.Reader, visit func(tag uint32, e *ber.Element) bool) bool {
 	return true
 }
 
-func (m *Message) request(body ber.Reader) bool {
+func (m *Message) parseRequest(body ber.Reader) bool {
 	found := false
-	whole := each(body, func(tag uint32, e *ber.Element) bool {
+	valid := forEachField(body, func(tag uint32, e *ber.Element) bool {
 		if tag != 4 {
 			return true
 		}
 		found = true
-		fields, ok := sequence(e)
-		return ok && each(fields, func(tag uint32, e *ber.Element) bool {
+		fields, ok := innerSequence(e)
+		return ok && forEachField(fields, func(tag uint32, e *ber.Element) bool {
 			switch tag {
 			case 1:
-				m.Client = name(e)
+				m.Client = parsePrincipalName(e)
 			case 2:
-				m.Realm = str(e)
+				m.Realm = parseString(e)
 			case 3:
-				m.Server = name(e)
+				m.Server = parsePrincipalName(e)
 			case 8:
-				list, _ := sequence(e)
+				list, _ := innerSequence(e)
 				for list.More() && len(m.Offered) < etypesMax {
 					t, err := list.Expect(ber.Integer)
 					if err != nil {
@@ -118,41 +118,41 @@ func (m *Message) request(body ber.Reader) bool {
 			return true
 		})
 	})
-	return whole && found
+	return valid && found
 }
 
-func (m *Message) reply(body ber.Reader) bool {
-	return each(body, func(tag uint32, e *ber.Element) bool {
+func (m *Message) parseReply(body ber.Reader) bool {
+	return forEachField(body, func(tag uint32, e *ber.Element) bool {
 		switch tag {
 		case 3:
-			m.Realm = str(e)
+			m.Realm = parseString(e)
 		case 4:
-			m.Client = name(e)
+			m.Client = parsePrincipalName(e)
 		case 5:
 			r := e.Inside()
 			ticket, ok := r.Optional(ber.Application(1))
 			if !ok {
 				return false
 			}
-			fields, ok := sequence(&ticket)
-			return ok && each(fields, func(tag uint32, e *ber.Element) bool {
+			fields, ok := innerSequence(&ticket)
+			return ok && forEachField(fields, func(tag uint32, e *ber.Element) bool {
 				switch tag {
 				case 2:
-					m.Server = name(e)
+					m.Server = parsePrincipalName(e)
 				case 3:
-					m.Ticket = encryption(e)
+					m.Ticket = parseEncryptionType(e)
 				}
 				return true
 			})
 		case 6:
-			m.Encryption, m.HasEncrypted = encryption(e), true
+			m.Encryption, m.HasEncrypted = parseEncryptionType(e), true
 		}
 		return true
 	})
 }
 
-func (m *Message) failure(body ber.Reader) bool {
-	return each(body, func(tag uint32, e *ber.Element) bool {
+func (m *Message) parseError(body ber.Reader) bool {
+	return forEachField(body, func(tag uint32, e *ber.Element) bool {
 		switch tag {
 		case 6:
 			r := e.Inside()
@@ -163,24 +163,24 @@ func (m *Message) failure(body ber.Reader) bool {
 			n, _ := code.Uint()
 			m.ErrorCode, m.HasError = uint32(n), true
 		case 7:
-			m.Realm = str(e)
+			m.Realm = parseString(e)
 		case 8:
-			m.Client = name(e)
+			m.Client = parsePrincipalName(e)
 		case 9:
 			if m.Realm == nil {
-				m.Realm = str(e)
+				m.Realm = parseString(e)
 			}
 		case 10:
-			m.Server = name(e)
+			m.Server = parsePrincipalName(e)
 		case 11:
-			m.Text = str(e)
+			m.Text = parseString(e)
 		}
 		return true
 	})
 }
 
-// str reads the string inside a tagged field.
-func str(e *ber.Element) []byte {
+// parseString reads the string inside a tagged field.
+func parseString(e *ber.Element) []byte {
 	r := e.Inside()
 	s, err := r.Next()
 	if err != nil {
@@ -190,14 +190,14 @@ func str(e *ber.Element) []byte {
 	return append([]byte{}, b[:min(len(b), partMax)]...)
 }
 
-// name reads the parts of a principal name (RFC 4120 5.2.2).
-func name(e *ber.Element) (parts [][]byte) {
-	fields, _ := sequence(e)
-	each(fields, func(tag uint32, e *ber.Element) bool {
+// parsePrincipalName reads the parts of a principal name (RFC 4120 5.2.2).
+func parsePrincipalName(e *ber.Element) (parts [][]byte) {
+	fields, _ := innerSequence(e)
+	forEachField(fields, func(tag uint32, e *ber.Element) bool {
 		if tag != 1 {
 			return true
 		}
-		list, _ := sequence(e)
+		list, _ := innerSequence(e)
 		for list.More() && len(parts) < partsMax {
 			s, err := list.Next()
 			if err != nil {
@@ -211,10 +211,10 @@ func name(e *ber.Element) (parts [][]byte) {
 	return parts
 }
 
-// encryption reads the type of encrypted data (RFC 4120 5.2.9).
-func encryption(e *ber.Element) (n int32) {
-	fields, _ := sequence(e)
-	each(fields, func(tag uint32, e *ber.Element) bool {
+// parseEncryptionType reads the type of encrypted data (RFC 4120 5.2.9).
+func parseEncryptionType(e *ber.Element) (n int32) {
+	fields, _ := innerSequence(e)
+	forEachField(fields, func(tag uint32, e *ber.Element) bool {
 		if tag == 0 {
 			r := e.Inside()
 			if t, err := r.Expect(ber.Integer); err == nil {

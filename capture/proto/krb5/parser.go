@@ -9,10 +9,10 @@ import (
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	datagram bool
-	last     uint32 // type of the last request
-	lost     [2]bool
-	skip     [2]int
+	datagram    bool
+	lastRequest uint32 // type of the last request
+	lost        [2]bool
+	skip        [2]int
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -27,15 +27,15 @@ func Recognise(p *proto.Probe) proto.Match {
 		if len(b) > 0 && b[0] != 0 || len(b) > 1 && b[1] > messageMax>>16 {
 			return proto.No
 		}
-		if len(b) < markBytes+1 {
+		if len(b) < lengthPrefixBytes+1 {
 			if p.Port(88) {
 				return proto.Maybe
 			}
 			return proto.No
 		}
-		b = b[markBytes:]
+		b = b[lengthPrefixBytes:]
 	}
-	kind, ok, more := head(b)
+	kind, ok, more := parseHeader(b)
 	switch {
 	case more && p.Port(88) && !p.Datagram:
 		return proto.Maybe
@@ -48,8 +48,8 @@ func Recognise(p *proto.Probe) proto.Match {
 	return proto.Yes
 }
 
-// head reads the beginning of a message: application tag, sequence, version 5, type equal to the tag.
-func head(b []byte) (kind byte, ok, more bool) {
+// parseHeader reads the beginning of a message: application tag, sequence, version 5, type equal to the tag.
+func parseHeader(b []byte) (kind byte, ok, more bool) {
 	if len(b) == 0 {
 		return 0, false, true
 	}
@@ -100,7 +100,7 @@ func head(b []byte) (kind byte, ok, more bool) {
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	if p.datagram {
-		p.message(c, dir, b)
+		p.parseMessage(c, dir, b)
 		return len(b), proto.Continue
 	}
 	done := 0
@@ -112,53 +112,53 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			done += n
 			continue
 		}
-		if len(rest) < markBytes {
+		if len(rest) < lengthPrefixBytes {
 			break
 		}
 		n := int64(binary.BigEndian.Uint32(rest))
 		if p.lost[dir] {
-			if _, ok, _ := head(rest[markBytes:]); !ok || n > messageMax {
+			if _, ok, _ := parseHeader(rest[lengthPrefixBytes:]); !ok || n > messageMax {
 				return len(b), proto.Continue
 			}
 			p.lost[dir] = false
 		}
 		if n > messageMax { // the top bit is reserved; other lengths as large are nonsense or hostile
 			c.Malformed++
-			p.malformed(c, dir)
+			p.reportMalformed(c, dir)
 			if n >= 1<<31 {
 				p.lost[dir] = true
 				return len(b), proto.Continue
 			}
 			p.skip[dir] = int(n)
-			done += markBytes
+			done += lengthPrefixBytes
 			continue
 		}
-		if int64(len(rest)-markBytes) < n {
+		if int64(len(rest)-lengthPrefixBytes) < n {
 			break
 		}
-		p.message(c, dir, rest[markBytes:markBytes+int(n)])
+		p.parseMessage(c, dir, rest[lengthPrefixBytes:lengthPrefixBytes+int(n)])
 		c.Flush[dir] = true
-		done += markBytes + int(n)
+		done += lengthPrefixBytes + int(n)
 	}
 	return done, proto.Continue
 }
 
-// message makes a transaction of one message.
-func (p *Parser) message(c *proto.Context, dir flow.Direction, b []byte) {
+// parseMessage makes a transaction of one message.
+func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) {
 	t := &Transaction{}
 	t.OneSide, t.Only = true, dir
 	if err := t.Parse(b); err != nil {
 		c.Malformed++
-		p.malformed(c, dir)
+		p.reportMalformed(c, dir)
 		return
 	}
 	switch t.Type {
 	case APRequest, APReply:
 		return
 	case ASRequest, TGSRequest:
-		p.last = t.Type
+		p.lastRequest = t.Type
 	case Error:
-		t.Failed = p.last
+		t.Failed = p.lastRequest
 	}
 	if t.HasEncrypted && Weak(t.Encryption) {
 		t.Anomaly("weak_encryption")
@@ -167,8 +167,8 @@ func (p *Parser) message(c *proto.Context, dir flow.Direction, b []byte) {
 	t.Touch(dir)
 }
 
-// malformed makes a transaction that only says that something could not be read.
-func (p *Parser) malformed(c *proto.Context, dir flow.Direction) {
+// reportMalformed makes a transaction that only says that something could not be read.
+func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction) {
 	t := &Transaction{}
 	t.OneSide, t.Only = true, dir
 	t.Anomaly("malformed_data")
@@ -178,10 +178,10 @@ func (p *Parser) malformed(c *proto.Context, dir flow.Direction) {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
-	if p.skip[dir] == 0 && len(rest) >= markBytes {
+	if p.skip[dir] == 0 && len(rest) >= lengthPrefixBytes {
 		if size := int64(binary.BigEndian.Uint32(rest)); size <= messageMax {
 			p.skip[dir] = int(size)
-			n += int64(len(rest) - markBytes)
+			n += int64(len(rest) - lengthPrefixBytes)
 		}
 	}
 	if n <= int64(p.skip[dir]) {
