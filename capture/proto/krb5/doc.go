@@ -1,17 +1,17 @@
-// Package krb5 reads Kerberos 5 (RFC 4120) between clients and the key distribution centre, over UDP and TCP (7.2.2: a
-// length in front of each message). Each message is a transaction of its own, in its own direction: AS and TGS requests
-// and replies, and errors.
+// Package krb5 parses Kerberos 5 (RFC 4120) between clients and the key distribution centre, over UDP and TCP. Over TCP
+// each message has a length prefix (7.2.2). Each AS or TGS request, reply or error is a one-directional transaction.
 //
-// Read: client and server name, realm, the encryption types offered, chosen and used for the ticket, error code and text.
-// Not read: what is encrypted, pre-authentication data, AP exchanges (they are embedded in other protocols).
+// The parser extracts the client and server names, the realm, the encryption types (offered, chosen, and used for the
+// ticket), and the error code and text. It does not parse encrypted data, pre-authentication data, or AP exchanges,
+// which are embedded in other protocols.
 //
-// Limits: a message over TCP is at most 128 KiB (a longer one is passed over), names have at most 16 parts of 4 KiB, 64
-// encryption types are kept. After a gap a direction waits for what looks like the beginning of a message.
+// Limits: 128 KiB per TCP message (longer ones are skipped), 16 parts of 4 KiB per name, and 64 encryption types. After
+// a gap, a direction waits for data that looks like the start of a message.
 //
 // Concurrency: a parser belongs to the worker of its flow.
 package krb5
 
-// Anomalies are the names Transaction.Anomalies can hold, those of app-layer-event:krb5. Never written.
+// Anomalies lists the names that Transaction.Anomalies can hold, those of app-layer-event:krb5. Read-only.
 var Anomalies = []string{"malformed_data", "weak_encryption"}
 
 const (

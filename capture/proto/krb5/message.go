@@ -17,22 +17,22 @@ const (
 	Error      = 30
 )
 
-// Message is what one message says.
+// Message holds the parsed fields of one Kerberos message.
 type Message struct {
 	Type         uint32
 	Client       [][]byte // parts of the client's name
 	Server       [][]byte // parts of the service's name
 	Realm        []byte
 	Offered      []int32 // encryption types of a request
-	Encryption   int32   // of a reply
-	Ticket       int32   // encryption of the ticket in a reply
-	HasEncrypted bool    // the two are known
+	Encryption   int32   // encryption type of a reply
+	Ticket       int32   // encryption type of the ticket in a reply
+	HasEncrypted bool    // Encryption and Ticket are set
 	ErrorCode    uint32
 	HasError     bool
-	Text         []byte // of an error
+	Text         []byte // error text
 }
 
-// ErrMalformed is returned for bytes that are no message of these types.
+// ErrMalformed is returned for data that is not a message of a supported type.
 var ErrMalformed = errors.New("not a Kerberos message")
 
 // Parse reads a message.
@@ -63,7 +63,7 @@ func (m *Message) Parse(b []byte) error {
 	return nil
 }
 
-// innerSequence reads the sequence inside an element.
+// innerSequence returns a reader for the sequence inside an element.
 func innerSequence(e *ber.Element) (ber.Reader, bool) {
 	r := e.Inside()
 	seq, ok := r.Optional(ber.Sequence)
@@ -73,7 +73,8 @@ func innerSequence(e *ber.Element) (ber.Reader, bool) {
 	return seq.Inside(), true
 }
 
-// forEachField calls visit for the tagged fields of a sequence; false when one cannot be read.
+// forEachField calls visit for each tagged field of a sequence. It returns false if a field is malformed or visit
+// returns false.
 func forEachField(r ber.Reader, visit func(tag uint32, e *ber.Element) bool) bool {
 	var e ber.Element // outside the loop, because it escapes
 	for r.More() {
@@ -179,7 +180,7 @@ func (m *Message) parseError(body ber.Reader) bool {
 	})
 }
 
-// parseString reads the string inside a tagged field.
+// parseString returns the string inside a tagged field.
 func parseString(e *ber.Element) []byte {
 	r := e.Inside()
 	s, err := r.Next()
@@ -190,7 +191,7 @@ func parseString(e *ber.Element) []byte {
 	return append([]byte{}, b[:min(len(b), partMax)]...)
 }
 
-// parsePrincipalName reads the parts of a principal name (RFC 4120 5.2.2).
+// parsePrincipalName returns the parts of a principal name (RFC 4120 5.2.2).
 func parsePrincipalName(e *ber.Element) (parts [][]byte) {
 	fields, _ := innerSequence(e)
 	forEachField(fields, func(tag uint32, e *ber.Element) bool {
@@ -211,7 +212,7 @@ func parsePrincipalName(e *ber.Element) (parts [][]byte) {
 	return parts
 }
 
-// parseEncryptionType reads the type of encrypted data (RFC 4120 5.2.9).
+// parseEncryptionType returns the encryption type of an EncryptedData element (RFC 4120 5.2.9).
 func parseEncryptionType(e *ber.Element) (n int32) {
 	fields, _ := innerSequence(e)
 	forEachField(fields, func(tag uint32, e *ber.Element) bool {

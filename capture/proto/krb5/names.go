@@ -2,7 +2,7 @@ package krb5
 
 import "strconv"
 
-// TypeName names a message type as EVE logs do.
+// TypeName returns the name of a message type in EVE logs.
 func TypeName(n uint32) string {
 	switch n {
 	case ASRequest:
@@ -19,7 +19,7 @@ func TypeName(n uint32) string {
 	return strconv.Itoa(int(n))
 }
 
-// etypes are the names of encryption types (RFC 3961 8, RFC 8009, RFC 6803, RFC 4757). Never written.
+// etypes maps the names of encryption types to their numbers (RFC 3961 8, RFC 8009, RFC 6803, RFC 4757). Read-only.
 var etypes = map[string]int32{
 	"des-cbc-crc": 1, "des-cbc-md4": 2, "des-cbc-md5": 3, "des3-cbc-md5": 5, "des3-cbc-sha1": 7, "dsawithsha1-cmsoid": 9,
 	"md5withrsaencryption-cmsoid": 10, "sha1withrsaencryption-cmsoid": 11, "rc2cbc-envoid": 12, "rsaencryption-envoid": 13,
@@ -36,7 +36,7 @@ func EncryptionByName(name string) (int32, bool) {
 	return n, ok
 }
 
-// EncryptionName names an encryption type, its number when it has none here.
+// EncryptionName returns the name of an encryption type, or its number if the name is unknown.
 func EncryptionName(n int32) string {
 	for name, m := range etypes {
 		if m == n {
@@ -46,10 +46,10 @@ func EncryptionName(n int32) string {
 	return strconv.Itoa(int(n))
 }
 
-// Weak tells whether an encryption type is deprecated (RFC 6649, RFC 8429): all but AES and Camellia.
+// Weak reports whether an encryption type is deprecated (RFC 6649, RFC 8429). All types except AES and Camellia are.
 func Weak(n int32) bool { return (n < 17 || n > 20) && n != 25 && n != 26 }
 
-// errorNames are those of RFC 4120 7.5.9 and RFC 4556, by number. Never written.
+// errorNames maps the error codes of RFC 4120 7.5.9 and RFC 4556 to their names. Read-only.
 var errorNames = map[uint32]string{
 	0: "KDC_ERR_NONE", 1: "KDC_ERR_NAME_EXP", 2: "KDC_ERR_SERVICE_EXP", 3: "KDC_ERR_BAD_PVNO", 4: "KDC_ERR_C_OLD_MAST_KVNO",
 	5: "KDC_ERR_S_OLD_MAST_KVNO", 6: "KDC_ERR_C_PRINCIPAL_UNKNOWN", 7: "KDC_ERR_S_PRINCIPAL_UNKNOWN", 8: "KDC_ERR_PRINCIPAL_NOT_UNIQUE",
@@ -68,7 +68,7 @@ var errorNames = map[uint32]string{
 	70: "KDC_ERR_CANT_VERIFY_CERTIFICATE", 71: "KDC_ERR_INVALID_CERTIFICATE", 72: "KDC_ERR_REVOKED_CERTIFICATE",
 }
 
-// ErrorName names an error code, its number when it has none here.
+// ErrorName returns the name of an error code, or its number if the name is unknown.
 func ErrorName(n uint32) string {
 	if s, ok := errorNames[n]; ok {
 		return s

@@ -7,7 +7,7 @@ import (
 	"fengsui/capture/proto"
 )
 
-// Parser reads one flow. It implements proto.Parser.
+// Parser parses one flow. It implements proto.Parser.
 type Parser struct {
 	datagram    bool
 	lastRequest uint32 // type of the last request
@@ -17,10 +17,10 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser.
 func New(datagram bool) proto.Parser { return &Parser{datagram: datagram} }
 
-// Recognise is the proto.Recogniser of Kerberos: application tag, version and message type must agree.
+// Recognise is the proto.Recogniser of Kerberos. The application tag, version and message type must be consistent.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if !p.Datagram {
@@ -48,7 +48,8 @@ func Recognise(p *proto.Probe) proto.Match {
 	return proto.Yes
 }
 
-// parseHeader reads the beginning of a message: application tag, sequence, version 5, type equal to the tag.
+// parseHeader checks the start of a message: an application tag, a sequence, version 5, and a type equal to the tag.
+// more is true if b is too short to decide.
 func parseHeader(b []byte) (kind byte, ok, more bool) {
 	if len(b) == 0 {
 		return 0, false, true
@@ -63,7 +64,7 @@ func parseHeader(b []byte) (kind byte, ok, more bool) {
 		return 0, false, false
 	}
 	at := 1
-	for _, want := range [...]byte{0x30, 0} { // length of the whole, then tag and length of the sequence
+	for _, want := range [...]byte{0x30, 0} { // the message's length, then the sequence's tag and length
 		if at >= len(b) {
 			return 0, false, true
 		}
@@ -122,7 +123,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			}
 			p.lost[dir] = false
 		}
-		if n > messageMax { // the top bit is reserved; other lengths as large are nonsense or hostile
+		if n > messageMax { // the top bit is reserved; other lengths this large are corrupt or hostile
 			c.Malformed++
 			p.reportMalformed(c, dir)
 			if n >= 1<<31 {
@@ -143,7 +144,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return done, proto.Continue
 }
 
-// parseMessage makes a transaction of one message.
+// parseMessage parses one message and creates its transaction.
 func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) {
 	t := &Transaction{}
 	t.OneSide, t.Only = true, dir
@@ -167,7 +168,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) {
 	t.Touch(dir)
 }
 
-// reportMalformed makes a transaction that only says that something could not be read.
+// reportMalformed creates a transaction that carries only the malformed_data anomaly.
 func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction) {
 	t := &Transaction{}
 	t.OneSide, t.Only = true, dir
