@@ -25,15 +25,15 @@ package ldap
 var Anomalies = []string{"incomplete_data", "invalid_data", "request_not_found", "too_many_transactions"}
 
 const (
-	messageMax    = 160 << 10
-	pendingMax    = 256
-	responsesMax  = 512
-	textMax       = 4 << 10
-	attributesMax = 512
-	keptMax       = 256 << 10 // bytes of texts of a transaction
-	poolMax       = 4 << 20   // and of all unfinished ones of a flow
-	poolResponses = 8192      // responses of all unfinished ones
-	filterMax     = textMax
+	messageMax          = 160 << 10
+	pendingMax          = 256
+	responsesMax        = 512
+	textMax             = 4 << 10
+	attributesMax       = 512
+	transactionBytesMax = 256 << 10 // bytes of texts of a transaction
+	flowBytesMax        = 4 << 20   // and of all unfinished ones of a flow
+	flowResponsesMax    = 8192      // responses of all unfinished ones
+	filterMax           = textMax
 
-	startTLS = "1.3.6.1.4.1.1466.20037"
+	startTLSOID = "1.3.6.1.4.1.1466.20037"
 )

@@ -43,8 +43,8 @@ func appendFilter(dst []byte, e *ber.Element, depth int) []byte {
 
 func appendAssertion(dst []byte, e *ber.Element, operator string) []byte {
 	r := e.Inside()
-	kind, _ := octets(&r)
-	value, ok := octets(&r)
+	kind, _ := readOctetString(&r)
+	value, ok := readOctetString(&r)
 	if !ok {
 		return append(dst, '?')
 	}
@@ -53,7 +53,7 @@ func appendAssertion(dst []byte, e *ber.Element, operator string) []byte {
 
 func appendSubstrings(dst []byte, e *ber.Element) []byte {
 	r := e.Inside()
-	kind, _ := octets(&r)
+	kind, _ := readOctetString(&r)
 	dst = append(appendEscaped(dst, kind), '=')
 	seq, err := r.Expect(ber.Sequence)
 	if err != nil {

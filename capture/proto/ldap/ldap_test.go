@@ -86,7 +86,7 @@ func TestGolden(t *testing.T) {
 
 func TestStartTLS(t *testing.T) {
 	d := prototest.New(New(false))
-	feed(d, msg(1, el(0x77, el(0x80, startTLS))), "<"+msg(1, el(0x78, el(0x0a, "\x00"), el(4, ""), el(4, ""))))
+	feed(d, msg(1, el(0x77, el(0x80, startTLSOID))), "<"+msg(1, el(0x78, el(0x0a, "\x00"), el(4, ""), el(4, ""))))
 	if d.Verdict != proto.Restart || !d.Live.List[0].(*Transaction).StartTLS {
 		t.Errorf("verdict %d", d.Verdict)
 	}
@@ -155,20 +155,20 @@ func TestBounds(t *testing.T) {
 	for range 700 {
 		feed(d, "<"+entry(5))
 	}
-	if p.pool.bytes > poolMax || p.pool.responses > poolResponses || p.pool.bytes <= 0 {
-		t.Errorf("%+v", p.pool)
+	if p.usage.bytes > flowBytesMax || p.usage.responses > flowResponsesMax || p.usage.bytes <= 0 {
+		t.Errorf("%+v", p.usage)
 	}
 	feed(d, "<"+msg(5, result(0x65, 0, "")))
 	for i := range 300 {
 		feed(d, "<"+msg(byte(i%100+1), result(0x65, 0, "")))
 	}
-	if len(p.pending) != 0 || p.pool != (pool{}) {
-		t.Errorf("%d requests wait at the end, %+v", len(p.pending), p.pool)
+	if len(p.pending) != 0 || p.usage != (flowUsage{}) {
+		t.Errorf("%d requests wait at the end, %+v", len(p.pending), p.usage)
 	}
 	for _, tx := range d.Live.List {
 		o := tx.(*Transaction)
-		if len(o.Responses) > responsesMax || o.kept.count > attributesMax || o.kept.bytes > keptMax {
-			t.Errorf("%d responses, %+v", len(o.Responses), o.kept)
+		if len(o.Responses) > responsesMax || o.budget.count > attributesMax || o.budget.bytes > transactionBytesMax {
+			t.Errorf("%d responses, %+v", len(o.Responses), o.budget)
 		}
 	}
 }
@@ -199,8 +199,8 @@ func FuzzParser(f *testing.F) {
 		d := prototest.New(New(udp))
 		d.Script(b)
 		for _, tx := range d.Live.List {
-			if x := tx.(*Transaction); x.kept.bytes > keptMax || x.Request != nil && len(x.Request.Filter) > filterMax {
-				t.Errorf("%d bytes, filter of %d kept", x.kept.bytes, len(x.Request.Filter))
+			if x := tx.(*Transaction); x.budget.bytes > transactionBytesMax || x.Request != nil && len(x.Request.Filter) > filterMax {
+				t.Errorf("%d bytes, filter of %d kept", x.budget.bytes, len(x.Request.Filter))
 			}
 		}
 		d.JSON()

@@ -8,27 +8,27 @@ import (
 
 // Operations: the application tags of RFC 4511.
 const (
-	BindRequest     = 0
-	BindResponse    = 1
-	UnbindRequest   = 2
-	SearchRequest   = 3
-	SearchEntry     = 4
-	SearchDone      = 5
-	ModifyRequest   = 6
-	ModifyResponse  = 7
-	AddRequest      = 8
-	AddResponse     = 9
-	DelRequest      = 10
-	DelResponse     = 11
-	ModDNRequest    = 12
-	ModDNResponse   = 13
-	CompareRequest  = 14
-	CompareResponse = 15
-	AbandonRequest  = 16
-	SearchReference = 19
-	ExtendedRequest = 23
-	ExtendedAnswer  = 24
-	Intermediate    = 25
+	BindRequest      = 0
+	BindResponse     = 1
+	UnbindRequest    = 2
+	SearchRequest    = 3
+	SearchEntry      = 4
+	SearchDone       = 5
+	ModifyRequest    = 6
+	ModifyResponse   = 7
+	AddRequest       = 8
+	AddResponse      = 9
+	DelRequest       = 10
+	DelResponse      = 11
+	ModDNRequest     = 12
+	ModDNResponse    = 13
+	CompareRequest   = 14
+	CompareResponse  = 15
+	AbandonRequest   = 16
+	SearchReference  = 19
+	ExtendedRequest  = 23
+	ExtendedResponse = 24
+	Intermediate     = 25
 )
 
 // Attribute is one value of an attribute, or an attribute without value.
@@ -81,30 +81,30 @@ func isRequest(op uint32) (request, known bool) {
 	switch op {
 	case BindRequest, UnbindRequest, SearchRequest, ModifyRequest, AddRequest, DelRequest, ModDNRequest, CompareRequest, AbandonRequest, ExtendedRequest:
 		return true, true
-	case BindResponse, SearchEntry, SearchDone, ModifyResponse, AddResponse, DelResponse, ModDNResponse, CompareResponse, SearchReference, ExtendedAnswer, Intermediate:
+	case BindResponse, SearchEntry, SearchDone, ModifyResponse, AddResponse, DelResponse, ModDNResponse, CompareResponse, SearchReference, ExtendedResponse, Intermediate:
 		return false, true
 	}
 	return false, false
 }
 
-// pool counts what all unfinished transactions of a flow keep.
-type pool struct{ bytes, responses int }
+// flowUsage counts what all unfinished transactions of a flow keep.
+type flowUsage struct{ bytes, responses int }
 
 // budget bounds what is kept of one transaction's texts, and by its pool of all.
 type budget struct {
 	bytes, count int
-	pool         *pool
+	flow         *flowUsage
 }
 
-func (k *budget) keep(b []byte) []byte {
-	b = b[:min(len(b), textMax, max(0, min(keptMax-k.bytes, poolMax-k.pool.bytes)))]
-	k.bytes += len(b)
-	k.pool.bytes += len(b)
+func (bu *budget) clone(b []byte) []byte {
+	b = b[:min(len(b), textMax, max(0, min(transactionBytesMax-bu.bytes, flowBytesMax-bu.flow.bytes)))]
+	bu.bytes += len(b)
+	bu.flow.bytes += len(b)
 	return append([]byte{}, b...)
 }
 
-// open reads the head of a message: ID and operation.
-func open(b []byte) (id uint64, op ber.Element, err error) {
+// parseEnvelope reads the head of a message: ID and operation.
+func parseEnvelope(b []byte) (id uint64, op ber.Element, err error) {
 	r := ber.NewReader(b)
 	seq, err := r.Expect(ber.Sequence)
 	if err != nil {
@@ -125,8 +125,8 @@ func open(b []byte) (id uint64, op ber.Element, err error) {
 	return id, op, nil
 }
 
-// octets reads a string.
-func octets(r *ber.Reader) ([]byte, bool) {
+// readOctetString reads a string.
+func readOctetString(r *ber.Reader) ([]byte, bool) {
 	e, err := r.Expect(ber.OctetString)
 	if err != nil {
 		return nil, false
@@ -134,7 +134,7 @@ func octets(r *ber.Reader) ([]byte, bool) {
 	return e.Octets(), true
 }
 
-func number(r *ber.Reader, id byte) (uint64, bool) {
+func readUint(r *ber.Reader, id byte) (uint64, bool) {
 	e, err := r.Expect(id)
 	if err != nil {
 		return 0, false
@@ -143,55 +143,55 @@ func number(r *ber.Reader, id byte) (uint64, bool) {
 }
 
 // parse reads a request's operation.
-func (q *Request) parse(op *ber.Element, k *budget) bool {
-	q.Op = uint8(op.Tag)
-	switch q.Op {
+func (re *Request) parse(op *ber.Element, k *budget) bool {
+	re.Op = uint8(op.Tag)
+	switch re.Op {
 	case UnbindRequest:
 		return true
 	case AbandonRequest:
-		q.Abandoned, _ = op.Uint()
+		re.Abandoned, _ = op.Uint()
 		return true
 	case DelRequest:
-		q.DN, q.HasDN = k.keep(op.Body), true
+		re.DN, re.HasDN = k.clone(op.Body), true
 		return true
 	case ExtendedRequest:
 		r := op.Inside()
 		e, err := r.Expect(ber.Context(0))
-		q.Name = k.keep(e.Body)
+		re.Name = k.clone(e.Body)
 		return err == nil
 	}
 	r := op.Inside()
-	if q.Op == BindRequest {
-		return q.bind(&r, k)
+	if re.Op == BindRequest {
+		return re.parseBind(&r, k)
 	}
-	dn, ok := octets(&r)
+	dn, ok := readOctetString(&r)
 	if !ok {
 		return false
 	}
-	q.DN, q.HasDN = k.keep(dn), true
-	switch q.Op {
+	re.DN, re.HasDN = k.clone(dn), true
+	switch re.Op {
 	case SearchRequest:
-		return q.search(&r, k)
+		return re.parseSearch(&r, k)
 	case ModifyRequest:
-		return q.modify(&r, k)
+		return re.parseModify(&r, k)
 	case AddRequest:
 		seq, err := r.Expect(ber.Sequence)
 		if err != nil {
 			return false
 		}
-		q.Types, q.Attributes, ok = attributes(seq.Inside(), k)
+		re.Types, re.Attributes, ok = parseAttributes(seq.Inside(), k)
 		return ok
 	case ModDNRequest:
-		rdn, ok := octets(&r)
+		rdn, ok := readOctetString(&r)
 		if !ok {
 			return false
 		}
-		q.NewRDN = k.keep(rdn)
+		re.NewRDN = k.clone(rdn)
 		if e, ok := r.Optional(ber.Boolean); ok {
-			q.DeleteOld = e.Bool()
+			re.DeleteOld = e.Bool()
 		}
 		if e, ok := r.Optional(ber.Context(0)); ok {
-			q.NewSuperior = k.keep(e.Body)
+			re.NewSuperior = k.clone(e.Body)
 		}
 	case CompareRequest:
 		seq, err := r.Expect(ber.Sequence)
@@ -199,75 +199,75 @@ func (q *Request) parse(op *ber.Element, k *budget) bool {
 			return false
 		}
 		in := seq.Inside()
-		kind, ok1 := octets(&in)
-		value, ok2 := octets(&in)
+		kind, ok1 := readOctetString(&in)
+		value, ok2 := readOctetString(&in)
 		if !ok1 || !ok2 {
 			return false
 		}
-		q.Types = [][]byte{k.keep(kind)}
-		q.Attributes = []Attribute{{Type: q.Types[0], Value: k.keep(value), HasValue: true}}
+		re.Types = [][]byte{k.clone(kind)}
+		re.Attributes = []Attribute{{Type: re.Types[0], Value: k.clone(value), HasValue: true}}
 	}
 	return true
 }
 
-func (q *Request) bind(r *ber.Reader, k *budget) bool {
-	v, ok := number(r, ber.Integer)
+func (re *Request) parseBind(r *ber.Reader, k *budget) bool {
+	v, ok := readUint(r, ber.Integer)
 	if !ok {
 		return false
 	}
-	name, ok := octets(r)
+	name, ok := readOctetString(r)
 	if !ok {
 		return false
 	}
-	q.Version, q.DN, q.HasDN = uint8(min(v, 255)), k.keep(name), true
+	re.Version, re.DN, re.HasDN = uint8(min(v, 255)), k.clone(name), true
 	auth, err := r.Next()
 	if err != nil {
 		return false
 	}
 	switch auth.ID {
 	case ber.Context(0):
-		q.Simple, q.Password = true, len(auth.Body) > 0
+		re.Simple, re.Password = true, len(auth.Body) > 0
 	case ber.Explicit(3):
 		in := auth.Inside()
-		m, ok := octets(&in)
-		q.Mechanism = k.keep(m)
+		m, ok := readOctetString(&in)
+		re.Mechanism = k.clone(m)
 		return ok
 	case ber.Context(9), ber.Context(10), ber.Context(11): // Microsoft's Sicily authentication
-		q.Mechanism = []byte("NTLM")
+		re.Mechanism = []byte("NTLM")
 	}
 	return true
 }
 
-func (q *Request) search(r *ber.Reader, k *budget) bool {
-	scope, ok1 := number(r, ber.Enumerated)
-	deref, ok2 := number(r, ber.Enumerated)
-	size, ok3 := number(r, ber.Integer)
-	limit, ok4 := number(r, ber.Integer)
+func (re *Request) parseSearch(r *ber.Reader, k *budget) bool {
+	scope, ok1 := readUint(r, ber.Enumerated)
+	deref, ok2 := readUint(r, ber.Enumerated)
+	size, ok3 := readUint(r, ber.Integer)
+	limit, ok4 := readUint(r, ber.Integer)
 	types, err := r.Expect(ber.Boolean)
 	if !ok1 || !ok2 || !ok3 || !ok4 || err != nil {
 		return false
 	}
-	q.Scope, q.Deref, q.SizeLimit, q.TimeLimit, q.TypesOnly = uint8(scope), uint8(deref), size, limit, types.Bool()
+	re.Scope, re.Deref, re.SizeLimit, re.TimeLimit, re.TypesOnly = uint8(scope), uint8(deref), size, limit, types.Bool()
 	filter, err := r.Next()
 	if err != nil {
 		return false
 	}
-	q.Filter = k.keep(appendFilter(nil, &filter, 0))
+	re.Filter = k.clone(appendFilter(nil, &filter, 0))
 	list, ok := r.Optional(ber.Sequence)
 	if !ok {
 		return true
 	}
 	for in := list.Inside(); in.More() && k.count < attributesMax; k.count++ {
-		a, ok := octets(&in)
+		a, ok := readOctetString(&in)
 		if !ok {
 			return false
 		}
-		q.Types = append(q.Types, k.keep(a))
+		re.Types = append(re.Types, k.clone(a))
 	}
 	return true
 }
 
-func (q *Request) modify(r *ber.Reader, k *budget) bool {
+func (re *Request) parseModify(r *ber.Reader, k *budget) bool {
 	list, err := r.Expect(ber.Sequence)
 	if err != nil {
 		return false
@@ -278,20 +278,20 @@ func (q *Request) modify(r *ber.Reader, k *budget) bool {
 			return false
 		}
 		c := change.Inside()
-		if _, ok := number(&c, ber.Enumerated); !ok {
+		if _, ok := readUint(&c, ber.Enumerated); !ok {
 			return false
 		}
-		types, list, ok := attributes(c, k)
+		types, list, ok := parseAttributes(c, k)
 		if !ok {
 			return false
 		}
-		q.Types, q.Attributes = append(q.Types, types...), append(q.Attributes, list...)
+		re.Types, re.Attributes = append(re.Types, types...), append(re.Attributes, list...)
 	}
 	return true
 }
 
-// attributes reads a list of attributes: sequences of a type and a set of values.
-func attributes(r ber.Reader, k *budget) (types [][]byte, list []Attribute, ok bool) {
+// parseAttributes reads a list of attributes: sequences of a type and a set of values.
+func parseAttributes(r ber.Reader, k *budget) (types [][]byte, list []Attribute, ok bool) {
 	for r.More() {
 		if k.count >= attributesMax {
 			break
@@ -301,11 +301,11 @@ func attributes(r ber.Reader, k *budget) (types [][]byte, list []Attribute, ok b
 			return types, list, false
 		}
 		in := e.Inside()
-		name, ok := octets(&in)
+		name, ok := readOctetString(&in)
 		if !ok {
 			return types, list, false
 		}
-		kind := k.keep(name)
+		kind := k.clone(name)
 		types = append(types, kind)
 		k.count++
 		values, found := in.Optional(ber.Set)
@@ -313,65 +313,65 @@ func attributes(r ber.Reader, k *budget) (types [][]byte, list []Attribute, ok b
 			continue
 		}
 		for vals := values.Inside(); vals.More() && k.count < attributesMax; k.count++ {
-			v, ok := octets(&vals)
+			v, ok := readOctetString(&vals)
 			if !ok {
 				return types, list, false
 			}
-			list = append(list, Attribute{Type: kind, Value: k.keep(v), HasValue: true})
+			list = append(list, Attribute{Type: kind, Value: k.clone(v), HasValue: true})
 		}
 	}
 	return types, list, true
 }
 
 // parse reads a response's operation.
-func (p *Response) parse(op *ber.Element, k *budget) bool {
-	p.Op = uint8(op.Tag)
+func (re *Response) parse(op *ber.Element, k *budget) bool {
+	re.Op = uint8(op.Tag)
 	r := op.Inside()
-	switch p.Op {
+	switch re.Op {
 	case SearchEntry:
-		dn, ok := octets(&r)
+		dn, ok := readOctetString(&r)
 		if !ok {
 			return false
 		}
-		p.DN = k.keep(dn)
+		re.DN = k.clone(dn)
 		seq, err := r.Expect(ber.Sequence)
 		if err != nil {
 			return false
 		}
-		p.Types, p.Attributes, ok = attributes(seq.Inside(), k)
+		re.Types, re.Attributes, ok = parseAttributes(seq.Inside(), k)
 		return ok
 	case SearchReference:
 		for r.More() && k.count < attributesMax {
-			uri, ok := octets(&r)
+			uri, ok := readOctetString(&r)
 			if !ok {
 				return false
 			}
 			k.count++
-			p.References = append(p.References, k.keep(uri))
+			re.References = append(re.References, k.clone(uri))
 		}
 		return true
 	case Intermediate:
 		if e, ok := r.Optional(ber.Context(0)); ok {
-			p.Name = k.keep(e.Body)
+			re.Name = k.clone(e.Body)
 		}
 		return true
 	}
-	code, ok := number(&r, ber.Enumerated)
+	code, ok := readUint(&r, ber.Enumerated)
 	if !ok {
 		return false
 	}
-	p.HasResult, p.Result = true, uint32(min(code, 1<<32-1))
-	dn, ok1 := octets(&r)
-	message, ok2 := octets(&r)
-	p.DN, p.Message = k.keep(dn), k.keep(message)
-	if p.Op == ExtendedAnswer {
+	re.HasResult, re.Result = true, uint32(min(code, 1<<32-1))
+	dn, ok1 := readOctetString(&r)
+	message, ok2 := readOctetString(&r)
+	re.DN, re.Message = k.clone(dn), k.clone(message)
+	if re.Op == ExtendedResponse {
 		for r.More() {
 			e, err := r.Next()
 			if err != nil {
 				break
 			}
 			if e.ID == ber.Context(10) {
-				p.Name = k.keep(e.Body)
+				re.Name = k.clone(e.Body)
 			}
 		}
 	}

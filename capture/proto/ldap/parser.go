@@ -10,12 +10,12 @@ import (
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	datagram bool
-	pending  []*Transaction
-	pool     pool
-	skip     [2]int
-	lost     [2]bool
-	sealed   bool // a SASL security layer hides what follows
+	datagram  bool
+	pending   []*Transaction
+	usage     flowUsage
+	skip      [2]int
+	lost      [2]bool
+	encrypted bool // a SASL security layer hides what follows
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -25,7 +25,7 @@ func New(datagram bool) proto.Parser { return &Parser{datagram: datagram} }
 
 // Recognise is the proto.Recogniser of LDAP: a sequence of message ID and known operation whose lengths agree.
 func Recognise(p *proto.Probe) proto.Match {
-	op, ok, more := head(p.Data)
+	op, ok, more := parseHeader(p.Data)
 	switch {
 	case more && !p.Datagram && (p.Port(389) || p.Port(3268)):
 		return proto.Maybe
@@ -38,8 +38,8 @@ func Recognise(p *proto.Probe) proto.Match {
 	return proto.Yes
 }
 
-// head reads the beginning of a message.
-func head(b []byte) (op uint32, ok, more bool) {
+// parseHeader reads the beginning of a message.
+func parseHeader(b []byte) (op uint32, ok, more bool) {
 	e, size, err := ber.Head(b)
 	if err != nil {
 		return 0, false, errors.Is(err, ber.ErrShort) && (len(b) == 0 || b[0] == ber.Sequence)
@@ -89,17 +89,17 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			continue
 		}
 		if p.lost[dir] {
-			if _, ok, _ := head(rest); !ok {
-				if _, ok, _ := saslHead(rest); !ok {
+			if _, ok, _ := parseHeader(rest); !ok {
+				if _, ok, _ := parseSASLHeader(rest); !ok {
 					return len(b), proto.Continue
 				}
 			}
 			p.lost[dir] = false
 		}
 		if rest[0] != ber.Sequence {
-			n, v, ok := p.protected(c, dir, rest)
+			n, v, ok := p.parseSASLBuffer(c, dir, rest)
 			if !ok || p.datagram {
-				p.invalid(c, dir, "invalid_data")
+				p.reportInvalid(c, dir, "invalid_data")
 				p.lost[dir] = true
 				return len(b), proto.Continue
 			}
@@ -114,21 +114,21 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		case errors.Is(err, ber.ErrShort) && !p.datagram && len(rest) < messageMax:
 			return done, proto.Continue
 		case err != nil:
-			p.invalid(c, dir, "invalid_data")
+			p.reportInvalid(c, dir, "invalid_data")
 			p.lost[dir] = true
 			return len(b), proto.Continue
 		case size > messageMax:
-			p.invalid(c, dir, "invalid_data")
+			p.reportInvalid(c, dir, "invalid_data")
 			p.skip[dir] = size
 			continue
 		case size > len(rest):
 			if p.datagram {
-				p.invalid(c, dir, "incomplete_data")
+				p.reportInvalid(c, dir, "incomplete_data")
 				return len(b), proto.Continue
 			}
 			return done, proto.Continue
 		}
-		v := p.message(c, dir, rest[:size])
+		v := p.parseMessage(c, dir, rest[:size])
 		done += size
 		if v != proto.Continue {
 			return done, v
@@ -137,8 +137,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return done, proto.Continue
 }
 
-// invalid makes a transaction that only says that something could not be read.
-func (p *Parser) invalid(c *proto.Context, dir flow.Direction, anomaly string) {
+// reportInvalid makes a transaction that only says that something could not be read.
+func (p *Parser) reportInvalid(c *proto.Context, dir flow.Direction, anomaly string) {
 	c.Malformed++
 	t := &Transaction{done: [2]bool{true, true}}
 	t.OneSide, t.Only = true, dir
@@ -147,24 +147,24 @@ func (p *Parser) invalid(c *proto.Context, dir flow.Direction, anomaly string) {
 	t.Touch(dir)
 }
 
-// message reads one message.
-func (p *Parser) message(c *proto.Context, dir flow.Direction, b []byte) proto.Verdict {
+// parseMessage reads one message.
+func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) proto.Verdict {
 	c.Frames.Mark("pdu", b, 0, len(b))
-	id, op, err := open(b)
+	id, op, err := parseEnvelope(b)
 	if err != nil {
-		p.invalid(c, dir, "invalid_data")
+		p.reportInvalid(c, dir, "invalid_data")
 		return proto.Continue
 	}
 	if request, _ := isRequest(op.Tag); request {
-		p.request(c, dir, id, &op)
+		p.handleRequest(c, dir, id, &op)
 		return proto.Continue
 	}
-	return p.response(c, dir, id, &op)
+	return p.handleResponse(c, dir, id, &op)
 }
 
-func (p *Parser) request(c *proto.Context, dir flow.Direction, id uint64, op *ber.Element) {
-	t := &Transaction{Request: &Request{ID: id}, kept: budget{pool: &p.pool}}
-	if !t.Request.parse(op, &t.kept) {
+func (p *Parser) handleRequest(c *proto.Context, dir flow.Direction, id uint64, op *ber.Element) {
+	t := &Transaction{Request: &Request{ID: id}, budget: budget{flow: &p.usage}}
+	if !t.Request.parse(op, &t.budget) {
 		c.Malformed++
 		t.Anomaly("invalid_data")
 	}
@@ -174,20 +174,20 @@ func (p *Parser) request(c *proto.Context, dir flow.Direction, id uint64, op *be
 	if t.Request.Op == UnbindRequest || t.Request.Op == AbandonRequest { // not answered
 		t.done[dir.Other()] = true
 		t.Touch(dir.Other())
-		p.free(t)
+		p.releaseUsage(t)
 		return
 	}
 	if len(p.pending) >= pendingMax {
 		old := p.pending[0]
 		p.pending = append(p.pending[:0], p.pending[1:]...)
 		old.Anomaly("too_many_transactions")
-		old.end()
-		p.free(old)
+		old.finish()
+		p.releaseUsage(old)
 	}
 	p.pending = append(p.pending, t)
 }
 
-func (p *Parser) response(c *proto.Context, dir flow.Direction, id uint64, op *ber.Element) proto.Verdict {
+func (p *Parser) handleResponse(c *proto.Context, dir flow.Direction, id uint64, op *ber.Element) proto.Verdict {
 	var t *Transaction
 	at := -1
 	for i, o := range p.pending {
@@ -196,50 +196,50 @@ func (p *Parser) response(c *proto.Context, dir flow.Direction, id uint64, op *b
 		}
 	}
 	if t == nil {
-		t = &Transaction{kept: budget{pool: &p.pool}}
+		t = &Transaction{budget: budget{flow: &p.usage}}
 		t.OneSide, t.Only = true, dir
 		t.done[dir.Other()] = true
-		if id != 0 && op.Tag != ExtendedAnswer { // unsolicited notifications (RFC 4511 4.4)
+		if id != 0 && op.Tag != ExtendedResponse { // unsolicited notifications (RFC 4511 4.4)
 			t.Anomaly("request_not_found")
 		}
 		c.Begin(t)
 	}
 	var r Response
 	r.ID = id
-	if !r.parse(op, &t.kept) {
+	if !r.parse(op, &t.budget) {
 		c.Malformed++
 		t.Anomaly("invalid_data")
 	}
 	t.Count++
-	if len(t.Responses) < responsesMax && p.pool.responses < poolResponses {
+	if len(t.Responses) < responsesMax && p.usage.responses < flowResponsesMax {
 		t.Responses = append(t.Responses, r)
-		p.pool.responses++
+		p.usage.responses++
 	}
 	verdict := proto.Continue
 	if r.Op != SearchEntry && r.Op != SearchReference && r.Op != Intermediate || t.Request == nil {
 		t.done[dir] = true
-		p.free(t)
+		p.releaseUsage(t)
 		if at >= 0 {
 			p.pending = append(p.pending[:at], p.pending[at+1:]...)
 		}
-		verdict = p.finished(c, t, &r)
+		verdict = p.checkStartTLS(c, t, &r)
 	}
 	t.Touch(dir)
 	return verdict
 }
 
-// free takes a finished transaction out of the pool.
-func (p *Parser) free(t *Transaction) {
-	p.pool.bytes -= t.kept.bytes
-	p.pool.responses -= len(t.Responses)
+// releaseUsage takes a finished transaction out of the pool.
+func (p *Parser) releaseUsage(t *Transaction) {
+	p.usage.bytes -= t.budget.bytes
+	p.usage.responses -= len(t.Responses)
 }
 
-// finished looks at what a final response changes for the flow.
-func (p *Parser) finished(c *proto.Context, t *Transaction, r *Response) proto.Verdict {
+// checkStartTLS looks at what a final response changes for the flow.
+func (p *Parser) checkStartTLS(c *proto.Context, t *Transaction, r *Response) proto.Verdict {
 	if t.Request == nil || r.Result != 0 {
 		return proto.Continue
 	}
-	if t.Request.Op == ExtendedRequest && string(t.Request.Name) == startTLS && r.Op == ExtendedAnswer && !p.datagram {
+	if t.Request.Op == ExtendedRequest && string(t.Request.Name) == startTLSOID && r.Op == ExtendedResponse && !p.datagram {
 		t.StartTLS = true
 		c.Next = flow.AppTLS
 		return proto.Restart
@@ -266,7 +266,7 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64)
 // End implements proto.Parser.
 func (p *Parser) End(_ *proto.Context, _ flow.Direction, _ []byte) {
 	for _, t := range p.pending {
-		t.end()
+		t.finish()
 	}
 	p.pending = nil
 }

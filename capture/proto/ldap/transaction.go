@@ -22,7 +22,7 @@ type Transaction struct {
 	Responses []Response // the first of them
 	Count     uint64     // all of them
 	StartTLS  bool       // what follows is TLS
-	kept      budget
+	budget    budget
 	done      [2]bool
 }
 
@@ -45,8 +45,8 @@ func (t *Transaction) Progress(dir flow.Direction) int {
 // Complete implements proto.Transaction.
 func (t *Transaction) Complete(dir flow.Direction) bool { return t.done[dir] }
 
-// end says that no more responses will come.
-func (t *Transaction) end() {
+// finish says that no more responses will come.
+func (t *Transaction) finish() {
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
 		if !t.done[dir] {
 			t.done[dir] = true
@@ -61,7 +61,7 @@ func (t *Transaction) Event(e *event.Event) {
 	if q := t.Request; q != nil {
 		e.Uint(event.LDAPRequestMessageID, q.ID)
 		e.Str(event.LDAPRequestOperation, OperationName(q.Op))
-		q.event(e)
+		q.addToEvent(e)
 	}
 	if t.Count == 0 {
 		return
@@ -93,49 +93,49 @@ func (t *Transaction) Event(e *event.Event) {
 	}
 }
 
-func (q *Request) event(e *event.Event) {
-	switch q.Op {
+func (re *Request) addToEvent(e *event.Event) {
+	switch re.Op {
 	case BindRequest:
-		e.Uint(event.LDAPRequestBindRequestVersion, uint64(q.Version))
-		e.Bytes(event.LDAPRequestBindRequestName, q.DN)
-		e.Bytes(event.LDAPRequestBindRequestSaslMechanism, q.Mechanism)
-		if q.Simple {
-			e.Bool(event.LDAPRequestBindRequestPasswordSent, q.Password)
+		e.Uint(event.LDAPRequestBindRequestVersion, uint64(re.Version))
+		e.Bytes(event.LDAPRequestBindRequestName, re.DN)
+		e.Bytes(event.LDAPRequestBindRequestSaslMechanism, re.Mechanism)
+		if re.Simple {
+			e.Bool(event.LDAPRequestBindRequestPasswordSent, re.Password)
 		}
-		e.Bytes(event.UserName, q.DN)
+		e.Bytes(event.UserName, re.DN)
 	case SearchRequest:
-		e.Bytes(event.LDAPRequestSearchRequestBaseObject, q.DN)
-		e.Uint(event.LDAPRequestSearchRequestScope, uint64(q.Scope))
-		e.Uint(event.LDAPRequestSearchRequestDerefAlias, uint64(q.Deref))
-		e.Uint(event.LDAPRequestSearchRequestSizeLimit, q.SizeLimit)
-		e.Uint(event.LDAPRequestSearchRequestTimeLimit, q.TimeLimit)
-		e.Bool(event.LDAPRequestSearchRequestTypesOnly, q.TypesOnly)
-		e.Bytes(event.LDAPRequestSearchRequestFilter, q.Filter)
-		e.Strs(event.LDAPRequestSearchRequestAttributes, texts(q.Types))
+		e.Bytes(event.LDAPRequestSearchRequestBaseObject, re.DN)
+		e.Uint(event.LDAPRequestSearchRequestScope, uint64(re.Scope))
+		e.Uint(event.LDAPRequestSearchRequestDerefAlias, uint64(re.Deref))
+		e.Uint(event.LDAPRequestSearchRequestSizeLimit, re.SizeLimit)
+		e.Uint(event.LDAPRequestSearchRequestTimeLimit, re.TimeLimit)
+		e.Bool(event.LDAPRequestSearchRequestTypesOnly, re.TypesOnly)
+		e.Bytes(event.LDAPRequestSearchRequestFilter, re.Filter)
+		e.Strs(event.LDAPRequestSearchRequestAttributes, toStrings(re.Types))
 	case ModifyRequest:
-		e.Bytes(event.LDAPRequestModifyRequestObject, q.DN)
-		e.Strs(event.LDAPRequestModifyRequestAttributes, texts(q.Types))
+		e.Bytes(event.LDAPRequestModifyRequestObject, re.DN)
+		e.Strs(event.LDAPRequestModifyRequestAttributes, toStrings(re.Types))
 	case AddRequest:
-		e.Bytes(event.LDAPRequestAddRequestEntry, q.DN)
-		e.Strs(event.LDAPRequestAddRequestAttributes, texts(q.Types))
+		e.Bytes(event.LDAPRequestAddRequestEntry, re.DN)
+		e.Strs(event.LDAPRequestAddRequestAttributes, toStrings(re.Types))
 	case DelRequest:
-		e.Bytes(event.LDAPRequestDelRequestDn, q.DN)
+		e.Bytes(event.LDAPRequestDelRequestDn, re.DN)
 	case ModDNRequest:
-		e.Bytes(event.LDAPRequestModDnRequestEntry, q.DN)
-		e.Bytes(event.LDAPRequestModDnRequestNewRdn, q.NewRDN)
-		e.Bool(event.LDAPRequestModDnRequestDeleteOldRdn, q.DeleteOld)
-		e.Bytes(event.LDAPRequestModDnRequestNewSuperior, q.NewSuperior)
+		e.Bytes(event.LDAPRequestModDnRequestEntry, re.DN)
+		e.Bytes(event.LDAPRequestModDnRequestNewRdn, re.NewRDN)
+		e.Bool(event.LDAPRequestModDnRequestDeleteOldRdn, re.DeleteOld)
+		e.Bytes(event.LDAPRequestModDnRequestNewSuperior, re.NewSuperior)
 	case CompareRequest:
-		e.Bytes(event.LDAPRequestCompareRequestEntry, q.DN)
-		e.Strs(event.LDAPRequestCompareRequestAttribute, texts(q.Types))
+		e.Bytes(event.LDAPRequestCompareRequestEntry, re.DN)
+		e.Strs(event.LDAPRequestCompareRequestAttribute, toStrings(re.Types))
 	case ExtendedRequest:
-		e.Bytes(event.LDAPRequestExtendedRequestName, q.Name)
+		e.Bytes(event.LDAPRequestExtendedRequestName, re.Name)
 	case AbandonRequest:
-		e.Uint(event.LDAPRequestAbandonRequestMessageID, q.Abandoned)
+		e.Uint(event.LDAPRequestAbandonRequestMessageID, re.Abandoned)
 	}
 }
 
-func texts(list [][]byte) []string {
+func toStrings(list [][]byte) []string {
 	out := make([]string, 0, len(list))
 	for _, b := range list {
 		out = append(out, string(b))

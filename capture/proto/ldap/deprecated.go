@@ -1,0 +1,6 @@
+package ldap
+
+// ExtendedAnswer is the earlier name of [ExtendedResponse].
+//
+// Deprecated: Use [ExtendedResponse].
+const ExtendedAnswer = ExtendedResponse
