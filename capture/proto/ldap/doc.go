@@ -1,27 +1,28 @@
-// Package ldap reads LDAP version 2 and 3 (RFC 4511) over TCP, up to TLS or a SASL security layer, and over UDP (CLDAP,
-// [MS-ADTS] 6.3.3).
+// Package ldap parses LDAP versions 2 and 3 (RFC 4511) over TCP, until TLS or SASL encryption begins, and over UDP
+// (CLDAP, [MS-ADTS] 6.3.3).
 //
-// A transaction is a request with all its responses, matched by message ID; a response to nothing (a notice of
-// disconnection) is one by itself. Read: operations, distinguished names, attribute types and values, search filters as
-// text (RFC 4515), results, extended operations by name. Passwords of simple binds are not kept, attribute values never
-// stand in events. StartTLS (4.14) hands the flow back to recognition.
+// A transaction is a request with all its responses, matched by message ID. An unsolicited response, such as a notice
+// of disconnection, is a transaction by itself. The parser extracts operations, distinguished names, attribute types
+// and values, search filters as text (RFC 4515), results, and the names of extended operations. Passwords of simple
+// binds are not kept, and attribute values never appear in events. StartTLS (4.14) restarts protocol recognition for
+// the flow.
 //
-// Inside a SASL security layer messages are read as long as they are only signed (Kerberos, NTLM); parsing ends where they
-// are sealed.
+// Inside a SASL security layer (Kerberos, NTLM), messages are parsed as long as they are only signed. Parsing stops
+// when they are encrypted.
 //
-// Raw matching at message borders (Context.Flush) is not asked for: LDAP on any port would be judged twice by rules on
-// payloads.
+// The parser does not request raw matching at message boundaries (Context.Flush), because payload rules would then
+// evaluate LDAP on any port twice.
 //
-// Not read: controls, the contents of extended operations and SASL credentials.
+// Controls, the contents of extended operations, and SASL credentials are not parsed.
 //
-// Limits of a flow: messages of at most 160 KiB (a longer one is passed over), 256 requests that wait, of each 512
-// responses (more are counted), texts of 4 KiB, 512 attributes and 256 KiB of texts a transaction; 8192 responses and
-// 4 MiB for all that wait. After a gap a direction looks for what begins like a message.
+// Limits per flow: 160 KiB per message (longer ones are skipped), 256 pending requests, and 8192 responses and 4 MiB
+// for all of them together. Limits per transaction: 512 responses (more are only counted), 512 attributes, 4 KiB per
+// string and 256 KiB in total. After a gap, a direction waits for data that looks like the start of a message.
 //
 // Concurrency: a parser belongs to the worker of its flow.
 package ldap
 
-// Anomalies are the names Transaction.Anomalies can hold, those of app-layer-event:ldap. Never written.
+// Anomalies lists the names that Transaction.Anomalies can hold, those of app-layer-event:ldap. Read-only.
 var Anomalies = []string{"incomplete_data", "invalid_data", "request_not_found", "too_many_transactions"}
 
 const (
@@ -30,9 +31,9 @@ const (
 	responsesMax        = 512
 	textMax             = 4 << 10
 	attributesMax       = 512
-	transactionBytesMax = 256 << 10 // bytes of texts of a transaction
-	flowBytesMax        = 4 << 20   // and of all unfinished ones of a flow
-	flowResponsesMax    = 8192      // responses of all unfinished ones
+	transactionBytesMax = 256 << 10 // bytes of strings kept per transaction
+	flowBytesMax        = 4 << 20   // the same, for all unfinished transactions of a flow
+	flowResponsesMax    = 8192      // responses kept for all unfinished transactions of a flow
 	filterMax           = textMax
 
 	startTLSOID = "1.3.6.1.4.1.1466.20037"

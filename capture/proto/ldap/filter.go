@@ -4,7 +4,7 @@ import "fengsui/capture/proto/ber"
 
 const filterDepth = 16
 
-// appendFilter writes a search filter as text (RFC 4515); what cannot be read becomes a question mark.
+// appendFilter appends a search filter as text (RFC 4515). Unreadable parts are written as "?".
 func appendFilter(dst []byte, e *ber.Element, depth int) []byte {
 	if len(dst) >= filterMax || depth > filterDepth {
 		return append(dst, '?')

@@ -37,15 +37,15 @@ type Attribute struct {
 	HasValue    bool
 }
 
-// Request is what a request says.
+// Request holds the parsed fields of an LDAP request.
 type Request struct {
 	Op                   uint8
 	ID                   uint64
-	DN                   []byte // of the entry the operation is about; the name of a bind
+	DN                   []byte // the entry that the operation applies to, or the bind name
 	HasDN                bool
 	Version              uint8  // of a bind
 	Mechanism            []byte // of a SASL bind
-	Simple               bool   // a simple bind; Password tells whether one was sent
+	Simple               bool   // a simple bind; Password is true if a password was sent
 	Password             bool
 	Scope, Deref         uint8 // of a search
 	SizeLimit, TimeLimit uint64
@@ -59,11 +59,11 @@ type Request struct {
 	Abandoned            uint64
 }
 
-// Response is what a response says.
+// Response holds the parsed fields of an LDAP response.
 type Response struct {
 	Op         uint8
 	ID         uint64
-	DN         []byte // of an entry, or the matched one of a result
+	DN         []byte // DN of a search entry, or the matched DN of a result
 	HasResult  bool
 	Result     uint32
 	Message    []byte // of a result
@@ -73,10 +73,10 @@ type Response struct {
 	References [][]byte
 }
 
-// ErrMalformed is returned for bytes that are no message.
+// ErrMalformed is returned for data that is not an LDAP message.
 var ErrMalformed = errors.New("not an LDAP message")
 
-// isRequest tells whether an operation is a request, and whether it is known at all.
+// isRequest reports whether an operation is a request, and whether it is known.
 func isRequest(op uint32) (request, known bool) {
 	switch op {
 	case BindRequest, UnbindRequest, SearchRequest, ModifyRequest, AddRequest, DelRequest, ModDNRequest, CompareRequest, AbandonRequest, ExtendedRequest:
@@ -87,10 +87,10 @@ func isRequest(op uint32) (request, known bool) {
 	return false, false
 }
 
-// flowUsage counts what all unfinished transactions of a flow keep.
+// flowUsage counts the data that all unfinished transactions of a flow hold.
 type flowUsage struct{ bytes, responses int }
 
-// budget bounds what is kept of one transaction's texts, and by its pool of all.
+// budget limits the strings kept for one transaction and, through its flowUsage, for the whole flow.
 type budget struct {
 	bytes, count int
 	flow         *flowUsage
@@ -103,7 +103,7 @@ func (bu *budget) clone(b []byte) []byte {
 	return append([]byte{}, b...)
 }
 
-// parseEnvelope reads the head of a message: ID and operation.
+// parseEnvelope returns the ID and the operation of a message.
 func parseEnvelope(b []byte) (id uint64, op ber.Element, err error) {
 	r := ber.NewReader(b)
 	seq, err := r.Expect(ber.Sequence)
@@ -125,7 +125,6 @@ func parseEnvelope(b []byte) (id uint64, op ber.Element, err error) {
 	return id, op, nil
 }
 
-// readOctetString reads a string.
 func readOctetString(r *ber.Reader) ([]byte, bool) {
 	e, err := r.Expect(ber.OctetString)
 	if err != nil {
@@ -290,7 +289,7 @@ func (re *Request) parseModify(r *ber.Reader, k *budget) bool {
 	return true
 }
 
-// parseAttributes reads a list of attributes: sequences of a type and a set of values.
+// parseAttributes parses a list of attributes, each a sequence of a type and a set of values.
 func parseAttributes(r ber.Reader, k *budget) (types [][]byte, list []Attribute, ok bool) {
 	for r.More() {
 		if k.count >= attributesMax {

@@ -1,6 +1,6 @@
 package ldap
 
-// Operations are the rule language's names. Never written.
+// Operations maps the rule language's operation names to their tags. Read-only.
 var Operations = map[string]uint64{
 	"bind_request": 0, "bind_response": 1, "unbind_request": 2, "search_request": 3, "search_result_entry": 4, "search_result_done": 5,
 	"modify_request": 6, "modify_response": 7, "add_request": 8, "add_response": 9, "del_request": 10, "del_response": 11,
@@ -8,7 +8,7 @@ var Operations = map[string]uint64{
 	"search_result_reference": 19, "extended_request": 23, "extended_response": 24, "intermediate_response": 25,
 }
 
-// Results are the rule language's names of result codes (RFC 4511 A.1 and later ones). Never written.
+// Results maps the rule language's result names to their codes (RFC 4511 A.1 and later additions). Read-only.
 var Results = map[string]uint64{
 	"success": 0, "operations_error": 1, "protocol_error": 2, "time_limit_exceeded": 3, "size_limit_exceeded": 4, "compare_false": 5,
 	"compare_true": 6, "auth_method_not_supported": 7, "stronger_auth_required": 8, "referral": 10, "admin_limit_exceeded": 11,

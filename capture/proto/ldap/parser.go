@@ -8,22 +8,23 @@ import (
 	"fengsui/capture/proto/ber"
 )
 
-// Parser reads one flow. It implements proto.Parser.
+// Parser parses one flow. It implements proto.Parser.
 type Parser struct {
 	datagram  bool
 	pending   []*Transaction
 	usage     flowUsage
 	skip      [2]int
 	lost      [2]bool
-	encrypted bool // a SASL security layer hides what follows
+	encrypted bool // a SASL security layer encrypts the rest of the flow
 }
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser.
 func New(datagram bool) proto.Parser { return &Parser{datagram: datagram} }
 
-// Recognise is the proto.Recogniser of LDAP: a sequence of message ID and known operation whose lengths agree.
+// Recognise is the proto.Recogniser of LDAP. It matches a sequence of a message ID and a known operation, with
+// consistent lengths.
 func Recognise(p *proto.Probe) proto.Match {
 	op, ok, more := parseHeader(p.Data)
 	switch {
@@ -38,7 +39,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	return proto.Yes
 }
 
-// parseHeader reads the beginning of a message.
+// parseHeader checks the start of a message and returns its operation. more is true if b is too short to decide.
 func parseHeader(b []byte) (op uint32, ok, more bool) {
 	e, size, err := ber.Head(b)
 	if err != nil {
@@ -68,13 +69,13 @@ func parseHeader(b []byte) (op uint32, ok, more bool) {
 	if !known || o.ID&0xc0 != 0x40 || o.Constructed() == primitive || size < 0 || at+size > total {
 		return 0, false, false
 	}
-	if at += size; at < len(b) && at < total && b[at] != ber.Explicit(0) { // controls may follow, nothing else
+	if at += size; at < len(b) && at < total && b[at] != ber.Explicit(0) { // only controls may follow
 		return 0, false, false
 	}
 	return o.Tag, true, false
 }
 
-// Frames are the names of the frames that the parser marks. Never written.
+// Frames lists the names of the frames that the parser marks. Read-only.
 var Frames = []string{"pdu"}
 
 // Data implements proto.Parser.
@@ -137,7 +138,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return done, proto.Continue
 }
 
-// reportInvalid makes a transaction that only says that something could not be read.
+// reportInvalid creates a transaction that carries only the given anomaly.
 func (p *Parser) reportInvalid(c *proto.Context, dir flow.Direction, anomaly string) {
 	c.Malformed++
 	t := &Transaction{done: [2]bool{true, true}}
@@ -147,7 +148,6 @@ func (p *Parser) reportInvalid(c *proto.Context, dir flow.Direction, anomaly str
 	t.Touch(dir)
 }
 
-// parseMessage reads one message.
 func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) proto.Verdict {
 	c.Frames.Mark("pdu", b, 0, len(b))
 	id, op, err := parseEnvelope(b)
@@ -171,7 +171,7 @@ func (p *Parser) handleRequest(c *proto.Context, dir flow.Direction, id uint64, 
 	c.Begin(t)
 	t.done[dir] = true
 	t.Touch(dir)
-	if t.Request.Op == UnbindRequest || t.Request.Op == AbandonRequest { // not answered
+	if t.Request.Op == UnbindRequest || t.Request.Op == AbandonRequest { // these have no response
 		t.done[dir.Other()] = true
 		t.Touch(dir.Other())
 		p.releaseUsage(t)
@@ -228,13 +228,13 @@ func (p *Parser) handleResponse(c *proto.Context, dir flow.Direction, id uint64,
 	return verdict
 }
 
-// releaseUsage takes a finished transaction out of the pool.
+// releaseUsage subtracts a finished transaction from the flow's usage.
 func (p *Parser) releaseUsage(t *Transaction) {
 	p.usage.bytes -= t.budget.bytes
 	p.usage.responses -= len(t.Responses)
 }
 
-// checkStartTLS looks at what a final response changes for the flow.
+// checkStartTLS switches the flow to TLS if the final response r accepts a StartTLS request.
 func (p *Parser) checkStartTLS(c *proto.Context, t *Transaction, r *Response) proto.Verdict {
 	if t.Request == nil || r.Result != 0 {
 		return proto.Continue

@@ -8,9 +8,9 @@ import (
 	"fengsui/capture/proto/ber"
 )
 
-// A SASL security layer puts a 4-byte length in front of each buffer (RFC 4422 3.7). The mechanisms of directories then
-// have a wrap token: that of Kerberos (RFC 4121 4.2.6.2) or the signature of NTLM ([MS-NLMP] 2.2.2.9). Buffers that are
-// only signed can be read.
+// A SASL security layer prefixes each buffer with a 4-byte length (RFC 4422 3.7). In the mechanisms that directories
+// use, it is followed by a Kerberos wrap token (RFC 4121 4.2.6.2) or an NTLM signature ([MS-NLMP] 2.2.2.9). Buffers
+// that are only signed can be parsed.
 const (
 	saslLengthBytes = 4
 	wrapBytes       = 16
@@ -18,7 +18,7 @@ const (
 	signatureSize   = 16
 )
 
-// parseSASLHeader tells the length of a buffer of a security layer; more that too little of it is there to tell.
+// parseSASLHeader returns the length of a security layer buffer. more is true if b is too short to decide.
 func parseSASLHeader(b []byte) (n int, ok, more bool) {
 	if b[0] != 0 {
 		return 0, false, false
@@ -32,9 +32,9 @@ func parseSASLHeader(b []byte) (n int, ok, more bool) {
 	return n, token && n > wrapBytes && n <= messageMax, false
 }
 
-// unwrapSigned returns what a buffer that is only signed protects.
+// unwrapSigned returns the contents of a buffer that is signed but not encrypted.
 func unwrapSigned(token []byte) ([]byte, bool) {
-	if token[0] == 1 { // NTLM: the same form for sealed ones, whose contents begin like nothing
+	if token[0] == 1 { // NTLM: encrypted buffers have the same form, but their contents do not look like a message
 		b := token[signatureSize:]
 		_, ok, _ := parseHeader(b)
 		return b, ok
@@ -57,7 +57,7 @@ func unwrapSigned(token []byte) ([]byte, bool) {
 	return b[:len(b)-checksum], true
 }
 
-// parseSASLBuffer reads the buffer at the start of b.
+// parseSASLBuffer parses the security layer buffer at the start of b.
 func (p *Parser) parseSASLBuffer(c *proto.Context, dir flow.Direction, b []byte) (n int, verdict proto.Verdict, ok bool) {
 	size, ok, more := parseSASLHeader(b)
 	switch {

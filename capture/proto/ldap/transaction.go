@@ -19,9 +19,9 @@ const (
 type Transaction struct {
 	proto.State
 	Request   *Request   // nil when it was not seen
-	Responses []Response // the first of them
-	Count     uint64     // all of them
-	StartTLS  bool       // what follows is TLS
+	Responses []Response // the first responses, up to the limits
+	Count     uint64     // total number of responses
+	StartTLS  bool       // the flow continues as TLS
 	budget    budget
 	done      [2]bool
 }
@@ -45,7 +45,7 @@ func (t *Transaction) Progress(dir flow.Direction) int {
 // Complete implements proto.Transaction.
 func (t *Transaction) Complete(dir flow.Direction) bool { return t.done[dir] }
 
-// finish says that no more responses will come.
+// finish completes both sides, because no more responses will arrive.
 func (t *Transaction) finish() {
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
 		if !t.done[dir] {
@@ -143,7 +143,7 @@ func toStrings(list [][]byte) []string {
 	return out
 }
 
-// OperationName names an operation as rules and EVE logs do.
+// OperationName returns the name of an operation in rules and EVE logs.
 func OperationName(op uint8) string {
 	for name, n := range Operations {
 		if n == uint64(op) {
@@ -153,7 +153,7 @@ func OperationName(op uint8) string {
 	return strconv.Itoa(int(op))
 }
 
-// ResultName names a result code as rules and EVE logs do.
+// ResultName returns the name of a result code in rules and EVE logs.
 func ResultName(n uint32) string {
 	for name, m := range Results {
 		if m == uint64(n) {
