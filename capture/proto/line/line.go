@@ -86,7 +86,7 @@ func HasFold(b []byte, word string) bool {
 }
 
 // Clip returns a copy of at most max bytes and whether something was left out.
-func Clip(b []byte, max int) (kept []byte, cut bool) {
+func Clip(b []byte, max int) (clipped []byte, cut bool) {
 	if len(b) > max {
 		b, cut = b[:max], true
 	}
