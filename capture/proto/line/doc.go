@@ -1,7 +1,8 @@
-// Package line cuts the byte stream of a text protocol (SMTP, FTP, POP3, IMAP, IRC, SIP) into lines of bounded length.
+// Package line splits the byte stream of a text protocol (SMTP, FTP, POP3, IMAP, IRC, SIP) into lines of bounded
+// length.
 //
-// A line ends with LF; a CR before it belongs to the end. What is longer than the limit is given once, cut, and the rest
-// of the line is passed over without being kept. No byte is looked at twice however small the pieces come.
+// A line ends with LF or CRLF. A line that exceeds the limit is returned once, truncated, and its remainder is skipped
+// without being buffered. Each byte is scanned only once, however the input is fragmented.
 //
-// It knows nothing of any protocol. Concurrency: a Cutter belongs to its parser.
+// The package is independent of any protocol. Concurrency: a Cutter belongs to its parser.
 package line

@@ -4,20 +4,20 @@ import "bytes"
 
 // Line is one line.
 type Line struct {
-	Text []byte // without its end; shares the input's storage
-	End  int    // bytes of the line end: 1 for LF, 2 for CRLF, 0 when cut
+	Text []byte // without the line ending; aliases the input
+	End  int    // length of the line ending: 1 for LF, 2 for CRLF, 0 if truncated
 	Cut  bool   // the line is longer than the limit; Text is its beginning
-	Rest bool   // these bytes are the rest of a line that was cut; Text is empty
+	Rest bool   // these bytes are the remainder of a truncated line; Text is empty
 }
 
-// Cutter cuts one direction of a stream.
+// Cutter splits one direction of a stream into lines.
 type Cutter struct {
 	scanned int
 	skip    bool
 }
 
-// Next takes a line off the front of b: what was not consumed before with more behind it. n is how many bytes that is,
-// zero when there is no whole line yet and b is still shorter than limit bytes.
+// Next returns the first line of b and the number of bytes that it consumed. b must begin with the bytes that earlier
+// calls did not consume. n is zero if b holds no complete line and does not exceed limit bytes.
 func (c *Cutter) Next(b []byte, limit int) (l Line, n int) {
 	from := min(c.scanned, len(b))
 	i := bytes.IndexByte(b[from:], '\n')
@@ -48,14 +48,14 @@ func (c *Cutter) Next(b []byte, limit int) (l Line, n int) {
 	return l, i + 1
 }
 
-// Reset forgets where the last line stood: bytes are missing, or were consumed by something else than Next.
+// Reset clears the scan state. Call it when bytes are missing, or were consumed other than by Next.
 func (c *Cutter) Reset() { *c = Cutter{} }
 
-// Lose says that the bytes before the next line end belong to a line whose beginning is missing.
+// Lose makes Next skip the bytes up to the next line ending, because the start of that line is missing.
 func (c *Cutter) Lose() { c.scanned, c.skip = 0, true }
 
-// Fold returns a copy of b with ASCII letters in upper case when it is at most max bytes long, else nil: the form in which
-// commands are compared.
+// Fold returns a copy of b with ASCII letters in upper case, for comparing commands. It returns nil if b is longer than
+// max bytes.
 func Fold(b []byte, max int) []byte {
 	if len(b) > max {
 		return nil
@@ -70,7 +70,7 @@ func Fold(b []byte, max int) []byte {
 	return out
 }
 
-// Word cuts the first word off a line: up to the first space or tab; rest begins behind the white space.
+// Word splits the first word from a line, at the first space or tab. rest begins after the white space.
 func Word(b []byte) (word, rest []byte) {
 	for i, c := range b {
 		if c == ' ' || c == '\t' {
@@ -80,12 +80,12 @@ func Word(b []byte) (word, rest []byte) {
 	return b, nil
 }
 
-// HasFold tells whether b begins with the upper-case ASCII word, without regard to case.
+// HasFold reports whether b begins with the upper-case ASCII word, ignoring case.
 func HasFold(b []byte, word string) bool {
 	return len(b) >= len(word) && bytes.EqualFold(b[:len(word)], []byte(word))
 }
 
-// Clip returns a copy of at most max bytes and whether something was left out.
+// Clip returns a copy of at most max bytes of b, and whether it was truncated.
 func Clip(b []byte, max int) (clipped []byte, cut bool) {
 	if len(b) > max {
 		b, cut = b[:max], true
@@ -93,5 +93,5 @@ func Clip(b []byte, max int) (clipped []byte, cut bool) {
 	return append([]byte(nil), b...), cut
 }
 
-// Pending tells whether the rest of a cut line is still to come.
+// Pending reports whether the remainder of a truncated line is still to be skipped.
 func (c *Cutter) Pending() bool { return c.skip }
