@@ -2,8 +2,8 @@ package mime
 
 import "bytes"
 
-// unBase64 decodes a base64 stream that comes in pieces.
-type unBase64 struct {
+// base64Decoder decodes a base64 stream that comes in pieces.
+type base64Decoder struct {
 	acc uint32
 	n   int  // characters in acc
 	pad bool // one more "=" may follow
@@ -22,7 +22,7 @@ var base64Value = func() (t [256]byte) {
 }()
 
 // write appends the decoded bytes to dst. ok is false when something was no base64.
-func (d *unBase64) write(dst, b []byte) (out []byte, ok bool) {
+func (d *base64Decoder) write(dst, b []byte) (out []byte, ok bool) {
 	ok = true
 	for _, c := range b {
 		v := base64Value[c]
@@ -46,7 +46,7 @@ func (d *unBase64) write(dst, b []byte) (out []byte, ok bool) {
 }
 
 // flush appends what an unfinished group holds.
-func (d *unBase64) flush(dst []byte) []byte {
+func (d *base64Decoder) flush(dst []byte) []byte {
 	switch d.n {
 	case 2:
 		dst = append(dst, byte(d.acc>>4))
@@ -57,18 +57,18 @@ func (d *unBase64) flush(dst []byte) []byte {
 	return dst
 }
 
-// unQuoted decodes quoted-printable, a line in pieces.
-type unQuoted struct {
-	held []byte // "=" or "=X" at the end of a piece
+// quotedPrintableDecoder decodes quoted-printable, a line in pieces.
+type quotedPrintableDecoder struct {
+	partial []byte // "=" or "=X" at the end of a piece
 }
 
 // write appends the decoded bytes of a piece of a line to dst; end is the line's end, nil within it. ok is false when "="
 // begins nothing.
-func (d *unQuoted) write(dst, b, end []byte) (out []byte, ok bool) {
+func (d *quotedPrintableDecoder) write(dst, b, end []byte) (out []byte, ok bool) {
 	ok = true
-	if len(d.held) > 0 {
-		b = append(d.held, b...)
-		d.held = nil
+	if len(d.partial) > 0 {
+		b = append(d.partial, b...)
+		d.partial = nil
 	}
 	if end != nil {
 		b = bytes.TrimRight(b, " \t") // added on the way (RFC 2045 6.7)
@@ -79,7 +79,7 @@ func (d *unQuoted) write(dst, b, end []byte) (out []byte, ok bool) {
 			continue
 		}
 		if i+2 >= len(b) && end == nil {
-			d.held = bytes.Clone(b[i:])
+			d.partial = bytes.Clone(b[i:])
 			return dst, ok
 		}
 		if i+1 == len(b) { // soft line end
@@ -111,8 +111,8 @@ func unhex(c byte) byte {
 	return 0xff
 }
 
-// uuName returns the file name of a line "begin 644 name" that starts a uuencoded file, nil for other lines.
-func uuName(b []byte) []byte {
+// parseUUBegin returns the file name of a line "begin 644 name" that starts a uuencoded file, nil for other lines.
+func parseUUBegin(b []byte) []byte {
 	rest, ok := bytes.CutPrefix(b, []byte("begin "))
 	if !ok || len(rest) < 5 {
 		return nil
@@ -127,8 +127,8 @@ func uuName(b []byte) []byte {
 	return bytes.TrimSpace(rest[i:])
 }
 
-// uuLine appends the decoded bytes of a line to dst. ok is false when the line is no uuencoded one.
-func uuLine(dst, b []byte) (out []byte, ok bool) {
+// decodeUULine appends the decoded bytes of a line to dst. ok is false when the line is no uuencoded one.
+func decodeUULine(dst, b []byte) (out []byte, ok bool) {
 	if len(b) == 0 || b[0] < ' ' || b[0] > '`' {
 		return dst, false
 	}

@@ -13,17 +13,17 @@ func (m *Mail) Event(e *event.Event) {
 	e.Strs(event.EmailToAddress, m.addresses("to"))
 	e.Strs(event.EmailCcAddress, m.addresses("cc"))
 	e.Strs(event.EmailReplyToAddress, m.addresses("reply-to"))
-	e.Str(event.EmailSubject, m.text("subject"))
-	e.Str(event.EmailMessageID, m.text("message-id"))
-	e.Str(event.EmailXMailer, m.text("x-mailer"))
-	if date := m.text("date"); date != "" {
+	e.Str(event.EmailSubject, m.fieldText("subject"))
+	e.Str(event.EmailMessageID, m.fieldText("message-id"))
+	e.Str(event.EmailXMailer, m.fieldText("x-mailer"))
+	if date := m.fieldText("date"); date != "" {
 		e.Str(event.EmailDate, date)
 		if at, err := mail.ParseDate(date); err == nil {
 			e.At(event.EmailOriginationTimestamp, at)
 		}
 	}
-	e.Strs(event.EmailAttachmentsFileName, texts(m.Attachments))
-	e.Strs(event.EmailURL, texts(m.URLs))
+	e.Strs(event.EmailAttachmentsFileName, toStrings(m.Attachments))
+	e.Strs(event.EmailURL, toStrings(m.URLs))
 	e.Bytes(event.EmailBodyMD5, m.BodyMD5)
 	e.Uint(event.EmailBytes, m.Size)
 	switch {
@@ -36,7 +36,7 @@ func (m *Mail) Event(e *event.Event) {
 	}
 }
 
-func (m *Mail) text(name string) string {
+func (m *Mail) fieldText(name string) string {
 	if f := m.Field(name); f != nil {
 		return f.Text()
 	}
@@ -46,7 +46,7 @@ func (m *Mail) text(name string) string {
 // addresses splits a field into addresses, at commas outside quotes, brackets and comments.
 func (m *Mail) addresses(name string) []string {
 	var list []string
-	s := m.text(name)
+	s := m.fieldText(name)
 	quoted, comment, from := false, 0, 0
 	for i := 0; i < len(s); i++ {
 		switch c := s[i]; {
@@ -60,21 +60,21 @@ func (m *Mail) addresses(name string) []string {
 		case c == ')' && comment > 0:
 			comment--
 		case c == ',' && comment == 0:
-			list = add(list, s[from:i])
+			list = appendTrimmed(list, s[from:i])
 			from = i + 1
 		}
 	}
-	return add(list, s[from:])
+	return appendTrimmed(list, s[from:])
 }
 
-func add(list []string, s string) []string {
+func appendTrimmed(list []string, s string) []string {
 	if s = strings.TrimSpace(s); s != "" {
 		list = append(list, s)
 	}
 	return list
 }
 
-func texts(list [][]byte) []string {
+func toStrings(list [][]byte) []string {
 	out := make([]string, len(list))
 	for i, b := range list {
 		out[i] = string(b)

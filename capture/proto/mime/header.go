@@ -10,10 +10,10 @@ import (
 
 // header gathers the fields of one header block.
 type header struct {
-	fields   []Field
-	bytes    int
-	open     bool // the last field may be continued
-	admitted [len(vitalFields)]bool
+	fields      []Field
+	bytes       int
+	canContinue bool // the last field may be continued
+	admitted    [len(vitalFields)]bool
 }
 
 // vitalFields say what a part holds and whom a mail is from. Never written.
@@ -31,17 +31,17 @@ func (h *header) admit(name []byte) bool {
 	return false
 }
 
-// line takes one line of the block, cut to a piece of it when it is long. It reports anomalies.
-func (h *header) line(b []byte, anomaly func(string)) {
+// addLine takes one line of the block, cut to a piece of it when it is long. It reports anomalies.
+func (h *header) addLine(b []byte, anomaly func(string)) {
 	h.bytes += len(b)
 	if len(b) > 0 && (b[0] == ' ' || b[0] == '\t') {
-		if h.open {
-			h.fields[len(h.fields)-1].fold(b, anomaly)
+		if h.canContinue {
+			h.fields[len(h.fields)-1].appendContinuation(b, anomaly)
 		}
 		return
 	}
 	name, value, ok := bytes.Cut(b, []byte{':'})
-	h.open = false
+	h.canContinue = false
 	if !ok {
 		return
 	}
@@ -61,17 +61,17 @@ func (h *header) line(b []byte, anomaly func(string)) {
 		anomaly("mime_long_header_value")
 	}
 	h.fields = append(h.fields, Field{Name: bytes.Clone(name), Value: append([]byte{}, value[:min(len(value), fieldBytesMax)]...)})
-	h.open = true
+	h.canContinue = true
 }
 
-// fold joins a continuation line to a field.
-func (f *Field) fold(b []byte, anomaly func(string)) {
-	if f.full == nil {
-		f.full = bytes.Clone(f.Value)
+// appendContinuation joins a continuation line to a field.
+func (f *Field) appendContinuation(b []byte, anomaly func(string)) {
+	if f.unfolded == nil {
+		f.unfolded = bytes.Clone(f.Value)
 	}
-	f.full = append(f.full, ' ')
+	f.unfolded = append(f.unfolded, ' ')
 	more := bytes.TrimLeft(b, " \t")
-	f.full = append(f.full, more[:min(len(more), max(fieldBytesMax-len(f.full), 0))]...)
+	f.unfolded = append(f.unfolded, more[:min(len(more), max(fieldBytesMax-len(f.unfolded), 0))]...)
 	b = b[1:]
 	f.Value = append(f.Value, b[:min(len(b), max(fieldBytesMax-len(f.Value), 0))]...)
 	if len(f.Value) > fieldValueMax {
@@ -83,8 +83,8 @@ func (f *Field) fold(b []byte, anomaly func(string)) {
 func (h *header) get(name string) []byte {
 	for i := range h.fields {
 		if f := &h.fields[i]; equalFold(f.Name, name) {
-			if f.full != nil {
-				return f.full
+			if f.unfolded != nil {
+				return f.unfolded
 			}
 			return f.Value
 		}
@@ -92,8 +92,8 @@ func (h *header) get(name string) []byte {
 	return nil
 }
 
-// kind returns what stands before the parameters, in lower case.
-func kind(value []byte) string {
+// mainValue returns what stands before the parameters, in lower case.
+func mainValue(value []byte) string {
 	value, _, _ = bytes.Cut(value, []byte{';'})
 	value = bytes.TrimSpace(value)
 	return strings.ToLower(string(value[:min(len(value), nameBytesMax)]))
@@ -115,13 +115,13 @@ func parameter(value []byte, name string) []byte {
 		case suffix == "":
 			return []byte(decodeWords(string(val)))
 		case suffix == "*":
-			return percent(val, true)
+			return decodeExtendedValue(val, true)
 		case suffix == "*"+strconv.Itoa(sections):
 			joined = append(joined, val...)
 			sections++
 		case suffix == "*"+strconv.Itoa(sections)+"*":
 			encoded = true
-			joined = append(joined, percent(val, sections == 0)...)
+			joined = append(joined, decodeExtendedValue(val, sections == 0)...)
 			sections++
 		}
 	}
@@ -163,8 +163,8 @@ func nextParameter(b []byte) (key, value, rest []byte) {
 	return key, bytes.TrimSpace(value), rest
 }
 
-// percent undoes RFC 2231's encoding; the first section begins with charset'language'.
-func percent(b []byte, first bool) []byte {
+// decodeExtendedValue undoes RFC 2231's encoding; the first section begins with charset'language'.
+func decodeExtendedValue(b []byte, first bool) []byte {
 	charset := ""
 	if first {
 		if parts := bytes.SplitN(b, []byte{'\''}, 3); len(parts) == 3 {

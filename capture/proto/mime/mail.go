@@ -28,15 +28,15 @@ const (
 type Field struct {
 	Name []byte // as sent
 	// Value is what follows the colon and white space, folded lines joined without line end and first white space.
-	Value []byte
-	full  []byte // unfolded with a space for each fold; nil when nothing was folded
+	Value    []byte
+	unfolded []byte // unfolded with a space for each fold; nil when nothing was folded
 }
 
 // Unfolded returns the value with folded lines joined by a space, without surrounding white space.
 func (f *Field) Unfolded() []byte {
 	v := f.Value
-	if f.full != nil {
-		v = f.full
+	if f.unfolded != nil {
+		v = f.unfolded
 	}
 	return bytes.TrimSpace(v)
 }

@@ -18,13 +18,13 @@ type Options struct {
 	KeepBody int // bytes of the body to keep in Mail.Body
 }
 
-// place is where a Reader stands.
-type place uint8
+// readerState is where a Reader stands.
+type readerState uint8
 
 const (
-	inHeader   place = iota // before the blank line of a header
-	inBody                  // in the content of a part
-	inPreamble              // before the first delimiter, or behind the last
+	inHeader   readerState = iota // before the blank line of a header
+	inBody                        // in the content of a part
+	inPreamble                    // before the first delimiter, or behind the last
 )
 
 // coding is a content transfer encoding.
@@ -39,34 +39,34 @@ const (
 
 // Reader reads one mail.
 type Reader struct {
-	mail *Mail
-	opts *Options
-	top  bool // the mail itself, not one within it
-	deep int  // mails around this one
+	mail     *Mail
+	opts     *Options
+	topLevel bool // the mail itself, not one within it
+	depth    int  // mails around this one
 
-	at         place
+	state      readerState
 	head       header
 	boundaries [][]byte // with their two hyphens, outermost first
 	parts      int
 
 	// The part at hand.
-	coding coding
-	text   bool
-	file   *file.File
-	inner  *Reader // the part is a mail
-	begun  bool    // that mail has had a line
-	b64    unBase64
-	quoted unQuoted
-	links  links
-	uu     *file.File // of a uuencoded file within a text
-	uuName []byte     // what the part's header calls its uuencoded file
-	eol    []byte     // a line end held back: it may belong to a delimiter
+	coding       coding
+	isText       bool
+	file         *file.File
+	inner        *Reader // the part is a mail
+	innerStarted bool    // that mail has had a line
+	b64          base64Decoder
+	quoted       quotedPrintableDecoder
+	links        linkScanner
+	uu           *file.File // of a uuencoded file within a text
+	uuName       []byte     // what the part's header calls its uuencoded file
+	eol          []byte     // a line end held back: it may belong to a delimiter
 
-	start bool // the next piece begins a line
-	long  int  // bytes of the line so far
-	piece []byte
-	buf   []byte
-	sum   hash.Hash
+	atLineStart bool // the next piece begins a line
+	lineLen     int  // bytes of the line so far
+	piece       []byte
+	buf         []byte
+	sum         hash.Hash
 }
 
 // NewReader begins a mail.
@@ -77,7 +77,7 @@ func NewReader(o Options) *Reader {
 	if o.Anomaly == nil {
 		o.Anomaly = func(string) {}
 	}
-	return &Reader{mail: &Mail{}, opts: &o, top: true, start: true, sum: md5.New()}
+	return &Reader{mail: &Mail{}, opts: &o, topLevel: true, atLineStart: true, sum: md5.New()}
 }
 
 // Mail is what has been read so far.
@@ -112,34 +112,34 @@ func (r *Reader) Write(b []byte) {
 
 // Line takes one line, or a piece of a long one: end is its line end, nil when the line goes on.
 func (r *Reader) Line(b, end []byte) {
-	first := r.start
-	r.start = end != nil
+	first := r.atLineStart
+	r.atLineStart = end != nil
 	if first {
-		r.long = 0
+		r.lineLen = 0
 	}
-	r.long += len(b)
-	if r.top {
-		r.count(b, end)
-		if r.long > lineBytesMax {
+	r.lineLen += len(b)
+	if r.topLevel {
+		r.updateTotals(b, end)
+		if r.lineLen > lineBytesMax {
 			r.opts.Anomaly("mime_long_line")
 		}
 	}
 	switch {
-	case r.at == inHeader && first:
-		r.headerLine(b)
-	case r.at == inHeader: // the rest of a long field
-		if r.head.open && len(b) > 0 {
+	case r.state == inHeader && first:
+		r.readHeaderLine(b)
+	case r.state == inHeader: // the rest of a long field
+		if r.head.canContinue && len(b) > 0 {
 			f := &r.head.fields[len(r.head.fields)-1]
 			f.Value = append(f.Value, b[:min(len(b), max(fieldBytesMax-len(f.Value), 0))]...)
 		}
-	case first && len(b) > 2 && b[0] == '-' && b[1] == '-' && r.delimiter(b):
-	case r.at == inBody:
-		r.content(b, end, first)
+	case first && len(b) > 2 && b[0] == '-' && b[1] == '-' && r.handleDelimiter(b):
+	case r.state == inBody:
+		r.readContent(b, end, first)
 	}
 }
 
-// count keeps what concerns the mail as a whole.
-func (r *Reader) count(b, end []byte) {
+// updateTotals keeps what concerns the mail as a whole.
+func (r *Reader) updateTotals(b, end []byte) {
 	m := r.mail
 	m.Size += uint64(len(b) + len(end))
 	if !m.HeaderDone {
@@ -147,36 +147,36 @@ func (r *Reader) count(b, end []byte) {
 	}
 	r.sum.Write(b)   //nolint:errcheck // hash.Hash never fails
 	r.sum.Write(end) //nolint:errcheck // the same
-	m.Body = keep(keep(m.Body, b, r.opts.KeepBody), end, r.opts.KeepBody)
+	m.Body = appendLimited(appendLimited(m.Body, b, r.opts.KeepBody), end, r.opts.KeepBody)
 }
 
-// keep appends as much of b as leaves dst at most limit bytes long.
-func keep(dst, b []byte, limit int) []byte {
+// appendLimited appends as much of b as leaves dst at most limit bytes long.
+func appendLimited(dst, b []byte, limit int) []byte {
 	return append(dst, b[:min(len(b), max(limit-len(dst), 0))]...)
 }
 
-// headerLine takes a line of a header; an empty one ends it.
-func (r *Reader) headerLine(b []byte) {
+// readHeaderLine takes a line of a header; an empty one ends it.
+func (r *Reader) readHeaderLine(b []byte) {
 	if len(b) == 0 {
-		r.headerEnd()
+		r.finishHeader()
 		return
 	}
-	if len(r.boundaries) > 0 && len(b) > 2 && b[0] == '-' && b[1] == '-' && r.delimiter(b) {
+	if len(r.boundaries) > 0 && len(b) > 2 && b[0] == '-' && b[1] == '-' && r.handleDelimiter(b) {
 		return // a part that is nothing but header
 	}
-	r.head.line(b, r.opts.Anomaly)
+	r.head.addLine(b, r.opts.Anomaly)
 }
 
-// headerEnd looks at the header of the mail or a part and prepares for its content.
-func (r *Reader) headerEnd() {
-	if r.top && !r.mail.HeaderDone {
+// finishHeader looks at the header of the mail or a part and prepares for its content.
+func (r *Reader) finishHeader() {
+	if r.topLevel && !r.mail.HeaderDone {
 		r.mail.HeaderDone = true
 		r.mail.Fields = r.head.fields
 	}
-	r.at = inBody
+	r.state = inBody
 	contentType, disposition := r.head.get("content-type"), r.head.get("content-disposition")
-	what := kind(contentType)
-	switch kind(r.head.get("content-transfer-encoding")) {
+	mediaType := mainValue(contentType)
+	switch mainValue(r.head.get("content-transfer-encoding")) {
 	case "base64":
 		r.coding = base64
 	case "quoted-printable":
@@ -186,9 +186,9 @@ func (r *Reader) headerEnd() {
 	default:
 		r.coding = plain
 	}
-	r.text = what == "" || len(what) > 5 && what[:5] == "text/"
-	if len(what) > 10 && what[:10] == "multipart/" && r.multipart(contentType) {
-		r.at = inPreamble
+	r.isText = mediaType == "" || len(mediaType) > 5 && mediaType[:5] == "text/"
+	if len(mediaType) > 10 && mediaType[:10] == "multipart/" && r.pushBoundary(contentType) {
+		r.state = inPreamble
 		return
 	}
 	name := r.fileName(disposition, contentType)
@@ -196,20 +196,20 @@ func (r *Reader) headerEnd() {
 	if r.coding == uuencoded {
 		r.uuName = bytes.Clone(name)
 	}
-	isMail := what == "message/rfc822" || what == "message/global"
-	if (len(name) > 0 || kind(disposition) == "attachment" || r.coding == base64 && !r.text && !isMail) && r.coding != uuencoded {
-		r.file = r.open(name)
+	isMail := mediaType == "message/rfc822" || mediaType == "message/global"
+	if (len(name) > 0 || mainValue(disposition) == "attachment" || r.coding == base64 && !r.isText && !isMail) && r.coding != uuencoded {
+		r.file = r.openFile(name)
 	}
-	if isMail && r.deep < depthMax {
-		r.begun = false
-		r.inner = &Reader{mail: r.mail, opts: r.opts, deep: r.deep + 1, start: true}
+	if isMail && r.depth < depthMax {
+		r.innerStarted = false
+		r.inner = &Reader{mail: r.mail, opts: r.opts, depth: r.depth + 1, atLineStart: true}
 	}
 }
 
-// multipart notes the boundary of what a header announces. It reports whether there is one.
-func (r *Reader) multipart(contentType []byte) bool {
+// pushBoundary notes the boundary of what a header announces. It reports whether there is one.
+func (r *Reader) pushBoundary(contentType []byte) bool {
 	b := parameter(contentType, "boundary")
-	if len(b) == 0 || len(r.boundaries)+r.deep >= depthMax {
+	if len(b) == 0 || len(r.boundaries)+r.depth >= depthMax {
 		r.opts.Anomaly("mime_malformed_msg")
 		return false
 	}
@@ -234,8 +234,8 @@ func (r *Reader) fileName(disposition, contentType []byte) []byte {
 	return name
 }
 
-// open begins a file, nil when there are too many or none is wanted.
-func (r *Reader) open(name []byte) *file.File {
+// openFile begins a file, nil when there are too many or none is wanted.
+func (r *Reader) openFile(name []byte) *file.File {
 	m := r.mail
 	if len(m.Files) >= filesMax {
 		r.opts.Anomaly("mime_malformed_msg")
@@ -252,8 +252,8 @@ func (r *Reader) open(name []byte) *file.File {
 	return f
 }
 
-// delimiter tells whether a line is one, and if so goes on to the next part.
-func (r *Reader) delimiter(b []byte) bool {
+// handleDelimiter tells whether a line is one, and if so goes on to the next part.
+func (r *Reader) handleDelimiter(b []byte) bool {
 	found := -1
 	for i, d := range r.boundaries {
 		if bytes.HasPrefix(b, d) && (found < 0 || len(d) >= len(r.boundaries[found])) {
@@ -267,24 +267,24 @@ func (r *Reader) delimiter(b []byte) bool {
 	d := r.boundaries[found]
 	r.boundaries = r.boundaries[:found+1]
 	r.head = header{}
-	r.at = inHeader
+	r.state = inHeader
 	if bytes.HasPrefix(b[len(d):], []byte("--")) {
 		r.boundaries = r.boundaries[:found]
-		r.at = inPreamble
+		r.state = inPreamble
 		return true
 	}
 	if r.parts++; r.parts > partsMax {
 		r.opts.Anomaly("mime_malformed_msg")
-		r.at = inPreamble
+		r.state = inPreamble
 	}
 	return true
 }
 
-// content takes a piece of a line of a part.
-func (r *Reader) content(b, end []byte, first bool) {
-	if r.coding == base64 && r.inner != nil && !r.begun && len(b) > 0 {
+// readContent takes a piece of a line of a part.
+func (r *Reader) readContent(b, end []byte, first bool) {
+	if r.coding == base64 && r.inner != nil && !r.innerStarted && len(b) > 0 {
 		// RFC 2046 5.2.1 allows no base64 for a mail within a mail, so programs also open one that claims it and is plain. A header line has a colon.
-		if r.begun = true; bytes.IndexByte(b, ':') > 0 {
+		if r.innerStarted = true; bytes.IndexByte(b, ':') > 0 {
 			r.coding = plain
 		}
 	}
@@ -292,14 +292,14 @@ func (r *Reader) content(b, end []byte, first bool) {
 	var ok bool
 	switch r.coding {
 	case base64:
-		if r.long > encodedLineMax {
+		if r.lineLen > encodedLineMax {
 			r.opts.Anomaly("mime_long_enc_line")
 		}
 		if out, ok = r.b64.write(out, b); !ok {
 			r.opts.Anomaly("mime_invalid_base64")
 		}
 	case quotedPrintable:
-		if r.long > encodedLineMax {
+		if r.lineLen > encodedLineMax {
 			r.opts.Anomaly("mime_long_enc_line")
 		}
 		out = append(out, r.eol...)
@@ -315,7 +315,7 @@ func (r *Reader) content(b, end []byte, first bool) {
 		out = append(append(append(out, r.eol...), b...), end...)
 		r.eol = append(r.eol[:0], end...)
 		if first {
-			r.uuencoded(b)
+			r.readUULine(b)
 		}
 		if r.file != nil {
 			r.file.Write(out[:len(out)-len(end)])
@@ -331,19 +331,19 @@ func (r *Reader) content(b, end []byte, first bool) {
 	switch {
 	case r.inner != nil:
 		r.inner.Write(out)
-	case r.text || r.file != nil:
+	case r.isText || r.file != nil:
 		r.links.write(r.mail, out)
 	}
 }
 
-// uuencoded reads a line that may belong to a uuencoded file.
-func (r *Reader) uuencoded(b []byte) {
+// readUULine reads a line that may belong to a uuencoded file.
+func (r *Reader) readUULine(b []byte) {
 	if r.uu == nil {
-		if name := uuName(b); name != nil && (r.text || r.coding == uuencoded) {
+		if name := parseUUBegin(b); name != nil && (r.isText || r.coding == uuencoded) {
 			if len(r.uuName) > 0 { // mail programs save it under this one
 				name, r.uuName = r.uuName, nil
 			}
-			r.uu = r.open(name[:min(len(name), nameBytesMax)])
+			r.uu = r.openFile(name[:min(len(name), nameBytesMax)])
 		}
 		return
 	}
@@ -353,7 +353,7 @@ func (r *Reader) uuencoded(b []byte) {
 		return
 	}
 	var buf [64]byte
-	out, ok := uuLine(buf[:0], b)
+	out, ok := decodeUULine(buf[:0], b)
 	if !ok {
 		r.uu.Abort()
 		r.uu = nil
@@ -376,9 +376,9 @@ func (r *Reader) closePart() {
 		}
 	case uuencoded, plain, quotedPrintable:
 	}
-	r.links.end(r.mail)
+	r.links.flush(r.mail)
 	if r.inner != nil {
-		r.inner.end()
+		r.inner.finish()
 	}
 	if r.file != nil {
 		r.file.Close()
@@ -386,17 +386,17 @@ func (r *Reader) closePart() {
 	if r.uu != nil {
 		r.uu.Abort()
 	}
-	r.file, r.uu, r.inner, r.eol, r.quoted, r.coding, r.text = nil, nil, nil, r.eol[:0], unQuoted{}, plain, false
+	r.file, r.uu, r.inner, r.eol, r.quoted, r.coding, r.isText = nil, nil, nil, r.eol[:0], quotedPrintableDecoder{}, plain, false
 }
 
-// end reads what is left and closes what is open.
-func (r *Reader) end() {
+// finish reads what is left and closes what is open.
+func (r *Reader) finish() {
 	if len(r.piece) > 0 {
 		r.Line(r.piece, nil)
 		r.piece = nil
 	}
-	if r.at == inHeader && len(r.head.fields) > 0 {
-		r.headerEnd()
+	if r.state == inHeader && len(r.head.fields) > 0 {
+		r.finishHeader()
 	}
 	r.closePart()
 }
@@ -406,10 +406,10 @@ func (r *Reader) Close() {
 	if r.mail.Over {
 		return
 	}
-	if len(r.boundaries) > 0 && r.at != inPreamble {
+	if len(r.boundaries) > 0 && r.state != inPreamble {
 		r.opts.Anomaly("mime_malformed_msg") // the last delimiter is missing
 	}
-	r.end()
+	r.finish()
 	r.mail.Over = true
 	if r.mail.HeaderDone && !r.mail.Lost {
 		r.mail.BodyMD5 = hex.AppendEncode(nil, r.sum.Sum(nil))
@@ -425,7 +425,7 @@ func (r *Reader) Abort() {
 	for _, f := range r.mail.Files {
 		f.Abort()
 	}
-	r.end()
+	r.finish()
 	r.mail.Over = true
 }
 
@@ -436,7 +436,7 @@ func (r *Reader) Gap(n int64) {
 		r.Line(r.piece, nil)
 		r.piece = r.piece[:0]
 	}
-	r.start = true
+	r.atLineStart = true
 	if r.file != nil {
 		r.file.Gap(n)
 	}

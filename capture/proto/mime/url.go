@@ -2,8 +2,8 @@ package mime
 
 import "bytes"
 
-// links gathers text and finds links in it, line by line.
-type links struct {
+// linkScanner gathers text and finds links in it, line by line.
+type linkScanner struct {
 	line []byte
 }
 
@@ -11,19 +11,19 @@ type links struct {
 var schemes = [...]string{"http://", "https://", "ftp://"}
 
 // write takes decoded text.
-func (l *links) write(m *Mail, b []byte) {
+func (l *linkScanner) write(m *Mail, b []byte) {
 	for len(b) > 0 {
 		i := bytes.IndexByte(b, '\n')
 		switch {
 		case i >= 0 && len(l.line) == 0:
-			m.find(b[:i])
+			m.extractURLs(b[:i])
 		case i >= 0:
 			l.line = append(l.line, b[:i]...)
-			m.find(l.line)
+			m.extractURLs(l.line)
 			l.line = l.line[:0]
 		case len(l.line)+len(b) > pieceBytesMax:
 			l.line = append(l.line, b...)
-			m.find(l.line)
+			m.extractURLs(l.line)
 			l.line = l.line[:0]
 			return
 		default:
@@ -34,14 +34,14 @@ func (l *links) write(m *Mail, b []byte) {
 	}
 }
 
-// end looks at a last line without end.
-func (l *links) end(m *Mail) {
-	m.find(l.line)
+// flush looks at a last line without end.
+func (l *linkScanner) flush(m *Mail) {
+	m.extractURLs(l.line)
 	l.line = nil
 }
 
-// find adds the links of a line.
-func (m *Mail) find(b []byte) {
+// extractURLs adds the links of a line.
+func (m *Mail) extractURLs(b []byte) {
 	for len(m.URLs) < urlsMax {
 		i := bytes.Index(b, []byte("://"))
 		if i < 0 {
