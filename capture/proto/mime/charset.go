@@ -7,7 +7,8 @@ import (
 	"golang.org/x/text/encoding/htmlindex"
 )
 
-// charsetReader is for encoded words in a character set the standard library does not know (GB 18030, Big5, …).
+// charsetReader decodes character sets of encoded words that the standard library does not support, such as GB 18030
+// and Big5.
 func charsetReader(charset string, r io.Reader) (io.Reader, error) {
 	e, err := htmlindex.Get(charset)
 	if err != nil {

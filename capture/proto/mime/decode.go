@@ -2,14 +2,14 @@ package mime
 
 import "bytes"
 
-// base64Decoder decodes a base64 stream that comes in pieces.
+// base64Decoder decodes a base64 stream incrementally.
 type base64Decoder struct {
 	acc uint32
 	n   int  // characters in acc
 	pad bool // one more "=" may follow
 }
 
-// base64Value maps a byte to its value, 64 for padding, 0xff for anything else. Never written.
+// base64Value maps a byte to its base64 value, to 64 for padding, and to 0xff otherwise. Read-only.
 var base64Value = func() (t [256]byte) {
 	for i := range t {
 		t[i] = 0xff
@@ -21,7 +21,7 @@ var base64Value = func() (t [256]byte) {
 	return t
 }()
 
-// write appends the decoded bytes to dst. ok is false when something was no base64.
+// write appends the decoded bytes to dst. ok is false if b contains invalid base64.
 func (d *base64Decoder) write(dst, b []byte) (out []byte, ok bool) {
 	ok = true
 	for _, c := range b {
@@ -45,7 +45,7 @@ func (d *base64Decoder) write(dst, b []byte) (out []byte, ok bool) {
 	return dst, ok
 }
 
-// flush appends what an unfinished group holds.
+// flush appends the bytes of an incomplete group.
 func (d *base64Decoder) flush(dst []byte) []byte {
 	switch d.n {
 	case 2:
@@ -57,13 +57,13 @@ func (d *base64Decoder) flush(dst []byte) []byte {
 	return dst
 }
 
-// quotedPrintableDecoder decodes quoted-printable, a line in pieces.
+// quotedPrintableDecoder decodes quoted-printable lines, which may arrive in pieces.
 type quotedPrintableDecoder struct {
 	partial []byte // "=" or "=X" at the end of a piece
 }
 
-// write appends the decoded bytes of a piece of a line to dst; end is the line's end, nil within it. ok is false when "="
-// begins nothing.
+// write decodes a piece of a line and appends it to dst. end is the line ending, or nil if the line continues. ok is
+// false if b contains an invalid escape.
 func (d *quotedPrintableDecoder) write(dst, b, end []byte) (out []byte, ok bool) {
 	ok = true
 	if len(d.partial) > 0 {
@@ -71,7 +71,7 @@ func (d *quotedPrintableDecoder) write(dst, b, end []byte) (out []byte, ok bool)
 		d.partial = nil
 	}
 	if end != nil {
-		b = bytes.TrimRight(b, " \t") // added on the way (RFC 2045 6.7)
+		b = bytes.TrimRight(b, " \t") // trailing white space may be added in transit (RFC 2045 6.7)
 	}
 	for i := 0; i < len(b); i++ {
 		if b[i] != '=' {
@@ -82,12 +82,12 @@ func (d *quotedPrintableDecoder) write(dst, b, end []byte) (out []byte, ok bool)
 			d.partial = bytes.Clone(b[i:])
 			return dst, ok
 		}
-		if i+1 == len(b) { // soft line end
+		if i+1 == len(b) { // soft line break
 			return dst, ok
 		}
 		if i+2 < len(b) {
 			if hi, lo := unhex(b[i+1]), unhex(b[i+2]); hi < 16 && lo < 16 {
-				ok = ok && b[i+1] < 'a' && b[i+2] < 'a' // RFC 2045 6.7: capital letters
+				ok = ok && b[i+1] < 'a' && b[i+2] < 'a' // RFC 2045 6.7 requires upper case
 				dst = append(dst, hi<<4|lo)
 				i += 2
 				continue
@@ -111,7 +111,8 @@ func unhex(c byte) byte {
 	return 0xff
 }
 
-// parseUUBegin returns the file name of a line "begin 644 name" that starts a uuencoded file, nil for other lines.
+// parseUUBegin returns the file name in a line "begin 644 name", which starts a uuencoded file. It returns nil for
+// other lines.
 func parseUUBegin(b []byte) []byte {
 	rest, ok := bytes.CutPrefix(b, []byte("begin "))
 	if !ok || len(rest) < 5 {
@@ -127,14 +128,14 @@ func parseUUBegin(b []byte) []byte {
 	return bytes.TrimSpace(rest[i:])
 }
 
-// decodeUULine appends the decoded bytes of a line to dst. ok is false when the line is no uuencoded one.
+// decodeUULine appends the decoded bytes of a line to dst. ok is false if the line is not uuencoded.
 func decodeUULine(dst, b []byte) (out []byte, ok bool) {
 	if len(b) == 0 || b[0] < ' ' || b[0] > '`' {
 		return dst, false
 	}
 	n := int(b[0]-' ') & 0x3f
 	b = b[1:]
-	if len(b) < (n*8+5)/6 || len(b) > n/3*4+8 { // some encoders leave out trailing spaces, none adds more than a group
+	if len(b) < (n*8+5)/6 || len(b) > n/3*4+8 { // some encoders omit trailing spaces; none adds more than one group
 		return dst, false
 	}
 	at := len(dst)

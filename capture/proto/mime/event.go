@@ -7,7 +7,7 @@ import (
 	"fengsui/capture/event"
 )
 
-// Event adds what is known of the mail to an event.
+// Event adds the mail's fields to an event.
 func (m *Mail) Event(e *event.Event) {
 	e.Strs(event.EmailFromAddress, m.addresses("from"))
 	e.Strs(event.EmailToAddress, m.addresses("to"))

@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// header gathers the fields of one header block.
+// header collects the fields of one header block.
 type header struct {
 	fields      []Field
 	bytes       int
@@ -16,10 +16,11 @@ type header struct {
 	admitted    [len(vitalFields)]bool
 }
 
-// vitalFields say what a part holds and whom a mail is from. Never written.
+// vitalFields lists the fields that describe a part's content or identify a mail. Read-only.
 var vitalFields = [...]string{"content-type", "content-transfer-encoding", "content-disposition", "from", "to", "cc", "subject", "message-id", "x-mailer"}
 
-// admit lets each vital field into a full header once, so that padding hides no attachment.
+// admit reports whether a field is accepted although the header is full. Each vital field is accepted once, so that
+// padding the header cannot hide an attachment.
 func (h *header) admit(name []byte) bool {
 	name = bytes.TrimRight(name, " \t")
 	for i, vital := range vitalFields {
@@ -31,7 +32,7 @@ func (h *header) admit(name []byte) bool {
 	return false
 }
 
-// addLine takes one line of the block, cut to a piece of it when it is long. It reports anomalies.
+// addLine parses one line of the block, or the first piece of a long line. It reports anomalies through the callback.
 func (h *header) addLine(b []byte, anomaly func(string)) {
 	h.bytes += len(b)
 	if len(b) > 0 && (b[0] == ' ' || b[0] == '\t') {
@@ -79,7 +80,8 @@ func (f *Field) appendContinuation(b []byte, anomaly func(string)) {
 	}
 }
 
-// get returns the value of the first field of that name, for reading parameters: unfolded by the book.
+// get returns the value of the first field with the given name, with each fold replaced by a space, for parsing
+// parameters.
 func (h *header) get(name string) []byte {
 	for i := range h.fields {
 		if f := &h.fields[i]; equalFold(f.Name, name) {
@@ -92,15 +94,15 @@ func (h *header) get(name string) []byte {
 	return nil
 }
 
-// mainValue returns what stands before the parameters, in lower case.
+// mainValue returns the part of a field value before its parameters, in lower case.
 func mainValue(value []byte) string {
 	value, _, _ = bytes.Cut(value, []byte{';'})
 	value = bytes.TrimSpace(value)
 	return strings.ToLower(string(value[:min(len(value), nameBytesMax)]))
 }
 
-// parameter returns a parameter of a structured field, nil when it is not there. Parts numbered by RFC 2231 are joined,
-// percent-encoding and encoded words undone.
+// parameter returns a parameter of a structured field, or nil if it is absent. It joins RFC 2231 continuations, and
+// decodes percent-encoding and encoded words.
 func parameter(value []byte, name string) []byte {
 	var joined []byte
 	sections, encoded := 0, false
@@ -134,7 +136,7 @@ func parameter(value []byte, name string) []byte {
 	return joined
 }
 
-// nextParameter takes one "key=value" off b.
+// nextParameter splits one "key=value" from the front of b.
 func nextParameter(b []byte) (key, value, rest []byte) {
 	i := bytes.IndexAny(b, "=;")
 	if i < 0 {
@@ -163,7 +165,7 @@ func nextParameter(b []byte) (key, value, rest []byte) {
 	return key, bytes.TrimSpace(value), rest
 }
 
-// decodeExtendedValue undoes RFC 2231's encoding; the first section begins with charset'language'.
+// decodeExtendedValue decodes the percent-encoding of RFC 2231. The first section begins with charset'language'.
 func decodeExtendedValue(b []byte, first bool) []byte {
 	charset := ""
 	if first {
@@ -191,7 +193,7 @@ func decodeExtendedValue(b []byte, first bool) []byte {
 	return out
 }
 
-// decodeWords decodes encoded words (RFC 2047); what cannot be decoded stays as it is.
+// decodeWords decodes encoded words (RFC 2047). It returns s unchanged if decoding fails.
 func decodeWords(s string) string {
 	if !strings.Contains(s, "=?") {
 		return s

@@ -19,7 +19,7 @@ const (
 	lineBytesMax    = 998  // RFC 5322 2.1.1
 	encodedLineMax  = 76   // RFC 2045 6.7, 6.8
 	fieldNameMax    = 75   // with its colon a line of 76
-	fieldValueMax   = 2000 // where Suricata draws the line
+	fieldValueMax   = 2000 // Suricata's threshold
 	boundaryMax     = 254
 	pieceBytesMax   = 8 << 10
 )
@@ -27,7 +27,8 @@ const (
 // Field is one header field.
 type Field struct {
 	Name []byte // as sent
-	// Value is what follows the colon and white space, folded lines joined without line end and first white space.
+	// Value is the text after the colon and white space. Folded lines are joined without their line ending and first
+	// byte of white space.
 	Value    []byte
 	unfolded []byte // unfolded with a space for each fold; nil when nothing was folded
 }
@@ -41,21 +42,22 @@ func (f *Field) Unfolded() []byte {
 	return bytes.TrimSpace(v)
 }
 
-// Text returns the value for people: unfolded, encoded words decoded.
+// Text returns the value for display: unfolded, with encoded words decoded.
 func (f *Field) Text() string { return decodeWords(string(f.Unfolded())) }
 
-// Mail is what is kept of one mail.
+// Mail holds the data extracted from one mail.
 type Mail struct {
-	Fields      []Field // of the mail's own header
+	Fields      []Field // the top-level header
 	HeaderDone  bool
 	Attachments [][]byte // names of its files
 	URLs        [][]byte // links in its text, without scheme
 	Files       []*file.File
 	Size        uint64 // bytes of the mail, headers included
-	// BodyMD5 is the MD5 of everything behind the header, in hexadecimal; nil until the mail is whole, and when bytes are missing.
+	// BodyMD5 is the MD5 of everything after the header, in hexadecimal. It is nil until the mail is complete, and if
+	// bytes are missing.
 	BodyMD5 []byte
-	Body    []byte // the first bytes behind the header, as many as Options.KeepBody says
-	Over    bool   // no more will come
+	Body    []byte // the first Options.KeepBody bytes after the header
+	Over    bool   // the mail has ended
 	Lost    bool   // bytes are missing
 }
 
@@ -77,7 +79,7 @@ func (m *Mail) Value(name string) ([]byte, bool) {
 	return nil, false
 }
 
-// Nth returns the value of field i among those of that name.
+// Nth returns the value of the i-th field with the given name.
 func (m *Mail) Nth(name string, i int) ([]byte, bool) {
 	for k := range m.Fields {
 		if equalFold(m.Fields[k].Name, name) {

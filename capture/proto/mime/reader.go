@@ -9,22 +9,23 @@ import (
 	"fengsui/capture/file"
 )
 
-// Options say what a Reader makes of a mail.
+// Options configures a Reader.
 type Options struct {
-	// File begins a file of that name; nil means that none is wanted.
+	// File starts a file with the given name. It returns nil if the file is not wanted. If File is nil, no files are
+	// extracted.
 	File func(name []byte) *file.File
-	// Anomaly takes the names of oddities, those of Suricata's smtp events; nil means that nobody listens.
+	// Anomaly is called with the name of each anomaly, as in Suricata's smtp events. It may be nil.
 	Anomaly  func(name string)
 	KeepBody int // bytes of the body to keep in Mail.Body
 }
 
-// readerState is where a Reader stands.
+// readerState identifies the section of the mail that a Reader is in.
 type readerState uint8
 
 const (
 	inHeader   readerState = iota // before the blank line of a header
 	inBody                        // in the content of a part
-	inPreamble                    // before the first delimiter, or behind the last
+	inPreamble                    // before the first delimiter or after the last
 )
 
 // coding is a content transfer encoding.
@@ -41,26 +42,26 @@ const (
 type Reader struct {
 	mail     *Mail
 	opts     *Options
-	topLevel bool // the mail itself, not one within it
-	depth    int  // mails around this one
+	topLevel bool // the outermost mail, not a nested one
+	depth    int  // number of enclosing mails
 
 	state      readerState
 	head       header
 	boundaries [][]byte // with their two hyphens, outermost first
 	parts      int
 
-	// The part at hand.
+	// State of the current part.
 	coding       coding
 	isText       bool
 	file         *file.File
-	inner        *Reader // the part is a mail
-	innerStarted bool    // that mail has had a line
+	inner        *Reader // set if the part is a nested mail
+	innerStarted bool    // the nested mail has had a line
 	b64          base64Decoder
 	quoted       quotedPrintableDecoder
 	links        linkScanner
-	uu           *file.File // of a uuencoded file within a text
-	uuName       []byte     // what the part's header calls its uuencoded file
-	eol          []byte     // a line end held back: it may belong to a delimiter
+	uu           *file.File // uuencoded file within a text part
+	uuName       []byte     // name of the uuencoded file according to the part's header
+	eol          []byte     // line ending that is held back because it may belong to a delimiter
 
 	atLineStart bool // the next piece begins a line
 	lineLen     int  // bytes of the line so far
@@ -69,7 +70,7 @@ type Reader struct {
 	sum         hash.Hash
 }
 
-// NewReader begins a mail.
+// NewReader returns a Reader for one mail.
 func NewReader(o Options) *Reader {
 	if o.File == nil {
 		o.File = func([]byte) *file.File { return nil }
@@ -80,10 +81,10 @@ func NewReader(o Options) *Reader {
 	return &Reader{mail: &Mail{}, opts: &o, topLevel: true, atLineStart: true, sum: md5.New()}
 }
 
-// Mail is what has been read so far.
+// Mail returns the data read so far.
 func (r *Reader) Mail() *Mail { return r.mail }
 
-// Write takes bytes of the mail as they come.
+// Write parses the next bytes of the mail.
 func (r *Reader) Write(b []byte) {
 	for len(b) > 0 {
 		i := bytes.IndexByte(b, '\n')
@@ -110,7 +111,7 @@ func (r *Reader) Write(b []byte) {
 	}
 }
 
-// Line takes one line, or a piece of a long one: end is its line end, nil when the line goes on.
+// Line parses one line, or a piece of a long one. end is the line ending, or nil if the line continues.
 func (r *Reader) Line(b, end []byte) {
 	first := r.atLineStart
 	r.atLineStart = end != nil
@@ -138,7 +139,7 @@ func (r *Reader) Line(b, end []byte) {
 	}
 }
 
-// updateTotals keeps what concerns the mail as a whole.
+// updateTotals updates the size, digest and retained body of the whole mail.
 func (r *Reader) updateTotals(b, end []byte) {
 	m := r.mail
 	m.Size += uint64(len(b) + len(end))
@@ -150,24 +151,24 @@ func (r *Reader) updateTotals(b, end []byte) {
 	m.Body = appendLimited(appendLimited(m.Body, b, r.opts.KeepBody), end, r.opts.KeepBody)
 }
 
-// appendLimited appends as much of b as leaves dst at most limit bytes long.
+// appendLimited appends b to dst, up to a total length of limit.
 func appendLimited(dst, b []byte, limit int) []byte {
 	return append(dst, b[:min(len(b), max(limit-len(dst), 0))]...)
 }
 
-// readHeaderLine takes a line of a header; an empty one ends it.
+// readHeaderLine parses a header line. An empty line ends the header.
 func (r *Reader) readHeaderLine(b []byte) {
 	if len(b) == 0 {
 		r.finishHeader()
 		return
 	}
 	if len(r.boundaries) > 0 && len(b) > 2 && b[0] == '-' && b[1] == '-' && r.handleDelimiter(b) {
-		return // a part that is nothing but header
+		return // a part with only a header
 	}
 	r.head.addLine(b, r.opts.Anomaly)
 }
 
-// finishHeader looks at the header of the mail or a part and prepares for its content.
+// finishHeader evaluates the header of the mail or of a part, and prepares to read its content.
 func (r *Reader) finishHeader() {
 	if r.topLevel && !r.mail.HeaderDone {
 		r.mail.HeaderDone = true
@@ -206,7 +207,7 @@ func (r *Reader) finishHeader() {
 	}
 }
 
-// pushBoundary notes the boundary of what a header announces. It reports whether there is one.
+// pushBoundary records the boundary of a multipart Content-Type, and reports whether it did so.
 func (r *Reader) pushBoundary(contentType []byte) bool {
 	b := parameter(contentType, "boundary")
 	if len(b) == 0 || len(r.boundaries)+r.depth >= depthMax {
@@ -221,7 +222,7 @@ func (r *Reader) pushBoundary(contentType []byte) bool {
 	return true
 }
 
-// fileName returns the name a part gives itself.
+// fileName returns the file name in a part's header.
 func (r *Reader) fileName(disposition, contentType []byte) []byte {
 	name := parameter(disposition, "filename")
 	if len(name) == 0 {
@@ -234,7 +235,7 @@ func (r *Reader) fileName(disposition, contentType []byte) []byte {
 	return name
 }
 
-// openFile begins a file, nil when there are too many or none is wanted.
+// openFile starts a file. It returns nil if there are too many, or if the file is not wanted.
 func (r *Reader) openFile(name []byte) *file.File {
 	m := r.mail
 	if len(m.Files) >= filesMax {
@@ -252,7 +253,7 @@ func (r *Reader) openFile(name []byte) *file.File {
 	return f
 }
 
-// handleDelimiter tells whether a line is one, and if so goes on to the next part.
+// handleDelimiter reports whether a line is a boundary delimiter, and if so advances to the next part.
 func (r *Reader) handleDelimiter(b []byte) bool {
 	found := -1
 	for i, d := range r.boundaries {
@@ -280,10 +281,11 @@ func (r *Reader) handleDelimiter(b []byte) bool {
 	return true
 }
 
-// readContent takes a piece of a line of a part.
+// readContent decodes a line, or a piece of one, in the body of a part.
 func (r *Reader) readContent(b, end []byte, first bool) {
 	if r.coding == base64 && r.inner != nil && !r.innerStarted && len(b) > 0 {
-		// RFC 2046 5.2.1 allows no base64 for a mail within a mail, so programs also open one that claims it and is plain. A header line has a colon.
+		// RFC 2046 5.2.1 forbids base64 for a nested mail, so mail clients also open one that declares base64 but is
+		// plain text. A colon identifies a plain header line.
 		if r.innerStarted = true; bytes.IndexByte(b, ':') > 0 {
 			r.coding = plain
 		}
@@ -307,7 +309,7 @@ func (r *Reader) readContent(b, end []byte, first bool) {
 			r.opts.Anomaly("mime_invalid_qp")
 		}
 		r.eol = r.eol[:0]
-		if len(end) > 0 && bytes.HasSuffix(out, end) { // unless the line end was a soft one
+		if len(end) > 0 && bytes.HasSuffix(out, end) { // unless it was a soft line break
 			r.eol = append(r.eol, end...)
 			out = out[:len(out)-len(end)]
 		}
@@ -336,11 +338,11 @@ func (r *Reader) readContent(b, end []byte, first bool) {
 	}
 }
 
-// readUULine reads a line that may belong to a uuencoded file.
+// readUULine processes a line that may belong to a uuencoded file.
 func (r *Reader) readUULine(b []byte) {
 	if r.uu == nil {
 		if name := parseUUBegin(b); name != nil && (r.isText || r.coding == uuencoded) {
-			if len(r.uuName) > 0 { // mail programs save it under this one
+			if len(r.uuName) > 0 { // mail clients save the file under the header's name
 				name, r.uuName = r.uuName, nil
 			}
 			r.uu = r.openFile(name[:min(len(name), nameBytesMax)])
@@ -362,7 +364,7 @@ func (r *Reader) readUULine(b []byte) {
 	r.uu.Write(out)
 }
 
-// closePart ends the part at hand.
+// closePart ends the current part.
 func (r *Reader) closePart() {
 	switch r.coding {
 	case base64:
@@ -389,7 +391,7 @@ func (r *Reader) closePart() {
 	r.file, r.uu, r.inner, r.eol, r.quoted, r.coding, r.isText = nil, nil, nil, r.eol[:0], quotedPrintableDecoder{}, plain, false
 }
 
-// finish reads what is left and closes what is open.
+// finish parses the buffered bytes and closes the current part.
 func (r *Reader) finish() {
 	if len(r.piece) > 0 {
 		r.Line(r.piece, nil)
@@ -401,7 +403,7 @@ func (r *Reader) finish() {
 	r.closePart()
 }
 
-// Close ends the mail: all of it was written, but for gaps.
+// Close ends a mail that was written to its end, possibly with gaps.
 func (r *Reader) Close() {
 	if r.mail.Over {
 		return
@@ -416,7 +418,7 @@ func (r *Reader) Close() {
 	}
 }
 
-// Abort ends the mail before its end.
+// Abort ends an incomplete mail.
 func (r *Reader) Abort() {
 	if r.mail.Over {
 		return
@@ -429,7 +431,7 @@ func (r *Reader) Abort() {
 	r.mail.Over = true
 }
 
-// Gap tells that n bytes are missing. What follows is read as if it began a line.
+// Gap records that n bytes are missing. The next bytes are treated as the start of a line.
 func (r *Reader) Gap(n int64) {
 	r.mail.Lost = true
 	if len(r.piece) > 0 {

@@ -2,15 +2,15 @@ package mime
 
 import "bytes"
 
-// linkScanner gathers text and finds links in it, line by line.
+// linkScanner buffers text and finds links in it, line by line.
 type linkScanner struct {
 	line []byte
 }
 
-// schemes are what a link may begin with. Never written.
+// schemes lists the recognized link prefixes. Read-only.
 var schemes = [...]string{"http://", "https://", "ftp://"}
 
-// write takes decoded text.
+// write scans decoded text.
 func (l *linkScanner) write(m *Mail, b []byte) {
 	for len(b) > 0 {
 		i := bytes.IndexByte(b, '\n')
@@ -34,13 +34,13 @@ func (l *linkScanner) write(m *Mail, b []byte) {
 	}
 }
 
-// flush looks at a last line without end.
+// flush scans a final line that has no line ending.
 func (l *linkScanner) flush(m *Mail) {
 	m.extractURLs(l.line)
 	l.line = nil
 }
 
-// extractURLs adds the links of a line.
+// extractURLs adds the links in a line to m.URLs.
 func (m *Mail) extractURLs(b []byte) {
 	for len(m.URLs) < urlsMax {
 		i := bytes.Index(b, []byte("://"))
