@@ -128,45 +128,45 @@ const (
 )
 
 // parse reads a request behind the function code. It returns the anomaly's name, "" when there is none.
-func (q *Request) parse(b []byte) string {
+func (re *Request) parse(b []byte) string {
 	r := wire.NewReader(b)
-	good := true
-	limit := func(x Range, highest uint16) { good = good && x.Quantity > 0 && x.Quantity <= highest }
-	switch q.Function {
+	valid := true
+	limit := func(x Range, highest uint16) { valid = valid && x.Quantity > 0 && x.Quantity <= highest }
+	switch re.Function {
 	case ReadCoils, ReadDiscretes, ReadHolding, ReadInput:
-		q.Read = Range{true, r.BE16(), r.BE16()}
-		if q.Function <= ReadDiscretes {
-			limit(q.Read, coilsReadMax)
+		re.Read = Range{true, r.BE16(), r.BE16()}
+		if re.Function <= ReadDiscretes {
+			limit(re.Read, coilsReadMax)
 		} else {
-			limit(q.Read, registersReadMax)
+			limit(re.Read, registersReadMax)
 		}
 	case WriteCoil:
-		q.Write = Range{true, r.BE16(), 1}
+		re.Write = Range{true, r.BE16(), 1}
 		value := r.BE16()
-		good = value == 0 || value == 0xff00
-		q.Values = []uint16{value >> 15}
+		valid = value == 0 || value == 0xff00
+		re.Values = []uint16{value >> 15}
 	case WriteRegister:
-		q.Write = Range{true, r.BE16(), 1}
-		q.Values = []uint16{r.BE16()}
+		re.Write = Range{true, r.BE16(), 1}
+		re.Values = []uint16{r.BE16()}
 	case MaskWriteRegister:
-		q.Write = Range{true, r.BE16(), 1}
+		re.Write = Range{true, r.BE16(), 1}
 		r.Skip(4)
 	case WriteCoils, WriteRegisters:
-		q.Write = Range{true, r.BE16(), r.BE16()}
-		good = q.written(&r)
+		re.Write = Range{true, r.BE16(), r.BE16()}
+		valid = re.parseWriteValues(&r)
 	case ReadWriteRegisters:
-		q.Read = Range{true, r.BE16(), r.BE16()}
-		q.Write = Range{true, r.BE16(), r.BE16()}
-		limit(q.Read, registersReadMax)
-		limit(q.Write, registersBothMax)
-		good = q.written(&r) && good
+		re.Read = Range{true, r.BE16(), r.BE16()}
+		re.Write = Range{true, r.BE16(), r.BE16()}
+		limit(re.Read, registersReadMax)
+		limit(re.Write, registersBothMax)
+		valid = re.parseWriteValues(&r) && valid
 	case ReadFIFO:
-		q.Read = Range{true, r.BE16(), 1}
+		re.Read = Range{true, r.BE16(), 1}
 	case Diagnostics:
-		q.Subfunction, q.HasSub = r.BE16(), true
+		re.Subfunction, re.HasSub = r.BE16(), true
 		r.Skip(2)
 	case Encapsulated:
-		q.Subfunction, q.HasSub = uint16(r.U8()), true
+		re.Subfunction, re.HasSub = uint16(r.U8()), true
 		r.Skip(r.Len())
 	case ReadFile, WriteFile:
 		r.Skip(int(r.U8()))
@@ -176,23 +176,23 @@ func (q *Request) parse(b []byte) string {
 	switch {
 	case r.Short() || r.Len() > 0:
 		return "invalid_length"
-	case !good:
+	case !valid:
 		return "invalid_value"
 	}
 	return ""
 }
 
-// written reads the values of a request that writes several.
-func (q *Request) written(r *wire.Reader) bool {
+// parseWriteValues reads the values of a request that writes several.
+func (re *Request) parseWriteValues(r *wire.Reader) bool {
 	size := int(r.U8())
 	b := r.Bytes(size)
-	n := int(q.Write.Quantity)
-	if q.Function == WriteCoils {
+	n := int(re.Write.Quantity)
+	if re.Function == WriteCoils {
 		if n == 0 || n > coilsWrittenMax || size != (n+7)/8 || r.Short() {
 			return false
 		}
 		for i := range n {
-			q.Values = append(q.Values, uint16(b[i/8]>>(i%8)&1))
+			re.Values = append(re.Values, uint16(b[i/8]>>(i%8)&1))
 		}
 		return true
 	}
@@ -200,7 +200,7 @@ func (q *Request) written(r *wire.Reader) bool {
 		return false
 	}
 	for i := range n {
-		q.Values = append(q.Values, uint16(b[2*i])<<8|uint16(b[2*i+1]))
+		re.Values = append(re.Values, uint16(b[2*i])<<8|uint16(b[2*i+1]))
 	}
 	return true
 }

@@ -15,8 +15,8 @@ const (
 	lengthStart = 6 // the length field counts from here
 )
 
-// key names an exchange.
-type key struct {
+// exchangeKey names an exchange.
+type exchangeKey struct {
 	number uint16
 	unit   uint8
 }
@@ -24,7 +24,7 @@ type key struct {
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
 	frames  wire.Frames
-	waiting map[key]*Transaction
+	waiting map[exchangeKey]*Transaction
 	order   []*Transaction // oldest first; those answered are let go when they come to the front
 }
 
@@ -32,11 +32,11 @@ var _ proto.Parser = (*Parser)(nil)
 
 // New makes a parser.
 func New(bool) proto.Parser {
-	return &Parser{waiting: map[key]*Transaction{}, frames: wire.Frames{Max: messageMax, Size: size, Sync: sync}}
+	return &Parser{waiting: map[exchangeKey]*Transaction{}, frames: wire.Frames{Max: messageMax, Size: messageSize, Sync: isMessageStart}}
 }
 
-// size reads the length of a message; negative when no message begins so.
-func size(_ flow.Direction, b []byte) int64 {
+// messageSize reads the length of a message; negative when no message begins so.
+func messageSize(_ flow.Direction, b []byte) int64 {
 	if len(b) < headBytes {
 		return 0
 	}
@@ -47,8 +47,8 @@ func size(_ flow.Direction, b []byte) int64 {
 	return lengthStart + n
 }
 
-func sync(dir flow.Direction, b []byte) bool {
-	n := size(dir, b)
+func isMessageStart(dir flow.Direction, b []byte) bool {
+	n := messageSize(dir, b)
 	return n > 0 && n <= int64(len(b)) && binary.BigEndian.Uint16(b[2:]) == 0 && CategoryOf(b[headBytes]&^exceptionBit) == Assigned
 }
 
@@ -58,7 +58,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	if len(b) > 2 && b[2] != 0 || len(b) > 3 && b[3] != 0 || len(b) > 4 && b[4] != 0 {
 		return proto.No
 	}
-	n := size(p.Dir, b)
+	n := messageSize(p.Dir, b)
 	switch {
 	case n < 0 || !p.Port(502) && n > 0 && n > int64(len(b)):
 		return proto.No
@@ -72,7 +72,7 @@ func Recognise(p *proto.Probe) proto.Match {
 		return proto.No
 	}
 	for rest := b[n:]; len(rest) > 0; {
-		m := size(p.Dir, rest)
+		m := messageSize(p.Dir, rest)
 		if m < 0 || m > 0 && binary.BigEndian.Uint16(rest[2:]) != 0 {
 			return proto.No
 		}
@@ -99,33 +99,33 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			c.Malformed++
 			t := p.begin(c, binary.BigEndian.Uint16(b[done:]), b[done+6])
 			t.Anomaly("invalid_length")
-			p.alone(t, dir)
+			p.finishOneSided(t, dir)
 			return len(b), proto.Fail
 		}
 		if f.Bytes == nil {
 			return done, proto.Continue
 		}
-		p.message(c, dir, f.Bytes)
+		p.parseMessage(c, dir, f.Bytes)
 		c.Flush[dir] = true
 	}
 }
 
-// message reads one whole message.
-func (p *Parser) message(c *proto.Context, dir flow.Direction, b []byte) {
+// parseMessage reads one whole message.
+func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) {
 	number, unit, code, body := binary.BigEndian.Uint16(b), b[6], b[headBytes], b[headBytes+1:]
 	if binary.BigEndian.Uint16(b[2:]) != 0 {
 		c.Malformed++
 		t := p.begin(c, number, unit)
 		t.Request.Function = code
 		t.Anomaly("invalid_protocol_id")
-		p.alone(t, dir)
+		p.finishOneSided(t, dir)
 		return
 	}
 	if dir == flow.ToServer {
-		p.request(c, number, unit, code, body)
+		p.handleRequest(c, number, unit, code, body)
 		return
 	}
-	p.response(c, number, unit, code, body)
+	p.handleResponse(c, number, unit, code, body)
 }
 
 func (p *Parser) begin(c *proto.Context, number uint16, unit uint8) *Transaction {
@@ -134,13 +134,13 @@ func (p *Parser) begin(c *proto.Context, number uint16, unit uint8) *Transaction
 	return t
 }
 
-// alone ends a transaction that has but one message.
-func (p *Parser) alone(t *Transaction, dir flow.Direction) {
+// finishOneSided ends a transaction that has but one message.
+func (p *Parser) finishOneSided(t *Transaction, dir flow.Direction) {
 	t.OneSide, t.Only = true, dir
 	t.finish(dir)
 }
 
-func (p *Parser) request(c *proto.Context, number uint16, unit, code uint8, body []byte) {
+func (p *Parser) handleRequest(c *proto.Context, number uint16, unit, code uint8, body []byte) {
 	t := p.begin(c, number, unit)
 	t.RequestSeen, t.Request.Function = true, code
 	if code == 0 || code&exceptionBit != 0 {
@@ -154,24 +154,24 @@ func (p *Parser) request(c *proto.Context, number uint16, unit, code uint8, body
 		t.Anomaly(anomaly)
 	}
 	t.finish(flow.ToServer)
-	k := key{number, unit}
+	k := exchangeKey{number, unit}
 	if old := p.waiting[k]; old != nil {
-		p.drop(old)
+		p.stopWaiting(old)
 	}
 	for len(p.order) > 0 && (len(p.order) >= waitingMax || p.order[0].done[flow.ToClient]) {
 		if !p.order[0].done[flow.ToClient] {
 			t.Anomaly("flooded")
 		}
-		p.drop(p.order[0])
+		p.stopWaiting(p.order[0])
 		p.order = p.order[1:]
 	}
 	p.waiting[k] = t
 	p.order = append(p.order, t)
 }
 
-// drop gives up waiting for an answer.
-func (p *Parser) drop(t *Transaction) {
-	if k := (key{t.Number, t.Unit}); p.waiting[k] == t {
+// stopWaiting gives up waiting for an answer.
+func (p *Parser) stopWaiting(t *Transaction) {
+	if k := (exchangeKey{t.Number, t.Unit}); p.waiting[k] == t {
 		delete(p.waiting, k)
 	}
 	if !t.done[flow.ToClient] {
@@ -179,25 +179,25 @@ func (p *Parser) drop(t *Transaction) {
 	}
 }
 
-func (p *Parser) response(c *proto.Context, number uint16, unit, code uint8, body []byte) {
-	t := p.waiting[key{number, unit}]
+func (p *Parser) handleResponse(c *proto.Context, number uint16, unit, code uint8, body []byte) {
+	t := p.waiting[exchangeKey{number, unit}]
 	if t == nil {
 		t = p.begin(c, number, unit)
 		t.Request.Function = code &^ exceptionBit
 		t.Anomaly("unsolicited_response")
-		t.answer(code, body)
-		p.alone(t, flow.ToClient)
+		t.parseResponse(code, body)
+		p.finishOneSided(t, flow.ToClient)
 		return
 	}
 	if code&^exceptionBit != t.Request.Function {
 		t.Anomaly("invalid_function_code")
 	}
-	t.answer(code, body)
-	p.drop(t)
+	t.parseResponse(code, body)
+	p.stopWaiting(t)
 }
 
-// answer reads what a response says.
-func (t *Transaction) answer(code uint8, body []byte) {
+// parseResponse reads what a response says.
+func (t *Transaction) parseResponse(code uint8, body []byte) {
 	t.Answered = true
 	if code&exceptionBit != 0 {
 		if len(body) != 1 || body[0] == 0 || body[0] == 9 || body[0] > 11 {
@@ -215,9 +215,9 @@ func (t *Transaction) answer(code uint8, body []byte) {
 	q := &t.Request
 	switch q.Function {
 	case ReadCoils, ReadDiscretes:
-		t.counted(body, (int(q.Read.Quantity)+7)/8)
+		t.checkByteCount(body, (int(q.Read.Quantity)+7)/8)
 	case ReadHolding, ReadInput, ReadWriteRegisters:
-		t.counted(body, 2*int(q.Read.Quantity))
+		t.checkByteCount(body, 2*int(q.Read.Quantity))
 	case WriteCoil, WriteRegister, WriteCoils, WriteRegisters:
 		if len(body) != 4 {
 			t.Anomaly("invalid_length")
@@ -227,8 +227,8 @@ func (t *Transaction) answer(code uint8, body []byte) {
 	}
 }
 
-// counted checks a response that begins with the number of its bytes.
-func (t *Transaction) counted(body []byte, want int) {
+// checkByteCount checks a response that begins with the number of its bytes.
+func (t *Transaction) checkByteCount(body []byte, want int) {
 	switch {
 	case len(body) == 0 || len(body)-1 != int(body[0]):
 		t.Anomaly("invalid_length")
@@ -247,7 +247,7 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64)
 func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) {
 	if dir == flow.ToClient {
 		for _, t := range p.order {
-			p.drop(t)
+			p.stopWaiting(t)
 		}
 		p.order = nil
 	}

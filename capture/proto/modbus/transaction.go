@@ -52,8 +52,8 @@ func (t *Transaction) finish(dir flow.Direction) {
 	t.Touch(dir)
 }
 
-// valuesShown is how many written values an event lists.
-const valuesShown = 16
+// eventValuesMax is how many written values an event lists.
+const eventValuesMax = 16
 
 // Event implements proto.Transaction.
 func (t *Transaction) Event(e *event.Event) {
@@ -76,7 +76,7 @@ func (t *Transaction) Event(e *event.Event) {
 		e.Uint(event.ModbusWriteAddress, uint64(q.Write.Address))
 		e.Uint(event.ModbusWriteQuantity, uint64(q.Write.Quantity))
 		var values []int64
-		for _, v := range q.Values[:min(len(q.Values), valuesShown)] {
+		for _, v := range q.Values[:min(len(q.Values), eventValuesMax)] {
 			values = append(values, int64(v))
 		}
 		e.Ints(event.ModbusWriteValues, values)
