@@ -26,7 +26,7 @@ const (
 	exceptionBit       = 0x80
 )
 
-// Access says what a request does, as bits.
+// Access is a set of bits that describes what a request reads or writes.
 type Access uint8
 
 // Access bits.
@@ -41,10 +41,10 @@ const (
 	Multiple
 )
 
-// Category is where a function code comes from (Application Protocol 5.1).
+// Category classifies a function code by how it is allocated (Application Protocol 5.1).
 type Category uint8
 
-// Categories, as bits: a rule may ask for several.
+// Categories are bits, so that a rule can match several.
 const (
 	Assigned Category = 1 << iota // public and defined
 	Unassigned
@@ -52,7 +52,7 @@ const (
 	Reserved
 )
 
-// CategoryOf tells a function code's category.
+// CategoryOf returns the category of a function code.
 func CategoryOf(code uint8) Category {
 	switch {
 	case functions[code].name != "":
@@ -65,13 +65,13 @@ func CategoryOf(code uint8) Category {
 	return Unassigned
 }
 
-// function is what is known of a code.
+// function holds the name and access bits of a function code.
 type function struct {
 	name   string
 	access Access
 }
 
-// functions is indexed by code and never written.
+// functions is indexed by function code. Read-only.
 var functions = [256]function{
 	ReadCoils:          {"read_coils", Read | Coils},
 	ReadDiscretes:      {"read_discrete_inputs", Read | Discretes},
@@ -94,31 +94,31 @@ var functions = [256]function{
 	Encapsulated:       {"encapsulated_interface_transport", 0},
 }
 
-// AccessOf tells what a function does.
+// AccessOf returns the access bits of a function code.
 func AccessOf(code uint8) Access { return functions[code].access }
 
-// Range is a run of addresses.
+// Range is a contiguous range of addresses.
 type Range struct {
 	Seen     bool
 	Address  uint16
 	Quantity uint16
 }
 
-// Holds tells whether an address lies in the range.
+// Holds reports whether the range contains an address.
 func (r Range) Holds(address int) bool {
 	return r.Seen && address >= int(r.Address) && address < int(r.Address)+int(r.Quantity)
 }
 
-// Request is what a client asks.
+// Request holds the parsed fields of a Modbus request.
 type Request struct {
 	Function    uint8
 	Subfunction uint16
 	HasSub      bool
 	Read, Write Range
-	Values      []uint16 // written, from Write.Address on: registers as they are, coils 0 or 1
+	Values      []uint16 // written values, starting at Write.Address; coils are 0 or 1
 }
 
-// Quantities a request may ask for (Application Protocol 6).
+// Maximum quantities in a request (Application Protocol 6).
 const (
 	coilsReadMax      = 2000
 	coilsWrittenMax   = 1968
@@ -127,7 +127,7 @@ const (
 	registersBothMax  = 121
 )
 
-// parse reads a request behind the function code. It returns the anomaly's name, "" when there is none.
+// parse parses the part of a request after the function code. It returns the name of an anomaly, or "".
 func (re *Request) parse(b []byte) string {
 	r := wire.NewReader(b)
 	valid := true
@@ -182,7 +182,7 @@ func (re *Request) parse(b []byte) string {
 	return ""
 }
 
-// parseWriteValues reads the values of a request that writes several.
+// parseWriteValues parses the values of a request that writes multiple coils or registers.
 func (re *Request) parseWriteValues(r *wire.Reader) bool {
 	size := int(r.U8())
 	b := r.Bytes(size)

@@ -15,27 +15,28 @@ const (
 	lengthStart = 6 // the length field counts from here
 )
 
-// exchangeKey names an exchange.
+// exchangeKey matches a response to its request.
 type exchangeKey struct {
 	number uint16
 	unit   uint8
 }
 
-// Parser reads one flow. It implements proto.Parser.
+// Parser parses one flow. It implements proto.Parser.
 type Parser struct {
 	frames  wire.Frames
 	waiting map[exchangeKey]*Transaction
-	order   []*Transaction // oldest first; those answered are let go when they come to the front
+	order   []*Transaction // oldest first; answered ones are removed when they reach the front
 }
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser.
 func New(bool) proto.Parser {
 	return &Parser{waiting: map[exchangeKey]*Transaction{}, frames: wire.Frames{Max: messageMax, Size: messageSize, Sync: isMessageStart}}
 }
 
-// messageSize reads the length of a message; negative when no message begins so.
+// messageSize returns the length of the message at the start of b. It returns 0 if b is too short, and -1 if the header
+// is invalid.
 func messageSize(_ flow.Direction, b []byte) int64 {
 	if len(b) < headBytes {
 		return 0
@@ -52,7 +53,7 @@ func isMessageStart(dir flow.Direction, b []byte) bool {
 	return n > 0 && n <= int64(len(b)) && binary.BigEndian.Uint16(b[2:]) == 0 && CategoryOf(b[headBytes]&^exceptionBit) == Assigned
 }
 
-// Recognise is the proto.Recogniser: one whole message with a defined function, or several.
+// Recognise is the proto.Recogniser of Modbus. It matches one or more complete messages with a defined function.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if len(b) > 2 && b[2] != 0 || len(b) > 3 && b[3] != 0 || len(b) > 4 && b[4] != 0 {
@@ -84,7 +85,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	var q Request
 	q.Function = b[headBytes]
 	if !p.Port(502) && (p.Dir == flow.ToClient || q.parse(b[headBytes+1:n]) != "") {
-		return proto.No // on another port only a request that is right in every byte: LDAP's long lengths look like a header
+		return proto.No // on other ports, require a fully valid request, because LDAP's long lengths look like a header
 	}
 	return proto.Yes
 }
@@ -110,7 +111,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	}
 }
 
-// parseMessage reads one whole message.
+// parseMessage parses one complete message.
 func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) {
 	number, unit, code, body := binary.BigEndian.Uint16(b), b[6], b[headBytes], b[headBytes+1:]
 	if binary.BigEndian.Uint16(b[2:]) != 0 {
@@ -134,7 +135,7 @@ func (p *Parser) begin(c *proto.Context, number uint16, unit uint8) *Transaction
 	return t
 }
 
-// finishOneSided ends a transaction that has but one message.
+// finishOneSided ends a transaction that has only one message.
 func (p *Parser) finishOneSided(t *Transaction, dir flow.Direction) {
 	t.OneSide, t.Only = true, dir
 	t.finish(dir)
@@ -169,7 +170,7 @@ func (p *Parser) handleRequest(c *proto.Context, number uint16, unit, code uint8
 	p.order = append(p.order, t)
 }
 
-// stopWaiting gives up waiting for an answer.
+// stopWaiting removes a transaction from the waiting set and completes its response side.
 func (p *Parser) stopWaiting(t *Transaction) {
 	if k := (exchangeKey{t.Number, t.Unit}); p.waiting[k] == t {
 		delete(p.waiting, k)
@@ -196,7 +197,7 @@ func (p *Parser) handleResponse(c *proto.Context, number uint16, unit, code uint
 	p.stopWaiting(t)
 }
 
-// parseResponse reads what a response says.
+// parseResponse validates a response and records its exception code.
 func (t *Transaction) parseResponse(code uint8, body []byte) {
 	t.Answered = true
 	if code&exceptionBit != 0 {
@@ -227,7 +228,7 @@ func (t *Transaction) parseResponse(code uint8, body []byte) {
 	}
 }
 
-// checkByteCount checks a response that begins with the number of its bytes.
+// checkByteCount validates a response that begins with a byte count.
 func (t *Transaction) checkByteCount(body []byte, want int) {
 	switch {
 	case len(body) == 0 || len(body)-1 != int(body[0]):

@@ -12,7 +12,7 @@ const (
 	Done       // its message was read, or will not come
 )
 
-// Anomalies are the names Transaction.Anomalies can hold, those of app-layer-event:modbus. Never written.
+// Anomalies lists the names that Transaction.Anomalies can hold, those of app-layer-event:modbus. Read-only.
 var Anomalies = []string{
 	"invalid_protocol_id", "unsolicited_response", "invalid_length", "invalid_unit_identifier", "invalid_function_code", "invalid_value",
 	"invalid_exception_code", "value_mismatch", "flooded",
@@ -21,12 +21,12 @@ var Anomalies = []string{
 // Transaction is a request with its response. It implements proto.Transaction.
 type Transaction struct {
 	proto.State
-	Number      uint16 // of the exchange, chosen by the client
+	Number      uint16 // transaction identifier, chosen by the client
 	Unit        uint8
 	Request     Request
 	RequestSeen bool
 	Answered    bool
-	Exception   uint8 // code; 0 is none
+	Exception   uint8 // exception code; 0 for none
 
 	done [2]bool
 }
@@ -52,7 +52,7 @@ func (t *Transaction) finish(dir flow.Direction) {
 	t.Touch(dir)
 }
 
-// eventValuesMax is how many written values an event lists.
+// eventValuesMax is the maximum number of written values in an event.
 const eventValuesMax = 16
 
 // Event implements proto.Transaction.
