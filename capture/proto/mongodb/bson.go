@@ -44,23 +44,23 @@ type element struct {
 	body []byte // of strings without length and NUL, of binaries without subtype
 }
 
-// document reads the fields of a document in turn.
-type document struct{ r wire.Reader }
+// documentReader reads the fields of a document in turn.
+type documentReader struct{ r wire.Reader }
 
-// newDocument reads b, which begins with a document's length; a document cut short is read as far as it goes.
-func newDocument(b []byte) document {
+// newDocumentReader reads b, which begins with a document's length; a document cut short is read as far as it goes.
+func newDocumentReader(b []byte) documentReader {
 	if len(b) < 5 {
-		return document{}
+		return documentReader{}
 	}
 	n := binary.LittleEndian.Uint32(b)
 	if n < 5 {
-		return document{}
+		return documentReader{}
 	}
-	return document{wire.NewReader(b[4:min(uint64(len(b)), uint64(n))])}
+	return documentReader{wire.NewReader(b[4:min(uint64(len(b)), uint64(n))])}
 }
 
 // next returns the next field; ok is false at the end.
-func (d *document) next() (e element, ok bool) {
+func (d *documentReader) next() (e element, ok bool) {
 	r := &d.r
 	e.kind = r.U8()
 	if e.kind == 0 {
@@ -85,7 +85,7 @@ func (d *document) next() (e element, ok bool) {
 			e.body = e.body[:len(e.body)-1]
 		}
 	case bsonDocument, bsonArray:
-		e.body = d.nested()
+		e.body = d.readEmbedded()
 	case bsonBinary:
 		n := int(int32(r.LE32()))
 		r.Skip(1)
@@ -105,8 +105,8 @@ func (d *document) next() (e element, ok bool) {
 	return e, !r.Short()
 }
 
-// nested takes an embedded document, as far as it is there.
-func (d *document) nested() []byte {
+// readEmbedded takes an embedded document, as far as it is there.
+func (d *documentReader) readEmbedded() []byte {
 	p := d.r.Peek()
 	if len(p) < 4 {
 		d.r.Skip(-1)
@@ -137,9 +137,9 @@ func (e *element) number() (int64, bool) {
 	return 0, false
 }
 
-// count returns how many fields a document has.
-func count(b []byte) (n uint64) {
-	d := newDocument(b)
+// countFields returns how many fields a document has.
+func countFields(b []byte) (n uint64) {
+	d := newDocumentReader(b)
 	for {
 		if _, ok := d.next(); !ok {
 			return n
@@ -148,8 +148,8 @@ func count(b []byte) (n uint64) {
 	}
 }
 
-// secret tells whether a field's value must not be shown.
-func secret(name string) bool {
+// isSecret tells whether a field's value must not be shown.
+func isSecret(name string) bool {
 	switch name {
 	case "payload", "pwd", "key", "passwd", "password", "digestPassword", "nonce":
 		return true
@@ -164,7 +164,7 @@ func render(dst, b []byte, limit, depth int, array bool) []byte {
 		open, closing = '[', ']'
 	}
 	dst = append(dst, open)
-	d := newDocument(b)
+	d := newDocumentReader(b)
 	first := true
 	for len(dst) < limit {
 		e, ok := d.next()
@@ -182,7 +182,7 @@ func render(dst, b []byte, limit, depth int, array bool) []byte {
 			dst = strconv.AppendQuote(dst, e.name)
 			dst = append(dst, ':')
 		}
-		if secret(e.name) && e.kind != bsonInt32 && e.kind != bsonDocument {
+		if isSecret(e.name) && e.kind != bsonInt32 && e.kind != bsonDocument {
 			dst = append(dst, `"***"`...)
 			continue
 		}

@@ -22,18 +22,18 @@ const (
 	opCompressed = 2012
 	opMsg        = 2013
 
-	headerBytes  = 16
-	messageMax   = 64 << 10
-	messageHuge  = 48<<20 + 16<<10 // the protocol's own limit
-	flagMore     = 0x02            // OP_MSG: more messages follow, no reply comes
-	flagChecksum = 0x01
-	zlibID       = 2
+	headerBytes        = 16
+	messageMax         = 64 << 10
+	protocolMessageMax = 48<<20 + 16<<10 // the protocol's own limit
+	flagMore           = 0x02            // OP_MSG: more messages follow, no reply comes
+	flagChecksum       = 0x01
+	zlibID             = 2
 )
 
 // header is the message header.
 type header struct {
-	size, id, to uint32
-	op           uint32
+	size, id, responseTo uint32
+	op                   uint32
 }
 
 func parseHeader(b []byte) header {
@@ -41,8 +41,8 @@ func parseHeader(b []byte) header {
 	return header{le.Uint32(b), le.Uint32(b[4:]), le.Uint32(b[8:]), le.Uint32(b[12:])}
 }
 
-func (h header) plausible() bool {
-	if h.size < headerBytes || h.size > messageHuge {
+func (h header) isPlausible() bool {
+	if h.size < headerBytes || h.size > protocolMessageMax {
 		return false
 	}
 	switch h.op {
@@ -52,8 +52,8 @@ func (h header) plausible() bool {
 	return false
 }
 
-// unpack undoes OP_COMPRESSED with no compression or zlib; name is the compression, ok tells whether it was undone.
-func unpack(b []byte) (op uint32, body []byte, name string, ok bool) {
+// decompress undoes OP_COMPRESSED with no compression or zlib; name is the compression, ok tells whether it was undone.
+func decompress(b []byte) (op uint32, body []byte, name string, ok bool) {
 	r := wire.NewReader(b)
 	op = r.LE32()
 	r.Skip(4)
@@ -86,9 +86,9 @@ type request struct {
 	noReply                    bool
 }
 
-// commandDocument reads a command's document: its first field names the command, whose value often is the collection.
-func (q *request) commandDocument(b []byte) bool {
-	d := newDocument(b)
+// parseCommand reads a command's document: its first field names the command, whose value often is the collection.
+func (re *request) parseCommand(b []byte) bool {
+	d := newDocumentReader(b)
 	for first := true; ; first = false {
 		e, ok := d.next()
 		if !ok {
@@ -96,36 +96,36 @@ func (q *request) commandDocument(b []byte) bool {
 		}
 		switch {
 		case first:
-			q.name = e.name[:min(len(e.name), 64)]
+			re.name = e.name[:min(len(e.name), 64)]
 			if e.kind == bsonString {
-				q.collection = string(e.body[:min(len(e.body), 256)])
+				re.collection = string(e.body[:min(len(e.body), 256)])
 			}
 			if (e.name == "$query" || e.name == "query") && e.kind == bsonDocument {
-				return q.commandDocument(e.body)
+				return re.parseCommand(e.body)
 			}
-		case e.name == "collection" && e.kind == bsonString && q.name == "getMore":
-			q.collection = string(e.body[:min(len(e.body), 256)])
+		case e.name == "collection" && e.kind == bsonString && re.name == "getMore":
+			re.collection = string(e.body[:min(len(e.body), 256)])
 		case e.name == "$db" && e.kind == bsonString:
-			q.database = string(e.body[:min(len(e.body), 128)])
+			re.database = string(e.body[:min(len(e.body), 128)])
 		case e.name == "speculativeAuthenticate" && e.kind == bsonDocument:
 			inner := request{}
-			inner.commandDocument(e.body)
-			q.user, q.mechanism = inner.user, inner.mechanism
+			inner.parseCommand(e.body)
+			re.user, re.mechanism = inner.user, inner.mechanism
 		default:
-			q.credential(&e)
+			re.parseCredential(&e)
 		}
 	}
 }
 
-// credential takes the user's name out of an authentication.
-func (q *request) credential(e *element) {
+// parseCredential takes the user's name out of an authentication.
+func (re *request) parseCredential(e *element) {
 	switch {
 	case e.name == "mechanism" && e.kind == bsonString:
-		q.mechanism = string(e.body[:min(len(e.body), 64)])
-	case e.name == "user" && e.kind == bsonString && q.name == "authenticate":
-		q.user = string(e.body[:min(len(e.body), 256)])
-	case e.name == "payload" && q.name == "saslStart":
-		q.user = saslUser(q.mechanism, e.body)
+		re.mechanism = string(e.body[:min(len(e.body), 64)])
+	case e.name == "user" && e.kind == bsonString && re.name == "authenticate":
+		re.user = string(e.body[:min(len(e.body), 256)])
+	case e.name == "payload" && re.name == "saslStart":
+		re.user = saslUser(re.mechanism, e.body)
 	}
 }
 
@@ -161,7 +161,7 @@ func parseRequest(op uint32, b []byte, limit int) (q request, ok bool) {
 			if flags&flagChecksum != 0 && r.Len() == 4 {
 				break
 			}
-			if !q.section(&r, limit) {
+			if !q.parseSection(&r, limit) {
 				break
 			}
 		}
@@ -177,7 +177,7 @@ func parseRequest(op uint32, b []byte, limit int) (q request, ok bool) {
 		q.database, collection, _ = strings.Cut(full[:min(len(full), 256)], ".")
 		q.text = render(nil, r.Peek(), limit, 0, false)
 		if collection == "$cmd" {
-			return q, q.commandDocument(r.Rest())
+			return q, q.parseCommand(r.Rest())
 		}
 		q.name, q.collection = "find", collection
 		return q, true
@@ -201,16 +201,16 @@ func parseRequest(op uint32, b []byte, limit int) (q request, ok bool) {
 	return q, false
 }
 
-// section reads one section of OP_MSG.
-func (q *request) section(r *wire.Reader, limit int) bool {
+// parseSection reads one section of OP_MSG.
+func (re *request) parseSection(r *wire.Reader, limit int) bool {
 	switch r.U8() {
 	case 0:
 		p := r.Peek()
 		if len(p) < 5 {
 			return false
 		}
-		q.text = render(q.text, p, limit, 0, false)
-		if !q.commandDocument(p) {
+		re.text = render(re.text, p, limit, 0, false)
+		if !re.parseCommand(p) {
 			return false
 		}
 		n := binary.LittleEndian.Uint32(p)
@@ -228,11 +228,11 @@ func (q *request) section(r *wire.Reader, limit int) bool {
 		for in.Len() >= 5 {
 			p := in.Peek()
 			size := binary.LittleEndian.Uint32(p)
-			if len(q.text) < limit {
-				q.text = append(append(append(q.text, ' '), name...), ' ')
-				q.text = render(q.text, p, limit, 0, false)
+			if len(re.text) < limit {
+				re.text = append(append(append(re.text, ' '), name...), ' ')
+				re.text = render(re.text, p, limit, 0, false)
 			}
-			q.documents++
+			re.documents++
 			if size < 5 || uint64(size) > uint64(len(p)) {
 				break
 			}
@@ -248,19 +248,19 @@ func (q *request) section(r *wire.Reader, limit int) bool {
 	return !r.Short()
 }
 
-// answer is what a reply says.
-type answer struct {
-	failed  bool
-	code    int64
-	text    string
-	rows    uint64
-	hasRows bool
-	done    bool // a SASL exchange has come to its end
-	more    bool
+// reply is what a reply says.
+type reply struct {
+	failed    bool
+	code      int64
+	errorText string
+	rows      uint64
+	hasRows   bool
+	saslDone  bool // a SASL exchange has come to its end
+	more      bool
 }
 
-// parseAnswer reads a server's message behind its header.
-func parseAnswer(op uint32, b []byte) (a answer, ok bool) {
+// parseReply reads a server's message behind its header.
+func parseReply(op uint32, b []byte) (a reply, ok bool) {
 	r := wire.NewReader(b)
 	switch op {
 	case opMsg:
@@ -268,7 +268,7 @@ func parseAnswer(op uint32, b []byte) (a answer, ok bool) {
 		if r.U8() != 0 {
 			return a, false
 		}
-		a.read(r.Rest())
+		a.parseDocument(r.Rest())
 		return a, !r.Short()
 	case opReply:
 		r.Skip(16)
@@ -278,16 +278,16 @@ func parseAnswer(op uint32, b []byte) (a answer, ok bool) {
 		}
 		a.rows, a.hasRows = uint64(n), true
 		if n == 1 {
-			a.read(r.Rest())
+			a.parseDocument(r.Rest())
 		}
 		return a, true
 	}
 	return a, false
 }
 
-// read reads a reply's document.
-func (a *answer) read(b []byte) {
-	d := newDocument(b)
+// parseDocument reads a reply's document.
+func (r *reply) parseDocument(b []byte) {
+	d := newDocumentReader(b)
 	for {
 		e, ok := d.next()
 		if !ok {
@@ -296,41 +296,41 @@ func (a *answer) read(b []byte) {
 		n, numeric := e.number()
 		switch {
 		case e.name == "ok" && numeric:
-			a.failed = a.failed || n == 0
+			r.failed = r.failed || n == 0
 		case e.name == "code" && numeric:
-			a.code = n
+			r.code = n
 		case (e.name == "errmsg" || e.name == "$err") && e.kind == bsonString:
-			a.text = string(e.body[:min(len(e.body), 512)])
-			a.failed = a.failed || e.name == "$err"
+			r.errorText = string(e.body[:min(len(e.body), 512)])
+			r.failed = r.failed || e.name == "$err"
 		case e.name == "n" && numeric && n >= 0:
-			a.rows, a.hasRows = uint64(n), true
+			r.rows, r.hasRows = uint64(n), true
 		case e.name == "cursor" && e.kind == bsonDocument:
-			a.cursor(e.body)
+			r.parseCursor(e.body)
 		case e.name == "writeErrors" && e.kind == bsonArray:
-			in := newDocument(e.body)
+			in := newDocumentReader(e.body)
 			if first, ok := in.next(); ok {
-				a.failed = true
-				a.read(first.body)
+				r.failed = true
+				r.parseDocument(first.body)
 			}
 		case e.name == "done" && numeric:
-			a.done = n != 0
+			r.saslDone = n != 0
 		case e.name == "speculativeAuthenticate" && e.kind == bsonDocument:
-			var inner answer
-			inner.read(e.body)
-			a.done = inner.done
+			var inner reply
+			inner.parseDocument(e.body)
+			r.saslDone = inner.saslDone
 		}
 	}
 }
 
-func (a *answer) cursor(b []byte) {
-	d := newDocument(b)
+func (r *reply) parseCursor(b []byte) {
+	d := newDocumentReader(b)
 	for {
 		e, ok := d.next()
 		if !ok {
 			return
 		}
 		if (e.name == "firstBatch" || e.name == "nextBatch") && e.kind == bsonArray {
-			a.rows, a.hasRows = count(e.body), true
+			r.rows, r.hasRows = countFields(e.body), true
 		}
 	}
 }

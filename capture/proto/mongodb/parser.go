@@ -26,7 +26,7 @@ type Transaction struct {
 	Mechanism  string // of an authentication
 	Compressed string // how the command was compressed, "" not at all
 	login      string // the user that authenticates
-	over       bool
+	done       bool
 }
 
 var _ proto.Transaction = (*Transaction)(nil)
@@ -39,14 +39,14 @@ func (t *Transaction) Protocol() string { return "mongodb" }
 
 // Progress implements proto.Transaction.
 func (t *Transaction) Progress(dir flow.Direction) int {
-	if dir == flow.ToServer || t.over {
+	if dir == flow.ToServer || t.done {
 		return Done
 	}
 	return NotStarted
 }
 
 // Complete implements proto.Transaction.
-func (t *Transaction) Complete(dir flow.Direction) bool { return dir == flow.ToServer || t.over }
+func (t *Transaction) Complete(dir flow.Direction) bool { return dir == flow.ToServer || t.done }
 
 // Event implements proto.Transaction.
 func (t *Transaction) Event(e *event.Event) {
@@ -59,27 +59,27 @@ func (t *Transaction) Event(e *event.Event) {
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	frames  wire.Frames
-	user    string
-	pending string // the user of a SASL exchange that is under way
-	waiting map[uint32]*Transaction
+	frames      wire.Frames
+	user        string
+	pendingUser string // the user of a SASL exchange that is under way
+	waiting     map[uint32]*Transaction
 }
 
 var _ proto.Parser = (*Parser)(nil)
 
 // New makes a parser.
 func New(bool) proto.Parser {
-	return &Parser{waiting: map[uint32]*Transaction{}, frames: wire.Frames{Max: messageMax, Size: size, Sync: func(_ flow.Direction, b []byte) bool {
-		return len(b) >= headerBytes && parseHeader(b).plausible()
+	return &Parser{waiting: map[uint32]*Transaction{}, frames: wire.Frames{Max: messageMax, Size: messageSize, Sync: func(_ flow.Direction, b []byte) bool {
+		return len(b) >= headerBytes && parseHeader(b).isPlausible()
 	}}}
 }
 
-func size(_ flow.Direction, b []byte) int64 {
+func messageSize(_ flow.Direction, b []byte) int64 {
 	if len(b) < headerBytes {
 		return 0
 	}
 	h := parseHeader(b)
-	if !h.plausible() {
+	if !h.isPlausible() {
 		return -1
 	}
 	return int64(h.size)
@@ -98,7 +98,7 @@ func Recognise(p *proto.Probe) proto.Match {
 		return proto.No
 	}
 	h := parseHeader(b)
-	if h.size < 26 || !h.plausible() || h.to != 0 && h.to != 1<<32-1 || h.op == opReply {
+	if h.size < 26 || !h.isPlausible() || h.responseTo != 0 && h.responseTo != 1<<32-1 || h.op == opReply {
 		return proto.No
 	}
 	return proto.Yes
@@ -117,42 +117,42 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		if f.Bytes == nil {
 			return done, proto.Continue
 		}
-		p.message(c, dir, f)
+		p.parseMessage(c, dir, f)
 		c.Flush[dir] = true
 	}
 }
 
-func (p *Parser) message(c *proto.Context, dir flow.Direction, f wire.Frame) {
+func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, f wire.Frame) {
 	h, body, compression := parseHeader(f.Bytes), f.Bytes[headerBytes:], ""
 	readable := true
 	if h.op == opCompressed {
-		h.op, body, compression, readable = unpack(body)
+		h.op, body, compression, readable = decompress(body)
 	}
 	if dir == flow.ToServer {
-		p.request(c, h, body, compression, readable, f.Cut())
+		p.handleRequest(c, h, body, compression, readable, f.Cut())
 		return
 	}
-	t := p.waiting[h.to]
+	t := p.waiting[h.responseTo]
 	if t == nil {
 		return
 	}
 	t.Touch(flow.ToClient)
-	a, ok := parseAnswer(h.op, body)
+	a, ok := parseReply(h.op, body)
 	switch {
 	case !readable:
 	case !ok:
 		c.Malformed++
 		t.Anomaly("malformed_response")
 	default:
-		p.answer(t, &a)
+		p.applyReply(t, &a)
 	}
 	if !a.more {
-		delete(p.waiting, h.to)
+		delete(p.waiting, h.responseTo)
 		p.finish(t)
 	}
 }
 
-func (p *Parser) request(c *proto.Context, h header, body []byte, compression string, readable, cut bool) {
+func (p *Parser) handleRequest(c *proto.Context, h header, body []byte, compression string, readable, truncated bool) {
 	t := &Transaction{Compressed: compression}
 	t.User = p.user
 	q, ok := parseRequest(h.op, body, database.StatementMax)
@@ -165,14 +165,14 @@ func (p *Parser) request(c *proto.Context, h header, body []byte, compression st
 	default:
 		t.Database, t.Mechanism, t.login = q.database, q.mechanism, q.user
 		t.SetCommand(q.name, q.text)
-		t.Cut = t.Cut || cut
+		t.Cut = t.Cut || truncated
 		if q.collection != "" {
 			t.Objects = []string{q.collection}
 		}
 		if q.user != "" {
-			p.pending, t.User = q.user, q.user
+			p.pendingUser, t.User = q.user, q.user
 		} else if strings.EqualFold(q.name, "saslContinue") {
-			t.User, t.login = p.pending, p.pending
+			t.User, t.login = p.pendingUser, p.pendingUser
 		}
 	}
 	c.Begin(t)
@@ -191,7 +191,7 @@ func (p *Parser) request(c *proto.Context, h header, body []byte, compression st
 	p.waiting[h.id] = t
 }
 
-func (p *Parser) answer(t *Transaction, a *answer) {
+func (p *Parser) applyReply(t *Transaction, a *reply) {
 	if a.hasRows {
 		t.AddRows(a.rows)
 	}
@@ -200,17 +200,17 @@ func (p *Parser) answer(t *Transaction, a *answer) {
 		if a.code != 0 {
 			code = strconv.FormatInt(a.code, 10)
 		}
-		t.Fail(code, []byte(a.text))
+		t.Fail(code, []byte(a.errorText))
 		return
 	}
 	t.Succeed()
-	if t.login != "" && (a.done || t.Operation == "authenticate") {
+	if t.login != "" && (a.saslDone || t.Operation == "authenticate") {
 		p.user = t.login
 	}
 }
 
 func (p *Parser) finish(t *Transaction) {
-	t.over = true
+	t.done = true
 	t.Touch(flow.ToClient)
 }
 
