@@ -41,13 +41,14 @@ const depthMax = 16
 type element struct {
 	kind uint8
 	name string
-	body []byte // of strings without length and NUL, of binaries without subtype
+	body []byte // excludes the length and NUL of a string, and the subtype of a binary
 }
 
-// documentReader reads the fields of a document in turn.
+// documentReader iterates over the fields of a BSON document.
 type documentReader struct{ r wire.Reader }
 
-// newDocumentReader reads b, which begins with a document's length; a document cut short is read as far as it goes.
+// newDocumentReader returns a reader for b, which begins with the document's length. A truncated document is read as
+// far as it goes.
 func newDocumentReader(b []byte) documentReader {
 	if len(b) < 5 {
 		return documentReader{}
@@ -105,7 +106,7 @@ func (d *documentReader) next() (e element, ok bool) {
 	return e, !r.Short()
 }
 
-// readEmbedded takes an embedded document, as far as it is there.
+// readEmbedded returns an embedded document, or as much of it as is present.
 func (d *documentReader) readEmbedded() []byte {
 	p := d.r.Peek()
 	if len(p) < 4 {
@@ -114,7 +115,7 @@ func (d *documentReader) readEmbedded() []byte {
 	}
 	n := binary.LittleEndian.Uint32(p)
 	if uint64(n) > uint64(len(p)) {
-		return d.r.Rest() // the message was cut inside
+		return d.r.Rest() // the message is truncated inside the document
 	}
 	return d.r.Bytes(int(n))
 }
@@ -148,7 +149,7 @@ func countFields(b []byte) (n uint64) {
 	}
 }
 
-// isSecret tells whether a field's value must not be shown.
+// isSecret reports whether a field's value must be masked.
 func isSecret(name string) bool {
 	switch name {
 	case "payload", "pwd", "key", "passwd", "password", "digestPassword", "nonce":
@@ -157,7 +158,8 @@ func isSecret(name string) bool {
 	return false
 }
 
-// render appends a document as JSON until dst has limit bytes; outermost fields that every command carries are left out.
+// render appends a document as JSON until dst has limit bytes. It omits the top-level fields that every command
+// carries.
 func render(dst, b []byte, limit, depth int, array bool) []byte {
 	open, closing := byte('{'), byte('}')
 	if array {

@@ -25,7 +25,7 @@ const (
 	headerBytes        = 16
 	messageMax         = 64 << 10
 	protocolMessageMax = 48<<20 + 16<<10 // the protocol's own limit
-	flagMore           = 0x02            // OP_MSG: more messages follow, no reply comes
+	flagMore           = 0x02            // OP_MSG: more messages follow, and this one gets no reply
 	flagChecksum       = 0x01
 	zlibID             = 2
 )
@@ -52,7 +52,8 @@ func (h header) isPlausible() bool {
 	return false
 }
 
-// decompress undoes OP_COMPRESSED with no compression or zlib; name is the compression, ok tells whether it was undone.
+// decompress unwraps OP_COMPRESSED. name is the compressor, and ok reports whether the body was recovered, which
+// requires zlib or no compression.
 func decompress(b []byte) (op uint32, body []byte, name string, ok bool) {
 	r := wire.NewReader(b)
 	op = r.LE32()
@@ -76,17 +77,18 @@ func decompress(b []byte) (op uint32, body []byte, name string, ok bool) {
 	return op, nil, "unknown", false
 }
 
-// request is what a command's document says.
+// request holds the parsed fields of a command.
 type request struct {
 	name, collection, database string
-	text                       []byte // rendered
-	user                       string // that authenticates
+	text                       []byte // the command as JSON
+	user                       string // the user who is authenticating
 	mechanism                  string
-	documents                  uint64 // in sections beside the body
+	documents                  uint64 // number of documents in sections other than the body
 	noReply                    bool
 }
 
-// parseCommand reads a command's document: its first field names the command, whose value often is the collection.
+// parseCommand parses a command document. Its first field names the command, and that field's value is often the
+// collection.
 func (re *request) parseCommand(b []byte) bool {
 	d := newDocumentReader(b)
 	for first := true; ; first = false {
@@ -117,7 +119,7 @@ func (re *request) parseCommand(b []byte) bool {
 	}
 }
 
-// parseCredential takes the user's name out of an authentication.
+// parseCredential extracts the mechanism or user name from a field of an authentication command.
 func (re *request) parseCredential(e *element) {
 	switch {
 	case e.name == "mechanism" && e.kind == bsonString:
@@ -129,7 +131,7 @@ func (re *request) parseCredential(e *element) {
 	}
 }
 
-// saslUser reads the name in a first SASL message: SCRAM (RFC 5802 7) or PLAIN (RFC 4616).
+// saslUser returns the user name in the first SASL message of SCRAM (RFC 5802 7) or PLAIN (RFC 4616).
 func saslUser(mechanism string, payload []byte) string {
 	if mechanism == "PLAIN" {
 		parts := bytes.SplitN(payload, []byte{0}, 3)
@@ -150,7 +152,7 @@ func saslUser(mechanism string, payload []byte) string {
 	return ""
 }
 
-// parseRequest reads a client's message behind its header.
+// parseRequest parses the body of a client's message.
 func parseRequest(op uint32, b []byte, limit int) (q request, ok bool) {
 	r := wire.NewReader(b)
 	switch op {
@@ -201,7 +203,7 @@ func parseRequest(op uint32, b []byte, limit int) (q request, ok bool) {
 	return q, false
 }
 
-// parseSection reads one section of OP_MSG.
+// parseSection parses one section of OP_MSG.
 func (re *request) parseSection(r *wire.Reader, limit int) bool {
 	switch r.U8() {
 	case 0:
@@ -248,18 +250,18 @@ func (re *request) parseSection(r *wire.Reader, limit int) bool {
 	return !r.Short()
 }
 
-// reply is what a reply says.
+// reply holds the parsed fields of a server's reply.
 type reply struct {
 	failed    bool
 	code      int64
 	errorText string
 	rows      uint64
 	hasRows   bool
-	saslDone  bool // a SASL exchange has come to its end
+	saslDone  bool // the SASL exchange is complete
 	more      bool
 }
 
-// parseReply reads a server's message behind its header.
+// parseReply parses the body of a server's message.
 func parseReply(op uint32, b []byte) (a reply, ok bool) {
 	r := wire.NewReader(b)
 	switch op {
@@ -285,7 +287,6 @@ func parseReply(op uint32, b []byte) (a reply, ok bool) {
 	return a, false
 }
 
-// parseDocument reads a reply's document.
 func (r *reply) parseDocument(b []byte) {
 	d := newDocumentReader(b)
 	for {

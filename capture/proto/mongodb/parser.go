@@ -23,15 +23,15 @@ const waitingMax = 256
 type Transaction struct {
 	proto.State
 	database.Access
-	Mechanism  string // of an authentication
-	Compressed string // how the command was compressed, "" not at all
-	login      string // the user that authenticates
+	Mechanism  string // authentication mechanism
+	Compressed string // the command's compressor; empty if uncompressed
+	login      string // the user who is authenticating
 	done       bool
 }
 
 var _ proto.Transaction = (*Transaction)(nil)
 
-// Anomalies lists the app-layer events the parser raises. Never written.
+// Anomalies lists the app-layer events that the parser raises. Read-only.
 var Anomalies = []string{"malformed_request", "malformed_response", "too_many_transactions"}
 
 // Protocol implements proto.Transaction.
@@ -57,17 +57,17 @@ func (t *Transaction) Event(e *event.Event) {
 	}
 }
 
-// Parser reads one flow. It implements proto.Parser.
+// Parser parses one flow. It implements proto.Parser.
 type Parser struct {
 	frames      wire.Frames
 	user        string
-	pendingUser string // the user of a SASL exchange that is under way
+	pendingUser string // user of the SASL exchange in progress
 	waiting     map[uint32]*Transaction
 }
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser.
 func New(bool) proto.Parser {
 	return &Parser{waiting: map[uint32]*Transaction{}, frames: wire.Frames{Max: messageMax, Size: messageSize, Sync: func(_ flow.Direction, b []byte) bool {
 		return len(b) >= headerBytes && parseHeader(b).isPlausible()
@@ -85,7 +85,7 @@ func messageSize(_ flow.Direction, b []byte) int64 {
 	return int64(h.size)
 }
 
-// Recognise is the proto.Recogniser: the header of a client's message that a session may begin with.
+// Recognise is the proto.Recogniser of MongoDB. It matches the header of a client message that can start a session.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if p.Dir == flow.ToClient || len(b) > 3 && b[3] > 3 {
