@@ -6,8 +6,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// payloadShown is how many bytes of a publication events show.
-const payloadShown = 1024
+// eventPayloadMax is how many bytes of a publication events show.
+const eventPayloadMax = 1024
 
 // typeNames is indexed by packet type and never written.
 var typeNames = [16]string{
@@ -30,24 +30,24 @@ func (t *Transaction) Event(e *event.Event) {
 	}
 	e.Strs(event.MQTTMessages, names)
 	for i := range t.Messages {
-		t.Messages[i].event(e, t.Version)
+		t.Messages[i].addToEvent(e, t.Version)
 	}
 }
 
-func (m *Message) event(e *event.Event, version uint8) {
+func (m *Message) addToEvent(e *event.Event, version uint8) {
 	if m.ID != 0 && m.Type != Puback && m.Type != Pubrec && m.Type != Pubrel && m.Type != Pubcomp {
 		e.Str(event.MQTTMessageID, strconv.Itoa(int(m.ID)))
 	}
 	switch m.Type {
 	case Connect:
-		m.Connect.event(e)
+		m.Connect.addToEvent(e)
 	case Connack:
 		e.Bool(event.MQTTSessionPresent, m.SessionPresent)
 	case Publish:
 		e.Uint(event.MQTTQOS, uint64(m.QoS()))
 		e.Bool(event.MQTTDup, m.Dup())
 		e.Bool(event.MQTTRetain, m.Retain())
-		e.Bytes(event.MQTTPayload, m.Payload[:min(len(m.Payload), payloadShown)])
+		e.Bytes(event.MQTTPayload, m.Payload[:min(len(m.Payload), eventPayloadMax)])
 		e.Int(event.MQTTPayloadBytes, m.PayloadBytes)
 	}
 	topics := make([]string, 0, len(m.Topics))
@@ -83,25 +83,25 @@ func (m *Message) event(e *event.Event, version uint8) {
 	e.Strs(event.MQTTUserProperties, pairs)
 }
 
-func (c *Opening) event(e *event.Event) {
-	if c == nil {
+func (o *Opening) addToEvent(e *event.Event) {
+	if o == nil {
 		return
 	}
-	e.Bytes(event.MQTTProtocolString, c.Protocol)
-	e.Bytes(event.MQTTClientID, c.ClientID)
-	e.Bytes(event.UserName, c.Username)
-	e.Bool(event.MQTTPasswordSet, c.Flags&FlagPassword != 0)
+	e.Bytes(event.MQTTProtocolString, o.Protocol)
+	e.Bytes(event.MQTTClientID, o.ClientID)
+	e.Bytes(event.UserName, o.Username)
+	e.Bool(event.MQTTPasswordSet, o.Flags&FlagPassword != 0)
 	var flags []string
 	for _, f := range [...]struct {
 		bit  uint8
 		name string
 	}{{FlagUsername, "username"}, {FlagPassword, "password"}, {FlagWillRetain, "will_retain"}, {FlagWill, "will"}, {FlagCleanSession, "clean_session"}} {
-		if c.Flags&f.bit != 0 {
+		if o.Flags&f.bit != 0 {
 			flags = append(flags, f.name)
 		}
 	}
 	e.Strs(event.MQTTConnectFlags, flags)
-	e.Uint(event.MQTTKeepAlive, uint64(c.KeepAlive))
-	e.Bytes(event.MQTTWillTopic, c.WillTopic)
-	e.Bytes(event.MQTTWillMessage, c.WillMessage[:min(len(c.WillMessage), payloadShown)])
+	e.Uint(event.MQTTKeepAlive, uint64(o.KeepAlive))
+	e.Bytes(event.MQTTWillTopic, o.WillTopic)
+	e.Bytes(event.MQTTWillMessage, o.WillMessage[:min(len(o.WillMessage), eventPayloadMax)])
 }

@@ -95,8 +95,8 @@ func (m *Message) Dup() bool { return m.Flags&8 != 0 }
 // Retain tells whether the packet asks to be retained.
 func (m *Message) Retain() bool { return m.Flags&1 != 0 }
 
-// size reads the fixed header: total size of the packet, 0 when more is needed, -1 when the length has more than four bytes.
-func size(b []byte) int64 {
+// packetSize reads the fixed header: total size of the packet, 0 when more is needed, -1 when the length has more than four bytes.
+func packetSize(b []byte) int64 {
 	n := int64(0)
 	for i := 1; i < headerMax; i++ {
 		if i >= len(b) {
@@ -113,8 +113,8 @@ func size(b []byte) int64 {
 // reader reads the parts packets are made of.
 type reader struct{ wire.Reader }
 
-// text reads a field with its length in two bytes.
-func (r *reader) text() []byte {
+// readPrefixed reads a field with its length in two bytes.
+func (r *reader) readPrefixed() []byte {
 	return append([]byte(nil), r.Bytes(int(r.BE16()))...)
 }
 
@@ -150,9 +150,9 @@ func (r *reader) properties(list []Property) (all []Property, ok bool) {
 		case 0x0b:
 			p.Num = in.varint()
 		case 0x03, 0x08, 0x09, 0x12, PropAuthMethod, 0x16, 0x1a, PropServerReference, PropReasonString:
-			p.Data = in.text()
+			p.Data = in.readPrefixed()
 		case PropUser:
-			p.Name, p.Data = in.text(), in.text()
+			p.Name, p.Data = in.readPrefixed(), in.readPrefixed()
 		default:
 			return list, false
 		}
@@ -168,7 +168,7 @@ func (r *reader) properties(list []Property) (all []Property, ok bool) {
 
 // parse reads one packet behind its fixed header. version is the session's protocol level, cut tells that bytes are
 // missing at its end, payload bounds what is kept of a publication. It returns false when the packet is malformed.
-func (m *Message) parse(b []byte, cut bool, missing int64, version *uint8, payload int) bool {
+func (m *Message) parse(b []byte, truncated bool, missing int64, version *uint8, payloadLimit int) bool {
 	r := reader{wire.NewReader(b)}
 	ok := true
 	props := func() {
@@ -178,7 +178,7 @@ func (m *Message) parse(b []byte, cut bool, missing int64, version *uint8, paylo
 	}
 	switch m.Type {
 	case Connect:
-		ok = m.connect(&r, version)
+		ok = m.parseConnect(&r, version)
 	case Connack:
 		m.SessionPresent = r.U8()&1 != 0
 		m.Reasons = []uint8{r.U8()}
@@ -186,21 +186,21 @@ func (m *Message) parse(b []byte, cut bool, missing int64, version *uint8, paylo
 			props()
 		}
 	case Publish:
-		m.Topics = [][]byte{r.text()}
+		m.Topics = [][]byte{r.readPrefixed()}
 		if m.QoS() > 0 {
 			m.ID = r.BE16()
 		}
 		props()
 		m.PayloadBytes = int64(r.Len()) + missing
-		m.Payload, _ = wire.Keep(r.Rest(), payload)
+		m.Payload, _ = wire.Keep(r.Rest(), payloadLimit)
 	case Puback, Pubrec, Pubrel, Pubcomp:
 		m.ID = r.BE16()
-		m.reason(&r, *version, props)
+		m.parseReason(&r, *version, props)
 	case Subscribe, Unsubscribe:
 		m.ID = r.BE16()
 		props()
-		for ok && r.Len() > 0 && !(cut && r.Short()) {
-			topic := r.text()
+		for ok && r.Len() > 0 && !(truncated && r.Short()) {
+			topic := r.readPrefixed()
 			if m.Type == Subscribe {
 				r.Skip(1)
 			}
@@ -213,13 +213,13 @@ func (m *Message) parse(b []byte, cut bool, missing int64, version *uint8, paylo
 		props()
 		m.Reasons, _ = wire.Keep(r.Rest(), topicsMax)
 	case Disconnect, Auth:
-		m.reason(&r, *version, props)
+		m.parseReason(&r, *version, props)
 	}
-	return ok && (cut || !r.Short())
+	return ok && (truncated || !r.Short())
 }
 
-// reason reads the reason code that version 5 may leave out (0 then) with its properties, which may be left out as well.
-func (m *Message) reason(r *reader, version uint8, props func()) {
+// parseReason reads the reason code that version 5 may leave out (0 then) with its properties, which may be left out as well.
+func (m *Message) parseReason(r *reader, version uint8, props func()) {
 	if version < 5 {
 		return
 	}
@@ -232,9 +232,9 @@ func (m *Message) reason(r *reader, version uint8, props func()) {
 	}
 }
 
-// connect reads CONNECT (3.1 of all versions).
-func (m *Message) connect(r *reader, version *uint8) bool {
-	c := &Opening{Protocol: r.text()}
+// parseConnect reads CONNECT (3.1 of all versions).
+func (m *Message) parseConnect(r *reader, version *uint8) bool {
+	c := &Opening{Protocol: r.readPrefixed()}
 	*version = r.U8() & 0x7f // the top bit marks a bridge
 	c.Flags = r.U8()
 	c.KeepAlive = r.BE16()
@@ -242,19 +242,19 @@ func (m *Message) connect(r *reader, version *uint8) bool {
 	if *version >= 5 {
 		m.Props, ok = r.properties(nil)
 	}
-	c.ClientID = r.text()
+	c.ClientID = r.readPrefixed()
 	if c.Flags&FlagWill != 0 {
 		if *version >= 5 && ok {
 			m.Props, ok = r.properties(m.Props)
 		}
-		c.WillTopic, c.WillMessage = r.text(), r.text()
+		c.WillTopic, c.WillMessage = r.readPrefixed(), r.readPrefixed()
 	}
 	// Version 3.1 lets a client announce a name or password and leave it out.
 	if c.Flags&FlagUsername != 0 && (*version > 3 || r.Len() > 0) {
-		c.Username = r.text()
+		c.Username = r.readPrefixed()
 	}
 	if c.Flags&FlagPassword != 0 && (*version > 3 || r.Len() > 0) {
-		c.Password = r.text()
+		c.Password = r.readPrefixed()
 	}
 	m.Connect = c
 	return ok

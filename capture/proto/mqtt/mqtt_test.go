@@ -93,8 +93,8 @@ func TestPublishQualities(t *testing.T) {
 	if x := list[4].(*Transaction).First(Disconnect); x == nil || x.Reasons[0] != 0x8e {
 		t.Error("disconnect")
 	}
-	if p := d.Parser.(*Parser); p.held != 0 || len(p.waiting) != 0 {
-		t.Errorf("%d held, %d waiting", p.held, len(p.waiting))
+	if p := d.Parser.(*Parser); p.pendingPayload != 0 || len(p.waiting) != 0 {
+		t.Errorf("%d held, %d waiting", p.pendingPayload, len(p.waiting))
 	}
 }
 
@@ -173,8 +173,8 @@ func TestUnfinishedAreBounded(t *testing.T) {
 		d.Feed(ts, []byte(packet(0x32, str("t")+string([]byte{byte(i>>8 + 1), byte(i), 0})+"x")))
 	}
 	p := d.Parser.(*Parser)
-	if len(p.waiting) != waitingMax || p.held != waitingMax {
-		t.Errorf("%d waiting, %d held", len(p.waiting), p.held)
+	if len(p.waiting) != waitingMax || p.pendingPayload != waitingMax {
+		t.Errorf("%d waiting, %d held", len(p.waiting), p.pendingPayload)
 	}
 }
 
@@ -203,8 +203,8 @@ func FuzzParser(f *testing.F) {
 		d := prototest.New(New(false))
 		d.Script(b)
 		d.JSON()
-		if p := d.Parser.(*Parser); len(p.waiting) > waitingMax || p.held > heldMax+waitingMax*heldMinimum || p.held < 0 {
-			t.Fatalf("%d waiting, %d held", len(p.waiting), p.held)
+		if p := d.Parser.(*Parser); len(p.waiting) > waitingMax || p.pendingPayload > pendingPayloadMax+waitingMax*reducedPayloadMax || p.pendingPayload < 0 {
+			t.Fatalf("%d waiting, %d held", len(p.waiting), p.pendingPayload)
 		}
 	})
 }

@@ -9,9 +9,9 @@ import (
 )
 
 const (
-	waitingMax  = 512     // unfinished exchanges
-	heldMax     = 1 << 20 // payload bytes of unfinished exchanges
-	heldMinimum = 1 << 10 // of each beyond that
+	waitingMax        = 512     // unfinished exchanges
+	pendingPayloadMax = 1 << 20 // payload bytes of unfinished exchanges
+	reducedPayloadMax = 1 << 10 // of each beyond that
 )
 
 // Recognise is the proto.Recogniser: CONNECT from the client, CONNACK alone from the server on the protocol's port.
@@ -26,7 +26,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	if len(b) > 0 && b[0] != 0x10 {
 		return proto.No
 	}
-	n := size(b)
+	n := packetSize(b)
 	if n < 0 {
 		return proto.No
 	}
@@ -43,7 +43,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	return proto.Maybe
 }
 
-type key struct {
+type exchangeKey struct {
 	dir  flow.Direction // of the first packet
 	kind uint8          // of the first packet
 	id   uint16
@@ -51,29 +51,29 @@ type key struct {
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	frames     wire.Frames
-	version    uint8
-	introduced bool // CONNACK was seen
-	opening    *Transaction
-	waiting    map[key]*Transaction
-	held       int
+	frames         wire.Frames
+	version        uint8
+	connackSeen    bool // CONNACK was seen
+	connectTx      *Transaction
+	waiting        map[exchangeKey]*Transaction
+	pendingPayload int
 }
 
 var _ proto.Parser = (*Parser)(nil)
 
 // New makes a parser.
 func New(bool) proto.Parser {
-	return &Parser{waiting: map[key]*Transaction{}, frames: wire.Frames{
+	return &Parser{waiting: map[exchangeKey]*Transaction{}, frames: wire.Frames{
 		Max:  packetMax,
-		Size: func(_ flow.Direction, b []byte) int64 { return size(b) },
-		Sync: sync,
+		Size: func(_ flow.Direction, b []byte) int64 { return packetSize(b) },
+		Sync: canResync,
 	}}
 }
 
-// sync asks for packets of assigned types that end where the bytes end, or for 4 of them.
-func sync(_ flow.Direction, b []byte) bool {
+// canResync asks for packets of assigned types that end where the bytes end, or for 4 of them.
+func canResync(_ flow.Direction, b []byte) bool {
 	for range 4 {
-		n := size(b)
+		n := packetSize(b)
 		if n <= 0 || n > int64(len(b)) || b[0]>>4 == 0 || b[0]&6 == 6 {
 			return false
 		}
@@ -95,19 +95,19 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		done += f.Taken
 		if !ok {
 			c.Malformed++
-			p.lone(c, dir, Message{Type: b[done] >> 4, Flags: b[done] & 15, Dir: dir}, "malformed_traffic")
+			p.emitSingle(c, dir, Message{Type: b[done] >> 4, Flags: b[done] & 15, Dir: dir}, "malformed_traffic")
 			return len(b), proto.Fail
 		}
 		if f.Bytes == nil {
 			return done, proto.Continue
 		}
-		p.packet(c, dir, f)
+		p.handlePacket(c, dir, f)
 		c.Flush[dir] = true
 	}
 }
 
-// packet reads one packet and gives it to the exchange it belongs to.
-func (p *Parser) packet(c *proto.Context, dir flow.Direction, f wire.Frame) {
+// handlePacket reads one packet and gives it to the exchange it belongs to.
+func (p *Parser) handlePacket(c *proto.Context, dir flow.Direction, f wire.Frame) {
 	b := f.Bytes
 	m := Message{Type: b[0] >> 4, Flags: b[0] & 15, Dir: dir}
 	at := 1
@@ -115,33 +115,33 @@ func (p *Parser) packet(c *proto.Context, dir flow.Direction, f wire.Frame) {
 		at++
 	}
 	c.Frames.Record("pdu", "header", "data", b, at+1, int(f.Size))
-	payload := packetMax
-	if p.held+len(b) > heldMax {
-		payload = heldMinimum
+	payloadLimit := packetMax
+	if p.pendingPayload+len(b) > pendingPayloadMax {
+		payloadLimit = reducedPayloadMax
 	}
 	missing := f.Size - int64(len(b))
 	version := p.version
-	ok := m.parse(b[at+1:], f.Cut(), missing, &version, payload)
+	ok := m.parse(b[at+1:], f.Cut(), missing, &version, payloadLimit)
 	if m.Type == Connect {
 		p.version = version
 	}
 	if !ok {
 		c.Malformed++
-		p.lone(c, dir, m, "malformed_traffic")
+		p.emitSingle(c, dir, m, "malformed_traffic")
 		return
 	}
 	switch m.Type {
 	case Connect:
-		p.connect(c, dir, m)
+		p.handleConnect(c, dir, m)
 	case Connack:
-		p.connack(c, dir, m)
+		p.handleConnack(c, dir, m)
 	case Publish:
-		p.publish(c, dir, m)
+		p.handlePublish(c, dir, m)
 	case Puback, Pubrec, Pubcomp:
 		final := m.Type != Pubrec || len(m.Reasons) > 0 && m.Reasons[0] >= 0x80
-		p.follow(c, key{dir.Other(), Publish, m.ID}, m, final, "missing_publish")
+		p.handleAck(c, exchangeKey{dir.Other(), Publish, m.ID}, m, final, "missing_publish")
 	case Pubrel:
-		p.follow(c, key{dir, Publish, m.ID}, m, false, "missing_publish")
+		p.handleAck(c, exchangeKey{dir, Publish, m.ID}, m, false, "missing_publish")
 	case Subscribe, Unsubscribe:
 		t := p.begin(c, dir, m)
 		if m.ID == 0 {
@@ -149,21 +149,21 @@ func (p *Parser) packet(c *proto.Context, dir flow.Direction, f wire.Frame) {
 			p.finish(t)
 			return
 		}
-		p.wait(t, key{dir, m.Type, m.ID})
+		p.awaitAck(t, exchangeKey{dir, m.Type, m.ID})
 	case Suback:
-		p.follow(c, key{dir.Other(), Subscribe, m.ID}, m, true, "missing_subscribe")
+		p.handleAck(c, exchangeKey{dir.Other(), Subscribe, m.ID}, m, true, "missing_subscribe")
 	case Unsuback:
-		p.follow(c, key{dir.Other(), Unsubscribe, m.ID}, m, true, "missing_unsubscribe")
+		p.handleAck(c, exchangeKey{dir.Other(), Unsubscribe, m.ID}, m, true, "missing_unsubscribe")
 	case Unassigned:
-		p.lone(c, dir, m, "unassigned_msg_type")
+		p.emitSingle(c, dir, m, "unassigned_msg_type")
 	case Auth:
 		if p.version != 0 && p.version < 5 {
-			p.lone(c, dir, m, "unassigned_msg_type")
+			p.emitSingle(c, dir, m, "unassigned_msg_type")
 			return
 		}
-		p.lone(c, dir, m, "")
+		p.emitSingle(c, dir, m, "")
 	default:
-		p.lone(c, dir, m, "")
+		p.emitSingle(c, dir, m, "")
 	}
 }
 
@@ -172,7 +172,7 @@ func (p *Parser) begin(c *proto.Context, dir flow.Direction, m Message) *Transac
 	t := &Transaction{Version: p.version}
 	t.OneSide, t.Only = true, dir
 	t.add(m)
-	if !p.introduced && m.Type != Connect && m.Type != Connack && m.Type != Auth && m.Type != Unassigned {
+	if !p.connackSeen && m.Type != Connect && m.Type != Connack && m.Type != Auth && m.Type != Unassigned {
 		t.Anomaly("unintroduced_message")
 	}
 	c.Begin(t)
@@ -181,13 +181,13 @@ func (p *Parser) begin(c *proto.Context, dir flow.Direction, m Message) *Transac
 }
 
 func (p *Parser) finish(t *Transaction) {
-	p.held -= t.held
-	t.held, t.done = 0, true
+	p.pendingPayload -= t.pendingPayload
+	t.pendingPayload, t.done = 0, true
 	t.Touch(t.Only)
 }
 
-// lone makes an exchange of one packet.
-func (p *Parser) lone(c *proto.Context, dir flow.Direction, m Message, anomaly string) {
+// emitSingle makes an exchange of one packet.
+func (p *Parser) emitSingle(c *proto.Context, dir flow.Direction, m Message, anomaly string) {
 	t := p.begin(c, dir, m)
 	if anomaly != "" {
 		t.Anomaly(anomaly)
@@ -195,8 +195,8 @@ func (p *Parser) lone(c *proto.Context, dir flow.Direction, m Message, anomaly s
 	p.finish(t)
 }
 
-// wait keeps an exchange for its acknowledgements. An earlier one of the same identifier is over.
-func (p *Parser) wait(t *Transaction, k key) {
+// awaitAck keeps an exchange for its acknowledgements. An earlier one of the same identifier is over.
+func (p *Parser) awaitAck(t *Transaction, k exchangeKey) {
 	if old := p.waiting[k]; old != nil {
 		p.finish(old)
 	} else if len(p.waiting) >= waitingMax {
@@ -204,16 +204,16 @@ func (p *Parser) wait(t *Transaction, k key) {
 		p.finish(t)
 		return
 	}
-	t.held = len(t.Messages[0].Payload)
-	p.held += t.held
+	t.pendingPayload = len(t.Messages[0].Payload)
+	p.pendingPayload += t.pendingPayload
 	p.waiting[k] = t
 }
 
-// follow adds an acknowledgement to its exchange.
-func (p *Parser) follow(c *proto.Context, k key, m Message, final bool, missing string) {
+// handleAck adds an acknowledgement to its exchange.
+func (p *Parser) handleAck(c *proto.Context, k exchangeKey, m Message, final bool, missingAnomaly string) {
 	t := p.waiting[k]
 	if t == nil {
-		p.lone(c, m.Dir, m, missing)
+		p.emitSingle(c, m.Dir, m, missingAnomaly)
 		return
 	}
 	t.add(m)
@@ -228,29 +228,29 @@ func (p *Parser) follow(c *proto.Context, k key, m Message, final bool, missing 
 	t.Touch(t.Only)
 }
 
-func (p *Parser) connect(c *proto.Context, dir flow.Direction, m Message) {
+func (p *Parser) handleConnect(c *proto.Context, dir flow.Direction, m Message) {
 	t := p.begin(c, dir, m)
-	if p.opening != nil || p.introduced {
+	if p.connectTx != nil || p.connackSeen {
 		t.Anomaly("double_connect")
 	}
-	if p.opening != nil && !p.opening.done {
-		p.finish(p.opening)
+	if p.connectTx != nil && !p.connectTx.done {
+		p.finish(p.connectTx)
 	}
-	p.opening = t
+	p.connectTx = t
 }
 
-func (p *Parser) connack(c *proto.Context, dir flow.Direction, m Message) {
-	p.introduced = true
-	t := p.opening
+func (p *Parser) handleConnack(c *proto.Context, dir flow.Direction, m Message) {
+	p.connackSeen = true
+	t := p.connectTx
 	if t == nil || t.done {
-		p.lone(c, dir, m, "missing_connect")
+		p.emitSingle(c, dir, m, "missing_connect")
 		return
 	}
 	t.add(m)
 	p.finish(t)
 }
 
-func (p *Parser) publish(c *proto.Context, dir flow.Direction, m Message) {
+func (p *Parser) handlePublish(c *proto.Context, dir flow.Direction, m Message) {
 	t := p.begin(c, dir, m)
 	switch qos := m.QoS(); {
 	case qos == 3:
@@ -262,7 +262,7 @@ func (p *Parser) publish(c *proto.Context, dir flow.Direction, m Message) {
 		t.Anomaly("missing_msg_id")
 		p.finish(t)
 	default:
-		p.wait(t, key{dir, Publish, m.ID})
+		p.awaitAck(t, exchangeKey{dir, Publish, m.ID})
 	}
 }
 

@@ -17,10 +17,10 @@ const messagesMax = 64
 // Transaction is one exchange. It belongs to the direction of its first packet.
 type Transaction struct {
 	proto.State
-	Version  uint8 // protocol level of the session, 0 when CONNECT was not seen
-	Messages []Message
-	done     bool
-	held     int // payload bytes counted against the flow's limit
+	Version        uint8 // protocol level of the session, 0 when CONNECT was not seen
+	Messages       []Message
+	done           bool
+	pendingPayload int // payload bytes counted against the flow's limit
 }
 
 var _ proto.Transaction = (*Transaction)(nil)
