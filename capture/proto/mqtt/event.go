@@ -6,7 +6,7 @@ import (
 	"fengsui/capture/event"
 )
 
-// eventPayloadMax is how many bytes of a publication events show.
+// eventPayloadMax is the number of bytes of a published payload that an event includes.
 const eventPayloadMax = 1024
 
 // typeNames is indexed by packet type and never written.

@@ -25,7 +25,7 @@ const (
 	Auth
 )
 
-// Limits of what a packet or a transaction keeps.
+// These limit how much of a packet or a transaction is kept.
 const (
 	packetMax     = 128 << 10
 	topicsMax     = 256
@@ -42,7 +42,8 @@ const (
 	FlagUsername     = 0x80
 )
 
-// Property is one property of version 5: numbers in Num, text and bytes in Data, a pair in Name and Data.
+// Property is an MQTT 5 property. A number is in Num, a string or binary data in Data, and a name-value pair in Name
+// and Data.
 type Property struct {
 	ID   uint8
 	Num  uint32
@@ -50,7 +51,7 @@ type Property struct {
 	Data []byte
 }
 
-// Identifiers of properties that events show (mqtt-v5.0-os 2.2.2.2).
+// Identifiers of the properties that events include (mqtt-v5.0-os 2.2.2.2).
 const (
 	PropAuthMethod      = 0x15
 	PropServerReference = 0x1c
@@ -58,7 +59,7 @@ const (
 	PropUser            = 0x26
 )
 
-// Opening is what CONNECT says.
+// Opening holds the fields of a CONNECT packet.
 type Opening struct {
 	Protocol    []byte // "MQTT", "MQIsdp"
 	Flags       uint8
@@ -73,29 +74,30 @@ type Opening struct {
 // Message is one packet.
 type Message struct {
 	Type    uint8
-	Flags   uint8 // low half of the first byte
+	Flags   uint8 // low four bits of the first byte
 	Dir     flow.Direction
 	ID      uint16 // packet identifier, 0 when it has none
 	Reasons []uint8
 	Props   []Property
 
-	Connect        *Opening // of CONNECT
-	SessionPresent bool     // of CONNACK
-	Topics         [][]byte // of SUBSCRIBE, UNSUBSCRIBE; one of PUBLISH
-	Payload        []byte   // of PUBLISH
-	PayloadBytes   int64    // of PUBLISH, as sent
+	Connect        *Opening // CONNECT only
+	SessionPresent bool     // CONNACK only
+	Topics         [][]byte // SUBSCRIBE and UNSUBSCRIBE, or the single topic of PUBLISH
+	Payload        []byte   // PUBLISH only; may be truncated
+	PayloadBytes   int64    // PUBLISH only; size of the payload as sent
 }
 
-// QoS is the quality of service in the fixed header.
+// QoS returns the quality of service from the fixed header.
 func (m *Message) QoS() uint8 { return m.Flags >> 1 & 3 }
 
-// Dup tells whether the packet says it was sent before.
+// Dup reports whether the DUP flag is set, which marks a retransmission.
 func (m *Message) Dup() bool { return m.Flags&8 != 0 }
 
-// Retain tells whether the packet asks to be retained.
+// Retain reports whether the RETAIN flag is set.
 func (m *Message) Retain() bool { return m.Flags&1 != 0 }
 
-// packetSize reads the fixed header: total size of the packet, 0 when more is needed, -1 when the length has more than four bytes.
+// packetSize returns the total size of a packet from its fixed header. It returns 0 if more bytes are needed, and -1 if
+// the length field has more than four bytes.
 func packetSize(b []byte) int64 {
 	n := int64(0)
 	for i := 1; i < headerMax; i++ {
@@ -110,10 +112,10 @@ func packetSize(b []byte) int64 {
 	return -1
 }
 
-// reader reads the parts packets are made of.
+// reader reads MQTT's data types.
 type reader struct{ wire.Reader }
 
-// readPrefixed reads a field with its length in two bytes.
+// readPrefixed reads and copies a field with a two-byte length prefix.
 func (r *reader) readPrefixed() []byte {
 	return append([]byte(nil), r.Bytes(int(r.BE16()))...)
 }
@@ -127,7 +129,7 @@ func (r *reader) varint() (n uint32) {
 			return n
 		}
 	}
-	r.Skip(-1) // longer than allowed: what follows cannot be read
+	r.Skip(-1) // too long, so put the reader into its error state
 	return 0
 }
 
@@ -166,8 +168,9 @@ func (r *reader) properties(list []Property) (all []Property, ok bool) {
 	return list, true
 }
 
-// parse reads one packet behind its fixed header. version is the session's protocol level, cut tells that bytes are
-// missing at its end, payload bounds what is kept of a publication. It returns false when the packet is malformed.
+// parse parses the part of a packet after its fixed header, and returns false if it is malformed. version is the
+// session's protocol level, truncated is true if bytes are missing at the end, and payloadLimit bounds how much of a
+// published payload is kept.
 func (m *Message) parse(b []byte, truncated bool, missing int64, version *uint8, payloadLimit int) bool {
 	r := reader{wire.NewReader(b)}
 	ok := true
@@ -218,7 +221,7 @@ func (m *Message) parse(b []byte, truncated bool, missing int64, version *uint8,
 	return ok && (truncated || !r.Short())
 }
 
-// parseReason reads the reason code that version 5 may leave out (0 then) with its properties, which may be left out as well.
+// parseReason parses the reason code and properties of MQTT 5. Both are optional, and the reason code defaults to 0.
 func (m *Message) parseReason(r *reader, version uint8, props func()) {
 	if version < 5 {
 		return
@@ -232,7 +235,7 @@ func (m *Message) parseReason(r *reader, version uint8, props func()) {
 	}
 }
 
-// parseConnect reads CONNECT (3.1 of all versions).
+// parseConnect parses a CONNECT packet (section 3.1 of all specifications).
 func (m *Message) parseConnect(r *reader, version *uint8) bool {
 	c := &Opening{Protocol: r.readPrefixed()}
 	*version = r.U8() & 0x7f // the top bit marks a bridge
@@ -249,7 +252,7 @@ func (m *Message) parseConnect(r *reader, version *uint8) bool {
 		}
 		c.WillTopic, c.WillMessage = r.readPrefixed(), r.readPrefixed()
 	}
-	// Version 3.1 lets a client announce a name or password and leave it out.
+	// MQTT 3.1 lets a client set the user name or password flag and omit the field.
 	if c.Flags&FlagUsername != 0 && (*version > 3 || r.Len() > 0) {
 		c.Username = r.readPrefixed()
 	}

@@ -11,10 +11,11 @@ import (
 const (
 	waitingMax        = 512     // unfinished exchanges
 	pendingPayloadMax = 1 << 20 // payload bytes of unfinished exchanges
-	reducedPayloadMax = 1 << 10 // of each beyond that
+	reducedPayloadMax = 1 << 10 // payload bytes per exchange once pendingPayloadMax is reached
 )
 
-// Recognise is the proto.Recogniser: CONNECT from the client, CONNACK alone from the server on the protocol's port.
+// Recognise implements proto.Recogniser. It matches a CONNECT from the client, or a CONNACK from the server on an MQTT
+// port.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if p.Dir == flow.ToClient {
@@ -44,8 +45,8 @@ func Recognise(p *proto.Probe) proto.Match {
 }
 
 type exchangeKey struct {
-	dir  flow.Direction // of the first packet
-	kind uint8          // of the first packet
+	dir  flow.Direction // direction of the first packet
+	kind uint8          // type of the first packet
 	id   uint16
 }
 
@@ -61,7 +62,7 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser for one flow.
 func New(bool) proto.Parser {
 	return &Parser{waiting: map[exchangeKey]*Transaction{}, frames: wire.Frames{
 		Max:  packetMax,
@@ -70,7 +71,8 @@ func New(bool) proto.Parser {
 	}}
 }
 
-// canResync asks for packets of assigned types that end where the bytes end, or for 4 of them.
+// canResync reports whether parsing can resume at b after a gap: b must hold valid packets that end exactly at its end,
+// or begin with four of them.
 func canResync(_ flow.Direction, b []byte) bool {
 	for range 4 {
 		n := packetSize(b)
@@ -84,7 +86,7 @@ func canResync(_ flow.Direction, b []byte) bool {
 	return true
 }
 
-// Frames are the names of the frames that the parser marks. Never written.
+// Frames lists the names of the frames that the parser marks. It must not be modified.
 var Frames = []string{"pdu", "header", "data"}
 
 // Data implements proto.Parser.
@@ -106,7 +108,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	}
 }
 
-// handlePacket reads one packet and gives it to the exchange it belongs to.
+// handlePacket parses one packet and adds it to its exchange.
 func (p *Parser) handlePacket(c *proto.Context, dir flow.Direction, f wire.Frame) {
 	b := f.Bytes
 	m := Message{Type: b[0] >> 4, Flags: b[0] & 15, Dir: dir}
@@ -186,7 +188,7 @@ func (p *Parser) finish(t *Transaction) {
 	t.Touch(t.Only)
 }
 
-// emitSingle makes an exchange of one packet.
+// emitSingle creates and finishes an exchange of one packet.
 func (p *Parser) emitSingle(c *proto.Context, dir flow.Direction, m Message, anomaly string) {
 	t := p.begin(c, dir, m)
 	if anomaly != "" {
@@ -195,7 +197,7 @@ func (p *Parser) emitSingle(c *proto.Context, dir flow.Direction, m Message, ano
 	p.finish(t)
 }
 
-// awaitAck keeps an exchange for its acknowledgements. An earlier one of the same identifier is over.
+// awaitAck keeps an exchange open for its acknowledgements. It finishes an earlier exchange with the same identifier.
 func (p *Parser) awaitAck(t *Transaction, k exchangeKey) {
 	if old := p.waiting[k]; old != nil {
 		p.finish(old)
@@ -209,7 +211,7 @@ func (p *Parser) awaitAck(t *Transaction, k exchangeKey) {
 	p.waiting[k] = t
 }
 
-// handleAck adds an acknowledgement to its exchange.
+// handleAck adds an acknowledgement to its exchange, or raises missingAnomaly if there is none.
 func (p *Parser) handleAck(c *proto.Context, k exchangeKey, m Message, final bool, missingAnomaly string) {
 	t := p.waiting[k]
 	if t == nil {

@@ -8,13 +8,13 @@ import (
 // Progress of an exchange.
 const (
 	NotStarted = iota
-	Begun      // its first packet is whole
-	Done       // nothing more belongs to it
+	Begun      // the first packet is complete
+	Done       // no more packets will be added
 )
 
 const messagesMax = 64
 
-// Transaction is one exchange. It belongs to the direction of its first packet.
+// Transaction is one exchange of related packets. It has the direction of its first packet.
 type Transaction struct {
 	proto.State
 	Version        uint8 // protocol level of the session, 0 when CONNECT was not seen
@@ -25,7 +25,7 @@ type Transaction struct {
 
 var _ proto.Transaction = (*Transaction)(nil)
 
-// Anomalies lists the app-layer events the parser raises. Never written.
+// Anomalies lists the app-layer events that the parser raises. It must not be modified.
 var Anomalies = []string{
 	"missing_connect", "missing_publish", "missing_subscribe", "missing_unsubscribe", "double_connect", "unintroduced_message",
 	"invalid_qos_level", "missing_msg_id", "unassigned_msg_type", "too_many_transactions", "malformed_traffic",
@@ -48,7 +48,7 @@ func (t *Transaction) Progress(dir flow.Direction) int {
 // Complete implements proto.Transaction.
 func (t *Transaction) Complete(flow.Direction) bool { return t.done }
 
-// First returns the first message of a type, nil when there is none.
+// First returns the first message of the given type, or nil if there is none.
 func (t *Transaction) First(kind uint8) *Message {
 	for i := range t.Messages {
 		if t.Messages[i].Type == kind {
