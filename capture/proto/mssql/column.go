@@ -40,12 +40,12 @@ const (
 type encoding uint8
 
 const (
-	fixed     encoding = iota // as many bytes as the type has
-	length8                   // a byte of length in front
-	length16                  // two
-	length32                  // four
-	pieces                    // partially length-prefixed
-	textPoint                 // text pointer, time stamp, length
+	fixedLength   encoding = iota // as many bytes as the type has
+	length8                       // a byte of length in front
+	length16                      // two
+	length32                      // four
+	partialLength                 // partially length-prefixed
+	textPointer                   // text pointer, time stamp, length
 )
 
 // column is one column or parameter.
@@ -60,8 +60,8 @@ var fixedSizes = map[uint8]int{
 	0x1f: 0, 0x30: 1, 0x32: 1, 0x34: 2, 0x38: 4, 0x3a: 4, 0x3b: 4, 0x3c: 8, 0x3d: 8, 0x3e: 8, 0x7a: 4, 0x7f: 8,
 }
 
-// typeInfo reads a TYPE_INFO; table names of text columns follow it in column definitions only.
-func typeInfo(r *wire.Reader) (c column, ok bool) {
+// readTypeInfo reads a TYPE_INFO; table names of text columns follow it in column definitions only.
+func readTypeInfo(r *wire.Reader) (c column, ok bool) {
 	c.kind = r.U8()
 	if n, isFixed := fixedSizes[c.kind]; isFixed {
 		c.size = n
@@ -79,17 +79,17 @@ func typeInfo(r *wire.Reader) (c column, ok bool) {
 	case typeBigVarB, typeBigBin, typeBigVarC, typeBigChar, typeNVarChar, typeNChar:
 		c.encoding = length16
 		if r.LE16() == null16 {
-			c.encoding = pieces
+			c.encoding = partialLength
 		}
 		if c.kind != typeBigVarB && c.kind != typeBigBin {
 			r.Skip(5) // collation
 		}
 	case typeText, typeNText:
 		r.Skip(4 + 5)
-		c.encoding = textPoint
+		c.encoding = textPointer
 	case typeImage:
 		r.Skip(4)
-		c.encoding = textPoint
+		c.encoding = textPointer
 	case typeVariant:
 		r.Skip(4)
 		c.encoding = length32
@@ -99,17 +99,17 @@ func typeInfo(r *wire.Reader) (c column, ok bool) {
 			r.Skip(2 * int(r.U8()))
 			r.Skip(2 * int(r.LE16()))
 		}
-		c.encoding = pieces
+		c.encoding = partialLength
 	default:
 		return c, false
 	}
 	return c, !r.Short()
 }
 
-// value reads a value. parameter tells that a text type is a parameter: length and bytes only.
-func (c column) value(r *wire.Reader, parameter bool) []byte {
+// readValue reads a value. parameter tells that a text type is a parameter: length and bytes only.
+func (c column) readValue(r *wire.Reader, parameter bool) []byte {
 	switch c.encoding {
-	case fixed:
+	case fixedLength:
 		return r.Bytes(c.size)
 	case length8:
 		return r.Bytes(int(r.U8()))
@@ -121,7 +121,7 @@ func (c column) value(r *wire.Reader, parameter bool) []byte {
 		return r.Bytes(int(n))
 	case length32:
 		return r.Bytes(int(int32(r.LE32())))
-	case textPoint:
+	case textPointer:
 		if !parameter {
 			n := r.U8()
 			if n == 0 {
@@ -154,18 +154,18 @@ func (c column) value(r *wire.Reader, parameter bool) []byte {
 	return all
 }
 
-// wide tells whether values are UTF-16.
-func (c column) wide() bool {
+// isUTF16 tells whether values are UTF-16.
+func (c column) isUTF16() bool {
 	return c.kind == typeNVarChar || c.kind == typeNChar || c.kind == typeNText
 }
 
-// narrow tells whether values are text of a code page.
-func (c column) narrow() bool {
+// isCodePageText tells whether values are text of a code page.
+func (c column) isCodePageText() bool {
 	return c.kind == typeBigVarC || c.kind == typeBigChar || c.kind == typeText || c.kind == typeVarChar8 || c.kind == typeChar8
 }
 
-// unwide turns UTF-16 into UTF-8.
-func unwide(b []byte) []byte {
+// utf16ToUTF8 turns UTF-16 into UTF-8.
+func utf16ToUTF8(b []byte) []byte {
 	units := make([]uint16, len(b)/2)
 	for i := range units {
 		units[i] = uint16(b[2*i]) | uint16(b[2*i+1])<<8

@@ -21,13 +21,13 @@ const (
 	msgSSPI      = 0x11
 	msgPrelogin  = 0x12
 
-	headerBytes = 8
-	statusEOM   = 1
-	packetMax   = 32 << 10
-	messageMax  = 64 << 10
-	doneBytes   = 13
-	doneOld     = 9 // before 7.2
-	textMax     = 256
+	headerBytes    = 8
+	statusEOM      = 1
+	packetMax      = 32 << 10
+	messageMax     = 64 << 10
+	doneBytes      = 13
+	doneBytesPre72 = 9 // before 7.2
+	textMax        = 256
 )
 
 // Encryption answers of the pre-login ([MS-TDS] 2.2.6.5).
@@ -44,11 +44,11 @@ var procedures = map[uint16]string{
 	8: "sp_cursoroption", 9: "sp_cursorclose", 10: "sp_executesql", 11: "sp_prepare", 12: "sp_execute", 13: "sp_prepexec", 14: "sp_prepexecrpc", 15: "sp_unprepare",
 }
 
-// statementAt maps procedures to which of their text parameters is the statement. Never written.
-var statementAt = map[string]int{"sp_executesql": 0, "sp_cursoropen": 0, "sp_prepare": 1, "sp_prepexec": 1, "sp_cursorprepare": 1, "sp_cursorprepexec": 1}
+// statementParamIndex maps procedures to which of their text parameters is the statement. Never written.
+var statementParamIndex = map[string]int{"sp_executesql": 0, "sp_cursoropen": 0, "sp_prepare": 1, "sp_prepexec": 1, "sp_cursorprepare": 1, "sp_cursorprepexec": 1}
 
-// prelogin reads the options of a pre-login: version and encryption.
-func prelogin(b []byte) (version string, encryption uint8, ok bool) {
+// parsePrelogin reads the options of a pre-login: version and encryption.
+func parsePrelogin(b []byte) (version string, encryption uint8, ok bool) {
 	encryption = encryptNone
 	for at := 0; at < len(b) && b[at] != 0xff; at += 5 {
 		if at+5 > len(b) {
@@ -74,14 +74,14 @@ func prelogin(b []byte) (version string, encryption uint8, ok bool) {
 type login7 struct {
 	host, user, program, server, database string
 	integrated                            bool
-	modern                                bool // 7.2 or later
+	tds72                                 bool // 7.2 or later
 }
 
 func parseLogin(b []byte) (l login7, ok bool) {
 	if len(b) < 86 {
 		return l, false
 	}
-	l.modern = binary.LittleEndian.Uint32(b[4:]) >= 0x72000000 || binary.LittleEndian.Uint32(b[4:])>>24 == 0x72
+	l.tds72 = binary.LittleEndian.Uint32(b[4:]) >= 0x72000000 || binary.LittleEndian.Uint32(b[4:])>>24 == 0x72
 	l.integrated = b[25]&0x80 != 0
 	ok = true
 	field := func(at int) string {
@@ -90,14 +90,14 @@ func parseLogin(b []byte) (l login7, ok bool) {
 			ok = false
 			return ""
 		}
-		return string(unwide(b[from : from+min(n, 2*textMax)]))
+		return string(utf16ToUTF8(b[from : from+min(n, 2*textMax)]))
 	}
 	l.host, l.user, l.program, l.server, l.database = field(36), field(40), field(48), field(52), field(68)
 	return l, ok
 }
 
-// headers passes over ALL_HEADERS; has tells whether they are there.
-func headers(b []byte) (rest []byte, has bool) {
+// skipHeaders passes over ALL_HEADERS; has tells whether they are there.
+func skipHeaders(b []byte) (rest []byte, has bool) {
 	if len(b) < 10 {
 		return b, false
 	}
@@ -109,8 +109,8 @@ func headers(b []byte) (rest []byte, has bool) {
 	return b[total:], true
 }
 
-// call reads an RPC request: the procedure and the statement it carries, if it does.
-func call(b []byte) (procedure string, statement []byte, ok bool) {
+// parseRPC reads an RPC request: the procedure and the statement it carries, if it does.
+func parseRPC(b []byte) (procedure string, statement []byte, ok bool) {
 	r := wire.NewReader(b)
 	if n := r.LE16(); n == null16 {
 		id := r.LE16()
@@ -118,37 +118,37 @@ func call(b []byte) (procedure string, statement []byte, ok bool) {
 			procedure = "procedure " + strconv.Itoa(int(id))
 		}
 	} else {
-		procedure = string(unwide(r.Bytes(2 * int(n))))
+		procedure = string(utf16ToUTF8(r.Bytes(2 * int(n))))
 	}
 	r.Skip(2)
 	if r.Short() || len(procedure) > 2*textMax {
 		return "", nil, false
 	}
-	want, has := statementAt[procedure]
+	want, has := statementParamIndex[procedure]
 	if !has {
 		return procedure, nil, true
 	}
 	for r.Len() > 0 && !r.Short() {
 		r.Skip(2 * int(r.U8()))
 		r.Skip(1)
-		c, known := typeInfo(&r)
+		c, known := readTypeInfo(&r)
 		if !known {
 			break
 		}
 		rest := r.Peek()
-		v := c.value(&r, true)
-		if v == nil && r.Short() && (c.wide() || c.narrow()) && len(rest) > 12 {
+		v := c.readValue(&r, true)
+		if v == nil && r.Short() && (c.isUTF16() || c.isCodePageText()) && len(rest) > 12 {
 			v = rest[8:] // a statement longer than what we keep
-			if c.encoding == pieces {
+			if c.encoding == partialLength {
 				v = rest[12:]
 			}
 		}
-		if !c.wide() && !c.narrow() {
+		if !c.isUTF16() && !c.isCodePageText() {
 			continue
 		}
 		if want--; want < 0 {
-			if c.wide() {
-				v = unwide(v)
+			if c.isUTF16() {
+				v = utf16ToUTF8(v)
 			}
 			return procedure, v, true
 		}
@@ -159,5 +159,5 @@ func call(b []byte) (procedure string, statement []byte, ok bool) {
 // isTLS tells whether a pre-login message carries TLS.
 func isTLS(b []byte) bool { return len(b) > 2 && b[0] >= 0x14 && b[0] <= 0x17 && b[1] == 3 }
 
-// trim takes NULs off the end.
-func trim(b []byte) []byte { return bytes.TrimRight(b, "\x00") }
+// trimNULs takes NULs off the end.
+func trimNULs(b []byte) []byte { return bytes.TrimRight(b, "\x00") }

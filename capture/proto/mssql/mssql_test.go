@@ -193,13 +193,13 @@ func FuzzParser(f *testing.F) {
 		d := prototest.New(New(false))
 		d.Script(b)
 		d.JSON()
-		for _, s := range d.Parser.(*Parser).sides {
+		for _, s := range d.Parser.(*Parser).buffers {
 			if len(s.body) > messageMax {
 				t.Fatal(len(s.body))
 			}
 		}
 		var r result
-		r.walk(b)
-		r.tail(b)
+		r.parseTokens(b)
+		r.parseFinalDone(b)
 	})
 }

@@ -9,22 +9,22 @@ import (
 	"fengsui/capture/proto/wire"
 )
 
-// side gathers one direction's message.
-type side struct {
-	kind uint8
-	body []byte
-	tail []byte // the last bytes of a message longer than what is kept
-	more bool   // its end has not come
-	cut  bool
+// messageBuffer gathers one direction's message.
+type messageBuffer struct {
+	kind       uint8
+	body       []byte
+	tail       []byte // the last bytes of a message longer than what is kept
+	incomplete bool   // its end has not come
+	truncated  bool
 }
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
 	frames    wire.Frames
-	sides     [2]side
+	buffers   [2]messageBuffer
 	user      string
 	database  string
-	modern    bool
+	tds72     bool
 	current   *Transaction
 	prelogin  bool // the client's last message was a pre-login
 	encrypted bool // the session stays encrypted behind the handshake
@@ -34,14 +34,14 @@ var _ proto.Parser = (*Parser)(nil)
 
 // New makes a parser.
 func New(bool) proto.Parser {
-	return &Parser{modern: true, frames: wire.Frames{Max: packetMax, Size: size, Sync: func(dir flow.Direction, b []byte) bool {
-		n := size(dir, b)
+	return &Parser{tds72: true, frames: wire.Frames{Max: packetMax, Size: packetSize, Sync: func(dir flow.Direction, b []byte) bool {
+		n := packetSize(dir, b)
 		return n > headerBytes && n <= int64(len(b)) && !isTLS(b) && b[6] <= 1
 	}}}
 }
 
-// size reads the header of a packet, of a TLS record between packets, or of a multiplexed session's.
-func size(dir flow.Direction, b []byte) int64 {
+// packetSize reads the header of a packet, of a TLS record between packets, or of a multiplexed session's.
+func packetSize(dir flow.Direction, b []byte) int64 {
 	if b[0] >= 0x14 && b[0] <= 0x17 { // TLS outside of packets
 		if len(b) < 5 {
 			return 0
@@ -62,13 +62,13 @@ func size(dir flow.Direction, b []byte) int64 {
 		return n
 	}
 	n := int64(binary.BigEndian.Uint16(b[2:]))
-	if n < headerBytes || n > packetMax || !known(dir, b[0]) {
+	if n < headerBytes || n > packetMax || !isKnownType(dir, b[0]) {
 		return -1
 	}
 	return n
 }
 
-func known(dir flow.Direction, kind uint8) bool {
+func isKnownType(dir flow.Direction, kind uint8) bool {
 	if dir == flow.ToClient {
 		return kind == msgResult || kind == msgPrelogin
 	}
@@ -82,7 +82,7 @@ func known(dir flow.Direction, kind uint8) bool {
 // Recognise is the proto.Recogniser: a pre-login or a batch with headers anywhere, other requests on the protocol's port.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
-	if len(b) > 0 && !known(p.Dir, b[0]) || len(b) > 1 && b[1] > 9 {
+	if len(b) > 0 && !isKnownType(p.Dir, b[0]) || len(b) > 1 && b[1] > 9 {
 		return proto.No
 	}
 	onPort := p.Port(1433)
@@ -105,7 +105,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	case b[0] == msgPrelogin && b[8] == 0 && n <= 1024 && int(binary.BigEndian.Uint16(b[9:])) < n:
 		return proto.Yes
 	case b[0] == msgBatch, b[0] == msgRPC, b[0] == msgTransact:
-		if _, has := headers(b[headerBytes:]); has && b[6] <= 1 && b[1] <= 1 && b[8] == 22 {
+		if _, has := skipHeaders(b[headerBytes:]); has && b[6] <= 1 && b[1] <= 1 && b[8] == 22 {
 			return proto.Yes
 		}
 	}
@@ -132,14 +132,14 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		if f.Bytes == nil {
 			return done, proto.Continue
 		}
-		if v := p.packet(c, dir, f.Bytes); v != proto.Continue {
+		if v := p.handlePacket(c, dir, f.Bytes); v != proto.Continue {
 			return done, v
 		}
 	}
 }
 
-// packet adds a packet to its message.
-func (p *Parser) packet(c *proto.Context, dir flow.Direction, b []byte) proto.Verdict {
+// handlePacket adds a packet to its message.
+func (p *Parser) handlePacket(c *proto.Context, dir flow.Direction, b []byte) proto.Verdict {
 	if isTLS(b) {
 		if p.current != nil && p.current.Login {
 			p.current.Encrypted, p.current.Requested = true, true
@@ -153,30 +153,30 @@ func (p *Parser) packet(c *proto.Context, dir flow.Direction, b []byte) proto.Ve
 	if b[0] == 'S' {
 		return proto.Continue
 	}
-	s := &p.sides[dir]
-	if !s.more {
-		*s = side{kind: b[0], body: s.body[:0]}
+	s := &p.buffers[dir]
+	if !s.incomplete {
+		*s = messageBuffer{kind: b[0], body: s.body[:0]}
 	}
 	body := b[headerBytes:]
-	if room := messageMax - len(s.body); len(body) > room {
-		s.cut = true
-		s.body = append(s.body, body[:room]...)
+	if free := messageMax - len(s.body); len(body) > free {
+		s.truncated = true
+		s.body = append(s.body, body[:free]...)
 	} else {
 		s.body = append(s.body, body...)
 	}
-	if s.cut {
+	if s.truncated {
 		s.tail = append(s.tail, body...)
 		s.tail = s.tail[max(0, len(s.tail)-doneBytes):]
 	}
-	s.more = b[1]&statusEOM == 0
-	if s.more {
+	s.incomplete = b[1]&statusEOM == 0
+	if s.incomplete {
 		return proto.Continue
 	}
 	c.Flush[dir] = true
 	if dir == flow.ToServer {
-		p.client(c, s)
+		p.handleClientMessage(c, s)
 	} else {
-		p.server(c, s)
+		p.handleServerMessage(c, s)
 	}
 	if cap(s.body) > packetMax {
 		s.body = nil
@@ -202,8 +202,8 @@ func (p *Parser) finish() {
 	}
 }
 
-// client reads a whole message of the client.
-func (p *Parser) client(c *proto.Context, s *side) {
+// handleClientMessage reads a whole message of the client.
+func (p *Parser) handleClientMessage(c *proto.Context, s *messageBuffer) {
 	p.prelogin = s.kind == msgPrelogin && !isTLS(s.body)
 	switch s.kind {
 	case msgPrelogin:
@@ -214,20 +214,20 @@ func (p *Parser) client(c *proto.Context, s *side) {
 			t.Encrypted = true
 		}
 	case msgLogin:
-		p.login(c, s)
+		p.handleLogin(c, s)
 	case msgSSPI, msgFedAuth:
 		// the login goes on
 	case msgBatch:
-		rest, has := headers(s.body)
-		p.modern = has
+		rest, has := skipHeaders(s.body)
+		p.tds72 = has
 		t := p.begin(c)
-		t.Text = unwide(rest)
+		t.Text = utf16ToUTF8(rest)
 		t.SetStatement(t.Text)
-		t.Cut = t.Cut || s.cut
+		t.Cut = t.Cut || s.truncated
 	case msgRPC:
-		rest, has := headers(s.body)
-		p.modern = has
-		p.call(c, s, rest)
+		rest, has := skipHeaders(s.body)
+		p.tds72 = has
+		p.handleRPC(c, s, rest)
 	case msgAttention:
 		if p.current == nil {
 			p.begin(c).Operation = "ATTENTION"
@@ -239,9 +239,9 @@ func (p *Parser) client(c *proto.Context, s *side) {
 	}
 }
 
-func (p *Parser) call(c *proto.Context, s *side, rest []byte) {
+func (p *Parser) handleRPC(c *proto.Context, s *messageBuffer, rest []byte) {
 	t := p.begin(c)
-	name, statement, ok := call(rest)
+	name, statement, ok := parseRPC(rest)
 	if !ok {
 		c.Malformed++
 		t.Anomaly("malformed_request")
@@ -255,10 +255,10 @@ func (p *Parser) call(c *proto.Context, s *side, rest []byte) {
 	}
 	t.Text, _ = wire.Keep(statement, messageMax)
 	t.SetStatement(t.Text)
-	t.Cut = t.Cut || s.cut
+	t.Cut = t.Cut || s.truncated
 }
 
-func (p *Parser) login(c *proto.Context, s *side) {
+func (p *Parser) handleLogin(c *proto.Context, s *messageBuffer) {
 	t := p.current
 	if t == nil || !t.Login {
 		t = p.begin(c)
@@ -269,7 +269,7 @@ func (p *Parser) login(c *proto.Context, s *side) {
 		c.Malformed++
 		t.Anomaly("malformed_request")
 	}
-	p.user, p.database, p.modern = l.user, l.database, l.modern
+	p.user, p.database, p.tds72 = l.user, l.database, l.tds72
 	t.User, t.Database, t.Host, t.Program, t.Target = l.user, l.database, l.host, l.program, l.server
 	t.Auth = "sql"
 	if l.integrated {
@@ -279,8 +279,8 @@ func (p *Parser) login(c *proto.Context, s *side) {
 	t.Touch(flow.ToServer)
 }
 
-// server reads a whole message of the server.
-func (p *Parser) server(c *proto.Context, s *side) {
+// handleServerMessage reads a whole message of the server.
+func (p *Parser) handleServerMessage(c *proto.Context, s *messageBuffer) {
 	t := p.current
 	if t == nil {
 		return
@@ -289,36 +289,36 @@ func (p *Parser) server(c *proto.Context, s *side) {
 	t.Touch(flow.ToClient)
 	if t.Login && (p.prelogin || s.kind == msgPrelogin) {
 		p.prelogin = false
-		if version, encryption, ok := prelogin(s.body); ok && !isTLS(s.body) {
+		if version, encryption, ok := parsePrelogin(s.body); ok && !isTLS(s.body) {
 			t.Server = version
 			p.encrypted = encryption == encryptOn || encryption == encryptRequired
 		}
 		return
 	}
-	r := result{modern: p.modern}
-	r.walk(s.body)
-	if r.accepted {
-		p.modern = r.modern
+	r := result{tds72: p.tds72}
+	r.parseTokens(s.body)
+	if r.loginAccepted {
+		p.tds72 = r.tds72
 	}
-	if s.cut {
-		r.tail(s.tail)
-	} else if !r.ended {
-		r.tail(s.body)
+	if s.truncated {
+		r.parseFinalDone(s.tail)
+	} else if !r.reachedEnd {
+		r.parseFinalDone(s.body)
 	}
 	if r.database != "" {
 		p.database = r.database
 	}
-	if t.Login && !r.accepted && !r.failed {
+	if t.Login && !r.loginAccepted && !r.failed {
 		return // the exchange of an authentication goes on
 	}
-	t.take(&r)
+	t.applyResult(&r)
 	p.finish()
 }
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
 	p.frames.Gap(dir, rest, n)
-	p.sides[dir] = side{}
+	p.buffers[dir] = messageBuffer{}
 	p.frames.Lose(dir)
 	p.finish()
 	return proto.Continue

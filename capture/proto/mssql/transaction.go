@@ -43,15 +43,15 @@ func (t *Transaction) Event(e *event.Event) {
 	}
 }
 
-// take moves what an answer said into the transaction.
-func (t *Transaction) take(s *result) {
+// applyResult moves what an answer said into the transaction.
+func (t *Transaction) applyResult(s *result) {
 	if s.hasRows {
 		t.AddRows(s.rows)
 	}
 	switch {
-	case s.failed && (!t.Login || !s.accepted):
+	case s.failed && (!t.Login || !s.loginAccepted):
 		t.Fail(s.errCode, s.errText)
-	case !t.Login || s.accepted:
+	case !t.Login || s.loginAccepted:
 		t.Succeed()
 	}
 	if s.server != "" {
