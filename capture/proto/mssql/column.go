@@ -36,14 +36,14 @@ const (
 	null64       = 0xffffffffffffffff
 )
 
-// encoding is how values of a column are written.
+// encoding is the wire format of a column's values.
 type encoding uint8
 
 const (
-	fixedLength   encoding = iota // as many bytes as the type has
-	length8                       // a byte of length in front
-	length16                      // two
-	length32                      // four
+	fixedLength   encoding = iota // the type determines the length
+	length8                       // one-byte length prefix
+	length16                      // two-byte length prefix
+	length32                      // four-byte length prefix
 	partialLength                 // partially length-prefixed
 	textPointer                   // text pointer, time stamp, length
 )
@@ -52,15 +52,16 @@ const (
 type column struct {
 	kind     uint8
 	encoding encoding
-	size     int // of a fixed one
+	size     int // bytes of a fixed-length value
 }
 
-// fixedSizes maps types of fixed length to their bytes. Never written.
+// fixedSizes maps fixed-length types to their size in bytes. It is never modified.
 var fixedSizes = map[uint8]int{
 	0x1f: 0, 0x30: 1, 0x32: 1, 0x34: 2, 0x38: 4, 0x3a: 4, 0x3b: 4, 0x3c: 8, 0x3d: 8, 0x3e: 8, 0x7a: 4, 0x7f: 8,
 }
 
-// readTypeInfo reads a TYPE_INFO; table names of text columns follow it in column definitions only.
+// readTypeInfo reads a TYPE_INFO. It does not read the table name of a text column, which follows only in column
+// definitions.
 func readTypeInfo(r *wire.Reader) (c column, ok bool) {
 	c.kind = r.U8()
 	if n, isFixed := fixedSizes[c.kind]; isFixed {
@@ -106,7 +107,7 @@ func readTypeInfo(r *wire.Reader) (c column, ok bool) {
 	return c, !r.Short()
 }
 
-// readValue reads a value. parameter tells that a text type is a parameter: length and bytes only.
+// readValue reads one value. If parameter is true, a text type has only a length and bytes, without a text pointer.
 func (c column) readValue(r *wire.Reader, parameter bool) []byte {
 	switch c.encoding {
 	case fixedLength:
@@ -154,17 +155,17 @@ func (c column) readValue(r *wire.Reader, parameter bool) []byte {
 	return all
 }
 
-// isUTF16 tells whether values are UTF-16.
+// isUTF16 reports whether the column's values are UTF-16 text.
 func (c column) isUTF16() bool {
 	return c.kind == typeNVarChar || c.kind == typeNChar || c.kind == typeNText
 }
 
-// isCodePageText tells whether values are text of a code page.
+// isCodePageText reports whether the column's values are text in a code page.
 func (c column) isCodePageText() bool {
 	return c.kind == typeBigVarC || c.kind == typeBigChar || c.kind == typeText || c.kind == typeVarChar8 || c.kind == typeChar8
 }
 
-// utf16ToUTF8 turns UTF-16 into UTF-8.
+// utf16ToUTF8 converts little-endian UTF-16 to UTF-8.
 func utf16ToUTF8(b []byte) []byte {
 	units := make([]uint16, len(b)/2)
 	for i := range units {

@@ -26,11 +26,11 @@ const (
 	packetMax      = 32 << 10
 	messageMax     = 64 << 10
 	doneBytes      = 13
-	doneBytesPre72 = 9 // before 7.2
+	doneBytesPre72 = 9 // size of a DONE token before 7.2
 	textMax        = 256
 )
 
-// Encryption answers of the pre-login ([MS-TDS] 2.2.6.5).
+// Values of the pre-login encryption option ([MS-TDS] 2.2.6.5).
 const (
 	encryptOff = iota
 	encryptOn
@@ -38,16 +38,17 @@ const (
 	encryptRequired
 )
 
-// procedures are the well-known procedures by number ([MS-TDS] 2.2.6.6). Never written.
+// procedures maps IDs to the names of the well-known procedures ([MS-TDS] 2.2.6.6). It is never modified.
 var procedures = map[uint16]string{
 	1: "sp_cursor", 2: "sp_cursoropen", 3: "sp_cursorprepare", 4: "sp_cursorexecute", 5: "sp_cursorprepexec", 6: "sp_cursorunprepare", 7: "sp_cursorfetch",
 	8: "sp_cursoroption", 9: "sp_cursorclose", 10: "sp_executesql", 11: "sp_prepare", 12: "sp_execute", 13: "sp_prepexec", 14: "sp_prepexecrpc", 15: "sp_unprepare",
 }
 
-// statementParamIndex maps procedures to which of their text parameters is the statement. Never written.
+// statementParamIndex maps a procedure to the index of the SQL statement among its text parameters. It is never
+// modified.
 var statementParamIndex = map[string]int{"sp_executesql": 0, "sp_cursoropen": 0, "sp_prepare": 1, "sp_prepexec": 1, "sp_cursorprepare": 1, "sp_cursorprepexec": 1}
 
-// parsePrelogin reads the options of a pre-login: version and encryption.
+// parsePrelogin parses the version and encryption options of a pre-login message.
 func parsePrelogin(b []byte) (version string, encryption uint8, ok bool) {
 	encryption = encryptNone
 	for at := 0; at < len(b) && b[at] != 0xff; at += 5 {
@@ -70,7 +71,7 @@ func parsePrelogin(b []byte) (version string, encryption uint8, ok bool) {
 	return version, encryption, ok
 }
 
-// login7 is what a client says of itself ([MS-TDS] 2.2.6.4).
+// login7 holds the fields of a client's LOGIN7 message ([MS-TDS] 2.2.6.4).
 type login7 struct {
 	host, user, program, server, database string
 	integrated                            bool
@@ -96,7 +97,7 @@ func parseLogin(b []byte) (l login7, ok bool) {
 	return l, ok
 }
 
-// skipHeaders passes over ALL_HEADERS; has tells whether they are there.
+// skipHeaders returns the data after ALL_HEADERS, and whether the headers are present.
 func skipHeaders(b []byte) (rest []byte, has bool) {
 	if len(b) < 10 {
 		return b, false
@@ -109,7 +110,7 @@ func skipHeaders(b []byte) (rest []byte, has bool) {
 	return b[total:], true
 }
 
-// parseRPC reads an RPC request: the procedure and the statement it carries, if it does.
+// parseRPC parses an RPC request, and returns the procedure's name and its SQL statement, if any.
 func parseRPC(b []byte) (procedure string, statement []byte, ok bool) {
 	r := wire.NewReader(b)
 	if n := r.LE16(); n == null16 {
@@ -138,7 +139,7 @@ func parseRPC(b []byte) (procedure string, statement []byte, ok bool) {
 		rest := r.Peek()
 		v := c.readValue(&r, true)
 		if v == nil && r.Short() && (c.isUTF16() || c.isCodePageText()) && len(rest) > 12 {
-			v = rest[8:] // a statement longer than what we keep
+			v = rest[8:] // the statement is truncated, so use the part that was kept
 			if c.encoding == partialLength {
 				v = rest[12:]
 			}
@@ -156,8 +157,7 @@ func parseRPC(b []byte) (procedure string, statement []byte, ok bool) {
 	return procedure, nil, true
 }
 
-// isTLS tells whether a pre-login message carries TLS.
+// isTLS reports whether b begins with a TLS record, as a pre-login message does during the handshake.
 func isTLS(b []byte) bool { return len(b) > 2 && b[0] >= 0x14 && b[0] <= 0x17 && b[1] == 3 }
 
-// trimNULs takes NULs off the end.
 func trimNULs(b []byte) []byte { return bytes.TrimRight(b, "\x00") }

@@ -9,12 +9,12 @@ import (
 	"fengsui/capture/proto/wire"
 )
 
-// messageBuffer gathers one direction's message.
+// messageBuffer reassembles the current message of one direction.
 type messageBuffer struct {
 	kind       uint8
 	body       []byte
-	tail       []byte // the last bytes of a message longer than what is kept
-	incomplete bool   // its end has not come
+	tail       []byte // the last bytes of a truncated message
+	incomplete bool   // the last packet has not arrived yet
 	truncated  bool
 }
 
@@ -27,12 +27,12 @@ type Parser struct {
 	tds72     bool
 	current   *Transaction
 	prelogin  bool // the client's last message was a pre-login
-	encrypted bool // the session stays encrypted behind the handshake
+	encrypted bool // the session stays encrypted after the handshake
 }
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser for one flow.
 func New(bool) proto.Parser {
 	return &Parser{tds72: true, frames: wire.Frames{Max: packetMax, Size: packetSize, Sync: func(dir flow.Direction, b []byte) bool {
 		n := packetSize(dir, b)
@@ -40,9 +40,10 @@ func New(bool) proto.Parser {
 	}}}
 }
 
-// packetSize reads the header of a packet, of a TLS record between packets, or of a multiplexed session's.
+// packetSize returns the size of the TDS packet, TLS record or SMP packet at the start of b. It returns 0 if more bytes
+// are needed, and -1 if the header is invalid.
 func packetSize(dir flow.Direction, b []byte) int64 {
-	if b[0] >= 0x14 && b[0] <= 0x17 { // TLS outside of packets
+	if b[0] >= 0x14 && b[0] <= 0x17 { // a TLS record outside a TDS packet
 		if len(b) < 5 {
 			return 0
 		}
@@ -79,7 +80,8 @@ func isKnownType(dir flow.Direction, kind uint8) bool {
 	return false
 }
 
-// Recognise is the proto.Recogniser: a pre-login or a batch with headers anywhere, other requests on the protocol's port.
+// Recognise implements proto.Recogniser. It matches a pre-login or a request with headers on any port, and other
+// messages on port 1433.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if len(b) > 0 && !isKnownType(p.Dir, b[0]) || len(b) > 1 && b[1] > 9 {
@@ -138,7 +140,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	}
 }
 
-// handlePacket adds a packet to its message.
+// handlePacket appends a packet to its message, and handles the message once it is complete.
 func (p *Parser) handlePacket(c *proto.Context, dir flow.Direction, b []byte) proto.Verdict {
 	if isTLS(b) {
 		if p.current != nil && p.current.Login {
@@ -202,7 +204,7 @@ func (p *Parser) finish() {
 	}
 }
 
-// handleClientMessage reads a whole message of the client.
+// handleClientMessage handles a complete message from the client.
 func (p *Parser) handleClientMessage(c *proto.Context, s *messageBuffer) {
 	p.prelogin = s.kind == msgPrelogin && !isTLS(s.body)
 	switch s.kind {
@@ -216,7 +218,7 @@ func (p *Parser) handleClientMessage(c *proto.Context, s *messageBuffer) {
 	case msgLogin:
 		p.handleLogin(c, s)
 	case msgSSPI, msgFedAuth:
-		// the login goes on
+		// These messages continue the login.
 	case msgBatch:
 		rest, has := skipHeaders(s.body)
 		p.tds72 = has
@@ -279,7 +281,7 @@ func (p *Parser) handleLogin(c *proto.Context, s *messageBuffer) {
 	t.Touch(flow.ToServer)
 }
 
-// handleServerMessage reads a whole message of the server.
+// handleServerMessage handles a complete message from the server.
 func (p *Parser) handleServerMessage(c *proto.Context, s *messageBuffer) {
 	t := p.current
 	if t == nil {
@@ -309,7 +311,7 @@ func (p *Parser) handleServerMessage(c *proto.Context, s *messageBuffer) {
 		p.database = r.database
 	}
 	if t.Login && !r.loginAccepted && !r.failed {
-		return // the exchange of an authentication goes on
+		return // the authentication exchange continues
 	}
 	t.applyResult(&r)
 	p.finish()

@@ -7,7 +7,7 @@ import (
 	"fengsui/capture/proto/wire"
 )
 
-// Tokens of an answer ([MS-TDS] 2.2.4).
+// Tokens of a response ([MS-TDS] 2.2.4).
 const (
 	tokReturnStatus = 0x79
 	tokColumns      = 0x81
@@ -31,9 +31,9 @@ const (
 	columnsMax = 4096
 )
 
-// result is what an answer said.
+// result holds the information parsed from a response.
 type result struct {
-	tds72         bool // counts of 8 bytes: 7.2 on
+	tds72         bool // 7.2 or later, where row counts have 8 bytes
 	loginAccepted bool
 	server        string
 	database      string
@@ -42,10 +42,10 @@ type result struct {
 	failed        bool
 	rows          uint64
 	hasRows       bool
-	reachedEnd    bool // the walk came to the end
+	reachedEnd    bool // parseTokens reached the end of the response
 }
 
-// parseTokens reads the tokens of an answer as far as it understands them.
+// parseTokens parses the tokens of a response, up to the first one that it does not understand.
 func (re *result) parseTokens(b []byte) {
 	r := wire.NewReader(b)
 	var columns []column
@@ -127,7 +127,7 @@ func (re *result) addDone(status uint16, n uint64) {
 	}
 }
 
-// parseFinalDone reads the token at the end of an answer that could not be walked to it.
+// parseFinalDone parses the DONE token at the end of a response that could not be parsed completely.
 func (re *result) parseFinalDone(b []byte) {
 	n := doneBytes
 	if !re.tds72 {
@@ -140,7 +140,7 @@ func (re *result) parseFinalDone(b []byte) {
 	re.parseDone(&r)
 }
 
-// parseColumns reads the column definitions of a result set.
+// parseColumns parses the column definitions of a result set.
 func (re *result) parseColumns(r *wire.Reader) (list []column, ok bool) {
 	n := r.LE16()
 	if n == null16 {
@@ -173,7 +173,7 @@ func (re *result) parseColumns(r *wire.Reader) (list []column, ok bool) {
 	return list, true
 }
 
-// parseSizedToken reads the tokens that say their length.
+// parseSizedToken parses the body of a token that has a length prefix.
 func (re *result) parseSizedToken(tok uint8, b []byte) {
 	r := wire.NewReader(b)
 	switch tok {

@@ -6,25 +6,25 @@ import (
 	"fengsui/capture/proto/database"
 )
 
-// Transaction is the login or one request with its answer.
+// Transaction is the login, or one request with its response.
 type Transaction struct {
 	proto.State
 	database.Access
 	database.Exchange
 	Login     bool
-	Text      []byte // of the statement, UTF-8
-	Procedure string // of a call
-	Server    string // product and version, of the login
-	Program   string // of the login
-	Host      string // the client's, of the login
-	Target    string // the server's name as the client calls it, of the login
-	Auth      string // of the login
-	Encrypted bool   // the login cannot be read
+	Text      []byte // the statement, in UTF-8
+	Procedure string // RPC only
+	Server    string // login only: server product and version
+	Program   string // login only: client program
+	Host      string // login only: client host name
+	Target    string // login only: the server's name as the client gives it
+	Auth      string // login only: authentication method
+	Encrypted bool   // the login is encrypted and cannot be parsed
 }
 
 var _ proto.Transaction = (*Transaction)(nil)
 
-// Anomalies lists the app-layer events the parser raises. Never written.
+// Anomalies lists the app-layer events that the parser raises. It must not be modified.
 var Anomalies = []string{"malformed_request", "malformed_response"}
 
 // Protocol implements proto.Transaction.
@@ -43,7 +43,7 @@ func (t *Transaction) Event(e *event.Event) {
 	}
 }
 
-// applyResult moves what an answer said into the transaction.
+// applyResult copies the outcome of a response into the transaction.
 func (t *Transaction) applyResult(s *result) {
 	if s.hasRows {
 		t.AddRows(s.rows)
