@@ -8,47 +8,47 @@ import (
 	"fengsui/capture/proto/wire"
 )
 
-// stage is where an answer is.
-type stage uint8
+// responseStage is where an answer is.
+type responseStage uint8
 
 const (
-	atHead    stage = iota
-	atColumns       // definitions, as many as left
+	atHead    responseStage = iota
+	atColumns               // definitions, as many as left
 	atRows
 )
 
-// answer is the state of one command's answer.
-type answer struct {
-	stage   stage
-	left    uint64 // packets of definitions to come, with their end marks
-	columns uint64
-	last    bool // the definitions end the answer (PREPARE)
+// responseState is the state of one command's answer.
+type responseState struct {
+	stage            responseStage
+	remaining        uint64 // packets of definitions to come, with their end marks
+	columns          uint64
+	endsAfterColumns bool // the definitions end the answer (PREPARE)
 }
 
-// server reads what the server sends.
-func (p *Parser) server(c *proto.Context, f wire.Frame) proto.Verdict {
+// handleServerPacket reads what the server sends.
+func (p *Parser) handleServerPacket(c *proto.Context, f wire.Frame) proto.Verdict {
 	body := f.Bytes[headerBytes:]
 	switch p.phase {
 	case expectGreeting:
-		return p.greeting(c, body)
+		return p.handleGreeting(c, body)
 	case expectResponse, authenticating:
-		return p.authentication(body)
+		return p.handleAuthResult(body)
 	}
 	if len(p.waiting) == 0 {
 		return proto.Continue // nobody asked: the command was lost
 	}
 	t := p.waiting[0]
 	t.Answering = true
-	over := p.answer(c, t, body, f.Cut())
+	finished := p.handleResponsePacket(c, t, body, f.Cut())
 	t.Touch(flow.ToClient)
-	if over {
+	if finished {
 		p.waiting = append(p.waiting[:0], p.waiting[1:]...)
 		p.finish(t)
 	}
 	return proto.Continue
 }
 
-func (p *Parser) greeting(c *proto.Context, body []byte) proto.Verdict {
+func (p *Parser) handleGreeting(c *proto.Context, body []byte) proto.Verdict {
 	t := p.begin(c, commandLogin)
 	t.Operation = "LOGIN"
 	p.login = t
@@ -66,13 +66,13 @@ func (p *Parser) greeting(c *proto.Context, body []byte) proto.Verdict {
 		p.finish(t)
 		return proto.Fail
 	}
-	t.Server, t.Auth = bounded(g.version), bounded(g.plugin)
+	t.Server, t.Auth = truncateName(g.version), truncateName(g.plugin)
 	p.caps, p.phase = g.caps, expectResponse
 	return proto.Continue
 }
 
-// authentication reads the end of the login: OK, ERR, or a change of method.
-func (p *Parser) authentication(body []byte) proto.Verdict {
+// handleAuthResult reads the end of the login: OK, ERR, or a change of method.
+func (p *Parser) handleAuthResult(body []byte) proto.Verdict {
 	t := p.login
 	if len(body) == 0 {
 		return proto.Continue
@@ -81,7 +81,7 @@ func (p *Parser) authentication(body []byte) proto.Verdict {
 	case markOK:
 		t.Succeed()
 		p.finish(t)
-		p.phase = commands
+		p.phase = commandPhase
 		if t.Compressed {
 			return proto.Stop
 		}
@@ -94,30 +94,30 @@ func (p *Parser) authentication(body []byte) proto.Verdict {
 	case markEOF:
 		r := wire.NewReader(body[1:])
 		if name := r.Text(); len(name) > 0 {
-			t.Auth = bounded(string(name))
+			t.Auth = truncateName(string(name))
 		}
 	}
 	return proto.Continue
 }
 
-// answer reads one packet of a command's answer and tells whether it was the last.
-func (p *Parser) answer(c *proto.Context, t *Transaction, body []byte, cut bool) bool {
+// handleResponsePacket reads one packet of a command's answer and tells whether it was the last.
+func (p *Parser) handleResponsePacket(c *proto.Context, t *Transaction, body []byte, cut bool) bool {
 	if len(body) == 0 {
 		return false
 	}
-	a := &t.answer
+	a := &t.response
 	if body[0] == markError && a.stage != atColumns && len(body) >= 3 {
 		t.Fail(parseError(body))
 		return true
 	}
 	switch a.stage {
 	case atHead:
-		return p.head(c, t, body)
+		return p.handleResultHeader(c, t, body)
 	case atColumns:
-		if a.left--; a.left > 0 {
+		if a.remaining--; a.remaining > 0 {
 			return false
 		}
-		if a.last {
+		if a.endsAfterColumns {
 			t.Succeed()
 			return true
 		}
@@ -131,27 +131,27 @@ func (p *Parser) answer(c *proto.Context, t *Transaction, body []byte, cut bool)
 		} else if len(body) >= 5 {
 			status = binary.LittleEndian.Uint16(body[3:])
 		}
-		return p.resultEnd(t, status)
+		return p.endResultSet(t, status)
 	}
 	t.AddRows(1)
 	if t.Command == comQuery {
-		if line, ok := row(body, a.columns); ok {
-			t.line(line)
+		if line, ok := formatRow(body, a.columns); ok {
+			t.addRow(line)
 		}
 	}
 	return false
 }
 
-// resultEnd ends a result set; another may follow.
-func (p *Parser) resultEnd(t *Transaction, status uint16) bool {
+// endResultSet ends a result set; another may follow.
+func (p *Parser) endResultSet(t *Transaction, status uint16) bool {
 	t.Succeed()
-	t.answer = answer{}
+	t.response = responseState{}
 	return status&statusMoreResults == 0
 }
 
-// head reads the first packet of a result.
-func (p *Parser) head(c *proto.Context, t *Transaction, body []byte) bool {
-	a := &t.answer
+// handleResultHeader reads the first packet of a result.
+func (p *Parser) handleResultHeader(c *proto.Context, t *Transaction, body []byte) bool {
+	a := &t.response
 	endMarks := uint64(1)
 	if p.caps&capDeprecateEOF != 0 {
 		endMarks = 0
@@ -170,7 +170,7 @@ func (p *Parser) head(c *proto.Context, t *Transaction, body []byte) bool {
 		t.Succeed()
 		return false // a stream without end
 	case comStmtPrepare:
-		return p.prepare(c, t, body, endMarks)
+		return p.handlePrepareResponse(c, t, body, endMarks)
 	case comChangeUser:
 		if body[0] != markOK {
 			return false // the method's exchange
@@ -178,7 +178,7 @@ func (p *Parser) head(c *proto.Context, t *Transaction, body []byte) bool {
 		p.user, p.database = t.User, t.Database
 	case comStmtFetch:
 		a.stage = atRows
-		return p.answer(c, t, body, false)
+		return p.handleResponsePacket(c, t, body, false)
 	}
 	switch body[0] {
 	case markOK:
@@ -189,9 +189,9 @@ func (p *Parser) head(c *proto.Context, t *Transaction, body []byte) bool {
 		if t.Command == comInitDB {
 			p.database = t.Database
 		} else if t.Operation == "USE" && len(t.Statement) > 0 {
-			p.use(t)
+			p.applyUse(t)
 		}
-		return p.resultEnd(t, status)
+		return p.endResultSet(t, status)
 	case markEOF:
 		t.Succeed()
 		return true
@@ -199,19 +199,19 @@ func (p *Parser) head(c *proto.Context, t *Transaction, body []byte) bool {
 		return false // the client sends the file, then OK comes
 	}
 	r := wire.NewReader(body)
-	a.columns = number(&r)
+	a.columns = readLenencInt(&r)
 	if r.Short() || a.columns == 0 || a.columns > 4096 {
 		c.Malformed++
 		t.Anomaly("malformed_response")
 		return true
 	}
-	a.stage, a.left = atColumns, a.columns+endMarks
+	a.stage, a.remaining = atColumns, a.columns+endMarks
 	t.AddRows(0)
 	return false
 }
 
-// use takes the database of a USE statement.
-func (p *Parser) use(t *Transaction) {
+// applyUse takes the database of a USE statement.
+func (p *Parser) applyUse(t *Transaction) {
 	name := make([]byte, 0, 64)
 	for _, c := range t.Statement[3:] {
 		if c > ' ' && c != '`' && c != ';' && len(name) < 64 {
@@ -222,8 +222,8 @@ func (p *Parser) use(t *Transaction) {
 	t.Database = p.database
 }
 
-// prepare reads the answer to STMT_PREPARE and remembers the statement.
-func (p *Parser) prepare(c *proto.Context, t *Transaction, body []byte, endMarks uint64) bool {
+// handlePrepareResponse reads the answer to STMT_PREPARE and remembers the statement.
+func (p *Parser) handlePrepareResponse(c *proto.Context, t *Transaction, body []byte, endMarks uint64) bool {
 	r := wire.NewReader(body[1:])
 	id := r.LE32()
 	columns, params := uint64(r.LE16()), uint64(r.LE16())
@@ -237,13 +237,13 @@ func (p *Parser) prepare(c *proto.Context, t *Transaction, body []byte, endMarks
 	}
 	for _, n := range [...]uint64{params, columns} {
 		if n > 0 {
-			t.answer.left += n + endMarks
+			t.response.remaining += n + endMarks
 		}
 	}
-	if t.answer.left == 0 {
+	if t.response.remaining == 0 {
 		t.Succeed()
 		return true
 	}
-	t.answer.stage, t.answer.last = atColumns, true
+	t.response.stage, t.response.endsAfterColumns = atColumns, true
 	return false
 }

@@ -53,7 +53,7 @@ const (
 const (
 	headerBytes     = 4
 	packetMax       = 64 << 10
-	packetWhole     = 0xffffff
+	payloadLenMax   = 0xffffff
 	protocolVersion = 10
 	markOK          = 0x00
 	markMore        = 0x01
@@ -91,8 +91,8 @@ func parseGreeting(b []byte) (g greeting, ok bool) {
 	return g, true
 }
 
-// response is the client's answer to the greeting.
-type response struct {
+// handshakeResponse is the client's answer to the greeting.
+type handshakeResponse struct {
 	caps     uint32
 	user     string
 	database string
@@ -100,7 +100,7 @@ type response struct {
 	program  string
 }
 
-func parseResponse(b []byte) (p response, ok bool) {
+func parseHandshakeResponse(b []byte) (p handshakeResponse, ok bool) {
 	r := wire.NewReader(b)
 	p.caps = uint32(r.LE16())
 	if p.caps&capProtocol41 == 0 { // before 4.1
@@ -120,7 +120,7 @@ func parseResponse(b []byte) (p response, ok bool) {
 	p.user = string(r.Text())
 	switch {
 	case p.caps&capLenencAuth != 0:
-		lenenc(&r)
+		readLenencString(&r)
 	case p.caps&capSecureConnection != 0:
 		r.Skip(int(r.U8()))
 	default:
@@ -134,9 +134,9 @@ func parseResponse(b []byte) (p response, ok bool) {
 		p.plugin = string(r.Text())
 	}
 	if p.caps&capConnectAttrs != 0 && r.Len() > 0 {
-		in := wire.NewReader(lenenc(&r))
+		in := wire.NewReader(readLenencString(&r))
 		for range 64 {
-			name, value := lenenc(&in), lenenc(&in)
+			name, value := readLenencString(&in), readLenencString(&in)
 			if in.Short() {
 				break
 			}
@@ -151,8 +151,8 @@ func parseResponse(b []byte) (p response, ok bool) {
 	return p, ok
 }
 
-// number reads a length-encoded integer.
-func number(r *wire.Reader) uint64 {
+// readLenencInt reads a length-encoded integer.
+func readLenencInt(r *wire.Reader) uint64 {
 	switch c := r.U8(); c {
 	case 0xfc:
 		return uint64(r.LE16())
@@ -165,9 +165,9 @@ func number(r *wire.Reader) uint64 {
 	}
 }
 
-// lenenc reads a length-encoded string.
-func lenenc(r *wire.Reader) []byte {
-	n := number(r)
+// readLenencString reads a length-encoded string.
+func readLenencString(r *wire.Reader) []byte {
+	n := readLenencInt(r)
 	if n > uint64(r.Len()) {
 		r.Skip(-1)
 		return nil
@@ -178,8 +178,8 @@ func lenenc(r *wire.Reader) []byte {
 // ok reads an OK packet.
 func parseOK(b []byte) (rows uint64, status uint16) {
 	r := wire.NewReader(b[1:])
-	rows = number(&r)
-	number(&r)
+	rows = readLenencInt(&r)
+	readLenencInt(&r)
 	return rows, r.LE16()
 }
 
@@ -193,8 +193,8 @@ func parseError(b []byte) (code string, text []byte) {
 	return code, r.Rest()
 }
 
-// row writes a text row as values with commas between, NULL for a missing one.
-func row(b []byte, columns uint64) (line []byte, ok bool) {
+// formatRow writes a text row as values with commas between, NULL for a missing one.
+func formatRow(b []byte, columns uint64) (line []byte, ok bool) {
 	r := wire.NewReader(b)
 	for i := range columns {
 		if i > 0 {
@@ -205,7 +205,7 @@ func row(b []byte, columns uint64) (line []byte, ok bool) {
 			line = append(line, "NULL"...)
 			continue
 		}
-		line = append(line, lenenc(&r)...)
+		line = append(line, readLenencString(&r)...)
 		if r.Short() {
 			return line, false
 		}
@@ -219,8 +219,8 @@ func statementText(b []byte, attributes bool) []byte {
 		return b
 	}
 	r := wire.NewReader(b)
-	n := number(&r)
-	number(&r) // how many sets: one
+	n := readLenencInt(&r)
+	readLenencInt(&r) // how many sets: one
 	if r.Short() || n > uint64(r.Len()) {
 		return b
 	}
@@ -235,7 +235,7 @@ func statementText(b []byte, attributes bool) []byte {
 	for i := range types {
 		types[i] = r.U8()
 		r.Skip(1)
-		lenenc(&r)
+		readLenencString(&r)
 	}
 	for i, t := range types {
 		if r.Short() {
@@ -256,7 +256,7 @@ func statementText(b []byte, attributes bool) []byte {
 		case 7, 10, 11, 12: // TIMESTAMP, DATE, TIME, DATETIME
 			r.Skip(int(r.U8()))
 		default:
-			lenenc(&r)
+			readLenencString(&r)
 		}
 	}
 	if r.Short() {

@@ -20,20 +20,20 @@ const (
 	expectGreeting phase = iota
 	expectResponse
 	authenticating
-	commands
+	commandPhase
 )
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	frames   wire.Frames
-	phase    phase
-	caps     uint32
-	user     string
-	database string
-	login    *Transaction
-	waiting  []*Transaction
-	prepared map[uint32][]byte
-	more     [2]bool // the packet before said it goes on in the next
+	frames    wire.Frames
+	phase     phase
+	caps      uint32
+	user      string
+	database  string
+	login     *Transaction
+	waiting   []*Transaction
+	prepared  map[uint32][]byte
+	continued [2]bool // the packet before said it goes on in the next
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -41,9 +41,9 @@ var _ proto.Parser = (*Parser)(nil)
 // New makes a parser.
 func New(bool) proto.Parser {
 	p := &Parser{prepared: map[uint32][]byte{}}
-	p.frames = wire.Frames{Max: packetMax, Size: size, Sync: func(dir flow.Direction, b []byte) bool {
-		n := size(dir, b)
-		if n <= headerBytes || n > int64(len(b)) || p.phase != commands {
+	p.frames = wire.Frames{Max: packetMax, Size: packetSize, Sync: func(dir flow.Direction, b []byte) bool {
+		n := packetSize(dir, b)
+		if n <= headerBytes || n > int64(len(b)) || p.phase != commandPhase {
 			return false
 		}
 		if dir == flow.ToServer {
@@ -54,15 +54,15 @@ func New(bool) proto.Parser {
 	return p
 }
 
-func size(_ flow.Direction, b []byte) int64 {
+func packetSize(_ flow.Direction, b []byte) int64 {
 	if len(b) < headerBytes {
 		return 0
 	}
 	return int64(b[0]) | int64(b[1])<<8 | int64(b[2])<<16 + headerBytes
 }
 
-// greets tells whether b begins with a server's greeting, or its refusal on the protocol's port.
-func greets(p *proto.Probe) proto.Match {
+// matchGreeting tells whether b begins with a server's greeting, or its refusal on the protocol's port.
+func matchGreeting(p *proto.Probe) proto.Match {
 	b := p.Data
 	if len(b) > 3 && b[3] != 0 || len(b) > 4 && b[4] != protocolVersion && b[4] != markError {
 		return proto.No
@@ -101,7 +101,7 @@ func greets(p *proto.Probe) proto.Match {
 
 // Recognise is the proto.Recogniser: the server speaks first.
 func Recognise(p *proto.Probe) proto.Match {
-	m := greets(p)
+	m := matchGreeting(p)
 	if m == proto.Yes && p.Dir == flow.ToServer {
 		return proto.Reversed
 	}
@@ -123,16 +123,16 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		if f.Bytes == nil {
 			return done, proto.Continue
 		}
-		going := p.more[dir]
-		p.more[dir] = f.Size == packetWhole+headerBytes
-		if going { // the rest of a packet of more than 16 MiB
+		isContinuation := p.continued[dir]
+		p.continued[dir] = f.Size == payloadLenMax+headerBytes
+		if isContinuation { // the rest of a packet of more than 16 MiB
 			continue
 		}
 		var v proto.Verdict
 		if dir == flow.ToServer {
-			v = p.client(c, f)
+			v = p.handleClientPacket(c, f)
 		} else {
-			v = p.server(c, f)
+			v = p.handleServerPacket(c, f)
 		}
 		c.Flush[dir] = true
 		if v != proto.Continue {
@@ -154,28 +154,28 @@ func (p *Parser) finish(t *Transaction) {
 	t.Touch(flow.ToClient)
 }
 
-// client reads what the client sends.
-func (p *Parser) client(c *proto.Context, f wire.Frame) proto.Verdict {
+// handleClientPacket reads what the client sends.
+func (p *Parser) handleClientPacket(c *proto.Context, f wire.Frame) proto.Verdict {
 	body := f.Bytes[headerBytes:]
 	switch p.phase {
 	case expectGreeting:
 		c.Malformed++
 		return proto.Fail
 	case expectResponse:
-		return p.response(c, body)
+		return p.handleHandshakeResponse(c, body)
 	case authenticating:
 		return proto.Continue // secrets
 	}
 	if len(body) == 0 || f.Bytes[3] != 0 {
 		return proto.Continue // the contents of a local file
 	}
-	p.command(c, body[0], body[1:])
+	p.handleCommand(c, body[0], body[1:])
 	return proto.Continue
 }
 
-func (p *Parser) response(c *proto.Context, body []byte) proto.Verdict {
+func (p *Parser) handleHandshakeResponse(c *proto.Context, body []byte) proto.Verdict {
 	t := p.login
-	r, ok := parseResponse(body)
+	r, ok := parseHandshakeResponse(body)
 	if !ok {
 		c.Malformed++
 		t.Anomaly("malformed_request")
@@ -189,10 +189,10 @@ func (p *Parser) response(c *proto.Context, body []byte) proto.Verdict {
 		c.Next = flow.AppTLS
 		return proto.Restart
 	}
-	p.user, p.database = bounded(r.user), bounded(r.database)
+	p.user, p.database = truncateName(r.user), truncateName(r.database)
 	t.User, t.Database, t.Program = p.user, p.database, r.program
 	if r.plugin != "" {
-		t.Auth = bounded(r.plugin)
+		t.Auth = truncateName(r.plugin)
 	}
 	t.Compressed = p.caps&(capCompress|capZstd) != 0
 	t.Requested = true
@@ -201,10 +201,10 @@ func (p *Parser) response(c *proto.Context, body []byte) proto.Verdict {
 	return proto.Continue
 }
 
-func bounded(s string) string { return s[:min(len(s), 512)] }
+func truncateName(s string) string { return s[:min(len(s), 512)] }
 
-// command begins the transaction of a command.
-func (p *Parser) command(c *proto.Context, code uint8, rest []byte) {
+// handleCommand begins the transaction of a command.
+func (p *Parser) handleCommand(c *proto.Context, code uint8, rest []byte) {
 	t := p.begin(c, code)
 	t.Operation = commandName(code)
 	t.Requested = true
@@ -235,9 +235,9 @@ func (p *Parser) command(c *proto.Context, code uint8, rest []byte) {
 		t.SetCommand("FIELD_LIST", nil, string(t.Text))
 	case comChangeUser:
 		r := wire.NewReader(rest)
-		t.User = bounded(string(r.Text()))
+		t.User = truncateName(string(r.Text()))
 		r.Skip(int(r.U8()))
-		t.Database = bounded(string(r.Text()))
+		t.Database = truncateName(string(r.Text()))
 	}
 	t.Touch(flow.ToServer)
 	switch code {
@@ -255,7 +255,7 @@ func (p *Parser) command(c *proto.Context, code uint8, rest []byte) {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
-	if p.phase != commands {
+	if p.phase != commandPhase {
 		return proto.Fail
 	}
 	if !p.frames.Gap(dir, rest, n) || dir == flow.ToClient {

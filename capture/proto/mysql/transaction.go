@@ -25,7 +25,7 @@ type Transaction struct {
 	Compressed bool   // of the login
 
 	lineBytes int
-	answer    answer
+	response  responseState
 }
 
 var _ proto.Transaction = (*Transaction)(nil)
@@ -61,8 +61,8 @@ func commandName(c uint8) string {
 	return "COMMAND_" + strconv.Itoa(int(c))
 }
 
-// line keeps a row for rules.
-func (t *Transaction) line(b []byte) {
+// addRow keeps a row for rules.
+func (t *Transaction) addRow(b []byte) {
 	if t.lineBytes+len(b) <= rowsMax {
 		t.Lines = append(t.Lines, b)
 		t.lineBytes += len(b) + 16
