@@ -8,24 +8,24 @@ import (
 	"fengsui/capture/proto/wire"
 )
 
-// responseStage is where an answer is.
+// responseStage is the part of a response that comes next.
 type responseStage uint8
 
 const (
 	atHead    responseStage = iota
-	atColumns               // definitions, as many as left
+	atColumns               // reading column definitions
 	atRows
 )
 
-// responseState is the state of one command's answer.
+// responseState tracks the parsing of one command's response.
 type responseState struct {
 	stage            responseStage
-	remaining        uint64 // packets of definitions to come, with their end marks
+	remaining        uint64 // definition packets still to come, including their EOF markers
 	columns          uint64
-	endsAfterColumns bool // the definitions end the answer (PREPARE)
+	endsAfterColumns bool // the response ends with the definitions (PREPARE)
 }
 
-// handleServerPacket reads what the server sends.
+// handleServerPacket handles one packet from the server.
 func (p *Parser) handleServerPacket(c *proto.Context, f wire.Frame) proto.Verdict {
 	body := f.Bytes[headerBytes:]
 	switch p.phase {
@@ -35,7 +35,7 @@ func (p *Parser) handleServerPacket(c *proto.Context, f wire.Frame) proto.Verdic
 		return p.handleAuthResult(body)
 	}
 	if len(p.waiting) == 0 {
-		return proto.Continue // nobody asked: the command was lost
+		return proto.Continue // no command is waiting, so it was lost
 	}
 	t := p.waiting[0]
 	t.Answering = true
@@ -71,7 +71,7 @@ func (p *Parser) handleGreeting(c *proto.Context, body []byte) proto.Verdict {
 	return proto.Continue
 }
 
-// handleAuthResult reads the end of the login: OK, ERR, or a change of method.
+// handleAuthResult handles the server's reply during the login: OK, ERR, or a switch of the authentication method.
 func (p *Parser) handleAuthResult(body []byte) proto.Verdict {
 	t := p.login
 	if len(body) == 0 {
@@ -100,7 +100,7 @@ func (p *Parser) handleAuthResult(body []byte) proto.Verdict {
 	return proto.Continue
 }
 
-// handleResponsePacket reads one packet of a command's answer and tells whether it was the last.
+// handleResponsePacket handles one packet of a command's response, and reports whether it was the last.
 func (p *Parser) handleResponsePacket(c *proto.Context, t *Transaction, body []byte, cut bool) bool {
 	if len(body) == 0 {
 		return false
@@ -142,14 +142,14 @@ func (p *Parser) handleResponsePacket(c *proto.Context, t *Transaction, body []b
 	return false
 }
 
-// endResultSet ends a result set; another may follow.
+// endResultSet ends a result set, and reports whether it was the last one of the response.
 func (p *Parser) endResultSet(t *Transaction, status uint16) bool {
 	t.Succeed()
 	t.response = responseState{}
 	return status&statusMoreResults == 0
 }
 
-// handleResultHeader reads the first packet of a result.
+// handleResultHeader handles the first packet of a result, and reports whether the response is complete.
 func (p *Parser) handleResultHeader(c *proto.Context, t *Transaction, body []byte) bool {
 	a := &t.response
 	endMarks := uint64(1)
@@ -168,12 +168,12 @@ func (p *Parser) handleResultHeader(c *proto.Context, t *Transaction, body []byt
 		return false
 	case comBinlogDump, comBinlogDumpGTID:
 		t.Succeed()
-		return false // a stream without end
+		return false // an endless stream
 	case comStmtPrepare:
 		return p.handlePrepareResponse(c, t, body, endMarks)
 	case comChangeUser:
 		if body[0] != markOK {
-			return false // the method's exchange
+			return false // part of the authentication exchange
 		}
 		p.user, p.database = t.User, t.Database
 	case comStmtFetch:
@@ -210,7 +210,7 @@ func (p *Parser) handleResultHeader(c *proto.Context, t *Transaction, body []byt
 	return false
 }
 
-// applyUse takes the database of a USE statement.
+// applyUse sets the current database from a USE statement.
 func (p *Parser) applyUse(t *Transaction) {
 	name := make([]byte, 0, 64)
 	for _, c := range t.Statement[3:] {
@@ -222,7 +222,7 @@ func (p *Parser) applyUse(t *Transaction) {
 	t.Database = p.database
 }
 
-// handlePrepareResponse reads the answer to STMT_PREPARE and remembers the statement.
+// handlePrepareResponse handles the response to STMT_PREPARE and stores the statement.
 func (p *Parser) handlePrepareResponse(c *proto.Context, t *Transaction, body []byte, endMarks uint64) bool {
 	r := wire.NewReader(body[1:])
 	id := r.LE32()

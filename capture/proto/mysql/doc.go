@@ -1,13 +1,15 @@
-// Package mysql reads the MySQL and MariaDB client/server protocol, version 10: greeting and login (also refused at the
-// door), commands in text and prepared form, their results.
+// Package mysql parses version 10 of the MySQL and MariaDB client/server protocol: the greeting and login (including
+// connections that the server refuses at once), text commands and prepared statements, and their results.
 //
-// A transaction is the login or one command with its whole answer: user, database, statement, outcome, rows, error.
-// Answers may hold several result sets. After an SSL request the flow goes on as TLS (proto.Restart); after a login with
-// compression agreed the parser stops, the login's event says so. COM_CHANGE_USER changes the user of what follows.
+// A transaction is the login, or one command with its whole response. It records the user, database, statement,
+// outcome, rows and error. A response may hold several result sets. After an SSL request, the flow continues as TLS
+// (proto.Restart). After a login that negotiates compression, the parser stops, and the login's event records that.
+// COM_CHANGE_USER changes the user of later commands.
 //
-// Limits: 64 KiB of a packet are read, statements as package database says (rules see 64 KiB), 256 prepared statements a
-// connection, 64 commands that wait for their answer, 64 KiB of rows in text for rules (rows in binary form are counted).
-// After a hole the parser waits for a packet that begins a command or an answer.
+// Limits: the first 64 KiB of a packet are parsed. Statements are limited as in package database (rules see 64 KiB). A
+// connection keeps 256 prepared statements and 64 commands that await a response. Rules see 64 KiB of text rows; binary
+// rows are only counted. After a gap, the parser waits for a packet that begins a command or a response.
 //
-// It reads no binary log stream and no LOAD DATA contents. Concurrency: a parser belongs to the worker of its flow.
+// Binary log streams and the content of LOAD DATA are not parsed. A parser is used only by the worker that owns its
+// flow.
 package mysql

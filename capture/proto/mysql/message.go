@@ -24,7 +24,7 @@ const (
 	comStmtFetch      = 28
 	comBinlogDumpGTID = 30
 	comLast           = 32
-	commandLogin      = 255 // ours: the login
+	commandLogin      = 255 // not in the protocol: marks the login transaction
 )
 
 // commandNames is indexed by command and never written.
@@ -62,7 +62,7 @@ const (
 	markError       = 0xff
 )
 
-// greeting is what the server says first.
+// greeting is the server's initial handshake packet.
 type greeting struct {
 	version string
 	caps    uint32
@@ -91,7 +91,7 @@ func parseGreeting(b []byte) (g greeting, ok bool) {
 	return g, true
 }
 
-// handshakeResponse is the client's answer to the greeting.
+// handshakeResponse is the client's reply to the greeting.
 type handshakeResponse struct {
 	caps     uint32
 	user     string
@@ -175,7 +175,7 @@ func readLenencString(r *wire.Reader) []byte {
 	return r.Bytes(int(n))
 }
 
-// ok reads an OK packet.
+// parseOK parses an OK packet.
 func parseOK(b []byte) (rows uint64, status uint16) {
 	r := wire.NewReader(b[1:])
 	rows = readLenencInt(&r)
@@ -193,7 +193,7 @@ func parseError(b []byte) (code string, text []byte) {
 	return code, r.Rest()
 }
 
-// formatRow writes a text row as values with commas between, NULL for a missing one.
+// formatRow formats a text row as comma-separated values, with NULL for a missing value.
 func formatRow(b []byte, columns uint64) (line []byte, ok bool) {
 	r := wire.NewReader(b)
 	for i := range columns {
@@ -213,14 +213,14 @@ func formatRow(b []byte, columns uint64) (line []byte, ok bool) {
 	return line, true
 }
 
-// statementText takes the text of COM_QUERY behind query attributes (MySQL 8.0.23), which are passed over.
+// statementText returns the SQL text of COM_QUERY, skipping any query attributes (MySQL 8.0.23).
 func statementText(b []byte, attributes bool) []byte {
 	if !attributes {
 		return b
 	}
 	r := wire.NewReader(b)
 	n := readLenencInt(&r)
-	readLenencInt(&r) // how many sets: one
+	readLenencInt(&r) // number of parameter sets, always one
 	if r.Short() || n > uint64(r.Len()) {
 		return b
 	}

@@ -13,7 +13,7 @@ const (
 	waitingMax  = 64
 )
 
-// phase is where a connection is.
+// phase is the protocol phase of a connection.
 type phase uint8
 
 const (
@@ -33,12 +33,12 @@ type Parser struct {
 	login     *Transaction
 	waiting   []*Transaction
 	prepared  map[uint32][]byte
-	continued [2]bool // the packet before said it goes on in the next
+	continued [2]bool // the previous packet continues in the next one
 }
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser for one flow.
 func New(bool) proto.Parser {
 	p := &Parser{prepared: map[uint32][]byte{}}
 	p.frames = wire.Frames{Max: packetMax, Size: packetSize, Sync: func(dir flow.Direction, b []byte) bool {
@@ -61,7 +61,7 @@ func packetSize(_ flow.Direction, b []byte) int64 {
 	return int64(b[0]) | int64(b[1])<<8 | int64(b[2])<<16 + headerBytes
 }
 
-// matchGreeting tells whether b begins with a server's greeting, or its refusal on the protocol's port.
+// matchGreeting checks whether the probe begins with a server's greeting or, on port 3306, with a refusal.
 func matchGreeting(p *proto.Probe) proto.Match {
 	b := p.Data
 	if len(b) > 3 && b[3] != 0 || len(b) > 4 && b[4] != protocolVersion && b[4] != markError {
@@ -99,7 +99,7 @@ func matchGreeting(p *proto.Probe) proto.Match {
 	return proto.Yes
 }
 
-// Recognise is the proto.Recogniser: the server speaks first.
+// Recognise implements proto.Recogniser. In this protocol the server sends first.
 func Recognise(p *proto.Probe) proto.Match {
 	m := matchGreeting(p)
 	if m == proto.Yes && p.Dir == flow.ToServer {
@@ -154,7 +154,7 @@ func (p *Parser) finish(t *Transaction) {
 	t.Touch(flow.ToClient)
 }
 
-// handleClientPacket reads what the client sends.
+// handleClientPacket handles one packet from the client.
 func (p *Parser) handleClientPacket(c *proto.Context, f wire.Frame) proto.Verdict {
 	body := f.Bytes[headerBytes:]
 	switch p.phase {
@@ -164,7 +164,7 @@ func (p *Parser) handleClientPacket(c *proto.Context, f wire.Frame) proto.Verdic
 	case expectResponse:
 		return p.handleHandshakeResponse(c, body)
 	case authenticating:
-		return proto.Continue // secrets
+		return proto.Continue // credentials, which are not parsed
 	}
 	if len(body) == 0 || f.Bytes[3] != 0 {
 		return proto.Continue // the contents of a local file
@@ -203,7 +203,7 @@ func (p *Parser) handleHandshakeResponse(c *proto.Context, body []byte) proto.Ve
 
 func truncateName(s string) string { return s[:min(len(s), 512)] }
 
-// handleCommand begins the transaction of a command.
+// handleCommand begins the transaction for a command.
 func (p *Parser) handleCommand(c *proto.Context, code uint8, rest []byte) {
 	t := p.begin(c, code)
 	t.Operation = commandName(code)
@@ -259,7 +259,7 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64)
 		return proto.Fail
 	}
 	if !p.frames.Gap(dir, rest, n) || dir == flow.ToClient {
-		for _, t := range p.waiting { // their answers cannot be told apart any more
+		for _, t := range p.waiting { // responses can no longer be matched to commands
 			p.finish(t)
 		}
 		p.waiting = p.waiting[:0]

@@ -10,19 +10,19 @@ import (
 
 const rowsMax = 64 << 10
 
-// Transaction is the login or one command with its answer.
+// Transaction is the login, or one command with its response.
 type Transaction struct {
 	proto.State
 	database.Access
 	database.Exchange
 	Command    uint8
-	Text       []byte // of the command as rules see it: SQL text, a database's name
+	Text       []byte // the command's text as rules see it: SQL or a database name
 	Lines      [][]byte
-	Server     string // version, of the login
-	Auth       string // plug-in, of the login
-	Program    string // of the login
-	Encrypted  bool   // of the login: TLS follows
-	Compressed bool   // of the login
+	Server     string // login only: server version
+	Auth       string // login only: authentication plug-in
+	Program    string // login only: client program
+	Encrypted  bool   // login only: TLS follows
+	Compressed bool   // login only: compression was negotiated
 
 	lineBytes int
 	response  responseState
@@ -30,13 +30,13 @@ type Transaction struct {
 
 var _ proto.Transaction = (*Transaction)(nil)
 
-// Anomalies lists the app-layer events the parser raises. Never written.
+// Anomalies lists the app-layer events that the parser raises. It must not be modified.
 var Anomalies = []string{"malformed_request", "malformed_response", "too_many_transactions"}
 
 // Protocol implements proto.Transaction.
 func (t *Transaction) Protocol() string { return "mysql" }
 
-// Login tells whether this is the login.
+// Login reports whether the transaction is the login.
 func (t *Transaction) Login() bool { return t.Command == commandLogin }
 
 // Event implements proto.Transaction.
@@ -61,7 +61,7 @@ func commandName(c uint8) string {
 	return "COMMAND_" + strconv.Itoa(int(c))
 }
 
-// addRow keeps a row for rules.
+// addRow keeps a formatted row for rules to match, up to rowsMax bytes in total.
 func (t *Transaction) addRow(b []byte) {
 	if t.lineBytes+len(b) <= rowsMax {
 		t.Lines = append(t.Lines, b)
