@@ -52,21 +52,21 @@ const (
 	opDestroyID    = 57
 	opReclaimDone  = 58
 
-	stateBytes = 16
+	stateIDBytes = 16
 )
 
-// compound reads the operations of a call (RFC 7530 15.2). It ends at one whose arguments it does not know.
-func (p *Parser) compound(c *proto.Context, k *call, r *reader) {
+// parseCompoundCall reads the operations of a call (RFC 7530 15.2). It ends at one whose arguments it does not know.
+func (p *Parser) parseCompoundCall(c *proto.Context, k *call, r *reader) {
 	r.opaque(nameMax)
 	r.skip(4)
 	n := r.u32()
 	var current []byte
 	var ops []uint32
 	t := &Transaction{} // what the operations say, until it is clear that they are no read or write
-	bulk := false
-	for i := uint32(0); i < n && !r.bad; i++ {
+	hasFileData := false
+	for i := uint32(0); i < n && !r.failed; i++ {
 		op := r.u32()
-		if r.bad {
+		if r.failed {
 			break
 		}
 		if len(ops) < opsMax {
@@ -78,31 +78,31 @@ func (p *Parser) compound(c *proto.Context, k *call, r *reader) {
 		case opPutRoot, opPutPublic, opLookupParent, opRestoreFH:
 			current = nil
 		case opRead:
-			r.skip(stateBytes)
+			r.skip(stateIDBytes)
 			if offset := r.u64(); len(k.reads) < opsMax {
-				k.reads = append(k.reads, place{bytes.Clone(current), offset})
+				k.reads = append(k.reads, readPosition{bytes.Clone(current), offset})
 			}
 			r.skip(4)
-			bulk = true
+			hasFileData = true
 		case opWrite:
-			r.skip(stateBytes)
+			r.skip(stateIDBytes)
 			offset := r.u64()
 			r.skip(4)
-			at, size := r.data()
-			if r.bad {
+			at, size := r.locateData()
+			if r.failed {
 				break
 			}
-			bulk = true
-			if !p.carry(flow.ToServer, p.content(c, k, flow.ToServer, current, opWrite), r, offset, at, size) {
+			hasFileData = true
+			if !p.writeFileData(flow.ToServer, p.transferFor(c, k, flow.ToServer, current, opWrite), r, offset, at, size) {
 				n = 0 // what follows the data is passed over
 			}
 		case opClose:
-			r.skip(4 + stateBytes)
-			p.closed(current, flow.ToServer)
-			p.closed(current, flow.ToClient)
-			t.Name = p.name(current)
+			r.skip(4 + stateIDBytes)
+			p.closeTransfer(current, flow.ToServer)
+			p.closeTransfer(current, flow.ToClient)
+			t.Name = p.nameOf(current)
 		default:
-			if !r.argument(op, t, k) {
+			if !r.readOpArgs(op, t, k) {
 				n = 0
 			}
 		}
@@ -110,25 +110,25 @@ func (p *Parser) compound(c *proto.Context, k *call, r *reader) {
 			t.Handle = bytes.Clone(current)
 		}
 	}
-	if bulk {
+	if hasFileData {
 		return
 	}
 	k.tx = p.begin(c, k)
 	k.tx.Operations, k.tx.Name, k.tx.NewName, k.tx.Handle = ops, t.Name, t.NewName, t.Handle
 	if k.tx.Name == nil {
-		k.tx.Name = p.name(t.Handle)
+		k.tx.Name = p.nameOf(t.Handle)
 	}
 }
 
-// give notes a name that an operation gives to the current file.
-func (k *call) give(name []byte) {
-	if len(k.names) < opsMax {
-		k.names = append(k.names, name)
+// addName notes a name that an operation gives to the current file.
+func (c *call) addName(name []byte) {
+	if len(c.names) < opsMax {
+		c.names = append(c.names, name)
 	}
 }
 
-// argument reads the arguments of an operation that carries no data; false when they are not known.
-func (r *reader) argument(op uint32, t *Transaction, k *call) bool {
+// readOpArgs reads the arguments of an operation that carries no data; false when they are not known.
+func (r *reader) readOpArgs(op uint32, t *Transaction, k *call) bool {
 	switch op {
 	case opGetFH, opReadLink, opSaveFH:
 	case opAccess, opOpenAttr, opSecNoName, opReclaimDone:
@@ -138,58 +138,58 @@ func (r *reader) argument(op uint32, t *Transaction, k *call) bool {
 	case opRenew, opDestroyID:
 		r.skip(8)
 	case opDelegReturn, opDestroySess, opFreeState, opConfirmID:
-		r.skip(stateBytes)
+		r.skip(stateIDBytes)
 	case opOpenConfirm:
-		r.skip(stateBytes + 4)
+		r.skip(stateIDBytes + 4)
 	case opDowngrade:
-		r.skip(stateBytes + 12)
+		r.skip(stateIDBytes + 12)
 	case opSequence:
-		r.skip(stateBytes + 16)
+		r.skip(stateIDBytes + 16)
 	case opGetAttr:
-		r.bitmap()
+		r.skipBitmap()
 	case opVerify, opNotVerify:
-		r.attributes()
+		r.skipAttributes()
 	case opSetAttr:
-		r.skip(stateBytes)
-		r.attributes()
+		r.skip(stateIDBytes)
+		r.skipAttributes()
 	case opLookup:
-		t.Name = r.text()
-		k.give(t.Name)
+		t.Name = r.readName()
+		k.addName(t.Name)
 	case opRemove, opSecInfo:
-		t.Name = r.text()
+		t.Name = r.readName()
 	case opLink:
-		t.NewName = r.text()
+		t.NewName = r.readName()
 	case opRename:
-		t.Name, t.NewName = r.text(), r.text()
+		t.Name, t.NewName = r.readName(), r.readName()
 	case opCreate:
 		switch r.u32() {
 		case 3, 4: // devices
 			r.skip(8)
 		case 5: // symbolic link
-			r.opaque(wholeMax)
+			r.opaque(bufferedMax)
 		}
-		t.Name = r.text()
-		k.give(t.Name)
-		r.attributes()
+		t.Name = r.readName()
+		k.addName(t.Name)
+		r.skipAttributes()
 	case opOpen:
-		t.Name = r.open()
-		k.give(t.Name)
+		t.Name = r.readOpenArgs()
+		k.addName(t.Name)
 	case opReadDir:
 		r.skip(24)
-		r.bitmap()
+		r.skipBitmap()
 	case opLock:
 		r.skip(24)
 		if r.u32() == 1 {
-			r.skip(4 + stateBytes + 4 + 8)
+			r.skip(4 + stateIDBytes + 4 + 8)
 			r.opaque(nameMax)
 		} else {
-			r.skip(stateBytes + 4)
+			r.skip(stateIDBytes + 4)
 		}
 	case opLockTest:
 		r.skip(28)
 		r.opaque(nameMax)
 	case opUnlock:
-		r.skip(8 + stateBytes + 16)
+		r.skip(8 + stateIDBytes + 16)
 	case opSetClientID:
 		r.skip(8)
 		r.opaque(nameMax)
@@ -206,42 +206,42 @@ func (r *reader) argument(op uint32, t *Transaction, k *call) bool {
 	return true
 }
 
-// open reads the arguments of OPEN (RFC 7530 16.16.1) and returns the name, nil when it is given by a handle.
-func (r *reader) open() []byte {
+// readOpenArgs reads the arguments of OPEN (RFC 7530 16.16.1) and returns the name, nil when it is given by a handle.
+func (r *reader) readOpenArgs() []byte {
 	r.skip(12 + 8)
 	r.opaque(nameMax)
 	if r.u32() == 1 {
 		switch r.u32() {
 		case 0, 1:
-			r.attributes()
+			r.skipAttributes()
 		case 2:
 			r.skip(8)
 		case 3:
 			r.skip(8)
-			r.attributes()
+			r.skipAttributes()
 		}
 	}
 	switch r.u32() {
 	case 0, 3:
-		return r.text()
+		return r.readName()
 	case 1:
 		r.skip(4)
 	case 2:
-		r.skip(stateBytes)
-		return r.text()
+		r.skip(stateIDBytes)
+		return r.readName()
 	case 5:
-		r.skip(stateBytes)
+		r.skip(stateIDBytes)
 	}
 	return nil
 }
 
-// compounded reads the results of a call. It ends at one whose form it does not know.
-func (p *Parser) compounded(c *proto.Context, k *call, r *reader) {
+// parseCompoundReply reads the results of a call. It ends at one whose form it does not know.
+func (p *Parser) parseCompoundReply(c *proto.Context, k *call, r *reader) {
 	r.opaque(nameMax)
 	n := r.u32()
 	names, reads := k.names, k.reads
 	var name []byte
-	for i := uint32(0); i < n && !r.bad; i++ {
+	for i := uint32(0); i < n && !r.failed; i++ {
 		op, status := r.u32(), r.u32()
 		switch op {
 		case opLookup, opOpen, opCreate:
@@ -254,25 +254,25 @@ func (p *Parser) compounded(c *proto.Context, k *call, r *reader) {
 		}
 		switch op {
 		case opGetFH:
-			if h := r.opaque(handleMax); !r.bad {
+			if h := r.opaque(handleMax); !r.failed {
 				p.setName(h, name)
 			}
 		case opRead:
-			end := r.u32() != 0
-			if len(reads) == 0 || !p.answer(c, k, r, reads[0], opRead, end) {
+			eof := r.u32() != 0
+			if len(reads) == 0 || !p.handleReadData(c, k, r, reads[0], opRead, eof) {
 				return
 			}
 			reads = reads[1:]
 		default:
-			if !r.result(op) {
+			if !r.skipOpResult(op) {
 				return
 			}
 		}
 	}
 }
 
-// result passes over the result of an operation; false when its form is not known.
-func (r *reader) result(op uint32) bool {
+// skipOpResult passes over the result of an operation; false when its form is not known.
+func (r *reader) skipOpResult(op uint32) bool {
 	const change = 20
 	switch op {
 	case opPutFH, opPutRoot, opPutPublic, opLookup, opLookupParent, opRestoreFH, opSaveFH, opDelegReturn, opRenew, opVerify, opNotVerify,
@@ -280,47 +280,47 @@ func (r *reader) result(op uint32) bool {
 	case opAccess, opCommit:
 		r.skip(8)
 	case opClose, opOpenConfirm, opDowngrade, opLock, opUnlock, opSetClientID:
-		r.skip(stateBytes)
+		r.skip(stateIDBytes)
 	case opCreate:
 		r.skip(change)
-		r.bitmap()
+		r.skipBitmap()
 	case opGetAttr:
-		r.attributes()
+		r.skipAttributes()
 	case opLink, opRemove:
 		r.skip(change)
 	case opRename:
 		r.skip(2 * change)
 	case opSetAttr:
-		r.bitmap()
+		r.skipBitmap()
 	case opReadLink:
-		r.opaque(wholeMax)
+		r.opaque(bufferedMax)
 	case opWrite:
-		r.skip(stateBytes)
+		r.skip(stateIDBytes)
 	case opSequence:
-		r.skip(stateBytes + 20)
+		r.skip(stateIDBytes + 20)
 	case opFreeState:
 		r.skip(4)
 	case opOpen:
-		r.skip(stateBytes + change + 4)
-		r.bitmap()
-		r.delegation()
+		r.skip(stateIDBytes + change + 4)
+		r.skipBitmap()
+		r.skipDelegation()
 	default:
 		return false
 	}
 	return true
 }
 
-// delegation passes over what an OPEN delegates (RFC 7530 16.16.2, RFC 8881 18.16.2).
-func (r *reader) delegation() {
+// skipDelegation passes over what an OPEN delegates (RFC 7530 16.16.2, RFC 8881 18.16.2).
+func (r *reader) skipDelegation() {
 	switch r.u32() {
 	case 1:
-		r.skip(stateBytes + 4 + 12)
+		r.skip(stateIDBytes + 4 + 12)
 		r.opaque(nameMax)
 	case 2:
-		r.skip(stateBytes + 4 + 12 + 12)
+		r.skip(stateIDBytes + 4 + 12 + 12)
 		r.opaque(nameMax)
 	case 3:
-		if why := r.u32(); why == 1 || why == 2 {
+		if reason := r.u32(); reason == 1 || reason == 2 {
 			r.skip(4)
 		}
 	}

@@ -22,15 +22,15 @@ package nfs
 var Anomalies = []string{"malformed_data", "too_many_transactions"}
 
 const (
-	markBytes  = 4
-	wholeMax   = 64 << 10
-	pendingMax = 256
-	handlesMax = 256
-	filesMax   = 64
-	nameMax    = 1 << 10
-	opsMax     = 32
-	handleMax  = 128 // octets of a file handle (RFC 7530 2.1)
-	recordMax  = 1 << 30
+	markBytes   = 4
+	bufferedMax = 64 << 10
+	pendingMax  = 256
+	handlesMax  = 256
+	filesMax    = 64
+	nameMax     = 1 << 10
+	opsMax      = 32
+	handleMax   = 128 // octets of a file handle (RFC 7530 2.1)
+	recordMax   = 1 << 30
 
-	program = 100003
+	nfsProgram = 100003
 )

@@ -8,39 +8,39 @@ import (
 	"fengsui/capture/proto/pieces"
 )
 
-// named is a file handle with the name it was found under.
-type named struct{ handle, name []byte }
+// namedHandle is a file handle with the name it was found under.
+type namedHandle struct{ handle, name []byte }
 
-// content is what one handle carries in one direction.
-type content struct {
-	tx     *Transaction
-	p      *pieces.File
-	dir    flow.Direction
-	handle []byte
+// transfer is what one handle carries in one direction.
+type transfer struct {
+	tx        *Transaction
+	assembler *pieces.File
+	dir       flow.Direction
+	handle    []byte
 }
 
-func (w *content) write(b []byte) {
-	if w.p.Write(b) {
-		w.tx.advance(w.dir, Begun)
+func (t *transfer) write(b []byte) {
+	if t.assembler.Write(b) {
+		t.tx.advance(t.dir, Begun)
 	}
 }
 
-func (w *content) lost(n int) { w.p.Lost(n) }
+func (t *transfer) lost(n int) { t.assembler.Lost(n) }
 
-func (w *content) finish() {
-	if w.p.Finish() {
-		w.tx.advance(w.dir, Begun)
+func (t *transfer) finish() {
+	if t.assembler.Finish() {
+		t.tx.advance(t.dir, Begun)
 	}
 }
 
-func (w *content) close(whole bool) {
-	w.p.Close(whole)
-	w.tx.end(w.dir)
-	w.tx.end(w.dir.Other())
+func (t *transfer) close(complete bool) {
+	t.assembler.Close(complete)
+	t.tx.end(t.dir)
+	t.tx.end(t.dir.Other())
 }
 
-// name returns what a handle is called, nil when that is not known.
-func (p *Parser) name(handle []byte) []byte {
+// nameOf returns what a handle is called, nil when that is not known.
+func (p *Parser) nameOf(handle []byte) []byte {
 	for i := len(p.handles) - 1; i >= 0; i-- {
 		if bytes.Equal(p.handles[i].handle, handle) {
 			return p.handles[i].name
@@ -63,44 +63,44 @@ func (p *Parser) setName(handle, name []byte) {
 	if len(p.handles) >= handlesMax {
 		p.handles = append(p.handles[:0], p.handles[1:]...)
 	}
-	p.handles = append(p.handles, named{bytes.Clone(handle), name})
+	p.handles = append(p.handles, namedHandle{bytes.Clone(handle), name})
 }
 
-// content returns what a handle carries in a direction, begun when this is its first byte.
-func (p *Parser) content(c *proto.Context, k *call, dir flow.Direction, handle []byte, operation uint32) *content {
+// transferFor returns what a handle carries in a direction, begun when this is its first byte.
+func (p *Parser) transferFor(c *proto.Context, k *call, dir flow.Direction, handle []byte, operation uint32) *transfer {
 	for _, w := range p.files {
 		if w.dir == dir && bytes.Equal(w.handle, handle) {
 			return w
 		}
 	}
 	if len(p.files) >= filesMax {
-		p.drop(p.files[0])
+		p.detachTransfer(p.files[0])
 		p.files[0].close(false)
 		p.files = append(p.files[:0], p.files[1:]...)
 	}
 	t := p.begin(c, k)
 	t.Operations = []uint32{operation}
-	t.Name, t.Handle = p.name(handle), bytes.Clone(handle)
-	w := &content{tx: t, p: pieces.New(c.NewFile(dir, t.Name), &p.pool), dir: dir, handle: t.Handle}
-	t.files[dir] = append(t.files[dir], w.p.F)
+	t.Name, t.Handle = p.nameOf(handle), bytes.Clone(handle)
+	w := &transfer{tx: t, assembler: pieces.New(c.NewFile(dir, t.Name), &p.pool), dir: dir, handle: t.Handle}
+	t.files[dir] = append(t.files[dir], w.assembler.F)
 	p.files = append(p.files, w)
 	return w
 }
 
-// drop makes sure that nothing more is written to a content that ends.
-func (p *Parser) drop(w *content) {
-	for d := range p.half {
-		if h := &p.half[d]; h.content == w {
-			h.content, h.skip, h.data = nil, h.left, 0
+// detachTransfer makes sure that nothing more is written to a content that ends.
+func (p *Parser) detachTransfer(w *transfer) {
+	for d := range p.dirs {
+		if h := &p.dirs[d]; h.transfer == w {
+			h.transfer, h.skip, h.data = nil, h.remaining, 0
 		}
 	}
 }
 
-// closed ends what a handle carries in a direction.
-func (p *Parser) closed(handle []byte, dir flow.Direction) {
+// closeTransfer ends what a handle carries in a direction.
+func (p *Parser) closeTransfer(handle []byte, dir flow.Direction) {
 	for i, w := range p.files {
 		if w.dir == dir && bytes.Equal(w.handle, handle) {
-			p.drop(w)
+			p.detachTransfer(w)
 			w.close(true)
 			p.files = append(p.files[:i], p.files[i+1:]...)
 			return
@@ -108,17 +108,17 @@ func (p *Parser) closed(handle []byte, dir flow.Direction) {
 	}
 }
 
-// carry gives the n data bytes of a message that begin at a place to a file; false when they go on beyond what is there,
+// writeFileData gives the n data bytes of a message that begin at a place to a file; false when they go on beyond what is there,
 // and the rest is taken as it comes.
-func (p *Parser) carry(dir flow.Direction, w *content, r *reader, offset uint64, at, n int) bool {
-	w.p.Begin(offset, n)
+func (p *Parser) writeFileData(dir flow.Direction, w *transfer, r *reader, offset uint64, at, n int) bool {
+	w.assembler.Begin(offset, n)
 	have := min(n, len(r.b)-at)
 	w.write(r.b[at : at+have])
 	if have < n {
-		p.half[dir].data, p.half[dir].content = n-have, w
+		p.dirs[dir].data, p.dirs[dir].transfer = n-have, w
 		return false
 	}
 	w.finish()
-	r.at = min(len(r.b), at+(n+3)&^3)
+	r.pos = min(len(r.b), at+(n+3)&^3)
 	return true
 }

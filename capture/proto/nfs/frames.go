@@ -22,7 +22,7 @@ func markRPC(c *proto.Context, reply bool, b []byte, lead, size int) {
 
 // markNFS marks the arguments or results, at which r stands. size is that of the whole message where r holds only its beginning.
 func markNFS(c *proto.Context, reply bool, version uint32, r *reader, size int) {
-	b, left, status := r.b[r.at:], max(size, len(r.b))-r.at, "nfs.status"
+	b, left, status := r.b[r.pos:], max(size, len(r.b))-r.pos, "nfs.status"
 	if version == 4 {
 		c.Frames.Record("nfs4.pdu", "nfs4.hdr", "nfs4.ops", b, compoundHeadBytes, left)
 		status = "nfs4.status"

@@ -32,20 +32,20 @@ const (
 	v2Rmdir   = 15
 )
 
-// names3 are the procedures of version 3, by number. Never written.
-var names3 = [...]string{
+// v3ProcedureNames are the procedures of version 3, by number. Never written.
+var v3ProcedureNames = [...]string{
 	"null", "getattr", "setattr", "lookup", "access", "readlink", "read", "write", "create", "mkdir", "symlink", "mknod", "remove",
 	"rmdir", "rename", "link", "readdir", "readdirplus", "fsstat", "fsinfo", "pathconf", "commit",
 }
 
-// names2 are the procedures of version 2, by number. Never written.
-var names2 = [...]string{
+// v2ProcedureNames are the procedures of version 2, by number. Never written.
+var v2ProcedureNames = [...]string{
 	"null", "getattr", "setattr", "root", "lookup", "readlink", "read", "writecache", "write", "create", "remove", "rename", "link",
 	"symlink", "mkdir", "rmdir", "readdir", "statfs",
 }
 
-// names4 are the operations of version 4 from number 3 on (RFC 7530 16, RFC 8881 18). Never written.
-var names4 = [...]string{
+// v4OperationNames are the operations of version 4 from number 3 on (RFC 7530 16, RFC 8881 18). Never written.
+var v4OperationNames = [...]string{
 	"access", "close", "commit", "create", "delegpurge", "delegreturn", "getattr", "getfh", "link", "lock", "lockt", "locku", "lookup",
 	"lookupp", "nverify", "open", "openattr", "open_confirm", "open_downgrade", "putfh", "putpubfh", "putrootfh", "read", "readdir",
 	"readlink", "remove", "rename", "renew", "restorefh", "savefh", "secinfo", "setattr", "setclientid", "setclientid_confirm", "verify",
@@ -54,20 +54,20 @@ var names4 = [...]string{
 	"secinfo_no_name", "sequence", "set_ssv", "test_stateid", "want_delegation", "destroy_clientid", "reclaim_complete",
 }
 
-const first4 = 3
+const firstV4Operation = 3
 
 // ProcedureName names a procedure, or of version 4 an operation.
 func ProcedureName(version, n uint32) string {
-	list := names3[:]
+	list := v3ProcedureNames[:]
 	switch {
 	case version == 2:
-		list = names2[:]
+		list = v2ProcedureNames[:]
 	case version >= 4:
 		if n == 0 {
 			return "null"
 		}
-		list = names4[:]
-		n -= first4
+		list = v4OperationNames[:]
+		n -= firstV4Operation
 	}
 	if n < uint32(len(list)) {
 		return list[n]
@@ -76,28 +76,28 @@ func ProcedureName(version, n uint32) string {
 }
 
 // Procedure finds a procedure by name: its number in versions 2 and 3 (which rules do not tell apart) and in version 4.
-func Procedure(name string) (old, four uint32, hasOld, hasFour bool) {
-	for i, s := range names3 {
+func Procedure(name string) (v2or3, v4 uint32, inV2or3, inV4 bool) {
+	for i, s := range v3ProcedureNames {
 		if s == name {
-			old, hasOld = uint32(i), true
+			v2or3, inV2or3 = uint32(i), true
 		}
 	}
-	if !hasOld {
-		for i, s := range names2 {
+	if !inV2or3 {
+		for i, s := range v2ProcedureNames {
 			if s == name {
-				old, hasOld = uint32(i), true
+				v2or3, inV2or3 = uint32(i), true
 			}
 		}
 	}
-	for i, s := range names4 {
+	for i, s := range v4OperationNames {
 		if s == name {
-			four, hasFour = uint32(i)+first4, true
+			v4, inV4 = uint32(i)+firstV4Operation, true
 		}
 	}
 	if name == "null" {
-		four, hasFour = 0, true
+		v4, inV4 = 0, true
 	}
-	return old, four, hasOld, hasFour
+	return v2or3, v4, inV2or3, inV4
 }
 
 // StatusName names a status (RFC 1813 2.6, RFC 7530 13.1), its number when it is seldom seen.

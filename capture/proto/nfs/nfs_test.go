@@ -24,13 +24,13 @@ func opaque(s string) string { return u32(uint32(len(s))) + s + strings.Repeat("
 
 func callOf(xid, version, procedure uint32, args string) string {
 	creds := u32(7) + opaque("desk1") + u32(1000, 100, 0)
-	return u32(xid, rpcCall, rpcVersion, program, version, procedure, authSys) + opaque(creds) + u32(0, 0) + args
+	return u32(xid, rpcCall, rpcVersion, nfsProgram, version, procedure, authSys) + opaque(creds) + u32(0, 0) + args
 }
 
 func replyOf(xid uint32, results string) string { return u32(xid, rpcReply, 0, 0, 0, 0) + results }
 
 // tcp puts the record mark in front.
-func tcp(m string) []byte { return []byte(u32(lastMark|uint32(len(m))) + m) }
+func tcp(m string) []byte { return []byte(u32(lastFragmentBit|uint32(len(m))) + m) }
 
 func handle(s string) string { return opaque(s + strings.Repeat(".", 28)) }
 
@@ -160,7 +160,7 @@ func TestGapAndFragments(t *testing.T) {
 	feed(d, callOf(3, 3, v3Lookup, handle("d")+opaque("x")))
 	split := callOf(4, 3, v3Remove, handle("d")+opaque("split"))
 	d.Feed(flow.ToServer, []byte(u32(40)+split[:40]))
-	d.Feed(flow.ToServer, []byte(u32(lastMark|uint32(len(split)-40))+split[40:]))
+	d.Feed(flow.ToServer, []byte(u32(lastFragmentBit|uint32(len(split)-40))+split[40:]))
 	if n := len(d.Live.List); n != 4 || string(d.Live.List[3].(*Transaction).Name) != "split" {
 		t.Errorf("%d transactions\n%s", n, d.JSON())
 	}
@@ -198,7 +198,7 @@ func TestRecognise(t *testing.T) {
 	f(tcp(m)[:20], flow.ToServer, false, 2049, proto.Maybe)
 	f([]byte(m), flow.ToServer, true, 2049, proto.Yes)
 	f([]byte(callOf(1, 9, 0, "")), flow.ToServer, true, 2049, proto.No)
-	f([]byte(strings.Replace(m, u32(program), u32(100000), 1)), flow.ToServer, true, 2049, proto.No) // the port mapper
+	f([]byte(strings.Replace(m, u32(nfsProgram), u32(100000), 1)), flow.ToServer, true, 2049, proto.No) // the port mapper
 	f(tcp(replyOf(1, u32(0))), flow.ToClient, false, 2049, proto.Yes)
 	f([]byte("\x16\x03\x01\x00\x30"), flow.ToServer, false, 2049, proto.No)
 }

@@ -10,26 +10,26 @@ import (
 
 // RPC message types, reply states and credentials (RFC 5531 9).
 const (
-	rpcCall     = 0
-	rpcReply    = 1
-	rpcVersion  = 2
-	authSys     = 1
-	lastMark    = 1 << 31
-	callBytes   = 40 // of a call with empty credentials
-	credsMax    = 400
-	machineMax  = 255
-	replyDenied = 1
+	rpcCall         = 0
+	rpcReply        = 1
+	rpcVersion      = 2
+	authSys         = 1
+	lastFragmentBit = 1 << 31
+	callBytes       = 40 // of a call with empty credentials
+	credsMax        = 400
+	machineMax      = 255
+	replyDenied     = 1
 )
 
-// half is one direction of the framing.
-type half struct {
-	left    int // bytes of the record's fragment still to come
-	skip    int // of them, those that are passed over
-	data    int // of them, those that belong to content
-	content *content
-	kept    []byte // earlier fragments of the record
-	more    bool   // the fragment is not the record's last
-	lost    bool
+// directionState is one direction of the framing.
+type directionState struct {
+	remaining     int // bytes of the record's fragment still to come
+	skip          int // of them, those that are passed over
+	data          int // of them, those that belong to content
+	transfer      *transfer
+	fragments     []byte // earlier fragments of the record
+	moreFragments bool   // the fragment is not the record's last
+	outOfSync     bool
 }
 
 // call waits for its reply.
@@ -37,11 +37,11 @@ type call struct {
 	xid, version, procedure uint32
 	tx                      *Transaction
 	names                   [][]byte // given by what is looked up, created or opened, in order
-	reads                   []place
+	reads                   []readPosition
 }
 
-// place is where a read begins.
-type place struct {
+// readPosition is where a read begins.
+type readPosition struct {
 	handle []byte
 	offset uint64
 }
@@ -49,10 +49,10 @@ type place struct {
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
 	datagram bool
-	half     [2]half
+	dirs     [2]directionState
 	pending  []*call
-	handles  []named
-	files    []*content
+	handles  []namedHandle
+	files    []*transfer
 	pool     pieces.Pool
 	creds    credentials
 }
@@ -81,7 +81,7 @@ func Recognise(p *proto.Probe) proto.Match {
 			}
 			return proto.No
 		}
-		if n := binary.BigEndian.Uint32(b) &^ lastMark; n < 24 || n > recordMax {
+		if n := binary.BigEndian.Uint32(b) &^ lastFragmentBit; n < 24 || n > recordMax {
 			return proto.No
 		}
 		b = b[markBytes:]
@@ -111,17 +111,17 @@ func isCall(b []byte) bool {
 		return false
 	}
 	version := binary.BigEndian.Uint32(b[16:])
-	return binary.BigEndian.Uint32(b[4:]) == rpcCall && binary.BigEndian.Uint32(b[8:]) == rpcVersion && binary.BigEndian.Uint32(b[12:]) == program &&
+	return binary.BigEndian.Uint32(b[4:]) == rpcCall && binary.BigEndian.Uint32(b[8:]) == rpcVersion && binary.BigEndian.Uint32(b[12:]) == nfsProgram &&
 		version >= 2 && version <= 4
 }
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	h := &p.half[dir]
+	h := &p.dirs[dir]
 	if p.datagram {
 		markRPC(c, dir == flow.ToClient, b, 0, len(b))
-		p.message(c, dir, b)
-		p.cut(h)
+		p.handleMessage(c, dir, b)
+		p.truncateData(h)
 		return len(b), proto.Continue
 	}
 	done := 0
@@ -137,100 +137,100 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 
 // step takes the next bytes of a direction; 0 means that more are needed.
 func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) int {
-	h := &p.half[dir]
+	h := &p.dirs[dir]
 	switch {
 	case h.data > 0:
 		n := min(h.data, len(b))
-		h.content.write(b[:n])
-		h.data, h.left = h.data-n, h.left-n
+		h.transfer.write(b[:n])
+		h.data, h.remaining = h.data-n, h.remaining-n
 		if h.data == 0 {
-			p.finish(h)
+			p.finishPiece(h)
 		}
 		return n
 	case h.skip > 0:
 		n := min(h.skip, len(b))
-		h.skip, h.left = h.skip-n, h.left-n
+		h.skip, h.remaining = h.skip-n, h.remaining-n
 		return n
-	case h.lost:
+	case h.outOfSync:
 		return p.resync(h, dir, b)
-	case h.left > 0:
-		whole := min(h.left, wholeMax)
-		if len(b) < whole {
+	case h.remaining > 0:
+		buffered := min(h.remaining, bufferedMax)
+		if len(b) < buffered {
 			return 0
 		}
-		p.record(c, dir, b[:whole])
-		h.left -= whole
-		if h.data > h.left { // more data than the record has
+		p.handleFragment(c, dir, b[:buffered])
+		h.remaining -= buffered
+		if h.data > h.remaining { // more data than the record has
 			c.Malformed++
-			h.data = h.left
+			h.data = h.remaining
 		}
 		if h.data == 0 {
-			p.finish(h)
+			p.finishPiece(h)
 		}
-		return whole
+		return buffered
 	}
 	if len(b) < markBytes {
 		return 0
 	}
 	mark := binary.BigEndian.Uint32(b)
-	n := mark &^ lastMark
-	if n > recordMax || n == 0 && mark&lastMark == 0 {
+	n := mark &^ lastFragmentBit
+	if n > recordMax || n == 0 && mark&lastFragmentBit == 0 {
 		c.Malformed++
-		p.malformed(c, dir)
-		h.lost = true
+		p.reportMalformed(c, dir)
+		h.outOfSync = true
 		return markBytes
 	}
 	markRPC(c, dir == flow.ToClient, b, markBytes, int(n))
-	h.left, h.more = int(n), mark&lastMark == 0
+	h.remaining, h.moreFragments = int(n), mark&lastFragmentBit == 0
 	return markBytes
 }
 
-// record takes one fragment of a record, or its beginning.
-func (p *Parser) record(c *proto.Context, dir flow.Direction, b []byte) {
-	h := &p.half[dir]
-	if !h.more && len(h.kept) == 0 {
-		p.message(c, dir, b)
+// handleFragment takes one fragment of a record, or its beginning.
+func (p *Parser) handleFragment(c *proto.Context, dir flow.Direction, b []byte) {
+	h := &p.dirs[dir]
+	if !h.moreFragments && len(h.fragments) == 0 {
+		p.handleMessage(c, dir, b)
 		return
 	}
-	if room := wholeMax - len(h.kept); len(b) > room {
-		b = b[:room]
+	if free := bufferedMax - len(h.fragments); len(b) > free {
+		b = b[:free]
 	}
-	h.kept = append(h.kept, b...)
-	if !h.more {
-		p.message(c, dir, h.kept)
-		p.cut(h)
-		h.kept = nil
+	h.fragments = append(h.fragments, b...)
+	if !h.moreFragments {
+		p.handleMessage(c, dir, h.fragments)
+		p.truncateData(h)
+		h.fragments = nil
 	}
 }
 
-// finish ends the piece of a file being received; what is left of the record is passed over.
-func (p *Parser) finish(h *half) {
-	if h.content != nil {
-		h.content.finish()
+// finishPiece ends the piece of a file being received; what is left of the record is passed over.
+func (p *Parser) finishPiece(h *directionState) {
+	if h.transfer != nil {
+		h.transfer.finish()
 	}
-	h.content, h.skip = nil, h.left
+	h.transfer, h.skip = nil, h.remaining
 }
 
-// cut ends the data of a message of which nothing more will come.
-func (p *Parser) cut(h *half) {
+// truncateData ends the data of a message of which nothing more will come.
+func (p *Parser) truncateData(h *directionState) {
 	if h.data > 0 {
-		h.content.lost(h.data)
-		h.content.finish()
-		h.data, h.content = 0, nil
+		h.transfer.lost(h.data)
+		h.transfer.finish()
+		h.data, h.transfer = 0, nil
 	}
 }
 
 // resync looks for the beginning of a record and returns how many bytes come before it.
-func (p *Parser) resync(h *half, dir flow.Direction, b []byte) int {
+func (p *Parser) resync(h *directionState, dir flow.Direction, b []byte) int {
 	for at := 0; at+markBytes+24 <= len(b); at++ {
 		m := b[at+markBytes:]
-		if b[at]&0x80 == 0 || binary.BigEndian.Uint32(b[at:])&^lastMark > recordMax {
+		if b[at]&0x80 == 0 || binary.BigEndian.Uint32(b[at:])&^lastFragmentBit > recordMax {
 			continue
 		}
-		if isCall(m) || dir == flow.ToClient && binary.BigEndian.Uint32(m[4:]) == rpcReply && p.find(binary.BigEndian.Uint32(m)) != nil {
-			h.lost = false
+		if isCall(m) || dir == flow.ToClient && binary.BigEndian.Uint32(m[4:]) == rpcReply && p.findCall(binary.BigEndian.Uint32(m)) != nil {
+			h.outOfSync = false
 			if at == 0 {
-				return p.markAt(h, b)
+				return p.startRecord(h, b)
 			}
 			return at
 		}
@@ -238,33 +238,33 @@ func (p *Parser) resync(h *half, dir flow.Direction, b []byte) int {
 	return max(0, len(b)-(markBytes+23))
 }
 
-// markAt begins the record at the start of b.
-func (p *Parser) markAt(h *half, b []byte) int {
+// startRecord begins the record at the start of b.
+func (p *Parser) startRecord(h *directionState, b []byte) int {
 	mark := binary.BigEndian.Uint32(b)
-	h.left, h.more = int(mark&^lastMark), false
+	h.remaining, h.moreFragments = int(mark&^lastFragmentBit), false
 	return markBytes
 }
 
-// message reads one message, or the beginning of one.
-func (p *Parser) message(c *proto.Context, dir flow.Direction, b []byte) {
+// handleMessage reads one message, or the beginning of one.
+func (p *Parser) handleMessage(c *proto.Context, dir flow.Direction, b []byte) {
 	r := &reader{b: b}
 	xid, kind := r.u32(), r.u32()
 	switch {
-	case r.bad, kind > rpcReply:
+	case r.failed, kind > rpcReply:
 		c.Malformed++
-		p.malformed(c, dir)
+		p.reportMalformed(c, dir)
 	case kind == rpcCall && dir == flow.ToServer:
-		p.call(c, r, xid)
+		p.parseCall(c, r, xid)
 	case kind == rpcReply && dir == flow.ToClient:
-		p.reply(c, r, xid)
+		p.parseReply(c, r, xid)
 	}
 	if !p.datagram {
 		c.Flush[dir] = true
 	}
 }
 
-// malformed makes a transaction that only says that something could not be read.
-func (p *Parser) malformed(c *proto.Context, dir flow.Direction) {
+// reportMalformed makes a transaction that only says that something could not be read.
+func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction) {
 	t := &Transaction{}
 	t.OneSide, t.Only = true, dir
 	t.Anomaly("malformed_data")
@@ -275,45 +275,45 @@ func (p *Parser) malformed(c *proto.Context, dir flow.Direction) {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
-	h := &p.half[dir]
-	if h.left == 0 && !h.lost && len(rest) >= markBytes {
+	h := &p.dirs[dir]
+	if h.remaining == 0 && !h.outOfSync && len(rest) >= markBytes {
 		mark := binary.BigEndian.Uint32(rest)
-		h.left, h.more, rest = int(mark&^lastMark), false, rest[markBytes:]
+		h.remaining, h.moreFragments, rest = int(mark&^lastFragmentBit), false, rest[markBytes:]
 	}
 	miss := n + int64(len(rest))
-	h.kept = nil
-	if miss > int64(h.left) || h.left > recordMax {
-		p.cut(h)
-		*h = half{lost: true}
+	h.fragments = nil
+	if miss > int64(h.remaining) || h.remaining > recordMax {
+		p.truncateData(h)
+		*h = directionState{outOfSync: true}
 		return proto.Continue
 	}
 	if h.data > 0 {
 		k := min(h.data, int(miss))
-		h.content.lost(k)
+		h.transfer.lost(k)
 		h.data -= k
 	}
-	h.left -= int(miss)
+	h.remaining -= int(miss)
 	if h.data == 0 {
-		p.finish(h)
+		p.finishPiece(h)
 	}
 	return proto.Continue
 }
 
 // End implements proto.Parser.
 func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) {
-	p.cut(&p.half[dir])
+	p.truncateData(&p.dirs[dir])
 	for _, k := range p.pending {
 		if k.tx != nil {
 			k.tx.end(dir)
 		}
 	}
-	kept := p.files[:0]
+	open := p.files[:0]
 	for _, w := range p.files {
 		if w.dir == dir {
 			w.close(false)
 			continue
 		}
-		kept = append(kept, w)
+		open = append(open, w)
 	}
-	p.files = kept
+	p.files = open
 }

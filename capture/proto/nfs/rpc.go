@@ -14,8 +14,8 @@ func (p *Parser) begin(c *proto.Context, k *call) *Transaction {
 	return t
 }
 
-// find returns the call of a transaction ID.
-func (p *Parser) find(xid uint32) *call {
+// findCall returns the call of a transaction ID.
+func (p *Parser) findCall(xid uint32) *call {
 	for i := len(p.pending) - 1; i >= 0; i-- {
 		if p.pending[i].xid == xid {
 			return p.pending[i]
@@ -24,8 +24,8 @@ func (p *Parser) find(xid uint32) *call {
 	return nil
 }
 
-// wait remembers a call; the oldest is given up beyond the limit.
-func (p *Parser) wait(k *call) {
+// addPending remembers a call; the oldest is given up beyond the limit.
+func (p *Parser) addPending(k *call) {
 	if len(p.pending) >= pendingMax {
 		if t := p.pending[0].tx; t != nil {
 			t.Anomaly("too_many_transactions")
@@ -37,50 +37,50 @@ func (p *Parser) wait(k *call) {
 	p.pending = append(p.pending, k)
 }
 
-// call reads a call behind its type.
-func (p *Parser) call(c *proto.Context, r *reader, xid uint32) {
-	if v, prog := r.u32(), r.u32(); r.bad || v != rpcVersion || prog != program {
+// parseCall reads a call behind its type.
+func (p *Parser) parseCall(c *proto.Context, r *reader, xid uint32) {
+	if v, prog := r.u32(), r.u32(); r.failed || v != rpcVersion || prog != nfsProgram {
 		return
 	}
 	k := &call{xid: xid, version: r.u32(), procedure: r.u32()}
-	creds := r.at
-	p.credentials(r)
-	c.Frames.Mark("rpc.creds", r.b, creds, r.at-creds)
+	creds := r.pos
+	p.parseCredentials(r)
+	c.Frames.Mark("rpc.creds", r.b, creds, r.pos-creds)
 	r.skip(4) // flavour of the verifier
 	r.opaque(credsMax)
-	if r.bad || k.version < 2 || k.version > 4 || p.find(xid) != nil {
-		if r.bad {
+	if r.failed || k.version < 2 || k.version > 4 || p.findCall(xid) != nil {
+		if r.failed {
 			c.Malformed++
-			p.malformed(c, flow.ToServer)
+			p.reportMalformed(c, flow.ToServer)
 		}
 		return
 	}
-	markNFS(c, false, k.version, r, p.half[flow.ToServer].left)
-	p.wait(k)
+	markNFS(c, false, k.version, r, p.dirs[flow.ToServer].remaining)
+	p.addPending(k)
 	switch {
 	case k.version == 4 && k.procedure == 1:
-		p.compound(c, k, r)
+		p.parseCompoundCall(c, k, r)
 	case k.version == 4:
 		k.tx = p.begin(c, k)
 		k.tx.Operations = []uint32{0}
 	case k.version == 3:
-		p.call3(c, k, r)
+		p.parseCallV3(c, k, r)
 	default:
-		p.call2(c, k, r)
+		p.parseCallV2(c, k, r)
 	}
 	if k.tx != nil {
-		if r.bad {
+		if r.failed {
 			k.tx.Anomaly("malformed_data")
 		}
 		k.tx.advance(flow.ToServer, Done)
 	}
 }
 
-// credentials reads who calls (RFC 5531 14).
-func (p *Parser) credentials(r *reader) {
+// parseCredentials reads who calls (RFC 5531 14).
+func (p *Parser) parseCredentials(r *reader) {
 	flavour := r.u32()
 	b := r.opaque(credsMax)
-	if flavour != authSys || r.bad {
+	if flavour != authSys || r.failed {
 		p.creds.known = false
 		return
 	}
@@ -88,7 +88,7 @@ func (p *Parser) credentials(r *reader) {
 	in.skip(4)
 	machine := in.opaque(machineMax)
 	uid, gid := in.u32(), in.u32()
-	if in.bad {
+	if in.failed {
 		return
 	}
 	if !bytes.Equal(machine, p.creds.machine) {
@@ -97,103 +97,103 @@ func (p *Parser) credentials(r *reader) {
 	p.creds.known, p.creds.uid, p.creds.gid = true, uid, gid
 }
 
-// generic begins the transaction of a call that is about names or nothing in particular.
-func (p *Parser) generic(c *proto.Context, k *call, handle []byte) *Transaction {
+// beginWithHandle begins the transaction of a call that is about names or nothing in particular.
+func (p *Parser) beginWithHandle(c *proto.Context, k *call, handle []byte) *Transaction {
 	k.tx = p.begin(c, k)
 	k.tx.Operations = []uint32{k.procedure}
 	k.tx.Handle = bytes.Clone(handle)
 	return k.tx
 }
 
-// text reads a name.
-func (r *reader) text() []byte { return bytes.Clone(r.opaque(nameMax)) }
+// readName reads a name.
+func (r *reader) readName() []byte { return bytes.Clone(r.opaque(nameMax)) }
 
-// call3 reads the arguments of version 3.
-func (p *Parser) call3(c *proto.Context, k *call, r *reader) {
+// parseCallV3 reads the arguments of version 3.
+func (p *Parser) parseCallV3(c *proto.Context, k *call, r *reader) {
 	if k.procedure == 0 {
-		p.generic(c, k, nil)
+		p.beginWithHandle(c, k, nil)
 		return
 	}
 	handle := r.opaque(handleMax)
 	switch k.procedure {
 	case v3Read:
-		k.reads = []place{{bytes.Clone(handle), r.u64()}}
+		k.reads = []readPosition{{bytes.Clone(handle), r.u64()}}
 		return
 	case v3Write:
 		offset := r.u64()
 		r.skip(8)
-		if at, n := r.data(); !r.bad {
-			p.carry(flow.ToServer, p.content(c, k, flow.ToServer, handle, v3Write), r, offset, at, n)
+		if at, n := r.locateData(); !r.failed {
+			p.writeFileData(flow.ToServer, p.transferFor(c, k, flow.ToServer, handle, v3Write), r, offset, at, n)
 			return
 		}
 	}
-	t := p.generic(c, k, handle)
+	t := p.beginWithHandle(c, k, handle)
 	switch k.procedure {
 	case v3Lookup, v3Create, v3Mkdir, v3Symlink, v3Mknod, v3Remove, v3Rmdir:
-		t.Name = r.text()
+		t.Name = r.readName()
 		if k.procedure <= v3Mknod {
 			k.names = [][]byte{t.Name}
 		}
 	case v3Rename:
-		t.Name = r.text()
+		t.Name = r.readName()
 		r.opaque(handleMax)
-		t.NewName = r.text()
+		t.NewName = r.readName()
 	case v3Link:
-		t.Name = p.name(handle)
+		t.Name = p.nameOf(handle)
 		r.opaque(handleMax)
-		t.NewName = r.text()
+		t.NewName = r.readName()
 	case v3Commit:
-		t.Name = p.name(handle)
-		p.closed(handle, flow.ToServer)
+		t.Name = p.nameOf(handle)
+		p.closeTransfer(handle, flow.ToServer)
 	default:
-		t.Name = p.name(handle)
+		t.Name = p.nameOf(handle)
 	}
 }
 
-// call2 reads the arguments of version 2, whose handles have 32 octets.
-func (p *Parser) call2(c *proto.Context, k *call, r *reader) {
+// parseCallV2 reads the arguments of version 2, whose handles have 32 octets.
+func (p *Parser) parseCallV2(c *proto.Context, k *call, r *reader) {
 	const size = 32
 	if k.procedure == 0 || k.procedure == 3 || k.procedure == 7 {
-		p.generic(c, k, nil)
+		p.beginWithHandle(c, k, nil)
 		return
 	}
-	handle := r.take(size)
+	handle := r.readBytes(size)
 	switch k.procedure {
 	case v2Read:
-		k.reads = []place{{bytes.Clone(handle), uint64(r.u32())}}
+		k.reads = []readPosition{{bytes.Clone(handle), uint64(r.u32())}}
 		return
 	case v2Write:
 		r.skip(4)
 		offset := uint64(r.u32())
 		r.skip(4)
-		if at, n := r.data(); !r.bad {
-			p.carry(flow.ToServer, p.content(c, k, flow.ToServer, handle, v2Write), r, offset, at, n)
+		if at, n := r.locateData(); !r.failed {
+			p.writeFileData(flow.ToServer, p.transferFor(c, k, flow.ToServer, handle, v2Write), r, offset, at, n)
 			return
 		}
 	}
-	t := p.generic(c, k, handle)
+	t := p.beginWithHandle(c, k, handle)
 	switch k.procedure {
 	case v2Lookup, v2Create, v2Mkdir, v2Symlink, v2Remove, v2Rmdir:
-		t.Name = r.text()
+		t.Name = r.readName()
 		if k.procedure == v2Lookup || k.procedure == v2Create || k.procedure == v2Mkdir {
 			k.names = [][]byte{t.Name}
 		}
 	case v2Rename:
-		t.Name = r.text()
+		t.Name = r.readName()
 		r.skip(size)
-		t.NewName = r.text()
+		t.NewName = r.readName()
 	case v2Link:
-		t.Name = p.name(handle)
+		t.Name = p.nameOf(handle)
 		r.skip(size)
-		t.NewName = r.text()
+		t.NewName = r.readName()
 	default:
-		t.Name = p.name(handle)
+		t.Name = p.nameOf(handle)
 	}
 }
 
-// reply reads a reply behind its type.
-func (p *Parser) reply(c *proto.Context, r *reader, xid uint32) {
-	k := p.find(xid)
+// parseReply reads a reply behind its type.
+func (p *Parser) parseReply(c *proto.Context, r *reader, xid uint32) {
+	k := p.findCall(xid)
 	if k == nil {
 		return // another program's, or its call was not seen
 	}
@@ -218,15 +218,15 @@ func (p *Parser) reply(c *proto.Context, r *reader, xid uint32) {
 		return
 	}
 	if k.procedure != 0 {
-		markNFS(c, true, k.version, r, p.half[flow.ToClient].left)
+		markNFS(c, true, k.version, r, p.dirs[flow.ToClient].remaining)
 		status = r.u32()
 		switch k.version {
 		case 4:
-			p.compounded(c, k, r)
+			p.parseCompoundReply(c, k, r)
 		case 3:
-			p.reply3(c, k, r, status)
+			p.parseReplyV3(c, k, r, status)
 		default:
-			p.reply2(c, k, r, status)
+			p.parseReplyV2(c, k, r, status)
 		}
 	}
 	if k.tx != nil {
@@ -235,8 +235,8 @@ func (p *Parser) reply(c *proto.Context, r *reader, xid uint32) {
 	}
 }
 
-// reply3 reads the results of version 3 that tell handles or carry data.
-func (p *Parser) reply3(c *proto.Context, k *call, r *reader, status uint32) {
+// parseReplyV3 reads the results of version 3 that tell handles or carry data.
+func (p *Parser) parseReplyV3(c *proto.Context, k *call, r *reader, status uint32) {
 	switch k.procedure {
 	case v3Lookup:
 		if status == 0 {
@@ -255,46 +255,46 @@ func (p *Parser) reply3(c *proto.Context, k *call, r *reader, status uint32) {
 			return
 		}
 		r.skip(4)
-		end := r.u32() != 0
-		p.answer(c, k, r, k.reads[0], v3Read, end)
+		eof := r.u32() != 0
+		p.handleReadData(c, k, r, k.reads[0], v3Read, eof)
 	}
 }
 
-// answer takes the data of a read.
-func (p *Parser) answer(c *proto.Context, k *call, r *reader, from place, operation uint32, end bool) bool {
-	at, n := r.data()
-	if r.bad {
+// handleReadData takes the data of a read.
+func (p *Parser) handleReadData(c *proto.Context, k *call, r *reader, from readPosition, operation uint32, eof bool) bool {
+	at, n := r.locateData()
+	if r.failed {
 		return false
 	}
 	if n == 0 {
-		if end {
-			p.closed(from.handle, flow.ToClient)
+		if eof {
+			p.closeTransfer(from.handle, flow.ToClient)
 		}
 		return true
 	}
-	w := p.content(c, k, flow.ToClient, from.handle, operation)
-	whole := p.carry(flow.ToClient, w, r, from.offset, at, n)
-	if end && whole && w.p.Next >= from.offset+uint64(n) {
-		p.closed(from.handle, flow.ToClient)
+	w := p.transferFor(c, k, flow.ToClient, from.handle, operation)
+	complete := p.writeFileData(flow.ToClient, w, r, from.offset, at, n)
+	if eof && complete && w.assembler.Next >= from.offset+uint64(n) {
+		p.closeTransfer(from.handle, flow.ToClient)
 	}
-	return whole
+	return complete
 }
 
-// reply2 reads the results of version 2.
-func (p *Parser) reply2(c *proto.Context, k *call, r *reader, status uint32) {
+// parseReplyV2 reads the results of version 2.
+func (p *Parser) parseReplyV2(c *proto.Context, k *call, r *reader, status uint32) {
 	if status != 0 {
 		return
 	}
 	switch k.procedure {
 	case v2Lookup, v2Create, v2Mkdir:
-		if h := r.take(32); h != nil {
+		if h := r.readBytes(32); h != nil {
 			p.setName(h, k.names[0])
 		}
 	case v2Read:
 		const attributes = 68
 		r.skip(attributes)
 		if len(k.reads) > 0 {
-			p.answer(c, k, r, k.reads[0], v2Read, false)
+			p.handleReadData(c, k, r, k.reads[0], v2Read, false)
 		}
 	}
 }
