@@ -55,14 +55,15 @@ const (
 	stateIDBytes = 16
 )
 
-// parseCompoundCall reads the operations of a call (RFC 7530 15.2). It ends at one whose arguments it does not know.
+// parseCompoundCall parses the operations of a COMPOUND call (RFC 7530 15.2). It stops at an operation whose arguments
+// it does not know.
 func (p *Parser) parseCompoundCall(c *proto.Context, k *call, r *reader) {
 	r.opaque(nameMax)
 	r.skip(4)
 	n := r.u32()
 	var current []byte
 	var ops []uint32
-	t := &Transaction{} // what the operations say, until it is clear that they are no read or write
+	t := &Transaction{} // collects fields until it is clear that the call has no read or write
 	hasFileData := false
 	for i := uint32(0); i < n && !r.failed; i++ {
 		op := r.u32()
@@ -94,7 +95,7 @@ func (p *Parser) parseCompoundCall(c *proto.Context, k *call, r *reader) {
 			}
 			hasFileData = true
 			if !p.writeFileData(flow.ToServer, p.transferFor(c, k, flow.ToServer, current, opWrite), r, offset, at, size) {
-				n = 0 // what follows the data is passed over
+				n = 0 // skip the operations after the data
 			}
 		case opClose:
 			r.skip(4 + stateIDBytes)
@@ -120,14 +121,14 @@ func (p *Parser) parseCompoundCall(c *proto.Context, k *call, r *reader) {
 	}
 }
 
-// addName notes a name that an operation gives to the current file.
+// addName records a name that an operation gives to the current file.
 func (c *call) addName(name []byte) {
 	if len(c.names) < opsMax {
 		c.names = append(c.names, name)
 	}
 }
 
-// readOpArgs reads the arguments of an operation that carries no data; false when they are not known.
+// readOpArgs reads the arguments of an operation that carries no file data. It returns false for an unknown operation.
 func (r *reader) readOpArgs(op uint32, t *Transaction, k *call) bool {
 	switch op {
 	case opGetFH, opReadLink, opSaveFH:
@@ -206,7 +207,8 @@ func (r *reader) readOpArgs(op uint32, t *Transaction, k *call) bool {
 	return true
 }
 
-// readOpenArgs reads the arguments of OPEN (RFC 7530 16.16.1) and returns the name, nil when it is given by a handle.
+// readOpenArgs reads the arguments of OPEN (RFC 7530 16.16.1) and returns the file name, or nil if the file is given by
+// a handle.
 func (r *reader) readOpenArgs() []byte {
 	r.skip(12 + 8)
 	r.opaque(nameMax)
@@ -235,7 +237,7 @@ func (r *reader) readOpenArgs() []byte {
 	return nil
 }
 
-// parseCompoundReply reads the results of a call. It ends at one whose form it does not know.
+// parseCompoundReply parses the results of a COMPOUND call. It stops at a result whose layout it does not know.
 func (p *Parser) parseCompoundReply(c *proto.Context, k *call, r *reader) {
 	r.opaque(nameMax)
 	n := r.u32()
@@ -271,7 +273,7 @@ func (p *Parser) parseCompoundReply(c *proto.Context, k *call, r *reader) {
 	}
 }
 
-// skipOpResult passes over the result of an operation; false when its form is not known.
+// skipOpResult skips the result of an operation. It returns false if the layout is unknown.
 func (r *reader) skipOpResult(op uint32) bool {
 	const change = 20
 	switch op {
@@ -310,7 +312,7 @@ func (r *reader) skipOpResult(op uint32) bool {
 	return true
 }
 
-// skipDelegation passes over what an OPEN delegates (RFC 7530 16.16.2, RFC 8881 18.16.2).
+// skipDelegation skips the delegation in the result of OPEN (RFC 7530 16.16.2, RFC 8881 18.16.2).
 func (r *reader) skipDelegation() {
 	switch r.u32() {
 	case 1:

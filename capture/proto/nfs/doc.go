@@ -1,24 +1,26 @@
-// Package nfs reads ONC RPC (RFC 5531) calls of NFS: version 2 (RFC 1094), 3 (RFC 1813), 4.0 and 4.1 (RFC 7530, 8881), over
+// Package nfs parses NFS version 2 (RFC 1094), 3 (RFC 1813), 4.0 and 4.1 (RFC 7530, 8881) in ONC RPC (RFC 5531), over
 // TCP with record marking and over UDP.
 //
-// A transaction is a call with its reply, matched by transaction ID; what a file carries is one transaction for each file
-// handle and direction (reads, writes), as in package smb. Read: procedures (of a compound: its operations), file names,
-// the user of AUTH_SYS credentials, status; file names of handles are known from lookups, creates and opens seen in the
-// flow. Bulk data goes into files as it comes.
+// A transaction is a call with its reply, matched by transaction ID. File content is one transaction for each file
+// handle and direction (reads or writes), as in package smb. The parser extracts procedures (for a compound, its
+// operations), file names, the user in AUTH_SYS credentials, and the status. It learns the file names of handles from
+// the lookups, creates and opens in the flow. File data is streamed into files as it arrives.
 //
-// A file ends with CLOSE (version 4), COMMIT (writes of version 3), or the end of file a read reports; one that is still
-// open when the flow ends is truncated.
+// A file ends with CLOSE (version 4), with COMMIT (writes in version 3), or when a read reports the end of the file. A
+// file that is still open when the flow ends is truncated.
 //
-// Not read: attributes, directory listings, locks, GSS-protected arguments, MOUNT and other RPC programs.
+// Attributes, directory listings, locks, GSS-protected arguments, MOUNT and other RPC programs are not parsed.
 //
-// Limits of a flow: 256 calls waiting, 256 handles with names, 64 open files; names 1 KiB, 32 operations of a compound are
-// kept; calls are looked at as a whole up to 64 KiB (data of reads and writes goes on beyond), a record of several
-// fragments up to 64 KiB. Out-of-order data as in package pieces. After a gap the next plausible record is looked for.
+// Limits per flow: 256 calls awaiting a reply, 256 handles with names, and 64 open files. Names have at most 1 KiB, and
+// 32 operations of a compound are kept. The first 64 KiB of a call are buffered and parsed (the data of reads and
+// writes is streamed beyond that), and so are 64 KiB of a record with several fragments. Out-of-order data is limited
+// as in package pieces. After a gap, the parser searches for the next plausible record.
 //
-// Concurrency: a parser belongs to the worker of its flow.
+// A parser is used only by the worker that owns its flow.
 package nfs
 
-// Anomalies are the names Transaction.Anomalies can hold, those of app-layer-event:nfs. Never written.
+// Anomalies lists the names that Transaction.Anomalies can hold, which are those of the rule keyword
+// app-layer-event:nfs. It must not be modified.
 var Anomalies = []string{"malformed_data", "too_many_transactions"}
 
 const (

@@ -8,10 +8,10 @@ import (
 	"fengsui/capture/proto/pieces"
 )
 
-// namedHandle is a file handle with the name it was found under.
+// namedHandle is a file handle with its file name.
 type namedHandle struct{ handle, name []byte }
 
-// transfer is what one handle carries in one direction.
+// transfer is the file content that is transferred for one handle in one direction.
 type transfer struct {
 	tx        *Transaction
 	assembler *pieces.File
@@ -39,7 +39,7 @@ func (t *transfer) close(complete bool) {
 	t.tx.end(t.dir.Other())
 }
 
-// nameOf returns what a handle is called, nil when that is not known.
+// nameOf returns the file name of a handle, or nil if it is unknown.
 func (p *Parser) nameOf(handle []byte) []byte {
 	for i := len(p.handles) - 1; i >= 0; i-- {
 		if bytes.Equal(p.handles[i].handle, handle) {
@@ -49,7 +49,7 @@ func (p *Parser) nameOf(handle []byte) []byte {
 	return nil
 }
 
-// call a handle by a name; the oldest is forgotten beyond the limit.
+// setName records the file name of a handle. At the limit, it evicts the oldest entry.
 func (p *Parser) setName(handle, name []byte) {
 	if len(handle) == 0 || len(name) == 0 {
 		return
@@ -66,7 +66,7 @@ func (p *Parser) setName(handle, name []byte) {
 	p.handles = append(p.handles, namedHandle{bytes.Clone(handle), name})
 }
 
-// transferFor returns what a handle carries in a direction, begun when this is its first byte.
+// transferFor returns the transfer for a handle and direction, creating it on first use.
 func (p *Parser) transferFor(c *proto.Context, k *call, dir flow.Direction, handle []byte, operation uint32) *transfer {
 	for _, w := range p.files {
 		if w.dir == dir && bytes.Equal(w.handle, handle) {
@@ -87,7 +87,7 @@ func (p *Parser) transferFor(c *proto.Context, k *call, dir flow.Direction, hand
 	return w
 }
 
-// detachTransfer makes sure that nothing more is written to a content that ends.
+// detachTransfer ensures that no more data is written to a transfer that is ending.
 func (p *Parser) detachTransfer(w *transfer) {
 	for d := range p.dirs {
 		if h := &p.dirs[d]; h.transfer == w {
@@ -96,7 +96,7 @@ func (p *Parser) detachTransfer(w *transfer) {
 	}
 }
 
-// closeTransfer ends what a handle carries in a direction.
+// closeTransfer completes the transfer for a handle and direction.
 func (p *Parser) closeTransfer(handle []byte, dir flow.Direction) {
 	for i, w := range p.files {
 		if w.dir == dir && bytes.Equal(w.handle, handle) {
@@ -108,8 +108,8 @@ func (p *Parser) closeTransfer(handle []byte, dir flow.Direction) {
 	}
 }
 
-// writeFileData gives the n data bytes of a message that begin at a place to a file; false when they go on beyond what is there,
-// and the rest is taken as it comes.
+// writeFileData writes the n data bytes that begin at index at in a message to the given file offset. It returns false
+// if the data extends beyond the buffered bytes; the rest is then streamed as it arrives.
 func (p *Parser) writeFileData(dir flow.Direction, w *transfer, r *reader, offset uint64, at, n int) bool {
 	w.assembler.Begin(offset, n)
 	have := min(n, len(r.b)-at)

@@ -2,7 +2,7 @@ package nfs
 
 import "fengsui/capture/proto"
 
-// Frames are the names of the frames that the parser marks. Never written.
+// Frames lists the names of the frames that the parser marks. It must not be modified.
 var Frames = []string{"rpc.pdu", "rpc.hdr", "rpc.data", "rpc.creds", "nfs.pdu", "nfs.status", "nfs4.pdu", "nfs4.hdr", "nfs4.ops", "nfs4.status"}
 
 const (
@@ -11,7 +11,8 @@ const (
 	statusBytes       = 4
 )
 
-// markRPC marks a message of size bytes behind a record mark of lead bytes. Only replies have header and data, as in Suricata.
+// markRPC marks the frames of a message of size bytes that follows a record mark of lead bytes. As in Suricata, only
+// replies have header and data frames.
 func markRPC(c *proto.Context, reply bool, b []byte, lead, size int) {
 	if reply {
 		c.Frames.Record("rpc.pdu", "rpc.hdr", "rpc.data", b, lead+rpcHeadBytes, lead+size)
@@ -20,7 +21,8 @@ func markRPC(c *proto.Context, reply bool, b []byte, lead, size int) {
 	}
 }
 
-// markNFS marks the arguments or results, at which r stands. size is that of the whole message where r holds only its beginning.
+// markNFS marks the frames of the arguments or results at r's position. size is the length of the whole message if r
+// holds only its beginning.
 func markNFS(c *proto.Context, reply bool, version uint32, r *reader, size int) {
 	b, left, status := r.b[r.pos:], max(size, len(r.b))-r.pos, "nfs.status"
 	if version == 4 {

@@ -32,19 +32,19 @@ const (
 	v2Rmdir   = 15
 )
 
-// v3ProcedureNames are the procedures of version 3, by number. Never written.
+// v3ProcedureNames is indexed by procedure number and never modified.
 var v3ProcedureNames = [...]string{
 	"null", "getattr", "setattr", "lookup", "access", "readlink", "read", "write", "create", "mkdir", "symlink", "mknod", "remove",
 	"rmdir", "rename", "link", "readdir", "readdirplus", "fsstat", "fsinfo", "pathconf", "commit",
 }
 
-// v2ProcedureNames are the procedures of version 2, by number. Never written.
+// v2ProcedureNames is indexed by procedure number and never modified.
 var v2ProcedureNames = [...]string{
 	"null", "getattr", "setattr", "root", "lookup", "readlink", "read", "writecache", "write", "create", "remove", "rename", "link",
 	"symlink", "mkdir", "rmdir", "readdir", "statfs",
 }
 
-// v4OperationNames are the operations of version 4 from number 3 on (RFC 7530 16, RFC 8881 18). Never written.
+// v4OperationNames lists the operations from number 3 on (RFC 7530 16, RFC 8881 18). It is never modified.
 var v4OperationNames = [...]string{
 	"access", "close", "commit", "create", "delegpurge", "delegreturn", "getattr", "getfh", "link", "lock", "lockt", "locku", "lookup",
 	"lookupp", "nverify", "open", "openattr", "open_confirm", "open_downgrade", "putfh", "putpubfh", "putrootfh", "read", "readdir",
@@ -56,7 +56,7 @@ var v4OperationNames = [...]string{
 
 const firstV4Operation = 3
 
-// ProcedureName names a procedure, or of version 4 an operation.
+// ProcedureName returns the name of a procedure or, in version 4, of an operation.
 func ProcedureName(version, n uint32) string {
 	list := v3ProcedureNames[:]
 	switch {
@@ -75,7 +75,8 @@ func ProcedureName(version, n uint32) string {
 	return strconv.Itoa(int(n))
 }
 
-// Procedure finds a procedure by name: its number in versions 2 and 3 (which rules do not tell apart) and in version 4.
+// Procedure looks up a procedure by name. It returns its number in versions 2 and 3, which rules do not distinguish,
+// and its number in version 4.
 func Procedure(name string) (v2or3, v4 uint32, inV2or3, inV4 bool) {
 	for i, s := range v3ProcedureNames {
 		if s == name {
@@ -100,7 +101,7 @@ func Procedure(name string) (v2or3, v4 uint32, inV2or3, inV4 bool) {
 	return v2or3, v4, inV2or3, inV4
 }
 
-// StatusName names a status (RFC 1813 2.6, RFC 7530 13.1), its number when it is seldom seen.
+// StatusName returns the name of a status (RFC 1813 2.6, RFC 7530 13.1), or its number if it is uncommon.
 func StatusName(n uint32) string {
 	switch n {
 	case 0:

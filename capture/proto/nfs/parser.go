@@ -15,32 +15,32 @@ const (
 	rpcVersion      = 2
 	authSys         = 1
 	lastFragmentBit = 1 << 31
-	callBytes       = 40 // of a call with empty credentials
+	callBytes       = 40 // size of a call with empty credentials
 	credsMax        = 400
 	machineMax      = 255
 	replyDenied     = 1
 )
 
-// directionState is one direction of the framing.
+// directionState is the record framing state of one direction.
 type directionState struct {
-	remaining     int // bytes of the record's fragment still to come
-	skip          int // of them, those that are passed over
-	data          int // of them, those that belong to content
+	remaining     int // bytes of the current fragment still to come
+	skip          int // how many of the remaining bytes to skip
+	data          int // how many of the remaining bytes are file data for transfer
 	transfer      *transfer
 	fragments     []byte // earlier fragments of the record
 	moreFragments bool   // the fragment is not the record's last
 	outOfSync     bool
 }
 
-// call waits for its reply.
+// call is an RPC call that awaits its reply.
 type call struct {
 	xid, version, procedure uint32
 	tx                      *Transaction
-	names                   [][]byte // given by what is looked up, created or opened, in order
+	names                   [][]byte // names from lookups, creates and opens, in order
 	reads                   []readPosition
 }
 
-// readPosition is where a read begins.
+// readPosition is the file and offset at which a read begins.
 type readPosition struct {
 	handle []byte
 	offset uint64
@@ -65,10 +65,10 @@ type credentials struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser for one flow.
 func New(datagram bool) proto.Parser { return &Parser{datagram: datagram} }
 
-// Recognise is the proto.Recogniser of NFS: an RPC call to its program, or on its port a reply.
+// Recognise implements proto.Recogniser. It matches an RPC call to the NFS program, or an RPC reply on port 2049.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if !p.Datagram {
@@ -105,7 +105,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	return proto.No
 }
 
-// isCall tells whether b begins with a call of NFS.
+// isCall reports whether b begins with an NFS call.
 func isCall(b []byte) bool {
 	if len(b) < 24 {
 		return false
@@ -135,7 +135,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return done, proto.Continue
 }
 
-// step takes the next bytes of a direction; 0 means that more are needed.
+// step consumes the next bytes of a direction and returns their number, or 0 if it needs more.
 func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) int {
 	h := &p.dirs[dir]
 	switch {
@@ -185,7 +185,7 @@ func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) int {
 	return markBytes
 }
 
-// handleFragment takes one fragment of a record, or its beginning.
+// handleFragment handles one fragment of a record, or the beginning of one.
 func (p *Parser) handleFragment(c *proto.Context, dir flow.Direction, b []byte) {
 	h := &p.dirs[dir]
 	if !h.moreFragments && len(h.fragments) == 0 {
@@ -203,7 +203,7 @@ func (p *Parser) handleFragment(c *proto.Context, dir flow.Direction, b []byte) 
 	}
 }
 
-// finishPiece ends the piece of a file being received; what is left of the record is passed over.
+// finishPiece ends the file piece that is being received, and skips the rest of the record.
 func (p *Parser) finishPiece(h *directionState) {
 	if h.transfer != nil {
 		h.transfer.finish()
@@ -211,7 +211,7 @@ func (p *Parser) finishPiece(h *directionState) {
 	h.transfer, h.skip = nil, h.remaining
 }
 
-// truncateData ends the data of a message of which nothing more will come.
+// truncateData marks the outstanding file data of a message as lost, because no more of it will arrive.
 func (p *Parser) truncateData(h *directionState) {
 	if h.data > 0 {
 		h.transfer.lost(h.data)
@@ -238,14 +238,14 @@ func (p *Parser) resync(h *directionState, dir flow.Direction, b []byte) int {
 	return max(0, len(b)-(markBytes+23))
 }
 
-// startRecord begins the record at the start of b.
+// startRecord begins the record whose mark is at the start of b.
 func (p *Parser) startRecord(h *directionState, b []byte) int {
 	mark := binary.BigEndian.Uint32(b)
 	h.remaining, h.moreFragments = int(mark&^lastFragmentBit), false
 	return markBytes
 }
 
-// handleMessage reads one message, or the beginning of one.
+// handleMessage parses one RPC message, or the beginning of one.
 func (p *Parser) handleMessage(c *proto.Context, dir flow.Direction, b []byte) {
 	r := &reader{b: b}
 	xid, kind := r.u32(), r.u32()
@@ -263,7 +263,7 @@ func (p *Parser) handleMessage(c *proto.Context, dir flow.Direction, b []byte) {
 	}
 }
 
-// reportMalformed makes a transaction that only says that something could not be read.
+// reportMalformed creates a transaction that has only the anomaly malformed_data.
 func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction) {
 	t := &Transaction{}
 	t.OneSide, t.Only = true, dir

@@ -14,7 +14,7 @@ func (p *Parser) begin(c *proto.Context, k *call) *Transaction {
 	return t
 }
 
-// findCall returns the call of a transaction ID.
+// findCall returns the pending call with the given transaction ID, or nil.
 func (p *Parser) findCall(xid uint32) *call {
 	for i := len(p.pending) - 1; i >= 0; i-- {
 		if p.pending[i].xid == xid {
@@ -24,7 +24,7 @@ func (p *Parser) findCall(xid uint32) *call {
 	return nil
 }
 
-// addPending remembers a call; the oldest is given up beyond the limit.
+// addPending stores a call until its reply arrives. At the limit, it abandons the oldest call.
 func (p *Parser) addPending(k *call) {
 	if len(p.pending) >= pendingMax {
 		if t := p.pending[0].tx; t != nil {
@@ -37,7 +37,7 @@ func (p *Parser) addPending(k *call) {
 	p.pending = append(p.pending, k)
 }
 
-// parseCall reads a call behind its type.
+// parseCall parses a call, starting after its message type.
 func (p *Parser) parseCall(c *proto.Context, r *reader, xid uint32) {
 	if v, prog := r.u32(), r.u32(); r.failed || v != rpcVersion || prog != nfsProgram {
 		return
@@ -76,7 +76,7 @@ func (p *Parser) parseCall(c *proto.Context, r *reader, xid uint32) {
 	}
 }
 
-// parseCredentials reads who calls (RFC 5531 14).
+// parseCredentials parses the caller's credentials (RFC 5531 14).
 func (p *Parser) parseCredentials(r *reader) {
 	flavour := r.u32()
 	b := r.opaque(credsMax)
@@ -97,7 +97,7 @@ func (p *Parser) parseCredentials(r *reader) {
 	p.creds.known, p.creds.uid, p.creds.gid = true, uid, gid
 }
 
-// beginWithHandle begins the transaction of a call that is about names or nothing in particular.
+// beginWithHandle begins the transaction of a call that carries no file data.
 func (p *Parser) beginWithHandle(c *proto.Context, k *call, handle []byte) *Transaction {
 	k.tx = p.begin(c, k)
 	k.tx.Operations = []uint32{k.procedure}
@@ -105,10 +105,10 @@ func (p *Parser) beginWithHandle(c *proto.Context, k *call, handle []byte) *Tran
 	return k.tx
 }
 
-// readName reads a name.
+// readName reads and copies a file name.
 func (r *reader) readName() []byte { return bytes.Clone(r.opaque(nameMax)) }
 
-// parseCallV3 reads the arguments of version 3.
+// parseCallV3 parses the arguments of a version 3 call.
 func (p *Parser) parseCallV3(c *proto.Context, k *call, r *reader) {
 	if k.procedure == 0 {
 		p.beginWithHandle(c, k, nil)
@@ -150,7 +150,7 @@ func (p *Parser) parseCallV3(c *proto.Context, k *call, r *reader) {
 	}
 }
 
-// parseCallV2 reads the arguments of version 2, whose handles have 32 octets.
+// parseCallV2 parses the arguments of a version 2 call, whose handles have 32 octets.
 func (p *Parser) parseCallV2(c *proto.Context, k *call, r *reader) {
 	const size = 32
 	if k.procedure == 0 || k.procedure == 3 || k.procedure == 7 {
@@ -191,11 +191,11 @@ func (p *Parser) parseCallV2(c *proto.Context, k *call, r *reader) {
 	}
 }
 
-// parseReply reads a reply behind its type.
+// parseReply parses a reply, starting after its message type.
 func (p *Parser) parseReply(c *proto.Context, r *reader, xid uint32) {
 	k := p.findCall(xid)
 	if k == nil {
-		return // another program's, or its call was not seen
+		return // a reply of another RPC program, or to a call that was not seen
 	}
 	for i, o := range p.pending {
 		if o == k {
@@ -235,7 +235,7 @@ func (p *Parser) parseReply(c *proto.Context, r *reader, xid uint32) {
 	}
 }
 
-// parseReplyV3 reads the results of version 3 that tell handles or carry data.
+// parseReplyV3 parses the version 3 results that return handles or file data.
 func (p *Parser) parseReplyV3(c *proto.Context, k *call, r *reader, status uint32) {
 	switch k.procedure {
 	case v3Lookup:
@@ -260,7 +260,8 @@ func (p *Parser) parseReplyV3(c *proto.Context, k *call, r *reader, status uint3
 	}
 }
 
-// handleReadData takes the data of a read.
+// handleReadData writes the data of a read reply to its file. It returns false if parsing cannot continue after the
+// data.
 func (p *Parser) handleReadData(c *proto.Context, k *call, r *reader, from readPosition, operation uint32, eof bool) bool {
 	at, n := r.locateData()
 	if r.failed {
@@ -280,7 +281,7 @@ func (p *Parser) handleReadData(c *proto.Context, k *call, r *reader, from readP
 	return complete
 }
 
-// parseReplyV2 reads the results of version 2.
+// parseReplyV2 parses the results of a version 2 call.
 func (p *Parser) parseReplyV2(c *proto.Context, k *call, r *reader, status uint32) {
 	if status != 0 {
 		return

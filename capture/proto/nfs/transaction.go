@@ -12,7 +12,7 @@ import (
 // Progress of a side.
 const (
 	NotStarted = iota
-	Begun      // of a file: its first bytes
+	Begun      // the first bytes of a file have arrived
 	Done
 )
 
@@ -20,17 +20,17 @@ const (
 type Transaction struct {
 	proto.State
 	XID       uint32
-	Version   uint32 // of NFS
-	Procedure uint32 // of version 4: always COMPOUND
-	// Operations are the procedures of the call as rules know them: one, or those of a compound.
+	Version   uint32 // NFS version
+	Procedure uint32 // always COMPOUND in version 4
+	// Operations lists the procedure numbers that rules match: the call's own, or the operations of a compound.
 	Operations []uint32
-	Name       []byte // of the file
-	NewName    []byte // of a rename or link
+	Name       []byte // file name
+	NewName    []byte // new name in a rename or link
 	Handle     []byte
 	Answered   bool
-	Rejected   bool   // by RPC: Status is then the reason
-	Status     uint32 // of NFS
-	HasUser    bool   // credentials of AUTH_SYS were sent
+	Rejected   bool   // RPC rejected the call, and Status is the reason
+	Status     uint32 // NFS status
+	HasUser    bool   // AUTH_SYS credentials were sent
 	UID, GID   uint32
 	Machine    []byte
 

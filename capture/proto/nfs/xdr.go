@@ -2,8 +2,8 @@ package nfs
 
 import "encoding/binary"
 
-// reader reads XDR (RFC 4506). Its bytes may be only the beginning of a message; bad says that more was wanted than there
-// is, or that a length made no sense.
+// reader reads XDR (RFC 4506). Its bytes may be only the beginning of a message. failed is set after a read past the
+// end or an invalid length.
 type reader struct {
 	b      []byte
 	pos    int
@@ -38,7 +38,7 @@ func (r *reader) u64() uint64 {
 
 func (r *reader) skip(n int) { r.readBytes(n) }
 
-// opaque reads bytes of a variable length up to limit, with their padding.
+// opaque reads variable-length data of at most limit bytes, and its padding.
 func (r *reader) opaque(limit int) []byte {
 	n := r.u32()
 	if n > uint32(limit) {
@@ -50,7 +50,8 @@ func (r *reader) opaque(limit int) []byte {
 	return b
 }
 
-// locateData reads the length of bulk data and where it begins; its bytes may go on beyond what is there.
+// locateData reads the length of file data, and returns the data's start index and length. The data may extend beyond
+// the reader's bytes.
 func (r *reader) locateData() (at, n int) {
 	length := r.u32()
 	if length > recordMax {
@@ -60,7 +61,7 @@ func (r *reader) locateData() (at, n int) {
 	return r.pos, int(length)
 }
 
-// list reads a counted list of words and passes over it (a bitmap).
+// skipBitmap skips a bitmap, which is a counted list of words.
 func (r *reader) skipBitmap() {
 	n := r.u32()
 	if n > 16 {
@@ -70,7 +71,7 @@ func (r *reader) skipBitmap() {
 	r.skip(4 * int(n))
 }
 
-// skipAttributes passes over attributes of version 4: bitmap and opaque.
+// skipAttributes skips version 4 attributes: a bitmap and opaque data.
 func (r *reader) skipAttributes() {
 	r.skipBitmap()
 	r.opaque(bufferedMax)
