@@ -21,11 +21,11 @@ const (
 )
 
 const (
-	headerBytes  = 48
-	controlBytes = 12
-	privateBytes = 8
-	dataMax      = 1 << 10
-	eraSeconds   = 2208988800 // from 1900 to 1970
+	headerBytes     = 48
+	controlBytes    = 12
+	privateBytes    = 8
+	dataMax         = 1 << 10
+	unixEpochOffset = 2208988800 // from 1900 to 1970
 )
 
 // Progress of a message.
@@ -80,11 +80,11 @@ func (t *Transaction) TransmitTime() time.Time {
 	if seconds < 1<<31 {
 		seconds += 1 << 32
 	}
-	return time.Unix(seconds-eraSeconds, int64(t.Transmit&0xffffffff*1e9>>32)).UTC()
+	return time.Unix(seconds-unixEpochOffset, int64(t.Transmit&0xffffffff*1e9>>32)).UTC()
 }
 
-// plausible judges the first byte and the size that its mode asks for.
-func plausible(b []byte) bool {
+// isPlausible judges the first byte and the size that its mode asks for.
+func isPlausible(b []byte) bool {
 	if len(b) == 0 {
 		return false
 	}
@@ -102,7 +102,7 @@ func plausible(b []byte) bool {
 }
 
 func (t *Transaction) parse(b []byte) bool {
-	if !plausible(b) {
+	if !isPlausible(b) {
 		return false
 	}
 	t.Readable = true
@@ -118,13 +118,13 @@ func (t *Transaction) parse(b []byte) bool {
 		t.Leap, t.Stratum, t.Poll, t.Precision = b[0]>>6, b[1], int8(b[2]), int8(b[3])
 		t.ReferenceID = append([]byte(nil), b[12:16]...)
 		t.Transmit = binary.BigEndian.Uint64(b[40:])
-		t.authenticator(b[headerBytes:])
+		t.parseKeyID(b[headerBytes:])
 	}
 	return true
 }
 
-// authenticator finds the key identifier behind the extension fields (RFC 7822 7.5): what is 4, 20 or 24 bytes long.
-func (t *Transaction) authenticator(b []byte) {
+// parseKeyID finds the key identifier behind the extension fields (RFC 7822 7.5): what is 4, 20 or 24 bytes long.
+func (t *Transaction) parseKeyID(b []byte) {
 	for len(b) > 24 {
 		n := int(binary.BigEndian.Uint16(b[2:]))
 		if n < 16 || n > len(b) {
@@ -140,7 +140,7 @@ func (t *Transaction) authenticator(b []byte) {
 // Recognise is the proto.Recogniser.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
-	if !p.Datagram || !plausible(b) {
+	if !p.Datagram || !isPlausible(b) {
 		return proto.No
 	}
 	if p.Port(123) {
