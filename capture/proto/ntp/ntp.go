@@ -8,7 +8,7 @@ import (
 	"fengsui/capture/proto"
 )
 
-// Modes (RFC 5905 figure 10).
+// These are the association modes of RFC 5905, figure 10.
 const (
 	ModeReserved = iota
 	ModeSymmetricActive
@@ -25,7 +25,7 @@ const (
 	controlBytes    = 12
 	privateBytes    = 8
 	dataMax         = 1 << 10
-	unixEpochOffset = 2208988800 // from 1900 to 1970
+	unixEpochOffset = 2208988800 // seconds from 1900 to 1970
 )
 
 // Progress of a message.
@@ -34,26 +34,26 @@ const (
 	Done
 )
 
-// Anomalies lists the app-layer events the parser raises. Never written.
+// Anomalies lists the app-layer events that the parser raises. It must not be modified.
 var Anomalies = []string{"malformed_data"}
 
 // Transaction is one message.
 type Transaction struct {
 	proto.State
-	Readable    bool // false: nothing below was read
+	Readable    bool // if false, the message is malformed and the fields below are unset
 	Version     uint8
 	Mode        uint8
 	Leap        uint8
-	Stratum     uint8  // of time messages, as the next
+	Stratum     uint8  // time messages only, like the fields through KeyID
 	Poll        int8   // log2 of seconds
 	Precision   int8   // log2 of seconds
 	ReferenceID []byte // 4 bytes
 	Transmit    uint64 // 32.32 fixed point seconds since 1900
 	KeyID       uint32 // 0: none
-	Response    bool   // of control and private messages
-	OpCode      uint8  // of control messages
-	Request     uint8  // of private messages
-	Data        []byte // of control messages
+	Response    bool   // control and private messages only
+	OpCode      uint8  // control messages only
+	Request     uint8  // private messages only
+	Data        []byte // control messages only
 }
 
 var _ proto.Transaction = (*Transaction)(nil)
@@ -67,11 +67,11 @@ func (t *Transaction) Progress(flow.Direction) int { return Done }
 // Complete implements proto.Transaction.
 func (t *Transaction) Complete(flow.Direction) bool { return true }
 
-// Timed tells whether the message carries time: stratum, reference and timestamps.
+// Timed reports whether the message is a time message, with stratum, reference and timestamps.
 func (t *Transaction) Timed() bool { return t.Readable && t.Mode < ModeControl }
 
-// TransmitTime is when the sender says it sent the message, zero when it does not say. Times wrap in 2036; a value below
-// the middle of the era is taken to lie behind the wrap.
+// TransmitTime returns the sender's transmit timestamp, or the zero time if it is unset. NTP time wraps in 2036, so a
+// value in the first half of the era is treated as after the wrap.
 func (t *Transaction) TransmitTime() time.Time {
 	if t.Transmit == 0 {
 		return time.Time{}
@@ -83,7 +83,7 @@ func (t *Transaction) TransmitTime() time.Time {
 	return time.Unix(seconds-unixEpochOffset, int64(t.Transmit&0xffffffff*1e9>>32)).UTC()
 }
 
-// isPlausible judges the first byte and the size that its mode asks for.
+// isPlausible reports whether b has a valid version and mode, and the minimum size for that mode.
 func isPlausible(b []byte) bool {
 	if len(b) == 0 {
 		return false
@@ -123,7 +123,8 @@ func (t *Transaction) parse(b []byte) bool {
 	return true
 }
 
-// parseKeyID finds the key identifier behind the extension fields (RFC 7822 7.5): what is 4, 20 or 24 bytes long.
+// parseKeyID reads the key identifier from the authenticator after the extension fields. An authenticator is a
+// remainder of 4, 20 or 24 bytes (RFC 7822 7.5).
 func (t *Transaction) parseKeyID(b []byte) {
 	for len(b) > 24 {
 		n := int(binary.BigEndian.Uint16(b[2:]))
@@ -137,7 +138,7 @@ func (t *Transaction) parseKeyID(b []byte) {
 	}
 }
 
-// Recognise is the proto.Recogniser.
+// Recognise implements proto.Recogniser.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if !p.Datagram || !isPlausible(b) {
@@ -158,7 +159,7 @@ type Parser struct{}
 
 var _ proto.Parser = Parser{}
 
-// New makes a parser.
+// New returns a parser for one flow.
 func New(bool) proto.Parser { return Parser{} }
 
 // Data implements proto.Parser.
