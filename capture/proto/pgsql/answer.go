@@ -11,8 +11,8 @@ import (
 // authNames is indexed by the kind of an authentication request and never written.
 var authNames = [...]string{"", "", "kerberos", "password", "crypt", "md5", "scm", "gss", "", "sspi", "sasl"}
 
-// server reads a message of the server.
-func (p *Parser) server(c *proto.Context, f wire.Frame) proto.Verdict {
+// handleServerMessage reads a message of the server.
+func (p *Parser) handleServerMessage(c *proto.Context, f wire.Frame) proto.Verdict {
 	b := f.Bytes
 	if t := p.encryption; t != nil {
 		p.encryption = nil
@@ -29,25 +29,25 @@ func (p *Parser) server(c *proto.Context, f wire.Frame) proto.Verdict {
 			}
 			return proto.Continue
 		}
-		code, text := fields(b[5:])
+		code, text := parseErrorFields(b[5:])
 		t.Fail(code, text)
 		p.finish(t)
 		return proto.Continue
 	}
 	body := b[5:]
 	if t := p.login; t != nil {
-		p.authentication(t, b[0], body)
+		p.handleAuthMessage(t, b[0], body)
 		return proto.Continue
 	}
 	if len(p.waiting) == 0 {
 		return proto.Continue // notices, or the query was lost
 	}
-	p.answer(b[0], body)
+	p.handleResponse(b[0], body)
 	return proto.Continue
 }
 
-// authentication reads the server's side of the login.
-func (p *Parser) authentication(t *Transaction, kind byte, body []byte) {
+// handleAuthMessage reads the server's side of the login.
+func (p *Parser) handleAuthMessage(t *Transaction, kind byte, body []byte) {
 	t.Answering = true
 	r := wire.NewReader(body)
 	switch kind {
@@ -57,7 +57,7 @@ func (p *Parser) authentication(t *Transaction, kind byte, body []byte) {
 			t.Auth = authNames[n]
 		}
 		if n == 10 {
-			t.Auth = strings.ToLower(key(r.Text()))
+			t.Auth = strings.ToLower(boundedString(r.Text()))
 		}
 		if n == 0 {
 			t.Succeed()
@@ -66,27 +66,27 @@ func (p *Parser) authentication(t *Transaction, kind byte, body []byte) {
 			}
 		}
 	case 'S':
-		if name := key(r.Text()); name == "server_version" {
-			t.Server = key(r.Text())
+		if name := boundedString(r.Text()); name == "server_version" {
+			t.Server = boundedString(r.Text())
 		}
 	case 'E':
-		t.Fail(fields(body))
-		p.done(t)
+		t.Fail(parseErrorFields(body))
+		p.finishLogin(t)
 		return
 	case 'Z':
-		p.done(t)
+		p.finishLogin(t)
 		return
 	}
 	t.Touch(flow.ToClient)
 }
 
-func (p *Parser) done(t *Transaction) {
+func (p *Parser) finishLogin(t *Transaction) {
 	p.finish(t)
 	p.login = nil
 }
 
-// fields reads the code and message of an error.
-func fields(b []byte) (code string, message []byte) {
+// parseErrorFields reads the code and message of an error.
+func parseErrorFields(b []byte) (code string, message []byte) {
 	r := wire.NewReader(b)
 	for range 32 {
 		kind := r.U8()
@@ -96,7 +96,7 @@ func fields(b []byte) (code string, message []byte) {
 		value := r.Text()
 		switch kind {
 		case 'C':
-			code = key(value)
+			code = boundedString(value)
 		case 'M':
 			message = value
 		}
@@ -104,8 +104,8 @@ func fields(b []byte) (code string, message []byte) {
 	return code, message
 }
 
-// answer reads a message of an answer.
-func (p *Parser) answer(kind byte, body []byte) {
+// handleResponse reads a message of an answer.
+func (p *Parser) handleResponse(kind byte, body []byte) {
 	head := p.waiting[0]
 	t := head.tx
 	if kind == 'Z' {
@@ -124,7 +124,7 @@ func (p *Parser) answer(kind byte, body []byte) {
 		t.Copied++
 		return
 	case 'C':
-		t.tag(cutNUL(body))
+		t.applyCommandTag(cutNUL(body))
 	case 'I', 's', 'V':
 		t.Succeed()
 		if kind == 's' && t.DataRows > 0 {
@@ -135,8 +135,8 @@ func (p *Parser) answer(kind byte, body []byte) {
 			t.Succeed()
 		}
 	case 'E':
-		t.Fail(fields(body))
-		p.abandon()
+		t.Fail(parseErrorFields(body))
+		p.abortBatch()
 		return
 	}
 	t.Touch(flow.ToClient)
@@ -146,8 +146,8 @@ func (p *Parser) answer(kind byte, body []byte) {
 	}
 }
 
-// abandon ends what an error ends: the rest of its batch is not executed. A simple query waits for ReadyForQuery.
-func (p *Parser) abandon() {
+// abortBatch ends what an error ends: the rest of its batch is not executed. A simple query waits for ReadyForQuery.
+func (p *Parser) abortBatch() {
 	t := p.waiting[0].tx
 	t.Touch(flow.ToClient)
 	if p.waiting[0].kind != 'E' && p.waiting[0].kind != 'P' {

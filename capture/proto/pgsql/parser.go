@@ -10,11 +10,11 @@ import (
 )
 
 const (
-	messageMax  = 64 << 10
-	messageHuge = 1 << 30 // the server's own limit
-	preparedMax = 256
-	waitingMax  = 128
-	nameMax     = 256
+	messageMax       = 64 << 10
+	serverMessageMax = 1 << 30 // the server's own limit
+	preparedMax      = 256
+	waitingMax       = 128
+	nameMax          = 256
 
 	codeVersion3 = 3 << 16
 	codeCancel   = 80877102
@@ -22,8 +22,8 @@ const (
 	codeGSS      = 80877104
 )
 
-// entry is what an answer is awaited for; a Sync has no transaction.
-type entry struct {
+// pendingRequest is what an answer is awaited for; a Sync has no transaction.
+type pendingRequest struct {
 	tx   *Transaction
 	kind byte // the message: Q, E, F, P (a preparation), S
 }
@@ -35,7 +35,7 @@ type Parser struct {
 	database   string
 	encryption *Transaction // waits for its byte
 	login      *Transaction
-	waiting    []entry
+	waiting    []pendingRequest
 	prepared   map[string][]byte
 	portals    map[string][]byte
 	parsed     []byte // the last Parse of this batch that nothing has executed yet
@@ -47,8 +47,8 @@ var _ proto.Parser = (*Parser)(nil)
 // New makes a parser.
 func New(bool) proto.Parser {
 	p := &Parser{prepared: map[string][]byte{}, portals: map[string][]byte{}}
-	p.frames = wire.Frames{Max: messageMax, Size: p.size, Sync: func(dir flow.Direction, b []byte) bool {
-		n := p.size(dir, b)
+	p.frames = wire.Frames{Max: messageMax, Size: p.messageSize, Sync: func(dir flow.Direction, b []byte) bool {
+		n := p.messageSize(dir, b)
 		if n <= 0 || n > int64(len(b)) {
 			return false
 		}
@@ -60,29 +60,29 @@ func New(bool) proto.Parser {
 	return p
 }
 
-// size tells a message's length: start-up messages have no type, the answer to an encryption request is one byte.
-func (p *Parser) size(dir flow.Direction, b []byte) int64 {
+// messageSize tells a message's length: start-up messages have no type, the answer to an encryption request is one byte.
+func (p *Parser) messageSize(dir flow.Direction, b []byte) int64 {
 	if dir == flow.ToClient && p.encryption != nil && b[0] != 'E' {
 		return 1
 	}
 	at := 1
 	if dir == flow.ToServer && b[0] == 0 {
 		at = 0
-	} else if !known(dir, b[0]) {
+	} else if !isKnownType(dir, b[0]) {
 		return -1
 	}
 	if len(b) < at+4 {
 		return 0
 	}
 	n := int64(binary.BigEndian.Uint32(b[at:]))
-	if n < 4 || n > messageHuge || at == 0 && (n < 8 || n > 10000) {
+	if n < 4 || n > serverMessageMax || at == 0 && (n < 8 || n > 10000) {
 		return -1
 	}
 	return n + int64(at)
 }
 
-// known tells whether a message type exists.
-func known(dir flow.Direction, c byte) bool {
+// isKnownType tells whether a message type exists.
+func isKnownType(dir flow.Direction, c byte) bool {
 	if dir == flow.ToServer {
 		switch c {
 		case 'B', 'C', 'D', 'E', 'F', 'H', 'P', 'Q', 'S', 'X', 'c', 'd', 'f', 'p':
@@ -129,7 +129,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		done += f.Taken
 		if !ok {
 			c.Malformed++
-			p.broken(c, dir, "invalid_length")
+			p.reportAnomaly(c, dir, "invalid_length")
 			return len(b), proto.Fail
 		}
 		if f.Bytes == nil {
@@ -137,9 +137,9 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		}
 		var v proto.Verdict
 		if dir == flow.ToServer {
-			v = p.client(c, f)
+			v = p.handleClientMessage(c, f)
 		} else {
-			v = p.server(c, f)
+			v = p.handleServerMessage(c, f)
 		}
 		c.Flush[dir] = true
 		if v != proto.Continue {
@@ -168,8 +168,8 @@ func (p *Parser) finish(t *Transaction) {
 	t.Touch(flow.ToClient)
 }
 
-// broken makes a transaction of a message that cannot be read.
-func (p *Parser) broken(c *proto.Context, dir flow.Direction, anomaly string) {
+// reportAnomaly makes a transaction of a message that cannot be read.
+func (p *Parser) reportAnomaly(c *proto.Context, dir flow.Direction, anomaly string) {
 	t := &Transaction{Kind: Broken}
 	t.User, t.Database = p.user, p.database
 	t.OneSide, t.Only = true, dir
@@ -178,11 +178,11 @@ func (p *Parser) broken(c *proto.Context, dir flow.Direction, anomaly string) {
 	p.finish(t)
 }
 
-// client reads a message of the client.
-func (p *Parser) client(c *proto.Context, f wire.Frame) proto.Verdict {
+// handleClientMessage reads a message of the client.
+func (p *Parser) handleClientMessage(c *proto.Context, f wire.Frame) proto.Verdict {
 	b := f.Bytes
 	if b[0] == 0 {
-		return p.startup(c, b)
+		return p.handleStartup(c, b)
 	}
 	r := wire.NewReader(b[5:])
 	switch b[0] {
@@ -190,73 +190,73 @@ func (p *Parser) client(c *proto.Context, f wire.Frame) proto.Verdict {
 		t := p.begin(c, Query, "")
 		t.Text, _ = wire.Keep(cutNUL(r.Rest()), messageMax)
 		t.SetStatement(t.Text)
-		p.await(entry{t, 'Q'})
+		p.addPending(pendingRequest{t, 'Q'})
 	case 'P':
-		name := key(r.Text())
-		text, _ := wire.Keep(textOf(&r), messageMax)
+		name := boundedString(r.Text())
+		text, _ := wire.Keep(readText(&r), messageMax)
 		if r.Short() && !f.Cut() {
-			return p.malformed(c, flow.ToServer)
+			return p.reportMalformed(c, flow.ToServer)
 		}
 		if _, have := p.prepared[name]; have || len(p.prepared) < preparedMax {
 			p.prepared[name] = text
 		}
 		p.parsed, p.hasParsed = text, true
 	case 'B':
-		portal, name := key(r.Text()), key(r.Text())
+		portal, name := boundedString(r.Text()), boundedString(r.Text())
 		if r.Short() && !f.Cut() {
-			return p.malformed(c, flow.ToServer)
+			return p.reportMalformed(c, flow.ToServer)
 		}
 		if _, have := p.portals[portal]; have || len(p.portals) < preparedMax {
 			p.portals[portal] = p.prepared[name]
 		}
 	case 'E':
 		t := p.begin(c, Execution, "")
-		t.Text = p.portals[key(r.Text())]
+		t.Text = p.portals[boundedString(r.Text())]
 		t.SetStatement(t.Text)
 		p.parsed, p.hasParsed = nil, false
-		p.await(entry{t, 'E'})
+		p.addPending(pendingRequest{t, 'E'})
 	case 'C':
 		if kind := r.U8(); kind == 'S' {
-			delete(p.prepared, key(r.Text()))
+			delete(p.prepared, boundedString(r.Text()))
 		} else {
-			delete(p.portals, key(r.Text()))
+			delete(p.portals, boundedString(r.Text()))
 		}
 	case 'S':
-		p.sync(c)
+		p.handleSync(c)
 	case 'F':
 		t := p.begin(c, Function, "FUNCTION_CALL")
-		p.await(entry{t, 'F'})
+		p.addPending(pendingRequest{t, 'F'})
 	case 'X':
 		p.finishAll()
 	}
 	return proto.Continue
 }
 
-// sync ends a batch; what was only parsed in it is a preparation.
-func (p *Parser) sync(c *proto.Context) {
+// handleSync ends a batch; what was only parsed in it is a preparation.
+func (p *Parser) handleSync(c *proto.Context) {
 	if p.hasParsed {
 		t := p.begin(c, Preparation, "")
 		t.Text = p.parsed
 		t.SetStatement(t.Text)
 		t.Operation = "PREPARE"
 		p.parsed, p.hasParsed = nil, false
-		p.await(entry{t, 'P'})
+		p.addPending(pendingRequest{t, 'P'})
 	}
-	p.await(entry{nil, 'S'})
+	p.addPending(pendingRequest{nil, 'S'})
 }
 
-func (p *Parser) malformed(c *proto.Context, dir flow.Direction) proto.Verdict {
+func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction) proto.Verdict {
 	c.Malformed++
 	name := "malformed_request"
 	if dir == flow.ToClient {
 		name = "malformed_response"
 	}
-	p.broken(c, dir, name)
+	p.reportAnomaly(c, dir, name)
 	return proto.Continue
 }
 
-// await remembers what an answer will come for.
-func (p *Parser) await(e entry) {
+// addPending remembers what an answer will come for.
+func (p *Parser) addPending(e pendingRequest) {
 	if len(p.waiting) >= 2*waitingMax {
 		if t := p.waiting[0].tx; t != nil {
 			t.Anomaly("too_many_transactions")
@@ -274,10 +274,10 @@ func (p *Parser) finishAll() {
 	p.waiting = p.waiting[:0]
 }
 
-func key(b []byte) string { return string(b[:min(len(b), nameMax)]) }
+func boundedString(b []byte) string { return string(b[:min(len(b), nameMax)]) }
 
-// textOf reads up to a NUL, or all when the message was cut before it.
-func textOf(r *wire.Reader) []byte {
+// readText reads up to a NUL, or all when the message was cut before it.
+func readText(r *wire.Reader) []byte {
 	if b := cutNUL(r.Peek()); len(b) < r.Len() {
 		return r.Text()
 	}
@@ -293,8 +293,8 @@ func cutNUL(b []byte) []byte {
 	return b
 }
 
-// startup reads the messages without a type.
-func (p *Parser) startup(c *proto.Context, b []byte) proto.Verdict {
+// handleStartup reads the messages without a type.
+func (p *Parser) handleStartup(c *proto.Context, b []byte) proto.Verdict {
 	r := wire.NewReader(b[4:])
 	switch code := r.BE32(); {
 	case code == codeSSL, code == codeGSS:
@@ -313,7 +313,7 @@ func (p *Parser) startup(c *proto.Context, b []byte) proto.Verdict {
 			if r.Short() || len(name) == 0 {
 				break
 			}
-			value := key(r.Text())
+			value := boundedString(r.Text())
 			switch string(name) {
 			case "user":
 				p.user = value
@@ -330,7 +330,7 @@ func (p *Parser) startup(c *proto.Context, b []byte) proto.Verdict {
 		p.finish(p.login)
 		p.login = t
 	default:
-		return p.malformed(c, flow.ToServer)
+		return p.reportMalformed(c, flow.ToServer)
 	}
 	return proto.Continue
 }

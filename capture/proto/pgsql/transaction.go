@@ -58,8 +58,8 @@ func (t *Transaction) Event(e *event.Event) {
 	}
 }
 
-// tag reads a command tag ("SELECT 5", "INSERT 0 1"): the rows it counts, if it does.
-func (t *Transaction) tag(b []byte) {
+// applyCommandTag reads a command tag ("SELECT 5", "INSERT 0 1"): the rows it counts, if it does.
+func (t *Transaction) applyCommandTag(b []byte) {
 	words := strings.Fields(string(b[:min(len(b), 64)]))
 	if len(words) > 1 {
 		if n, err := strconv.ParseUint(words[len(words)-1], 10, 64); err == nil {
