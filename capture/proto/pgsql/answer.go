@@ -11,7 +11,7 @@ import (
 // authNames is indexed by the kind of an authentication request and never written.
 var authNames = [...]string{"", "", "kerberos", "password", "crypt", "md5", "scm", "gss", "", "sspi", "sasl"}
 
-// handleServerMessage reads a message of the server.
+// handleServerMessage handles one message from the server.
 func (p *Parser) handleServerMessage(c *proto.Context, f wire.Frame) proto.Verdict {
 	b := f.Bytes
 	if t := p.encryption; t != nil {
@@ -46,7 +46,7 @@ func (p *Parser) handleServerMessage(c *proto.Context, f wire.Frame) proto.Verdi
 	return proto.Continue
 }
 
-// handleAuthMessage reads the server's side of the login.
+// handleAuthMessage handles a server message during the login.
 func (p *Parser) handleAuthMessage(t *Transaction, kind byte, body []byte) {
 	t.Answering = true
 	r := wire.NewReader(body)
@@ -85,7 +85,7 @@ func (p *Parser) finishLogin(t *Transaction) {
 	p.login = nil
 }
 
-// parseErrorFields reads the code and message of an error.
+// parseErrorFields returns the code and message of an ErrorResponse.
 func parseErrorFields(b []byte) (code string, message []byte) {
 	r := wire.NewReader(b)
 	for range 32 {
@@ -104,7 +104,7 @@ func parseErrorFields(b []byte) (code string, message []byte) {
 	return code, message
 }
 
-// handleResponse reads a message of an answer.
+// handleResponse handles one message of the response to the oldest pending request.
 func (p *Parser) handleResponse(kind byte, body []byte) {
 	head := p.waiting[0]
 	t := head.tx
@@ -113,7 +113,7 @@ func (p *Parser) handleResponse(kind byte, body []byte) {
 		return
 	}
 	if t == nil {
-		return // the batch has only its end to come
+		return // only the end of the batch is outstanding
 	}
 	t.Answering = true
 	switch kind {
@@ -146,7 +146,8 @@ func (p *Parser) handleResponse(kind byte, body []byte) {
 	}
 }
 
-// abortBatch ends what an error ends: the rest of its batch is not executed. A simple query waits for ReadyForQuery.
+// abortBatch finishes the pending requests of a batch after an error, because the server does not execute the rest of
+// it. A simple query waits for ReadyForQuery instead.
 func (p *Parser) abortBatch() {
 	t := p.waiting[0].tx
 	t.Touch(flow.ToClient)

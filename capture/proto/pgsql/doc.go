@@ -1,13 +1,13 @@
-// Package pgsql reads the PostgreSQL frontend/backend protocol, version 3 (PostgreSQL documentation, chapter
+// Package pgsql parses version 3 of the PostgreSQL frontend/backend protocol (PostgreSQL documentation, chapter
 // "Frontend/Backend Protocol"): encryption requests, start-up and authentication, simple and extended queries, function
-// calls, COPY, cancellation.
+// calls, COPY and cancellation.
 //
-// A transaction is an encryption request, the login, a simple query with all its results, one execution of a prepared
-// statement, a preparation nobody executes before the next Sync, a cancellation. After an accepted SSL request the flow
-// goes on as TLS (proto.Restart); after an accepted GSSAPI one the parser stops.
+// A transaction is one of these: an encryption request, the login, a simple query with all its results, one execution
+// of a prepared statement, a Parse that is not executed before the next Sync, or a cancellation. After an accepted SSL
+// request, the flow continues as TLS (proto.Restart). After an accepted GSSAPI request, the parser stops.
 //
-// Limits: 64 KiB of a message are read, 256 prepared statements and 256 portals a connection, 128 executions that wait for
-// their answer. After a hole the parser waits for a message that begins a query or an answer's end.
+// Limits: the first 64 KiB of a message are parsed. A connection keeps 256 prepared statements, 256 portals, and 128
+// executions that await a response. After a gap, the parser waits for a message that begins a query or ends a response.
 //
-// Rows are counted, their contents are not kept. Concurrency: a parser belongs to the worker of its flow.
+// Rows are counted, but their content is not kept. A parser is used only by the worker that owns its flow.
 package pgsql

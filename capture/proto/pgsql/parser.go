@@ -22,10 +22,10 @@ const (
 	codeGSS      = 80877104
 )
 
-// pendingRequest is what an answer is awaited for; a Sync has no transaction.
+// pendingRequest is a request that awaits its response. A Sync has no transaction.
 type pendingRequest struct {
 	tx   *Transaction
-	kind byte // the message: Q, E, F, P (a preparation), S
+	kind byte // message type: Q, E, F, P (a Parse without Execute) or S
 }
 
 // Parser reads one flow. It implements proto.Parser.
@@ -33,18 +33,18 @@ type Parser struct {
 	frames     wire.Frames
 	user       string
 	database   string
-	encryption *Transaction // waits for its byte
+	encryption *Transaction // encryption request that awaits its one-byte response
 	login      *Transaction
 	waiting    []pendingRequest
 	prepared   map[string][]byte
 	portals    map[string][]byte
-	parsed     []byte // the last Parse of this batch that nothing has executed yet
+	parsed     []byte // text of this batch's last Parse, until it is executed
 	hasParsed  bool
 }
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser for one flow.
 func New(bool) proto.Parser {
 	p := &Parser{prepared: map[string][]byte{}, portals: map[string][]byte{}}
 	p.frames = wire.Frames{Max: messageMax, Size: p.messageSize, Sync: func(dir flow.Direction, b []byte) bool {
@@ -60,7 +60,8 @@ func New(bool) proto.Parser {
 	return p
 }
 
-// messageSize tells a message's length: start-up messages have no type, the answer to an encryption request is one byte.
+// messageSize returns the length of the message at the start of b, 0 if more bytes are needed, or -1 if it is invalid.
+// Start-up messages have no type byte, and the response to an encryption request is a single byte.
 func (p *Parser) messageSize(dir flow.Direction, b []byte) int64 {
 	if dir == flow.ToClient && p.encryption != nil && b[0] != 'E' {
 		return 1
@@ -81,7 +82,7 @@ func (p *Parser) messageSize(dir flow.Direction, b []byte) int64 {
 	return n + int64(at)
 }
 
-// isKnownType tells whether a message type exists.
+// isKnownType reports whether c is a valid message type in the given direction.
 func isKnownType(dir flow.Direction, c byte) bool {
 	if dir == flow.ToServer {
 		switch c {
@@ -97,7 +98,7 @@ func isKnownType(dir flow.Direction, c byte) bool {
 	return false
 }
 
-// Recognise is the proto.Recogniser: the first message of a client.
+// Recognise implements proto.Recogniser. It matches the first message of a client.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if len(b) > 0 && b[0] != 0 || len(b) > 1 && b[1] != 0 {
@@ -168,7 +169,7 @@ func (p *Parser) finish(t *Transaction) {
 	t.Touch(flow.ToClient)
 }
 
-// reportAnomaly makes a transaction of a message that cannot be read.
+// reportAnomaly creates a transaction for a message that cannot be parsed.
 func (p *Parser) reportAnomaly(c *proto.Context, dir flow.Direction, anomaly string) {
 	t := &Transaction{Kind: Broken}
 	t.User, t.Database = p.user, p.database
@@ -178,7 +179,7 @@ func (p *Parser) reportAnomaly(c *proto.Context, dir flow.Direction, anomaly str
 	p.finish(t)
 }
 
-// handleClientMessage reads a message of the client.
+// handleClientMessage handles one message from the client.
 func (p *Parser) handleClientMessage(c *proto.Context, f wire.Frame) proto.Verdict {
 	b := f.Bytes
 	if b[0] == 0 {
@@ -232,7 +233,7 @@ func (p *Parser) handleClientMessage(c *proto.Context, f wire.Frame) proto.Verdi
 	return proto.Continue
 }
 
-// handleSync ends a batch; what was only parsed in it is a preparation.
+// handleSync ends a batch. A statement that was parsed but not executed in the batch becomes a Preparation transaction.
 func (p *Parser) handleSync(c *proto.Context) {
 	if p.hasParsed {
 		t := p.begin(c, Preparation, "")
@@ -255,7 +256,7 @@ func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction) proto.Ver
 	return proto.Continue
 }
 
-// addPending remembers what an answer will come for.
+// addPending queues a request until its response arrives.
 func (p *Parser) addPending(e pendingRequest) {
 	if len(p.waiting) >= 2*waitingMax {
 		if t := p.waiting[0].tx; t != nil {
@@ -276,7 +277,7 @@ func (p *Parser) finishAll() {
 
 func boundedString(b []byte) string { return string(b[:min(len(b), nameMax)]) }
 
-// readText reads up to a NUL, or all when the message was cut before it.
+// readText reads up to a NUL, or to the end if the message was truncated before it.
 func readText(r *wire.Reader) []byte {
 	if b := cutNUL(r.Peek()); len(b) < r.Len() {
 		return r.Text()
@@ -293,7 +294,7 @@ func cutNUL(b []byte) []byte {
 	return b
 }
 
-// handleStartup reads the messages without a type.
+// handleStartup handles the client messages that have no type byte.
 func (p *Parser) handleStartup(c *proto.Context, b []byte) proto.Verdict {
 	r := wire.NewReader(b[4:])
 	switch code := r.BE32(); {
@@ -324,7 +325,7 @@ func (p *Parser) handleStartup(c *proto.Context, b []byte) proto.Verdict {
 			}
 		}
 		if p.database == "" {
-			p.database = p.user // what the server takes
+			p.database = p.user // the server's default
 		}
 		t.User, t.Database = p.user, p.database
 		p.finish(p.login)

@@ -9,19 +9,19 @@ import (
 	"fengsui/capture/proto/database"
 )
 
-// Kind is what a transaction is.
+// Kind is the type of a transaction.
 type Kind uint8
 
-// Kinds.
+// These are the transaction kinds.
 const (
 	Encryption Kind = iota // SSL or GSSAPI request
 	Login
-	Query     // simple
-	Execution // extended
+	Query     // a simple query
+	Execution // an Execute in the extended query protocol
 	Preparation
 	Function
 	Cancellation
-	Broken // a message that cannot be read
+	Broken // a message that cannot be parsed
 )
 
 // Transaction is one exchange.
@@ -30,18 +30,18 @@ type Transaction struct {
 	database.Access
 	database.Exchange
 	Kind     Kind
-	Text     []byte // of the query
-	Server   string // server_version, of the login
-	Program  string // application_name, of the login
-	Auth     string // of the login
-	Accepted bool   // of an encryption request
+	Text     []byte // text of the query
+	Server   string // login only: server_version
+	Program  string // login only: application_name
+	Auth     string // login only: authentication method
+	Accepted bool   // the server accepted the encryption request
 	DataRows uint64 // rows seen
 	Copied   uint64 // COPY messages seen
 }
 
 var _ proto.Transaction = (*Transaction)(nil)
 
-// Anomalies lists the app-layer events the parser raises. Never written.
+// Anomalies lists the app-layer events that the parser raises. It must not be modified.
 var Anomalies = []string{"too_many_transactions", "malformed_request", "malformed_response", "invalid_length"}
 
 // Protocol implements proto.Transaction.
@@ -58,7 +58,8 @@ func (t *Transaction) Event(e *event.Event) {
 	}
 }
 
-// applyCommandTag reads a command tag ("SELECT 5", "INSERT 0 1"): the rows it counts, if it does.
+// applyCommandTag marks the transaction as successful, and adds the row count, if any, from a command tag such as
+// "SELECT 5" or "INSERT 0 1".
 func (t *Transaction) applyCommandTag(b []byte) {
 	words := strings.Fields(string(b[:min(len(b), 64)]))
 	if len(words) > 1 {
