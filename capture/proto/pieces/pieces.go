@@ -48,118 +48,118 @@ type File struct {
 	queue  []piece
 	queued int
 	// the piece being received
-	early   bool
-	overlap uint64 // bytes of it that are not wanted
+	outOfOrder bool
+	overlap    uint64 // bytes of it that are not wanted
 }
 
 // New begins a file.
 func New(f *file.File, pool *Pool) *File { return &File{F: f, pool: pool} }
 
 // Fresh tells whether nothing has come yet.
-func (w *File) Fresh() bool { return w.F.Size == 0 && w.Next == 0 && len(w.queue) == 0 }
+func (f *File) Fresh() bool { return f.F.Size == 0 && f.Next == 0 && len(f.queue) == 0 }
 
 // Begin says that a piece of n bytes at an offset follows through Write and Lost, up to Finish.
-func (w *File) Begin(offset uint64, n int) (note Note) {
+func (f *File) Begin(offset uint64, n int) (note Note) {
 	if offset > offsetMax {
-		offset = w.Next
+		offset = f.Next
 	}
-	w.early, w.overlap = false, 0
-	if offset < w.Next {
-		w.overlap = w.Next - offset
+	f.outOfOrder, f.overlap = false, 0
+	if offset < f.Next {
+		f.overlap = f.Next - offset
 		return Overlap
 	}
-	if offset == w.Next {
+	if offset == f.Next {
 		return Fine
 	}
 	switch {
-	case len(w.queue) >= QueueMax:
+	case len(f.queue) >= QueueMax:
 		note = TooMany
-	case w.queued+n > QueueBytes || w.pool.Used+n > FlowBytes:
+	case f.queued+n > QueueBytes || f.pool.Used+n > FlowBytes:
 		note = TooLarge
 	default:
-		w.early = true
-		w.queue = append(w.queue, piece{offset: offset})
+		f.outOfOrder = true
+		f.queue = append(f.queue, piece{offset: offset})
 		return Fine
 	}
-	w.settle(offset)
-	if offset > w.Next {
-		w.F.Gap(int64(offset - w.Next))
-		w.Next = offset
+	f.flushQueue(offset)
+	if offset > f.Next {
+		f.F.Gap(int64(offset - f.Next))
+		f.Next = offset
 	} else {
-		w.overlap = w.Next - offset
+		f.overlap = f.Next - offset
 	}
 	return note
 }
 
 // Write takes the next bytes of the piece begun and tells whether the file has grown.
-func (w *File) Write(b []byte) bool {
-	if w.early {
-		last := &w.queue[len(w.queue)-1]
-		if w.queued+len(b) <= QueueBytes && w.pool.Used+len(b) <= FlowBytes {
-			if at := w.F.Size + (last.offset - w.Next) + uint64(last.size); last.size == len(last.data) {
-				last.data = append(last.data, b[:w.F.Wants(at, len(b))]...)
+func (f *File) Write(b []byte) bool {
+	if f.outOfOrder {
+		last := &f.queue[len(f.queue)-1]
+		if f.queued+len(b) <= QueueBytes && f.pool.Used+len(b) <= FlowBytes {
+			if at := f.F.Size + (last.offset - f.Next) + uint64(last.size); last.size == len(last.data) {
+				last.data = append(last.data, b[:f.F.Wants(at, len(b))]...)
 			}
 			last.size += len(b)
-			w.queued += len(b)
-			w.pool.Used += len(b)
+			f.queued += len(b)
+			f.pool.Used += len(b)
 		}
 		return false
 	}
-	skip := min(w.overlap, uint64(len(b)))
-	w.overlap -= skip
+	skip := min(f.overlap, uint64(len(b)))
+	f.overlap -= skip
 	b = b[skip:]
 	if len(b) > 0 {
-		w.F.Write(b)
-		w.Next += uint64(len(b))
+		f.F.Write(b)
+		f.Next += uint64(len(b))
 	}
 	return len(b) > 0
 }
 
 // Lost tells that n bytes of the piece begun are missing.
-func (w *File) Lost(n int) {
-	if w.early {
-		w.early, w.overlap = false, 1<<63 // the rest of the piece has no place any more
+func (f *File) Lost(n int) {
+	if f.outOfOrder {
+		f.outOfOrder, f.overlap = false, 1<<63 // the rest of the piece has no place any more
 		return
 	}
-	skip := min(w.overlap, uint64(n))
-	w.overlap -= skip
+	skip := min(f.overlap, uint64(n))
+	f.overlap -= skip
 	if n -= int(skip); n > 0 {
-		w.F.Gap(int64(n))
-		w.Next += uint64(n)
+		f.F.Gap(int64(n))
+		f.Next += uint64(n)
 	}
 }
 
 // Finish ends the piece begun, writes what had waited for it, and tells whether the file has grown by that.
-func (w *File) Finish() bool {
-	w.early, w.overlap = false, 0
-	return w.settle(w.Next)
+func (f *File) Finish() bool {
+	f.outOfOrder, f.overlap = false, 0
+	return f.flushQueue(f.Next)
 }
 
-// settle writes what is queued below an offset, and what joins to it, in order, with gaps where bytes are missing.
-func (w *File) settle(below uint64) (grown bool) {
-	for len(w.queue) > 0 {
+// flushQueue writes what is queued below an offset, and what joins to it, in order, with gaps where bytes are missing.
+func (f *File) flushQueue(below uint64) (grown bool) {
+	for len(f.queue) > 0 {
 		first := 0
-		for i := range w.queue {
-			if w.queue[i].offset < w.queue[first].offset {
+		for i := range f.queue {
+			if f.queue[i].offset < f.queue[first].offset {
 				first = i
 			}
 		}
-		p := w.queue[first]
-		if p.offset > w.Next && p.offset >= below {
+		p := f.queue[first]
+		if p.offset > f.Next && p.offset >= below {
 			break
 		}
-		if p.offset > w.Next {
-			w.F.Gap(int64(p.offset - w.Next))
-			w.Next = p.offset
+		if p.offset > f.Next {
+			f.F.Gap(int64(p.offset - f.Next))
+			f.Next = p.offset
 		}
-		w.queue = append(w.queue[:first], w.queue[first+1:]...)
-		w.queued -= p.size
-		w.pool.Used -= p.size
-		if old := w.Next - p.offset; old < uint64(p.size) {
+		f.queue = append(f.queue[:first], f.queue[first+1:]...)
+		f.queued -= p.size
+		f.pool.Used -= p.size
+		if old := f.Next - p.offset; old < uint64(p.size) {
 			had := max(uint64(len(p.data)), old)
-			w.F.Write(p.data[min(old, uint64(len(p.data))):])
-			w.F.Pass(p.size - int(had))
-			w.Next += uint64(p.size) - old
+			f.F.Write(p.data[min(old, uint64(len(p.data))):])
+			f.F.Pass(p.size - int(had))
+			f.Next += uint64(p.size) - old
 			grown = true
 		}
 	}
@@ -167,11 +167,11 @@ func (w *File) settle(below uint64) (grown bool) {
 }
 
 // Close writes what still waits and ends the file; whole is false when its end was not seen.
-func (w *File) Close(whole bool) {
-	w.settle(1 << 63)
-	if whole {
-		w.F.Close()
+func (f *File) Close(complete bool) {
+	f.flushQueue(1 << 63)
+	if complete {
+		f.F.Close()
 	} else {
-		w.F.Abort()
+		f.F.Abort()
 	}
 }
