@@ -1,64 +1,65 @@
-// Package pieces puts the bytes of a file in order that a file-sharing protocol (SMB, NFS) carries in reads and writes at
-// any offset. A piece may come in parts; what comes before its turn waits, what comes twice is dropped, what never comes is
-// a gap. Of what waits only those bytes are held that the file keeps or hashes: a program that reads a large file here and there costs nothing.
+// Package pieces reassembles a file that a file-sharing protocol (SMB, NFS) transfers in reads and writes at arbitrary
+// offsets. A piece may arrive in parts. Out-of-order pieces are queued, duplicate bytes are dropped, and bytes that
+// never arrive become a gap. The queue holds only the bytes that the file stores or hashes, so random access to a large
+// file costs no buffer memory.
 //
-// Limits: QueueMax pieces and QueueBytes wait for one file, FlowBytes for all files of a flow (their Pool); beyond that
-// the missing bytes become a gap.
+// Limits: each file queues at most QueueMax pieces and QueueBytes bytes, and all files of a flow (their Pool) at most
+// FlowBytes. Beyond that, the missing bytes become a gap.
 //
-// Concurrency: a File belongs to the worker of its flow.
+// A File is used only by the worker that owns its flow.
 package pieces
 
 import "fengsui/capture/file"
 
-// Limits.
+// These limit the queued out-of-order data.
 const (
 	QueueMax   = 64
 	QueueBytes = 4 << 20
 	FlowBytes  = 16 << 20
 
-	offsetMax = 1 << 40 // an offset beyond is nonsense, or stands for the end of the file
+	offsetMax = 1 << 40 // a larger offset is invalid, or means the end of the file
 )
 
-// Note tells what is odd about a piece.
+// Note describes an anomaly of a piece.
 type Note uint8
 
-// Notes.
+// These are the values of Note.
 const (
 	Fine     Note = iota
-	Overlap       // some of its bytes were there before
-	TooMany       // too many pieces wait
-	TooLarge      // too many bytes wait
+	Overlap       // some of the piece's bytes were already received
+	TooMany       // too many pieces are queued
+	TooLarge      // too many bytes are queued
 )
 
-// Pool counts the bytes that wait for all files of a flow.
+// Pool counts the queued bytes of all files of a flow.
 type Pool struct{ Used int }
 
-// piece waits for its turn.
+// piece is a queued out-of-order piece.
 type piece struct {
 	offset uint64
-	size   int    // bytes that have come
-	data   []byte // as many of them as the file wants
+	size   int    // bytes received
+	data   []byte // the prefix of those bytes that the file needs
 }
 
 // File writes pieces to a file in order.
 type File struct {
 	F      *file.File
-	Next   uint64 // offset of the byte that comes next
+	Next   uint64 // offset of the next expected byte
 	pool   *Pool
 	queue  []piece
 	queued int
-	// the piece being received
+	// These fields describe the piece that is being received.
 	outOfOrder bool
-	overlap    uint64 // bytes of it that are not wanted
+	overlap    uint64 // bytes of the piece to drop
 }
 
-// New begins a file.
+// New returns a File that writes to f and counts its queued bytes in pool.
 func New(f *file.File, pool *Pool) *File { return &File{F: f, pool: pool} }
 
-// Fresh tells whether nothing has come yet.
+// Fresh reports whether no data has arrived yet.
 func (f *File) Fresh() bool { return f.F.Size == 0 && f.Next == 0 && len(f.queue) == 0 }
 
-// Begin says that a piece of n bytes at an offset follows through Write and Lost, up to Finish.
+// Begin starts a piece of n bytes at offset. The caller passes its bytes with Write and Lost, and then calls Finish.
 func (f *File) Begin(offset uint64, n int) (note Note) {
 	if offset > offsetMax {
 		offset = f.Next
@@ -91,7 +92,7 @@ func (f *File) Begin(offset uint64, n int) (note Note) {
 	return note
 }
 
-// Write takes the next bytes of the piece begun and tells whether the file has grown.
+// Write adds the next bytes of the current piece, and reports whether the file has grown.
 func (f *File) Write(b []byte) bool {
 	if f.outOfOrder {
 		last := &f.queue[len(f.queue)-1]
@@ -115,10 +116,10 @@ func (f *File) Write(b []byte) bool {
 	return len(b) > 0
 }
 
-// Lost tells that n bytes of the piece begun are missing.
+// Lost records that the next n bytes of the current piece are missing.
 func (f *File) Lost(n int) {
 	if f.outOfOrder {
-		f.outOfOrder, f.overlap = false, 1<<63 // the rest of the piece has no place any more
+		f.outOfOrder, f.overlap = false, 1<<63 // drop the rest of the piece
 		return
 	}
 	skip := min(f.overlap, uint64(n))
@@ -129,13 +130,15 @@ func (f *File) Lost(n int) {
 	}
 }
 
-// Finish ends the piece begun, writes what had waited for it, and tells whether the file has grown by that.
+// Finish ends the current piece, writes the queued pieces that follow it directly, and reports whether that made the
+// file grow.
 func (f *File) Finish() bool {
 	f.outOfOrder, f.overlap = false, 0
 	return f.flushQueue(f.Next)
 }
 
-// flushQueue writes what is queued below an offset, and what joins to it, in order, with gaps where bytes are missing.
+// flushQueue writes, in order, the queued pieces that start below the given offset and those contiguous with them. It
+// records gaps for missing bytes.
 func (f *File) flushQueue(below uint64) (grown bool) {
 	for len(f.queue) > 0 {
 		first := 0
@@ -166,7 +169,7 @@ func (f *File) flushQueue(below uint64) (grown bool) {
 	return grown
 }
 
-// Close writes what still waits and ends the file; whole is false when its end was not seen.
+// Close writes all queued pieces and ends the file. complete is false if the end of the file was not seen.
 func (f *File) Close(complete bool) {
 	f.flushQueue(1 << 63)
 	if complete {
