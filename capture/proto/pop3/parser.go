@@ -26,13 +26,13 @@ const (
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	c       *proto.Context
-	lines   [2]line.Cutter
-	waiting []*Transaction // without their whole response, oldest first
-	last    *Transaction
-	user    []byte
-	mail    *mime.Reader // of the response being read
-	start   bool         // the next byte of it begins a line
+	c           *proto.Context
+	lines       [2]line.Cutter
+	waiting     []*Transaction // without their whole response, oldest first
+	last        *Transaction
+	user        []byte
+	mail        *mime.Reader // of the response being read
+	atLineStart bool         // the next byte of it begins a line
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -71,7 +71,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	done := 0
 	for done < len(b) {
 		if dir == flow.ToClient && p.mail != nil {
-			n := p.mailLine(b[done:])
+			n := p.readMailLine(b[done:])
 			if n == 0 {
 				break
 			}
@@ -88,16 +88,16 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		}
 		c.Flush[dir] = true
 		if dir == flow.ToServer {
-			p.command(l)
-		} else if v := p.response(l); v != proto.Continue {
+			p.handleCommand(l)
+		} else if v := p.handleResponseLine(l); v != proto.Continue {
 			return done, v
 		}
 	}
 	return done, proto.Continue
 }
 
-// arguments says how many arguments a command may have; ok is false for one we do not know.
-func arguments(command string) (least, most int, ok bool) {
+// argCountRange says how many arguments a command may have; ok is false for one we do not know.
+func argCountRange(command string) (minArgs, maxArgs int, ok bool) {
 	switch command {
 	case "QUIT", "STAT", "NOOP", "RSET", "CAPA", "STLS", "UTF8":
 		return 0, 0, true
@@ -115,10 +115,10 @@ func arguments(command string) (least, most int, ok bool) {
 	return 0, 0, false
 }
 
-// command reads a line of the client.
-func (p *Parser) command(l line.Line) {
+// handleCommand reads a line of the client.
+func (p *Parser) handleCommand(l line.Line) {
 	if t := p.last; t != nil && t.sasl && !t.Complete(flow.ToClient) {
-		p.answer(t, l.Text)
+		p.handleSASLResponse(t, l.Text)
 		t.Touch(flow.ToServer)
 		return
 	}
@@ -136,11 +136,11 @@ func (p *Parser) command(l line.Line) {
 	}
 	p.c.Begin(t)
 	name := string(t.Command)
-	least, most, ok := arguments(name)
+	minArgs, maxArgs, ok := argCountRange(name)
 	switch {
 	case !ok:
 		t.Anomaly("unknown_command")
-	case len(t.Args) < least || len(t.Args) > most:
+	case len(t.Args) < minArgs || len(t.Args) > maxArgs:
 		t.Anomaly("incorrect_argument_count")
 	}
 	if len(l.Text) > requestAllowed || l.Cut {
@@ -154,14 +154,14 @@ func (p *Parser) command(l line.Line) {
 	case "AUTH":
 		t.sasl = len(t.Args) > 0
 		if len(t.Args) > 1 {
-			p.answer(t, t.Args[1])
+			p.handleSASLResponse(t, t.Args[1])
 		}
 	case "LIST", "UIDL":
-		t.many = len(t.Args) == 0
+		t.multiline = len(t.Args) == 0
 	case "CAPA", "RETR", "TOP":
-		t.many = true
+		t.multiline = true
 	}
-	t.many = t.many || name == "AUTH" && len(t.Args) == 0
+	t.multiline = t.multiline || name == "AUTH" && len(t.Args) == 0
 	t.User = p.user
 	t.progress[flow.ToServer] = Commanded
 	t.Touch(flow.ToServer)
@@ -174,10 +174,10 @@ func (p *Parser) command(l line.Line) {
 	p.waiting = append(p.waiting, t)
 }
 
-// answer looks for the user's name in an answer to a challenge. Nothing else of it is kept.
-func (p *Parser) answer(t *Transaction, b []byte) {
-	at := t.answers
-	t.answers++
+// handleSASLResponse looks for the user's name in an answer to a challenge. Nothing else of it is kept.
+func (p *Parser) handleSASLResponse(t *Transaction, b []byte) {
+	index := t.saslResponses
+	t.saslResponses++
 	plain, err := base64.StdEncoding.DecodeString(string(b[:min(len(b), lineBytesMax)]))
 	if err != nil || len(t.Args) == 0 {
 		return
@@ -189,7 +189,7 @@ func (p *Parser) answer(t *Transaction, b []byte) {
 			name = parts[1]
 		}
 	case "LOGIN":
-		if at == 0 {
+		if index == 0 {
 			name = plain
 		}
 	case "CRAM-MD5":
@@ -201,8 +201,8 @@ func (p *Parser) answer(t *Transaction, b []byte) {
 	}
 }
 
-// response reads a line of the server.
-func (p *Parser) response(l line.Line) proto.Verdict {
+// handleResponseLine reads a line of the server.
+func (p *Parser) handleResponseLine(l line.Line) proto.Verdict {
 	var t *Transaction
 	if len(p.waiting) > 0 {
 		t = p.waiting[0]
@@ -218,15 +218,15 @@ func (p *Parser) response(l line.Line) proto.Verdict {
 	}
 	if len(t.Status) > 0 { // further lines
 		if string(b) == "." {
-			return p.over(t)
+			return p.finishResponse(t)
 		}
 		if len(b) > 1 && b[0] == '.' {
 			b = b[1:]
 		}
-		if len(t.Data) < dataLinesMax && t.bytes < dataBytesMax {
+		if len(t.Data) < dataLinesMax && t.dataBytes < dataBytesMax {
 			d, _ := line.Clip(b, lineBytesMax)
 			t.Data = append(t.Data, d)
-			t.bytes += len(d)
+			t.dataBytes += len(d)
 		}
 		return proto.Continue
 	}
@@ -243,11 +243,11 @@ func (p *Parser) response(l line.Line) proto.Verdict {
 	}
 	if len(t.Status) == 0 {
 		p.c.Malformed++
-		return p.over(t)
+		return p.finishResponse(t)
 	}
 	t.progress[flow.ToClient] = Commanded
-	if !t.many || string(t.Status) != "OK" {
-		return p.over(t)
+	if !t.multiline || string(t.Status) != "OK" {
+		return p.finishResponse(t)
 	}
 	if name := string(t.Command); name == "RETR" || name == "TOP" {
 		p.mail = mime.NewReader(mime.Options{
@@ -255,13 +255,13 @@ func (p *Parser) response(l line.Line) proto.Verdict {
 			Anomaly: t.Anomaly,
 		})
 		t.Mail = p.mail.Mail()
-		p.start = true
+		p.atLineStart = true
 	}
 	return proto.Continue
 }
 
-// over ends the response to the oldest command.
-func (p *Parser) over(t *Transaction) proto.Verdict {
+// finishResponse ends the response to the oldest command.
+func (p *Parser) finishResponse(t *Transaction) proto.Verdict {
 	p.waiting = p.waiting[:copy(p.waiting, p.waiting[1:])]
 	p.mail = nil
 	t.finish()
@@ -278,36 +278,36 @@ func (p *Parser) over(t *Transaction) proto.Verdict {
 	return proto.Continue
 }
 
-// mailLine reads a line of a mail, or a piece of a long one.
-func (p *Parser) mailLine(b []byte) int {
+// readMailLine reads a line of a mail, or a piece of a long one.
+func (p *Parser) readMailLine(b []byte) int {
 	i := bytes.IndexByte(b[:min(len(b), mailPieceMax)], '\n')
 	if i < 0 {
 		if len(b) < mailPieceMax {
 			return 0
 		}
-		p.mailPiece(b[:mailPieceMax], nil)
+		p.writeMailLine(b[:mailPieceMax], nil)
 		return mailPieceMax
 	}
 	n := i
 	if n > 0 && b[n-1] == '\r' {
 		n--
 	}
-	if p.start && n == 1 && b[0] == '.' {
+	if p.atLineStart && n == 1 && b[0] == '.' {
 		p.mail.Close()
 		p.c.Flush[flow.ToClient] = true
-		p.over(p.waiting[0])
+		p.finishResponse(p.waiting[0])
 		return i + 1
 	}
-	p.mailPiece(b[:n], b[n:i+1])
+	p.writeMailLine(b[:n], b[n:i+1])
 	return i + 1
 }
 
-// mailPiece hands a line on, the doubled dot removed.
-func (p *Parser) mailPiece(b, end []byte) {
-	if p.start && len(b) > 0 && b[0] == '.' {
+// writeMailLine hands a line on, the doubled dot removed.
+func (p *Parser) writeMailLine(b, end []byte) {
+	if p.atLineStart && len(b) > 0 && b[0] == '.' {
 		b = b[1:]
 	}
-	p.start = end != nil
+	p.atLineStart = end != nil
 	p.mail.Line(b, end)
 	t := p.waiting[0]
 	if t.Mail.HeaderDone && t.progress[flow.ToClient] < InBody {
@@ -322,10 +322,10 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64)
 	p.c = c
 	if dir == flow.ToClient && p.mail != nil {
 		if len(rest) > 0 {
-			p.mailPiece(rest, nil)
+			p.writeMailLine(rest, nil)
 		}
 		p.mail.Gap(n)
-		p.start = true
+		p.atLineStart = true
 		return proto.Continue
 	}
 	p.lines[dir].Lose()
@@ -343,13 +343,13 @@ func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
 	p.c = c
 	if dir == flow.ToServer {
 		if len(rest) > 0 && !p.lines[dir].Pending() {
-			p.command(line.Line{Text: rest})
+			p.handleCommand(line.Line{Text: rest})
 		}
 		return
 	}
 	if p.mail != nil {
 		if len(rest) > 0 {
-			p.mailPiece(rest, nil)
+			p.writeMailLine(rest, nil)
 		}
 		p.mail.Abort()
 		p.mail = nil

@@ -34,16 +34,16 @@ type Transaction struct {
 	Command []byte // in upper case when it is a known one
 	Args    [][]byte
 	// Status is the response's first word without its sign: "OK", "ERR", "" while there is none.
-	Status  []byte
-	Header  []byte // the rest of its first line
-	Data    [][]byte
-	Mail    *mime.Mail // of RETR and TOP
-	User    []byte
-	STLS    bool // the flow goes on encrypted
-	sasl    bool // challenges may come
-	answers int
-	many    bool // the response goes on up to a line with a dot
-	bytes   int  // of Data
+	Status        []byte
+	Header        []byte // the rest of its first line
+	Data          [][]byte
+	Mail          *mime.Mail // of RETR and TOP
+	User          []byte
+	STLS          bool // the flow goes on encrypted
+	sasl          bool // challenges may come
+	saslResponses int
+	multiline     bool // the response goes on up to a line with a dot
+	dataBytes     int  // of Data
 
 	progress [2]int
 }
