@@ -13,7 +13,7 @@ import (
 
 const (
 	lineBytesMax = 4096
-	// What RFC 2449 4 allows: 255 bytes a command, 512 a response, with line end.
+	// RFC 2449 4 allows 255 bytes for a command and 512 for a response, including the line end.
 	requestAllowed  = 255
 	responseAllowed = 512
 	argsMax         = 16
@@ -28,19 +28,20 @@ const (
 type Parser struct {
 	c           *proto.Context
 	lines       [2]line.Cutter
-	waiting     []*Transaction // without their whole response, oldest first
+	waiting     []*Transaction // commands without a complete response, oldest first
 	last        *Transaction
 	user        []byte
-	mail        *mime.Reader // of the response being read
-	atLineStart bool         // the next byte of it begins a line
+	mail        *mime.Reader // the mail in the current response
+	atLineStart bool         // the next byte of the mail begins a line
 }
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser for one flow.
 func New(bool) proto.Parser { return &Parser{} }
 
-// Recognise is the proto.Recogniser of POP3: its greeting, or on its port a first command.
+// Recognise implements proto.Recogniser. It matches the server's greeting or a first command; most commands count only
+// on port 110.
 func Recognise(p *proto.Probe) proto.Match {
 	words := []string{"+OK "}
 	if p.Dir == flow.ToServer {
@@ -48,7 +49,7 @@ func Recognise(p *proto.Probe) proto.Match {
 		if p.Port(110) {
 			words = append(words, "USER ", "AUTH", "STLS\r\n", "QUIT\r\n")
 		}
-	} else if p.Port(110) { // elsewhere it may be Redis
+	} else if p.Port(110) { // on other ports it may be Redis
 		words = append(words, "+OK\r\n", "-ERR ")
 	}
 	best := proto.No
@@ -96,7 +97,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return done, proto.Continue
 }
 
-// argCountRange says how many arguments a command may have; ok is false for one we do not know.
+// argCountRange returns how many arguments a command may have. ok is false for an unknown command.
 func argCountRange(command string) (minArgs, maxArgs int, ok bool) {
 	switch command {
 	case "QUIT", "STAT", "NOOP", "RSET", "CAPA", "STLS", "UTF8":
@@ -115,7 +116,7 @@ func argCountRange(command string) (minArgs, maxArgs int, ok bool) {
 	return 0, 0, false
 }
 
-// handleCommand reads a line of the client.
+// handleCommand handles one line from the client.
 func (p *Parser) handleCommand(l line.Line) {
 	if t := p.last; t != nil && t.sasl && !t.Complete(flow.ToClient) {
 		p.handleSASLResponse(t, l.Text)
@@ -174,7 +175,8 @@ func (p *Parser) handleCommand(l line.Line) {
 	p.waiting = append(p.waiting, t)
 }
 
-// handleSASLResponse looks for the user's name in an answer to a challenge. Nothing else of it is kept.
+// handleSASLResponse extracts the user name from the client's response to a challenge. It keeps nothing else of the
+// response.
 func (p *Parser) handleSASLResponse(t *Transaction, b []byte) {
 	index := t.saslResponses
 	t.saslResponses++
@@ -201,7 +203,7 @@ func (p *Parser) handleSASLResponse(t *Transaction, b []byte) {
 	}
 }
 
-// handleResponseLine reads a line of the server.
+// handleResponseLine handles one line from the server.
 func (p *Parser) handleResponseLine(l line.Line) proto.Verdict {
 	var t *Transaction
 	if len(p.waiting) > 0 {
@@ -216,7 +218,7 @@ func (p *Parser) handleResponseLine(l line.Line) proto.Verdict {
 	if l.Cut {
 		t.Anomaly("response_too_long")
 	}
-	if len(t.Status) > 0 { // further lines
+	if len(t.Status) > 0 { // a later line of a multi-line response
 		if string(b) == "." {
 			return p.finishResponse(t)
 		}
@@ -278,7 +280,8 @@ func (p *Parser) finishResponse(t *Transaction) proto.Verdict {
 	return proto.Continue
 }
 
-// readMailLine reads a line of a mail, or a piece of a long one.
+// readMailLine consumes one line of a mail, or a piece of a long line. It returns the number of bytes consumed, or 0 if
+// it needs more.
 func (p *Parser) readMailLine(b []byte) int {
 	i := bytes.IndexByte(b[:min(len(b), mailPieceMax)], '\n')
 	if i < 0 {
@@ -302,7 +305,7 @@ func (p *Parser) readMailLine(b []byte) int {
 	return i + 1
 }
 
-// writeMailLine hands a line on, the doubled dot removed.
+// writeMailLine passes a line, or a piece of one, to the MIME reader and undoes dot-stuffing.
 func (p *Parser) writeMailLine(b, end []byte) {
 	if p.atLineStart && len(b) > 0 && b[0] == '.' {
 		b = b[1:]
@@ -329,7 +332,7 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64)
 		return proto.Continue
 	}
 	p.lines[dir].Lose()
-	if dir == flow.ToClient { // responses can no longer be told apart
+	if dir == flow.ToClient { // responses can no longer be matched to commands
 		for _, t := range p.waiting {
 			t.finish()
 		}

@@ -19,8 +19,8 @@ const (
 	Done
 )
 
-// Anomalies are the names Transaction.Anomalies can hold, those of the rule keyword app-layer-event:pop3 and of the mails
-// within. Never written.
+// Anomalies lists the names that Transaction.Anomalies can hold: those of the rule keyword app-layer-event:pop3, and
+// those for the mails in responses. It must not be modified.
 var Anomalies = []string{
 	"incorrect_argument_count", "mime_invalid_base64", "mime_invalid_qp", "mime_long_boundary", "mime_long_enc_line",
 	"mime_long_filename", "mime_long_header_name", "mime_long_header_value", "mime_long_line", "mime_malformed_msg",
@@ -33,17 +33,17 @@ type Transaction struct {
 	Line    []byte // the command as sent, without line end
 	Command []byte // in upper case when it is a known one
 	Args    [][]byte
-	// Status is the response's first word without its sign: "OK", "ERR", "" while there is none.
+	// Status is the first word of the response without its sign: "OK", "ERR", or "" until the response arrives.
 	Status        []byte
-	Header        []byte // the rest of its first line
+	Header        []byte // the rest of the response's first line
 	Data          [][]byte
-	Mail          *mime.Mail // of RETR and TOP
+	Mail          *mime.Mail // RETR and TOP only
 	User          []byte
-	STLS          bool // the flow goes on encrypted
-	sasl          bool // challenges may come
+	STLS          bool // the flow continues as TLS
+	sasl          bool // SASL challenges may follow
 	saslResponses int
-	multiline     bool // the response goes on up to a line with a dot
-	dataBytes     int  // of Data
+	multiline     bool // the response continues up to a line with a single dot
+	dataBytes     int  // total size of Data
 
 	progress [2]int
 }
@@ -62,7 +62,7 @@ func (t *Transaction) Progress(dir flow.Direction) int { return t.progress[dir] 
 // Complete implements proto.Transaction.
 func (t *Transaction) Complete(dir flow.Direction) bool { return t.progress[dir] == Done }
 
-// Files implements proto.FileCarrier: the attachments.
+// Files implements proto.FileCarrier. It returns the mail's attachments.
 func (t *Transaction) Files(dir flow.Direction) []*file.File {
 	if dir == flow.ToServer || t.Mail == nil {
 		return nil
@@ -77,7 +77,7 @@ func (t *Transaction) finish() {
 	t.Touch(flow.ToClient)
 }
 
-// masked is what stands in an event in the place of a secret.
+// masked replaces a secret in an event.
 const masked = "********"
 
 // Event implements proto.Transaction.
