@@ -1,5 +1,5 @@
-// Package prototest drives one protocol parser in tests the way the pipeline does: bytes not consumed come again, gaps
-// and ends are told, transactions gather.
+// Package prototest drives a protocol parser in tests as the pipeline does: it resubmits unconsumed bytes, reports gaps
+// and the ends of directions, and collects the transactions.
 package prototest
 
 import (
@@ -30,7 +30,7 @@ func New(p proto.Parser) *Driver {
 	return d
 }
 
-// Feed gives bytes of one direction.
+// Feed passes bytes of one direction to the parser.
 func (d *Driver) Feed(dir flow.Direction, b []byte) {
 	if d.Verdict != proto.Continue {
 		return
@@ -47,7 +47,7 @@ func (d *Driver) Feed(dir flow.Direction, b []byte) {
 	d.Verdict = v
 }
 
-// Gap loses n bytes of one direction.
+// Gap reports n missing bytes of one direction to the parser.
 func (d *Driver) Gap(dir flow.Direction, n int64) {
 	if d.Verdict == proto.Continue {
 		d.Verdict = d.Parser.Gap(&d.ctx, dir, d.rest[dir], n)
@@ -63,10 +63,10 @@ func (d *Driver) End() {
 	}
 }
 
-// Rest is what the parser has not consumed of one direction.
+// Rest returns the bytes of one direction that the parser has not consumed.
 func (d *Driver) Rest(dir flow.Direction) []byte { return d.rest[dir] }
 
-// JSON returns the events of all transactions, one a line, without time and ID.
+// JSON returns the events of all transactions, one per line, without time and ID.
 func (d *Driver) JSON() string {
 	out := ""
 	for _, tx := range d.Live.List {
@@ -79,7 +79,8 @@ func (d *Driver) JSON() string {
 	return out
 }
 
-// Script cuts fuzz input into calls: each piece begins with a byte that says what is done and how much of the rest it takes.
+// Script interprets fuzz input as a sequence of Feed and Gap calls, and then calls End. Each step has a two-byte header
+// that encodes the operation, the direction and the length.
 func (d *Driver) Script(b []byte) {
 	for len(b) > 2 {
 		op, n := b[0], int(b[1])<<(b[0]>>5&3)
@@ -96,7 +97,7 @@ func (d *Driver) Script(b []byte) {
 	d.End()
 }
 
-// Pack writes one piece for Script.
+// Pack encodes data as Script input that feeds it in the given direction.
 func Pack(dir flow.Direction, data string) []byte {
 	var out []byte
 	for len(data) > 0 {
@@ -108,8 +109,8 @@ func Pack(dir flow.Direction, data string) []byte {
 	return out
 }
 
-// Check feeds a parser a script and holds it to what must be true of every one: its events can be written, its oddities are published, and where it
-// read to the end nothing stays open.
+// Check runs a script on a parser and verifies the invariants of all parsers: its events can be encoded, all anomalies
+// that it raises are listed in anomalies, and all transactions are complete if it parsed to the end.
 func Check(t testing.TB, p proto.Parser, script []byte, anomalies []string) {
 	t.Helper()
 	d := New(p)
@@ -127,7 +128,8 @@ func Check(t testing.TB, p proto.Parser, script []byte, anomalies []string) {
 	}
 }
 
-// Recognise returns a function that asks a recogniser about the first bytes of one side of a flow to a port.
+// Recognise returns a function that checks a recogniser's result for the first bytes of one direction of a flow to the
+// given port.
 func Recognise(t testing.TB, r proto.Recogniser) func(dir flow.Direction, port uint16, data string, want proto.Match) {
 	return func(dir flow.Direction, port uint16, data string, want proto.Match) {
 		t.Helper()
