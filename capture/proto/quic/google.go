@@ -11,13 +11,13 @@ import (
 )
 
 const (
-	tagsMax    = 64
-	chloWithin = 64 // bytes of frame headers in front of a CHLO
+	tagsMax         = 64
+	chloSearchBytes = 64 // bytes of frame headers in front of a CHLO
 )
 
-// publicHeader reads the public header of Google's QUIC up to Q043: flags, connection ID, version (packet numbers and what
+// readPublicHeader reads the public header of Google's QUIC up to Q043: flags, connection ID, version (packet numbers and what
 // follows are in rest).
-func publicHeader(b []byte) (version [4]byte, rest []byte, ok bool) {
+func readPublicHeader(b []byte) (version [4]byte, rest []byte, ok bool) {
 	if len(b) < 14 || b[0]&0xc9 != 0x09 { // version and 8-byte connection ID, no reserved bit
 		return version, nil, false
 	}
@@ -25,8 +25,8 @@ func publicHeader(b []byte) (version [4]byte, rest []byte, ok bool) {
 	return version, b[13:], version[0] == 'Q' && version[1] == '0'
 }
 
-// shortLengths reads the long header of Q044 to Q048, where one byte holds the lengths of both connection IDs: each 0, or 3 less than it is.
-func shortLengths(version uint32, b []byte) (header, bool) {
+// readPackedLengthHeader reads the long header of Q044 to Q048, where one byte holds the lengths of both connection IDs: each 0, or 3 less than it is.
+func readPackedLengthHeader(version uint32, b []byte) (header, bool) {
 	size := func(n byte) int {
 		if n == 0 {
 			return 0
@@ -38,16 +38,16 @@ func shortLengths(version uint32, b []byte) (header, bool) {
 	if at > len(b) {
 		return header{version: version}, false
 	}
-	return header{version: version, id: b[6:id], at: at}, true
+	return header{version: version, id: b[6:id], pnOffset: at}, true
 }
 
-// google reads the CHLO of a packet: a table of tags, each with the end of its value. A client sends another after the server's REJ.
-func (p *Parser) google(c *proto.Context, dir flow.Direction, version uint32, b []byte) {
+// parseGoogleQUIC reads the CHLO of a packet: a table of tags, each with the end of its value. A client sends another after the server's REJ.
+func (p *Parser) parseGoogleQUIC(c *proto.Context, dir flow.Direction, version uint32, b []byte) {
 	t := p.begin(c, dir, version)
 	if dir == flow.ToClient {
 		return
 	}
-	i := bytes.Index(b[:min(len(b), chloWithin)], []byte("CHLO"))
+	i := bytes.Index(b[:min(len(b), chloSearchBytes)], []byte("CHLO"))
 	if i < 0 {
 		return
 	}

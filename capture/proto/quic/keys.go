@@ -16,8 +16,8 @@ const (
 	version2 = 0x6b3343cf // RFC 9369
 )
 
-// saltOf returns the salt of Initial secrets of a version (RFC 9001 5.2, RFC 9369 3.3.1, drafts), "" for unknown ones.
-func saltOf(version uint32) string {
+// initialSalt returns the salt of Initial secrets of a version (RFC 9001 5.2, RFC 9369 3.3.1, drafts), "" for unknown ones.
+func initialSalt(version uint32) string {
 	switch draft := version & 0xff; {
 	case version == version1, version>>8 == 0xff0000 && (draft == 33 || draft == 34):
 		return "\x38\x76\x2c\xf7\xf5\x59\x34\xb3\x4d\x17\x9a\xe6\xa4\xc8\x0c\xad\xcc\xbb\x7f\x0a"
@@ -39,9 +39,9 @@ func saltOf(version uint32) string {
 
 // sideKeys protect one side's Initial packets.
 type sideKeys struct {
-	seal   cipher.AEAD
-	iv     [12]byte
-	header cipher.Block
+	aead             cipher.AEAD
+	iv               [12]byte
+	headerProtection cipher.Block
 }
 
 // keys are those of a connection's Initial packets, by direction.
@@ -52,7 +52,7 @@ type keys struct {
 
 // initialKeys derives the keys from the destination connection ID of the client's first packet.
 func initialKeys(version uint32, id []byte) (*keys, bool) {
-	salt := saltOf(version)
+	salt := initialSalt(version)
 	if salt == "" {
 		return nil, false
 	}
@@ -62,7 +62,7 @@ func initialKeys(version uint32, id []byte) (*keys, bool) {
 	}
 	k := &keys{version: version}
 	for dir, label := range [2]string{"client in", "server in"} {
-		s, ok := expand(secret, label, 32)
+		s, ok := expandLabel(secret, label, 32)
 		if !ok {
 			return nil, false
 		}
@@ -70,9 +70,9 @@ func initialKeys(version uint32, id []byte) (*keys, bool) {
 		if version == version2 {
 			prefix = "quicv2 "
 		}
-		key, ok1 := expand(s, prefix+"key", 16)
-		iv, ok2 := expand(s, prefix+"iv", 12)
-		hp, ok3 := expand(s, prefix+"hp", 16)
+		key, ok1 := expandLabel(s, prefix+"key", 16)
+		iv, ok2 := expandLabel(s, prefix+"iv", 12)
+		hp, ok3 := expandLabel(s, prefix+"hp", 16)
 		if !ok1 || !ok2 || !ok3 || !k.side[dir].set(key, iv, hp) {
 			return nil, false
 		}
@@ -85,16 +85,16 @@ func (s *sideKeys) set(key, iv, hp []byte) bool {
 	if err != nil {
 		return false
 	}
-	if s.seal, err = cipher.NewGCM(block); err != nil {
+	if s.aead, err = cipher.NewGCM(block); err != nil {
 		return false
 	}
 	copy(s.iv[:], iv)
-	s.header, err = aes.NewCipher(hp)
+	s.headerProtection, err = aes.NewCipher(hp)
 	return err == nil
 }
 
-// expand is HKDF-Expand-Label with an empty context (RFC 8446 7.1).
-func expand(secret []byte, label string, n int) ([]byte, bool) {
+// expandLabel is HKDF-Expand-Label with an empty context (RFC 8446 7.1).
+func expandLabel(secret []byte, label string, n int) ([]byte, bool) {
 	full := "tls13 " + label
 	info := make([]byte, 0, 4+len(full))
 	info = append(info, byte(n>>8), byte(n), byte(len(full)))
@@ -106,22 +106,22 @@ func expand(secret []byte, label string, n int) ([]byte, bool) {
 
 // open removes header protection and decrypts a packet; at is where its number stands, end where it ends (RFC 9001 5.3,
 // 5.4). The packet is not changed.
-func (s *sideKeys) open(packet []byte, at, end int) ([]byte, bool) {
+func (s *sideKeys) open(packet []byte, pnOffset, end int) ([]byte, bool) {
 	const sampleAt, sampleBytes = 4, 16
-	if at+sampleAt+sampleBytes > end || end > len(packet) {
+	if pnOffset+sampleAt+sampleBytes > end || end > len(packet) {
 		return nil, false
 	}
 	var mask [aes.BlockSize]byte
-	s.header.Encrypt(mask[:], packet[at+sampleAt:at+sampleAt+sampleBytes])
+	s.headerProtection.Encrypt(mask[:], packet[pnOffset+sampleAt:pnOffset+sampleAt+sampleBytes])
 	first := packet[0] ^ mask[0]&0x0f
 	n := int(first&3) + 1
-	header := append(make([]byte, 0, at+n), packet[:at+n]...)
+	header := append(make([]byte, 0, pnOffset+n), packet[:pnOffset+n]...)
 	header[0] = first
 	nonce := s.iv
 	for i := range n {
-		header[at+i] ^= mask[1+i]
-		nonce[12-n+i] ^= header[at+i]
+		header[pnOffset+i] ^= mask[1+i]
+		nonce[12-n+i] ^= header[pnOffset+i]
 	}
-	plain, err := s.seal.Open(nil, nonce[:], packet[at+n:end], header)
+	plain, err := s.aead.Open(nil, nonce[:], packet[pnOffset+n:end], header)
 	return plain, err == nil
 }

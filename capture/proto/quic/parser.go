@@ -7,12 +7,12 @@ import (
 )
 
 const (
-	packetsMax  = 16
-	helloMax    = 64 << 10
-	piecesMax   = 64
-	connIDMax   = 20
-	clientHello = 1
-	serverHello = 2
+	packetsMax   = 16
+	helloMax     = 64 << 10
+	fragmentsMax = 64
+	connIDMax    = 20
+	clientHello  = 1
+	serverHello  = 2
 )
 
 // Recognise is the proto.Recogniser of QUIC: long headers of known versions (RFC 8999, 9000, 9369, drafts, Google's).
@@ -27,37 +27,37 @@ func Recognise(p *proto.Probe) proto.Match {
 			return proto.No
 		}
 		v := h.version
-		known := saltOf(v) != "" || v>>24 == 'Q' && b[2] == '0' || v>>8 == 0xff0000 || v>>24 == 'T' && b[2] == '0'
+		known := initialSalt(v) != "" || v>>24 == 'Q' && b[2] == '0' || v>>8 == 0xff0000 || v>>24 == 'T' && b[2] == '0'
 		// Versions to come (RFC 8999) are taken where QUIC lives, reserved ones (RFC 9000 15) as well.
 		if known || p.Port(443) && (v&0x0f0f0f0f == 0x0a0a0a0a) {
 			return proto.Yes
 		}
 		return proto.No
 	}
-	if version, _, ok := publicHeader(b); ok && version[0] == 'Q' && (p.Port(443) || p.Port(80)) {
+	if version, _, ok := readPublicHeader(b); ok && version[0] == 'Q' && (p.Port(443) || p.Port(80)) {
 		return proto.Yes
 	}
 	return proto.No
 }
 
-// half is one direction of the parser.
-type half struct {
-	hello  []byte  // from its first byte, as far as it is contiguous
-	pieces []piece // behind that
-	held   int     // bytes in pieces
-	done   bool
+// directionState is one direction of the parser.
+type directionState struct {
+	hello         []byte     // from its first byte, as far as it is contiguous
+	fragments     []fragment // behind that
+	fragmentBytes int        // bytes in pieces
+	done          bool
 }
 
-// piece is a part of a hello that came early.
-type piece struct {
-	at int
-	b  []byte
+// fragment is a part of a hello that came early.
+type fragment struct {
+	offset int
+	b      []byte
 }
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
 	keys *keys
-	half [2]half
+	dirs [2]directionState
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -67,30 +67,30 @@ func New(bool) proto.Parser { return &Parser{} }
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	whole := len(b)
+	total := len(b)
 	for range packetsMax {
-		if len(b) == 0 || p.half[dir].done {
+		if len(b) == 0 || p.dirs[dir].done {
 			break
 		}
-		n := p.packet(c, dir, b)
+		n := p.parsePacket(c, dir, b)
 		if n == 0 {
 			break
 		}
 		b = b[n:]
 	}
-	if p.half[0].done && p.half[1].done {
-		return whole, proto.Stop
+	if p.dirs[0].done && p.dirs[1].done {
+		return total, proto.Stop
 	}
-	return whole, proto.Continue
+	return total, proto.Continue
 }
 
 // header is a long header.
 type header struct {
-	version uint32
-	kind    uint8 // as version 1 numbers it
-	id      []byte
-	at      int // of the packet number
-	end     int // of the packet; 0 when its length is not told
+	version  uint32
+	kind     uint8 // as version 1 numbers it
+	id       []byte
+	pnOffset int // of the packet number
+	end      int // of the packet; 0 when its length is not told
 }
 
 // Packet types of version 1 (RFC 9000 17.2).
@@ -106,12 +106,12 @@ func readHeader(b []byte) (h header, ok bool) {
 	}
 	h.version = be.Uint32(b[1:])
 	if h.version >= 0x51303434 && h.version <= 0x51303438 {
-		return shortLengths(h.version, b)
+		return readPackedLengthHeader(h.version, b)
 	}
 	n := int(b[5])
 	if n > connIDMax || len(b) < 7+n {
 		if h.version>>24 == 'Q' && len(b) > 14 { // one byte holds both lengths
-			return header{version: h.version, id: b[6:14], at: 14}, true
+			return header{version: h.version, id: b[6:14], pnOffset: 14}, true
 		}
 		return h, false
 	}
@@ -122,8 +122,8 @@ func readHeader(b []byte) (h header, ok bool) {
 		return h, false
 	}
 	at += 1 + m
-	h.at = at
-	if h.version == 0 || saltOf(h.version) == "" {
+	h.pnOffset = at
+	if h.version == 0 || initialSalt(h.version) == "" {
 		return h, true
 	}
 	h.kind = b[0] >> 4 & 3
@@ -134,22 +134,22 @@ func readHeader(b []byte) (h header, ok bool) {
 		return h, true
 	}
 	if h.kind == typeInitial {
-		token, k := varint(b[at:])
+		token, k := readVarint(b[at:])
 		if k == 0 || token > uint64(len(b)-at-k) {
 			return h, false
 		}
 		at += k + int(token)
 	}
-	length, k := varint(b[at:])
+	length, k := readVarint(b[at:])
 	if k == 0 || length > uint64(len(b)-at-k) {
 		return h, false
 	}
-	h.at, h.end = at+k, at+k+int(length)
+	h.pnOffset, h.end = at+k, at+k+int(length)
 	return h, true
 }
 
-// varint reads a variable-length integer and its size, 0 when it is not there (RFC 9000 16).
-func varint(b []byte) (uint64, int) {
+// readVarint reads a variable-length integer and its size, 0 when it is not there (RFC 9000 16).
+func readVarint(b []byte) (uint64, int) {
 	if len(b) == 0 {
 		return 0, 0
 	}
@@ -173,10 +173,10 @@ func (p *Parser) begin(c *proto.Context, dir flow.Direction, version uint32) *Tr
 	return t
 }
 
-// packet reads one packet and returns its length, 0 when the rest of the datagram is not looked at.
-func (p *Parser) packet(c *proto.Context, dir flow.Direction, b []byte) int {
-	if version, rest, ok := publicHeader(b); ok && version[0] == 'Q' {
-		p.google(c, dir, be.Uint32(version[:]), rest)
+// parsePacket reads one packet and returns its length, 0 when the rest of the datagram is not looked at.
+func (p *Parser) parsePacket(c *proto.Context, dir flow.Direction, b []byte) int {
+	if version, rest, ok := readPublicHeader(b); ok && version[0] == 'Q' {
+		p.parseGoogleQUIC(c, dir, be.Uint32(version[:]), rest)
 		return 0
 	}
 	if b[0]&0x80 == 0 {
@@ -185,19 +185,19 @@ func (p *Parser) packet(c *proto.Context, dir flow.Direction, b []byte) int {
 	h, ok := readHeader(b)
 	if !ok {
 		c.Malformed++
-		if len(b) >= 7 && saltOf(h.version) != "" {
+		if len(b) >= 7 && initialSalt(h.version) != "" {
 			p.begin(c, dir, h.version).Anomaly("error_on_header")
 		}
 		return 0
 	}
 	if h.version>>24 == 'Q' {
-		p.google(c, dir, h.version, b[h.at:])
+		p.parseGoogleQUIC(c, dir, h.version, b[h.pnOffset:])
 		return 0
 	}
 	t := p.begin(c, dir, h.version)
 	if h.kind != typeInitial || h.end == 0 {
 		if dir == flow.ToClient && (h.version == 0 || h.end == 0 && h.kind == typeRetry) {
-			p.keys, p.half = nil, [2]half{} // the client begins anew, with another version or connection ID
+			p.keys, p.dirs = nil, [2]directionState{} // the client begins anew, with another version or connection ID
 		}
 		return h.end
 	}
@@ -208,7 +208,7 @@ func (p *Parser) packet(c *proto.Context, dir flow.Direction, b []byte) int {
 		}
 		return h.end
 	}
-	if !p.frames(t, dir, plain) {
+	if !p.parseFrames(t, dir, plain) {
 		t.Anomaly("error_on_data")
 	}
 	return h.end
@@ -217,7 +217,7 @@ func (p *Parser) packet(c *proto.Context, dir flow.Direction, b []byte) int {
 // decrypt opens an Initial packet. A client may begin anew with another connection ID or version.
 func (p *Parser) decrypt(dir flow.Direction, h header, b []byte) ([]byte, bool) {
 	if p.keys != nil && p.keys.version == h.version {
-		if plain, ok := p.keys.side[dir].open(b, h.at, h.end); ok {
+		if plain, ok := p.keys.side[dir].open(b, h.pnOffset, h.end); ok {
 			return plain, true
 		}
 	}
@@ -228,19 +228,19 @@ func (p *Parser) decrypt(dir flow.Direction, h header, b []byte) ([]byte, bool) 
 	if !ok {
 		return nil, false
 	}
-	plain, ok := k.side[dir].open(b, h.at, h.end)
+	plain, ok := k.side[dir].open(b, h.pnOffset, h.end)
 	if ok || p.keys == nil {
 		p.keys = k
-		p.half = [2]half{}
+		p.dirs = [2]directionState{}
 	}
 	return plain, ok
 }
 
-// frames reads what Initial packets may hold (RFC 9000 12.4, 19).
-func (p *Parser) frames(t *Transaction, dir flow.Direction, b []byte) bool {
+// parseFrames reads what Initial packets may hold (RFC 9000 12.4, 19).
+func (p *Parser) parseFrames(t *Transaction, dir flow.Direction, b []byte) bool {
 	ok := true
-	take := func() uint64 {
-		v, n := varint(b)
+	nextVarint := func() uint64 {
+		v, n := readVarint(b)
 		if n == 0 {
 			ok = false
 			b = nil
@@ -250,35 +250,35 @@ func (p *Parser) frames(t *Transaction, dir flow.Direction, b []byte) bool {
 		return v
 	}
 	for len(b) > 0 && ok {
-		switch kind := take(); kind {
+		switch kind := nextVarint(); kind {
 		case 0, 1: // PADDING, PING
 		case 2, 3: // ACK
-			take()
-			take()
-			ranges := take()
-			take()
+			nextVarint()
+			nextVarint()
+			ranges := nextVarint()
+			nextVarint()
 			for i := uint64(0); i < ranges && ok; i++ {
-				take()
-				take()
+				nextVarint()
+				nextVarint()
 			}
 			if kind == 3 {
-				take()
-				take()
-				take()
+				nextVarint()
+				nextVarint()
+				nextVarint()
 			}
 		case 6: // CRYPTO
-			at, n := take(), take()
+			at, n := nextVarint(), nextVarint()
 			if !ok || n > uint64(len(b)) {
 				return false
 			}
-			p.crypto(t, dir, at, b[:n])
+			p.handleCryptoFrame(t, dir, at, b[:n])
 			b = b[n:]
 		case 0x1c, 0x1d: // CONNECTION_CLOSE
-			take()
+			nextVarint()
 			if kind == 0x1c {
-				take()
+				nextVarint()
 			}
-			n := take()
+			n := nextVarint()
 			if !ok || n > uint64(len(b)) {
 				return false
 			}
@@ -290,9 +290,9 @@ func (p *Parser) frames(t *Transaction, dir flow.Direction, b []byte) bool {
 	return ok
 }
 
-// crypto takes a piece of the handshake and reads the hello once it is whole.
-func (p *Parser) crypto(t *Transaction, dir flow.Direction, at uint64, b []byte) {
-	h := &p.half[dir]
+// handleCryptoFrame takes a piece of the handshake and reads the hello once it is whole.
+func (p *Parser) handleCryptoFrame(t *Transaction, dir flow.Direction, at uint64, b []byte) {
+	h := &p.dirs[dir]
 	if h.done {
 		return
 	}
@@ -331,31 +331,31 @@ func (p *Parser) crypto(t *Transaction, dir flow.Direction, at uint64, b []byte)
 	default:
 		t.Anomaly("error_on_data")
 	}
-	h.hello, h.pieces = nil, nil
+	h.hello, h.fragments = nil, nil
 }
 
 // add puts a piece in its place.
-func (h *half) add(at int, b []byte) {
-	if at > len(h.hello) {
-		if len(h.pieces) < piecesMax && h.held+len(b) <= helloMax {
-			h.pieces = append(h.pieces, piece{at, append([]byte(nil), b...)})
-			h.held += len(b)
+func (s *directionState) add(at int, b []byte) {
+	if at > len(s.hello) {
+		if len(s.fragments) < fragmentsMax && s.fragmentBytes+len(b) <= helloMax {
+			s.fragments = append(s.fragments, fragment{at, append([]byte(nil), b...)})
+			s.fragmentBytes += len(b)
 		}
 		return
 	}
-	if at+len(b) > len(h.hello) {
-		h.hello = append(h.hello, b[len(h.hello)-at:]...)
+	if at+len(b) > len(s.hello) {
+		s.hello = append(s.hello, b[len(s.hello)-at:]...)
 	}
-	for range len(h.pieces) { // each round may make the next piece fit
+	for range len(s.fragments) { // each round may make the next piece fit
 		moved := false
-		for i, q := range h.pieces {
-			if q.at > len(h.hello) || q.b == nil {
+		for i, q := range s.fragments {
+			if q.offset > len(s.hello) || q.b == nil {
 				continue
 			}
-			if q.at+len(q.b) > len(h.hello) {
-				h.hello = append(h.hello, q.b[len(h.hello)-q.at:]...)
+			if q.offset+len(q.b) > len(s.hello) {
+				s.hello = append(s.hello, q.b[len(s.hello)-q.offset:]...)
 			}
-			h.pieces[i].b = nil
+			s.fragments[i].b = nil
 			moved = true
 		}
 		if !moved {

@@ -83,9 +83,9 @@ func seal(t testing.TB, version uint32, id, frames []byte, number byte) []byte {
 	s := &k.side[ts]
 	nonce := s.iv
 	nonce[11] ^= number
-	b = s.seal.Seal(b, nonce[:], frames, b)
+	b = s.aead.Seal(b, nonce[:], frames, b)
 	var mask [16]byte
-	s.header.Encrypt(mask[:], b[at+4:at+20])
+	s.headerProtection.Encrypt(mask[:], b[at+4:at+20])
 	b[0] ^= mask[0] & 0x0f
 	b[at] ^= mask[1]
 	return b
