@@ -1,11 +1,13 @@
-// Package quic reads the first packets of QUIC connections: versions, and the TLS hellos in Initial packets, whose keys
-// follow from the connection ID the client chose (RFC 9001 5.2, RFC 9369, drafts 17 to 34). What is behind the hellos is
-// encrypted and not read. Of Google's QUIC (Q043 to Q046) it reads the client's CHLO in clear.
+// Package quic parses the first packets of QUIC connections: the versions, and the TLS hellos in Initial packets. The
+// keys of Initial packets are derived from the connection ID that the client chose (RFC 9001 5.2, RFC 9369, drafts 17
+// to 34). Everything after the hellos is encrypted and is not parsed. For Google QUIC (Q043 to Q046), the package
+// parses the client's plaintext CHLO.
 //
-// Each packet with a long header is a transaction of one direction, up to the hello of that direction. A hello may be
-// spread over several packets: the one that completes it has it. A Retry and a change of version make new keys.
+// Each long-header packet is a one-direction transaction, until the hello of that direction is complete. A hello that
+// spans several packets belongs to the transaction of the packet that completes it. A Retry or a version change causes
+// new keys to be derived.
 //
 // # Limits
 //
-// 64 KiB and 64 pieces of a hello for each direction; 16 packets in a datagram; 64 tags of a CHLO.
+// 64 KiB and 64 fragments of a hello per direction; 16 packets per datagram; 64 tags per CHLO.
 package quic

@@ -12,11 +12,11 @@ import (
 
 const (
 	tagsMax         = 64
-	chloSearchBytes = 64 // bytes of frame headers in front of a CHLO
+	chloSearchBytes = 64 // allows for the frame headers before a CHLO
 )
 
-// readPublicHeader reads the public header of Google's QUIC up to Q043: flags, connection ID, version (packet numbers and what
-// follows are in rest).
+// readPublicHeader parses the public header of Google QUIC up to Q043: flags, connection ID and version. rest starts at
+// the packet number.
 func readPublicHeader(b []byte) (version [4]byte, rest []byte, ok bool) {
 	if len(b) < 14 || b[0]&0xc9 != 0x09 { // version and 8-byte connection ID, no reserved bit
 		return version, nil, false
@@ -25,7 +25,8 @@ func readPublicHeader(b []byte) (version [4]byte, rest []byte, ok bool) {
 	return version, b[13:], version[0] == 'Q' && version[1] == '0'
 }
 
-// readPackedLengthHeader reads the long header of Q044 to Q048, where one byte holds the lengths of both connection IDs: each 0, or 3 less than it is.
+// readPackedLengthHeader parses the long header of Q044 to Q048, in which one byte holds the lengths of both connection
+// IDs. Each nibble is 0, or the length minus 3.
 func readPackedLengthHeader(version uint32, b []byte) (header, bool) {
 	size := func(n byte) int {
 		if n == 0 {
@@ -41,7 +42,8 @@ func readPackedLengthHeader(version uint32, b []byte) (header, bool) {
 	return header{version: version, id: b[6:id], pnOffset: at}, true
 }
 
-// parseGoogleQUIC reads the CHLO of a packet: a table of tags, each with the end of its value. A client sends another after the server's REJ.
+// parseGoogleQUIC parses the CHLO in a packet: a table of tags, each with the end offset of its value. A client sends
+// another CHLO after the server's REJ.
 func (p *Parser) parseGoogleQUIC(c *proto.Context, dir flow.Direction, version uint32, b []byte) {
 	t := p.begin(c, dir, version)
 	if dir == flow.ToClient {
@@ -89,7 +91,7 @@ func (p *Parser) parseGoogleQUIC(c *proto.Context, dir flow.Direction, version u
 	}
 }
 
-// cyuVersion is how the fingerprint writes a version; "" when it is not made.
+// cyuVersion returns the version as it appears in the CYU fingerprint, or "" if the version has no fingerprint.
 func cyuVersion(version uint32) string {
 	switch version {
 	case 0x51303433: // Q043

@@ -8,15 +8,16 @@ import (
 	"encoding/binary"
 )
 
-var be = binary.BigEndian // never written
+var be = binary.BigEndian // read-only
 
-// Versions with a name of their own.
+// Standardized QUIC versions.
 const (
 	version1 = 0x00000001
 	version2 = 0x6b3343cf // RFC 9369
 )
 
-// initialSalt returns the salt of Initial secrets of a version (RFC 9001 5.2, RFC 9369 3.3.1, drafts), "" for unknown ones.
+// initialSalt returns the salt for a version's Initial secrets (RFC 9001 5.2, RFC 9369 3.3.1, drafts), or "" if the
+// version is unknown.
 func initialSalt(version uint32) string {
 	switch draft := version & 0xff; {
 	case version == version1, version>>8 == 0xff0000 && (draft == 33 || draft == 34):
@@ -44,7 +45,7 @@ type sideKeys struct {
 	headerProtection cipher.Block
 }
 
-// keys are those of a connection's Initial packets, by direction.
+// keys holds the Initial packet keys of a connection, by direction.
 type keys struct {
 	version uint32
 	side    [2]sideKeys
@@ -104,8 +105,8 @@ func expandLabel(secret []byte, label string, n int) ([]byte, bool) {
 	return out, err == nil
 }
 
-// open removes header protection and decrypts a packet; at is where its number stands, end where it ends (RFC 9001 5.3,
-// 5.4). The packet is not changed.
+// open removes header protection and decrypts a packet (RFC 9001 5.3, 5.4). pnOffset is the offset of the packet
+// number, and end is the end of the packet. The input is not modified.
 func (s *sideKeys) open(packet []byte, pnOffset, end int) ([]byte, bool) {
 	const sampleAt, sampleBytes = 4, 16
 	if pnOffset+sampleAt+sampleBytes > end || end > len(packet) {

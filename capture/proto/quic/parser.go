@@ -28,7 +28,8 @@ func Recognise(p *proto.Probe) proto.Match {
 		}
 		v := h.version
 		known := initialSalt(v) != "" || v>>24 == 'Q' && b[2] == '0' || v>>8 == 0xff0000 || v>>24 == 'T' && b[2] == '0'
-		// Versions to come (RFC 8999) are taken where QUIC lives, reserved ones (RFC 9000 15) as well.
+		// On the QUIC port, also accept the reserved versions (RFC 9000 15), which have the version-independent header
+		// of RFC 8999.
 		if known || p.Port(443) && (v&0x0f0f0f0f == 0x0a0a0a0a) {
 			return proto.Yes
 		}
@@ -40,15 +41,15 @@ func Recognise(p *proto.Probe) proto.Match {
 	return proto.No
 }
 
-// directionState is one direction of the parser.
+// directionState reassembles the hello of one direction.
 type directionState struct {
-	hello         []byte     // from its first byte, as far as it is contiguous
-	fragments     []fragment // behind that
-	fragmentBytes int        // bytes in pieces
+	hello         []byte     // the contiguous prefix received so far
+	fragments     []fragment // out-of-order data after that prefix
+	fragmentBytes int        // total size of fragments
 	done          bool
 }
 
-// fragment is a part of a hello that came early.
+// fragment is a part of a hello that arrived out of order.
 type fragment struct {
 	offset int
 	b      []byte
@@ -87,10 +88,10 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 // header is a long header.
 type header struct {
 	version  uint32
-	kind     uint8 // as version 1 numbers it
+	kind     uint8 // packet type, in the numbering of version 1
 	id       []byte
-	pnOffset int // of the packet number
-	end      int // of the packet; 0 when its length is not told
+	pnOffset int // offset of the packet number
+	end      int // end of the packet; 0 if the header has no length
 }
 
 // Packet types of version 1 (RFC 9000 17.2).
@@ -148,7 +149,7 @@ func readHeader(b []byte) (h header, ok bool) {
 	return h, true
 }
 
-// readVarint reads a variable-length integer and its size, 0 when it is not there (RFC 9000 16).
+// readVarint returns a variable-length integer (RFC 9000 16) and its size. The size is 0 if b is too short.
 func readVarint(b []byte) (uint64, int) {
 	if len(b) == 0 {
 		return 0, 0
@@ -173,7 +174,7 @@ func (p *Parser) begin(c *proto.Context, dir flow.Direction, version uint32) *Tr
 	return t
 }
 
-// parsePacket reads one packet and returns its length, 0 when the rest of the datagram is not looked at.
+// parsePacket parses one packet and returns its length, or 0 if the rest of the datagram should be skipped.
 func (p *Parser) parsePacket(c *proto.Context, dir flow.Direction, b []byte) int {
 	if version, rest, ok := readPublicHeader(b); ok && version[0] == 'Q' {
 		p.parseGoogleQUIC(c, dir, be.Uint32(version[:]), rest)
@@ -197,7 +198,7 @@ func (p *Parser) parsePacket(c *proto.Context, dir flow.Direction, b []byte) int
 	t := p.begin(c, dir, h.version)
 	if h.kind != typeInitial || h.end == 0 {
 		if dir == flow.ToClient && (h.version == 0 || h.end == 0 && h.kind == typeRetry) {
-			p.keys, p.dirs = nil, [2]directionState{} // the client begins anew, with another version or connection ID
+			p.keys, p.dirs = nil, [2]directionState{} // the client restarts with another version or connection ID
 		}
 		return h.end
 	}
@@ -214,7 +215,8 @@ func (p *Parser) parsePacket(c *proto.Context, dir flow.Direction, b []byte) int
 	return h.end
 }
 
-// decrypt opens an Initial packet. A client may begin anew with another connection ID or version.
+// decrypt decrypts an Initial packet. It derives new keys if the client has restarted with another connection ID or
+// version.
 func (p *Parser) decrypt(dir flow.Direction, h header, b []byte) ([]byte, bool) {
 	if p.keys != nil && p.keys.version == h.version {
 		if plain, ok := p.keys.side[dir].open(b, h.pnOffset, h.end); ok {
@@ -236,7 +238,7 @@ func (p *Parser) decrypt(dir flow.Direction, h header, b []byte) ([]byte, bool) 
 	return plain, ok
 }
 
-// parseFrames reads what Initial packets may hold (RFC 9000 12.4, 19).
+// parseFrames parses the frames allowed in Initial packets (RFC 9000 12.4, 19), and reports whether they are valid.
 func (p *Parser) parseFrames(t *Transaction, dir flow.Direction, b []byte) bool {
 	ok := true
 	nextVarint := func() uint64 {
@@ -290,7 +292,7 @@ func (p *Parser) parseFrames(t *Transaction, dir flow.Direction, b []byte) bool 
 	return ok
 }
 
-// handleCryptoFrame takes a piece of the handshake and reads the hello once it is whole.
+// handleCryptoFrame adds the data of a CRYPTO frame, and parses the hello once it is complete.
 func (p *Parser) handleCryptoFrame(t *Transaction, dir flow.Direction, at uint64, b []byte) {
 	h := &p.dirs[dir]
 	if h.done {
@@ -334,7 +336,7 @@ func (p *Parser) handleCryptoFrame(t *Transaction, dir flow.Direction, at uint64
 	h.hello, h.fragments = nil, nil
 }
 
-// add puts a piece in its place.
+// add inserts b into the hello at the given offset.
 func (s *directionState) add(at int, b []byte) {
 	if at > len(s.hello) {
 		if len(s.fragments) < fragmentsMax && s.fragmentBytes+len(b) <= helloMax {
@@ -346,7 +348,7 @@ func (s *directionState) add(at int, b []byte) {
 	if at+len(b) > len(s.hello) {
 		s.hello = append(s.hello, b[len(s.hello)-at:]...)
 	}
-	for range len(s.fragments) { // each round may make the next piece fit
+	for range len(s.fragments) { // each pass may make another fragment contiguous
 		moved := false
 		for i, q := range s.fragments {
 			if q.offset > len(s.hello) || q.b == nil {
@@ -364,7 +366,7 @@ func (s *directionState) add(at int, b []byte) {
 	}
 }
 
-// Gap implements proto.Parser: datagrams have none.
+// Gap implements proto.Parser. Datagram flows have no gaps.
 func (p *Parser) Gap(*proto.Context, flow.Direction, []byte, int64) proto.Verdict {
 	return proto.Continue
 }

@@ -16,17 +16,18 @@ const (
 	Done
 )
 
-// Anomalies are the names Transaction.Anomalies can hold, those of the rule keyword app-layer-event:quic. Never written.
+// Anomalies lists the possible values of Transaction.Anomalies, as used by the rule keyword app-layer-event:quic. It
+// must not be modified.
 var Anomalies = []string{"failed_decrypt", "error_on_data", "error_on_header", "crypto_frag_too_long"}
 
 // Transaction is one packet with a long header.
 type Transaction struct {
 	proto.State
 	Version [4]byte // as sent; zero for version negotiation
-	// Client and Server are the hello the packet completes.
+	// Client and Server hold the hello that this packet completes, if any.
 	Client *tls.ClientHello
 	Server *tls.ServerHello
-	// SNI and UserAgent are those of the hello, or of a CHLO of Google's QUIC.
+	// SNI and UserAgent come from the hello, or from a Google QUIC CHLO.
 	SNI, UserAgent []byte
 	// CYU is the fingerprint of a CHLO (version and tags), CYUHash its MD5.
 	CYU, CYUHash string
@@ -41,7 +42,7 @@ func (t *Transaction) Progress(flow.Direction) int { return Done }
 // Complete implements proto.Transaction.
 func (t *Transaction) Complete(flow.Direction) bool { return true }
 
-// VersionName writes the version as records do: "1", "ff00001c", "Q046".
+// VersionName formats the version as it appears in events: "1", "ff00001c", "Q046".
 func (t *Transaction) VersionName() string {
 	if t.Version[0] == 'Q' {
 		return string(t.Version[:])
