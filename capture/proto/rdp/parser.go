@@ -11,19 +11,19 @@ import (
 
 // X.224 and T.123 numbers.
 const (
-	tpktVersion   = 3
-	tpktBytes     = 4
-	x224Request   = 0xe0
-	x224Confirm   = 0xd0
-	x224Data      = 0xf0
-	x224Fixed     = 7 // length, code, references, class
-	negRequest    = 1
-	negResponse   = 2
-	negFailure    = 3
-	negBytes      = 8
-	cookieMax     = 255
-	connectPDUMax = 512 // of a connection request or confirm
-	pdusMax       = 8   // of each side that are looked at for MCS connect
+	tpktVersion    = 3
+	tpktBytes      = 4
+	x224Request    = 0xe0
+	x224Confirm    = 0xd0
+	x224Data       = 0xf0
+	x224FixedBytes = 7 // length, code, references, class
+	negRequest     = 1
+	negResponse    = 2
+	negFailure     = 3
+	negBytes       = 8
+	cookieMax      = 255
+	connectPDUMax  = 512 // of a connection request or confirm
+	pdusMax        = 8   // of each side that are looked at for MCS connect
 )
 
 // Parser reads one flow. It implements proto.Parser.
@@ -45,7 +45,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	switch {
 	case len(b) > 0 && b[0] != tpktVersion || len(b) > 1 && b[1] != 0 || p.Port(102):
 		return proto.No
-	case len(b) < tpktBytes+x224Fixed:
+	case len(b) < tpktBytes+x224FixedBytes:
 		if p.Port(3389) {
 			return proto.Maybe
 		}
@@ -56,7 +56,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	if p.Dir == flow.ToClient {
 		want = x224Confirm
 	}
-	if n < tpktBytes+x224Fixed || n > connectPDUMax || int(b[4]) != n-tpktBytes-1 || b[5]&0xf0 != want {
+	if n < tpktBytes+x224FixedBytes || n > connectPDUMax || int(b[4]) != n-tpktBytes-1 || b[5]&0xf0 != want {
 		return proto.No
 	}
 	return proto.Yes
@@ -65,49 +65,49 @@ func Recognise(p *proto.Probe) proto.Match {
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	if p.tls != nil {
-		return p.sealed(c, dir, b)
+		return p.parseTLS(c, dir, b)
 	}
 	if p.tx == nil {
 		p.tx = &Transaction{}
 		c.Begin(p.tx)
 	}
-	done := 0
+	consumed := 0
 	for p.tls == nil {
-		rest := b[done:]
+		rest := b[consumed:]
 		if p.tx.Complete(dir) {
 			return len(b), p.verdict()
 		}
 		if len(rest) < tpktBytes {
-			return done, p.verdict()
+			return consumed, p.verdict()
 		}
 		if rest[0] != tpktVersion { // the client may go on in TLS before the answer was looked at
 			if dir == flow.ToServer && !p.tx.Answered && p.tx.Negotiates {
-				return done, proto.Continue
+				return consumed, proto.Continue
 			}
 			p.fail(c)
-			return done, proto.Fail
+			return consumed, proto.Fail
 		}
 		n := int(binary.BigEndian.Uint16(rest[2:]))
 		if n < tpktBytes+3 {
 			p.fail(c)
-			return done, proto.Fail
+			return consumed, proto.Fail
 		}
 		if len(rest) < n {
-			return done, proto.Continue
+			return consumed, proto.Continue
 		}
-		p.pdu(c, dir, rest[tpktBytes:n])
-		done += n
+		p.parsePDU(c, dir, rest[tpktBytes:n])
+		consumed += n
 		c.Flush[dir] = true
 	}
-	if done == len(b) {
-		return done, proto.Continue
+	if consumed == len(b) {
+		return consumed, proto.Continue
 	}
-	n, v := p.sealed(c, dir, b[done:])
-	return done + n, v
+	n, v := p.parseTLS(c, dir, b[consumed:])
+	return consumed + n, v
 }
 
-// sealed reads the handshake of TLS. What follows it is matched all the same, as in Suricata, to which the flow stays one of RDP.
-func (p *Parser) sealed(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
+// parseTLS reads the handshake of TLS. What follows it is matched all the same, as in Suricata, to which the flow stays one of RDP.
+func (p *Parser) parseTLS(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	flush := c.Flush
 	n, v := p.tls.Data(c, dir, b)
 	if v == proto.Sealed {
@@ -130,15 +130,15 @@ func (p *Parser) fail(c *proto.Context) {
 	p.tx.advance(flow.ToClient, Done)
 }
 
-// pdu reads one X.224 PDU: what a TPKT holds, at least three bytes.
-func (p *Parser) pdu(c *proto.Context, dir flow.Direction, b []byte) {
+// parsePDU reads one X.224 PDU: what a TPKT holds, at least three bytes.
+func (p *Parser) parsePDU(c *proto.Context, dir flow.Direction, b []byte) {
 	t := p.tx
 	switch code := b[1] & 0xf0; {
-	case code == x224Request && dir == flow.ToServer && len(b) >= x224Fixed:
-		t.request(b[x224Fixed:])
+	case code == x224Request && dir == flow.ToServer && len(b) >= x224FixedBytes:
+		t.parseRequest(b[x224FixedBytes:])
 		t.advance(dir, Negotiated)
-	case code == x224Confirm && dir == flow.ToClient && len(b) >= x224Fixed:
-		t.confirm(b[x224Fixed:])
+	case code == x224Confirm && dir == flow.ToClient && len(b) >= x224FixedBytes:
+		t.parseConfirm(b[x224FixedBytes:])
 		t.advance(dir, Negotiated)
 		switch {
 		case t.Failure != 0:
@@ -151,7 +151,7 @@ func (p *Parser) pdu(c *proto.Context, dir flow.Direction, b []byte) {
 		}
 	case code == x224Data:
 		p.pdus[dir]++
-		if t.settings(dir, b) || p.pdus[dir] >= pdusMax {
+		if t.parseSettings(dir, b) || p.pdus[dir] >= pdusMax {
 			t.advance(dir, Done)
 		}
 	default:
@@ -161,8 +161,8 @@ func (p *Parser) pdu(c *proto.Context, dir flow.Direction, b []byte) {
 	}
 }
 
-// request reads what follows the fixed part of a connection request: a line of text, then what protocols are asked for.
-func (t *Transaction) request(b []byte) {
+// parseRequest reads what follows the fixed part of a connection request: a line of text, then what protocols are asked for.
+func (t *Transaction) parseRequest(b []byte) {
 	if text, rest, ok := bytes.Cut(b, []byte("\r\n")); ok {
 		b = rest
 		if value, isCookie := bytes.CutPrefix(text, []byte("Cookie: mstshash=")); isCookie {
@@ -177,8 +177,8 @@ func (t *Transaction) request(b []byte) {
 	}
 }
 
-// confirm reads the server's answer; an old server gives none and means standard RDP security.
-func (t *Transaction) confirm(b []byte) {
+// parseConfirm reads the server's answer; an old server gives none and means standard RDP security.
+func (t *Transaction) parseConfirm(b []byte) {
 	t.Answered = true
 	if len(b) < negBytes {
 		return

@@ -16,7 +16,7 @@ const (
 	blockServerSecurity = 0x0c02
 	blocksMax           = 16
 	channelsMax         = 31
-	blockHead           = 4
+	blockHeaderBytes    = 4
 )
 
 // The H.221 keys that stand before the settings in the conference request and response (T.124).
@@ -25,8 +25,8 @@ const (
 	serverKey = "McDn"
 )
 
-// settings reads the blocks of a MCS connect PDU. It tells whether there were any.
-func (t *Transaction) settings(dir flow.Direction, b []byte) bool {
+// parseSettings reads the blocks of a MCS connect PDU. It tells whether there were any.
+func (t *Transaction) parseSettings(dir flow.Direction, b []byte) bool {
 	key := clientKey
 	if dir == flow.ToClient {
 		key = serverKey
@@ -42,16 +42,16 @@ func (t *Transaction) settings(dir flow.Direction, b []byte) bool {
 	found := false
 	for range blocksMax {
 		kind, size := r.LE16(), int(r.LE16())
-		if r.Short() || size < blockHead {
+		if r.Short() || size < blockHeaderBytes {
 			break
 		}
-		body := r.Bytes(min(size-blockHead, r.Len()))
+		body := r.Bytes(min(size-blockHeaderBytes, r.Len()))
 		found = true
 		switch kind {
 		case blockClientCore:
-			t.clientCore(body)
+			t.parseClientCore(body)
 		case blockClientNet:
-			t.clientNet(body)
+			t.parseClientNet(body)
 		case blockServerCore:
 			x := wire.NewReader(body)
 			t.Server.Version = x.LE32()
@@ -65,8 +65,8 @@ func (t *Transaction) settings(dir flow.Direction, b []byte) bool {
 	return found
 }
 
-// clientCore reads [MS-RDPBCGR] 2.2.1.3.2.
-func (t *Transaction) clientCore(b []byte) {
+// parseClientCore reads [MS-RDPBCGR] 2.2.1.3.2.
+func (t *Transaction) parseClientCore(b []byte) {
 	r := wire.NewReader(b)
 	var c Core
 	c.Version, c.Width, c.Height = r.LE32(), r.LE16(), r.LE16()
@@ -85,8 +85,8 @@ func (t *Transaction) clientCore(b []byte) {
 	}
 	// What follows is optional; each field only if all before it are there.
 	r.Skip(8 + 64) // subtype, function keys, input method
-	deeper := map[uint16]uint16{0xca00: 4, 0xca01: 8, 0xca02: 15, 0xca03: 16, 0xca04: 24}
-	if d := deeper[r.LE16()]; d != 0 && !r.Short() {
+	postBeta2Depths := map[uint16]uint16{0xca00: 4, 0xca01: 8, 0xca02: 15, 0xca03: 16, 0xca04: 24}
+	if d := postBeta2Depths[r.LE16()]; d != 0 && !r.Short() {
 		t.Client.Depth = d
 	}
 	r.Skip(6) // product number, serial number
@@ -97,8 +97,8 @@ func (t *Transaction) clientCore(b []byte) {
 	t.Client.ProductID = utf16Text(r.Bytes(64))
 }
 
-// clientNet reads the names of the channels ([MS-RDPBCGR] 2.2.1.3.4).
-func (t *Transaction) clientNet(b []byte) {
+// parseClientNet reads the names of the channels ([MS-RDPBCGR] 2.2.1.3.4).
+func (t *Transaction) parseClientNet(b []byte) {
 	r := wire.NewReader(b)
 	n := r.LE32()
 	for range min(n, channelsMax) {
