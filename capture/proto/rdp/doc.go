@@ -1,11 +1,11 @@
-// Package rdp reads how a remote desktop session begins ([MS-RDPBCGR] 2.2.1): the connection request with its cookie, the
-// protocol agreed on, and, where the session is not encrypted from then on, the client's core data (name, build, keyboard,
-// desktop) and channels and the server's security settings. One transaction a flow.
+// Package rdp parses the start of a remote desktop session ([MS-RDPBCGR] 2.2.1): the connection request with its
+// cookie, and the negotiated protocol. If the session then continues unencrypted, it also parses the client's core data
+// (name, build, keyboard, desktop), its channels and the server's security settings. Each flow has one transaction.
 //
-// A session that goes on under TLS or CredSSP is handed to the TLS parser: its handshake is a TLS transaction of the same
-// flow, whose protocol stays rdp.
+// A session that continues under TLS or CredSSP is passed to the TLS parser. Its handshake becomes a TLS transaction of
+// the same flow, whose protocol stays rdp.
 //
-// Limits: PDUs of 64 KiB (their length field), 255 bytes of cookie, 31 channels. A gap before the session is set up ends
-// reading. Recognition: an X.224 connection request or confirm in a TPKT. Concurrency: a parser belongs to the worker of
-// its flow.
+// Limits: 64 KiB per PDU (the range of the length field), 255 bytes of cookie, 31 channels. A gap before the session is
+// set up stops parsing. The protocol is recognised by an X.224 connection request or confirm in a TPKT. A parser is
+// used only by the worker that owns its flow.
 package rdp

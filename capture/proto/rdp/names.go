@@ -2,7 +2,7 @@ package rdp
 
 import "strconv"
 
-// protocolName is the word for a protocol that was agreed on.
+// protocolName returns the name of a negotiated security protocol.
 func protocolName(n uint32) string {
 	switch n {
 	case ProtocolRDP:
@@ -21,7 +21,7 @@ func protocolName(n uint32) string {
 	return strconv.FormatUint(uint64(n), 10)
 }
 
-// protocolNames are the words for the bits of a request.
+// protocolNames returns the names of the protocols in a request's bit mask.
 func protocolNames(bits uint32) (names []string) {
 	for n := uint32(ProtocolSSL); n <= ProtocolAAD; n <<= 1 {
 		if bits&n != 0 {
@@ -31,7 +31,7 @@ func protocolNames(bits uint32) (names []string) {
 	return names
 }
 
-// supportNames are the words for the flags of an answer ([MS-RDPBCGR] 2.2.1.2.1).
+// supportNames returns the names of the flags in a negotiation response ([MS-RDPBCGR] 2.2.1.2.1).
 func supportNames(flags uint8) (names []string) {
 	for i, name := range [...]string{"extended_client_data", "dynvc_gfx", "", "restricted_admin", "restricted_authentication"} {
 		if name != "" && flags&(1<<i) != 0 {
@@ -41,7 +41,7 @@ func supportNames(flags uint8) (names []string) {
 	return names
 }
 
-// failureName is the word for why negotiation failed ([MS-RDPBCGR] 2.2.1.2.2).
+// failureName returns the name of a negotiation failure code ([MS-RDPBCGR] 2.2.1.2.2).
 func failureName(n uint32) string {
 	names := [...]string{
 		1: "ssl_required_by_server", 2: "ssl_not_allowed_by_server", 3: "ssl_cert_not_on_server", 4: "inconsistent_flags",
@@ -53,7 +53,7 @@ func failureName(n uint32) string {
 	return strconv.FormatUint(uint64(n), 10)
 }
 
-// versionName is the word for a client's or server's version ([MS-RDPBCGR] 2.2.1.3.2).
+// versionName returns the name of a client or server version ([MS-RDPBCGR] 2.2.1.3.2).
 func versionName(n uint32) string {
 	switch {
 	case n == 0x00080001:

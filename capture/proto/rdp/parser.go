@@ -22,15 +22,15 @@ const (
 	negFailure     = 3
 	negBytes       = 8
 	cookieMax      = 255
-	connectPDUMax  = 512 // of a connection request or confirm
-	pdusMax        = 8   // of each side that are looked at for MCS connect
+	connectPDUMax  = 512 // bytes in a connection request or confirm
+	pdusMax        = 8   // PDUs per side that are searched for MCS connect
 )
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
 	tx   *Transaction
 	pdus [2]int
-	tls  proto.Parser // once the session goes on encrypted
+	tls  proto.Parser // set when the session switches to TLS
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -38,8 +38,8 @@ var _ proto.Parser = (*Parser)(nil)
 // New makes a parser.
 func New(bool) proto.Parser { return &Parser{} }
 
-// Recognise is the proto.Recogniser: an X.224 connection request or confirm alone in a TPKT. S7 and other ISO protocols
-// begin alike on port 102.
+// Recognise is the proto.Recogniser of RDP: a TPKT that holds only an X.224 connection request or confirm. Port 102 is
+// excluded, because S7 and other ISO protocols start the same way.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	switch {
@@ -80,7 +80,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		if len(rest) < tpktBytes {
 			return consumed, p.verdict()
 		}
-		if rest[0] != tpktVersion { // the client may go on in TLS before the answer was looked at
+		if rest[0] != tpktVersion { // the client's TLS data may be seen before the server's response
 			if dir == flow.ToServer && !p.tx.Answered && p.tx.Negotiates {
 				return consumed, proto.Continue
 			}
@@ -106,12 +106,13 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return consumed + n, v
 }
 
-// parseTLS reads the handshake of TLS. What follows it is matched all the same, as in Suricata, to which the flow stays one of RDP.
+// parseTLS passes data to the TLS parser. The encrypted data after the handshake is still matched against rules, as in
+// Suricata, where the flow remains an RDP flow.
 func (p *Parser) parseTLS(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	flush := c.Flush
 	n, v := p.tls.Data(c, dir, b)
 	if v == proto.Sealed {
-		v, c.Flush = proto.Stop, flush // nothing ends there
+		v, c.Flush = proto.Stop, flush // the end of the handshake does not end inspection
 	}
 	return n, v
 }
@@ -130,7 +131,7 @@ func (p *Parser) fail(c *proto.Context) {
 	p.tx.advance(flow.ToClient, Done)
 }
 
-// parsePDU reads one X.224 PDU: what a TPKT holds, at least three bytes.
+// parsePDU parses one X.224 PDU. b is the payload of a TPKT and has at least three bytes.
 func (p *Parser) parsePDU(c *proto.Context, dir flow.Direction, b []byte) {
 	t := p.tx
 	switch code := b[1] & 0xf0; {
@@ -161,7 +162,7 @@ func (p *Parser) parsePDU(c *proto.Context, dir flow.Direction, b []byte) {
 	}
 }
 
-// parseRequest reads what follows the fixed part of a connection request: a line of text, then what protocols are asked for.
+// parseRequest parses the variable part of a connection request: a line of text, then the requested protocols.
 func (t *Transaction) parseRequest(b []byte) {
 	if text, rest, ok := bytes.Cut(b, []byte("\r\n")); ok {
 		b = rest
@@ -177,7 +178,7 @@ func (t *Transaction) parseRequest(b []byte) {
 	}
 }
 
-// parseConfirm reads the server's answer; an old server gives none and means standard RDP security.
+// parseConfirm parses the server's negotiation response. Old servers send none, which means standard RDP security.
 func (t *Transaction) parseConfirm(b []byte) {
 	t.Answered = true
 	if len(b) < negBytes {

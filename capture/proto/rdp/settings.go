@@ -19,13 +19,13 @@ const (
 	blockHeaderBytes    = 4
 )
 
-// The H.221 keys that stand before the settings in the conference request and response (T.124).
+// The H.221 keys that precede the settings in the conference request and response (T.124).
 const (
 	clientKey = "Duca"
 	serverKey = "McDn"
 )
 
-// parseSettings reads the blocks of a MCS connect PDU. It tells whether there were any.
+// parseSettings parses the settings blocks of an MCS connect PDU, and reports whether there were any.
 func (t *Transaction) parseSettings(dir flow.Direction, b []byte) bool {
 	key := clientKey
 	if dir == flow.ToClient {
@@ -65,7 +65,7 @@ func (t *Transaction) parseSettings(dir flow.Direction, b []byte) bool {
 	return found
 }
 
-// parseClientCore reads [MS-RDPBCGR] 2.2.1.3.2.
+// parseClientCore parses the client core data ([MS-RDPBCGR] 2.2.1.3.2).
 func (t *Transaction) parseClientCore(b []byte) {
 	r := wire.NewReader(b)
 	var c Core
@@ -83,7 +83,7 @@ func (t *Transaction) parseClientCore(b []byte) {
 	if !c.Seen {
 		return
 	}
-	// What follows is optional; each field only if all before it are there.
+	// The remaining fields are optional. Each is present only if all earlier ones are.
 	r.Skip(8 + 64) // subtype, function keys, input method
 	postBeta2Depths := map[uint16]uint16{0xca00: 4, 0xca01: 8, 0xca02: 15, 0xca03: 16, 0xca04: 24}
 	if d := postBeta2Depths[r.LE16()]; d != 0 && !r.Short() {
@@ -97,7 +97,7 @@ func (t *Transaction) parseClientCore(b []byte) {
 	t.Client.ProductID = utf16Text(r.Bytes(64))
 }
 
-// parseClientNet reads the names of the channels ([MS-RDPBCGR] 2.2.1.3.4).
+// parseClientNet parses the channel names ([MS-RDPBCGR] 2.2.1.3.4).
 func (t *Transaction) parseClientNet(b []byte) {
 	r := wire.NewReader(b)
 	n := r.LE32()

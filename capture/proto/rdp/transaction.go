@@ -10,11 +10,11 @@ import (
 const (
 	NotStarted  = iota
 	Negotiated  // the connection request or confirm was read
-	Done        // MCS connect was read, or the session goes on encrypted, or it is lost
+	Done        // MCS connect was read, the session became encrypted, or parsing failed
 	progressMax = Done
 )
 
-// Security protocols, bits of a request and the value of an answer ([MS-RDPBCGR] 2.2.1.1.1).
+// Security protocols, used as bits in a request and as the value in a response ([MS-RDPBCGR] 2.2.1.1.1).
 const (
 	ProtocolRDP      = 0
 	ProtocolSSL      = 1
@@ -24,7 +24,7 @@ const (
 	ProtocolAAD      = 16
 )
 
-// Anomalies are the names Transaction.Anomalies can hold. Never written.
+// Anomalies lists the possible values of Transaction.Anomalies. It must not be modified.
 var Anomalies = []string{"malformed_message"}
 
 // Core is the client's core data ([MS-RDPBCGR] 2.2.1.3.2).
@@ -36,7 +36,7 @@ type Core struct {
 	KeyboardLayout uint32
 	KeyboardType   uint32
 	Build          uint32
-	Name           string // of the client's computer
+	Name           string // the client's computer name
 	ProductID      string
 }
 
@@ -45,11 +45,11 @@ type Transaction struct {
 	proto.State
 	Cookie     []byte // value of mstshash
 	Token      []byte // routing token or other text of the request
-	Requested  uint32 // bits; see RequestSeen
-	Negotiates bool   // the request asks for protocols at all
+	Requested  uint32 // protocol bit mask; valid if Negotiates is set
+	Negotiates bool   // the request includes protocol negotiation
 	Answered   bool
-	Selected   uint32 // agreed on
-	Supports   uint8  // flags of the answer
+	Selected   uint32 // the negotiated protocol
+	Supports   uint8  // flags of the negotiation response
 	Failure    uint32 // code; 0 is none
 	Client     Core
 	Channels   []string
