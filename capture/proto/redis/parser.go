@@ -17,16 +17,16 @@ const (
 	Done
 )
 
-const waitingMax = 1024
+const pendingMax = 1024
 
 // Transaction is one command with its reply.
 type Transaction struct {
 	proto.State
 	database.Access
-	Words   [][]byte // of the command, as sent
-	Text    []byte   // the words with spaces between, as sent
-	replies int      // how many come
-	over    bool
+	Words           [][]byte // of the command, as sent
+	Text            []byte   // the words with spaces between, as sent
+	repliesExpected int      // how many come
+	finished        bool
 }
 
 var _ proto.Transaction = (*Transaction)(nil)
@@ -39,26 +39,26 @@ func (t *Transaction) Protocol() string { return "redis" }
 
 // Progress implements proto.Transaction.
 func (t *Transaction) Progress(dir flow.Direction) int {
-	if dir == flow.ToServer || t.over {
+	if dir == flow.ToServer || t.finished {
 		return Done
 	}
 	return NotStarted
 }
 
 // Complete implements proto.Transaction.
-func (t *Transaction) Complete(dir flow.Direction) bool { return dir == flow.ToServer || t.over }
+func (t *Transaction) Complete(dir flow.Direction) bool { return dir == flow.ToServer || t.finished }
 
 // Event implements proto.Transaction.
 func (t *Transaction) Event(e *event.Event) { t.Access.Event(e) }
 
-// containers are commands whose second word says what is done. Never written.
-var containers = map[string]bool{
+// containerCommands are commands whose second word says what is done. Never written.
+var containerCommands = map[string]bool{
 	"ACL": true, "CLIENT": true, "CLUSTER": true, "COMMAND": true, "CONFIG": true, "DEBUG": true, "FUNCTION": true, "LATENCY": true, "MEMORY": true, "MODULE": true,
 	"OBJECT": true, "PUBSUB": true, "SCRIPT": true, "SLOWLOG": true, "XGROUP": true, "XINFO": true, "SENTINEL": true,
 }
 
-// keyless are commands whose first argument is no key. Never written.
-var keyless = map[string]bool{
+// keylessCommands are commands whose first argument is no key. Never written.
+var keylessCommands = map[string]bool{
 	"ACL": true, "AUTH": true, "BGREWRITEAOF": true, "BGSAVE": true, "CLIENT": true, "CLUSTER": true, "COMMAND": true, "CONFIG": true, "DBSIZE": true, "DEBUG": true,
 	"DISCARD": true, "ECHO": true, "EVAL": true, "EVALSHA": true, "EVAL_RO": true, "EXEC": true, "FAILOVER": true, "FCALL": true, "FLUSHALL": true, "FLUSHDB": true,
 	"FUNCTION": true, "HELLO": true, "INFO": true, "KEYS": true, "LASTSAVE": true, "LATENCY": true, "MEMORY": true, "MIGRATE": true, "MODULE": true, "MONITOR": true,
@@ -67,22 +67,22 @@ var keyless = map[string]bool{
 	"TIME": true, "UNWATCH": true, "WAIT": true, "XGROUP": true, "XINFO": true, "XREAD": true, "XREADGROUP": true,
 }
 
-// manyKeys are commands whose arguments are all keys. Never written.
-var manyKeys = map[string]bool{
+// multiKeyCommands are commands whose arguments are all keys. Never written.
+var multiKeyCommands = map[string]bool{
 	"DEL": true, "EXISTS": true, "MGET": true, "PFCOUNT": true, "PFMERGE": true, "SDIFF": true, "SINTER": true, "SUNION": true, "TOUCH": true, "UNLINK": true,
 	"WATCH": true, "SUBSCRIBE": true, "PSUBSCRIBE": true, "SSUBSCRIBE": true,
 }
 
-// fill makes operation, statement and objects of the words.
-func (t *Transaction) fill(cut bool) {
+// describeCommand makes operation, statement and objects of the words.
+func (t *Transaction) describeCommand(truncated bool) {
 	name := strings.ToUpper(string(t.Words[0][:min(len(t.Words[0]), 64)]))
 	operation := name
-	if containers[name] && len(t.Words) > 1 {
+	if containerCommands[name] && len(t.Words) > 1 {
 		operation += " " + strings.ToUpper(string(t.Words[1][:min(len(t.Words[1]), 64)]))
 	}
 	var keys []string
 	switch {
-	case manyKeys[name]:
+	case multiKeyCommands[name]:
 		for _, w := range t.Words[1:] {
 			keys = append(keys, string(w))
 		}
@@ -90,16 +90,16 @@ func (t *Transaction) fill(cut bool) {
 		for i := 1; i < len(t.Words); i += 2 {
 			keys = append(keys, string(t.Words[i]))
 		}
-	case !keyless[name] && len(t.Words) > 1:
+	case !keylessCommands[name] && len(t.Words) > 1:
 		keys = []string{string(t.Words[1])}
 	}
 	t.Text = bytes.Join(t.Words, []byte{' '})
-	t.SetCommand(operation, bytes.Join(masked(name, t.Words), []byte{' '}), keys...)
-	t.Cut = t.Cut || cut
+	t.SetCommand(operation, bytes.Join(maskSecrets(name, t.Words), []byte{' '}), keys...)
+	t.Cut = t.Cut || truncated
 }
 
-// masked returns the words with secrets replaced.
-func masked(name string, words [][]byte) [][]byte {
+// maskSecrets returns the words with secrets replaced.
+func maskSecrets(name string, words [][]byte) [][]byte {
 	out := append([][]byte(nil), words...)
 	hide := func(i int) {
 		if i < len(out) {
@@ -147,16 +147,16 @@ func Recognise(p *proto.Probe) proto.Match {
 	if len(b) == 0 || b[0] != '*' {
 		return proto.No
 	}
-	line, rest, whole := bytes.Cut(b[:min(len(b), 16)], []byte("\r\n"))
+	line, rest, complete := bytes.Cut(b[:min(len(b), 16)], []byte("\r\n"))
 	for _, c := range line[1:] {
-		if (c < '0' || c > '9') && (c != '\r' || whole) {
+		if (c < '0' || c > '9') && (c != '\r' || complete) {
 			return proto.No
 		}
 	}
 	switch {
-	case !whole && len(b) >= 16:
+	case !complete && len(b) >= 16:
 		return proto.No
-	case !whole || len(rest) == 0:
+	case !complete || len(rest) == 0:
 		return proto.Maybe
 	case len(line) < 2 || rest[0] != '$':
 		return proto.No
@@ -170,11 +170,11 @@ func Recognise(p *proto.Probe) proto.Match {
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	sides    [2]decoder
-	lost     [2]bool
-	user     string
-	database string
-	waiting  []*Transaction
+	decoders  [2]decoder
+	outOfSync [2]bool
+	user      string
+	database  string
+	pending   []*Transaction
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -182,51 +182,51 @@ var _ proto.Parser = (*Parser)(nil)
 // New makes a parser.
 func New(bool) proto.Parser {
 	p := &Parser{}
-	p.sides[flow.ToServer].inline = true
+	p.decoders[flow.ToServer].inline = true
 	return p
 }
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	if p.lost[dir] {
-		if dir == flow.ToServer && b[0] != '*' || dir == flow.ToClient && (len(p.waiting) == 0 || bytes.IndexByte([]byte("+-:$*_,#(!=%~>|"), b[0]) < 0) {
+	if p.outOfSync[dir] {
+		if dir == flow.ToServer && b[0] != '*' || dir == flow.ToClient && (len(p.pending) == 0 || bytes.IndexByte([]byte("+-:$*_,#(!=%~>|"), b[0]) < 0) {
 			return len(b), proto.Continue
 		}
-		p.lost[dir] = false
+		p.outOfSync[dir] = false
 	}
-	done := 0
-	for done < len(b) {
-		d := &p.sides[dir]
-		n, whole, ok := d.next(b[done:])
-		done += n
+	consumed := 0
+	for consumed < len(b) {
+		d := &p.decoders[dir]
+		n, complete, ok := d.next(b[consumed:])
+		consumed += n
 		if !ok {
 			c.Malformed++
-			if len(p.waiting) > 0 {
-				p.waiting[0].Anomaly([...]string{"malformed_request", "malformed_response"}[dir])
+			if len(p.pending) > 0 {
+				p.pending[0].Anomaly([...]string{"malformed_request", "malformed_response"}[dir])
 			}
 			p.finishAll()
 			return len(b), proto.Fail
 		}
-		if !whole {
+		if !complete {
 			break
 		}
 		if dir == flow.ToServer {
-			p.command(c, &d.now)
+			p.handleCommand(c, &d.current)
 		} else {
-			p.reply(&d.now)
+			p.handleReply(&d.current)
 		}
 		c.Flush[dir] = true
 	}
-	return done, proto.Continue
+	return consumed, proto.Continue
 }
 
-func (p *Parser) command(c *proto.Context, r *reply) {
+func (p *Parser) handleCommand(c *proto.Context, r *message) {
 	if len(r.words) == 0 {
 		return
 	}
-	t := &Transaction{Words: r.words, replies: 1}
+	t := &Transaction{Words: r.words, repliesExpected: 1}
 	t.User, t.Database = p.user, p.database
-	t.fill(r.cut)
+	t.describeCommand(r.truncated)
 	switch t.Operation {
 	case "AUTH":
 		if t.User = "default"; len(t.Words) > 2 {
@@ -243,23 +243,23 @@ func (p *Parser) command(c *proto.Context, r *reply) {
 			t.Database = string(t.Words[1][:min(len(t.Words[1]), 16)])
 		}
 	case "SUBSCRIBE", "PSUBSCRIBE", "SSUBSCRIBE":
-		t.replies = max(1, len(t.Words)-1)
+		t.repliesExpected = max(1, len(t.Words)-1)
 	}
 	c.Begin(t)
 	t.Touch(flow.ToServer)
-	if len(p.waiting) >= waitingMax {
-		p.waiting[0].Anomaly("too_many_transactions")
-		p.finish()
+	if len(p.pending) >= pendingMax {
+		p.pending[0].Anomaly("too_many_transactions")
+		p.finishOldest()
 	}
-	p.waiting = append(p.waiting, t)
+	p.pending = append(p.pending, t)
 }
 
-// reply gives a reply to the command that waits longest.
-func (p *Parser) reply(r *reply) {
-	if len(p.waiting) == 0 {
+// handleReply gives a reply to the command that waits longest.
+func (p *Parser) handleReply(r *message) {
+	if len(p.pending) == 0 {
 		return // a message of a subscription, or its command was lost
 	}
-	t := p.waiting[0]
+	t := p.pending[0]
 	if r.kind == '>' && !strings.HasSuffix(t.Operation, "SUBSCRIBE") {
 		return
 	}
@@ -279,11 +279,11 @@ func (p *Parser) reply(r *reply) {
 	case '$':
 		t.AddRows(uint64(boolInt(!r.null)))
 	case ':':
-		if n, err := strconv.ParseUint(string(r.line), 10, 63); err == nil && manyKeys[t.Operation] {
+		if n, err := strconv.ParseUint(string(r.line), 10, 63); err == nil && multiKeyCommands[t.Operation] {
 			t.AddRows(n)
 		}
 	}
-	if t.replies--; t.replies > 0 {
+	if t.repliesExpected--; t.repliesExpected > 0 {
 		return
 	}
 	if t.Outcome == database.Success {
@@ -294,38 +294,38 @@ func (p *Parser) reply(r *reply) {
 			p.database = t.Database
 		}
 	}
-	p.finish()
+	p.finishOldest()
 }
 
-// finish ends the command that waits longest.
-func (p *Parser) finish() {
-	t := p.waiting[0]
-	p.waiting[0] = nil
-	p.waiting = p.waiting[1:]
-	t.over = true
+// finishOldest ends the command that waits longest.
+func (p *Parser) finishOldest() {
+	t := p.pending[0]
+	p.pending[0] = nil
+	p.pending = p.pending[1:]
+	t.finished = true
 	t.Touch(flow.ToClient)
 }
 
 func (p *Parser) finishAll() {
-	for len(p.waiting) > 0 {
-		p.finish()
+	for len(p.pending) > 0 {
+		p.finishOldest()
 	}
-	p.waiting = nil
+	p.pending = nil
 }
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, n int64) proto.Verdict {
-	d := &p.sides[dir]
-	if d.skip > n+2 { // inside a string whose length is known
-		d.skip -= n
-		d.wordCut = true
+	d := &p.decoders[dir]
+	if d.bulkRemaining > n+2 { // inside a string whose length is known
+		d.bulkRemaining -= n
+		d.wordTruncated = true
 		return proto.Continue
 	}
 	p.finishAll()
-	for i := range p.sides {
-		p.sides[i].reset()
+	for i := range p.decoders {
+		p.decoders[i].reset()
 	}
-	p.lost[flow.ToServer], p.lost[flow.ToClient] = p.lost[flow.ToServer] || dir == flow.ToServer, true
+	p.outOfSync[flow.ToServer], p.outOfSync[flow.ToClient] = p.outOfSync[flow.ToServer] || dir == flow.ToServer, true
 	return proto.Continue
 }
 

@@ -89,7 +89,7 @@ func TestMask(t *testing.T) {
 		for _, w := range words {
 			tx.Words = append(tx.Words, []byte(w))
 		}
-		tx.fill(false)
+		tx.describeCommand(false)
 		if string(tx.Statement) != want {
 			t.Errorf("%s, want %s", tx.Statement, want)
 		}
@@ -155,7 +155,7 @@ func FuzzParser(f *testing.F) {
 		d := prototest.New(New(false))
 		d.Script(b)
 		d.JSON()
-		if p := d.Parser.(*Parser); len(p.waiting) > waitingMax || len(p.sides[0].left) > depthMax || len(p.sides[1].left) > depthMax {
+		if p := d.Parser.(*Parser); len(p.pending) > pendingMax || len(p.decoders[0].remaining) > depthMax || len(p.decoders[1].remaining) > depthMax {
 			t.Fatal("not bounded")
 		}
 	})
