@@ -15,29 +15,29 @@ const (
 	inlineMax   = 4 << 10
 )
 
-// message is what is kept of a message: its first type byte, words of its strings, and how much there was.
+// message is the retained part of a command or reply: its type byte, its strings as words, and its element count.
 type message struct {
 	kind      byte
 	words     [][]byte
 	count     int64  // elements of the outermost aggregate
-	truncated bool   // words or bytes were left out
-	line      []byte // of simple strings, errors and numbers
+	truncated bool   // words or bytes were dropped
+	line      []byte // the content of a simple string, error or number
 	null      bool
 }
 
-// decoder reads values of one direction in any pieces.
+// decoder incrementally decodes the messages of one direction.
 type decoder struct {
-	inline        bool    // lines without type are commands
-	remaining     []int64 // elements still to come, by level
-	bulkRemaining int64   // bytes of the current string still to come, with the line end
-	word          []byte  // the current string as far as kept
+	inline        bool    // treat lines without a type byte as commands
+	remaining     []int64 // elements still expected, by nesting level
+	bulkRemaining int64   // unread bytes of the current bulk string, including CRLF
+	word          []byte  // the retained part of the current bulk string
 	wordTruncated bool
 	current       message
 	inMessage     bool
-	attrDepth     int // level of an attribute, which belongs to the value behind it: 0 none
+	attrDepth     int // nesting level of an open attribute, which annotates the next value; 0: none
 }
 
-// next reads from b. done tells that the message now is whole; ok is false when the bytes are no such protocol.
+// next consumes bytes from b. done reports whether d.current is complete. ok is false on a protocol error.
 func (d *decoder) next(b []byte) (n int, done, ok bool) {
 	for n < len(b) {
 		if d.bulkRemaining > 0 {
@@ -70,7 +70,7 @@ func (d *decoder) next(b []byte) (n int, done, ok bool) {
 	return n, false, true
 }
 
-// consumeBulk takes bytes of a string; the last two are its line end.
+// consumeBulk consumes bytes of a bulk string. The last two bytes of the string are its CRLF.
 func (d *decoder) consumeBulk(b []byte) {
 	content := b[:max(0, min(int64(len(b)), d.bulkRemaining-2))]
 	d.bulkRemaining -= int64(len(b))
@@ -89,7 +89,7 @@ func (d *decoder) addWord(word []byte, truncated bool) {
 	d.current.words = append(d.current.words, append([]byte{}, word...))
 }
 
-// parseLine reads a line that begins a value; whole tells that the message is complete with it.
+// parseLine parses a line that starts a value. complete reports whether it completes the message.
 func (d *decoder) parseLine(line []byte) (complete, ok bool) {
 	if !d.inMessage && len(line) == 0 && d.inline {
 		return false, true
@@ -163,7 +163,7 @@ func (d *decoder) beginAggregate(kind byte, rest []byte) (complete, ok bool) {
 	return false, true
 }
 
-// finishElement counts a finished value and tells whether the message is complete with it.
+// finishElement counts a finished value and reports whether it completes the message.
 func (d *decoder) finishElement() bool {
 	for len(d.remaining) > 0 {
 		top := len(d.remaining) - 1
@@ -171,7 +171,7 @@ func (d *decoder) finishElement() bool {
 			return false
 		}
 		d.remaining = d.remaining[:top]
-		if d.attrDepth == top+1 { // its value follows
+		if d.attrDepth == top+1 { // the annotated value follows
 			d.attrDepth = 0
 			return false
 		}

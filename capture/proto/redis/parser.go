@@ -23,15 +23,15 @@ const pendingMax = 1024
 type Transaction struct {
 	proto.State
 	database.Access
-	Words           [][]byte // of the command, as sent
-	Text            []byte   // the words with spaces between, as sent
-	repliesExpected int      // how many come
+	Words           [][]byte // the command's words, as sent
+	Text            []byte   // the words joined by spaces, as sent
+	repliesExpected int      // replies still to come
 	finished        bool
 }
 
 var _ proto.Transaction = (*Transaction)(nil)
 
-// Anomalies lists the app-layer events the parser raises. Never written.
+// Anomalies lists the app-layer events that the parser raises. It must not be modified.
 var Anomalies = []string{"malformed_request", "malformed_response", "too_many_transactions"}
 
 // Protocol implements proto.Transaction.
@@ -51,13 +51,13 @@ func (t *Transaction) Complete(dir flow.Direction) bool { return dir == flow.ToS
 // Event implements proto.Transaction.
 func (t *Transaction) Event(e *event.Event) { t.Access.Event(e) }
 
-// containerCommands are commands whose second word says what is done. Never written.
+// containerCommands are commands whose second word is a subcommand. Read-only.
 var containerCommands = map[string]bool{
 	"ACL": true, "CLIENT": true, "CLUSTER": true, "COMMAND": true, "CONFIG": true, "DEBUG": true, "FUNCTION": true, "LATENCY": true, "MEMORY": true, "MODULE": true,
 	"OBJECT": true, "PUBSUB": true, "SCRIPT": true, "SLOWLOG": true, "XGROUP": true, "XINFO": true, "SENTINEL": true,
 }
 
-// keylessCommands are commands whose first argument is no key. Never written.
+// keylessCommands are commands whose first argument is not a key. Read-only.
 var keylessCommands = map[string]bool{
 	"ACL": true, "AUTH": true, "BGREWRITEAOF": true, "BGSAVE": true, "CLIENT": true, "CLUSTER": true, "COMMAND": true, "CONFIG": true, "DBSIZE": true, "DEBUG": true,
 	"DISCARD": true, "ECHO": true, "EVAL": true, "EVALSHA": true, "EVAL_RO": true, "EXEC": true, "FAILOVER": true, "FCALL": true, "FLUSHALL": true, "FLUSHDB": true,
@@ -67,13 +67,13 @@ var keylessCommands = map[string]bool{
 	"TIME": true, "UNWATCH": true, "WAIT": true, "XGROUP": true, "XINFO": true, "XREAD": true, "XREADGROUP": true,
 }
 
-// multiKeyCommands are commands whose arguments are all keys. Never written.
+// multiKeyCommands are commands whose arguments are all keys. Read-only.
 var multiKeyCommands = map[string]bool{
 	"DEL": true, "EXISTS": true, "MGET": true, "PFCOUNT": true, "PFMERGE": true, "SDIFF": true, "SINTER": true, "SUNION": true, "TOUCH": true, "UNLINK": true,
 	"WATCH": true, "SUBSCRIBE": true, "PSUBSCRIBE": true, "SSUBSCRIBE": true,
 }
 
-// describeCommand makes operation, statement and objects of the words.
+// describeCommand sets the operation, statement and objects from t.Words.
 func (t *Transaction) describeCommand(truncated bool) {
 	name := strings.ToUpper(string(t.Words[0][:min(len(t.Words[0]), 64)]))
 	operation := name
@@ -98,7 +98,7 @@ func (t *Transaction) describeCommand(truncated bool) {
 	t.Cut = t.Cut || truncated
 }
 
-// maskSecrets returns the words with secrets replaced.
+// maskSecrets returns a copy of words with passwords replaced by ***.
 func maskSecrets(name string, words [][]byte) [][]byte {
 	out := append([][]byte(nil), words...)
 	hide := func(i int) {
@@ -254,10 +254,10 @@ func (p *Parser) handleCommand(c *proto.Context, r *message) {
 	p.pending = append(p.pending, t)
 }
 
-// handleReply gives a reply to the command that waits longest.
+// handleReply assigns a reply to the oldest pending command.
 func (p *Parser) handleReply(r *message) {
 	if len(p.pending) == 0 {
-		return // a message of a subscription, or its command was lost
+		return // a pub/sub message, or a reply whose command was lost
 	}
 	t := p.pending[0]
 	if r.kind == '>' && !strings.HasSuffix(t.Operation, "SUBSCRIBE") {
@@ -297,7 +297,7 @@ func (p *Parser) handleReply(r *message) {
 	p.finishOldest()
 }
 
-// finishOldest ends the command that waits longest.
+// finishOldest completes the oldest pending command.
 func (p *Parser) finishOldest() {
 	t := p.pending[0]
 	p.pending[0] = nil
