@@ -1,3 +1,3 @@
-// Package registry lists the application protocols, in the order in which recognition asks them. It is the only place
-// that knows all parsers.
+// Package registry lists the application protocols, in the order in which protocol detection tries them. It is the only
+// package that imports all parsers.
 package registry

@@ -43,12 +43,12 @@ import (
 	"fengsui/capture/proto/websocket"
 )
 
-// Limits bound what parsers keep.
+// Limits bounds the data that parsers retain.
 type Limits struct {
 	HTTP http.Limits
 }
 
-// Protocols returns the list, in the order recognition asks.
+// Protocols returns all protocols, in the order in which detection tries them.
 func Protocols(l Limits) []proto.Protocol {
 	return []proto.Protocol{
 		{App: flow.AppHTTP, TCP: true, Recognise: http.Recognise, New: http.New(l.HTTP), ClientFirst: true, BothSides: true},
