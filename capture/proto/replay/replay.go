@@ -17,8 +17,8 @@ import (
 // Shared is where the captures of all parsers lie, seen from a package below capture/proto.
 const Shared = "../../../../shared/data/"
 
-// update is the environment variable that makes Golden write its file anew.
-const update = "FENGSUI_UPDATE_GOLDEN"
+// updateGoldenEnv is the environment variable that makes Golden write its file anew.
+const updateGoldenEnv = "FENGSUI_UPDATE_GOLDEN"
 
 type collector struct {
 	kind string
@@ -65,7 +65,7 @@ func Golden(t *testing.T, capture string, kind string, name string) []*event.Eve
 		out.WriteByte('\n')
 	}
 	path := filepath.Join("testdata", name)
-	if os.Getenv(update) != "" {
+	if os.Getenv(updateGoldenEnv) != "" {
 		if err := os.MkdirAll("testdata", 0o755); err != nil {
 			t.Fatal(err)
 		}
@@ -76,7 +76,7 @@ func Golden(t *testing.T, capture string, kind string, name string) []*event.Eve
 	}
 	want, err := os.ReadFile(path)
 	if err != nil {
-		t.Fatalf("%v (%s=1 writes it)", err, update)
+		t.Fatalf("%v (%s=1 writes it)", err, updateGoldenEnv)
 	}
 	if got := out.String(); got != string(want) {
 		g, w := strings.Split(got, "\n"), strings.Split(string(want), "\n")
