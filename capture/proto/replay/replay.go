@@ -1,5 +1,5 @@
-// Package replay is for tests: it runs a capture through the pipeline and compares the events of one protocol with a
-// golden file, so that each parser is held to whole captures as well as to single messages.
+// Package replay is a test helper that runs a capture through the pipeline and compares the events of one protocol with
+// a golden file, so that parsers are tested on entire captures as well as on single messages.
 package replay
 
 import (
@@ -14,10 +14,10 @@ import (
 	"fengsui/capture/source"
 )
 
-// Shared is where the captures of all parsers lie, seen from a package below capture/proto.
+// Shared is the directory of the test captures, relative to a package under capture/proto.
 const Shared = "../../../../shared/data/"
 
-// updateGoldenEnv is the environment variable that makes Golden write its file anew.
+// updateGoldenEnv is the environment variable that makes Golden rewrite its file.
 const updateGoldenEnv = "FENGSUI_UPDATE_GOLDEN"
 
 type collector struct {
@@ -32,9 +32,8 @@ func (c *collector) Event(e *event.Event) {
 	}
 }
 
-// Events returns the events of a kind that a capture yields, checksums not checked, sessions picked up without their
-// handshake. The test is skipped when the capture
-// is absent, except in CI.
+// Events returns the events of the given kind that a capture yields. Checksums are ignored, and sessions are picked up
+// midstream. If the capture is missing, the test is skipped, or fails in CI.
 func Events(t *testing.T, capture string, kind string) []*event.Event {
 	t.Helper()
 	if _, err := os.Stat(capture); err != nil {
@@ -51,8 +50,8 @@ func Events(t *testing.T, capture string, kind string) []*event.Event {
 	return c.list
 }
 
-// Golden compares the events, one JSON line each, with testdata/<name>, and returns them. Numbers of flows are
-// left out, times are cut to microseconds.
+// Golden compares the events, one JSON line each, with testdata/<name>, and returns them. The comparison omits flow ids
+// and truncates times to microseconds.
 func Golden(t *testing.T, capture string, kind string, name string) []*event.Event {
 	t.Helper()
 	list := Events(t, capture, kind)
@@ -96,7 +95,7 @@ func Golden(t *testing.T, capture string, kind string, name string) []*event.Eve
 	return list
 }
 
-// Count tells how many events have a field with that text.
+// Count returns the number of events in which the named field equals text.
 func Count(list []*event.Event, name event.Name, text string) int {
 	n := 0
 	for _, e := range list {
