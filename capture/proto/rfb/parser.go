@@ -9,11 +9,11 @@ import (
 )
 
 const (
-	versionBytes   = 12 // "RFB 003.008\n"
-	challengeBytes = 16
-	initBytes      = 24 // ServerInit without the name
-	textMax        = 255
-	typesMax       = 32
+	versionBytes    = 12 // "RFB 003.008\n"
+	challengeBytes  = 16
+	serverInitBytes = 24 // ServerInit without the name
+	textMax         = 255
+	typesMax        = 32
 )
 
 // step is what a side is expected to send next.
@@ -27,7 +27,7 @@ const (
 	stepReason         // server: why it refuses; the session ends
 	stepInit           // server: ServerInit; client: ClientInit
 	stepWait           // nothing until the other side has spoken
-	stepOver
+	stepDone
 )
 
 // Parser reads one flow. It implements proto.Parser.
@@ -51,14 +51,14 @@ func Recognise(p *proto.Probe) proto.Match {
 	case len(p.Data) < versionBytes:
 		return proto.Maybe
 	}
-	if _, ok := version(p.Data); !ok {
+	if _, ok := parseVersion(p.Data); !ok {
 		return proto.No
 	}
 	return proto.Yes
 }
 
-// version reads "RFB 003.008\n".
-func version(b []byte) (v Version, ok bool) {
+// parseVersion reads "RFB 003.008\n".
+func parseVersion(b []byte) (v Version, ok bool) {
 	if len(b) < versionBytes || string(b[:4]) != "RFB " || b[7] != '.' || b[11] != '\n' {
 		return v, false
 	}
@@ -78,8 +78,8 @@ func version(b []byte) (v Version, ok bool) {
 	return v, good[0] && good[1]
 }
 
-// minor is the version both sides speak: the client's word counts.
-func (t *Transaction) minor() uint16 {
+// minorVersion is the version both sides speak: the client's word counts.
+func (t *Transaction) minorVersion() uint16 {
 	v := t.Version[flow.ToServer]
 	if !v.Seen {
 		v = t.Version[flow.ToClient]
@@ -96,39 +96,39 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		p.tx = &Transaction{}
 		c.Begin(p.tx)
 	}
-	done := 0
-	for done < len(b) {
-		if p.next[dir] == stepOver {
+	consumed := 0
+	for consumed < len(b) {
+		if p.next[dir] == stepDone {
 			return len(b), p.verdict()
 		}
-		n := p.message(c, dir, b[done:])
+		n := p.parseMessage(c, dir, b[consumed:])
 		if n == 0 {
 			break
 		}
-		c.Frames.Mark("pdu", b, done, n)
-		done += n
+		c.Frames.Mark("pdu", b, consumed, n)
+		consumed += n
 		c.Flush[dir] = true
 	}
-	return done, p.verdict()
+	return consumed, p.verdict()
 }
 
 // verdict ends parsing when neither side has anything to tell any more.
 func (p *Parser) verdict() proto.Verdict {
-	if p.next[0] == stepOver && p.next[1] == stepOver {
+	if p.next[0] == stepDone && p.next[1] == stepDone {
 		return proto.Stop
 	}
 	return proto.Continue
 }
 
-// message reads one message; zero means that more bytes are needed, or the other side's word.
-func (p *Parser) message(c *proto.Context, dir flow.Direction, b []byte) int {
+// parseMessage reads one message; zero means that more bytes are needed, or the other side's word.
+func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) int {
 	t := p.tx
 	switch p.next[dir] {
 	case stepVersion:
 		if len(b) < versionBytes {
 			return 0
 		}
-		v, ok := version(b)
+		v, ok := parseVersion(b)
 		if !ok {
 			return p.fail(c, "malformed_message", b)
 		}
@@ -141,9 +141,9 @@ func (p *Parser) message(c *proto.Context, dir flow.Direction, b []byte) int {
 			return 0 // how it goes on depends on the client's version
 		}
 		if dir == flow.ToClient {
-			return p.offer(c, b)
+			return p.parseSecurityOffer(c, b)
 		}
-		return p.choice(c, b)
+		return p.parseSecurityChoice(c, b)
 	case stepChallenge:
 		if len(b) < challengeBytes {
 			return 0
@@ -157,32 +157,32 @@ func (p *Parser) message(c *proto.Context, dir flow.Direction, b []byte) int {
 		}
 		return challengeBytes
 	case stepResult:
-		return p.result(c, b)
+		return p.parseSecurityResult(c, b)
 	case stepReason:
-		return p.reason(c, b)
+		return p.parseReason(c, b)
 	case stepInit:
 		if dir == flow.ToClient {
-			return p.serverInit(c, b)
+			return p.parseServerInit(c, b)
 		}
 		if t.SecuritySeen && t.Security == SecurityVNC && !t.ResultSeen {
 			return p.fail(c, "confused_state", b)
 		}
 		t.Shared, t.SharedSeen = b[0] != 0, true
-		p.over(dir)
+		p.finishSide(dir)
 		return 1
 	}
 	return 0 // stepWait
 }
 
-// offer reads the server's security types: one number before 3.7, a list after.
-func (p *Parser) offer(c *proto.Context, b []byte) int {
+// parseSecurityOffer reads the server's security types: one number before 3.7, a list after.
+func (p *Parser) parseSecurityOffer(c *proto.Context, b []byte) int {
 	t := p.tx
-	if t.minor() < 7 {
+	if t.minorVersion() < 7 {
 		if len(b) < 4 {
 			return 0
 		}
 		t.Security, t.SecuritySeen = binary.BigEndian.Uint32(b), true
-		p.chosen(c)
+		p.applySecurityType(c)
 		return 4
 	}
 	n := int(b[0])
@@ -199,30 +199,30 @@ func (p *Parser) offer(c *proto.Context, b []byte) int {
 	return 1 + n
 }
 
-// choice reads the security type the client takes; before 3.7 it has no say.
-func (p *Parser) choice(c *proto.Context, b []byte) int {
+// parseSecurityChoice reads the security type the client takes; before 3.7 it has no say.
+func (p *Parser) parseSecurityChoice(c *proto.Context, b []byte) int {
 	t := p.tx
-	if t.minor() < 7 {
+	if t.minorVersion() < 7 {
 		return 0 // the server's word is still to come
 	}
 	if len(t.Offered) > 0 && !bytes.Contains(t.Offered, b[:1]) {
 		return p.fail(c, "confused_state", b)
 	}
 	t.Security, t.SecuritySeen = uint32(b[0]), true
-	p.chosen(c)
+	p.applySecurityType(c)
 	return 1
 }
 
-// chosen sets what follows the choice of a security type.
-func (p *Parser) chosen(c *proto.Context) {
+// applySecurityType sets what follows the choice of a security type.
+func (p *Parser) applySecurityType(c *proto.Context) {
 	t := p.tx
 	switch t.Security {
 	case SecurityInvalid:
 		p.next[flow.ToClient] = stepReason
-		p.over(flow.ToServer)
+		p.finishSide(flow.ToServer)
 	case SecurityNone:
 		p.next = [2]step{flow.ToServer: stepInit, flow.ToClient: stepInit}
-		if t.minor() >= 8 {
+		if t.minorVersion() >= 8 {
 			p.next[flow.ToClient] = stepResult
 		}
 		t.advance(flow.ToServer, SecurityDone)
@@ -232,13 +232,13 @@ func (p *Parser) chosen(c *proto.Context) {
 	default:
 		t.Anomaly("unimplemented_security_type")
 		c.Flush = [2]bool{true, true}
-		p.over(flow.ToServer)
-		p.over(flow.ToClient)
+		p.finishSide(flow.ToServer)
+		p.finishSide(flow.ToClient)
 	}
 }
 
-// result reads the server's SecurityResult.
-func (p *Parser) result(c *proto.Context, b []byte) int {
+// parseSecurityResult reads the server's SecurityResult.
+func (p *Parser) parseSecurityResult(c *proto.Context, b []byte) int {
 	if len(b) < 4 {
 		return 0
 	}
@@ -251,17 +251,17 @@ func (p *Parser) result(c *proto.Context, b []byte) int {
 	case t.Result > ResultTooMany:
 		t.Anomaly("unknown_security_result")
 		fallthrough
-	case t.minor() < 8:
-		p.over(flow.ToClient)
-		p.over(flow.ToServer)
+	case t.minorVersion() < 8:
+		p.finishSide(flow.ToClient)
+		p.finishSide(flow.ToServer)
 	default:
 		p.next[flow.ToClient] = stepReason
 	}
 	return 4
 }
 
-// text reads a length of four bytes and what it says; zero means that more bytes are needed.
-func text(b []byte) (s []byte, n int) {
+// readString reads a length of four bytes and what it says; zero means that more bytes are needed.
+func readString(b []byte) (s []byte, n int) {
 	if len(b) < 4 {
 		return nil, 0
 	}
@@ -274,22 +274,22 @@ func text(b []byte) (s []byte, n int) {
 	return s, 4 + int(min(size, have))
 }
 
-func (p *Parser) reason(_ *proto.Context, b []byte) int {
-	s, n := text(b)
+func (p *Parser) parseReason(_ *proto.Context, b []byte) int {
+	s, n := readString(b)
 	if n == 0 {
 		return 0
 	}
 	p.tx.Reason = s
-	p.over(flow.ToClient)
-	p.over(flow.ToServer)
+	p.finishSide(flow.ToClient)
+	p.finishSide(flow.ToServer)
 	return n
 }
 
-func (p *Parser) serverInit(c *proto.Context, b []byte) int {
-	if len(b) < initBytes {
+func (p *Parser) parseServerInit(c *proto.Context, b []byte) int {
+	if len(b) < serverInitBytes {
 		return 0
 	}
-	name, n := text(b[initBytes-4:])
+	name, n := readString(b[serverInitBytes-4:])
 	if n == 0 {
 		return 0
 	}
@@ -297,14 +297,14 @@ func (p *Parser) serverInit(c *proto.Context, b []byte) int {
 	t.Width, t.Height = binary.BigEndian.Uint16(b), binary.BigEndian.Uint16(b[2:])
 	t.BitsPerPixel, t.Depth = b[4], b[5]
 	t.Name, t.InitSeen = name, true
-	p.over(flow.ToClient)
+	p.finishSide(flow.ToClient)
 	c.Flush[flow.ToClient] = true
-	return initBytes - 4 + n
+	return serverInitBytes - 4 + n
 }
 
-// over ends one side.
-func (p *Parser) over(dir flow.Direction) {
-	p.next[dir] = stepOver
+// finishSide ends one side.
+func (p *Parser) finishSide(dir flow.Direction) {
+	p.next[dir] = stepDone
 	p.tx.advance(dir, Done)
 }
 
@@ -312,26 +312,26 @@ func (p *Parser) over(dir flow.Direction) {
 func (p *Parser) fail(c *proto.Context, anomaly string, b []byte) int {
 	c.Malformed++
 	p.tx.Anomaly(anomaly)
-	p.over(flow.ToServer)
-	p.over(flow.ToClient)
+	p.finishSide(flow.ToServer)
+	p.finishSide(flow.ToClient)
 	return len(b)
 }
 
 // Gap implements proto.Parser: what follows a hole cannot be placed.
 func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
-	if p.next[dir] == stepOver {
+	if p.next[dir] == stepDone {
 		return proto.Continue
 	}
 	if p.tx != nil {
-		p.over(flow.ToServer)
-		p.over(flow.ToClient)
+		p.finishSide(flow.ToServer)
+		p.finishSide(flow.ToClient)
 	}
 	return proto.Stop
 }
 
 // End implements proto.Parser.
 func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) {
-	if p.tx != nil && p.next[dir] != stepOver {
-		p.over(dir)
+	if p.tx != nil && p.next[dir] != stepDone {
+		p.finishSide(dir)
 	}
 }
