@@ -16,7 +16,7 @@ const (
 	typesMax        = 32
 )
 
-// step is what a side is expected to send next.
+// step is the message that a side is expected to send next.
 type step uint8
 
 const (
@@ -24,9 +24,9 @@ const (
 	stepSecurity       // server: type or list of types; client: its choice
 	stepChallenge      // server: challenge; client: answer
 	stepResult         // server
-	stepReason         // server: why it refuses; the session ends
+	stepReason         // server: the failure reason; ends the session
 	stepInit           // server: ServerInit; client: ClientInit
-	stepWait           // nothing until the other side has spoken
+	stepWait           // waiting for a message from the other side
 	stepDone
 )
 
@@ -57,7 +57,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	return proto.Yes
 }
 
-// parseVersion reads "RFB 003.008\n".
+// parseVersion parses a version line such as "RFB 003.008\n".
 func parseVersion(b []byte) (v Version, ok bool) {
 	if len(b) < versionBytes || string(b[:4]) != "RFB " || b[7] != '.' || b[11] != '\n' {
 		return v, false
@@ -78,7 +78,7 @@ func parseVersion(b []byte) (v Version, ok bool) {
 	return v, good[0] && good[1]
 }
 
-// minorVersion is the version both sides speak: the client's word counts.
+// minorVersion returns the negotiated minor version. The client's version takes precedence.
 func (t *Transaction) minorVersion() uint16 {
 	v := t.Version[flow.ToServer]
 	if !v.Seen {
@@ -87,7 +87,7 @@ func (t *Transaction) minorVersion() uint16 {
 	return v.Minor
 }
 
-// Frames are the names of the frames that the parser marks. Never written.
+// Frames lists the names of the frames that the parser marks. It must not be modified.
 var Frames = []string{"pdu"}
 
 // Data implements proto.Parser.
@@ -112,7 +112,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return consumed, p.verdict()
 }
 
-// verdict ends parsing when neither side has anything to tell any more.
+// verdict returns proto.Stop once both sides are done.
 func (p *Parser) verdict() proto.Verdict {
 	if p.next[0] == stepDone && p.next[1] == stepDone {
 		return proto.Stop
@@ -120,7 +120,8 @@ func (p *Parser) verdict() proto.Verdict {
 	return proto.Continue
 }
 
-// parseMessage reads one message; zero means that more bytes are needed, or the other side's word.
+// parseMessage parses one message and returns its length. It returns 0 if it needs more bytes, or a message from the
+// other side first.
 func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) int {
 	t := p.tx
 	switch p.next[dir] {
@@ -138,7 +139,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) in
 		return versionBytes
 	case stepSecurity:
 		if !t.Version[flow.ToServer].Seen {
-			return 0 // how it goes on depends on the client's version
+			return 0 // the format depends on the client's version
 		}
 		if dir == flow.ToClient {
 			return p.parseSecurityOffer(c, b)
@@ -174,7 +175,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) in
 	return 0 // stepWait
 }
 
-// parseSecurityOffer reads the server's security types: one number before 3.7, a list after.
+// parseSecurityOffer parses the server's security types: a single number before version 3.7, and a list from then on.
 func (p *Parser) parseSecurityOffer(c *proto.Context, b []byte) int {
 	t := p.tx
 	if t.minorVersion() < 7 {
@@ -199,11 +200,11 @@ func (p *Parser) parseSecurityOffer(c *proto.Context, b []byte) int {
 	return 1 + n
 }
 
-// parseSecurityChoice reads the security type the client takes; before 3.7 it has no say.
+// parseSecurityChoice parses the security type that the client selects. Before version 3.7, the server decides alone.
 func (p *Parser) parseSecurityChoice(c *proto.Context, b []byte) int {
 	t := p.tx
 	if t.minorVersion() < 7 {
-		return 0 // the server's word is still to come
+		return 0 // wait for the server's security type
 	}
 	if len(t.Offered) > 0 && !bytes.Contains(t.Offered, b[:1]) {
 		return p.fail(c, "confused_state", b)
@@ -213,7 +214,7 @@ func (p *Parser) parseSecurityChoice(c *proto.Context, b []byte) int {
 	return 1
 }
 
-// applySecurityType sets what follows the choice of a security type.
+// applySecurityType sets the next steps of both sides for the chosen security type.
 func (p *Parser) applySecurityType(c *proto.Context) {
 	t := p.tx
 	switch t.Security {
@@ -237,7 +238,7 @@ func (p *Parser) applySecurityType(c *proto.Context) {
 	}
 }
 
-// parseSecurityResult reads the server's SecurityResult.
+// parseSecurityResult parses the server's SecurityResult.
 func (p *Parser) parseSecurityResult(c *proto.Context, b []byte) int {
 	if len(b) < 4 {
 		return 0
@@ -260,7 +261,8 @@ func (p *Parser) parseSecurityResult(c *proto.Context, b []byte) int {
 	return 4
 }
 
-// readString reads a length of four bytes and what it says; zero means that more bytes are needed.
+// readString parses a string with a four-byte length prefix. n is the number of bytes consumed, or 0 if more are
+// needed.
 func readString(b []byte) (s []byte, n int) {
 	if len(b) < 4 {
 		return nil, 0
@@ -302,13 +304,13 @@ func (p *Parser) parseServerInit(c *proto.Context, b []byte) int {
 	return serverInitBytes - 4 + n
 }
 
-// finishSide ends one side.
+// finishSide stops parsing one direction.
 func (p *Parser) finishSide(dir flow.Direction) {
 	p.next[dir] = stepDone
 	p.tx.advance(dir, Done)
 }
 
-// fail ends the session for a message that cannot be.
+// fail records an anomaly for an invalid message and stops parsing both directions.
 func (p *Parser) fail(c *proto.Context, anomaly string, b []byte) int {
 	c.Malformed++
 	p.tx.Anomaly(anomaly)
@@ -317,7 +319,7 @@ func (p *Parser) fail(c *proto.Context, anomaly string, b []byte) int {
 	return len(b)
 }
 
-// Gap implements proto.Parser: what follows a hole cannot be placed.
+// Gap implements proto.Parser. The parser cannot resynchronize after a gap.
 func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
 	if p.next[dir] == stepDone {
 		return proto.Continue

@@ -10,11 +10,12 @@ import (
 const (
 	NotStarted   = iota
 	VersionDone  // its version line was read
-	SecurityDone // server: its result; client: its choice and answer
-	Done         // the session is set up, lost or over
+	SecurityDone // server: result sent; client: choice and response sent
+	Done         // the session is set up or closed, or parsing failed
 )
 
-// Anomalies are the names Transaction.Anomalies can hold, those of app-layer-event:rfb. Never written.
+// Anomalies lists the possible values of Transaction.Anomalies, as used by the rule keyword app-layer-event:rfb. It
+// must not be modified.
 var Anomalies = []string{"malformed_message", "confused_state", "unimplemented_security_type", "unknown_security_result"}
 
 // Security types (RFC 6143 7.1.2).
@@ -24,7 +25,7 @@ const (
 	SecurityVNC     = 2
 )
 
-// Security results (RFC 6143 7.1.3); 2 is of protocol 3.7 ("too many").
+// Security results (RFC 6143 7.1.3). The value 2 ("too many") comes from protocol 3.7.
 const (
 	ResultOK      = 0
 	ResultFail    = 1
@@ -42,19 +43,19 @@ type Transaction struct {
 	proto.State
 	Version       [2]Version // by flow.Direction: the client's, the server's
 	Offered       []uint8    // security types the server offered
-	Security      uint32     // chosen; see SecuritySeen
+	Security      uint32     // the chosen type; valid if SecuritySeen is set
 	SecuritySeen  bool
-	Challenge     []byte // of VNC authentication, 16 bytes
+	Challenge     []byte // VNC authentication challenge, 16 bytes
 	Response      []byte
 	Result        uint32
 	ResultSeen    bool
 	Reason        []byte // why the server refused
-	Shared        bool   // the client leaves others connected
+	Shared        bool   // the client lets other clients stay connected
 	SharedSeen    bool
 	Width, Height uint16
 	BitsPerPixel  uint8
 	Depth         uint8
-	Name          []byte // of the desktop
+	Name          []byte // the desktop's name
 	InitSeen      bool   // ServerInit was read
 
 	progress [2]int
