@@ -9,12 +9,12 @@ import (
 )
 
 const (
-	headerBytesMax = 64 << 10
-	fieldsMax      = 200
-	fieldBytesMax  = 8 << 10
-	bodyKeptMax    = 16 << 10
-	methodBytesMax = 32
-	codeDigits     = 3
+	headerBytesMax     = 64 << 10
+	fieldsMax          = 200
+	fieldBytesMax      = 8 << 10
+	storedBodyBytesMax = 16 << 10
+	methodBytesMax     = 32
+	codeDigits         = 3
 )
 
 // Field is one header field.
@@ -38,8 +38,8 @@ type Message struct {
 	SDP       *SDP   // nil when there is none
 }
 
-// startLine reads the first line. It reports whether it is one of SIP.
-func (m *Message) startLine(b []byte) bool {
+// parseStartLine reads the first line. It reports whether it is one of SIP.
+func (m *Message) parseStartLine(b []byte) bool {
 	m.Line = bytes.Clone(b)
 	b = m.Line
 	if line.HasFold(b, "SIP/") {
@@ -53,11 +53,11 @@ func (m *Message) startLine(b []byte) bool {
 	method, rest, ok := bytes.Cut(b, []byte{' '})
 	uri, version, ok2 := bytes.Cut(rest, []byte{' '})
 	m.Method, m.URI, m.Version = method, uri, bytes.TrimSpace(version)
-	return ok && ok2 && token(method) && len(uri) > 0 && line.HasFold(m.Version, "SIP/")
+	return ok && ok2 && isMethodToken(method) && len(uri) > 0 && line.HasFold(m.Version, "SIP/")
 }
 
-// token tells whether b can be a method.
-func token(b []byte) bool {
+// isMethodToken tells whether b can be a method.
+func isMethodToken(b []byte) bool {
 	for _, c := range b {
 		if (c < 'A' || c > 'Z') && (c < 'a' || c > 'z') && (c < '0' || c > '9') && c != '-' && c != '_' && c != '.' && c != '!' {
 			return false
@@ -66,8 +66,8 @@ func token(b []byte) bool {
 	return len(b) > 0 && len(b) <= methodBytesMax
 }
 
-// headers reads the fields of a block that ends with an empty line, or at its end.
-func (m *Message) headers(b []byte) {
+// parseHeaders reads the fields of a block that ends with an empty line, or at its end.
+func (m *Message) parseHeaders(b []byte) {
 	for len(b) > 0 {
 		var l []byte
 		l, b, _ = bytes.Cut(b, []byte{'\n'})
@@ -86,8 +86,8 @@ func (m *Message) headers(b []byte) {
 		if !ok {
 			continue
 		}
-		long := longName(bytes.TrimRight(name, " \t"))
-		if len(m.Fields) >= fieldsMax && !m.admits(long) {
+		long := canonicalName(bytes.TrimRight(name, " \t"))
+		if len(m.Fields) >= fieldsMax && !m.canExceedFieldLimit(long) {
 			continue
 		}
 		value, _ = line.Clip(bytes.TrimSpace(value), fieldBytesMax)
@@ -95,8 +95,8 @@ func (m *Message) headers(b []byte) {
 	}
 }
 
-// admits lets each field that rules or framing depend on into a full header once, so that padding hides none.
-func (m *Message) admits(name string) bool {
+// canExceedFieldLimit lets each field that rules or framing depend on into a full header once, so that padding hides none.
+func (m *Message) canExceedFieldLimit(name string) bool {
 	switch name {
 	case "from", "to", "via", "user-agent", "content-type", "content-length":
 		return !slices.ContainsFunc(m.Fields[fieldsMax:], func(f Field) bool { return f.Name == name })
@@ -104,8 +104,8 @@ func (m *Message) admits(name string) bool {
 	return false
 }
 
-// longName returns a field's name in lower case, spelled out (RFC 3261 7.3.3 and later registrations).
-func longName(b []byte) string {
+// canonicalName returns a field's name in lower case, spelled out (RFC 3261 7.3.3 and later registrations).
+func canonicalName(b []byte) string {
 	if len(b) > 64 {
 		return ""
 	}
@@ -200,8 +200,8 @@ func (m *Message) user() []byte {
 	return nil
 }
 
-// describe looks for a session description in the body.
-func (m *Message) describe() {
+// extractSDP looks for a session description in the body.
+func (m *Message) extractSDP() {
 	contentType := m.Get("content-type")
 	kind, _, _ := bytes.Cut(bytes.ToLower(contentType), []byte{';'})
 	switch kind = bytes.TrimSpace(kind); {
@@ -222,9 +222,9 @@ func (m *Message) describe() {
 			part, _, _ := bytes.Cut(after, append([]byte("--"), boundary...))
 			var inner Message
 			if at := bytes.IndexByte(part, '\n'); at >= 0 {
-				inner.headers(part[at+1:])
+				inner.parseHeaders(part[at+1:])
 			}
-			if end := emptyLine(part, 0); end >= 0 && bytes.Contains(bytes.ToLower(inner.Get("content-type")), []byte("application/sdp")) {
+			if end := findBodyStart(part, 0); end >= 0 && bytes.Contains(bytes.ToLower(inner.Get("content-type")), []byte("application/sdp")) {
 				m.SDP = parseSDP(part[end:])
 				return
 			}
@@ -233,9 +233,9 @@ func (m *Message) describe() {
 	}
 }
 
-// emptyLine returns where the content behind an empty line begins, -1 when there is no empty line; from is how much was
+// findBodyStart returns where the content behind an empty line begins, -1 when there is no empty line; from is how much was
 // searched before.
-func emptyLine(b []byte, from int) int {
+func findBodyStart(b []byte, from int) int {
 	for i := max(from-3, 0); i < len(b); i++ {
 		k := bytes.IndexByte(b[i:], '\n')
 		if k < 0 {

@@ -36,13 +36,13 @@ func parseSDP(b []byte) *SDP {
 		if len(l) < 2 || l[1] != '=' {
 			continue
 		}
-		s.line(l[0], bytes.Clone(l[2:]))
+		s.addLine(l[0], bytes.Clone(l[2:]))
 	}
 	return s
 }
 
-// line takes one line.
-func (s *SDP) line(kind byte, v []byte) {
+// addLine takes one line.
+func (s *SDP) addLine(kind byte, v []byte) {
 	if n := len(s.Media); n > 0 && kind != 'm' {
 		m := &s.Media[n-1]
 		switch kind {
