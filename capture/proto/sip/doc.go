@@ -1,11 +1,11 @@
-// Package sip reads SIP (RFC 3261) over UDP and TCP with the session descriptions (SDP, RFC 8866) in its bodies. As in
-// Suricata each message, request or response, is a transaction of its own in one direction; which of them belong together
-// the event's Call-ID tells.
+// Package sip parses SIP (RFC 3261) over UDP and TCP, including session descriptions (SDP, RFC 8866) in message bodies.
+// As in Suricata, each request or response is a separate one-direction transaction. The Call-ID in the event links
+// related messages.
 //
-// Compact header names are taken for their long ones. Over TCP a message ends where Content-Length says, with the header
-// when there is none; over UDP with the datagram, whatever it declares. An SDP body is read wherever it stands: as the body, or as a part of a multipart
-// one (RFC 5621).
+// Compact header names are expanded. Over TCP, a message ends after Content-Length bytes of body, or after the header
+// if that field is missing. Over UDP, it ends with the datagram, regardless of Content-Length. SDP is parsed both as
+// the body and as a part of a multipart body (RFC 5621).
 //
-// Limits: a header of 64 KiB and 200 fields of 8 KiB, 16 KiB kept of a body, 32 media, 512 other SDP lines. After a gap reading
-// goes on at the next line that can be a start line.
+// Limits: a header of 64 KiB with 200 fields of 8 KiB each, 16 KiB retained of a body, 32 media descriptions, 512 SDP
+// lines. After a gap, parsing resumes at the next line that can be a start line.
 package sip

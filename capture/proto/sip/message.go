@@ -19,7 +19,7 @@ const (
 
 // Field is one header field.
 type Field struct {
-	Name  string // in lower case, compact forms spelled out; "" when it is longer than any we know
+	Name  string // lower case, with compact forms expanded; "" if longer than any known name
 	Value []byte // unfolded, without surrounding white space
 }
 
@@ -27,18 +27,18 @@ type Field struct {
 type Message struct {
 	Request   bool
 	Line      []byte // start line without line end
-	Method    []byte // of a request
+	Method    []byte // requests only
 	URI       []byte
-	Code      []byte // of a response: three digits
+	Code      []byte // responses only; three digits
 	Reason    []byte
 	Version   []byte // "SIP/2.0"
 	Fields    []Field
-	Body      []byte // its first bytes
-	BodyBytes uint64 // seen
+	Body      []byte // the first bytes of the body
+	BodyBytes uint64 // total body bytes seen
 	SDP       *SDP   // nil when there is none
 }
 
-// parseStartLine reads the first line. It reports whether it is one of SIP.
+// parseStartLine parses the first line, and reports whether it is a valid SIP start line.
 func (m *Message) parseStartLine(b []byte) bool {
 	m.Line = bytes.Clone(b)
 	b = m.Line
@@ -56,7 +56,7 @@ func (m *Message) parseStartLine(b []byte) bool {
 	return ok && ok2 && isMethodToken(method) && len(uri) > 0 && line.HasFold(m.Version, "SIP/")
 }
 
-// isMethodToken tells whether b can be a method.
+// isMethodToken reports whether b is a valid method name.
 func isMethodToken(b []byte) bool {
 	for _, c := range b {
 		if (c < 'A' || c > 'Z') && (c < 'a' || c > 'z') && (c < '0' || c > '9') && c != '-' && c != '_' && c != '.' && c != '!' {
@@ -66,7 +66,7 @@ func isMethodToken(b []byte) bool {
 	return len(b) > 0 && len(b) <= methodBytesMax
 }
 
-// parseHeaders reads the fields of a block that ends with an empty line, or at its end.
+// parseHeaders parses header fields up to an empty line or the end of b.
 func (m *Message) parseHeaders(b []byte) {
 	for len(b) > 0 {
 		var l []byte
@@ -95,7 +95,8 @@ func (m *Message) parseHeaders(b []byte) {
 	}
 }
 
-// canExceedFieldLimit lets each field that rules or framing depend on into a full header once, so that padding hides none.
+// canExceedFieldLimit reports whether a field may be added although fieldsMax is reached. Each field that rules or
+// framing depend on may be added once, so that padding cannot hide it.
 func (m *Message) canExceedFieldLimit(name string) bool {
 	switch name {
 	case "from", "to", "via", "user-agent", "content-type", "content-length":
@@ -104,7 +105,8 @@ func (m *Message) canExceedFieldLimit(name string) bool {
 	return false
 }
 
-// canonicalName returns a field's name in lower case, spelled out (RFC 3261 7.3.3 and later registrations).
+// canonicalName returns a field name in lower case, with compact forms expanded (RFC 3261 7.3.3 and later
+// registrations).
 func canonicalName(b []byte) string {
 	if len(b) > 64 {
 		return ""
@@ -152,7 +154,7 @@ func canonicalName(b []byte) string {
 	return string(bytes.ToLower(b))
 }
 
-// Nth returns the value of field i among those of a (long, lower-case) name.
+// Nth returns the value of the i-th field with the given name, which must be in long, lower-case form.
 func (m *Message) Nth(name string, i int) ([]byte, bool) {
 	for k := range m.Fields {
 		if m.Fields[k].Name == name {
@@ -171,7 +173,7 @@ func (m *Message) Get(name string) []byte {
 	return v
 }
 
-// contentLength returns the declared length of the body, -1 when there is none that can be read.
+// contentLength returns the declared length of the body, or -1 if it is missing or invalid.
 func (m *Message) contentLength() int64 {
 	v, ok := m.Nth("content-length", 0)
 	if !ok {
@@ -184,7 +186,7 @@ func (m *Message) contentLength() int64 {
 	return int64(n)
 }
 
-// user returns the name a message logs in with (RFC 3261 22).
+// user returns the user name from the message's authorization header (RFC 3261 22).
 func (m *Message) user() []byte {
 	prefix := []byte(`username="`)
 	for _, name := range [...]string{"authorization", "proxy-authorization"} {
@@ -200,7 +202,7 @@ func (m *Message) user() []byte {
 	return nil
 }
 
-// extractSDP looks for a session description in the body.
+// extractSDP sets m.SDP if the body contains a session description.
 func (m *Message) extractSDP() {
 	contentType := m.Get("content-type")
 	kind, _, _ := bytes.Cut(bytes.ToLower(contentType), []byte{';'})
@@ -233,8 +235,8 @@ func (m *Message) extractSDP() {
 	}
 }
 
-// findBodyStart returns where the content behind an empty line begins, -1 when there is no empty line; from is how much was
-// searched before.
+// findBodyStart returns the offset after the first empty line, or -1 if there is none. from is the number of bytes
+// already searched.
 func findBodyStart(b []byte, from int) int {
 	for i := max(from-3, 0); i < len(b); i++ {
 		k := bytes.IndexByte(b[i:], '\n')

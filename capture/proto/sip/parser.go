@@ -8,11 +8,11 @@ import (
 	"fengsui/capture/proto/line"
 )
 
-// directionState is one direction of a TCP connection.
+// directionState is the parser state of one direction of a TCP connection.
 type directionState struct {
-	tx            *Transaction // whose body is being read
-	bodyRemaining int64        // bytes of it still to come
-	scanned       int          // of the unconsumed bytes, how many were searched for the empty line
+	tx            *Transaction // the message whose body is being read
+	bodyRemaining int64        // body bytes still expected
+	scanned       int          // unconsumed bytes already searched for the empty line
 	outOfSync     bool
 }
 
@@ -27,7 +27,7 @@ var _ proto.Parser = (*Parser)(nil)
 // New makes a parser.
 func New(datagram bool) proto.Parser { return &Parser{datagram: datagram} }
 
-// Frames are the names of the frames that the parser marks. Never written.
+// Frames lists the names of the frames that the parser marks. It must not be modified.
 var Frames = []string{"pdu", "request.line", "request.headers", "request.body", "response.line", "response.headers", "response.body"}
 
 // Data implements proto.Parser.
@@ -82,7 +82,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return consumed, proto.Continue
 }
 
-// skipToStartLine returns how many bytes of whole lines do not begin a message.
+// skipToStartLine returns the length of the leading complete lines that cannot start a message.
 func skipToStartLine(b []byte) int {
 	n := 0
 	for {
@@ -94,7 +94,7 @@ func skipToStartLine(b []byte) int {
 	}
 }
 
-// canBeStartLine tells whether a line, or the beginning of one, may be a start line.
+// canBeStartLine reports whether b, a line or its prefix, may be a start line.
 func canBeStartLine(b []byte) bool {
 	if len(b) > headerBytesMax {
 		return false
@@ -105,7 +105,7 @@ func canBeStartLine(b []byte) bool {
 	return matchPrefix(b, methods[:]...) != proto.No
 }
 
-// beginMessage reads start line and headers. It reports whether they are those of a message.
+// beginMessage parses the start line and headers, and reports whether they are a valid SIP message.
 func (p *Parser) beginMessage(c *proto.Context, dir flow.Direction, head []byte) bool {
 	t := p.parseHead(c, dir, head)
 	if t == nil {
@@ -122,7 +122,7 @@ func (p *Parser) beginMessage(c *proto.Context, dir flow.Direction, head []byte)
 	return true
 }
 
-// parseHead makes a transaction of a header; nil when it is none.
+// parseHead starts a transaction from a start line and headers. It returns nil if they are not valid SIP.
 func (p *Parser) parseHead(c *proto.Context, dir flow.Direction, head []byte) *Transaction {
 	t := &Transaction{}
 	t.OneSide, t.Only = true, dir
@@ -136,7 +136,7 @@ func (p *Parser) parseHead(c *proto.Context, dir flow.Direction, head []byte) *T
 	return t
 }
 
-// markFrames marks the frames of a message whose head is followed by so many bytes of body.
+// markFrames marks the frames of a message. body is the length of the body that follows head.
 func (t *Transaction) markFrames(c *proto.Context, head []byte, body int) {
 	if c.Frames == nil {
 		return
@@ -153,7 +153,7 @@ func (t *Transaction) markFrames(c *proto.Context, head []byte, body int) {
 	c.Frames.Mark(side+"body", head, len(head), body)
 }
 
-// reportMalformed makes a transaction of something that is no message.
+// reportMalformed records an anomaly in a transaction of its own, for data that is not a SIP message.
 func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction, anomaly string) {
 	c.Malformed++
 	t := &Transaction{progress: Done}
@@ -163,7 +163,7 @@ func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction, anomaly s
 	t.Touch(dir)
 }
 
-// appendBody takes bytes of the body.
+// appendBody counts body bytes, and stores them up to storedBodyBytesMax.
 func (t *Transaction) appendBody(b []byte) {
 	t.BodyBytes += uint64(len(b))
 	b = b[:min(len(b), storedBodyBytesMax-len(t.Body))]
@@ -183,7 +183,6 @@ func (p *Parser) finish(c *proto.Context, dir flow.Direction) {
 	h.tx, h.bodyRemaining = nil, 0
 }
 
-// parseDatagram reads a datagram.
 func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
 	b = bytes.TrimLeft(b, "\r\n")
 	if len(bytes.Trim(b, "\x00\r\n \t")) < len("jaK\x00") { // keep-alives of several kinds
@@ -203,7 +202,8 @@ func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
 	if n := t.contentLength(); !complete || n > int64(len(content)) {
 		t.Anomaly("incomplete_data")
 	}
-	// What lies behind the declared length is none of SIP's (RFC 3261 18.3), yet Suricata and many phones read it.
+	// Bytes after the declared length are not part of the message (RFC 3261 18.3), but Suricata and many phones read
+	// them.
 	if len(content) > 0 {
 		t.appendBody(content)
 	}
@@ -244,13 +244,14 @@ func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
 	}
 }
 
-// methods are those of RFC 3261 and its extensions. Never written.
+// methods lists the methods of RFC 3261 and its extensions. Read-only.
 var methods = [...]string{
 	"INVITE ", "REGISTER ", "OPTIONS ", "ACK ", "BYE ", "CANCEL ", "SUBSCRIBE ", "NOTIFY ", "MESSAGE ", "PRACK ", "REFER ",
 	"UPDATE ", "INFO ", "PUBLISH ",
 }
 
-// matchPrefix tells whether b begins with one of the words, in either case.
+// matchPrefix checks whether b starts with one of the words, ignoring case. It returns proto.Maybe if b is too short to
+// decide.
 func matchPrefix(b []byte, words ...string) proto.Match {
 	best := proto.No
 	for _, w := range words {

@@ -15,15 +15,15 @@ type Media struct {
 	Key        []byte
 }
 
-// SDP is a session description. Values are what stands behind the letter and the equals sign.
+// SDP is a session description. Each value is the text after the type letter and the equals sign.
 type SDP struct {
 	Version, Origin, Name, Info, URI, Connection, Timezone, Key []byte
 	Emails, Phones, Bandwidths, Times, Repeats                  [][]byte
-	Attributes                                                  [][]byte // of the session and of its media
+	Attributes                                                  [][]byte // session-level and media-level attributes
 	Media                                                       []Media
 }
 
-// parseSDP reads a description, as far as it is one.
+// parseSDP parses a session description. It skips invalid lines.
 func parseSDP(b []byte) *SDP {
 	s := &SDP{}
 	for range sdpLinesMax {
@@ -41,7 +41,7 @@ func parseSDP(b []byte) *SDP {
 	return s
 }
 
-// addLine takes one line.
+// addLine stores the value of one line by its type letter.
 func (s *SDP) addLine(kind byte, v []byte) {
 	if n := len(s.Media); n > 0 && kind != 'm' {
 		m := &s.Media[n-1]

@@ -13,7 +13,8 @@ const (
 	Done
 )
 
-// Anomalies are the names Transaction.Anomalies can hold, those of the rule keyword app-layer-event:sip. Never written.
+// Anomalies lists the possible values of Transaction.Anomalies, as used by the rule keyword app-layer-event:sip. It
+// must not be modified.
 var Anomalies = []string{"headers_too_long", "incomplete_data", "invalid_data"}
 
 // Transaction is one message.
