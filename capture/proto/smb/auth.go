@@ -23,14 +23,14 @@ const (
 	ntlmAuthenticate = 3
 	ntlmUnicode      = 1 << 0
 	ntlmVersion      = 1 << 25
-	ntlmFixed        = 64
-	serviceParts     = 8
+	ntlmFixedBytes   = 64
+	maxServiceParts  = 8
 )
 
-// ntlmOf finds an NTLMSSP message in a security token; kind is its type, 0 when there is none; ok is false when it is an
+// parseNTLM finds an NTLMSSP message in a security token; kind is its type, 0 when there is none; ok is false when it is an
 // authenticate message that cannot be read.
-func ntlmOf(token []byte) (n *NTLM, kind uint32, ok bool) {
-	token = token[:min(len(token), blobMax)]
+func parseNTLM(token []byte) (n *NTLM, kind uint32, ok bool) {
+	token = token[:min(len(token), maxTokenBytes)]
 	at := bytes.Index(token, []byte("NTLMSSP\x00"))
 	if at < 0 {
 		return nil, 0, true
@@ -43,33 +43,33 @@ func ntlmOf(token []byte) (n *NTLM, kind uint32, ok bool) {
 	if kind != ntlmAuthenticate {
 		return nil, kind, true
 	}
-	if len(b) < ntlmFixed {
+	if len(b) < ntlmFixedBytes {
 		return nil, kind, false
 	}
 	flags := le.Uint32(b[60:])
 	field := func(at int) []byte {
-		size, place := int(le.Uint16(b[at:])), le.Uint32(b[at+4:])
+		size, offset := int(le.Uint16(b[at:])), le.Uint32(b[at+4:])
 		if size == 0 {
 			return nil
 		}
-		if uint64(place)+uint64(size) > uint64(len(b)) {
+		if uint64(offset)+uint64(size) > uint64(len(b)) {
 			ok = false
 			return nil
 		}
-		return text(b[place:int(place)+size], flags&ntlmUnicode != 0)
+		return decodeString(b[offset:int(offset)+size], flags&ntlmUnicode != 0)
 	}
 	ok = true
 	n = &NTLM{Domain: field(28), User: field(36), Host: field(44)}
-	if flags&ntlmVersion != 0 && len(b) >= ntlmFixed+8 {
-		v := b[ntlmFixed:]
+	if flags&ntlmVersion != 0 && len(b) >= ntlmFixedBytes+8 {
+		v := b[ntlmFixedBytes:]
 		n.Version = strconv.Itoa(int(v[0])) + "." + strconv.Itoa(int(v[1])) + " build " + strconv.Itoa(int(le.Uint16(v[2:]))) + " rev " + strconv.Itoa(int(v[7]))
 	}
 	return n, kind, ok
 }
 
-// kerberosOf finds the ticket in a SPNEGO token (RFC 4178 4.2, RFC 4121 4.1); nil when there is none.
-func kerberosOf(token []byte) *Kerberos {
-	r := ber.NewReader(token[:min(len(token), blobMax)])
+// parseKerberos finds the ticket in a SPNEGO token (RFC 4178 4.2, RFC 4121 4.1); nil when there is none.
+func parseKerberos(token []byte) *Kerberos {
+	r := ber.NewReader(token[:min(len(token), maxTokenBytes)])
 	e, err := r.Expect(ber.Application(0))
 	if err != nil {
 		return nil
@@ -78,7 +78,7 @@ func kerberosOf(token []byte) *Kerberos {
 	if _, ok := in.Optional(ber.OID); !ok {
 		return nil
 	}
-	if k := ticketOf(in.Rest()); k != nil { // Kerberos without SPNEGO around it
+	if k := parseAPRequest(in.Rest()); k != nil { // Kerberos without SPNEGO around it
 		return k
 	}
 	init, ok := in.Optional(ber.Explicit(0))
@@ -112,13 +112,13 @@ func kerberosOf(token []byte) *Kerberos {
 		if _, ok := body.Optional(ber.OID); !ok {
 			return nil
 		}
-		return ticketOf(body.Rest())
+		return parseAPRequest(body.Rest())
 	}
 	return nil
 }
 
-// ticketOf reads token ID and AP-REQ.
-func ticketOf(b []byte) *Kerberos {
+// parseAPRequest reads token ID and AP-REQ.
+func parseAPRequest(b []byte) *Kerberos {
 	if len(b) < 2 || b[0] != 1 || b[1] != 0 {
 		return nil
 	}
@@ -127,7 +127,7 @@ func ticketOf(b []byte) *Kerberos {
 	if err != nil {
 		return nil
 	}
-	fields := inSequence(&request)
+	fields := innerSequence(&request)
 	for fields.More() {
 		e, err := fields.Next()
 		if err != nil {
@@ -146,8 +146,8 @@ func ticketOf(b []byte) *Kerberos {
 	return nil
 }
 
-// inSequence reads the sequence inside an element.
-func inSequence(e *ber.Element) ber.Reader {
+// innerSequence reads the sequence inside an element.
+func innerSequence(e *ber.Element) ber.Reader {
 	r := e.Inside()
 	seq, ok := r.Optional(ber.Sequence)
 	if !ok {
@@ -158,7 +158,7 @@ func inSequence(e *ber.Element) ber.Reader {
 
 func readTicket(ticket *ber.Element) *Kerberos {
 	k := &Kerberos{}
-	r := inSequence(ticket)
+	r := innerSequence(ticket)
 	for r.More() {
 		e, err := r.Next()
 		if err != nil {
@@ -171,7 +171,7 @@ func readTicket(ticket *ber.Element) *Kerberos {
 				k.Realm = append([]byte(nil), s.Body[:min(len(s.Body), nameMax)]...)
 			}
 		case ber.Explicit(2):
-			for name := inSequence(&e); name.More(); {
+			for name := innerSequence(&e); name.More(); {
 				part, err := name.Next()
 				if err != nil {
 					break
@@ -179,7 +179,7 @@ func readTicket(ticket *ber.Element) *Kerberos {
 				if part.ID != ber.Explicit(1) {
 					continue
 				}
-				for list := inSequence(&part); list.More() && len(k.Services) < serviceParts; {
+				for list := innerSequence(&part); list.More() && len(k.Services) < maxServiceParts; {
 					s, err := list.Next()
 					if err != nil {
 						break

@@ -23,18 +23,18 @@
 package smb
 
 const (
-	nbssBytes    = 4 // type and 24-bit length
-	pendingMax   = 256
-	handlesMax   = 256
-	treesMax     = 64
-	pipesMax     = 16
-	nameMax      = 4 << 10
-	dialectsMax  = 64
-	wholeMax     = 128 << 10 // a command is waited for as a whole up to this size
-	streamedMin  = 4 << 10   // writes and reads from this size on are not waited for
-	sizeLimit    = 16 << 20  // reads and writes above it are noted, as Suricata's defaults do
-	blobMax      = 64 << 10  // of a security token
-	resyncWindow = nbssBytes + 4
+	nbssBytes        = 4 // type and 24-bit length
+	pendingMax       = 256
+	handlesMax       = 256
+	treesMax         = 64
+	pipesMax         = 16
+	nameMax          = 4 << 10
+	dialectsMax      = 64
+	maxBufferedBytes = 128 << 10 // a command is waited for as a whole up to this size
+	minStreamedBytes = 4 << 10   // writes and reads from this size on are not waited for
+	maxIOBytes       = 16 << 20  // reads and writes above it are noted, as Suricata's defaults do
+	maxTokenBytes    = 64 << 10  // of a security token
+	resyncWindow     = nbssBytes + 4
 )
 
 // Anomalies are the names Transaction.Anomalies can hold, those of app-layer-event:smb. Never written.

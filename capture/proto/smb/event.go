@@ -18,15 +18,15 @@ func (t *Transaction) Event(e *event.Event) {
 	e.Str(event.SMBDialect, t.Dialect)
 	e.Str(event.SMBCommand, CommandName(t.Version, t.Command))
 	if t.Answered {
-		t.status(e)
+		t.addStatusFields(e)
 	}
 	e.Uint(event.SMBSessionID, t.Session)
 	e.Uint(event.SMBTreeID, uint64(t.Tree))
 	if t.Encrypted {
 		e.Bool(event.SMBEncrypted, true)
 	}
-	t.negotiation(e)
-	t.login(e)
+	t.addNegotiationFields(e)
+	t.addLoginFields(e)
 	if len(t.Share) > 0 {
 		if t.Pipe {
 			e.Bytes(event.SMBNamedPipe, t.Share)
@@ -39,7 +39,7 @@ func (t *Transaction) Event(e *event.Event) {
 	e.Str(event.SMBShareType, t.ShareType)
 	e.Bytes(event.SMBServiceRequest, t.Service[flow.ToServer])
 	e.Bytes(event.SMBServiceResponse, t.Service[flow.ToClient])
-	t.file(e)
+	t.addFileFields(e)
 	if t.HasFunction {
 		e.Str(event.SMBFunction, t.functionName())
 	}
@@ -48,7 +48,7 @@ func (t *Transaction) Event(e *event.Event) {
 	}
 }
 
-func (t *Transaction) status(e *event.Event) {
+func (t *Transaction) addStatusFields(e *event.Event) {
 	if t.DOSStatus {
 		class, code := t.Status&0xff, t.Status>>16
 		e.Str(event.SMBStatus, strconv.Itoa(int(code)))
@@ -57,14 +57,14 @@ func (t *Transaction) status(e *event.Event) {
 		e.Str(event.SMBStatus, StatusName(t.Status))
 		e.Str(event.SMBStatusCode, "0x"+strconv.FormatUint(uint64(t.Status), 16))
 	}
-	if succeeded(t.Status) && !t.DOSStatus || t.Status == statusMoreProcessing {
+	if isSuccess(t.Status) && !t.DOSStatus || t.Status == statusMoreProcessing {
 		e.Str(event.EventOutcome, "success")
 	} else {
 		e.Str(event.EventOutcome, "failure")
 	}
 }
 
-func (t *Transaction) negotiation(e *event.Event) {
+func (t *Transaction) addNegotiationFields(e *event.Event) {
 	e.Strs(event.SMBClientDialects, t.Dialects)
 	if t.HasClient {
 		e.Str(event.SMBClientGUID, guidText(t.ClientGUID))
@@ -83,7 +83,7 @@ func guidText(g [16]byte) string {
 	return h[:8] + "-" + h[8:12] + "-" + h[12:16] + "-" + h[16:20] + "-" + h[20:]
 }
 
-func (t *Transaction) login(e *event.Event) {
+func (t *Transaction) addLoginFields(e *event.Event) {
 	if n := t.NTLM; n != nil {
 		e.Bytes(event.SMBNtlmsspUser, n.User)
 		e.Bytes(event.SMBNtlmsspDomain, n.Domain)
@@ -106,17 +106,17 @@ func (t *Transaction) login(e *event.Event) {
 	e.Bytes(event.SMBResponseNativeLm, t.Manager[flow.ToClient])
 }
 
-// opens tells whether the transaction is a create or open.
-func (t *Transaction) opens() bool {
+// isCreate tells whether the transaction is a create or open.
+func (t *Transaction) isCreate() bool {
 	if t.Version == 2 {
 		return t.Command == cmd2Create
 	}
 	return t.Command == cmd1NTCreate
 }
 
-func (t *Transaction) file(e *event.Event) {
+func (t *Transaction) addFileFields(e *event.Event) {
 	name := t.Name
-	if t.opens() && len(name) == 0 {
+	if t.isCreate() && len(name) == 0 {
 		name = []byte("<share_root>")
 	}
 	if t.Directory && len(t.Name) > 0 {
@@ -128,7 +128,7 @@ func (t *Transaction) file(e *event.Event) {
 		path := append(append(append([]byte(nil), t.share...), '\\'), bytes.TrimPrefix(t.Name, []byte{'\\'})...)
 		e.Bytes(event.FilePath, path)
 	}
-	if t.opens() {
+	if t.isCreate() {
 		e.Str(event.SMBDisposition, dispositionName(t.Disposition))
 		access := "normal"
 		if t.Delete {
@@ -149,7 +149,7 @@ func (t *Transaction) file(e *event.Event) {
 	}
 	if t.HasHandle {
 		if t.Version == 2 {
-			e.Str(event.SMBFuid, guidText(guid(t.Handle[:])))
+			e.Str(event.SMBFuid, guidText(canonicalGUID(t.Handle[:])))
 		} else {
 			e.Str(event.SMBFuid, strconv.FormatUint(uint64(le.Uint16(t.Handle[:])), 16))
 		}

@@ -11,28 +11,28 @@ const (
 // CommandName names a command as EVE logs do.
 func CommandName(version uint8, command uint16) string {
 	if version == 2 {
-		if int(command) < len(names2) {
-			return "SMB2_COMMAND_" + names2[command]
+		if int(command) < len(commandNames2) {
+			return "SMB2_COMMAND_" + commandNames2[command]
 		}
-		if command == cmdHidden {
+		if command == cmdTransform {
 			return "SMB3_TRANSFORM"
 		}
 		return strconv.Itoa(int(command))
 	}
-	if n := names1(command); n != "" {
+	if n := commandName1(command); n != "" {
 		return "SMB1_COMMAND_" + n
 	}
 	return strconv.Itoa(int(command))
 }
 
-// names2 is indexed by command and never written.
-var names2 = [...]string{
+// commandNames2 is indexed by command and never written.
+var commandNames2 = [...]string{
 	"NEGOTIATE_PROTOCOL", "SESSION_SETUP", "SESSION_LOGOFF", "TREE_CONNECT", "TREE_DISCONNECT", "CREATE", "CLOSE", "FLUSH", "READ",
 	"WRITE", "LOCK", "IOCTL", "CANCEL", "KEEPALIVE", "FIND", "CHANGE_NOTIFY", "GET_INFO", "SET_INFO", "OPLOCK_BREAK",
 }
 
-// names1 names a command of SMB 1.
-func names1(command uint16) string {
+// commandName1 names a command of SMB 1.
+func commandName1(command uint16) string {
 	switch command {
 	case 0x00:
 		return "CREATE_DIRECTORY"
@@ -80,7 +80,7 @@ func names1(command uint16) string {
 		return "LOCKING_ANDX"
 	case cmd1Transaction:
 		return "TRANS"
-	case cmd1Transaction2ry:
+	case cmd1TransactionSecondary:
 		return "TRANS_SECONDARY"
 	case 0x27:
 		return "IOCTL"
@@ -96,7 +96,7 @@ func names1(command uint16) string {
 		return "WRITE_ANDX"
 	case cmd1Trans2:
 		return "TRANS2"
-	case cmd1Trans2ry:
+	case cmd1Trans2Secondary:
 		return "TRANS2_SECONDARY"
 	case 0x34:
 		return "FIND_CLOSE2"
@@ -118,7 +118,7 @@ func names1(command uint16) string {
 		return "SEARCH"
 	case cmd1NTTransact:
 		return "NT_TRANS"
-	case cmd1NTTransact2ry:
+	case cmd1NTTransactSecondary:
 		return "NT_TRANS_SECONDARY"
 	case cmd1NTCreate:
 		return "NT_CREATE_ANDX"
@@ -186,10 +186,10 @@ func StatusName(n uint32) string {
 	case 0xc0000043:
 		return "STATUS_SHARING_VIOLATION"
 	}
-	return rareStatus(n)
+	return rareStatusName(n)
 }
 
-func rareStatus(n uint32) string {
+func rareStatusName(n uint32) string {
 	switch n {
 	case 0xc0000054:
 		return "STATUS_FILE_LOCK_CONFLICT"

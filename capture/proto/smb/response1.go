@@ -7,11 +7,11 @@ import (
 	"fengsui/capture/proto"
 )
 
-// response1 reads the responses of a message.
-func (p *Parser) response1(c *proto.Context, m *header1, msg []byte) {
+// parseResponses1 reads the responses of a message.
+func (p *Parser) parseResponses1(c *proto.Context, m *header1, msg []byte) {
 	found := false
-	whole := chain(msg, m.command, func(k block) bool {
-		r := p.answered(1, m.id(), uint16(k.command), false)
+	complete := walkChain(msg, m.command, func(k block) bool {
+		r := p.findPending(1, m.id(), uint16(k.command), false)
 		if r == nil {
 			return false
 		}
@@ -25,50 +25,50 @@ func (p *Parser) response1(c *proto.Context, m *header1, msg []byte) {
 				r.tx.Tree = uint32(m.tree)
 			}
 		}
-		p.answer1(c, r, m, k, msg)
-		p.answer(r, status1(m))
+		p.parseResponse1(c, r, m, k, msg)
+		p.completeResponse(r, coarseStatus1(m))
 		return true
 	})
-	if !whole && !found {
+	if !complete && !found {
 		// An error response may be shorter than the success it stands for.
-		if r := p.answered(1, m.id(), uint16(m.command), false); r != nil && r.tx != nil {
+		if r := p.findPending(1, m.id(), uint16(m.command), false); r != nil && r.tx != nil {
 			r.tx.Status, r.tx.DOSStatus, r.tx.Answered = m.status, m.dos && m.status != 0, true
-			p.answer(r, status1(m))
+			p.completeResponse(r, coarseStatus1(m))
 		}
 	}
 }
 
-// status1 is the status as an NT one, as far as success and failure go.
-func status1(m *header1) uint32 {
+// coarseStatus1 is the status as an NT one, as far as success and failure go.
+func coarseStatus1(m *header1) uint32 {
 	if m.ok() {
 		return 0
 	}
 	return 0xc0000001
 }
 
-// answer1 reads one response.
-func (p *Parser) answer1(c *proto.Context, r *request, m *header1, k block, msg []byte) {
+// parseResponse1 reads one response.
+func (p *Parser) parseResponse1(c *proto.Context, r *request, m *header1, k block, msg []byte) {
 	t, w := r.tx, k.words
 	switch k.command {
 	case cmd1Negotiate:
-		p.negotiated1(t, m, k)
+		p.parseNegotiateResponse1(t, m, k)
 	case cmd1SessionSetup:
 		at := k.at
 		if len(w) >= 8 {
 			n := int(le.Uint16(w[6:]))
-			p.token(t, part(msg, at, n), flow.ToClient)
+			p.parseSecurityToken(t, clampedSlice(msg, at, n), flow.ToClient)
 			at += n
 		}
 		if len(w) >= 6 {
-			t.System[flow.ToClient], at = zeroText(msg, at, m.wide())
-			t.Manager[flow.ToClient], _ = zeroText(msg, at, m.wide())
+			t.System[flow.ToClient], at = readCString(msg, at, m.isUnicode())
+			t.Manager[flow.ToClient], _ = readCString(msg, at, m.isUnicode())
 		}
 	case cmd1TreeAndX, cmd1TreeConnect:
 		if !m.ok() {
 			return
 		}
 		if k.command == cmd1TreeAndX {
-			t.Service[flow.ToClient], _ = zeroText(msg, k.at, false)
+			t.Service[flow.ToClient], _ = readCString(msg, k.at, false)
 			t.ShareType = serviceType(t.Service[flow.ToClient])
 		}
 		id := uint32(m.tree)
@@ -76,7 +76,7 @@ func (p *Parser) answer1(c *proto.Context, r *request, m *header1, k block, msg 
 			id = uint32(le.Uint16(w[2:]))
 		}
 		t.Tree = id
-		p.connect(0, id, r.share, t.Pipe || t.ShareType == "PIPE")
+		p.addTree(0, id, r.share, t.Pipe || t.ShareType == "PIPE")
 	case cmd1NTCreate, cmd1OpenAndX, cmd1Open, cmd1Create, cmd1CreateNew:
 		if !m.ok() {
 			if r.h != nil {
@@ -84,26 +84,26 @@ func (p *Parser) answer1(c *proto.Context, r *request, m *header1, k block, msg 
 			}
 			return
 		}
-		p.opened1(r, k)
+		p.parseOpenResponse1(r, k)
 	case cmd1Close:
-		if r.h != nil && r.h.known {
-			p.closed(r.h.id)
+		if r.h != nil && r.h.hasID {
+			p.closeHandle(r.h.id)
 		} else if r.h != nil {
 			r.h.close(true)
 		}
 	case cmd1ReadAndX, cmd1Read:
 		if m.ok() {
-			p.read1(c, r, m, k, msg)
+			p.parseReadResponse1(c, r, m, k, msg)
 		}
 	case cmd1Transaction:
 		if m.ok() {
-			p.transacted1(c, r, k, msg)
+			p.parsePipeResponse1(c, r, k, msg)
 		}
 	}
 }
 
-// negotiated1 reads the answer of a negotiation ([MS-CIFS] 2.2.4.52.2, [MS-SMB] 2.2.4.5.2).
-func (p *Parser) negotiated1(t *Transaction, m *header1, k block) {
+// parseNegotiateResponse1 reads the answer of a negotiation ([MS-CIFS] 2.2.4.52.2, [MS-SMB] 2.2.4.5.2).
+func (p *Parser) parseNegotiateResponse1(t *Transaction, m *header1, k block) {
 	if len(k.words) < 2 {
 		return
 	}
@@ -132,8 +132,8 @@ func serviceType(s []byte) string {
 	return ""
 }
 
-// opened1 reads the answer of an open.
-func (p *Parser) opened1(r *request, k block) {
+// parseOpenResponse1 reads the answer of an open.
+func (p *Parser) parseOpenResponse1(r *request, k block) {
 	t, w := r.tx, k.words
 	if r.h == nil {
 		return
@@ -145,12 +145,12 @@ func (p *Parser) opened1(r *request, k block) {
 			Modified: unixTime(le.Uint64(w[27:])), Changed: unixTime(le.Uint64(w[35:])),
 		}
 		t.Size = le.Uint64(w[55:])
-		t.Handle = fid(w[5:])
+		t.Handle = handleID1(w[5:])
 	case k.command == cmd1OpenAndX && len(w) >= 16:
 		t.Size = uint64(le.Uint32(w[12:]))
-		t.Handle = fid(w[4:])
+		t.Handle = handleID1(w[4:])
 	case k.command != cmd1NTCreate && k.command != cmd1OpenAndX && len(w) >= 2:
-		t.Handle = fid(w)
+		t.Handle = handleID1(w)
 		if k.command == cmd1Open && len(w) >= 12 {
 			t.Size = uint64(le.Uint32(w[8:]))
 		}
@@ -158,32 +158,32 @@ func (p *Parser) opened1(r *request, k block) {
 		return
 	}
 	t.HasHandle, r.h.size = true, t.Size
-	p.opened(r.h, t.Handle)
+	p.registerHandle(r.h, t.Handle)
 }
 
-// read1 takes the data of a read.
-func (p *Parser) read1(c *proto.Context, r *request, m *header1, k block, msg []byte) {
-	var place, n int
+// parseReadResponse1 takes the data of a read.
+func (p *Parser) parseReadResponse1(c *proto.Context, r *request, m *header1, k block, msg []byte) {
+	var dataOffset, n int
 	switch w := k.words; {
 	case k.command == cmd1ReadAndX && len(w) >= 24:
-		n, place = int(le.Uint16(w[10:]))|int(le.Uint16(w[14:]))<<16, int(le.Uint16(w[12:]))
+		n, dataOffset = int(le.Uint16(w[10:]))|int(le.Uint16(w[14:]))<<16, int(le.Uint16(w[12:]))
 	case k.command == cmd1Read && len(w) >= 2:
-		n, place = int(le.Uint16(w)), k.at+3
+		n, dataOffset = int(le.Uint16(w)), k.at+3
 	}
 	if r.h == nil || n == 0 {
 		return
 	}
-	data := part(msg, place, n)
+	data := clampedSlice(msg, dataOffset, n)
 	if r.h.rpc != nil {
-		if t, ok := p.rpc(c, r.h, flow.ToClient, r, data); ok && t != nil && !t.Answered {
+		if t, ok := p.feedRPC(c, r.h, flow.ToClient, r, data); ok && t != nil && !t.Answered {
 			t.Status, t.Answered = m.status, true
 		}
 		return
 	}
-	w := p.readFrom(c, r, n, m.status)
+	w := p.beginRead(c, r, n, m.status)
 	w.write(data)
 	if len(data) < n {
-		w.lost(n - len(data))
+		w.markLost(n - len(data))
 	}
-	w.finish()
+	w.finishPiece()
 }

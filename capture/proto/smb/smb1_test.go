@@ -158,7 +158,7 @@ func FuzzParser(f *testing.F) {
 			t.Errorf("%d requests, %d handles, %d trees, %d bytes", len(p.pending), len(p.handles), len(p.trees), p.pool.Used)
 		}
 		for _, dir := range []flow.Direction{flow.ToServer, flow.ToClient} {
-			if n := len(d.Rest(dir)); n > wholeMax+nbssBytes {
+			if n := len(d.Rest(dir)); n > maxBufferedBytes+nbssBytes {
 				t.Errorf("%d bytes not consumed", n)
 			}
 		}

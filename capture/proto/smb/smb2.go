@@ -23,7 +23,7 @@ const (
 	cmd2SetInfo        = 17
 	cmd2OplockBreak    = 18
 
-	cmdHidden = 0xfd // ours: stands for encrypted messages
+	cmdTransform = 0xfd // ours: stands for encrypted messages
 )
 
 const (
@@ -61,16 +61,16 @@ func readHeader2(b []byte) header2 {
 	return h
 }
 
-// message2 reads one message of SMB 2.
-func (p *Parser) message2(c *proto.Context, dir flow.Direction, b []byte) int {
+// parseMessage2 reads one message of SMB 2.
+func (p *Parser) parseMessage2(c *proto.Context, dir flow.Direction, b []byte) int {
 	h := &p.half[dir]
 	if h.left < header2Bytes {
-		if h.first {
+		if h.atFirstMessage {
 			c.Malformed++
-			p.malformed(c, dir)
+			p.reportMalformed(c, dir)
 		}
 		h.skip(h.left)
-		return h.bulk(b)
+		return h.consumeBulk(b)
 	}
 	if len(b) < header2Bytes {
 		return 0
@@ -79,20 +79,20 @@ func (p *Parser) message2(c *proto.Context, dir flow.Direction, b []byte) int {
 	size := h.left
 	if m.next >= header2Bytes && int64(m.next) <= int64(h.left) {
 		size = int(m.next)
-	} else if m.next != 0 && len(b) >= min(size, wholeMax) {
-		p.odd(c, dir, "record_overflow")
+	} else if m.next != 0 && len(b) >= min(size, maxBufferedBytes) {
+		p.reportAnomaly(c, dir, "record_overflow")
 	}
 	c.Frames.Record("smb2.pdu", "smb2.hdr", "smb2.data", b, header2Bytes, size)
 	response := m.flags&flag2Response != 0
 	switch {
-	case dir == flow.ToServer && !response && m.command == cmd2Write && size >= write2Bytes+streamedMin:
+	case dir == flow.ToServer && !response && m.command == cmd2Write && size >= write2Bytes+minStreamedBytes:
 		if len(b) < write2Bytes {
 			return 0
 		}
 		if n := p.streamWrite(c, h, &m, b, size); n > 0 {
 			return n
 		}
-	case dir == flow.ToClient && response && m.command == cmd2Read && size >= read2Bytes+streamedMin:
+	case dir == flow.ToClient && response && m.command == cmd2Read && size >= read2Bytes+minStreamedBytes:
 		if len(b) < read2Bytes {
 			return 0
 		}
@@ -100,33 +100,33 @@ func (p *Parser) message2(c *proto.Context, dir flow.Direction, b []byte) int {
 			return n
 		}
 	}
-	whole := min(size, wholeMax)
-	if len(b) < whole {
+	buffered := min(size, maxBufferedBytes)
+	if len(b) < buffered {
 		return 0
 	}
-	if h.first {
+	if h.atFirstMessage {
 		p.last = nil
 	}
-	msg := b[:whole]
+	msg := b[:buffered]
 	switch {
 	case !response && dir == flow.ToServer:
-		p.request2(c, &m, msg)
+		p.parseRequest2(c, &m, msg)
 	case response && dir == flow.ToClient:
-		p.response2(c, &m, msg)
+		p.parseResponse2(c, &m, msg)
 	default:
-		p.wrongWay(c, dir, 2, m.command, m.id)
+		p.reportWrongDirection(c, dir, 2, m.command, m.id)
 	}
-	if whole < size {
-		h.left -= whole
-		h.first = false
-		h.inBulk, h.pad, h.data, h.tail, h.content = true, 0, 0, size-whole, nil
-		return whole
+	if buffered < size {
+		h.left -= buffered
+		h.atFirstMessage = false
+		h.inBulk, h.pad, h.data, h.tail, h.content = true, 0, 0, size-buffered, nil
+		return buffered
 	}
-	return h.take(size)
+	return h.consume(size)
 }
 
-// wrongWay notes a message whose direction flag does not fit.
-func (p *Parser) wrongWay(c *proto.Context, dir flow.Direction, version uint8, command uint16, id uint64) {
+// reportWrongDirection notes a message whose direction flag does not fit.
+func (p *Parser) reportWrongDirection(c *proto.Context, dir flow.Direction, version uint8, command uint16, id uint64) {
 	if version == 2 && command == cmd2OplockBreak {
 		return
 	}
@@ -144,67 +144,67 @@ func (p *Parser) wrongWay(c *proto.Context, dir flow.Direction, version uint8, c
 
 // streamWrite begins to receive the data of a write as it comes; 0 when the message has to be read as a whole.
 func (p *Parser) streamWrite(c *proto.Context, h *half, m *header2, b []byte, size int) int {
-	place, n, offset := int(le.Uint16(b[66:])), int64(le.Uint32(b[68:])), le.Uint64(b[72:])
-	if place < write2Bytes || int64(place)+n > int64(size) {
+	dataOffset, n, offset := int(le.Uint16(b[66:])), int64(le.Uint32(b[68:])), le.Uint64(b[72:])
+	if dataOffset < write2Bytes || int64(dataOffset)+n > int64(size) {
 		return 0
 	}
 	r := p.newRequest2(m)
-	o := p.target(r, m, b[80:96])
-	if o == nil || o.pipe && (o.rpc != nil || int(n) <= blobMax) {
+	o := p.requestHandle(r, m, b[80:96])
+	if o == nil || o.pipe && (o.rpc != nil || int(n) <= maxTokenBytes) {
 		return 0
 	}
-	w := p.writeTo(c, r, o, offset, int(n))
-	p.wait(r)
-	h.stream(w, place-write2Bytes, int(n), size-place-int(n))
-	h.take(write2Bytes)
+	w := p.beginWrite(c, r, o, offset, int(n))
+	p.addPending(r)
+	h.beginBulk(w, dataOffset-write2Bytes, int(n), size-dataOffset-int(n))
+	h.consume(write2Bytes)
 	return write2Bytes
 }
 
 // streamRead begins to receive the data of a read's response as it comes; 0 when the message has to be read as a whole.
 func (p *Parser) streamRead(c *proto.Context, h *half, m *header2, b []byte, size int) int {
-	place, n := int(b[66]), int64(le.Uint32(b[68:]))
-	if place < read2Bytes || int64(place)+n > int64(size) {
+	dataOffset, n := int(b[66]), int64(le.Uint32(b[68:]))
+	if dataOffset < read2Bytes || int64(dataOffset)+n > int64(size) {
 		return 0
 	}
-	r := p.answered(2, m.id, cmd2Read, true)
-	if r == nil || r.h == nil || r.h.pipe && (r.h.rpc != nil || int(n) <= blobMax) {
+	r := p.findPending(2, m.id, cmd2Read, true)
+	if r == nil || r.h == nil || r.h.pipe && (r.h.rpc != nil || int(n) <= maxTokenBytes) {
 		return 0
 	}
-	p.answered(2, m.id, cmd2Read, false)
-	w := p.readFrom(c, r, int(n), m.status)
-	h.stream(w, place-read2Bytes, int(n), size-place-int(n))
-	h.take(read2Bytes)
+	p.findPending(2, m.id, cmd2Read, false)
+	w := p.beginRead(c, r, int(n), m.status)
+	h.beginBulk(w, dataOffset-read2Bytes, int(n), size-dataOffset-int(n))
+	h.consume(read2Bytes)
 	return read2Bytes
 }
 
-// stream sets what is done with the rest of a message.
-func (h *half) stream(w *content, pad, data, tail int) {
+// beginBulk sets what is done with the rest of a message.
+func (h *half) beginBulk(w *content, pad, data, tail int) {
 	h.inBulk, h.pad, h.data, h.tail, h.content = true, pad, data, tail, w
-	h.dataEnd()
+	h.finishPieceIfDone()
 }
 
-// writeTo prepares a handle's file for n bytes.
-func (p *Parser) writeTo(c *proto.Context, r *request, o *handle, offset uint64, n int) *content {
-	w := p.content(c, o, flow.ToServer, r, offset)
+// beginWrite prepares a handle's file for n bytes.
+func (p *Parser) beginWrite(c *proto.Context, r *request, o *handle, offset uint64, n int) *content {
+	w := p.transferFor(c, o, flow.ToServer, r, offset)
 	r.tx, r.h = w.tx, o
-	if p.maxWrite > 0 && n > int(p.maxWrite) || n > sizeLimit {
+	if p.maxWrite > 0 && n > int(p.maxWrite) || n > maxIOBytes {
 		w.tx.Anomaly("write_request_too_large")
 	}
-	w.begin(offset, n)
+	w.beginPiece(offset, n)
 	return w
 }
 
-// readFrom prepares a handle's file for n bytes of a response.
-func (p *Parser) readFrom(c *proto.Context, r *request, n int, status uint32) *content {
-	w := p.content(c, r.h, flow.ToClient, r, r.offset)
+// beginRead prepares a handle's file for n bytes of a response.
+func (p *Parser) beginRead(c *proto.Context, r *request, n int, status uint32) *content {
+	w := p.transferFor(c, r.h, flow.ToClient, r, r.offset)
 	w.tx.Status, w.tx.Answered = status, true
-	if p.maxRead > 0 && n > int(p.maxRead) || n > sizeLimit {
+	if p.maxRead > 0 && n > int(p.maxRead) || n > maxIOBytes {
 		w.tx.Anomaly("read_response_too_large")
 	}
-	if w.p.Fresh() {
+	if w.file.Fresh() {
 		w.tx.progress[flow.ToServer] = Done // the requests say no more than the first
 	}
-	w.begin(r.offset, n)
+	w.beginPiece(r.offset, n)
 	return w
 }
 
@@ -223,19 +223,19 @@ func (p *Parser) newRequest2(m *header2) *request {
 	return r
 }
 
-// target finds the handle a request names.
-func (p *Parser) target(r *request, m *header2, id []byte) *handle {
+// requestHandle finds the handle a request names.
+func (p *Parser) requestHandle(r *request, m *header2, id []byte) *handle {
 	if [16]byte(id) == relatedHandle {
 		if r.related == nil || m.flags&flag2Related == 0 {
 			return nil
 		}
 		return r.related.h
 	}
-	return p.handle(r, [16]byte(id))
+	return p.findOrAddHandle(r, [16]byte(id))
 }
 
-// guid turns an identifier into the order it is written in.
-func guid(b []byte) (g [16]byte) {
+// canonicalGUID turns an identifier into the order it is written in.
+func canonicalGUID(b []byte) (g [16]byte) {
 	copy(g[:], b)
 	binary.BigEndian.PutUint32(g[:], le.Uint32(b))
 	binary.BigEndian.PutUint16(g[4:], le.Uint16(b[4:]))

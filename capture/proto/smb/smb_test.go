@@ -298,7 +298,7 @@ func TestLogin(t *testing.T) {
 	}
 	ap := []byte("\x60\x3b\x06\x06\x2b\x06\x01\x05\x05\x02\xa0\x31\x30\x2f\xa2\x2d\x04\x2b\x60\x29\x06\x01\x2a\x01\x00" +
 		"\x6e\x22\x30\x20\xa3\x1e\x61\x1c\x30\x1a\xa1\x03\x1b\x01R\xa2\x13\x30\x11\xa1\x0f\x30\x0d\x1b\x04cifs\x1b\x05h.dom")
-	if k := kerberosOf(ap); k == nil || string(k.Realm) != "R" || len(k.Services) != 2 || string(k.Services[1]) != "h.dom" {
+	if k := parseKerberos(ap); k == nil || string(k.Realm) != "R" || len(k.Services) != 2 || string(k.Services[1]) != "h.dom" {
 		t.Errorf("%+v", k)
 	}
 }

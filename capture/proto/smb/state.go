@@ -18,7 +18,7 @@ type tree struct {
 // handle is an open file or pipe; one whose create has not been answered has no ID yet.
 type handle struct {
 	id      [16]byte
-	known   bool // id is
+	hasID   bool // id is
 	name    []byte
 	share   []byte
 	pipe    bool
@@ -76,22 +76,22 @@ func (p *Parser) begin(c *proto.Context, r *request) *Transaction {
 	return t
 }
 
-// wait remembers a request; the oldest is given up beyond the limit.
-func (p *Parser) wait(r *request) {
+// addPending remembers a request; the oldest is given up beyond the limit.
+func (p *Parser) addPending(r *request) {
 	if len(p.pending) >= pendingMax {
 		old := p.pending[0]
 		p.pending = append(p.pending[:0], p.pending[1:]...)
 		if old.tx != nil {
 			old.tx.Anomaly("too_many_transactions")
 		}
-		old.giveUp()
+		old.abandon()
 	}
 	p.pending = append(p.pending, r)
 }
 
-// giveUp ends the transaction of a request that will not be answered.
-func (r *request) giveUp() {
-	if r.h != nil && !r.h.known {
+// abandon ends the transaction of a request that will not be answered.
+func (r *request) abandon() {
+	if r.h != nil && !r.h.hasID {
 		r.h.close(false)
 	}
 	if r.tx != nil && r.tx.call == nil && r.tx.files[0] == nil && r.tx.files[1] == nil {
@@ -100,14 +100,14 @@ func (r *request) giveUp() {
 	}
 }
 
-// answered finds the request of a response and forgets it unless it stays.
-func (p *Parser) answered(version uint8, id uint64, command uint16, stays bool) *request {
+// findPending finds the request of a response and forgets it unless it stays.
+func (p *Parser) findPending(version uint8, id uint64, command uint16, keep bool) *request {
 	for i := len(p.pending) - 1; i >= 0; i-- {
 		r := p.pending[i]
 		if r.version != version || r.id != id || r.command != command {
 			continue
 		}
-		if !stays {
+		if !keep {
 			p.pending = append(p.pending[:i], p.pending[i+1:]...)
 		}
 		return r
@@ -115,8 +115,8 @@ func (p *Parser) answered(version uint8, id uint64, command uint16, stays bool) 
 	return nil
 }
 
-// negotiating finds the negotiation that began with SMB 1 and forgets it.
-func (p *Parser) negotiating() *request {
+// takeNegotiate1 finds the negotiation that began with SMB 1 and forgets it.
+func (p *Parser) takeNegotiate1() *request {
 	for i, r := range p.pending {
 		if r.version == 1 && r.command == cmd1Negotiate {
 			p.pending = append(p.pending[:i], p.pending[i+1:]...)
@@ -126,8 +126,8 @@ func (p *Parser) negotiating() *request {
 	return nil
 }
 
-// connect remembers a share under its tree ID.
-func (p *Parser) connect(session uint64, id uint32, name []byte, pipe bool) {
+// addTree remembers a share under its tree ID.
+func (p *Parser) addTree(session uint64, id uint32, name []byte, pipe bool) {
 	for i, t := range p.trees {
 		if t.session == session && t.id == id {
 			p.trees = append(p.trees[:i], p.trees[i+1:]...)
@@ -140,7 +140,7 @@ func (p *Parser) connect(session uint64, id uint32, name []byte, pipe bool) {
 	p.trees = append(p.trees, &tree{session: session, id: id, name: name, pipe: pipe})
 }
 
-func (p *Parser) tree(session uint64, id uint32) *tree {
+func (p *Parser) findTree(session uint64, id uint32) *tree {
 	for i := len(p.trees) - 1; i >= 0; i-- {
 		if t := p.trees[i]; t.session == session && t.id == id {
 			return t
@@ -149,17 +149,17 @@ func (p *Parser) tree(session uint64, id uint32) *tree {
 	return nil
 }
 
-// open makes a handle for a create that is asked for.
-func (p *Parser) open(r *request, name []byte) *handle {
+// newHandle makes a handle for a create that is asked for.
+func (p *Parser) newHandle(r *request, name []byte) *handle {
 	h := &handle{name: name}
-	if t := p.tree(r.session, r.tree); t != nil {
+	if t := p.findTree(r.session, r.tree); t != nil {
 		h.share, h.pipe = t.name, t.pipe
 	}
 	return h
 }
 
-// opened gives a handle its ID.
-func (p *Parser) opened(h *handle, id [16]byte) {
+// registerHandle gives a handle its ID.
+func (p *Parser) registerHandle(h *handle, id [16]byte) {
 	for i, o := range p.handles {
 		if o.id == id {
 			o.close(false)
@@ -171,7 +171,7 @@ func (p *Parser) opened(h *handle, id [16]byte) {
 		p.handles[0].close(false)
 		p.handles = append(p.handles[:0], p.handles[1:]...)
 	}
-	h.id, h.known = id, true
+	h.id, h.hasID = id, true
 	for _, w := range h.content {
 		if w != nil {
 			w.tx.Handle, w.tx.HasHandle = id, true
@@ -180,20 +180,20 @@ func (p *Parser) opened(h *handle, id [16]byte) {
 	p.handles = append(p.handles, h)
 }
 
-// handle finds an open handle; one that was opened before we looked is made up.
-func (p *Parser) handle(r *request, id [16]byte) *handle {
+// findOrAddHandle finds an open handle; one that was opened before we looked is made up.
+func (p *Parser) findOrAddHandle(r *request, id [16]byte) *handle {
 	for i := len(p.handles) - 1; i >= 0; i-- {
 		if p.handles[i].id == id {
 			return p.handles[i]
 		}
 	}
-	h := p.open(r, nil)
-	p.opened(h, id)
+	h := p.newHandle(r, nil)
+	p.registerHandle(h, id)
 	return h
 }
 
-// known finds an open handle, nil when it is not.
-func (p *Parser) known(id [16]byte) *handle {
+// findHandle finds an open handle, nil when it is not.
+func (p *Parser) findHandle(id [16]byte) *handle {
 	for i := len(p.handles) - 1; i >= 0; i-- {
 		if p.handles[i].id == id {
 			return p.handles[i]
@@ -202,20 +202,20 @@ func (p *Parser) known(id [16]byte) *handle {
 	return nil
 }
 
-// closed forgets a handle and ends its files.
-func (p *Parser) closed(id [16]byte) {
+// closeHandle forgets a handle and ends its files.
+func (p *Parser) closeHandle(id [16]byte) {
 	for i := len(p.handles) - 1; i >= 0; i-- {
 		if p.handles[i].id == id {
 			p.handles[i].close(true)
-			p.unpipe(p.handles[i])
+			p.removePipe(p.handles[i])
 			p.handles = append(p.handles[:i], p.handles[i+1:]...)
 			return
 		}
 	}
 }
 
-// unpipe forgets the calls of a pipe.
-func (p *Parser) unpipe(h *handle) {
+// removePipe forgets the calls of a pipe.
+func (p *Parser) removePipe(h *handle) {
 	h.rpc = nil
 	for i, o := range p.pipes {
 		if o == h {
@@ -225,9 +225,9 @@ func (p *Parser) unpipe(h *handle) {
 	}
 }
 
-// rpc gives bytes of a pipe to its association. It returns the last call they belong to, and false when they are no
+// feedRPC gives bytes of a pipe to its association. It returns the last call they belong to, and false when they are no
 // DCE/RPC.
-func (p *Parser) rpc(c *proto.Context, h *handle, dir flow.Direction, r *request, b []byte) (*Transaction, bool) {
+func (p *Parser) feedRPC(c *proto.Context, h *handle, dir flow.Direction, r *request, b []byte) (*Transaction, bool) {
 	if h.rpc == nil {
 		if dir == flow.ToClient || !dcerpc.Plausible(b) {
 			return nil, false
@@ -235,7 +235,7 @@ func (p *Parser) rpc(c *proto.Context, h *handle, dir flow.Direction, r *request
 		h.rpc = &dcerpc.Association{}
 		p.pipes = append(p.pipes, h)
 		if len(p.pipes) > pipesMax {
-			p.unpipe(p.pipes[0])
+			p.removePipe(p.pipes[0])
 		}
 	}
 	var last *Transaction
@@ -247,9 +247,9 @@ func (p *Parser) rpc(c *proto.Context, h *handle, dir flow.Direction, r *request
 			} else {
 				t = p.begin(c, r)
 			}
-			p.hold(t)
+			p.addCall(t)
 			t.call, t.share, t.Name, t.Pipe = call, h.share, h.name, true
-			t.Handle, t.HasHandle = h.id, h.known
+			t.Handle, t.HasHandle = h.id, h.hasID
 			call.Owner = t
 			if dir == flow.ToClient {
 				t.end(flow.ToServer)
@@ -257,7 +257,7 @@ func (p *Parser) rpc(c *proto.Context, h *handle, dir flow.Direction, r *request
 		}
 		if dir == flow.ToClient && call.Sides[dir].Done {
 			t.end(flow.ToServer)
-			p.release(t)
+			p.removeCall(t)
 		}
 		if call.Sides[dir].Kind == dcerpc.BindNak {
 			t.end(flow.ToServer)
@@ -271,8 +271,8 @@ func (p *Parser) rpc(c *proto.Context, h *handle, dir flow.Direction, r *request
 	return last, ok
 }
 
-// hold remembers a call that is not answered; the oldest beyond the limit is not waited for any more.
-func (p *Parser) hold(t *Transaction) {
+// addCall remembers a call that is not answered; the oldest beyond the limit is not waited for any more.
+func (p *Parser) addCall(t *Transaction) {
 	if len(p.calls) >= pendingMax {
 		old := p.calls[0]
 		p.calls = append(p.calls[:0], p.calls[1:]...)
@@ -282,7 +282,7 @@ func (p *Parser) hold(t *Transaction) {
 	p.calls = append(p.calls, t)
 }
 
-func (p *Parser) release(t *Transaction) {
+func (p *Parser) removeCall(t *Transaction) {
 	for i, o := range p.calls {
 		if o == t {
 			p.calls = append(p.calls[:i], p.calls[i+1:]...)

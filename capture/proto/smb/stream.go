@@ -28,8 +28,8 @@ type half struct {
 	inBulk          bool
 	pad, data, tail int
 	content         *content
-	lost            bool // the next record has to be searched for
-	first           bool // the record's first message was read
+	needsResync     bool // the next record has to be searched for
+	atFirstMessage  bool // the record's first message was read
 }
 
 // Frames are the names of the frames that the parser marks. Never written.
@@ -45,18 +45,18 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		n := 0
 		switch rest := b[done:]; {
 		case h.inBulk:
-			n = h.bulk(rest)
+			n = h.consumeBulk(rest)
 		case h.left > 0:
-			n = p.message(c, dir, rest)
-		case h.lost:
+			n = p.parseMessage(c, dir, rest)
+		case h.needsResync:
 			n = h.resync(rest)
-			if n == 0 && h.lost {
+			if n == 0 && h.needsResync {
 				return done, proto.Continue
 			}
 			done += n
 			continue
 		default:
-			n = p.record(c, h, rest)
+			n = p.parseSessionHeader(c, h, rest)
 		}
 		if n == 0 {
 			break
@@ -66,8 +66,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return done, proto.Continue
 }
 
-// record reads the session header.
-func (p *Parser) record(c *proto.Context, h *half, b []byte) int {
+// parseSessionHeader reads the session header.
+func (p *Parser) parseSessionHeader(c *proto.Context, h *half, b []byte) int {
 	if len(b) < nbssBytes {
 		return 0
 	}
@@ -76,11 +76,11 @@ func (p *Parser) record(c *proto.Context, h *half, b []byte) int {
 	case nbssMessage, nbssRequest, nbssPositive, nbssNegative, nbssRetarget, nbssKeepAlive:
 	default:
 		c.Malformed++
-		h.lost = true
+		h.needsResync = true
 		return 1
 	}
 	c.Frames.Record("nbss.pdu", "nbss.hdr", "nbss.data", b, nbssBytes, nbssBytes+n)
-	h.left, h.first = n, true
+	h.left, h.atFirstMessage = n, true
 	if b[0] != nbssMessage {
 		h.skip(n)
 	}
@@ -105,57 +105,59 @@ func (h *half) resync(b []byte) int {
 		start := at - 1 - nbssBytes
 		if start >= 0 && (b[at-1] == 0xff || b[at-1] == 0xfe || b[at-1] == 0xfd || b[at-1] == 0xfc) && b[start] == 0 &&
 			(b[start+1] != 0 || b[start+2] != 0 || b[start+3] >= 32) {
-			h.lost = false
+			h.needsResync = false
 			return start
 		}
 	}
 }
 
-// message reads one message of the record; 0 means that more bytes are needed.
-func (p *Parser) message(c *proto.Context, dir flow.Direction, b []byte) int {
+// parseMessage reads one message of the record; 0 means that more bytes are needed.
+func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) int {
 	h := &p.half[dir]
 	if len(b) < min(4, h.left) {
 		return 0
 	}
 	if h.left < 4 || b[1] != 'S' || b[2] != 'M' || b[3] != 'B' {
-		if h.first { // between messages of a compound there may be anything
+		if h.atFirstMessage { // between messages of a compound there may be anything
 			c.Malformed++
-			p.malformed(c, dir)
+			p.reportMalformed(c, dir)
 		}
 		h.skip(h.left)
-		return h.bulk(b)
+		return h.consumeBulk(b)
 	}
 	switch b[0] {
 	case 0xfe:
-		return p.message2(c, dir, b)
+		return p.parseMessage2(c, dir, b)
 	case 0xff:
 		c.Frames.Record("smb1.pdu", "smb1.hdr", "smb1.data", b, header1Bytes, h.left)
-		return p.message1(c, dir, b)
+		return p.parseMessage1(c, dir, b)
 	case 0xfd:
 		c.Frames.Record("smb3.pdu", "smb3.hdr", "smb3.data", b, transformBytes, h.left)
-		p.hidden(c, dir, true)
+		p.reportOpaque(c, dir, true)
 	case 0xfc:
-		p.hidden(c, dir, false)
+		p.reportOpaque(c, dir, false)
 	default:
 		c.Malformed++
-		p.malformed(c, dir)
+		p.reportMalformed(c, dir)
 	}
 	h.skip(h.left)
-	return h.bulk(b)
+	return h.consumeBulk(b)
 }
 
-// take ends a message of n bytes.
-func (h *half) take(n int) int {
+// consume ends a message of n bytes.
+func (h *half) consume(n int) int {
 	h.left -= n
-	h.first = false
+	h.atFirstMessage = false
 	return n
 }
 
-// malformed notes that a record could not be read, with a transaction of its own.
-func (p *Parser) malformed(c *proto.Context, dir flow.Direction) { p.odd(c, dir, "malformed_data") }
+// reportMalformed notes that a record could not be read, with a transaction of its own.
+func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction) {
+	p.reportAnomaly(c, dir, "malformed_data")
+}
 
-// odd makes a transaction that only carries an anomaly.
-func (p *Parser) odd(c *proto.Context, dir flow.Direction, anomaly string) {
+// reportAnomaly makes a transaction that only carries an anomaly.
+func (p *Parser) reportAnomaly(c *proto.Context, dir flow.Direction, anomaly string) {
 	t := &Transaction{Version: 1, Dialect: p.dialect}
 	if p.maxRead > 0 {
 		t.Version = 2
@@ -167,21 +169,21 @@ func (p *Parser) odd(c *proto.Context, dir flow.Direction, anomaly string) {
 	t.progress[dir.Other()] = Done
 }
 
-// hidden notes, once, that messages are encrypted (or compressed).
-func (p *Parser) hidden(c *proto.Context, dir flow.Direction, encrypted bool) {
+// reportOpaque notes, once, that messages are encrypted (or compressed).
+func (p *Parser) reportOpaque(c *proto.Context, dir flow.Direction, encrypted bool) {
 	if p.encrypted != nil {
 		p.encrypted.Encrypted = p.encrypted.Encrypted || encrypted
 		return
 	}
-	t := &Transaction{Version: 2, Command: cmdHidden, Dialect: p.dialect, Encrypted: encrypted}
+	t := &Transaction{Version: 2, Command: cmdTransform, Dialect: p.dialect, Encrypted: encrypted}
 	p.encrypted = t
 	c.Begin(t)
 	t.advance(dir, Done)
 	t.progress[dir.Other()] = Done
 }
 
-// bulk takes bytes of file data, or passes over them, and returns how many.
-func (h *half) bulk(b []byte) int {
+// consumeBulk takes bytes of file data, or passes over them, and returns how many.
+func (h *half) consumeBulk(b []byte) int {
 	done := 0
 	for len(b) > done && h.inBulk {
 		rest := b[done:]
@@ -196,7 +198,7 @@ func (h *half) bulk(b []byte) int {
 				h.content.write(rest[:n])
 			}
 			h.data -= n
-			h.dataEnd()
+			h.finishPieceIfDone()
 		case h.tail > 0:
 			n = min(h.tail, len(rest))
 			h.tail -= n
@@ -208,33 +210,33 @@ func (h *half) bulk(b []byte) int {
 	return done
 }
 
-// dataEnd ends the piece of a file when all of it has come.
-func (h *half) dataEnd() {
+// finishPieceIfDone ends the piece of a file when all of it has come.
+func (h *half) finishPieceIfDone() {
 	if h.data > 0 || h.content == nil {
 		return
 	}
-	h.content.finish()
+	h.content.finishPiece()
 	h.content = nil
 }
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
 	h := &p.half[dir]
-	if !h.inBulk && h.left == 0 && !h.lost && len(rest) >= nbssBytes {
-		p.record(c, h, rest)
+	if !h.inBulk && h.left == 0 && !h.needsResync && len(rest) >= nbssBytes {
+		p.parseSessionHeader(c, h, rest)
 		rest = rest[nbssBytes:]
 	}
-	miss := int64(len(rest)) + n
-	if h.left == 0 || miss > int64(h.left) { // what comes next begins somewhere in a record
+	missing := int64(len(rest)) + n
+	if h.left == 0 || missing > int64(h.left) { // what comes next begins somewhere in a record
 		if h.inBulk && h.content != nil {
-			h.content.lost(h.data)
-			h.content.finish()
+			h.content.markLost(h.data)
+			h.content.finishPiece()
 		}
-		*h = half{lost: true}
-		p.forget(dir)
+		*h = half{needsResync: true}
+		p.dropRPCFragments(dir)
 		return proto.Continue
 	}
-	left := int(miss)
+	left := int(missing)
 	if !h.inBulk {
 		h.skip(h.left)
 	}
@@ -243,20 +245,20 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64)
 	k = min(h.data, left)
 	if k > 0 {
 		if h.content != nil {
-			h.content.lost(k)
+			h.content.markLost(k)
 		}
 		h.data, left, h.left = h.data-k, left-k, h.left-k
-		h.dataEnd()
+		h.finishPieceIfDone()
 	}
 	k = min(h.tail, left)
 	h.tail, h.left = h.tail-k, h.left-k
 	h.inBulk = h.pad+h.data+h.tail > 0
-	p.forget(dir)
+	p.dropRPCFragments(dir)
 	return proto.Continue
 }
 
-// forget drops the unfinished fragments of pipes in a direction.
-func (p *Parser) forget(dir flow.Direction) {
+// dropRPCFragments drops the unfinished fragments of pipes in a direction.
+func (p *Parser) dropRPCFragments(dir flow.Direction) {
 	for _, h := range p.handles {
 		if h.rpc != nil {
 			h.rpc.Lost(dir)
@@ -268,12 +270,12 @@ func (p *Parser) forget(dir flow.Direction) {
 func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) {
 	h := &p.half[dir]
 	if h.inBulk && h.content != nil {
-		h.content.lost(h.data)
-		h.content.finish()
+		h.content.markLost(h.data)
+		h.content.finishPiece()
 		h.content = nil
 	}
 	for _, r := range p.pending {
-		if r.h != nil && !r.h.known {
+		if r.h != nil && !r.h.hasID {
 			r.h.close(false)
 		}
 		if r.tx != nil && r.tx.files[0] == nil && r.tx.files[1] == nil {

@@ -9,8 +9,8 @@ import (
 
 var le = binary.LittleEndian
 
-// utf8Of turns UTF-16 (little-endian) into UTF-8, at most nameMax bytes, without zero units at the end.
-func utf8Of(b []byte) []byte {
+// decodeUTF16 turns UTF-16 (little-endian) into UTF-8, at most nameMax bytes, without zero units at the end.
+func decodeUTF16(b []byte) []byte {
 	b = b[:min(len(b), 2*nameMax)&^1]
 	out := make([]byte, 0, len(b)/2)
 	for i := 0; i+1 < len(b); i += 2 {
@@ -30,41 +30,41 @@ func utf8Of(b []byte) []byte {
 	return bytes.TrimRight(out, "\x00")
 }
 
-// text reads a string of a known length.
-func text(b []byte, wide bool) []byte {
+// decodeString reads a string of a known length.
+func decodeString(b []byte, wide bool) []byte {
 	if wide {
-		return utf8Of(b)
+		return decodeUTF16(b)
 	}
 	return append([]byte(nil), bytes.TrimRight(b[:min(len(b), nameMax)], "\x00")...)
 }
 
-// zeroText reads a string that ends with a zero and returns what follows it. at is its place in the message, for wide
+// readCString reads a string that ends with a zero and returns what follows it. at is its place in the message, for wide
 // strings begin at even places.
-func zeroText(msg []byte, at int, wide bool) (s []byte, next int) {
+func readCString(msg []byte, at int, wide bool) (s []byte, next int) {
 	if !wide {
 		if at >= len(msg) {
 			return nil, len(msg)
 		}
 		n := bytes.IndexByte(msg[at:], 0)
 		if n < 0 {
-			return text(msg[at:], false), len(msg)
+			return decodeString(msg[at:], false), len(msg)
 		}
-		return text(msg[at:at+n], false), at + n + 1
+		return decodeString(msg[at:at+n], false), at + n + 1
 	}
 	at += at & 1
 	for i := at; i+1 < len(msg); i += 2 {
 		if msg[i] == 0 && msg[i+1] == 0 {
-			return utf8Of(msg[at:i]), i + 2
+			return decodeUTF16(msg[at:i]), i + 2
 		}
 	}
 	if at >= len(msg) {
 		return nil, len(msg)
 	}
-	return utf8Of(msg[at:]), len(msg)
+	return decodeUTF16(msg[at:]), len(msg)
 }
 
-// part returns n bytes at a place of a message, as many as there are.
-func part(msg []byte, at, n int) []byte {
+// clampedSlice returns n bytes at a place of a message, as many as there are.
+func clampedSlice(msg []byte, at, n int) []byte {
 	if at < 0 || n <= 0 || at >= len(msg) {
 		return nil
 	}
