@@ -7,13 +7,13 @@ import (
 	"fengsui/capture/proto/ber"
 )
 
-// NTLM is what an NTLMSSP authenticate message ([MS-NLMP] 2.2.1.3) says about the client.
+// NTLM holds the client details from an NTLMSSP authenticate message ([MS-NLMP] 2.2.1.3).
 type NTLM struct {
 	Domain, User, Host []byte
 	Version            string // of the client's system, "10.0 build 19041 rev 15"; empty when it is not sent
 }
 
-// Kerberos is what the ticket in a session setup is for (RFC 4120 5.3).
+// Kerberos identifies the service for which the ticket in a session setup was issued (RFC 4120 5.3).
 type Kerberos struct {
 	Realm    []byte
 	Services [][]byte // parts of the service name: "cifs", "host.domain"
@@ -27,8 +27,8 @@ const (
 	maxServiceParts  = 8
 )
 
-// parseNTLM finds an NTLMSSP message in a security token; kind is its type, 0 when there is none; ok is false when it is an
-// authenticate message that cannot be read.
+// parseNTLM finds an NTLMSSP message in a security token. kind is the message type, or 0 if there is none. ok is false
+// if the message is malformed.
 func parseNTLM(token []byte) (n *NTLM, kind uint32, ok bool) {
 	token = token[:min(len(token), maxTokenBytes)]
 	at := bytes.Index(token, []byte("NTLMSSP\x00"))
@@ -117,7 +117,7 @@ func parseKerberos(token []byte) *Kerberos {
 	return nil
 }
 
-// parseAPRequest reads token ID and AP-REQ.
+// parseAPRequest parses a token ID and an AP-REQ, and returns the ticket's realm and service.
 func parseAPRequest(b []byte) *Kerberos {
 	if len(b) < 2 || b[0] != 1 || b[1] != 0 {
 		return nil

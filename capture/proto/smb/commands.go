@@ -1,13 +1,13 @@
 package smb
 
-// commands2 are the rule language's names of SMB 2 commands, by number. Never written.
+// commands2 maps the rule language's names of SMB 2 commands to their numbers. It is read-only.
 var commands2 = map[string]uint8{
 	"negotiate": 0x00, "session_setup": 0x01, "logoff": 0x02, "tree_connect": 0x03, "tree_disconnect": 0x04, "create": 0x05, "close": 0x06,
 	"flush": 0x07, "read": 0x08, "write": 0x09, "lock": 0x0a, "ioctl": 0x0b, "cancel": 0x0c, "echo": 0x0d, "keep_alive": 0x0d,
 	"query_directory": 0x0e, "find": 0x0e, "change_notify": 0x0f, "query_info": 0x10, "set_info": 0x11, "oplock_break": 0x12,
 }
 
-// commands1 are those of SMB 1 ([MS-CIFS] 2.2.2.1). Never written.
+// commands1 is the same for SMB 1 ([MS-CIFS] 2.2.2.1). It is read-only.
 var commands1 = map[string]uint8{
 	"create_directory": 0x00, "delete_directory": 0x01, "open": 0x02, "create": 0x03, "close": 0x04, "flush": 0x05, "delete": 0x06,
 	"rename": 0x07, "query_information": 0x08, "set_information": 0x09, "read": 0x0a, "write": 0x0b, "lock_byte_range": 0x0c,

@@ -1,23 +1,26 @@
-// Package smb reads SMB 1 ([MS-CIFS], [MS-SMB]), 2 and 3 ([MS-SMB2]) over direct TCP (445) and the NetBIOS session service
-// (RFC 1002 4.3; 139).
+// Package smb parses SMB 1 ([MS-CIFS], [MS-SMB]), 2 and 3 ([MS-SMB2]) over direct TCP (445) and the NetBIOS session
+// service (RFC 1002 4.3; 139).
 //
-// A transaction is a request with its response, matched by message ID; what a file carries is one transaction for each
-// handle and direction (reads, writes), and a DCE/RPC call in a named pipe is one transaction whatever commands carried it.
-// Read: negotiation, session setup (NTLMSSP names; realm and service of a Kerberos ticket), tree connect, create/open with
-// file names, reads and writes with their offsets, close, rename, delete, ioctl and transact, compounds and AndX chains.
-// Bulk data goes into files as it comes, without waiting for a record to be whole.
+// A transaction is a request with its response, matched by message ID. File data is one transaction for each handle and
+// direction (reads, writes), and a DCE/RPC call in a named pipe is one transaction, whichever commands carried it.
 //
-// Not read: what is encrypted ([MS-SMB2] 2.2.41) or compressed (2.2.42): the flow says so and the records are passed over;
-// directory listings; the data of transactions other than pipes, renames and deletions.
+// The parser handles negotiation, session setup (NTLMSSP names; realm and service of a Kerberos ticket), tree connect,
+// create/open with file names, reads and writes with their offsets, close, rename, delete, ioctl and transact,
+// compounds and AndX chains. Bulk data is streamed into files without waiting for the complete record.
 //
-// Limits of a flow: 256 requests waiting for their response, 256 open handles, 64 trees, 16 pipes with calls (the oldest is forgotten beyond
-// them; a file then ends truncated); names 4 KiB; commands are looked at as a whole up to 128 KiB; file data that comes out
-// of order waits in at most 64 pieces and 4 MiB a file, 16 MiB a flow. A file keeps what package file keeps.
+// Encrypted ([MS-SMB2] 2.2.41) and compressed (2.2.42) records are skipped, which the flow reports once. Directory
+// listings are not parsed, nor is the data of SMB transactions other than pipes, renames and deletions.
 //
-// The parser does not ask for raw matching at record borders (Context.Flush): rules on port 445 that match the payload
-// of packets would be judged twice.
+// Limits per flow: 256 requests that await a response, 256 open handles, 64 trees, and 16 pipes with calls. Beyond
+// these the oldest is dropped, and its file ends truncated. Names have at most 4 KiB, and commands are buffered up to
+// 128 KiB. Out-of-order file data is buffered in at most 64 pieces and 4 MiB per file, and 16 MiB per flow. The limits
+// of package file apply to files.
 //
-// After a gap in a file's bytes the file has the gap; after any other the next plausible record is looked for.
+// The parser does not request raw matching at record boundaries (Context.Flush), because rules on port 445 that match
+// packet payloads would be evaluated twice.
+//
+// A gap within file data becomes a gap in the file. After any other gap, the parser searches for the next plausible
+// record.
 //
 // Concurrency: a parser belongs to the worker of its flow.
 package smb
@@ -30,14 +33,14 @@ const (
 	pipesMax         = 16
 	nameMax          = 4 << 10
 	dialectsMax      = 64
-	maxBufferedBytes = 128 << 10 // a command is waited for as a whole up to this size
-	minStreamedBytes = 4 << 10   // writes and reads from this size on are not waited for
-	maxIOBytes       = 16 << 20  // reads and writes above it are noted, as Suricata's defaults do
+	maxBufferedBytes = 128 << 10 // a command is buffered up to this size
+	minStreamedBytes = 4 << 10   // reads and writes of at least this size are streamed
+	maxIOBytes       = 16 << 20  // larger reads and writes are anomalies, as in Suricata's defaults
 	maxTokenBytes    = 64 << 10  // of a security token
 	resyncWindow     = nbssBytes + 4
 )
 
-// Anomalies are the names Transaction.Anomalies can hold, those of app-layer-event:smb. Never written.
+// Anomalies lists the names that Transaction.Anomalies can hold, as in app-layer-event:smb. It is read-only.
 var Anomalies = []string{
 	"duplicate_negotiate", "file_overlap", "internal_error", "malformed_data", "malformed_ntlmssp_request", "malformed_ntlmssp_response",
 	"negotiate_malformed_dialects", "negotiate_max_read_size_too_large", "negotiate_max_write_size_too_large", "read_queue_cnt_exceeded",

@@ -106,7 +106,7 @@ func (t *Transaction) addLoginFields(e *event.Event) {
 	e.Bytes(event.SMBResponseNativeLm, t.Manager[flow.ToClient])
 }
 
-// isCreate tells whether the transaction is a create or open.
+// isCreate reports whether the transaction is a create or open.
 func (t *Transaction) isCreate() bool {
 	if t.Version == 2 {
 		return t.Command == cmd2Create

@@ -6,14 +6,15 @@ import (
 	"fengsui/capture/proto/pieces"
 )
 
-// content is what one handle carries in one direction.
+// content is the file data that one handle transfers in one direction.
 type content struct {
 	tx   *Transaction
 	file *pieces.File
 	dir  flow.Direction
 }
 
-// beginPiece says that n bytes of a given offset follow through write. A write at the end of the file has the largest offset.
+// beginPiece announces n bytes at the given offset, which write then receives. An append to the file has the largest
+// offset.
 func (c *content) beginPiece(offset uint64, n int) {
 	name := "write"
 	if c.dir == flow.ToClient {
@@ -29,17 +30,17 @@ func (c *content) beginPiece(offset uint64, n int) {
 	}
 }
 
-// write takes the next bytes of the piece begun.
+// write receives the next bytes of the current piece.
 func (c *content) write(b []byte) {
 	if c.file.Write(b) {
 		c.tx.advance(c.dir, Begun)
 	}
 }
 
-// markLost tells that n bytes of the piece begun are missing.
+// markLost records that n bytes of the current piece are missing.
 func (c *content) markLost(n int) { c.file.Lost(n) }
 
-// finishPiece ends the piece begun and writes what had waited for it.
+// finishPiece ends the current piece, and writes the buffered pieces that were waiting for it.
 func (c *content) finishPiece() {
 	if c.file.Finish() {
 		c.tx.advance(c.dir, Begun)
@@ -53,7 +54,7 @@ func (c *content) close(complete bool) {
 	c.tx.end(c.dir.Other())
 }
 
-// transferFor returns what a handle carries in a direction, begun when this is its first byte.
+// transferFor returns a handle's file transfer in a direction, and creates it at the first byte.
 func (p *Parser) transferFor(c *proto.Context, h *handle, dir flow.Direction, r *request, offset uint64) *content {
 	w := h.content[dir]
 	if w == nil {
@@ -63,14 +64,14 @@ func (p *Parser) transferFor(c *proto.Context, h *handle, dir flow.Direction, r 
 		w = &content{tx: t, file: pieces.New(c.NewFile(dir, h.name), &p.pool), dir: dir}
 		t.files[dir] = append(t.files[dir], w.file.F)
 		if dir == flow.ToServer && offset == h.size && h.size > 0 {
-			w.file.Next = offset // written behind what the file had: that piece is the file we see
+			w.file.Next = offset // an append: only the appended data is seen as the file
 		}
 		h.content[dir] = w
 	}
 	return w
 }
 
-// close ends what a handle carries.
+// close ends the handle's file transfers.
 func (h *handle) close(complete bool) {
 	for _, w := range h.content {
 		if w != nil {

@@ -2,7 +2,7 @@ package smb
 
 import "strconv"
 
-// Create options that matter ([MS-SMB2] 2.2.13).
+// Create options that the parser uses ([MS-SMB2] 2.2.13).
 const (
 	optionDirectory     = 0x00000001
 	optionDeleteOnClose = 0x00001000
@@ -25,13 +25,13 @@ func CommandName(version uint8, command uint16) string {
 	return strconv.Itoa(int(command))
 }
 
-// commandNames2 is indexed by command and never written.
+// commandNames2 is indexed by SMB 2 command. It is read-only.
 var commandNames2 = [...]string{
 	"NEGOTIATE_PROTOCOL", "SESSION_SETUP", "SESSION_LOGOFF", "TREE_CONNECT", "TREE_DISCONNECT", "CREATE", "CLOSE", "FLUSH", "READ",
 	"WRITE", "LOCK", "IOCTL", "CANCEL", "KEEPALIVE", "FIND", "CHANGE_NOTIFY", "GET_INFO", "SET_INFO", "OPLOCK_BREAK",
 }
 
-// commandName1 names a command of SMB 1.
+// commandName1 returns the name of an SMB 1 command, or "".
 func commandName1(command uint16) string {
 	switch command {
 	case 0x00:
@@ -130,7 +130,7 @@ func commandName1(command uint16) string {
 	return ""
 }
 
-// StatusName names an NT status ([MS-ERREF] 2.3.1); one that is seldom seen has its number.
+// StatusName returns the name of an NT status ([MS-ERREF] 2.3.1), or its number in hexadecimal if it is uncommon.
 func StatusName(n uint32) string {
 	switch n {
 	case 0x00000000:
@@ -269,7 +269,8 @@ func rareStatusName(n uint32) string {
 	return "0x" + strconv.FormatUint(uint64(n), 16)
 }
 
-// dispositionName names what a create does with what is there ([MS-SMB2] 2.2.13).
+// dispositionName returns the name of a create disposition, which selects the action on an existing file ([MS-SMB2]
+// 2.2.13).
 func dispositionName(n uint32) string {
 	names := [...]string{"FILE_SUPERSEDE", "FILE_OPEN", "FILE_CREATE", "FILE_OPEN_IF", "FILE_OVERWRITE", "FILE_OVERWRITE_IF"}
 	if int64(n) < int64(len(names)) {

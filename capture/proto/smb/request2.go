@@ -7,7 +7,7 @@ import (
 	"fengsui/capture/proto"
 )
 
-// Ioctl codes that matter ([MS-SMB2] 2.2.31).
+// fsctlPipeTransceive is the ioctl code of a pipe transaction ([MS-SMB2] 2.2.31).
 const fsctlPipeTransceive = 0x0011c017
 
 // Information classes of a set-info request ([MS-FSCC] 2.4).
@@ -17,7 +17,7 @@ const (
 	classDispositionEx = 64
 )
 
-// parseRequest2 reads a request of SMB 2 whose message is whole (or cut at maxBufferedBytes).
+// parseRequest2 parses an SMB 2 request whose message is complete, or truncated at maxBufferedBytes.
 func (p *Parser) parseRequest2(c *proto.Context, m *header2, b []byte) {
 	r := p.newRequest2(m)
 	body := b[header2Bytes:]
@@ -62,7 +62,7 @@ func (p *Parser) parseRequest2(c *proto.Context, m *header2, b []byte) {
 	p.addPending(r)
 }
 
-// parseRequestFields2 reads what a request says into its transaction.
+// parseRequestFields2 copies the fields of an SMB 2 request into its transaction.
 func (p *Parser) parseRequestFields2(c *proto.Context, r *request, m *header2, b []byte) {
 	t, body := r.tx, b[header2Bytes:]
 	switch m.command {
@@ -108,7 +108,7 @@ func (p *Parser) parseRequestFields2(c *proto.Context, r *request, m *header2, b
 	}
 }
 
-// recordNegotiation notes that a client negotiates; once for each version is enough.
+// recordNegotiation records a client's negotiation. A second one for the same version is an anomaly.
 func (p *Parser) recordNegotiation(t *Transaction, version uint8) {
 	if p.negotiated&version != 0 {
 		t.Anomaly("duplicate_negotiate")
@@ -116,7 +116,7 @@ func (p *Parser) recordNegotiation(t *Transaction, version uint8) {
 	p.negotiated |= version
 }
 
-// copyHandleInfo gives a transaction the name of the handle it works on.
+// copyHandleInfo copies a handle's name, share and ID into a transaction.
 func (p *Parser) copyHandleInfo(t *Transaction, h *handle) {
 	if h == nil {
 		return
@@ -130,13 +130,13 @@ func (p *Parser) copyHandleInfo(t *Transaction, h *handle) {
 	}
 }
 
-// parseCloseRequest2 ends the files of a handle whose close was asked for.
+// parseCloseRequest2 ends the upload of a handle that the client is closing.
 func (p *Parser) parseCloseRequest2(r *request) {
 	if r.h == nil {
 		return
 	}
 	if r.h.hasID {
-		// Reads asked for before may still be answered: the file going to the client ends with the response.
+		// Earlier reads may still be answered, so the download ends only with the close response.
 		if w := r.h.content[flow.ToServer]; w != nil {
 			w.close(true)
 			r.h.content[flow.ToServer] = nil
@@ -162,7 +162,7 @@ func (p *Parser) parseSecurityToken(t *Transaction, b []byte, dir flow.Direction
 	}
 }
 
-// parseWrite2 reads a write that is small, or goes to a pipe.
+// parseWrite2 parses a write that is small or goes to a pipe.
 func (p *Parser) parseWrite2(c *proto.Context, r *request, m *header2, b []byte) {
 	body := b[header2Bytes:]
 	dataOffset, n, offset := int(le.Uint16(body[2:])), int(min(le.Uint32(body[4:]), 1<<30)), le.Uint64(body[8:])
@@ -187,7 +187,7 @@ func (p *Parser) parseWrite2(c *proto.Context, r *request, m *header2, b []byte)
 	w.finishPiece()
 }
 
-// parseTransceive2 reads a pipe transaction; false when it is something else.
+// parseTransceive2 parses a pipe transaction. It returns false for any other ioctl.
 func (p *Parser) parseTransceive2(c *proto.Context, r *request, m *header2, b []byte) bool {
 	body := b[header2Bytes:]
 	if le.Uint32(body[4:]) != fsctlPipeTransceive {
@@ -207,7 +207,7 @@ func (p *Parser) parseTransceive2(c *proto.Context, r *request, m *header2, b []
 	return true
 }
 
-// parseSetInfo2 reads renames and deletions; false for anything else.
+// parseSetInfo2 parses renames and deletions. It returns false for any other request.
 func (p *Parser) parseSetInfo2(c *proto.Context, r *request, m *header2, b []byte) bool {
 	body := b[header2Bytes:]
 	r.h = p.requestHandle(r, m, body[16:32])

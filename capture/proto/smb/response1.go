@@ -7,7 +7,7 @@ import (
 	"fengsui/capture/proto"
 )
 
-// parseResponses1 reads the responses of a message.
+// parseResponses1 parses the chained responses of an SMB 1 message.
 func (p *Parser) parseResponses1(c *proto.Context, m *header1, msg []byte) {
 	found := false
 	complete := walkChain(msg, m.command, func(k block) bool {
@@ -30,7 +30,7 @@ func (p *Parser) parseResponses1(c *proto.Context, m *header1, msg []byte) {
 		return true
 	})
 	if !complete && !found {
-		// An error response may be shorter than the success it stands for.
+		// An error response may be shorter than the corresponding success response.
 		if r := p.findPending(1, m.id(), uint16(m.command), false); r != nil && r.tx != nil {
 			r.tx.Status, r.tx.DOSStatus, r.tx.Answered = m.status, m.dos && m.status != 0, true
 			p.completeResponse(r, coarseStatus1(m))
@@ -38,7 +38,7 @@ func (p *Parser) parseResponses1(c *proto.Context, m *header1, msg []byte) {
 	}
 }
 
-// coarseStatus1 is the status as an NT one, as far as success and failure go.
+// coarseStatus1 maps an SMB 1 status to the NT status for success or for generic failure.
 func coarseStatus1(m *header1) uint32 {
 	if m.ok() {
 		return 0
@@ -46,7 +46,7 @@ func coarseStatus1(m *header1) uint32 {
 	return 0xc0000001
 }
 
-// parseResponse1 reads one response.
+// parseResponse1 parses one response of a chain.
 func (p *Parser) parseResponse1(c *proto.Context, r *request, m *header1, k block, msg []byte) {
 	t, w := r.tx, k.words
 	switch k.command {
@@ -102,7 +102,7 @@ func (p *Parser) parseResponse1(c *proto.Context, r *request, m *header1, k bloc
 	}
 }
 
-// parseNegotiateResponse1 reads the answer of a negotiation ([MS-CIFS] 2.2.4.52.2, [MS-SMB] 2.2.4.5.2).
+// parseNegotiateResponse1 parses a negotiate response ([MS-CIFS] 2.2.4.52.2, [MS-SMB] 2.2.4.5.2).
 func (p *Parser) parseNegotiateResponse1(t *Transaction, m *header1, k block) {
 	if len(k.words) < 2 {
 		return
@@ -132,7 +132,6 @@ func serviceType(s []byte) string {
 	return ""
 }
 
-// parseOpenResponse1 reads the answer of an open.
 func (p *Parser) parseOpenResponse1(r *request, k block) {
 	t, w := r.tx, k.words
 	if r.h == nil {
@@ -161,7 +160,7 @@ func (p *Parser) parseOpenResponse1(r *request, k block) {
 	p.registerHandle(r.h, t.Handle)
 }
 
-// parseReadResponse1 takes the data of a read.
+// parseReadResponse1 passes the data of a read response to its file or pipe.
 func (p *Parser) parseReadResponse1(c *proto.Context, r *request, m *header1, k block, msg []byte) {
 	var dataOffset, n int
 	switch w := k.words; {

@@ -5,13 +5,13 @@ import (
 	"fengsui/capture/proto"
 )
 
-// NT status codes that matter here ([MS-ERREF] 2.3).
+// NT status codes that the parser uses ([MS-ERREF] 2.3).
 const (
 	statusMoreProcessing = 0xc0000016
 	statusBufferOverflow = 0x80000005
 )
 
-// isSuccess tells whether a status is a success or a warning that carries data.
+// isSuccess reports whether a status is a success, or a warning that carries data.
 func isSuccess(status uint32) bool { return status>>30 == 0 || status == statusBufferOverflow }
 
 // parseResponse2 reads a response of SMB 2.
@@ -20,11 +20,11 @@ func (p *Parser) parseResponse2(c *proto.Context, m *header2, b []byte) {
 		if r := p.findPending(2, m.id, m.command, true); r != nil && r.tx != nil && !r.tx.Answered {
 			r.tx.Status, r.tx.Answered = m.status, true
 		}
-		return // the real one follows
+		return // the final response follows
 	}
 	r := p.findPending(2, m.id, m.command, false)
 	if r == nil && m.command == cmd2Negotiate {
-		r = p.takeNegotiate1() // it began with SMB 1
+		r = p.takeNegotiate1() // the negotiation began with SMB 1
 	}
 	if r == nil {
 		p.parseOrphanResponse2(c, m, b)
@@ -76,7 +76,8 @@ func recordResponse2(t *Transaction, m *header2) {
 	}
 }
 
-// completeResponse ends the response side of a request's transaction where that is what the transaction is about.
+// completeResponse ends the response side of a request's transaction. File transfers stay open, and so do pipe calls
+// unless the command failed.
 func (p *Parser) completeResponse(r *request, status uint32) {
 	t := r.tx
 	if t == nil || t.files[0] != nil || t.files[1] != nil {
@@ -107,7 +108,7 @@ func (p *Parser) parseOrphanResponse2(c *proto.Context, m *header2, b []byte) {
 	t.advance(flow.ToClient, Done)
 }
 
-// parseNegotiateResponse2 reads the answer of a negotiation ([MS-SMB2] 2.2.4).
+// parseNegotiateResponse2 parses a negotiate response ([MS-SMB2] 2.2.4).
 func (p *Parser) parseNegotiateResponse2(t *Transaction, body, b []byte) {
 	if len(body) < 64 {
 		return // an error response
@@ -138,7 +139,7 @@ func shareType(n byte) string {
 	return ""
 }
 
-// parseCreateResponse2 reads the answer of a create ([MS-SMB2] 2.2.14).
+// parseCreateResponse2 parses a create response ([MS-SMB2] 2.2.14).
 func (p *Parser) parseCreateResponse2(r *request, m *header2, body []byte) {
 	if r.h == nil {
 		return
@@ -167,7 +168,7 @@ func (p *Parser) parseCloseResponse2(r *request) {
 	}
 }
 
-// parseReadResponse2 takes the data of a read that is small, or comes from a pipe.
+// parseReadResponse2 parses a read response that is small or comes from a pipe.
 func (p *Parser) parseReadResponse2(c *proto.Context, r *request, m *header2, b []byte) {
 	body := b[header2Bytes:]
 	if !isSuccess(m.status) || len(body) < 16 || r.h == nil {

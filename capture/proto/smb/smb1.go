@@ -47,7 +47,7 @@ const (
 	chainMax     = 16 // commands of an AndX chain
 
 	flag1Response   = 0x80
-	flag1Unicode    = 0x8000 // of the second flags
+	flag1Unicode    = 0x8000 // in flags2
 	flag1NTStatus   = 0x4000
 	flag1Extended   = 0x0800
 	dosStatusErrors = 0
@@ -77,7 +77,7 @@ func (h *header1) id() uint64 { return uint64(h.process)<<16 | uint64(h.multiple
 
 func (h *header1) isUnicode() bool { return h.flags2&flag1Unicode != 0 }
 
-// ok tells whether a response's status is a success or carries data nevertheless.
+// ok reports whether a response's status is a success, or carries data anyway.
 func (h *header1) ok() bool {
 	if h.dos {
 		return h.status&0xff == dosStatusErrors || h.status == 0x00ea0001 // ERRDOS, more data
@@ -90,10 +90,10 @@ type block struct {
 	command uint8
 	words   []byte
 	bytes   []byte
-	at      int // place of bytes in the message
+	at      int // offset of bytes in the message
 }
 
-// blockAt reads the parameters and bytes at a place of a message.
+// blockAt parses the parameter words and bytes at an offset of a message.
 func blockAt(msg []byte, at int, command uint8) (k block, ok bool) {
 	if at >= len(msg) {
 		return k, false
@@ -108,7 +108,7 @@ func blockAt(msg []byte, at int, command uint8) (k block, ok bool) {
 	return k, true
 }
 
-// isAndX tells whether a command's first words name the next one.
+// isAndX reports whether a command's first words name the next command of a chain.
 func isAndX(command uint8) bool {
 	switch command {
 	case cmd1LockingAndX, cmd1OpenAndX, cmd1ReadAndX, cmd1WriteAndX, cmd1SessionSetup, cmd1Logoff, cmd1TreeAndX, cmd1NTCreate:
@@ -152,7 +152,8 @@ func (p *Parser) parseMessage1(c *proto.Context, dir flow.Direction, b []byte) i
 	return h.consume(size)
 }
 
-// walkChain calls visit for each command of a message until it says false.
+// walkChain calls visit for each command of a message until visit returns false. It returns false if a command is
+// truncated.
 func walkChain(msg []byte, first uint8, visit func(k block) bool) bool {
 	at, command := header1Bytes, first
 	for range chainMax {
@@ -215,7 +216,7 @@ func (p *Parser) parseRequests1(c *proto.Context, m *header1, msg []byte) {
 	}
 }
 
-// parseRequestFields1 reads what a request says into its transaction.
+// parseRequestFields1 copies the fields of an SMB 1 request into its transaction.
 func (p *Parser) parseRequestFields1(r *request, m *header1, k block, msg []byte) {
 	t := r.tx
 	if tr := p.findTree(0, r.tree); tr != nil {
@@ -241,7 +242,7 @@ func (p *Parser) parseRequestFields1(r *request, m *header1, k block, msg []byte
 		if len(k.words) < 8 {
 			return
 		}
-		at := k.at + int(le.Uint16(k.words[6:])) // behind the password
+		at := k.at + int(le.Uint16(k.words[6:])) // after the password
 		if at > len(msg) {
 			t.Anomaly("malformed_data")
 			return
@@ -292,7 +293,7 @@ func (p *Parser) parseRequestFields1(r *request, m *header1, k block, msg []byte
 	}
 }
 
-// newHandle1 makes the handle of an open that is asked for.
+// newHandle1 creates the handle for an open request.
 func (p *Parser) newHandle1(r *request) {
 	r.h = &handle{name: r.tx.Name}
 	if tr := p.findTree(0, r.tree); tr != nil {
@@ -301,7 +302,7 @@ func (p *Parser) newHandle1(r *request) {
 	}
 }
 
-// handleID1 is the handle a file ID of SMB 1 stands for.
+// handleID1 converts an SMB 1 file ID to a 16-byte handle ID.
 func handleID1(words []byte) (id [16]byte) {
 	id[0], id[1], id[15] = words[0], words[1], 1
 	return id
@@ -377,7 +378,7 @@ func (p *Parser) parseWrite1(c *proto.Context, r *request, k block, msg []byte) 
 	}
 }
 
-// parseReadRequest1 notes what a read wants.
+// parseReadRequest1 records the handle and offset of a read request.
 func (p *Parser) parseReadRequest1(r *request, k block) {
 	w := k.words
 	switch {
@@ -398,7 +399,7 @@ func (p *Parser) parseReadRequest1(r *request, k block) {
 	p.addPending(r)
 }
 
-// bigEndianGUID is the identifier of a server in its answer.
+// bigEndianGUID returns the server GUID from a negotiate response.
 func bigEndianGUID(b []byte) (g [16]byte) {
 	binary.BigEndian.PutUint64(g[:], binary.BigEndian.Uint64(b))
 	copy(g[8:], b[8:16])

@@ -23,7 +23,7 @@ const (
 	cmd2SetInfo        = 17
 	cmd2OplockBreak    = 18
 
-	cmdTransform = 0xfd // ours: stands for encrypted messages
+	cmdTransform = 0xfd // internal code for encrypted or compressed messages
 )
 
 const (
@@ -38,7 +38,8 @@ const (
 	statusPending = 0x00000103
 )
 
-// relatedHandle is the file ID of a compound's later command that means the create before it. Never written.
+// relatedHandle is the file ID with which a later command of a compound refers to the preceding create. It is
+// read-only.
 var relatedHandle = [16]byte{255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255}
 
 // header2 is the header of a message of SMB 2 ([MS-SMB2] 2.2.1).
@@ -125,7 +126,7 @@ func (p *Parser) parseMessage2(c *proto.Context, dir flow.Direction, b []byte) i
 	return h.consume(size)
 }
 
-// reportWrongDirection notes a message whose direction flag does not fit.
+// reportWrongDirection raises an anomaly for a message whose response flag contradicts its direction.
 func (p *Parser) reportWrongDirection(c *proto.Context, dir flow.Direction, version uint8, command uint16, id uint64) {
 	if version == 2 && command == cmd2OplockBreak {
 		return
@@ -142,7 +143,7 @@ func (p *Parser) reportWrongDirection(c *proto.Context, dir flow.Direction, vers
 	t.progress[dir.Other()] = Done
 }
 
-// streamWrite begins to receive the data of a write as it comes; 0 when the message has to be read as a whole.
+// streamWrite starts streaming the data of a write. It returns 0 if the message must be buffered instead.
 func (p *Parser) streamWrite(c *proto.Context, h *half, m *header2, b []byte, size int) int {
 	dataOffset, n, offset := int(le.Uint16(b[66:])), int64(le.Uint32(b[68:])), le.Uint64(b[72:])
 	if dataOffset < write2Bytes || int64(dataOffset)+n > int64(size) {
@@ -160,7 +161,7 @@ func (p *Parser) streamWrite(c *proto.Context, h *half, m *header2, b []byte, si
 	return write2Bytes
 }
 
-// streamRead begins to receive the data of a read's response as it comes; 0 when the message has to be read as a whole.
+// streamRead starts streaming the data of a read response. It returns 0 if the message must be buffered instead.
 func (p *Parser) streamRead(c *proto.Context, h *half, m *header2, b []byte, size int) int {
 	dataOffset, n := int(b[66]), int64(le.Uint32(b[68:]))
 	if dataOffset < read2Bytes || int64(dataOffset)+n > int64(size) {
@@ -177,7 +178,7 @@ func (p *Parser) streamRead(c *proto.Context, h *half, m *header2, b []byte, siz
 	return read2Bytes
 }
 
-// beginBulk sets what is done with the rest of a message.
+// beginBulk sets up the rest of a message: pad bytes to skip, data bytes for w, and tail bytes to skip.
 func (h *half) beginBulk(w *content, pad, data, tail int) {
 	h.inBulk, h.pad, h.data, h.tail, h.content = true, pad, data, tail, w
 	h.finishPieceIfDone()
@@ -202,13 +203,13 @@ func (p *Parser) beginRead(c *proto.Context, r *request, n int, status uint32) *
 		w.tx.Anomaly("read_response_too_large")
 	}
 	if w.file.Fresh() {
-		w.tx.progress[flow.ToServer] = Done // the requests say no more than the first
+		w.tx.progress[flow.ToServer] = Done // later requests add nothing to the first
 	}
 	w.beginPiece(r.offset, n)
 	return w
 }
 
-// newRequest2 begins the record of a request.
+// newRequest2 creates the state for an SMB 2 request.
 func (p *Parser) newRequest2(m *header2) *request {
 	r := &request{version: 2, command: m.command, id: m.id, messageID: m.id, session: m.session, tree: m.tree}
 	if m.flags&flag2Related != 0 && p.last != nil {
@@ -234,7 +235,7 @@ func (p *Parser) requestHandle(r *request, m *header2, id []byte) *handle {
 	return p.findOrAddHandle(r, [16]byte(id))
 }
 
-// canonicalGUID turns an identifier into the order it is written in.
+// canonicalGUID converts a GUID from wire byte order to the order of its text form.
 func canonicalGUID(b []byte) (g [16]byte) {
 	copy(g[:], b)
 	binary.BigEndian.PutUint32(g[:], le.Uint32(b))

@@ -18,7 +18,7 @@ type tree struct {
 // handle is an open file or pipe; one whose create has not been answered has no ID yet.
 type handle struct {
 	id      [16]byte
-	hasID   bool // id is
+	hasID   bool // id is set
 	name    []byte
 	share   []byte
 	pipe    bool
@@ -31,7 +31,7 @@ type handle struct {
 type request struct {
 	version     uint8
 	command     uint16
-	id          uint64 // message ID; of SMB 1 process and multiplex ID
+	id          uint64 // message ID; in SMB 1 the process and multiplex IDs
 	messageID   uint64
 	session     uint64
 	tree        uint32
@@ -50,15 +50,15 @@ type Parser struct {
 	pending    []*request
 	handles    []*handle
 	trees      []*tree
-	pipes      []*handle // that have carried calls
+	pipes      []*handle // pipes that have carried calls
 	dialect    string
 	dialects   []string
 	negotiated uint8 // versions, as bits
 	maxRead    uint32
 	maxWrite   uint32
-	pool       pieces.Pool // bytes that wait for their place in files
+	pool       pieces.Pool // buffers out-of-order file data
 	encrypted  *Transaction
-	calls      []*Transaction // in pipes, not answered
+	calls      []*Transaction // pipe calls that await a response
 	last       *request       // the compound's last request with a handle, or create
 }
 
@@ -76,7 +76,7 @@ func (p *Parser) begin(c *proto.Context, r *request) *Transaction {
 	return t
 }
 
-// addPending remembers a request; the oldest is given up beyond the limit.
+// addPending records a request that awaits its response. At the limit, the oldest is abandoned.
 func (p *Parser) addPending(r *request) {
 	if len(p.pending) >= pendingMax {
 		old := p.pending[0]
@@ -100,7 +100,7 @@ func (r *request) abandon() {
 	}
 }
 
-// findPending finds the request of a response and forgets it unless it stays.
+// findPending finds the request of a response, and removes it from the pending list unless keep is set.
 func (p *Parser) findPending(version uint8, id uint64, command uint16, keep bool) *request {
 	for i := len(p.pending) - 1; i >= 0; i-- {
 		r := p.pending[i]
@@ -115,7 +115,7 @@ func (p *Parser) findPending(version uint8, id uint64, command uint16, keep bool
 	return nil
 }
 
-// takeNegotiate1 finds the negotiation that began with SMB 1 and forgets it.
+// takeNegotiate1 removes and returns the pending SMB 1 negotiate request, if any.
 func (p *Parser) takeNegotiate1() *request {
 	for i, r := range p.pending {
 		if r.version == 1 && r.command == cmd1Negotiate {
@@ -149,7 +149,7 @@ func (p *Parser) findTree(session uint64, id uint32) *tree {
 	return nil
 }
 
-// newHandle makes a handle for a create that is asked for.
+// newHandle creates the handle for a create request.
 func (p *Parser) newHandle(r *request, name []byte) *handle {
 	h := &handle{name: name}
 	if t := p.findTree(r.session, r.tree); t != nil {
@@ -158,7 +158,7 @@ func (p *Parser) newHandle(r *request, name []byte) *handle {
 	return h
 }
 
-// registerHandle gives a handle its ID.
+// registerHandle gives a handle its ID and adds it to the open handles.
 func (p *Parser) registerHandle(h *handle, id [16]byte) {
 	for i, o := range p.handles {
 		if o.id == id {
@@ -180,7 +180,7 @@ func (p *Parser) registerHandle(h *handle, id [16]byte) {
 	p.handles = append(p.handles, h)
 }
 
-// findOrAddHandle finds an open handle; one that was opened before we looked is made up.
+// findOrAddHandle finds an open handle, or creates a placeholder for one whose open was not seen.
 func (p *Parser) findOrAddHandle(r *request, id [16]byte) *handle {
 	for i := len(p.handles) - 1; i >= 0; i-- {
 		if p.handles[i].id == id {
@@ -192,7 +192,7 @@ func (p *Parser) findOrAddHandle(r *request, id [16]byte) *handle {
 	return h
 }
 
-// findHandle finds an open handle, nil when it is not.
+// findHandle returns the open handle with the given ID, or nil.
 func (p *Parser) findHandle(id [16]byte) *handle {
 	for i := len(p.handles) - 1; i >= 0; i-- {
 		if p.handles[i].id == id {
@@ -214,7 +214,7 @@ func (p *Parser) closeHandle(id [16]byte) {
 	}
 }
 
-// removePipe forgets the calls of a pipe.
+// removePipe discards the DCE/RPC state of a pipe.
 func (p *Parser) removePipe(h *handle) {
 	h.rpc = nil
 	for i, o := range p.pipes {
@@ -225,8 +225,8 @@ func (p *Parser) removePipe(h *handle) {
 	}
 }
 
-// feedRPC gives bytes of a pipe to its association. It returns the last call they belong to, and false when they are no
-// DCE/RPC.
+// feedRPC passes bytes of a pipe to its DCE/RPC association. It returns the last call they belong to, and false if they
+// are not DCE/RPC.
 func (p *Parser) feedRPC(c *proto.Context, h *handle, dir flow.Direction, r *request, b []byte) (*Transaction, bool) {
 	if h.rpc == nil {
 		if dir == flow.ToClient || !dcerpc.Plausible(b) {
@@ -264,14 +264,14 @@ func (p *Parser) feedRPC(c *proto.Context, h *handle, dir flow.Direction, r *req
 		}
 		t.Touch(dir)
 		if dir == flow.ToServer {
-			t.Touch(flow.ToClient) // what is asked for is known to both sides
+			t.Touch(flow.ToClient) // the request's details apply to both sides
 		}
 		last = t
 	})
 	return last, ok
 }
 
-// addCall remembers a call that is not answered; the oldest beyond the limit is not waited for any more.
+// addCall records a call that awaits its response. At the limit, the oldest is ended.
 func (p *Parser) addCall(t *Transaction) {
 	if len(p.calls) >= pendingMax {
 		old := p.calls[0]

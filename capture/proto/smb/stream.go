@@ -20,19 +20,19 @@ const (
 // transformBytes is the header of an encrypted message (MS-SMB2 2.2.41).
 const transformBytes = 52
 
-// half is one direction of the framing.
+// half is the framing state of one direction.
 type half struct {
 	left int // bytes of the record still to come
-	// bulk is file data being received: pad bytes, then data bytes for content (nil: passed over), then tail bytes; all
-	// are part of left.
+	// inBulk is set while file data is received: pad bytes, then data bytes for content (skipped if it is nil), then
+	// tail bytes. All are counted in left.
 	inBulk          bool
 	pad, data, tail int
 	content         *content
 	needsResync     bool // the next record has to be searched for
-	atFirstMessage  bool // the record's first message was read
+	atFirstMessage  bool // the record's first message has not been consumed yet
 }
 
-// Frames are the names of the frames that the parser marks. Never written.
+// Frames lists the names of the frames that the parser marks. It is read-only.
 var Frames = []string{
 	"nbss.pdu", "nbss.hdr", "nbss.data", "smb1.pdu", "smb1.hdr", "smb1.data", "smb2.pdu", "smb2.hdr", "smb2.data", "smb3.pdu", "smb3.hdr", "smb3.data",
 }
@@ -87,14 +87,15 @@ func (p *Parser) parseSessionHeader(c *proto.Context, h *half, b []byte) int {
 	return nbssBytes
 }
 
-// skip passes over what is left of the record.
+// skip discards the remaining n bytes of the record.
 func (h *half) skip(n int) {
 	if n > 0 {
 		h.inBulk, h.pad, h.data, h.tail, h.content = true, 0, 0, n, nil
 	}
 }
 
-// resync looks for a record and returns how many bytes come before it. 0 with lost still set: more bytes are needed.
+// resync searches for a record and returns the number of bytes before it. A result of 0 with needsResync still set
+// means that more bytes are needed.
 func (h *half) resync(b []byte) int {
 	for at := 0; ; at++ {
 		i := bytes.Index(b[at:], []byte("SMB"))
@@ -144,14 +145,14 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) in
 	return h.consumeBulk(b)
 }
 
-// consume ends a message of n bytes.
+// consume ends a message of n bytes, and returns n.
 func (h *half) consume(n int) int {
 	h.left -= n
 	h.atFirstMessage = false
 	return n
 }
 
-// reportMalformed notes that a record could not be read, with a transaction of its own.
+// reportMalformed creates a transaction for a record that could not be parsed.
 func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction) {
 	p.reportAnomaly(c, dir, "malformed_data")
 }
@@ -169,7 +170,7 @@ func (p *Parser) reportAnomaly(c *proto.Context, dir flow.Direction, anomaly str
 	t.progress[dir.Other()] = Done
 }
 
-// reportOpaque notes, once, that messages are encrypted (or compressed).
+// reportOpaque records, once per flow, that messages are encrypted or compressed.
 func (p *Parser) reportOpaque(c *proto.Context, dir flow.Direction, encrypted bool) {
 	if p.encrypted != nil {
 		p.encrypted.Encrypted = p.encrypted.Encrypted || encrypted
@@ -182,7 +183,7 @@ func (p *Parser) reportOpaque(c *proto.Context, dir flow.Direction, encrypted bo
 	t.progress[dir.Other()] = Done
 }
 
-// consumeBulk takes bytes of file data, or passes over them, and returns how many.
+// consumeBulk writes or skips bytes of file data, and returns their number.
 func (h *half) consumeBulk(b []byte) int {
 	done := 0
 	for len(b) > done && h.inBulk {
@@ -210,7 +211,7 @@ func (h *half) consumeBulk(b []byte) int {
 	return done
 }
 
-// finishPieceIfDone ends the piece of a file when all of it has come.
+// finishPieceIfDone ends the current piece of a file once all its bytes have arrived.
 func (h *half) finishPieceIfDone() {
 	if h.data > 0 || h.content == nil {
 		return
@@ -227,7 +228,7 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64)
 		rest = rest[nbssBytes:]
 	}
 	missing := int64(len(rest)) + n
-	if h.left == 0 || missing > int64(h.left) { // what comes next begins somewhere in a record
+	if h.left == 0 || missing > int64(h.left) { // the next bytes start in the middle of a record
 		if h.inBulk && h.content != nil {
 			h.content.markLost(h.data)
 			h.content.finishPiece()

@@ -9,7 +9,7 @@ import (
 
 var le = binary.LittleEndian
 
-// decodeUTF16 turns UTF-16 (little-endian) into UTF-8, at most nameMax bytes, without zero units at the end.
+// decodeUTF16 converts UTF-16LE to at most nameMax bytes of UTF-8, without trailing NULs.
 func decodeUTF16(b []byte) []byte {
 	b = b[:min(len(b), 2*nameMax)&^1]
 	out := make([]byte, 0, len(b)/2)
@@ -38,8 +38,8 @@ func decodeString(b []byte, wide bool) []byte {
 	return append([]byte(nil), bytes.TrimRight(b[:min(len(b), nameMax)], "\x00")...)
 }
 
-// readCString reads a string that ends with a zero and returns what follows it. at is its place in the message, for wide
-// strings begin at even places.
+// readCString reads the NUL-terminated string at offset at, and returns the offset after it. It needs the entire
+// message because UTF-16 strings begin at even offsets.
 func readCString(msg []byte, at int, wide bool) (s []byte, next int) {
 	if !wide {
 		if at >= len(msg) {
@@ -63,7 +63,7 @@ func readCString(msg []byte, at int, wide bool) (s []byte, next int) {
 	return decodeUTF16(msg[at:]), len(msg)
 }
 
-// clampedSlice returns n bytes at a place of a message, as many as there are.
+// clampedSlice returns up to n bytes at an offset of a message.
 func clampedSlice(msg []byte, at, n int) []byte {
 	if at < 0 || n <= 0 || at >= len(msg) {
 		return nil
@@ -71,7 +71,7 @@ func clampedSlice(msg []byte, at, n int) []byte {
 	return msg[at:min(len(msg), at+n)]
 }
 
-// isIPC tells whether a share is the one of named pipes.
+// isIPC reports whether a share is IPC$, the share of named pipes.
 func isIPC(share []byte) bool {
 	const ipc = "IPC$"
 	n := len(share) - len(ipc)

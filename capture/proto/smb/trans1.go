@@ -5,20 +5,20 @@ import (
 	"fengsui/capture/proto"
 )
 
-// Pipe functions of a transaction ([MS-CIFS] 2.2.5) and subcommands of a second-kind one (2.2.6).
+// Pipe functions of a transaction ([MS-CIFS] 2.2.5) and subcommands of TRANSACTION2 (2.2.6).
 const (
 	pipeWriteRaw            = 0x31
 	pipeTransact            = 0x26
 	trans2SetPath           = 0x06
 	trans2SetFile           = 0x08
 	levelDispose            = 0x0102
-	levelDisposePassthrough = 1000 + classDisposition // pass-through levels are information classes and 1000
+	levelDisposePassthrough = 1000 + classDisposition // a pass-through level is an information class plus 1000
 	levelRename             = 1000 + classRename
 	transFixed              = 28 // bytes of words before the setup words
 	transRespFixed          = 20
 )
 
-// parsePipeRequest1 reads a transaction on a pipe.
+// parsePipeRequest1 parses an SMB 1 transaction request on a pipe.
 func (p *Parser) parsePipeRequest1(c *proto.Context, r *request, k block, msg []byte) {
 	p.addPending(r)
 	w := k.words
@@ -36,7 +36,7 @@ func (p *Parser) parsePipeRequest1(c *proto.Context, r *request, k block, msg []
 	}
 }
 
-// parsePipeResponse1 reads the answer of a transaction on a pipe.
+// parsePipeResponse1 parses an SMB 1 transaction response on a pipe.
 func (p *Parser) parsePipeResponse1(c *proto.Context, r *request, k block, msg []byte) {
 	w := k.words
 	if r.h == nil || r.h.rpc == nil || len(w) < transRespFixed {

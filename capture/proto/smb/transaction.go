@@ -7,7 +7,7 @@ import (
 	"fengsui/capture/proto/dcerpc"
 )
 
-// Progress of a side. They equal those of package dcerpc, for a transaction may be a call in a pipe.
+// Progress values of a side. They equal those of package dcerpc, because a transaction may be a call in a pipe.
 const (
 	NotStarted = iota
 	Begun      // of a call or file: its first bytes
@@ -28,7 +28,7 @@ type Transaction struct {
 	Status    uint32 // NT status, or class and code when DOSStatus
 	DOSStatus bool
 	Answered  bool // a status was seen
-	Encrypted bool // the transaction stands for the flow's encrypted messages
+	Encrypted bool // the transaction represents the flow's encrypted messages
 
 	Dialect             string   // as negotiated so far
 	Dialects            []string // offered
@@ -48,7 +48,7 @@ type Transaction struct {
 	NewName             []byte    // of a rename
 	Delete              bool      // the file was marked for deletion
 	Directory           bool      // a directory was asked for
-	Disposition, Access uint32    // of a create; Access are its options
+	Disposition, Access uint32    // of a create; Access holds the create options
 	Times               Times
 	Size                uint64 // of the file when it was opened
 	HasHandle           bool
@@ -92,7 +92,7 @@ func (t *Transaction) Files(dir flow.Direction) []*file.File { return t.files[di
 // RPC returns the call in a pipe, nil when there is none.
 func (t *Transaction) RPC() *dcerpc.Call { return t.call }
 
-// advance moves a side forward and tells inspectors.
+// advance moves a side forward and marks it for inspection.
 func (t *Transaction) advance(dir flow.Direction, to int) {
 	if t.progress[dir] < to {
 		t.progress[dir] = to
@@ -100,7 +100,7 @@ func (t *Transaction) advance(dir flow.Direction, to int) {
 	t.Touch(dir)
 }
 
-// end moves a side that will not go on to its end.
+// end marks a side as Done, because it will make no more progress.
 func (t *Transaction) end(dir flow.Direction) {
 	if t.progress[dir] != Done {
 		t.advance(dir, Done)
