@@ -9,58 +9,58 @@ import (
 	"fengsui/capture/proto/line"
 )
 
-// command reads one line of the client. p.tx is its transaction afterwards.
-func (p *Parser) command(b []byte) verb {
+// parseCommand reads one line of the client. p.tx is its transaction afterwards.
+func (p *Parser) parseCommand(b []byte) verb {
 	word, rest := line.Word(b)
 	name := string(line.Fold(word, 16))
-	if p.mode == sasl {
-		if !known(name, b) {
-			p.current()
-			p.answer(b)
-			return other
+	if p.mode == modeSASL {
+		if !isCommand(name, b) {
+			p.currentTx()
+			p.parseSASLResponse(b)
+			return verbOther
 		}
-		p.mode = commands // the server's side is missing, or it refused
+		p.mode = modeCommands // the server's side is missing, or it refused
 	}
 	switch name {
 	case "QUIT":
-		p.current()
-		return quit
+		p.currentTx()
+		return verbQuit
 	case "RSET":
-		p.current()
+		p.currentTx()
 		if p.mail != nil {
 			p.mail.Abort()
 		}
-		p.over()
-		return other
+		p.endMail()
+		return verbOther
 	}
-	t := p.begin()
+	t := p.activeTx()
 	switch {
 	case name == "HELO" || name == "EHLO" || name == "LHLO":
-		p.greeting(rest)
-		return greet
+		p.parseHelo(rest)
+		return verbHelo
 	case line.HasFold(b, "MAIL FROM:"):
-		p.mailFrom(b[len("MAIL FROM:"):])
+		p.parseMailFrom(b[len("MAIL FROM:"):])
 	case line.HasFold(b, "RCPT TO:"):
-		p.rcptTo(b[len("RCPT TO:"):])
+		p.parseRcptTo(b[len("RCPT TO:"):])
 	case name == "DATA":
 		if t.Mail == nil {
-			p.mode, p.start = dataNext, true
+			p.mode, p.atLineStart = modeDataPending, true
 			t.advance(flow.ToServer, InHeader)
-			return dataStart
+			return verbDataStart
 		}
 	case name == "BDAT":
-		return p.bdat(rest)
+		return p.parseBDAT(rest)
 	case name == "STARTTLS":
-		return startTLS
+		return verbStartTLS
 	case name == "AUTH":
-		p.auth(rest)
-		return auth
+		p.parseAuth(rest)
+		return verbAuth
 	}
-	return other
+	return verbOther
 }
 
-// known tells whether a line is a command although an answer to a challenge is due.
-func known(name string, b []byte) bool {
+// isCommand tells whether a line is a command although an answer to a challenge is due.
+func isCommand(name string, b []byte) bool {
 	switch name {
 	case "QUIT", "RSET", "HELO", "EHLO", "LHLO", "STARTTLS", "DATA":
 		return true
@@ -68,8 +68,8 @@ func known(name string, b []byte) bool {
 	return line.HasFold(b, "MAIL FROM:") || line.HasFold(b, "RCPT TO:")
 }
 
-// greeting keeps the first introduction.
-func (p *Parser) greeting(rest []byte) {
+// parseHelo keeps the first introduction.
+func (p *Parser) parseHelo(rest []byte) {
 	t := p.tx
 	if p.helo != nil {
 		t.Anomaly("duplicate_fields")
@@ -80,8 +80,8 @@ func (p *Parser) greeting(rest []byte) {
 	t.advance(flow.ToServer, Greeted)
 }
 
-// path takes the path off the front of a MAIL or RCPT argument, with its angle brackets.
-func path(b []byte) []byte {
+// parsePath takes the path off the front of a MAIL or RCPT argument, with its angle brackets.
+func parsePath(b []byte) []byte {
 	b = bytes.TrimLeft(b, " \t")
 	end := bytes.IndexAny(b, " \t")
 	if len(b) > 0 && b[0] == '<' {
@@ -103,9 +103,9 @@ func path(b []byte) []byte {
 	return b
 }
 
-func (p *Parser) mailFrom(rest []byte) {
+func (p *Parser) parseMailFrom(rest []byte) {
 	t := p.tx
-	from := path(rest)
+	from := parsePath(rest)
 	switch {
 	case len(from) == 0:
 		t.Anomaly("unparsable_content")
@@ -117,9 +117,9 @@ func (p *Parser) mailFrom(rest []byte) {
 	t.advance(flow.ToServer, Envelope)
 }
 
-func (p *Parser) rcptTo(rest []byte) {
+func (p *Parser) parseRcptTo(rest []byte) {
 	t := p.tx
-	to := path(rest)
+	to := parsePath(rest)
 	if len(to) == 0 {
 		t.Anomaly("unparsable_content")
 	} else if len(t.RcptTo) < recipientsMax {
@@ -128,46 +128,46 @@ func (p *Parser) rcptTo(rest []byte) {
 	t.advance(flow.ToServer, Envelope)
 }
 
-// bdat begins a chunk (RFC 3030).
-func (p *Parser) bdat(rest []byte) verb {
+// parseBDAT begins a chunk (RFC 3030).
+func (p *Parser) parseBDAT(rest []byte) verb {
 	size, more := line.Word(rest)
 	n, err := strconv.ParseUint(string(size), 10, 64)
 	if err != nil {
 		p.tx.Anomaly("invalid_bdat")
-		return other
+		return verbOther
 	}
 	if n > bdatBytesMax {
 		p.tx.Anomaly("bdat_chunk_len_exceeded")
-		return other
+		return verbOther
 	}
 	p.startMail()
-	p.last = bytes.EqualFold(bytes.TrimSpace(more), []byte("LAST"))
-	p.left = int64(n)
+	p.lastChunk = bytes.EqualFold(bytes.TrimSpace(more), []byte("LAST"))
+	p.chunkLeft = int64(n)
 	if n > 0 {
 		p.mode = chunk
 	} else {
-		p.chunkEnd()
+		p.endChunk()
 	}
-	if p.last {
-		return bdatLast
+	if p.lastChunk {
+		return verbBDATLast
 	}
-	return bdat
+	return verbBDAT
 }
 
-// auth begins a log-in (RFC 4954).
-func (p *Parser) auth(rest []byte) {
+// parseAuth begins a log-in (RFC 4954).
+func (p *Parser) parseAuth(rest []byte) {
 	mechanism, initial := line.Word(rest)
-	p.login, p.loginAt = string(line.Fold(mechanism, 32)), 0
-	p.mode = sasl
+	p.saslMechanism, p.saslStep = string(line.Fold(mechanism, 32)), 0
+	p.mode = modeSASL
 	if len(initial) > 0 {
-		p.answer(initial)
+		p.parseSASLResponse(initial)
 	}
 }
 
-// answer looks for the user's name in an answer to a challenge. Nothing else of it is kept.
-func (p *Parser) answer(b []byte) {
-	at := p.loginAt
-	p.loginAt++
+// parseSASLResponse looks for the user's name in an answer to a challenge. Nothing else of it is kept.
+func (p *Parser) parseSASLResponse(b []byte) {
+	at := p.saslStep
+	p.saslStep++
 	if p.user != nil || len(b) > credentialsMax {
 		return
 	}
@@ -176,7 +176,7 @@ func (p *Parser) answer(b []byte) {
 		return
 	}
 	var name []byte
-	switch p.login {
+	switch p.saslMechanism {
 	case "PLAIN": // authorisation, user, password (RFC 4616)
 		if parts := bytes.Split(plain, []byte{0}); len(parts) == 3 {
 			name = parts[1]

@@ -12,7 +12,7 @@ import (
 
 const (
 	lineBytesMax    = 4096
-	lineAllowed     = 510 // RFC 5321 4.5.3.1.4, without line end
+	rfcMaxLineBytes = 510 // RFC 5321 4.5.3.1.4, without line end
 	waitingMax      = 512
 	recipientsMax   = 100
 	pathBytesMax    = 1024
@@ -31,55 +31,55 @@ const (
 type mode uint8
 
 const (
-	commands mode = iota
-	sasl          // answers to the server's challenges
-	dataNext      // a mail, unless DATA is refused first
-	data          // a mail
-	chunk         // a BDAT chunk
+	modeCommands    mode = iota
+	modeSASL             // answers to the server's challenges
+	modeDataPending      // a mail, unless DATA is refused first
+	modeData             // a mail
+	chunk                // a BDAT chunk
 )
 
 // verb is a command whose reply matters.
 type verb uint8
 
 const (
-	other verb = iota
-	greet
-	startTLS
-	auth
-	dataStart
-	dataEnd
-	bdat
-	bdatLast
-	quit
+	verbOther verb = iota
+	verbHelo
+	verbStartTLS
+	verbAuth
+	verbDataStart
+	verbDataEnd
+	verbBDAT
+	verbBDATLast
+	verbQuit
 )
 
-// pending is a command that waits for its reply.
-type pending struct {
+// pendingCommand is a command that waits for its reply.
+type pendingCommand struct {
 	verb verb
 	tx   *Transaction
 }
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	c       *proto.Context // of the call
-	tx      *Transaction   // the last one begun
-	sent    bool           // its mail is complete
-	helo    []byte
-	user    []byte
-	waiting []pending
+	c            *proto.Context // of the call
+	tx           *Transaction   // the last one begun
+	mailComplete bool           // its mail is complete
+	helo         []byte
+	user         []byte
+	waiting      []pendingCommand
 
-	lines    [2]line.Cutter
-	mode     mode
-	left     int64 // bytes of the BDAT chunk
-	last     bool  // it ends the mail
-	mail     *mime.Reader
-	start    bool   // the next byte of a mail begins a line
-	login    string // SASL mechanism
-	loginAt  int    // answers given
-	welcomed bool   // the server has spoken
-	reply    bool   // inside a reply of several lines
-	upgrade  bool   // the server has agreed to STARTTLS
-	deaf     bool   // bytes of the server were lost: replies cannot be matched
+	lines            [2]line.Cutter
+	mode             mode
+	chunkLeft        int64 // bytes of the BDAT chunk
+	lastChunk        bool  // it ends the mail
+	mail             *mime.Reader
+	atLineStart      bool   // the next byte of a mail begins a line
+	saslMechanism    string // SASL mechanism
+	saslStep         int    // answers given
+	greetingSeen     bool   // the server has spoken
+	inMultilineReply bool   // inside a reply of several lines
+	tlsAccepted      bool   // the server has agreed to STARTTLS
+	repliesLost      bool   // bytes of the server were lost: replies cannot be matched
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -93,21 +93,21 @@ var Frames = []string{"command_line", "response_line", "data"}
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	p.c = c
-	if dir == flow.ToServer && p.upgrade {
-		return 0, p.upgraded(b[0])
+	if dir == flow.ToServer && p.tlsAccepted {
+		return 0, p.switchToTLS(b[0])
 	}
 	done := 0
 	for done < len(b) {
 		n, v := 0, proto.Continue
 		switch {
 		case dir == flow.ToClient:
-			n, v = p.replyLine(b[done:])
-		case p.mode == dataNext || p.mode == data:
-			n = p.mailLine(b[done:])
+			n, v = p.readReplyLine(b[done:])
+		case p.mode == modeDataPending || p.mode == modeData:
+			n = p.readMailLine(b[done:])
 		case p.mode == chunk:
-			n = p.chunk(b[done:])
+			n = p.readChunk(b[done:])
 		default:
-			n = p.commandLine(b[done:])
+			n = p.readCommandLine(b[done:])
 		}
 		done += n
 		if n == 0 || v != proto.Continue {
@@ -117,49 +117,49 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return done, proto.Continue
 }
 
-// begin returns the transaction a command belongs to, a new one when the last is over.
-func (p *Parser) begin() *Transaction {
-	if p.tx == nil || p.sent {
+// activeTx returns the transaction a command belongs to, a new one when the last is over.
+func (p *Parser) activeTx() *Transaction {
+	if p.tx == nil || p.mailComplete {
 		if p.tx != nil {
-			p.finish(p.tx) // if no reply is to come, because the server's bytes were lost
+			p.finishServerSide(p.tx) // if no reply is to come, because the server's bytes were lost
 		}
-		p.tx, p.sent = &Transaction{Helo: p.helo, User: p.user}, false
+		p.tx, p.mailComplete = &Transaction{Helo: p.helo, User: p.user}, false
 		p.c.Begin(p.tx)
 	}
 	return p.tx
 }
 
-// current is begin for what begins nothing by itself.
-func (p *Parser) current() *Transaction {
+// currentTx is begin for what begins nothing by itself.
+func (p *Parser) currentTx() *Transaction {
 	if p.tx == nil {
-		return p.begin()
+		return p.activeTx()
 	}
 	return p.tx
 }
 
-// commandLine reads a command or an answer to a challenge.
-func (p *Parser) commandLine(b []byte) int {
+// readCommandLine reads a command or an answer to a challenge.
+func (p *Parser) readCommandLine(b []byte) int {
 	l, n := p.lines[flow.ToServer].Next(b, lineBytesMax)
 	if n == 0 || l.Rest {
 		return n
 	}
 	p.c.Flush[flow.ToServer] = true
-	verb := p.command(l.Text)
+	verb := p.parseCommand(l.Text)
 	if l.Cut {
 		p.tx.Anomaly("truncated_line")
 	}
-	if len(l.Text) > lineAllowed && p.mode != sasl {
+	if len(l.Text) > rfcMaxLineBytes && p.mode != modeSASL {
 		p.tx.Anomaly("max_command_line_len_exceeded")
 	}
 	// Suricata shows a command with its line end and without, and rules are written for either.
 	p.c.Frames.Mark("command_line", b, 0, n)
 	p.c.Frames.Mark("command_line", b, 0, len(l.Text))
 	p.tx.Touch(flow.ToServer)
-	if len(p.waiting) > 0 && p.waiting[len(p.waiting)-1].verb == startTLS && verb != startTLS {
+	if len(p.waiting) > 0 && p.waiting[len(p.waiting)-1].verb == verbStartTLS && verb != verbStartTLS {
 		p.tx.Anomaly("invalid_pipelined_sequence")
 	}
-	if len(p.waiting) < waitingMax && !(p.mode == sasl && verb == other) {
-		p.waiting = append(p.waiting, pending{verb, p.tx})
+	if len(p.waiting) < waitingMax && !(p.mode == modeSASL && verb == verbOther) {
+		p.waiting = append(p.waiting, pendingCommand{verb, p.tx})
 	}
 	return n
 }
@@ -168,7 +168,7 @@ func (p *Parser) commandLine(b []byte) int {
 func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
 	p.c = c
 	if dir == flow.ToClient {
-		p.deaf = true
+		p.repliesLost = true
 		for _, w := range p.waiting {
 			if w.tx != p.tx {
 				w.tx.advance(dir, Done)
@@ -176,23 +176,23 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64)
 		}
 		p.waiting = p.waiting[:0]
 		p.lines[dir].Lose()
-		if p.mode == sasl {
-			p.mode = commands
+		if p.mode == modeSASL {
+			p.mode = modeCommands
 		}
 		return proto.Continue
 	}
 	switch p.mode {
-	case dataNext, data:
-		p.mailBytes(rest)
+	case modeDataPending, modeData:
+		p.writePartialLine(rest)
 		p.mail.Gap(n)
-		p.mode, p.start = data, true
+		p.mode, p.atLineStart = modeData, true
 		p.lines[dir].Reset()
 	case chunk:
-		k := min(n, p.left)
+		k := min(n, p.chunkLeft)
 		p.mail.Gap(k)
-		p.left -= k
-		if p.left == 0 {
-			p.chunkEnd()
+		p.chunkLeft -= k
+		if p.chunkLeft == 0 {
+			p.endChunk()
 			p.lines[dir].Lose()
 		}
 	default:
@@ -205,16 +205,16 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64)
 func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
 	p.c = c
 	if dir == flow.ToServer {
-		if len(rest) > 0 && (p.mode == data || p.mode == dataNext) {
-			p.mailBytes(rest)
+		if len(rest) > 0 && (p.mode == modeData || p.mode == modeDataPending) {
+			p.writePartialLine(rest)
 		}
-		if p.tx != nil && !p.sent {
+		if p.tx != nil && !p.mailComplete {
 			if p.mail != nil {
 				p.mail.Abort()
 			}
 			p.tx.advance(dir, Done)
 		}
-		p.sent, p.mail = true, nil
+		p.mailComplete, p.mail = true, nil
 		return
 	}
 	for _, w := range p.waiting {
@@ -226,10 +226,10 @@ func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
 	}
 }
 
-// over ends the current mail on the client's side.
-func (p *Parser) over() {
-	if p.tx != nil && !p.sent {
-		p.sent = true
+// endMail ends the current mail on the client's side.
+func (p *Parser) endMail() {
+	if p.tx != nil && !p.mailComplete {
+		p.mailComplete = true
 		p.tx.advance(flow.ToServer, Done)
 	}
 	p.mail = nil
@@ -244,17 +244,17 @@ func (p *Parser) startMail() {
 			Anomaly: t.Anomaly,
 		})
 		t.Mail = p.mail.Mail()
-		p.start = true
+		p.atLineStart = true
 	}
 	t.advance(flow.ToServer, InHeader)
 }
 
-// mailLine reads a line of a mail sent with DATA, or a piece of a long one.
-func (p *Parser) mailLine(b []byte) int {
+// readMailLine reads a line of a mail sent with DATA, or a piece of a long one.
+func (p *Parser) readMailLine(b []byte) int {
 	p.c.Frames.Open("data", b, 0)
-	if p.mode == dataNext {
-		p.mode = data
-		if p.welcomed && !p.deaf {
+	if p.mode == modeDataPending {
+		p.mode = modeData
+		if p.greetingSeen && !p.repliesLost {
 			p.tx.Anomaly("invalid_pipelined_sequence")
 		}
 		p.startMail()
@@ -264,45 +264,45 @@ func (p *Parser) mailLine(b []byte) int {
 		if len(b) < mailPieceMax {
 			return 0
 		}
-		p.mailPiece(b[:mailPieceMax], nil)
+		p.writeMailLine(b[:mailPieceMax], nil)
 		return mailPieceMax
 	}
 	n := i
 	if n > 0 && b[n-1] == '\r' {
 		n--
 	}
-	if p.start && n == terminatorBytes && b[0] == '.' {
+	if p.atLineStart && n == terminatorBytes && b[0] == '.' {
 		p.c.Frames.Close("data", b, i+1)
-		p.dataOver()
+		p.endData()
 		return i + 1
 	}
-	p.mailPiece(b[:n], b[n:i+1])
+	p.writeMailLine(b[:n], b[n:i+1])
 	return i + 1
 }
 
-// mailPiece hands a line on, the doubled dot removed (RFC 5321 4.5.2).
-func (p *Parser) mailPiece(b, end []byte) {
-	if p.start && len(b) > 0 && b[0] == '.' {
+// writeMailLine hands a line on, the doubled dot removed (RFC 5321 4.5.2).
+func (p *Parser) writeMailLine(b, end []byte) {
+	if p.atLineStart && len(b) > 0 && b[0] == '.' {
 		b = b[1:]
 	}
-	p.start = end != nil
+	p.atLineStart = end != nil
 	p.mail.Line(b, end)
-	p.shown()
+	p.updateMailProgress()
 }
 
-// mailBytes hands on an unfinished line.
-func (p *Parser) mailBytes(b []byte) {
-	if p.mode == dataNext {
+// writePartialLine hands on an unfinished line.
+func (p *Parser) writePartialLine(b []byte) {
+	if p.mode == modeDataPending {
 		p.startMail()
-		p.mode = data
+		p.mode = modeData
 	}
 	if p.mail != nil && len(b) > 0 {
-		p.mailPiece(b, nil)
+		p.writeMailLine(b, nil)
 	}
 }
 
-// shown tells inspectors that the mail has grown.
-func (p *Parser) shown() {
+// updateMailProgress tells inspectors that the mail has grown.
+func (p *Parser) updateMailProgress() {
 	if p.tx.Mail.HeaderDone && p.tx.progress[flow.ToServer] < InBody {
 		p.tx.advance(flow.ToServer, InBody)
 		return
@@ -310,37 +310,37 @@ func (p *Parser) shown() {
 	p.tx.Touch(flow.ToServer)
 }
 
-// dataOver ends a mail sent with DATA.
-func (p *Parser) dataOver() {
+// endData ends a mail sent with DATA.
+func (p *Parser) endData() {
 	p.mail.Close()
-	p.mode = commands
+	p.mode = modeCommands
 	p.lines[flow.ToServer].Reset()
 	if len(p.waiting) < waitingMax {
-		p.waiting = append(p.waiting, pending{dataEnd, p.tx})
+		p.waiting = append(p.waiting, pendingCommand{verbDataEnd, p.tx})
 	}
-	p.over()
+	p.endMail()
 }
 
-// chunk reads bytes of a BDAT chunk.
-func (p *Parser) chunk(b []byte) int {
-	n := int(min(int64(len(b)), p.left))
+// readChunk reads bytes of a BDAT chunk.
+func (p *Parser) readChunk(b []byte) int {
+	n := int(min(int64(len(b)), p.chunkLeft))
 	p.c.Frames.Open("data", b, 0)
 	p.mail.Write(b[:n])
-	p.left -= int64(n)
-	p.shown()
-	if p.left == 0 {
+	p.chunkLeft -= int64(n)
+	p.updateMailProgress()
+	if p.chunkLeft == 0 {
 		p.c.Frames.Close("data", b, n)
-		p.chunkEnd()
+		p.endChunk()
 	}
 	return n
 }
 
-// chunkEnd ends a chunk, and the mail when it was the last.
-func (p *Parser) chunkEnd() {
-	p.mode = commands
+// endChunk ends a chunk, and the mail when it was the last.
+func (p *Parser) endChunk() {
+	p.mode = modeCommands
 	p.c.Flush[flow.ToServer] = true
-	if p.last {
+	if p.lastChunk {
 		p.mail.Close()
-		p.over()
+		p.endMail()
 	}
 }

@@ -5,34 +5,34 @@ import (
 	"fengsui/capture/proto"
 )
 
-// replyLine reads a line of the server.
-func (p *Parser) replyLine(b []byte) (int, proto.Verdict) {
+// readReplyLine reads a line of the server.
+func (p *Parser) readReplyLine(b []byte) (int, proto.Verdict) {
 	l, n := p.lines[flow.ToClient].Next(b, lineBytesMax)
 	if n == 0 || l.Rest {
 		return n, proto.Continue
 	}
 	p.c.Flush[flow.ToClient] = true
-	t := p.replied()
+	t := p.replyTx()
 	p.c.Frames.Mark("response_line", b, 0, n)
-	if len(l.Text) > lineAllowed {
+	if len(l.Text) > rfcMaxLineBytes {
 		t.Anomaly("max_reply_line_len_exceeded")
 	}
 	if l.Cut {
 		t.Anomaly("truncated_line")
 	}
 	t.Touch(flow.ToClient)
-	code, last, ok := status(l.Text)
+	code, last, ok := parseReplyCode(l.Text)
 	if !ok {
 		t.Anomaly("invalid_reply")
 		p.c.Malformed++
 		return n, proto.Continue
 	}
-	p.reply = !last
+	p.inMultilineReply = !last
 	if !last {
 		return n, proto.Continue
 	}
-	if !p.welcomed {
-		p.welcomed = true
+	if !p.greetingSeen {
+		p.greetingSeen = true
 		if code != 220 {
 			t.Anomaly("no_server_welcome_message")
 		}
@@ -40,19 +40,19 @@ func (p *Parser) replyLine(b []byte) (int, proto.Verdict) {
 			return n, proto.Continue
 		}
 	}
-	return n, p.replyTo(code)
+	return n, p.handleReply(code)
 }
 
-// replied returns the transaction a line of the server belongs to.
-func (p *Parser) replied() *Transaction {
-	if len(p.waiting) > 0 && p.welcomed {
+// replyTx returns the transaction a line of the server belongs to.
+func (p *Parser) replyTx() *Transaction {
+	if len(p.waiting) > 0 && p.greetingSeen {
 		return p.waiting[0].tx
 	}
-	return p.current()
+	return p.currentTx()
 }
 
-// status reads a reply's code and whether its line is the last one.
-func status(b []byte) (code int, last, ok bool) {
+// parseReplyCode reads a reply's code and whether its line is the last one.
+func parseReplyCode(b []byte) (code int, last, ok bool) {
 	if len(b) < replyDigits {
 		return 0, false, false
 	}
@@ -68,58 +68,58 @@ func status(b []byte) (code int, last, ok bool) {
 	return code, len(b) == replyDigits || b[replyDigits] != continuedReply, true
 }
 
-// replyTo judges a whole reply to the oldest command that waits for one.
-func (p *Parser) replyTo(code int) proto.Verdict {
+// handleReply judges a whole reply to the oldest command that waits for one.
+func (p *Parser) handleReply(code int) proto.Verdict {
 	if len(p.waiting) == 0 {
-		if !p.deaf && code != 421 && code != 334 { // the server may say good-bye by itself
-			p.current().Anomaly("unable_to_match_reply_with_request")
+		if !p.repliesLost && code != 421 && code != 334 { // the server may say good-bye by itself
+			p.currentTx().Anomaly("unable_to_match_reply_with_request")
 		}
 		return proto.Continue
 	}
 	w := p.waiting[0]
 	if code == 334 { // a challenge: the final answer to AUTH is still to come
-		if w.verb == auth || w.verb == other {
-			p.mode = sasl
+		if w.verb == verbAuth || w.verb == verbOther {
+			p.mode = modeSASL
 			return proto.Continue
 		}
 	}
 	p.waiting = p.waiting[:copy(p.waiting, p.waiting[1:])]
-	if p.mode == sasl && (w.verb == auth || w.verb == other) {
-		p.mode = commands
+	if p.mode == modeSASL && (w.verb == verbAuth || w.verb == verbOther) {
+		p.mode = modeCommands
 	}
 	switch w.verb {
-	case startTLS:
+	case verbStartTLS:
 		if code == 220 {
-			p.encrypted(w.tx)
+			p.acceptStartTLS(w.tx)
 			return proto.Continue
 		}
 		w.tx.Anomaly("tls_rejected")
-	case dataStart:
+	case verbDataStart:
 		switch {
-		case code == 354 && p.mode == dataNext:
-			p.mode = data
+		case code == 354 && p.mode == modeDataPending:
+			p.mode = modeData
 			p.startMail()
 		case code != 354:
 			w.tx.Anomaly("data_command_rejected")
-			if p.mode == dataNext {
-				p.mode = commands
+			if p.mode == modeDataPending {
+				p.mode = modeCommands
 			}
 		}
-	case dataEnd, bdatLast:
+	case verbDataEnd, verbBDATLast:
 		w.tx.Code = code
 		w.tx.advance(flow.ToClient, Done)
-	case bdat:
+	case verbBDAT:
 		w.tx.Code = code
-	case other, greet, auth, quit:
+	case verbOther, verbHelo, verbAuth, verbQuit:
 	}
-	if w.tx != p.tx || p.sent {
-		p.finish(w.tx)
+	if w.tx != p.tx || p.mailComplete {
+		p.finishServerSide(w.tx)
 	}
 	return proto.Continue
 }
 
-// finish ends the server's side of a transaction when nothing waits for it any more.
-func (p *Parser) finish(t *Transaction) {
+// finishServerSide ends the server's side of a transaction when nothing waits for it any more.
+func (p *Parser) finishServerSide(t *Transaction) {
 	for i := range p.waiting {
 		if p.waiting[i].tx == t {
 			return
@@ -128,10 +128,10 @@ func (p *Parser) finish(t *Transaction) {
 	t.advance(flow.ToClient, Done)
 }
 
-// encrypted ends what is open before the flow goes on as TLS, which the client's next bytes will show.
-func (p *Parser) encrypted(t *Transaction) {
-	t.TLS, p.upgrade = true, true
-	p.over()
+// acceptStartTLS ends what is open before the flow goes on as TLS, which the client's next bytes will show.
+func (p *Parser) acceptStartTLS(t *Transaction) {
+	t.TLS, p.tlsAccepted = true, true
+	p.endMail()
 	for _, w := range p.waiting {
 		w.tx.advance(flow.ToClient, Done)
 	}
@@ -139,11 +139,11 @@ func (p *Parser) encrypted(t *Transaction) {
 	t.advance(flow.ToClient, Done)
 }
 
-// upgraded judges the client's first bytes behind the agreement to STARTTLS. Whatever they are, the flow is recognised anew.
-func (p *Parser) upgraded(first byte) proto.Verdict {
-	p.upgrade = false
+// switchToTLS judges the client's first bytes behind the agreement to STARTTLS. Whatever they are, the flow is recognised anew.
+func (p *Parser) switchToTLS(first byte) proto.Verdict {
+	p.tlsAccepted = false
 	if first != tlsHandshake && first < sslHello {
-		t := p.begin()
+		t := p.activeTx()
 		t.Anomaly("failed_protocol_change")
 		t.Touch(flow.ToServer)
 	}
