@@ -9,7 +9,7 @@ import (
 	"fengsui/capture/proto/line"
 )
 
-// parseCommand reads one line of the client. p.tx is its transaction afterwards.
+// parseCommand parses one line from the client. Afterwards, p.tx is the line's transaction.
 func (p *Parser) parseCommand(b []byte) verb {
 	word, rest := line.Word(b)
 	name := string(line.Fold(word, 16))
@@ -59,7 +59,7 @@ func (p *Parser) parseCommand(b []byte) verb {
 	return verbOther
 }
 
-// isCommand tells whether a line is a command although an answer to a challenge is due.
+// isCommand reports whether a line is a command, although a SASL response was expected.
 func isCommand(name string, b []byte) bool {
 	switch name {
 	case "QUIT", "RSET", "HELO", "EHLO", "LHLO", "STARTTLS", "DATA":
@@ -68,7 +68,7 @@ func isCommand(name string, b []byte) bool {
 	return line.HasFold(b, "MAIL FROM:") || line.HasFold(b, "RCPT TO:")
 }
 
-// parseHelo keeps the first introduction.
+// parseHelo keeps the argument of the first HELO, EHLO or LHLO.
 func (p *Parser) parseHelo(rest []byte) {
 	t := p.tx
 	if p.helo != nil {
@@ -80,7 +80,7 @@ func (p *Parser) parseHelo(rest []byte) {
 	t.advance(flow.ToServer, Greeted)
 }
 
-// parsePath takes the path off the front of a MAIL or RCPT argument, with its angle brackets.
+// parsePath returns the path at the start of a MAIL or RCPT argument, with its angle brackets.
 func parsePath(b []byte) []byte {
 	b = bytes.TrimLeft(b, " \t")
 	end := bytes.IndexAny(b, " \t")
@@ -164,7 +164,7 @@ func (p *Parser) parseAuth(rest []byte) {
 	}
 }
 
-// parseSASLResponse looks for the user's name in an answer to a challenge. Nothing else of it is kept.
+// parseSASLResponse extracts the user name from the response to a challenge. Nothing else is kept.
 func (p *Parser) parseSASLResponse(b []byte) {
 	at := p.saslStep
 	p.saslStep++

@@ -22,12 +22,12 @@ const (
 	userNameMax     = 256
 	replyDigits     = 3
 	tlsHandshake    = 0x16 // first byte of a TLS record
-	sslHello        = 0x80 // of an SSL 2 one, at least
+	sslHello        = 0x80 // minimum first byte of an SSL 2 record
 	continuedReply  = '-'
 	terminatorBytes = 1 // "."
 )
 
-// mode is what the client's next bytes are.
+// mode is the kind of data that the client sends next.
 type mode uint8
 
 const (
@@ -61,7 +61,7 @@ type pendingCommand struct {
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	c            *proto.Context // of the call
+	c            *proto.Context // of the current call
 	tx           *Transaction   // the last one begun
 	mailComplete bool           // its mail is complete
 	helo         []byte
@@ -70,16 +70,16 @@ type Parser struct {
 
 	lines            [2]line.Cutter
 	mode             mode
-	chunkLeft        int64 // bytes of the BDAT chunk
-	lastChunk        bool  // it ends the mail
+	chunkLeft        int64 // remaining bytes of the BDAT chunk
+	lastChunk        bool  // the chunk ends the mail
 	mail             *mime.Reader
 	atLineStart      bool   // the next byte of a mail begins a line
 	saslMechanism    string // SASL mechanism
-	saslStep         int    // answers given
-	greetingSeen     bool   // the server has spoken
+	saslStep         int    // number of SASL responses so far
+	greetingSeen     bool   // the server has sent its greeting
 	inMultilineReply bool   // inside a reply of several lines
 	tlsAccepted      bool   // the server has agreed to STARTTLS
-	repliesLost      bool   // bytes of the server were lost: replies cannot be matched
+	repliesLost      bool   // server bytes were lost, so replies cannot be matched
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -87,7 +87,7 @@ var _ proto.Parser = (*Parser)(nil)
 // New makes a parser.
 func New(bool) proto.Parser { return &Parser{} }
 
-// Frames are the names of the frames that the parser marks. Never written.
+// Frames lists the names of the frames that the parser marks. It is read-only.
 var Frames = []string{"command_line", "response_line", "data"}
 
 // Data implements proto.Parser.
@@ -117,7 +117,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return done, proto.Continue
 }
 
-// activeTx returns the transaction a command belongs to, a new one when the last is over.
+// activeTx returns the transaction to which a command belongs. It begins a new one if the last mail is complete.
 func (p *Parser) activeTx() *Transaction {
 	if p.tx == nil || p.mailComplete {
 		if p.tx != nil {
@@ -129,7 +129,7 @@ func (p *Parser) activeTx() *Transaction {
 	return p.tx
 }
 
-// currentTx is begin for what begins nothing by itself.
+// currentTx returns the latest transaction, even if its mail is complete. It begins one only if there is none.
 func (p *Parser) currentTx() *Transaction {
 	if p.tx == nil {
 		return p.activeTx()
@@ -280,7 +280,7 @@ func (p *Parser) readMailLine(b []byte) int {
 	return i + 1
 }
 
-// writeMailLine hands a line on, the doubled dot removed (RFC 5321 4.5.2).
+// writeMailLine passes a line to the mail reader, with dot-stuffing removed (RFC 5321 4.5.2).
 func (p *Parser) writeMailLine(b, end []byte) {
 	if p.atLineStart && len(b) > 0 && b[0] == '.' {
 		b = b[1:]
@@ -290,7 +290,7 @@ func (p *Parser) writeMailLine(b, end []byte) {
 	p.updateMailProgress()
 }
 
-// writePartialLine hands on an unfinished line.
+// writePartialLine passes an unfinished line to the mail reader.
 func (p *Parser) writePartialLine(b []byte) {
 	if p.mode == modeDataPending {
 		p.startMail()
@@ -301,7 +301,7 @@ func (p *Parser) writePartialLine(b []byte) {
 	}
 }
 
-// updateMailProgress tells inspectors that the mail has grown.
+// updateMailProgress marks the transaction for inspection after the mail has grown.
 func (p *Parser) updateMailProgress() {
 	if p.tx.Mail.HeaderDone && p.tx.progress[flow.ToServer] < InBody {
 		p.tx.advance(flow.ToServer, InBody)

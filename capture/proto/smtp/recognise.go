@@ -10,8 +10,8 @@ import (
 
 const greetingBytesMax = 512
 
-// Recognise is the proto.Recogniser of SMTP: the client's introduction, or a greeting that names the protocol or comes
-// from one of its ports.
+// Recognise is the proto.Recogniser of SMTP. It matches the client's first command, or a server greeting that names the
+// protocol or comes from an SMTP port.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if p.Dir == flow.ToServer {
@@ -35,7 +35,8 @@ func Recognise(p *proto.Probe) proto.Match {
 	return proto.No
 }
 
-// matchPrefix tells whether b begins with one of the words, in either case.
+// matchPrefix checks whether b begins with one of the words, ignoring case. It returns Maybe if b is too short to
+// decide.
 func matchPrefix(b []byte, words ...string) proto.Match {
 	best := proto.No
 	for _, w := range words {

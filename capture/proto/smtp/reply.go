@@ -68,10 +68,10 @@ func parseReplyCode(b []byte) (code int, last, ok bool) {
 	return code, len(b) == replyDigits || b[replyDigits] != continuedReply, true
 }
 
-// handleReply judges a whole reply to the oldest command that waits for one.
+// handleReply applies a complete reply to the oldest pending command.
 func (p *Parser) handleReply(code int) proto.Verdict {
 	if len(p.waiting) == 0 {
-		if !p.repliesLost && code != 421 && code != 334 { // the server may say good-bye by itself
+		if !p.repliesLost && code != 421 && code != 334 { // the server may close the session unprompted
 			p.currentTx().Anomaly("unable_to_match_reply_with_request")
 		}
 		return proto.Continue
@@ -118,7 +118,7 @@ func (p *Parser) handleReply(code int) proto.Verdict {
 	return proto.Continue
 }
 
-// finishServerSide ends the server's side of a transaction when nothing waits for it any more.
+// finishServerSide ends the server's side of a transaction once none of its commands is pending.
 func (p *Parser) finishServerSide(t *Transaction) {
 	for i := range p.waiting {
 		if p.waiting[i].tx == t {
@@ -128,7 +128,8 @@ func (p *Parser) finishServerSide(t *Transaction) {
 	t.advance(flow.ToClient, Done)
 }
 
-// acceptStartTLS ends what is open before the flow goes on as TLS, which the client's next bytes will show.
+// acceptStartTLS ends the open transactions after the server has accepted STARTTLS. The client's next bytes show
+// whether TLS follows.
 func (p *Parser) acceptStartTLS(t *Transaction) {
 	t.TLS, p.tlsAccepted = true, true
 	p.endMail()
@@ -139,7 +140,7 @@ func (p *Parser) acceptStartTLS(t *Transaction) {
 	t.advance(flow.ToClient, Done)
 }
 
-// switchToTLS judges the client's first bytes behind the agreement to STARTTLS. Whatever they are, the flow is recognised anew.
+// switchToTLS checks the client's first byte after STARTTLS was accepted. Protocol detection restarts in any case.
 func (p *Parser) switchToTLS(first byte) proto.Verdict {
 	p.tlsAccepted = false
 	if first != tlsHandshake && first < sslHello {

@@ -11,14 +11,15 @@ import (
 // Progress of the client's side. The server's is NotStarted until the mail is answered, then Done.
 const (
 	NotStarted = iota
-	Greeted    // HELO, EHLO or LHLO, or something that should come behind it
+	Greeted    // HELO, EHLO or LHLO, or a command that should follow it
 	Envelope   // MAIL
 	InHeader   // DATA or BDAT: recipients are final
 	InBody     // the mail's header is complete
 	Done       // the mail is complete, or will not come
 )
 
-// Anomalies are the names Transaction.Anomalies can hold, those of the rule keyword app-layer-event:smtp. Never written.
+// Anomalies lists the names that Transaction.Anomalies can hold, as in the rule keyword app-layer-event:smtp. It is
+// read-only.
 var Anomalies = []string{
 	"bdat_chunk_len_exceeded", "data_command_rejected", "duplicate_fields", "failed_protocol_change", "invalid_bdat", "invalid_pipelined_sequence",
 	"invalid_reply", "max_command_line_len_exceeded", "max_reply_line_len_exceeded", "mime_invalid_base64", "mime_invalid_qp", "mime_long_boundary",
@@ -29,10 +30,10 @@ var Anomalies = []string{
 // Transaction is one mail with the commands around it.
 type Transaction struct {
 	proto.State
-	Helo     []byte   // what the client introduced itself with, nil when it did not
+	Helo     []byte   // the client's HELO argument, nil if there was none
 	MailFrom []byte   // the reverse path as sent, with its angle brackets
 	RcptTo   [][]byte // the forward paths as sent
-	User     []byte   // who logged in
+	User     []byte   // the user name from AUTH
 	Mail     *mime.Mail
 	// Code is the server's answer to the mail: 250 when it was accepted; 0 when none was seen.
 	Code int
@@ -63,7 +64,7 @@ func (t *Transaction) Files(dir flow.Direction) []*file.File {
 	return t.Mail.Files
 }
 
-// advance moves a side forward and tells inspectors.
+// advance moves a side forward and marks it for inspection.
 func (t *Transaction) advance(dir flow.Direction, to int) {
 	t.progress[dir] = max(t.progress[dir], to)
 	t.Touch(dir)
