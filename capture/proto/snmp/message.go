@@ -71,8 +71,8 @@ type Message struct {
 	Cut       bool // there were more bindings
 }
 
-// head reads the outer sequence and the version; ok is false when this is no message.
-func head(b []byte) (r ber.Reader, version int64, ok bool) {
+// parseHeader reads the outer sequence and the version; ok is false when this is no message.
+func parseHeader(b []byte) (r ber.Reader, version int64, ok bool) {
 	e, size, err := ber.Head(b)
 	if err != nil || e.ID != ber.Sequence || size != len(b) {
 		return r, 0, false
@@ -88,13 +88,13 @@ func head(b []byte) (r ber.Reader, version int64, ok bool) {
 
 // parse reads a datagram.
 func (m *Message) parse(b []byte) bool {
-	r, version, ok := head(b)
+	r, version, ok := parseHeader(b)
 	if !ok {
 		return false
 	}
 	if version == versionThree {
 		m.Version = 3
-		return m.three(&r)
+		return m.parseV3(&r)
 	}
 	m.Version = uint8(version) + 1
 	c, err := r.Expect(ber.OctetString)
@@ -102,11 +102,11 @@ func (m *Message) parse(b []byte) bool {
 		return false
 	}
 	m.Community, _ = wire.Keep(c.Body, nameMax)
-	return m.pdu(&r)
+	return m.parsePDU(&r)
 }
 
-// three reads the rest of a message of version 3 (RFC 3412 6).
-func (m *Message) three(r *ber.Reader) bool {
+// parseV3 reads the rest of a message of version 3 (RFC 3412 6).
+func (m *Message) parseV3(r *ber.Reader) bool {
 	global, err := r.Expect(ber.Sequence)
 	if err != nil {
 		return false
@@ -130,7 +130,7 @@ func (m *Message) three(r *ber.Reader) bool {
 	if err != nil {
 		return false
 	}
-	if m.Model == modelUSM && !m.usm(security.Body) {
+	if m.Model == modelUSM && !m.parseUSM(security.Body) {
 		return false
 	}
 	if m.Encrypted || r.Peek() == ber.OctetString {
@@ -154,11 +154,11 @@ func (m *Message) three(r *ber.Reader) bool {
 		return false
 	}
 	m.Context, _ = wire.Keep(name.Body, nameMax)
-	return m.pdu(&in)
+	return m.parsePDU(&in)
 }
 
-// usm reads the security parameters of the user-based model (RFC 3414 2.4).
-func (m *Message) usm(b []byte) bool {
+// parseUSM reads the security parameters of the user-based model (RFC 3414 2.4).
+func (m *Message) parseUSM(b []byte) bool {
 	r := ber.NewReader(b)
 	s, err := r.Expect(ber.Sequence)
 	if err != nil {
@@ -183,8 +183,8 @@ func (m *Message) usm(b []byte) bool {
 	return true
 }
 
-// pdu reads one of the PDUs.
-func (m *Message) pdu(r *ber.Reader) bool {
+// parsePDU reads one of the PDUs.
+func (m *Message) parsePDU(r *ber.Reader) bool {
 	e, err := r.Next()
 	if err != nil || e.ID < ber.Explicit(0) || e.ID >= ber.Explicit(pduCount) {
 		return false
@@ -192,7 +192,7 @@ func (m *Message) pdu(r *ber.Reader) bool {
 	m.HasPDU, m.PDU = true, e.ID-ber.Explicit(0)
 	in := e.Inside()
 	if m.PDU == TrapV1 {
-		return m.trap(&in)
+		return m.parseTrapV1(&in)
 	}
 	for i, p := range [...]*int64{&m.RequestID, &m.Error, &m.ErrorAt} {
 		x, err := in.Expect(ber.Integer)
@@ -204,11 +204,11 @@ func (m *Message) pdu(r *ber.Reader) bool {
 			*p = n
 		}
 	}
-	return m.bindings(&in)
+	return m.parseBindings(&in)
 }
 
-// trap reads the trap of version 1 (RFC 1157 4.1.6).
-func (m *Message) trap(r *ber.Reader) bool {
+// parseTrapV1 reads the trap of version 1 (RFC 1157 4.1.6).
+func (m *Message) parseTrapV1(r *ber.Reader) bool {
 	oid, err := r.Expect(ber.OID)
 	if err != nil {
 		return false
@@ -229,10 +229,10 @@ func (m *Message) trap(r *ber.Reader) bool {
 			return false
 		}
 	}
-	return m.bindings(r)
+	return m.parseBindings(r)
 }
 
-func (m *Message) bindings(r *ber.Reader) bool {
+func (m *Message) parseBindings(r *ber.Reader) bool {
 	list, err := r.Expect(ber.Sequence)
 	if err != nil {
 		return false
@@ -256,13 +256,13 @@ func (m *Message) bindings(r *ber.Reader) bool {
 		if err != nil {
 			return false
 		}
-		m.Bindings = append(m.Bindings, Binding{name.OID(), text(&value)})
+		m.Bindings = append(m.Bindings, Binding{name.OID(), formatValue(&value)})
 	}
 	return true
 }
 
-// text writes a value for people.
-func text(e *ber.Element) string {
+// formatValue writes a value for people.
+func formatValue(e *ber.Element) string {
 	switch e.ID {
 	case ber.Integer:
 		n, _ := e.Int()

@@ -93,13 +93,13 @@ func (t *Transaction) Event(e *event.Event) {
 		}
 		e.Str(event.EventOutcome, outcome)
 	}
-	names, values, any := make([]string, len(t.Bindings)), make([]string, len(t.Bindings)), false
+	names, values, hasValues := make([]string, len(t.Bindings)), make([]string, len(t.Bindings)), false
 	for i, b := range t.Bindings {
 		names[i], values[i] = b.OID, b.Value
-		any = any || b.Value != ""
+		hasValues = hasValues || b.Value != ""
 	}
 	e.Strs(event.SNMPVars, names)
-	if any {
+	if hasValues {
 		e.Strs(event.SNMPValues, values)
 	}
 }
@@ -109,19 +109,19 @@ func Recognise(p *proto.Probe) proto.Match {
 	if !p.Datagram || len(p.Data) == 0 || p.Data[0] != ber.Sequence {
 		return proto.No
 	}
-	r, version, ok := head(p.Data)
+	r, version, ok := parseHeader(p.Data)
 	if !ok {
 		return proto.No
 	}
 	id := r.Peek()
-	if version == versionThree && id == ber.Sequence || version != versionThree && id == ber.OctetString && community(r) {
+	if version == versionThree && id == ber.Sequence || version != versionThree && id == ber.OctetString && hasCommunityAndPDU(r) {
 		return proto.Yes
 	}
 	return proto.No
 }
 
-// community tells whether a community and a PDU follow.
-func community(r ber.Reader) bool {
+// hasCommunityAndPDU tells whether a community and a PDU follow.
+func hasCommunityAndPDU(r ber.Reader) bool {
 	if _, err := r.Next(); err != nil {
 		return false
 	}
