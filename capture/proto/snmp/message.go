@@ -50,7 +50,7 @@ const (
 // Binding is one variable with its value as text.
 type Binding struct{ OID, Value string }
 
-// Message is what a datagram says.
+// Message is a parsed SNMP datagram.
 type Message struct {
 	Version   uint8  // 1, 2 (2c), 3
 	Community []byte // versions 1 and 2c
@@ -62,7 +62,7 @@ type Message struct {
 	HasPDU    bool
 	PDU       uint8
 	RequestID int64
-	Error     int64 // error-status, of answers
+	Error     int64 // error-status of a response
 	ErrorAt   int64
 	TrapType  int64 // generic-trap of version 1
 	TrapOID   string
@@ -71,7 +71,7 @@ type Message struct {
 	Cut       bool // there were more bindings
 }
 
-// parseHeader reads the outer sequence and the version; ok is false when this is no message.
+// parseHeader parses the outer sequence and the version. ok is false if b is not an SNMP message.
 func parseHeader(b []byte) (r ber.Reader, version int64, ok bool) {
 	e, size, err := ber.Head(b)
 	if err != nil || e.ID != ber.Sequence || size != len(b) {
@@ -200,7 +200,7 @@ func (m *Message) parsePDU(r *ber.Reader) bool {
 			return false
 		}
 		n, _ := x.Int()
-		if i == 0 || m.PDU != GetBulkRequest { // non-repeaters and max-repetitions take the others' places
+		if i == 0 || m.PDU != GetBulkRequest { // GetBulk has non-repeaters and max-repetitions in place of the error fields
 			*p = n
 		}
 	}
@@ -261,7 +261,7 @@ func (m *Message) parseBindings(r *ber.Reader) bool {
 	return true
 }
 
-// formatValue writes a value for people.
+// formatValue returns a value in human-readable form.
 func formatValue(e *ber.Element) string {
 	switch e.ID {
 	case ber.Integer:

@@ -16,14 +16,14 @@ const (
 	Done
 )
 
-// Anomalies lists the app-layer events the parser raises. Never written.
+// Anomalies lists the app-layer events that the parser raises. It is read-only.
 var Anomalies = []string{"malformed_data", "unknown_security_model", "version_mismatch"}
 
 // Transaction is one message.
 type Transaction struct {
 	proto.State
 	Message
-	Readable bool // false: it could not be read to its end
+	Readable bool // the message was parsed completely
 }
 
 var _ proto.Transaction = (*Transaction)(nil)
@@ -120,7 +120,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	return proto.No
 }
 
-// hasCommunityAndPDU tells whether a community and a PDU follow.
+// hasCommunityAndPDU reports whether r continues with a community and a PDU.
 func hasCommunityAndPDU(r ber.Reader) bool {
 	if _, err := r.Next(); err != nil {
 		return false
