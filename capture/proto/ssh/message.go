@@ -36,8 +36,8 @@ func (i *Identification) parse(b []byte) bool {
 	return len(i.Software) > 0
 }
 
-// old tells whether the side speaks SSH 1 only.
-func (i *Identification) old() bool {
+// isSSH1 tells whether the side speaks SSH 1 only.
+func (i *Identification) isSSH1() bool {
 	return bytes.HasPrefix(i.Proto, []byte("1.")) && string(i.Proto) != "1.99"
 }
 

@@ -15,23 +15,23 @@ const (
 )
 
 const (
-	bannerBytesMax = 255       // RFC 4253 4.2, line end included
-	noticesMax     = 64        // lines before the identification
-	noticeBytesMax = 4096      // bytes of them
-	packetBytesMax = 256 << 10 // by the length field
-	kexBytesMax    = 64 << 10
-	packetHead     = 6 // length, padding length, message number
-	cookieBytes    = 16
+	bannerBytesMax    = 255       // RFC 4253 4.2, line end included
+	maxPreambleLines  = 64        // lines before the identification
+	maxPreambleBytes  = 4096      // bytes of them
+	packetBytesMax    = 256 << 10 // by the length field
+	kexBytesMax       = 64 << 10
+	packetHeaderBytes = 6 // length, padding length, message number
+	cookieBytes       = 16
 )
 
 // half is one direction of the parser.
 type half struct {
-	lines   line.Cutter
-	notices int  // lines before the identification
-	noticed int  // bytes of them
-	named   bool // the identification was read
-	skip    int  // bytes of a packet that is passed over
-	done    bool // encrypted, lost or over
+	lines         line.Cutter
+	preambleLines int  // lines before the identification
+	preambleBytes int  // bytes of them
+	identified    bool // the identification was read
+	skip          int  // bytes of a packet that is passed over
+	done          bool // encrypted, lost or over
 }
 
 // Parser reads one flow. It implements proto.Parser.
@@ -80,10 +80,10 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			continue
 		}
 		n := 0
-		if !h.named {
-			n = p.identification(c, dir, b[done:])
+		if !h.identified {
+			n = p.readIdentification(c, dir, b[done:])
 		} else {
-			n = p.packet(c, dir, b[done:])
+			n = p.readPacket(c, dir, b[done:])
 		}
 		done += n
 		if p.half[0].done && p.half[1].done {
@@ -97,20 +97,20 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return done, proto.Continue
 }
 
-// identification reads a line before or of the identification.
-func (p *Parser) identification(c *proto.Context, dir flow.Direction, b []byte) int {
+// readIdentification reads a line before or of the identification.
+func (p *Parser) readIdentification(c *proto.Context, dir flow.Direction, b []byte) int {
 	h, t := &p.half[dir], p.tx
 	l, n := h.lines.Next(b, bannerBytesMax)
 	if n == 0 || l.Rest {
 		return n
 	}
 	if len(l.Text) < 4 || string(l.Text[:4]) != "SSH-" {
-		h.notices++
-		h.noticed += n
-		if dir == flow.ToServer || h.notices > noticesMax || h.noticed > noticeBytesMax {
+		h.preambleLines++
+		h.preambleBytes += n
+		if dir == flow.ToServer || h.preambleLines > maxPreambleLines || h.preambleBytes > maxPreambleBytes {
 			t.Anomaly("invalid_banner")
 			c.Malformed++
-			p.end(dir)
+			p.endSide(dir)
 		}
 		return n
 	}
@@ -120,26 +120,26 @@ func (p *Parser) identification(c *proto.Context, dir flow.Direction, b []byte) 
 	if !t.Ident[dir].parse(l.Text) {
 		t.Anomaly("invalid_banner")
 	}
-	h.named = true
+	h.identified = true
 	c.Flush[dir] = true
 	t.advance(dir, BannerDone)
-	if t.Ident[dir].old() { // SSH 1: its packets are of another kind, the other side answers in the same
-		p.end(dir)
-		if p.half[dir.Other()].named {
-			p.end(dir.Other())
+	if t.Ident[dir].isSSH1() { // SSH 1: its packets are of another kind, the other side answers in the same
+		p.endSide(dir)
+		if p.half[dir.Other()].identified {
+			p.endSide(dir.Other())
 		}
 	}
 	return n
 }
 
-// packet reads one binary packet (RFC 4253 6); zero means that more bytes are needed.
-func (p *Parser) packet(c *proto.Context, dir flow.Direction, b []byte) int {
+// readPacket reads one binary packet (RFC 4253 6); zero means that more bytes are needed.
+func (p *Parser) readPacket(c *proto.Context, dir flow.Direction, b []byte) int {
 	h, t := &p.half[dir], p.tx
 	if h.lines.Pending() { // the end of an identification that was too long
 		_, n := h.lines.Next(b, bannerBytesMax)
 		return n
 	}
-	if len(b) < packetHead {
+	if len(b) < packetHeaderBytes {
 		return 0
 	}
 	n := binary.BigEndian.Uint32(b)
@@ -147,18 +147,18 @@ func (p *Parser) packet(c *proto.Context, dir flow.Direction, b []byte) int {
 	if n < 2 || n > packetBytesMax || uint32(padding)+1 > n {
 		t.Anomaly("invalid_record")
 		c.Malformed++
-		p.end(dir)
+		p.endSide(dir)
 		return 0
 	}
 	size := 4 + int(n)
-	c.Frames.Record("record.pdu", "record.hdr", "record.data", b, packetHead, size)
+	c.Frames.Record("record.pdu", "record.hdr", "record.data", b, packetHeaderBytes, size)
 	switch {
 	case kind == msgNewKeys:
 		if len(b) < size {
 			return 0
 		}
 		t.Encrypted[dir] = true
-		p.end(dir)
+		p.endSide(dir)
 		return size
 	case size > kexBytesMax:
 		if kind == msgKexInit && !t.Offer[dir].Seen {
@@ -166,14 +166,14 @@ func (p *Parser) packet(c *proto.Context, dir flow.Direction, b []byte) int {
 			t.advance(dir, KexDone)
 		}
 		h.skip = size
-		return p.passed(dir, b)
+		return p.consumeSkipped(dir, b)
 	case len(b) < size:
 		return 0
 	case kind != msgKexInit || t.Offer[dir].Seen:
 		t.Touch(dir)
 		return size
 	}
-	if size-padding < packetHead || !t.Offer[dir].parse(b[packetHead:size-padding], int(dir)) {
+	if size-padding < packetHeaderBytes || !t.Offer[dir].parse(b[packetHeaderBytes:size-padding], int(dir)) {
 		t.Anomaly("invalid_record")
 		c.Malformed++
 	}
@@ -182,16 +182,16 @@ func (p *Parser) packet(c *proto.Context, dir flow.Direction, b []byte) int {
 	return size
 }
 
-// passed consumes what is there of a packet that is passed over.
-func (p *Parser) passed(dir flow.Direction, b []byte) int {
+// consumeSkipped consumes what is there of a packet that is passed over.
+func (p *Parser) consumeSkipped(dir flow.Direction, b []byte) int {
 	h := &p.half[dir]
 	n := min(h.skip, len(b))
 	h.skip -= n
 	return n
 }
 
-// end says that nothing more of a side will be read.
-func (p *Parser) end(dir flow.Direction) {
+// endSide says that nothing more of a side will be read.
+func (p *Parser) endSide(dir flow.Direction) {
 	p.half[dir].done = true
 	if p.tx != nil && p.tx.progress[dir] != Done {
 		p.tx.advance(dir, Done)
@@ -201,7 +201,7 @@ func (p *Parser) end(dir flow.Direction) {
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
 	h := &p.half[dir]
-	if h.named && h.skip == 0 && len(rest) >= packetHead && rest[5] != msgKexInit && rest[5] != msgNewKeys {
+	if h.identified && h.skip == 0 && len(rest) >= packetHeaderBytes && rest[5] != msgKexInit && rest[5] != msgNewKeys {
 		// Nothing but its end matters of this packet.
 		h.skip = max(0, int(min(binary.BigEndian.Uint32(rest), packetBytesMax))+4-len(rest))
 	}
@@ -210,7 +210,7 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64)
 		return proto.Continue
 	}
 	h.skip = 0
-	p.end(dir)
+	p.endSide(dir)
 	if p.half[0].done && p.half[1].done {
 		return proto.Sealed
 	}
@@ -220,13 +220,13 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64)
 // End implements proto.Parser.
 func (p *Parser) End(_ *proto.Context, dir flow.Direction, rest []byte) {
 	h := &p.half[dir]
-	if p.tx != nil && !h.named && !h.done && len(rest) > 4 && string(rest[:4]) == "SSH-" {
+	if p.tx != nil && !h.identified && !h.done && len(rest) > 4 && string(rest[:4]) == "SSH-" {
 		if !p.tx.Ident[dir].parse(rest) { // without its line end
 			p.tx.Anomaly("invalid_banner")
 		}
 		p.tx.advance(dir, BannerDone)
 	}
-	p.end(dir)
+	p.endSide(dir)
 }
 
 // advance moves a side forward and tells inspectors.

@@ -96,7 +96,7 @@ func TestBroken(t *testing.T) {
 	f("no version", "invalid_banner", 0, "SSH-2.0\r\n")
 	f("no software", "invalid_banner", 0, "SSH-2.0-\r\n")
 	f("something before a client's banner", "invalid_banner", 0, "hello\r\nSSH-2.0-a\r\n")
-	f("notices without end", "invalid_banner", 1, strings.Repeat("x\r\n", noticesMax+1)+"SSH-2.0-a\r\n")
+	f("notices without end", "invalid_banner", 1, strings.Repeat("x\r\n", maxPreambleLines+1)+"SSH-2.0-a\r\n")
 	f("long banner", "long_banner", 1, "SSH-2.0-a"+strings.Repeat("b", 300)+"\r\n")
 	f("length of nothing", "invalid_record", 0, "SSH-2.0-a\r\n\x00\x00\x00\x00\x00\x00")
 	f("length of everything", "invalid_record", 0, "SSH-2.0-a\r\n\xff\xff\xff\xff\x00\x14")
