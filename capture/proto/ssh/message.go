@@ -36,7 +36,7 @@ func (i *Identification) parse(b []byte) bool {
 	return len(i.Software) > 0
 }
 
-// isSSH1 tells whether the side speaks SSH 1 only.
+// isSSH1 reports whether the side speaks only SSH 1.
 func (i *Identification) isSSH1() bool {
 	return bytes.HasPrefix(i.Proto, []byte("1.")) && string(i.Proto) != "1.99"
 }
@@ -56,7 +56,8 @@ type Offer struct {
 	HASSH       []byte
 }
 
-// parse reads the payload behind the message number. It reports whether all lists were there.
+// parse parses the payload after the message number. own is the sender's direction. It reports whether all lists were
+// present.
 func (o *Offer) parse(b []byte, own int) bool {
 	if len(b) < cookieBytes {
 		return false

@@ -24,14 +24,14 @@ const (
 	cookieBytes       = 16
 )
 
-// half is one direction of the parser.
+// half is the parser's state for one direction.
 type half struct {
 	lines         line.Cutter
 	preambleLines int  // lines before the identification
 	preambleBytes int  // bytes of them
 	identified    bool // the identification was read
-	skip          int  // bytes of a packet that is passed over
-	done          bool // encrypted, lost or over
+	skip          int  // remaining bytes of a skipped packet
+	done          bool // encrypted, lost or ended
 }
 
 // Parser reads one flow. It implements proto.Parser.
@@ -58,7 +58,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	return proto.Yes
 }
 
-// Frames are the names of the frames that the parser marks. Never written.
+// Frames lists the names of the frames that the parser marks. It is read-only.
 var Frames = []string{"record.pdu", "record.hdr", "record.data"}
 
 // Data implements proto.Parser.
@@ -97,7 +97,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return done, proto.Continue
 }
 
-// readIdentification reads a line before or of the identification.
+// readIdentification reads the identification line, or a line before it.
 func (p *Parser) readIdentification(c *proto.Context, dir flow.Direction, b []byte) int {
 	h, t := &p.half[dir], p.tx
 	l, n := h.lines.Next(b, bannerBytesMax)
@@ -123,7 +123,7 @@ func (p *Parser) readIdentification(c *proto.Context, dir flow.Direction, b []by
 	h.identified = true
 	c.Flush[dir] = true
 	t.advance(dir, BannerDone)
-	if t.Ident[dir].isSSH1() { // SSH 1: its packets are of another kind, the other side answers in the same
+	if t.Ident[dir].isSSH1() { // SSH 1 has another packet format, which the other side will use too
 		p.endSide(dir)
 		if p.half[dir.Other()].identified {
 			p.endSide(dir.Other())
@@ -182,7 +182,7 @@ func (p *Parser) readPacket(c *proto.Context, dir flow.Direction, b []byte) int 
 	return size
 }
 
-// consumeSkipped consumes what is there of a packet that is passed over.
+// consumeSkipped consumes the available bytes of a skipped packet.
 func (p *Parser) consumeSkipped(dir flow.Direction, b []byte) int {
 	h := &p.half[dir]
 	n := min(h.skip, len(b))
@@ -190,7 +190,7 @@ func (p *Parser) consumeSkipped(dir flow.Direction, b []byte) int {
 	return n
 }
 
-// endSide says that nothing more of a side will be read.
+// endSide stops parsing one side.
 func (p *Parser) endSide(dir flow.Direction) {
 	p.half[dir].done = true
 	if p.tx != nil && p.tx.progress[dir] != Done {
@@ -202,7 +202,7 @@ func (p *Parser) endSide(dir flow.Direction) {
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
 	h := &p.half[dir]
 	if h.identified && h.skip == 0 && len(rest) >= packetHeaderBytes && rest[5] != msgKexInit && rest[5] != msgNewKeys {
-		// Nothing but its end matters of this packet.
+		// Only the length of this packet matters.
 		h.skip = max(0, int(min(binary.BigEndian.Uint32(rest), packetBytesMax))+4-len(rest))
 	}
 	if int64(h.skip) >= n {
@@ -229,7 +229,7 @@ func (p *Parser) End(_ *proto.Context, dir flow.Direction, rest []byte) {
 	p.endSide(dir)
 }
 
-// advance moves a side forward and tells inspectors.
+// advance moves a side forward and marks it for inspection.
 func (t *Transaction) advance(dir flow.Direction, to int) {
 	t.progress[dir] = max(t.progress[dir], to)
 	t.Touch(dir)

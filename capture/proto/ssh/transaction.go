@@ -11,10 +11,11 @@ const (
 	NotStarted = iota
 	BannerDone // identification read
 	KexDone    // key exchange offer read
-	Done       // encrypted, lost or over
+	Done       // encrypted, lost or ended
 )
 
-// Anomalies are the names Transaction.Anomalies can hold, those of the rule keyword app-layer-event:ssh. Never written.
+// Anomalies lists the names that Transaction.Anomalies can hold, as in the rule keyword app-layer-event:ssh. It is
+// read-only.
 var Anomalies = []string{"invalid_banner", "invalid_record", "long_banner", "long_kex_record"}
 
 // Transaction is the one SSH session of a flow. Its arrays are by flow.Direction: the client's side, the server's.
