@@ -24,33 +24,33 @@ const (
 	encryptStart = 3
 )
 
-// place is where the reading of commands stands.
-type place uint8
+// decodeState is where the reading of commands stands.
+type decodeState uint8
 
 const (
-	inText place = iota
+	inText decodeState = iota
 	afterIAC
-	afterVerb  // WILL, WONT, DO, DONT: the option follows
-	inSub      // subnegotiation
-	afterInSub // IAC within one
+	afterVerb     // WILL, WONT, DO, DONT: the option follows
+	inSub         // subnegotiation
+	afterIACInSub // IAC within one
 )
 
-// commands takes the commands out of one direction.
-type commands struct {
-	at  place
-	sub []byte
-	// content is told of each subnegotiation, tooLong of one that is too long.
-	content func(option byte, b []byte)
-	tooLong func()
+// commandFilter takes the commands out of one direction.
+type commandFilter struct {
+	state decodeState
+	sub   []byte
+	// onSubnegotiation is told of each subnegotiation, tooLong of one that is too long.
+	onSubnegotiation func(option byte, b []byte)
+	onTooLong        func()
 }
 
-// text appends to dst what of b is no command.
-func (o *commands) text(dst, b []byte) []byte {
+// appendText appends to dst what of b is no command.
+func (f *commandFilter) appendText(dst, b []byte) []byte {
 	for _, c := range b {
-		switch o.at {
+		switch f.state {
 		case inText:
 			if c == iac {
-				o.at = afterIAC
+				f.state = afterIAC
 				continue
 			}
 			dst = append(dst, c)
@@ -58,34 +58,34 @@ func (o *commands) text(dst, b []byte) []byte {
 			switch {
 			case c == iac:
 				dst = append(dst, c)
-				o.at = inText
+				f.state = inText
 			case c >= will && c <= dont:
-				o.at = afterVerb
+				f.state = afterVerb
 			case c == sb:
-				o.at, o.sub = inSub, o.sub[:0]
+				f.state, f.sub = inSub, f.sub[:0]
 			default:
-				o.at = inText
+				f.state = inText
 			}
 		case afterVerb:
-			o.at = inText
+			f.state = inText
 		case inSub:
 			if c == iac {
-				o.at = afterInSub
+				f.state = afterIACInSub
 				continue
 			}
-			o.add(c)
-		case afterInSub:
+			f.add(c)
+		case afterIACInSub:
 			if c == iac {
-				o.add(c)
-				o.at = inSub
+				f.add(c)
+				f.state = inSub
 				continue
 			}
-			o.at = inText
-			if len(o.sub) > 0 {
-				o.content(o.sub[0], o.sub[1:])
+			f.state = inText
+			if len(f.sub) > 0 {
+				f.onSubnegotiation(f.sub[0], f.sub[1:])
 			}
 			if c >= will && c <= dont { // the end is missing
-				o.at = afterVerb
+				f.state = afterVerb
 			}
 		}
 	}
@@ -93,20 +93,20 @@ func (o *commands) text(dst, b []byte) []byte {
 }
 
 // add adds a byte to the subnegotiation.
-func (o *commands) add(c byte) {
-	if len(o.sub) < subMax {
-		o.sub = append(o.sub, c)
+func (f *commandFilter) add(c byte) {
+	if len(f.sub) < subMax {
+		f.sub = append(f.sub, c)
 		return
 	}
-	o.tooLong()
-	o.at = inText
+	f.onTooLong()
+	f.state = inText
 }
 
 // Variable is one environment variable the client sends.
 type Variable struct{ Name, Value []byte }
 
-// environ reads IS or INFO of RFC 1572 (and of RFC 1408, which has the same codes).
-func environ(b []byte) []Variable {
+// parseEnviron reads IS or INFO of RFC 1572 (and of RFC 1408, which has the same codes).
+func parseEnviron(b []byte) []Variable {
 	if len(b) == 0 || b[0] != 0 && b[0] != 2 {
 		return nil
 	}
@@ -138,8 +138,8 @@ func environ(b []byte) []Variable {
 	return list
 }
 
-// terminal reads IS of RFC 1091.
-func terminal(b []byte) []byte {
+// parseTerminalType reads IS of RFC 1091.
+func parseTerminalType(b []byte) []byte {
 	if len(b) < 2 || b[0] != 0 {
 		return nil
 	}

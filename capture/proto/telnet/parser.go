@@ -16,22 +16,22 @@ const (
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	c         *proto.Context
-	cmds      [2]commands
-	buf       []byte
-	tx        *Transaction // whose output is coming
-	typed     []byte       // the line so far
-	cut       bool
-	prompt    []byte // when its first byte was typed
-	typing    bool
-	escape    int    // bytes into an escape sequence of the client
-	unended   []byte // the server's unfinished line
-	afterCR   bool   // the client's last byte was CR
-	user      []byte
-	terminal  []byte
-	environ   []Variable
-	tooLong   bool
-	encrypted bool
+	c          *proto.Context
+	cmds       [2]commandFilter
+	buf        []byte
+	tx         *Transaction // whose output is coming
+	typed      []byte       // the line so far
+	cut        bool
+	prompt     []byte // when its first byte was typed
+	typing     bool
+	escape     int    // bytes into an escape sequence of the client
+	serverLine []byte // the server's unfinished line
+	afterCR    bool   // the client's last byte was CR
+	user       []byte
+	terminal   []byte
+	environ    []Variable
+	tooLong    bool
+	encrypted  bool
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -40,17 +40,17 @@ var _ proto.Parser = (*Parser)(nil)
 func New(bool) proto.Parser {
 	p := &Parser{}
 	for dir := range p.cmds {
-		p.cmds[dir].tooLong = func() { p.tooLong = true }
+		p.cmds[dir].onTooLong = func() { p.tooLong = true }
 	}
-	p.cmds[flow.ToClient].content = func(option byte, b []byte) {
+	p.cmds[flow.ToClient].onSubnegotiation = func(option byte, b []byte) {
 		p.encrypted = p.encrypted || option == optEncrypt && len(b) > 0 && b[0] == encryptStart
 	}
-	p.cmds[flow.ToServer].content = func(option byte, b []byte) {
+	p.cmds[flow.ToServer].onSubnegotiation = func(option byte, b []byte) {
 		switch option {
 		case optTerminal:
-			p.terminal = terminal(b)
+			p.terminal = parseTerminalType(b)
 		case optEnviron:
-			p.environ = environ(b)
+			p.environ = parseEnviron(b)
 		case optEncrypt:
 			p.encrypted = p.encrypted || len(b) > 0 && b[0] == encryptStart
 		}
@@ -95,45 +95,45 @@ var Frames = []string{"pdu", "ctl", "data"}
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	p.c = c
 	if c.Frames == nil {
-		p.buf = p.cmds[dir].text(p.buf[:0], b)
+		p.buf = p.cmds[dir].appendText(p.buf[:0], b)
 	} else {
-		p.buf = p.cmds[dir].framedText(c.Frames, p.buf[:0], b)
+		p.buf = p.cmds[dir].appendFramedText(c.Frames, p.buf[:0], b)
 	}
 	if dir == flow.ToClient {
-		p.printed(p.buf)
+		p.handleOutput(p.buf)
 	} else {
 		for _, k := range p.buf {
-			p.key(k)
+			p.handleKey(k)
 		}
 	}
 	if p.tooLong {
 		p.tooLong = false
 		c.Malformed++
-		p.current().Anomaly("subnegotiation_too_long")
+		p.currentTx().Anomaly("subnegotiation_too_long")
 		p.tx.Touch(dir)
 	}
 	if p.encrypted {
-		p.finish()
+		p.finishOutput()
 		return len(b), proto.Stop
 	}
 	return len(b), proto.Continue
 }
 
-// framedText is text that also marks each command, and each line of text as far as no command interrupts it.
-func (o *commands) framedText(frames *proto.Framer, dst, b []byte) []byte {
+// appendFramedText is text that also marks each command, and each line of text as far as no command interrupts it.
+func (f *commandFilter) appendFramedText(frames *proto.Framer, dst, b []byte) []byte {
 	for i, c := range b {
 		name := "data"
-		if o.at != inText || c == iac {
+		if f.state != inText || c == iac {
 			name = "ctl"
 		}
-		if o.at == inText && c == iac {
+		if f.state == inText && c == iac {
 			frames.Close("pdu", b, i)
 			frames.Close("data", b, i)
 		}
 		frames.Open("pdu", b, i)
 		frames.Open(name, b, i)
-		dst = o.text(dst, b[i:i+1])
-		if o.at == inText && (name == "ctl" || c == '\n') {
+		dst = f.appendText(dst, b[i:i+1])
+		if f.state == inText && (name == "ctl" || c == '\n') {
 			frames.Close("pdu", b, i+1)
 			frames.Close(name, b, i+1)
 		}
@@ -141,8 +141,8 @@ func (o *commands) framedText(frames *proto.Framer, dst, b []byte) []byte {
 	return dst
 }
 
-// current returns the transaction whose output is coming, the banner's at first.
-func (p *Parser) current() *Transaction {
+// currentTx returns the transaction whose output is coming, the banner's at first.
+func (p *Parser) currentTx() *Transaction {
 	if p.tx == nil {
 		p.tx = &Transaction{Kind: Banner}
 		p.tx.progress[flow.ToServer] = Done
@@ -151,20 +151,20 @@ func (p *Parser) current() *Transaction {
 	return p.tx
 }
 
-// printed takes what the server prints.
-func (p *Parser) printed(b []byte) {
+// handleOutput takes what the server prints.
+func (p *Parser) handleOutput(b []byte) {
 	if len(b) == 0 {
 		return
 	}
 	if i := bytes.LastIndexAny(b, "\r\n"); i >= 0 {
-		p.unended = append(p.unended[:0], b[max(i+1, len(b)-promptBytesMax):]...)
-	} else if p.unended = append(p.unended, b[max(len(b)-promptBytesMax, 0):]...); len(p.unended) > promptBytesMax {
-		p.unended = p.unended[:copy(p.unended, p.unended[len(p.unended)-promptBytesMax:])]
+		p.serverLine = append(p.serverLine[:0], b[max(i+1, len(b)-promptBytesMax):]...)
+	} else if p.serverLine = append(p.serverLine, b[max(len(b)-promptBytesMax, 0):]...); len(p.serverLine) > promptBytesMax {
+		p.serverLine = p.serverLine[:copy(p.serverLine, p.serverLine[len(p.serverLine)-promptBytesMax:])]
 	}
 	if p.typing && bytes.IndexByte(b, '\n') < 0 {
 		return // echo
 	}
-	t := p.current()
+	t := p.currentTx()
 	for _, k := range b {
 		if len(t.Output) < outputBytesMax && k != 0 {
 			t.Output = append(t.Output, k)
@@ -173,8 +173,8 @@ func (p *Parser) printed(b []byte) {
 	t.advance(flow.ToClient, Begun)
 }
 
-// key takes one byte the user types.
-func (p *Parser) key(k byte) {
+// handleKey takes one byte the user types.
+func (p *Parser) handleKey(k byte) {
 	cr := p.afterCR
 	p.afterCR = k == '\r'
 	switch {
@@ -191,7 +191,7 @@ func (p *Parser) key(k byte) {
 		p.escape = 1
 	case cr && (k == '\n' || k == 0): // belongs to the CR
 	case k == '\r' || k == '\n':
-		p.entered()
+		p.finishLine()
 	case k == 0x7f || k == '\b':
 		p.typed = p.typed[:max(len(p.typed)-1, 0)]
 	case k == 0x15 || k == 0x03: // kill, interrupt
@@ -199,7 +199,7 @@ func (p *Parser) key(k byte) {
 	case k >= ' ' || k == '\t':
 		if !p.typing {
 			p.typing = true
-			p.prompt = append(p.prompt[:0], p.unended...)
+			p.prompt = append(p.prompt[:0], p.serverLine...)
 		}
 		if len(p.typed) < lineBytesMax {
 			p.typed = append(p.typed, k)
@@ -209,20 +209,20 @@ func (p *Parser) key(k byte) {
 	}
 }
 
-// entered ends a line.
-func (p *Parser) entered() {
+// finishLine ends a line.
+func (p *Parser) finishLine() {
 	if !p.typing {
-		p.prompt = append(p.prompt[:0], p.unended...)
+		p.prompt = append(p.prompt[:0], p.serverLine...)
 	}
 	t := &Transaction{Kind: kindOf(p.prompt), Terminal: p.terminal, Environ: p.environ, Cut: p.cut}
 	t.Line, _ = line.Clip(p.typed, lineBytesMax)
 	t.Prompt, _ = line.Clip(p.prompt, promptBytesMax)
-	p.typed, p.typing, p.cut, p.unended = p.typed[:0], false, false, p.unended[:0]
+	p.typed, p.typing, p.cut, p.serverLine = p.typed[:0], false, false, p.serverLine[:0]
 	if t.Kind == User {
 		p.user = t.Line
 	}
 	t.User = p.user
-	p.finish()
+	p.finishOutput()
 	p.tx = t
 	p.c.Begin(t)
 	p.c.Flush[flow.ToServer] = true
@@ -243,8 +243,8 @@ func kindOf(prompt []byte) Kind {
 	return Command
 }
 
-// finish ends the output of the last line.
-func (p *Parser) finish() {
+// finishOutput ends the output of the last line.
+func (p *Parser) finishOutput() {
 	if p.tx != nil {
 		p.tx.advance(flow.ToClient, Done)
 	}
@@ -252,11 +252,11 @@ func (p *Parser) finish() {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, _ int64) proto.Verdict {
-	p.cmds[dir].at = inText
+	p.cmds[dir].state = inText
 	if dir == flow.ToServer {
 		p.escape, p.cut = 0, true
 	} else {
-		p.unended = p.unended[:0]
+		p.serverLine = p.serverLine[:0]
 	}
 	return proto.Continue
 }
@@ -266,9 +266,9 @@ func (p *Parser) End(c *proto.Context, dir flow.Direction, _ []byte) {
 	p.c = c
 	if dir == flow.ToServer {
 		if len(p.typed) > 0 {
-			p.entered()
+			p.finishLine()
 		}
 		return
 	}
-	p.finish()
+	p.finishOutput()
 }

@@ -62,11 +62,11 @@ func (t *Transaction) advance(dir flow.Direction, to int) {
 	t.Touch(dir)
 }
 
-// refusals are what servers print when a log-in fails. Never written.
-var refusals = [...]string{"incorrect", "failed", "failure", "denied", "invalid", "bad password", "bad secrets"}
+// loginFailureWords are what servers print when a log-in fails. Never written.
+var loginFailureWords = [...]string{"incorrect", "failed", "failure", "denied", "invalid", "bad password", "bad secrets"}
 
-// masked is what stands in an event in the place of a secret.
-const masked = "********"
+// maskedPassword is what stands in an event in the place of a secret.
+const maskedPassword = "********"
 
 // Event implements proto.Transaction.
 func (t *Transaction) Event(e *event.Event) {
@@ -76,12 +76,12 @@ func (t *Transaction) Event(e *event.Event) {
 	case User:
 		e.Bytes(event.TelnetLine, t.Line)
 	case Password:
-		e.Str(event.TelnetLine, masked)
+		e.Str(event.TelnetLine, maskedPassword)
 		if len(bytes.TrimSpace(t.Output)) > 0 {
 			password.Mark(e, t.User, t.Line)
 		}
 		low := bytes.ToLower(t.Output)
-		for _, r := range refusals {
+		for _, r := range loginFailureWords {
 			if bytes.Contains(low, []byte(r)) {
 				e.Str(event.EventOutcome, "failure")
 				break
