@@ -24,7 +24,7 @@ const (
 	encryptStart = 3
 )
 
-// decodeState is where the reading of commands stands.
+// decodeState is the state of a commandFilter.
 type decodeState uint8
 
 const (
@@ -32,19 +32,19 @@ const (
 	afterIAC
 	afterVerb     // WILL, WONT, DO, DONT: the option follows
 	inSub         // subnegotiation
-	afterIACInSub // IAC within one
+	afterIACInSub // IAC within a subnegotiation
 )
 
-// commandFilter takes the commands out of one direction.
+// commandFilter strips the Telnet commands from one direction.
 type commandFilter struct {
 	state decodeState
 	sub   []byte
-	// onSubnegotiation is told of each subnegotiation, tooLong of one that is too long.
+	// onSubnegotiation is called for each subnegotiation, and onTooLong for one that exceeds subMax.
 	onSubnegotiation func(option byte, b []byte)
 	onTooLong        func()
 }
 
-// appendText appends to dst what of b is no command.
+// appendText appends the bytes of b that are not commands to dst.
 func (f *commandFilter) appendText(dst, b []byte) []byte {
 	for _, c := range b {
 		switch f.state {
@@ -84,7 +84,7 @@ func (f *commandFilter) appendText(dst, b []byte) []byte {
 			if len(f.sub) > 0 {
 				f.onSubnegotiation(f.sub[0], f.sub[1:])
 			}
-			if c >= will && c <= dont { // the end is missing
+			if c >= will && c <= dont { // the closing SE is missing
 				f.state = afterVerb
 			}
 		}
@@ -105,7 +105,7 @@ func (f *commandFilter) add(c byte) {
 // Variable is one environment variable the client sends.
 type Variable struct{ Name, Value []byte }
 
-// parseEnviron reads IS or INFO of RFC 1572 (and of RFC 1408, which has the same codes).
+// parseEnviron parses an IS or INFO message of RFC 1572, or of RFC 1408, which has the same codes.
 func parseEnviron(b []byte) []Variable {
 	if len(b) == 0 || b[0] != 0 && b[0] != 2 {
 		return nil
@@ -138,7 +138,7 @@ func parseEnviron(b []byte) []Variable {
 	return list
 }
 
-// parseTerminalType reads IS of RFC 1091.
+// parseTerminalType parses an IS message of RFC 1091.
 func parseTerminalType(b []byte) []byte {
 	if len(b) < 2 || b[0] != 0 {
 		return nil

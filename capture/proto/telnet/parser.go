@@ -19,10 +19,10 @@ type Parser struct {
 	c          *proto.Context
 	cmds       [2]commandFilter
 	buf        []byte
-	tx         *Transaction // whose output is coming
+	tx         *Transaction // the transaction that receives output
 	typed      []byte       // the line so far
 	cut        bool
-	prompt     []byte // when its first byte was typed
+	prompt     []byte // the server's line when typing began
 	typing     bool
 	escape     int    // bytes into an escape sequence of the client
 	serverLine []byte // the server's unfinished line
@@ -58,8 +58,8 @@ func New(bool) proto.Parser {
 	return p
 }
 
-// Recognise is the proto.Recogniser of Telnet: two negotiations one after the other, or on its port one, or a log-in
-// prompt.
+// Recognise is the proto.Recogniser of Telnet. It matches two consecutive negotiations or, on port 23, one negotiation
+// or a login prompt.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	negotiates := func(b []byte) bool {
@@ -88,7 +88,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	return proto.Maybe
 }
 
-// Frames are the names of the frames that the parser marks. Never written.
+// Frames lists the names of the frames that the parser marks. It is read-only.
 var Frames = []string{"pdu", "ctl", "data"}
 
 // Data implements proto.Parser.
@@ -119,7 +119,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return len(b), proto.Continue
 }
 
-// appendFramedText is text that also marks each command, and each line of text as far as no command interrupts it.
+// appendFramedText is like appendText, but also marks a frame for each command, and for each line of text up to the
+// next command.
 func (f *commandFilter) appendFramedText(frames *proto.Framer, dst, b []byte) []byte {
 	for i, c := range b {
 		name := "data"
@@ -141,7 +142,7 @@ func (f *commandFilter) appendFramedText(frames *proto.Framer, dst, b []byte) []
 	return dst
 }
 
-// currentTx returns the transaction whose output is coming, the banner's at first.
+// currentTx returns the transaction that receives output. Initially that is the banner.
 func (p *Parser) currentTx() *Transaction {
 	if p.tx == nil {
 		p.tx = &Transaction{Kind: Banner}
@@ -151,7 +152,7 @@ func (p *Parser) currentTx() *Transaction {
 	return p.tx
 }
 
-// handleOutput takes what the server prints.
+// handleOutput processes the server's output.
 func (p *Parser) handleOutput(b []byte) {
 	if len(b) == 0 {
 		return
@@ -173,12 +174,12 @@ func (p *Parser) handleOutput(b []byte) {
 	t.advance(flow.ToClient, Begun)
 }
 
-// handleKey takes one byte the user types.
+// handleKey processes one byte that the user typed.
 func (p *Parser) handleKey(k byte) {
 	cr := p.afterCR
 	p.afterCR = k == '\r'
 	switch {
-	case p.escape == 1: // the byte behind ESC
+	case p.escape == 1: // the byte after ESC
 		p.escape = 0
 		if k == '[' || k == 'O' {
 			p.escape = 2
@@ -229,7 +230,7 @@ func (p *Parser) finishLine() {
 	t.advance(flow.ToServer, Done)
 }
 
-// kindOf tells from the prompt what a line is.
+// kindOf classifies a line by its prompt.
 func kindOf(prompt []byte) Kind {
 	b := bytes.ToLower(bytes.TrimRight(prompt, " \t\x00"))
 	switch {

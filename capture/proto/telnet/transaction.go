@@ -16,28 +16,28 @@ const (
 	Done // the line is ended; the next one has begun
 )
 
-// Anomalies are the names Transaction.Anomalies can hold. Never written.
+// Anomalies lists the names that Transaction.Anomalies can hold. It is read-only.
 var Anomalies = []string{"subnegotiation_too_long"}
 
-// Kind says what a line is.
+// Kind classifies a line.
 type Kind uint8
 
 // Kinds.
 const (
-	Banner   Kind = iota // no line: what the server says first
+	Banner   Kind = iota // the server's output before the first line
 	User                 // an answer to a log-in prompt
 	Password             // an answer to a password prompt
 	Command              // anything else
 )
 
-// Transaction is a line with what the server prints after it.
+// Transaction is a line that the user entered, with the server's output after it.
 type Transaction struct {
 	proto.State
 	Kind     Kind
-	Prompt   []byte // the unfinished line of the server the user answers
+	Prompt   []byte // the server's unfinished line that the user answers
 	Line     []byte
-	Output   []byte // its beginning
-	User     []byte // who was logging in
+	Output   []byte // the first outputBytesMax bytes
+	User     []byte // the latest user name entered
 	Terminal []byte
 	Environ  []Variable
 	Cut      bool // the line was longer than is kept
@@ -56,16 +56,16 @@ func (t *Transaction) Progress(dir flow.Direction) int { return t.progress[dir] 
 // Complete implements proto.Transaction.
 func (t *Transaction) Complete(dir flow.Direction) bool { return t.progress[dir] == Done }
 
-// advance moves a side forward and tells inspectors.
+// advance moves a side forward and marks it for inspection.
 func (t *Transaction) advance(dir flow.Direction, to int) {
 	t.progress[dir] = max(t.progress[dir], to)
 	t.Touch(dir)
 }
 
-// loginFailureWords are what servers print when a log-in fails. Never written.
+// loginFailureWords are words that servers print when a login fails. The array is read-only.
 var loginFailureWords = [...]string{"incorrect", "failed", "failure", "denied", "invalid", "bad password", "bad secrets"}
 
-// maskedPassword is what stands in an event in the place of a secret.
+// maskedPassword replaces a password in events.
 const maskedPassword = "********"
 
 // Event implements proto.Transaction.
