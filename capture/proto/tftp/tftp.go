@@ -48,7 +48,7 @@ type Transaction struct {
 	ErrorCode    uint16
 	ErrorMessage []byte
 	answered     bool
-	over         bool
+	finished     bool
 }
 
 var _ proto.Transaction = (*Transaction)(nil)
@@ -59,7 +59,7 @@ func (t *Transaction) Protocol() string { return "tftp" }
 // Progress implements proto.Transaction.
 func (t *Transaction) Progress(dir flow.Direction) int {
 	switch {
-	case dir == flow.ToServer || t.over:
+	case dir == flow.ToServer || t.finished:
 		return Done
 	case t.answered:
 		return Begun
@@ -68,7 +68,7 @@ func (t *Transaction) Progress(dir flow.Direction) int {
 }
 
 // Complete implements proto.Transaction.
-func (t *Transaction) Complete(dir flow.Direction) bool { return dir == flow.ToServer || t.over }
+func (t *Transaction) Complete(dir flow.Direction) bool { return dir == flow.ToServer || t.finished }
 
 // Event implements proto.Transaction.
 func (t *Transaction) Event(e *event.Event) {
@@ -95,8 +95,8 @@ func (t *Transaction) Event(e *event.Event) {
 	}
 }
 
-// request reads a request; it must be right to its last byte.
-func (t *Transaction) request(b []byte) bool {
+// parseRequest reads a request; it must be right to its last byte.
+func (t *Transaction) parseRequest(b []byte) bool {
 	r := wire.NewReader(b)
 	t.Op = r.BE16()
 	file, mode := r.Text(), r.Text()
@@ -123,7 +123,7 @@ func (t *Transaction) request(b []byte) bool {
 // Recognise is the proto.Recogniser.
 func Recognise(p *proto.Probe) proto.Match {
 	var t Transaction
-	if p.Datagram && len(p.Data) >= 9 && len(p.Data) <= 2*textMax && p.Data[0] == 0 && p.Data[1] >= OpRead && p.Data[1] <= OpWrite && t.request(p.Data) {
+	if p.Datagram && len(p.Data) >= 9 && len(p.Data) <= 2*textMax && p.Data[0] == 0 && p.Data[1] >= OpRead && p.Data[1] <= OpWrite && t.parseRequest(p.Data) {
 		if p.Dir == flow.ToClient {
 			return proto.Reversed
 		}
@@ -149,7 +149,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	switch op := binary.BigEndian.Uint16(b); op {
 	case OpRead, OpWrite:
 		t := &Transaction{}
-		if !t.request(b) {
+		if !t.parseRequest(b) {
 			c.Malformed++
 			break
 		}
@@ -158,14 +158,14 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		p.current = t
 		t.Touch(flow.ToServer)
 	case OpData, OpAck, OpError, OpOptions:
-		p.follow(dir, op, b)
+		p.handleTransferPacket(dir, op, b)
 	default:
 		c.Malformed++
 	}
 	return len(b), proto.Continue
 }
 
-func (p *Parser) follow(dir flow.Direction, op uint16, b []byte) {
+func (p *Parser) handleTransferPacket(dir flow.Direction, op uint16, b []byte) {
 	t := p.current
 	if t == nil {
 		return
@@ -186,7 +186,7 @@ func (p *Parser) follow(dir flow.Direction, op uint16, b []byte) {
 // finish ends the request that is under way.
 func (p *Parser) finish() {
 	if t := p.current; t != nil {
-		t.over, p.current = true, nil
+		t.finished, p.current = true, nil
 		t.Touch(flow.ToClient)
 	}
 }
