@@ -36,7 +36,7 @@ const (
 // Option is one option of a request.
 type Option struct{ Name, Value []byte }
 
-// Transaction is one request with what the server says in the same flow.
+// Transaction is one request, with the server's replies in the same flow.
 type Transaction struct {
 	proto.State
 	Op           uint16 // OpRead, OpWrite
@@ -95,7 +95,7 @@ func (t *Transaction) Event(e *event.Event) {
 	}
 }
 
-// parseRequest reads a request; it must be right to its last byte.
+// parseRequest parses a request, and reports whether it is valid up to its last byte.
 func (t *Transaction) parseRequest(b []byte) bool {
 	r := wire.NewReader(b)
 	t.Op = r.BE16()
