@@ -8,7 +8,7 @@ import (
 	"fengsui/capture/proto/tls"
 )
 
-// Anomalies are the names the transactions' Anomalies can hold. Never written.
+// Anomalies lists the names that a transaction's Anomalies can hold. It is read-only.
 var Anomalies = tls.Anomalies
 
 const (
