@@ -28,7 +28,7 @@ func parseChain(b []byte) []Certificate {
 		if chain == nil {
 			chain = make([]Certificate, 0, 3)
 		}
-		if len(chain) < chainRead {
+		if len(chain) < maxParsedCertificates {
 			chain = append(chain, *parsedCertificate(der))
 		} else {
 			chain = append(chain, Certificate{DER: bytes.Clone(der)})
@@ -43,8 +43,8 @@ type element struct {
 	body []byte
 }
 
-// next takes one element off b. Only definite lengths of up to four bytes and one-byte tags are read.
-func next(b []byte) (e element, rest []byte, ok bool) {
+// cutElement takes one element off b. Only definite lengths of up to four bytes and one-byte tags are read.
+func cutElement(b []byte) (e element, rest []byte, ok bool) {
 	if len(b) < 2 || b[0]&0x1f == 0x1f {
 		return e, nil, false
 	}
@@ -69,133 +69,133 @@ func next(b []byte) (e element, rest []byte, ok bool) {
 // parse reads the fields of c.DER that it understands, leaves the others empty and notes what kept it from reading on.
 func (c *Certificate) parse() {
 	sum := sha1.Sum(c.DER)
-	c.Fingerprint = colons(sum[:], false)
+	c.Fingerprint = colonHex(sum[:], false)
 	var e element
 	b, ok := c.DER, true
 	// take reads the next element of b.
-	take := func() bool {
+	readNext := func() bool {
 		if len(b) == 0 {
-			c.faults = append(c.faults, "certificate_missing_element", "invalid_certificate")
+			c.anomalies = append(c.anomalies, "certificate_missing_element", "invalid_certificate")
 			return false
 		}
-		if e, b, ok = next(b); !ok {
-			c.faults = append(c.faults, "certificate_invalid_length", "invalid_certificate")
+		if e, b, ok = cutElement(b); !ok {
+			c.anomalies = append(c.anomalies, "certificate_invalid_length", "invalid_certificate")
 		}
 		return ok
 	}
 	// sequence reads one that should be a SEQUENCE; another is read as if it were.
-	sequence := func() bool {
-		ok := take()
+	readSequence := func() bool {
+		ok := readNext()
 		c.expect(!ok || e.tag == 0x30, "certificate_invalid_der")
 		return ok
 	}
-	if !take() {
+	if !readNext() {
 		return
 	}
 	if e.tag != 0x30 {
-		c.faults = append(c.faults, "certificate_unknown_element", "certificate_invalid_der")
+		c.anomalies = append(c.anomalies, "certificate_unknown_element", "certificate_invalid_der")
 		return
 	}
-	if b = e.body; !take() {
+	if b = e.body; !readNext() {
 		return
 	}
 	b = e.body
-	if !take() {
+	if !readNext() {
 		return
 	}
 	if e.tag == 0xa0 {
-		version, _, _ := next(e.body)
+		version, _, _ := cutElement(e.body)
 		c.expect(version.tag == 0x02, "certificate_invalid_version")
-		if !take() {
+		if !readNext() {
 			return
 		}
 	}
 	if e.tag != 0x02 {
-		c.faults = append(c.faults, "certificate_unknown_element", "certificate_invalid_serial")
+		c.anomalies = append(c.anomalies, "certificate_unknown_element", "certificate_invalid_serial")
 		return
 	}
-	c.Serial = colons(e.body, true)
-	if !sequence() {
+	c.Serial = colonHex(e.body, true)
+	if !readSequence() {
 		return
 	}
-	if id, _, ok := next(e.body); ok && id.tag == 0x06 {
-		c.Signature = dotted(id.body)
+	if id, _, ok := cutElement(e.body); ok && id.tag == 0x06 {
+		c.Signature = formatOID(id.body)
 	}
-	if !sequence() {
+	if !readSequence() {
 		return
 	}
 	c.Issuer = distinguishedName(e.body)
-	if !sequence() {
+	if !readSequence() {
 		return
 	}
-	if from, rest, ok := next(e.body); ok {
+	if from, rest, ok := cutElement(e.body); ok {
 		c.NotBefore = derTime(from)
-		if to, _, ok := next(rest); ok {
+		if to, _, ok := cutElement(rest); ok {
 			c.NotAfter = derTime(to)
 		}
 		c.expect(!c.NotBefore.IsZero() && !c.NotAfter.IsZero(), "certificate_invalid_date")
 	}
-	if !sequence() {
+	if !readSequence() {
 		return
 	}
 	c.Subject = distinguishedName(e.body)
-	if !sequence() {
+	if !readSequence() {
 		return
 	}
 	c.SM2 = bytes.Contains(e.body[:min(len(e.body), 32)], []byte(oidSM2Curve))
-	for len(b) > 0 && take() {
+	for len(b) > 0 && readNext() {
 		if e.tag == 0xa3 {
-			c.extensions(e.body)
+			c.parseExtensions(e.body)
 		}
 	}
 }
 
 // expect notes an anomaly unless something is so.
-func (c *Certificate) expect(so bool, anomaly string) {
-	if !so && !slices.Contains(c.faults, anomaly) {
-		c.faults = append(c.faults, anomaly)
+func (c *Certificate) expect(condition bool, anomaly string) {
+	if !condition && !slices.Contains(c.anomalies, anomaly) {
+		c.anomalies = append(c.anomalies, anomaly)
 	}
 }
 
 // oidSM2Curve is 1.2.156.10197.1.301 as an element.
 const oidSM2Curve = "\x06\x08\x2a\x81\x1c\xcf\x55\x01\x82\x2d"
 
-// extensions looks for the subject's alternative names (2.5.29.17) and the key's usage (2.5.29.15).
-func (c *Certificate) extensions(b []byte) {
-	list, _, ok := next(b)
+// parseExtensions looks for the subject's alternative names (2.5.29.17) and the key's usage (2.5.29.15).
+func (c *Certificate) parseExtensions(b []byte) {
+	list, _, ok := cutElement(b)
 	c.expect(list.tag == 0x30, "certificate_invalid_der")
 	if !ok {
 		return
 	}
 	for b = list.body; len(b) > 0; {
 		var ext element
-		if ext, b, ok = next(b); !ok {
+		if ext, b, ok = cutElement(b); !ok {
 			return
 		}
-		id, rest, ok := next(ext.body)
+		id, rest, ok := cutElement(ext.body)
 		c.expect(ok, "invalid_certificate")
 		if !ok || len(id.body) != 3 || id.body[0] != 0x55 || id.body[1] != 0x1d || id.body[2] != 0x11 && id.body[2] != 0x0f {
 			continue
 		}
 		for len(rest) > 0 {
 			var v element
-			if v, rest, ok = next(rest); !ok {
+			if v, rest, ok = cutElement(rest); !ok {
 				return
 			}
 			switch {
 			case v.tag != 0x04:
 			case id.body[2] == 0x11:
-				c.altNames(v.body)
+				c.parseAltNames(v.body)
 			default:
-				c.keyUsage(v.body)
+				c.parseKeyUsage(v.body)
 			}
 		}
 	}
 }
 
-// keyUsage reads the bits of the key's usage, the first one lowest.
-func (c *Certificate) keyUsage(b []byte) {
-	e, _, ok := next(b)
+// parseKeyUsage reads the bits of the key's usage, the first one lowest.
+func (c *Certificate) parseKeyUsage(b []byte) {
+	e, _, ok := cutElement(b)
 	if !ok || e.tag != 0x03 || len(e.body) < 2 {
 		return
 	}
@@ -204,14 +204,14 @@ func (c *Certificate) keyUsage(b []byte) {
 	}
 }
 
-func (c *Certificate) altNames(b []byte) {
-	list, _, ok := next(b)
+func (c *Certificate) parseAltNames(b []byte) {
+	list, _, ok := cutElement(b)
 	if !ok {
 		return
 	}
 	for b = list.body; len(b) > 0 && len(c.AltNames) < altNamesMax; {
 		var name element
-		if name, b, ok = next(b); !ok {
+		if name, b, ok = cutElement(b); !ok {
 			return
 		}
 		switch name.tag {
@@ -230,21 +230,21 @@ func (c *Certificate) altNames(b []byte) {
 func distinguishedName(b []byte) string {
 	var s strings.Builder
 	for len(b) > 0 && s.Len() < 4096 {
-		set, rest, ok := next(b)
+		set, rest, ok := cutElement(b)
 		if !ok {
 			break
 		}
 		b = rest
 		for attrs, first := set.body, true; len(attrs) > 0; first = false {
 			var attr element
-			if attr, attrs, ok = next(attrs); !ok {
+			if attr, attrs, ok = cutElement(attrs); !ok {
 				break
 			}
-			id, value, ok := next(attr.body)
+			id, value, ok := cutElement(attr.body)
 			if !ok {
 				continue
 			}
-			v, _, _ := next(value)
+			v, _, _ := cutElement(value)
 			if s.Len() > 0 {
 				if first {
 					s.WriteString(", ")
@@ -300,10 +300,10 @@ func attributeName(oid []byte) string {
 	case "\x09\x92\x26\x89\x93\xf2\x2c\x64\x01\x01":
 		return "UID"
 	}
-	return dotted(oid)
+	return formatOID(oid)
 }
 
-func dotted(oid []byte) string {
+func formatOID(oid []byte) string {
 	var b []byte
 	n := uint64(0)
 	for _, c := range oid {
@@ -363,7 +363,7 @@ func derTime(e element) time.Time {
 	return at
 }
 
-func colons(b []byte, upper bool) string {
+func colonHex(b []byte, upper bool) string {
 	text := hex.EncodeToString(b)
 	if upper {
 		text = strings.ToUpper(text)

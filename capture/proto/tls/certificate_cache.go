@@ -26,7 +26,7 @@ func parsedCertificate(der []byte) *Certificate {
 	}
 	c := &Certificate{DER: slices.Clip(bytes.Clone(der))}
 	c.parse()
-	c.AltNames, c.faults = slices.Clip(c.AltNames), slices.Clip(c.faults)
+	c.AltNames, c.anomalies = slices.Clip(c.AltNames), slices.Clip(c.anomalies)
 	if len(der) <= cachedBytesMax {
 		slot.Store(c)
 	}

@@ -62,7 +62,7 @@ func (t *Transaction) Event(e *event.Event) {
 		e.Bytes(event.TLSNextProtocol, s.ALPN)
 	}
 	if t.TLCP {
-		t.tlcpEvent(e)
+		t.addTLCPFields(e)
 	}
 	e.Bool(event.TLSEstablished, t.Established)
 	e.Str(event.TLSAlert, t.AlertName())
@@ -85,8 +85,8 @@ func (t *Transaction) Event(e *event.Event) {
 	}
 }
 
-// alerts are the descriptions of alerts (RFC 8446 6, RFC 5246 7.2). Never written.
-var alerts = map[uint16]string{
+// alertNames are the descriptions of alerts (RFC 8446 6, RFC 5246 7.2). Never written.
+var alertNames = map[uint16]string{
 	0: "close_notify", 10: "unexpected_message", 20: "bad_record_mac", 21: "decryption_failed", 22: "record_overflow", 30: "decompression_failure",
 	40: "handshake_failure", 41: "no_certificate", 42: "bad_certificate", 43: "unsupported_certificate", 44: "certificate_revoked",
 	45: "certificate_expired", 46: "certificate_unknown", 47: "illegal_parameter", 48: "unknown_ca", 49: "access_denied", 50: "decode_error",
@@ -101,14 +101,14 @@ func (t *Transaction) AlertName() string {
 	if t.Alert == 0 {
 		return ""
 	}
-	if name, ok := alerts[t.Alert&0xff]; ok {
+	if name, ok := alertNames[t.Alert&0xff]; ok {
 		return name
 	}
 	return strconv.Itoa(int(t.Alert & 0xff))
 }
 
-// suiteTLCP names the cipher suites of TLCP (GB/T 38636-2020 6.4.5.2.1). Never written.
-var suiteTLCP = map[uint16]string{
+// tlcpSuiteNames names the cipher suites of TLCP (GB/T 38636-2020 6.4.5.2.1). Never written.
+var tlcpSuiteNames = map[uint16]string{
 	0xe011: "ECDHE_SM4_CBC_SM3", 0xe051: "ECDHE_SM4_GCM_SM3", 0xe013: "ECC_SM4_CBC_SM3", 0xe053: "ECC_SM4_GCM_SM3",
 	0xe015: "IBSDH_SM4_CBC_SM3", 0xe055: "IBSDH_SM4_GCM_SM3", 0xe017: "IBC_SM4_CBC_SM3", 0xe057: "IBC_SM4_GCM_SM3",
 	0xe019: "RSA_SM4_CBC_SM3", 0xe059: "RSA_SM4_GCM_SM3", 0xe01c: "RSA_SM4_CBC_SHA256", 0xe05a: "RSA_SM4_GCM_SHA256",
@@ -116,14 +116,14 @@ var suiteTLCP = map[uint16]string{
 
 // SuiteNameTLCP names a cipher suite of TLCP, "0x…" for one it does not know.
 func SuiteNameTLCP(suite uint16) string {
-	if name, ok := suiteTLCP[suite]; ok {
+	if name, ok := tlcpSuiteNames[suite]; ok {
 		return name
 	}
 	return fmt.Sprintf("0x%04x", suite)
 }
 
-// tlcpEvent adds what only TLCP has: suites by name and the pair of certificates.
-func (t *Transaction) tlcpEvent(e *event.Event) {
+// addTLCPFields adds what only TLCP has: suites by name and the pair of certificates.
+func (t *Transaction) addTLCPFields(e *event.Event) {
 	if t.Client.Seen {
 		offered := make([]string, 0, len(t.Client.Ciphers))
 		for _, s := range t.Client.Ciphers[:min(len(t.Client.Ciphers), 64)] {

@@ -8,13 +8,13 @@ import (
 	"strconv"
 )
 
-// grease tells reserved values that clients mix in (RFC 8701).
-func grease(v uint16) bool { return v&0x0f0f == 0x0a0a && v>>8 == v&0xff }
+// isGREASE tells reserved values that clients mix in (RFC 8701).
+func isGREASE(v uint16) bool { return v&0x0f0f == 0x0a0a && v>>8 == v&0xff }
 
 func joinDecimal(dst []byte, list []uint16) []byte {
 	first := true
 	for _, v := range list {
-		if grease(v) {
+		if isGREASE(v) {
 			continue
 		}
 		if !first {
@@ -77,8 +77,8 @@ func (h *ClientHello) ja4(b []byte) string {
 		version = slices.Max(h.Versions)
 	}
 	var lists [3][64]uint16 // room for ordinary hellos, on the stack
-	var room [512]byte
-	ciphers, extensions := kept(lists[0][:0], h.Ciphers), kept(lists[1][:0], h.Extensions)
+	var scratch [512]byte
+	ciphers, extensions := appendNonGREASE(lists[0][:0], h.Ciphers), appendNonGREASE(lists[1][:0], h.Extensions)
 	if h.transport == 0 {
 		h.transport = 't'
 	}
@@ -94,7 +94,7 @@ func (h *ClientHello) ja4(b []byte) string {
 	b = h.ja4ALPN(b)
 	b = append(b, '_')
 	slices.Sort(ciphers)
-	b = shortHash(b, hexList(room[:0], ciphers))
+	b = shortHash(b, hexList(scratch[:0], ciphers))
 	b = append(b, '_')
 	listed := extensions[:0]
 	for _, e := range extensions {
@@ -103,17 +103,17 @@ func (h *ClientHello) ja4(b []byte) string {
 		}
 	}
 	slices.Sort(listed)
-	text := hexList(room[:0], listed)
-	if sig := kept(lists[2][:0], h.SigAlgs); len(sig) > 0 && len(text) > 0 {
+	text := hexList(scratch[:0], listed)
+	if sig := appendNonGREASE(lists[2][:0], h.SigAlgs); len(sig) > 0 && len(text) > 0 {
 		text = append(text, '_')
 		text = hexList(text, sig)
 	}
 	return string(shortHash(b, text))
 }
 
-func kept(out, list []uint16) []uint16 {
+func appendNonGREASE(out, list []uint16) []uint16 {
 	for _, v := range list {
-		if !grease(v) {
+		if !isGREASE(v) {
 			out = append(out, v)
 		}
 	}
@@ -151,14 +151,14 @@ func (h *ClientHello) ja4ALPN(b []byte) []byte {
 	}
 	a := h.ALPN[0]
 	first, last := a[0], a[len(a)-1]
-	if !alnum(first) || !alnum(last) {
+	if !isAlnum(first) || !isAlnum(last) {
 		const digits = "0123456789abcdef"
 		first, last = digits[first>>4], digits[last&15]
 	}
 	return append(b, first, last)
 }
 
-func alnum(c byte) bool {
+func isAlnum(c byte) bool {
 	return c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z'
 }
 

@@ -56,8 +56,8 @@ func (r *reader) u24() int {
 	return 0
 }
 
-func list16(b []byte, most int) []uint16 {
-	n := min(len(b)/2, most)
+func list16(b []byte, limit int) []uint16 {
+	n := min(len(b)/2, limit)
 	list := make([]uint16, n)
 	for i := range list {
 		list[i] = binary.BigEndian.Uint16(b[2*i:])
@@ -98,7 +98,7 @@ func (h *ClientHello) parse(b []byte) bool {
 			if len(h.Extensions) < extensionsMax { // the others are read all the same: servers pass over any number that they do not know
 				h.Extensions = append(h.Extensions, kind)
 			}
-			h.extension(kind, body)
+			h.parseExtension(kind, body)
 		}
 		r.ok = r.ok && ext.ok
 	}
@@ -106,13 +106,13 @@ func (h *ClientHello) parse(b []byte) bool {
 	return r.ok
 }
 
-// serverName reads the names of the server (RFC 6066 3).
-func (h *ClientHello) serverName(r *reader) {
-	if h.named {
-		h.oddity("multiple_sni_extensions")
+// parseServerName reads the names of the server (RFC 6066 3).
+func (h *ClientHello) parseServerName(r *reader) {
+	if h.sawSNI {
+		h.addAnomaly("multiple_sni_extensions")
 		return
 	}
-	h.named = true
+	h.sawSNI = true
 	list := reader{r.bytes(r.u16()), r.ok}
 	for list.ok && len(list.b) > 0 {
 		t := list.u8()
@@ -120,27 +120,27 @@ func (h *ClientHello) serverName(r *reader) {
 		switch {
 		case !list.ok:
 		case t != 0:
-			h.oddity("invalid_sni_type")
+			h.addAnomaly("invalid_sni_type")
 		case h.SNI == nil:
 			h.SNI = bytes.Clone(name)
 		}
 	}
 	if !list.ok || len(r.b) > 0 {
-		h.oddity("invalid_sni_length")
+		h.addAnomaly("invalid_sni_length")
 	}
 }
 
-func (h *ClientHello) oddity(name string) {
-	if !slices.Contains(h.oddities, name) {
-		h.oddities = append(h.oddities, name)
+func (h *ClientHello) addAnomaly(name string) {
+	if !slices.Contains(h.anomalies, name) {
+		h.anomalies = append(h.anomalies, name)
 	}
 }
 
-func (h *ClientHello) extension(kind uint16, b []byte) {
+func (h *ClientHello) parseExtension(kind uint16, b []byte) {
 	r := reader{b, true}
 	switch kind {
 	case extServerName:
-		h.serverName(&r)
+		h.parseServerName(&r)
 	case extGroups:
 		h.Groups = list16(r.bytes(r.u16()), ciphersMax)
 	case extPointFormats:
@@ -156,7 +156,7 @@ func (h *ClientHello) extension(kind uint16, b []byte) {
 		}
 	case extVersions:
 		for _, v := range list16(r.bytes(r.u8()), 64) {
-			if !grease(v) {
+			if !isGREASE(v) {
 				h.Versions = append(h.Versions, v)
 			}
 		}
@@ -206,8 +206,8 @@ func (h *ServerHello) parse(b []byte) bool {
 	return true
 }
 
-// ssl2 reads an SSL 2.0 ClientHello.
-func (p *Parser) ssl2(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
+// parseSSL2Hello reads an SSL 2.0 ClientHello.
+func (p *Parser) parseSSL2Hello(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	if len(b) < 11 {
 		return 0, proto.Continue
 	}
@@ -233,7 +233,7 @@ func (p *Parser) ssl2(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			h.Ciphers = append(h.Ciphers, binary.BigEndian.Uint16(specs[1:]))
 		}
 	}
-	p.half[dir].first = true
+	p.dirs[dir].sawRecord = true
 	c.Flush[dir] = true
 	p.tx.Latest = ClientHelloStage
 	p.tx.Touch(dir.Other())

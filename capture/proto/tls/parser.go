@@ -24,37 +24,37 @@ const (
 	msgServerHelloDone = 14
 	msgClientKeyExch   = 16
 
-	recordBytesMax   = 18432
-	messageBytesMax  = 128 << 10
-	chainMax         = 16
-	chainRead        = 2 // certificates of a chain whose fields are read; of the others the bytes are kept
-	extensionsMax    = 256
-	ciphersMax       = 1024
-	altNamesMax      = 4096
-	altNamesListed   = 100
-	paddingMin       = 16 // of a heartbeat (RFC 6520 4)
-	headerBytes      = 5
-	messageHeadBytes = 4
+	recordBytesMax        = 18432
+	messageBytesMax       = 128 << 10
+	chainMax              = 16
+	maxParsedCertificates = 2 // certificates of a chain whose fields are read; of the others the bytes are kept
+	extensionsMax         = 256
+	ciphersMax            = 1024
+	altNamesMax           = 4096
+	altNamesListed        = 100
+	paddingMin            = 16 // of a heartbeat (RFC 6520 4)
+	headerBytes           = 5
+	messageHeadBytes      = 4
 )
 
-// half is one direction of the parser.
-type half struct {
-	message   []byte // a handshake message that goes on in the next record
-	skip      int    // bytes of an encrypted record still to come
-	heartbeat int    // size of its encrypted heartbeat that waits for the answer
-	encrypted bool
-	lost      bool
-	first     bool // the first record was read
-	waits     bool // a record has begun to come
+// directionState is one direction of the parser.
+type directionState struct {
+	message          []byte // a handshake message that goes on in the next record
+	skip             int    // bytes of an encrypted record still to come
+	pendingHeartbeat int    // size of its encrypted heartbeat that waits for the answer
+	encrypted        bool
+	lost             bool
+	sawRecord        bool // the first record was read
+	midRecord        bool // a record has begun to come
 }
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	tx     *Transaction
-	half   [2]half
-	tlcp   bool
-	leaked bool // see sealedHeartbeat
-	data   bool // a record of application data has come
+	tx           *Transaction
+	dirs         [2]directionState
+	tlcp         bool
+	leakReported bool // see checkEncryptedHeartbeat
+	sawAppData   bool // a record of application data has come
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -68,8 +68,8 @@ func NewTLCP(bool) proto.Parser { return &Parser{tlcp: true} }
 // VersionTLCP is TLCP 1.1 on the wire.
 const VersionTLCP = 0x0101
 
-// goodVersion judges a record's version.
-func (p *Parser) goodVersion(v uint16) bool {
+// isValidVersion judges a record's version.
+func (p *Parser) isValidVersion(v uint16) bool {
 	if p.tlcp {
 		return v == VersionTLCP
 	}
@@ -81,30 +81,30 @@ var Frames = []string{"pdu", "hdr", "data", "alert", "heartbeat", "ssl2.hdr", "s
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	h := &p.half[dir]
+	h := &p.dirs[dir]
 	if p.tx == nil {
 		p.tx = &Transaction{TLCP: p.tlcp}
 		c.Begin(p.tx)
 	}
-	if !h.waits {
+	if !h.midRecord {
 		p.tx.Latest = NoStage
 	}
-	h.waits = false
+	h.midRecord = false
 	done, verdict := 0, proto.Continue
-	for done < len(b) && !h.waits {
+	for done < len(b) && !h.midRecord {
 		if h.skip > 0 {
 			n := min(h.skip, len(b)-done)
 			h.skip -= n
 			done += n
 			continue
 		}
-		n, v := p.record(c, dir, b[done:])
+		n, v := p.parseRecord(c, dir, b[done:])
 		done += n
-		h.waits = n == 0
+		h.midRecord = n == 0
 		if v != proto.Continue {
 			return done, v
 		}
-		if p.data && p.half[0].encrypted && p.half[1].encrypted {
+		if p.sawAppData && p.dirs[0].encrypted && p.dirs[1].encrypted {
 			p.finish(c)
 			if verdict = proto.Sealed; c.Frames == nil {
 				break
@@ -114,17 +114,17 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return done, verdict
 }
 
-// record reads one record; zero means that more bytes are needed.
-func (p *Parser) record(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	h := &p.half[dir]
-	if !h.first && !p.tlcp && dir == flow.ToServer && b[0]&0x80 != 0 {
-		return p.ssl2(c, dir, b)
+// parseRecord reads one record; zero means that more bytes are needed.
+func (p *Parser) parseRecord(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
+	h := &p.dirs[dir]
+	if !h.sawRecord && !p.tlcp && dir == flow.ToServer && b[0]&0x80 != 0 {
+		return p.parseSSL2Hello(c, dir, b)
 	}
 	if len(b) < headerBytes {
 		return 0, proto.Continue
 	}
 	kind, version, n := b[0], binary.BigEndian.Uint16(b[1:]), int(binary.BigEndian.Uint16(b[3:]))
-	malformed := kind < recordCCS || kind > recordHeartbeat || !p.goodVersion(version) || n > recordBytesMax
+	malformed := kind < recordCCS || kind > recordHeartbeat || !p.isValidVersion(version) || n > recordBytesMax
 	if h.lost {
 		if malformed {
 			return len(b), proto.Continue
@@ -134,7 +134,7 @@ func (p *Parser) record(c *proto.Context, dir flow.Direction, b []byte) (int, pr
 	switch {
 	case kind < recordCCS || kind > recordHeartbeat:
 		p.tx.Anomaly("invalid_record_type")
-	case !p.goodVersion(version) || version>>8 == 3 && version&0xff > 4:
+	case !p.isValidVersion(version) || version>>8 == 3 && version&0xff > 4:
 		p.tx.Anomaly("invalid_record_version")
 	case n > recordBytesMax:
 		p.tx.Anomaly("invalid_record_length")
@@ -145,15 +145,15 @@ func (p *Parser) record(c *proto.Context, dir flow.Direction, b []byte) (int, pr
 		p.end(dir)
 		return 0, proto.Fail
 	}
-	h.first = true
-	mark(c.Frames, b, n)
+	h.sawRecord = true
+	markFrames(c.Frames, b, n)
 	if kind == recordData || h.encrypted {
 		if kind == recordHeartbeat {
-			p.sealedHeartbeat(c, dir, n)
+			p.checkEncryptedHeartbeat(c, dir, n)
 		}
 		h.skip = n
-		p.data = p.data || kind == recordData
-		p.encrypt(dir)
+		p.sawAppData = p.sawAppData || kind == recordData
+		p.markEncrypted(dir)
 		return headerBytes, proto.Continue
 	}
 	if len(b) < headerBytes+n {
@@ -167,7 +167,7 @@ func (p *Parser) record(c *proto.Context, dir flow.Direction, b []byte) (int, pr
 	p.tx.Touch(flow.ToClient)
 	switch kind {
 	case recordCCS:
-		p.encrypt(dir)
+		p.markEncrypted(dir)
 	case recordAlert:
 		if n == 2 {
 			p.tx.Alert = binary.BigEndian.Uint16(body)
@@ -176,15 +176,15 @@ func (p *Parser) record(c *proto.Context, dir flow.Direction, b []byte) (int, pr
 			p.tx.Anomaly("invalid_alert_message")
 		}
 	case recordHandshake:
-		p.handshake(c, dir, body)
+		p.parseHandshake(c, dir, body)
 	case recordHeartbeat:
-		p.heartbeat(dir, body)
+		p.checkHeartbeat(dir, body)
 	}
 	return headerBytes + n, proto.Continue
 }
 
-// mark marks the frames of the record at the start of b, which has n bytes of content.
-func mark(frames *proto.Framer, b []byte, n int) {
+// markFrames marks the frames of the record at the start of b, which has n bytes of content.
+func markFrames(frames *proto.Framer, b []byte, n int) {
 	frames.Record("pdu", "hdr", "data", b, headerBytes, headerBytes+n)
 	switch b[0] {
 	case recordAlert:
@@ -194,9 +194,9 @@ func mark(frames *proto.Framer, b []byte, n int) {
 	}
 }
 
-// handshake reads the messages of one record.
-func (p *Parser) handshake(c *proto.Context, dir flow.Direction, b []byte) {
-	h := &p.half[dir]
+// parseHandshake reads the messages of one record.
+func (p *Parser) parseHandshake(c *proto.Context, dir flow.Direction, b []byte) {
+	h := &p.dirs[dir]
 	if len(h.message) > 0 {
 		if len(h.message)+len(b) > messageBytesMax+recordBytesMax {
 			p.tx.Anomaly("handshake_invalid_length")
@@ -216,7 +216,7 @@ func (p *Parser) handshake(c *proto.Context, dir flow.Direction, b []byte) {
 		if len(b) < messageHeadBytes+n {
 			break
 		}
-		p.message(c, dir, b[0], b[messageHeadBytes:messageHeadBytes+n])
+		p.parseMessage(c, dir, b[0], b[messageHeadBytes:messageHeadBytes+n])
 		b = b[messageHeadBytes+n:]
 	}
 	if len(b) == 0 {
@@ -226,7 +226,7 @@ func (p *Parser) handshake(c *proto.Context, dir flow.Direction, b []byte) {
 	h.message = append(h.message[:0], b...)
 }
 
-func (p *Parser) message(c *proto.Context, dir flow.Direction, kind byte, b []byte) {
+func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, kind byte, b []byte) {
 	t := p.tx
 	switch kind {
 	case msgClientHello:
@@ -237,7 +237,7 @@ func (p *Parser) message(c *proto.Context, dir flow.Direction, kind byte, b []by
 		if !t.Client.parse(b) {
 			t.Anomaly("invalid_handshake_message")
 		}
-		for _, name := range t.Client.oddities {
+		for _, name := range t.Client.anomalies {
 			t.Anomaly(name)
 		}
 		c.Flush[dir] = true
@@ -265,7 +265,7 @@ func (p *Parser) message(c *proto.Context, dir flow.Direction, kind byte, b []by
 				t.Anomaly("invalid_certificate")
 			}
 			for i := range t.Chain[dir] {
-				for _, name := range t.Chain[dir][i].faults {
+				for _, name := range t.Chain[dir][i].anomalies {
 					t.Anomaly(name)
 				}
 			}
@@ -280,8 +280,8 @@ func (p *Parser) message(c *proto.Context, dir flow.Direction, kind byte, b []by
 	}
 }
 
-// heartbeat notes messages that claim more payload than they hold (CVE-2014-0160).
-func (p *Parser) heartbeat(dir flow.Direction, b []byte) {
+// checkHeartbeat notes messages that claim more payload than they hold (CVE-2014-0160).
+func (p *Parser) checkHeartbeat(dir flow.Direction, b []byte) {
 	p.tx.Anomaly("heartbeat_message")
 	if len(b) < 3 || b[0] != 1 && b[0] != 2 {
 		p.tx.Anomaly("invalid_heartbeat_message")
@@ -293,27 +293,27 @@ func (p *Parser) heartbeat(dir flow.Direction, b []byte) {
 	p.tx.Touch(dir)
 }
 
-// sealedHeartbeat notes an encrypted answer that is longer than its request: all that shows of CVE-2014-0160 after the handshake.
-func (p *Parser) sealedHeartbeat(c *proto.Context, dir flow.Direction, size int) {
-	asked := &p.half[dir.Other()].heartbeat
-	if *asked == 0 {
-		p.half[dir].heartbeat = size
+// checkEncryptedHeartbeat notes an encrypted answer that is longer than its request: all that shows of CVE-2014-0160 after the handshake.
+func (p *Parser) checkEncryptedHeartbeat(c *proto.Context, dir flow.Direction, size int) {
+	requestSize := &p.dirs[dir.Other()].pendingHeartbeat
+	if *requestSize == 0 {
+		p.dirs[dir].pendingHeartbeat = size
 		return
 	}
-	if size > *asked && !p.leaked { // the handshake's transaction is over: this gets one of its own
-		p.leaked = true
+	if size > *requestSize && !p.leakReported { // the handshake's transaction is over: this gets one of its own
+		p.leakReported = true
 		t := &Transaction{TLCP: p.tlcp, Version: p.tx.Version}
 		t.Anomaly("dataleak_heartbeat_mismatch")
 		c.Begin(t)
 		t.advance(flow.ToServer, EncryptedPhase)
 		t.advance(flow.ToClient, EncryptedPhase)
 	}
-	*asked = 0
+	*requestSize = 0
 }
 
-// encrypt notes that a side has switched to encryption.
-func (p *Parser) encrypt(dir flow.Direction) {
-	h := &p.half[dir]
+// markEncrypted notes that a side has switched to encryption.
+func (p *Parser) markEncrypted(dir flow.Direction) {
+	h := &p.dirs[dir]
 	if h.encrypted {
 		return
 	}
@@ -329,7 +329,7 @@ func (p *Parser) encrypt(dir flow.Direction) {
 
 func (p *Parser) finish(c *proto.Context) {
 	c.Flush = [2]bool{true, true}
-	p.half[0].message, p.half[1].message = nil, nil
+	p.dirs[0].message, p.dirs[1].message = nil, nil
 }
 
 func (p *Parser) end(dir flow.Direction) {
@@ -340,7 +340,7 @@ func (p *Parser) end(dir flow.Direction) {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, n int64) proto.Verdict {
-	h := &p.half[dir]
+	h := &p.dirs[dir]
 	if int64(h.skip) >= n {
 		h.skip -= int(n)
 		return proto.Continue

@@ -13,7 +13,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	if p.Datagram {
 		return proto.No
 	}
-	if m := recordLike(b); m != proto.No {
+	if m := matchFirstRecord(b); m != proto.No {
 		if m == proto.Maybe || len(b) < 6 || b[0] != recordHandshake {
 			return m
 		}
@@ -23,11 +23,11 @@ func Recognise(p *proto.Probe) proto.Match {
 		}
 		return m
 	}
-	return ssl2Like(b, p)
+	return matchSSL2Hello(b, p)
 }
 
-// recordLike judges the first record: a hello, or an alert as the only answer.
-func recordLike(b []byte) proto.Match {
+// matchFirstRecord judges the first record: a hello, or an alert as the only answer.
+func matchFirstRecord(b []byte) proto.Match {
 	if len(b) == 0 {
 		return proto.Maybe
 	}
@@ -55,8 +55,8 @@ func recordLike(b []byte) proto.Match {
 	return proto.Yes
 }
 
-// ssl2Like judges an SSL 2.0 ClientHello, which old clients send to offer newer versions as well (RFC 5246 E.2).
-func ssl2Like(b []byte, p *proto.Probe) proto.Match {
+// matchSSL2Hello judges an SSL 2.0 ClientHello, which old clients send to offer newer versions as well (RFC 5246 E.2).
+func matchSSL2Hello(b []byte, p *proto.Probe) proto.Match {
 	if len(b) < 2 || b[0]&0x80 == 0 || p.Dir != flow.ToServer {
 		return proto.No
 	}

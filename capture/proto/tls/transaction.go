@@ -34,7 +34,7 @@ type Certificate struct {
 	SM2       bool
 	Signature string
 
-	faults []string // anomalies
+	anomalies []string // anomalies
 }
 
 // ListedNames are the alternative names that events and logs tell; rules see all.
@@ -60,8 +60,8 @@ type ClientHello struct {
 	JA4           string
 
 	transport byte     // of JA4, 't' when 0
-	named     bool     // the extension of server names was seen
-	oddities  []string // anomalies of its extensions
+	sawSNI    bool     // the extension of server names was seen
+	anomalies []string // anomalies of its extensions
 }
 
 // ServerHello is what the server chose.
