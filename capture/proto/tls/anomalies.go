@@ -1,6 +1,7 @@
 package tls
 
-// Anomalies are the names Transaction.Anomalies can hold, those of the rule keyword app-layer-event:tls. Never written.
+// Anomalies lists the names that Transaction.Anomalies can hold, as used by the rule keyword app-layer-event:tls. It is
+// read-only.
 var Anomalies = []string{
 	"certificate_invalid_date", "certificate_invalid_der", "certificate_invalid_length", "certificate_invalid_serial", "certificate_invalid_version",
 	"certificate_missing_element", "certificate_unknown_element", "dataleak_heartbeat_mismatch", "handshake_invalid_length", "heartbeat_message",

@@ -16,7 +16,7 @@ import (
 func parseChain(b []byte) []Certificate {
 	r := reader{b, true}
 	list := reader{r.bytes(r.u24()), r.ok}
-	if !list.ok { // the length lies: read what is there
+	if !list.ok { // the declared length is too large: parse the available bytes
 		list = reader{b[min(3, len(b)):], true}
 	}
 	var chain []Certificate
@@ -43,7 +43,7 @@ type element struct {
 	body []byte
 }
 
-// cutElement takes one element off b. Only definite lengths of up to four bytes and one-byte tags are read.
+// cutElement splits the first element from b. It supports only one-byte tags and definite lengths of up to four bytes.
 func cutElement(b []byte) (e element, rest []byte, ok bool) {
 	if len(b) < 2 || b[0]&0x1f == 0x1f {
 		return e, nil, false
@@ -66,13 +66,13 @@ func cutElement(b []byte) (e element, rest []byte, ok bool) {
 	return element{b[0], b[at : at+n]}, b[at+n:], true
 }
 
-// parse reads the fields of c.DER that it understands, leaves the others empty and notes what kept it from reading on.
+// parse fills in the fields that it can read from c.DER, and records any problems in c.anomalies.
 func (c *Certificate) parse() {
 	sum := sha1.Sum(c.DER)
 	c.Fingerprint = colonHex(sum[:], false)
 	var e element
 	b, ok := c.DER, true
-	// take reads the next element of b.
+	// readNext reads the next element of b into e.
 	readNext := func() bool {
 		if len(b) == 0 {
 			c.anomalies = append(c.anomalies, "certificate_missing_element", "invalid_certificate")
@@ -83,7 +83,8 @@ func (c *Certificate) parse() {
 		}
 		return ok
 	}
-	// sequence reads one that should be a SEQUENCE; another is read as if it were.
+	// readSequence reads an element that should be a SEQUENCE. Another tag raises an anomaly, but is parsed all the
+	// same.
 	readSequence := func() bool {
 		ok := readNext()
 		c.expect(!ok || e.tag == 0x30, "certificate_invalid_der")
@@ -150,17 +151,17 @@ func (c *Certificate) parse() {
 	}
 }
 
-// expect notes an anomaly unless something is so.
+// expect records anomaly, once, if condition is false.
 func (c *Certificate) expect(condition bool, anomaly string) {
 	if !condition && !slices.Contains(c.anomalies, anomaly) {
 		c.anomalies = append(c.anomalies, anomaly)
 	}
 }
 
-// oidSM2Curve is 1.2.156.10197.1.301 as an element.
+// oidSM2Curve is the DER encoding of 1.2.156.10197.1.301.
 const oidSM2Curve = "\x06\x08\x2a\x81\x1c\xcf\x55\x01\x82\x2d"
 
-// parseExtensions looks for the subject's alternative names (2.5.29.17) and the key's usage (2.5.29.15).
+// parseExtensions reads the subject alternative name (2.5.29.17) and key usage (2.5.29.15) extensions.
 func (c *Certificate) parseExtensions(b []byte) {
 	list, _, ok := cutElement(b)
 	c.expect(list.tag == 0x30, "certificate_invalid_der")
@@ -193,7 +194,7 @@ func (c *Certificate) parseExtensions(b []byte) {
 	}
 }
 
-// parseKeyUsage reads the bits of the key's usage, the first one lowest.
+// parseKeyUsage stores the key usage bits, with the first one as the lowest bit.
 func (c *Certificate) parseKeyUsage(b []byte) {
 	e, _, ok := cutElement(b)
 	if !ok || e.tag != 0x03 || len(e.body) < 2 {
@@ -226,7 +227,7 @@ func (c *Certificate) parseAltNames(b []byte) {
 	c.expect(len(b) == 0, "too_many_subject_alternative_names")
 }
 
-// distinguishedName writes a name as "C=CN, O=…, CN=…", in the certificate's order.
+// distinguishedName formats a name as "C=CN, O=…, CN=…", in the certificate's order.
 func distinguishedName(b []byte) string {
 	var s strings.Builder
 	for len(b) > 0 && s.Len() < 4096 {
@@ -260,7 +261,7 @@ func distinguishedName(b []byte) string {
 	return s.String()
 }
 
-// attributeName returns the short name of an attribute (RFC 4514 and common use), its number when it has none.
+// attributeName returns the short name of an attribute (RFC 4514 and common use), or its OID if it has none.
 func attributeName(oid []byte) string {
 	if len(oid) == 3 && oid[0] == 0x55 && oid[1] == 0x04 {
 		switch oid[2] {
@@ -345,7 +346,7 @@ func derString(e element) string {
 	return string(e.body)
 }
 
-// derTime reads UTCTime and GeneralizedTime; the zero time when it is neither.
+// derTime parses a UTCTime or GeneralizedTime. It returns the zero time on error.
 func derTime(e element) time.Time {
 	text := strings.TrimSuffix(string(e.body), "Z")
 	layout := "060102150405"

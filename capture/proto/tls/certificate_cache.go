@@ -7,7 +7,8 @@ import (
 	"sync/atomic"
 )
 
-// Servers and their authorities show the same certificates in every handshake, so the latest are kept parsed: at most 4 MiB of DER in a process.
+// Servers send the same certificates in every handshake, so recently parsed ones are cached: at most 4 MiB of DER per
+// process.
 const (
 	cachedCertificates = 1024
 	cachedBytesMax     = 4 << 10

@@ -85,7 +85,7 @@ func (t *Transaction) Event(e *event.Event) {
 	}
 }
 
-// alertNames are the descriptions of alerts (RFC 8446 6, RFC 5246 7.2). Never written.
+// alertNames maps alert descriptions to their names (RFC 8446 6, RFC 5246 7.2). It is read-only.
 var alertNames = map[uint16]string{
 	0: "close_notify", 10: "unexpected_message", 20: "bad_record_mac", 21: "decryption_failed", 22: "record_overflow", 30: "decompression_failure",
 	40: "handshake_failure", 41: "no_certificate", 42: "bad_certificate", 43: "unsupported_certificate", 44: "certificate_revoked",
@@ -96,7 +96,7 @@ var alertNames = map[uint16]string{
 	115: "unknown_psk_identity", 116: "certificate_required", 120: "no_application_protocol", 121: "ech_required",
 }
 
-// AlertName is the description of the last clear-text alert, "" when there was none.
+// AlertName returns the name of the last cleartext alert, or "" if there was none.
 func (t *Transaction) AlertName() string {
 	if t.Alert == 0 {
 		return ""
@@ -107,14 +107,14 @@ func (t *Transaction) AlertName() string {
 	return strconv.Itoa(int(t.Alert & 0xff))
 }
 
-// tlcpSuiteNames names the cipher suites of TLCP (GB/T 38636-2020 6.4.5.2.1). Never written.
+// tlcpSuiteNames names the cipher suites of TLCP (GB/T 38636-2020 6.4.5.2.1). It is read-only.
 var tlcpSuiteNames = map[uint16]string{
 	0xe011: "ECDHE_SM4_CBC_SM3", 0xe051: "ECDHE_SM4_GCM_SM3", 0xe013: "ECC_SM4_CBC_SM3", 0xe053: "ECC_SM4_GCM_SM3",
 	0xe015: "IBSDH_SM4_CBC_SM3", 0xe055: "IBSDH_SM4_GCM_SM3", 0xe017: "IBC_SM4_CBC_SM3", 0xe057: "IBC_SM4_GCM_SM3",
 	0xe019: "RSA_SM4_CBC_SM3", 0xe059: "RSA_SM4_GCM_SM3", 0xe01c: "RSA_SM4_CBC_SHA256", 0xe05a: "RSA_SM4_GCM_SHA256",
 }
 
-// SuiteNameTLCP names a cipher suite of TLCP, "0x…" for one it does not know.
+// SuiteNameTLCP returns the name of a TLCP cipher suite, or "0x…" for an unknown one.
 func SuiteNameTLCP(suite uint16) string {
 	if name, ok := tlcpSuiteNames[suite]; ok {
 		return name
@@ -122,7 +122,7 @@ func SuiteNameTLCP(suite uint16) string {
 	return fmt.Sprintf("0x%04x", suite)
 }
 
-// addTLCPFields adds what only TLCP has: suites by name and the pair of certificates.
+// addTLCPFields adds the fields specific to TLCP: suite names, and the signing and encryption certificates.
 func (t *Transaction) addTLCPFields(e *event.Event) {
 	if t.Client.Seen {
 		offered := make([]string, 0, len(t.Client.Ciphers))
@@ -151,7 +151,7 @@ func (t *Transaction) addTLCPFields(e *event.Event) {
 	}
 }
 
-// EncryptionCertificate is the second of a pair of TLCP: the one of its side's encryption key. nil when there is none.
+// EncryptionCertificate returns a side's TLCP encryption certificate, the second of its chain, or nil if there is none.
 func (t *Transaction) EncryptionCertificate(dir flow.Direction) *Certificate {
 	if chain := t.Chain[dir]; t.TLCP && len(chain) > 1 {
 		return &chain[1]

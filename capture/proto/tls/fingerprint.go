@@ -8,7 +8,7 @@ import (
 	"strconv"
 )
 
-// isGREASE tells reserved values that clients mix in (RFC 8701).
+// isGREASE reports whether v is one of the reserved values that clients insert (RFC 8701).
 func isGREASE(v uint16) bool { return v&0x0f0f == 0x0a0a && v>>8 == v&0xff }
 
 func joinDecimal(dst []byte, list []uint16) []byte {
@@ -70,13 +70,13 @@ func (h *ServerHello) fingerprint() {
 	h.JA3S, h.JA3SHash = string(b), md5Hex(b)
 }
 
-// ja4 makes the fingerprint of https://github.com/FoxIO-LLC/ja4/blob/main/technical_details/JA4.md.
+// ja4 computes the fingerprint defined in https://github.com/FoxIO-LLC/ja4/blob/main/technical_details/JA4.md.
 func (h *ClientHello) ja4(b []byte) string {
 	version := h.LegacyVersion
 	if len(h.Versions) > 0 {
 		version = slices.Max(h.Versions)
 	}
-	var lists [3][64]uint16 // room for ordinary hellos, on the stack
+	var lists [3][64]uint16 // stack space, enough for ordinary hellos
 	var scratch [512]byte
 	ciphers, extensions := appendNonGREASE(lists[0][:0], h.Ciphers), appendNonGREASE(lists[1][:0], h.Extensions)
 	if h.transport == 0 {
@@ -143,8 +143,8 @@ func twoDigits(b []byte, n int) []byte {
 	return append(b, byte('0'+n/10), byte('0'+n%10))
 }
 
-// ja4ALPN adds the first and last character of the first protocol, or of its hexadecimal form when either is none of
-// the letters and digits of ASCII.
+// ja4ALPN appends the first and last character of the first protocol, or of its hexadecimal form if either is not an
+// ASCII letter or digit.
 func (h *ClientHello) ja4ALPN(b []byte) []byte {
 	if len(h.ALPN) == 0 || len(h.ALPN[0]) == 0 {
 		return append(b, "00"...)

@@ -19,7 +19,8 @@ const (
 	extVersions     = 43
 )
 
-// reader takes fields off a message; after the first that is not there, ok is false and all further ones are empty.
+// reader reads the fields of a message. After the first read past the end, ok is false and all reads return zero
+// values.
 type reader struct {
 	b  []byte
 	ok bool
@@ -65,8 +66,8 @@ func list16(b []byte, limit int) []uint16 {
 	return list
 }
 
-// Read reads the body of a ClientHello that another protocol carries: transport is the letter JA4 begins with, 'q' for
-// QUIC. What could be read stays, also when it returns false.
+// Read parses the body of a ClientHello that another protocol carries. transport is the first letter of JA4, 'q' for
+// QUIC. The fields that were parsed remain set even if it returns false.
 func (h *ClientHello) Read(b []byte, transport byte) bool {
 	h.transport = transport
 	return h.parse(b)
@@ -75,7 +76,7 @@ func (h *ClientHello) Read(b []byte, transport byte) bool {
 // Read reads the body of a ServerHello that another protocol carries.
 func (h *ServerHello) Read(b []byte) bool { return h.parse(b) }
 
-// parse reads a ClientHello (RFC 8446 4.1.2). What could be read stays, also when it returns false.
+// parse parses a ClientHello (RFC 8446 4.1.2). The fields that were parsed remain set even if it returns false.
 func (h *ClientHello) parse(b []byte) bool {
 	r := reader{b, true}
 	h.Seen = true
@@ -95,7 +96,7 @@ func (h *ClientHello) parse(b []byte) bool {
 			if !ext.ok {
 				break
 			}
-			if len(h.Extensions) < extensionsMax { // the others are read all the same: servers pass over any number that they do not know
+			if len(h.Extensions) < extensionsMax { // later ones are still parsed, because servers ignore any number of unknown extensions
 				h.Extensions = append(h.Extensions, kind)
 			}
 			h.parseExtension(kind, body)
@@ -106,7 +107,7 @@ func (h *ClientHello) parse(b []byte) bool {
 	return r.ok
 }
 
-// parseServerName reads the names of the server (RFC 6066 3).
+// parseServerName parses the server_name extension (RFC 6066 3).
 func (h *ClientHello) parseServerName(r *reader) {
 	if h.sawSNI {
 		h.addAnomaly("multiple_sni_extensions")
@@ -206,7 +207,7 @@ func (h *ServerHello) parse(b []byte) bool {
 	return true
 }
 
-// parseSSL2Hello reads an SSL 2.0 ClientHello.
+// parseSSL2Hello parses an SSL 2.0 ClientHello.
 func (p *Parser) parseSSL2Hello(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	if len(b) < 11 {
 		return 0, proto.Continue

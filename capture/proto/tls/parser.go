@@ -27,25 +27,25 @@ const (
 	recordBytesMax        = 18432
 	messageBytesMax       = 128 << 10
 	chainMax              = 16
-	maxParsedCertificates = 2 // certificates of a chain whose fields are read; of the others the bytes are kept
+	maxParsedCertificates = 2 // certificates of a chain that are parsed; the others keep only their DER
 	extensionsMax         = 256
 	ciphersMax            = 1024
 	altNamesMax           = 4096
 	altNamesListed        = 100
-	paddingMin            = 16 // of a heartbeat (RFC 6520 4)
+	paddingMin            = 16 // minimum heartbeat padding (RFC 6520 4)
 	headerBytes           = 5
 	messageHeadBytes      = 4
 )
 
-// directionState is one direction of the parser.
+// directionState is the parser's state for one direction.
 type directionState struct {
-	message          []byte // a handshake message that goes on in the next record
+	message          []byte // a handshake message that continues in the next record
 	skip             int    // bytes of an encrypted record still to come
-	pendingHeartbeat int    // size of its encrypted heartbeat that waits for the answer
+	pendingHeartbeat int    // size of this side's unanswered encrypted heartbeat
 	encrypted        bool
 	lost             bool
 	sawRecord        bool // the first record was read
-	midRecord        bool // a record has begun to come
+	midRecord        bool // a record has arrived only in part
 }
 
 // Parser reads one flow. It implements proto.Parser.
@@ -54,7 +54,7 @@ type Parser struct {
 	dirs         [2]directionState
 	tlcp         bool
 	leakReported bool // see checkEncryptedHeartbeat
-	sawAppData   bool // a record of application data has come
+	sawAppData   bool // an application data record was seen
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -62,13 +62,14 @@ var _ proto.Parser = (*Parser)(nil)
 // New makes a parser.
 func New(bool) proto.Parser { return &Parser{} }
 
-// NewTLCP makes a parser of TLCP, whose records and handshake are those of TLS 1.1 but for the version (GB/T 38636-2020).
+// NewTLCP makes a parser of TLCP, whose records and handshake are those of TLS 1.1 except for the version (GB/T
+// 38636-2020).
 func NewTLCP(bool) proto.Parser { return &Parser{tlcp: true} }
 
 // VersionTLCP is TLCP 1.1 on the wire.
 const VersionTLCP = 0x0101
 
-// isValidVersion judges a record's version.
+// isValidVersion reports whether v is a record version of the parser's protocol.
 func (p *Parser) isValidVersion(v uint16) bool {
 	if p.tlcp {
 		return v == VersionTLCP
@@ -76,7 +77,7 @@ func (p *Parser) isValidVersion(v uint16) bool {
 	return v>>8 == 3
 }
 
-// Frames are the names of the frames that the parser marks. Never written.
+// Frames lists the names of the frames that the parser marks. It is read-only.
 var Frames = []string{"pdu", "hdr", "data", "alert", "heartbeat", "ssl2.hdr", "ssl2.pdu"}
 
 // Data implements proto.Parser.
@@ -114,7 +115,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return done, verdict
 }
 
-// parseRecord reads one record; zero means that more bytes are needed.
+// parseRecord parses one record and returns the bytes consumed; zero means that more bytes are needed.
 func (p *Parser) parseRecord(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	h := &p.dirs[dir]
 	if !h.sawRecord && !p.tlcp && dir == flow.ToServer && b[0]&0x80 != 0 {
@@ -163,7 +164,7 @@ func (p *Parser) parseRecord(c *proto.Context, dir flow.Direction, b []byte) (in
 		p.tx.Version = version
 	}
 	body := b[headerBytes : headerBytes+n]
-	p.tx.Touch(flow.ToServer) // either side may be asked what has just come (Latest)
+	p.tx.Touch(flow.ToServer) // rules of either direction may test Latest
 	p.tx.Touch(flow.ToClient)
 	switch kind {
 	case recordCCS:
@@ -194,7 +195,7 @@ func markFrames(frames *proto.Framer, b []byte, n int) {
 	}
 }
 
-// parseHandshake reads the messages of one record.
+// parseHandshake parses the handshake messages of one record.
 func (p *Parser) parseHandshake(c *proto.Context, dir flow.Direction, b []byte) {
 	h := &p.dirs[dir]
 	if len(h.message) > 0 {
@@ -280,7 +281,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, kind byte, b
 	}
 }
 
-// checkHeartbeat notes messages that claim more payload than they hold (CVE-2014-0160).
+// checkHeartbeat flags messages that claim more payload than they hold (CVE-2014-0160).
 func (p *Parser) checkHeartbeat(dir flow.Direction, b []byte) {
 	p.tx.Anomaly("heartbeat_message")
 	if len(b) < 3 || b[0] != 1 && b[0] != 2 {
@@ -293,14 +294,15 @@ func (p *Parser) checkHeartbeat(dir flow.Direction, b []byte) {
 	p.tx.Touch(dir)
 }
 
-// checkEncryptedHeartbeat notes an encrypted answer that is longer than its request: all that shows of CVE-2014-0160 after the handshake.
+// checkEncryptedHeartbeat flags an encrypted response that is longer than its request, the only visible sign of
+// CVE-2014-0160 after the handshake.
 func (p *Parser) checkEncryptedHeartbeat(c *proto.Context, dir flow.Direction, size int) {
 	requestSize := &p.dirs[dir.Other()].pendingHeartbeat
 	if *requestSize == 0 {
 		p.dirs[dir].pendingHeartbeat = size
 		return
 	}
-	if size > *requestSize && !p.leakReported { // the handshake's transaction is over: this gets one of its own
+	if size > *requestSize && !p.leakReported { // the handshake's transaction is complete, so this needs a new one
 		p.leakReported = true
 		t := &Transaction{TLCP: p.tlcp, Version: p.tx.Version}
 		t.Anomaly("dataleak_heartbeat_mismatch")
@@ -311,7 +313,7 @@ func (p *Parser) checkEncryptedHeartbeat(c *proto.Context, dir flow.Direction, s
 	*requestSize = 0
 }
 
-// markEncrypted notes that a side has switched to encryption.
+// markEncrypted records that a side has switched to encryption.
 func (p *Parser) markEncrypted(dir flow.Direction) {
 	h := &p.dirs[dir]
 	if h.encrypted {
@@ -352,7 +354,7 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, n int64) pr
 // End implements proto.Parser.
 func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) { p.end(dir) }
 
-// advance moves a side forward and tells inspectors.
+// advance raises a side's progress and marks it for inspection.
 func (t *Transaction) advance(dir flow.Direction, to int) {
 	if t.progress[dir] < to {
 		t.progress[dir] = to

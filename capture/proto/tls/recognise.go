@@ -26,7 +26,7 @@ func Recognise(p *proto.Probe) proto.Match {
 	return matchSSL2Hello(b, p)
 }
 
-// matchFirstRecord judges the first record: a hello, or an alert as the only answer.
+// matchFirstRecord checks whether b starts with a plausible first record: a hello, an alert or application data.
 func matchFirstRecord(b []byte) proto.Match {
 	if len(b) == 0 {
 		return proto.Maybe
@@ -55,7 +55,7 @@ func matchFirstRecord(b []byte) proto.Match {
 	return proto.Yes
 }
 
-// matchSSL2Hello judges an SSL 2.0 ClientHello, which old clients send to offer newer versions as well (RFC 5246 E.2).
+// matchSSL2Hello checks for an SSL 2.0 ClientHello, which old clients also use to offer newer versions (RFC 5246 E.2).
 func matchSSL2Hello(b []byte, p *proto.Probe) proto.Match {
 	if len(b) < 2 || b[0]&0x80 == 0 || p.Dir != flow.ToServer {
 		return proto.No

@@ -29,20 +29,20 @@ type Certificate struct {
 	// KeyUsage is the key usage extension: bit 0 digital signature, 2 key encipherment, 3 data encipherment, 4 key agreement
 	// (RFC 5280 4.2.1.3); 0 when it is not there.
 	KeyUsage uint16
-	// SM2 tells that the key lies on the curve of GB/T 32918 (1.2.156.10197.1.301); Signature is the object identifier of the
-	// issuer's signature algorithm, 1.2.156.10197.1.501 for SM2 with SM3.
+	// SM2 is set if the key is on the curve of GB/T 32918 (1.2.156.10197.1.301). Signature is the object identifier of
+	// the issuer's signature algorithm, 1.2.156.10197.1.501 for SM2 with SM3.
 	SM2       bool
 	Signature string
 
-	anomalies []string // anomalies
+	anomalies []string // found while parsing
 }
 
-// ListedNames are the alternative names that events and logs tell; rules see all.
+// ListedNames returns the alternative names that appear in events and logs. Rules see all of them.
 func (c *Certificate) ListedNames() []string {
 	return c.AltNames[:min(len(c.AltNames), altNamesListed)]
 }
 
-// ClientHello is what the client offered.
+// ClientHello holds the parameters that the client offered.
 type ClientHello struct {
 	Seen          bool
 	LegacyVersion uint16
@@ -59,12 +59,12 @@ type ClientHello struct {
 	JA3, JA3Hash  string
 	JA4           string
 
-	transport byte     // of JA4, 't' when 0
-	sawSNI    bool     // the extension of server names was seen
-	anomalies []string // anomalies of its extensions
+	transport byte     // first letter of JA4; 0 means 't'
+	sawSNI    bool     // a server_name extension was seen
+	anomalies []string // found in its extensions
 }
 
-// ServerHello is what the server chose.
+// ServerHello holds the parameters that the server chose.
 type ServerHello struct {
 	Seen           bool
 	LegacyVersion  uint16
@@ -77,12 +77,12 @@ type ServerHello struct {
 	JA3S, JA3SHash string
 }
 
-// Stage is a handshake message that rules name (ssl_state).
+// Stage is a handshake message that rules can match with ssl_state.
 type Stage uint8
 
 // Stages.
 const (
-	NoStage Stage = iota // anything else, also what is encrypted
+	NoStage Stage = iota // any other message, including encrypted ones
 	ClientHelloStage
 	ServerHelloStage
 	ClientKeyStage
@@ -96,20 +96,21 @@ type Transaction struct {
 	Server ServerHello
 	// Version is the negotiated version, or the record version while it is not known: 0x0300 … 0x0304, 0x0002 for SSLv2.
 	Version uint16
-	// Chain is by flow.Direction: certificates the client sent, certificates the server sent, leaf first. The fields of the
-	// first two are read, of the others there is DER.
+	// Chain holds the certificates that each side sent, by flow.Direction, leaf first. Only the first two are parsed;
+	// the others have only DER.
 	Chain [2][]Certificate
-	// Resumed: the session was resumed (same non-empty session ID, or no certificate before encryption, TLS <= 1.2).
+	// Resumed is set if the session was resumed (same non-empty session ID, or no certificate before encryption, TLS <=
+	// 1.2).
 	Resumed bool
 	// Encrypted is set once each side has switched to encryption.
 	Encrypted [2]bool
-	// Established: both sides have finished the visible part of the handshake.
+	// Established is set when both sides have finished the visible part of the handshake.
 	Established bool
-	// Latest is what the handshake messages read last were about; those of one arrival count together, and the last of them decides.
+	// Latest is the stage of the most recent handshake message. Of messages that arrive together, the last one decides.
 	Latest Stage
 	// Alert is the last clear-text alert, level<<8 | description.
 	Alert uint16
-	// TLCP: the handshake is TLCP's. Its chains begin with the certificate to sign and the one to encrypt with.
+	// TLCP is set for a TLCP handshake. Its chains begin with the signing certificate and the encryption certificate.
 	TLCP bool
 
 	progress [2]int
