@@ -49,9 +49,9 @@ var verbs = []string{
 	"ROLLBACK", "LOCK", "EXPLAIN", "AUDIT", "COMMENT", "RENAME", "PURGE", "FLASHBACK", "SET ", "/*", "--", "(SELECT",
 }
 
-// value finds (NAME=value) in a descriptor, without regard to case; "" when it is absent or has parts of its own.
-func value(descriptor, name string) string {
-	at := find(descriptor, "("+name+"=")
+// descriptorValue finds (NAME=value) in a descriptor, without regard to case; "" when it is absent or has parts of its own.
+func descriptorValue(descriptor, name string) string {
+	at := indexFold(descriptor, "("+name+"=")
 	if at < 0 {
 		return ""
 	}
@@ -63,8 +63,8 @@ func value(descriptor, name string) string {
 	return rest[:min(end, textMax)]
 }
 
-// find is strings.Index without regard to the case of ASCII letters; name is in capitals.
-func find(s, name string) int {
+// indexFold is strings.Index without regard to the case of ASCII letters; name is in capitals.
+func indexFold(s, name string) int {
 	for at := 0; at+len(name) <= len(s); at++ {
 		k := 0
 		for k < len(name) && (s[at+k] == name[k] || s[at+k] == name[k]|0x20 && name[k] >= 'A') {
@@ -77,8 +77,8 @@ func find(s, name string) int {
 	return -1
 }
 
-// version turns VSNNUM into the release it stands for.
-func version(number string) string {
+// formatVersion turns VSNNUM into the release it stands for.
+func formatVersion(number string) string {
 	n, err := strconv.ParseUint(number, 10, 32)
 	if err != nil {
 		return ""
@@ -87,11 +87,11 @@ func version(number string) string {
 	return strings.Join([]string{part(24, 0xff), part(20, 0xf), part(12, 0xff), part(8, 0xf), part(0, 0xff)}, ".")
 }
 
-// printable tells whether a byte may stand in SQL text.
-func printable(c byte) bool { return c >= ' ' && c != 0x7f || c == '\n' || c == '\r' || c == '\t' }
+// isPrintable tells whether a byte may stand in SQL text.
+func isPrintable(c byte) bool { return c >= ' ' && c != 0x7f || c == '\n' || c == '\r' || c == '\t' }
 
-// statement finds SQL text in a client's call: a verb behind the length of a string, or behind that of its first piece.
-func statement(b []byte) []byte {
+// findStatement finds SQL text in a client's call: a verb behind the length of a string, or behind that of its first piece.
+func findStatement(b []byte) []byte {
 	for at := 1; at < len(b); at++ {
 		if c := b[at] | 0x20; (c < 'a' || c > 'w') && b[at] != '/' && b[at] != '-' && b[at] != '(' {
 			continue
@@ -100,7 +100,7 @@ func statement(b []byte) []byte {
 			continue
 		}
 		if at >= 2 && b[at-2] == 0xfe && int(b[at-1]) >= 4 {
-			if text := pieces(b[at-1:]); text != nil {
+			if text := joinChunks(b[at-1:]); text != nil {
 				return text
 			}
 		}
@@ -112,16 +112,16 @@ func statement(b []byte) []byte {
 			n = len(b) - at
 		}
 		text := b[at : at+n]
-		if whole(text) {
+		if allPrintable(text) {
 			return text
 		}
 	}
 	return nil
 }
 
-func whole(text []byte) bool {
+func allPrintable(text []byte) bool {
 	for _, c := range text {
-		if !printable(c) {
+		if !isPrintable(c) {
 			return false
 		}
 	}
@@ -142,12 +142,12 @@ func startsWithVerb(b []byte) bool {
 
 func isLetter(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' || c >= '0' && c <= '9' || c == '_' }
 
-// pieces joins a string sent in pieces, each behind its length, up to a length of zero or the end.
-func pieces(b []byte) []byte {
+// joinChunks joins a string sent in pieces, each behind its length, up to a length of zero or the end.
+func joinChunks(b []byte) []byte {
 	var out []byte
 	for len(b) > 0 && b[0] != 0 {
 		n := min(int(b[0]), len(b)-1)
-		if !whole(b[1 : 1+n]) {
+		if !allPrintable(b[1 : 1+n]) {
 			return nil
 		}
 		out = append(out, b[1:1+n]...)
@@ -156,9 +156,9 @@ func pieces(b []byte) []byte {
 	return out
 }
 
-// attribute finds an AUTH_ attribute's value: behind its name stand the value's length, in four bytes (there
+// authAttribute finds an AUTH_ attribute's value: behind its name stand the value's length, in four bytes (there
 // sometimes that of its widest form) and one, or compact.
-func attribute(b []byte, name string) string {
+func authAttribute(b []byte, name string) string {
 	at := bytes.Index(b, []byte(name))
 	if at < 0 {
 		return ""
@@ -173,7 +173,7 @@ func attribute(b []byte, name string) string {
 	default:
 		return ""
 	}
-	if n > len(rest) || !whole(rest[:n]) {
+	if n > len(rest) || !allPrintable(rest[:n]) {
 		return ""
 	}
 	return string(rest[:n])
@@ -194,7 +194,7 @@ func loginUser(b []byte) string {
 		end = at - 5
 	}
 	for k := 1; k <= 128 && end-k-1 >= 0; k++ {
-		if c := b[end-k]; !printable(c) {
+		if c := b[end-k]; !isPrintable(c) {
 			break
 		}
 		if int(b[end-k-1]) == k {
@@ -221,7 +221,7 @@ func oraError(b []byte) (code string, text []byte) {
 			continue
 		}
 		end := at
-		for end < len(b) && printable(b[end]) && b[end] != '\n' && end-at < textMax {
+		for end < len(b) && isPrintable(b[end]) && b[end] != '\n' && end-at < textMax {
 			end++
 		}
 		return string(b[at : at+9]), b[at:end]

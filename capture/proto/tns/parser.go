@@ -60,11 +60,11 @@ var _ proto.Parser = (*Parser)(nil)
 // New makes a parser.
 func New(bool) proto.Parser {
 	p := &Parser{}
-	p.frames = wire.Frames{Max: packetMax, Size: p.size}
+	p.frames = wire.Frames{Max: packetMax, Size: p.packetSize}
 	return p
 }
 
-func (p *Parser) size(_ flow.Direction, b []byte) int64 {
+func (p *Parser) packetSize(_ flow.Direction, b []byte) int64 {
 	if len(b) < headerBytes {
 		return 0
 	}
@@ -119,9 +119,9 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			return done, proto.Continue
 		}
 		if dir == flow.ToServer {
-			p.client(c, f.Bytes)
+			p.parseClientPacket(c, f.Bytes)
 		} else {
-			p.server(f.Bytes)
+			p.parseServerPacket(f.Bytes)
 		}
 		c.Flush[dir] = true
 	}
@@ -148,8 +148,8 @@ func (p *Parser) finish() {
 	}
 }
 
-// client reads a packet of the client.
-func (p *Parser) client(c *proto.Context, b []byte) {
+// parseClientPacket reads a packet of the client.
+func (p *Parser) parseClientPacket(c *proto.Context, b []byte) {
 	switch b[4] {
 	case typeConnect:
 		p.large = false
@@ -164,35 +164,35 @@ func (p *Parser) client(c *proto.Context, b []byte) {
 			t.Anomaly("malformed_request")
 			return
 		}
-		p.describe(t, descriptor)
+		p.applyDescriptor(t, descriptor)
 	case typeData:
 		if len(b) > headerBytes+2 {
-			p.data(c, b[headerBytes+2:])
+			p.parseCall(c, b[headerBytes+2:])
 		}
 	}
 }
 
-// describe takes what a connect descriptor tells.
-func (p *Parser) describe(t *Transaction, descriptor string) {
+// applyDescriptor takes what a connect descriptor tells.
+func (p *Parser) applyDescriptor(t *Transaction, descriptor string) {
 	t.Text, _ = wire.Keep([]byte(descriptor), database.StatementMax)
 	t.SetCommand("CONNECT", t.Text)
-	if t.Service = value(descriptor, "SERVICE_NAME"); t.Service == "" {
-		t.Service = value(descriptor, "SID")
+	if t.Service = descriptorValue(descriptor, "SERVICE_NAME"); t.Service == "" {
+		t.Service = descriptorValue(descriptor, "SID")
 	}
 	client := descriptor
-	if at := find(descriptor, "(CID="); at >= 0 {
+	if at := indexFold(descriptor, "(CID="); at >= 0 {
 		client = descriptor[at:]
-		t.Host, t.OSUser = value(client, "HOST"), value(client, "USER")
+		t.Host, t.OSUser = descriptorValue(client, "HOST"), descriptorValue(client, "USER")
 	}
-	t.Program = value(client, "PROGRAM")
+	t.Program = descriptorValue(client, "PROGRAM")
 	p.service = t.Service
 	t.Database = t.Service
 }
 
-// data reads a client's call.
-func (p *Parser) data(c *proto.Context, b []byte) {
+// parseCall reads a client's call.
+func (p *Parser) parseCall(c *proto.Context, b []byte) {
 	if t := p.current; t != nil && t.connect && b[0] == '(' { // a descriptor too long for its connect packet
-		p.describe(t, string(b))
+		p.applyDescriptor(t, string(b))
 		t.Touch(flow.ToServer)
 		return
 	}
@@ -202,7 +202,7 @@ func (p *Parser) data(c *proto.Context, b []byte) {
 	call := b[1]
 	switch {
 	case b[0] == ttcCall && (call == callSession || call == callAuth):
-		p.login(c, b)
+		p.parseLogin(c, b)
 		return
 	case b[0] == ttcCall && call == callCommit:
 		p.begin(c, "COMMIT")
@@ -216,14 +216,14 @@ func (p *Parser) data(c *proto.Context, b []byte) {
 	case b[0] == ttcCall && call == callFetch:
 		return // more rows of the statement before
 	}
-	if text := statement(b); text != nil {
+	if text := findStatement(b); text != nil {
 		t := p.begin(c, "")
 		t.Text, _ = wire.Keep(text, packetMax)
 		t.SetStatement(t.Text)
 	}
 }
 
-func (p *Parser) login(c *proto.Context, b []byte) {
+func (p *Parser) parseLogin(c *proto.Context, b []byte) {
 	t := p.current
 	if t == nil || t.Operation != "LOGIN" {
 		t = p.begin(c, "LOGIN")
@@ -236,15 +236,15 @@ func (p *Parser) login(c *proto.Context, b []byte) {
 		name string
 		to   *string
 	}{{"AUTH_PROGRAM_NM", &t.Program}, {"AUTH_MACHINE", &t.Host}, {"AUTH_SID", &t.OSUser}} {
-		if v := attribute(b, a.name); v != "" {
+		if v := authAttribute(b, a.name); v != "" {
 			*a.to = v
 		}
 	}
 	t.Touch(flow.ToServer)
 }
 
-// server reads a packet of the server.
-func (p *Parser) server(b []byte) {
+// parseServerPacket reads a packet of the server.
+func (p *Parser) parseServerPacket(b []byte) {
 	t := p.current
 	if b[4] == typeAccept && len(b) >= headerBytes+2 {
 		p.large = binary.BigEndian.Uint16(b[headerBytes:]) >= largeVersion
@@ -263,14 +263,14 @@ func (p *Parser) server(b []byte) {
 	case b[4] == typeRefuse && t.connect:
 		t.Answering = true
 		text := string(b[min(len(b), headerBytes+4):])
-		code := value(text, "CODE")
+		code := descriptorValue(text, "CODE")
 		if code == "" {
-			code = value(text, "ERR")
+			code = descriptorValue(text, "ERR")
 		}
 		if n, err := strconv.Atoi(code); err == nil {
 			code = "ORA-" + strings.Repeat("0", max(0, 5-len(strconv.Itoa(n)))) + strconv.Itoa(n)
 		}
-		t.Server = version(value(text, "VSNNUM"))
+		t.Server = formatVersion(descriptorValue(text, "VSNNUM"))
 		t.Fail(code, []byte(text))
 		p.finish()
 	case b[4] == typeRedirect && t.connect:

@@ -114,7 +114,7 @@ func TestStatements(t *testing.T) {
 
 func TestNoStatement(t *testing.T) {
 	for _, s := range []string{"", "x", "\x05selec", "\x06select\x01", "xx\x03\xfeselecting"} {
-		if got := statement([]byte(s)); got != nil && string(got) != "select" {
+		if got := findStatement([]byte(s)); got != nil && string(got) != "select" {
 			t.Errorf("%q: %q", s, got)
 		}
 	}
@@ -142,9 +142,9 @@ func FuzzParser(f *testing.F) {
 		d := prototest.New(New(false))
 		d.Script(b)
 		d.JSON()
-		statement(b)
+		findStatement(b)
 		loginUser(b)
 		oraError(b)
-		attribute(b, "AUTH_SID")
+		authAttribute(b, "AUTH_SID")
 	})
 }
