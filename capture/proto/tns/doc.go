@@ -1,12 +1,13 @@
-// Package tns reads Oracle's Transparent Network Substrate: connect, accept, refuse, redirect, resend with their
-// descriptors, and of the two-task protocol inside data packets the login's names, SQL text and errors. Oracle publishes
-// neither; what is read follows public descriptions and captures.
+// Package tns parses Oracle's Transparent Network Substrate: connect, accept, refuse, redirect and resend packets with
+// their descriptors. From the two-task protocol inside data packets it extracts login names, SQL text and errors.
+// Oracle publishes neither protocol, so the parser follows public descriptions and captures.
 //
-// A transaction is a connection attempt, the login, or one SQL statement with what the server says until the client's next
-// call. SQL text is found by its first verb behind a length in a client's call, so statements of drivers that write it
-// otherwise, or under native network encryption, are not seen; user names stand before the login's AUTH_ attributes. Rows
-// are not counted. ORA-01403 (no more rows) is no failure.
+// A transaction is a connection attempt, the login, or one SQL statement with the server's responses until the client's
+// next call. SQL text is found by searching a client's call for a length followed by an SQL verb, so statements from
+// drivers that encode it differently, or under native network encryption, are not seen. The user name is taken from
+// before the login's AUTH_ attributes. Rows are not counted. ORA-01403 (no more rows) is not a failure.
 //
-// Limits: 64 KiB of a packet are read; a statement is read as far as its first packet reaches. After a hole the parser
-// waits for a segment that begins with a whole packet. Concurrency: a parser belongs to the worker of its flow.
+// Limits: 64 KiB of a packet are read, and only the part of a statement that is in its first packet. After a gap, the
+// parser waits for a segment that begins with a complete packet. Concurrency: a parser belongs to the worker of its
+// flow.
 package tns

@@ -27,7 +27,7 @@ const (
 	packetMax    = 64 << 10
 	largeVersion = 315 // lengths have four bytes from this version on
 	textMax      = 512
-	connectFixed = 26 // of a connect packet: up to the offset of its data
+	connectFixed = 26 // bytes of a connect packet up to the offset of its data
 )
 
 // Messages and calls of the two-task protocol.
@@ -43,13 +43,14 @@ const (
 	callSession  = 0x76
 )
 
-// verbs begin the statements that are looked for. Never written.
+// verbs are the prefixes by which SQL statements are recognised. It is read-only.
 var verbs = []string{
 	"SELECT", "INSERT", "UPDATE", "DELETE", "MERGE", "BEGIN", "DECLARE", "ALTER", "CREATE", "DROP", "TRUNCATE", "GRANT", "REVOKE", "WITH", "CALL", "COMMIT",
 	"ROLLBACK", "LOCK", "EXPLAIN", "AUDIT", "COMMENT", "RENAME", "PURGE", "FLASHBACK", "SET ", "/*", "--", "(SELECT",
 }
 
-// descriptorValue finds (NAME=value) in a descriptor, without regard to case; "" when it is absent or has parts of its own.
+// descriptorValue returns the value of (NAME=value) in a descriptor, ignoring case. It returns "" if the name is absent
+// or its value is nested.
 func descriptorValue(descriptor, name string) string {
 	at := indexFold(descriptor, "("+name+"=")
 	if at < 0 {
@@ -63,7 +64,7 @@ func descriptorValue(descriptor, name string) string {
 	return rest[:min(end, textMax)]
 }
 
-// indexFold is strings.Index without regard to the case of ASCII letters; name is in capitals.
+// indexFold is strings.Index ignoring ASCII case. name must be in upper case.
 func indexFold(s, name string) int {
 	for at := 0; at+len(name) <= len(s); at++ {
 		k := 0
@@ -77,7 +78,7 @@ func indexFold(s, name string) int {
 	return -1
 }
 
-// formatVersion turns VSNNUM into the release it stands for.
+// formatVersion converts a VSNNUM to a dotted release number.
 func formatVersion(number string) string {
 	n, err := strconv.ParseUint(number, 10, 32)
 	if err != nil {
@@ -87,10 +88,10 @@ func formatVersion(number string) string {
 	return strings.Join([]string{part(24, 0xff), part(20, 0xf), part(12, 0xff), part(8, 0xf), part(0, 0xff)}, ".")
 }
 
-// isPrintable tells whether a byte may stand in SQL text.
+// isPrintable reports whether a byte may occur in SQL text.
 func isPrintable(c byte) bool { return c >= ' ' && c != 0x7f || c == '\n' || c == '\r' || c == '\t' }
 
-// findStatement finds SQL text in a client's call: a verb behind the length of a string, or behind that of its first piece.
+// findStatement finds SQL text in a client's call: a verb preceded by the length of the string, or of its first chunk.
 func findStatement(b []byte) []byte {
 	for at := 1; at < len(b); at++ {
 		if c := b[at] | 0x20; (c < 'a' || c > 'w') && b[at] != '/' && b[at] != '-' && b[at] != '(' {
@@ -142,7 +143,7 @@ func startsWithVerb(b []byte) bool {
 
 func isLetter(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' || c >= '0' && c <= '9' || c == '_' }
 
-// joinChunks joins a string sent in pieces, each behind its length, up to a length of zero or the end.
+// joinChunks joins a string that was sent as length-prefixed chunks, up to a zero length or the end of b.
 func joinChunks(b []byte) []byte {
 	var out []byte
 	for len(b) > 0 && b[0] != 0 {
@@ -156,8 +157,8 @@ func joinChunks(b []byte) []byte {
 	return out
 }
 
-// authAttribute finds an AUTH_ attribute's value: behind its name stand the value's length, in four bytes (there
-// sometimes that of its widest form) and one, or compact.
+// authAttribute returns the value of an AUTH_ attribute. The name is followed by the value's length, twice: in four
+// bytes (sometimes the length in the widest encoding) or in compact form, and then in one byte.
 func authAttribute(b []byte, name string) string {
 	at := bytes.Index(b, []byte(name))
 	if at < 0 {
@@ -185,12 +186,12 @@ func loginUser(b []byte) string {
 	if at < 6 {
 		return ""
 	}
-	n := int(b[at-1]) // of the attribute's name
+	n := int(b[at-1]) // length of the attribute's name
 	end := -1
 	switch {
 	case b[at-3] == 1 && int(b[at-2]) == n:
 		end = at - 3
-	case binary.LittleEndian.Uint32(b[at-5:]) < 1<<12: // the length once more, in characters or bytes of the widest
+	case binary.LittleEndian.Uint32(b[at-5:]) < 1<<12: // the length again, in characters or in bytes of the widest encoding
 		end = at - 5
 	}
 	for k := 1; k <= 128 && end-k-1 >= 0; k++ {
@@ -204,7 +205,7 @@ func loginUser(b []byte) string {
 	return ""
 }
 
-// oraError finds an error message of the server: code and text.
+// oraError returns the code and text of the first ORA- error message in b.
 func oraError(b []byte) (code string, text []byte) {
 	for at := 0; ; {
 		n := bytes.Index(b[at:], []byte("ORA-"))
@@ -228,7 +229,7 @@ func oraError(b []byte) (code string, text []byte) {
 	}
 }
 
-// connectData is the descriptor in a connect packet, "" when it comes in a data packet behind.
+// connectData returns the descriptor of a connect packet, or "" if it follows in a data packet.
 func connectData(b []byte) (descriptor string, proto uint16, ok bool) {
 	if len(b) < headerBytes+connectFixed-6 {
 		return "", 0, false

@@ -17,19 +17,19 @@ type Transaction struct {
 	proto.State
 	database.Access
 	database.Exchange
-	Text     []byte // of the statement, or the descriptor
-	Service  string // of a connection attempt: service name or SID
+	Text     []byte // the statement's text, or the connect descriptor
+	Service  string // service name or SID of a connection attempt
 	Program  string
-	Host     string // the client's
+	Host     string // the client's host name
 	OSUser   string // the client's account on its host
-	Server   string // release
-	Redirect string // of a connection attempt: where the server sends the client
+	Server   string // the server's release number
+	Redirect string // the address to which the server redirects a connection attempt
 	connect  bool
 }
 
 var _ proto.Transaction = (*Transaction)(nil)
 
-// Anomalies lists the app-layer events the parser raises. Never written.
+// Anomalies lists the app-layer events that the parser raises. It is read-only.
 var Anomalies = []string{"malformed_request", "malformed_response"}
 
 // Protocol implements proto.Transaction.
@@ -78,7 +78,7 @@ func (p *Parser) packetSize(_ flow.Direction, b []byte) int64 {
 	return n
 }
 
-// Recognise is the proto.Recogniser: a connect packet.
+// Recognise is the proto.Recogniser. It accepts a connect packet.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if len(b) > 4 && (b[2] != 0 || b[3] != 0 || b[4] != typeConnect) {
@@ -148,12 +148,11 @@ func (p *Parser) finish() {
 	}
 }
 
-// parseClientPacket reads a packet of the client.
 func (p *Parser) parseClientPacket(c *proto.Context, b []byte) {
 	switch b[4] {
 	case typeConnect:
 		p.large = false
-		if t := p.current; t != nil && t.connect && !t.Answering { // sent again
+		if t := p.current; t != nil && t.connect && !t.Answering { // the connect packet was resent
 			return
 		}
 		t := p.begin(c, "CONNECT")
@@ -172,7 +171,7 @@ func (p *Parser) parseClientPacket(c *proto.Context, b []byte) {
 	}
 }
 
-// applyDescriptor takes what a connect descriptor tells.
+// applyDescriptor fills in t from a connect descriptor.
 func (p *Parser) applyDescriptor(t *Transaction, descriptor string) {
 	t.Text, _ = wire.Keep([]byte(descriptor), database.StatementMax)
 	t.SetCommand("CONNECT", t.Text)
@@ -189,7 +188,7 @@ func (p *Parser) applyDescriptor(t *Transaction, descriptor string) {
 	t.Database = t.Service
 }
 
-// parseCall reads a client's call.
+// parseCall parses a client's call in a data packet.
 func (p *Parser) parseCall(c *proto.Context, b []byte) {
 	if t := p.current; t != nil && t.connect && b[0] == '(' { // a descriptor too long for its connect packet
 		p.applyDescriptor(t, string(b))
@@ -214,7 +213,7 @@ func (p *Parser) parseCall(c *proto.Context, b []byte) {
 		p.begin(c, "LOGOFF")
 		return
 	case b[0] == ttcCall && call == callFetch:
-		return // more rows of the statement before
+		return // fetches more rows of the previous statement
 	}
 	if text := findStatement(b); text != nil {
 		t := p.begin(c, "")
@@ -243,7 +242,6 @@ func (p *Parser) parseLogin(c *proto.Context, b []byte) {
 	t.Touch(flow.ToServer)
 }
 
-// parseServerPacket reads a packet of the server.
 func (p *Parser) parseServerPacket(b []byte) {
 	t := p.current
 	if b[4] == typeAccept && len(b) >= headerBytes+2 {
@@ -289,7 +287,7 @@ func (p *Parser) parseServerPacket(b []byte) {
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
 	if !p.frames.Gap(dir, rest, n) && p.current != nil {
-		p.current.Answering = false // how it ended is not known
+		p.current.Answering = false // the outcome is unknown
 		p.finish()
 	}
 	return proto.Continue
