@@ -12,21 +12,21 @@ import (
 
 const payloadMax = 64 << 10
 
-// half is one direction of the parser.
-type half struct {
-	skip       uint64 // bytes to pass over
-	parts      []byte // of a fragmented message
-	open       bool   // a fragmented message goes on
-	compressed bool
-	lost       bool             // bytes of the message were not read: it cannot be decompressed
-	inflate    *coding.Inflater // once a compressed message has come
-	fresh      bool             // each message is compressed by itself
-	broken     bool             // the compression context is lost
+// directionState is one direction of the parser.
+type directionState struct {
+	skip              uint64 // bytes to pass over
+	parts             []byte // of a fragmented message
+	open              bool   // a fragmented message goes on
+	compressed        bool
+	lost              bool             // bytes of the message were not read: it cannot be decompressed
+	inflate           *coding.Inflater // once a compressed message has come
+	noContextTakeover bool             // each message is compressed by itself
+	broken            bool             // the compression context is lost
 }
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	half  [2]half
+	dirs  [2]directionState
 	begun bool // the client has sent something
 }
 
@@ -40,8 +40,8 @@ func NewExpected(data any) proto.Parser {
 	p := &Parser{}
 	if s, ok := data.(http.Switched); ok {
 		v := bytes.ToLower(s.Tx.Response.Get("sec-websocket-extensions"))
-		p.half[flow.ToServer].fresh = bytes.Contains(v, []byte("client_no_context_takeover"))
-		p.half[flow.ToClient].fresh = bytes.Contains(v, []byte("server_no_context_takeover"))
+		p.dirs[flow.ToServer].noContextTakeover = bytes.Contains(v, []byte("client_no_context_takeover"))
+		p.dirs[flow.ToClient].noContextTakeover = bytes.Contains(v, []byte("server_no_context_takeover"))
 	}
 	return p
 }
@@ -60,7 +60,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		}
 		p.begun = true
 	}
-	h := &p.half[dir]
+	h := &p.dirs[dir]
 	done := 0
 	for done < len(b) {
 		rest := b[done:]
@@ -70,7 +70,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			done += int(n)
 			continue
 		}
-		n, ok := p.frame(c, dir, rest)
+		n, ok := p.parseFrame(c, dir, rest)
 		if !ok {
 			c.Malformed++
 			return done, proto.Fail
@@ -83,8 +83,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return done, proto.Continue
 }
 
-// frame reads one frame: 0 when it is not whole yet; ok is false when it is none (RFC 6455 5.2).
-func (p *Parser) frame(c *proto.Context, dir flow.Direction, b []byte) (int, bool) {
+// parseFrame reads one frame: 0 when it is not whole yet; ok is false when it is none (RFC 6455 5.2).
+func (p *Parser) parseFrame(c *proto.Context, dir flow.Direction, b []byte) (int, bool) {
 	if b[0]&0x30 != 0 {
 		return 0, false
 	}
@@ -129,13 +129,13 @@ func (p *Parser) frame(c *proto.Context, dir flow.Direction, b []byte) (int, boo
 			payload[i] ^= key[i&3]
 		}
 	}
-	h := &p.half[dir]
+	h := &p.dirs[dir]
 	if h.skip = t.Length - uint64(n); h.skip > 0 {
 		t.Anomaly("skip_end_of_payload")
 	}
 	t.Payload = payload
 	if t.Opcode < 8 { // control frames may come between the fragments of a message
-		h.message(t)
+		h.reassemble(t)
 	}
 	c.Begin(t)
 	t.Touch(dir)
@@ -143,46 +143,46 @@ func (p *Parser) frame(c *proto.Context, dir flow.Direction, b []byte) (int, boo
 	return at + n, true
 }
 
-// message puts fragments together and decompresses what the frame completes.
-func (h *half) message(t *Transaction) {
+// reassemble puts fragments together and decompresses what the frame completes.
+func (s *directionState) reassemble(t *Transaction) {
 	fin := t.Flags&FlagFin != 0
-	if !h.open {
-		h.compressed, h.lost = t.Flags&FlagCompressed != 0, false
+	if !s.open {
+		s.compressed, s.lost = t.Flags&FlagCompressed != 0, false
 	}
-	h.lost = h.lost || h.skip > 0
-	if h.open || !fin {
-		room := payloadMax - len(h.parts)
-		if len(t.Payload) > room {
+	s.lost = s.lost || s.skip > 0
+	if s.open || !fin {
+		free := payloadMax - len(s.parts)
+		if len(t.Payload) > free {
 			t.Anomaly("reassembly_limit_reached")
-			h.lost = true
+			s.lost = true
 		}
-		h.parts = append(h.parts, t.Payload[:min(len(t.Payload), room)]...)
+		s.parts = append(s.parts, t.Payload[:min(len(t.Payload), free)]...)
 	}
 	if !fin {
-		h.open = true
+		s.open = true
 		return
 	}
-	if h.open {
-		t.Payload = h.parts
-		h.open, h.parts = false, nil
+	if s.open {
+		t.Payload = s.parts
+		s.open, s.parts = false, nil
 	}
-	if h.compressed {
-		h.decompress(t)
+	if s.compressed {
+		s.decompress(t)
 	}
 }
 
 // decompress undoes permessage-deflate (RFC 7692 7.2.2). What cannot be read stays as sent.
-func (h *half) decompress(t *Transaction) {
-	if h.inflate == nil {
-		h.inflate = &coding.Inflater{}
+func (s *directionState) decompress(t *Transaction) {
+	if s.inflate == nil {
+		s.inflate = &coding.Inflater{}
 	}
-	if h.fresh {
-		h.inflate.Reset()
-		h.broken = false
+	if s.noContextTakeover {
+		s.inflate.Reset()
+		s.broken = false
 	} else {
-		h.inflate.Again()
+		s.inflate.Again()
 	}
-	if h.broken {
+	if s.broken {
 		return
 	}
 	out := make([]byte, 0, 4*len(t.Payload))
@@ -192,14 +192,14 @@ func (h *half) decompress(t *Transaction) {
 		out = append(out, b[:min(len(b), payloadMax-len(out))]...)
 		return total <= coding.BombBytes
 	}
-	_, err := h.inflate.Write(t.Payload, sink)
+	_, err := s.inflate.Write(t.Payload, sink)
 	if err == nil {
-		_, err = h.inflate.Write([]byte{0, 0, 0xff, 0xff}, sink)
+		_, err = s.inflate.Write([]byte{0, 0, 0xff, 0xff}, sink)
 	}
 	if total > payloadMax {
 		t.Anomaly("reassembly_limit_reached")
 	}
-	h.broken = err != nil || h.lost
+	s.broken = err != nil || s.lost
 	if len(out) > 0 {
 		t.Payload = out
 	}
@@ -207,7 +207,7 @@ func (h *half) decompress(t *Transaction) {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, n int64) proto.Verdict {
-	h := &p.half[dir]
+	h := &p.dirs[dir]
 	if h.skip >= uint64(n) {
 		h.skip -= uint64(n)
 		return proto.Continue
