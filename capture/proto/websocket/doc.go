@@ -1,11 +1,11 @@
-// Package websocket reads WebSocket (RFC 6455) behind an HTTP/1 upgrade, with masks, fragments, control frames between them
-// and permessage-deflate (RFC 7692) with and without context take-over.
+// Package websocket parses WebSocket (RFC 6455) after an HTTP/1 upgrade, including masks, fragments, interleaved
+// control frames and permessage-deflate (RFC 7692) with and without context takeover.
 //
-// Each frame is a transaction of one direction. The last frame of a fragmented message shows the payload of all of it; a
-// compressed message is shown decompressed. A hole ends parsing: there is no way to find the next frame.
+// Each frame is a transaction in one direction. The last frame of a fragmented message carries the payload of the whole
+// message, and a compressed message is decompressed. A gap ends parsing, because the next frame cannot be found.
 //
 // # Limits
 //
-// 64 KiB of a frame's payload are read (what follows is passed over and noted), 64 KiB of a message are put together, and
-// 64 KiB of a decompressed one are kept.
+// 64 KiB of a frame's payload are read (the rest is skipped and raises an anomaly), 64 KiB of a message are
+// reassembled, and 64 KiB of a decompressed message are kept.
 package websocket

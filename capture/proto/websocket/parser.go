@@ -12,15 +12,15 @@ import (
 
 const payloadMax = 64 << 10
 
-// directionState is one direction of the parser.
+// directionState is the parser's state for one direction.
 type directionState struct {
-	skip              uint64 // bytes to pass over
-	parts             []byte // of a fragmented message
-	open              bool   // a fragmented message goes on
+	skip              uint64 // payload bytes still to skip
+	parts             []byte // payload of a fragmented message so far
+	open              bool   // a fragmented message is in progress
 	compressed        bool
-	lost              bool             // bytes of the message were not read: it cannot be decompressed
-	inflate           *coding.Inflater // once a compressed message has come
-	noContextTakeover bool             // each message is compressed by itself
+	lost              bool             // part of the message was skipped, so it cannot be decompressed
+	inflate           *coding.Inflater // created for the first compressed message
+	noContextTakeover bool             // each message is compressed independently
 	broken            bool             // the compression context is lost
 }
 
@@ -35,7 +35,7 @@ var _ proto.Parser = (*Parser)(nil)
 // New makes a parser.
 func New(bool) proto.Parser { return &Parser{} }
 
-// NewExpected makes a parser behind an upgrade; data is http.Switched.
+// NewExpected makes a parser for an upgraded connection; data is http.Switched.
 func NewExpected(data any) proto.Parser {
 	p := &Parser{}
 	if s, ok := data.(http.Switched); ok {
@@ -46,10 +46,10 @@ func NewExpected(data any) proto.Parser {
 	return p
 }
 
-// Recognise is the proto.Recogniser of WebSocket: it is only reached by an upgrade.
+// Recognise is the proto.Recogniser of WebSocket. It never matches, because WebSocket is reached only by an upgrade.
 func Recognise(*proto.Probe) proto.Match { return proto.No }
 
-// Frames are the names of the frames that the parser marks. Never written.
+// Frames lists the names of the frames that the parser marks. It is read-only.
 var Frames = []string{"pdu", "header", "data"}
 
 // Data implements proto.Parser.
@@ -83,7 +83,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return done, proto.Continue
 }
 
-// parseFrame reads one frame: 0 when it is not whole yet; ok is false when it is none (RFC 6455 5.2).
+// parseFrame parses one frame (RFC 6455 5.2). It returns the bytes consumed, 0 if the frame is incomplete, and false if
+// it is invalid.
 func (p *Parser) parseFrame(c *proto.Context, dir flow.Direction, b []byte) (int, bool) {
 	if b[0]&0x30 != 0 {
 		return 0, false
@@ -143,7 +144,7 @@ func (p *Parser) parseFrame(c *proto.Context, dir flow.Direction, b []byte) (int
 	return at + n, true
 }
 
-// reassemble puts fragments together and decompresses what the frame completes.
+// reassemble joins fragments, and decompresses the message if t completes it.
 func (s *directionState) reassemble(t *Transaction) {
 	fin := t.Flags&FlagFin != 0
 	if !s.open {
@@ -171,7 +172,7 @@ func (s *directionState) reassemble(t *Transaction) {
 	}
 }
 
-// decompress undoes permessage-deflate (RFC 7692 7.2.2). What cannot be read stays as sent.
+// decompress undoes permessage-deflate (RFC 7692 7.2.2). A payload that cannot be decompressed is left as sent.
 func (s *directionState) decompress(t *Transaction) {
 	if s.inflate == nil {
 		s.inflate = &coding.Inflater{}

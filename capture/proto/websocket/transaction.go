@@ -18,10 +18,11 @@ const (
 	FlagCompressed = 0x40
 )
 
-// Opcodes are the names of opcodes in rules, lower case (RFC 6455 5.2). Never written.
+// Opcodes maps the lower-case opcode names of rules to their values (RFC 6455 5.2). It is read-only.
 var Opcodes = map[string]uint64{"continuation": 0, "text": 1, "binary": 2, "connection_close": 8, "close": 8, "ping": 9, "pong": 10}
 
-// Anomalies are the names Transaction.Anomalies can hold, those of the rule keyword app-layer-event:websocket. Never written.
+// Anomalies lists the names that Transaction.Anomalies can hold, as used by the rule keyword app-layer-event:websocket.
+// It is read-only.
 var Anomalies = []string{"skip_end_of_payload", "reassembly_limit_reached"}
 
 // Transaction is one frame.
@@ -31,8 +32,8 @@ type Transaction struct {
 	Opcode  uint8
 	Masked  bool
 	Mask    uint32 // big-endian
-	Length  uint64 // of the frame's payload as sent
-	Payload []byte // unmasked; of a whole message when the frame ends one; decompressed
+	Length  uint64 // payload length of the frame as sent
+	Payload []byte // unmasked and decompressed; the whole message if this frame ends one
 }
 
 // Protocol implements proto.Transaction.
