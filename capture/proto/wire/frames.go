@@ -38,7 +38,7 @@ func (f *Frames) Next(dir flow.Direction, b []byte) (m Frame, ok bool) {
 		return m, true
 	}
 	if f.lost[dir] {
-		if !f.begins(dir, b) {
+		if !f.isMessageStart(dir, b) {
 			m.Taken += len(b)
 			return m, true
 		}
@@ -59,7 +59,7 @@ func (f *Frames) Next(dir flow.Direction, b []byte) (m Frame, ok bool) {
 	return m, true
 }
 
-func (f *Frames) begins(dir flow.Direction, b []byte) bool {
+func (f *Frames) isMessageStart(dir flow.Direction, b []byte) bool {
 	if f.Sync != nil {
 		return f.Sync(dir, b)
 	}
