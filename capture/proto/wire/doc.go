@@ -1,9 +1,9 @@
-// Package wire is what parsers of binary protocols share: a reader that never runs past its bytes, and the cutting of a
-// TCP stream into messages that say their own length.
+// Package wire holds helpers for parsers of binary protocols: a bounds-checked [Reader], and [Frames], which splits a
+// TCP stream into length-prefixed messages.
 //
-// Frames keeps no bytes: it cuts what it is given. A message longer than its limit is given cut and the rest is passed
-// over unseen. After a hole the place of the next message is kept when the hole lay inside one message whose length was
-// known; otherwise bytes are dropped until Sync finds a beginning.
+// Frames does not buffer: it splits the bytes that it is given. A message longer than the limit is returned truncated,
+// and the rest is skipped. After a gap, the start of the next message is still known if the gap was inside one message
+// of known length; otherwise bytes are dropped until Sync finds the start of a message.
 //
-// It knows no protocol. Concurrency: a Reader and a Frames belong to one parser.
+// The package is protocol-independent. Concurrency: a Reader and a Frames belong to one parser.
 package wire

@@ -2,32 +2,33 @@ package wire
 
 import "fengsui/capture/flow"
 
-// Frames cuts both directions of a stream into messages.
+// Frames splits both directions of a stream into messages.
 type Frames struct {
-	// Size tells, from the first bytes of a message, how long it is with its header: 0 when more bytes are needed to
-	// tell, negative when no message begins so.
+	// Size returns the length of a message, including its header, from its first bytes. It returns 0 if more bytes are
+	// needed, and a negative number if b does not start a message.
 	Size func(dir flow.Direction, b []byte) int64
-	// Sync tells whether a message surely begins at b; it is asked after a hole. Nil: Size says that b holds a whole one.
+	// Sync reports whether a message certainly starts at b. It is called after a gap. If it is nil, b must hold a
+	// complete message according to Size.
 	Sync func(dir flow.Direction, b []byte) bool
-	// Max is how many bytes of a message are given at most; the rest of a longer one is passed over.
+	// Max is the maximum number of bytes returned for a message; the rest of a longer one is skipped.
 	Max int
 
-	skip [2]int64 // bytes of the current message still to pass over
+	skip [2]int64 // bytes of the current message still to skip
 	lost [2]bool
 }
 
 // Frame is one message.
 type Frame struct {
-	Bytes []byte // from its header on, at most Max; valid until the next call
-	Size  int64  // as it says itself
-	Taken int    // how many bytes of the input are done with, also when there is no message
+	Bytes []byte // including the header, at most Max bytes; valid until the next call
+	Size  int64  // the declared size
+	Taken int    // input bytes consumed, even if there is no message
 }
 
-// Cut tells whether bytes of the message are missing at its end.
+// Cut reports whether the message was truncated.
 func (f *Frame) Cut() bool { return int64(len(f.Bytes)) < f.Size }
 
-// Next takes the next message from the front of b. Bytes is nil when there is none yet; ok is false when b begins with no
-// message, and then nothing but Taken is meaningful.
+// Next returns the message at the front of b. Bytes is nil if there is none yet. ok is false if b does not start a
+// message, and then only Taken is meaningful.
 func (f *Frames) Next(dir flow.Direction, b []byte) (m Frame, ok bool) {
 	if n := min(f.skip[dir], int64(len(b))); n > 0 {
 		f.skip[dir] -= n
@@ -67,8 +68,8 @@ func (f *Frames) isMessageStart(dir flow.Direction, b []byte) bool {
 	return size > 0 && size <= int64(len(b))
 }
 
-// Gap notes that n bytes are lost behind rest, which was not taken. It tells whether the place of the next message is
-// still known.
+// Gap records that n bytes were lost after rest, the unconsumed input. It reports whether the start of the next message
+// is still known.
 func (f *Frames) Gap(dir flow.Direction, rest []byte, n int64) bool {
 	if f.lost[dir] {
 		return false
@@ -86,8 +87,8 @@ func (f *Frames) Gap(dir flow.Direction, rest []byte, n int64) bool {
 	return false
 }
 
-// Lose drops what comes until Sync finds a beginning, as after a hole of unknown place.
+// Lose drops input until Sync finds the start of a message, as after a gap at an unknown position.
 func (f *Frames) Lose(dir flow.Direction) { f.skip[dir], f.lost[dir] = 0, true }
 
-// Lost tells whether the place of the next message is unknown.
+// Lost reports whether the start of the next message is unknown.
 func (f *Frames) Lost(dir flow.Direction) bool { return f.lost[dir] }

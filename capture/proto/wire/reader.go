@@ -12,26 +12,26 @@ type Reader struct {
 	short bool
 }
 
-// NewReader reads b.
+// NewReader returns a Reader for b.
 func NewReader(b []byte) Reader { return Reader{b: b} }
 
-// Short tells whether a read went past the end.
+// Short reports whether a read went past the end.
 func (r *Reader) Short() bool { return r.short }
 
-// Len is how many bytes are left.
+// Len returns the number of unread bytes.
 func (r *Reader) Len() int { return len(r.b) }
 
-// Rest takes all that is left.
+// Rest consumes and returns all unread bytes.
 func (r *Reader) Rest() []byte {
 	b := r.b
 	r.b = nil
 	return b
 }
 
-// Peek is what is left, not taken.
+// Peek returns the unread bytes without consuming them.
 func (r *Reader) Peek() []byte { return r.b }
 
-// Bytes takes n bytes, nil when there are fewer or n is negative.
+// Bytes reads n bytes. It returns nil if there are fewer or n is negative.
 func (r *Reader) Bytes(n int) []byte {
 	if r.short || n < 0 || n > len(r.b) {
 		r.short, r.b = true, nil
@@ -42,10 +42,10 @@ func (r *Reader) Bytes(n int) []byte {
 	return b
 }
 
-// Skip passes over n bytes.
+// Skip discards n bytes.
 func (r *Reader) Skip(n int) { r.Bytes(n) }
 
-// Text takes bytes up to a NUL, which is taken too.
+// Text reads a NUL-terminated string and returns it without the NUL.
 func (r *Reader) Text() []byte {
 	n := bytes.IndexByte(r.b, 0)
 	if n < 0 {
@@ -57,7 +57,7 @@ func (r *Reader) Text() []byte {
 	return b
 }
 
-// U8 takes a byte.
+// U8 reads a byte.
 func (r *Reader) U8() uint8 {
 	if b := r.Bytes(1); b != nil {
 		return b[0]
@@ -65,7 +65,7 @@ func (r *Reader) U8() uint8 {
 	return 0
 }
 
-// BE16 takes a big-endian number.
+// BE16 reads a big-endian 16-bit number.
 func (r *Reader) BE16() uint16 {
 	if b := r.Bytes(2); b != nil {
 		return binary.BigEndian.Uint16(b)
@@ -73,7 +73,7 @@ func (r *Reader) BE16() uint16 {
 	return 0
 }
 
-// BE32 takes a big-endian number.
+// BE32 reads a big-endian 32-bit number.
 func (r *Reader) BE32() uint32 {
 	if b := r.Bytes(4); b != nil {
 		return binary.BigEndian.Uint32(b)
@@ -81,7 +81,7 @@ func (r *Reader) BE32() uint32 {
 	return 0
 }
 
-// BE64 takes a big-endian number.
+// BE64 reads a big-endian 64-bit number.
 func (r *Reader) BE64() uint64 {
 	if b := r.Bytes(8); b != nil {
 		return binary.BigEndian.Uint64(b)
@@ -89,7 +89,7 @@ func (r *Reader) BE64() uint64 {
 	return 0
 }
 
-// LE16 takes a little-endian number.
+// LE16 reads a little-endian 16-bit number.
 func (r *Reader) LE16() uint16 {
 	if b := r.Bytes(2); b != nil {
 		return binary.LittleEndian.Uint16(b)
@@ -97,7 +97,7 @@ func (r *Reader) LE16() uint16 {
 	return 0
 }
 
-// LE24 takes a little-endian number of three bytes.
+// LE24 reads a little-endian 24-bit number.
 func (r *Reader) LE24() uint32 {
 	if b := r.Bytes(3); b != nil {
 		return uint32(b[0]) | uint32(b[1])<<8 | uint32(b[2])<<16
@@ -105,7 +105,7 @@ func (r *Reader) LE24() uint32 {
 	return 0
 }
 
-// LE32 takes a little-endian number.
+// LE32 reads a little-endian 32-bit number.
 func (r *Reader) LE32() uint32 {
 	if b := r.Bytes(4); b != nil {
 		return binary.LittleEndian.Uint32(b)
@@ -113,7 +113,7 @@ func (r *Reader) LE32() uint32 {
 	return 0
 }
 
-// LE64 takes a little-endian number.
+// LE64 reads a little-endian 64-bit number.
 func (r *Reader) LE64() uint64 {
 	if b := r.Bytes(8); b != nil {
 		return binary.LittleEndian.Uint64(b)
@@ -121,7 +121,7 @@ func (r *Reader) LE64() uint64 {
 	return 0
 }
 
-// Keep copies at most n bytes of b and tells whether something was left out.
+// Keep returns a copy of at most n bytes of b, and reports whether b was truncated.
 func Keep(b []byte, n int) (kept []byte, cut bool) {
 	if len(b) > n {
 		b, cut = b[:n], true
