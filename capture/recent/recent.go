@@ -9,12 +9,12 @@ import (
 )
 
 const (
-	keptBytes      = 16 << 20 // of all workers; the oldest excerpts go
-	allowanceBytes = 2 << 20  // of one worker in a period
-	period         = 10 * time.Minute
-	excerptTime    = 10 * time.Second // of packet time
-	frameBytes     = 96               // what a frame costs beside its data
-	blockBytes     = 16 << 10
+	maxSampleBytes     = 16 << 20 // of all workers; the oldest excerpts go
+	allowanceBytes     = 2 << 20  // of one worker in a period
+	period             = 10 * time.Minute
+	excerptDuration    = 10 * time.Second // of packet time
+	frameOverheadBytes = 96               // what a frame costs beside its data
+	blockBytes         = 16 << 10
 )
 
 // Sample is the excerpts of all workers. The zero value is ready; any goroutine may use it.
@@ -60,9 +60,9 @@ func (s *Sample) Traffic() (t Traffic) {
 func (s *Sample) add(e excerpt) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	e.bytes += frameBytes
+	e.bytes += frameOverheadBytes
 	s.excerpts, s.bytes = append(s.excerpts, e), s.bytes+e.bytes
-	for s.bytes > keptBytes {
+	for s.bytes > maxSampleBytes {
 		s.bytes -= s.excerpts[0].bytes
 		s.excerpts = slices.Delete(s.excerpts, 0, 1)
 	}
@@ -70,12 +70,12 @@ func (s *Sample) add(e excerpt) {
 
 // Tap samples for one worker, and belongs to its goroutine.
 type Tap struct {
-	sample    *Sample
-	open      excerpt
-	ends      int64  // second of packet time at which the excerpt does
-	block     []byte // holds the data of frames
-	allowance int
-	granted   time.Time
+	sample         *Sample
+	current        excerpt
+	excerptEnd     int64  // second of packet time at which the excerpt does
+	block          []byte // holds the data of frames
+	allowance      int
+	allowanceStart time.Time
 }
 
 // NewTap returns the tap of another worker.
@@ -83,33 +83,33 @@ func (s *Sample) NewTap() *Tap { return &Tap{sample: s} }
 
 // Frame takes the next frame.
 func (t *Tap) Frame(f *source.Frame) {
-	if left := t.ends - f.Time.Unix(); left <= 0 || left > int64(period/time.Second) { // or the clock was set back
+	if left := t.excerptEnd - f.Time.Unix(); left <= 0 || left > int64(period/time.Second) { // or the clock was set back
 		t.Flush()
-		t.open.from, t.ends = f.Time, f.Time.Add(excerptTime).Unix()
-		if f.Time.Sub(t.granted).Abs() >= period {
-			t.allowance, t.granted = allowanceBytes, f.Time
+		t.current.from, t.excerptEnd = f.Time, f.Time.Add(excerptDuration).Unix()
+		if f.Time.Sub(t.allowanceStart).Abs() >= period {
+			t.allowance, t.allowanceStart = allowanceBytes, f.Time
 		}
 	}
-	if t.open.to = f.Time; len(f.Data) == 0 {
+	if t.current.to = f.Time; len(f.Data) == 0 {
 		return
 	}
-	if t.open.seen++; t.allowance <= 0 {
+	if t.current.seen++; t.allowance <= 0 {
 		return
 	}
 	if len(f.Data) > cap(t.block)-len(t.block) {
 		t.block = make([]byte, 0, max(blockBytes, len(f.Data)))
 	}
 	t.block = append(t.block, f.Data...)
-	kept, cost := *f, len(f.Data)+frameBytes
-	kept.Data = slices.Clip(t.block[len(t.block)-len(f.Data):])
-	t.open.frames, t.open.bytes, t.allowance = append(t.open.frames, kept), t.open.bytes+cost, t.allowance-cost
+	copied, cost := *f, len(f.Data)+frameOverheadBytes
+	copied.Data = slices.Clip(t.block[len(t.block)-len(f.Data):])
+	t.current.frames, t.current.bytes, t.allowance = append(t.current.frames, copied), t.current.bytes+cost, t.allowance-cost
 }
 
 // Flush hands over what the tap holds; its worker calls it last.
 func (t *Tap) Flush() {
-	if t.open.seen > 0 {
-		t.open.tap = t
-		t.sample.add(t.open)
+	if t.current.seen > 0 {
+		t.current.tap = t
+		t.sample.add(t.current)
 	}
-	t.open = excerpt{}
+	t.current = excerpt{}
 }

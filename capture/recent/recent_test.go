@@ -29,7 +29,7 @@ func TestQuietLinksAreKeptWhole(t *testing.T) {
 func TestABusyLinkIsSampledWithinBounds(t *testing.T) {
 	var s Sample
 	feed(&s, 3*3600, 60_000)
-	if got := s.Traffic(); got.Kept*60_000 > keptBytes || got.Span < time.Hour || got.Seen != uint64(got.Span.Seconds())+1 {
+	if got := s.Traffic(); got.Kept*60_000 > maxSampleBytes || got.Span < time.Hour || got.Seen != uint64(got.Span.Seconds())+1 {
 		t.Errorf("%d of %d frames, %s", got.Kept, got.Seen, got.Span)
 	}
 }
