@@ -9,15 +9,15 @@ import (
 )
 
 const (
-	maxSampleBytes     = 16 << 20 // of all workers; the oldest excerpts go
-	allowanceBytes     = 2 << 20  // of one worker in a period
+	maxSampleBytes     = 16 << 20 // across all workers; the oldest excerpts are evicted
+	allowanceBytes     = 2 << 20  // per worker and period
 	period             = 10 * time.Minute
-	excerptDuration    = 10 * time.Second // of packet time
-	frameOverheadBytes = 96               // what a frame costs beside its data
+	excerptDuration    = 10 * time.Second // in packet time
+	frameOverheadBytes = 96               // memory per frame, besides its data
 	blockBytes         = 16 << 10
 )
 
-// Sample is the excerpts of all workers. The zero value is ready; any goroutine may use it.
+// Sample holds the excerpts of all workers. The zero value is ready to use, and it is safe for concurrent use.
 type Sample struct {
 	mu       sync.Mutex
 	excerpts []excerpt
@@ -28,19 +28,19 @@ type excerpt struct {
 	tap      *Tap
 	frames   []source.Frame
 	bytes    int
-	seen     uint64 // frames that passed, copied or not
+	seen     uint64 // frames observed, whether copied or not
 	from, to time.Time
 }
 
-// Traffic is a sample at one moment. Its frames must not be changed.
+// Traffic is a snapshot of a Sample. Its frames must not be modified.
 type Traffic struct {
 	Runs [][]source.Frame // one for each worker
-	Kept uint64           // frames in them
-	Seen uint64           // frames that they stand for
+	Kept uint64           // frames in Runs
+	Seen uint64           // frames observed, including those not copied
 	Span time.Duration    // the longest time that a run covers
 }
 
-// Traffic returns what is kept now.
+// Traffic returns a snapshot of the sample.
 func (s *Sample) Traffic() (t Traffic) {
 	s.mu.Lock()
 	excerpts := slices.Clone(s.excerpts)
@@ -68,22 +68,22 @@ func (s *Sample) add(e excerpt) {
 	}
 }
 
-// Tap samples for one worker, and belongs to its goroutine.
+// Tap samples frames for one worker, and belongs to that worker's goroutine.
 type Tap struct {
 	sample         *Sample
 	current        excerpt
-	excerptEnd     int64  // second of packet time at which the excerpt does
-	block          []byte // holds the data of frames
+	excerptEnd     int64  // end of the current excerpt, in Unix seconds of packet time
+	block          []byte // backing storage for frame data
 	allowance      int
 	allowanceStart time.Time
 }
 
-// NewTap returns the tap of another worker.
+// NewTap returns a tap for one worker.
 func (s *Sample) NewTap() *Tap { return &Tap{sample: s} }
 
-// Frame takes the next frame.
+// Frame counts a frame, and copies it if the allowance permits.
 func (t *Tap) Frame(f *source.Frame) {
-	if left := t.excerptEnd - f.Time.Unix(); left <= 0 || left > int64(period/time.Second) { // or the clock was set back
+	if left := t.excerptEnd - f.Time.Unix(); left <= 0 || left > int64(period/time.Second) { // the second case: the clock was set back
 		t.Flush()
 		t.current.from, t.excerptEnd = f.Time, f.Time.Add(excerptDuration).Unix()
 		if f.Time.Sub(t.allowanceStart).Abs() >= period {
@@ -105,7 +105,7 @@ func (t *Tap) Frame(f *source.Frame) {
 	t.current.frames, t.current.bytes, t.allowance = append(t.current.frames, copied), t.current.bytes+cost, t.allowance-cost
 }
 
-// Flush hands over what the tap holds; its worker calls it last.
+// Flush adds the current excerpt to the sample. The worker must call it before it exits.
 func (t *Tap) Flush() {
 	if t.current.seen > 0 {
 		t.current.tap = t
