@@ -50,8 +50,8 @@ func (o *LiveOptions) fill() {
 	}
 }
 
-// program compiles the filter for the kernel.
-func (o *LiveOptions) program(link packet.LinkType) (*filter.Program, error) {
+// compileFilter compiles the filter for the kernel.
+func (o *LiveOptions) compileFilter(link packet.LinkType) (*filter.Program, error) {
 	e, err := filter.Parse(o.Filter)
 	if err != nil {
 		return nil, fmt.Errorf("filter: %w", err)

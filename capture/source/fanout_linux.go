@@ -8,12 +8,12 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// join makes the ring share its interface: a program of ours tells by a hash of addresses to which ring of the group a packet goes. fresh asks for a
+// joinFanoutGroup makes the ring share its interface: a program of ours tells by a hash of addresses to which ring of the group a packet goes. fresh asks for a
 // group nobody uses (which may be number 0); the group is returned.
-func (r *ring) join(group int, fresh bool) (int, error) {
+func (r *ring) joinFanoutGroup(group int, unique bool) (int, error) {
 	// Not PACKET_FANOUT_FLAG_DEFRAG: the kernel would discard overlapping and incomplete fragments, and count none of them.
 	kind := unix.PACKET_FANOUT_CBPF
-	if fresh {
+	if unique {
 		kind |= unix.PACKET_FANOUT_FLAG_UNIQUEID
 	}
 	if err := unix.SetsockoptInt(r.fd, unix.SOL_PACKET, unix.PACKET_FANOUT, kind<<16|group); err != nil {
@@ -26,9 +26,9 @@ func (r *ring) join(group int, fresh bool) (int, error) {
 	return got & 0xffff, nil
 }
 
-// share loads the program of the ring's group, in place of the one before.
-func (r *ring) share(fragmented []tunnelKey) error {
-	code, err := bpf.Assemble(shareProgram(netOffset, bpf.LoadExtension{Num: bpf.ExtProto}, fragmented...))
+// loadFanoutProgram loads the program of the ring's group, in place of the one before.
+func (r *ring) loadFanoutProgram(fragmented []tunnelKey) error {
+	code, err := bpf.Assemble(fanoutProgram(netOffset, bpf.LoadExtension{Num: bpf.ExtProto}, fragmented...))
 	if err != nil {
 		return fmt.Errorf("assembling the fanout program: %w", err)
 	}
@@ -43,19 +43,19 @@ func (r *ring) share(fragmented []tunnelKey) error {
 	return nil
 }
 
-// keepTogether sends all of a tunnel that carries fragments to one ring from now on.
-func (t *tap) keepTogether(r *ring, key tunnelKey) error {
+// pinTunnel sends all of a tunnel that carries fragments to one ring from now on.
+func (t *tap) pinTunnel(r *ring, key tunnelKey) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if len(t.fragmented) > tunnelsMax || slices.Contains(t.fragmented, key) {
 		return nil
 	}
 	t.fragmented = append(t.fragmented, key)
-	return r.share(t.fragmented)
+	return r.loadFanoutProgram(t.fragmented)
 }
 
-// shared tells whether the rings are in a fanout group.
-func (t *tap) shared() bool { return len(t.rings) > 1 || t.opts.FanoutGroup > 0 }
+// usesFanout tells whether the rings are in a fanout group.
+func (t *tap) usesFanout() bool { return len(t.rings) > 1 || t.opts.FanoutGroup > 0 }
 
 // netOffset is where the kernel finds the network header, whatever stands before it (SKF_NET_OFF in linux/filter.h).
 const netOffset = 0xfff00000

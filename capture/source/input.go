@@ -32,9 +32,9 @@ func newInput(r io.Reader, name string, size int) *input {
 	return &input{r: r, name: name, buf: make([]byte, size)}
 }
 
-// need returns the next n bytes without passing them: io.EOF when there is none, errTruncated when there are fewer. The
+// peek returns the next n bytes without passing them: io.EOF when there is none, errTruncated when there are fewer. The
 // buffer grows only as bytes come, so that a length that lies costs no memory.
-func (in *input) need(n int) ([]byte, error) {
+func (in *input) peek(n int) ([]byte, error) {
 	if in.end-in.pos >= n {
 		return in.buf[in.pos : in.pos+n], nil
 	}
@@ -75,14 +75,14 @@ func (in *input) fill(n int) ([]byte, error) {
 // skip passes n bytes that need has returned.
 func (in *input) skip(n int) { in.pos += n }
 
-// have returns what is left after need failed.
-func (in *input) have() []byte { return in.buf[in.pos:in.end] }
+// buffered returns what is left after need failed.
+func (in *input) buffered() []byte { return in.buf[in.pos:in.end] }
 
-func (in *input) bad(format string, args ...any) error {
+func (in *input) formatError(format string, args ...any) error {
 	return fmt.Errorf("reading %s at byte %d: %w: %s", in.name, in.base+int64(in.pos), ErrFormat, fmt.Sprintf(format, args...))
 }
 
-func (in *input) badLink(l packet.LinkType) error {
+func (in *input) linkTypeError(l packet.LinkType) error {
 	hint := "readable are Ethernet, Linux cooked, raw IP, BSD loopback, PPP and Cisco HDLC"
 	switch l {
 	case 105, 119, 127, 163, 192:

@@ -20,9 +20,9 @@ import (
 )
 
 const (
-	pollEvery  = 100 * time.Millisecond // so that cancelling takes effect soon
-	idleTick   = time.Second            // a frame without data while nothing arrives
-	statsEvery = time.Second
+	pollInterval     = 100 * time.Millisecond // so that cancelling takes effect soon
+	idleTickInterval = time.Second            // a frame without data while nothing arrives
+	statsInterval    = time.Second
 )
 
 // tap is an interface that one or several sources share.
@@ -45,14 +45,14 @@ type tap struct {
 
 // live is a Source that captures an interface through a TPACKET_V3 ring.
 type live struct {
-	tap    *tap
-	index  int
-	counts counts
-	away   atomic.Bool // the interface has gone and not come back
+	tap           *tap
+	index         int
+	counts        counts
+	interfaceDown atomic.Bool // the interface has gone and not come back
 
 	// Of the first source only.
-	told      error // what Notice was told last
-	noCarrier bool  // at the last look
+	lastNotice error // what Notice was told last
+	noCarrier  bool  // at the last look
 }
 
 // Live returns sources that share the traffic of a network interface, each packet going to one of them and the packets
@@ -79,7 +79,7 @@ func CheckInterface(iface string) error {
 }
 
 // Counters implements Source.
-func (s *live) Counters() Counters { return s.counts.load() }
+func (l *live) Counters() Counters { return l.counts.load() }
 
 func (t *tap) open() {
 	t.once.Do(func() {
@@ -110,7 +110,7 @@ func (t *tap) openAll() error {
 	if t.link, err = interfaceLink(t.iface); err != nil {
 		return err
 	}
-	program, err := t.opts.program(t.link)
+	program, err := t.opts.compileFilter(t.link)
 	if err != nil {
 		return err
 	}
@@ -134,7 +134,7 @@ func (t *tap) openAll() error {
 		}
 	}
 	for _, r := range t.rings {
-		if err := r.filter(t.code); err != nil {
+		if err := r.setFilter(t.code); err != nil {
 			return err
 		}
 	}
@@ -147,12 +147,12 @@ func (t *tap) bind(i int, ifc *net.Interface) (*ring, error) {
 	if err != nil {
 		return nil, err
 	}
-	if t.shared() {
+	if t.usesFanout() {
 		if i == 0 {
 			t.group = t.opts.FanoutGroup
 		}
-		if t.group, err = r.join(t.group, i == 0 && t.opts.FanoutGroup == 0); err == nil {
-			err = r.share(t.fragmented)
+		if t.group, err = r.joinFanoutGroup(t.group, i == 0 && t.opts.FanoutGroup == 0); err == nil {
+			err = r.loadFanoutProgram(t.fragmented)
 		}
 		if err != nil {
 			r.close()
@@ -164,37 +164,37 @@ func (t *tap) bind(i int, ifc *net.Interface) (*ring, error) {
 }
 
 // Run implements Source.
-func (s *live) Run(ctx context.Context, emit func(*Frame) error) error {
-	s.tap.open()
-	if s.tap.err != nil {
-		return s.tap.err
+func (l *live) Run(ctx context.Context, emit func(*Frame) error) error {
+	l.tap.open()
+	if l.tap.err != nil {
+		return l.tap.err
 	}
 	runtime.LockOSThread() // a thread for each ring: what it reads and judges stays in one processor's cache
 	defer runtime.UnlockOSThread()
-	r := s.tap.rings[s.index]
+	r := l.tap.rings[l.index]
 	defer func() { r.close() }() // it may be another one by then
-	defer s.counts.publish()
-	f := Frame{Link: s.tap.link, Iface: s.tap.iface}
-	ethernet, shared := s.tap.link == packet.LinkEthernet, s.tap.shared()
-	asked, ticked := time.Now(), time.Now()
+	defer l.counts.publish()
+	f := Frame{Link: l.tap.link, Iface: l.tap.iface}
+	ethernet, shared := l.tap.link == packet.LinkEthernet, l.tap.usesFanout()
+	lastStats, lastTick := time.Now(), time.Now()
 	stopped := errors.New("stopped")
 	deliver := func() error {
 		if ctx.Err() != nil {
 			return stopped
 		}
 		if key, found := fragmentedTunnel(f.Data, ethernet); found && shared {
-			if err := s.tap.keepTogether(r, key); err != nil {
+			if err := l.tap.pinTunnel(r, key); err != nil {
 				return err
 			}
 		}
-		f.Number = s.counts.delivered(len(f.Data))
+		f.Number = l.counts.delivered(len(f.Data))
 		return emit(&f)
 	}
 	for ctx.Err() == nil {
-		ready, err := r.wait(pollEvery)
+		ready, err := r.wait(pollInterval)
 		if errors.Is(err, errDown) {
-			s.counts.drops.Add(r.lost())
-			if r, err = s.regain(ctx, r, func() error {
+			l.counts.drops.Add(r.takeDrops())
+			if r, err = l.waitForInterface(ctx, r, func() error {
 				f.Time, f.Data, f.OrigLen = time.Now().UTC(), nil, 0
 				return emit(&f)
 			}); err == nil {
@@ -202,12 +202,12 @@ func (s *live) Run(ctx context.Context, emit func(*Frame) error) error {
 			}
 		}
 		if err != nil {
-			return fmt.Errorf("capturing %s: %w", s.tap.iface, err)
+			return fmt.Errorf("capturing %s: %w", l.tap.iface, err)
 		}
 		if ready {
-			err := r.packets(&f, ethernet, deliver)
+			err := r.forEachPacket(&f, ethernet, deliver)
 			r.release()
-			s.counts.publish()
+			l.counts.publish()
 			switch {
 			case errors.Is(err, stopped):
 			case err != nil:
@@ -215,22 +215,22 @@ func (s *live) Run(ctx context.Context, emit func(*Frame) error) error {
 			}
 		}
 		now := time.Now()
-		if now.Sub(asked) >= statsEvery {
-			asked = now
-			s.counts.drops.Add(r.lost())
-			s.watchCarrier(r)
+		if now.Sub(lastStats) >= statsInterval {
+			lastStats = now
+			l.counts.drops.Add(r.takeDrops())
+			l.watchCarrier(r)
 		}
 		if ready {
-			ticked = now
-		} else if now.Sub(ticked) >= idleTick {
-			ticked = now
+			lastTick = now
+		} else if now.Sub(lastTick) >= idleTickInterval {
+			lastTick = now
 			f.Time, f.Data, f.OrigLen = now.UTC(), nil, 0
 			if err := emit(&f); err != nil {
 				return err
 			}
 		}
 	}
-	s.counts.drops.Add(r.lost())
+	l.counts.drops.Add(r.takeDrops())
 	return nil
 }
 

@@ -18,16 +18,16 @@ type memory struct {
 func PcapBytes(name string, data []byte) Source { return &memory{name: name, data: data} }
 
 // Run implements Source.
-func (s *memory) Run(ctx context.Context, emit func(*Frame) error) error {
-	defer s.counts.publish()
-	r, err := newReader(bytes.NewReader(s.data), s.name, &s.counts, readAhead)
-	o := &opened{r: r, iface: s.name}
+func (m *memory) Run(ctx context.Context, emit func(*Frame) error) error {
+	defer m.counts.publish()
+	r, err := newReader(bytes.NewReader(m.data), m.name, &m.counts, readAhead)
+	o := &openedFile{r: r, iface: m.name}
 	for err == nil && ctx.Err() == nil {
-		if err = s.advance(o); errors.Is(err, io.EOF) {
+		if err = m.advance(o); errors.Is(err, io.EOF) {
 			return nil
 		}
 		if err == nil {
-			err = s.deliver(ctx, &o.f, &pace{idle: true}, emit)
+			err = m.deliver(ctx, &o.f, &pacer{disabled: true}, emit)
 		}
 	}
 	return err

@@ -23,8 +23,8 @@ const (
 	openMax = 64
 )
 
-// expand replaces directories by the captures directly in them, told by their first bytes, in the order of their names.
-func expand(paths []string) ([]string, error) {
+// expandDirectories replaces directories by the captures directly in them, told by their first bytes, in the order of their names.
+func expandDirectories(paths []string) ([]string, error) {
 	var list []string
 	for _, p := range paths {
 		if p == standardInput {
@@ -39,7 +39,7 @@ func expand(paths []string) ([]string, error) {
 			list = append(list, p)
 			continue
 		}
-		inside, err := captures(p)
+		inside, err := listCaptures(p)
 		if err != nil {
 			return nil, err
 		}
@@ -51,7 +51,7 @@ func expand(paths []string) ([]string, error) {
 	return list, nil
 }
 
-func captures(dir string) ([]string, error) {
+func listCaptures(dir string) ([]string, error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return nil, fmt.Errorf("opening directory of captures: %w", err)
@@ -83,50 +83,50 @@ func captures(dir string) ([]string, error) {
 	return list, nil
 }
 
-// member is a file of a merge.
-type member struct {
+// mergeFile is a file of a merge.
+type mergeFile struct {
 	path  string
 	first time.Time
 	order int // in which it was named: ties keep it
-	*opened
+	*openedFile
 }
 
 // merge reads several files in the order of packet time.
-func (s *files) merge(ctx context.Context, list []string, clock *pace, emit func(*Frame) error) error {
-	waiting, err := s.schedule(list)
+func (fi *files) merge(ctx context.Context, list []string, clock *pacer, emit func(*Frame) error) error {
+	waiting, err := fi.sortByFirstPacket(list)
 	if err != nil {
 		return err
 	}
-	var now merging
+	var active mergeHeap
 	defer func() {
-		for _, m := range now {
+		for _, m := range active {
 			m.close()
 		}
 	}()
 	for ctx.Err() == nil {
-		for len(waiting) > 0 && len(now) < openMax && (len(now) == 0 || !waiting[0].first.After(now[0].f.Time)) {
+		for len(waiting) > 0 && len(active) < openMax && (len(active) == 0 || !waiting[0].first.After(active[0].f.Time)) {
 			m := waiting[0]
 			waiting = waiting[1:]
-			if m.opened, err = open(m.path, &s.counts, mergedReadAhead); err != nil {
+			if m.openedFile, err = open(m.path, &fi.counts, mergedReadAhead); err != nil {
 				return err
 			}
-			if err := s.push(&now, m); err != nil {
+			if err := fi.push(&active, m); err != nil {
 				return err
 			}
 		}
-		if len(now) == 0 {
+		if len(active) == 0 {
 			return nil
 		}
-		m := now[0]
-		if err := s.deliver(ctx, &m.f, clock, emit); err != nil {
+		m := active[0]
+		if err := fi.deliver(ctx, &m.f, clock, emit); err != nil {
 			return err
 		}
-		switch err := s.advance(m.opened); {
+		switch err := fi.advance(m.openedFile); {
 		case err == nil:
-			heap.Fix(&now, 0)
+			heap.Fix(&active, 0)
 		case errors.Is(err, io.EOF):
 			m.close()
-			heap.Pop(&now)
+			heap.Pop(&active)
 		default:
 			return err
 		}
@@ -135,10 +135,10 @@ func (s *files) merge(ctx context.Context, list []string, clock *pace, emit func
 }
 
 // push puts an opened file where its first passing frame belongs.
-func (s *files) push(now *merging, m *member) error {
-	err := s.advance(m.opened)
+func (fi *files) push(active *mergeHeap, m *mergeFile) error {
+	err := fi.advance(m.openedFile)
 	if err == nil {
-		heap.Push(now, m)
+		heap.Push(active, m)
 		return nil
 	}
 	m.close()
@@ -148,11 +148,11 @@ func (s *files) push(now *merging, m *member) error {
 	return err
 }
 
-// schedule finds when each file begins and sorts by that.
-func (s *files) schedule(list []string) ([]*member, error) {
-	members := make([]*member, 0, len(list))
+// sortByFirstPacket finds when each file begins and sorts by that.
+func (fi *files) sortByFirstPacket(list []string) ([]*mergeFile, error) {
+	members := make([]*mergeFile, 0, len(list))
 	for i, p := range list {
-		m := &member{path: p, order: i}
+		m := &mergeFile{path: p, order: i}
 		members = append(members, m)
 		if p == standardInput {
 			continue // it cannot be looked at twice: it is opened first
@@ -172,29 +172,29 @@ func (s *files) schedule(list []string) ([]*member, error) {
 			return nil, err
 		}
 	}
-	slices.SortStableFunc(members, func(a, b *member) int { return a.first.Compare(b.first) })
+	slices.SortStableFunc(members, func(a, b *mergeFile) int { return a.first.Compare(b.first) })
 	return members, nil
 }
 
-// merging is a heap of open files by the time of their next frame.
-type merging []*member
+// mergeHeap is a heap of open files by the time of their next frame.
+type mergeHeap []*mergeFile
 
 // Len implements heap.Interface.
-func (h merging) Len() int { return len(h) }
+func (h mergeHeap) Len() int { return len(h) }
 
 // Less implements heap.Interface.
-func (h merging) Less(i, j int) bool {
+func (h mergeHeap) Less(i, j int) bool {
 	return cmp.Or(h[i].f.Time.Compare(h[j].f.Time), cmp.Compare(h[i].order, h[j].order)) < 0
 }
 
 // Swap implements heap.Interface.
-func (h merging) Swap(i, j int) { h[i], h[j] = h[j], h[i] }
+func (h mergeHeap) Swap(i, j int) { h[i], h[j] = h[j], h[i] }
 
 // Push implements heap.Interface.
-func (h *merging) Push(x any) { *h = append(*h, x.(*member)) }
+func (h *mergeHeap) Push(x any) { *h = append(*h, x.(*mergeFile)) }
 
 // Pop implements heap.Interface.
-func (h *merging) Pop() any {
+func (h *mergeHeap) Pop() any {
 	old := *h
 	last := old[len(old)-1]
 	*h = old[:len(old)-1]

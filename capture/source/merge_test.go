@@ -114,7 +114,7 @@ func FuzzUnpack(f *testing.F) {
 	f.Add(zstded(plain)[:40])
 	f.Add(lz4ed(plain)[:40])
 	f.Fuzz(func(t *testing.T, b []byte) {
-		in, release, err := unpack(bytes.NewReader(b), "fuzz")
+		in, release, err := decompress(bytes.NewReader(b), "fuzz")
 		if err != nil {
 			if !errors.Is(err, ErrFormat) {
 				t.Fatalf("unnamed error: %v", err)

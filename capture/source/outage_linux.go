@@ -8,44 +8,44 @@ import (
 	"time"
 )
 
-// regain waits until the interface can be captured again: the same one, whatever it is called by then, or another one by its name. What the workers
+// waitForInterface waits until the interface can be captured again: the same one, whatever it is called by then, or another one by its name. What the workers
 // know of their flows stays. idle is called each second.
-func (s *live) regain(ctx context.Context, r *ring, idle func() error) (*ring, error) {
-	t := s.tap
-	s.away.Store(true)
-	defer s.away.Store(false)
-	s.tell(errDown)
-	look := time.NewTicker(pollEvery)
-	defer look.Stop()
-	ticked, fresh := time.Now(), false
+func (l *live) waitForInterface(ctx context.Context, r *ring, idle func() error) (*ring, error) {
+	t := l.tap
+	l.interfaceDown.Store(true)
+	defer l.interfaceDown.Store(false)
+	l.notify(errDown)
+	ticker := time.NewTicker(pollInterval)
+	defer ticker.Stop()
+	lastTick, reopened := time.Now(), false
 	for {
 		if !isUp(r.index) { // the one we had, or the one we have found since
-			fresh = false
-			next, err := t.rebind(s.index)
+			reopened = false
+			next, err := t.rebind(l.index)
 			if err != nil {
 				return r, err
 			}
 			if next != nil {
-				s.counts.drops.Add(r.abandon())
-				r, fresh = next, true
+				l.counts.drops.Add(r.abandon())
+				r, reopened = next, true
 			}
 		}
-		if isUp(r.index) && (!fresh || t.together(r.index)) {
-			if fresh {
-				if err := r.filter(t.code); err != nil {
+		if isUp(r.index) && (!reopened || t.allBoundTo(r.index)) {
+			if reopened {
+				if err := r.setFilter(t.code); err != nil {
 					return r, err
 				}
 			}
-			s.noCarrier = false
-			s.watchCarrier(r)
+			l.noCarrier = false
+			l.watchCarrier(r)
 			return r, nil
 		}
 		select {
 		case <-ctx.Done():
 			return r, nil
-		case now := <-look.C:
-			if now.Sub(ticked) >= idleTick {
-				ticked = now
+		case now := <-ticker.C:
+			if now.Sub(lastTick) >= idleTickInterval {
+				lastTick = now
 				if err := idle(); err != nil {
 					return r, err
 				}
@@ -56,32 +56,32 @@ func (s *live) regain(ctx context.Context, r *ring, idle func() error) (*ring, e
 
 // watchCarrier is called each second. The kernel tells a socket nothing of the carrier. It must be missing twice, because the flag lags behind an interface
 // that has just come up; the ring is read meanwhile, so a wrong flag loses nothing.
-func (s *live) watchCarrier(r *ring) {
+func (l *live) watchCarrier(r *ring) {
 	switch {
-	case s.index > 0:
+	case l.index > 0:
 	case r.hasCarrier():
-		s.noCarrier = false
-		s.tell(nil)
-	case s.noCarrier:
-		s.tell(errNoCarrier)
+		l.noCarrier = false
+		l.notify(nil)
+	case l.noCarrier:
+		l.notify(errNoCarrier)
 	default:
-		s.noCarrier = true
+		l.noCarrier = true
 	}
 }
 
-// tell passes on why nothing is captured, or nil, if that has changed.
-func (s *live) tell(why error) {
-	if s.index > 0 || errors.Is(s.told, why) {
+// notify passes on why nothing is captured, or nil, if that has changed.
+func (l *live) notify(reason error) {
+	if l.index > 0 || errors.Is(l.lastNotice, reason) {
 		return
 	}
-	if s.told == nil {
-		s.counts.outages.Add(1)
+	if l.lastNotice == nil {
+		l.counts.outages.Add(1)
 	}
-	if s.told = why; why != nil {
-		why = fmt.Errorf("capturing %s: %w", s.tap.iface, why)
+	if l.lastNotice = reason; reason != nil {
+		reason = fmt.Errorf("capturing %s: %w", l.tap.iface, reason)
 	}
-	if s.tap.opts.Notice != nil {
-		s.tap.opts.Notice(why)
+	if l.tap.opts.Notice != nil {
+		l.tap.opts.Notice(reason)
 	}
 }
 
@@ -109,8 +109,8 @@ func (t *tap) rebind(i int) (*ring, error) {
 	return t.bind(i, ifc)
 }
 
-// together tells whether all rings are bound to an interface.
-func (t *tap) together(index int) bool {
+// allBoundTo tells whether all rings are bound to an interface.
+func (t *tap) allBoundTo(index int) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, b := range t.bound {

@@ -34,7 +34,7 @@ type files struct {
 	paths  []string
 	opts   FileOptions
 	counts counts
-	sieve  sieve
+	filter frameFilter
 }
 
 // PcapFile returns a source that reads what is at path: a pcap or pcapng file, plain or compressed with gzip, zstd or
@@ -54,7 +54,7 @@ func PcapFiles(paths []string, opts FileOptions) Source {
 // CheckPcapFile opens what is at path and reads headers and the first packet, so that a wrong file is found before
 // anything is started.
 func CheckPcapFile(path string) error {
-	list, err := expand([]string{path})
+	list, err := expandDirectories([]string{path})
 	if err != nil {
 		return err
 	}
@@ -78,30 +78,30 @@ func CheckPcapFile(path string) error {
 }
 
 // Counters implements Source.
-func (s *files) Counters() Counters { return s.counts.load() }
+func (fi *files) Counters() Counters { return fi.counts.load() }
 
 // Run implements Source.
-func (s *files) Run(ctx context.Context, emit func(*Frame) error) error {
-	if s.opts.Filter != "" {
-		e, err := filter.Parse(s.opts.Filter)
+func (fi *files) Run(ctx context.Context, emit func(*Frame) error) error {
+	if fi.opts.Filter != "" {
+		e, err := filter.Parse(fi.opts.Filter)
 		if err != nil {
 			return fmt.Errorf("filter: %w", err)
 		}
-		s.sieve.expr = e
+		fi.filter.expr = e
 	}
-	list, err := expand(s.paths)
+	list, err := expandDirectories(fi.paths)
 	if err != nil {
 		return err
 	}
-	clock := pace{idle: s.opts.Speed <= 0 && s.opts.Repeat == 0 && s.opts.Rebase == nil}
-	if s.opts.Rebase != nil {
+	clock := pacer{disabled: fi.opts.Speed <= 0 && fi.opts.Repeat == 0 && fi.opts.Rebase == nil}
+	if fi.opts.Rebase != nil {
 		clock.rebase = true
-		clock.start = s.opts.Rebase()
+		clock.start = fi.opts.Rebase()
 	}
-	defer s.counts.publish()
-	for round := 0; s.opts.Repeat < 0 || round <= s.opts.Repeat; round++ {
-		n := s.counts.read
-		if err := s.once(ctx, list, &clock, emit); err != nil {
+	defer fi.counts.publish()
+	for round := 0; fi.opts.Repeat < 0 || round <= fi.opts.Repeat; round++ {
+		n := fi.counts.read
+		if err := fi.readOnce(ctx, list, &clock, emit); err != nil {
 			if ctx.Err() != nil && errors.Is(err, ctx.Err()) {
 				return nil
 			}
@@ -110,16 +110,16 @@ func (s *files) Run(ctx context.Context, emit func(*Frame) error) error {
 		if ctx.Err() != nil {
 			return nil
 		}
-		if s.counts.read == n {
+		if fi.counts.read == n {
 			break // an empty file repeated for ever would spin
 		}
-		clock.next()
+		clock.nextRound()
 	}
 	return nil
 }
 
-// opened is a file being read.
-type opened struct {
+// openedFile is a file being read.
+type openedFile struct {
 	r     reader
 	iface string
 	f     Frame
@@ -127,7 +127,7 @@ type opened struct {
 }
 
 // open opens one file, sees through compression and reads its header.
-func open(path string, c *counts, size int) (*opened, error) {
+func open(path string, c *counts, size int) (*openedFile, error) {
 	var in io.ReadCloser = io.NopCloser(os.Stdin)
 	name := "standard input"
 	if path != standardInput {
@@ -137,7 +137,7 @@ func open(path string, c *counts, size int) (*opened, error) {
 		}
 		in, name = f, filepath.Base(path)
 	}
-	plain, release, err := unpack(in, name)
+	plain, release, err := decompress(in, name)
 	if err != nil {
 		_ = in.Close() // opened for reading only
 		return nil, err
@@ -151,111 +151,111 @@ func open(path string, c *counts, size int) (*opened, error) {
 		closeAll()
 		return nil, err
 	}
-	return &opened{r: r, iface: filepath.Base(path), close: closeAll}, nil
+	return &openedFile{r: r, iface: filepath.Base(path), close: closeAll}, nil
 }
 
 // advance reads the next frame that the filter passes; io.EOF when the file has ended, well or cut off.
-func (s *files) advance(o *opened) error {
+func (fi *files) advance(o *openedFile) error {
 	for {
 		o.f.Iface = o.iface
 		err := o.r.next(&o.f)
 		if errors.Is(err, errTruncated) {
-			s.counts.truncated.Add(1)
+			fi.counts.truncated.Add(1)
 			return io.EOF
 		}
 		if err != nil {
 			return err
 		}
-		s.counts.read++
-		if s.sieve.expr == nil {
+		fi.counts.read++
+		if fi.filter.expr == nil {
 			return nil
 		}
-		pass, err := s.sieve.pass(&o.f)
+		pass, err := fi.filter.matches(&o.f)
 		if err != nil {
 			return err
 		}
 		if pass {
 			return nil
 		}
-		s.counts.filtered.Add(1)
+		fi.counts.filtered.Add(1)
 	}
 }
 
-// once reads everything once.
-func (s *files) once(ctx context.Context, list []string, clock *pace, emit func(*Frame) error) error {
+// readOnce reads everything once.
+func (fi *files) readOnce(ctx context.Context, list []string, clock *pacer, emit func(*Frame) error) error {
 	if len(list) > 1 {
-		return s.merge(ctx, list, clock, emit)
+		return fi.merge(ctx, list, clock, emit)
 	}
-	o, err := open(list[0], &s.counts, readAhead)
+	o, err := open(list[0], &fi.counts, readAhead)
 	if err != nil {
 		return err
 	}
 	defer o.close()
 	for ctx.Err() == nil {
-		if err := s.advance(o); err != nil {
+		if err := fi.advance(o); err != nil {
 			if errors.Is(err, io.EOF) {
 				return nil
 			}
 			return err
 		}
-		if err := s.deliver(ctx, &o.f, clock, emit); err != nil {
+		if err := fi.deliver(ctx, &o.f, clock, emit); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (s *files) deliver(ctx context.Context, f *Frame, clock *pace, emit func(*Frame) error) error {
-	if !clock.idle {
-		if wait := clock.adjust(f, s.opts.Speed); wait > 0 {
-			s.opts.Sleep(ctx, wait)
+func (fi *files) deliver(ctx context.Context, f *Frame, clock *pacer, emit func(*Frame) error) error {
+	if !clock.disabled {
+		if wait := clock.adjust(f, fi.opts.Speed); wait > 0 {
+			fi.opts.Sleep(ctx, wait)
 			if ctx.Err() != nil {
 				return nil
 			}
 		}
 	}
-	f.Number = s.counts.delivered(len(f.Data))
+	f.Number = fi.counts.delivered(len(f.Data))
 	return emit(f)
 }
 
-// pace moves packet time and says how long to wait.
-type pace struct {
-	idle    bool // time is neither moved nor waited for
-	rebase  bool
-	started bool
-	start   time.Time     // clock when the first packet was emitted
-	offset  time.Duration // added to file times in this round
-	last    time.Time     // latest time emitted
-	begun   time.Time     // wall clock at the first packet
-	origin  time.Time     // emitted time of the first packet
-	round   bool          // the next packet begins a round
+// pacer moves packet time and says how long to wait.
+type pacer struct {
+	disabled bool // time is neither moved nor waited for
+	rebase   bool
+	started  bool
+	start    time.Time     // clock when the first packet was emitted
+	offset   time.Duration // added to file times in this round
+	last     time.Time     // latest time emitted
+	begun    time.Time     // wall clock at the first packet
+	origin   time.Time     // emitted time of the first packet
+	newRound bool          // the next packet begins a round
 }
 
-// next begins another round: its first packet comes right after the last one of the round before.
-func (c *pace) next() { c.round = true }
+// nextRound begins another round: its first packet comes right after the last one of the round before.
+func (p *pacer) nextRound() { p.newRound = true }
 
-func (c *pace) adjust(f *Frame, speed float64) time.Duration {
-	if !c.started {
-		c.started = true
-		if c.rebase {
-			c.offset = c.start.Sub(f.Time)
+func (p *pacer) adjust(f *Frame, speed float64) time.Duration {
+	if !p.started {
+		p.started = true
+		if p.rebase {
+			p.offset = p.start.Sub(f.Time)
 		}
-		c.origin = f.Time.Add(c.offset)
-		c.begun = time.Now()
-	} else if c.round {
-		c.offset = c.last.Add(time.Microsecond).Sub(f.Time)
+		p.origin = f.Time.Add(p.offset)
+		p.begun = time.Now()
+	} else if p.newRound {
+		p.offset = p.last.Add(time.Microsecond).Sub(f.Time)
 	}
-	c.round = false
-	f.Time = f.Time.Add(c.offset)
-	if f.Time.After(c.last) {
-		c.last = f.Time
+	p.newRound = false
+	f.Time = f.Time.Add(p.offset)
+	if f.Time.After(p.last) {
+		p.last = f.Time
 	}
 	if speed <= 0 {
 		return 0
 	}
-	due := time.Duration(float64(f.Time.Sub(c.origin)) / speed)
+	due := time.Duration(float64(f.Time.Sub(p.origin)) / speed)
 	if due <= 0 {
 		return 0
 	}
-	return due - time.Since(c.begun)
+	return due - time.Since(p.begun)
 }

@@ -43,7 +43,7 @@ type ngReader struct {
 
 func (r *ngReader) next(f *Frame) error {
 	for {
-		kind, body, err := r.block()
+		kind, body, err := r.readBlock()
 		if err != nil {
 			return err
 		}
@@ -51,11 +51,11 @@ func (r *ngReader) next(f *Frame) error {
 		case blockSection:
 			r.ifaces = r.ifaces[:0]
 		case blockInterface:
-			if err := r.describe(body); err != nil {
+			if err := r.addInterface(body); err != nil {
 				return err
 			}
 		case blockEnhanced, blockPacket, blockSimple:
-			ok, err := r.frame(kind, body, f)
+			ok, err := r.parsePacketBlock(kind, body, f)
 			if err != nil {
 				return err
 			}
@@ -67,35 +67,35 @@ func (r *ngReader) next(f *Frame) error {
 	}
 }
 
-// block passes one block and returns its type and body.
-func (r *ngReader) block() (uint32, []byte, error) {
-	h, err := r.in.need(8)
+// readBlock passes one block and returns its type and body.
+func (r *ngReader) readBlock() (uint32, []byte, error) {
+	h, err := r.in.peek(8)
 	if err != nil {
 		return 0, nil, err
 	}
 	if binary.LittleEndian.Uint32(h) == blockSection { // the same in both orders
-		return r.section()
+		return r.readSectionHeader()
 	}
 	if r.order == nil {
-		return 0, nil, r.in.bad("no section header")
+		return 0, nil, r.in.formatError("no section header")
 	}
 	total := r.order.Uint32(h[4:])
 	if total < 12 || total > blockBytesMax {
-		return 0, nil, r.in.bad("a block claims %d bytes (between 12 and %d are possible)", total, blockBytesMax)
+		return 0, nil, r.in.formatError("a block claims %d bytes (between 12 and %d are possible)", total, blockBytesMax)
 	}
-	b, err := r.in.need((int(total) + 3) &^ 3)
+	b, err := r.in.peek((int(total) + 3) &^ 3)
 	if err != nil {
-		return 0, nil, cut(err)
+		return 0, nil, eofAsTruncated(err)
 	}
 	r.in.skip(len(b))
 	return r.order.Uint32(b), b[8 : len(b)-4], nil
 }
 
-// section passes a section header, which tells the byte order of what follows.
-func (r *ngReader) section() (uint32, []byte, error) {
-	h, err := r.in.need(12)
+// readSectionHeader passes a section header, which tells the byte order of what follows.
+func (r *ngReader) readSectionHeader() (uint32, []byte, error) {
+	h, err := r.in.peek(12)
 	if err != nil {
-		return 0, nil, cut(err)
+		return 0, nil, eofAsTruncated(err)
 	}
 	switch {
 	case binary.LittleEndian.Uint32(h[8:]) == 0x1a2b3c4d:
@@ -103,33 +103,33 @@ func (r *ngReader) section() (uint32, []byte, error) {
 	case binary.BigEndian.Uint32(h[8:]) == 0x1a2b3c4d:
 		r.order = binary.BigEndian
 	default:
-		return 0, nil, r.in.bad("a section header without byte-order magic")
+		return 0, nil, r.in.formatError("a section header without byte-order magic")
 	}
 	total := r.order.Uint32(h[4:])
 	if total < 28 || total%4 != 0 || total > blockBytesMax {
-		return 0, nil, r.in.bad("a section header of %d bytes", total)
+		return 0, nil, r.in.formatError("a section header of %d bytes", total)
 	}
-	if _, err := r.in.need(int(total)); err != nil {
-		return 0, nil, cut(err)
+	if _, err := r.in.peek(int(total)); err != nil {
+		return 0, nil, eofAsTruncated(err)
 	}
 	r.in.skip(int(total))
 	return blockSection, nil, nil
 }
 
-// cut turns the end of the input in the middle of a block into errTruncated.
-func cut(err error) error {
+// eofAsTruncated turns the end of the input in the middle of a block into errTruncated.
+func eofAsTruncated(err error) error {
 	if errors.Is(err, io.EOF) {
 		return errTruncated
 	}
 	return err
 }
 
-func (r *ngReader) describe(b []byte) error {
+func (r *ngReader) addInterface(b []byte) error {
 	if len(b) < 8 {
-		return r.in.bad("an interface description of %d bytes", len(b))
+		return r.in.formatError("an interface description of %d bytes", len(b))
 	}
 	if len(r.ifaces) >= interfacesMax {
-		return r.in.bad("more than %d interfaces", interfacesMax)
+		return r.in.formatError("more than %d interfaces", interfacesMax)
 	}
 	i := ngInterface{link: packet.LinkType(r.order.Uint16(b)), snaplen: r.order.Uint32(b[4:]), units: 1_000_000}
 	for b = b[8:]; len(b) >= 4; {
@@ -138,17 +138,17 @@ func (r *ngReader) describe(b []byte) error {
 		if code == optEnd || n > len(b) {
 			break
 		}
-		i.option(code, b[:n], r.order)
+		i.applyOption(code, b[:n], r.order)
 		b = b[min((n+3)&^3, len(b)):]
 	}
 	if !i.link.Supported() {
-		return r.in.badLink(i.link)
+		return r.in.linkTypeError(i.link)
 	}
 	r.ifaces = append(r.ifaces, i)
 	return nil
 }
 
-func (i *ngInterface) option(code uint16, v []byte, order binary.ByteOrder) {
+func (i *ngInterface) applyOption(code uint16, v []byte, order binary.ByteOrder) {
 	switch {
 	case code == optName && len(v) <= 256:
 		i.name = string(v)
@@ -165,8 +165,8 @@ func (i *ngInterface) option(code uint16, v []byte, order binary.ByteOrder) {
 	}
 }
 
-// at turns a time stamp in units of the interface into a time.
-func (i *ngInterface) at(units uint64) time.Time {
+// timeOf turns a time stamp in units of the interface into a time.
+func (i *ngInterface) timeOf(units uint64) time.Time {
 	sec, rest := units/i.units, units%i.units
 	var ns uint64
 	if i.units <= 1_000_000_000 {
@@ -178,8 +178,8 @@ func (i *ngInterface) at(units uint64) time.Time {
 	return time.Unix(int64(min(sec, 1<<33))+min(max(i.offset, -1<<33), 1<<33), int64(ns)).UTC()
 }
 
-// frame reads a packet block; false means it is malformed and skipped.
-func (r *ngReader) frame(kind uint32, b []byte, f *Frame) (bool, error) {
+// parsePacketBlock reads a packet block; false means it is malformed and skipped.
+func (r *ngReader) parsePacketBlock(kind uint32, b []byte, f *Frame) (bool, error) {
 	var index, n, orig uint32
 	var stamp uint64
 	timed := true
@@ -217,7 +217,7 @@ func (r *ngReader) frame(kind uint32, b []byte, f *Frame) (bool, error) {
 	}
 	i := &r.ifaces[index]
 	if timed {
-		r.last = i.at(stamp)
+		r.last = i.timeOf(stamp)
 	}
 	f.Time, f.Data, f.Link = r.last, b[:n], i.link
 	f.OrigLen = int(min(max(orig, n), 1<<30))

@@ -36,18 +36,18 @@ type reader interface {
 // newReader finds out the format by its first bytes. name is for messages.
 func newReader(r io.Reader, name string, c *counts, size int) (reader, error) {
 	in := newInput(r, name, size)
-	head, err := in.need(4)
+	head, err := in.peek(4)
 	if err != nil {
 		if errors.Is(err, io.EOF) || errors.Is(err, errTruncated) {
-			return nil, fmt.Errorf("reading %s: %w: it is %d bytes long, a capture file has at least %d", name, ErrFormat, len(in.have()), headerBytes)
+			return nil, fmt.Errorf("reading %s: %w: it is %d bytes long, a capture file has at least %d", name, ErrFormat, len(in.buffered()), headerBytes)
 		}
 		return nil, err
 	}
 	switch le, be := binary.LittleEndian.Uint32(head), binary.BigEndian.Uint32(head); {
 	case le == magicMicro || le == magicNano:
-		return newClassic(in, false, le == magicNano)
+		return newClassicReader(in, false, le == magicNano)
 	case be == magicMicro || be == magicNano:
-		return newClassic(in, true, be == magicNano)
+		return newClassicReader(in, true, be == magicNano)
 	case le == magicNG:
 		return &ngReader{in: in, counts: c}, nil
 	case le == magicKuzn || be == magicKuzn:
@@ -56,20 +56,20 @@ func newReader(r io.Reader, name string, c *counts, size int) (reader, error) {
 	return nil, fmt.Errorf("reading %s: %w: it begins with % x, neither pcap nor pcapng", name, ErrFormat, head)
 }
 
-// classic reads the format of libpcap (https://www.ietf.org/archive/id/draft-ietf-opsawg-pcap-04.html).
-type classic struct {
-	in   *input
-	big  bool   // byte order of the file
-	unit uint32 // nanoseconds of one fraction
-	link packet.LinkType
+// classicReader reads the format of libpcap (https://www.ietf.org/archive/id/draft-ietf-opsawg-pcap-04.html).
+type classicReader struct {
+	in        *input
+	bigEndian bool   // byte order of the file
+	unit      uint32 // nanoseconds of one fraction
+	link      packet.LinkType
 }
 
-func newClassic(in *input, big, nano bool) (*classic, error) {
-	h, err := in.need(headerBytes)
+func newClassicReader(in *input, big, nano bool) (*classicReader, error) {
+	h, err := in.peek(headerBytes)
 	if err != nil {
-		return nil, in.bad("the file header is cut off")
+		return nil, in.formatError("the file header is cut off")
 	}
-	r := &classic{in: in, big: big, unit: 1000}
+	r := &classicReader{in: in, bigEndian: big, unit: 1000}
 	if nano {
 		r.unit = 1
 	}
@@ -78,32 +78,32 @@ func newClassic(in *input, big, nano bool) (*classic, error) {
 		major, minor, link = binary.BigEndian.Uint16(h[4:]), binary.BigEndian.Uint16(h[6:]), binary.BigEndian.Uint32(h[20:])
 	}
 	if major != 2 {
-		return nil, in.bad("version %d.%d, only 2.x is known", major, minor)
+		return nil, in.formatError("version %d.%d, only 2.x is known", major, minor)
 	}
 	r.link = packet.LinkType(link & 0xffff) // the upper bits tell about frame check sequences
 	if !r.link.Supported() {
-		return nil, in.badLink(r.link)
+		return nil, in.linkTypeError(r.link)
 	}
 	in.skip(headerBytes)
 	return r, nil
 }
 
-func (r *classic) next(f *Frame) error {
+func (r *classicReader) next(f *Frame) error {
 	in := r.in
-	h, err := in.need(16)
+	h, err := in.peek(16)
 	if err != nil {
 		return err
 	}
 	sec, frac := binary.LittleEndian.Uint32(h), binary.LittleEndian.Uint32(h[4:])
 	n, orig := binary.LittleEndian.Uint32(h[8:]), binary.LittleEndian.Uint32(h[12:])
-	if r.big {
+	if r.bigEndian {
 		sec, frac = binary.BigEndian.Uint32(h), binary.BigEndian.Uint32(h[4:])
 		n, orig = binary.BigEndian.Uint32(h[8:]), binary.BigEndian.Uint32(h[12:])
 	}
 	if n > frameBytesMax {
-		return in.bad("a packet claims %d bytes (at most %d are possible)", n, frameBytesMax)
+		return in.formatError("a packet claims %d bytes (at most %d are possible)", n, frameBytesMax)
 	}
-	b, err := in.need(16 + int(n))
+	b, err := in.peek(16 + int(n))
 	if err != nil {
 		if errors.Is(err, io.EOF) {
 			return errTruncated

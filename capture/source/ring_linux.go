@@ -16,12 +16,12 @@ import (
 // ring is one TPACKET_V3 ring: a socket, and blocks of memory that the kernel fills and hands over in turn
 // (Documentation/networking/packet_mmap.rst). It belongs to one goroutine.
 type ring struct {
-	fd      int
-	index   int // of its interface
-	mem     []byte
-	size    int // of a block
-	blocks  int
-	current int // block to be read next
+	fd        int
+	index     int // of its interface
+	mem       []byte
+	blockSize int // of a block
+	blocks    int
+	current   int // block to be read next
 
 	stored, read uint64 // packets that the kernel has put in, as of the last call of lost, and packets taken out
 }
@@ -34,7 +34,7 @@ const (
 	hdrStatus, hdrMAC, hdrTCI, hdrTPID           = 20, 24, 32, 36
 	hdrBytes                                     = 48
 
-	vlanRoom = 4 // kept free in front of each frame, so that a tag goes back without copying the frame
+	vlanTagBytes = 4 // kept free in front of each frame, so that a tag goes back without copying the frame
 )
 
 // native is the byte order of ring headers: that of the machine.
@@ -45,7 +45,7 @@ func openRing(ifc *net.Interface, o *LiveOptions) (r *ring, err error) {
 	if err != nil {
 		return nil, err
 	}
-	r = &ring{fd: fd, index: ifc.Index, size: o.BlockBytes, blocks: max(o.RingBytes/o.BlockBytes, 2)}
+	r = &ring{fd: fd, index: ifc.Index, blockSize: o.BlockBytes, blocks: max(o.RingBytes/o.BlockBytes, 2)}
 	defer func() {
 		if err != nil {
 			r.close()
@@ -54,21 +54,21 @@ func openRing(ifc *net.Interface, o *LiveOptions) (r *ring, err error) {
 	if err := unix.SetsockoptInt(fd, unix.SOL_PACKET, unix.PACKET_VERSION, unix.TPACKET_V3); err != nil {
 		return nil, fmt.Errorf("packet version: %w", err)
 	}
-	if err := unix.SetsockoptInt(fd, unix.SOL_PACKET, unix.PACKET_RESERVE, vlanRoom); err != nil {
+	if err := unix.SetsockoptInt(fd, unix.SOL_PACKET, unix.PACKET_RESERVE, vlanTagBytes); err != nil {
 		return nil, fmt.Errorf("reserve: %w", err)
 	}
 	req := unix.TpacketReq3{
-		Block_size: uint32(r.size), Block_nr: uint32(r.blocks), Frame_size: 2048, Frame_nr: uint32(r.size / 2048 * r.blocks),
+		Block_size: uint32(r.blockSize), Block_nr: uint32(r.blocks), Frame_size: 2048, Frame_nr: uint32(r.blockSize / 2048 * r.blocks),
 		Retire_blk_tov: uint32(max(o.BlockTimeout/time.Millisecond, 1)),
 	}
 	if err := unix.SetsockoptTpacketReq3(fd, unix.SOL_PACKET, unix.PACKET_RX_RING, &req); err != nil {
-		return nil, fmt.Errorf("ring of %d KiB: %w", r.size*r.blocks>>10, err)
+		return nil, fmt.Errorf("ring of %d KiB: %w", r.blockSize*r.blocks>>10, err)
 	}
-	if r.mem, err = unix.Mmap(fd, 0, r.size*r.blocks, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED); err != nil {
+	if r.mem, err = unix.Mmap(fd, 0, r.blockSize*r.blocks, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED); err != nil {
 		return nil, fmt.Errorf("mapping the ring: %w", err)
 	}
 	// Until every ring of the interface has joined the group, each would be given every packet: refuse all.
-	if err := r.filter([]bpf.RawInstruction{{Op: 0x06}}); err != nil {
+	if err := r.setFilter([]bpf.RawInstruction{{Op: 0x06}}); err != nil {
 		return nil, err
 	}
 	if err := unix.Bind(fd, &unix.SockaddrLinklayer{Protocol: native.Uint16([]byte{unix.ETH_P_ALL >> 8, unix.ETH_P_ALL & 0xff}) /* in network order */, Ifindex: ifc.Index}); err != nil {
@@ -83,8 +83,8 @@ func openRing(ifc *net.Interface, o *LiveOptions) (r *ring, err error) {
 	return r, nil
 }
 
-// filter puts a program in place of the one before.
-func (r *ring) filter(code []bpf.RawInstruction) error {
+// setFilter puts a program in place of the one before.
+func (r *ring) setFilter(code []bpf.RawInstruction) error {
 	list := make([]unix.SockFilter, len(code))
 	for i, c := range code {
 		list[i] = unix.SockFilter{Code: c.Op, Jt: c.Jt, Jf: c.Jf, K: c.K}
@@ -104,8 +104,8 @@ func (r *ring) close() {
 	_ = unix.Close(r.fd) // nothing was written
 }
 
-// lost asks the kernel what it had no room for since it was asked last.
-func (r *ring) lost() uint64 {
+// takeDrops asks the kernel what it had no room for since it was asked last.
+func (r *ring) takeDrops() uint64 {
 	st, err := unix.GetsockoptTpacketStatsV3(r.fd, unix.SOL_PACKET, unix.PACKET_STATISTICS)
 	if err != nil {
 		return 0
@@ -116,7 +116,7 @@ func (r *ring) lost() uint64 {
 
 // abandon closes a ring that is replaced, and returns the packets that are lost with it.
 func (r *ring) abandon() uint64 {
-	n := r.lost()
+	n := r.takeDrops()
 	r.close()
 	return n + r.stored - min(r.read, r.stored)
 }
@@ -155,21 +155,21 @@ func (r *ring) wait(d time.Duration) (bool, error) {
 	return false, nil
 }
 
-func (r *ring) word() *uint32 {
-	return (*uint32)(unsafe.Pointer(&r.mem[r.current*r.size+blockStatus])) //nolint:gosec // shared with the kernel: needs an atomic access
+func (r *ring) statusWord() *uint32 {
+	return (*uint32)(unsafe.Pointer(&r.mem[r.current*r.blockSize+blockStatus])) //nolint:gosec // shared with the kernel: needs an atomic access
 }
 
-func (r *ring) status() uint32 { return atomic.LoadUint32(r.word()) }
+func (r *ring) status() uint32 { return atomic.LoadUint32(r.statusWord()) }
 
 // release gives the current block back to the kernel.
 func (r *ring) release() {
-	atomic.StoreUint32(r.word(), unix.TP_STATUS_KERNEL)
+	atomic.StoreUint32(r.statusWord(), unix.TP_STATUS_KERNEL)
 	r.current = (r.current + 1) % r.blocks
 }
 
-// packets calls emit for each frame of the current block, which must be ours.
-func (r *ring) packets(f *Frame, ethernet bool, emit func() error) error {
-	block := r.mem[r.current*r.size : (r.current+1)*r.size]
+// forEachPacket calls emit for each frame of the current block, which must be ours.
+func (r *ring) forEachPacket(f *Frame, ethernet bool, emit func() error) error {
+	block := r.mem[r.current*r.blockSize : (r.current+1)*r.blockSize]
 	n := int(native.Uint32(block[blockPackets:]))
 	at := int(native.Uint32(block[blockFirst:]))
 	r.read += uint64(n)
@@ -186,13 +186,13 @@ func (r *ring) packets(f *Frame, ethernet bool, emit func() error) error {
 		f.Data, f.OrigLen = h[mac:mac+size:mac+size], max(int(native.Uint32(h[hdrLen:])), size)
 		st := native.Uint32(h[hdrStatus:])
 		f.Sound = st&(unix.TP_STATUS_CSUMNOTREADY|unix.TP_STATUS_CSUM_VALID) != 0
-		if st&unix.TP_STATUS_VLAN_VALID != 0 && ethernet && size >= 12 && mac >= hdrBytes+vlanRoom {
+		if st&unix.TP_STATUS_VLAN_VALID != 0 && ethernet && size >= 12 && mac >= hdrBytes+vlanTagBytes {
 			tpid := uint16(unix.ETH_P_8021Q)
 			if st&unix.TP_STATUS_VLAN_TPID_VALID != 0 {
 				tpid = native.Uint16(h[hdrTPID:])
 			}
-			f.Data = h[mac-vlanRoom : mac+size : mac+size]
-			f.OrigLen += vlanRoom
+			f.Data = h[mac-vlanTagBytes : mac+size : mac+size]
+			f.OrigLen += vlanTagBytes
 			copy(f.Data, h[mac:mac+12])
 			binary.BigEndian.PutUint16(f.Data[12:], tpid)
 			binary.BigEndian.PutUint16(f.Data[14:], uint16(native.Uint32(h[hdrTCI:])))

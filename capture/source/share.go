@@ -13,7 +13,7 @@ const tunnelsMax = 32
 // tunnelKey is the exclusive or of a tunnel's two IPv4 addresses, which is the same both ways.
 type tunnelKey uint32
 
-// fragmentedTunnel recognises the first fragment of a packet of a tunnel that shareProgram looks into.
+// fragmentedTunnel recognises the first fragment of a packet of a tunnel that fanoutProgram looks into.
 func fragmentedTunnel(frame []byte, ethernet bool) (tunnelKey, bool) {
 	be, ip := binary.BigEndian, frame
 	if ethernet {
@@ -36,60 +36,60 @@ func fragmentedTunnel(frame []byte, ethernet bool) (tunnelKey, bool) {
 	return key, ip[9] == 4 || ip[9] == 41 || ip[9] == 47
 }
 
-// sharer writes a program with jumps to names.
-type sharer struct {
-	code  []bpf.Instruction
-	marks map[string]int
-	jumps map[int][2]string // where to when the condition holds, and when not; "" goes on
+// bpfBuilder writes a program with jumps to names.
+type bpfBuilder struct {
+	code   []bpf.Instruction
+	labels map[string]int
+	jumps  map[int][2]string // where to when the condition holds, and when not; "" goes on
 }
 
-func (s *sharer) add(list ...bpf.Instruction) { s.code = append(s.code, list...) }
+func (b *bpfBuilder) add(list ...bpf.Instruction) { b.code = append(b.code, list...) }
 
-func (s *sharer) mark(name string) { s.marks[name] = len(s.code) }
+func (b *bpfBuilder) mark(name string) { b.labels[name] = len(b.code) }
 
-func (s *sharer) when(cond bpf.JumpTest, val uint32, then, otherwise string) {
-	s.jumps[len(s.code)] = [2]string{then, otherwise}
-	s.add(bpf.JumpIf{Cond: cond, Val: val})
+func (b *bpfBuilder) jumpIf(cond bpf.JumpTest, val uint32, then, otherwise string) {
+	b.jumps[len(b.code)] = [2]string{then, otherwise}
+	b.add(bpf.JumpIf{Cond: cond, Val: val})
 }
 
-func (s *sharer) jump(to string) {
-	s.jumps[len(s.code)] = [2]string{to}
-	s.add(bpf.Jump{})
+func (b *bpfBuilder) jump(to string) {
+	b.jumps[len(b.code)] = [2]string{to}
+	b.add(bpf.Jump{})
 }
 
-func (s *sharer) program() []bpf.Instruction {
-	for at, to := range s.jumps {
+func (b *bpfBuilder) program() []bpf.Instruction {
+	for at, to := range b.jumps {
 		skip := func(name string) uint32 {
 			if name == "" {
 				return 0
 			}
-			return uint32(s.marks[name] - at - 1)
+			return uint32(b.labels[name] - at - 1)
 		}
-		if j, conditional := s.code[at].(bpf.JumpIf); conditional {
+		if j, conditional := b.code[at].(bpf.JumpIf); conditional {
 			j.SkipTrue, j.SkipFalse = uint8(skip(to[0])), uint8(skip(to[1]))
-			s.code[at] = j
+			b.code[at] = j
 		} else {
-			s.code[at] = bpf.Jump{Skip: skip(to[0])}
+			b.code[at] = bpf.Jump{Skip: skip(to[0])}
 		}
 	}
-	return s.code
+	return b.code
 }
 
-// shareProgram returns a number for each packet that is the same for both directions between two addresses. Of a tunnel (VXLAN, GENEVE, GTP-U, GRE with
+// fanoutProgram returns a number for each packet that is the same for both directions between two addresses. Of a tunnel (VXLAN, GENEVE, GTP-U, GRE with
 // ERSPAN, IP in IP) it is that of the addresses within, so that both directions of a flow meet and a mirror that sends everything through one tunnel is
 // spread. network is where the network header begins, proto loads its EtherType. What cannot be read has the number 0.
 //
 // Only the first fragment of a packet shows what is within, so all fragments go by their outer addresses. So do the whole packets of the tunnels named in
 // fragmented, or their flows would be in two rings.
-func shareProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKey) []bpf.Instruction {
-	s := &sharer{marks: map[string]int{}, jumps: map[int][2]string{}}
+func fanoutProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKey) []bpf.Instruction {
+	s := &bpfBuilder{labels: map[string]int{}, jumps: map[int][2]string{}}
 	// X is the distance from the network header throughout.
 	load := func(off uint32, size int) bpf.Instruction { return bpf.LoadIndirect{Off: network + off, Size: size} }
 	plus := func(n uint32) { s.add(bpf.ALUOpConstant{Op: bpf.ALUOpAdd, Val: n}) }
 	plusX := bpf.ALUOpX{Op: bpf.ALUOpAdd}
 	s.add(bpf.LoadConstant{Dst: bpf.RegX, Val: 0}, proto)
-	s.when(bpf.JumpEqual, 0x0800, "ip4", "")
-	s.when(bpf.JumpEqual, 0x86dd, "inner6", "none")
+	s.jumpIf(bpf.JumpEqual, 0x0800, "ip4", "")
+	s.jumpIf(bpf.JumpEqual, 0x86dd, "inner6", "none")
 	s.mark("ip4")
 	if len(fragmented) > tunnelsMax {
 		s.jump("outer")
@@ -97,29 +97,29 @@ func shareProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKey
 		s.add(load(12, 4), bpf.StoreScratch{Src: bpf.RegA, N: 0}, load(16, 4), bpf.LoadScratch{Dst: bpf.RegX, N: 0}, bpf.ALUOpX{Op: bpf.ALUOpXor},
 			bpf.LoadConstant{Dst: bpf.RegX, Val: 0})
 		for _, key := range fragmented {
-			s.when(bpf.JumpEqual, uint32(key), "outer", "")
+			s.jumpIf(bpf.JumpEqual, uint32(key), "outer", "")
 		}
 	}
 	s.add(load(6, 2))
-	s.when(bpf.JumpBitsSet, 0x3fff, "outer", "")
+	s.jumpIf(bpf.JumpBitsSet, 0x3fff, "outer", "")
 	s.add(load(9, 1), bpf.StoreScratch{Src: bpf.RegA, N: 0}, load(0, 1),
 		bpf.ALUOpConstant{Op: bpf.ALUOpAnd, Val: 15}, bpf.ALUOpConstant{Op: bpf.ALUOpMul, Val: 4}, plusX, bpf.TAX{}, bpf.LoadScratch{Dst: bpf.RegA, N: 0})
 	// X stands behind the IP header.
-	s.when(bpf.JumpEqual, 4, "at4", "")
-	s.when(bpf.JumpEqual, 41, "inner6", "")
-	s.when(bpf.JumpEqual, 47, "gre", "")
-	s.when(bpf.JumpEqual, 17, "", "outer")
+	s.jumpIf(bpf.JumpEqual, 4, "at4", "")
+	s.jumpIf(bpf.JumpEqual, 41, "inner6", "")
+	s.jumpIf(bpf.JumpEqual, 47, "gre", "")
+	s.jumpIf(bpf.JumpEqual, 17, "", "outer")
 	s.add(load(2, 2))
-	s.when(bpf.JumpEqual, 4789, "vxlan", "")
-	s.when(bpf.JumpEqual, 8472, "vxlan", "")
-	s.when(bpf.JumpEqual, 6081, "geneve", "")
-	s.when(bpf.JumpEqual, 2152, "", "outer")
+	s.jumpIf(bpf.JumpEqual, 4789, "vxlan", "")
+	s.jumpIf(bpf.JumpEqual, 8472, "vxlan", "")
+	s.jumpIf(bpf.JumpEqual, 6081, "geneve", "")
+	s.jumpIf(bpf.JumpEqual, 2152, "", "outer")
 	s.add(load(8, 1), bpf.StoreScratch{Src: bpf.RegA, N: 0})
-	s.when(bpf.JumpBitsSet, 0x30, "", "outer")
+	s.jumpIf(bpf.JumpBitsSet, 0x30, "", "outer")
 	s.add(bpf.TXA{})
 	plus(16)
 	s.add(bpf.TAX{}, bpf.LoadScratch{Dst: bpf.RegA, N: 0})
-	s.when(bpf.JumpBitsSet, 7, "", "byVersion") // optional fields; extension headers are not followed
+	s.jumpIf(bpf.JumpBitsSet, 7, "", "byVersion") // optional fields; extension headers are not followed
 	s.add(bpf.TXA{})
 	plus(4)
 	s.add(bpf.TAX{})
@@ -131,7 +131,7 @@ func shareProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKey
 	s.jump("ethernet")
 	s.mark("vxlan") // with a valid identifier, else it is something else on that port
 	s.add(load(8, 1))
-	s.when(bpf.JumpBitsSet, 8, "", "outer")
+	s.jumpIf(bpf.JumpBitsSet, 8, "", "outer")
 	s.add(bpf.TXA{})
 	plus(16)
 	s.add(bpf.TAX{})
@@ -145,10 +145,10 @@ func shareProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKey
 	s.add(bpf.TXA{})
 	plus(4)
 	s.add(bpf.TAX{}, bpf.LoadScratch{Dst: bpf.RegA, N: 1})
-	s.when(bpf.JumpEqual, 0x6558, "ethernet", "")
-	s.when(bpf.JumpEqual, 0x88be, "", "byVersion")
+	s.jumpIf(bpf.JumpEqual, 0x6558, "ethernet", "")
+	s.jumpIf(bpf.JumpEqual, 0x88be, "", "byVersion")
 	s.add(bpf.LoadScratch{Dst: bpf.RegA, N: 0})
-	s.when(bpf.JumpBitsSet, 0x1000, "", "ethernet") // type II has a header of 8 bytes
+	s.jumpIf(bpf.JumpBitsSet, 0x1000, "", "ethernet") // type II has a header of 8 bytes
 	s.add(bpf.TXA{})
 	plus(8)
 	s.add(bpf.TAX{})
@@ -156,14 +156,14 @@ func shareProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKey
 	s.add(load(12, 2), bpf.StoreScratch{Src: bpf.RegA, N: 0}, bpf.TXA{})
 	plus(14)
 	s.add(bpf.TAX{}, bpf.LoadScratch{Dst: bpf.RegA, N: 0})
-	s.when(bpf.JumpEqual, 0x8100, "", "byVersion")
+	s.jumpIf(bpf.JumpEqual, 0x8100, "", "byVersion")
 	s.add(bpf.TXA{})
 	plus(4)
 	s.add(bpf.TAX{})
 	s.mark("byVersion")
 	s.add(load(0, 1), bpf.ALUOpConstant{Op: bpf.ALUOpShiftRight, Val: 4})
-	s.when(bpf.JumpEqual, 4, "at4", "")
-	s.when(bpf.JumpEqual, 6, "inner6", "outer")
+	s.jumpIf(bpf.JumpEqual, 4, "at4", "")
+	s.jumpIf(bpf.JumpEqual, 6, "inner6", "outer")
 	s.mark("outer")
 	s.add(bpf.LoadConstant{Dst: bpf.RegX, Val: 0})
 	s.mark("at4")

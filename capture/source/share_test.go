@@ -32,7 +32,7 @@ func ip6(src, dst byte) []byte {
 
 // TestShareProgram: both directions of a flow go to the same ring, also inside tunnels, where the addresses within decide.
 func TestShareProgram(t *testing.T) {
-	vm, err := bpf.NewVM(shareProgram(14, bpf.LoadAbsolute{Off: 12, Size: 2}))
+	vm, err := bpf.NewVM(fanoutProgram(14, bpf.LoadAbsolute{Off: 12, Size: 2}))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -116,7 +116,7 @@ func vxlan(src, dst byte, inner []byte) []byte {
 
 func TestFragmentsMeetTheirFlow(t *testing.T) {
 	share := func(packet []byte, fragmented ...tunnelKey) int {
-		vm, err := bpf.NewVM(shareProgram(14, bpf.LoadAbsolute{Off: 12, Size: 2}, fragmented...))
+		vm, err := bpf.NewVM(fanoutProgram(14, bpf.LoadAbsolute{Off: 12, Size: 2}, fragmented...))
 		if err != nil {
 			t.Fatal(err)
 		}

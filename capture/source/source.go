@@ -49,16 +49,16 @@ var (
 )
 
 // counts is the shared form of Counters. Frames and bytes are counted in plain fields by the goroutine of Run and
-// published every publishEvery frames: an atomic addition for each frame would be a tenth of reading it.
+// published every publishIntervalFrames frames: an atomic addition for each frame would be a tenth of reading it.
 type counts struct {
 	frames, bytes, filtered, drops, outages, truncated, invalid atomic.Uint64
 
-	read   uint64 // frames read, whether delivered or not
-	number uint64
-	sum    uint64
+	read        uint64 // frames read, whether delivered or not
+	localFrames uint64
+	localBytes  uint64
 }
 
-const publishEvery = 64
+const publishIntervalFrames = 64
 
 func (c *counts) load() Counters {
 	return Counters{
@@ -69,16 +69,16 @@ func (c *counts) load() Counters {
 
 // delivered counts a frame of n bytes and returns its number.
 func (c *counts) delivered(n int) uint64 {
-	c.number++
-	c.sum += uint64(n)
-	if c.number%publishEvery == 0 {
+	c.localFrames++
+	c.localBytes += uint64(n)
+	if c.localFrames%publishIntervalFrames == 0 {
 		c.publish()
 	}
-	return c.number
+	return c.localFrames
 }
 
 // publish shows what has been counted to other goroutines.
 func (c *counts) publish() {
-	c.frames.Store(c.number)
-	c.bytes.Store(c.sum)
+	c.frames.Store(c.localFrames)
+	c.bytes.Store(c.localBytes)
 }

@@ -10,30 +10,30 @@ import (
 // stream is a capture that is read once, while it arrives.
 type stream struct {
 	files
-	file *opened
+	file *openedFile
 }
 
 // PcapStream returns a source that reads a capture from in, in any form that PcapFile reads. It reads the header at once, so that what is no capture is
 // refused before anything is started. More than bytesMax bytes after decompression are an error. Call release when the source is no longer used.
 func PcapStream(name string, in io.Reader, bytesMax int64) (src Source, release func(), err error) {
-	plain, release, err := unpack(in, name)
+	plain, release, err := decompress(in, name)
 	if err != nil {
 		return nil, nil, err
 	}
 	s := &stream{}
-	r, err := newReader(&bounded{plain, bytesMax, bytesMax}, name, &s.counts, readAhead)
+	r, err := newReader(&boundedReader{plain, bytesMax, bytesMax}, name, &s.counts, readAhead)
 	if err != nil {
 		release()
 		return nil, nil, err
 	}
-	s.file = &opened{r: r, iface: name}
+	s.file = &openedFile{r: r, iface: name}
 	return s, release, nil
 }
 
 // Run implements Source.
 func (s *stream) Run(ctx context.Context, emit func(*Frame) error) error {
 	defer s.counts.publish()
-	for clock := (pace{idle: true}); ctx.Err() == nil; {
+	for clock := (pacer{disabled: true}); ctx.Err() == nil; {
 		err := s.advance(s.file)
 		if errors.Is(err, io.EOF) {
 			return nil
@@ -48,14 +48,14 @@ func (s *stream) Run(ctx context.Context, emit func(*Frame) error) error {
 	return nil
 }
 
-type bounded struct {
-	r          io.Reader
-	left, most int64
+type boundedReader struct {
+	r           io.Reader
+	left, limit int64
 }
 
-func (b *bounded) Read(p []byte) (int, error) {
+func (b *boundedReader) Read(p []byte) (int, error) {
 	if b.left < 0 {
-		return 0, fmt.Errorf("the capture unpacks to more than %d MiB", b.most>>20)
+		return 0, fmt.Errorf("the capture unpacks to more than %d MiB", b.limit>>20)
 	}
 	n, err := b.r.Read(p[:min(int64(len(p)), b.left+1)])
 	b.left -= int64(n)

@@ -375,7 +375,7 @@ func (r *tapRun) settled(t *testing.T) {
 	for deadline := time.After(20 * time.Second); ; {
 		ready := true
 		for _, s := range r.sources {
-			ready = ready && !s.(*live).away.Load()
+			ready = ready && !s.(*live).interfaceDown.Load()
 		}
 		if ready {
 			return
