@@ -8,20 +8,20 @@ import (
 	"fengsui/capture/packet"
 )
 
-// LiveOptions say how an interface is captured. A zero field takes the default in its comment.
+// LiveOptions configures the capture of an interface. A zero field takes the default in its comment.
 type LiveOptions struct {
-	SnapLen      int           // bytes kept of a frame, at most and by default 262144: cards and the kernel merge packets up to 64 KiB and more
-	RingBytes    int           // ring shared with the kernel, for each source, 32 MiB
-	BlockBytes   int           // the kernel hands the ring over in blocks of this size, a power of two from 64 KiB, 1 MiB
-	BlockTimeout time.Duration // a block that does not fill is handed over after this time, 10 ms
-	NoPromisc    bool          // capture only what is addressed to this host
-	// FanoutGroup shares the interface with sources of other processes that name the same group, 1 to 65535. 0: the
-	// sources of one call of Live share it among themselves, in a group the kernel chooses.
+	SnapLen      int           // bytes kept of a frame; maximum and default 262144, because NICs and the kernel merge packets to 64 KiB and more
+	RingBytes    int           // size of each source's ring, shared with the kernel; default 32 MiB
+	BlockBytes   int           // size of the ring's blocks, a power of two from 64 KiB; default 1 MiB
+	BlockTimeout time.Duration // a partly filled block is delivered after this time; default 10 ms
+	NoPromisc    bool          // capture only traffic addressed to this host
+	// FanoutGroup, from 1 to 65535, shares the interface with sources of other processes that name the same group. With
+	// 0, the sources of one call of Live share it among themselves, in a group that the kernel chooses.
 	FanoutGroup int
-	// Filter is a tcpdump expression the kernel applies: what it refuses never reaches the ring. "" passes everything.
+	// Filter is a tcpdump expression that the kernel applies before packets reach the ring. "" passes everything.
 	Filter string
-	// Notice is told when the interface goes away, goes down or loses its carrier (why), and when it is captured again (nil). It is called from the
-	// goroutine of the first source.
+	// Notice is called with an error when the interface disappears, goes down or loses its carrier, and with nil when
+	// capture resumes. It is called from the goroutine of the first source.
 	Notice func(why error)
 }
 
@@ -63,5 +63,5 @@ func (o *LiveOptions) compileFilter(link packet.LinkType) (*filter.Program, erro
 	return p, nil
 }
 
-// AFPacket returns a source that captures a network interface alone. Nothing is opened before Run.
+// AFPacket returns a single source that captures a network interface. Nothing is opened before Run.
 func AFPacket(iface string, opts LiveOptions) Source { return Live(iface, 1, opts)[0] }

@@ -8,7 +8,7 @@ import (
 	"runtime"
 )
 
-// unavailable is a Source that says why it cannot capture.
+// unavailable is a Source whose Run fails with ErrPlatform.
 type unavailable struct{ iface string }
 
 // Live returns sources whose Run fails: live capture needs Linux.

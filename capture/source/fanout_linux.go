@@ -8,10 +8,11 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// joinFanoutGroup makes the ring share its interface: a program of ours tells by a hash of addresses to which ring of the group a packet goes. fresh asks for a
-// group nobody uses (which may be number 0); the group is returned.
+// joinFanoutGroup adds the ring to a fanout group, in which a BPF program assigns packets to rings by a hash of their
+// addresses. unique asks the kernel for an unused group, which may be number 0. It returns the group.
 func (r *ring) joinFanoutGroup(group int, unique bool) (int, error) {
-	// Not PACKET_FANOUT_FLAG_DEFRAG: the kernel would discard overlapping and incomplete fragments, and count none of them.
+	// PACKET_FANOUT_FLAG_DEFRAG is not used, because the kernel would discard overlapping and incomplete fragments
+	// without counting them.
 	kind := unix.PACKET_FANOUT_CBPF
 	if unique {
 		kind |= unix.PACKET_FANOUT_FLAG_UNIQUEID
@@ -26,7 +27,7 @@ func (r *ring) joinFanoutGroup(group int, unique bool) (int, error) {
 	return got & 0xffff, nil
 }
 
-// loadFanoutProgram loads the program of the ring's group, in place of the one before.
+// loadFanoutProgram replaces the program of the ring's fanout group.
 func (r *ring) loadFanoutProgram(fragmented []tunnelKey) error {
 	code, err := bpf.Assemble(fanoutProgram(netOffset, bpf.LoadExtension{Num: bpf.ExtProto}, fragmented...))
 	if err != nil {
@@ -43,7 +44,7 @@ func (r *ring) loadFanoutProgram(fragmented []tunnelKey) error {
 	return nil
 }
 
-// pinTunnel sends all of a tunnel that carries fragments to one ring from now on.
+// pinTunnel sends all further packets of a tunnel that carries fragments to one ring.
 func (t *tap) pinTunnel(r *ring, key tunnelKey) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -54,8 +55,9 @@ func (t *tap) pinTunnel(r *ring, key tunnelKey) error {
 	return r.loadFanoutProgram(t.fragmented)
 }
 
-// usesFanout tells whether the rings are in a fanout group.
+// usesFanout reports whether the rings are in a fanout group.
 func (t *tap) usesFanout() bool { return len(t.rings) > 1 || t.opts.FanoutGroup > 0 }
 
-// netOffset is where the kernel finds the network header, whatever stands before it (SKF_NET_OFF in linux/filter.h).
+// netOffset is the BPF offset of the network header, regardless of the link header before it (SKF_NET_OFF in
+// linux/filter.h).
 const netOffset = 0xfff00000

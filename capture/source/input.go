@@ -9,31 +9,31 @@ import (
 )
 
 const (
-	// readAhead is how much of a file is read at once: large enough that the calls do not count, small enough for the
-	// second-level cache of a core to hold what the worker looks at.
+	// readAhead is the size of one read from a file: large enough to make the cost of system calls negligible, and
+	// small enough for the buffer to fit in a core's L2 cache.
 	readAhead = 512 << 10
-	// mergedReadAhead is used for each of several files that are read side by side.
+	// mergedReadAhead is the read size for each of several files that are merged.
 	mergedReadAhead = 128 << 10
 )
 
-// input gives out pieces of a stream in place, so that a frame is not copied between the read and the decoder. A piece
-// is valid until the next call of need.
+// input is a buffered reader that returns slices of its buffer, so that a frame is not copied between the read and the
+// decoder. A slice is valid until the next call of peek.
 type input struct {
 	r    io.Reader
 	name string
 	buf  []byte
-	pos  int   // of the next byte not yet given out
-	end  int   // of what has been read
+	pos  int   // index of the next unconsumed byte
+	end  int   // end of the buffered data
 	base int64 // offset in the stream of buf[0]
-	err  error // that ended reading
+	err  error // the error that ended reading
 }
 
 func newInput(r io.Reader, name string, size int) *input {
 	return &input{r: r, name: name, buf: make([]byte, size)}
 }
 
-// peek returns the next n bytes without passing them: io.EOF when there is none, errTruncated when there are fewer. The
-// buffer grows only as bytes come, so that a length that lies costs no memory.
+// peek returns the next n bytes without consuming them. It returns io.EOF if there are none, and errTruncated if there
+// are fewer. The buffer grows only as bytes arrive, so a false length costs no memory.
 func (in *input) peek(n int) ([]byte, error) {
 	if in.end-in.pos >= n {
 		return in.buf[in.pos : in.pos+n], nil
@@ -72,10 +72,10 @@ func (in *input) fill(n int) ([]byte, error) {
 	return nil, errTruncated
 }
 
-// skip passes n bytes that need has returned.
+// skip consumes n bytes that peek has returned.
 func (in *input) skip(n int) { in.pos += n }
 
-// buffered returns what is left after need failed.
+// buffered returns the unconsumed bytes, for use after peek has failed.
 func (in *input) buffered() []byte { return in.buf[in.pos:in.end] }
 
 func (in *input) formatError(format string, args ...any) error {

@@ -13,7 +13,8 @@ import (
 	"fengsui/capture/packet"
 )
 
-// libpcap is a Source that captures through libpcap: systems without AF_PACKET, and cards with a library of their own.
+// libpcap is a Source that captures through libpcap, for systems without AF_PACKET and for cards with their own
+// library.
 type libpcap struct {
 	iface  string
 	opts   LiveOptions

@@ -20,12 +20,12 @@ import (
 )
 
 const (
-	pollInterval     = 100 * time.Millisecond // so that cancelling takes effect soon
-	idleTickInterval = time.Second            // a frame without data while nothing arrives
+	pollInterval     = 100 * time.Millisecond // short, so that cancellation takes effect soon
+	idleTickInterval = time.Second            // interval of the empty frames that an idle source emits
 	statsInterval    = time.Second
 )
 
-// tap is an interface that one or several sources share.
+// tap is the state of an interface that one or several sources share.
 type tap struct {
 	iface string
 	opts  LiveOptions
@@ -33,10 +33,10 @@ type tap struct {
 	once  sync.Once
 	err   error
 	link  packet.LinkType
-	code  []bpf.RawInstruction // the filter
+	code  []bpf.RawInstruction // the compiled filter
 	rings []*ring
 
-	mu    sync.Mutex // for what follows: rings come back one by one
+	mu    sync.Mutex // guards the fields below; rings are reopened independently
 	group int
 	bound []int // interface index each ring is bound to
 
@@ -48,16 +48,16 @@ type live struct {
 	tap           *tap
 	index         int
 	counts        counts
-	interfaceDown atomic.Bool // the interface has gone and not come back
+	interfaceDown atomic.Bool // the interface is down or removed
 
-	// Of the first source only.
-	lastNotice error // what Notice was told last
-	noCarrier  bool  // at the last look
+	// The remaining fields are used only by the first source.
+	lastNotice error // the last value passed to Notice
+	noCarrier  bool  // the previous check found no carrier
 }
 
-// Live returns sources that share the traffic of a network interface, each packet going to one of them and the packets
-// of a flow always to the same. Nothing is opened before the first Run; then all rings are, so all sources must be run.
-// CheckInterface tells beforehand whether that will do.
+// Live returns sources that share the traffic of a network interface. Each packet goes to one of them, and the packets
+// of a flow always to the same one. The first Run opens all rings, so all sources must be run. CheckInterface tests
+// beforehand whether opening will succeed.
 func Live(iface string, rings int, opts LiveOptions) []Source {
 	opts.fill()
 	t := &tap{iface: iface, opts: opts, rings: make([]*ring, max(rings, 1)), bound: make([]int, max(rings, 1))}
@@ -68,7 +68,8 @@ func Live(iface string, rings int, opts LiveOptions) []Source {
 	return list
 }
 
-// CheckInterface tells whether an interface exists, is up, has a link type we read, and whether we may capture it.
+// CheckInterface returns an error unless the interface exists, is up, has a supported link type, and this process may
+// capture it.
 func CheckInterface(iface string) error {
 	opts := LiveOptions{RingBytes: 1, SnapLen: 2048, NoPromisc: true}
 	opts.fill()
@@ -116,7 +117,7 @@ func (t *tap) openAll() error {
 	}
 	t.code = program.Raw()
 	if ifc.Flags&net.FlagLoopback != 0 {
-		// The loopback device shows every packet twice, going out and coming in: the first is refused.
+		// The loopback device shows every packet twice, outgoing and incoming. Drop the outgoing copy.
 		skip, err := bpf.Assemble([]bpf.Instruction{
 			bpf.LoadExtension{Num: bpf.ExtType}, bpf.JumpIf{Cond: bpf.JumpNotEqual, Val: unix.PACKET_OUTGOING, SkipTrue: 1}, bpf.RetConstant{Val: 0},
 		})
@@ -141,7 +142,8 @@ func (t *tap) openAll() error {
 	return nil
 }
 
-// bind opens ring i on an interface and has it join the others. It refuses every packet until it is given the filter.
+// bind opens ring i on an interface and adds it to the fanout group. The ring drops every packet until its filter is
+// set.
 func (t *tap) bind(i int, ifc *net.Interface) (*ring, error) {
 	r, err := openRing(ifc, &t.opts)
 	if err != nil {
@@ -169,10 +171,10 @@ func (l *live) Run(ctx context.Context, emit func(*Frame) error) error {
 	if l.tap.err != nil {
 		return l.tap.err
 	}
-	runtime.LockOSThread() // a thread for each ring: what it reads and judges stays in one processor's cache
+	runtime.LockOSThread() // one thread per ring keeps its data in one processor's cache
 	defer runtime.UnlockOSThread()
 	r := l.tap.rings[l.index]
-	defer func() { r.close() }() // it may be another one by then
+	defer func() { r.close() }() // r may have been replaced by then
 	defer l.counts.publish()
 	f := Frame{Link: l.tap.link, Iface: l.tap.iface}
 	ethernet, shared := l.tap.link == packet.LinkEthernet, l.tap.usesFanout()
@@ -234,7 +236,7 @@ func (l *live) Run(ctx context.Context, emit func(*Frame) error) error {
 	return nil
 }
 
-// interfaceLink maps the kernel's device type (ARPHRD_*) to what a raw socket delivers.
+// interfaceLink maps the kernel's device type (ARPHRD_*) to the link type that a raw socket delivers.
 func interfaceLink(iface string) (packet.LinkType, error) {
 	n, err := deviceType(iface)
 	if err != nil {
@@ -251,11 +253,12 @@ func interfaceLink(iface string) (packet.LinkType, error) {
 	return 0, fmt.Errorf("%w: device type %d", ErrLinkType, n)
 }
 
-// deviceType asks the kernel, and not /sys: that shows the namespace it was mounted in.
+// deviceType returns an interface's ARPHRD type. It prefers an ioctl to /sys, which shows the network namespace that it
+// was mounted in.
 func deviceType(iface string) (int, error) {
 	fd, err := unix.Socket(unix.AF_PACKET, unix.SOCK_RAW|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
-		b, readErr := os.ReadFile("/sys/class/net/" + iface + "/type") // without the right to capture, which is told later
+		b, readErr := os.ReadFile("/sys/class/net/" + iface + "/type") // no right to capture; that error is reported later
 		if readErr != nil {
 			return 0, err
 		}

@@ -7,14 +7,15 @@ import (
 	"io"
 )
 
-// memory is a Source that reads a capture which never touches a disk.
+// memory is a Source that reads a capture held in memory.
 type memory struct {
 	files
 	name string
 	data []byte
 }
 
-// PcapBytes returns a source that reads an uncompressed pcap or pcapng capture as fast as it can; errors call it name.
+// PcapBytes returns a source that reads an uncompressed pcap or pcapng capture as fast as it can. name is used in
+// errors.
 func PcapBytes(name string, data []byte) Source { return &memory{name: name, data: data} }
 
 // Run implements Source.

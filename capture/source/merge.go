@@ -14,16 +14,17 @@ import (
 )
 
 const (
-	// standardInput is the path that stands for it.
+	// standardInput is the path that means standard input.
 	standardInput = "-"
-	// directoryFilesMax bounds what a directory may hold.
+	// directoryFilesMax bounds the entries of a directory of captures.
 	directoryFilesMax = 65536
-	// openMax bounds how many files are read side by side. Where more overlap in time, the rest wait for one to end, and
-	// their first packets come late; packets are never lost.
+	// openMax bounds the files that are open at once. If more overlap in time, the rest wait for one to end, so their
+	// first packets arrive late; no packets are lost.
 	openMax = 64
 )
 
-// expandDirectories replaces directories by the captures directly in them, told by their first bytes, in the order of their names.
+// expandDirectories replaces each directory with the captures directly in it, in name order. Captures are recognised by
+// their first bytes.
 func expandDirectories(paths []string) ([]string, error) {
 	var list []string
 	for _, p := range paths {
@@ -63,7 +64,7 @@ func listCaptures(dir string) ([]string, error) {
 	for _, e := range entries {
 		p := filepath.Join(dir, e.Name())
 		if st, err := os.Stat(p); err != nil || !st.Mode().IsRegular() {
-			continue // a folder, a socket, a link to nowhere
+			continue // a directory, a socket or a dangling link
 		}
 		var c counts
 		o, err := open(p, &c, 1<<12)
@@ -83,11 +84,11 @@ func listCaptures(dir string) ([]string, error) {
 	return list, nil
 }
 
-// mergeFile is a file of a merge.
+// mergeFile is one input file of a merge.
 type mergeFile struct {
 	path  string
 	first time.Time
-	order int // in which it was named: ties keep it
+	order int // position in the list of paths, to break ties
 	*openedFile
 }
 
@@ -134,7 +135,8 @@ func (fi *files) merge(ctx context.Context, list []string, clock *pacer, emit fu
 	return nil
 }
 
-// push puts an opened file where its first passing frame belongs.
+// push reads a file's first frame that passes the filter, and adds the file to the heap. It closes a file that has no
+// such frame.
 func (fi *files) push(active *mergeHeap, m *mergeFile) error {
 	err := fi.advance(m.openedFile)
 	if err == nil {
@@ -148,14 +150,14 @@ func (fi *files) push(active *mergeHeap, m *mergeFile) error {
 	return err
 }
 
-// sortByFirstPacket finds when each file begins and sorts by that.
+// sortByFirstPacket returns the files in the order of their first packets' times.
 func (fi *files) sortByFirstPacket(list []string) ([]*mergeFile, error) {
 	members := make([]*mergeFile, 0, len(list))
 	for i, p := range list {
 		m := &mergeFile{path: p, order: i}
 		members = append(members, m)
 		if p == standardInput {
-			continue // it cannot be looked at twice: it is opened first
+			continue // it cannot be read twice, so it sorts first
 		}
 		var c counts
 		o, err := open(p, &c, 1<<16)
@@ -176,7 +178,7 @@ func (fi *files) sortByFirstPacket(list []string) ([]*mergeFile, error) {
 	return members, nil
 }
 
-// mergeHeap is a heap of open files by the time of their next frame.
+// mergeHeap is a heap of open files, ordered by the time of their next frame.
 type mergeHeap []*mergeFile
 
 // Len implements heap.Interface.

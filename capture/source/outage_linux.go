@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// waitForInterface waits until the interface can be captured again: the same one, whatever it is called by then, or another one by its name. What the workers
-// know of their flows stays. idle is called each second.
+// waitForInterface waits until capture can resume, on the same interface under any name or on a new interface with the
+// configured name. The workers keep their flow state. idle is called each second.
 func (l *live) waitForInterface(ctx context.Context, r *ring, idle func() error) (*ring, error) {
 	t := l.tap
 	l.interfaceDown.Store(true)
@@ -19,7 +19,7 @@ func (l *live) waitForInterface(ctx context.Context, r *ring, idle func() error)
 	defer ticker.Stop()
 	lastTick, reopened := time.Now(), false
 	for {
-		if !isUp(r.index) { // the one we had, or the one we have found since
+		if !isUp(r.index) { // the original interface, or a replacement found since
 			reopened = false
 			next, err := t.rebind(l.index)
 			if err != nil {
@@ -54,8 +54,9 @@ func (l *live) waitForInterface(ctx context.Context, r *ring, idle func() error)
 	}
 }
 
-// watchCarrier is called each second. The kernel tells a socket nothing of the carrier. It must be missing twice, because the flag lags behind an interface
-// that has just come up; the ring is read meanwhile, so a wrong flag loses nothing.
+// watchCarrier polls the carrier once a second, because the kernel does not notify sockets of it. It reports a loss
+// only on the second miss, because the flag lags after an interface comes up. The ring is read meanwhile, so a wrong
+// flag loses nothing.
 func (l *live) watchCarrier(r *ring) {
 	switch {
 	case l.index > 0:
@@ -69,7 +70,7 @@ func (l *live) watchCarrier(r *ring) {
 	}
 }
 
-// notify passes on why nothing is captured, or nil, if that has changed.
+// notify passes the reason for an outage, or nil, to Notice if it has changed, and counts new outages.
 func (l *live) notify(reason error) {
 	if l.index > 0 || errors.Is(l.lastNotice, reason) {
 		return
@@ -90,8 +91,8 @@ func isUp(index int) bool {
 	return err == nil && ifc.Flags&net.FlagUp != 0
 }
 
-// rebind opens ring i on the interface that has the name now; nil when there is none yet, or when it is not the ring's turn: the order in which rings
-// join decides which flows each gets.
+// rebind opens ring i on the interface that has the configured name. It returns nil if there is none yet, or if the
+// previous ring has not joined: the join order decides which flows each ring gets.
 func (t *tap) rebind(i int) (*ring, error) {
 	ifc, err := net.InterfaceByName(t.iface)
 	if err != nil || ifc.Flags&net.FlagUp == 0 {
@@ -99,7 +100,8 @@ func (t *tap) rebind(i int) (*ring, error) {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	// The same interface may have come up since the caller looked. A new ring would be in another group than the rest, and all would get every packet.
+	// The same interface may have come up since the caller checked. A new ring would then be in a different group from
+	// the rest, and would get every packet too.
 	if t.bound[i] == ifc.Index || i > 0 && t.bound[i-1] != ifc.Index {
 		return nil, nil //nolint:nilnil // not yet
 	}
@@ -109,7 +111,7 @@ func (t *tap) rebind(i int) (*ring, error) {
 	return t.bind(i, ifc)
 }
 
-// allBoundTo tells whether all rings are bound to an interface.
+// allBoundTo reports whether all rings are bound to the interface with this index.
 func (t *tap) allBoundTo(index int) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()

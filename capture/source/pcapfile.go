@@ -13,19 +13,19 @@ import (
 	"fengsui/federation/task"
 )
 
-// FileOptions say how capture files are read.
+// FileOptions configures the reading of capture files.
 type FileOptions struct {
-	// Speed is how fast time passes: 0 as fast as possible, 1 as it was captured, 10 ten times that.
+	// Speed is the replay speed: 0 as fast as possible, 1 as captured, 10 ten times as fast.
 	Speed float64
 	// Repeat is how many more times the files are read after the first; -1 until ctx is cancelled. Each round begins where
 	// the one before ended in time, so packet time never goes back.
 	Repeat int
-	// Rebase moves packet time so that the first packet happens at the moment Run begins. It is the clock reading to use,
+	// Rebase shifts packet time so that the first packet has the time at which Run begins. It is the clock to use,
 	// usually time.Now; nil keeps the times of the file.
 	Rebase func() time.Time
-	// Filter is a tcpdump expression; packets it refuses are counted and not delivered. "" passes everything.
+	// Filter is a tcpdump expression; packets that do not match are counted and not delivered. "" passes everything.
 	Filter string
-	// Sleep waits for d or until ctx ends; nil means a timer. Tests that own time replace it.
+	// Sleep waits for d or until ctx ends; nil means a real timer. Tests with a fake clock replace it.
 	Sleep func(ctx context.Context, d time.Duration)
 }
 
@@ -37,8 +37,8 @@ type files struct {
 	filter frameFilter
 }
 
-// PcapFile returns a source that reads what is at path: a pcap or pcapng file, plain or compressed with gzip, zstd or
-// lz4, or a directory of them. "-" is standard input. Files are opened, and their headers checked, by Run.
+// PcapFile returns a source that reads path: a pcap or pcapng file, plain or compressed with gzip, zstd or lz4, or a
+// directory of them. "-" is standard input. Files are opened, and their headers checked, by Run.
 func PcapFile(path string, opts FileOptions) Source { return PcapFiles([]string{path}, opts) }
 
 // PcapFiles returns a source that reads several captures as one: packets come in the order of their time stamps, so that
@@ -51,8 +51,8 @@ func PcapFiles(paths []string, opts FileOptions) Source {
 	return &files{paths: paths, opts: opts}
 }
 
-// CheckPcapFile opens what is at path and reads headers and the first packet, so that a wrong file is found before
-// anything is started.
+// CheckPcapFile reads the header and first packet of each capture at path, so that a bad file is found before anything
+// is started.
 func CheckPcapFile(path string) error {
 	list, err := expandDirectories([]string{path})
 	if err != nil {
@@ -60,7 +60,7 @@ func CheckPcapFile(path string) error {
 	}
 	for _, p := range list {
 		if p == standardInput {
-			continue // what is read to look at would be missing later
+			continue // reading would consume the input
 		}
 		var c counts
 		o, err := open(p, &c, 1<<16)
@@ -68,7 +68,7 @@ func CheckPcapFile(path string) error {
 			return err
 		}
 		var f Frame
-		err = o.r.next(&f) // pcapng tells its link types only here
+		err = o.r.next(&f) // pcapng declares its link types only after the header
 		o.close()
 		if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, errTruncated) {
 			return err
@@ -118,7 +118,7 @@ func (fi *files) Run(ctx context.Context, emit func(*Frame) error) error {
 	return nil
 }
 
-// openedFile is a file being read.
+// openedFile is a capture file that is being read.
 type openedFile struct {
 	r     reader
 	iface string
@@ -126,7 +126,7 @@ type openedFile struct {
 	close func()
 }
 
-// open opens one file, sees through compression and reads its header.
+// open opens one capture file, sets up decompression and reads its header.
 func open(path string, c *counts, size int) (*openedFile, error) {
 	var in io.ReadCloser = io.NopCloser(os.Stdin)
 	name := "standard input"
@@ -154,7 +154,8 @@ func open(path string, c *counts, size int) (*openedFile, error) {
 	return &openedFile{r: r, iface: filepath.Base(path), close: closeAll}, nil
 }
 
-// advance reads the next frame that the filter passes; io.EOF when the file has ended, well or cut off.
+// advance reads the next frame that passes the filter. It returns io.EOF at the end of the file, even if the file is
+// truncated.
 func (fi *files) advance(o *openedFile) error {
 	for {
 		o.f.Iface = o.iface
@@ -181,7 +182,7 @@ func (fi *files) advance(o *openedFile) error {
 	}
 }
 
-// readOnce reads everything once.
+// readOnce replays all files for one round.
 func (fi *files) readOnce(ctx context.Context, list []string, clock *pacer, emit func(*Frame) error) error {
 	if len(list) > 1 {
 		return fi.merge(ctx, list, clock, emit)
@@ -218,9 +219,9 @@ func (fi *files) deliver(ctx context.Context, f *Frame, clock *pacer, emit func(
 	return emit(f)
 }
 
-// pacer moves packet time and says how long to wait.
+// pacer shifts packet times and computes the delays of a replay.
 type pacer struct {
-	disabled bool // time is neither moved nor waited for
+	disabled bool // no shifting and no delays
 	rebase   bool
 	started  bool
 	start    time.Time     // clock when the first packet was emitted
@@ -231,7 +232,7 @@ type pacer struct {
 	newRound bool          // the next packet begins a round
 }
 
-// nextRound begins another round: its first packet comes right after the last one of the round before.
+// nextRound begins another round, whose first packet comes right after the last packet of the previous one.
 func (p *pacer) nextRound() { p.newRound = true }
 
 func (p *pacer) adjust(f *Frame, speed float64) time.Duration {

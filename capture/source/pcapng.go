@@ -14,7 +14,7 @@ import (
 const (
 	blockSection   = 0x0a0d0d0a
 	blockInterface = 0x00000001
-	blockPacket    = 0x00000002 // obsolete, still found
+	blockPacket    = 0x00000002 // obsolete, but still found in files
 	blockSimple    = 0x00000003
 	blockEnhanced  = 0x00000006
 
@@ -67,13 +67,13 @@ func (r *ngReader) next(f *Frame) error {
 	}
 }
 
-// readBlock passes one block and returns its type and body.
+// readBlock consumes one block and returns its type and body.
 func (r *ngReader) readBlock() (uint32, []byte, error) {
 	h, err := r.in.peek(8)
 	if err != nil {
 		return 0, nil, err
 	}
-	if binary.LittleEndian.Uint32(h) == blockSection { // the same in both orders
+	if binary.LittleEndian.Uint32(h) == blockSection { // this value is the same in both byte orders
 		return r.readSectionHeader()
 	}
 	if r.order == nil {
@@ -91,7 +91,7 @@ func (r *ngReader) readBlock() (uint32, []byte, error) {
 	return r.order.Uint32(b), b[8 : len(b)-4], nil
 }
 
-// readSectionHeader passes a section header, which tells the byte order of what follows.
+// readSectionHeader consumes a section header and sets the byte order for the section.
 func (r *ngReader) readSectionHeader() (uint32, []byte, error) {
 	h, err := r.in.peek(12)
 	if err != nil {
@@ -165,7 +165,7 @@ func (i *ngInterface) applyOption(code uint16, v []byte, order binary.ByteOrder)
 	}
 }
 
-// timeOf turns a time stamp in units of the interface into a time.
+// timeOf converts a time stamp in the interface's units.
 func (i *ngInterface) timeOf(units uint64) time.Time {
 	sec, rest := units/i.units, units%i.units
 	var ns uint64
@@ -174,11 +174,11 @@ func (i *ngInterface) timeOf(units uint64) time.Time {
 	} else {
 		ns = uint64(float64(rest) / float64(i.units) * 1e9)
 	}
-	// Seconds beyond what a time in nanoseconds can say come from broken files.
+	// Clamp the seconds: values beyond the range of a nanosecond time occur only in corrupt files.
 	return time.Unix(int64(min(sec, 1<<33))+min(max(i.offset, -1<<33), 1<<33), int64(ns)).UTC()
 }
 
-// parsePacketBlock reads a packet block; false means it is malformed and skipped.
+// parsePacketBlock parses a packet block into f. It returns false if the block is malformed and must be skipped.
 func (r *ngReader) parsePacketBlock(kind uint32, b []byte, f *Frame) (bool, error) {
 	var index, n, orig uint32
 	var stamp uint64

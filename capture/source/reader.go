@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// frameBytesMax bounds one record: 256 KiB is what libpcap accepts.
+	// frameBytesMax bounds one record, at the same 256 KiB as libpcap.
 	frameBytesMax = 256 << 10
 	// blockBytesMax bounds one pcapng block.
 	blockBytesMax = 16 << 20
@@ -25,15 +25,16 @@ const (
 	headerBytes = 24
 )
 
-// errTruncated tells that the input ended inside a record: what came before is good.
+// errTruncated means that the input ended inside a record. The earlier records are valid.
 var errTruncated = errors.New("ends inside a packet")
 
-// reader reads one capture, whatever its format. next fills f, whose data is valid until the next call; io.EOF ends.
+// reader reads one capture of any format. next fills f, whose data is valid until the next call, and returns io.EOF at
+// the end.
 type reader interface {
 	next(f *Frame) error
 }
 
-// newReader finds out the format by its first bytes. name is for messages.
+// newReader detects the format from the first bytes. name is used in errors.
 func newReader(r io.Reader, name string, c *counts, size int) (reader, error) {
 	in := newInput(r, name, size)
 	head, err := in.peek(4)
@@ -60,7 +61,7 @@ func newReader(r io.Reader, name string, c *counts, size int) (reader, error) {
 type classicReader struct {
 	in        *input
 	bigEndian bool   // byte order of the file
-	unit      uint32 // nanoseconds of one fraction
+	unit      uint32 // nanoseconds per unit of a time stamp's fraction
 	link      packet.LinkType
 }
 
@@ -80,7 +81,7 @@ func newClassicReader(in *input, big, nano bool) (*classicReader, error) {
 	if major != 2 {
 		return nil, in.formatError("version %d.%d, only 2.x is known", major, minor)
 	}
-	r.link = packet.LinkType(link & 0xffff) // the upper bits tell about frame check sequences
+	r.link = packet.LinkType(link & 0xffff) // the upper bits describe frame check sequences
 	if !r.link.Supported() {
 		return nil, in.linkTypeError(r.link)
 	}

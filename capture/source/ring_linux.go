@@ -17,13 +17,13 @@ import (
 // (Documentation/networking/packet_mmap.rst). It belongs to one goroutine.
 type ring struct {
 	fd        int
-	index     int // of its interface
+	index     int // interface index
 	mem       []byte
-	blockSize int // of a block
+	blockSize int // in bytes
 	blocks    int
 	current   int // block to be read next
 
-	stored, read uint64 // packets that the kernel has put in, as of the last call of lost, and packets taken out
+	stored, read uint64 // packets written by the kernel, as of the last takeDrops, and packets read
 }
 
 // Offsets in struct tpacket_block_desc and struct tpacket3_hdr (linux/if_packet.h).
@@ -34,7 +34,7 @@ const (
 	hdrStatus, hdrMAC, hdrTCI, hdrTPID           = 20, 24, 32, 36
 	hdrBytes                                     = 48
 
-	vlanTagBytes = 4 // kept free in front of each frame, so that a tag goes back without copying the frame
+	vlanTagBytes = 4 // reserved before each frame, so that a tag can be reinserted without copying the frame
 )
 
 // native is the byte order of ring headers: that of the machine.
@@ -67,7 +67,7 @@ func openRing(ifc *net.Interface, o *LiveOptions) (r *ring, err error) {
 	if r.mem, err = unix.Mmap(fd, 0, r.blockSize*r.blocks, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED); err != nil {
 		return nil, fmt.Errorf("mapping the ring: %w", err)
 	}
-	// Until every ring of the interface has joined the group, each would be given every packet: refuse all.
+	// Until every ring of the interface has joined the group, each would receive every packet, so drop all.
 	if err := r.setFilter([]bpf.RawInstruction{{Op: 0x06}}); err != nil {
 		return nil, err
 	}
@@ -83,7 +83,7 @@ func openRing(ifc *net.Interface, o *LiveOptions) (r *ring, err error) {
 	return r, nil
 }
 
-// setFilter puts a program in place of the one before.
+// setFilter replaces the socket's filter.
 func (r *ring) setFilter(code []bpf.RawInstruction) error {
 	list := make([]unix.SockFilter, len(code))
 	for i, c := range code {
@@ -98,19 +98,19 @@ func (r *ring) setFilter(code []bpf.RawInstruction) error {
 
 func (r *ring) close() {
 	if r.mem != nil {
-		_ = unix.Munmap(r.mem) // a mapping of ours cannot fail to go
+		_ = unix.Munmap(r.mem) // unmapping a valid mapping cannot fail
 		r.mem = nil
 	}
 	_ = unix.Close(r.fd) // nothing was written
 }
 
-// takeDrops asks the kernel what it had no room for since it was asked last.
+// takeDrops returns the number of packets that the kernel dropped since the last call.
 func (r *ring) takeDrops() uint64 {
 	st, err := unix.GetsockoptTpacketStatsV3(r.fd, unix.SOL_PACKET, unix.PACKET_STATISTICS)
 	if err != nil {
 		return 0
 	}
-	r.stored += uint64(st.Packets - st.Drops) // the first includes the second
+	r.stored += uint64(st.Packets - st.Drops) // Packets includes Drops
 	return uint64(st.Drops)
 }
 
@@ -121,7 +121,8 @@ func (r *ring) abandon() uint64 {
 	return n + r.stored - min(r.read, r.stored)
 }
 
-// hasCarrier is true also when the kernel does not say. It asks by index, since the interface may have been renamed.
+// hasCarrier reports whether the interface has a carrier, and true if that is unknown. It looks up by index, since the
+// interface may have been renamed.
 func (r *ring) hasCarrier() bool {
 	req, _ := unix.NewIfreq("") // fails only for a long name
 	req.SetUint32(uint32(r.index))
@@ -136,7 +137,7 @@ var (
 	errNoCarrier = errors.New("no carrier: the cable is pulled, or the port at its other end is down")
 )
 
-// wait returns true when the current block is ours, false when nothing came for d.
+// wait returns true when the kernel has handed over the current block, and false if nothing arrived within d.
 func (r *ring) wait(d time.Duration) (bool, error) {
 	if r.status()&unix.TP_STATUS_USER != 0 {
 		return true, nil
@@ -149,7 +150,7 @@ func (r *ring) wait(d time.Duration) (bool, error) {
 		return true, nil
 	}
 	if fds[0].Revents&(unix.POLLERR|unix.POLLNVAL) != 0 {
-		_, _ = unix.GetsockoptInt(r.fd, unix.SOL_SOCKET, unix.SO_ERROR) // reading it clears it: the ring may be used again
+		_, _ = unix.GetsockoptInt(r.fd, unix.SOL_SOCKET, unix.SO_ERROR) // reading clears the error, so that the ring can be reused
 		return false, errDown
 	}
 	return false, nil
@@ -167,14 +168,14 @@ func (r *ring) release() {
 	r.current = (r.current + 1) % r.blocks
 }
 
-// forEachPacket calls emit for each frame of the current block, which must be ours.
+// forEachPacket calls emit for each frame of the current block, which the kernel must have handed over.
 func (r *ring) forEachPacket(f *Frame, ethernet bool, emit func() error) error {
 	block := r.mem[r.current*r.blockSize : (r.current+1)*r.blockSize]
 	n := int(native.Uint32(block[blockPackets:]))
 	at := int(native.Uint32(block[blockFirst:]))
 	r.read += uint64(n)
 	for range n {
-		if at < 0 || at+hdrBytes > len(block) { // the kernel is trusted, but not with our memory
+		if at < 0 || at+hdrBytes > len(block) { // bounds check, even on the kernel's offsets
 			return fmt.Errorf("the ring is damaged at byte %d", at)
 		}
 		h := block[at:]

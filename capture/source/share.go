@@ -7,13 +7,15 @@ import (
 	"golang.org/x/net/bpf"
 )
 
-// tunnelsMax bounds the tunnels that the program names. Beyond it every tunnel goes by its outer addresses.
+// tunnelsMax bounds the fragmented tunnels that the fanout program lists. Beyond it, all tunnels are hashed by their
+// outer addresses.
 const tunnelsMax = 32
 
-// tunnelKey is the exclusive or of a tunnel's two IPv4 addresses, which is the same both ways.
+// tunnelKey is the XOR of a tunnel's two IPv4 addresses, which is the same in both directions.
 type tunnelKey uint32
 
-// fragmentedTunnel recognises the first fragment of a packet of a tunnel that fanoutProgram looks into.
+// fragmentedTunnel reports whether frame is the first fragment of a tunnel packet that fanoutProgram decapsulates, and
+// returns the tunnel's key.
 func fragmentedTunnel(frame []byte, ethernet bool) (tunnelKey, bool) {
 	be, ip := binary.BigEndian, frame
 	if ethernet {
@@ -36,11 +38,11 @@ func fragmentedTunnel(frame []byte, ethernet bool) (tunnelKey, bool) {
 	return key, ip[9] == 4 || ip[9] == 41 || ip[9] == 47
 }
 
-// bpfBuilder writes a program with jumps to names.
+// bpfBuilder builds a BPF program with jumps to labels.
 type bpfBuilder struct {
 	code   []bpf.Instruction
 	labels map[string]int
-	jumps  map[int][2]string // where to when the condition holds, and when not; "" goes on
+	jumps  map[int][2]string // by instruction: the labels for true and false; "" falls through
 }
 
 func (b *bpfBuilder) add(list ...bpf.Instruction) { b.code = append(b.code, list...) }
@@ -75,15 +77,16 @@ func (b *bpfBuilder) program() []bpf.Instruction {
 	return b.code
 }
 
-// fanoutProgram returns a number for each packet that is the same for both directions between two addresses. Of a tunnel (VXLAN, GENEVE, GTP-U, GRE with
-// ERSPAN, IP in IP) it is that of the addresses within, so that both directions of a flow meet and a mirror that sends everything through one tunnel is
-// spread. network is where the network header begins, proto loads its EtherType. What cannot be read has the number 0.
+// fanoutProgram returns a BPF program that hashes a packet's two addresses, with the same result in both directions.
+// For a tunnel (VXLAN, GENEVE, GTP-U, GRE with ERSPAN, IP in IP) it hashes the inner addresses, so that both directions
+// of a flow reach one ring and a mirror that sends everything through one tunnel is still spread. network is the offset
+// of the network header, and proto loads its EtherType. Unreadable packets hash to 0.
 //
-// Only the first fragment of a packet shows what is within, so all fragments go by their outer addresses. So do the whole packets of the tunnels named in
-// fragmented, or their flows would be in two rings.
+// Only the first fragment of a packet has the inner headers, so all fragments are hashed by their outer addresses. So
+// are the unfragmented packets of the tunnels in fragmented, or their flows would be split between two rings.
 func fanoutProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKey) []bpf.Instruction {
 	s := &bpfBuilder{labels: map[string]int{}, jumps: map[int][2]string{}}
-	// X is the distance from the network header throughout.
+	// Throughout, register X holds the offset from the network header.
 	load := func(off uint32, size int) bpf.Instruction { return bpf.LoadIndirect{Off: network + off, Size: size} }
 	plus := func(n uint32) { s.add(bpf.ALUOpConstant{Op: bpf.ALUOpAdd, Val: n}) }
 	plusX := bpf.ALUOpX{Op: bpf.ALUOpAdd}
@@ -104,7 +107,7 @@ func fanoutProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKe
 	s.jumpIf(bpf.JumpBitsSet, 0x3fff, "outer", "")
 	s.add(load(9, 1), bpf.StoreScratch{Src: bpf.RegA, N: 0}, load(0, 1),
 		bpf.ALUOpConstant{Op: bpf.ALUOpAnd, Val: 15}, bpf.ALUOpConstant{Op: bpf.ALUOpMul, Val: 4}, plusX, bpf.TAX{}, bpf.LoadScratch{Dst: bpf.RegA, N: 0})
-	// X stands behind the IP header.
+	// X points past the IP header.
 	s.jumpIf(bpf.JumpEqual, 4, "at4", "")
 	s.jumpIf(bpf.JumpEqual, 41, "inner6", "")
 	s.jumpIf(bpf.JumpEqual, 47, "gre", "")
@@ -129,14 +132,14 @@ func fanoutProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKe
 	plus(16)
 	s.add(bpf.TAX{})
 	s.jump("ethernet")
-	s.mark("vxlan") // with a valid identifier, else it is something else on that port
+	s.mark("vxlan") // the VNI flag must be set, or this is another protocol on that port
 	s.add(load(8, 1))
 	s.jumpIf(bpf.JumpBitsSet, 8, "", "outer")
 	s.add(bpf.TXA{})
 	plus(16)
 	s.add(bpf.TAX{})
 	s.jump("ethernet")
-	s.mark("gre") // flags and type; checksum, key and number are four bytes each
+	s.mark("gre") // flags and type; checksum, key and sequence number are four bytes each
 	s.add(load(2, 2), bpf.StoreScratch{Src: bpf.RegA, N: 1}, load(0, 2), bpf.StoreScratch{Src: bpf.RegA, N: 0})
 	for _, bit := range [...]uint32{15, 13, 12} {
 		s.add(bpf.LoadScratch{Dst: bpf.RegA, N: 0}, bpf.ALUOpConstant{Op: bpf.ALUOpShiftRight, Val: bit}, bpf.ALUOpConstant{Op: bpf.ALUOpAnd, Val: 1},
@@ -148,7 +151,7 @@ func fanoutProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKe
 	s.jumpIf(bpf.JumpEqual, 0x6558, "ethernet", "")
 	s.jumpIf(bpf.JumpEqual, 0x88be, "", "byVersion")
 	s.add(bpf.LoadScratch{Dst: bpf.RegA, N: 0})
-	s.jumpIf(bpf.JumpBitsSet, 0x1000, "", "ethernet") // type II has a header of 8 bytes
+	s.jumpIf(bpf.JumpBitsSet, 0x1000, "", "ethernet") // ERSPAN type II has a header of 8 bytes
 	s.add(bpf.TXA{})
 	plus(8)
 	s.add(bpf.TAX{})
@@ -169,7 +172,7 @@ func fanoutProgram(network uint32, proto bpf.Instruction, fragmented ...tunnelKe
 	s.mark("at4")
 	s.add(load(12, 4), bpf.StoreScratch{Src: bpf.RegA, N: 0}, load(16, 4), bpf.StoreScratch{Src: bpf.RegA, N: 1})
 	s.jump("mix")
-	s.mark("inner6") // the words that differ most: the last two of each address
+	s.mark("inner6") // hash the last four bytes of each address, which vary most
 	s.add(load(20, 4), bpf.StoreScratch{Src: bpf.RegA, N: 0}, load(36, 4), bpf.StoreScratch{Src: bpf.RegA, N: 1})
 	s.mark("mix")
 	s.add(bpf.LoadScratch{Dst: bpf.RegX, N: 0}, bpf.LoadScratch{Dst: bpf.RegA, N: 1}, bpf.ALUOpX{Op: bpf.ALUOpXor},

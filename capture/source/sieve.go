@@ -7,12 +7,13 @@ import (
 	"fengsui/capture/packet"
 )
 
-// frameFilter applies a filter to frames of several link types: a program is made for each type when it first occurs.
+// frameFilter applies a filter expression to frames of several link types. It compiles a program for each type on first
+// use.
 type frameFilter struct {
 	expr     *filter.Expr
 	programs map[packet.LinkType]*filter.Program
 	last     packet.LinkType
-	program  *filter.Program // for last
+	program  *filter.Program // the program for last
 }
 
 func (ff *frameFilter) matches(f *Frame) (bool, error) {

@@ -12,13 +12,13 @@ import (
 // Frame is one captured frame. It and its Data are valid only until emit returns.
 type Frame struct {
 	Time    time.Time
-	Data    []byte          // captured bytes; empty with OrigLen 0 when the frame only tells the time
+	Data    []byte          // captured bytes; empty, with OrigLen 0, if the frame only advances the clock
 	OrigLen int             // length on the wire, >= len(Data)
-	Link    packet.LinkType // what Data begins with
+	Link    packet.LinkType // type of the header that Data begins with
 	Iface   string          // interface or file it came from
 	Number  uint64          // position in its source, from 1
-	// Sound tells that the kernel vouches for the transport checksum: it was verified on arrival, or the packet comes from this machine, or was merged
-	// from several, and its checksum is left to the card.
+	// Sound is set if the kernel reports that the transport checksum need not be checked: it was verified on arrival,
+	// or the packet was sent by this machine or merged from several, and its checksum is offloaded to the card.
 	Sound bool
 }
 
@@ -29,18 +29,18 @@ type Source interface {
 	Counters() Counters
 }
 
-// Counters says what a source has done so far. Safe to read while Run runs.
+// Counters holds the statistics of a source. They may be read while Run is running.
 type Counters struct {
 	Frames      uint64 // delivered
-	Filtered    uint64 // frames of files that the filter refused (a live filter works in the kernel, which does not count)
+	Filtered    uint64 // rejected by the filter; files only, because the kernel does not count for a live filter
 	Bytes       uint64 // delivered, captured length
-	KernelDrops uint64 // lost before we could read them (live)
+	KernelDrops uint64 // dropped before they could be read (live only)
 	Outages     uint64 // times the interface went away or lost its carrier
-	Truncated   uint64 // frames that the file cut off in the middle; everything before them was delivered
+	Truncated   uint64 // frames truncated by the end of a file; all earlier ones were delivered
 	Invalid     uint64 // pcapng blocks or records that were skipped as malformed
 }
 
-// Errors that programs tell apart. Messages name file, offset and what to do.
+// Errors that callers can test for. The full messages name the file, the offset and a remedy.
 var (
 	ErrFormat   = errors.New("not a capture file")
 	ErrLinkType = errors.New("unsupported link type")
@@ -48,8 +48,9 @@ var (
 	ErrPlatform = errors.New("not available on this system")
 )
 
-// counts is the shared form of Counters. Frames and bytes are counted in plain fields by the goroutine of Run and
-// published every publishIntervalFrames frames: an atomic addition for each frame would be a tenth of reading it.
+// counts is the concurrency-safe form of Counters. The goroutine of Run counts frames and bytes in plain fields and
+// publishes them every publishIntervalFrames frames, because an atomic addition per frame would cost a tenth of reading
+// it.
 type counts struct {
 	frames, bytes, filtered, drops, outages, truncated, invalid atomic.Uint64
 
@@ -67,7 +68,7 @@ func (c *counts) load() Counters {
 	}
 }
 
-// delivered counts a frame of n bytes and returns its number.
+// delivered counts a delivered frame of n bytes and returns its number.
 func (c *counts) delivered(n int) uint64 {
 	c.localFrames++
 	c.localBytes += uint64(n)
@@ -77,7 +78,7 @@ func (c *counts) delivered(n int) uint64 {
 	return c.localFrames
 }
 
-// publish shows what has been counted to other goroutines.
+// publish makes the local counts visible to other goroutines.
 func (c *counts) publish() {
 	c.frames.Store(c.localFrames)
 	c.bytes.Store(c.localBytes)

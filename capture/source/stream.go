@@ -13,8 +13,9 @@ type stream struct {
 	file *openedFile
 }
 
-// PcapStream returns a source that reads a capture from in, in any form that PcapFile reads. It reads the header at once, so that what is no capture is
-// refused before anything is started. More than bytesMax bytes after decompression are an error. Call release when the source is no longer used.
+// PcapStream returns a source that reads a capture from in, in any format that PcapFile reads. It reads the header at
+// once, so that invalid input is rejected before anything is started. More than bytesMax bytes after decompression are
+// an error. Call release when the source is no longer used.
 func PcapStream(name string, in io.Reader, bytesMax int64) (src Source, release func(), err error) {
 	plain, release, err := decompress(in, name)
 	if err != nil {

@@ -11,12 +11,12 @@ import (
 	"github.com/pierrec/lz4/v4"
 )
 
-// zstdWindowMax bounds what a compressed file may make us remember; zstd's own default for decompression is 128 MiB, of
-// which only --ultra and --long make use.
+// zstdWindowMax bounds the memory that a compressed file can demand. zstd's own default for decompression is 128 MiB,
+// which only --ultra and --long need.
 const zstdWindowMax = 64 << 20
 
-// decompress sees through gzip, zstd and lz4, told by the first bytes and never by the name. The second result releases what
-// decompression holds.
+// decompress wraps in with a gzip, zstd or lz4 decoder, chosen by the first bytes and never by the file name. The
+// returned function releases the decoder.
 func decompress(in io.Reader, name string) (io.Reader, func(), error) {
 	var head [4]byte
 	n, err := io.ReadFull(in, head[:])
@@ -48,8 +48,8 @@ func decompress(in io.Reader, name string) (io.Reader, func(), error) {
 	return full, none, nil
 }
 
-// decompressReader says which compression broke. The end of a file in the middle of a frame is no error here: the reader above
-// takes it as a capture that was cut off.
+// decompressReader adds the compression format to errors. It passes on io.ErrUnexpectedEOF unchanged, which the caller
+// treats as a truncated capture.
 type decompressReader struct {
 	r            io.Reader
 	name, format string
