@@ -8,8 +8,8 @@ import (
 	"fengsui/capture/packet"
 )
 
-// pairOf hashes the two addresses that a packet's flow is between, whichever way it goes. ok is false for packets without IP.
-func pairOf(p *packet.Packet) (h uint16, ok bool) {
+// hashAddressPair hashes the two addresses that a packet's flow is between, whichever way it goes. ok is false for packets without IP.
+func hashAddressPair(p *packet.Packet) (h uint16, ok bool) {
 	if p.IPVersion == 0 || !p.Src.IsValid() || !p.Dst.IsValid() {
 		return 0, false
 	}

@@ -21,9 +21,9 @@ type Worker interface {
 }
 
 const (
-	batchFrames = 512
-	batchBytes  = 256 << 10
-	batchesEach = 8 // for each worker; any of them may have all
+	batchFrames      = 512
+	batchBytes       = 256 << 10
+	batchesPerWorker = 8 // for each worker; any of them may have all
 	// WorkersMax bounds the workers of a Spread.
 	WorkersMax = 255
 )
@@ -35,25 +35,25 @@ type batch struct {
 	bytes   []byte
 }
 
-// share is what a Spread keeps for a worker.
-type share struct {
-	worker Worker
-	queue  chan *batch
-	fill   *batch // not sent yet
-	given  uint64 // bytes
+// workerSlot is what a Spread keeps for a worker.
+type workerSlot struct {
+	worker        Worker
+	queue         chan *batch
+	pending       *batch // not sent yet
+	bytesAssigned uint64 // bytes
 }
 
 // Spread parts a source over workers.
 type Spread struct {
-	shares  []*share
-	order   order
-	free    chan *batch
-	batches int            // made so far
-	owner   [1 << 16]uint8 // worker of a pair of addresses, plus one
-	layers  [packet.TunnelDepthMax + 2]packet.Packet
-	number  uint64
-	loose   bool          // see Unordered
-	turns   chan struct{} // one for each worker that runs; nil when all may, see Limit
+	slots     []*workerSlot
+	order     order
+	free      chan *batch
+	batches   int            // made so far
+	owner     [1 << 16]uint8 // worker of a pair of addresses, plus one
+	layers    [packet.TunnelDepthMax + 2]packet.Packet
+	number    uint64
+	unordered bool          // see Unordered
+	runTokens chan struct{} // one for each worker that runs; nil when all may, see Limit
 }
 
 // New makes a Spread over workers, at least one and at most WorkersMax.
@@ -61,9 +61,9 @@ func New(workers []Worker) (*Spread, error) {
 	if len(workers) == 0 || len(workers) > WorkersMax {
 		return nil, fmt.Errorf("spread over %d workers: want 1 to %d", len(workers), WorkersMax)
 	}
-	s := &Spread{free: make(chan *batch, len(workers)*batchesEach)}
+	s := &Spread{free: make(chan *batch, len(workers)*batchesPerWorker)}
 	for _, w := range workers {
-		s.shares = append(s.shares, &share{worker: w})
+		s.slots = append(s.slots, &workerSlot{worker: w})
 	}
 	s.order.init(len(workers))
 	return s, nil
@@ -73,12 +73,12 @@ func New(workers []Worker) (*Spread, error) {
 // that worker i is at.
 func (s *Spread) Gate(i int) func() {
 	return func() {
-		if s.order.past(i, s.order.at[i].current.Load()) {
+		if s.order.othersPast(i, s.order.positions[i].current.Load()) {
 			return
 		}
-		s.pause()
+		s.releaseToken()
 		s.order.wait(i)
-		s.resume()
+		s.acquireToken()
 	}
 }
 
@@ -86,42 +86,42 @@ func (s *Spread) Gate(i int) func() {
 func WorkersFor(threads int) int { return max(threads, min(3*threads, WorkersMax)) }
 
 // Limit lets only so many workers run at a time. One that waits at its gate, or for frames, leaves its turn to another. It is called before Run.
-func (s *Spread) Limit(threads int) { s.turns = make(chan struct{}, max(threads, 1)) }
+func (s *Spread) Limit(threads int) { s.runTokens = make(chan struct{}, max(threads, 1)) }
 
-func (s *Spread) resume() {
-	if s.turns != nil {
-		s.turns <- struct{}{}
+func (s *Spread) acquireToken() {
+	if s.runTokens != nil {
+		s.runTokens <- struct{}{}
 	}
 }
 
-func (s *Spread) pause() {
-	if s.turns != nil {
-		<-s.turns
+func (s *Spread) releaseToken() {
+	if s.runTokens != nil {
+		<-s.runTokens
 	}
 }
 
 // Unordered lets workers pass their gates at once when they end their flows. Callers that give no Gate either have each worker use what it shares as it gets there,
 // as workers of live rings do: faster, but which of several packets uses up a host's threshold then differs from run to run.
-func (s *Spread) Unordered() { s.loose = true }
+func (s *Spread) Unordered() { s.unordered = true }
 
 // Run reads src to its end, or until ctx is cancelled, and flushes the workers. The error is the source's. It is called once for each source;
 // numbers of frames go on from one to the next.
 func (s *Spread) Run(ctx context.Context, src source.Source) error {
 	s.order.start(s.number)
 	var group sync.WaitGroup
-	for i := range s.shares {
-		s.shares[i].queue = make(chan *batch, cap(s.free))
+	for i := range s.slots {
+		s.slots[i].queue = make(chan *batch, cap(s.free))
 		group.Go(func() { s.work(i) })
 	}
 	err := src.Run(ctx, func(f *source.Frame) error {
-		s.frame(f)
+		s.dispatch(f)
 		return nil
 	})
-	for i := range s.shares {
+	for i := range s.slots {
 		s.send(i)
 	}
-	s.order.reach(s.number + 1)
-	for _, x := range s.shares {
+	s.order.advanceFrontier(s.number + 1)
+	for _, x := range s.slots {
 		close(x.queue)
 	}
 	group.Wait()
@@ -135,46 +135,46 @@ func (s *Spread) Run(ctx context.Context, src source.Source) error {
 // flush ends all flows. Gates open for one worker after the other.
 func (s *Spread) flush() {
 	var group sync.WaitGroup
-	s.order.flushing(s.number)
-	for i, x := range s.shares {
+	s.order.beginFlush(s.number)
+	for i, x := range s.slots {
 		group.Go(func() {
-			if s.loose {
-				s.order.flushed(i)
+			if s.unordered {
+				s.order.endFlush(i)
 			}
-			s.resume()
+			s.acquireToken()
 			x.worker.Flush()
-			s.pause()
-			s.order.flushed(i)
+			s.releaseToken()
+			s.order.endFlush(i)
 		})
 	}
 	group.Wait()
 }
 
-// frame hands a frame to its worker's batch.
-func (s *Spread) frame(f *source.Frame) {
+// dispatch hands a frame to its worker's batch.
+func (s *Spread) dispatch(f *source.Frame) {
 	if len(f.Data) == 0 && f.OrigLen == 0 { // only the time: all want to know, and soon
-		for i := range s.shares {
+		for i := range s.slots {
 			s.add(i, 0, f)
 			s.send(i)
 		}
-		s.order.reach(s.number + 1)
+		s.order.advanceFrontier(s.number + 1)
 		return
 	}
 	s.number++
-	i := s.pick(f)
+	i := s.pickWorker(f)
 	s.add(i, s.number, f)
-	if b := s.shares[i].fill; len(b.frames) >= batchFrames || len(b.bytes) >= batchBytes {
+	if b := s.slots[i].pending; len(b.frames) >= batchFrames || len(b.bytes) >= batchBytes {
 		s.send(i)
-		s.order.reach(s.unsent())
+		s.order.advanceFrontier(s.lowestUnsent())
 	}
 }
 
 func (s *Spread) add(i int, number uint64, f *source.Frame) {
-	x := s.shares[i]
-	if x.fill == nil {
-		x.fill = s.emptyBatch()
+	x := s.slots[i]
+	if x.pending == nil {
+		x.pending = s.emptyBatch()
 	}
-	b := x.fill
+	b := x.pending
 	at := len(b.bytes)
 	b.bytes = append(b.bytes, f.Data...)
 	b.frames = append(b.frames, *f)
@@ -184,13 +184,13 @@ func (s *Spread) add(i int, number uint64, f *source.Frame) {
 
 // send gives a worker its batch. It never waits: a queue has room for all batches.
 func (s *Spread) send(i int) {
-	x := s.shares[i]
-	if x.fill == nil {
+	x := s.slots[i]
+	if x.pending == nil {
 		return
 	}
-	s.order.sent(i, x.fill.numbers)
-	x.queue <- x.fill
-	x.fill = nil
+	s.order.markSent(i, x.pending.numbers)
+	x.queue <- x.pending
+	x.pending = nil
 }
 
 // emptyBatch waits for one if all are in use. Before that every worker gets what there is for it, since the others may be waiting for those frames.
@@ -204,19 +204,19 @@ func (s *Spread) emptyBatch() *batch {
 		s.batches++
 		return &batch{bytes: make([]byte, 0, batchBytes+1<<16)}
 	}
-	for i := range s.shares {
+	for i := range s.slots {
 		s.send(i)
 	}
-	s.order.reach(s.number)
+	s.order.advanceFrontier(s.number)
 	return <-s.free
 }
 
-// unsent is the lowest number that no worker has been sent yet.
-func (s *Spread) unsent() uint64 {
+// lowestUnsent is the lowest number that no worker has been sent yet.
+func (s *Spread) lowestUnsent() uint64 {
 	low := s.number + 1
-	for _, x := range s.shares {
-		if x.fill != nil && len(x.fill.numbers) > 0 {
-			low = min(low, x.fill.numbers[0])
+	for _, x := range s.slots {
+		if x.pending != nil && len(x.pending.numbers) > 0 {
+			low = min(low, x.pending.numbers[0])
 		}
 	}
 	return low
@@ -224,9 +224,9 @@ func (s *Spread) unsent() uint64 {
 
 // work is the goroutine of worker i.
 func (s *Spread) work(i int) {
-	x := s.shares[i]
+	x := s.slots[i]
 	for b := range x.queue {
-		s.resume()
+		s.acquireToken()
 		for k := range b.frames {
 			if n := b.numbers[k]; n > 0 {
 				s.order.begin(i, n)
@@ -236,15 +236,15 @@ func (s *Spread) work(i int) {
 			}
 		}
 		s.order.done(i, b.numbers)
-		s.pause()
+		s.releaseToken()
 		b.frames, b.numbers, b.bytes = b.frames[:0], b.numbers[:0], b.bytes[:0]
 		s.free <- b
 	}
 }
 
-// pick chooses the worker of a frame.
-func (s *Spread) pick(f *source.Frame) int {
-	if len(s.shares) == 1 {
+// pickWorker chooses the worker of a frame.
+func (s *Spread) pickWorker(f *source.Frame) int {
+	if len(s.slots) == 1 {
 		return 0
 	}
 	p := &s.layers[0]
@@ -254,11 +254,11 @@ func (s *Spread) pick(f *source.Frame) int {
 	}
 	p.UseFrameLength() // it belongs to the worker of its flow, whether that reads it or not
 	i := 0
-	if h, ok := pairOf(p); ok {
+	if h, ok := hashAddressPair(p); ok {
 		slot := &s.owner[h]
 		if *slot == 0 {
-			for k, x := range s.shares {
-				if x.given < s.shares[i].given {
+			for k, x := range s.slots {
+				if x.bytesAssigned < s.slots[i].bytesAssigned {
 					i = k
 				}
 			}
@@ -266,6 +266,6 @@ func (s *Spread) pick(f *source.Frame) int {
 		}
 		i = int(*slot) - 1
 	}
-	s.shares[i].given += uint64(len(f.Data))
+	s.slots[i].bytesAssigned += uint64(len(f.Data))
 	return i
 }
