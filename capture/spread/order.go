@@ -6,23 +6,23 @@ import (
 	"sync/atomic"
 )
 
-// order knows how far the workers are, by the numbers of frames.
+// order tracks the progress of the workers by frame number.
 type order struct {
 	frontier      atomic.Uint64 // every frame below it has been sent
 	positions     []position
-	lowestAwaited atomic.Uint64 // the lowest frame at which a worker sleeps, idle when none does
+	lowestAwaited atomic.Uint64 // lowest frame at which a worker is waiting; idle if none is
 	mu            sync.Mutex
 	moved         *sync.Cond
 }
 
-// position is where a worker is. Its fields lie in a cache line of their own.
+// position is a worker's progress. It is padded to its own cache line.
 type position struct {
 	lastSent atomic.Uint64 // highest number sent to it
-	current  atomic.Uint64 // it is at this frame: all before it are judged
+	current  atomic.Uint64 // frame being processed; the worker has finished all earlier ones
 	_        [48]byte
 }
 
-// idle is the current frame of a worker that has judged all it was sent and more than that.
+// idle is a sentinel frame number greater than every real one.
 const idle = math.MaxUint64
 
 func (o *order) init(workers int) {
@@ -31,7 +31,7 @@ func (o *order) init(workers int) {
 	o.lowestAwaited.Store(idle)
 }
 
-// start puts all workers behind the frames up to number.
+// start positions all workers after frame number.
 func (o *order) start(number uint64) {
 	for k := range o.positions {
 		o.positions[k].lastSent.Store(number)
@@ -40,7 +40,7 @@ func (o *order) start(number uint64) {
 	o.frontier.Store(number + 1)
 }
 
-// markSent notes, before a batch goes into the queue of worker i, what it is sent.
+// markSent records the highest frame number of a batch. It must be called before the batch is queued for worker i.
 func (o *order) markSent(i int, numbers []uint64) {
 	if n := highestNumber(numbers); n > 0 {
 		o.positions[i].lastSent.Store(n)
@@ -68,7 +68,7 @@ func (o *order) begin(i int, number uint64) {
 	o.wakeWaiters(number)
 }
 
-// done notes that worker i is through with a batch: it stands behind the batch's last frame.
+// done records that worker i has finished a batch, which positions it after the batch's last frame.
 func (o *order) done(i int, numbers []uint64) {
 	if n := highestNumber(numbers); n > 0 {
 		o.positions[i].current.Store(n + 1)
@@ -76,7 +76,8 @@ func (o *order) done(i int, numbers []uint64) {
 	}
 }
 
-// beginFlush puts the workers in a row behind the frames up to number, to end their flows. Each may use what is shared when those before it have flushed.
+// beginFlush gives the workers consecutive positions after frame number, for ending their flows. Each may use shared
+// state once those before it have flushed.
 func (o *order) beginFlush(number uint64) {
 	for k := range o.positions {
 		o.positions[k].lastSent.Store(number + 1 + uint64(k))
@@ -87,12 +88,13 @@ func (o *order) beginFlush(number uint64) {
 // endFlush notes that worker i has ended its flows.
 func (o *order) endFlush(i int) { o.begin(i, idle-1) }
 
-// wakeWaiters wakes the sleepers if getting to a frame may be what one of them waits for. Waking them at every frame costs more than the frame.
+// wakeWaiters wakes the waiting workers if reaching frame number may unblock one of them. Waking them at every frame
+// would cost more than processing the frame.
 func (o *order) wakeWaiters(number uint64) {
 	if number < o.lowestAwaited.Load() {
 		return
 	}
-	o.mu.Lock() // a waiter that has looked but does not sleep yet must not miss this
+	o.mu.Lock() // a waiter between its check and its sleep must not miss the wake-up
 	o.lowestAwaited.Store(idle)
 	o.mu.Unlock()
 	o.moved.Broadcast()
@@ -115,8 +117,8 @@ func (o *order) wait(i int) {
 	}
 }
 
-// othersPast tells whether all workers but i are past the frames before number. The frontier is read first: what was sent before it was reached
-// is known then.
+// othersPast reports whether all workers except i have finished the frames before number. The frontier is loaded first,
+// so that everything sent before it was reached is visible.
 func (o *order) othersPast(i int, number uint64) bool {
 	frontier := o.frontier.Load()
 	for k := range o.positions {

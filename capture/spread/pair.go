@@ -8,7 +8,8 @@ import (
 	"fengsui/capture/packet"
 )
 
-// hashAddressPair hashes the two addresses that a packet's flow is between, whichever way it goes. ok is false for packets without IP.
+// hashAddressPair returns a direction-independent hash of the two addresses of a packet's flow. ok is false for non-IP
+// packets.
 func hashAddressPair(p *packet.Packet) (h uint16, ok bool) {
 	if p.IPVersion == 0 || !p.Src.IsValid() || !p.Dst.IsValid() {
 		return 0, false

@@ -10,7 +10,7 @@ import (
 	"fengsui/capture/source"
 )
 
-// Worker takes the frames of its share; a *pipeline.Pipeline is one.
+// Worker processes the frames assigned to it. *pipeline.Pipeline implements it.
 type Worker interface {
 	// FrameAt takes a frame and its number in the source. The frame's bytes are valid until it returns.
 	FrameAt(number uint64, f *source.Frame)
@@ -23,7 +23,7 @@ type Worker interface {
 const (
 	batchFrames      = 512
 	batchBytes       = 256 << 10
-	batchesPerWorker = 8 // for each worker; any of them may have all
+	batchesPerWorker = 8 // batches are pooled, so one worker may hold all of them
 	// WorkersMax bounds the workers of a Spread.
 	WorkersMax = 255
 )
@@ -35,15 +35,15 @@ type batch struct {
 	bytes   []byte
 }
 
-// workerSlot is what a Spread keeps for a worker.
+// workerSlot is a Spread's state for one worker.
 type workerSlot struct {
 	worker        Worker
 	queue         chan *batch
-	pending       *batch // not sent yet
-	bytesAssigned uint64 // bytes
+	pending       *batch // batch being filled
+	bytesAssigned uint64
 }
 
-// Spread parts a source over workers.
+// Spread distributes the frames of a source over workers.
 type Spread struct {
 	slots     []*workerSlot
 	order     order
@@ -53,7 +53,7 @@ type Spread struct {
 	layers    [packet.TunnelDepthMax + 2]packet.Packet
 	number    uint64
 	unordered bool          // see Unordered
-	runTokens chan struct{} // one for each worker that runs; nil when all may, see Limit
+	runTokens chan struct{} // semaphore of running workers; nil means no limit, see Limit
 }
 
 // New makes a Spread over workers, at least one and at most WorkersMax.
@@ -69,8 +69,8 @@ func New(workers []Worker) (*Spread, error) {
 	return s, nil
 }
 
-// Gate gives the function that worker i calls before it uses what it shares with others. It returns when every other worker is past all packets before the one
-// that worker i is at.
+// Gate returns the function that worker i calls before using shared state. The function blocks until every other worker
+// has finished all packets before the one that worker i is processing.
 func (s *Spread) Gate(i int) func() {
 	return func() {
 		if s.order.othersPast(i, s.order.positions[i].current.Load()) {
@@ -82,10 +82,11 @@ func (s *Spread) Gate(i int) func() {
 	}
 }
 
-// WorkersFor is how many workers keep so many threads busy although some of them wait at their gates.
+// WorkersFor returns the number of workers needed to keep threads busy while some workers wait at their gates.
 func WorkersFor(threads int) int { return max(threads, min(3*threads, WorkersMax)) }
 
-// Limit lets only so many workers run at a time. One that waits at its gate, or for frames, leaves its turn to another. It is called before Run.
+// Limit sets how many workers may run at a time. A worker that waits at its gate, or for frames, yields to another.
+// Limit must be called before Run.
 func (s *Spread) Limit(threads int) { s.runTokens = make(chan struct{}, max(threads, 1)) }
 
 func (s *Spread) acquireToken() {
@@ -100,8 +101,9 @@ func (s *Spread) releaseToken() {
 	}
 }
 
-// Unordered lets workers pass their gates at once when they end their flows. Callers that give no Gate either have each worker use what it shares as it gets there,
-// as workers of live rings do: faster, but which of several packets uses up a host's threshold then differs from run to run.
+// Unordered lets workers pass their gates immediately when they flush their flows. If the caller does not use Gate
+// either, each worker uses shared state as soon as it needs it, like the workers of live capture rings. That is faster,
+// but which packet exhausts a host's threshold then varies between runs.
 func (s *Spread) Unordered() { s.unordered = true }
 
 // Run reads src to its end, or until ctx is cancelled, and flushes the workers. The error is the source's. It is called once for each source;
@@ -152,7 +154,7 @@ func (s *Spread) flush() {
 
 // dispatch hands a frame to its worker's batch.
 func (s *Spread) dispatch(f *source.Frame) {
-	if len(f.Data) == 0 && f.OrigLen == 0 { // only the time: all want to know, and soon
+	if len(f.Data) == 0 && f.OrigLen == 0 { // a clock tick: send it to every worker at once
 		for i := range s.slots {
 			s.add(i, 0, f)
 			s.send(i)
@@ -182,7 +184,7 @@ func (s *Spread) add(i int, number uint64, f *source.Frame) {
 	b.numbers = append(b.numbers, number)
 }
 
-// send gives a worker its batch. It never waits: a queue has room for all batches.
+// send queues the pending batch of worker i. It never blocks, because a queue can hold all batches.
 func (s *Spread) send(i int) {
 	x := s.slots[i]
 	if x.pending == nil {
@@ -193,7 +195,8 @@ func (s *Spread) send(i int) {
 	x.pending = nil
 }
 
-// emptyBatch waits for one if all are in use. Before that every worker gets what there is for it, since the others may be waiting for those frames.
+// emptyBatch returns a free batch, blocking if all are in use. Before blocking it sends every pending batch, because
+// other workers may be waiting for those frames.
 func (s *Spread) emptyBatch() *batch {
 	select {
 	case b := <-s.free:
@@ -252,7 +255,7 @@ func (s *Spread) pickWorker(f *source.Frame) int {
 	for k := 1; k < len(s.layers) && p.DecodeInner(&s.layers[k]); k++ {
 		p = &s.layers[k]
 	}
-	p.UseFrameLength() // it belongs to the worker of its flow, whether that reads it or not
+	p.UseFrameLength() // assign it to its flow's worker even if that worker will not parse it
 	i := 0
 	if h, ok := hashAddressPair(p); ok {
 		slot := &s.owner[h]
