@@ -2,36 +2,36 @@ package stream
 
 import "fengsui/capture/packet"
 
-// data handles a packet of a session past its handshake: validate as the receiver would, take the acknowledgement, store
+// handleData handles a packet of a session past its handshake: validate as the receiver would, take the acknowledgement, store
 // the payload, follow FINs.
-func (a *Assembler) data(s *Session, p *packet.Packet, dir Direction) bool {
+func (a *Assembler) handleData(s *Session, p *packet.Packet, dir Direction) bool {
 	t := &p.TCP
-	x, y := &s.side[dir], &s.side[dir.Other()]
+	sender, receiver := &s.side[dir], &s.side[dir.Other()]
 	if t.Flags&packet.ACK == 0 {
 		return false
 	}
-	if !x.known {
-		x.adopt(t.Seq - 1)
+	if !sender.known {
+		sender.adopt(t.Seq - 1)
 	}
-	if !y.known {
-		y.adopt(t.Ack - 1)
+	if !receiver.known {
+		receiver.adopt(t.Ack - 1)
 	}
-	if s.stampOld(x.ts, x, p, dir) {
+	if s.isTimestampOld(sender.ts, sender, p, dir) {
 		Note(p, EventInvalidTimestamp)
 		return false
 	}
-	off, ack := x.offset(t.Seq), y.offset(t.Ack)
-	if !s.ackFits(y, ack) {
+	off, ack := sender.offset(t.Seq), receiver.offset(t.Ack)
+	if !s.isAckValid(receiver, ack) {
 		Note(p, EventPacketInvalidAck)
 		Note(p, invalidAckEvent(s.State, t.Flags&packet.FIN != 0))
 		return false
 	}
 	n := int64(len(p.Payload))
-	if !s.seqFits(x, off, n) {
+	if !s.isSeqInWindow(sender, off, n) {
 		Note(p, outOfWindowEvent(s.State, t.Flags&packet.FIN != 0))
 		return false
 	}
-	if n > 0 && off+n <= min(x.acked, x.next) {
+	if n > 0 && off+n <= min(sender.acked, sender.next) {
 		Note(p, EventSpuriousRetransmission)
 		if s.State == StateCloseWait {
 			Note(p, EventCloseWaitBeforeLastAck)
@@ -39,77 +39,77 @@ func (a *Assembler) data(s *Session, p *packet.Packet, dir Direction) bool {
 		}
 		Note(p, EventEstBeforeLastAck)
 	}
-	lost := s.lost(x, y, p)
+	lost := s.isLikelyDropped(sender, receiver, p)
 	// Hosts drop what acknowledges bytes that were never sent. So may the capture have been late: then nothing contradicts the segment.
-	dropped := lost || !s.Async && (ack > y.next || ack < 0)
+	dropped := lost || !s.Async && (ack > receiver.next || ack < 0)
 	doubt := int64(0)
 	if dropped {
-		doubt = doubtful
-	} else if x.doubtTS && s.stampOld(x.maybeTS, x, p, dir) {
-		doubt = unsure
+		doubt = rankDoubtful
+	} else if sender.hasMaybeTS && s.isTimestampOld(sender.maybeTS, sender, p, dir) {
+		doubt = rankUnsure
 	}
-	if t.Options.HasTimestamp && !lost && (off == x.next || !x.hasTS) {
+	if t.Options.HasTimestamp && !lost && (off == sender.next || !sender.hasTS) {
 		if !dropped {
-			x.hasTS, x.ts, s.lastTS[dir] = true, t.Options.TSVal, p.Time.UnixNano()
-		} else if ack < 0 && (!x.doubtTS || int32(t.Options.TSVal-x.maybeTS) > 0) {
-			x.doubtTS, x.maybeTS = true, t.Options.TSVal
+			sender.hasTS, sender.ts, s.lastTS[dir] = true, t.Options.TSVal, p.Time.UnixNano()
+		} else if ack < 0 && (!sender.hasMaybeTS || int32(t.Options.TSVal-sender.maybeTS) > 0) {
+			sender.hasMaybeTS, sender.maybeTS = true, t.Options.TSVal
 		}
 	}
 	if !lost {
-		x.next = max(x.next, off)
-		s.takeAck(x, y, t, ack)
+		sender.next = max(sender.next, off)
+		s.applyAck(sender, receiver, t, ack)
 	}
 	if s.Async {
-		x.acked = max(x.acked, min(off, x.next))
+		sender.acked = max(sender.acked, min(off, sender.next))
 	}
 	if n > 0 {
-		a.store(s, x, off, p, doubt)
+		a.store(s, sender, off, p, doubt)
 	}
 	if dropped {
 		return true
 	}
 	if t.Flags&packet.FIN != 0 {
-		x.recordFIN(off + n)
+		sender.recordFIN(off + n)
 	}
-	s.advance(p, dir, ack)
+	s.advanceCloseState(p, dir, ack)
 	return true
 }
 
 // recordFIN notes a FIN at this offset of the stream. The earliest FIN counts.
-func (x *side) recordFIN(offset int64) {
-	if x.fin < 0 || offset < x.fin {
-		x.fin = offset
+func (s *side) recordFIN(offset int64) {
+	if s.fin < 0 || offset < s.fin {
+		s.fin = offset
 	}
-	x.next = max(x.next, offset+1)
+	s.next = max(s.next, offset+1)
 }
 
-// stampOld tells whether a segment is older than the time stamp last, and so refused (PAWS, RFC 7323 5), where both sides agreed on them. One tick back is
+// isTimestampOld tells whether a segment is older than the time stamp last, and so refused (PAWS, RFC 7323 5), where both sides agreed on them. One tick back is
 // within what hosts allow.
-func (s *Session) stampOld(last uint32, x *side, p *packet.Packet, dir Direction) bool {
+func (s *Session) isTimestampOld(last uint32, sender *side, p *packet.Packet, dir Direction) bool {
 	o := &p.TCP.Options
-	return s.stamps && o.HasTimestamp && x.hasTS && int32(o.TSVal-last) < -1 && p.Time.UnixNano()-s.lastTS[dir] < tsIdleMax
+	return s.timestamps && o.HasTimestamp && sender.hasTS && int32(o.TSVal-last) < -1 && p.Time.UnixNano()-s.lastTS[dir] < tsIdleMax
 }
 
-// ackFits refuses acknowledgements beyond all that may have been sent.
-func (s *Session) ackFits(y *side, ack int64) bool {
-	if s.Async || s.Midstream && !y.hasLimit {
+// isAckValid refuses acknowledgements beyond all that may have been sent.
+func (s *Session) isAckValid(acked *side, ack int64) bool {
+	if s.Async || s.Midstream && !acked.hasLimit {
 		return true
 	}
-	upper := y.next
-	if y.hasLimit {
-		upper = max(upper, y.limit)
+	upper := acked.next
+	if acked.hasLimit {
+		upper = max(upper, acked.limit)
 	}
 	return ack <= upper+1 // a FIN may stand behind the last byte of a full window
 }
 
-// seqFits tells whether a segment touches what the receiver accepts: not beyond its window.
-func (s *Session) seqFits(x *side, off, n int64) bool {
-	if s.Async || !x.hasLimit {
+// isSeqInWindow tells whether a segment touches what the receiver accepts: not beyond its window.
+func (s *Session) isSeqInWindow(sender *side, off, n int64) bool {
+	if s.Async || !sender.hasLimit {
 		return true
 	}
-	upper := max(x.limit, x.acked+1) // one byte into a closed window is a probe
+	upper := max(sender.limit, sender.acked+1) // one byte into a closed window is a probe
 	if s.Midstream {
-		upper = max(upper, x.next+1<<20)
+		upper = max(upper, sender.next+1<<20)
 	}
 	return off+n <= upper
 }
@@ -166,31 +166,31 @@ func outOfWindowEvent(st State, fin bool) Event {
 	return EventEstOutOfWindow
 }
 
-// takeAck notes what x's packet says about y's bytes.
-func (s *Session) takeAck(x, y *side, t *packet.TCPHeader, ack int64) {
-	y.acked = max(y.acked, ack)
-	if y.fin >= 0 && ack > y.fin+1 && ack <= y.next { // the receiver has taken what came behind: it has not seen that FIN
-		y.fin = -1
+// applyAck notes what x's packet says about y's bytes.
+func (s *Session) applyAck(sender, receiver *side, t *packet.TCPHeader, ack int64) {
+	receiver.acked = max(receiver.acked, ack)
+	if receiver.fin >= 0 && ack > receiver.fin+1 && ack <= receiver.next { // the receiver has taken what came behind: it has not seen that FIN
+		receiver.fin = -1
 	}
 	scale := uint8(0)
 	if s.scaled {
-		scale = x.wscale
+		scale = sender.wscale
 	}
-	y.limit = max(y.limit, min(ack, y.next)+int64(t.Window)<<scale)
-	y.hasLimit = true
+	receiver.limit = max(receiver.limit, min(ack, receiver.next)+int64(t.Window)<<scale)
+	receiver.hasLimit = true
 }
 
-func (a *Assembler) store(s *Session, x *side, off int64, p *packet.Packet, doubt int64) {
+func (a *Assembler) store(s *Session, sender *side, off int64, p *packet.Packet, doubt int64) {
 	payload := p.Payload
 	end := off + int64(len(payload))
-	if end <= x.next && off < x.next {
+	if end <= sender.next && off < sender.next {
 		a.stats.Retransmitted++
 		if s.State > StateEstablished { // before the close it is no oddity, and the rules that count these expect none
 			Note(p, EventRetransmission)
 		}
 	}
-	x.next = max(x.next, end)
-	w := &x.win
+	sender.next = max(sender.next, end)
+	w := &sender.win
 	if w.appOff && w.rawOff {
 		p.InStream = true
 		return
@@ -201,18 +201,18 @@ func (a *Assembler) store(s *Session, x *side, off int64, p *packet.Packet, doub
 		}
 		payload, off = payload[-off:], 0
 	}
-	if doubt != doubtful {
-		x.point(off, p)
+	if doubt != rankDoubtful {
+		sender.setUrgentPointer(off, p)
 	}
-	payload = a.cutUrgent(x, off, payload)
-	off = x.inStream(off)
+	payload = a.stripUrgentBytes(sender, off, payload)
+	off = sender.streamOffset(off)
 	end = off + int64(len(payload))
 	if len(payload) == 0 {
 		return
 	}
-	if end > a.cfg.Depth && !s.deep {
-		if !x.depth {
-			x.depth, x.depthAt = true, a.cfg.Depth
+	if end > a.cfg.Depth && !s.noDepthLimit {
+		if !sender.depthReached {
+			sender.depthReached, sender.depthAt = true, a.cfg.Depth
 			a.stats.DepthReached++
 			Note(p, EventDepthReached)
 		}
@@ -221,32 +221,32 @@ func (a *Assembler) store(s *Session, x *side, off int64, p *packet.Packet, doub
 		}
 		payload = payload[:a.cfg.Depth-off]
 	}
-	what, differs := w.insert(off, payload, doubt, &a.cfg, &a.pool)
+	result, differs := w.insert(off, payload, doubt, &a.cfg, &a.pool)
 	if differs {
 		a.stats.Overlaps++
 		Note(p, EventOverlapDifferent)
 	}
-	switch what {
+	switch result {
 	case stored, nothingNew, outOfOrder:
 		a.stats.Segments++
 		p.InStream = true
-		if what == outOfOrder {
+		if result == outOfOrder {
 			a.stats.OutOfOrder++
 		}
 	case noMemory:
 		a.stats.DroppedMemory++
 		Note(p, EventNoSegment)
-	case tooMany:
+	case tooManySegments:
 		a.stats.DroppedOrder++
 		Note(p, EventNoSegment)
 	}
 }
 
-// advance follows FINs and their acknowledgements.
-func (s *Session) advance(p *packet.Packet, dir Direction, ack int64) {
+// advanceCloseState follows FINs and their acknowledgements.
+func (s *Session) advanceCloseState(p *packet.Packet, dir Direction, ack int64) {
 	fin := p.TCP.Flags&packet.FIN != 0
-	y := &s.side[dir.Other()]
-	ackedFin := y.fin >= 0 && ack > y.fin
+	receiver := &s.side[dir.Other()]
+	ackedFin := receiver.fin >= 0 && ack > receiver.fin
 	switch s.State {
 	case StateEstablished:
 		if fin && dir == packet.ToServer {

@@ -5,42 +5,42 @@ import "fengsui/capture/packet"
 func (a *Assembler) handshake(s *Session, p *packet.Packet, dir Direction) bool {
 	t := &p.TCP
 	switch {
-	case s.State == StateSynSent && dir == packet.ToClient && t.Flags&packet.SYN == 0 && s.wrongEcho(t):
+	case s.State == StateSynSent && dir == packet.ToClient && t.Flags&packet.SYN == 0 && s.hasInvalidEcho(t):
 		Note(p, EventInvalidTimestamp)
 		return false
 	case t.Flags&packet.RST != 0:
-		return a.reset(s, p, dir)
+		return a.handleReset(s, p, dir)
 	case t.Flags&packet.FIN != 0 && t.Flags&packet.SYN != 0:
 		return false
 	case t.Flags&(packet.SYN|packet.ACK) == packet.SYN:
-		return a.synAgain(s, p, dir)
+		return a.handleRepeatedSyn(s, p, dir)
 	case t.Flags&packet.SYN != 0:
-		return a.synAck(s, p, dir)
+		return a.handleSynAck(s, p, dir)
 	case t.Flags&packet.ACK == 0:
 		return false
 	}
 	if s.State == StateSynSent {
 		return a.asyncStart(s, p, dir)
 	}
-	return a.thirdPacket(s, p, dir)
+	return a.finishHandshake(s, p, dir)
 }
 
 // echoTicksMax is how far a client's clock may have run on while it repeated its SYN: 17 minutes at the usual 1000 Hz.
 const echoTicksMax = 1 << 20
 
-// wrongEcho tells whether an answer to the SYN echoes a time stamp that the client has not sent. The client drops it, even a RST.
-func (s *Session) wrongEcho(t *packet.TCPHeader) bool {
+// hasInvalidEcho tells whether an answer to the SYN echoes a time stamp that the client has not sent. The client drops it, even a RST.
+func (s *Session) hasInvalidEcho(t *packet.TCPHeader) bool {
 	x, o := &s.side[packet.ToServer], &t.Options
 	return o.HasTimestamp && o.TSEcr != 0 && (!x.hasTS || o.TSEcr-x.ts > echoTicksMax)
 }
 
-// synAgain handles a second SYN before the handshake is complete.
-func (a *Assembler) synAgain(s *Session, p *packet.Packet, dir Direction) bool {
+// handleRepeatedSyn handles a second SYN before the handshake is complete.
+func (a *Assembler) handleRepeatedSyn(s *Session, p *packet.Packet, dir Direction) bool {
 	x := &s.side[dir]
 	if dir == packet.ToClient {
 		if s.State == StateSynSent && !x.known { // simultaneous open
 			Note(p, EventSyn4WHS)
-			x.start(opening(p))
+			x.start(openingOf(p))
 			return true
 		}
 		Note(p, EventSynToClient)
@@ -51,7 +51,7 @@ func (a *Assembler) synAgain(s *Session, p *packet.Packet, dir Direction) bool {
 	}
 	Note(p, EventSynResendDiffSeq)
 	if len(s.syns) < synsMax {
-		s.syns = append(s.syns, opening(p))
+		s.syns = append(s.syns, openingOf(p))
 	}
 	return true
 }
@@ -59,8 +59,8 @@ func (a *Assembler) synAgain(s *Session, p *packet.Packet, dir Direction) bool {
 // synsMax is how many SYNs, and SYN/ACKs, with different numbers are remembered.
 const synsMax = 8
 
-// answered finds the SYN that a SYN/ACK acknowledges, and makes it the session's.
-func (a *Assembler) answered(s *Session, t *packet.TCPHeader) bool {
+// selectSyn finds the SYN that a SYN/ACK acknowledges, and makes it the session's.
+func (a *Assembler) selectSyn(s *Session, t *packet.TCPHeader) bool {
 	x := &s.side[packet.ToServer]
 	if first := x.isn + 1; t.Ack == first || t.Ack == first+uint32(s.synData) {
 		return true
@@ -70,20 +70,20 @@ func (a *Assembler) answered(s *Session, t *packet.TCPHeader) bool {
 			continue
 		}
 		a.dropSynPayload(s)
-		s.syns[i] = x.says()
+		s.syns[i] = x.currentOpening()
 		x.start(o)
 		return true
 	}
 	return false
 }
 
-// synAck handles SYN/ACKs, the first and repeated ones.
-func (a *Assembler) synAck(s *Session, p *packet.Packet, dir Direction) bool {
+// handleSynAck handles SYN/ACKs, the first and repeated ones.
+func (a *Assembler) handleSynAck(s *Session, p *packet.Packet, dir Direction) bool {
 	t := &p.TCP
 	x, y := &s.side[dir], &s.side[dir.Other()]
 	if dir == packet.ToServer {
 		if s.State == StateSynSent && x.known && y.known { // the fourth packet of a simultaneous open
-			return s.fourthPacket(p, x, y)
+			return s.checkSimultaneousSynAck(p, x, y)
 		}
 		if s.State == StateSynSent {
 			Note(p, EventSynAckWrongDir)
@@ -93,21 +93,21 @@ func (a *Assembler) synAck(s *Session, p *packet.Packet, dir Direction) bool {
 		return false
 	}
 	before := y.isn + 1
-	if !a.answered(s, t) {
+	if !a.selectSyn(s, t) {
 		Note(p, EventSynAckWrongAck)
 		return false
 	}
 	first := y.isn + 1
 	if s.State == StateSynRecv && (x.isn != t.Seq || first != before) {
 		Note(p, EventSynAckResendDiffSeq)
-		if len(s.alt) == 0 {
-			s.alt = append(s.alt, synAck{Opening: x.says(), ack: before})
+		if len(s.altSynAcks) == 0 {
+			s.altSynAcks = append(s.altSynAcks, synAck{Opening: x.currentOpening(), ack: before})
 		}
-		if len(s.alt) >= synsMax {
+		if len(s.altSynAcks) >= synsMax {
 			Note(p, EventSynAckFlood)
 			return false
 		}
-		s.alt = append(s.alt, synAck{Opening: opening(p), ack: first, window: t.Window})
+		s.altSynAcks = append(s.altSynAcks, synAck{Opening: openingOf(p), ack: first, window: t.Window})
 		return true
 	}
 	if s.State == StateSynRecv {
@@ -120,19 +120,19 @@ func (a *Assembler) synAck(s *Session, p *packet.Packet, dir Direction) bool {
 	}
 	s.TFO = s.synData > 0
 	clientScale := y.wscale
-	x.start(opening(p))
+	x.start(openingOf(p))
 	s.scaled = t.Options.HasWScale && clientScale <= 14
 	if !t.Options.HasWScale {
 		x.wscale, y.wscale = 0, 0
 	}
-	s.stamps = x.hasTS && y.hasTS
+	s.timestamps = x.hasTS && y.hasTS
 	y.acked = max(y.acked, y.offset(t.Ack))
 	y.setWindow(t.Ack, t.Window, 0) // windows of SYN segments are never scaled
 	return true
 }
 
-// fourthPacket checks the client's SYN/ACK of a simultaneous open.
-func (s *Session) fourthPacket(p *packet.Packet, x, y *side) bool {
+// checkSimultaneousSynAck checks the client's SYN/ACK of a simultaneous open.
+func (s *Session) checkSimultaneousSynAck(p *packet.Packet, x, y *side) bool {
 	switch {
 	case p.TCP.Ack != y.isn+1:
 		Note(p, EventSynAck4WHSWrongAck)
@@ -144,8 +144,8 @@ func (s *Session) fourthPacket(p *packet.Packet, x, y *side) bool {
 	return false
 }
 
-// fifthPacket ends a simultaneous open: the server's ACK of the client's SYN/ACK.
-func (a *Assembler) fifthPacket(s *Session, p *packet.Packet, x, y *side, dir Direction) bool {
+// finishSimultaneousOpen ends a simultaneous open: the server's ACK of the client's SYN/ACK.
+func (a *Assembler) finishSimultaneousOpen(s *Session, p *packet.Packet, x, y *side, dir Direction) bool {
 	ack := y.offset(p.TCP.Ack)
 	switch {
 	case x.offset(p.TCP.Seq) != 0:
@@ -156,7 +156,7 @@ func (a *Assembler) fifthPacket(s *Session, p *packet.Packet, x, y *side, dir Di
 		return false
 	}
 	s.State = StateEstablished
-	return a.data(s, p, dir)
+	return a.handleData(s, p, dir)
 }
 
 // asyncStart handles data or an ACK while only the client's SYN is known.
@@ -164,7 +164,7 @@ func (a *Assembler) asyncStart(s *Session, p *packet.Packet, dir Direction) bool
 	t := &p.TCP
 	x, y := &s.side[dir], &s.side[dir.Other()]
 	if dir == packet.ToClient && x.known && y.known {
-		return a.fifthPacket(s, p, x, y, dir)
+		return a.finishSimultaneousOpen(s, p, x, y, dir)
 	}
 	if dir != packet.ToServer {
 		// The server acknowledges the client, so only its SYN/ACK was lost. Where one side is enough, the client's packets start the session.
@@ -172,14 +172,14 @@ func (a *Assembler) asyncStart(s *Session, p *packet.Packet, dir Direction) bool
 		if !a.cfg.Repairs.Midstream || a.cfg.Repairs.OneSided || a.cfg.AsyncOneway || ack < 0 || ack > y.next {
 			return false
 		}
-		s.State, s.Async, s.guessed, s.lone = StateEstablished, true, true, dir
+		s.State, s.Async, s.guessed, s.seenDir = StateEstablished, true, true, dir
 		s.scaled, x.wscale = true, 14
-		return a.data(s, p, dir)
+		return a.handleData(s, p, dir)
 	}
 	off := x.offset(t.Seq)
 	first := off == 0 || off == s.synData
 	if !a.cfg.AsyncOneway && (!a.cfg.Repairs.OneSided || !first || y.known) {
-		a.ahead(s, x, p)
+		a.storeEarlyData(s, x, p)
 		return false
 	}
 	if !first {
@@ -190,22 +190,22 @@ func (a *Assembler) asyncStart(s *Session, p *packet.Packet, dir Direction) bool
 	y.adopt(t.Ack - 1)
 	s.scaled = x.wscale > 0
 	if !a.cfg.AsyncOneway {
-		s.guessed, s.lone = true, dir
+		s.guessed, s.seenDir = true, dir
 		s.scaled, y.wscale = true, 14 // the server's scale is unknown, should it be seen after all
 	}
-	return a.data(s, p, dir)
+	return a.handleData(s, p, dir)
 }
 
-// ahead keeps data that was captured before the SYN/ACK. Whether the server has it, its acknowledgement will tell.
-func (a *Assembler) ahead(s *Session, x *side, p *packet.Packet) {
+// storeEarlyData keeps data that was captured before the SYN/ACK. Whether the server has it, its acknowledgement will tell.
+func (a *Assembler) storeEarlyData(s *Session, x *side, p *packet.Packet) {
 	if off := x.offset(p.TCP.Seq); len(p.Payload) > 0 && off >= 0 && off+int64(len(p.Payload)) <= int64(p.TCP.Window) {
-		a.store(s, x, off, p, doubtful)
+		a.store(s, x, off, p, rankDoubtful)
 		p.InStream = false // outside of any session as yet
 	}
 }
 
-// thirdPacket handles what follows the SYN/ACK: the client's ACK, or, when that was lost, the server's first data.
-func (a *Assembler) thirdPacket(s *Session, p *packet.Packet, dir Direction) bool {
+// finishHandshake handles what follows the SYN/ACK: the client's ACK, or, when that was lost, the server's first data.
+func (a *Assembler) finishHandshake(s *Session, p *packet.Packet, dir Direction) bool {
 	t := &p.TCP
 	x, y := &s.side[dir], &s.side[dir.Other()]
 	if dir == packet.ToClient {
@@ -213,7 +213,7 @@ func (a *Assembler) thirdPacket(s *Session, p *packet.Packet, dir Direction) boo
 		if s.Midstream || a.cfg.AsyncOneway || lost {
 			s.Async = s.Midstream || !y.hasLimit
 			s.State = StateEstablished
-			return a.data(s, p, dir)
+			return a.handleData(s, p, dir)
 		}
 		if x.offset(t.Seq) < 0 { // keep-alive or repeated
 			return true
@@ -221,8 +221,8 @@ func (a *Assembler) thirdPacket(s *Session, p *packet.Packet, dir Direction) boo
 		Note(p, EventAckWrongDir)
 		return false
 	}
-	if len(s.alt) > 0 {
-		a.choose(s, t)
+	if len(s.altSynAcks) > 0 {
+		a.selectSynAck(s, t)
 	}
 	if !s.Midstream {
 		seq, ack := x.offset(t.Seq), y.offset(t.Ack)
@@ -236,23 +236,23 @@ func (a *Assembler) thirdPacket(s *Session, p *packet.Packet, dir Direction) boo
 		}
 	}
 	s.State = StateEstablished
-	return a.data(s, p, dir)
+	return a.handleData(s, p, dir)
 }
 
-// choose picks the SYN/ACK that the client answered.
-func (a *Assembler) choose(s *Session, t *packet.TCPHeader) {
-	for i := range s.alt {
-		c := &s.alt[i]
+// selectSynAck picks the SYN/ACK that the client answered.
+func (a *Assembler) selectSynAck(s *Session, t *packet.TCPHeader) {
+	for i := range s.altSynAcks {
+		c := &s.altSynAcks[i]
 		if c.seq+1 != t.Ack || c.ack != t.Seq {
 			continue
 		}
 		if x := &s.side[packet.ToServer]; x.isn+1 != c.ack {
-			a.answered(s, &packet.TCPHeader{Ack: c.ack})
+			a.selectSyn(s, &packet.TCPHeader{Ack: c.ack})
 		}
 		s.side[packet.ToClient].start(c.Opening)
 		break
 	}
-	s.alt = s.alt[:0]
+	s.altSynAcks = s.altSynAcks[:0]
 }
 
 func (s *Session) noteLateSyn(p *packet.Packet, dir Direction) {

@@ -14,7 +14,7 @@ type Config struct {
 	Repairs Repairs
 }
 
-func (c *Config) fill() {
+func (c *Config) setDefaults() {
 	if c.Depth == 0 {
 		c.Depth = 1 << 20
 	}

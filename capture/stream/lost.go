@@ -5,13 +5,13 @@ import "fengsui/capture/packet"
 // hopsMax is more routers than lie on any path: a sender beyond it began with a TTL of its own.
 const hopsMax = 40
 
-// lost tells whether a packet of x has probably not reached y, or been dropped there: a decoy for whoever looks on. Its bytes are kept for the case that
+// isLikelyDropped tells whether a packet of x has probably not reached y, or been dropped there: a decoy for whoever looks on. Its bytes are kept for the case that
 // no others come; nothing else about it counts.
-func (s *Session) lost(x, y *side, p *packet.Packet) bool {
+func (s *Session) isLikelyDropped(x, y *side, p *packet.Packet) bool {
 	if x.ttl == 0 {
-		x.ailing = p.Lost() // as where a sending host leaves checksums to its hardware
+		x.alwaysLooksLost = p.Lost() // as where a sending host leaves checksums to its hardware
 	}
-	if !x.ailing && p.Lost() || p.TCP.Options.Signed && !s.signed {
+	if !x.alwaysLooksLost && p.Lost() || p.TCP.Options.Signed && !s.signed {
 		return true
 	}
 	if p.TTL >= x.ttl {
@@ -22,12 +22,12 @@ func (s *Session) lost(x, y *side, p *packet.Packet) bool {
 }
 
 // hops is how many routers lie between the tap and the side, as far as its packets tell: hosts begin with 64, 128 or 255.
-func (x *side) hops() uint8 {
+func (s *side) hops() uint8 {
 	for _, begin := range [...]uint8{64, 128, 255} {
-		if x.ttl > begin {
+		if s.ttl > begin {
 			continue
 		}
-		if n := begin - x.ttl; x.ttl > 0 && n <= hopsMax {
+		if n := begin - s.ttl; s.ttl > 0 && n <= hopsMax {
 			return n
 		}
 		break

@@ -4,23 +4,23 @@ import "math/bits"
 
 // Buffers come in powers of two from 512 bytes to 2 MiB and are kept for reuse, a bounded number of each size.
 const (
-	classMin  = 9
-	classMax  = 21
-	classKeep = 256 << 10 // bytes kept free per size, but at least 4 buffers
+	classMin          = 9
+	classMax          = 21
+	freeBytesPerClass = 256 << 10 // bytes kept free per size, but at least 4 buffers
 )
 
 type pool struct {
 	free [classMax - classMin + 1][][]byte
-	// limbo holds buffers given back during the current packet: what was shown of them stays valid until the next one.
-	limbo [][]byte
-	kept  []segment // scratch of insertEarly
-	used  int64
-	peak  int64
-	max   int64
+	// released holds buffers given back during the current packet: what was shown of them stays valid until the next one.
+	released [][]byte
+	scratch  []segment // scratch of insertEarly
+	used     int64
+	peak     int64
+	max      int64
 }
 
 // get returns an empty buffer with room for n bytes, nil when n is beyond all sizes or the memory is used up.
-func (b *pool) get(n int) []byte {
+func (p *pool) get(n int) []byte {
 	c := max(bits.Len(uint(n-1)), classMin)
 	if n <= 1 {
 		c = classMin
@@ -29,12 +29,12 @@ func (b *pool) get(n int) []byte {
 		return nil
 	}
 	size := int64(1) << c
-	if b.used+size > b.max {
+	if p.used+size > p.max {
 		return nil
 	}
-	b.used += size
-	b.peak = max(b.peak, b.used)
-	list := &b.free[c-classMin]
+	p.used += size
+	p.peak = max(p.peak, p.used)
+	list := &p.free[c-classMin]
 	if k := len(*list); k > 0 {
 		buf := (*list)[k-1]
 		(*list)[k-1] = nil
@@ -44,23 +44,23 @@ func (b *pool) get(n int) []byte {
 	return make([]byte, 0, size)
 }
 
-func (b *pool) put(buf []byte) {
+func (p *pool) put(buf []byte) {
 	if buf == nil {
 		return
 	}
-	b.used -= int64(cap(buf))
-	b.limbo = append(b.limbo, buf)
+	p.used -= int64(cap(buf))
+	p.released = append(p.released, buf)
 }
 
-// settle makes the buffers given back available again. It is called between packets.
-func (b *pool) settle() {
-	for i, buf := range b.limbo {
-		b.limbo[i] = nil
+// recycle makes the buffers given back available again. It is called between packets.
+func (p *pool) recycle() {
+	for i, buf := range p.released {
+		p.released[i] = nil
 		c := bits.Len(uint(cap(buf) - 1))
-		list := &b.free[c-classMin]
-		if len(*list) < max(4, classKeep>>c) {
+		list := &p.free[c-classMin]
+		if len(*list) < max(4, freeBytesPerClass>>c) {
 			*list = append(*list, buf[:0])
 		}
 	}
-	b.limbo = b.limbo[:0]
+	p.released = p.released[:0]
 }

@@ -6,22 +6,22 @@ package stream
 // them once the session has ended. They stay valid until the session's next call.
 func (s *Session) Ready(dir Direction) []byte {
 	x := &s.side[dir]
-	to := s.visible(x)
+	to := s.visibleEnd(x)
 	if x.win.appOff || to <= x.win.app {
 		return nil
 	}
 	return x.win.slice(x.win.app, to)
 }
 
-// visible is the offset up to which bytes may be shown.
-func (s *Session) visible(x *side) int64 {
+// visibleEnd is the offset up to which bytes may be shown.
+func (s *Session) visibleEnd(x *side) int64 {
 	to := x.win.end()
 	if !s.flush {
-		to = min(x.inStream(x.acked), to)
+		to = min(x.streamOffset(x.acked), to)
 	}
-	if x.pointed && x.inStream(x.pointer) < to {
-		x.passUrgent(to)
-		return s.visible(x)
+	if x.hasUrgent && x.streamOffset(x.urgentOffset) < to {
+		x.removeUrgentByte(to)
+		return s.visibleEnd(x)
 	}
 	return max(to, x.win.base)
 }
@@ -33,8 +33,8 @@ func (s *Session) Position(dir Direction) uint64 { return uint64(max(0, s.side[d
 func (a *Assembler) Consume(s *Session, dir Direction, n int) {
 	x := &s.side[dir]
 	x.win.app += int64(n)
-	x.win.shown = max(x.win.shown, s.visible(x))
-	x.win.settled()
+	x.win.delivered = max(x.win.delivered, s.visibleEnd(x))
+	x.win.dropDeliveredSpans()
 	x.win.trim(&a.cfg, &a.pool)
 }
 
@@ -48,7 +48,7 @@ func (s *Session) Hole(dir Direction) int64 {
 	if x.fin >= 0 {
 		limit = min(limit, x.fin)
 	}
-	limit = x.inStream(limit)
+	limit = x.streamOffset(limit)
 	if len(x.win.early) > 0 {
 		first := x.win.early[0].off
 		if s.flush {
@@ -60,7 +60,7 @@ func (s *Session) Hole(dir Direction) int64 {
 	if x.win.appOff && x.win.rawOff {
 		return 0
 	}
-	if x.depth {
+	if x.depthReached {
 		limit = min(limit, x.depthAt)
 	}
 	return max(0, limit-end)
@@ -82,7 +82,7 @@ func (s *Session) Pending(dir Direction) int {
 	if x.win.rawOff {
 		return 0
 	}
-	return int(max(0, s.visible(x)-x.win.raw))
+	return int(max(0, s.visibleEnd(x)-x.win.raw))
 }
 
 // Raw fills c with the bytes not shown before and the look-back in front of them, and counts them as shown. It returns
@@ -90,33 +90,33 @@ func (s *Session) Pending(dir Direction) int {
 func (a *Assembler) Raw(s *Session, dir Direction, c *Chunk) bool {
 	x := &s.side[dir]
 	w := &x.win
-	to := s.visible(x)
+	to := s.visibleEnd(x)
 	if w.rawOff || to <= w.raw {
 		return false
 	}
-	from := max(w.base, w.part, w.raw-int64(a.cfg.LookBack))
+	from := max(w.base, w.messageEnd, w.raw-int64(a.cfg.LookBack))
 	*c = Chunk{
 		Data: w.slice(from, to), New: int(to - w.raw), Offset: uint64(from), Start: from == 0 && !s.Midstream,
 		Gap: w.gap && from == w.raw && w.raw == w.base, End: s.Finished(dir) && to == w.end() && len(w.early) == 0,
 	}
 	x.started = true
-	w.shown = max(w.shown, to)
-	if c.Gap && !w.twice { // Suricata shows what follows a gap twice, and alerts are counted as there
-		w.twice = true
+	w.delivered = max(w.delivered, to)
+	if c.Gap && !w.gapDeliveredOnce { // Suricata shows what follows a gap twice, and alerts are counted as there
+		w.gapDeliveredOnce = true
 		return true
 	}
-	w.gap, w.twice = w.gap && !c.Gap, false
+	w.gap, w.gapDeliveredOnce = w.gap && !c.Gap, false
 	w.raw = to
 	return true
 }
 
 // Part tells that what Raw has shown ends with a message: the next chunk is another one and has nothing of it in front.
-func (s *Session) Part(dir Direction) { s.side[dir].win.part = s.side[dir].win.raw }
+func (s *Session) Part(dir Direction) { s.side[dir].win.messageEnd = s.side[dir].win.raw }
 
 // Trim lets go of bytes that neither Ready nor Raw needs. The slices they returned stay valid until the next Packet.
 func (a *Assembler) Trim(s *Session, dir Direction) {
 	x := &s.side[dir]
-	x.win.settled()
+	x.win.dropDeliveredSpans()
 	x.win.trim(&a.cfg, &a.pool)
 }
 
@@ -124,17 +124,17 @@ func (a *Assembler) Trim(s *Session, dir Direction) {
 func (a *Assembler) StopApp(s *Session, dir Direction) {
 	w := &s.side[dir].win
 	w.appOff = true
-	a.settle(w)
+	a.releaseUnneeded(w)
 }
 
 // StopRaw says that pattern matching does not want this direction any more.
 func (a *Assembler) StopRaw(s *Session, dir Direction) {
 	w := &s.side[dir].win
 	w.rawOff = true
-	a.settle(w)
+	a.releaseUnneeded(w)
 }
 
-func (a *Assembler) settle(w *window) {
+func (a *Assembler) releaseUnneeded(w *window) {
 	if w.appOff && w.rawOff {
 		w.release(&a.pool)
 		return

@@ -19,25 +19,25 @@ func (a *Assembler) PicksUp(s *Session, p *packet.Packet) bool {
 		p.TCP.Flags&(packet.SYN|packet.RST|packet.ACK) == packet.ACK
 }
 
-// revise compares a packet with what was guessed. done means that the packet needs nothing more, and ok whether it fits then.
-func (a *Assembler) revise(s *Session, p *packet.Packet, dir Direction) (ok, done bool) {
+// reviseGuess compares a packet with what was guessed. done means that the packet needs nothing more, and ok whether it fits then.
+func (a *Assembler) reviseGuess(s *Session, p *packet.Packet, dir Direction) (ok, done bool) {
 	t := &p.TCP
 	x, y := &s.side[dir], &s.side[dir.Other()]
 	kind := t.Flags & (packet.SYN | packet.ACK | packet.RST)
 	switch {
-	case s.State == StateSynRecv && kind == packet.SYN && s.missingSyn(p, dir) && a.cfg.Repairs.SynAckFirst:
-		x.start(opening(p))
-		s.agree(t.Options.HasWScale && s.offered)
+	case s.State == StateSynRecv && kind == packet.SYN && s.isMissingSyn(p, dir) && a.cfg.Repairs.SynAckFirst:
+		x.start(openingOf(p))
+		s.negotiateOptions(t.Options.HasWScale && s.scaleOffered)
 		s.Midstream = false
 		a.stats.Midstream--
 		return true, true
 	case s.State == StateSynRecv && kind == packet.ACK && dir == packet.ToClient:
-		s.lone = dir
+		s.seenDir = dir
 		return false, !a.cfg.Repairs.OneSided
-	case !s.Async || dir == s.lone:
+	case !s.Async || dir == s.seenDir:
 	case kind == packet.SYN|packet.ACK && !s.Midstream && t.Seq == x.isn && t.Ack == y.isn+1: // the SYN/ACK was only captured late
 		x.wscale, x.hasTS, x.ts = t.Options.WScale, t.Options.HasTimestamp, t.Options.TSVal
-		s.agree(t.Options.HasWScale)
+		s.negotiateOptions(t.Options.HasWScale)
 		s.Async = false
 		return true, true
 	case kind == packet.ACK:
@@ -50,32 +50,32 @@ func (a *Assembler) revise(s *Session, p *packet.Packet, dir Direction) (ok, don
 // unseenWindow is how far beyond the last acknowledgement a side may be when it is first seen.
 const unseenWindow = 1 << 20
 
-// agree settles the options of a handshake whose packets came in the wrong order. The session is no guess any more.
-func (s *Session) agree(scaled bool) {
+// negotiateOptions settles the options of a handshake whose packets came in the wrong order. The session is no guess any more.
+func (s *Session) negotiateOptions(scaled bool) {
 	client, server := &s.side[packet.ToServer], &s.side[packet.ToClient]
 	if !scaled {
 		client.wscale, server.wscale = 0, 0
 	}
-	s.scaled, s.stamps, s.guessed = scaled, client.hasTS && server.hasTS, false
+	s.scaled, s.timestamps, s.guessed = scaled, client.hasTS && server.hasTS, false
 }
 
-// missingSyn tells whether p is the SYN that the session's first packet, a SYN/ACK, answered.
-func (s *Session) missingSyn(p *packet.Packet, dir Direction) bool {
-	return s.answerFirst && dir == packet.ToServer && p.TCP.Seq == s.side[dir].isn
+// isMissingSyn tells whether p is the SYN that the session's first packet, a SYN/ACK, answered.
+func (s *Session) isMissingSyn(p *packet.Packet, dir Direction) bool {
+	return s.synAckFirst && dir == packet.ToServer && p.TCP.Seq == s.side[dir].isn
 }
 
-// refuted tells whether a SYN or SYN/ACK shows the guess to be wrong, so that a decoy sent ahead of a handshake cannot hide the session that follows.
-func (s *Session) refuted(p *packet.Packet, dir Direction) (Opening, bool) {
+// refutesGuess tells whether a SYN or SYN/ACK shows the guess to be wrong, so that a decoy sent ahead of a handshake cannot hide the session that follows.
+func (s *Session) refutesGuess(p *packet.Packet, dir Direction) (Opening, bool) {
 	x, y := &s.side[dir], &s.side[dir.Other()]
 	switch {
 	case !s.Async && s.State != StateSynRecv:
 		return Opening{}, false
 	case p.TCP.Flags&packet.ACK == 0 && s.Midstream:
-		return Opening{}, !s.missingSyn(p, dir)
+		return Opening{}, !s.isMissingSyn(p, dir)
 	case p.TCP.Flags&packet.ACK == 0: // only the client is seen, and it uses its port again
 		return Opening{}, x.fin >= 0 && p.TCP.Seq != x.isn
 	case s.Midstream:
 		return Opening{}, p.TCP.Seq != x.isn
 	}
-	return y.says(), dir == packet.ToClient && p.TCP.Ack == y.isn+1 && p.TCP.Seq != x.isn
+	return y.currentOpening(), dir == packet.ToClient && p.TCP.Ack == y.isn+1 && p.TCP.Seq != x.isn
 }

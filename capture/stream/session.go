@@ -53,46 +53,46 @@ type Chunk struct {
 
 // side is one end of a session: what it sent.
 type side struct {
-	isn      uint32
-	known    bool  // isn is known
-	next     int64 // offset after the highest byte it has sent, by its own packets
-	acked    int64 // offset below which the other side has acknowledged; beyond next where the capture is behind
-	limit    int64 // offset up to which the other side allows it to send
-	hasLimit bool
-	wscale   uint8
-	ttl      uint8 // highest that its packets had at the tap
-	ailing   bool  // its packets look like ones that hosts drop from the first on, and yet they come through
-	hasTS    bool
-	ts       uint32
-	doubtTS  bool    // maybeTS is set
-	maybeTS  uint32  // of a packet with an acknowledgement too old: some hosts drop it only after they have taken its time stamp
-	fin      int64   // offset of its FIN, -1 when none was seen
-	depth    bool    // the depth limit was reached
-	depthAt  int64   // where
-	gaps     int64   // bytes lost
-	started  bool    // Raw has shown some of it
-	urgent   []int64 // offsets of urgent bytes that have been taken out of the stream, sorted
-	pointed  bool    // pointer is set
-	pointer  int64   // offset of the urgent byte that the program has not come to
-	win      window
+	isn             uint32
+	known           bool  // isn is known
+	next            int64 // offset after the highest byte it has sent, by its own packets
+	acked           int64 // offset below which the other side has acknowledged; beyond next where the capture is behind
+	limit           int64 // offset up to which the other side allows it to send
+	hasLimit        bool
+	wscale          uint8
+	ttl             uint8 // highest that its packets had at the tap
+	alwaysLooksLost bool  // its packets look like ones that hosts drop from the first on, and yet they come through
+	hasTS           bool
+	ts              uint32
+	hasMaybeTS      bool    // maybeTS is set
+	maybeTS         uint32  // of a packet with an acknowledgement too old: some hosts drop it only after they have taken its time stamp
+	fin             int64   // offset of its FIN, -1 when none was seen
+	depthReached    bool    // the depth limit was reached
+	depthAt         int64   // where
+	gaps            int64   // bytes lost
+	started         bool    // Raw has shown some of it
+	urgent          []int64 // offsets of urgent bytes that have been taken out of the stream, sorted
+	hasUrgent       bool    // pointer is set
+	urgentOffset    int64   // offset of the urgent byte that the program has not come to
+	win             window
 }
 
 // Opening is what a SYN says. The zero value is none.
 type Opening struct {
-	seen, lost, stamped, signed bool
-	ttl                         uint8
-	wscale                      uint8
-	seq, ts                     uint32
+	seen, lost, hasTS, signed bool
+	ttl                       uint8
+	wscale                    uint8
+	seq, ts                   uint32
 }
 
-func opening(p *packet.Packet) Opening {
+func openingOf(p *packet.Packet) Opening {
 	o := &p.TCP.Options
-	return Opening{seen: true, lost: p.Lost(), stamped: o.HasTimestamp, signed: o.Signed, ttl: p.TTL, wscale: o.WScale, seq: p.TCP.Seq, ts: o.TSVal}
+	return Opening{seen: true, lost: p.Lost(), hasTS: o.HasTimestamp, signed: o.Signed, ttl: p.TTL, wscale: o.WScale, seq: p.TCP.Seq, ts: o.TSVal}
 }
 
-// says gives back what the side's own SYN said.
-func (x *side) says() Opening {
-	return Opening{seen: true, lost: x.ailing, stamped: x.hasTS, ttl: x.ttl, wscale: x.wscale, seq: x.isn, ts: x.ts}
+// currentOpening gives back what the side's own SYN said.
+func (s *side) currentOpening() Opening {
+	return Opening{seen: true, lost: s.alwaysLooksLost, hasTS: s.hasTS, ttl: s.ttl, wscale: s.wscale, seq: s.isn, ts: s.ts}
 }
 
 // synAck is one of several SYN/ACKs with different numbers.
@@ -110,24 +110,24 @@ type Session struct {
 	Reset     bool // closed by RST
 	TFO       bool // the SYN carried data that was acknowledged
 
-	side    [2]side // by Direction: what the client sent, what the server sent
-	lastTS  [2]int64
-	synData int64 // bytes of data in the SYN, until the SYN/ACK decides
-	scaled  bool  // both sides agreed on window scaling
-	flush   bool  // the end has come: unacknowledged bytes count too
-	deep    bool  // no depth limit
-	resetBy Direction
-	before  State // state when a RST closed it
-	stamps  bool  // both sides agreed on time stamps
-	signed  bool  // its SYN was signed
-	alt     []synAck
-	syns    []Opening // SYNs seen before the handshake was complete; the server answers one of them
-	again   Opening   // a SYN within a session: the server's answer tells whether it begins another
+	side             [2]side // by Direction: what the client sent, what the server sent
+	lastTS           [2]int64
+	synData          int64 // bytes of data in the SYN, until the SYN/ACK decides
+	scaled           bool  // both sides agreed on window scaling
+	flush            bool  // the end has come: unacknowledged bytes count too
+	noDepthLimit     bool  // no depth limit
+	resetBy          Direction
+	stateBeforeReset State // state when a RST closed it
+	timestamps       bool  // both sides agreed on time stamps
+	signed           bool  // its SYN was signed
+	altSynAcks       []synAck
+	syns             []Opening // SYNs seen before the handshake was complete; the server answers one of them
+	pendingSyn       Opening   // a SYN within a session: the server's answer tells whether it begins another
 
-	guessed     bool      // followed because of Config.Repairs
-	lone        Direction // the side that is seen while a guessed session is Async
-	answerFirst bool      // its first packet was a SYN/ACK
-	offered     bool      // which offered window scaling
+	guessed      bool      // followed because of Config.Repairs
+	seenDir      Direction // the side that is seen while a guessed session is Async
+	synAckFirst  bool      // its first packet was a SYN/ACK
+	scaleOffered bool      // which offered window scaling
 }
 
 // Size is how many bytes the side dir sent, as far as sequence numbers tell (the rule keyword stream_size).
@@ -139,14 +139,14 @@ func (s *Session) GapBytes(dir Direction) uint64 { return uint64(s.side[dir].gap
 // Held is how many bytes the session's buffers take.
 func (s *Session) Held() int {
 	a, b := &s.side[0].win, &s.side[1].win
-	return cap(a.data) + a.bytes + cap(b.data) + b.bytes
+	return cap(a.data) + a.earlyBytes + cap(b.data) + b.earlyBytes
 }
 
 // LiftDepth lets the session be put together without a depth limit, for protocols whose files are longer.
-func (s *Session) LiftDepth() { s.deep = true }
+func (s *Session) LiftDepth() { s.noDepthLimit = true }
 
 // DepthReached tells whether a direction is no longer put together because it is too long.
-func (s *Session) DepthReached(dir Direction) bool { return s.side[dir].depth }
+func (s *Session) DepthReached(dir Direction) bool { return s.side[dir].depthReached }
 
 // Finished tells whether all a side will send is there and acknowledged up to its FIN, or the session has ended.
 func (s *Session) Finished(dir Direction) bool {
@@ -158,15 +158,15 @@ func (s *Session) Finished(dir Direction) bool {
 func (s *Session) InitialSeq(dir Direction) uint32 { return s.side[dir].isn + 1 }
 
 // offset turns a sequence number into an offset near what the side has sent.
-func (x *side) offset(seq uint32) int64 {
-	ref := x.next
-	return ref + int64(int32(seq-x.isn-1-uint32(ref)))
+func (s *side) offset(seq uint32) int64 {
+	ref := s.next
+	return ref + int64(int32(seq-s.isn-1-uint32(ref)))
 }
 
-// inStream turns an offset by sequence number into one in the stream the application reads.
-func (x *side) inStream(off int64) int64 {
+// streamOffset turns an offset by sequence number into one in the stream the application reads.
+func (s *side) streamOffset(off int64) int64 {
 	n := int64(0)
-	for _, u := range x.urgent {
+	for _, u := range s.urgent {
 		if u >= off {
 			break
 		}
@@ -187,7 +187,7 @@ type Assembler struct {
 
 // NewAssembler returns an Assembler without sessions.
 func NewAssembler(cfg Config) *Assembler {
-	cfg.fill()
+	cfg.setDefaults()
 	return &Assembler{cfg: cfg, pool: pool{max: cfg.BytesMax}}
 }
 
@@ -216,26 +216,26 @@ func (a *Assembler) New() *Session {
 	return s
 }
 
-const sessionsKeep = 1024
+const maxFreeSessions = 1024
 
 // Release gives a session's memory back; it must not be used afterwards.
 func (a *Assembler) Release(s *Session) {
 	for i := range s.side {
 		s.side[i].win.release(&a.pool)
 	}
-	if len(a.free) >= sessionsKeep {
+	if len(a.free) >= maxFreeSessions {
 		return
 	}
 	var keep [2]window
 	var urgent [2][]int64
 	for i := range keep {
 		urgent[i] = s.side[i].urgent[:0]
-		keep[i] = window{weak: s.side[i].win.weak[:0], early: s.side[i].win.early[:0]}
+		keep[i] = window{suspect: s.side[i].win.suspect[:0], early: s.side[i].win.early[:0]}
 		if cap(keep[i].early) > 64 {
 			keep[i].early = nil
 		}
 	}
-	*s = Session{alt: s.alt[:0], syns: s.syns[:0]}
+	*s = Session{altSynAcks: s.altSynAcks[:0], syns: s.syns[:0]}
 	s.side[0].win, s.side[1].win = keep[0], keep[1]
 	s.side[0].urgent, s.side[1].urgent = urgent[0], urgent[1]
 	a.free = append(a.free, s)
@@ -245,5 +245,5 @@ func (a *Assembler) Release(s *Session) {
 func (s *Session) SwapSides() {
 	s.side[0], s.side[1] = s.side[1], s.side[0]
 	s.lastTS[0], s.lastTS[1] = s.lastTS[1], s.lastTS[0]
-	s.lone = s.lone.Other()
+	s.seenDir = s.seenDir.Other()
 }

@@ -10,7 +10,7 @@ import (
 // packet fits the session; only then was its payload used. A packet without session (no SYN seen, no mid-stream pick-up)
 // leaves the session in StateNone. Slices that Ready and Raw returned before are invalid after the call.
 func (a *Assembler) Packet(s *Session, p *packet.Packet, dir Direction) bool {
-	a.pool.settle()
+	a.pool.recycle()
 	ok := a.step(s, p, dir)
 	if !ok && s.State != StateNone {
 		a.stats.Rejected++
@@ -27,7 +27,7 @@ func (a *Assembler) step(s *Session, p *packet.Packet, dir Direction) bool {
 		Note(p, EventFinSyn)
 	}
 	if s.guessed {
-		if ok, done := a.revise(s, p, dir); done {
+		if ok, done := a.reviseGuess(s, p, dir); done {
 			return ok
 		}
 	}
@@ -41,43 +41,43 @@ func (a *Assembler) step(s *Session, p *packet.Packet, dir Direction) bool {
 			Note(p, EventShutdownSynResend)
 		}
 		if s.Reset && f&packet.RST == 0 && f&(packet.SYN|packet.ACK) != packet.SYN {
-			return a.resume(s, p, dir)
+			return a.resumeAfterReset(s, p, dir)
 		}
-		return f&packet.SYN == 0 && a.late(s, p, dir)
+		return f&packet.SYN == 0 && a.handleLateAck(s, p, dir)
 	}
 	switch {
 	case f&packet.RST != 0:
-		return a.reset(s, p, dir)
+		return a.handleReset(s, p, dir)
 	case f&packet.SYN != 0:
 		s.noteLateSyn(p, dir)
-		if f&packet.ACK == 0 && dir == packet.ToServer && p.TCP.Seq != s.side[dir].isn && !s.lost(&s.side[dir], &s.side[dir.Other()], p) {
-			s.again = opening(p)
+		if f&packet.ACK == 0 && dir == packet.ToServer && p.TCP.Seq != s.side[dir].isn && !s.isLikelyDropped(&s.side[dir], &s.side[dir.Other()], p) {
+			s.pendingSyn = openingOf(p)
 		}
 		return false
 	}
-	return a.data(s, p, dir)
+	return a.handleData(s, p, dir)
 }
 
 // Renewal tells whether a packet begins another session on the same addresses and ports, and with which SYN where that came before.
 func (s *Session) Renewal(p *packet.Packet, dir Direction) (Opening, bool) {
 	if s.guessed && p.TCP.Flags&(packet.SYN|packet.RST|packet.FIN) == packet.SYN {
-		if o, wrong := s.refuted(p, dir); wrong {
+		if o, refuted := s.refutesGuess(p, dir); refuted {
 			return o, true
 		}
 	}
-	over := s.State >= StateTimeWait
+	ended := s.State >= StateTimeWait
 	x, y := &s.side[packet.ToServer], &s.side[packet.ToClient]
 	switch f := p.TCP.Flags; {
 	case f&packet.SYN == 0 || f&(packet.RST|packet.FIN) != 0:
 		return Opening{}, false
 	case f&packet.ACK != 0: // the server answers a SYN that looked like noise, and not by repeating its old answer
-		return s.again, s.again.seen && dir == packet.ToClient && p.TCP.Ack == s.again.seq+1 && p.TCP.Seq != y.isn
+		return s.pendingSyn, s.pendingSyn.seen && dir == packet.ToClient && p.TCP.Ack == s.pendingSyn.seq+1 && p.TCP.Seq != y.isn
 	case dir == packet.ToClient:
-		return Opening{}, over
+		return Opening{}, ended
 	}
 	// The same number again is a repetition of the SYN, unless the session has come to life and ended since.
-	lived := s.Reset && s.before >= StateEstablished || !s.Reset && s.State != StateCloseWait && s.State != StateClosing
-	return Opening{}, over && (p.TCP.Seq != x.isn || lived)
+	wasEstablished := s.Reset && s.stateBeforeReset >= StateEstablished || !s.Reset && s.State != StateCloseWait && s.State != StateClosing
+	return Opening{}, ended && (p.TCP.Seq != x.isn || wasEstablished)
 }
 
 // Open begins a session with a SYN, which may have been seen before.
@@ -96,7 +96,7 @@ func (a *Assembler) open(s *Session, p *packet.Packet, dir Direction) bool {
 	x, y := &s.side[dir], &s.side[dir.Other()]
 	switch {
 	case a.PicksUp(s, p):
-		s.guessed, s.lone, s.Async = true, dir, a.cfg.Repairs.OneSided
+		s.guessed, s.seenDir, s.Async = true, dir, a.cfg.Repairs.OneSided
 	case t.Flags&packet.RST != 0:
 		Note(p, EventRSTNoSession)
 		return false
@@ -104,20 +104,20 @@ func (a *Assembler) open(s *Session, p *packet.Packet, dir Direction) bool {
 		Note(p, EventFinNoSession)
 		return false
 	case t.Flags&(packet.SYN|packet.ACK) == packet.SYN:
-		a.Open(s, opening(p))
-		a.synPayload(s, x, p)
+		a.Open(s, openingOf(p))
+		a.storeSynPayload(s, x, p)
 		return true
 	case t.Flags&packet.SYN != 0: // SYN/ACK without its SYN
 		if !a.cfg.Midstream && !a.cfg.AsyncOneway {
 			if !a.cfg.Repairs.SynAckFirst && !a.cfg.Repairs.OneSided {
 				return false
 			}
-			s.guessed, s.answerFirst, s.offered = true, true, t.Options.HasWScale
+			s.guessed, s.synAckFirst, s.scaleOffered = true, true, t.Options.HasWScale
 		}
 		s.State, s.Midstream = StateSynRecv, true
 		a.stats.Midstream++
-		s.stamps, s.signed = t.Options.HasTimestamp, t.Options.Signed
-		x.start(opening(p))
+		s.timestamps, s.signed = t.Options.HasTimestamp, t.Options.Signed
+		x.start(openingOf(p))
 		y.adopt(t.Ack - 1)
 		y.setWindow(t.Ack, t.Window, 0)
 		// The client's scale is unknown: the largest one, so that none of its windows looks too small.
@@ -131,30 +131,30 @@ func (a *Assembler) open(s *Session, p *packet.Packet, dir Direction) bool {
 	a.stats.Midstream++
 	x.adopt(t.Seq - 1)
 	y.adopt(t.Ack - 1)
-	s.scaled, s.stamps, s.signed = true, t.Options.HasTimestamp, t.Options.Signed
+	s.scaled, s.timestamps, s.signed = true, t.Options.HasTimestamp, t.Options.Signed
 	x.wscale, y.wscale = 14, 14
-	return a.data(s, p, dir)
+	return a.handleData(s, p, dir)
 }
 
-func (x *side) start(o Opening) {
-	x.isn, x.known, x.ttl, x.ailing = o.seq, true, max(x.ttl, o.ttl), o.lost
-	x.next, x.acked = 0, 0
-	x.wscale, x.hasTS, x.ts = o.wscale, o.stamped, o.ts
+func (s *side) start(o Opening) {
+	s.isn, s.known, s.ttl, s.alwaysLooksLost = o.seq, true, max(s.ttl, o.ttl), o.lost
+	s.next, s.acked = 0, 0
+	s.wscale, s.hasTS, s.ts = o.wscale, o.hasTS, o.ts
 }
 
 // adopt takes over a numbering seen in the middle.
-func (x *side) adopt(isn uint32) { x.isn, x.known = isn, true }
+func (s *side) adopt(isn uint32) { s.isn, s.known = isn, true }
 
 // setWindow notes how far the other side lets x send.
-func (x *side) setWindow(ack uint32, window uint16, scale uint8) {
-	x.limit = max(x.limit, x.offset(ack)+int64(window)<<scale)
-	x.hasLimit = true
+func (s *side) setWindow(ack uint32, window uint16, scale uint8) {
+	s.limit = max(s.limit, s.offset(ack)+int64(window)<<scale)
+	s.hasLimit = true
 }
 
-// synPayload keeps the data of a SYN until the SYN/ACK tells whether the server took it.
-func (a *Assembler) synPayload(s *Session, x *side, p *packet.Packet) {
+// storeSynPayload keeps the data of a SYN until the SYN/ACK tells whether the server took it.
+func (a *Assembler) storeSynPayload(s *Session, x *side, p *packet.Packet) {
 	s.synData = 0
-	x.win.base, x.win.app, x.win.raw, x.win.shown = 0, 0, 0, 0
+	x.win.base, x.win.app, x.win.raw, x.win.delivered = 0, 0, 0, 0
 	if len(p.Payload) == 0 {
 		return
 	}
@@ -173,13 +173,13 @@ func (a *Assembler) dropSynPayload(s *Session) {
 	}
 	w := &x.win
 	a.pool.put(w.data)
-	w.data, w.head, w.base, w.weak = nil, 0, 0, w.weak[:0]
+	w.data, w.head, w.base, w.suspect = nil, 0, 0, w.suspect[:0]
 	x.next, s.synData = 0, 0
 }
 
-// resetFits checks the numbers of a RST. Before the handshake is complete it must answer the SYN (RFC 9293 3.10.7.3); then its sequence number must be
+// isResetValid checks the numbers of a RST. Before the handshake is complete it must answer the SYN (RFC 9293 3.10.7.3); then its sequence number must be
 // the very next one, or hosts ask back instead of closing (RFC 5961 3).
-func (s *Session) resetFits(x, y *side, t *packet.TCPHeader) bool {
+func (s *Session) isResetValid(x, y *side, t *packet.TCPHeader) bool {
 	if !x.known {
 		off := y.offset(t.Ack)
 		return t.Flags&packet.ACK != 0 && off >= 0 && off <= y.next
@@ -195,34 +195,34 @@ func (s *Session) resetFits(x, y *side, t *packet.TCPHeader) bool {
 	return off == x.next || off == min(x.acked, x.next) || off == x.fin+1 && x.fin >= 0
 }
 
-func (a *Assembler) reset(s *Session, p *packet.Packet, dir Direction) bool {
+func (a *Assembler) handleReset(s *Session, p *packet.Packet, dir Direction) bool {
 	x, y := &s.side[dir], &s.side[dir.Other()]
-	if !s.resetFits(x, y, &p.TCP) {
+	if !s.isResetValid(x, y, &p.TCP) {
 		Note(p, EventRSTInvalid)
 		return false
 	}
-	if s.lost(x, y, p) {
+	if s.isLikelyDropped(x, y, p) {
 		Note(p, EventRSTInject)
 		return false
 	}
 	if p.TCP.Flags&packet.ACK != 0 && y.known {
 		y.acked = max(y.acked, min(y.offset(p.TCP.Ack), y.next))
 	}
-	s.before, s.resetBy = s.State, dir
+	s.stateBeforeReset, s.resetBy = s.State, dir
 	s.State, s.Reset = StateClosed, true
 	return true
 }
 
-// resume goes on with a session whose RST its alleged sender, or the handshake, does not know of: it was injected. Until then what the other side sends
+// resumeAfterReset goes on with a session whose RST its alleged sender, or the handshake, does not know of: it was injected. Until then what the other side sends
 // is kept.
-func (a *Assembler) resume(s *Session, p *packet.Packet, dir Direction) bool {
-	s.State, s.Reset = s.before, false
+func (a *Assembler) resumeAfterReset(s *Session, p *packet.Packet, dir Direction) bool {
+	s.State, s.Reset = s.stateBeforeReset, false
 	var ok, alive bool
-	if s.before < StateEstablished {
+	if s.stateBeforeReset < StateEstablished {
 		ok = a.handshake(s, p, dir)
 		alive = ok
 	} else {
-		ok = p.TCP.Flags&packet.SYN == 0 && a.data(s, p, dir)
+		ok = p.TCP.Flags&packet.SYN == 0 && a.handleData(s, p, dir)
 		alive = ok && dir == s.resetBy
 	}
 	if !alive {
@@ -233,8 +233,8 @@ func (a *Assembler) resume(s *Session, p *packet.Packet, dir Direction) bool {
 	return true
 }
 
-// late handles ACKs that come after the session has closed.
-func (a *Assembler) late(s *Session, p *packet.Packet, dir Direction) bool {
+// handleLateAck handles ACKs that come after the session has closed.
+func (a *Assembler) handleLateAck(s *Session, p *packet.Packet, dir Direction) bool {
 	y := &s.side[dir.Other()]
 	if p.TCP.Flags&packet.ACK != 0 && y.known {
 		if ack := y.offset(p.TCP.Ack); ack > y.acked && ack <= y.next+1 {

@@ -10,43 +10,43 @@ import (
 // us. A host knows one urgent byte at a time: when the next is announced before the program has come to the last, the last is a byte like any other. Whether
 // it has, only the acknowledgement tells.
 
-// point takes the urgent pointer of a segment that begins at off.
-func (x *side) point(off int64, p *packet.Packet) {
+// setUrgentPointer takes the urgent pointer of a segment that begins at off.
+func (s *side) setUrgentPointer(off int64, p *packet.Packet) {
 	if p.TCP.Flags&packet.URG == 0 || p.TCP.Urgent == 0 {
 		return
 	}
 	at := off + int64(p.TCP.Urgent) - 1
 	switch {
-	case at < x.acked || x.inStream(at) < x.win.firm() || x.pointed && at <= x.pointer:
+	case at < s.acked || s.streamOffset(at) < s.win.certainEnd() || s.hasUrgent && at <= s.urgentOffset:
 		return // hosts do not go back
-	case len(x.urgent) >= urgentMax:
+	case len(s.urgent) >= urgentMax:
 		Note(p, EventUrgentDropped)
 		return
 	}
-	if x.pointed && x.pointer <= x.acked {
-		x.passUrgent(x.win.end())
+	if s.hasUrgent && s.urgentOffset <= s.acked {
+		s.removeUrgentByte(s.win.end())
 	}
-	x.pointed, x.pointer = true, at
+	s.hasUrgent, s.urgentOffset = true, at
 }
 
-// passUrgent takes the urgent byte out of the stream if it lies before the given place there.
-func (x *side) passUrgent(to int64) {
-	if !x.pointed {
+// removeUrgentByte takes the urgent byte out of the stream if it lies before the given place there.
+func (s *side) removeUrgentByte(to int64) {
+	if !s.hasUrgent {
 		return
 	}
-	at := x.inStream(x.pointer)
+	at := s.streamOffset(s.urgentOffset)
 	if at >= to {
 		return
 	}
-	x.pointed = false
-	if at >= x.win.base { // else it lay in a hole
-		x.win.cut(at)
-		x.urgent = append(x.urgent, x.pointer)
+	s.hasUrgent = false
+	if at >= s.win.base { // else it lay in a hole
+		s.win.removeByte(at)
+		s.urgent = append(s.urgent, s.urgentOffset)
 	}
 }
 
-// cutUrgent takes the bytes out of a segment that are out of the stream already.
-func (a *Assembler) cutUrgent(x *side, off int64, b []byte) []byte {
+// stripUrgentBytes takes the bytes out of a segment that are out of the stream already.
+func (a *Assembler) stripUrgentBytes(x *side, off int64, b []byte) []byte {
 	first, _ := slices.BinarySearch(x.urgent, off)
 	if first == len(x.urgent) || x.urgent[first] >= off+int64(len(b)) {
 		return b

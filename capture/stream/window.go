@@ -10,42 +10,42 @@ import (
 // window holds one direction's bytes: a contiguous part [base, end) and, behind holes, segments that came too early.
 // Offsets count from the first byte after the SYN.
 type window struct {
-	data   []byte // data[head:] is [base, end)
-	head   int
-	base   int64
-	shown  int64     // bytes below have been handed out and never change
-	app    int64     // consumed by the parser
-	raw    int64     // handed to pattern matching
-	part   int64     // a message ended here: pattern matching is not shown again what lies before
-	weak   []span    // contiguous bytes that came in doubtful segments, sorted: a better copy takes their place
-	early  []segment // sorted by off, not overlapping, all beyond end
-	bytes  int       // in early
-	twice  bool      // what lies behind the gap has been shown once
-	gap    bool      // bytes before base were lost (for the next raw chunk)
-	appOff bool      // no parser wants these bytes
-	rawOff bool      // pattern matching does not want them
+	data             []byte // data[head:] is [base, end)
+	head             int
+	base             int64
+	delivered        int64     // bytes below have been handed out and never change
+	app              int64     // consumed by the parser
+	raw              int64     // handed to pattern matching
+	messageEnd       int64     // a message ended here: pattern matching is not shown again what lies before
+	suspect          []span    // contiguous bytes that came in doubtful segments, sorted: a better copy takes their place
+	early            []segment // sorted by off, not overlapping, all beyond end
+	earlyBytes       int       // in early
+	gapDeliveredOnce bool      // what lies behind the gap has been shown once
+	gap              bool      // bytes before base were lost (for the next raw chunk)
+	appOff           bool      // no parser wants these bytes
+	rawOff           bool      // pattern matching does not want them
 }
 
 // span is the bytes [from, to), and how much they are doubted.
-type span struct{ from, to, owner int64 }
+type span struct{ from, to, rank int64 }
 
 // Owners of bytes that the receiver may not have taken: the bytes of any segment with a lower one go before them.
 const (
-	unsure   = math.MaxInt64 - 1 // it took them or not, by what it made of a packet before
-	doubtful = math.MaxInt64     // probably not
+	rankUnsure   = math.MaxInt64 - 1 // it took them or not, by what it made of a packet before
+	rankDoubtful = math.MaxInt64     // probably not
 )
 
-// weakMax bounds the spans of one direction that have not been shown. Each costs its sender a packet; beyond it what lies between the last ones is doubted too.
-const weakMax = 4096
+// maxSuspectSpans bounds the spans of one direction that have not been shown. Each costs its sender a packet; beyond it what lies between the last ones is doubted too.
+const maxSuspectSpans = 4096
 
-// weakKept is how much room for spans a session leaves to the next one.
-const weakKept = 64
+// maxRetainedSpans is how much room for spans a session leaves to the next one.
+const maxRetainedSpans = 64
 
 type segment struct {
-	off   int64
-	owner int64  // where its segment began, for the overlap policy
-	data  []byte // its storage is buf
-	buf   []byte
+	off  int64
+	rank int64  // where its segment began, for the overlap policy
+	data []byte // its storage is buf
+	buf  []byte
 }
 
 func (s *segment) end() int64 { return s.off + int64(len(s.data)) }
@@ -65,27 +65,27 @@ func (w *window) release(b *pool) {
 		b.put(w.early[i].buf)
 		w.early[i] = segment{}
 	}
-	w.early, w.bytes = w.early[:0], 0
-	if w.weak = w.weak[:0]; cap(w.weak) > weakKept {
-		w.weak = nil
+	w.early, w.earlyBytes = w.early[:0], 0
+	if w.suspect = w.suspect[:0]; cap(w.suspect) > maxRetainedSpans {
+		w.suspect = nil
 	}
 }
 
-// outcome tells what became of a segment.
-type outcome uint8
+// insertResult tells what became of a segment.
+type insertResult uint8
 
 const (
-	stored outcome = iota
+	stored insertResult = iota
 	nothingNew
 	outOfOrder
 	noMemory
-	tooMany
+	tooManySegments
 )
 
 // insert stores a segment. Contiguous bytes have been delivered and do not change, unless they were doubtful. doubt is unsure, doubtful or zero.
 // differs is set when a segment overlaps stored bytes with other bytes.
-func (w *window) insert(off int64, p []byte, doubt int64, c *Config, b *pool) (what outcome, differs bool) {
-	owner := max(off, doubt)
+func (w *window) insert(off int64, p []byte, doubt int64, c *Config, b *pool) (result insertResult, differs bool) {
+	rank := max(off, doubt)
 	if off < w.base {
 		cut := w.base - off
 		if cut >= int64(len(p)) {
@@ -95,13 +95,13 @@ func (w *window) insert(off int64, p []byte, doubt int64, c *Config, b *pool) (w
 	}
 	end := w.end()
 	if off > end {
-		return w.insertEarly(off, owner, p, c, b)
+		return w.insertEarly(off, rank, p, c, b)
 	}
 	if off < end {
 		n := min(int64(len(p)), end-off)
 		differs = !bytes.Equal(w.slice(off, off+n), p[:n])
-		if len(w.weak) > 0 {
-			w.better(off, owner, p[:n])
+		if len(w.suspect) > 0 {
+			w.overwriteSuspect(off, rank, p[:n])
 		}
 		if n == int64(len(p)) {
 			return nothingNew, differs
@@ -111,24 +111,24 @@ func (w *window) insert(off int64, p []byte, doubt int64, c *Config, b *pool) (w
 	if !w.reserve(len(p), c, b) {
 		return noMemory, differs
 	}
-	w.push(off, owner, p)
-	return stored, w.drain(owner, c, b) || differs
+	w.push(off, rank, p)
+	return stored, w.drain(rank, c, b) || differs
 }
 
-// firm is where the contiguous bytes end that the receiver has for certain.
-func (w *window) firm() int64 {
-	if len(w.weak) > 0 {
-		return w.weak[0].from
+// certainEnd is where the contiguous bytes end that the receiver has for certain.
+func (w *window) certainEnd() int64 {
+	if len(w.suspect) > 0 {
+		return w.suspect[0].from
 	}
 	return w.end()
 }
 
-// cut takes one contiguous byte out and moves what lies behind it.
-func (w *window) cut(at int64) {
+// removeByte takes one contiguous byte out and moves what lies behind it.
+func (w *window) removeByte(at int64) {
 	i := w.head + int(at-w.base)
 	w.data = append(w.data[:i], w.data[i+1:]...)
-	for i := range w.weak {
-		s := &w.weak[i]
+	for i := range w.suspect {
+		s := &w.suspect[i]
 		if s.from > at {
 			s.from--
 		}
@@ -139,63 +139,63 @@ func (w *window) cut(at int64) {
 	for i := range w.early {
 		s := &w.early[i]
 		s.off--
-		if s.owner < unsure {
-			s.owner--
+		if s.rank < rankUnsure {
+			s.rank--
 		}
 	}
 }
 
 // push appends bytes at the end.
-func (w *window) push(off, owner int64, p []byte) {
+func (w *window) push(off, rank int64, p []byte) {
 	w.data = append(w.data, p...)
-	if owner < unsure {
+	if rank < rankUnsure {
 		return
 	}
 	to := off + int64(len(p))
-	if n := len(w.weak); n > 0 && w.weak[n-1].to == off && w.weak[n-1].owner == owner {
-		w.weak[n-1].to = to
-	} else if n < weakMax {
-		w.weak = append(w.weak, span{off, to, owner})
+	if n := len(w.suspect); n > 0 && w.suspect[n-1].to == off && w.suspect[n-1].rank == rank {
+		w.suspect[n-1].to = to
+	} else if n < maxSuspectSpans {
+		w.suspect = append(w.suspect, span{off, to, rank})
 	} else {
-		w.weak[n-1].to, w.weak[n-1].owner = to, max(w.weak[n-1].owner, owner)
+		w.suspect[n-1].to, w.suspect[n-1].rank = to, max(w.suspect[n-1].rank, rank)
 	}
 }
 
-// better puts the bytes of p in the place of more doubtful ones that have not been shown.
-func (w *window) better(off, owner int64, p []byte) {
+// overwriteSuspect puts the bytes of p in the place of more doubtful ones that have not been shown.
+func (w *window) overwriteSuspect(off, rank int64, p []byte) {
 	stop := off + int64(len(p))
-	first, _ := slices.BinarySearchFunc(w.weak, off, func(s span, off int64) int { return cmp.Compare(s.to, off+1) })
+	first, _ := slices.BinarySearchFunc(w.suspect, off, func(s span, off int64) int { return cmp.Compare(s.to, off+1) })
 	next := first
-	for next < len(w.weak) && w.weak[next].from < stop {
+	for next < len(w.suspect) && w.suspect[next].from < stop {
 		next++
 	}
 	if first == next {
 		return
 	}
 	kept := make([]span, 0, next-first+2)
-	for _, s := range w.weak[first:next] {
-		from, to := max(s.from, off, w.shown), min(s.to, stop)
-		if from >= to || s.owner <= owner {
+	for _, s := range w.suspect[first:next] {
+		from, to := max(s.from, off, w.delivered), min(s.to, stop)
+		if from >= to || s.rank <= rank {
 			kept = append(kept, s)
 			continue
 		}
 		copy(w.slice(from, to), p[from-off:to-off])
 		if s.from < from {
-			kept = append(kept, span{s.from, from, s.owner})
+			kept = append(kept, span{s.from, from, s.rank})
 		}
-		if owner >= unsure {
-			kept = append(kept, span{from, to, owner})
+		if rank >= rankUnsure {
+			kept = append(kept, span{from, to, rank})
 		}
 		if to < s.to {
-			kept = append(kept, span{to, s.to, s.owner})
+			kept = append(kept, span{to, s.to, s.rank})
 		}
 	}
-	w.weak = slices.Replace(w.weak, first, next, kept...)
+	w.suspect = slices.Replace(w.suspect, first, next, kept...)
 }
 
 // drain moves early segments that have become contiguous behind a segment that began at owner. Where they overlap with it the one that began first
 // wins, with ties the one that came first. It reports overlaps with different bytes.
-func (w *window) drain(owner int64, c *Config, b *pool) (differs bool) {
+func (w *window) drain(rank int64, c *Config, b *pool) (differs bool) {
 	n := 0
 	for n < len(w.early) {
 		s := &w.early[n]
@@ -208,9 +208,9 @@ func (w *window) drain(owner int64, c *Config, b *pool) (differs bool) {
 			if s.off >= w.base {
 				there := w.slice(s.off, s.off+m)
 				differs = differs || !bytes.Equal(there, s.data[:m])
-				if s.owner <= owner {
+				if s.rank <= rank {
 					copy(there, s.data[:m])
-					w.better(s.off, s.owner, s.data[:m])
+					w.overwriteSuspect(s.off, s.rank, s.data[:m])
 				}
 			}
 			s.data, s.off = s.data[m:], s.off+m
@@ -219,9 +219,9 @@ func (w *window) drain(owner int64, c *Config, b *pool) (differs bool) {
 			if !w.reserve(len(s.data), c, b) {
 				break
 			}
-			w.push(s.off, s.owner, s.data)
+			w.push(s.off, s.rank, s.data)
 		}
-		w.bytes -= cap(s.buf)
+		w.earlyBytes -= cap(s.buf)
 		b.put(s.buf)
 		n++
 	}
@@ -234,11 +234,11 @@ func (w *window) drain(owner int64, c *Config, b *pool) (differs bool) {
 }
 
 // insertEarly stores a segment that lies behind a hole.
-func (w *window) insertEarly(off, owner int64, p []byte, c *Config, b *pool) (outcome, bool) {
+func (w *window) insertEarly(off, rank int64, p []byte, c *Config, b *pool) (insertResult, bool) {
 	if len(w.early) >= c.SegmentsMax {
-		return tooMany, false
+		return tooManySegments, false
 	}
-	if w.bytes+len(p) > c.DirBytesMax || off-w.base > int64(c.DirBytesMax)*4 {
+	if w.earlyBytes+len(p) > c.DirBytesMax || off-w.base > int64(c.DirBytesMax)*4 {
 		return noMemory, false
 	}
 	differs := false
@@ -248,13 +248,13 @@ func (w *window) insertEarly(off, owner int64, p []byte, c *Config, b *pool) (ou
 		first++
 	}
 	last := first
-	kept := b.kept[:0] // what takes the place of early[first:last], in order
+	kept := b.scratch[:0] // what takes the place of early[first:last], in order
 	pos, grew := off, false
 	ok := true
 	add := func(from, to int64) {
 		if from < to && ok {
 			grew = true
-			kept, ok = w.keep(kept, segment{off: from, owner: owner, data: p[from-off : to-off]}, b)
+			kept, ok = w.appendCopy(kept, segment{off: from, rank: rank, data: p[from-off : to-off]}, b)
 		}
 	}
 	for ; last < len(w.early) && w.early[last].off < end; last++ {
@@ -263,27 +263,27 @@ func (w *window) insertEarly(off, owner int64, p []byte, c *Config, b *pool) (ou
 		if !bytes.Equal(s.data[from-s.off:to-s.off], p[from-off:to-off]) {
 			differs = true
 		}
-		if s.owner <= owner { // it began first: its bytes stay
+		if s.rank <= rank { // it began first: its bytes stay
 			add(pos, s.off)
 			pos = max(pos, s.end())
 			kept = append(kept, s)
 			continue
 		}
 		if s.off < from && ok {
-			kept, ok = w.keep(kept, segment{off: s.off, owner: s.owner, data: s.data[:from-s.off]}, b)
+			kept, ok = w.appendCopy(kept, segment{off: s.off, rank: s.rank, data: s.data[:from-s.off]}, b)
 		}
 		if to < s.end() && ok {
 			add(pos, end)
 			pos = end
-			kept, ok = w.keep(kept, segment{off: to, owner: s.owner, data: s.data[to-s.off:]}, b)
+			kept, ok = w.appendCopy(kept, segment{off: to, rank: s.rank, data: s.data[to-s.off:]}, b)
 		}
-		w.bytes -= cap(s.buf)
+		w.earlyBytes -= cap(s.buf)
 		b.put(s.buf)
 	}
 	add(pos, end)
 	w.splice(first, last, kept)
 	clear(kept)
-	b.kept = kept[:0]
+	b.scratch = kept[:0]
 	switch {
 	case !ok:
 		return noMemory, differs
@@ -293,14 +293,14 @@ func (w *window) insertEarly(off, owner int64, p []byte, c *Config, b *pool) (ou
 	return outOfOrder, differs
 }
 
-// keep appends a copy of a segment to the list; false when there is no memory for it.
-func (w *window) keep(list []segment, s segment, b *pool) ([]segment, bool) {
+// appendCopy appends a copy of a segment to the list; false when there is no memory for it.
+func (w *window) appendCopy(list []segment, s segment, b *pool) ([]segment, bool) {
 	s.buf = b.get(len(s.data))
 	if s.buf == nil {
 		return list, false
 	}
 	s.data = append(s.buf, s.data...)
-	w.bytes += cap(s.buf)
+	w.earlyBytes += cap(s.buf)
 	return append(list, s), true
 }
 
@@ -378,14 +378,14 @@ func (w *window) trim(c *Config, b *pool) {
 	}
 }
 
-// settled forgets doubts about bytes that have been shown.
-func (w *window) settled() {
+// dropDeliveredSpans forgets doubts about bytes that have been shown.
+func (w *window) dropDeliveredSpans() {
 	n := 0
-	for n < len(w.weak) && w.weak[n].to <= w.shown {
+	for n < len(w.suspect) && w.suspect[n].to <= w.delivered {
 		n++
 	}
 	if n > 0 {
-		w.weak = w.weak[:copy(w.weak, w.weak[n:])]
+		w.suspect = w.suspect[:copy(w.suspect, w.suspect[n:])]
 	}
 }
 
@@ -394,8 +394,8 @@ func (w *window) skip(n int64, c *Config, b *pool) {
 	w.base = w.end() + n
 	b.put(w.data)
 	w.data, w.head = nil, 0
-	w.weak = w.weak[:0]
-	w.app, w.raw, w.shown = w.base, w.base, w.base
+	w.suspect = w.suspect[:0]
+	w.app, w.raw, w.delivered = w.base, w.base, w.base
 	w.gap = true
 	w.drain(0, c, b)
 }
