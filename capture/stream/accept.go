@@ -2,8 +2,8 @@ package stream
 
 import "fengsui/capture/packet"
 
-// handleData handles a packet of a session past its handshake: validate as the receiver would, take the acknowledgement, store
-// the payload, follow FINs.
+// handleData handles a packet after the handshake. It validates the packet as the receiver would, applies the
+// acknowledgement, stores the payload and tracks FINs.
 func (a *Assembler) handleData(s *Session, p *packet.Packet, dir Direction) bool {
 	t := &p.TCP
 	sender, receiver := &s.side[dir], &s.side[dir.Other()]
@@ -40,7 +40,8 @@ func (a *Assembler) handleData(s *Session, p *packet.Packet, dir Direction) bool
 		Note(p, EventEstBeforeLastAck)
 	}
 	lost := s.isLikelyDropped(sender, receiver, p)
-	// Hosts drop what acknowledges bytes that were never sent. So may the capture have been late: then nothing contradicts the segment.
+	// Hosts drop a segment that acknowledges bytes never sent. The capture may also just be late, so the bytes are kept
+	// until another copy replaces them.
 	dropped := lost || !s.Async && (ack > receiver.next || ack < 0)
 	doubt := int64(0)
 	if dropped {
@@ -83,14 +84,14 @@ func (s *side) recordFIN(offset int64) {
 	s.next = max(s.next, offset+1)
 }
 
-// isTimestampOld tells whether a segment is older than the time stamp last, and so refused (PAWS, RFC 7323 5), where both sides agreed on them. One tick back is
-// within what hosts allow.
+// isTimestampOld reports whether a segment's timestamp is older than last, so that PAWS rejects it (RFC 7323 5). It
+// applies only if both sides negotiated timestamps. Hosts tolerate one tick back.
 func (s *Session) isTimestampOld(last uint32, sender *side, p *packet.Packet, dir Direction) bool {
 	o := &p.TCP.Options
 	return s.timestamps && o.HasTimestamp && sender.hasTS && int32(o.TSVal-last) < -1 && p.Time.UnixNano()-s.lastTS[dir] < tsIdleMax
 }
 
-// isAckValid refuses acknowledgements beyond all that may have been sent.
+// isAckValid reports whether ack is within the data that may have been sent.
 func (s *Session) isAckValid(acked *side, ack int64) bool {
 	if s.Async || s.Midstream && !acked.hasLimit {
 		return true
@@ -99,10 +100,10 @@ func (s *Session) isAckValid(acked *side, ack int64) bool {
 	if acked.hasLimit {
 		upper = max(upper, acked.limit)
 	}
-	return ack <= upper+1 // a FIN may stand behind the last byte of a full window
+	return ack <= upper+1 // a FIN may follow the last byte of a full window
 }
 
-// isSeqInWindow tells whether a segment touches what the receiver accepts: not beyond its window.
+// isSeqInWindow reports whether a segment ends within the receiver's window.
 func (s *Session) isSeqInWindow(sender *side, off, n int64) bool {
 	if s.Async || !sender.hasLimit {
 		return true
@@ -135,7 +136,7 @@ func invalidAckEvent(st State, fin bool) Event {
 	return EventEstInvalidAck
 }
 
-// outOfWindowEvent names, by state, a segment beyond what its receiver accepts.
+// outOfWindowEvent returns the event for a segment beyond the receiver's window in the given state.
 func outOfWindowEvent(st State, fin bool) Event {
 	switch st {
 	case StateFinWait1:
@@ -166,10 +167,10 @@ func outOfWindowEvent(st State, fin bool) Event {
 	return EventEstOutOfWindow
 }
 
-// applyAck notes what x's packet says about y's bytes.
+// applyAck records the acknowledgement and window that the sender's packet announces for the receiver's bytes.
 func (s *Session) applyAck(sender, receiver *side, t *packet.TCPHeader, ack int64) {
 	receiver.acked = max(receiver.acked, ack)
-	if receiver.fin >= 0 && ack > receiver.fin+1 && ack <= receiver.next { // the receiver has taken what came behind: it has not seen that FIN
+	if receiver.fin >= 0 && ack > receiver.fin+1 && ack <= receiver.next { // later bytes are acknowledged, so that FIN never arrived
 		receiver.fin = -1
 	}
 	scale := uint8(0)
@@ -185,7 +186,7 @@ func (a *Assembler) store(s *Session, sender *side, off int64, p *packet.Packet,
 	end := off + int64(len(payload))
 	if end <= sender.next && off < sender.next {
 		a.stats.Retransmitted++
-		if s.State > StateEstablished { // before the close it is no oddity, and the rules that count these expect none
+		if s.State > StateEstablished { // normal before the close, and the rules that count this event do not expect it then
 			Note(p, EventRetransmission)
 		}
 	}
@@ -242,7 +243,7 @@ func (a *Assembler) store(s *Session, sender *side, off int64, p *packet.Packet,
 	}
 }
 
-// advanceCloseState follows FINs and their acknowledgements.
+// advanceCloseState updates the session's state for FINs and their acknowledgements.
 func (s *Session) advanceCloseState(p *packet.Packet, dir Direction, ack int64) {
 	fin := p.TCP.Flags&packet.FIN != 0
 	receiver := &s.side[dir.Other()]

@@ -1,44 +1,47 @@
-// Package stream follows TCP sessions and puts their bytes in order. It is our own, not gopacket's: that one registers
-// global flags, allocates per segment, and knows neither which bytes the receiver has acknowledged nor what a hostile
-// sender may do; those two are what a detector's verdict hangs on.
+// Package stream tracks TCP sessions and reassembles their bytes. It replaces gopacket's reassembly, which registers
+// global flags, allocates per segment, and models neither which bytes the receiver has acknowledged nor a hostile
+// sender. A detector's verdict depends on both.
 //
-// # What it does
+// # Operation
 //
-// Assembler.Packet takes each TCP packet of a session, checks it against the session's state, windows, sequence and
-// acknowledgement numbers and time stamps as the receiving host would, and stores its payload. Bytes become visible only
-// once the other side has acknowledged them (the receiver has them then; a segment that never arrived, or that a
-// middlebox ate, cannot fool the parser), or when the session ends. The owner pulls: App for the protocol parser, which
-// says how much it consumed; Raw for pattern matching, with a look-back over the border of the previous chunk.
+// Assembler.Packet checks each TCP packet against the session's state, windows, sequence and acknowledgement numbers
+// and timestamps, as the receiving host would, and stores its payload. Bytes become visible only once the other side
+// has acknowledged them, or when the session ends, so a segment that never arrived or that a middlebox dropped cannot
+// mislead the parser. The caller pulls the data: Session.Ready and Assembler.Consume serve the protocol parser, and
+// Assembler.Raw serves pattern matching, with a look-back into the previous chunk.
 //
 // # Choices
 //
-//   - Overlaps: what has become contiguous has been delivered and stays, on every host. Behind a hole bytes that came first stay, except where a newer
-//     segment starts before the stored one: there the newer wins (Novak's "BSD" policy, that of BSD and Windows hosts). Overlaps with different bytes set
-//     EventOverlapDifferent.
-//   - Decoys: a segment that the receiver has probably not taken (too few hops left for the way, a broken IP header, a signature nobody asked for, an
-//     acknowledgement of bytes never sent) is kept, but any other copy of its bytes takes their place, and nothing else it says counts: no FIN, no time stamp, no urgent byte. See lost.go.
-//   - Gaps: acknowledged bytes that we never saw are a gap once their sender has gone on behind them, reported with its size; parsing and matching go on
-//     behind it. An acknowledgement alone may have been captured before its data. What follows a gap is shown twice, as Suricata does: alerts are
-//     counted as there.
-//   - SYN with data: kept, used if the SYN/ACK acknowledges it (TCP Fast Open), else dropped.
-//   - SYN and SYN/ACK repeated with other numbers: up to eight of each are remembered; the SYN/ACK picks the SYN, the client's ACK the SYN/ACK.
-//   - A SYN within a session is noise until the server answers it: then another session has begun (Renewal).
-//   - RST closes only when its sequence number is the next one (RFC 5961); others set EventRSTInvalid. A session whose alleged ends go on after a RST
-//     goes on as well.
+//   - Overlaps: contiguous bytes have been delivered and never change, on any host. After a hole, the bytes that came first
+//     win, unless a newer segment starts before the stored one (Novak's "BSD" policy, used by BSD and Windows hosts).
+//     Overlaps with different bytes set EventOverlapDifferent.
+//   - Insertion attacks: a segment that the receiver has probably dropped (TTL too low for the path, broken IP header,
+//     unexpected TCP signature, acknowledgement of bytes never sent) is stored, but any other copy of its bytes replaces
+//     them, and its FIN, timestamp and urgent pointer are ignored. See lost.go.
+//   - Gaps: acknowledged bytes that were never seen become a gap, reported with its size, once their sender has sent later
+//     bytes. An acknowledgement alone is not enough, because it may have been captured before its data. Parsing and matching
+//     resume after the gap. The data after a gap is presented twice, as in Suricata, so that alert counts match.
+//   - SYN with data: the data is used if the SYN/ACK acknowledges it (TCP Fast Open), and dropped otherwise.
+//   - SYN and SYN/ACK repeated with other numbers: up to eight of each are remembered. The SYN/ACK selects the SYN, and the
+//     client's ACK selects the SYN/ACK.
+//   - A SYN within a session is ignored until the server answers it, which starts a new session (Renewal).
+//   - A RST closes a session only if its sequence number is the next one (RFC 5961); others set EventRSTInvalid. If the
+//     endpoints continue after a RST, so does the session.
 //   - Segments without ACK in an established session are ignored, as hosts do (RFC 9293 3.10.7.4).
-//   - PAWS (RFC 7323 5): old time stamps are refused where both sides agreed on them.
-//   - Mid-stream pick-up and one-sided sessions are options, off by default. One-sided: the sender's next
-//     sequence number counts as the acknowledgement of what came before.
+//   - PAWS (RFC 7323 5): old timestamps are rejected if both sides negotiated timestamps.
+//   - Mid-stream pick-up and one-sided sessions are options, off by default. In a one-sided session, the sender's next
+//     sequence number counts as the acknowledgement of the earlier bytes.
 //
 // # Limits
 //
-// Config: depth per direction (1 MiB), bytes stored per direction (1 MiB), segments out of order per direction (512),
-// bytes in total (256 MiB), look-back (512). What does not fit is dropped and counted, and becomes a gap.
+// Config limits the depth per direction (1 MiB), the bytes stored per direction (1 MiB), the out-of-order segments per
+// direction (512), the total bytes (256 MiB) and the look-back (512). Data that does not fit is dropped and counted,
+// and becomes a gap.
 //
-// # Sketch
+// # Memory estimate
 //
-// 100 000 live sessions with a look-back each: 100 000 × (2 × 512 B + 450 B) = 150 MB. A byte is copied once on its way
-// in, out-of-order ones twice.
+// 100 000 live sessions with a look-back each take 100 000 × (2 × 512 B + 450 B) = 150 MB. A byte is copied once on its
+// way in, or twice if it arrives out of order.
 //
 // Concurrency: an Assembler and its Sessions belong to one worker. No clock is read.
 package stream

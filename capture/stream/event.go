@@ -74,7 +74,7 @@ const (
 	EventCount // not an event: how many there are
 )
 
-// eventNames is indexed by Event and never written.
+// eventNames is indexed by Event. It is read-only.
 var eventNames = [EventCount]string{
 	EventAckWrongDir: "3whs_ack_in_wrong_dir", EventAsyncWrongSeq: "3whs_async_wrong_seq",
 	EventRightSeqWrongAck: "3whs_right_seq_wrong_ack_evasion", EventSynAckWrongDir: "3whs_synack_in_wrong_direction",
@@ -122,8 +122,8 @@ func ParseEvent(name string) (Event, bool) {
 	return 0, false
 }
 
-// Note puts e on p.
+// Note records event e on p.
 func Note(p *packet.Packet, e Event) { p.StreamEvents[e>>6] |= 1 << (e & 63) }
 
-// Noticed tells whether p carries e.
+// Noticed reports whether event e is recorded on p.
 func Noticed(p *packet.Packet, e Event) bool { return p.StreamEvents[e>>6]&(1<<(e&63)) != 0 }

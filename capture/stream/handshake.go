@@ -28,7 +28,8 @@ func (a *Assembler) handshake(s *Session, p *packet.Packet, dir Direction) bool 
 // echoTicksMax is how far a client's clock may have run on while it repeated its SYN: 17 minutes at the usual 1000 Hz.
 const echoTicksMax = 1 << 20
 
-// hasInvalidEcho tells whether an answer to the SYN echoes a time stamp that the client has not sent. The client drops it, even a RST.
+// hasInvalidEcho reports whether a reply to the SYN echoes a timestamp that the client has not sent. The client drops
+// such a reply, even a RST.
 func (s *Session) hasInvalidEcho(t *packet.TCPHeader) bool {
 	x, o := &s.side[packet.ToServer], &t.Options
 	return o.HasTimestamp && o.TSEcr != 0 && (!x.hasTS || o.TSEcr-x.ts > echoTicksMax)
@@ -59,7 +60,7 @@ func (a *Assembler) handleRepeatedSyn(s *Session, p *packet.Packet, dir Directio
 // synsMax is how many SYNs, and SYN/ACKs, with different numbers are remembered.
 const synsMax = 8
 
-// selectSyn finds the SYN that a SYN/ACK acknowledges, and makes it the session's.
+// selectSyn finds the SYN that a SYN/ACK acknowledges and makes it the session's. It reports whether there is one.
 func (a *Assembler) selectSyn(s *Session, t *packet.TCPHeader) bool {
 	x := &s.side[packet.ToServer]
 	if first := x.isn + 1; t.Ack == first || t.Ack == first+uint32(s.synData) {
@@ -111,7 +112,7 @@ func (a *Assembler) handleSynAck(s *Session, p *packet.Packet, dir Direction) bo
 		return true
 	}
 	if s.State == StateSynRecv {
-		return true // the same again
+		return true // a retransmission
 	}
 	s.State = StateSynRecv
 	if t.Ack == first && s.synData > 0 {
@@ -167,7 +168,8 @@ func (a *Assembler) asyncStart(s *Session, p *packet.Packet, dir Direction) bool
 		return a.finishSimultaneousOpen(s, p, x, y, dir)
 	}
 	if dir != packet.ToServer {
-		// The server acknowledges the client, so only its SYN/ACK was lost. Where one side is enough, the client's packets start the session.
+		// The server acknowledges the client, so only its SYN/ACK was lost. If one-sided sessions are allowed, the
+		// client's packets start the session instead.
 		ack := y.offset(t.Ack)
 		if !a.cfg.Repairs.Midstream || a.cfg.Repairs.OneSided || a.cfg.AsyncOneway || ack < 0 || ack > y.next {
 			return false
@@ -191,20 +193,21 @@ func (a *Assembler) asyncStart(s *Session, p *packet.Packet, dir Direction) bool
 	s.scaled = x.wscale > 0
 	if !a.cfg.AsyncOneway {
 		s.guessed, s.seenDir = true, dir
-		s.scaled, y.wscale = true, 14 // the server's scale is unknown, should it be seen after all
+		s.scaled, y.wscale = true, 14 // the server's scale is unknown; assume the largest in case it appears
 	}
 	return a.handleData(s, p, dir)
 }
 
-// storeEarlyData keeps data that was captured before the SYN/ACK. Whether the server has it, its acknowledgement will tell.
+// storeEarlyData stores data that was captured before the SYN/ACK. The server's acknowledgement will show whether it
+// was received.
 func (a *Assembler) storeEarlyData(s *Session, x *side, p *packet.Packet) {
 	if off := x.offset(p.TCP.Seq); len(p.Payload) > 0 && off >= 0 && off+int64(len(p.Payload)) <= int64(p.TCP.Window) {
 		a.store(s, x, off, p, rankDoubtful)
-		p.InStream = false // outside of any session as yet
+		p.InStream = false // not yet part of any session
 	}
 }
 
-// finishHandshake handles what follows the SYN/ACK: the client's ACK, or, when that was lost, the server's first data.
+// finishHandshake handles the packet after the SYN/ACK: the client's ACK or, if that was lost, the server's first data.
 func (a *Assembler) finishHandshake(s *Session, p *packet.Packet, dir Direction) bool {
 	t := &p.TCP
 	x, y := &s.side[dir], &s.side[dir.Other()]

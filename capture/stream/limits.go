@@ -1,12 +1,12 @@
 package stream
 
-// Config says how sessions are followed. A zero limit takes the default in its comment.
+// Config configures session tracking. A zero limit takes the default given in its comment.
 type Config struct {
-	Depth       int64 // bytes of a direction that are put together, 1 MiB; -1 = no limit
+	Depth       int64 // bytes reassembled for one direction, 1 MiB; -1 = no limit
 	DirBytesMax int   // bytes stored for one direction at a time, 1 MiB
 	SegmentsMax int   // segments out of order for one direction, 512
 	BytesMax    int64 // bytes stored for all sessions, 256 MiB
-	LookBack    int   // bytes shown again in front of a raw chunk, 512; -1 = none
+	LookBack    int   // bytes repeated at the start of a raw chunk, 512; -1 = none
 	Midstream   bool  // pick up sessions whose handshake was not seen
 	AsyncOneway bool  // follow sessions of which one direction is seen
 	Raw         bool  // keep bytes for Raw (pattern matching); without it only the parser holds them
@@ -41,7 +41,7 @@ func (c *Config) setDefaults() {
 // urgentMax bounds the urgent bytes taken out of one direction; later ones stay in the stream.
 const urgentMax = 64
 
-// Stats count what an Assembler did. Drops are segments, not bytes.
+// Stats are an Assembler's counters. Drops are counted in segments, not bytes.
 type Stats struct {
 	Sessions       uint64
 	Segments       uint64 // with payload, accepted

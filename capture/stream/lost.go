@@ -2,14 +2,15 @@ package stream
 
 import "fengsui/capture/packet"
 
-// hopsMax is more routers than lie on any path: a sender beyond it began with a TTL of its own.
+// hopsMax exceeds the number of routers on any path. A larger hop count means that the sender uses a non-standard
+// initial TTL.
 const hopsMax = 40
 
-// isLikelyDropped tells whether a packet of x has probably not reached y, or been dropped there: a decoy for whoever looks on. Its bytes are kept for the case that
-// no others come; nothing else about it counts.
+// isLikelyDropped reports whether a packet from x has probably not reached y, or was dropped there, as in an insertion
+// attack on a monitor. Its bytes are kept in case no other copy arrives; everything else in it is ignored.
 func (s *Session) isLikelyDropped(x, y *side, p *packet.Packet) bool {
 	if x.ttl == 0 {
-		x.alwaysLooksLost = p.Lost() // as where a sending host leaves checksums to its hardware
+		x.alwaysLooksLost = p.Lost() // for example, when the sending host offloads checksums
 	}
 	if !x.alwaysLooksLost && p.Lost() || p.TCP.Options.Signed && !s.signed {
 		return true
@@ -21,7 +22,7 @@ func (s *Session) isLikelyDropped(x, y *side, p *packet.Packet) bool {
 	return p.TTL <= y.hops() || packet.Dies(p.TTL, x.ttl)
 }
 
-// hops is how many routers lie between the tap and the side, as far as its packets tell: hosts begin with 64, 128 or 255.
+// hops estimates the number of routers between the tap and the side from its TTL. Hosts start with 64, 128 or 255.
 func (s *side) hops() uint8 {
 	for _, begin := range [...]uint8{64, 128, 255} {
 		if s.ttl > begin {

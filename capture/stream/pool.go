@@ -11,7 +11,7 @@ const (
 
 type pool struct {
 	free [classMax - classMin + 1][][]byte
-	// released holds buffers given back during the current packet: what was shown of them stays valid until the next one.
+	// released holds the buffers returned during the current packet. Slices of them stay valid until the next packet.
 	released [][]byte
 	scratch  []segment // scratch of insertEarly
 	used     int64
@@ -19,7 +19,8 @@ type pool struct {
 	max      int64
 }
 
-// get returns an empty buffer with room for n bytes, nil when n is beyond all sizes or the memory is used up.
+// get returns an empty buffer with capacity for n bytes, or nil if n exceeds the largest size or the memory limit is
+// reached.
 func (p *pool) get(n int) []byte {
 	c := max(bits.Len(uint(n-1)), classMin)
 	if n <= 1 {
@@ -52,7 +53,7 @@ func (p *pool) put(buf []byte) {
 	p.released = append(p.released, buf)
 }
 
-// recycle makes the buffers given back available again. It is called between packets.
+// recycle makes the released buffers available again. It is called between packets.
 func (p *pool) recycle() {
 	for i, buf := range p.released {
 		p.released[i] = nil

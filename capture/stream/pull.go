@@ -13,7 +13,7 @@ func (s *Session) Ready(dir Direction) []byte {
 	return x.win.slice(x.win.app, to)
 }
 
-// visibleEnd is the offset up to which bytes may be shown.
+// visibleEnd returns the offset up to which bytes may be delivered.
 func (s *Session) visibleEnd(x *side) int64 {
 	to := x.win.end()
 	if !s.flush {
@@ -29,7 +29,7 @@ func (s *Session) visibleEnd(x *side) int64 {
 // Position is the stream offset of the first byte Ready returns.
 func (s *Session) Position(dir Direction) uint64 { return uint64(max(0, s.side[dir].win.app)) }
 
-// Consume tells that the parser is done with the first n bytes of Ready.
+// Consume marks the first n bytes of Ready as consumed by the parser.
 func (a *Assembler) Consume(s *Session, dir Direction, n int) {
 	x := &s.side[dir]
 	x.win.app += int64(n)
@@ -38,9 +38,10 @@ func (a *Assembler) Consume(s *Session, dir Direction, n int) {
 	x.win.trim(&a.cfg, &a.pool)
 }
 
-// Hole returns how many bytes are missing behind what Ready returned, when it is certain that they will not come: the other side has acknowledged them
-// and their sender has gone on, or the session has ended and later bytes are there. An acknowledgement alone says little: where the directions are tapped
-// apart it is often captured before the data.
+// Hole returns the number of bytes missing after the data that Ready returned, once it is certain that they will not
+// arrive: either they are acknowledged and their sender has sent later bytes, or the session has ended and later bytes
+// are stored. An acknowledgement alone is not enough, because with a separate tap for each direction it is often
+// captured before the data.
 func (s *Session) Hole(dir Direction) int64 {
 	x := &s.side[dir]
 	end := x.win.end()
@@ -66,7 +67,7 @@ func (s *Session) Hole(dir Direction) int64 {
 	return max(0, limit-end)
 }
 
-// Skip passes over the hole. Unconsumed bytes in front of it are given up; Raw must have been asked before.
+// Skip skips a hole of n bytes and discards the unconsumed bytes before it. Raw must be called first.
 func (a *Assembler) Skip(s *Session, dir Direction, n int64) {
 	x := &s.side[dir]
 	x.gaps += n
@@ -76,7 +77,7 @@ func (a *Assembler) Skip(s *Session, dir Direction, n int64) {
 	x.next = max(x.next, x.win.end()+int64(len(x.urgent)))
 }
 
-// Pending tells how many bytes Raw would show for the first time.
+// Pending returns the number of new bytes that Raw would deliver.
 func (s *Session) Pending(dir Direction) int {
 	x := &s.side[dir]
 	if x.win.rawOff {
@@ -85,8 +86,8 @@ func (s *Session) Pending(dir Direction) int {
 	return int(max(0, s.visibleEnd(x)-x.win.raw))
 }
 
-// Raw fills c with the bytes not shown before and the look-back in front of them, and counts them as shown. It returns
-// false when there is nothing new.
+// Raw fills c with the bytes not yet delivered, preceded by the look-back, and marks them as delivered. It returns
+// false if there is nothing new.
 func (a *Assembler) Raw(s *Session, dir Direction, c *Chunk) bool {
 	x := &s.side[dir]
 	w := &x.win
@@ -101,7 +102,7 @@ func (a *Assembler) Raw(s *Session, dir Direction, c *Chunk) bool {
 	}
 	x.started = true
 	w.delivered = max(w.delivered, to)
-	if c.Gap && !w.gapDeliveredOnce { // Suricata shows what follows a gap twice, and alerts are counted as there
+	if c.Gap && !w.gapDeliveredOnce { // Suricata presents the data after a gap twice; do the same so that alert counts match
 		w.gapDeliveredOnce = true
 		return true
 	}
@@ -110,7 +111,8 @@ func (a *Assembler) Raw(s *Session, dir Direction, c *Chunk) bool {
 	return true
 }
 
-// Part tells that what Raw has shown ends with a message: the next chunk is another one and has nothing of it in front.
+// Part marks a message boundary at the end of the data that Raw has delivered, so the next chunk has no look-back into
+// it.
 func (s *Session) Part(dir Direction) { s.side[dir].win.messageEnd = s.side[dir].win.raw }
 
 // Trim lets go of bytes that neither Ready nor Raw needs. The slices they returned stay valid until the next Packet.
@@ -142,19 +144,19 @@ func (a *Assembler) releaseUnneeded(w *window) {
 	w.trim(&a.cfg, &a.pool)
 }
 
-// Wanted tells whether anybody still wants the bytes of a direction.
+// Wanted reports whether the parser or pattern matching still needs the bytes of a direction.
 func (s *Session) Wanted(dir Direction) bool {
 	w := &s.side[dir].win
 	return !w.appOff || !w.rawOff
 }
 
-// Flush says that the session is over: what has not been acknowledged becomes visible as well, unless the session
-// closed in order (then what nobody acknowledged was never received).
+// Flush marks the session as ended, which makes unacknowledged bytes visible too. It does nothing after an orderly
+// close, where unacknowledged bytes were never received.
 func (s *Session) Flush() {
 	if s.State != StateClosed || s.Reset {
 		s.flush = true
 	}
 }
 
-// Shown tells whether Raw has shown any byte of the session.
+// Shown reports whether Raw has delivered any byte of the session.
 func (s *Session) Shown() bool { return s.side[0].started || s.side[1].started }

@@ -10,16 +10,18 @@ type Repairs struct {
 	Midstream   bool // the handshake is missing
 }
 
-// Unconfirmed tells whether the session is a guess from the packets of one side.
+// Unconfirmed reports whether the session is guessed from the packets of only one side.
 func (s *Session) Unconfirmed() bool { return s.guessed && s.Async }
 
-// PicksUp tells whether p would begin a guessed session in mid-stream. Segments without data do not: scans and late acknowledgements are no sessions.
+// PicksUp reports whether p would start a guessed session in mid-stream. Segments without data do not, because scans
+// and late acknowledgements are not sessions.
 func (a *Assembler) PicksUp(s *Session, p *packet.Packet) bool {
 	return s.State == StateNone && a.cfg.Repairs.Midstream && !a.cfg.Midstream && len(p.Payload) > 0 &&
 		p.TCP.Flags&(packet.SYN|packet.RST|packet.ACK) == packet.ACK
 }
 
-// reviseGuess compares a packet with what was guessed. done means that the packet needs nothing more, and ok whether it fits then.
+// reviseGuess updates a guessed session with a packet. If done is true, the packet needs no further handling and ok
+// reports whether it fits the session.
 func (a *Assembler) reviseGuess(s *Session, p *packet.Packet, dir Direction) (ok, done bool) {
 	t := &p.TCP
 	x, y := &s.side[dir], &s.side[dir.Other()]
@@ -50,7 +52,8 @@ func (a *Assembler) reviseGuess(s *Session, p *packet.Packet, dir Direction) (ok
 // unseenWindow is how far beyond the last acknowledgement a side may be when it is first seen.
 const unseenWindow = 1 << 20
 
-// negotiateOptions settles the options of a handshake whose packets came in the wrong order. The session is no guess any more.
+// negotiateOptions sets the options of a handshake whose packets were captured out of order, and marks the session as
+// confirmed.
 func (s *Session) negotiateOptions(scaled bool) {
 	client, server := &s.side[packet.ToServer], &s.side[packet.ToClient]
 	if !scaled {
@@ -59,12 +62,13 @@ func (s *Session) negotiateOptions(scaled bool) {
 	s.scaled, s.timestamps, s.guessed = scaled, client.hasTS && server.hasTS, false
 }
 
-// isMissingSyn tells whether p is the SYN that the session's first packet, a SYN/ACK, answered.
+// isMissingSyn reports whether p is the SYN that the session's first packet, a SYN/ACK, answered.
 func (s *Session) isMissingSyn(p *packet.Packet, dir Direction) bool {
 	return s.synAckFirst && dir == packet.ToServer && p.TCP.Seq == s.side[dir].isn
 }
 
-// refutesGuess tells whether a SYN or SYN/ACK shows the guess to be wrong, so that a decoy sent ahead of a handshake cannot hide the session that follows.
+// refutesGuess reports whether a SYN or SYN/ACK proves the guess wrong, so that a fake packet sent ahead of a handshake
+// cannot hide the real session.
 func (s *Session) refutesGuess(p *packet.Packet, dir Direction) (Opening, bool) {
 	x, y := &s.side[dir], &s.side[dir.Other()]
 	switch {

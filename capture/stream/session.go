@@ -26,7 +26,7 @@ const (
 	StateClosed
 )
 
-// stateNames is indexed by State and never written.
+// stateNames is indexed by State. It is read-only.
 var stateNames = [...]string{
 	"none", "syn_sent", "syn_recv", "established", "fin_wait1", "fin_wait2", "time_wait", "last_ack", "close_wait", "closing", "closed",
 }
@@ -41,8 +41,8 @@ func (s State) String() string {
 
 // Chunk is a piece of one direction of a stream, in order.
 type Chunk struct {
-	// Data is a window on the stream. Its last New bytes have not been shown before; what stands in front of them is a
-	// look-back so that a pattern that lies across the border can be found.
+	// Data is a window on the stream. Its last New bytes have not been delivered before. The bytes before them are a
+	// look-back, so that a pattern that spans two chunks can be found.
 	Data   []byte
 	New    int
 	Offset uint64 // position of Data[0] in this direction's stream, the first byte after SYN being 0
@@ -51,7 +51,7 @@ type Chunk struct {
 	End    bool   // nothing will follow in this direction
 }
 
-// side is one end of a session: what it sent.
+// side is the state of the data sent by one end of a session.
 type side struct {
 	isn             uint32
 	known           bool  // isn is known
@@ -60,24 +60,24 @@ type side struct {
 	limit           int64 // offset up to which the other side allows it to send
 	hasLimit        bool
 	wscale          uint8
-	ttl             uint8 // highest that its packets had at the tap
-	alwaysLooksLost bool  // its packets look like ones that hosts drop from the first on, and yet they come through
+	ttl             uint8 // highest TTL of its packets at the tap
+	alwaysLooksLost bool  // even its first packet looked like one that hosts drop, so that sign is ignored
 	hasTS           bool
 	ts              uint32
 	hasMaybeTS      bool    // maybeTS is set
-	maybeTS         uint32  // of a packet with an acknowledgement too old: some hosts drop it only after they have taken its time stamp
+	maybeTS         uint32  // from a packet whose acknowledgement is too old; some hosts take its timestamp before dropping it
 	fin             int64   // offset of its FIN, -1 when none was seen
 	depthReached    bool    // the depth limit was reached
-	depthAt         int64   // where
+	depthAt         int64   // offset of the depth limit
 	gaps            int64   // bytes lost
-	started         bool    // Raw has shown some of it
+	started         bool    // Raw has delivered some of its bytes
 	urgent          []int64 // offsets of urgent bytes that have been taken out of the stream, sorted
-	hasUrgent       bool    // pointer is set
-	urgentOffset    int64   // offset of the urgent byte that the program has not come to
+	hasUrgent       bool    // urgentOffset is set
+	urgentOffset    int64   // offset of the urgent byte that the application has not reached yet
 	win             window
 }
 
-// Opening is what a SYN says. The zero value is none.
+// Opening holds the parameters of a SYN. The zero value means no SYN.
 type Opening struct {
 	seen, lost, hasTS, signed bool
 	ttl                       uint8
@@ -90,7 +90,7 @@ func openingOf(p *packet.Packet) Opening {
 	return Opening{seen: true, lost: p.Lost(), hasTS: o.HasTimestamp, signed: o.Signed, ttl: p.TTL, wscale: o.WScale, seq: p.TCP.Seq, ts: o.TSVal}
 }
 
-// currentOpening gives back what the side's own SYN said.
+// currentOpening returns the parameters of the side's own SYN.
 func (s *side) currentOpening() Opening {
 	return Opening{seen: true, lost: s.alwaysLooksLost, hasTS: s.hasTS, ttl: s.ttl, wscale: s.wscale, seq: s.isn, ts: s.ts}
 }
@@ -110,24 +110,24 @@ type Session struct {
 	Reset     bool // closed by RST
 	TFO       bool // the SYN carried data that was acknowledged
 
-	side             [2]side // by Direction: what the client sent, what the server sent
+	side             [2]side // indexed by Direction: client, then server
 	lastTS           [2]int64
 	synData          int64 // bytes of data in the SYN, until the SYN/ACK decides
 	scaled           bool  // both sides agreed on window scaling
-	flush            bool  // the end has come: unacknowledged bytes count too
+	flush            bool  // the session has ended, so unacknowledged bytes are visible too
 	noDepthLimit     bool  // no depth limit
 	resetBy          Direction
 	stateBeforeReset State // state when a RST closed it
 	timestamps       bool  // both sides agreed on time stamps
-	signed           bool  // its SYN was signed
+	signed           bool  // its SYN carried a TCP signature option
 	altSynAcks       []synAck
 	syns             []Opening // SYNs seen before the handshake was complete; the server answers one of them
-	pendingSyn       Opening   // a SYN within a session: the server's answer tells whether it begins another
+	pendingSyn       Opening   // a SYN within the session; it starts a new one if the server answers it
 
 	guessed      bool      // followed because of Config.Repairs
 	seenDir      Direction // the side that is seen while a guessed session is Async
 	synAckFirst  bool      // its first packet was a SYN/ACK
-	scaleOffered bool      // which offered window scaling
+	scaleOffered bool      // that SYN/ACK offered window scaling
 }
 
 // Size is how many bytes the side dir sent, as far as sequence numbers tell (the rule keyword stream_size).
@@ -142,13 +142,13 @@ func (s *Session) Held() int {
 	return cap(a.data) + a.earlyBytes + cap(b.data) + b.earlyBytes
 }
 
-// LiftDepth lets the session be put together without a depth limit, for protocols whose files are longer.
+// LiftDepth removes the session's reassembly depth limit, for protocols that carry longer files.
 func (s *Session) LiftDepth() { s.noDepthLimit = true }
 
-// DepthReached tells whether a direction is no longer put together because it is too long.
+// DepthReached reports whether reassembly of a direction has stopped at the depth limit.
 func (s *Session) DepthReached(dir Direction) bool { return s.side[dir].depthReached }
 
-// Finished tells whether all a side will send is there and acknowledged up to its FIN, or the session has ended.
+// Finished reports whether a side's data is acknowledged up to its FIN, or the session has ended.
 func (s *Session) Finished(dir Direction) bool {
 	x := &s.side[dir]
 	return s.flush || x.fin >= 0 && x.acked >= x.fin
@@ -157,13 +157,13 @@ func (s *Session) Finished(dir Direction) bool {
 // InitialSeq returns the sequence number of the first byte after the SYN.
 func (s *Session) InitialSeq(dir Direction) uint32 { return s.side[dir].isn + 1 }
 
-// offset turns a sequence number into an offset near what the side has sent.
+// offset converts a sequence number to the offset nearest to the side's next offset, which resolves wraparound.
 func (s *side) offset(seq uint32) int64 {
 	ref := s.next
 	return ref + int64(int32(seq-s.isn-1-uint32(ref)))
 }
 
-// streamOffset turns an offset by sequence number into one in the stream the application reads.
+// streamOffset converts a sequence offset to an offset in the application's stream, which excludes urgent bytes.
 func (s *side) streamOffset(off int64) int64 {
 	n := int64(0)
 	for _, u := range s.urgent {

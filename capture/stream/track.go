@@ -37,7 +37,7 @@ func (a *Assembler) step(s *Session, p *packet.Packet, dir Direction) bool {
 	case StateSynSent, StateSynRecv:
 		return a.handshake(s, p, dir)
 	case StateClosed:
-		if f&packet.SYN != 0 && !s.Reset { // who was refused tries again
+		if f&packet.SYN != 0 && !s.Reset { // a refused client may retry, so only note it after an orderly close
 			Note(p, EventShutdownSynResend)
 		}
 		if s.Reset && f&packet.RST == 0 && f&(packet.SYN|packet.ACK) != packet.SYN {
@@ -58,7 +58,8 @@ func (a *Assembler) step(s *Session, p *packet.Packet, dir Direction) bool {
 	return a.handleData(s, p, dir)
 }
 
-// Renewal tells whether a packet begins another session on the same addresses and ports, and with which SYN where that came before.
+// Renewal reports whether a packet starts a new session on the same addresses and ports. It also returns the new
+// session's SYN if that arrived earlier.
 func (s *Session) Renewal(p *packet.Packet, dir Direction) (Opening, bool) {
 	if s.guessed && p.TCP.Flags&(packet.SYN|packet.RST|packet.FIN) == packet.SYN {
 		if o, refuted := s.refutesGuess(p, dir); refuted {
@@ -70,12 +71,12 @@ func (s *Session) Renewal(p *packet.Packet, dir Direction) (Opening, bool) {
 	switch f := p.TCP.Flags; {
 	case f&packet.SYN == 0 || f&(packet.RST|packet.FIN) != 0:
 		return Opening{}, false
-	case f&packet.ACK != 0: // the server answers a SYN that looked like noise, and not by repeating its old answer
+	case f&packet.ACK != 0: // the server answers a SYN that was ignored, and this is no repeat of its old SYN/ACK
 		return s.pendingSyn, s.pendingSyn.seen && dir == packet.ToClient && p.TCP.Ack == s.pendingSyn.seq+1 && p.TCP.Seq != y.isn
 	case dir == packet.ToClient:
 		return Opening{}, ended
 	}
-	// The same number again is a repetition of the SYN, unless the session has come to life and ended since.
+	// A SYN with the same sequence number is a retransmission, unless the session was established and has ended since.
 	wasEstablished := s.Reset && s.stateBeforeReset >= StateEstablished || !s.Reset && s.State != StateCloseWait && s.State != StateClosing
 	return Opening{}, ended && (p.TCP.Seq != x.isn || wasEstablished)
 }
@@ -142,7 +143,7 @@ func (s *side) start(o Opening) {
 	s.wscale, s.hasTS, s.ts = o.wscale, o.hasTS, o.ts
 }
 
-// adopt takes over a numbering seen in the middle.
+// adopt sets the initial sequence number of a side that was picked up in mid-stream.
 func (s *side) adopt(isn uint32) { s.isn, s.known = isn, true }
 
 // setWindow notes how far the other side lets x send.
@@ -151,7 +152,7 @@ func (s *side) setWindow(ack uint32, window uint16, scale uint8) {
 	s.hasLimit = true
 }
 
-// storeSynPayload keeps the data of a SYN until the SYN/ACK tells whether the server took it.
+// storeSynPayload stores the data of a SYN until the SYN/ACK shows whether the server accepted it.
 func (a *Assembler) storeSynPayload(s *Session, x *side, p *packet.Packet) {
 	s.synData = 0
 	x.win.base, x.win.app, x.win.raw, x.win.delivered = 0, 0, 0, 0
@@ -161,7 +162,7 @@ func (a *Assembler) storeSynPayload(s *Session, x *side, p *packet.Packet) {
 	if what, _ := x.win.insert(0, p.Payload, 0, &a.cfg, &a.pool); what == stored {
 		s.synData = int64(len(p.Payload))
 		x.next = s.synData
-		p.InStream = p.TCP.Options.FastOpen // others' data in a SYN are inspected by themselves: servers seldom take them
+		p.InStream = p.TCP.Options.FastOpen // without Fast Open, SYN data is inspected as a packet, since servers seldom accept it
 	}
 }
 
@@ -177,8 +178,9 @@ func (a *Assembler) dropSynPayload(s *Session) {
 	x.next, s.synData = 0, 0
 }
 
-// isResetValid checks the numbers of a RST. Before the handshake is complete it must answer the SYN (RFC 9293 3.10.7.3); then its sequence number must be
-// the very next one, or hosts ask back instead of closing (RFC 5961 3).
+// isResetValid checks the numbers of a RST. Before the handshake is complete it must answer the SYN (RFC 9293
+// 3.10.7.3). Afterwards its sequence number must be exactly the next one, or hosts send a challenge ACK instead of
+// closing (RFC 5961 3).
 func (s *Session) isResetValid(x, y *side, t *packet.TCPHeader) bool {
 	if !x.known {
 		off := y.offset(t.Ack)
@@ -213,8 +215,8 @@ func (a *Assembler) handleReset(s *Session, p *packet.Packet, dir Direction) boo
 	return true
 }
 
-// resumeAfterReset goes on with a session whose RST its alleged sender, or the handshake, does not know of: it was injected. Until then what the other side sends
-// is kept.
+// resumeAfterReset handles a packet after a RST. If the supposed sender of the RST continues, or the handshake does,
+// the RST was injected and the session resumes. Until then, data from the other side is stored.
 func (a *Assembler) resumeAfterReset(s *Session, p *packet.Packet, dir Direction) bool {
 	s.State, s.Reset = s.stateBeforeReset, false
 	var ok, alive bool
@@ -244,5 +246,5 @@ func (a *Assembler) handleLateAck(s *Session, p *packet.Packet, dir Direction) b
 	return len(p.Payload) == 0
 }
 
-// tsIdleMax is how long a time stamp is believed (RFC 7323 5.5).
+// tsIdleMax is how long a recorded timestamp stays valid (RFC 7323 5.5).
 const tsIdleMax = int64(24 * 24 * time.Hour)

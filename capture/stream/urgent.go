@@ -6,11 +6,12 @@ import (
 	"fengsui/capture/packet"
 )
 
-// Programs do not read urgent bytes in line (RFC 9293 3.8.5 and what hosts do), so a word with one in its middle is whole for the program, and must be for
-// us. A host knows one urgent byte at a time: when the next is announced before the program has come to the last, the last is a byte like any other. Whether
-// it has, only the acknowledgement tells.
+// Applications do not read urgent bytes inline (RFC 9293 3.8.5, and host behaviour), so a word with an urgent byte in
+// its middle is intact for the application and must be for detection too. A host tracks one urgent byte at a time: if
+// the next is announced before the application has reached the previous one, the previous one becomes ordinary data.
+// Only the acknowledgement shows whether it has been reached.
 
-// setUrgentPointer takes the urgent pointer of a segment that begins at off.
+// setUrgentPointer records the urgent pointer of a segment that begins at off.
 func (s *side) setUrgentPointer(off int64, p *packet.Packet) {
 	if p.TCP.Flags&packet.URG == 0 || p.TCP.Urgent == 0 {
 		return
@@ -18,7 +19,7 @@ func (s *side) setUrgentPointer(off int64, p *packet.Packet) {
 	at := off + int64(p.TCP.Urgent) - 1
 	switch {
 	case at < s.acked || s.streamOffset(at) < s.win.certainEnd() || s.hasUrgent && at <= s.urgentOffset:
-		return // hosts do not go back
+		return // hosts never move the pointer backwards
 	case len(s.urgent) >= urgentMax:
 		Note(p, EventUrgentDropped)
 		return
@@ -29,7 +30,7 @@ func (s *side) setUrgentPointer(off int64, p *packet.Packet) {
 	s.hasUrgent, s.urgentOffset = true, at
 }
 
-// removeUrgentByte takes the urgent byte out of the stream if it lies before the given place there.
+// removeUrgentByte removes the pending urgent byte from the stream if its stream offset is less than to.
 func (s *side) removeUrgentByte(to int64) {
 	if !s.hasUrgent {
 		return
@@ -39,13 +40,13 @@ func (s *side) removeUrgentByte(to int64) {
 		return
 	}
 	s.hasUrgent = false
-	if at >= s.win.base { // else it lay in a hole
+	if at >= s.win.base { // otherwise it was in a hole
 		s.win.removeByte(at)
 		s.urgent = append(s.urgent, s.urgentOffset)
 	}
 }
 
-// stripUrgentBytes takes the bytes out of a segment that are out of the stream already.
+// stripUrgentBytes returns a segment without the urgent bytes that have already been removed from the stream.
 func (a *Assembler) stripUrgentBytes(x *side, off int64, b []byte) []byte {
 	first, _ := slices.BinarySearch(x.urgent, off)
 	if first == len(x.urgent) || x.urgent[first] >= off+int64(len(b)) {

@@ -7,8 +7,8 @@ import (
 	"slices"
 )
 
-// window holds one direction's bytes: a contiguous part [base, end) and, behind holes, segments that came too early.
-// Offsets count from the first byte after the SYN.
+// window holds one direction's bytes: a contiguous part [base, end), and out-of-order segments beyond it. Offsets count
+// from the first byte after the SYN.
 type window struct {
 	data             []byte // data[head:] is [base, end)
 	head             int
@@ -16,34 +16,36 @@ type window struct {
 	delivered        int64     // bytes below have been handed out and never change
 	app              int64     // consumed by the parser
 	raw              int64     // handed to pattern matching
-	messageEnd       int64     // a message ended here: pattern matching is not shown again what lies before
-	suspect          []span    // contiguous bytes that came in doubtful segments, sorted: a better copy takes their place
+	messageEnd       int64     // the look-back of pattern matching stops here
+	suspect          []span    // sorted spans of contiguous bytes from doubtful segments; a better copy replaces them
 	early            []segment // sorted by off, not overlapping, all beyond end
-	earlyBytes       int       // in early
-	gapDeliveredOnce bool      // what lies behind the gap has been shown once
+	earlyBytes       int       // capacity of the buffers in early
+	gapDeliveredOnce bool      // the data after the gap has been delivered once
 	gap              bool      // bytes before base were lost (for the next raw chunk)
 	appOff           bool      // no parser wants these bytes
 	rawOff           bool      // pattern matching does not want them
 }
 
-// span is the bytes [from, to), and how much they are doubted.
+// span is the byte range [from, to) with the rank of its segment.
 type span struct{ from, to, rank int64 }
 
-// Owners of bytes that the receiver may not have taken: the bytes of any segment with a lower one go before them.
+// Ranks of segments that the receiver may not have accepted. An ordinary segment's rank is its start offset. Where
+// segments overlap, the lower rank wins.
 const (
-	rankUnsure   = math.MaxInt64 - 1 // it took them or not, by what it made of a packet before
-	rankDoubtful = math.MaxInt64     // probably not
+	rankUnsure   = math.MaxInt64 - 1 // acceptance depends on how the receiver treated an earlier packet
+	rankDoubtful = math.MaxInt64     // probably dropped
 )
 
-// maxSuspectSpans bounds the spans of one direction that have not been shown. Each costs its sender a packet; beyond it what lies between the last ones is doubted too.
+// maxSuspectSpans bounds the undelivered suspect spans of one direction. Each costs its sender a packet. At the limit,
+// the last span is extended instead, so the bytes in between become suspect too.
 const maxSuspectSpans = 4096
 
-// maxRetainedSpans is how much room for spans a session leaves to the next one.
+// maxRetainedSpans is the largest span capacity that is kept for the next session.
 const maxRetainedSpans = 64
 
 type segment struct {
 	off  int64
-	rank int64  // where its segment began, for the overlap policy
+	rank int64  // original start offset, rankUnsure or rankDoubtful; the lower wins an overlap
 	data []byte // its storage is buf
 	buf  []byte
 }
@@ -52,7 +54,7 @@ func (s *segment) end() int64 { return s.off + int64(len(s.data)) }
 
 func (w *window) end() int64 { return w.base + int64(len(w.data)-w.head) }
 
-// slice returns the bytes [from, to), which must lie in the window.
+// slice returns the bytes [from, to), which must be within the window.
 func (w *window) slice(from, to int64) []byte {
 	return w.data[w.head+int(from-w.base) : w.head+int(to-w.base)]
 }
@@ -71,7 +73,7 @@ func (w *window) release(b *pool) {
 	}
 }
 
-// insertResult tells what became of a segment.
+// insertResult is the result of inserting a segment.
 type insertResult uint8
 
 const (
@@ -82,8 +84,8 @@ const (
 	tooManySegments
 )
 
-// insert stores a segment. Contiguous bytes have been delivered and do not change, unless they were doubtful. doubt is unsure, doubtful or zero.
-// differs is set when a segment overlaps stored bytes with other bytes.
+// insert stores a segment. Contiguous bytes have been delivered and do not change, unless they are suspect. doubt is
+// rankUnsure, rankDoubtful or zero. differs is true if the segment overlaps stored bytes with different ones.
 func (w *window) insert(off int64, p []byte, doubt int64, c *Config, b *pool) (result insertResult, differs bool) {
 	rank := max(off, doubt)
 	if off < w.base {
@@ -115,7 +117,7 @@ func (w *window) insert(off int64, p []byte, doubt int64, c *Config, b *pool) (r
 	return stored, w.drain(rank, c, b) || differs
 }
 
-// certainEnd is where the contiguous bytes end that the receiver has for certain.
+// certainEnd returns the end of the contiguous bytes that the receiver certainly has.
 func (w *window) certainEnd() int64 {
 	if len(w.suspect) > 0 {
 		return w.suspect[0].from
@@ -123,7 +125,7 @@ func (w *window) certainEnd() int64 {
 	return w.end()
 }
 
-// removeByte takes one contiguous byte out and moves what lies behind it.
+// removeByte removes one contiguous byte and shifts the later data and offsets down.
 func (w *window) removeByte(at int64) {
 	i := w.head + int(at-w.base)
 	w.data = append(w.data[:i], w.data[i+1:]...)
@@ -161,7 +163,7 @@ func (w *window) push(off, rank int64, p []byte) {
 	}
 }
 
-// overwriteSuspect puts the bytes of p in the place of more doubtful ones that have not been shown.
+// overwriteSuspect replaces undelivered bytes of a higher rank with those of p.
 func (w *window) overwriteSuspect(off, rank int64, p []byte) {
 	stop := off + int64(len(p))
 	first, _ := slices.BinarySearchFunc(w.suspect, off, func(s span, off int64) int { return cmp.Compare(s.to, off+1) })
@@ -193,8 +195,9 @@ func (w *window) overwriteSuspect(off, rank int64, p []byte) {
 	w.suspect = slices.Replace(w.suspect, first, next, kept...)
 }
 
-// drain moves early segments that have become contiguous behind a segment that began at owner. Where they overlap with it the one that began first
-// wins, with ties the one that came first. It reports overlaps with different bytes.
+// drain appends the early segments that have become contiguous after a segment of the given rank. Where they overlap
+// it, the lower rank wins, and in a tie the segment that arrived first. It reports whether an overlap had different
+// bytes.
 func (w *window) drain(rank int64, c *Config, b *pool) (differs bool) {
 	n := 0
 	for n < len(w.early) {
@@ -233,7 +236,7 @@ func (w *window) drain(rank int64, c *Config, b *pool) (differs bool) {
 	return differs
 }
 
-// insertEarly stores a segment that lies behind a hole.
+// insertEarly stores a segment that follows a hole.
 func (w *window) insertEarly(off, rank int64, p []byte, c *Config, b *pool) (insertResult, bool) {
 	if len(w.early) >= c.SegmentsMax {
 		return tooManySegments, false
@@ -248,7 +251,7 @@ func (w *window) insertEarly(off, rank int64, p []byte, c *Config, b *pool) (ins
 		first++
 	}
 	last := first
-	kept := b.scratch[:0] // what takes the place of early[first:last], in order
+	kept := b.scratch[:0] // replacement for early[first:last], in order
 	pos, grew := off, false
 	ok := true
 	add := func(from, to int64) {
@@ -321,7 +324,7 @@ func (w *window) splice(from, to int, list []segment) {
 	copy(w.early[from:], list)
 }
 
-// reserve makes room for n more bytes.
+// reserve ensures capacity for n more bytes, and reports whether it succeeded.
 func (w *window) reserve(n int, c *Config, b *pool) bool {
 	if len(w.data)+n <= cap(w.data) {
 		return true
@@ -350,7 +353,7 @@ func (w *window) reserve(n int, c *Config, b *pool) bool {
 	return true
 }
 
-// trim lets go of what neither parser nor look-back needs.
+// trim releases the bytes that neither the parser nor the look-back needs.
 func (w *window) trim(c *Config, b *pool) {
 	keep := w.end()
 	if !w.appOff {
@@ -378,7 +381,7 @@ func (w *window) trim(c *Config, b *pool) {
 	}
 }
 
-// dropDeliveredSpans forgets doubts about bytes that have been shown.
+// dropDeliveredSpans removes the suspect spans whose bytes have been delivered.
 func (w *window) dropDeliveredSpans() {
 	n := 0
 	for n < len(w.suspect) && w.suspect[n].to <= w.delivered {
