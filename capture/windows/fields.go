@@ -12,7 +12,7 @@ import (
 func System(e *event.Event, path, value string) {
 	switch path {
 	case "TimeCreated_SystemTime", "TimeCreated":
-		if at, ok := moment(value); ok {
+		if at, ok := parseTime(value); ok {
 			e.Time = at.UnixNano()
 			return
 		}
@@ -23,7 +23,7 @@ func System(e *event.Event, path, value string) {
 	}
 	if name, ok := event.LookupAlias(path); ok {
 		if e.Find(name) == nil {
-			add(e, name, value)
+			addValue(e, name, value)
 		}
 		return
 	}
@@ -40,7 +40,7 @@ func Data(e *event.Event, key, value string) {
 		e.Further(value)
 		return
 	}
-	add(e, e.Name(name), value)
+	addValue(e, e.Name(name), value)
 }
 
 // dataName finds the name of a key of EventData, without its spaces ("Process Name" is ProcessName, as Sigma has it). Keys that are also parts of the
@@ -53,8 +53,8 @@ func dataName(key string) string {
 	return "winlog.event_data." + key
 }
 
-// add writes digits as a number, if they would come back the same.
-func add(e *event.Event, name event.Name, value string) {
+// addValue writes digits as a number, if they would come back the same.
+func addValue(e *event.Event, name event.Name, value string) {
 	if n, err := strconv.ParseUint(value, 10, 64); err == nil && (len(value) == 1 || value[0] != '0') {
 		e.Uint(name, n)
 		return
@@ -62,10 +62,10 @@ func add(e *event.Event, name event.Name, value string) {
 	e.Str(name, value)
 }
 
-var layouts = []string{time.RFC3339Nano, "2006-01-02 15:04:05.999999999", "2006-01-02T15:04:05.999999999"}
+var timeLayouts = []string{time.RFC3339Nano, "2006-01-02 15:04:05.999999999", "2006-01-02T15:04:05.999999999"}
 
-func moment(text string) (time.Time, bool) {
-	for _, layout := range layouts {
+func parseTime(text string) (time.Time, bool) {
+	for _, layout := range timeLayouts {
 		if at, err := time.Parse(layout, text); err == nil {
 			return at, true
 		}

@@ -33,32 +33,32 @@ func readerOf(v *fastjson.Value) (func(*event.Event, *fastjson.Value), *fastjson
 	}
 	switch {
 	case v.Exists("System", "EventID"):
-		return nested, v
+		return readNested, v
 	case v.Exists("EventID") && (v.Exists("Channel") || v.Exists("SourceName") || v.Exists("Provider_Name")):
-		return flat, v
+		return readFlat, v
 	case v.Exists("winlog", "event_id"):
-		return shipped, v
-	case fromPowerShell(v):
-		return powerShell, v
+		return readWinlogbeat, v
+	case isPowerShellRecord(v):
+		return readPowerShell, v
 	}
 	return nil, v
 }
 
-// nested reads the form that mirrors the event's XML.
-func nested(e *event.Event, v *fastjson.Value) {
-	system(e, v.GetObject("System"))
+// readNested reads the form that mirrors the event's XML.
+func readNested(e *event.Event, v *fastjson.Value) {
+	readSystem(e, v.GetObject("System"))
 	for _, part := range []string{"EventData", "UserData"} {
 		if data := v.Get(part); data != nil {
-			members(e, data, 0)
+			addMembers(e, data, 0)
 		}
 	}
 }
 
-// system reads <System>: its parts have a text, attributes, or both.
-func system(e *event.Event, o *fastjson.Object) {
+// readSystem reads <System>: its parts have a text, attributes, or both.
+func readSystem(e *event.Event, o *fastjson.Object) {
 	o.Visit(func(key []byte, v *fastjson.Value) {
 		if v.Type() != fastjson.TypeObject {
-			if text := plain(v); text != "" {
+			if text := scalarText(v); text != "" {
 				System(e, string(key), text)
 			}
 			return
@@ -68,27 +68,27 @@ func system(e *event.Event, o *fastjson.Object) {
 			attributes = a
 		}
 		attributes.GetObject().Visit(func(name []byte, a *fastjson.Value) {
-			if text := plain(a); text != "" && string(name) != "#text" {
+			if text := scalarText(a); text != "" && string(name) != "#text" {
 				System(e, string(key)+"_"+strings.TrimLeft(string(name), "@-"), text)
 			}
 		})
-		if text := first(v.Get("#text"), v.Get("Value")); text != "" {
+		if text := firstText(v.Get("#text"), v.Get("Value")); text != "" {
 			System(e, string(key), text)
 		}
 	})
 }
 
-func first(all ...*fastjson.Value) string {
+func firstText(all ...*fastjson.Value) string {
 	for _, v := range all {
 		if v != nil {
-			return plain(v)
+			return scalarText(v)
 		}
 	}
 	return ""
 }
 
-// members adds what stands in EventData and UserData by its own name, however deep it stands.
-func members(e *event.Event, v *fastjson.Value, depth int) {
+// addMembers adds what stands in EventData and UserData by its own name, however deep it stands.
+func addMembers(e *event.Event, v *fastjson.Value, depth int) {
 	const depthMax = 8
 	if v.Type() != fastjson.TypeObject || depth > depthMax {
 		return
@@ -98,81 +98,81 @@ func members(e *event.Event, v *fastjson.Value, depth int) {
 		switch {
 		case name == "#attributes" || name == "xmlns" || strings.HasPrefix(name, "@"):
 		case name == "Data":
-			data(e, m)
+			readDataElement(e, m)
 		case m.Type() == fastjson.TypeObject && m.Get("#text") != nil:
-			Data(e, name, first(m.Get("#text")))
+			Data(e, name, firstText(m.Get("#text")))
 		case m.Type() == fastjson.TypeObject:
-			members(e, m, depth+1)
+			addMembers(e, m, depth+1)
 		case m.Type() == fastjson.TypeArray:
 			for _, item := range m.GetArray() {
 				if item.Type() == fastjson.TypeObject {
-					members(e, item, depth+1)
+					addMembers(e, item, depth+1)
 				} else {
-					Data(e, name, plain(item))
+					Data(e, name, scalarText(item))
 				}
 			}
 		default:
-			Data(e, name, plain(m))
+			Data(e, name, scalarText(m))
 		}
 	})
 }
 
-// data reads <Data> in its shapes: a value without a name, several, or objects that name themselves.
-func data(e *event.Event, v *fastjson.Value) {
+// readDataElement reads <Data> in its shapes: a value without a name, several, or objects that name themselves.
+func readDataElement(e *event.Event, v *fastjson.Value) {
 	switch v.Type() {
 	case fastjson.TypeArray:
 		for _, item := range v.GetArray() {
-			data(e, item)
+			readDataElement(e, item)
 		}
 	case fastjson.TypeObject:
-		name := first(v.Get("@Name"), v.Get("-Name"), v.Get("Name"), v.Get("#attributes", "Name"))
+		name := firstText(v.Get("@Name"), v.Get("-Name"), v.Get("Name"), v.Get("#attributes", "Name"))
 		if name == "" {
 			name = "Data"
 		}
 		if text := v.Get("#text"); text != nil && text.Type() == fastjson.TypeArray {
-			data(e, text)
+			readDataElement(e, text)
 		} else {
-			Data(e, name, first(text, v.Get("content"), v.Get("Value")))
+			Data(e, name, firstText(text, v.Get("content"), v.Get("Value")))
 		}
 	default:
-		Data(e, "Data", plain(v))
+		Data(e, "Data", scalarText(v))
 	}
 }
 
-// heads are the members of a flat object that belong to the head; all others are the event's data.
-var heads = map[string]bool{
+// systemKeys are the members of a flat object that belong to the head; all others are the event's data.
+var systemKeys = map[string]bool{
 	"EventID": true, "Channel": true, "Computer": true, "Hostname": true, "ComputerName": true, "SourceName": true, "Provider_Name": true,
 	"ProviderGuid": true, "Provider_Guid": true, "EventRecordID": true, "TimeCreated": true, "TimeCreated_SystemTime": true, "Keywords": true, "Task": true,
 	"Opcode": true, "Level": true, "Version": true, "Execution_ProcessID": true, "Execution_ThreadID": true, "Security_UserID": true,
 }
 
-func flat(e *event.Event, v *fastjson.Value) {
+func readFlat(e *event.Event, v *fastjson.Value) {
 	v.GetObject().Visit(func(key []byte, m *fastjson.Value) {
 		switch name := string(key); {
 		case name == "Message" || name == "message":
-			e.Str(event.Message, plain(m))
+			e.Str(event.Message, scalarText(m))
 		case name == "@timestamp":
-			if at, ok := moment(plain(m)); ok && e.Time == 0 {
+			if at, ok := parseTime(scalarText(m)); ok && e.Time == 0 {
 				e.Time = at.UnixNano()
 			}
 		case m.Type() == fastjson.TypeObject:
-			members(e, m, 1)
+			addMembers(e, m, 1)
 		case m.Type() == fastjson.TypeArray:
 			for _, item := range m.GetArray() {
-				Data(e, name, plain(item))
+				Data(e, name, scalarText(item))
 			}
-		case heads[name]:
-			if text := plain(m); text != "" {
+		case systemKeys[name]:
+			if text := scalarText(m); text != "" {
 				System(e, name, text)
 			}
 		default:
-			Data(e, name, plain(m))
+			Data(e, name, scalarText(m))
 		}
 	})
 }
 
-// shipped reads what winlogbeat and the Elastic Agent send.
-func shipped(e *event.Event, v *fastjson.Value) {
+// readWinlogbeat reads what winlogbeat and the Elastic Agent send.
+func readWinlogbeat(e *event.Event, v *fastjson.Value) {
 	for _, part := range []struct{ to, from string }{
 		{"EventID", "event_id"},
 		{"Channel", "channel"},
@@ -182,47 +182,47 @@ func shipped(e *event.Event, v *fastjson.Value) {
 		{"Task", "task"},
 		{"Opcode", "opcode"},
 	} {
-		if text := first(v.Get("winlog", part.from)); text != "" {
+		if text := firstText(v.Get("winlog", part.from)); text != "" {
 			System(e, part.to, text)
 		}
 	}
-	System(e, "TimeCreated", first(v.Get("@timestamp")))
+	System(e, "TimeCreated", firstText(v.Get("@timestamp")))
 	for _, part := range []string{"event_data", "user_data"} {
 		if m := v.Get("winlog", part); m != nil {
-			members(e, m, 0)
+			addMembers(e, m, 0)
 		}
 	}
-	e.Str(event.Message, first(v.Get("message")))
+	e.Str(event.Message, firstText(v.Get("message")))
 	v.GetObject().Visit(func(key []byte, m *fastjson.Value) { // what a module has moved to names of ECS
 		if name := string(key); m.Type() == fastjson.TypeObject && !slices.Contains([]string{"winlog", "event", "@metadata", "agent", "ecs", "log"}, name) {
-			named(e, name, m, 1)
+			addByPath(e, name, m, 1)
 		}
 	})
 }
 
-// named adds the members of an object by their path.
-func named(e *event.Event, path string, v *fastjson.Value, depth int) {
+// addByPath adds the members of an object by their path.
+func addByPath(e *event.Event, path string, v *fastjson.Value, depth int) {
 	const depthMax = 8
 	known, ok := event.Lookup(path)
 	switch {
 	case ok && e.Find(known) != nil: // the event's own data said it
 	case v.Type() == fastjson.TypeObject && depth < depthMax:
-		v.GetObject().Visit(func(key []byte, m *fastjson.Value) { named(e, path+"."+string(key), m, depth+1) })
+		v.GetObject().Visit(func(key []byte, m *fastjson.Value) { addByPath(e, path+"."+string(key), m, depth+1) })
 	case v.Type() == fastjson.TypeArray:
 		var items []string
 		for _, item := range v.GetArray() {
-			items = append(items, plain(item))
+			items = append(items, scalarText(item))
 		}
 		e.Strs(e.Name(path), items)
 	default:
-		if text := plain(v); text != "" {
-			add(e, e.Name(path), text)
+		if text := scalarText(v); text != "" {
+			addValue(e, e.Name(path), text)
 		}
 	}
 }
 
-// plain is a value as text; what has members has none.
-func plain(v *fastjson.Value) string {
+// scalarText is a value as text; what has members has none.
+func scalarText(v *fastjson.Value) string {
 	switch v.Type() {
 	case fastjson.TypeString:
 		return string(v.GetStringBytes())

@@ -29,22 +29,22 @@ system|7045|ServiceName ImagePath ServiceType StartType AccountName
 microsoft-windows-powershell/operational|4104|MessageNumber MessageTotal ScriptBlockText ScriptBlockId Path
 `
 
-// position is an event of a log, whose name is in lower case.
-type position struct {
+// eventKey is an event of a log, whose name is in lower case.
+type eventKey struct {
 	channel string
 	id      uint64
 }
 
-// positions are the names by event. Never written.
-var positions = func() map[position][]string {
-	all := map[position][]string{}
+// valueNames are the names by event. Never written.
+var valueNames = func() map[eventKey][]string {
+	all := map[eventKey][]string{}
 	accounts := strings.NewReplacer(
 		"SUBJECT", "SubjectUserSid SubjectUserName SubjectDomainName SubjectLogonId:64", "TARGET", "TargetUserName TargetDomainName TargetSid")
 	for line := range strings.SplitSeq(strings.TrimSpace(positionList), "\n") {
 		parts := strings.Split(line, "|")
 		for text := range strings.FieldsSeq(parts[1]) {
 			id, _ := strconv.ParseUint(text, 10, 16)
-			all[position{parts[0], id}] = strings.Fields(accounts.Replace(parts[2]))
+			all[eventKey{parts[0], id}] = strings.Fields(accounts.Replace(parts[2]))
 		}
 	}
 	return all

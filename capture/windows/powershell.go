@@ -11,8 +11,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// fromPowerShell tells that v is what ConvertTo-Json makes of a record of Get-WinEvent or Get-EventLog. Select-Object may have left out members.
-func fromPowerShell(v *fastjson.Value) bool {
+// isPowerShellRecord tells that v is what ConvertTo-Json makes of a record of Get-WinEvent or Get-EventLog. Select-Object may have left out members.
+func isPowerShellRecord(v *fastjson.Value) bool {
 	count := func(names ...string) (n int) {
 		for _, name := range names {
 			if v.Exists(name) {
@@ -32,43 +32,43 @@ func fromPowerShell(v *fastjson.Value) bool {
 
 // recordID returns the event's id. InstanceId has qualifiers in its upper bits.
 func recordID(v *fastjson.Value) (uint64, bool) {
-	id, err := strconv.ParseUint(first(v.Get("Id"), v.Get("EventID"), v.Get("InstanceId")), 10, 32)
+	id, err := strconv.ParseUint(firstText(v.Get("Id"), v.Get("EventID"), v.Get("InstanceId")), 10, 32)
 	return id & 0xffff, err == nil
 }
 
-// powerShell reads such a record. Its values have no names: they are named by their position, or else read from the text.
-func powerShell(e *event.Event, v *fastjson.Value) {
+// readPowerShell reads such a record. Its values have no names: they are named by their position, or else read from the text.
+func readPowerShell(e *event.Event, v *fastjson.Value) {
 	id, _ := recordID(v)
-	provider, message := first(v.Get("ProviderName"), v.Get("Source")), first(v.Get("Message"))
-	channel := cmp.Or(first(v.Get("LogName")), channelOf(provider, id))
+	provider, message := firstText(v.Get("ProviderName"), v.Get("Source")), firstText(v.Get("Message"))
+	channel := cmp.Or(firstText(v.Get("LogName")), channelOf(provider, id))
 	for _, part := range [][2]string{
 		{"EventID", strconv.FormatUint(id, 10)},
 		{"Provider_Name", provider},
 		{"Channel", channel},
-		{"Computer", first(v.Get("MachineName"))},
-		{"EventRecordID", first(v.Get("RecordId"), v.Get("Index"))},
-		{"Version", first(v.Get("Version"))},
-		{"Level", first(v.Get("Level"))},
-		{"Task", first(v.Get("Task"), v.Get("CategoryNumber"))},
-		{"Opcode", first(v.Get("Opcode"))},
-		{"Keywords", hexadecimal(first(v.Get("Keywords")), 64)},
-		{"Execution_ProcessID", first(v.Get("ProcessId"))},
-		{"Execution_ThreadID", first(v.Get("ThreadId"))},
-		{"Security_UserID", unwrapped(v.Get("UserId"))},
+		{"Computer", firstText(v.Get("MachineName"))},
+		{"EventRecordID", firstText(v.Get("RecordId"), v.Get("Index"))},
+		{"Version", firstText(v.Get("Version"))},
+		{"Level", firstText(v.Get("Level"))},
+		{"Task", firstText(v.Get("Task"), v.Get("CategoryNumber"))},
+		{"Opcode", firstText(v.Get("Opcode"))},
+		{"Keywords", toHex(firstText(v.Get("Keywords")), 64)},
+		{"Execution_ProcessID", firstText(v.Get("ProcessId"))},
+		{"Execution_ThreadID", firstText(v.Get("ThreadId"))},
+		{"Security_UserID", unwrapValue(v.Get("UserId"))},
 	} {
 		if part[1] != "" {
 			System(e, part[0], part[1])
 		}
 	}
-	recordTime(e, unwrapped(cmp.Or(v.Get("TimeCreated"), v.Get("TimeGenerated"), v.Get("TimeWritten"))))
+	setRecordTime(e, unwrapValue(cmp.Or(v.Get("TimeCreated"), v.Get("TimeGenerated"), v.Get("TimeWritten"))))
 	e.Str(event.Message, message)
 
 	values := recordValues(v)
-	if names := positions[position{strings.ToLower(channel), id}]; len(names) > 0 && len(values) > 0 {
+	if names := valueNames[eventKey{strings.ToLower(channel), id}]; len(names) > 0 && len(values) > 0 {
 		for i, value := range values[:min(len(values), len(names))] {
 			name, form, _ := strings.Cut(names[i], ":")
 			if bits, err := strconv.Atoi(form); err == nil {
-				value = hexadecimal(value, bits)
+				value = toHex(value, bits)
 			}
 			Data(e, name, value)
 		}
@@ -104,8 +104,8 @@ func channelOf(provider string, id uint64) string {
 	return ""
 }
 
-// recordTime reads "/Date(milliseconds)/" of Windows PowerShell and the ISO time of later versions. Any other is local time, and left to the pack.
-func recordTime(e *event.Event, text string) {
+// setRecordTime reads "/Date(milliseconds)/" of Windows PowerShell and the ISO time of later versions. Any other is local time, and left to the pack.
+func setRecordTime(e *event.Event, text string) {
 	if rest, ok := strings.CutPrefix(text, "/Date("); ok {
 		const latest = 1 << 43 // nanoseconds of later times do not fit
 		if ms, err := strconv.ParseInt(rest[:max(0, strings.IndexAny(rest, "+-)"))], 10, 64); err == nil && ms < latest {
@@ -124,7 +124,7 @@ func recordTime(e *event.Event, text string) {
 func recordValues(v *fastjson.Value) []string {
 	var values []string
 	for _, item := range cmp.Or(v.Get("Properties"), v.Get("ReplacementStrings")).GetArray() {
-		text := unwrapped(item)
+		text := unwrapValue(item)
 		if text == "System.Diagnostics.Eventing.Reader.EventProperty" {
 			return nil
 		}
@@ -133,16 +133,16 @@ func recordValues(v *fastjson.Value) []string {
 	return values
 }
 
-// unwrapped returns the text of a value that may stand in {"Value":…}, as properties, SIDs and dates do.
-func unwrapped(v *fastjson.Value) string {
+// unwrapValue returns the text of a value that may stand in {"Value":…}, as properties, SIDs and dates do.
+func unwrapValue(v *fastjson.Value) string {
 	for v != nil && v.Type() == fastjson.TypeObject {
 		v = cmp.Or(v.Get("Value"), v.Get("value"))
 	}
-	return first(v)
+	return firstText(v)
 }
 
-// hexadecimal writes a decimal number, which may be negative, as the XML has it.
-func hexadecimal(text string, bits int) string {
+// toHex writes a decimal number, which may be negative, as the XML has it.
+func toHex(text string, bits int) string {
 	n, err := strconv.ParseUint(text, 10, 64)
 	if err != nil {
 		signed, err := strconv.ParseInt(text, 10, 64)

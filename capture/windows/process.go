@@ -7,14 +7,14 @@ import (
 	"fengsui/capture/event"
 )
 
-// integrity are the levels that Sysmon names, by the label that event 4688 has. Never written.
-var integrity = map[string]string{
+// integrityLevels are the levels that Sysmon names, by the label that event 4688 has. Never written.
+var integrityLevels = map[string]string{
 	"S-1-16-0": "Untrusted", "S-1-16-4096": "Low", "S-1-16-8192": "Medium", "S-1-16-8448": "MediumPlus", "S-1-16-12288": "High", "S-1-16-16384": "System",
 	"S-1-16-20480": "Protected",
 }
 
-// services are the accounts that event 4688 calls by the name of the computer or in the local language. Never written.
-var services = map[string]string{
+// serviceAccounts are the accounts that event 4688 calls by the name of the computer or in the local language. Never written.
+var serviceAccounts = map[string]string{
 	"S-1-5-18": `NT AUTHORITY\SYSTEM`, "S-1-5-19": `NT AUTHORITY\LOCAL SERVICE`, "S-1-5-20": `NT AUTHORITY\NETWORK SERVICE`,
 }
 
@@ -48,12 +48,12 @@ func Complete(e *event.Event) {
 		if parent := text(event.ProcessPid); strings.HasPrefix(parent, "0x") || data("NewProcessId") != "" {
 			e.Remove(event.ProcessPid)
 			e.Str(e.Name("winlog.event_data.ProcessId"), parent)
-			pid(e, event.ProcessParentPid, parent)
-			pid(e, event.ProcessPid, data("NewProcessId"))
+			addPID(e, event.ProcessParentPid, parent)
+			addPID(e, event.ProcessPid, data("NewProcessId"))
 		}
 	}
 	account := func(role string) string {
-		if name := services[data(role+"UserSid")]; name != "" {
+		if name := serviceAccounts[data(role+"UserSid")]; name != "" {
 			return name
 		}
 		return strings.TrimPrefix(data(role+"DomainName")+`\`+data(role+"UserName"), `\`)
@@ -63,7 +63,7 @@ func Complete(e *event.Event) {
 		role = "Target"
 	}
 	label := data("MandatoryLabel")
-	level := integrity[label]
+	level := integrityLevels[label]
 	if name, ok := strings.CutSuffix(label, " Mandatory Level"); ok { // as the event's text has it
 		level = name[strings.LastIndexByte(name, '\\')+1:]
 	}
@@ -74,7 +74,7 @@ func Complete(e *event.Event) {
 	}
 }
 
-func pid(e *event.Event, name event.Name, text string) {
+func addPID(e *event.Event, name event.Name, text string) {
 	if n, err := strconv.ParseUint(text, 0, 32); err == nil {
 		e.Uint(name, n)
 	}

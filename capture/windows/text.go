@@ -13,10 +13,10 @@ const (
 	labelsMax = 128
 )
 
-// unescaped undoes what rsyslog makes of control characters.
-var unescaped = strings.NewReplacer("#011", "\t", "#012", "\n", "#015", "\r")
+// rsyslogUnescaper undoes what rsyslog makes of control characters.
+var rsyslogUnescaper = strings.NewReplacer("#011", "\t", "#012", "\n", "#015", "\r")
 
-type value struct{ name, text string }
+type labelledValue struct{ name, text string }
 
 // Text adds the values that stand in the English or Chinese text of an event, under the names that its XML gives them. It is for agents that send
 // nothing but the text.
@@ -25,10 +25,12 @@ func Text(e *event.Event, id uint64, provider, text string) {
 	if strings.Contains(provider, "Sysmon") {
 		known = sysmonLabels
 	}
-	var found []value
-	has := func(name string) int { return slices.IndexFunc(found, func(v value) bool { return v.name == name }) }
+	var found []labelledValue
+	indexOf := func(name string) int {
+		return slices.IndexFunc(found, func(v labelledValue) bool { return v.name == name })
+	}
 	role := "Subject"
-	for _, v := range labelled(unescaped.Replace(text), known, id) {
+	for _, v := range splitAtLabels(rsyslogUnescaper.Replace(text), known, id) {
 		switch v.name[0] {
 		case '-':
 			continue
@@ -36,13 +38,13 @@ func Text(e *event.Event, id uint64, provider, text string) {
 			role = v.name[1:]
 			continue
 		case '+':
-			if has(nameFor(id, role+v.name[1:])) >= 0 { // a second account, under a heading that is not known
+			if indexOf(nameFor(id, role+v.name[1:])) >= 0 { // a second account, under a heading that is not known
 				role = "Target"
 			}
 			v.name = role + v.name[1:]
 		}
 		v.name = nameFor(id, v.name)
-		if i := has(v.name); i < 0 {
+		if i := indexOf(v.name); i < 0 {
 			found = append(found, v)
 		} else if v.name == "IpAddress" || v.name == "IpPort" { // whoever logs in chooses the names before it, and may put a label into them
 			found[i] = v
@@ -79,12 +81,12 @@ func nameFor(id uint64, name string) string {
 	return name
 }
 
-// labelled cuts a text at the labels that are known.
-func labelled(text string, known map[string]string, id uint64) []value {
+// splitAtLabels cuts a text at the labels that are known.
+func splitAtLabels(text string, known map[string]string, id uint64) []labelledValue {
 	if i := strings.LastIndexByte(text, '\t'); i > 0 && strings.Trim(text[i+1:], "0123456789") == "" && !strings.HasSuffix(strings.TrimRight(text[:i], "\t "), ":") {
 		text = text[:i] // Snare's counter
 	}
-	var list []value
+	var list []labelledValue
 	from := 0 // of the last value
 	for at, r := range text {
 		if r != ':' && r != '：' {
@@ -95,9 +97,9 @@ func labelled(text string, known map[string]string, id uint64) []value {
 			continue
 		}
 		if n := len(list); n > 0 {
-			list[n-1].text = trimmed(list[n-1].name, text[from:from+start])
+			list[n-1].text = trimValue(list[n-1].name, text[from:from+start])
 		}
-		list, from = append(list, value{name: name}), at+len(string(r))
+		list, from = append(list, labelledValue{name: name}), at+len(string(r))
 		if name == "CommandLine" && id == 4688 || name == "TaskContent" || len(list) == labelsMax { // labels within these are text
 			break
 		}
@@ -111,7 +113,7 @@ func labelled(text string, known map[string]string, id uint64) []value {
 		if end >= 0 {
 			rest = rest[:end]
 		}
-		list[n-1].text = trimmed(list[n-1].name, rest)
+		list[n-1].text = trimValue(list[n-1].name, rest)
 	}
 	return list
 }
@@ -129,8 +131,8 @@ func labelBefore(text string, known map[string]string) (start int, name string) 
 	return 0, ""
 }
 
-// trimmed ends a value where its line ended: agents write several spaces for that. Commands may contain such spaces themselves.
-func trimmed(name, text string) string {
+// trimValue ends a value where its line ended: agents write several spaces for that. Commands may contain such spaces themselves.
+func trimValue(name, text string) string {
 	text = strings.TrimSpace(text)
 	if strings.HasSuffix(name, "CommandLine") || name == "TaskContent" || name == "ServiceFileName" {
 		return text
