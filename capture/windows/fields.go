@@ -8,7 +8,7 @@ import (
 	"fengsui/capture/event"
 )
 
-// System adds a part of the event's head by its path: "EventID", "Provider_Name", "TimeCreated_SystemTime".
+// System adds a part of the event's System element by its path: "EventID", "Provider_Name", "TimeCreated_SystemTime".
 func System(e *event.Event, path, value string) {
 	switch path {
 	case "TimeCreated_SystemTime", "TimeCreated":
@@ -43,8 +43,9 @@ func Data(e *event.Event, key, value string) {
 	addValue(e, e.Name(name), value)
 }
 
-// dataName finds the name of a key of EventData, without its spaces ("Process Name" is ProcessName, as Sigma has it). Keys that are also parts of the
-// head keep a name apart: the log that was cleared is not the log that says so.
+// dataName returns the field name for a key of EventData, ignoring spaces ("Process Name" is ProcessName, as in Sigma).
+// A key that is also a part of System keeps a separate name: the log that was cleared differs from the log that reports
+// it.
 func dataName(key string) string {
 	key = strings.ReplaceAll(key, " ", "")
 	if name, ok := event.LookupAlias(key); ok && !strings.HasPrefix(name.String(), "winlog.") {
@@ -53,7 +54,7 @@ func dataName(key string) string {
 	return "winlog.event_data." + key
 }
 
-// addValue writes digits as a number, if they would come back the same.
+// addValue adds value as a number if it converts back to the same text, and as text otherwise.
 func addValue(e *event.Event, name event.Name, value string) {
 	if n, err := strconv.ParseUint(value, 10, 64); err == nil && (len(value) == 1 || value[0] != '0') {
 		e.Uint(name, n)

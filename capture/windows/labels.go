@@ -2,8 +2,9 @@ package windows
 
 import "strings"
 
-// labelList gives the name of a value by its labels in the English and Chinese text of events. A name with "=" is a heading that says whose account
-// follows, one with "+" is a part of that account, and "-" is a heading or a value that only ends the value before it.
+// labelList maps the name of each value to its labels in the English and Chinese message text of events. A name
+// starting with "=" is a heading that identifies the role of the following account, one with "+" is a part of that
+// account, and "-" is a label that only ends the previous value.
 const labelList = `
 =Subject: Subject|Creator Subject|使用者|主题|主体|创建者主题|创建者使用者
 =Target: Target Subject|New Logon|Account For Which Logon Failed|Account Whose Credentials Were Used|Account Information|New Account|Target Account
@@ -91,7 +92,7 @@ SourceIsIpv6 SourceIp SourceHostname SourcePort SourcePortName DestinationIsIpv6
 TargetFilename CreationUtcTime EventType TargetObject Details QueryName QueryStatus QueryResults SourceImage TargetImage GrantedAccess CallTrace ImageLoaded
 Signed Signature SignatureStatus PipeName SourceProcessId TargetProcessId SourceProcessGUID TargetProcessGUID SourceThreadId SourceUser TargetUser`
 
-// labels and sysmonLabels are the names by label. Never written.
+// labels and sysmonLabels map labels to value names. They are read-only.
 var labels, sysmonLabels = func() (all, sysmon map[string]string) {
 	all, sysmon = map[string]string{}, map[string]string{}
 	for line := range strings.SplitSeq(strings.TrimSpace(labelList), "\n") {

@@ -9,13 +9,14 @@ import (
 	"fengsui/capture/event"
 )
 
-// IsObject tells whether v is a Windows event in one of the JSON forms that Object reads.
+// IsObject reports whether v is a Windows event in one of the JSON forms that Object reads.
 func IsObject(v *fastjson.Value) bool {
 	read, _ := readerOf(v)
 	return read != nil
 }
 
-// Object adds a Windows event that came as JSON. It tells whether v is one; e is untouched when it is not.
+// Object adds the fields of a Windows event in JSON to e. It reports whether v is such an event, and leaves e unchanged
+// if not.
 func Object(e *event.Event, v *fastjson.Value) bool {
 	read, v := readerOf(v)
 	if read == nil {
@@ -87,7 +88,7 @@ func firstText(all ...*fastjson.Value) string {
 	return ""
 }
 
-// addMembers adds what stands in EventData and UserData by its own name, however deep it stands.
+// addMembers adds the values in EventData or UserData under their own names, regardless of nesting.
 func addMembers(e *event.Event, v *fastjson.Value, depth int) {
 	const depthMax = 8
 	if v.Type() != fastjson.TypeObject || depth > depthMax {
@@ -139,7 +140,7 @@ func readDataElement(e *event.Event, v *fastjson.Value) {
 	}
 }
 
-// systemKeys are the members of a flat object that belong to the head; all others are the event's data.
+// systemKeys are the members of a flat object that belong to the System element; all others are event data.
 var systemKeys = map[string]bool{
 	"EventID": true, "Channel": true, "Computer": true, "Hostname": true, "ComputerName": true, "SourceName": true, "Provider_Name": true,
 	"ProviderGuid": true, "Provider_Guid": true, "EventRecordID": true, "TimeCreated": true, "TimeCreated_SystemTime": true, "Keywords": true, "Task": true,
@@ -171,7 +172,7 @@ func readFlat(e *event.Event, v *fastjson.Value) {
 	})
 }
 
-// readWinlogbeat reads what winlogbeat and the Elastic Agent send.
+// readWinlogbeat reads the form that winlogbeat and the Elastic Agent send.
 func readWinlogbeat(e *event.Event, v *fastjson.Value) {
 	for _, part := range []struct{ to, from string }{
 		{"EventID", "event_id"},
@@ -193,7 +194,7 @@ func readWinlogbeat(e *event.Event, v *fastjson.Value) {
 		}
 	}
 	e.Str(event.Message, firstText(v.Get("message")))
-	v.GetObject().Visit(func(key []byte, m *fastjson.Value) { // what a module has moved to names of ECS
+	v.GetObject().Visit(func(key []byte, m *fastjson.Value) { // values that a module has moved to ECS names
 		if name := string(key); m.Type() == fastjson.TypeObject && !slices.Contains([]string{"winlog", "event", "@metadata", "agent", "ecs", "log"}, name) {
 			addByPath(e, name, m, 1)
 		}
@@ -205,7 +206,7 @@ func addByPath(e *event.Event, path string, v *fastjson.Value, depth int) {
 	const depthMax = 8
 	known, ok := event.Lookup(path)
 	switch {
-	case ok && e.Find(known) != nil: // the event's own data said it
+	case ok && e.Find(known) != nil: // already set from the event's own data
 	case v.Type() == fastjson.TypeObject && depth < depthMax:
 		v.GetObject().Visit(func(key []byte, m *fastjson.Value) { addByPath(e, path+"."+string(key), m, depth+1) })
 	case v.Type() == fastjson.TypeArray:
@@ -221,7 +222,7 @@ func addByPath(e *event.Event, path string, v *fastjson.Value, depth int) {
 	}
 }
 
-// scalarText is a value as text; what has members has none.
+// scalarText returns a string, number or boolean as text, and "" for any other value.
 func scalarText(v *fastjson.Value) string {
 	switch v.Type() {
 	case fastjson.TypeString:

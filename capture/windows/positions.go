@@ -5,8 +5,9 @@ import (
 	"strings"
 )
 
-// positionList names the values of common events in their order, as far as all versions of an event agree. A number behind a name says
-// that the XML has the value in hexadecimal, and of how many bits. SUBJECT and TARGET stand for the parts of an account.
+// positionList names the values of common events in order, as far as all versions of an event agree. A number after a
+// name means that the XML has the value in hexadecimal, with that many bits. SUBJECT and TARGET expand to the parts of
+// an account.
 const positionList = `
 security|1102|SUBJECT
 security|4624|SUBJECT TargetUserSid TargetUserName TargetDomainName TargetLogonId:64 LogonType LogonProcessName AuthenticationPackageName WorkstationName LogonGuid TransmittedServices LmPackageName KeyLength ProcessId:64 ProcessName IpAddress IpPort ImpersonationLevel RestrictedAdminMode
@@ -29,13 +30,13 @@ system|7045|ServiceName ImagePath ServiceType StartType AccountName
 microsoft-windows-powershell/operational|4104|MessageNumber MessageTotal ScriptBlockText ScriptBlockId Path
 `
 
-// eventKey is an event of a log, whose name is in lower case.
+// eventKey identifies an event type by its lower-case log name and its ID.
 type eventKey struct {
 	channel string
 	id      uint64
 }
 
-// valueNames are the names by event. Never written.
+// valueNames lists the names of each event type's values, in order. It is read-only.
 var valueNames = func() map[eventKey][]string {
 	all := map[eventKey][]string{}
 	accounts := strings.NewReplacer(

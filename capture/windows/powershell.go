@@ -11,7 +11,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// isPowerShellRecord tells that v is what ConvertTo-Json makes of a record of Get-WinEvent or Get-EventLog. Select-Object may have left out members.
+// isPowerShellRecord reports whether v is a record of Get-WinEvent or Get-EventLog serialized by ConvertTo-Json.
+// Select-Object may have removed members.
 func isPowerShellRecord(v *fastjson.Value) bool {
 	count := func(names ...string) (n int) {
 		for _, name := range names {
@@ -36,7 +37,8 @@ func recordID(v *fastjson.Value) (uint64, bool) {
 	return id & 0xffff, err == nil
 }
 
-// readPowerShell reads such a record. Its values have no names: they are named by their position, or else read from the text.
+// readPowerShell reads a PowerShell record. Its values have no names, so they are named by position, or else parsed
+// from the message text.
 func readPowerShell(e *event.Event, v *fastjson.Value) {
 	id, _ := recordID(v)
 	provider, message := firstText(v.Get("ProviderName"), v.Get("Source")), firstText(v.Get("Message"))
@@ -133,7 +135,7 @@ func recordValues(v *fastjson.Value) []string {
 	return values
 }
 
-// unwrapValue returns the text of a value that may stand in {"Value":…}, as properties, SIDs and dates do.
+// unwrapValue returns the text of a value that may be wrapped in {"Value":…}, as properties, SIDs and dates are.
 func unwrapValue(v *fastjson.Value) string {
 	for v != nil && v.Type() == fastjson.TypeObject {
 		v = cmp.Or(v.Get("Value"), v.Get("value"))
@@ -154,7 +156,7 @@ func toHex(text string, bits int) string {
 	return "0x" + strconv.FormatUint(n, 16)
 }
 
-// scriptBlock cuts the script out of the text of event 4104: it stands between the first line and the block's id.
+// scriptBlock extracts the script from the text of event 4104, between the first line and the block's ID.
 func scriptBlock(message string) string {
 	_, script, _ := strings.Cut(message, "\n")
 	if end := strings.LastIndex(script, "\nScriptBlock ID"); end >= 0 {

@@ -7,13 +7,14 @@ import (
 	"fengsui/capture/event"
 )
 
-// integrityLevels are the levels that Sysmon names, by the label that event 4688 has. Never written.
+// integrityLevels maps the mandatory label SIDs of event 4688 to Sysmon's level names. It is read-only.
 var integrityLevels = map[string]string{
 	"S-1-16-0": "Untrusted", "S-1-16-4096": "Low", "S-1-16-8192": "Medium", "S-1-16-8448": "MediumPlus", "S-1-16-12288": "High", "S-1-16-16384": "System",
 	"S-1-16-20480": "Protected",
 }
 
-// serviceAccounts are the accounts that event 4688 calls by the name of the computer or in the local language. Never written.
+// serviceAccounts maps SIDs to the standard names of the accounts that event 4688 names after the computer or in the
+// local language. It is read-only.
 var serviceAccounts = map[string]string{
 	"S-1-5-18": `NT AUTHORITY\SYSTEM`, "S-1-5-19": `NT AUTHORITY\LOCAL SERVICE`, "S-1-5-20": `NT AUTHORITY\NETWORK SERVICE`,
 }

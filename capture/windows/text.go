@@ -13,13 +13,13 @@ const (
 	labelsMax = 128
 )
 
-// rsyslogUnescaper undoes what rsyslog makes of control characters.
+// rsyslogUnescaper reverses rsyslog's escaping of control characters.
 var rsyslogUnescaper = strings.NewReplacer("#011", "\t", "#012", "\n", "#015", "\r")
 
 type labelledValue struct{ name, text string }
 
-// Text adds the values that stand in the English or Chinese text of an event, under the names that its XML gives them. It is for agents that send
-// nothing but the text.
+// Text adds the values in the English or Chinese message text of an event, under their XML names. It is for agents that
+// send only the text.
 func Text(e *event.Event, id uint64, provider, text string) {
 	known := labels
 	if strings.Contains(provider, "Sysmon") {
@@ -46,7 +46,7 @@ func Text(e *event.Event, id uint64, provider, text string) {
 		v.name = nameFor(id, v.name)
 		if i := indexOf(v.name); i < 0 {
 			found = append(found, v)
-		} else if v.name == "IpAddress" || v.name == "IpPort" { // whoever logs in chooses the names before it, and may put a label into them
+		} else if v.name == "IpAddress" || v.name == "IpPort" { // the last one wins: a client chooses the earlier names and could inject a label
 			found[i] = v
 		}
 	}
@@ -131,7 +131,8 @@ func labelBefore(text string, known map[string]string) (start int, name string) 
 	return 0, ""
 }
 
-// trimValue ends a value where its line ended: agents write several spaces for that. Commands may contain such spaces themselves.
+// trimValue cuts a value at the end of its original line, which agents replace with several spaces. Commands are not
+// cut, because they may contain such spaces.
 func trimValue(name, text string) string {
 	text = strings.TrimSpace(text)
 	if strings.HasSuffix(name, "CommandLine") || name == "TaskContent" || name == "ServiceFileName" {
