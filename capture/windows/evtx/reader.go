@@ -13,10 +13,10 @@ import (
 )
 
 const (
-	headerSize  = 4096
-	chunkSize   = 64 << 10
-	chunkHeader = 512
-	recordHead  = 24
+	headerSize       = 4096
+	chunkSize        = 64 << 10
+	chunkHeaderSize  = 512
+	recordHeaderSize = 24
 )
 
 var (
@@ -45,26 +45,26 @@ func Read(in io.Reader, e *event.Event, do func()) (bad uint64, err error) {
 		case err != nil:
 			return w.bad, fmt.Errorf("read event log: %w", err)
 		}
-		w.records(do)
+		w.readRecords(do)
 	}
 }
 
-func (w *walker) records(do func()) {
+func (w *walker) readRecords(do func()) {
 	if !bytes.HasPrefix(w.chunk, chunkMagic) {
 		if !bytes.Equal(w.chunk[:8], make([]byte, 8)) { // chunks that were never used are empty
 			w.bad++
 		}
 		return
 	}
-	for at := chunkHeader; at+recordHead < chunkSize && bytes.HasPrefix(w.chunk[at:], recordMagic); {
+	for at := chunkHeaderSize; at+recordHeaderSize < chunkSize && bytes.HasPrefix(w.chunk[at:], recordMagic); {
 		size := int(binary.LittleEndian.Uint32(w.chunk[at+4:]))
-		if size < recordHead+4 || size > chunkSize-at {
+		if size < recordHeaderSize+4 || size > chunkSize-at {
 			w.bad++
 			return
 		}
 		w.event.Reset("", filetime(binary.LittleEndian.Uint64(w.chunk[at+16:])))
 		w.event.Class = event.ClassLog
-		if err := w.record(at+recordHead, at+size-4); err != nil {
+		if err := w.record(at+recordHeaderSize, at+size-4); err != nil {
 			w.bad++
 		} else {
 			windows.Complete(w.event)

@@ -22,23 +22,23 @@ var errBroken = errors.New("broken binary XML")
 
 // Tokens; 0x40 says that more follows.
 const (
-	tokenEnd       = 0x00
-	tokenOpen      = 0x01
-	tokenClose     = 0x02
-	tokenEmpty     = 0x03
-	tokenEndTag    = 0x04
-	tokenText      = 0x05
-	tokenAttribute = 0x06
-	tokenCData     = 0x07
-	tokenChar      = 0x08
-	tokenEntity    = 0x09
-	tokenPITarget  = 0x0a
-	tokenPIData    = 0x0b
-	tokenTemplate  = 0x0c
-	tokenHole      = 0x0d
-	tokenHoleMaybe = 0x0e
-	tokenFragment  = 0x0f
-	tokenMore      = 0x40
+	tokenEnd                  = 0x00
+	tokenOpen                 = 0x01
+	tokenClose                = 0x02
+	tokenEmpty                = 0x03
+	tokenEndTag               = 0x04
+	tokenText                 = 0x05
+	tokenAttribute            = 0x06
+	tokenCData                = 0x07
+	tokenChar                 = 0x08
+	tokenEntity               = 0x09
+	tokenPITarget             = 0x0a
+	tokenPIData               = 0x0b
+	tokenTemplate             = 0x0c
+	tokenSubstitution         = 0x0d
+	tokenOptionalSubstitution = 0x0e
+	tokenFragment             = 0x0f
+	tokenMore                 = 0x40
 )
 
 // element is one that is open.
@@ -61,20 +61,20 @@ type walker struct {
 	chunk []byte
 	bad   uint64
 
-	open      []element
-	attribute string // being read
-	tokens    int
-	text      int
-	nested    int
+	open       []element
+	attribute  string // being read
+	tokensLeft int
+	textLeft   int
+	nested     int
 }
 
 func (w *walker) record(at, end int) error {
-	w.open, w.attribute, w.tokens, w.text, w.nested = w.open[:0], "", tokensMax, textMax, 0
+	w.open, w.attribute, w.tokensLeft, w.textLeft, w.nested = w.open[:0], "", tokensMax, textMax, 0
 	return w.walk(at, end, nil)
 }
 
-// need checks that n bytes stand at a place.
-func need(at, n, end int) error {
+// checkBounds checks that n bytes stand at a place.
+func checkBounds(at, n, end int) error {
 	if at < 0 || n < 0 || at+n > end {
 		return errBroken
 	}
@@ -87,7 +87,7 @@ func (w *walker) u32(at int) int { return int(binary.LittleEndian.Uint32(w.chunk
 // walk reads tokens from at to end. values fill the holes of the template that they belong to.
 func (w *walker) walk(at, end int, values []value) error {
 	for at < end {
-		if w.tokens--; w.tokens < 0 {
+		if w.tokensLeft--; w.tokensLeft < 0 {
 			return errBroken
 		}
 		token := w.chunk[at] &^ tokenMore
@@ -98,34 +98,34 @@ func (w *walker) walk(at, end int, values []value) error {
 		case tokenEnd:
 			return nil
 		case tokenOpen:
-			at, err = w.begin(at, end, more)
+			at, err = w.beginElement(at, end, more)
 		case tokenClose:
 			w.attribute = ""
 		case tokenEmpty, tokenEndTag:
 			w.attribute = ""
-			err = w.end()
+			err = w.endElement()
 		case tokenAttribute:
 			w.attribute, at, err = w.name(at, end)
 		case tokenText:
-			at, err = w.chars(at+1, end)
+			at, err = w.readText(at+1, end)
 		case tokenCData, tokenPIData:
-			at, err = w.chars(at, end)
+			at, err = w.readText(at, end)
 		case tokenChar:
-			if err = need(at, 2, end); err == nil {
-				w.say(string(rune(w.u16(at))))
+			if err = checkBounds(at, 2, end); err == nil {
+				w.appendText(string(rune(w.u16(at))))
 				at += 2
 			}
 		case tokenEntity:
 			var name string
 			name, at, err = w.name(at, end)
-			w.say(entities[name])
+			w.appendText(entities[name])
 		case tokenPITarget:
 			_, at, err = w.name(at, end)
 		case tokenTemplate:
 			at, err = w.template(at, end)
-		case tokenHole, tokenHoleMaybe:
-			if err = need(at, 3, end); err == nil {
-				err = w.fill(w.u16(at), values)
+		case tokenSubstitution, tokenOptionalSubstitution:
+			if err = checkBounds(at, 3, end); err == nil {
+				err = w.substitute(w.u16(at), values)
 				at += 3
 			}
 		case tokenFragment:
@@ -142,9 +142,9 @@ func (w *walker) walk(at, end int, values []value) error {
 
 var entities = map[string]string{"amp": "&", "lt": "<", "gt": ">", "quot": `"`, "apos": "'"}
 
-// begin opens an element: dependency, length, name, and the length of its attributes if it has any.
-func (w *walker) begin(at, end int, attributes bool) (int, error) {
-	if err := need(at, 6, end); err != nil || len(w.open) >= elementMax {
+// beginElement opens an element: dependency, length, name, and the length of its attributes if it has any.
+func (w *walker) beginElement(at, end int, attributes bool) (int, error) {
+	if err := checkBounds(at, 6, end); err != nil || len(w.open) >= elementMax {
 		return at, errBroken
 	}
 	name, at, err := w.name(at+6, end)
@@ -157,26 +157,26 @@ func (w *walker) begin(at, end int, attributes bool) (int, error) {
 
 // name reads where a name stands, and steps over it if that is here.
 func (w *walker) name(at, end int) (string, int, error) {
-	if err := need(at, 4, end); err != nil {
+	if err := checkBounds(at, 4, end); err != nil {
 		return "", at, err
 	}
-	place := w.u32(at)
+	offset := w.u32(at)
 	at += 4
-	if err := need(place, 8, chunkSize); err != nil {
+	if err := checkBounds(offset, 8, chunkSize); err != nil {
 		return "", at, err
 	}
-	size := 2 * w.u16(place+6)
-	if err := need(place+8, size, chunkSize); err != nil {
+	size := 2 * w.u16(offset+6)
+	if err := checkBounds(offset+8, size, chunkSize); err != nil {
 		return "", at, err
 	}
-	if place == at {
+	if offset == at {
 		at += 8 + size + 2 // a NUL ends it
 	}
-	return w.utf16(place+8, size), at, nil
+	return w.utf16(offset+8, size), at, nil
 }
 
 func (w *walker) utf16(at, size int) string {
-	if w.text -= size; w.text < 0 {
+	if w.textLeft -= size; w.textLeft < 0 {
 		return ""
 	}
 	units := make([]uint16, size/2)
@@ -186,43 +186,43 @@ func (w *walker) utf16(at, size int) string {
 	return string(utf16.Decode(units))
 }
 
-// chars reads counted text.
-func (w *walker) chars(at, end int) (int, error) {
-	if err := need(at, 2, end); err != nil {
+// readText reads counted text.
+func (w *walker) readText(at, end int) (int, error) {
+	if err := checkBounds(at, 2, end); err != nil {
 		return at, err
 	}
 	size := 2 * w.u16(at)
-	if err := need(at+2, size, end); err != nil {
+	if err := checkBounds(at+2, size, end); err != nil {
 		return at, err
 	}
-	w.say(w.utf16(at+2, size))
+	w.appendText(w.utf16(at+2, size))
 	return at + 2 + size, nil
 }
 
 // template reads an instance: the place of its definition, which may be here, then the values for its holes.
 func (w *walker) template(at, end int) (int, error) {
-	if err := need(at, 9, end); err != nil || w.nested >= nestedMax {
+	if err := checkBounds(at, 9, end); err != nil || w.nested >= nestedMax {
 		return at, errBroken
 	}
-	place := w.u32(at + 5)
+	offset := w.u32(at + 5)
 	at += 9
 	const head = 24 // where the next one is, its id, its length
-	if err := need(place, head, chunkSize); err != nil {
+	if err := checkBounds(offset, head, chunkSize); err != nil {
 		return at, err
 	}
-	size := w.u32(place + 20)
-	if err := need(place+head, size, chunkSize); err != nil {
+	size := w.u32(offset + 20)
+	if err := checkBounds(offset+head, size, chunkSize); err != nil {
 		return at, err
 	}
-	if place == at {
+	if offset == at {
 		at += head + size
 	}
-	if err := need(at, 4, end); err != nil {
+	if err := checkBounds(at, 4, end); err != nil {
 		return at, err
 	}
 	count := w.u32(at)
 	at += 4
-	if err := need(at, 4*count, end); err != nil || count > chunkSize/4 {
+	if err := checkBounds(at, 4*count, end); err != nil || count > chunkSize/4 {
 		return at, errBroken
 	}
 	values := make([]value, count)
@@ -235,20 +235,20 @@ func (w *walker) template(at, end int) (int, error) {
 		return at, errBroken
 	}
 	w.nested++
-	err := w.walk(place+head, place+head+size, values)
+	err := w.walk(offset+head, offset+head+size, values)
 	w.nested--
 	return data, err
 }
 
-// fill puts a value where a template has a hole.
-func (w *walker) fill(n int, values []value) error {
+// substitute puts a value where a template has a hole.
+func (w *walker) substitute(n int, values []value) error {
 	if n >= len(values) {
 		return nil
 	}
 	v := values[n]
 	const binaryXML = 0x21
 	if v.kind != binaryXML {
-		w.say(w.texts(v)...)
+		w.appendText(w.formatValue(v)...)
 		return nil
 	}
 	if w.nested >= nestedMax {
@@ -260,8 +260,8 @@ func (w *walker) fill(n int, values []value) error {
 	return err
 }
 
-// say adds text to the attribute or element that is open.
-func (w *walker) say(texts ...string) {
+// appendText adds text to the attribute or element that is open.
+func (w *walker) appendText(texts ...string) {
 	if len(w.open) == 0 || len(texts) == 0 {
 		return
 	}
@@ -280,8 +280,8 @@ func (w *walker) say(texts ...string) {
 
 func (w *walker) inSystem() bool { return len(w.open) > 2 && w.open[1].name == "System" }
 
-// end closes an element and adds what it said to the event.
-func (w *walker) end() error {
+// endElement closes an element and adds what it said to the event.
+func (w *walker) endElement() error {
 	if len(w.open) == 0 {
 		return errBroken
 	}
