@@ -25,7 +25,7 @@ var (
 	recordMagic = []byte{0x2a, 0x2a, 0, 0}
 )
 
-// Is tells a file by its first eight bytes.
+// Is reports whether head, the first eight bytes of a file, is the EVTX signature.
 func Is(head []byte) bool { return bytes.HasPrefix(head, fileMagic) }
 
 // Read calls do for each record; e is good until do returns. It returns how many chunks and records could not be read.
@@ -40,7 +40,7 @@ func Read(in io.Reader, e *event.Event, do func()) (bad uint64, err error) {
 		switch {
 		case errors.Is(err, io.EOF):
 			return w.bad, nil
-		case errors.Is(err, io.ErrUnexpectedEOF): // a copy that was cut: what is there counts
+		case errors.Is(err, io.ErrUnexpectedEOF): // a truncated copy: read the records that it has
 			clear(w.chunk[n:])
 		case err != nil:
 			return w.bad, fmt.Errorf("read event log: %w", err)

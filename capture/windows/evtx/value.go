@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// Kinds of values; 0x80 makes a list of one.
+// Value types. The bit 0x80 marks a list.
 const (
 	kindNull       = 0x00
 	kindText       = 0x01
@@ -37,7 +37,7 @@ const (
 	kindList       = 0x80
 )
 
-// kindSizes are those of kinds that may stand in lists.
+// kindSizes holds the sizes of the fixed-size types that may occur in lists.
 var kindSizes = map[byte]int{
 	kindInt8: 1, kindUint8: 1, kindInt16: 2, kindUint16: 2, kindInt32: 4, kindUint32: 4, kindInt64: 8, kindUint64: 8, kindReal32: 4, kindReal64: 8, kindBool: 4,
 	kindGUID: 16, kindTime: 8, kindSystemTime: 16, kindHex32: 4, kindHex64: 8,

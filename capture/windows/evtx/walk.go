@@ -41,14 +41,14 @@ const (
 	tokenMore                 = 0x40
 )
 
-// element is one that is open.
+// element is an open XML element.
 type element struct {
 	name  string
 	label string   // its attribute Name
 	texts []string // one, or the items of a list
 }
 
-// value fills a hole of a template.
+// value is the value of a template substitution.
 type value struct {
 	kind byte
 	at   int
@@ -73,7 +73,7 @@ func (w *walker) record(at, end int) error {
 	return w.walk(at, end, nil)
 }
 
-// checkBounds checks that n bytes stand at a place.
+// checkBounds checks that n bytes at offset at end no later than end.
 func checkBounds(at, n, end int) error {
 	if at < 0 || n < 0 || at+n > end {
 		return errBroken
@@ -84,7 +84,7 @@ func checkBounds(at, n, end int) error {
 func (w *walker) u16(at int) int { return int(binary.LittleEndian.Uint16(w.chunk[at:])) }
 func (w *walker) u32(at int) int { return int(binary.LittleEndian.Uint32(w.chunk[at:])) }
 
-// walk reads tokens from at to end. values fill the holes of the template that they belong to.
+// walk reads the tokens from at to end. values fill the substitutions of the template that the tokens belong to.
 func (w *walker) walk(at, end int, values []value) error {
 	for at < end {
 		if w.tokensLeft--; w.tokensLeft < 0 {
@@ -155,7 +155,7 @@ func (w *walker) beginElement(at, end int, attributes bool) (int, error) {
 	return at, err
 }
 
-// name reads where a name stands, and steps over it if that is here.
+// name reads a reference to a name, and skips the name's definition if it is inline.
 func (w *walker) name(at, end int) (string, int, error) {
 	if err := checkBounds(at, 4, end); err != nil {
 		return "", at, err
@@ -199,14 +199,15 @@ func (w *walker) readText(at, end int) (int, error) {
 	return at + 2 + size, nil
 }
 
-// template reads an instance: the place of its definition, which may be here, then the values for its holes.
+// template reads a template instance: the offset of its definition, which may be inline, and then the values for its
+// substitutions.
 func (w *walker) template(at, end int) (int, error) {
 	if err := checkBounds(at, 9, end); err != nil || w.nested >= nestedMax {
 		return at, errBroken
 	}
 	offset := w.u32(at + 5)
 	at += 9
-	const head = 24 // where the next one is, its id, its length
+	const head = 24 // offset of the next template, ID, length
 	if err := checkBounds(offset, head, chunkSize); err != nil {
 		return at, err
 	}
@@ -240,7 +241,7 @@ func (w *walker) template(at, end int) (int, error) {
 	return data, err
 }
 
-// substitute puts a value where a template has a hole.
+// substitute emits value n for a substitution in a template.
 func (w *walker) substitute(n int, values []value) error {
 	if n >= len(values) {
 		return nil
@@ -267,7 +268,7 @@ func (w *walker) appendText(texts ...string) {
 	}
 	e := &w.open[len(w.open)-1]
 	switch {
-	case w.attribute == "" && len(texts) == 1 && len(e.texts) > 0: // text goes on behind an entity
+	case w.attribute == "" && len(texts) == 1 && len(e.texts) > 0: // the text continues after an entity
 		e.texts[len(e.texts)-1] += texts[0]
 	case w.attribute == "":
 		e.texts = append(e.texts, texts...)
@@ -280,7 +281,7 @@ func (w *walker) appendText(texts ...string) {
 
 func (w *walker) inSystem() bool { return len(w.open) > 2 && w.open[1].name == "System" }
 
-// endElement closes an element and adds what it said to the event.
+// endElement closes an element and adds its text to the event.
 func (w *walker) endElement() error {
 	if len(w.open) == 0 {
 		return errBroken
