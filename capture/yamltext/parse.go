@@ -39,12 +39,12 @@ func errorAt(t *token.Token, format string, args ...any) *Error {
 
 // Parse returns the syntax tree of a text, without its comments.
 func Parse(text []byte, options ...parser.Option) (*ast.File, *Error) {
-	if marks(text) > marksMax {
+	if countMarks(text) > marksMax {
 		return nil, errorAt(nil, "too much YAML: more than %d lines and punctuation marks; split the file", marksMax)
 	}
 	tokens := lexer.Tokenize(string(text))
-	if wrong := check(tokens); wrong != nil {
-		return nil, wrong
+	if limitErr := checkLimits(tokens); limitErr != nil {
+		return nil, limitErr
 	}
 	file, err := parser.Parse(tokens, 0, options...)
 	if known, ok := errors.AsType[yaml.Error](err); ok {
@@ -56,7 +56,7 @@ func Parse(text []byte, options ...parser.Option) (*ast.File, *Error) {
 	return file, nil
 }
 
-func marks(text []byte) (n int) {
+func countMarks(text []byte) (n int) {
 	for _, c := range text {
 		if strings.IndexByte("[]{},:-?!&*'\"\r\n", c) >= 0 {
 			n++
@@ -73,8 +73,8 @@ type level struct {
 	keys    int
 }
 
-// check follows the nesting of tokens. Whether they are good YAML is for the parser to say.
-func check(tokens token.Tokens) *Error {
+// checkLimits follows the nesting of tokens. Whether they are good YAML is for the parser to say.
+func checkLimits(tokens token.Tokens) *Error {
 	tokens = slices.DeleteFunc(slices.Clone(tokens), func(t *token.Token) bool { return t.Type == token.CommentType })
 	open, brackets := []level{{}}, 0
 	for i, t := range tokens {
@@ -105,7 +105,7 @@ func check(tokens token.Tokens) *Error {
 			continue
 		}
 		for ; brackets == 0 && len(open) > 1 && open[len(open)-1].indent >= next.indent; open = open[:len(open)-1] {
-			if swallows(tokens[:start], next) {
+			if lacksValue(tokens[:start], next) {
 				return errorAt(tokens[start-1], "a dash, tag or anchor has no value")
 			}
 			if last := open[len(open)-1]; last.indent == next.indent {
@@ -136,8 +136,8 @@ func keyStart(tokens token.Tokens, colon int) int {
 	return i
 }
 
-// swallows tells that tokens end without a value where the library would take next for it, though next is not indented.
-func swallows(tokens token.Tokens, next level) bool {
+// lacksValue tells that tokens end without a value where the library would take next for it, though next is not indented.
+func lacksValue(tokens token.Tokens, next level) bool {
 	n := len(tokens)
 	if n > 0 && tokens[n-1].Type == token.SequenceEntryType {
 		return next.indent == 2*tokens[n-1].Position.Column
