@@ -1,7 +1,8 @@
-// Package yamltext parses YAML that others wrote, within bounds.
+// Package yamltext parses untrusted YAML within resource limits.
 //
-// The library keeps with every value the whole path to it, and copies a mapping once for each of its keys. So deep nesting, long keys and wide mappings
-// each cost the square of their length. They are refused by their tokens, before a tree is built.
+// The YAML library stores the full path with every value, and copies a mapping once for each of its keys. Deep nesting,
+// long keys and wide mappings therefore have quadratic cost. They are rejected from the token stream, before a tree is
+// built.
 //
-// Concurrency: there is no state.
+// Concurrency: the package has no state.
 package yamltext

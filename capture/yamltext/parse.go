@@ -68,12 +68,12 @@ func countMarks(text []byte) (n int) {
 // level is a list or mapping that is open.
 type level struct {
 	bracket bool
-	indent  int // twice the column, and one more for a list: that may stand in the column of its key
+	indent  int // twice the column, plus one for a list, which may share the column of its key
 	path    int
 	keys    int
 }
 
-// checkLimits follows the nesting of tokens. Whether they are good YAML is for the parser to say.
+// checkLimits follows the nesting of tokens and enforces the limits. It leaves syntax checking to the parser.
 func checkLimits(tokens token.Tokens) *Error {
 	tokens = slices.DeleteFunc(slices.Clone(tokens), func(t *token.Token) bool { return t.Type == token.CommentType })
 	open, brackets := []level{{}}, 0
@@ -136,7 +136,8 @@ func keyStart(tokens token.Tokens, colon int) int {
 	return i
 }
 
-// lacksValue tells that tokens end without a value where the library would take next for it, though next is not indented.
+// lacksValue reports whether tokens end with a dash, tag or anchor for which the library would take next as the value,
+// although next is not indented.
 func lacksValue(tokens token.Tokens, next level) bool {
 	n := len(tokens)
 	if n > 0 && tokens[n-1].Type == token.SequenceEntryType {
