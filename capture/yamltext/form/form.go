@@ -95,9 +95,9 @@ func (r *Reader) Text(n ast.Node) (text string) {
 }
 
 // Number reads a whole number.
-func (r *Reader) Number(n ast.Node, least, most int) int {
+func (r *Reader) Number(n ast.Node, minValue, maxValue int) int {
 	v, err := strconv.Atoi(strings.ReplaceAll(r.Text(n), "_", ""))
-	r.Need(err == nil && v >= least && v <= most, n, "a whole number from %d to %d is wanted", least, most)
+	r.Need(err == nil && v >= minValue && v <= maxValue, n, "a whole number from %d to %d is wanted", minValue, maxValue)
 	return v
 }
 
