@@ -1,5 +1,5 @@
-// Package form reads a YAML tree as a form that somebody has filled in: known keys, short values, short lists, no anchors. The first mistake is kept with its place,
-// so that whoever reads need not ask after each value.
+// Package form decodes a YAML tree against a strict schema: known keys, short values, short lists and no anchors. A
+// Reader keeps the first error with its position, so that callers need not check after each value.
 //
 // Concurrency: a Reader belongs to one goroutine.
 package form

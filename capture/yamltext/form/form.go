@@ -14,16 +14,16 @@ import (
 
 const textMax = 256
 
-// Node is a place in the tree.
+// Node is a node of the YAML syntax tree.
 type Node = ast.Node
 
 // Reader reads one document.
 type Reader struct {
 	ListMax int
-	Err     *yamltext.Error // the first mistake
+	Err     *yamltext.Error // the first error
 }
 
-// Need notes a mistake unless ok, and returns ok.
+// Need records an error at the given node unless ok is true, and returns ok.
 func (r *Reader) Need(ok bool, at ast.Node, format string, args ...any) bool {
 	if !ok && r.Err == nil {
 		r.Err = &yamltext.Error{Line: 1, Column: 1, Reason: fmt.Sprintf(format, args...)}
@@ -34,7 +34,7 @@ func (r *Reader) Need(ok bool, at ast.Node, format string, args ...any) bool {
 	return ok
 }
 
-// Keys says what becomes of each member of a map.
+// Keys maps each allowed key of a mapping to the function that reads its value.
 type Keys map[string]func(ast.Node)
 
 // Members reads a map.
@@ -101,7 +101,7 @@ func (r *Reader) Number(n ast.Node, minValue, maxValue int) int {
 	return v
 }
 
-// Pairs reads a map whose keys the writer chooses.
+// Pairs reads a mapping with arbitrary keys.
 func (r *Reader) Pairs(from ast.Node, read func(key string, value ast.Node)) {
 	count := 0
 	if m, ok := from.(ast.MapNode); ok {
