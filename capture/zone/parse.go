@@ -43,30 +43,30 @@ func Parse(name, text string) ([]Zone, error) {
 		if len(words) == 0 {
 			continue
 		}
-		bad := func(w word, format string, args ...any) error {
+		errorAt := func(w word, format string, args ...any) error {
 			return &Error{name, number, w.column, fmt.Sprintf(format, args...)}
 		}
-		if why := CheckName(words[0].text); why != "" {
-			return nil, bad(words[0], "the name %s", why)
+		if reason := CheckName(words[0].text); reason != "" {
+			return nil, errorAt(words[0], "the name %s", reason)
 		}
 		if len(words) < 3 {
-			return nil, bad(words[len(words)-1], "a zone has a name, a kind, and networks, vlan:N or vni:N")
+			return nil, errorAt(words[len(words)-1], "a zone has a name, a kind, and networks, vlan:N or vni:N")
 		}
 		kind, ok := ParseKind(words[1].text)
 		if !ok {
-			return nil, bad(words[1], "kind %q is not boundary, management, in-vpc or inter-vpc", words[1].text)
+			return nil, errorAt(words[1], "kind %q is not boundary, management, in-vpc or inter-vpc", words[1].text)
 		}
-		i, again := index[words[0].text]
-		if !again {
+		i, exists := index[words[0].text]
+		if !exists {
 			i = len(zones)
 			index[words[0].text] = i
 			zones = append(zones, Zone{Name: words[0].text, Kind: kind})
 		} else if zones[i].Kind != kind {
-			return nil, bad(words[1], "zone %s is %s above", zones[i].Name, zones[i].Kind)
+			return nil, errorAt(words[1], "zone %s is %s above", zones[i].Name, zones[i].Kind)
 		}
 		for _, w := range words[2:] {
-			if why := zones[i].Member(w.text); why != "" {
-				return nil, bad(w, "%s", why)
+			if reason := zones[i].Member(w.text); reason != "" {
+				return nil, errorAt(w, "%s", reason)
 			}
 		}
 	}

@@ -4,19 +4,19 @@ import (
 	"fengsui/capture/event"
 )
 
-// next is what takes events on: pipeline.Sink, declared here so that this package knows nothing of pipelines.
-type next interface {
+// eventSink is what takes events on: pipeline.Sink, declared here so that this package knows nothing of pipelines.
+type eventSink interface {
 	Event(e *event.Event)
 }
 
 // Sink adds zones to events on their way.
 type Sink struct {
 	table *Table
-	next  next
+	next  eventSink
 }
 
 // NewSink returns a Sink that hands every event on to next, with the zones of its addresses.
-func NewSink(t *Table, to next) *Sink { return &Sink{t, to} }
+func NewSink(t *Table, to eventSink) *Sink { return &Sink{t, to} }
 
 // Event implements pipeline.Sink.
 func (s *Sink) Event(e *event.Event) {
@@ -38,7 +38,7 @@ func (t *Table) Tag(e *event.Event) {
 	if vlan == nil {
 		vlan = e.Find(event.NetworkVLANID)
 	}
-	p := t.Path(e.Address(source), e.Address(destination), uint16(number(vlan)), uint32(number(e.Find(event.NetworkVNI))))
+	p := t.Path(e.Address(source), e.Address(destination), uint16(fieldNumber(vlan)), uint32(fieldNumber(e.Find(event.NetworkVNI))))
 	from, to := p.Names()
 	e.Str(event.ObserverIngressZone, from)
 	e.Str(event.ObserverEgressZone, to)
@@ -47,7 +47,7 @@ func (t *Table) Tag(e *event.Event) {
 	e.Str(event.NetworkDirection, p.Way())
 }
 
-func number(f *event.Field) uint64 {
+func fieldNumber(f *event.Field) uint64 {
 	if f == nil {
 		return 0
 	}

@@ -71,10 +71,10 @@ type Zone struct {
 
 // Table finds zones. The nil Table knows none.
 type Table struct {
-	zones []Zone
-	all   trie             // zones without tags
-	vlans map[uint16]*tags // by innermost VLAN
-	vnis  map[uint32]*tags
+	zones    []Zone
+	untagged trie                 // zones without tags
+	vlans    map[uint16]*tagZones // by innermost VLAN
+	vnis     map[uint32]*tagZones
 
 	extended atomic.Pointer[Table] // answers in its place
 }
@@ -101,10 +101,10 @@ func (t *Table) current() *Table {
 // Empty tells that the table knows no zone.
 func (t *Table) Empty() bool { return t == nil || len(t.current().zones) == 0 }
 
-// tags is what a VLAN or VNI claims.
-type tags struct {
-	nets trie
-	rest int // zone index + 1 of addresses no network claims
+// tagZones is what a VLAN or VNI claims.
+type tagZones struct {
+	nets        trie
+	defaultZone int // zone index + 1 of addresses no network claims
 }
 
 // New makes a table.
@@ -112,7 +112,7 @@ func New(zones []Zone) (*Table, error) {
 	if len(zones) > zonesMax {
 		return nil, fmt.Errorf("%d zones, at most %d", len(zones), zonesMax)
 	}
-	t := &Table{zones: slices.Clone(zones), vlans: map[uint16]*tags{}, vnis: map[uint32]*tags{}}
+	t := &Table{zones: slices.Clone(zones), vlans: map[uint16]*tagZones{}, vnis: map[uint32]*tagZones{}}
 	members := 0
 	names := map[string]bool{}
 	for i := range t.zones {
@@ -175,19 +175,19 @@ func CheckName(s string) string {
 	return ""
 }
 
-var errTwice = errors.New("already belongs to another zone")
+var errDuplicateMember = errors.New("already belongs to another zone")
 
 func (t *Table) add(z *Zone, index int) error {
-	var tagged []*tags
+	var tagged []*tagZones
 	for _, v := range z.VLANs {
 		if t.vlans[v] == nil {
-			t.vlans[v] = &tags{}
+			t.vlans[v] = &tagZones{}
 		}
 		tagged = append(tagged, t.vlans[v])
 	}
 	for _, v := range z.VNIs {
 		if t.vnis[v] == nil {
-			t.vnis[v] = &tags{}
+			t.vnis[v] = &tagZones{}
 		}
 		tagged = append(tagged, t.vnis[v])
 	}
@@ -195,26 +195,26 @@ func (t *Table) add(z *Zone, index int) error {
 		if len(z.Networks) > 0 {
 			continue
 		}
-		if tag.rest != 0 && tag.rest != index {
+		if tag.defaultZone != 0 && tag.defaultZone != index {
 			if i < len(z.VLANs) {
-				return fmt.Errorf("VLAN %d %w", z.VLANs[i], errTwice)
+				return fmt.Errorf("VLAN %d %w", z.VLANs[i], errDuplicateMember)
 			}
-			return fmt.Errorf("VNI %d %w", z.VNIs[i-len(z.VLANs)], errTwice)
+			return fmt.Errorf("VNI %d %w", z.VNIs[i-len(z.VLANs)], errDuplicateMember)
 		}
-		tag.rest = index
+		tag.defaultZone = index
 	}
 	for _, n := range z.Networks {
-		if len(tagged) == 0 && !t.all.add(n, index) {
-			return fmt.Errorf("%s %w", n, errTwice)
+		if len(tagged) == 0 && !t.untagged.add(n, index) {
+			return fmt.Errorf("%s %w", n, errDuplicateMember)
 		}
 		for _, tag := range tagged {
 			if !tag.nets.add(n, index) {
-				return fmt.Errorf("%s %w with the same tag", n, errTwice)
+				return fmt.Errorf("%s %w with the same tag", n, errDuplicateMember)
 			}
 		}
 	}
 	for _, n := range z.Anywhere {
-		t.all.add(n, index)
+		t.untagged.add(n, index)
 	}
 	return nil
 }
@@ -224,7 +224,7 @@ func (t *Table) Find(a netip.Addr, vlan uint16, vni uint32) *Zone {
 	if t = t.current(); t == nil {
 		return nil
 	}
-	var byVNI, byVLAN *tags
+	var byVNI, byVLAN *tagZones
 	if vni != 0 {
 		byVNI = t.vnis[vni]
 	}
@@ -239,13 +239,13 @@ func (t *Table) Find(a netip.Addr, vlan uint16, vni uint32) *Zone {
 		i = byVLAN.nets.find(a)
 	}
 	if i == 0 {
-		i = t.all.find(a)
+		i = t.untagged.find(a)
 	}
 	if i == 0 && byVNI != nil {
-		i = byVNI.rest
+		i = byVNI.defaultZone
 	}
 	if i == 0 && byVLAN != nil {
-		i = byVLAN.rest
+		i = byVLAN.defaultZone
 	}
 	if i == 0 {
 		return nil
@@ -263,11 +263,11 @@ type Path struct {
 func (t *Table) Path(src, dst netip.Addr, vlan uint16, vni uint32) Path {
 	t = t.current() // one for both ends
 	p := Path{Src: t.Find(src, vlan, vni), Dst: t.Find(dst, vlan, vni)}
-	p.Class = class(p.Src, p.Dst)
+	p.Class = classify(p.Src, p.Dst)
 	return p
 }
 
-func class(a, b *Zone) Kind {
+func classify(a, b *Zone) Kind {
 	is := func(k Kind) bool { return a != nil && a.Kind == k || b != nil && b.Kind == k }
 	switch {
 	case a == nil && b == nil:
