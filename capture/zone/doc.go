@@ -1,31 +1,34 @@
-// Package zone tells where in the network a flow begins and ends: which zone its two addresses are in, and whether it
-// passes a boundary (north-south) or stays inside (east-west).
+// Package zone classifies flows by network zone: it finds the zones of the two addresses, and whether the flow crosses
+// a boundary (north-south) or stays inside (east-west).
 //
-// A zone has a name, a kind and members: networks, VLANs, and network identifiers (VNI) of VXLAN or GENEVE tunnels.
+// A zone has a name, a kind and members: networks, VLANs, and network identifiers (VNI) of VXLAN or GENEVE tunnels. The
+// kinds are:
 //
-//   - boundary: where the site meets others: address ranges of its public services, the link to the province.
-//   - management: from where it is run. Traffic from or to it is told apart from everything else.
+//   - boundary: where the site meets other networks, such as the address ranges of its public services or the link to the province.
+//   - management: the network from which the site is administered. Its traffic is classified separately.
 //   - in-vpc: one virtual private cloud, or one segment of a site without clouds.
 //   - inter-vpc: a transit network between them.
 //
 // # Membership
 //
-// An address is in the zone whose network contains it with the longest prefix. A zone that has networks and tags claims
-// its networks only in packets with one of its tags (two clouds may use the same addresses), and goes before zones
-// without tags. A zone that has only tags claims whatever addresses of such packets no network claims. The innermost
-// VLAN and the VNI of the tunnel a packet was inside count; a VNI goes before a VLAN. What nobody claims is outside.
+// An address is in the zone whose network contains it with the longest prefix. A zone with both networks and tags
+// (VLANs or VNIs) matches its networks only in packets with one of its tags, because two clouds may use the same
+// addresses, and it takes precedence over zones without tags. A zone with only tags matches the addresses in such
+// packets that no network matches. A packet's tags are its innermost VLAN and the VNI of its tunnel; a VNI takes
+// precedence over a VLAN. An address that matches no zone is outside.
 //
 // # Class of a flow
 //
-// management when either end is, else boundary when either end is a boundary or outside, else inter-vpc when either end
-// is a transit network or the ends are in different zones, else in-vpc. The first two are north-south, the others
-// east-west (D-6.4.1). A flow with both ends outside has no class.
+// The class is management if either end is, else boundary if either end is a boundary or outside, else inter-vpc if
+// either end is a transit network or the ends are in different zones, else in-vpc. The first two are north-south, the
+// others east-west (D-6.4.1). A flow with both ends outside has no class.
 //
-// It does not say what is allowed between zones, and it keeps nothing about flows.
+// The package does not define which traffic is allowed between zones, and keeps no per-flow state.
 //
 // # Limits
 //
-// 1024 zones, 65536 members, 64 bytes a name. A look-up costs at most 32 (IPv4) or 128 (IPv6) steps.
+// The limits are 1024 zones, 65536 members, and 64 bytes for a name. A look-up takes at most 32 (IPv4) or 128 (IPv6)
+// steps.
 //
 // Concurrency: a Table may be extended while any number of goroutines read it. A Sink belongs to one goroutine.
 package zone

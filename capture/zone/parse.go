@@ -10,7 +10,7 @@ import (
 // textBytesMax bounds a zone file.
 const textBytesMax = 4 << 20
 
-// Error is what is wrong with a zone file, and where.
+// Error is an error in a zone file, with its position.
 type Error struct {
 	Name         string // of the file
 	Line, Column int    // from 1
@@ -73,7 +73,8 @@ func Parse(name, text string) ([]Zone, error) {
 	return zones, nil
 }
 
-// Member adds what a text names: a network, an address, vlan:N or vni:N. It returns "" or what is wrong.
+// Member adds the member that s names: a network, an address, vlan:N or vni:N. It returns "" or a description of the
+// problem.
 func (z *Zone) Member(s string) string {
 	if rest, ok := strings.CutPrefix(s, "vlan:"); ok {
 		n, err := strconv.ParseUint(rest, 10, 16)

@@ -4,7 +4,7 @@ import (
 	"fengsui/capture/event"
 )
 
-// eventSink is what takes events on: pipeline.Sink, declared here so that this package knows nothing of pipelines.
+// eventSink is pipeline.Sink, declared here so that this package does not import the pipeline.
 type eventSink interface {
 	Event(e *event.Event)
 }

@@ -11,7 +11,7 @@ import (
 	"unicode/utf8"
 )
 
-// Kind says what a zone is, and what class a flow is of.
+// Kind is the kind of a zone, and also the class of a flow.
 type Kind uint8
 
 // Kinds of zones. None is the class of a flow with both ends outside.
@@ -23,7 +23,7 @@ const (
 	InterVPC
 )
 
-// kindNames is indexed by Kind. Never written.
+// kindNames is indexed by Kind. It is read-only.
 var kindNames = [...]string{"", "boundary", "management", "in-vpc", "inter-vpc"}
 
 // String returns the kind's word in configuration and events.
@@ -34,7 +34,8 @@ func (k Kind) String() string {
 	return ""
 }
 
-// Direction returns "north-south" for what crosses the edge of the site, "east-west" for what stays inside, "" for None.
+// Direction returns "north-south" for traffic that crosses the edge of the site, "east-west" for traffic that stays
+// inside, and "" for None.
 func (k Kind) Direction() string {
 	switch k {
 	case Boundary, Management:
@@ -58,14 +59,14 @@ const (
 	nameMax    = 64
 )
 
-// Zone is one place of the network.
+// Zone is a named part of the network.
 type Zone struct {
 	Name     string
 	Kind     Kind
 	Networks []netip.Prefix
 	VLANs    []uint16 // 1 to 4094
 	VNIs     []uint32 // 1 to 2^24-1
-	// Anywhere are networks that it claims whatever the tags, unless a zone before it has just the same.
+	// Anywhere lists networks that belong to the zone regardless of tags, unless an earlier zone has the same network.
 	Anywhere []netip.Prefix
 }
 
@@ -76,13 +77,13 @@ type Table struct {
 	vlans    map[uint16]*tagZones // by innermost VLAN
 	vnis     map[uint32]*tagZones
 
-	extended atomic.Pointer[Table] // answers in its place
+	extended atomic.Pointer[Table] // if set, look-ups use it instead of this table
 }
 
 // Own returns the zones that the table was made with.
 func (t *Table) Own() []Zone { return slices.Clone(t.zones) }
 
-// Extend lets the table find more zones besides its own, in place of those it was given last. After an error it is as it was.
+// Extend adds zones to the table's own, replacing those of the previous call. On error the table is unchanged.
 func (t *Table) Extend(more []Zone) error {
 	next, err := New(append(t.Own(), more...))
 	if err == nil {
@@ -98,13 +99,13 @@ func (t *Table) current() *Table {
 	return cmp.Or(t.extended.Load(), t)
 }
 
-// Empty tells that the table knows no zone.
+// Empty reports whether the table has no zones.
 func (t *Table) Empty() bool { return t == nil || len(t.current().zones) == 0 }
 
-// tagZones is what a VLAN or VNI claims.
+// tagZones holds the zones of one VLAN or VNI.
 type tagZones struct {
 	nets        trie
-	defaultZone int // zone index + 1 of addresses no network claims
+	defaultZone int // index + 1 of the zone for addresses that match no network
 }
 
 // New makes a table.
@@ -162,7 +163,7 @@ func (z *Zone) check() error {
 	return nil
 }
 
-// CheckName returns "" or what is wrong with the name of a zone.
+// CheckName validates the name of a zone. It returns "" or a description of the problem.
 func CheckName(s string) string {
 	if s == "" || len(s) > nameMax || !utf8.ValidString(s) {
 		return fmt.Sprintf("is not 1 to %d bytes of text", nameMax)
@@ -261,7 +262,7 @@ type Path struct {
 
 // Path classifies a flow by its two addresses and the tags of its packets.
 func (t *Table) Path(src, dst netip.Addr, vlan uint16, vni uint32) Path {
-	t = t.current() // one for both ends
+	t = t.current() // use one snapshot for both ends
 	p := Path{Src: t.Find(src, vlan, vni), Dst: t.Find(dst, vlan, vni)}
 	p.Class = classify(p.Src, p.Dst)
 	return p
@@ -306,7 +307,7 @@ func (p Path) Names() (src, dst string) {
 	return src, dst
 }
 
-// Keys by which an alert's metadata tells its path.
+// Keys of the alert metadata that describes the path.
 const (
 	LabelSource      = "source_zone"
 	LabelDestination = "destination_zone"
