@@ -33,8 +33,8 @@ type Act struct {
 	via   identity.Site
 }
 
-// name is as much of an act as says where it lies.
-func (a Act) name() *wire.Act {
+// storageKey is as much of an act as says where it lies.
+func (a Act) storageKey() *wire.Act {
 	return &wire.Act{Topic: a.Case.Topic, Home: a.Case.Home.String(), Key: a.Case.Key, Origin: a.Origin.String()}
 }
 
@@ -44,9 +44,9 @@ func actOf(a *wire.Act, id []byte) Act {
 	return Act{ID: hex.EncodeToString(id), Case: caseOf(a), Origin: identity.Site(a.GetOrigin()), At: time.Unix(0, a.GetAt()).UTC(), Body: a.GetBody(), order: a.GetOrder()}
 }
 
-// compare is the order of a case: by time, and whatever the clocks say, behind all that its origin knew. Of equals the higher site comes later, so a county
+// compareActs is the order of a case: by time, and whatever the clocks say, behind all that its origin knew. Of equals the higher site comes later, so a county
 // that claims the end of time does not get the last word.
-func compare(a, b Act) int {
+func compareActs(a, b Act) int {
 	return cmp.Or(cmp.Compare(a.order, b.order), cmp.Compare(len(b.Origin.Prefix()), len(a.Origin.Prefix())), a.At.Compare(b.At), cmp.Compare(a.ID, b.ID))
 }
 

@@ -18,17 +18,17 @@ const (
 	Down  = "down."  // every site below their home gets them too
 )
 
-// ErrNoRoom says that a lasting log holds as much of this site as it may. Nothing was written.
-var ErrNoRoom = errors.New("the ledger holds as much of open cases as it may: close what is done")
+// ErrQuotaExceeded says that a lasting log holds as much of this site as it may. Nothing was written.
+var ErrQuotaExceeded = errors.New("the ledger holds as much of open cases as it may: close what is done")
 
-func (l *Log) reach(a *wire.Act, prefix string) bool {
+func (l *Log) hasScope(a *wire.Act, prefix string) bool {
 	return l.Lasting && strings.HasPrefix(a.GetTopic(), prefix)
 }
 
-// belongs tells whether a site is to hold an act that its parent has.
-func (s *session) belongs(a *wire.Act, site identity.Site) bool {
+// belongsAt tells whether a site is to hold an act that its parent has.
+func (s *session) belongsAt(a *wire.Act, site identity.Site) bool {
 	home := identity.Site(a.GetHome())
-	return s.chart.Carries(site, home) || s.reach(a, Down) && s.chart.Contains(home, site)
+	return s.topology.Carries(site, home) || s.hasScope(a, Down) && s.topology.Contains(home, site)
 }
 
 // Release takes acts out of a lasting log. The caller has put them somewhere else, and has asked Passed.
@@ -39,7 +39,7 @@ func (l *Log) Release(ctx context.Context, list []Act) error {
 		if err != nil {
 			return fmt.Errorf("release act %q: %w", a.ID, err)
 		}
-		command.Acts = append(command.Acts, &wire.StoredAct{Id: id, Act: a.name()})
+		command.Acts = append(command.Acts, &wire.StoredAct{Id: id, Act: a.storageKey()})
 	}
 	return l.propose(ctx, KindRelease, command)
 }
@@ -47,13 +47,13 @@ func (l *Log) Release(ctx context.Context, list []Act) error {
 // Passed tells whether each neighbour has committed all of the acts that concern it.
 func (l *Log) Passed(list []Act, neighbours []identity.Site) (bool, error) {
 	for _, peer := range neighbours {
-		taken, err := l.place(prefixTaken + peer.String())
+		taken, err := l.position(prefixAcked + peer.String())
 		if err != nil {
 			return false, err
 		}
 		s := l.session(nil, peer)
 		for _, a := range list {
-			if a.Place > taken.GetSeq() && a.via != peer && s.concerns(a.name()) {
+			if a.Place > taken.GetSeq() && a.via != peer && s.concerns(a.storageKey()) {
 				return false, nil
 			}
 		}
@@ -63,21 +63,21 @@ func (l *Log) Passed(list []Act, neighbours []identity.Site) (bool, error) {
 
 // acknowledge tells the peer how far its log is committed here, unless it was told.
 func (s *session) acknowledge() error {
-	held, err := s.place(prefixHeld + s.peer.String())
-	if err != nil || bytes.Equal(held.GetHead(), s.told) {
+	held, err := s.position(prefixHeld + s.peer.String())
+	if err != nil || bytes.Equal(held.GetHead(), s.ackedHead) {
 		return err
 	}
-	s.told = held.GetHead()
-	return s.conn.Write(hello(s.mask(held)))
+	s.ackedHead = held.GetHead()
+	return s.conn.Write(helloFrame(s.maskPosition(held)))
 }
 
-// noteTaken writes down how far the peer has committed this site's log.
-func (s *session) noteTaken(ctx context.Context, held *wire.LogPlace) error {
-	known, err := s.place(prefixTaken + s.peer.String())
+// recordAck writes down how far the peer has committed this site's log.
+func (s *session) recordAck(ctx context.Context, held *wire.LogPlace) error {
+	known, err := s.position(prefixAcked + s.peer.String())
 	if err != nil {
 		return err
 	}
-	after, err := s.resume(s.peer, held)
+	after, err := s.resumePosition(s.peer, held)
 	if err != nil || after == known.GetSeq() {
 		return err
 	}

@@ -49,7 +49,7 @@ func TestAFullLogHoldsUpAndLosesNothing(t *testing.T) {
 		child := openSite(t, lastingSpec(), county, parent)
 		passed := func() bool { settle(); return must(child.Passed(child.held(), []identity.Site{city})) }
 		child.say(at(county), strings.Repeat("a", 3000))
-		if _, err := child.Append(t.Context(), "", Draft{Case: at(county), Unjudged: true}); !errors.Is(err, ErrNoRoom) || !passed() {
+		if _, err := child.Append(t.Context(), "", Draft{Case: at(county), Unjudged: true}); !errors.Is(err, ErrQuotaExceeded) || !passed() {
 			t.Fatalf("beyond its share: %v, passed %v", err, passed())
 		}
 		must(0, child.Release(t.Context(), child.held()))

@@ -50,8 +50,8 @@ type Draft struct {
 }
 
 // Append commits drafts, all or none, in the name of this site and the actor of ctx, and returns their IDs. what is a word for the audit.
-func (l *Log) Append(ctx context.Context, what string, drafts ...Draft) ([]string, error) {
-	command := &wire.CommandActs{Via: l.Site.String(), What: what}
+func (l *Log) Append(ctx context.Context, auditLabel string, drafts ...Draft) ([]string, error) {
+	command := &wire.CommandActs{Via: l.Site.String(), What: auditLabel}
 	now := time.Now().UnixNano()
 	var ids []string
 	for _, d := range drafts {
@@ -65,24 +65,24 @@ func (l *Log) Append(ctx context.Context, what string, drafts ...Draft) ([]strin
 		if l.Lasting {
 			a.Expires = math.MaxInt64
 		}
-		a.Mark = l.mark(a)
+		a.Mark = l.computeMark(a)
 		if err := a.Check(); err != nil {
 			return nil, err
 		}
 		stored, seen := l.seal(a), uint32(len(d.Seen))
 		if d.Unjudged {
-			seen = unjudged
+			seen = seenUnchecked
 		}
 		command.Acts, command.Seen = append(command.Acts, stored), append(command.Seen, seen)
 		ids = append(ids, actOf(a, stored.GetId()).ID)
 	}
-	switch err := l.propose(ctx, l.kind(KindAppend, KindAppendLasting), command); {
+	switch err := l.propose(ctx, l.commandKind(KindAppend, KindAppendLasting), command); {
 	case errors.Is(err, &ledger.Refusal{Code: codeChanged}):
 		return nil, ErrChanged
 	case errors.Is(err, &ledger.Refusal{Code: codeFull}):
 		return nil, ErrFull
-	case errors.Is(err, &ledger.Refusal{Code: codeNoRoom}):
-		return nil, ErrNoRoom
+	case errors.Is(err, &ledger.Refusal{Code: codeQuotaExceeded}):
+		return nil, ErrQuotaExceeded
 	case err != nil:
 		return nil, err
 	}
@@ -92,11 +92,11 @@ func (l *Log) Append(ctx context.Context, what string, drafts ...Draft) ([]strin
 // Refused counts acts and sessions of other sites that were turned down since the start.
 func (l *Log) Refused() uint64 { return l.endings.Refused() + l.endings.Malformed() }
 
-func (l *Log) kind(passing, lasting uint16) uint16 {
+func (l *Log) commandKind(expiring, lasting uint16) uint16 {
 	if l.Lasting {
 		return lasting
 	}
-	return passing
+	return expiring
 }
 
 func (l *Log) propose(ctx context.Context, kind uint16, c proto.Message) error {
@@ -107,7 +107,7 @@ func (l *Log) propose(ctx context.Context, kind uint16, c proto.Message) error {
 	return err
 }
 
-func (l *Log) mark(a *wire.Act) []byte { return l.Sealer.BlindIndex("act", digest(a)) }
+func (l *Log) computeMark(a *wire.Act) []byte { return l.Sealer.BlindIndex("act", digest(a)) }
 
 func sealContext(id []byte) []byte { return append([]byte("fengsui act v1"), id...) }
 

@@ -40,25 +40,25 @@ func (l *Log) Uplink(ctx context.Context, parent identity.Site, open func(contex
 // session is one end of a stream.
 type session struct {
 	*Log
-	conn   *wire.Conn
-	peer   identity.Site
-	upward bool            // the peer is the parent
-	told   []byte          // head of the place in the peer's log that was last acknowledged
-	chart  *topology.Chart // the session ends with the next
-	scope  []byte          // what it says of the lower of the two
+	conn      *wire.Conn
+	peer      identity.Site
+	upward    bool            // the peer is the parent
+	ackedHead []byte          // head of the place in the peer's log that was last acknowledged
+	topology  *topology.Chart // the session ends with the next
+	scope     []byte          // what it says of the lower of the two
 }
 
 func (l *Log) session(conn *wire.Conn, peer identity.Site) *session {
-	s := &session{Log: l, conn: conn, peer: peer, upward: topology.Outranks(peer, l.Site), chart: l.Tree.Chart()}
+	s := &session{Log: l, conn: conn, peer: peer, upward: topology.Outranks(peer, l.Site), topology: l.Tree.Chart()}
 	lower := peer
 	if s.upward {
 		lower = l.Site
 	}
-	s.scope = append(s.chart.Scope(lower), l.Signatures.Exceptions()...)
+	s.scope = append(s.topology.Scope(lower), l.Signatures.Exceptions()...)
 	return s
 }
 
-func hello(held *wire.LogPlace) *wire.ActsFrame {
+func helloFrame(held *wire.LogPlace) *wire.ActsFrame {
 	return &wire.ActsFrame{Body: &wire.ActsFrame_Hello{Hello: &wire.ActsHello{Version: wire.Version, Held: held}}}
 }
 
@@ -71,7 +71,7 @@ func (l *Log) exchange(ctx context.Context, conn net.Conn, peer identity.Site) e
 	sender := task.Group{Stop: func() { cancel(nil) }}
 	defer sender.Wait()
 	defer cancel(nil)
-	held, err := s.greet()
+	held, err := s.handshake()
 	if err == nil {
 		sender.Go(func() { cancel(s.send(ctx, held)) })
 		err = s.receive(ctx)
@@ -82,13 +82,13 @@ func (l *Log) exchange(ctx context.Context, conn net.Conn, peer identity.Site) e
 	return l.endings.End(s.conn, peer, err, func(st *wire.Status) wire.Message { return &wire.ActsFrame{Body: &wire.ActsFrame_End{End: st}} })
 }
 
-// greet returns how far the peer has taken this site's log.
-func (s *session) greet() (*wire.LogPlace, error) {
-	held, err := s.place(prefixHeld + s.peer.String())
+// handshake returns how far the peer has taken this site's log.
+func (s *session) handshake() (*wire.LogPlace, error) {
+	held, err := s.position(prefixHeld + s.peer.String())
 	if err != nil {
 		return nil, err
 	}
-	ours, theirs := hello(s.mask(held)), &wire.ActsFrame{}
+	ours, theirs := helloFrame(s.maskPosition(held)), &wire.ActsFrame{}
 	if s.upward {
 		if err := s.conn.Write(ours); err != nil {
 			return nil, err
@@ -98,17 +98,17 @@ func (s *session) greet() (*wire.LogPlace, error) {
 		return nil, err
 	}
 	if theirs.GetHello() == nil {
-		return nil, unexpected(theirs)
+		return nil, unexpectedFrameError(theirs)
 	}
 	if _, err = wire.CheckVersion(theirs.GetHello().GetVersion()); err == nil && !s.upward {
 		err = s.conn.Write(ours)
 	}
-	return s.mask(theirs.GetHello().GetHeld()), err
+	return s.maskPosition(theirs.GetHello().GetHeld()), err
 }
 
-// mask ties a place to the scope in which it was reached, and unties it again. Acts that were passed over or not believed in one scope may count in the next:
+// maskPosition ties a place to the scope in which it was reached, and unties it again. Acts that were passed over or not believed in one scope may count in the next:
 // there the place fits no log, which is then read from its start.
-func (s *session) mask(p *wire.LogPlace) *wire.LogPlace {
+func (s *session) maskPosition(p *wire.LogPlace) *wire.LogPlace {
 	if p == nil || len(s.scope) == 0 {
 		return p
 	}
@@ -117,7 +117,7 @@ func (s *session) mask(p *wire.LogPlace) *wire.LogPlace {
 	return &wire.LogPlace{Seq: p.GetSeq(), Head: head[:]}
 }
 
-func unexpected(f *wire.ActsFrame) error {
+func unexpectedFrameError(f *wire.ActsFrame) error {
 	if end := f.GetEnd(); end != nil {
 		return wire.Refuse(end.GetCode(), "the other side has ended it: %s", end.GetText())
 	}
@@ -126,11 +126,11 @@ func unexpected(f *wire.ActsFrame) error {
 
 // send follows the log. What the peer brought before this session is handed back to it, for it may have been restored since.
 func (s *session) send(ctx context.Context, held *wire.LogPlace) error {
-	after, err := s.resume(s.peer, held)
+	after, err := s.resumePosition(s.peer, held)
 	if err != nil {
 		return err
 	}
-	began, err := s.End()
+	endAtStart, err := s.End()
 	if err != nil {
 		return err
 	}
@@ -142,22 +142,22 @@ func (s *session) send(ctx context.Context, held *wire.LogPlace) error {
 				return err
 			}
 		}
-		var due []*wire.StoredAct
-		size, brought := 0, false
+		var pending []*wire.StoredAct
+		size, sawPeerActs := 0, false
 		reached := &wire.LogPlace{Seq: after}
-		if err := s.walkFor(keys, after, func(seq uint64, a *wire.StoredAct) bool {
-			if s.concerns(a.GetAct()) && (seq <= began || a.GetVia() != s.peer.String()) {
-				due, size = append(due, a), size+len(a.GetAct().GetBody())
+		if err := s.walkForPeer(keys, after, func(seq uint64, a *wire.StoredAct) bool {
+			if s.concerns(a.GetAct()) && (seq <= endAtStart || a.GetVia() != s.peer.String()) {
+				pending, size = append(pending, a), size+len(a.GetAct().GetBody())
 			}
-			brought = brought || a.GetVia() == s.peer.String()
+			sawPeerActs = sawPeerActs || a.GetVia() == s.peer.String()
 			reached.Seq, reached.Head = seq, a.GetHead()
-			return len(due) < wire.PageActsMax && size < wire.PageBytesMax
+			return len(pending) < wire.PageActsMax && size < wire.PageBytesMax
 		}); err != nil {
 			return err
 		}
 		// An empty page moves the peer behind its own acts, or the next session would hand back what it has released.
-		if after = reached.Seq; len(due) > 0 || s.Lasting && brought {
-			if err := s.write(ctx, due, reached); err != nil {
+		if after = reached.Seq; len(pending) > 0 || s.Lasting && sawPeerActs {
+			if err := s.writePage(ctx, pending, reached); err != nil {
 				return err
 			}
 			continue
@@ -170,8 +170,8 @@ func (s *session) send(ctx context.Context, held *wire.LogPlace) error {
 	}
 }
 
-func (s *session) write(ctx context.Context, list []*wire.StoredAct, reached *wire.LogPlace) (err error) {
-	page := &wire.ActsPage{Reached: s.mask(reached)}
+func (s *session) writePage(ctx context.Context, list []*wire.StoredAct, reached *wire.LogPlace) (err error) {
+	page := &wire.ActsPage{Reached: s.maskPosition(reached)}
 	for _, a := range list {
 		if err := s.unseal(a); err != nil {
 			return err
@@ -187,27 +187,27 @@ func (s *session) write(ctx context.Context, list []*wire.StoredAct, reached *wi
 // concerns tells whether the peer gets an act: a child all about its subtree, the parent all but what was done above it.
 func (s *session) concerns(a *wire.Act) bool {
 	switch {
-	case s.reach(a, Local):
+	case s.hasScope(a, Local):
 		return false
 	case s.upward:
 		origin := identity.Site(a.GetOrigin())
-		return s.belongs(a, s.Site) && (origin == s.peer || s.chart.Carries(s.Site, origin))
+		return s.belongsAt(a, s.Site) && (origin == s.peer || s.topology.Carries(s.Site, origin))
 	}
-	return s.belongs(a, s.peer)
+	return s.belongsAt(a, s.peer)
 }
 
-// believed tells whether the peer may say that an act was done.
-func (s *session) believed(a *wire.Act) bool {
+// isTrusted tells whether the peer may say that an act was done.
+func (s *session) isTrusted(a *wire.Act) bool {
 	origin, home := identity.Site(a.GetOrigin()), identity.Site(a.GetHome())
 	switch {
-	case !s.chart.Carried(origin, home), s.reach(a, Local):
+	case !s.topology.Carried(origin, home), s.hasScope(a, Local):
 		return false
 	case s.upward:
-		return s.belongs(a, s.Site)
+		return s.belongsAt(a, s.Site)
 	case origin == s.Site:
-		return s.marked(a)
+		return s.hasOwnMark(a)
 	}
-	return s.chart.Carries(s.peer, origin) && s.chart.Carries(s.peer, home)
+	return s.topology.Carries(s.peer, origin) && s.topology.Carries(s.peer, home)
 }
 
 func (s *session) receive(ctx context.Context) error {
@@ -217,19 +217,19 @@ func (s *session) receive(ctx context.Context) error {
 			return err
 		}
 		if s.Lasting && f.GetHello() != nil {
-			if err := s.noteTaken(ctx, s.mask(f.GetHello().GetHeld())); err != nil {
+			if err := s.recordAck(ctx, s.maskPosition(f.GetHello().GetHeld())); err != nil {
 				return err
 			}
 			continue
 		}
 		if f.GetPage() == nil {
-			return unexpected(&f)
+			return unexpectedFrameError(&f)
 		}
-		command := &wire.CommandActs{Via: s.peer.String(), Reached: s.mask(f.GetPage().GetReached())}
-		var believed []*wire.Act
+		command := &wire.CommandActs{Via: s.peer.String(), Reached: s.maskPosition(f.GetPage().GetReached())}
+		var trusted []*wire.Act
 		for _, a := range f.GetPage().GetActs() {
-			if s.believed(a) {
-				believed = append(believed, a)
+			if s.isTrusted(a) {
+				trusted = append(trusted, a)
 				continue
 			}
 			if s.endings.Refuse(); !warned {
@@ -238,10 +238,10 @@ func (s *session) receive(ctx context.Context) error {
 			}
 		}
 		var err error
-		if command.Acts, err = s.verify(ctx, f.GetPage().GetChains(), believed); err != nil {
+		if command.Acts, err = s.verify(ctx, f.GetPage().GetChains(), trusted); err != nil {
 			return err
 		}
-		if err := s.propose(ctx, s.kind(KindAccept, KindAcceptLasting), command); err != nil {
+		if err := s.propose(ctx, s.commandKind(KindAccept, KindAcceptLasting), command); err != nil {
 			return err
 		}
 		select {

@@ -10,7 +10,7 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-func (l *Log) signedAs() attest.Kind {
+func (l *Log) attestKind() attest.Kind {
 	if l.Lasting {
 		return attest.CaseEvents
 	}
@@ -21,20 +21,20 @@ func itemOf(a *wire.Act) attest.Item {
 	return attest.Item{Origin: identity.Site(a.GetOrigin()), Digest: gmcrypto.SM3(digest(a), a.GetMark()), Proof: a.GetProof()}
 }
 
-// marked tells whether an open act carries this site's mark.
-func (l *Log) marked(a *wire.Act) bool {
-	return a.GetOrigin() == l.Site.String() && subtle.ConstantTimeCompare(a.GetMark(), l.mark(a)) == 1
+// hasOwnMark tells whether an open act carries this site's mark.
+func (l *Log) hasOwnMark(a *wire.Act) bool {
+	return a.GetOrigin() == l.Site.String() && subtle.ConstantTimeCompare(a.GetMark(), l.computeMark(a)) == 1
 }
 
-// own tells whether this site has made an open act. What a parent only says so of is never signed here.
-func (l *Log) own(s *wire.StoredAct) bool {
-	return s.GetAct().GetOrigin() == l.Site.String() && (s.GetVia() == l.Site.String() || l.marked(s.GetAct()))
+// isOwn tells whether this site has made an open act. What a parent only says so of is never signed here.
+func (l *Log) isOwn(s *wire.StoredAct) bool {
+	return s.GetAct().GetOrigin() == l.Site.String() && (s.GetVia() == l.Site.String() || l.hasOwnMark(s.GetAct()))
 }
 
-// read returns an open act as callers see it.
-func (l *Log) read(s *wire.StoredAct) Act {
+// publicAct returns an open act as callers see it.
+func (l *Log) publicAct(s *wire.StoredAct) Act {
 	a := actOf(s.GetAct(), s.GetId())
-	a.Unsigned = l.Signatures != nil && len(s.GetAct().GetProof()) == 0 && !l.own(s)
+	a.Unsigned = l.Signatures != nil && len(s.GetAct().GetProof()) == 0 && !l.isOwn(s)
 	return a
 }
 
@@ -43,35 +43,35 @@ func (s *session) sign(ctx context.Context, list []*wire.StoredAct) ([][]byte, e
 	items := make([]attest.Item, len(list))
 	for i, a := range list {
 		items[i] = itemOf(a.GetAct())
-		items[i].Own = s.own(a)
+		items[i].Own = s.isOwn(a)
 	}
-	chains, err := s.Signatures.Send(ctx, s.signedAs(), items)
+	chains, err := s.Signatures.Send(ctx, s.attestKind(), items)
 	for i, a := range list {
 		a.Act.Proof = items[i].Proof
 	}
 	if err == nil && s.upward && len(list) > 0 {
-		err = s.Signatures.RequireOwn(ctx, s.signedAs(), s.peer)
+		err = s.Signatures.RequireOwn(ctx, s.attestKind(), s.peer)
 	}
 	return chains, err
 }
 
 // verify returns, sealed, the acts of a page that may be stored. Those that are held already are left out: they may be older than signatures.
 func (s *session) verify(ctx context.Context, chains [][]byte, list []*wire.Act) (accepted []*wire.StoredAct, err error) {
-	if list, err = s.missing(list); err != nil {
+	if list, err = s.filterMissing(list); err != nil {
 		return nil, err
 	}
 	var items []attest.Item
 	for _, a := range list {
-		if !s.marked(a) {
+		if !s.hasOwnMark(a) {
 			items = append(items, itemOf(a))
 		}
 	}
-	if err := s.Signatures.Receive(ctx, s.signedAs(), s.peer, chains, items); err != nil {
+	if err := s.Signatures.Receive(ctx, s.attestKind(), s.peer, chains, items); err != nil {
 		return nil, wire.Refuse(wire.CodeUnavailable, "the site cannot verify now: %w", err)
 	}
 	for _, a := range list {
 		var it attest.Item
-		if !s.marked(a) {
+		if !s.hasOwnMark(a) {
 			it, items = items[0], items[1:]
 		}
 		if it.Refused {

@@ -28,16 +28,16 @@ func Kinds() []uint16 { return []uint16{KindAppend, KindAccept} }
 
 // Bounds of what is kept.
 const (
-	caseActsMax   = 200      // of one origin in one case
-	shareBytesMax = 64 << 20 // of what came by way of one site
-	expireAtOnce  = 1000     // in one command
+	caseActsMax          = 200      // of one origin in one case
+	shareBytesMax        = 64 << 20 // of what came by way of one site
+	maxExpiredPerCommand = 1000     // in one command
 )
 
 // Refusal codes of the table.
 const (
 	codeChanged uint32 = iota + 1
 	codeFull
-	codeNoRoom
+	codeQuotaExceeded
 )
 
 // The bucket. Texts in keys end with a zero byte, numbers are 8 bytes, big-endian.
@@ -50,23 +50,23 @@ const (
 	keyEnd       = "e" // → seq and head, in this log
 	keyShed      = "d" // → acts that found no room, or gave way before their time
 
-	prefixTaken = "t" // peer → seq and head in this log, up to which it has committed; of a lasting log
+	prefixAcked = "t" // peer → seq and head in this log, up to which it has committed; of a lasting log
 	keyReleased = "r" // → acts that were released
 )
 
-// unjudged stands for the number of acts seen where that does not matter.
-const unjudged = math.MaxUint32
+// seenUnchecked stands for the number of acts seen where that does not matter.
+const seenUnchecked = math.MaxUint32
 
-func number(n uint64) []byte { return binary.BigEndian.AppendUint64(nil, n) }
+func encodeUint64(n uint64) []byte { return binary.BigEndian.AppendUint64(nil, n) }
 
-func numberOf(v []byte) uint64 {
+func decodeUint64(v []byte) uint64 {
 	if len(v) < 8 {
 		return 0
 	}
 	return binary.BigEndian.Uint64(v)
 }
 
-func logKey(seq uint64) []byte { return append([]byte(prefixLog), number(seq)...) }
+func logKey(seq uint64) []byte { return append([]byte(prefixLog), encodeUint64(seq)...) }
 
 func caseKey(c Case) []byte {
 	return []byte(prefixCase + c.Topic + "\x00" + c.Home.String() + "\x00" + c.Key + "\x00")
@@ -82,11 +82,11 @@ func shareOf(s *wire.StoredAct) string {
 }
 
 func expiryKey(s *wire.StoredAct, seq uint64) []byte {
-	return fmt.Appendf(nil, "%s%s%s%s", prefixExpiry, shareOf(s), number(uint64(s.GetAct().GetExpires())), number(seq))
+	return fmt.Appendf(nil, "%s%s%s%s", prefixExpiry, shareOf(s), encodeUint64(uint64(s.GetAct().GetExpires())), encodeUint64(seq))
 }
 
-// under goes through the keys that begin with prefix.
-func under(b *bbolt.Bucket, prefix []byte) iter.Seq2[[]byte, []byte] {
+// scanPrefix goes through the keys that begin with prefix.
+func scanPrefix(b *bbolt.Bucket, prefix []byte) iter.Seq2[[]byte, []byte] {
 	return func(yield func(k, v []byte) bool) {
 		c := b.Cursor()
 		for k, v := c.Seek(prefix); bytes.HasPrefix(k, prefix) && yield(k, v); {
@@ -95,31 +95,31 @@ func under(b *bbolt.Bucket, prefix []byte) iter.Seq2[[]byte, []byte] {
 	}
 }
 
-func count(b *bbolt.Bucket, prefix []byte) (n int) {
-	for range under(b, prefix) {
+func countPrefix(b *bbolt.Bucket, prefix []byte) (n int) {
+	for range scanPrefix(b, prefix) {
 		n++
 	}
 	return n
 }
 
-func add(b *bbolt.Bucket, key string, n int) error {
-	return b.Put([]byte(key), number(numberOf(b.Get([]byte(key)))+uint64(n)))
+func addToCounter(b *bbolt.Bucket, key string, n int) error {
+	return b.Put([]byte(key), encodeUint64(decodeUint64(b.Get([]byte(key)))+uint64(n)))
 }
 
-// placeAt is nil where none is written down.
-func placeAt(b *bbolt.Bucket, key string) *wire.LogPlace {
+// getPosition is nil where none is written down.
+func getPosition(b *bbolt.Bucket, key string) *wire.LogPlace {
 	v := b.Get([]byte(key))
 	if v == nil {
 		return nil
 	}
-	return &wire.LogPlace{Seq: numberOf(v), Head: bytes.Clone(v[8:])}
+	return &wire.LogPlace{Seq: decodeUint64(v), Head: bytes.Clone(v[8:])}
 }
 
-func putPlace(b *bbolt.Bucket, key string, p *wire.LogPlace) error {
-	return b.Put([]byte(key), append(number(p.GetSeq()), p.GetHead()...))
+func putPosition(b *bbolt.Bucket, key string, p *wire.LogPlace) error {
+	return b.Put([]byte(key), append(encodeUint64(p.GetSeq()), p.GetHead()...))
 }
 
-func decode(v []byte) (*wire.StoredAct, error) {
+func decodeAct(v []byte) (*wire.StoredAct, error) {
 	s := &wire.StoredAct{}
 	if err := proto.Unmarshal(v, s); err != nil {
 		return nil, fmt.Errorf("read an act: %w", err)
@@ -145,9 +145,9 @@ func (t *Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	b, now := tx.Bucket(), c.ExpiryTime().UnixNano()
 	var err error
 	if c.Kind == KindAppend {
-		err = unchanged(b, &body, caseActsMax)
+		err = checkUnchanged(b, &body, caseActsMax)
 	} else {
-		err = putPlace(b, prefixHeld+body.GetVia(), body.GetReached())
+		err = putPosition(b, prefixHeld+body.GetVia(), body.GetReached())
 	}
 	if err != nil {
 		return nil, err
@@ -156,40 +156,40 @@ func (t *Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 		if s.GetAct().GetExpires() <= now || b.Get(actKey(s)) != nil {
 			continue
 		}
-		if s.Via = body.GetVia(); count(b, originKey(s.GetAct())) < caseActsMax {
-			err = put(b, s)
+		if s.Via = body.GetVia(); countPrefix(b, originKey(s.GetAct())) < caseActsMax {
+			err = putAct(b, s)
 		} else {
-			err = add(b, keyShed, 1)
+			err = addToCounter(b, keyShed, 1)
 		}
 		if err != nil {
 			return nil, err
 		}
 	}
-	if err := expire(b, now); err != nil {
+	if err := deleteExpired(b, now); err != nil {
 		return nil, err
 	}
-	return nil, t.makeRoom(b, body.GetVia())
+	return nil, t.enforceQuota(b, body.GetVia())
 }
 
-// unchanged refuses acts that were judged by a case which has grown since: of two clicks at once, one has to look again.
-func unchanged(b *bbolt.Bucket, c *wire.CommandActs, most int) error {
+// checkUnchanged refuses acts that were judged by a case which has grown since: of two clicks at once, one has to look again.
+func checkUnchanged(b *bbolt.Bucket, c *wire.CommandActs, maxActs int) error {
 	if len(c.GetSeen()) != len(c.GetActs()) {
 		return errors.New("acts: not each says what it has seen")
 	}
 	for i, s := range c.GetActs() {
 		switch {
 		case b.Get(actKey(s)) != nil: // the same command again
-		case c.Seen[i] != unjudged && count(b, caseKey(caseOf(s.GetAct()))) != int(c.Seen[i]):
+		case c.Seen[i] != seenUnchecked && countPrefix(b, caseKey(caseOf(s.GetAct()))) != int(c.Seen[i]):
 			return &ledger.Refusal{Code: codeChanged, Text: ErrChanged.Error()}
-		case count(b, originKey(s.GetAct())) >= most:
+		case countPrefix(b, originKey(s.GetAct())) >= maxActs:
 			return &ledger.Refusal{Code: codeFull, Text: ErrFull.Error()}
 		}
 	}
 	return nil
 }
 
-func put(b *bbolt.Bucket, s *wire.StoredAct) error {
-	end := placeAt(b, keyEnd)
+func putAct(b *bbolt.Bucket, s *wire.StoredAct) error {
+	end := getPosition(b, keyEnd)
 	seq, head := end.GetSeq()+1, gmcrypto.SM3(end.GetHead(), s.GetId())
 	s.Head = head[:]
 	v, err := proto.MarshalOptions{Deterministic: true}.Marshal(s)
@@ -197,64 +197,64 @@ func put(b *bbolt.Bucket, s *wire.StoredAct) error {
 		return fmt.Errorf("write an act: %w", err)
 	}
 	return errors.Join(
-		b.Put(logKey(seq), v), b.Put(actKey(s), number(seq)), b.Put(expiryKey(s, seq), number(seq)),
-		b.Put([]byte(keyEnd), append(number(seq), s.Head...)), add(b, prefixShare+shareOf(s), len(v)),
+		b.Put(logKey(seq), v), b.Put(actKey(s), encodeUint64(seq)), b.Put(expiryKey(s, seq), encodeUint64(seq)),
+		b.Put([]byte(keyEnd), append(encodeUint64(seq), s.Head...)), addToCounter(b, prefixShare+shareOf(s), len(v)),
 	)
 }
 
-func expire(b *bbolt.Bucket, now int64) error {
-	var due []uint64
-	for share := range under(b, []byte(prefixShare)) {
+func deleteExpired(b *bbolt.Bucket, now int64) error {
+	var expired []uint64
+	for share := range scanPrefix(b, []byte(prefixShare)) {
 		prefix := append([]byte(prefixExpiry), share[len(prefixShare):]...)
-		for k, seq := range under(b, prefix) {
-			if int64(numberOf(k[len(prefix):])) > now || len(due) == expireAtOnce {
+		for k, seq := range scanPrefix(b, prefix) {
+			if int64(decodeUint64(k[len(prefix):])) > now || len(expired) == maxExpiredPerCommand {
 				break
 			}
-			due = append(due, numberOf(seq))
+			expired = append(expired, decodeUint64(seq))
 		}
 	}
-	for _, seq := range due {
-		if err := forget(b, seq); err != nil {
+	for _, seq := range expired {
+		if err := deleteAct(b, seq); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// makeRoom keeps what came by way of one site within bounds. The county that has most of it gives way, with what would expire first.
-func (t *Table) makeRoom(b *bbolt.Bucket, via string) error {
+// enforceQuota keeps what came by way of one site within bounds. The county that has most of it gives way, with what would expire first.
+func (t *Table) enforceQuota(b *bbolt.Bucket, via string) error {
 	for {
-		var all, most uint64
+		var totalBytes, largestBytes uint64
 		var largest string
-		for k, v := range under(b, []byte(prefixShare+via+"\x00")) {
-			if all += numberOf(v); numberOf(v) > most {
-				most, largest = numberOf(v), string(k[len(prefixShare):])
+		for k, v := range scanPrefix(b, []byte(prefixShare+via+"\x00")) {
+			if totalBytes += decodeUint64(v); decodeUint64(v) > largestBytes {
+				largestBytes, largest = decodeUint64(v), string(k[len(prefixShare):])
 			}
 		}
-		if all <= t.shareBytes {
+		if totalBytes <= t.shareBytes {
 			return nil
 		}
 		_, seq := b.Cursor().Seek([]byte(prefixExpiry + largest))
-		if err := errors.Join(forget(b, numberOf(seq)), add(b, keyShed, 1)); err != nil {
+		if err := errors.Join(deleteAct(b, decodeUint64(seq)), addToCounter(b, keyShed, 1)); err != nil {
 			return err
 		}
 	}
 }
 
-func forget(b *bbolt.Bucket, seq uint64) error {
+func deleteAct(b *bbolt.Bucket, seq uint64) error {
 	v := b.Get(logKey(seq))
 	if v == nil {
 		return fmt.Errorf("act %d is listed and not there", seq)
 	}
-	s, err := decode(v)
+	s, err := decodeAct(v)
 	if err != nil {
 		return err
 	}
-	return errors.Join(add(b, prefixShare+shareOf(s), -len(v)), b.Delete(logKey(seq)), b.Delete(actKey(s)), b.Delete(expiryKey(s, seq)))
+	return errors.Join(addToCounter(b, prefixShare+shareOf(s), -len(v)), b.Delete(logKey(seq)), b.Delete(actKey(s)), b.Delete(expiryKey(s, seq)))
 }
 
-// casesNamed is how many cases a line of the audit names.
-const casesNamed = 20
+// maxCasesInAudit is how many cases a line of the audit names.
+const maxCasesInAudit = 20
 
 // AboutLasting is About for a lasting log, whose commands end with the act that was asked for.
 func AboutLasting(body []byte) (object, what string) {
@@ -272,10 +272,10 @@ func About(body []byte) (object, what string) {
 		return "", ""
 	}
 	var names []string
-	for _, s := range c.Acts[:min(len(c.Acts), casesNamed)] {
+	for _, s := range c.Acts[:min(len(c.Acts), maxCasesInAudit)] {
 		names = append(names, s.GetAct().GetHome()+"-"+s.GetAct().GetKey())
 	}
-	if more := len(c.Acts) - casesNamed; more > 0 {
+	if more := len(c.Acts) - maxCasesInAudit; more > 0 {
 		names = append(names, fmt.Sprintf("and %d more", more))
 	}
 	return strings.Join(names, " "), c.Acts[0].GetAct().GetTopic() + ": " + c.GetWhat()

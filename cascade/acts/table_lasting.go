@@ -54,39 +54,39 @@ func (t *LastingTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	var err error
 	switch {
 	case c.Kind == KindTaken:
-		return nil, putPlace(b, prefixTaken+body.GetVia(), body.GetReached())
+		return nil, putPosition(b, prefixAcked+body.GetVia(), body.GetReached())
 	case c.Kind == KindRelease:
 		return nil, release(b, body.GetActs())
-	case len(body.GetActs()) > 0 && t.full(b, &body, own):
-		return nil, &ledger.Refusal{Code: codeNoRoom, Text: ErrNoRoom.Error()}
+	case len(body.GetActs()) > 0 && t.isFull(b, &body, own):
+		return nil, &ledger.Refusal{Code: codeQuotaExceeded, Text: ErrQuotaExceeded.Error()}
 	case own:
-		err = unchanged(b, &body, lastingActsMax)
+		err = checkUnchanged(b, &body, lastingActsMax)
 	default:
-		err = putPlace(b, prefixHeld+body.GetVia(), body.GetReached())
+		err = putPosition(b, prefixHeld+body.GetVia(), body.GetReached())
 	}
 	for _, s := range body.GetActs() {
 		if err == nil && b.Get(actKey(s)) == nil {
-			s.Via = payer(&body, s)
-			err = put(b, s)
+			s.Via = quotaOwner(&body, s)
+			err = putAct(b, s)
 		}
 	}
 	return nil, err
 }
 
-// payer gives what stays a share of its own, so that files leave room for reports.
-func payer(c *wire.CommandActs, s *wire.StoredAct) string {
+// quotaOwner gives what stays a share of its own, so that files leave room for reports.
+func quotaOwner(c *wire.CommandActs, s *wire.StoredAct) string {
 	if strings.HasPrefix(s.GetAct().GetTopic(), Local) {
 		return Local
 	}
 	return c.GetVia()
 }
 
-// full counts what a neighbour only relays against the larger bound: a county that floods is held up at its city, and the city's line stays free.
-func (t *LastingTable) full(b *bbolt.Bucket, c *wire.CommandActs, own bool) bool {
+// isFull counts what a neighbour only relays against the larger bound: a county that floods is held up at its city, and the city's line stays free.
+func (t *LastingTable) isFull(b *bbolt.Bucket, c *wire.CommandActs, own bool) bool {
 	over := func(share string, shares uint64) bool {
 		var sum uint64
-		for _, v := range under(b, []byte(prefixShare+share)) {
-			sum += numberOf(v)
+		for _, v := range scanPrefix(b, []byte(prefixShare+share)) {
+			sum += decodeUint64(v)
 		}
 		return sum > shares*t.shareBytes
 	}
@@ -95,7 +95,7 @@ func (t *LastingTable) full(b *bbolt.Bucket, c *wire.CommandActs, own bool) bool
 		return over(fmt.Sprintf("%s%.6s", via, via), peerShares) || over(via, relayedShares)
 	}
 	return slices.ContainsFunc(c.GetActs(), func(s *wire.StoredAct) bool {
-		if payer(c, s) == Local {
+		if quotaOwner(c, s) == Local {
 			return over(Local, localShares)
 		}
 		return over(via, 1)
@@ -105,7 +105,7 @@ func (t *LastingTable) full(b *bbolt.Bucket, c *wire.CommandActs, own bool) bool
 func release(b *bbolt.Bucket, list []*wire.StoredAct) error {
 	for _, s := range list {
 		if seq := b.Get(actKey(s)); seq != nil {
-			if err := errors.Join(forget(b, numberOf(seq)), add(b, keyReleased, 1)); err != nil {
+			if err := errors.Join(deleteAct(b, decodeUint64(seq)), addToCounter(b, keyReleased, 1)); err != nil {
 				return err
 			}
 		}

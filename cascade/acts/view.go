@@ -16,17 +16,17 @@ func (l *Log) Read(cases ...Case) ([][]Act, error) {
 	out := make([][]Act, len(cases))
 	return out, l.Ledger.View(func(b *bbolt.Bucket) error {
 		for i, c := range cases {
-			for _, seq := range under(b, caseKey(c)) {
-				s, err := decode(b.Get(logKey(numberOf(seq))))
+			for _, seq := range scanPrefix(b, caseKey(c)) {
+				s, err := decodeAct(b.Get(logKey(decodeUint64(seq))))
 				if err == nil {
 					err = l.unseal(s)
 				}
 				if err != nil {
 					return err
 				}
-				out[i] = append(out[i], l.read(s))
+				out[i] = append(out[i], l.publicAct(s))
 			}
-			slices.SortFunc(out[i], compare)
+			slices.SortFunc(out[i], compareActs)
 		}
 		return nil
 	})
@@ -35,14 +35,14 @@ func (l *Log) Read(cases ...Case) ([][]Act, error) {
 // Holds tells whether there is an act of a case.
 func (l *Log) Holds(c Case) (held bool, err error) {
 	err = l.Ledger.View(func(b *bbolt.Bucket) error {
-		held = count(b, caseKey(c)) > 0
+		held = countPrefix(b, caseKey(c)) > 0
 		return nil
 	})
 	return held, err
 }
 
-// missing returns those of some open acts that the log does not hold.
-func (l *Log) missing(list []*wire.Act) ([]*wire.Act, error) {
+// filterMissing returns those of some open acts that the log does not hold.
+func (l *Log) filterMissing(list []*wire.Act) ([]*wire.Act, error) {
 	err := l.Ledger.View(func(b *bbolt.Bucket) error {
 		list = slices.DeleteFunc(list, func(a *wire.Act) bool { return b.Get(append(originKey(a), idOf(a)...)) != nil })
 		return nil
@@ -62,28 +62,28 @@ func (l *Log) Changes(after uint64, each func(c Case, origin identity.Site)) (ui
 
 // Follow is Changes with the acts themselves, of the topics that are wanted.
 func (l *Log) Follow(after uint64, wanted func(topic string) bool, each func(Act)) (uint64, error) {
-	var sealed error
+	var unsealErr error
 	err := l.walk(after, func(seq uint64, s *wire.StoredAct) bool {
 		if wanted(s.GetAct().GetTopic()) {
-			if sealed = l.unseal(s); sealed != nil {
+			if unsealErr = l.unseal(s); unsealErr != nil {
 				return false
 			}
-			a := l.read(s)
+			a := l.publicAct(s)
 			a.Place, a.via = seq, identity.Site(s.GetVia())
 			each(a)
 		}
 		after = seq
 		return true
 	})
-	return after, errors.Join(err, sealed)
+	return after, errors.Join(err, unsealErr)
 }
 
 // Released counts the acts that have left a lasting log. If that is not the number known, look may ask which places are still held.
-func (l *Log) Released(known uint64, look func(held func(place uint64) bool)) (uint64, error) {
+func (l *Log) Released(known uint64, inspect func(held func(place uint64) bool)) (uint64, error) {
 	err := l.Ledger.View(func(b *bbolt.Bucket) error {
-		if n := numberOf(b.Get([]byte(keyReleased))); n != known {
+		if n := decodeUint64(b.Get([]byte(keyReleased))); n != known {
 			known = n
-			look(func(place uint64) bool { return b.Get(logKey(place)) != nil })
+			inspect(func(place uint64) bool { return b.Get(logKey(place)) != nil })
 		}
 		return nil
 	})
@@ -92,14 +92,14 @@ func (l *Log) Released(known uint64, look func(held func(place uint64) bool)) (u
 
 // End is the place of the newest act.
 func (l *Log) End() (uint64, error) {
-	end, err := l.place(keyEnd)
+	end, err := l.position(keyEnd)
 	return end.GetSeq(), err
 }
 
 // Shed counts the acts that this site has had no room for.
 func (l *Log) Shed() (n uint64) {
 	_ = l.Ledger.View(func(b *bbolt.Bucket) error { // a ledger that cannot be read is told of elsewhere
-		n = numberOf(b.Get([]byte(keyShed)))
+		n = decodeUint64(b.Get([]byte(keyShed)))
 		return nil
 	})
 	return n
@@ -110,8 +110,8 @@ func (l *Log) walk(after uint64, f func(seq uint64, s *wire.StoredAct) bool) err
 	return l.Ledger.View(func(b *bbolt.Bucket) error {
 		c := b.Cursor()
 		for k, v := c.Seek(logKey(after + 1)); bytes.HasPrefix(k, []byte(prefixLog)); k, v = c.Next() {
-			s, err := decode(v)
-			if err != nil || !f(numberOf(k[len(prefixLog):]), s) {
+			s, err := decodeAct(v)
+			if err != nil || !f(decodeUint64(k[len(prefixLog):]), s) {
 				return err
 			}
 		}
@@ -119,22 +119,22 @@ func (l *Log) walk(after uint64, f func(seq uint64, s *wire.StoredAct) bool) err
 	})
 }
 
-func (l *Log) place(key string) (p *wire.LogPlace, err error) {
+func (l *Log) position(key string) (p *wire.LogPlace, err error) {
 	err = l.Ledger.View(func(b *bbolt.Bucket) error {
-		p = placeAt(b, key)
+		p = getPosition(b, key)
 		return nil
 	})
 	return p, err
 }
 
-// resume is where to go on for a peer that has taken this log up to held: there, or at the start when this log has no such place.
-func (l *Log) resume(peer identity.Site, held *wire.LogPlace) (after uint64, err error) {
+// resumePosition is where to go on for a peer that has taken this log up to held: there, or at the start when this log has no such place.
+func (l *Log) resumePosition(peer identity.Site, held *wire.LogPlace) (after uint64, err error) {
 	err = l.Ledger.View(func(b *bbolt.Bucket) error {
-		if taken := placeAt(b, prefixTaken+peer.String()); taken != nil && bytes.Equal(taken.GetHead(), held.GetHead()) { // the act there may have been released
+		if taken := getPosition(b, prefixAcked+peer.String()); taken != nil && bytes.Equal(taken.GetHead(), held.GetHead()) { // the act there may have been released
 			after = taken.GetSeq()
 			return nil
 		}
-		s, err := decode(b.Get(logKey(held.GetSeq())))
+		s, err := decodeAct(b.Get(logKey(held.GetSeq())))
 		if err == nil && bytes.Equal(s.GetHead(), held.GetHead()) {
 			after = held.GetSeq()
 		}

@@ -33,7 +33,7 @@ func TestSessionOfAChildReadsOnlyItsOwnActs(t *testing.T) {
 	compare := func(when string, want int) {
 		t.Helper()
 		var read, concerning []uint64
-		if err := s.walkFor(s.indexKeys(), 0, func(seq uint64, _ *wire.StoredAct) bool { read = append(read, seq); return true }); err != nil {
+		if err := s.walkForPeer(s.indexKeys(), 0, func(seq uint64, _ *wire.StoredAct) bool { read = append(read, seq); return true }); err != nil {
 			t.Fatal(err)
 		}
 		if err := s.walk(0, func(seq uint64, a *wire.StoredAct) bool {

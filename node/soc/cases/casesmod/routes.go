@@ -70,7 +70,7 @@ func CaseProblem(err error) error {
 		return api.Problemf(api.CodeBadRequest, "", "%v", err)
 	case errors.Is(err, cases.ErrUnknown):
 		return api.Problemf(api.CodeNotFound, "", "%v", err)
-	case errors.Is(err, acts.ErrChanged), errors.Is(err, acts.ErrFull), errors.Is(err, acts.ErrNoRoom):
+	case errors.Is(err, acts.ErrChanged), errors.Is(err, acts.ErrFull), errors.Is(err, acts.ErrQuotaExceeded):
 		return api.Problemf(api.CodeConflict, "", "%v", err)
 	}
 	return err

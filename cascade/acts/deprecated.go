@@ -1,0 +1,6 @@
+package acts
+
+// ErrNoRoom is the earlier name of [ErrQuotaExceeded].
+//
+// Deprecated: Use [ErrQuotaExceeded].
+var ErrNoRoom = ErrQuotaExceeded
