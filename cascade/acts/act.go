@@ -11,29 +11,29 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Case names what acts are about. It lies in ledgers and in the audit in clear.
+// Case identifies the subject of acts. It is stored unencrypted in ledgers and in the audit trail.
 type Case struct {
 	Topic string
 	Home  identity.Site
 	Key   string
 }
 
-// Act is one thing that was done about a case.
+// Act is one action taken on a case.
 type Act struct {
 	ID     string // 32 hex digits, the same at every site
 	Case   Case
-	Place  uint64 // in this site's log; only from Follow
+	Place  uint64 // position in this site's log; set only by Follow
 	Origin identity.Site
 	At     time.Time // by the origin's clock
 	Body   []byte
 
-	Unsigned bool // it has come without its origin's signature
+	Unsigned bool // received without its origin's signature
 
 	order int64
 	via   identity.Site
 }
 
-// storageKey is as much of an act as says where it lies.
+// storageKey returns the fields that locate the act: its case and its origin.
 func (a Act) storageKey() *wire.Act {
 	return &wire.Act{Topic: a.Case.Topic, Home: a.Case.Home.String(), Key: a.Case.Key, Origin: a.Origin.String()}
 }
@@ -44,13 +44,14 @@ func actOf(a *wire.Act, id []byte) Act {
 	return Act{ID: hex.EncodeToString(id), Case: caseOf(a), Origin: identity.Site(a.GetOrigin()), At: time.Unix(0, a.GetAt()).UTC(), Body: a.GetBody(), order: a.GetOrder()}
 }
 
-// compareActs is the order of a case: by time, and whatever the clocks say, behind all that its origin knew. Of equals the higher site comes later, so a county
-// that claims the end of time does not get the last word.
+// compareActs orders the acts of a case by time, except that an act follows all acts that its origin had seen,
+// regardless of clocks. On a tie the higher site sorts later, so a county that uses the maximum timestamp cannot make
+// its act the last one.
 func compareActs(a, b Act) int {
 	return cmp.Or(cmp.Compare(a.order, b.order), cmp.Compare(len(b.Origin.Prefix()), len(a.Origin.Prefix())), a.At.Compare(b.At), cmp.Compare(a.ID, b.ID))
 }
 
-// digest covers all of an open act but its mark.
+// digest hashes all fields of a decrypted act except its mark and its proof.
 func digest(a *wire.Act) []byte {
 	b := append(caseKey(caseOf(a)), a.GetOrigin()+"\x00"...)
 	for _, n := range []int64{a.GetAt(), a.GetOrder(), a.GetExpires()} {

@@ -1,27 +1,34 @@
-// Package acts carries what people do about a case to every site that has the case: its home, and all sites above it.
+// Package acts replicates acts, the actions that people take on a case, to every site that has the case: its home site
+// and all sites above it.
 //
-// Each site appends its own acts, and a case is the union of them in one order that every site computes alike. So sites work on a case while the line between
-// them is cut, and agree when it is back, whatever arrived first. What acts mean is their topic's business: it reads a case, judges, and appends, and [Log.Append]
-// refuses when the case has changed in between.
+// Each site appends its own acts. A case is the union of its acts, in an order that every site computes identically.
+// Sites can therefore work on a case while the link between them is down, and converge when it is restored, regardless
+// of the order of arrival. The owner of a topic defines the meaning of its acts: it reads a case, validates the action
+// and appends it, and [Log.Append] fails if the case has changed in between (optimistic locking).
 //
 // # Between sites
 //
-// A site keeps one log of all acts in the order in which it took them. Child and parent each tell how far they have taken the other's log, and are sent what
-// follows. A place is a number with the digest of the log up to it, so a log that was restored from a backup is read again from its start. Acts are named by their
-// digest: a repeat changes nothing, and nobody can say two things under one name.
+// A site keeps one log of all acts, in the order in which it committed them. Child and parent each report their
+// position in the other's log, and receive the acts after it. A position (a "place" in the API) is a sequence number
+// with the digest of the log up to that number, so a log that was restored from a backup is read again from its start.
+// An act's ID is its digest: a duplicate changes nothing, and two different acts cannot share an ID.
 //
-// A child is believed only about what was done in its subtree to cases of its subtree. The exception is a site's own acts, which it knows by their mark when they
-// are handed back after a restore. A parent may bring all that concerns the child. In both directions an act carries its origin's signature, which
-// cascade/attest verifies; one that fails is passed over.
+// A child is trusted only for acts that were made in its subtree on cases of its subtree. The exception is a site's own
+// acts, which it recognizes by their mark (a keyed digest) when they are sent back after a restore. A parent may send
+// every act that concerns the child. In both directions an act carries its origin's signature, which cascade/attest
+// verifies; an act that fails verification is skipped.
 //
-// # Bounds
+// # Limits
 //
-// An act is forgotten when it expires. A site adds at most 200 to a case. This site, its parent and each child have a share of 64 MiB each, beyond which the origin
-// that has most of it gives way: nobody's flood costs another's act.
+// An act is deleted when it expires. A site adds at most 200 acts to a case. This site, its parent and each child have
+// a quota of 64 MiB each. When a quota is exceeded, acts of the origin that uses most of it are evicted, so a flood
+// from one origin does not evict the acts of another.
 //
 // # Lasting logs
 //
-// What must never be lost lies in a log of its own ([LastingTable]), which neither expires nor sheds. When it is full it refuses, and the act stays with its
-// sender. Each side repeats its hello to say how far it has committed, so that a site can tell when its neighbours have an act ([Log.Passed]) before it lets go
-// of it ([Log.Release]). A topic may keep its acts at their origin ([Local]), or send them to all sites below their home ([Down]).
+// Acts that must never be lost are stored in a separate, lasting log ([LastingTable]), which neither expires nor evicts
+// them. When it is full it refuses new acts, which stay with their sender. Each side repeats its hello to acknowledge
+// how far it has committed, so that a site can check that its neighbours have an act ([Log.Passed]) before it removes
+// the act ([Log.Release]). A topic may keep its acts at their origin ([Local]), or send them to all sites below their
+// home ([Down]).
 package acts

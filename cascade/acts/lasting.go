@@ -12,26 +12,27 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Beginnings of topics that say how far the acts of a lasting log travel. Those of other topics are held from their home up.
+// These topic prefixes set how far the acts of a lasting log are replicated. Acts of other topics are stored at their
+// home site and the sites above it.
 const (
-	Local = "local." // they never leave their origin
-	Down  = "down."  // every site below their home gets them too
+	Local = "local." // acts never leave their origin
+	Down  = "down."  // acts also go to every site below their home
 )
 
-// ErrQuotaExceeded says that a lasting log holds as much of this site as it may. Nothing was written.
+// ErrQuotaExceeded means that this site has used up its quota in a lasting log. Nothing was written.
 var ErrQuotaExceeded = errors.New("the ledger holds as much of open cases as it may: close what is done")
 
 func (l *Log) hasScope(a *wire.Act, prefix string) bool {
 	return l.Lasting && strings.HasPrefix(a.GetTopic(), prefix)
 }
 
-// belongsAt tells whether a site is to hold an act that its parent has.
+// belongsAt reports whether site should store an act that its parent has.
 func (s *session) belongsAt(a *wire.Act, site identity.Site) bool {
 	home := identity.Site(a.GetHome())
 	return s.topology.Carries(site, home) || s.hasScope(a, Down) && s.topology.Contains(home, site)
 }
 
-// Release takes acts out of a lasting log. The caller has put them somewhere else, and has asked Passed.
+// Release removes acts from a lasting log. The caller must have stored them elsewhere and checked [Log.Passed].
 func (l *Log) Release(ctx context.Context, list []Act) error {
 	command := &wire.CommandActs{}
 	for _, a := range list {
@@ -44,7 +45,7 @@ func (l *Log) Release(ctx context.Context, list []Act) error {
 	return l.propose(ctx, KindRelease, command)
 }
 
-// Passed tells whether each neighbour has committed all of the acts that concern it.
+// Passed reports whether each neighbour has committed all acts in list that concern it.
 func (l *Log) Passed(list []Act, neighbours []identity.Site) (bool, error) {
 	for _, peer := range neighbours {
 		taken, err := l.position(prefixAcked + peer.String())
@@ -61,7 +62,7 @@ func (l *Log) Passed(list []Act, neighbours []identity.Site) (bool, error) {
 	return true, nil
 }
 
-// acknowledge tells the peer how far its log is committed here, unless it was told.
+// acknowledge sends the peer the position up to which its log is committed here, unless that position was already sent.
 func (s *session) acknowledge() error {
 	held, err := s.position(prefixHeld + s.peer.String())
 	if err != nil || bytes.Equal(held.GetHead(), s.ackedHead) {
@@ -71,7 +72,7 @@ func (s *session) acknowledge() error {
 	return s.conn.Write(helloFrame(s.maskPosition(held)))
 }
 
-// recordAck writes down how far the peer has committed this site's log.
+// recordAck stores the position up to which the peer has committed this site's log.
 func (s *session) recordAck(ctx context.Context, held *wire.LogPlace) error {
 	known, err := s.position(prefixAcked + s.peer.String())
 	if err != nil {

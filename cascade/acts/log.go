@@ -18,13 +18,14 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Errors of Append after which nothing was written.
+// Append returns these errors without having written anything.
 var (
 	ErrChanged = errors.New("somebody else has acted on it meanwhile")
 	ErrFull    = errors.New("this site has acted on it as often as it may")
 )
 
-// Log is the acts that a site holds. All fields but Tree, Lasting and Signatures are required; any goroutine may use it.
+// Log holds the acts of a site. All fields except Tree, Lasting and Signatures are required. It is safe for concurrent
+// use.
 type Log struct {
 	Site   identity.Site
 	Tree   *topology.Lineage
@@ -32,7 +33,7 @@ type Log struct {
 	Sealer *gmcrypto.Sealer
 	Logger *slog.Logger
 
-	Lasting    bool            // Ledger is a LastingTable
+	Lasting    bool            // true if Ledger is a LastingTable
 	Signatures *attest.Service // nil: nothing is signed or verified
 
 	endings wire.Endings
@@ -42,14 +43,15 @@ type Log struct {
 // Draft is an act to be appended.
 type Draft struct {
 	Case    Case
-	Seen    []Act // the case as it was read and judged
+	Seen    []Act // the acts of the case on which this draft is based
 	Body    []byte
-	Expires time.Time // not in a lasting log
+	Expires time.Time // ignored in a lasting log
 
-	Unjudged bool // it holds whatever else has happened to the case
+	Unjudged bool // append even if the case has changed since Seen was read
 }
 
-// Append commits drafts, all or none, in the name of this site and the actor of ctx, and returns their IDs. what is a word for the audit.
+// Append commits drafts atomically on behalf of this site and the actor of ctx, and returns their IDs. auditLabel names
+// the action in the audit trail.
 func (l *Log) Append(ctx context.Context, auditLabel string, drafts ...Draft) ([]string, error) {
 	command := &wire.CommandActs{Via: l.Site.String(), What: auditLabel}
 	now := time.Now().UnixNano()
@@ -89,7 +91,7 @@ func (l *Log) Append(ctx context.Context, auditLabel string, drafts ...Draft) ([
 	return ids, nil
 }
 
-// Refused counts acts and sessions of other sites that were turned down since the start.
+// Refused returns the number of acts and sessions of other sites that were refused since startup.
 func (l *Log) Refused() uint64 { return l.endings.Refused() + l.endings.Malformed() }
 
 func (l *Log) commandKind(expiring, lasting uint16) uint16 {
@@ -111,7 +113,8 @@ func (l *Log) computeMark(a *wire.Act) []byte { return l.Sealer.BlindIndex("act"
 
 func sealContext(id []byte) []byte { return append([]byte("fengsui act v1"), id...) }
 
-// seal copies field by field: what a peer has added to a message is not covered by the digest, and is not kept.
+// seal returns the act with its body encrypted. It copies field by field, so that unknown fields added by a peer, which
+// the digest does not cover, are not stored.
 func (l *Log) seal(a *wire.Act) *wire.StoredAct {
 	id := idOf(a)
 	return &wire.StoredAct{Id: id, Act: &wire.Act{
@@ -120,7 +123,7 @@ func (l *Log) seal(a *wire.Act) *wire.StoredAct {
 	}}
 }
 
-// unseal opens the body in place.
+// unseal decrypts the body in place.
 func (l *Log) unseal(s *wire.StoredAct) (err error) {
 	if s.Act.Body, err = l.Sealer.Open(nil, s.Act.Body, sealContext(s.GetId())); err != nil {
 		return fmt.Errorf("open act %x: %w", s.GetId(), err)

@@ -13,15 +13,16 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// commitPause lies between two commits of one session: a peer that floods takes little of the ledger's time.
+// commitPause is the delay between two commits of one session. It limits the load that a flooding peer can put on the
+// ledger.
 const commitPause = 20 * time.Millisecond
 
-// Serve exchanges acts with a child until the stream or ctx ends. Who may open it was decided before.
+// Serve exchanges acts with a child until the stream or ctx ends. The caller must have authorized the child.
 func (l *Log) Serve(ctx context.Context, conn net.Conn, child identity.Peer) error {
 	return l.exchange(ctx, conn, child.Site)
 }
 
-// Uplink exchanges acts with the parent, one session after another, until ctx ends. It belongs on the node that leads the site.
+// Uplink exchanges acts with the parent, one session after another, until ctx ends. It should run on the site's leader.
 func (l *Log) Uplink(ctx context.Context, parent identity.Site, open func(context.Context) (net.Conn, error)) error {
 	wire.Keep(ctx, func(ctx context.Context) (bool, error) {
 		conn, err := open(ctx)
@@ -43,9 +44,9 @@ type session struct {
 	conn      *wire.Conn
 	peer      identity.Site
 	upward    bool            // the peer is the parent
-	ackedHead []byte          // head of the place in the peer's log that was last acknowledged
-	topology  *topology.Chart // the session ends with the next
-	scope     []byte          // what it says of the lower of the two
+	ackedHead []byte          // digest of the last acknowledged position in the peer's log
+	topology  *topology.Chart // the session ends when the topology changes
+	scope     []byte          // the lower site's scope in the topology, plus the signature exceptions
 }
 
 func (l *Log) session(conn *wire.Conn, peer identity.Site) *session {
@@ -82,7 +83,7 @@ func (l *Log) exchange(ctx context.Context, conn net.Conn, peer identity.Site) e
 	return l.endings.End(s.conn, peer, err, func(st *wire.Status) wire.Message { return &wire.ActsFrame{Body: &wire.ActsFrame_End{End: st}} })
 }
 
-// handshake returns how far the peer has taken this site's log.
+// handshake exchanges hellos and returns the peer's position in this site's log.
 func (s *session) handshake() (*wire.LogPlace, error) {
 	held, err := s.position(prefixHeld + s.peer.String())
 	if err != nil {
@@ -106,8 +107,9 @@ func (s *session) handshake() (*wire.LogPlace, error) {
 	return s.maskPosition(theirs.GetHello().GetHeld()), err
 }
 
-// maskPosition ties a place to the scope in which it was reached, and unties it again. Acts that were passed over or not believed in one scope may count in the next:
-// there the place fits no log, which is then read from its start.
+// maskPosition binds a position to the scope in which it was reached; a second call undoes the first. Acts that were
+// skipped or not trusted in one scope may be valid in another. In a different scope the position matches no log, so the
+// log is read from its start.
 func (s *session) maskPosition(p *wire.LogPlace) *wire.LogPlace {
 	if p == nil || len(s.scope) == 0 {
 		return p
@@ -124,7 +126,8 @@ func unexpectedFrameError(f *wire.ActsFrame) error {
 	return wire.Refuse(wire.CodeMalformed, "want one hello, then pages")
 }
 
-// send follows the log. What the peer brought before this session is handed back to it, for it may have been restored since.
+// send streams the log to the peer. Acts that the peer sent before this session are sent back to it, because it may
+// have been restored from a backup since.
 func (s *session) send(ctx context.Context, held *wire.LogPlace) error {
 	after, err := s.resumePosition(s.peer, held)
 	if err != nil {
@@ -155,7 +158,8 @@ func (s *session) send(ctx context.Context, held *wire.LogPlace) error {
 		}); err != nil {
 			return err
 		}
-		// An empty page moves the peer behind its own acts, or the next session would hand back what it has released.
+		// An empty page advances the peer's position past its own acts. Otherwise the next session would send back acts
+		// that the peer has released.
 		if after = reached.Seq; len(pending) > 0 || s.Lasting && sawPeerActs {
 			if err := s.writePage(ctx, pending, reached); err != nil {
 				return err
@@ -184,7 +188,8 @@ func (s *session) writePage(ctx context.Context, list []*wire.StoredAct, reached
 	return s.conn.Write(&wire.ActsFrame{Body: &wire.ActsFrame_Page{Page: page}})
 }
 
-// concerns tells whether the peer gets an act: a child all about its subtree, the parent all but what was done above it.
+// concerns reports whether an act is sent to the peer. A child gets all acts about its subtree. The parent gets all
+// acts except those made above it.
 func (s *session) concerns(a *wire.Act) bool {
 	switch {
 	case s.hasScope(a, Local):
@@ -196,7 +201,7 @@ func (s *session) concerns(a *wire.Act) bool {
 	return s.belongsAt(a, s.peer)
 }
 
-// isTrusted tells whether the peer may say that an act was done.
+// isTrusted reports whether the peer is an acceptable source for the act.
 func (s *session) isTrusted(a *wire.Act) bool {
 	origin, home := identity.Site(a.GetOrigin()), identity.Site(a.GetHome())
 	switch {

@@ -21,24 +21,25 @@ func itemOf(a *wire.Act) attest.Item {
 	return attest.Item{Origin: identity.Site(a.GetOrigin()), Digest: gmcrypto.SM3(digest(a), a.GetMark()), Proof: a.GetProof()}
 }
 
-// hasOwnMark tells whether an open act carries this site's mark.
+// hasOwnMark reports whether a decrypted act carries this site's mark.
 func (l *Log) hasOwnMark(a *wire.Act) bool {
 	return a.GetOrigin() == l.Site.String() && subtle.ConstantTimeCompare(a.GetMark(), l.computeMark(a)) == 1
 }
 
-// isOwn tells whether this site has made an open act. What a parent only says so of is never signed here.
+// isOwn reports whether this site made a decrypted act. A parent's claim is not enough, so this site never signs an act
+// forged in its name.
 func (l *Log) isOwn(s *wire.StoredAct) bool {
 	return s.GetAct().GetOrigin() == l.Site.String() && (s.GetVia() == l.Site.String() || l.hasOwnMark(s.GetAct()))
 }
 
-// publicAct returns an open act as callers see it.
+// publicAct converts a decrypted stored act to the form that callers see.
 func (l *Log) publicAct(s *wire.StoredAct) Act {
 	a := actOf(s.GetAct(), s.GetId())
 	a.Unsigned = l.Signatures != nil && len(s.GetAct().GetProof()) == 0 && !l.isOwn(s)
 	return a
 }
 
-// sign gives open acts their proofs, and returns the chains that go with them.
+// sign attaches proofs to decrypted acts, and returns the certificate chains to send with them.
 func (s *session) sign(ctx context.Context, list []*wire.StoredAct) ([][]byte, error) {
 	items := make([]attest.Item, len(list))
 	for i, a := range list {
@@ -55,7 +56,8 @@ func (s *session) sign(ctx context.Context, list []*wire.StoredAct) ([][]byte, e
 	return chains, err
 }
 
-// verify returns, sealed, the acts of a page that may be stored. Those that are held already are left out: they may be older than signatures.
+// verify checks the acts of a page and returns the acceptable ones, encrypted. Acts that are already stored are
+// omitted, because they may predate signatures.
 func (s *session) verify(ctx context.Context, chains [][]byte, list []*wire.Act) (accepted []*wire.StoredAct, err error) {
 	if list, err = s.filterMissing(list); err != nil {
 		return nil, err

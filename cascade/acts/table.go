@@ -17,7 +17,7 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// Commands of the table. The numbers are a file format.
+// Command kinds of the table. The numbers are stored on disk and must not change.
 const (
 	KindAppend uint16 = 540 // acts of this site
 	KindAccept uint16 = 541 // acts from the parent or a child
@@ -26,11 +26,11 @@ const (
 // Kinds lists the table's command kinds.
 func Kinds() []uint16 { return []uint16{KindAppend, KindAccept} }
 
-// Bounds of what is kept.
+// Storage limits.
 const (
-	caseActsMax          = 200      // of one origin in one case
-	shareBytesMax        = 64 << 20 // of what came by way of one site
-	maxExpiredPerCommand = 1000     // in one command
+	caseActsMax          = 200      // per origin and case
+	shareBytesMax        = 64 << 20 // quota for acts received through one site
+	maxExpiredPerCommand = 1000
 )
 
 // Refusal codes of the table.
@@ -40,7 +40,7 @@ const (
 	codeQuotaExceeded
 )
 
-// The bucket. Texts in keys end with a zero byte, numbers are 8 bytes, big-endian.
+// Key layout of the bucket. Strings in keys end with a zero byte, and numbers are 8 bytes, big-endian.
 const (
 	prefixLog    = "l" // seq → StoredAct
 	prefixCase   = "c" // topic, home, key, origin, id → seq
@@ -48,13 +48,13 @@ const (
 	prefixShare  = "s" // share → bytes held
 	prefixHeld   = "h" // via → seq and head, in the log of that site
 	keyEnd       = "e" // → seq and head, in this log
-	keyShed      = "d" // → acts that found no room, or gave way before their time
+	keyShed      = "d" // → number of acts dropped or evicted before they expired
 
-	prefixAcked = "t" // peer → seq and head in this log, up to which it has committed; of a lasting log
-	keyReleased = "r" // → acts that were released
+	prefixAcked = "t" // peer → seq and head in this log, up to which it has committed; lasting logs only
+	keyReleased = "r" // → number of acts released
 )
 
-// seenUnchecked stands for the number of acts seen where that does not matter.
+// seenUnchecked replaces the number of acts seen for a draft that skips the optimistic locking check.
 const seenUnchecked = math.MaxUint32
 
 func encodeUint64(n uint64) []byte { return binary.BigEndian.AppendUint64(nil, n) }
@@ -76,7 +76,8 @@ func originKey(a *wire.Act) []byte { return append(caseKey(caseOf(a)), a.GetOrig
 
 func actKey(s *wire.StoredAct) []byte { return append(originKey(s.GetAct()), s.GetId()...) }
 
-// shareOf says who pays for an act: the site it came from, and within that its origin, down to counties. Sites that a county invents below itself buy no room.
+// shareOf returns the quota key that an act is charged to: the site it came from, and its origin truncated to county
+// level. A county therefore gains no quota by inventing sites below itself.
 func shareOf(s *wire.StoredAct) string {
 	return fmt.Sprintf("%s\x00%.6s", s.GetVia(), s.GetAct().GetOrigin())
 }
@@ -85,7 +86,7 @@ func expiryKey(s *wire.StoredAct, seq uint64) []byte {
 	return fmt.Appendf(nil, "%s%s%s%s", prefixExpiry, shareOf(s), encodeUint64(uint64(s.GetAct().GetExpires())), encodeUint64(seq))
 }
 
-// scanPrefix goes through the keys that begin with prefix.
+// scanPrefix iterates over the entries whose keys begin with prefix.
 func scanPrefix(b *bbolt.Bucket, prefix []byte) iter.Seq2[[]byte, []byte] {
 	return func(yield func(k, v []byte) bool) {
 		c := b.Cursor()
@@ -106,7 +107,7 @@ func addToCounter(b *bbolt.Bucket, key string, n int) error {
 	return b.Put([]byte(key), encodeUint64(decodeUint64(b.Get([]byte(key)))+uint64(n)))
 }
 
-// getPosition is nil where none is written down.
+// getPosition returns the log position stored under key, or nil if there is none.
 func getPosition(b *bbolt.Bucket, key string) *wire.LogPlace {
 	v := b.Get([]byte(key))
 	if v == nil {
@@ -127,13 +128,13 @@ func decodeAct(v []byte) (*wire.StoredAct, error) {
 	return s, nil
 }
 
-// Table keeps acts. All of its state lies in the bucket.
+// Table is the ledger table that stores acts. All of its state is in its bucket.
 type Table struct{ shareBytes uint64 }
 
 // NewTable returns the table.
 func NewTable() *Table { return &Table{shareBytesMax} }
 
-// Apply carries out one command. Either may be repeated.
+// Apply applies one command. Both command kinds are idempotent.
 func (t *Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if c.Kind != KindAppend && c.Kind != KindAccept || c.Version > 1 {
 		return nil, fmt.Errorf("command kind %d, version %d, does not belong to acts: upgrade this node", c.Kind, c.Version)
@@ -171,14 +172,15 @@ func (t *Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	return nil, t.enforceQuota(b, body.GetVia())
 }
 
-// checkUnchanged refuses acts that were judged by a case which has grown since: of two clicks at once, one has to look again.
+// checkUnchanged refuses acts whose case has grown since it was read (optimistic locking), and acts whose origin
+// already has maxActs acts in the case.
 func checkUnchanged(b *bbolt.Bucket, c *wire.CommandActs, maxActs int) error {
 	if len(c.GetSeen()) != len(c.GetActs()) {
 		return errors.New("acts: not each says what it has seen")
 	}
 	for i, s := range c.GetActs() {
 		switch {
-		case b.Get(actKey(s)) != nil: // the same command again
+		case b.Get(actKey(s)) != nil: // a retry of the same command
 		case c.Seen[i] != seenUnchecked && countPrefix(b, caseKey(caseOf(s.GetAct()))) != int(c.Seen[i]):
 			return &ledger.Refusal{Code: codeChanged, Text: ErrChanged.Error()}
 		case countPrefix(b, originKey(s.GetAct())) >= maxActs:
@@ -221,7 +223,8 @@ func deleteExpired(b *bbolt.Bucket, now int64) error {
 	return nil
 }
 
-// enforceQuota keeps what came by way of one site within bounds. The county that has most of it gives way, with what would expire first.
+// enforceQuota keeps the acts received through one site within their quota. It evicts acts of the county that uses the
+// most, earliest expiry first.
 func (t *Table) enforceQuota(b *bbolt.Bucket, via string) error {
 	for {
 		var totalBytes, largestBytes uint64
@@ -253,10 +256,10 @@ func deleteAct(b *bbolt.Bucket, seq uint64) error {
 	return errors.Join(addToCounter(b, prefixShare+shareOf(s), -len(v)), b.Delete(logKey(seq)), b.Delete(actKey(s)), b.Delete(expiryKey(s, seq)))
 }
 
-// maxCasesInAudit is how many cases a line of the audit names.
+// maxCasesInAudit is the maximum number of cases that one audit entry names.
 const maxCasesInAudit = 20
 
-// AboutLasting is About for a lasting log, whose commands end with the act that was asked for.
+// AboutLasting is like [About] for a lasting log, in whose commands the last act is the requested one.
 func AboutLasting(body []byte) (object, what string) {
 	var c wire.CommandActs
 	if proto.Unmarshal(body, &c) != nil || len(c.GetActs()) == 0 {
@@ -265,7 +268,7 @@ func AboutLasting(body []byte) (object, what string) {
 	return c.Acts[len(c.Acts)-1].GetAct().GetKey(), c.GetWhat()
 }
 
-// About says of a command which cases it concerns and what was done, for the audit.
+// About returns the cases that a command concerns and the action taken, for the audit trail.
 func About(body []byte) (object, what string) {
 	var c wire.CommandActs
 	if proto.Unmarshal(body, &c) != nil || len(c.GetActs()) == 0 {

@@ -13,35 +13,36 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// Commands of the lasting table. The numbers are a file format.
+// Command kinds of the lasting table. The numbers are stored on disk and must not change.
 const (
 	KindAppendLasting uint16 = 600
 	KindAcceptLasting uint16 = 601
-	KindTaken         uint16 = 602 // a neighbour has committed this log up to a place
+	KindTaken         uint16 = 602 // a neighbour has committed this log up to a position
 	KindRelease       uint16 = 603
 )
 
-// LastingKinds lists them.
+// LastingKinds lists the lasting table's command kinds.
 func LastingKinds() []uint16 {
 	return []uint16{KindAppendLasting, KindAcceptLasting, KindTaken, KindRelease}
 }
 
-// Bounds of a lasting log.
+// Limits of a lasting log.
 const (
-	lastingActsMax  = 10_000    // of this site in one case
-	lastingBytesMax = 128 << 20 // one share: what this site may have of acts that travel
-	localShares     = 8         // of acts that stay
-	peerShares      = 2         // of a neighbour's own acts, which this site may release later than it does
-	relayedShares   = 16        // of all that came by way of one neighbour
+	lastingActsMax  = 10_000    // acts of this site per case
+	lastingBytesMax = 128 << 20 // one share: the quota for this site's replicated acts
+	localShares     = 8         // shares for acts of Local topics
+	peerShares      = 2         // shares for a neighbour's own acts, which this site may release later than the neighbour
+	relayedShares   = 16        // shares for all acts received through one neighbour
 )
 
-// LastingTable keeps acts until they are released. Where Table sheds, it refuses: the act stays with its sender, who offers it again.
+// LastingTable stores acts until they are released. Unlike [Table], it refuses new acts when it is full instead of
+// evicting old ones. A refused act stays with its sender, which offers it again.
 type LastingTable struct{ shareBytes uint64 }
 
 // NewLastingTable returns the table.
 func NewLastingTable() *LastingTable { return &LastingTable{lastingBytesMax} }
 
-// Apply carries out one command. Each may be repeated.
+// Apply applies one command. All command kinds are idempotent.
 func (t *LastingTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if !slices.Contains(LastingKinds(), c.Kind) || c.Version > 1 {
 		return nil, fmt.Errorf("command kind %d, version %d, does not belong to lasting acts: upgrade this node", c.Kind, c.Version)
@@ -73,7 +74,8 @@ func (t *LastingTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	return nil, err
 }
 
-// quotaOwner gives what stays a share of its own, so that files leave room for reports.
+// quotaOwner returns the quota that an act is charged to. Local acts have a quota of their own, so that files cannot
+// use up the space for reports.
 func quotaOwner(c *wire.CommandActs, s *wire.StoredAct) string {
 	if strings.HasPrefix(s.GetAct().GetTopic(), Local) {
 		return Local
@@ -81,7 +83,8 @@ func quotaOwner(c *wire.CommandActs, s *wire.StoredAct) string {
 	return c.GetVia()
 }
 
-// isFull counts what a neighbour only relays against the larger bound: a county that floods is held up at its city, and the city's line stays free.
+// isFull reports whether a quota that applies to the command is exceeded. Acts that a neighbour only relays count
+// against the larger limit, so a flooding county is blocked at its city, and the city's link stays usable.
 func (t *LastingTable) isFull(b *bbolt.Bucket, c *wire.CommandActs, own bool) bool {
 	over := func(share string, shares uint64) bool {
 		var sum uint64

@@ -32,7 +32,7 @@ func (l *Log) Read(cases ...Case) ([][]Act, error) {
 	})
 }
 
-// Holds tells whether there is an act of a case.
+// Holds reports whether the log has any act of the case.
 func (l *Log) Holds(c Case) (held bool, err error) {
 	err = l.Ledger.View(func(b *bbolt.Bucket) error {
 		held = countPrefix(b, caseKey(c)) > 0
@@ -41,7 +41,7 @@ func (l *Log) Holds(c Case) (held bool, err error) {
 	return held, err
 }
 
-// filterMissing returns those of some open acts that the log does not hold.
+// filterMissing returns the decrypted acts in list that are not yet in the log.
 func (l *Log) filterMissing(list []*wire.Act) ([]*wire.Act, error) {
 	err := l.Ledger.View(func(b *bbolt.Bucket) error {
 		list = slices.DeleteFunc(list, func(a *wire.Act) bool { return b.Get(append(originKey(a), idOf(a)...)) != nil })
@@ -50,7 +50,8 @@ func (l *Log) filterMissing(list []*wire.Act) ([]*wire.Act, error) {
 	return list, err
 }
 
-// Changes tells of each act that this site has taken after a place in its log, 0 being the start, and returns the place of the last.
+// Changes calls each for every act after the given position in this site's log, and returns the position of the last
+// one. Position 0 is the start.
 func (l *Log) Changes(after uint64, each func(c Case, origin identity.Site)) (uint64, error) {
 	err := l.walk(after, func(seq uint64, s *wire.StoredAct) bool {
 		after = seq
@@ -60,7 +61,7 @@ func (l *Log) Changes(after uint64, each func(c Case, origin identity.Site)) (ui
 	return after, err
 }
 
-// Follow is Changes with the acts themselves, of the topics that are wanted.
+// Follow is like [Log.Changes], but passes the acts themselves, and only those of the wanted topics.
 func (l *Log) Follow(after uint64, wanted func(topic string) bool, each func(Act)) (uint64, error) {
 	var unsealErr error
 	err := l.walk(after, func(seq uint64, s *wire.StoredAct) bool {
@@ -78,7 +79,8 @@ func (l *Log) Follow(after uint64, wanted func(topic string) bool, each func(Act
 	return after, errors.Join(err, unsealErr)
 }
 
-// Released counts the acts that have left a lasting log. If that is not the number known, look may ask which places are still held.
+// Released returns the number of acts released from a lasting log. If that differs from known, it calls inspect, which
+// can test whether a position is still held.
 func (l *Log) Released(known uint64, inspect func(held func(place uint64) bool)) (uint64, error) {
 	err := l.Ledger.View(func(b *bbolt.Bucket) error {
 		if n := decodeUint64(b.Get([]byte(keyReleased))); n != known {
@@ -90,22 +92,22 @@ func (l *Log) Released(known uint64, inspect func(held func(place uint64) bool))
 	return known, err
 }
 
-// End is the place of the newest act.
+// End returns the position of the newest act.
 func (l *Log) End() (uint64, error) {
 	end, err := l.position(keyEnd)
 	return end.GetSeq(), err
 }
 
-// Shed counts the acts that this site has had no room for.
+// Shed returns the number of acts that this site has dropped or evicted for lack of space.
 func (l *Log) Shed() (n uint64) {
-	_ = l.Ledger.View(func(b *bbolt.Bucket) error { // a ledger that cannot be read is told of elsewhere
+	_ = l.Ledger.View(func(b *bbolt.Bucket) error { // an unreadable ledger is reported elsewhere
 		n = decodeUint64(b.Get([]byte(keyShed)))
 		return nil
 	})
 	return n
 }
 
-// walk shows the acts behind a place, sealed, as long as f returns true.
+// walk calls f with each act after the given position, still encrypted, until f returns false.
 func (l *Log) walk(after uint64, f func(seq uint64, s *wire.StoredAct) bool) error {
 	return l.Ledger.View(func(b *bbolt.Bucket) error {
 		c := b.Cursor()
@@ -127,7 +129,8 @@ func (l *Log) position(key string) (p *wire.LogPlace, err error) {
 	return p, err
 }
 
-// resumePosition is where to go on for a peer that has taken this log up to held: there, or at the start when this log has no such place.
+// resumePosition returns the position after which to resume sending to a peer that has committed this log up to held.
+// It returns 0, the start, if this log has no such position.
 func (l *Log) resumePosition(peer identity.Site, held *wire.LogPlace) (after uint64, err error) {
 	err = l.Ledger.View(func(b *bbolt.Bucket) error {
 		if taken := getPosition(b, prefixAcked+peer.String()); taken != nil && bytes.Equal(taken.GetHead(), held.GetHead()) { // the act there may have been released

@@ -13,28 +13,30 @@ import (
 )
 
 const (
-	indexSlack     = 1024 // acts that may be added before those that have left the log are dropped from the index
-	indexBatchSize = 256  // places that a session takes from it at a time
+	indexSlack     = 1024 // extra acts that may be added before a rebuild drops the deleted ones
+	indexBatchSize = 256  // positions that a session fetches at a time
 	keyDown        = "down"
 )
 
-// index tells the session of a child which places in the log may concern it. Without it every child would have the parent read the acts of all the
-// others, also at each reconnect. It holds at most twice the acts that the log held when it was built, and indexSlack.
+// index lists the log positions that may concern each child. Without it, the parent would read the acts of all other
+// children for each child, and again at each reconnect. It holds at most twice as many acts as the log had when the
+// index was built, plus indexSlack.
 type index struct {
 	mu        sync.Mutex
 	positions *positionsByKey
-	end       *wire.LogPlace // up to which the log was read
-	addsLeft  int            // acts that may be added before it is built anew
+	end       *wire.LogPlace // position up to which the log is indexed
+	addsLeft  int            // acts that may be added before the next rebuild
 }
 
-// positionsByKey has rising places by keyHome, keyVia and keyDown. It is behind a pointer so that a Log stays comparable.
+// positionsByKey maps keyHome, keyVia and keyDown keys to ascending log positions. The index holds it by pointer so
+// that Log stays comparable.
 type positionsByKey map[string][]uint64
 
 func keyHome(prefix string) string { return "home " + prefix }
 
 func keyVia(site string) string { return "via " + site }
 
-// update reads what the log has taken since the last call.
+// update indexes the acts that were added to the log since the last call.
 func (in *index) update(b *bbolt.Bucket) error {
 	end := getPosition(b, keyEnd)
 	if in.end != nil && end.GetSeq() == in.end.GetSeq() && bytes.Equal(end.GetHead(), in.end.GetHead()) {
@@ -58,7 +60,7 @@ func (in *index) update(b *bbolt.Bucket) error {
 		in.add(decodeUint64(k[len(prefixLog):]), a)
 	}
 	if in.end = end; rebuild {
-		in.addsLeft = indexSlack - in.addsLeft // as many again as it holds now
+		in.addsLeft = indexSlack - in.addsLeft // the current number of acts plus indexSlack
 	}
 	return nil
 }
@@ -77,7 +79,7 @@ func (in *index) add(seq uint64, a *wire.StoredAct) {
 	in.addsLeft--
 }
 
-// next returns the first places behind after that are listed under any of the keys.
+// next returns the first positions greater than after that are listed under any of the keys.
 func (in *index) next(l *Log, keys []string, after uint64) (list []uint64, _ error) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -94,7 +96,7 @@ func (in *index) next(l *Log, keys []string, after uint64) (list []uint64, _ err
 	return list[:min(len(list), indexBatchSize)], nil
 }
 
-// indexKeys lists the keys under which all acts lie that concern a child, or came from it.
+// indexKeys returns the index keys that cover all acts that concern the child or came from it.
 func (s *session) indexKeys() []string {
 	keys := []string{keyDown, keyVia(s.peer.String()), keyHome(s.peer.Prefix())}
 	for _, ward := range s.topology.Wards(s.peer) {
@@ -103,7 +105,7 @@ func (s *session) indexKeys() []string {
 	return keys
 }
 
-// walkForPeer is walk that leaves out, for a child, acts which cannot concern it.
+// walkForPeer is like walk, but if the peer is a child it skips acts that cannot concern that child.
 func (s *session) walkForPeer(keys []string, after uint64, f func(seq uint64, a *wire.StoredAct) bool) error {
 	if s.upward {
 		return s.walk(after, f)
