@@ -28,8 +28,8 @@ func keyName(origin identity.Site, id keyID) string { return fmt.Sprintf("key/%s
 
 func (k *key) name() string { return keyName(k.Site, idOf(k.Key)) }
 
-// verify returns nil for a chain that is not a site's, or leads to no known root.
-func (s *Service) verify(encoded []byte) *key {
+// verifyChain returns nil for a chain that is not a site's, or leads to no known root.
+func (s *Service) verifyChain(encoded []byte) *key {
 	if len(encoded) == 0 || len(encoded) > wire.ProofChainBytesMax {
 		return nil
 	}
@@ -54,66 +54,66 @@ func (s *Service) verify(encoded []byte) *key {
 	return k
 }
 
-// stored returns a key from the store, or nil. Where its chain passes through a key of this site's own chain, the present certificates take the place of the
+// loadKey returns a key from the store, or nil. Where its chain passes through a key of this site's own chain, the present certificates take the place of the
 // earlier ones: this site may have joined a parent since.
-func (s *Service) stored(name string) (*key, error) {
+func (s *Service) loadKey(name string) (*key, error) {
 	r, found, err := s.cfg.Store.Get(name)
 	if !found {
 		return nil, err
 	}
-	present := s.cfg.Signer.Chain()
-	own := parseChain(joinChain(present))
+	current := s.cfg.Signer.Chain()
+	own := parseChain(encodeChain(current))
 	var below [][]byte
 	for _, c := range parseChain(r.Data) {
 		if i := slices.IndexFunc(own, func(o *identity.Certificate) bool { return o.Site() == c.Site() && o.PublicKey().Equal(c.PublicKey()) }); i >= 0 {
-			if k := s.verify(joinChain(append(below, present[i:]...))); k != nil {
+			if k := s.verifyChain(encodeChain(append(below, current[i:]...))); k != nil {
 				return k, nil
 			}
 			break
 		}
 		below = append(below, c.Raw())
 	}
-	return s.verify(r.Data), nil
+	return s.verifyChain(r.Data), nil
 }
 
-// keep stores a key, unless a chain of it that still verifies is there.
-func (s *Service) keep(ctx context.Context, k *key) error {
-	if held, err := s.stored(k.name()); held != nil || err != nil {
+// storeKey stores a key, unless a chain of it that still verifies is there.
+func (s *Service) storeKey(ctx context.Context, k *key) error {
+	if held, err := s.loadKey(k.name()); held != nil || err != nil {
 		return err
 	}
 	return s.put(ctx, "key/", k.Site, k.name(), fmt.Sprintf("signing key of %s recorded: %s", k.Site, k.Key.Fingerprint()), k.encoded)
 }
 
 // put stores a record whose ID begins with prefix and the origin, if that has room.
-func (s *Service) put(ctx context.Context, prefix string, origin identity.Site, id, what string, data []byte) error {
-	for digits, most := range map[int]int{4: cityRecordsMax, 6: countyRecordsMax} {
+func (s *Service) put(ctx context.Context, prefix string, origin identity.Site, id, auditText string, data []byte) error {
+	for digits, limit := range map[int]int{4: cityRecordsMax, 6: countyRecordsMax} {
 		n, err := s.cfg.Store.Count(fmt.Sprintf("%s%.*s", prefix, digits, origin))
 		if err != nil {
 			return err
 		}
-		if n >= most {
+		if n >= limit {
 			s.cfg.Logger.Debug("no room for another signing record", "id", id)
 			return nil
 		}
 	}
-	return s.cfg.Store.Put(ctx, id, what, data)
+	return s.cfg.Store.Put(ctx, id, auditText, data)
 }
 
-func requirement(kind Kind, via, origin identity.Site) string {
+func requirementID(kind Kind, via, origin identity.Site) string {
 	return fmt.Sprintf("required/%s/%s/%s", via, origin, kind)
 }
 
-func (s *Service) require(ctx context.Context, kind Kind, via, origin identity.Site) error {
-	id := requirement(kind, via, origin)
+func (s *Service) requireSignatures(ctx context.Context, kind Kind, via, origin identity.Site) error {
+	id := requirementID(kind, via, origin)
 	if _, found, err := s.cfg.Store.Get(id); found || err != nil {
 		return err
 	}
 	return s.put(ctx, "required/"+via.String()+"/", origin, id, fmt.Sprintf("%s of %s from %s must be signed from now on", kind, origin, via), nil)
 }
 
-func (s *Service) required(kind Kind, via, origin identity.Site) (bool, error) {
+func (s *Service) isSignatureRequired(kind Kind, via, origin identity.Site) (bool, error) {
 	for _, k := range []Kind{Observations, Acts, CaseEvents} {
-		r, found, err := s.cfg.Store.Get(requirement(k, via, origin))
+		r, found, err := s.cfg.Store.Get(requirementID(k, via, origin))
 		if err != nil || found && (k == kind || time.Since(r.Changed) > day) {
 			return err == nil, err
 		}
@@ -127,5 +127,5 @@ func (s *Service) RequireOwn(ctx context.Context, kind Kind, parent identity.Sit
 	if s == nil || !s.cfg.Upgraded() {
 		return nil
 	}
-	return s.require(ctx, kind, parent, s.cfg.Site)
+	return s.requireSignatures(ctx, kind, parent, s.cfg.Site)
 }

@@ -11,11 +11,11 @@ import (
 )
 
 const (
-	label     gmcrypto.Label = "fengsui items v1"
-	batchMax                 = 32 // items under one signature
-	keyBytes                 = 8
-	headBytes                = 1 + keyBytes + 1
-	stepBytes                = 1 + 32
+	signatureLabel gmcrypto.Label = "fengsui items v1"
+	batchMax                      = 32 // items under one signature
+	keyBytes                      = 8
+	headerBytes                   = 1 + keyBytes + 1
+	pathStepBytes                 = 1 + 32
 
 	flagUpgraded = 1 // every node on the way signs and passes proofs on
 )
@@ -37,42 +37,42 @@ type proof struct {
 var errMalformed = errors.New("its signature cannot be read")
 
 func parseProof(b []byte) (proof, error) {
-	if len(b) < headBytes || len(b) > wire.ProofBytesMax {
+	if len(b) < headerBytes || len(b) > wire.ProofBytesMax {
 		return proof{}, errMalformed
 	}
-	end := headBytes + int(b[headBytes-1])
-	if end > len(b) || (len(b)-end)%stepBytes != 0 {
+	end := headerBytes + int(b[headerBytes-1])
+	if end > len(b) || (len(b)-end)%pathStepBytes != 0 {
 		return proof{}, errMalformed
 	}
-	return proof{b[0], keyID(b[1 : 1+keyBytes]), b[headBytes:end], b[end:]}, nil
+	return proof{b[0], keyID(b[1 : 1+keyBytes]), b[headerBytes:end], b[end:]}, nil
 }
 
 func (p proof) bytes() []byte {
 	return bytes.Join([][]byte{{p.flags}, p.key[:], {byte(len(p.signature))}, p.signature, p.path}, nil)
 }
 
-func leaf(digest [32]byte) [32]byte    { return gmcrypto.SM3([]byte{0}, digest[:]) }
-func pair(left, right []byte) [32]byte { return gmcrypto.SM3([]byte{1}, left, right) }
+func hashLeaf(digest [32]byte) [32]byte    { return gmcrypto.SM3([]byte{0}, digest[:]) }
+func hashPair(left, right []byte) [32]byte { return gmcrypto.SM3([]byte{1}, left, right) }
 
 func (p proof) root(digest [32]byte) [32]byte {
-	sum := leaf(digest)
-	for path := p.path; len(path) > 0; path = path[stepBytes:] {
-		if sibling := path[1:stepBytes]; path[0] == 0 {
-			sum = pair(sibling, sum[:])
+	sum := hashLeaf(digest)
+	for path := p.path; len(path) > 0; path = path[pathStepBytes:] {
+		if sibling := path[1:pathStepBytes]; path[0] == 0 {
+			sum = hashPair(sibling, sum[:])
 		} else {
-			sum = pair(sum[:], sibling)
+			sum = hashPair(sum[:], sibling)
 		}
 	}
 	return sum
 }
 
-// merkle returns the root over items, and appends each item's path to paths.
-func merkle(items []*Item, paths [][]byte) [32]byte {
+// merkleRoot returns the root over items, and appends each item's path to paths.
+func merkleRoot(items []*Item, paths [][]byte) [32]byte {
 	if len(items) == 1 {
-		return leaf(items[0].Digest)
+		return hashLeaf(items[0].Digest)
 	}
 	half := len(items) / 2
-	left, right := merkle(items[:half], paths[:half]), merkle(items[half:], paths[half:])
+	left, right := merkleRoot(items[:half], paths[:half]), merkleRoot(items[half:], paths[half:])
 	for i := range paths {
 		if i < half {
 			paths[i] = append(append(paths[i], 1), right[:]...)
@@ -80,15 +80,15 @@ func merkle(items []*Item, paths [][]byte) [32]byte {
 			paths[i] = append(append(paths[i], 0), left[:]...)
 		}
 	}
-	return pair(left[:], right[:])
+	return hashPair(left[:], right[:])
 }
 
-func message(kind Kind, origin identity.Site, root [32]byte) []byte {
+func signedMessage(kind Kind, origin identity.Site, root [32]byte) []byte {
 	return fmt.Appendf(nil, "%s\x00%s\x00%s", kind, origin, root[:])
 }
 
-// joinChain writes certificates, each behind its length in two bytes.
-func joinChain(chain [][]byte) (b []byte) {
+// encodeChain writes certificates, each behind its length in two bytes.
+func encodeChain(chain [][]byte) (b []byte) {
 	for _, der := range chain {
 		b = append(append(b, byte(len(der)>>8), byte(len(der))), der...)
 	}

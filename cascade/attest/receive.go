@@ -19,8 +19,8 @@ var (
 	errStandby = errors.New("it is unsigned, and comes from a backup parent that is not in use")
 )
 
-// page is one call of Receive.
-type page struct {
+// pageVerifier is one call of Receive.
+type pageVerifier struct {
 	*Service
 	kind     Kind
 	via      identity.Site
@@ -42,9 +42,9 @@ func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, cha
 	if len(items) == 0 {
 		return nil
 	}
-	g := &page{Service: s, kind: kind, via: via, keys: map[string]*key{}, checked: map[string]error{}, unsigned: map[identity.Site]error{}}
+	g := &pageVerifier{Service: s, kind: kind, via: via, keys: map[string]*key{}, checked: map[string]error{}, unsigned: map[identity.Site]error{}}
 	for _, encoded := range chains {
-		if k := s.verify(encoded); k != nil {
+		if k := s.verifyChain(encoded); k != nil {
 			g.keys[k.name()] = k
 		}
 	}
@@ -59,7 +59,7 @@ func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, cha
 			return err
 		}
 		if it.Proof = nil; k != nil {
-			it.Proof, used[k] = p.passed(upgraded), true
+			it.Proof, used[k] = p.encodeForwarded(upgraded), true
 			if p.flags&flagUpgraded != 0 && it.Origin != via {
 				flagged[it.Origin] = true
 			}
@@ -67,69 +67,69 @@ func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, cha
 	}
 	var err error
 	for k := range used {
-		err = errors.Join(err, s.keep(ctx, k))
+		err = errors.Join(err, s.storeKey(ctx, k))
 	}
 	for origin := range flagged {
-		err = errors.Join(err, s.require(ctx, kind, via, origin))
+		err = errors.Join(err, s.requireSignatures(ctx, kind, via, origin))
 	}
 	return err
 }
 
 // check returns the key that has signed an item; nil if the item is unsigned or was refused.
-func (g *page) check(it *Item) (p proof, k *key, err error) {
+func (v *pageVerifier) check(it *Item) (p proof, k *key, err error) {
 	if len(it.Proof) == 0 {
 		return p, nil, nil
 	}
-	p, bad := parseProof(it.Proof)
-	if bad == nil {
+	p, proofErr := parseProof(it.Proof)
+	if proofErr == nil {
 		name, known := keyName(it.Origin, p.key), false
-		if k, known = g.keys[name]; !known {
-			k, err = g.stored(name)
-			g.keys[name] = k
+		if k, known = v.keys[name]; !known {
+			k, err = v.loadKey(name)
+			v.keys[name] = k
 		}
 		if k == nil {
 			return p, nil, err
 		}
-		msg := message(g.kind, it.Origin, p.root(it.Digest))
+		msg := signedMessage(v.kind, it.Origin, p.root(it.Digest))
 		id := name + string(msg) + string(p.signature)
-		if bad, known = g.checked[id]; !known {
-			if k.Key.Verify(label, msg, p.signature) != nil {
-				bad = errAltered
+		if proofErr, known = v.checked[id]; !known {
+			if k.Key.Verify(signatureLabel, msg, p.signature) != nil {
+				proofErr = errAltered
 			}
-			g.checked[id] = bad
+			v.checked[id] = proofErr
 		}
 	}
-	if bad != nil {
-		g.refuse(g.kind, g.via, it, bad)
+	if proofErr != nil {
+		v.refuse(v.kind, v.via, it, proofErr)
 		return p, nil, nil
 	}
 	return p, k, nil
 }
 
-func (g *page) checkUnsigned(ctx context.Context, it *Item) error {
-	why, known := g.unsigned[it.Origin]
-	excepted := slices.Contains(g.cfg.AcceptUnsigned, it.Origin.String()) || slices.Contains(g.cfg.AcceptUnsigned, g.via.String())
-	if !known && it.Origin != g.via {
-		required, err := g.required(g.kind, g.via, it.Origin)
+func (v *pageVerifier) checkUnsigned(ctx context.Context, it *Item) error {
+	reason, known := v.unsigned[it.Origin]
+	excepted := slices.Contains(v.cfg.AcceptUnsigned, it.Origin.String()) || slices.Contains(v.cfg.AcceptUnsigned, v.via.String())
+	if !known && it.Origin != v.via {
+		required, err := v.isSignatureRequired(v.kind, v.via, it.Origin)
 		if err != nil {
 			return err
 		}
 		if required && !excepted {
-			why = fmt.Errorf("it is unsigned, though that site signs; if %s or %s has gone back to an earlier release, list it in accept_unsigned and restart", it.Origin, g.via)
+			reason = fmt.Errorf("it is unsigned, though that site signs; if %s or %s has gone back to an earlier release, list it in accept_unsigned and restart", it.Origin, v.via)
 		}
-		for why == nil && g.cfg.Standby(g.via, it.Origin) {
-			if g.waited += time.Second; g.waited > standbyWait {
-				why = errStandby
+		for reason == nil && v.cfg.Standby(v.via, it.Origin) {
+			if v.waited += time.Second; v.waited > standbyWait {
+				reason = errStandby
 			} else if !task.Sleep(ctx, time.Second) {
 				return ctx.Err()
 			}
 		}
-		g.unsigned[it.Origin] = why
+		v.unsigned[it.Origin] = reason
 	}
-	if why != nil {
-		g.refuse(g.kind, g.via, it, why)
+	if reason != nil {
+		v.refuse(v.kind, v.via, it, reason)
 	} else {
-		g.acceptUnsigned(it.Origin)
+		v.acceptUnsigned(it.Origin)
 	}
 	return nil
 }

@@ -19,20 +19,20 @@ func (s *Service) Send(ctx context.Context, kind Kind, items []Item) (chains [][
 	keys, upgraded, synced := map[string]*key{}, s.cfg.Upgraded(), false
 	for i := range items {
 		it := &items[i]
-		p, unreadable := parseProof(it.Proof)
+		p, parseErr := parseProof(it.Proof)
 		if it.Proof = nil; it.Own {
 			own = append(own, it)
 		}
-		if it.Own || unreadable != nil {
+		if it.Own || parseErr != nil {
 			continue
 		}
 		name := keyName(it.Origin, p.key)
-		k, looked := keys[name]
-		if !looked {
-			if k, err = s.stored(name); k == nil && err == nil && !synced { // another node may just have stored it
+		k, cached := keys[name]
+		if !cached {
+			if k, err = s.loadKey(name); k == nil && err == nil && !synced { // another node may just have stored it
 				s.cfg.Store.Sync(ctx)
 				synced = true
-				k, err = s.stored(name)
+				k, err = s.loadKey(name)
 			}
 			if err != nil {
 				return nil, err
@@ -42,7 +42,7 @@ func (s *Service) Send(ctx context.Context, kind Kind, items []Item) (chains [][
 			}
 		}
 		if k != nil {
-			it.Proof = p.passed(upgraded)
+			it.Proof = p.encodeForwarded(upgraded)
 		}
 	}
 	if len(own) == 0 {
@@ -52,8 +52,8 @@ func (s *Service) Send(ctx context.Context, kind Kind, items []Item) (chains [][
 	return append(chains, chain), err
 }
 
-// passed is the proof as a site stores it and sends it on.
-func (p proof) passed(upgraded bool) []byte {
+// encodeForwarded is the proof as a site stores it and sends it on.
+func (p proof) encodeForwarded(upgraded bool) []byte {
 	if !upgraded {
 		p.flags &^= flagUpgraded
 	}
@@ -61,22 +61,22 @@ func (p proof) passed(upgraded bool) []byte {
 }
 
 func (s *Service) sign(kind Kind, items []*Item, upgraded bool) ([]byte, error) {
-	encoded := joinChain(s.cfg.Signer.Chain())
-	k := s.verify(encoded)
+	encoded := encodeChain(s.cfg.Signer.Chain())
+	k := s.verifyChain(encoded)
 	if k == nil {
 		return nil, fmt.Errorf("sign %s: this site's certificates lead to no known root, or take more than %d bytes", kind, wire.ProofChainBytesMax)
 	}
 	for batch := range slices.Chunk(items, batchMax) {
 		paths := make([][]byte, len(batch))
-		signature, err := s.cfg.Signer.Sign(label, message(kind, s.cfg.Site, merkle(batch, paths)))
+		signature, err := s.cfg.Signer.Sign(signatureLabel, signedMessage(kind, s.cfg.Site, merkleRoot(batch, paths)))
 		if err != nil {
 			return nil, fmt.Errorf("sign %s: %w", kind, err)
 		}
 		for i, it := range batch {
-			it.Proof = proof{flagUpgraded, idOf(k.Key), signature, paths[i]}.passed(upgraded)
+			it.Proof = proof{flagUpgraded, idOf(k.Key), signature, paths[i]}.encodeForwarded(upgraded)
 		}
 	}
-	if !bytes.Equal(encoded, joinChain(s.cfg.Signer.Chain())) {
+	if !bytes.Equal(encoded, encodeChain(s.cfg.Signer.Chain())) {
 		return nil, errors.New("the site's key has changed while it signed") // the next session signs again
 	}
 	return encoded, nil

@@ -86,8 +86,8 @@ type Service struct {
 }
 
 const (
-	day      = 24 * time.Hour
-	namedMax = 256 // origins of unsigned items that are remembered
+	day                = 24 * time.Hour
+	maxUnsignedOrigins = 256 // origins of unsigned items that are remembered
 )
 
 // New returns a Service.
@@ -120,15 +120,15 @@ func (s *Service) Exceptions() string {
 	return strings.Join(s.cfg.AcceptUnsigned, ",")
 }
 
-func (s *Service) refuse(kind Kind, via identity.Site, it *Item, why error) {
+func (s *Service) refuse(kind Kind, via identity.Site, it *Item, reason error) {
 	it.Refused = true
 	s.refused.Add(1)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.lastRefusal, s.refusedAt = fmt.Sprintf("one of the %s of %s from %s was refused: %v", kind, it.Origin, via, why), time.Now()
+	s.lastRefusal, s.refusedAt = fmt.Sprintf("one of the %s of %s from %s was refused: %v", kind, it.Origin, via, reason), time.Now()
 	if time.Since(s.loggedAt) >= time.Minute {
 		s.loggedAt = time.Now()
-		s.cfg.Logger.Warn("data of another site was refused", "kind", string(kind), "origin", it.Origin, "via", via, "error", why, "total", s.refused.Load())
+		s.cfg.Logger.Warn("data of another site was refused", "kind", string(kind), "origin", it.Origin, "via", via, "error", reason, "total", s.refused.Load())
 	}
 }
 
@@ -136,7 +136,7 @@ func (s *Service) acceptUnsigned(origin identity.Site) {
 	s.unsigned.Add(1)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if _, known := s.unsignedAt[origin]; known || len(s.unsignedAt) < namedMax {
+	if _, known := s.unsignedAt[origin]; known || len(s.unsignedAt) < maxUnsignedOrigins {
 		s.unsignedAt[origin] = time.Now()
 	}
 }
