@@ -11,11 +11,12 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Limits of what is stored. They go by the code, so that invented sites use up only their inventor's share.
+// Storage limits. They apply per prefix of the site code, so that invented sites use up only the quota of the site that
+// invented them.
 const (
 	countyRecordsMax = 512
 	cityRecordsMax   = 4096
-	verifiedMax      = 4096 // chains in memory
+	verifiedMax      = 4096 // verified chains cached in memory
 )
 
 // key is a site's key whose chain leads to a known root.
@@ -28,7 +29,8 @@ func keyName(origin identity.Site, id keyID) string { return fmt.Sprintf("key/%s
 
 func (k *key) name() string { return keyName(k.Site, idOf(k.Key)) }
 
-// verifyChain returns nil for a chain that is not a site's, or leads to no known root.
+// verifyChain returns the key of an encoded certificate chain. It returns nil if the chain is not a site's or leads to
+// no known root.
 func (s *Service) verifyChain(encoded []byte) *key {
 	if len(encoded) == 0 || len(encoded) > wire.ProofChainBytesMax {
 		return nil
@@ -40,7 +42,7 @@ func (s *Service) verifyChain(encoded []byte) *key {
 	if k != nil {
 		return k
 	}
-	peer, _ := s.cfg.Trust.Verify(parseChain(encoded), time.Now()) // filled also when only the dates are wrong
+	peer, _ := s.cfg.Trust.Verify(parseChain(encoded), time.Now()) // peer is set even if the certificate dates are invalid
 	if peer.Key == nil || peer.Role != identity.RoleSite {
 		return nil
 	}
@@ -54,8 +56,8 @@ func (s *Service) verifyChain(encoded []byte) *key {
 	return k
 }
 
-// loadKey returns a key from the store, or nil. Where its chain passes through a key of this site's own chain, the present certificates take the place of the
-// earlier ones: this site may have joined a parent since.
+// loadKey returns a key from the store, or nil. If the key's chain passes through a key of this site's own chain, the
+// current certificates replace the stored ones from there up, because this site may have joined a parent since.
 func (s *Service) loadKey(name string) (*key, error) {
 	r, found, err := s.cfg.Store.Get(name)
 	if !found {
@@ -76,7 +78,7 @@ func (s *Service) loadKey(name string) (*key, error) {
 	return s.verifyChain(r.Data), nil
 }
 
-// storeKey stores a key, unless a chain of it that still verifies is there.
+// storeKey stores a key, unless the store already has a chain for it that still verifies.
 func (s *Service) storeKey(ctx context.Context, k *key) error {
 	if held, err := s.loadKey(k.name()); held != nil || err != nil {
 		return err
@@ -84,7 +86,8 @@ func (s *Service) storeKey(ctx context.Context, k *key) error {
 	return s.put(ctx, "key/", k.Site, k.name(), fmt.Sprintf("signing key of %s recorded: %s", k.Site, k.Key.Fingerprint()), k.encoded)
 }
 
-// put stores a record whose ID begins with prefix and the origin, if that has room.
+// put stores a record whose ID begins with prefix and origin. It drops the record if the origin's city or county has
+// reached its limit.
 func (s *Service) put(ctx context.Context, prefix string, origin identity.Site, id, auditText string, data []byte) error {
 	for digits, limit := range map[int]int{4: cityRecordsMax, 6: countyRecordsMax} {
 		n, err := s.cfg.Store.Count(fmt.Sprintf("%s%.*s", prefix, digits, origin))
@@ -121,8 +124,8 @@ func (s *Service) isSignatureRequired(kind Kind, via, origin identity.Site) (boo
 	return false, nil
 }
 
-// RequireOwn ends the time in which a parent may hand back unsigned items in this site's name, once the site is upgraded. A site that was set up anew has got
-// those of its predecessor by then.
+// RequireOwn stops accepting unsigned items that the parent sends back in this site's name. It has no effect until the
+// site is upgraded. By then a reinstalled site has received the items of its predecessor.
 func (s *Service) RequireOwn(ctx context.Context, kind Kind, parent identity.Site) error {
 	if s == nil || !s.cfg.Upgraded() {
 		return nil

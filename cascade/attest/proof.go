@@ -17,7 +17,7 @@ const (
 	headerBytes                   = 1 + keyBytes + 1
 	pathStepBytes                 = 1 + 32
 
-	flagUpgraded = 1 // every node on the way signs and passes proofs on
+	flagUpgraded = 1 // every node on the path signs items and forwards proofs
 )
 
 type keyID [keyBytes]byte
@@ -27,7 +27,8 @@ func idOf(key *gmcrypto.PublicKey) keyID {
 	return keyID(sum[:keyBytes])
 }
 
-// proof is, in this order: flags, key, length of the signature, signature, and for each level of the tree the side and the hash of the sibling.
+// proof is the signature of one item. It is encoded as flags, key ID, signature length, signature, and the sibling's
+// side and hash for each level of the Merkle tree.
 type proof struct {
 	flags           byte
 	key             keyID
@@ -66,7 +67,7 @@ func (p proof) root(digest [32]byte) [32]byte {
 	return sum
 }
 
-// merkleRoot returns the root over items, and appends each item's path to paths.
+// merkleRoot returns the Merkle root of items, and appends each item's path to paths.
 func merkleRoot(items []*Item, paths [][]byte) [32]byte {
 	if len(items) == 1 {
 		return hashLeaf(items[0].Digest)
@@ -87,7 +88,7 @@ func signedMessage(kind Kind, origin identity.Site, root [32]byte) []byte {
 	return fmt.Appendf(nil, "%s\x00%s\x00%s", kind, origin, root[:])
 }
 
-// encodeChain writes certificates, each behind its length in two bytes.
+// encodeChain concatenates certificates, each prefixed with its length in two bytes.
 func encodeChain(chain [][]byte) (b []byte) {
 	for _, der := range chain {
 		b = append(append(b, byte(len(der)>>8), byte(len(der))), der...)
@@ -95,7 +96,7 @@ func encodeChain(chain [][]byte) (b []byte) {
 	return b
 }
 
-// parseChain returns nil for what is no chain.
+// parseChain reverses encodeChain. It returns nil if b is not a valid chain.
 func parseChain(b []byte) (chain []*identity.Certificate) {
 	for len(b) > 0 {
 		if len(b) < 2 || len(chain) == identity.ChainMax {

@@ -11,7 +11,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// standbyWait is how long unsigned items of a backup parent wait for the news that their origin has left its parent.
+// standbyWait is how long unsigned items from a backup parent wait for a report that their origin has left its own
+// parent.
 const standbyWait = 15 * time.Second
 
 var (
@@ -19,7 +20,7 @@ var (
 	errStandby = errors.New("it is unsigned, and comes from a backup parent that is not in use")
 )
 
-// pageVerifier is one call of Receive.
+// pageVerifier holds the state of one call of Receive.
 type pageVerifier struct {
 	*Service
 	kind     Kind
@@ -30,8 +31,9 @@ type pageVerifier struct {
 	waited   time.Duration
 }
 
-// Receive verifies a page that the neighbour via has sent. It marks the items that are refused, and leaves with the others the proof to store, if any. After an
-// error nothing is decided, and the page must come again.
+// Receive verifies a page of items sent by the neighbour via. It sets Refused on the items that it refuses, and sets
+// Proof on the others to the proof to store, if any. After an error the results are invalid, and the page must be sent
+// again.
 func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, chains [][]byte, items []Item) error {
 	if s == nil {
 		for i := range items {
@@ -75,7 +77,7 @@ func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, cha
 	return err
 }
 
-// check returns the key that has signed an item; nil if the item is unsigned or was refused.
+// check returns an item's proof and the key that signed it. The key is nil if the item is unsigned or was refused.
 func (v *pageVerifier) check(it *Item) (p proof, k *key, err error) {
 	if len(it.Proof) == 0 {
 		return p, nil, nil

@@ -10,7 +10,8 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// Send prepares a page: it signs the site's own items, and returns the chains that are to go with the proofs. A proof whose key is no longer known is removed.
+// Send prepares a page for sending: it signs the site's own items, and returns the certificate chains to send with the
+// proofs. It removes proofs whose key is no longer known.
 func (s *Service) Send(ctx context.Context, kind Kind, items []Item) (chains [][]byte, err error) {
 	if s == nil {
 		return nil, nil
@@ -52,7 +53,7 @@ func (s *Service) Send(ctx context.Context, kind Kind, items []Item) (chains [][
 	return append(chains, chain), err
 }
 
-// encodeForwarded is the proof as a site stores it and sends it on.
+// encodeForwarded encodes the proof for storing and forwarding. It clears flagUpgraded unless this site is upgraded.
 func (p proof) encodeForwarded(upgraded bool) []byte {
 	if !upgraded {
 		p.flags &^= flagUpgraded

@@ -18,7 +18,7 @@ import (
 // Kind is a kind of data. It is signed and stored, so it never changes.
 type Kind string
 
-// The kinds.
+// The kinds of data that are signed.
 const (
 	Observations Kind = "observations"
 	Acts         Kind = "acts"
@@ -28,10 +28,10 @@ const (
 // Item is one observation or act.
 type Item struct {
 	Origin identity.Site
-	Digest [32]byte // of all that the origin vouches for
+	Digest [32]byte // covers all data that the origin attests
 	Proof  []byte   // nil: unsigned
 
-	Own     bool // for Send: this site has made it
+	Own     bool // input to Send: made by this site
 	Refused bool // set by Receive
 }
 
@@ -47,28 +47,30 @@ type Record struct {
 	Changed time.Time
 }
 
-// Store keeps keys, and from whom signatures are required, for all nodes of the site.
+// Store holds signing keys and signature requirements. All nodes of the site share it.
 type Store interface {
 	Get(id string) (Record, bool, error)
 	Count(prefix string) (int, error)
-	// Put returns when this node can read the record. what is for the audit.
+	// Put returns once this node can read the record. The parameter what is the text for the audit trail.
 	Put(ctx context.Context, id, what string, data []byte) error
-	// Sync waits until this node has what its site has stored.
+	// Sync waits until this node has caught up with its site's writes.
 	Sync(ctx context.Context)
 }
 
-// Config is what a Service needs. All but AcceptUnsigned is required.
+// Config configures a Service. All fields except AcceptUnsigned are required.
 type Config struct {
 	Site   identity.Site
 	Signer Signer
 	Trust  *identity.Trust
 	Store  Store
 	Logger *slog.Logger
-	// Upgraded tells whether all nodes of this site sign, and are not expected to go back to a release that does not.
+	// Upgraded reports whether all nodes of this site sign, and are not expected to be rolled back to a release that
+	// does not.
 	Upgraded func() bool
-	// Standby tells whether relay is only the backup parent of origin, which is online at its own parent.
+	// Standby reports whether relay is only the backup parent of origin, and origin is online at its own parent.
 	Standby func(relay, origin identity.Site) bool
-	// AcceptUnsigned lists sites that run an earlier release again. Unsigned items are accepted from them and through them.
+	// AcceptUnsigned lists sites that were rolled back to an earlier release. Unsigned items are accepted from them and
+	// through them.
 	AcceptUnsigned []string
 }
 
@@ -87,7 +89,7 @@ type Service struct {
 
 const (
 	day                = 24 * time.Hour
-	maxUnsignedOrigins = 256 // origins of unsigned items that are remembered
+	maxUnsignedOrigins = 256 // bounds Service.unsignedAt
 )
 
 // New returns a Service.
@@ -112,7 +114,8 @@ func (s *Service) Status() (refusal string, unsigned []identity.Site) {
 	return refusal, slices.Sorted(maps.Keys(s.unsignedAt))
 }
 
-// Exceptions is a text that changes with Config.AcceptUnsigned. Callers tie their position in a peer's log to it, so that refused items are sent again.
+// Exceptions returns a string that changes with Config.AcceptUnsigned. Callers bind their position in a peer's log to
+// it, so that refused items are sent again after a change.
 func (s *Service) Exceptions() string {
 	if s == nil {
 		return ""
