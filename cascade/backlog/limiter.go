@@ -40,15 +40,15 @@ func NewLimiter(journal *ledger.Handle) *Limiter {
 
 // Wait returns when records of a class may be proposed, or ctx ends; after a second at the latest.
 func (l *Limiter) Wait(ctx context.Context, class wire.Class) {
-	if !l.full(class) {
+	if !l.shouldWait(class) {
 		return
 	}
-	late := time.NewTimer(waitMax)
-	defer late.Stop()
-	for changed := l.journal.Watch(); l.full(class); changed = l.journal.Watch() {
+	timeout := time.NewTimer(waitMax)
+	defer timeout.Stop()
+	for changed := l.journal.Watch(); l.shouldWait(class); changed = l.journal.Watch() {
 		select {
 		case <-changed:
-		case <-late.C:
+		case <-timeout.C:
 			return
 		case <-ctx.Done():
 			return
@@ -56,8 +56,8 @@ func (l *Limiter) Wait(ctx context.Context, class wire.Class) {
 	}
 }
 
-func (l *Limiter) full(class wire.Class) bool {
-	run, bytes, err := l.closed(class)
+func (l *Limiter) shouldWait(class wire.Class) bool {
+	run, bytes, err := l.closedRuns(class)
 	if err != nil || run == nil { // the proposal will meet the error too
 		return false
 	}

@@ -7,8 +7,8 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// closed returns the oldest closed run of a class that is in the state, and about how much they take together.
-func (l *Limiter) closed(class wire.Class) (oldest *journal.Run, bytes uint64, err error) {
+// closedRuns returns the oldest closed run of a class that is in the state, and about how much they take together.
+func (l *Limiter) closedRuns(class wire.Class) (oldest *journal.Run, bytes uint64, err error) {
 	err = l.journal.View(func(b *bbolt.Bucket) error {
 		runs, err := journal.ClosedRuns(b, class, runsMax)
 		for _, r := range runs {
