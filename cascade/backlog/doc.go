@@ -1,5 +1,6 @@
-// Package backlog slows writers down while closed runs enter a site's state faster than they leave it for segments.
+// Package backlog applies backpressure to writers while closed runs (completed groups of journal batches) enter a
+// site's Raft state faster than they are moved to archive segments.
 //
-// It only delays proposals, and never refuses one. A class is delayed by its own runs alone, and only while they keep leaving the state: a site whose voters
-// cannot take segments goes on at full speed, and its state grows.
+// It only delays proposals, and never refuses one. A record class is delayed only by its own runs, and only while they
+// are still being archived. A site whose voters cannot store segments continues at full speed, and its state grows.
 package backlog

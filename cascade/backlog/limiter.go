@@ -10,11 +10,13 @@ import (
 )
 
 const (
-	// bytesMax is how much of a class's closed runs may be in the state before writers wait: more than three full runs.
+	// bytesMax is the size of a class's closed runs in the state at which writers start to wait. It is more than three
+	// full runs.
 	bytesMax = 52 << 20
 	// waitMax is the longest delay of one proposal.
 	waitMax = time.Second
-	// stalledAfter is how long one run may be the oldest before waiting for it counts as useless.
+	// stalledAfter is how long one run may remain the oldest before archiving counts as stalled and writers stop
+	// waiting.
 	stalledAfter = 10 * time.Second
 )
 
@@ -38,7 +40,7 @@ func NewLimiter(journal *ledger.Handle) *Limiter {
 	return &Limiter{journal: journal, bytesMax: bytesMax, oldest: map[wire.Class]oldestRun{}}
 }
 
-// Wait returns when records of a class may be proposed, or ctx ends; after a second at the latest.
+// Wait blocks until records of the class may be proposed or ctx ends, but for at most one second.
 func (l *Limiter) Wait(ctx context.Context, class wire.Class) {
 	if !l.shouldWait(class) {
 		return
@@ -58,7 +60,7 @@ func (l *Limiter) Wait(ctx context.Context, class wire.Class) {
 
 func (l *Limiter) shouldWait(class wire.Class) bool {
 	run, bytes, err := l.closedRuns(class)
-	if err != nil || run == nil { // the proposal will meet the error too
+	if err != nil || run == nil { // the proposal will report the same error
 		return false
 	}
 	l.mu.Lock()

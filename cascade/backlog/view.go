@@ -7,7 +7,8 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// closedRuns returns the oldest closed run of a class that is in the state, and about how much they take together.
+// closedRuns returns the oldest closed run of a class that is still in the state, and the approximate total size of all
+// such runs.
 func (l *Limiter) closedRuns(class wire.Class) (oldest *journal.Run, bytes uint64, err error) {
 	err = l.journal.View(func(b *bbolt.Bucket) error {
 		runs, err := journal.ClosedRuns(b, class, runsMax)
