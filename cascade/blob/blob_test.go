@@ -78,7 +78,7 @@ func TestATransferGoesOnAfterCutsAndRestarts(t *testing.T) {
 		if county.Fetch(t.Context(), ref) == nil {
 			t.Fatal("it came through a link that was cut")
 		}
-		path := county.path(ref) + partial
+		path := county.path(ref) + partialSuffix
 		sure(0, os.WriteFile(path, append(sure(os.ReadFile(path)), "torn"...), 0o600))
 		county = sure(NewStore(county.cfg))
 	}
@@ -115,13 +115,13 @@ func TestWhatIsNotTheBlobIsNeverHeld(t *testing.T) {
 func TestTheLongestUnusedGivesWay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, _ := below(t, nil, "440100")
-		s.cfg.BytesMax = 2 * weightMin
+		s.cfg.BytesMax = 2 * minChargedBytes
 		refs := map[string]Ref{}
 		for _, text := range []string{"a", "b", "a", "c"} {
 			<-time.After(time.Hour)
 			refs[text] = sure(s.Put(bytes.NewBufferString(text)))
 		}
-		if !s.touch(refs["a"]) || s.touch(refs["b"]) || !s.touch(refs["c"]) {
+		if !s.markUsed(refs["a"]) || s.markUsed(refs["b"]) || !s.markUsed(refs["c"]) {
 			t.Errorf("left: %v", sure(os.ReadDir(s.cfg.Dir)))
 		}
 		if size, evicted := s.Use(); size != s.cfg.BytesMax || evicted != 1 {
@@ -173,7 +173,7 @@ func FuzzServe(f *testing.F) {
 	f.Fuzz(func(t *testing.T, data []byte) {
 		conn, _ := net.Pipe()
 		_ = s.Serve(t.Context(), script{conn, bytes.NewReader(data)}, identity.Peer{Site: "440106"})
-		if !s.touch(sure(ParseRef(ref.String()))) {
+		if !s.markUsed(sure(ParseRef(ref.String()))) {
 			t.Error("a request has removed the blob")
 		}
 	})

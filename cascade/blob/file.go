@@ -73,8 +73,8 @@ type writer struct {
 	sealed []byte
 }
 
-// resume returns a writer that goes on behind the last whole piece of a file: a power cut may have left anything after that.
-func resume(f *os.File, sealer *gmcrypto.Sealer) (*writer, error) {
+// resumeWriter returns a writer that goes on behind the last whole piece of a file: a power cut may have left anything after that.
+func resumeWriter(f *os.File, sealer *gmcrypto.Sealer) (*writer, error) {
 	w, r := &writer{file: f, sealer: sealer, sum: gmcrypto.NewSM3()}, &reader{file: f, sealer: sealer}
 	for piece := make([]byte, pieceBytes); ; w.size += pieceBytes {
 		if n, _ := r.ReadAt(piece, w.size); n < pieceBytes {

@@ -21,9 +21,9 @@ import (
 )
 
 const (
-	bytesDefault = 2 << 30
-	weightMin    = 256 << 10 // what a file counts for at least, so that their number is bounded too
-	partial      = ".part"
+	defaultMaxBytes = 2 << 30
+	minChargedBytes = 256 << 10 // what a file counts for at least, so that their number is bounded too
+	partialSuffix   = ".part"
 )
 
 // Config is what a Store needs; only Kept and BytesMax are optional.
@@ -42,7 +42,7 @@ type Config struct {
 // Store holds the blobs of one node.
 type Store struct {
 	cfg                        Config
-	ends                       wire.Endings
+	endings                    wire.Endings
 	received, damaged, evicted atomic.Uint64
 
 	mu       sync.Mutex
@@ -55,7 +55,7 @@ func NewStore(cfg Config) (*Store, error) {
 	if err := os.MkdirAll(cfg.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf("make the folder of blobs: %w", err)
 	}
-	cfg.BytesMax = cmp.Or(cfg.BytesMax, bytesDefault)
+	cfg.BytesMax = cmp.Or(cfg.BytesMax, defaultMaxBytes)
 	return &Store{cfg: cfg, fetching: map[Ref]chan struct{}{}, serving: map[identity.Site]chan struct{}{}}, nil
 }
 
@@ -69,18 +69,18 @@ func (s *Store) Damaged() uint64 { return s.damaged.Load() }
 func (s *Store) Use() (size int64, evicted uint64) {
 	files, _ := s.files() // Put and Fetch report a folder that cannot be read
 	for _, f := range files {
-		size += weight(f)
+		size += chargedBytes(f)
 	}
 	return size, s.evicted.Load()
 }
 
-func weight(f fs.FileInfo) int64 { return max(f.Size(), weightMin) }
+func chargedBytes(f fs.FileInfo) int64 { return max(f.Size(), minChargedBytes) }
 
 func (s *Store) path(ref Ref) string { return filepath.Join(s.cfg.Dir, ref.String()) }
 
 // Put keeps what r holds and returns its name.
 func (s *Store) Put(r io.Reader) (Ref, error) {
-	f, err := os.CreateTemp(s.cfg.Dir, "*"+partial)
+	f, err := os.CreateTemp(s.cfg.Dir, "*"+partialSuffix)
 	if err != nil {
 		return Ref{}, fmt.Errorf("keep a blob: %w", err)
 	}
@@ -92,7 +92,7 @@ func (s *Store) Put(r io.Reader) (Ref, error) {
 		case err != nil:
 			return Ref{}, fmt.Errorf("read a blob: %w", err)
 		case n == 0:
-			return w.ref(), s.keep(w)
+			return w.ref(), s.commitFile(w)
 		case w.size+n > wire.BlobBytesMax:
 			return Ref{}, wire.Refuse(wire.CodeTooLarge, "a blob has at most %d MiB", wire.BlobBytesMax>>20)
 		}
@@ -102,8 +102,8 @@ func (s *Store) Put(r io.Reader) (Ref, error) {
 	}
 }
 
-// keep gives a finished file its name.
-func (s *Store) keep(w *writer) error {
+// commitFile gives a finished file its name.
+func (s *Store) commitFile(w *writer) error {
 	err := w.file.Sync()
 	if err == nil {
 		err = os.Rename(w.file.Name(), s.path(w.ref()))
@@ -111,12 +111,14 @@ func (s *Store) keep(w *writer) error {
 	if err != nil {
 		return fmt.Errorf("keep a blob: %w", err)
 	}
-	s.touch(w.ref())
-	return s.trim()
+	s.markUsed(w.ref())
+	return s.evict()
 }
 
-// touch notes that a blob is in use, and tells whether it is here.
-func (s *Store) touch(ref Ref) bool { return os.Chtimes(s.path(ref), time.Time{}, time.Now()) == nil }
+// markUsed notes that a blob is in use, and tells whether it is here.
+func (s *Store) markUsed(ref Ref) bool {
+	return os.Chtimes(s.path(ref), time.Time{}, time.Now()) == nil
+}
 
 func (s *Store) files() ([]fs.FileInfo, error) {
 	entries, err := os.ReadDir(s.cfg.Dir)
@@ -132,8 +134,8 @@ func (s *Store) files() ([]fs.FileInfo, error) {
 	return files, nil
 }
 
-// trim removes the files unused for longest, whole or not, until the rest is within the bound.
-func (s *Store) trim() error {
+// evict removes the files unused for longest, whole or not, until the rest is within the bound.
+func (s *Store) evict() error {
 	files, err := s.files()
 	if err != nil {
 		return err
@@ -141,7 +143,7 @@ func (s *Store) trim() error {
 	slices.SortFunc(files, func(a, b fs.FileInfo) int { return b.ModTime().Compare(a.ModTime()) })
 	total := int64(0)
 	for _, f := range files {
-		if total += weight(f); total > s.cfg.BytesMax {
+		if total += chargedBytes(f); total > s.cfg.BytesMax {
 			s.evicted.Add(1)
 			s.cfg.Logger.Info("a blob gives way to newer ones", "blob", f.Name())
 			err = errors.Join(err, os.RemoveAll(filepath.Join(s.cfg.Dir, f.Name())))
@@ -155,7 +157,7 @@ func (s *Store) trim() error {
 func (s *Store) Open(ref Ref) (*File, error) {
 	f, err := os.Open(s.path(ref))
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, s.missing(ref)
+		return nil, s.notFoundError(ref)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("open a blob: %w", err)
@@ -164,11 +166,11 @@ func (s *Store) Open(ref Ref) (*File, error) {
 	if _, err := io.Copy(sum, io.NewSectionReader(r, 0, ref.Size)); err != nil || [32]byte(sum.Sum(nil)) != ref.Digest {
 		return nil, errors.Join(s.discard(ref, f.Name()), f.Close())
 	}
-	s.touch(ref)
+	s.markUsed(ref)
 	return &File{io.NewSectionReader(r, 0, ref.Size), f}, nil
 }
 
-func (s *Store) missing(ref Ref) error {
+func (s *Store) notFoundError(ref Ref) error {
 	return wire.Refuse(wire.CodeNotFound, "%s does not have the blob %s", s.cfg.Site, ref)
 }
 

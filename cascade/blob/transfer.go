@@ -28,26 +28,26 @@ type Source struct {
 
 // Fetch returns nil when the blob is here. It asks each source once; after an error, what has come is kept for the next call.
 func (s *Store) Fetch(ctx context.Context, ref Ref) error {
-	done, err := s.turn(ctx, ref)
+	done, err := s.lockFetch(ctx, ref)
 	if err != nil {
 		return err
 	}
 	defer done()
-	if s.touch(ref) {
+	if s.markUsed(ref) {
 		return nil
 	}
-	err = s.missing(ref)
+	err = s.notFoundError(ref)
 	for _, from := range s.cfg.Sources() {
 		if err = s.fetchFrom(ctx, from, ref); err == nil {
 			return nil
 		}
 	}
-	return errors.Join(fmt.Errorf("fetch a blob: %w", err), s.trim())
+	return errors.Join(fmt.Errorf("fetch a blob: %w", err), s.evict())
 }
 
 // Bytes fetches a blob and reads it into memory. The caller bounds its size.
 func (s *Store) Bytes(ctx context.Context, ref Ref) ([]byte, error) {
-	if body := s.kept(ref); body != nil {
+	if body := s.externalBody(ref); body != nil {
 		return body, nil
 	}
 	if err := s.Fetch(ctx, ref); err != nil {
@@ -62,15 +62,15 @@ func (s *Store) Bytes(ctx context.Context, ref Ref) ([]byte, error) {
 	return body, errors.Join(err, f.Close())
 }
 
-func (s *Store) kept(ref Ref) []byte {
+func (s *Store) externalBody(ref Ref) []byte {
 	if s.cfg.Kept == nil {
 		return nil
 	}
 	return s.cfg.Kept(ref)
 }
 
-// turn waits until nobody else fetches the blob.
-func (s *Store) turn(ctx context.Context, ref Ref) (done func(), err error) {
+// lockFetch waits until nobody else fetches the blob.
+func (s *Store) lockFetch(ctx context.Context, ref Ref) (done func(), err error) {
 	s.mu.Lock()
 	for s.fetching[ref] != nil {
 		other := s.fetching[ref]
@@ -101,12 +101,12 @@ func (s *Store) fetchFrom(ctx context.Context, from Source, ref Ref) error {
 		return err
 	}
 	defer wire.Bind(ctx, conn)()
-	f, err := os.OpenFile(s.path(ref)+partial, os.O_RDWR|os.O_CREATE, 0o600)
+	f, err := os.OpenFile(s.path(ref)+partialSuffix, os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = f.Close() }() // keep flushes what counts
-	w, err := resume(f, s.cfg.Sealer)
+	w, err := resumeWriter(f, s.cfg.Sealer)
 	if err == nil {
 		err = s.receive(wire.NewConn(conn), w, ref, from.Relay)
 	}
@@ -118,7 +118,7 @@ func (s *Store) fetchFrom(ctx context.Context, from Source, ref Ref) error {
 	case w.ref() != ref:
 		return s.discard(ref, f.Name())
 	}
-	return s.keep(w)
+	return s.commitFile(w)
 }
 
 func (s *Store) receive(conn *wire.Conn, w *writer, ref Ref, relay bool) error {
@@ -150,7 +150,7 @@ func (s *Store) receive(conn *wire.Conn, w *writer, ref Ref, relay bool) error {
 func (s *Store) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	defer wire.Bind(ctx, conn)()
 	framed := wire.NewConn(conn)
-	return s.ends.End(framed, peer, s.serve(ctx, framed, peer), func(st *wire.Status) wire.Message { return &wire.BlobPiece{End: st} })
+	return s.endings.End(framed, peer, s.serve(ctx, framed, peer), func(st *wire.Status) wire.Message { return &wire.BlobPiece{End: st} })
 }
 
 func (s *Store) serve(ctx context.Context, conn *wire.Conn, peer identity.Peer) error {
@@ -162,18 +162,18 @@ func (s *Store) serve(ctx context.Context, conn *wire.Conn, peer identity.Peer) 
 		return err
 	}
 	if peer.Site != s.cfg.Site {
-		leave, err := s.queue(ctx, conn, peer.Site)
+		release, err := s.acquireSlot(ctx, conn, peer.Site)
 		if err != nil {
 			return err
 		}
-		defer leave()
+		defer release()
 	}
 	ref := Ref{[32]byte(want.GetDigest()), want.GetSize()}
-	if body := s.kept(ref); body != nil {
-		return send(conn, bytes.NewReader(body), &want)
+	if body := s.externalBody(ref); body != nil {
+		return sendPieces(conn, bytes.NewReader(body), &want)
 	}
 	var f *File
-	err := reassure(ctx, conn, func(ctx context.Context) (err error) {
+	err := withKeepalive(ctx, conn, func(ctx context.Context) (err error) {
 		if want.GetRelay() && (peer.Site != s.cfg.Site || s.cfg.Leads()) { // two nodes that take each other for the leader must not wait for each other
 			if err := s.Fetch(ctx, ref); err != nil {
 				return err
@@ -185,20 +185,20 @@ func (s *Store) serve(ctx context.Context, conn *wire.Conn, peer identity.Peer) 
 	if err != nil {
 		return err
 	}
-	return errors.Join(send(conn, f, &want), f.Close())
+	return errors.Join(sendPieces(conn, f, &want), f.Close())
 }
 
-// queue waits for one of a child's places. It does not refuse, for a city asks on behalf of all its counties.
-func (s *Store) queue(ctx context.Context, conn *wire.Conn, child identity.Site) (leave func(), err error) {
+// acquireSlot waits for one of a child's places. It does not refuse, for a city asks on behalf of all its counties.
+func (s *Store) acquireSlot(ctx context.Context, conn *wire.Conn, child identity.Site) (release func(), err error) {
 	s.mu.Lock()
 	if s.serving[child] == nil {
 		s.serving[child] = make(chan struct{}, servingMax)
 	}
-	places := s.serving[child]
+	slots := s.serving[child]
 	s.mu.Unlock()
-	return func() { <-places }, reassure(ctx, conn, func(ctx context.Context) error {
+	return func() { <-slots }, withKeepalive(ctx, conn, func(ctx context.Context) error {
 		select {
-		case places <- struct{}{}:
+		case slots <- struct{}{}:
 			return nil
 		case <-ctx.Done():
 			return ctx.Err()
@@ -206,8 +206,8 @@ func (s *Store) queue(ctx context.Context, conn *wire.Conn, child identity.Site)
 	})
 }
 
-// reassure runs work while it tells the asker, now and then, to go on waiting. The work ends when the asker has gone.
-func reassure(ctx context.Context, conn *wire.Conn, work func(context.Context) error) error {
+// withKeepalive runs work while it tells the asker, now and then, to go on waiting. The work ends when the asker has gone.
+func withKeepalive(ctx context.Context, conn *wire.Conn, work func(context.Context) error) error {
 	ctx, cancel := context.WithCancel(ctx)
 	var wg task.Group
 	defer wg.Wait()
@@ -228,7 +228,7 @@ func reassure(ctx context.Context, conn *wire.Conn, work func(context.Context) e
 	return work(ctx)
 }
 
-func send(conn *wire.Conn, from io.ReaderAt, want *wire.BlobWant) error {
+func sendPieces(conn *wire.Conn, from io.ReaderAt, want *wire.BlobWant) error {
 	buf := make([]byte, pieceBytes)
 	for at := want.GetOffset(); at < want.GetSize(); at += pieceBytes {
 		piece := buf[:min(want.GetSize()-at, pieceBytes)]

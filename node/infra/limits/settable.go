@@ -126,7 +126,7 @@ var settable = [Count]Limit{
 		},
 	},
 	BlobCache: {
-		Key: "limits.blob_cache", Bytes: true, Value: 2 << 30, Constant: true, Cache: true, Source: "cascade/blob.bytesDefault",
+		Key: "limits.blob_cache", Bytes: true, Value: 2 << 30, Constant: true, Cache: true, Source: "cascade/blob.defaultMaxBytes",
 		Min: 1 << 30, Max: 1 << 40, Files: []string{"blobs"}, // the largest blob must fit
 		What: Text{"cache of large files from other nodes", "来自其他节点的大文件缓存"},
 		Lost: Text{
