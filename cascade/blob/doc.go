@@ -1,10 +1,13 @@
-// Package blob moves large bodies down the tree, outside the ledger: upgrade bundles, rule sets, drafts to be tried.
+// Package blob transfers large bodies down the tree of sites, outside the ledger: upgrade bundles, rule sets and drafts
+// for trial.
 //
-// A blob is named by its SM3 digest and its size, a [Ref]. Who knows the name, mostly from a signed document, calls [Store.Fetch]. The node that is asked
-// gets the blob first if it has to, and keeps it, so a blob crosses each link once however many sites lie behind it. A transfer that is cut goes on where it
-// stopped, also after a restart. Nothing counts as held before its digest is right.
+// A blob is identified by a [Ref], its SM3 digest and its size. A caller that has a Ref, usually from a signed
+// document, calls [Store.Fetch]. The serving node first fetches the blob itself if necessary, and caches it, so a blob
+// crosses each link once regardless of the number of sites below. An interrupted transfer resumes where it stopped,
+// even after a restart. A blob is available only after its digest has been verified.
 //
-// Blobs lie sealed in a folder of each node. That is a cache: when it is full, those unused for longest go.
+// Each node stores blobs encrypted in a directory, which is an LRU cache.
 //
-// The package does not say who may ask (node/site/peerauth does) and does not try again by itself. All methods may be called from any goroutine.
+// The package does not authorize peers (node/site/peerauth does) and does not retry. All methods are safe for
+// concurrent use.
 package blob

@@ -13,7 +13,7 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// A blob's file is its pieces, each sealed by itself: any of them can be found and read without the others.
+// A blob's file is a sequence of separately encrypted pieces, which allows random access.
 const (
 	pieceBytes  = wire.BlobPieceBytes
 	sealedBytes = pieceBytes + gmcrypto.SealOverhead
@@ -29,14 +29,14 @@ type File struct {
 	io.Closer
 }
 
-// reader reads a file in clear.
+// reader decrypts a blob's file.
 type reader struct {
 	file   *os.File
 	sealer *gmcrypto.Sealer
 
 	mu     sync.Mutex
 	sealed [sealedBytes]byte
-	piece  []byte // the one opened last
+	piece  []byte // the most recently decrypted piece
 	index  int64
 }
 
@@ -73,7 +73,8 @@ type writer struct {
 	sealed []byte
 }
 
-// resumeWriter returns a writer that goes on behind the last whole piece of a file: a power cut may have left anything after that.
+// resumeWriter returns a writer that continues after the last complete piece of f. It truncates the rest, which a power
+// failure may have corrupted.
 func resumeWriter(f *os.File, sealer *gmcrypto.Sealer) (*writer, error) {
 	w, r := &writer{file: f, sealer: sealer, sum: gmcrypto.NewSM3()}, &reader{file: f, sealer: sealer}
 	for piece := make([]byte, pieceBytes); ; w.size += pieceBytes {

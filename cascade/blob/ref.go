@@ -15,10 +15,10 @@ type Ref struct {
 	Size   int64
 }
 
-// String is the digest in hex, a dash, and the size.
+// String returns the digest in hex, a dash, and the size.
 func (r Ref) String() string { return fmt.Sprintf("%x-%d", r.Digest, r.Size) }
 
-// ParseRef reads what String writes.
+// ParseRef parses the format produced by [Ref.String].
 func ParseRef(s string) (Ref, error) {
 	head, tail, _ := strings.Cut(s, "-")
 	digest, badDigest := hex.DecodeString(head)

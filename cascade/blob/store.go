@@ -22,20 +22,21 @@ import (
 
 const (
 	defaultMaxBytes = 2 << 30
-	minChargedBytes = 256 << 10 // what a file counts for at least, so that their number is bounded too
+	minChargedBytes = 256 << 10 // minimum charge per file, which also bounds the number of files
 	partialSuffix   = ".part"
 )
 
-// Config is what a Store needs; only Kept and BytesMax are optional.
+// Config configures a Store. Only Kept and BytesMax are optional.
 type Config struct {
 	Site    identity.Site
 	Dir     string
 	Sealer  *gmcrypto.Sealer
-	Leads   func() bool     // this node fetches for the others of its site
-	Sources func() []Source // whom to ask, in order
-	// Kept returns a blob that this node has somewhere else, nil for any other. It is served from there.
+	Leads   func() bool     // reports whether this node is the leader, which fetches for its site
+	Sources func() []Source // the nodes to ask, in order
+	// Kept returns the body of a blob that this node stores elsewhere, or nil for any other blob. Such a blob is served
+	// from that body.
 	Kept     func(Ref) []byte
-	BytesMax int64 // of all blobs together; 0: 2 GiB
+	BytesMax int64 // total size of all blobs; 0: 2 GiB
 	Logger   *slog.Logger
 }
 
@@ -46,11 +47,11 @@ type Store struct {
 	received, damaged, evicted atomic.Uint64
 
 	mu       sync.Mutex
-	fetching map[Ref]chan struct{}           // closed when that attempt is over
-	serving  map[identity.Site]chan struct{} // a place for each blob that a child is given
+	fetching map[Ref]chan struct{}           // closed when the fetch attempt ends
+	serving  map[identity.Site]chan struct{} // per-child semaphore, one slot per blob being served
 }
 
-// NewStore makes the folder if it is not there.
+// NewStore returns a Store, and creates its directory if necessary.
 func NewStore(cfg Config) (*Store, error) {
 	if err := os.MkdirAll(cfg.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf("make the folder of blobs: %w", err)
@@ -62,10 +63,10 @@ func NewStore(cfg Config) (*Store, error) {
 // Received counts the bytes fetched since the start.
 func (s *Store) Received() uint64 { return s.received.Load() }
 
-// Damaged counts the blobs that were thrown away because they were not what their name said.
+// Damaged returns the number of blobs that were discarded because they did not match their digest.
 func (s *Store) Damaged() uint64 { return s.damaged.Load() }
 
-// Use tells how much of BytesMax the files take, and how many have given way since the start.
+// Use returns the bytes that count against BytesMax, and the number of files evicted since startup.
 func (s *Store) Use() (size int64, evicted uint64) {
 	files, _ := s.files() // Put and Fetch report a folder that cannot be read
 	for _, f := range files {
@@ -78,13 +79,13 @@ func chargedBytes(f fs.FileInfo) int64 { return max(f.Size(), minChargedBytes) }
 
 func (s *Store) path(ref Ref) string { return filepath.Join(s.cfg.Dir, ref.String()) }
 
-// Put keeps what r holds and returns its name.
+// Put stores the content of r and returns its Ref.
 func (s *Store) Put(r io.Reader) (Ref, error) {
 	f, err := os.CreateTemp(s.cfg.Dir, "*"+partialSuffix)
 	if err != nil {
 		return Ref{}, fmt.Errorf("keep a blob: %w", err)
 	}
-	defer func() { _, _ = f.Close(), os.Remove(f.Name()) }() // a whole one was flushed, and has another name by then
+	defer func() { _, _ = f.Close(), os.Remove(f.Name()) }() // a complete file has been synced and renamed by then
 	w := &writer{file: f, sealer: s.cfg.Sealer, sum: gmcrypto.NewSM3()}
 	for piece := new(bytes.Buffer); ; piece.Reset() {
 		n, err := piece.ReadFrom(io.LimitReader(r, pieceBytes))
@@ -102,7 +103,7 @@ func (s *Store) Put(r io.Reader) (Ref, error) {
 	}
 }
 
-// commitFile gives a finished file its name.
+// commitFile syncs a finished file and renames it to its final name.
 func (s *Store) commitFile(w *writer) error {
 	err := w.file.Sync()
 	if err == nil {
@@ -115,7 +116,7 @@ func (s *Store) commitFile(w *writer) error {
 	return s.evict()
 }
 
-// markUsed notes that a blob is in use, and tells whether it is here.
+// markUsed updates a blob's last-use time, and reports whether the blob exists.
 func (s *Store) markUsed(ref Ref) bool {
 	return os.Chtimes(s.path(ref), time.Time{}, time.Now()) == nil
 }
@@ -127,14 +128,14 @@ func (s *Store) files() ([]fs.FileInfo, error) {
 	}
 	var files []fs.FileInfo
 	for _, e := range entries {
-		if info, err := e.Info(); err == nil { // else it has just gone
+		if info, err := e.Info(); err == nil { // on error, the file has just been removed
 			files = append(files, info)
 		}
 	}
 	return files, nil
 }
 
-// evict removes the files unused for longest, whole or not, until the rest is within the bound.
+// evict removes the least recently used files, complete or partial, until the rest fit in BytesMax.
 func (s *Store) evict() error {
 	files, err := s.files()
 	if err != nil {
@@ -152,8 +153,8 @@ func (s *Store) evict() error {
 	return err
 }
 
-// Open opens a blob that is here; for any other the error has wire.CodeNotFound. It reads the blob through first: one that the disk has damaged is
-// removed, so that the next Fetch brings it again.
+// Open opens a locally stored blob. If there is none, the error has wire.CodeNotFound. Open first verifies the whole
+// blob and removes it if it is corrupt, so that the next Fetch downloads it again.
 func (s *Store) Open(ref Ref) (*File, error) {
 	f, err := os.Open(s.path(ref))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -174,12 +175,12 @@ func (s *Store) notFoundError(ref Ref) error {
 	return wire.Refuse(wire.CodeNotFound, "%s does not have the blob %s", s.cfg.Site, ref)
 }
 
-// discard removes a file that is not the blob it should be, and returns the error that says so.
+// discard removes a file that does not match its Ref, and returns an error that reports the mismatch.
 func (s *Store) discard(ref Ref, path string) error {
 	s.damaged.Add(1)
 	s.cfg.Logger.Warn("a blob has the wrong digest and is thrown away", "blob", ref.String())
 	return errors.Join(wire.Refuse(wire.CodeDigest, "the blob %s has the wrong digest and was thrown away", ref), os.RemoveAll(path))
 }
 
-// Remove forgets a blob, if it is here.
+// Remove deletes a blob if it exists.
 func (s *Store) Remove(ref Ref) error { return os.RemoveAll(s.path(ref)) }

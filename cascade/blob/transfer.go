@@ -16,17 +16,18 @@ import (
 )
 
 const (
-	fetchingMax = 64 // blobs that are under way to one node
-	servingMax  = 8  // … and from it to one child: each costs a fetch, or a body in memory
+	fetchingMax = 64 // concurrent fetches per node
+	servingMax  = 8  // concurrent transfers to one child; each costs a fetch, or a body in memory
 )
 
 // Source is a node that may have a blob.
 type Source struct {
-	Open  func(context.Context) (net.Conn, error) // a stream to its Store.Serve
-	Relay bool                                    // it is to get what it does not hold
+	Open  func(context.Context) (net.Conn, error) // opens a stream to the node's Store.Serve
+	Relay bool                                    // the node should fetch the blob if it lacks it
 }
 
-// Fetch returns nil when the blob is here. It asks each source once; after an error, what has come is kept for the next call.
+// Fetch ensures that the blob is stored locally. It tries each source once. After an error, the partial download is
+// kept for the next call.
 func (s *Store) Fetch(ctx context.Context, ref Ref) error {
 	done, err := s.lockFetch(ctx, ref)
 	if err != nil {
@@ -45,7 +46,7 @@ func (s *Store) Fetch(ctx context.Context, ref Ref) error {
 	return errors.Join(fmt.Errorf("fetch a blob: %w", err), s.evict())
 }
 
-// Bytes fetches a blob and reads it into memory. The caller bounds its size.
+// Bytes fetches a blob and reads it into memory. The caller must limit ref.Size.
 func (s *Store) Bytes(ctx context.Context, ref Ref) ([]byte, error) {
 	if body := s.externalBody(ref); body != nil {
 		return body, nil
@@ -69,7 +70,7 @@ func (s *Store) externalBody(ref Ref) []byte {
 	return s.cfg.Kept(ref)
 }
 
-// lockFetch waits until nobody else fetches the blob.
+// lockFetch waits until no other goroutine is fetching the blob, and then claims the fetch until done is called.
 func (s *Store) lockFetch(ctx context.Context, ref Ref) (done func(), err error) {
 	s.mu.Lock()
 	for s.fetching[ref] != nil {
@@ -105,13 +106,13 @@ func (s *Store) fetchFrom(ctx context.Context, from Source, ref Ref) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = f.Close() }() // keep flushes what counts
+	defer func() { _ = f.Close() }() // commitFile syncs a complete file
 	w, err := resumeWriter(f, s.cfg.Sealer)
 	if err == nil {
 		err = s.receive(wire.NewConn(conn), w, ref, from.Relay)
 	}
 	switch {
-	case err != nil && w.size == 0: // or asking for what does not exist would push out what does
+	case err != nil && w.size == 0: // otherwise requests for nonexistent blobs would evict real ones
 		return errors.Join(err, os.Remove(f.Name()))
 	case err != nil:
 		return err
@@ -174,7 +175,7 @@ func (s *Store) serve(ctx context.Context, conn *wire.Conn, peer identity.Peer) 
 	}
 	var f *File
 	err := withKeepalive(ctx, conn, func(ctx context.Context) (err error) {
-		if want.GetRelay() && (peer.Site != s.cfg.Site || s.cfg.Leads()) { // two nodes that take each other for the leader must not wait for each other
+		if want.GetRelay() && (peer.Site != s.cfg.Site || s.cfg.Leads()) { // two nodes that each consider the other the leader must not deadlock
 			if err := s.Fetch(ctx, ref); err != nil {
 				return err
 			}
@@ -188,7 +189,8 @@ func (s *Store) serve(ctx context.Context, conn *wire.Conn, peer identity.Peer) 
 	return errors.Join(sendPieces(conn, f, &want), f.Close())
 }
 
-// acquireSlot waits for one of a child's places. It does not refuse, for a city asks on behalf of all its counties.
+// acquireSlot waits for one of a child's transfer slots. It waits instead of refusing, because a city makes requests on
+// behalf of all its counties.
 func (s *Store) acquireSlot(ctx context.Context, conn *wire.Conn, child identity.Site) (release func(), err error) {
 	s.mu.Lock()
 	if s.serving[child] == nil {
@@ -206,7 +208,8 @@ func (s *Store) acquireSlot(ctx context.Context, conn *wire.Conn, child identity
 	})
 }
 
-// withKeepalive runs work while it tells the asker, now and then, to go on waiting. The work ends when the asker has gone.
+// withKeepalive runs work while it periodically sends empty pieces to keep the client waiting. The work is cancelled if
+// the client disconnects.
 func withKeepalive(ctx context.Context, conn *wire.Conn, work func(context.Context) error) error {
 	ctx, cancel := context.WithCancel(ctx)
 	var wg task.Group
@@ -239,7 +242,7 @@ func sendPieces(conn *wire.Conn, from io.ReaderAt, want *wire.BlobWant) error {
 			return err
 		}
 	}
-	// The asker closes first: on a slow line the last pieces are still under way.
+	// Wait for the client to close first, because on a slow link the last pieces are still in flight.
 	_ = conn.ReadWithin(10*wire.ReceiptTimeout, &wire.BlobWant{})
 	return nil
 }
