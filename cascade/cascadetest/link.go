@@ -24,17 +24,17 @@ type Link struct {
 	cancel context.CancelFunc
 	wg     sync.WaitGroup
 
-	mu      sync.Mutex
-	serve   Serve
-	cut     bool
-	frozen  bool
-	conns   map[net.Conn]bool
-	opened  int
-	served  []error
-	up      int64 // bytes a stream may carry up before it breaks; <0 = no bound
-	down    int64
-	upSeen  atomic.Int64
-	dwnSeen atomic.Int64
+	mu        sync.Mutex
+	serve     Serve
+	cut       bool
+	frozen    bool
+	conns     map[net.Conn]bool
+	opened    int
+	served    []error
+	up        int64 // bytes a stream may carry up before it breaks; <0 = no bound
+	down      int64
+	bytesUp   atomic.Int64
+	bytesDown atomic.Int64
 }
 
 // NewLink returns a link whose streams serve takes.
@@ -50,7 +50,7 @@ func (l *Link) Open(ctx context.Context) (net.Conn, error) {
 	if l.cut || l.ctx.Err() != nil {
 		return nil, ErrCut
 	}
-	child, parent, err := l.pair()
+	child, parent, err := l.connPair()
 	if err != nil {
 		return nil, err
 	}
@@ -74,7 +74,7 @@ func (l *Link) Open(ctx context.Context) (net.Conn, error) {
 	return bounded, nil
 }
 
-func (l *Link) pair() (net.Conn, net.Conn, error) {
+func (l *Link) connPair() (net.Conn, net.Conn, error) {
 	if !l.TCP {
 		a, b := net.Pipe()
 		return a, b, nil
@@ -139,7 +139,7 @@ func (l *Link) Bound(up, down int64) {
 }
 
 // Carried tells how many bytes went up and down so far.
-func (l *Link) Carried() (up, down int64) { return l.upSeen.Load(), l.dwnSeen.Load() }
+func (l *Link) Carried() (up, down int64) { return l.bytesUp.Load(), l.bytesDown.Load() }
 
 // Opened tells how many streams were opened.
 func (l *Link) Opened() int {
@@ -169,8 +169,8 @@ type boundedConn struct {
 	up, down atomic.Int64
 }
 
-// take tells how many of n bytes may pass.
-func take(left *atomic.Int64, n int) (int, bool) {
+// consumeBudget tells how many of n bytes may pass.
+func consumeBudget(left *atomic.Int64, n int) (int, bool) {
 	for {
 		have := left.Load()
 		if have < 0 {
@@ -188,10 +188,10 @@ func take(left *atomic.Int64, n int) (int, bool) {
 
 // Write implements net.Conn.
 func (c *boundedConn) Write(p []byte) (int, error) {
-	n, whole := take(&c.up, len(p))
+	n, complete := consumeBudget(&c.up, len(p))
 	w, err := c.Conn.Write(p[:n])
-	c.link.upSeen.Add(int64(w))
-	if err == nil && !whole {
+	c.link.bytesUp.Add(int64(w))
+	if err == nil && !complete {
 		_ = c.Close()
 		err = io.ErrClosedPipe
 	}
@@ -200,8 +200,8 @@ func (c *boundedConn) Write(p []byte) (int, error) {
 
 // Read implements net.Conn.
 func (c *boundedConn) Read(p []byte) (int, error) {
-	n, whole := take(&c.down, len(p))
-	if n == 0 && !whole {
+	n, complete := consumeBudget(&c.down, len(p))
+	if n == 0 && !complete {
 		_ = c.Close()
 		return 0, io.ErrUnexpectedEOF
 	}
@@ -209,7 +209,7 @@ func (c *boundedConn) Read(p []byte) (int, error) {
 	if unused := n - r; unused > 0 && c.down.Load() >= 0 {
 		c.down.Add(int64(unused))
 	}
-	c.link.dwnSeen.Add(int64(r))
+	c.link.bytesDown.Add(int64(r))
 	return r, err
 }
 
