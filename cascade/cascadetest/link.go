@@ -9,14 +9,14 @@ import (
 	"sync/atomic"
 )
 
-// ErrCut is what Open returns while the link is cut.
+// ErrCut is returned by Open while the link is cut.
 var ErrCut = errors.New("link is cut")
 
 // Serve serves one stream at the parent's side.
 type Serve func(ctx context.Context, conn net.Conn) error
 
-// Link is the way from a child to its parent. Streams are net.Pipe pairs, or loopback TCP
-// pairs when TCP is set; every stream opened is served by the function given to New.
+// Link simulates the connection from a child to its parent. Streams are net.Pipe pairs, or loopback TCP pairs if TCP is
+// set. Every stream is served by the function passed to NewLink.
 type Link struct {
 	TCP bool
 
@@ -37,7 +37,7 @@ type Link struct {
 	bytesDown atomic.Int64
 }
 
-// NewLink returns a link whose streams serve takes.
+// NewLink returns a link whose streams are handled by serve.
 func NewLink(serve Serve) *Link {
 	ctx, cancel := context.WithCancel(context.Background())
 	return &Link{ctx: ctx, cancel: cancel, serve: serve, conns: map[net.Conn]bool{}, up: -1, down: -1}
@@ -60,7 +60,7 @@ func (l *Link) Open(ctx context.Context) (net.Conn, error) {
 	bounded.up.Store(l.up)
 	bounded.down.Store(l.down)
 	if l.frozen {
-		return bounded, nil // nobody reads the other end
+		return bounded, nil // the other end is never read
 	}
 	serve := l.serve
 	l.wg.Go(func() {
@@ -92,7 +92,7 @@ func (l *Link) connPair() (net.Conn, net.Conn, error) {
 	return a, b, err
 }
 
-// Cut breaks every stream and refuses new ones until Mend.
+// Cut breaks every stream and refuses new ones until [Link.Mend] restores the link.
 func (l *Link) Cut() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -103,7 +103,7 @@ func (l *Link) Cut() {
 	clear(l.conns)
 }
 
-// Mend lets streams be opened again.
+// Mend restores the link after Cut, so that streams can be opened again.
 func (l *Link) Mend() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -116,60 +116,61 @@ func (l *Link) Drop() {
 	l.Mend()
 }
 
-// Freeze lets new streams be opened whose other end nobody reads or closes.
+// Freeze sets whether new streams hang: they can be opened, but their other end is never read or closed.
 func (l *Link) Freeze(frozen bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.frozen = frozen
 }
 
-// SetServe changes who serves new streams: another node of the parent site.
+// SetServe replaces the handler of new streams, which simulates another node of the parent site.
 func (l *Link) SetServe(serve Serve) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.serve = serve
 }
 
-// Bound breaks each stream opened from now on after it carried so many bytes up or down;
-// negative means no bound.
+// Bound makes each subsequently opened stream break after it has carried the given number of bytes up or down. A
+// negative number means no limit.
 func (l *Link) Bound(up, down int64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.up, l.down = up, down
 }
 
-// Carried tells how many bytes went up and down so far.
+// Carried returns the number of bytes sent up and down so far.
 func (l *Link) Carried() (up, down int64) { return l.bytesUp.Load(), l.bytesDown.Load() }
 
-// Opened tells how many streams were opened.
+// Opened returns the number of streams opened so far.
 func (l *Link) Opened() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.opened
 }
 
-// Served returns what the serving function returned so far.
+// Served returns the results of all completed calls of the serving function.
 func (l *Link) Served() []error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return append([]error(nil), l.served...)
 }
 
-// Close ends all streams and waits for those who serve them.
+// Close ends all streams and waits for their handlers to return.
 func (l *Link) Close() {
 	l.cancel()
 	l.Cut()
 	l.wg.Wait()
 }
 
-// boundedConn is the child's end: it counts, and breaks where Bound said.
+// boundedConn is the child's end of a stream. It counts bytes, and breaks at the limits set by Bound.
 type boundedConn struct {
 	net.Conn
 	link     *Link
 	up, down atomic.Int64
 }
 
-// consumeBudget tells how many of n bytes may pass.
+// consumeBudget subtracts up to n bytes from left. It returns the number of bytes that may pass, and whether that is
+// all n.
 func consumeBudget(left *atomic.Int64, n int) (int, bool) {
 	for {
 		have := left.Load()
