@@ -9,9 +9,9 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// About tells a site's audit which document KindCommit is about and what the table answered. Every replica writes down what
+// DescribeCommit tells a site's audit which document KindCommit is about and what the table answered. Every replica writes down what
 // it says: its words are a file format.
-func About(body, value []byte) (object, what string, code wire.Code) {
+func DescribeCommit(body, value []byte) (object, detail string, code wire.Code) {
 	var c wire.CommandCommit
 	var answer wire.CommitResult
 	if proto.Unmarshal(body, &c) != nil || proto.Unmarshal(value, &answer) != nil {
@@ -21,8 +21,8 @@ func About(body, value []byte) (object, what string, code wire.Code) {
 	return KeyOf(h).String(), fmt.Sprintf("version %d, %d bytes, SM3 %.8x", h.GetVersion(), h.GetBodySize(), h.GetBodyDigest()), answer.GetCode()
 }
 
-// AboutLocal is About for KindHold and KindLabel.
-func AboutLocal(kind uint16, body []byte) (object, what string) {
+// DescribeLocal is DescribeCommit for KindHold and KindLabel.
+func DescribeLocal(kind uint16, body []byte) (object, detail string) {
 	var c struct {
 		holdCommand
 		labelCommand

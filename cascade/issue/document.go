@@ -41,22 +41,22 @@ func KeyOf(d interface {
 // Digest is what the issuer signs: SM3 over every field up to the body's digest, each with its
 // length, so that no two documents read the same.
 func Digest(d *wire.Document) [32]byte {
-	text := func(b []byte, s string) []byte {
+	appendString := func(b []byte, s string) []byte {
 		return append(binary.BigEndian.AppendUint32(b, uint32(len(s))), s...)
 	}
-	b := text(nil, d.GetIssuer())
-	b = text(b, d.GetKind())
-	b = text(b, d.GetName())
+	b := appendString(nil, d.GetIssuer())
+	b = appendString(b, d.GetKind())
+	b = appendString(b, d.GetName())
 	b = binary.BigEndian.AppendUint64(b, d.GetVersion())
 	b = binary.BigEndian.AppendUint32(b, uint32(len(d.GetTargets())))
 	for _, t := range d.GetTargets() {
-		b = text(b, t)
+		b = appendString(b, t)
 	}
 	b = binary.BigEndian.AppendUint64(b, uint64(d.GetCreated()))
 	b = binary.BigEndian.AppendUint64(b, d.GetBodySize())
-	b = text(b, string(d.GetBodyDigest()))
+	b = appendString(b, string(d.GetBodyDigest()))
 	if len(d.GetTerms()) > 0 { // a site that knows no terms refuses the document instead of ignoring them
-		b = text(b, string(d.GetTerms()))
+		b = appendString(b, string(d.GetTerms()))
 	}
 	return gmcrypto.SM3(b)
 }
@@ -83,10 +83,10 @@ func SignedBy(d *wire.Document, trust Verifier, now time.Time) (identity.Peer, e
 	return peer, nil
 }
 
-// believe decides whether a document from above may be believed: the chain reaches a trusted
+// verifyHeader decides whether a document from above may be believed: the chain reaches a trusted
 // root, its leaf is the authority of the issuer, the issuer stands above this site, and the
 // signature holds.
-func believe(d *wire.Document, site identity.Site, tree *topology.Lineage, trust Verifier, now time.Time) error {
+func verifyHeader(d *wire.Document, site identity.Site, tree *topology.Lineage, trust Verifier, now time.Time) error {
 	peer, err := SignedBy(d, trust, now)
 	if err != nil {
 		return err
@@ -105,9 +105,9 @@ func believe(d *wire.Document, site identity.Site, tree *topology.Lineage, trust
 	return nil
 }
 
-// verify is believe for a document whose body is there, and must be the one that was signed.
-func verify(d *wire.Document, body []byte, site identity.Site, tree *topology.Lineage, trust Verifier, now time.Time) error {
-	if err := believe(d, site, tree, trust, now); err != nil {
+// verifyWithBody is believe for a document whose body is there, and must be the one that was signed.
+func verifyWithBody(d *wire.Document, body []byte, site identity.Site, tree *topology.Lineage, trust Verifier, now time.Time) error {
+	if err := verifyHeader(d, site, tree, trust, now); err != nil {
 		return err
 	}
 	if sum := gmcrypto.SM3(body); uint64(len(body)) != d.GetBodySize() || !slices.Equal(sum[:], d.GetBodyDigest()) {
@@ -132,11 +132,11 @@ func reasonAAD(s *wire.DocumentState) []byte {
 
 // sealState moves the reason of a state into its sealed form.
 func sealState(s Sealer, state *wire.DocumentState) *wire.StoredState {
-	kept := proto.CloneOf(state)
-	kept.Reason = ""
-	out := &wire.StoredState{State: kept}
+	stored := proto.CloneOf(state)
+	stored.Reason = ""
+	out := &wire.StoredState{State: stored}
 	if state.GetReason() != "" {
-		out.Reason = s.Seal(nil, []byte(state.GetReason()), reasonAAD(kept))
+		out.Reason = s.Seal(nil, []byte(state.GetReason()), reasonAAD(stored))
 	}
 	return out
 }

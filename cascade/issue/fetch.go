@@ -12,11 +12,11 @@ import (
 // Large bodies come as blobs, beside the session: a block list does not wait on the line behind a rule set.
 
 const (
-	laterMax   = 256 // documents that wait for their bodies
-	fetchPause = 2 * time.Second
+	maxPostponed    = 256 // documents that wait for their bodies
+	fetchErrorDelay = 2 * time.Second
 )
 
-func refOf(d *wire.Document) blob.Ref {
+func bodyRef(d *wire.Document) blob.Ref {
 	ref := blob.Ref{Size: int64(d.GetBodySize())}
 	copy(ref.Digest[:], d.GetBodyDigest())
 	return ref
@@ -27,34 +27,34 @@ func (s *session) postpone(ctx context.Context, d *wire.Document) (postponed boo
 	if s.cfg.Blobs == nil {
 		return false, nil
 	}
-	shelf := Store{s.cfg.Ledger, s.cfg.Sealer}
+	store := Store{s.cfg.Ledger, s.cfg.Sealer}
 	if d.GetDetached() {
-		d.Body = shelf.Kept(refOf(d)) // as after a rollback
+		d.Body = store.FindBody(bodyRef(d)) // as after a rollback
 		d.Detached = d.Body == nil
 	}
-	held, err := shelf.Dossier(KeyOf(d))
-	if err != nil || !d.GetDetached() && TermsOf(d).Base <= held.Newest().GetVersion() {
+	info, err := store.DocumentInfo(KeyOf(d))
+	if err != nil || !d.GetDetached() && TermsOf(d).Base <= info.Newest().GetVersion() {
 		return false, err
 	}
 	select {
-	case s.later <- d:
+	case s.postponed <- d:
 		return true, nil
 	case <-ctx.Done():
 		return true, ctx.Err()
 	}
 }
 
-// fetch takes postponed documents in, in the order they came.
-func (s *session) fetch(ctx context.Context) error {
+// fetchPostponed takes postponed documents in, in the order they came.
+func (s *session) fetchPostponed(ctx context.Context) error {
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
-		case d := <-s.later:
-			if err := s.answer(d, s.complete(ctx, d)); err != nil {
+		case d := <-s.postponed:
+			if err := s.queueResult(d, s.fetchAndCommit(ctx, d)); err != nil {
 				select { // the next session tries at once, and a full disk stays full
 				case <-ctx.Done():
-				case <-time.After(fetchPause):
+				case <-time.After(fetchErrorDelay):
 				}
 				return err
 			}
@@ -62,21 +62,21 @@ func (s *session) fetch(ctx context.Context) error {
 	}
 }
 
-func (s *session) complete(ctx context.Context, d *wire.Document) error {
+func (s *session) fetchAndCommit(ctx context.Context, d *wire.Document) error {
 	if !d.GetDetached() {
-		return s.take(ctx, d, d.GetBody())
+		return s.verifyAndCommit(ctx, d, d.GetBody())
 	}
-	if err := believe(d, s.cfg.Site, s.cfg.Tree, s.cfg.Trust, time.Now()); err != nil {
+	if err := verifyHeader(d, s.cfg.Site, s.cfg.Tree, s.cfg.Trust, time.Now()); err != nil {
 		return err
 	}
-	body, err := s.cfg.Blobs.Bytes(ctx, refOf(d))
+	body, err := s.cfg.Blobs.Bytes(ctx, bodyRef(d))
 	if code := wire.CodeOf(err); code == wire.CodeDigest {
 		return err
 	} else if err != nil {
 		return wire.Refuse(wire.CodeUnavailable, "the body of %s: %w", KeyOf(d), err)
 	}
-	if err = s.take(ctx, d, body); err == nil || errors.Is(err, errNotNewer) {
-		_ = s.cfg.Blobs.Remove(refOf(d)) // the ledger has it; one that stays gives way in time
+	if err = s.verifyAndCommit(ctx, d, body); err == nil || errors.Is(err, errNotNewer) {
+		_ = s.cfg.Blobs.Remove(bodyRef(d)) // the ledger has it; one that stays gives way in time
 	}
 	return err
 }

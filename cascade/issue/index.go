@@ -31,16 +31,16 @@ type entry struct {
 }
 
 // current returns the listing, and reads it anew if it is outdated.
-func (x *index) current(l *ledger.Handle) (*listing, error) {
-	x.mu.Lock()
-	defer x.mu.Unlock()
+func (in *index) current(l *ledger.Handle) (*listing, error) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
 	before := &listing{}
-	if x.last != nil {
+	if in.last != nil {
 		select {
-		case <-x.last.outdated:
-			before = x.last
+		case <-in.last.outdated:
+			before = in.last
 		default:
-			return x.last, nil
+			return in.last, nil
 		}
 	}
 	next := &listing{revision: before.revision + 1, outdated: l.WatchTopic(TopicDocuments)}
@@ -60,7 +60,7 @@ func (x *index) current(l *ledger.Handle) (*listing, error) {
 		next.entries = append(next.entries, e)
 	}
 	slices.SortFunc(next.entries, func(a, b entry) int { return cmp.Compare(a.revision, b.revision) })
-	x.last = next
+	in.last = next
 	return next, nil
 }
 

@@ -123,7 +123,7 @@ func newTree(t *testing.T) *tree {
 		t.Cleanup(p.bulk.Close)
 		if s.site != county2 { // which is of a release without blobs
 			if p.blobs, err = blob.NewStore(blob.Config{
-				Site: s.site, Dir: t.TempDir(), Sealer: p.sealer, Kept: Store{p.ledger.Handle, p.sealer}.Kept, Logger: log,
+				Site: s.site, Dir: t.TempDir(), Sealer: p.sealer, Kept: Store{p.ledger.Handle, p.sealer}.FindBody, Logger: log,
 				Sources: func() []blob.Source { return []blob.Source{{Open: p.bulk.Open}} },
 			}); err != nil {
 				t.Fatal(err)
@@ -356,7 +356,7 @@ func TestVerifyRefuses(t *testing.T) {
 	}
 	f := func(name string, want wire.Code, d *wire.Document, body string) {
 		t.Helper()
-		if err := verify(d, []byte(body), county, nil, trust, time.Now()); wire.CodeOf(err) != want {
+		if err := verifyWithBody(d, []byte(body), county, nil, trust, time.Now()); wire.CodeOf(err) != want {
 			t.Errorf("%s: got %v (%s), want %s", name, err, wire.CodeOf(err), want)
 		}
 	}

@@ -12,11 +12,11 @@ import (
 
 func TestDocumentsToManyChildrenArePaced(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := &Server{pace: rate.NewLimiter(paceBytes, burstBytes)}
+		s := &Server{limiter: rate.NewLimiter(sendBytesPerSecond, burstBytes)}
 		list := &wire.StoredDocument{Header: &wire.Document{BodySize: 12 << 10}}
 		var last time.Duration
 		for child := range 2000 {
-			if last = s.delay(list); child < 70 && last > 0 {
+			if last = s.reserveSend(list); child < 70 && last > 0 {
 				t.Fatalf("child %d of a small tree waits %v", child, last)
 			}
 		}

@@ -39,18 +39,18 @@ type ServerStats struct {
 // Server gives children the documents that concern them and takes in what they did with them.
 // Any number of sessions may run at once.
 type Server struct {
-	cfg   ServerConfig
-	stats struct{ sessions, documents, states atomic.Uint64 }
-	ends  wire.Endings
-	index index
-	pace  *rate.Limiter
+	cfg     ServerConfig
+	stats   struct{ sessions, documents, states atomic.Uint64 }
+	endings wire.Endings
+	index   index
+	limiter *rate.Limiter
 }
 
 // The pace of documents to all children together. Sent to thousands at once, their acknowledgements overflow the socket, and links are taken for dead.
 // Large bodies are not paced here: children fetch those.
 const (
-	paceBytes  = 10 << 20 // a second
-	burstBytes = 1 << 20
+	sendBytesPerSecond = 10 << 20 // a second
+	burstBytes         = 1 << 20
 	// headerBytes is counted for each document, whatever its body.
 	headerBytes = 2 << 10
 )
@@ -60,27 +60,27 @@ func NewServer(cfg ServerConfig) (*Server, error) {
 	if cfg.Site == "" || cfg.Ledger == nil || cfg.Sealer == nil || cfg.Logger == nil {
 		return nil, errors.New("issue server: site, ledger, sealer and logger are required")
 	}
-	return &Server{cfg: cfg, pace: rate.NewLimiter(paceBytes, burstBytes)}, nil
+	return &Server{cfg: cfg, limiter: rate.NewLimiter(sendBytesPerSecond, burstBytes)}, nil
 }
 
 // Stats returns the counters.
 func (s *Server) Stats() ServerStats {
 	c := &s.stats
-	return ServerStats{c.sessions.Load(), c.documents.Load(), s.ends.Refused(), c.states.Load(), s.ends.Malformed()}
+	return ServerStats{c.sessions.Load(), c.documents.Load(), s.endings.Refused(), c.states.Load(), s.endings.Malformed()}
 }
 
-// serving is one session. One goroutine reads, one writes: a reader that wrote could wait for
+// serverSession is one session. One goroutine reads, one writes: a reader that wrote could wait for
 // a child whose own reader waits to write.
-type serving struct {
+type serverSession struct {
 	*Server
-	conn  *wire.Conn
-	peer  identity.Peer
-	acks  chan uint64    // reports committed, for the writer to acknowledge
-	have  map[Key]uint64 // version the child holds or was sent; greet's, then the writer's
-	blobs bool           // it fetches large bodies itself
+	conn         *wire.Conn
+	peer         identity.Peer
+	acks         chan uint64    // reports committed, for the writer to acknowledge
+	have         map[Key]uint64 // version the child holds or was sent; greet's, then the writer's
+	fetchesBlobs bool           // it fetches large bodies itself
 
-	seen  uint64          // the revision of the index that the writer has gone through
-	chart *topology.Chart // by which it did
+	seenRevision uint64          // the revision of the index that the writer has gone through
+	topologyDoc  *topology.Chart // by which it did
 }
 
 // Serve runs one session until the stream or ctx ends, and closes conn. It returns nil on an
@@ -90,13 +90,13 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 	defer cancel()
 	defer wire.Bind(ctx, conn)()
 	s.stats.sessions.Add(1)
-	v := &serving{Server: s, conn: wire.NewSmallConn(conn), peer: peer, acks: make(chan uint64, 1), have: map[Key]uint64{}}
-	err := v.greet()
+	v := &serverSession{Server: s, conn: wire.NewSmallConn(conn), peer: peer, acks: make(chan uint64, 1), have: map[Key]uint64{}}
+	err := v.handshake()
 	if err == nil {
 		wg := task.Group{Stop: cancel}
-		var sending error
+		var sendErr error
 		wg.Go(func() {
-			if sending = v.send(ctx); sending != nil {
+			if sendErr = v.send(ctx); sendErr != nil {
 				cancel() // ends the reader
 			}
 		})
@@ -104,20 +104,20 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 		cancel()
 		wg.Wait()
 		if wire.Ended(err) {
-			err = sending
+			err = sendErr
 		}
 	}
-	return s.ends.End(v.conn, peer, err, func(st *wire.Status) wire.Message {
+	return s.endings.End(v.conn, peer, err, func(st *wire.Status) wire.Message {
 		return &wire.IssueDown{Body: &wire.IssueDown_End{End: st}}
 	})
 }
 
-// greet reads the hellos and tells the child how far its log is known.
-func (v *serving) greet() error {
+// handshake reads the hellos and tells the child how far its log is known.
+func (ss *serverSession) handshake() error {
 	version := uint32(0)
 	for more := true; more; {
 		var up wire.IssueUp
-		if err := v.conn.ReadWithin(wire.HelloTimeout, &up); err != nil {
+		if err := ss.conn.ReadWithin(wire.HelloTimeout, &up); err != nil {
 			return err
 		}
 		hello := up.GetHello()
@@ -131,59 +131,59 @@ func (v *serving) greet() error {
 			}
 		}
 		for _, h := range hello.GetHave() {
-			v.have[KeyOf(h)] = h.GetVersion()
+			ss.have[KeyOf(h)] = h.GetVersion()
 		}
-		if len(v.have) > wire.DocumentsMax {
+		if len(ss.have) > wire.DocumentsMax {
 			return wire.Refuse(wire.CodeTooLarge, "hello.have: more than %d documents", wire.DocumentsMax)
 		}
 		if more = hello.GetMore(); more {
 			continue
 		}
-		v.blobs = hello.GetBlobs()
-		mark, err := readMark(v.cfg.Ledger, v.peer.Site, hello.GetLog())
+		ss.fetchesBlobs = hello.GetBlobs()
+		mark, err := readMark(ss.cfg.Ledger, ss.peer.Site, hello.GetLog())
 		if err != nil {
 			return err
 		}
-		return v.conn.Write(&wire.IssueDown{Body: &wire.IssueDown_Welcome{Welcome: &wire.IssueWelcome{Version: version, Mark: mark}}})
+		return ss.conn.Write(&wire.IssueDown{Body: &wire.IssueDown_Welcome{Welcome: &wire.IssueWelcome{Version: version, Mark: mark}}})
 	}
 	return nil
 }
 
 // send gives the child what is newer than it holds, now and as it is committed, and
 // acknowledges its reports.
-func (v *serving) send(ctx context.Context) error {
+func (ss *serverSession) send(ctx context.Context) error {
 	for {
-		if chart := v.cfg.Tree.Chart(); chart != v.chart { // other documents may concern the child now
-			v.seen, v.chart = 0, chart
+		if latest := ss.cfg.Tree.Chart(); latest != ss.topologyDoc { // other documents may concern the child now
+			ss.seenRevision, ss.topologyDoc = 0, latest
 		}
-		list, err := v.index.current(v.cfg.Ledger)
+		list, err := ss.index.current(ss.cfg.Ledger)
 		if err != nil {
 			return err
 		}
-		due, err := v.due(list.since(v.seen))
+		due, err := ss.dueDocuments(list.since(ss.seenRevision))
 		if err != nil {
 			return err
 		}
 		for _, d := range due {
-			if !task.Sleep(ctx, v.delay(d)) {
+			if !task.Sleep(ctx, ss.reserveSend(d)) {
 				return nil
 			}
-			if err := v.document(d); err != nil {
+			if err := ss.sendDocument(d); err != nil {
 				return err
 			}
 			select {
-			case through := <-v.acks:
-				if err := v.acknowledge(through); err != nil {
+			case through := <-ss.acks:
+				if err := ss.acknowledge(through); err != nil {
 					return err
 				}
 			default:
 			}
 		}
-		v.seen = list.revision
+		ss.seenRevision = list.revision
 		select {
 		case <-list.outdated:
-		case through := <-v.acks:
-			if err := v.acknowledge(through); err != nil {
+		case through := <-ss.acks:
+			if err := ss.acknowledge(through); err != nil {
 				return err
 			}
 		case <-ctx.Done():
@@ -192,76 +192,76 @@ func (v *serving) send(ctx context.Context) error {
 	}
 }
 
-// due picks what the child does not hold and is to have. One that was concerned and is no longer
+// dueDocuments picks what the child does not hold and is to have. One that was concerned and is no longer
 // must hear that too, or it would apply the older version for ever.
 // Before a version that may have to wait goes the one that is in force meanwhile.
-func (v *serving) due(all []*wire.StoredDocument) (due []*wire.StoredDocument, _ error) {
-	shelf := Store{v.cfg.Ledger, v.cfg.Sealer}
+func (ss *serverSession) dueDocuments(all []*wire.StoredDocument) (due []*wire.StoredDocument, _ error) {
+	store := Store{ss.cfg.Ledger, ss.cfg.Sealer}
 	for _, d := range all {
 		h := d.GetHeader()
-		held := v.have[KeyOf(h)]
-		if h.GetVersion() <= held || !v.cfg.Tree.Above(siteOf(h.GetIssuer()), v.peer.Site) {
+		held := ss.have[KeyOf(h)]
+		if h.GetVersion() <= held || !ss.cfg.Tree.Above(siteOf(h.GetIssuer()), ss.peer.Site) {
 			continue
 		}
 		wanted := held > 0
 		if number := TermsOf(h).Base; number > held {
-			dossier, err := shelf.Dossier(KeyOf(h))
+			info, err := store.DocumentInfo(KeyOf(h))
 			if err != nil {
 				return nil, err
 			}
-			if base := dossier.Version(number); base != nil && (wanted || passes(v.cfg.Tree, base.GetHeader(), v.peer.Site)) {
+			if base := info.Version(number); base != nil && (wanted || shouldForward(ss.cfg.Tree, base.GetHeader(), ss.peer.Site)) {
 				due, wanted = append(due, base), true
 			}
 		}
-		if wanted || passes(v.cfg.Tree, h, v.peer.Site) {
+		if wanted || shouldForward(ss.cfg.Tree, h, ss.peer.Site) {
 			due = append(due, d)
 		}
 	}
 	return due, nil
 }
 
-// document sends one document. Its body is read within one transaction: a newer version may
+// sendDocument sends one document. Its body is read within one transaction: a newer version may
 // let it go meanwhile.
-func (v *serving) document(d *wire.StoredDocument) (err error) {
+func (ss *serverSession) sendDocument(d *wire.StoredDocument) (err error) {
 	h := proto.CloneOf(d.GetHeader()) // all sessions share d
 	var body []byte
-	if h.Detached = v.blobs && h.GetBodySize() > wire.DocumentChunkBytes; !h.Detached {
-		if body, err = readBody(v.cfg.Ledger, v.cfg.Sealer, d); err != nil {
+	if h.Detached = ss.fetchesBlobs && h.GetBodySize() > wire.DocumentChunkBytes; !h.Detached {
+		if body, err = readBody(ss.cfg.Ledger, ss.cfg.Sealer, d); err != nil {
 			return err
 		}
 	}
 	if len(body) <= wire.DocumentChunkBytes {
 		h.Body, body = body, nil
 	}
-	if err := v.conn.Write(&wire.IssueDown{Body: &wire.IssueDown_Document{Document: h}}); err != nil {
+	if err := ss.conn.Write(&wire.IssueDown{Body: &wire.IssueDown_Document{Document: h}}); err != nil {
 		return err
 	}
 	for i := uint32(0); len(body) > 0; i++ {
 		n := min(len(body), wire.DocumentChunkBytes)
 		chunk := &wire.DocumentChunk{Index: i, Data: body[:n]}
-		if err := v.conn.Write(&wire.IssueDown{Body: &wire.IssueDown_Chunk{Chunk: chunk}}); err != nil {
+		if err := ss.conn.Write(&wire.IssueDown{Body: &wire.IssueDown_Chunk{Chunk: chunk}}); err != nil {
 			return err
 		}
 		body = body[n:]
 	}
-	v.have[KeyOf(h)] = h.GetVersion()
-	v.stats.documents.Add(1)
+	ss.have[KeyOf(h)] = h.GetVersion()
+	ss.stats.documents.Add(1)
 	return nil
 }
 
 // read takes results and reports in until the stream ends.
-func (v *serving) read(ctx context.Context) error {
+func (ss *serverSession) read(ctx context.Context) error {
 	for {
 		var up wire.IssueUp
-		if err := v.conn.Read(&up); err != nil {
+		if err := ss.conn.Read(&up); err != nil {
 			return err
 		}
 		var err error
 		switch body := up.GetBody().(type) {
 		case *wire.IssueUp_Result:
-			err = v.result(ctx, body.Result)
+			err = ss.handleResult(ctx, body.Result)
 		case *wire.IssueUp_Report:
-			err = v.report(ctx, body.Report)
+			err = ss.handleReport(ctx, body.Report)
 		default:
 			err = wire.Refuse(wire.CodeMalformed, "hello: a second one")
 		}
@@ -271,66 +271,66 @@ func (v *serving) read(ctx context.Context) error {
 	}
 }
 
-// result notes what became of a document that was sent. A child that could not even commit it
+// handleResult notes what became of a document that was sent. A child that could not even commit it
 // has no state of its own to report, so the refusal is put down here.
-func (v *serving) result(ctx context.Context, r *wire.DocumentResult) error {
+func (ss *serverSession) handleResult(ctx context.Context, r *wire.DocumentResult) error {
 	switch r.GetCode() {
 	case wire.CodeOK, wire.CodeDuplicate, wire.CodeStaleVersion:
 		return nil
 	}
-	v.ends.Refuse()
-	v.cfg.Logger.Warn("issue: a child does not take a document", "child", v.peer.Site, "document", KeyOf(r).String(), "version", r.GetVersion(), "code", r.GetCode())
+	ss.endings.Refuse()
+	ss.cfg.Logger.Warn("issue: a child does not take a document", "child", ss.peer.Site, "document", KeyOf(r).String(), "version", r.GetVersion(), "code", r.GetCode())
 	state := &wire.DocumentState{
-		Issuer: r.GetIssuer(), Kind: r.GetKind(), Name: r.GetName(), Version: r.GetVersion(), Site: string(v.peer.Site),
+		Issuer: r.GetIssuer(), Kind: r.GetKind(), Name: r.GetName(), Version: r.GetVersion(), Site: string(ss.peer.Site),
 		State: wire.StateRefused, Reason: wire.Clip(r.GetText()), At: time.Now().UnixNano(),
 	}
-	return v.commit(ctx, &wire.CommandStates{States: []*wire.StoredState{sealState(v.cfg.Sealer, state)}})
+	return ss.commit(ctx, &wire.CommandStates{States: []*wire.StoredState{sealState(ss.cfg.Sealer, state)}})
 }
 
-// report commits states of the child's subtree and lets the writer acknowledge them.
-func (v *serving) report(ctx context.Context, r *wire.StateReport) error {
-	c := &wire.CommandStates{Child: string(v.peer.Site), Log: r.GetLog(), Through: r.GetThrough()}
+// handleReport commits states of the child's subtree and lets the writer acknowledge them.
+func (ss *serverSession) handleReport(ctx context.Context, r *wire.StateReport) error {
+	c := &wire.CommandStates{Child: string(ss.peer.Site), Log: r.GetLog(), Through: r.GetThrough()}
 	for i, s := range r.GetStates() {
-		if !v.cfg.Tree.Carried(v.peer.Site, siteOf(s.GetSite())) {
-			return wire.Refuse(wire.CodeOutOfScope, "report.states[%d].site: %s is not in the subtree of %s", i, s.GetSite(), v.peer.Site)
+		if !ss.cfg.Tree.Carried(ss.peer.Site, siteOf(s.GetSite())) {
+			return wire.Refuse(wire.CodeOutOfScope, "report.states[%d].site: %s is not in the subtree of %s", i, s.GetSite(), ss.peer.Site)
 		}
 		// After a move, a child also tells of documents of its former parent, and of sites that were below it.
-		if v.cfg.Tree.Contains(siteOf(s.GetIssuer()), v.cfg.Site) && v.cfg.Tree.Carries(v.peer.Site, siteOf(s.GetSite())) {
-			c.States = append(c.States, sealState(v.cfg.Sealer, s))
+		if ss.cfg.Tree.Contains(siteOf(s.GetIssuer()), ss.cfg.Site) && ss.cfg.Tree.Carries(ss.peer.Site, siteOf(s.GetSite())) {
+			c.States = append(c.States, sealState(ss.cfg.Sealer, s))
 		}
 	}
-	if err := v.commit(ctx, c); err != nil {
+	if err := ss.commit(ctx, c); err != nil {
 		return err
 	}
-	v.stats.states.Add(uint64(len(c.GetStates())))
+	ss.stats.states.Add(uint64(len(c.GetStates())))
 	select {
-	case v.acks <- r.GetThrough():
+	case ss.acks <- r.GetThrough():
 		return nil
 	default:
 		return wire.Refuse(wire.CodeMalformed, "report: the one before it is not acknowledged yet")
 	}
 }
 
-func (v *serving) acknowledge(through uint64) error {
-	return v.conn.Write(&wire.IssueDown{Body: &wire.IssueDown_StateAck{StateAck: &wire.StateAck{Through: through}}})
+func (ss *serverSession) acknowledge(through uint64) error {
+	return ss.conn.Write(&wire.IssueDown{Body: &wire.IssueDown_StateAck{StateAck: &wire.StateAck{Through: through}}})
 }
 
-func (v *serving) commit(ctx context.Context, c *wire.CommandStates) error {
-	if err := proposeStates(ctx, v.cfg.Ledger, c); err != nil {
+func (ss *serverSession) commit(ctx context.Context, c *wire.CommandStates) error {
+	if err := proposeStates(ctx, ss.cfg.Ledger, c); err != nil {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
-		v.cfg.Logger.Warn("issue: states not committed, the child will send them again", "child", v.peer.Site, "err", err)
+		ss.cfg.Logger.Warn("issue: states not committed, the child will send them again", "child", ss.peer.Site, "err", err)
 		return wire.Refuse(wire.CodeUnavailable, "cannot commit now")
 	}
 	return nil
 }
 
-// delay takes a document's share of the pace, and returns how long it must wait.
-func (s *Server) delay(d *wire.StoredDocument) time.Duration {
+// reserveSend takes a document's share of the pace, and returns how long it must wait.
+func (s *Server) reserveSend(d *wire.StoredDocument) time.Duration {
 	size := headerBytes
 	if body := d.GetHeader().GetBodySize(); body <= wire.DocumentChunkBytes {
 		size += int(body)
 	}
-	return s.pace.ReserveN(time.Now(), size).Delay()
+	return s.limiter.ReserveN(time.Now(), size).Delay()
 }

@@ -16,9 +16,9 @@ import (
 // the parent takes what it writes, while the parent waits until it reads, both would wait.
 type session struct {
 	*Client
-	conn  *wire.Conn
-	acks  chan uint64
-	later chan *wire.Document // see postpone
+	conn      *wire.Conn
+	acks      chan uint64
+	postponed chan *wire.Document // see postpone
 
 	mu      sync.Mutex
 	results []*wire.DocumentResult // to be told
@@ -35,32 +35,32 @@ func (c *Client) session(ctx context.Context) (greeted bool, err error) {
 	defer cancel()
 	defer wire.Bind(ctx, conn)()
 	c.stats.sessions.Add(1)
-	s := &session{Client: c, conn: wire.NewSmallConn(conn), acks: make(chan uint64, 1), later: make(chan *wire.Document, laterMax), wake: make(chan struct{}, 1)}
-	mark, err := s.greet()
+	s := &session{Client: c, conn: wire.NewSmallConn(conn), acks: make(chan uint64, 1), postponed: make(chan *wire.Document, maxPostponed), wake: make(chan struct{}, 1)}
+	mark, err := s.handshake()
 	if err != nil {
 		return false, err
 	}
 	wg := task.Group{Stop: cancel}
-	var reporting, telling, fetching error
+	var reportErr, resultsErr, fetchErr error
 	wg.Go(func() {
-		if fetching = s.fetch(ctx); fetching != nil {
+		if fetchErr = s.fetchPostponed(ctx); fetchErr != nil {
 			cancel()
 		}
 	})
 	wg.Go(func() {
-		if reporting = s.report(ctx, mark); reporting != nil {
+		if reportErr = s.reportStates(ctx, mark); reportErr != nil {
 			cancel()
 		}
 	})
 	wg.Go(func() {
-		if telling = s.tellResults(ctx); telling != nil {
+		if resultsErr = s.sendResults(ctx); resultsErr != nil {
 			cancel()
 		}
 	})
 	err = s.read(ctx)
 	cancel()
 	wg.Wait()
-	for _, other := range []error{reporting, telling, fetching} {
+	for _, other := range []error{reportErr, resultsErr, fetchErr} {
 		if wire.Ended(err) && other != nil {
 			err = other
 		}
@@ -68,8 +68,8 @@ func (c *Client) session(ctx context.Context) (greeted bool, err error) {
 	return true, err
 }
 
-// tellResults writes what document leaves in results.
-func (s *session) tellResults(ctx context.Context) error {
+// sendResults writes what document leaves in results.
+func (s *session) sendResults(ctx context.Context) error {
 	for {
 		s.mu.Lock()
 		due := s.results
@@ -88,9 +88,9 @@ func (s *session) tellResults(ctx context.Context) error {
 	}
 }
 
-// greet tells what is held and learns how far the parent knows this site's log.
-func (s *session) greet() (mark uint64, err error) {
-	have, log, last, err := readHeld(s.cfg.Ledger, s.cfg.Tree, s.cfg.Site)
+// handshake tells what is held and learns how far the parent knows this site's log.
+func (s *session) handshake() (mark uint64, err error) {
+	have, log, last, err := readHelloState(s.cfg.Ledger, s.cfg.Tree, s.cfg.Site)
 	if err != nil {
 		return 0, err
 	}
@@ -135,7 +135,7 @@ func (s *session) read(ctx context.Context) error {
 		}
 		switch body := down.GetBody().(type) {
 		case *wire.IssueDown_Document:
-			if err := s.document(ctx, body.Document); err != nil {
+			if err := s.handleDocument(ctx, body.Document); err != nil {
 				return err
 			}
 		case *wire.IssueDown_StateAck:
@@ -152,29 +152,29 @@ func (s *session) read(ctx context.Context) error {
 	}
 }
 
-// document reads the rest of a document's body, verifies and commits it, and answers. A
+// handleDocument reads the rest of a document's body, verifies and commits it, and answers. A
 // document that may not be believed is refused and costs nothing but itself; a ledger that
 // cannot commit ends the session, so that the parent sends the document again.
-func (s *session) document(ctx context.Context, d *wire.Document) (err error) {
+func (s *session) handleDocument(ctx context.Context, d *wire.Document) (err error) {
 	if !d.GetDetached() && uint64(len(d.GetBody())) != d.GetBodySize() {
-		if d.Body, err = s.chunks(d); err != nil {
+		if d.Body, err = s.readChunks(d); err != nil {
 			return err
 		}
 	} else if postponed, err := s.postpone(ctx, d); postponed || err != nil {
 		return err
 	}
-	return s.answer(d, s.take(ctx, d, d.GetBody()))
+	return s.queueResult(d, s.verifyAndCommit(ctx, d, d.GetBody()))
 }
 
-func (s *session) take(ctx context.Context, d *wire.Document, body []byte) error {
-	if err := verify(d, body, s.cfg.Site, s.cfg.Tree, s.cfg.Trust, time.Now()); err != nil {
+func (s *session) verifyAndCommit(ctx context.Context, d *wire.Document, body []byte) error {
+	if err := verifyWithBody(d, body, s.cfg.Site, s.cfg.Tree, s.cfg.Trust, time.Now()); err != nil {
 		return err
 	}
 	return committer{s.cfg.Site, s.cfg.Ledger, s.cfg.Sealer}.commit(ctx, d, body)
 }
 
-// answer tells the parent what came of a document; an error that is none of the document's is returned instead.
-func (s *session) answer(d *wire.Document, err error) error {
+// queueResult tells the parent what came of a document; an error that is none of the document's is returned instead.
+func (s *session) queueResult(d *wire.Document, err error) error {
 	result := &wire.DocumentResult{Issuer: d.GetIssuer(), Kind: d.GetKind(), Name: d.GetName(), Version: d.GetVersion(), Code: wire.CodeOK}
 	var refusal *wire.Error
 	switch {
@@ -203,8 +203,8 @@ func (s *session) answer(d *wire.Document, err error) error {
 	return nil
 }
 
-// chunks reads the body that follows a document.
-func (s *session) chunks(d *wire.Document) ([]byte, error) {
+// readChunks reads the body that follows a document.
+func (s *session) readChunks(d *wire.Document) ([]byte, error) {
 	body := make([]byte, 0, wire.DocumentChunkBytes) // grows with what really comes
 	for i := uint32(0); uint64(len(body)) < d.GetBodySize(); i++ {
 		var down wire.IssueDown
@@ -229,8 +229,8 @@ func (s *session) chunks(d *wire.Document) ([]byte, error) {
 	return body, nil
 }
 
-// report tells the parent every change after mark, now and as they come, one report at a time.
-func (s *session) report(ctx context.Context, mark uint64) error {
+// reportStates tells the parent every change after mark, now and as they come, one report at a time.
+func (s *session) reportStates(ctx context.Context, mark uint64) error {
 	for {
 		changed := s.cfg.Ledger.Watch()
 		report, through, err := readChanges(s.cfg.Ledger, s.cfg.Sealer, s.cfg.Tree, s.cfg.Site, mark)
@@ -246,7 +246,7 @@ func (s *session) report(ctx context.Context, mark uint64) error {
 			}
 		}
 		if len(report.GetStates()) > 0 {
-			if err := s.tell(ctx, report); err != nil {
+			if err := s.sendReport(ctx, report); err != nil {
 				return err
 			}
 		}
@@ -254,19 +254,19 @@ func (s *session) report(ctx context.Context, mark uint64) error {
 	}
 }
 
-// tell sends one report and waits for its acknowledgement.
-func (s *session) tell(ctx context.Context, report *wire.StateReport) error {
+// sendReport sends one report and waits for its acknowledgement.
+func (s *session) sendReport(ctx context.Context, report *wire.StateReport) error {
 	if err := s.conn.Write(&wire.IssueUp{Body: &wire.IssueUp_Report{Report: report}}); err != nil {
 		return err
 	}
-	late := time.NewTimer(wire.ReceiptTimeout)
-	defer late.Stop()
+	timeout := time.NewTimer(wire.ReceiptTimeout)
+	defer timeout.Stop()
 	select {
 	case through := <-s.acks:
 		if through != report.GetThrough() {
 			return wire.Refuse(wire.CodeMalformed, "state_ack.through: %d, want %d", through, report.GetThrough())
 		}
-	case <-late.C:
+	case <-timeout.C:
 		return fmt.Errorf("the parent owes an acknowledgement for %s", wire.ReceiptTimeout)
 	case <-ctx.Done():
 		return ctx.Err()

@@ -29,8 +29,8 @@ type Standing struct {
 	Next     time.Time // when the clock alone changes this; zero: never
 }
 
-// Dossier is what a site knows of one document.
-type Dossier struct {
+// DocumentInfo is what a site knows of one document.
+type DocumentInfo struct {
 	Versions        []*wire.StoredDocument // the newest first
 	Progress        *wire.Progress         // of the latest roll-out that has made any; never nil
 	ProgressVersion uint64                 // of the document that says so
@@ -38,7 +38,7 @@ type Dossier struct {
 }
 
 // Newest is the header of the newest version, nil when there is none.
-func (d *Dossier) Newest() *wire.Document {
+func (d *DocumentInfo) Newest() *wire.Document {
 	if len(d.Versions) == 0 {
 		return nil
 	}
@@ -46,7 +46,7 @@ func (d *Dossier) Newest() *wire.Document {
 }
 
 // Version finds one that is kept; nil when it is not.
-func (d *Dossier) Version(number uint64) *wire.StoredDocument {
+func (d *DocumentInfo) Version(number uint64) *wire.StoredDocument {
 	for _, v := range d.Versions {
 		if v.GetHeader().GetVersion() == number {
 			return v
@@ -55,8 +55,8 @@ func (d *Dossier) Version(number uint64) *wire.StoredDocument {
 	return nil
 }
 
-// standing goes from the newest version to the oldest, past those that have to wait, up to one that ends the document at this place.
-func (d *Dossier) standing(at Place) Standing {
+// standingAt goes from the newest version to the oldest, past those that have to wait, up to one that ends the document at this place.
+func (d *DocumentInfo) standingAt(at Place) Standing {
 	s := Standing{Key: KeyOf(d.Newest()), Newest: d.Newest()}
 	for i, v := range d.Versions {
 		terms := TermsOf(v.GetHeader())
@@ -65,7 +65,7 @@ func (d *Dossier) standing(at Place) Standing {
 				s.Next = t
 			}
 		}
-		state, reason := d.judge(v.GetHeader(), terms, at)
+		state, reason := d.evaluateVersion(v.GetHeader(), terms, at)
 		if i == 0 {
 			s.State, s.Reason = state, reason
 		}
@@ -79,15 +79,15 @@ func (d *Dossier) standing(at Place) Standing {
 	return s
 }
 
-// judge says what keeps a version out of force; the state is zero when nothing does.
-func (d *Dossier) judge(v *wire.Document, t *wire.Terms, at Place) (wire.State, string) {
+// evaluateVersion says what keeps a version out of force; the state is zero when nothing does.
+func (d *DocumentInfo) evaluateVersion(v *wire.Document, t *wire.Terms, at Place) (wire.State, string) {
 	held := d.Hold != nil && at.Runs != nil
 	pinned := held && v.GetVersion() == d.Hold.Version
 	stamp := func(ns int64) string { return time.Unix(0, ns).UTC().Format(time.RFC3339) }
 	switch {
 	case held && v.GetVersion() > d.Hold.Version:
 		return wire.StateHeld, d.Hold.Why
-	case !pinned && !d.admits(v, t.Rollout, at.Site):
+	case !pinned && !d.rolloutReached(v, t.Rollout, at.Site):
 		return wire.StateWaiting, fmt.Sprintf("for wave %d", WaveOf(t.Rollout, at.Site)+1)
 	case at.Now.UnixNano() < t.NotBefore:
 		return wire.StateWaiting, "until " + stamp(t.NotBefore)
@@ -95,7 +95,7 @@ func (d *Dossier) judge(v *wire.Document, t *wire.Terms, at Place) (wire.State, 
 		return wire.StateEnded, "withdrawn"
 	case t.NotAfter != 0 && at.Now.UnixNano() >= t.NotAfter:
 		return wire.StateEnded, "expired at " + stamp(t.NotAfter)
-	case !Meant(at.Tree, v, at.Site):
+	case !AppliesTo(at.Tree, v, at.Site):
 		return wire.StateEnded, "meant for other sites"
 	}
 	for _, need := range t.Needs {
@@ -109,8 +109,8 @@ func (d *Dossier) judge(v *wire.Document, t *wire.Terms, at Place) (wire.State, 
 	return 0, ""
 }
 
-// admits tells whether the roll-out of a version has reached a site. One that was given up has reached nobody: no node falls back on it.
-func (d *Dossier) admits(v *wire.Document, r *wire.Rollout, site identity.Site) bool {
+// rolloutReached tells whether the roll-out of a version has reached a site. One that was given up has reached nobody: no node falls back on it.
+func (d *DocumentInfo) rolloutReached(v *wire.Document, r *wire.Rollout, site identity.Site) bool {
 	if !Unfinished(v, d.Progress) {
 		return true
 	}
@@ -121,8 +121,8 @@ func (d *Dossier) admits(v *wire.Document, r *wire.Rollout, site identity.Site) 
 	return wave == 0 || d.Progress.GetId() == r.GetId() && wave <= len(d.Progress.GetPassed())
 }
 
-// override ends the defaults for which a nearer site has issued its own.
-func override(all []Standing, tree *topology.Lineage) {
+// applyOverrides ends the defaults for which a nearer site has issued its own.
+func applyOverrides(all []Standing, tree *topology.Lineage) {
 	for i, s := range all {
 		if len(s.Versions) == 0 || !TermsOf(s.Versions[0].GetHeader()).Default {
 			continue

@@ -27,10 +27,10 @@ const (
 func Kinds() []uint16 { return []uint16{KindStage, KindCommit, KindStates, KindHold, KindLabel} }
 
 const (
-	commandVersion = 1
-	historyMax     = 8             // versions kept of a document, the newest included
-	stagedFor      = 2 * time.Hour // after which the pieces of a body that was never committed go
-	aheadMax       = 1 << 20       // versions that a state may be ahead of what is held: no child may drive the numbers to their end
+	commandVersion   = 1
+	historyMax       = 8             // versions kept of a document, the newest included
+	stagedBodyTTL    = 2 * time.Hour // after which the pieces of a body that was never committed go
+	maxVersionsAhead = 1 << 20       // versions that a state may be ahead of what is held: no child may drive the numbers to their end
 )
 
 // Keys of the bucket. A document key is issuer 0 kind 0 name 0; numbers are big endian.
@@ -125,7 +125,7 @@ func applyStage(b *bbolt.Bucket, at time.Time, body []byte) error {
 	if len(c.GetBodyId()) != wire.IDBytes || len(c.GetSealed()) == 0 {
 		return errors.New("stage command: body id or piece missing")
 	}
-	if err := dropStale(b, at); err != nil {
+	if err := dropStaleBodies(b, at); err != nil {
 		return err
 	}
 	if b.Get(stagedKey(c.GetBodyId())) == nil {
@@ -139,12 +139,12 @@ func applyStage(b *bbolt.Bucket, at time.Time, body []byte) error {
 	return nil
 }
 
-// dropStale removes bodies whose commit never came: a publisher or a link that broke off.
-func dropStale(b *bbolt.Bucket, at time.Time) error {
+// dropStaleBodies removes bodies whose commit never came: a publisher or a link that broke off.
+func dropStaleBodies(b *bbolt.Bucket, at time.Time) error {
 	var stale [][]byte
 	cur := b.Cursor()
 	for k, v := cur.Seek([]byte{prefixStaged}); bytes.HasPrefix(k, []byte{prefixStaged}); k, v = cur.Next() {
-		if len(v) == 8 && at.Sub(time.Unix(0, int64(binary.BigEndian.Uint64(v)))) > stagedFor {
+		if len(v) == 8 && at.Sub(time.Unix(0, int64(binary.BigEndian.Uint64(v)))) > stagedBodyTTL {
 			stale = append(stale, bytes.Clone(k[1:]))
 		}
 	}
@@ -311,11 +311,11 @@ func putState(b *bbolt.Bucket, id [16]byte, s *wire.StoredState) error {
 	if err != nil {
 		return err
 	}
-	if state.GetVersion() > newest.GetHeader().GetVersion()+aheadMax {
+	if state.GetVersion() > newest.GetHeader().GetVersion()+maxVersionsAhead {
 		return nil
 	}
-	at := stateKey(key, state.GetSite(), state.GetNode())
-	old, err := getState(b, at)
+	entryKey := stateKey(key, state.GetSite(), state.GetNode())
+	old, err := getState(b, entryKey)
 	if err != nil {
 		return err
 	}
@@ -323,8 +323,8 @@ func putState(b *bbolt.Bucket, id [16]byte, s *wire.StoredState) error {
 		return nil
 	}
 	if old != nil {
-		was := old.GetState()
-		if was.GetVersion() > state.GetVersion() || was.GetVersion() == state.GetVersion() && was.GetAt() >= state.GetAt() {
+		oldState := old.GetState()
+		if oldState.GetVersion() > state.GetVersion() || oldState.GetVersion() == state.GetVersion() && oldState.GetAt() >= state.GetAt() {
 			return nil
 		}
 		if err := b.Delete(changeKey(old.GetChange())); err != nil {
@@ -339,13 +339,13 @@ func putState(b *bbolt.Bucket, id [16]byte, s *wire.StoredState) error {
 		log = id
 	}
 	last++
-	kept := proto.CloneOf(s)
-	kept.Change = last
-	v, err := proto.MarshalOptions{Deterministic: true}.Marshal(kept)
+	stored := proto.CloneOf(s)
+	stored.Change = last
+	v, err := proto.MarshalOptions{Deterministic: true}.Marshal(stored)
 	if err != nil {
 		return fmt.Errorf("encoding state: %w", err)
 	}
-	for _, put := range [][2][]byte{{at, v}, {changeKey(last), at}, {keyLog, binary.BigEndian.AppendUint64(log[:], last)}} {
+	for _, put := range [][2][]byte{{entryKey, v}, {changeKey(last), entryKey}, {keyLog, binary.BigEndian.AppendUint64(log[:], last)}} {
 		if err := b.Put(put[0], put[1]); err != nil {
 			return fmt.Errorf("writing state: %w", err)
 		}

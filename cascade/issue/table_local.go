@@ -54,7 +54,7 @@ func (s Store) propose(ctx context.Context, kind uint16, command any) error {
 
 func holdKey(k Key) []byte { return append([]byte{prefixHold}, documentPrefix(k)[1:]...) }
 
-func holdOf(b *bbolt.Bucket, key Key) (version uint64, sealedWhy []byte, held bool) {
+func holdOf(b *bbolt.Bucket, key Key) (version uint64, encryptedReason []byte, held bool) {
 	v := b.Get(holdKey(key))
 	if len(v) < 8 {
 		return 0, nil, false

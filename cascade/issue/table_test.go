@@ -156,7 +156,7 @@ func TestTableDropsStaleBodies(t *testing.T) {
 			_, err := NewTable().Apply(ledger.NewTx(b), &ledger.Command{Kind: KindStage, Version: 1, At: at, Body: body})
 			return err
 		}
-		for id, at := range []time.Time{now, now.Add(stagedFor / 2), now.Add(stagedFor + time.Second)} {
+		for id, at := range []time.Time{now, now.Add(stagedBodyTTL / 2), now.Add(stagedBodyTTL + time.Second)} {
 			if err := stage(byte(id), at); err != nil {
 				return err
 			}

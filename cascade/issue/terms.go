@@ -20,32 +20,32 @@ func TermsOf(d *wire.Document) *wire.Terms {
 // Tier is what a code says of its site: 1 a province, 2 a city, 3 a county or what lies below one.
 func Tier(site identity.Site) uint32 { return uint32(min(len(site.Prefix())/2, 3)) }
 
-// Meant tells whether a site is to apply the document, now or when its turn comes: it stands under the command of the issuer and of one of the targets, if
+// AppliesTo tells whether a site is to apply the document, now or when its turn comes: it stands under the command of the issuer and of one of the targets, if
 // there are any, and the terms select it.
-func Meant(tree *topology.Lineage, d *wire.Document, site identity.Site) bool {
-	if !targeted(tree, d, site) {
+func AppliesTo(tree *topology.Lineage, d *wire.Document, site identity.Site) bool {
+	if !isTargeted(tree, d, site) {
 		return false
 	}
 	t := TermsOf(d)
 	return (len(t.Tiers) == 0 || slices.Contains(t.Tiers, Tier(site))) && (len(t.Sites) == 0 || slices.Contains(t.Sites, site.String()))
 }
 
-// Concerns is Meant by the codes alone, as if no site had moved.
-func Concerns(d *wire.Document, site identity.Site) bool { return Meant(nil, d, site) }
+// Concerns is AppliesTo by the codes alone, as if no site had moved.
+func Concerns(d *wire.Document, site identity.Site) bool { return AppliesTo(nil, d, site) }
 
-func targeted(tree *topology.Lineage, d *wire.Document, site identity.Site) bool {
-	commands := func(s string) bool { return tree.Contains(siteOf(s), site) }
-	return commands(d.GetIssuer()) && (len(d.GetTargets()) == 0 || slices.ContainsFunc(d.GetTargets(), commands))
+func isTargeted(tree *topology.Lineage, d *wire.Document, site identity.Site) bool {
+	containsSite := func(s string) bool { return tree.Contains(siteOf(s), site) }
+	return containsSite(d.GetIssuer()) && (len(d.GetTargets()) == 0 || slices.ContainsFunc(d.GetTargets(), containsSite))
 }
 
-// passes tells whether a child is to have the document: for itself, or for a site behind it.
-func passes(tree *topology.Lineage, d *wire.Document, child identity.Site) bool {
+// shouldForward tells whether a child is to have the document: for itself, or for a site behind it.
+func shouldForward(tree *topology.Lineage, d *wire.Document, child identity.Site) bool {
 	carries := func(s string) bool { return tree.Carries(child, siteOf(s)) }
 	if only := TermsOf(d).Sites; len(only) > 0 && !slices.ContainsFunc(only, carries) {
 		return false
 	}
-	return targeted(tree, d, child) || slices.ContainsFunc(d.GetTargets(), carries) ||
-		slices.ContainsFunc(tree.Chart().Wards(child), func(ward identity.Site) bool { return targeted(tree, d, ward) })
+	return isTargeted(tree, d, child) || slices.ContainsFunc(d.GetTargets(), carries) ||
+		slices.ContainsFunc(tree.Chart().Wards(child), func(ward identity.Site) bool { return isTargeted(tree, d, ward) })
 }
 
 // ProgressPrefix stands before a kind in that of the documents which say how far its roll-outs have come.
@@ -68,7 +68,7 @@ func Unfinished(d *wire.Document, p *wire.Progress) bool {
 }
 
 // Current is a copy of how far the roll-out of the newest version has come.
-func (d *Dossier) Current() *wire.Progress {
+func (d *DocumentInfo) Current() *wire.Progress {
 	if id := TermsOf(d.Newest()).Rollout.GetId(); id != d.Progress.Id {
 		return &wire.Progress{Id: id, Finished: slices.Clone(d.Progress.Finished)}
 	}
@@ -76,13 +76,13 @@ func (d *Dossier) Current() *wire.Progress {
 }
 
 // Advance is the draft that says so of a roll-out. It is refused if another has been issued since the dossier was read: a wave must not open over a pause.
-func (d *Dossier) Advance(p *wire.Progress) (Draft, error) {
+func (d *DocumentInfo) Advance(p *wire.Progress) (Draft, error) {
 	body, err := proto.Marshal(p)
 	return Draft{Kind: ProgressPrefix + d.Newest().GetKind(), Name: d.Newest().GetName(), Body: body, Replaces: d.ProgressVersion, First: d.ProgressVersion == 0}, err
 }
 
-// Again is the draft that issues a version once more as it is. A roll-out goes on where it stands.
-func Again(d *wire.Document, body []byte) Draft {
+// ReissueDraft is the draft that issues a version once more as it is. A roll-out goes on where it stands.
+func ReissueDraft(d *wire.Document, body []byte) Draft {
 	draft := Draft{Kind: d.GetKind(), Name: d.GetName(), Body: body, Terms: TermsOf(d)}
 	for _, t := range d.GetTargets() {
 		draft.Targets = append(draft.Targets, siteOf(t))

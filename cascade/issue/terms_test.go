@@ -13,8 +13,8 @@ func TestConcerns(t *testing.T) {
 	f := func(targets []string, site identity.Site, applies, relays bool) {
 		t.Helper()
 		d := &wire.Document{Issuer: string(province), Targets: targets}
-		if Concerns(d, site) != applies || passes(nil, d, site) != relays {
-			t.Errorf("targets %v at %s: concerns %v, passes %v", targets, site, Concerns(d, site), passes(nil, d, site))
+		if Concerns(d, site) != applies || shouldForward(nil, d, site) != relays {
+			t.Errorf("targets %v at %s: concerns %v, passes %v", targets, site, Concerns(d, site), shouldForward(nil, d, site))
 		}
 	}
 	f(nil, county, true, true)
@@ -46,7 +46,7 @@ func TestWhatANodeMayFallBackOn(t *testing.T) {
 		"for another tier":         {[]*wire.Terms{nil, {Tiers: []uint32{2}}}, &wire.Progress{}, "[]"},
 		"for sites of a label":     {[]*wire.Terms{nil, {Sites: []string{string(city)}}}, &wire.Progress{}, "[]"},
 	} {
-		d := &Dossier{Progress: c.progress}
+		d := &DocumentInfo{Progress: c.progress}
 		for i := len(c.terms); i > 0; i-- {
 			h, err := Draft{Terms: c.terms[i-1]}.Header(province)
 			if err != nil {
@@ -56,7 +56,7 @@ func TestWhatANodeMayFallBackOn(t *testing.T) {
 			d.Versions = append(d.Versions, &wire.StoredDocument{Header: h})
 		}
 		var got []uint64
-		for _, v := range d.standing(Place{Site: county, Now: time.Unix(1, 0)}).Versions {
+		for _, v := range d.standingAt(Place{Site: county, Now: time.Unix(1, 0)}).Versions {
 			got = append(got, v.Header.Version)
 		}
 		if fmt.Sprint(got) != c.want {

@@ -203,13 +203,13 @@ func markOf(b *bbolt.Bucket, child identity.Site) (*wire.StateMark, error) {
 
 // changesAfter returns up to max states changed after a number, oldest change first, and the
 // number of the last one looked at.
-func changesAfter(b *bbolt.Bucket, after uint64, most int) (list []*wire.StoredState, through uint64, err error) {
+func changesAfter(b *bbolt.Bucket, after uint64, limit int) (list []*wire.StoredState, through uint64, err error) {
 	through = after
 	if b == nil {
 		return nil, through, nil
 	}
 	cur := b.Cursor()
-	for k, v := cur.Seek(changeKey(after + 1)); len(k) == 9 && k[0] == prefixChange && len(list) < most; k, v = cur.Next() {
+	for k, v := cur.Seek(changeKey(after + 1)); len(k) == 9 && k[0] == prefixChange && len(list) < limit; k, v = cur.Next() {
 		s, err := getState(b, v)
 		if err != nil {
 			return nil, after, err

@@ -53,9 +53,9 @@ func readMark(l *ledger.Handle, child identity.Site, log []byte) (through uint64
 	return through, err
 }
 
-// readHeld is what a child greets with: the versions it holds of documents from above, and its
+// readHelloState is what a child greets with: the versions it holds of documents from above, and its
 // log of changes.
-func readHeld(l *ledger.Handle, tree *topology.Lineage, site identity.Site) (have []*wire.DocumentVersion, log [16]byte, last uint64, err error) {
+func readHelloState(l *ledger.Handle, tree *topology.Lineage, site identity.Site) (have []*wire.DocumentVersion, log [16]byte, last uint64, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
 		docs, err := Documents(b)
 		if err != nil || b == nil {

@@ -43,26 +43,26 @@ func (s Store) States(key Key) (list []*wire.DocumentState, err error) {
 	return list, err
 }
 
-// Dossier returns what is known of a document; it has no versions when there is no such document.
-func (s Store) Dossier(key Key) (d *Dossier, err error) {
+// DocumentInfo returns what is known of a document; it has no versions when there is no such document.
+func (s Store) DocumentInfo(key Key) (d *DocumentInfo, err error) {
 	err = s.Ledger.View(func(b *bbolt.Bucket) error {
-		d, err = s.dossier(b, key)
+		d, err = s.readInfo(b, key)
 		return err
 	})
 	return d, err
 }
 
-func (s Store) dossier(b *bbolt.Bucket, key Key) (d *Dossier, err error) {
-	d = &Dossier{Progress: &wire.Progress{}}
+func (s Store) readInfo(b *bbolt.Bucket, key Key) (d *DocumentInfo, err error) {
+	d = &DocumentInfo{Progress: &wire.Progress{}}
 	if d.Versions, err = History(b, key); err != nil {
 		return nil, err
 	}
 	if version, sealed, held := holdOf(b, key); held {
-		why, err := s.Sealer.Open(nil, sealed, holdKey(key))
+		reason, err := s.Sealer.Open(nil, sealed, holdKey(key))
 		if err != nil {
 			return nil, fmt.Errorf("opening the reason for holding %s: %w", key, err)
 		}
-		d.Hold = &Hold{version, string(why)}
+		d.Hold = &Hold{version, string(reason)}
 	}
 	progress, err := Newest(b, Key{key.Issuer, ProgressPrefix + key.Kind, key.Name})
 	if err != nil {
@@ -83,15 +83,15 @@ func (s Store) Standings(at Place, wanted func(kind string) bool) (all []Standin
 			if !wanted(key.Kind) {
 				continue
 			}
-			d, err := s.dossier(b, key)
+			d, err := s.readInfo(b, key)
 			if err != nil {
 				return err
 			}
-			all = append(all, d.standing(at))
+			all = append(all, d.standingAt(at))
 		}
 		return nil
 	})
-	override(all, at.Tree)
+	applyOverrides(all, at.Tree)
 	return all, err
 }
 
@@ -105,8 +105,8 @@ func documentKeys(b *bbolt.Bucket) (list []Key) {
 	return slices.Compact(list)
 }
 
-// Kept returns the body that a blob's name stands for, if any version of any document has it; nil otherwise.
-func (s Store) Kept(ref blob.Ref) (body []byte) {
+// FindBody returns the body that a blob's name stands for, if any version of any document has it; nil otherwise.
+func (s Store) FindBody(ref blob.Ref) (body []byte) {
 	if ref.Size <= wire.DocumentChunkBytes { // never sent as a blob, and a child could guess at a short list that is meant for others
 		return nil
 	}
@@ -116,7 +116,7 @@ func (s Store) Kept(ref blob.Ref) (body []byte) {
 			if !bytes.Contains(v, ref.Digest[:]) {
 				continue
 			}
-			if d, err := parseDocument(v); err == nil && refOf(d.GetHeader()) == ref {
+			if d, err := parseDocument(v); err == nil && bodyRef(d.GetHeader()) == ref {
 				body, err = Body(b, s.Sealer, d)
 				return err
 			}

@@ -95,11 +95,11 @@ func lineOf(c *ledger.Command, answer ledger.Result, subject Subject) Line {
 	case c.Kind == acts.KindAppendLasting:
 		l.Object, l.What = acts.AboutLasting(c.Body)
 	case c.Kind == issue.KindHold || c.Kind == issue.KindLabel:
-		l.Object, l.What = issue.AboutLocal(c.Kind, c.Body)
+		l.Object, l.What = issue.DescribeLocal(c.Kind, c.Body)
 	case c.Kind == deferred.KindKeep:
 		l.Object, l.What = deferred.About(c.Body)
 	case c.Kind == issue.KindCommit:
-		l.Object, l.What, code = issue.About(c.Body, answer.Value)
+		l.Object, l.What, code = issue.DescribeCommit(c.Body, answer.Value)
 	case c.Kind == KindDisclosure || c.Kind == KindSearch:
 		l.Object, l.What = about(c.Kind, c.Body)
 	case subject.About != nil:

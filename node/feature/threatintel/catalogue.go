@@ -106,7 +106,7 @@ func (l *Service) publish(ctx context.Context, _ *view) (time.Duration, error) {
 func (l *Service) Republish(ctx context.Context) error { return l.sign(ctx, true) }
 
 func (l *Service) sign(ctx context.Context, always bool) error {
-	signed, err := l.cfg.Documents.Dossier(issue.Key{Issuer: l.cfg.Site, Kind: DocumentKind, Name: DocumentName})
+	signed, err := l.cfg.Documents.DocumentInfo(issue.Key{Issuer: l.cfg.Site, Kind: DocumentKind, Name: DocumentName})
 	if err != nil {
 		return err
 	}

@@ -57,8 +57,8 @@ func isEntry(line string) bool {
 
 // hereOrBelow gives a document that is only for sites below its versions all the same.
 func (l *Service) hereOrBelow(list issue.Standing) (issue.Standing, error) {
-	if terms := issue.TermsOf(list.Newest); !issue.Meant(l.cfg.Tree, list.Newest, l.cfg.Site) && !terms.Withdrawn && (terms.NotAfter == 0 || !list.Next.IsZero()) {
-		below, err := l.cfg.Documents.Dossier(list.Key)
+	if terms := issue.TermsOf(list.Newest); !issue.AppliesTo(l.cfg.Tree, list.Newest, l.cfg.Site) && !terms.Withdrawn && (terms.NotAfter == 0 || !list.Next.IsZero()) {
+		below, err := l.cfg.Documents.DocumentInfo(list.Key)
 		if err != nil {
 			return list, err
 		}

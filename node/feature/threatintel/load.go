@@ -45,7 +45,7 @@ func (l *Service) refresh() error {
 		v.spare = append(v.spare, s.Before...)
 	}
 	for _, d := range documents {
-		if issue.Meant(l.cfg.Tree, d.Newest, l.cfg.Site) {
+		if issue.AppliesTo(l.cfg.Tree, d.Newest, l.cfg.Site) {
 			v.reports = append(v.reports, l.loadCatalogue(old, v, d))
 		}
 	}

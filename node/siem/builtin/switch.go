@@ -90,7 +90,7 @@ func (s *Service) Switch(ctx context.Context, r api.BuiltinSwitch) (api.Builtin,
 // change issues one of the site's policies with more switches, and returns its version. With none it only begins the policy of a new site.
 func (s *Service) change(ctx context.Context, name string, more builtin.Switches) (uint64, error) {
 	desk := s.cfg.Policies()
-	kept, err := desk.Shelf.Dossier(issue.Key{Issuer: s.cfg.Site, Kind: policy.KindBuiltin, Name: name})
+	kept, err := desk.Shelf.DocumentInfo(issue.Key{Issuer: s.cfg.Site, Kind: policy.KindBuiltin, Name: name})
 	if err != nil {
 		return 0, err
 	}

@@ -34,7 +34,7 @@ type Standing struct {
 }
 
 func (d *Service) concerns(o *Standing, site identity.Site) bool {
-	return issue.Meant(d.Tree, o.header, site) && (o.Below || o.Issuer == site.String())
+	return issue.AppliesTo(d.Tree, o.header, site) && (o.Below || o.Issuer == site.String())
 }
 
 // newest returns the one that counts of the orders that are wanted; nil = none.

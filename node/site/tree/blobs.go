@@ -15,7 +15,7 @@ func (t *Tree) keptBlob(ref blob.Ref) []byte {
 	if body := t.KeptBlob(ref); body != nil {
 		return body
 	}
-	return t.PolicyStore().Kept(ref)
+	return t.PolicyStore().FindBody(ref)
 }
 
 func (t *Tree) openBlobs() (err error) {

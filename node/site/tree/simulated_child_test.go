@@ -290,7 +290,7 @@ func (c *child) receive(ctx context.Context, key issue.Key, version uint64) (*wi
 	store := issue.Store{Ledger: c.ledger.Table(schema.TableIssue), Sealer: c.sealer}
 	for {
 		changed := store.Ledger.WatchTopic(issue.TopicDocuments)
-		dossier, err := store.Dossier(key)
+		dossier, err := store.DocumentInfo(key)
 		if err != nil {
 			return nil, err
 		}

@@ -252,7 +252,7 @@ func (t *Tree) signAnew(ctx context.Context) (bool, error) {
 		return false, err
 	}
 	h := stale.GetHeader()
-	draft := issue.Again(h, body)
+	draft := issue.ReissueDraft(h, body)
 	draft.Replaces = h.GetVersion()
 	t.Log.Info("a document is signed anew: its key was replaced", "document", issue.KeyOf(h).String())
 	_, err = t.Publisher.Issue(ctx, draft)

@@ -150,7 +150,7 @@ func (s *Service) fromAbove() (list []*lessonDocument, err error) {
 	defer s.mu.Unlock()
 	read := map[issue.Key]*lessonDocument{}
 	for _, st := range standings {
-		if !issue.Meant(s.cfg.Tree, st.Newest, s.cfg.Site) || len(st.Versions) == 0 {
+		if !issue.AppliesTo(s.cfg.Tree, st.Newest, s.cfg.Site) || len(st.Versions) == 0 {
 			continue
 		}
 		d := s.received[st.Key]
@@ -240,7 +240,7 @@ func (l *leader) publish(ctx context.Context) error {
 }
 
 func (s *Service) publishLessons(ctx context.Context, key issue.Key, always bool) error {
-	signed, err := s.cfg.Documents.Dossier(key)
+	signed, err := s.cfg.Documents.DocumentInfo(key)
 	if err != nil {
 		return err
 	}

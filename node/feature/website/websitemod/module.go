@@ -110,8 +110,8 @@ func (m *Module) listed(url string) bool {
 	return slices.ContainsFunc(m.intel.Service.Lookup(url), func(e threatintel.Entry) bool { return e.State == claim.Active })
 }
 
-func (m *Module) dossier(name string) (*issue.Dossier, error) {
-	return m.policy.Rollouts().Shelf.Dossier(issue.Key{Issuer: m.Site, Kind: policy.KindWebsites, Name: name})
+func (m *Module) dossier(name string) (*issue.DocumentInfo, error) {
+	return m.policy.Rollouts().Shelf.DocumentInfo(issue.Key{Issuer: m.Site, Kind: policy.KindWebsites, Name: name})
 }
 
 // Read implements website.Documents.

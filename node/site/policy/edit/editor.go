@@ -47,7 +47,7 @@ func (e *Editor) text(d *wire.StoredDocument) (string, error) {
 
 // history lists the versions kept, the newest first.
 func (e *Editor) history(key issue.Key) ([]*wire.StoredDocument, error) {
-	d, err := e.Rollouts.Shelf.Dossier(key)
+	d, err := e.Rollouts.Shelf.DocumentInfo(key)
 	if err != nil {
 		return nil, err
 	}

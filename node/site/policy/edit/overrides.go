@@ -34,7 +34,7 @@ func SortOverrides(docs []policy.Document, shelf issue.Store, tree *topology.Lin
 				rank[d.Key]++
 			}
 		}
-		dossier, err := shelf.Dossier(issue.Key{Issuer: issuer, Kind: d.Kind, Name: d.Name})
+		dossier, err := shelf.DocumentInfo(issue.Key{Issuer: issuer, Kind: d.Kind, Name: d.Name})
 		if err == nil && issue.TermsOf(dossier.Version(d.Version).GetHeader()).Mandatory { // a draft has no terms yet
 			rank[d.Key] = 2*len(docs) - rank[d.Key]
 		}
@@ -196,7 +196,7 @@ func (e *Editor) ChangeOverrides(ctx context.Context, r api.OverrideRequest) (ou
 	if err != nil {
 		return out, err
 	}
-	if dossier, err := e.Rollouts.Shelf.Dossier(issue.KeyOf(d)); err != nil {
+	if dossier, err := e.Rollouts.Shelf.DocumentInfo(issue.KeyOf(d)); err != nil {
 		return out, err
 	} else if issue.Unfinished(d, dossier.Progress) { // the next version would bring all of it to everybody at once
 		return out, api.Problemf(api.CodeConflict, "let it finish, or roll it back", "version %d of the overrides %s is rolling out", d.GetVersion(), r.Name)

@@ -110,7 +110,7 @@ func (e *Editor) PutRule(ctx context.Context, r api.RuleEdit) (none api.Policy, 
 	if err != nil {
 		return none, err
 	}
-	if dossier, err := e.Rollouts.Shelf.Dossier(issue.KeyOf(d)); err != nil {
+	if dossier, err := e.Rollouts.Shelf.DocumentInfo(issue.KeyOf(d)); err != nil {
 		return none, err
 	} else if issue.Unfinished(d, dossier.Progress) { // the next version would bring all of it to everybody at once
 		return none, api.Problemf(api.CodeConflict, "let it finish, or roll it back", "version %d of the rule set %s is rolling out", d.GetVersion(), r.Name)

@@ -106,7 +106,7 @@ func (k *Manager) running(asker identity.Site) (list []Running, err error) {
 		if v.InForce == 0 || !k.cfg.Tree.Contains(key.Issuer, asker) {
 			continue
 		}
-		d, err := k.cfg.Shelf.Dossier(key)
+		d, err := k.cfg.Shelf.DocumentInfo(key)
 		if err != nil {
 			return nil, err
 		}
@@ -124,7 +124,7 @@ func (k *Manager) check(ctx context.Context, key issue.Key, q Query) (none api.S
 	if err != nil {
 		return none, wire.Refuse(wire.CodeUnavailable, "the draft did not reach it: %w", err)
 	}
-	d, err := k.cfg.Shelf.Dossier(key)
+	d, err := k.cfg.Shelf.DocumentInfo(key)
 	if err != nil {
 		return none, err
 	}

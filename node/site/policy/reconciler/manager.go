@@ -206,7 +206,7 @@ func (k *Manager) Heads() ([]policy.Head, error) {
 
 func (k *Manager) heads(all []issue.Standing) (heads []policy.Head) {
 	for _, s := range all {
-		kept := issue.Dossier{Versions: s.Versions}
+		kept := issue.DocumentInfo{Versions: s.Versions}
 		h := policy.Head{Key: keyOf(s.Key), Load: func(_ context.Context, version uint64) ([]byte, error) {
 			return k.cfg.Shelf.Body(kept.Version(version))
 		}}
@@ -237,7 +237,7 @@ func (k *Manager) InForce(key issue.Key) uint64 {
 func (k *Manager) report(ctx context.Context, told map[issue.Key]issue.Report, outcomes []outcome) (err error) {
 	var news []issue.Report
 	for _, o := range outcomes {
-		if !issue.Meant(k.cfg.Tree, o.Newest, k.cfg.Site) {
+		if !issue.AppliesTo(k.cfg.Tree, o.Newest, k.cfg.Site) {
 			continue
 		}
 		last, known := told[o.Key]

@@ -82,7 +82,7 @@ func (k *Manager) around(key issue.Key, draft []byte) (before, after []policy.Do
 			continue
 		}
 		other := issue.Key{Issuer: identity.Site(v.Issuer), Kind: v.Kind, Name: v.Name}
-		d, err := k.cfg.Shelf.Dossier(other)
+		d, err := k.cfg.Shelf.DocumentInfo(other)
 		if err != nil {
 			return nil, nil, err
 		}

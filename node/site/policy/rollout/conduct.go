@@ -18,7 +18,7 @@ const (
 	finishedMax = 16          // more than there are versions kept
 )
 
-func (d *Service) advance(ctx context.Context, dossier *issue.Dossier, p *wire.Progress) error {
+func (d *Service) advance(ctx context.Context, dossier *issue.DocumentInfo, p *wire.Progress) error {
 	p.Changed = time.Now().UnixNano()
 	draft, err := dossier.Advance(p)
 	if err == nil {
@@ -79,7 +79,7 @@ func (c conductor) round(ctx context.Context) (waits []time.Duration) {
 }
 
 func (c conductor) step(ctx context.Context, key issue.Key) (running bool, err error) {
-	dossier, err := c.Shelf.Dossier(key)
+	dossier, err := c.Shelf.DocumentInfo(key)
 	if err != nil || !issue.Unfinished(dossier.Newest(), dossier.Progress) {
 		return false, err
 	}
@@ -122,7 +122,7 @@ func (c conductor) step(ctx context.Context, key issue.Key) (running bool, err e
 }
 
 // readGate asks the sites of the open waves how they are.
-func (d *Service) readGate(ctx context.Context, dossier *issue.Dossier) (readings []*wire.Reading, ripe bool, err error) {
+func (d *Service) readGate(ctx context.Context, dossier *issue.DocumentInfo) (readings []*wire.Reading, ripe bool, err error) {
 	s, err := d.survey(ctx)
 	if err != nil {
 		return nil, false, err

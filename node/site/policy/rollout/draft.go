@@ -63,7 +63,7 @@ func (d *Service) draft(ctx context.Context, r api.PolicyRequest) (draft issue.D
 		}
 		draft.Terms.Rollout.Begins = max(time.Now().UnixNano(), draft.Terms.NotBefore)
 	}
-	dossier, err := d.Shelf.Dossier(d.key(r.Kind, r.Name))
+	dossier, err := d.Shelf.DocumentInfo(d.key(r.Kind, r.Name))
 	if err == nil {
 		draft.Terms.Base = baseFor(draft.Terms, dossier, time.Now())
 	}
@@ -89,7 +89,7 @@ func (d *Service) Leaves(ctx context.Context, r api.PolicyRequest) ([]string, er
 }
 
 func (d *Service) leaves(ctx context.Context, draft issue.Draft) (left []string, err error) {
-	dossier, err := d.Shelf.Dossier(d.key(draft.Kind, draft.Name))
+	dossier, err := d.Shelf.DocumentInfo(d.key(draft.Kind, draft.Name))
 	if err != nil || dossier.Newest() == nil {
 		return nil, err
 	}
@@ -102,7 +102,7 @@ func (d *Service) leaves(ctx context.Context, draft issue.Draft) (left []string,
 	}
 	all, err := d.sites(ctx)
 	for _, s := range d.meant(dossier.Newest(), all) {
-		if !issue.Meant(d.Tree, next, identity.Site(s.Site)) {
+		if !issue.AppliesTo(d.Tree, next, identity.Site(s.Site)) {
 			left = append(left, s.Site)
 		}
 	}
@@ -110,7 +110,7 @@ func (d *Service) leaves(ctx context.Context, draft issue.Draft) (left []string,
 }
 
 // baseFor is the version that stays in force while one with these terms waits: the newest that everybody was to have. It is 0 for terms without waiting.
-func baseFor(t *wire.Terms, dossier *issue.Dossier, now time.Time) uint64 {
+func baseFor(t *wire.Terms, dossier *issue.DocumentInfo, now time.Time) uint64 {
 	if t.Rollout == nil && t.NotBefore <= now.UnixNano() && len(t.Needs) == 0 {
 		return 0
 	}

@@ -22,8 +22,8 @@ func (d *Service) Drift(ctx context.Context) (out api.PolicyDrift, err error) {
 		return out, err
 	}
 	// Reports are read first: a node that applies a version meanwhile must not seem to have lied.
-	statuses := map[*issue.Dossier]api.PolicyStatus{}
-	if err := s.each(func(dossier *issue.Dossier, st api.PolicyStatus) {
+	statuses := map[*issue.DocumentInfo]api.PolicyStatus{}
+	if err := s.each(func(dossier *issue.DocumentInfo, st api.PolicyStatus) {
 		if policy.Known(st.Policy.Kind) {
 			statuses[dossier] = st
 		}
@@ -61,7 +61,7 @@ func first[T any](list []T, matches func(T) bool) (item T) {
 }
 
 // differs judges one document on one node; the finding is "" when all is as it should be.
-func differs(dossier *issue.Dossier, st api.PolicyStatus, site string, node reconciler.Reply) (finding, detail string) {
+func differs(dossier *issue.DocumentInfo, st api.PolicyStatus, site string, node reconciler.Reply) (finding, detail string) {
 	name, newest := issue.KeyOf(dossier.Newest()).String(), st.Policy.Version
 	runs := first(node.Runs, func(r reconciler.Running) bool { return r.Document == name })
 	told := first(st.Nodes, func(n api.PolicyState) bool { return n.Site == site && n.Node == node.Node && n.Version == newest })

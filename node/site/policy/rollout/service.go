@@ -131,11 +131,11 @@ func (d *Service) key(kind, name string) issue.Key {
 }
 
 // Own returns a document that people of this site have issued. A version other than 0 must be its newest.
-func (d *Service) Own(kind, name string, version uint64) (*issue.Dossier, error) {
+func (d *Service) Own(kind, name string, version uint64) (*issue.DocumentInfo, error) {
 	if err := d.Editable(kind, name); err != nil {
 		return nil, err
 	}
-	dossier, err := d.Shelf.Dossier(d.key(kind, name))
+	dossier, err := d.Shelf.DocumentInfo(d.key(kind, name))
 	switch {
 	case err != nil:
 		return nil, err
@@ -152,7 +152,7 @@ func (d *Service) Own(kind, name string, version uint64) (*issue.Dossier, error)
 
 // forgotten tells that sites below hold a document of this site of which it has no version, as after a restore.
 func (d *Service) forgotten(kind, name string) bool {
-	dossier, err := d.Shelf.Dossier(d.key(kind, name))
+	dossier, err := d.Shelf.DocumentInfo(d.key(kind, name))
 	if err != nil || dossier.Newest() != nil {
 		return false
 	}
@@ -189,7 +189,7 @@ func (d *Service) Act(ctx context.Context, verb, kind, name string, r api.Policy
 }
 
 // Restore issues an earlier version as the next one, for all its sites at once. Without one it withdraws the document.
-func (d *Service) Restore(ctx context.Context, dossier *issue.Dossier, earlier *wire.StoredDocument) (none api.Policy, err error) {
+func (d *Service) Restore(ctx context.Context, dossier *issue.DocumentInfo, earlier *wire.StoredDocument) (none api.Policy, err error) {
 	newest := dossier.Newest()
 	body, err := d.Shelf.Body(earlier)
 	if err != nil {
@@ -197,10 +197,10 @@ func (d *Service) Restore(ctx context.Context, dossier *issue.Dossier, earlier *
 	}
 	var draft issue.Draft
 	if earlier == nil {
-		draft = issue.Again(newest, nil)
+		draft = issue.ReissueDraft(newest, nil)
 		draft.Terms = &wire.Terms{Withdrawn: true, Tiers: draft.Terms.Tiers, Sites: draft.Terms.Sites, Labels: draft.Terms.Labels}
 	} else {
-		draft = issue.Again(earlier.GetHeader(), body)
+		draft = issue.ReissueDraft(earlier.GetHeader(), body)
 		draft.Terms.Rollout = nil
 		draft.Terms.Base = baseFor(draft.Terms, dossier, time.Now())
 	}

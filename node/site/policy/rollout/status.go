@@ -78,12 +78,12 @@ func (d *Service) Online(ctx context.Context) map[string]bool {
 
 func (d *Service) meant(doc *wire.Document, all []api.TopologySite) []api.TopologySite {
 	return slices.DeleteFunc(slices.Clone(all), func(s api.TopologySite) bool {
-		return !issue.Meant(d.Tree, doc, identity.Site(s.Site)) || s.Foreign && !thirdparty.Takes(doc.GetKind())
+		return !issue.AppliesTo(d.Tree, doc, identity.Site(s.Site)) || s.Foreign && !thirdparty.Takes(doc.GetKind())
 	})
 }
 
 // find returns the one document meant.
-func (d *Service) find(issuer, kind, name string) (*issue.Dossier, error) {
+func (d *Service) find(issuer, kind, name string) (*issue.DocumentInfo, error) {
 	docs, err := d.Shelf.Documents()
 	if err != nil {
 		return nil, err
@@ -93,7 +93,7 @@ func (d *Service) find(issuer, kind, name string) (*issue.Dossier, error) {
 		return h.GetKind() != kind || h.GetName() != name || issuer != "" && h.GetIssuer() != issuer
 	})
 	if len(docs) == 1 {
-		return d.Shelf.Dossier(issue.KeyOf(docs[0].GetHeader()))
+		return d.Shelf.DocumentInfo(issue.KeyOf(docs[0].GetHeader()))
 	}
 	if len(docs) > 1 {
 		return nil, api.Problemf(api.CodeConflict, "say which issuer", "%s and %s have both issued %s/%s", docs[0].Header.Issuer, docs[1].Header.Issuer, kind, name)
@@ -135,7 +135,7 @@ func (d *Service) Policies(ctx context.Context) ([]api.Policy, error) {
 		return nil, err
 	}
 	list := []api.Policy{}
-	err = s.each(func(_ *issue.Dossier, st api.PolicyStatus) { list = append(list, st.Policy) })
+	err = s.each(func(_ *issue.DocumentInfo, st api.PolicyStatus) { list = append(list, st.Policy) })
 	return list, err
 }
 
@@ -191,13 +191,13 @@ func (s survey) candidates(doc *wire.Document) (list []api.TopologySite) {
 	return list
 }
 
-func (s survey) each(visit func(*issue.Dossier, api.PolicyStatus)) error {
+func (s survey) each(visit func(*issue.DocumentInfo, api.PolicyStatus)) error {
 	docs, err := s.Shelf.Documents()
 	for _, doc := range docs {
 		if strings.HasPrefix(doc.GetHeader().GetKind(), issue.ProgressPrefix) {
 			continue
 		}
-		dossier, err := s.Shelf.Dossier(issue.KeyOf(doc.GetHeader()))
+		dossier, err := s.Shelf.DocumentInfo(issue.KeyOf(doc.GetHeader()))
 		if err != nil {
 			return err
 		}
@@ -210,7 +210,7 @@ func (s survey) each(visit func(*issue.Dossier, api.PolicyStatus)) error {
 	return err
 }
 
-func (s survey) status(dossier *issue.Dossier) (api.PolicyStatus, error) {
+func (s survey) status(dossier *issue.DocumentInfo) (api.PolicyStatus, error) {
 	newest := dossier.Newest()
 	out := api.PolicyStatus{Policy: PolicyOf(newest), Nodes: []api.PolicyState{}, Sites: []api.PolicySite{}}
 	out.Policy.States, out.Policy.Sites, out.Policy.Rollout = map[string]int{}, map[string]int{}, rolloutOf(dossier)
@@ -234,7 +234,7 @@ func (s survey) status(dossier *issue.Dossier) (api.PolicyStatus, error) {
 			word = "unknown"
 		}
 		out.Nodes = append(out.Nodes, api.PolicyState{Site: st.Site, Node: st.Node, Version: st.Version, State: word, Reason: st.Reason, At: timeOf(st.At)})
-		if !issue.Meant(s.Tree, newest, identity.Site(st.Site)) { // it has moved since, and reports on this document no more
+		if !issue.AppliesTo(s.Tree, newest, identity.Site(st.Site)) { // it has moved since, and reports on this document no more
 			word = wordOf(wire.StateEnded)
 		}
 		out.Policy.States[[]string{"pending", word, "ahead"}[1+cmp.Compare(st.Version, newest.Version)]]++
@@ -313,10 +313,10 @@ func aheadNotice(s api.PolicyStatus, site string) string {
 }
 
 // rolloutOf is the roll-out of the newest version, or the one that the newest version has cut short; nil when there is neither.
-func rolloutOf(d *issue.Dossier) *api.Rollout {
+func rolloutOf(d *issue.DocumentInfo) *api.Rollout {
 	of := d
 	if issue.TermsOf(d.Newest()).Rollout == nil {
-		if of = (&issue.Dossier{Versions: d.Versions[1:], Progress: d.Progress}); !issue.Unfinished(of.Newest(), d.Progress) {
+		if of = (&issue.DocumentInfo{Versions: d.Versions[1:], Progress: d.Progress}); !issue.Unfinished(of.Newest(), d.Progress) {
 			return nil
 		}
 	}
