@@ -9,8 +9,8 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// DescribeCommit tells a site's audit which document KindCommit is about and what the table answered. Every replica writes down what
-// it says: its words are a file format.
+// DescribeCommit returns the audit text for a KindCommit command: the document, its details and the table's result
+// code. Every replica stores this text, so its wording is a file format.
 func DescribeCommit(body, value []byte) (object, detail string, code wire.Code) {
 	var c wire.CommandCommit
 	var answer wire.CommitResult
@@ -21,7 +21,7 @@ func DescribeCommit(body, value []byte) (object, detail string, code wire.Code) 
 	return KeyOf(h).String(), fmt.Sprintf("version %d, %d bytes, SM3 %.8x", h.GetVersion(), h.GetBodySize(), h.GetBodyDigest()), answer.GetCode()
 }
 
-// DescribeLocal is DescribeCommit for KindHold and KindLabel.
+// DescribeLocal returns the audit text for a KindHold or KindLabel command, like DescribeCommit.
 func DescribeLocal(kind uint16, body []byte) (object, detail string) {
 	var c struct {
 		holdCommand

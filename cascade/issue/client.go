@@ -14,30 +14,30 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// ClientConfig is what a Client needs; all but Tree and Blobs is required.
+// ClientConfig configures a Client. All fields except Tree and Blobs are required.
 type ClientConfig struct {
 	Site   identity.Site // this site
 	Ledger *ledger.Handle
 	Sealer Sealer
 	Trust  Verifier
-	Tree   *topology.Lineage // nil: by the codes
-	Blobs  *blob.Store       // nil: large bodies come within the session
+	Tree   *topology.Lineage // nil: derive the hierarchy from site codes
+	Blobs  *blob.Store       // nil: large bodies are sent inside the session
 	// Open returns a new stream to the parent site; it may block until there is a link.
 	Open   func(ctx context.Context) (net.Conn, error)
 	Logger *slog.Logger
 }
 
-// ClientStats counts since the start.
+// ClientStats holds a Client's cumulative counters.
 type ClientStats struct {
 	Sessions  uint64 // streams opened
 	Documents uint64 // committed
-	Refused   uint64 // not believed, or not newer
+	Refused   uint64 // documents that failed verification or were not newer
 	States    uint64 // acknowledged by the parent
 	Failures  uint64 // sessions that ended with an error
 }
 
-// Client takes documents from the parent into the ledger, and tells the parent what became of
-// them here and below. It belongs on the node that leads the site.
+// Client receives documents from the parent, commits them to the ledger, and reports their states at this site and
+// below back to the parent. It should run on the site's leader.
 type Client struct {
 	cfg   ClientConfig
 	stats struct{ sessions, documents, refused, states, failures atomic.Uint64 }
@@ -57,7 +57,7 @@ func (c *Client) Stats() ClientStats {
 	return ClientStats{s.sessions.Load(), s.documents.Load(), s.refused.Load(), s.states.Load(), s.failures.Load()}
 }
 
-// Run keeps a session to the parent until ctx ends, and then returns nil.
+// Run maintains a session with the parent until ctx ends, and then returns nil.
 func (c *Client) Run(ctx context.Context) error {
 	wire.Keep(ctx, c.session, func(err error) {
 		if !wire.Ended(err) {

@@ -1,33 +1,33 @@
-// Package issue sends signed documents (rule sets, indicators, block lists,
-// warnings, tasks) down the tree and brings back what every node did with them.
+// Package issue sends signed policies (rule sets, indicators, block lists, warnings, tasks) down the tree of sites, and
+// reports their state on every node back to the issuer. The code calls a policy a document.
 //
 // # API
 //
 //	NewTable() *Table                                  // kinds 300–304; fsm.Spec{Name: "issue", Kinds: issue.Kinds(), Table: …}
-//	NewPublisher(PublisherConfig) (*Publisher, error)  // Issue(ctx, Draft) (*wire.Document, error): next version, signed, committed
+//	NewPublisher(PublisherConfig) (*Publisher, error)  // Issue(ctx, Draft) (*wire.Document, error): signs and commits the next version
 //	NewServer(ServerConfig) (*Server, error)           // Serve(ctx, conn, peer) error: one child session
 //	NewClient(ClientConfig) (*Client, error)           // Run(ctx) error: blocks, reconnects
 //	NewReporter(ReporterConfig) (*Reporter, error)     // Report(ctx, Report) error: received, applied, refused(reason), held
-//	Meant(tree, doc, site) bool                        // targets and terms select the site: it is to apply the document
-//	Store{Ledger, Sealer}                              // Standings: which version is to be in force now, by terms, waves and holds
+//	AppliesTo(tree, doc, site) bool                    // whether the document's targets and terms select the site
+//	Store{Ledger, Sealer}                              // Standings: the version to enforce, given terms, roll-out waves and holds
 //	view.go: Documents, Newest, Highest, History, Body, States
 //
-// Ports the node supplies: a [ledger.Handle], [Sealer], [Signer] (the site's
-// authority key), [Verifier] (its trust anchors; *identity.Trust is one).
+// The node supplies a [ledger.Handle], a [Sealer], a [Signer] (the site's authority key) and a [Verifier] (its trust
+// anchors, such as *identity.Trust).
 //
-// # What it guarantees
+// # Guarantees
 //
-// A document is committed at a site only when its signature (label
-// "fengsui document v1"), its issuer's chain, the issuer's place in this site's
-// own path to the root, and its version (newer than held) have been checked. A
-// child gets what concerns its subtree and nothing else, live and after any
-// interruption. States reach the issuer through every site between.
+// A site commits a document only after checking its signature (label "fengsui document v1"), the issuer's certificate
+// chain, that the issuer is on this site's path to the root, and that the version is newer than the stored one. A child
+// receives exactly the documents that concern its subtree, both live and after any interruption. States are relayed to
+// the issuer through every site in between.
 //
-// # What it does not do
+// # Out of scope
 //
-// It does not apply bodies, and does not decide when the next wave of a roll-out opens (node/site/policy/rollout does).
+// The package does not apply document bodies, and does not decide when the next wave of a roll-out starts (see
+// node/site/policy/rollout).
 //
 // # Concurrency
 //
-// All methods may be called from any goroutine.
+// All methods are safe for concurrent use.
 package issue

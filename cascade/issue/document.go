@@ -15,20 +15,20 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Label is what a document's signature is for (see gmcrypto.Label).
+// Label is the domain-separation label of document signatures (see gmcrypto.Label).
 const Label gmcrypto.Label = "fengsui document v1"
 
-// Key names a document over all its versions.
+// Key identifies a document across all its versions.
 type Key struct {
 	Issuer identity.Site
 	Kind   string // "ruleset", "indicators", "blocklist" …
 	Name   string
 }
 
-// String is how a document is named in logs and errors.
+// String returns the document's name as used in logs and errors.
 func (k Key) String() string { return fmt.Sprintf("%s/%s/%s", k.Issuer, k.Kind, k.Name) }
 
-// KeyOf names the document d is a version of.
+// KeyOf returns the key of the document that d refers to.
 func KeyOf(d interface {
 	GetIssuer() string
 	GetKind() string
@@ -38,8 +38,8 @@ func KeyOf(d interface {
 	return Key{identity.Site(d.GetIssuer()), d.GetKind(), d.GetName()}
 }
 
-// Digest is what the issuer signs: SM3 over every field up to the body's digest, each with its
-// length, so that no two documents read the same.
+// Digest returns the hash that the issuer signs: SM3 over every field up to the body's digest, and the terms if there
+// are any. Variable-length fields are length-prefixed, so no two documents have the same encoding.
 func Digest(d *wire.Document) [32]byte {
 	appendString := func(b []byte, s string) []byte {
 		return append(binary.BigEndian.AppendUint32(b, uint32(len(s))), s...)
@@ -55,7 +55,7 @@ func Digest(d *wire.Document) [32]byte {
 	b = binary.BigEndian.AppendUint64(b, uint64(d.GetCreated()))
 	b = binary.BigEndian.AppendUint64(b, d.GetBodySize())
 	b = appendString(b, string(d.GetBodyDigest()))
-	if len(d.GetTerms()) > 0 { // a site that knows no terms refuses the document instead of ignoring them
+	if len(d.GetTerms()) > 0 { // a site that does not support terms rejects the document instead of ignoring them
 		b = appendString(b, string(d.GetTerms()))
 	}
 	return gmcrypto.SM3(b)
@@ -66,7 +66,8 @@ type Verifier interface {
 	Verify(chain []*identity.Certificate, now time.Time) (identity.Peer, error)
 }
 
-// SignedBy tells whose key a document says that it is signed with. The signature itself is not looked at.
+// SignedBy verifies the document's certificate chain and returns the claimed signer. It does not check the signature
+// itself.
 func SignedBy(d *wire.Document, trust Verifier, now time.Time) (identity.Peer, error) {
 	chain := make([]*identity.Certificate, 0, len(d.GetChain()))
 	for i, der := range d.GetChain() {
@@ -83,9 +84,8 @@ func SignedBy(d *wire.Document, trust Verifier, now time.Time) (identity.Peer, e
 	return peer, nil
 }
 
-// verifyHeader decides whether a document from above may be believed: the chain reaches a trusted
-// root, its leaf is the authority of the issuer, the issuer stands above this site, and the
-// signature holds.
+// verifyHeader authenticates a document received from the parent. It checks that the chain reaches a trusted root, that
+// its leaf is the issuer's authority certificate, that the issuer is above this site, and that the signature is valid.
 func verifyHeader(d *wire.Document, site identity.Site, tree *topology.Lineage, trust Verifier, now time.Time) error {
 	peer, err := SignedBy(d, trust, now)
 	if err != nil {
@@ -105,7 +105,7 @@ func verifyHeader(d *wire.Document, site identity.Site, tree *topology.Lineage, 
 	return nil
 }
 
-// verifyWithBody is believe for a document whose body is there, and must be the one that was signed.
+// verifyWithBody calls verifyHeader and also checks body against the signed size and digest.
 func verifyWithBody(d *wire.Document, body []byte, site identity.Site, tree *topology.Lineage, trust Verifier, now time.Time) error {
 	if err := verifyHeader(d, site, tree, trust, now); err != nil {
 		return err
@@ -116,7 +116,7 @@ func verifyWithBody(d *wire.Document, body []byte, site identity.Site, tree *top
 	return nil
 }
 
-// Sealer seals what is kept; *gmcrypto.Sealer is one.
+// Sealer encrypts and decrypts stored data. *gmcrypto.Sealer implements it.
 type Sealer interface {
 	Seal(dst, plaintext, aad []byte) []byte
 	Open(dst, sealed, aad []byte) ([]byte, error)
@@ -130,7 +130,7 @@ func reasonAAD(s *wire.DocumentState) []byte {
 	return fmt.Appendf(nil, "issue reason %s %s %s %s %s", s.GetIssuer(), s.GetKind(), s.GetName(), s.GetSite(), s.GetNode())
 }
 
-// sealState moves the reason of a state into its sealed form.
+// sealState returns the stored form of a state, in which the reason is encrypted.
 func sealState(s Sealer, state *wire.DocumentState) *wire.StoredState {
 	stored := proto.CloneOf(state)
 	stored.Reason = ""
@@ -141,7 +141,7 @@ func sealState(s Sealer, state *wire.DocumentState) *wire.StoredState {
 	return out
 }
 
-// openState is the other direction.
+// openState reverses sealState.
 func openState(s Sealer, stored *wire.StoredState) (*wire.DocumentState, error) {
 	out := proto.CloneOf(stored.GetState())
 	if len(stored.GetReason()) == 0 {

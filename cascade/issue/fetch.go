@@ -9,10 +9,10 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// Large bodies come as blobs, beside the session: a block list does not wait on the line behind a rule set.
+// Large bodies are fetched as blobs outside the session, so that a block list is not queued behind a large rule set.
 
 const (
-	maxPostponed    = 256 // documents that wait for their bodies
+	maxPostponed    = 256 // documents waiting for their bodies
 	fetchErrorDelay = 2 * time.Second
 )
 
@@ -22,14 +22,15 @@ func bodyRef(d *wire.Document) blob.Ref {
 	return ref
 }
 
-// postpone hands a document to fetch when its body has to be fetched, or that of the version it builds on still is.
+// postpone queues a document for fetchPostponed if its body has to be fetched, or if its base version has not been
+// committed yet.
 func (s *session) postpone(ctx context.Context, d *wire.Document) (postponed bool, err error) {
 	if s.cfg.Blobs == nil {
 		return false, nil
 	}
 	store := Store{s.cfg.Ledger, s.cfg.Sealer}
 	if d.GetDetached() {
-		d.Body = store.FindBody(bodyRef(d)) // as after a rollback
+		d.Body = store.FindBody(bodyRef(d)) // may already be stored, for example after a rollback
 		d.Detached = d.Body == nil
 	}
 	info, err := store.DocumentInfo(KeyOf(d))
@@ -44,7 +45,7 @@ func (s *session) postpone(ctx context.Context, d *wire.Document) (postponed boo
 	}
 }
 
-// fetchPostponed takes postponed documents in, in the order they came.
+// fetchPostponed fetches and commits postponed documents in arrival order.
 func (s *session) fetchPostponed(ctx context.Context) error {
 	for {
 		select {
@@ -52,7 +53,7 @@ func (s *session) fetchPostponed(ctx context.Context) error {
 			return nil
 		case d := <-s.postponed:
 			if err := s.queueResult(d, s.fetchAndCommit(ctx, d)); err != nil {
-				select { // the next session tries at once, and a full disk stays full
+				select { // wait, because the next session retries at once and a full disk would fail again
 				case <-ctx.Done():
 				case <-time.After(fetchErrorDelay):
 				}
@@ -76,7 +77,7 @@ func (s *session) fetchAndCommit(ctx context.Context, d *wire.Document) error {
 		return wire.Refuse(wire.CodeUnavailable, "the body of %s: %w", KeyOf(d), err)
 	}
 	if err = s.verifyAndCommit(ctx, d, body); err == nil || errors.Is(err, errNotNewer) {
-		_ = s.cfg.Blobs.Remove(bodyRef(d)) // the ledger has it; one that stays gives way in time
+		_ = s.cfg.Blobs.Remove(bodyRef(d)) // the ledger has the body; a leftover blob is eventually evicted
 	}
 	return err
 }

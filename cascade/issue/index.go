@@ -10,27 +10,28 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// index reads the list of documents once for all sessions, and tells each what has changed. A parent may hold a document for every child, so a
-// session that read them all after each commit would make a commit cost the square of their number.
+// index caches the list of documents for all sessions and lets each find the changes since its last read. A parent may
+// hold a document for every child, so if every session reread the list, the cost of a commit would be quadratic in the
+// number of children.
 type index struct {
 	mu   sync.Mutex
 	last *listing
 }
 
-// listing is the newest version of every document at one moment. Nothing in it is changed once it is shared.
+// listing is a snapshot of the newest version of every document. It is immutable once shared.
 type listing struct {
 	revision uint64
-	entries  []entry         // by revision
-	outdated <-chan struct{} // closed with the next document
+	entries  []entry         // sorted by revision
+	outdated <-chan struct{} // closed when the documents next change
 }
 
 type entry struct {
 	document *wire.StoredDocument
-	position int    // in the order of Documents
-	revision uint64 // of the first listing with this version
+	position int    // index in the result of Documents
+	revision uint64 // revision of the first listing that had this version
 }
 
-// current returns the listing, and reads it anew if it is outdated.
+// current returns the latest listing, rebuilding it if it is outdated.
 func (in *index) current(l *ledger.Handle) (*listing, error) {
 	in.mu.Lock()
 	defer in.mu.Unlock()

@@ -21,30 +21,30 @@ import (
 // Signer signs with the site's authority key.
 type Signer interface {
 	Sign(label gmcrypto.Label, msg []byte) ([]byte, error)
-	// Chain is the authority's certificate and those above it, DER, the site's own first.
+	// Chain returns the authority's certificate chain in DER, the site's own certificate first.
 	Chain() [][]byte
 }
 
-// PublisherConfig is what a Publisher needs; all but Tree is required.
+// PublisherConfig configures a Publisher. All fields except Tree are required.
 type PublisherConfig struct {
 	Site   identity.Site
 	Ledger *ledger.Handle
 	Sealer Sealer
 	Signer Signer
-	Tree   *topology.Lineage // nil: by the codes
+	Tree   *topology.Lineage // nil: derive the hierarchy from site codes
 }
 
 // Draft is a document to be issued.
 type Draft struct {
 	Kind, Name string
-	Targets    []identity.Site // each means its subtree; none means this site's
+	Targets    []identity.Site // each includes its subtree; empty: this site's subtree
 	Body       []byte          // up to wire.DocumentBodyBytesMax
-	Replaces   uint64          // the version it was made from: refused with CodeConflict when that is no longer the newest; 0: any
-	First      bool            // refused likewise when there is a version already
+	Replaces   uint64          // expected newest version; Issue fails with CodeConflict on a mismatch; 0: no check
+	First      bool            // Issue fails with CodeConflict if any version exists
 	Terms      *wire.Terms     // nil: in force at once, at all targets
 }
 
-// Header is as much of the document as says whom it is meant for.
+// Header returns a partial document with only the fields that determine its recipients: key, targets and terms.
 func (d Draft) Header(issuer identity.Site) (doc *wire.Document, err error) {
 	doc = &wire.Document{Issuer: string(issuer), Kind: d.Kind, Name: d.Name}
 	for _, t := range d.Targets {
@@ -67,7 +67,7 @@ func NewPublisher(cfg PublisherConfig) (*Publisher, error) {
 	return &Publisher{cfg}, nil
 }
 
-// attemptsMax bounds how often two publishers of one document may overtake each other.
+// attemptsMax bounds the attempts of Issue when a concurrent publisher takes the same version number.
 const attemptsMax = 8
 
 // Issue signs the draft as the next version of its document and commits it. The returned
@@ -105,7 +105,7 @@ func (p *Publisher) sign(d Draft) (*wire.Document, error) {
 	if err != nil {
 		return nil, err
 	}
-	if d.Replaces != 0 || d.First { // after highest: a version that comes in between is seen here, or takes our number
+	if d.Replaces != 0 || d.First { // checked after readHighest: a concurrent version is either seen here or takes our number
 		if err := checkNewest(p.cfg.Ledger, key, d.Replaces); err != nil {
 			return nil, err
 		}
@@ -117,7 +117,7 @@ func (p *Publisher) sign(d Draft) (*wire.Document, error) {
 	sum := gmcrypto.SM3(d.Body)
 	doc.Version, doc.Created, doc.BodySize, doc.BodyDigest = highest+1, time.Now().UnixNano(), uint64(len(d.Body)), sum[:]
 	digest := Digest(doc)
-	for signed := false; !signed; { // the site's key may change between the two
+	for signed := false; !signed; { // retry if the site's key changes between Chain and Sign
 		doc.Chain = p.cfg.Signer.Chain()
 		if doc.Signature, err = p.cfg.Signer.Sign(Label, digest[:]); err != nil {
 			return nil, fmt.Errorf("signing %s: %w", key, err)
@@ -136,20 +136,19 @@ func propose(ctx context.Context, l *ledger.Handle, kind uint16, m proto.Message
 	return value, commitError(err)
 }
 
-// commitError gives the error of a site that cannot commit the code for that, so that a peer
-// learns as much and no more.
+// commitError maps a ledger failure to a wire error code, so that a peer learns only that the site cannot commit.
 func commitError(err error) error {
 	var refusal *ledger.Refusal
 	switch {
 	case err == nil, errors.As(err, &refusal), errors.Is(err, ledger.ErrEncoding):
 		return err
-	case errors.Is(err, ledger.ErrInvalid): // for ever
+	case errors.Is(err, ledger.ErrInvalid): // permanent failure
 		return wire.Refuse(wire.CodeTooLarge, "the site cannot take this command: %w", err)
 	}
 	return wire.Refuse(wire.CodeUnavailable, "the site cannot commit now: %w", err)
 }
 
-// committer brings a document into the ledger, its body sealed in pieces.
+// committer writes a document to the ledger, with its body encrypted in pieces.
 type committer struct {
 	site   identity.Site
 	ledger *ledger.Handle

@@ -11,7 +11,7 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// ReporterConfig is what a Reporter needs; all of it is required.
+// ReporterConfig configures a Reporter. All fields are required.
 type ReporterConfig struct {
 	Site   identity.Site
 	Node   string
@@ -19,18 +19,18 @@ type ReporterConfig struct {
 	Sealer Sealer
 }
 
-// Report is what this node did with a version of a document.
+// Report is the state of one version of a document on this node.
 type Report struct {
 	Key
 	Version uint64
 	State   wire.State
 	Reason  string      // for refused and held: one line for the issuer's operator
 	At      time.Time   // when it happened
-	InForce uint64      // the version that runs
-	Usual   *wire.Usual // for one that rolls out
+	InForce uint64      // the version currently in force
+	Usual   *wire.Usual // the node's baseline, for a version that has a roll-out
 }
 
-// Reporter puts this node's states into the ledger, from where they climb to the issuer.
+// Reporter commits this node's states to the ledger, from where they are forwarded up to the issuer.
 type Reporter struct{ cfg ReporterConfig }
 
 // NewReporter returns a Reporter.
@@ -41,7 +41,7 @@ func NewReporter(cfg ReporterConfig) (*Reporter, error) {
 	return &Reporter{cfg}, nil
 }
 
-// Report commits states of this node. Telling the same again is harmless.
+// Report commits states of this node. It is idempotent.
 func (r *Reporter) Report(ctx context.Context, reports ...Report) error {
 	for len(reports) > 0 {
 		part := reports[:min(len(reports), wire.ReportStatesMax)]

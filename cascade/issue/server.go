@@ -18,26 +18,27 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// ServerConfig is what a Server needs; all but Tree is required. Who may open a session is decided before it is served.
+// ServerConfig configures a Server. All fields except Tree are required. The caller must authorize a peer before
+// serving its session.
 type ServerConfig struct {
 	Site   identity.Site // this site
 	Ledger *ledger.Handle
 	Sealer Sealer
-	Tree   *topology.Lineage // nil: by the codes
+	Tree   *topology.Lineage // nil: derive the hierarchy from site codes
 	Logger *slog.Logger
 }
 
-// ServerStats counts since the start.
+// ServerStats holds a Server's cumulative counters.
 type ServerStats struct {
 	Sessions  uint64 // served
 	Documents uint64 // sent
-	Refused   uint64 // documents a child did not take, and sessions refused
-	States    uint64 // taken in
-	Malformed uint64 // frames that broke a rule; each ended its session
+	Refused   uint64 // documents rejected by a child, plus refused sessions
+	States    uint64 // received and committed
+	Malformed uint64 // frames that violated the protocol; each ended its session
 }
 
-// Server gives children the documents that concern them and takes in what they did with them.
-// Any number of sessions may run at once.
+// Server sends each child the documents that concern it and receives the child's state reports. Any number of sessions
+// may run at once.
 type Server struct {
 	cfg     ServerConfig
 	stats   struct{ sessions, documents, states atomic.Uint64 }
@@ -46,12 +47,13 @@ type Server struct {
 	limiter *rate.Limiter
 }
 
-// The pace of documents to all children together. Sent to thousands at once, their acknowledgements overflow the socket, and links are taken for dead.
-// Large bodies are not paced here: children fetch those.
+// The rate limit for documents, shared by all children. Without it, acknowledgements from thousands of children
+// overflow the socket, and their links are considered dead. Large bodies are not limited here, because children fetch
+// them separately.
 const (
-	sendBytesPerSecond = 10 << 20 // a second
+	sendBytesPerSecond = 10 << 20
 	burstBytes         = 1 << 20
-	// headerBytes is counted for each document, whatever its body.
+	// headerBytes is the fixed cost of each document, in addition to its body.
 	headerBytes = 2 << 10
 )
 
@@ -69,18 +71,18 @@ func (s *Server) Stats() ServerStats {
 	return ServerStats{c.sessions.Load(), c.documents.Load(), s.endings.Refused(), c.states.Load(), s.endings.Malformed()}
 }
 
-// serverSession is one session. One goroutine reads, one writes: a reader that wrote could wait for
-// a child whose own reader waits to write.
+// serverSession is the parent's side of one session. One goroutine reads and another writes, because a reader that also
+// wrote could deadlock with a child whose own reader is blocked writing.
 type serverSession struct {
 	*Server
 	conn         *wire.Conn
 	peer         identity.Peer
 	acks         chan uint64    // reports committed, for the writer to acknowledge
-	have         map[Key]uint64 // version the child holds or was sent; greet's, then the writer's
-	fetchesBlobs bool           // it fetches large bodies itself
+	have         map[Key]uint64 // versions the child has or was sent; owned by handshake, then by the writer
+	fetchesBlobs bool           // the child fetches large bodies itself
 
-	seenRevision uint64          // the revision of the index that the writer has gone through
-	topologyDoc  *topology.Chart // by which it did
+	seenRevision uint64          // last index revision that the writer has processed
+	topologyDoc  *topology.Chart // the topology for which seenRevision is valid
 }
 
 // Serve runs one session until the stream or ctx ends, and closes conn. It returns nil on an
@@ -112,7 +114,8 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 	})
 }
 
-// handshake reads the hellos and tells the child how far its log is known.
+// handshake reads the child's hello frames and replies with the position up to which the child's state log is committed
+// here.
 func (ss *serverSession) handshake() error {
 	version := uint32(0)
 	for more := true; more; {
@@ -149,11 +152,11 @@ func (ss *serverSession) handshake() error {
 	return nil
 }
 
-// send gives the child what is newer than it holds, now and as it is committed, and
-// acknowledges its reports.
+// send sends the child all versions newer than those it has, and then each new one as it is committed. It also
+// acknowledges the child's reports.
 func (ss *serverSession) send(ctx context.Context) error {
 	for {
-		if latest := ss.cfg.Tree.Chart(); latest != ss.topologyDoc { // other documents may concern the child now
+		if latest := ss.cfg.Tree.Chart(); latest != ss.topologyDoc { // a changed topology may make other documents concern the child
 			ss.seenRevision, ss.topologyDoc = 0, latest
 		}
 		list, err := ss.index.current(ss.cfg.Ledger)
@@ -192,9 +195,9 @@ func (ss *serverSession) send(ctx context.Context) error {
 	}
 }
 
-// dueDocuments picks what the child does not hold and is to have. One that was concerned and is no longer
-// must hear that too, or it would apply the older version for ever.
-// Before a version that may have to wait goes the one that is in force meanwhile.
+// dueDocuments selects the versions to send to the child. A child that has an older version gets the new one even if it
+// is no longer a recipient, or it would apply the older version forever. A version that may have to wait is preceded by
+// its base version, which is in force in the meantime.
 func (ss *serverSession) dueDocuments(all []*wire.StoredDocument) (due []*wire.StoredDocument, _ error) {
 	store := Store{ss.cfg.Ledger, ss.cfg.Sealer}
 	for _, d := range all {
@@ -220,8 +223,8 @@ func (ss *serverSession) dueDocuments(all []*wire.StoredDocument) (due []*wire.S
 	return due, nil
 }
 
-// sendDocument sends one document. Its body is read within one transaction: a newer version may
-// let it go meanwhile.
+// sendDocument sends one document. It reads the body in a single transaction, because committing a newer version may
+// delete it.
 func (ss *serverSession) sendDocument(d *wire.StoredDocument) (err error) {
 	h := proto.CloneOf(d.GetHeader()) // all sessions share d
 	var body []byte
@@ -249,7 +252,7 @@ func (ss *serverSession) sendDocument(d *wire.StoredDocument) (err error) {
 	return nil
 }
 
-// read takes results and reports in until the stream ends.
+// read handles results and reports until the stream ends.
 func (ss *serverSession) read(ctx context.Context) error {
 	for {
 		var up wire.IssueUp
@@ -271,8 +274,8 @@ func (ss *serverSession) read(ctx context.Context) error {
 	}
 }
 
-// handleResult notes what became of a document that was sent. A child that could not even commit it
-// has no state of its own to report, so the refusal is put down here.
+// handleResult handles the child's response to a document. A child that rejected the document has no state of its own
+// to report, so the parent records the refusal for it.
 func (ss *serverSession) handleResult(ctx context.Context, r *wire.DocumentResult) error {
 	switch r.GetCode() {
 	case wire.CodeOK, wire.CodeDuplicate, wire.CodeStaleVersion:
@@ -287,14 +290,15 @@ func (ss *serverSession) handleResult(ctx context.Context, r *wire.DocumentResul
 	return ss.commit(ctx, &wire.CommandStates{States: []*wire.StoredState{sealState(ss.cfg.Sealer, state)}})
 }
 
-// handleReport commits states of the child's subtree and lets the writer acknowledge them.
+// handleReport commits the states of the child's subtree and queues an acknowledgement for the writer.
 func (ss *serverSession) handleReport(ctx context.Context, r *wire.StateReport) error {
 	c := &wire.CommandStates{Child: string(ss.peer.Site), Log: r.GetLog(), Through: r.GetThrough()}
 	for i, s := range r.GetStates() {
 		if !ss.cfg.Tree.Carried(ss.peer.Site, siteOf(s.GetSite())) {
 			return wire.Refuse(wire.CodeOutOfScope, "report.states[%d].site: %s is not in the subtree of %s", i, s.GetSite(), ss.peer.Site)
 		}
-		// After a move, a child also tells of documents of its former parent, and of sites that were below it.
+		// After a move in the tree, a child also reports on documents of its former parent and on sites that are no
+		// longer below it. Those states are skipped.
 		if ss.cfg.Tree.Contains(siteOf(s.GetIssuer()), ss.cfg.Site) && ss.cfg.Tree.Carries(ss.peer.Site, siteOf(s.GetSite())) {
 			c.States = append(c.States, sealState(ss.cfg.Sealer, s))
 		}
@@ -326,7 +330,7 @@ func (ss *serverSession) commit(ctx context.Context, c *wire.CommandStates) erro
 	return nil
 }
 
-// reserveSend takes a document's share of the pace, and returns how long it must wait.
+// reserveSend reserves a document's bytes from the rate limiter and returns how long to wait before sending it.
 func (s *Server) reserveSend(d *wire.StoredDocument) time.Duration {
 	size := headerBytes
 	if body := d.GetHeader().GetBodySize(); body <= wire.DocumentChunkBytes {

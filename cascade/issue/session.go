@@ -11,21 +11,21 @@ import (
 	"fengsui/federation/task"
 )
 
-// session is the child's side of one stream: one goroutine takes documents in, one fetches bodies, one tells what
-// became of them, one reports states. The one that reads never writes: were it to wait until
-// the parent takes what it writes, while the parent waits until it reads, both would wait.
+// session is the child's side of one stream. It runs four goroutines, which read documents, fetch bodies, send results
+// and report states. The reader never writes, because it could deadlock with a parent that is itself blocked writing.
 type session struct {
 	*Client
 	conn      *wire.Conn
 	acks      chan uint64
-	postponed chan *wire.Document // see postpone
+	postponed chan *wire.Document // documents waiting for their body or base version
 
 	mu      sync.Mutex
-	results []*wire.DocumentResult // to be told
-	wake    chan struct{}          // there are results
+	results []*wire.DocumentResult // waiting to be sent
+	wake    chan struct{}          // signals that results is not empty
 }
 
-// session opens a stream, greets, and works until something breaks.
+// session opens a stream, performs the handshake and runs until an error occurs. The greeted result reports whether the
+// handshake succeeded.
 func (c *Client) session(ctx context.Context) (greeted bool, err error) {
 	conn, err := c.cfg.Open(ctx)
 	if err != nil {
@@ -68,7 +68,7 @@ func (c *Client) session(ctx context.Context) (greeted bool, err error) {
 	return true, err
 }
 
-// sendResults writes what document leaves in results.
+// sendResults sends the results queued by queueResult to the parent.
 func (s *session) sendResults(ctx context.Context) error {
 	for {
 		s.mu.Lock()
@@ -88,7 +88,8 @@ func (s *session) sendResults(ctx context.Context) error {
 	}
 }
 
-// handshake tells what is held and learns how far the parent knows this site's log.
+// handshake sends the versions that this site has, and returns the position up to which the parent has this site's
+// state log.
 func (s *session) handshake() (mark uint64, err error) {
 	have, log, last, err := readHelloState(s.cfg.Ledger, s.cfg.Tree, s.cfg.Site)
 	if err != nil {
@@ -119,14 +120,14 @@ func (s *session) handshake() (mark uint64, err error) {
 		return 0, err
 	}
 	if w.GetMark() > last {
-		// The parent knows more of this log than there is: it was cut back (a restored backup), so
-		// that the numbers mean other changes now. Tell all of it.
+		// The parent is ahead of the local log, so the log was truncated (by restoring a backup) and its numbers refer
+		// to different changes. Resend the whole log.
 		return 0, nil
 	}
 	return w.GetMark(), nil
 }
 
-// read takes frames until the stream ends.
+// read handles frames until the stream ends.
 func (s *session) read(ctx context.Context) error {
 	for {
 		var down wire.IssueDown
@@ -152,9 +153,9 @@ func (s *session) read(ctx context.Context) error {
 	}
 }
 
-// handleDocument reads the rest of a document's body, verifies and commits it, and answers. A
-// document that may not be believed is refused and costs nothing but itself; a ledger that
-// cannot commit ends the session, so that the parent sends the document again.
+// handleDocument reads the rest of a document's body, verifies and commits the document, and queues the result. A
+// document that fails verification is rejected, and the session continues. A failure to commit ends the session, so
+// that the parent sends the document again.
 func (s *session) handleDocument(ctx context.Context, d *wire.Document) (err error) {
 	if !d.GetDetached() && uint64(len(d.GetBody())) != d.GetBodySize() {
 		if d.Body, err = s.readChunks(d); err != nil {
@@ -173,7 +174,8 @@ func (s *session) verifyAndCommit(ctx context.Context, d *wire.Document, body []
 	return committer{s.cfg.Site, s.cfg.Ledger, s.cfg.Sealer}.commit(ctx, d, body)
 }
 
-// queueResult tells the parent what came of a document; an error that is none of the document's is returned instead.
+// queueResult queues the outcome of a document for the parent. If err is not caused by the document itself, it is
+// returned instead.
 func (s *session) queueResult(d *wire.Document, err error) error {
 	result := &wire.DocumentResult{Issuer: d.GetIssuer(), Kind: d.GetKind(), Name: d.GetName(), Version: d.GetVersion(), Code: wire.CodeOK}
 	var refusal *wire.Error
@@ -203,9 +205,9 @@ func (s *session) queueResult(d *wire.Document, err error) error {
 	return nil
 }
 
-// readChunks reads the body that follows a document.
+// readChunks reads the body chunks that follow a document's header.
 func (s *session) readChunks(d *wire.Document) ([]byte, error) {
-	body := make([]byte, 0, wire.DocumentChunkBytes) // grows with what really comes
+	body := make([]byte, 0, wire.DocumentChunkBytes) // grows with the data received, not with the claimed size
 	for i := uint32(0); uint64(len(body)) < d.GetBodySize(); i++ {
 		var down wire.IssueDown
 		if err := s.conn.ReadWithin(wire.ReceiptTimeout, &down); err != nil {
@@ -229,7 +231,7 @@ func (s *session) readChunks(d *wire.Document) ([]byte, error) {
 	return body, nil
 }
 
-// reportStates tells the parent every change after mark, now and as they come, one report at a time.
+// reportStates sends the parent every state change after mark, including future ones, one report at a time.
 func (s *session) reportStates(ctx context.Context, mark uint64) error {
 	for {
 		changed := s.cfg.Ledger.Watch()

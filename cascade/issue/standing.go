@@ -10,34 +10,35 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Place is for whom, and when, terms are judged.
+// Place is the site and time for which a document's terms are evaluated.
 type Place struct {
 	Site identity.Site
 	Tree *topology.Lineage
 	Now  time.Time
-	// Runs is the version of a document that is in force there. It is nil for another site than the ledger's, of which neither that nor its holds are known.
+	// Runs returns the version of a document that is in force at Site. It is nil if Site is not the local site, because
+	// the versions in force and the holds of other sites are unknown.
 	Runs func(Key) uint64
 }
 
-// Standing is what the terms of a document come to at one place.
+// Standing is the result of evaluating a document's terms for one Place.
 type Standing struct {
 	Key
 	Newest   *wire.Document
-	Versions []*wire.StoredDocument // to be in force: the first of them that the node can honour
+	Versions []*wire.StoredDocument // candidates to enforce; the node uses the first one that it can apply
 	State    wire.State             // waiting, held or ended; zero when the newest version is the first of Versions
 	Reason   string
-	Next     time.Time // when the clock alone changes this; zero: never
+	Next     time.Time // when the result next changes through time alone; zero: never
 }
 
-// DocumentInfo is what a site knows of one document.
+// DocumentInfo holds a document's stored versions, roll-out progress and hold at this site.
 type DocumentInfo struct {
 	Versions        []*wire.StoredDocument // the newest first
-	Progress        *wire.Progress         // of the latest roll-out that has made any; never nil
-	ProgressVersion uint64                 // of the document that says so
-	Hold            *Hold                  // nil: none
+	Progress        *wire.Progress         // of the latest roll-out that has recorded progress; never nil
+	ProgressVersion uint64                 // version of the document that carries Progress
+	Hold            *Hold                  // nil if the document is not held
 }
 
-// Newest is the header of the newest version, nil when there is none.
+// Newest returns the header of the newest version, or nil if there is none.
 func (d *DocumentInfo) Newest() *wire.Document {
 	if len(d.Versions) == 0 {
 		return nil
@@ -45,7 +46,7 @@ func (d *DocumentInfo) Newest() *wire.Document {
 	return d.Versions[0].GetHeader()
 }
 
-// Version finds one that is kept; nil when it is not.
+// Version returns the stored version with the given number, or nil.
 func (d *DocumentInfo) Version(number uint64) *wire.StoredDocument {
 	for _, v := range d.Versions {
 		if v.GetHeader().GetVersion() == number {
@@ -55,7 +56,8 @@ func (d *DocumentInfo) Version(number uint64) *wire.StoredDocument {
 	return nil
 }
 
-// standingAt goes from the newest version to the oldest, past those that have to wait, up to one that ends the document at this place.
+// standingAt evaluates the versions from newest to oldest. It skips waiting and held versions, and stops at one that
+// ends the document for this Place.
 func (d *DocumentInfo) standingAt(at Place) Standing {
 	s := Standing{Key: KeyOf(d.Newest()), Newest: d.Newest()}
 	for i, v := range d.Versions {
@@ -79,7 +81,8 @@ func (d *DocumentInfo) standingAt(at Place) Standing {
 	return s
 }
 
-// evaluateVersion says what keeps a version out of force; the state is zero when nothing does.
+// evaluateVersion returns the state and reason that keep a version out of force. The state is zero if the version may
+// be in force.
 func (d *DocumentInfo) evaluateVersion(v *wire.Document, t *wire.Terms, at Place) (wire.State, string) {
 	held := d.Hold != nil && at.Runs != nil
 	pinned := held && v.GetVersion() == d.Hold.Version
@@ -109,19 +112,20 @@ func (d *DocumentInfo) evaluateVersion(v *wire.Document, t *wire.Terms, at Place
 	return 0, ""
 }
 
-// rolloutReached tells whether the roll-out of a version has reached a site. One that was given up has reached nobody: no node falls back on it.
+// rolloutReached reports whether a version's roll-out has reached site. An abandoned roll-out reaches no site, so that
+// no node falls back to its version.
 func (d *DocumentInfo) rolloutReached(v *wire.Document, r *wire.Rollout, site identity.Site) bool {
 	if !Unfinished(v, d.Progress) {
 		return true
 	}
 	if newest := TermsOf(d.Newest()); r.GetId() != newest.Rollout.GetId() {
-		return v.GetVersion() == newest.Base // it has finished, and the word of that is on its way
+		return v.GetVersion() == newest.Base // the base's roll-out has finished, but its progress document has not arrived yet
 	}
 	wave := WaveOf(r, site)
 	return wave == 0 || d.Progress.GetId() == r.GetId() && wave <= len(d.Progress.GetPassed())
 }
 
-// applyOverrides ends the defaults for which a nearer site has issued its own.
+// applyOverrides ends each default document for which a nearer site has issued one of the same kind and name.
 func applyOverrides(all []Standing, tree *topology.Lineage) {
 	for i, s := range all {
 		if len(s.Versions) == 0 || !TermsOf(s.Versions[0].GetHeader()).Default {

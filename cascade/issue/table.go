@@ -18,9 +18,9 @@ import (
 const (
 	KindStage  uint16 = 300 // a piece of a body that does not fit into one command
 	KindCommit uint16 = 301 // a document
-	KindStates uint16 = 302 // what nodes did with documents
-	KindHold   uint16 = 303 // this site stays on a version, or no longer
-	KindLabel  uint16 = 304 // a name for some sites
+	KindStates uint16 = 302 // states of documents on nodes
+	KindHold   uint16 = 303 // pins this site to a version, or releases it
+	KindLabel  uint16 = 304 // a name for a set of sites
 )
 
 // Kinds lists the table's command kinds.
@@ -28,22 +28,22 @@ func Kinds() []uint16 { return []uint16{KindStage, KindCommit, KindStates, KindH
 
 const (
 	commandVersion   = 1
-	historyMax       = 8             // versions kept of a document, the newest included
-	stagedBodyTTL    = 2 * time.Hour // after which the pieces of a body that was never committed go
-	maxVersionsAhead = 1 << 20       // versions that a state may be ahead of what is held: no child may drive the numbers to their end
+	historyMax       = 8             // versions stored per document, including the newest
+	stagedBodyTTL    = 2 * time.Hour // lifetime of the pieces of an uncommitted body
+	maxVersionsAhead = 1 << 20       // how far a reported version may exceed the stored one, so a child cannot exhaust version numbers
 )
 
 // Keys of the bucket. A document key is issuer 0 kind 0 name 0; numbers are big endian.
 //
 //	d document version(8)        StoredDocument
-//	p bodyID(16) index(4)        a sealed piece of a body
-//	b bodyID(16)                 when it was first staged, ns(8): only until it is committed
+//	p bodyID(16) index(4)        an encrypted piece of a body
+//	b bodyID(16)                 time first staged, ns(8); deleted on commit
 //	s document site 0 node       StoredState
-//	c change(8)                  the key of the state that changed then; each state is named once
+//	c change(8)                  key of the changed state; only its latest change is listed
 //	m child                      StateMark
-//	g                            identity of the log of changes(16), last change(8)
-//	h document                   the version held(8), the sealed reason
-//	l label                      site codes, with spaces between
+//	g                            ID of the change log(16), last change(8)
+//	h document                   held version(8), encrypted reason
+//	l label                      site codes, separated by spaces
 const (
 	prefixDocument = 'd'
 	prefixPiece    = 'p'
@@ -58,18 +58,17 @@ const (
 
 var keyLog = []byte{prefixLog}
 
-// TopicDocuments wakes those who wait for documents, and not for what became of them: states change all the time.
+// TopicDocuments is the ledger topic for changes to documents and holds. It excludes states, which change constantly.
 const TopicDocuments = "documents"
 
-// Table holds the site's documents and what became of them at every node it knows of. It has
-// no state of its own: all of it lies in the bucket.
+// Table holds the site's documents and their states on every known node. It is stateless: all data is in the bucket.
 type Table struct{}
 
 // NewTable returns the table.
 func NewTable() *Table { return &Table{} }
 
-// Apply carries out one command. An error means the body was not one this program would write;
-// nothing was changed then. What a program decides upon is in the value (CommitResult).
+// Apply executes one command. An error means that the command was invalid and nothing changed. Outcomes that callers
+// act on are in the returned value (CommitResult).
 func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if c.Version > commandVersion {
 		return nil, fmt.Errorf("issue command %d has version %d, known up to %d: upgrade this node", c.Kind, c.Version, commandVersion)
@@ -139,7 +138,7 @@ func applyStage(b *bbolt.Bucket, at time.Time, body []byte) error {
 	return nil
 }
 
-// dropStaleBodies removes bodies whose commit never came: a publisher or a link that broke off.
+// dropStaleBodies removes staged bodies that were never committed, because the publisher or the link failed.
 func dropStaleBodies(b *bbolt.Bucket, at time.Time) error {
 	var stale [][]byte
 	cur := b.Cursor()
@@ -220,7 +219,8 @@ func applyCommit(b *bbolt.Bucket, at time.Time, id [16]byte, body []byte) ([]byt
 	return proto.Marshal(result)
 }
 
-// putDocument writes a document with its pieces and forgets the versions beyond the history, except those that sites stay on.
+// putDocument writes a document with its pieces. It deletes versions beyond historyMax, except the held version and the
+// new version's base.
 func putDocument(b *bbolt.Bucket, key Key, doc *wire.StoredDocument, sealed [][]byte, at time.Time) error {
 	for i, piece := range sealed {
 		if err := b.Put(pieceKey(doc.GetBodyId(), uint32(i)), piece); err != nil {
@@ -302,8 +302,9 @@ func applyStates(b *bbolt.Bucket, id [16]byte, body []byte) error {
 	return nil
 }
 
-// putState keeps the newer of two states about the same place and numbers the change. A state may be about a version that is not
-// held here: this site was restored from a backup, and those below have what it issued or passed on since.
+// putState stores a state if it is newer than the stored one for the same document, site and node, and adds it to the
+// change log. The state may refer to a version that is not stored here: after a restore from backup, the sites below
+// still have the versions issued or relayed since that backup.
 func putState(b *bbolt.Bucket, id [16]byte, s *wire.StoredState) error {
 	state := s.GetState()
 	key := KeyOf(state)

@@ -12,20 +12,21 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// Holds and labels are what a site decides for itself. They do not travel.
+// Holds and labels are local to a site and are never sent to other sites.
 
 const labelsMax = 256
 
-// Hold keeps a site on one version of a document, whatever comes later, until it is released or a version is mandatory or withdrawn.
+// Hold pins a site to one version of a document, until the hold is released or a mandatory or withdrawn version
+// arrives. Why is the reason for the hold.
 type Hold struct {
-	Version uint64 // 0: on none
+	Version uint64 // 0: no version is applied
 	Why     string
 }
 
 type holdCommand struct {
 	Key     Key    `json:"key"`
 	Version uint64 `json:"version"`
-	Why     []byte `json:"why"` // sealed; none releases
+	Why     []byte `json:"why"` // encrypted; nil releases the hold
 }
 
 type labelCommand struct {
@@ -33,7 +34,8 @@ type labelCommand struct {
 	Sites []string `json:"sites"`
 }
 
-// SetHold holds a document at this site; nil releases it. The table's no is a *ledger.Refusal.
+// SetHold holds a document at this site, or releases it if h is nil. If the table rejects the change, the error is a
+// *ledger.Refusal.
 func (s Store) SetHold(ctx context.Context, key Key, h *Hold) error {
 	c := holdCommand{Key: key}
 	if h != nil {
@@ -42,7 +44,7 @@ func (s Store) SetHold(ctx context.Context, key Key, h *Hold) error {
 	return s.propose(ctx, KindHold, c)
 }
 
-// SetLabel gives a label to these sites and no others; without sites it is forgotten.
+// SetLabel assigns a label to exactly the given sites. An empty list deletes the label.
 func (s Store) SetLabel(ctx context.Context, label string, sites []string) error {
 	return s.propose(ctx, KindLabel, labelCommand{label, sites})
 }

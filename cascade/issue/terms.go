@@ -10,18 +10,19 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// TermsOf decodes the terms of a document; they are empty where it has none.
+// TermsOf decodes a document's terms, which say where and when it is in force. It returns empty terms if the document
+// has none.
 func TermsOf(d *wire.Document) *wire.Terms {
 	t := &wire.Terms{}
-	_ = proto.Unmarshal(d.GetTerms(), t) // Check has refused a document whose terms do not decode
+	_ = proto.Unmarshal(d.GetTerms(), t) // Check has already rejected documents whose terms do not decode
 	return t
 }
 
-// Tier is what a code says of its site: 1 a province, 2 a city, 3 a county or what lies below one.
+// Tier returns the administrative level of a site code: 1 for a province, 2 for a city, 3 for a county or below.
 func Tier(site identity.Site) uint32 { return uint32(min(len(site.Prefix())/2, 3)) }
 
-// AppliesTo tells whether a site is to apply the document, now or when its turn comes: it stands under the command of the issuer and of one of the targets, if
-// there are any, and the terms select it.
+// AppliesTo reports whether site is to apply the document, immediately or in a later wave. The site must be in the
+// subtree of the issuer and of one of the targets, if there are any, and the terms must select it.
 func AppliesTo(tree *topology.Lineage, d *wire.Document, site identity.Site) bool {
 	if !isTargeted(tree, d, site) {
 		return false
@@ -30,7 +31,7 @@ func AppliesTo(tree *topology.Lineage, d *wire.Document, site identity.Site) boo
 	return (len(t.Tiers) == 0 || slices.Contains(t.Tiers, Tier(site))) && (len(t.Sites) == 0 || slices.Contains(t.Sites, site.String()))
 }
 
-// Concerns is AppliesTo by the codes alone, as if no site had moved.
+// Concerns is like AppliesTo, but derives the hierarchy from site codes alone, as if no site had moved.
 func Concerns(d *wire.Document, site identity.Site) bool { return AppliesTo(nil, d, site) }
 
 func isTargeted(tree *topology.Lineage, d *wire.Document, site identity.Site) bool {
@@ -38,7 +39,7 @@ func isTargeted(tree *topology.Lineage, d *wire.Document, site identity.Site) bo
 	return containsSite(d.GetIssuer()) && (len(d.GetTargets()) == 0 || slices.ContainsFunc(d.GetTargets(), containsSite))
 }
 
-// shouldForward tells whether a child is to have the document: for itself, or for a site behind it.
+// shouldForward reports whether a child needs the document, either for itself or for a site reached through it.
 func shouldForward(tree *topology.Lineage, d *wire.Document, child identity.Site) bool {
 	carries := func(s string) bool { return tree.Carries(child, siteOf(s)) }
 	if only := TermsOf(d).Sites; len(only) > 0 && !slices.ContainsFunc(only, carries) {
@@ -48,10 +49,10 @@ func shouldForward(tree *topology.Lineage, d *wire.Document, child identity.Site
 		slices.ContainsFunc(tree.Chart().Wards(child), func(ward identity.Site) bool { return isTargeted(tree, d, ward) })
 }
 
-// ProgressPrefix stands before a kind in that of the documents which say how far its roll-outs have come.
+// ProgressPrefix is prepended to a document's kind to form the kind of the document that records its roll-out progress.
 const ProgressPrefix = "rollout:"
 
-// WaveOf is the number of a site's wave, from 0.
+// WaveOf returns the zero-based index of the site's wave. An unlisted site is in the last wave.
 func WaveOf(r *wire.Rollout, site identity.Site) int {
 	for i, w := range r.GetWaves() {
 		if slices.Contains(w.GetSites(), site.String()) {
@@ -61,13 +62,13 @@ func WaveOf(r *wire.Rollout, site identity.Site) int {
 	return max(len(r.GetWaves())-1, 0)
 }
 
-// Unfinished tells whether a version has a roll-out that has not passed its last gate.
+// Unfinished reports whether a version has a roll-out that has not passed its last gate.
 func Unfinished(d *wire.Document, p *wire.Progress) bool {
 	r := TermsOf(d).Rollout
 	return r != nil && !slices.Contains(p.GetFinished(), r.GetId())
 }
 
-// Current is a copy of how far the roll-out of the newest version has come.
+// Current returns a copy of the newest version's roll-out progress.
 func (d *DocumentInfo) Current() *wire.Progress {
 	if id := TermsOf(d.Newest()).Rollout.GetId(); id != d.Progress.Id {
 		return &wire.Progress{Id: id, Finished: slices.Clone(d.Progress.Finished)}
@@ -75,13 +76,14 @@ func (d *DocumentInfo) Current() *wire.Progress {
 	return proto.CloneOf(d.Progress)
 }
 
-// Advance is the draft that says so of a roll-out. It is refused if another has been issued since the dossier was read: a wave must not open over a pause.
+// Advance returns a draft that records p as the roll-out's progress. Issuing it fails if other progress has been issued
+// since d was read, so that starting a wave cannot overwrite a concurrent pause.
 func (d *DocumentInfo) Advance(p *wire.Progress) (Draft, error) {
 	body, err := proto.Marshal(p)
 	return Draft{Kind: ProgressPrefix + d.Newest().GetKind(), Name: d.Newest().GetName(), Body: body, Replaces: d.ProgressVersion, First: d.ProgressVersion == 0}, err
 }
 
-// ReissueDraft is the draft that issues a version once more as it is. A roll-out goes on where it stands.
+// ReissueDraft returns a draft that issues a version again, unchanged. A roll-out continues from its current wave.
 func ReissueDraft(d *wire.Document, body []byte) Draft {
 	draft := Draft{Kind: d.GetKind(), Name: d.GetName(), Body: body, Terms: TermsOf(d)}
 	for _, t := range d.GetTargets() {

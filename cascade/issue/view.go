@@ -12,7 +12,7 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The functions below read within one transaction. What they return is a copy and stays valid.
+// The functions below read within one transaction. They return copies, which stay valid after it ends.
 
 func siteOf(s string) identity.Site { return identity.Site(s) }
 
@@ -41,12 +41,12 @@ func Documents(b *bbolt.Bucket) ([]*wire.StoredDocument, error) {
 	return list, nil
 }
 
-// countDocuments counts the documents that have keys of a kind: prefixDocument or prefixState.
+// countDocuments counts the distinct documents that have keys with the prefix kind (prefixDocument or prefixState).
 func countDocuments(b *bbolt.Bucket, kind byte) int {
 	n := 0
 	cur := b.Cursor()
 	for k, _ := cur.Seek([]byte{kind}); len(k) > 0 && k[0] == kind; n++ {
-		end := 0 // behind issuer 0 kind 0 name 0
+		end := 0 // offset after issuer 0 kind 0 name 0
 		for range 3 {
 			end += bytes.IndexByte(k[end:], 0) + 1
 		}
@@ -57,7 +57,7 @@ func countDocuments(b *bbolt.Bucket, kind byte) int {
 	return n
 }
 
-// versionsOf returns the versions kept of a document, the oldest first.
+// versionsOf returns the stored versions of a document, oldest first.
 func versionsOf(b *bbolt.Bucket, key Key) ([]*wire.StoredDocument, error) {
 	var list []*wire.StoredDocument
 	prefix := documentPrefix(key)
@@ -72,7 +72,7 @@ func versionsOf(b *bbolt.Bucket, key Key) ([]*wire.StoredDocument, error) {
 	return list, nil
 }
 
-// History returns the versions kept of a document, the newest first.
+// History returns the stored versions of a document, newest first.
 func History(b *bbolt.Bucket, key Key) ([]*wire.StoredDocument, error) {
 	if b == nil {
 		return nil, nil
@@ -105,7 +105,7 @@ func newestOf(b *bbolt.Bucket, key Key) (*wire.StoredDocument, error) {
 	return parseDocument(last)
 }
 
-// Body opens the body of a stored document. A nil bucket or a missing piece is an error.
+// Body decrypts the body of a stored document. A nil bucket or a missing piece is an error.
 func Body(b *bbolt.Bucket, s Sealer, d *wire.StoredDocument) ([]byte, error) {
 	body := make([]byte, 0, min(d.GetHeader().GetBodySize(), wire.DocumentBodyBytesMax))
 	for i := range d.GetPieces() {
@@ -136,8 +136,8 @@ func getState(b *bbolt.Bucket, key []byte) (*wire.StoredState, error) {
 	return s, nil
 }
 
-// States returns what became of a document at every site and node heard of, ordered by site
-// and node. A state with an empty node is the site's own.
+// States returns the state of a document at every known site and node, ordered by site and node. A state with an empty
+// node is that of the site as a whole.
 func States(b *bbolt.Bucket, s Sealer, key Key) ([]*wire.DocumentState, error) {
 	if b == nil {
 		return nil, nil
@@ -160,8 +160,8 @@ func States(b *bbolt.Bucket, s Sealer, key Key) ([]*wire.DocumentState, error) {
 	return list, nil
 }
 
-// Highest returns the highest version of a document that this site holds or that anybody below has told of, zero when there is
-// none. The two differ after a backup was restored.
+// Highest returns the highest version of a document that is stored here or was reported by a site below, or zero if
+// there is none. A reported version can exceed the stored one after a restore from backup.
 func Highest(b *bbolt.Bucket, key Key) (uint64, error) {
 	newest, err := Newest(b, key)
 	if err != nil || b == nil {
@@ -181,7 +181,8 @@ func Highest(b *bbolt.Bucket, key Key) (uint64, error) {
 	return highest, nil
 }
 
-// logOf returns the identity of the log of changes, zero while there is none, and its last number.
+// logOf returns the ID of the state change log and the number of its last change. The ID is zero until the first
+// change.
 func logOf(b *bbolt.Bucket) (log [16]byte, last uint64, err error) {
 	v := b.Get(keyLog)
 	if v == nil {
@@ -201,8 +202,8 @@ func markOf(b *bbolt.Bucket, child identity.Site) (*wire.StateMark, error) {
 	return m, nil
 }
 
-// changesAfter returns up to max states changed after a number, oldest change first, and the
-// number of the last one looked at.
+// changesAfter returns up to limit states whose change number is greater than after, oldest first, and the number of
+// the last change examined.
 func changesAfter(b *bbolt.Bucket, after uint64, limit int) (list []*wire.StoredState, through uint64, err error) {
 	through = after
 	if b == nil {

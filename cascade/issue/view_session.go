@@ -12,7 +12,7 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// What the sessions and the publisher read, each in one transaction.
+// The functions below read for the sessions and the publisher, each in one transaction.
 
 func readHighest(l *ledger.Handle, key Key) (version uint64, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
@@ -38,7 +38,8 @@ func readBody(l *ledger.Handle, s Sealer, d *wire.StoredDocument) (body []byte, 
 	return body, err
 }
 
-// readMark is how far a child's log is known here; zero for another log than the one known.
+// readMark returns the position up to which a child's change log is committed here, or zero if log is not the recorded
+// log ID.
 func readMark(l *ledger.Handle, child identity.Site, log []byte) (through uint64, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
 		if b == nil {
@@ -53,8 +54,8 @@ func readMark(l *ledger.Handle, child identity.Site, log []byte) (through uint64
 	return through, err
 }
 
-// readHelloState is what a child greets with: the versions it holds of documents from above, and its
-// log of changes.
+// readHelloState returns the contents of a child's hello: its versions of documents issued by sites above, and the ID
+// and last number of its change log.
 func readHelloState(l *ledger.Handle, tree *topology.Lineage, site identity.Site) (have []*wire.DocumentVersion, log [16]byte, last uint64, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
 		docs, err := Documents(b)
@@ -72,10 +73,11 @@ func readHelloState(l *ledger.Handle, tree *topology.Lineage, site identity.Site
 	return have, log, last, err
 }
 
-// reportBytesMax closes a report before it fills a frame.
+// reportBytesMax limits a report's size so that it fits in a frame.
 const reportBytesMax = 256 << 10
 
-// readChanges gathers the next report: only about documents from above, for whose issuers it is.
+// readChanges builds the next report. It includes only states of documents issued by sites above, because reports are
+// meant for the issuers.
 func readChanges(l *ledger.Handle, sealer Sealer, tree *topology.Lineage, site identity.Site, mark uint64) (*wire.StateReport, uint64, error) {
 	report := &wire.StateReport{}
 	through := mark

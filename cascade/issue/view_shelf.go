@@ -14,13 +14,13 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// Store is the documents of a site for those who work with them. Each method reads in one transaction.
+// Store gives access to a site's documents. Each method reads in one transaction.
 type Store struct {
 	Ledger *ledger.Handle
 	Sealer Sealer
 }
 
-// Shelf is the former name of Store.
+// Shelf is an alias of Store.
 //
 // Deprecated: use Store.
 type Shelf = Store
@@ -28,13 +28,13 @@ type Shelf = Store
 // Documents returns the newest version of every document.
 func (s Store) Documents() ([]*wire.StoredDocument, error) { return readDocuments(s.Ledger) }
 
-// Body opens the body of a version; that of nil is empty.
+// Body decrypts the body of a version. It returns an empty body if d is nil.
 func (s Store) Body(d *wire.StoredDocument) ([]byte, error) { return readBody(s.Ledger, s.Sealer, d) }
 
-// Highest returns the highest version of a document that this site has heard of.
+// Highest returns the highest version of a document that is stored here or was reported by a site below.
 func (s Store) Highest(key Key) (uint64, error) { return readHighest(s.Ledger, key) }
 
-// States returns what became of a document at every site and node heard of.
+// States returns the state of a document at every known site and node.
 func (s Store) States(key Key) (list []*wire.DocumentState, err error) {
 	err = s.Ledger.View(func(b *bbolt.Bucket) error {
 		list, err = States(b, s.Sealer, key)
@@ -43,7 +43,8 @@ func (s Store) States(key Key) (list []*wire.DocumentState, err error) {
 	return list, err
 }
 
-// DocumentInfo returns what is known of a document; it has no versions when there is no such document.
+// DocumentInfo returns a document's versions, roll-out progress and hold. The result has no versions if the document
+// does not exist.
 func (s Store) DocumentInfo(key Key) (d *DocumentInfo, err error) {
 	err = s.Ledger.View(func(b *bbolt.Bucket) error {
 		d, err = s.readInfo(b, key)
@@ -71,12 +72,12 @@ func (s Store) readInfo(b *bbolt.Bucket, key Key) (d *DocumentInfo, err error) {
 	d.ProgressVersion = progress.GetHeader().GetVersion()
 	body, err := Body(b, s.Sealer, progress)
 	if proto.Unmarshal(body, d.Progress) != nil {
-		d.Progress.Reset() // it opens no wave, and keeps no other document from being applied
+		d.Progress.Reset() // invalid progress starts no wave and does not block other documents
 	}
 	return d, err
 }
 
-// Standings judges the documents of the kinds wanted.
+// Standings evaluates the terms of every document whose kind is wanted.
 func (s Store) Standings(at Place, wanted func(kind string) bool) (all []Standing, err error) {
 	err = s.Ledger.View(func(b *bbolt.Bucket) error {
 		for _, key := range documentKeys(b) {
@@ -105,12 +106,12 @@ func documentKeys(b *bbolt.Bucket) (list []Key) {
 	return slices.Compact(list)
 }
 
-// FindBody returns the body that a blob's name stands for, if any version of any document has it; nil otherwise.
+// FindBody returns the body that matches ref, from any stored version of any document, or nil if there is none.
 func (s Store) FindBody(ref blob.Ref) (body []byte) {
-	if ref.Size <= wire.DocumentChunkBytes { // never sent as a blob, and a child could guess at a short list that is meant for others
+	if ref.Size <= wire.DocumentChunkBytes { // small bodies are never blobs, and a child could guess a short list meant for other sites
 		return nil
 	}
-	_ = s.Ledger.View(func(b *bbolt.Bucket) error { // what cannot be read here is fetched
+	_ = s.Ledger.View(func(b *bbolt.Bucket) error { // on an error the caller fetches the body instead
 		cur := b.Cursor()
 		for k, v := cur.Seek([]byte{prefixDocument}); len(k) > 0 && k[0] == prefixDocument; k, v = cur.Next() {
 			if !bytes.Contains(v, ref.Digest[:]) {
@@ -126,7 +127,7 @@ func (s Store) FindBody(ref blob.Ref) (body []byte) {
 	return body
 }
 
-// Labels returns the sites that this site has given each label.
+// Labels returns the sites assigned to each of this site's labels.
 func (s Store) Labels() (labels map[string][]string, err error) {
 	err = s.Ledger.View(func(b *bbolt.Bucket) error {
 		labels = labelsOf(b)
