@@ -51,7 +51,7 @@ func (out *Refounded) commands(cfg *config.Config, f *fsm.FSM, reason string) (l
 			out.Revoked = append(out.Revoked, m.Node)
 		}
 		_, epoch, _, err := journal.Own(tx.Bucket([]byte(schema.TableJournal)))
-		add(journal.KindLife, journal.LifeBody(out.Site, epoch))
+		add(journal.KindNewEpoch, journal.NewEpochBody(out.Site, epoch))
 		return err
 	})
 	return list, err

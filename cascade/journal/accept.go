@@ -63,11 +63,11 @@ const (
 // Accepted is the value of KindAccept: an outcome for each offer, and the ends of every lane they named.
 type Accepted struct {
 	Outcomes []Outcome
-	Lanes    []LaneEnds
+	Lanes    []StreamEnds
 }
 
-// LaneEnds are the strands a site holds of a lane.
-type LaneEnds struct {
+// StreamEnds are the strands a site holds of a lane.
+type StreamEnds struct {
 	Lane
 	Ends
 }
@@ -79,7 +79,7 @@ func (s store) applyAccept(at int64, body []byte) ([]byte, error) {
 	if n > AcceptOffersMax || child == "" || !class.Valid() {
 		return nil, fmt.Errorf("accept: %d offers of %q, class %d", n, child, class)
 	}
-	o, err := s.own()
+	o, err := s.ownSite()
 	if err != nil {
 		return nil, err
 	}
@@ -101,49 +101,49 @@ func (s store) applyAccept(at int64, body []byte) ([]byte, error) {
 	if err := r.end(); err != nil {
 		return nil, fmt.Errorf("accept: %w", err)
 	}
-	lanes, order := map[Lane]*LaneState{}, []*LaneState(nil)
+	streams, order := map[Lane]*LaneState{}, []*LaneState(nil)
 	value := make([]byte, 0, 256)
 	for _, o := range offers {
-		lane := lanes[o.Lane]
-		if lane == nil {
-			if lane, err = s.lane(o.Lane); err != nil {
+		stream := streams[o.Lane]
+		if stream == nil {
+			if stream, err = s.streamState(o.Lane); err != nil {
 				return nil, err
 			}
-			lanes[o.Lane], order = lane, append(order, lane)
+			streams[o.Lane], order = stream, append(order, stream)
 		}
-		outcome, err := s.accept(lane, o, at)
+		outcome, err := s.acceptOffer(stream, o, at)
 		if err != nil {
 			return nil, err
 		}
 		value = append(value, byte(outcome))
 	}
-	for _, lane := range order {
-		if len(lane.Ends) > 0 {
-			if err := s.putLane(lane); err != nil {
+	for _, stream := range order {
+		if len(stream.Ends) > 0 {
+			if err := s.putStream(stream); err != nil {
 				return nil, err
 			}
 		}
-		value = appendEnds(appendLane(value, lane.Lane), lane.Ends)
+		value = appendEnds(appendStream(value, stream.Lane), stream.Ends)
 	}
-	return value, s.closeLargest()
+	return value, s.closeLargestRun()
 }
 
-func (s store) accept(lane *LaneState, o *Offer, at int64) (Outcome, error) {
-	if lane.Halted() {
+func (s store) acceptOffer(stream *LaneState, o *Offer, at int64) (Outcome, error) {
+	if stream.Halted() {
 		return OfferHalted, nil
 	}
-	if len(lane.Ends) == 0 || o.First == 1 {
-		known, begins, err := s.knows(o.Lane, o.First, o.Before)
+	if len(stream.Ends) == 0 || o.First == 1 {
+		known, validStart, err := s.checkEpoch(o.Lane, o.First, o.Before)
 		switch {
 		case err != nil:
 			return 0, err
 		case !known:
 			return OfferUnknown, nil
-		case !begins:
+		case !validStart:
 			return OfferForeign, nil
 		}
 	}
-	taken, err := s.take(lane, &o.Entry, o.Seen, at)
+	taken, err := s.appendToStream(stream, &o.Entry, o.Seen, at)
 	if err != nil || !taken {
 		return OfferPassed, err
 	}
@@ -158,7 +158,7 @@ func DecodeAccepted(value []byte, class wire.Class, offers int) (*Accepted, erro
 		a.Outcomes = append(a.Outcomes, Outcome(r.u8("outcome")))
 	}
 	for r.err == nil && r.off < len(value) {
-		a.Lanes = append(a.Lanes, LaneEnds{readLane(&r, class), readEnds(&r)})
+		a.Lanes = append(a.Lanes, StreamEnds{readStream(&r, class), readEnds(&r)})
 	}
 	if err := r.end(); err != nil {
 		return nil, fmt.Errorf("the answer to %d offers cannot be read: %w", offers, err)

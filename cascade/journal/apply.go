@@ -17,12 +17,12 @@ const (
 	KindAppend    uint16 = 210 // a batch of this site's own
 	KindAccept    uint16 = 211 // batches and gaps from a child
 	KindAbove     uint16 = 212 // what the parent holds
-	KindLife      uint16 = 213 // begin a new life
-	KindVouch     uint16 = 214 // signed statements: grants, heads, receipts
+	KindNewEpoch  uint16 = 213 // begin a new life
+	KindAttest    uint16 = 214 // signed statements: grants, heads, receipts
 	KindNote      uint16 = 215 // a record that the ledger makes itself, in the transaction of what it is about
 	KindHalt      uint16 = 216 // the origin signed another head than the one here
 	KindResume    uint16 = 217 // a person lets the lane go on
-	KindGrant     uint16 = 218 // KindVouch for an enrolled child, where this site has granted lives to OriginsMax sites already
+	KindGrant     uint16 = 218 // KindAttest for an enrolled child, where this site has granted lives to OriginsMax sites already
 	KindClose     uint16 = 220
 	KindSealed    uint16 = 221
 	KindHeld      uint16 = 222
@@ -37,7 +37,7 @@ const (
 
 // Kinds lists the table's command kinds.
 func Kinds() []uint16 {
-	return []uint16{KindAppend, KindAccept, KindAbove, KindLife, KindVouch, KindNote, KindHalt, KindResume, KindGrant, KindClose, KindSealed, KindHeld, KindDrop, KindExpire, KindShed, KindHold, KindTrim, KindTrimmed}
+	return []uint16{KindAppend, KindAccept, KindAbove, KindNewEpoch, KindAttest, KindNote, KindHalt, KindResume, KindGrant, KindClose, KindSealed, KindHeld, KindDrop, KindExpire, KindShed, KindHold, KindTrim, KindTrimmed}
 }
 
 // Table is what a site has of its own records and of those from below. It holds no state itself: all of it lies in the bucket.
@@ -58,11 +58,11 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	case KindAccept:
 		return s.applyAccept(at, c.Body)
 	case KindAbove:
-		return nil, s.applyAbove(c.Body)
-	case KindLife:
-		return s.applyLife(c)
-	case KindVouch, KindGrant:
-		return nil, s.applyVouch(at, c.Body, c.Kind == KindGrant)
+		return nil, s.applyParentProgress(c.Body)
+	case KindNewEpoch:
+		return s.applyNewEpoch(c)
+	case KindAttest, KindGrant:
+		return nil, s.applyAttest(at, c.Body, c.Kind == KindGrant)
 	case KindNote:
 		return nil, s.applyNote(c)
 	case KindHalt:
@@ -72,7 +72,7 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	case KindHeld:
 		return nil, s.applyHeld(c.Body)
 	case KindClose, KindSealed, KindDrop, KindExpire, KindShed, KindHold, KindTrim, KindTrimmed:
-		return nil, s.applyRun(c.Kind, at, c.Body)
+		return nil, s.applyRunCommand(c.Kind, at, c.Body)
 	}
 	return nil, fmt.Errorf("command kind %d does not belong to the journal", c.Kind)
 }
@@ -90,7 +90,7 @@ type Formed struct {
 
 // Seal seals a batch for the site's ledger.
 func (b *Batch) Seal(s Sealer, class wire.Class) []byte {
-	return s.Seal(make([]byte, 0, len(b.Packed)+sealRoomMax), b.Packed, sealContext(class, b.Root))
+	return s.Seal(make([]byte, 0, len(b.Packed)+sealOverheadMax), b.Packed, sealContext(class, b.Root))
 }
 
 // Encode is the body of KindAppend, and how a spool keeps the batch.
@@ -120,7 +120,7 @@ func DecodeFormed(b []byte) (*Formed, error) {
 	}
 	f.Outline = readOutline(&r)
 	f.Sealed = r.take(len(b)-r.off, "batch")
-	if r.err == nil && (f.Origin == "" || !f.Class.Valid() || f.Number == 0 || len(f.Sealed) > PackedBytesMax+sealRoomMax) {
+	if r.err == nil && (f.Origin == "" || !f.Class.Valid() || f.Number == 0 || len(f.Sealed) > PackedBytesMax+sealOverheadMax) {
 		r.fail("batch %d of %s, class %d, %d bytes", f.Number, f.Origin, f.Class, len(f.Sealed))
 	}
 	if err := r.end(); err != nil {
@@ -151,15 +151,15 @@ func (a Answer) encode() []byte {
 	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint32([]byte{byte(a.Verdict)}, a.Epoch), a.First)
 }
 
-// marksKept is how long the mark of a process that no longer speaks is remembered: longer than any spool is believed.
-const marksKept = 13 * 30 * 24 * time.Hour
+// markRetention is how long the mark of a process that no longer speaks is remembered: longer than any spool is believed.
+const markRetention = 13 * 30 * 24 * time.Hour
 
 func (s store) applyAppend(c *ledger.Command) ([]byte, error) {
 	f, err := DecodeFormed(c.Body)
 	if err != nil {
 		return nil, err
 	}
-	o, err := s.own()
+	o, err := s.ownSite()
 	if err != nil {
 		return nil, err
 	}
@@ -168,7 +168,7 @@ func (s store) applyAppend(c *ledger.Command) ([]byte, error) {
 	}
 	key := append([]byte{byte(f.Class)}, f.Process[:]...)
 	var mark Mark
-	if v := s.get(inMarks, key); v != nil {
+	if v := s.get(bucketMarks, key); v != nil {
 		mark = Mark(binary.BigEndian.Uint64(v))
 	}
 	next, verdict := mark.Take(f.Number)
@@ -183,7 +183,7 @@ func (s store) applyAppend(c *ledger.Command) ([]byte, error) {
 		return Answer{Verdict: verdict}.encode(), nil
 	}
 	if o.epoch == 0 {
-		if o, err = s.begin(own{origin: f.Origin}, c.At, c.ID); err != nil {
+		if o, err = s.beginEpoch(ownSite{origin: f.Origin}, c.At, c.ID); err != nil {
 			return nil, err
 		}
 	}
@@ -191,7 +191,7 @@ func (s store) applyAppend(c *ledger.Command) ([]byte, error) {
 	if err := s.appendOwn(o, f.Class, e, c.At.UnixNano()); err != nil {
 		return nil, err
 	}
-	if err := errors.Join(s.putMark(key, next, c), s.closeLargest()); err != nil {
+	if err := errors.Join(s.putMark(key, next, c), s.closeLargestRun()); err != nil {
 		return nil, err
 	}
 	return Answer{Taken, o.epoch, e.First}.encode(), nil
@@ -201,9 +201,9 @@ func (s store) applyAppend(c *ledger.Command) ([]byte, error) {
 const lostReason = "lost on the node that had them: neither the ledger nor its disk took them in time"
 
 // appendLost puts gaps in the place of records that a node lost.
-func (s store) appendLost(o own, f *Formed, c *ledger.Command) (err error) {
+func (s store) appendLost(o ownSite, f *Formed, c *ledger.Command) (err error) {
 	if o.epoch == 0 {
-		if o, err = s.begin(own{origin: f.Origin}, c.At, c.ID); err != nil {
+		if o, err = s.beginEpoch(ownSite{origin: f.Origin}, c.At, c.ID); err != nil {
 			return err
 		}
 	}
@@ -216,26 +216,26 @@ func (s store) appendLost(o own, f *Formed, c *ledger.Command) (err error) {
 			return err
 		}
 	}
-	return s.closeLargest()
+	return s.closeLargestRun()
 }
 
 // appendOwn puts an entry of which only the content is known at the end of an own lane.
-func (s store) appendOwn(o own, class wire.Class, e *Entry, at int64) error {
-	lane, err := s.lane(Lane{o.origin, o.epoch, class})
+func (s store) appendOwn(o ownSite, class wire.Class, e *Entry, at int64) error {
+	stream, err := s.streamState(Lane{o.origin, o.epoch, class})
 	if err != nil {
 		return err
 	}
-	e.Lane, e.First, e.Before, e.Ingest = lane.Lane, 1, Genesis(o.origin, o.epoch, class, o.life), at
-	if len(lane.Ends) > 0 {
-		e.First, e.Before = lane.Ends[0].Last+1, lane.Ends[0].After
+	e.Lane, e.First, e.Before, e.Ingest = stream.Lane, 1, Genesis(o.origin, o.epoch, class, o.epochID), at
+	if len(stream.Ends) > 0 {
+		e.First, e.Before = stream.Ends[0].Last+1, stream.Ends[0].After
 	}
 	if e.Gap != nil {
 		e.Gap.After = Next(e.Before, e.First, e.Records, at, Hash{})
 	}
-	if taken, err := s.take(lane, e, lane.Ends.Hash(), at); err != nil || !taken {
-		return fmt.Errorf("the own lane %s does not go on from %d: %w", lane.Lane, e.First, errors.Join(err))
+	if taken, err := s.appendToStream(stream, e, stream.Ends.Hash(), at); err != nil || !taken {
+		return fmt.Errorf("the own lane %s does not go on from %d: %w", stream.Lane, e.First, errors.Join(err))
 	}
-	return s.putLane(lane)
+	return s.putStream(stream)
 }
 
 // putMark moves a process's mark. When a process is new, those that have been silent for very long are forgotten: names begin with the time of
@@ -244,8 +244,8 @@ func (s store) putMark(key []byte, mark Mark, c *ledger.Command) error {
 	at := c.At.UnixNano()
 	if mark == 1 {
 		var old [][]byte
-		err := s.each(inMarks, key[:1], func(k, v []byte) (bool, error) {
-			if c.ExpiryTime().UnixNano()-int64(binary.BigEndian.Uint64(v[8:])) > int64(marksKept) {
+		err := s.each(bucketMarks, key[:1], func(k, v []byte) (bool, error) {
+			if c.ExpiryTime().UnixNano()-int64(binary.BigEndian.Uint64(v[8:])) > int64(markRetention) {
 				old = append(old, append([]byte(nil), k...))
 			}
 			return len(old) < 4, nil
@@ -254,46 +254,46 @@ func (s store) putMark(key []byte, mark Mark, c *ledger.Command) error {
 			return err
 		}
 		for _, k := range old {
-			if err := s.Bucket.Bucket(inMarks).Delete(k); err != nil {
+			if err := s.Bucket.Bucket(bucketMarks).Delete(k); err != nil {
 				return fmt.Errorf("forgetting a process: %w", err)
 			}
 		}
 	}
-	return s.put(inMarks, key, binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, uint64(mark)), uint64(at)))
+	return s.put(bucketMarks, key, binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, uint64(mark)), uint64(at)))
 }
 
-// take lets a lane take an entry, if it does; the lane is the caller's to write.
-func (s store) take(lane *LaneState, e *Entry, seen Hash, at int64) (bool, error) {
+// appendToStream lets a lane take an entry, if it does; the lane is the caller's to write.
+func (s store) appendToStream(stream *LaneState, e *Entry, seen Hash, at int64) (bool, error) {
 	if e.First > math.MaxInt64 {
 		return false, nil
 	}
-	ends, taken := lane.Ends.Take(e.Link(), seen)
+	ends, taken := stream.Ends.Take(e.Link(), seen)
 	if !taken {
 		return false, nil
 	}
-	if err := s.add(e, at); err != nil {
+	if err := s.addEntry(e, at); err != nil {
 		return false, err
 	}
-	lane.Ends, lane.At = ends, at
-	lane.Bytes += uint64(len(e.sealed) + len(e.plain))
+	stream.Ends, stream.At = ends, at
+	stream.Bytes += uint64(len(e.sealed) + len(e.plain))
 	if e.Gap != nil {
-		lane.Shed += uint64(e.Records)
+		stream.Shed += uint64(e.Records)
 	}
 	return true, nil
 }
 
-// LifeBody is the body of KindLife: the site begins a new life, unless it has left the given epoch already. The value is the epoch in force.
-func LifeBody(origin identity.Site, leaving uint32) []byte {
-	return appendLane(nil, Lane{Origin: origin, Epoch: leaving})
+// NewEpochBody is the body of KindNewEpoch: the site begins a new life, unless it has left the given epoch already. The value is the epoch in force.
+func NewEpochBody(origin identity.Site, leaving uint32) []byte {
+	return appendStream(nil, Lane{Origin: origin, Epoch: leaving})
 }
 
-func (s store) applyLife(c *ledger.Command) ([]byte, error) {
+func (s store) applyNewEpoch(c *ledger.Command) ([]byte, error) {
 	r := reader{b: c.Body}
 	origin, leaving := identity.Site(r.str8("origin")), r.u32("epoch")
 	if err := r.end(); err != nil {
 		return nil, fmt.Errorf("life: %w", err)
 	}
-	o, err := s.own()
+	o, err := s.ownSite()
 	if err != nil {
 		return nil, err
 	}
@@ -302,7 +302,7 @@ func (s store) applyLife(c *ledger.Command) ([]byte, error) {
 	}
 	if o.epoch <= leaving {
 		o.origin = origin
-		if o, err = s.begin(o, c.At, c.ID); err != nil {
+		if o, err = s.beginEpoch(o, c.At, c.ID); err != nil {
 			return nil, err
 		}
 	}
@@ -310,11 +310,11 @@ func (s store) applyLife(c *ledger.Command) ([]byte, error) {
 }
 
 // AboveBody is the body of KindAbove: the parent holds everything of a class before a position, and these pieces of some lanes.
-func AboveBody(class wire.Class, before uint64, lanes map[Lane]Ends) []byte {
+func AboveBody(class wire.Class, before uint64, streams map[Lane]Ends) []byte {
 	b := binary.BigEndian.AppendUint64([]byte{byte(class)}, before)
-	b = binary.BigEndian.AppendUint16(b, uint16(len(lanes)))
-	for l, pieces := range lanes {
-		b = appendEnds(appendLane(b, l), pieces[:min(len(pieces), PiecesMax)])
+	b = binary.BigEndian.AppendUint16(b, uint16(len(streams)))
+	for l, pieces := range streams {
+		b = appendEnds(appendStream(b, l), pieces[:min(len(pieces), PiecesMax)])
 	}
 	return b
 }
@@ -322,7 +322,7 @@ func AboveBody(class wire.Class, before uint64, lanes map[Lane]Ends) []byte {
 // PiecesMax is how many pieces of a lane are remembered as delivered; of more, the rest is found again at the next session.
 const PiecesMax = 16
 
-func (s store) applyAbove(body []byte) error {
+func (s store) applyParentProgress(body []byte) error {
 	r := reader{b: body}
 	class, err := s.class(wire.Class(r.u8("class")))
 	if err != nil {
@@ -331,21 +331,21 @@ func (s store) applyAbove(body []byte) error {
 	class.Above = min(r.u64("position"), class.Next)
 	var list []*LaneState
 	for n := int(r.u16("lanes")); n > 0 && r.err == nil; n-- {
-		l, pieces := readLane(&r, class.Class), readEnds(&r)
-		lane, err := s.lane(l)
+		l, pieces := readStream(&r, class.Class), readEnds(&r)
+		stream, err := s.streamState(l)
 		if err != nil {
 			return err
 		}
-		if len(lane.Ends) > 0 {
-			lane.Above = pieces
-			list = append(list, lane)
+		if len(stream.Ends) > 0 {
+			stream.Above = pieces
+			list = append(list, stream)
 		}
 	}
 	if err := r.end(); err != nil || !class.Class.Valid() {
 		return fmt.Errorf("above: %w", errors.Join(err))
 	}
-	for _, lane := range list {
-		if err := s.putLane(lane); err != nil {
+	for _, stream := range list {
+		if err := s.putStream(stream); err != nil {
 			return err
 		}
 	}

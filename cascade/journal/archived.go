@@ -65,7 +65,7 @@ func (c *Codec) plain(e *Entry, s Sealer) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return c.unzip(nil, packed)
+	return c.decompress(nil, packed)
 }
 
 // Body is an entry as a segment keeps it, where many are compressed and sealed together: kind u8 ‖ received i64 ‖ the records, or the gap. The rest a
@@ -137,7 +137,7 @@ func DecodeRecords(b []byte) ([]Record, error) { return readRecords(b) }
 
 // Leaves are the hashes of records, each with all its parts.
 func Leaves(records []Record) []Hash {
-	s := takeScratch()
+	s := getScratch()
 	defer s.release()
 	return s.appendLeaves(make([]Hash, 0, len(records)), records)
 }

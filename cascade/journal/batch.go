@@ -84,8 +84,8 @@ func (c *Codec) Form(records []Record) (*Batch, error) {
 	if size > BatchBytesMax {
 		return nil, fmt.Errorf("forming a batch: %d bytes, at most %d", size, BatchBytesMax)
 	}
-	giveSalt(records)
-	s := takeScratch()
+	addSalts(records)
+	s := getScratch()
 	defer s.release()
 	s.plain = appendRecords(slices.Grow(s.plain[:0], size), records)
 	s.packed = c.enc.EncodeAll(s.plain, s.packed[:0])
@@ -94,8 +94,8 @@ func (c *Codec) Form(records []Record) (*Batch, error) {
 	return b, nil
 }
 
-// giveSalt draws the random bytes of all parts that need some and have none yet.
-func giveSalt(records []Record) {
+// addSalts draws the random bytes of all parts that need some and have none yet.
+func addSalts(records []Record) {
 	n := 0
 	each := func(f func(p *Part)) {
 		for i := range records {
@@ -123,7 +123,7 @@ func appendRecords(b []byte, records []Record) []byte {
 
 // outline computes all but Size.
 func outline(records []Record) Outline {
-	s := takeScratch()
+	s := getScratch()
 	defer s.release()
 	return s.outline(records)
 }
@@ -153,15 +153,15 @@ func (o *Outline) Holds(id ID) bool {
 
 // Unpack reads the records of a batch. It believes nothing: not the lengths, and not that it is a batch.
 func (c *Codec) Unpack(packed []byte) ([]Record, error) {
-	plain, err := c.unzip(nil, packed)
+	plain, err := c.decompress(nil, packed)
 	if err != nil {
 		return nil, err
 	}
 	return readRecords(plain)
 }
 
-// unzip decompresses a batch, into buf if it fits.
-func (c *Codec) unzip(buf, packed []byte) ([]byte, error) {
+// decompress decompresses a batch, into buf if it fits.
+func (c *Codec) decompress(buf, packed []byte) ([]byte, error) {
 	if len(packed) > PackedBytesMax {
 		return nil, fmt.Errorf("a batch of %d packed bytes, at most %d", len(packed), PackedBytesMax)
 	}
@@ -207,9 +207,9 @@ func (s *scratch) readRecords(plain []byte) ([]Record, error) {
 
 // Receive checks a batch that came from outside, record by record, and computes its outline anew.
 func (c *Codec) Receive(packed []byte) (*Batch, error) {
-	s := takeScratch()
+	s := getScratch()
 	defer s.release()
-	plain, err := c.unzip(s.plain, packed)
+	plain, err := c.decompress(s.plain, packed)
 	if err != nil {
 		return nil, err
 	}

@@ -13,12 +13,12 @@ type Hash = [32]byte
 
 // The first byte of everything that is hashed says what it is, so that no two kinds of content share a digest.
 const (
-	hashLeaf  = 0
-	hashRoot  = 1
-	hashHead  = 2
-	hashFirst = 3
-	hashEnds  = 4
-	hashLife  = 5
+	hashLeaf    = 0
+	hashRoot    = 1
+	hashHead    = 2
+	hashGenesis = 3
+	hashEnds    = 4
+	hashEpochID = 5
 )
 
 // appendLeafHeader begins what a leaf is the hash of: 0 ‖ u16 length ‖ header ‖ u8 parts. SM3(part 1) ‖ … follow.
@@ -57,11 +57,11 @@ func Next(before Hash, first uint64, records int, ingest int64, root Hash) Hash 
 
 // Genesis is the head before a lane's first batch: SM3(3 ‖ str8 origin ‖ epoch u32 ‖ class u8 ‖ life). Two lives of a site that use one
 // epoch's number part here.
-func Genesis(origin identity.Site, epoch uint32, class wire.Class, life Hash) Hash {
+func Genesis(origin identity.Site, epoch uint32, class wire.Class, epochID Hash) Hash {
 	b := make([]byte, 0, 80)
-	b = append(b, hashFirst, byte(len(origin)))
+	b = append(b, hashGenesis, byte(len(origin)))
 	b = append(b, origin...)
 	b = binary.BigEndian.AppendUint32(b, epoch)
 	b = append(b, byte(class))
-	return gmcrypto.SM3(append(b, life[:]...))
+	return gmcrypto.SM3(append(b, epochID[:]...))
 }

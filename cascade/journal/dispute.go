@@ -28,28 +28,28 @@ func (s store) applyHalt(body []byte) error {
 	if err != nil || !differs || v.Kind != Headed {
 		return fmt.Errorf("halt: the head of %s at %d is not disputed: %w", v.Lane, v.Seq, errors.Join(err))
 	}
-	lane, err := s.lane(v.Lane)
-	if err != nil || lane.Disputed > 0 {
+	stream, err := s.streamState(v.Lane)
+	if err != nil || stream.Disputed > 0 {
 		return err
 	}
-	lane.Disputed = v.Seq
-	return s.putLane(lane)
+	stream.Disputed = v.Seq
+	return s.putStream(stream)
 }
 
 // ResumeBody is the body of KindResume: a person has looked at a disputed lane, and it goes on.
-func ResumeBody(l Lane, why string) []byte {
-	return append(appendLane([]byte{byte(l.Class)}, l), why...)
+func ResumeBody(l Lane, reason string) []byte {
+	return append(appendStream([]byte{byte(l.Class)}, l), reason...)
 }
 
-func readResume(body []byte) (l Lane, why string, err error) {
+func readResume(body []byte) (l Lane, reason string, err error) {
 	r := reader{b: body}
 	class := wire.Class(r.u8("class"))
-	l = readLane(&r, class)
-	why = string(r.take(len(body)-r.off, "reason"))
-	if r.err == nil && (why == "" || len(why) > wire.TextBytesMax) {
+	l = readStream(&r, class)
+	reason = string(r.take(len(body)-r.off, "reason"))
+	if r.err == nil && (reason == "" || len(reason) > wire.TextBytesMax) {
 		r.fail("say why, in at most %d bytes", wire.TextBytesMax)
 	}
-	return l, why, r.end()
+	return l, reason, r.end()
 }
 
 func (s store) applyResume(body []byte) error {
@@ -57,39 +57,39 @@ func (s store) applyResume(body []byte) error {
 	if err != nil {
 		return fmt.Errorf("resume: %w", err)
 	}
-	lane, err := s.lane(l)
+	stream, err := s.streamState(l)
 	if err != nil {
 		return err
 	}
-	if !lane.Halted() {
+	if !stream.Halted() {
 		return fmt.Errorf("resume: %s is not halted", l)
 	}
-	lane.Excused = true
-	return s.putLane(lane)
+	stream.Excused = true
+	return s.putStream(stream)
 }
 
 // About says of a command that halts a lane, or lets it go on, whom it concerns and what it asks for, for the audit.
-func About(kind uint16, body []byte) (object, what string) {
+func About(kind uint16, body []byte) (object, description string) {
 	switch kind {
 	case KindHalt:
 		if v, err := DecodeSigned(body); err == nil {
 			return v.Lane.String(), fmt.Sprintf("halted: its origin signed another head at %d", v.Seq)
 		}
 	case KindResume:
-		if l, why, err := readResume(body); err == nil {
-			return l.String(), "goes on: " + why
+		if l, reason, err := readResume(body); err == nil {
+			return l.String(), "goes on: " + reason
 		}
 	}
 	return "", ""
 }
 
-// ParseLane reads what String wrote.
-func ParseLane(text string) (Lane, error) {
+// ParseStream reads what String wrote.
+func ParseStream(text string) (Lane, error) {
 	if parts := strings.Split(text, "/"); len(parts) == 3 {
-		site, wrongSite := identity.ParseSite(parts[0])
-		epoch, wrongEpoch := strconv.ParseUint(parts[1], 10, 32)
+		site, siteErr := identity.ParseSite(parts[0])
+		epoch, epochErr := strconv.ParseUint(parts[1], 10, 32)
 		for _, class := range wire.ClassesByPriority() {
-			if class.Word() == parts[2] && wrongSite == nil && wrongEpoch == nil && epoch > 0 {
+			if class.Word() == parts[2] && siteErr == nil && epochErr == nil && epoch > 0 {
 				return Lane{Origin: site, Epoch: uint32(epoch), Class: class}, nil
 			}
 		}

@@ -9,8 +9,8 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// StrandsMax is how many strands of one lane a site holds at most. The last one is for what fills the lane from below.
-const StrandsMax = wire.StrandsMax
+// BranchesMax is how many strands of one lane a site holds at most. The last one is for what fills the lane from below.
+const BranchesMax = wire.StrandsMax
 
 // Link is one unbroken piece of a lane's chain: a batch, a gap, or a whole strand. Its ends are places in the chain, each a sequence with the
 // head that belongs to it.
@@ -67,10 +67,10 @@ func (e Ends) Take(l Link, seen Hash) (Ends, bool) {
 	case at >= 0:
 		out := slices.Clone(e)
 		out[at].Last, out[at].After = l.Last, l.After
-		return out.join(at), true
-	case len(e) < StrandsMax && seen == e.Hash():
+		return out.mergeWithNext(at), true
+	case len(e) < BranchesMax && seen == e.Hash():
 		out := append(slices.Clone(e), l)
-		return out.join(len(out) - 1), true
+		return out.mergeWithNext(len(out) - 1), true
 	}
 	return e, false
 }
@@ -115,8 +115,8 @@ func (e Ends) Meets(l Link) bool {
 	return slices.ContainsFunc(e, func(s Link) bool { return s.First <= l.Last && l.First <= s.Last })
 }
 
-// join grows the strand at i by the one that begins where it ends, and puts the strands in order.
-func (e Ends) join(i int) Ends {
+// mergeWithNext grows the strand at i by the one that begins where it ends, and puts the strands in order.
+func (e Ends) mergeWithNext(i int) Ends {
 	next := slices.IndexFunc(e, func(s Link) bool { return s.First == e[i].Last+1 && s.Before == e[i].After })
 	if next >= 0 {
 		e[i].Last, e[i].After = e[next].Last, e[next].After
@@ -150,7 +150,7 @@ func FateOf(mine, theirs Ends, l Link, has func(seq uint64, head Hash) bool) Fat
 		if t.Last < l.First || t.First > l.Last {
 			continue
 		}
-		if t.First <= l.First && l.Last <= t.Last && sameStrand(mine, l, t.Last) && has(t.Last, t.After) {
+		if t.First <= l.First && l.Last <= t.Last && isSameBranch(mine, l, t.Last) && has(t.Last, t.After) {
 			return Held
 		}
 		fate = Doubt
@@ -158,8 +158,8 @@ func FateOf(mine, theirs Ends, l Link, has func(seq uint64, head Hash) bool) Fat
 	return fate
 }
 
-// sameStrand tells whether exactly one strand of mine spans the link, and that one reaches seq.
-func sameStrand(mine Ends, l Link, seq uint64) bool {
+// isSameBranch tells whether exactly one strand of mine spans the link, and that one reaches seq.
+func isSameBranch(mine Ends, l Link, seq uint64) bool {
 	n := 0
 	for _, s := range mine {
 		if s.First <= seq && l.First <= s.Last {

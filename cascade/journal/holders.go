@@ -11,24 +11,24 @@ import (
 
 // What a node says of a segment.
 const (
-	hasLost = 0
-	hasIt   = 1
-	hasNext = 2 // the one that is to take its place
+	segmentLost     = 0
+	segmentHeld     = 1
+	nextSegmentHeld = 2 // the one that is to take its place
 )
 
 // HeldBody is the body of KindHeld: a node has the segments of these runs on its disk, or has lost them.
 func HeldBody(node string, has bool, runs ...RunRef) []byte {
 	if has {
-		return heldBody(node, hasIt, runs)
+		return heldBody(node, segmentHeld, runs)
 	}
-	return heldBody(node, hasLost, runs)
+	return heldBody(node, segmentLost, runs)
 }
 
 // HeldNextBody is the body of KindHeld when a node has the trimmed segment of a run.
-func HeldNextBody(node string, r RunRef) []byte { return heldBody(node, hasNext, []RunRef{r}) }
+func HeldNextBody(node string, r RunRef) []byte { return heldBody(node, nextSegmentHeld, []RunRef{r}) }
 
-func heldBody(node string, what byte, runs []RunRef) []byte {
-	b := append(appendStr8(nil, node), what)
+func heldBody(node string, status byte, runs []RunRef) []byte {
+	b := append(appendStr8(nil, node), status)
 	b = binary.BigEndian.AppendUint16(b, uint16(len(runs)))
 	for _, r := range runs {
 		b = appendRunRef(b, r)
@@ -39,7 +39,7 @@ func heldBody(node string, what byte, runs []RunRef) []byte {
 // applyHeld notes which node has which segments.
 func (s store) applyHeld(body []byte) error {
 	r := reader{b: body}
-	node, what := r.str8("node"), r.u8("what")
+	node, status := r.str8("node"), r.u8("what")
 	var list []*Run
 	for n := r.u16("runs"); n > 0 && r.err == nil; n-- {
 		run, err := s.run(wire.Class(r.u8("class")), r.u64("run"))
@@ -55,16 +55,16 @@ func (s store) applyHeld(body []byte) error {
 	}
 	for _, run := range list {
 		holders := &run.Holders
-		if what == hasNext {
+		if status == nextSegmentHeld {
 			holders = &run.Next.Holders
 		}
 		i := slices.Index(*holders, node)
 		switch {
-		case what == hasNext && !run.Next.Any():
+		case status == nextSegmentHeld && !run.Next.Any():
 			continue
-		case what != hasLost && i < 0 && len(*holders) < holdersMax:
+		case status != segmentLost && i < 0 && len(*holders) < holdersMax:
 			*holders = append(*holders, node)
-		case what == hasLost && i >= 0:
+		case status == segmentLost && i >= 0:
 			*holders = slices.Delete(*holders, i, i+1)
 		default:
 			continue
@@ -109,21 +109,21 @@ func (s store) trim(kind uint16, run *Run, r *reader) error {
 		for _, stretch := range list {
 			run.Given += stretch.Records()
 		}
-		return s.givenUp(list)
+		return s.countShed(list)
 	}
 }
 
-// givenUp counts what the parent does not have of records that became gaps where they lay.
-func (s store) givenUp(list []Stretch) error {
+// countShed counts what the parent does not have of records that became gaps where they lay.
+func (s store) countShed(list []Stretch) error {
 	for _, stretch := range list {
-		lane, err := s.lane(stretch.Lane)
+		stream, err := s.streamState(stretch.Lane)
 		if err != nil {
 			return err
 		}
-		for _, missing := range without(stretch.Link, lane.Above) {
-			lane.Shed += missing.Records()
+		for _, missing := range subtractRanges(stretch.Link, stream.Above) {
+			stream.Shed += missing.Records()
 		}
-		if err := s.putLane(lane); err != nil {
+		if err := s.putStream(stream); err != nil {
 			return err
 		}
 	}

@@ -64,7 +64,7 @@ type IDs struct {
 func NewIDs(p Process) *IDs { return &IDs{process: p} }
 
 // Next returns an id that was never given before.
-func (s *IDs) Next() ID { return s.process.ID(s.last.Add(1)) }
+func (i *IDs) Next() ID { return i.process.ID(i.last.Add(1)) }
 
 // ID is the process's id with a counter.
 func (p Process) ID(counter uint64) (id ID) {

@@ -12,83 +12,83 @@ import (
 
 // Budgets: however many lives and sites somebody invents, these are all.
 const (
-	LivesMax   = 256 // of one origin
-	livesBurst = 8   // of one origin in as many minutes
-	OriginsMax = 256 // whose lives one site has granted; not counted at that site itself
+	EpochsMax     = 256 // of one origin
+	maxEpochBurst = 8   // of one origin in as many minutes
+	OriginsMax    = 256 // whose lives one site has granted; not counted at that site itself
 )
 
 // ErrBudget means that a child has used up what it may have.
 var ErrBudget = errors.New("over its budget")
 
-func lifeKey(origin identity.Site, epoch uint32, life Hash) []byte {
-	return append(appendLane(nil, Lane{Origin: origin, Epoch: epoch}), life[:]...)
+func epochKey(origin identity.Site, epoch uint32, epochID Hash) []byte {
+	return append(appendStream(nil, Lane{Origin: origin, Epoch: epoch}), epochID[:]...)
 }
 
-// lives calls f for the lives of an origin, the oldest epoch first, with when they came here and what their parent signed, if anything.
-func (s store) lives(origin identity.Site, f func(epoch uint32, life Hash, came int64, grant []byte) bool) error {
-	return s.each(inLives, appendStr8(nil, string(origin)), func(k, v []byte) (bool, error) {
+// eachEpoch calls f for the lives of an origin, the oldest epoch first, with when they came here and what their parent signed, if anything.
+func (s store) eachEpoch(origin identity.Site, f func(epoch uint32, epochID Hash, registeredAt int64, grant []byte) bool) error {
+	return s.each(bucketEpochs, appendStr8(nil, string(origin)), func(k, v []byte) (bool, error) {
 		r := reader{b: k}
 		r.str8("origin")
-		epoch, life := r.u32("epoch"), r.hash("life")
+		epoch, epochID := r.u32("epoch"), r.hash("life")
 		if err := r.end(); err != nil {
 			return false, fmt.Errorf("a life of %s: %w", origin, err)
 		}
 		c := reader{b: v}
-		came := int64(c.u64("time"))
+		registeredAt := int64(c.u64("time"))
 		if c.err != nil {
 			return false, fmt.Errorf("a life of %s: %w", origin, c.err)
 		}
-		return f(epoch, life, came, v[c.off:]), nil
+		return f(epoch, epochID, registeredAt, v[c.off:]), nil
 	})
 }
 
-// knows tells whether a life with that epoch is on record, and whether a lane of it may begin with that head.
-func (s store) knows(l Lane, first uint64, before Hash) (known, begins bool, err error) {
-	begins = first > 1
-	err = s.lives(l.Origin, func(epoch uint32, life Hash, _ int64, _ []byte) bool {
+// checkEpoch tells whether a life with that epoch is on record, and whether a lane of it may begin with that head.
+func (s store) checkEpoch(l Lane, first uint64, before Hash) (known, validStart bool, err error) {
+	validStart = first > 1
+	err = s.eachEpoch(l.Origin, func(epoch uint32, epochID Hash, _ int64, _ []byte) bool {
 		if epoch == l.Epoch {
 			known = true
-			begins = begins || before == Genesis(l.Origin, l.Epoch, l.Class, life)
+			validStart = validStart || before == Genesis(l.Origin, l.Epoch, l.Class, epochID)
 		}
 		return epoch <= l.Epoch
 	})
-	return known, begins, err
+	return known, validStart, err
 }
 
-func (s store) putLife(v *Signed, at int64) error {
-	row, err := s.stored(v)
+func (s store) putEpoch(v *Signed, at int64) error {
+	row, err := s.encodeStored(v)
 	if err != nil {
 		return err
 	}
-	return s.put(inLives, lifeKey(v.Origin, v.Epoch, v.Head), append(binary.BigEndian.AppendUint64(nil, uint64(at)), row...))
+	return s.put(bucketEpochs, epochKey(v.Origin, v.Epoch, v.Head), append(binary.BigEndian.AppendUint64(nil, uint64(at)), row...))
 }
 
-// mayLive refuses a new life when its origin has too many, or too many have come here at once: it may be tried again. A child
+// checkEpochBudget refuses a new life when its origin has too many, or too many have come here at once: it may be tried again. A child
 // that is enrolled here was invited by a person, so there may be any number of those.
-func (s store) mayLive(v *Signed, at int64, enrolled bool) error {
-	count, lately := 0, 0
-	err := s.lives(v.Origin, func(_ uint32, _ Hash, came int64, _ []byte) bool {
-		if count++; at-came < int64(livesBurst*time.Minute) {
-			lately++
+func (s store) checkEpochBudget(v *Signed, at int64, enrolled bool) error {
+	count, recent := 0, 0
+	err := s.eachEpoch(v.Origin, func(_ uint32, _ Hash, registeredAt int64, _ []byte) bool {
+		if count++; at-registeredAt < int64(maxEpochBurst*time.Minute) {
+			recent++
 		}
 		return true
 	})
 	if err != nil {
 		return err
 	}
-	if count >= LivesMax || lately >= livesBurst {
-		return fmt.Errorf("%w: %s has %d lives on record, %d of them begun in the last %d minutes", ErrBudget, v.Origin, count, lately, livesBurst)
+	if count >= EpochsMax || recent >= maxEpochBurst {
+		return fmt.Errorf("%w: %s has %d lives on record, %d of them begun in the last %d minutes", ErrBudget, v.Origin, count, recent, maxEpochBurst)
 	}
 	if count > 0 || enrolled {
 		return nil
 	}
-	return s.mayParent(v.By)
+	return s.checkChildBudget(v.By)
 }
 
-// mayParent refuses another child of a site that has granted lives to too many: otherwise a county could invent counties.
-func (s store) mayParent(by identity.Site) error {
+// checkChildBudget refuses another child of a site that has granted lives to too many: otherwise a county could invent counties.
+func (s store) checkChildBudget(by identity.Site) error {
 	last, children := "", 0
-	err := s.each(inLives, nil, func(k, grant []byte) (bool, error) {
+	err := s.each(bucketEpochs, nil, func(k, grant []byte) (bool, error) {
 		r, g := reader{b: k}, reader{b: grant, off: min(8, len(grant))}
 		if origin := r.str8("origin"); origin != last && len(grant) > 8 && readStatement(&g).By == by {
 			last, children = origin, children+1
@@ -101,12 +101,12 @@ func (s store) mayParent(by identity.Site) error {
 	return err
 }
 
-// begin gives the site a new life: an epoch that it never used, named by the command that brings it.
-func (s store) begin(o own, at time.Time, id [16]byte) (own, error) {
+// beginEpoch gives the site a new life: an epoch that it never used, named by the command that brings it.
+func (s store) beginEpoch(o ownSite, at time.Time, id [16]byte) (ownSite, error) {
 	o.epoch = max(o.epoch+1, uint32(min(max(at.Unix(), 1), 1<<32-2)))
-	o.life = gmcrypto.SM3([]byte{hashLife}, id[:], binary.BigEndian.AppendUint64(nil, uint64(at.UnixNano())))
-	if err := s.put(inLives, lifeKey(o.origin, o.epoch, o.life), binary.BigEndian.AppendUint64(nil, uint64(at.UnixNano()))); err != nil {
+	o.epochID = gmcrypto.SM3([]byte{hashEpochID}, id[:], binary.BigEndian.AppendUint64(nil, uint64(at.UnixNano())))
+	if err := s.put(bucketEpochs, epochKey(o.origin, o.epoch, o.epochID), binary.BigEndian.AppendUint64(nil, uint64(at.UnixNano()))); err != nil {
 		return o, err
 	}
-	return o, s.putOwn(o)
+	return o, s.putOwnSite(o)
 }

@@ -123,7 +123,7 @@ func (s *sender) next(k modelLane, newest bool, n int) (out []message) {
 			missing = append(missing, p)
 		}
 	}
-	if newest && len(v.ends) < StrandsMax-1 {
+	if newest && len(v.ends) < BranchesMax-1 {
 		missing = missing[max(0, len(missing)-n):]
 	}
 	for _, p := range missing[:min(n, len(missing))] {
@@ -354,7 +354,7 @@ func (w *world) judge() error {
 
 // full tells whether a lane has as many strands above as it may: then what cannot be placed stays pending below, where it is shown.
 func (w *world) full(k modelLane) bool {
-	return len(w.province.lane(k).ends) == StrandsMax || len(w.cities[0].lane(k).ends) == StrandsMax || len(w.cities[1].lane(k).ends) == StrandsMax
+	return len(w.province.lane(k).ends) == BranchesMax || len(w.cities[0].lane(k).ends) == BranchesMax || len(w.cities[1].lane(k).ends) == BranchesMax
 }
 
 func play(seed uint64) error {

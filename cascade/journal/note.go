@@ -29,7 +29,7 @@ func (s store) applyNote(c *ledger.Command) error {
 	r := reader{b: c.Body}
 	n := Note{Origin: identity.Site(r.str8("origin")), Class: wire.Class(r.u8("class")), Type: r.str8("type")}
 	n.What = r.take(len(r.b)-r.off, "what")
-	o, err := s.own()
+	o, err := s.ownSite()
 	if err != nil {
 		return err
 	}
@@ -48,7 +48,7 @@ func (s store) applyNote(c *ledger.Command) error {
 		return fmt.Errorf("note: class %d of %q, this site is %q", n.Class, n.Origin, o.origin)
 	}
 	if o.epoch == 0 {
-		if o, err = s.begin(own{origin: n.Origin}, c.At, c.ID); err != nil {
+		if o, err = s.beginEpoch(ownSite{origin: n.Origin}, c.At, c.ID); err != nil {
 			return err
 		}
 	}
@@ -58,5 +58,5 @@ func (s store) applyNote(c *ledger.Command) error {
 	if err := s.appendOwn(o, n.Class, e, c.At.UnixNano()); err != nil {
 		return err
 	}
-	return s.closeLargest()
+	return s.closeLargestRun()
 }

@@ -72,8 +72,8 @@ func (r *reader) str8(field string) string {
 	return string(r.take(int(r.u8(field)), field))
 }
 
-// name is a text of n bytes that is likely to have been read before.
-func (r *reader) name(n int) string {
+// internedString is a text of n bytes that is likely to have been read before.
+func (r *reader) internedString(n int) string {
 	b := r.take(n, "text")
 	if string(b) == r.last {
 		return r.last

@@ -137,7 +137,7 @@ func (r *Record) appendTo(b []byte) []byte {
 func readRecord(r *reader, out *Record, parts []Part) []Part {
 	copy(out.ID[:], r.take(len(out.ID), "id"))
 	out.At, out.Level = int64(r.u64("event time")), r.u8("level")
-	out.Type = r.name(int(r.u8("type")))
+	out.Type = r.internedString(int(r.u8("type")))
 	n := int(r.u8("parts"))
 	if r.err == nil && n > PartsMax {
 		r.fail("parts: %d, at most %d", n, PartsMax)

@@ -88,9 +88,9 @@ const (
 	rowGap   = 2
 	rowPlain = 3 // a batch that the ledger made itself: it has no key, and what is secret in it comes sealed
 
-	reasonBytesMax = 200
-	sealRoomMax    = 512 // what sealing may add
-	outlineBytes   = 32 + 2 + 4 + 8 + 8 + 1 + ProcessBytes + 6 + 6
+	reasonBytesMax  = 200
+	sealOverheadMax = 512 // what sealing may add
+	outlineBytes    = 32 + 2 + 4 + 8 + 8 + 1 + ProcessBytes + 6 + 6
 )
 
 func appendOutline(b []byte, o *Outline) []byte {
@@ -138,13 +138,13 @@ func readGap(r *reader) (records int, g *Gap) {
 // GapRecordsMax is what one gap stands for at most; more is several gaps. A segment's blocks count their records in 32 bits.
 const GapRecordsMax = RunRecordsMax
 
-func appendLane(b []byte, l Lane) []byte {
+func appendStream(b []byte, l Lane) []byte {
 	b = appendStr8(b, string(l.Origin))
 	return binary.BigEndian.AppendUint32(b, l.Epoch)
 }
 
-func readLane(r *reader, class wire.Class) Lane {
-	l := Lane{Origin: identity.Site(r.name(int(r.u8("origin")))), Epoch: r.u32("epoch"), Class: class}
+func readStream(r *reader, class wire.Class) Lane {
+	l := Lane{Origin: identity.Site(r.internedString(int(r.u8("origin")))), Epoch: r.u32("epoch"), Class: class}
 	if r.err == nil && (l.Origin == "" || l.Epoch == 0 || !class.Valid()) {
 		r.fail("%s is no lane", l)
 	}
@@ -160,7 +160,7 @@ func (e *Entry) appendRow(b []byte) []byte {
 	if e.plain != nil {
 		kind = rowPlain
 	}
-	b = appendLane(append(b, kind), e.Lane)
+	b = appendStream(append(b, kind), e.Lane)
 	b = binary.BigEndian.AppendUint64(b, e.First)
 	b = append(b, e.Before[:]...)
 	b = binary.BigEndian.AppendUint64(b, uint64(e.Ingest))
@@ -175,7 +175,7 @@ func (e *Entry) appendRow(b []byte) []byte {
 func readRow(class wire.Class, position uint64, b []byte) (*Entry, error) {
 	r := reader{b: b}
 	kind := r.u8("kind")
-	e := &Entry{Lane: readLane(&r, class), Position: position}
+	e := &Entry{Lane: readStream(&r, class), Position: position}
 	e.First, e.Before = r.u64("first"), r.hash("head before")
 	e.Ingest, e.Received = int64(r.u64("ingest")), int64(r.u64("received"))
 	switch kind {

@@ -95,7 +95,7 @@ func (s store) putRun(r *Run) error {
 	v = appendFile(v, r.Segment, r.Size, r.Holders)
 	v = append(appendFile(v, r.Next.Segment, r.Next.Size, r.Next.Holders), r.Past[:]...)
 	v = binary.BigEndian.AppendUint64(v, r.Given)
-	return s.put(inRuns, runKey(r.Class, r.Number), v)
+	return s.put(bucketRuns, runKey(r.Class, r.Number), v)
 }
 
 func readRun(key, v []byte) (*Run, error) {
@@ -118,7 +118,7 @@ func readRun(key, v []byte) (*Run, error) {
 // run returns what is known of a run, or nil.
 func (s store) run(class wire.Class, number uint64) (*Run, error) {
 	key := runKey(class, number)
-	v := s.get(inRuns, key)
+	v := s.get(bucketRuns, key)
 	if v == nil {
 		return nil, nil
 	}
@@ -128,19 +128,19 @@ func (s store) run(class wire.Class, number uint64) (*Run, error) {
 // Keys inside a run's bucket: an entry by its position, and a place in a lane's chain by lane and last sequence.
 const (
 	prefixEntry = 'n'
-	prefixPlace = 'x'
+	prefixHead  = 'x'
 )
 
 func entryKey(position uint64) []byte {
 	return binary.BigEndian.AppendUint64([]byte{prefixEntry}, position)
 }
 
-func placeKey(l Lane, last uint64) []byte {
-	return binary.BigEndian.AppendUint64(appendLane([]byte{prefixPlace}, l), last)
+func headKey(l Lane, last uint64) []byte {
+	return binary.BigEndian.AppendUint64(appendStream([]byte{prefixHead}, l), last)
 }
 
-// add puts an entry at the end of its class's journal, and sets its position. The lane is the caller's to change.
-func (s store) add(e *Entry, at int64) error {
+// addEntry puts an entry at the end of its class's journal, and sets its position. The lane is the caller's to change.
+func (s store) addEntry(e *Entry, at int64) error {
 	class, err := s.class(e.Class)
 	if err != nil {
 		return err
@@ -165,7 +165,7 @@ func (s store) add(e *Entry, at int64) error {
 	if run == nil {
 		run = &Run{Class: e.Class, Number: class.Run, First: e.Position, Opened: at}
 	}
-	data, err := s.in(inData)
+	data, err := s.subBucket(bucketData)
 	if err != nil {
 		return err
 	}
@@ -176,13 +176,13 @@ func (s store) add(e *Entry, at int64) error {
 	// Positions only grow, so pages fill from the left: leave little room in them.
 	b.FillPercent = 0.9
 	after := e.After()
-	place := binary.BigEndian.AppendUint64(placeKey(e.Lane, e.First+uint64(e.Records)-1), e.Position)
-	if err := errors.Join(b.Put(entryKey(e.Position), row), b.Put(place, after[:])); err != nil {
+	indexKey := binary.BigEndian.AppendUint64(headKey(e.Lane, e.First+uint64(e.Records)-1), e.Position)
+	if err := errors.Join(b.Put(entryKey(e.Position), row), b.Put(indexKey, after[:])); err != nil {
 		return fmt.Errorf("writing position %d of %s: %w", e.Position, e.Class.Word(), err)
 	}
 	run.Records += uint64(e.Records)
 	run.Weight += weight
-	run.Bytes += uint64(len(row) + len(place) + len(after))
+	run.Bytes += uint64(len(row) + len(indexKey) + len(after))
 	run.Newest = at
 	class.Next = run.End()
 	if err := errors.Join(s.putRun(run), s.putClass(class)); err != nil {
@@ -191,11 +191,11 @@ func (s store) add(e *Entry, at int64) error {
 	return nil
 }
 
-// closeLargest closes the largest open run when all together are too large.
-func (s store) closeLargest() error {
+// closeLargestRun closes the largest open run when all together are too large.
+func (s store) closeLargestRun() error {
 	var largest *Run
 	total := uint64(0)
-	err := s.each(inClasses, nil, func(k, _ []byte) (bool, error) {
+	err := s.each(bucketClasses, nil, func(k, _ []byte) (bool, error) {
 		class, err := s.class(wire.Class(k[0]))
 		if err != nil {
 			return false, err
@@ -228,7 +228,7 @@ func (s store) closeRun(run *Run) error {
 
 // dropData lets the entries of a run go.
 func (s store) dropData(run *Run) error {
-	data, err := s.in(inData)
+	data, err := s.subBucket(bucketData)
 	if err != nil {
 		return err
 	}

@@ -17,14 +17,14 @@ type scratch struct {
 	leaf         []byte
 }
 
-var scratches = sync.Pool{New: func() any { return new(scratch) }}
+var scratchPool = sync.Pool{New: func() any { return new(scratch) }}
 
-func takeScratch() *scratch {
-	s, _ := scratches.Get().(*scratch) // the pool holds nothing else
+func getScratch() *scratch {
+	s, _ := scratchPool.Get().(*scratch) // the pool holds nothing else
 	return s
 }
 
-func (s *scratch) release() { scratches.Put(s) }
+func (s *scratch) release() { scratchPool.Put(s) }
 
 // appendLeaves hashes all parts together, and then all leaves.
 func (s *scratch) appendLeaves(dst []Hash, records []Record) []Hash {

@@ -9,7 +9,7 @@ import (
 
 func TestLeavesOfManyRecordsAreThoseOfEach(t *testing.T) {
 	records := sample(100)
-	giveSalt(records)
+	addSalts(records)
 	var want []Hash
 	for i := range records {
 		r := &records[i]

@@ -77,26 +77,26 @@ func ShedBody(r RunRef, by identity.Site, reason string, stretches []Stretch) []
 func appendStretches(b []byte, stretches []Stretch) []byte {
 	b = binary.BigEndian.AppendUint32(b, uint32(len(stretches)))
 	for _, s := range stretches {
-		b = appendEnds(appendLane(b, s.Lane), Ends{s.Link})
+		b = appendEnds(appendStream(b, s.Lane), Ends{s.Link})
 	}
 	return b
 }
 
 func readStretches(r *reader, class wire.Class) (list []Stretch) {
 	for n := r.u32("stretches"); n > 0 && r.err == nil; n-- {
-		lane, ends := readLane(r, class), readEnds(r)
+		stream, ends := readStream(r, class), readEnds(r)
 		if r.err == nil && len(ends) != 1 {
 			r.fail("a stretch of %d pieces", len(ends))
 		}
 		if r.err == nil {
-			list = append(list, Stretch{lane, ends[0]})
+			list = append(list, Stretch{stream, ends[0]})
 		}
 	}
 	return list
 }
 
-// applyRun carries out the commands that name one run first.
-func (s store) applyRun(kind uint16, at int64, body []byte) error {
+// applyRunCommand carries out the commands that name one run first.
+func (s store) applyRunCommand(kind uint16, at int64, body []byte) error {
 	r := reader{b: body}
 	ref := RunRef{wire.Class(r.u8("class")), r.u64("run")}
 	if r.err != nil {
@@ -140,7 +140,7 @@ func (s store) applyRun(kind uint16, at int64, body []byte) error {
 		}
 	case KindExpire:
 		top := r.u8("top") == 1
-		if err := errors.Join(r.end(), s.mayExpire(run, at, top)); err != nil {
+		if err := errors.Join(r.end(), s.checkCanExpire(run, at, top)); err != nil {
 			return fmt.Errorf("expire %s: %w", ref, err)
 		}
 		run.Expired = true
@@ -161,8 +161,8 @@ func (s store) applyRun(kind uint16, at int64, body []byte) error {
 	return s.putRun(run)
 }
 
-// mayExpire says why a run must stay.
-func (s store) mayExpire(run *Run, at int64, top bool) error {
+// checkCanExpire says why a run must stay.
+func (s store) checkCanExpire(run *Run, at int64, top bool) error {
 	class, err := s.class(run.Class)
 	switch {
 	case err != nil:
@@ -190,17 +190,17 @@ func (s store) shed(run *Run, at int64, r *reader) error {
 		return errors.New("a person holds it")
 	}
 	for _, stretch := range list {
-		lane, err := s.lane(stretch.Lane)
+		stream, err := s.streamState(stretch.Lane)
 		if err != nil {
 			return err
 		}
-		for _, missing := range without(stretch.Link, lane.Above) {
+		for _, missing := range subtractRanges(stretch.Link, stream.Above) {
 			if err := s.addGaps(stretch.Lane, missing, gap, at); err != nil {
 				return err
 			}
-			lane.Shed += missing.Records()
+			stream.Shed += missing.Records()
 		}
-		if err := s.putLane(lane); err != nil {
+		if err := s.putStream(stream); err != nil {
 			return err
 		}
 	}
@@ -216,7 +216,7 @@ func (s store) addGaps(l Lane, missing Link, gap Gap, at int64) error {
 			g.After = Next(before, first, int(n), at, Hash{})
 		}
 		e := &Entry{Lane: l, First: first, Before: before, Ingest: at, Outline: Outline{Records: int(n)}, Gap: &g}
-		if err := s.add(e, at); err != nil {
+		if err := s.addEntry(e, at); err != nil {
 			return err
 		}
 		first, before = first+n, g.After
@@ -224,8 +224,8 @@ func (s store) addGaps(l Lane, missing Link, gap Gap, at int64) error {
 	return nil
 }
 
-// without is what of a link lies in none of the pieces. Pieces end at heads of the same chain: whoever noted them has seen to that.
-func without(l Link, pieces Ends) (rest []Link) {
+// subtractRanges is what of a link lies in none of the pieces. Pieces end at heads of the same chain: whoever noted them has seen to that.
+func subtractRanges(l Link, pieces Ends) (rest []Link) {
 	pieces = slices.Clone(pieces)
 	slices.SortFunc(pieces, func(a, b Link) int { return cmp.Compare(a.First, b.First) })
 	for _, p := range pieces {

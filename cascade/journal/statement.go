@@ -59,7 +59,7 @@ type Verifier interface {
 // bytes is what is signed and stored: kind u8 ‖ by str8 ‖ origin str8 ‖ epoch u32 ‖ class u8 ‖ sequence u64 ‖ head ‖ clock i64.
 func (s *Statement) bytes() []byte {
 	b := appendStr8([]byte{s.Kind}, string(s.By))
-	b = append(appendLane(b, s.Lane), byte(s.Class))
+	b = append(appendStream(b, s.Lane), byte(s.Class))
 	b = binary.BigEndian.AppendUint64(b, s.Seq)
 	b = append(b, s.Head[:]...)
 	return binary.BigEndian.AppendUint64(b, uint64(s.At))
@@ -172,11 +172,11 @@ func DecodeSigned(b []byte) (*Signed, error) {
 	return s, nil
 }
 
-// vouchedPerLane is how many statements of a kind are kept of each lane: the newest.
-const vouchedPerLane = 16
+// maxStatementsPerStream is how many statements of a kind are kept of each lane: the newest.
+const maxStatementsPerStream = 16
 
-// applyVouch stores signed statements, each checked by whoever proposed it. Their chains are stored once.
-func (s store) applyVouch(at int64, body []byte, enrolled bool) error {
+// applyAttest stores signed statements, each checked by whoever proposed it. Their chains are stored once.
+func (s store) applyAttest(at int64, body []byte, enrolled bool) error {
 	r := reader{b: body}
 	var list []*Signed
 	for n := int(r.u16("statements")); n > 0 && r.err == nil; n-- {
@@ -190,28 +190,28 @@ func (s store) applyVouch(at int64, body []byte, enrolled bool) error {
 		return fmt.Errorf("vouch: %w", err)
 	}
 	for _, v := range list { // all are looked at before one is written
-		if v.Kind == Granted && s.get(inLives, lifeKey(v.Origin, v.Epoch, v.Head)) == nil {
-			if err := s.mayLive(v, at, enrolled); err != nil {
+		if v.Kind == Granted && s.get(bucketEpochs, epochKey(v.Origin, v.Epoch, v.Head)) == nil {
+			if err := s.checkEpochBudget(v, at, enrolled); err != nil {
 				return err
 			}
 		}
 	}
 	for _, v := range list {
 		if v.Kind == Granted {
-			if err := s.putLife(v, at); err != nil {
+			if err := s.putEpoch(v, at); err != nil {
 				return err
 			}
 			continue
 		}
-		if err := s.putVouched(v); err != nil {
+		if err := s.putStatement(v); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// VouchBody is the body of KindVouch.
-func VouchBody(list ...*Signed) []byte {
+// AttestBody is the body of KindAttest.
+func AttestBody(list ...*Signed) []byte {
 	b := binary.BigEndian.AppendUint16(nil, uint16(len(list)))
 	for _, v := range list {
 		one := v.Encode()
@@ -221,29 +221,29 @@ func VouchBody(list ...*Signed) []byte {
 	return b
 }
 
-func vouchedKey(kind byte, l Lane) []byte { return append([]byte{kind}, laneKey(l)...) }
+func statementKeyPrefix(kind byte, l Lane) []byte { return append([]byte{kind}, streamKey(l)...) }
 
-// stored is a statement with its signature, and its chain by name.
-func (s store) stored(v *Signed) ([]byte, error) {
+// encodeStored is a statement with its signature, and its chain by name.
+func (s store) encodeStored(v *Signed) ([]byte, error) {
 	chain := encodeChain(v.Chain)
-	name := gmcrypto.SM3(chain)
-	if s.get(inChains, name[:]) == nil {
-		if err := s.put(inChains, name[:], chain); err != nil {
+	chainHash := gmcrypto.SM3(chain)
+	if s.get(bucketChains, chainHash[:]) == nil {
+		if err := s.put(bucketChains, chainHash[:], chain); err != nil {
 			return nil, err
 		}
 	}
-	return append(appendStr8(v.bytes(), string(v.Signature)), name[:]...), nil
+	return append(appendStr8(v.bytes(), string(v.Signature)), chainHash[:]...), nil
 }
 
 func (s store) readStored(b []byte) (*Signed, error) {
 	r := reader{b: b}
 	v := &Signed{Statement: readStatement(&r)}
 	v.Signature = []byte(r.str8("signature"))
-	name := r.hash("chain")
+	chainHash := r.hash("chain")
 	if err := r.end(); err != nil {
 		return nil, fmt.Errorf("a stored statement: %w", err)
 	}
-	c := reader{b: append([]byte(nil), s.get(inChains, name[:])...)}
+	c := reader{b: append([]byte(nil), s.get(bucketChains, chainHash[:])...)}
 	v.Chain = readChain(&c)
 	if err := c.end(); err != nil {
 		return nil, fmt.Errorf("certificates of a stored statement: %w", err)
@@ -251,24 +251,24 @@ func (s store) readStored(b []byte) (*Signed, error) {
 	return v, nil
 }
 
-func (s store) putVouched(v *Signed) error {
-	row, err := s.stored(v)
+func (s store) putStatement(v *Signed) error {
+	row, err := s.encodeStored(v)
 	if err != nil {
 		return err
 	}
-	prefix := vouchedKey(v.Kind, v.Lane)
-	if err := s.put(inVouched, binary.BigEndian.AppendUint64(append([]byte(nil), prefix...), v.Seq), row); err != nil {
+	prefix := statementKeyPrefix(v.Kind, v.Lane)
+	if err := s.put(bucketStatements, binary.BigEndian.AppendUint64(append([]byte(nil), prefix...), v.Seq), row); err != nil {
 		return err
 	}
 	var keys [][]byte
-	err = s.each(inVouched, prefix, func(k, _ []byte) (bool, error) {
+	err = s.each(bucketStatements, prefix, func(k, _ []byte) (bool, error) {
 		keys = append(keys, append([]byte(nil), k...))
 		return true, nil
 	})
-	if err != nil || len(keys) <= vouchedPerLane {
+	if err != nil || len(keys) <= maxStatementsPerStream {
 		return err
 	}
-	b, err := s.in(inVouched)
+	b, err := s.subBucket(bucketStatements)
 	if err != nil {
 		return err
 	}

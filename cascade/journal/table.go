@@ -13,22 +13,22 @@ import (
 
 // Buckets of the table; DESIGN.md has the layouts.
 var (
-	inLanes   = []byte("lanes")   // class, origin, epoch        → strands and counts
-	inLives   = []byte("lives")   // origin, epoch, life         → the parent's grant
-	inMarks   = []byte("marks")   // class, process              → number of the last batch taken
-	inClasses = []byte("classes") // class                       → next position, open run
-	inRuns    = []byte("runs")    // class, run                  → what is known of it, also when its records have gone
-	inData    = []byte("data")    // class, run                  → a bucket with the entries of the run
-	inVouched = []byte("vouched") // kind, lane, sequence        → signed statements
-	inChains  = []byte("chains")  // SM3                         → certificates of whoever signed them
-	keyOwn    = []byte("own")     // this site, its epoch and life
+	bucketStreams    = []byte("lanes")   // class, origin, epoch        → strands and counts
+	bucketEpochs     = []byte("lives")   // origin, epoch, life         → the parent's grant
+	bucketMarks      = []byte("marks")   // class, process              → number of the last batch taken
+	bucketClasses    = []byte("classes") // class                       → next position, open run
+	bucketRuns       = []byte("runs")    // class, run                  → what is known of it, also when its records have gone
+	bucketData       = []byte("data")    // class, run                  → a bucket with the entries of the run
+	bucketStatements = []byte("vouched") // kind, lane, sequence        → signed statements
+	bucketChains     = []byte("chains")  // SM3                         → certificates of whoever signed them
+	keyOwnSite       = []byte("own")     // this site, its epoch and life
 )
 
 // store is the table's bucket with what lies in it.
 type store struct{ *bbolt.Bucket }
 
-// in returns one of the buckets; for writing it is made when missing, for reading it may be nil.
-func (s store) in(name []byte) (*bbolt.Bucket, error) {
+// subBucket returns one of the buckets; for writing it is made when missing, for reading it may be nil.
+func (s store) subBucket(name []byte) (*bbolt.Bucket, error) {
 	if b := s.Bucket.Bucket(name); b != nil || !s.Writable() {
 		return b, nil
 	}
@@ -50,7 +50,7 @@ func (s store) get(name, key []byte) []byte {
 }
 
 func (s store) put(name, key, value []byte) error {
-	b, err := s.in(name)
+	b, err := s.subBucket(name)
 	if err != nil {
 		return err
 	}
@@ -78,31 +78,31 @@ func (s store) each(name, prefix []byte, f func(key, value []byte) (bool, error)
 	return nil
 }
 
-// own is what a site knows of itself.
-type own struct {
-	origin identity.Site
-	epoch  uint32
-	life   Hash
+// ownSite is what a site knows of itself.
+type ownSite struct {
+	origin  identity.Site
+	epoch   uint32
+	epochID Hash
 }
 
-func (s store) own() (o own, err error) {
+func (s store) ownSite() (o ownSite, err error) {
 	if s.Bucket == nil {
 		return o, nil
 	}
-	v := s.Get(keyOwn)
+	v := s.Get(keyOwnSite)
 	if v == nil {
 		return o, nil
 	}
 	r := reader{b: v}
-	o.origin, o.epoch, o.life = identity.Site(r.str8("origin")), r.u32("epoch"), r.hash("life")
+	o.origin, o.epoch, o.epochID = identity.Site(r.str8("origin")), r.u32("epoch"), r.hash("life")
 	if err := r.end(); err != nil {
 		return o, fmt.Errorf("own site: %w", err)
 	}
 	return o, nil
 }
 
-func (s store) putOwn(o own) error {
-	if err := s.Put(keyOwn, append(appendLane(nil, Lane{Origin: o.origin, Epoch: o.epoch}), o.life[:]...)); err != nil {
+func (s store) putOwnSite(o ownSite) error {
+	if err := s.Put(keyOwnSite, append(appendStream(nil, Lane{Origin: o.origin, Epoch: o.epoch}), o.epochID[:]...)); err != nil {
 		return fmt.Errorf("writing own site: %w", err)
 	}
 	return nil
@@ -133,7 +133,7 @@ func (s *LaneState) Delivered() uint64 {
 // Pending is how many still wait for the parent: produced = delivered + shed + pending.
 func (s *LaneState) Pending() uint64 { return s.Produced() - s.Delivered() - s.Shed }
 
-func laneKey(l Lane) []byte { return appendLane([]byte{byte(l.Class)}, l) }
+func streamKey(l Lane) []byte { return appendStream([]byte{byte(l.Class)}, l) }
 
 func appendEnds(b []byte, e Ends) []byte {
 	b = append(b, byte(len(e)))
@@ -153,9 +153,9 @@ func readEnds(r *reader) (e Ends) {
 	return e
 }
 
-func (s store) lane(l Lane) (*LaneState, error) {
+func (s store) streamState(l Lane) (*LaneState, error) {
 	state := &LaneState{Lane: l}
-	v := s.get(inLanes, laneKey(l))
+	v := s.get(bucketStreams, streamKey(l))
 	if v == nil {
 		return state, nil
 	}
@@ -173,12 +173,12 @@ func (s *LaneState) read(v []byte) error {
 	return nil
 }
 
-func (s store) putLane(l *LaneState) error {
+func (s store) putStream(l *LaneState) error {
 	v := appendEnds(appendEnds(make([]byte, 0, 199), l.Ends), l.Above)
 	for _, n := range []uint64{l.Shed, l.Bytes, uint64(l.At), l.Disputed} {
 		v = binary.BigEndian.AppendUint64(v, n)
 	}
-	return s.put(inLanes, laneKey(l.Lane), appendFlag(v, l.Excused))
+	return s.put(bucketStreams, streamKey(l.Lane), appendFlag(v, l.Excused))
 }
 
 // ClassState is where the journal of a class stands.
@@ -191,7 +191,7 @@ type ClassState struct {
 
 func (s store) class(class wire.Class) (*ClassState, error) {
 	c := &ClassState{Class: class, Next: 1, Run: 1, Above: 1}
-	v := s.get(inClasses, []byte{byte(class)})
+	v := s.get(bucketClasses, []byte{byte(class)})
 	if v == nil {
 		return c, nil
 	}
@@ -208,7 +208,7 @@ func (s store) putClass(c *ClassState) error {
 	for _, n := range []uint64{c.Next, c.Run, c.Above} {
 		v = binary.BigEndian.AppendUint64(v, n)
 	}
-	return s.put(inClasses, []byte{byte(c.Class)}, v)
+	return s.put(bucketClasses, []byte{byte(c.Class)}, v)
 }
 
 // runKey names a run in runs and data.

@@ -20,12 +20,12 @@ func SaltedPart(tag Tag, data []byte, salt Hash) Part {
 	return Part{Tag: tag, Data: data, salt: salt[:saltBytes]}
 }
 
-// Life puts a life on record, with its grant if it has one.
-func (i Importer) Life(l Life, at int64) error {
+// AddEpoch puts a life on record, with its grant if it has one.
+func (i Importer) AddEpoch(l EpochInfo, at int64) error {
 	if l.Grant != nil {
-		return i.s.putLife(l.Grant, at)
+		return i.s.putEpoch(l.Grant, at)
 	}
-	return i.s.put(inLives, lifeKey(l.Origin, l.Epoch, l.Life), binary.BigEndian.AppendUint64(nil, uint64(at)))
+	return i.s.put(bucketEpochs, epochKey(l.Origin, l.Epoch, l.Life), binary.BigEndian.AppendUint64(nil, uint64(at)))
 }
 
 // Imported is a batch with its place and times.
@@ -41,25 +41,25 @@ type Imported struct {
 
 // Add appends a batch to its lane and to the journal of its class.
 func (i Importer) Add(b Imported, sealer Sealer) error {
-	lane, err := i.s.lane(b.Lane)
+	stream, err := i.s.streamState(b.Lane)
 	if err != nil {
 		return err
 	}
-	if b.First != lane.Ends.Last()+1 {
-		return fmt.Errorf("lane %s: sequence %d follows %d", b.Lane, b.First, lane.Ends.Last())
+	if b.First != stream.Ends.Last()+1 {
+		return fmt.Errorf("lane %s: sequence %d follows %d", b.Lane, b.First, stream.Ends.Last())
 	}
 	e := &Entry{Lane: b.Lane, First: b.First, Before: Genesis(b.Origin, b.Epoch, b.Class, b.Life), Ingest: b.Ingest, Outline: b.Batch.Outline}
 	e.sealed = b.Batch.Seal(sealer, b.Class)
-	if len(lane.Ends) > 0 {
-		e.Before = lane.Ends[0].After
+	if len(stream.Ends) > 0 {
+		e.Before = stream.Ends[0].After
 	}
-	if taken, err := i.s.take(lane, e, lane.Ends.Hash(), b.Received); err != nil || !taken {
+	if taken, err := i.s.appendToStream(stream, e, stream.Ends.Hash(), b.Received); err != nil || !taken {
 		return errors.Join(fmt.Errorf("lane %s does not take sequence %d", b.Lane, b.First), err)
 	}
 	if !b.Delivered {
-		return i.s.putLane(lane)
+		return i.s.putStream(stream)
 	}
-	lane.Above = lane.Ends
+	stream.Above = stream.Ends
 	class, err := i.s.class(b.Class)
 	if err != nil {
 		return err
@@ -67,5 +67,5 @@ func (i Importer) Add(b Imported, sealer Sealer) error {
 	if class.Above == e.Position {
 		class.Above = class.Next
 	}
-	return errors.Join(i.s.putLane(lane), i.s.putClass(class))
+	return errors.Join(i.s.putStream(stream), i.s.putClass(class))
 }

@@ -60,7 +60,7 @@ func TestTable(t *testing.T) {
 		p.append(wire.ClassAlert, 3, 3), // one is missing
 		p.append(wire.ClassAlert, 2, 2),
 		p.append(wire.ClassAlarm, 1, 1), // each class counts for itself
-		p.command(KindLife, LifeBody("440106", 1_700_000_001)),
+		p.command(KindNewEpoch, NewEpochBody("440106", 1_700_000_001)),
 		p.append(wire.ClassAlert, 3, 4),
 		p.command(KindClose, CloseBody(run)),
 		p.command(KindDrop, DropBody(run, 3)), // refused: nobody holds it
@@ -107,7 +107,7 @@ func TestBudgets(t *testing.T) {
 	p := newProducer(t, 1)
 	grant := func(by, origin identity.Site, epoch uint32) error {
 		s := &Signed{Statement: Statement{Kind: Granted, By: by, Lane: Lane{Origin: origin, Epoch: epoch}, Head: Hash{1}}}
-		return fsmtest.Apply(t, f, p.command(KindVouch, VouchBody(s)))[0].Err
+		return fsmtest.Apply(t, f, p.command(KindAttest, AttestBody(s)))[0].Err
 	}
 	taken := 0
 	for i := range 20 {
@@ -115,8 +115,8 @@ func TestBudgets(t *testing.T) {
 			taken++
 		}
 	}
-	if taken != livesBurst {
-		t.Errorf("%d lives at once, want %d", taken, livesBurst)
+	if taken != maxEpochBurst {
+		t.Errorf("%d lives at once, want %d", taken, maxEpochBurst)
 	}
 	p.clock = p.clock.Add(time.Hour)
 	if err := grant("440100", "440106", 99); err != nil {
@@ -148,7 +148,7 @@ func TestLostRecordsAreInTheBooks(t *testing.T) {
 		}
 	}
 	if err := f.View(func(tx *bbolt.Tx) error {
-		lanes, err := Lanes(tx.Bucket([]byte("journal")), wire.ClassAlert)
+		lanes, err := Streams(tx.Bucket([]byte("journal")), wire.ClassAlert)
 		if len(lanes) != 1 || len(lanes[0].Ends) != 1 || lanes[0].Produced() != uint64(lost)+7 || lanes[0].Shed != uint64(lost) || lanes[0].Pending() != 7 {
 			t.Errorf("lanes %+v", lanes)
 		}

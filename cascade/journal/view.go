@@ -15,15 +15,15 @@ import (
 
 // The functions below read within one transaction of the table's bucket, which may be nil while the table is empty. What they return is a copy.
 
-// Lanes returns every lane of a class, or of all classes when class is 0, ordered by class, origin, epoch.
-func Lanes(b *bbolt.Bucket, class wire.Class) (list []*LaneState, err error) {
+// Streams returns every lane of a class, or of all classes when class is 0, ordered by class, origin, epoch.
+func Streams(b *bbolt.Bucket, class wire.Class) (list []*LaneState, err error) {
 	var prefix []byte
 	if class != 0 {
 		prefix = []byte{byte(class)}
 	}
-	err = store{b}.each(inLanes, prefix, func(k, v []byte) (bool, error) {
+	err = store{b}.each(bucketStreams, prefix, func(k, v []byte) (bool, error) {
 		r := reader{b: k}
-		l := &LaneState{Lane: readLane(&r, wire.Class(r.u8("class")))}
+		l := &LaneState{Lane: readStream(&r, wire.Class(r.u8("class")))}
 		if err := r.end(); err != nil {
 			return false, fmt.Errorf("key of a lane: %w", err)
 		}
@@ -41,15 +41,15 @@ func Lanes(b *bbolt.Bucket, class wire.Class) (list []*LaneState, err error) {
 	return list, err
 }
 
-// LaneOf returns one lane; all of it is zero when nothing is known of it.
-func LaneOf(b *bbolt.Bucket, l Lane) (*LaneState, error) { return store{b}.lane(l) }
+// StreamOf returns one lane; all of it is zero when nothing is known of it.
+func StreamOf(b *bbolt.Bucket, l Lane) (*LaneState, error) { return store{b}.streamState(l) }
 
 // ClassOf tells where the journal of a class stands.
 func ClassOf(b *bbolt.Bucket, class wire.Class) (*ClassState, error) { return store{b}.class(class) }
 
 // Classes lists the classes of which there is a journal.
 func Classes(b *bbolt.Bucket) (list []wire.Class, err error) {
-	err = store{b}.each(inClasses, nil, func(k, _ []byte) (bool, error) {
+	err = store{b}.each(bucketClasses, nil, func(k, _ []byte) (bool, error) {
 		list = append(list, wire.Class(k[0]))
 		return true, nil
 	})
@@ -58,10 +58,10 @@ func Classes(b *bbolt.Bucket) (list []wire.Class, err error) {
 
 // Runs returns the runs of a class, the oldest first, from a number on; also those of which only the row is left.
 func Runs(b *bbolt.Bucket, class wire.Class, from uint64) (list []*Run, err error) {
-	if b == nil || b.Bucket(inRuns) == nil {
+	if b == nil || b.Bucket(bucketRuns) == nil {
 		return nil, nil
 	}
-	c := b.Bucket(inRuns).Cursor()
+	c := b.Bucket(bucketRuns).Cursor()
 	for k, v := c.Seek(runKey(class, from)); len(k) > 0 && k[0] == byte(class); k, v = c.Next() {
 		r, err := readRun(k, v)
 		if err != nil {
@@ -73,68 +73,68 @@ func Runs(b *bbolt.Bucket, class wire.Class, from uint64) (list []*Run, err erro
 }
 
 // ClosedRuns returns at most so many closed runs of a class whose entries are still in the state, the oldest first.
-func ClosedRuns(b *bbolt.Bucket, class wire.Class, most int) (list []*Run, err error) {
+func ClosedRuns(b *bbolt.Bucket, class wire.Class, limit int) (list []*Run, err error) {
 	s := store{b}
-	err = s.each(inData, []byte{byte(class)}, func(k, _ []byte) (bool, error) {
-		r, err := readRun(k, s.get(inRuns, k))
+	err = s.each(bucketData, []byte{byte(class)}, func(k, _ []byte) (bool, error) {
+		r, err := readRun(k, s.get(bucketRuns, k))
 		if err == nil && r.Closed {
 			list = append(list, r)
 		}
-		return len(list) < most, err
+		return len(list) < limit, err
 	})
 	return list, err
 }
 
 // Own returns the site whose own records these are, its present epoch and its life; nothing before the first record.
-func Own(b *bbolt.Bucket) (origin identity.Site, epoch uint32, life Hash, err error) {
-	o, err := store{b}.own()
-	return o.origin, o.epoch, o.life, err
+func Own(b *bbolt.Bucket) (origin identity.Site, epoch uint32, epochID Hash, err error) {
+	o, err := store{b}.ownSite()
+	return o.origin, o.epoch, o.epochID, err
 }
 
-// Life is one life of an origin.
-type Life struct {
+// EpochInfo is one life of an origin.
+type EpochInfo struct {
 	Origin identity.Site
 	Epoch  uint32
 	Life   Hash
 	Grant  *Signed // nil while no parent has granted it
 }
 
-// Lives returns the lives of an origin that are on record, the oldest first.
-func Lives(b *bbolt.Bucket, origin identity.Site) (list []Life, err error) {
+// Epochs returns the lives of an origin that are on record, the oldest first.
+func Epochs(b *bbolt.Bucket, origin identity.Site) (list []EpochInfo, err error) {
 	s := store{b}
-	var fault error
-	err = s.lives(origin, func(epoch uint32, life Hash, _ int64, grant []byte) bool {
-		l := Life{Origin: origin, Epoch: epoch, Life: life}
+	var readErr error
+	err = s.eachEpoch(origin, func(epoch uint32, epochID Hash, _ int64, grant []byte) bool {
+		l := EpochInfo{Origin: origin, Epoch: epoch, Life: epochID}
 		if len(grant) > 0 {
-			l.Grant, fault = s.readStored(grant)
+			l.Grant, readErr = s.readStored(grant)
 		}
 		list = append(list, l)
-		return fault == nil
+		return readErr == nil
 	})
 	if err == nil {
-		err = fault
+		err = readErr
 	}
 	return list, err
 }
 
 // Admits tells why a life could not be granted now, so that nobody has to propose what will be refused.
 func Admits(b *bbolt.Bucket, grant *Signed, now time.Time) error {
-	return store{b}.mayLive(grant, now.UnixNano(), false)
+	return store{b}.checkEpochBudget(grant, now.UnixNano(), false)
 }
 
-// AdmitsChild is Admits for a child that is enrolled at this site. It also returns the kind of command to propose: KindVouch as long as that
+// AdmitsChild is Admits for a child that is enrolled at this site. It also returns the kind of command to propose: KindAttest as long as that
 // will do, because earlier releases know no other.
 func AdmitsChild(b *bbolt.Bucket, grant *Signed, now time.Time) (kind uint16, err error) {
 	if Admits(b, grant, now) == nil {
-		return KindVouch, nil
+		return KindAttest, nil
 	}
-	return KindGrant, store{b}.mayLive(grant, now.UnixNano(), true)
+	return KindGrant, store{b}.checkEpochBudget(grant, now.UnixNano(), true)
 }
 
-// Vouched returns the newest statements of a kind about a lane, the oldest first.
-func Vouched(b *bbolt.Bucket, kind byte, l Lane) (list []*Signed, err error) {
+// Statements returns the newest statements of a kind about a lane, the oldest first.
+func Statements(b *bbolt.Bucket, kind byte, l Lane) (list []*Signed, err error) {
 	s := store{b}
-	err = s.each(inVouched, vouchedKey(kind, l), func(_, v []byte) (bool, error) {
+	err = s.each(bucketStatements, statementKeyPrefix(kind, l), func(_, v []byte) (bool, error) {
 		one, err := s.readStored(v)
 		list = append(list, one)
 		return true, err
@@ -169,14 +169,14 @@ type Page struct {
 }
 
 // Read returns entries of a class from a position upward, about so many bytes of them and at least one.
-func Read(b *bbolt.Bucket, class wire.Class, from uint64, most int) (*Page, error) {
+func Read(b *bbolt.Bucket, class wire.Class, from uint64, maxBytes int) (*Page, error) {
 	s := store{b}
 	state, err := s.class(class)
 	if err != nil {
 		return nil, err
 	}
 	page := &Page{Next: max(from, 1)}
-	for page.Next < state.Next && most > 0 {
+	for page.Next < state.Next && maxBytes > 0 {
 		run, err := s.findRun(state, page.Next)
 		if err != nil {
 			return nil, err
@@ -190,15 +190,15 @@ func Read(b *bbolt.Bucket, class wire.Class, from uint64, most int) (*Page, erro
 			}
 			return page, nil
 		}
-		c := s.Bucket.Bucket(inData).Bucket(runKey(class, run.Number)).Cursor()
-		for k, v := seekEntry(c, page.Next); most > 0 && len(k) > 0 && k[0] == prefixEntry; k, v = c.Next() {
+		c := s.Bucket.Bucket(bucketData).Bucket(runKey(class, run.Number)).Cursor()
+		for k, v := seekEntry(c, page.Next); maxBytes > 0 && len(k) > 0 && k[0] == prefixEntry; k, v = c.Next() {
 			e, err := readRow(class, binary.BigEndian.Uint64(k[1:]), bytes.Clone(v))
 			if err != nil {
 				return nil, err
 			}
 			page.Entries = append(page.Entries, e)
 			page.Next = e.Position + uint64(e.Records)
-			most -= len(v)
+			maxBytes -= len(v)
 		}
 	}
 	page.End = page.Next >= state.Next
@@ -215,7 +215,7 @@ func seekEntry(c *bbolt.Cursor, position uint64) (k, v []byte) {
 }
 
 // ReadBack returns entries of a class that lie before a position, the newest first; 0 stands for the end.
-func ReadBack(b *bbolt.Bucket, class wire.Class, before uint64, most int) (*Page, error) {
+func ReadBack(b *bbolt.Bucket, class wire.Class, before uint64, maxBytes int) (*Page, error) {
 	s := store{b}
 	state, err := s.class(class)
 	if err != nil {
@@ -225,7 +225,7 @@ func ReadBack(b *bbolt.Bucket, class wire.Class, before uint64, most int) (*Page
 		before = state.Next
 	}
 	page := &Page{Next: before}
-	for page.Next > 1 && most > 0 {
+	for page.Next > 1 && maxBytes > 0 {
 		run, err := s.findRun(state, page.Next-1)
 		if err != nil || run == nil {
 			return nil, fmt.Errorf("journal of %s: no run holds position %d (%w)", class.Word(), page.Next-1, err)
@@ -236,15 +236,15 @@ func ReadBack(b *bbolt.Bucket, class wire.Class, before uint64, most int) (*Page
 			}
 			return page, nil
 		}
-		c := s.Bucket.Bucket(inData).Bucket(runKey(class, run.Number)).Cursor()
-		for k, v := seekEntry(c, page.Next-1); most > 0 && len(k) > 0 && k[0] == prefixEntry; k, v = c.Prev() {
+		c := s.Bucket.Bucket(bucketData).Bucket(runKey(class, run.Number)).Cursor()
+		for k, v := seekEntry(c, page.Next-1); maxBytes > 0 && len(k) > 0 && k[0] == prefixEntry; k, v = c.Prev() {
 			e, err := readRow(class, binary.BigEndian.Uint64(k[1:]), bytes.Clone(v))
 			if err != nil {
 				return nil, err
 			}
 			page.Entries = append(page.Entries, e)
 			page.Next = e.Position
-			most -= len(v)
+			maxBytes -= len(v)
 		}
 	}
 	page.End = page.Next <= 1
@@ -253,11 +253,11 @@ func ReadBack(b *bbolt.Bucket, class wire.Class, before uint64, most int) (*Page
 
 // Place tells where the batch lies that ends at a sequence of a lane with that head, as long as it is in the state. away tells that there are runs
 // of which only the segment knows.
-func Place(b *bbolt.Bucket, l Lane, seq uint64, head Hash) (position uint64, away bool, err error) {
-	if b == nil || b.Bucket(inData) == nil {
+func Place(b *bbolt.Bucket, l Lane, seq uint64, head Hash) (position uint64, hasArchived bool, err error) {
+	if b == nil || b.Bucket(bucketData) == nil {
 		return 0, false, nil
 	}
-	key, runs := placeKey(l, seq), b.Bucket(inData).Cursor()
+	key, runs := headKey(l, seq), b.Bucket(bucketData).Cursor()
 	k, _ := runs.Seek(runKey(l.Class, math.MaxUint64)) // behind all of the class
 	if k == nil {
 		k, _ = runs.Last()
@@ -267,7 +267,7 @@ func Place(b *bbolt.Bucket, l Lane, seq uint64, head Hash) (position uint64, awa
 	lowest := uint64(0)
 	for ; len(k) > 0 && k[0] == byte(l.Class); k, _ = runs.Prev() {
 		lowest = binary.BigEndian.Uint64(k[1:])
-		c := b.Bucket(inData).Bucket(k).Cursor()
+		c := b.Bucket(bucketData).Bucket(k).Cursor()
 		for k, v := c.Seek(key); bytes.HasPrefix(k, key); k, v = c.Next() {
 			if Hash(v) == head {
 				return binary.BigEndian.Uint64(k[len(key):]), false, nil
@@ -283,16 +283,16 @@ func Place(b *bbolt.Bucket, l Lane, seq uint64, head Hash) (position uint64, awa
 
 // Following returns the entry that goes on from a place of a lane's chain, as long as it is in the state; of sequence 0, the lane's first.
 func Following(b *bbolt.Bucket, l Lane, seq uint64, head Hash) (*Entry, error) {
-	if b == nil || b.Bucket(inData) == nil {
+	if b == nil || b.Bucket(bucketData) == nil {
 		return nil, nil
 	}
-	data := b.Bucket(inData)
-	lane, runs := appendLane([]byte{prefixPlace}, l), data.Cursor()
+	data := b.Bucket(bucketData)
+	streamPrefix, runs := appendStream([]byte{prefixHead}, l), data.Cursor()
 	for run, _ := runs.Seek([]byte{byte(l.Class)}); len(run) > 0 && run[0] == byte(l.Class); run, _ = runs.Next() {
 		entries := data.Bucket(run)
 		c := entries.Cursor()
-		for k, _ := c.Seek(placeKey(l, seq+1)); bytes.HasPrefix(k, lane); k, _ = c.Next() {
-			position := binary.BigEndian.Uint64(k[len(lane)+8:])
+		for k, _ := c.Seek(headKey(l, seq+1)); bytes.HasPrefix(k, streamPrefix); k, _ = c.Next() {
+			position := binary.BigEndian.Uint64(k[len(streamPrefix)+8:])
 			e, err := readRow(l.Class, position, bytes.Clone(entries.Get(entryKey(position))))
 			if err != nil || e.First > seq+1 {
 				return nil, err
@@ -322,8 +322,8 @@ func BytesFrom(b *bbolt.Bucket, class wire.Class, position uint64) (total uint64
 		if r.Dropped && !r.Expired {
 			size = r.Size
 		}
-		if behind := r.End() - max(position, r.First); behind < r.Records {
-			size = uint64(float64(size) * float64(behind) / float64(r.Records))
+		if remaining := r.End() - max(position, r.First); remaining < r.Records {
+			size = uint64(float64(size) * float64(remaining) / float64(r.Records))
 		}
 		total += size
 	}
@@ -333,11 +333,11 @@ func BytesFrom(b *bbolt.Bucket, class wire.Class, position uint64) (total uint64
 // Differs tells whether a head cannot be that of the lane's chain here: a batch that ends with the sequence has another. Where the place lies in a gap,
 // has left the state, or may be of another life, nobody can tell.
 func Differs(b *bbolt.Bucket, l Lane, seq uint64, head Hash) (bool, error) {
-	state, err := store{b}.lane(l)
-	if err != nil || b == nil || b.Bucket(inData) == nil || state.Ends.Twice() {
+	state, err := store{b}.streamState(l)
+	if err != nil || b == nil || b.Bucket(bucketData) == nil || state.Ends.Twice() {
 		return false, err
 	}
-	data, key := b.Bucket(inData), placeKey(l, seq)
+	data, key := b.Bucket(bucketData), headKey(l, seq)
 	runs := data.Cursor()
 	for run, _ := runs.Seek([]byte{byte(l.Class)}); len(run) > 0 && run[0] == byte(l.Class); run, _ = runs.Next() {
 		entries := data.Bucket(run)

@@ -14,7 +14,7 @@ func (s *session) former(v *journal.Signed) bool {
 }
 
 // grantFor returns the grant to show for a life. One for a site below that was signed under a former root is signed again, and stored.
-func (s *session) grantFor(life journal.Life) (*journal.Signed, error) {
+func (s *session) grantFor(life journal.EpochInfo) (*journal.Signed, error) {
 	if life.Origin == s.cfg.Origin || !s.former(life.Grant) {
 		return life.Grant, nil
 	}

@@ -79,7 +79,7 @@ func (l *line) expect(link journal.Link, newer bool) (seen *journal.Hash, ok boo
 	}
 	var sum journal.Hash
 	if !extends {
-		if newer && len(l.theirs) >= journal.StrandsMax-1 {
+		if newer && len(l.theirs) >= journal.BranchesMax-1 {
 			return nil, false
 		}
 		sum = l.theirs.Hash()

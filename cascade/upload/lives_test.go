@@ -271,7 +271,7 @@ func TestHeadsAndReceipts(t *testing.T) {
 		k := low.produce(wire.ClassAlert, 0, 100, 50)
 		vouched := func(s *tier, kind byte) (list []*journal.Signed) {
 			if err := s.ledger.View(func(b *bbolt.Bucket) (err error) {
-				list, err = journal.Vouched(b, kind, k)
+				list, err = journal.Statements(b, kind, k)
 				return err
 			}); err != nil {
 				t.Fatal(err)

@@ -307,7 +307,7 @@ func (v *serving) head(ctx context.Context, s *journal.Signed) error {
 	if err != nil {
 		return err
 	}
-	if _, err := v.turn(ctx, ledger.Command{Kind: journal.KindVouch, Body: journal.VouchBody(s)}); err != nil {
+	if _, err := v.turn(ctx, ledger.Command{Kind: journal.KindAttest, Body: journal.AttestBody(s)}); err != nil {
 		return v.unavailable(ctx, "a signed head", err)
 	}
 	return v.conn.Write(&wire.UploadDown{Body: &wire.UploadDown_Receipt{Receipt: &wire.Statement{Signed: receipt.Encode()}}})
@@ -438,11 +438,11 @@ func (v *serving) life(ctx context.Context, k known, l *wire.Life) (*journal.Sig
 	if err != nil { // no commit for what is refused anyway
 		return nil, wire.Refuse(wire.CodeBusy, "%w", err)
 	}
-	_, err = v.turn(ctx, ledger.Command{Kind: kind, Body: journal.VouchBody(grant)})
+	_, err = v.turn(ctx, ledger.Command{Kind: kind, Body: journal.AttestBody(grant)})
 	var refusal *ledger.Refusal
 	if errors.As(err, &refusal) && k.Origin == v.peer.Site { // other children may have taken the last places of KindVouch meanwhile
 		if next, refused := admits(v.cfg.Ledger, grant, true); refused == nil && next != kind {
-			_, err = v.turn(ctx, ledger.Command{Kind: next, Body: journal.VouchBody(grant)})
+			_, err = v.turn(ctx, ledger.Command{Kind: next, Body: journal.AttestBody(grant)})
 		}
 	}
 	if errors.As(err, &refusal) {

@@ -356,7 +356,7 @@ func (s *session) chores(ctx context.Context) error {
 	s.store, s.suspects = nil, nil
 	s.mu.Unlock()
 	if len(store) > 0 {
-		if _, err := s.cfg.Ledger.Propose(ctx, ledger.Command{Kind: journal.KindVouch, Body: journal.VouchBody(store...)}); err != nil {
+		if _, err := s.cfg.Ledger.Propose(ctx, ledger.Command{Kind: journal.KindAttest, Body: journal.AttestBody(store...)}); err != nil {
 			s.cfg.Logger.Warn("upload: the parent's receipts are not written down", "count", len(store), "err", err)
 		}
 	}
@@ -384,7 +384,7 @@ func (s *session) another(ctx context.Context, l *line) error {
 	if _, epoch, err := readOwn(s.cfg.Ledger); err != nil || epoch != l.Epoch {
 		return err
 	}
-	if _, err := s.cfg.Ledger.Propose(ctx, ledger.Command{Kind: journal.KindLife, Body: journal.LifeBody(s.cfg.Origin, l.Epoch)}); err != nil {
+	if _, err := s.cfg.Ledger.Propose(ctx, ledger.Command{Kind: journal.KindNewEpoch, Body: journal.NewEpochBody(s.cfg.Origin, l.Epoch)}); err != nil {
 		return fmt.Errorf("beginning a new life: %w", err)
 	}
 	s.stats.lives.Add(1)

@@ -284,7 +284,7 @@ func (s *tier) check(origin identity.Site, class wire.Class, n int) {
 func (s *tier) lane(k journal.Lane) (l *journal.LaneState) {
 	s.t.Helper()
 	err := s.ledger.View(func(b *bbolt.Bucket) (err error) {
-		l, err = journal.LaneOf(b, k)
+		l, err = journal.StreamOf(b, k)
 		return err
 	})
 	if err != nil {
@@ -296,7 +296,7 @@ func (s *tier) lane(k journal.Lane) (l *journal.LaneState) {
 func (s *tier) lanes(origin identity.Site) (list []*journal.LaneState) {
 	s.t.Helper()
 	err := s.ledger.View(func(b *bbolt.Bucket) (err error) {
-		list, err = journal.Lanes(b, 0)
+		list, err = journal.Streams(b, 0)
 		return err
 	})
 	if err != nil {

@@ -71,7 +71,7 @@ func readNewest(l *ledger.Handle, class wire.Class, from, most uint64) (start ui
 // readStates returns every lane of a class with what is held of it.
 func readStates(l *ledger.Handle, class wire.Class) (list []*journal.LaneState, err error) {
 	err = view(l, "the lanes", func(b *bbolt.Bucket) (err error) {
-		list, err = journal.Lanes(b, class)
+		list, err = journal.Streams(b, class)
 		return err
 	})
 	return list, err
@@ -89,15 +89,15 @@ func readFollowing(l *ledger.Handle, k journal.Lane, p place) (e *journal.Entry,
 // known is what a site knows of a lane when it names it to the parent, or to a child that asks.
 type known struct {
 	*journal.LaneState
-	lives []journal.Life // of that epoch
+	lives []journal.EpochInfo // of that epoch
 }
 
 func readLane(l *ledger.Handle, k journal.Lane) (out known, err error) {
 	err = view(l, "lane "+k.String(), func(b *bbolt.Bucket) (err error) {
-		if out.LaneState, err = journal.LaneOf(b, k); err != nil {
+		if out.LaneState, err = journal.StreamOf(b, k); err != nil {
 			return err
 		}
-		lives, err := journal.Lives(b, k.Origin)
+		lives, err := journal.Epochs(b, k.Origin)
 		for _, life := range lives {
 			if life.Epoch == k.Epoch {
 				out.lives = append(out.lives, life)
@@ -111,7 +111,7 @@ func readLane(l *ledger.Handle, k journal.Lane) (out known, err error) {
 // readPlaces tells which places of a lane are held, with its ends at that moment. away is true when some can only be found in segments.
 func readPlaces(l *ledger.Handle, k journal.Lane, places []place) (held []bool, ends journal.Ends, away bool, err error) {
 	err = view(l, "lane "+k.String(), func(b *bbolt.Bucket) error {
-		state, err := journal.LaneOf(b, k)
+		state, err := journal.StreamOf(b, k)
 		if err != nil {
 			return err
 		}
@@ -132,7 +132,7 @@ func readPlaces(l *ledger.Handle, k journal.Lane, places []place) (held []bool, 
 // readDispute tells whether a signed head cannot be that of the lane's chain here, and what is known of the lane.
 func readDispute(l *ledger.Handle, s *journal.Signed) (differs bool, state *journal.LaneState, err error) {
 	err = view(l, "lane "+s.Lane.String(), func(b *bbolt.Bucket) (err error) {
-		if state, err = journal.LaneOf(b, s.Lane); err != nil {
+		if state, err = journal.StreamOf(b, s.Lane); err != nil {
 			return err
 		}
 		differs, err = journal.Differs(b, s.Lane, s.Seq, s.Head)
@@ -155,7 +155,7 @@ func admits(l *ledger.Handle, grant *journal.Signed, child bool) (kind uint16, r
 		if child {
 			kind, refused = journal.AdmitsChild(b, grant, time.Now())
 		} else {
-			kind, refused = journal.KindVouch, journal.Admits(b, grant, time.Now())
+			kind, refused = journal.KindAttest, journal.Admits(b, grant, time.Now())
 		}
 		return nil
 	}); err != nil {
@@ -167,11 +167,11 @@ func admits(l *ledger.Handle, grant *journal.Signed, child bool) (kind uint16, r
 // readHead returns the newest head of a lane that its origin signed; none when two lives share the lane, since the parent may have the other one.
 func readHead(l *ledger.Handle, k journal.Lane) (newest *journal.Signed, err error) {
 	err = view(l, "signed heads", func(b *bbolt.Bucket) error {
-		list, err := journal.Vouched(b, journal.Headed, k)
+		list, err := journal.Statements(b, journal.Headed, k)
 		if err != nil {
 			return err
 		}
-		state, err := journal.LaneOf(b, k)
+		state, err := journal.StreamOf(b, k)
 		if err == nil && len(list) > 0 && !state.Ends.Twice() {
 			newest = list[len(list)-1]
 		}

@@ -51,7 +51,7 @@ func (l Line) Refused() bool { return l.Code != 0 || l.Text != "" }
 func always(kind uint16, subjects map[uint16]Subject) bool {
 	switch kind {
 	case register.KindInvite, register.KindDecide, register.KindWithdraw, register.KindKeys, register.KindRenew, register.KindChart,
-		journal.KindLife, journal.KindExpire, journal.KindShed, journal.KindHold, journal.KindTrimmed, journal.KindHalt, journal.KindResume, issue.KindCommit, KindDisclosure, KindSearch:
+		journal.KindNewEpoch, journal.KindExpire, journal.KindShed, journal.KindHold, journal.KindTrimmed, journal.KindHalt, journal.KindResume, issue.KindCommit, KindDisclosure, KindSearch:
 		return true
 	}
 	return subjects[kind].Always || kind == KindEvent || slices.Contains(user.Kinds(), kind)

@@ -164,5 +164,5 @@ func changed(records int) string {
 type lane struct {
 	*journal.LaneState
 	signed []*journal.Signed // heads and receipts
-	lives  []journal.Life
+	lives  []journal.EpochInfo
 }

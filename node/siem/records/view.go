@@ -91,7 +91,7 @@ func (r *Reader) ends() (c cursor, err error) {
 // delivered tells whether the parent is known to hold a batch.
 func (r *Reader) delivered(e *journal.Entry) (yes bool) {
 	_ = r.cfg.Ledger.View(func(b *bbolt.Bucket) error { // what cannot be read is not known
-		lane, err := journal.LaneOf(b, e.Lane)
+		lane, err := journal.StreamOf(b, e.Lane)
 		yes = lane != nil && lane.Above.Spans(e.Link())
 		return err
 	})
@@ -101,17 +101,17 @@ func (r *Reader) delivered(e *journal.Entry) (yes bool) {
 // lanes reads every lane with what was signed about it.
 func (r *Reader) lanes() (list []lane, err error) {
 	err = r.cfg.Ledger.View(func(b *bbolt.Bucket) error {
-		states, err := journal.Lanes(b, 0)
+		states, err := journal.Streams(b, 0)
 		for _, s := range states {
 			l := lane{LaneState: s}
 			for _, kind := range []byte{journal.Headed, journal.Receipts} {
-				signed, err := journal.Vouched(b, kind, s.Lane)
+				signed, err := journal.Statements(b, kind, s.Lane)
 				if err != nil {
 					return err
 				}
 				l.signed = append(l.signed, signed...)
 			}
-			lives, err := journal.Lives(b, s.Origin)
+			lives, err := journal.Epochs(b, s.Origin)
 			if err != nil {
 				return err
 			}
@@ -159,7 +159,7 @@ func (r *Reader) alertLanes() (epoch uint32, all []*journal.LaneState, err error
 			return err
 		}
 		for _, class := range alertClasses {
-			lanes, err := journal.Lanes(b, class)
+			lanes, err := journal.Streams(b, class)
 			if err != nil {
 				return err
 			}

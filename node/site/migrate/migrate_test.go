@@ -74,7 +74,7 @@ func (o opened) journal(f func(b *bbolt.Bucket) error) {
 
 func (o opened) lanes() (list []*journal.LaneState) {
 	o.journal(func(b *bbolt.Bucket) (err error) {
-		list, err = journal.Lanes(b, 0)
+		list, err = journal.Streams(b, 0)
 		return err
 	})
 	return list
@@ -161,7 +161,7 @@ func TestSitesAgreeOnWhatWasDelivered(t *testing.T) {
 		t.Errorf("the county has %d records, %d delivered", own.Produced(), own.Delivered())
 	}
 	sites["city1"].journal(func(b *bbolt.Bucket) error {
-		lives, err := journal.Lives(b, "440111")
+		lives, err := journal.Epochs(b, "440111")
 		if err != nil || len(lives) != 1 || lives[0].Grant == nil {
 			t.Fatalf("the lives of a county that the province has not heard of: %v, %v", lives, err)
 		}

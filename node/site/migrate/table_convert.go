@@ -172,7 +172,7 @@ func (c *converter) begin(tx *bbolt.Tx, lanes []oldLane) error {
 
 // addLife puts the life of a lane on record. That of another site gets this site's grant: the parent takes no relayed records without one.
 func (c *converter) addLife(to journal.Importer, l journal.Lane) (err error) {
-	life := journal.Life{Origin: l.Origin, Epoch: l.Epoch, Life: lifeOf(l)}
+	life := journal.EpochInfo{Origin: l.Origin, Epoch: l.Epoch, Life: lifeOf(l)}
 	// A grant is verified at its own time, and at this one the site's certificates were all valid.
 	at := int64(0)
 	for _, crt := range c.cred.SiteChain() {
@@ -184,7 +184,7 @@ func (c *converter) addLife(to journal.Importer, l journal.Lane) (err error) {
 			return err
 		}
 	}
-	return to.Life(life, at)
+	return to.AddEpoch(life, at)
 }
 
 func (c *converter) addRecords(tx *bbolt.Tx, merged *merge) error {
@@ -235,7 +235,7 @@ func (c *converter) check(tx *bbolt.Tx) error {
 		return err
 	}
 	for _, l := range lanes {
-		now, err := journal.LaneOf(b, l.Lane)
+		now, err := journal.StreamOf(b, l.Lane)
 		if err != nil {
 			return err
 		}

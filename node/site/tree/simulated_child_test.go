@@ -277,7 +277,7 @@ func (c *child) delivered() error {
 		return errors.Join(errors.New("no heartbeat is answered"), beat.Err)
 	}
 	return c.ledger.Table(schema.TableJournal).View(func(b *bbolt.Bucket) error {
-		lane, err := journal.LaneOf(b, c.lane)
+		lane, err := journal.StreamOf(b, c.lane)
 		if err == nil && lane.Delivered() != uint64(len(c.alerts)) {
 			return fmt.Errorf("%d of %d alerts are delivered", lane.Delivered(), len(c.alerts))
 		}

@@ -192,7 +192,7 @@ func (t *Tree) self() *wire.SiteState {
 		s.Offset = new(-offset.Nanoseconds())
 	}
 	_ = t.Table(schema.TableJournal).View(func(b *bbolt.Bucket) error {
-		lanes, err := journal.Lanes(b, 0)
+		lanes, err := journal.Streams(b, 0)
 		t.addCounts(s, chart, lanes)
 		return err
 	})

@@ -27,7 +27,7 @@ func (s *site) child(origin identity.Site, class wire.Class) *child {
 	c := &child{s: s, lane: journal.Lane{Origin: origin, Epoch: 7, Class: class}}
 	life := journal.Hash{1}
 	grant := &journal.Signed{Statement: journal.Statement{Kind: journal.Granted, By: "440106", Lane: journal.Lane{Origin: origin, Epoch: 7}, Head: life, At: 1}, Signature: []byte{1}}
-	s.propose(journal.KindVouch, journal.VouchBody(grant))
+	s.propose(journal.KindAttest, journal.AttestBody(grant))
 	c.first = journal.Genesis(origin, 7, class, life)
 	return c
 }

@@ -377,7 +377,7 @@ func TestGapsCloseNoRun(t *testing.T) {
 	life := journal.Hash{1}
 	l := journal.Lane{Origin: "44010601", Epoch: 7, Class: wire.ClassAlert}
 	grant := &journal.Signed{Statement: journal.Statement{Kind: journal.Granted, By: "440106", Lane: journal.Lane{Origin: l.Origin, Epoch: l.Epoch}, Head: life, At: 1}, Signature: []byte{1}}
-	s.propose(journal.KindVouch, journal.VouchBody(grant))
+	s.propose(journal.KindAttest, journal.AttestBody(grant))
 	before, first, seen := journal.Genesis(l.Origin, l.Epoch, l.Class, life), uint64(1), journal.Ends(nil).Hash()
 	const gaps = 100
 	var list []*journal.Offer

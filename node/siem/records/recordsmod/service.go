@@ -77,7 +77,7 @@ func (m *Module) VerifyAudit(ctx context.Context) (api.AuditProof, error) {
 
 // Resume lets a halted lane go on.
 func (m *Module) Resume(ctx context.Context, r ResumeRequest) (out api.Balance, err error) {
-	lane, err := journal.ParseLane(r.Lane)
+	lane, err := journal.ParseStream(r.Lane)
 	if err != nil {
 		return out, api.Problemf(api.CodeBadRequest, "", "%v", err)
 	}

@@ -1,0 +1,94 @@
+package journal
+
+import (
+	"go.etcd.io/bbolt"
+
+	"fengsui/cascade/wire"
+	"fengsui/gmcrypto/identity"
+)
+
+// LaneEnds is the earlier name of [StreamEnds].
+//
+// Deprecated: Use [StreamEnds].
+type LaneEnds = StreamEnds
+
+// KindLife is the earlier name of [KindNewEpoch].
+//
+// Deprecated: Use [KindNewEpoch].
+const KindLife = KindNewEpoch
+
+// KindVouch is the earlier name of [KindAttest].
+//
+// Deprecated: Use [KindAttest].
+const KindVouch = KindAttest
+
+// LifeBody is the earlier name of [NewEpochBody].
+//
+// Deprecated: Use [NewEpochBody].
+func LifeBody(origin identity.Site, leaving uint32) []byte {
+	return NewEpochBody(origin, leaving)
+}
+
+// ParseLane is the earlier name of [ParseStream].
+//
+// Deprecated: Use [ParseStream].
+func ParseLane(text string) (Lane, error) {
+	return ParseStream(text)
+}
+
+// StrandsMax is the earlier name of [BranchesMax].
+//
+// Deprecated: Use [BranchesMax].
+const StrandsMax = BranchesMax
+
+// LivesMax is the earlier name of [EpochsMax].
+//
+// Deprecated: Use [EpochsMax].
+const LivesMax = EpochsMax
+
+// VouchBody is the earlier name of [AttestBody].
+//
+// Deprecated: Use [AttestBody].
+func VouchBody(list ...*Signed) []byte {
+	return AttestBody(list...)
+}
+
+// Life is the earlier name of [Importer.AddEpoch].
+//
+// Deprecated: Use [Importer.AddEpoch].
+func (i Importer) Life(l EpochInfo, at int64) error {
+	return i.AddEpoch(l, at)
+}
+
+// Lanes is the earlier name of [Streams].
+//
+// Deprecated: Use [Streams].
+func Lanes(b *bbolt.Bucket, class wire.Class) (list []*LaneState, err error) {
+	return Streams(b, class)
+}
+
+// LaneOf is the earlier name of [StreamOf].
+//
+// Deprecated: Use [StreamOf].
+func LaneOf(b *bbolt.Bucket, l Lane) (*LaneState, error) {
+	return StreamOf(b, l)
+}
+
+// Life is the earlier name of [EpochInfo].
+//
+// Deprecated: Use [EpochInfo].
+type Life = EpochInfo
+
+// Lives is the earlier name of [Epochs].
+//
+// Deprecated: Use [Epochs].
+func Lives(b *bbolt.Bucket, origin identity.Site) (list []EpochInfo, err error) {
+	return Epochs(b, origin)
+}
+
+// Vouched is the earlier name of [Statements].
+//
+// Deprecated: Use [Statements].
+func Vouched(b *bbolt.Bucket, kind byte, l Lane) (list []*Signed, err error) {
+	return Statements(b, kind, l)
+}
