@@ -9,29 +9,29 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Offer is a batch or a gap that a child brings, with the hash of the ends its sender has seen.
+// Offer is a batch or a gap sent by a child. Seen is the hash of the receiver's [Ends] as the sender last saw them.
 type Offer struct {
 	Entry
 	Seen Hash
 }
 
-// NewOffer makes the offer of a batch that was received and sealed.
+// NewOffer returns the offer for a batch that has been received and encrypted.
 func NewOffer(l Lane, first uint64, before Hash, ingest int64, b *Batch, sealed []byte, seen Hash) *Offer {
 	return &Offer{Entry{Lane: l, First: first, Before: before, Ingest: ingest, Outline: b.Outline, sealed: sealed}, seen}
 }
 
-// NewGapOffer makes the offer of a gap.
+// NewGapOffer returns the offer for a gap.
 func NewGapOffer(l Lane, first uint64, before Hash, ingest int64, records int, g Gap, seen Hash) *Offer {
 	return &Offer{Entry{Lane: l, First: first, Before: before, Ingest: ingest, Outline: Outline{Records: records}, Gap: &g}, seen}
 }
 
-// Bytes is about what the offer takes in a command.
+// Bytes returns the approximate size of the offer in a command.
 func (o *Offer) Bytes() int { return 256 + len(o.sealed) }
 
-// AcceptOffersMax bounds the offers of one command.
+// AcceptOffersMax is the maximum number of offers in one command.
 const AcceptOffersMax = 256
 
-// AcceptBody is the body of KindAccept: offers of one class that a child brought.
+// AcceptBody returns the body of a KindAccept command, which holds a child's offers of one class.
 func AcceptBody(child identity.Site, class wire.Class, offers []*Offer) []byte {
 	size := 64
 	for _, o := range offers {
@@ -48,25 +48,26 @@ func AcceptBody(child identity.Site, class wire.Class, offers []*Offer) []byte {
 	return b
 }
 
-// Outcome is what became of an offer.
+// Outcome is the result of applying an offer.
 type Outcome uint8
 
-// The outcomes.
+// Outcomes of an offer.
 const (
 	OfferTaken   Outcome = 1
-	OfferPassed  Outcome = 2 // a repeat, a rival, or news out of order: the ends tell
-	OfferUnknown Outcome = 3 // no life of that epoch is on record here
-	OfferForeign Outcome = 4 // the lane of that life begins with another head
-	OfferHalted  Outcome = 5 // the lane is disputed: see LaneState.Halted
+	OfferPassed  Outcome = 2 // duplicate, conflicting or out of order; the returned ends show which
+	OfferUnknown Outcome = 3 // the epoch is not registered at this site
+	OfferForeign Outcome = 4 // the stream of the registered epoch has a different genesis hash
+	OfferHalted  Outcome = 5 // the stream is disputed; see LaneState.Halted
 )
 
-// Accepted is the value of KindAccept: an outcome for each offer, and the ends of every lane they named.
+// Accepted is the result of a KindAccept command: an outcome for each offer, and the ends of every stream that the
+// offers belong to.
 type Accepted struct {
 	Outcomes []Outcome
 	Lanes    []StreamEnds
 }
 
-// StreamEnds are the strands a site holds of a lane.
+// StreamEnds lists the branches of a stream that a site holds.
 type StreamEnds struct {
 	Lane
 	Ends
@@ -93,7 +94,7 @@ func (s store) applyAccept(at int64, body []byte) ([]byte, error) {
 		if err != nil {
 			return nil, fmt.Errorf("accept: offer %d: %w", len(offers), err)
 		}
-		if child != e.Origin && !topology.Outranks(child, e.Origin) || e.Origin == o.origin { // the proposer has asked the chart
+		if child != e.Origin && !topology.Outranks(child, e.Origin) || e.Origin == o.origin { // the proposer has checked the topology
 			return nil, fmt.Errorf("accept: offer %d: %s has no business with records of %s", len(offers), child, e.Origin)
 		}
 		offers = append(offers, &Offer{*e, seen})
@@ -150,7 +151,7 @@ func (s store) acceptOffer(stream *LaneState, o *Offer, at int64) (Outcome, erro
 	return OfferTaken, nil
 }
 
-// DecodeAccepted reads the value of KindAccept for so many offers of a class.
+// DecodeAccepted decodes the result of a KindAccept command that had the given class and number of offers.
 func DecodeAccepted(value []byte, class wire.Class, offers int) (*Accepted, error) {
 	r := reader{b: value}
 	a := &Accepted{}

@@ -12,17 +12,17 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Command kinds of the table. The numbers are a file format.
+// Command kinds of the journal table. The numbers are stored on disk and must not change.
 const (
-	KindAppend    uint16 = 210 // a batch of this site's own
-	KindAccept    uint16 = 211 // batches and gaps from a child
-	KindAbove     uint16 = 212 // what the parent holds
-	KindNewEpoch  uint16 = 213 // begin a new life
-	KindAttest    uint16 = 214 // signed statements: grants, heads, receipts
-	KindNote      uint16 = 215 // a record that the ledger makes itself, in the transaction of what it is about
-	KindHalt      uint16 = 216 // the origin signed another head than the one here
-	KindResume    uint16 = 217 // a person lets the lane go on
-	KindGrant     uint16 = 218 // KindAttest for an enrolled child, where this site has granted lives to OriginsMax sites already
+	KindAppend    uint16 = 210 // appends a batch produced by this site
+	KindAccept    uint16 = 211 // accepts batches and gaps from a child
+	KindAbove     uint16 = 212 // records which entries the parent holds
+	KindNewEpoch  uint16 = 213 // begins a new epoch
+	KindAttest    uint16 = 214 // stores signed statements: grants, heads, receipts
+	KindNote      uint16 = 215 // appends a record that the ledger creates itself, in the transaction of the action that it describes
+	KindHalt      uint16 = 216 // halts a stream whose origin signed a head that differs from the local one
+	KindResume    uint16 = 217 // resumes a halted stream at an operator's request
+	KindGrant     uint16 = 218 // KindAttest for an enrolled child, once this site has granted epochs to OriginsMax sites
 	KindClose     uint16 = 220
 	KindSealed    uint16 = 221
 	KindHeld      uint16 = 222
@@ -40,13 +40,15 @@ func Kinds() []uint16 {
 	return []uint16{KindAppend, KindAccept, KindAbove, KindNewEpoch, KindAttest, KindNote, KindHalt, KindResume, KindGrant, KindClose, KindSealed, KindHeld, KindDrop, KindExpire, KindShed, KindHold, KindTrim, KindTrimmed}
 }
 
-// Table is what a site has of its own records and of those from below. It holds no state itself: all of it lies in the bucket.
+// Table is the ledger table that holds the records of a site and of the sites below it. All of its state is in its
+// bbolt bucket.
 type Table struct{}
 
 // NewTable returns the table.
 func NewTable() *Table { return &Table{} }
 
-// Apply carries out one command. An error means that nothing was changed; what a sender decides upon is in the value.
+// Apply executes one command. An error means that nothing was changed. Outcomes that a sender acts on are returned in
+// the result, not as errors.
 func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if c.Version > commandFormat {
 		return nil, fmt.Errorf("journal command %d has version %d, known up to %d: upgrade this node", c.Kind, c.Version, commandFormat)
@@ -77,23 +79,23 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	return nil, fmt.Errorf("command kind %d does not belong to the journal", c.Kind)
 }
 
-// Formed is a batch as a node offers it: sealed, and numbered in the name of its process.
+// Formed is a batch as a node proposes it: encrypted, and numbered under the node's process ID.
 type Formed struct {
 	Origin  identity.Site
 	Class   wire.Class
-	Process Process // whose numbers these are; the ids of the records may be of others
+	Process Process // the process that numbered the batch; the record IDs may come from other processes
 	Number  uint64  // 1, 2, 3 … for each class
 	Outline
-	Lost   uint32 // instead of records: how many are gone
+	Lost   uint32 // number of lost records, if the batch has no records; see Void
 	Sealed []byte
 }
 
-// Seal seals a batch for the site's ledger.
+// Seal encrypts the batch for the site's ledger.
 func (b *Batch) Seal(s Sealer, class wire.Class) []byte {
 	return s.Seal(make([]byte, 0, len(b.Packed)+sealOverheadMax), b.Packed, sealContext(class, b.Root))
 }
 
-// Encode is the body of KindAppend, and how a spool keeps the batch.
+// Encode returns the body of a KindAppend command. Spools store batches in the same format.
 func (f *Formed) Encode() []byte {
 	b := appendStr8(make([]byte, 0, 128+len(f.Sealed)), string(f.Origin))
 	b = append(append(b, byte(f.Class)), f.Process[:]...)
@@ -101,19 +103,20 @@ func (f *Formed) Encode() []byte {
 	return append(appendOutline(b, &f.Outline), f.Sealed...)
 }
 
-// Void is a batch without records: it spends the number of one that is gone, and puts a gap in the place of what was in it.
+// Void returns an encoded batch without records. It consumes the number of a lost batch, and records a gap in place of
+// the lost records.
 func Void(origin identity.Site, class wire.Class, process Process, number uint64, lost uint32) []byte {
 	f := Formed{Origin: origin, Class: class, Process: process, Number: number, Outline: Outline{Size: int(lost)}}
 	return f.Encode()
 }
 
-// DecodeFormed reads what Encode wrote; the sealed bytes alias b.
+// DecodeFormed decodes the output of [Formed.Encode]. The Sealed field of the result aliases b.
 func DecodeFormed(b []byte) (*Formed, error) {
 	r := reader{b: b}
 	f := &Formed{Origin: identity.Site(r.str8("origin")), Class: wire.Class(r.u8("class"))}
 	copy(f.Process[:], r.take(ProcessBytes, "process"))
 	f.Number = r.u64("number")
-	if len(b)-r.off == outlineBytes && r.err == nil { // void
+	if len(b)-r.off == outlineBytes && r.err == nil { // a batch without records; see Void
 		r.take(len(f.Root)+2, "nothing")
 		f.Lost = r.u32("lost")
 		return f, nil
@@ -129,15 +132,15 @@ func DecodeFormed(b []byte) (*Formed, error) {
 	return f, nil
 }
 
-// Answer is the value of KindAppend: what became of the batch, and where it lies if it was taken now. First is then its sequence; of a batch that came
-// early it is the number that is wanted.
+// Answer is the result of a KindAppend command. If the verdict is Taken, Epoch and First give the epoch and sequence
+// number of the batch's first record. If it is Early, First is the batch number that the site expects next.
 type Answer struct {
 	Verdict Verdict
 	Epoch   uint32
 	First   uint64
 }
 
-// DecodeAnswer reads the value of KindAppend.
+// DecodeAnswer decodes the result of a KindAppend command.
 func DecodeAnswer(b []byte) (a Answer, err error) {
 	r := reader{b: b}
 	a.Verdict, a.Epoch, a.First = Verdict(r.u8("verdict")), r.u32("epoch"), r.u64("first")
@@ -151,7 +154,8 @@ func (a Answer) encode() []byte {
 	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint32([]byte{byte(a.Verdict)}, a.Epoch), a.First)
 }
 
-// markRetention is how long the mark of a process that no longer speaks is remembered: longer than any spool is believed.
+// markRetention is how long the mark of an inactive process is kept. It exceeds the age up to which any spool is
+// trusted.
 const markRetention = 13 * 30 * 24 * time.Hour
 
 func (s store) applyAppend(c *ledger.Command) ([]byte, error) {
@@ -197,10 +201,10 @@ func (s store) applyAppend(c *ledger.Command) ([]byte, error) {
 	return Answer{Taken, o.epoch, e.First}.encode(), nil
 }
 
-// lostReason is what the books say of records that a node could neither offer nor write down.
+// lostReason is the reason that reconciliation reports for records that a node could neither propose nor spool.
 const lostReason = "lost on the node that had them: neither the ledger nor its disk took them in time"
 
-// appendLost puts gaps in the place of records that a node lost.
+// appendLost appends gaps in place of records that a node lost.
 func (s store) appendLost(o ownSite, f *Formed, c *ledger.Command) (err error) {
 	if o.epoch == 0 {
 		if o, err = s.beginEpoch(ownSite{origin: f.Origin}, c.At, c.ID); err != nil {
@@ -219,7 +223,8 @@ func (s store) appendLost(o ownSite, f *Formed, c *ledger.Command) (err error) {
 	return s.closeLargestRun()
 }
 
-// appendOwn puts an entry of which only the content is known at the end of an own lane.
+// appendOwn appends e to this site's own stream of the class. The caller sets only the content of e; appendOwn fills in
+// its place in the chain.
 func (s store) appendOwn(o ownSite, class wire.Class, e *Entry, at int64) error {
 	stream, err := s.streamState(Lane{o.origin, o.epoch, class})
 	if err != nil {
@@ -238,8 +243,8 @@ func (s store) appendOwn(o ownSite, class wire.Class, e *Entry, at int64) error 
 	return s.putStream(stream)
 }
 
-// putMark moves a process's mark. When a process is new, those that have been silent for very long are forgotten: names begin with the time of
-// the start, so they come first.
+// putMark stores a process's mark. For a new process it also deletes marks that have been inactive for longer than
+// markRetention. Process IDs begin with the start time, so the oldest come first.
 func (s store) putMark(key []byte, mark Mark, c *ledger.Command) error {
 	at := c.At.UnixNano()
 	if mark == 1 {
@@ -262,7 +267,8 @@ func (s store) putMark(key []byte, mark Mark, c *ledger.Command) error {
 	return s.put(bucketMarks, key, binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, uint64(mark)), uint64(at)))
 }
 
-// appendToStream lets a lane take an entry, if it does; the lane is the caller's to write.
+// appendToStream adds e to the journal if the stream accepts it, and reports whether it did. It updates stream in
+// memory; the caller must store it.
 func (s store) appendToStream(stream *LaneState, e *Entry, seen Hash, at int64) (bool, error) {
 	if e.First > math.MaxInt64 {
 		return false, nil
@@ -282,7 +288,8 @@ func (s store) appendToStream(stream *LaneState, e *Entry, seen Hash, at int64) 
 	return true, nil
 }
 
-// NewEpochBody is the body of KindNewEpoch: the site begins a new life, unless it has left the given epoch already. The value is the epoch in force.
+// NewEpochBody returns the body of a KindNewEpoch command. The site begins a new epoch, unless it has already left the
+// given one. The command's result is the current epoch.
 func NewEpochBody(origin identity.Site, leaving uint32) []byte {
 	return appendStream(nil, Lane{Origin: origin, Epoch: leaving})
 }
@@ -309,7 +316,8 @@ func (s store) applyNewEpoch(c *ledger.Command) ([]byte, error) {
 	return binary.BigEndian.AppendUint32(nil, o.epoch), nil
 }
 
-// AboveBody is the body of KindAbove: the parent holds everything of a class before a position, and these pieces of some lanes.
+// AboveBody returns the body of a KindAbove command. It records that the parent holds all records of the class before a
+// position, and the given ranges of some streams.
 func AboveBody(class wire.Class, before uint64, streams map[Lane]Ends) []byte {
 	b := binary.BigEndian.AppendUint64([]byte{byte(class)}, before)
 	b = binary.BigEndian.AppendUint16(b, uint16(len(streams)))
@@ -319,7 +327,8 @@ func AboveBody(class wire.Class, before uint64, streams map[Lane]Ends) []byte {
 	return b
 }
 
-// PiecesMax is how many pieces of a lane are remembered as delivered; of more, the rest is found again at the next session.
+// PiecesMax is the maximum number of ranges of a stream that are remembered as delivered. Any others are rediscovered
+// in the next session.
 const PiecesMax = 16
 
 func (s store) applyParentProgress(body []byte) error {

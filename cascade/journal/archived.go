@@ -6,31 +6,31 @@ import (
 	"fmt"
 )
 
-// Archive reads what has left the state.
+// Archive reads entries that have been moved from the replicated state to segment files.
 type Archive interface {
-	// Around returns the entries of a dropped run that lie in its segment together with a position, in order. An *Unread says how far they reach
-	// that cannot be read.
+	// Around returns, in order, the entries of a dropped run that its segment stores together with the given position.
+	// If they cannot be read, the error is an *Unread that gives their range.
 	Around(ctx context.Context, run *Run, position uint64) ([]*Entry, error)
-	// Holds tells whether a segment has this place of a lane's chain.
+	// Holds reports whether a segment contains the given head of a stream at the given sequence number.
 	Holds(ctx context.Context, l Lane, seq uint64, head Hash) (bool, error)
 }
 
-// Unread is an Archive's error when records cannot be read now: their file is damaged, and nobody else has the piece. Who reads goes on behind them,
-// and says that they are missing.
+// Unread is the error that an Archive returns when records are currently unreadable: their file is damaged, and no
+// other copy has that part. The reader should continue after them, and report them as missing.
 type Unread struct {
-	First, End uint64 // positions: of the first record, and behind the last
+	First, End uint64 // position of the first record, and the position after the last
 	Err        error
 }
 
-// Error says how many records it is about.
+// Error reports the number of unreadable records and the cause.
 func (u *Unread) Error() string {
 	return fmt.Sprintf("%d records cannot be read: %v", u.End-u.First, u.Err)
 }
 
-// Unwrap gives the cause.
+// Unwrap returns the cause.
 func (u *Unread) Unwrap() error { return u.Err }
 
-// Records opens a batch and reads its records.
+// Records decrypts a batch and decodes its records.
 func (c *Codec) Records(e *Entry, s Sealer) ([]Record, error) {
 	var list []Record
 	var err error
@@ -49,7 +49,7 @@ func (c *Codec) Records(e *Entry, s Sealer) ([]Record, error) {
 	return list, nil
 }
 
-// Packed opens a batch as it travels.
+// Packed returns a batch compressed but not encrypted, the form in which it is sent.
 func (c *Codec) Packed(e *Entry, s Sealer) ([]byte, error) {
 	if e.plain != nil {
 		return c.enc.EncodeAll(e.plain, make([]byte, 0, len(e.plain)/2)), nil
@@ -68,8 +68,8 @@ func (c *Codec) plain(e *Entry, s Sealer) ([]byte, error) {
 	return c.decompress(nil, packed)
 }
 
-// Body is an entry as a segment keeps it, where many are compressed and sealed together: kind u8 ‖ received i64 ‖ the records, or the gap. The rest a
-// segment knows itself.
+// Body encodes an entry for a segment, which compresses and encrypts many entries together: kind u8 ‖ received i64 ‖
+// the records, or the gap. The segment stores the entry's other fields itself.
 func (c *Codec) Body(e *Entry, s Sealer) ([]byte, error) {
 	if e.Gap != nil {
 		return appendGap(binary.BigEndian.AppendUint64([]byte{rowGap}, uint64(e.Received)), e.Records, e.Gap), nil
@@ -85,8 +85,8 @@ func (e *Entry) appendBodyHeader(b []byte) []byte {
 	return binary.BigEndian.AppendUint64(append(b, rowBatch), uint64(e.Received))
 }
 
-// PackedBody is Codec.Body without decompressing: the body is header, then the e.Size bytes that packed holds. Both are nil if the entry is not
-// kept compressed.
+// PackedBody is like Codec.Body but does not decompress. The body is header followed by the e.Size bytes that packed
+// decompresses to. Both are nil if the entry is not stored compressed.
 func (e *Entry) PackedBody(s Sealer) (header, packed []byte, err error) {
 	if e.Gap != nil || e.plain != nil {
 		return nil, nil, nil
@@ -95,7 +95,7 @@ func (e *Entry) PackedBody(s Sealer) (header, packed []byte, err error) {
 	return e.appendBodyHeader(nil), packed, err
 }
 
-// Restore makes the entry of a segment's body, and computes its outline anew.
+// Restore rebuilds an entry from its body in a segment, and recomputes its outline.
 func (c *Codec) Restore(l Lane, position, first uint64, before Hash, ingest int64, body []byte) (*Entry, error) {
 	r := reader{b: body}
 	kind := r.u8("kind")
@@ -117,30 +117,31 @@ func (c *Codec) Restore(l Lane, position, first uint64, before Hash, ingest int6
 	return e, nil
 }
 
-// RecordError says which record of a batch cannot be read.
+// RecordError identifies a record of a batch that cannot be decoded.
 type RecordError struct {
 	Index int
 	Err   error
 }
 
-// Error names the record by its place in the batch.
+// Error names the record by its index in the batch.
 func (e *RecordError) Error() string { return fmt.Sprintf("record %d of a batch: %v", e.Index, e.Err) }
 
-// Unwrap gives the cause.
+// Unwrap returns the cause.
 func (e *RecordError) Unwrap() error { return e.Err }
 
-// EncodeRecords writes records as they lie in a batch before compression.
+// EncodeRecords encodes records in the uncompressed batch format.
 func EncodeRecords(records []Record) []byte { return appendRecords(nil, records) }
 
-// DecodeRecords reads what EncodeRecords wrote. It believes nothing; a record that cannot be read is a *RecordError.
+// DecodeRecords decodes the output of EncodeRecords, treating b as untrusted. For a record that cannot be decoded it
+// returns a *RecordError.
 func DecodeRecords(b []byte) ([]Record, error) { return readRecords(b) }
 
-// Leaves are the hashes of records, each with all its parts.
+// Leaves returns the leaf hash of each record, which covers all of its parts.
 func Leaves(records []Record) []Hash {
 	s := getScratch()
 	defer s.release()
 	return s.appendLeaves(make([]Hash, 0, len(records)), records)
 }
 
-// RootOf is the hash under which leaves enter the chain.
+// RootOf returns the root hash of the leaves, which represents their batch in the chain.
 func RootOf(leaves []Hash) Hash { return rootOf(leaves) }

@@ -12,32 +12,34 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// Limits of one batch. A record of the greatest size always fits into a batch of its own.
+// Limits of one batch. A record of the maximum size always fits into a batch of its own.
 const (
 	BatchRecordsMax = 1024
 	BatchBytesMax   = 512 << 10 // before compression
-	// PackedBytesMax is the most a batch takes after compression, which may add a little to what cannot be compressed.
+	// PackedBytesMax is the maximum size of a compressed batch. Compression may slightly enlarge incompressible data.
 	PackedBytesMax = wire.PackedBytesMax
 )
 
 const batchFormat = 1
 
-// Batch is a run of records of one class, formed once by one node. From the spool to the province nobody splits, merges or renumbers it.
+// Batch is a sequence of records of one class, created once by one node. It is never split, merged or renumbered
+// between the spool and the top site.
 type Batch struct {
 	Outline
 	Packed []byte // the records, compressed; see Unpack
 }
 
-// Outline is what a ledger knows of a batch without opening it. It is computed from the records, by whoever forms and by whoever receives.
+// Outline is the metadata of a batch that a ledger can read without decrypting the batch. The creator and every
+// receiver compute it from the records.
 type Outline struct {
 	Root     Hash
 	Records  int
 	Size     int   // bytes before compression
-	From, To int64 // event times
-	Level    uint8 // the gravest
+	From, To int64 // earliest and latest event time
+	Level    uint8 // highest severity
 	Process  Process
-	Low      uint64 // the counters of its ids lie between Low and High; with ids of several processes
-	High     uint64 // Process is zero, and nothing is said
+	Low      uint64 // Low and High bound the counters of the record IDs;
+	High     uint64 // both and Process are zero if the IDs come from several processes
 }
 
 // Codec packs and unpacks batches; it holds the compressor's memory. Safe for concurrent use.
@@ -60,7 +62,7 @@ func NewCodec() (*Codec, error) {
 	return &Codec{enc, dec}, nil
 }
 
-// Size is how much of a batch's BatchBytesMax the record takes.
+// Size returns the number of bytes that the record counts towards BatchBytesMax.
 func (r *Record) Size() int {
 	n := 16 + 8 + 1 + 1 + len(r.Type) + 1
 	for i := range r.Parts {
@@ -69,7 +71,7 @@ func (r *Record) Size() int {
 	return n
 }
 
-// Form makes a batch of records, each of which Check accepts.
+// Form builds a batch from records, all of which must pass Record.Check.
 func (c *Codec) Form(records []Record) (*Batch, error) {
 	if len(records) == 0 || len(records) > BatchRecordsMax {
 		return nil, fmt.Errorf("forming a batch: %d records, want 1 to %d", len(records), BatchRecordsMax)
@@ -94,7 +96,7 @@ func (c *Codec) Form(records []Record) (*Batch, error) {
 	return b, nil
 }
 
-// addSalts draws the random bytes of all parts that need some and have none yet.
+// addSalts generates a random salt for every part that needs one and has none yet.
 func addSalts(records []Record) {
 	n := 0
 	each := func(f func(p *Part)) {
@@ -121,7 +123,7 @@ func appendRecords(b []byte, records []Record) []byte {
 	return b
 }
 
-// outline computes all but Size.
+// outline computes every field of the Outline except Size.
 func outline(records []Record) Outline {
 	s := getScratch()
 	defer s.release()
@@ -146,12 +148,13 @@ func (s *scratch) outline(records []Record) Outline {
 	return o
 }
 
-// Holds tells whether a record of this id can be in the batch.
+// Holds reports whether the batch may contain a record with this ID.
 func (o *Outline) Holds(id ID) bool {
 	return o.Process == (Process{}) || o.Process == id.Process() && o.Low <= id.Counter() && id.Counter() <= o.High
 }
 
-// Unpack reads the records of a batch. It believes nothing: not the lengths, and not that it is a batch.
+// Unpack decompresses and decodes the records of a batch. It treats packed as untrusted, including its lengths and its
+// format.
 func (c *Codec) Unpack(packed []byte) ([]Record, error) {
 	plain, err := c.decompress(nil, packed)
 	if err != nil {
@@ -169,7 +172,7 @@ func (c *Codec) decompress(buf, packed []byte) ([]byte, error) {
 	if err := header.Decode(packed); err != nil || !header.HasFCS || header.FrameContentSize > BatchBytesMax {
 		return nil, fmt.Errorf("a batch does not say its size, or more than %d bytes", BatchBytesMax)
 	}
-	const spare = 16 // with this much room behind the end, the decoder copies in whole words
+	const spare = 16 // extra capacity that lets the decoder copy whole words
 	plain, err := c.dec.DecodeAll(packed, slices.Grow(buf[:0], int(header.FrameContentSize)+spare))
 	if err != nil {
 		return nil, fmt.Errorf("a batch does not decompress: %w", err)
@@ -182,7 +185,7 @@ func readRecords(plain []byte) ([]Record, error) {
 	return own.readRecords(plain)
 }
 
-// readRecords returns records that point into plain and into the scratch.
+// readRecords decodes records, which point into plain and into s.
 func (s *scratch) readRecords(plain []byte) ([]Record, error) {
 	r := reader{b: plain}
 	if v := r.u8("format"); r.err == nil && v != batchFormat {
@@ -205,7 +208,7 @@ func (s *scratch) readRecords(plain []byte) ([]Record, error) {
 	return s.records, nil
 }
 
-// Receive checks a batch that came from outside, record by record, and computes its outline anew.
+// Receive validates every record of a batch from another site, and recomputes its outline.
 func (c *Codec) Receive(packed []byte) (*Batch, error) {
 	s := getScratch()
 	defer s.release()

@@ -11,7 +11,8 @@ import (
 // Hash is an SM3 digest.
 type Hash = [32]byte
 
-// The first byte of everything that is hashed says what it is, so that no two kinds of content share a digest.
+// Domain separation: every hash input begins with one of these bytes, so that different kinds of content never share a
+// digest.
 const (
 	hashLeaf    = 0
 	hashRoot    = 1
@@ -21,7 +22,8 @@ const (
 	hashEpochID = 5
 )
 
-// appendLeafHeader begins what a leaf is the hash of: 0 ‖ u16 length ‖ header ‖ u8 parts. SM3(part 1) ‖ … follow.
+// appendLeafHeader appends the start of a leaf's hash input: 0 ‖ u16 length ‖ header ‖ u8 parts. The caller appends
+// SM3(part 1) ‖ … after it.
 func (r *Record) appendLeafHeader(b []byte) []byte {
 	at := len(b) + 1
 	b = r.appendHeader(append(b, hashLeaf, 0, 0))
@@ -29,13 +31,13 @@ func (r *Record) appendLeafHeader(b []byte) []byte {
 	return append(b, byte(len(r.Parts)))
 }
 
-// rootOf is SM3(1 ‖ u16 records ‖ leaf 1 ‖ …).
+// rootOf returns SM3(1 ‖ u16 records ‖ leaf 1 ‖ …).
 func rootOf(leaves []Hash) Hash {
 	root, _ := hashLeaves(make([]byte, 0, 3+len(leaves)*len(Hash{})), leaves)
 	return root
 }
 
-// hashLeaves is rootOf; buf is scratch and comes back grown.
+// hashLeaves is like rootOf but uses buf as scratch space, and returns it for reuse.
 func hashLeaves(buf []byte, leaves []Hash) (Hash, []byte) {
 	buf = binary.BigEndian.AppendUint16(append(buf[:0], hashRoot), uint16(len(leaves)))
 	for i := range leaves {
@@ -44,7 +46,8 @@ func hashLeaves(buf []byte, leaves []Hash) (Hash, []byte) {
 	return gmcrypto.SM3(buf), buf
 }
 
-// Next is the head behind a batch: SM3(2 ‖ head before ‖ first sequence u64 ‖ records u16 ‖ ingest i64 ‖ root).
+// Next returns the chain's head after a batch: SM3(2 ‖ head before ‖ first sequence u64 ‖ records u16 ‖ ingest i64 ‖
+// root).
 func Next(before Hash, first uint64, records int, ingest int64, root Hash) Hash {
 	b := make([]byte, 0, 83)
 	b = append(b, hashHead)
@@ -55,8 +58,8 @@ func Next(before Hash, first uint64, records int, ingest int64, root Hash) Hash 
 	return gmcrypto.SM3(append(b, root[:]...))
 }
 
-// Genesis is the head before a lane's first batch: SM3(3 ‖ str8 origin ‖ epoch u32 ‖ class u8 ‖ life). Two lives of a site that use one
-// epoch's number part here.
+// Genesis returns the head before a stream's first batch: SM3(3 ‖ str8 origin ‖ epoch u32 ‖ class u8 ‖ epoch ID). Two
+// epochs of a site that have the same number therefore have different chains.
 func Genesis(origin identity.Site, epoch uint32, class wire.Class, epochID Hash) Hash {
 	b := make([]byte, 0, 80)
 	b = append(b, hashGenesis, byte(len(origin)))

@@ -10,13 +10,14 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// A lane is disputed when its origin has signed another head than the chain here has at that place: somebody has changed records on the way. Nothing
-// more of it is taken until a person has looked; then it goes on, and the books keep saying that it cannot be proved.
+// A stream is disputed when its origin has signed a head that differs from the local head at the same sequence number,
+// which means that records were changed in transit. The stream accepts nothing until an operator has reviewed and
+// resumed it. Reconciliation continues to report that it cannot be proved.
 
-// Halted tells whether nothing more of the lane is taken.
+// Halted reports whether the stream is disputed and has not been resumed, so that it accepts no entries.
 func (s *LaneState) Halted() bool { return s.Disputed > 0 && !s.Excused }
 
-// HaltBody is the body of KindHalt: the origin has signed a head that differs.
+// HaltBody returns the body of a KindHalt command. v is the origin's signed head that differs from the local one.
 func HaltBody(v *Signed) []byte { return v.Encode() }
 
 func (s store) applyHalt(body []byte) error {
@@ -36,7 +37,8 @@ func (s store) applyHalt(body []byte) error {
 	return s.putStream(stream)
 }
 
-// ResumeBody is the body of KindResume: a person has looked at a disputed lane, and it goes on.
+// ResumeBody returns the body of a KindResume command, which resumes a disputed stream after an operator has reviewed
+// it.
 func ResumeBody(l Lane, reason string) []byte {
 	return append(appendStream([]byte{byte(l.Class)}, l), reason...)
 }
@@ -68,7 +70,7 @@ func (s store) applyResume(body []byte) error {
 	return s.putStream(stream)
 }
 
-// About says of a command that halts a lane, or lets it go on, whom it concerns and what it asks for, for the audit.
+// About returns the object and the description for the audit record of a KindHalt or KindResume command.
 func About(kind uint16, body []byte) (object, description string) {
 	switch kind {
 	case KindHalt:
@@ -83,7 +85,7 @@ func About(kind uint16, body []byte) (object, description string) {
 	return "", ""
 }
 
-// ParseStream reads what String wrote.
+// ParseStream parses the output of [Lane.String].
 func ParseStream(text string) (Lane, error) {
 	if parts := strings.Split(text, "/"); len(parts) == 3 {
 		site, siteErr := identity.ParseSite(parts[0])

@@ -1,17 +1,27 @@
-// Package journal is what a ledger's records are made of: batches that are formed once, hash chains that name places in a lane, and the rules by
-// which a site takes what nodes and other sites offer it. DESIGN.md in this folder gives the layouts byte by byte.
+// Package journal stores the records of a site's ledger. It defines immutable batches of records, the hash chains that
+// link them into streams, and the rules by which a site accepts batches from its own nodes and from child sites.
+// DESIGN.md in this folder gives the byte layouts.
 //
-// # What it guarantees
+// # Terms
 //
-// [Ends.Take] and [Mark.Take] are all that decides what is taken. However often, late or out of order a batch is offered, by whomever, and whatever
-// copies of disks are started: it is taken once, and its sender can tell whether it was. model_test.go plays trees of sites against these rules,
-// and planted_test.go shows that it would find the mistakes one could make in them.
+//   - A stream ([Lane]) is the hash chain of one origin's records of one class in one epoch.
+//   - A head is the hash of a chain up to some sequence number.
+//   - A branch is an unbroken range of a stream; [Ends] lists the branches that a site holds.
+//   - An epoch ID (Life in field names) is a hash that distinguishes two epochs with the same number.
+//   - A [Run] is a range of entries that is archived as one segment file.
 //
-// # What it does not do
+// # Guarantees
 //
-// It reads no clock, opens no connection, and never looks into the parts of a record.
+// [Ends.Take] and [Mark.Take] alone decide which batches are accepted. A batch is accepted exactly once, and its sender
+// can find out whether it was. This holds however often, late or out of order the batch is offered, from any sender,
+// and even if copies of disks are started. model_test.go simulates trees of sites against these rules, and
+// planted_test.go shows that the simulation detects deliberate mistakes in them.
+//
+// # Non-goals
+//
+// The package reads no clock, opens no connection, and never interprets the parts of a record.
 //
 // # Concurrency
 //
-// Values are not shared. [Codec] and [IDs] may be used by any goroutine.
+// [Codec] and [IDs] are safe for concurrent use. Other values must not be shared between goroutines.
 package journal

@@ -9,11 +9,12 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// BranchesMax is how many strands of one lane a site holds at most. The last one is for what fills the lane from below.
+// BranchesMax is the maximum number of branches of one stream that a site holds. The last one is reserved for filling
+// in the stream from below.
 const BranchesMax = wire.StrandsMax
 
-// Link is one unbroken piece of a lane's chain: a batch, a gap, or a whole strand. Its ends are places in the chain, each a sequence with the
-// head that belongs to it.
+// Link is an unbroken range of a stream's hash chain: a batch, a gap, or a whole branch. Each of its two ends is a
+// sequence number with the matching head (the chain's hash at that point).
 type Link struct {
 	First  uint64 // sequence of the first record
 	Before Hash   // the head before it
@@ -21,13 +22,13 @@ type Link struct {
 	After  Hash   // the head after it
 }
 
-// Records is how many sequences the link spans.
+// Records returns the number of sequence numbers that the link spans.
 func (l Link) Records() uint64 { return l.Last - l.First + 1 }
 
-// Ends are the strands a site holds of one lane, ordered by their first sequence.
+// Ends lists the branches of one stream that a site holds, ordered by their first sequence number.
 type Ends []Link
 
-// Hash names the ends, and so everything they stand for.
+// Hash returns a digest of the ends, which through their heads covers all records in the branches.
 func (e Ends) Hash() Hash {
 	b := make([]byte, 0, 1+len(e)*80)
 	b = append(b, hashEnds)
@@ -40,7 +41,7 @@ func (e Ends) Hash() Hash {
 	return gmcrypto.SM3(b)
 }
 
-// Last is the greatest sequence held.
+// Last returns the highest sequence number held.
 func (e Ends) Last() (last uint64) {
 	for _, s := range e {
 		last = max(last, s.Last)
@@ -48,7 +49,7 @@ func (e Ends) Last() (last uint64) {
 	return last
 }
 
-// Records is how many sequences the strands hold; those of two lives count twice.
+// Records returns the total number of records in the branches. Sequence numbers where branches overlap count twice.
 func (e Ends) Records() (n uint64) {
 	for _, s := range e {
 		n += s.Records()
@@ -56,9 +57,10 @@ func (e Ends) Records() (n uint64) {
 	return n
 }
 
-// Take is the whole rule of receiving. A link is taken when it extends a strand, or when its sender has seen exactly these ends and so knows
-// that it is missing here: then it opens a strand. Everything else is a repeat, a rival or news out of order, and changes nothing. It
-// returns the ends afterwards, which are the only acknowledgement there is; e itself is not changed.
+// Take decides whether a receiver accepts l. A link is accepted if it extends a branch. It is also accepted, as a new
+// branch, if seen is the hash of exactly these ends, so that the sender knows it to be missing. Any other link is a
+// duplicate, conflicting or out of order, and changes nothing. Take returns the resulting ends, which are the
+// protocol's only acknowledgement; it does not modify e.
 func (e Ends) Take(l Link, seen Hash) (Ends, bool) {
 	at := slices.IndexFunc(e, func(s Link) bool { return s.Last+1 == l.First && s.After == l.Before })
 	switch {
@@ -75,7 +77,8 @@ func (e Ends) Take(l Link, seen Hash) (Ends, bool) {
 	return e, false
 }
 
-// With notes one more piece among pieces of one site's own chains, as a sender remembers what is delivered.
+// With returns e with l merged in. All ranges must come from one site's own chains. A sender uses it to track the
+// delivered ranges.
 func (e Ends) With(l Link) Ends {
 	out := make(Ends, 0, len(e)+1)
 	for _, p := range e {
@@ -95,7 +98,8 @@ func (e Ends) With(l Link) Ends {
 	return out.sorted()
 }
 
-// Twice tells whether strands share sequences: then two lives have gone on in one lane.
+// Twice reports whether any branches overlap, which means that two instances of the origin have continued the same
+// stream.
 func (e Ends) Twice() bool {
 	for i, s := range e {
 		if e[i+1:].Meets(s) {
@@ -105,17 +109,19 @@ func (e Ends) Twice() bool {
 	return false
 }
 
-// Spans tells whether one strand reaches over the whole link. Whether it is of the same chain is another question: see FateOf.
+// Spans reports whether one branch covers all sequence numbers of l. It does not check that they belong to the same
+// chain; see FateOf.
 func (e Ends) Spans(l Link) bool {
 	return slices.ContainsFunc(e, func(s Link) bool { return s.First <= l.First && l.Last <= s.Last })
 }
 
-// Meets tells whether any strand shares a sequence with the link.
+// Meets reports whether any branch overlaps l.
 func (e Ends) Meets(l Link) bool {
 	return slices.ContainsFunc(e, func(s Link) bool { return s.First <= l.Last && l.First <= s.Last })
 }
 
-// mergeWithNext grows the strand at i by the one that begins where it ends, and puts the strands in order.
+// mergeWithNext merges the branch at index i with the branch that begins where it ends, if there is one, and sorts the
+// branches.
 func (e Ends) mergeWithNext(i int) Ends {
 	next := slices.IndexFunc(e, func(s Link) bool { return s.First == e[i].Last+1 && s.Before == e[i].After })
 	if next >= 0 {
@@ -132,18 +138,19 @@ func (e Ends) sorted() Ends {
 	return e
 }
 
-// Fate is what a sender knows of one of its links.
+// Fate is the delivery state of a link, as far as its sender knows.
 type Fate uint8
 
-// The fates.
+// Delivery states.
 const (
 	Missing Fate = iota // the parent does not hold it
 	Held                // the parent holds it
-	Doubt               // only the parent can tell: ask
+	Doubt               // unknown; the sender must ask the parent
 )
 
-// FateOf compares a link of a site's own strands with the ends its parent answered. has tells whether the site itself knows a place, that is
-// a sequence with its head. A number alone proves nothing: the parent holds my link when a strand of its ends in a head of the same strand of mine.
+// FateOf returns the delivery state of l, given this site's branches (mine) and those that the parent reported
+// (theirs). has reports whether this site holds the given head at the given sequence number. Sequence numbers alone
+// prove nothing: the parent holds l only if one of its branches ends at a head of the local branch that contains l.
 func FateOf(mine, theirs Ends, l Link, has func(seq uint64, head Hash) bool) Fate {
 	fate := Missing
 	for _, t := range theirs {
@@ -158,7 +165,7 @@ func FateOf(mine, theirs Ends, l Link, has func(seq uint64, head Hash) bool) Fat
 	return fate
 }
 
-// isSameBranch tells whether exactly one strand of mine spans the link, and that one reaches seq.
+// isSameBranch reports whether exactly one local branch spans l, and that branch reaches seq.
 func isSameBranch(mine Ends, l Link, seq uint64) bool {
 	n := 0
 	for _, s := range mine {

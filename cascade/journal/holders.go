@@ -9,14 +9,15 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// What a node says of a segment.
+// Segment states that a node reports in a KindHeld command.
 const (
 	segmentLost     = 0
 	segmentHeld     = 1
-	nextSegmentHeld = 2 // the one that is to take its place
+	nextSegmentHeld = 2 // the node holds the trimmed segment that will replace the current one
 )
 
-// HeldBody is the body of KindHeld: a node has the segments of these runs on its disk, or has lost them.
+// HeldBody returns the body of a KindHeld command, which reports that a node has the segments of these runs on its
+// disk, or has lost them.
 func HeldBody(node string, has bool, runs ...RunRef) []byte {
 	if has {
 		return heldBody(node, segmentHeld, runs)
@@ -24,7 +25,7 @@ func HeldBody(node string, has bool, runs ...RunRef) []byte {
 	return heldBody(node, segmentLost, runs)
 }
 
-// HeldNextBody is the body of KindHeld when a node has the trimmed segment of a run.
+// HeldNextBody returns the body of a KindHeld command that reports that a node has the trimmed segment of a run.
 func HeldNextBody(node string, r RunRef) []byte { return heldBody(node, nextSegmentHeld, []RunRef{r}) }
 
 func heldBody(node string, status byte, runs []RunRef) []byte {
@@ -36,7 +37,7 @@ func heldBody(node string, status byte, runs []RunRef) []byte {
 	return b
 }
 
-// applyHeld notes which node has which segments.
+// applyHeld records which node has which segments.
 func (s store) applyHeld(body []byte) error {
 	r := reader{b: body}
 	node, status := r.str8("node"), r.u8("what")
@@ -76,14 +77,14 @@ func (s store) applyHeld(body []byte) error {
 	return nil
 }
 
-// TrimBody is the body of KindTrim: a segment of that digest holds the run with gaps in the place of what one site brought. Another one proposed
-// before is forgotten.
+// TrimBody returns the body of a KindTrim command. It announces a replacement segment for the run, in which gaps
+// replace the records that one site delivered. Any replacement announced earlier is discarded.
 func TrimBody(r RunRef, segment Hash, size uint64) []byte {
 	return binary.BigEndian.AppendUint64(append(appendRunRef(nil, r), segment[:]...), size)
 }
 
-// TrimmedBody is the body of KindTrimmed: a majority of that many voters holds the trimmed segment, and it takes the place of the other. Stretches
-// are what became gaps.
+// TrimmedBody returns the body of a KindTrimmed command. It replaces the run's segment with the trimmed one, which a
+// majority of the given number of voters must hold. stretches lists the ranges that became gaps.
 func TrimmedBody(r RunRef, segment Hash, voters int, stretches []Stretch) []byte {
 	return appendStretches(append(append(appendRunRef(nil, r), segment[:]...), byte(voters)), stretches)
 }
@@ -113,7 +114,7 @@ func (s store) trim(kind uint16, run *Run, r *reader) error {
 	}
 }
 
-// countShed counts what the parent does not have of records that became gaps where they lay.
+// countShed counts as shed the records of the trimmed ranges that the parent does not hold.
 func (s store) countShed(list []Stretch) error {
 	for _, stretch := range list {
 		stream, err := s.streamState(stretch.Lane)

@@ -9,14 +9,15 @@ import (
 	"time"
 )
 
-// ProcessBytes is the length of a process's name.
+// ProcessBytes is the length of a process ID.
 const ProcessBytes = 10
 
-// Process names one run of one program: the start in milliseconds (6 bytes) and 4 random bytes. It is drawn in memory and never read from a
-// disk, so that no copy of a disk can speak in the name of another.
+// Process identifies one execution of the program: its start time in milliseconds (6 bytes) and 4 random bytes. It is
+// generated in memory and never read from disk, so that a node started from a copied disk cannot reuse the original's
+// ID.
 type Process [ProcessBytes]byte
 
-// NewProcess draws the name of a process that starts now.
+// NewProcess generates the ID of a process that starts at now.
 func NewProcess(now time.Time) (p Process) {
 	var ms [8]byte
 	binary.BigEndian.PutUint64(ms[:], uint64(now.UnixMilli()))
@@ -25,19 +26,19 @@ func NewProcess(now time.Time) (p Process) {
 	return p
 }
 
-// Started is when the process began, by its own clock.
+// Started returns the start time of the process, by its own clock.
 func (p Process) Started() time.Time {
 	return time.UnixMilli(int64(binary.BigEndian.Uint64(append([]byte{0, 0}, p[:6]...))))
 }
 
-// ID names a record for ever: 10 bytes of the process that made it and a 6-byte counter. Ids of one batch lie close together: a range finds
-// them, and they compress.
+// ID identifies a record permanently. It consists of the 10-byte ID of the process that created the record and a 6-byte
+// counter. The IDs of one batch are close together, so a range describes them and they compress well.
 type ID [16]byte
 
-// String is the id as people and the query language write it.
+// String returns the ID in hexadecimal, as it is displayed and written in queries.
 func (id ID) String() string { return hex.EncodeToString(id[:]) }
 
-// ParseID reads what String wrote.
+// ParseID parses the output of [ID.String].
 func ParseID(s string) (id ID, err error) {
 	b, err := hex.DecodeString(s)
 	if err != nil || len(b) != len(id) {
@@ -46,27 +47,27 @@ func ParseID(s string) (id ID, err error) {
 	return ID(b), nil
 }
 
-// Process is the part of the id that names who made it.
+// Process returns the ID of the process that created the record.
 func (id ID) Process() Process { return Process(id[:ProcessBytes]) }
 
-// Counter is the rest.
+// Counter returns the counter part of the ID.
 func (id ID) Counter() uint64 {
 	return binary.BigEndian.Uint64(id[8:]) & (1<<48 - 1)
 }
 
-// IDs hands out the ids of one process. Safe for concurrent use.
+// IDs generates the record IDs of one process. It is safe for concurrent use.
 type IDs struct {
 	process Process
 	last    atomic.Uint64
 }
 
-// NewIDs counts from 1 in the name of a process.
+// NewIDs returns a generator for process p whose counter starts at 1.
 func NewIDs(p Process) *IDs { return &IDs{process: p} }
 
-// Next returns an id that was never given before.
+// Next returns a new unique ID.
 func (i *IDs) Next() ID { return i.process.ID(i.last.Add(1)) }
 
-// ID is the process's id with a counter.
+// ID returns the record ID made of p and counter.
 func (p Process) ID(counter uint64) (id ID) {
 	var n [8]byte
 	binary.BigEndian.PutUint64(n[:], counter)

@@ -10,21 +10,22 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Budgets: however many lives and sites somebody invents, these are all.
+// Limits that bound the stored state, however many epochs and sites a malicious child invents.
 const (
-	EpochsMax     = 256 // of one origin
-	maxEpochBurst = 8   // of one origin in as many minutes
-	OriginsMax    = 256 // whose lives one site has granted; not counted at that site itself
+	EpochsMax     = 256 // epochs per origin
+	maxEpochBurst = 8   // epochs per origin within the same number of minutes
+	OriginsMax    = 256 // origins to which one site has granted epochs; not enforced at that site itself
 )
 
-// ErrBudget means that a child has used up what it may have.
+// ErrBudget means that a child has exceeded its limit of epochs or origins.
 var ErrBudget = errors.New("over its budget")
 
 func epochKey(origin identity.Site, epoch uint32, epochID Hash) []byte {
 	return append(appendStream(nil, Lane{Origin: origin, Epoch: epoch}), epochID[:]...)
 }
 
-// eachEpoch calls f for the lives of an origin, the oldest epoch first, with when they came here and what their parent signed, if anything.
+// eachEpoch calls f for each epoch of an origin, oldest first, with the time when it was registered here and the
+// parent's signed grant, if there is one.
 func (s store) eachEpoch(origin identity.Site, f func(epoch uint32, epochID Hash, registeredAt int64, grant []byte) bool) error {
 	return s.each(bucketEpochs, appendStr8(nil, string(origin)), func(k, v []byte) (bool, error) {
 		r := reader{b: k}
@@ -42,7 +43,8 @@ func (s store) eachEpoch(origin identity.Site, f func(epoch uint32, epochID Hash
 	})
 }
 
-// checkEpoch tells whether a life with that epoch is on record, and whether a lane of it may begin with that head.
+// checkEpoch reports whether the epoch of l is registered, and whether a range of the stream may begin with the given
+// sequence number and head.
 func (s store) checkEpoch(l Lane, first uint64, before Hash) (known, validStart bool, err error) {
 	validStart = first > 1
 	err = s.eachEpoch(l.Origin, func(epoch uint32, epochID Hash, _ int64, _ []byte) bool {
@@ -63,8 +65,8 @@ func (s store) putEpoch(v *Signed, at int64) error {
 	return s.put(bucketEpochs, epochKey(v.Origin, v.Epoch, v.Head), append(binary.BigEndian.AppendUint64(nil, uint64(at)), row...))
 }
 
-// checkEpochBudget refuses a new life when its origin has too many, or too many have come here at once: it may be tried again. A child
-// that is enrolled here was invited by a person, so there may be any number of those.
+// checkEpochBudget refuses a new epoch if its origin has too many, or has registered too many recently; the caller may
+// retry later. A child that is enrolled here was invited by an operator, so the number of such children is not limited.
 func (s store) checkEpochBudget(v *Signed, at int64, enrolled bool) error {
 	count, recent := 0, 0
 	err := s.eachEpoch(v.Origin, func(_ uint32, _ Hash, registeredAt int64, _ []byte) bool {
@@ -85,7 +87,8 @@ func (s store) checkEpochBudget(v *Signed, at int64, enrolled bool) error {
 	return s.checkChildBudget(v.By)
 }
 
-// checkChildBudget refuses another child of a site that has granted lives to too many: otherwise a county could invent counties.
+// checkChildBudget refuses another child of a site that has granted epochs to too many sites. Without this limit, a
+// county could invent any number of counties.
 func (s store) checkChildBudget(by identity.Site) error {
 	last, children := "", 0
 	err := s.each(bucketEpochs, nil, func(k, grant []byte) (bool, error) {
@@ -101,7 +104,8 @@ func (s store) checkChildBudget(by identity.Site) error {
 	return err
 }
 
-// beginEpoch gives the site a new life: an epoch that it never used, named by the command that brings it.
+// beginEpoch starts a new epoch of this site, with a number that it has never used and an epoch ID derived from the
+// command's ID and time.
 func (s store) beginEpoch(o ownSite, at time.Time, id [16]byte) (ownSite, error) {
 	o.epoch = max(o.epoch+1, uint32(min(max(at.Unix(), 1), 1<<32-2)))
 	o.epochID = gmcrypto.SM3([]byte{hashEpochID}, id[:], binary.BigEndian.AppendUint64(nil, uint64(at.UnixNano())))

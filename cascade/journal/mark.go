@@ -1,20 +1,21 @@
 package journal
 
-// Mark is how far a site has taken the batches of one class that one process formed. The process numbers them 1, 2, 3 … as it forms them, and
-// may offer each as often as it likes: from memory, from its spool, or from a copy of that spool on another machine.
+// Mark is the number of the last batch that a site has accepted from one process for one class. The process numbers its
+// batches 1, 2, 3 … as it creates them. Each may be offered any number of times: from memory, from the spool, or from a
+// copy of that spool on another machine.
 type Mark uint64
 
-// Verdict is what a site says to an offered batch.
+// Verdict is a site's response to an offered batch.
 type Verdict uint8
 
-// The verdicts.
+// Verdicts on a batch.
 const (
-	Taken      Verdict = 1 // it is committed now
-	Recognised Verdict = 2 // it was committed before
-	Early      Verdict = 3 // batches before it are missing: those first
+	Taken      Verdict = 1 // committed by this command
+	Recognised Verdict = 2 // a duplicate that was committed before
+	Early      Verdict = 3 // earlier batches are missing and must be offered first
 )
 
-// Take compares the number of a batch with the mark and returns the mark afterwards.
+// Take compares the number of a batch with the mark, and returns the new mark and the verdict.
 func (m Mark) Take(number uint64) (Mark, Verdict) {
 	switch {
 	case number == uint64(m)+1:

@@ -9,8 +9,9 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Note is a record that a site's ledger writes itself while it carries out a command: every node writes the same bytes. Its time is the command's, and
-// its second part is what the command says of whoever asked for it, sealed by that node.
+// Note is a record that a site's ledger writes itself while it applies a command, so every node writes the same bytes.
+// The record has the command's time. Its second part is the command's description of the requester, encrypted by the
+// proposing node.
 type Note struct {
 	Origin identity.Site
 	Class  wire.Class
@@ -18,7 +19,7 @@ type Note struct {
 	What   []byte
 }
 
-// Encode is the body of KindNote.
+// Encode returns the body of a KindNote command.
 func (n *Note) Encode() []byte {
 	b := append(appendStr8(nil, string(n.Origin)), byte(n.Class))
 	b = appendStr8(b, n.Type)
@@ -35,7 +36,7 @@ func (s store) applyNote(c *ledger.Command) error {
 	}
 	rec := Record{ID: ID(c.ID), At: c.At.UnixNano(), Type: n.Type, Parts: []Part{{Tag: What, Data: n.What}}}
 	if len(c.Detail) > 0 {
-		salt := gmcrypto.SM3(c.ID[:], c.Detail) // nothing to guess: it is sealed already
+		salt := gmcrypto.SM3(c.ID[:], c.Detail) // a predictable salt is safe: the detail is already encrypted
 		rec.Parts = append(rec.Parts, Part{Tag: Who, Data: c.Detail, salt: salt[:saltBytes]})
 	}
 	if err := r.end(); err != nil {

@@ -5,13 +5,13 @@ import (
 	"fmt"
 )
 
-// reader takes fixed-size fields off a byte slice. The first field that does not fit sets err; after that everything reads as zero, so that
-// callers check once.
+// reader decodes fields from a byte slice. The first field that does not fit sets err, and all later fields read as
+// zero, so callers check for an error only once.
 type reader struct {
 	b     []byte
 	off   int
 	err   error
-	names map[string]string // texts seen before, so that a thousand records share one
+	names map[string]string // interned strings, shared between records
 	last  string
 }
 
@@ -67,12 +67,12 @@ func (r *reader) hash(field string) (h Hash) {
 	return h
 }
 
-// str8 is a length byte and that many bytes.
+// str8 reads a length byte and a string of that length.
 func (r *reader) str8(field string) string {
 	return string(r.take(int(r.u8(field)), field))
 }
 
-// internedString is a text of n bytes that is likely to have been read before.
+// internedString reads a string of n bytes, reusing an equal string that was read before.
 func (r *reader) internedString(n int) string {
 	b := r.take(n, "text")
 	if string(b) == r.last {
@@ -82,7 +82,7 @@ func (r *reader) internedString(n int) string {
 	if !ok {
 		s = string(b)
 	}
-	if r.last != "" { // most readers meet one name, and need no map
+	if r.last != "" { // most readers see only one string and need no map
 		if r.names == nil {
 			r.names = map[string]string{}
 		}
@@ -92,7 +92,7 @@ func (r *reader) internedString(n int) string {
 	return s
 }
 
-// end wants nothing left over.
+// end returns the first error, or an error if any bytes remain unread.
 func (r *reader) end() error {
 	if r.err == nil && r.off != len(r.b) {
 		r.fail("%d bytes are left over", len(r.b)-r.off)

@@ -16,33 +16,34 @@ const (
 	saltBytes      = 16
 )
 
-// Tag says what a part tells, so that a relay can withhold it without reading it.
+// Tag identifies the kind of content in a part, so that a relay can withhold the part without reading it.
 type Tag uint8
 
-// The tags.
+// Tags of parts.
 const (
-	What Tag = 1 // what happened: never withheld alone
-	Who  Tag = 2 // addresses, accounts, excerpts: whom it happened to
+	What Tag = 1 // the event itself; never withheld on its own
+	Who  Tag = 2 // the parties involved: addresses, accounts, excerpts
 )
 
-// tagWithheld marks a part of which only the hash is left.
+// tagWithheld marks a part that has been replaced by its hash.
 const tagWithheld = 0x80
 
-// salted tells whether parts of this tag begin with random bytes: whoever holds only the hash could otherwise try all addresses.
+// salted reports whether parts with this tag begin with a random salt. Without it, the holder of a hash could recover
+// an address by trying all of them.
 func (t Tag) salted() bool { return t != What }
 
-// Part is what of a record may be withheld together.
+// Part is a section of a record that can be withheld as a unit.
 type Part struct {
 	Tag      Tag
-	Data     []byte // without the random bytes
+	Data     []byte // without the salt
 	salt     []byte
 	withheld *Hash // set when only the hash is left
 }
 
-// Withheld tells whether a relay kept the content back.
+// Withheld reports whether a relay has replaced the content with its hash.
 func (p *Part) Withheld() bool { return p.withheld != nil }
 
-// sum is the digest of the part's content with its random bytes.
+// sum returns the digest of the part's salt and content.
 func (p *Part) sum() Hash {
 	if p.withheld != nil {
 		return *p.withheld
@@ -53,16 +54,16 @@ func (p *Part) sum() Hash {
 	return gmcrypto.SM3(p.salt, p.Data)
 }
 
-// Record is one thing that happened, as its origin wrote it down.
+// Record is one event, as its origin recorded it.
 type Record struct {
 	ID    ID
 	At    int64  // event time, ns since 1970 UTC, by the origin's clock
-	Level uint8  // 0 where the type has none, otherwise 1 to 4, 4 the gravest
-	Type  string // what the parts are, e.g. "alert"; relays pass types they do not know
+	Level uint8  // severity from 1 to 4 (highest); 0 if the type has none
+	Type  string // format of the parts, e.g. "alert"; relays forward unknown types
 	Parts []Part
 }
 
-// Payload is the content of all parts that were not withheld, one after the other.
+// Payload returns the concatenated content of all parts that were not withheld.
 func (r *Record) Payload() []byte {
 	if len(r.Parts) == 1 {
 		return r.Parts[0].Data
@@ -74,7 +75,8 @@ func (r *Record) Payload() []byte {
 	return b
 }
 
-// Check tells why a record cannot go into a ledger; it is asked before a batch is formed, so that a bad record is refused alone.
+// Check returns an error if the record is not valid for a ledger. It is called before a batch is formed, so that only
+// the invalid record is refused.
 func (r *Record) Check() error {
 	size := 0
 	for i := range r.Parts {
@@ -98,7 +100,8 @@ func (r *Record) Check() error {
 	return nil
 }
 
-// appendHeader writes what is hashed in clear: id 16, event time i64, level u8, type str8, a tag a part.
+// appendHeader appends the fields that are hashed directly: id 16, event time i64, level u8, type str8, and one tag per
+// part.
 func (r *Record) appendHeader(b []byte) []byte {
 	b = append(b, r.ID[:]...)
 	b = binary.BigEndian.AppendUint64(b, uint64(r.At))
@@ -110,8 +113,8 @@ func (r *Record) appendHeader(b []byte) []byte {
 	return b
 }
 
-// appendTo writes the record as it lies in a batch: id 16, event time i64, level u8, type str8, u8 parts, and for each part its tag and either
-// u32 length and content, or, with the tag's highest bit set, the hash.
+// appendTo appends the record in batch format: id 16, event time i64, level u8, type str8, u8 parts. Each part follows
+// as its tag and either a u32 length and the content or, if the tag's highest bit is set, the hash.
 func (r *Record) appendTo(b []byte) []byte {
 	b = append(b, r.ID[:]...)
 	b = binary.BigEndian.AppendUint64(b, uint64(r.At))
@@ -133,7 +136,8 @@ func (r *Record) appendTo(b []byte) []byte {
 	return b
 }
 
-// readRecord reads what appendTo wrote; content aliases the reader's bytes. parts is where the record's parts are kept.
+// readRecord decodes the output of appendTo into out, whose content aliases the reader's bytes. The record's parts are
+// appended to parts, which is returned.
 func readRecord(r *reader, out *Record, parts []Part) []Part {
 	copy(out.ID[:], r.take(len(out.ID), "id"))
 	out.At, out.Level = int64(r.u64("event time")), r.u8("level")
@@ -165,7 +169,8 @@ func readRecord(r *reader, out *Record, parts []Part) []Part {
 	return parts
 }
 
-// Withhold replaces a part's content by its hash. The record's place in the chain stays proven, and so does the part when it is shown later.
+// Withhold replaces the content of the part with this tag by its hash. The record can still be verified against the
+// chain, and so can the part if it is disclosed later.
 func (r *Record) Withhold(tag Tag) {
 	for i := range r.Parts {
 		if p := &r.Parts[i]; p.Tag == tag && p.withheld == nil {

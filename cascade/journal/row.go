@@ -9,39 +9,40 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Lane names a sequence of records: those of one class that an origin made in one of its lives.
+// Lane identifies a stream: the hash chain of the records of one class that an origin produced in one epoch.
 type Lane struct {
 	Origin identity.Site
-	Epoch  uint32 // the second in which the life began, by the origin's clock
+	Epoch  uint32 // the second in which the epoch began, by the origin's clock
 	Class  wire.Class
 }
 
-// String is for logs and errors.
+// String formats the stream as origin/epoch/class, for logs and errors.
 func (l Lane) String() string { return fmt.Sprintf("%s/%d/%s", l.Origin, l.Epoch, l.Class.Word()) }
 
-// Entry is a batch or a gap as it lies in a site's journal.
+// Entry is a batch or a gap as it is stored in a site's journal.
 type Entry struct {
 	Lane
-	Position uint64 // of its first record among all of the class, in the order this site took them
-	First    uint64 // sequence of its first record in the lane
+	Position uint64 // index of its first record among all records of the class, in the order this site accepted them
+	First    uint64 // sequence number of its first record in the stream
 	Before   Hash   // the chain's head before it
-	Ingest   int64  // when the origin's ledger took it, by the origin's clock
-	Received int64  // when this site's ledger took it
-	Outline         // of a gap only Records is set
-	Gap      *Gap   // nil: a batch
+	Ingest   int64  // when the origin's ledger accepted it, by the origin's clock
+	Received int64  // when this site's ledger accepted it
+	Outline         // for a gap, only Records is set
+	Gap      *Gap   // nil for a batch
 	sealed   []byte
-	plain    []byte // instead of sealed, when it comes from a segment
+	plain    []byte // set instead of sealed when the entry comes from a segment
 }
 
-// Gap stands where records were given up, so that the chain goes on and the books say who did it.
+// Gap is a placeholder for discarded records. It keeps the chain unbroken, and lets reconciliation show which site
+// discarded them.
 type Gap struct {
-	After  Hash          // the chain's head behind it
-	By     identity.Site // who gave them up
+	After  Hash          // the chain's head after the gap
+	By     identity.Site // the site that discarded the records
 	Reason string
 	At     int64
 }
 
-// After is the chain's head behind the entry.
+// After returns the chain's head after the entry.
 func (e *Entry) After() Hash {
 	if e.Gap != nil {
 		return e.Gap.After
@@ -49,29 +50,30 @@ func (e *Entry) After() Hash {
 	return Next(e.Before, e.First, e.Records, e.Ingest, e.Root)
 }
 
-// Link is the entry's place in the chain.
+// Link returns the entry's range in the chain.
 func (e *Entry) Link() Link {
 	return Link{First: e.First, Before: e.Before, Last: e.First + uint64(e.Records) - 1, After: e.After()}
 }
 
-// IngestTime and ReceivedTime are for people.
+// IngestTime returns the time when the origin's ledger accepted the entry.
 func (e *Entry) IngestTime() time.Time { return time.Unix(0, e.Ingest) }
 
-// ReceivedTime is when this site's ledger took the entry.
+// ReceivedTime returns the time when this site's ledger accepted the entry.
 func (e *Entry) ReceivedTime() time.Time { return time.Unix(0, e.Received) }
 
-// Sealer seals batches with the site's data key; *gmcrypto.Sealer is one. Both append to dst.
+// Sealer encrypts and decrypts batches with the site's data key. *gmcrypto.Sealer implements it. Both methods append to
+// dst.
 type Sealer interface {
 	Seal(dst, plaintext, aad []byte) []byte
 	Open(dst, sealed, aad []byte) ([]byte, error)
 }
 
-// sealContext binds a sealed batch to its class and content.
+// sealContext returns the associated data that binds an encrypted batch to its class and content.
 func sealContext(class wire.Class, root Hash) []byte {
 	return append(append(make([]byte, 0, 24+len(root)), "fengsui batch v2"...), append([]byte{byte(class)}, root[:]...)...)
 }
 
-// Packed opens the batch; see Codec.Unpack.
+// Packed decrypts the batch and returns its compressed records; see Codec.Unpack.
 func (e *Entry) Packed(s Sealer) ([]byte, error) {
 	if e.Gap != nil {
 		return nil, fmt.Errorf("opening %s from sequence %d: %d records were given up by %s: %s", e.Lane, e.First, e.Records, e.Gap.By, e.Gap.Reason)
@@ -86,10 +88,10 @@ func (e *Entry) Packed(s Sealer) ([]byte, error) {
 const (
 	rowBatch = 1
 	rowGap   = 2
-	rowPlain = 3 // a batch that the ledger made itself: it has no key, and what is secret in it comes sealed
+	rowPlain = 3 // an unencrypted batch created by the ledger, which has no key; its secrets arrive already encrypted
 
 	reasonBytesMax  = 200
-	sealOverheadMax = 512 // what sealing may add
+	sealOverheadMax = 512 // bytes that encryption may add
 	outlineBytes    = 32 + 2 + 4 + 8 + 8 + 1 + ProcessBytes + 6 + 6
 )
 
@@ -135,7 +137,8 @@ func readGap(r *reader) (records int, g *Gap) {
 	return records, g
 }
 
-// GapRecordsMax is what one gap stands for at most; more is several gaps. A segment's blocks count their records in 32 bits.
+// GapRecordsMax is the maximum number of records in one gap; a larger loss takes several gaps. A segment's blocks count
+// their records in 32 bits.
 const GapRecordsMax = RunRecordsMax
 
 func appendStream(b []byte, l Lane) []byte {
@@ -151,7 +154,7 @@ func readStream(r *reader, class wire.Class) Lane {
 	return l
 }
 
-// appendRow writes the entry as the journal keeps it, without its class and position, which are the key.
+// appendRow appends the entry in its storage format, without its class and position, which form the key.
 func (e *Entry) appendRow(b []byte) []byte {
 	kind := byte(rowBatch)
 	if e.Gap != nil {
@@ -171,7 +174,7 @@ func (e *Entry) appendRow(b []byte) []byte {
 	return append(append(appendOutline(b, &e.Outline), e.sealed...), e.plain...)
 }
 
-// readRow reads what appendRow wrote; the sealed bytes alias b.
+// readRow decodes the output of appendRow. The entry's encrypted bytes alias b.
 func readRow(class wire.Class, position uint64, b []byte) (*Entry, error) {
 	r := reader{b: b}
 	kind := r.u8("kind")

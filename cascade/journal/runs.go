@@ -9,46 +9,48 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// When a run closes. All of it is a function of the state, so that it closes at the same entry on every node.
+// Limits at which a run is closed. They depend only on replicated state, so a run closes at the same entry on every
+// node.
 const (
-	RunRecordsMax = 131_072 // a gap counts as one: who claims many lost records must not close a run with each claim
+	RunRecordsMax = 131_072 // a gap counts as one record, so that claims of large losses cannot close a run each
 	RunBytesMax   = 16 << 20
 	RunTimeMax    = 30 * 24 * time.Hour
 	openBytesMax  = 96 << 20 // all open runs together; the largest closes first
 	holdersMax    = 16
 )
 
-// Run is what the state knows of a closed or open stretch of a class's journal.
+// Run describes a contiguous range of a class's journal. It is open while entries are added, and is archived as one
+// segment file after it closes.
 type Run struct {
 	Class   wire.Class
 	Number  uint64
 	First   uint64 // position of its first record
 	Records uint64
-	Weight  uint64 // its records, a gap counted as one
-	Bytes   uint64 // in the state
-	Opened  int64  // when its first entry was taken
-	Newest  int64  // when its last entry was taken
+	Weight  uint64 // number of records, with each gap counted as one
+	Bytes   uint64 // size in the replicated state
+	Opened  int64  // when its first entry was accepted
+	Newest  int64  // when its last entry was accepted
 	Closed  bool
-	Dropped bool // its entries have left the state: they lie in the segment
-	Expired bool // the segment may go, too
-	Held    bool // by a person: neither may it expire nor be shed
+	Dropped bool // its entries were removed from the state and exist only in the segment
+	Expired bool // the segment may be deleted too
+	Held    bool // an operator has placed a hold: it may neither expire nor be shed
 	Sealed  bool
 	Segment Hash     // digest of the segment's file
 	Size    uint64   // of the segment's file
 	Holders []string // nodes that have the segment on their disk
-	Next    File     // a segment with less in it, which takes the place of this one when a majority holds it
-	Past    Hash     // the segment before this one, to be removed
-	Given   uint64   // records that were given up where they lay
+	Next    File     // a trimmed segment that replaces this one once a majority holds it
+	Past    Hash     // the previous segment, to be removed
+	Given   uint64   // number of records that trimming replaced with gaps
 }
 
-// File is a segment's file, and who has it.
+// File describes a segment file and the nodes that hold it.
 type File struct {
 	Segment Hash
 	Size    uint64
 	Holders []string
 }
 
-// Any tells whether there is one.
+// Any reports whether f refers to a segment.
 func (f *File) Any() bool { return f.Segment != Hash{} }
 
 func appendFile(b []byte, segment Hash, size uint64, holders []string) []byte {
@@ -67,7 +69,7 @@ func readFile(r *reader) (f File) {
 	return f
 }
 
-// End is the position behind the run's last record.
+// End returns the position after the run's last record.
 func (r *Run) End() uint64 { return r.First + r.Records }
 
 const (
@@ -115,7 +117,7 @@ func readRun(key, v []byte) (*Run, error) {
 	return out, nil
 }
 
-// run returns what is known of a run, or nil.
+// run returns the run with the given class and number, or nil if there is none.
 func (s store) run(class wire.Class, number uint64) (*Run, error) {
 	key := runKey(class, number)
 	v := s.get(bucketRuns, key)
@@ -125,7 +127,7 @@ func (s store) run(class wire.Class, number uint64) (*Run, error) {
 	return readRun(key, v)
 }
 
-// Keys inside a run's bucket: an entry by its position, and a place in a lane's chain by lane and last sequence.
+// Key prefixes in a run's bucket. Entries are keyed by position, and chain heads by stream and last sequence number.
 const (
 	prefixEntry = 'n'
 	prefixHead  = 'x'
@@ -139,7 +141,7 @@ func headKey(l Lane, last uint64) []byte {
 	return binary.BigEndian.AppendUint64(appendStream([]byte{prefixHead}, l), last)
 }
 
-// addEntry puts an entry at the end of its class's journal, and sets its position. The lane is the caller's to change.
+// addEntry appends an entry to its class's journal and sets its position. The caller must update the stream's state.
 func (s store) addEntry(e *Entry, at int64) error {
 	class, err := s.class(e.Class)
 	if err != nil {
@@ -173,7 +175,7 @@ func (s store) addEntry(e *Entry, at int64) error {
 	if err != nil {
 		return fmt.Errorf("opening run %d of %s: %w", run.Number, e.Class.Word(), err)
 	}
-	// Positions only grow, so pages fill from the left: leave little room in them.
+	// Positions only increase, so pages fill from the left and need little free space.
 	b.FillPercent = 0.9
 	after := e.After()
 	indexKey := binary.BigEndian.AppendUint64(headKey(e.Lane, e.First+uint64(e.Records)-1), e.Position)
@@ -191,7 +193,7 @@ func (s store) addEntry(e *Entry, at int64) error {
 	return nil
 }
 
-// closeLargestRun closes the largest open run when all together are too large.
+// closeLargestRun closes the largest open run if the open runs together exceed openBytesMax.
 func (s store) closeLargestRun() error {
 	var largest *Run
 	total := uint64(0)
@@ -226,7 +228,7 @@ func (s store) closeRun(run *Run) error {
 	return errors.Join(s.putRun(run), s.putClass(class))
 }
 
-// dropData lets the entries of a run go.
+// dropData deletes the entries of a run from the replicated state.
 func (s store) dropData(run *Run) error {
 	data, err := s.subBucket(bucketData)
 	if err != nil {

@@ -6,7 +6,8 @@ import (
 	"fengsui/gmcrypto/sm3batch"
 )
 
-// scratch is the memory that forming or checking one batch needs for a moment. Nothing that is returned may point into it.
+// scratch holds reusable buffers for forming or checking one batch. Values returned to the package's callers must not
+// point into it.
 type scratch struct {
 	plain, packed []byte
 	records       []Record
@@ -26,7 +27,8 @@ func getScratch() *scratch {
 
 func (s *scratch) release() { scratchPool.Put(s) }
 
-// appendLeaves hashes all parts together, and then all leaves.
+// appendLeaves appends the leaf hash of each record to dst. It hashes all parts in one SM3 batch, and then all leaves
+// in another.
 func (s *scratch) appendLeaves(dst []Hash, records []Record) []Hash {
 	for i := range records {
 		for j := range records[i].Parts {
@@ -51,7 +53,7 @@ func (s *scratch) appendLeaves(dst []Hash, records []Record) []Hash {
 	return s.hashes.Sums(dst)
 }
 
-// root is the hash under which records enter the chain.
+// root returns the root hash of the records, which represents them in the chain.
 func (s *scratch) root(records []Record) Hash {
 	s.leaves = s.appendLeaves(s.leaves[:0], records)
 	var root Hash

@@ -12,15 +12,16 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The life of a run after it has closed. The leader proposes each step; files are written and durable before it does.
+// Lifecycle of a run (a range of the journal that is archived as one segment file). The leader proposes each step after
+// the files that it needs are durable.
 //
 //	open ──close──▶ closed ──sealed──▶ has a segment ──held by a majority──▶ ──drop──▶ only the segment ──expire──▶ only this row
-//	                                                                            shed: gaps take the place of what was not delivered
+//	                                                                            shed: gaps replace undelivered records
 //
-// What one site brought can be taken out of a run that others share with it: trim names a segment with gaps in its place, and when a majority
-// holds that, trimmed puts it in the place of the other.
+// The records that one site delivered can be removed from a run that it shares with others. KindTrim announces a
+// segment with gaps in their place. Once a majority holds that segment, KindTrimmed makes it the run's segment.
 
-// LegalFloor is how long logs and history must be kept at least: six months, T/DSAG 003-2025 §6.2 c.
+// LegalFloor is the minimum retention of logs and history: six months, T/DSAG 003-2025 §6.2 c.
 const LegalFloor = 184 * 24 * time.Hour
 
 // RunRef names a run in a command.
@@ -35,20 +36,22 @@ func appendRunRef(b []byte, r RunRef) []byte {
 	return binary.BigEndian.AppendUint64(append(b, byte(r.Class)), r.Number)
 }
 
-// CloseBody is the body of KindClose: end the open run, whose first entry is old.
+// CloseBody returns the body of a KindClose command, which closes an open run whose first entry is old.
 func CloseBody(r RunRef) []byte { return appendRunRef(nil, r) }
 
-// SealedBody is the body of KindSealed: a closed run is in the segment of that digest. The first one stands, until fewer than a majority of
-// voters hold it and another is proposed.
+// SealedBody returns the body of a KindSealed command, which records that a closed run has been written to the segment
+// with that digest. A later command can replace the segment only while fewer than a majority of voters hold it.
 func SealedBody(r RunRef, segment Hash, size uint64, voters int) []byte {
 	b := append(appendRunRef(nil, r), segment[:]...)
 	return append(binary.BigEndian.AppendUint64(b, size), byte(voters))
 }
 
-// DropBody is the body of KindDrop: a majority of that many voters holds the segment, and the run's entries leave the state.
+// DropBody returns the body of a KindDrop command, which removes the run's entries from the state. A majority of the
+// given number of voters must hold the segment.
 func DropBody(r RunRef, voters int) []byte { return append(appendRunRef(nil, r), byte(voters)) }
 
-// ExpireBody is the body of KindExpire: the run's time is over. At the top of the tree there is no parent that must have it first.
+// ExpireBody returns the body of a KindExpire command, which ends the run's retention. The parent must already hold the
+// run's records, unless top says that this is the top site.
 func ExpireBody(r RunRef, top bool) []byte { return appendFlag(appendRunRef(nil, r), top) }
 
 func appendFlag(b []byte, set bool) []byte {
@@ -58,16 +61,17 @@ func appendFlag(b []byte, set bool) []byte {
 	return append(b, 0)
 }
 
-// HoldBody is the body of KindHold: a person keeps a run, or lets it go.
+// HoldBody returns the body of a KindHold command, with which an operator places or releases a hold on a run.
 func HoldBody(r RunRef, hold bool) []byte { return appendFlag(appendRunRef(nil, r), hold) }
 
-// Stretch is what a run holds of one lane without a hole.
+// Stretch is an unbroken range of one stream within a run.
 type Stretch struct {
 	Lane
 	Link
 }
 
-// ShedBody is the body of KindShed: the run is given up by a site for a reason. Stretches are all it holds; what the parent has not becomes gaps.
+// ShedBody returns the body of a KindShed command, with which a site discards a run for the given reason. stretches
+// must list the run's whole content. Records that the parent does not hold become gaps.
 func ShedBody(r RunRef, by identity.Site, reason string, stretches []Stretch) []byte {
 	b := appendStr8(appendRunRef(nil, r), string(by))
 	b = appendStr8(b, reason[:min(len(reason), reasonBytesMax)])
@@ -95,7 +99,7 @@ func readStretches(r *reader, class wire.Class) (list []Stretch) {
 	return list
 }
 
-// applyRunCommand carries out the commands that name one run first.
+// applyRunCommand applies the commands whose body begins with a RunRef.
 func (s store) applyRunCommand(kind uint16, at int64, body []byte) error {
 	r := reader{b: body}
 	ref := RunRef{wire.Class(r.u8("class")), r.u64("run")}
@@ -161,7 +165,7 @@ func (s store) applyRunCommand(kind uint16, at int64, body []byte) error {
 	return s.putRun(run)
 }
 
-// checkCanExpire says why a run must stay.
+// checkCanExpire returns an error if the run must be kept.
 func (s store) checkCanExpire(run *Run, at int64, top bool) error {
 	class, err := s.class(run.Class)
 	switch {
@@ -179,7 +183,7 @@ func (s store) checkCanExpire(run *Run, at int64, top bool) error {
 	return nil
 }
 
-// shed puts gaps into the journal for all that the parent does not have, and lets the run go.
+// shed appends gaps for all records of the run that the parent does not hold, and discards the run.
 func (s store) shed(run *Run, at int64, r *reader) error {
 	gap := Gap{By: identity.Site(r.str8("site")), Reason: r.str8("reason"), At: at}
 	list := readStretches(r, run.Class)
@@ -208,7 +212,8 @@ func (s store) shed(run *Run, at int64, r *reader) error {
 	return s.dropData(run)
 }
 
-// addGaps puts gaps in the place of a link, as many as it takes. Between them the chain goes by heads of their own, since those of the records may be gone.
+// addGaps appends as many gaps as are needed to cover missing. The heads between these gaps are synthesized, because
+// the records' own heads may have been deleted.
 func (s store) addGaps(l Lane, missing Link, gap Gap, at int64) error {
 	for first, before := missing.First, missing.Before; first <= missing.Last; {
 		g, n := gap, min(missing.Last-first+1, GapRecordsMax)
@@ -224,7 +229,8 @@ func (s store) addGaps(l Lane, missing Link, gap Gap, at int64) error {
 	return nil
 }
 
-// subtractRanges is what of a link lies in none of the pieces. Pieces end at heads of the same chain: whoever noted them has seen to that.
+// subtractRanges returns the parts of l that no piece covers. The pieces must end at heads of the same chain as l; the
+// code that recorded them has ensured this.
 func subtractRanges(l Link, pieces Ends) (rest []Link) {
 	pieces = slices.Clone(pieces)
 	slices.SortFunc(pieces, func(a, b Link) int { return cmp.Compare(a.First, b.First) })

@@ -14,25 +14,27 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// What a statement says. The numbers are a file format.
+// Kinds of statements. The numbers are stored on disk and must not change.
 const (
-	Granted  byte = 1 // the parent knows this life of a child: Head is the life
-	Headed   byte = 2 // the origin had this head at this sequence
-	Receipts byte = 3 // the parent has the lane up to this sequence, with this head
+	Granted  byte = 1 // a grant: the parent recognizes this epoch of a child; Head is the epoch ID
+	Headed   byte = 2 // a signed head: the origin had this head at this sequence number
+	Receipts byte = 3 // a receipt: the parent holds the stream up to this sequence number, with this head
 )
 
-// labels keep a signature of one kind from being passed off as another.
+// labels gives each kind of statement its own signature domain, so that a signature of one kind is not valid for
+// another.
 var labels = map[byte]gmcrypto.Label{
 	Granted:  "fengsui grant v1",
 	Headed:   "fengsui head v1",
 	Receipts: "fengsui receipt v1",
 }
 
-// Statement is what a site signs about a lane. A head covers everything before it, so one signature does for all.
+// Statement is a claim that a site signs about a stream. A head covers all records before it, so one signature covers
+// them all.
 type Statement struct {
 	Kind byte
-	By   identity.Site // who signs
-	Lane               // of a grant only origin and epoch
+	By   identity.Site // the signer
+	Lane               // the stream; a grant sets only origin and epoch
 	Seq  uint64
 	Head Hash
 	At   int64 // the signer's clock
@@ -56,7 +58,8 @@ type Verifier interface {
 	Verify(chain []*identity.Certificate, now time.Time) (identity.Peer, error)
 }
 
-// bytes is what is signed and stored: kind u8 ‖ by str8 ‖ origin str8 ‖ epoch u32 ‖ class u8 ‖ sequence u64 ‖ head ‖ clock i64.
+// bytes returns the encoding that is signed and stored: kind u8 ‖ by str8 ‖ origin str8 ‖ epoch u32 ‖ class u8 ‖
+// sequence u64 ‖ head ‖ clock i64.
 func (s *Statement) bytes() []byte {
 	b := appendStr8([]byte{s.Kind}, string(s.By))
 	b = append(appendStream(b, s.Lane), byte(s.Class))
@@ -75,7 +78,7 @@ func readStatement(r *reader) (s Statement) {
 	return s
 }
 
-// Sign signs a statement in the name of the signer's site.
+// Sign signs the statement with the key of the signer's site.
 func (s Statement) Sign(by Signer) (*Signed, error) {
 	sum := gmcrypto.SM3(s.bytes())
 	for {
@@ -84,14 +87,15 @@ func (s Statement) Sign(by Signer) (*Signed, error) {
 		if err != nil {
 			return nil, fmt.Errorf("signing a statement about %s: %w", s.Lane, err)
 		}
-		if slices.EqualFunc(chain, by.Chain(), bytes.Equal) { // else the site's key has changed between the two
+		if slices.EqualFunc(chain, by.Chain(), bytes.Equal) { // otherwise the site's key changed between Chain and Sign, so retry
 			return &Signed{Statement: s, Signature: sig, Chain: chain}, nil
 		}
 	}
 }
 
-// Verify tells whether the site that the statement names has signed it: its certificate leads to a trusted root and was valid at the time that the
-// statement gives. Any site of a higher tier may have been the parent: whether it was, the chart says.
+// Verify checks that the site named in the statement has signed it. The certificate must lead to a trusted root, and
+// have been valid at the statement's time. Any site of a higher tier is accepted as the parent; only the topology shows
+// whether it really was.
 func (s *Signed) Verify(trust Verifier) error {
 	chain := make([]*identity.Certificate, 0, len(s.Chain))
 	for i, der := range s.Chain {
@@ -124,7 +128,7 @@ const (
 	signedBytesMax    = 1024 + wire.ChainCertsMax*(wire.CertBytesMax+4)
 )
 
-// Encode writes the statement for another site or an export.
+// Encode encodes the signed statement for another site or an export.
 func (s *Signed) Encode() []byte {
 	b := appendStr8(s.bytes(), string(s.Signature))
 	return append(b, encodeChain(s.Chain)...)
@@ -154,7 +158,7 @@ func readChain(r *reader) (chain [][]byte) {
 	return chain
 }
 
-// DecodeSigned reads what Encode wrote; it believes nothing.
+// DecodeSigned decodes the output of [Signed.Encode], treating b as untrusted. It does not verify the signature.
 func DecodeSigned(b []byte) (*Signed, error) {
 	if len(b) > signedBytesMax {
 		return nil, fmt.Errorf("a signed statement of %d bytes, at most %d", len(b), signedBytesMax)
@@ -172,10 +176,11 @@ func DecodeSigned(b []byte) (*Signed, error) {
 	return s, nil
 }
 
-// maxStatementsPerStream is how many statements of a kind are kept of each lane: the newest.
+// maxStatementsPerStream is the number of most recent statements of each kind that are kept for a stream.
 const maxStatementsPerStream = 16
 
-// applyAttest stores signed statements, each checked by whoever proposed it. Their chains are stored once.
+// applyAttest stores signed statements, which the proposer has already verified. Each certificate chain is stored only
+// once.
 func (s store) applyAttest(at int64, body []byte, enrolled bool) error {
 	r := reader{b: body}
 	var list []*Signed
@@ -189,7 +194,7 @@ func (s store) applyAttest(at int64, body []byte, enrolled bool) error {
 	if err := r.end(); err != nil {
 		return fmt.Errorf("vouch: %w", err)
 	}
-	for _, v := range list { // all are looked at before one is written
+	for _, v := range list { // check all statements before writing any
 		if v.Kind == Granted && s.get(bucketEpochs, epochKey(v.Origin, v.Epoch, v.Head)) == nil {
 			if err := s.checkEpochBudget(v, at, enrolled); err != nil {
 				return err
@@ -210,7 +215,7 @@ func (s store) applyAttest(at int64, body []byte, enrolled bool) error {
 	return nil
 }
 
-// AttestBody is the body of KindAttest.
+// AttestBody returns the body of a KindAttest command.
 func AttestBody(list ...*Signed) []byte {
 	b := binary.BigEndian.AppendUint16(nil, uint16(len(list)))
 	for _, v := range list {
@@ -223,7 +228,8 @@ func AttestBody(list ...*Signed) []byte {
 
 func statementKeyPrefix(kind byte, l Lane) []byte { return append([]byte{kind}, streamKey(l)...) }
 
-// encodeStored is a statement with its signature, and its chain by name.
+// encodeStored returns the storage format of a signed statement, which refers to its certificate chain by hash. It
+// stores the chain if it is new.
 func (s store) encodeStored(v *Signed) ([]byte, error) {
 	chain := encodeChain(v.Chain)
 	chainHash := gmcrypto.SM3(chain)

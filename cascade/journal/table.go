@@ -13,21 +13,22 @@ import (
 
 // Buckets of the table; DESIGN.md has the layouts.
 var (
-	bucketStreams    = []byte("lanes")   // class, origin, epoch        → strands and counts
-	bucketEpochs     = []byte("lives")   // origin, epoch, life         → the parent's grant
-	bucketMarks      = []byte("marks")   // class, process              → number of the last batch taken
+	bucketStreams    = []byte("lanes")   // class, origin, epoch → branches and counts
+	bucketEpochs     = []byte("lives")   // origin, epoch, epoch ID → the parent's grant
+	bucketMarks      = []byte("marks")   // class, process → number of the last accepted batch
 	bucketClasses    = []byte("classes") // class                       → next position, open run
-	bucketRuns       = []byte("runs")    // class, run                  → what is known of it, also when its records have gone
+	bucketRuns       = []byte("runs")    // class, run → the run's metadata, kept after its records are deleted
 	bucketData       = []byte("data")    // class, run                  → a bucket with the entries of the run
-	bucketStatements = []byte("vouched") // kind, lane, sequence        → signed statements
-	bucketChains     = []byte("chains")  // SM3                         → certificates of whoever signed them
-	keyOwnSite       = []byte("own")     // this site, its epoch and life
+	bucketStatements = []byte("vouched") // kind, stream, sequence → signed statements
+	bucketChains     = []byte("chains")  // SM3 → certificate chain of a signer
+	keyOwnSite       = []byte("own")     // this site's code, epoch and epoch ID
 )
 
-// store is the table's bucket with what lies in it.
+// store wraps the table's bucket with accessors for its contents.
 type store struct{ *bbolt.Bucket }
 
-// subBucket returns one of the buckets; for writing it is made when missing, for reading it may be nil.
+// subBucket returns the named bucket. A missing bucket is created in a write transaction, and is nil in a read
+// transaction.
 func (s store) subBucket(name []byte) (*bbolt.Bucket, error) {
 	if b := s.Bucket.Bucket(name); b != nil || !s.Writable() {
 		return b, nil
@@ -78,7 +79,7 @@ func (s store) each(name, prefix []byte, f func(key, value []byte) (bool, error)
 	return nil
 }
 
-// ownSite is what a site knows of itself.
+// ownSite holds this site's code and current epoch.
 type ownSite struct {
 	origin  identity.Site
 	epoch   uint32
@@ -108,29 +109,29 @@ func (s store) putOwnSite(o ownSite) error {
 	return nil
 }
 
-// LaneState is what a site knows of a lane.
+// LaneState is a site's state for one stream.
 type LaneState struct {
 	Lane
-	Ends  Ends   // held here
-	Above Ends   // pieces of them that the parent holds
+	Ends  Ends   // branches held at this site
+	Above Ends   // ranges of them that the parent holds
 	Shed  uint64 // records in gaps
-	Bytes uint64 // taken, sealed
-	At    int64  // of the last taken
+	Bytes uint64 // encrypted bytes accepted
+	At    int64  // when the last entry was accepted
 
-	Disputed uint64 // sequence at which the origin signed another head; 0: none
-	Excused  bool   // a person let it go on all the same
+	Disputed uint64 // sequence number at which the origin signed a different head; 0 if none
+	Excused  bool   // an operator resumed the stream despite the dispute
 }
 
-// Produced is how many records the lane is known to have; two lives in one lane count both.
+// Produced returns the number of records that the stream is known to have. Records of overlapping branches all count.
 func (s *LaneState) Produced() uint64 { return s.Ends.Records() }
 
-// Delivered is how many of them the parent holds. It only ever understates.
+// Delivered returns the number of records that the parent holds. It may be too low, but never too high.
 func (s *LaneState) Delivered() uint64 {
 	n := min(s.Above.Records(), s.Produced())
 	return n - min(n, s.Shed)
 }
 
-// Pending is how many still wait for the parent: produced = delivered + shed + pending.
+// Pending returns the number of records that are still to be delivered: produced = delivered + shed + pending.
 func (s *LaneState) Pending() uint64 { return s.Produced() - s.Delivered() - s.Shed }
 
 func streamKey(l Lane) []byte { return appendStream([]byte{byte(l.Class)}, l) }
@@ -181,7 +182,7 @@ func (s store) putStream(l *LaneState) error {
 	return s.put(bucketStreams, streamKey(l.Lane), appendFlag(v, l.Excused))
 }
 
-// ClassState is where the journal of a class stands.
+// ClassState holds the current positions in the journal of a class.
 type ClassState struct {
 	Class wire.Class
 	Next  uint64 // position of the next record; the first is 1
@@ -211,7 +212,7 @@ func (s store) putClass(c *ClassState) error {
 	return s.put(bucketClasses, []byte{byte(c.Class)}, v)
 }
 
-// runKey names a run in runs and data.
+// runKey returns the key of a run in bucketRuns and bucketData.
 func runKey(class wire.Class, run uint64) []byte {
 	return binary.BigEndian.AppendUint64([]byte{byte(class)}, run)
 }

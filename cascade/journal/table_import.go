@@ -8,19 +8,19 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// Importer fills a journal that no node is running on with records that already have a sequence and times.
-// It is good for one write transaction.
+// Importer loads records that already have sequence numbers and times into the journal of a stopped node. It is valid
+// for one write transaction.
 type Importer struct{ s store }
 
-// NewImporter writes into the journal's bucket.
+// NewImporter returns an Importer that writes to the journal's bucket.
 func NewImporter(b *bbolt.Bucket) Importer { return Importer{store{b}} }
 
-// SaltedPart is a part whose random bytes are given, so that several sites can form the same batch.
+// SaltedPart returns a part with the given salt instead of a random one, so that several sites can form the same batch.
 func SaltedPart(tag Tag, data []byte, salt Hash) Part {
 	return Part{Tag: tag, Data: data, salt: salt[:saltBytes]}
 }
 
-// AddEpoch puts a life on record, with its grant if it has one.
+// AddEpoch registers an epoch, with its grant if it has one.
 func (i Importer) AddEpoch(l EpochInfo, at int64) error {
 	if l.Grant != nil {
 		return i.s.putEpoch(l.Grant, at)
@@ -28,18 +28,18 @@ func (i Importer) AddEpoch(l EpochInfo, at int64) error {
 	return i.s.put(bucketEpochs, epochKey(l.Origin, l.Epoch, l.Life), binary.BigEndian.AppendUint64(nil, uint64(at)))
 }
 
-// Imported is a batch with its place and times.
+// Imported is a batch with its stream, sequence number and times. Life is the ID of the stream's epoch.
 type Imported struct {
 	Lane
 	Life      Hash
-	First     uint64 // must follow the last sequence of the lane
+	First     uint64 // must follow the last sequence number of the stream
 	Ingest    int64
 	Received  int64
 	Batch     *Batch
-	Delivered bool // the parent holds the lane up to and including this batch
+	Delivered bool // the parent holds the stream up to and including this batch
 }
 
-// Add appends a batch to its lane and to the journal of its class.
+// Add appends a batch to its stream and to the journal of its class.
 func (i Importer) Add(b Imported, sealer Sealer) error {
 	stream, err := i.s.streamState(b.Lane)
 	if err != nil {

@@ -13,9 +13,10 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The functions below read within one transaction of the table's bucket, which may be nil while the table is empty. What they return is a copy.
+// The functions below read the table's bucket within one transaction. The bucket may be nil while the table is empty.
+// Their results are copies, which remain valid after the transaction.
 
-// Streams returns every lane of a class, or of all classes when class is 0, ordered by class, origin, epoch.
+// Streams returns every stream of a class, or of all classes when class is 0, ordered by class, origin and epoch.
 func Streams(b *bbolt.Bucket, class wire.Class) (list []*LaneState, err error) {
 	var prefix []byte
 	if class != 0 {
@@ -31,7 +32,8 @@ func Streams(b *bbolt.Bucket, class wire.Class) (list []*LaneState, err error) {
 		if err := l.read(v); err != nil || !l.Ends.Twice() {
 			return true, err
 		}
-		// Above goes by sequences, and so holds once what two lives share. That both are delivered shows only when the whole class is.
+		// Above tracks sequence numbers, so it counts a range only once where two branches overlap. Both branches are
+		// known to be delivered only when the whole class is.
 		c, err := ClassOf(b, l.Class)
 		if err == nil && c.Above == c.Next {
 			l.Above = l.Ends
@@ -41,13 +43,13 @@ func Streams(b *bbolt.Bucket, class wire.Class) (list []*LaneState, err error) {
 	return list, err
 }
 
-// StreamOf returns one lane; all of it is zero when nothing is known of it.
+// StreamOf returns the state of one stream. For an unknown stream, its branches and counts are zero.
 func StreamOf(b *bbolt.Bucket, l Lane) (*LaneState, error) { return store{b}.streamState(l) }
 
-// ClassOf tells where the journal of a class stands.
+// ClassOf returns the current positions in the journal of a class.
 func ClassOf(b *bbolt.Bucket, class wire.Class) (*ClassState, error) { return store{b}.class(class) }
 
-// Classes lists the classes of which there is a journal.
+// Classes lists the classes that have a journal.
 func Classes(b *bbolt.Bucket) (list []wire.Class, err error) {
 	err = store{b}.each(bucketClasses, nil, func(k, _ []byte) (bool, error) {
 		list = append(list, wire.Class(k[0]))
@@ -56,7 +58,8 @@ func Classes(b *bbolt.Bucket) (list []wire.Class, err error) {
 	return list, err
 }
 
-// Runs returns the runs of a class, the oldest first, from a number on; also those of which only the row is left.
+// Runs returns the runs of a class from the given number on, oldest first. It includes expired runs, of which only the
+// metadata is left.
 func Runs(b *bbolt.Bucket, class wire.Class, from uint64) (list []*Run, err error) {
 	if b == nil || b.Bucket(bucketRuns) == nil {
 		return nil, nil
@@ -72,7 +75,7 @@ func Runs(b *bbolt.Bucket, class wire.Class, from uint64) (list []*Run, err erro
 	return list, nil
 }
 
-// ClosedRuns returns at most so many closed runs of a class whose entries are still in the state, the oldest first.
+// ClosedRuns returns up to limit closed runs of a class whose entries are still in the state, oldest first.
 func ClosedRuns(b *bbolt.Bucket, class wire.Class, limit int) (list []*Run, err error) {
 	s := store{b}
 	err = s.each(bucketData, []byte{byte(class)}, func(k, _ []byte) (bool, error) {
@@ -85,13 +88,13 @@ func ClosedRuns(b *bbolt.Bucket, class wire.Class, limit int) (list []*Run, err 
 	return list, err
 }
 
-// Own returns the site whose own records these are, its present epoch and its life; nothing before the first record.
+// Own returns this site's code, current epoch and epoch ID. All are zero before the first record.
 func Own(b *bbolt.Bucket) (origin identity.Site, epoch uint32, epochID Hash, err error) {
 	o, err := store{b}.ownSite()
 	return o.origin, o.epoch, o.epochID, err
 }
 
-// EpochInfo is one life of an origin.
+// EpochInfo describes one epoch of an origin. Life is the epoch ID, which distinguishes epochs with the same number.
 type EpochInfo struct {
 	Origin identity.Site
 	Epoch  uint32
@@ -99,7 +102,7 @@ type EpochInfo struct {
 	Grant  *Signed // nil while no parent has granted it
 }
 
-// Epochs returns the lives of an origin that are on record, the oldest first.
+// Epochs returns the registered epochs of an origin, oldest first.
 func Epochs(b *bbolt.Bucket, origin identity.Site) (list []EpochInfo, err error) {
 	s := store{b}
 	var readErr error
@@ -117,13 +120,14 @@ func Epochs(b *bbolt.Bucket, origin identity.Site) (list []EpochInfo, err error)
 	return list, err
 }
 
-// Admits tells why a life could not be granted now, so that nobody has to propose what will be refused.
+// Admits returns an error if the epoch cannot be granted at this time, so that callers need not propose a command that
+// would be refused.
 func Admits(b *bbolt.Bucket, grant *Signed, now time.Time) error {
 	return store{b}.checkEpochBudget(grant, now.UnixNano(), false)
 }
 
-// AdmitsChild is Admits for a child that is enrolled at this site. It also returns the kind of command to propose: KindAttest as long as that
-// will do, because earlier releases know no other.
+// AdmitsChild is like Admits for a child that is enrolled at this site. It also returns the kind of command to propose,
+// which is KindAttest whenever that suffices, because earlier releases do not know KindGrant.
 func AdmitsChild(b *bbolt.Bucket, grant *Signed, now time.Time) (kind uint16, err error) {
 	if Admits(b, grant, now) == nil {
 		return KindAttest, nil
@@ -131,7 +135,7 @@ func AdmitsChild(b *bbolt.Bucket, grant *Signed, now time.Time) (kind uint16, er
 	return KindGrant, store{b}.checkEpochBudget(grant, now.UnixNano(), true)
 }
 
-// Statements returns the newest statements of a kind about a lane, the oldest first.
+// Statements returns the retained statements of a kind about a stream, oldest first.
 func Statements(b *bbolt.Bucket, kind byte, l Lane) (list []*Signed, err error) {
 	s := store{b}
 	err = s.each(bucketStatements, statementKeyPrefix(kind, l), func(_, v []byte) (bool, error) {
@@ -142,7 +146,8 @@ func Statements(b *bbolt.Bucket, kind byte, l Lane) (list []*Signed, err error) 
 	return list, err
 }
 
-// findRun returns the run that holds a position, by halving: run numbers have no holes, and their rows stay.
+// findRun returns the run that holds a position. It uses binary search, because run numbers are consecutive and their
+// rows are never deleted.
 func (s store) findRun(class *ClassState, position uint64) (*Run, error) {
 	low, high := uint64(1), class.Run
 	for low < high {
@@ -160,15 +165,16 @@ func (s store) findRun(class *ClassState, position uint64) (*Run, error) {
 	return s.run(class.Class, low)
 }
 
-// Page is what Read and ReadBack find.
+// Page is the result of Read and ReadBack.
 type Page struct {
 	Entries []*Entry
-	Next    uint64 // where to go on
-	Away    *Run   // what comes next has left the state: read it from its segment, or go on behind it when it has expired
-	End     bool   // there is nothing more now
+	Next    uint64 // position at which to continue
+	Away    *Run   // set if the next entries are archived: read them from this run's segment, or skip the run if it has expired
+	End     bool   // there are currently no more entries
 }
 
-// Read returns entries of a class from a position upward, about so many bytes of them and at least one.
+// Read returns entries of a class from a position on, oldest first. It returns about maxBytes of them, and at least
+// one.
 func Read(b *bbolt.Bucket, class wire.Class, from uint64, maxBytes int) (*Page, error) {
 	s := store{b}
 	state, err := s.class(class)
@@ -214,7 +220,7 @@ func seekEntry(c *bbolt.Cursor, position uint64) (k, v []byte) {
 	return c.Prev()
 }
 
-// ReadBack returns entries of a class that lie before a position, the newest first; 0 stands for the end.
+// ReadBack returns entries of a class before a position, newest first. A position of 0 means the end of the journal.
 func ReadBack(b *bbolt.Bucket, class wire.Class, before uint64, maxBytes int) (*Page, error) {
 	s := store{b}
 	state, err := s.class(class)
@@ -251,14 +257,14 @@ func ReadBack(b *bbolt.Bucket, class wire.Class, before uint64, maxBytes int) (*
 	return page, nil
 }
 
-// Place tells where the batch lies that ends at a sequence of a lane with that head, as long as it is in the state. away tells that there are runs
-// of which only the segment knows.
+// Place returns the position of the batch that ends at the given sequence number and head of a stream, if it is still
+// in the state. If it is not found, hasArchived reports whether some runs exist only as segments.
 func Place(b *bbolt.Bucket, l Lane, seq uint64, head Hash) (position uint64, hasArchived bool, err error) {
 	if b == nil || b.Bucket(bucketData) == nil {
 		return 0, false, nil
 	}
 	key, runs := headKey(l, seq), b.Bucket(bucketData).Cursor()
-	k, _ := runs.Seek(runKey(l.Class, math.MaxUint64)) // behind all of the class
+	k, _ := runs.Seek(runKey(l.Class, math.MaxUint64)) // past all runs of the class
 	if k == nil {
 		k, _ = runs.Last()
 	} else {
@@ -281,7 +287,8 @@ func Place(b *bbolt.Bucket, l Lane, seq uint64, head Hash) (position uint64, has
 	return 0, lowest > 1 || lowest == 0 && state.Run > 1, nil
 }
 
-// Following returns the entry that goes on from a place of a lane's chain, as long as it is in the state; of sequence 0, the lane's first.
+// Following returns the entry that follows the given sequence number and head of a stream, if it is still in the state.
+// For sequence number 0 it returns the stream's first entry.
 func Following(b *bbolt.Bucket, l Lane, seq uint64, head Hash) (*Entry, error) {
 	if b == nil || b.Bucket(bucketData) == nil {
 		return nil, nil
@@ -305,7 +312,7 @@ func Following(b *bbolt.Bucket, l Lane, seq uint64, head Hash) (*Entry, error) {
 	return nil, nil
 }
 
-// BytesFrom is about how much lies behind a position of a class, in the state and in segments.
+// BytesFrom estimates the size of a class's journal from a position on, in the state and in segments.
 func BytesFrom(b *bbolt.Bucket, class wire.Class, position uint64) (total uint64, err error) {
 	s := store{b}
 	state, err := s.class(class)
@@ -330,8 +337,8 @@ func BytesFrom(b *bbolt.Bucket, class wire.Class, position uint64) (total uint64
 	return total, err
 }
 
-// Differs tells whether a head cannot be that of the lane's chain here: a batch that ends with the sequence has another. Where the place lies in a gap,
-// has left the state, or may be of another life, nobody can tell.
+// Differs reports whether head conflicts with the local chain: a batch that ends at seq has a different head. It
+// returns false if that cannot be decided, because seq is in a gap, has been archived, or may belong to another branch.
 func Differs(b *bbolt.Bucket, l Lane, seq uint64, head Hash) (bool, error) {
 	state, err := store{b}.streamState(l)
 	if err != nil || b == nil || b.Bucket(bucketData) == nil || state.Ends.Twice() {
