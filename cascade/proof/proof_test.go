@@ -107,7 +107,7 @@ func export(t testing.TB, withhold bool) []byte {
 		signed = append(signed, one)
 	}
 	var out bytes.Buffer
-	w, err := NewWriter(&out, "440000", time.Now(), []Lane{{lane, []journal.Hash{life}, signed}})
+	w, err := NewWriter(&out, "440000", time.Now(), []Stream{{lane, []journal.Hash{life}, signed}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -20,8 +20,8 @@ import (
 // frameBytesMax caps a frame before memory is taken for it.
 const frameBytesMax = 2 << 20
 
-// lanesMax caps the lanes of a file.
-const lanesMax = 1 << 20
+// streamsMax caps the lanes of a file.
+const streamsMax = 1 << 20
 
 // Report is what a file proves.
 type Report struct {
@@ -30,11 +30,11 @@ type Report struct {
 	Root    gmcrypto.Fingerprint // of the authority all signatures lead to: compare it with what the province tells on the phone
 	Entries uint64               // batches and gaps
 	Records uint64
-	Lanes   []*LaneReport
+	Lanes   []*StreamReport
 }
 
-// LaneReport is what a file proves about one lane.
-type LaneReport struct {
+// StreamReport is what a file proves about one lane.
+type StreamReport struct {
 	journal.Lane
 	First, Last uint64 // sequences in the file
 	Records     uint64
@@ -43,8 +43,8 @@ type LaneReport struct {
 	Signed      uint64 // the origin has signed for everything up to here
 	Whole       bool   // from the lane's first record on, in one piece
 	Receipts    []Receipt
-	lives       []journal.Hash
-	ends        []end
+	epochIDs    []journal.Hash
+	ends        []branchEnd
 }
 
 // Receipt is a site's word that it had a lane up to a sequence.
@@ -54,7 +54,7 @@ type Receipt struct {
 	At  time.Time
 }
 
-type end struct {
+type branchEnd struct {
 	seq  uint64
 	head journal.Hash
 }
@@ -81,13 +81,13 @@ func (f *Fault) Error() string {
 // errShort means that a frame ends before its content does.
 var errShort = errors.New("a frame of the export is cut short")
 
-// fields takes fields off a frame; the first that does not fit sets bad.
-type fields struct {
+// frameReader takes fields off a frame; the first that does not fit sets bad.
+type frameReader struct {
 	b   []byte
 	bad bool
 }
 
-func (f *fields) take(n int) []byte {
+func (f *frameReader) take(n int) []byte {
 	if f.bad || n > len(f.b) {
 		f.bad = true
 		return make([]byte, max(min(n, 64), 8))
@@ -97,13 +97,13 @@ func (f *fields) take(n int) []byte {
 	return v
 }
 
-func (f *fields) u8() byte     { return f.take(1)[0] }
-func (f *fields) u16() uint16  { return binary.BigEndian.Uint16(f.take(2)) }
-func (f *fields) u32() uint32  { return binary.BigEndian.Uint32(f.take(4)) }
-func (f *fields) u64() uint64  { return binary.BigEndian.Uint64(f.take(8)) }
-func (f *fields) text() string { return string(f.take(int(f.u8()))) }
+func (f *frameReader) u8() byte     { return f.take(1)[0] }
+func (f *frameReader) u16() uint16  { return binary.BigEndian.Uint16(f.take(2)) }
+func (f *frameReader) u32() uint32  { return binary.BigEndian.Uint32(f.take(4)) }
+func (f *frameReader) u64() uint64  { return binary.BigEndian.Uint64(f.take(8)) }
+func (f *frameReader) text() string { return string(f.take(int(f.u8()))) }
 
-func (f *fields) hash() (h journal.Hash) {
+func (f *frameReader) hash() (h journal.Hash) {
 	copy(h[:], f.take(len(h)))
 	return h
 }
@@ -148,7 +148,7 @@ func Verify(r io.Reader, root *gmcrypto.Fingerprint) (*Report, error) {
 		if _, err := io.ReadFull(in, content); err != nil {
 			return nil, fmt.Errorf("the export is cut short: %w", err)
 		}
-		if err := v.frame(head[0], content); err != nil {
+		if err := v.verifyFrame(head[0], content); err != nil {
 			return nil, err
 		}
 		v.sum.Write(head[:])
@@ -160,26 +160,26 @@ func Verify(r io.Reader, root *gmcrypto.Fingerprint) (*Report, error) {
 	return v.finish()
 }
 
-func (v *verifier) frame(kind byte, b []byte) error {
-	f := fields{b: b}
+func (v *verifier) verifyFrame(kind byte, b []byte) error {
+	f := frameReader{b: b}
 	var err error
 	switch kind {
 	case frameFrom:
 		v.Site, v.At = identity.Site(f.text()), time.Unix(0, int64(f.u64())).UTC()
-	case frameLane:
-		l := &LaneReport{Lane: journal.Lane{Origin: identity.Site(f.text()), Epoch: f.u32(), Class: wire.Class(f.u8())}}
+	case frameStream:
+		l := &StreamReport{Lane: journal.Lane{Origin: identity.Site(f.text()), Epoch: f.u32(), Class: wire.Class(f.u8())}}
 		for n := f.u8(); n > 0 && !f.bad; n-- {
-			l.lives = append(l.lives, f.hash())
+			l.epochIDs = append(l.epochIDs, f.hash())
 		}
-		if v.Lanes = append(v.Lanes, l); len(v.Lanes) > lanesMax {
-			return fmt.Errorf("the export names more than %d lanes", lanesMax)
+		if v.Lanes = append(v.Lanes, l); len(v.Lanes) > streamsMax {
+			return fmt.Errorf("the export names more than %d lanes", streamsMax)
 		}
 	case frameSign:
-		return v.statement(b)
+		return v.verifyStatement(b)
 	case frameBatch:
-		err = v.batch(&f)
+		err = v.verifyBatch(&f)
 	case frameGap:
-		err = v.gap(&f)
+		err = v.verifyGap(&f)
 	case frameEnd:
 		entries, records, sum := f.u64(), f.u64(), f.hash()
 		if !f.bad && (entries != v.Entries || records != v.Records) {
@@ -198,8 +198,8 @@ func (v *verifier) frame(kind byte, b []byte) error {
 	return err
 }
 
-// statement checks a signature. Whether its head is the one of the records is known when they have come.
-func (v *verifier) statement(b []byte) error {
+// verifyStatement checks a signature. Whether its head is the one of the records is known when they have come.
+func (v *verifier) verifyStatement(b []byte) error {
 	s, err := journal.DecodeSigned(b)
 	if err != nil {
 		return fmt.Errorf("the export is damaged: %w", err)
@@ -226,7 +226,7 @@ func (v *verifier) statement(b []byte) error {
 	return nil
 }
 
-func (v *verifier) lane(f *fields) (*LaneReport, error) {
+func (v *verifier) readStream(f *frameReader) (*StreamReport, error) {
 	i := f.u32()
 	if f.bad || int(i) >= len(v.Lanes) {
 		return nil, fmt.Errorf("the export is damaged: lane %d of %d", i, len(v.Lanes))
@@ -234,8 +234,8 @@ func (v *verifier) lane(f *fields) (*LaneReport, error) {
 	return v.Lanes[i], nil
 }
 
-func (v *verifier) batch(f *fields) error {
-	l, err := v.lane(f)
+func (v *verifier) verifyBatch(f *frameReader) error {
+	l, err := v.readStream(f)
 	if err != nil {
 		return err
 	}
@@ -268,11 +268,11 @@ func (v *verifier) batch(f *fields) error {
 	after := journal.Next(before, first, len(leaves), ingest, journal.RootOf(leaves))
 	l.Records += uint64(len(leaves))
 	v.Records += uint64(len(leaves))
-	return v.link(l, journal.Link{First: first, Before: before, Last: first + uint64(len(leaves)) - 1, After: after})
+	return v.addLink(l, journal.Link{First: first, Before: before, Last: first + uint64(len(leaves)) - 1, After: after})
 }
 
-func (v *verifier) gap(f *fields) error {
-	l, err := v.lane(f)
+func (v *verifier) verifyGap(f *frameReader) error {
+	l, err := v.readStream(f)
 	if err != nil {
 		return err
 	}
@@ -281,26 +281,28 @@ func (v *verifier) gap(f *fields) error {
 		return errShort
 	}
 	l.GivenUp += uint64(records)
-	return v.link(l, journal.Link{First: first, Before: before, Last: first + uint64(records) - 1, After: after})
+	return v.addLink(l, journal.Link{First: first, Before: before, Last: first + uint64(records) - 1, After: after})
 }
 
-// link puts a batch or a gap into the lane's chain and compares it with what was signed.
-func (v *verifier) link(l *LaneReport, link journal.Link) error {
+// addLink puts a batch or a gap into the lane's chain and compares it with what was signed.
+func (v *verifier) addLink(l *StreamReport, link journal.Link) error {
 	v.Entries++
-	at := slices.IndexFunc(l.ends, func(e end) bool { return e.seq+1 == link.First && e.head == link.Before })
+	at := slices.IndexFunc(l.ends, func(e branchEnd) bool { return e.seq+1 == link.First && e.head == link.Before })
 	switch {
 	case at >= 0:
-		l.ends[at] = end{link.Last, link.After}
+		l.ends[at] = branchEnd{link.Last, link.After}
 	case link.First == 1:
-		if !slices.ContainsFunc(l.lives, func(life journal.Hash) bool { return journal.Genesis(l.Origin, l.Epoch, l.Class, life) == link.Before }) {
+		if !slices.ContainsFunc(l.epochIDs, func(epochID journal.Hash) bool {
+			return journal.Genesis(l.Origin, l.Epoch, l.Class, epochID) == link.Before
+		}) {
 			return &Fault{Lane: l.Lane, Seq: 1, What: "the lane does not begin with a life of its origin"}
 		}
-		l.ends = append(l.ends, end{link.Last, link.After})
+		l.ends = append(l.ends, branchEnd{link.Last, link.After})
 	default:
-		if slices.ContainsFunc(l.ends, func(e end) bool { return e.seq+1 == link.First }) {
+		if slices.ContainsFunc(l.ends, func(e branchEnd) bool { return e.seq+1 == link.First }) {
 			return &Fault{Lane: l.Lane, Seq: link.First, What: "the batch that begins here does not follow from the one before: one of the two was changed"}
 		}
-		l.ends = append(l.ends, end{link.Last, link.After})
+		l.ends = append(l.ends, branchEnd{link.Last, link.After})
 	}
 	if l.First == 0 || link.First < l.First {
 		l.First = link.First
@@ -328,8 +330,8 @@ func (v *verifier) finish() (*Report, error) {
 				return nil, &Fault{Lane: l.Lane, Seq: s.Seq, What: fmt.Sprintf("%s signed another history up to here: something at or before it was changed", s.By)}
 			}
 		}
-		for _, life := range l.lives {
-			if g := v.grants[life]; g != nil && (g.Origin != l.Origin || g.Epoch != l.Epoch) {
+		for _, epochID := range l.epochIDs {
+			if g := v.grants[epochID]; g != nil && (g.Origin != l.Origin || g.Epoch != l.Epoch) {
 				return nil, &Fault{Lane: l.Lane, What: "its grant is for another life"}
 			}
 		}

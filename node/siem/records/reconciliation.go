@@ -61,13 +61,13 @@ func (r *Reader) export(ctx context.Context, f io.Writer, want func(journal.Lane
 	if err != nil {
 		return err
 	}
-	var lanes []proof.Lane
+	var lanes []proof.Stream
 	var classes []wire.Class
 	for _, l := range all {
 		if !want(l.Lane) {
 			continue
 		}
-		one := proof.Lane{Lane: l.Lane, Signed: l.signed}
+		one := proof.Stream{Lane: l.Lane, Signed: l.signed}
 		for _, life := range l.lives {
 			one.Lives = append(one.Lives, life.Life)
 			if life.Grant != nil {

@@ -210,7 +210,7 @@ printed when it was created, or give it with --root.
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, r)
 			}
-			if err := command.PrintAll(f, r.Lanes, []string{"origin", "class", "life", "from>", "to>", "records>", "given up>", "signed to>", "receipts"}, func(l *proof.LaneReport) []any {
+			if err := command.PrintAll(f, r.Lanes, []string{"origin", "class", "life", "from>", "to>", "records>", "given up>", "signed to>", "receipts"}, func(l *proof.StreamReport) []any {
 				return []any{l.Origin, command.Word(l.Class.Word()), life(e, l.Epoch), l.First, l.Last, l.Records, l.GivenUp, l.Signed, receipts(e, l)}
 			}); err != nil {
 				return err
@@ -221,7 +221,7 @@ printed when it was created, or give it with --root.
 	}
 }
 
-func receipts(e command.Env, l *proof.LaneReport) string {
+func receipts(e command.Env, l *proof.StreamReport) string {
 	if len(l.Receipts) == 0 {
 		return "-"
 	}
