@@ -17,37 +17,37 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// frameBytesMax caps a frame before memory is taken for it.
+// frameBytesMax limits the size of a frame. It is checked before memory is allocated.
 const frameBytesMax = 2 << 20
 
-// streamsMax caps the lanes of a file.
+// streamsMax limits the number of streams in a file.
 const streamsMax = 1 << 20
 
-// Report is what a file proves.
+// Report describes the verified content of an export file.
 type Report struct {
-	Site    identity.Site // who wrote it
+	Site    identity.Site // the site that wrote the file
 	At      time.Time
-	Root    gmcrypto.Fingerprint // of the authority all signatures lead to: compare it with what the province tells on the phone
+	Root    gmcrypto.Fingerprint // fingerprint of the root of trust; compare it with the province's out of band, e.g. by phone
 	Entries uint64               // batches and gaps
 	Records uint64
 	Lanes   []*StreamReport
 }
 
-// StreamReport is what a file proves about one lane.
+// StreamReport describes the verified content of one stream.
 type StreamReport struct {
 	journal.Lane
-	First, Last uint64 // sequences in the file
+	First, Last uint64 // range of sequence numbers in the file
 	Records     uint64
-	Withheld    uint64 // parts of which only the hash is there
+	Withheld    uint64 // parts that are present only as hashes
 	GivenUp     uint64 // records in gaps
-	Signed      uint64 // the origin has signed for everything up to here
-	Whole       bool   // from the lane's first record on, in one piece
+	Signed      uint64 // the origin's signature covers all records up to this sequence number
+	Whole       bool   // the file has the stream unbroken from its first record
 	Receipts    []Receipt
 	epochIDs    []journal.Hash
 	ends        []branchEnd
 }
 
-// Receipt is a site's word that it had a lane up to a sequence.
+// Receipt is a site's signed statement that it held a stream up to a sequence number.
 type Receipt struct {
 	By  identity.Site
 	Seq uint64
@@ -59,10 +59,10 @@ type branchEnd struct {
 	head journal.Hash
 }
 
-// Fault says what is wrong with a file, and where.
+// Fault is a verification error, with the stream and record where it was found.
 type Fault struct {
 	Lane journal.Lane
-	Seq  uint64     // 0: not about one record
+	Seq  uint64     // 0 if the error is not about one record
 	ID   journal.ID // of the record, when that can still be read
 	What string
 }
@@ -81,7 +81,7 @@ func (f *Fault) Error() string {
 // errShort means that a frame ends before its content does.
 var errShort = errors.New("a frame of the export is cut short")
 
-// frameReader takes fields off a frame; the first that does not fit sets bad.
+// frameReader decodes the fields of a frame. The first field that does not fit sets bad.
 type frameReader struct {
 	b   []byte
 	bad bool
@@ -112,14 +112,14 @@ func (f *frameReader) hash() (h journal.Hash) {
 type verifier struct {
 	Report
 	trust  journal.Verifier
-	signed map[journal.Lane][]*journal.Signed // heads and receipts not met yet
+	signed map[journal.Lane][]*journal.Signed // heads and receipts not yet matched to an entry
 	grants map[journal.Hash]*journal.Signed
 	sum    hash.Hash
 	ended  bool
 }
 
-// Verify reads a whole file and says what it proves. root is the authority that must have signed in the end; without one the file's own is taken, and
-// named in the report. What is wrong is a *Fault where a record or lane can be named.
+// Verify reads and verifies a whole export file. All signatures must lead to root. If root is nil, the file's own root
+// is used and named in the report. An error that concerns a particular record or stream is a *Fault.
 func Verify(r io.Reader, root *gmcrypto.Fingerprint) (*Report, error) {
 	in := bufio.NewReaderSize(r, 256<<10)
 	if start, err := in.ReadSlice('\n'); err != nil || string(start) != magic {
@@ -198,7 +198,8 @@ func (v *verifier) verifyFrame(kind byte, b []byte) error {
 	return err
 }
 
-// verifyStatement checks a signature. Whether its head is the one of the records is known when they have come.
+// verifyStatement checks a statement's signature. Its head is compared with the chain later, when the records have been
+// read.
 func (v *verifier) verifyStatement(b []byte) error {
 	s, err := journal.DecodeSigned(b)
 	if err != nil {
@@ -284,7 +285,7 @@ func (v *verifier) verifyGap(f *frameReader) error {
 	return v.addLink(l, journal.Link{First: first, Before: before, Last: first + uint64(records) - 1, After: after})
 }
 
-// addLink puts a batch or a gap into the lane's chain and compares it with what was signed.
+// addLink adds a batch or a gap to the stream's chain, and matches it against the signed statements.
 func (v *verifier) addLink(l *StreamReport, link journal.Link) error {
 	v.Entries++
 	at := slices.IndexFunc(l.ends, func(e branchEnd) bool { return e.seq+1 == link.First && e.head == link.Before })
@@ -322,11 +323,11 @@ func (v *verifier) addLink(l *StreamReport, link journal.Link) error {
 	return nil
 }
 
-// finish looks at what was signed and never met.
+// finish checks the signed statements that matched no entry, and completes the report.
 func (v *verifier) finish() (*Report, error) {
 	for _, l := range v.Lanes {
 		for _, s := range v.signed[l.Lane] {
-			if s.Seq >= l.First && s.Seq <= l.Last && len(l.ends) < 2 { // two lives in one lane: each has signed its own
+			if s.Seq >= l.First && s.Seq <= l.Last && len(l.ends) < 2 { // with several branches, each has its own signed heads
 				return nil, &Fault{Lane: l.Lane, Seq: s.Seq, What: fmt.Sprintf("%s signed another history up to here: something at or before it was changed", s.By)}
 			}
 		}

@@ -25,23 +25,23 @@ const (
 	frameEnd    = 'E'
 )
 
-// Stream is what a file says of a lane before its records.
+// Stream is the header that a file has for a stream before any records.
 type Stream struct {
 	journal.Lane
-	Lives  []journal.Hash    // with which it may begin
+	Lives  []journal.Hash    // IDs of the epochs with which the stream may begin
 	Signed []*journal.Signed // grants, heads and receipts
 }
 
 // Writer writes one file.
 type Writer struct {
 	out         *bufio.Writer
-	sum         hash.Hash // of everything before the end
+	sum         hash.Hash // digest of all frames before the end frame
 	streamIndex map[journal.Lane]uint32
 	entries     uint64
 	records     uint64
 }
 
-// NewWriter begins a file that a site writes.
+// NewWriter starts an export file of the given site, and writes the streams and their signed statements.
 func NewWriter(w io.Writer, site identity.Site, at time.Time, streams []Stream) (*Writer, error) {
 	e := &Writer{out: bufio.NewWriterSize(w, 256<<10), sum: gmcrypto.NewSM3(), streamIndex: map[journal.Lane]uint32{}}
 	if _, err := e.out.WriteString(magic); err != nil {
@@ -97,7 +97,7 @@ func (w *Writer) beginEntry(e *journal.Entry) ([]byte, error) {
 	return append(b, e.Before[:]...), nil
 }
 
-// Batch adds a batch with its records, of which parts may have been withheld.
+// Batch adds a batch with its records, some parts of which may have been withheld.
 func (w *Writer) Batch(e *journal.Entry, records []journal.Record) error {
 	b, err := w.beginEntry(e)
 	if err != nil {
@@ -112,7 +112,7 @@ func (w *Writer) Batch(e *journal.Entry, records []journal.Record) error {
 	return w.writeFrame(frameBatch, append(b, journal.EncodeRecords(records)...))
 }
 
-// Gap adds what was given up.
+// Gap adds a gap, the placeholder for discarded records.
 func (w *Writer) Gap(e *journal.Entry) error {
 	b, err := w.beginEntry(e)
 	if err != nil {
@@ -124,7 +124,7 @@ func (w *Writer) Gap(e *journal.Entry) error {
 	return w.writeFrame(frameGap, binary.BigEndian.AppendUint64(b, uint64(e.Gap.At)))
 }
 
-// Close ends the file. Without it no reader believes that it is whole.
+// Close writes the end frame and flushes the file. Without that frame, Verify rejects the file as truncated.
 func (w *Writer) Close() error {
 	b := binary.BigEndian.AppendUint64(nil, w.entries)
 	if err := w.writeFrame(frameEnd, w.sum.Sum(binary.BigEndian.AppendUint64(b, w.records))); err != nil {
