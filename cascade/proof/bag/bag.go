@@ -21,7 +21,7 @@ const (
 	BytesMax = 128 << 20
 	filesMax = 64
 
-	signedAs gmcrypto.Label = "fengsui evidence bag v1"
+	signatureLabel gmcrypto.Label = "fengsui evidence bag v1"
 
 	labelFile     = "label.json"
 	sumsFile      = "SM3SUMS"
@@ -58,7 +58,7 @@ func Seal(l Label, files map[string][]byte, key *gmcrypto.PrivateKey, chain []*i
 		sums = append(sums, sumLine(name, files[name])...)
 	}
 	files[sumsFile], files[chainFile], digest = sums, identity.MarshalPEM(chain), gmcrypto.SM3(sums)
-	if files[signatureFile], err = key.Sign(signedAs, digest[:]); err != nil {
+	if files[signatureFile], err = key.Sign(signatureLabel, digest[:]); err != nil {
 		return nil, digest, fmt.Errorf("sign the package: %w", err)
 	}
 	archive, err = pack(files, l.At)
@@ -136,7 +136,7 @@ func (r *Report) checkSigner(signature, certificates []byte, root *gmcrypto.Fing
 	if peer.Role != identity.RoleSite || peer.Site != r.Site {
 		return fmt.Errorf("it is signed by %s, not by %q", peer, r.Site)
 	}
-	if err := peer.Key.Verify(signedAs, r.Digest[:], signature); err != nil {
+	if err := peer.Key.Verify(signatureLabel, r.Digest[:], signature); err != nil {
 		return fmt.Errorf("signature of %s: %w", r.Site, err)
 	}
 	return nil
@@ -147,15 +147,15 @@ func unpack(archive []byte) (map[string][]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("it is no evidence package, or cut short: %w", err)
 	}
-	files, room := map[string][]byte{}, uint64(BytesMax)
+	files, remaining := map[string][]byte{}, uint64(BytesMax)
 	for _, f := range z.File {
 		if !plainName.MatchString(f.Name) || !f.Mode().IsRegular() || files[f.Name] != nil { // of two of one name, another program would show the other
 			return nil, fmt.Errorf("%.80q is there twice, or is no plain file", f.Name)
 		}
-		if f.UncompressedSize64 > room || len(files) == filesMax {
+		if f.UncompressedSize64 > remaining || len(files) == filesMax {
 			return nil, fmt.Errorf("it holds more than %d MiB or %d files", BytesMax>>20, filesMax)
 		}
-		room -= f.UncompressedSize64 // the reader gives no more than that
+		remaining -= f.UncompressedSize64 // the reader gives no more than that
 		in, err := f.Open()
 		if err == nil {
 			files[f.Name], err = io.ReadAll(in)
