@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	// BytesMax bounds what a bag holds, unpacked.
+	// BytesMax is the maximum uncompressed size of a bag's content.
 	BytesMax = 128 << 20
 	filesMax = 64
 
@@ -31,7 +31,7 @@ const (
 
 var plainName = regexp.MustCompile(`^\w[\w.-]{0,63}$`)
 
-// Label says where a bag comes from.
+// Label records which site and user created a bag, when and why.
 type Label struct {
 	Site identity.Site `json:"site"`
 	At   time.Time     `json:"at"`
@@ -39,7 +39,7 @@ type Label struct {
 	Why  string        `json:"why"`
 }
 
-// Report is what a bag proves.
+// Report describes the verified content of a bag.
 type Report struct {
 	Label
 	Digest gmcrypto.Fingerprint `json:"digest"`
@@ -47,7 +47,8 @@ type Report struct {
 	Files  map[string][]byte    `json:"-"`
 }
 
-// Seal returns the archive and its digest. key and chain are those of the site's authority.
+// Seal packs and signs files, and returns the archive and its digest. key and chain belong to the site's certificate
+// authority.
 func Seal(l Label, files map[string][]byte, key *gmcrypto.PrivateKey, chain []*identity.Certificate) (archive []byte, digest gmcrypto.Fingerprint, err error) {
 	files = maps.Clone(files)
 	if files[labelFile], err = json.MarshalIndent(l, "", "  "); err != nil {
@@ -88,7 +89,8 @@ func pack(files map[string][]byte, at time.Time) ([]byte, error) {
 	return b.Bytes(), err
 }
 
-// Verify says what an archive proves. root is the authority that must have signed in the end; without one the bag's own is taken, and named in the report.
+// Verify checks an archive and returns its content. The signature must lead to root. If root is nil, the bag's own root
+// is used and named in the report.
 func Verify(archive []byte, root *gmcrypto.Fingerprint) (*Report, error) {
 	files, err := unpack(archive)
 	if err != nil {
@@ -149,13 +151,13 @@ func unpack(archive []byte) (map[string][]byte, error) {
 	}
 	files, remaining := map[string][]byte{}, uint64(BytesMax)
 	for _, f := range z.File {
-		if !plainName.MatchString(f.Name) || !f.Mode().IsRegular() || files[f.Name] != nil { // of two of one name, another program would show the other
+		if !plainName.MatchString(f.Name) || !f.Mode().IsRegular() || files[f.Name] != nil { // with duplicate names, another program might show the other file
 			return nil, fmt.Errorf("%.80q is there twice, or is no plain file", f.Name)
 		}
 		if f.UncompressedSize64 > remaining || len(files) == filesMax {
 			return nil, fmt.Errorf("it holds more than %d MiB or %d files", BytesMax>>20, filesMax)
 		}
-		remaining -= f.UncompressedSize64 // the reader gives no more than that
+		remaining -= f.UncompressedSize64 // the ZIP reader returns no more than the declared size
 		in, err := f.Open()
 		if err == nil {
 			files[f.Name], err = io.ReadAll(in)

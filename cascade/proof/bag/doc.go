@@ -1,12 +1,13 @@
-// Package bag puts files into a ZIP archive that a site signs, and checks one without the site: [Seal] and [Verify].
+// Package bag creates evidence packages ("bags"), which are ZIP archives signed by a site, and verifies them without
+// access to the site; see [Seal] and [Verify].
 //
-//	label.json        who sealed it, when and why
+//	label.json        who signed it, when and why
 //	…                 the files
-//	SM3SUMS           the digests of all those, as `cksum -a sm3` writes and checks them
-//	SM3SUMS.sig       the site's SM2 signature of that file's digest, which is the bag's
+//	SM3SUMS           the digests of the files above, in the format of `cksum -a sm3`
+//	SM3SUMS.sig       the site's SM2 signature of the digest of SM3SUMS, which is also the bag's digest
 //	certificates.pem  the site's chain, up to the root of its tree
 //
-// A bag proves that the site sealed exactly these files. It does not prove that what they say is true.
+// A bag proves that the site signed exactly these files. It does not prove that their content is true.
 //
-// Concurrency: there is no state.
+// Concurrency: the package has no state.
 package bag
