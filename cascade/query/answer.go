@@ -11,12 +11,12 @@ import (
 	"fengsui/federation/task"
 )
 
-// answerer answers one question.
-type answerer func(ctx context.Context, q *wire.Query) (*part, error)
+// queryHandler answers one question.
+type queryHandler func(ctx context.Context, q *wire.Query) (*partialResult, error)
 
-// answer is the answering side of a stream: it reads questions and answers each in its own
+// serveQueries is the answering side of a stream: it reads questions and answers each in its own
 // goroutine until the stream or ctx ends, and waits for all.
-func answer(ctx context.Context, conn *wire.Conn, ask answerer) error {
+func serveQueries(ctx context.Context, conn *wire.Conn, handle queryHandler) error {
 	ctx, cancel := context.WithCancel(ctx)
 	wg := task.Group{Stop: func() { _ = conn.Close() }}
 	defer wg.Wait()
@@ -43,11 +43,11 @@ func answer(ctx context.Context, conn *wire.Conn, ask answerer) error {
 			mu.Unlock()
 			return wire.Refuse(wire.CodeMalformed, "query: more than %d under way, or one id twice", wire.QueriesOpenMax)
 		}
-		one, stop := context.WithTimeout(ctx, time.Duration(q.GetRemainingMs())*time.Millisecond)
+		queryCtx, stop := context.WithTimeout(ctx, time.Duration(q.GetRemainingMs())*time.Millisecond)
 		open[id] = stop
 		mu.Unlock()
 		wg.Go(func() {
-			p, err := ask(one, q)
+			p, err := handle(queryCtx, q)
 			mu.Lock()
 			delete(open, id)
 			mu.Unlock()
@@ -60,16 +60,16 @@ func answer(ctx context.Context, conn *wire.Conn, ask answerer) error {
 }
 
 // writePages sends a part as pages; the list of sites comes with the last.
-func writePages(conn *wire.Conn, q *wire.Query, p *part, refused error) error {
+func writePages(conn *wire.Conn, q *wire.Query, p *partialResult, refused error) error {
 	if p == nil {
-		p = newPart(q)
+		p = newPartialResult(q)
 	}
 	p.mu.Lock()
-	rows, sites, sums := p.rows, p.sites, p.sums
-	if refused == nil && !isClosed(p.whole) {
+	rows, sites, aggregates := p.rows, p.sites, p.aggregates
+	if refused == nil && !isClosed(p.complete) {
 		refused = &wire.Error{Code: p.code, Text: p.text}
 	}
-	completeness := p.silent
+	completeness := p.fallback
 	p.mu.Unlock()
 	if refused != nil && len(sites) == 0 {
 		site := q.GetVia()
@@ -79,7 +79,7 @@ func writePages(conn *wire.Conn, q *wire.Query, p *part, refused error) error {
 		st := wire.StatusOf(refused)
 		sites = []*wire.SiteAnswer{{Site: site, Completeness: completeness, Code: st.GetCode(), Text: st.GetText()}}
 	}
-	sites = short(sites)
+	sites = truncateSites(sites)
 	for first := true; first || len(rows) > 0; first = false {
 		n, size := 0, 0
 		for n < len(rows) && n < wire.PageRowsMax && (n == 0 || size+proto.Size(rows[n]) <= wire.PageBytesMax) {
@@ -88,7 +88,7 @@ func writePages(conn *wire.Conn, q *wire.Query, p *part, refused error) error {
 		}
 		page := &wire.AnswerPage{Id: q.GetId(), Rows: rows[:n]}
 		if rows = rows[n:]; len(rows) == 0 {
-			page.Last, page.Sites, page.Figures = true, sites, sums
+			page.Last, page.Sites, page.Figures = true, sites, aggregates
 		}
 		if err := conn.Write(&wire.QueryUp{Body: &wire.QueryUp_Page{Page: page}}); err != nil {
 			return err
@@ -97,22 +97,22 @@ func writePages(conn *wire.Conn, q *wire.Query, p *part, refused error) error {
 	return nil
 }
 
-// sitesInFull is up to how many sites the list keeps whole texts, siteTextBytes what is left of
+// maxSitesWithFullText is up to how many sites the list keeps whole texts, truncatedTextBytes what is left of
 // them in a longer list, so that it fits into a frame.
 const (
-	sitesInFull   = 256
-	siteTextBytes = 48
+	maxSitesWithFullText = 256
+	truncatedTextBytes   = 48
 )
 
-func short(sites []*wire.SiteAnswer) []*wire.SiteAnswer {
-	if len(sites) <= sitesInFull {
+func truncateSites(sites []*wire.SiteAnswer) []*wire.SiteAnswer {
+	if len(sites) <= maxSitesWithFullText {
 		return sites
 	}
 	out := make([]*wire.SiteAnswer, 0, min(len(sites), wire.SummarySitesMax))
 	for _, s := range sites[:min(len(sites), wire.SummarySitesMax)] {
-		if len(s.GetText()) > siteTextBytes {
+		if len(s.GetText()) > truncatedTextBytes {
 			s = proto.CloneOf(s)
-			s.Text = wire.Clip(s.Text[:siteTextBytes])
+			s.Text = wire.Clip(s.Text[:truncatedTextBytes])
 		}
 		out = append(out, s)
 	}

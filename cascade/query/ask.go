@@ -34,8 +34,8 @@ func (h *Hub) ask(caller context.Context, q *wire.Query, copies Copies) (*Answer
 	}
 	ctx, cancel := context.WithTimeout(caller, time.Duration(q.GetRemainingMs())*time.Millisecond)
 	defer cancel()
-	m := newMerge(q, h.cfg.Tree)
-	here, below, err := h.inScope(q, m.only)
+	m := newMerger(q, h.cfg.Tree)
+	here, below, err := h.resolveScope(q, m.only)
 	if err != nil {
 		return nil, err
 	}
@@ -46,58 +46,60 @@ func (h *Hub) ask(caller context.Context, q *wire.Query, copies Copies) (*Answer
 	var refused error
 	if here {
 		wg.Go(func() {
-			if refused = h.askSite(ctx, q, m); wire.CodeOf(refused) == wire.CodeQuery {
+			if refused = h.askOwnSite(ctx, q, m); wire.CodeOf(refused) == wire.CodeQuery {
 				cancel() // nobody else needs to tell the one who asked about a slip of the pen
 			}
 		})
 	}
 	for _, b := range below {
-		wg.Go(func() { m.add(h.askChild(ctx, narrowed(template, m.only, b, len(below)), b.child), b.sites, b.child) })
+		wg.Go(func() {
+			m.add(h.askChild(ctx, queryForSubtree(template, m.only, b, len(below)), b.child), b.sites, b.child)
+		})
 	}
 	wg.Wait()
 	if refused != nil && (len(below) == 0 || wire.CodeOf(refused) == wire.CodeQuery) {
 		return nil, refused
 	}
-	if copies != nil && !keptByNode(q.GetStore()) {
+	if copies != nil && !isNodeLocal(q.GetStore()) {
 		h.addCopies(caller, q, m, copies, start)
 	}
 	answer := m.answer()
 	answer.Took = time.Since(start)
-	h.count(answer)
+	h.countMissingSites(answer)
 	return answer, nil
 }
 
-// askSite adds what this node and the others of its site have. The error is this node's refusal.
-func (h *Hub) askSite(ctx context.Context, q *wire.Query, m *merge) error {
+// askOwnSite adds what this node and the others of its site have. The error is this node's refusal.
+func (h *Hub) askOwnSite(ctx context.Context, q *wire.Query, m *merger) error {
 	others := h.cfg.Others
 	if q.GetStore() == StoreNodes {
 		others = h.cfg.Living
 	}
 	var nodes []string
-	if others != nil && h.cfg.Forward != nil && keptByNode(q.GetStore()) {
+	if others != nil && h.cfg.Forward != nil && isNodeLocal(q.GetStore()) {
 		nodes = others()
 	}
 	var wg task.Group
-	beside := make([]*part, len(nodes))
+	peerResults := make([]*partialResult, len(nodes))
 	for i, node := range nodes {
-		wg.Go(func() { beside[i] = h.forward(ctx, h.shorter(ctx, q), h.cfg.Site, node) })
+		wg.Go(func() { peerResults[i] = h.forward(ctx, h.withRemainingTime(ctx, q), h.cfg.Site, node) })
 	}
 	own, refused := h.search(ctx, q)
 	wg.Wait()
 	m.add(own, []identity.Site{h.cfg.Site}, h.cfg.Site)
-	for _, p := range beside {
-		m.beside(p, h.cfg.Site)
+	for _, p := range peerResults {
+		m.addPeerNode(p, h.cfg.Site)
 	}
 	return refused
 }
 
-// rowBytes is what a child may spend on each row that is asked for, however many children there are: all of the newest rows may be its own.
-const rowBytes = 8 << 10
+// budgetBytesPerRow is what a child may spend on each row that is asked for, however many children there are: all of the newest rows may be its own.
+const budgetBytesPerRow = 8 << 10
 
-// narrowed is q for one of so many branches. Each gets twice an even share of the budget, for few use theirs.
-func narrowed(q *wire.Query, only selection, b branch, branches int) *wire.Query {
+// queryForSubtree is q for one of so many branches. Each gets twice an even share of the budget, for few use theirs.
+func queryForSubtree(q *wire.Query, only siteFilter, b childSubtree, branches int) *wire.Query {
 	down := withVia(q, "")
-	down.BudgetBytes = min(q.BudgetBytes, max(2*q.BudgetBytes/uint64(branches), uint64(q.Limit)*rowBytes, wire.RecordPayloadBytesMax))
+	down.BudgetBytes = min(q.BudgetBytes, max(2*q.BudgetBytes/uint64(branches), uint64(q.Limit)*budgetBytesPerRow, wire.RecordPayloadBytesMax))
 	if len(only) > 0 {
 		for _, site := range b.sites {
 			down.Only = append(down.Only, site.String())
@@ -106,7 +108,7 @@ func narrowed(q *wire.Query, only selection, b branch, branches int) *wire.Query
 	return down
 }
 
-func (h *Hub) count(a *Answer) {
+func (h *Hub) countMissingSites(a *Answer) {
 	for _, s := range a.Sites {
 		switch s.GetCompleteness() {
 		case wire.Offline:
@@ -117,14 +119,14 @@ func (h *Hub) count(a *Answer) {
 	}
 }
 
-// branch is a child to be asked, and the sites in scope behind it.
-type branch struct {
+// childSubtree is a child to be asked, and the sites in scope behind it.
+type childSubtree struct {
 	child identity.Site
 	sites []identity.Site
 }
 
-// inScope tells whether this site itself is asked, and which children are.
-func (h *Hub) inScope(q *wire.Query, only selection) (here bool, below []branch, err error) {
+// resolveScope tells whether this site itself is asked, and which children are.
+func (h *Hub) resolveScope(q *wire.Query, only siteFilter) (here bool, below []childSubtree, err error) {
 	scope := identity.Site(q.GetScope())
 	wanted := func(s identity.Site) bool {
 		return (s == scope || q.GetSubtree() && h.cfg.Tree.Contains(scope, s)) && only.has(s.String())
@@ -152,45 +154,45 @@ func (h *Hub) inScope(q *wire.Query, only selection) (here bool, below []branch,
 		return false, nil, wire.Refuse(wire.CodeNotFound, "scope %s: %s knows no such site below it", scope, h.cfg.Site)
 	}
 	for child, sites := range byChild {
-		below = append(below, branch{child, sites})
+		below = append(below, childSubtree{child, sites})
 	}
-	slices.SortFunc(below, func(a, b branch) int { return cmp.Compare(a.child, b.child) })
+	slices.SortFunc(below, func(a, b childSubtree) int { return cmp.Compare(a.child, b.child) })
 	return here, below, nil
 }
 
-// selection is the sites to which a question is restricted; empty when it is not.
-type selection map[string]bool
+// siteFilter is the sites to which a question is restricted; empty when it is not.
+type siteFilter map[string]bool
 
-func selectionOf(q *wire.Query) selection {
-	only := make(selection, len(q.GetOnly()))
+func newSiteFilter(q *wire.Query) siteFilter {
+	only := make(siteFilter, len(q.GetOnly()))
 	for _, site := range q.GetOnly() {
 		only[site] = true
 	}
 	return only
 }
 
-func (s selection) has(site string) bool { return len(s) == 0 || s[site] }
+func (s siteFilter) has(site string) bool { return len(s) == 0 || s[site] }
 
 // search is this site's own part.
-func (h *Hub) search(ctx context.Context, q *wire.Query) (*part, error) {
-	return h.searchAt(ctx, q, h.cfg.Site, h.cfg.Searcher)
+func (h *Hub) search(ctx context.Context, q *wire.Query) (*partialResult, error) {
+	return h.searchSite(ctx, q, h.cfg.Site, h.cfg.Searcher)
 }
 
-// searchAt is the part of a site whose records are searched from this node.
-func (h *Hub) searchAt(ctx context.Context, q *wire.Query, site identity.Site, s Searcher) (*part, error) {
+// searchSite is the part of a site whose records are searched from this node.
+func (h *Hub) searchSite(ctx context.Context, q *wire.Query, site identity.Site, s Searcher) (*partialResult, error) {
 	start := time.Now()
-	p := newPart(q)
-	matched, sums, err := s.Search(ctx, q, p.take)
+	p := newPartialResult(q)
+	matched, aggregates, err := s.Search(ctx, q, p.addRow)
 	own := &wire.SiteAnswer{
 		Site: string(site), Completeness: wire.Answered, Matched: matched, TookMs: milliseconds(time.Since(start)),
 	}
-	if h.cfg.Holdings != nil && site == h.cfg.Site && identity.Site(q.GetAsker()) != site && !keptByNode(q.GetStore()) {
+	if h.cfg.Holdings != nil && site == h.cfg.Site && identity.Site(q.GetAsker()) != site && !isNodeLocal(q.GetStore()) {
 		own.Holdings = h.cfg.Holdings() // after the search, so that they cover all that it counted
 	}
 	var refusal *wire.Error
 	switch {
-	case err == nil && p.spent && keptByNode(q.GetStore()): // pages of these have no holes
-		own.Completeness, own.Code, own.Text = wire.Partial, wire.CodeTooLarge, overBudget
+	case err == nil && p.overBudget && isNodeLocal(q.GetStore()): // pages of these have no holes
+		own.Completeness, own.Code, own.Text = wire.Partial, wire.CodeTooLarge, overBudgetText
 	case err == nil:
 	case site != h.cfg.Site && errors.Is(err, context.DeadlineExceeded):
 		own.Completeness, own.Code, own.Text = wire.Late, wire.CodeDeadline, "it did not answer in time"
@@ -205,7 +207,7 @@ func (h *Hub) searchAt(ctx context.Context, q *wire.Query, site identity.Site, s
 		own.Completeness, own.Code, own.Text = wire.Refused, wire.CodeInternal, "its own records cannot be searched"
 		err = wire.Refuse(wire.CodeInternal, "searching the records of %s: %w", h.cfg.Site, err)
 	}
-	p.add(&wire.AnswerPage{Last: true, Sites: []*wire.SiteAnswer{own}, Figures: sums})
+	p.addPage(&wire.AnswerPage{Last: true, Sites: []*wire.SiteAnswer{own}, Figures: aggregates})
 	if own.Completeness != wire.Refused {
 		err = nil
 	}
@@ -213,24 +215,24 @@ func (h *Hub) searchAt(ctx context.Context, q *wire.Query, site identity.Site, s
 }
 
 // askChild asks over the session held here, or through the node that holds it.
-func (h *Hub) askChild(ctx context.Context, q *wire.Query, child identity.Site) *part {
-	if p := h.askHere(ctx, h.shorter(ctx, q), child); p != nil {
+func (h *Hub) askChild(ctx context.Context, q *wire.Query, child identity.Site) *partialResult {
+	if p := h.askAttachedChild(ctx, h.withRemainingTime(ctx, q), child); p != nil {
 		return p
 	}
-	p := newPart(q).end(wire.Offline, wire.CodeUnavailable, "no link with it")
+	p := newPartialResult(q).end(wire.Offline, wire.CodeUnavailable, "no link with it")
 	if h.cfg.Locate == nil || h.cfg.Forward == nil {
 		return p
 	}
 	for _, node := range h.cfg.Locate(child) {
-		if p = h.forward(ctx, h.shorter(ctx, q), child, node); !p.misses(child) || ctx.Err() != nil {
+		if p = h.forward(ctx, h.withRemainingTime(ctx, q), child, node); !p.isUnreachable(child) || ctx.Err() != nil {
 			break
 		}
 	}
 	return p
 }
 
-// misses tells that a part has nothing of a child because there was no way to it.
-func (p *part) misses(child identity.Site) bool {
+// isUnreachable tells that a part has nothing of a child because there was no way to it.
+func (p *partialResult) isUnreachable(child identity.Site) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, s := range p.sites {
@@ -238,11 +240,11 @@ func (p *part) misses(child identity.Site) bool {
 			return s.GetCompleteness() == wire.Offline
 		}
 	}
-	return p.silent == wire.Offline && len(p.rows) == 0
+	return p.fallback == wire.Offline && len(p.rows) == 0
 }
 
-// askHere asks a child that is attached to this node; nil when it is not.
-func (h *Hub) askHere(ctx context.Context, q *wire.Query, child identity.Site) *part {
+// askAttachedChild asks a child that is attached to this node; nil when it is not.
+func (h *Hub) askAttachedChild(ctx context.Context, q *wire.Query, child identity.Site) *partialResult {
 	if s := h.session(child); s != nil {
 		return s.ask(ctx, q)
 	}
@@ -253,15 +255,15 @@ func (h *Hub) askHere(ctx context.Context, q *wire.Query, child identity.Site) *
 	if s == nil {
 		return nil
 	}
-	p, _ := h.searchAt(ctx, q, child, s) // a refusal stands in the part
+	p, _ := h.searchSite(ctx, q, child, s) // a refusal stands in the part
 	return p
 }
 
-// keptByNode tells whether each node has only what it took itself. Alerts are in the ledger, which is the same everywhere.
-func keptByNode(store string) bool { return store != "" && store != "alerts" }
+// isNodeLocal tells whether each node has only what it took itself. Alerts are in the ledger, which is the same everywhere.
+func isNodeLocal(store string) bool { return store != "" && store != "alerts" }
 
-// shorter is q with the time that is left for whoever is asked next.
-func (h *Hub) shorter(ctx context.Context, q *wire.Query) *wire.Query {
+// withRemainingTime is q with the time that is left for whoever is asked next.
+func (h *Hub) withRemainingTime(ctx context.Context, q *wire.Query) *wire.Query {
 	deadline, _ := ctx.Deadline() // ask has set one
 	left := time.Until(deadline)
 	down := withVia(q, "")
@@ -270,10 +272,10 @@ func (h *Hub) shorter(ctx context.Context, q *wire.Query) *wire.Query {
 }
 
 // forward asks by way of another node of this site.
-func (h *Hub) forward(ctx context.Context, q *wire.Query, via identity.Site, node string) *part {
+func (h *Hub) forward(ctx context.Context, q *wire.Query, via identity.Site, node string) *partialResult {
 	conn, err := h.cfg.Forward(ctx, node)
 	if err != nil {
-		return newPart(q).end(wire.Offline, wire.CodeUnavailable, "node "+node+" of "+string(h.cfg.Site)+" cannot be reached")
+		return newPartialResult(q).end(wire.Offline, wire.CodeUnavailable, "node "+node+" of "+string(h.cfg.Site)+" cannot be reached")
 	}
 	hop, cancel := context.WithCancel(ctx)
 	defer cancel()

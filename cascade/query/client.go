@@ -33,7 +33,7 @@ func NewClient(cfg ClientConfig) (*Client, error) {
 
 // Run answers the parent until ctx ends, and then returns nil.
 func (c *Client) Run(ctx context.Context) error {
-	wire.Keep(ctx, func(ctx context.Context) (bool, error) { return false, c.session(ctx) }, func(err error) {
+	wire.Keep(ctx, func(ctx context.Context) (bool, error) { return false, c.runSession(ctx) }, func(err error) {
 		if !wire.Ended(err) {
 			c.cfg.Logger.Warn("query: session with the parent ended, will open another", "err", err)
 		}
@@ -41,7 +41,7 @@ func (c *Client) Run(ctx context.Context) error {
 	return nil
 }
 
-func (c *Client) session(ctx context.Context) error {
+func (c *Client) runSession(ctx context.Context) error {
 	conn, err := c.cfg.Open(ctx)
 	if err != nil {
 		return err
@@ -51,26 +51,26 @@ func (c *Client) session(ctx context.Context) error {
 	if err := framed.Write(&wire.QueryUp{Body: &wire.QueryUp_Hello{Hello: &wire.QueryHello{Version: wire.Version}}}); err != nil {
 		return err
 	}
-	return answer(ctx, framed, c.ask)
+	return serveQueries(ctx, framed, c.handleQuery)
 }
 
-// ask answers with the hub, for this site under its own name when the question cannot be
+// handleQuery answers with the hub, for this site under its own name when the question cannot be
 // answered at all.
-func (c *Client) ask(ctx context.Context, q *wire.Query) (*part, error) {
-	p := newPart(q)
-	a, err := c.askFromAbove(ctx, q)
+func (c *Client) handleQuery(ctx context.Context, q *wire.Query) (*partialResult, error) {
+	p := newPartialResult(q)
+	a, err := c.askForParent(ctx, q)
 	if err != nil {
 		st := wire.StatusOf(err)
 		refused := &wire.SiteAnswer{Site: string(c.cfg.Site), Completeness: wire.Refused, Code: st.GetCode(), Text: st.GetText()}
-		p.add(&wire.AnswerPage{Last: true, Sites: []*wire.SiteAnswer{refused}})
+		p.addPage(&wire.AnswerPage{Last: true, Sites: []*wire.SiteAnswer{refused}})
 		return p, nil
 	}
-	p.add(&wire.AnswerPage{Rows: a.Rows, Last: true, Sites: a.Sites, Figures: a.Figures})
+	p.addPage(&wire.AnswerPage{Rows: a.Rows, Last: true, Sites: a.Sites, Figures: a.Figures})
 	return p, nil
 }
 
-// askFromAbove refuses a question that poses as one from here or below: a site masks nothing in the answers to its own.
-func (c *Client) askFromAbove(ctx context.Context, q *wire.Query) (*Answer, error) {
+// askForParent refuses a question that poses as one from here or below: a site masks nothing in the answers to its own.
+func (c *Client) askForParent(ctx context.Context, q *wire.Query) (*Answer, error) {
 	if c.cfg.Site.Contains(identity.Site(q.GetAsker())) {
 		return nil, wire.Refuse(wire.CodeForbidden, "a question from above comes in the name of %s", q.GetAsker())
 	}

@@ -25,25 +25,25 @@ func (h *Hub) AskWithCopies(ctx context.Context, q *wire.Query, copies Copies) (
 	start := time.Now()
 	a, err := h.ask(ctx, q, copies)
 	if err == nil && q.GetFigure().GetTop() > 0 && identity.Site(q.GetAsker()) == h.cfg.Site {
-		h.settle(ctx, q, a, start, copies)
+		h.refineTopK(ctx, q, a, start, copies)
 	}
 	return a, err
 }
 
-// counted tells whether a site has looked through its records, wholly or in part.
-func counted(s *wire.SiteAnswer) bool {
+// hasSearched tells whether a site has looked through its records, wholly or in part.
+func hasSearched(s *wire.SiteAnswer) bool {
 	return s.GetCompleteness() == wire.Answered || s.GetCompleteness() == wire.Partial
 }
 
 // addCopies runs when every part is in m.
-func (h *Hub) addCopies(ctx context.Context, q *wire.Query, m *merge, copies Copies, start time.Time) {
+func (h *Hub) addCopies(ctx context.Context, q *wire.Query, m *merger, copies Copies, start time.Time) {
 	wanted := map[identity.Site]*wire.Holdings{}
 	for site, s := range m.sites {
 		switch c := s.GetCompleteness(); {
 		case site == h.cfg.Site:
 		case (c == wire.Offline || c == wire.Late) && s.GetMatched() == 0:
 			wanted[site] = nil
-		case counted(s) && s.GetHoldings() != nil:
+		case hasSearched(s) && s.GetHoldings() != nil:
 			wanted[site] = s.GetHoldings()
 		}
 	}
@@ -53,22 +53,22 @@ func (h *Hub) addCopies(ctx context.Context, q *wire.Query, m *merge, copies Cop
 	allowed := time.Duration(q.GetRemainingMs()) * time.Millisecond
 	ctx, cancel := context.WithTimeout(ctx, max(allowed-time.Since(start), allowed/10, copyTimeMin))
 	defer cancel()
-	p := newPart(q)
-	matched, sums, err := copies.SearchCopies(ctx, q, wanted, p.take)
+	p := newPartialResult(q)
+	matched, aggregates, err := copies.SearchCopies(ctx, q, wanted, p.addRow)
 	if len(matched) == 0 {
 		if err != nil {
 			h.cfg.Logger.Warn("query: the copies of alerts cannot be searched", "err", err)
 		}
 		return
 	}
-	m.sources, m.copied = append(m.sources, &share{source: h.cfg.Site, rows: p.rows}), map[identity.Site]uint64{}
-	if sums != nil {
-		m.sums = append(m.sums, sums)
+	m.sources, m.copied = append(m.sources, &sourceRows{source: h.cfg.Site, rows: p.rows}), map[identity.Site]uint64{}
+	if aggregates != nil {
+		m.aggregates = append(m.aggregates, aggregates)
 	}
 	for site, n := range matched {
 		s := m.sites[site]
 		note := fmt.Sprintf("answered from the copy at %s, without what it has not delivered yet", h.cfg.Site)
-		if counted(s) {
+		if hasSearched(s) {
 			if n == 0 && err == nil {
 				continue
 			}

@@ -12,8 +12,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Listed is how many of its most frequent values a site tells, so that the top k of all can be found among them.
-func Listed(f *wire.Figure) int {
+// ValueLimit is how many of its most frequent values a site tells, so that the top k of all can be found among them.
+func ValueLimit(f *wire.Figure) int {
 	switch {
 	case len(f.GetOnly()) > 0:
 		return len(f.GetOnly())
@@ -23,8 +23,8 @@ func Listed(f *wire.Figure) int {
 	return min(max(100, 10*int(f.GetTop())), wire.FigureValuesMax)
 }
 
-// join adds up what sites have computed.
-func join(f *wire.Figure, parts []*wire.Figures) *wire.Figures {
+// mergeAggregates adds up what sites have computed.
+func mergeAggregates(f *wire.Figure, parts []*wire.Figures) *wire.Figures {
 	out := &wire.Figures{}
 	steps := map[int64]uint64{}
 	for _, p := range parts {
@@ -38,15 +38,15 @@ func join(f *wire.Figure, parts []*wire.Figures) *wire.Figures {
 	slices.SortFunc(out.Steps, func(a, b *wire.Step) int { return cmp.Compare(a.At, b.At) })
 	out.Steps = out.Steps[max(0, len(out.Steps)-wire.FigureStepsMax):]
 	if f.GetField() != "" {
-		joinValues(f, out, parts)
+		mergeValues(f, out, parts)
 	}
 	return out
 }
 
-// joinValues merges lists of values. A value has at least the rows of those who list it, and at most the rest of each of the others more.
-func joinValues(f *wire.Figure, out *wire.Figures, parts []*wire.Figures) {
+// mergeValues merges lists of values. A value has at least the rows of those who list it, and at most the rest of each of the others more.
+func mergeValues(f *wire.Figure, out *wire.Figures, parts []*wire.Figures) {
 	byValue := map[string]*wire.Value{}
-	listed := map[string]uint64{} // by value: the rests of those who list it
+	restOfListing := map[string]uint64{} // by value: the rests of those who list it
 	for _, p := range parts {
 		out.Rest += p.GetRest()
 		for _, v := range p.GetValues() {
@@ -56,30 +56,30 @@ func joinValues(f *wire.Figure, out *wire.Figures, parts []*wire.Figures) {
 				byValue[sum.Value] = sum
 			}
 			sum.Count, sum.More = sum.Count+v.GetCount(), sum.More+v.GetMore()
-			listed[sum.Value] += p.GetRest()
+			restOfListing[sum.Value] += p.GetRest()
 		}
 	}
-	all := out.Rest
+	totalRest := out.Rest
 	for text, v := range byValue {
 		if len(f.GetOnly()) == 0 {
-			v.More += all - listed[text]
+			v.More += totalRest - restOfListing[text]
 		}
 		out.Values = append(out.Values, v)
 	}
-	Trim(out, Listed(f))
+	Trim(out, ValueLimit(f))
 	if len(f.GetOnly()) > 0 {
 		out.Rest = 0
 	}
 }
 
 // Trim sorts values, the most frequent first, and leaves the first most of them, and what fits into a frame. Rest tells what those left out may have.
-func Trim(f *wire.Figures, most int) {
+func Trim(f *wire.Figures, limit int) {
 	slices.SortFunc(f.Values, func(a, b *wire.Value) int {
 		return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(b.More, a.More), cmp.Compare(a.Value, b.Value))
 	})
 	kept, size := f.Values[:0], 0
 	for _, v := range f.Values {
-		if size += len(v.Value) + 24; len(kept) < most && size <= wire.FigureBytesMax && len(v.Value) <= wire.FigureTextBytesMax {
+		if size += len(v.Value) + 24; len(kept) < limit && size <= wire.FigureBytesMax && len(v.Value) <= wire.FigureTextBytesMax {
 			kept = append(kept, v)
 		} else {
 			f.Rest = max(f.Rest, v.Count+v.More)
@@ -88,10 +88,10 @@ func Trim(f *wire.Figures, most int) {
 	f.Values = kept
 }
 
-// settle asks again until the k most frequent values are certain, or time is up. Few questions do: sites told more than k values each.
-func (h *Hub) settle(ctx context.Context, q *wire.Query, a *Answer, start time.Time, copies Copies) {
+// refineTopK asks again until the k most frequent values are certain, or time is up. Few questions do: sites told more than k values each.
+func (h *Hub) refineTopK(ctx context.Context, q *wire.Query, a *Answer, start time.Time, copies Copies) {
 	k := int(q.GetFigure().GetTop())
-	again := func(f *wire.Figure) *Answer {
+	requery := func(f *wire.Figure) *Answer {
 		left := time.Duration(q.GetRemainingMs())*time.Millisecond - time.Since(start)
 		if left < 10*time.Millisecond {
 			return nil
@@ -99,26 +99,26 @@ func (h *Hub) settle(ctx context.Context, q *wire.Query, a *Answer, start time.T
 		next := proto.CloneOf(q)
 		next.Figure, next.Limit, next.RemainingMs = f, 0, uint32(left.Milliseconds())
 		b, err := h.ask(ctx, next, copies)
-		if err != nil || !covers(b, a) {
+		if err != nil || !coversSites(b, a) {
 			return nil
 		}
 		return b
 	}
-	least := kth(a.Figures.Values, k)
-	if a.Figures.Rest >= max(least, 1) { // a value that nobody has told of could be among them
-		if b := again(&wire.Figure{Field: q.Figure.Field, Top: q.Figure.Top, Least: max(1, least/uint64(len(a.Sites)))}); b != nil {
-			a.Figures, least = b.Figures, kth(b.Figures.Values, k)
+	threshold := kthCount(a.Figures.Values, k)
+	if a.Figures.Rest >= max(threshold, 1) { // a value that nobody has told of could be among them
+		if b := requery(&wire.Figure{Field: q.Figure.Field, Top: q.Figure.Top, Least: max(1, threshold/uint64(len(a.Sites)))}); b != nil {
+			a.Figures, threshold = b.Figures, kthCount(b.Figures.Values, k)
 		}
 	}
 	var unsure bool
 	var only []string
 	for _, v := range a.Figures.Values {
-		if v.Count+v.More >= least {
+		if v.Count+v.More >= threshold {
 			only, unsure = append(only, v.Value), unsure || v.More > 0
 		}
 	}
 	if unsure {
-		if b := again(&wire.Figure{Field: q.Figure.Field, Top: q.Figure.Top, Only: only}); b != nil {
+		if b := requery(&wire.Figure{Field: q.Figure.Field, Top: q.Figure.Top, Only: only}); b != nil {
 			b.Figures.Rest = a.Figures.Rest
 			a.Figures = b.Figures
 		}
@@ -127,16 +127,16 @@ func (h *Hub) settle(ctx context.Context, q *wire.Query, a *Answer, start time.T
 	a.Took = time.Since(start)
 }
 
-// kth is the count of the k-th value, 0 when there are fewer.
-func kth(values []*wire.Value, k int) uint64 {
+// kthCount is the count of the k-th value, 0 when there are fewer.
+func kthCount(values []*wire.Value, k int) uint64 {
 	if len(values) < k {
 		return 0
 	}
 	return values[k-1].Count
 }
 
-// covers tells whether every site that answered a also answered b: else b's counts would lack some.
-func covers(b, a *Answer) bool {
+// coversSites tells whether every site that answered a also answered b: else b's counts would lack some.
+func coversSites(b, a *Answer) bool {
 	answered := map[identity.Site]bool{}
 	for _, s := range b.Sites {
 		answered[identity.Site(s.GetSite())] = s.GetCompleteness() == wire.Answered
@@ -149,8 +149,8 @@ func covers(b, a *Answer) bool {
 	return true
 }
 
-// Tell makes a site's part of the values that a figure asks for, out of the counts of all.
-func Tell(f *wire.Figure, counts map[string]uint64) *wire.Figures {
+// AggregateCounts makes a site's part of the values that a figure asks for, out of the counts of all.
+func AggregateCounts(f *wire.Figure, counts map[string]uint64) *wire.Figures {
 	out := &wire.Figures{}
 	if len(f.GetOnly()) > 0 {
 		for _, v := range f.GetOnly() {
@@ -165,6 +165,6 @@ func Tell(f *wire.Figure, counts map[string]uint64) *wire.Figures {
 			out.Rest = max(out.Rest, n)
 		}
 	}
-	Trim(out, Listed(f))
+	Trim(out, ValueLimit(f))
 	return out
 }

@@ -39,7 +39,7 @@ func TestTopListsOfATreeAreThoseOfTheWhole(t *testing.T) {
 			if err != nil || !a.Complete() {
 				t.Fatalf("%v, %v", a, err)
 			}
-			want := Tell(&wire.Figure{Field: "value", Top: k}, total)
+			want := AggregateCounts(&wire.Figure{Field: "value", Top: k}, total)
 			Trim(want, k)
 			for i, v := range a.Figures.Values {
 				if v.More != 0 || v.Count != want.Values[i].Count || total[v.Value] != v.Count {

@@ -41,7 +41,7 @@ func TestAChildThatHangsIsLeftOutUntilItIsHeard(t *testing.T) {
 			}
 		}
 		expect("at first", true, true, true, false, false)
-		<-time.After(breakerRest)
+		<-time.After(breakerCooldown)
 		expect("after the rest", true, false)
 		if err := conn.Write(&wire.QueryUp{Body: &wire.QueryUp_Page{Page: &wire.AnswerPage{Id: make([]byte, wire.IDBytes)}}}); err != nil {
 			t.Fatal(err)

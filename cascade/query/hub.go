@@ -22,7 +22,7 @@ type Hub struct {
 	stats struct {
 		asked, sessions, offline, late atomic.Uint64
 	}
-	ends wire.Endings
+	endings wire.Endings
 }
 
 // NewHub returns a Hub.
@@ -38,7 +38,7 @@ func (h *Hub) Stats() Stats {
 	c := &h.stats
 	return Stats{
 		Asked: c.asked.Load(), Sessions: c.sessions.Load(), Offline: c.offline.Load(), Late: c.late.Load(),
-		Malformed: h.ends.Malformed(), Refused: h.ends.Refused(),
+		Malformed: h.endings.Malformed(), Refused: h.endings.Refused(),
 	}
 }
 
@@ -50,11 +50,11 @@ func (h *Hub) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) erro
 	framed := wire.NewSmallConn(conn)
 	var err error
 	if peer.Site == h.cfg.Site {
-		err = answer(ctx, framed, h.viaSession)
+		err = serveQueries(ctx, framed, h.handleForwarded)
 	} else {
 		err = h.serveChild(ctx, framed, peer)
 	}
-	return h.ends.End(framed, peer, err, func(st *wire.Status) wire.Message {
+	return h.endings.End(framed, peer, err, func(st *wire.Status) wire.Message {
 		return &wire.QueryUp{Body: &wire.QueryUp_End{End: st}}
 	})
 }
@@ -118,14 +118,14 @@ func (h *Hub) Attached() []identity.Site {
 	return out
 }
 
-// viaSession answers a question handed over by another node of this site: from the session of
+// handleForwarded answers a question handed over by another node of this site: from the session of
 // the child it names, or, for this site, from this node's own events; and from nothing else.
-func (h *Hub) viaSession(ctx context.Context, q *wire.Query) (*part, error) {
+func (h *Hub) handleForwarded(ctx context.Context, q *wire.Query) (*partialResult, error) {
 	child := identity.Site(q.GetVia())
 	if child == h.cfg.Site { // what this node alone keeps
 		return h.search(ctx, withVia(q, ""))
 	}
-	p := h.askHere(ctx, withVia(q, ""), child)
+	p := h.askAttachedChild(ctx, withVia(q, ""), child)
 	if p == nil {
 		return nil, wire.Refuse(wire.CodeNotFound, "no session with %s here", child)
 	}

@@ -14,90 +14,90 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-const overBudget = "its rows are larger than its share of the answer: ask it alone, or for fewer"
+const overBudgetText = "its rows are larger than its share of the answer: ask it alone, or for fewer"
 
-// merge joins parts into one answer, each when it comes.
-type merge struct {
+// merger joins parts into one answer, each when it comes.
+type merger struct {
 	q    *wire.Query
-	only selection
+	only siteFilter
 	tree *topology.Lineage
 
-	mu      sync.Mutex
-	sources []*share
-	sites   map[identity.Site]*wire.SiteAnswer
-	sums    []*wire.Figures
-	copied  map[identity.Site]uint64
-	edge    *wire.Row // the newest row that found no room: none behind it may take its place
-	spent   bool      // … for its size
+	mu           sync.Mutex
+	sources      []*sourceRows
+	sites        map[identity.Site]*wire.SiteAnswer
+	aggregates   []*wire.Figures
+	copied       map[identity.Site]uint64
+	firstDropped *wire.Row // the newest row that found no room: none behind it may take its place
+	overBudget   bool      // … for its size
 }
 
-// share is the rows of one source, the newest first, and how many have been taken into the answer.
-type share struct {
+// sourceRows is the rows of one source, the newest first, and how many have been taken into the answer.
+type sourceRows struct {
 	source identity.Site
 	rows   []*wire.Row
 	taken  int
 	bytes  uint64
 }
 
-func newMerge(q *wire.Query, tree *topology.Lineage) *merge {
-	return &merge{q: q, only: selectionOf(q), tree: tree, sites: map[identity.Site]*wire.SiteAnswer{}}
+func newMerger(q *wire.Query, tree *topology.Lineage) *merger {
+	return &merger{q: q, only: newSiteFilter(q), tree: tree, sites: map[identity.Site]*wire.SiteAnswer{}}
 }
 
 // add joins the part of one source. It may speak for itself and for what lies below it, and
 // for nobody else; expected are the sites it should have named.
-func (m *merge) add(p *part, expected []identity.Site, source identity.Site) {
+func (m *merger) add(p *partialResult, expected []identity.Site, source identity.Site) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.addLocked(p, expected, source)
 }
 
-func (m *merge) addLocked(p *part, expected []identity.Site, source identity.Site) {
+func (m *merger) addLocked(p *partialResult, expected []identity.Site, source identity.Site) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.sums != nil && slices.ContainsFunc(p.sites, func(s *wire.SiteAnswer) bool { return s.GetMatched() > 0 && !m.only.has(s.GetSite()) }) {
-		p = newPart(m.q).end(wire.Refused, wire.CodeVersion, source.String()+" cannot count for some of its sites alone: upgrade it")
+	if p.aggregates != nil && slices.ContainsFunc(p.sites, func(s *wire.SiteAnswer) bool { return s.GetMatched() > 0 && !m.only.has(s.GetSite()) }) {
+		p = newPartialResult(m.q).end(wire.Refused, wire.CodeVersion, source.String()+" cannot count for some of its sites alone: upgrade it")
 	}
-	speaksFor := func(name string) bool { // a backup parent only for the sites that it was asked about, because it carries them now
+	mayAnswerFor := func(name string) bool { // a backup parent only for the sites that it was asked about, because it carries them now
 		site := identity.Site(name)
 		return (m.tree.Contains(source, site) || m.tree.Carries(source, site) && slices.Contains(expected, site)) && m.only.has(name)
 	}
-	from, nodes := &share{source: source}, map[string]int{}
+	from, nodes := &sourceRows{source: source}, map[string]int{}
 	for _, r := range p.rows {
 		if m.q.GetStore() == StoreNodes { // a row for each node: more would use up the share of the site's neighbours further up
 			if nodes[r.GetOrigin()]++; nodes[r.GetOrigin()] > wire.SiteNodesMax {
 				continue
 			}
 		}
-		if speaksFor(r.GetOrigin()) {
+		if mayAnswerFor(r.GetOrigin()) {
 			from.rows = append(from.rows, r)
 		}
 	}
 	slices.SortStableFunc(from.rows, NewestFirst)
 	m.sources = append(m.sources, from)
-	if paged(m.q.GetStore()) { // what cannot be among the newest need not be kept for the slowest child
-		m.sources = []*share{{rows: m.newest()}}
+	if isPaged(m.q.GetStore()) { // what cannot be among the newest need not be kept for the slowest child
+		m.sources = []*sourceRows{{rows: m.newestRows()}}
 	}
-	if p.sums != nil {
-		m.sums = append(m.sums, p.sums)
+	if p.aggregates != nil {
+		m.aggregates = append(m.aggregates, p.aggregates)
 	}
 	for _, s := range p.sites {
-		if speaksFor(s.GetSite()) && (counted(s) || !counted(m.sites[identity.Site(s.GetSite())])) { // it may have answered through its backup parent
+		if mayAnswerFor(s.GetSite()) && (hasSearched(s) || !hasSearched(m.sites[identity.Site(s.GetSite())])) { // it may have answered through its backup parent
 			m.sites[identity.Site(s.GetSite())] = s
 		}
 	}
-	silent := &wire.SiteAnswer{Completeness: p.silent, Code: p.code, Text: p.text}
+	fallback := &wire.SiteAnswer{Completeness: p.fallback, Code: p.code, Text: p.text}
 	if s := m.sites[source]; s != nil && s.GetCompleteness() != wire.Answered && s.GetCompleteness() != wire.Partial {
-		silent = s // what kept the source from answering kept all below it
+		fallback = s // what kept the source from answering kept all below it
 	}
 	for _, site := range expected {
 		if m.sites[site] == nil {
-			m.sites[site] = &wire.SiteAnswer{Site: string(site), Completeness: silent.Completeness, Code: silent.Code, Text: silent.Text}
+			m.sites[site] = &wire.SiteAnswer{Site: string(site), Completeness: fallback.Completeness, Code: fallback.Code, Text: fallback.Text}
 		}
 	}
 }
 
-// beside joins what another node of this site has to the answer of the site, which is as good as the worse of them.
-func (m *merge) beside(p *part, site identity.Site) {
+// addPeerNode joins what another node of this site has to the answer of the site, which is as good as the worse of them.
+func (m *merger) addPeerNode(p *partialResult, site identity.Site) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	before := m.sites[site]
@@ -121,20 +121,20 @@ func NewestFirst(a, b *wire.Row) int {
 	return cmp.Or(cmp.Compare(b.GetAt(), a.GetAt()), cmp.Compare(a.GetOrigin(), b.GetOrigin()), bytes.Compare(a.GetId(), b.GetId()))
 }
 
-// cut picks the rows of the answer. While there is room for all it takes all; else each source gets an equal share of rows
+// selectRows picks the rows of the answer. While there is room for all it takes all; else each source gets an equal share of rows
 // and bytes, and what one leaves free goes to the others: a source that dates its rows in the future, or has many, crowds
 // nobody out.
-func (m *merge) cut() []*wire.Row {
-	if paged(m.q.GetStore()) || m.copied != nil && !m.q.GetSubtree() { // one site's alerts are paged too
-		return m.newest()
+func (m *merger) selectRows() []*wire.Row {
+	if isPaged(m.q.GetStore()) || m.copied != nil && !m.q.GetSubtree() { // one site's alerts are paged too
+		return m.newestRows()
 	}
-	p := newPart(m.q)
+	p := newPartialResult(m.q)
 	seen := map[string]bool{}
-	slices.SortStableFunc(m.sources, func(a, b *share) int { return cmp.Compare(a.source, b.source) }) // who was first decides nothing
+	slices.SortStableFunc(m.sources, func(a, b *sourceRows) int { return cmp.Compare(a.source, b.source) }) // who was first decides nothing
 	for {
-		var next *share
+		var next *sourceRows
 		for _, s := range m.sources {
-			if s.taken < len(s.rows) && (next == nil || s.weight(m.q) < next.weight(m.q)) {
+			if s.taken < len(s.rows) && (next == nil || s.usedFraction(m.q) < next.usedFraction(m.q)) {
 				next = s
 			}
 		}
@@ -147,7 +147,7 @@ func (m *merge) cut() []*wire.Row {
 		if seen[id] {
 			continue
 		}
-		if !p.takeLocked(r) { // nobody else has p
+		if !p.addRowLocked(r) { // nobody else has p
 			if len(p.rows) >= p.limit {
 				break
 			}
@@ -161,46 +161,46 @@ func (m *merge) cut() []*wire.Row {
 	return p.rows
 }
 
-// paged tells whether a store is read page by page, the newest first. What nodes say of themselves has no such order, and each must be heard.
-func paged(store string) bool { return keptByNode(store) && store != StoreNodes }
+// isPaged tells whether a store is read page by page, the newest first. What nodes say of themselves has no such order, and each must be heard.
+func isPaged(store string) bool { return isNodeLocal(store) && store != StoreNodes }
 
-// newest picks rows of the event stores: the newest of all without a hole, so that the last one is where the next page begins.
-func (m *merge) newest() []*wire.Row {
+// newestRows picks rows of the event stores: the newest of all without a hole, so that the last one is where the next page begins.
+func (m *merger) newestRows() []*wire.Row {
 	var all []*wire.Row
 	for _, s := range m.sources {
 		all = append(all, s.rows...)
 	}
 	slices.SortFunc(all, NewestFirst)
 	all = slices.CompactFunc(all, func(a, b *wire.Row) bool { return NewestFirst(a, b) == 0 })
-	p := newPart(m.q)
+	p := newPartialResult(m.q)
 	for _, r := range all {
-		if m.edge != nil && NewestFirst(m.edge, r) <= 0 {
+		if m.firstDropped != nil && NewestFirst(m.firstDropped, r) <= 0 {
 			break
 		}
-		if !p.takeLocked(r) { // nobody else has p
-			m.edge, m.spent = r, p.spent
+		if !p.addRowLocked(r) { // nobody else has p
+			m.firstDropped, m.overBudget = r, p.overBudget
 			break
 		}
 	}
 	return p.rows
 }
 
-// weight is what the source has got of the answer already, by rows or bytes, whichever is more.
-func (s *share) weight(q *wire.Query) float64 {
+// usedFraction is what the source has got of the answer already, by rows or bytes, whichever is more.
+func (s *sourceRows) usedFraction(q *wire.Query) float64 {
 	return max(float64(s.taken)/float64(q.GetLimit()), float64(s.bytes)/float64(q.GetBudgetBytes()))
 }
 
-func (m *merge) answer() *Answer {
-	out := &Answer{ID: [wire.IDBytes]byte(m.q.GetId()), Rows: m.cut(), Copied: m.copied}
+func (m *merger) answer() *Answer {
+	out := &Answer{ID: [wire.IDBytes]byte(m.q.GetId()), Rows: m.selectRows(), Copied: m.copied}
 	for _, s := range m.sites {
-		if m.spent && s.GetSite() == m.edge.GetOrigin() && s.GetCompleteness() == wire.Answered {
-			s.Completeness, s.Code, s.Text = wire.Partial, wire.CodeTooLarge, overBudget
+		if m.overBudget && s.GetSite() == m.firstDropped.GetOrigin() && s.GetCompleteness() == wire.Answered {
+			s.Completeness, s.Code, s.Text = wire.Partial, wire.CodeTooLarge, overBudgetText
 		}
 		out.Sites = append(out.Sites, s)
 		out.Matched += s.GetMatched()
 	}
 	if m.q.GetFigure() != nil {
-		out.Figures = join(m.q.Figure, m.sums)
+		out.Figures = mergeAggregates(m.q.Figure, m.aggregates)
 	}
 	slices.SortFunc(out.Sites, func(a, b *wire.SiteAnswer) int { return cmp.Compare(a.GetSite(), b.GetSite()) })
 	return out
@@ -208,12 +208,12 @@ func (m *merge) answer() *Answer {
 
 // Fill returns the answer to q that comes of an earlier one and a later one from sites that the earlier lacks.
 func Fill(q *wire.Query, earlier, later *Answer) *Answer {
-	m := newMerge(q, nil)
-	shares := map[string]*share{}
+	m := newMerger(q, nil)
+	shares := map[string]*sourceRows{}
 	for _, a := range []*Answer{earlier, later} {
 		for _, r := range a.Rows {
 			if shares[r.Origin] == nil {
-				shares[r.Origin] = &share{source: identity.Site(r.Origin)}
+				shares[r.Origin] = &sourceRows{source: identity.Site(r.Origin)}
 				m.sources = append(m.sources, shares[r.Origin])
 			}
 			shares[r.Origin].rows = append(shares[r.Origin].rows, r)
@@ -221,7 +221,7 @@ func Fill(q *wire.Query, earlier, later *Answer) *Answer {
 		for _, s := range a.Sites {
 			m.sites[identity.Site(s.GetSite())] = s
 		}
-		m.sums = append(m.sums, a.Figures)
+		m.aggregates = append(m.aggregates, a.Figures)
 	}
 	return m.answer()
 }

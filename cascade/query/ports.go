@@ -26,7 +26,7 @@ const StoreNodes = "nodes"
 type Searcher interface {
 	// Search calls found for the newest matches, the newest first, as long as it returns true, and counts all. It computes what Query.figure asks
 	// for. It returns soon after ctx ends. An expression it does not understand is a *wire.Error with CodeQuery.
-	Search(ctx context.Context, q *wire.Query, found func(*wire.Row) bool) (matched uint64, figures *wire.Figures, err error)
+	Search(ctx context.Context, q *wire.Query, found func(*wire.Row) bool) (matched uint64, aggregates *wire.Figures, err error)
 }
 
 // Place is a site below this one, and the child of this site on the way to it (itself, for a child).

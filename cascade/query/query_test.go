@@ -60,7 +60,7 @@ func (a *archive) Search(ctx context.Context, q *wire.Query, found func(*wire.Ro
 	var sums *wire.Figures
 	switch f := q.GetFigure(); {
 	case f.GetField() != "":
-		sums = Tell(f, a.values)
+		sums = AggregateCounts(f, a.values)
 	case f.GetStep() > 0:
 		sums = &wire.Figures{Steps: []*wire.Step{{At: 0, Count: 1}, {At: int64(len(a.rows)), Count: 2}}}
 	}
@@ -344,17 +344,17 @@ func TestHostileChild(t *testing.T) {
 
 // While rows are short each source gets an equal share, whatever dates and sizes it gives its rows.
 func TestAnswersAreCutFairly(t *testing.T) {
-	rows := func(origin identity.Site, count, size int, at int64) *part {
-		p := newPart(&wire.Query{Limit: 1000, BudgetBytes: wire.QueryBytesMax})
+	rows := func(origin identity.Site, count, size int, at int64) *partialResult {
+		p := newPartialResult(&wire.Query{Limit: 1000, BudgetBytes: wire.QueryBytesMax})
 		for i := range count {
-			p.take(&wire.Row{Origin: string(origin), Id: fmt.Appendf(nil, "%016d", i), At: at - int64(i), Payload: make([]byte, size)})
+			p.addRow(&wire.Row{Origin: string(origin), Id: fmt.Appendf(nil, "%016d", i), At: at - int64(i), Payload: make([]byte, size)})
 		}
 		return p
 	}
 	for name, c := range map[string]struct {
 		limit                uint32
 		budget               uint64
-		liar                 *part
+		liar                 *partialResult
 		fromLiar, fromHonest int
 	}{
 		"dated 2096":    {100, 1 << 20, rows(county, 250, 10, 4e18), 50, 50},
@@ -362,7 +362,7 @@ func TestAnswersAreCutFairly(t *testing.T) {
 		"leaves room":   {100, 1 << 20, rows(county, 10, 10, 4e18), 10, 60},
 		"room for both": {500, 1 << 20, rows(county, 250, 10, 4e18), 250, 60},
 	} {
-		m := newMerge(&wire.Query{Id: make([]byte, wire.IDBytes), Limit: c.limit, BudgetBytes: c.budget}, nil)
+		m := newMerger(&wire.Query{Id: make([]byte, wire.IDBytes), Limit: c.limit, BudgetBytes: c.budget}, nil)
 		m.add(c.liar, nil, county)
 		m.add(rows(county2, 60, 100, 1e18), nil, county2)
 		got := map[string]int{}

@@ -18,8 +18,8 @@ type session struct {
 	out  chan *wire.QueryDown // so that a peer that does not read delays nobody but the writer
 	done chan struct{}        // closed when the session is over
 
-	mu   sync.Mutex
-	open map[[wire.IDBytes]byte]*part
+	mu      sync.Mutex
+	pending map[[wire.IDBytes]byte]*partialResult
 
 	breaker breaker
 }
@@ -27,7 +27,7 @@ type session struct {
 func newSession(conn *wire.Conn) *session {
 	return &session{
 		conn: conn, out: make(chan *wire.QueryDown, 2*wire.QueriesOpenMax), done: make(chan struct{}),
-		open: map[[wire.IDBytes]byte]*part{},
+		pending: map[[wire.IDBytes]byte]*partialResult{},
 	}
 }
 
@@ -38,7 +38,7 @@ func (s *session) run(ctx context.Context) error {
 	defer wg.Wait()
 	defer cancel()
 	defer close(s.done)
-	wg.Go(func() { s.write(ctx) })
+	wg.Go(func() { s.writeLoop(ctx) })
 	for {
 		var up wire.QueryUp
 		if err := s.conn.Read(&up); err != nil {
@@ -46,7 +46,7 @@ func (s *session) run(ctx context.Context) error {
 		}
 		switch body := up.GetBody().(type) {
 		case *wire.QueryUp_Page:
-			s.page(body.Page)
+			s.handlePage(body.Page)
 		case *wire.QueryUp_End:
 			return body.End.Err()
 		default:
@@ -55,7 +55,7 @@ func (s *session) run(ctx context.Context) error {
 	}
 }
 
-func (s *session) write(ctx context.Context) {
+func (s *session) writeLoop(ctx context.Context) {
 	for {
 		select {
 		case m := <-s.out:
@@ -69,36 +69,36 @@ func (s *session) write(ctx context.Context) {
 	}
 }
 
-// page adds a page to its question; one that nobody waits for any more is dropped.
-func (s *session) page(p *wire.AnswerPage) {
-	s.breaker.heard()
+// handlePage adds a page to its question; one that nobody waits for any more is dropped.
+func (s *session) handlePage(p *wire.AnswerPage) {
+	s.breaker.reset()
 	s.mu.Lock()
-	q := s.open[[wire.IDBytes]byte(p.GetId())]
+	q := s.pending[[wire.IDBytes]byte(p.GetId())]
 	s.mu.Unlock()
 	if q != nil {
-		q.add(p)
+		q.addPage(p)
 	}
 }
 
 // ask puts a question and returns what had come when the answer was whole, the session ended,
 // or ctx ended.
-func (s *session) ask(ctx context.Context, q *wire.Query) *part {
-	p := newPart(q)
-	asked := time.Now()
-	if !s.breaker.allows(asked) {
-		return p.end(wire.Late, wire.CodeBusy, "not asked: it left the last questions unanswered, and is tried again every "+breakerRest.String())
+func (s *session) ask(ctx context.Context, q *wire.Query) *partialResult {
+	p := newPartialResult(q)
+	sentAt := time.Now()
+	if !s.breaker.allow(sentAt) {
+		return p.end(wire.Late, wire.CodeBusy, "not asked: it left the last questions unanswered, and is tried again every "+breakerCooldown.String())
 	}
 	id := [wire.IDBytes]byte(q.GetId())
 	s.mu.Lock()
-	if len(s.open) >= wire.QueriesOpenMax || s.open[id] != nil {
+	if len(s.pending) >= wire.QueriesOpenMax || s.pending[id] != nil {
 		s.mu.Unlock()
 		return p.end(wire.Refused, wire.CodeBusy, "too many questions under way")
 	}
-	s.open[id] = p
+	s.pending[id] = p
 	s.mu.Unlock()
 	defer func() {
 		s.mu.Lock()
-		delete(s.open, id)
+		delete(s.pending, id)
 		s.mu.Unlock()
 	}()
 	select {
@@ -107,13 +107,13 @@ func (s *session) ask(ctx context.Context, q *wire.Query) *part {
 		return p.end(wire.Late, wire.CodeBusy, "it does not take questions")
 	}
 	select {
-	case <-p.whole:
+	case <-p.complete:
 		return p
 	case <-s.done:
 		return p.end(wire.Offline, wire.CodeUnavailable, "the link broke while it was asked")
 	case <-ctx.Done():
 		if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-			s.breaker.missed(asked, time.Now())
+			s.breaker.recordTimeout(sentAt, time.Now())
 		}
 		select {
 		case s.out <- &wire.QueryDown{Body: &wire.QueryDown_Cancel{Cancel: &wire.QueryCancel{Id: q.GetId()}}}:
@@ -123,76 +123,76 @@ func (s *session) ask(ctx context.Context, q *wire.Query) *part {
 	}
 }
 
-// part is what one source has contributed to an answer.
-type part struct {
-	mu     sync.Mutex
-	limit  int
-	budget uint64
-	rows   []*wire.Row
-	bytes  uint64
-	sites  []*wire.SiteAnswer
-	sums   *wire.Figures
-	ended  bool
-	spent  bool          // a row within the limit was beyond the budget
-	whole  chan struct{} // closed with the last page
+// partialResult is what one source has contributed to an answer.
+type partialResult struct {
+	mu         sync.Mutex
+	limit      int
+	budget     uint64
+	rows       []*wire.Row
+	bytes      uint64
+	sites      []*wire.SiteAnswer
+	aggregates *wire.Figures
+	ended      bool
+	overBudget bool          // a row within the limit was beyond the budget
+	complete   chan struct{} // closed with the last page
 
 	// What stands for the sites of this part that it says nothing of.
-	silent wire.Completeness
-	code   wire.Code
-	text   string
+	fallback wire.Completeness
+	code     wire.Code
+	text     string
 }
 
-func newPart(q *wire.Query) *part {
-	return &part{
-		limit: int(q.GetLimit()), budget: q.GetBudgetBytes(), whole: make(chan struct{}),
-		silent: wire.Offline, code: wire.CodeUnavailable, text: "not in the answer of the site above it",
+func newPartialResult(q *wire.Query) *partialResult {
+	return &partialResult{
+		limit: int(q.GetLimit()), budget: q.GetBudgetBytes(), complete: make(chan struct{}),
+		fallback: wire.Offline, code: wire.CodeUnavailable, text: "not in the answer of the site above it",
 	}
 }
 
-// add takes a page within the limits of the question, whatever the peer sends.
-func (p *part) add(page *wire.AnswerPage) {
+// addPage takes a page within the limits of the question, whatever the peer sends.
+func (p *partialResult) addPage(page *wire.AnswerPage) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.ended {
 		return
 	}
 	for _, r := range page.GetRows() {
-		if !p.takeLocked(r) {
+		if !p.addRowLocked(r) {
 			break
 		}
 	}
 	if page.GetLast() {
-		p.sites, p.sums = page.GetSites(), page.GetFigures()
+		p.sites, p.aggregates = page.GetSites(), page.GetFigures()
 		p.ended = true
-		close(p.whole)
+		close(p.complete)
 	}
 }
 
-// takeLocked adds one row unless the limits are reached.
-func (p *part) takeLocked(r *wire.Row) bool {
+// addRowLocked adds one row unless the limits are reached.
+func (p *partialResult) addRowLocked(r *wire.Row) bool {
 	size := uint64(len(r.GetPayload()))
 	if len(p.rows) >= p.limit || p.bytes+size > p.budget {
-		p.spent = len(p.rows) < p.limit
+		p.overBudget = len(p.rows) < p.limit
 		return false
 	}
 	p.rows, p.bytes = append(p.rows, r), p.bytes+size
 	return true
 }
 
-// take is takeLocked for one who shares p with others.
-func (p *part) take(r *wire.Row) bool {
+// addRow is addRowLocked for one who shares p with others.
+func (p *partialResult) addRow(r *wire.Row) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.takeLocked(r)
+	return p.addRowLocked(r)
 }
 
 // end closes p to further pages and says how the sites it does not name count.
-func (p *part) end(c wire.Completeness, code wire.Code, text string) *part {
+func (p *partialResult) end(c wire.Completeness, code wire.Code, text string) *partialResult {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if !p.ended {
 		p.ended = true
-		p.silent, p.code, p.text = c, code, text
+		p.fallback, p.code, p.text = c, code, text
 	}
 	return p
 }

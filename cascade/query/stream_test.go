@@ -103,7 +103,7 @@ func TestShortListsFitIntoAFrame(t *testing.T) {
 	for i := range wire.SummarySitesMax + 10 {
 		sites = append(sites, &wire.SiteAnswer{Site: fmt.Sprintf("44%04d", i), Completeness: wire.Refused, Text: strings.Repeat("理由", 150), Code: wire.CodeInternal, TookMs: 1 << 31, Matched: 1 << 60})
 	}
-	page := &wire.QueryUp{Body: &wire.QueryUp_Page{Page: &wire.AnswerPage{Id: make([]byte, wire.IDBytes), Last: true, Sites: short(sites)}}}
+	page := &wire.QueryUp{Body: &wire.QueryUp_Page{Page: &wire.AnswerPage{Id: make([]byte, wire.IDBytes), Last: true, Sites: truncateSites(sites)}}}
 	if err := page.Check(); err != nil || proto.Size(page)+wire.PageBytesMax > wire.FrameBytesMax {
 		t.Errorf("%d bytes, %v", proto.Size(page), err)
 	}

@@ -246,7 +246,7 @@ func (a *asked) top(f *wire.Figure) (*wire.Figures, error) {
 		}
 		question.Only = append(slices.Clip(question.Only), strconv.Quote(field)+":in("+strings.Join(quoted, ",")+")")
 	}
-	list, rest, err := a.site.Store.Top(a.ctx, a.class, question, field, query.Listed(f))
+	list, rest, err := a.site.Store.Top(a.ctx, a.class, question, field, query.ValueLimit(f))
 	if err != nil {
 		return nil, err
 	}
@@ -254,7 +254,7 @@ func (a *asked) top(f *wire.Figure) (*wire.Figures, error) {
 	for _, m := range list {
 		counts[m.Value] = m.Count
 	}
-	sums := query.Tell(f, counts)
+	sums := query.AggregateCounts(f, counts)
 	if len(f.GetOnly()) == 0 {
 		sums.Rest = max(sums.Rest, rest)
 	}

@@ -181,7 +181,7 @@ func alerts(q *wire.Query, found func(*wire.Row) bool, search func(records.Query
 	case f == nil:
 		return nil, err
 	case f.GetStep() == 0:
-		return query.Tell(f, counts), err
+		return query.AggregateCounts(f, counts), err
 	}
 	sums := &wire.Figures{}
 	for at, count := range steps {
