@@ -11,11 +11,11 @@ import (
 	"fengsui/federation/task"
 )
 
-// queryHandler answers one question.
+// queryHandler answers one query.
 type queryHandler func(ctx context.Context, q *wire.Query) (*partialResult, error)
 
-// serveQueries is the answering side of a stream: it reads questions and answers each in its own
-// goroutine until the stream or ctx ends, and waits for all.
+// serveQueries runs the answering side of a stream. It reads queries and answers each in its own goroutine until the
+// stream or ctx ends, and then waits for those goroutines.
 func serveQueries(ctx context.Context, conn *wire.Conn, handle queryHandler) error {
 	ctx, cancel := context.WithCancel(ctx)
 	wg := task.Group{Stop: func() { _ = conn.Close() }}
@@ -53,13 +53,13 @@ func serveQueries(ctx context.Context, conn *wire.Conn, handle queryHandler) err
 			mu.Unlock()
 			stop()
 			if writePages(conn, q, p, err) != nil {
-				_ = conn.Close() // nobody reads any more: ends the loop above
+				_ = conn.Close() // the peer has stopped reading; this ends the loop above
 			}
 		})
 	}
 }
 
-// writePages sends a part as pages; the list of sites comes with the last.
+// writePages sends a partial result as pages. The last page carries the list of sites.
 func writePages(conn *wire.Conn, q *wire.Query, p *partialResult, refused error) error {
 	if p == nil {
 		p = newPartialResult(q)
@@ -97,8 +97,8 @@ func writePages(conn *wire.Conn, q *wire.Query, p *partialResult, refused error)
 	return nil
 }
 
-// maxSitesWithFullText is up to how many sites the list keeps whole texts, truncatedTextBytes what is left of
-// them in a longer list, so that it fits into a frame.
+// In a list of more than maxSitesWithFullText sites, each site's text is cut to truncatedTextBytes so that the list
+// fits into a frame.
 const (
 	maxSitesWithFullText = 256
 	truncatedTextBytes   = 48

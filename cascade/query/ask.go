@@ -12,16 +12,16 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// headroom is what a site keeps of the time it was given, so that its answer is back before
-// the one who asked gives up: a tenth, within bounds.
+// headroom returns how much of the remaining time a site reserves so that its answer arrives before the requester's
+// deadline: a tenth, within bounds.
 func headroom(left time.Duration) time.Duration {
 	return min(max(left/10, 20*time.Millisecond), 250*time.Millisecond)
 }
 
-// Ask answers q from this site's own records and from every site below it that is in scope,
-// by ctx's deadline or Query.remaining_ms, whichever comes first. The error is about the
-// question alone (malformed, scope unknown, expression not understood here); what a site
-// could not answer is in the answer's list. Where a person asks for the most frequent values, further questions make their counts exact.
+// Ask answers q from this site's own records and from every site below it that is in scope, by ctx's deadline or
+// Query.remaining_ms, whichever comes first. An error concerns only the query itself (malformed, unknown scope,
+// expression not understood here); failures of single sites are reported in Answer.Sites. If a user of this site asks
+// for the most frequent values, follow-up queries make their counts exact.
 func (h *Hub) Ask(ctx context.Context, q *wire.Query) (*Answer, error) {
 	return h.AskWithCopies(ctx, q, nil)
 }
@@ -39,7 +39,7 @@ func (h *Hub) ask(caller context.Context, q *wire.Query, copies Copies) (*Answer
 	if err != nil {
 		return nil, err
 	}
-	template := withVia(q, "") // each branch gets a copy, which names only its own sites
+	template := withVia(q, "") // each subtree gets a copy that names only its own sites
 	template.Only = nil
 
 	var wg task.Group
@@ -47,7 +47,7 @@ func (h *Hub) ask(caller context.Context, q *wire.Query, copies Copies) (*Answer
 	if here {
 		wg.Go(func() {
 			if refused = h.askOwnSite(ctx, q, m); wire.CodeOf(refused) == wire.CodeQuery {
-				cancel() // nobody else needs to tell the one who asked about a slip of the pen
+				cancel() // the expression is invalid, so the other sites would only repeat the error
 			}
 		})
 	}
@@ -69,7 +69,8 @@ func (h *Hub) ask(caller context.Context, q *wire.Query, copies Copies) (*Answer
 	return answer, nil
 }
 
-// askOwnSite adds what this node and the others of its site have. The error is this node's refusal.
+// askOwnSite adds the results of this node and of the site's other nodes to m. It returns an error if this node refuses
+// the query.
 func (h *Hub) askOwnSite(ctx context.Context, q *wire.Query, m *merger) error {
 	others := h.cfg.Others
 	if q.GetStore() == StoreNodes {
@@ -93,10 +94,12 @@ func (h *Hub) askOwnSite(ctx context.Context, q *wire.Query, m *merger) error {
 	return refused
 }
 
-// budgetBytesPerRow is what a child may spend on each row that is asked for, however many children there are: all of the newest rows may be its own.
+// budgetBytesPerRow is a child's minimum byte budget for each requested row, however many children there are, because
+// all of the newest rows may come from one child.
 const budgetBytesPerRow = 8 << 10
 
-// queryForSubtree is q for one of so many branches. Each gets twice an even share of the budget, for few use theirs.
+// queryForSubtree returns the copy of q to send to b, one of several subtrees. Each gets twice an even share of the
+// byte budget, because few use all of theirs.
 func queryForSubtree(q *wire.Query, only siteFilter, b childSubtree, branches int) *wire.Query {
 	down := withVia(q, "")
 	down.BudgetBytes = min(q.BudgetBytes, max(2*q.BudgetBytes/uint64(branches), uint64(q.Limit)*budgetBytesPerRow, wire.RecordPayloadBytesMax))
@@ -119,19 +122,19 @@ func (h *Hub) countMissingSites(a *Answer) {
 	}
 }
 
-// childSubtree is a child to be asked, and the sites in scope behind it.
+// childSubtree is a child to query and the sites in scope that are reached through it.
 type childSubtree struct {
 	child identity.Site
 	sites []identity.Site
 }
 
-// resolveScope tells whether this site itself is asked, and which children are.
+// resolveScope reports whether this site is in the scope of q, and returns the children to query.
 func (h *Hub) resolveScope(q *wire.Query, only siteFilter) (here bool, below []childSubtree, err error) {
 	scope := identity.Site(q.GetScope())
 	wanted := func(s identity.Site) bool {
 		return (s == scope || q.GetSubtree() && h.cfg.Tree.Contains(scope, s)) && only.has(s.String())
 	}
-	if identity.Site(q.GetAsker()) == h.cfg.Site && !h.cfg.Tree.Contains(h.cfg.Site, scope) { // asked here, not by a site above
+	if identity.Site(q.GetAsker()) == h.cfg.Site && !h.cfg.Tree.Contains(h.cfg.Site, scope) { // the query started here, not at a site above
 		where := "beside"
 		if h.cfg.Tree.Above(scope, h.cfg.Site) {
 			where = "above"
@@ -160,7 +163,7 @@ func (h *Hub) resolveScope(q *wire.Query, only siteFilter) (here bool, below []c
 	return here, below, nil
 }
 
-// siteFilter is the sites to which a question is restricted; empty when it is not.
+// siteFilter is the set of sites to which a query is restricted. An empty set allows all sites.
 type siteFilter map[string]bool
 
 func newSiteFilter(q *wire.Query) siteFilter {
@@ -173,12 +176,12 @@ func newSiteFilter(q *wire.Query) siteFilter {
 
 func (s siteFilter) has(site string) bool { return len(s) == 0 || s[site] }
 
-// search is this site's own part.
+// search returns this site's own partial result.
 func (h *Hub) search(ctx context.Context, q *wire.Query) (*partialResult, error) {
 	return h.searchSite(ctx, q, h.cfg.Site, h.cfg.Searcher)
 }
 
-// searchSite is the part of a site whose records are searched from this node.
+// searchSite returns the partial result of a site whose records this node searches through s.
 func (h *Hub) searchSite(ctx context.Context, q *wire.Query, site identity.Site, s Searcher) (*partialResult, error) {
 	start := time.Now()
 	p := newPartialResult(q)
@@ -187,11 +190,11 @@ func (h *Hub) searchSite(ctx context.Context, q *wire.Query, site identity.Site,
 		Site: string(site), Completeness: wire.Answered, Matched: matched, TookMs: milliseconds(time.Since(start)),
 	}
 	if h.cfg.Holdings != nil && site == h.cfg.Site && identity.Site(q.GetAsker()) != site && !isNodeLocal(q.GetStore()) {
-		own.Holdings = h.cfg.Holdings() // after the search, so that they cover all that it counted
+		own.Holdings = h.cfg.Holdings() // read after the search, so that the holdings cover every counted alert
 	}
 	var refusal *wire.Error
 	switch {
-	case err == nil && p.overBudget && isNodeLocal(q.GetStore()): // pages of these have no holes
+	case err == nil && p.overBudget && isNodeLocal(q.GetStore()): // these stores are paged, and a page must have no gaps
 		own.Completeness, own.Code, own.Text = wire.Partial, wire.CodeTooLarge, overBudgetText
 	case err == nil:
 	case site != h.cfg.Site && errors.Is(err, context.DeadlineExceeded):
@@ -214,7 +217,7 @@ func (h *Hub) searchSite(ctx context.Context, q *wire.Query, site identity.Site,
 	return p, err
 }
 
-// askChild asks over the session held here, or through the node that holds it.
+// askChild queries a child over its session on this node, or through the node that holds the session.
 func (h *Hub) askChild(ctx context.Context, q *wire.Query, child identity.Site) *partialResult {
 	if p := h.askAttachedChild(ctx, h.withRemainingTime(ctx, q), child); p != nil {
 		return p
@@ -231,7 +234,7 @@ func (h *Hub) askChild(ctx context.Context, q *wire.Query, child identity.Site) 
 	return p
 }
 
-// isUnreachable tells that a part has nothing of a child because there was no way to it.
+// isUnreachable reports whether p has no results from child because child could not be reached.
 func (p *partialResult) isUnreachable(child identity.Site) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -243,7 +246,7 @@ func (p *partialResult) isUnreachable(child identity.Site) bool {
 	return p.fallback == wire.Offline && len(p.rows) == 0
 }
 
-// askAttachedChild asks a child that is attached to this node; nil when it is not.
+// askAttachedChild queries a child that is attached to this node. It returns nil if the child is not attached.
 func (h *Hub) askAttachedChild(ctx context.Context, q *wire.Query, child identity.Site) *partialResult {
 	if s := h.session(child); s != nil {
 		return s.ask(ctx, q)
@@ -255,23 +258,24 @@ func (h *Hub) askAttachedChild(ctx context.Context, q *wire.Query, child identit
 	if s == nil {
 		return nil
 	}
-	p, _ := h.searchSite(ctx, q, child, s) // a refusal stands in the part
+	p, _ := h.searchSite(ctx, q, child, s) // p records any refusal
 	return p
 }
 
-// isNodeLocal tells whether each node has only what it took itself. Alerts are in the ledger, which is the same everywhere.
+// isNodeLocal reports whether each node holds only the part of the store that it received itself. Alerts are in the
+// ledger, which is the same on all nodes.
 func isNodeLocal(store string) bool { return store != "" && store != "alerts" }
 
-// withRemainingTime is q with the time that is left for whoever is asked next.
+// withRemainingTime returns a copy of q with the time that remains for the next hop.
 func (h *Hub) withRemainingTime(ctx context.Context, q *wire.Query) *wire.Query {
-	deadline, _ := ctx.Deadline() // ask has set one
+	deadline, _ := ctx.Deadline() // Hub.ask always sets a deadline
 	left := time.Until(deadline)
 	down := withVia(q, "")
 	down.RemainingMs = uint32(max(1, (left - headroom(left)).Milliseconds()))
 	return down
 }
 
-// forward asks by way of another node of this site.
+// forward sends q through another node of this site.
 func (h *Hub) forward(ctx context.Context, q *wire.Query, via identity.Site, node string) *partialResult {
 	conn, err := h.cfg.Forward(ctx, node)
 	if err != nil {
@@ -282,7 +286,7 @@ func (h *Hub) forward(ctx context.Context, q *wire.Query, via identity.Site, nod
 	release := wire.Bind(hop, conn)
 	s := newSession(wire.NewSmallConn(conn))
 	var wg task.Group
-	wg.Go(func() { _ = s.run(hop) }) // its end shows in the part
+	wg.Go(func() { _ = s.run(hop) }) // a failed session is recorded in the partial result
 	p := s.ask(ctx, withVia(q, string(via)))
 	release()
 	wg.Wait()

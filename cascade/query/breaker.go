@@ -8,18 +8,19 @@ import (
 const (
 	breakerMaxTimeouts = 3
 	breakerCooldown    = 30 * time.Second
-	breakerMinWait     = 500 * time.Millisecond // to miss a shorter deadline says more about the question than about the child
+	breakerMinWait     = 500 * time.Millisecond // missing a shorter deadline does not count against the child
 )
 
-// breaker keeps a child that hangs from costing every question its whole deadline. A child that is only slow does not trip it, for it answers by its own
-// deadline with what it has. It belongs to a session, so a child that connects anew is asked at once.
+// breaker is a circuit breaker that keeps a hung child from delaying every query until its deadline. A child that is
+// only slow does not trip it, because such a child sends partial results by its own deadline. Each session has its own
+// breaker, so a child that reconnects is queried at once.
 type breaker struct {
 	mu        sync.Mutex
 	timeouts  int
 	openUntil time.Time
 }
 
-// allow lets all questions through or, when it has tripped, one after each rest.
+// allow reports whether a query may be sent. A tripped breaker allows one query after each cooldown.
 func (b *breaker) allow(now time.Time) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -38,7 +39,7 @@ func (b *breaker) recordTimeout(sentAt, now time.Time) {
 	}
 }
 
-// reset is called for every page, also one that comes too late.
+// reset closes the breaker. It is called for every page, even a late one.
 func (b *breaker) reset() {
 	b.mu.Lock()
 	defer b.mu.Unlock()

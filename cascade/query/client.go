@@ -10,17 +10,16 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// ClientConfig is what a Client needs; all of it is required.
+// ClientConfig configures a Client. All fields are required.
 type ClientConfig struct {
 	Site identity.Site
-	Hub  *Hub // answers
+	Hub  *Hub // answers the parent's queries
 	// Open returns a new stream to the parent site; it may block until there is a link.
 	Open   func(ctx context.Context) (net.Conn, error)
 	Logger *slog.Logger
 }
 
-// Client holds a session to the parent open, over which the parent asks. It belongs on the
-// node that leads the site.
+// Client keeps a session to the parent open, over which the parent sends queries. It should run on the site's leader.
 type Client struct{ cfg ClientConfig }
 
 // NewClient returns a Client; nothing runs before Run.
@@ -54,8 +53,7 @@ func (c *Client) runSession(ctx context.Context) error {
 	return serveQueries(ctx, framed, c.handleQuery)
 }
 
-// handleQuery answers with the hub, for this site under its own name when the question cannot be
-// answered at all.
+// handleQuery answers q with the hub. If q cannot be answered at all, the result lists this site as having refused it.
 func (c *Client) handleQuery(ctx context.Context, q *wire.Query) (*partialResult, error) {
 	p := newPartialResult(q)
 	a, err := c.askForParent(ctx, q)
@@ -69,7 +67,8 @@ func (c *Client) handleQuery(ctx context.Context, q *wire.Query) (*partialResult
 	return p, nil
 }
 
-// askForParent refuses a question that poses as one from here or below: a site masks nothing in the answers to its own.
+// askForParent passes a query from the parent to the hub. It refuses a query that claims to come from this site or one
+// below, because a site does not mask personal data in answers to its own queries.
 func (c *Client) askForParent(ctx context.Context, q *wire.Query) (*Answer, error) {
 	if c.cfg.Site.Contains(identity.Site(q.GetAsker())) {
 		return nil, wire.Refuse(wire.CodeForbidden, "a question from above comes in the name of %s", q.GetAsker())

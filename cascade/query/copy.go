@@ -9,18 +9,20 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Copies is the alerts that the sites below have delivered to this one.
+// Copies searches this site's copies of the alerts that the sites below have delivered.
 type Copies interface {
-	// SearchCopies is Searcher.Search over the alerts of some sites: all of a site with nil holdings, else those beyond its holdings.
-	// The counts name only sites of which there is such a copy.
+	// SearchCopies is like Searcher.Search over the alerts of the given sites. For a site with nil holdings it searches
+	// all alerts; otherwise it searches those beyond the site's holdings. The returned counts name only the sites for
+	// which such a copy exists.
 	SearchCopies(ctx context.Context, q *wire.Query, sites map[identity.Site]*wire.Holdings, found func(*wire.Row) bool) (map[identity.Site]uint64, *wire.Figures, error)
 }
 
-// copyTimeMin is the least time for searching the copies when a late site has used up the deadline.
+// copyTimeMin is the minimum time for searching the copies when a late site has used up the deadline.
 const copyTimeMin = 200 * time.Millisecond
 
-// AskWithCopies is Ask, with the copies held here standing in for alerts that a site below cannot give: it is offline or late, or has lost them in
-// a restore. An offline or late site is still listed as such, since it may have more. Each alert is counted at its site or here, never at both.
+// AskWithCopies is like Ask, but uses local copies for the alerts that a site below cannot supply because it is offline
+// or late, or lost them in a restore. An offline or late site is still listed as such, since it may have more alerts.
+// Each alert is counted at its site or here, never at both.
 func (h *Hub) AskWithCopies(ctx context.Context, q *wire.Query, copies Copies) (*Answer, error) {
 	start := time.Now()
 	a, err := h.ask(ctx, q, copies)
@@ -30,12 +32,12 @@ func (h *Hub) AskWithCopies(ctx context.Context, q *wire.Query, copies Copies) (
 	return a, err
 }
 
-// hasSearched tells whether a site has looked through its records, wholly or in part.
+// hasSearched reports whether a site has searched its records, completely or in part.
 func hasSearched(s *wire.SiteAnswer) bool {
 	return s.GetCompleteness() == wire.Answered || s.GetCompleteness() == wire.Partial
 }
 
-// addCopies runs when every part is in m.
+// addCopies adds the matches from local copies to m. Call it after all partial results have been merged.
 func (h *Hub) addCopies(ctx context.Context, q *wire.Query, m *merger, copies Copies, start time.Time) {
 	wanted := map[identity.Site]*wire.Holdings{}
 	for site, s := range m.sites {

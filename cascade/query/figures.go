@@ -12,7 +12,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// ValueLimit is how many of its most frequent values a site tells, so that the top k of all can be found among them.
+// ValueLimit returns how many of its most frequent values a site reports, so that the overall top k can be found among
+// them.
 func ValueLimit(f *wire.Figure) int {
 	switch {
 	case len(f.GetOnly()) > 0:
@@ -23,7 +24,7 @@ func ValueLimit(f *wire.Figure) int {
 	return min(max(100, 10*int(f.GetTop())), wire.FigureValuesMax)
 }
 
-// mergeAggregates adds up what sites have computed.
+// mergeAggregates adds up the aggregates that sites have computed.
 func mergeAggregates(f *wire.Figure, parts []*wire.Figures) *wire.Figures {
 	out := &wire.Figures{}
 	steps := map[int64]uint64{}
@@ -43,10 +44,11 @@ func mergeAggregates(f *wire.Figure, parts []*wire.Figures) *wire.Figures {
 	return out
 }
 
-// mergeValues merges lists of values. A value has at least the rows of those who list it, and at most the rest of each of the others more.
+// mergeValues merges lists of frequent values. A value's Count is a lower bound: the sum over the parts that list it.
+// Each part that omits the value may have up to its Rest further matches, which are added to More.
 func mergeValues(f *wire.Figure, out *wire.Figures, parts []*wire.Figures) {
 	byValue := map[string]*wire.Value{}
-	restOfListing := map[string]uint64{} // by value: the rests of those who list it
+	restOfListing := map[string]uint64{} // by value: the sum of Rest over the parts that list it
 	for _, p := range parts {
 		out.Rest += p.GetRest()
 		for _, v := range p.GetValues() {
@@ -72,7 +74,8 @@ func mergeValues(f *wire.Figure, out *wire.Figures, parts []*wire.Figures) {
 	}
 }
 
-// Trim sorts values, the most frequent first, and leaves the first most of them, and what fits into a frame. Rest tells what those left out may have.
+// Trim sorts the values, most frequent first, and keeps at most limit of them, or fewer if they would not fit into a
+// frame. It raises Rest to an upper bound on the count of any dropped value.
 func Trim(f *wire.Figures, limit int) {
 	slices.SortFunc(f.Values, func(a, b *wire.Value) int {
 		return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(b.More, a.More), cmp.Compare(a.Value, b.Value))
@@ -88,7 +91,8 @@ func Trim(f *wire.Figures, limit int) {
 	f.Values = kept
 }
 
-// refineTopK asks again until the k most frequent values are certain, or time is up. Few questions do: sites told more than k values each.
+// refineTopK sends follow-up queries until the k most frequent values are certain or time runs out. Few queries need
+// this, because each site reports more than k values.
 func (h *Hub) refineTopK(ctx context.Context, q *wire.Query, a *Answer, start time.Time, copies Copies) {
 	k := int(q.GetFigure().GetTop())
 	requery := func(f *wire.Figure) *Answer {
@@ -105,7 +109,7 @@ func (h *Hub) refineTopK(ctx context.Context, q *wire.Query, a *Answer, start ti
 		return b
 	}
 	threshold := kthCount(a.Figures.Values, k)
-	if a.Figures.Rest >= max(threshold, 1) { // a value that nobody has told of could be among them
+	if a.Figures.Rest >= max(threshold, 1) { // a value that no site reported could be in the top k
 		if b := requery(&wire.Figure{Field: q.Figure.Field, Top: q.Figure.Top, Least: max(1, threshold/uint64(len(a.Sites)))}); b != nil {
 			a.Figures, threshold = b.Figures, kthCount(b.Figures.Values, k)
 		}
@@ -127,7 +131,7 @@ func (h *Hub) refineTopK(ctx context.Context, q *wire.Query, a *Answer, start ti
 	a.Took = time.Since(start)
 }
 
-// kthCount is the count of the k-th value, 0 when there are fewer.
+// kthCount returns the count of the k-th value, or 0 if there are fewer values.
 func kthCount(values []*wire.Value, k int) uint64 {
 	if len(values) < k {
 		return 0
@@ -135,7 +139,8 @@ func kthCount(values []*wire.Value, k int) uint64 {
 	return values[k-1].Count
 }
 
-// coversSites tells whether every site that answered a also answered b: else b's counts would lack some.
+// coversSites reports whether every site that answered in a also answered in b. Otherwise the counts in b would be
+// incomplete.
 func coversSites(b, a *Answer) bool {
 	answered := map[identity.Site]bool{}
 	for _, s := range b.Sites {
@@ -149,7 +154,7 @@ func coversSites(b, a *Answer) bool {
 	return true
 }
 
-// AggregateCounts makes a site's part of the values that a figure asks for, out of the counts of all.
+// AggregateCounts builds a site's contribution to the aggregate f from the counts of all its values.
 func AggregateCounts(f *wire.Figure, counts map[string]uint64) *wire.Figures {
 	out := &wire.Figures{}
 	if len(f.GetOnly()) > 0 {

@@ -11,8 +11,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Hub answers questions for this site and everything below it: with its own records, and over
-// the sessions its children hold open.
+// Hub answers queries for this site and all sites below it, from its own records and over the sessions that its
+// children keep open.
 type Hub struct {
 	cfg HubConfig
 
@@ -42,9 +42,9 @@ func (h *Hub) Stats() Stats {
 	}
 }
 
-// Serve runs one stream until it or ctx ends, and closes conn: the session a child holds open
-// for questions to itself, or questions that another node of this site hands over because
-// this one holds the child's session. It returns nil on an ordinary end.
+// Serve serves one stream until it or ctx ends, and closes conn. The stream is either a child's session, on which the
+// child receives queries, or comes from another node of this site that forwards queries because this node holds the
+// child's session. Serve returns nil on an ordinary end.
 func (h *Hub) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	defer wire.Bind(ctx, conn)()
 	framed := wire.NewSmallConn(conn)
@@ -97,7 +97,7 @@ func (h *Hub) detach(site identity.Site, s *session) {
 	}
 }
 
-// session returns the newest session of a child here, or nil.
+// session returns a child's newest session on this node, or nil.
 func (h *Hub) session(site identity.Site) *session {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -118,11 +118,11 @@ func (h *Hub) Attached() []identity.Site {
 	return out
 }
 
-// handleForwarded answers a question handed over by another node of this site: from the session of
-// the child it names, or, for this site, from this node's own events; and from nothing else.
+// handleForwarded answers a query forwarded by another node of this site. It uses only the session of the child that
+// Query.via names or, if that is this site, only this node's own events.
 func (h *Hub) handleForwarded(ctx context.Context, q *wire.Query) (*partialResult, error) {
 	child := identity.Site(q.GetVia())
-	if child == h.cfg.Site { // what this node alone keeps
+	if child == h.cfg.Site { // search only this node's data
 		return h.search(ctx, withVia(q, ""))
 	}
 	p := h.askAttachedChild(ctx, withVia(q, ""), child)

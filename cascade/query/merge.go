@@ -16,7 +16,7 @@ import (
 
 const overBudgetText = "its rows are larger than its share of the answer: ask it alone, or for fewer"
 
-// merger joins parts into one answer, each when it comes.
+// merger combines partial results into one answer as they arrive.
 type merger struct {
 	q    *wire.Query
 	only siteFilter
@@ -27,11 +27,11 @@ type merger struct {
 	sites        map[identity.Site]*wire.SiteAnswer
 	aggregates   []*wire.Figures
 	copied       map[identity.Site]uint64
-	firstDropped *wire.Row // the newest row that found no room: none behind it may take its place
-	overBudget   bool      // … for its size
+	firstDropped *wire.Row // the newest row that did not fit; no older row may take its place
+	overBudget   bool      // firstDropped exceeded the byte budget, not the row limit
 }
 
-// sourceRows is the rows of one source, the newest first, and how many have been taken into the answer.
+// sourceRows holds the rows of one source, newest first, and counts those taken into the answer.
 type sourceRows struct {
 	source identity.Site
 	rows   []*wire.Row
@@ -43,8 +43,8 @@ func newMerger(q *wire.Query, tree *topology.Lineage) *merger {
 	return &merger{q: q, only: newSiteFilter(q), tree: tree, sites: map[identity.Site]*wire.SiteAnswer{}}
 }
 
-// add joins the part of one source. It may speak for itself and for what lies below it, and
-// for nobody else; expected are the sites it should have named.
+// add merges the partial result of one source, which may answer only for itself and the sites below it. expected lists
+// the sites that the result should name.
 func (m *merger) add(p *partialResult, expected []identity.Site, source identity.Site) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -57,13 +57,13 @@ func (m *merger) addLocked(p *partialResult, expected []identity.Site, source id
 	if p.aggregates != nil && slices.ContainsFunc(p.sites, func(s *wire.SiteAnswer) bool { return s.GetMatched() > 0 && !m.only.has(s.GetSite()) }) {
 		p = newPartialResult(m.q).end(wire.Refused, wire.CodeVersion, source.String()+" cannot count for some of its sites alone: upgrade it")
 	}
-	mayAnswerFor := func(name string) bool { // a backup parent only for the sites that it was asked about, because it carries them now
+	mayAnswerFor := func(name string) bool { // a backup parent may answer only for the queried sites that it currently relays for
 		site := identity.Site(name)
 		return (m.tree.Contains(source, site) || m.tree.Carries(source, site) && slices.Contains(expected, site)) && m.only.has(name)
 	}
 	from, nodes := &sourceRows{source: source}, map[string]int{}
 	for _, r := range p.rows {
-		if m.q.GetStore() == StoreNodes { // a row for each node: more would use up the share of the site's neighbours further up
+		if m.q.GetStore() == StoreNodes { // one row per node; more would use up the share of sibling sites further up
 			if nodes[r.GetOrigin()]++; nodes[r.GetOrigin()] > wire.SiteNodesMax {
 				continue
 			}
@@ -74,20 +74,20 @@ func (m *merger) addLocked(p *partialResult, expected []identity.Site, source id
 	}
 	slices.SortStableFunc(from.rows, NewestFirst)
 	m.sources = append(m.sources, from)
-	if isPaged(m.q.GetStore()) { // what cannot be among the newest need not be kept for the slowest child
+	if isPaged(m.q.GetStore()) { // drop older rows early instead of holding them until the slowest child answers
 		m.sources = []*sourceRows{{rows: m.newestRows()}}
 	}
 	if p.aggregates != nil {
 		m.aggregates = append(m.aggregates, p.aggregates)
 	}
 	for _, s := range p.sites {
-		if mayAnswerFor(s.GetSite()) && (hasSearched(s) || !hasSearched(m.sites[identity.Site(s.GetSite())])) { // it may have answered through its backup parent
+		if mayAnswerFor(s.GetSite()) && (hasSearched(s) || !hasSearched(m.sites[identity.Site(s.GetSite())])) { // the site may have answered through its backup parent
 			m.sites[identity.Site(s.GetSite())] = s
 		}
 	}
 	fallback := &wire.SiteAnswer{Completeness: p.fallback, Code: p.code, Text: p.text}
 	if s := m.sites[source]; s != nil && s.GetCompleteness() != wire.Answered && s.GetCompleteness() != wire.Partial {
-		fallback = s // what kept the source from answering kept all below it
+		fallback = s // the source's failure applies to all sites below it
 	}
 	for _, site := range expected {
 		if m.sites[site] == nil {
@@ -96,7 +96,8 @@ func (m *merger) addLocked(p *partialResult, expected []identity.Site, source id
 	}
 }
 
-// addPeerNode joins what another node of this site has to the answer of the site, which is as good as the worse of them.
+// addPeerNode merges the partial result of another node of this site into the site's answer, which gets the worse
+// completeness of the two.
 func (m *merger) addPeerNode(p *partialResult, site identity.Site) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -116,21 +117,21 @@ func (m *merger) addPeerNode(p *partialResult, site identity.Site) {
 	m.sites[site] = joined
 }
 
-// NewestFirst orders rows as an answer has them.
+// NewestFirst compares rows in the order of an answer: by time, newest first, and then by origin and ID.
 func NewestFirst(a, b *wire.Row) int {
 	return cmp.Or(cmp.Compare(b.GetAt(), a.GetAt()), cmp.Compare(a.GetOrigin(), b.GetOrigin()), bytes.Compare(a.GetId(), b.GetId()))
 }
 
-// selectRows picks the rows of the answer. While there is room for all it takes all; else each source gets an equal share of rows
-// and bytes, and what one leaves free goes to the others: a source that dates its rows in the future, or has many, crowds
-// nobody out.
+// selectRows picks the rows of the answer. If not all fit, each source gets an equal share of rows and bytes, and
+// unused shares go to the others. A source with many rows, or with timestamps in the future, therefore cannot displace
+// the other sources.
 func (m *merger) selectRows() []*wire.Row {
-	if isPaged(m.q.GetStore()) || m.copied != nil && !m.q.GetSubtree() { // one site's alerts are paged too
+	if isPaged(m.q.GetStore()) || m.copied != nil && !m.q.GetSubtree() { // the alerts of a single site are paged too
 		return m.newestRows()
 	}
 	p := newPartialResult(m.q)
 	seen := map[string]bool{}
-	slices.SortStableFunc(m.sources, func(a, b *sourceRows) int { return cmp.Compare(a.source, b.source) }) // who was first decides nothing
+	slices.SortStableFunc(m.sources, func(a, b *sourceRows) int { return cmp.Compare(a.source, b.source) }) // the order of arrival must not affect the result
 	for {
 		var next *sourceRows
 		for _, s := range m.sources {
@@ -147,11 +148,11 @@ func (m *merger) selectRows() []*wire.Row {
 		if seen[id] {
 			continue
 		}
-		if !p.addRowLocked(r) { // nobody else has p
+		if !p.addRowLocked(r) { // p is not shared
 			if len(p.rows) >= p.limit {
 				break
 			}
-			next.taken = len(next.rows) // its rows are too large for what is left; others may have smaller ones
+			next.taken = len(next.rows) // skip this source, whose row exceeds the remaining budget; others may have smaller rows
 			continue
 		}
 		seen[id] = true
@@ -161,10 +162,12 @@ func (m *merger) selectRows() []*wire.Row {
 	return p.rows
 }
 
-// isPaged tells whether a store is read page by page, the newest first. What nodes say of themselves has no such order, and each must be heard.
+// isPaged reports whether a store is read page by page, newest first. StoreNodes is not: its rows have no such order,
+// and every node's row is needed.
 func isPaged(store string) bool { return isNodeLocal(store) && store != StoreNodes }
 
-// newestRows picks rows of the event stores: the newest of all without a hole, so that the last one is where the next page begins.
+// newestRows picks the rows of a paged answer: the newest rows of all sources without a gap, so that the next page
+// begins at the last row.
 func (m *merger) newestRows() []*wire.Row {
 	var all []*wire.Row
 	for _, s := range m.sources {
@@ -177,7 +180,7 @@ func (m *merger) newestRows() []*wire.Row {
 		if m.firstDropped != nil && NewestFirst(m.firstDropped, r) <= 0 {
 			break
 		}
-		if !p.addRowLocked(r) { // nobody else has p
+		if !p.addRowLocked(r) { // p is not shared
 			m.firstDropped, m.overBudget = r, p.overBudget
 			break
 		}
@@ -185,7 +188,8 @@ func (m *merger) newestRows() []*wire.Row {
 	return p.rows
 }
 
-// usedFraction is what the source has got of the answer already, by rows or bytes, whichever is more.
+// usedFraction returns the fraction of the answer that the source already occupies, in rows or in bytes, whichever is
+// larger.
 func (s *sourceRows) usedFraction(q *wire.Query) float64 {
 	return max(float64(s.taken)/float64(q.GetLimit()), float64(s.bytes)/float64(q.GetBudgetBytes()))
 }
@@ -206,7 +210,7 @@ func (m *merger) answer() *Answer {
 	return out
 }
 
-// Fill returns the answer to q that comes of an earlier one and a later one from sites that the earlier lacks.
+// Fill merges two answers to q: an earlier one, and a later one from sites that were missing in the earlier.
 func Fill(q *wire.Query, earlier, later *Answer) *Answer {
 	m := newMerger(q, nil)
 	shares := map[string]*sourceRows{}

@@ -12,10 +12,10 @@ import (
 	"fengsui/federation/task"
 )
 
-// session is the asking side of a stream: questions go out, pages come in, many at once.
+// session is the querying side of a stream. It sends queries and receives pages, for many queries at once.
 type session struct {
 	conn *wire.Conn
-	out  chan *wire.QueryDown // so that a peer that does not read delays nobody but the writer
+	out  chan *wire.QueryDown // buffered, so that a peer that does not read blocks only writeLoop
 	done chan struct{}        // closed when the session is over
 
 	mu      sync.Mutex
@@ -31,7 +31,7 @@ func newSession(conn *wire.Conn) *session {
 	}
 }
 
-// run writes what is asked and reads what is answered until the stream ends.
+// run sends queries and reads answers until the stream ends.
 func (s *session) run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	wg := task.Group{Stop: func() { _ = s.conn.Close() }}
@@ -69,7 +69,7 @@ func (s *session) writeLoop(ctx context.Context) {
 	}
 }
 
-// handlePage adds a page to its question; one that nobody waits for any more is dropped.
+// handlePage adds a page to the result of its query. It drops the page if the query is no longer pending.
 func (s *session) handlePage(p *wire.AnswerPage) {
 	s.breaker.reset()
 	s.mu.Lock()
@@ -80,8 +80,7 @@ func (s *session) handlePage(p *wire.AnswerPage) {
 	}
 }
 
-// ask puts a question and returns what had come when the answer was whole, the session ended,
-// or ctx ended.
+// ask sends a query and returns the results received until the answer is complete, the session ends or ctx ends.
 func (s *session) ask(ctx context.Context, q *wire.Query) *partialResult {
 	p := newPartialResult(q)
 	sentAt := time.Now()
@@ -117,13 +116,13 @@ func (s *session) ask(ctx context.Context, q *wire.Query) *partialResult {
 		}
 		select {
 		case s.out <- &wire.QueryDown{Body: &wire.QueryDown_Cancel{Cancel: &wire.QueryCancel{Id: q.GetId()}}}:
-		default: // it will find out by its own deadline
+		default: // the peer stops at its own deadline
 		}
 		return p.end(wire.Late, wire.CodeDeadline, "no answer before the deadline")
 	}
 }
 
-// partialResult is what one source has contributed to an answer.
+// partialResult is one source's contribution to an answer.
 type partialResult struct {
 	mu         sync.Mutex
 	limit      int
@@ -133,10 +132,10 @@ type partialResult struct {
 	sites      []*wire.SiteAnswer
 	aggregates *wire.Figures
 	ended      bool
-	overBudget bool          // a row within the limit was beyond the budget
+	overBudget bool          // a row within the row limit exceeded the byte budget
 	complete   chan struct{} // closed with the last page
 
-	// What stands for the sites of this part that it says nothing of.
+	// fallback, code and text are the status of the expected sites that this result does not list.
 	fallback wire.Completeness
 	code     wire.Code
 	text     string
@@ -149,7 +148,7 @@ func newPartialResult(q *wire.Query) *partialResult {
 	}
 }
 
-// addPage takes a page within the limits of the question, whatever the peer sends.
+// addPage adds a page's rows up to the query's limits, however many the peer sends.
 func (p *partialResult) addPage(page *wire.AnswerPage) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -168,7 +167,7 @@ func (p *partialResult) addPage(page *wire.AnswerPage) {
 	}
 }
 
-// addRowLocked adds one row unless the limits are reached.
+// addRowLocked adds one row and returns true, unless that would exceed a limit.
 func (p *partialResult) addRowLocked(r *wire.Row) bool {
 	size := uint64(len(r.GetPayload()))
 	if len(p.rows) >= p.limit || p.bytes+size > p.budget {
@@ -179,14 +178,14 @@ func (p *partialResult) addRowLocked(r *wire.Row) bool {
 	return true
 }
 
-// addRow is addRowLocked for one who shares p with others.
+// addRow is like addRowLocked, but locks p.
 func (p *partialResult) addRow(r *wire.Row) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.addRowLocked(r)
 }
 
-// end closes p to further pages and says how the sites it does not name count.
+// end closes p to further pages, and sets the status of the sites that p does not list.
 func (p *partialResult) end(c wire.Completeness, code wire.Code, text string) *partialResult {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -197,7 +196,7 @@ func (p *partialResult) end(c wire.Completeness, code wire.Code, text string) *p
 	return p
 }
 
-// withVia is q with another via.
+// withVia returns a copy of q with Via set to via.
 func withVia(q *wire.Query, via string) *wire.Query {
 	c := proto.CloneOf(q)
 	c.Via = via
