@@ -22,14 +22,14 @@ const (
 	// WaitMax is how long a question may stay open.
 	WaitMax = 7 * 24 * time.Hour
 
-	answerBytesMax = 512 << 10 // of rows: they lie in the ledger
-	laterTime      = 30 * time.Second
-	lookEvery      = 2 * time.Second
-	retryEvery     = 30 * time.Second // a site that seems online and has not answered
+	answerBytesMax     = 512 << 10 // of rows: they lie in the ledger
+	minFollowUpTimeout = 30 * time.Second
+	pollInterval       = 2 * time.Second
+	retryInterval      = 30 * time.Second // a site that seems online and has not answered
 )
 
-// Book holds the deferred questions of a site. All fields are required.
-type Book struct {
+// Service holds the deferred questions of a site. All fields are required.
+type Service struct {
 	Ledger      *ledger.Handle
 	Sealer      *gmcrypto.Sealer
 	Hub         *query.Hub
@@ -41,8 +41,8 @@ type Book struct {
 	Age func(time.Time) time.Duration
 }
 
-// Question is one with its answer so far.
-type Question struct {
+// Query is one with its answer so far.
+type Query struct {
 	Head   `json:"-"`
 	Query  *wire.Query   `json:"query"`
 	Answer *query.Answer `json:"answer"`
@@ -51,7 +51,7 @@ type Question struct {
 func aad(id []byte) []byte { return append([]byte("deferred question "), id...) }
 
 // Ask answers with what there is now, and keeps the question open for whoever is missing. It changes q to what was asked.
-func (b *Book) Ask(ctx context.Context, q *wire.Query, owner uint32, wait time.Duration) (out Question, err error) {
+func (s *Service) Ask(ctx context.Context, q *wire.Query, owner uint32, wait time.Duration) (out Query, err error) {
 	if wait <= 0 || wait > WaitMax {
 		return out, wire.Refuse(wire.CodeMalformed, "a question is deferred for up to %s, not for %s", WaitMax, wait)
 	}
@@ -60,40 +60,40 @@ func (b *Book) Ask(ctx context.Context, q *wire.Query, owner uint32, wait time.D
 		q.Until = now.UnixNano() + 1
 	}
 	q.BudgetBytes = min(q.BudgetBytes, answerBytesMax)
-	out = Question{Head: Head{ID: q.Id, Owner: owner, Asked: now, Until: now.Add(wait)}, Query: q}
-	if out.Answer, err = b.Hub.Ask(ctx, q); err == nil {
-		err = b.keep(ctx, &out)
+	out = Query{Head: Head{ID: q.Id, Owner: owner, Asked: now, Until: now.Add(wait)}, Query: q}
+	if out.Answer, err = s.Hub.Ask(ctx, q); err == nil {
+		err = s.save(ctx, &out)
 	}
 	return out, err
 }
 
-// missing lists the sites of which nothing has been counted, and that may yet answer.
-func missing(a *query.Answer) (sites []string) {
+// missingSites lists the sites of which nothing has been counted, and that may yet answer.
+func missingSites(a *query.Answer) (sites []string) {
 	for _, s := range a.Sites {
-		away := s.Completeness == wire.Offline || s.Completeness == wire.Late
-		if notNow := s.Code == wire.CodeBusy || s.Code == wire.CodeUnavailable; (away || notNow) && s.Matched == 0 {
+		unreachable := s.Completeness == wire.Offline || s.Completeness == wire.Late
+		if temporary := s.Code == wire.CodeBusy || s.Code == wire.CodeUnavailable; (unreachable || temporary) && s.Matched == 0 {
 			sites = append(sites, s.Site)
 		}
 	}
 	return sites
 }
 
-func (b *Book) keep(ctx context.Context, q *Question) error {
-	q.Round, q.Missing = q.Round+1, missing(q.Answer)
+func (s *Service) save(ctx context.Context, q *Query) error {
+	q.Round, q.Missing = q.Round+1, missingSites(q.Answer)
 	plain, err := json.Marshal(q)
 	if err != nil {
 		return err
 	}
-	return b.propose(ctx, command{q.Head, b.Sealer.Seal(nil, plain, aad(q.ID))})
+	return s.propose(ctx, command{q.Head, s.Sealer.Seal(nil, plain, aad(q.ID))})
 }
 
 // Forget ends a question and removes its answer.
-func (b *Book) Forget(ctx context.Context, id []byte) error {
-	return b.propose(ctx, command{Head: Head{ID: id}})
+func (s *Service) Forget(ctx context.Context, id []byte) error {
+	return s.propose(ctx, command{Head: Head{ID: id}})
 }
 
-func (b *Book) propose(ctx context.Context, c command) error {
-	_, err := b.Ledger.ProposeJSON(ctx, KindKeep, c)
+func (s *Service) propose(ctx context.Context, c command) error {
+	_, err := s.Ledger.ProposeJSON(ctx, KindKeep, c)
 	if refusal := new(ledger.Refusal); errors.As(err, &refusal) {
 		return wire.Refuse(wire.CodeConflict, "%s", refusal.Text)
 	} else if err != nil && !errors.Is(err, ledger.ErrEncoding) {
@@ -103,15 +103,15 @@ func (b *Book) propose(ctx context.Context, c command) error {
 }
 
 // Run fills answers in while this node leads, until ctx ends, and then returns nil.
-func (b *Book) Run(ctx context.Context) error {
+func (s *Service) Run(ctx context.Context) error {
 	tried := map[string]time.Time{} // by question and site
 	for {
-		changed, elected := b.Ledger.Watch(), b.LeadChanged()
-		var again <-chan time.Time
-		if b.Leads() {
-			wait, err := b.round(ctx, tried)
-			if again = time.After(wait); err != nil && ctx.Err() == nil {
-				b.Logger.Warn("a deferred question will be tried again", "error", err)
+		changed, elected := s.Ledger.Watch(), s.LeadChanged()
+		var timer <-chan time.Time
+		if s.Leads() {
+			wait, err := s.poll(ctx, tried)
+			if timer = time.After(wait); err != nil && ctx.Err() == nil {
+				s.Logger.Warn("a deferred question will be tried again", "error", err)
 			}
 		}
 		select {
@@ -119,53 +119,53 @@ func (b *Book) Run(ctx context.Context) error {
 			return nil
 		case <-changed:
 		case <-elected:
-		case <-again:
+		case <-timer:
 		}
 	}
 }
 
-// round asks who has come back, forgets what is too old, and says when to look again.
-func (b *Book) round(ctx context.Context, tried map[string]time.Time) (wait time.Duration, err error) {
+// poll asks who has come back, forgets what is too old, and says when to look again.
+func (s *Service) poll(ctx context.Context, tried map[string]time.Time) (wait time.Duration, err error) {
 	now, open := time.Now(), false
-	age := b.Age
+	age := s.Age
 	if age == nil {
 		age = time.Since
 	}
-	old, err := b.List(func(h Head) bool {
+	old, err := s.List(func(h Head) bool {
 		open = open || h.Open(now)
-		return age(h.Until) > keptFor
+		return age(h.Until) > retention
 	})
 	for _, q := range old {
-		err = errors.Join(err, b.Forget(ctx, q.ID))
+		err = errors.Join(err, s.Forget(ctx, q.ID))
 	}
 	if !open {
 		return time.Hour, err
 	}
-	maps.DeleteFunc(tried, func(_ string, at time.Time) bool { return now.Sub(at) >= retryEvery })
-	online := b.Online(ctx)
-	back := func(h Head) []string {
+	maps.DeleteFunc(tried, func(_ string, at time.Time) bool { return now.Sub(at) >= retryInterval })
+	online := s.Online(ctx)
+	sitesToRetry := func(h Head) []string {
 		return slices.DeleteFunc(slices.Clone(h.Missing), func(site string) bool { return !online[site] || !tried[string(h.ID)+site].IsZero() })
 	}
-	due, unread := b.List(func(h Head) bool { return h.Open(now) && len(back(h)) > 0 })
+	due, listErr := s.List(func(h Head) bool { return h.Open(now) && len(sitesToRetry(h)) > 0 })
 	for _, q := range due {
-		sites := back(q.Head)
-		err = errors.Join(err, b.fill(ctx, &q, sites))
+		sites := sitesToRetry(q.Head)
+		err = errors.Join(err, s.querySites(ctx, &q, sites))
 		for _, site := range sites {
 			tried[string(q.ID)+site] = time.Now()
 		}
 	}
-	return lookEvery, errors.Join(err, unread)
+	return pollInterval, errors.Join(err, listErr)
 }
 
-func (b *Book) fill(ctx context.Context, q *Question, sites []string) error {
-	again := proto.CloneOf(q.Query)
-	again.Only, again.RemainingMs = sites, max(again.RemainingMs, uint32(laterTime.Milliseconds()))
-	_, _ = rand.Read(again.Id) // never fails
-	later, err := b.Hub.Ask(ctx, again)
-	if err != nil || len(missing(later)) == len(later.Sites) {
+func (s *Service) querySites(ctx context.Context, q *Query, sites []string) error {
+	followUp := proto.CloneOf(q.Query)
+	followUp.Only, followUp.RemainingMs = sites, max(followUp.RemainingMs, uint32(minFollowUpTimeout.Milliseconds()))
+	_, _ = rand.Read(followUp.Id) // never fails
+	later, err := s.Hub.Ask(ctx, followUp)
+	if err != nil || len(missingSites(later)) == len(later.Sites) {
 		return err
 	}
 	q.Answer = query.Fill(q.Query, q.Answer, later)
 	q.Answer.Took = time.Since(q.Asked)
-	return b.keep(ctx, q)
+	return s.save(ctx, q)
 }

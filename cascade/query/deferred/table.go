@@ -21,9 +21,9 @@ const KindKeep uint16 = 400
 func Kinds() []uint16 { return []uint16{KindKeep} }
 
 const (
-	ownMax  = 16 // questions of one person
-	allMax  = 128
-	keptFor = 7 * 24 * time.Hour // after a question's time is over
+	maxQueriesPerOwner = 16 // questions of one person
+	maxQueriesPerSite  = 128
+	retention          = 7 * 24 * time.Hour // after a question's time is over
 )
 
 // Keys of the bucket.
@@ -79,7 +79,7 @@ func (Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if body.Sealed == nil {
 		return nil, errors.Join(b.Delete(key(prefixHead, body.ID)), b.Delete(key(prefixSealed, body.ID)))
 	}
-	all, err := heads(b)
+	all, err := listHeads(b)
 	if err != nil {
 		return nil, err
 	}
@@ -95,8 +95,8 @@ func (Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	switch {
 	case body.Round != round+1:
 		return nil, errors.New("the question was cancelled or added to meanwhile")
-	case round == 0 && (own >= ownMax || len(all) >= allMax):
-		return nil, fmt.Errorf("a person keeps at most %d deferred questions, a site %d: cancel one", ownMax, allMax)
+	case round == 0 && (own >= maxQueriesPerOwner || len(all) >= maxQueriesPerSite):
+		return nil, fmt.Errorf("a person keeps at most %d deferred questions, a site %d: cancel one", maxQueriesPerOwner, maxQueriesPerSite)
 	}
 	head, err := json.Marshal(body.Head)
 	if err != nil {
@@ -105,8 +105,8 @@ func (Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	return nil, errors.Join(b.Put(key(prefixHead, body.ID), head), b.Put(key(prefixSealed, body.ID), body.Sealed))
 }
 
-// heads lists all questions, the newest first.
-func heads(b *bbolt.Bucket) (list []Head, err error) {
+// listHeads lists all questions, the newest first.
+func listHeads(b *bbolt.Bucket) (list []Head, err error) {
 	cur := b.Cursor()
 	for k, v := cur.Seek([]byte{prefixHead}); len(k) > 0 && k[0] == prefixHead; k, v = cur.Next() {
 		var h Head
@@ -120,15 +120,15 @@ func heads(b *bbolt.Bucket) (list []Head, err error) {
 }
 
 // List returns the questions that are wanted, the newest first. Only those are opened.
-func (b *Book) List(wanted func(Head) bool) (list []Question, err error) {
-	err = b.Ledger.View(func(bucket *bbolt.Bucket) error {
-		all, err := heads(bucket)
+func (s *Service) List(wanted func(Head) bool) (list []Query, err error) {
+	err = s.Ledger.View(func(bucket *bbolt.Bucket) error {
+		all, err := listHeads(bucket)
 		for _, h := range all {
 			if !wanted(h) {
 				continue
 			}
-			q := Question{Head: h}
-			plain, err := b.Sealer.Open(nil, bucket.Get(key(prefixSealed, h.ID)), aad(h.ID))
+			q := Query{Head: h}
+			plain, err := s.Sealer.Open(nil, bucket.Get(key(prefixSealed, h.ID)), aad(h.ID))
 			if err == nil {
 				err = json.Unmarshal(plain, &q)
 			}
@@ -142,14 +142,14 @@ func (b *Book) List(wanted func(Head) bool) (list []Question, err error) {
 	return list, err
 }
 
-// About says of a command which question it concerns and what it does, for the audit.
-func About(body []byte) (object, what string) {
+// DescribeCommand says of a command which question it concerns and what it does, for the audit.
+func DescribeCommand(body []byte) (object, action string) {
 	var c command
 	if json.Unmarshal(body, &c) != nil {
 		return "", ""
 	}
-	if what = "cancelled"; c.Sealed != nil {
-		what = fmt.Sprintf("kept open for %d sites", len(c.Missing))
+	if action = "cancelled"; c.Sealed != nil {
+		action = fmt.Sprintf("kept open for %d sites", len(c.Missing))
 	}
-	return fmt.Sprintf("question %.16x", c.ID), what
+	return fmt.Sprintf("question %.16x", c.ID), action
 }

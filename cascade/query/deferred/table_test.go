@@ -22,7 +22,7 @@ func TestRoundsFollowEachOtherAndQuestionsAreBounded(t *testing.T) {
 		commands = append(commands, ledger.Command{Kind: KindKeep, Body: body})
 	}
 	answer := []byte("sealed")
-	for id := range byte(ownMax) {
+	for id := range byte(maxQueriesPerOwner) {
 		add(id, 1, answer, "")
 	}
 	add(99, 1, answer, "one too many")

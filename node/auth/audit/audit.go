@@ -97,7 +97,7 @@ func lineOf(c *ledger.Command, answer ledger.Result, subject Subject) Line {
 	case c.Kind == issue.KindHold || c.Kind == issue.KindLabel:
 		l.Object, l.What = issue.DescribeLocal(c.Kind, c.Body)
 	case c.Kind == deferred.KindKeep:
-		l.Object, l.What = deferred.About(c.Body)
+		l.Object, l.What = deferred.DescribeCommand(c.Body)
 	case c.Kind == issue.KindCommit:
 		l.Object, l.What, code = issue.DescribeCommit(c.Body, answer.Value)
 	case c.Kind == KindDisclosure || c.Kind == KindSearch:

@@ -15,8 +15,8 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-func (m *Module) deferredQueries() *deferred.Book {
-	return &deferred.Book{
+func (m *Module) deferredQueries() *deferred.Service {
+	return &deferred.Service{
 		Ledger: m.Table(schema.TableDeferred), Sealer: m.Cred.Sealer, Hub: m.tree.Hub, Online: m.policy.Rollouts().Online,
 		Leads: m.Cluster.IsLeader, LeadChanged: m.Cluster.LeaderWatch, Logger: m.Log.With("part", "questions"), Age: m.Clock.Age,
 	}
@@ -30,7 +30,7 @@ func (m *Module) Defer(ctx context.Context, r DeferRequest) (DeferredQuery, erro
 	if r.Store == search.Logs {
 		m.Note(ctx, "searched for", &r.QueryRequest)
 	}
-	var kept deferred.Question
+	var kept deferred.Query
 	if _, err := m.askBy(ctx, r.QueryRequest, func(ctx context.Context, q *wire.Query) (_ *query.Answer, err error) {
 		kept, err = m.deferredQueries().Ask(ctx, q, accountOf(ctx), r.Wait)
 		return kept.Answer, err
@@ -44,7 +44,7 @@ func (m *Module) Defer(ctx context.Context, r DeferRequest) (DeferredQuery, erro
 }
 
 // mine lists the caller's questions whose ids begin so; for the command line, anybody's.
-func (m *Module) mine(ctx context.Context, id string) ([]deferred.Question, error) {
+func (m *Module) mine(ctx context.Context, id string) ([]deferred.Query, error) {
 	caller := api.CallerOf(ctx)
 	list, err := m.deferredQueries().List(func(h deferred.Head) bool {
 		return strings.HasPrefix(hex.EncodeToString(h.ID), id) && (caller == nil || caller.Session == nil || h.Owner == accountOf(ctx))
@@ -87,7 +87,7 @@ func (m *Module) Cancel(ctx context.Context, id string) error {
 	return m.Committed(ctx, m.deferredQueries().Forget(ctx, list[0].ID))
 }
 
-func questionOf(kept deferred.Question) DeferredQuery {
+func questionOf(kept deferred.Query) DeferredQuery {
 	q, figure := kept.Query, kept.Query.GetFigure()
 	out := DeferredQuery{Asked: kept.Asked, Until: kept.Until, State: kept.State(time.Now()), Missing: kept.Missing, Result: resultOf(kept.Answer, q)}
 	out.Request = api.QueryRequest{Expr: logsql.Typed(q.Expr), Store: q.Store, Scope: q.Scope, Count: q.Limit == 0 && figure == nil, Top: figure.GetField(), Step: time.Duration(figure.GetStep())}
