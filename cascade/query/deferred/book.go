@@ -19,21 +19,21 @@ import (
 )
 
 const (
-	// WaitMax is how long a question may stay open.
+	// WaitMax is the longest time for which a query may stay open.
 	WaitMax = 7 * 24 * time.Hour
 
-	answerBytesMax     = 512 << 10 // of rows: they lie in the ledger
+	answerBytesMax     = 512 << 10 // byte budget for rows, which are stored in the ledger
 	minFollowUpTimeout = 30 * time.Second
 	pollInterval       = 2 * time.Second
-	retryInterval      = 30 * time.Second // a site that seems online and has not answered
+	retryInterval      = 30 * time.Second // for a site that seems online but has not answered
 )
 
-// Service holds the deferred questions of a site. All fields are required.
+// Service manages the deferred queries of a site. All fields but Age are required.
 type Service struct {
 	Ledger      *ledger.Handle
 	Sealer      *gmcrypto.Sealer
 	Hub         *query.Hub
-	Online      func(context.Context) map[string]bool // sites below
+	Online      func(context.Context) map[string]bool // reports which sites below are online
 	Leads       func() bool
 	LeadChanged func() <-chan struct{}
 	Logger      *slog.Logger
@@ -41,7 +41,7 @@ type Service struct {
 	Age func(time.Time) time.Duration
 }
 
-// Query is one with its answer so far.
+// Query is a deferred query with its answer so far.
 type Query struct {
 	Head   `json:"-"`
 	Query  *wire.Query   `json:"query"`
@@ -50,7 +50,8 @@ type Query struct {
 
 func aad(id []byte) []byte { return append([]byte("deferred question "), id...) }
 
-// Ask answers with what there is now, and keeps the question open for whoever is missing. It changes q to what was asked.
+// Ask returns the results that are available at once, and keeps the query open for the missing sites. It modifies q to
+// match the query that was sent.
 func (s *Service) Ask(ctx context.Context, q *wire.Query, owner uint32, wait time.Duration) (out Query, err error) {
 	if wait <= 0 || wait > WaitMax {
 		return out, wire.Refuse(wire.CodeMalformed, "a question is deferred for up to %s, not for %s", WaitMax, wait)
@@ -67,7 +68,7 @@ func (s *Service) Ask(ctx context.Context, q *wire.Query, owner uint32, wait tim
 	return out, err
 }
 
-// missingSites lists the sites of which nothing has been counted, and that may yet answer.
+// missingSites lists the sites that have contributed no matches and may still answer.
 func missingSites(a *query.Answer) (sites []string) {
 	for _, s := range a.Sites {
 		unreachable := s.Completeness == wire.Offline || s.Completeness == wire.Late
@@ -87,7 +88,7 @@ func (s *Service) save(ctx context.Context, q *Query) error {
 	return s.propose(ctx, command{q.Head, s.Sealer.Seal(nil, plain, aad(q.ID))})
 }
 
-// Forget ends a question and removes its answer.
+// Forget cancels a query and deletes its answer.
 func (s *Service) Forget(ctx context.Context, id []byte) error {
 	return s.propose(ctx, command{Head: Head{ID: id}})
 }
@@ -102,9 +103,9 @@ func (s *Service) propose(ctx context.Context, c command) error {
 	return err
 }
 
-// Run fills answers in while this node leads, until ctx ends, and then returns nil.
+// Run completes the answers of open queries while this node is the leader. It returns nil when ctx ends.
 func (s *Service) Run(ctx context.Context) error {
-	tried := map[string]time.Time{} // by question and site
+	tried := map[string]time.Time{} // last attempt, by query ID and site
 	for {
 		changed, elected := s.Ledger.Watch(), s.LeadChanged()
 		var timer <-chan time.Time
@@ -124,7 +125,8 @@ func (s *Service) Run(ctx context.Context) error {
 	}
 }
 
-// poll asks who has come back, forgets what is too old, and says when to look again.
+// poll queries the missing sites that are back online, deletes queries past their retention, and returns the time until
+// the next poll.
 func (s *Service) poll(ctx context.Context, tried map[string]time.Time) (wait time.Duration, err error) {
 	now, open := time.Now(), false
 	age := s.Age

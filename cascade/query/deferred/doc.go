@@ -1,8 +1,9 @@
-// Package deferred keeps questions open for the sites that were away when they were asked.
+// Package deferred keeps queries open for sites that were offline when the query was first sent.
 //
-// A question and its answer so far lie sealed in the ledger of the site that asked. Its leader asks a missing site when that is online again, that site
-// alone, and adds what it says; so nothing is counted twice, and no site below has to remember anything. The question is about the time up to when it was first
-// asked. It stays open until all have answered or its time is over, and can be read for a week after that.
+// A query and its answer so far are stored encrypted in the ledger of the querying site. When a missing site is online
+// again, the leader queries only that site and merges its answer. So nothing is counted twice, and the sites below keep
+// no state. A query covers the time up to its first submission. It stays open until all sites have answered or it
+// expires, and can be read for a week after that.
 //
-// While no question is open, nothing runs. All methods may be called from any goroutine.
+// While no query is open, nothing runs. All methods are safe for concurrent use.
 package deferred

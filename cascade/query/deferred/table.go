@@ -14,41 +14,42 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// KindKeep keeps a question with its answer so far, or forgets it. The number is a file format.
+// KindKeep is the command that stores a query with its answer so far, or deletes it. The number is part of the stored
+// format.
 const KindKeep uint16 = 400
 
 // Kinds lists the table's command kinds.
 func Kinds() []uint16 { return []uint16{KindKeep} }
 
 const (
-	maxQueriesPerOwner = 16 // questions of one person
+	maxQueriesPerOwner = 16 // per user
 	maxQueriesPerSite  = 128
-	retention          = 7 * 24 * time.Hour // after a question's time is over
+	retention          = 7 * 24 * time.Hour // counted from a query's expiry
 )
 
-// Keys of the bucket.
+// Key prefixes in the bucket:
 //
 //	h id   Head
-//	s id   the question and its answer, sealed
+//	s id   the query and its answer, encrypted
 const (
 	prefixHead   = 'h'
 	prefixSealed = 's'
 )
 
-// Head is what is known of a question without opening it.
+// Head is the unencrypted metadata of a deferred query.
 type Head struct {
 	ID      []byte    `json:"id"`
-	Owner   uint32    `json:"owner"` // 0: the command line
+	Owner   uint32    `json:"owner"` // user ID; 0 = the command line
 	Asked   time.Time `json:"asked"`
 	Until   time.Time `json:"until"`
-	Missing []string  `json:"missing"` // sites
-	Round   uint64    `json:"round"`   // how often it was written
+	Missing []string  `json:"missing"` // sites that have yet to answer
+	Round   uint64    `json:"round"`   // version; incremented by each write
 }
 
-// Open tells whether more is waited for.
+// Open reports whether the query is still waiting for sites.
 func (h Head) Open(now time.Time) bool { return len(h.Missing) > 0 && now.Before(h.Until) }
 
-// State is open, answered, or expired with sites still missing.
+// State returns "open", "answered", or "expired" if the query ended with sites still missing.
 func (h Head) State(now time.Time) string {
 	switch {
 	case h.Open(now):
@@ -61,15 +62,16 @@ func (h Head) State(now time.Time) string {
 
 type command struct {
 	Head
-	Sealed []byte `json:"sealed"` // none: forget it
+	Sealed []byte `json:"sealed"` // nil = delete the query
 }
 
 func key(prefix byte, id []byte) []byte { return append([]byte{prefix}, id...) }
 
-// Table keeps deferred questions. It has no state of its own: all of it lies in the bucket.
+// Table is the ledger table of deferred queries. All its state is in the bucket.
 type Table struct{}
 
-// Apply carries out one command. A round follows on the one before it, so that two leaders cannot both add to an answer.
+// Apply applies one command. It uses optimistic locking on Head.Round, so that two leaders cannot both add to an
+// answer.
 func (Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	var body command
 	if err := json.Unmarshal(c.Body, &body); err != nil || c.Version > 1 || len(body.ID) != wire.IDBytes {
@@ -105,7 +107,7 @@ func (Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	return nil, errors.Join(b.Put(key(prefixHead, body.ID), head), b.Put(key(prefixSealed, body.ID), body.Sealed))
 }
 
-// listHeads lists all questions, the newest first.
+// listHeads returns the metadata of all queries, newest first.
 func listHeads(b *bbolt.Bucket) (list []Head, err error) {
 	cur := b.Cursor()
 	for k, v := cur.Seek([]byte{prefixHead}); len(k) > 0 && k[0] == prefixHead; k, v = cur.Next() {
@@ -119,7 +121,7 @@ func listHeads(b *bbolt.Bucket) (list []Head, err error) {
 	return list, nil
 }
 
-// List returns the questions that are wanted, the newest first. Only those are opened.
+// List returns the queries for which wanted returns true, newest first. It decrypts only those.
 func (s *Service) List(wanted func(Head) bool) (list []Query, err error) {
 	err = s.Ledger.View(func(bucket *bbolt.Bucket) error {
 		all, err := listHeads(bucket)
@@ -142,7 +144,7 @@ func (s *Service) List(wanted func(Head) bool) (list []Query, err error) {
 	return list, err
 }
 
-// DescribeCommand says of a command which question it concerns and what it does, for the audit.
+// DescribeCommand returns, for the audit trail, the query that a command concerns and the action that it performs.
 func DescribeCommand(body []byte) (object, action string) {
 	var c command
 	if json.Unmarshal(body, &c) != nil {
