@@ -136,7 +136,7 @@ func existingSite(cfg *config.Config) (site enrol.Existing, err error) {
 		children, err2 := register.Members(b, wire.PurposeSite)
 		keys, err3 := register.KeysOf(b)
 		parent, err4 := register.ParentOf(b)
-		chart, err5 := register.ChartOf(b)
+		chart, err5 := register.TopologyOf(b)
 		site.Chart, site.KeysDue = chart != nil, keys != nil && len(keys.Chain) == 0
 		for _, m := range nodes {
 			if m.State == wire.EnrolApproved && m.Node != cfg.Node {

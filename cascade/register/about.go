@@ -10,12 +10,12 @@ import (
 	"fengsui/federation/topology"
 )
 
-// About tells a site's audit whom a command is about, what was asked for, and what the table answered (value, which a
+// DescribeCommand tells a site's audit whom a command is about, what was asked for, and what the table answered (value, which a
 // command that was refused for its form has not). Every replica writes down what it says: its words are a file format.
-func About(kind uint16, body, value []byte) (object, what string, answer *wire.Outcome) {
-	answer = &wire.Outcome{Code: wire.CodeOK}
-	if proto.Unmarshal(value, answer) != nil {
-		answer = &wire.Outcome{Code: wire.CodeInternal}
+func DescribeCommand(kind uint16, body, value []byte) (object, action string, outcome *wire.Outcome) {
+	outcome = &wire.Outcome{Code: wire.CodeOK}
+	if proto.Unmarshal(value, outcome) != nil {
+		outcome = &wire.Outcome{Code: wire.CodeInternal}
 	}
 	read := func(m proto.Message) bool { return proto.Unmarshal(body, m) == nil }
 	var (
@@ -26,31 +26,31 @@ func About(kind uint16, body, value []byte) (object, what string, answer *wire.O
 		withdraw wire.CommandWithdraw
 		keys     wire.SiteKeys
 		parent   wire.Parent
-		chart    wire.CommandChart
+		topo     wire.CommandChart
 	)
 	switch {
 	case kind == KindInvite && read(&invite):
-		return whom(invite.GetSite(), invite.GetNode()), "invited", answer
+		return memberName(invite.GetSite(), invite.GetNode()), "invited", outcome
 	case kind == KindClaim && read(&claim):
-		return whom(claim.GetSite(), claim.GetNode()), "asked to enrol", answer
+		return memberName(claim.GetSite(), claim.GetNode()), "asked to enrol", outcome
 	case kind == KindDecide && read(&decide):
-		what = stateWord(decide.GetState())
+		action = stateName(decide.GetState())
 		if decide.GetReason() != "" {
-			what += ": " + wire.Clip(decide.GetReason())
+			action += ": " + wire.Clip(decide.GetReason())
 		}
-		return whom(decide.GetSite(), decide.GetNode()), what, answer
+		return memberName(decide.GetSite(), decide.GetNode()), action, outcome
 	case kind == KindRenew && read(&renew):
-		return renew.GetSite(), "key certified anew", answer
+		return renew.GetSite(), "key certified anew", outcome
 	case kind == KindWithdraw && read(&withdraw):
-		return "invite " + hex.EncodeToString(withdraw.GetId()), "withdrawn", answer
+		return "invite " + hex.EncodeToString(withdraw.GetId()), "withdrawn", outcome
 	case kind == KindKeys && read(&keys):
-		return "keys of this site", fmt.Sprintf("number %d", keys.GetNumber()), answer
+		return "keys of this site", fmt.Sprintf("number %d", keys.GetNumber()), outcome
 	case kind == KindParent && read(&parent):
-		return parent.GetSite(), "is the parent", answer
-	case kind == KindChart && read(&chart):
-		if c, err := topology.Parse(chart.GetChart().GetBody()); err == nil {
-			return fmt.Sprintf("chart %d of %s", c.Version, c.Top), wire.Clip(c.Note), answer
+		return parent.GetSite(), "is the parent", outcome
+	case kind == KindTopology && read(&topo):
+		if c, err := topology.Parse(topo.GetChart().GetBody()); err == nil {
+			return fmt.Sprintf("chart %d of %s", c.Version, c.Top), wire.Clip(c.Note), outcome
 		}
 	}
-	return "", "", answer
+	return "", "", outcome
 }

@@ -16,8 +16,8 @@ func fingerprint(k *gmcrypto.PublicKey) []byte {
 	return f[:]
 }
 
-// claimOf checks a request to enrol against the key the channel proved and against this site's place in the tree.
-func (s *Server) claimOf(peer identity.Peer, req *wire.EnrolRequest) (*wire.CommandClaim, identity.Request, error) {
+// buildClaim checks a request to enrol against the key the channel proved and against this site's place in the tree.
+func (s *Server) buildClaim(peer identity.Peer, req *wire.EnrolRequest) (*wire.CommandClaim, identity.Request, error) {
 	var r identity.Request
 	if _, err := wire.CheckVersion(req.GetVersion()); err != nil {
 		return nil, r, err
@@ -40,26 +40,26 @@ func (s *Server) claimOf(peer identity.Peer, req *wire.EnrolRequest) (*wire.Comm
 }
 
 // enrol answers a request to enrol, now and again when the decision falls.
-func (s *Server) enrol(ctx context.Context, c *wire.Conn, peer identity.Peer, req *wire.EnrolRequest, vouch func()) error {
-	cmd, r, err := s.claimOf(peer, req)
+func (s *Server) enrol(ctx context.Context, c *wire.Conn, peer identity.Peer, req *wire.EnrolRequest, onVerified func()) error {
+	cmd, r, err := s.buildClaim(peer, req)
 	if err != nil {
 		return err
 	}
-	known, err := readJudgement(s.cfg.Ledger, s.cfg.Now(), cmd)
+	precheck, err := precheckClaim(s.cfg.Ledger, s.cfg.Now(), cmd)
 	if err != nil {
 		return err
 	}
-	if !answered(known.Code) {
-		return &wire.Error{Code: known.Code, Text: known.Text}
+	if !isAccepted(precheck.Code) {
+		return &wire.Error{Code: precheck.Code, Text: precheck.Text}
 	}
 	select {
-	case s.enrols <- struct{}{}:
-		defer func() { <-s.enrols }()
+	case s.enrolSlots <- struct{}{}:
+		defer func() { <-s.enrolSlots }()
 	default:
 		return wire.Refuse(wire.CodeBusy, "too many enrolments under way: try again in a minute")
 	}
-	vouch()
-	if err := s.turnAwayFirstRelease(ctx, c, req, r); err != nil {
+	onVerified()
+	if err := s.rejectFirstRelease(ctx, c, req, r); err != nil {
 		return err
 	}
 	out, err := s.propose(ctx, KindClaim, cmd)
@@ -68,7 +68,7 @@ func (s *Server) enrol(ctx context.Context, c *wire.Conn, peer identity.Peer, re
 	}
 	s.stats.enrolments.Add(1)
 	m := out.Member
-	if s.underOtherRoot(m) {
+	if s.isUnderOtherRoot(m) {
 		if m, err = s.recertify(ctx, m, r, req.GetRequest()); err != nil {
 			return err
 		}
@@ -79,16 +79,16 @@ func (s *Server) enrol(ctx context.Context, c *wire.Conn, peer identity.Peer, re
 			return err
 		}
 	}
-	return s.await(ctx, c, m, r.Key)
+	return s.awaitDecision(ctx, c, m, r.Key)
 }
 
-// await tells the newcomer what has been decided about it, as often as that changes, until it is decided or the newcomer
+// awaitDecision tells the newcomer what has been decided about it, as often as that changes, until it is decided or the newcomer
 // leaves.
-func (s *Server) await(ctx context.Context, c *wire.Conn, m *wire.Member, key *gmcrypto.PublicKey) error {
+func (s *Server) awaitDecision(ctx context.Context, c *wire.Conn, m *wire.Member, key *gmcrypto.PublicKey) error {
 	ctx, cancel := context.WithCancel(ctx)
-	left := make(chan struct{})
+	disconnected := make(chan struct{})
 	go func() { // waited for below
-		defer close(left)
+		defer close(disconnected)
 		var more wire.RegisterUp
 		_ = c.Read(&more)
 		cancel()
@@ -96,24 +96,24 @@ func (s *Server) await(ctx context.Context, c *wire.Conn, m *wire.Member, key *g
 	defer func() {
 		cancel()
 		c.Interrupt()
-		<-left
+		<-disconnected
 	}()
-	told := wire.EnrolState(0)
+	sentState := wire.EnrolState(0)
 	for {
 		changed := s.cfg.Ledger.Watch()
-		now, err := readMember(s.cfg.Ledger, m.Purpose, identity.Site(m.Site), m.Node)
+		current, err := readMember(s.cfg.Ledger, m.Purpose, identity.Site(m.Site), m.Node)
 		if err != nil {
 			return err
 		}
-		if now != nil && moment(now) >= moment(m) { // this node's replica may lag behind the outcome
-			if !bytes.Equal(now.Key, m.Key) {
+		if current != nil && lastChangedAt(current) >= lastChangedAt(m) { // this node's replica may lag behind the outcome
+			if !bytes.Equal(current.Key, m.Key) {
 				return wire.Refuse(wire.CodeNameTaken, "another key has meanwhile asked for %s %s", m.Site, m.Node)
 			}
-			m = now
+			m = current
 		}
-		if m.State != told {
-			told = m.State
-			if err := s.reply(c, m, key); err != nil || told != wire.EnrolPending {
+		if m.State != sentState {
+			sentState = m.State
+			if err := s.reply(c, m, key); err != nil || sentState != wire.EnrolPending {
 				return err
 			}
 		}
@@ -125,8 +125,8 @@ func (s *Server) await(ctx context.Context, c *wire.Conn, m *wire.Member, key *g
 	}
 }
 
-// moment orders what became of a member.
-func moment(m *wire.Member) int64 { return max(m.GetAskedAt(), m.GetDecidedAt()) }
+// lastChangedAt orders what became of a member.
+func lastChangedAt(m *wire.Member) int64 { return max(m.GetAskedAt(), m.GetDecidedAt()) }
 
 // reply tells the state of an enrolment, with everything the newcomer needs once it is in.
 func (s *Server) reply(c *wire.Conn, m *wire.Member, key *gmcrypto.PublicKey) error {

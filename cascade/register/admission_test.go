@@ -27,23 +27,23 @@ func TestWhoIsWho(t *testing.T) {
 		}
 	}
 	good := mid.peer("n3")
-	f("child", Child(top.ledger.Handle, good), wire.CodeOK)
-	f("unknown site", Child(top.ledger.Handle, identity.Peer{Site: county, Node: "n1", Role: identity.RoleNode, Chain: good.Chain}), wire.CodeForbidden)
+	f("child", CheckChild(top.ledger.Handle, good), wire.CodeOK)
+	f("unknown site", CheckChild(top.ledger.Handle, identity.Peer{Site: county, Node: "n1", Role: identity.RoleNode, Chain: good.Chain}), wire.CodeForbidden)
 	other := newSite(t, city, top) // certified by the province once, but not the key enrolled
-	f("another key of the site", Child(top.ledger.Handle, (&child{site: other}).peer("n1")), wire.CodeForbidden)
+	f("another key of the site", CheckChild(top.ledger.Handle, (&child{site: other}).peer("n1")), wire.CodeForbidden)
 
 	// Nodes: the first lists itself, others are enrolled; a certificate alone, from a stolen site key, lists nobody.
 	own := &child{site: top}
 	n1 := own.peer("n1")
-	f("not listed yet", Node(top.ledger.Handle, n1), wire.CodeNotFound)
+	f("not listed yet", CheckNode(top.ledger.Handle, n1), wire.CodeNotFound)
 	start := func(p identity.Peer, count uint64, instance byte, first bool) error {
 		return top.server.Started(t.Context(), Start{Node: p.Node, Key: p.Key, Count: count, Instance: [wire.IDBytes]byte{instance}, First: first})
 	}
 	f("first start", start(n1, 1, 1, true), wire.CodeOK)
 	f("told again", start(n1, 1, 1, true), wire.CodeOK)
-	f("listed", Node(top.ledger.Handle, n1), wire.CodeOK)
-	f("minted under its name", Node(top.ledger.Handle, own.peer("n1")), wire.CodeForbidden)
-	f("minted under a new name", Node(top.ledger.Handle, own.peer("n9")), wire.CodeNotFound)
+	f("listed", CheckNode(top.ledger.Handle, n1), wire.CodeOK)
+	f("minted under its name", CheckNode(top.ledger.Handle, own.peer("n1")), wire.CodeForbidden)
+	f("minted under a new name", CheckNode(top.ledger.Handle, own.peer("n9")), wire.CodeNotFound)
 	f("a minted node starts", start(own.peer("n9"), 1, 9, false), wire.CodeForbidden)
 	f("a second copy of its disk", start(n1, 1, 2, true), wire.CodeConflict)
 	f("the next start", start(n1, 2, 3, true), wire.CodeOK)
@@ -59,7 +59,7 @@ func TestWhoIsWho(t *testing.T) {
 	if err := top.server.Revoke(t.Context(), Decision{Purpose: wire.PurposeNode, Site: province, Node: "n1"}); err != nil {
 		t.Fatal(err)
 	}
-	f("revoked", Node(top.ledger.Handle, n1), wire.CodeRevoked)
+	f("revoked", CheckNode(top.ledger.Handle, n1), wire.CodeRevoked)
 	f("a revoked node starts", start(n1, 3, 4, true), wire.CodeRevoked)
 }
 

@@ -19,7 +19,7 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-const chartLabel gmcrypto.Label = "fengsui chart v1"
+const topologyLabel gmcrypto.Label = "fengsui chart v1"
 
 // Trust checks a chain of certificates, leaf first, against this site's trust anchors.
 type Trust interface {
@@ -32,28 +32,28 @@ type Signer interface {
 	Chain() [][]byte
 }
 
-// SignChart signs a chart. Only the topmost site's signature is believed.
-func SignChart(c *topology.Chart, by Signer) (*wire.SignedChart, error) {
+// SignTopology signs a chart. Only the topmost site's signature is believed.
+func SignTopology(c *topology.Chart, signer Signer) (*wire.SignedChart, error) {
 	body, err := json.Marshal(c)
 	if err != nil {
 		return nil, fmt.Errorf("write the chart: %w", err)
 	}
-	signature, err := by.Sign(chartLabel, body)
+	signature, err := signer.Sign(topologyLabel, body)
 	if err != nil {
 		return nil, fmt.Errorf("sign the chart: %w", err)
 	}
-	return &wire.SignedChart{Body: body, Signature: signature, Chain: by.Chain()}, nil
+	return &wire.SignedChart{Body: body, Signature: signature, Chain: signer.Chain()}, nil
 }
 
-// OpenChart returns a chart that the topmost site has signed, and the root by which it did.
-func OpenChart(signed *wire.SignedChart, trust Trust, now time.Time) (*topology.Chart, *identity.Certificate, error) {
+// VerifyTopology returns a chart that the topmost site has signed, and the root by which it did.
+func VerifyTopology(signed *wire.SignedChart, trust Trust, now time.Time) (*topology.Chart, *identity.Certificate, error) {
 	chain, err := parseChain(signed.GetChain())
 	if err != nil {
 		return nil, nil, err
 	}
 	signer, err := trust.Verify(chain, now)
 	if err == nil {
-		err = signer.Key.Verify(chartLabel, signed.GetBody(), signed.GetSignature())
+		err = signer.Key.Verify(topologyLabel, signed.GetBody(), signed.GetSignature())
 	}
 	if err != nil {
 		return nil, nil, wire.Refuse(wire.CodeIssuer, "the chart's signature: %w", err)
@@ -68,64 +68,64 @@ func OpenChart(signed *wire.SignedChart, trust Trust, now time.Time) (*topology.
 	return c, chain[0], nil
 }
 
-const chartPEM = "FENGSUI CHART"
+const topologyPEMType = "FENGSUI CHART"
 
-// FormatChart writes a signed chart as text.
-func FormatChart(signed *wire.SignedChart) (string, error) {
+// FormatTopology writes a signed chart as text.
+func FormatTopology(signed *wire.SignedChart) (string, error) {
 	b, err := encode(signed)
-	return string(pem.EncodeToMemory(&pem.Block{Type: chartPEM, Bytes: b})), err
+	return string(pem.EncodeToMemory(&pem.Block{Type: topologyPEMType, Bytes: b})), err
 }
 
-// ParseChart reads what FormatChart wrote; it believes nothing.
-func ParseChart(text string) (*wire.SignedChart, error) {
+// ParseTopology reads what FormatTopology wrote; it believes nothing.
+func ParseTopology(text string) (*wire.SignedChart, error) {
 	signed := &wire.SignedChart{}
-	if block, _ := pem.Decode([]byte(text)); block == nil || block.Type != chartPEM || proto.Unmarshal(block.Bytes, signed) != nil {
+	if block, _ := pem.Decode([]byte(text)); block == nil || block.Type != topologyPEMType || proto.Unmarshal(block.Bytes, signed) != nil {
 		return nil, wire.Refuse(wire.CodeMalformed, "this is not what fengsui topology export writes")
 	}
 	return signed, nil
 }
 
-// Chart returns the chart that this replica holds, read and as it was signed; nil when there is none.
-func Chart(l *ledger.Handle) (*topology.Chart, *wire.SignedChart, error) {
-	held, err := readChart(l)
-	if err != nil || held.Chart == nil {
+// LoadTopology returns the chart that this replica holds, read and as it was signed; nil when there is none.
+func LoadTopology(l *ledger.Handle) (*topology.Chart, *wire.SignedChart, error) {
+	stored, err := readTopologyRecord(l)
+	if err != nil || stored.Chart == nil {
 		return nil, nil, err
 	}
-	c, err := topology.Parse(held.Chart.GetBody())
-	return c, held.Chart, err
+	c, err := topology.Parse(stored.Chart.GetBody())
+	return c, stored.Chart, err
 }
 
-// Follow puts the chart that this replica holds into force, unless it is already.
-func Follow(l *ledger.Handle, tree *topology.Lineage) error {
-	c, _, err := Chart(l)
+// ActivateTopology puts the chart that this replica holds into force, unless it is already.
+func ActivateTopology(l *ledger.Handle, tree *topology.Lineage) error {
+	c, _, err := LoadTopology(l)
 	if err == nil && !reflect.DeepEqual(c, tree.Chart()) {
 		tree.Set(c)
 	}
 	return err
 }
 
-// TakeChart commits a chart, whoever brings it. CodeStaleVersion means that a newer one is held, or another of that version.
-func (s *Server) TakeChart(ctx context.Context, signed *wire.SignedChart) error {
-	held, err := readChart(s.cfg.Ledger)
-	if err != nil || signed == nil || proto.Equal(signed, held.Chart) {
+// CommitTopology commits a chart, whoever brings it. CodeStaleVersion means that a newer one is held, or another of that version.
+func (s *Server) CommitTopology(ctx context.Context, signed *wire.SignedChart) error {
+	stored, err := readTopologyRecord(s.cfg.Ledger)
+	if err != nil || signed == nil || proto.Equal(signed, stored.Chart) {
 		return err
 	}
-	c, root, err := OpenChart(signed, s.cfg.Trust, s.cfg.Now())
+	c, root, err := VerifyTopology(signed, s.cfg.Trust, s.cfg.Now())
 	if err != nil {
 		return err
 	}
 	cmd := &wire.CommandChart{Site: string(s.cfg.Site), Rooted: root.NotBefore().Unix(), Version: c.Version}
-	if !newer(cmd, held) {
-		return wire.Refuse(wire.CodeStaleVersion, "this chart is version %d, and %d is held", c.Version, held.GetVersion())
+	if !isNewerTopology(cmd, stored) {
+		return wire.Refuse(wire.CodeStaleVersion, "this chart is version %d, and %d is held", c.Version, stored.GetVersion())
 	}
 	cmd.Chart = &wire.SignedChart{Body: signed.Body, Signature: signed.Signature, Chain: signed.Chain} // without what a relay has added
-	_, err = s.propose(ctx, KindChart, cmd)
+	_, err = s.propose(ctx, KindTopology, cmd)
 	return err
 }
 
-// hear takes a peer's chart. One that is older or not believed costs nothing but itself: the peer may be the one who has to learn.
-func (s *Server) hear(ctx context.Context, offer *wire.ChartOffer) error {
-	switch err := s.TakeChart(ctx, offer.GetChart()); wire.CodeOf(err) {
+// handleTopologyOffer takes a peer's chart. One that is older or not believed costs nothing but itself: the peer may be the one who has to learn.
+func (s *Server) handleTopologyOffer(ctx context.Context, offer *wire.ChartOffer) error {
+	switch err := s.CommitTopology(ctx, offer.GetChart()); wire.CodeOf(err) {
 	case wire.CodeOK, wire.CodeStaleVersion:
 	case wire.CodeUnavailable, wire.CodeInternal:
 		return err
@@ -136,14 +136,14 @@ func (s *Server) hear(ctx context.Context, offer *wire.ChartOffer) error {
 	return nil
 }
 
-// ServeChart tells a site below the chart, now and whenever it changes, and whether it may hold its line here. It closes conn. A site that was moved away
+// ServeTopology tells a site below the chart, now and whenever it changes, and whether it may hold its line here. It closes conn. A site that was moved away
 // is told too: it may not have heard.
-func (s *Server) ServeChart(ctx context.Context, conn net.Conn, peer identity.Peer) error {
+func (s *Server) ServeTopology(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	return s.serve(ctx, conn, peer, func(ctx context.Context, c *wire.Conn, up *wire.RegisterUp) error {
 		if up.GetChart() == nil {
-			return errOtherBody("the chart")
+			return errWrongStream("the chart")
 		}
-		if err := s.hear(ctx, up.GetChart()); err != nil {
+		if err := s.handleTopologyOffer(ctx, up.GetChart()); err != nil {
 			return err
 		}
 		ctx, cancel := context.WithCancel(ctx)
@@ -153,25 +153,25 @@ func (s *Server) ServeChart(ctx context.Context, conn net.Conn, peer identity.Pe
 			_ = c.Read(&wire.RegisterUp{}) // nothing more is to come but the end
 			cancel()
 		})
-		err := s.tellChart(ctx, c, peer, up.GetChart().GetChart())
+		err := s.sendTopologyUpdates(ctx, c, peer, up.GetChart().GetChart())
 		_ = conn.Close() // ends the reader
 		reader.Wait()
 		return err
 	})
 }
 
-func (s *Server) tellChart(ctx context.Context, c *wire.Conn, peer identity.Peer, theirs *wire.SignedChart) error {
+func (s *Server) sendTopologyUpdates(ctx context.Context, c *wire.Conn, peer identity.Peer, theirs *wire.SignedChart) error {
 	for {
 		changed := s.cfg.Tree.Changed()
-		held, err := readChart(s.cfg.Ledger)
+		stored, err := readTopologyRecord(s.cfg.Ledger)
 		if err != nil {
 			return err
 		}
 		offer := &wire.ChartOffer{}
-		if !proto.Equal(held.Chart, theirs) {
-			offer.Chart, theirs = held.Chart, held.Chart
+		if !proto.Equal(stored.Chart, theirs) {
+			offer.Chart, theirs = stored.Chart, stored.Chart
 		}
-		if err := Child(s.cfg.Ledger, peer); err != nil {
+		if err := CheckChild(s.cfg.Ledger, peer); err != nil {
 			offer.Refusal = wire.StatusOf(err).GetText()
 		} else if s.cfg.Tree.Chart().RoleOf(s.cfg.Site, peer.Site) == "" {
 			offer.Refusal = "the chart is not in force here yet"
@@ -187,31 +187,33 @@ func (s *Server) tellChart(ctx context.Context, c *wire.Conn, peer identity.Peer
 	}
 }
 
-// Knock compares charts with a site above over conn, which it closes, and is nil when this site may hold its line there.
-func (s *Server) Knock(ctx context.Context, conn net.Conn) error { return s.askChart(ctx, conn, true) }
+// CheckUplink compares charts with a site above over conn, which it closes, and is nil when this site may hold its line there.
+func (s *Server) CheckUplink(ctx context.Context, conn net.Conn) error {
+	return s.exchangeTopology(ctx, conn, true)
+}
 
-// KeepChart hears of charts from the site at which the line is held, until ctx ends, and then returns nil.
-func (s *Server) KeepChart(ctx context.Context, open func(context.Context) (net.Conn, error)) error {
+// WatchTopology hears of charts from the site at which the line is held, until ctx ends, and then returns nil.
+func (s *Server) WatchTopology(ctx context.Context, open func(context.Context) (net.Conn, error)) error {
 	wire.Keep(ctx, func(ctx context.Context) (bool, error) {
 		conn, err := open(ctx)
 		if err != nil {
 			return false, err
 		}
-		return false, s.askChart(ctx, conn, false)
+		return false, s.exchangeTopology(ctx, conn, false)
 	}, func(err error) {
 		s.cfg.Logger.Debug("register: the chart's session ended, will open another", "err", err)
 	})
 	return nil
 }
 
-func (s *Server) askChart(ctx context.Context, conn net.Conn, once bool) error {
+func (s *Server) exchangeTopology(ctx context.Context, conn net.Conn, once bool) error {
 	defer wire.Bind(ctx, conn)()
-	held, err := readChart(s.cfg.Ledger)
+	stored, err := readTopologyRecord(s.cfg.Ledger)
 	if err != nil {
 		return err
 	}
 	c := wire.NewSmallConn(conn)
-	if err := c.Write(&wire.RegisterUp{Body: &wire.RegisterUp_Chart{Chart: &wire.ChartOffer{Chart: held.Chart}}}); err != nil {
+	if err := c.Write(&wire.RegisterUp{Body: &wire.RegisterUp_Chart{Chart: &wire.ChartOffer{Chart: stored.Chart}}}); err != nil {
 		return err
 	}
 	for {
@@ -224,9 +226,9 @@ func (s *Server) askChart(ctx context.Context, conn net.Conn, once bool) error {
 		case down.GetEnd() != nil:
 			return down.GetEnd().Err()
 		case offer == nil:
-			return errOtherBody("the chart")
+			return errWrongStream("the chart")
 		}
-		if err := s.hear(ctx, offer); err != nil {
+		if err := s.handleTopologyOffer(ctx, offer); err != nil {
 			return err
 		}
 		if once && offer.Refusal != "" {

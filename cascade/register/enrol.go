@@ -69,15 +69,15 @@ func Enrol(ctx context.Context, cfg EnrolConfig) (*Enrolled, error) {
 	}
 	retry, began := task.Backoff{First: retryMin, Max: retryMax, Jitter: true}, cfg.Now()
 	for {
-		done, err := attempt(ctx, cfg, r)
+		done, err := attemptEnrol(ctx, cfg, r)
 		// The node asked may not have heard of a fresh invite yet.
-		behind := wire.CodeOf(err) == wire.CodeInviteUnknown && cfg.Now().Sub(began) < replicaLag
+		mayLag := wire.CodeOf(err) == wire.CodeInviteUnknown && cfg.Now().Sub(began) < replicaLag
 		switch {
 		case err == nil:
 			return done, nil
 		case ctx.Err() != nil:
 			return nil, fmt.Errorf("enrolling: %w", ctx.Err())
-		case final(err) && !behind:
+		case isPermanent(err) && !mayLag:
 			return nil, fmt.Errorf("enrolling at %s: %w", cfg.Token.Parent, err)
 		}
 		if cfg.Retry != nil {
@@ -89,8 +89,8 @@ func Enrol(ctx context.Context, cfg EnrolConfig) (*Enrolled, error) {
 	}
 }
 
-// final tells refusals that asking again cannot change.
-func final(err error) bool {
+// isPermanent tells refusals that asking again cannot change.
+func isPermanent(err error) bool {
 	switch wire.CodeOf(err) {
 	case wire.CodeInternal, wire.CodeUnavailable, wire.CodeBusy, wire.CodeDeadline:
 		return false
@@ -98,8 +98,8 @@ func final(err error) bool {
 	return true
 }
 
-// attempt asks once and waits for the decision as long as the stream lasts.
-func attempt(ctx context.Context, cfg EnrolConfig, r identity.Request) (*Enrolled, error) {
+// attemptEnrol asks once and waits for the decision as long as the stream lasts.
+func attemptEnrol(ctx context.Context, cfg EnrolConfig, r identity.Request) (*Enrolled, error) {
 	conn, err := cfg.Open(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("reaching the inviting site: %w", err)
@@ -139,7 +139,7 @@ func attempt(ctx context.Context, cfg EnrolConfig, r identity.Request) (*Enrolle
 				}
 				continue
 			case wire.EnrolApproved:
-				return accept(cfg, r, reply)
+				return verifyApproval(cfg, r, reply)
 			}
 			return nil, &wire.Error{Code: reply.GetCode(), Text: wire.Clip(reply.GetState().String() + ": " + reply.GetText())}
 		default:
@@ -148,9 +148,9 @@ func attempt(ctx context.Context, cfg EnrolConfig, r identity.Request) (*Enrolle
 	}
 }
 
-// accept verifies what the inviting site gave: the chain must end in the token's root and
+// verifyApproval verifies what the inviting site gave: the chain must end in the token's root and
 // certify the key that was asked for, under the name that was asked for.
-func accept(cfg EnrolConfig, r identity.Request, reply *wire.EnrolReply) (*Enrolled, error) {
+func verifyApproval(cfg EnrolConfig, r identity.Request, reply *wire.EnrolReply) (*Enrolled, error) {
 	e := &Enrolled{Site: identity.Site(reply.GetSite()), Secrets: reply.GetSecrets(), Addresses: reply.GetAddresses()}
 	var err error
 	if e.Chain, err = parseChain(reply.GetChain()); err != nil {

@@ -54,31 +54,31 @@ func sameProblems(a, b *wire.Summary) bool {
 	})
 }
 
-// urgent tells whether a change of problems below a child may be committed ahead of the pace of counts.
-func (s *Server) urgent(site identity.Site, now time.Time) bool {
+// allowUrgentCommit tells whether a change of problems below a child may be committed ahead of the pace of counts.
+func (s *Server) allowUrgentCommit(site identity.Site, now time.Time) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.urgency[site] == nil {
-		s.urgency[site] = rate.NewLimiter(rate.Every(3*countsEvery), urgentBurst)
+	if s.urgentLimiters[site] == nil {
+		s.urgentLimiters[site] = rate.NewLimiter(rate.Every(3*countsCommitInterval), urgentBurst)
 	}
-	return s.urgency[site].AllowN(now, 1)
+	return s.urgentLimiters[site].AllowN(now, 1)
 }
 
-// remember keeps a child's newest summary in memory while it has a session here.
-func (s *Server) remember(site identity.Site, sum *wire.Summary) {
+// cacheSummary keeps a child's newest summary in memory while it has a session here.
+func (s *Server) cacheSummary(site identity.Site, sum *wire.Summary) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.heard[site] = sum
+	s.latestSummaries[site] = sum
 }
 
 // Refresh replaces the health of the sites below by what their sessions on this node have last told, and by nothing where there is none.
 // It is for a site that cannot commit, whose ledger holds only old reports.
 func (s *Server) Refresh(sum *wire.Summary) {
-	told := map[[2]string][]byte{} // by child and site: a child speaks only for what hangs below it
+	reported := map[[2]string][]byte{} // by child and site: a child speaks only for what hangs below it
 	s.mu.Lock()
-	for child, heard := range s.heard {
-		for _, x := range heard.Sites {
-			told[[2]string{string(child), x.Site}] = x.Health
+	for child, latest := range s.latestSummaries {
+		for _, x := range latest.Sites {
+			reported[[2]string{string(child), x.Site}] = x.Health
 		}
 	}
 	s.mu.Unlock()
@@ -88,7 +88,7 @@ func (s *Server) Refresh(sum *wire.Summary) {
 		if via[x.Site] = via[x.Parent]; x.Parent == sum.Site {
 			via[x.Site] = x.Site
 		}
-		if x.Health = told[[2]string{via[x.Site], x.Site}]; len(x.Health) > wire.HealthBytesMax {
+		if x.Health = reported[[2]string{via[x.Site], x.Site}]; len(x.Health) > wire.HealthBytesMax {
 			x.Health = nil
 		}
 	}
@@ -115,22 +115,22 @@ func ReportHealth(ctx context.Context, conn net.Conn, site identity.Site, health
 // ServeHealth takes one ReportHealth, and closes conn. The child's link stays offline. While it is online the report is of a minority, and ignored.
 func (s *Server) ServeHealth(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	return s.serve(ctx, conn, peer, func(ctx context.Context, c *wire.Conn, up *wire.RegisterUp) error {
-		told := up.GetHeartbeat().GetSummary()
-		if told.GetSite() != string(peer.Site) || DecodeHealth(told.Sites[0].Health) == nil {
-			return errOtherBody("the sender's own health")
+		reported := up.GetHeartbeat().GetSummary()
+		if reported.GetSite() != string(peer.Site) || DecodeHealth(reported.Sites[0].Health) == nil {
+			return errWrongStream("the sender's own health")
 		}
-		if err := Child(s.cfg.Ledger, peer); err != nil {
+		if err := CheckChild(s.cfg.Ledger, peer); err != nil {
 			return err
 		}
-		if err := s.keepHealth(ctx, peer.Site, told.Sites[0].Health); err != nil {
+		if err := s.commitOfflineHealth(ctx, peer.Site, reported.Sites[0].Health); err != nil {
 			return err
 		}
 		return c.Write(&wire.RegisterDown{Body: &wire.RegisterDown_Heartbeat{Heartbeat: &wire.HeartbeatReply{Number: 1}}})
 	})
 }
 
-// keepHealth commits an offline child's last summary again, with new health.
-func (s *Server) keepHealth(ctx context.Context, site identity.Site, health []byte) error {
+// commitOfflineHealth commits an offline child's last summary again, with new health.
+func (s *Server) commitOfflineHealth(ctx context.Context, site identity.Site, health []byte) error {
 	m, err := readMember(s.cfg.Ledger, wire.PurposeSite, site, "")
 	if err != nil || m.GetLink().GetOnline() {
 		return err

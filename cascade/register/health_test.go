@@ -27,7 +27,7 @@ func TestFlappingHealthIsCommittedAtThePaceOfCounts(t *testing.T) {
 		commits := 0
 		for beat := range 300 { // ten minutes
 			v.pending = withProblems([]string{"disk", "intake"}[beat%2])
-			if err := v.summary(t.Context()); err != nil {
+			if err := v.commitSummary(t.Context()); err != nil {
 				t.Fatal(err)
 			}
 			if v.pending == nil {

@@ -63,7 +63,7 @@ func (h *Heartbeat) State() HeartbeatState {
 // Run keeps a session until ctx ends, and then returns nil.
 func (h *Heartbeat) Run(ctx context.Context) error {
 	wire.Keep(ctx, func(ctx context.Context) (bool, error) {
-		answered, err := h.session(ctx)
+		answered, err := h.runSession(ctx)
 		h.mu.Lock()
 		defer h.mu.Unlock()
 		if h.state.Connected {
@@ -79,7 +79,7 @@ func (h *Heartbeat) Run(ctx context.Context) error {
 	return nil
 }
 
-func (h *Heartbeat) session(ctx context.Context) (answered bool, err error) {
+func (h *Heartbeat) runSession(ctx context.Context) (answered bool, err error) {
 	conn, err := h.cfg.Open(ctx)
 	if err != nil {
 		return false, fmt.Errorf("opening heartbeat stream: %w", err)
@@ -88,15 +88,15 @@ func (h *Heartbeat) session(ctx context.Context) (answered bool, err error) {
 	c := wire.NewSmallConn(conn)
 	tick := time.NewTicker(wire.HeartbeatEvery)
 	defer tick.Stop()
-	var told *wire.Summary
+	var lastSent *wire.Summary
 	for number := uint64(1); ; number++ {
 		beat := &wire.Heartbeat{Version: wire.Version, Number: number}
 		s, err := h.cfg.Summary()
 		if err != nil {
 			return answered, fmt.Errorf("summing up the subtree: %w", err)
 		}
-		if s = fit(s); told == nil || !proto.Equal(s, told) {
-			beat.Summary, told = s, s
+		if s = fitSummary(s); lastSent == nil || !proto.Equal(s, lastSent) {
+			beat.Summary, lastSent = s, s
 		}
 		sent := time.Now()
 		beat.SentAt = sent.UnixNano()
@@ -115,7 +115,7 @@ func (h *Heartbeat) session(ctx context.Context) (answered bool, err error) {
 			return answered, wire.Refuse(wire.CodeMalformed, "heartbeat %d answered with %d", number, reply.GetNumber())
 		}
 		answered = true
-		h.note(sent, time.Now(), reply)
+		h.recordReply(sent, time.Now(), reply)
 		h.cfg.OnReply(reply)
 		select {
 		case <-tick.C:
@@ -125,21 +125,21 @@ func (h *Heartbeat) session(ctx context.Context) (answered bool, err error) {
 	}
 }
 
-// offsetGrain is the least change of an offset that is worth a new summary.
-const offsetGrain = 10 * time.Millisecond
+// minOffsetChange is the least change of an offset that is worth a new summary.
+const minOffsetChange = 10 * time.Millisecond
 
-// note estimates the clock offset as the parent's time against the middle of the round trip, which is right to within half of that trip. The
+// recordReply estimates the clock offset as the parent's time against the middle of the round trip, which is right to within half of that trip. The
 // estimate stands until an answer contradicts it, so one that was held up on the way raises no alarm.
-func (h *Heartbeat) note(sent, got time.Time, r *wire.HeartbeatReply) {
+func (h *Heartbeat) recordReply(sent, received time.Time, r *wire.HeartbeatReply) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	trip := got.Sub(sent)
+	trip := received.Sub(sent)
 	offset := time.Unix(0, r.GetTime()).Sub(sent.Add(trip / 2))
-	if !h.state.Connected || (offset-h.state.Offset).Abs() > trip/2+offsetGrain {
+	if !h.state.Connected || (offset-h.state.Offset).Abs() > trip/2+minOffsetChange {
 		h.state.Offset = offset.Round(time.Millisecond)
 	}
 	if !h.state.Connected {
-		h.state.Connected, h.state.Since = true, got
+		h.state.Connected, h.state.Since = true, received
 	}
-	h.state.Last, h.state.RoundTrip, h.state.Err = got, trip, nil
+	h.state.Last, h.state.RoundTrip, h.state.Err = received, trip, nil
 }

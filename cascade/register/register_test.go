@@ -417,7 +417,7 @@ func TestHeartbeatAndLinkState(t *testing.T) {
 		if online() || top.server.Stats().Open != 0 {
 			t.Errorf("after revocation: online %t, %d sessions", online(), top.server.Stats().Open)
 		}
-		if err := Child(top.ledger.Handle, mid.peer("n1")); wire.CodeOf(err) != wire.CodeRevoked {
+		if err := CheckChild(top.ledger.Handle, mid.peer("n1")); wire.CodeOf(err) != wire.CodeRevoked {
 			t.Errorf("revoked child is allowed: %v", err)
 		}
 	})

@@ -9,8 +9,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// underOtherRoot tells whether a child's certificate on record does not lead to the present root: this site has joined a parent since.
-func (s *Server) underOtherRoot(m *wire.Member) bool {
+// isUnderOtherRoot tells whether a child's certificate on record does not lead to the present root: this site has joined a parent since.
+func (s *Server) isUnderOtherRoot(m *wire.Member) bool {
 	chain, err := parseChain(m.Chain)
 	if err != nil || m.Purpose != wire.PurposeSite || m.State != wire.EnrolApproved || m.Standby {
 		return false

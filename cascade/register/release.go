@@ -25,11 +25,11 @@ const probeWait = 1500 * time.Millisecond
 // TooOld tells whether a site is known to run the first release.
 func TooOld(s *wire.SiteState) bool { return s.GetVersion() == tooOldVersion }
 
-// turnAwayFirstRelease ends the enrolment of a newcomer that runs the first release, after telling it why.
+// rejectFirstRelease ends the enrolment of a newcomer that runs the first release, after telling it why.
 //
 // Its request equals that of the second release. Both print the text of a pending reply, but only the first gives up on a control character
 // in it; the second reads that as a question mark, and does not print the same text twice.
-func (s *Server) turnAwayFirstRelease(ctx context.Context, c *wire.Conn, req *wire.EnrolRequest, who identity.Request) error {
+func (s *Server) rejectFirstRelease(ctx context.Context, c *wire.Conn, req *wire.EnrolRequest, applicant identity.Request) error {
 	if req.GetVersion() >= enrolVersion || s.cfg.Release == "" {
 		return nil
 	}
@@ -47,7 +47,7 @@ func (s *Server) turnAwayFirstRelease(ctx context.Context, c *wire.Conn, req *wi
 	case <-wait.C:
 		return nil
 	case <-ctx.Done():
-		s.cfg.Logger.Warn("register: a newcomer left during the check of its release: if it runs "+FirstRelease+", upgrade it", "site", who.Site, "node", who.Node)
+		s.cfg.Logger.Warn("register: a newcomer left during the check of its release: if it runs "+FirstRelease+", upgrade it", "site", applicant.Site, "node", applicant.Node)
 		return ctx.Err()
 	}
 }

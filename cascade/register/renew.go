@@ -20,12 +20,12 @@ const renewLabel gmcrypto.Label = "fengsui renew v1"
 func (s *Server) ServeRenew(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	return s.serve(ctx, conn, peer, func(ctx context.Context, c *wire.Conn, up *wire.RegisterUp) error {
 		var chain [][]byte
-		err := errOtherBody("renewals")
+		err := errWrongStream("renewals")
 		switch {
 		case up.GetRenew() != nil:
 			chain, err = s.renew(ctx, peer, up.GetRenew())
 		case up.GetWard() != nil:
-			chain, err = s.ward(ctx, peer, up.GetWard())
+			chain, err = s.certifyMovedSite(ctx, peer, up.GetWard())
 		}
 		if err != nil {
 			return err
@@ -53,22 +53,22 @@ func (s *Server) renew(ctx context.Context, peer identity.Peer, req *wire.RenewR
 		return nil, wire.Refuse(wire.CodeRevoked, "%s is not an approved child of %s", peer.Site, s.cfg.Site)
 	}
 	if len(m.Chain) == 0 { // it was moved here, and only its key is on record
-		if err := Child(s.cfg.Ledger, peer); err != nil {
+		if err := CheckChild(s.cfg.Ledger, peer); err != nil {
 			return nil, err
 		}
 		m.Chain = [][]byte{peer.Chain[1].Raw()}
 	}
-	held, err := identity.ParseDER(m.Chain[0])
+	stored, err := identity.ParseDER(m.Chain[0])
 	if err != nil {
 		return nil, fmt.Errorf("the certificate on record of %s: %w", peer.Site, err)
 	}
 	next := fingerprint(r.Key)
-	again := bytes.Equal(next, m.Key) && !bytes.Equal(fingerprint(peer.Chain[1].PublicKey()), m.Key)
-	if again && !held.NotBefore().After(s.cfg.Now()) {
+	isRetry := bytes.Equal(next, m.Key) && !bytes.Equal(fingerprint(peer.Chain[1].PublicKey()), m.Key)
+	if isRetry && !stored.NotBefore().After(s.cfg.Now()) {
 		return m.Chain, nil // it comes with the key before: the answer was lost
 	}
 	// A certificate signed while this clock stood ahead was refused there. The key is on record, and its own signature is in the request.
-	if err := held.PublicKey().Verify(renewLabel, req.GetRequest(), req.GetProof()); err != nil && !again {
+	if err := stored.PublicKey().Verify(renewLabel, req.GetRequest(), req.GetProof()); err != nil && !isRetry {
 		return nil, wire.Refuse(wire.CodeProof, "the request is not signed with the key on record")
 	}
 	chain, err := s.certify(ctx, r, &wire.WardRequest{Request: req.GetRequest(), Name: m.Name})
@@ -96,16 +96,16 @@ func (s *Server) certify(ctx context.Context, r identity.Request, req *wire.Ward
 		return nil, wire.Refuse(wire.CodeUnavailable, "the site above signs for %s, and cannot be asked now: %w", r.Site, err)
 	}
 	defer wire.Bind(ctx, conn)()
-	return askChain(conn, &wire.RegisterUp{Body: &wire.RegisterUp_Ward{Ward: req}})
+	return requestChain(conn, &wire.RegisterUp{Body: &wire.RegisterUp_Ward{Ward: req}})
 }
 
-// ward certifies a site that the chart has put under a child's command. The child vouches for the key, as every parent does; a backup parent cannot.
-func (s *Server) ward(ctx context.Context, peer identity.Peer, req *wire.WardRequest) (list [][]byte, err error) {
+// certifyMovedSite certifies a site that the chart has put under a child's command. The child vouches for the key, as every parent does; a backup parent cannot.
+func (s *Server) certifyMovedSite(ctx context.Context, peer identity.Peer, req *wire.WardRequest) (list [][]byte, err error) {
 	r, err := identity.ParseRequest(req.GetRequest())
 	if err != nil {
 		return nil, wire.Refuse(wire.CodeMalformed, "ward.request: %w", err)
 	}
-	if err := Child(s.cfg.Ledger, peer); err != nil {
+	if err := CheckChild(s.cfg.Ledger, peer); err != nil {
 		return nil, err
 	}
 	if peer.Lapsed || r.Node != "" || peer.Site.Contains(r.Site) || !s.cfg.Tree.Above(peer.Site, r.Site) {
@@ -130,7 +130,7 @@ func Renew(ctx context.Context, conn net.Conn, site identity.Site, present, next
 	if err != nil {
 		return nil, fmt.Errorf("ask for a new certificate: %w", err)
 	}
-	chain, err := askChain(conn, &wire.RegisterUp{Body: &wire.RegisterUp_Renew{Renew: &wire.RenewRequest{Version: wire.Version, Request: request, Proof: proof}}})
+	chain, err := requestChain(conn, &wire.RegisterUp{Body: &wire.RegisterUp_Renew{Renew: &wire.RenewRequest{Version: wire.Version, Request: request, Proof: proof}}})
 	if err != nil {
 		return nil, err
 	}
@@ -141,7 +141,7 @@ func Renew(ctx context.Context, conn net.Conn, site identity.Site, present, next
 	return chain, nil
 }
 
-func askChain(conn net.Conn, request *wire.RegisterUp) ([]*identity.Certificate, error) {
+func requestChain(conn net.Conn, request *wire.RegisterUp) ([]*identity.Certificate, error) {
 	if err := conn.SetDeadline(time.Now().Add(wire.ReceiptTimeout)); err != nil {
 		return nil, fmt.Errorf("ask for a new certificate: %w", err)
 	}

@@ -43,8 +43,8 @@ func TestRenewal(t *testing.T) {
 		next := newKey(t)
 		chain, err := mid.renew(top, peer, old, next)
 		f("another key", err, wire.CodeOK)
-		f("the old key at other doors", Child(top.ledger.Handle, peer), wire.CodeForbidden)
-		f("the old key at the door of renewals", Renewable(top.ledger.Handle, peer), wire.CodeOK)
+		f("the old key at other doors", CheckChild(top.ledger.Handle, peer), wire.CodeForbidden)
+		f("the old key at the door of renewals", CheckRenewer(top.ledger.Handle, peer), wire.CodeOK)
 		again, err := mid.renew(top, peer, old, next)
 		f("when the answer was lost", err, wire.CodeOK)
 		if err == nil && !again[0].Equal(chain[0]) {
@@ -54,7 +54,7 @@ func TestRenewal(t *testing.T) {
 		f("a thief with the old key", err, wire.CodeProof)
 		mid.key, mid.chain = next, chain
 		peer = mid.peer("n1")
-		f("the new key", Child(top.ledger.Handle, peer), wire.CodeOK)
+		f("the new key", CheckChild(top.ledger.Handle, peer), wire.CodeOK)
 		third := newKey(t)
 		_, err = mid.renew(top, peer, next, third)
 		f("a second change within a day", err, wire.CodeForbidden)

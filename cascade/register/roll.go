@@ -17,9 +17,9 @@ var ErrOtherKey = errors.New("another site key than the one enrolled")
 // What a door asks: who a peer is by this replica's word of now. The answers are nil, or an *wire.Error that says why not.
 // Each reads one record and is quick enough to be asked for every stream.
 
-// Node is nil for a node of this site that is listed under its name with the key it has proved. CodeNotFound means that
+// CheckNode is nil for a node of this site that is listed under its name with the key it has proved. CodeNotFound means that
 // nobody of that name is listed here, which a replica that lags behind says too.
-func Node(l *ledger.Handle, peer identity.Peer) error {
+func CheckNode(l *ledger.Handle, peer identity.Peer) error {
 	m, err := readMember(l, wire.PurposeNode, peer.Site, peer.Node)
 	switch {
 	case err != nil:
@@ -29,7 +29,7 @@ func Node(l *ledger.Handle, peer identity.Peer) error {
 	case m.State == wire.EnrolRevoked:
 		return wire.Refuse(wire.CodeRevoked, "%s was revoked", peer)
 	case m.State != wire.EnrolApproved:
-		return wire.Refuse(wire.CodeForbidden, "%s is %s", peer, stateWord(m.State))
+		return wire.Refuse(wire.CodeForbidden, "%s is %s", peer, stateName(m.State))
 	case peer.Key == nil || !bytes.Equal(m.Key, fingerprint(peer.Key)):
 		return wire.Refuse(wire.CodeForbidden, "%s is listed with another key", peer)
 	}
@@ -58,8 +58,8 @@ func Starts(l *ledger.Handle, node identity.Peer) (uint64, error) {
 	return m.GetStarts(), nil
 }
 
-// Child is nil for a node of an approved child that comes with the site key enrolled.
-func Child(l *ledger.Handle, peer identity.Peer) error {
+// CheckChild is nil for a node of an approved child that comes with the site key enrolled.
+func CheckChild(l *ledger.Handle, peer identity.Peer) error {
 	m, err := readMember(l, wire.PurposeSite, peer.Site, "")
 	switch {
 	case err != nil:
@@ -69,16 +69,16 @@ func Child(l *ledger.Handle, peer identity.Peer) error {
 	case m.State == wire.EnrolRevoked:
 		return wire.Refuse(wire.CodeRevoked, "%s was revoked", peer.Site)
 	case m.State != wire.EnrolApproved:
-		return wire.Refuse(wire.CodeForbidden, "%s is %s", peer.Site, stateWord(m.State))
+		return wire.Refuse(wire.CodeForbidden, "%s is %s", peer.Site, stateName(m.State))
 	case len(peer.Chain) < 2 || !bytes.Equal(fingerprint(peer.Chain[1].PublicKey()), m.Key):
 		return wire.Refuse(wire.CodeForbidden, "%s comes with %w", peer, ErrOtherKey)
 	}
 	return nil
 }
 
-// Renewable is nil for a node that may ask for the chart, or for its site's certificate anew: of a child, also one that was moved
+// CheckRenewer is nil for a node that may ask for the chart, or for its site's certificate anew: of a child, also one that was moved
 // away, with the site key on record or the one before. Its certificates may have lapsed.
-func Renewable(l *ledger.Handle, peer identity.Peer) error {
+func CheckRenewer(l *ledger.Handle, peer identity.Peer) error {
 	m, err := readMember(l, wire.PurposeSite, peer.Site, "")
 	switch {
 	case err != nil:
@@ -94,18 +94,18 @@ func Renewable(l *ledger.Handle, peer identity.Peer) error {
 	return nil
 }
 
-// Above is nil for a node of a site above, unless it comes with a key of the parent that another has replaced: a node that
+// CheckAncestor is nil for a node of a site above, unless it comes with a key of the parent that another has replaced: a node that
 // left the parent still knows that one, but nobody above certifies it again. So the newest certificate seen counts.
-func Above(l *ledger.Handle, chart *topology.Chart, here identity.Site, peer identity.Peer) error {
+func CheckAncestor(l *ledger.Handle, topo *topology.Chart, here identity.Site, peer identity.Peer) error {
 	p, err := readParent(l)
 	if err != nil {
 		return err
 	}
-	home, newest := p.GetSite() == string(peer.Site), chart.Station(peer.Site)
-	if !home && !chart.Carried(peer.Site, here) {
+	isParent, newest := p.GetSite() == string(peer.Site), topo.Station(peer.Site)
+	if !isParent && !topo.Carried(peer.Site, here) {
 		return wire.Refuse(wire.CodeForbidden, "%s is not above %s", peer.Site, here)
 	}
-	if home && p.Certified >= newest.Certified {
+	if isParent && p.Certified >= newest.Certified {
 		newest.Key, newest.Certified = p.SiteKey, p.Certified
 	}
 	if len(newest.Key) == 0 || len(peer.Chain) < 2 {
@@ -117,8 +117,8 @@ func Above(l *ledger.Handle, chart *topology.Chart, here identity.Site, peer ide
 	return nil
 }
 
-// Shows notes in a record of the parent which site key its node has shown.
-func Shows(p *wire.Parent, node identity.Peer) {
+// RecordParentKey notes in a record of the parent which site key its node has shown.
+func RecordParentKey(p *wire.Parent, node identity.Peer) {
 	if len(node.Chain) < 2 || string(node.Site) != p.GetSite() {
 		return
 	}
@@ -127,14 +127,14 @@ func Shows(p *wire.Parent, node identity.Peer) {
 	}
 }
 
-// Roll is the keys of this site's nodes by name, as listed here.
-func Roll(l *ledger.Handle) (map[string]gmcrypto.Fingerprint, error) {
+// NodeKeys is the keys of this site's nodes by name, as listed here.
+func NodeKeys(l *ledger.Handle) (map[string]gmcrypto.Fingerprint, error) {
 	nodes, err := readMembers(l, wire.PurposeNode)
-	roll := map[string]gmcrypto.Fingerprint{}
+	keys := map[string]gmcrypto.Fingerprint{}
 	for _, m := range nodes {
 		if m.State == wire.EnrolApproved && len(m.Key) == wire.DigestBytes {
-			roll[m.Node] = gmcrypto.Fingerprint(m.Key)
+			keys[m.Node] = gmcrypto.Fingerprint(m.Key)
 		}
 	}
-	return roll, err
+	return keys, err
 }

@@ -50,7 +50,7 @@ func TestWorkForOneChildDoesNotGrowWithTheOthers(t *testing.T) {
 			}
 		},
 		"storing an invite": func(b *bbolt.Bucket) {
-			if full, err := makeRoomForInvite(b, time.Now().UnixNano()); full != nil || err != nil {
+			if full, err := evictInviteIfFull(b, time.Now().UnixNano()); full != nil || err != nil {
 				t.Errorf("%v, %v", full, err)
 			}
 		},
@@ -85,7 +85,7 @@ func TestManyChildrenAreAllShownAndTheSummaryFits(t *testing.T) {
 	for _, count := range []int{1400, wire.SummarySitesMax + 100} {
 		withChildren(t, count, func(b *bbolt.Bucket) {
 			whole := must[*wire.Summary](t)(WholeSubtree(b, &wire.SiteState{Site: string(province)}))
-			sent := fit(whole)
+			sent := fitSummary(whole)
 			if len(whole.Sites) != 1+count || slices.ContainsFunc(whole.Sites[1:], func(s *wire.SiteState) bool { return s.Health == nil || s.Nodes == nil }) {
 				t.Errorf("%d children: the site's own view has %d sites, or lacks details", count, len(whole.Sites))
 			}

@@ -75,15 +75,15 @@ type ServerStats struct {
 
 // Server answers enrolments and heartbeats, and carries out what operators decide.
 type Server struct {
-	cfg      ServerConfig
-	enrols   chan struct{} // a place for each enrolment under way
-	mu       sync.Mutex
-	sessions map[identity.Site]map[[wire.IDBytes]byte]bool // heartbeat sessions held here
-	paces    map[identity.Site]time.Time                   // when a summary was last committed, over all sessions
-	urgency  map[identity.Site]*rate.Limiter               // of commits for changed problems
-	heard    map[identity.Site]*wire.Summary               // the newest of each child with a session here
-	stats    struct{ enrolments, sessions atomic.Uint64 }
-	ends     wire.Endings
+	cfg             ServerConfig
+	enrolSlots      chan struct{} // a place for each enrolment under way
+	mu              sync.Mutex
+	sessions        map[identity.Site]map[[wire.IDBytes]byte]bool // heartbeat sessions held here
+	lastSummaryAt   map[identity.Site]time.Time                   // when a summary was last committed, over all sessions
+	urgentLimiters  map[identity.Site]*rate.Limiter               // of commits for changed problems
+	latestSummaries map[identity.Site]*wire.Summary               // the newest of each child with a session here
+	stats           struct{ enrolments, sessions atomic.Uint64 }
+	ends            wire.Endings
 }
 
 // enrolmentsOpenMax bounds how many strangers may wait for a decision with a stream open.
@@ -99,9 +99,9 @@ func NewServer(cfg ServerConfig) (*Server, error) {
 		cfg.Now = time.Now
 	}
 	return &Server{
-		cfg: cfg, enrols: make(chan struct{}, enrolmentsOpenMax),
-		sessions: map[identity.Site]map[[wire.IDBytes]byte]bool{}, paces: map[identity.Site]time.Time{},
-		urgency: map[identity.Site]*rate.Limiter{}, heard: map[identity.Site]*wire.Summary{},
+		cfg: cfg, enrolSlots: make(chan struct{}, enrolmentsOpenMax),
+		sessions: map[identity.Site]map[[wire.IDBytes]byte]bool{}, lastSummaryAt: map[identity.Site]time.Time{},
+		urgentLimiters: map[identity.Site]*rate.Limiter{}, latestSummaries: map[identity.Site]*wire.Summary{},
 	}, nil
 }
 
@@ -133,22 +133,22 @@ func (s *Server) serve(ctx context.Context, conn net.Conn, peer identity.Peer, f
 	})
 }
 
-// errOtherBody refuses a request that came on a stream of another kind.
-func errOtherBody(want string) error {
+// errWrongStream refuses a request that came on a stream of another kind.
+func errWrongStream(want string) error {
 	return wire.Refuse(wire.CodeMalformed, "body: this stream is for %s", want)
 }
 
 // ServeEnrol answers a request to enrol, and closes conn. Anybody may ask. vouch is called once an invitation has been
 // proved: until then the peer is a stranger who has cost nothing but a look at this replica.
-func (s *Server) ServeEnrol(ctx context.Context, conn net.Conn, peer identity.Peer, vouch func()) error {
+func (s *Server) ServeEnrol(ctx context.Context, conn net.Conn, peer identity.Peer, onVerified func()) error {
 	return s.serve(ctx, conn, peer, func(ctx context.Context, c *wire.Conn, up *wire.RegisterUp) error {
 		if up.GetHeartbeat() != nil && peer.Role == identity.RoleNode { // only the first release sends them here
-			return s.heartbeats(ctx, c, peer, up.GetHeartbeat(), true)
+			return s.serveSession(ctx, c, peer, up.GetHeartbeat(), true)
 		}
 		if up.GetEnrol() == nil {
-			return errOtherBody("enrolment")
+			return errWrongStream("enrolment")
 		}
-		return s.enrol(ctx, c, peer, up.GetEnrol(), vouch)
+		return s.enrol(ctx, c, peer, up.GetEnrol(), onVerified)
 	})
 }
 
@@ -156,9 +156,9 @@ func (s *Server) ServeEnrol(ctx context.Context, conn net.Conn, peer identity.Pe
 func (s *Server) ServeHeartbeats(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	return s.serve(ctx, conn, peer, func(ctx context.Context, c *wire.Conn, up *wire.RegisterUp) error {
 		if up.GetHeartbeat() == nil {
-			return errOtherBody("heartbeats")
+			return errWrongStream("heartbeats")
 		}
-		return s.heartbeats(ctx, c, peer, up.GetHeartbeat(), false)
+		return s.serveSession(ctx, c, peer, up.GetHeartbeat(), false)
 	})
 }
 
@@ -175,14 +175,14 @@ func (s *Server) propose(ctx context.Context, kind uint16, m proto.Message) (*wi
 	if err := proto.Unmarshal(value, out); err != nil {
 		return nil, fmt.Errorf("outcome of command %d: %w", kind, err)
 	}
-	if answered(out.Code) {
+	if isAccepted(out.Code) {
 		return out, nil
 	}
 	return out, &wire.Error{Code: out.Code, Text: out.Text}
 }
 
-// answered tells an outcome from a refusal.
-func answered(c wire.Code) bool {
+// isAccepted tells an outcome from a refusal.
+func isAccepted(c wire.Code) bool {
 	return c == wire.CodeOK || c == wire.CodePending || c == wire.CodeDuplicate
 }
 
@@ -200,7 +200,7 @@ type Invitation struct {
 // Invite makes a one-time token. Only the token holds the secret: it cannot be shown again.
 func (s *Server) Invite(ctx context.Context, inv Invitation) (token string, err error) {
 	if inv.Purpose == wire.PurposeSite {
-		if err := s.mayInvite(inv.Site); err != nil {
+		if err := s.checkInvitable(inv.Site); err != nil {
 			return "", err
 		}
 	}
@@ -240,18 +240,18 @@ func (s *Server) Invite(ctx context.Context, inv Invitation) (token string, err 
 	return token, nil
 }
 
-// mayInvite refuses a code that is not this site's to give.
-func (s *Server) mayInvite(site identity.Site) error {
-	chart := s.cfg.Tree.Chart()
-	switch parent := chart.Place(site).Parent; {
+// checkInvitable refuses a code that is not this site's to give.
+func (s *Server) checkInvitable(site identity.Site) error {
+	topo := s.cfg.Tree.Chart()
+	switch parent := topo.Place(site).Parent; {
 	case parent != "" && parent != s.cfg.Site:
-		return wire.Refuse(wire.CodeOutOfScope, "%s belongs below %s, by the word of %s", site, parent, chart.Top)
-	case chart.RoleOf(s.cfg.Site, site) != topology.Parent:
+		return wire.Refuse(wire.CodeOutOfScope, "%s belongs below %s, by the word of %s", site, parent, topo.Top)
+	case topo.RoleOf(s.cfg.Site, site) != topology.Parent:
 		return wire.Refuse(wire.CodeOutOfScope, "%s is not below %s", site, s.cfg.Site)
-	case chart.Place(s.cfg.Site).Drained:
+	case topo.Place(s.cfg.Site).Drained:
 		return wire.Refuse(wire.CodeForbidden, "%s is drained, and takes no children", s.cfg.Site)
 	}
-	reports, err := readReportsOn(s.cfg.Ledger, chart, s.cfg.Site, site)
+	reports, err := readReportsOn(s.cfg.Ledger, topo, s.cfg.Site, site)
 	for _, r := range reports {
 		if r.Parent != string(s.cfg.Site) && r.Live {
 			return wire.Refuse(wire.CodeNameTaken, "%s is at work below %s: move it (fengsui topology move), or have it revoked there", site, r.Parent)
@@ -319,7 +319,7 @@ func (s *Server) decide(ctx context.Context, d Decision, state wire.EnrolState) 
 func (s *Server) member(d Decision) (*wire.Member, error) {
 	m, err := readMember(s.cfg.Ledger, d.Purpose, d.Site, d.Node)
 	if err == nil && m == nil {
-		err = wire.Refuse(wire.CodeNotFound, "%s has not asked to enrol", whom(string(d.Site), d.Node))
+		err = wire.Refuse(wire.CodeNotFound, "%s has not asked to enrol", memberName(string(d.Site), d.Node))
 	}
 	return m, err
 }

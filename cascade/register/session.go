@@ -16,9 +16,9 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// countsEvery is how often a summary is committed that differs in counts only. A change of
+// countsCommitInterval is how often a summary is committed that differs in counts only. A change of
 // sites, nodes or links is committed with the next heartbeat.
-const countsEvery = 10 * time.Second
+const countsCommitInterval = 10 * time.Second
 
 // session is one child's heartbeats.
 type session struct {
@@ -30,9 +30,9 @@ type session struct {
 	linked    bool // the link has been taken over from whoever held it
 }
 
-// heartbeats serves a session: silence for HeartbeatLost, a broken stream or a revocation end
+// serveSession serves a session: silence for HeartbeatLost, a broken stream or a revocation end
 // it, and the link is then offline unless another session has taken over.
-func (s *Server) heartbeats(ctx context.Context, c *wire.Conn, peer identity.Peer, first *wire.Heartbeat, tooOld bool) error {
+func (s *Server) serveSession(ctx context.Context, c *wire.Conn, peer identity.Peer, first *wire.Heartbeat, tooOld bool) error {
 	if _, err := wire.CheckVersion(first.GetVersion()); err != nil {
 		return err
 	}
@@ -43,16 +43,16 @@ func (s *Server) heartbeats(ctx context.Context, c *wire.Conn, peer identity.Pee
 	if _, err := rand.Read(v.id[:]); err != nil {
 		return fmt.Errorf("session id: %w", err)
 	}
-	if err := Child(s.cfg.Ledger, peer); err != nil {
+	if err := CheckChild(s.cfg.Ledger, peer); err != nil {
 		return err
 	}
 	s.stats.sessions.Add(1)
-	s.hold(peer.Site, v.id, true)
+	s.trackSession(peer.Site, v.id, true)
 	defer func() {
-		s.hold(peer.Site, v.id, false)
+		s.trackSession(peer.Site, v.id, false)
 		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), wire.HeartbeatEvery)
 		defer cancel()
-		if err := v.link(last, false); err != nil {
+		if err := v.commitLink(last, false); err != nil {
 			s.cfg.Logger.Warn("register: link not noted as offline yet", "child", peer.Site, "err", err)
 		}
 	}()
@@ -60,7 +60,7 @@ func (s *Server) heartbeats(ctx context.Context, c *wire.Conn, peer identity.Pee
 		if tooOld {
 			markTooOld(beat.GetSummary())
 		}
-		if err := v.beat(ctx, c, beat); err != nil {
+		if err := v.handleHeartbeat(ctx, c, beat); err != nil {
 			return err
 		}
 		var up wire.RegisterUp
@@ -73,20 +73,20 @@ func (s *Server) heartbeats(ctx context.Context, c *wire.Conn, peer identity.Pee
 	}
 }
 
-// beat answers at once, and then commits what is new.
-func (v *session) beat(ctx context.Context, c *wire.Conn, h *wire.Heartbeat) error {
-	reply := &wire.HeartbeatReply{Number: h.GetNumber(), SentAt: h.GetSentAt(), Time: v.cfg.Now().UnixNano(), Nodes: v.cfg.Nodes()}
-	reply.ClockTrusted = v.cfg.ClockTrusted != nil && v.cfg.ClockTrusted()
+// handleHeartbeat answers at once, and then commits what is new.
+func (se *session) handleHeartbeat(ctx context.Context, c *wire.Conn, h *wire.Heartbeat) error {
+	reply := &wire.HeartbeatReply{Number: h.GetNumber(), SentAt: h.GetSentAt(), Time: se.cfg.Now().UnixNano(), Nodes: se.cfg.Nodes()}
+	reply.ClockTrusted = se.cfg.ClockTrusted != nil && se.cfg.ClockTrusted()
 	if s := h.GetSummary(); s != nil {
-		if identity.Site(s.Site) != v.peer.Site {
-			return wire.Refuse(wire.CodeOutOfScope, "heartbeat.summary.site: %s, from %s", s.Site, v.peer.Site)
+		if identity.Site(s.Site) != se.peer.Site {
+			return wire.Refuse(wire.CodeOutOfScope, "heartbeat.summary.site: %s, from %s", s.Site, se.peer.Site)
 		}
 		if size := proto.Size(s); size > wire.SummaryBytesMax {
-			v.ends.Refuse() // the older one stands
-			v.cfg.Logger.Warn("register: a summary is too large and is left out", "child", v.peer.Site, "bytes", size)
+			se.ends.Refuse() // the older one stands
+			se.cfg.Logger.Warn("register: a summary is too large and is left out", "child", se.peer.Site, "bytes", size)
 		} else {
-			v.pending = s
-			v.remember(v.peer.Site, s)
+			se.pending = s
+			se.cacheSummary(se.peer.Site, s)
 		}
 	}
 	if err := c.Write(&wire.RegisterDown{Body: &wire.RegisterDown_Heartbeat{Heartbeat: reply}}); err != nil {
@@ -95,48 +95,48 @@ func (v *session) beat(ctx context.Context, c *wire.Conn, h *wire.Heartbeat) err
 	// A ledger that cannot commit now must not end the session: it is tried again next time.
 	ctx, cancel := context.WithTimeout(ctx, wire.HeartbeatEvery)
 	defer cancel()
-	m, err := readMember(v.cfg.Ledger, wire.PurposeSite, v.peer.Site, "")
+	m, err := readMember(se.cfg.Ledger, wire.PurposeSite, se.peer.Site, "")
 	if err == nil && m.GetState() != wire.EnrolApproved {
-		return wire.Refuse(wire.CodeRevoked, "%s is %s", v.peer.Site, stateWord(m.GetState()))
+		return wire.Refuse(wire.CodeRevoked, "%s is %s", se.peer.Site, stateName(m.GetState()))
 	}
-	if err == nil && (!v.linked || !m.GetLink().GetOnline()) {
-		err = v.link(ctx, true)
-		v.linked = err == nil
+	if err == nil && (!se.linked || !m.GetLink().GetOnline()) {
+		err = se.commitLink(ctx, true)
+		se.linked = err == nil
 	}
 	if err == nil {
-		err = v.summary(ctx)
+		err = se.commitSummary(ctx)
 	}
 	switch wire.CodeOf(err) {
 	case wire.CodeOK:
 	case wire.CodeUnavailable:
-		v.cfg.Logger.Warn("register: heartbeat not committed yet", "child", v.peer.Site, "err", err)
+		se.cfg.Logger.Warn("register: heartbeat not committed yet", "child", se.peer.Site, "err", err)
 	default:
 		return err
 	}
 	return nil
 }
 
-func (v *session) link(ctx context.Context, online bool) error {
-	_, err := v.propose(ctx, KindLink, &wire.CommandLink{Site: string(v.peer.Site), Node: v.cfg.Node, Session: v.id[:], Online: online})
+func (se *session) commitLink(ctx context.Context, online bool) error {
+	_, err := se.propose(ctx, KindLink, &wire.CommandLink{Site: string(se.peer.Site), Node: se.cfg.Node, Session: se.id[:], Online: online})
 	if wire.CodeOf(err) == wire.CodeNotFound {
 		return nil // revoked meanwhile, which has set the link offline already
 	}
 	return err
 }
 
-func (v *session) summary(ctx context.Context) error {
-	now := v.cfg.Now()
-	if v.pending == nil {
+func (se *session) commitSummary(ctx context.Context) error {
+	now := se.cfg.Now()
+	if se.pending == nil {
 		return nil
 	}
-	soon := v.committed == nil || !sameShape(v.pending, v.committed) || !sameProblems(v.pending, v.committed) && v.urgent(v.peer.Site, now)
-	if !v.summaryDue(v.peer.Site, now, soon) {
+	soon := se.committed == nil || !sameShape(se.pending, se.committed) || !sameProblems(se.pending, se.committed) && se.allowUrgentCommit(se.peer.Site, now)
+	if !se.summaryDue(se.peer.Site, now, soon) {
 		return nil
 	}
-	if _, err := v.propose(ctx, KindSummary, v.pending); err != nil {
+	if _, err := se.propose(ctx, KindSummary, se.pending); err != nil {
 		return err
 	}
-	v.committed, v.pending = v.pending, nil
+	se.committed, se.pending = se.pending, nil
 	return nil
 }
 
@@ -153,17 +153,17 @@ func sameShape(a, b *wire.Summary) bool {
 }
 
 // summaryDue tells whether a child's summary may be committed now. Its pace is kept for as long as the server lives.
-func (s *Server) summaryDue(site identity.Site, now time.Time, shape bool) bool {
+func (s *Server) summaryDue(site identity.Site, now time.Time, urgent bool) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if since := now.Sub(s.paces[site]); since < shapesEvery || !shape && since < countsEvery {
+	if since := now.Sub(s.lastSummaryAt[site]); since < shapeCommitInterval || !urgent && since < countsCommitInterval {
 		return false
 	}
-	s.paces[site] = now
+	s.lastSummaryAt[site] = now
 	return true
 }
 
-func (s *Server) hold(site identity.Site, id [wire.IDBytes]byte, on bool) {
+func (s *Server) trackSession(site identity.Site, id [wire.IDBytes]byte, on bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if on {
@@ -176,7 +176,7 @@ func (s *Server) hold(site identity.Site, id [wire.IDBytes]byte, on bool) {
 	delete(s.sessions[site], id)
 	if len(s.sessions[site]) == 0 {
 		delete(s.sessions, site)
-		delete(s.heard, site)
+		delete(s.latestSummaries, site)
 	}
 }
 
@@ -186,7 +186,7 @@ func (s *Server) Run(ctx context.Context) error {
 	tick := time.NewTicker(wire.HeartbeatEvery)
 	defer tick.Stop()
 	for {
-		if err := s.reap(ctx); err != nil && ctx.Err() == nil {
+		if err := s.reapDeadLinks(ctx); err != nil && ctx.Err() == nil {
 			s.cfg.Logger.Warn("register: dead links not noted as offline yet", "err", err)
 		}
 		select {
@@ -197,19 +197,19 @@ func (s *Server) Run(ctx context.Context) error {
 	}
 }
 
-// reapAtOnce is how many links are set offline together, and so in one commit: after a restart all of them are dead.
-const reapAtOnce = 128
+// reapBatchSize is how many links are set offline together, and so in one commit: after a restart all of them are dead.
+const reapBatchSize = 128
 
-func (s *Server) reap(ctx context.Context) error {
+func (s *Server) reapDeadLinks(ctx context.Context) error {
 	children, err := readMembers(s.cfg.Ledger, wire.PurposeSite)
 	if err != nil {
 		return err
 	}
-	children = slices.DeleteFunc(children, func(m *wire.Member) bool { return !m.GetLink().GetOnline() || !s.dead(m, m.Link) })
-	for some := range slices.Chunk(children, reapAtOnce) {
+	children = slices.DeleteFunc(children, func(m *wire.Member) bool { return !m.GetLink().GetOnline() || !s.isLinkDead(m, m.Link) })
+	for batch := range slices.Chunk(children, reapBatchSize) {
 		var proposing task.Group
-		errs := make([]error, len(some))
-		for i, m := range some {
+		errs := make([]error, len(batch))
+		for i, m := range batch {
 			proposing.Go(func() {
 				_, err := s.propose(ctx, KindLink, &wire.CommandLink{Site: m.Site, Node: m.Link.Node, Session: m.Link.Session})
 				if wire.CodeOf(err) != wire.CodeNotFound {
@@ -225,7 +225,7 @@ func (s *Server) reap(ctx context.Context) error {
 	return nil
 }
 
-func (s *Server) dead(m *wire.Member, l *wire.Link) bool {
+func (s *Server) isLinkDead(m *wire.Member, l *wire.Link) bool {
 	if l.Node != s.cfg.Node {
 		return s.cfg.Leads != nil && s.cfg.Alive != nil && s.cfg.Leads() && !s.cfg.Alive(l.Node)
 	}

@@ -22,18 +22,18 @@ type Shared struct {
 	Left    bool     // a node was revoked since
 	Missing []string // listed nodes for which nothing is wrapped
 
-	nodes map[string]*gmcrypto.PublicKey
-	left  time.Time
+	nodes         map[string]*gmcrypto.PublicKey
+	lastRevokedAt time.Time
 }
 
-// Lists tells whether a node is of this site now.
-func (s *Shared) Lists(node string) bool { return s.nodes[node] != nil }
+// HasNode tells whether a node is of this site now.
+func (s *Shared) HasNode(node string) bool { return s.nodes[node] != nil }
 
 // Changed returns a channel that is closed when the register has changed in who is who, or in what nodes share.
 func (s *Server) Changed() <-chan struct{} { return s.cfg.Ledger.WatchTopic(TopicTrust) }
 
-// Met tells whether a child has come online after a moment. Its certificate was good then, so its clock agrees with this one to within months.
-func (s *Server) Met(after time.Time) bool {
+// ChildConnectedAfter tells whether a child has come online after a moment. Its certificate was good then, so its clock agrees with this one to within months.
+func (s *Server) ChildConnectedAfter(after time.Time) bool {
 	children, _ := readMembers(s.cfg.Ledger, wire.PurposeSite) // none, where the ledger cannot be read
 	return slices.ContainsFunc(children, func(m *wire.Member) bool { return m.GetLink().GetOnline() && m.Link.Since > after.UnixNano() })
 }
@@ -59,8 +59,8 @@ func (s *Server) Shared() (*Shared, error) {
 	for _, m := range nodes {
 		switch decided := time.Unix(0, m.DecidedAt); m.State {
 		case wire.EnrolRevoked:
-			if out.Left = out.Left || decided.After(out.Drawn); decided.After(out.left) {
-				out.left = decided
+			if out.Left = out.Left || decided.After(out.Drawn); decided.After(out.lastRevokedAt) {
+				out.lastRevokedAt = decided
 			}
 		case wire.EnrolApproved:
 			r, err := identity.ParseRequest(m.Request)
@@ -79,16 +79,16 @@ func (s *Server) Shared() (*Shared, error) {
 
 // Share commits what has been changed in sh, with what seal gives for each listed node's key. CodeConflict means that
 // somebody else was first.
-func (s *Server) Share(ctx context.Context, sh *Shared, seal func(node *gmcrypto.PublicKey) ([]byte, error)) error {
-	if sh.left.After(sh.Drawn) && sh.Left {
-		sh.Drawn = sh.left // by a clock that stands before this one's
+func (s *Server) Share(ctx context.Context, sh *Shared, encrypt func(node *gmcrypto.PublicKey) ([]byte, error)) error {
+	if sh.lastRevokedAt.After(sh.Drawn) && sh.Left {
+		sh.Drawn = sh.lastRevokedAt // by a clock that stands before this one's
 	}
 	k := &wire.SiteKeys{Number: sh.Number + 1, SiteKey: fingerprint(sh.SiteKey), Drawn: sh.Drawn.UnixNano()}
 	for _, c := range sh.Chain {
 		k.Chain = append(k.Chain, c.Raw())
 	}
 	for name, key := range sh.nodes {
-		secrets, err := seal(key)
+		secrets, err := encrypt(key)
 		if err != nil {
 			return fmt.Errorf("wrapping the site's keys for %s: %w", name, err)
 		}

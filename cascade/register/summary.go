@@ -13,13 +13,13 @@ const summaryOverhead = 64
 
 // branch is one child with all it told of below it, the nearest first.
 type branch struct {
-	sites []*wire.SiteState
-	bytes int
-	bare  int // what has been left out below the child: 1 counts, 2 nodes too
-	own   int // the same, of the child itself
+	sites           []*wire.SiteState
+	bytes           int
+	descendantLevel int // what has been left out below the child: 1 counts, 2 nodes too
+	childLevel      int // the same, of the child itself
 }
 
-func (b *branch) weigh() {
+func (b *branch) updateSize() {
 	b.bytes = 0
 	for _, s := range b.sites {
 		b.bytes += proto.Size(s) + 4 // tag and length
@@ -33,22 +33,22 @@ func strip(s *wire.SiteState, level int) {
 	}
 }
 
-// lighten leaves out what is least missed: details of the sites below the child, then the sites named last, then details of the child, then the child.
-func (b *branch) lighten() {
-	defer b.weigh()
+// trim leaves out what is least missed: details of the sites below the child, then the sites named last, then details of the child, then the child.
+func (b *branch) trim() {
+	defer b.updateSize()
 	if len(b.sites) == 1 {
-		if b.own++; b.own > 2 {
+		if b.childLevel++; b.childLevel > 2 {
 			b.sites = nil
 			return
 		}
-		strip(b.sites[0], b.own)
+		strip(b.sites[0], b.childLevel)
 		return
 	}
-	if b.bare++; b.bare > 2 {
+	if b.descendantLevel++; b.descendantLevel > 2 {
 		b.sites = b.sites[:len(b.sites)-max(1, len(b.sites)/8)]
 	}
 	for _, s := range b.sites[1:] {
-		strip(s, b.bare)
+		strip(s, b.descendantLevel)
 	}
 }
 
@@ -58,14 +58,14 @@ type largestFirst struct {
 	size func(*branch) int
 }
 
-func (h *largestFirst) Len() int           { return len(h.list) }
-func (h *largestFirst) Less(i, j int) bool { return h.size(h.list[i]) > h.size(h.list[j]) }
-func (h *largestFirst) Swap(i, j int)      { h.list[i], h.list[j] = h.list[j], h.list[i] }
-func (h *largestFirst) Push(b any)         { h.list = append(h.list, b.(*branch)) }
+func (f *largestFirst) Len() int           { return len(f.list) }
+func (f *largestFirst) Less(i, j int) bool { return f.size(f.list[i]) > f.size(f.list[j]) }
+func (f *largestFirst) Swap(i, j int)      { f.list[i], f.list[j] = f.list[j], f.list[i] }
+func (f *largestFirst) Push(b any)         { f.list = append(f.list, b.(*branch)) }
 
-func (h *largestFirst) Pop() any {
-	last := h.list[len(h.list)-1]
-	h.list = h.list[:len(h.list)-1]
+func (f *largestFirst) Pop() any {
+	last := f.list[len(f.list)-1]
+	f.list = f.list[:len(f.list)-1]
 	return last
 }
 
@@ -85,32 +85,32 @@ func shrink(parts []*branch, limit int, size func(*branch) int, reduce func(*bra
 	}
 }
 
-// fit returns sum, or a copy with as much of it as a parent takes. A site must come after its parent in sum.
-func fit(sum *wire.Summary) *wire.Summary {
+// fitSummary returns sum, or a copy with as much of it as a parent takes. A site must come after its parent in sum.
+func fitSummary(sum *wire.Summary) *wire.Summary {
 	if len(sum.GetSites()) < 2 || len(sum.Sites) <= wire.SummarySitesMax && proto.Size(sum) <= wire.SummaryBytesMax {
 		return sum
 	}
 	sum = proto.CloneOf(sum)
 	var parts []*branch
-	within := map[string]*branch{}
+	branchOf := map[string]*branch{}
 	for _, s := range sum.Sites[1:] {
-		b := within[s.Parent]
+		b := branchOf[s.Parent]
 		if b == nil {
 			b = &branch{}
 			parts = append(parts, b)
 		}
-		b.sites, within[s.Site] = append(b.sites, s), b
+		b.sites, branchOf[s.Site] = append(b.sites, s), b
 	}
 	for _, p := range parts {
-		p.weigh()
+		p.updateSize()
 	}
 	shrink(parts, wire.SummarySitesMax-1, func(b *branch) int { return len(b.sites) }, func(b *branch) {
-		if b.bare = max(b.bare, 2); len(b.sites) == 1 {
-			b.own = 2
+		if b.descendantLevel = max(b.descendantLevel, 2); len(b.sites) == 1 {
+			b.childLevel = 2
 		}
-		b.lighten()
+		b.trim()
 	})
-	shrink(parts, wire.SummaryBytesMax-proto.Size(sum.Sites[0])-summaryOverhead, func(b *branch) int { return b.bytes }, (*branch).lighten)
+	shrink(parts, wire.SummaryBytesMax-proto.Size(sum.Sites[0])-summaryOverhead, func(b *branch) int { return b.bytes }, (*branch).trim)
 	sum.Sites = sum.Sites[:1]
 	for _, p := range parts {
 		sum.Sites = append(sum.Sites, p.sites...)
@@ -118,6 +118,6 @@ func fit(sum *wire.Summary) *wire.Summary {
 	return sum
 }
 
-// shapesEvery is how often a child's summary may be committed when sites, nodes or links have changed: with each heartbeat, and no more often for a child
+// shapeCommitInterval is how often a child's summary may be committed when sites, nodes or links have changed: with each heartbeat, and no more often for a child
 // that beats faster than it should.
-const shapesEvery = wire.HeartbeatEvery * 3 / 4
+const shapeCommitInterval = wire.HeartbeatEvery * 3 / 4

@@ -27,12 +27,12 @@ const (
 	KindStart    uint16 = 107 // wire.CommandStart: a node has started
 	KindKeys     uint16 = 108 // wire.SiteKeys: what the site's nodes share
 	KindRenew    uint16 = 109 // wire.CommandRenew: a child's key is certified anew
-	KindChart    uint16 = 110 // wire.CommandChart: who stands below whom
+	KindTopology uint16 = 110 // wire.CommandChart: who stands below whom
 )
 
 // Kinds lists the table's command kinds.
 func Kinds() []uint16 {
-	return []uint16{KindInvite, KindClaim, KindDecide, KindLink, KindSummary, KindParent, KindWithdraw, KindStart, KindKeys, KindRenew, KindChart}
+	return []uint16{KindInvite, KindClaim, KindDecide, KindLink, KindSummary, KindParent, KindWithdraw, KindStart, KindKeys, KindRenew, KindTopology}
 }
 
 const commandVersion = 1
@@ -50,7 +50,7 @@ const TopicTrust = "trust"
 //	'k'                  wire.SiteKeys
 //	'c'                  wire.CommandChart
 type Table struct {
-	chart atomic.Pointer[parsedChart] // every summary is checked against the chart, which grows with the number of sites
+	topologyCache atomic.Pointer[parsedTopology] // every summary is checked against the chart, which grows with the number of sites
 }
 
 // NewTable returns the table.
@@ -63,39 +63,39 @@ func (t *Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 		return nil, fmt.Errorf("register command %d has version %d, known up to %d: upgrade this node", c.Kind, c.Version, commandVersion)
 	}
 	switch c.Kind {
-	case KindClaim, KindDecide, KindParent, KindStart, KindKeys, KindRenew, KindChart:
+	case KindClaim, KindDecide, KindParent, KindStart, KindKeys, KindRenew, KindTopology:
 		tx.Wake(TopicTrust)
 	}
 	switch c.Kind {
 	case KindInvite:
-		return run(tx, c, &wire.Invite{}, applyInvite)
+		return applyCommand(tx, c, &wire.Invite{}, applyInvite)
 	case KindClaim:
-		return run(tx, c, &wire.CommandClaim{}, applyClaim)
+		return applyCommand(tx, c, &wire.CommandClaim{}, applyClaim)
 	case KindDecide:
-		return run(tx, c, &wire.CommandDecide{}, applyDecide)
+		return applyCommand(tx, c, &wire.CommandDecide{}, applyDecide)
 	case KindLink:
-		return run(tx, c, &wire.CommandLink{}, applyLink)
+		return applyCommand(tx, c, &wire.CommandLink{}, applyLink)
 	case KindSummary:
-		return run(tx, c, &wire.Summary{}, t.applySummary)
+		return applyCommand(tx, c, &wire.Summary{}, t.applySummary)
 	case KindParent:
-		return run(tx, c, &wire.Parent{}, applyParent)
+		return applyCommand(tx, c, &wire.Parent{}, applyParent)
 	case KindWithdraw:
-		return run(tx, c, &wire.CommandWithdraw{}, applyWithdraw)
+		return applyCommand(tx, c, &wire.CommandWithdraw{}, applyWithdraw)
 	case KindStart:
-		return run(tx, c, &wire.CommandStart{}, applyStart)
+		return applyCommand(tx, c, &wire.CommandStart{}, applyStart)
 	case KindKeys:
-		return run(tx, c, &wire.SiteKeys{}, applyKeys)
+		return applyCommand(tx, c, &wire.SiteKeys{}, applyKeys)
 	case KindRenew:
-		return run(tx, c, &wire.CommandRenew{}, applyRenew)
-	case KindChart:
-		return run(tx, c, &wire.CommandChart{}, applyChart)
+		return applyCommand(tx, c, &wire.CommandRenew{}, applyRenew)
+	case KindTopology:
+		return applyCommand(tx, c, &wire.CommandChart{}, applyTopology)
 	}
 	return nil, fmt.Errorf("command kind %d does not belong to register", c.Kind)
 }
 
-// run decodes a body, applies it, wakes those who watch the site it speaks of, and encodes
+// applyCommand decodes a body, applies it, wakes those who watch the site it speaks of, and encodes
 // the outcome.
-func run[M proto.Message](tx *ledger.Tx, c *ledger.Command, m M, apply func(*bbolt.Bucket, time.Time, M) (*wire.Outcome, error)) ([]byte, error) {
+func applyCommand[M proto.Message](tx *ledger.Tx, c *ledger.Command, m M, apply func(*bbolt.Bucket, time.Time, M) (*wire.Outcome, error)) ([]byte, error) {
 	if err := proto.Unmarshal(c.Body, m); err != nil {
 		return nil, fmt.Errorf("register command: %w", err)
 	}
@@ -148,9 +148,9 @@ const (
 )
 
 var (
-	keyParent = []byte{'p'}
-	keyKeys   = []byte{'k'}
-	keyChart  = []byte{'c'}
+	keyParent   = []byte{'p'}
+	keyKeys     = []byte{'k'}
+	keyTopology = []byte{'c'}
 )
 
 func inviteKey(id []byte) []byte { return append([]byte{prefixInvite}, id...) }
@@ -162,7 +162,7 @@ func memberKey(purpose wire.Purpose, site, node string) []byte {
 
 func summaryKey(site string) []byte { return append([]byte{prefixSummary}, site...) }
 
-func refused(code wire.Code, format string, args ...any) *wire.Outcome {
+func refusal(code wire.Code, format string, args ...any) *wire.Outcome {
 	return &wire.Outcome{Code: code, Text: wire.Clip(fmt.Sprintf(format, args...))}
 }
 
@@ -185,17 +185,17 @@ func applyInvite(b *bbolt.Bucket, at time.Time, in *wire.Invite) (*wire.Outcome,
 	}
 	now := at.UnixNano()
 	if in.Expires <= now {
-		return refused(wire.CodeInviteExpired, "the invite would have expired already"), nil
+		return refusal(wire.CodeInviteExpired, "the invite would have expired already"), nil
 	}
-	if full, err := makeRoomForInvite(b, now); err != nil || full != nil {
+	if full, err := evictInviteIfFull(b, now); err != nil || full != nil {
 		return full, err
 	}
 	in.Created, in.UsedBy, in.UsedAt, in.Withdrawn = now, nil, 0, false
 	return &wire.Outcome{Code: wire.CodeOK}, put(b, inviteKey(in.Id), in)
 }
 
-// makeRoomForInvite drops the oldest invite that can no longer be used if there are too many, or returns the refusal.
-func makeRoomForInvite(b *bbolt.Bucket, now int64) (*wire.Outcome, error) {
+// evictInviteIfFull drops the oldest invite that can no longer be used if there are too many, or returns the refusal.
+func evictInviteIfFull(b *bbolt.Bucket, now int64) (*wire.Outcome, error) {
 	count, c := 0, b.Cursor()
 	for k, _ := c.Seek([]byte{prefixInvite}); len(k) > 0 && k[0] == prefixInvite; k, _ = c.Next() {
 		count++
@@ -214,7 +214,7 @@ func makeRoomForInvite(b *bbolt.Bucket, now int64) (*wire.Outcome, error) {
 		}
 	}
 	if oldest == nil {
-		return refused(wire.CodeBusy, "%d invites are open: withdraw some", count), nil
+		return refusal(wire.CodeBusy, "%d invites are open: withdraw some", count), nil
 	}
 	if err := b.Delete(inviteKey(oldest.Id)); err != nil {
 		return nil, fmt.Errorf("dropping an old invite: %w", err)
@@ -229,7 +229,7 @@ func applyWithdraw(b *bbolt.Bucket, _ time.Time, cmd *wire.CommandWithdraw) (*wi
 		return nil, err
 	}
 	if !found {
-		return refused(wire.CodeNotFound, "no such invite"), nil
+		return refusal(wire.CodeNotFound, "no such invite"), nil
 	}
 	in.Withdrawn = true
 	return &wire.Outcome{Code: wire.CodeOK}, put(b, inviteKey(in.Id), in)
@@ -245,9 +245,9 @@ func applyDecide(b *bbolt.Bucket, at time.Time, cmd *wire.CommandDecide) (*wire.
 	case err != nil:
 		return nil, err
 	case !found:
-		return refused(wire.CodeNotFound, "%s has not asked to enrol", whom(cmd.Site, cmd.Node)), nil
+		return refusal(wire.CodeNotFound, "%s has not asked to enrol", memberName(cmd.Site, cmd.Node)), nil
 	case !bytes.Equal(m.Key, cmd.Key):
-		return refused(wire.CodeConflict, "%s %s has meanwhile asked with another key: look again", cmd.Site, cmd.Node), nil
+		return refusal(wire.CodeConflict, "%s %s has meanwhile asked with another key: look again", cmd.Site, cmd.Node), nil
 	case m.State == cmd.State && cmd.State == wire.EnrolApproved && m.Changed != 0:
 		m.Changed, m.Reason = 0, wire.Clip(cmd.Reason) // a person has looked at the change of its key: the next one need not wait
 		return &wire.Outcome{Code: wire.CodeOK, Member: m}, put(b, key, m)
@@ -260,12 +260,12 @@ func applyDecide(b *bbolt.Bucket, at time.Time, cmd *wire.CommandDecide) (*wire.
 			return nil, err
 		}
 		if !found || in.Withdrawn || !in.Approved {
-			return refused(wire.CodeInviteExpired, "the invite was withdrawn: ask for a new one"), nil
+			return refusal(wire.CodeInviteExpired, "the invite was withdrawn: ask for a new one"), nil
 		}
 	}
-	open := m.State == wire.EnrolPending || m.State == wire.EnrolRejected
+	approvable := m.State == wire.EnrolPending || m.State == wire.EnrolRejected
 	switch {
-	case cmd.State == wire.EnrolApproved && open && len(cmd.Chain) > 0:
+	case cmd.State == wire.EnrolApproved && approvable && len(cmd.Chain) > 0:
 		m.Chain = cmd.Chain
 	case cmd.State == wire.EnrolRejected && m.State == wire.EnrolPending:
 	case cmd.State == wire.EnrolRevoked && m.State == wire.EnrolApproved:
@@ -273,13 +273,13 @@ func applyDecide(b *bbolt.Bucket, at time.Time, cmd *wire.CommandDecide) (*wire.
 			m.Link.Online, m.Link.Since = false, at.UnixNano()
 		}
 	default:
-		return refused(wire.CodeConflict, "%s %s is %s", cmd.Site, cmd.Node, stateWord(m.State)), nil
+		return refusal(wire.CodeConflict, "%s %s is %s", cmd.Site, cmd.Node, stateName(m.State)), nil
 	}
 	m.State, m.DecidedAt, m.DecidedBy, m.Reason = cmd.State, at.UnixNano(), cmd.By, wire.Clip(cmd.Reason)
 	return &wire.Outcome{Code: wire.CodeOK, Member: m}, put(b, key, m)
 }
 
-func stateWord(s wire.EnrolState) string {
+func stateName(s wire.EnrolState) string {
 	switch s {
 	case wire.EnrolPending:
 		return "pending"
@@ -303,7 +303,7 @@ func approvedSite(b *bbolt.Bucket, site string) (*wire.Member, *wire.Outcome, er
 		return nil, nil, err
 	}
 	if !found || m.State != wire.EnrolApproved {
-		return nil, refused(wire.CodeNotFound, "%s is not an approved child", site), nil
+		return nil, refusal(wire.CodeNotFound, "%s is not an approved child", site), nil
 	}
 	return m, nil, nil
 }
@@ -311,9 +311,9 @@ func approvedSite(b *bbolt.Bucket, site string) (*wire.Member, *wire.Outcome, er
 // applyLink notes that a child's session began or ended. Since moves only when the link really
 // changes; the end of a session that another has replaced means nothing.
 func applyLink(b *bbolt.Bucket, at time.Time, cmd *wire.CommandLink) (*wire.Outcome, error) {
-	m, none, err := approvedSite(b, cmd.GetSite())
-	if err != nil || none != nil {
-		return none, err
+	m, denied, err := approvedSite(b, cmd.GetSite())
+	if err != nil || denied != nil {
+		return denied, err
 	}
 	old := m.Link
 	switch {
@@ -334,17 +334,17 @@ func (t *Table) applySummary(b *bbolt.Bucket, _ time.Time, s *wire.Summary) (*wi
 	if err := s.Check(); err != nil {
 		return nil, fmt.Errorf("summary: %w", err)
 	}
-	chart, err := t.chartOf(b)
+	topo, err := t.storedTopology(b)
 	if err != nil {
 		return nil, err
 	}
 	for _, x := range s.Sites { // a child that goes by another chart is heard: what it may not speak of is left out when summaries are read
-		if s.Sites[0].Chart == chart.Number() && !chart.Carried(identity.Site(s.Site), identity.Site(x.Site)) {
-			return refused(wire.CodeOutOfScope, "%s tells of %s, which is not below it", s.Site, x.Site), nil
+		if s.Sites[0].Chart == topo.Number() && !topo.Carried(identity.Site(s.Site), identity.Site(x.Site)) {
+			return refusal(wire.CodeOutOfScope, "%s tells of %s, which is not below it", s.Site, x.Site), nil
 		}
 	}
-	if _, none, err := approvedSite(b, s.Site); err != nil || none != nil {
-		return none, err
+	if _, denied, err := approvedSite(b, s.Site); err != nil || denied != nil {
+		return denied, err
 	}
 	return &wire.Outcome{Code: wire.CodeOK}, put(b, summaryKey(s.Site), s)
 }

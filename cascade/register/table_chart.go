@@ -14,43 +14,43 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// newer orders charts by their root first: whoever stole an earlier root's key cannot outbid its successor with a high version.
-func newer(a, b *wire.CommandChart) bool {
+// isNewerTopology orders charts by their root first: whoever stole an earlier root's key cannot outbid its successor with a high version.
+func isNewerTopology(a, b *wire.CommandChart) bool {
 	return cmp.Or(cmp.Compare(a.GetRooted(), b.GetRooted()), cmp.Compare(a.GetVersion(), b.GetVersion())) > 0
 }
 
-// applyChart keeps a newer chart, and in the same transaction makes the site's children those that it says.
-func applyChart(b *bbolt.Bucket, at time.Time, cmd *wire.CommandChart) (*wire.Outcome, error) {
-	chart, err := topology.Parse(cmd.GetChart().GetBody())
+// applyTopology keeps a newer chart, and in the same transaction makes the site's children those that it says.
+func applyTopology(b *bbolt.Bucket, at time.Time, cmd *wire.CommandChart) (*wire.Outcome, error) {
+	topo, err := topology.Parse(cmd.GetChart().GetBody())
 	if err != nil {
 		return nil, err
 	}
-	held := &wire.CommandChart{}
-	if _, err := get(b, keyChart, held); err != nil {
+	current := &wire.CommandChart{}
+	if _, err := get(b, keyTopology, current); err != nil {
 		return nil, err
 	}
-	if proto.Equal(cmd, held) {
+	if proto.Equal(cmd, current) {
 		return &wire.Outcome{Code: wire.CodeDuplicate}, nil
 	}
-	if !newer(cmd, held) {
-		return refused(wire.CodeStaleVersion, "the chart is at version %d here", held.GetVersion()), nil
+	if !isNewerTopology(cmd, current) {
+		return refusal(wire.CodeStaleVersion, "the chart is at version %d here", current.GetVersion()), nil
 	}
 	members, err := Members(b, wire.PurposeSite)
 	if err != nil {
 		return nil, err
 	}
 	here := identity.Site(cmd.GetSite())
-	for _, site := range chart.Sites() {
-		if chart.RoleOf(here, site) != "" && b.Get(memberKey(wire.PurposeSite, string(site), "")) == nil {
+	for _, site := range topo.Sites() {
+		if topo.RoleOf(here, site) != "" && b.Get(memberKey(wire.PurposeSite, string(site), "")) == nil {
 			members = append(members, &wire.Member{
-				Purpose: wire.PurposeSite, Site: string(site), Name: chart.Place(site).Name, State: wire.EnrolMoved, AskedAt: at.UnixNano(),
+				Purpose: wire.PurposeSite, Site: string(site), Name: topo.Place(site).Name, State: wire.EnrolMoved, AskedAt: at.UnixNano(),
 			})
 		}
 	}
 	for _, m := range members {
 		before := m.State
-		if place(m, chart, here); m.State != before {
-			m.DecidedAt, m.DecidedBy = at.UnixNano(), string(chart.Top)
+		if updateMemberFromTopology(m, topo, here); m.State != before {
+			m.DecidedAt, m.DecidedBy = at.UnixNano(), string(topo.Top)
 			if m.GetLink().GetOnline() {
 				m.Link.Online, m.Link.Since = false, at.UnixNano()
 			}
@@ -59,13 +59,13 @@ func applyChart(b *bbolt.Bucket, at time.Time, cmd *wire.CommandChart) (*wire.Ou
 			return nil, err
 		}
 	}
-	return &wire.Outcome{Code: wire.CodeOK}, put(b, keyChart, cmd)
+	return &wire.Outcome{Code: wire.CodeOK}, put(b, keyTopology, cmd)
 }
 
-// place makes of a member what the chart says. A parent's own record of a key stands, and so does everybody's revocation of one.
-func place(m *wire.Member, chart *topology.Chart, here identity.Site) {
+// updateMemberFromTopology makes of a member what the chart says. A parent's own record of a key stands, and so does everybody's revocation of one.
+func updateMemberFromTopology(m *wire.Member, topo *topology.Chart, here identity.Site) {
 	site := identity.Site(m.Site)
-	p, role := chart.Place(site), chart.RoleOf(here, site)
+	p, role := topo.Place(site), topo.RoleOf(here, site)
 	same := bytes.Equal(m.Key, p.Key)
 	switch {
 	case m.State != wire.EnrolApproved && m.State != wire.EnrolMoved && (same || len(p.Key) == 0 || role == "" || role == topology.Parent):
@@ -86,43 +86,43 @@ func place(m *wire.Member, chart *topology.Chart, here identity.Site) {
 	}
 }
 
-// chartOf returns the chart held, nil when there is none.
-func chartOf(b *bbolt.Bucket) (*topology.Chart, error) {
+// storedTopology returns the chart held, nil when there is none.
+func storedTopology(b *bbolt.Bucket) (*topology.Chart, error) {
 	if b == nil {
 		return nil, nil
 	}
-	held := &wire.CommandChart{}
-	if found, err := get(b, keyChart, held); err != nil || !found {
+	current := &wire.CommandChart{}
+	if found, err := get(b, keyTopology, current); err != nil || !found {
 		return nil, err
 	}
-	return topology.Parse(held.GetChart().GetBody())
+	return topology.Parse(current.GetChart().GetBody())
 }
 
-// parsedChart is a chart with the bytes that it was read from.
-type parsedChart struct {
+// parsedTopology is a chart with the bytes that it was read from.
+type parsedTopology struct {
 	stored []byte
-	chart  *topology.Chart
+	topo   *topology.Chart
 }
 
-// chartOf parses the chart held only when its bytes are others than last time.
-func (t *Table) chartOf(b *bbolt.Bucket) (*topology.Chart, error) {
-	stored := b.Get(keyChart)
-	if last := t.chart.Load(); last != nil && bytes.Equal(last.stored, stored) {
-		return last.chart, nil
+// storedTopology parses the chart held only when its bytes are others than last time.
+func (t *Table) storedTopology(b *bbolt.Bucket) (*topology.Chart, error) {
+	stored := b.Get(keyTopology)
+	if last := t.topologyCache.Load(); last != nil && bytes.Equal(last.stored, stored) {
+		return last.topo, nil
 	}
-	chart, err := chartOf(b)
+	topo, err := storedTopology(b)
 	if err == nil {
-		t.chart.Store(&parsedChart{bytes.Clone(stored), chart})
+		t.topologyCache.Store(&parsedTopology{bytes.Clone(stored), topo})
 	}
-	return chart, err
+	return topo, err
 }
 
-// readChart returns the chart as it is stored; empty when there is none.
-func readChart(l *ledger.Handle) (*wire.CommandChart, error) {
-	held := &wire.CommandChart{}
-	return held, l.View(func(b *bbolt.Bucket) (err error) {
+// readTopologyRecord returns the chart as it is stored; empty when there is none.
+func readTopologyRecord(l *ledger.Handle) (*wire.CommandChart, error) {
+	current := &wire.CommandChart{}
+	return current, l.View(func(b *bbolt.Bucket) (err error) {
 		if b != nil {
-			_, err = get(b, keyChart, held)
+			_, err = get(b, keyTopology, current)
 		}
 		return err
 	})

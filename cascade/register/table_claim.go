@@ -12,11 +12,11 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// judge decides what a request to enrol gets, and changes nothing: a replica asks it before anything is proposed, so that
+// evaluateClaim decides what a request to enrol gets, and changes nothing: a replica asks it before anything is proposed, so that
 // whoever has no invitation costs no commit, and Apply asks it again. A request that is to be written down comes back
 // with its invite. The same key asking again gets the same answer for ever, whatever has become of the invite; but an
 // invite that was withdrawn approves nothing, not even what already waits.
-func judge(b *bbolt.Bucket, at time.Time, cmd *wire.CommandClaim) (out *wire.Outcome, in *wire.Invite, err error) {
+func evaluateClaim(b *bbolt.Bucket, at time.Time, cmd *wire.CommandClaim) (out *wire.Outcome, in *wire.Invite, err error) {
 	req := cmd.GetRequest()
 	in = &wire.Invite{}
 	found, err := get(b, inviteKey(req.GetInviteId()), in)
@@ -24,14 +24,14 @@ func judge(b *bbolt.Bucket, at time.Time, cmd *wire.CommandClaim) (out *wire.Out
 		return nil, nil, err
 	}
 	if !found {
-		return refused(wire.CodeInviteUnknown, "no such invite here"), nil, nil
+		return refusal(wire.CodeInviteUnknown, "no such invite here"), nil, nil
 	}
 	// Who cannot prove the secret learns nothing else about the invite.
 	if want := proof(in.Verifier, req, cmd.ChannelKey); !hmac.Equal(want[:], req.Proof) {
-		return refused(wire.CodeProof, "the token's secret was not proved"), nil, nil
+		return refusal(wire.CodeProof, "the token's secret was not proved"), nil, nil
 	}
 	if in.Purpose != req.Purpose || in.Site != cmd.Site || in.Node != "" && in.Node != cmd.Node {
-		return refused(wire.CodeForbidden, "the invite is for %s %s", in.Site, in.Node), nil, nil
+		return refusal(wire.CodeForbidden, "the invite is for %s %s", in.Site, in.Node), nil, nil
 	}
 	m := &wire.Member{}
 	known, err := get(b, memberKey(req.Purpose, cmd.Site, cmd.Node), m)
@@ -48,15 +48,15 @@ func judge(b *bbolt.Bucket, at time.Time, cmd *wire.CommandClaim) (out *wire.Out
 	}
 	switch {
 	case same && m.State == wire.EnrolRevoked:
-		return refused(wire.CodeRevoked, "this key was revoked: enrol with a new one"), nil, nil
+		return refusal(wire.CodeRevoked, "this key was revoked: enrol with a new one"), nil, nil
 	case len(in.UsedBy) > 0 && !bytes.Equal(in.UsedBy, cmd.Key):
-		return refused(wire.CodeInviteUsed, "the invite was used by another key: ask for a new one"), nil, nil
+		return refusal(wire.CodeInviteUsed, "the invite was used by another key: ask for a new one"), nil, nil
 	case in.Withdrawn:
-		return refused(wire.CodeInviteExpired, "the invite was withdrawn: ask for a new one"), nil, nil
+		return refusal(wire.CodeInviteExpired, "the invite was withdrawn: ask for a new one"), nil, nil
 	case at.UnixNano() >= in.Expires:
-		return refused(wire.CodeInviteExpired, "the invite expired at %s: ask for a new one", time.Unix(0, in.Expires).UTC().Format(time.RFC3339)), nil, nil
+		return refusal(wire.CodeInviteExpired, "the invite expired at %s: ask for a new one", time.Unix(0, in.Expires).UTC().Format(time.RFC3339)), nil, nil
 	case known && m.State == wire.EnrolApproved:
-		return refused(wire.CodeNameTaken, "%s %s is enrolled with another key: revoke that first", cmd.Site, cmd.Node), nil, nil
+		return refusal(wire.CodeNameTaken, "%s %s is enrolled with another key: revoke that first", cmd.Site, cmd.Node), nil, nil
 	}
 	return &wire.Outcome{Code: code, Member: &wire.Member{
 		Purpose: req.Purpose, Site: cmd.Site, Node: cmd.Node, Name: req.Name, Key: cmd.Key, Request: req.Request,
@@ -78,7 +78,7 @@ func applyClaim(b *bbolt.Bucket, at time.Time, cmd *wire.CommandClaim) (*wire.Ou
 	if err := checkClaim(cmd); err != nil {
 		return nil, err
 	}
-	out, in, err := judge(b, at, cmd)
+	out, in, err := evaluateClaim(b, at, cmd)
 	if err != nil || in == nil {
 		return out, err
 	}
@@ -111,13 +111,13 @@ func applyStart(b *bbolt.Bucket, at time.Time, cmd *wire.CommandStart) (*wire.Ou
 			Request: cmd.Request, AskedAt: at.UnixNano(), DecidedAt: at.UnixNano(), Reason: "the site's first node",
 		}
 	case !known:
-		return refused(wire.CodeForbidden, "%s is not enrolled at %s", cmd.Node, cmd.Site), nil
+		return refusal(wire.CodeForbidden, "%s is not enrolled at %s", cmd.Node, cmd.Site), nil
 	case m.State != wire.EnrolApproved || !bytes.Equal(m.Key, cmd.Key):
-		return refused(wire.CodeRevoked, "%s is %s, or enrolled with another key", whom(cmd.Site, cmd.Node), stateWord(m.State)), nil
+		return refusal(wire.CodeRevoked, "%s is %s, or enrolled with another key", memberName(cmd.Site, cmd.Node), stateName(m.State)), nil
 	case bytes.Equal(m.Instance, cmd.Instance):
 		return &wire.Outcome{Code: wire.CodeOK, Member: m}, nil
 	case cmd.Count <= m.Starts:
-		return refused(wire.CodeConflict, "%s has started %d times, this copy of it counts %d", whom(cmd.Site, cmd.Node), m.Starts, cmd.Count), nil
+		return refusal(wire.CodeConflict, "%s has started %d times, this copy of it counts %d", memberName(cmd.Site, cmd.Node), m.Starts, cmd.Count), nil
 	}
 	m.Starts, m.Instance = cmd.Count, cmd.Instance
 	return &wire.Outcome{Code: wire.CodeOK, Member: m}, put(b, key, m)

@@ -11,9 +11,9 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// changeAgainAfter is how long a child whose key has changed must wait for another change, unless a person has looked at
+// minKeyChangeInterval is how long a child whose key has changed must wait for another change, unless a person has looked at
 // the first: whoever stole a node is the site until somebody says so, and could take its name for good.
-const changeAgainAfter = 24 * time.Hour
+const minKeyChangeInterval = 24 * time.Hour
 
 // applyKeys replaces what the site's nodes share. Whoever proposes has read the number before: of two the first stands.
 func applyKeys(b *bbolt.Bucket, _ time.Time, k *wire.SiteKeys) (*wire.Outcome, error) {
@@ -30,7 +30,7 @@ func applyKeys(b *bbolt.Bucket, _ time.Time, k *wire.SiteKeys) (*wire.Outcome, e
 		return nil, err
 	}
 	if k.Number != old.Number+1 {
-		return refused(wire.CodeConflict, "the site's keys are number %d now", old.Number), nil
+		return refusal(wire.CodeConflict, "the site's keys are number %d now", old.Number), nil
 	}
 	return &wire.Outcome{Code: wire.CodeOK}, put(b, keyKeys, k)
 }
@@ -41,22 +41,22 @@ func applyRenew(b *bbolt.Bucket, at time.Time, cmd *wire.CommandRenew) (*wire.Ou
 	if len(cmd.GetKey()) != wire.DigestBytes || len(cmd.Next) != wire.DigestBytes || len(cmd.Chain) == 0 || len(cmd.Chain) > wire.ChainCertsMax {
 		return nil, errors.New("renewal: keys or chain missing")
 	}
-	m, none, err := approvedSite(b, cmd.Site)
-	if err != nil || none != nil {
-		return none, err
+	m, denied, err := approvedSite(b, cmd.Site)
+	if err != nil || denied != nil {
+		return denied, err
 	}
-	changes := !bytes.Equal(m.Key, cmd.Next)
+	keyChanges := !bytes.Equal(m.Key, cmd.Next)
 	switch {
-	case changes && !bytes.Equal(m.Key, cmd.Key):
-		return refused(wire.CodeConflict, "%s has meanwhile changed its key", cmd.Site), nil
-	case changes && m.Changed != 0 && at.Sub(time.Unix(0, m.Changed)) < changeAgainAfter:
-		out := refused(wire.CodeForbidden, "%s has changed its key a day ago or less: a person must look at it (fengsui site approve %s)", cmd.Site, cmd.Site)
+	case keyChanges && !bytes.Equal(m.Key, cmd.Key):
+		return refusal(wire.CodeConflict, "%s has meanwhile changed its key", cmd.Site), nil
+	case keyChanges && m.Changed != 0 && at.Sub(time.Unix(0, m.Changed)) < minKeyChangeInterval:
+		out := refusal(wire.CodeForbidden, "%s has changed its key a day ago or less: a person must look at it (fengsui site approve %s)", cmd.Site, cmd.Site)
 		if m.Reason == out.Text {
 			return out, nil
 		}
 		m.Reason = out.Text
 		return out, put(b, memberKey(wire.PurposeSite, m.Site, ""), m)
-	case changes:
+	case keyChanges:
 		m.Previous, m.Key, m.Request, m.Changed = m.Key, cmd.Next, cmd.Request, at.UnixNano()
 		m.Reason = "" // perhaps that it waited for this
 	}

@@ -16,14 +16,14 @@ import (
 
 // The functions below read within one transaction. What they return is a copy.
 
-func list[M proto.Message](b *bbolt.Bucket, prefix []byte, fresh func() M) ([]M, error) {
+func list[M proto.Message](b *bbolt.Bucket, prefix []byte, newMessage func() M) ([]M, error) {
 	if b == nil {
 		return nil, nil
 	}
 	var out []M
 	c := b.Cursor()
 	for k, v := c.Seek(prefix); bytes.HasPrefix(k, prefix); k, v = c.Next() {
-		m := fresh()
+		m := newMessage()
 		if err := proto.Unmarshal(v, m); err != nil {
 			return nil, fmt.Errorf("reading %c: %w", prefix[0], err)
 		}
@@ -77,14 +77,14 @@ func readMember(l *ledger.Handle, purpose wire.Purpose, site identity.Site, node
 	return m, err
 }
 
-// readJudgement is judge on this replica.
-func readJudgement(l *ledger.Handle, at time.Time, cmd *wire.CommandClaim) (out *wire.Outcome, err error) {
+// precheckClaim is judge on this replica.
+func precheckClaim(l *ledger.Handle, at time.Time, cmd *wire.CommandClaim) (out *wire.Outcome, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
 		if b == nil {
-			out = refused(wire.CodeInviteUnknown, "no such invite here")
+			out = refusal(wire.CodeInviteUnknown, "no such invite here")
 			return nil
 		}
-		out, _, err = judge(b, at, cmd)
+		out, _, err = evaluateClaim(b, at, cmd)
 		return err
 	})
 	return out, err
@@ -106,8 +106,8 @@ func readParent(l *ledger.Handle) (p *wire.Parent, err error) {
 	return p, err
 }
 
-// whom names a site, or a node of it, in an error.
-func whom(site, node string) string {
+// memberName names a site, or a node of it, in an error.
+func memberName(site, node string) string {
 	if node == "" {
 		return site
 	}
@@ -118,7 +118,7 @@ func whom(site, node string) string {
 func RevokeBody(m *wire.Member, by, reason string) ([]byte, error) {
 	b, err := proto.Marshal(&wire.CommandDecide{Purpose: m.Purpose, Site: m.Site, Node: m.Node, Key: m.Key, State: wire.EnrolRevoked, By: by, Reason: reason})
 	if err != nil {
-		return nil, fmt.Errorf("revoke %s: %w", whom(m.Site, m.Node), err)
+		return nil, fmt.Errorf("revoke %s: %w", memberName(m.Site, m.Node), err)
 	}
 	return b, nil
 }
@@ -144,5 +144,5 @@ func readKeys(l *ledger.Handle) (k *wire.SiteKeys, err error) {
 	return k, err
 }
 
-// ChartOf returns the chart held, nil when there is none.
-func ChartOf(b *bbolt.Bucket) (*topology.Chart, error) { return chartOf(b) }
+// TopologyOf returns the chart held, nil when there is none.
+func TopologyOf(b *bbolt.Bucket) (*topology.Chart, error) { return storedTopology(b) }

@@ -19,9 +19,9 @@ type Report struct {
 	rank int // of several the highest is shown
 }
 
-// reports returns, child by child, what each may speak of, parents before their children.
-func reports(b *bbolt.Bucket, here string) ([][]Report, error) {
-	chart, err := chartOf(b)
+// reportsByChild returns, child by child, what each may speak of, parents before their children.
+func reportsByChild(b *bbolt.Bucket, here string) ([][]Report, error) {
+	topo, err := storedTopology(b)
 	if err != nil {
 		return nil, err
 	}
@@ -29,42 +29,42 @@ func reports(b *bbolt.Bucket, here string) ([][]Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	return reportsOf(b, here, chart, members)
+	return reportsOf(b, here, topo, members)
 }
 
 // reportsOf is reports for some of the children.
-func reportsOf(b *bbolt.Bucket, here string, chart *topology.Chart, members []*wire.Member) ([][]Report, error) {
+func reportsOf(b *bbolt.Bucket, here string, topo *topology.Chart, members []*wire.Member) ([][]Report, error) {
 	members = slices.DeleteFunc(members, func(m *wire.Member) bool {
 		return m.State != wire.EnrolApproved || m.Site == here || m.Standby && !m.GetLink().GetOnline()
 	})
-	own := map[string]bool{} // codes that nobody else may use
+	reserved := map[string]bool{} // codes that nobody else may use
 	for _, m := range members {
-		own[m.Site] = chart.Place(identity.Site(m.Site)).Parent == ""
+		reserved[m.Site] = topo.Place(identity.Site(m.Site)).Parent == ""
 	}
 	var all [][]Report
 	for _, m := range members {
-		told := &wire.Summary{Sites: []*wire.SiteState{{Site: m.Site, Name: m.Name}}}
-		if _, err := get(b, summaryKey(m.Site), told); err != nil {
+		reported := &wire.Summary{Sites: []*wire.SiteState{{Site: m.Site, Name: m.Name}}}
+		if _, err := get(b, summaryKey(m.Site), reported); err != nil {
 			return nil, err
 		}
-		child := told.Sites[0]
+		child := reported.Sites[0]
 		child.Parent, child.Key, child.Online, child.Since = here, m.Key, m.GetLink().GetOnline(), m.GetLink().GetSince()
-		kept := map[string]Report{here: {Live: true}}
+		accepted := map[string]Report{here: {Live: true}}
 		var list []Report
-		for _, s := range told.Sites {
+		for _, s := range reported.Sites {
 			site, parent := identity.Site(s.Site), identity.Site(s.Parent)
-			above, hangs := kept[s.Parent]
-			if !hangs || s != child && (own[s.Site] || chart.RoleOf(parent, site) == "") {
+			above, hasParent := accepted[s.Parent]
+			if !hasParent || s != child && (reserved[s.Site] || topo.RoleOf(parent, site) == "") {
 				continue
 			}
 			if len(s.Health) > wire.HealthBytesMax {
 				s.Health = nil
 			}
 			r := Report{SiteState: s, Live: above.Live && s.Online, rank: above.rank}
-			if p := chart.Place(site); p.Parent != "" {
+			if p := topo.Place(site); p.Parent != "" {
 				r.rank = rank(r, p)
 			}
-			kept[s.Site], list = r, append(list, r)
+			accepted[s.Site], list = r, append(list, r)
 		}
 		all = append(all, list)
 	}
@@ -93,7 +93,7 @@ func readSummary(l *ledger.Handle, sum *wire.Summary) error {
 // Reports returns all that the children of a site have told and may speak of.
 func Reports(l *ledger.Handle, here identity.Site) (list []Report, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
-		all, err := reports(b, string(here))
+		all, err := reportsByChild(b, string(here))
 		list = slices.Concat(all...)
 		return err
 	})
@@ -101,8 +101,8 @@ func Reports(l *ledger.Handle, here identity.Site) (list []Report, err error) {
 }
 
 // membersAbove returns the children that are a site, or may carry it, ordered by code. It reads no others.
-func membersAbove(b *bbolt.Bucket, chart *topology.Chart, site identity.Site) (list []*wire.Member, _ error) {
-	for _, code := range chart.Ancestors(site) {
+func membersAbove(b *bbolt.Bucket, topo *topology.Chart, site identity.Site) (list []*wire.Member, _ error) {
+	for _, code := range topo.Ancestors(site) {
 		m, err := MemberOf(b, wire.PurposeSite, code, "")
 		if err != nil {
 			return nil, err
@@ -115,10 +115,10 @@ func membersAbove(b *bbolt.Bucket, chart *topology.Chart, site identity.Site) (l
 }
 
 // ChildOf is the child that is a site or has it under its command; the site itself where there is none.
-func ChildOf(b *bbolt.Bucket, chart *topology.Chart, site identity.Site) (identity.Site, error) {
-	members, err := membersAbove(b, chart, site)
+func ChildOf(b *bbolt.Bucket, topo *topology.Chart, site identity.Site) (identity.Site, error) {
+	members, err := membersAbove(b, topo, site)
 	for _, m := range slices.Backward(members) {
-		if child := identity.Site(m.Site); m.State != wire.EnrolMoved && chart.Contains(child, site) {
+		if child := identity.Site(m.Site); m.State != wire.EnrolMoved && topo.Contains(child, site) {
 			return child, nil
 		}
 	}
@@ -126,13 +126,13 @@ func ChildOf(b *bbolt.Bucket, chart *topology.Chart, site identity.Site) (identi
 }
 
 // readReportsOn returns what the children have told of one site.
-func readReportsOn(l *ledger.Handle, chart *topology.Chart, here, site identity.Site) (list []Report, err error) {
+func readReportsOn(l *ledger.Handle, topo *topology.Chart, here, site identity.Site) (list []Report, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
-		members, err := membersAbove(b, chart, site)
+		members, err := membersAbove(b, topo, site)
 		if err != nil {
 			return err
 		}
-		all, err := reportsOf(b, string(here), chart, members)
+		all, err := reportsOf(b, string(here), topo, members)
 		list = slices.DeleteFunc(slices.Concat(all...), func(r Report) bool { return r.Site != string(site) })
 		return err
 	})
@@ -140,17 +140,17 @@ func readReportsOn(l *ledger.Handle, chart *topology.Chart, here, site identity.
 }
 
 // Subtree is WholeSubtree, cut to what a parent takes.
-func Subtree(b *bbolt.Bucket, self *wire.SiteState, foreign ...*wire.SiteState) (*wire.Summary, error) {
-	sum, err := WholeSubtree(b, self, foreign...)
-	return fit(sum), err
+func Subtree(b *bbolt.Bucket, self *wire.SiteState, thirdParty ...*wire.SiteState) (*wire.Summary, error) {
+	sum, err := WholeSubtree(b, self, thirdParty...)
+	return fitSummary(sum), err
 }
 
 // WholeSubtree joins what this site says of itself with its approved children, their links as seen
 // here, and what they last told of theirs: the summary for this site's own parent, and the tree
 // for its console. A site below one that is offline keeps the state last told.
 // foreign are further children, which the register does not know.
-func WholeSubtree(b *bbolt.Bucket, self *wire.SiteState, foreign ...*wire.SiteState) (*wire.Summary, error) {
-	all, err := reports(b, self.GetSite())
+func WholeSubtree(b *bbolt.Bucket, self *wire.SiteState, thirdParty ...*wire.SiteState) (*wire.Summary, error) {
+	all, err := reportsByChild(b, self.GetSite())
 	if err != nil {
 		return nil, err
 	}
@@ -162,14 +162,14 @@ func WholeSubtree(b *bbolt.Bucket, self *wire.SiteState, foreign ...*wire.SiteSt
 	}
 	out := &wire.Summary{Site: self.GetSite(), Sites: []*wire.SiteState{self}}
 	for _, list := range all {
-		named := map[string]bool{self.GetSite(): true}
+		included := map[string]bool{self.GetSite(): true}
 		for _, r := range list {
-			if named[r.Parent] && best[r.Site].SiteState == r.SiteState {
-				out.Sites, named[r.Site] = append(out.Sites, r.SiteState), true
+			if included[r.Parent] && best[r.Site].SiteState == r.SiteState {
+				out.Sites, included[r.Site] = append(out.Sites, r.SiteState), true
 			}
 		}
 	}
-	for _, s := range foreign {
+	for _, s := range thirdParty {
 		if _, taken := best[s.Site]; !taken {
 			out.Sites = append(out.Sites, s)
 		}

@@ -50,7 +50,7 @@ func (l Line) Refused() bool { return l.Code != 0 || l.Text != "" }
 // always lists what has a line whoever asked for it. Commands by people have one in any case; of all others the books tell.
 func always(kind uint16, subjects map[uint16]Subject) bool {
 	switch kind {
-	case register.KindInvite, register.KindDecide, register.KindWithdraw, register.KindKeys, register.KindRenew, register.KindChart,
+	case register.KindInvite, register.KindDecide, register.KindWithdraw, register.KindKeys, register.KindRenew, register.KindTopology,
 		journal.KindNewEpoch, journal.KindExpire, journal.KindShed, journal.KindHold, journal.KindTrimmed, journal.KindHalt, journal.KindResume, issue.KindCommit, KindDisclosure, KindSearch:
 		return true
 	}
@@ -86,7 +86,7 @@ func lineOf(c *ledger.Command, answer ledger.Result, subject Subject) Line {
 	switch {
 	case c.Kind >= 100 && c.Kind < 200:
 		var out *wire.Outcome
-		l.Object, l.What, out = register.About(c.Kind, c.Body, answer.Value)
+		l.Object, l.What, out = register.DescribeCommand(c.Kind, c.Body, answer.Value)
 		code, l.Text = out.GetCode(), out.GetText()
 	case c.Kind == journal.KindHalt || c.Kind == journal.KindResume:
 		l.Object, l.What = journal.About(c.Kind, c.Body)

@@ -52,7 +52,7 @@ func ChineseAction(kind uint16, what string) (action, detail string) {
 		action = phrase("call", call)
 	case kind == approval.KindStep:
 		action, detail = phrase(contextOf(kind), head), phrase("call", call)
-	case kind == register.KindChart:
+	case kind == register.KindTopology:
 		action, detail = phrase("call", "steer"), i18n.Printer{Language: i18n.Chinese}.Message(what)
 	default:
 		if action = phrase(contextOf(kind), what); action != what {

@@ -32,7 +32,7 @@ func TestActionsReadAsChinese(t *testing.T) {
 		{approval.KindStep, "carried out: revoke-site", "执行申请|吊销站点"},
 		{issue.KindCommit, "version 2, 40 bytes, SM3 0a0b", "下发策略|第 2 版，40 字节，SM3 0a0b"},
 		{register.KindDecide, "revoked: disk full", "吊销|disk full"},
-		{register.KindChart, "440106 has moved from 440100 to 440300", "调整级联关系|440106 已从 440100 迁至 440300"},
+		{register.KindTopology, "440106 has moved from 440100 to 440300", "调整级联关系|440106 已从 440100 迁至 440300"},
 		{acts.KindAppend, "triage: take", "认领告警|"},
 		{acts.KindAppendLasting, "incident: opened", "安全事件|新建"},
 		{docstore.KindChange, "saved; unit: u1; roles: duty", "保存|单位 u1，角色 duty"},

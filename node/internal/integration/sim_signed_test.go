@@ -146,7 +146,7 @@ func TestSignedALyingRelayIsCaught(t *testing.T) {
 		d.agreeOn(ids["1"], "440106 440000", d.province, d.county)
 
 		chart := &topology.Chart{Version: 9, Top: "440000"}
-		d.refused(d.county.node.tree.Register.TakeChart(ctx, sure(register.SignChart(chart, d.home.node.Signer()))), "not by the topmost site")
+		d.refused(d.county.node.tree.Register.CommitTopology(ctx, sure(register.SignTopology(chart, d.home.node.Signer()))), "not by the topmost site")
 
 		county := d.county.node
 		orders := &rollingupgrade.Service{Site: county.Site, Tree: &county.Lineage, Ledger: county.Table(schema.TableIssue), Sealer: county.Cred.Sealer}

@@ -130,7 +130,7 @@ func (k *Manager) step(ctx context.Context) (more bool, err error) {
 		return false, err
 	}
 	c := k.cfg.Credentials
-	if !k.cfg.Leads() || !shared.Lists(c.Member.Node) { // who is revoked must not draw what the others will use
+	if !k.cfg.Leads() || !shared.HasNode(c.Member.Node) { // who is revoked must not draw what the others will use
 		return false, nil
 	}
 	top, now := c.IsTop(), time.Now()
@@ -206,7 +206,7 @@ func (k *Manager) RenewRoot(ctx context.Context) ([]*identity.Certificate, error
 	if err := k.adopt(shared); err != nil {
 		return nil, err
 	}
-	if shared.Number != k.adopted || !shared.Lists(k.cfg.Credentials.Member.Node) {
+	if shared.Number != k.adopted || !shared.HasNode(k.cfg.Credentials.Member.Node) {
 		return nil, errBehind
 	}
 	err = k.succeed(ctx, shared)
@@ -236,7 +236,7 @@ func (k *Manager) rootDue(now time.Time) bool {
 		k.undue = now
 		return false
 	}
-	return k.cfg.Register.Met(at) || now.Sub(k.undue) > rootPatience // a monotonic span, which no jump lengthens
+	return k.cfg.Register.ChildConnectedAfter(at) || now.Sub(k.undue) > rootPatience // a monotonic span, which no jump lengthens
 }
 
 // renewAt is two thirds into a certificate's life.

@@ -64,7 +64,7 @@ func (m *Mesh) openRepaired() (*cluster.Cluster, error) {
 
 // otherNodes lists the site's other nodes by this node's state. Each is enrolled there before it gets a vote. known is false if the state cannot tell.
 func (m *Mesh) otherNodes() (others []string, known bool) {
-	roll, err := register.Roll(m.Table(schema.TableRegister))
+	roll, err := register.NodeKeys(m.Table(schema.TableRegister))
 	for node := range roll {
 		if node != m.Cred.Member.Node {
 			others = append(others, node)

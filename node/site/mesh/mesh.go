@@ -52,7 +52,7 @@ func (m *Mesh) connect() error {
 	if err := m.mendStarts(); err != nil {
 		return err
 	}
-	if err := register.Follow(m.Ledger.Table(schema.TableRegister), &m.Lineage); err != nil {
+	if err := register.ActivateTopology(m.Ledger.Table(schema.TableRegister), &m.Lineage); err != nil {
 		return err
 	}
 	m.Auth = peerauth.New(m.Site, m.Ledger.Table(schema.TableRegister), &m.Lineage, m.Cred.Member.Roll)

@@ -35,7 +35,7 @@ func (m *Mesh) recallRoll() {
 // KeepRoll writes NodesFile if the site's nodes have changed. A failure is tried again at the next call.
 func (m *Mesh) KeepRoll(ctx context.Context) {
 	changed := func() (enrol.Roll, bool) {
-		roll, err := register.Roll(m.Table(schema.TableRegister))
+		roll, err := register.NodeKeys(m.Table(schema.TableRegister))
 		kept := m.keptRoll()
 		return roll, err == nil && (len(roll) > 1 || kept != nil) && !maps.Equal(roll, kept)
 	}

@@ -76,11 +76,11 @@ func (d *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 	case link.KindLink:
 		switch {
 		case below:
-			return d.noteKey(p, register.Renewable(d.register, p))
+			return d.noteKey(p, register.CheckRenewer(d.register, p))
 		case own:
 			return d.node(p)
 		case node && !p.Lapsed:
-			return register.Above(d.register, d.tree.Chart(), d.site, p)
+			return register.CheckAncestor(d.register, d.tree.Chart(), d.site, p)
 		case p.Role == identity.RoleGuest:
 			return nil
 		}
@@ -92,7 +92,7 @@ func (d *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 		}
 	case link.KindRenew, link.KindChart:
 		if below {
-			return register.Renewable(d.register, p)
+			return register.CheckRenewer(d.register, p)
 		}
 	case link.KindRaft, link.KindGossip, link.KindForward, link.KindMember, link.KindSegment, link.KindLogCopy:
 		if own {
@@ -100,18 +100,18 @@ func (d *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 		}
 	case link.KindHeartbeat, link.KindHealth:
 		if below {
-			return d.noteKey(p, register.Child(d.register, p))
+			return d.noteKey(p, register.CheckChild(d.register, p))
 		}
 	case link.KindUpload, link.KindIssue, link.KindBackup, link.KindActs, link.KindCases, link.KindFormer:
 		if below {
-			return register.Child(d.register, p)
+			return register.CheckChild(d.register, p)
 		}
 	case link.KindQuery, link.KindBlob, link.KindShelf:
 		switch {
 		case own:
 			return d.node(p)
 		case below:
-			return register.Child(d.register, p)
+			return register.CheckChild(d.register, p)
 		}
 	}
 	return fmt.Errorf("%s has no business with %s streams of %s", p, k, d.site)
@@ -148,7 +148,7 @@ func (d *Authorizer) OldKey(site identity.Site) time.Time {
 
 // node admits a node of this site by the register, or, where that does not know the name yet, by the roll learned.
 func (d *Authorizer) node(p identity.Peer) error {
-	err := register.Node(d.register, p)
+	err := register.CheckNode(d.register, p)
 	if wire.CodeOf(err) != wire.CodeNotFound || p.Key == nil {
 		return err
 	}
@@ -159,7 +159,7 @@ func (d *Authorizer) node(p identity.Peer) error {
 		return nil
 	}
 	if _, ok := d.learned[enrol.AnyNode]; ok { // this node has never heard from its site
-		if listed, fault := register.Roll(d.register); fault == nil && len(listed) == 0 {
+		if listed, fault := register.NodeKeys(d.register); fault == nil && len(listed) == 0 {
 			return nil
 		}
 	}
@@ -168,7 +168,7 @@ func (d *Authorizer) node(p identity.Peer) error {
 
 // Roll is what this node knows of its site's nodes: for others to learn.
 func (d *Authorizer) Roll() (Roll, error) {
-	listed, err := register.Roll(d.register)
+	listed, err := register.NodeKeys(d.register)
 	if err != nil {
 		return nil, err
 	}
@@ -195,7 +195,7 @@ const (
 func (d *Authorizer) Run(ctx context.Context, readmit func()) error {
 	for {
 		changed := d.register.WatchTopic(register.TopicTrust)
-		if err := register.Follow(d.register, d.tree); err != nil {
+		if err := register.ActivateTopology(d.register, d.tree); err != nil {
 			return err
 		}
 		began := time.Now()

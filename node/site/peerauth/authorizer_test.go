@@ -94,8 +94,8 @@ func TestTheParentsReplacedKey(t *testing.T) {
 		}
 	}
 	record := &wire.Parent{Site: "440100", RootFingerprint: make([]byte, wire.DigestBytes)}
-	register.Shows(record, present)
-	register.Shows(record, stolen) // does not count: it is older
+	register.RecordParentKey(record, present)
+	register.RecordParentKey(record, stolen) // does not count: it is older
 	b, err := proto.Marshal(record)
 	if err != nil {
 		t.Fatal(err)

@@ -45,7 +45,7 @@ const lookEvery = time.Second
 
 // Chart is the one that this site holds; before the first, one of version 0.
 func (h *Planner) Chart() (topology.Chart, error) {
-	c, _, err := register.Chart(h.Ledger)
+	c, _, err := register.LoadTopology(h.Ledger)
 	if c == nil {
 		return topology.Chart{Top: h.Top}, err
 	}
@@ -54,7 +54,7 @@ func (h *Planner) Chart() (topology.Chart, error) {
 
 // draft begins the next chart. current says that the one held is signed with the present root.
 func (h *Planner) draft() (d *draft, current bool, err error) {
-	held, signed, err := register.Chart(h.Ledger)
+	held, signed, err := register.LoadTopology(h.Ledger)
 	if err != nil {
 		return nil, false, err
 	}
@@ -66,9 +66,9 @@ func (h *Planner) publish(ctx context.Context, c *topology.Chart) error {
 	if c == nil {
 		return nil
 	}
-	signed, err := register.SignChart(c, h.Signer)
+	signed, err := register.SignTopology(c, h.Signer)
 	if err == nil {
-		err = h.Register.TakeChart(ctx, signed)
+		err = h.Register.CommitTopology(ctx, signed)
 	}
 	if err == nil {
 		h.Logger.Info("the tree has another chart", "version", c.Version, "change", c.Note)
@@ -156,23 +156,23 @@ func (h *Planner) step(ctx context.Context) error {
 
 // Export writes the signed chart as text, to be carried to a site that no line reaches.
 func (h *Planner) Export() (string, error) {
-	_, signed, err := register.Chart(h.Ledger)
+	_, signed, err := register.LoadTopology(h.Ledger)
 	if err != nil {
 		return "", err
 	}
 	if signed == nil {
 		return "", wire.Refuse(wire.CodeNotFound, "%s holds no chart: the tree is as its codes say", h.Site)
 	}
-	return register.FormatChart(signed)
+	return register.FormatTopology(signed)
 }
 
 // Import takes what Export wrote elsewhere. The topmost site, on this word of a person, also takes a chart of its earlier root, and signs it anew.
 func (h *Planner) Import(ctx context.Context, text string) (topology.Chart, error) {
-	signed, err := register.ParseChart(text)
+	signed, err := register.ParseTopology(text)
 	if err != nil {
 		return topology.Chart{}, err
 	}
-	c, _, err := register.OpenChart(signed, h.Roots, time.Now())
+	c, _, err := register.VerifyTopology(signed, h.Roots, time.Now())
 	if err != nil {
 		return topology.Chart{}, err
 	}
@@ -183,7 +183,7 @@ func (h *Planner) Import(ctx context.Context, text string) (topology.Chart, erro
 		c.Version, c.Note = c.Version+1, fmt.Sprintf("chart %d is taken back from below", c.Version)
 		err = h.publish(ctx, c)
 	default:
-		err = h.Register.TakeChart(ctx, signed)
+		err = h.Register.CommitTopology(ctx, signed)
 	}
 	return *c, err
 }

@@ -32,7 +32,7 @@ func (t *Tree) openSteering() {
 		Home:  func() identity.Site { return identity.Site(t.Enrolment().GetSite()) },
 		Heard: func() time.Time { return t.Up.heartbeat().Last },
 	}
-	t.Serve(link.KindChart, t.Register.ServeChart)
+	t.Serve(link.KindChart, t.Register.ServeTopology)
 	t.Health.Add("topology", t.check)
 	t.Gauge("fengsui_clocks_off", "Links below this site whose two clocks are too far apart.", func() uint64 {
 		_, count := t.clocksOff()
@@ -45,7 +45,7 @@ func (t *Tree) knock(ctx context.Context, at identity.Site) error {
 	if err != nil {
 		return err
 	}
-	return t.Register.Knock(ctx, s)
+	return t.Register.CheckUplink(ctx, s)
 }
 
 // AskAbove opens a stream for a certificate to the parent, from any node of the site.

@@ -240,7 +240,7 @@ func (t *Tree) loops(way topology.Way, leave func()) ([]func(context.Context) er
 	t.Up.set(line, up, beat)
 	loops := []func(context.Context) error{
 		line.Run, up.Run, t.withEachChart(down.Run), asked.Run, beat.Run,
-		func(ctx context.Context) error { return t.Register.KeepChart(ctx, open(link.KindChart)) },
+		func(ctx context.Context) error { return t.Register.WatchTopology(ctx, open(link.KindChart)) },
 		func(ctx context.Context) error {
 			if t.selector.Watch(ctx, way); ctx.Err() == nil {
 				line.Leave()
@@ -331,7 +331,7 @@ func (t *Tree) rememberParent(ctx context.Context, nodes []*wire.NodeAddress) {
 		p.Nodes = slices.SortedFunc(slices.Values(nodes), func(a, b *wire.NodeAddress) int { return strings.Compare(a.GetNode(), b.GetNode()) })
 	}
 	if s := t.Up.parent.get(); s != nil {
-		register.Shows(p, s.Peer())
+		register.RecordParentKey(p, s.Peer())
 	}
 	if err := t.Register.SetParent(ctx, p); err != nil && ctx.Err() == nil && !errors.Is(err, cluster.ErrNoLeader) {
 		t.Log.Warn("the parent's addresses could not be written down", "error", err)
