@@ -10,8 +10,9 @@ import (
 	"fengsui/federation/topology"
 )
 
-// DescribeCommand tells a site's audit whom a command is about, what was asked for, and what the table answered (value, which a
-// command that was refused for its form has not). Every replica writes down what it says: its words are a file format.
+// DescribeCommand returns the audit fields for a command: its object, the requested action, and the table's outcome,
+// which is decoded from value. A command that was rejected as malformed has no value. Every replica stores the returned
+// text, so it must never change.
 func DescribeCommand(kind uint16, body, value []byte) (object, action string, outcome *wire.Outcome) {
 	outcome = &wire.Outcome{Code: wire.CodeOK}
 	if proto.Unmarshal(value, outcome) != nil {

@@ -16,7 +16,8 @@ func fingerprint(k *gmcrypto.PublicKey) []byte {
 	return f[:]
 }
 
-// buildClaim checks a request to enrol against the key the channel proved and against this site's place in the tree.
+// buildClaim turns an enrolment request into a command, after checking it against the channel's authenticated key and
+// this site's position in the tree.
 func (s *Server) buildClaim(peer identity.Peer, req *wire.EnrolRequest) (*wire.CommandClaim, identity.Request, error) {
 	var r identity.Request
 	if _, err := wire.CheckVersion(req.GetVersion()); err != nil {
@@ -39,7 +40,7 @@ func (s *Server) buildClaim(peer identity.Peer, req *wire.EnrolRequest) (*wire.C
 	}, r, nil
 }
 
-// enrol answers a request to enrol, now and again when the decision falls.
+// enrol answers an enrolment request with its current state, and again when it is decided.
 func (s *Server) enrol(ctx context.Context, c *wire.Conn, peer identity.Peer, req *wire.EnrolRequest, onVerified func()) error {
 	cmd, r, err := s.buildClaim(peer, req)
 	if err != nil {
@@ -82,12 +83,12 @@ func (s *Server) enrol(ctx context.Context, c *wire.Conn, peer identity.Peer, re
 	return s.awaitDecision(ctx, c, m, r.Key)
 }
 
-// awaitDecision tells the newcomer what has been decided about it, as often as that changes, until it is decided or the newcomer
-// leaves.
+// awaitDecision sends the enrolment state to the applicant each time it changes, until the request is decided or the
+// applicant disconnects.
 func (s *Server) awaitDecision(ctx context.Context, c *wire.Conn, m *wire.Member, key *gmcrypto.PublicKey) error {
 	ctx, cancel := context.WithCancel(ctx)
 	disconnected := make(chan struct{})
-	go func() { // waited for below
+	go func() { // the deferred function waits for it
 		defer close(disconnected)
 		var more wire.RegisterUp
 		_ = c.Read(&more)
@@ -125,10 +126,11 @@ func (s *Server) awaitDecision(ctx context.Context, c *wire.Conn, m *wire.Member
 	}
 }
 
-// lastChangedAt orders what became of a member.
+// lastChangedAt returns the time of the member's latest request or decision.
 func lastChangedAt(m *wire.Member) int64 { return max(m.GetAskedAt(), m.GetDecidedAt()) }
 
-// reply tells the state of an enrolment, with everything the newcomer needs once it is in.
+// reply sends the state of an enrolment. For an approved one it includes the certificate chain and, for a node, the
+// site's secrets.
 func (s *Server) reply(c *wire.Conn, m *wire.Member, key *gmcrypto.PublicKey) error {
 	r := &wire.EnrolReply{State: m.State, Site: string(s.cfg.Site), Text: m.Reason}
 	for _, n := range s.cfg.Nodes() {

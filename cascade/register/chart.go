@@ -21,18 +21,18 @@ import (
 
 const topologyLabel gmcrypto.Label = "fengsui chart v1"
 
-// Trust checks a chain of certificates, leaf first, against this site's trust anchors.
+// Trust verifies a certificate chain, leaf first, against this site's trust anchors.
 type Trust interface {
 	Verify(chain []*identity.Certificate, now time.Time) (identity.Peer, error)
 }
 
-// Signer signs with the site's key; Chain is the site's certificate and those above it.
+// Signer signs with the site's key. Chain returns the site's certificate and those of its issuers.
 type Signer interface {
 	Sign(label gmcrypto.Label, msg []byte) ([]byte, error)
 	Chain() [][]byte
 }
 
-// SignTopology signs a chart. Only the topmost site's signature is believed.
+// SignTopology signs a topology document. Verifiers accept only the top site's signature.
 func SignTopology(c *topology.Chart, signer Signer) (*wire.SignedChart, error) {
 	body, err := json.Marshal(c)
 	if err != nil {
@@ -45,7 +45,8 @@ func SignTopology(c *topology.Chart, signer Signer) (*wire.SignedChart, error) {
 	return &wire.SignedChart{Body: body, Signature: signature, Chain: signer.Chain()}, nil
 }
 
-// VerifyTopology returns a chart that the topmost site has signed, and the root by which it did.
+// VerifyTopology checks that the top site signed the topology document. It returns the document and the root
+// certificate that signed it.
 func VerifyTopology(signed *wire.SignedChart, trust Trust, now time.Time) (*topology.Chart, *identity.Certificate, error) {
 	chain, err := parseChain(signed.GetChain())
 	if err != nil {
@@ -70,13 +71,13 @@ func VerifyTopology(signed *wire.SignedChart, trust Trust, now time.Time) (*topo
 
 const topologyPEMType = "FENGSUI CHART"
 
-// FormatTopology writes a signed chart as text.
+// FormatTopology encodes a signed topology document as PEM text.
 func FormatTopology(signed *wire.SignedChart) (string, error) {
 	b, err := encode(signed)
 	return string(pem.EncodeToMemory(&pem.Block{Type: topologyPEMType, Bytes: b})), err
 }
 
-// ParseTopology reads what FormatTopology wrote; it believes nothing.
+// ParseTopology decodes the output of FormatTopology. It does not verify the signature.
 func ParseTopology(text string) (*wire.SignedChart, error) {
 	signed := &wire.SignedChart{}
 	if block, _ := pem.Decode([]byte(text)); block == nil || block.Type != topologyPEMType || proto.Unmarshal(block.Bytes, signed) != nil {
@@ -85,7 +86,7 @@ func ParseTopology(text string) (*wire.SignedChart, error) {
 	return signed, nil
 }
 
-// LoadTopology returns the chart that this replica holds, read and as it was signed; nil when there is none.
+// LoadTopology returns this replica's topology document in parsed and in signed form. Both are nil if there is none.
 func LoadTopology(l *ledger.Handle) (*topology.Chart, *wire.SignedChart, error) {
 	stored, err := readTopologyRecord(l)
 	if err != nil || stored.Chart == nil {
@@ -95,7 +96,7 @@ func LoadTopology(l *ledger.Handle) (*topology.Chart, *wire.SignedChart, error) 
 	return c, stored.Chart, err
 }
 
-// ActivateTopology puts the chart that this replica holds into force, unless it is already.
+// ActivateTopology sets this replica's topology document on tree, unless tree already has it.
 func ActivateTopology(l *ledger.Handle, tree *topology.Lineage) error {
 	c, _, err := LoadTopology(l)
 	if err == nil && !reflect.DeepEqual(c, tree.Chart()) {
@@ -104,7 +105,8 @@ func ActivateTopology(l *ledger.Handle, tree *topology.Lineage) error {
 	return err
 }
 
-// CommitTopology commits a chart, whoever brings it. CodeStaleVersion means that a newer one is held, or another of that version.
+// CommitTopology verifies and commits a topology document from any source. CodeStaleVersion means that a newer
+// document, or a different one of the same version, is already stored.
 func (s *Server) CommitTopology(ctx context.Context, signed *wire.SignedChart) error {
 	stored, err := readTopologyRecord(s.cfg.Ledger)
 	if err != nil || signed == nil || proto.Equal(signed, stored.Chart) {
@@ -118,12 +120,13 @@ func (s *Server) CommitTopology(ctx context.Context, signed *wire.SignedChart) e
 	if !isNewerTopology(cmd, stored) {
 		return wire.Refuse(wire.CodeStaleVersion, "this chart is version %d, and %d is held", c.Version, stored.GetVersion())
 	}
-	cmd.Chart = &wire.SignedChart{Body: signed.Body, Signature: signed.Signature, Chain: signed.Chain} // without what a relay has added
+	cmd.Chart = &wire.SignedChart{Body: signed.Body, Signature: signed.Signature, Chain: signed.Chain} // drops any fields that a relay added
 	_, err = s.propose(ctx, KindTopology, cmd)
 	return err
 }
 
-// handleTopologyOffer takes a peer's chart. One that is older or not believed costs nothing but itself: the peer may be the one who has to learn.
+// handleTopologyOffer commits the topology document that a peer offers. An older or untrusted document is ignored and
+// the session continues, because the peer may be the side that is out of date.
 func (s *Server) handleTopologyOffer(ctx context.Context, offer *wire.ChartOffer) error {
 	switch err := s.CommitTopology(ctx, offer.GetChart()); wire.CodeOf(err) {
 	case wire.CodeOK, wire.CodeStaleVersion:
@@ -136,8 +139,9 @@ func (s *Server) handleTopologyOffer(ctx context.Context, offer *wire.ChartOffer
 	return nil
 }
 
-// ServeTopology tells a site below the chart, now and whenever it changes, and whether it may hold its line here. It closes conn. A site that was moved away
-// is told too: it may not have heard.
+// ServeTopology sends the topology document to a site below, at once and after every change, together with whether that
+// site may use this one as its uplink. It closes conn. A site that was moved to another parent is served too, because
+// it may not know of the move yet.
 func (s *Server) ServeTopology(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	return s.serve(ctx, conn, peer, func(ctx context.Context, c *wire.Conn, up *wire.RegisterUp) error {
 		if up.GetChart() == nil {
@@ -150,7 +154,7 @@ func (s *Server) ServeTopology(ctx context.Context, conn net.Conn, peer identity
 		defer cancel()
 		reader := task.Group{Stop: cancel}
 		reader.Go(func() {
-			_ = c.Read(&wire.RegisterUp{}) // nothing more is to come but the end
+			_ = c.Read(&wire.RegisterUp{}) // only the end of the stream is expected
 			cancel()
 		})
 		err := s.sendTopologyUpdates(ctx, c, peer, up.GetChart().GetChart())
@@ -187,12 +191,13 @@ func (s *Server) sendTopologyUpdates(ctx context.Context, c *wire.Conn, peer ide
 	}
 }
 
-// CheckUplink compares charts with a site above over conn, which it closes, and is nil when this site may hold its line there.
+// CheckUplink exchanges topology documents with a site above over conn, which it closes. It returns nil if this site
+// may use that site as its uplink.
 func (s *Server) CheckUplink(ctx context.Context, conn net.Conn) error {
 	return s.exchangeTopology(ctx, conn, true)
 }
 
-// WatchTopology hears of charts from the site at which the line is held, until ctx ends, and then returns nil.
+// WatchTopology receives topology updates from the uplink site until ctx ends, and then returns nil.
 func (s *Server) WatchTopology(ctx context.Context, open func(context.Context) (net.Conn, error)) error {
 	wire.Keep(ctx, func(ctx context.Context) (bool, error) {
 		conn, err := open(ctx)

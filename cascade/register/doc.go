@@ -1,45 +1,44 @@
-// Package register lets a site join its parent, and a node its site, and keeps
-// both known afterwards: invites, enrolment, approval and revocation, the
-// heartbeat with its subtree summary, and the link state of every child.
+// Package register enrols a site at its parent and a node at its site, and tracks both afterwards. It covers invites,
+// enrolment, approval and revocation, the heartbeat with its subtree summary, and the link state of every child.
 //
 // # API
 //
 //	NewTable() *Table                                  // kinds 100–110; fsm.Spec{Name: "register", Kinds: register.Kinds(), Table: …}
-//	FormatToken(*wire.Token) (string, error); ParseToken(string) (*wire.Token, error)   // *TokenError says where
-//	VerifyParent(token, now) func([]*identity.Certificate) (identity.Peer, error)       // channel.Config.Verify of an enrolling guest
+//	FormatToken(*wire.Token) (string, error); ParseToken(string) (*wire.Token, error)   // *TokenError gives the position
+//	VerifyParent(token, now) func([]*identity.Certificate) (identity.Peer, error)       // channel.Config.Verify of an enrolling peer
 //	NewServer(ServerConfig) (*Server, error)
-//	    Serve(ctx, conn, peer) error                   // one stream: an enrolment or a heartbeat session
-//	    Run(ctx) error                                 // blocks: sets links offline whose session died with its node
+//	    ServeEnrol, ServeHeartbeats                    // each serves one stream
+//	    Run(ctx) error                                 // blocks; marks links offline whose session died with its node
 //	    Invite(ctx, Invitation) (token string, err error)
-//	    Approve, Reject, Revoke(ctx, Decision) error   // of a site, or of a node
+//	    Approve, Reject, Revoke(ctx, Decision) error   // for a site or a node
 //	    SetParent(ctx, *wire.Parent) error             // the site's own record of its parent
-//	    Allow(peer) error                              // nil for this site's nodes and nodes of approved children
-//	Enrol(ctx, EnrolConfig) (*Enrolled, error)         // client; blocks until decided; safe to call again for ever
+//	Enrol(ctx, EnrolConfig) (*Enrolled, error)         // client; blocks until decided; idempotent
 //	NewHeartbeat(HeartbeatConfig) (*Heartbeat, error)  // client; Run(ctx) error
+//	peers.go: CheckNode, CheckChild, CheckRenewer, CheckAncestor (authorization of peers)
 //	health.go: EncodeHealth, DecodeHealth, ReportHealth and Server.ServeHealth (a child without a leader), Server.Refresh
-//	view.go: Members, MemberOf, Invites, ParentOf, Reports, ChildOf, WholeSubtree, Subtree
+//	view.go, view_tree.go: Members, MemberOf, Invites, ParentOf, Reports, ChildOf, WholeSubtree, Subtree
 //
-// Ports the node supplies: a [ledger.Handle], [Issuer] (signs with the site
-// key), [Secrets] (seals the site's secrets to a node).
+// The node supplies a [ledger.Handle], an [Issuer] (signs with the site key) and [Secrets] (encrypts the site's secrets
+// for a node).
 //
-// # The chart
+// # The topology document
 //
-// The register also keeps who stands below whom where codes do not say it: signed by the topmost site,
-// passed from site to site (chart.go), and made into members (table_chart.go).
+// The register also stores the topology document, which records where the tree of sites differs from the tree that the
+// site codes imply. The top site signs it, sites pass it to each other (topology.go), and each site updates its members
+// from it (table_topology.go).
 //
-// # What it does not do
+// # Out of scope
 //
-// It holds no key, opens no connection and starts no replication: adding an
-// enrolled node to the Raft group is the node's business.
+// The package holds no key, opens no connection and starts no replication. The caller adds an enrolled node to the Raft
+// group.
 //
 // # The token secret
 //
-// It is in the token only. The table stores verifier = SM3(secret); the
-// enrolling side proves it with HMAC-SM3(verifier, transcript), where the
-// transcript covers the request and the key the channel authenticated, so the
-// proof cannot be used on another channel. See proof.go.
+// Only the token contains the secret. The table stores verifier = SM3(secret). The enrolling side proves that it knows
+// the secret with HMAC-SM3(verifier, transcript). The transcript covers the request and the key that the channel
+// authenticated, so the proof cannot be replayed on another channel. See proof.go.
 //
 // # Concurrency
 //
-// All methods may be called from any goroutine.
+// All methods are safe for concurrent use.
 package register

@@ -13,46 +13,43 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// EnrolConfig is what an enrolment needs. All fields are required but Addresses, Pending and
-// Retry.
+// EnrolConfig configures Enrol. All fields are required except Addresses, Pending, Retry and Now.
 type EnrolConfig struct {
 	Token *wire.Token
-	// Request is the certificate request (identity.NewRequest): for a site the key of its
-	// authority, for a node the node's key. The same request, and so the same key, must be
-	// given when an enrolment is taken up again.
+	// Request is the certificate request (identity.NewRequest) for a site's CA key or for a node's key. A resumed
+	// enrolment must use the same request, and thus the same key.
 	Request []byte
-	// ChannelKey is the public key with which the streams Open returns are authenticated.
+	// ChannelKey is the public key that authenticates the streams returned by Open.
 	ChannelKey *gmcrypto.PublicKey
-	Name       string   // of the site, for people; of the node, for a node
+	Name       string   // a site's display name, or a node's name
 	Addresses  []string // where the enrolling node can be reached
 	// Open returns a new stream to a node of the inviting site.
 	Open func(ctx context.Context) (net.Conn, error)
-	// Pending is told, at least once, that a person's decision is waited for.
+	// Pending is called at least once while the request waits for an operator's decision.
 	Pending func(text string)
-	// Retry is told why another attempt is made.
+	// Retry is called with the error that causes another attempt.
 	Retry func(err error)
 	Now   func() time.Time // default time.Now
 }
 
-// Enrolled is what an approved newcomer has.
+// Enrolled is the result of an approved enrolment.
 type Enrolled struct {
-	Site      identity.Site           // that let it in
+	Site      identity.Site           // the approving site
 	Chain     []*identity.Certificate // own certificate first, root last; verified
-	Secrets   []byte                  // for a node: the site's secrets, sealed to its key
-	Addresses []string                // of the site that let it in
+	Secrets   []byte                  // for a node: the site's secrets, encrypted to its key
+	Addresses []string                // addresses of the approving site
 }
 
 // Bounds of the pause between attempts.
 const (
 	retryMin = 200 * time.Millisecond
 	retryMax = 5 * time.Second
-	// replicaLag is how long an invite may be unknown to a node before that is believed.
+	// replicaLag is how long "invite unknown" is retried, because the answering replica may not have the invite yet.
 	replicaLag = 3 * time.Second
 )
 
-// Enrol asks until it is let in, or refused for good, or ctx ends. It is safe to call again
-// with the same request for ever: an answer that was lost is given again. A refusal is an
-// *wire.Error.
+// Enrol retries until the request is approved or permanently refused, or ctx ends. It is idempotent: calling it again
+// with the same request, at any later time, returns an answer that was lost. A refusal is a *wire.Error.
 func Enrol(ctx context.Context, cfg EnrolConfig) (*Enrolled, error) {
 	if cfg.Token == nil || cfg.ChannelKey == nil || cfg.Open == nil || cfg.Name == "" {
 		return nil, errors.New("enrolling: token, channel key, open and name are required")
@@ -70,7 +67,7 @@ func Enrol(ctx context.Context, cfg EnrolConfig) (*Enrolled, error) {
 	retry, began := task.Backoff{First: retryMin, Max: retryMax, Jitter: true}, cfg.Now()
 	for {
 		done, err := attemptEnrol(ctx, cfg, r)
-		// The node asked may not have heard of a fresh invite yet.
+		// The answering node may not have applied a new invite yet.
 		mayLag := wire.CodeOf(err) == wire.CodeInviteUnknown && cfg.Now().Sub(began) < replicaLag
 		switch {
 		case err == nil:
@@ -89,7 +86,7 @@ func Enrol(ctx context.Context, cfg EnrolConfig) (*Enrolled, error) {
 	}
 }
 
-// isPermanent tells refusals that asking again cannot change.
+// isPermanent reports whether err is a refusal that a retry cannot change.
 func isPermanent(err error) bool {
 	switch wire.CodeOf(err) {
 	case wire.CodeInternal, wire.CodeUnavailable, wire.CodeBusy, wire.CodeDeadline:
@@ -98,7 +95,7 @@ func isPermanent(err error) bool {
 	return true
 }
 
-// attemptEnrol asks once and waits for the decision as long as the stream lasts.
+// attemptEnrol sends the request once and waits for the decision while the stream stays open.
 func attemptEnrol(ctx context.Context, cfg EnrolConfig, r identity.Request) (*Enrolled, error) {
 	conn, err := cfg.Open(ctx)
 	if err != nil {
@@ -148,8 +145,8 @@ func attemptEnrol(ctx context.Context, cfg EnrolConfig, r identity.Request) (*En
 	}
 }
 
-// verifyApproval verifies what the inviting site gave: the chain must end in the token's root and
-// certify the key that was asked for, under the name that was asked for.
+// verifyApproval verifies the inviting site's reply. The chain must end in the token's root and certify the requested
+// key under the requested name.
 func verifyApproval(cfg EnrolConfig, r identity.Request, reply *wire.EnrolReply) (*Enrolled, error) {
 	e := &Enrolled{Site: identity.Site(reply.GetSite()), Secrets: reply.GetSecrets(), Addresses: reply.GetAddresses()}
 	var err error
@@ -164,6 +161,6 @@ func verifyApproval(cfg EnrolConfig, r identity.Request, reply *wire.EnrolReply)
 	if peer.Site != r.Site || peer.Node != r.Node || !peer.Key.Equal(r.Key) || e.Site != identity.Site(cfg.Token.Parent) {
 		return nil, wire.Refuse(wire.CodeSignature, "the answer of %s certifies %s, not the key asked for", e.Site, peer)
 	}
-	e.Chain = peer.Chain // up to the root that the token names, whatever came before that
+	e.Chain = peer.Chain // ends at the token's root; any certificates beyond it are dropped
 	return e, nil
 }

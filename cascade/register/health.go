@@ -14,16 +14,17 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// urgentBurst is how many changes of problems below one child are committed at once. Further ones wait as counts do.
+// urgentBurst is how many changes to the problems of one child's subtree may be committed without delay. Further
+// changes wait for countsCommitInterval.
 const urgentBurst = 3
 
-// EncodeHealth gives the form in which health travels. Nil stays nil.
+// EncodeHealth returns the wire encoding of h, or nil if h is nil.
 func EncodeHealth(h *wire.SiteHealth) []byte {
-	b, _ := proto.Marshal(h) // only text that is not UTF-8 fails, and reads as unknown then
+	b, _ := proto.Marshal(h) // fails only on invalid UTF-8; the health then reads as unknown
 	return b
 }
 
-// DecodeHealth returns nil for a site that reports nothing, or nothing readable.
+// DecodeHealth decodes a site's health. It returns nil if b is empty, too large or invalid.
 func DecodeHealth(b []byte) *wire.SiteHealth {
 	h := &wire.SiteHealth{}
 	if len(b) == 0 || len(b) > wire.HealthBytesMax || proto.Unmarshal(b, h) != nil || h.Check() != nil {
@@ -41,7 +42,7 @@ func briefHealth(b []byte) []byte {
 	return EncodeHealth(h)
 }
 
-// sameProblems tells whether two summaries of one shape name the same problems, whatever their figures and details.
+// sameProblems reports whether two summaries of the same shape list the same problems, ignoring statistics and details.
 func sameProblems(a, b *wire.Summary) bool {
 	return slices.EqualFunc(a.Sites, b.Sites, func(x, y *wire.SiteState) bool {
 		if bytes.Equal(x.Health, y.Health) {
@@ -54,7 +55,8 @@ func sameProblems(a, b *wire.Summary) bool {
 	})
 }
 
-// allowUrgentCommit tells whether a change of problems below a child may be committed ahead of the pace of counts.
+// allowUrgentCommit reports whether the rate limit lets a change to the problems of a child's subtree be committed
+// before countsCommitInterval has passed.
 func (s *Server) allowUrgentCommit(site identity.Site, now time.Time) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -64,17 +66,18 @@ func (s *Server) allowUrgentCommit(site identity.Site, now time.Time) bool {
 	return s.urgentLimiters[site].AllowN(now, 1)
 }
 
-// cacheSummary keeps a child's newest summary in memory while it has a session here.
+// cacheSummary keeps a child's newest summary in memory while the child has a session on this node.
 func (s *Server) cacheSummary(site identity.Site, sum *wire.Summary) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.latestSummaries[site] = sum
 }
 
-// Refresh replaces the health of the sites below by what their sessions on this node have last told, and by nothing where there is none.
-// It is for a site that cannot commit, whose ledger holds only old reports.
+// Refresh replaces the health of the sites below with the latest values from the heartbeat sessions on this node, and
+// clears it for sites without a session. It is meant for a site that cannot commit, whose ledger holds only stale
+// reports.
 func (s *Server) Refresh(sum *wire.Summary) {
-	reported := map[[2]string][]byte{} // by child and site: a child speaks only for what hangs below it
+	reported := map[[2]string][]byte{} // keyed by child and site, so a child can report only on its own subtree
 	s.mu.Lock()
 	for child, latest := range s.latestSummaries {
 		for _, x := range latest.Sites {
@@ -94,7 +97,7 @@ func (s *Server) Refresh(sum *wire.Summary) {
 	}
 }
 
-// ReportHealth tells the parent the health of a site that has no leader, and so no heartbeat. It closes conn.
+// ReportHealth sends the parent the health of a site that has no leader, and therefore no heartbeat. It closes conn.
 func ReportHealth(ctx context.Context, conn net.Conn, site identity.Site, health []byte) error {
 	defer wire.Bind(ctx, conn)()
 	c := wire.NewConn(conn)
@@ -112,7 +115,8 @@ func ReportHealth(ctx context.Context, conn net.Conn, site identity.Site, health
 	return nil
 }
 
-// ServeHealth takes one ReportHealth, and closes conn. The child's link stays offline. While it is online the report is of a minority, and ignored.
+// ServeHealth handles one ReportHealth call and closes conn. The child's link stays offline. If the link is online, the
+// report comes from a minority of the child's nodes and is ignored.
 func (s *Server) ServeHealth(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	return s.serve(ctx, conn, peer, func(ctx context.Context, c *wire.Conn, up *wire.RegisterUp) error {
 		reported := up.GetHeartbeat().GetSummary()
@@ -129,7 +133,7 @@ func (s *Server) ServeHealth(ctx context.Context, conn net.Conn, peer identity.P
 	})
 }
 
-// commitOfflineHealth commits an offline child's last summary again, with new health.
+// commitOfflineHealth commits an offline child's last summary again, with the new health.
 func (s *Server) commitOfflineHealth(ctx context.Context, site identity.Site, health []byte) error {
 	m, err := readMember(s.cfg.Ledger, wire.PurposeSite, site, "")
 	if err != nil || m.GetLink().GetOnline() {

@@ -14,28 +14,30 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// HeartbeatConfig is what a Heartbeat needs. All fields are required but OnReply.
+// HeartbeatConfig configures a Heartbeat. All fields are required except OnReply.
 type HeartbeatConfig struct {
 	// Open returns a new stream to the parent site; it may block until there is a link.
 	Open func(ctx context.Context) (net.Conn, error)
-	// Summary returns what this site knows of its subtree, itself first; see WholeSubtree. What a parent would not take is left out.
+	// Summary returns the state of this site's subtree, starting with the site itself; see WholeSubtree. The result is
+	// trimmed to the size that a parent accepts.
 	Summary func() (*wire.Summary, error)
-	// OnReply is told each answer: the parent's present nodes, for the record of the parent.
+	// OnReply is called with each reply. A reply lists the parent's current nodes, so that the record of the parent can
+	// be updated.
 	OnReply func(*wire.HeartbeatReply)
 	Logger  *slog.Logger
 }
 
-// Heartbeat keeps a session with the parent: the child's side of the link state.
+// Heartbeat maintains a child's heartbeat session with its parent.
 type Heartbeat struct {
 	cfg   HeartbeatConfig
 	mu    sync.Mutex
 	state HeartbeatState
 }
 
-// HeartbeatState is how the session with the parent stands.
+// HeartbeatState is the state of the session with the parent.
 type HeartbeatState struct {
 	Connected bool
-	Since     time.Time     // of Connected
+	Since     time.Time     // when Connected last changed
 	Last      time.Time     // last answer
 	RoundTrip time.Duration // of the last answer
 	Offset    time.Duration // parent's clock minus ours
@@ -53,14 +55,14 @@ func NewHeartbeat(cfg HeartbeatConfig) (*Heartbeat, error) {
 	return &Heartbeat{cfg: cfg}, nil
 }
 
-// State returns how the session stands.
+// State returns the current state of the session.
 func (h *Heartbeat) State() HeartbeatState {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return h.state
 }
 
-// Run keeps a session until ctx ends, and then returns nil.
+// Run maintains a session, reconnecting as needed, until ctx ends. It then returns nil.
 func (h *Heartbeat) Run(ctx context.Context) error {
 	wire.Keep(ctx, func(ctx context.Context) (bool, error) {
 		answered, err := h.runSession(ctx)
@@ -125,11 +127,12 @@ func (h *Heartbeat) runSession(ctx context.Context) (answered bool, err error) {
 	}
 }
 
-// minOffsetChange is the least change of an offset that is worth a new summary.
+// minOffsetChange is the smallest change of the clock offset that justifies a new summary.
 const minOffsetChange = 10 * time.Millisecond
 
-// recordReply estimates the clock offset as the parent's time against the middle of the round trip, which is right to within half of that trip. The
-// estimate stands until an answer contradicts it, so one that was held up on the way raises no alarm.
+// recordReply updates the session state from a reply. It estimates the clock offset as the parent's time minus the
+// midpoint of the round trip, which is accurate to half the round trip. The estimate is kept until a reply contradicts
+// it, so a delayed reply raises no alarm.
 func (h *Heartbeat) recordReply(sent, received time.Time, r *wire.HeartbeatReply) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -9,13 +9,13 @@ import (
 
 const proofLabel = "fengsui enrol v1"
 
-// Verifier is what the inviting site stores of a token's secret: enough to check a proof, and
-// never the secret.
+// Verifier returns the hash of a token's secret. The inviting site stores this hash, which is enough to check a proof,
+// and never the secret.
 func Verifier(secret []byte) [wire.DigestBytes]byte { return gmcrypto.SM3(secret) }
 
-// proof is HMAC-SM3 under the verifier over the transcript: every field of the request, and the
-// key the secure channel authenticated the enrolling side with. Each part is preceded by its
-// length, so that no two requests have one transcript.
+// proof returns the HMAC-SM3 of the transcript, keyed with the verifier. The transcript is every field of the request
+// and the key with which the secure channel authenticated the enrolling side. Each part is length-prefixed, so no two
+// requests have the same transcript.
 func proof(verifier []byte, r *wire.EnrolRequest, channelKey []byte) [wire.DigestBytes]byte {
 	var b []byte
 	add := func(p []byte) {

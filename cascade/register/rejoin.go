@@ -9,7 +9,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// isUnderOtherRoot tells whether a child's certificate on record does not lead to the present root: this site has joined a parent since.
+// isUnderOtherRoot reports whether a child's stored certificate does not chain to the current root. That happens when
+// this site joined a parent after certifying the child.
 func (s *Server) isUnderOtherRoot(m *wire.Member) bool {
 	chain, err := parseChain(m.Chain)
 	if err != nil || m.Purpose != wire.PurposeSite || m.State != wire.EnrolApproved || m.Standby {
@@ -19,7 +20,7 @@ func (s *Server) isUnderOtherRoot(m *wire.Member) bool {
 	return errors.Is(err, identity.ErrUntrusted)
 }
 
-// recertify certifies the key on record again, under the present root.
+// recertify certifies the member's stored key again, under the current root.
 func (s *Server) recertify(ctx context.Context, m *wire.Member, r identity.Request, request []byte) (*wire.Member, error) {
 	chain, err := s.certify(ctx, r, &wire.WardRequest{Request: request, Name: m.Name})
 	if err != nil {

@@ -10,25 +10,28 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// FirstRelease names the only release whose sites cannot deliver records to this one, nor take them from it.
+// FirstRelease names the only release whose sites cannot exchange records with this release.
 const FirstRelease = "7c67176"
 
-// tooOldVersion stands in a summary for the version of a site that runs the first release. Sites above pass it on like any version.
+// tooOldVersion replaces, in a summary, the version of a site that runs the first release. Sites above forward it like
+// any other version.
 const tooOldVersion = FirstRelease + " (too old)"
 
-// enrolVersion in a request says that the newcomer is later than the first release. Earlier releases send 1, and accept any higher number.
+// enrolVersion in a request shows that the applicant is newer than the first release. Earlier releases send 1, and
+// accept any higher number.
 const enrolVersion = 2
 
-// probeWait is how long a newcomer of the first release gets to hang up before its invitation is used.
+// probeWait is how long an applicant that runs the first release is given to disconnect before its invite is used.
 const probeWait = 1500 * time.Millisecond
 
-// TooOld tells whether a site is known to run the first release.
+// TooOld reports whether a site is known to run the first release.
 func TooOld(s *wire.SiteState) bool { return s.GetVersion() == tooOldVersion }
 
-// rejectFirstRelease ends the enrolment of a newcomer that runs the first release, after telling it why.
+// rejectFirstRelease ends the enrolment of an applicant that runs the first release, after sending it the reason.
 //
-// Its request equals that of the second release. Both print the text of a pending reply, but only the first gives up on a control character
-// in it; the second reads that as a question mark, and does not print the same text twice.
+// The first and second releases send identical requests. Both print the text of a pending reply, but only the first
+// disconnects if the text contains a control character. The second reads that character as a question mark, and does
+// not print the same text twice.
 func (s *Server) rejectFirstRelease(ctx context.Context, c *wire.Conn, req *wire.EnrolRequest, applicant identity.Request) error {
 	if req.GetVersion() >= enrolVersion || s.cfg.Release == "" {
 		return nil
@@ -52,7 +55,8 @@ func (s *Server) rejectFirstRelease(ctx context.Context, c *wire.Conn, req *wire
 	}
 }
 
-// markTooOld marks what a child of the first release tells: no later release can stand below it either.
+// markTooOld marks the sites in the summary of a child that runs the first release as too old. No later release can run
+// below such a child either.
 func markTooOld(s *wire.Summary) {
 	for _, site := range s.GetSites() {
 		if site.GetSite() == s.GetSite() || site.GetVersion() != "" {

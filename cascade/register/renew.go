@@ -12,11 +12,11 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// renewLabel is what the signature of a renewal is for (see gmcrypto.Label).
+// renewLabel is the domain separation label for the signature of a renewal (see gmcrypto.Label).
 const renewLabel gmcrypto.Label = "fengsui renew v1"
 
-// ServeRenew certifies the key of a child's authority anew, or a new one in its place, and closes conn. The request is
-// signed with the key on record: so a new key is asked for with both.
+// ServeRenew certifies a child's CA key again, or a new key that replaces it, and closes conn. The request must be
+// signed with the stored key, so a request for a new key is signed with both keys.
 func (s *Server) ServeRenew(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	return s.serve(ctx, conn, peer, func(ctx context.Context, c *wire.Conn, up *wire.RegisterUp) error {
 		var chain [][]byte
@@ -52,7 +52,7 @@ func (s *Server) renew(ctx context.Context, peer identity.Peer, req *wire.RenewR
 	case m.GetState() != wire.EnrolApproved || m.Standby:
 		return nil, wire.Refuse(wire.CodeRevoked, "%s is not an approved child of %s", peer.Site, s.cfg.Site)
 	}
-	if len(m.Chain) == 0 { // it was moved here, and only its key is on record
+	if len(m.Chain) == 0 { // the child was moved here, and only its key is stored
 		if err := CheckChild(s.cfg.Ledger, peer); err != nil {
 			return nil, err
 		}
@@ -65,9 +65,10 @@ func (s *Server) renew(ctx context.Context, peer identity.Peer, req *wire.RenewR
 	next := fingerprint(r.Key)
 	isRetry := bytes.Equal(next, m.Key) && !bytes.Equal(fingerprint(peer.Chain[1].PublicKey()), m.Key)
 	if isRetry && !stored.NotBefore().After(s.cfg.Now()) {
-		return m.Chain, nil // it comes with the key before: the answer was lost
+		return m.Chain, nil // a retry with the previous key: the reply was lost
 	}
-	// A certificate signed while this clock stood ahead was refused there. The key is on record, and its own signature is in the request.
+	// The child rejects a certificate that was signed while this clock was ahead. Its retry needs no proof, because the
+	// new key is already stored and the request carries that key's signature.
 	if err := stored.PublicKey().Verify(renewLabel, req.GetRequest(), req.GetProof()); err != nil && !isRetry {
 		return nil, wire.Refuse(wire.CodeProof, "the request is not signed with the key on record")
 	}
@@ -86,7 +87,8 @@ func (s *Server) renew(ctx context.Context, peer identity.Peer, req *wire.RenewR
 	return out.Member.Chain, nil
 }
 
-// certify signs for a site below this one's code, and passes the request of any other upward.
+// certify signs the certificate of a site whose code is below this site's code. It forwards any other request to the
+// parent.
 func (s *Server) certify(ctx context.Context, r identity.Request, req *wire.WardRequest) ([]*identity.Certificate, error) {
 	if s.cfg.Site.Above(r.Site) {
 		return s.cfg.Issuer.IssueSite(ctx, r, req.GetName())
@@ -99,7 +101,8 @@ func (s *Server) certify(ctx context.Context, r identity.Request, req *wire.Ward
 	return requestChain(conn, &wire.RegisterUp{Body: &wire.RegisterUp_Ward{Ward: req}})
 }
 
-// certifyMovedSite certifies a site that the chart has put under a child's command. The child vouches for the key, as every parent does; a backup parent cannot.
+// certifyMovedSite certifies a site that the topology document has moved below a child. The child attests the key, as
+// every parent does. A backup parent cannot attest it.
 func (s *Server) certifyMovedSite(ctx context.Context, peer identity.Peer, req *wire.WardRequest) (list [][]byte, err error) {
 	r, err := identity.ParseRequest(req.GetRequest())
 	if err != nil {
@@ -118,8 +121,8 @@ func (s *Server) certifyMovedSite(ctx context.Context, peer identity.Peer, req *
 	return list, err
 }
 
-// Renew asks the parent over conn to certify the key of site's authority: the present one anew, or next in its place. It
-// closes conn. The chain returned has been checked to certify next below a root that trust believes.
+// Renew asks the parent over conn to certify next as site's CA key. next may be the present key or a replacement for
+// it. Renew closes conn. The returned chain is verified to certify next under a root that trust accepts.
 func Renew(ctx context.Context, conn net.Conn, site identity.Site, present, next *gmcrypto.PrivateKey, trust *identity.Trust) ([]*identity.Certificate, error) {
 	defer wire.Bind(ctx, conn)()
 	request, err := identity.NewRequest(next, site, "")
@@ -159,7 +162,7 @@ func requestChain(conn net.Conn, request *wire.RegisterUp) ([]*identity.Certific
 	return parseChain(down.GetRenew().GetChain())
 }
 
-// parseChain reads certificates as they travel and are stored.
+// parseChain parses a list of DER certificates, the form used on the wire and on disk.
 func parseChain(list [][]byte) ([]*identity.Certificate, error) {
 	var chain []*identity.Certificate
 	for i, der := range list {

@@ -11,14 +11,14 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// ErrOtherKey is wrapped in the refusal of a child whose key is not the one on record.
+// ErrOtherKey is wrapped in the refusal of a child whose key differs from the stored one.
 var ErrOtherKey = errors.New("another site key than the one enrolled")
 
-// What a door asks: who a peer is by this replica's word of now. The answers are nil, or an *wire.Error that says why not.
-// Each reads one record and is quick enough to be asked for every stream.
+// The Check functions authorize a peer against the current state of this replica. They return nil, or a *wire.Error
+// with the reason. Each reads one record and is fast enough to call for every stream.
 
-// CheckNode is nil for a node of this site that is listed under its name with the key it has proved. CodeNotFound means that
-// nobody of that name is listed here, which a replica that lags behind says too.
+// CheckNode returns nil if peer is a node of this site that is listed under its name with the key that it authenticated
+// with. CodeNotFound means that no node of that name is listed, which can also happen on a lagging replica.
 func CheckNode(l *ledger.Handle, peer identity.Peer) error {
 	m, err := readMember(l, wire.PurposeNode, peer.Site, peer.Node)
 	switch {
@@ -36,20 +36,20 @@ func CheckNode(l *ledger.Handle, peer identity.Peer) error {
 	return nil
 }
 
-// NodeKnown tells whether the register says anything about a node of this site, be it that it was revoked.
+// NodeKnown reports whether the register has a record of a node of this site, even a revoked one.
 func NodeKnown(l *ledger.Handle, site identity.Site, node string) (bool, error) {
 	m, err := readMember(l, wire.PurposeNode, site, node)
 	return m != nil, err
 }
 
-// NodeRevoked tells whether a node of this site was revoked, and nobody has taken its name since.
+// NodeRevoked reports whether a node of this site was revoked and its name has not been reused since.
 func NodeRevoked(l *ledger.Handle, site identity.Site, node string) (bool, error) {
 	m, err := readMember(l, wire.PurposeNode, site, node)
 	return m.GetState() == wire.EnrolRevoked, err
 }
 
-// Starts tells how often a node of this site has started, as known here. Those of another machine that had its name before do
-// not count: a replica that is catching up still knows that one.
+// Starts returns how many times a node of this site has started, according to this replica. Starts of another machine
+// that had the same name earlier do not count: a replica that is catching up may still list that machine.
 func Starts(l *ledger.Handle, node identity.Peer) (uint64, error) {
 	m, err := readMember(l, wire.PurposeNode, node.Site, node.Node)
 	if err != nil || node.Key == nil || !bytes.Equal(m.GetKey(), fingerprint(node.Key)) {
@@ -58,7 +58,7 @@ func Starts(l *ledger.Handle, node identity.Peer) (uint64, error) {
 	return m.GetStarts(), nil
 }
 
-// CheckChild is nil for a node of an approved child that comes with the site key enrolled.
+// CheckChild returns nil if peer is a node of an approved child and presents the enrolled site key.
 func CheckChild(l *ledger.Handle, peer identity.Peer) error {
 	m, err := readMember(l, wire.PurposeSite, peer.Site, "")
 	switch {
@@ -76,8 +76,9 @@ func CheckChild(l *ledger.Handle, peer identity.Peer) error {
 	return nil
 }
 
-// CheckRenewer is nil for a node that may ask for the chart, or for its site's certificate anew: of a child, also one that was moved
-// away, with the site key on record or the one before. Its certificates may have lapsed.
+// CheckRenewer returns nil if peer may request the topology document or a renewal of its site's certificate. It must be
+// a node of a child, or of a child that was moved away, and present the stored site key or the previous one. Its
+// certificates may have expired.
 func CheckRenewer(l *ledger.Handle, peer identity.Peer) error {
 	m, err := readMember(l, wire.PurposeSite, peer.Site, "")
 	switch {
@@ -94,8 +95,9 @@ func CheckRenewer(l *ledger.Handle, peer identity.Peer) error {
 	return nil
 }
 
-// CheckAncestor is nil for a node of a site above, unless it comes with a key of the parent that another has replaced: a node that
-// left the parent still knows that one, but nobody above certifies it again. So the newest certificate seen counts.
+// CheckAncestor returns nil if peer is a node of a site above, unless it presents a site key that has been replaced. A
+// node that was removed from that site still knows the old key, but no site certifies that key again, so the newest
+// certificate seen decides.
 func CheckAncestor(l *ledger.Handle, topo *topology.Chart, here identity.Site, peer identity.Peer) error {
 	p, err := readParent(l)
 	if err != nil {
@@ -117,7 +119,8 @@ func CheckAncestor(l *ledger.Handle, topo *topology.Chart, here identity.Site, p
 	return nil
 }
 
-// RecordParentKey notes in a record of the parent which site key its node has shown.
+// RecordParentKey stores in p the site key that a node of the parent presented, if its certificate is newer than the
+// recorded one.
 func RecordParentKey(p *wire.Parent, node identity.Peer) {
 	if len(node.Chain) < 2 || string(node.Site) != p.GetSite() {
 		return
@@ -127,7 +130,7 @@ func RecordParentKey(p *wire.Parent, node identity.Peer) {
 	}
 }
 
-// NodeKeys is the keys of this site's nodes by name, as listed here.
+// NodeKeys returns the key fingerprints of this site's approved nodes, by node name.
 func NodeKeys(l *ledger.Handle) (map[string]gmcrypto.Fingerprint, error) {
 	nodes, err := readMembers(l, wire.PurposeNode)
 	keys := map[string]gmcrypto.Fingerprint{}

@@ -23,18 +23,19 @@ import (
 
 // Issuer signs with this site's key. Chains are leaf first and include the root.
 type Issuer interface {
-	// IssueSite certifies the key of a child's authority.
+	// IssueSite certifies a child's CA key.
 	IssueSite(ctx context.Context, r identity.Request, name string) ([]*identity.Certificate, error)
-	// IssueNode certifies the key of a further node of this site.
+	// IssueNode certifies the key of an additional node of this site.
 	IssueNode(ctx context.Context, r identity.Request) ([]*identity.Certificate, error)
 }
 
-// Secrets gives a new node what the site's nodes share, sealed to its key.
+// Secrets provides the secrets that the site's nodes share, encrypted to a new node's key.
 type Secrets interface {
 	Secrets(pub *gmcrypto.PublicKey) ([]byte, error)
 }
 
-// ServerConfig is what a Server needs. All fields are required but Now, Leads, Alive, and those for charts.
+// ServerConfig configures a Server. Site, Node, Ledger, Issuer, Secrets, Root, Nodes and Logger are required. Tree,
+// Trust and Above are needed for topology documents.
 type ServerConfig struct {
 	Site    identity.Site
 	Node    string // this node
@@ -43,10 +44,10 @@ type ServerConfig struct {
 	Secrets Secrets
 	// Root returns the fingerprint of the trust root's certificate, for tokens.
 	Root func() gmcrypto.Fingerprint
-	// Nodes returns the present nodes of this site with the addresses others reach them at.
+	// Nodes returns the current nodes of this site with their advertised addresses.
 	Nodes func() []*wire.NodeAddress
-	// Leads tells whether this node leads the site; the leader sets links offline whose node
-	// is not Alive. Without them such a link stays online until its child connects again.
+	// Leads reports whether this node is the site's leader. The leader marks a link offline if the node that holds it
+	// is not Alive. If either function is nil, such a link stays online until its child reconnects.
 	Leads  func() bool
 	Alive  func(node string) bool
 	Now    func() time.Time // default time.Now
@@ -55,38 +56,39 @@ type ServerConfig struct {
 	// ClockTrusted reports whether children may check their clocks against this node's. Nil means no.
 	ClockTrusted func() bool
 
-	// Release is the version of this program, which a newcomer that is too old is told. Empty: nobody is checked.
+	// Release is the version of this program, which is sent to an applicant that is too old. Empty disables the check.
 	Release string
 
 	Tree  *topology.Lineage
-	Trust Trust // believes charts
-	// Above opens a stream for a renewal to the parent: a site that was moved here is certified by one above its code.
+	Trust Trust // verifies topology documents
+	// Above opens a renewal stream to the parent. A site that was moved here must be certified by a site whose code is
+	// above its own.
 	Above func(ctx context.Context) (net.Conn, error)
 }
 
-// ServerStats counts since the start.
+// ServerStats holds the counters since the server started.
 type ServerStats struct {
 	Enrolments uint64 // requests answered
 	Refused    uint64 // requests and sessions refused
-	Malformed  uint64 // streams ended by a frame that broke a rule
+	Malformed  uint64 // streams ended by an invalid frame
 	Sessions   uint64 // heartbeat sessions served
-	Open       int    // heartbeat sessions now
+	Open       int    // heartbeat sessions currently open
 }
 
-// Server answers enrolments and heartbeats, and carries out what operators decide.
+// Server handles enrolments and heartbeats, and carries out operators' decisions.
 type Server struct {
 	cfg             ServerConfig
-	enrolSlots      chan struct{} // a place for each enrolment under way
+	enrolSlots      chan struct{} // semaphore for enrolments in progress
 	mu              sync.Mutex
 	sessions        map[identity.Site]map[[wire.IDBytes]byte]bool // heartbeat sessions held here
 	lastSummaryAt   map[identity.Site]time.Time                   // when a summary was last committed, over all sessions
-	urgentLimiters  map[identity.Site]*rate.Limiter               // of commits for changed problems
-	latestSummaries map[identity.Site]*wire.Summary               // the newest of each child with a session here
+	urgentLimiters  map[identity.Site]*rate.Limiter               // limits commits caused by changed problems
+	latestSummaries map[identity.Site]*wire.Summary               // for each child with a session on this node
 	stats           struct{ enrolments, sessions atomic.Uint64 }
 	ends            wire.Endings
 }
 
-// enrolmentsOpenMax bounds how many strangers may wait for a decision with a stream open.
+// enrolmentsOpenMax limits how many applicants may wait for a decision with an open stream.
 const enrolmentsOpenMax = 64
 
 // NewServer returns a Server.
@@ -117,7 +119,8 @@ func (s *Server) Stats() ServerStats {
 	return ServerStats{Enrolments: c.enrolments.Load(), Refused: s.ends.Refused(), Malformed: s.ends.Malformed(), Sessions: c.sessions.Load(), Open: open}
 }
 
-// serve binds a stream to ctx, reads its first frame, lets f answer it, and tells the peer why it ends.
+// serve binds a stream to ctx, reads its first frame and passes it to f. It then sends the peer the reason why the
+// stream ends.
 func (s *Server) serve(ctx context.Context, conn net.Conn, peer identity.Peer, f func(context.Context, *wire.Conn, *wire.RegisterUp) error) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -133,16 +136,16 @@ func (s *Server) serve(ctx context.Context, conn net.Conn, peer identity.Peer, f
 	})
 }
 
-// errWrongStream refuses a request that came on a stream of another kind.
+// errWrongStream returns the refusal for a request that arrived on a stream of another kind.
 func errWrongStream(want string) error {
 	return wire.Refuse(wire.CodeMalformed, "body: this stream is for %s", want)
 }
 
-// ServeEnrol answers a request to enrol, and closes conn. Anybody may ask. vouch is called once an invitation has been
-// proved: until then the peer is a stranger who has cost nothing but a look at this replica.
+// ServeEnrol handles an enrolment request and closes conn. Any peer may call it. onVerified is called once the peer has
+// proved that it holds an invite. Until then the peer is unauthenticated, and costs only a read of this replica.
 func (s *Server) ServeEnrol(ctx context.Context, conn net.Conn, peer identity.Peer, onVerified func()) error {
 	return s.serve(ctx, conn, peer, func(ctx context.Context, c *wire.Conn, up *wire.RegisterUp) error {
-		if up.GetHeartbeat() != nil && peer.Role == identity.RoleNode { // only the first release sends them here
+		if up.GetHeartbeat() != nil && peer.Role == identity.RoleNode { // only the first release sends heartbeats on this stream
 			return s.serveSession(ctx, c, peer, up.GetHeartbeat(), true)
 		}
 		if up.GetEnrol() == nil {
@@ -152,7 +155,7 @@ func (s *Server) ServeEnrol(ctx context.Context, conn net.Conn, peer identity.Pe
 	})
 }
 
-// ServeHeartbeats holds a child's session until it or ctx ends, and closes conn.
+// ServeHeartbeats serves a child's heartbeat session until the session or ctx ends, and closes conn.
 func (s *Server) ServeHeartbeats(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	return s.serve(ctx, conn, peer, func(ctx context.Context, c *wire.Conn, up *wire.RegisterUp) error {
 		if up.GetHeartbeat() == nil {
@@ -181,19 +184,19 @@ func (s *Server) propose(ctx context.Context, kind uint16, m proto.Message) (*wi
 	return out, &wire.Error{Code: out.Code, Text: out.Text}
 }
 
-// isAccepted tells an outcome from a refusal.
+// isAccepted reports whether c is a normal outcome rather than a refusal.
 func isAccepted(c wire.Code) bool {
 	return c == wire.CodeOK || c == wire.CodePending || c == wire.CodeDuplicate
 }
 
-// Invitation is what an operator grants.
+// Invitation describes an invite that an operator creates.
 type Invitation struct {
 	Purpose  wire.Purpose
-	Site     identity.Site // who may enrol; for a node this site
-	Node     string        // for a node: its name, empty = free choice
-	Name     string        // for a site: what people call it
+	Site     identity.Site // the site that may enrol; for a node, this site
+	Node     string        // for a node: its name; empty allows any name
+	Name     string        // for a site: its display name
 	Valid    time.Duration
-	Approved bool // whoever uses it is in; otherwise a person decides then
+	Approved bool // approve automatically; otherwise an operator decides on the request
 	By       string
 }
 
@@ -240,7 +243,7 @@ func (s *Server) Invite(ctx context.Context, inv Invitation) (token string, err 
 	return token, nil
 }
 
-// checkInvitable refuses a code that is not this site's to give.
+// checkInvitable returns an error if this site may not invite a child with the given code.
 func (s *Server) checkInvitable(site identity.Site) error {
 	topo := s.cfg.Tree.Chart()
 	switch parent := topo.Place(site).Parent; {
@@ -260,13 +263,13 @@ func (s *Server) checkInvitable(site identity.Site) error {
 	return err
 }
 
-// Withdraw makes an invite useless.
+// Withdraw cancels an invite.
 func (s *Server) Withdraw(ctx context.Context, invite []byte) error {
 	_, err := s.propose(ctx, KindWithdraw, &wire.CommandWithdraw{Id: invite})
 	return err
 }
 
-// Decision is an operator's word about one that asked to enrol.
+// Decision is an operator's decision on a site or node that asked to enrol.
 type Decision struct {
 	Purpose wire.Purpose
 	Site    identity.Site
@@ -275,8 +278,8 @@ type Decision struct {
 	Reason  string
 }
 
-// Approve certifies the key that asked and lets it in. A second approval changes nothing, unless the site has changed its
-// key since: then it may do so again without waiting for a day.
+// Approve certifies the applicant's key and admits it. A second approval changes nothing, unless the site has changed
+// its key since. In that case the site may change its key again without waiting for a day.
 func (s *Server) Approve(ctx context.Context, d Decision) error {
 	m, err := s.member(d)
 	if err != nil {
@@ -289,18 +292,18 @@ func (s *Server) Approve(ctx context.Context, d Decision) error {
 		if m.Changed == 0 {
 			return nil
 		}
-		return s.decide(ctx, d, wire.EnrolApproved) // a person has looked at its new key
+		return s.decide(ctx, d, wire.EnrolApproved) // an operator has reviewed the new key
 	}
 	_, err = s.approve(ctx, m, d.By, d.Reason, nil)
 	return err
 }
 
-// Reject turns down one that waits.
+// Reject rejects a pending request.
 func (s *Server) Reject(ctx context.Context, d Decision) error {
 	return s.decide(ctx, d, wire.EnrolRejected)
 }
 
-// Revoke shuts out one that was approved, from its next frame on.
+// Revoke revokes an approved member. It takes effect from the member's next frame.
 func (s *Server) Revoke(ctx context.Context, d Decision) error {
 	return s.decide(ctx, d, wire.EnrolRevoked)
 }
@@ -324,8 +327,8 @@ func (s *Server) member(d Decision) (*wire.Member, error) {
 	return m, err
 }
 
-// approve signs the member's request and commits the certificate. With an invite nobody but that has decided. When two do so at once, the
-// first commit stands and both return it.
+// approve signs the member's request and commits the certificate. If invite is set, that invite alone grants the
+// approval, without an operator. Of two concurrent approvals the first commit wins, and both calls return it.
 func (s *Server) approve(ctx context.Context, m *wire.Member, by, reason string, invite []byte) (*wire.Member, error) {
 	r, err := identity.ParseRequest(m.Request)
 	if err != nil {
@@ -351,18 +354,19 @@ func (s *Server) approve(ctx context.Context, m *wire.Member, by, reason string,
 	return out.Member, nil
 }
 
-// Start is one start of a node of this site.
+// Start describes one start of a node of this site.
 type Start struct {
 	Node     string
 	Key      *gmcrypto.PublicKey
-	Count    uint64 // kept by the node on its disk, one higher at each start
+	Count    uint64 // stored on the node's disk and incremented at each start
 	Instance [wire.IDBytes]byte
-	First    bool   // the site's first node, which nobody enrolled: its first start lists it
-	Request  []byte // of the first node: its certificate request (identity.NewRequest)
+	First    bool   // the site's first node, which never enrols: its first start registers it
+	Request  []byte // for the first node: its certificate request (identity.NewRequest)
 }
 
-// Started writes down that a node has started. CodeConflict means that another process has started with this count, so
-// that this one runs on a copy of its disk; CodeRevoked and CodeForbidden that the node is not, or no longer, of this site.
+// Started records that a node has started. CodeConflict means that another process has started with this count, so this
+// process runs on a copy of that node's disk. CodeRevoked and CodeForbidden mean that the node is not, or is no longer,
+// a member of this site.
 func (s *Server) Started(ctx context.Context, st Start) error {
 	_, err := s.propose(ctx, KindStart, &wire.CommandStart{
 		Site: string(s.cfg.Site), Node: st.Node, Key: fingerprint(st.Key), Count: st.Count, Instance: st.Instance[:], First: st.First, Request: st.Request,
@@ -370,7 +374,7 @@ func (s *Server) Started(ctx context.Context, st Start) error {
 	return err
 }
 
-// SetParent records who this site's parent is. Repeating it with the same content is cheap.
+// SetParent records this site's parent. Repeating it with the same content commits nothing.
 func (s *Server) SetParent(ctx context.Context, p *wire.Parent) error {
 	old, err := readParent(s.cfg.Ledger)
 	if err != nil {

@@ -16,22 +16,22 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// countsCommitInterval is how often a summary is committed that differs in counts only. A change of
+// countsCommitInterval is the minimum interval between commits of summaries that differ only in counts. A change of
 // sites, nodes or links is committed with the next heartbeat.
 const countsCommitInterval = 10 * time.Second
 
-// session is one child's heartbeats.
+// session is the server side of one child's heartbeat stream.
 type session struct {
 	*Server
 	peer      identity.Peer
 	id        [wire.IDBytes]byte
-	pending   *wire.Summary // told and not committed yet
+	pending   *wire.Summary // received but not yet committed
 	committed *wire.Summary
-	linked    bool // the link has been taken over from whoever held it
+	linked    bool // this session has taken over the link from any earlier session
 }
 
-// serveSession serves a session: silence for HeartbeatLost, a broken stream or a revocation end
-// it, and the link is then offline unless another session has taken over.
+// serveSession serves a heartbeat session. It ends after silence for HeartbeatLost, a broken stream or a revocation.
+// The link is then marked offline, unless another session has taken it over.
 func (s *Server) serveSession(ctx context.Context, c *wire.Conn, peer identity.Peer, first *wire.Heartbeat, tooOld bool) error {
 	if _, err := wire.CheckVersion(first.GetVersion()); err != nil {
 		return err
@@ -73,7 +73,7 @@ func (s *Server) serveSession(ctx context.Context, c *wire.Conn, peer identity.P
 	}
 }
 
-// handleHeartbeat answers at once, and then commits what is new.
+// handleHeartbeat replies at once, and then commits any changes.
 func (se *session) handleHeartbeat(ctx context.Context, c *wire.Conn, h *wire.Heartbeat) error {
 	reply := &wire.HeartbeatReply{Number: h.GetNumber(), SentAt: h.GetSentAt(), Time: se.cfg.Now().UnixNano(), Nodes: se.cfg.Nodes()}
 	reply.ClockTrusted = se.cfg.ClockTrusted != nil && se.cfg.ClockTrusted()
@@ -82,7 +82,7 @@ func (se *session) handleHeartbeat(ctx context.Context, c *wire.Conn, h *wire.He
 			return wire.Refuse(wire.CodeOutOfScope, "heartbeat.summary.site: %s, from %s", s.Site, se.peer.Site)
 		}
 		if size := proto.Size(s); size > wire.SummaryBytesMax {
-			se.ends.Refuse() // the older one stands
+			se.ends.Refuse() // the previous summary stays in effect
 			se.cfg.Logger.Warn("register: a summary is too large and is left out", "child", se.peer.Site, "bytes", size)
 		} else {
 			se.pending = s
@@ -92,7 +92,7 @@ func (se *session) handleHeartbeat(ctx context.Context, c *wire.Conn, h *wire.He
 	if err := c.Write(&wire.RegisterDown{Body: &wire.RegisterDown_Heartbeat{Heartbeat: reply}}); err != nil {
 		return err
 	}
-	// A ledger that cannot commit now must not end the session: it is tried again next time.
+	// A failure to commit must not end the session. The commit is retried at the next heartbeat.
 	ctx, cancel := context.WithTimeout(ctx, wire.HeartbeatEvery)
 	defer cancel()
 	m, err := readMember(se.cfg.Ledger, wire.PurposeSite, se.peer.Site, "")
@@ -119,7 +119,7 @@ func (se *session) handleHeartbeat(ctx context.Context, c *wire.Conn, h *wire.He
 func (se *session) commitLink(ctx context.Context, online bool) error {
 	_, err := se.propose(ctx, KindLink, &wire.CommandLink{Site: string(se.peer.Site), Node: se.cfg.Node, Session: se.id[:], Online: online})
 	if wire.CodeOf(err) == wire.CodeNotFound {
-		return nil // revoked meanwhile, which has set the link offline already
+		return nil // revoked in the meantime, which already marked the link offline
 	}
 	return err
 }
@@ -140,7 +140,7 @@ func (se *session) commitSummary(ctx context.Context) error {
 	return nil
 }
 
-// sameShape compares summaries without their counts and health.
+// sameShape reports whether two summaries are equal apart from counts, backlog and health.
 func sameShape(a, b *wire.Summary) bool {
 	shape := func(s *wire.Summary) *wire.Summary {
 		s = proto.Clone(s).(*wire.Summary)
@@ -152,7 +152,8 @@ func sameShape(a, b *wire.Summary) bool {
 	return proto.Equal(shape(a), shape(b))
 }
 
-// summaryDue tells whether a child's summary may be committed now. Its pace is kept for as long as the server lives.
+// summaryDue reports whether a child's summary may be committed now, and if so records the time. The time is kept
+// across sessions, for the lifetime of the server.
 func (s *Server) summaryDue(site identity.Site, now time.Time, urgent bool) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -180,8 +181,8 @@ func (s *Server) trackSession(site identity.Site, id [wire.IDBytes]byte, on bool
 	}
 }
 
-// Run sets links offline that nobody holds any more: sessions of this node's former life, and,
-// on the leader, those of nodes that are gone. It blocks until ctx ends and then returns nil.
+// Run marks links offline whose session no longer exists: sessions from an earlier run of this node and, on the leader,
+// sessions of nodes that are down. It blocks until ctx ends and then returns nil.
 func (s *Server) Run(ctx context.Context) error {
 	tick := time.NewTicker(wire.HeartbeatEvery)
 	defer tick.Stop()
@@ -197,7 +198,8 @@ func (s *Server) Run(ctx context.Context) error {
 	}
 }
 
-// reapBatchSize is how many links are set offline together, and so in one commit: after a restart all of them are dead.
+// reapBatchSize is how many links are marked offline concurrently, and thus in one commit. After a restart, all links
+// are dead.
 const reapBatchSize = 128
 
 func (s *Server) reapDeadLinks(ctx context.Context) error {

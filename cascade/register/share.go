@@ -11,34 +11,35 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Shared is what the nodes of this site share, as this replica knows it.
+// Shared holds the keys that the nodes of this site share, according to this replica.
 type Shared struct {
-	Number  uint64 // of the last change; 0 while only what the first node drew is in use
+	Number  uint64 // number of the last change; 0 while the first node's initial keys are in use
 	SiteKey *gmcrypto.PublicKey
-	Chain   []*identity.Certificate // of the site key; empty until the parent has certified it
-	Wrapped map[string][]byte       // secrets by node, sealed to its key
-	Drawn   time.Time               // when keys were last drawn
+	Chain   []*identity.Certificate // chain of the site key; empty until the parent has certified it
+	Wrapped map[string][]byte       // secrets by node name, encrypted to that node's key
+	Drawn   time.Time               // when keys were last generated
 
-	Left    bool     // a node was revoked since
-	Missing []string // listed nodes for which nothing is wrapped
+	Left    bool     // a node was revoked after Drawn
+	Missing []string // approved nodes that have no entry in Wrapped
 
 	nodes         map[string]*gmcrypto.PublicKey
 	lastRevokedAt time.Time
 }
 
-// HasNode tells whether a node is of this site now.
+// HasNode reports whether node is currently an approved node of this site.
 func (s *Shared) HasNode(node string) bool { return s.nodes[node] != nil }
 
-// Changed returns a channel that is closed when the register has changed in who is who, or in what nodes share.
+// Changed returns a channel that is closed when membership or the shared keys change.
 func (s *Server) Changed() <-chan struct{} { return s.cfg.Ledger.WatchTopic(TopicTrust) }
 
-// ChildConnectedAfter tells whether a child has come online after a moment. Its certificate was good then, so its clock agrees with this one to within months.
+// ChildConnectedAfter reports whether an online child connected after the given time. Its certificate was valid then,
+// so its clock agrees with this one to within months.
 func (s *Server) ChildConnectedAfter(after time.Time) bool {
-	children, _ := readMembers(s.cfg.Ledger, wire.PurposeSite) // none, where the ledger cannot be read
+	children, _ := readMembers(s.cfg.Ledger, wire.PurposeSite) // empty if the ledger cannot be read
 	return slices.ContainsFunc(children, func(m *wire.Member) bool { return m.GetLink().GetOnline() && m.Link.Since > after.UnixNano() })
 }
 
-// Shared reads it.
+// Shared reads the shared keys from this replica.
 func (s *Server) Shared() (*Shared, error) {
 	k, err := readKeys(s.cfg.Ledger)
 	if err != nil {
@@ -77,11 +78,11 @@ func (s *Server) Shared() (*Shared, error) {
 	return out, nil
 }
 
-// Share commits what has been changed in sh, with what seal gives for each listed node's key. CodeConflict means that
-// somebody else was first.
+// Share commits the changes in sh, with the secrets that encrypt returns for each approved node's key. CodeConflict
+// means that a concurrent change was committed first.
 func (s *Server) Share(ctx context.Context, sh *Shared, encrypt func(node *gmcrypto.PublicKey) ([]byte, error)) error {
 	if sh.lastRevokedAt.After(sh.Drawn) && sh.Left {
-		sh.Drawn = sh.lastRevokedAt // by a clock that stands before this one's
+		sh.Drawn = sh.lastRevokedAt // the revocation was stamped by a clock that is ahead of this one
 	}
 	k := &wire.SiteKeys{Number: sh.Number + 1, SiteKey: fingerprint(sh.SiteKey), Drawn: sh.Drawn.UnixNano()}
 	for _, c := range sh.Chain {

@@ -8,15 +8,15 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// summaryOverhead is what a summary weighs beside its sites.
+// summaryOverhead is the encoded size of a summary without its sites, in bytes.
 const summaryOverhead = 64
 
-// branch is one child with all it told of below it, the nearest first.
+// branch is one child and all the sites that it reported below it, nearest first.
 type branch struct {
 	sites           []*wire.SiteState
 	bytes           int
-	descendantLevel int // what has been left out below the child: 1 counts, 2 nodes too
-	childLevel      int // the same, of the child itself
+	descendantLevel int // strip level of the sites below the child: 1 drops counts, 2 also nodes
+	childLevel      int // strip level of the child itself
 }
 
 func (b *branch) updateSize() {
@@ -26,14 +26,16 @@ func (b *branch) updateSize() {
 	}
 }
 
-// strip leaves out a site's counts and the details of its health, and from level 2 on its nodes and all of its health.
+// strip removes a site's counts and health details. From level 2 on, it also removes the site's nodes and all of its
+// health.
 func strip(s *wire.SiteState, level int) {
 	if s.Counts, s.Health = nil, briefHealth(s.Health); level > 1 {
 		s.Nodes, s.Health = nil, nil
 	}
 }
 
-// trim leaves out what is least missed: details of the sites below the child, then the sites named last, then details of the child, then the child.
+// trim removes the least important data that remains. The order is: details of the sites below the child, the sites
+// listed last, details of the child, and the child itself.
 func (b *branch) trim() {
 	defer b.updateSize()
 	if len(b.sites) == 1 {
@@ -69,7 +71,8 @@ func (f *largestFirst) Pop() any {
 	return last
 }
 
-// shrink reduces the largest branch until all together are within a limit: a child that invents sites hides none of its sisters.
+// shrink repeatedly reduces the largest branch until the total size is within limit. A child that invents sites
+// therefore cannot crowd out its siblings.
 func shrink(parts []*branch, limit int, size func(*branch) int, reduce func(*branch)) {
 	h, total := &largestFirst{size: size}, 0
 	for _, p := range parts {
@@ -85,7 +88,8 @@ func shrink(parts []*branch, limit int, size func(*branch) int, reduce func(*bra
 	}
 }
 
-// fitSummary returns sum, or a copy with as much of it as a parent takes. A site must come after its parent in sum.
+// fitSummary returns sum, or a copy trimmed to the size that a parent accepts. A site must come after its parent in
+// sum.
 func fitSummary(sum *wire.Summary) *wire.Summary {
 	if len(sum.GetSites()) < 2 || len(sum.Sites) <= wire.SummarySitesMax && proto.Size(sum) <= wire.SummaryBytesMax {
 		return sum
@@ -118,6 +122,6 @@ func fitSummary(sum *wire.Summary) *wire.Summary {
 	return sum
 }
 
-// shapeCommitInterval is how often a child's summary may be committed when sites, nodes or links have changed: with each heartbeat, and no more often for a child
-// that beats faster than it should.
+// shapeCommitInterval is the minimum interval between commits of a child's summary when sites, nodes or links have
+// changed. It allows one commit per heartbeat, and no more for a child that sends heartbeats too fast.
 const shapeCommitInterval = wire.HeartbeatEvery * 3 / 4

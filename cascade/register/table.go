@@ -18,16 +18,16 @@ import (
 // (wire/state.proto); every value but that of KindSummary and KindParent is an Outcome.
 const (
 	KindInvite   uint16 = 100 // wire.Invite
-	KindClaim    uint16 = 101 // wire.CommandClaim: somebody asks to enrol
+	KindClaim    uint16 = 101 // wire.CommandClaim: an enrolment request
 	KindDecide   uint16 = 102 // wire.CommandDecide
 	KindLink     uint16 = 103 // wire.CommandLink
 	KindSummary  uint16 = 104 // wire.Summary of a child
 	KindParent   uint16 = 105 // wire.Parent
-	KindWithdraw uint16 = 106 // wire.CommandWithdraw: an invite
+	KindWithdraw uint16 = 106 // wire.CommandWithdraw: cancels an invite
 	KindStart    uint16 = 107 // wire.CommandStart: a node has started
-	KindKeys     uint16 = 108 // wire.SiteKeys: what the site's nodes share
-	KindRenew    uint16 = 109 // wire.CommandRenew: a child's key is certified anew
-	KindTopology uint16 = 110 // wire.CommandChart: who stands below whom
+	KindKeys     uint16 = 108 // wire.SiteKeys: the keys that the site's nodes share
+	KindRenew    uint16 = 109 // wire.CommandRenew: a child's key is certified again
+	KindTopology uint16 = 110 // wire.CommandChart: the topology document
 )
 
 // Kinds lists the table's command kinds.
@@ -37,8 +37,8 @@ func Kinds() []uint16 {
 
 const commandVersion = 1
 
-// TopicTrust wakes those who decide by who is who: doors, and whoever keeps members and keys. Links and summaries change all
-// the time and do not concern them.
+// TopicTrust is the ledger topic that signals changes to membership and keys. Authorizers and the managers of members
+// and keys watch it. Links and summaries change constantly and do not trigger it.
 const TopicTrust = "trust"
 
 // Table keeps invites, members, their links and summaries, and the site's parent. Keys:
@@ -50,14 +50,14 @@ const TopicTrust = "trust"
 //	'k'                  wire.SiteKeys
 //	'c'                  wire.CommandChart
 type Table struct {
-	topologyCache atomic.Pointer[parsedTopology] // every summary is checked against the chart, which grows with the number of sites
+	topologyCache atomic.Pointer[parsedTopology] // cached because every summary is checked against the document, which grows with the number of sites
 }
 
 // NewTable returns the table.
 func NewTable() *Table { return &Table{} }
 
-// Apply carries out one command. An error means the body does not decode or breaks a rule of
-// form; what a person or program decides upon is the Outcome's code.
+// Apply applies one command. An error means that the body does not decode or is malformed. Results that callers act on
+// are in the Outcome's code.
 func (t *Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if c.Version > commandVersion {
 		return nil, fmt.Errorf("register command %d has version %d, known up to %d: upgrade this node", c.Kind, c.Version, commandVersion)
@@ -93,8 +93,7 @@ func (t *Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	return nil, fmt.Errorf("command kind %d does not belong to register", c.Kind)
 }
 
-// applyCommand decodes a body, applies it, wakes those who watch the site it speaks of, and encodes
-// the outcome.
+// applyCommand decodes a body, wakes the watchers of the site that it names, applies it, and encodes the outcome.
 func applyCommand[M proto.Message](tx *ledger.Tx, c *ledger.Command, m M, apply func(*bbolt.Bucket, time.Time, M) (*wire.Outcome, error)) ([]byte, error) {
 	if err := proto.Unmarshal(c.Body, m); err != nil {
 		return nil, fmt.Errorf("register command: %w", err)
@@ -129,7 +128,7 @@ func put(b *bbolt.Bucket, key []byte, m proto.Message) error {
 	return nil
 }
 
-// get decodes what lies under key into m and tells whether anything does.
+// get decodes the value of key into m and reports whether the key exists.
 func get(b *bbolt.Bucket, key []byte, m proto.Message) (bool, error) {
 	v := b.Get(key)
 	if v == nil {
@@ -181,7 +180,7 @@ func applyInvite(b *bbolt.Bucket, at time.Time, in *wire.Invite) (*wire.Outcome,
 		return nil, err
 	}
 	if b.Get(inviteKey(in.Id)) != nil {
-		return &wire.Outcome{Code: wire.CodeOK}, nil // proposed again
+		return &wire.Outcome{Code: wire.CodeOK}, nil // duplicate proposal
 	}
 	now := at.UnixNano()
 	if in.Expires <= now {
@@ -194,7 +193,8 @@ func applyInvite(b *bbolt.Bucket, at time.Time, in *wire.Invite) (*wire.Outcome,
 	return &wire.Outcome{Code: wire.CodeOK}, put(b, inviteKey(in.Id), in)
 }
 
-// evictInviteIfFull drops the oldest invite that can no longer be used if there are too many, or returns the refusal.
+// evictInviteIfFull deletes the oldest unusable invite if the table holds wire.InvitesMax invites. It returns a refusal
+// if all of them are still usable.
 func evictInviteIfFull(b *bbolt.Bucket, now int64) (*wire.Outcome, error) {
 	count, c := 0, b.Cursor()
 	for k, _ := c.Seek([]byte{prefixInvite}); len(k) > 0 && k[0] == prefixInvite; k, _ = c.Next() {
@@ -235,8 +235,8 @@ func applyWithdraw(b *bbolt.Bucket, _ time.Time, cmd *wire.CommandWithdraw) (*wi
 	return &wire.Outcome{Code: wire.CodeOK}, put(b, inviteKey(in.Id), in)
 }
 
-// applyDecide moves pending to approved or rejected, rejected to approved, approved to revoked.
-// Of two decisions about the same thing the first stands.
+// applyDecide changes a member from pending to approved or rejected, from rejected to approved, or from approved to
+// revoked. Of two decisions on the same request, the first wins.
 func applyDecide(b *bbolt.Bucket, at time.Time, cmd *wire.CommandDecide) (*wire.Outcome, error) {
 	key := memberKey(cmd.GetPurpose(), cmd.GetSite(), cmd.GetNode())
 	m := &wire.Member{}
@@ -249,12 +249,12 @@ func applyDecide(b *bbolt.Bucket, at time.Time, cmd *wire.CommandDecide) (*wire.
 	case !bytes.Equal(m.Key, cmd.Key):
 		return refusal(wire.CodeConflict, "%s %s has meanwhile asked with another key: look again", cmd.Site, cmd.Node), nil
 	case m.State == cmd.State && cmd.State == wire.EnrolApproved && m.Changed != 0:
-		m.Changed, m.Reason = 0, wire.Clip(cmd.Reason) // a person has looked at the change of its key: the next one need not wait
+		m.Changed, m.Reason = 0, wire.Clip(cmd.Reason) // an operator reviewed the key change, so the next one need not wait
 		return &wire.Outcome{Code: wire.CodeOK, Member: m}, put(b, key, m)
 	case m.State == cmd.State:
 		return &wire.Outcome{Code: wire.CodeOK, Member: m}, nil
 	}
-	if len(cmd.Invite) > 0 { // nobody looked at it: the invitation stands for the person
+	if len(cmd.Invite) > 0 { // automatic approval: the invite takes the place of an operator
 		in := &wire.Invite{}
 		if found, err = get(b, inviteKey(cmd.Invite), in); err != nil {
 			return nil, err
@@ -295,7 +295,7 @@ func stateName(s wire.EnrolState) string {
 	return "unknown"
 }
 
-// approvedSite reads an approved child, or says why there is none.
+// approvedSite returns an approved child, or a refusal if the site is not one.
 func approvedSite(b *bbolt.Bucket, site string) (*wire.Member, *wire.Outcome, error) {
 	m := &wire.Member{}
 	found, err := get(b, memberKey(wire.PurposeSite, site, ""), m)
@@ -308,8 +308,8 @@ func approvedSite(b *bbolt.Bucket, site string) (*wire.Member, *wire.Outcome, er
 	return m, nil, nil
 }
 
-// applyLink notes that a child's session began or ended. Since moves only when the link really
-// changes; the end of a session that another has replaced means nothing.
+// applyLink records that a child's session began or ended. Since changes only when the link goes online or offline. The
+// end of a session that another has replaced is ignored.
 func applyLink(b *bbolt.Bucket, at time.Time, cmd *wire.CommandLink) (*wire.Outcome, error) {
 	m, denied, err := approvedSite(b, cmd.GetSite())
 	if err != nil || denied != nil {
@@ -338,7 +338,7 @@ func (t *Table) applySummary(b *bbolt.Bucket, _ time.Time, s *wire.Summary) (*wi
 	if err != nil {
 		return nil, err
 	}
-	for _, x := range s.Sites { // a child that goes by another chart is heard: what it may not speak of is left out when summaries are read
+	for _, x := range s.Sites { // a child with another topology version is accepted: sites outside its subtree are filtered out when summaries are read
 		if s.Sites[0].Chart == topo.Number() && !topo.Carried(identity.Site(s.Site), identity.Site(x.Site)) {
 			return refusal(wire.CodeOutOfScope, "%s tells of %s, which is not below it", s.Site, x.Site), nil
 		}
@@ -369,7 +369,7 @@ func applyParent(b *bbolt.Bucket, at time.Time, p *wire.Parent) (*wire.Outcome, 
 	p.Since = at.UnixNano()
 	if known && old.Site == p.Site {
 		p.Since = old.Since
-		if old.Certified > p.Certified { // told by one who had not seen the newest
+		if old.Certified > p.Certified { // the proposer had not seen the newest key
 			p.SiteKey, p.Certified = old.SiteKey, old.Certified
 		}
 	}

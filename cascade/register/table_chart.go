@@ -14,12 +14,13 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// isNewerTopology orders charts by their root first: whoever stole an earlier root's key cannot outbid its successor with a high version.
+// isNewerTopology reports whether a supersedes b. The root certificate's date is compared first, so a stolen key of an
+// earlier root cannot override its successor by using a high version.
 func isNewerTopology(a, b *wire.CommandChart) bool {
 	return cmp.Or(cmp.Compare(a.GetRooted(), b.GetRooted()), cmp.Compare(a.GetVersion(), b.GetVersion())) > 0
 }
 
-// applyTopology keeps a newer chart, and in the same transaction makes the site's children those that it says.
+// applyTopology stores a newer topology document, and updates the site's children to match it in the same transaction.
 func applyTopology(b *bbolt.Bucket, at time.Time, cmd *wire.CommandChart) (*wire.Outcome, error) {
 	topo, err := topology.Parse(cmd.GetChart().GetBody())
 	if err != nil {
@@ -62,7 +63,8 @@ func applyTopology(b *bbolt.Bucket, at time.Time, cmd *wire.CommandChart) (*wire
 	return &wire.Outcome{Code: wire.CodeOK}, put(b, keyTopology, cmd)
 }
 
-// updateMemberFromTopology makes of a member what the chart says. A parent's own record of a key stands, and so does everybody's revocation of one.
+// updateMemberFromTopology updates a member to match the topology document. A parent's own record of a key takes
+// precedence over the document, as does any site's revocation of a key.
 func updateMemberFromTopology(m *wire.Member, topo *topology.Chart, here identity.Site) {
 	site := identity.Site(m.Site)
 	p, role := topo.Place(site), topo.RoleOf(here, site)
@@ -74,7 +76,7 @@ func updateMemberFromTopology(m *wire.Member, topo *topology.Chart, here identit
 	case p.Retired && (same || bytes.Equal(m.Previous, p.Key)):
 		m.State, m.Reason = wire.EnrolRevoked, "retired"
 	case role == topology.Parent && m.State == wire.EnrolApproved && !m.Standby:
-	case p.Parent == "": // back where it enrolled
+	case p.Parent == "": // back at the parent where it enrolled
 		m.State, m.Standby, m.Reason = wire.EnrolApproved, false, ""
 	case len(p.Key) == 0:
 		m.State, m.Key, m.Previous, m.Reason = wire.EnrolMoved, nil, nil, string(p.Parent)+" does not vouch for it"
@@ -86,7 +88,7 @@ func updateMemberFromTopology(m *wire.Member, topo *topology.Chart, here identit
 	}
 }
 
-// storedTopology returns the chart held, nil when there is none.
+// storedTopology parses the stored topology document. It returns nil if there is none.
 func storedTopology(b *bbolt.Bucket) (*topology.Chart, error) {
 	if b == nil {
 		return nil, nil
@@ -98,13 +100,13 @@ func storedTopology(b *bbolt.Bucket) (*topology.Chart, error) {
 	return topology.Parse(current.GetChart().GetBody())
 }
 
-// parsedTopology is a chart with the bytes that it was read from.
+// parsedTopology is a topology document with the bytes that it was parsed from.
 type parsedTopology struct {
 	stored []byte
 	topo   *topology.Chart
 }
 
-// storedTopology parses the chart held only when its bytes are others than last time.
+// storedTopology returns the stored topology document, and parses it again only if its bytes have changed.
 func (t *Table) storedTopology(b *bbolt.Bucket) (*topology.Chart, error) {
 	stored := b.Get(keyTopology)
 	if last := t.topologyCache.Load(); last != nil && bytes.Equal(last.stored, stored) {
@@ -117,7 +119,7 @@ func (t *Table) storedTopology(b *bbolt.Bucket) (*topology.Chart, error) {
 	return topo, err
 }
 
-// readTopologyRecord returns the chart as it is stored; empty when there is none.
+// readTopologyRecord returns the stored form of the topology document, which is empty if there is none.
 func readTopologyRecord(l *ledger.Handle) (*wire.CommandChart, error) {
 	current := &wire.CommandChart{}
 	return current, l.View(func(b *bbolt.Bucket) (err error) {

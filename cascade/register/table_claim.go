@@ -12,10 +12,10 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// evaluateClaim decides what a request to enrol gets, and changes nothing: a replica asks it before anything is proposed, so that
-// whoever has no invitation costs no commit, and Apply asks it again. A request that is to be written down comes back
-// with its invite. The same key asking again gets the same answer for ever, whatever has become of the invite; but an
-// invite that was withdrawn approves nothing, not even what already waits.
+// evaluateClaim decides the outcome of an enrolment request without changing anything. A replica calls it before
+// proposing, so that a request without an invite costs no commit, and Apply calls it again. If the request must be
+// stored, its invite is returned too. A repeated request with the same key always gets the same answer, regardless of
+// the invite's later state. The exception is a withdrawn invite, which approves nothing, not even a pending request.
 func evaluateClaim(b *bbolt.Bucket, at time.Time, cmd *wire.CommandClaim) (out *wire.Outcome, in *wire.Invite, err error) {
 	req := cmd.GetRequest()
 	in = &wire.Invite{}
@@ -26,7 +26,7 @@ func evaluateClaim(b *bbolt.Bucket, at time.Time, cmd *wire.CommandClaim) (out *
 	if !found {
 		return refusal(wire.CodeInviteUnknown, "no such invite here"), nil, nil
 	}
-	// Who cannot prove the secret learns nothing else about the invite.
+	// A peer that cannot prove the secret learns nothing else about the invite.
 	if want := proof(in.Verifier, req, cmd.ChannelKey); !hmac.Equal(want[:], req.Proof) {
 		return refusal(wire.CodeProof, "the token's secret was not proved"), nil, nil
 	}
@@ -89,9 +89,8 @@ func applyClaim(b *bbolt.Bucket, at time.Time, cmd *wire.CommandClaim) (*wire.Ou
 	return out, put(b, memberKey(out.Member.Purpose, cmd.Site, cmd.Node), out.Member)
 }
 
-// applyStart notes that a node has started for the count-th time. A count that another process has used means that two
-// copies of one disk live: the second is refused. The site's first node enrolled itself, and is listed by its first
-// start.
+// applyStart records a node's start count. If another process has used the count, two copies of one disk are running,
+// and the second is refused. The site's first node never enrols, so its first start registers it.
 func applyStart(b *bbolt.Bucket, at time.Time, cmd *wire.CommandStart) (*wire.Outcome, error) {
 	if err := checkSite(cmd.GetSite()); err != nil {
 		return nil, err

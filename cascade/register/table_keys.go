@@ -11,11 +11,13 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// minKeyChangeInterval is how long a child whose key has changed must wait for another change, unless a person has looked at
-// the first: whoever stole a node is the site until somebody says so, and could take its name for good.
+// minKeyChangeInterval is how long a child must wait between key changes, unless an operator has reviewed the first
+// change. The thief of a node can act as the site until the theft is reported, and could otherwise take over the site's
+// identity permanently.
 const minKeyChangeInterval = 24 * time.Hour
 
-// applyKeys replaces what the site's nodes share. Whoever proposes has read the number before: of two the first stands.
+// applyKeys replaces the keys that the site's nodes share. It uses optimistic locking on Number, so the first of two
+// concurrent changes wins.
 func applyKeys(b *bbolt.Bucket, _ time.Time, k *wire.SiteKeys) (*wire.Outcome, error) {
 	if len(k.GetSiteKey()) != wire.DigestBytes || len(k.Wrapped) == 0 || len(k.Wrapped) > wire.SiteNodesMax || len(k.Chain) > wire.ChainCertsMax {
 		return nil, fmt.Errorf("site keys: %d nodes, key of %d bytes, %d certificates", len(k.GetWrapped()), len(k.GetSiteKey()), len(k.GetChain()))
@@ -35,8 +37,8 @@ func applyKeys(b *bbolt.Bucket, _ time.Time, k *wire.SiteKeys) (*wire.Outcome, e
 	return &wire.Outcome{Code: wire.CodeOK}, put(b, keyKeys, k)
 }
 
-// applyRenew puts a child's new certificate on record, and its new key if it has one. The key before that may ask for
-// renewal once more, because the answer may have been lost.
+// applyRenew stores a child's new certificate, and its new key if it has one. The previous key may request the renewal
+// again, because the reply may have been lost.
 func applyRenew(b *bbolt.Bucket, at time.Time, cmd *wire.CommandRenew) (*wire.Outcome, error) {
 	if len(cmd.GetKey()) != wire.DigestBytes || len(cmd.Next) != wire.DigestBytes || len(cmd.Chain) == 0 || len(cmd.Chain) > wire.ChainCertsMax {
 		return nil, errors.New("renewal: keys or chain missing")
@@ -58,7 +60,7 @@ func applyRenew(b *bbolt.Bucket, at time.Time, cmd *wire.CommandRenew) (*wire.Ou
 		return out, put(b, memberKey(wire.PurposeSite, m.Site, ""), m)
 	case keyChanges:
 		m.Previous, m.Key, m.Request, m.Changed = m.Key, cmd.Next, cmd.Request, at.UnixNano()
-		m.Reason = "" // perhaps that it waited for this
+		m.Reason = "" // may hold the refusal of an earlier attempt
 	}
 	m.Chain = cmd.Chain
 	return &wire.Outcome{Code: wire.CodeOK, Member: m}, put(b, memberKey(wire.PurposeSite, m.Site, ""), m)

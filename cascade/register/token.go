@@ -15,9 +15,9 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The written form of a token is "fs1." and base64url without padding of blocks of 24 bytes, 32
-// characters each: 22 bytes of content and a 16-bit check over the block's number and content.
-// So a typing error is found and said to lie within 32 characters. The content is
+// The text form of a token is "fs1." followed by unpadded base64url of 24-byte blocks, 32 characters each. A block has
+// 22 bytes of content and a 16-bit checksum over its number and content, so a typing error is detected and located to
+// within 32 characters. The content is
 //
 //	length(2) crc32 of the token(4) token (protobuf) zeros up to the block's end
 const (
@@ -29,7 +29,7 @@ const (
 	tokenCharsMax   = 8 << 10
 )
 
-// TokenError says where a token is wrong, in characters counted from 1.
+// TokenError describes an invalid token and gives the position of the error, in characters counted from 1.
 type TokenError struct {
 	From, To int // 0: no particular place
 	Reason   string
@@ -51,7 +51,7 @@ func blockCheck(index int, content []byte) uint16 {
 	return uint16(crc32.Update(sum, crc32.IEEETable, content))
 }
 
-// FormatToken writes a token down.
+// FormatToken returns the text form of a token.
 func FormatToken(t *wire.Token) (string, error) {
 	if err := t.Check(); err != nil {
 		return "", fmt.Errorf("invite token: %w", err)
@@ -75,8 +75,8 @@ func FormatToken(t *wire.Token) (string, error) {
 	return tokenPrefix + base64.RawURLEncoding.EncodeToString(out), nil
 }
 
-// ParseToken reads a written token; white space around it is taken off. What is wrong with it
-// comes as a *TokenError. Whether it has expired is the inviting site's to say.
+// ParseToken parses the text form of a token, ignoring surrounding white space. An invalid token yields a *TokenError.
+// Expiry is checked by the inviting site, not here.
 func ParseToken(s string) (*wire.Token, error) {
 	s = strings.TrimSpace(s)
 	if len(s) > tokenCharsMax {
@@ -135,8 +135,8 @@ func parseTokenContent(b []byte) (*wire.Token, error) {
 	return &t, nil
 }
 
-// VerifyParent returns what an enrolling guest verifies the inviting site's nodes with: the
-// chain must end in the root the token names, and belong to a node of the token's parent.
+// VerifyParent returns the function with which an enrolling peer verifies the inviting site's nodes. The chain must end
+// in the token's root and belong to a node of the token's parent.
 func VerifyParent(t *wire.Token, now func() time.Time) func([]*identity.Certificate) (identity.Peer, error) {
 	return func(chain []*identity.Certificate) (identity.Peer, error) {
 		trust := identity.NewPinned(gmcrypto.Fingerprint(t.GetRootFingerprint()))

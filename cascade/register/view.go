@@ -14,7 +14,7 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The functions below read within one transaction. What they return is a copy.
+// The functions below read within one transaction and return copies.
 
 func list[M proto.Message](b *bbolt.Bucket, prefix []byte, newMessage func() M) ([]M, error) {
 	if b == nil {
@@ -51,7 +51,7 @@ func MemberOf(b *bbolt.Bucket, purpose wire.Purpose, site identity.Site, node st
 	return m, nil
 }
 
-// Invites returns the invites kept, used ones too.
+// Invites returns the stored invites, including used ones.
 func Invites(b *bbolt.Bucket) ([]*wire.Invite, error) {
 	return list(b, []byte{prefixInvite}, func() *wire.Invite { return &wire.Invite{} })
 }
@@ -77,7 +77,7 @@ func readMember(l *ledger.Handle, purpose wire.Purpose, site identity.Site, node
 	return m, err
 }
 
-// precheckClaim is judge on this replica.
+// precheckClaim runs evaluateClaim on this replica.
 func precheckClaim(l *ledger.Handle, at time.Time, cmd *wire.CommandClaim) (out *wire.Outcome, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
 		if b == nil {
@@ -106,7 +106,7 @@ func readParent(l *ledger.Handle) (p *wire.Parent, err error) {
 	return p, err
 }
 
-// memberName names a site, or a node of it, in an error.
+// memberName formats a site, or one of its nodes, for a message.
 func memberName(site, node string) string {
 	if node == "" {
 		return site
@@ -114,7 +114,7 @@ func memberName(site, node string) string {
 	return site + "/" + node
 }
 
-// RevokeBody is the body of a KindDecide that revokes a member as it is on record.
+// RevokeBody returns the body of a KindDecide command that revokes m.
 func RevokeBody(m *wire.Member, by, reason string) ([]byte, error) {
 	b, err := proto.Marshal(&wire.CommandDecide{Purpose: m.Purpose, Site: m.Site, Node: m.Node, Key: m.Key, State: wire.EnrolRevoked, By: by, Reason: reason})
 	if err != nil {
@@ -123,7 +123,8 @@ func RevokeBody(m *wire.Member, by, reason string) ([]byte, error) {
 	return b, nil
 }
 
-// KeysOf returns what the site's nodes share, wrapped for each; nil while only the first node's own draw is in use.
+// KeysOf returns the keys that the site's nodes share, wrapped for each node. It returns nil while the first node's
+// initial keys are in use.
 func KeysOf(b *bbolt.Bucket) (*wire.SiteKeys, error) {
 	if b == nil {
 		return nil, nil
@@ -144,5 +145,5 @@ func readKeys(l *ledger.Handle) (k *wire.SiteKeys, err error) {
 	return k, err
 }
 
-// TopologyOf returns the chart held, nil when there is none.
+// TopologyOf returns the stored topology document, or nil if there is none.
 func TopologyOf(b *bbolt.Bucket) (*topology.Chart, error) { return storedTopology(b) }

@@ -11,15 +11,17 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Report is what one child has told of a site, or this site sees of that child. A site that moves or has a backup parent may have several.
+// Report is a site's state as reported by one child, or this site's own view of that child. A site that is moving or
+// has a backup parent may have several reports.
 type Report struct {
 	*wire.SiteState
 	Live bool // every link on the way to it is online
 
-	rank int // of several the highest is shown
+	rank int // of several reports on a site, the highest rank is shown
 }
 
-// reportsByChild returns, child by child, what each may speak of, parents before their children.
+// reportsByChild returns, for each child, its reports on the sites that it may report on. Parents come before their
+// children.
 func reportsByChild(b *bbolt.Bucket, here string) ([][]Report, error) {
 	topo, err := storedTopology(b)
 	if err != nil {
@@ -32,12 +34,12 @@ func reportsByChild(b *bbolt.Bucket, here string) ([][]Report, error) {
 	return reportsOf(b, here, topo, members)
 }
 
-// reportsOf is reports for some of the children.
+// reportsOf is like reportsByChild, but only for the given children.
 func reportsOf(b *bbolt.Bucket, here string, topo *topology.Chart, members []*wire.Member) ([][]Report, error) {
 	members = slices.DeleteFunc(members, func(m *wire.Member) bool {
 		return m.State != wire.EnrolApproved || m.Site == here || m.Standby && !m.GetLink().GetOnline()
 	})
-	reserved := map[string]bool{} // codes that nobody else may use
+	reserved := map[string]bool{} // codes of direct children, which no other child may report
 	for _, m := range members {
 		reserved[m.Site] = topo.Place(identity.Site(m.Site)).Parent == ""
 	}
@@ -71,7 +73,7 @@ func reportsOf(b *bbolt.Bucket, here string, topo *topology.Chart, members []*wi
 	return all, nil
 }
 
-// rank prefers where a site is heard to where it belongs, and that to anywhere else.
+// rank scores a report. A live path to the site counts most, and the site's assigned parent counts next.
 func rank(r Report, p topology.Place) (n int) {
 	if r.Live {
 		n += 2
@@ -90,7 +92,7 @@ func readSummary(l *ledger.Handle, sum *wire.Summary) error {
 	})
 }
 
-// Reports returns all that the children of a site have told and may speak of.
+// Reports returns the reports from all children of a site, limited to the sites that each may report on.
 func Reports(l *ledger.Handle, here identity.Site) (list []Report, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
 		all, err := reportsByChild(b, string(here))
@@ -100,7 +102,8 @@ func Reports(l *ledger.Handle, here identity.Site) (list []Report, err error) {
 	return list, err
 }
 
-// membersAbove returns the children that are a site, or may carry it, ordered by code. It reads no others.
+// membersAbove returns the children that are site itself or may relay for it, ordered by code. It reads no other
+// members.
 func membersAbove(b *bbolt.Bucket, topo *topology.Chart, site identity.Site) (list []*wire.Member, _ error) {
 	for _, code := range topo.Ancestors(site) {
 		m, err := MemberOf(b, wire.PurposeSite, code, "")
@@ -114,7 +117,7 @@ func membersAbove(b *bbolt.Bucket, topo *topology.Chart, site identity.Site) (li
 	return list, nil
 }
 
-// ChildOf is the child that is a site or has it under its command; the site itself where there is none.
+// ChildOf returns the child that is site or an ancestor of site. If there is none, it returns site.
 func ChildOf(b *bbolt.Bucket, topo *topology.Chart, site identity.Site) (identity.Site, error) {
 	members, err := membersAbove(b, topo, site)
 	for _, m := range slices.Backward(members) {
@@ -125,7 +128,7 @@ func ChildOf(b *bbolt.Bucket, topo *topology.Chart, site identity.Site) (identit
 	return site, err
 }
 
-// readReportsOn returns what the children have told of one site.
+// readReportsOn returns the children's reports on one site.
 func readReportsOn(l *ledger.Handle, topo *topology.Chart, here, site identity.Site) (list []Report, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
 		members, err := membersAbove(b, topo, site)
@@ -139,16 +142,16 @@ func readReportsOn(l *ledger.Handle, topo *topology.Chart, here, site identity.S
 	return list, err
 }
 
-// Subtree is WholeSubtree, cut to what a parent takes.
+// Subtree is like WholeSubtree, but trims the result to the size that a parent accepts.
 func Subtree(b *bbolt.Bucket, self *wire.SiteState, thirdParty ...*wire.SiteState) (*wire.Summary, error) {
 	sum, err := WholeSubtree(b, self, thirdParty...)
 	return fitSummary(sum), err
 }
 
-// WholeSubtree joins what this site says of itself with its approved children, their links as seen
-// here, and what they last told of theirs: the summary for this site's own parent, and the tree
-// for its console. A site below one that is offline keeps the state last told.
-// foreign are further children, which the register does not know.
+// WholeSubtree combines this site's own state with its approved children, their link states as seen here, and the
+// subtrees that they last reported. The result serves as the summary for this site's parent and as the tree for its
+// console. A site below an offline site keeps its last reported state. thirdParty lists further children that are not
+// in the register.
 func WholeSubtree(b *bbolt.Bucket, self *wire.SiteState, thirdParty ...*wire.SiteState) (*wire.Summary, error) {
 	all, err := reportsByChild(b, self.GetSite())
 	if err != nil {
