@@ -9,26 +9,26 @@ import (
 
 // What one child with all below it may use, however many sessions it opens. Others are never asked to pay for it.
 const (
-	sessionsMax = 64        // at once
-	turnsMax    = 4         // proposals under way
-	turnBytes   = 256 << 10 // of one proposal, unless a single batch is larger
-	unreadBytes = 4 << 20   // read and not committed yet
+	sessionsMax         = 64        // at once
+	proposalsMax        = 4         // proposals under way
+	proposalBytesMax    = 256 << 10 // of one proposal, unless a single batch is larger
+	uncommittedBytesMax = 4 << 20   // read and not committed yet
 )
 
 // budget is one child's.
 type budget struct {
-	sessions int // guarded by Server.mu
-	turns    *semaphore.Weighted
-	unread   *semaphore.Weighted
+	sessions    int // guarded by Server.mu
+	proposals   *semaphore.Weighted
+	uncommitted *semaphore.Weighted
 }
 
-// enter gives a session of a child its share, or refuses it.
-func (s *Server) enter(child identity.Site) (*budget, error) {
+// acquireBudget gives a session of a child its share, or refuses it.
+func (s *Server) acquireBudget(child identity.Site) (*budget, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	b := s.children[child]
 	if b == nil {
-		b = &budget{turns: semaphore.NewWeighted(turnsMax), unread: semaphore.NewWeighted(unreadBytes)}
+		b = &budget{proposals: semaphore.NewWeighted(proposalsMax), uncommitted: semaphore.NewWeighted(uncommittedBytesMax)}
 		s.children[child] = b
 	}
 	if b.sessions == sessionsMax {
@@ -39,7 +39,7 @@ func (s *Server) enter(child identity.Site) (*budget, error) {
 	return b, nil
 }
 
-func (s *Server) leave(child identity.Site, b *budget) {
+func (s *Server) releaseBudget(child identity.Site, b *budget) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if b.sessions--; b.sessions == 0 {

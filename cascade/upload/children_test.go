@@ -25,13 +25,13 @@ func TestEnrolledChildDeliversBeyondTheBudgetOfOrigins(t *testing.T) {
 			}
 			grants = append(grants, grant)
 		}
-		if kind, err := admits(mid.ledger.Handle, grants[0], true); kind != journal.KindAttest || err != nil {
+		if kind, err := checkGrant(mid.ledger.Handle, grants[0], true); kind != journal.KindAttest || err != nil {
 			t.Errorf("the first child takes command %d, which earlier releases do not know: %v", kind, err)
 		}
 		if _, err := mid.ledger.Propose(t.Context(), ledger.Command{Kind: journal.KindAttest, Body: journal.AttestBody(grants[1:]...)}); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := admits(mid.ledger.Handle, grants[0], false); err == nil {
+		if _, err := checkGrant(mid.ledger.Handle, grants[0], false); err == nil {
 			t.Error("a relayed grant is taken beyond the budget")
 		}
 		low := newTier(t, county).under(mid)

@@ -57,38 +57,38 @@ type ClientStats struct {
 
 // Client drains this site's journal, own and relayed lanes alike, to the parent: one stream a class. It belongs on the node that leads the site.
 type Client struct {
-	cfg   ClientConfig
-	acks  *acks
-	busy  []atomic.Bool // by class rank: has something to send or under way
-	kept  kept
-	stats struct {
-		sessions, batches, records, delivered, rewinds, failures, refused, unread, lives atomic.Uint64
+	cfg        ClientConfig
+	acks       *ackBatcher
+	busy       []atomic.Bool // by class rank: has something to send or under way
+	rejections rejections
+	stats      struct {
+		sessions, batches, records, delivered, rewinds, failures, refused, unread, epochForks atomic.Uint64
 	}
 }
 
-// kept is what the parent does not take now, and why.
-type kept struct {
-	mu    sync.Mutex
-	lanes map[journal.Lane]string
+// rejections is what the parent does not take now, and why.
+type rejections struct {
+	mu      sync.Mutex
+	reasons map[journal.Lane]string
 }
 
-func (k *kept) set(l journal.Lane, why string) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if k.lanes == nil {
-		k.lanes = map[journal.Lane]string{}
+func (r *rejections) set(l journal.Lane, reason string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.reasons == nil {
+		r.reasons = map[journal.Lane]string{}
 	}
-	if k.lanes[l] = why; why == "" {
-		delete(k.lanes, l)
+	if r.reasons[l] = reason; reason == "" {
+		delete(r.reasons, l)
 	}
 }
 
 // Waits says which classes of records wait here because the parent does not take them now, each with the parent's own reason.
 func (c *Client) Waits() (list []string) {
-	c.kept.mu.Lock()
-	defer c.kept.mu.Unlock()
-	for l, why := range c.kept.lanes {
-		if text := l.Class.Word() + ": " + why; !slices.Contains(list, text) {
+	c.rejections.mu.Lock()
+	defer c.rejections.mu.Unlock()
+	for l, reason := range c.rejections.reasons {
+		if text := l.Class.Word() + ": " + reason; !slices.Contains(list, text) {
 			list = append(list, text)
 		}
 	}
@@ -113,7 +113,7 @@ func NewClient(cfg ClientConfig) (*Client, error) {
 	if cfg.Fresh == nil {
 		cfg.Fresh = func(context.Context) error { return nil }
 	}
-	return &Client{cfg: cfg, acks: newAcks(cfg), busy: make([]atomic.Bool, len(wire.ClassesByPriority())+1)}, nil
+	return &Client{cfg: cfg, acks: newAckBatcher(cfg), busy: make([]atomic.Bool, len(wire.ClassesByPriority())+1)}, nil
 }
 
 // Stats returns the counters.
@@ -121,7 +121,7 @@ func (c *Client) Stats() ClientStats {
 	s := &c.stats
 	return ClientStats{
 		Sessions: s.sessions.Load(), Batches: s.batches.Load(), Records: s.records.Load(), Delivered: s.delivered.Load(),
-		Rewinds: s.rewinds.Load(), Failures: s.failures.Load(), Refused: s.refused.Load(), Unread: s.unread.Load(), Lives: s.lives.Load(),
+		Rewinds: s.rewinds.Load(), Failures: s.failures.Load(), Refused: s.refused.Load(), Unread: s.unread.Load(), Lives: s.epochForks.Load(),
 	}
 }
 
@@ -145,7 +145,7 @@ func (c *Client) Run(ctx context.Context) error {
 		for _, class := range classes {
 			if !running[class] && (class.Urgent() || !c.cfg.Urgent) {
 				running[class] = true
-				wg.Go(func() { c.drain(ctx, class) })
+				wg.Go(func() { c.uploadClass(ctx, class) })
 			}
 		}
 		select {
@@ -156,11 +156,11 @@ func (c *Client) Run(ctx context.Context) error {
 	}
 }
 
-// drain keeps a session for one class.
-func (c *Client) drain(ctx context.Context, class wire.Class) {
+// uploadClass keeps a session for one class.
+func (c *Client) uploadClass(ctx context.Context, class wire.Class) {
 	wire.Keep(ctx, func(ctx context.Context) (bool, error) {
 		defer c.busy[class.Rank()].Store(false)
-		return c.session(ctx, class)
+		return c.runSession(ctx, class)
 	}, func(err error) {
 		if !wire.Ended(err) {
 			c.stats.failures.Add(1)
@@ -169,8 +169,8 @@ func (c *Client) drain(ctx context.Context, class wire.Class) {
 	})
 }
 
-// session opens a stream and drains the class through it until something breaks. It tells whether the parent committed anything.
-func (c *Client) session(ctx context.Context, class wire.Class) (moved bool, err error) {
+// runSession opens a stream and drains the class through it until something breaks. It tells whether the parent committed anything.
+func (c *Client) runSession(ctx context.Context, class wire.Class) (progressed bool, err error) {
 	conn, err := c.cfg.Open(ctx)
 	if err != nil {
 		return false, fmt.Errorf("opening upload stream: %w", err)
@@ -178,64 +178,64 @@ func (c *Client) session(ctx context.Context, class wire.Class) (moved bool, err
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	release := wire.Bind(ctx, conn)
-	s := &session{Client: c, conn: wire.NewConn(conn), class: class, lines: map[journal.Lane]*line{}, wake: make(chan struct{}, 1), cancel: cancel, pace: pace{window: paceFirst}}
+	s := &session{Client: c, conn: wire.NewConn(conn), class: class, streams: map[journal.Lane]*streamState{}, wake: make(chan struct{}, 1), cancel: cancel, pacer: pacer{window: initialWindowBytes}}
 	wg := task.Group{Stop: cancel}
 	wg.Go(func() { s.receive() })
 	err = s.send(ctx)
 	release() // ends receive
 	wg.Wait()
-	if s.failed != nil && (wire.Ended(err) || wire.CodeOf(s.failed) != wire.CodeInternal) {
-		err = s.failed // what the parent said is more than that the stream is closed
+	if s.receiveErr != nil && (wire.Ended(err) || wire.CodeOf(s.receiveErr) != wire.CodeInternal) {
+		err = s.receiveErr // what the parent said is more than that the stream is closed
 	}
-	return s.moved, err
+	return s.progressed, err
 }
 
-// acks gathers what the parent holds and tells the ledger now and then.
-type acks struct {
-	cfg  ClientConfig
-	mu   sync.Mutex
-	new  map[wire.Class]*delivery
-	n    uint64 // records since the last proposal
-	full chan struct{}
+// ackBatcher gathers what the parent holds and tells the ledger now and then.
+type ackBatcher struct {
+	cfg     ClientConfig
+	mu      sync.Mutex
+	pending map[wire.Class]*delivery
+	records uint64 // records since the last proposal
+	wake    chan struct{}
 }
 
 // delivery is what the ledger is to know of a class.
 type delivery struct {
-	before uint64 // position
-	lanes  map[journal.Lane]journal.Ends
+	before  uint64 // position
+	streams map[journal.Lane]journal.Ends
 }
 
-func newAcks(cfg ClientConfig) *acks {
-	return &acks{cfg: cfg, new: map[wire.Class]*delivery{}, full: make(chan struct{}, 1)}
+func newAckBatcher(cfg ClientConfig) *ackBatcher {
+	return &ackBatcher{cfg: cfg, pending: map[wire.Class]*delivery{}, wake: make(chan struct{}, 1)}
 }
 
 // add notes that the parent holds pieces of a lane, and everything of its class before a position.
-func (a *acks) add(l journal.Lane, pieces journal.Ends, before, records uint64) {
+func (a *ackBatcher) add(l journal.Lane, pieces journal.Ends, before, records uint64) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	d := a.new[l.Class]
+	d := a.pending[l.Class]
 	if d == nil {
-		d = &delivery{lanes: map[journal.Lane]journal.Ends{}}
-		a.new[l.Class] = d
+		d = &delivery{streams: map[journal.Lane]journal.Ends{}}
+		a.pending[l.Class] = d
 	}
-	d.before, d.lanes[l] = before, pieces
-	if a.n += records; a.n >= a.cfg.AckRecords || len(d.lanes) == 1 {
-		a.poke()
+	d.before, d.streams[l] = before, pieces
+	if a.records += records; a.records >= a.cfg.AckRecords || len(d.streams) == 1 {
+		a.signal()
 	}
 }
 
-func (a *acks) poke() {
+func (a *ackBatcher) signal() {
 	select {
-	case a.full <- struct{}{}:
+	case a.wake <- struct{}{}:
 	default:
 	}
 }
 
 // run proposes what gathered: at most every AckEvery unless AckRecords came first, and once more when ctx ends.
-func (a *acks) run(ctx context.Context) {
+func (a *ackBatcher) run(ctx context.Context) {
 	for {
 		select {
-		case <-a.full: // something new is there
+		case <-a.wake: // something new is there
 		case <-ctx.Done():
 			last, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
 			a.propose(last)
@@ -247,8 +247,8 @@ func (a *acks) run(ctx context.Context) {
 			select {
 			case <-wait.C:
 				waiting = false
-			case <-a.full:
-				waiting = !a.enough()
+			case <-a.wake:
+				waiting = !a.isFull()
 			case <-ctx.Done():
 				waiting = false
 			}
@@ -260,42 +260,42 @@ func (a *acks) run(ctx context.Context) {
 	}
 }
 
-func (a *acks) enough() bool {
+func (a *ackBatcher) isFull() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return a.n >= a.cfg.AckRecords
+	return a.records >= a.cfg.AckRecords
 }
 
 // propose tells the ledger. What fails is forgotten: the next answer of the parent brings it again.
-func (a *acks) propose(ctx context.Context) {
+func (a *ackBatcher) propose(ctx context.Context) {
 	a.mu.Lock()
-	list := a.new
-	a.new, a.n = map[wire.Class]*delivery{}, 0
+	list := a.pending
+	a.pending, a.records = map[wire.Class]*delivery{}, 0
 	a.mu.Unlock()
 	for class, d := range list {
-		_, err := a.cfg.Ledger.Propose(ctx, ledger.Command{Kind: journal.KindAbove, Body: journal.AboveBody(class, d.before, d.lanes)})
+		_, err := a.cfg.Ledger.Propose(ctx, ledger.Command{Kind: journal.KindAbove, Body: journal.AboveBody(class, d.before, d.streams)})
 		if err != nil {
 			if ctx.Err() == nil {
-				a.cfg.Logger.Warn("upload: what was delivered is not written down yet", "lanes", len(d.lanes), "err", err)
+				a.cfg.Logger.Warn("upload: what was delivered is not written down yet", "lanes", len(d.streams), "err", err)
 			}
-			a.again(class, d)
+			a.requeue(class, d)
 		}
 	}
 }
 
-// again keeps what could not be written down, unless something newer has come.
-func (a *acks) again(class wire.Class, old *delivery) {
+// requeue keeps what could not be written down, unless something newer has come.
+func (a *ackBatcher) requeue(class wire.Class, old *delivery) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	d := a.new[class]
+	d := a.pending[class]
 	if d == nil {
-		a.new[class] = old
+		a.pending[class] = old
 	} else {
-		for l, pieces := range old.lanes {
-			if d.lanes[l] == nil {
-				d.lanes[l] = pieces
+		for l, pieces := range old.streams {
+			if d.streams[l] == nil {
+				d.streams[l] = pieces
 			}
 		}
 	}
-	a.poke()
+	a.signal()
 }

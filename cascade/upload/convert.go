@@ -8,7 +8,7 @@ import (
 
 // The wire's form of what the journal knows, and back. Lengths have been checked by the messages' own Check.
 
-func strandsOf(e journal.Ends) []*wire.Strand {
+func branchesToWire(e journal.Ends) []*wire.Strand {
 	list := make([]*wire.Strand, 0, len(e))
 	for _, s := range e {
 		list = append(list, &wire.Strand{First: s.First, Before: s.Before[:], Last: s.Last, After: s.After[:]})
@@ -16,7 +16,7 @@ func strandsOf(e journal.Ends) []*wire.Strand {
 	return list
 }
 
-func endsOf(list []*wire.Strand) journal.Ends {
+func endsFromWire(list []*wire.Strand) journal.Ends {
 	e := make(journal.Ends, 0, len(list))
 	for _, s := range list {
 		e = append(e, journal.Link{First: s.GetFirst(), Before: journal.Hash(s.GetBefore()), Last: s.GetLast(), After: journal.Hash(s.GetAfter())})
@@ -24,7 +24,7 @@ func endsOf(list []*wire.Strand) journal.Ends {
 	return e
 }
 
-func laneOf(m interface {
+func streamFromWire(m interface {
 	GetOrigin() string
 	GetEpoch() uint32
 }, class wire.Class,
@@ -32,7 +32,7 @@ func laneOf(m interface {
 	return journal.Lane{Origin: identity.Site(m.GetOrigin()), Epoch: m.GetEpoch(), Class: class}
 }
 
-func hashOf(b []byte) (h journal.Hash) {
+func hashFromWire(b []byte) (h journal.Hash) {
 	copy(h[:], b)
 	return h
 }

@@ -301,7 +301,7 @@ func TestALaneThatNeverRestsIsSigned(t *testing.T) {
 		var k journal.Lane
 		for i := range 100 {
 			k = low.produce(wire.ClassAlert, i, 1, 50)
-			<-time.After(vouchQuiet / 2)
+			<-time.After(headIdleDelay / 2)
 		}
 		if signed, err := readHead(top.server.cfg.Ledger, k); err != nil || signed == nil || signed.Seq < 50 {
 			t.Errorf("of 100 records in 50 seconds, the province has this signed: %+v, %v", signed, err)

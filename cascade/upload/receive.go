@@ -17,11 +17,11 @@ func (s *session) receive() {
 		var down wire.UploadDown
 		err := s.conn.Read(&down)
 		if err == nil {
-			err = s.answer(&down)
+			err = s.handleReply(&down)
 		}
 		if err != nil {
 			s.mu.Lock()
-			s.failed = err
+			s.receiveErr = err
 			s.mu.Unlock()
 			return
 		}
@@ -32,183 +32,185 @@ func (s *session) receive() {
 	}
 }
 
-func (s *session) answer(down *wire.UploadDown) error {
+func (s *session) handleReply(down *wire.UploadDown) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.since = time.Now()
+	s.waitingSince = time.Now()
 	switch body := down.GetBody().(type) {
 	case *wire.UploadDown_Ends:
 		if body.Ends.GetHandled() == 0 {
-			return s.greetings(body.Ends)
+			return s.handleHelloReply(body.Ends)
 		}
-		return s.ends(body.Ends)
+		return s.handleBatchAck(body.Ends)
 	case *wire.UploadDown_Held:
-		return s.held(body.Held)
+		return s.handleHeld(body.Held)
 	case *wire.UploadDown_Receipt:
-		return s.receipt(body.Receipt)
+		return s.handleReceipt(body.Receipt)
 	case *wire.UploadDown_End:
 		return fmt.Errorf("the parent ended the session: %w", body.End.Err())
 	}
 	return nil
 }
 
-// greetings is the answer to a hello.
-func (s *session) greetings(m *wire.UploadEnds) error {
-	if len(s.hellos) == 0 || len(m.GetLanes()) != len(s.hellos[0]) {
+// handleHelloReply is the answer to a hello.
+func (s *session) handleHelloReply(m *wire.UploadEnds) error {
+	if len(s.pendingHellos) == 0 || len(m.GetLanes()) != len(s.pendingHellos[0]) {
 		return wire.Refuse(wire.CodeMalformed, "ends: %d lanes, not as asked", len(m.GetLanes()))
 	}
 	if !s.greeted {
 		if _, err := wire.CheckVersion(m.GetVersion()); err != nil {
 			return err
 		}
-		s.greeted, s.pace.way = true, time.Since(s.pace.asked)
+		s.greeted, s.pacer.baseRTT = true, time.Since(s.pacer.helloSentAt)
 		s.stats.sessions.Add(1)
 	}
-	for i, l := range s.hellos[0] {
+	for i, l := range s.pendingHellos[0] {
 		k := m.GetLanes()[i]
-		if laneOf(k, s.class) != l.Lane {
+		if streamFromWire(k, s.class) != l.Lane {
 			return wire.Refuse(wire.CodeMalformed, "ends.lanes[%d]: %s/%d, asked for %s", i, k.GetOrigin(), k.GetEpoch(), l.Lane)
 		}
 		if k.GetCode() != wire.CodeOK {
-			s.refuse(l, l.again, "the parent takes nothing of it", (&wire.Status{Code: k.GetCode(), Text: cmp.Or(k.GetReason(), "asked for its ends")}).Err())
+			s.suspendStream(l, l.retryFrom, "the parent takes nothing of it", (&wire.Status{Code: k.GetCode(), Text: cmp.Or(k.GetReason(), "asked for its ends")}).Err())
 			continue
 		}
 		for _, g := range k.GetGrants() {
-			if err := s.granted(l, g); err != nil {
+			if err := s.handleGrant(l, g); err != nil {
 				return err
 			}
 		}
-		if err := s.met(l, endsOf(k.GetStrands())); err != nil {
+		if err := s.reconcileStream(l, endsFromWire(k.GetStrands())); err != nil {
 			return err
 		}
 	}
-	s.hellos = slices.Delete(s.hellos, 0, 1)
+	s.pendingHellos = slices.Delete(s.pendingHellos, 0, 1)
 	return nil
 }
 
-// met compares what the parent holds of a lane with what this site remembers of that.
-func (s *session) met(l *line, theirs journal.Ends) error {
-	k, err := readLane(s.cfg.Ledger, l.Lane)
+// reconcileStream compares what the parent holds of a lane with what this site remembers of that.
+func (s *session) reconcileStream(l *streamState, theirs journal.Ends) error {
+	k, err := readStream(s.cfg.Ledger, l.Lane)
 	if err != nil {
 		return err
 	}
-	l.above = k.Above
-	less := slices.ContainsFunc(k.Above, func(p journal.Link) bool { return !theirs.Spans(p) })
-	if less {
+	l.delivered = k.Above
+	regressed := slices.ContainsFunc(k.Above, func(p journal.Link) bool { return !theirs.Spans(p) })
+	if regressed {
 		s.cfg.Logger.Warn("upload: the parent holds less than it did: it was restored, or is another; what it lacks goes up again", "lane", l.Lane.String())
 	}
-	if less || k.Ends.Twice() { // of two lives in one lane, sequences do not tell which was delivered
-		l.above = nil
-		l.pass(1)
+	if regressed || k.Ends.Twice() { // of two lives in one lane, sequences do not tell which was delivered
+		l.delivered = nil
+		l.skip(1)
 	}
-	return s.settle(l, theirs)
+	return s.resyncStream(l, theirs)
 }
 
-// settle takes the parent's ends for what they are and lets the lane go on.
-func (s *session) settle(l *line, theirs journal.Ends) error {
-	ours, err := s.ours(l.Lane, theirs)
+// resyncStream takes the parent's ends for what they are and lets the lane go on.
+func (s *session) resyncStream(l *streamState, theirs journal.Ends) error {
+	ours, err := s.matchOwnHeads(l.Lane, theirs)
 	if err != nil {
-		s.refuse(l, l.again, "what the parent holds of it cannot be looked up here", err)
+		s.suspendStream(l, l.retryFrom, "what the parent holds of it cannot be looked up here", err)
 		return nil
 	}
-	l.settled(theirs, ours)
-	s.kept.set(l.Lane, "")
+	l.reset(theirs, ours)
+	s.rejections.set(l.Lane, "")
 	if l.Origin == s.cfg.Origin && slices.Contains(ours, false) {
-		s.suspects = append(s.suspects, l)
+		s.suspectedForks = append(s.suspectedForks, l)
 	}
-	if again := l.again; again > 0 {
-		l.again = 0
-		s.back(again)
+	if again := l.retryFrom; again > 0 {
+		l.retryFrom = 0
+		s.rewind(again)
 	}
 	return nil
 }
 
-// back makes the sweeps look again at all from a position on.
-func (s *session) back(position uint64) {
+// rewind makes the sweeps look again at all from a position on.
+func (s *session) rewind(position uint64) {
 	if s.low.end == 0 || position < s.low.end {
-		s.low.back(position)
+		s.low.rewind(position)
 	}
 	if s.low.end > 0 {
-		s.high.back(max(position, s.low.end))
+		s.high.rewind(max(position, s.low.end))
 	}
 }
 
-// ends is the answer to batches: what the parent holds after it has committed them.
-func (s *session) ends(m *wire.UploadEnds) error {
-	now := map[journal.Lane]journal.Ends{}
+// handleBatchAck is the answer to batches: what the parent holds after it has committed them.
+func (s *session) handleBatchAck(m *wire.UploadEnds) error {
+	parentEnds := map[journal.Lane]journal.Ends{}
 	for _, k := range m.GetLanes() {
-		now[laneOf(k, s.class)] = endsOf(k.GetStrands())
+		parentEnds[streamFromWire(k, s.class)] = endsFromWire(k.GetStrands())
 	}
 	for _, r := range m.GetRefused() {
-		for i := range s.flight {
-			if f := &s.flight[i]; f.number == r.GetNumber() {
-				s.refuse(f.line, f.position, "the parent refused a batch", (&wire.Status{Code: r.GetCode(), Text: r.GetReason()}).Err())
+		for i := range s.inFlight {
+			if f := &s.inFlight[i]; f.number == r.GetNumber() {
+				s.suspendStream(f.stream, f.position, "the parent refused a batch", (&wire.Status{Code: r.GetCode(), Text: r.GetReason()}).Err())
 			}
 		}
 	}
-	touched, records := []*line{}, uint64(0)
-	for len(s.flight) > 0 && s.flight[0].number <= m.GetHandled() {
-		f := s.flight[0]
-		s.flight = s.flight[1:]
-		s.flying[f.by] -= f.bytes
-		s.pace.answered(&f, s.number)
-		l := f.line
-		l.flying--
-		if !slices.Contains(touched, l) {
-			touched = append(touched, l)
+	affected, records := []*streamState{}, uint64(0)
+	for len(s.inFlight) > 0 && s.inFlight[0].number <= m.GetHandled() {
+		f := s.inFlight[0]
+		s.inFlight = s.inFlight[1:]
+		s.inFlightBytes[f.source] -= f.bytes
+		s.pacer.onAck(&f, s.lastBatchNumber)
+		l := f.stream
+		l.inFlight--
+		if !slices.Contains(affected, l) {
+			affected = append(affected, l)
 		}
-		theirs, told := now[l.Lane]
-		if told && slices.ContainsFunc(theirs, func(t journal.Link) bool { return t.First <= f.link.First && f.link.Last <= t.Last && l.ours[t.After] }) {
-			l.above = l.above.With(f.link)
+		theirs, reported := parentEnds[l.Lane]
+		if reported && slices.ContainsFunc(theirs, func(t journal.Link) bool {
+			return t.First <= f.link.First && f.link.Last <= t.Last && l.ownHeads[t.After]
+		}) {
+			l.delivered = l.delivered.With(f.link)
 			records += f.link.Records()
 			continue
 		}
-		l.pass(f.position)
-		if l.phase == ready {
-			l.phase = settling
+		l.skip(f.position)
+		if l.phase == phaseReady {
+			l.phase = phaseResync
 			s.stats.rewinds.Add(1)
 		}
 	}
 	if records > 0 {
-		s.moved = true
+		s.progressed = true
 		s.stats.delivered.Add(records)
 	}
-	for _, l := range touched {
-		if theirs, told := now[l.Lane]; told && l.flying == 0 && l.phase != refused && l.phase != asking && (l.phase == settling || !slices.Equal(theirs, l.theirs)) {
-			if err := s.settle(l, theirs); err != nil {
+	for _, l := range affected {
+		if theirs, reported := parentEnds[l.Lane]; reported && l.inFlight == 0 && l.phase != phaseRefused && l.phase != phaseAsking && (l.phase == phaseResync || !slices.Equal(theirs, l.parentEnds)) {
+			if err := s.resyncStream(l, theirs); err != nil {
 				return err
 			}
 		}
-		s.acks.add(l.Lane, l.above, s.safe(), records)
+		s.acks.add(l.Lane, l.delivered, s.ackedPosition(), records)
 		records = 0
 	}
 	return nil
 }
 
-// held answers a question about places.
-func (s *session) held(m *wire.UploadHeld) error {
-	if len(s.asked) == 0 || laneOf(m.GetEnds(), s.class) != s.asked[0].Lane || len(m.GetHeld()) != len(s.asked[0].asked) {
+// handleHeld answers a question about places.
+func (s *session) handleHeld(m *wire.UploadHeld) error {
+	if len(s.pendingAsks) == 0 || streamFromWire(m.GetEnds(), s.class) != s.pendingAsks[0].Lane || len(m.GetHeld()) != len(s.pendingAsks[0].asked) {
 		return wire.Refuse(wire.CodeMalformed, "held: %d places, not as asked", len(m.GetHeld()))
 	}
-	l := s.asked[0]
-	s.asked = s.asked[1:]
+	l := s.pendingAsks[0]
+	s.pendingAsks = s.pendingAsks[1:]
 	if code := m.GetEnds().GetCode(); code != wire.CodeOK {
-		s.refuse(l, l.again, "the parent cannot tell now what it holds of it", (&wire.Status{Code: code, Text: "asked for places"}).Err())
+		s.suspendStream(l, l.retryFrom, "the parent cannot tell now what it holds of it", (&wire.Status{Code: code, Text: "asked for places"}).Err())
 		return nil
 	}
-	asked, before := l.asked, l.held
-	same := slices.Equal(l.theirs, endsOf(m.GetEnds().GetStrands()))
-	if err := s.settle(l, endsOf(m.GetEnds().GetStrands())); err != nil {
+	asked, before := l.asked, l.heldByParent
+	same := slices.Equal(l.parentEnds, endsFromWire(m.GetEnds().GetStrands()))
+	if err := s.resyncStream(l, endsFromWire(m.GetEnds().GetStrands())); err != nil {
 		return err
 	}
-	l.asked, l.held = nil, map[journal.Hash]bool{}
+	l.asked, l.heldByParent = nil, map[journal.Hash]bool{}
 	if same {
 		for head, held := range before {
-			l.held[head] = held
+			l.heldByParent[head] = held
 		}
 	}
 	for i, p := range asked {
-		l.held[p.head] = m.GetHeld()[i]
+		l.heldByParent[p.head] = m.GetHeld()[i]
 	}
 	return nil
 }

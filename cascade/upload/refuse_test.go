@@ -196,9 +196,9 @@ func TestHeadsWaitForTheirTurn(t *testing.T) {
 		c, _, _ := talk(t, mid, low.peer())
 		exchange(t, c, hello(wire.ClassAlert))
 		mid.server.mu.Lock()
-		turns := mid.server.children[county].turns
+		turns := mid.server.children[county].proposals
 		mid.server.mu.Unlock()
-		if err := turns.Acquire(t.Context(), turnsMax); err != nil { // when the county's own session has ended
+		if err := turns.Acquire(t.Context(), proposalsMax); err != nil { // when the county's own session has ended
 			t.Fatal(err)
 		}
 		before := mid.ledger.Site.Commits()
@@ -209,7 +209,7 @@ func TestHeadsWaitForTheirTurn(t *testing.T) {
 		if n := mid.ledger.Site.Commits() - before; n != 0 {
 			t.Errorf("%d commits while all turns were taken", n)
 		}
-		turns.Release(turnsMax)
+		turns.Release(proposalsMax)
 		var down wire.UploadDown
 		if err := c.Read(&down); err != nil || down.GetReceipt() == nil {
 			t.Errorf("the answer to the head is %v, %v", &down, err)

@@ -52,7 +52,7 @@ type Server struct {
 	stats struct {
 		sessions, batches, records, passed, disputed, busy, waits atomic.Uint64
 	}
-	ends    wire.Endings
+	endings wire.Endings
 	backlog *backlog.Limiter
 
 	mu       sync.Mutex
@@ -75,7 +75,7 @@ func (s *Server) Stats() ServerStats {
 	c := &s.stats
 	return ServerStats{
 		Sessions: c.sessions.Load(), Batches: c.batches.Load(), Records: c.records.Load(), Passed: c.passed.Load(),
-		Refused: s.ends.Refused(), Malformed: s.ends.Malformed(), Disputed: c.disputed.Load(), Busy: c.busy.Load(), Waits: c.waits.Load(),
+		Refused: s.endings.Refused(), Malformed: s.endings.Malformed(), Disputed: c.disputed.Load(), Busy: c.busy.Load(), Waits: c.waits.Load(),
 	}
 }
 
@@ -86,39 +86,39 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 	defer cancel()
 	defer wire.Bind(ctx, conn)()
 	s.stats.sessions.Add(1)
-	v := &serving{Server: s, conn: wire.NewConn(conn), peer: peer, queue: make(chan incoming, wire.WindowBatches)}
+	v := &serverSession{Server: s, conn: wire.NewConn(conn), peer: peer, queue: make(chan incoming, wire.WindowBatches)}
 	var err error
-	if v.budget, err = s.enter(peer.Site); err != nil {
+	if v.budget, err = s.acquireBudget(peer.Site); err != nil {
 		return v.end(err)
 	}
 	defer func() {
-		v.budget.unread.Release(v.unread.Load()) // of what was read and will not be committed
-		s.leave(peer.Site, v.budget)
+		v.budget.uncommitted.Release(v.uncommittedBytes.Load()) // of what was read and will not be committed
+		s.releaseBudget(peer.Site, v.budget)
 	}()
 
-	var commit error
+	var commitErr error
 	wg := task.Group{Stop: cancel}
 	wg.Go(func() {
-		err := v.commit(ctx)
-		if commit = v.end(err); err != nil {
+		err := v.commitLoop(ctx)
+		if commitErr = v.end(err); err != nil {
 			cancel() // the reader must not wait for a peer that waits for us
 		}
 	})
-	read := task.Catch(func() error { return v.read(ctx) })
+	readErr := task.Catch(func() error { return v.readLoop(ctx) })
 	close(v.queue)
 	wg.Wait() // what was read in order is still committed and answered before the end is told
-	if p, ok := errors.AsType[*task.Panic](read); ok {
+	if p, ok := errors.AsType[*task.Panic](readErr); ok {
 		panic(p)
 	}
-	if commit != nil {
-		return commit
+	if commitErr != nil {
+		return commitErr
 	}
-	return v.end(read)
+	return v.end(readErr)
 }
 
 // end tells the peer why the session ends, if it still listens.
-func (v *serving) end(err error) error {
-	return v.ends.End(v.conn, v.peer, err, func(st *wire.Status) wire.Message {
+func (ss *serverSession) end(err error) error {
+	return ss.endings.End(ss.conn, ss.peer, err, func(st *wire.Status) wire.Message {
 		return &wire.UploadDown{Body: &wire.UploadDown_End{End: st}}
 	})
 }

@@ -16,11 +16,11 @@ import (
 
 // How a backlog is sent.
 const (
-	pageBytes   = 256 << 10 // read from the journal at once
-	newestFirst = 8         // with more waiting than so many windows, the newest go first
-	newestBytes = 64 << 10  // from so many before the end on
-	yieldBytes  = 32 << 10  // under way while a more urgent class has something to send
-	retryAfter  = time.Minute
+	pageBytes          = 256 << 10 // read from the journal at once
+	newestFirstWindows = 8         // with more waiting than so many windows, the newest go first
+	newestBytes        = 64 << 10  // from so many before the end on
+	yieldBytes         = 32 << 10  // under way while a more urgent class has something to send
+	retryAfter         = time.Minute
 )
 
 // session is one stream to the parent, for one class. One goroutine sends, one receives; mu guards what both touch.
@@ -31,55 +31,55 @@ type session struct {
 	wake   chan struct{} // receive tells send that something changed
 	cancel context.CancelFunc
 
-	mu       sync.Mutex
-	greeted  bool
-	begun    bool  // the first lanes have been answered
-	moved    bool  // the parent committed something
-	failed   error // what ended receive
-	lines    map[journal.Lane]*line
-	hellos   [][]*line  // not answered yet, in order
-	asked    []*line    // questions not answered yet, in order
-	flight   []sent     // batches not answered yet, in order
-	flying   [turns]int // bytes of them, by what sent them
-	pace     pace
-	spent    map[identity.Site]int // bytes sent lately for each child
-	crowded  bool                  // more waits than the window takes
-	number   uint64                // of the last batch sent
-	refusal  time.Time             // when the first lane or run began to wait; only send looks at it
-	headsDue time.Time             // when to look for heads to sign; zero: there are none
-	since    time.Time             // when the parent last did what was asked, or was asked with nothing open
-	low      sweep                 // from what is known to be delivered upward
-	high     sweep                 // from the newest on, while low has a backlog
-	store    []*journal.Signed
-	suspects []*line // own lanes in which the parent holds a head that is not ours
-	unread   unread  // only send writes it
+	mu              sync.Mutex
+	greeted         bool
+	started         bool  // the first lanes have been answered
+	progressed      bool  // the parent committed something
+	receiveErr      error // what ended receive
+	streams         map[journal.Lane]*streamState
+	pendingHellos   [][]*streamState // not answered yet, in order
+	pendingAsks     []*streamState   // questions not answered yet, in order
+	inFlight        []sentBatch      // batches not answered yet, in order
+	inFlightBytes   [numSources]int  // bytes of them, by what sent them
+	pacer           pacer
+	usage           map[identity.Site]int // bytes sent lately for each child
+	windowFull      bool                  // more waits than the window takes
+	lastBatchNumber uint64                // of the last batch sent
+	refusedSince    time.Time             // when the first lane or run began to wait; only send looks at it
+	headsDue        time.Time             // when to look for heads to sign; zero: there are none
+	waitingSince    time.Time             // when the parent last did what was asked, or was asked with nothing open
+	low             cursor                // from what is known to be delivered upward
+	high            cursor                // from the newest on, while low has a backlog
+	unsaved         []*journal.Signed
+	suspectedForks  []*streamState // own lanes in which the parent holds a head that is not ours
+	skipped         skippedRun     // only send writes it
 }
 
-// unread is the lowest position that was passed over because its run could not be read from the archive.
-type unread struct {
+// skippedRun is the lowest position that was passed over because its run could not be read from the archive.
+type skippedRun struct {
 	run      *journal.Run // nil: there is none
 	position uint64
 }
 
-// sent is a batch under way.
-type sent struct {
-	line     *line
+// sentBatch is a batch under way.
+type sentBatch struct {
+	stream   *streamState
 	link     journal.Link
 	position uint64
 	number   uint64
 	bytes    int
-	by       turn
+	source   batchSource
 	at       time.Time
 }
 
-// turn is what sent a batch: each has room of its own in the window.
-type turn int
+// batchSource is what sent a batch: each has room of its own in the window.
+type batchSource int
 
 const (
-	older  turn = iota // the sweep from what is known to be delivered upward
-	newer              // the sweep of the newest
-	others             // a child that would wait behind another's bulk
-	turns
+	sourceOldest    batchSource = iota // the sweep from what is known to be delivered upward
+	sourceNewest                       // the sweep of the newest
+	sourceFairShare                    // a child that would wait behind another's bulk
+	numSources
 )
 
 // send names the lanes, fills the window, and waits for the ledger or the parent to have something new.
@@ -89,14 +89,14 @@ func (s *session) send(ctx context.Context) error {
 	}
 	for {
 		changed := s.cfg.Ledger.Watch()
-		some, err := s.fill(ctx)
+		progressed, err := s.fillWindow(ctx)
 		if err != nil {
 			return err
 		}
-		if err := s.headsInTime(); err != nil {
+		if err := s.sendHeadsIfDue(); err != nil {
 			return err
 		}
-		if some {
+		if progressed {
 			continue
 		}
 		if err := s.wait(ctx, changed); err != nil {
@@ -111,120 +111,122 @@ func (s *session) begin() error {
 	if err != nil {
 		return err
 	}
-	lanes, err := readLanes(s.cfg.Ledger, s.class)
+	streams, err := readStreams(s.cfg.Ledger, s.class)
 	if err != nil {
 		return err
 	}
 	s.low.next = state.Above
-	if err := s.leap(); err != nil {
+	if err := s.startNewestCursor(); err != nil {
 		return err
 	}
-	list := make([]*line, 0, len(lanes))
-	for _, l := range lanes {
-		list = append(list, s.meet(l))
+	list := make([]*streamState, 0, len(streams))
+	for _, l := range streams {
+		list = append(list, s.addStream(l))
 	}
-	return s.greet(list, true)
+	return s.sendHellos(list, true)
 }
 
-// leap begins a second sweep near the end when too much waits before it.
-func (s *session) leap() error {
+// startNewestCursor begins a second sweep near the end when too much waits before it.
+func (s *session) startNewestCursor() error {
 	s.mu.Lock()
-	from, two, most := s.low.next, s.low.end > 0, uint64(newestFirst*s.pace.window)
+	from, hasTwoCursors, threshold := s.low.next, s.low.end > 0, uint64(newestFirstWindows*s.pacer.window)
 	s.mu.Unlock()
-	if two {
+	if hasTwoCursors {
 		return nil
 	}
-	start, err := readNewest(s.cfg.Ledger, s.class, from, most)
+	start, err := readNewest(s.cfg.Ledger, s.class, from, threshold)
 	if err != nil || start <= from {
 		return err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.low.next < start {
-		s.high, s.low.end = sweep{next: start}, start
+		s.high, s.low.end = cursor{next: start}, start
 	}
 	return nil
 }
 
-func (s *session) meet(l journal.Lane) *line {
-	n := &line{Lane: l, child: s.cfg.Child(l.Origin)}
-	s.lines[l] = n
+func (s *session) addStream(l journal.Lane) *streamState {
+	n := &streamState{Lane: l, child: s.cfg.Child(l.Origin)}
+	s.streams[l] = n
 	return n
 }
 
 // wait returns when there may be something to send. A parent that owes an answer for longer than ReceiptTimeout ends the session.
 func (s *session) wait(ctx context.Context, changed <-chan struct{}) error {
-	var late, vouch, again <-chan time.Time
+	var timeout, headsDue, retry <-chan time.Time
 	s.mu.Lock()
-	refusal := s.unread.run != nil
-	if s.owing() {
-		t := time.NewTimer(time.Until(s.since.Add(wire.ReceiptTimeout)))
+	needsRetry := s.skipped.run != nil
+	if s.isAwaitingReply() {
+		t := time.NewTimer(time.Until(s.waitingSince.Add(wire.ReceiptTimeout)))
 		defer t.Stop()
-		late = t.C
+		timeout = t.C
 	}
 	if !s.headsDue.IsZero() {
 		t := time.NewTimer(time.Until(s.headsDue))
 		defer t.Stop()
-		vouch = t.C
+		headsDue = t.C
 	}
-	for _, l := range s.lines {
-		refusal = refusal || l.phase == refused
+	for _, l := range s.streams {
+		needsRetry = needsRetry || l.phase == phaseRefused
 	}
-	if refusal {
-		if s.refusal.IsZero() {
-			s.refusal = time.Now()
+	if needsRetry {
+		if s.refusedSince.IsZero() {
+			s.refusedSince = time.Now()
 		}
-		t := time.NewTimer(time.Until(s.refusal.Add(retryAfter)))
+		t := time.NewTimer(time.Until(s.refusedSince.Add(retryAfter)))
 		defer t.Stop()
-		again = t.C
+		retry = t.C
 	}
 	s.mu.Unlock()
 	select {
-	case <-again:
-		s.refusal = time.Time{}
-		s.reread(ctx)
-		return s.retry()
+	case <-retry:
+		s.refusedSince = time.Time{}
+		s.retrySkippedRun(ctx)
+		return s.retryRefused()
 	case <-changed:
-		s.news()
+		s.resumeHeadChecks()
 		return nil
 	case <-s.wake:
 		return nil
-	case <-vouch:
+	case <-headsDue:
 		return nil
-	case <-late:
+	case <-timeout:
 		return fmt.Errorf("the parent owes an answer for %s", wire.ReceiptTimeout)
 	case <-ctx.Done():
 		return ctx.Err()
 	}
 }
 
-func (s *session) owing() bool { return len(s.flight)+len(s.hellos)+len(s.asked) > 0 }
+func (s *session) isAwaitingReply() bool {
+	return len(s.inFlight)+len(s.pendingHellos)+len(s.pendingAsks) > 0
+}
 
-// owe starts the clock of the answers when none was due so far.
-func (s *session) owe() {
-	if !s.owing() {
-		s.since = time.Now()
+// startReplyTimer starts the clock of the answers when none was due so far.
+func (s *session) startReplyTimer() {
+	if !s.isAwaitingReply() {
+		s.waitingSince = time.Now()
 	}
 }
 
-// greet asks for the ends of lanes; the first hello of a session also goes out when there are none.
-func (s *session) greet(lines []*line, first bool) error {
-	for ; first || len(lines) > 0; first = false {
-		part := lines[:min(len(lines), wire.HelloLanesMax)]
-		lines = lines[len(part):]
+// sendHellos asks for the ends of lanes; the first hello of a session also goes out when there are none.
+func (s *session) sendHellos(streams []*streamState, first bool) error {
+	for ; first || len(streams) > 0; first = false {
+		part := streams[:min(len(streams), wire.HelloLanesMax)]
+		streams = streams[len(part):]
 		h := &wire.UploadHello{Version: wire.Version, Class: s.class}
 		for _, l := range part {
-			k, err := readLane(s.cfg.Ledger, l.Lane)
+			k, err := readStream(s.cfg.Ledger, l.Lane)
 			if err != nil {
 				return err
 			}
-			if len(k.lives) == 0 {
+			if len(k.epochs) == 0 {
 				return fmt.Errorf("no life of lane %s is on record", l.Lane)
 			}
 			named := &wire.Lane{Origin: string(l.Origin), Epoch: l.Epoch}
-			for _, life := range k.lives[:min(len(k.lives), wire.LivesMax)] {
-				one := &wire.Life{Life: life.Life[:]}
-				grant, err := s.grantFor(life)
+			for _, epoch := range k.epochs[:min(len(k.epochs), wire.LivesMax)] {
+				one := &wire.Life{Life: epoch.Life[:]}
+				grant, err := s.grantFor(epoch)
 				if err != nil {
 					return err
 				}
@@ -236,11 +238,11 @@ func (s *session) greet(lines []*line, first bool) error {
 			h.Lanes = append(h.Lanes, named)
 		}
 		s.mu.Lock()
-		s.owe()
+		s.startReplyTimer()
 		if first {
-			s.pace.asked = time.Now()
+			s.pacer.helloSentAt = time.Now()
 		}
-		s.hellos = append(s.hellos, part)
+		s.pendingHellos = append(s.pendingHellos, part)
 		s.mu.Unlock()
 		if err := s.conn.Write(&wire.UploadUp{Body: &wire.UploadUp_Hello{Hello: h}}); err != nil {
 			return err
@@ -249,52 +251,52 @@ func (s *session) greet(lines []*line, first bool) error {
 	return nil
 }
 
-// fill sends what the window takes, the newest first, and tells whether it got anywhere.
-func (s *session) fill(ctx context.Context) (some bool, err error) {
-	if err := s.chores(ctx); err != nil {
+// fillWindow sends what the window takes, the newest first, and tells whether it got anywhere.
+func (s *session) fillWindow(ctx context.Context) (progressed bool, err error) {
+	if err := s.runLedgerTasks(ctx); err != nil {
 		return false, err
 	}
 	s.mu.Lock()
-	s.begun = s.begun || len(s.hellos) == 0
-	begun := s.begun
+	s.started = s.started || len(s.pendingHellos) == 0
+	begun := s.started
 	s.mu.Unlock()
 	if !begun {
 		return false, nil // the parent has not said yet what it holds
 	}
-	if some, err = s.overtake(); err != nil {
-		return some, err
+	if progressed, err = s.sendFairShare(); err != nil {
+		return progressed, err
 	}
-	for _, w := range []*sweep{&s.high, &s.low} {
+	for _, w := range []*cursor{&s.high, &s.low} {
 		s.mu.Lock()
 		idle := w == &s.high && s.low.end == 0
-		need, asked := len(w.pending) == 0, w.next
+		need, requested := len(w.pending) == 0, w.next
 		s.mu.Unlock()
 		if idle {
 			continue
 		}
-		from, list := asked, []*journal.Entry(nil)
+		from, list := requested, []*journal.Entry(nil)
 		if need {
-			if list, from, err = s.read(ctx, asked); err != nil {
-				return some, err
+			if list, from, err = s.readEntries(ctx, requested); err != nil {
+				return progressed, err
 			}
 		}
-		p := s.plan(w, asked, from, list)
+		p := s.sendPlan(w, requested, from, list)
 		if p.err != nil {
-			return some, p.err
+			return progressed, p.err
 		}
-		if err := s.write(p); err != nil {
-			return some, err
+		if err := s.writePlan(p); err != nil {
+			return progressed, err
 		}
-		some = some || p.moved
+		progressed = progressed || p.progressed
 	}
 	s.mu.Lock()
-	s.busy[s.class.Rank()].Store(some || len(s.flight) > 0)
+	s.busy[s.class.Rank()].Store(progressed || len(s.inFlight) > 0)
 	s.mu.Unlock()
-	return some, nil
+	return progressed, nil
 }
 
-// read returns entries from a position on, wherever they lie, and the position behind what has expired.
-func (s *session) read(ctx context.Context, from uint64) ([]*journal.Entry, uint64, error) {
+// readEntries returns entries from a position on, wherever they lie, and the position behind what has expired.
+func (s *session) readEntries(ctx context.Context, from uint64) ([]*journal.Entry, uint64, error) {
 	for {
 		page, err := readPage(s.cfg.Ledger, s.class, from, pageBytes)
 		if err != nil || page.Away == nil {
@@ -314,29 +316,29 @@ func (s *session) read(ctx context.Context, from uint64) ([]*journal.Entry, uint
 		if ctx.Err() != nil {
 			return nil, from, err
 		}
-		s.passOver(page.Away, from, err)
+		s.skipRun(page.Away, from, err)
 		from = page.Away.End()
-		if gone, ok := errors.AsType[*journal.Unread](err); ok {
-			from = gone.End
+		if unreadErr, ok := errors.AsType[*journal.Unread](err); ok {
+			from = unreadErr.End
 		}
 	}
 }
 
-// passOver leaves the rest of a run that cannot be read for later: what lies behind it is of others, too.
-func (s *session) passOver(run *journal.Run, position uint64, err error) {
+// skipRun leaves the rest of a run that cannot be read for later: what lies behind it is of others, too.
+func (s *session) skipRun(run *journal.Run, position uint64, err error) {
 	s.stats.unread.Add(1)
 	s.cfg.Logger.Error("upload: an archived run cannot be read; what follows goes up without it, and it is tried again in a minute",
 		"class", run.Class.Word(), "run", run.Number, "position", position, "err", err)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.unread.run == nil || position < s.unread.position {
-		s.unread = unread{run, position}
+	if s.skipped.run == nil || position < s.skipped.position {
+		s.skipped = skippedRun{run, position}
 	}
 }
 
-// reread goes back to what was passed over, once it can be read.
-func (s *session) reread(ctx context.Context) {
-	u := s.unread
+// retrySkippedRun goes back to what was passed over, once it can be read.
+func (s *session) retrySkippedRun(ctx context.Context) {
+	u := s.skipped
 	if u.run == nil {
 		return
 	}
@@ -345,15 +347,15 @@ func (s *session) reread(ctx context.Context) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.unread = unread{}
-	s.back(u.position)
+	s.skipped = skippedRun{}
+	s.rewind(u.position)
 }
 
-// chores are what receive found that needs the ledger.
-func (s *session) chores(ctx context.Context) error {
+// runLedgerTasks are what receive found that needs the ledger.
+func (s *session) runLedgerTasks(ctx context.Context) error {
 	s.mu.Lock()
-	store, suspects := s.store, s.suspects
-	s.store, s.suspects = nil, nil
+	store, suspects := s.unsaved, s.suspectedForks
+	s.unsaved, s.suspectedForks = nil, nil
 	s.mu.Unlock()
 	if len(store) > 0 {
 		if _, err := s.cfg.Ledger.Propose(ctx, ledger.Command{Kind: journal.KindAttest, Body: journal.AttestBody(store...)}); err != nil {
@@ -361,46 +363,46 @@ func (s *session) chores(ctx context.Context) error {
 		}
 	}
 	for _, l := range suspects {
-		if err := s.another(ctx, l); err != nil {
+		if err := s.checkFork(ctx, l); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// another looks at an own lane of which the parent holds a head that is not ours: either this replica lags, or another life of this site goes on
+// checkFork looks at an own lane of which the parent holds a head that is not ours: either this replica lags, or another life of this site goes on
 // under its name, from a copy of its disk or before it was restored. New records then get an epoch of their own; what only we have still goes up.
-func (s *session) another(ctx context.Context, l *line) error {
+func (s *session) checkFork(ctx context.Context, l *streamState) error {
 	if err := s.cfg.Fresh(ctx); err != nil {
 		return fmt.Errorf("checking lane %s: %w", l.Lane, err)
 	}
 	s.mu.Lock()
-	theirs := l.theirs
+	theirs := l.parentEnds
 	s.mu.Unlock()
-	ours, err := s.ours(l.Lane, theirs)
+	ours, err := s.matchOwnHeads(l.Lane, theirs)
 	if err != nil || !slices.Contains(ours, false) {
 		return err
 	}
-	if _, epoch, err := readOwn(s.cfg.Ledger); err != nil || epoch != l.Epoch {
+	if _, epoch, err := readOwnEpoch(s.cfg.Ledger); err != nil || epoch != l.Epoch {
 		return err
 	}
 	if _, err := s.cfg.Ledger.Propose(ctx, ledger.Command{Kind: journal.KindNewEpoch, Body: journal.NewEpochBody(s.cfg.Origin, l.Epoch)}); err != nil {
 		return fmt.Errorf("beginning a new life: %w", err)
 	}
-	s.stats.lives.Add(1)
+	s.stats.epochForks.Add(1)
 	s.cfg.Logger.Error("upload: there are two lives of this site: the parent holds records of its lane that it never had here; new records get an epoch of their own",
 		"lane", l.Lane.String())
 	return nil
 }
 
-// ours tells for each strand whether its end lies in this site's own chains.
-func (s *session) ours(l journal.Lane, theirs journal.Ends) ([]bool, error) {
-	places := make([]place, 0, len(theirs))
+// matchOwnHeads tells for each strand whether its end lies in this site's own chains.
+func (s *session) matchOwnHeads(l journal.Lane, theirs journal.Ends) ([]bool, error) {
+	places := make([]chainPoint, 0, len(theirs))
 	for _, t := range theirs {
-		places = append(places, place{t.Last, t.After})
+		places = append(places, chainPoint{t.Last, t.After})
 	}
-	held, _, away, err := readPlaces(s.cfg.Ledger, l, places)
-	if err != nil || !away || s.cfg.Away == nil {
+	held, _, archived, err := readChainPoints(s.cfg.Ledger, l, places)
+	if err != nil || !archived || s.cfg.Away == nil {
 		return held, err
 	}
 	for i, p := range places {

@@ -13,9 +13,9 @@ import (
 )
 
 // view runs f on the journal's bucket and says what for when that fails.
-func view(l *ledger.Handle, what string, f func(b *bbolt.Bucket) error) error {
+func view(l *ledger.Handle, subject string, f func(b *bbolt.Bucket) error) error {
 	if err := l.View(f); err != nil {
-		return fmt.Errorf("reading %s: %w", what, err)
+		return fmt.Errorf("reading %s: %w", subject, err)
 	}
 	return nil
 }
@@ -36,27 +36,27 @@ func readClass(l *ledger.Handle, class wire.Class) (state *journal.ClassState, e
 	return state, err
 }
 
-func readLanes(l *ledger.Handle, class wire.Class) (list []journal.Lane, err error) {
-	states, err := readStates(l, class)
+func readStreams(l *ledger.Handle, class wire.Class) (list []journal.Lane, err error) {
+	states, err := readStreamStates(l, class)
 	for _, s := range states {
 		list = append(list, s.Lane)
 	}
 	return list, err
 }
 
-func readPage(l *ledger.Handle, class wire.Class, from uint64, most int) (page *journal.Page, err error) {
+func readPage(l *ledger.Handle, class wire.Class, from uint64, maxBytes int) (page *journal.Page, err error) {
 	err = view(l, "a journal", func(b *bbolt.Bucket) (err error) {
-		page, err = journal.Read(b, class, from, most)
+		page, err = journal.Read(b, class, from, maxBytes)
 		return err
 	})
 	return page, err
 }
 
 // readNewest finds the position of the newest records, when more bytes than most lie behind another; 0 when not.
-func readNewest(l *ledger.Handle, class wire.Class, from, most uint64) (start uint64, err error) {
+func readNewest(l *ledger.Handle, class wire.Class, from, maxBytes uint64) (start uint64, err error) {
 	err = view(l, "a journal", func(b *bbolt.Bucket) error {
-		waits, err := journal.BytesFrom(b, class, from)
-		if err != nil || waits <= most {
+		backlogBytes, err := journal.BytesFrom(b, class, from)
+		if err != nil || backlogBytes <= maxBytes {
 			return err
 		}
 		page, err := journal.ReadBack(b, class, 0, newestBytes)
@@ -68,8 +68,8 @@ func readNewest(l *ledger.Handle, class wire.Class, from, most uint64) (start ui
 	return start, err
 }
 
-// readStates returns every lane of a class with what is held of it.
-func readStates(l *ledger.Handle, class wire.Class) (list []*journal.LaneState, err error) {
+// readStreamStates returns every lane of a class with what is held of it.
+func readStreamStates(l *ledger.Handle, class wire.Class) (list []*journal.LaneState, err error) {
 	err = view(l, "the lanes", func(b *bbolt.Bucket) (err error) {
 		list, err = journal.Streams(b, class)
 		return err
@@ -78,7 +78,7 @@ func readStates(l *ledger.Handle, class wire.Class) (list []*journal.LaneState, 
 }
 
 // readFollowing returns the entry that goes on from a place of a lane; nil when it is not in the state.
-func readFollowing(l *ledger.Handle, k journal.Lane, p place) (e *journal.Entry, err error) {
+func readFollowing(l *ledger.Handle, k journal.Lane, p chainPoint) (e *journal.Entry, err error) {
 	err = view(l, "lane "+k.String(), func(b *bbolt.Bucket) (err error) {
 		e, err = journal.Following(b, k, p.seq, p.head)
 		return err
@@ -86,21 +86,21 @@ func readFollowing(l *ledger.Handle, k journal.Lane, p place) (e *journal.Entry,
 	return e, err
 }
 
-// known is what a site knows of a lane when it names it to the parent, or to a child that asks.
-type known struct {
+// streamInfo is what a site knows of a lane when it names it to the parent, or to a child that asks.
+type streamInfo struct {
 	*journal.LaneState
-	lives []journal.EpochInfo // of that epoch
+	epochs []journal.EpochInfo // of that epoch
 }
 
-func readLane(l *ledger.Handle, k journal.Lane) (out known, err error) {
+func readStream(l *ledger.Handle, k journal.Lane) (out streamInfo, err error) {
 	err = view(l, "lane "+k.String(), func(b *bbolt.Bucket) (err error) {
 		if out.LaneState, err = journal.StreamOf(b, k); err != nil {
 			return err
 		}
-		lives, err := journal.Epochs(b, k.Origin)
-		for _, life := range lives {
-			if life.Epoch == k.Epoch {
-				out.lives = append(out.lives, life)
+		epochs, err := journal.Epochs(b, k.Origin)
+		for _, epoch := range epochs {
+			if epoch.Epoch == k.Epoch {
+				out.epochs = append(out.epochs, epoch)
 			}
 		}
 		return err
@@ -108,8 +108,8 @@ func readLane(l *ledger.Handle, k journal.Lane) (out known, err error) {
 	return out, err
 }
 
-// readPlaces tells which places of a lane are held, with its ends at that moment. away is true when some can only be found in segments.
-func readPlaces(l *ledger.Handle, k journal.Lane, places []place) (held []bool, ends journal.Ends, away bool, err error) {
+// readChainPoints tells which places of a lane are held, with its ends at that moment. away is true when some can only be found in segments.
+func readChainPoints(l *ledger.Handle, k journal.Lane, places []chainPoint) (held []bool, ends journal.Ends, archived bool, err error) {
 	err = view(l, "lane "+k.String(), func(b *bbolt.Bucket) error {
 		state, err := journal.StreamOf(b, k)
 		if err != nil {
@@ -117,16 +117,16 @@ func readPlaces(l *ledger.Handle, k journal.Lane, places []place) (held []bool, 
 		}
 		ends = state.Ends
 		for _, p := range places {
-			at, gone, err := journal.Place(b, k, p.seq, p.head)
+			at, inArchive, err := journal.Place(b, k, p.seq, p.head)
 			if err != nil {
 				return err
 			}
-			away = away || gone
-			held = append(held, at > 0 || endsAt(ends, p))
+			archived = archived || inArchive
+			held = append(held, at > 0 || hasEndAt(ends, p))
 		}
 		return nil
 	})
-	return held, ends, away, err
+	return held, ends, archived, err
 }
 
 // readDispute tells whether a signed head cannot be that of the lane's chain here, and what is known of the lane.
@@ -141,7 +141,7 @@ func readDispute(l *ledger.Handle, s *journal.Signed) (differs bool, state *jour
 	return differs, state, err
 }
 
-func readOwn(l *ledger.Handle) (origin identity.Site, epoch uint32, err error) {
+func readOwnEpoch(l *ledger.Handle) (origin identity.Site, epoch uint32, err error) {
 	err = view(l, "the own site", func(b *bbolt.Bucket) (err error) {
 		origin, epoch, _, err = journal.Own(b)
 		return err
@@ -149,8 +149,8 @@ func readOwn(l *ledger.Handle) (origin identity.Site, epoch uint32, err error) {
 	return origin, epoch, err
 }
 
-// admits returns the kind of command that stores a grant, or why the life cannot be granted now. child says that it is a direct child's own.
-func admits(l *ledger.Handle, grant *journal.Signed, child bool) (kind uint16, refused error) {
+// checkGrant returns the kind of command that stores a grant, or why the life cannot be granted now. child says that it is a direct child's own.
+func checkGrant(l *ledger.Handle, grant *journal.Signed, child bool) (kind uint16, refused error) {
 	if err := view(l, "the lives on record", func(b *bbolt.Bucket) error {
 		if child {
 			kind, refused = journal.AdmitsChild(b, grant, time.Now())

@@ -12,40 +12,40 @@ import (
 // A signed head covers everything before it, so one does for many batches: when a lane falls quiet, and now and then while it moves. The parent
 // answers with a receipt.
 const (
-	vouchQuiet  = time.Second
-	vouchMoving = 10 * time.Second
-	vouchMost   = 64 // lanes at once
+	headIdleDelay      = time.Second
+	headActiveInterval = 10 * time.Second
+	maxHeadsPerRound   = 64 // lanes at once
 )
 
-// vouching is how far a lane's heads have been shown to the parent.
-type vouching struct {
-	seq  uint64 // of the last head sent
-	seen uint64 // last sequence delivered when looked at before
-	at   time.Time
-	lack bool // the origin has signed nothing newer yet: look again when the ledger changes
+// headProgress is how far a lane's heads have been shown to the parent.
+type headProgress struct {
+	seq            uint64 // of the last head sent
+	seen           uint64 // last sequence delivered when looked at before
+	at             time.Time
+	awaitingOrigin bool // the origin has signed nothing newer yet: look again when the ledger changes
 }
 
-// unvouched tells whether the parent holds records of which it has seen no signed head.
-func (s *session) unvouched() bool {
-	for _, l := range s.lines {
-		if l.phase != refused && !l.vouch.lack && l.above.Last() > l.vouch.seq {
+// hasUnsentHeads tells whether the parent holds records of which it has seen no signed head.
+func (s *session) hasUnsentHeads() bool {
+	for _, l := range s.streams {
+		if l.phase != phaseRefused && !l.heads.awaitingOrigin && l.delivered.Last() > l.heads.seq {
 			return true
 		}
 	}
 	return false
 }
 
-// news lets lanes look again for what their origins have signed.
-func (s *session) news() {
+// resumeHeadChecks lets lanes look again for what their origins have signed.
+func (s *session) resumeHeadChecks() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, l := range s.lines {
-		l.vouch.lack = false
+	for _, l := range s.streams {
+		l.heads.awaitingOrigin = false
 	}
 }
 
-// headsInTime looks for heads to show every vouchQuiet while there are any, however busy the session is.
-func (s *session) headsInTime() error {
+// sendHeadsIfDue looks for heads to show every headIdleDelay while there are any, however busy the session is.
+func (s *session) sendHeadsIfDue() error {
 	if !s.headsDue.IsZero() {
 		if time.Now().Before(s.headsDue) {
 			return nil
@@ -57,8 +57,8 @@ func (s *session) headsInTime() error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.unvouched() {
-		s.headsDue = time.Now().Add(vouchQuiet)
+	if s.hasUnsentHeads() {
+		s.headsDue = time.Now().Add(headIdleDelay)
 	}
 	return nil
 }
@@ -68,19 +68,19 @@ func (s *session) sendHeads() error {
 	now := time.Now()
 	var due []journal.Statement
 	s.mu.Lock()
-	for _, l := range s.lines {
-		last := l.above.Last()
-		if len(due) == vouchMost || l.phase == refused || l.vouch.lack || last <= l.vouch.seq {
+	for _, l := range s.streams {
+		last := l.delivered.Last()
+		if len(due) == maxHeadsPerRound || l.phase == phaseRefused || l.heads.awaitingOrigin || last <= l.heads.seq {
 			continue
 		}
-		quiet := l.vouch.seen == last
-		if l.vouch.seen = last; !quiet && now.Sub(l.vouch.at) < vouchMoving {
+		quiet := l.heads.seen == last
+		if l.heads.seen = last; !quiet && now.Sub(l.heads.at) < headActiveInterval {
 			continue
 		}
-		if l.vouch.at = now; l.Origin == s.cfg.Origin {
-			l.vouch.seq = last
+		if l.heads.at = now; l.Origin == s.cfg.Origin {
+			l.heads.seq = last
 		}
-		for _, p := range l.above {
+		for _, p := range l.delivered {
 			if p.Last == last {
 				due = append(due, journal.Statement{Kind: journal.Headed, By: s.cfg.Origin, Lane: l.Lane, Seq: last, Head: p.After, At: now.UnixNano()})
 				break
@@ -94,10 +94,10 @@ func (s *session) sendHeads() error {
 		if d.Origin == s.cfg.Origin {
 			signed, err = d.Sign(s.cfg.Signer)
 		} else if signed, err = readHead(s.cfg.Ledger, d.Lane); err == nil {
-			if s.former(signed) { // its origin signs it again when it has joined
+			if s.isFromFormerRoot(signed) { // its origin signs it again when it has joined
 				signed = nil
 			}
-			if !s.newer(d.Lane, signed) {
+			if !s.claimRelayedHead(d.Lane, signed) {
 				continue
 			}
 		}
@@ -111,21 +111,21 @@ func (s *session) sendHeads() error {
 	return nil
 }
 
-// newer tells whether a head that the origin signed has not been shown yet, and may be: the parent holds everything before it.
-func (s *session) newer(k journal.Lane, signed *journal.Signed) bool {
+// claimRelayedHead tells whether a head that the origin signed has not been shown yet, and may be: the parent holds everything before it.
+func (s *session) claimRelayedHead(k journal.Lane, signed *journal.Signed) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	l := s.lines[k]
-	l.vouch.lack = signed == nil || signed.Seq < l.above.Last()
-	if signed == nil || signed.Seq <= l.vouch.seq || signed.Seq > l.above.Last() {
+	l := s.streams[k]
+	l.heads.awaitingOrigin = signed == nil || signed.Seq < l.delivered.Last()
+	if signed == nil || signed.Seq <= l.heads.seq || signed.Seq > l.delivered.Last() {
 		return false
 	}
-	l.vouch.seq = signed.Seq
+	l.heads.seq = signed.Seq
 	return true
 }
 
-// believe decodes a statement of the parent about a lane.
-func (s *session) believe(m *wire.Statement, kind byte) (*journal.Signed, error) {
+// verifyStatement decodes a statement of the parent about a lane.
+func (s *session) verifyStatement(m *wire.Statement, kind byte) (*journal.Signed, error) {
 	v, err := journal.DecodeSigned(m.GetSigned())
 	if err != nil {
 		return nil, wire.Refuse(wire.CodeMalformed, "a statement of the parent: %w", err)
@@ -139,32 +139,32 @@ func (s *session) believe(m *wire.Statement, kind byte) (*journal.Signed, error)
 	return v, nil
 }
 
-// granted takes the parent's word that it knows a life of ours.
-func (s *session) granted(l *line, m *wire.Statement) error {
-	v, err := s.believe(m, journal.Granted)
+// handleGrant takes the parent's word that it knows a life of ours.
+func (s *session) handleGrant(l *streamState, m *wire.Statement) error {
+	v, err := s.verifyStatement(m, journal.Granted)
 	if err != nil {
 		return err
 	}
 	if v.Origin != l.Origin || v.Epoch != l.Epoch {
 		return wire.Refuse(wire.CodeMalformed, "a grant for %s/%d, asked for lane %s", v.Origin, v.Epoch, l.Lane)
 	}
-	s.store = append(s.store, v)
+	s.unsaved = append(s.unsaved, v)
 	return nil
 }
 
-// receipt keeps the parent's word that it holds a lane up to a head, if that head is ours.
-func (s *session) receipt(m *wire.Statement) error {
-	v, err := s.believe(m, journal.Receipts)
+// handleReceipt keeps the parent's word that it holds a lane up to a head, if that head is ours.
+func (s *session) handleReceipt(m *wire.Statement) error {
+	v, err := s.verifyStatement(m, journal.Receipts)
 	if err != nil {
 		return err
 	}
-	held, _, away, err := readPlaces(s.cfg.Ledger, v.Lane, []place{{v.Seq, v.Head}})
+	held, _, away, err := readChainPoints(s.cfg.Ledger, v.Lane, []chainPoint{{v.Seq, v.Head}})
 	if err != nil {
 		return err
 	}
 	if !held[0] && !away {
 		return wire.Refuse(wire.CodeConflict, "a receipt for a head of lane %s at %d that was never here", v.Lane, v.Seq)
 	}
-	s.store = append(s.store, v)
+	s.unsaved = append(s.unsaved, v)
 	return nil
 }
