@@ -7,22 +7,24 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// What one child with all below it may use, however many sessions it opens. Others are never asked to pay for it.
+// These limits apply to one child together with all sites below it, however many sessions it opens. One child's load
+// never uses up another's budget.
 const (
-	sessionsMax         = 64        // at once
-	proposalsMax        = 4         // proposals under way
-	proposalBytesMax    = 256 << 10 // of one proposal, unless a single batch is larger
-	uncommittedBytesMax = 4 << 20   // read and not committed yet
+	sessionsMax         = 64        // concurrent sessions
+	proposalsMax        = 4         // proposals in flight
+	proposalBytesMax    = 256 << 10 // per proposal, unless a single batch is larger
+	uncommittedBytesMax = 4 << 20   // read but not yet committed
 )
 
-// budget is one child's.
+// budget tracks one child's use of the limits above.
 type budget struct {
 	sessions    int // guarded by Server.mu
 	proposals   *semaphore.Weighted
 	uncommitted *semaphore.Weighted
 }
 
-// acquireBudget gives a session of a child its share, or refuses it.
+// acquireBudget registers a new session of child and returns the child's budget. It fails if the child has too many
+// sessions.
 func (s *Server) acquireBudget(child identity.Site) (*budget, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

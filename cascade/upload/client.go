@@ -18,55 +18,59 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// ClientConfig is what a Client needs. All but Urgent, Away, Fresh, Child, AckEvery and AckRecords are required.
+// ClientConfig configures a Client. All fields except Urgent, Away, Fresh, Child, AckEvery and AckRecords are required.
 type ClientConfig struct {
 	Origin identity.Site // this site
-	Urgent bool          // only urgent classes go up: the line skips a tier
+	Urgent bool          // upload only urgent classes, because the link skips a tier
 	Ledger *ledger.Handle
-	Sealer journal.Sealer   // opens what this site sealed
-	Signer journal.Signer   // signs the heads of this site's own lanes
-	Trust  journal.Verifier // believes the parent's grants and receipts
-	// Open returns a new stream to the parent site; it may block until there is a link.
+	Sealer journal.Sealer   // decrypts records that this site encrypted
+	Signer journal.Signer   // signs the heads of this site's own streams
+	Trust  journal.Verifier // verifies the parent's grants and receipts
+	// Open returns a new connection to the parent site. It may block until a link is up.
 	Open  func(ctx context.Context) (net.Conn, error)
 	Codec *journal.Codec
-	Away  journal.Archive // nil: nothing ever leaves the state
-	// Fresh returns when everything committed so far can be seen through Ledger. It is asked before a head that the parent holds of an own lane
-	// is taken for another life's. Nil: the ledger is never behind.
+	Away  journal.Archive // archived records; nil if nothing is ever archived
+	// Fresh blocks until everything committed so far is visible through Ledger. It is called before the client
+	// concludes that a head which the parent holds for one of this site's streams comes from another copy of the site.
+	// Nil means that the ledger never lags.
 	Fresh func(ctx context.Context) error
-	// Child tells whose bytes an origin's records spend on the line: those of the child it lies below. Nil: each origin has its own.
+	// Child returns the direct child whose share of the link an origin's records use, which is the child that the
+	// origin is below. If Child is nil, each origin has its own share.
 	Child func(origin identity.Site) identity.Site
-	// AckEvery and AckRecords bound how long and how many delivered records wait until the ledger is told (default 200 ms, 4096). Nothing depends
-	// on it: the parent's ends tell the truth.
+	// AckEvery and AckRecords bound the time and the number of delivered records before deliveries are recorded in the
+	// ledger (default 200 ms and 4096). Correctness does not depend on them, because the parent's ends are
+	// authoritative.
 	AckEvery   time.Duration
 	AckRecords uint64
 	Logger     *slog.Logger
 }
 
-// ClientStats counts since the start.
+// ClientStats holds a Client's counters since its creation.
 type ClientStats struct {
-	Sessions  uint64 // streams opened and greeted
+	Sessions  uint64 // sessions that completed the hello exchange
 	Batches   uint64 // sent
 	Records   uint64 // sent
-	Delivered uint64 // records of batches that the parent took, or had taken, when it answered
-	Rewinds   uint64 // answers that were not as expected: somebody else had sent, or a batch was refused
+	Delivered uint64 // records in batches that the parent's replies showed as committed
+	Rewinds   uint64 // unexpected replies: another sender came first, or a batch was refused
 	Failures  uint64 // sessions that ended with an error
-	Refused   uint64 // times the parent took nothing of a lane; it is tried again in a minute
-	Unread    uint64 // times a run could not be read from the archive and was passed over for a while
-	Lives     uint64 // times another life was found to go on under this site's name
+	Refused   uint64 // times the parent refused a stream; it is retried after a minute
+	Unread    uint64 // times a run could not be read from the archive and was skipped for a while
+	Lives     uint64 // times another copy of this site was found writing under its name
 }
 
-// Client drains this site's journal, own and relayed lanes alike, to the parent: one stream a class. It belongs on the node that leads the site.
+// Client uploads this site's journal, both its own and relayed streams, to the parent. It uses one session per class
+// and should run on the site's leader.
 type Client struct {
 	cfg        ClientConfig
 	acks       *ackBatcher
-	busy       []atomic.Bool // by class rank: has something to send or under way
+	busy       []atomic.Bool // by class rank: the class has batches to send or in flight
 	rejections rejections
 	stats      struct {
 		sessions, batches, records, delivered, rewinds, failures, refused, unread, epochForks atomic.Uint64
 	}
 }
 
-// rejections is what the parent does not take now, and why.
+// rejections holds the streams that the parent currently refuses, with its reasons.
 type rejections struct {
 	mu      sync.Mutex
 	reasons map[journal.Lane]string
@@ -83,7 +87,7 @@ func (r *rejections) set(l journal.Lane, reason string) {
 	}
 }
 
-// Waits says which classes of records wait here because the parent does not take them now, each with the parent's own reason.
+// Waits lists the classes of records that the parent currently refuses, each with the parent's reason.
 func (c *Client) Waits() (list []string) {
 	c.rejections.mu.Lock()
 	defer c.rejections.mu.Unlock()
@@ -128,7 +132,7 @@ func (c *Client) Stats() ClientStats {
 // Run uploads until ctx ends, and then returns nil. It starts a goroutine for each class of which there is a journal, as they appear, and waits
 // for all.
 func (c *Client) Run(ctx context.Context) error {
-	// A failure of the ledger stops everything: there is nothing to upload from.
+	// A ledger failure stops all sessions, because there is nothing to upload from.
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	wg := task.Group{Stop: func() { cancel(errors.New("a part of it panicked")) }}
@@ -156,7 +160,7 @@ func (c *Client) Run(ctx context.Context) error {
 	}
 }
 
-// uploadClass keeps a session for one class.
+// uploadClass keeps a session open for one class until ctx ends.
 func (c *Client) uploadClass(ctx context.Context, class wire.Class) {
 	wire.Keep(ctx, func(ctx context.Context) (bool, error) {
 		defer c.busy[class.Rank()].Store(false)
@@ -169,7 +173,8 @@ func (c *Client) uploadClass(ctx context.Context, class wire.Class) {
 	})
 }
 
-// runSession opens a stream and drains the class through it until something breaks. It tells whether the parent committed anything.
+// runSession opens a connection and uploads the class until an error occurs. It reports whether the parent committed
+// anything.
 func (c *Client) runSession(ctx context.Context, class wire.Class) (progressed bool, err error) {
 	conn, err := c.cfg.Open(ctx)
 	if err != nil {
@@ -182,15 +187,15 @@ func (c *Client) runSession(ctx context.Context, class wire.Class) (progressed b
 	wg := task.Group{Stop: cancel}
 	wg.Go(func() { s.receive() })
 	err = s.send(ctx)
-	release() // ends receive
+	release() // unblocks receive
 	wg.Wait()
 	if s.receiveErr != nil && (wire.Ended(err) || wire.CodeOf(s.receiveErr) != wire.CodeInternal) {
-		err = s.receiveErr // what the parent said is more than that the stream is closed
+		err = s.receiveErr // the parent's error says more than "connection closed"
 	}
 	return s.progressed, err
 }
 
-// ackBatcher gathers what the parent holds and tells the ledger now and then.
+// ackBatcher collects the parent's acknowledgements and periodically records them in the ledger.
 type ackBatcher struct {
 	cfg     ClientConfig
 	mu      sync.Mutex
@@ -199,9 +204,9 @@ type ackBatcher struct {
 	wake    chan struct{}
 }
 
-// delivery is what the ledger is to know of a class.
+// delivery is the upload progress of one class that has not been recorded in the ledger yet.
 type delivery struct {
-	before  uint64 // position
+	before  uint64 // the parent holds everything before this position
 	streams map[journal.Lane]journal.Ends
 }
 
@@ -209,7 +214,8 @@ func newAckBatcher(cfg ClientConfig) *ackBatcher {
 	return &ackBatcher{cfg: cfg, pending: map[wire.Class]*delivery{}, wake: make(chan struct{}, 1)}
 }
 
-// add notes that the parent holds pieces of a lane, and everything of its class before a position.
+// add notes that the parent holds the given pieces of stream l, and all of the stream's class before the given
+// position.
 func (a *ackBatcher) add(l journal.Lane, pieces journal.Ends, before, records uint64) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -231,11 +237,12 @@ func (a *ackBatcher) signal() {
 	}
 }
 
-// run proposes what gathered: at most every AckEvery unless AckRecords came first, and once more when ctx ends.
+// run proposes the collected acknowledgements at most every AckEvery, or sooner once AckRecords is reached, and once
+// more when ctx ends.
 func (a *ackBatcher) run(ctx context.Context) {
 	for {
 		select {
-		case <-a.wake: // something new is there
+		case <-a.wake: // new acknowledgements are pending
 		case <-ctx.Done():
 			last, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
 			a.propose(last)
@@ -266,7 +273,7 @@ func (a *ackBatcher) isFull() bool {
 	return a.records >= a.cfg.AckRecords
 }
 
-// propose tells the ledger. What fails is forgotten: the next answer of the parent brings it again.
+// propose records the pending acknowledgements in the ledger. Those that fail are requeued.
 func (a *ackBatcher) propose(ctx context.Context) {
 	a.mu.Lock()
 	list := a.pending
@@ -283,7 +290,7 @@ func (a *ackBatcher) propose(ctx context.Context) {
 	}
 }
 
-// requeue keeps what could not be written down, unless something newer has come.
+// requeue puts back a delivery that could not be recorded. Newer acknowledgements take precedence.
 func (a *ackBatcher) requeue(class wire.Class, old *delivery) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

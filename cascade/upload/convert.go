@@ -6,7 +6,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The wire's form of what the journal knows, and back. Lengths have been checked by the messages' own Check.
+// These functions convert between journal types and wire messages. The messages' Check methods have already validated
+// all lengths.
 
 func branchesToWire(e journal.Ends) []*wire.Strand {
 	list := make([]*wire.Strand, 0, len(e))

@@ -1,23 +1,27 @@
-// Package upload brings a site's journal to its parent: the client that sends what the parent lacks, and the server that takes it in.
+// Package upload replicates a site's journal to its parent site. [Client] sends the batches that the parent lacks, and
+// [Server] commits them.
 //
-// # What it guarantees
+// # Guarantees
 //
-// What the parent answers are the ends of its strands, after the commit; nothing else is an acknowledgement. Whatever lines, machines and copies of
-// disks do, each batch of each life reaches the parent's journal once: cascade/journal has the rules and the model that tried them.
+// The parent replies with the ends of its branches (the unbroken stretches of a record stream), after the commit.
+// Nothing else counts as an acknowledgement. Despite failed links, failed machines and copied disks, each batch of each
+// epoch reaches the parent's journal exactly once. cascade/journal has the rules and the model that tests them.
 //
 // # API
 //
 //	NewClient(ClientConfig) (*Client, error)  // Run(ctx) error: blocks, reconnects, nil when ctx ends; Stats()
 //	NewServer(ServerConfig) (*Server, error)  // Serve(ctx, conn, peer) error: one session; Stats()
 //
-// Clients run on the site's leader only: two would be correct but waste work.
+// Clients run only on the site's leader. Two clients would be correct but would waste work.
 //
-// # What it does not do
+// # Non-goals
 //
-// It decides nothing about what may cross, opens no connection (Open hands it one), and looks into records only to check them.
+// The package does not decide which records may leave a site, opens no connection ([ClientConfig.Open] supplies one),
+// and inspects records only to validate them.
 //
 // # Concurrency
 //
-// All methods may be called from any goroutine. A Client owns one session a class, each with a goroutine that sends and one that receives, and one
-// goroutine that writes down what was delivered; Run waits for them. A Server session owns two; Serve waits for them.
+// All methods are safe for concurrent use. A Client owns one session per class, each with a sending and a receiving
+// goroutine, and one goroutine that records deliveries in the ledger. Run waits for them all. A Server session owns two
+// goroutines, and Serve waits for both.
 package upload

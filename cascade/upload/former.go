@@ -8,12 +8,14 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// isFromFormerRoot tells whether a stored statement was signed before this site joined its present tree. The parent would refuse it.
+// isFromFormerRoot reports whether a stored statement was signed before this site joined its current tree. The parent
+// would refuse such a statement.
 func (s *session) isFromFormerRoot(v *journal.Signed) bool {
 	return v != nil && errors.Is(v.Verify(s.cfg.Trust), identity.ErrUntrusted)
 }
 
-// grantFor returns the grant to show for a life. One for a site below that was signed under a former root is signed again, and stored.
+// grantFor returns the grant to present for an epoch. If the grant is for a site below and was signed under a former
+// root, grantFor signs it again and queues it for storage.
 func (s *session) grantFor(epoch journal.EpochInfo) (*journal.Signed, error) {
 	if epoch.Origin == s.cfg.Origin || !s.isFromFormerRoot(epoch.Grant) {
 		return epoch.Grant, nil

@@ -5,18 +5,18 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// phase is what a line waits for.
+// phase is the upload state of one stream.
 type phase uint8
 
 const (
-	phaseHello   phase = iota // the parent was asked for its ends
-	phaseReady                // batches may go
-	phaseAsking               // the parent was asked which of some places it holds
-	phaseResync               // an answer was not as expected: wait until nothing is under way
-	phaseRefused              // the parent takes nothing of it for now
+	phaseHello   phase = iota // waiting for the parent's ends
+	phaseReady                // batches may be sent
+	phaseAsking               // waiting to learn which chain points the parent holds
+	phaseResync               // a reply was unexpected; waiting until no batch is in flight
+	phaseRefused              // the parent currently refuses the stream
 )
 
-// chainPoint is a sequence of a lane with the head behind it.
+// chainPoint is a sequence number in a stream, with the head of the hash chain after that record.
 type chainPoint struct {
 	seq  uint64
 	head journal.Hash
@@ -31,30 +31,31 @@ func hasEndAt(e journal.Ends, p chainPoint) bool {
 	return false
 }
 
-// streamState is the session's view of one lane.
+// streamState is a session's view of one record stream.
 type streamState struct {
 	journal.Lane
-	child        identity.Site // whose bytes it spends
+	child        identity.Site // the child whose share of the link the stream uses
 	phase        phase
-	parentEnds   journal.Ends          // what the parent will hold when all under way is answered
-	ownHeads     map[journal.Hash]bool // heads in theirs that lie in our own chains, too
-	heldByParent map[journal.Hash]bool // answers to questions, good as long as the ends are as expected
+	parentEnds   journal.Ends          // the parent's ends once all batches in flight are acknowledged
+	ownHeads     map[journal.Hash]bool // heads in parentEnds that are also in our own chains
+	heldByParent map[journal.Hash]bool // the parent's replies about chain points; valid while its ends are as expected
 	asked        []chainPoint
 	delivered    journal.Ends // pieces of our chains that the parent holds
-	inFlight     int          // batches under way
-	retryFrom    uint64       // lowest position that was passed over; 0: none
-	stuckAt      uint64       // lowest position that does not fit into the parent's strands; 0: none
+	inFlight     int          // unacknowledged batches
+	retryFrom    uint64       // lowest position that was skipped; 0 if none
+	stuckAt      uint64       // lowest position that does not fit the parent's branches; 0 if none
 	heads        headProgress
 }
 
-// skip leaves a position for later.
+// skip marks a position to be retried later.
 func (s *streamState) skip(position uint64) {
 	if s.retryFrom == 0 || position < s.retryFrom {
 		s.retryFrom = position
 	}
 }
 
-// classify tells what becomes of an entry whose link may be known to the parent. mine are the strands this site holds.
+// classify determines whether the parent holds the entry with the given link, lacks it, or must be asked. mine lists
+// the branches that this site holds.
 func (s *streamState) classify(link journal.Link, mine journal.Ends) journal.Fate {
 	f := journal.FateOf(mine, s.parentEnds, link, func(_ uint64, head journal.Hash) bool { return s.ownHeads[head] })
 	if f != journal.Doubt {
@@ -70,8 +71,9 @@ func (s *streamState) classify(link journal.Link, mine journal.Ends) journal.Fat
 	return journal.Missing
 }
 
-// markSent notes a link as sent. It returns what the parent must hold for a new strand to be opened, if one is; ok is false when there is no room
-// for that. A strand is left for what comes from below, so newer records may not use the last.
+// markSent records link as sent. If link opens a new branch, seen is the hash of the ends that the parent must have to
+// accept it. ok is false if no further branch can be opened. One branch is reserved for older records, so newer records
+// may not use the last one.
 func (s *streamState) markSent(link journal.Link, newer bool) (seen *journal.Hash, ok bool) {
 	extends := false
 	for _, t := range s.parentEnds {
@@ -91,13 +93,14 @@ func (s *streamState) markSent(link journal.Link, newer bool) (seen *journal.Has
 	}
 	s.parentEnds, s.ownHeads[link.After] = next, true
 	if s.heldByParent != nil {
-		s.heldByParent[link.After] = true // or the parent's answer will be another, and all of them are forgotten
+		s.heldByParent[link.After] = true // if the parent's reply disagrees, the whole map is discarded
 	}
 	s.inFlight++
 	return seen, true
 }
 
-// reset takes the parent's ends for what they are, once nothing is under way. ours tells for each whether its end lies in our own chains.
+// reset adopts the parent's ends once no batch is in flight. ours[i] reports whether the end of theirs[i] is in our own
+// chains.
 func (s *streamState) reset(theirs journal.Ends, ours []bool) {
 	s.phase, s.parentEnds, s.heldByParent, s.ownHeads = phaseReady, theirs, nil, make(map[journal.Hash]bool, len(theirs)+1)
 	for i, t := range theirs {
@@ -107,14 +110,14 @@ func (s *streamState) reset(theirs journal.Ends, ours []bool) {
 	}
 }
 
-// cursor walks the journal of a class upward, from position to position.
+// cursor iterates over the journal of a class in order of position.
 type cursor struct {
-	next    uint64 // position of the first entry that was not looked at
-	end     uint64 // where another sweep began; 0: none did
+	next    uint64 // position of the first entry not yet examined
+	end     uint64 // position where another cursor started; 0 if there is none
 	pending []*journal.Entry
 }
 
-// rewind returns to a position.
+// rewind moves the cursor back to position, if it has passed it.
 func (c *cursor) rewind(position uint64) {
 	if position < c.next {
 		c.next, c.pending = position, nil

@@ -10,10 +10,10 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// usageDecayBytes is when what the children have sent begins to be forgotten.
+// usageDecayBytes is the usage of one child above which the usage counts of all children are halved.
 const usageDecayBytes = 16 << 20
 
-// chargeChild charges a child for what goes up.
+// chargeChild adds uploaded bytes to a child's usage.
 func (s *session) chargeChild(child identity.Site, bytes int) {
 	if s.usage == nil {
 		s.usage = map[identity.Site]int{}
@@ -26,9 +26,9 @@ func (s *session) chargeChild(child identity.Site, bytes int) {
 	}
 }
 
-// sendFairShare sends what would wait behind the bulk of another child: the sweeps go by position, and whoever filled the journal before a record would
-// keep it waiting. While more waits than the window takes, the children that have sent least go on with their own lanes. The sweeps find these
-// batches delivered when they come by.
+// sendFairShare prevents head-of-line blocking between children. The cursors send in order of position, so one child's
+// bulk would delay every later record. While the backlog exceeds the window, the children that have sent the least
+// continue their own streams out of order. The cursors later find these batches already delivered.
 func (s *session) sendFairShare() (progressed bool, err error) {
 	s.mu.Lock()
 	windowFull := s.windowFull
@@ -53,8 +53,8 @@ func (s *session) sendFairShare() (progressed bool, err error) {
 	return p.progressed, s.writePlan(p)
 }
 
-// starvedStreams lists the lanes with something to send, of all children but the one that has sent most: those that have sent least first. Lanes that
-// the parent has not heard of are to be named to it.
+// starvedStreams lists the streams that have something to send, except those of the child with the highest usage,
+// ordered by lowest usage first. Streams that the parent has not heard of are added to p for a hello.
 func (s *session) starvedStreams(p *sendPlan, states []*journal.LaneState) (list []*streamState) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -76,7 +76,8 @@ func (s *session) starvedStreams(p *sendPlan, states []*journal.LaneState) (list
 	return list
 }
 
-// continueStream sends what follows on the end that the parent has of a lane, as far as the window goes and its child has not sent most.
+// continueStream plans the batches that follow the parent's end of a stream, until the window is full or the stream's
+// child has the highest usage.
 func (s *session) continueStream(p *sendPlan, l *streamState) error {
 	for {
 		s.mu.Lock()
@@ -95,7 +96,7 @@ func (s *session) continueStream(p *sendPlan, l *streamState) error {
 			return err
 		}
 		s.mu.Lock()
-		if now, ok := l.resumePoint(); !ok || now != end || l.phase != phaseReady { // receive has changed it meanwhile
+		if now, ok := l.resumePoint(); !ok || now != end || l.phase != phaseReady { // receive changed the stream in the meantime
 			s.mu.Unlock()
 			return nil
 		}
@@ -110,7 +111,8 @@ func (s *session) continueStream(p *sendPlan, l *streamState) error {
 	}
 }
 
-// resumePoint is the newest place of our own chain at which the parent will go on; sequence 0 while it has nothing.
+// resumePoint returns the newest point of our own chain at which the parent can continue. Its sequence number is 0
+// while the parent holds nothing.
 func (s *streamState) resumePoint() (p chainPoint, ok bool) {
 	for _, t := range s.parentEnds {
 		if s.ownHeads[t.After] && t.Last > p.seq {
@@ -120,21 +122,22 @@ func (s *streamState) resumePoint() (p chainPoint, ok bool) {
 	return p, len(s.parentEnds) == 0 || p.seq == s.parentEnds.Last()
 }
 
-// How much is under way: about what the line carries in maxQueueDelay. What is committed meanwhile waits no longer than that, however slow the line.
+// The window holds about as many bytes as the link carries in maxQueueDelay. A newly committed record therefore waits
+// no longer than that, however slow the link is.
 const (
 	initialWindowBytes = 64 << 10
 	maxQueueDelay      = time.Second
 )
 
-// pacer finds out what the line carries.
+// pacer adapts the send window to the capacity of the link.
 type pacer struct {
-	window      int           // bytes that may be under way
-	helloSentAt time.Time     // the session's first question
-	baseRTT     time.Duration // until it was answered: what the line takes when nothing waits on it
-	shrunkAt    uint64        // number of the last batch planned when the window was made smaller
+	window      int           // bytes that may be in flight
+	helloSentAt time.Time     // when the session's first hello was sent
+	baseRTT     time.Duration // round-trip time of that hello: the latency of the idle link
+	shrunkAt    uint64        // number of the last batch planned when the window last shrank
 }
 
-// onAck learns from a batch. last is the number of the last one sent.
+// onAck adjusts the window after batch f is acknowledged. last is the number of the last batch sent.
 func (p *pacer) onAck(f *sentBatch, last uint64) {
 	switch waited := time.Since(f.at) - p.baseRTT; {
 	case waited > maxQueueDelay && f.number > p.shrunkAt:

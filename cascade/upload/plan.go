@@ -8,23 +8,24 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// sendPlan is what a look at some entries leads to.
+// sendPlan holds the messages to send after examining some journal entries.
 type sendPlan struct {
 	batches    []*wire.Batch
-	newStreams []*streamState // lanes to be named to the parent
-	asks       []*streamState // lanes with places to ask about
-	held       []*streamState // lanes of which the parent turned out to hold more
+	newStreams []*streamState // streams to announce to the parent
+	asks       []*streamState // streams with chain points to ask about
+	held       []*streamState // streams of which the parent holds more than was known
 	progressed bool
 	err        error
 }
 
-// sendPlan goes through a sweep's entries until they end or the window is full. list are new ones, if any were asked for at a position, and lie behind from.
+// sendPlan examines the entries of cursor w until they run out or the window is full. If w has no pending entries, it
+// uses list, which was read for the position requested and begins at from.
 func (s *session) sendPlan(w *cursor, requested, from uint64, list []*journal.Entry) (p sendPlan) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(w.pending) == 0 {
 		if w.next != requested {
-			return p // receive has moved the sweep meanwhile
+			return p // receive moved the cursor in the meantime
 		}
 		w.next, w.pending = from, list
 	}
@@ -61,7 +62,7 @@ func (s *session) sendPlan(w *cursor, requested, from uint64, list []*journal.En
 	return p
 }
 
-// planEntry decides about one entry. full tells that it must wait for room in the window.
+// planEntry decides what to do with one entry. full reports that the entry must wait for space in the window.
 func (s *session) planEntry(p *sendPlan, e *journal.Entry, by batchSource, mine map[journal.Lane]journal.Ends) (full bool, err error) {
 	l := s.streams[e.Lane]
 	if l == nil {
@@ -70,7 +71,7 @@ func (s *session) planEntry(p *sendPlan, e *journal.Entry, by batchSource, mine 
 	}
 	link := e.Link()
 	switch {
-	case l.phase == phaseAsking && len(l.asked) < wire.AskPlacesMax && slices.Contains(p.asks, l): // one question for many
+	case l.phase == phaseAsking && len(l.asked) < wire.AskPlacesMax && slices.Contains(p.asks, l): // add to the pending request
 		l.asked = append(l.asked, chainPoint{link.Last, link.After})
 		return false, nil
 	case l.phase != phaseReady:
@@ -93,7 +94,7 @@ func (s *session) planEntry(p *sendPlan, e *journal.Entry, by batchSource, mine 
 	switch fate {
 	case journal.Held:
 		if l.inFlight > 0 && slices.ContainsFunc(s.inFlight, func(f sentBatch) bool { return f.stream == l && f.link == link }) {
-			return false, nil // it overtook, and has no answer yet
+			return false, nil // sent out of order and not acknowledged yet
 		}
 		l.delivered = l.delivered.With(link)
 		if !slices.Contains(p.held, l) {
@@ -112,8 +113,8 @@ func (s *session) planEntry(p *sendPlan, e *journal.Entry, by batchSource, mine 
 	return false, s.planBatch(p, l, e, link, by)
 }
 
-// windowHasSpace tells whether the window takes another batch: all of it while no more urgent class has anything to send, half of it for each sweep while
-// there are two, and always one batch.
+// windowHasSpace reports whether the source may send another batch. The whole window is available unless a more urgent
+// class has something to send. Each cursor gets half while there are two, and one batch is always allowed.
 func (s *session) windowHasSpace(by batchSource) bool {
 	limit := s.pacer.window
 	for i := range s.class.Rank() {
@@ -127,7 +128,7 @@ func (s *session) windowHasSpace(by batchSource) bool {
 	return s.inFlightBytes[by] == 0 || s.inFlightBytes[by] < limit && len(s.inFlight) < wire.WindowBatches
 }
 
-// planBatch puts an entry under way.
+// planBatch adds an entry to p as a batch and marks it as in flight.
 func (s *session) planBatch(p *sendPlan, l *streamState, e *journal.Entry, link journal.Link, by batchSource) error {
 	b := &wire.Batch{Origin: string(e.Origin), Epoch: e.Epoch, FirstSeq: e.First, Before: e.Before[:], Ingest: e.Ingest}
 	if e.Gap != nil {
@@ -135,7 +136,7 @@ func (s *session) planBatch(p *sendPlan, l *streamState, e *journal.Entry, link 
 	} else {
 		packed, err := s.cfg.Codec.Packed(e, s.cfg.Sealer)
 		if err != nil {
-			// Leaving it out would make a hole nobody could tell from loss.
+			// Omitting the batch would leave a hole that looks like data loss.
 			s.suspendStream(l, e.Position, "a batch cannot be opened", err)
 			return nil
 		}
@@ -164,7 +165,8 @@ func (s *session) planBatch(p *sendPlan, l *streamState, e *journal.Entry, link 
 	return nil
 }
 
-// suspendStream lets a lane wait; position is what of it waits, 0 when nothing is known to. Others go on.
+// suspendStream pauses a stream until the next retry, while other streams continue. position is where to resume, or 0
+// if no entry is known to be waiting.
 func (s *session) suspendStream(l *streamState, position uint64, reason string, err error) {
 	if l.phase != phaseRefused {
 		s.stats.refused.Add(1)
@@ -178,7 +180,7 @@ func (s *session) suspendStream(l *streamState, position uint64, reason string, 
 	}
 }
 
-// retryRefused names the lanes again that were refused.
+// retryRefused announces the refused streams to the parent again.
 func (s *session) retryRefused() error {
 	var list []*streamState
 	s.mu.Lock()
@@ -192,7 +194,7 @@ func (s *session) retryRefused() error {
 	return s.sendHellos(list, false)
 }
 
-// writePlan sends what was planned, in the order of the plan.
+// writePlan sends the messages of p in order.
 func (s *session) writePlan(p sendPlan) error {
 	for _, b := range p.batches {
 		if err := s.conn.Write(&wire.UploadUp{Body: &wire.UploadUp_Batch{Batch: b}}); err != nil {
@@ -215,7 +217,7 @@ func (s *session) writePlan(p sendPlan) error {
 	return s.sendHellos(p.newStreams, false)
 }
 
-// ackedPosition is the position before which the parent holds everything.
+// ackedPosition returns the position before which the parent holds everything.
 func (s *session) ackedPosition() uint64 {
 	safe := s.low.next
 	if s.skipped.run != nil {

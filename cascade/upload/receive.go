@@ -10,7 +10,7 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// receive takes the parent's answers until the stream ends, and then ends the session.
+// receive handles the parent's replies until the connection ends, and then cancels the session.
 func (s *session) receive() {
 	defer s.cancel()
 	for {
@@ -52,7 +52,7 @@ func (s *session) handleReply(down *wire.UploadDown) error {
 	return nil
 }
 
-// handleHelloReply is the answer to a hello.
+// handleHelloReply handles the parent's reply to a hello.
 func (s *session) handleHelloReply(m *wire.UploadEnds) error {
 	if len(s.pendingHellos) == 0 || len(m.GetLanes()) != len(s.pendingHellos[0]) {
 		return wire.Refuse(wire.CodeMalformed, "ends: %d lanes, not as asked", len(m.GetLanes()))
@@ -86,7 +86,7 @@ func (s *session) handleHelloReply(m *wire.UploadEnds) error {
 	return nil
 }
 
-// reconcileStream compares what the parent holds of a lane with what this site remembers of that.
+// reconcileStream compares the parent's ends of a stream with the deliveries that this site has recorded.
 func (s *session) reconcileStream(l *streamState, theirs journal.Ends) error {
 	k, err := readStream(s.cfg.Ledger, l.Lane)
 	if err != nil {
@@ -97,14 +97,14 @@ func (s *session) reconcileStream(l *streamState, theirs journal.Ends) error {
 	if regressed {
 		s.cfg.Logger.Warn("upload: the parent holds less than it did: it was restored, or is another; what it lacks goes up again", "lane", l.Lane.String())
 	}
-	if regressed || k.Ends.Twice() { // of two lives in one lane, sequences do not tell which was delivered
+	if regressed || k.Ends.Twice() { // with two epochs in one stream, sequence numbers do not show which was delivered
 		l.delivered = nil
 		l.skip(1)
 	}
 	return s.resyncStream(l, theirs)
 }
 
-// resyncStream takes the parent's ends for what they are and lets the lane go on.
+// resyncStream adopts the parent's ends and resumes the stream.
 func (s *session) resyncStream(l *streamState, theirs journal.Ends) error {
 	ours, err := s.matchOwnHeads(l.Lane, theirs)
 	if err != nil {
@@ -123,7 +123,7 @@ func (s *session) resyncStream(l *streamState, theirs journal.Ends) error {
 	return nil
 }
 
-// rewind makes the sweeps look again at all from a position on.
+// rewind makes the cursors examine all entries from position on again.
 func (s *session) rewind(position uint64) {
 	if s.low.end == 0 || position < s.low.end {
 		s.low.rewind(position)
@@ -133,7 +133,7 @@ func (s *session) rewind(position uint64) {
 	}
 }
 
-// handleBatchAck is the answer to batches: what the parent holds after it has committed them.
+// handleBatchAck handles the reply to batches, which lists the parent's ends after it committed them.
 func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 	parentEnds := map[journal.Lane]journal.Ends{}
 	for _, k := range m.GetLanes() {
@@ -187,7 +187,7 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 	return nil
 }
 
-// handleHeld answers a question about places.
+// handleHeld handles the parent's reply about which chain points it holds.
 func (s *session) handleHeld(m *wire.UploadHeld) error {
 	if len(s.pendingAsks) == 0 || streamFromWire(m.GetEnds(), s.class) != s.pendingAsks[0].Lane || len(m.GetHeld()) != len(s.pendingAsks[0].asked) {
 		return wire.Refuse(wire.CodeMalformed, "held: %d places, not as asked", len(m.GetHeld()))

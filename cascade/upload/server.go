@@ -17,36 +17,39 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// ServerConfig is what a Server needs. All but Tree, Away and Waits is required. Who may open a session is decided before it is served.
+// ServerConfig configures a Server. All fields except Tree, Away and Waits are required. The caller authorizes a peer
+// before it calls Serve.
 type ServerConfig struct {
 	Site   identity.Site // this site
 	Tree   *topology.Lineage
 	Ledger *ledger.Handle
-	Sealer journal.Sealer // seals what comes in with this site's key
+	Sealer journal.Sealer // encrypts incoming records with this site's key
 	Codec  *journal.Codec
 	Signer journal.Signer   // signs grants and receipts
-	Trust  journal.Verifier // believes what sites below have signed
-	Away   journal.Archive  // nil: nothing ever leaves the state
-	// Waits says why a child is to wait with records of a class, because there is no room for more of its own; "" when it need not. Nil: never.
+	Trust  journal.Verifier // verifies the signatures of sites below
+	Away   journal.Archive  // archived records; nil if nothing is ever archived
+	// Waits returns the reason why a child must hold back records of a class because there is no space for more of its
+	// records, or "" if it may send. If Waits is nil, children never wait.
 	Waits  func(child identity.Site, class wire.Class) string
 	Logger *slog.Logger
 }
 
-// ServerStats counts since the start.
+// ServerStats holds a Server's counters since its creation.
 type ServerStats struct {
 	Sessions  uint64 // served
 	Batches   uint64 // read
 	Records   uint64 // committed
-	Passed    uint64 // batches that changed nothing: repeats, rivals, news out of order
-	Refused   uint64 // batches, lanes or sessions refused
-	Malformed uint64 // frames or batches that broke a rule
-	Disputed  uint64 // lanes halted, since their origin signed another head than the one held here
+	Passed    uint64 // batches that changed nothing: duplicate, competing or out of order
+	Refused   uint64 // batches, streams or sessions refused
+	Malformed uint64 // frames or batches that failed validation
+	Disputed  uint64 // streams halted because their origin signed a different head than the one held here
 	Busy      uint64 // sessions refused because the child has too many
-	Waits     uint64 // batches and lanes that wait below because there is no room for more of their child
+	Waits     uint64 // batches and streams deferred because there is no space for more of the child's records
 }
 
-// Server takes in what children upload. Any number of sessions, also of one child and also at several nodes of the site, may run at once; each child
-// with all below it has its own budget.
+// Server receives and commits the uploads of child sites. Any number of sessions may run concurrently, including
+// several of one child and on several nodes of the site. Each child, together with the sites below it, has its own
+// budget.
 type Server struct {
 	cfg   ServerConfig
 	stats struct {
@@ -79,8 +82,8 @@ func (s *Server) Stats() ServerStats {
 	}
 }
 
-// Serve runs one session until the stream or ctx ends, and closes conn. It returns nil on an ordinary end, and otherwise why the session was ended;
-// the peer has been told.
+// Serve runs one session until the connection or ctx ends, and closes conn. It returns nil on a normal end. Otherwise
+// it returns the reason, which has also been sent to the peer.
 func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -92,7 +95,7 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 		return v.end(err)
 	}
 	defer func() {
-		v.budget.uncommitted.Release(v.uncommittedBytes.Load()) // of what was read and will not be committed
+		v.budget.uncommitted.Release(v.uncommittedBytes.Load()) // batches that were read but will not be committed
 		s.releaseBudget(peer.Site, v.budget)
 	}()
 
@@ -101,12 +104,12 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 	wg.Go(func() {
 		err := v.commitLoop(ctx)
 		if commitErr = v.end(err); err != nil {
-			cancel() // the reader must not wait for a peer that waits for us
+			cancel() // unblock the reader, which would deadlock with a peer that waits for us
 		}
 	})
 	readErr := task.Catch(func() error { return v.readLoop(ctx) })
 	close(v.queue)
-	wg.Wait() // what was read in order is still committed and answered before the end is told
+	wg.Wait() // frames already read are committed and answered before the end is sent
 	if p, ok := errors.AsType[*task.Panic](readErr); ok {
 		panic(p)
 	}
@@ -116,7 +119,7 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 	return v.end(readErr)
 }
 
-// end tells the peer why the session ends, if it still listens.
+// end sends the peer the reason why the session ends, if the peer is still listening.
 func (ss *serverSession) end(err error) error {
 	return ss.endings.End(ss.conn, ss.peer, err, func(st *wire.Status) wire.Message {
 		return &wire.UploadDown{Body: &wire.UploadDown_End{End: st}}

@@ -13,7 +13,7 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// serverSession is one session.
+// serverSession is the server's side of one upload session.
 type serverSession struct {
 	*Server
 	conn             *wire.Conn
@@ -22,31 +22,32 @@ type serverSession struct {
 	class            wire.Class
 	version          uint32
 	queue            chan incoming
-	uncommittedBytes atomic.Int64 // taken from the budget and not given back
+	uncommittedBytes atomic.Int64 // acquired from the budget and not yet released
 }
 
-// incoming is a frame in its turn: everything is answered in the order in which it came.
+// incoming is a queued frame. Frames are answered in order of arrival.
 type incoming struct {
 	hello   *wire.UploadHello
 	ask     *wire.UploadAsk
 	head    *journal.Signed
-	offer   *journal.Offer // checked and sealed
-	refusal *wire.Refusal  // of a batch that is not proposed
-	number  uint64         // of the batch
-	bytes   int64          // taken from the child's unread budget
+	offer   *journal.Offer // validated and encrypted
+	refusal *wire.Refusal  // set if the batch will not be proposed
+	number  uint64         // batch number
+	bytes   int64          // acquired from the child's budget of uncommitted bytes
 }
 
-// mayUpload tells whether the child may bring what is a site's.
+// mayUpload reports whether the child may upload the records of site.
 func (ss *serverSession) mayUpload(site identity.Site) bool {
 	return ss.cfg.Tree.Carries(ss.peer.Site, site)
 }
 
-// mayInspect tells whether the child may ask what is held of a site. A former parent may, to close its books; it adds nothing.
+// mayInspect reports whether the child may ask which records of site are held here. A former parent of the site may do
+// so to finish its reconciliation, but it cannot add records.
 func (ss *serverSession) mayInspect(site identity.Site) bool {
 	return ss.cfg.Tree.Carried(ss.peer.Site, site)
 }
 
-// readLoop takes frames in until the stream ends.
+// readLoop reads and queues frames until the connection ends.
 func (ss *serverSession) readLoop(ctx context.Context) error {
 	var up wire.UploadUp
 	if err := ss.conn.ReadWithin(wire.HelloTimeout, &up); err != nil {
@@ -96,7 +97,8 @@ func (ss *serverSession) readLoop(ctx context.Context) error {
 	}
 }
 
-// prepareBatch checks and seals a batch. What is wrong with it is said in its turn; other lanes of the session have nothing to do with that.
+// prepareBatch validates and encrypts a batch. An invalid batch is refused in order of arrival and does not affect the
+// session's other streams.
 func (ss *serverSession) prepareBatch(b *wire.Batch) incoming {
 	ss.stats.batches.Add(1)
 	in := incoming{number: b.GetNumber(), bytes: int64(len(b.GetPacked()) + 256)}
@@ -129,10 +131,10 @@ func (ss *serverSession) prepareBatch(b *wire.Batch) incoming {
 	return in
 }
 
-// commitLoop answers what has been read, in order. Batches that queued up while the proposal before was under way go together; nothing waits for more to
-// gather.
+// commitLoop answers the queued frames in order. Batches that queued up during the previous proposal are committed
+// together. It never waits for more to arrive.
 func (ss *serverSession) commitLoop(ctx context.Context) error {
-	var next *incoming // taken from the queue, for the turn after this one
+	var next *incoming // already dequeued, for the next iteration
 	for {
 		var in incoming
 		if next != nil {
@@ -162,7 +164,8 @@ func (ss *serverSession) commitLoop(ctx context.Context) error {
 	}
 }
 
-// gatherBatches adds the batches that are already there, and returns what did not belong to them.
+// gatherBatches groups first with the batches that are already queued. next is a dequeued frame that does not belong to
+// the group, or nil.
 func (ss *serverSession) gatherBatches(first incoming) (group []incoming, next *incoming) {
 	group, size := []incoming{first}, first.bytes
 	for len(group) < journal.AcceptOffersMax {
@@ -182,7 +185,7 @@ func (ss *serverSession) gatherBatches(first incoming) (group []incoming, next *
 	return group, nil
 }
 
-// commitBatches commits a group and answers with the ends of its lanes.
+// commitBatches commits a group of batches and replies with the ends of their streams.
 func (ss *serverSession) commitBatches(ctx context.Context, group []incoming) error {
 	offers, numbers, answer, bytes := []*journal.Offer{}, []uint64{}, &wire.UploadEnds{Version: ss.version}, int64(0)
 	for _, in := range group {
@@ -236,7 +239,8 @@ func (ss *serverSession) proposeOffers(ctx context.Context, offers []*journal.Of
 	return journal.DecodeAccepted(value, ss.class, len(offers))
 }
 
-// proposeThrottled commits a command for the child when it has a turn free. Whatever a child makes this site propose goes through here.
+// proposeThrottled proposes a command once the child has a free proposal slot. Every proposal that a child causes goes
+// through it.
 func (ss *serverSession) proposeThrottled(ctx context.Context, c ledger.Command) ([]byte, error) {
 	if err := ss.budget.proposals.Acquire(ctx, 1); err != nil {
 		return nil, err
@@ -245,7 +249,7 @@ func (ss *serverSession) proposeThrottled(ctx context.Context, c ledger.Command)
 	return ss.cfg.Ledger.Propose(ctx, c)
 }
 
-// unavailableError turns a failed proposal into what the child may know.
+// unavailableError logs a failed proposal and returns an error that is safe to send to the child.
 func (ss *serverSession) unavailableError(ctx context.Context, what string, err error) error {
 	if ctx.Err() != nil {
 		return ctx.Err()
@@ -254,7 +258,8 @@ func (ss *serverSession) unavailableError(ctx context.Context, what string, err 
 	return wire.Refuse(wire.CodeUnavailable, "cannot commit now")
 }
 
-// handleAsk tells which places of a lane are held. The ends come from the same moment.
+// handleAsk replies with the requested chain points that are held here, and with the stream's ends from the same
+// snapshot.
 func (ss *serverSession) handleAsk(ctx context.Context, m *wire.UploadAsk) error {
 	stream := streamFromWire(m, ss.class)
 	if !ss.mayInspect(stream.Origin) {
@@ -286,7 +291,7 @@ func (ss *serverSession) handleAsk(ctx context.Context, m *wire.UploadAsk) error
 	}}})
 }
 
-// handleHead keeps a head that the origin signed, if it is the one held here, and answers with a receipt.
+// handleHead stores a head signed by the origin, if it matches the chain held here, and replies with a receipt.
 func (ss *serverSession) handleHead(ctx context.Context, s *journal.Signed) error {
 	if s.Kind != journal.Headed || s.Class != ss.class || !ss.mayInspect(s.Origin) {
 		return wire.Refuse(wire.CodeMalformed, "head: a statement of kind %d about lane %s", s.Kind, s.Lane)
@@ -317,8 +322,9 @@ func (ss *serverSession) handleHead(ctx context.Context, s *journal.Signed) erro
 	return ss.conn.Write(&wire.UploadDown{Body: &wire.UploadDown_Receipt{Receipt: &wire.Statement{Signed: receipt.Encode()}}})
 }
 
-// waitForHead tells whether a signed head is held, once this node's replica has got as far: a follower answers for a batch before it has applied it. The child shows
-// a head once a session, so a replica that stays behind ends the session.
+// waitForHead waits until this node's replica has reached a signed head, and reports whether the head is held. The wait
+// is needed because a follower acknowledges a batch before it applies it. The child sends each head only once per
+// session, so a replica that does not catch up ends the session.
 func (ss *serverSession) waitForHead(ctx context.Context, s *journal.Signed) (held, archived bool, err error) {
 	for timeout := time.After(wire.ReceiptTimeout / 2); ; {
 		changed := ss.cfg.Ledger.Watch()
@@ -339,13 +345,13 @@ func (ss *serverSession) waitForHead(ctx context.Context, s *journal.Signed) (he
 	}
 }
 
-// haltedMessage tells people what to do about a disputed lane.
+// haltedMessage returns the instructions for operators about a disputed stream.
 func (ss *serverSession) haltedMessage(l journal.Lane) string {
 	return wire.Clip(fmt.Sprintf("%s is halted: %s signed another head of its records than the one %s got through %s, so somebody has changed records on the way. "+
 		"Compare exports of these sites; then, at %s: fengsui ledger resume %s --why TEXT", l, l.Origin, ss.cfg.Site, ss.peer.Site, ss.cfg.Site, l))
 }
 
-// haltIfDiverged halts a lane when its chain here cannot be the one that its origin signed.
+// haltIfDiverged halts a stream if the chain held here cannot be the one that its origin signed.
 func (ss *serverSession) haltIfDiverged(ctx context.Context, s *journal.Signed) error {
 	differs, state, err := readDispute(ss.cfg.Ledger, s)
 	if err != nil || !differs || state.Disputed > 0 {
@@ -359,7 +365,8 @@ func (ss *serverSession) haltIfDiverged(ctx context.Context, s *journal.Signed) 
 	return nil
 }
 
-// handleHello answers with the ends of the lanes, from this node's replica: if it lags, the child sends what changes nothing.
+// handleHello replies with the ends of the streams, read from this node's replica. If the replica lags, the child only
+// resends batches that change nothing.
 func (ss *serverSession) handleHello(ctx context.Context, m *wire.UploadHello) error {
 	answer, reason := &wire.UploadEnds{Version: ss.version}, ss.cfg.Waits(ss.peer.Site, ss.class)
 	for _, l := range m.GetLanes() {
@@ -405,13 +412,14 @@ func (ss *serverSession) handleHello(ctx context.Context, m *wire.UploadHello) e
 	return ss.conn.Write(&wire.UploadDown{Body: &wire.UploadDown_Ends{Ends: answer}})
 }
 
-// epochID makes sure that the life a lane belongs to is on record: a child's own is granted here, others bring the grant of their parent.
+// epochID makes sure that a stream's epoch is on record. This site grants the epochs of a direct child. Any other epoch
+// must come with the grant of its origin's parent.
 func (ss *serverSession) epochID(ctx context.Context, k streamInfo, l *wire.Life) (*journal.Signed, error) {
 	epochID := hashFromWire(l.GetLife())
 	for _, have := range k.epochs {
 		if have.Life == epochID {
 			if k.Origin == ss.peer.Site && l.GetGrant() == nil {
-				return have.Grant, nil // the child has not heard of it yet
+				return have.Grant, nil // the child has not received its grant yet
 			}
 			return nil, nil
 		}
@@ -439,12 +447,12 @@ func (ss *serverSession) epochID(ctx context.Context, k streamInfo, l *wire.Life
 		return nil, err
 	}
 	kind, err := checkGrant(ss.cfg.Ledger, grant, k.Origin == ss.peer.Site)
-	if err != nil { // no commit for what is refused anyway
+	if err != nil { // avoid a commit that would be refused anyway
 		return nil, wire.Refuse(wire.CodeBusy, "%w", err)
 	}
 	_, err = ss.proposeThrottled(ctx, ledger.Command{Kind: kind, Body: journal.AttestBody(grant)})
 	var refusal *ledger.Refusal
-	if errors.As(err, &refusal) && k.Origin == ss.peer.Site { // other children may have taken the last places of KindVouch meanwhile
+	if errors.As(err, &refusal) && k.Origin == ss.peer.Site { // other children may have used up the slots for this kind of command in the meantime
 		if next, refused := checkGrant(ss.cfg.Ledger, grant, true); refused == nil && next != kind {
 			_, err = ss.proposeThrottled(ctx, ledger.Command{Kind: next, Body: journal.AttestBody(grant)})
 		}

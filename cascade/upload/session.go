@@ -14,54 +14,55 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// How a backlog is sent.
+// These constants control how a backlog is sent.
 const (
 	pageBytes          = 256 << 10 // read from the journal at once
-	newestFirstWindows = 8         // with more waiting than so many windows, the newest go first
-	newestBytes        = 64 << 10  // from so many before the end on
-	yieldBytes         = 32 << 10  // under way while a more urgent class has something to send
+	newestFirstWindows = 8         // with a backlog of more than this many windows, the newest records go first
+	newestBytes        = 64 << 10  // how far before the journal's end the newest records start
+	yieldBytes         = 32 << 10  // max bytes in flight while a more urgent class has something to send
 	retryAfter         = time.Minute
 )
 
-// session is one stream to the parent, for one class. One goroutine sends, one receives; mu guards what both touch.
+// session is one connection to the parent, for one class. One goroutine sends and one receives. mu guards the state
+// that they share.
 type session struct {
 	*Client
 	conn   *wire.Conn
 	class  wire.Class
-	wake   chan struct{} // receive tells send that something changed
+	wake   chan struct{} // receive signals send that something changed
 	cancel context.CancelFunc
 
 	mu              sync.Mutex
 	greeted         bool
-	started         bool  // the first lanes have been answered
+	started         bool  // the initial hellos have been answered
 	progressed      bool  // the parent committed something
-	receiveErr      error // what ended receive
+	receiveErr      error // the error that ended receive
 	streams         map[journal.Lane]*streamState
-	pendingHellos   [][]*streamState // not answered yet, in order
-	pendingAsks     []*streamState   // questions not answered yet, in order
-	inFlight        []sentBatch      // batches not answered yet, in order
-	inFlightBytes   [numSources]int  // bytes of them, by what sent them
+	pendingHellos   [][]*streamState // unanswered hellos, in order
+	pendingAsks     []*streamState   // unanswered requests about chain points, in order
+	inFlight        []sentBatch      // unacknowledged batches, in order
+	inFlightBytes   [numSources]int  // their bytes, by source
 	pacer           pacer
-	usage           map[identity.Site]int // bytes sent lately for each child
-	windowFull      bool                  // more waits than the window takes
-	lastBatchNumber uint64                // of the last batch sent
-	refusedSince    time.Time             // when the first lane or run began to wait; only send looks at it
-	headsDue        time.Time             // when to look for heads to sign; zero: there are none
-	waitingSince    time.Time             // when the parent last did what was asked, or was asked with nothing open
-	low             cursor                // from what is known to be delivered upward
-	high            cursor                // from the newest on, while low has a backlog
+	usage           map[identity.Site]int // bytes recently sent for each child
+	windowFull      bool                  // the backlog exceeds the window
+	lastBatchNumber uint64
+	refusedSince    time.Time // when the first stream or run was suspended; used only by send
+	headsDue        time.Time // when to look for heads to sign; zero if there are none
+	waitingSince    time.Time // time of the last reply, or of a request sent while none was pending
+	low             cursor    // ascends from the last position known to be delivered
+	high            cursor    // ascends from the newest records while low has a backlog
 	unsaved         []*journal.Signed
-	suspectedForks  []*streamState // own lanes in which the parent holds a head that is not ours
-	skipped         skippedRun     // only send writes it
+	suspectedForks  []*streamState // own streams in which the parent holds a head that is not ours
+	skipped         skippedRun     // written only by send
 }
 
-// skippedRun is the lowest position that was passed over because its run could not be read from the archive.
+// skippedRun is the lowest position that was skipped because its run could not be read from the archive.
 type skippedRun struct {
-	run      *journal.Run // nil: there is none
+	run      *journal.Run // nil if nothing was skipped
 	position uint64
 }
 
-// sentBatch is a batch under way.
+// sentBatch is a batch in flight.
 type sentBatch struct {
 	stream   *streamState
 	link     journal.Link
@@ -72,17 +73,17 @@ type sentBatch struct {
 	at       time.Time
 }
 
-// batchSource is what sent a batch: each has room of its own in the window.
+// batchSource identifies the mechanism that sent a batch. Each source has its own share of the window.
 type batchSource int
 
 const (
-	sourceOldest    batchSource = iota // the sweep from what is known to be delivered upward
-	sourceNewest                       // the sweep of the newest
-	sourceFairShare                    // a child that would wait behind another's bulk
+	sourceOldest    batchSource = iota // the cursor that ascends from the last delivered position
+	sourceNewest                       // the cursor over the newest records
+	sourceFairShare                    // a child that would otherwise wait behind another child's bulk
 	numSources
 )
 
-// send names the lanes, fills the window, and waits for the ledger or the parent to have something new.
+// send announces the streams, and then repeatedly fills the window and waits for the ledger or the parent.
 func (s *session) send(ctx context.Context) error {
 	if err := s.begin(); err != nil {
 		return err
@@ -105,7 +106,8 @@ func (s *session) send(ctx context.Context) error {
 	}
 }
 
-// begin finds where to start, and names all lanes: a parent that was restored shows older ends also of those that had been delivered.
+// begin finds the starting position and announces all streams. Fully delivered streams are included, because a parent
+// that was restored from a backup has older ends for those too.
 func (s *session) begin() error {
 	state, err := readClass(s.cfg.Ledger, s.class)
 	if err != nil {
@@ -126,7 +128,7 @@ func (s *session) begin() error {
 	return s.sendHellos(list, true)
 }
 
-// startNewestCursor begins a second sweep near the end when too much waits before it.
+// startNewestCursor starts a second cursor near the end of the journal if the backlog is large.
 func (s *session) startNewestCursor() error {
 	s.mu.Lock()
 	from, hasTwoCursors, threshold := s.low.next, s.low.end > 0, uint64(newestFirstWindows*s.pacer.window)
@@ -152,7 +154,8 @@ func (s *session) addStream(l journal.Lane) *streamState {
 	return n
 }
 
-// wait returns when there may be something to send. A parent that owes an answer for longer than ReceiptTimeout ends the session.
+// wait blocks until there may be something to send. It fails, ending the session, if a reply is outstanding for longer
+// than ReceiptTimeout.
 func (s *session) wait(ctx context.Context, changed <-chan struct{}) error {
 	var timeout, headsDue, retry <-chan time.Time
 	s.mu.Lock()
@@ -202,14 +205,15 @@ func (s *session) isAwaitingReply() bool {
 	return len(s.inFlight)+len(s.pendingHellos)+len(s.pendingAsks) > 0
 }
 
-// startReplyTimer starts the clock of the answers when none was due so far.
+// startReplyTimer starts the reply timeout unless a reply is already outstanding.
 func (s *session) startReplyTimer() {
 	if !s.isAwaitingReply() {
 		s.waitingSince = time.Now()
 	}
 }
 
-// sendHellos asks for the ends of lanes; the first hello of a session also goes out when there are none.
+// sendHellos asks the parent for its ends of the given streams. The first hello of a session is sent even if there are
+// no streams.
 func (s *session) sendHellos(streams []*streamState, first bool) error {
 	for ; first || len(streams) > 0; first = false {
 		part := streams[:min(len(streams), wire.HelloLanesMax)]
@@ -251,7 +255,7 @@ func (s *session) sendHellos(streams []*streamState, first bool) error {
 	return nil
 }
 
-// fillWindow sends what the window takes, the newest first, and tells whether it got anywhere.
+// fillWindow sends as many batches as the window allows, the newest first, and reports whether it made progress.
 func (s *session) fillWindow(ctx context.Context) (progressed bool, err error) {
 	if err := s.runLedgerTasks(ctx); err != nil {
 		return false, err
@@ -261,7 +265,7 @@ func (s *session) fillWindow(ctx context.Context) (progressed bool, err error) {
 	begun := s.started
 	s.mu.Unlock()
 	if !begun {
-		return false, nil // the parent has not said yet what it holds
+		return false, nil // the parent has not sent its ends yet
 	}
 	if progressed, err = s.sendFairShare(); err != nil {
 		return progressed, err
@@ -295,7 +299,8 @@ func (s *session) fillWindow(ctx context.Context) (progressed bool, err error) {
 	return progressed, nil
 }
 
-// readEntries returns entries from a position on, wherever they lie, and the position behind what has expired.
+// readEntries returns the entries from a position on, from the ledger or the archive. It also returns that position,
+// advanced past expired and unreadable runs.
 func (s *session) readEntries(ctx context.Context, from uint64) ([]*journal.Entry, uint64, error) {
 	for {
 		page, err := readPage(s.cfg.Ledger, s.class, from, pageBytes)
@@ -324,7 +329,7 @@ func (s *session) readEntries(ctx context.Context, from uint64) ([]*journal.Entr
 	}
 }
 
-// skipRun leaves the rest of a run that cannot be read for later: what lies behind it is of others, too.
+// skipRun defers the rest of a run that cannot be read, so that it does not block the later records of other streams.
 func (s *session) skipRun(run *journal.Run, position uint64, err error) {
 	s.stats.unread.Add(1)
 	s.cfg.Logger.Error("upload: an archived run cannot be read; what follows goes up without it, and it is tried again in a minute",
@@ -336,7 +341,7 @@ func (s *session) skipRun(run *journal.Run, position uint64, err error) {
 	}
 }
 
-// retrySkippedRun goes back to what was passed over, once it can be read.
+// retrySkippedRun rewinds to the skipped run if the run has become readable.
 func (s *session) retrySkippedRun(ctx context.Context) {
 	u := s.skipped
 	if u.run == nil {
@@ -351,7 +356,8 @@ func (s *session) retrySkippedRun(ctx context.Context) {
 	s.rewind(u.position)
 }
 
-// runLedgerTasks are what receive found that needs the ledger.
+// runLedgerTasks does the work that receive has deferred because it needs the ledger: storing signed statements and
+// checking suspected forks.
 func (s *session) runLedgerTasks(ctx context.Context) error {
 	s.mu.Lock()
 	store, suspects := s.unsaved, s.suspectedForks
@@ -370,8 +376,9 @@ func (s *session) runLedgerTasks(ctx context.Context) error {
 	return nil
 }
 
-// checkFork looks at an own lane of which the parent holds a head that is not ours: either this replica lags, or another life of this site goes on
-// under its name, from a copy of its disk or before it was restored. New records then get an epoch of their own; what only we have still goes up.
+// checkFork examines one of this site's own streams for which the parent holds a head that is not ours. Either this
+// replica lags, or another instance has written under the site's name, from a copy of its disk or before a restore. In
+// the latter case new records get a new epoch. Records that only this site holds are still uploaded.
 func (s *session) checkFork(ctx context.Context, l *streamState) error {
 	if err := s.cfg.Fresh(ctx); err != nil {
 		return fmt.Errorf("checking lane %s: %w", l.Lane, err)
@@ -395,7 +402,7 @@ func (s *session) checkFork(ctx context.Context, l *streamState) error {
 	return nil
 }
 
-// matchOwnHeads tells for each strand whether its end lies in this site's own chains.
+// matchOwnHeads reports, for each of the parent's branches, whether its end is in this site's own chains.
 func (s *session) matchOwnHeads(l journal.Lane, theirs journal.Ends) ([]bool, error) {
 	places := make([]chainPoint, 0, len(theirs))
 	for _, t := range theirs {

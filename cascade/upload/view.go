@@ -12,7 +12,7 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// view runs f on the journal's bucket and says what for when that fails.
+// view runs f on the journal's bucket, and names the subject in any error.
 func view(l *ledger.Handle, subject string, f func(b *bbolt.Bucket) error) error {
 	if err := l.View(f); err != nil {
 		return fmt.Errorf("reading %s: %w", subject, err)
@@ -52,7 +52,8 @@ func readPage(l *ledger.Handle, class wire.Class, from uint64, maxBytes int) (pa
 	return page, err
 }
 
-// readNewest finds the position of the newest records, when more bytes than most lie behind another; 0 when not.
+// readNewest returns the position of the newest records if more than maxBytes follow position from. Otherwise it
+// returns 0.
 func readNewest(l *ledger.Handle, class wire.Class, from, maxBytes uint64) (start uint64, err error) {
 	err = view(l, "a journal", func(b *bbolt.Bucket) error {
 		backlogBytes, err := journal.BytesFrom(b, class, from)
@@ -68,7 +69,7 @@ func readNewest(l *ledger.Handle, class wire.Class, from, maxBytes uint64) (star
 	return start, err
 }
 
-// readStreamStates returns every lane of a class with what is held of it.
+// readStreamStates returns the state of every stream of a class.
 func readStreamStates(l *ledger.Handle, class wire.Class) (list []*journal.LaneState, err error) {
 	err = view(l, "the lanes", func(b *bbolt.Bucket) (err error) {
 		list, err = journal.Streams(b, class)
@@ -77,7 +78,7 @@ func readStreamStates(l *ledger.Handle, class wire.Class) (list []*journal.LaneS
 	return list, err
 }
 
-// readFollowing returns the entry that goes on from a place of a lane; nil when it is not in the state.
+// readFollowing returns the entry that follows point p in a stream, or nil if that entry is not in the ledger.
 func readFollowing(l *ledger.Handle, k journal.Lane, p chainPoint) (e *journal.Entry, err error) {
 	err = view(l, "lane "+k.String(), func(b *bbolt.Bucket) (err error) {
 		e, err = journal.Following(b, k, p.seq, p.head)
@@ -86,10 +87,10 @@ func readFollowing(l *ledger.Handle, k journal.Lane, p chainPoint) (e *journal.E
 	return e, err
 }
 
-// streamInfo is what a site knows of a lane when it names it to the parent, or to a child that asks.
+// streamInfo is the local state of a stream, as needed to send or answer a hello.
 type streamInfo struct {
 	*journal.LaneState
-	epochs []journal.EpochInfo // of that epoch
+	epochs []journal.EpochInfo // those with the stream's epoch number
 }
 
 func readStream(l *ledger.Handle, k journal.Lane) (out streamInfo, err error) {
@@ -108,7 +109,8 @@ func readStream(l *ledger.Handle, k journal.Lane) (out streamInfo, err error) {
 	return out, err
 }
 
-// readChainPoints tells which places of a lane are held, with its ends at that moment. away is true when some can only be found in segments.
+// readChainPoints reports which of the given points of a stream are held, and returns the stream's ends from the same
+// snapshot. archived is true if some points can only be looked up in archive segments.
 func readChainPoints(l *ledger.Handle, k journal.Lane, places []chainPoint) (held []bool, ends journal.Ends, archived bool, err error) {
 	err = view(l, "lane "+k.String(), func(b *bbolt.Bucket) error {
 		state, err := journal.StreamOf(b, k)
@@ -129,7 +131,7 @@ func readChainPoints(l *ledger.Handle, k journal.Lane, places []chainPoint) (hel
 	return held, ends, archived, err
 }
 
-// readDispute tells whether a signed head cannot be that of the lane's chain here, and what is known of the lane.
+// readDispute reports whether a signed head contradicts the stream's chain here, and returns the stream's state.
 func readDispute(l *ledger.Handle, s *journal.Signed) (differs bool, state *journal.LaneState, err error) {
 	err = view(l, "lane "+s.Lane.String(), func(b *bbolt.Bucket) (err error) {
 		if state, err = journal.StreamOf(b, s.Lane); err != nil {
@@ -149,7 +151,8 @@ func readOwnEpoch(l *ledger.Handle) (origin identity.Site, epoch uint32, err err
 	return origin, epoch, err
 }
 
-// checkGrant returns the kind of command that stores a grant, or why the life cannot be granted now. child says that it is a direct child's own.
+// checkGrant returns the kind of command that stores a grant, or the reason why the epoch cannot be granted now. child
+// is true if the epoch belongs to a direct child.
 func checkGrant(l *ledger.Handle, grant *journal.Signed, child bool) (kind uint16, refused error) {
 	if err := view(l, "the lives on record", func(b *bbolt.Bucket) error {
 		if child {
@@ -164,7 +167,8 @@ func checkGrant(l *ledger.Handle, grant *journal.Signed, child bool) (kind uint1
 	return kind, refused
 }
 
-// readHead returns the newest head of a lane that its origin signed; none when two lives share the lane, since the parent may have the other one.
+// readHead returns the newest head of a stream that its origin signed. It returns nil if two epochs share the stream,
+// because the parent may hold the other one.
 func readHead(l *ledger.Handle, k journal.Lane) (newest *journal.Signed, err error) {
 	err = view(l, "signed heads", func(b *bbolt.Bucket) error {
 		list, err := journal.Statements(b, journal.Headed, k)

@@ -9,23 +9,23 @@ import (
 	"fengsui/federation/topology"
 )
 
-// A signed head covers everything before it, so one does for many batches: when a lane falls quiet, and now and then while it moves. The parent
-// answers with a receipt.
+// A signed head covers all records before it, so one head serves many batches. A head is sent when a stream becomes
+// idle, and periodically while it is active. The parent replies with a receipt.
 const (
 	headIdleDelay      = time.Second
 	headActiveInterval = 10 * time.Second
-	maxHeadsPerRound   = 64 // lanes at once
+	maxHeadsPerRound   = 64 // streams handled at once
 )
 
-// headProgress is how far a lane's heads have been shown to the parent.
+// headProgress tracks which signed heads of a stream have been sent to the parent.
 type headProgress struct {
-	seq            uint64 // of the last head sent
-	seen           uint64 // last sequence delivered when looked at before
+	seq            uint64 // sequence number of the last head sent
+	seen           uint64 // last delivered sequence number at the previous check
 	at             time.Time
-	awaitingOrigin bool // the origin has signed nothing newer yet: look again when the ledger changes
+	awaitingOrigin bool // the origin has signed nothing newer; check again when the ledger changes
 }
 
-// hasUnsentHeads tells whether the parent holds records of which it has seen no signed head.
+// hasUnsentHeads reports whether the parent holds records for which it has not been sent a signed head.
 func (s *session) hasUnsentHeads() bool {
 	for _, l := range s.streams {
 		if l.phase != phaseRefused && !l.heads.awaitingOrigin && l.delivered.Last() > l.heads.seq {
@@ -35,7 +35,7 @@ func (s *session) hasUnsentHeads() bool {
 	return false
 }
 
-// resumeHeadChecks lets lanes look again for what their origins have signed.
+// resumeHeadChecks makes all streams check again for heads that their origins have signed.
 func (s *session) resumeHeadChecks() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -44,7 +44,7 @@ func (s *session) resumeHeadChecks() {
 	}
 }
 
-// sendHeadsIfDue looks for heads to show every headIdleDelay while there are any, however busy the session is.
+// sendHeadsIfDue sends pending heads every headIdleDelay, however busy the session is.
 func (s *session) sendHeadsIfDue() error {
 	if !s.headsDue.IsZero() {
 		if time.Now().Before(s.headsDue) {
@@ -63,7 +63,8 @@ func (s *session) sendHeadsIfDue() error {
 	return nil
 }
 
-// sendHeads shows the parent signed heads of lanes that have fallen quiet or have moved for long: our own as we sign them, others' as we got them.
+// sendHeads sends the signed heads of streams that have become idle or have been active for long. This site signs the
+// heads of its own streams and relays the others unchanged.
 func (s *session) sendHeads() error {
 	now := time.Now()
 	var due []journal.Statement
@@ -94,7 +95,7 @@ func (s *session) sendHeads() error {
 		if d.Origin == s.cfg.Origin {
 			signed, err = d.Sign(s.cfg.Signer)
 		} else if signed, err = readHead(s.cfg.Ledger, d.Lane); err == nil {
-			if s.isFromFormerRoot(signed) { // its origin signs it again when it has joined
+			if s.isFromFormerRoot(signed) { // its origin signs it again after joining the current tree
 				signed = nil
 			}
 			if !s.claimRelayedHead(d.Lane, signed) {
@@ -111,7 +112,8 @@ func (s *session) sendHeads() error {
 	return nil
 }
 
-// claimRelayedHead tells whether a head that the origin signed has not been shown yet, and may be: the parent holds everything before it.
+// claimRelayedHead reports whether a head signed by the origin should be sent, and if so marks it as sent. The head
+// must be new to the parent, and the parent must hold all records before it.
 func (s *session) claimRelayedHead(k journal.Lane, signed *journal.Signed) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -124,7 +126,7 @@ func (s *session) claimRelayedHead(k journal.Lane, signed *journal.Signed) bool 
 	return true
 }
 
-// verifyStatement decodes a statement of the parent about a lane.
+// verifyStatement decodes and verifies the parent's signed statement about a stream.
 func (s *session) verifyStatement(m *wire.Statement, kind byte) (*journal.Signed, error) {
 	v, err := journal.DecodeSigned(m.GetSigned())
 	if err != nil {
@@ -139,7 +141,7 @@ func (s *session) verifyStatement(m *wire.Statement, kind byte) (*journal.Signed
 	return v, nil
 }
 
-// handleGrant takes the parent's word that it knows a life of ours.
+// handleGrant verifies the parent's grant for an epoch and queues it for storage.
 func (s *session) handleGrant(l *streamState, m *wire.Statement) error {
 	v, err := s.verifyStatement(m, journal.Granted)
 	if err != nil {
@@ -152,7 +154,8 @@ func (s *session) handleGrant(l *streamState, m *wire.Statement) error {
 	return nil
 }
 
-// handleReceipt keeps the parent's word that it holds a lane up to a head, if that head is ours.
+// handleReceipt verifies the parent's receipt for a stream up to a head, and queues it for storage if that head is
+// ours.
 func (s *session) handleReceipt(m *wire.Statement) error {
 	v, err := s.verifyStatement(m, journal.Receipts)
 	if err != nil {
