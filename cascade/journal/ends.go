@@ -11,7 +11,7 @@ import (
 
 // BranchesMax is the maximum number of branches of one stream that a site holds. The last one is reserved for filling
 // in the stream from below.
-const BranchesMax = wire.StrandsMax
+const BranchesMax = wire.BranchesMax
 
 // Link is an unbroken range of a stream's hash chain: a batch, a gap, or a whole branch. Each of its two ends is a
 // sequence number with the matching head (the chain's hash at that point).

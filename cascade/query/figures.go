@@ -19,9 +19,9 @@ func ValueLimit(f *wire.Figure) int {
 	case len(f.GetOnly()) > 0:
 		return len(f.GetOnly())
 	case f.GetLeast() > 0:
-		return wire.FigureValuesMax
+		return wire.AggregateValuesMax
 	}
-	return min(max(100, 10*int(f.GetTop())), wire.FigureValuesMax)
+	return min(max(100, 10*int(f.GetTop())), wire.AggregateValuesMax)
 }
 
 // mergeAggregates adds up the aggregates that sites have computed.
@@ -37,7 +37,7 @@ func mergeAggregates(f *wire.Figure, parts []*wire.Figures) *wire.Figures {
 		out.Steps = append(out.Steps, &wire.Step{At: at, Count: n})
 	}
 	slices.SortFunc(out.Steps, func(a, b *wire.Step) int { return cmp.Compare(a.At, b.At) })
-	out.Steps = out.Steps[max(0, len(out.Steps)-wire.FigureStepsMax):]
+	out.Steps = out.Steps[max(0, len(out.Steps)-wire.AggregateStepsMax):]
 	if f.GetField() != "" {
 		mergeValues(f, out, parts)
 	}
@@ -82,7 +82,7 @@ func Trim(f *wire.Figures, limit int) {
 	})
 	kept, size := f.Values[:0], 0
 	for _, v := range f.Values {
-		if size += len(v.Value) + 24; len(kept) < limit && size <= wire.FigureBytesMax && len(v.Value) <= wire.FigureTextBytesMax {
+		if size += len(v.Value) + 24; len(kept) < limit && size <= wire.AggregateBytesMax && len(v.Value) <= wire.AggregateTextBytesMax {
 			kept = append(kept, v)
 		} else {
 			f.Rest = max(f.Rest, v.Count+v.More)

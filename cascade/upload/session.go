@@ -216,7 +216,7 @@ func (s *session) startReplyTimer() {
 // no streams.
 func (s *session) sendHellos(streams []*streamState, first bool) error {
 	for ; first || len(streams) > 0; first = false {
-		part := streams[:min(len(streams), wire.HelloLanesMax)]
+		part := streams[:min(len(streams), wire.HelloStreamsMax)]
 		streams = streams[len(part):]
 		h := &wire.UploadHello{Version: wire.Version, Class: s.class}
 		for _, l := range part {
@@ -228,7 +228,7 @@ func (s *session) sendHellos(streams []*streamState, first bool) error {
 				return fmt.Errorf("no life of lane %s is on record", l.Lane)
 			}
 			named := &wire.Lane{Origin: string(l.Origin), Epoch: l.Epoch}
-			for _, epoch := range k.epochs[:min(len(k.epochs), wire.LivesMax)] {
+			for _, epoch := range k.epochs[:min(len(k.epochs), wire.EpochsMax)] {
 				one := &wire.Life{Life: epoch.Life[:]}
 				grant, err := s.grantFor(epoch)
 				if err != nil {

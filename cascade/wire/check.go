@@ -12,10 +12,10 @@ import (
 // the first broken rule is reported.
 
 func malformed(field, format string, args ...any) error {
-	return &Error{Code: CodeMalformed, Text: clip(field + ": " + fmt.Sprintf(format, args...))}
+	return &Error{Code: CodeMalformed, Text: truncateText(field + ": " + fmt.Sprintf(format, args...))}
 }
 
-func first(errs ...error) error {
+func firstError(errs ...error) error {
 	for _, err := range errs {
 		if err != nil {
 			return err
@@ -49,9 +49,9 @@ func checkName(field, s string) error {
 	return checkText(field, s, NameBytesMax)
 }
 
-func checkText(field, s string, most int) error {
-	if len(s) > most {
-		return malformed(field, "%d bytes, at most %d", len(s), most)
+func checkText(field, s string, limit int) error {
+	if len(s) > limit {
+		return malformed(field, "%d bytes, at most %d", len(s), limit)
 	}
 	for i, r := range s {
 		if r < ' ' && r != '\n' && r != '\t' || r == 0x7f {
@@ -70,8 +70,8 @@ func checkLen(field string, b []byte, want int) error {
 
 func checkDigest(field string, b []byte) error { return checkLen(field, b, DigestBytes) }
 
-// optional checks a message that may be missing.
-func optional[T interface {
+// checkOptional checks a message that may be missing.
+func checkOptional[T interface {
 	comparable
 	Checker
 }](field string, m T) error {
@@ -79,12 +79,12 @@ func optional[T interface {
 	if m == none {
 		return nil
 	}
-	return at(field, m.Check())
+	return inField(field, m.Check())
 }
 
-func checkMost(field string, n, most int) error {
-	if n > most {
-		return malformed(field, "%d, at most %d", n, most)
+func checkMax(field string, n, limit int) error {
+	if n > limit {
+		return malformed(field, "%d, at most %d", n, limit)
 	}
 	return nil
 }
@@ -107,7 +107,7 @@ func checkChain(field string, chain [][]byte, required bool) error {
 	if required && len(chain) == 0 {
 		return malformed(field, "missing")
 	}
-	if err := checkMost(field, len(chain), ChainCertsMax); err != nil {
+	if err := checkMax(field, len(chain), ChainCertsMax); err != nil {
 		return err
 	}
 	for i, c := range chain {
@@ -119,7 +119,7 @@ func checkChain(field string, chain [][]byte, required bool) error {
 }
 
 func checkAddresses(field string, addrs []string) error {
-	if err := checkMost(field, len(addrs), AddressesMax); err != nil {
+	if err := checkMax(field, len(addrs), AddressesMax); err != nil {
 		return err
 	}
 	for i, a := range addrs {
@@ -133,11 +133,11 @@ func checkAddresses(field string, addrs []string) error {
 	return nil
 }
 
-// each checks every element, naming its index in the error.
-func each[T Checker](field string, list []T) error {
+// checkEach checks every element, naming its index in the error.
+func checkEach[T Checker](field string, list []T) error {
 	for i, m := range list {
 		if err := m.Check(); err != nil {
-			return at(fmt.Sprintf("%s[%d]", field, i), err)
+			return inField(fmt.Sprintf("%s[%d]", field, i), err)
 		}
 	}
 	return nil
@@ -146,8 +146,8 @@ func each[T Checker](field string, list []T) error {
 // Checker is a message, or part of one, that can tell whether it keeps to the rules.
 type Checker interface{ Check() error }
 
-// at puts the enclosing field's name in front of an error's.
-func at(field string, err error) error {
+// inField puts the enclosing field's name in front of an error's.
+func inField(field string, err error) error {
 	if err == nil {
 		return nil
 	}
@@ -155,12 +155,12 @@ func at(field string, err error) error {
 	if !ok {
 		return err
 	}
-	return &Error{Code: e.Code, Text: clip(field + "." + e.Text), Err: e.Err}
+	return &Error{Code: e.Code, Text: truncateText(field + "." + e.Text), Err: e.Err}
 }
 
-// clean makes a text fit for a person's terminal: what moves the cursor, colours, or turns the direction of writing becomes
+// sanitize makes a text fit for a person's terminal: what moves the cursor, colours, or turns the direction of writing becomes
 // a question mark, which is never longer.
-func clean(s string) string {
+func sanitize(s string) string {
 	return strings.Map(func(r rune) rune {
 		if r == '\n' || r == '\t' || !unicode.IsControl(r) && !unicode.Is(unicode.Bidi_Control, r) {
 			return r
@@ -169,21 +169,21 @@ func clean(s string) string {
 	}, strings.ToValidUTF8(s, "?"))
 }
 
-// tidy cleans a text meant for people. What it says is never a reason to refuse a message; its length may be.
-func tidy(field string, s *string, most int) error {
-	if len(*s) > most {
-		return malformed(field, "%d bytes, at most %d", len(*s), most)
+// sanitizeField cleans a text meant for people. What it says is never a reason to refuse a message; its length may be.
+func sanitizeField(field string, s *string, limit int) error {
+	if len(*s) > limit {
+		return malformed(field, "%d bytes, at most %d", len(*s), limit)
 	}
-	if c := clean(*s); c != *s {
+	if c := sanitize(*s); c != *s {
 		*s = c
 	}
 	return nil
 }
 
 // Check implements Checker.
-func (m *Status) Check() error {
-	if m == nil || m.Code <= 0 {
+func (s *Status) Check() error {
+	if s == nil || s.Code <= 0 {
 		return malformed("code", "missing")
 	}
-	return tidy("text", &m.Text, TextBytesMax)
+	return sanitizeField("text", &s.Text, TextBytesMax)
 }

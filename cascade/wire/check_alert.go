@@ -3,25 +3,25 @@ package wire
 import "fmt"
 
 // Check implements Checker. Relays never call it: to them a payload is opaque.
-func (m *Alert) Check() error {
-	err := first(
-		checkLen("id", m.GetId(), IDBytes),
-		checkName("detector", m.GetDetector()),
-		checkIP("src_ip", m.GetSrcIp()),
-		checkIP("dest_ip", m.GetDestIp()),
-		checkMost("src_port", int(m.GetSrcPort()), 65535),
-		checkMost("dest_port", int(m.GetDestPort()), 65535),
-		checkMost("vlan", len(m.GetVlan()), 8),
-		checkMost("metadata", len(m.GetMetadata()), AlertLabelsMax),
-		checkMost("references", len(m.GetReferences()), AlertLabelsMax),
-		checkMost("techniques", len(m.GetTechniques()), AlertLabelsMax),
-		checkMost("events", len(m.GetEvents()), AlertEventsMax),
-		checkSiteOrEmpty("origin", m.GetOrigin()),
+func (a *Alert) Check() error {
+	err := firstError(
+		checkLen("id", a.GetId(), IDBytes),
+		checkName("detector", a.GetDetector()),
+		checkIP("src_ip", a.GetSrcIp()),
+		checkIP("dest_ip", a.GetDestIp()),
+		checkMax("src_port", int(a.GetSrcPort()), 65535),
+		checkMax("dest_port", int(a.GetDestPort()), 65535),
+		checkMax("vlan", len(a.GetVlan()), 8),
+		checkMax("metadata", len(a.GetMetadata()), AlertLabelsMax),
+		checkMax("references", len(a.GetReferences()), AlertLabelsMax),
+		checkMax("techniques", len(a.GetTechniques()), AlertLabelsMax),
+		checkMax("events", len(a.GetEvents()), AlertEventsMax),
+		checkSiteOrEmpty("origin", a.GetOrigin()),
 	)
 	if err != nil {
 		return err
 	}
-	if n := len(m.Folds); n != 0 && n != IDBytes {
+	if n := len(a.Folds); n != 0 && n != IDBytes {
 		return malformed("folds", "%d bytes, want 0 or %d", n, IDBytes)
 	}
 	return nil

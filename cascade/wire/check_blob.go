@@ -8,17 +8,17 @@ const (
 )
 
 // Check implements Message.
-func (m *BlobWant) Check() error {
-	if m.GetOffset() < 0 || m.GetOffset() > m.GetSize() || m.GetSize() > BlobBytesMax {
-		return malformed("offset", "%d of %d bytes; a blob has at most %d", m.GetOffset(), m.GetSize(), BlobBytesMax)
+func (w *BlobWant) Check() error {
+	if w.GetOffset() < 0 || w.GetOffset() > w.GetSize() || w.GetSize() > BlobBytesMax {
+		return malformed("offset", "%d of %d bytes; a blob has at most %d", w.GetOffset(), w.GetSize(), BlobBytesMax)
 	}
-	return checkLen("digest", m.GetDigest(), DigestBytes)
+	return checkLen("digest", w.GetDigest(), DigestBytes)
 }
 
 // Check implements Message.
-func (m *BlobPiece) Check() error {
-	if m.GetEnd() != nil {
-		return at("end", m.End.Check())
+func (p *BlobPiece) Check() error {
+	if p.GetEnd() != nil {
+		return inField("end", p.End.Check())
 	}
-	return checkMost("data: bytes", len(m.GetData()), BlobPieceBytes)
+	return checkMax("data: bytes", len(p.GetData()), BlobPieceBytes)
 }

@@ -5,23 +5,23 @@ const (
 	HealthBytesMax        = 4 << 10
 	HealthProblemsMax     = 10
 	ProblemDetailBytesMax = 200
-	HeldLanesMax          = 32
+	HeldStreamsMax        = 32
 )
 
 // Check implements Checker.
-func (m *SiteHealth) Check() error {
-	if m == nil {
+func (h *SiteHealth) Check() error {
+	if h == nil {
 		return malformed("health", "missing")
 	}
-	return first(tidy("enforcement", &m.Enforcement, SiteBytesMax), checkMost("problems", len(m.Problems), HealthProblemsMax), each("problems", m.Problems))
+	return firstError(sanitizeField("enforcement", &h.Enforcement, SiteBytesMax), checkMax("problems", len(h.Problems), HealthProblemsMax), checkEach("problems", h.Problems))
 }
 
 // Check implements Checker.
-func (m *SiteProblem) Check() error {
-	if m == nil {
+func (p *SiteProblem) Check() error {
+	if p == nil {
 		return malformed("problem", "missing")
 	}
-	return first(
-		checkName("id", m.Id), tidy("level", &m.Level, SiteBytesMax), tidy("node", &m.Node, NameBytesMax), tidy("detail", &m.Detail, ProblemDetailBytesMax),
+	return firstError(
+		checkName("id", p.Id), sanitizeField("level", &p.Level, SiteBytesMax), sanitizeField("node", &p.Node, NameBytesMax), sanitizeField("detail", &p.Detail, ProblemDetailBytesMax),
 	)
 }

@@ -6,66 +6,66 @@ import (
 )
 
 // Check implements Message.
-func (m *RegisterUp) Check() error {
-	switch b := m.GetBody().(type) {
+func (u *RegisterUp) Check() error {
+	switch b := u.GetBody().(type) {
 	case *RegisterUp_Enrol:
-		return at("enrol", b.Enrol.Check())
+		return inField("enrol", b.Enrol.Check())
 	case *RegisterUp_Heartbeat:
-		return at("heartbeat", b.Heartbeat.Check())
+		return inField("heartbeat", b.Heartbeat.Check())
 	case *RegisterUp_Ward:
-		return at("ward", b.Ward.Check())
+		return inField("ward", b.Ward.Check())
 	case *RegisterUp_Chart:
-		return at("chart", b.Chart.Check())
+		return inField("chart", b.Chart.Check())
 	case *RegisterUp_Renew:
-		return at("renew", b.Renew.Check())
+		return inField("renew", b.Renew.Check())
 	}
 	return malformed("body", "missing or unknown")
 }
 
 // Check implements Checker.
-func (m *RenewRequest) Check() error {
-	return first(
-		checkPositive("version", uint64(m.GetVersion())),
-		checkPositive("request", uint64(len(m.GetRequest()))),
-		checkMost("request: bytes", len(m.GetRequest()), CertBytesMax),
-		checkPositive("proof", uint64(len(m.GetProof()))),
-		checkMost("proof: bytes", len(m.GetProof()), 256),
+func (r *RenewRequest) Check() error {
+	return firstError(
+		checkPositive("version", uint64(r.GetVersion())),
+		checkPositive("request", uint64(len(r.GetRequest()))),
+		checkMax("request: bytes", len(r.GetRequest()), CertBytesMax),
+		checkPositive("proof", uint64(len(r.GetProof()))),
+		checkMax("proof: bytes", len(r.GetProof()), 256),
 	)
 }
 
 // Check implements Checker.
-func (m *WardRequest) Check() error {
-	return first(checkMost("request: bytes", len(m.GetRequest()), CertBytesMax), checkText("name", m.GetName(), NameBytesMax))
+func (r *WardRequest) Check() error {
+	return firstError(checkMax("request: bytes", len(r.GetRequest()), CertBytesMax), checkText("name", r.GetName(), NameBytesMax))
 }
 
 // Check implements Checker.
-func (m *ChartOffer) Check() error {
-	if m == nil {
+func (o *ChartOffer) Check() error {
+	if o == nil {
 		return malformed("offer", "missing")
 	}
-	return first(
-		tidy("refusal", &m.Refusal, TextBytesMax),
-		checkChain("chart.chain", m.GetChart().GetChain(), m.Chart != nil),
-		checkMost("chart.signature: bytes", len(m.GetChart().GetSignature()), 256),
+	return firstError(
+		sanitizeField("refusal", &o.Refusal, TextBytesMax),
+		checkChain("chart.chain", o.GetChart().GetChain(), o.Chart != nil),
+		checkMax("chart.signature: bytes", len(o.GetChart().GetSignature()), 256),
 	)
 }
 
 // Check implements Checker.
-func (m *RenewReply) Check() error { return checkChain("chain", m.GetChain(), true) }
+func (r *RenewReply) Check() error { return checkChain("chain", r.GetChain(), true) }
 
 // Check implements Message.
-func (m *RegisterDown) Check() error {
-	switch b := m.GetBody().(type) {
+func (d *RegisterDown) Check() error {
+	switch b := d.GetBody().(type) {
 	case *RegisterDown_Enrol:
-		return at("enrol", b.Enrol.Check())
+		return inField("enrol", b.Enrol.Check())
 	case *RegisterDown_Heartbeat:
-		return at("heartbeat", b.Heartbeat.Check())
+		return inField("heartbeat", b.Heartbeat.Check())
 	case *RegisterDown_Renew:
-		return at("renew", b.Renew.Check())
+		return inField("renew", b.Renew.Check())
 	case *RegisterDown_Chart:
-		return at("chart", b.Chart.Check())
+		return inField("chart", b.Chart.Check())
 	case *RegisterDown_End:
-		return at("end", b.End.Check())
+		return inField("end", b.End.Check())
 	}
 	return malformed("body", "missing or unknown")
 }
@@ -78,93 +78,93 @@ func checkPurpose(p Purpose) error {
 }
 
 // Check implements Checker.
-func (m *Token) Check() error {
-	err := first(
-		checkSite("parent", m.GetParent()),
-		checkPositive("addresses", uint64(len(m.GetAddresses()))),
-		checkAddresses("addresses", m.GetAddresses()),
-		checkLen("root_fingerprint", m.GetRootFingerprint(), DigestBytes),
-		checkLen("invite_id", m.GetInviteId(), IDBytes),
-		checkLen("secret", m.GetSecret(), IDBytes),
-		checkPurpose(m.GetPurpose()),
-		checkSite("site", m.GetSite()),
-		checkText("node", m.GetNode(), NameBytesMax),
-		checkText("name", m.GetName(), NameBytesMax),
+func (t *Token) Check() error {
+	err := firstError(
+		checkSite("parent", t.GetParent()),
+		checkPositive("addresses", uint64(len(t.GetAddresses()))),
+		checkAddresses("addresses", t.GetAddresses()),
+		checkLen("root_fingerprint", t.GetRootFingerprint(), DigestBytes),
+		checkLen("invite_id", t.GetInviteId(), IDBytes),
+		checkLen("secret", t.GetSecret(), IDBytes),
+		checkPurpose(t.GetPurpose()),
+		checkSite("site", t.GetSite()),
+		checkText("node", t.GetNode(), NameBytesMax),
+		checkText("name", t.GetName(), NameBytesMax),
 	)
-	if err == nil && m.Expires <= 0 {
+	if err == nil && t.Expires <= 0 {
 		err = malformed("expires", "missing")
 	}
 	return err
 }
 
 // Check implements Checker.
-func (m *EnrolRequest) Check() error {
-	return first(
-		checkPositive("version", uint64(m.GetVersion())),
-		checkPurpose(m.GetPurpose()),
-		checkLen("invite_id", m.GetInviteId(), IDBytes),
-		checkPositive("request", uint64(len(m.GetRequest()))),
-		checkMost("request: bytes", len(m.GetRequest()), CertBytesMax),
-		checkName("name", m.GetName()),
-		checkAddresses("addresses", m.GetAddresses()),
-		checkLen("proof", m.GetProof(), DigestBytes),
+func (r *EnrolRequest) Check() error {
+	return firstError(
+		checkPositive("version", uint64(r.GetVersion())),
+		checkPurpose(r.GetPurpose()),
+		checkLen("invite_id", r.GetInviteId(), IDBytes),
+		checkPositive("request", uint64(len(r.GetRequest()))),
+		checkMax("request: bytes", len(r.GetRequest()), CertBytesMax),
+		checkName("name", r.GetName()),
+		checkAddresses("addresses", r.GetAddresses()),
+		checkLen("proof", r.GetProof(), DigestBytes),
 	)
 }
 
 // Check implements Checker.
-func (m *EnrolReply) Check() error {
-	if m.GetCode() <= 0 {
+func (r *EnrolReply) Check() error {
+	if r.GetCode() <= 0 {
 		return malformed("code", "missing")
 	}
-	return first(
-		tidy("text", &m.Text, TextBytesMax),
-		checkChain("chain", m.Chain, m.State == EnrolApproved),
-		checkMost("secrets: bytes", len(m.Secrets), SecretsBytesMax),
-		checkAddresses("addresses", m.Addresses),
-		checkSiteOrEmpty("site", m.Site),
+	return firstError(
+		sanitizeField("text", &r.Text, TextBytesMax),
+		checkChain("chain", r.Chain, r.State == EnrolApproved),
+		checkMax("secrets: bytes", len(r.Secrets), SecretsBytesMax),
+		checkAddresses("addresses", r.Addresses),
+		checkSiteOrEmpty("site", r.Site),
 	)
 }
 
 // Check implements Checker.
-func (m *Heartbeat) Check() error {
-	err := first(checkPositive("version", uint64(m.GetVersion())), checkPositive("number", m.GetNumber()))
-	if err == nil && m.Summary != nil {
-		err = at("summary", m.Summary.Check())
+func (h *Heartbeat) Check() error {
+	err := firstError(checkPositive("version", uint64(h.GetVersion())), checkPositive("number", h.GetNumber()))
+	if err == nil && h.Summary != nil {
+		err = inField("summary", h.Summary.Check())
 	}
 	return err
 }
 
 // Check implements Checker.
-func (m *HeartbeatReply) Check() error {
-	return first(
-		checkPositive("number", m.GetNumber()),
-		checkMost("nodes", len(m.GetNodes()), SiteNodesMax),
-		each("nodes", m.GetNodes()),
+func (r *HeartbeatReply) Check() error {
+	return firstError(
+		checkPositive("number", r.GetNumber()),
+		checkMax("nodes", len(r.GetNodes()), SiteNodesMax),
+		checkEach("nodes", r.GetNodes()),
 	)
 }
 
 // Check implements Checker.
-func (m *NodeAddress) Check() error {
-	return first(checkName("node", m.GetNode()), checkName("address", m.GetAddress()))
+func (a *NodeAddress) Check() error {
+	return firstError(checkName("node", a.GetNode()), checkName("address", a.GetAddress()))
 }
 
 // Check implements Checker: the reporting site comes first, no site comes twice, and every
 // other one hangs from a site named before it.
-func (m *Summary) Check() error {
-	err := first(
-		checkSite("site", m.GetSite()),
-		checkPositive("sites", uint64(len(m.GetSites()))),
-		checkMost("sites", len(m.GetSites()), SummarySitesMax),
-		each("sites", m.GetSites()),
+func (su *Summary) Check() error {
+	err := firstError(
+		checkSite("site", su.GetSite()),
+		checkPositive("sites", uint64(len(su.GetSites()))),
+		checkMax("sites", len(su.GetSites()), SummarySitesMax),
+		checkEach("sites", su.GetSites()),
 	)
 	if err != nil {
 		return err
 	}
-	if m.Sites[0].Site != m.Site {
-		return malformed("sites[0].site", "%s, want the reporting site %s", m.Sites[0].Site, m.Site)
+	if su.Sites[0].Site != su.Site {
+		return malformed("sites[0].site", "%s, want the reporting site %s", su.Sites[0].Site, su.Site)
 	}
-	seen := make(map[string]bool, len(m.Sites))
-	for i, s := range m.Sites {
+	seen := make(map[string]bool, len(su.Sites))
+	for i, s := range su.Sites {
 		if seen[s.Site] {
 			return malformed(fmt.Sprintf("sites[%d].site", i), "%s comes twice", s.Site)
 		}
@@ -177,30 +177,30 @@ func (m *Summary) Check() error {
 }
 
 // Check implements Checker.
-func (m *SiteState) Check() error {
-	if m == nil {
+func (s *SiteState) Check() error {
+	if s == nil {
 		return malformed("site", "missing")
 	}
-	return first(
-		checkSite("site", m.GetSite()),
-		tidy("name", &m.Name, NameBytesMax),
-		checkSiteOrEmpty("parent", m.GetParent()),
-		checkMost("nodes", len(m.GetNodes()), SiteNodesMax),
-		each("nodes", m.GetNodes()),
-		checkMost("counts", len(m.GetCounts()), 255),
-		each("counts", m.GetCounts()),
-		tidy("version", &m.Version, NameBytesMax),
-		checkMost("key: bytes", len(m.GetKey()), DigestBytes),
-		checkMost("owes: bytes", len(strings.Join(m.GetOwes(), " ")), 4*TextBytesMax),
-		tidy("refuses", &m.Refuses, TextBytesMax),
-		tidy("trouble", &m.Trouble, TextBytesMax),
+	return firstError(
+		checkSite("site", s.GetSite()),
+		sanitizeField("name", &s.Name, NameBytesMax),
+		checkSiteOrEmpty("parent", s.GetParent()),
+		checkMax("nodes", len(s.GetNodes()), SiteNodesMax),
+		checkEach("nodes", s.GetNodes()),
+		checkMax("counts", len(s.GetCounts()), 255),
+		checkEach("counts", s.GetCounts()),
+		sanitizeField("version", &s.Version, NameBytesMax),
+		checkMax("key: bytes", len(s.GetKey()), DigestBytes),
+		checkMax("owes: bytes", len(strings.Join(s.GetOwes(), " ")), 4*TextBytesMax),
+		sanitizeField("refuses", &s.Refuses, TextBytesMax),
+		sanitizeField("trouble", &s.Trouble, TextBytesMax),
 	)
 }
 
 // Check implements Checker.
-func (m *NodeState) Check() error {
-	return first(checkName("node", m.GetNode()), checkText("address", m.GetAddress(), AddressBytesMax), checkText("version", m.GetVersion(), NameBytesMax))
+func (s *NodeState) Check() error {
+	return firstError(checkName("node", s.GetNode()), checkText("address", s.GetAddress(), AddressBytesMax), checkText("version", s.GetVersion(), NameBytesMax))
 }
 
 // Check implements Checker.
-func (m *ClassCount) Check() error { return checkClass("class", m.GetClass()) }
+func (c *ClassCount) Check() error { return checkClass("class", c.GetClass()) }

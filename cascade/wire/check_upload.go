@@ -1,160 +1,160 @@
 package wire
 
 // Check implements Message: exactly one body, and that one in order.
-func (m *UploadUp) Check() error {
-	switch b := m.GetBody().(type) {
+func (u *UploadUp) Check() error {
+	switch b := u.GetBody().(type) {
 	case *UploadUp_Hello:
-		return at("hello", b.Hello.Check())
+		return inField("hello", b.Hello.Check())
 	case *UploadUp_Batch:
-		return at("batch", b.Batch.Check())
+		return inField("batch", b.Batch.Check())
 	case *UploadUp_Ask:
-		return at("ask", b.Ask.Check())
+		return inField("ask", b.Ask.Check())
 	case *UploadUp_Head:
-		return at("head", b.Head.Check())
+		return inField("head", b.Head.Check())
 	}
 	return malformed("body", "missing or unknown")
 }
 
 // Check implements Message.
-func (m *UploadDown) Check() error {
-	switch b := m.GetBody().(type) {
+func (d *UploadDown) Check() error {
+	switch b := d.GetBody().(type) {
 	case *UploadDown_Ends:
-		return at("ends", b.Ends.Check())
+		return inField("ends", b.Ends.Check())
 	case *UploadDown_Held:
-		return at("held", b.Held.Check())
+		return inField("held", b.Held.Check())
 	case *UploadDown_End:
-		return at("end", b.End.Check())
+		return inField("end", b.End.Check())
 	case *UploadDown_Receipt:
-		return at("receipt", b.Receipt.Check())
+		return inField("receipt", b.Receipt.Check())
 	}
 	return malformed("body", "missing or unknown")
 }
 
 // Check implements Checker.
-func (m *UploadHello) Check() error {
-	return first(
-		checkClass("class", m.GetClass()),
-		checkMost("lanes", len(m.GetLanes()), HelloLanesMax),
-		each("lanes", m.GetLanes()),
+func (h *UploadHello) Check() error {
+	return firstError(
+		checkClass("class", h.GetClass()),
+		checkMax("lanes", len(h.GetLanes()), HelloStreamsMax),
+		checkEach("lanes", h.GetLanes()),
 	)
 }
 
 // Check implements Checker.
-func (m *Lane) Check() error {
-	return first(
-		checkSite("origin", m.GetOrigin()),
-		checkPositive("epoch", uint64(m.GetEpoch())),
-		checkPositive("lives", uint64(len(m.GetLives()))),
-		checkMost("lives", len(m.GetLives()), LivesMax),
-		each("lives", m.GetLives()),
+func (l *Lane) Check() error {
+	return firstError(
+		checkSite("origin", l.GetOrigin()),
+		checkPositive("epoch", uint64(l.GetEpoch())),
+		checkPositive("lives", uint64(len(l.GetLives()))),
+		checkMax("lives", len(l.GetLives()), EpochsMax),
+		checkEach("lives", l.GetLives()),
 	)
 }
 
 // Check implements Checker.
-func (m *Life) Check() error {
-	return first(checkDigest("life", m.GetLife()), optional("grant", m.GetGrant()))
+func (l *Life) Check() error {
+	return firstError(checkDigest("life", l.GetLife()), checkOptional("grant", l.GetGrant()))
 }
 
 // Check implements Checker.
-func (m *UploadEnds) Check() error {
-	return first(
-		checkPositive("version", uint64(m.GetVersion())),
-		checkMost("lanes", len(m.GetLanes()), HelloLanesMax),
-		each("lanes", m.GetLanes()),
-		checkMost("refused", len(m.GetRefused()), WindowBatches),
-		each("refused", m.GetRefused()),
+func (e *UploadEnds) Check() error {
+	return firstError(
+		checkPositive("version", uint64(e.GetVersion())),
+		checkMax("lanes", len(e.GetLanes()), HelloStreamsMax),
+		checkEach("lanes", e.GetLanes()),
+		checkMax("refused", len(e.GetRefused()), WindowBatches),
+		checkEach("refused", e.GetRefused()),
 	)
 }
 
 // Check implements Checker.
-func (m *LaneEnds) Check() error {
-	if m.GetCode() <= 0 {
+func (e *LaneEnds) Check() error {
+	if e.GetCode() <= 0 {
 		return malformed("code", "missing")
 	}
-	return first(
-		checkSite("origin", m.GetOrigin()),
-		checkPositive("epoch", uint64(m.GetEpoch())),
-		checkMost("strands", len(m.GetStrands()), StrandsMax),
-		each("strands", m.GetStrands()),
-		checkMost("grants", len(m.GetGrants()), LivesMax),
-		each("grants", m.GetGrants()),
-		checkText("reason", m.GetReason(), TextBytesMax),
+	return firstError(
+		checkSite("origin", e.GetOrigin()),
+		checkPositive("epoch", uint64(e.GetEpoch())),
+		checkMax("strands", len(e.GetStrands()), BranchesMax),
+		checkEach("strands", e.GetStrands()),
+		checkMax("grants", len(e.GetGrants()), EpochsMax),
+		checkEach("grants", e.GetGrants()),
+		checkText("reason", e.GetReason(), TextBytesMax),
 	)
 }
 
 // Check implements Checker.
-func (m *Strand) Check() error {
-	if m.GetLast() < m.GetFirst() {
-		return malformed("last", "%d is before %d", m.GetLast(), m.GetFirst())
+func (s *Strand) Check() error {
+	if s.GetLast() < s.GetFirst() {
+		return malformed("last", "%d is before %d", s.GetLast(), s.GetFirst())
 	}
-	return first(checkPositive("first", m.GetFirst()), checkDigest("before", m.GetBefore()), checkDigest("after", m.GetAfter()))
+	return firstError(checkPositive("first", s.GetFirst()), checkDigest("before", s.GetBefore()), checkDigest("after", s.GetAfter()))
 }
 
 // Check implements Checker.
-func (m *Refusal) Check() error {
-	if m.GetCode() <= 0 {
+func (r *Refusal) Check() error {
+	if r.GetCode() <= 0 {
 		return malformed("code", "missing")
 	}
-	return first(checkPositive("number", m.GetNumber()), checkText("reason", m.GetReason(), TextBytesMax))
+	return firstError(checkPositive("number", r.GetNumber()), checkText("reason", r.GetReason(), TextBytesMax))
 }
 
 // Check implements Checker.
-func (m *UploadAsk) Check() error {
-	return first(
-		checkSite("origin", m.GetOrigin()),
-		checkPositive("epoch", uint64(m.GetEpoch())),
-		checkPositive("places", uint64(len(m.GetPlaces()))),
-		checkMost("places", len(m.GetPlaces()), AskPlacesMax),
-		each("places", m.GetPlaces()),
+func (a *UploadAsk) Check() error {
+	return firstError(
+		checkSite("origin", a.GetOrigin()),
+		checkPositive("epoch", uint64(a.GetEpoch())),
+		checkPositive("places", uint64(len(a.GetPlaces()))),
+		checkMax("places", len(a.GetPlaces()), AskPlacesMax),
+		checkEach("places", a.GetPlaces()),
 	)
 }
 
 // Check implements Checker.
-func (m *Place) Check() error {
-	return first(checkPositive("seq", m.GetSeq()), checkDigest("head", m.GetHead()))
+func (p *Place) Check() error {
+	return firstError(checkPositive("seq", p.GetSeq()), checkDigest("head", p.GetHead()))
 }
 
 // Check implements Checker.
-func (m *UploadHeld) Check() error {
-	return first(checkMost("held", len(m.GetHeld()), AskPlacesMax), at("ends", m.GetEnds().Check()))
+func (h *UploadHeld) Check() error {
+	return firstError(checkMax("held", len(h.GetHeld()), AskPlacesMax), inField("ends", h.GetEnds().Check()))
 }
 
 // Check implements Checker. What it says is decoded by who can.
-func (m *Statement) Check() error {
-	return first(checkPositive("signed", uint64(len(m.GetSigned()))), checkMost("signed: bytes", len(m.GetSigned()), StatementBytesMax))
+func (s *Statement) Check() error {
+	return firstError(checkPositive("signed", uint64(len(s.GetSigned()))), checkMax("signed: bytes", len(s.GetSigned()), StatementBytesMax))
 }
 
 // Check implements Checker. The records are checked by who unpacks them.
-func (m *Batch) Check() error {
-	if m.GetFirstSeq() > 1<<62 {
-		return malformed("first_seq", "%d is out of range", m.FirstSeq)
+func (b *Batch) Check() error {
+	if b.GetFirstSeq() > 1<<62 {
+		return malformed("first_seq", "%d is out of range", b.FirstSeq)
 	}
-	if (m.GetGap() == nil) == (len(m.GetPacked()) == 0) {
+	if (b.GetGap() == nil) == (len(b.GetPacked()) == 0) {
 		return malformed("packed", "a batch has either records or a gap")
 	}
-	if len(m.GetSeen()) != 0 && len(m.GetSeen()) != DigestBytes {
-		return malformed("seen", "%d bytes, want none or %d", len(m.Seen), DigestBytes)
+	if len(b.GetSeen()) != 0 && len(b.GetSeen()) != DigestBytes {
+		return malformed("seen", "%d bytes, want none or %d", len(b.Seen), DigestBytes)
 	}
-	return first(
-		checkPositive("number", m.GetNumber()),
-		checkSite("origin", m.GetOrigin()),
-		checkPositive("epoch", uint64(m.GetEpoch())),
-		checkPositive("first_seq", m.GetFirstSeq()),
-		checkDigest("before", m.GetBefore()),
-		checkMost("packed: bytes", len(m.GetPacked()), PackedBytesMax),
-		optional("gap", m.GetGap()),
+	return firstError(
+		checkPositive("number", b.GetNumber()),
+		checkSite("origin", b.GetOrigin()),
+		checkPositive("epoch", uint64(b.GetEpoch())),
+		checkPositive("first_seq", b.GetFirstSeq()),
+		checkDigest("before", b.GetBefore()),
+		checkMax("packed: bytes", len(b.GetPacked()), PackedBytesMax),
+		checkOptional("gap", b.GetGap()),
 	)
 }
 
 // Check implements Checker.
-func (m *Gap) Check() error {
-	if m == nil {
+func (g *Gap) Check() error {
+	if g == nil {
 		return malformed("", "missing")
 	}
-	return first(
-		checkPositive("records", uint64(m.Records)),
-		checkDigest("after", m.After),
-		checkSite("by", m.By),
-		checkText("reason", m.Reason, GapReasonBytesMax),
+	return firstError(
+		checkPositive("records", uint64(g.Records)),
+		checkDigest("after", g.After),
+		checkSite("by", g.By),
+		checkText("reason", g.Reason, GapReasonBytesMax),
 	)
 }

@@ -84,7 +84,7 @@ func CodeOf(err error) Code {
 func StatusOf(err error) *Status {
 	var e *Error
 	if errors.As(err, &e) {
-		return &Status{Code: e.Code, Text: clip(e.Text)}
+		return &Status{Code: e.Code, Text: truncateText(e.Text)}
 	}
 	if err == nil {
 		return &Status{Code: CodeOK}
@@ -100,8 +100,8 @@ func (s *Status) Err() error {
 	return &Error{Code: s.GetCode(), Text: s.GetText()}
 }
 
-// clip shortens a text to what a message may carry, without cutting a character.
-func clip(s string) string {
+// truncateText shortens a text to what a message may carry, without cutting a character.
+func truncateText(s string) string {
 	if len(s) <= TextBytesMax {
 		return s
 	}
@@ -113,4 +113,4 @@ func clip(s string) string {
 }
 
 // Clip makes a text for people of any bytes: clean, and at most TextBytesMax long.
-func Clip(s string) string { return clip(clean(s)) }
+func Clip(s string) string { return truncateText(sanitize(s)) }

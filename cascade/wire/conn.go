@@ -27,15 +27,15 @@ type Conn struct {
 	conn net.Conn
 	r    *bufio.Reader
 
-	mu   sync.Mutex // guards writing
-	buf  []byte
-	keep int   // the largest buf that is kept for the next frame
-	err  error // first write error; sticky, because half a frame may be out
+	mu             sync.Mutex // guards writing
+	buf            []byte
+	maxRetainedBuf int   // the largest buf that is kept for the next frame
+	err            error // first write error; sticky, because half a frame may be out
 }
 
 // NewConn frames c. The caller still closes c.
 func NewConn(c net.Conn) *Conn {
-	return &Conn{conn: c, r: bufio.NewReaderSize(c, 32<<10), keep: math.MaxInt}
+	return &Conn{conn: c, r: bufio.NewReaderSize(c, 32<<10), maxRetainedBuf: math.MaxInt}
 }
 
 // smallBufferBytes holds a heartbeat, a report or an acknowledgement.
@@ -43,7 +43,7 @@ const smallBufferBytes = 1 << 10
 
 // NewSmallConn is NewConn for a session that is mostly idle, of which a parent holds several for each child: it keeps little memory between frames.
 func NewSmallConn(c net.Conn) *Conn {
-	return &Conn{conn: c, r: bufio.NewReaderSize(c, smallBufferBytes), keep: smallBufferBytes}
+	return &Conn{conn: c, r: bufio.NewReaderSize(c, smallBufferBytes), maxRetainedBuf: smallBufferBytes}
 }
 
 // Read reads the next frame into m and checks it. A clean end of the stream is io.EOF; a frame
@@ -57,7 +57,7 @@ func (c *Conn) Read(m Message) error {
 		return m.Check()
 	case errors.As(err, &tooLarge):
 		return Refuse(CodeTooLarge, "frame of %d bytes, at most %d allowed", tooLarge.Size, tooLarge.MaxSize)
-	case isDecoding(err):
+	case isDecodeError(err):
 		return Refuse(CodeMalformed, "frame does not decode: %w", err)
 	}
 	return err
@@ -92,7 +92,7 @@ func (c *Conn) Write(m Message) error {
 	if err != nil {
 		return fmt.Errorf("encoding frame: %w", err)
 	}
-	if cap(buf) <= c.keep {
+	if cap(buf) <= c.maxRetainedBuf {
 		c.buf = buf
 	}
 	if err := c.conn.SetWriteDeadline(time.Now().Add(WriteTimeout)); err != nil {
@@ -129,7 +129,7 @@ func Ended(err error) bool {
 	return err == nil || errors.Is(err, io.EOF) || errors.Is(err, net.ErrClosed) || errors.Is(err, io.ErrClosedPipe) || errors.Is(err, context.Canceled)
 }
 
-// isDecoding tells protobuf's complaint about the bytes from an error of the carrier.
-func isDecoding(err error) bool {
+// isDecodeError tells protobuf's complaint about the bytes from an error of the carrier.
+func isDecodeError(err error) bool {
 	return errors.Is(err, proto.Error)
 }

@@ -22,7 +22,7 @@ func (e *Endings) Refuse() { e.refused.Add(1) }
 func (e *Endings) Garbled() { e.malformed.Add(1) }
 
 // End ends a session: say wraps the reason in the interface's own last message. It returns nil for an ordinary end.
-func (e *Endings) End(c *Conn, what fmt.Stringer, err error, say func(*Status) Message) error {
+func (e *Endings) End(c *Conn, peer fmt.Stringer, err error, wrap func(*Status) Message) error {
 	if Ended(err) {
 		return nil
 	}
@@ -33,6 +33,6 @@ func (e *Endings) End(c *Conn, what fmt.Stringer, err error, say func(*Status) M
 	default:
 		e.refused.Add(1)
 	}
-	_ = c.Write(say(StatusOf(err))) // it may listen no more
-	return fmt.Errorf("session of %s: %w", what, err)
+	_ = c.Write(wrap(StatusOf(err))) // it may listen no more
+	return fmt.Errorf("session of %s: %w", peer, err)
 }

@@ -19,12 +19,12 @@ const (
 	// DigestBytes is the length of an SM3 digest or fingerprint.
 	DigestBytes = 32
 
-	// HelloLanesMax caps the lanes of one UploadHello and of the answer; further lanes come in further hellos.
-	HelloLanesMax = 256
-	// StrandsMax is how many strands of one lane a site holds at most.
-	StrandsMax = 8
-	// LivesMax caps the lives that share one lane, because they began in one second.
-	LivesMax = 16
+	// HelloStreamsMax caps the lanes of one UploadHello and of the answer; further lanes come in further hellos.
+	HelloStreamsMax = 256
+	// BranchesMax is how many strands of one lane a site holds at most.
+	BranchesMax = 8
+	// EpochsMax caps the lives that share one lane, because they began in one second.
+	EpochsMax = 16
 	// AskPlacesMax caps the places of one question.
 	AskPlacesMax = 64
 	// WindowBatches and WindowBytes cap what of one session may be under way unanswered.
@@ -79,11 +79,11 @@ const (
 	// QueryRowsMax and QueryBytesMax cap what one question may bring back.
 	QueryRowsMax  = 10_000
 	QueryBytesMax = 16 << 20
-	// FigureValuesMax and FigureStepsMax cap what is computed, FigureTextBytesMax a value, FigureBytesMax all of them: they travel in one frame.
-	FigureValuesMax    = 5_000
-	FigureStepsMax     = 10_000
-	FigureTextBytesMax = 1 << 10
-	FigureBytesMax     = 300 << 10
+	// AggregateValuesMax and AggregateStepsMax cap what is computed, AggregateTextBytesMax a value, AggregateBytesMax all of them: they travel in one frame.
+	AggregateValuesMax    = 5_000
+	AggregateStepsMax     = 10_000
+	AggregateTextBytesMax = 1 << 10
+	AggregateBytesMax     = 300 << 10
 	// QueryTimeMax caps how long one question may run.
 	QueryTimeMax = 5 * time.Minute
 	// QueriesOpenMax caps the questions under way on one session.

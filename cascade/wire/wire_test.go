@@ -129,7 +129,7 @@ func TestChecksNameTheField(t *testing.T) {
 	f("upload_up_hello", "hello.lanes[0].lives", func(m Message) { m.(*UploadUp).GetHello().Lanes[0].Lives = nil })
 	f("upload_up_hello", "hello.lanes[0].epoch", func(m Message) { m.(*UploadUp).GetHello().Lanes[0].Epoch = 0 })
 	f("upload_down_ends", "ends.version", func(m Message) { m.(*UploadDown).GetEnds().Version = 0 })
-	f("upload_down_ends", "ends.lanes[0].strands", func(m Message) { m.(*UploadDown).GetEnds().Lanes[0].Strands = make([]*Strand, StrandsMax+1) })
+	f("upload_down_ends", "ends.lanes[0].strands", func(m Message) { m.(*UploadDown).GetEnds().Lanes[0].Strands = make([]*Strand, BranchesMax+1) })
 	f("upload_down_ends", "strands[0].last", func(m Message) { m.(*UploadDown).GetEnds().Lanes[0].Strands[0].Last = 0 })
 	f("upload_down_ends", "ends.refused[0].code", func(m Message) { m.(*UploadDown).GetEnds().Refused[0].Code = 0 })
 	f("upload_down_held", "held.ends", func(m Message) { m.(*UploadDown).GetHeld().Ends = nil })

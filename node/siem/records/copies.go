@@ -17,7 +17,7 @@ func (r *Reader) Holdings() *wire.Holdings {
 			h.Lanes = append(h.Lanes, &wire.HeldLane{Epoch: l.Epoch, Class: uint32(l.Class), Through: l.Ends.Last()})
 		}
 	}
-	if err != nil || len(h.Lanes) > wire.HeldLanesMax {
+	if err != nil || len(h.Lanes) > wire.HeldStreamsMax {
 		return nil
 	}
 	return h

@@ -193,7 +193,7 @@ func alerts(q *wire.Query, found func(*wire.Row) bool, search func(records.Query
 // newestSteps sorts steps by time and leaves as many as may travel.
 func newestSteps(f *wire.Figures) *wire.Figures {
 	slices.SortFunc(f.Steps, func(a, b *wire.Step) int { return cmp.Compare(a.At, b.At) })
-	f.Steps = f.Steps[max(0, len(f.Steps)-wire.FigureStepsMax):]
+	f.Steps = f.Steps[max(0, len(f.Steps)-wire.AggregateStepsMax):]
 	return f
 }
 

@@ -160,7 +160,7 @@ func figureOf(r api.QueryRequest) *wire.Figure {
 	case r.Step > 0:
 		return &wire.Figure{Step: int64(r.Step), Offset: int64(r.Offset)}
 	case r.Top != "":
-		return &wire.Figure{Field: r.Top, Top: uint32(min(r.Limit, wire.FigureValuesMax/10))}
+		return &wire.Figure{Field: r.Top, Top: uint32(min(r.Limit, wire.AggregateValuesMax/10))}
 	}
 	return nil
 }
