@@ -8,8 +8,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The helpers below check one field each and name it in the error. Check methods join them:
-// the first broken rule is reported.
+// The helpers below validate one field each and name it in the error. Check methods combine them and report the first
+// violation.
 
 func malformed(field, format string, args ...any) error {
 	return &Error{Code: CodeMalformed, Text: truncateText(field + ": " + fmt.Sprintf(format, args...))}
@@ -41,7 +41,7 @@ func checkSiteOrEmpty(field, s string) error {
 	return checkSite(field, s)
 }
 
-// checkName wants 1..NameBytesMax bytes without control characters.
+// checkName requires 1..NameBytesMax bytes without control characters.
 func checkName(field, s string) error {
 	if s == "" {
 		return malformed(field, "missing")
@@ -70,7 +70,7 @@ func checkLen(field string, b []byte, want int) error {
 
 func checkDigest(field string, b []byte) error { return checkLen(field, b, DigestBytes) }
 
-// checkOptional checks a message that may be missing.
+// checkOptional validates a message that may be absent.
 func checkOptional[T interface {
 	comparable
 	Checker
@@ -133,7 +133,7 @@ func checkAddresses(field string, addrs []string) error {
 	return nil
 }
 
-// checkEach checks every element, naming its index in the error.
+// checkEach validates every element, naming its index in the error.
 func checkEach[T Checker](field string, list []T) error {
 	for i, m := range list {
 		if err := m.Check(); err != nil {
@@ -143,10 +143,10 @@ func checkEach[T Checker](field string, list []T) error {
 	return nil
 }
 
-// Checker is a message, or part of one, that can tell whether it keeps to the rules.
+// Checker is a message, or part of one, that can validate itself.
 type Checker interface{ Check() error }
 
-// inField puts the enclosing field's name in front of an error's.
+// inField prefixes the field name in err with the name of the enclosing field.
 func inField(field string, err error) error {
 	if err == nil {
 		return nil
@@ -158,8 +158,8 @@ func inField(field string, err error) error {
 	return &Error{Code: e.Code, Text: truncateText(field + "." + e.Text), Err: e.Err}
 }
 
-// sanitize makes a text fit for a person's terminal: what moves the cursor, colours, or turns the direction of writing becomes
-// a question mark, which is never longer.
+// sanitize makes text safe to print on a terminal. It replaces invalid UTF-8, bidirectional controls and control
+// characters other than newline and tab with '?', so the result is never longer.
 func sanitize(s string) string {
 	return strings.Map(func(r rune) rune {
 		if r == '\n' || r == '\t' || !unicode.IsControl(r) && !unicode.Is(unicode.Bidi_Control, r) {
@@ -169,7 +169,8 @@ func sanitize(s string) string {
 	}, strings.ToValidUTF8(s, "?"))
 }
 
-// sanitizeField cleans a text meant for people. What it says is never a reason to refuse a message; its length may be.
+// sanitizeField sanitizes a human-readable field in place. Only the field's length, never its content, can make the
+// message invalid.
 func sanitizeField(field string, s *string, limit int) error {
 	if len(*s) > limit {
 		return malformed(field, "%d bytes, at most %d", len(*s), limit)

@@ -2,7 +2,7 @@ package wire
 
 import "fmt"
 
-// Check implements Checker. Relays never call it: to them a payload is opaque.
+// Check implements Checker. Relays never call it, because they treat payloads as opaque.
 func (a *Alert) Check() error {
 	err := firstError(
 		checkLen("id", a.GetId(), IDBytes),

@@ -3,7 +3,8 @@ package wire
 const (
 	// BlobBytesMax caps one blob.
 	BlobBytesMax = 512 << 20
-	// BlobPieceBytes is the size of a blob's pieces, on the wire and on disk: a cut costs one of them at most.
+	// BlobPieceBytes is the size of a blob's pieces, on the wire and on disk. An interrupted transfer loses at most one
+	// piece.
 	BlobPieceBytes = 64 << 10
 )
 

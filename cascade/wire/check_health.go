@@ -1,6 +1,6 @@
 package wire
 
-// Limits of a site's health in a summary, and of the holdings in an answer.
+// Limits on a site's health in a summary, and on the streams that a query answer lists as held.
 const (
 	HealthBytesMax        = 4 << 10
 	HealthProblemsMax     = 10

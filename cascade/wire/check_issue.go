@@ -40,7 +40,7 @@ func checkDocumentKey(issuer, kind, name string) error {
 	return firstError(checkSite("issuer", issuer), checkName("kind", kind), checkName("name", name))
 }
 
-// Check implements Checker. A body is either whole, or absent with a size that announces chunks.
+// Check implements Checker. The body is either complete, or absent with a size that announces chunks.
 func (d *Document) Check() error {
 	err := firstError(
 		checkDocumentKey(d.GetIssuer(), d.GetKind(), d.GetName()),
@@ -87,7 +87,7 @@ func (v *DocumentVersion) Check() error {
 	return firstError(checkDocumentKey(v.GetIssuer(), v.GetKind(), v.GetName()), checkPositive("version", v.GetVersion()))
 }
 
-// Check implements Checker. A version is asked for in the first hello only; see CheckVersion.
+// Check implements Checker. Only the first hello must carry a version; see CheckVersion.
 func (h *IssueHello) Check() error {
 	return firstError(
 		checkMax("have", len(h.GetHave()), HelloVersionsMax),

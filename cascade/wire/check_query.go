@@ -73,7 +73,7 @@ func (f *Figure) Check() error {
 	return err
 }
 
-// Check implements Checker. Values come out of logs: they may hold anything.
+// Check implements Checker. Values come from logs, so they may contain any bytes.
 func (f *Figures) Check() error {
 	for _, v := range f.GetValues() {
 		if err := checkMax("value: bytes", len(v.GetValue()), AggregateTextBytesMax); err != nil {

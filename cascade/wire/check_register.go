@@ -148,8 +148,8 @@ func (a *NodeAddress) Check() error {
 	return firstError(checkName("node", a.GetNode()), checkName("address", a.GetAddress()))
 }
 
-// Check implements Checker: the reporting site comes first, no site comes twice, and every
-// other one hangs from a site named before it.
+// Check implements Checker. The reporting site must come first, no site may appear twice, and every other site's parent
+// must be listed before it.
 func (su *Summary) Check() error {
 	err := firstError(
 		checkSite("site", su.GetSite()),

@@ -1,6 +1,6 @@
 package wire
 
-// Check implements Message: exactly one body, and that one in order.
+// Check implements Message. The frame must have exactly one valid body.
 func (u *UploadUp) Check() error {
 	switch b := u.GetBody().(type) {
 	case *UploadUp_Hello:
@@ -119,12 +119,12 @@ func (h *UploadHeld) Check() error {
 	return firstError(checkMax("held", len(h.GetHeld()), AskPlacesMax), inField("ends", h.GetEnds().Check()))
 }
 
-// Check implements Checker. What it says is decoded by who can.
+// Check implements Checker. It checks only the size; cascade/journal decodes the content.
 func (s *Statement) Check() error {
 	return firstError(checkPositive("signed", uint64(len(s.GetSigned()))), checkMax("signed: bytes", len(s.GetSigned()), StatementBytesMax))
 }
 
-// Check implements Checker. The records are checked by who unpacks them.
+// Check implements Checker. The records are validated when they are unpacked.
 func (b *Batch) Check() error {
 	if b.GetFirstSeq() > 1<<62 {
 		return malformed("first_seq", "%d is out of range", b.FirstSeq)

@@ -24,7 +24,7 @@ const (
 	ClassAlarm          = Class_CLASS_ALARM
 )
 
-// byPriority lists the classes, the most urgent first. It may be reordered; numbers may not.
+// byPriority lists the classes, the most urgent first. The order may change, but the class numbers must not.
 var byPriority = [...]Class{
 	ClassWarning, ClassIncident, ClassTicket, ClassAlarm, ClassAlert, ClassAudit, ClassAuthentication,
 	ClassIntel, ClassPosture, ClassReport, ClassStatistics, ClassKnowledge, ClassAsset, ClassAlertLog,
@@ -33,8 +33,7 @@ var byPriority = [...]Class{
 // ClassesByPriority returns the classes known here, the most urgent first.
 func ClassesByPriority() []Class { return slices.Clone(byPriority[:]) }
 
-// Rank is the class's place in ClassesByPriority; a class from a newer site that is not known
-// here ranks behind all known ones.
+// Rank returns the class's index in ClassesByPriority. An unknown class from a newer site ranks after all known ones.
 func (c Class) Rank() int {
 	if i := slices.Index(byPriority[:], c); i >= 0 {
 		return i
@@ -42,13 +41,14 @@ func (c Class) Rank() int {
 	return len(byPriority)
 }
 
-// Urgent tells whether the class skips a tier that is dark: cases, and the alerts of the two worst levels.
+// Urgent reports whether records of the class bypass an unreachable tier. That applies to cases and to alerts of the
+// two highest severities.
 func (c Class) Urgent() bool { return c.Rank() <= ClassAlarm.Rank() }
 
-// Valid tells whether the number can be a class, known here or not: it is one byte on disk.
+// Valid reports whether c is a possible class number, known here or not. A class is stored in one byte.
 func (c Class) Valid() bool { return c > 0 && c <= 255 }
 
-// Word is how a class is written for people and in the query language.
+// Word returns the name of the class for display and in the query language.
 func (c Class) Word() string {
 	if name, known := strings.CutPrefix(c.String(), "CLASS_"); known && c != 0 {
 		return strings.ToLower(name)
@@ -56,8 +56,8 @@ func (c Class) Word() string {
 	return fmt.Sprintf("class-%d", int32(c))
 }
 
-// History tells whether the law counts the class as history or log, which must be kept for six months (T/DSAG 003-2025 §6.2 c). A class that
-// is not known here is kept as if it did.
+// History reports whether the class legally counts as history or log data, which must be retained for six months
+// (T/DSAG 003-2025 §6.2 c). Unknown classes count as history.
 func (c Class) History() bool {
 	switch c {
 	case ClassIntel, ClassKnowledge, ClassPosture, ClassStatistics, ClassAsset:

@@ -36,15 +36,15 @@ const (
 	CodeConflict      = Code_CODE_CONFLICT
 )
 
-// Error is a result other than success: the code is for programs, the text for people.
-// errors.Is(err, &wire.Error{Code: c}) asks for the code alone.
+// Error is a protocol error, with a code for programs and a text for people. errors.Is(err, &wire.Error{Code: c})
+// matches the code alone.
 type Error struct {
 	Code Code
 	Text string
 	Err  error // cause on this side; never sent
 }
 
-// Refuse makes an Error; a %w verb keeps its cause.
+// Refuse returns an Error with a formatted text. A %w verb sets its cause.
 func Refuse(code Code, format string, args ...any) *Error {
 	err := fmt.Errorf(format, args...)
 	return &Error{Code: code, Text: Clip(err.Error()), Err: errors.Unwrap(err)}
@@ -67,7 +67,7 @@ func (e *Error) Is(target error) bool {
 	return ok && t.Code == e.Code && (t.Text == "" || t.Text == e.Text)
 }
 
-// CodeOf is the code an error carries: OK for nil, INTERNAL for one that carries none.
+// CodeOf returns the code of err: CodeOK for nil, and CodeInternal for an error without a code.
 func CodeOf(err error) Code {
 	if err == nil {
 		return CodeOK
@@ -79,8 +79,8 @@ func CodeOf(err error) Code {
 	return CodeInternal
 }
 
-// StatusOf turns an error into what may be sent to a peer. The text of an error that carries
-// no code stays here: it may name paths or addresses.
+// StatusOf converts an error to a status that is safe to send to a peer. The text of an error without a code is
+// withheld, because it may contain paths or addresses.
 func StatusOf(err error) *Status {
 	var e *Error
 	if errors.As(err, &e) {
@@ -100,7 +100,7 @@ func (s *Status) Err() error {
 	return &Error{Code: s.GetCode(), Text: s.GetText()}
 }
 
-// truncateText shortens a text to what a message may carry, without cutting a character.
+// truncateText shortens s to at most TextBytesMax bytes without splitting a character.
 func truncateText(s string) string {
 	if len(s) <= TextBytesMax {
 		return s
@@ -112,5 +112,5 @@ func truncateText(s string) string {
 	return s[:cut]
 }
 
-// Clip makes a text for people of any bytes: clean, and at most TextBytesMax long.
+// Clip turns arbitrary bytes into text that is safe to display and at most TextBytesMax long.
 func Clip(s string) string { return truncateText(sanitize(s)) }

@@ -16,7 +16,7 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// Message is a frame: protobuf that can tell whether it keeps to the rules.
+// Message is the content of a frame: a protobuf message that can validate itself.
 type Message interface {
 	proto.Message
 	Check() error
@@ -29,8 +29,8 @@ type Conn struct {
 
 	mu             sync.Mutex // guards writing
 	buf            []byte
-	maxRetainedBuf int   // the largest buf that is kept for the next frame
-	err            error // first write error; sticky, because half a frame may be out
+	maxRetainedBuf int   // largest buf that is reused for the next frame
+	err            error // first write error; sticky, because a partial frame may have been sent
 }
 
 // NewConn frames c. The caller still closes c.
@@ -38,10 +38,11 @@ func NewConn(c net.Conn) *Conn {
 	return &Conn{conn: c, r: bufio.NewReaderSize(c, 32<<10), maxRetainedBuf: math.MaxInt}
 }
 
-// smallBufferBytes holds a heartbeat, a report or an acknowledgement.
+// smallBufferBytes is enough for a heartbeat, a report or an acknowledgement.
 const smallBufferBytes = 1 << 10
 
-// NewSmallConn is NewConn for a session that is mostly idle, of which a parent holds several for each child: it keeps little memory between frames.
+// NewSmallConn is like NewConn but retains little memory between frames. It suits mostly idle sessions, of which a
+// parent holds several per child.
 func NewSmallConn(c net.Conn) *Conn {
 	return &Conn{conn: c, r: bufio.NewReaderSize(c, smallBufferBytes), maxRetainedBuf: smallBufferBytes}
 }
@@ -71,12 +72,12 @@ func (c *Conn) ReadWithin(d time.Duration, m Message) error {
 	if err := c.Read(m); err != nil {
 		return err
 	}
-	_ = c.conn.SetReadDeadline(time.Time{}) // fails only on a stream that has ended, and its last frame counts
+	_ = c.conn.SetReadDeadline(time.Time{}) // fails only on a closed stream, whose last frame is still valid
 	return nil
 }
 
-// Write sends m as one frame with one Write call, within WriteTimeout. The first error stays:
-// later calls return it.
+// Write sends m as one frame with one Write call, within WriteTimeout. The first write error is sticky: later calls
+// return it.
 func (c *Conn) Write(m Message) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -106,11 +107,11 @@ func (c *Conn) Write(m Message) error {
 	return nil
 }
 
-// Interrupt ends a Read that another goroutine is waiting in; writing goes on.
+// Interrupt unblocks a Read in another goroutine. Writes are not affected.
 func (c *Conn) Interrupt() { _ = c.conn.SetReadDeadline(time.Unix(1, 0)) }
 
-// Close closes the stream under c. Whoever gives up writing must call it: a peer that was only
-// slow would otherwise wait for ever on a stream that is no longer written.
+// Close closes the underlying stream. A caller that stops writing must call it, or a peer that was merely slow would
+// wait forever for more frames.
 func (c *Conn) Close() error { return c.conn.Close() }
 
 // Bind closes c when ctx ends, so that blocked reads and writes return. The returned function
@@ -123,13 +124,12 @@ func Bind(ctx context.Context, c net.Conn) (release func()) {
 	}
 }
 
-// Ended tells whether a session's error is only its ordinary end: the peer closed the stream,
-// or we did.
+// Ended reports whether err marks the normal end of a session, in which either side closed the stream.
 func Ended(err error) bool {
 	return err == nil || errors.Is(err, io.EOF) || errors.Is(err, net.ErrClosed) || errors.Is(err, io.ErrClosedPipe) || errors.Is(err, context.Canceled)
 }
 
-// isDecodeError tells protobuf's complaint about the bytes from an error of the carrier.
+// isDecodeError reports whether err is a protobuf decoding error rather than a transport error.
 func isDecodeError(err error) bool {
 	return errors.Is(err, proto.Error)
 }

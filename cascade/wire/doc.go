@@ -1,26 +1,22 @@
-// Package wire holds what the four interfaces between sites say to each other:
-// the published .proto schema (package fengsui.cascade.v1) and the code
-// generated from it, the framing, the limits, the result codes, and one
-// validating function per message.
+// Package wire defines the protocol of the four interfaces between sites (register, upload, issue and query): the
+// published .proto schema (package fengsui.cascade.v1) and its generated code, the framing, the limits, the result
+// codes, and one validation function per message.
 //
 // # Framing
 //
-// A frame is a varint length and that many bytes of protobuf
-// ([google.golang.org/protobuf/encoding/protodelim]). The length is compared
-// with a cap before anything is allocated. Each interface has one frame type
-// per direction (UploadUp, UploadDown, …) with one body in it.
+// A frame is a varint length and that many bytes of protobuf ([google.golang.org/protobuf/encoding/protodelim]). The
+// length is checked against a limit before anything is allocated. Each interface has one frame type per direction
+// (UploadUp, UploadDown, …), which holds one body.
 //
 // # Compatibility
 //
-// Field numbers, enum numbers and codes are append-only; testdata/*.bin pins
-// the bytes. Unknown fields are ignored, unknown record types and classes are
-// passed on: an old city carries a newer county's records to a newer province.
+// Field numbers, enum numbers and codes are append-only, and testdata/*.bin pins the bytes. Unknown fields are ignored.
+// Unknown record types and classes are forwarded, so a site on an old version can relay records between newer sites.
 // Each session's first frame carries the protocol version; see [CheckVersion].
 //
-// # What it does not do
+// # Non-goals
 //
-// It opens no connection, keeps no state, and never looks into a payload. It
-// knows net.Conn, not QUIC.
+// The package opens no connection, keeps no state, and never inspects a payload. It depends on net.Conn, not on QUIC.
 //
 // # Concurrency
 //

@@ -7,17 +7,16 @@ import (
 	"fengsui/federation/task"
 )
 
-// Bounds of the pause between two sessions. The link underneath has its own.
+// These constants bound the backoff between two sessions. The underlying link has its own backoff.
 const (
 	pauseMin = 50 * time.Millisecond
 	pauseMax = 2 * time.Second
 )
 
-// Keep runs one session after another until ctx ends. The pause between them grows, with
-// jitter, and starts anew after a session that worked or lasted: a parent that greets but
-// cannot do what it is asked is not to be hammered, one that comes back is not to be kept
-// waiting. ended hears why a session ended, unless that was ctx; a panic in one is a
-// reason like others.
+// Keep runs one session after another until ctx ends. It backs off between sessions, with jitter, so that a parent that
+// accepts sessions but cannot serve them is not overloaded. The backoff resets after a session that worked or lasted,
+// so that a recovered parent is used promptly. ended is called with each session's error, unless ctx has ended. A panic
+// in a session is reported as an error.
 func Keep(ctx context.Context, session func(context.Context) (worked bool, err error), ended func(error)) {
 	retry := task.Backoff{First: pauseMin, Max: pauseMax, Jitter: true}
 	for ctx.Err() == nil {

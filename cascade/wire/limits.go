@@ -2,13 +2,13 @@ package wire
 
 import "time"
 
-// Limits of what one peer may send or one table may keep. A sender keeps to them, a receiver
-// refuses what does not: see each message's Check. Units come last in the names.
+// Limits on the data that one peer may send or one table may store. Senders observe them and receivers enforce them;
+// see each message's Check. Units come last in the names.
 const (
 	// FrameBytesMax caps one frame of any interface, before it is allocated.
 	FrameBytesMax = 640 << 10
 
-	// PackedBytesMax caps a batch as it travels; cascade/journal caps what it unpacks to.
+	// PackedBytesMax caps a packed batch on the wire. cascade/journal caps its unpacked size.
 	PackedBytesMax = 516 << 10
 	// RecordPayloadBytesMax caps one record's payload.
 	RecordPayloadBytesMax = 224 << 10
@@ -19,20 +19,20 @@ const (
 	// DigestBytes is the length of an SM3 digest or fingerprint.
 	DigestBytes = 32
 
-	// HelloStreamsMax caps the lanes of one UploadHello and of the answer; further lanes come in further hellos.
+	// HelloStreamsMax caps the streams of one UploadHello and of its reply. More streams need more hellos.
 	HelloStreamsMax = 256
-	// BranchesMax is how many strands of one lane a site holds at most.
+	// BranchesMax caps the branches (unbroken stretches) of one stream that a site holds.
 	BranchesMax = 8
-	// EpochsMax caps the lives that share one lane, because they began in one second.
+	// EpochsMax caps the epochs that share one stream because they began in the same second.
 	EpochsMax = 16
-	// AskPlacesMax caps the places of one question.
+	// AskPlacesMax caps the chain points in one UploadAsk.
 	AskPlacesMax = 64
-	// WindowBatches and WindowBytes cap what of one session may be under way unanswered.
+	// WindowBatches and WindowBytes cap the unacknowledged batches and bytes of one session.
 	WindowBatches = 256
 	WindowBytes   = 1 << 20
 	// StatementBytesMax caps a signed statement with its certificates.
 	StatementBytesMax = 1024 + ChainCertsMax*(CertBytesMax+4)
-	// GapReasonBytesMax caps why records were given up.
+	// GapReasonBytesMax caps the text that explains why records were dropped.
 	GapReasonBytesMax = 200
 
 	// TextBytesMax caps every text meant for a person (reasons, statuses).
@@ -48,14 +48,14 @@ const (
 	// ChainCertsMax and CertBytesMax cap a certificate chain.
 	ChainCertsMax = 10
 	CertBytesMax  = 8 << 10
-	// SecretsBytesMax caps the sealed secrets a new node gets.
+	// SecretsBytesMax caps the encrypted secrets that a new node receives.
 	SecretsBytesMax = 64 << 10
 	// SummaryBytesMax caps a summary.
 	SummaryBytesMax = 128 << 10
 	// SummarySitesMax caps the sites of a summary, SiteNodesMax the nodes of each.
 	SummarySitesMax = 4096
 	SiteNodesMax    = 16
-	// InvitesMax caps the invites a site keeps; the oldest that can no longer be used go first.
+	// InvitesMax caps the invites that a site stores. The oldest unusable ones are evicted first.
 	InvitesMax = 4096
 
 	// DocumentBodyBytesMax caps a document's body.
@@ -76,23 +76,25 @@ const (
 
 	// QueryExprBytesMax caps a query's expression.
 	QueryExprBytesMax = 16 << 10
-	// QueryRowsMax and QueryBytesMax cap what one question may bring back.
+	// QueryRowsMax and QueryBytesMax cap the result of one query.
 	QueryRowsMax  = 10_000
 	QueryBytesMax = 16 << 20
-	// AggregateValuesMax and AggregateStepsMax cap what is computed, AggregateTextBytesMax a value, AggregateBytesMax all of them: they travel in one frame.
+	// AggregateValuesMax and AggregateStepsMax cap the values and time steps of an aggregation. AggregateTextBytesMax
+	// caps one value, and AggregateBytesMax the whole result, which must fit in one frame.
 	AggregateValuesMax    = 5_000
 	AggregateStepsMax     = 10_000
 	AggregateTextBytesMax = 1 << 10
 	AggregateBytesMax     = 300 << 10
-	// QueryTimeMax caps how long one question may run.
+	// QueryTimeMax caps how long one query may run.
 	QueryTimeMax = 5 * time.Minute
-	// QueriesOpenMax caps the questions under way on one session.
+	// QueriesOpenMax caps the concurrent queries of one session.
 	QueriesOpenMax = 64
-	// PageRowsMax and PageBytesMax close a page, whichever comes first.
+	// PageRowsMax and PageBytesMax cap a page, which ends when either is reached.
 	PageRowsMax  = 256
 	PageBytesMax = 256 << 10
 
-	// ActBodyBytesMax caps what one act says, PageActsMax the acts of one frame, which PageBytesMax closes too.
+	// ActBodyBytesMax caps the body of one act. PageActsMax caps the acts of one frame, to which PageBytesMax also
+	// applies.
 	ActBodyBytesMax = 64 << 10
 	PageActsMax     = 32
 
@@ -107,16 +109,16 @@ const (
 	AlertEventsMax = 16
 )
 
-// Times of the sessions.
+// Session timeouts and intervals.
 const (
-	// WriteTimeout ends a session whose peer does not take what is sent.
+	// WriteTimeout ends a session whose peer stops reading.
 	WriteTimeout = 20 * time.Second
 	// HelloTimeout ends a session whose first frame does not come.
 	HelloTimeout = 10 * time.Second
 	// ReceiptTimeout ends an upload session whose batches are not answered.
 	ReceiptTimeout = 30 * time.Second
-	// HeartbeatEvery is the time between heartbeats, HeartbeatLost the silence after which
-	// a child counts as offline, which must show within 10 s.
+	// HeartbeatEvery is the interval between heartbeats. HeartbeatLost is the silence after which a child counts as
+	// offline; an outage must be visible within 10 s.
 	HeartbeatEvery = 2 * time.Second
 	HeartbeatLost  = 7 * time.Second
 )
