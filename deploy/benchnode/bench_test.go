@@ -21,17 +21,17 @@ func TestHighestRate(t *testing.T) {
 		{"a slow sender at first", 0, 100_000, 50_000, true},
 		{"a slow sender later", 40_000, 100_000, 50_000, true},
 	} {
-		best, limited, err := highestRate(c.from, func(rate float64) (sent, float64, error) {
+		best, limited, err := highestRate(c.from, func(rate float64) (sendRate, float64, error) {
 			if rate == 0 || rate > c.sender {
 				rate = c.sender
 			}
-			return sent{packets: rate}, min(1, c.capacity/rate), nil
+			return sendRate{packets: rate}, min(1, c.capacity/rate), nil
 		})
 		if most := min(c.capacity, c.sender); err != nil || limited != c.limited || best.packets > most || best.packets*rateStep < most-1 {
 			t.Errorf("%s: %.0f packets/s, limited %v, %v", c.name, best.packets, limited, err)
 		}
 	}
-	if _, _, err := highestRate(0, func(rate float64) (sent, float64, error) { return sent{packets: max(rate, 900)}, 0, nil }); err == nil {
+	if _, _, err := highestRate(0, func(rate float64) (sendRate, float64, error) { return sendRate{packets: max(rate, 900)}, 0, nil }); err == nil {
 		t.Error("a contestant that loses everything has a rate")
 	}
 }
@@ -69,7 +69,7 @@ func TestFiguresAreRead(t *testing.T) {
 	if n := lastNumber("up, packets 5 (5/s)\nup, packets 12 (7/s)\n", ", packets"); n != 12 {
 		t.Errorf("packets: %d", n)
 	}
-	if got := spread("%.1f", []float64{4, 1, 2, 9}); got != "3.0 (1.0–9.0)" {
+	if got := formatSpread("%.1f", []float64{4, 1, 2, 9}); got != "3.0 (1.0–9.0)" {
 		t.Errorf("spread: %s", got)
 	}
 }
@@ -98,12 +98,12 @@ func TestJudgeGrowth(t *testing.T) {
 		for i := range int64(120) {
 			samples = append(samples, sample{c.name: c.size(i) * mib})
 		}
-		table, err := judgeGrowth(samples, map[string]int64{"store": 64 * mib}, c.slack)
+		table, err := evaluateGrowth(samples, map[string]int64{"store": 64 * mib}, c.slack)
 		if fails := c.want != strings.ToLower(c.want); !strings.Contains(table, "| "+c.want+" |") || fails != (err != nil) {
 			t.Errorf("%s: %v\n%s", c.name, err, table)
 		}
 	}
-	if _, err := judgeGrowth(nil, nil, 1); err == nil {
+	if _, err := evaluateGrowth(nil, nil, 1); err == nil {
 		t.Error("no samples pass")
 	}
 }

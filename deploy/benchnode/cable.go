@@ -25,16 +25,16 @@ func (n *node) checkCable(ctx context.Context) error {
 		happened     func() bool
 	}{
 		{"down", "the status showed the pulled cable", state("waiting")},
-		{"down", "the health check of capture showed it", func() bool { return n.unhealthyCapture(ctx) }},
+		{"down", "the health check of capture showed it", func() bool { return n.isCaptureUnhealthy(ctx) }},
 		{"down", "the site reported it", func() bool { return n.reportsNoTraffic(ctx) }},
-		{"down", "it raised one alert", func() bool { return n.cableAlerts(ctx) == 1 }},
+		{"down", "it raised one alert", func() bool { return n.countCableAlerts(ctx) == 1 }},
 		{"up", "capture ran again", state("running")},
 		{"up", "the site reported no more of it", func() bool { return !n.reportsNoTraffic(ctx) }},
 	} {
 		if err := ip(ctx, "link", "set", soakOut, step.farEnd); err != nil {
 			return err
 		}
-		if err := n.until(ctx, step.what, 2*time.Second, step.happened); err != nil {
+		if err := n.waitUntil(ctx, step.what, 2*time.Second, step.happened); err != nil {
 			return err
 		}
 	}
@@ -42,7 +42,7 @@ func (n *node) checkCable(ctx context.Context) error {
 	return nil
 }
 
-func (n *node) unhealthyCapture(ctx context.Context) bool {
+func (n *node) isCaptureUnhealthy(ctx context.Context) bool {
 	type finding struct{ Evidence struct{ EN string } }
 	var report struct{ Findings []finding }
 	out, _ := exec.CommandContext(ctx, n.program, "--data", n.data, "node", "doctor", "--json").Output() // it fails whenever something is missing
@@ -57,7 +57,7 @@ func (n *node) reportsNoTraffic(ctx context.Context) bool {
 	return n.call(ctx, &site, "topology", "show") == nil && slices.Contains(site.Health.Problems, problem{"no_traffic", "blind", soakIn})
 }
 
-func (n *node) cableAlerts(ctx context.Context) int {
+func (n *node) countCableAlerts(ctx context.Context) int {
 	alerts, _ := n.alerts(ctx, `rule.id:"capture-no-traffic"`) // asked again
 	return len(alerts)
 }

@@ -43,10 +43,10 @@ func (n *node) sample() sample {
 	return s
 }
 
-// judgeGrowth makes a table of the samples. Each thing must be flat in the second half, and what has a bound must keep it. Medians are compared, because
+// evaluateGrowth makes a table of the samples. Each thing must be flat in the second half, and what has a bound must keep it. Medians are compared, because
 // memory and journals rise and fall. A bound may be passed by a quarter: quotas are enforced between writes, and files grow in steps. A run with
 // slack is too short to reach the bounds, so what has one may still grow.
-func judgeGrowth(samples []sample, bounds map[string]int64, slack int64) (string, error) {
+func evaluateGrowth(samples []sample, bounds map[string]int64, slack int64) (string, error) {
 	if len(samples) < 8 {
 		return "", fmt.Errorf("%d samples are too few to judge", len(samples))
 	}
@@ -57,10 +57,10 @@ func judgeGrowth(samples []sample, bounds map[string]int64, slack int64) (string
 		}
 	}
 	table := "| MiB, median of quarter | 1 | 2 | 3 | 4 | peak | verdict |\n|---|---|---|---|---|---|---|\n"
-	var faults []error
+	var errs []error
 	small := 0
 	for _, name := range slices.Sorted(maps.Keys(peaks)) {
-		q, peak, bound, allowed := quarters(samples, name), peaks[name], bounds[name], slack*fileSlack
+		q, peak, bound, allowed := quarterMedians(samples, name), peaks[name], bounds[name], slack*fileSlack
 		if name == nodeMemory || name == childMemory {
 			allowed = slack * memorySlack
 		}
@@ -68,14 +68,14 @@ func judgeGrowth(samples []sample, bounds map[string]int64, slack int64) (string
 		switch flat := q[3]-q[2] <= q[2]/20+allowed; {
 		case bound > 0 && peak > bound+bound/4:
 			verdict = fmt.Sprintf("BEYOND its bound of %d", bound/mib)
-			faults = append(faults, fmt.Errorf("%s has reached %d MiB, beyond its bound of %d", name, peak/mib, bound/mib))
+			errs = append(errs, fmt.Errorf("%s has reached %d MiB, beyond its bound of %d", name, peak/mib, bound/mib))
 		case bound > 0 && slack > 1:
 			verdict = fmt.Sprintf("bound of %d kept", bound/mib)
-		case bound > 0 && (flat || noNewPeak(samples, name, allowed)):
+		case bound > 0 && (flat || hasNoNewPeak(samples, name, allowed)):
 			verdict = fmt.Sprintf("flat, bound of %d kept", bound/mib)
 		case !flat:
 			verdict = "GROWS"
-			faults = append(faults, fmt.Errorf("%s grows in the second half, from %.1f to %.1f MiB", name, inMiB(q[2]), inMiB(q[3])))
+			errs = append(errs, fmt.Errorf("%s grows in the second half, from %.1f to %.1f MiB", name, inMiB(q[2]), inMiB(q[3])))
 		case peak < mib/10:
 			small++
 			continue
@@ -84,23 +84,23 @@ func judgeGrowth(samples []sample, bounds map[string]int64, slack int64) (string
 	}
 	table += fmt.Sprintf("\n%d more files stay below 0.1 MiB. Flat: the last quarter exceeds the third by at most 5 %% and %d MiB (memory: %d MiB).",
 		small, slack*fileSlack/mib, slack*memorySlack/mib)
-	return table, errors.Join(faults...)
+	return table, errors.Join(errs...)
 }
 
-// noNewPeak tells that a thing which fills and empties gets no larger in the last quarter than in the two before.
-func noNewPeak(samples []sample, name string, allowed int64) bool {
-	peak := func(part []sample) (most int64) {
+// hasNoNewPeak tells that a thing which fills and empties gets no larger in the last quarter than in the two before.
+func hasNoNewPeak(samples []sample, name string, allowed int64) bool {
+	peak := func(part []sample) (largest int64) {
 		for _, s := range part {
-			most = max(most, s[name])
+			largest = max(largest, s[name])
 		}
-		return most
+		return largest
 	}
 	before := peak(samples[len(samples)/4 : len(samples)*3/4])
 	return peak(samples[len(samples)*3/4:]) <= before+before/20+allowed
 }
 
-// quarters returns the median of each quarter of the samples.
-func quarters(samples []sample, name string) (medians [4]int64) {
+// quarterMedians returns the median of each quarter of the samples.
+func quarterMedians(samples []sample, name string) (medians [4]int64) {
 	for i := range medians {
 		var sizes []int64
 		for _, s := range samples[i*len(samples)/4 : (i+1)*len(samples)/4] {

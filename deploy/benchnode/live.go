@@ -15,8 +15,8 @@ const (
 	ringBytes = 32 << 20 // of Fengsui by default; Suricata gets as much
 	rateStep  = 1.1
 	rateMin   = 1000.0
-	// countMax is how long a contestant may take to account for a trial's packets. Suricata's counters are up to 4 seconds old.
-	countMax = 20 * time.Second
+	// countTimeout is how long a contestant may take to account for a trial's packets. Suricata's counters are up to 4 seconds old.
+	countTimeout = 20 * time.Second
 )
 
 // counters are a contestant's, since its start.
@@ -25,8 +25,8 @@ type counters struct {
 	shed          uint64 // events and alerts
 }
 
-// listener is a contestant on a link of its own. It runs through all rounds.
-type listener struct {
+// liveTarget is a contestant on a link of its own. It runs through all rounds.
+type liveTarget struct {
 	*process
 	name, link string
 	count      func() (counters, error)
@@ -43,7 +43,7 @@ func (b *bench) live(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	var all []*listener
+	var all []*liveTarget
 	for i, c := range []string{withNode, withBuiltin, withDetect, withSuricata} {
 		// One node is enough here, and the time is short: that with built-in detection, unless it was not asked for.
 		if !b.has(c) || c == withSuricata && b.suricata == nil || c == withNode && b.has(withBuiltin) {
@@ -59,7 +59,7 @@ func (b *bench) live(ctx context.Context) error {
 	}
 	for round := range b.rounds {
 		for _, l := range all {
-			best, limited, err := highestRate(l.rate, func(rate float64) (sent, float64, error) { return l.trial(ctx, s, b.livePackets, rate) })
+			best, limited, err := highestRate(l.rate, func(rate float64) (sendRate, float64, error) { return l.trial(ctx, s, b.livePackets, rate) })
 			if err != nil {
 				return fmt.Errorf("%s: %w", l.name, err)
 			}
@@ -82,31 +82,31 @@ func (b *bench) live(ctx context.Context) error {
 		if l.limited {
 			note = "; the sender was the limit"
 		}
-		fmt.Printf("| %s | %s%s | %s |\n", b.label(l.name), spread("%.0f", l.packets), note, spread("%.0f", l.mbits))
+		fmt.Printf("| %s | %s%s | %s |\n", b.label(l.name), formatSpread("%.0f", l.packets), note, formatSpread("%.0f", l.mbits))
 	}
 	return nil
 }
 
 // highestRate steps up from a rate until a trial loses something, or down until one does not. From 0 it begins with what is kept of the sender's full speed.
 // A trial returns the share that was kept. limited means that the sender could go no faster.
-func highestRate(rate float64, trial func(rate float64) (sent, float64, error)) (best sent, limited bool, err error) {
+func highestRate(rate float64, trial func(rate float64) (sendRate, float64, error)) (best sendRate, limited bool, err error) {
 	for lost := false; ; {
-		got, kept, err := trial(rate)
+		got, captured, err := trial(rate)
 		switch {
 		case err != nil:
-			return sent{}, false, err
-		case kept < 1 && best.packets > 0:
+			return sendRate{}, false, err
+		case captured < 1 && best.packets > 0:
 			return best, false, nil
-		case kept < 1 && rate == 0:
-			rate = max(got.packets*kept/rateStep, rateMin)
-		case kept < 1:
+		case captured < 1 && rate == 0:
+			rate = max(got.packets*captured/rateStep, rateMin)
+		case captured < 1:
 			if lost, rate = true, got.packets/rateStep; rate < rateMin {
-				return sent{}, false, fmt.Errorf("it loses packets even at %.0f a second", got.packets)
+				return sendRate{}, false, fmt.Errorf("it loses packets even at %.0f a second", got.packets)
 			}
 		case lost:
 			return got, false, nil
 		case rate == 0 || got.packets < 0.95*rate:
-			return slices.MaxFunc([]sent{best, got}, func(a, b sent) int { return int(a.packets - b.packets) }), true, nil
+			return slices.MaxFunc([]sendRate{best, got}, func(a, b sendRate) int { return int(a.packets - b.packets) }), true, nil
 		default:
 			best, rate = got, rate*rateStep
 		}
@@ -114,7 +114,7 @@ func highestRate(rate float64, trial func(rate float64) (sent, float64, error)) 
 }
 
 // trial sends once, and returns the share of the packets that was kept; it is below 1 also when events or alerts were shed.
-func (l *listener) trial(ctx context.Context, s *sender, packets int, rate float64) (got sent, kept float64, err error) {
+func (l *liveTarget) trial(ctx context.Context, s *sender, packets int, rate float64) (got sendRate, captured float64, err error) {
 	before, err := l.count()
 	if err != nil {
 		return got, 0, err
@@ -122,26 +122,26 @@ func (l *listener) trial(ctx context.Context, s *sender, packets int, rate float
 	if got, err = s.send(ctx, l.link, packets, rate); err != nil {
 		return got, 0, err
 	}
-	if err := l.untilIdle(ctx); err != nil {
+	if err := l.waitUntilIdle(ctx); err != nil {
 		return got, 0, err
 	}
 	now, ended := before, time.Now()
-	if waitErr := l.until(ctx, "it had counted the packets", 200*time.Millisecond, func() bool {
+	if waitErr := l.waitUntil(ctx, "it had counted the packets", 200*time.Millisecond, func() bool {
 		now, err = l.count()
-		return err != nil || now.read+now.dropped >= before.read+before.dropped+uint64(packets) || time.Since(ended) > countMax
+		return err != nil || now.read+now.dropped >= before.read+before.dropped+uint64(packets) || time.Since(ended) > countTimeout
 	}); waitErr != nil {
 		return got, 0, waitErr
 	}
-	kept = float64(now.read-before.read) / float64(packets)
+	captured = float64(now.read-before.read) / float64(packets)
 	if now.dropped > before.dropped || now.shed > before.shed {
-		kept = min(kept, 0.999)
+		captured = min(captured, 0.999)
 	}
-	return got, kept, err
+	return got, captured, err
 }
 
 // listen makes a veth pair, and starts a contestant on one end of it.
-func (b *bench) listen(ctx context.Context, contestant, number string, mtu int) (*listener, error) {
-	l, in := &listener{name: contestant, link: "send" + number}, "capture"+number
+func (b *bench) listen(ctx context.Context, contestant, number string, mtu int) (*liveTarget, error) {
+	l, in := &liveTarget{name: contestant, link: "send" + number}, "capture"+number
 	if err := addVeth(ctx, l.link, in, mtu); err != nil {
 		return nil, err
 	}
@@ -158,7 +158,7 @@ func (b *bench) listen(ctx context.Context, contestant, number string, mtu int) 
 		err = b.listenNode(ctx, l, in)
 	}
 	if err == nil {
-		err = l.untilIdle(ctx)
+		err = l.waitUntilIdle(ctx)
 	}
 	if err != nil && l.process != nil {
 		l.stop()
@@ -181,8 +181,8 @@ func addVeth(ctx context.Context, out, in string, mtu int) error {
 	return nil
 }
 
-func (b *bench) listenDetect(ctx context.Context, l *listener, dir, in string) error {
-	cmd, eve, err := b.detect(ctx, dir, "--interface", in, "--stats", "1")
+func (b *bench) listenDetect(ctx context.Context, l *liveTarget, dir, in string) error {
+	cmd, eve, err := b.detectCommand(ctx, dir, "--interface", in, "--stats", "1")
 	if err != nil {
 		return err
 	}
@@ -191,13 +191,13 @@ func (b *bench) listenDetect(ctx context.Context, l *listener, dir, in string) e
 		return err
 	}
 	l.count = func() (counters, error) {
-		said := l.said()
-		return counters{read: lastNumber(said, ", packets"), dropped: lastNumber(said, "dropped by kernel")}, nil
+		logText := l.readLog()
+		return counters{read: lastNumber(logText, ", packets"), dropped: lastNumber(logText, "dropped by kernel")}, nil
 	}
-	return l.untilSaid(ctx, "stats: ", nil)
+	return l.waitForLog(ctx, "stats: ", nil)
 }
 
-func (b *bench) listenSuricata(ctx context.Context, l *listener, dir, in string, mtu int) (err error) {
+func (b *bench) listenSuricata(ctx context.Context, l *liveTarget, dir, in string, mtu int) (err error) {
 	// Suricata sizes its ring in frames of the largest size, each with a header.
 	const blockBytes, headerBytes = 1 << 20, 128
 	frame := mtu + ethernetBytes + 8
@@ -217,7 +217,7 @@ func (b *bench) listenSuricata(ctx context.Context, l *listener, dir, in string,
 	return err
 }
 
-func (b *bench) listenNode(ctx context.Context, l *listener, in string) error {
+func (b *bench) listenNode(ctx context.Context, l *liveTarget, in string) error {
 	n, err := b.startNode(ctx, l.name == withBuiltin)
 	if err != nil {
 		return err
@@ -236,8 +236,8 @@ func (b *bench) listenNode(ctx context.Context, l *listener, in string) error {
 		if err != nil {
 			return err
 		}
-		return n.until(ctx, fmt.Sprintf("a search found its %d events", s.Events.Taken), time.Second, func() bool {
-			found, err := n.searchable(ctx)
+		return n.waitUntil(ctx, fmt.Sprintf("a search found its %d events", s.Events.Taken), time.Second, func() bool {
+			found, err := n.countSearchable(ctx)
 			return err == nil && found >= s.Events.Taken
 		})
 	}

@@ -31,8 +31,8 @@ const (
 	withSuricata = "suricata"
 )
 
-// inNamespace is set for the copy of this program that runs in its own network namespace.
-const inNamespace = "BENCHNODE_IN_NAMESPACE"
+// inNamespaceEnv is set for the copy of this program that runs in its own network namespace.
+const inNamespaceEnv = "BENCHNODE_IN_NAMESPACE"
 
 // bench is what all parts share.
 type bench struct {
@@ -59,14 +59,14 @@ func run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if slices.ContainsFunc(b.parts, func(part string) bool { return part != "replay" }) && os.Getenv(inNamespace) == "" {
+	if slices.ContainsFunc(b.parts, func(part string) bool { return part != "replay" }) && os.Getenv(inNamespaceEnv) == "" {
 		return runInNamespace(ctx)
 	}
 	if b.dir, err = os.MkdirTemp("", "benchnode"); err != nil {
 		return err
 	}
 	defer func() { _ = os.RemoveAll(b.dir) }()
-	if os.Getenv(inNamespace) != "" {
+	if os.Getenv(inNamespaceEnv) != "" {
 		if err := ip(ctx, "link", "set", "lo", "up"); err != nil {
 			return err
 		}
@@ -117,8 +117,8 @@ func readFlags() (*bench, error) {
 		return nil, errors.New("-soak is at least 20s, -rate 100 and -slack 1, and the part soak runs alone")
 	}
 	var errs [2]error
-	b.parts, errs[0] = choices("parts", *parts, []string{"replay", "live", "soak"})
-	b.contestants, errs[1] = choices("contestants", *contestants, all)
+	b.parts, errs[0] = parseChoices("parts", *parts, []string{"replay", "live", "soak"})
+	b.contestants, errs[1] = parseChoices("contestants", *contestants, all)
 	err := errors.Join(errs[:]...)
 	for _, path := range []*string{&b.program, &b.pcap, &b.rules} {
 		if err == nil {
@@ -131,7 +131,7 @@ func readFlags() (*bench, error) {
 	return b, err
 }
 
-func choices(name, list string, known []string) ([]string, error) {
+func parseChoices(name, list string, known []string) ([]string, error) {
 	words := strings.Split(list, ",")
 	for _, word := range words {
 		if !slices.Contains(known, word) {
@@ -165,7 +165,7 @@ func runInNamespace(ctx context.Context) error {
 		return err
 	}
 	cmd := exec.CommandContext(ctx, self, os.Args[1:]...)
-	cmd.Env, cmd.Stdout, cmd.Stderr = append(os.Environ(), inNamespace+"=1"), os.Stdout, os.Stderr
+	cmd.Env, cmd.Stdout, cmd.Stderr = append(os.Environ(), inNamespaceEnv+"=1"), os.Stdout, os.Stderr
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	cmd.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNET}
 	if err := cmd.Start(); err != nil {
@@ -174,8 +174,8 @@ func runInNamespace(ctx context.Context) error {
 	return cmd.Wait()
 }
 
-// spread writes the median and the range of some figures, each in a format.
-func spread(format string, values []float64) string {
+// formatSpread writes the median and the range of some figures, each in a format.
+func formatSpread(format string, values []float64) string {
 	if len(values) == 0 {
 		return ""
 	}

@@ -71,15 +71,15 @@ func (b *bench) startNode(ctx context.Context, builtin bool, settings ...string)
 	if n.process, err = start(exec.CommandContext(ctx, n.program, "--data", n.data, "node", "run"), b.dir); err != nil {
 		return nil, err
 	}
-	if err := n.load(ctx, b.rules, builtin); err != nil {
+	if err := n.loadRules(ctx, b.rules, builtin); err != nil {
 		n.close()
 		return nil, err
 	}
 	return n, nil
 }
 
-func (n *node) load(ctx context.Context, rules string, builtin bool) error {
-	err := n.until(ctx, "the node was ready", 300*time.Millisecond, func() bool {
+func (n *node) loadRules(ctx context.Context, rules string, builtin bool) error {
+	err := n.waitUntil(ctx, "the node was ready", 300*time.Millisecond, func() bool {
 		s, err := n.status(ctx)
 		ready := err == nil && s.Cluster.IsLeader && len(s.Events.Classes) > 0 && (!builtin || s.Detection.Scenarios > 0)
 		for _, c := range s.Events.Classes {
@@ -94,7 +94,7 @@ func (n *node) load(ctx context.Context, rules string, builtin bool) error {
 		err = n.call(ctx, nil, "policy", "status", "ruleset", "rules", "--wait")
 	}
 	if err == nil {
-		err = n.untilIdle(ctx)
+		err = n.waitUntilIdle(ctx)
 	}
 	return err
 }
@@ -105,15 +105,15 @@ func (n *node) close() {
 }
 
 // call runs a command against the node, and reads its JSON into answer unless that is nil.
-func (n *node) call(ctx context.Context, answer any, args ...string) error {
-	if answer != nil {
+func (n *node) call(ctx context.Context, result any, args ...string) error {
+	if result != nil {
 		args = append(args, "--json")
 	}
 	out, err := output(exec.CommandContext(ctx, n.program, append([]string{"--data", n.data}, args...)...))
-	if err != nil || answer == nil {
+	if err != nil || result == nil {
 		return err
 	}
-	if err := json.Unmarshal(out, answer); err != nil {
+	if err := json.Unmarshal(out, result); err != nil {
 		return fmt.Errorf("read the answer to %v: %w", args, err)
 	}
 	return nil
@@ -148,8 +148,8 @@ func (n *node) alerts(ctx context.Context, query string) (list []nodeAlert, err 
 	return list, nil
 }
 
-// searchable counts the events that a search finds.
-func (n *node) searchable(ctx context.Context) (uint64, error) {
+// countSearchable counts the events that a search finds.
+func (n *node) countSearchable(ctx context.Context) (uint64, error) {
 	var answer struct{ Matched uint64 }
 	err := n.call(ctx, &answer, "query", "*", "--in", "events", "--count", "--strict")
 	return answer.Matched, err

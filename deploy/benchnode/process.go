@@ -18,8 +18,8 @@ import (
 )
 
 const (
-	ticksASecond = 100              // of /proc/PID/stat, on every processor that Go runs Linux on
-	patience     = 10 * time.Minute // for anything: Suricata may compile its rules for minutes
+	ticksPerSecond = 100              // of /proc/PID/stat, on every processor that Go runs Linux on
+	waitTimeout    = 10 * time.Minute // for anything: Suricata may compile its rules for minutes
 )
 
 // process is a contestant that runs.
@@ -53,14 +53,14 @@ func start(cmd *exec.Cmd, dir string) (*process, error) {
 	return p, nil
 }
 
-func (p *process) said() string {
+func (p *process) readLog() string {
 	text, _ := os.ReadFile(p.log) // nothing yet is the same as nothing
 	return string(text)
 }
 
 func (p *process) failure(err error) error {
-	said := strings.TrimSpace(p.said())
-	return fmt.Errorf("%s: %w; it said last: %s", strings.Join(p.cmd.Args, " "), err, said[max(0, len(said)-500):])
+	logText := strings.TrimSpace(p.readLog())
+	return fmt.Errorf("%s: %w; it said last: %s", strings.Join(p.cmd.Args, " "), err, logText[max(0, len(logText)-500):])
 }
 
 // wait returns the CPU seconds of a process that ends by itself.
@@ -76,9 +76,9 @@ func (p *process) stop() {
 	<-p.ended
 }
 
-// until asks at intervals whether something has happened. It fails when the process ends before.
-func (p *process) until(ctx context.Context, what string, every time.Duration, happened func() bool) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+// waitUntil asks at intervals whether something has happened. It fails when the process ends before.
+func (p *process) waitUntil(ctx context.Context, what string, every time.Duration, happened func() bool) error {
+	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
 	for !happened() {
 		select {
@@ -96,27 +96,27 @@ func (p *process) until(ctx context.Context, what string, every time.Duration, h
 	return nil
 }
 
-// untilSaid waits for words among the process's messages. each, which may be nil, is called whenever it looks.
-func (p *process) untilSaid(ctx context.Context, words string, each func()) error {
+// waitForLog waits for words among the process's messages. each, which may be nil, is called whenever it looks.
+func (p *process) waitForLog(ctx context.Context, text string, onPoll func()) error {
 	var read int64
-	return p.until(ctx, fmt.Sprintf("it said %q", words), 10*time.Millisecond, func() bool {
-		if each != nil {
-			each()
+	return p.waitUntil(ctx, fmt.Sprintf("it said %q", text), 10*time.Millisecond, func() bool {
+		if onPoll != nil {
+			onPoll()
 		}
 		info, err := os.Stat(p.log)
 		if err != nil || info.Size() == read {
 			return false
 		}
 		read = info.Size()
-		return strings.Contains(p.said(), words)
+		return strings.Contains(p.readLog(), text)
 	})
 }
 
-// untilIdle waits until the process and its children have next to nothing to do.
-func (p *process) untilIdle(ctx context.Context) error {
+// waitUntilIdle waits until the process and its children have next to nothing to do.
+func (p *process) waitUntilIdle(ctx context.Context) error {
 	const every, idle = 300 * time.Millisecond, 0.035
 	last := -1.0
-	return p.until(ctx, "it was idle", every, func() bool {
+	return p.waitUntil(ctx, "it was idle", every, func() bool {
 		own, children := p.cpu()
 		used := own + children - last
 		last = own + children
@@ -131,8 +131,8 @@ func processCPU(pid string) (own, children float64) {
 	stat, _ := os.ReadFile("/proc/" + pid + "/stat") // one that has ended counts in its parent
 	own, children = statCPU(stat)
 	for _, child := range childrenOf(pid) {
-		its, below := processCPU(child)
-		children += its + below
+		childOwn, descendants := processCPU(child)
+		children += childOwn + descendants
 	}
 	return own, children
 }
@@ -152,8 +152,8 @@ func processMemory(pid string) (own, children int64) {
 	_, rest, _ := strings.Cut(string(status), "RssAnon:")
 	_, _ = fmt.Sscan(rest, &own)
 	for _, child := range childrenOf(pid) {
-		its, below := processMemory(child)
-		children += its + below
+		childOwn, descendants := processMemory(child)
+		children += childOwn + descendants
 	}
 	return own << 10, children
 }
@@ -168,16 +168,16 @@ func statCPU(stat []byte) (own, ended float64) {
 	for i := range ticks {
 		ticks[i], _ = strconv.ParseFloat(string(fields[11+i]), 64)
 	}
-	return (ticks[0] + ticks[1]) / ticksASecond, (ticks[2] + ticks[3]) / ticksASecond
+	return (ticks[0] + ticks[1]) / ticksPerSecond, (ticks[2] + ticks[3]) / ticksPerSecond
 }
 
 // output runs a short command.
 func output(cmd *exec.Cmd) ([]byte, error) {
-	var said bytes.Buffer
-	cmd.Stderr = &said
+	var stderr bytes.Buffer
+	cmd.Stderr = &stderr
 	out, err := cmd.Output()
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w: %s", strings.Join(cmd.Args, " "), err, bytes.TrimSpace(said.Bytes()))
+		return nil, fmt.Errorf("%s: %w: %s", strings.Join(cmd.Args, " "), err, bytes.TrimSpace(stderr.Bytes()))
 	}
 	return out, nil
 }

@@ -20,8 +20,8 @@ import (
 	"fengsui/federation/task"
 )
 
-// storeHold is how long a node waits at least before it counts events as stored.
-const storeHold = 15 * time.Second
+// storeFlushWait is how long a node waits at least before it counts events as stored.
+const storeFlushWait = 15 * time.Second
 
 // cost is what one replay took.
 type cost struct {
@@ -54,14 +54,14 @@ func (b *bench) replay(ctx context.Context) error {
 				ratio = append(ratio, one.cpu/costs[withDetect][round].cpu)
 			}
 		}
-		fmt.Printf("| %s | %s | %s | %s | %s | %s |\n", b.label(c), spread("%.2f", cpu), spread("%.2f", engines), spread("%.2f", ratio), spread("%.0f", alerts), spread("%.0f", events))
+		fmt.Printf("| %s | %s | %s | %s | %s | %s |\n", b.label(c), formatSpread("%.2f", cpu), formatSpread("%.2f", engines), formatSpread("%.2f", ratio), formatSpread("%.0f", alerts), formatSpread("%.0f", events))
 	}
 	if b.has(withNode) && b.has(withDetect) && b.has(withSM3) {
 		var floor []float64
 		for round, one := range costs[withNode] {
 			floor = append(floor, (costs[withSM3][round].cpu+one.engines)/costs[withDetect][round].cpu)
 		}
-		fmt.Printf("\nFloor for the node, (`detect` with SM3 + the store's engines) ÷ `detect`: %s\n", spread("%.2f", floor))
+		fmt.Printf("\nFloor for the node, (`detect` with SM3 + the store's engines) ÷ `detect`: %s\n", formatSpread("%.2f", floor))
 	}
 	return nil
 }
@@ -78,7 +78,7 @@ func (b *bench) replayRounds(ctx context.Context, order []string, costs map[stri
 			}
 			progress("replay, round %d: %s", round+1, c)
 			into := &costs[c][round]
-			err := readThrough(b.pcap)
+			err := warmPageCache(b.pcap)
 			switch {
 			case err != nil:
 			case c == withDetect, c == withSM3:
@@ -105,8 +105,8 @@ func (b *bench) replayRounds(ctx context.Context, order []string, costs map[stri
 	return context.Cause(ctx)
 }
 
-// readThrough brings a file into the kernel's cache, or the contestant that reads it first would pay for the disk.
-func readThrough(path string) error {
+// warmPageCache brings a file into the kernel's cache, or the contestant that reads it first would pay for the disk.
+func warmPageCache(path string) error {
 	f, err := os.Open(path)
 	if err != nil {
 		return err
@@ -132,7 +132,7 @@ func (b *bench) replayNode(ctx context.Context, builtin bool) (finish func() (co
 	}
 	ended := time.Now()
 	if err == nil {
-		err = n.untilIdle(ctx)
+		err = n.waitUntilIdle(ctx)
 	}
 	if err != nil {
 		n.close()
@@ -140,9 +140,9 @@ func (b *bench) replayNode(ctx context.Context, builtin bool) (finish func() (co
 	}
 	return func() (cost, error) {
 		defer n.close()
-		task.Sleep(ctx, storeHold-time.Since(ended))
+		task.Sleep(ctx, storeFlushWait-time.Since(ended))
 		var s nodeStatus
-		if err := n.until(ctx, "its events were stored", time.Second, func() bool {
+		if err := n.waitUntil(ctx, "its events were stored", time.Second, func() bool {
 			var err error
 			s, err = n.status(ctx)
 			return err == nil && s.Events.Classes[0].Waiting == 0
@@ -150,7 +150,7 @@ func (b *bench) replayNode(ctx context.Context, builtin bool) (finish func() (co
 			return cost{}, err
 		}
 		ownNow, enginesNow := n.cpu()
-		found, err := n.searchable(ctx)
+		found, err := n.countSearchable(ctx)
 		if stored := s.Events.Classes[0].Stored; err == nil && (found != s.Events.Taken || stored != found || s.shed() > 0) {
 			err = fmt.Errorf("the node took %d events, stored %d and finds %d; it shed %d events and alerts", s.Events.Taken, stored, found, s.shed())
 		}
@@ -158,8 +158,8 @@ func (b *bench) replayNode(ctx context.Context, builtin bool) (finish func() (co
 	}, nil
 }
 
-// detect prepares `fengsui detect` with a node's settings. Its EVE goes to a file in dir, which the caller closes.
-func (b *bench) detect(ctx context.Context, dir string, args ...string) (*exec.Cmd, *os.File, error) {
+// detectCommand prepares `fengsui detect` with a node's settings. Its EVE goes to a file in dir, which the caller closes.
+func (b *bench) detectCommand(ctx context.Context, dir string, args ...string) (*exec.Cmd, *os.File, error) {
 	eve, err := os.Create(filepath.Join(dir, "eve.json"))
 	cmd := exec.CommandContext(ctx, b.program, append([]string{
 		"detect", "--rules", b.rules, "--external-net", "any", "--checksum-validation=false", "--repair", "zero_length,vlan_mismatch,synack_first,one_direction,midstream", "--eve", "-",
@@ -183,7 +183,7 @@ func (b *bench) replayDetect(ctx context.Context, sm3 bool) (cost, error) {
 		}
 		args = append(args, "--indicators", list)
 	}
-	cmd, eve, err := b.detect(ctx, dir, args...)
+	cmd, eve, err := b.detectCommand(ctx, dir, args...)
 	if err != nil {
 		return cost{}, err
 	}
@@ -202,17 +202,17 @@ func (b *bench) replayDetect(ctx context.Context, sm3 bool) (cost, error) {
 	if err != nil {
 		return cost{}, err
 	}
-	err = p.until(ctx, "its rules were loaded", 20*time.Millisecond, func() bool {
+	err = p.waitUntil(ctx, "its rules were loaded", 20*time.Millisecond, func() bool {
 		unread, err := unix.IoctlGetInt(int(empty.Fd()), unix.TIOCINQ)
 		return err == nil && unread == 0
 	})
 	if err == nil {
-		err = p.untilIdle(ctx)
+		err = p.waitUntilIdle(ctx)
 	}
 	loading, _ := p.cpu()
 	err = errors.Join(err, feed.Close())
 	all, waitErr := p.wait()
-	return cost{cpu: all - loading, alerts: lastNumber(p.said(), ", alerts")}, errors.Join(err, waitErr)
+	return cost{cpu: all - loading, alerts: lastNumber(p.readLog(), ", alerts")}, errors.Join(err, waitErr)
 }
 
 func copyHeader(to io.Writer, pcap string) error {
@@ -238,7 +238,7 @@ func (b *bench) replaySuricata(ctx context.Context) (cost, error) {
 	}
 	loading, _ := p.cpu()
 	all := loading
-	err = p.untilSaid(ctx, "pcap: read ", func() {
+	err = p.waitForLog(ctx, "pcap: read ", func() {
 		own, _ := p.cpu()
 		all = max(all, own) // 0 once it has ended
 	})

@@ -27,7 +27,7 @@ type sender struct {
 }
 
 // newSender reads the first frames of a classic pcap, at most so many.
-func newSender(path string, most int) (*sender, error) {
+func newSender(path string, maxFrames int) (*sender, error) {
 	data, err := os.ReadFile(path)
 	if err != nil {
 		return nil, err
@@ -37,7 +37,7 @@ func newSender(path string, most int) (*sender, error) {
 		return nil, fmt.Errorf("%s is no little-endian pcap of Ethernet: convert it with editcap -F pcap", path)
 	}
 	s := &sender{mtu: 1500}
-	for at := pcapHeaderBytes; at < len(data) && len(s.frames) < most; {
+	for at := pcapHeaderBytes; at < len(data) && len(s.frames) < maxFrames; {
 		if len(data)-at < 16 || int64(le.Uint32(data[at+8:])) > int64(len(data)-at-16) {
 			return nil, fmt.Errorf("%s is cut off in the packet at byte %d", path, at)
 		}
@@ -53,22 +53,22 @@ func newSender(path string, most int) (*sender, error) {
 	return s, nil
 }
 
-// sent is how fast packets left.
-type sent struct{ packets, mbits float64 } // a second
+// sendRate is how fast packets left.
+type sendRate struct{ packets, mbits float64 } // a second
 
 // send sends so many packets at a rate, or as fast as it can if that is 0.
-func (s *sender) send(ctx context.Context, link string, packets int, rate float64) (sent, error) {
+func (s *sender) send(ctx context.Context, link string, packets int, rate float64) (sendRate, error) {
 	ifc, err := net.InterfaceByName(link)
 	if err != nil {
-		return sent{}, err
+		return sendRate{}, err
 	}
 	fd, err := unix.Socket(unix.AF_PACKET, unix.SOCK_RAW|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
-		return sent{}, fmt.Errorf("open a packet socket: %w", err)
+		return sendRate{}, fmt.Errorf("open a packet socket: %w", err)
 	}
 	defer func() { _ = unix.Close(fd) }()
 	if err := unix.Bind(fd, &unix.SockaddrLinklayer{Ifindex: ifc.Index}); err != nil {
-		return sent{}, fmt.Errorf("bind to %s: %w", link, err)
+		return sendRate{}, fmt.Errorf("bind to %s: %w", link, err)
 	}
 	var frame []byte
 	size, began := 0, time.Now()
@@ -79,23 +79,23 @@ func (s *sender) send(ctx context.Context, link string, packets int, rate float6
 		if i%64 == 0 && rate > 0 {
 			time.Sleep(time.Duration(float64(i)/rate*float64(time.Second)) - time.Since(began))
 			if ctx.Err() != nil {
-				return sent{}, context.Cause(ctx)
+				return sendRate{}, context.Cause(ctx)
 			}
 		}
 		frame = append(frame[:0], s.frames[i%len(s.frames)]...)
 		readdress(frame, s.pass*257)
 		if _, err := unix.Write(fd, frame); err != nil {
-			return sent{}, fmt.Errorf("send packet %d of %d bytes on %s: %w", i, len(frame), link, err)
+			return sendRate{}, fmt.Errorf("send packet %d of %d bytes on %s: %w", i, len(frame), link, err)
 		}
 		size += len(frame)
 	}
 	took := time.Since(began).Seconds()
-	return sent{float64(packets) / took, float64(size) * 8 / 1e6 / took}, nil
+	return sendRate{float64(packets) / took, float64(size) * 8 / 1e6 / took}, nil
 }
 
 // readdress changes the last two bytes of the outer unicast addresses, and the checksums with them. Sent unchanged a second time, a flow would be taken for
 // retransmissions and not be inspected.
-func readdress(frame []byte, by uint16) {
+func readdress(frame []byte, delta uint16) {
 	be := binary.BigEndian
 	at := ethernetBytes
 	for len(frame) >= at+4 && (be.Uint16(frame[at-2:]) == 0x8100 || be.Uint16(frame[at-2:]) == 0x88a8) {
@@ -131,9 +131,9 @@ func readdress(frame []byte, by uint16) {
 		}
 		low := address[len(address)-2:]
 		old := be.Uint16(low)
-		be.PutUint16(low, old+by)
+		be.PutUint16(low, old+delta)
 		for _, sum := range sums { // RFC 1624
-			n := uint32(^be.Uint16(sum)) + uint32(^old) + uint32(old+by)
+			n := uint32(^be.Uint16(sum)) + uint32(^old) + uint32(old+delta)
 			n = n&0xffff + n>>16
 			be.PutUint16(sum, ^uint16(n+n>>16))
 		}

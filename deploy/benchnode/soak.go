@@ -22,11 +22,11 @@ import (
 )
 
 const (
-	soakOut, soakIn = "send0", "capture0"
-	soakSyslog      = "127.0.0.1:5514" // free: the namespace is ours
-	packetsALine    = 100
-	soakSamples     = 120
-	accountWithin   = 2 * time.Minute
+	soakOut, soakIn    = "send0", "capture0"
+	soakSyslog         = "127.0.0.1:5514" // free: the namespace is ours
+	packetsPerLogLine  = 100
+	soakSamples        = 120
+	packetCountTimeout = 2 * time.Minute
 )
 
 type soakOptions struct {
@@ -87,9 +87,9 @@ func (b *bench) runSoak(ctx context.Context) error {
 		return err
 	}
 	fmt.Printf("%s at %.0f packets/s (%.1f Mbit/s) on %d cores, %d passes with new addresses.\n\n", b.soak.length, rate.packets, rate.mbits, runtime.NumCPU(), s.pass)
-	table, growing := judgeGrowth(samples, soakBounds, b.soak.slack)
+	table, growing := evaluateGrowth(samples, soakBounds, b.soak.slack)
 	fmt.Println(table)
-	return errors.Join(growing, n.checkAccount(ctx, uint64(packets)), n.checkEvidence(ctx, first), n.checkCable(ctx))
+	return errors.Join(growing, n.checkPacketCounts(ctx, uint64(packets)), n.checkEvidence(ctx, first), n.checkCable(ctx))
 }
 
 // soakSender reads a capture, or those of a directory one after the other.
@@ -114,7 +114,7 @@ func soakSender(path string) (*sender, error) {
 }
 
 // feed sends packets and logs. Meanwhile it takes samples, and calls sampled after each.
-func (b *bench) feed(ctx context.Context, n *node, s *sender, packets int, sampled func()) (rate sent, samples []sample, err error) {
+func (b *bench) feed(ctx context.Context, n *node, s *sender, packets int, sampled func()) (rate sendRate, samples []sample, err error) {
 	group, ctx := errgroup.WithContext(ctx)
 	sending, done := context.WithCancel(ctx)
 	defer done()
@@ -123,7 +123,9 @@ func (b *bench) feed(ctx context.Context, n *node, s *sender, packets int, sampl
 		rate, err = s.send(ctx, soakOut, packets, b.soak.rate)
 		return err
 	})
-	group.Go(func() error { return sendLogs(sending, time.Duration(packetsALine/b.soak.rate*float64(time.Second))) })
+	group.Go(func() error {
+		return sendLogs(sending, time.Duration(packetsPerLogLine/b.soak.rate*float64(time.Second)))
+	})
 	group.Go(func() error {
 		for began := time.Now(); task.Sleep(sending, b.soak.length/soakSamples); {
 			select {
@@ -164,14 +166,14 @@ func sendLogs(ctx context.Context, every time.Duration) error {
 	return nil
 }
 
-// checkAccount wants every packet that was sent to be read or dropped, and the node to have done the work.
-func (n *node) checkAccount(ctx context.Context, packets uint64) error {
+// checkPacketCounts wants every packet that was sent to be read or dropped, and the node to have done the work.
+func (n *node) checkPacketCounts(ctx context.Context, packets uint64) error {
 	var s nodeStatus
 	var err error
 	began := time.Now()
-	waitErr := n.until(ctx, "it had counted the packets", time.Second, func() bool {
+	waitErr := n.waitUntil(ctx, "it had counted the packets", time.Second, func() bool {
 		s, err = n.status(ctx)
-		return err == nil && len(s.Capture) == 1 && s.Capture[0].Packets+s.Capture[0].Dropped >= packets || time.Since(began) > accountWithin
+		return err == nil && len(s.Capture) == 1 && s.Capture[0].Packets+s.Capture[0].Dropped >= packets || time.Since(began) > packetCountTimeout
 	})
 	if err := cmp.Or(waitErr, err); err != nil {
 		return err

@@ -122,7 +122,7 @@ func (s *suricata) start(ctx context.Context, dir string, args ...string) (*proc
 	if err != nil {
 		return nil, err
 	}
-	if err := p.untilSaid(ctx, "Engine started", nil); err != nil {
+	if err := p.waitForLog(ctx, "Engine started", nil); err != nil {
 		p.stop()
 		return nil, err
 	}
