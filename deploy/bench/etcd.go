@@ -15,7 +15,8 @@ import (
 
 const etcdConnections = 8
 
-// runEtcd starts three members with their defaults, which flush every commit, and writes to the leader, as our clients do.
+// runEtcd starts three members with their default settings, which sync every commit, and writes to the leader, as
+// Fengsui's clients do.
 func runEtcd(ctx context.Context, heat workload.Heat) (workload.Figures, error) {
 	address := func(member, port int) string { return fmt.Sprintf("http://127.0.44.%d:%d", 1+member, port) }
 	const clientPort, peerPort = 23790, 23800

@@ -21,10 +21,12 @@ import (
 
 const stream = "records"
 
-// runJetStream joins servers as leaf → hub (→ hub). Each has a domain and a stream in files, which has the stream below as its source: that is how a hub gathers
-// many leaves. Nothing is encrypted. All of it ends with the process.
+// runJetStream connects servers as leaf → hub (→ hub). Each has a domain and a file-backed stream whose source is the
+// stream below, which is how a hub collects from many leaves. Nothing is encrypted. The servers stop when the process
+// exits.
 //
-// Tuned, it mirrors, which takes a stream for every leaf, and acknowledges before it writes, so that a killed server loses records.
+// The tuned variant uses mirrors, which need one stream per leaf, and acknowledges before it writes, so a killed server
+// loses records.
 func runJetStream(ctx context.Context, heat workload.Heat, who string) (workload.Figures, error) {
 	var chain workload.Chain
 	tiers := make([]jetstream.JetStream, heat.Hops+1)
@@ -65,7 +67,7 @@ func runJetStream(ctx context.Context, heat workload.Heat, who string) (workload
 	if err != nil {
 		return nil, err
 	}
-	chain.Send = func(record []byte, _ bool) error { // a stream knows no urgency
+	chain.Send = func(record []byte, _ bool) error { // JetStream has no priorities
 		_, err := tiers[0].PublishAsync(stream, record, jetstream.WithStallWait(time.Minute))
 		return err
 	}
@@ -74,12 +76,13 @@ func runJetStream(ctx context.Context, heat workload.Heat, who string) (workload
 
 func domain(tier int) string { return fmt.Sprint("tier", tier) }
 
-// serve starts a server as the leaf of a hub, if there is one, and returns its client and the address for its own leaves.
+// serve starts a server, as a leaf of hub unless hub is empty. It returns a client and the address for the server's own
+// leaves.
 func serve(ctx context.Context, name, hub string, syncAlways bool) (js jetstream.JetStream, leaves string, err error) {
 	o := &server.Options{
 		ServerName: name, Host: "127.0.0.1", Port: server.RANDOM_PORT, NoSigs: true,
 		JetStream: true, JetStreamDomain: name, StoreDir: filepath.Join(os.TempDir(), name), SyncAlways: syncAlways,
-		LeafNode: server.LeafNodeOpts{Host: "127.0.0.1", Port: server.RANDOM_PORT, NoAdvertise: true}, // or a leaf dials round the cut
+		LeafNode: server.LeafNodeOpts{Host: "127.0.0.1", Port: server.RANDOM_PORT, NoAdvertise: true}, // otherwise a leaf would bypass the cut relay
 	}
 	if hub != "" {
 		o.LeafNode.Remotes = []*server.RemoteLeafOpts{{URLs: []*url.URL{{Scheme: "nats-leaf", Host: hub}}}}
@@ -104,7 +107,7 @@ func serve(ctx context.Context, name, hub string, syncAlways bool) (js jetstream
 	return js, fmt.Sprintf("127.0.0.1:%d", o.LeafNode.Port), err
 }
 
-// line is a TCP relay that can be cut.
+// line is a TCP relay that can be cut, to simulate a link outage.
 type line struct {
 	target string
 

@@ -1,6 +1,8 @@
-// Command bench runs Fengsui, NATS JetStream and etcd by turns over one course (package workload) and prints the table of docs/benchmarks.md.
+// Command bench runs Fengsui, NATS JetStream and etcd in turn on the same workload (package workload), and prints the
+// table of docs/benchmarks.md.
 //
-// It is a module of its own, so that the peers never become dependencies of the product. `make bench-peers` builds what it needs.
+// It is a separate module, so that the compared systems never become dependencies of the product. `make bench-peers`
+// builds its prerequisites.
 package main
 
 import (
@@ -18,7 +20,7 @@ import (
 	"fengsui/deploy/workload"
 )
 
-// The contestants.
+// The systems that are compared.
 const (
 	ours      = "Fengsui"
 	jetStream = "JetStream"
@@ -27,10 +29,10 @@ const (
 	etcd      = "etcd"
 )
 
-// row is a line of the table: one figure of ours beside a peer's.
+// row is a row of the table, which compares one metric (figure) of Fengsui and a peer.
 type row struct{ title, figure, peer string }
 
-// event is a heat and what is told of it.
+// event is one benchmark: a run configuration (heat) and the table rows that report its results.
 type event struct {
 	title string
 	heat  workload.Heat
@@ -60,7 +62,7 @@ func events(part, cut time.Duration) []event {
 			{"p99 of urgent records meanwhile, ms", "p99", jetStream},
 			{"peak memory, MB", "memory", jetStream},
 		}},
-		// JetStream waits the longer the longer the link was away: one length alone would tell half of it.
+		// JetStream's reconnect delay grows with the outage, so one outage length alone would be misleading.
 		{fmt.Sprintf("outage of %v at 20 000/s", cut/3), workload.Heat{Hops: 1, Cut: true, Time: cut / 3}, []row{
 			{"seconds to the first record", "first", jetStream},
 			{"effective catch-up, records a second", "catch-up", jetStream},
@@ -69,7 +71,7 @@ func events(part, cut time.Duration) []event {
 	}
 }
 
-// twoHops keeps only the rows for two hops, and of them those that take seconds.
+// twoHops keeps only the two-hop benchmark, without the slow SyncAlways rows.
 func twoHops(all []event) []event {
 	e := all[slices.IndexFunc(all, func(e event) bool { return e.heat.Hops == 2 })]
 	e.rows = slices.DeleteFunc(slices.Clone(e.rows), func(r row) bool { return r.peer == synced })
@@ -99,8 +101,8 @@ func main() {
 	}
 }
 
-// compare runs every event, the contestants by turns so that the machine's other work falls on all of them. A cell is a median with its range;
-// that of a ratio is over the rounds.
+// compare runs every benchmark. The systems take turns, so that other load on the machine affects all of them equally.
+// Each table cell is a median with its range. The range of a ratio is taken over the rounds.
 func compare(nodes string, rounds int, events []event) error {
 	fmt.Println("| | | Fengsui | peer | | Fengsui ÷ peer |\n|---|---|--:|--:|---|--:|")
 	for _, e := range events {
@@ -136,7 +138,7 @@ func compare(nodes string, rounds int, events []event) error {
 	return nil
 }
 
-// start runs one heat in a process and a directory of its own.
+// start performs one benchmark run in its own process and temporary directory.
 func start(cmd *exec.Cmd, heat workload.Heat) (figures workload.Figures, err error) {
 	text, err := json.Marshal(heat)
 	if err != nil {
@@ -155,7 +157,7 @@ func start(cmd *exec.Cmd, heat workload.Heat) (figures workload.Figures, err err
 	return figures, err
 }
 
-// contend is this program as one of the peers.
+// contend runs the workload in this process, on the peer system named by who. text is the workload.Heat as JSON.
 func contend(who, text string) error {
 	var heat workload.Heat
 	err := json.Unmarshal([]byte(text), &heat)

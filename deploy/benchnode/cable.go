@@ -12,7 +12,8 @@ import (
 	"time"
 )
 
-// checkCable ends the soak with a pulled cable, which must show everywhere, and plugs it in again.
+// checkCable ends the soak test by taking the capture link down. It checks that status, health and alerts report this,
+// and that they recover when the link is back.
 func (n *node) checkCable(ctx context.Context) error {
 	state := func(want string) func() bool {
 		return func() bool {
@@ -45,7 +46,7 @@ func (n *node) checkCable(ctx context.Context) error {
 func (n *node) isCaptureUnhealthy(ctx context.Context) bool {
 	type finding struct{ Evidence struct{ EN string } }
 	var report struct{ Findings []finding }
-	out, _ := exec.CommandContext(ctx, n.program, "--data", n.data, "node", "doctor", "--json").Output() // it fails whenever something is missing
+	out, _ := exec.CommandContext(ctx, n.program, "--data", n.data, "node", "doctor", "--json").Output() // the command fails whenever it has a finding
 	return json.Unmarshal(out, &report) == nil && slices.ContainsFunc(report.Findings, func(f finding) bool {
 		return strings.Contains(f.Evidence.EN, "capture: "+soakIn) && strings.Contains(f.Evidence.EN, "no carrier")
 	})
@@ -58,6 +59,6 @@ func (n *node) reportsNoTraffic(ctx context.Context) bool {
 }
 
 func (n *node) countCableAlerts(ctx context.Context) int {
-	alerts, _ := n.alerts(ctx, `rule.id:"capture-no-traffic"`) // asked again
+	alerts, _ := n.alerts(ctx, `rule.id:"capture-no-traffic"`) // the caller retries
 	return len(alerts)
 }

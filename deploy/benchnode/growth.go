@@ -19,12 +19,12 @@ const (
 	nodeMemory  = "memory of the node"
 	childMemory = "memory of its children"
 
-	// Flat is growth from the third quarter to the last of at most a twentieth and these bytes.
+	// A size counts as flat if it grows from the third quarter to the last by at most 5% plus this many bytes.
 	memorySlack = 32 * mib
 	fileSlack   = mib
 )
 
-// sample has the bytes of memory, and of each file or folder of the data directory, at one time.
+// sample holds the memory use, and the size of each top-level entry of the data directory, at one time, in bytes.
 type sample map[string]int64
 
 func (n *node) sample() sample {
@@ -43,9 +43,10 @@ func (n *node) sample() sample {
 	return s
 }
 
-// evaluateGrowth makes a table of the samples. Each thing must be flat in the second half, and what has a bound must keep it. Medians are compared, because
-// memory and journals rise and fall. A bound may be passed by a quarter: quotas are enforced between writes, and files grow in steps. A run with
-// slack is too short to reach the bounds, so what has one may still grow.
+// evaluateGrowth returns a table of the samples, and an error unless every size is flat in the second half and within
+// its bound, if it has one. It compares medians, because memory and journals fluctuate. A bound may be exceeded by a
+// quarter, because quotas are enforced between writes and files grow in steps. A run with slack above 1 is too short to
+// reach the bounds, so bounded sizes may still grow.
 func evaluateGrowth(samples []sample, bounds map[string]int64, slack int64) (string, error) {
 	if len(samples) < 8 {
 		return "", fmt.Errorf("%d samples are too few to judge", len(samples))
@@ -87,7 +88,8 @@ func evaluateGrowth(samples []sample, bounds map[string]int64, slack int64) (str
 	return table, errors.Join(errs...)
 }
 
-// hasNoNewPeak tells that a thing which fills and empties gets no larger in the last quarter than in the two before.
+// hasNoNewPeak reports whether a fluctuating size peaks no higher in the last quarter than in the two quarters before
+// it.
 func hasNoNewPeak(samples []sample, name string, allowed int64) bool {
 	peak := func(part []sample) (largest int64) {
 		for _, s := range part {

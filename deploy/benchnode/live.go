@@ -12,29 +12,30 @@ import (
 )
 
 const (
-	ringBytes = 32 << 20 // of Fengsui by default; Suricata gets as much
+	ringBytes = 32 << 20 // Fengsui's default; Suricata gets the same
 	rateStep  = 1.1
 	rateMin   = 1000.0
-	// countTimeout is how long a contestant may take to account for a trial's packets. Suricata's counters are up to 4 seconds old.
+	// countTimeout is how long a contestant may take to account for a trial's packets. Suricata's counters are up to 4
+	// seconds old.
 	countTimeout = 20 * time.Second
 )
 
-// counters are a contestant's, since its start.
+// counters holds a contestant's counters since its start.
 type counters struct {
 	read, dropped uint64 // packets
 	shed          uint64 // events and alerts
 }
 
-// liveTarget is a contestant on a link of its own. It runs through all rounds.
+// liveTarget is a contestant (a program under test) that captures on its own link. It keeps running through all rounds.
 type liveTarget struct {
 	*process
 	name, link string
 	count      func() (counters, error)
-	check      func() error // after the last round; may be nil
+	check      func() error // called after the last round; may be nil
 
-	rate           float64 // where the next search begins
+	rate           float64 // starting rate of the next search
 	packets, mbits []float64
-	limited        bool // by the sender, in some round
+	limited        bool // the sender was the bottleneck in some round
 }
 
 // live finds the highest rate at which each contestant loses nothing.
@@ -45,7 +46,7 @@ func (b *bench) live(ctx context.Context) error {
 	}
 	var all []*liveTarget
 	for i, c := range []string{withNode, withBuiltin, withDetect, withSuricata} {
-		// One node is enough here, and the time is short: that with built-in detection, unless it was not asked for.
+		// To save time, only one node runs: the one with built-in detection, if it was selected.
 		if !b.has(c) || c == withSuricata && b.suricata == nil || c == withNode && b.has(withBuiltin) {
 			continue
 		}
@@ -87,8 +88,9 @@ func (b *bench) live(ctx context.Context) error {
 	return nil
 }
 
-// highestRate steps up from a rate until a trial loses something, or down until one does not. From 0 it begins with what is kept of the sender's full speed.
-// A trial returns the share that was kept. limited means that the sender could go no faster.
+// highestRate raises the rate in steps until a trial loses packets, or lowers it until a trial does not. If rate is 0,
+// it starts from the rate that is captured at the sender's full speed. trial returns the fraction that was captured.
+// limited means that the sender could go no faster.
 func highestRate(rate float64, trial func(rate float64) (sendRate, float64, error)) (best sendRate, limited bool, err error) {
 	for lost := false; ; {
 		got, captured, err := trial(rate)
@@ -113,7 +115,8 @@ func highestRate(rate float64, trial func(rate float64) (sendRate, float64, erro
 	}
 }
 
-// trial sends once, and returns the share of the packets that was kept; it is below 1 also when events or alerts were shed.
+// trial sends the packets once and returns the fraction that was captured. The fraction is also below 1 if events or
+// alerts were shed.
 func (l *liveTarget) trial(ctx context.Context, s *sender, packets int, rate float64) (got sendRate, captured float64, err error) {
 	before, err := l.count()
 	if err != nil {
@@ -139,7 +142,7 @@ func (l *liveTarget) trial(ctx context.Context, s *sender, packets int, rate flo
 	return got, captured, err
 }
 
-// listen makes a veth pair, and starts a contestant on one end of it.
+// listen creates a veth pair and starts a contestant on one end.
 func (b *bench) listen(ctx context.Context, contestant, number string, mtu int) (*liveTarget, error) {
 	l, in := &liveTarget{name: contestant, link: "send" + number}, "capture"+number
 	if err := addVeth(ctx, l.link, in, mtu); err != nil {
@@ -170,7 +173,7 @@ func addVeth(ctx context.Context, out, in string, mtu int) error {
 	if err := ip(ctx, "link", "add", out, "type", "veth", "peer", "name", in); err != nil {
 		return err
 	}
-	for _, end := range []string{out, in} { // without an address it sends nothing of its own
+	for _, end := range []string{out, in} { // without an address, the interface sends no packets of its own
 		if err := ip(ctx, "link", "set", end, "mtu", strconv.Itoa(mtu), "addrgenmode", "none"); err != nil {
 			return err
 		}
@@ -231,7 +234,7 @@ func (b *bench) listenNode(ctx context.Context, l *liveTarget, in string) error 
 		}
 		return c, err
 	}
-	l.check = func() error { // flows go on timing out, so there may be more
+	l.check = func() error { // flows keep timing out, so the search may find more
 		s, err := n.status(ctx)
 		if err != nil {
 			return err

@@ -1,9 +1,11 @@
 //go:build linux
 
-// Command benchnode measures a whole node beside `fengsui detect` and Suricata: the CPU time for a replayed capture, and the highest rate of live traffic
-// without loss. It drives the built programs from outside, and prints Markdown. `make bench-node` runs it.
+// Command benchnode compares a whole node with `fengsui detect` and Suricata, which it calls contestants. It measures
+// the CPU time for a replayed capture, and the highest rate of live traffic without loss. It runs the built programs as
+// subprocesses and prints Markdown. `make bench-node` runs it.
 //
-// The part soak (`make soak-node`) runs a node alone for a long time, and fails unless its memory and files stop growing.
+// The soak test (`make soak-node`) runs a node alone for a long time, and fails unless its memory and files stop
+// growing.
 package main
 
 import (
@@ -22,7 +24,7 @@ import (
 	"time"
 )
 
-// The contestants, as -contestants names them.
+// The programs under test, by their names in -contestants.
 const (
 	withDetect   = "detect"
 	withSM3      = "sm3" // detect that also hashes files with SM3, as a node does; replay only
@@ -31,15 +33,16 @@ const (
 	withSuricata = "suricata"
 )
 
-// inNamespaceEnv is set for the copy of this program that runs in its own network namespace.
+// inNamespaceEnv is the environment variable that marks the copy of this program that runs in its own network
+// namespace.
 const inNamespaceEnv = "BENCHNODE_IN_NAMESPACE"
 
-// bench is what all parts share.
+// bench holds the options and state that all measurements share.
 type bench struct {
 	program, pcap, rules string
 	rounds, livePackets  int
 	parts, contestants   []string
-	suricata             *suricata // nil: not measured
+	suricata             *suricata // nil if Suricata is not measured
 	dir                  string
 	soak                 soakOptions
 }
@@ -143,7 +146,7 @@ func parseChoices(name, list string, known []string) ([]string, error) {
 
 func (b *bench) has(contestant string) bool { return slices.Contains(b.contestants, contestant) }
 
-// label names a contestant in the tables.
+// label returns a contestant's name in the tables.
 func (b *bench) label(contestant string) string {
 	switch contestant {
 	case withDetect:
@@ -158,7 +161,8 @@ func (b *bench) label(contestant string) string {
 	return "Suricata " + b.suricata.version + ", full EVE"
 }
 
-// runInNamespace starts this program again where no packet can reach a real interface. The namespace and its links end with the process.
+// runInNamespace runs this program again in a new network namespace, where no packet can reach a real interface. The
+// namespace and its links are removed when the process exits.
 func runInNamespace(ctx context.Context) error {
 	self, err := os.Executable()
 	if err != nil {
@@ -174,7 +178,7 @@ func runInNamespace(ctx context.Context) error {
 	return cmd.Wait()
 }
 
-// formatSpread writes the median and the range of some figures, each in a format.
+// formatSpread formats the median and the range of values, using format for each number.
 func formatSpread(format string, values []float64) string {
 	if len(values) == 0 {
 		return ""

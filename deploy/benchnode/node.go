@@ -15,13 +15,13 @@ import (
 	"time"
 )
 
-// node is a site of one node, new and with the rules in force.
+// node is a newly initialized single-node site with the rules loaded.
 type node struct {
 	*process
 	program, data string
 }
 
-// nodeStatus is what is read of `node status --json`.
+// nodeStatus is the subset of `node status --json` that the benchmark uses.
 type nodeStatus struct {
 	Cluster struct {
 		IsLeader bool `json:"is_leader"`
@@ -40,7 +40,7 @@ type nodeStatus struct {
 	}
 }
 
-// shed counts the alerts and events that were given up.
+// shed returns the number of alerts and events dropped under load.
 func (s *nodeStatus) shed() uint64 {
 	n := s.Pipeline.Shed
 	for _, count := range s.Events.Shed {
@@ -49,7 +49,8 @@ func (s *nodeStatus) shed() uint64 {
 	return n
 }
 
-// startNode takes further settings as KEY=VALUE, where a value may begin with DATA/ for the data directory.
+// startNode initializes and starts a node. Extra settings have the form KEY=VALUE, where the prefix DATA/ in a value
+// means the data directory.
 func (b *bench) startNode(ctx context.Context, builtin bool, settings ...string) (*node, error) {
 	data, err := os.MkdirTemp(b.dir, "node")
 	if err != nil {
@@ -59,7 +60,7 @@ func (b *bench) startNode(ctx context.Context, builtin bool, settings ...string)
 	if err != nil {
 		return nil, err
 	}
-	_ = free.Close() // only its port was wanted
+	_ = free.Close() // only needed to find a free port
 	n := &node{program: b.program, data: data}
 	args := []string{"node", "init", "--site", "440106", "--node", "n1", "--listen", free.LocalAddr().String(), "--builtin=" + strconv.FormatBool(builtin)}
 	for _, setting := range append([]string{"capture.external_net=any", "capture.checksum_validation=false"}, settings...) {
@@ -101,10 +102,10 @@ func (n *node) loadRules(ctx context.Context, rules string, builtin bool) error 
 
 func (n *node) close() {
 	n.stop()
-	_ = os.RemoveAll(n.data) // or with the benchmark's directory
+	_ = os.RemoveAll(n.data) // on failure it is removed with the benchmark's directory
 }
 
-// call runs a command against the node, and reads its JSON into answer unless that is nil.
+// call runs a command against the node, and decodes its JSON output into result unless that is nil.
 func (n *node) call(ctx context.Context, result any, args ...string) error {
 	if result != nil {
 		args = append(args, "--json")
@@ -124,7 +125,7 @@ func (n *node) status(ctx context.Context) (s nodeStatus, err error) {
 	return s, err
 }
 
-// nodeAlert is what is read of `alert list --json`.
+// nodeAlert is the subset of `alert list --json` that the benchmark uses.
 type nodeAlert struct {
 	ID, Msg  string
 	Detected time.Time
@@ -132,7 +133,7 @@ type nodeAlert struct {
 	Metadata struct{ Evidence []string }
 }
 
-// alerts returns the first hundred that match a query.
+// alerts returns the first 100 alerts that match a query.
 func (n *node) alerts(ctx context.Context, query string) (list []nodeAlert, err error) {
 	out, err := output(exec.CommandContext(ctx, n.program, "--data", n.data, "alert", "list", query, "--oldest", "--limit", "100", "--json"))
 	if err != nil {
@@ -148,7 +149,7 @@ func (n *node) alerts(ctx context.Context, query string) (list []nodeAlert, err 
 	return list, nil
 }
 
-// countSearchable counts the events that a search finds.
+// countSearchable returns the number of events that a search finds.
 func (n *node) countSearchable(ctx context.Context) (uint64, error) {
 	var answer struct{ Matched uint64 }
 	err := n.call(ctx, &answer, "query", "*", "--in", "events", "--count", "--strict")

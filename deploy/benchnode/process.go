@@ -18,19 +18,19 @@ import (
 )
 
 const (
-	ticksPerSecond = 100              // of /proc/PID/stat, on every processor that Go runs Linux on
-	waitTimeout    = 10 * time.Minute // for anything: Suricata may compile its rules for minutes
+	ticksPerSecond = 100              // unit of /proc/PID/stat on every Linux architecture that Go supports
+	waitTimeout    = 10 * time.Minute // for every wait; Suricata may take minutes to compile its rules
 )
 
-// process is a contestant that runs.
+// process is a running contestant.
 type process struct {
 	cmd   *exec.Cmd
-	log   string // the file with what it has said
+	log   string // path of the file with its output
 	ended chan struct{}
-	err   error // once it has ended
+	err   error // valid once ended is closed
 }
 
-// start runs cmd with its messages in a file of dir.
+// start starts cmd with its output in a log file in dir.
 func start(cmd *exec.Cmd, dir string) (*process, error) {
 	log, err := os.CreateTemp(dir, "log")
 	if err != nil {
@@ -46,7 +46,7 @@ func start(cmd *exec.Cmd, dir string) (*process, error) {
 		return nil, err
 	}
 	p := &process{cmd: cmd, log: log.Name(), ended: make(chan struct{})}
-	go func() { // stop and wait wait for it
+	go func() { // stop and wait join this goroutine
 		p.err = cmd.Wait()
 		close(p.ended)
 	}()
@@ -54,7 +54,7 @@ func start(cmd *exec.Cmd, dir string) (*process, error) {
 }
 
 func (p *process) readLog() string {
-	text, _ := os.ReadFile(p.log) // nothing yet is the same as nothing
+	text, _ := os.ReadFile(p.log) // an unreadable log counts as empty
 	return string(text)
 }
 
@@ -63,7 +63,7 @@ func (p *process) failure(err error) error {
 	return fmt.Errorf("%s: %w; it said last: %s", strings.Join(p.cmd.Args, " "), err, logText[max(0, len(logText)-500):])
 }
 
-// wait returns the CPU seconds of a process that ends by itself.
+// wait waits for the process to exit and returns its CPU seconds.
 func (p *process) wait() (float64, error) {
 	if <-p.ended; p.err != nil {
 		return 0, p.failure(p.err)
@@ -72,11 +72,11 @@ func (p *process) wait() (float64, error) {
 }
 
 func (p *process) stop() {
-	_ = p.cmd.Process.Signal(syscall.SIGTERM) // it may have ended
+	_ = p.cmd.Process.Signal(syscall.SIGTERM) // it may have exited already
 	<-p.ended
 }
 
-// waitUntil asks at intervals whether something has happened. It fails when the process ends before.
+// waitUntil polls until happened returns true. It fails if the process exits first.
 func (p *process) waitUntil(ctx context.Context, what string, every time.Duration, happened func() bool) error {
 	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
@@ -96,7 +96,7 @@ func (p *process) waitUntil(ctx context.Context, what string, every time.Duratio
 	return nil
 }
 
-// waitForLog waits for words among the process's messages. each, which may be nil, is called whenever it looks.
+// waitForLog waits until the process's log contains text. onPoll, if not nil, is called at each poll.
 func (p *process) waitForLog(ctx context.Context, text string, onPoll func()) error {
 	var read int64
 	return p.waitUntil(ctx, fmt.Sprintf("it said %q", text), 10*time.Millisecond, func() bool {
@@ -112,7 +112,7 @@ func (p *process) waitForLog(ctx context.Context, text string, onPoll func()) er
 	})
 }
 
-// waitUntilIdle waits until the process and its children have next to nothing to do.
+// waitUntilIdle waits until the process and its children use almost no CPU.
 func (p *process) waitUntilIdle(ctx context.Context) error {
 	const every, idle = 300 * time.Millisecond, 0.035
 	last := -1.0
@@ -124,11 +124,11 @@ func (p *process) waitUntilIdle(ctx context.Context) error {
 	})
 }
 
-// cpu returns the CPU seconds of the process, and those of its children, living or not.
+// cpu returns the CPU seconds of the process, and those of its running and exited children.
 func (p *process) cpu() (own, children float64) { return processCPU(strconv.Itoa(p.cmd.Process.Pid)) }
 
 func processCPU(pid string) (own, children float64) {
-	stat, _ := os.ReadFile("/proc/" + pid + "/stat") // one that has ended counts in its parent
+	stat, _ := os.ReadFile("/proc/" + pid + "/stat") // an exited process is counted in its parent
 	own, children = statCPU(stat)
 	for _, child := range childrenOf(pid) {
 		childOwn, descendants := processCPU(child)
@@ -146,9 +146,10 @@ func childrenOf(pid string) (children []string) {
 	return children
 }
 
-// processMemory returns the resident bytes of a process and of its descendants, without mapped files: the kernel takes those pages back as it needs them.
+// processMemory returns the resident bytes of a process and of its descendants. It excludes mapped files, whose pages
+// the kernel can reclaim.
 func processMemory(pid string) (own, children int64) {
-	status, _ := os.ReadFile("/proc/" + pid + "/status") // one that has ended holds nothing
+	status, _ := os.ReadFile("/proc/" + pid + "/status") // an exited process uses no memory
 	_, rest, _ := strings.Cut(string(status), "RssAnon:")
 	_, _ = fmt.Sscan(rest, &own)
 	for _, child := range childrenOf(pid) {
@@ -160,7 +161,7 @@ func processMemory(pid string) (own, children int64) {
 
 // statCPU reads utime and stime, and cutime and cstime, of /proc/PID/stat.
 func statCPU(stat []byte) (own, ended float64) {
-	fields := bytes.Fields(stat[bytes.LastIndexByte(stat, ')')+1:]) // the name may hold anything
+	fields := bytes.Fields(stat[bytes.LastIndexByte(stat, ')')+1:]) // the command name may contain any character
 	if len(fields) < 15 {
 		return 0, 0
 	}
@@ -171,7 +172,7 @@ func statCPU(stat []byte) (own, ended float64) {
 	return (ticks[0] + ticks[1]) / ticksPerSecond, (ticks[2] + ticks[3]) / ticksPerSecond
 }
 
-// output runs a short command.
+// output runs a short command and returns its standard output.
 func output(cmd *exec.Cmd) ([]byte, error) {
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr

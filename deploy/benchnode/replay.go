@@ -20,16 +20,16 @@ import (
 	"fengsui/federation/task"
 )
 
-// storeFlushWait is how long a node waits at least before it counts events as stored.
+// storeFlushWait is the minimum time to wait after a replay before a node's events count as stored.
 const storeFlushWait = 15 * time.Second
 
-// cost is what one replay took.
+// cost holds the measurements of one replay.
 type cost struct {
-	cpu, engines   float64 // seconds of all processes, and of the store's engines among them
+	cpu, engines   float64 // CPU seconds of all processes, and the share of the event store's engines
 	alerts, events uint64
 }
 
-// replay measures the CPU time for the capture. Every contestant is started anew in every round.
+// replay measures the CPU time for the capture. Every contestant is restarted for each round.
 func (b *bench) replay(ctx context.Context) error {
 	order := slices.DeleteFunc([]string{withNode, withBuiltin, withDetect, withSM3, withSuricata}, func(c string) bool {
 		return !b.has(c) || c == withSuricata && b.suricata == nil
@@ -105,7 +105,7 @@ func (b *bench) replayRounds(ctx context.Context, order []string, costs map[stri
 	return context.Cause(ctx)
 }
 
-// warmPageCache brings a file into the kernel's cache, or the contestant that reads it first would pay for the disk.
+// warmPageCache reads a file into the page cache, so that the first contestant does not pay for the disk reads.
 func warmPageCache(path string) error {
 	f, err := os.Open(path)
 	if err != nil {
@@ -116,7 +116,7 @@ func warmPageCache(path string) error {
 	return err
 }
 
-// replayNode replays the capture in a new node. finish waits until the events are stored, and ends the node.
+// replayNode replays the capture in a new node. finish waits until the events are stored, and stops the node.
 func (b *bench) replayNode(ctx context.Context, builtin bool) (finish func() (cost, error), err error) {
 	n, err := b.startNode(ctx, builtin)
 	if err != nil {
@@ -158,7 +158,8 @@ func (b *bench) replayNode(ctx context.Context, builtin bool) (finish func() (co
 	}, nil
 }
 
-// detectCommand prepares `fengsui detect` with a node's settings. Its EVE goes to a file in dir, which the caller closes.
+// detectCommand prepares `fengsui detect` with a node's settings. Its EVE output goes to a file in dir, which the
+// caller must close.
 func (b *bench) detectCommand(ctx context.Context, dir string, args ...string) (*exec.Cmd, *os.File, error) {
 	eve, err := os.Create(filepath.Join(dir, "eve.json"))
 	cmd := exec.CommandContext(ctx, b.program, append([]string{
@@ -168,7 +169,8 @@ func (b *bench) detectCommand(ctx context.Context, dir string, args ...string) (
 	return cmd, eve, err
 }
 
-// replayDetect gives detect an empty capture on a pipe before the real one: when it has read that, its rules are loaded.
+// replayDetect passes an empty capture on a pipe before the real one. Once detect has read the pipe, its rules are
+// known to be loaded.
 func (b *bench) replayDetect(ctx context.Context, sm3 bool) (cost, error) {
 	dir, err := os.MkdirTemp(b.dir, withDetect)
 	if err != nil {
@@ -176,7 +178,7 @@ func (b *bench) replayDetect(ctx context.Context, sm3 bool) (cost, error) {
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
 	args := []string{"--pcap", "-", "--pcap", b.pcap}
-	if sm3 { // detect computes it only for an indicator
+	if sm3 { // detect computes SM3 only if an indicator needs it
 		list := filepath.Join(dir, "indicators")
 		if err := os.WriteFile(list, []byte("sm3 "+strings.Repeat("5a", 32)+"\n"), 0o600); err != nil {
 			return cost{}, err
@@ -225,7 +227,8 @@ func copyHeader(to io.Writer, pcap string) error {
 	return err
 }
 
-// replaySuricata counts until Suricata says that it has read the capture: freeing its rules afterwards is no work on packets.
+// replaySuricata measures until Suricata logs that it has read the capture, because freeing its rules afterwards is not
+// packet processing.
 func (b *bench) replaySuricata(ctx context.Context) (cost, error) {
 	dir, err := os.MkdirTemp(b.dir, withSuricata)
 	if err != nil {
@@ -240,7 +243,7 @@ func (b *bench) replaySuricata(ctx context.Context) (cost, error) {
 	all := loading
 	err = p.waitForLog(ctx, "pcap: read ", func() {
 		own, _ := p.cpu()
-		all = max(all, own) // 0 once it has ended
+		all = max(all, own) // own is 0 after the process exits
 	})
 	_, waitErr := p.wait()
 	return cost{cpu: all - loading, alerts: suricataCounter(dir, "detect.alert")}, errors.Join(err, waitErr)

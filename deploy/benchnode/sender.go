@@ -16,17 +16,17 @@ import (
 const (
 	pcapHeaderBytes = 24
 	ethernetBytes   = 14
-	mtuMax          = 65535 // of a veth
+	mtuMax          = 65535 // the maximum for a veth
 )
 
-// sender puts the packets of a capture on a link.
+// sender transmits the packets of a capture on a link.
 type sender struct {
 	frames [][]byte
-	mtu    int    // that the longest needs
-	pass   uint16 // over the frames; each has addresses of its own
+	mtu    int    // needed for the longest frame
+	pass   uint16 // number of passes over the frames; each pass uses different addresses
 }
 
-// newSender reads the first frames of a classic pcap, at most so many.
+// newSender reads the first maxFrames frames of a classic pcap file.
 func newSender(path string, maxFrames int) (*sender, error) {
 	data, err := os.ReadFile(path)
 	if err != nil {
@@ -42,7 +42,7 @@ func newSender(path string, maxFrames int) (*sender, error) {
 			return nil, fmt.Errorf("%s is cut off in the packet at byte %d", path, at)
 		}
 		size := int(le.Uint32(data[at+8:]))
-		if size >= ethernetBytes+8 && size <= ethernetBytes+mtuMax { // no link carries the others
+		if size >= ethernetBytes+8 && size <= ethernetBytes+mtuMax { // other sizes cannot be sent on a link
 			s.frames, s.mtu = append(s.frames, data[at+16:][:size]), max(s.mtu, size-ethernetBytes)
 		}
 		at += 16 + size
@@ -53,10 +53,10 @@ func newSender(path string, maxFrames int) (*sender, error) {
 	return s, nil
 }
 
-// sendRate is how fast packets left.
-type sendRate struct{ packets, mbits float64 } // a second
+// sendRate is the rate at which packets were sent.
+type sendRate struct{ packets, mbits float64 } // per second
 
-// send sends so many packets at a rate, or as fast as it can if that is 0.
+// send sends the given number of packets at rate packets per second, or as fast as possible if rate is 0.
 func (s *sender) send(ctx context.Context, link string, packets int, rate float64) (sendRate, error) {
 	ifc, err := net.InterfaceByName(link)
 	if err != nil {
@@ -93,8 +93,8 @@ func (s *sender) send(ctx context.Context, link string, packets int, rate float6
 	return sendRate{float64(packets) / took, float64(size) * 8 / 1e6 / took}, nil
 }
 
-// readdress changes the last two bytes of the outer unicast addresses, and the checksums with them. Sent unchanged a second time, a flow would be taken for
-// retransmissions and not be inspected.
+// readdress adds delta to the last two bytes of the outer unicast addresses, and updates the checksums. A flow that was
+// sent again unchanged would look like retransmissions and would not be inspected.
 func readdress(frame []byte, delta uint16) {
 	be := binary.BigEndian
 	at := ethernetBytes

@@ -23,7 +23,7 @@ import (
 
 const (
 	soakOut, soakIn    = "send0", "capture0"
-	soakSyslog         = "127.0.0.1:5514" // free: the namespace is ours
+	soakSyslog         = "127.0.0.1:5514" // the port is free, because the network namespace is private
 	packetsPerLogLine  = 100
 	soakSamples        = 120
 	packetCountTimeout = 2 * time.Minute
@@ -43,25 +43,25 @@ var soakLimits = []string{
 	"limits.scenario_keys=2000", "limits.sigma_groups=500", "limits.rule_counters=2000", "limits.business_actors=1000", "limits.alert_groups=2000",
 }
 
-// soakBounds are of what grows by design until it reaches a limit, which takes about an hour.
+// soakBounds limits the data that grows by design until it reaches a limit, which takes about an hour.
 var soakBounds = map[string]int64{
 	"events":     256 * mib,
 	"evidence":   32 * mib,
 	"shelves.db": (16 + 16) * mib,
-	"archive":    (6 + 6) * mib, // the quota, and a new segment until the oldest has gone
+	"archive":    (6 + 6) * mib, // the quota, plus a new segment until the oldest is deleted
 	"store":      128 * mib,
 	"state":      96 * mib,               // records that are not yet archived
 	"raft":       (48 + 32 + 2*96) * mib, // the log, the reserve, and two snapshots
 }
 
-// runSoak sends traffic and logs to a whole node, and judges how it has grown.
+// runSoak sends traffic and logs to a whole node, and evaluates the growth of its memory and files.
 func (b *bench) runSoak(ctx context.Context) error {
 	s, err := soakSender(b.pcap)
 	if err != nil {
 		return err
 	}
-	// Else the kernel answers router advertisements in the capture, with packets that nobody has sent.
-	_ = os.WriteFile("/proc/sys/net/ipv6/conf/default/disable_ipv6", []byte("1"), 0o600) // absent without IPv6
+	// Otherwise the kernel answers router advertisements in the capture, and its packets distort the counts.
+	_ = os.WriteFile("/proc/sys/net/ipv6/conf/default/disable_ipv6", []byte("1"), 0o600) // the file is absent without IPv6
 	if err := addVeth(ctx, soakOut, soakIn, s.mtu); err != nil {
 		return err
 	}
@@ -79,7 +79,7 @@ func (b *bench) runSoak(ctx context.Context) error {
 	packets := int(b.soak.rate * b.soak.length.Seconds())
 	var first *nodeAlert
 	rate, samples, err := b.feed(ctx, n, s, packets, func() {
-		if first == nil { // at once: the archive's small quota soon deletes it from the ledger
+		if first == nil { // fetch it early, because the small archive quota soon removes it from the ledger
 			first = n.firstCritical(ctx)
 		}
 	})
@@ -92,7 +92,7 @@ func (b *bench) runSoak(ctx context.Context) error {
 	return errors.Join(growing, n.checkPacketCounts(ctx, uint64(packets)), n.checkEvidence(ctx, first), n.checkCable(ctx))
 }
 
-// soakSender reads a capture, or those of a directory one after the other.
+// soakSender reads one capture, or concatenates all captures in a directory.
 func soakSender(path string) (*sender, error) {
 	files, _ := filepath.Glob(filepath.Join(path, "*.pcap"))
 	if len(files) == 0 {
@@ -145,7 +145,7 @@ func (b *bench) feed(ctx context.Context, n *node, s *sender, packets int, sampl
 	return rate, samples, err
 }
 
-// sendLogs sends lines of SSH and web servers, each from an address of its own.
+// sendLogs sends SSH and web server log lines, each with a different client address.
 func sendLogs(ctx context.Context, every time.Duration) error {
 	conn, err := (&net.Dialer{}).DialContext(ctx, "udp", soakSyslog)
 	if err != nil {
@@ -166,7 +166,8 @@ func sendLogs(ctx context.Context, every time.Duration) error {
 	return nil
 }
 
-// checkPacketCounts wants every packet that was sent to be read or dropped, and the node to have done the work.
+// checkPacketCounts checks that every sent packet was read or dropped, and that the node read at least half of them and
+// some log lines.
 func (n *node) checkPacketCounts(ctx context.Context, packets uint64) error {
 	var s nodeStatus
 	var err error
@@ -193,11 +194,12 @@ func (n *node) checkPacketCounts(ctx context.Context, packets uint64) error {
 	return nil
 }
 
-// firstCritical returns the first critical alert of a flow; nil if there is none yet, or no answer.
+// firstCritical returns the first critical alert that belongs to a flow. It returns nil if there is none yet or the
+// query fails.
 func (n *node) firstCritical(ctx context.Context) *nodeAlert {
-	alerts, _ := n.alerts(ctx, "event.severity:>=critical") // asked again
+	alerts, _ := n.alerts(ctx, "event.severity:>=critical") // the caller retries
 	for _, a := range alerts {
-		if a.FlowID != 0 { // not of logs, nor of the node itself
+		if a.FlowID != 0 { // skip alerts from logs and about the node itself
 			return &a
 		}
 	}

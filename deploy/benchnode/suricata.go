@@ -20,13 +20,13 @@ import (
 
 // suricata is an installed Suricata, with the benchmark's rules and settings.
 type suricata struct {
-	program []string // with what must stand in front of it
+	program []string // the command, preceded by a dynamic loader if one is needed
 	env     []string
 	args    []string
 	version string
 }
 
-// suricataOutputs writes the events that `detect --eve` writes, and the counters every second.
+// suricataOutputs configures Suricata to write the same events as `detect --eve`, and its counters every second.
 const suricataOutputs = `%%YAML 1.1
 ---
 classification-file: %[1]s/classification.config
@@ -44,7 +44,8 @@ outputs:
       threads: no
 `
 
-// findSuricata takes what SURICATA names, a program or a whole Debian tree, or else the one on PATH. It returns nil if there is none and none was named.
+// findSuricata locates Suricata through $SURICATA, which names a program or a Debian root file system, or else on PATH.
+// It returns nil if $SURICATA is unset and Suricata is not on PATH.
 func findSuricata(ctx context.Context, b *bench) (*suricata, error) {
 	name, etc, s := os.Getenv("SURICATA"), "/etc/suricata", &suricata{}
 	if info, err := os.Stat(name); err == nil && info.IsDir() {
@@ -84,7 +85,7 @@ func findSuricata(ctx context.Context, b *bench) (*suricata, error) {
 	return s, errors.Join(os.WriteFile(rules, text, 0o600), os.WriteFile(outputs, fmt.Appendf(nil, suricataOutputs, etc), 0o600))
 }
 
-// ruleText returns a rule file, or all those of a .tar.gz in one text.
+// ruleText returns the contents of a rule file, or of all rule files in a .tar.gz.
 func ruleText(path string) ([]byte, error) {
 	content, err := os.ReadFile(path)
 	if err != nil || !strings.HasSuffix(path, ".tar.gz") {
@@ -116,7 +117,7 @@ func (s *suricata) command(ctx context.Context, args ...string) *exec.Cmd {
 	return cmd
 }
 
-// start returns when the rules are loaded. Suricata writes into dir.
+// start starts Suricata and waits until its rules are loaded. Suricata writes its logs to dir.
 func (s *suricata) start(ctx context.Context, dir string, args ...string) (*process, error) {
 	p, err := start(s.command(ctx, append(args, "-l", dir)...), dir)
 	if err != nil {
@@ -131,7 +132,7 @@ func (s *suricata) start(ctx context.Context, dir string, args ...string) (*proc
 
 // suricataCounter reads the latest value of a counter from the stats.log in dir.
 func suricataCounter(dir, name string) uint64 {
-	text, _ := os.ReadFile(filepath.Join(dir, "stats.log")) // it is not there at first
+	text, _ := os.ReadFile(filepath.Join(dir, "stats.log")) // the file does not exist at first
 	at := bytes.LastIndex(text, []byte("\n"+name+" "))
 	if at < 0 {
 		return 0
