@@ -35,8 +35,8 @@ var (
 	ErrSigner  = errors.New("the bundle's key is not trusted")
 )
 
-// versionForm keeps a version fit for file names, gossip and tables.
-var versionForm = regexp.MustCompile(`^[0-9A-Za-z][0-9A-Za-z.+-]{0,47}$`)
+// versionPattern keeps a version fit for file names, gossip and tables.
+var versionPattern = regexp.MustCompile(`^[0-9A-Za-z][0-9A-Za-z.+-]{0,47}$`)
 
 // Manifest says what a bundle holds.
 type Manifest struct {
@@ -67,7 +67,7 @@ func Open(r io.ReaderAt, size int64, trusted []string) (*Bundle, error) {
 		return nil, fmt.Errorf("%w: it is signed by %s", ErrSigner, b.Signer)
 	case b.Format != format:
 		return nil, fmt.Errorf("the bundle has format %d, this version reads %d: install its package instead", b.Format, format)
-	case !versionForm.MatchString(b.Version) || b.ProgramBytes <= 0 || b.ProgramBytes > BytesMax:
+	case !versionPattern.MatchString(b.Version) || b.ProgramBytes <= 0 || b.ProgramBytes > BytesMax:
 		return nil, fmt.Errorf("%w: its manifest names no version or no program", ErrDamaged)
 	case size-headBytes != b.Bytes:
 		return nil, fmt.Errorf("%w: it has %d bytes instead of %d", ErrDamaged, size, headBytes+b.Bytes)

@@ -40,7 +40,7 @@ func ArchOf(program []byte) (string, error) {
 
 // Make packs and signs a bundle.
 func Make(c Content, key *gmcrypto.PrivateKey) ([]byte, error) {
-	if !versionForm.MatchString(c.Version) {
+	if !versionPattern.MatchString(c.Version) {
 		return nil, fmt.Errorf("version %q: want at most 48 letters, digits and .+-, such as 0.3.0", c.Version)
 	}
 	files, err := c.files()
@@ -51,14 +51,14 @@ func Make(c Content, key *gmcrypto.PrivateKey) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("pack the bundle: %w", err)
 	}
-	return frame(key, label, archive, Manifest{
+	return prependManifest(key, label, archive, Manifest{
 		Format: format, Version: c.Version, Arch: c.Arch, Key: key.Public().Bytes(),
 		ProgramBytes: int64(len(c.Program)), Bytes: int64(len(archive)), Digest: gmcrypto.SM3(archive),
 	})
 }
 
-// frame puts the signed manifest in front of an archive.
-func frame(key *gmcrypto.PrivateKey, label gmcrypto.Label, archive []byte, fields any) ([]byte, error) {
+// prependManifest puts the signed manifest in front of an archive.
+func prependManifest(key *gmcrypto.PrivateKey, label gmcrypto.Label, archive []byte, fields any) ([]byte, error) {
 	manifest, err := json.Marshal(fields)
 	if err != nil {
 		return nil, fmt.Errorf("write the manifest: %w", err)

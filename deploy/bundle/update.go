@@ -60,7 +60,7 @@ func MakeUpdate(content []UpdateFile, created time.Time, key *gmcrypto.PrivateKe
 	if err != nil {
 		return nil, fmt.Errorf("pack the package: %w", err)
 	}
-	return frame(key, updateLabel, archive, updateManifest{Format: format, Created: created.UTC(), Key: key.Public().Bytes(), Digest: gmcrypto.SM3(archive)})
+	return prependManifest(key, updateLabel, archive, updateManifest{Format: format, Created: created.UTC(), Key: key.Public().Bytes(), Digest: gmcrypto.SM3(archive)})
 }
 
 // OpenUpdate checks an update package, and only then unpacks it. trusted are the fingerprints of the keys that may have signed it.
