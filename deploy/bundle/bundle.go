@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	// BytesMax bounds a bundle, and the program in it.
+	// BytesMax limits the size of a bundle, and of the program in it.
 	BytesMax = 512 << 20
 
 	format       = 1
@@ -29,34 +29,34 @@ const (
 	label gmcrypto.Label = "fengsui bundle v1"
 )
 
-// Why a bundle is refused.
+// Errors for a rejected bundle.
 var (
 	ErrDamaged = errors.New("this is no bundle, or it was changed after it was signed")
 	ErrSigner  = errors.New("the bundle's key is not trusted")
 )
 
-// versionPattern keeps a version fit for file names, gossip and tables.
+// versionPattern restricts versions to strings that are safe in file names, gossip and tables.
 var versionPattern = regexp.MustCompile(`^[0-9A-Za-z][0-9A-Za-z.+-]{0,47}$`)
 
-// Manifest says what a bundle holds.
+// Manifest describes the contents of a bundle.
 type Manifest struct {
 	Format       int                  `json:"format"`
 	Version      string               `json:"version"`
-	Arch         string               `json:"arch"` // as Go names it
+	Arch         string               `json:"arch"` // a GOARCH value
 	Key          []byte               `json:"key"`
 	ProgramBytes int64                `json:"program_bytes"`
 	Bytes        int64                `json:"bytes"` // of the compressed archive
 	Digest       gmcrypto.Fingerprint `json:"digest"`
 }
 
-// Bundle is a file that is as its signer made it.
+// Bundle is a bundle whose signature and digest have been verified.
 type Bundle struct {
 	Manifest
 	Signer  gmcrypto.Fingerprint `json:"signer"`
 	archive *io.SectionReader
 }
 
-// Open checks a whole bundle. trusted are the fingerprints of the keys that may have signed it.
+// Open verifies a whole bundle. trusted holds the fingerprints of the accepted signing keys.
 func Open(r io.ReaderAt, size int64, trusted []string) (*Bundle, error) {
 	b, headBytes, err := readHead(io.NewSectionReader(r, 0, size))
 	if err != nil {
@@ -90,7 +90,8 @@ func readHead(r io.Reader) (*Bundle, int64, error) {
 	return b, size, err
 }
 
-// readFrame reads the manifest in front of a file, and checks its signature by the key that it names.
+// readFrame reads the manifest at the start of a file, and verifies its signature with the key that the manifest
+// contains.
 func readFrame(r io.Reader, label gmcrypto.Label, into any, keyField *[]byte) (signer gmcrypto.Fingerprint, size int64, err error) {
 	var prefix struct{ Magic, Length uint32 }
 	if err := binary.Read(r, binary.LittleEndian, &prefix); err != nil || prefix.Magic != magic || prefix.Length > headBytesMax {

@@ -18,14 +18,14 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// Content is what goes into a bundle.
+// Content is the input from which a bundle is made.
 type Content struct {
 	Version, Arch string
 	Program       []byte
-	With          fs.FS // rules, packs, manuals; nil = nothing more
+	With          fs.FS // additional files, such as rules, packs and manuals; may be nil
 }
 
-// ArchOf tells for which processor a program was built.
+// ArchOf returns the architecture (GOARCH) for which a program was built.
 func ArchOf(program []byte) (string, error) {
 	f, err := elf.NewFile(bytes.NewReader(program))
 	if err != nil {
@@ -57,7 +57,7 @@ func Make(c Content, key *gmcrypto.PrivateKey) ([]byte, error) {
 	})
 }
 
-// prependManifest puts the signed manifest in front of an archive.
+// prependManifest signs the manifest and puts it in front of an archive.
 func prependManifest(key *gmcrypto.PrivateKey, label gmcrypto.Label, archive []byte, fields any) ([]byte, error) {
 	manifest, err := json.Marshal(fields)
 	if err != nil {
@@ -78,7 +78,8 @@ type file struct {
 	data []byte
 }
 
-// files lists the program first and the checksums last, in the form that `cksum -c` reads.
+// files returns the files of the archive: first the program, and last the checksums in the format that `cksum -c`
+// reads.
 func (c Content) files() ([]file, error) {
 	files := []file{{programName, 0o755, c.Program}}
 	if c.With != nil {
@@ -111,7 +112,7 @@ func pack(files []file) ([]byte, error) {
 		return nil, err
 	}
 	w := tar.NewWriter(packer)
-	fixed := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC) // the same content gives the same archive
+	fixed := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC) // makes the archive reproducible
 	for _, f := range files {
 		if err := w.WriteHeader(&tar.Header{Name: f.name, Mode: f.mode, Size: int64(len(f.data)), ModTime: fixed}); err != nil {
 			return nil, err

@@ -14,14 +14,15 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// An update package has the form of a bundle, with rules and data in place of a program. Its label differs, so that neither passes for the other.
+// An update package has the format of a bundle, with rules and data instead of a program. Its signature label differs,
+// so that neither is accepted as the other.
 const (
 	updateLabel    gmcrypto.Label = "fengsui update package v1"
 	updateFilesMax                = 100
 	updateBytesMax                = 256 << 20 // unpacked
 )
 
-// Why an update package is refused.
+// Errors for a rejected update package.
 var (
 	ErrUpdateDamaged = errors.New("this is no update package, or it was changed after it was signed")
 	ErrUpdateSigner  = errors.New("the package's key is not trusted")
@@ -33,7 +34,7 @@ type UpdateFile struct {
 	Content []byte
 }
 
-// Update is an update package as its signer made it.
+// Update is a verified update package.
 type Update struct {
 	Created time.Time
 	Signer  gmcrypto.Fingerprint
@@ -63,7 +64,8 @@ func MakeUpdate(content []UpdateFile, created time.Time, key *gmcrypto.PrivateKe
 	return prependManifest(key, updateLabel, archive, updateManifest{Format: format, Created: created.UTC(), Key: key.Public().Bytes(), Digest: gmcrypto.SM3(archive)})
 }
 
-// OpenUpdate checks an update package, and only then unpacks it. trusted are the fingerprints of the keys that may have signed it.
+// OpenUpdate verifies an update package, and only then unpacks it. trusted holds the fingerprints of the accepted
+// signing keys.
 func OpenUpdate(data []byte, trusted []string) (*Update, error) {
 	var m updateManifest
 	signer, size, err := readFrame(bytes.NewReader(data), updateLabel, &m, &m.Key)
