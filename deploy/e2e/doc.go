@@ -1,11 +1,14 @@
-// Package e2e types the commands of docs/en/operate.md, docs/en/storage-nodes.md, docs/en/packages.md, docs/en/upgrade.md, docs/zh/setup.md
-// and docs/zh/backup.md as they are printed, and compares what comes back.
+// Package e2e runs the commands in docs/en/operate.md, docs/en/storage-nodes.md, docs/en/packages.md,
+// docs/en/upgrade.md, docs/zh/setup.md and docs/zh/backup.md exactly as printed, and compares their output with the
+// documented output.
 //
-// A line "a# …" in a console block is a command on machine a. With E2E_TREE a machine is a copy of that Debian tree, booted by systemd-nspawn in a network
-// namespace. Without, it is a directory: paths and addresses are moved there, and testdata/bin stands in for systemctl and apt-get.
+// A line "a# …" in a console block is a command on machine a. If E2E_TREE is set, a machine is a copy of that Debian
+// tree, booted by systemd-nspawn in a network namespace. Otherwise a machine is a directory: paths and addresses are
+// remapped to it, and testdata/bin provides fakes of systemctl and apt-get.
 //
-// The lines printed below a command must come back in their order; "…" stands for anything, and times and fingerprints may differ. A command must succeed
-// unless an error line is printed for it. One that only looks or backs up is repeated until it shows what is printed, as a person would.
+// The lines printed below a command must appear in its output in the same order. "…" matches anything, and times and
+// fingerprints may differ. A command must succeed unless an error line is printed for it. Read-only and backup commands
+// are retried until their output matches, as a user would do.
 //
-// The tests run only where E2E_BINARY names the program: see deploy/deploy.mk.
+// The tests run only if E2E_BINARY names the program; see deploy/deploy.mk.
 package e2e
