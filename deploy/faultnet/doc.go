@@ -6,7 +6,7 @@
 // same faults. Decisions come from a seeded generator in the order packets arrive: the same packets in the same order meet the
 // same fate.
 //
-// A [Switch] puts such a relay between any two of several network namespaces. A [Story] draws cuts, bad lines and deaths from a seed,
+// A [Switch] puts such a relay between any two of several network namespaces. A [Scenario] draws cuts, bad lines and deaths from a seed,
 // for the simulation (`make simulate`) and for real processes behind a switch (`make lab`) alike.
 //
 // A relay moves bytes and understands none of them. It is not a firewall, a proxy for production, or fast: every packet is copied.

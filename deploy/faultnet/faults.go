@@ -53,9 +53,9 @@ func newShaper(seed, stream uint64) *shaper {
 	return &shaper{rand: rand.New(rand.NewPCG(seed, stream))}
 }
 
-// fate returns the delay of each copy of the next packet; none means it is lost. It draws the same number of random values
+// nextDelays returns the delay of each copy of the next packet; none means it is lost. It draws the same number of random values
 // whatever the faults are, so that changing one of them does not change what the others do to later packets.
-func (s *shaper) fate(f Faults) []time.Duration {
+func (s *shaper) nextDelays(f Faults) []time.Duration {
 	s.mu.Lock()
 	loss, reorder, duplicate, jitter := s.rand.Float64(), s.rand.Float64(), s.rand.Float64(), s.rand.Float64()
 	s.mu.Unlock()

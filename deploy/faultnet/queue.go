@@ -82,19 +82,19 @@ func (q *delayQueue) stop() { q.once.Do(func() { close(q.done) }) }
 // items is a heap by due time, then arrival.
 type items []item
 
-func (h items) Len() int { return len(h) }
-func (h items) Less(i, j int) bool {
-	if h[i].due.Equal(h[j].due) {
-		return h[i].serial < h[j].serial
+func (it items) Len() int { return len(it) }
+func (it items) Less(i, j int) bool {
+	if it[i].due.Equal(it[j].due) {
+		return it[i].serial < it[j].serial
 	}
-	return h[i].due.Before(h[j].due)
+	return it[i].due.Before(it[j].due)
 }
-func (h items) Swap(i, j int) { h[i], h[j] = h[j], h[i] }
-func (h *items) Push(x any)   { *h = append(*h, x.(item)) }
-func (h *items) Pop() any {
-	old := *h
+func (it items) Swap(i, j int) { it[i], it[j] = it[j], it[i] }
+func (it *items) Push(x any)   { *it = append(*it, x.(item)) }
+func (it *items) Pop() any {
+	old := *it
 	last := old[len(old)-1]
 	old[len(old)-1] = item{}
-	*h = old[:len(old)-1]
+	*it = old[:len(old)-1]
 	return last
 }

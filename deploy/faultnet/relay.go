@@ -37,14 +37,14 @@ type Stats struct {
 
 // Relay forwards UDP packets between whoever sends to its fronts and its targets.
 type Relay struct {
-	fronts []*front
-	seed   uint64
-	cut    atomic.Bool
-	faults atomic.Pointer[Faults]
-	queue  *delayQueue
-	wg     sync.WaitGroup
-	close  sync.Once
-	closed error
+	fronts    []*front
+	seed      uint64
+	cut       atomic.Bool
+	faults    atomic.Pointer[Faults]
+	queue     *delayQueue
+	wg        sync.WaitGroup
+	closeOnce sync.Once
+	closeErr  error
 
 	passed, wasCut, lost, refused, sendErrors atomic.Uint64
 }
@@ -85,7 +85,7 @@ func Open(c Config) (*Relay, error) {
 		if err != nil {
 			return nil, errors.Join(fmt.Errorf("relay front on %s: %w", host, err), r.Close())
 		}
-		tune(conn)
+		enlargeBuffers(conn)
 		r.fronts = append(r.fronts, &front{conn: conn, target: to, number: uint64(i), conversations: map[netip.AddrPort]*conversation{}})
 	}
 	return r, nil
@@ -97,8 +97,8 @@ func newRelay(seed uint64) *Relay {
 	return r
 }
 
-// tune asks for large buffers. The kernel may give less; a test network can live with that.
-func tune(c *net.UDPConn) {
+// enlargeBuffers asks for large buffers. The kernel may give less; a test network can live with that.
+func enlargeBuffers(c *net.UDPConn) {
 	_ = c.SetReadBuffer(socketBytes)
 	_ = c.SetWriteBuffer(socketBytes)
 }
@@ -137,7 +137,7 @@ func (r *Relay) Run(ctx context.Context) error {
 
 // Close frees all addresses and ends Run. Closing twice is fine.
 func (r *Relay) Close() error {
-	r.close.Do(func() {
+	r.closeOnce.Do(func() {
 		var errs []error
 		for _, f := range r.fronts {
 			errs = append(errs, f.conn.Close())
@@ -149,9 +149,9 @@ func (r *Relay) Close() error {
 			f.mu.Unlock()
 		}
 		r.queue.stop()
-		r.closed = errors.Join(errs...)
+		r.closeErr = errors.Join(errs...)
 	})
-	return r.closed
+	return r.closeErr
 }
 
 // Cut drops everything from now on, packets held back by delays included.
@@ -211,16 +211,16 @@ func (r *Relay) conversation(f *front, from netip.AddrPort) (*conversation, erro
 	if err != nil {
 		return nil, fmt.Errorf("relay towards %s: %w", f.target, err)
 	}
-	tune(upstream)
+	enlargeBuffers(upstream)
 	stream := (f.number*conversationsMax + uint64(len(f.conversations))) * 2
 	c := &conversation{from, upstream, newShaper(r.seed, stream), newShaper(r.seed, stream+1)}
 	f.conversations[from] = c
-	r.wg.Go(func() { r.answer(f, c) })
+	r.wg.Go(func() { r.relayReplies(f, c) })
 	return c, nil
 }
 
-// answer reads what the target sends back and returns it to the sender. It ends when the conversation's socket is closed.
-func (r *Relay) answer(f *front, c *conversation) {
+// relayReplies reads what the target sends back and returns it to the sender. It ends when the conversation's socket is closed.
+func (r *Relay) relayReplies(f *front, c *conversation) {
 	buf := make([]byte, packetBytesMax)
 	for {
 		n, err := c.upstream.Read(buf)
@@ -237,16 +237,16 @@ func (r *Relay) answer(f *front, c *conversation) {
 
 // forward meets one packet with the faults of the moment. b is copied before it is held back.
 func (r *Relay) forward(b []byte, s *shaper, send func([]byte) error) {
-	fate := s.fate(*r.faults.Load())
+	delays := s.nextDelays(*r.faults.Load())
 	if r.cut.Load() {
 		r.wasCut.Add(1)
 		return
 	}
-	if len(fate) == 0 {
+	if len(delays) == 0 {
 		r.lost.Add(1)
 		return
 	}
-	for _, delay := range fate {
+	for _, delay := range delays {
 		if delay == 0 {
 			r.send(b, send)
 			continue

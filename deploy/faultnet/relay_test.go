@@ -223,7 +223,7 @@ func TestFateFollowsTheSeed(t *testing.T) {
 		s := newShaper(seed, 3)
 		out := make([][]time.Duration, 2000)
 		for i := range out {
-			out[i] = s.fate(f)
+			out[i] = s.nextDelays(f)
 		}
 		return out
 	}

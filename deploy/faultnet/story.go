@@ -5,12 +5,12 @@ import (
 	"time"
 )
 
-// Stage is where a story is played: simulated machines, or real ones behind a [Switch]. Machines are numbered from 0.
-type Stage interface {
+// Environment is where a story is played: simulated machines, or real ones behind a [Switch]. Machines are numbered from 0.
+type Environment interface {
 	Machines() int
 	Running(machine int) bool
 	Detect(machine, alerts int)
-	Pass(time.Duration)
+	Advance(time.Duration)
 
 	Cut(a, b int)
 	Mend()         // every line that is cut
@@ -31,62 +31,62 @@ type Tally struct {
 	Wiped    int `json:"wiped"`
 }
 
-// Story is what happens to a tree of sites in its bad weeks, drawn by chance.
-type Story struct {
-	Stage  Stage
-	Chance *rand.Rand
+// Scenario is what happens to a tree of sites in its bad weeks, drawn by chance.
+type Scenario struct {
+	Env  Environment
+	Rand *rand.Rand
 	Tally
 }
 
 // Play plays so many scenes. In each, some machines detect something, a fault meets it on its way, and up to twenty seconds pass.
-func (s *Story) Play(scenes int) {
-	for range scenes {
-		for m := range s.Stage.Machines() {
-			if s.Stage.Running(m) && s.Chance.IntN(2) == 0 {
-				s.Stage.Detect(m, 1+s.Chance.IntN(40))
+func (s *Scenario) Play(rounds int) {
+	for range rounds {
+		for m := range s.Env.Machines() {
+			if s.Env.Running(m) && s.Rand.IntN(2) == 0 {
+				s.Env.Detect(m, 1+s.Rand.IntN(40))
 			}
 		}
-		s.Stage.Pass(milliseconds(s.Chance.IntN(2) * s.Chance.IntN(200)))
-		s.fault()
-		s.Stage.Pass(milliseconds(s.Chance.IntN(20_000)))
+		s.Env.Advance(milliseconds(s.Rand.IntN(2) * s.Rand.IntN(200)))
+		s.injectFault()
+		s.Env.Advance(milliseconds(s.Rand.IntN(20_000)))
 	}
 }
 
 func milliseconds(n int) time.Duration { return time.Duration(n) * time.Millisecond }
 
-func (s *Story) fault() {
-	a, b := s.Chance.IntN(s.Stage.Machines()), s.Chance.IntN(s.Stage.Machines())
-	switch s.Chance.IntN(7) {
+func (s *Scenario) injectFault() {
+	a, b := s.Rand.IntN(s.Env.Machines()), s.Rand.IntN(s.Env.Machines())
+	switch s.Rand.IntN(7) {
 	case 0, 1:
 		if a != b {
 			s.Cuts++
-			s.Stage.Cut(a, b)
+			s.Env.Cut(a, b)
 		}
 	case 2:
-		s.Stage.Mend()
+		s.Env.Mend()
 	case 3:
 		s.Impaired++
-		s.Stage.Impair(Faults{Loss: float64(s.Chance.IntN(10)) / 100, Delay: milliseconds(s.Chance.IntN(200)), Jitter: milliseconds(s.Chance.IntN(2) * s.Chance.IntN(50))})
+		s.Env.Impair(Faults{Loss: float64(s.Rand.IntN(10)) / 100, Delay: milliseconds(s.Rand.IntN(200)), Jitter: milliseconds(s.Rand.IntN(2) * s.Rand.IntN(50))})
 	case 4, 5:
 		switch {
-		case !s.Stage.Running(a):
-			if s.Chance.IntN(4) == 0 {
+		case !s.Env.Running(a):
+			if s.Rand.IntN(4) == 0 {
 				s.Wiped++
-				s.Stage.Wipe(a)
+				s.Env.Wipe(a)
 			}
-			s.Stage.Start(a)
-		case s.Chance.IntN(2) == 0:
+			s.Env.Start(a)
+		case s.Rand.IntN(2) == 0:
 			s.Stops++
-			s.Stage.Stop(a)
+			s.Env.Stop(a)
 		default:
 			s.Deaths++
-			s.Stage.Kill(a)
+			s.Env.Kill(a)
 		}
 	}
 }
 
 // Heal mends every line and starts every machine.
-func Heal(s Stage) {
+func Heal(s Environment) {
 	s.Mend()
 	s.Impair(Faults{Delay: time.Millisecond})
 	for m := range s.Machines() {

@@ -79,7 +79,7 @@ func (s *Switch) Plug(machine int) (string, error) {
 // serve passes on what a machine sends, until its port is closed.
 func (s *Switch) serve(from int) {
 	const headerBytes = 20 // of IPv4: the destination ends it
-	chance := newShaper(s.seed, uint64(from))
+	shaper := newShaper(s.seed, uint64(from))
 	for buf := make([]byte, packetBytesMax); ; {
 		n, err := s.ports[from].Load().Read(buf)
 		if err != nil {
@@ -87,7 +87,7 @@ func (s *Switch) serve(from int) {
 		}
 		to := int(buf[headerBytes-1]) - 1
 		if line := s.Line(from, to); line != nil && n >= headerBytes && buf[0]>>4 == 4 {
-			line.forward(buf[:n], chance, func(b []byte) error { _, err := s.ports[to].Load().Write(b); return err })
+			line.forward(buf[:n], shaper, func(b []byte) error { _, err := s.ports[to].Load().Write(b); return err })
 		}
 	}
 }

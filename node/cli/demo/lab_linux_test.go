@@ -19,7 +19,7 @@ import (
 
 const otherCity = "440300"
 
-// machines are the simulation's tree and a second city, as real processes, each in a network namespace behind the switch. They are a faultnet.Stage.
+// machines are the simulation's tree and a second city, as real processes, each in a network namespace behind the switch. They are a faultnet.Environment.
 type machines struct {
 	*tree
 	ctx   context.Context
@@ -60,7 +60,7 @@ func TestLab(t *testing.T) {
 	defer cancel()
 	m := &machines{tree: built(t, "lab"), ctx: ctx, began: time.Now()}
 	m.grow(seed)
-	story := faultnet.Story{Stage: m, Chance: rand.New(rand.NewPCG(seed, 0))}
+	story := faultnet.Scenario{Env: m, Rand: rand.New(rand.NewPCG(seed, 0))}
 	story.Play(scenes / 2)
 	if !testing.Short() {
 		faultnet.Heal(m)
@@ -185,7 +185,7 @@ func (m *machines) upgrade() {
 
 func (m *machines) Machines() int      { return len(m.lab.Nodes) }
 func (m *machines) Running(i int) bool { return m.lab.Nodes[i].PID() != 0 }
-func (m *machines) Pass(d time.Duration) {
+func (m *machines) Advance(d time.Duration) {
 	if !task.Sleep(m.ctx, d) {
 		m.must(context.Cause(m.ctx))
 	}

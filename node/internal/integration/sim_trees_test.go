@@ -69,7 +69,7 @@ func playTree(t *testing.T, did *outcome) {
 	city := province.child("440100")
 	const scenes = 12
 	events := newCountyEvents(s, did, scenes, city, city.child("440106"), city.child("440111"), s.joinLone("440115"))
-	story := faultnet.Story{Stage: simStage{s}, Chance: s.rng}
+	story := faultnet.Scenario{Env: simStage{s}, Rand: s.rng}
 	for scene := range scenes {
 		events.play(scene)
 		story.Play(1)
@@ -126,7 +126,7 @@ type simStage struct{ *sim }
 func (s simStage) Machines() int            { return len(s.nodes) }
 func (s simStage) Running(m int) bool       { return s.nodes[m].node != nil }
 func (s simStage) Detect(m, alerts int)     { s.nodes[m].detect(alerts) }
-func (s simStage) Pass(d time.Duration)     { s.pass(d) }
+func (s simStage) Advance(d time.Duration)  { s.pass(d) }
 func (s simStage) Cut(a, b int)             { s.net.SetCut(s.nodes[a].cfg.Listen, s.nodes[b].cfg.Listen, true) }
 func (s simStage) Mend()                    { s.lines() }
 func (s simStage) Impair(f faultnet.Faults) { s.net.Impair(f.Loss, f.Delay); s.net.Spread(f.Jitter) }
