@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Faults is what happens to packets on their way. The zero value passes everything at once.
+// Faults describes the impairments applied to packets. The zero value passes all packets immediately.
 type Faults struct {
 	Delay     time.Duration // added to every packet, each way
 	Jitter    time.Duration // further delay, uniform between 0 and this
@@ -19,7 +19,7 @@ type Faults struct {
 
 const (
 	reorderByDefault = 10 * time.Millisecond
-	delayMax         = 10 * time.Second // longer is a cut
+	delayMax         = 10 * time.Second // for longer delays, cut the link
 )
 
 func (f Faults) validate() error {
@@ -42,8 +42,8 @@ func (f Faults) validate() error {
 	return nil
 }
 
-// shaper decides the fate of packets. One for each direction of one conversation, so that conversations do not disturb each other's order
-// of decisions.
+// shaper makes the random fault decisions for packets. Each direction of each conversation has its own, so that
+// conversations do not affect each other's sequence of decisions.
 type shaper struct {
 	mu   sync.Mutex
 	rand *rand.Rand
@@ -53,8 +53,9 @@ func newShaper(seed, stream uint64) *shaper {
 	return &shaper{rand: rand.New(rand.NewPCG(seed, stream))}
 }
 
-// nextDelays returns the delay of each copy of the next packet; none means it is lost. It draws the same number of random values
-// whatever the faults are, so that changing one of them does not change what the others do to later packets.
+// nextDelays returns the delay of each copy of the next packet. An empty result means that the packet is lost. It
+// always draws the same number of random values, so that changing one fault does not change how the others affect later
+// packets.
 func (s *shaper) nextDelays(f Faults) []time.Duration {
 	s.mu.Lock()
 	loss, reorder, duplicate, jitter := s.rand.Float64(), s.rand.Float64(), s.rand.Float64(), s.rand.Float64()

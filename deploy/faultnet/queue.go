@@ -6,12 +6,12 @@ import (
 	"time"
 )
 
-// delayQueue runs functions when they are due, in the order of their due times and, where those are equal, of their arrival.
+// delayQueue runs functions when they are due, ordered by due time and then by arrival.
 type delayQueue struct {
 	mu     sync.Mutex
 	items  items
 	serial uint64
-	wake   chan struct{} // capacity 1: something earlier than before is due
+	wake   chan struct{} // capacity 1; signals a new earliest item
 	done   chan struct{}
 	once   sync.Once
 }
@@ -26,7 +26,7 @@ func newDelayQueue() *delayQueue {
 	return &delayQueue{wake: make(chan struct{}, 1), done: make(chan struct{})}
 }
 
-// put adds a function; false means too many are waiting.
+// put adds a function. It returns false if the queue is full.
 func (q *delayQueue) put(due time.Time, run func()) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -44,7 +44,7 @@ func (q *delayQueue) put(due time.Time, run func()) bool {
 	return true
 }
 
-// run works until stop; what is still waiting then is dropped.
+// run executes due functions until stop is called. Functions that are still queued then are dropped.
 func (q *delayQueue) run() {
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
@@ -64,7 +64,7 @@ func (q *delayQueue) run() {
 	}
 }
 
-// next returns what is due, or how long nothing is.
+// next returns a function that is due, or else the time until the next one is.
 func (q *delayQueue) next(now time.Time) (run func(), wait time.Duration) {
 	q.mu.Lock()
 	defer q.mu.Unlock()

@@ -13,29 +13,30 @@ import (
 
 // Limits of a relay.
 const (
-	packetBytesMax   = 64 << 10 // the largest UDP payload there is
-	socketBytes      = 4 << 20  // kernel buffers; a burst must not be lost by accident
+	packetBytesMax   = 64 << 10 // the maximum UDP payload
+	socketBytes      = 4 << 20  // kernel buffers, large enough not to drop bursts
 	conversationsMax = 256      // senders to one front; more are dropped and counted
 	waitingMax       = 1 << 15  // packets held back at once by delays; more are dropped and counted
 )
 
 // Config of a Relay.
 type Config struct {
-	Listen  string   // IP the fronts are opened on; "" = 127.0.0.1. Ports are free ones
+	Listen  string   // IP address of the fronts, default 127.0.0.1; ports are chosen automatically
 	Targets []string // UDP addresses (IP:port); one front is opened for each
-	Seed    uint64   // of every decision by chance
+	Seed    uint64   // seeds all random decisions
 }
 
 // Stats counts packets since Open, both directions together.
 type Stats struct {
-	Passed     uint64 // sent on, copies included
-	Cut        uint64 // dropped because the line was cut
-	Lost       uint64 // dropped by chance
+	Passed     uint64 // forwarded, including duplicates
+	Cut        uint64 // dropped because the link was cut
+	Lost       uint64 // dropped by Faults.Loss
 	Refused    uint64 // dropped at a limit: too many senders or too many waiting
-	SendErrors uint64 // the system did not take them, for example because nobody listens at the target
+	SendErrors uint64 // rejected by the operating system, for example because the target port is closed
 }
 
-// Relay forwards UDP packets between whoever sends to its fronts and its targets.
+// Relay forwards UDP packets between senders and targets. Senders reach each target through a local address, called its
+// front.
 type Relay struct {
 	fronts    []*front
 	seed      uint64
@@ -59,14 +60,14 @@ type front struct {
 	conversations map[netip.AddrPort]*conversation
 }
 
-// conversation is one sender's way to the target and back.
+// conversation holds the upstream socket and fault state of one sender.
 type conversation struct {
 	peer     netip.AddrPort
 	upstream *net.UDPConn
 	up, down *shaper
 }
 
-// Open takes the fronts' addresses; Run forwards.
+// Open binds the fronts. Run starts forwarding.
 func Open(c Config) (*Relay, error) {
 	host := c.Listen
 	if host == "" {
@@ -97,13 +98,13 @@ func newRelay(seed uint64) *Relay {
 	return r
 }
 
-// enlargeBuffers asks for large buffers. The kernel may give less; a test network can live with that.
+// enlargeBuffers requests large socket buffers. The kernel may grant less, which is acceptable in a test network.
 func enlargeBuffers(c *net.UDPConn) {
 	_ = c.SetReadBuffer(socketBytes)
 	_ = c.SetWriteBuffer(socketBytes)
 }
 
-// Fronts are the addresses to send to, in the order of the targets.
+// Fronts returns the addresses to send to, in the order of the targets.
 func (r *Relay) Fronts() []string {
 	out := make([]string, len(r.fronts))
 	for i, f := range r.fronts {
@@ -112,9 +113,9 @@ func (r *Relay) Fronts() []string {
 	return out
 }
 
-// Run forwards until ctx ends, which returns nil, or a front breaks.
+// Run forwards packets until a front fails, or until ctx ends, in which case it returns nil.
 func (r *Relay) Run(ctx context.Context) error {
-	stop := context.AfterFunc(ctx, func() { _ = r.Close() }) // its error comes from the Close below again
+	stop := context.AfterFunc(ctx, func() { _ = r.Close() }) // the Close below returns the same error
 	defer stop()
 	r.wg.Go(r.queue.run)
 	errs := make(chan error, len(r.fronts))
@@ -135,7 +136,7 @@ func (r *Relay) Run(ctx context.Context) error {
 	return errors.Join(all...)
 }
 
-// Close frees all addresses and ends Run. Closing twice is fine.
+// Close releases all addresses and ends Run. It is idempotent.
 func (r *Relay) Close() error {
 	r.closeOnce.Do(func() {
 		var errs []error
@@ -154,13 +155,13 @@ func (r *Relay) Close() error {
 	return r.closeErr
 }
 
-// Cut drops everything from now on, packets held back by delays included.
+// Cut drops all packets until Heal, including those already delayed.
 func (r *Relay) Cut() { r.cut.Store(true) }
 
 // Heal ends a cut.
 func (r *Relay) Heal() { r.cut.Store(false) }
 
-// Shape sets the faults that meet packets from now on.
+// Shape sets the faults for subsequent packets.
 func (r *Relay) Shape(f Faults) error {
 	if err := f.validate(); err != nil {
 		return err
@@ -174,7 +175,7 @@ func (r *Relay) Stats() Stats {
 	return Stats{r.passed.Load(), r.wasCut.Load(), r.lost.Load(), r.refused.Load(), r.sendErrors.Load()}
 }
 
-// serve reads one front and sends on towards its target.
+// serve forwards the packets of one front to its target.
 func (r *Relay) serve(f *front) error {
 	buf := make([]byte, packetBytesMax)
 	for {
@@ -194,7 +195,7 @@ func (r *Relay) serve(f *front) error {
 	}
 }
 
-// conversation finds or starts a sender's conversation; nil means there are too many.
+// conversation returns a sender's conversation, creating it if needed. It returns nil if there are too many.
 func (r *Relay) conversation(f *front, from netip.AddrPort) (*conversation, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -219,7 +220,7 @@ func (r *Relay) conversation(f *front, from netip.AddrPort) (*conversation, erro
 	return c, nil
 }
 
-// relayReplies reads what the target sends back and returns it to the sender. It ends when the conversation's socket is closed.
+// relayReplies forwards the target's packets to the sender until the conversation's socket is closed.
 func (r *Relay) relayReplies(f *front, c *conversation) {
 	buf := make([]byte, packetBytesMax)
 	for {
@@ -228,14 +229,14 @@ func (r *Relay) relayReplies(f *front, c *conversation) {
 			return
 		}
 		if err != nil {
-			r.sendErrors.Add(1) // an ICMP refusal of something sent before; the target may come back
+			r.sendErrors.Add(1) // an ICMP error for an earlier packet; the target may come back
 			continue
 		}
 		r.forward(buf[:n], c.down, func(b []byte) error { _, err := f.conn.WriteToUDPAddrPort(b, c.peer); return err })
 	}
 }
 
-// forward meets one packet with the faults of the moment. b is copied before it is held back.
+// forward applies the current faults to one packet. It copies b if the packet is delayed.
 func (r *Relay) forward(b []byte, s *shaper, send func([]byte) error) {
 	delays := s.nextDelays(*r.faults.Load())
 	if r.cut.Load() {
@@ -263,7 +264,7 @@ func (r *Relay) send(b []byte, send func([]byte) error) {
 		r.wasCut.Add(1)
 		return
 	}
-	r.passed.Add(1) // before it is sent: whoever has the packet finds it counted
+	r.passed.Add(1) // count before sending, so that the receiver always sees the packet in Stats
 	if err := send(b); err != nil {
 		r.passed.Add(^uint64(0))
 		r.sendErrors.Add(1)

@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// Environment is where a story is played: simulated machines, or real ones behind a [Switch]. Machines are numbered from 0.
+// Environment is the set of machines on which a [Scenario] runs: simulated ones, or real ones behind a [Switch].
+// Machines are numbered from 0.
 type Environment interface {
 	Machines() int
 	Running(machine int) bool
@@ -13,16 +14,16 @@ type Environment interface {
 	Advance(time.Duration)
 
 	Cut(a, b int)
-	Mend()         // every line that is cut
-	Impair(Faults) // all lines
+	Mend()         // restores every cut link
+	Impair(Faults) // applies to all links
 
-	Stop(machine int) // in order
-	Kill(machine int) // without a word
-	Wipe(machine int) // makes the state of one that does not run unreadable
+	Stop(machine int) // graceful shutdown
+	Kill(machine int) // crash
+	Wipe(machine int) // corrupts the state of a stopped machine
 	Start(machine int)
 }
 
-// Tally counts what has happened in a story.
+// Tally counts the faults that a scenario has injected.
 type Tally struct {
 	Cuts     int `json:"cuts"`
 	Impaired int `json:"impaired"`
@@ -31,14 +32,15 @@ type Tally struct {
 	Wiped    int `json:"wiped"`
 }
 
-// Scenario is what happens to a tree of sites in its bad weeks, drawn by chance.
+// Scenario injects a random sequence of faults into a tree of sites.
 type Scenario struct {
 	Env  Environment
 	Rand *rand.Rand
 	Tally
 }
 
-// Play plays so many scenes. In each, some machines detect something, a fault meets it on its way, and up to twenty seconds pass.
+// Play runs the given number of rounds. In each, some machines raise alerts, a fault is injected while the alerts are
+// in transit, and up to twenty seconds pass.
 func (s *Scenario) Play(rounds int) {
 	for range rounds {
 		for m := range s.Env.Machines() {
@@ -85,7 +87,7 @@ func (s *Scenario) injectFault() {
 	}
 }
 
-// Heal mends every line and starts every machine.
+// Heal restores every link and starts every machine.
 func Heal(s Environment) {
 	s.Mend()
 	s.Impair(Faults{Delay: time.Millisecond})

@@ -12,8 +12,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Switch joins machines that are network namespaces. Each has one interface, whose other end is in this process, and between any two stands a [Relay].
-// Nothing is configured for it and nothing can go round it. It needs root, or a user namespace (unshare -r).
+// Switch connects machines that are network namespaces. Each has one interface, whose other end is in this process, and
+// each pair is connected through a [Relay]. The machines need no configuration for it and cannot bypass it. It needs
+// root, or a user namespace (unshare -r).
 type Switch struct {
 	ports []atomic.Pointer[os.File]
 	lines map[[2]int]*Relay
@@ -21,7 +22,7 @@ type Switch struct {
 	wg    sync.WaitGroup
 }
 
-// NewSwitch has room for so many machines, at most 254.
+// NewSwitch returns a switch for the given number of machines, at most 254.
 func NewSwitch(machines int, seed uint64) *Switch {
 	s := &Switch{ports: make([]atomic.Pointer[os.File], machines), lines: map[[2]int]*Relay{}, seed: seed}
 	for b := range machines {
@@ -34,7 +35,7 @@ func NewSwitch(machines int, seed uint64) *Switch {
 	return s
 }
 
-// Line is the relay between two machines; nil when there are no such two.
+// Line returns the relay between two machines, or nil if there is no such pair.
 func (s *Switch) Line(a, b int) *Relay { return s.lines[[2]int{min(a, b), max(a, b)}] }
 
 // Lines yields every relay.
@@ -46,8 +47,8 @@ func (s *Switch) Lines(yield func(*Relay) bool) {
 	}
 }
 
-// Plug makes the calling thread a machine, with all processes that it starts from then on, and returns its address. The caller has locked its goroutine to the
-// thread, and never unlocks it.
+// Plug moves the calling thread, and all processes that it starts afterwards, into the machine's network namespace, and
+// returns its address. The caller must lock its goroutine to the thread and never unlock it.
 func (s *Switch) Plug(machine int) (string, error) {
 	if err := unix.Unshare(unix.CLONE_NEWNET); err != nil {
 		return "", fmt.Errorf("make a network namespace (as root, or under unshare -r): %w", err)
@@ -76,9 +77,9 @@ func (s *Switch) Plug(machine int) (string, error) {
 	return addr, nil
 }
 
-// serve passes on what a machine sends, until its port is closed.
+// serve forwards a machine's packets until its port is closed.
 func (s *Switch) serve(from int) {
-	const headerBytes = 20 // of IPv4: the destination ends it
+	const headerBytes = 20 // IPv4 header, which ends with the destination address
 	shaper := newShaper(s.seed, uint64(from))
 	for buf := make([]byte, packetBytesMax); ; {
 		n, err := s.ports[from].Load().Read(buf)
@@ -92,7 +93,7 @@ func (s *Switch) serve(from int) {
 	}
 }
 
-// Close takes every machine's interface away.
+// Close removes the interfaces of all machines.
 func (s *Switch) Close() error {
 	var errs []error
 	for i := range s.ports {
