@@ -31,18 +31,18 @@ var (
 	commitTable string
 )
 
-// Order says how one version stands to another.
+// Order is the result of comparing two versions.
 type Order int
 
 // Results of [Compare].
 const (
-	Unknown Order = iota // one has no number, or the numbers do not tell which build came first
+	Unknown Order = iota // a version has no number, or the numbers do not determine the order
 	Older
 	Same
 	Newer
 )
 
-// Compare reports how version a stands to version b.
+// Compare returns the order of version a relative to version b.
 func Compare(a, b string) Order {
 	numberA, numberB := Number(a), Number(b)
 	switch {
@@ -67,7 +67,7 @@ func isUndated(number, other string) bool {
 	return strings.HasSuffix(number, devSuffix) && strings.HasPrefix(other, number+".")
 }
 
-// Number returns the semantic version that a name stands for, without a leading "v", or "" if there is none.
+// Number returns the semantic version that a name denotes, without a leading "v", or "" if there is none.
 func Number(name string) string {
 	if IsNumber(name) {
 		return strings.TrimPrefix(name, "v")
@@ -89,7 +89,7 @@ func IsNumber(name string) bool {
 	return strings.Contains(name, ".") && semver.IsValid("v"+strings.TrimPrefix(name, "v"))
 }
 
-// Describe returns a name for people: a release that is named by its commit reads "0.2.0 (e345e9c0)".
+// Describe returns a name for display. A release that is named by its commit becomes "0.2.0 (e345e9c0)".
 func Describe(name string) string {
 	number := Number(name)
 	if number == "" || IsNumber(name) {
@@ -104,7 +104,7 @@ type Build struct {
 	Commit  string // empty if the build did not record it
 }
 
-// ThisBuild returns what the source tree and the Go toolchain say about the running program.
+// ThisBuild returns the version and commit of the running program, from the source tree and the Go build information.
 func ThisBuild() Build {
 	var settings []debug.BuildSetting
 	if info, ok := debug.ReadBuildInfo(); ok {
