@@ -36,14 +36,14 @@ func Journal(w io.Writer, stream string) io.Writer {
 type journal struct{ io.Writer }
 
 var (
-	level      = regexp.MustCompile(`level(?:=|":")([A-Z]+)`)
-	priorities = map[string]string{"DEBUG": "<7>", "INFO": "<6>", "WARN": "<4>", "ERROR": "<3>"}
+	levelPattern = regexp.MustCompile(`level(?:=|":")([A-Z]+)`)
+	priorities   = map[string]string{"DEBUG": "<7>", "INFO": "<6>", "WARN": "<4>", "ERROR": "<3>"}
 )
 
 // Write takes one line, as text or JSON.
 func (j journal) Write(p []byte) (int, error) {
 	line, priority := p, ""
-	if m := level.FindSubmatch(p); m != nil {
+	if m := levelPattern.FindSubmatch(p); m != nil {
 		priority = priorities[string(m[1])]
 	}
 	if bytes.HasPrefix(p, []byte("time=")) { // the journal has its own
