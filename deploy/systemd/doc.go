@@ -1,2 +1,3 @@
-// Package systemd speaks to the service manager and its journal. The unit and what else it installs lie beside it.
+// Package systemd sends readiness notifications to systemd and formats log lines for its journal. The directory also
+// holds the unit and the other installed files.
 package systemd

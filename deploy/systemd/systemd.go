@@ -11,7 +11,8 @@ import (
 	"syscall"
 )
 
-// Ready tells the manager at socket (NOTIFY_SOCKET) that the service has started; "" = there is none.
+// Ready notifies the service manager at socket (NOTIFY_SOCKET) that the service has started. It does nothing if socket
+// is empty.
 func Ready(socket, status string) error {
 	if socket == "" {
 		return nil
@@ -24,7 +25,8 @@ func Ready(socket, status string) error {
 	return errors.Join(err, conn.Close())
 }
 
-// Journal gives slog's lines their priority if w is the journal's stream (JOURNAL_STREAM), so that `journalctl -p` finds them. Any other w stays as it is.
+// Journal wraps w to add a priority to each slog line, so that `journalctl -p` can filter them. If w is not the
+// journal's stream (JOURNAL_STREAM), it returns w unchanged.
 func Journal(w io.Writer, stream string) io.Writer {
 	var st syscall.Stat_t
 	if f, ok := w.(*os.File); !ok || stream == "" || syscall.Fstat(int(f.Fd()), &st) != nil || stream != fmt.Sprintf("%d:%d", st.Dev, st.Ino) {
@@ -40,13 +42,13 @@ var (
 	priorities   = map[string]string{"DEBUG": "<7>", "INFO": "<6>", "WARN": "<4>", "ERROR": "<3>"}
 )
 
-// Write takes one line, as text or JSON.
+// Write writes one log line, in slog's text or JSON format.
 func (j journal) Write(p []byte) (int, error) {
 	line, priority := p, ""
 	if m := levelPattern.FindSubmatch(p); m != nil {
 		priority = priorities[string(m[1])]
 	}
-	if bytes.HasPrefix(p, []byte("time=")) { // the journal has its own
+	if bytes.HasPrefix(p, []byte("time=")) { // the journal adds its own timestamp
 		_, line, _ = bytes.Cut(p, []byte(" "))
 	}
 	if _, err := j.Writer.Write(append([]byte(priority), line...)); err != nil {
