@@ -83,7 +83,7 @@ func (d Dir) watchCoverage(ctx context.Context, inspector Inspector, started Sta
 			return nil
 		case <-ticker.C:
 		}
-		ended := !d.onTrial(started)
+		ended := !d.isOnTrial(started)
 		now, err := readCoverageWithin(ctx, inspector, trial.Within)
 		if err != nil {
 			if !ended {
@@ -123,11 +123,11 @@ func readCoverageWithin(ctx context.Context, inspector Inspector, timeout time.D
 }
 
 // reject returns to the program before a trial, even if the program on trial has confirmed itself meanwhile.
-func (d Dir) reject(started State, why string) error {
-	return d.change(func(s *State) {
+func (d Dir) reject(started State, reason string) error {
+	return d.updateState(func(s *State) {
 		s.Current = started.Current
 		s.Trial = nil
 		s.Order = started.Trial.Order
-		s.Failure = started.Trial.Version + " " + why
+		s.Failure = started.Trial.Version + " " + reason
 	})
 }

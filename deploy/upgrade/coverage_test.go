@@ -119,7 +119,7 @@ func TestProgramWithoutRulesIsRolledBackAfterConfirmingItself(t *testing.T) {
 func TestPackageEndsTrial(t *testing.T) {
 	d := upgraded(t)
 	try(t, d, "3.0.0", speaks, time.Hour)
-	_, err := d.choose("1.0.0")
+	_, err := d.selectRelease("1.0.0")
 	check(t, err)
 	if got := ran(t, d, "4.0.0"); got != "installed" {
 		t.Errorf("%s ran", got)

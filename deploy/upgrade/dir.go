@@ -80,7 +80,7 @@ func (d Dir) State() (s State, err error) {
 	return s, nil
 }
 
-func (d Dir) change(edit func(*State)) error {
+func (d Dir) updateState(edit func(*State)) error {
 	s, err := d.State()
 	if err != nil {
 		return err
@@ -98,7 +98,7 @@ func (d Dir) Stage(b *bundle.Bundle) (Release, error) {
 	if b.Arch != runtime.GOARCH {
 		return Release{}, fmt.Errorf("the bundle is for %s, this machine is %s", b.Arch, runtime.GOARCH)
 	}
-	if err := d.sweep(); err != nil {
+	if err := d.removeUnusedPrograms(); err != nil {
 		return Release{}, err
 	}
 	if err := durable.Room(string(d), uint64(b.ProgramBytes)+spareBytes); err != nil {
@@ -112,8 +112,8 @@ func (d Dir) Stage(b *bundle.Bundle) (Release, error) {
 	return r, durable.WriteFile(d.Path(r.File), program, 0o700)
 }
 
-// sweep also finds what an interrupted Stage has left.
-func (d Dir) sweep() error {
+// removeUnusedPrograms also finds what an interrupted Stage has left.
+func (d Dir) removeUnusedPrograms() error {
 	if err := durable.EnsureDir(string(d), 0o700); err != nil {
 		return err
 	}
@@ -131,11 +131,11 @@ func (d Dir) sweep() error {
 }
 
 // Begin puts a staged release on trial from the node's next start on.
-func (d Dir) Begin(t Trial) error { return d.change(func(s *State) { s.Trial = &t }) }
+func (d Dir) Begin(t Trial) error { return d.updateState(func(s *State) { s.Trial = &t }) }
 
 // Confirm makes the release on trial the current one.
 func (d Dir) Confirm() error {
-	return d.change(func(s *State) {
+	return d.updateState(func(s *State) {
 		if t := s.Trial; t != nil {
 			s.Current, s.Trial, s.Order, s.Failure = &t.Release, nil, t.Order, ""
 		}
@@ -143,10 +143,10 @@ func (d Dir) Confirm() error {
 }
 
 // Fail gives up the release on trial, if there is one.
-func (d Dir) Fail(why string) error {
-	return d.change(func(s *State) {
+func (d Dir) Fail(reason string) error {
+	return d.updateState(func(s *State) {
 		if t := s.Trial; t != nil {
-			s.Trial, s.Order, s.Failure = nil, t.Order, t.Version+" "+why
+			s.Trial, s.Order, s.Failure = nil, t.Order, t.Version+" "+reason
 		}
 	})
 }

@@ -48,7 +48,7 @@ type Supervisor struct {
 
 // Supervise runs releases until ctx ends or the current one does. ErrSwitch says that the caller is to be the node itself, which is the answer at once
 // where there was never an upgrade.
-func (d Dir) Supervise(ctx context.Context, by Supervisor) error {
+func (d Dir) Supervise(ctx context.Context, sup Supervisor) error {
 	switch s, err := d.State(); {
 	case err != nil:
 		return err
@@ -64,14 +64,14 @@ func (d Dir) Supervise(ctx context.Context, by Supervisor) error {
 	}
 	defer func() { _ = unlock() }() // the lock ends with the process at the latest
 	for ctx.Err() == nil {
-		s, err := d.choose(by.Version)
+		s, err := d.selectRelease(sup.Version)
 		if err != nil {
 			return err
 		}
 		if s.Running() == nil {
 			return ErrSwitch
 		}
-		if err := d.runAndJudge(ctx, by, s); !errors.Is(err, ErrSwitch) {
+		if err := d.runAndEvaluate(ctx, sup, s); !errors.Is(err, ErrSwitch) {
 			return err
 		}
 	}
@@ -87,17 +87,17 @@ func (d Dir) HasUnstartedTrial() bool {
 // SuperviseTrial runs the release on trial as a child of the current one, and so every trial that follows it. It is for
 // a machine whose installed program does not check coverage. That program holds the lock, and chooses what runs after
 // ErrSwitch.
-func (d Dir) SuperviseTrial(ctx context.Context, by Supervisor) error {
+func (d Dir) SuperviseTrial(ctx context.Context, sup Supervisor) error {
 	for d.HasUnstartedTrial() {
 		var started State
-		err := d.change(func(s *State) {
+		err := d.updateState(func(s *State) {
 			s.Trial.Starts++
 			started = *s
 		})
 		if err != nil {
 			return err
 		}
-		if err := d.runAndJudge(ctx, by, started); !errors.Is(err, ErrSwitch) {
+		if err := d.runAndEvaluate(ctx, sup, started); !errors.Is(err, ErrSwitch) {
 			return err
 		}
 		if ctx.Err() != nil {
@@ -107,35 +107,35 @@ func (d Dir) SuperviseTrial(ctx context.Context, by Supervisor) error {
 	return ErrSwitch
 }
 
-// runAndJudge runs a release until it ends, and records a failed trial. ErrSwitch asks for a new choice of program.
-func (d Dir) runAndJudge(ctx context.Context, by Supervisor, s State) error {
-	ended := d.run(ctx, by, s)
+// runAndEvaluate runs a release until it ends, and records a failed trial. ErrSwitch asks for a new choice of program.
+func (d Dir) runAndEvaluate(ctx context.Context, sup Supervisor, s State) error {
+	runErr := d.run(ctx, sup, s)
 	var exit *exec.ExitError
 	var lost *coverageError
-	var why string
+	var reason string
 	switch {
-	case errors.As(ended, &lost):
-		why = lost.Error()
-	case errors.Is(ended, context.Canceled):
+	case errors.As(runErr, &lost):
+		reason = lost.Error()
+	case errors.Is(runErr, context.Canceled):
 		return nil
-	case errors.As(ended, &exit) && exit.ExitCode() == ExitSwitch:
+	case errors.As(runErr, &exit) && exit.ExitCode() == ExitSwitch:
 		return ErrSwitch
-	case ctx.Err() != nil || !d.onTrial(s):
-		return ended
-	case ended != nil:
-		why = "did not run: " + ended.Error()
+	case ctx.Err() != nil || !d.isOnTrial(s):
+		return runErr
+	case runErr != nil:
+		reason = "did not run: " + runErr.Error()
 	default:
-		why = "ended by itself"
+		reason = "ended by itself"
 	}
-	by.Logger.Error("the new version has failed: going back", "version", s.Trial.Version, "why", why)
-	if err := d.reject(s, why); err != nil {
+	sup.Logger.Error("the new version has failed: going back", "version", s.Trial.Version, "why", reason)
+	if err := d.reject(s, reason); err != nil {
 		return err
 	}
 	return ErrSwitch
 }
 
-// choose settles what runs next. It writes nothing for a release that is current already: that must start on a full disk too.
-func (d Dir) choose(installed string) (State, error) {
+// selectRelease settles what runs next. It writes nothing for a release that is current already: that must start on a full disk too.
+func (d Dir) selectRelease(installed string) (State, error) {
 	s, err := d.State()
 	if err != nil || s.Running() == nil || s.Trial == nil && s.Installed == installed {
 		return s, err
@@ -145,7 +145,7 @@ func (d Dir) choose(installed string) (State, error) {
 			return s, err
 		}
 	}
-	err = d.change(func(next *State) {
+	err = d.updateState(func(next *State) {
 		reinstalled := next.Installed != installed
 		if reinstalled && next.Current != nil && release.Compare(installed, next.Current.Version) != release.Older {
 			next.Current = nil // a package has caught up
@@ -164,21 +164,21 @@ func (d Dir) choose(installed string) (State, error) {
 	return s, err
 }
 
-// onTrial tells whether what was started as a trial still is one.
-func (d Dir) onTrial(started State) bool {
+// isOnTrial tells whether what was started as a trial still is one.
+func (d Dir) isOnTrial(started State) bool {
 	s, _ := d.State() // unreadable: the next choice says so
 	return started.Trial != nil && s.Trial != nil && s.Trial.Order == started.Trial.Order
 }
 
-func (d Dir) run(ctx context.Context, by Supervisor, s State) error {
+func (d Dir) run(ctx context.Context, sup Supervisor, s State) error {
 	r := s.Running()
 	var watcher sync.WaitGroup
 	defer watcher.Wait()
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	cmd := exec.CommandContext(ctx, d.Path(r.File), by.Args...)
-	cmd.Env = append(slices.Clone(by.Environ), EnvRelease+"="+r.Version, EnvChecksCoverage+"=1")
-	cmd.Stdout, cmd.Stderr = by.Stdout, by.Stderr
+	cmd := exec.CommandContext(ctx, d.Path(r.File), sup.Args...)
+	cmd.Env = append(slices.Clone(sup.Environ), EnvRelease+"="+r.Version, EnvChecksCoverage+"=1")
+	cmd.Stdout, cmd.Stderr = sup.Stdout, sup.Stderr
 	cmd.Cancel, cmd.WaitDelay = func() error { return cmd.Process.Signal(syscall.SIGTERM) }, StopBudget
 	defer tie(cmd)()
 	if err := cmd.Start(); err != nil {
@@ -186,13 +186,13 @@ func (d Dir) run(ctx context.Context, by Supervisor, s State) error {
 	}
 	ended := make(chan error, 1)
 	go func() { ended <- cmd.Wait() }()
-	var late <-chan time.Time
+	var deadline <-chan time.Time
 	if s.Trial != nil {
-		late = time.After(2 * s.Trial.Within) // a program that works at all has judged itself by then, and can say why
+		deadline = time.After(2 * s.Trial.Within) // a program that works at all has judged itself by then, and can say why
 	}
 	if s.Trial != nil && s.Trial.Coverage != nil {
 		watcher.Go(func() {
-			if err := d.watchCoverage(ctx, by.Inspector, s); err != nil {
+			if err := d.watchCoverage(ctx, sup.Inspector, s); err != nil {
 				stop(err)
 			}
 		})
@@ -205,10 +205,10 @@ func (d Dir) run(ctx context.Context, by Supervisor, s State) error {
 				return lost
 			}
 			return err
-		case sig := <-by.Signals:
+		case sig := <-sup.Signals:
 			_ = cmd.Process.Signal(sig) // it has just ended
-		case <-late:
-			if d.onTrial(s) {
+		case <-deadline:
+			if d.isOnTrial(s) {
 				_ = cmd.Process.Kill() // it has just ended
 				<-ended                //nolint:errcheck // it says that it was killed
 				return fmt.Errorf("no word from it in %s", 2*s.Trial.Within)

@@ -48,7 +48,7 @@ func upgraded(t *testing.T) Dir {
 	t.Helper()
 	d := In(t.TempDir())
 	try(t, d, "2.0.0", speaks, time.Hour)
-	_, err := d.choose("1.0.0")
+	_, err := d.selectRelease("1.0.0")
 	check(t, errors.Join(err, d.Confirm()))
 	return d
 }
