@@ -17,7 +17,7 @@ const (
 	coveragePollInterval = 500 * time.Millisecond
 )
 
-// Coverage is what a running node watches, and with which rules.
+// Coverage lists the sources that a running node monitors, and the rules that it applies.
 type Coverage struct {
 	Sources  []string          `json:"sources,omitempty"`  // capture interfaces and log inputs that have not failed
 	Rules    map[string]int    `json:"rules,omitempty"`    // number of rules in force, by kind
@@ -25,9 +25,9 @@ type Coverage struct {
 	Versions map[string]uint64 `json:"versions,omitempty"` // newest issued version of each policy that affects rules
 }
 
-// Inspector lets a supervisor look at the node that it runs.
+// Inspector lets a supervisor query the node that it runs.
 type Inspector interface {
-	// ReadCoverage asks the running node.
+	// ReadCoverage queries the running node for its coverage.
 	ReadCoverage(ctx context.Context) (Coverage, error)
 	// IsConfigured reports whether the node's settings still name a source.
 	IsConfigured(source string) bool
@@ -64,7 +64,7 @@ func (c *Coverage) lostRules(now Coverage) []string {
 	return lost
 }
 
-// coverageError says why the supervisor has rejected a program that was otherwise running.
+// coverageError is the reason that the supervisor rejected a program that was otherwise running.
 type coverageError struct{ reason error }
 
 func (e *coverageError) Error() string { return e.reason.Error() }
@@ -122,7 +122,7 @@ func readCoverageWithin(ctx context.Context, inspector Inspector, timeout time.D
 	return inspector.ReadCoverage(ctx)
 }
 
-// reject returns to the program before a trial, even if the program on trial has confirmed itself meanwhile.
+// reject rolls back to the program before a trial, even if the program on trial has confirmed itself meanwhile.
 func (d Dir) reject(started State, reason string) error {
 	return d.updateState(func(s *State) {
 		s.Current = started.Current

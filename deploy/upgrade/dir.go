@@ -18,13 +18,13 @@ import (
 const (
 	stateFile  = "state.json"
 	filePrefix = "fengsui-"
-	spareBytes = 512 << 20 // that a program leaves to the ledger
+	spareBytes = 512 << 20 // disk space that staging must leave free for the ledger
 )
 
-// Dir is the directory of a node's programs. It is made when it is first needed.
+// Dir is the directory of a node's programs. It is created on first use.
 type Dir string
 
-// In returns the directory that belongs to a node's data.
+// In returns the Dir inside a node's data directory.
 func In(data string) Dir { return Dir(filepath.Join(data, "releases")) }
 
 // Release is a program from a bundle.
@@ -33,28 +33,29 @@ type Release struct {
 	File    string `json:"file"`
 }
 
-// Trial is a release that has yet to prove itself.
+// Trial is a release that is being tested before it becomes current.
 type Trial struct {
 	Release
 	Order  int64          `json:"order"`
-	Settle time.Duration  `json:"settle"` // healthy for this long without a break
-	Within time.Duration  `json:"within"` // of its start
-	Before map[string]int `json:"before"` // how bad each health check was under the program before
+	Settle time.Duration  `json:"settle"` // it must be continuously healthy for this long
+	Within time.Duration  `json:"within"` // deadline, counted from its start
+	Before map[string]int `json:"before"` // severity of each health check under the previous program
 	Starts int            `json:"starts"`
 
-	Coverage *Coverage `json:"coverage,omitempty"` // of the program before; nil if that was a release which does not record it
+	Coverage *Coverage `json:"coverage,omitempty"` // of the previous program; nil if that release does not record it
 }
 
-// State is a file format between versions: the installed program may be years older than the one it runs.
+// State is the content of the state file. Its format must stay compatible, because the installed program may be years
+// older than the one that it runs.
 type State struct {
 	Installed string   `json:"installed,omitempty"` // version of the supervisor
 	Current   *Release `json:"current,omitempty"`   // nil = the installed program
 	Trial     *Trial   `json:"trial,omitempty"`
-	Order     int64    `json:"order,omitempty"`   // whose trial ended last
-	Failure   string   `json:"failure,omitempty"` // why it went back; "" = it did not
+	Order     int64    `json:"order,omitempty"`   // the upgrade order whose trial ended last
+	Failure   string   `json:"failure,omitempty"` // reason for the rollback; empty if there was none
 }
 
-// Running is the release that is to run; nil = the installed program.
+// Running returns the release that should run, or nil for the installed program.
 func (s State) Running() *Release {
 	if s.Trial != nil {
 		return &s.Trial.Release
@@ -62,7 +63,7 @@ func (s State) Running() *Release {
 	return s.Current
 }
 
-// Path is where a file of the directory lies.
+// Path returns the path of a file in the directory.
 func (d Dir) Path(name string) string { return filepath.Join(string(d), name) }
 
 // State reads the state.
@@ -93,7 +94,7 @@ func (d Dir) updateState(edit func(*State)) error {
 	return durable.WriteFile(d.Path(stateFile), b, 0o600)
 }
 
-// Stage unpacks a bundle's program beside the one that runs, and removes all others.
+// Stage unpacks a bundle's program next to the current one, and removes all others.
 func (d Dir) Stage(b *bundle.Bundle) (Release, error) {
 	if b.Arch != runtime.GOARCH {
 		return Release{}, fmt.Errorf("the bundle is for %s, this machine is %s", b.Arch, runtime.GOARCH)
@@ -112,7 +113,7 @@ func (d Dir) Stage(b *bundle.Bundle) (Release, error) {
 	return r, durable.WriteFile(d.Path(r.File), program, 0o700)
 }
 
-// removeUnusedPrograms also finds what an interrupted Stage has left.
+// removeUnusedPrograms deletes all programs except the current one, including files left by an interrupted Stage.
 func (d Dir) removeUnusedPrograms() error {
 	if err := durable.EnsureDir(string(d), 0o700); err != nil {
 		return err
@@ -130,7 +131,7 @@ func (d Dir) removeUnusedPrograms() error {
 	return err
 }
 
-// Begin puts a staged release on trial from the node's next start on.
+// Begin puts a staged release on trial, effective at the node's next start.
 func (d Dir) Begin(t Trial) error { return d.updateState(func(s *State) { s.Trial = &t }) }
 
 // Confirm makes the release on trial the current one.
@@ -142,7 +143,7 @@ func (d Dir) Confirm() error {
 	})
 }
 
-// Fail gives up the release on trial, if there is one.
+// Fail abandons the release on trial, if there is one.
 func (d Dir) Fail(reason string) error {
 	return d.updateState(func(s *State) {
 		if t := s.Trial; t != nil {

@@ -11,14 +11,16 @@ import (
 	"fengsui/federation/durable"
 )
 
-// installationFile is apart from the state, because earlier releases rewrite that without the fields they do not know.
+// installationFile is separate from the state file, because earlier releases drop unknown fields when they rewrite that
+// file.
 const installationFile = "installation.json"
 
-// Installation records when a machine got its installed program, so that orders from before then can be told apart.
+// Installation records when the installed program was installed, so that upgrade orders from before that time can be
+// recognized.
 type Installation struct {
 	Program string    `json:"program"`        // version of the installed program
 	Since   time.Time `json:"since,omitzero"` // its first start on this data; zero if that is not known
-	// OldOrders has, for each issuing site, the order that is known to be from before Since, whatever the clocks say.
+	// OldOrders holds, for each issuing site, the upgrade order that is known to predate Since, regardless of clocks.
 	OldOrders map[string]int64 `json:"old_orders,omitempty"`
 }
 

@@ -8,14 +8,16 @@ import (
 	"syscall"
 )
 
-// tie lets a child die with this process. The kernel watches the thread that started it, so that is held until release.
+// tie makes the kernel kill a child when this process dies. The kernel watches the thread that starts the child, so
+// that thread stays locked until release is called.
 func tie(cmd *exec.Cmd) (release func()) {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	runtime.LockOSThread()
 	return runtime.UnlockOSThread
 }
 
-// owned keeps root from running what the node's user may have written.
+// owned returns an error unless the effective user owns dir. It prevents root from running programs that the node's
+// user may have written.
 func owned(dir string) error {
 	var st syscall.Stat_t
 	if err := syscall.Lstat(dir, &st); err != nil {

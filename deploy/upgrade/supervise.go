@@ -17,37 +17,37 @@ import (
 	"fengsui/federation/durable"
 )
 
-// What a supervisor and its child have agreed on, whatever their versions.
+// The protocol between a supervisor and its child, which is the same in all versions.
 const (
-	// EnvRelease tells a program that it is supervised, and the version of its bundle.
+	// EnvRelease is set for a supervised program, and holds the version of its bundle.
 	EnvRelease = "SUPERVISED_RELEASE"
-	// EnvChecksCoverage tells a program that its supervisor compares sources and rules during a trial.
+	// EnvChecksCoverage is set if the supervisor compares sources and rules during a trial.
 	EnvChecksCoverage = "SUPERVISOR_CHECKS_COVERAGE"
 	// ExitSwitch is the exit code for ErrSwitch.
 	ExitSwitch = 75
 )
 
 const (
-	startsMax = 3 // of one trial: a program that takes the machine down must not do so for ever
+	startsMax = 3 // per trial, so that a program that crashes the machine is not restarted forever
 	// StopBudget is how long a node may take to stop: more than the budgets of its services together, less than the unit's TimeoutStopSec.
 	StopBudget = 280 * time.Second
 )
 
-// ErrSwitch means that another program is to run now.
+// ErrSwitch means that a different program must run next.
 var ErrSwitch = errors.New("another version takes over")
 
-// Supervisor is the installed program, as the parent of a release.
+// Supervisor configures the installed program in its role as the parent process of a release.
 type Supervisor struct {
 	Version        string
 	Args, Environ  []string
 	Stdout, Stderr io.Writer
-	Signals        <-chan os.Signal // are passed on
+	Signals        <-chan os.Signal // forwarded to the child
 	Logger         *slog.Logger
 	Inspector      Inspector // needed for a trial that has a Coverage
 }
 
-// Supervise runs releases until ctx ends or the current one does. ErrSwitch says that the caller is to be the node itself, which is the answer at once
-// where there was never an upgrade.
+// Supervise runs releases until ctx ends or the current release exits. It returns ErrSwitch if the caller must run the
+// node itself, and does so immediately if the node was never upgraded.
 func (d Dir) Supervise(ctx context.Context, sup Supervisor) error {
 	switch s, err := d.State(); {
 	case err != nil:
@@ -62,7 +62,7 @@ func (d Dir) Supervise(ctx context.Context, sup Supervisor) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = unlock() }() // the lock ends with the process at the latest
+	defer func() { _ = unlock() }() // process exit releases the lock in any case
 	for ctx.Err() == nil {
 		s, err := d.selectRelease(sup.Version)
 		if err != nil {
@@ -84,9 +84,9 @@ func (d Dir) HasUnstartedTrial() bool {
 	return err == nil && s.Trial != nil && s.Trial.Starts == 0
 }
 
-// SuperviseTrial runs the release on trial as a child of the current one, and so every trial that follows it. It is for
-// a machine whose installed program does not check coverage. That program holds the lock, and chooses what runs after
-// ErrSwitch.
+// SuperviseTrial runs the release on trial as a child of the current release, and likewise each trial that follows. It
+// is for a machine whose installed program does not check coverage. That program holds the lock, and selects the next
+// release after ErrSwitch.
 func (d Dir) SuperviseTrial(ctx context.Context, sup Supervisor) error {
 	for d.HasUnstartedTrial() {
 		var started State
@@ -107,7 +107,8 @@ func (d Dir) SuperviseTrial(ctx context.Context, sup Supervisor) error {
 	return ErrSwitch
 }
 
-// runAndEvaluate runs a release until it ends, and records a failed trial. ErrSwitch asks for a new choice of program.
+// runAndEvaluate runs a release until it exits, and records a failed trial. It returns ErrSwitch if the program must be
+// selected again.
 func (d Dir) runAndEvaluate(ctx context.Context, sup Supervisor, s State) error {
 	runErr := d.run(ctx, sup, s)
 	var exit *exec.ExitError
@@ -134,7 +135,8 @@ func (d Dir) runAndEvaluate(ctx context.Context, sup Supervisor, s State) error 
 	return ErrSwitch
 }
 
-// selectRelease settles what runs next. It writes nothing for a release that is current already: that must start on a full disk too.
+// selectRelease decides which program runs next. It writes nothing for a release that is already current, which must
+// start even on a full disk.
 func (d Dir) selectRelease(installed string) (State, error) {
 	s, err := d.State()
 	if err != nil || s.Running() == nil || s.Trial == nil && s.Installed == installed {
@@ -148,9 +150,9 @@ func (d Dir) selectRelease(installed string) (State, error) {
 	err = d.updateState(func(next *State) {
 		reinstalled := next.Installed != installed
 		if reinstalled && next.Current != nil && release.Compare(installed, next.Current.Version) != release.Older {
-			next.Current = nil // a package has caught up
+			next.Current = nil // the installed package has caught up with the bundle
 		}
-		if reinstalled && next.Trial != nil && next.Trial.Starts > 0 { // a package has overtaken the order
+		if reinstalled && next.Trial != nil && next.Trial.Starts > 0 { // a package installation supersedes the upgrade order
 			next.Order = next.Trial.Order
 			next.Trial = nil
 			next.Failure = ""
@@ -164,9 +166,9 @@ func (d Dir) selectRelease(installed string) (State, error) {
 	return s, err
 }
 
-// isOnTrial tells whether what was started as a trial still is one.
+// isOnTrial reports whether the trial in started is still in progress.
 func (d Dir) isOnTrial(started State) bool {
-	s, _ := d.State() // unreadable: the next choice says so
+	s, _ := d.State() // the next selectRelease reports an unreadable state
 	return started.Trial != nil && s.Trial != nil && s.Trial.Order == started.Trial.Order
 }
 
@@ -188,7 +190,7 @@ func (d Dir) run(ctx context.Context, sup Supervisor, s State) error {
 	go func() { ended <- cmd.Wait() }()
 	var deadline <-chan time.Time
 	if s.Trial != nil {
-		deadline = time.After(2 * s.Trial.Within) // a program that works at all has judged itself by then, and can say why
+		deadline = time.After(2 * s.Trial.Within) // by then a working program has evaluated itself and can report its own reason
 	}
 	if s.Trial != nil && s.Trial.Coverage != nil {
 		watcher.Go(func() {
@@ -206,10 +208,10 @@ func (d Dir) run(ctx context.Context, sup Supervisor, s State) error {
 			}
 			return err
 		case sig := <-sup.Signals:
-			_ = cmd.Process.Signal(sig) // it has just ended
+			_ = cmd.Process.Signal(sig) // fails only if it has just exited
 		case <-deadline:
 			if d.isOnTrial(s) {
-				_ = cmd.Process.Kill() // it has just ended
+				_ = cmd.Process.Kill() // fails only if it has just exited
 				<-ended                //nolint:errcheck // it says that it was killed
 				return fmt.Errorf("no word from it in %s", 2*s.Trial.Within)
 			}
