@@ -29,7 +29,7 @@ const (
 	RecordBytes = 300
 	Window      = 8192 // records that the first hop has not acknowledged
 	Clients     = 512  // of a cluster
-	underWay    = 4 * Window
+	maxInFlight = 4 * Window
 	steadyRate  = 10_000
 	cutRate     = 20_000
 	urgentEvery = 10 * time.Millisecond
@@ -55,24 +55,24 @@ type Chain struct {
 type Stopwatch struct {
 	sent, arrived atomic.Uint64
 
-	mu    sync.Mutex
-	seen  []bool
-	twice int
-	took  []time.Duration // of the records that are timed
+	mu         sync.Mutex
+	seen       []bool
+	duplicates int
+	latencies  []time.Duration // of the records that are timed
 }
 
-// text is the part of a record that does not change. The rest is its number, its time and 128 random digits, so that it packs about as well as an alert.
-const text = `{"site":"440106","detector":"signature","msg":"WEB_SERVER Possible SQL injection in a request","category":"web-application-attack","severity":1,"payload":"`
+// recordBody is the part of a record that does not change. The rest is its number, its time and 128 random digits, so that it packs about as well as an alert.
+const recordBody = `{"site":"440106","detector":"signature","msg":"WEB_SERVER Possible SQL injection in a request","category":"web-application-attack","severity":1,"payload":"`
 
-// record makes the next one. It is timed from due on, unless that is zero.
-func (s *Stopwatch) record(due time.Time) []byte {
+// newRecord makes the next one. It is timed from due on, unless that is zero.
+func (s *Stopwatch) newRecord(due time.Time) []byte {
 	r := make([]byte, 16, RecordBytes+16)
 	binary.BigEndian.PutUint64(r, s.sent.Add(1)-1)
 	if !due.IsZero() {
 		binary.BigEndian.PutUint64(r[8:], uint64(due.UnixNano()))
 	}
 	var random [8]byte
-	for r = append(r, text...); len(r) < RecordBytes; r = hex.AppendEncode(r, random[:]) {
+	for r = append(r, recordBody...); len(r) < RecordBytes; r = hex.AppendEncode(r, random[:]) {
 		binary.BigEndian.PutUint64(random[:], rand.Uint64())
 	}
 	return r[:RecordBytes]
@@ -87,57 +87,57 @@ func (s *Stopwatch) Arrive(record []byte) {
 		s.seen = append(s.seen, false)
 	}
 	if s.seen[number] {
-		s.twice++
+		s.duplicates++
 		return
 	}
 	s.seen[number] = true
 	if due != 0 {
-		s.took = append(s.took, time.Since(time.Unix(0, int64(due))))
+		s.latencies = append(s.latencies, time.Since(time.Unix(0, int64(due))))
 	}
 	s.arrived.Add(1)
 }
 
 // Run takes a chain over the course. A record that comes twice is an error; for one that is lost it waits until ctx ends.
 func (s *Stopwatch) Run(ctx context.Context, h Heat, c Chain) (Figures, error) {
-	r := &run{Stopwatch: s, Heat: h, chain: c, figures: Figures{}}
-	parts := []func(context.Context) error{r.connect, r.steady, r.flood}
+	r := &run{Stopwatch: s, Heat: h, chain: c, results: Figures{}}
+	phases := []func(context.Context) error{r.connect, r.steady, r.flood}
 	if h.Cut {
-		parts = []func(context.Context) error{r.connect, r.outage}
+		phases = []func(context.Context) error{r.connect, r.outage}
 	}
-	for _, part := range parts {
-		if err := part(ctx); err != nil {
+	for _, phase := range phases {
+		if err := phase(ctx); err != nil {
 			return nil, fmt.Errorf("%d of %d records arrived: %w", s.arrived.Load(), s.sent.Load(), err)
 		}
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.twice > 0 {
-		return nil, fmt.Errorf("%d records arrived twice", s.twice)
+	if s.duplicates > 0 {
+		return nil, fmt.Errorf("%d records arrived twice", s.duplicates)
 	}
-	slices.Sort(s.took)
-	r.figures["p50"], r.figures["p99"] = s.took[len(s.took)/2].Seconds()*1000, s.took[len(s.took)*99/100].Seconds()*1000
-	_, r.figures["memory"] = used()
-	return r.figures, nil
+	slices.Sort(s.latencies)
+	r.results["p50"], r.results["p99"] = s.latencies[len(s.latencies)/2].Seconds()*1000, s.latencies[len(s.latencies)*99/100].Seconds()*1000
+	_, r.results["memory"] = resourceUsage()
+	return r.results, nil
 }
 
 type run struct {
 	*Stopwatch
 	Heat
 	chain   Chain
-	figures Figures
+	results Figures
 }
 
 // connect returns when a record has gone all the way.
 func (r *run) connect(ctx context.Context) error {
-	if err := r.chain.Send(r.record(time.Time{}), false); err != nil {
+	if err := r.chain.Send(r.newRecord(time.Time{}), false); err != nil {
 		return err
 	}
 	return r.drain(ctx, 0)
 }
 
 // drain waits until no more than so many records are under way.
-func (r *run) drain(ctx context.Context, most uint64) error {
-	for r.sent.Load()-r.arrived.Load() > most {
+func (r *run) drain(ctx context.Context, maxPending uint64) error {
+	for r.sent.Load()-r.arrived.Load() > maxPending {
 		if !task.Sleep(ctx, time.Millisecond) {
 			return ctx.Err()
 		}
@@ -157,7 +157,7 @@ func (r *run) pace(ctx context.Context, rate int, timed bool) error {
 		if !timed {
 			due = time.Time{}
 		}
-		if err := r.chain.Send(r.record(due), false); err != nil {
+		if err := r.chain.Send(r.newRecord(due), false); err != nil {
 			return err
 		}
 	}
@@ -174,19 +174,19 @@ func (r *run) steady(ctx context.Context) error {
 // flood sends as fast as records arrive.
 func (r *run) flood(ctx context.Context) error {
 	began, before := time.Now(), r.sent.Load()
-	cpuBefore, _ := used()
+	cpuBefore, _ := resourceUsage()
 	for time.Since(began) < r.Time {
-		if err := r.drain(ctx, underWay); err != nil {
+		if err := r.drain(ctx, maxInFlight); err != nil {
 			return err
 		}
-		if err := r.chain.Send(r.record(time.Time{}), false); err != nil {
+		if err := r.chain.Send(r.newRecord(time.Time{}), false); err != nil {
 			return err
 		}
 	}
 	err := r.drain(ctx, 0)
-	cpu, _ := used()
+	cpu, _ := resourceUsage()
 	records := float64(r.sent.Load() - before)
-	r.figures["rate"], r.figures["cpu"] = records/time.Since(began).Seconds(), float64((cpu-cpuBefore).Microseconds())/records
+	r.results["rate"], r.results["cpu"] = records/time.Since(began).Seconds(), float64((cpu-cpuBefore).Microseconds())/records
 	return err
 }
 
@@ -201,13 +201,13 @@ func (r *run) outage(ctx context.Context) error {
 		return fmt.Errorf("%d records came through the cut", through)
 	}
 	r.chain.Mend()
-	mended, backlog := time.Now(), all-1
+	restored, backlog := time.Now(), all-1
 	if err := r.drain(ctx, backlog-1); err != nil {
 		return err
 	}
-	r.figures["first"] = time.Since(mended).Seconds()
+	r.results["first"] = time.Since(restored).Seconds()
 	for more := true; more; more = r.arrived.Load() < all {
-		if err := r.chain.Send(r.record(time.Now()), true); err != nil {
+		if err := r.chain.Send(r.newRecord(time.Now()), true); err != nil {
 			return err
 		}
 		if !task.Sleep(ctx, urgentEvery) {
@@ -215,7 +215,7 @@ func (r *run) outage(ctx context.Context) error {
 		}
 	}
 	err := r.drain(ctx, 0)
-	r.figures["catch-up"] = float64(backlog) / time.Since(mended).Seconds()
+	r.results["catch-up"] = float64(backlog) / time.Since(restored).Seconds()
 	return err
 }
 
@@ -226,7 +226,7 @@ func (s *Stopwatch) Commit(h Heat, write func(client int, record []byte) error) 
 	for i := range Clients {
 		clients.Go(func() (err error) {
 			for err == nil && time.Since(began) < h.Time {
-				err = write(i, s.record(time.Time{}))
+				err = write(i, s.newRecord(time.Time{}))
 			}
 			return err
 		})
@@ -235,8 +235,8 @@ func (s *Stopwatch) Commit(h Heat, write func(client int, record []byte) error) 
 	return Figures{"rate": float64(s.sent.Load()) / time.Since(began).Seconds()}, err
 }
 
-// used is the processor time of this process, and the most memory it has held.
-func used() (cpu time.Duration, megabytes float64) {
+// resourceUsage is the processor time of this process, and the most memory it has held.
+func resourceUsage() (cpu time.Duration, megabytes float64) {
 	var u syscall.Rusage
 	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u) // fails only for another first argument
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano()), float64(u.Maxrss) / 1024
