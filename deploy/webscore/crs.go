@@ -7,8 +7,9 @@ import (
 	"github.com/corazawaf/coraza/v3"
 )
 
-// As shipped: paranoia level 1, and an anomaly score of 5 blocks. PUT and DELETE are allowed, as at any site with a REST API; otherwise the method alone would count
-// as an attack found, or as a false alarm.
+// directives keeps the Core Rule Set's defaults: paranoia level 1, and blocking at an anomaly score of 5. PUT and
+// DELETE are allowed, as on any site with a REST API. Otherwise the method alone would count as a detection or a false
+// positive.
 const directives = `
 Include @coraza.conf-recommended
 Include @crs-setup.conf.example
@@ -25,7 +26,8 @@ func newRuleSet() (ruleSet, error) {
 	return ruleSet{waf}, err
 }
 
-// judge returns the rules that matched if the request would be blocked, else nothing.
+// judge runs the rule set on a request. It returns the IDs of the matching rules if the request would be blocked, and
+// nil otherwise.
 func (s ruleSet) judge(request string) (rules []int, err error) {
 	tx := s.waf.NewTransaction()
 	defer tx.Close()

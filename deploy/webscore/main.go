@@ -1,9 +1,11 @@
-// Command webscore scores the web attack detector beside Coraza with the OWASP Core Rule Set. It is a module of its own, so that Coraza is no dependency of the product.
+// Command webscore compares the web attack detector with Coraza running the OWASP Core Rule Set. It is a separate
+// module, so that Coraza is not a dependency of the product.
 //
 //	webscore [-v] FILE...                 counts the requests in each file that raise an alert, by label
-//	webscore -record FILE LISTEN SERVER   is a proxy that writes the requests it passes to FILE
+//	webscore -record FILE LISTEN SERVER   runs a proxy that records requests in FILE
 //
-// A .tsv file is a list of package webtest; any other file is a recording. `make web-score` runs both steps.
+// A .tsv file is a list of cases in the format of package webtest; any other file is a recording. `make web-score` runs
+// both steps.
 package main
 
 import (
@@ -49,7 +51,8 @@ type recorded struct {
 	Request []byte
 }
 
-// record writes each distinct request once. Styles, scripts and pictures are left out: they would only swell the count.
+// record runs a proxy that writes each distinct request once. It omits styles, scripts and images, which would only
+// inflate the count.
 func record(path, listen, server string) error {
 	out, err := os.Create(path)
 	if err != nil {
@@ -97,7 +100,7 @@ func read(path string) (cases []webtest.Case, err error) {
 	}
 }
 
-// tally counts requests, and those that each side alerts on.
+// tally counts all requests, and those on which each detector alerts.
 type tally struct{ all, ours, theirs int }
 
 func (t *tally) add(ours, theirs bool) {

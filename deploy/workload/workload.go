@@ -21,50 +21,52 @@ import (
 	"fengsui/federation/task"
 )
 
-// Variable is the environment variable that tells a contestant its heat, as JSON. It answers with a line of [Figures] as JSON.
+// Variable is the environment variable that passes a run's configuration ([Heat]) to a benchmark process, as JSON. The
+// process prints its results ([Figures]) as one line of JSON.
 const Variable = "FENGSUI_HEAT"
 
-// The course.
+// Parameters of the workload.
 const (
 	RecordBytes = 300
 	Window      = 8192 // records that the first hop has not acknowledged
-	Clients     = 512  // of a cluster
+	Clients     = 512  // concurrent writers in the cluster benchmark
 	maxInFlight = 4 * Window
 	steadyRate  = 10_000
 	cutRate     = 20_000
 	urgentEvery = 10 * time.Millisecond
 )
 
-// Heat is one run.
+// Heat is the configuration of one benchmark run.
 type Heat struct {
-	Hops int           // links between the sender's server and the receiver's; 0: a cluster of three instead
+	Hops int           // links between the sender's server and the receiver's; 0 selects a three-node cluster instead
 	Cut  bool          // the first link is cut for Time
-	Time time.Duration // of each part
+	Time time.Duration // duration of each phase
 }
 
-// Figures are what a heat has measured, by name.
+// Figures holds the measurements of a run, by name.
 type Figures map[string]float64
 
-// Chain is a contestant's servers, each of which keeps what it passes on.
+// Chain controls a chain of servers, each of which stores the records that it forwards.
 type Chain struct {
-	Send      func(record []byte, urgent bool) error // waits only while the window is full; the record is the chain's
-	Cut, Mend func()                                 // the first link
+	Send      func(record []byte, urgent bool) error // blocks only while the window is full; takes ownership of record
+	Cut, Mend func()                                 // take the first link down and bring it back
 }
 
-// Stopwatch makes records and sees them arrive.
+// Stopwatch generates records and tracks their arrival and latency.
 type Stopwatch struct {
 	sent, arrived atomic.Uint64
 
 	mu         sync.Mutex
 	seen       []bool
 	duplicates int
-	latencies  []time.Duration // of the records that are timed
+	latencies  []time.Duration // only of timed records
 }
 
-// recordBody is the part of a record that does not change. The rest is its number, its time and 128 random digits, so that it packs about as well as an alert.
+// recordBody is the constant part of a record. The rest is its number, its time and 128 random digits, so that it
+// compresses about as well as an alert.
 const recordBody = `{"site":"440106","detector":"signature","msg":"WEB_SERVER Possible SQL injection in a request","category":"web-application-attack","severity":1,"payload":"`
 
-// newRecord makes the next one. It is timed from due on, unless that is zero.
+// newRecord returns the next record. Its latency is measured from due, unless due is zero.
 func (s *Stopwatch) newRecord(due time.Time) []byte {
 	r := make([]byte, 16, RecordBytes+16)
 	binary.BigEndian.PutUint64(r, s.sent.Add(1)-1)
@@ -97,7 +99,7 @@ func (s *Stopwatch) Arrive(record []byte) {
 	s.arrived.Add(1)
 }
 
-// Run takes a chain over the course. A record that comes twice is an error; for one that is lost it waits until ctx ends.
+// Run runs the workload on a chain. A duplicate record is an error. If a record is lost, Run waits until ctx ends.
 func (s *Stopwatch) Run(ctx context.Context, h Heat, c Chain) (Figures, error) {
 	r := &run{Stopwatch: s, Heat: h, chain: c, results: Figures{}}
 	phases := []func(context.Context) error{r.connect, r.steady, r.flood}
@@ -127,7 +129,7 @@ type run struct {
 	results Figures
 }
 
-// connect returns when a record has gone all the way.
+// connect waits until one record has passed through the whole chain.
 func (r *run) connect(ctx context.Context) error {
 	if err := r.chain.Send(r.newRecord(time.Time{}), false); err != nil {
 		return err
@@ -135,7 +137,7 @@ func (r *run) connect(ctx context.Context) error {
 	return r.drain(ctx, 0)
 }
 
-// drain waits until no more than so many records are under way.
+// drain waits until at most maxPending records are in flight.
 func (r *run) drain(ctx context.Context, maxPending uint64) error {
 	for r.sent.Load()-r.arrived.Load() > maxPending {
 		if !task.Sleep(ctx, time.Millisecond) {
@@ -145,7 +147,8 @@ func (r *run) drain(ctx context.Context, maxPending uint64) error {
 	return nil
 }
 
-// pace sends so many records a second. They are timed from when they were due, so a sender that is held up hides nothing.
+// pace sends rate records per second. Latency is measured from each record's scheduled time, so a blocked sender does
+// not hide delays.
 func (r *run) pace(ctx context.Context, rate int, timed bool) error {
 	for began, at := time.Now(), time.Duration(0); at < r.Time; at += time.Second / time.Duration(rate) {
 		due := began.Add(at)
@@ -190,7 +193,8 @@ func (r *run) flood(ctx context.Context) error {
 	return err
 }
 
-// outage lets a backlog grow behind a cut link, mends it, and from the first arrival on times urgent records that are sent while the backlog drains.
+// outage builds a backlog behind a cut link, and then restores the link. From the first arrival until the backlog has
+// drained, it measures the latency of urgent records.
 func (r *run) outage(ctx context.Context) error {
 	r.chain.Cut()
 	if err := r.pace(ctx, cutRate, false); err != nil {
@@ -219,7 +223,8 @@ func (r *run) outage(ctx context.Context) error {
 	return err
 }
 
-// Commit lets every client of a cluster write one record after the other; write returns when a majority has it on disk.
+// Commit measures the write rate of a cluster, with each client writing one record at a time. write must return once a
+// majority has the record on disk.
 func (s *Stopwatch) Commit(h Heat, write func(client int, record []byte) error) (Figures, error) {
 	var clients errgroup.Group
 	began := time.Now()
@@ -235,9 +240,9 @@ func (s *Stopwatch) Commit(h Heat, write func(client int, record []byte) error) 
 	return Figures{"rate": float64(s.sent.Load()) / time.Since(began).Seconds()}, err
 }
 
-// resourceUsage is the processor time of this process, and the most memory it has held.
+// resourceUsage returns the CPU time and peak memory of this process.
 func resourceUsage() (cpu time.Duration, megabytes float64) {
 	var u syscall.Rusage
-	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u) // fails only for another first argument
+	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u) // cannot fail with RUSAGE_SELF
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano()), float64(u.Maxrss) / 1024
 }
