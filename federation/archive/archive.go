@@ -21,8 +21,8 @@ var (
 	// ErrMissing means that a piece is neither here nor with anybody who was asked.
 	ErrMissing = errors.New("segment is not to be had")
 
-	// errChanged is damage that another copy mends.
-	errChanged = fmt.Errorf("%w on this disk", ErrDamaged)
+	// errLocalDamage is damage that another copy mends.
+	errLocalDamage = fmt.Errorf("%w on this disk", ErrDamaged)
 )
 
 const (
@@ -64,18 +64,18 @@ type Config struct {
 
 // Archive is the directory of a node's segments.
 type Archive struct {
-	dir    string
-	pack   *packer
-	source Source
-	rest   func() time.Duration
-	disk   disk
+	dir        string
+	packer     *packer
+	source     Source
+	blockPause func() time.Duration
+	disk       disk
 
-	making sync.Mutex // one segment is made whole at a time
+	ensureMu sync.Mutex // one segment is made whole at a time
 
-	mu      sync.Mutex
-	damaged map[Digest]bool
-	footers map[Digest]*Footer
-	room    int // what footers may still grow by, in bytes
+	mu              sync.Mutex
+	damaged         map[Digest]bool
+	footers         map[Digest]*Footer
+	footerCacheFree int // what footers may still grow by, in bytes
 
 	counters counters
 }
@@ -93,9 +93,9 @@ type Stats struct {
 
 // disk is the order in which things become durable, so that tests can cut the power in between.
 type disk struct {
-	flush    func(*os.File) error
+	syncFile func(*os.File) error
 	rename   func(from, to string) error
-	flushDir func(string) error
+	syncDir  func(string) error
 }
 
 // Open opens the archive in a directory and removes what an earlier process had half written.
@@ -108,17 +108,17 @@ func Open(cfg Config) (*Archive, error) {
 		cfg.Rest = func() time.Duration { return 0 }
 	}
 	a := &Archive{
-		dir: cfg.Dir, pack: pack, source: cfg.Source, rest: cfg.Rest, disk: disk{(*os.File).Sync, os.Rename, durable.SyncDir},
-		damaged: map[Digest]bool{}, footers: map[Digest]*Footer{}, room: footerCacheBytes,
+		dir: cfg.Dir, packer: pack, source: cfg.Source, blockPause: cfg.Rest, disk: disk{(*os.File).Sync, os.Rename, durable.SyncDir},
+		damaged: map[Digest]bool{}, footers: map[Digest]*Footer{}, footerCacheFree: footerCacheBytes,
 	}
 	if err := durable.EnsureDir(filepath.Join(cfg.Dir, quarantineDir), dirMode); err != nil {
 		return nil, err
 	}
-	left, err := filepath.Glob(filepath.Join(cfg.Dir, "*"+tmpSuffix))
+	tmpFiles, err := filepath.Glob(filepath.Join(cfg.Dir, "*"+tmpSuffix))
 	if err != nil {
 		return nil, fmt.Errorf("looking for unfinished segments: %w", err)
 	}
-	for _, name := range left {
+	for _, name := range tmpFiles {
 		if err := durable.Remove(name); err != nil {
 			return nil, err
 		}
@@ -126,9 +126,9 @@ func Open(cfg Config) (*Archive, error) {
 	return a, nil
 }
 
-func (a *Archive) folder(d Digest) string { return filepath.Join(a.dir, d.String()[:2]) }
+func (a *Archive) shardDir(d Digest) string { return filepath.Join(a.dir, d.String()[:2]) }
 
-func (a *Archive) path(d Digest) string { return filepath.Join(a.folder(d), d.String()) }
+func (a *Archive) path(d Digest) string { return filepath.Join(a.shardDir(d), d.String()) }
 
 // Has tells whether the segment lies here and nothing is known to be wrong with it.
 func (a *Archive) Has(d Digest) bool {
@@ -207,16 +207,16 @@ func (a *Archive) TouchAt(d Digest, at time.Time) error {
 
 // Remove deletes a segment. One that is not here is no error.
 func (a *Archive) Remove(d Digest) error {
-	a.mended(d)
-	a.forget(d)
+	a.clearDamaged(d)
+	a.evictFooter(d)
 	return errors.Join(durable.Remove(a.path(d)), durable.Remove(a.path(d)+partSuffix))
 }
 
 // Sweep removes the segments that were written before a time and that named does not know. It must only be called when the
 // state has seen everything that was committed before it was opened: what it does not name then, nobody will.
-func (a *Archive) Sweep(before time.Time, named func(Digest) bool) (removed int, err error) {
+func (a *Archive) Sweep(before time.Time, isReferenced func(Digest) bool) (removed int, err error) {
 	err = a.Files(func(f File) error {
-		if !f.Time.Before(before) || named(f.Digest) {
+		if !f.Time.Before(before) || isReferenced(f.Digest) {
 			return nil
 		}
 		removed++
@@ -231,7 +231,7 @@ func (a *Archive) Sweep(before time.Time, named func(Digest) bool) (removed int,
 	}
 	for _, name := range parts {
 		d, err := ParseDigest(strings.TrimSuffix(filepath.Base(name), partSuffix))
-		if err == nil && named(d) {
+		if err == nil && isReferenced(d) {
 			continue
 		}
 		if err := durable.Remove(name); err != nil {
@@ -241,15 +241,15 @@ func (a *Archive) Sweep(before time.Time, named func(Digest) bool) (removed int,
 	return removed, nil
 }
 
-// broken notes that a segment needs mending.
-func (a *Archive) broken(d Digest) {
+// markDamaged notes that a segment needs mending.
+func (a *Archive) markDamaged(d Digest) {
 	a.counters.blocksDamaged.Add(1)
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.damaged[d] = true
 }
 
-func (a *Archive) mended(d Digest) {
+func (a *Archive) clearDamaged(d Digest) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	delete(a.damaged, d)

@@ -66,60 +66,60 @@ func newPacker(s Sealer) (*packer, error) {
 	return &packer{s, enc, dec}, nil
 }
 
-// context binds a block to its place: nobody can pass one off as another.
-func (r Run) context(block int) []byte {
+// blockAAD binds a block to its place: nobody can pass one off as another.
+func (r Run) blockAAD(block int) []byte {
 	b := append([]byte("fengsui segment block v1"), r.Class)
 	b = binary.BigEndian.AppendUint64(b, r.Number)
 	return binary.BigEndian.AppendUint32(b, uint32(block))
 }
 
-// footerContext says that sealed bytes are a footer. What else it is bound to is its own digest, by which it is asked for.
-const footerContext = "fengsui segment footer v1"
+// footerAAD says that sealed bytes are a footer. What else it is bound to is its own digest, by which it is asked for.
+const footerAAD = "fengsui segment footer v1"
 
 // seal makes a block of what is compressed already and of the batches that follow it.
 func (p *packer) seal(run Run, block int, frames, batches []byte) []byte {
-	clear := append(make([]byte, 1, 1+len(frames)+len(batches)), frames...)
+	plaintext := append(make([]byte, 1, 1+len(frames)+len(batches)), frames...)
 	if run.Plain {
-		clear = append(clear, batches...)
+		plaintext = append(plaintext, batches...)
 	} else {
-		clear[0] = formZstd
+		plaintext[0] = formZstd
 		if len(batches) > 0 {
-			clear = p.enc.EncodeAll(batches, clear)
+			plaintext = p.enc.EncodeAll(batches, plaintext)
 		}
 	}
-	return p.sealer.Seal(make([]byte, 0, len(clear)+gmcrypto.SealOverhead+sealRoom), clear, run.context(block))
+	return p.sealer.Seal(make([]byte, 0, len(plaintext)+gmcrypto.SealOverhead+sealerHeaderBytes), plaintext, run.blockAAD(block))
 }
 
-// sealRoom is for what a sealer with several keys writes before the sealed bytes.
-const sealRoom = 16
+// sealerHeaderBytes is for what a sealer with several keys writes before the sealed bytes.
+const sealerHeaderBytes = 16
 
 // open reads the batches of block i out of its sealed bytes.
 func (p *packer) open(f *Footer, i int, sealed []byte) ([]Batch, error) {
-	clear, err := p.sealer.Open(make([]byte, 0, len(sealed)), sealed, f.Run.context(i))
+	plaintext, err := p.sealer.Open(make([]byte, 0, len(sealed)), sealed, f.Run.blockAAD(i))
 	if err != nil {
 		return nil, fmt.Errorf("opening block %d: %w", i, err)
 	}
-	if len(clear) == 0 {
+	if len(plaintext) == 0 {
 		return nil, fmt.Errorf("%w: block %d is empty", ErrDamaged, i)
 	}
-	plain := clear[1:]
-	switch clear[0] {
+	plain := plaintext[1:]
+	switch plaintext[0] {
 	case formPlain:
 	case formZstd:
 		if plain, err = p.dec.DecodeAll(plain, nil); err != nil { // stops at plainBytesMax, whatever the block says of its size
 			return nil, fmt.Errorf("%w: block %d does not decompress: %w", ErrDamaged, i, err)
 		}
 	default:
-		return nil, fmt.Errorf("block %d has form %d, unknown here: upgrade this node", i, clear[0])
+		return nil, fmt.Errorf("block %d has form %d, unknown here: upgrade this node", i, plaintext[0])
 	}
 	return decodeBatches(f, i, plain)
 }
 
 // appendBatch writes one batch: stretch, records and length as uvarints, the time since the batch before as a varint, the body.
-func appendBatch(dst []byte, stretch int, b *Batch, since int64, length int) []byte {
+func appendBatch(dst []byte, stretch int, b *Batch, prevIngest int64, length int) []byte {
 	dst = binary.AppendUvarint(dst, uint64(stretch))
 	dst = binary.AppendUvarint(dst, uint64(b.Records))
-	dst = binary.AppendVarint(dst, b.Ingest-since)
+	dst = binary.AppendVarint(dst, b.Ingest-prevIngest)
 	dst = binary.AppendUvarint(dst, uint64(length))
 	return append(dst, b.Body...)
 }
@@ -135,27 +135,27 @@ func decodeBatches(f *Footer, i int, plain []byte) ([]Batch, error) {
 		stretch, records := c.uvarint(), c.uvarint()
 		ingest += c.varint()
 		size := c.uvarint()
-		if c.bad || stretch >= uint64(len(f.Stretches)) || records == 0 || records > uint64(block.Records) || size > BodyBytesMax {
+		if c.failed || stretch >= uint64(len(f.Stretches)) || records == 0 || records > uint64(block.Records) || size > BodyBytesMax {
 			return nil, fmt.Errorf("%w: block %d: batch %d cannot be", ErrDamaged, i, len(all))
 		}
 		s := &f.Stretches[stretch]
 		sequence, seen := next[stretch]
 		if !seen {
-			sequence = s.startIn(i)
+			sequence = s.firstSequenceIn(i)
 		}
 		next[stretch] = sequence + records
 		body := c.take(int(size))
 		all = append(all, Batch{Lane: s.Lane, Position: position, Sequence: sequence, Records: uint32(records), Ingest: ingest, Body: body, Stretch: int(stretch)})
 		position += records
 	}
-	if c.bad || position != block.First+uint64(block.Records) {
+	if c.failed || position != block.First+uint64(block.Records) {
 		return nil, fmt.Errorf("%w: block %d does not hold what its footer says", ErrDamaged, i)
 	}
 	return all, nil
 }
 
-// startIn is the first sequence of the stretch in block i.
-func (s *Stretch) startIn(i int) uint64 {
+// firstSequenceIn is the first sequence of the stretch in block i.
+func (s *Stretch) firstSequenceIn(i int) uint64 {
 	at := s.First
 	for _, m := range s.marks {
 		if int(m.block) >= i {

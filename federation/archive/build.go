@@ -29,23 +29,23 @@ type Built struct {
 
 // Build writes one segment. After an error only Discard is of use.
 type Build struct {
-	a       *Archive
-	run     Run
-	file    *os.File
-	footer  Footer
-	open    map[end]int // stretches by where they go on
-	written int64
+	a             *Archive
+	run           Run
+	file          *os.File
+	footer        Footer
+	openStretches map[stretchEnd]int // stretches by where they go on
+	written       int64
 
 	// The block that is being filled: frames, then pending.
-	frames  []byte // compressed
-	pending []byte
-	size    int // of both, before compression
-	block   Block
-	ingest  int64 // of the batch before in the same block
+	frames     []byte // compressed
+	pending    []byte
+	size       int // of both, before compression
+	block      Block
+	prevIngest int64 // of the batch before in the same block
 }
 
-// end is where a stretch can go on.
-type end struct {
+// stretchEnd is where a stretch can go on.
+type stretchEnd struct {
 	Lane
 	sequence uint64
 	head     Head
@@ -57,14 +57,14 @@ func (a *Archive) Create(run Run) (*Build, error) {
 	if err != nil {
 		return nil, fmt.Errorf("creating a segment: %w", err)
 	}
-	b := &Build{a: a, run: run, file: f, footer: Footer{Run: run}, open: map[end]int{}}
-	b.begin(run.First)
+	b := &Build{a: a, run: run, file: f, footer: Footer{Run: run}, openStretches: map[stretchEnd]int{}}
+	b.startBlock(run.First)
 	return b, nil
 }
 
-func (b *Build) begin(position uint64) {
-	b.frames, b.pending, b.size, b.ingest = b.frames[:0], b.pending[:0], 0, 0
-	b.block = Block{First: position, Ingest: nothing(), Event: nothing(), ids: []IDs{}}
+func (b *Build) startBlock(position uint64) {
+	b.frames, b.pending, b.size, b.prevIngest = b.frames[:0], b.pending[:0], 0, 0
+	b.block = Block{First: position, Ingest: emptySpan(), Event: emptySpan(), ids: []IDs{}}
 }
 
 // Add takes the next batch of the run; it may keep none of its bytes. When a block was full and has been written, it rests
@@ -81,7 +81,7 @@ func (b *Build) AddFrame(ctx context.Context, batch Batch, o Outline, frame []by
 	if err := b.add(ctx, &batch, &o, len(batch.Body)+size); err != nil {
 		return err
 	}
-	b.frames, b.pending = append(b.a.pack.enc.EncodeAll(b.pending, b.frames), frame...), b.pending[:0]
+	b.frames, b.pending = append(b.a.packer.enc.EncodeAll(b.pending, b.frames), frame...), b.pending[:0]
 	return nil
 }
 
@@ -95,36 +95,36 @@ func (b *Build) add(ctx context.Context, batch *Batch, o *Outline, length int) e
 		return fmt.Errorf("adding to the segment of class %d, run %d: batch at position %d, expected %d", b.run.Class, b.run.Number, batch.Position, next)
 	}
 	if b.size > 0 && b.size+length+batchHeaderMax > blockBytes {
-		if err := b.flush(); err != nil {
+		if err := b.flushBlock(); err != nil {
 			return err
 		}
-		if !task.Sleep(ctx, b.a.rest()) {
+		if !task.Sleep(ctx, b.a.blockPause()) {
 			return context.Cause(ctx)
 		}
 	}
 	before := len(b.pending)
-	b.pending = appendBatch(b.pending, b.stretch(batch, o, length), batch, b.ingest, length)
+	b.pending = appendBatch(b.pending, b.extendStretch(batch, o, length), batch, b.prevIngest, length)
 	b.size += len(b.pending) - before - len(batch.Body) + length
-	b.ingest = batch.Ingest
+	b.prevIngest = batch.Ingest
 	b.block.add(batch, o)
 	return nil
 }
 
 // add widens the block's ranges by a batch.
-func (k *Block) add(batch *Batch, o *Outline) {
-	k.Records += batch.Records
-	k.Ingest = k.Ingest.with(Span{batch.Ingest, batch.Ingest})
-	k.Event = k.Event.with(o.Event)
-	k.Level = max(k.Level, o.Level)
+func (b *Block) add(batch *Batch, o *Outline) {
+	b.Records += batch.Records
+	b.Ingest = b.Ingest.union(Span{batch.Ingest, batch.Ingest})
+	b.Event = b.Event.union(o.Event)
+	b.Level = max(b.Level, o.Level)
 	if o.Gap {
 		return
 	}
-	if k.ids == nil || o.IDs == (IDs{}) {
-		k.ids = nil
+	if b.ids == nil || o.IDs == (IDs{}) {
+		b.ids = nil
 		return
 	}
-	for i := range k.ids {
-		if r := &k.ids[i]; r.process() == o.IDs.process() {
+	for i := range b.ids {
+		if r := &b.ids[i]; r.process() == o.IDs.process() {
 			if string(o.IDs.First[10:]) < string(r.First[10:]) {
 				r.First = o.IDs.First
 			}
@@ -134,29 +134,29 @@ func (k *Block) add(batch *Batch, o *Outline) {
 			return
 		}
 	}
-	if len(k.ids) == blockProcesses {
-		k.ids = nil
+	if len(b.ids) == maxIDRanges {
+		b.ids = nil
 		return
 	}
-	k.ids = append(k.ids, o.IDs)
+	b.ids = append(b.ids, o.IDs)
 }
 
-// stretch finds the stretch that the batch goes on, or opens one, and notes it for the present block.
-func (b *Build) stretch(batch *Batch, o *Outline, length int) int {
-	from := end{batch.Lane, batch.Sequence, o.Before}
-	i, known := b.open[from]
+// extendStretch finds the stretch that the batch goes on, or opens one, and notes it for the present block.
+func (b *Build) extendStretch(batch *Batch, o *Outline, length int) int {
+	from := stretchEnd{batch.Lane, batch.Sequence, o.Before}
+	i, known := b.openStretches[from]
 	if known {
-		delete(b.open, from)
+		delete(b.openStretches, from)
 	} else {
 		i = len(b.footer.Stretches)
 		b.footer.Stretches = append(b.footer.Stretches, Stretch{Lane: batch.Lane, First: batch.Sequence, Before: o.Before})
 	}
 	s := &b.footer.Stretches[i]
 	s.Last, s.After = batch.Sequence+uint64(batch.Records)-1, o.After
-	b.open[end{batch.Lane, s.Last + 1, s.After}] = i
+	b.openStretches[stretchEnd{batch.Lane, s.Last + 1, s.After}] = i
 	block := uint32(len(b.footer.Blocks))
 	if n := len(s.marks); n == 0 || s.marks[n-1].block != block {
-		s.marks = append(s.marks, mark{block: block, before: o.Before})
+		s.marks = append(s.marks, blockMark{block: block, before: o.Before})
 	}
 	m := &s.marks[len(s.marks)-1]
 	m.records += batch.Records
@@ -166,12 +166,12 @@ func (b *Build) stretch(batch *Batch, o *Outline, length int) int {
 	return i
 }
 
-// flush writes the block that is being filled.
-func (b *Build) flush() error {
+// flushBlock writes the block that is being filled.
+func (b *Build) flushBlock() error {
 	if len(b.footer.Blocks) == blocksMax {
 		return fmt.Errorf("writing the segment of class %d, run %d: more than %d blocks", b.run.Class, b.run.Number, blocksMax)
 	}
-	sealed := b.a.pack.seal(b.run, len(b.footer.Blocks), b.frames, b.pending)
+	sealed := b.a.packer.seal(b.run, len(b.footer.Blocks), b.frames, b.pending)
 	if _, err := b.file.Write(sealed); err != nil {
 		return fmt.Errorf("writing the segment of class %d, run %d: %w", b.run.Class, b.run.Number, err)
 	}
@@ -179,26 +179,26 @@ func (b *Build) flush() error {
 	b.block.Digest, b.block.length, b.block.offset = gmcrypto.SM3(sealed), uint32(len(sealed)), b.written
 	b.written += int64(len(sealed))
 	b.footer.Blocks = append(b.footer.Blocks, b.block)
-	b.begin(b.block.First + uint64(b.block.Records))
+	b.startBlock(b.block.First + uint64(b.block.Records))
 	return nil
 }
 
 // Finish writes the footer, makes the file durable and gives it its name. Only then may anybody be told of it.
 func (b *Build) Finish() (*Built, error) {
 	if b.block.Records > 0 {
-		if err := b.flush(); err != nil {
+		if err := b.flushBlock(); err != nil {
 			return nil, err
 		}
 	}
 	if len(b.footer.Blocks) == 0 {
 		return nil, fmt.Errorf("finishing the segment of class %d, run %d: it is empty", b.run.Class, b.run.Number)
 	}
-	sealed := b.a.pack.sealer.Seal(nil, b.footer.append(nil), []byte(footerContext))
+	sealed := b.a.packer.sealer.Seal(nil, b.footer.appendEncoded(nil), []byte(footerAAD))
 	if len(sealed) > footerBytesMax {
 		return nil, fmt.Errorf("finishing the segment of class %d, run %d: footer of %d bytes, at most %d", b.run.Class, b.run.Number, len(sealed), footerBytesMax)
 	}
 	digest := Digest(gmcrypto.SM3(sealed))
-	if err := b.a.settle(b.file, digest, sealed); err != nil {
+	if err := b.a.commitFile(b.file, digest, sealed); err != nil {
 		return nil, err
 	}
 	return &Built{Digest: digest, Bytes: b.written + int64(len(sealed)) + trailerBytes, Footer: &b.footer}, nil
@@ -218,31 +218,31 @@ const (
 	trailerMagic = 0x46535347 // "FSSG"
 )
 
-func appendTrailer(b []byte, footer int) []byte {
-	b = binary.BigEndian.AppendUint32(b, uint32(footer))
+func appendTrailer(b []byte, footerLen int) []byte {
+	b = binary.BigEndian.AppendUint32(b, uint32(footerLen))
 	return binary.BigEndian.AppendUint32(b, trailerMagic)
 }
 
-// settle ends a file whose blocks are written, flushes it, and gives it its name for good.
-func (a *Archive) settle(f *os.File, d Digest, footer []byte) error {
+// commitFile ends a file whose blocks are written, flushes it, and gives it its name for good.
+func (a *Archive) commitFile(f *os.File, d Digest, footer []byte) error {
 	if _, err := f.Write(appendTrailer(append([]byte(nil), footer...), len(footer))); err != nil {
 		return fmt.Errorf("ending segment %s: %w", d, err)
 	}
-	if err := a.disk.flush(f); err != nil {
+	if err := a.disk.syncFile(f); err != nil {
 		return fmt.Errorf("flushing segment %s: %w", d, err)
 	}
 	if err := f.Close(); err != nil {
 		return fmt.Errorf("closing segment %s: %w", d, err)
 	}
-	if err := durable.EnsureDir(a.folder(d), dirMode); err != nil {
+	if err := durable.EnsureDir(a.shardDir(d), dirMode); err != nil {
 		return fmt.Errorf("placing segment %s: %w", d, err)
 	}
 	if err := a.disk.rename(f.Name(), a.path(d)); err != nil {
 		return fmt.Errorf("placing segment %s: %w", d, err)
 	}
-	if err := a.disk.flushDir(a.folder(d)); err != nil {
+	if err := a.disk.syncDir(a.shardDir(d)); err != nil {
 		return fmt.Errorf("placing segment %s: %w", d, err)
 	}
-	a.mended(d)
+	a.clearDamaged(d)
 	return nil
 }

@@ -4,13 +4,13 @@ import "encoding/binary"
 
 // cursor reads fixed fields from bytes that may be anything. After the first one that is missing it is bad and gives zeros.
 type cursor struct {
-	b   []byte
-	bad bool
+	b      []byte
+	failed bool
 }
 
 func (c *cursor) take(n int) []byte {
-	if c.bad || n < 0 || n > len(c.b) {
-		c.bad = true
+	if c.failed || n < 0 || n > len(c.b) {
+		c.failed = true
 		return nil
 	}
 	p := c.b[:n:n]
@@ -49,7 +49,7 @@ func (c *cursor) hash() (h [32]byte) {
 func (c *cursor) uvarint() uint64 {
 	v, n := binary.Uvarint(c.b)
 	if n <= 0 {
-		c.bad = true
+		c.failed = true
 		return 0
 	}
 	c.take(n)
@@ -59,7 +59,7 @@ func (c *cursor) uvarint() uint64 {
 func (c *cursor) varint() int64 {
 	v, n := binary.Varint(c.b)
 	if n <= 0 {
-		c.bad = true
+		c.failed = true
 		return 0
 	}
 	c.take(n)
@@ -67,10 +67,10 @@ func (c *cursor) varint() int64 {
 }
 
 // count reads how many entries of at least size bytes follow, and does not believe more than can be there.
-func (c *cursor) count(size, most int) int {
+func (c *cursor) count(entryBytes, maxCount int) int {
 	n := int64(c.u32())
-	if n > int64(most) || n*int64(size) > int64(len(c.b)) {
-		c.bad = true
+	if n > int64(maxCount) || n*int64(entryBytes) > int64(len(c.b)) {
+		c.failed = true
 		return 0
 	}
 	return int(n)

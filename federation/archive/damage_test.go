@@ -163,7 +163,7 @@ func TestPowerCuts(t *testing.T) {
 	errCut := errors.New("power cut")
 	cuts := map[string]func(d *disk){
 		"content not flushed": func(d *disk) {
-			d.flush = func(f *os.File) error { return errors.Join(errCut, f.Truncate(100)) }
+			d.syncFile = func(f *os.File) error { return errors.Join(errCut, f.Truncate(100)) }
 		},
 		"flushed, not renamed": func(d *disk) {
 			d.rename = func(string, string) error { return errCut }
@@ -171,10 +171,10 @@ func TestPowerCuts(t *testing.T) {
 		"renamed, name lost": func(d *disk) {
 			var from, to string
 			d.rename = func(a, b string) error { from, to = a, b; return os.Rename(a, b) }
-			d.flushDir = func(string) error { return errors.Join(errCut, os.Rename(to, from)) }
+			d.syncDir = func(string) error { return errors.Join(errCut, os.Rename(to, from)) }
 		},
 		"renamed, name kept": func(d *disk) {
-			d.flushDir = func(string) error { return errCut }
+			d.syncDir = func(string) error { return errCut }
 		},
 	}
 	other := &peer{Archive: open(t, t.TempDir(), nil)}

@@ -20,28 +20,28 @@ func (a *Archive) Ensure(ctx context.Context, d Digest) error {
 	if a.Has(d) {
 		return nil
 	}
-	a.making.Lock()
-	defer a.making.Unlock()
+	a.ensureMu.Lock()
+	defer a.ensureMu.Unlock()
 	if a.Has(d) {
 		return nil
 	}
-	if err := a.make(ctx, d); err != nil {
+	if err := a.restore(ctx, d); err != nil {
 		return fmt.Errorf("making segment %s whole: %w", d, err)
 	}
 	a.counters.segmentsHealed.Add(1)
 	return nil
 }
 
-func (a *Archive) make(ctx context.Context, d Digest) error {
-	sealed, err := a.footer(ctx, d)
+func (a *Archive) restore(ctx context.Context, d Digest) error {
+	sealed, err := a.loadSealedFooter(ctx, d)
 	if err != nil {
 		return err
 	}
-	footer, err := a.readFooter(sealed)
+	footer, err := a.openFooter(sealed)
 	if err != nil {
 		return err
 	}
-	if err := durable.EnsureDir(a.folder(d), dirMode); err != nil {
+	if err := durable.EnsureDir(a.shardDir(d), dirMode); err != nil {
 		return err
 	}
 	part, err := os.OpenFile(a.path(d)+partSuffix, os.O_CREATE|os.O_RDWR, 0o600)
@@ -49,28 +49,28 @@ func (a *Archive) make(ctx context.Context, d Digest) error {
 		return err
 	}
 	defer func() { _ = part.Close() }() // settle has closed it, or it is gone on with next time
-	if err := a.fill(ctx, d, footer, part); err != nil {
+	if err := a.fillBlocks(ctx, d, footer, part); err != nil {
 		return err
 	}
 	if err := a.quarantine(d); err != nil {
 		return err
 	}
-	return a.settle(part, d, sealed)
+	return a.commitFile(part, d, sealed)
 }
 
-// fill writes all blocks to a new file. Afterwards the file ends with the last block, and its offset is there.
-func (a *Archive) fill(ctx context.Context, d Digest, f *Footer, part *os.File) error {
+// fillBlocks writes all blocks to a new file. Afterwards the file ends with the last block, and its offset is there.
+func (a *Archive) fillBlocks(ctx context.Context, d Digest, f *Footer, part *os.File) error {
 	old, err := os.Open(a.path(d))
 	if err == nil {
 		defer func() { _ = old.Close() }() // only read
 	}
 	for i := 0; i < len(f.Blocks); {
-		if _, err := blockOf(part, &f.Blocks[i]); err == nil {
+		if _, err := readSealedBlock(part, &f.Blocks[i]); err == nil {
 			i++
 			continue
 		}
 		if old != nil {
-			if sealed, err := blockOf(old, &f.Blocks[i]); err == nil {
+			if sealed, err := readSealedBlock(old, &f.Blocks[i]); err == nil {
 				if _, err := part.WriteAt(sealed, f.Blocks[i].offset); err != nil {
 					return err
 				}
@@ -82,20 +82,20 @@ func (a *Archive) fill(ctx context.Context, d Digest, f *Footer, part *os.File) 
 		for old == nil && i+n < len(f.Blocks) { // what an interrupted fetch has is its beginning
 			n++
 		}
-		if err := a.fetch(ctx, d, f, i, n, part); err != nil {
+		if err := a.fetchBlocks(ctx, d, f, i, n, part); err != nil {
 			return err
 		}
 		i += n
 	}
-	if err := part.Truncate(f.end()); err != nil {
+	if err := part.Truncate(f.blocksEnd()); err != nil {
 		return err
 	}
-	_, err = part.Seek(f.end(), io.SeekStart)
+	_, err = part.Seek(f.blocksEnd(), io.SeekStart)
 	return err
 }
 
-// fetch writes n blocks from the i-th on as the Source gives them.
-func (a *Archive) fetch(ctx context.Context, d Digest, f *Footer, i, n int, part *os.File) error {
+// fetchBlocks writes n blocks from the i-th on as the Source gives them.
+func (a *Archive) fetchBlocks(ctx context.Context, d Digest, f *Footer, i, n int, part *os.File) error {
 	if a.source == nil {
 		return fmt.Errorf("%w: nobody to ask for block %d", ErrMissing, i)
 	}
@@ -138,15 +138,15 @@ func (a *Archive) quarantine(d Digest) error {
 
 // Pieces gives pieces of a segment that lies here to somebody else who needs them, in the way of a Source. A damaged one is
 // noted and not given.
-func (a *Archive) Pieces(ctx context.Context, d Digest, first, count int, take func(piece []byte) error) error {
-	sealed, err := a.localFooter(d)
+func (a *Archive) Pieces(ctx context.Context, d Digest, first, count int, handle func(piece []byte) error) error {
+	sealed, err := a.readLocalFooter(d)
 	if err != nil {
-		if errors.Is(err, errChanged) {
-			a.broken(d)
+		if errors.Is(err, errLocalDamage) {
+			a.markDamaged(d)
 		}
 		return fmt.Errorf("%w: %w", ErrMissing, err)
 	}
-	footer, err := a.readFooter(sealed)
+	footer, err := a.openFooter(sealed)
 	if err != nil {
 		return err
 	}
@@ -156,15 +156,15 @@ func (a *Archive) Pieces(ctx context.Context, d Digest, first, count int, take f
 	for i := first; i < first+count; i++ {
 		piece := sealed
 		if i > 0 {
-			if piece, err = a.localBlock(a.path(d), &footer.Blocks[i-1]); err != nil {
-				a.broken(d)
+			if piece, err = a.readLocalBlock(a.path(d), &footer.Blocks[i-1]); err != nil {
+				a.markDamaged(d)
 				return fmt.Errorf("%w: block %d: %w", ErrMissing, i-1, err)
 			}
 		}
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		if err := take(piece); err != nil {
+		if err := handle(piece); err != nil {
 			return err
 		}
 	}
@@ -175,8 +175,8 @@ func (a *Archive) Pieces(ctx context.Context, d Digest, first, count int, take f
 // so that Ensure mends them. Whole bytes that do not open are an error too, but nobody has better ones.
 func (a *Archive) Check(ctx context.Context, d Digest, pause time.Duration) error {
 	err := a.check(ctx, d, pause)
-	if errors.Is(err, errChanged) {
-		a.broken(d)
+	if errors.Is(err, errLocalDamage) {
+		a.markDamaged(d)
 	}
 	if err != nil && ctx.Err() == nil {
 		return fmt.Errorf("checking segment %s: %w", d, err)
@@ -190,20 +190,20 @@ func (a *Archive) check(ctx context.Context, d Digest, pause time.Duration) erro
 		return err
 	}
 	defer func() { _ = file.Close() }() // only read
-	sealed, err := footerOf(file, d)
+	sealed, err := readSealedFooter(file, d)
 	if err != nil {
 		return err
 	}
-	f, err := a.readFooter(sealed)
+	f, err := a.openFooter(sealed)
 	if err != nil {
 		return err
 	}
 	for i := range f.Blocks {
-		sealed, err := blockOf(file, &f.Blocks[i])
+		sealed, err := readSealedBlock(file, &f.Blocks[i])
 		if err != nil {
 			return fmt.Errorf("block %d: %w", i, err)
 		}
-		if _, err := a.pack.open(f, i, sealed); err != nil {
+		if _, err := a.packer.open(f, i, sealed); err != nil {
 			return err
 		}
 		if !task.Sleep(ctx, pause) {
@@ -211,8 +211,8 @@ func (a *Archive) check(ctx context.Context, d Digest, pause time.Duration) erro
 		}
 	}
 	info, err := file.Stat()
-	if err == nil && info.Size() != f.end()+int64(len(sealed))+trailerBytes {
-		err = fmt.Errorf("%w: %d bytes are too many", errChanged, info.Size()-f.end()-int64(len(sealed))-trailerBytes)
+	if err == nil && info.Size() != f.blocksEnd()+int64(len(sealed))+trailerBytes {
+		err = fmt.Errorf("%w: %d bytes are too many", errLocalDamage, info.Size()-f.blocksEnd()-int64(len(sealed))-trailerBytes)
 	}
 	return err
 }

@@ -10,10 +10,10 @@ const (
 	footerVersion   = 2
 	footerBytesMax  = 16 << 20
 	blocksMax       = 1 << 16
-	blockProcesses  = 64  // id ranges one block lists; a block with more is read for every id
-	manyProcesses   = 255 // in their place
+	maxIDRanges     = 64  // id ranges one block lists; a block with more is read for every id
+	tooManyIDRanges = 255 // in their place
 	blockEntryBytes = 4 + 32 + 4 + 4*8 + 1 + 1
-	rangeBytes      = 10 + 6 + 6
+	idRangeBytes    = 10 + 6 + 6
 	markBytes       = 4 + 4 + 4 + 32
 	stretchBytes    = 1 + 4 + 8 + 32 + 4 + markBytes
 )
@@ -24,10 +24,10 @@ type Span struct{ First, Last int64 }
 // Meets tells whether two spans have a moment in common.
 func (s Span) Meets(o Span) bool { return s.First <= o.Last && o.First <= s.Last }
 
-func (s Span) with(o Span) Span { return Span{min(s.First, o.First), max(s.Last, o.Last)} }
+func (s Span) union(o Span) Span { return Span{min(s.First, o.First), max(s.Last, o.Last)} }
 
-// nothing is the span that any other replaces in with.
-func nothing() Span { return Span{math.MaxInt64, math.MinInt64} }
+// emptySpan is the span that any other replaces in with.
+func emptySpan() Span { return Span{math.MaxInt64, math.MinInt64} }
 
 // ID names a record: 10 bytes of the process that made it, 6 of its counter.
 type ID [16]byte
@@ -35,10 +35,10 @@ type ID [16]byte
 // IDs is a range of ids of one process, both ends included. First and Last differ in their counters only.
 type IDs struct{ First, Last ID }
 
-func (r IDs) process() [10]byte { return [10]byte(r.First[:10]) }
+func (i IDs) process() [10]byte { return [10]byte(i.First[:10]) }
 
-func (r IDs) holds(id ID) bool {
-	return r.process() == [10]byte(id[:10]) && string(r.First[10:]) <= string(id[10:]) && string(id[10:]) <= string(r.Last[10:])
+func (i IDs) contains(id ID) bool {
+	return i.process() == [10]byte(id[:10]) && string(i.First[10:]) <= string(id[10:]) && string(id[10:]) <= string(i.Last[10:])
 }
 
 // Head is where a lane's hash chain stands.
@@ -66,7 +66,7 @@ type Block struct {
 // MayHold tells whether the record of that id can be in the block.
 func (b *Block) MayHold(id ID) bool {
 	for _, r := range b.ids {
-		if r.holds(id) {
+		if r.contains(id) {
 			return true
 		}
 	}
@@ -78,11 +78,11 @@ type Stretch struct {
 	Lane
 	First, Last   uint64 // sequences
 	Before, After Head
-	marks         []mark
+	marks         []blockMark
 }
 
-// mark says how a stretch goes on in one block.
-type mark struct {
+// blockMark says how a stretch goes on in one block.
+type blockMark struct {
 	block   uint32
 	records uint32
 	bytes   uint32 // of its batches before compression; none of what was given up
@@ -105,10 +105,10 @@ func (f *Footer) Records() uint64 {
 // Shares tells what each origin's records take of the file. Blocks are compressed whole, so what several share is divided by what they brought.
 // Nobody pays for blocks of which everything was given up.
 func (f *Footer) Shares() map[string]uint64 {
-	brought := make([]uint64, len(f.Blocks))
+	blockTotals := make([]uint64, len(f.Blocks))
 	for i := range f.Stretches {
 		for _, m := range f.Stretches[i].marks {
-			brought[m.block] += uint64(m.bytes)
+			blockTotals[m.block] += uint64(m.bytes)
 		}
 	}
 	shares := map[string]uint64{}
@@ -116,15 +116,15 @@ func (f *Footer) Shares() map[string]uint64 {
 		s := &f.Stretches[i]
 		for _, m := range s.marks {
 			if m.bytes > 0 {
-				shares[s.Origin] += max(1, uint64(f.Blocks[m.block].length)*uint64(m.bytes)/brought[m.block])
+				shares[s.Origin] += max(1, uint64(f.Blocks[m.block].length)*uint64(m.bytes)/blockTotals[m.block])
 			}
 		}
 	}
 	return shares
 }
 
-// end is where the blocks end in the file.
-func (f *Footer) end() int64 {
+// blocksEnd is where the blocks end in the file.
+func (f *Footer) blocksEnd() int64 {
 	last := &f.Blocks[len(f.Blocks)-1]
 	return last.offset + int64(last.length)
 }
@@ -153,11 +153,11 @@ type Place struct {
 }
 
 // Find gives the places at which the record with that sequence lies; more than one when the lane has lived twice.
-func (f *Footer) Find(lane Lane, sequence uint64) []Place {
+func (f *Footer) Find(stream Lane, sequence uint64) []Place {
 	var all []Place
 	for i := range f.Stretches {
 		s := &f.Stretches[i]
-		if s.Lane != lane || sequence < s.First || sequence > s.Last {
+		if s.Lane != stream || sequence < s.First || sequence > s.Last {
 			continue
 		}
 		at := s.First
@@ -183,8 +183,8 @@ func (f *Footer) HeadIn(stretch, block int) Head {
 	return Head{}
 }
 
-// append writes the footer's clear form; see DESIGN.md.
-func (f *Footer) append(b []byte) []byte {
+// appendEncoded writes the footer's clear form; see DESIGN.md.
+func (f *Footer) appendEncoded(b []byte) []byte {
 	be := binary.BigEndian
 	b = append(b, footerVersion, f.Run.Class)
 	b = be.AppendUint64(b, f.Run.Number)
@@ -200,7 +200,7 @@ func (f *Footer) append(b []byte) []byte {
 		}
 		b = append(b, k.Level)
 		if k.ids == nil {
-			b = append(b, manyProcesses)
+			b = append(b, tooManyIDRanges)
 			continue
 		}
 		b = append(b, byte(len(k.ids)))
@@ -229,7 +229,7 @@ func (f *Footer) append(b []byte) []byte {
 // decodeFooter reads what append wrote, and checks that it agrees with itself.
 func decodeFooter(b []byte) (*Footer, error) {
 	c := cursor{b: b}
-	if v := c.u8(); v != footerVersion && !c.bad {
+	if v := c.u8(); v != footerVersion && !c.failed {
 		return nil, fmt.Errorf("footer has version %d, this program reads %d", v, footerVersion)
 	}
 	f := &Footer{Run: Run{Class: c.u8(), Number: c.u64(), First: c.u64()}}
@@ -244,7 +244,7 @@ func decodeFooter(b []byte) (*Footer, error) {
 		k.offset, k.First = offset, next
 		k.length, k.Digest, k.Records = c.u32(), Digest(c.hash()), c.u32()
 		k.Ingest, k.Event = Span{c.i64(), c.i64()}, Span{c.i64(), c.i64()}
-		k.Level, k.ids = c.u8(), c.ranges()
+		k.Level, k.ids = c.u8(), c.idRanges()
 		if k.Records == 0 || k.length > sealedBytesMax || next+uint64(k.Records) < next {
 			return nil, fmt.Errorf("%w: footer's block %d of %d cannot be", ErrDamaged, i, blocks)
 		}
@@ -252,31 +252,31 @@ func decodeFooter(b []byte) (*Footer, error) {
 		offset += int64(k.length)
 	}
 	f.Stretches = make([]Stretch, c.count(stretchBytes, footerBytesMax/stretchBytes))
-	told := make([]uint64, blocks) // records of each block that the stretches account for
+	blockRecords := make([]uint64, blocks) // records of each block that the stretches account for
 	for i := range f.Stretches {
-		if err := c.stretch(&f.Stretches[i], told); err != nil {
+		if err := c.stretch(&f.Stretches[i], blockRecords); err != nil {
 			return nil, fmt.Errorf("footer's stretch %d: %w", i, err)
 		}
 	}
 	for i := range f.Blocks {
-		if told[i] != uint64(f.Blocks[i].Records) {
-			c.bad = true
+		if blockRecords[i] != uint64(f.Blocks[i].Records) {
+			c.failed = true
 		}
 	}
-	if c.bad || len(c.b) != 0 {
+	if c.failed || len(c.b) != 0 {
 		return nil, fmt.Errorf("%w: footer does not agree with itself", ErrDamaged)
 	}
 	return f, nil
 }
 
-// ranges reads a block's id ranges.
-func (c *cursor) ranges() []IDs {
+// idRanges reads a block's id ranges.
+func (c *cursor) idRanges() []IDs {
 	n := int(c.u8())
-	if n == manyProcesses {
+	if n == tooManyIDRanges {
 		return nil
 	}
-	if n > blockProcesses || n*rangeBytes > len(c.b) {
-		c.bad = true
+	if n > maxIDRanges || n*idRangeBytes > len(c.b) {
+		c.failed = true
 		return nil
 	}
 	all := make([]IDs, n)
@@ -289,21 +289,21 @@ func (c *cursor) ranges() []IDs {
 }
 
 // stretch reads one stretch and adds its records to those told of each block.
-func (c *cursor) stretch(s *Stretch, told []uint64) error {
+func (c *cursor) stretch(s *Stretch, blockRecords []uint64) error {
 	s.Origin = string(c.take(int(c.u8())))
 	s.Epoch, s.First, s.After = c.u32(), c.u64(), c.hash()
-	s.marks = make([]mark, c.count(markBytes, len(told)))
+	s.marks = make([]blockMark, c.count(markBytes, len(blockRecords)))
 	records := uint64(0)
 	for i := range s.marks {
-		m := mark{c.u32(), c.u32(), c.u32(), c.hash()}
-		if c.bad || int64(m.block) >= int64(len(told)) || m.records == 0 || i > 0 && m.block <= s.marks[i-1].block {
+		m := blockMark{c.u32(), c.u32(), c.u32(), c.hash()}
+		if c.failed || int64(m.block) >= int64(len(blockRecords)) || m.records == 0 || i > 0 && m.block <= s.marks[i-1].block {
 			return fmt.Errorf("%w: its blocks cannot be", ErrDamaged)
 		}
 		s.marks[i] = m
-		told[m.block] += uint64(m.records)
+		blockRecords[m.block] += uint64(m.records)
 		records += uint64(m.records)
 	}
-	if c.bad || records == 0 || s.First+records < s.First {
+	if c.failed || records == 0 || s.First+records < s.First {
 		return fmt.Errorf("%w: it is empty or cut off", ErrDamaged)
 	}
 	s.Before, s.Last = s.marks[0].before, s.First+records-1

@@ -16,11 +16,11 @@ func isOneFrame(frame []byte, size int) bool {
 	if h.Decode(frame) != nil || h.Skippable || !h.SingleSegment || h.HasCheckSum || h.DictionaryID != 0 || h.FrameContentSize != uint64(size) {
 		return false
 	}
-	const repeatedByte = 1 // a type of block
+	const rleBlock = 1 // a type of block
 	for at := h.HeaderSize; at+3 <= len(frame); {
 		header := int(frame[at]) | int(frame[at+1])<<8 | int(frame[at+2])<<16
 		length := header >> 3
-		if header>>1&3 == repeatedByte {
+		if header>>1&3 == rleBlock {
 			length = 1
 		}
 		if at += 3 + length; header&1 == 1 {

@@ -19,18 +19,18 @@ func FuzzSegment(f *testing.F) {
 	}
 	for _, run := range []Run{{Class: 1, Number: 1, First: 1}, {Class: 2, Number: 7, First: 1 << 40, Plain: true}} {
 		built := build(f, a, run, small(journal(6, run.First)))
-		sealed, err := a.localBlock(a.path(built.Digest), &built.Footer.Blocks[0])
+		sealed, err := a.readLocalBlock(a.path(built.Digest), &built.Footer.Blocks[0])
 		if err != nil {
 			f.Fatal(err)
 		}
-		f.Add(built.Footer.append(nil), sealed)
+		f.Add(built.Footer.appendEncoded(nil), sealed)
 	}
 	f.Fuzz(func(t *testing.T, footer, block []byte) {
 		got, err := decodeFooter(footer)
 		if err != nil {
 			return
 		}
-		if again := got.append(nil); string(again) != string(footer) {
+		if again := got.appendEncoded(nil); string(again) != string(footer) {
 			t.Fatalf("a footer was read as\n%x\nand written as\n%x", footer, again)
 		}
 		for i := range got.Blocks {
@@ -43,7 +43,7 @@ func FuzzSegment(f *testing.F) {
 				t.Fatalf("the end of %v is not found", s.Lane)
 			}
 		}
-		batches, err := a.pack.open(got, 0, block)
+		batches, err := a.packer.open(got, 0, block)
 		if err != nil {
 			return
 		}

@@ -19,7 +19,7 @@ const footerCacheBytes = 16 << 20
 type Source interface {
 	// Pieces hands over count pieces of a segment from the first on, in order. Piece 0 is the sealed footer, piece i the sealed
 	// block i-1. take checks what it is given and ends the exchange with its error. A piece is valid until take returns.
-	Pieces(ctx context.Context, d Digest, first, count int, take func(piece []byte) error) error
+	Pieces(ctx context.Context, d Digest, first, count int, handle func(piece []byte) error) error
 }
 
 // Segment reads one segment, wherever its blocks lie.
@@ -37,68 +37,68 @@ func (a *Archive) Segment(ctx context.Context, d Digest) (*Segment, error) {
 	if f != nil {
 		return &Segment{d, f, a}, nil
 	}
-	sealed, err := a.footer(ctx, d)
+	sealed, err := a.loadSealedFooter(ctx, d)
 	if err != nil {
 		return nil, fmt.Errorf("opening segment %s: %w", d, err)
 	}
-	if f, err = a.readFooter(sealed); err != nil {
+	if f, err = a.openFooter(sealed); err != nil {
 		return nil, fmt.Errorf("opening segment %s: %w", d, err)
 	}
-	a.remember(d, f)
+	a.cacheFooter(d, f)
 	return &Segment{d, f, a}, nil
 }
 
-// footer returns the sealed footer, from here or from the Source.
-func (a *Archive) footer(ctx context.Context, d Digest) ([]byte, error) {
-	sealed, err := a.localFooter(d)
+// loadSealedFooter returns the sealed footer, from here or from the Source.
+func (a *Archive) loadSealedFooter(ctx context.Context, d Digest) ([]byte, error) {
+	sealed, err := a.readLocalFooter(d)
 	if err == nil {
 		return sealed, nil
 	}
-	if errors.Is(err, errChanged) {
-		a.broken(d)
+	if errors.Is(err, errLocalDamage) {
+		a.markDamaged(d)
 	}
-	return a.ask(ctx, d, 0, d, err)
+	return a.fetchPiece(ctx, d, 0, d, err)
 }
 
-func (a *Archive) readFooter(sealed []byte) (*Footer, error) {
-	clear, err := a.pack.sealer.Open(nil, sealed, []byte(footerContext))
+func (a *Archive) openFooter(sealed []byte) (*Footer, error) {
+	plaintext, err := a.packer.sealer.Open(nil, sealed, []byte(footerAAD))
 	if err != nil {
 		return nil, fmt.Errorf("opening the footer: %w", err)
 	}
-	return decodeFooter(clear)
+	return decodeFooter(plaintext)
 }
 
-// remember keeps a footer, at the cost of others when there is no room.
-func (a *Archive) remember(d Digest, f *Footer) {
+// cacheFooter keeps a footer, at the cost of others when there is no room.
+func (a *Archive) cacheFooter(d Digest, f *Footer) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.footers[d] != nil {
 		return
 	}
 	a.footers[d] = f
-	a.room -= f.size()
+	a.footerCacheFree -= f.memorySize()
 	for old, g := range a.footers {
-		if a.room >= 0 {
+		if a.footerCacheFree >= 0 {
 			break
 		}
 		if old != d { // which one goes is of no consequence: it costs one read to have it again
 			delete(a.footers, old)
-			a.room += g.size()
+			a.footerCacheFree += g.memorySize()
 		}
 	}
 }
 
-func (a *Archive) forget(d Digest) {
+func (a *Archive) evictFooter(d Digest) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if f := a.footers[d]; f != nil {
 		delete(a.footers, d)
-		a.room += f.size()
+		a.footerCacheFree += f.memorySize()
 	}
 }
 
-// size is about what the footer takes in memory.
-func (f *Footer) size() int {
+// memorySize is about what the footer takes in memory.
+func (f *Footer) memorySize() int {
 	n := 256
 	for i := range f.Blocks {
 		n += 144 + 32*len(f.Blocks[i].ids)
@@ -114,11 +114,11 @@ func (s *Segment) Block(ctx context.Context, i int) ([]Batch, error) {
 	if i < 0 || i >= len(s.Blocks) {
 		return nil, fmt.Errorf("reading segment %s: it has no block %d", s.Digest, i)
 	}
-	sealed, err := s.a.block(ctx, s.Digest, s.Footer, i)
+	sealed, err := s.a.loadSealedBlock(ctx, s.Digest, s.Footer, i)
 	if err != nil {
 		return nil, fmt.Errorf("reading segment %s, block %d (positions %d to %d): %w", s.Digest, i, s.Blocks[i].First, s.Blocks[i].First+uint64(s.Blocks[i].Records)-1, err)
 	}
-	batches, err := s.a.pack.open(s.Footer, i, sealed)
+	batches, err := s.a.packer.open(s.Footer, i, sealed)
 	if err != nil {
 		return nil, fmt.Errorf("reading segment %s: %w", s.Digest, err)
 	}
@@ -143,23 +143,23 @@ func (s *Segment) Batches(ctx context.Context) iter.Seq2[Batch, error] {
 	}
 }
 
-// block returns the sealed bytes of block i, from here or from the Source.
-func (a *Archive) block(ctx context.Context, d Digest, f *Footer, i int) ([]byte, error) {
-	sealed, err := a.localBlock(a.path(d), &f.Blocks[i])
+// loadSealedBlock returns the sealed bytes of block i, from here or from the Source.
+func (a *Archive) loadSealedBlock(ctx context.Context, d Digest, f *Footer, i int) ([]byte, error) {
+	sealed, err := a.readLocalBlock(a.path(d), &f.Blocks[i])
 	if err == nil {
 		a.counters.blocksRead.Add(1)
 		return sealed, nil
 	}
 	if !errors.Is(err, fs.ErrNotExist) {
-		a.broken(d)
+		a.markDamaged(d)
 	}
-	return a.ask(ctx, d, i+1, f.Blocks[i].Digest, err)
+	return a.fetchPiece(ctx, d, i+1, f.Blocks[i].Digest, err)
 }
 
-// ask gets one piece from the Source; why says what was wrong with our own.
-func (a *Archive) ask(ctx context.Context, d Digest, piece int, want Digest, why error) ([]byte, error) {
+// fetchPiece gets one piece from the Source; why says what was wrong with our own.
+func (a *Archive) fetchPiece(ctx context.Context, d Digest, piece int, want Digest, localErr error) ([]byte, error) {
 	if a.source == nil {
-		return nil, fmt.Errorf("%w: %w", ErrMissing, why)
+		return nil, fmt.Errorf("%w: %w", ErrMissing, localErr)
 	}
 	var got []byte
 	err := a.source.Pieces(ctx, d, piece, 1, func(p []byte) error {
@@ -173,65 +173,65 @@ func (a *Archive) ask(ctx context.Context, d Digest, piece int, want Digest, why
 		err = fmt.Errorf("%w: piece %d did not come", ErrMissing, piece)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%w: here %w; elsewhere %w", ErrMissing, why, err)
+		return nil, fmt.Errorf("%w: here %w; elsewhere %w", ErrMissing, localErr, err)
 	}
 	a.counters.blocksFetched.Add(1)
 	return got, nil
 }
 
-// localFooter reads and checks the sealed footer of the segment's own file.
-func (a *Archive) localFooter(d Digest) ([]byte, error) {
+// readLocalFooter reads and checks the sealed footer of the segment's own file.
+func (a *Archive) readLocalFooter(d Digest) ([]byte, error) {
 	f, err := os.Open(a.path(d))
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = f.Close() }() // only read
-	return footerOf(f, d)
+	return readSealedFooter(f, d)
 }
 
-func footerOf(f *os.File, d Digest) ([]byte, error) {
+func readSealedFooter(f *os.File, d Digest) ([]byte, error) {
 	info, err := f.Stat()
 	if err != nil {
 		return nil, err
 	}
 	var trailer [trailerBytes]byte
 	if info.Size() < trailerBytes {
-		return nil, fmt.Errorf("%w: a file of %d bytes", errChanged, info.Size())
+		return nil, fmt.Errorf("%w: a file of %d bytes", errLocalDamage, info.Size())
 	}
 	if _, err := f.ReadAt(trailer[:], info.Size()-trailerBytes); err != nil {
-		return nil, fmt.Errorf("%w: %w", errChanged, err)
+		return nil, fmt.Errorf("%w: %w", errLocalDamage, err)
 	}
 	size := int64(binary.BigEndian.Uint32(trailer[:]))
 	if binary.BigEndian.Uint32(trailer[4:]) != trailerMagic || size > footerBytesMax || size > info.Size()-trailerBytes {
-		return nil, fmt.Errorf("%w: the file does not end as a segment does", errChanged)
+		return nil, fmt.Errorf("%w: the file does not end as a segment does", errLocalDamage)
 	}
 	sealed := make([]byte, size)
 	if _, err := f.ReadAt(sealed, info.Size()-trailerBytes-size); err != nil {
-		return nil, fmt.Errorf("%w: %w", errChanged, err)
+		return nil, fmt.Errorf("%w: %w", errLocalDamage, err)
 	}
 	if Digest(gmcrypto.SM3(sealed)) != d {
-		return nil, fmt.Errorf("%w: the footer is not the one that gave the file its name", errChanged)
+		return nil, fmt.Errorf("%w: the footer is not the one that gave the file its name", errLocalDamage)
 	}
 	return sealed, nil
 }
 
-// localBlock reads and checks one sealed block of a file.
-func (a *Archive) localBlock(path string, b *Block) ([]byte, error) {
+// readLocalBlock reads and checks one sealed block of a file.
+func (a *Archive) readLocalBlock(path string, b *Block) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = f.Close() }() // only read
-	return blockOf(f, b)
+	return readSealedBlock(f, b)
 }
 
-func blockOf(f *os.File, b *Block) ([]byte, error) {
+func readSealedBlock(f *os.File, b *Block) ([]byte, error) {
 	sealed := make([]byte, b.length)
 	if _, err := f.ReadAt(sealed, b.offset); err != nil {
-		return nil, fmt.Errorf("%w: %w", errChanged, err)
+		return nil, fmt.Errorf("%w: %w", errLocalDamage, err)
 	}
 	if Digest(gmcrypto.SM3(sealed)) != b.Digest {
-		return nil, fmt.Errorf("%w: its bytes have changed", errChanged)
+		return nil, fmt.Errorf("%w: its bytes have changed", errLocalDamage)
 	}
 	return sealed, nil
 }
