@@ -16,30 +16,30 @@ import (
 )
 
 var (
-	// ErrDamaged means that bytes are not what their digest, their seal or their own counts say.
+	// ErrDamaged means that data does not match its digest, its authentication tag or its own counts.
 	ErrDamaged = errors.New("segment is damaged")
-	// ErrMissing means that a piece is neither here nor with anybody who was asked.
+	// ErrMissing means that a piece is available neither locally nor from the Source.
 	ErrMissing = errors.New("segment is not to be had")
 
-	// errLocalDamage is damage that another copy mends.
+	// errLocalDamage means that the local file is damaged. Another copy of the segment can repair it.
 	errLocalDamage = fmt.Errorf("%w on this disk", ErrDamaged)
 )
 
 const (
 	dirMode       = 0o700
-	tmpSuffix     = ".tmp"  // being written: removed at the next start
-	partSuffix    = ".part" // being fetched: gone on with
+	tmpSuffix     = ".tmp"  // being built; removed at the next start
+	partSuffix    = ".part" // being fetched; the fetch can be resumed
 	quarantineDir = "quarantine"
-	quarantineMax = 16 // damaged files kept for whoever asks why
+	quarantineMax = 16 // damaged files kept for diagnosis
 )
 
-// Digest names a segment: SM3 of its sealed footer, which names every block's digest.
+// Digest identifies a segment. It is the SM3 hash of the encrypted footer, which contains the digest of every block.
 type Digest [32]byte
 
-// String is the digest as its file is called.
+// String returns the digest in hexadecimal, which is the segment's file name.
 func (d Digest) String() string { return hex.EncodeToString(d[:]) }
 
-// ParseDigest reads what String wrote.
+// ParseDigest parses the output of [Digest.String].
 func ParseDigest(s string) (d Digest, err error) {
 	b, err := hex.DecodeString(s)
 	if err != nil || len(b) != len(d) {
@@ -48,18 +48,18 @@ func ParseDigest(s string) (d Digest, err error) {
 	return Digest(b), nil
 }
 
-// Sealer seals what is stored. Open may know more keys than Seal uses.
+// Sealer encrypts and decrypts stored data. Open may accept more keys than Seal uses.
 type Sealer interface {
 	Seal(dst, plaintext, aad []byte) []byte
 	Open(dst, sealed, aad []byte) ([]byte, error)
 }
 
-// Config says where an archive lies and how gently it works.
+// Config holds the location, the encryption and the throttling of an archive.
 type Config struct {
 	Dir    string
 	Sealer Sealer
-	Source Source               // has pieces that are missing here; nil: nobody has
-	Rest   func() time.Duration // after each block that is built; nil: none
+	Source Source               // provides pieces that are missing locally; may be nil
+	Rest   func() time.Duration // pause after building each block; nil = no pause
 }
 
 // Archive is the directory of a node's segments.
@@ -70,35 +70,35 @@ type Archive struct {
 	blockPause func() time.Duration
 	disk       disk
 
-	ensureMu sync.Mutex // one segment is made whole at a time
+	ensureMu sync.Mutex // lets Ensure restore only one segment at a time
 
 	mu              sync.Mutex
 	damaged         map[Digest]bool
 	footers         map[Digest]*Footer
-	footerCacheFree int // what footers may still grow by, in bytes
+	footerCacheFree int // bytes left in the footers cache
 
 	counters counters
 }
 
 type counters struct{ blocksRead, blocksDamaged, blocksFetched, segmentsHealed atomic.Uint64 }
 
-// Stats are the archive's counters since the start.
+// Stats holds the archive's counters since it was opened.
 type Stats struct {
 	BlocksRead     uint64 // from this node's disk
-	BlocksDamaged  uint64 // found on it
+	BlocksDamaged  uint64 // found on this node's disk
 	BlocksFetched  uint64 // from other nodes
-	SegmentsHealed uint64 // made whole from pieces of other nodes
+	SegmentsHealed uint64 // restored with pieces from other nodes
 	Damaged        []Digest
 }
 
-// disk is the order in which things become durable, so that tests can cut the power in between.
+// disk holds the file operations that make data durable, so that tests can simulate a power failure between them.
 type disk struct {
 	syncFile func(*os.File) error
 	rename   func(from, to string) error
 	syncDir  func(string) error
 }
 
-// Open opens the archive in a directory and removes what an earlier process had half written.
+// Open opens the archive in cfg.Dir and removes the unfinished builds of an earlier process.
 func Open(cfg Config) (*Archive, error) {
 	pack, err := newPacker(cfg.Sealer)
 	if err != nil {
@@ -130,7 +130,7 @@ func (a *Archive) shardDir(d Digest) string { return filepath.Join(a.dir, d.Stri
 
 func (a *Archive) path(d Digest) string { return filepath.Join(a.shardDir(d), d.String()) }
 
-// Has tells whether the segment lies here and nothing is known to be wrong with it.
+// Has reports whether the segment is stored locally and is not known to be damaged.
 func (a *Archive) Has(d Digest) bool {
 	a.mu.Lock()
 	bad := a.damaged[d]
@@ -142,7 +142,7 @@ func (a *Archive) Has(d Digest) bool {
 	return err == nil
 }
 
-// Stats returns the counters and which segments are known to be damaged.
+// Stats returns the counters and the segments that are known to be damaged.
 func (a *Archive) Stats() Stats {
 	c := &a.counters
 	s := Stats{BlocksRead: c.blocksRead.Load(), BlocksDamaged: c.blocksDamaged.Load(), BlocksFetched: c.blocksFetched.Load(), SegmentsHealed: c.segmentsHealed.Load()}
@@ -154,14 +154,14 @@ func (a *Archive) Stats() Stats {
 	return s
 }
 
-// File is what the directory tells of one segment.
+// File describes the file of one segment.
 type File struct {
 	Digest Digest
 	Bytes  int64
-	Time   time.Time // when it was written here, or touched
+	Time   time.Time // when the file was written or last touched
 }
 
-// Files calls fn for each segment that lies here, until it returns an error.
+// Files calls fn for each local segment, and stops at the first error.
 func (a *Archive) Files(fn func(File) error) error {
 	folders, err := os.ReadDir(a.dir)
 	if err != nil {
@@ -195,25 +195,26 @@ func (a *Archive) Files(fn func(File) error) error {
 	return nil
 }
 
-// Touch notes that a segment is still named, for Sweep.
+// Touch updates a segment's modification time to record, for Sweep, that the segment is still referenced.
 func (a *Archive) Touch(d Digest) error {
 	return a.TouchAt(d, time.Now())
 }
 
-// TouchAt is Touch with a time of the caller's choice.
+// TouchAt is like Touch, but uses the given time.
 func (a *Archive) TouchAt(d Digest, at time.Time) error {
 	return os.Chtimes(a.path(d), at, at)
 }
 
-// Remove deletes a segment. One that is not here is no error.
+// Remove deletes a segment. Removing a segment that does not exist is not an error.
 func (a *Archive) Remove(d Digest) error {
 	a.clearDamaged(d)
 	a.evictFooter(d)
 	return errors.Join(durable.Remove(a.path(d)), durable.Remove(a.path(d)+partSuffix))
 }
 
-// Sweep removes the segments that were written before a time and that named does not know. It must only be called when the
-// state has seen everything that was committed before it was opened: what it does not name then, nobody will.
+// Sweep removes the segments that were last modified before the given time and for which isReferenced returns false.
+// Call it only after the state machine has applied everything that was committed before it was opened. Only then is an
+// unreferenced segment certain to stay unreferenced.
 func (a *Archive) Sweep(before time.Time, isReferenced func(Digest) bool) (removed int, err error) {
 	err = a.Files(func(f File) error {
 		if !f.Time.Before(before) || isReferenced(f.Digest) {
@@ -241,7 +242,7 @@ func (a *Archive) Sweep(before time.Time, isReferenced func(Digest) bool) (remov
 	return removed, nil
 }
 
-// markDamaged notes that a segment needs mending.
+// markDamaged records that a segment needs repair.
 func (a *Archive) markDamaged(d Digest) {
 	a.counters.blocksDamaged.Add(1)
 	a.mu.Lock()

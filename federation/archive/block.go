@@ -10,44 +10,45 @@ import (
 )
 
 const (
-	// BodyBytesMax caps one batch.
+	// BodyBytesMax is the maximum size of a batch's body.
 	BodyBytesMax = 640 << 10
-	// blockBytes is what a block holds before compression; only a single larger batch makes it larger.
+	// blockBytes is the maximum size of a block before compression. Only a single larger batch can exceed it.
 	blockBytes = 128 << 10
 
 	batchHeaderMax = 6 * binary.MaxVarintLen64
 	plainBytesMax  = BodyBytesMax + batchHeaderMax
-	// sealedBytesMax allows for what compression adds to bytes it cannot make smaller.
+	// sealedBytesMax is the maximum size of an encrypted block. It allows for the overhead of compressing
+	// incompressible data.
 	sealedBytesMax = 1 + plainBytesMax + 4096 + gmcrypto.SealOverhead
 )
 
-// The first byte of a block's clear form.
+// The first byte of a decrypted block gives its encoding.
 const (
 	formPlain = 0
 	formZstd  = 1
 )
 
-// Batch is one batch of a journal. The archive keeps and returns it as it is.
+// Batch is one batch of journal records. The archive stores and returns it unchanged.
 type Batch struct {
 	Lane
-	Position uint64 // of its first record in the journal
-	Sequence uint64 // of its first record in the lane
+	Position uint64 // journal position of the first record
+	Sequence uint64 // sequence number of the first record in its stream
 	Records  uint32
 	Ingest   int64
 	Body     []byte
-	Stretch  int // which of the footer's stretches it is in; only set by reading
+	Stretch  int // index into Footer.Stretches; set only when reading
 }
 
-// Outline is what the archive can find a batch by. It goes into the footer.
+// Outline is the metadata by which a batch is indexed. It is stored in the footer.
 type Outline struct {
-	Before, After Head // of the lane's chain
+	Before, After Head // heads of the stream's hash chain around the batch
 	Event         Span
 	Level         uint8
-	IDs           IDs  // the zero value: its ids are of several processes
-	Gap           bool // it stands for records that were given up: it has no ids, and nobody pays for it
+	IDs           IDs  // zero if the ids come from several processes
+	Gap           bool // placeholder for shed records: has no ids, and is not counted by Footer.Shares
 }
 
-// packer turns batches into the sealed bytes of blocks, and back. It is safe for concurrent use.
+// packer compresses and encrypts batches into blocks, and decodes them again. It is safe for concurrent use.
 type packer struct {
 	sealer Sealer
 	enc    *zstd.Encoder
@@ -66,17 +67,19 @@ func newPacker(s Sealer) (*packer, error) {
 	return &packer{s, enc, dec}, nil
 }
 
-// blockAAD binds a block to its place: nobody can pass one off as another.
+// blockAAD returns the additional authenticated data that binds a block to its run and index, so that one block cannot
+// be substituted for another.
 func (r Run) blockAAD(block int) []byte {
 	b := append([]byte("fengsui segment block v1"), r.Class)
 	b = binary.BigEndian.AppendUint64(b, r.Number)
 	return binary.BigEndian.AppendUint32(b, uint32(block))
 }
 
-// footerAAD says that sealed bytes are a footer. What else it is bound to is its own digest, by which it is asked for.
+// footerAAD is the additional authenticated data of a footer. It need not identify the segment, because a footer is
+// requested by its own digest.
 const footerAAD = "fengsui segment footer v1"
 
-// seal makes a block of what is compressed already and of the batches that follow it.
+// seal builds an encrypted block from already compressed frames and the uncompressed batches that follow them.
 func (p *packer) seal(run Run, block int, frames, batches []byte) []byte {
 	plaintext := append(make([]byte, 1, 1+len(frames)+len(batches)), frames...)
 	if run.Plain {
@@ -90,10 +93,10 @@ func (p *packer) seal(run Run, block int, frames, batches []byte) []byte {
 	return p.sealer.Seal(make([]byte, 0, len(plaintext)+gmcrypto.SealOverhead+sealerHeaderBytes), plaintext, run.blockAAD(block))
 }
 
-// sealerHeaderBytes is for what a sealer with several keys writes before the sealed bytes.
+// sealerHeaderBytes is the space reserved for the header that a Sealer with several keys writes before the ciphertext.
 const sealerHeaderBytes = 16
 
-// open reads the batches of block i out of its sealed bytes.
+// open decrypts block i and decodes its batches.
 func (p *packer) open(f *Footer, i int, sealed []byte) ([]Batch, error) {
 	plaintext, err := p.sealer.Open(make([]byte, 0, len(sealed)), sealed, f.Run.blockAAD(i))
 	if err != nil {
@@ -106,7 +109,7 @@ func (p *packer) open(f *Footer, i int, sealed []byte) ([]Batch, error) {
 	switch plaintext[0] {
 	case formPlain:
 	case formZstd:
-		if plain, err = p.dec.DecodeAll(plain, nil); err != nil { // stops at plainBytesMax, whatever the block says of its size
+		if plain, err = p.dec.DecodeAll(plain, nil); err != nil { // limited to plainBytesMax, whatever size the block declares
 			return nil, fmt.Errorf("%w: block %d does not decompress: %w", ErrDamaged, i, err)
 		}
 	default:
@@ -115,7 +118,8 @@ func (p *packer) open(f *Footer, i int, sealed []byte) ([]Batch, error) {
 	return decodeBatches(f, i, plain)
 }
 
-// appendBatch writes one batch: stretch, records and length as uvarints, the time since the batch before as a varint, the body.
+// appendBatch encodes one batch: the stretch index and the record count (uvarints), the ingest time relative to the
+// previous batch (varint), the length (uvarint) and the body.
 func appendBatch(dst []byte, stretch int, b *Batch, prevIngest int64, length int) []byte {
 	dst = binary.AppendUvarint(dst, uint64(stretch))
 	dst = binary.AppendUvarint(dst, uint64(b.Records))
@@ -124,10 +128,11 @@ func appendBatch(dst []byte, stretch int, b *Batch, prevIngest int64, length int
 	return append(dst, b.Body...)
 }
 
-// decodeBatches reads block i. Lanes, sequences and positions come from the footer, which knows where each stretch goes on.
+// decodeBatches decodes the plaintext of block i. Streams, sequence numbers and positions are not stored in the block,
+// and are derived from the footer.
 func decodeBatches(f *Footer, i int, plain []byte) ([]Batch, error) {
 	block := &f.Blocks[i]
-	next := make(map[uint64]uint64) // sequence at which a stretch goes on
+	next := make(map[uint64]uint64) // next sequence number, by stretch index
 	var all []Batch
 	c := cursor{b: plain}
 	position, ingest := block.First, int64(0)
@@ -154,7 +159,7 @@ func decodeBatches(f *Footer, i int, plain []byte) ([]Batch, error) {
 	return all, nil
 }
 
-// firstSequenceIn is the first sequence of the stretch in block i.
+// firstSequenceIn returns the stretch's first sequence number in block i.
 func (s *Stretch) firstSequenceIn(i int) uint64 {
 	at := s.First
 	for _, m := range s.marks {

@@ -12,46 +12,46 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// Run names a closed run of one class's journal.
+// Run identifies a closed range of the journal of one record class.
 type Run struct {
 	Class  uint8
 	Number uint64
-	First  uint64 // position of its first record
-	Plain  bool   // not compressed: a length would tell what shares a block with what an attacker sent
+	First  uint64 // journal position of the first record
+	Plain  bool   // disables compression, because the compressed length would leak data that shares a block with attacker-controlled input
 }
 
-// Built is what Finish tells of a new segment.
+// Built describes the segment that Finish has written.
 type Built struct {
 	Digest Digest
 	Bytes  int64
 	Footer *Footer
 }
 
-// Build writes one segment. After an error only Discard is of use.
+// Build writes one segment. After an error, only Discard may be called.
 type Build struct {
 	a             *Archive
 	run           Run
 	file          *os.File
 	footer        Footer
-	openStretches map[stretchEnd]int // stretches by where they go on
+	openStretches map[stretchEnd]int // stretch indexes, by the point where each can be extended
 	written       int64
 
-	// The block that is being filled: frames, then pending.
-	frames     []byte // compressed
+	// The current block consists of frames followed by pending.
+	frames     []byte // already compressed
 	pending    []byte
-	size       int // of both, before compression
+	size       int // uncompressed size of frames and pending
 	block      Block
-	prevIngest int64 // of the batch before in the same block
+	prevIngest int64 // ingest time of the previous batch in this block
 }
 
-// stretchEnd is where a stretch can go on.
+// stretchEnd is the point at which a stretch can be extended: its stream, next sequence number and chain head.
 type stretchEnd struct {
 	Lane
 	sequence uint64
 	head     Head
 }
 
-// Create begins the segment of a run.
+// Create starts building the segment for a run.
 func (a *Archive) Create(run Run) (*Build, error) {
 	f, err := os.CreateTemp(a.dir, "build-*"+tmpSuffix)
 	if err != nil {
@@ -67,13 +67,14 @@ func (b *Build) startBlock(position uint64) {
 	b.block = Block{First: position, Ingest: emptySpan(), Event: emptySpan(), ids: []IDs{}}
 }
 
-// Add takes the next batch of the run; it may keep none of its bytes. When a block was full and has been written, it rests
-// as long as Config.Rest says, so that commits find the disk and the processor free.
+// Add appends the next batch of the run, and does not retain the batch's bytes. After writing a full block it pauses
+// for Config.Rest, to leave the disk and the CPU free for commits.
 func (b *Build) Add(ctx context.Context, batch Batch, o Outline) error {
 	return b.add(ctx, &batch, &o, len(batch.Body))
 }
 
-// AddFrame is Add for a batch whose body goes on, behind batch.Body, with the size bytes that a frame holds. The frame is not compressed again.
+// AddFrame is like Add, for a batch whose body is batch.Body followed by the content of a zstd frame, which
+// decompresses to size bytes. The frame is not recompressed.
 func (b *Build) AddFrame(ctx context.Context, batch Batch, o Outline, frame []byte, size int) error {
 	if !b.Takes(frame, size) {
 		return fmt.Errorf("adding to the segment of class %d, run %d: a batch of %d records, %d bytes", b.run.Class, b.run.Number, batch.Records, size)
@@ -85,7 +86,7 @@ func (b *Build) AddFrame(ctx context.Context, batch Batch, o Outline, frame []by
 	return nil
 }
 
-// add takes a batch whose whole body has length bytes.
+// add appends a batch whose complete body is length bytes long.
 func (b *Build) add(ctx context.Context, batch *Batch, o *Outline, length int) error {
 	next := b.block.First + uint64(b.block.Records)
 	switch {
@@ -110,7 +111,7 @@ func (b *Build) add(ctx context.Context, batch *Batch, o *Outline, length int) e
 	return nil
 }
 
-// add widens the block's ranges by a batch.
+// add extends the block's ranges to cover a batch.
 func (b *Block) add(batch *Batch, o *Outline) {
 	b.Records += batch.Records
 	b.Ingest = b.Ingest.union(Span{batch.Ingest, batch.Ingest})
@@ -141,7 +142,8 @@ func (b *Block) add(batch *Batch, o *Outline) {
 	b.ids = append(b.ids, o.IDs)
 }
 
-// extendStretch finds the stretch that the batch goes on, or opens one, and notes it for the present block.
+// extendStretch adds the batch to the stretch that it continues, or to a new stretch, and updates the stretch's mark
+// for the current block. It returns the stretch's index.
 func (b *Build) extendStretch(batch *Batch, o *Outline, length int) int {
 	from := stretchEnd{batch.Lane, batch.Sequence, o.Before}
 	i, known := b.openStretches[from]
@@ -166,7 +168,7 @@ func (b *Build) extendStretch(batch *Batch, o *Outline, length int) int {
 	return i
 }
 
-// flushBlock writes the block that is being filled.
+// flushBlock encrypts and writes the current block.
 func (b *Build) flushBlock() error {
 	if len(b.footer.Blocks) == blocksMax {
 		return fmt.Errorf("writing the segment of class %d, run %d: more than %d blocks", b.run.Class, b.run.Number, blocksMax)
@@ -183,7 +185,8 @@ func (b *Build) flushBlock() error {
 	return nil
 }
 
-// Finish writes the footer, makes the file durable and gives it its name. Only then may anybody be told of it.
+// Finish writes the footer, makes the file durable and renames it to its digest. The segment must not be announced
+// before Finish has returned.
 func (b *Build) Finish() (*Built, error) {
 	if b.block.Records > 0 {
 		if err := b.flushBlock(); err != nil {
@@ -204,15 +207,15 @@ func (b *Build) Finish() (*Built, error) {
 	return &Built{Digest: digest, Bytes: b.written + int64(len(sealed)) + trailerBytes, Footer: &b.footer}, nil
 }
 
-// Discard removes what was written, unless Finish has given it its name. It may be called at any time.
+// Discard removes the temporary file, unless Finish has renamed it. It may be called at any time.
 func (b *Build) Discard() error {
-	if errors.Is(b.file.Close(), os.ErrClosed) { // by Finish; no other error matters to a file that goes
+	if errors.Is(b.file.Close(), os.ErrClosed) { // closed by Finish; other errors do not matter, as the file is deleted
 		return nil
 	}
 	return durable.Remove(b.file.Name())
 }
 
-// trailer ends a file: where the footer begins is told from its end.
+// A segment file ends with a trailer, which holds the footer's length and a magic number.
 const (
 	trailerBytes = 8
 	trailerMagic = 0x46535347 // "FSSG"
@@ -223,7 +226,8 @@ func appendTrailer(b []byte, footerLen int) []byte {
 	return binary.BigEndian.AppendUint32(b, trailerMagic)
 }
 
-// commitFile ends a file whose blocks are written, flushes it, and gives it its name for good.
+// commitFile appends the footer and the trailer to a file whose blocks are written, syncs the file, and durably renames
+// it to its digest.
 func (a *Archive) commitFile(f *os.File, d Digest, footer []byte) error {
 	if _, err := f.Write(appendTrailer(append([]byte(nil), footer...), len(footer))); err != nil {
 		return fmt.Errorf("ending segment %s: %w", d, err)

@@ -2,7 +2,8 @@ package archive
 
 import "encoding/binary"
 
-// cursor reads fixed fields from bytes that may be anything. After the first one that is missing it is bad and gives zeros.
+// cursor decodes fields from untrusted bytes. After the first missing field, failed is set and reads return zero
+// values.
 type cursor struct {
 	b      []byte
 	failed bool
@@ -66,7 +67,8 @@ func (c *cursor) varint() int64 {
 	return v
 }
 
-// count reads how many entries of at least size bytes follow, and does not believe more than can be there.
+// count reads the number of entries that follow, each at least entryBytes long. It rejects a number that exceeds
+// maxCount or cannot fit in the remaining input.
 func (c *cursor) count(entryBytes, maxCount int) int {
 	n := int64(c.u32())
 	if n > int64(maxCount) || n*int64(entryBytes) > int64(len(c.b)) {

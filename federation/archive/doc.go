@@ -1,15 +1,21 @@
-// Package archive keeps the closed runs of a site's journals: immutable files, named by digest, the same on every node.
+// Package archive stores the closed runs of a site's journals as segments: immutable files that are named by digest and
+// are identical on every node.
 //
-// What it owns: the directory archive/, the format of a segment (DESIGN.md), building one, reading it by position, time,
-// lane and id, finding damage, and making a segment whole again from pieces that others hold.
+// The package owns the archive/ directory and the segment format (see DESIGN.md). It builds segments, reads them by
+// position, time, stream and id, detects damage, and repairs a segment with pieces from other copies. A piece is an
+// encrypted footer or block.
 //
-// What it deliberately does not do: it does not know what a batch says, which segments the site's state names, when one
-// may be deleted, or how pieces cross a network. Its callers tell it (Sweep, Remove) or give it a Source.
+// It does not interpret batches. Nor does it know which segments the site's state refers to, when a segment may be
+// deleted, or how pieces cross the network. Callers decide that through Sweep and Remove, and by providing a Source.
 //
-// What it guarantees: when Finish or Ensure has returned nil, the whole segment is on disk under its name and survives a
-// crash. No reader ever gets a byte that does not match the digest it asked for. A damaged or missing block is taken from
-// the Source and the reader goes on; without one that block alone is an error.
+// # Guarantees
 //
-// Concurrency: every method of Archive and Segment may be called from any goroutine. A Build belongs to one. The package
-// starts no goroutine.
+// Once Finish or Ensure has returned nil, the complete segment is on disk under its final name and survives a crash. A
+// reader never receives data that does not match the requested digest. A damaged or missing block is fetched from the
+// Source, and the read continues. Without a Source, only the read of that block fails.
+//
+// # Concurrency
+//
+// All methods of Archive and Segment are safe for concurrent use. A Build must be used by one goroutine only. The
+// package starts no goroutines.
 package archive

@@ -14,8 +14,9 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// Ensure makes sure that a segment lies here whole and durable. Blocks that a damaged file or an interrupted fetch still
-// has are kept; the others come from the Source. Each is checked before it is written, so memory holds one at a time.
+// Ensure makes sure that a complete segment is durably stored on this node. It reuses the intact blocks of a damaged
+// file or an interrupted fetch, and gets the others from the Source. Each block is verified before it is written, and
+// only one is in memory at a time.
 func (a *Archive) Ensure(ctx context.Context, d Digest) error {
 	if a.Has(d) {
 		return nil
@@ -48,7 +49,7 @@ func (a *Archive) restore(ctx context.Context, d Digest) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = part.Close() }() // settle has closed it, or it is gone on with next time
+	defer func() { _ = part.Close() }() // already closed by commitFile, or left for the next attempt to resume
 	if err := a.fillBlocks(ctx, d, footer, part); err != nil {
 		return err
 	}
@@ -58,11 +59,12 @@ func (a *Archive) restore(ctx context.Context, d Digest) error {
 	return a.commitFile(part, d, sealed)
 }
 
-// fillBlocks writes all blocks to a new file. Afterwards the file ends with the last block, and its offset is there.
+// fillBlocks writes all blocks to the partial file. On return the file ends with the last block, and its offset is at
+// the end.
 func (a *Archive) fillBlocks(ctx context.Context, d Digest, f *Footer, part *os.File) error {
 	old, err := os.Open(a.path(d))
 	if err == nil {
-		defer func() { _ = old.Close() }() // only read
+		defer func() { _ = old.Close() }() // read-only file
 	}
 	for i := 0; i < len(f.Blocks); {
 		if _, err := readSealedBlock(part, &f.Blocks[i]); err == nil {
@@ -79,7 +81,7 @@ func (a *Archive) fillBlocks(ctx context.Context, d Digest, f *Footer, part *os.
 			}
 		}
 		n := 1
-		for old == nil && i+n < len(f.Blocks) { // what an interrupted fetch has is its beginning
+		for old == nil && i+n < len(f.Blocks) { // an interrupted fetch leaves a prefix, so all later blocks are missing too
 			n++
 		}
 		if err := a.fetchBlocks(ctx, d, f, i, n, part); err != nil {
@@ -94,7 +96,7 @@ func (a *Archive) fillBlocks(ctx context.Context, d Digest, f *Footer, part *os.
 	return err
 }
 
-// fetchBlocks writes n blocks from the i-th on as the Source gives them.
+// fetchBlocks gets n blocks from the Source, starting at block i, and writes them to part.
 func (a *Archive) fetchBlocks(ctx context.Context, d Digest, f *Footer, i, n int, part *os.File) error {
 	if a.source == nil {
 		return fmt.Errorf("%w: nobody to ask for block %d", ErrMissing, i)
@@ -116,14 +118,15 @@ func (a *Archive) fetchBlocks(ctx context.Context, d Digest, f *Footer, i, n int
 	return err
 }
 
-// quarantine keeps a second name for a damaged file, which is about to be replaced, for whoever asks why; the oldest go.
+// quarantine hard-links a damaged file into the quarantine directory before it is replaced, for later diagnosis. It
+// deletes the oldest files beyond quarantineMax.
 func (a *Archive) quarantine(d Digest) error {
 	dir := filepath.Join(a.dir, quarantineDir)
 	name := fmt.Sprintf("%s-%s", time.Now().UTC().Format("20060102T150405.000000000"), d)
 	if err := os.Link(a.path(d), filepath.Join(dir, name)); err != nil {
-		return nil // nothing was here, or the file system knows no second names: mending goes before keeping evidence
+		return nil // no local file, or no hard link support: repair matters more than diagnosis
 	}
-	all, err := os.ReadDir(dir) // sorted, so by time
+	all, err := os.ReadDir(dir) // sorted by name, and thus by time
 	if err != nil {
 		return err
 	}
@@ -136,8 +139,8 @@ func (a *Archive) quarantine(d Digest) error {
 	return nil
 }
 
-// Pieces gives pieces of a segment that lies here to somebody else who needs them, in the way of a Source. A damaged one is
-// noted and not given.
+// Pieces implements Source for the segments stored on this node. If a piece is damaged, it is not served and the
+// segment is marked for repair.
 func (a *Archive) Pieces(ctx context.Context, d Digest, first, count int, handle func(piece []byte) error) error {
 	sealed, err := a.readLocalFooter(d)
 	if err != nil {
@@ -171,8 +174,9 @@ func (a *Archive) Pieces(ctx context.Context, d Digest, first, count int, handle
 	return nil
 }
 
-// Check reads a whole segment as it lies on this node's disk, and rests after each block. Bytes that have changed are noted,
-// so that Ensure mends them. Whole bytes that do not open are an error too, but nobody has better ones.
+// Check verifies the whole local file of a segment, and pauses after each block. If the file has changed, the segment
+// is marked so that Ensure repairs it. Data that matches its digest but cannot be decrypted or decoded is also an
+// error, but is not marked, because every copy has the same bytes.
 func (a *Archive) Check(ctx context.Context, d Digest, pause time.Duration) error {
 	err := a.check(ctx, d, pause)
 	if errors.Is(err, errLocalDamage) {
@@ -189,7 +193,7 @@ func (a *Archive) check(ctx context.Context, d Digest, pause time.Duration) erro
 	if err != nil {
 		return err
 	}
-	defer func() { _ = file.Close() }() // only read
+	defer func() { _ = file.Close() }() // read-only file
 	sealed, err := readSealedFooter(file, d)
 	if err != nil {
 		return err

@@ -10,8 +10,8 @@ const (
 	footerVersion   = 2
 	footerBytesMax  = 16 << 20
 	blocksMax       = 1 << 16
-	maxIDRanges     = 64  // id ranges one block lists; a block with more is read for every id
-	tooManyIDRanges = 255 // in their place
+	maxIDRanges     = 64  // per block; a block with more is read for every id lookup
+	tooManyIDRanges = 255 // stored instead of the count when it exceeds maxIDRanges
 	blockEntryBytes = 4 + 32 + 4 + 4*8 + 1 + 1
 	idRangeBytes    = 10 + 6 + 6
 	markBytes       = 4 + 4 + 4 + 32
@@ -21,15 +21,15 @@ const (
 // Span is a range of times in nanoseconds since 1970, both ends included.
 type Span struct{ First, Last int64 }
 
-// Meets tells whether two spans have a moment in common.
+// Meets reports whether two spans overlap.
 func (s Span) Meets(o Span) bool { return s.First <= o.Last && o.First <= s.Last }
 
 func (s Span) union(o Span) Span { return Span{min(s.First, o.First), max(s.Last, o.Last)} }
 
-// emptySpan is the span that any other replaces in with.
+// emptySpan returns the identity element of union.
 func emptySpan() Span { return Span{math.MaxInt64, math.MinInt64} }
 
-// ID names a record: 10 bytes of the process that made it, 6 of its counter.
+// ID identifies a record: a 10-byte id of the process that created it, followed by a 6-byte counter.
 type ID [16]byte
 
 // IDs is a range of ids of one process, both ends included. First and Last differ in their counters only.
@@ -41,29 +41,29 @@ func (i IDs) contains(id ID) bool {
 	return i.process() == [10]byte(id[:10]) && string(i.First[10:]) <= string(id[10:]) && string(id[10:]) <= string(i.Last[10:])
 }
 
-// Head is where a lane's hash chain stands.
+// Head is the latest hash of a stream's hash chain.
 type Head [32]byte
 
-// Lane names one origin's sequence within the class of the segment.
+// Lane identifies a stream: the records of one origin in one epoch, within the segment's record class.
 type Lane struct {
 	Origin string
 	Epoch  uint32
 }
 
-// Block is what the footer tells of one block.
+// Block is the footer's index entry for one block.
 type Block struct {
 	Digest  Digest
-	First   uint64 // position of its first record in the journal
+	First   uint64 // journal position of the first record
 	Records uint32
 	Ingest  Span
 	Event   Span
-	Level   uint8 // the gravest in it
-	ids     []IDs // nil: too many processes to list
+	Level   uint8 // highest severity in the block
+	ids     []IDs // nil if there are too many processes to list
 	offset  int64
 	length  uint32
 }
 
-// MayHold tells whether the record of that id can be in the block.
+// MayHold reports whether the block may contain the record with the given id.
 func (b *Block) MayHold(id ID) bool {
 	for _, r := range b.ids {
 		if r.contains(id) {
@@ -73,37 +73,38 @@ func (b *Block) MayHold(id ID) bool {
 	return b.ids == nil
 }
 
-// Stretch is an unbroken piece of a lane's chain that lies in the segment.
+// Stretch is a contiguous part of a stream's hash chain within the segment.
 type Stretch struct {
 	Lane
-	First, Last   uint64 // sequences
+	First, Last   uint64 // sequence numbers
 	Before, After Head
 	marks         []blockMark
 }
 
-// blockMark says how a stretch goes on in one block.
+// blockMark describes the part of a stretch that is in one block.
 type blockMark struct {
 	block   uint32
 	records uint32
-	bytes   uint32 // of its batches before compression; none of what was given up
+	bytes   uint32 // uncompressed size of the batches, excluding gaps
 	before  Head
 }
 
-// Footer tells what a segment holds and where.
+// Footer is the index of a segment's contents.
 type Footer struct {
 	Run       Run
 	Blocks    []Block
 	Stretches []Stretch
 }
 
-// Records counts the records of the segment.
+// Records returns the number of records in the segment.
 func (f *Footer) Records() uint64 {
 	last := f.Blocks[len(f.Blocks)-1]
 	return last.First + uint64(last.Records) - f.Run.First
 }
 
-// Shares tells what each origin's records take of the file. Blocks are compressed whole, so what several share is divided by what they brought.
-// Nobody pays for blocks of which everything was given up.
+// Shares returns the number of bytes of the file attributed to each origin. Blocks are compressed as a whole, so a
+// shared block is divided in proportion to each origin's uncompressed bytes. A block that holds only gaps (shed
+// records) is not attributed to any origin.
 func (f *Footer) Shares() map[string]uint64 {
 	blockTotals := make([]uint64, len(f.Blocks))
 	for i := range f.Stretches {
@@ -123,13 +124,13 @@ func (f *Footer) Shares() map[string]uint64 {
 	return shares
 }
 
-// blocksEnd is where the blocks end in the file.
+// blocksEnd returns the file offset just after the last block.
 func (f *Footer) blocksEnd() int64 {
 	last := &f.Blocks[len(f.Blocks)-1]
 	return last.offset + int64(last.length)
 }
 
-// At is the block that holds position n.
+// At returns the index of the block that holds journal position n.
 func (f *Footer) At(n uint64) (block int, ok bool) {
 	if n < f.Run.First || n-f.Run.First >= f.Records() {
 		return 0, false
@@ -145,14 +146,16 @@ func (f *Footer) At(n uint64) (block int, ok bool) {
 	return low, true
 }
 
-// Place is where a lane goes on: the block, the first sequence of the lane in it, and the chain's head before that.
+// Place is a point from which a stream can be read: a block, the stream's first sequence number in that block, and the
+// chain head before that record.
 type Place struct {
 	Block    int
 	Sequence uint64
 	Before   Head
 }
 
-// Find gives the places at which the record with that sequence lies; more than one when the lane has lived twice.
+// Find returns the places of a stream's record with the given sequence number. There is more than one if the stream has
+// branched and used that number twice.
 func (f *Footer) Find(stream Lane, sequence uint64) []Place {
 	var all []Place
 	for i := range f.Stretches {
@@ -172,8 +175,8 @@ func (f *Footer) Find(stream Lane, sequence uint64) []Place {
 	return all
 }
 
-// HeadIn is the head of a stretch's chain before its first batch in a block. Whoever knows how heads follow from batches goes
-// on from there.
+// HeadIn returns the chain head before a stretch's first batch in the given block. The caller can compute the later
+// heads from the batches.
 func (f *Footer) HeadIn(stretch, block int) Head {
 	for _, m := range f.Stretches[stretch].marks {
 		if int(m.block) == block {
@@ -183,7 +186,7 @@ func (f *Footer) HeadIn(stretch, block int) Head {
 	return Head{}
 }
 
-// appendEncoded writes the footer's clear form; see DESIGN.md.
+// appendEncoded appends the unencrypted encoding of the footer to b. See DESIGN.md for the format.
 func (f *Footer) appendEncoded(b []byte) []byte {
 	be := binary.BigEndian
 	b = append(b, footerVersion, f.Run.Class)
@@ -226,7 +229,7 @@ func (f *Footer) appendEncoded(b []byte) []byte {
 	return b
 }
 
-// decodeFooter reads what append wrote, and checks that it agrees with itself.
+// decodeFooter decodes the output of appendEncoded and checks it for consistency.
 func decodeFooter(b []byte) (*Footer, error) {
 	c := cursor{b: b}
 	if v := c.u8(); v != footerVersion && !c.failed {
@@ -252,7 +255,7 @@ func decodeFooter(b []byte) (*Footer, error) {
 		offset += int64(k.length)
 	}
 	f.Stretches = make([]Stretch, c.count(stretchBytes, footerBytesMax/stretchBytes))
-	blockRecords := make([]uint64, blocks) // records of each block that the stretches account for
+	blockRecords := make([]uint64, blocks) // records per block, summed over the stretches
 	for i := range f.Stretches {
 		if err := c.stretch(&f.Stretches[i], blockRecords); err != nil {
 			return nil, fmt.Errorf("footer's stretch %d: %w", i, err)
@@ -288,7 +291,7 @@ func (c *cursor) idRanges() []IDs {
 	return all
 }
 
-// stretch reads one stretch and adds its records to those told of each block.
+// stretch reads one stretch into s and adds its record counts to the per-block totals in blockRecords.
 func (c *cursor) stretch(s *Stretch, blockRecords []uint64) error {
 	s.Origin = string(c.take(int(c.u8())))
 	s.Epoch, s.First, s.After = c.u32(), c.u64(), c.hash()

@@ -2,21 +2,24 @@ package archive
 
 import "github.com/klauspost/compress/zstd"
 
-// FrameBytesMin is the least content of a frame that a block takes as it is. Smaller batches gain much from being compressed together.
+// FrameBytesMin is the minimum decompressed size of a frame that is stored in a block unchanged. Smaller batches
+// compress much better together.
 const FrameBytesMin = blockBytes / 4
 
-// Takes tells whether AddFrame accepts a zstd frame that the caller knows to decompress to size bytes.
+// Takes reports whether AddFrame would accept a zstd frame. The caller must know that the frame decompresses to size
+// bytes.
 func (b *Build) Takes(frame []byte, size int) bool {
 	return !b.run.Plain && size >= FrameBytesMin && len(frame) < size && isOneFrame(frame, size)
 }
 
-// isOneFrame checks the framing (RFC 8878 §3.1.1). A decoder overlooks a few bytes behind a last frame, but in a block they would spoil the next.
+// isOneFrame reports whether frame is exactly one zstd frame (RFC 8878 §3.1.1). A decoder ignores a few trailing bytes
+// after the last frame, but inside a block they would corrupt the next frame.
 func isOneFrame(frame []byte, size int) bool {
 	var h zstd.Header
 	if h.Decode(frame) != nil || h.Skippable || !h.SingleSegment || h.HasCheckSum || h.DictionaryID != 0 || h.FrameContentSize != uint64(size) {
 		return false
 	}
-	const rleBlock = 1 // a type of block
+	const rleBlock = 1 // zstd block type: one repeated byte
 	for at := h.HeaderSize; at+3 <= len(frame); {
 		header := int(frame[at]) | int(frame[at+1])<<8 | int(frame[at+2])<<16
 		length := header >> 3

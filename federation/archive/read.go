@@ -12,24 +12,26 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// footerCacheBytes bounds the decoded footers that are remembered.
+// footerCacheBytes is the size limit of the cache of decoded footers.
 const footerCacheBytes = 16 << 20
 
-// Source has pieces of segments that are missing here: other nodes of the site, or a backup.
+// Source provides pieces of segments that are missing locally, from the site's other nodes or from a backup.
 type Source interface {
-	// Pieces hands over count pieces of a segment from the first on, in order. Piece 0 is the sealed footer, piece i the sealed
-	// block i-1. take checks what it is given and ends the exchange with its error. A piece is valid until take returns.
+	// Pieces calls handle for count pieces of a segment in order, starting at first. Piece 0 is the encrypted footer,
+	// and piece i is encrypted block i-1. handle verifies each piece, and an error from it ends the transfer. A piece
+	// is valid only until handle returns.
 	Pieces(ctx context.Context, d Digest, first, count int, handle func(piece []byte) error) error
 }
 
-// Segment reads one segment, wherever its blocks lie.
+// Segment reads one segment, whether its blocks are stored locally or come from the Source.
 type Segment struct {
 	Digest Digest
 	*Footer
 	a *Archive
 }
 
-// Segment opens a segment by its digest. If it is not here, or its footer is damaged, the Source is asked.
+// Segment opens a segment by its digest. If the local file is missing or its footer is damaged, the footer is fetched
+// from the Source.
 func (a *Archive) Segment(ctx context.Context, d Digest) (*Segment, error) {
 	a.mu.Lock()
 	f := a.footers[d]
@@ -48,7 +50,7 @@ func (a *Archive) Segment(ctx context.Context, d Digest) (*Segment, error) {
 	return &Segment{d, f, a}, nil
 }
 
-// loadSealedFooter returns the sealed footer, from here or from the Source.
+// loadSealedFooter returns the encrypted footer from the local file or, failing that, from the Source.
 func (a *Archive) loadSealedFooter(ctx context.Context, d Digest) ([]byte, error) {
 	sealed, err := a.readLocalFooter(d)
 	if err == nil {
@@ -68,7 +70,7 @@ func (a *Archive) openFooter(sealed []byte) (*Footer, error) {
 	return decodeFooter(plaintext)
 }
 
-// cacheFooter keeps a footer, at the cost of others when there is no room.
+// cacheFooter adds a footer to the cache, and evicts others if the cache is full.
 func (a *Archive) cacheFooter(d Digest, f *Footer) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -81,7 +83,7 @@ func (a *Archive) cacheFooter(d Digest, f *Footer) {
 		if a.footerCacheFree >= 0 {
 			break
 		}
-		if old != d { // which one goes is of no consequence: it costs one read to have it again
+		if old != d { // random eviction is fine: reloading a footer costs one read
 			delete(a.footers, old)
 			a.footerCacheFree += g.memorySize()
 		}
@@ -97,7 +99,7 @@ func (a *Archive) evictFooter(d Digest) {
 	}
 }
 
-// memorySize is about what the footer takes in memory.
+// memorySize estimates the footer's memory use in bytes.
 func (f *Footer) memorySize() int {
 	n := 256
 	for i := range f.Blocks {
@@ -109,7 +111,7 @@ func (f *Footer) memorySize() int {
 	return n
 }
 
-// Block reads the batches of block i, in the order of the journal. A damaged block is taken from the Source.
+// Block returns the batches of block i in journal order. A damaged block is fetched from the Source.
 func (s *Segment) Block(ctx context.Context, i int) ([]Batch, error) {
 	if i < 0 || i >= len(s.Blocks) {
 		return nil, fmt.Errorf("reading segment %s: it has no block %d", s.Digest, i)
@@ -125,7 +127,7 @@ func (s *Segment) Block(ctx context.Context, i int) ([]Batch, error) {
 	return batches, nil
 }
 
-// Batches gives all batches of the segment in the order of the journal. It ends after the first error.
+// Batches iterates over all batches of the segment in journal order. It stops after the first error.
 func (s *Segment) Batches(ctx context.Context) iter.Seq2[Batch, error] {
 	return func(yield func(Batch, error) bool) {
 		for i := range s.Blocks {
@@ -143,7 +145,7 @@ func (s *Segment) Batches(ctx context.Context) iter.Seq2[Batch, error] {
 	}
 }
 
-// loadSealedBlock returns the sealed bytes of block i, from here or from the Source.
+// loadSealedBlock returns encrypted block i from the local file or, failing that, from the Source.
 func (a *Archive) loadSealedBlock(ctx context.Context, d Digest, f *Footer, i int) ([]byte, error) {
 	sealed, err := a.readLocalBlock(a.path(d), &f.Blocks[i])
 	if err == nil {
@@ -156,7 +158,7 @@ func (a *Archive) loadSealedBlock(ctx context.Context, d Digest, f *Footer, i in
 	return a.fetchPiece(ctx, d, i+1, f.Blocks[i].Digest, err)
 }
 
-// fetchPiece gets one piece from the Source; why says what was wrong with our own.
+// fetchPiece gets one piece from the Source and verifies it. localErr is the error from reading the local copy.
 func (a *Archive) fetchPiece(ctx context.Context, d Digest, piece int, want Digest, localErr error) ([]byte, error) {
 	if a.source == nil {
 		return nil, fmt.Errorf("%w: %w", ErrMissing, localErr)
@@ -179,13 +181,13 @@ func (a *Archive) fetchPiece(ctx context.Context, d Digest, piece int, want Dige
 	return got, nil
 }
 
-// readLocalFooter reads and checks the sealed footer of the segment's own file.
+// readLocalFooter reads and verifies the encrypted footer of the segment's local file.
 func (a *Archive) readLocalFooter(d Digest) ([]byte, error) {
 	f, err := os.Open(a.path(d))
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = f.Close() }() // only read
+	defer func() { _ = f.Close() }() // read-only file
 	return readSealedFooter(f, d)
 }
 
@@ -215,13 +217,13 @@ func readSealedFooter(f *os.File, d Digest) ([]byte, error) {
 	return sealed, nil
 }
 
-// readLocalBlock reads and checks one sealed block of a file.
+// readLocalBlock reads and verifies one encrypted block of a file.
 func (a *Archive) readLocalBlock(path string, b *Block) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = f.Close() }() // only read
+	defer func() { _ = f.Close() }() // read-only file
 	return readSealedBlock(f, b)
 }
 
