@@ -14,10 +14,10 @@ import (
 )
 
 const (
-	askBytes      = 32 + 4 + 4
+	requestBytes  = 32 + 4 + 4
 	pieceBytesMax = 16 << 20 // a footer of the greatest size
-	// pieceWait is how long a piece may take to come or to be taken.
-	pieceWait = 10 * time.Second
+	// pieceTimeout is how long a piece may take to come or to be taken.
+	pieceTimeout = 10 * time.Second
 )
 
 // Config says whom to ask and how fast to take.
@@ -38,43 +38,43 @@ var _ archive.Source = (*Client)(nil)
 // NewClient makes a client.
 func NewClient(cfg Config) *Client { return &Client{cfg} }
 
-// errTake marks what the caller's own take complains of, and no other node would do better.
-type errTake struct{ error }
+// handlerError marks what the caller's own take complains of, and no other node would do better.
+type handlerError struct{ error }
 
-func (e errTake) Unwrap() error { return e.error }
+func (e handlerError) Unwrap() error { return e.error }
 
 // Pieces asks one node after the other until all pieces have come. What one has given, the next is not asked for.
-func (c *Client) Pieces(ctx context.Context, d archive.Digest, first, count int, take func(piece []byte) error) error {
-	faults := []error{archive.ErrMissing}
+func (c *Client) Pieces(ctx context.Context, d archive.Digest, first, count int, handle func(piece []byte) error) error {
+	errs := []error{archive.ErrMissing}
 	for _, node := range c.cfg.Nodes() {
-		got, err := c.askNode(ctx, node, d, first, count, take)
+		got, err := c.fetchFromNode(ctx, node, d, first, count, handle)
 		first, count = first+got, count-got
-		var own errTake
+		var handlerErr handlerError
 		switch {
 		case err == nil:
 			return nil
-		case errors.As(err, &own):
-			return own.error
+		case errors.As(err, &handlerErr):
+			return handlerErr.error
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
 		}
-		faults = append(faults, fmt.Errorf("%s: %w", node, err))
+		errs = append(errs, fmt.Errorf("%s: %w", node, err))
 	}
-	return fmt.Errorf("asking for segment %s: %w", d, errors.Join(faults...))
+	return fmt.Errorf("asking for segment %s: %w", d, errors.Join(errs...))
 }
 
-func (c *Client) askNode(ctx context.Context, node string, d archive.Digest, first, count int, take func([]byte) error) (got int, err error) {
-	opening, cancel := context.WithTimeout(ctx, pieceWait)
-	conn, err := c.cfg.Open(opening, node)
+func (c *Client) fetchFromNode(ctx context.Context, node string, d archive.Digest, first, count int, handle func([]byte) error) (got int, err error) {
+	openCtx, cancel := context.WithTimeout(ctx, pieceTimeout)
+	conn, err := c.cfg.Open(openCtx, node)
 	cancel()
 	if err != nil {
 		return 0, err
 	}
 	defer func() { _ = conn.Close() }() // nothing is under way any more
 	defer context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })()
-	ask := binary.BigEndian.AppendUint32(append(make([]byte, 0, askBytes), d[:]...), uint32(first))
-	_ = conn.SetDeadline(time.Now().Add(pieceWait))
-	if _, err := conn.Write(binary.BigEndian.AppendUint32(ask, uint32(count))); err != nil {
+	request := binary.BigEndian.AppendUint32(append(make([]byte, 0, requestBytes), d[:]...), uint32(first))
+	_ = conn.SetDeadline(time.Now().Add(pieceTimeout))
+	if _, err := conn.Write(binary.BigEndian.AppendUint32(request, uint32(count))); err != nil {
 		return 0, err
 	}
 	var buf []byte
@@ -82,16 +82,16 @@ func (c *Client) askNode(ctx context.Context, node string, d archive.Digest, fir
 		if ctx.Err() != nil {
 			return got, context.Cause(ctx)
 		}
-		_ = conn.SetDeadline(time.Now().Add(pieceWait))
+		_ = conn.SetDeadline(time.Now().Add(pieceTimeout))
 		if buf, err = readPiece(conn, buf); err != nil {
 			return got, err
 		}
-		err := take(buf)
+		err := handle(buf)
 		if errors.Is(err, archive.ErrDamaged) {
 			return got, err // another node may have better bytes
 		}
 		if err != nil {
-			return got, errTake{err}
+			return got, handlerError{err}
 		}
 		got++
 		if count > 1 && c.cfg.BytesPerSecond > 0 {

@@ -152,7 +152,7 @@ func FuzzStream(f *testing.F) {
 		go func() { _, _ = io.Copy(io.Discard, near) }()
 		done := make(chan struct{})
 		go func() { defer close(done); _ = NewServer(pieces{has: 4, wrong: -1}).Serve(t.Context(), far) }()
-		if len(b) < askBytes {
+		if len(b) < requestBytes {
 			_ = near.Close()
 		}
 		<-done
