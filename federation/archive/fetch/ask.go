@@ -15,35 +15,36 @@ import (
 
 const (
 	requestBytes  = 32 + 4 + 4
-	pieceBytesMax = 16 << 20 // a footer of the greatest size
-	// pieceTimeout is how long a piece may take to come or to be taken.
+	pieceBytesMax = 16 << 20 // the largest possible footer
+	// pieceTimeout limits the time to send or receive one piece.
 	pieceTimeout = 10 * time.Second
 )
 
-// Config says whom to ask and how fast to take.
+// Config selects the nodes to fetch from and the rate limit.
 type Config struct {
-	// Nodes lists the nodes to ask, the best first: followers have more time than the leader.
+	// Nodes returns the nodes to try, in order of preference. Followers are less busy than the leader.
 	Nodes func() []string
-	// Open opens a stream to a node at whose end Serve is called.
+	// Open opens a stream to a node, which must pass it to [Server.Serve].
 	Open func(ctx context.Context, node string) (net.Conn, error)
-	// BytesPerSecond paces whole segments; 0: as fast as they come.
+	// BytesPerSecond limits the rate of requests for several pieces. 0 means no limit.
 	BytesPerSecond int
 }
 
-// Client asks other nodes. It is an archive.Source, safe for concurrent use.
+// Client fetches pieces from other nodes. It implements archive.Source and is safe for concurrent use.
 type Client struct{ cfg Config }
 
 var _ archive.Source = (*Client)(nil)
 
-// NewClient makes a client.
+// NewClient returns a Client that uses cfg.
 func NewClient(cfg Config) *Client { return &Client{cfg} }
 
-// handlerError marks what the caller's own take complains of, and no other node would do better.
+// handlerError wraps an error from the caller's callback that trying another node would not fix.
 type handlerError struct{ error }
 
 func (e handlerError) Unwrap() error { return e.error }
 
-// Pieces asks one node after the other until all pieces have come. What one has given, the next is not asked for.
+// Pieces tries the nodes in order until all pieces have arrived. Each node is asked only for the pieces that are still
+// missing.
 func (c *Client) Pieces(ctx context.Context, d archive.Digest, first, count int, handle func(piece []byte) error) error {
 	errs := []error{archive.ErrMissing}
 	for _, node := range c.cfg.Nodes() {
@@ -70,7 +71,7 @@ func (c *Client) fetchFromNode(ctx context.Context, node string, d archive.Diges
 	if err != nil {
 		return 0, err
 	}
-	defer func() { _ = conn.Close() }() // nothing is under way any more
+	defer func() { _ = conn.Close() }() // the transfer is over, so the error does not matter
 	defer context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })()
 	request := binary.BigEndian.AppendUint32(append(make([]byte, 0, requestBytes), d[:]...), uint32(first))
 	_ = conn.SetDeadline(time.Now().Add(pieceTimeout))
@@ -88,7 +89,7 @@ func (c *Client) fetchFromNode(ctx context.Context, node string, d archive.Diges
 		}
 		err := handle(buf)
 		if errors.Is(err, archive.ErrDamaged) {
-			return got, err // another node may have better bytes
+			return got, err // another node may have an intact copy
 		}
 		if err != nil {
 			return got, handlerError{err}
@@ -103,7 +104,7 @@ func (c *Client) fetchFromNode(ctx context.Context, node string, d archive.Diges
 	return got, nil
 }
 
-// readPiece reads into buf, which it grows only as bytes really come.
+// readPiece reads one piece into buf. It grows buf only as data arrives, and does not trust the declared length.
 func readPiece(r io.Reader, buf []byte) ([]byte, error) {
 	var head [4]byte
 	if _, err := io.ReadFull(r, head[:]); err != nil {

@@ -1,14 +1,15 @@
-// Package fetch brings pieces of segments from the other nodes of a site.
+// Package fetch transfers pieces (footers and blocks) of archive segments between the nodes of a site.
 //
-// It owns the exchange on one stream and the choice of whom to ask. It does not open connections (Config.Open), does not
-// know who leads (Config.Nodes gives the order), and checks no bytes: archive does, piece by piece, so a lying or damaged node
-// costs one piece and the next one is asked.
+// It implements the protocol on one stream and the fallback from node to node. It does not open connections (see
+// Config.Open), and does not know the leader (Config.Nodes gives the order). Nor does it verify data. Package archive
+// verifies each piece, so a malicious or damaged node wastes only one piece before the next node is tried.
 //
-// On the stream, big-endian; the asking side writes once:
+// The wire format is big-endian. The client writes one request:
 //
-//	ask     digest 32 ‖ u32 first piece ‖ u32 pieces
-//	answer  u32 length ‖ bytes, for each piece; a length of 0 means that this node cannot go on
+//	request   digest 32 ‖ u32 first piece ‖ u32 pieces
+//	response  u32 length ‖ bytes, for each piece; a length of 0 means that the server cannot continue
 //
-// Memory is one piece at each end. Several pieces in a row are paced by the one who asks; a single block, for which a reader
-// waits, is not. A node answers a few at a time; the others wait their turn or ask elsewhere.
+// Each side holds one piece in memory. The client rate-limits a request for several pieces, but not a request for a
+// single block, for which a reader is waiting. A node serves a few requests at a time. Further clients wait, or try
+// another node.
 package fetch

@@ -11,23 +11,25 @@ import (
 	"fengsui/federation/archive"
 )
 
-// maxConcurrentRequests is how many streams are answered at once: each holds a piece in memory and reads the disk.
+// maxConcurrentRequests limits the streams served at once. Each holds a piece in memory and reads from disk.
 const maxConcurrentRequests = 4
 
-// Server gives away pieces of an archive.
+// Server serves pieces of an archive to other nodes.
 type Server struct {
 	source archive.Source
 	slots  chan struct{}
 }
 
-// NewServer makes a server that gives what from has: only this node's own segments, or two nodes would ask each other for ever.
+// NewServer returns a Server that serves pieces from source. The source must provide only this node's own segments, or
+// two nodes could forward a request to each other forever.
 func NewServer(source archive.Source) *Server {
 	return &Server{source: source, slots: make(chan struct{}, maxConcurrentRequests)}
 }
 
-// Serve answers one stream and closes it. The caller has made sure that the peer is a node of this site.
+// Serve handles the request on one stream and closes the stream. The caller must have verified that the peer is a node
+// of this site.
 func (s *Server) Serve(ctx context.Context, conn net.Conn) error {
-	defer func() { _ = conn.Close() }() // the answer's own error is the one that counts
+	defer func() { _ = conn.Close() }() // only the error from serving the request matters
 	defer context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })()
 	_ = conn.SetDeadline(time.Now().Add(pieceTimeout))
 	var request [requestBytes]byte
@@ -36,7 +38,7 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn) error {
 	}
 	d := archive.Digest(request[:32])
 	first, count := binary.BigEndian.Uint32(request[32:]), binary.BigEndian.Uint32(request[36:])
-	slotTimer := time.NewTimer(pieceTimeout / 2) // before the asking side gives up
+	slotTimer := time.NewTimer(pieceTimeout / 2) // expires before the client times out
 	defer slotTimer.Stop()
 	select {
 	case s.slots <- struct{}{}:
@@ -62,9 +64,9 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn) error {
 	return nil
 }
 
-// refuse tells the asking side to go elsewhere, and returns why.
+// refuse sends a zero length, which makes the client try another node, and returns reason.
 func refuse(conn net.Conn, reason error) error {
 	_ = conn.SetDeadline(time.Now().Add(pieceTimeout))
-	_, _ = conn.Write(make([]byte, 4)) // when this fails too, the end of the stream says the same
+	_, _ = conn.Write(make([]byte, 4)) // if this fails, closing the stream has the same effect
 	return reason
 }
