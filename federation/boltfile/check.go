@@ -23,7 +23,7 @@ var ErrDamaged = errors.New("the database file is damaged")
 // The layout of bbolt's format 2.
 const (
 	magic        = 0xED0CDAED
-	headBytes    = 16 // of a page, of an element and of a bucket
+	headerBytes  = 16 // of a page, of an element and of a bucket
 	metaBytes    = 64
 	branchPage   = 0x01
 	leafPage     = 0x02
@@ -32,8 +32,8 @@ const (
 	bucketLeaf   = 0x01
 	noFreelist   = 1<<64 - 1
 
-	depthMax = 256
-	zeroRun  = 64
+	depthMax        = 256
+	minZeroRunBytes = 64
 )
 
 // Options say how much is checked.
@@ -53,7 +53,7 @@ type Summary struct {
 
 type meta struct{ pageBytes, root, freelist, end, tx uint64 }
 
-func damaged(format string, args ...any) error {
+func damagedErrorf(format string, args ...any) error {
 	return fmt.Errorf("%w: %s", ErrDamaged, fmt.Sprintf(format, args...))
 }
 
@@ -77,13 +77,13 @@ func check(f io.ReaderAt, size int64, opt Options) (Summary, error) {
 	case err != nil:
 		return Summary{}, err
 	case count == 0:
-		return Summary{}, damaged("it has no meta page")
+		return Summary{}, damagedErrorf("it has no meta page")
 	case m.end > uint64(size)/m.pageBytes:
-		return Summary{}, damaged("it has %d of its %d pages", uint64(size)/m.pageBytes, m.end)
+		return Summary{}, damagedErrorf("it has %d of its %d pages", uint64(size)/m.pageBytes, m.end)
 	}
-	w := &walk{file: f, meta: m, opt: opt, seen: make([]bool, m.end)}
-	if err = w.freelist(); err == nil {
-		err = w.tree(m.root, 0)
+	w := &walker{file: f, meta: m, opt: opt, seen: make([]bool, m.end)}
+	if err = w.checkFreelist(); err == nil {
+		err = w.checkTree(m.root, 0)
 	}
 	return Summary{Tx: m.tx, Sum: w.sum, OneMeta: count == 1, pageBytes: int64(m.pageBytes)}, err
 }
@@ -117,7 +117,7 @@ func newestMeta(f io.ReaderAt) (m meta, count int, err error) {
 
 func readMeta(f io.ReaderAt, at int64) (m meta, ok bool, err error) {
 	b := make([]byte, metaBytes)
-	if _, err := f.ReadAt(b, at+headBytes); errors.Is(err, io.EOF) {
+	if _, err := f.ReadAt(b, at+headerBytes); errors.Is(err, io.EOF) {
 		return m, false, nil
 	} else if err != nil {
 		return m, false, err
@@ -138,7 +138,7 @@ func ParseMetaPage(page []byte, id int) (tx uint64, original []byte, ok bool) {
 	original = make([]byte, len(page))
 	binary.NativeEndian.PutUint64(original, uint64(id))
 	binary.NativeEndian.PutUint16(original[8:], metaPage)
-	copy(original[headBytes:], page[headBytes:headBytes+metaBytes])
+	copy(original[headerBytes:], page[headerBytes:headerBytes+metaBytes])
 	return m.tx, original, true
 }
 
@@ -146,26 +146,26 @@ func u16(b []byte) uint64 { return uint64(binary.NativeEndian.Uint16(b)) }
 func u32(b []byte) uint64 { return uint64(binary.NativeEndian.Uint32(b)) }
 func u64(b []byte) uint64 { return binary.NativeEndian.Uint64(b) }
 
-type walk struct {
-	file io.ReaderAt
-	meta meta
-	opt  Options
-	seen []bool // free or in use
-	read int64
-	sum  uint32
+type walker struct {
+	file      io.ReaderAt
+	meta      meta
+	opt       Options
+	seen      []bool // free or in use
+	bytesRead int64
+	sum       uint32
 }
 
-func (w *walk) claim(id uint64) error {
+func (w *walker) markSeen(id uint64) error {
 	if id < 2 || id >= w.meta.end || w.seen[id] {
-		return damaged("page %d does not exist or is used twice", id)
+		return damagedErrorf("page %d does not exist or is used twice", id)
 	}
 	w.seen[id] = true
 	return nil
 }
 
-// page reads a page with those that continue it.
-func (w *walk) page(id uint64) ([]byte, error) {
-	if err := w.claim(id); err != nil {
+// readPage reads a page with those that continue it.
+func (w *walker) readPage(id uint64) ([]byte, error) {
+	if err := w.markSeen(id); err != nil {
 		return nil, err
 	}
 	b, at := make([]byte, w.meta.pageBytes), int64(id*w.meta.pageBytes)
@@ -173,93 +173,93 @@ func (w *walk) page(id uint64) ([]byte, error) {
 		return nil, err
 	}
 	if u64(b) != id {
-		return nil, damaged("page %d calls itself %d", id, u64(b))
+		return nil, damagedErrorf("page %d calls itself %d", id, u64(b))
 	}
-	if more := u32(b[12:]); more > 0 {
-		for i := range more {
-			if err := w.claim(id + 1 + i); err != nil {
+	if overflow := u32(b[12:]); overflow > 0 {
+		for i := range overflow {
+			if err := w.markSeen(id + 1 + i); err != nil {
 				return nil, err
 			}
 		}
-		b = make([]byte, (1+more)*w.meta.pageBytes)
+		b = make([]byte, (1+overflow)*w.meta.pageBytes)
 		if _, err := w.file.ReadAt(b, at); err != nil {
 			return nil, err
 		}
 	}
-	w.read += int64(len(b))
+	w.bytesRead += int64(len(b))
 	w.sum = crc32.Update(w.sum, crc32.IEEETable, b)
 	return b, nil
 }
 
-func (w *walk) freelist() error {
+func (w *walker) checkFreelist() error {
 	if w.meta.freelist == noFreelist {
 		return nil
 	}
-	b, err := w.page(w.meta.freelist)
+	b, err := w.readPage(w.meta.freelist)
 	if err != nil {
 		return err
 	}
-	count, ids := u16(b[10:]), b[headBytes:]
+	count, ids := u16(b[10:]), b[headerBytes:]
 	if count == 0xFFFF {
 		count, ids = u64(ids), ids[8:]
 	}
 	if u16(b[8:]) != freelistPage || count > uint64(len(ids)/8) {
-		return damaged("page %d is no list of free pages", w.meta.freelist)
+		return damagedErrorf("page %d is no list of free pages", w.meta.freelist)
 	}
 	for i := range count {
-		if err := w.claim(u64(ids[8*i:])); err != nil {
+		if err := w.markSeen(u64(ids[8*i:])); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (w *walk) tree(id uint64, depth int) error {
-	if w.opt.BytesMax > 0 && w.read >= w.opt.BytesMax {
+func (w *walker) checkTree(id uint64, depth int) error {
+	if w.opt.BytesMax > 0 && w.bytesRead >= w.opt.BytesMax {
 		return nil
 	}
-	b, err := w.page(id)
+	b, err := w.readPage(id)
 	if err != nil {
 		return err
 	}
-	return w.node(id, b, depth)
+	return w.checkNode(id, b, depth)
 }
 
-// node checks a branch or a leaf, which lies in page id, and all below it.
-func (w *walk) node(id uint64, b []byte, depth int) error {
-	if len(b) < headBytes || depth > depthMax {
-		return damaged("page %d holds no tree", id)
+// checkNode checks a branch or a leaf, which lies in page id, and all below it.
+func (w *walker) checkNode(id uint64, b []byte, depth int) error {
+	if len(b) < headerBytes || depth > depthMax {
+		return damagedErrorf("page %d holds no tree", id)
 	}
 	kind, count := u16(b[8:]), u16(b[10:])
-	if kind != leafPage && (kind != branchPage || count == 0) || headBytes*(count+1) > uint64(len(b)) {
-		return damaged("page %d is neither branch nor leaf", id)
+	if kind != leafPage && (kind != branchPage || count == 0) || headerBytes*(count+1) > uint64(len(b)) {
+		return damagedErrorf("page %d is neither branch nor leaf", id)
 	}
 	var last []byte
 	for i := range count {
-		e := b[headBytes*(i+1):]
+		e := b[headerBytes*(i+1):]
 		at, keyBytes, valueBytes := u32(e), u32(e[4:]), uint64(0)
 		if kind == leafPage {
 			at, keyBytes, valueBytes = u32(e[4:]), u32(e[8:]), u32(e[12:])
 		}
 		if at+keyBytes+valueBytes > uint64(len(e)) || bytes.Compare(last, e[at:at+keyBytes]) >= 0 {
-			return damaged("key %d of page %d is out of place", i, id)
+			return damagedErrorf("key %d of page %d is out of place", i, id)
 		}
 		last = e[at : at+keyBytes]
 		var err error
 		switch value := e[at+keyBytes:][:valueBytes]; {
 		case kind == branchPage:
-			err = w.tree(u64(e[8:]), depth+1)
+			err = w.checkTree(u64(e[8:]), depth+1)
 		case u32(e)&bucketLeaf == 0:
-			var zeros [zeroRun]byte
+			var zeros [minZeroRunBytes]byte
 			if w.opt.Sealed && bytes.Contains(value, zeros[:]) {
-				err = damaged("value %d of page %d is zeroed", i, id)
+				err = damagedErrorf("value %d of page %d is zeroed", i, id)
 			}
-		case len(value) < headBytes:
-			err = damaged("bucket %d of page %d is cut", i, id)
+		case len(value) < headerBytes:
+			err = damagedErrorf("bucket %d of page %d is cut", i, id)
 		case u64(value) == 0: // a small bucket lies in its parent's page
-			err = w.node(id, value[headBytes:], depth+1)
+			err = w.checkNode(id, value[headerBytes:], depth+1)
 		default:
-			err = w.tree(u64(value), depth+1)
+			err = w.checkTree(u64(value), depth+1)
 		}
 		if err != nil {
 			return err

@@ -13,8 +13,8 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// openBytes is how much Open reads, so that a large file does not slow a start. Transactions find the rest.
-const openBytes = 16 << 20
+// openCheckBytes is how much Open reads, so that a large file does not slow a start. Transactions find the rest.
+const openCheckBytes = 16 << 20
 
 // ErrPanic is a panic or a memory fault that Guard has caught.
 var ErrPanic = errors.New("panic")
@@ -37,7 +37,7 @@ type DB struct {
 	sealed    bool
 	pageBytes int64
 
-	writing sync.Mutex
+	writeMu sync.Mutex
 	damage  atomic.Pointer[error]
 }
 
@@ -46,7 +46,7 @@ func Open(path string, opt *bbolt.Options, sealed bool) (*DB, error) {
 	d := &DB{sealed: sealed}
 	info, err := os.Stat(path)
 	if err == nil && info.Size() > 0 {
-		_, err = Check(path, Options{BytesMax: openBytes, Sealed: sealed})
+		_, err = Check(path, Options{BytesMax: openCheckBytes, Sealed: sealed})
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
@@ -64,22 +64,22 @@ func Open(path string, opt *bbolt.Options, sealed bool) (*DB, error) {
 }
 
 // View runs f in a transaction that reads.
-func (d *DB) View(f func(*bbolt.Tx) error) error { return d.explain(d.run(false, f)) }
+func (d *DB) View(f func(*bbolt.Tx) error) error { return d.diagnose(d.runTx(false, f)) }
 
 // Update runs f in a transaction that is committed unless f fails.
 func (d *DB) Update(f func(*bbolt.Tx) error) error {
-	d.writing.Lock()
-	err := d.run(true, f)
-	d.writing.Unlock()
-	return d.explain(err)
+	d.writeMu.Lock()
+	err := d.runTx(true, f)
+	d.writeMu.Unlock()
+	return d.diagnose(err)
 }
 
-// run does not use bbolt's own View and Update: after a panic they read the file again, and a second panic would leave their locks held.
-func (d *DB) run(writable bool, f func(*bbolt.Tx) error) error {
+// runTx does not use bbolt's own View and Update: after a panic they read the file again, and a second panic would leave their locks held.
+func (d *DB) runTx(writable bool, f func(*bbolt.Tx) error) error {
 	if err := d.damage.Load(); err != nil {
 		return *err
 	}
-	if err := d.hasMeta(); err != nil {
+	if err := d.checkMetaPages(); err != nil {
 		return err
 	}
 	return Guard(func() error {
@@ -95,34 +95,34 @@ func (d *DB) run(writable bool, f func(*bbolt.Tx) error) error {
 	})
 }
 
-// hasMeta looks at what Begin reads while it holds a lock that no panic releases.
-func (d *DB) hasMeta() error {
+// checkMetaPages looks at what Begin reads while it holds a lock that no panic releases.
+func (d *DB) checkMetaPages() error {
 	var b [4]byte
 	found := false
 	for _, at := range []int64{0, d.pageBytes} {
-		if _, err := d.file.ReadAt(b[:], at+headBytes); errors.Is(err, io.EOF) {
-			return damaged("it was cut")
+		if _, err := d.file.ReadAt(b[:], at+headerBytes); errors.Is(err, io.EOF) {
+			return damagedErrorf("it was cut")
 		} else if err != nil {
 			return err
 		}
 		found = found || u32(b[:]) == magic
 	}
 	if !found {
-		return damaged("it has no meta page")
+		return damagedErrorf("it has no meta page")
 	}
 	return nil
 }
 
-// explain tells a damaged file from a mistake of the caller, which must not cost the data.
-func (d *DB) explain(err error) error {
+// diagnose tells a damaged file from a mistake of the caller, which must not cost the data.
+func (d *DB) diagnose(err error) error {
 	if errors.Is(err, ErrPanic) {
-		d.writing.Lock()
-		if info, fault := d.file.Stat(); fault == nil {
-			if _, fault = check(d.file, info.Size(), Options{Sealed: d.sealed}); fault != nil {
-				err = fault
+		d.writeMu.Lock()
+		if info, checkErr := d.file.Stat(); checkErr == nil {
+			if _, checkErr = check(d.file, info.Size(), Options{Sealed: d.sealed}); checkErr != nil {
+				err = checkErr
 			}
 		}
-		d.writing.Unlock()
+		d.writeMu.Unlock()
 	}
 	if errors.Is(err, ErrDamaged) {
 		d.damage.CompareAndSwap(nil, new(err))
