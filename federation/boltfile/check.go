@@ -1,9 +1,11 @@
-// Package boltfile keeps a damaged bbolt file from ending the program.
+// Package boltfile prevents a damaged bbolt file from crashing the program.
 //
-// bbolt trusts its file: a bad page is a panic, and a page beyond the end a memory fault. Check reads the pages with plain reads and trusts nothing.
-// DB runs transactions so that damage which appears later is an error.
+// bbolt trusts its file: a bad page causes a panic, and a page beyond the end of the file causes a memory fault. Check
+// validates the pages with ordinary reads instead of mmap. DB wraps transactions so that damage that appears later is
+// returned as an error.
 //
-// What it does not do: it repairs nothing, and bbolt has no checksums, so a changed value in a sound page is found only by comparing Summary.Sum.
+// The package repairs nothing. bbolt has no checksums over its data, so a changed value in a well-formed page can be
+// detected only by comparing Summary.Sum.
 package boltfile
 
 import (
@@ -17,13 +19,13 @@ import (
 	"os"
 )
 
-// ErrDamaged says that a file is not what bbolt wrote.
+// ErrDamaged means that a file has been corrupted since bbolt wrote it.
 var ErrDamaged = errors.New("the database file is damaged")
 
-// The layout of bbolt's format 2.
+// These constants describe version 2 of bbolt's file format.
 const (
 	magic        = 0xED0CDAED
-	headerBytes  = 16 // of a page, of an element and of a bucket
+	headerBytes  = 16 // header size of a page, an element or a bucket
 	metaBytes    = 64
 	branchPage   = 0x01
 	leafPage     = 0x02
@@ -36,17 +38,17 @@ const (
 	minZeroRunBytes = 64
 )
 
-// Options say how much is checked.
+// Options controls the extent of a check.
 type Options struct {
-	BytesMax int64 // of pages that are read; 0 = all
-	Sealed   bool  // values are encrypted, so a run of zeros in one is damage
+	BytesMax int64 // limit on the page bytes read; 0 = no limit
+	Sealed   bool  // values are encrypted, so a run of zeros in a value is damage
 }
 
-// Summary describes a sound file.
+// Summary describes a file that has passed the check.
 type Summary struct {
 	Tx      uint64 // number of the last transaction
-	Sum     uint32 // over the pages that were read
-	OneMeta bool   // the other meta page is unreadable: the last transaction may be gone
+	Sum     uint32 // CRC-32 of the pages that were read
+	OneMeta bool   // only one meta page is valid, so the last transaction may be lost
 
 	pageBytes int64
 }
@@ -57,13 +59,14 @@ func damagedErrorf(format string, args ...any) error {
 	return fmt.Errorf("%w: %s", ErrDamaged, fmt.Sprintf(format, args...))
 }
 
-// Check reads a file that nobody is writing. An error other than ErrDamaged is the operating system's.
+// Check validates a bbolt file, which must not be written concurrently. Any error other than ErrDamaged comes from the
+// operating system.
 func Check(path string, opt Options) (Summary, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return Summary{}, err
 	}
-	defer func() { _ = f.Close() }() // only read
+	defer func() { _ = f.Close() }() // read-only file
 	info, err := f.Stat()
 	if err != nil {
 		return Summary{}, err
@@ -97,7 +100,7 @@ func newestMeta(f io.ReaderAt) (m meta, count int, err error) {
 	if ok {
 		count++
 	}
-	for at := uint64(1 << 10); at <= 1<<24; at *= 2 { // the second lies one page further
+	for at := uint64(1 << 10); at <= 1<<24; at *= 2 { // the second meta page is one page into the file
 		if ok && at != m.pageBytes {
 			continue
 		}
@@ -128,8 +131,9 @@ func readMeta(f io.ReaderAt, at int64) (m meta, ok bool, err error) {
 	return m, u32(b) == magic && u32(b[4:]) == 2 && u64(b[56:]) == h.Sum64() && m.pageBytes >= 1<<10, nil
 }
 
-// ParseMetaPage reads meta page 0 or 1 of a file. It returns the page's transaction number, and the page as bbolt wrote it: the checksum covers
-// neither its header nor its padding. ok is false when the checksum does not match.
+// ParseMetaPage parses meta page 0 or 1 of a file. It returns the page's transaction number, and a reconstruction of
+// the page as bbolt wrote it, because the checksum covers neither the header nor the padding. ok is false if the
+// checksum does not match.
 func ParseMetaPage(page []byte, id int) (tx uint64, original []byte, ok bool) {
 	m, ok, err := readMeta(bytes.NewReader(page), 0)
 	if err != nil || !ok {
@@ -150,7 +154,7 @@ type walker struct {
 	file      io.ReaderAt
 	meta      meta
 	opt       Options
-	seen      []bool // free or in use
+	seen      []bool // by page id: already found in the freelist or in a tree
 	bytesRead int64
 	sum       uint32
 }
@@ -163,7 +167,7 @@ func (w *walker) markSeen(id uint64) error {
 	return nil
 }
 
-// readPage reads a page with those that continue it.
+// readPage reads a page together with its overflow pages.
 func (w *walker) readPage(id uint64) ([]byte, error) {
 	if err := w.markSeen(id); err != nil {
 		return nil, err
@@ -225,7 +229,7 @@ func (w *walker) checkTree(id uint64, depth int) error {
 	return w.checkNode(id, b, depth)
 }
 
-// checkNode checks a branch or a leaf, which lies in page id, and all below it.
+// checkNode validates a branch or leaf node stored in page id, and all its descendants.
 func (w *walker) checkNode(id uint64, b []byte, depth int) error {
 	if len(b) < headerBytes || depth > depthMax {
 		return damagedErrorf("page %d holds no tree", id)
@@ -256,7 +260,7 @@ func (w *walker) checkNode(id uint64, b []byte, depth int) error {
 			}
 		case len(value) < headerBytes:
 			err = damagedErrorf("bucket %d of page %d is cut", i, id)
-		case u64(value) == 0: // a small bucket lies in its parent's page
+		case u64(value) == 0: // a small bucket is stored inline in its parent's page
 			err = w.checkNode(id, value[headerBytes:], depth+1)
 		default:
 			err = w.checkTree(u64(value), depth+1)

@@ -13,10 +13,11 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// openCheckBytes is how much Open reads, so that a large file does not slow a start. Transactions find the rest.
+// openCheckBytes limits how much of the file Open checks, so that a large file does not slow down startup. Transactions
+// detect damage in the rest.
 const openCheckBytes = 16 << 20
 
-// ErrPanic is a panic or a memory fault that Guard has caught.
+// ErrPanic is returned by Guard for a recovered panic or memory fault.
 var ErrPanic = errors.New("panic")
 
 // Guard calls f, and returns a panic or a fault in mapped memory as ErrPanic.
@@ -30,7 +31,8 @@ func Guard(f func() error) (err error) {
 	return f()
 }
 
-// DB is a bbolt database whose transactions return ErrDamaged where bbolt would panic. After that every transaction does. Safe for concurrent use.
+// DB is a bbolt database whose transactions return ErrDamaged where bbolt would panic. Once damage is found, every
+// later transaction fails with the same error. DB is safe for concurrent use.
 type DB struct {
 	db        *bbolt.DB
 	file      *os.File
@@ -41,7 +43,7 @@ type DB struct {
 	damage  atomic.Pointer[error]
 }
 
-// Open checks the file and opens it, or creates it. sealed is that of Options.
+// Open checks and opens the file, or creates it. For sealed, see Options.Sealed.
 func Open(path string, opt *bbolt.Options, sealed bool) (*DB, error) {
 	d := &DB{sealed: sealed}
 	info, err := os.Stat(path)
@@ -63,7 +65,7 @@ func Open(path string, opt *bbolt.Options, sealed bool) (*DB, error) {
 	return d, nil
 }
 
-// View runs f in a transaction that reads.
+// View runs f in a read-only transaction.
 func (d *DB) View(f func(*bbolt.Tx) error) error { return d.diagnose(d.runTx(false, f)) }
 
 // Update runs f in a transaction that is committed unless f fails.
@@ -74,7 +76,8 @@ func (d *DB) Update(f func(*bbolt.Tx) error) error {
 	return d.diagnose(err)
 }
 
-// runTx does not use bbolt's own View and Update: after a panic they read the file again, and a second panic would leave their locks held.
+// runTx runs f in a transaction. It avoids bbolt's View and Update, which read the file again after a panic, so that a
+// second panic would leave their locks held.
 func (d *DB) runTx(writable bool, f func(*bbolt.Tx) error) error {
 	if err := d.damage.Load(); err != nil {
 		return *err
@@ -87,7 +90,7 @@ func (d *DB) runTx(writable bool, f func(*bbolt.Tx) error) error {
 		if err != nil {
 			return err
 		}
-		defer func() { _ = tx.Rollback() }() // fails only after a commit
+		defer func() { _ = tx.Rollback() }() // fails only if already committed
 		if err := f(tx); err != nil || !writable {
 			return err
 		}
@@ -95,7 +98,8 @@ func (d *DB) runTx(writable bool, f func(*bbolt.Tx) error) error {
 	})
 }
 
-// checkMetaPages looks at what Begin reads while it holds a lock that no panic releases.
+// checkMetaPages verifies that the meta pages are readable. bbolt's Begin reads them while holding a lock that a panic
+// would not release.
 func (d *DB) checkMetaPages() error {
 	var b [4]byte
 	found := false
@@ -113,7 +117,8 @@ func (d *DB) checkMetaPages() error {
 	return nil
 }
 
-// diagnose tells a damaged file from a mistake of the caller, which must not cost the data.
+// diagnose checks the file after a panic, to distinguish damage from a bug in the caller, which must not cause the data
+// to be discarded. It records damage, so that later transactions fail.
 func (d *DB) diagnose(err error) error {
 	if errors.Is(err, ErrPanic) {
 		d.writeMu.Lock()
@@ -132,6 +137,6 @@ func (d *DB) diagnose(err error) error {
 
 // Close waits for the transactions and closes the file. A second call does nothing.
 func (d *DB) Close() error {
-	_ = d.file.Close() // only read
+	_ = d.file.Close() // read-only file
 	return d.db.Close()
 }
