@@ -18,37 +18,37 @@ type Cluster struct {
 	log     *logAdapter
 	storage *storage
 	layer   *trackedLayer
-	notices notices
+	notices commitNotifier
 
-	calls   chan *call     // Propose → proposer; unbuffered: a call not received has had no effect
-	reads   chan *readCall // Read → reader; unbuffered
-	started chan struct{}  // closed when raft is running
-	leaving chan struct{}  // closed when stopping begins: nothing new is taken
-	dead    chan struct{}  // closed when raft has ended: nothing is answered any more
-	failed  chan struct{}  // closed when storage has failed
+	calls    chan *proposal    // Propose → proposer; unbuffered: a call not received has had no effect
+	reads    chan *readRequest // Read → reader; unbuffered
+	started  chan struct{}     // closed when raft is running
+	stopping chan struct{}     // closed when stopping begins: nothing new is taken
+	stopped  chan struct{}     // closed when raft has ended: nothing is answered any more
+	failed   chan struct{}     // closed when storage has failed
 
-	raft     atomic.Pointer[raft.Raft]
-	sum      atomic.Pointer[stateSum] // of the state at the last mark; nil before the first
-	lowSpace atomic.Int32             // spaceOK, spaceLow, spaceOut
-	lowSince atomic.Int64             // when lowSpace last left spaceOK, ns
-	counters counters
-	inFlight sync.WaitGroup // groups handed to raft or forwarded
-	gathered chan struct{}  // closed when the proposer has ended: inFlight only falls from then on
-	serving  sync.WaitGroup // ServeForward calls
+	raft         atomic.Pointer[raft.Raft]
+	lastDigest   atomic.Pointer[stateDigest] // of the state at the last mark; nil before the first
+	spaceLevel   atomic.Int32                // spaceOK, spaceLow, spaceCritical
+	lowSince     atomic.Int64                // when lowSpace last left spaceOK, ns
+	counters     counters
+	inFlight     sync.WaitGroup // groups handed to raft or forwarded
+	proposerDone chan struct{}  // closed when the proposer has ended: inFlight only falls from then on
+	serving      sync.WaitGroup // ServeForward calls
 
-	mu         sync.Mutex
-	state      runState
-	failure    error
-	leaderSeen chan struct{} // closed at a change of leader or role
-	runEnded   chan struct{} // closed when Run has returned
-	closeErr   func() error
+	mu            sync.Mutex
+	state         runState
+	failure       error
+	leaderChanged chan struct{} // closed at a change of leader or role
+	runEnded      chan struct{} // closed when Run has returned
+	closeOnce     func() error
 }
 
 type runState int
 
 const (
 	opened runState = iota
-	running
+	stateRunning
 	ended
 )
 
@@ -66,19 +66,19 @@ func Open(cfg Config) (*Cluster, error) {
 	}
 	c := &Cluster{
 		cfg: cfg, log: log, storage: s,
-		layer:      newTrackedLayer(cfg.Layer, cfg.Node, cfg.Advertise),
-		calls:      make(chan *call),
-		reads:      make(chan *readCall),
-		started:    make(chan struct{}),
-		leaving:    make(chan struct{}),
-		dead:       make(chan struct{}),
-		failed:     make(chan struct{}),
-		leaderSeen: make(chan struct{}),
-		runEnded:   make(chan struct{}),
-		gathered:   make(chan struct{}),
+		layer:         newTrackedLayer(cfg.Layer, cfg.Node, cfg.Advertise),
+		calls:         make(chan *proposal),
+		reads:         make(chan *readRequest),
+		started:       make(chan struct{}),
+		stopping:      make(chan struct{}),
+		stopped:       make(chan struct{}),
+		failed:        make(chan struct{}),
+		leaderChanged: make(chan struct{}),
+		runEnded:      make(chan struct{}),
+		proposerDone:  make(chan struct{}),
 	}
-	s.logs.failure, c.notices.stop = c.fail, c.dead
-	c.closeErr = sync.OnceValue(c.shut)
+	s.logs.onFailure, c.notices.stop = c.fail, c.stopped
+	c.closeOnce = sync.OnceValue(c.shutdown)
 	return c, nil
 }
 
@@ -114,34 +114,34 @@ func (c *Cluster) Run(ctx context.Context) error {
 		c.mu.Unlock()
 		return fmt.Errorf("running the cluster a second time: %w", ErrClosed)
 	}
-	c.state = running
+	c.state = stateRunning
 	c.mu.Unlock()
 	defer close(c.runEnded)
 
-	if confirmed, err := c.confirm(ctx); !confirmed {
-		c.leave()
-		close(c.dead)
+	if confirmed, err := c.confirmWithVoters(ctx); !confirmed {
+		c.beginStop()
+		close(c.stopped)
 		return err
 	}
 	r, trans, err := c.startRaft()
 	if err != nil {
-		c.leave()
-		close(c.dead)
+		c.beginStop()
+		close(c.stopped)
 		return err
 	}
 	c.raft.Store(r)
 	close(c.started)
 	observed := make(chan raft.Observation, 16)
-	observer := raft.NewObserver(observed, false, isLeadership)
+	observer := raft.NewObserver(observed, false, isLeadershipChange)
 	r.RegisterObserver(observer)
 
 	var loops sync.WaitGroup
 	loops.Go(c.proposeLoop)
 	loops.Go(c.readLoop)
-	loops.Go(func() { c.keepLoop(observed) })
+	loops.Go(func() { c.monitorLoop(observed) })
 	loops.Go(c.compareLoop)
 
-	cause := c.waitForEnd(ctx)
+	cause := c.waitForStop(ctx)
 	stopErr := c.stopRaft(r, trans, cause)
 	r.DeregisterObserver(observer)
 	loops.Wait()
@@ -153,9 +153,9 @@ func (c *Cluster) Run(ctx context.Context) error {
 	return errors.Join(cause, stopErr)
 }
 
-// confirm asks Config.Confirm when there is anybody else to vote with. It is false, without an error, when this node was
+// confirmWithVoters asks Config.Confirm when there is anybody else to vote with. It is false, without an error, when this node was
 // stopped before the others had answered.
-func (c *Cluster) confirm(ctx context.Context) (bool, error) {
+func (c *Cluster) confirmWithVoters(ctx context.Context) (bool, error) {
 	if c.cfg.Confirm == nil {
 		return true, nil
 	}
@@ -167,7 +167,7 @@ func (c *Cluster) confirm(ctx context.Context) (bool, error) {
 	if len(others) == 0 {
 		return true, nil
 	}
-	ctx, cancel := c.whileRunning(ctx)
+	ctx, cancel := c.withStopCancel(ctx)
 	defer cancel()
 	err = c.cfg.Confirm(ctx, others)
 	if ctx.Err() != nil {
@@ -176,12 +176,12 @@ func (c *Cluster) confirm(ctx context.Context) (bool, error) {
 	return err == nil, err
 }
 
-// whileRunning returns a context that also ends when this cluster begins to stop.
-func (c *Cluster) whileRunning(ctx context.Context) (context.Context, context.CancelFunc) {
+// withStopCancel returns a context that also ends when this cluster begins to stop.
+func (c *Cluster) withStopCancel(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(ctx)
 	go func() { // ends when the caller cancels, at the latest
 		select {
-		case <-c.leaving:
+		case <-c.stopping:
 			cancel()
 		case <-ctx.Done():
 		}
@@ -189,12 +189,12 @@ func (c *Cluster) whileRunning(ctx context.Context) (context.Context, context.Ca
 	return ctx, cancel
 }
 
-// waitForEnd returns nil for a wanted end, or the reason why this node must stop.
-func (c *Cluster) waitForEnd(ctx context.Context) error {
+// waitForStop returns nil for a wanted end, or the reason why this node must stop.
+func (c *Cluster) waitForStop(ctx context.Context) error {
 	select {
 	case <-ctx.Done():
 		return nil
-	case <-c.leaving: // Close
+	case <-c.stopping: // Close
 		return nil
 	case <-c.cfg.FSM.Failed():
 		return c.cfg.FSM.Err()
@@ -212,7 +212,7 @@ func (c *Cluster) startRaft() (r *raft.Raft, trans *raft.NetworkTransport, err e
 	trans = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 		Stream:  c.layer,
 		MaxPool: 2,
-		Timeout: transportWait,
+		Timeout: transportTimeout,
 		Logger:  c.log.hclog(),
 	})
 	s := c.storage
@@ -226,7 +226,7 @@ func (c *Cluster) startRaft() (r *raft.Raft, trans *raft.NetworkTransport, err e
 				err = fmt.Errorf("panic: %v", p)
 			}
 		}()
-		r, err = raft.NewRaft(c.cfg.raftConfig(c.log), announcing{follower{c.cfg.FSM, c.cfg.Dir}, &c.notices}, s.cache, s.logs, s.snaps, pipelining{trans, &c.notices})
+		r, err = raft.NewRaft(c.cfg.raftConfig(c.log), notifyingFSM{raftFSM{c.cfg.FSM, c.cfg.Dir}, &c.notices}, s.cache, s.logs, s.snaps, failFastTransport{trans, &c.notices})
 	}()
 	<-done
 	if err != nil {
@@ -241,12 +241,12 @@ func (c *Cluster) startRaft() (r *raft.Raft, trans *raft.NetworkTransport, err e
 // committed; hand leadership over, so that the site need not miss us first; break the
 // streams, which a frozen peer would hold; end raft.
 func (c *Cluster) stopRaft(r *raft.Raft, trans *raft.NetworkTransport, cause error) error {
-	c.leave()
+	c.beginStop()
 	if cause == nil {
 		c.drain()
-		c.handOver(r)
+		c.transferLeadership(r)
 	}
-	c.layer.breakAll()
+	c.layer.abortAll()
 	done := make(chan struct{})
 	f := r.Shutdown()
 	go func() {
@@ -256,22 +256,22 @@ func (c *Cluster) stopRaft(r *raft.Raft, trans *raft.NetworkTransport, cause err
 	var err error
 	select {
 	case <-done:
-	case <-time.After(stopWait):
-		err = errors.Join(fmt.Errorf("%w within %v", ErrHanging, stopWait), trans.Close())
+	case <-time.After(stopTimeout):
+		err = errors.Join(fmt.Errorf("%w within %v", ErrHanging, stopTimeout), trans.Close())
 	}
-	close(c.dead)
-	c.notifyLeader()
+	close(c.stopped)
+	c.notifyLeaderChange()
 	return err
 }
 
-// leave makes every later call fail with ErrClosed.
-func (c *Cluster) leave() {
+// beginStop makes every later call fail with ErrClosed.
+func (c *Cluster) beginStop() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	select {
-	case <-c.leaving:
+	case <-c.stopping:
 	default:
-		close(c.leaving)
+		close(c.stopping)
 	}
 }
 
@@ -280,23 +280,23 @@ func (c *Cluster) drain() {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		<-c.gathered
+		<-c.proposerDone
 		c.inFlight.Wait() // ends at the latest when raft has ended
 	}()
 	select {
 	case <-done:
-	case <-time.After(drainWait):
+	case <-time.After(drainTimeout):
 	case <-c.failed:
 	case <-c.cfg.FSM.Failed():
 	}
 }
 
-// handOver passes leadership to another node, if there is one.
-func (c *Cluster) handOver(r *raft.Raft) {
+// transferLeadership passes leadership to another node, if there is one.
+func (c *Cluster) transferLeadership(r *raft.Raft) {
 	if r.State() != raft.Leader || len(r.GetConfiguration().Configuration().Servers) < 2 {
 		return
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), drainWait)
+	ctx, cancel := context.WithTimeout(context.Background(), drainTimeout)
 	defer cancel()
 	if err := c.await(ctx, r.LeadershipTransfer()); err != nil {
 		c.cfg.Logger.Info("leadership was not handed over: the others will elect a leader by themselves", "error", err)
@@ -313,7 +313,7 @@ func (c *Cluster) await(ctx context.Context, f raft.Future) error {
 		return err
 	case <-ctx.Done():
 		return context.Cause(ctx)
-	case <-c.dead:
+	case <-c.stopped:
 		select {
 		case err := <-answered:
 			return err
@@ -325,38 +325,38 @@ func (c *Cluster) await(ctx context.Context, f raft.Future) error {
 
 // Close ends Run if it is running, closes log and snapshots and gives the directory
 // back. A second Close returns what the first returned. The FSM stays open.
-func (c *Cluster) Close() error { return c.closeErr() }
+func (c *Cluster) Close() error { return c.closeOnce() }
 
-func (c *Cluster) shut() error {
+func (c *Cluster) shutdown() error {
 	c.mu.Lock()
-	wasRunning := c.state == running
+	wasRunning := c.state == stateRunning
 	neverRan := c.state == opened
 	c.state = ended
 	c.mu.Unlock()
 	if neverRan {
-		close(c.dead)
+		close(c.stopped)
 	}
-	c.leave()
+	c.beginStop()
 	if wasRunning {
 		<-c.runEnded
 	} else {
 		c.serving.Wait()
 	}
-	c.notifyLeader() // whoever began to watch after Run had ended
+	c.notifyLeaderChange() // whoever began to watch after Run had ended
 	return errors.Join(c.layer.Close(), c.storage.close())
 }
 
-// running returns raft once it has been started. It waits for that, not beyond ctx.
-func (c *Cluster) running(ctx context.Context) (*raft.Raft, error) {
+// waitForRaft returns raft once it has been started. It waits for that, not beyond ctx.
+func (c *Cluster) waitForRaft(ctx context.Context) (*raft.Raft, error) {
 	select {
-	case <-c.leaving:
+	case <-c.stopping:
 		return nil, ErrClosed
 	default:
 	}
 	select {
 	case <-c.started:
 		return c.raft.Load(), nil
-	case <-c.leaving:
+	case <-c.stopping:
 		return nil, ErrClosed
 	case <-ctx.Done():
 		return nil, fmt.Errorf("%w yet: this node is starting: %w", ErrNoLeader, context.Cause(ctx))

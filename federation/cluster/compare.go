@@ -19,19 +19,19 @@ import (
 // node's must not be used any more: see Fetch.
 var ErrDiffers = errors.New("the state of this node differs from that of the others")
 
-// stateSum is the digest of the state after an entry.
-type stateSum struct {
+// stateDigest is the digest of the state after an entry.
+type stateDigest struct {
 	index uint64
 	sum   [32]byte
 }
 
 // compareLoop marks and compares until this cluster stops.
 func (c *Cluster) compareLoop() {
-	ctx, cancel := c.whileRunning(context.Background())
+	ctx, cancel := c.withStopCancel(context.Background())
 	defer cancel()
 	mark := time.NewTicker(c.cfg.CompareEvery)
 	defer mark.Stop()
-	var others <-chan time.Time // when they have read theirs too
+	var compareTimer <-chan time.Time // when they have read theirs too
 	for {
 		select {
 		case <-mark.C:
@@ -46,15 +46,15 @@ func (c *Cluster) compareLoop() {
 				c.fail(fmt.Errorf("reading the whole state: %w", err))
 				return
 			}
-			c.sum.Store(&stateSum{m.Index, sum})
-			others = time.After(c.cfg.CompareEvery / 4)
-		case <-others:
-			others = nil
-			if err := c.compare(ctx); err != nil {
+			c.lastDigest.Store(&stateDigest{m.Index, sum})
+			compareTimer = time.After(c.cfg.CompareEvery / 4)
+		case <-compareTimer:
+			compareTimer = nil
+			if err := c.compareDigests(ctx); err != nil {
 				c.fail(err)
 				return
 			}
-		case <-c.leaving:
+		case <-c.stopping:
 			return
 		}
 	}
@@ -70,25 +70,25 @@ func (c *Cluster) otherVoters() []Server {
 	return list
 }
 
-// compare asks the other voters for their digest of the same entry. Only more than half of the site outvote a node: where
+// compareDigests asks the other voters for their digest of the same entry. Only more than half of the site outvote a node: where
 // nobody can tell who is right, people have to.
-func (c *Cluster) compare(ctx context.Context) error {
-	own, voters := c.sum.Load(), c.otherVoters()
-	found := map[[32]byte]int{}
+func (c *Cluster) compareDigests(ctx context.Context) error {
+	own, voters := c.lastDigest.Load(), c.otherVoters()
+	countByDigest := map[[32]byte]int{}
 	differ := 0
 	for _, s := range voters {
-		reply, err := c.ask(ctx, s.Node, opSum, nil, func() bool { return true })
+		reply, err := c.roundTrip(ctx, s.Node, opSum, nil, func() bool { return true })
 		if err != nil {
 			continue // it is asked again after the next mark
 		}
-		cur := cursor{b: reply}
+		cur := payloadReader{b: reply}
 		index, sum := cur.u64(), cur.take(32)
-		if cur.end() != nil || index != own.index || [32]byte(sum) == own.sum {
+		if cur.finish() != nil || index != own.index || [32]byte(sum) == own.sum {
 			continue
 		}
 		differ++
-		found[[32]byte(sum)]++
-		if found[[32]byte(sum)] > (len(voters)+1)/2 {
+		countByDigest[[32]byte(sum)]++
+		if countByDigest[[32]byte(sum)] > (len(voters)+1)/2 {
 			return fmt.Errorf("%w: after entry %d", ErrDiffers, own.index)
 		}
 	}
@@ -99,11 +99,11 @@ func (c *Cluster) compare(ctx context.Context) error {
 	return nil
 }
 
-// ownSum answers compare.
-func (c *Cluster) ownSum() []byte {
-	own := c.sum.Load()
+// encodeLastDigest answers compare.
+func (c *Cluster) encodeLastDigest() []byte {
+	own := c.lastDigest.Load()
 	if own == nil {
-		own = &stateSum{}
+		own = &stateDigest{}
 	}
 	return append(binary.BigEndian.AppendUint64(nil, own.index), own.sum[:]...)
 }

@@ -75,17 +75,17 @@ type Timing struct {
 
 // withDefaults fills zeros and reports every problem at once.
 func (c Config) withDefaults() (Config, error) {
-	setDuration(&c.Timing.Heartbeat, time.Second)
-	setDuration(&c.Timing.Election, time.Second)
-	setDuration(&c.Timing.Lease, 500*time.Millisecond)
-	setDuration(&c.Timing.Commit, 25*time.Millisecond)
-	setDuration(&c.LeaderWait, 3*time.Second)
-	setDuration(&c.CompareEvery, 10*time.Minute)
-	setBytes(&c.SnapshotEntries, 8192)
-	setBytes(&c.SnapshotBytes, 128<<20)
-	setBytes(&c.TrailingBytes, 64<<20)
-	setBytes(&c.SegmentBytes, 16<<20)
-	setBytes(&c.FreeBytesMin, 256<<20)
+	defaultDuration(&c.Timing.Heartbeat, time.Second)
+	defaultDuration(&c.Timing.Election, time.Second)
+	defaultDuration(&c.Timing.Lease, 500*time.Millisecond)
+	defaultDuration(&c.Timing.Commit, 25*time.Millisecond)
+	defaultDuration(&c.LeaderWait, 3*time.Second)
+	defaultDuration(&c.CompareEvery, 10*time.Minute)
+	defaultUint64(&c.SnapshotEntries, 8192)
+	defaultUint64(&c.SnapshotBytes, 128<<20)
+	defaultUint64(&c.TrailingBytes, 64<<20)
+	defaultUint64(&c.SegmentBytes, 16<<20)
+	defaultUint64(&c.FreeBytesMin, 256<<20)
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
@@ -123,13 +123,13 @@ func (c Config) withDefaults() (Config, error) {
 	return c, nil
 }
 
-func setDuration(d *time.Duration, value time.Duration) {
+func defaultDuration(d *time.Duration, value time.Duration) {
 	if *d == 0 {
 		*d = value
 	}
 }
 
-func setBytes(n *uint64, value uint64) {
+func defaultUint64(n *uint64, value uint64) {
 	if *n == 0 {
 		*n = value
 	}

@@ -21,8 +21,8 @@ import (
 // and its winner has every committed entry. No other node matches the winner at any index, so each is sent the winner's snapshot: the replicas
 // are equal, whatever their logs were and however the conversion draws its random numbers.
 
-// indexStride leaves an index for each node of a site at every old index.
-const indexStride = 64
+// indexMultiplier leaves an index for each node of a site at every old index.
+const indexMultiplier = 64
 
 // convertedFile marks the snapshot that a node made of its own converted state.
 const convertedFile = "converted"
@@ -34,14 +34,14 @@ type History struct {
 	Servers     []Server
 }
 
-// translated is a log whose commands are rewritten as they are read.
-type translated struct {
+// translatingLog is a log whose commands are rewritten as they are read.
+type translatingLog struct {
 	walStore
 	translate func([]byte) ([]byte, error)
 }
 
 // GetLog reads one entry.
-func (t translated) GetLog(index uint64, l *raft.Log) (err error) {
+func (t translatingLog) GetLog(index uint64, l *raft.Log) (err error) {
 	if err = t.walStore.GetLog(index, l); err == nil && l.Type == raft.LogCommand {
 		l.Data, err = t.translate(l.Data)
 	}
@@ -50,8 +50,8 @@ func (t translated) GetLog(index uint64, l *raft.Log) (err error) {
 
 // Replay applies every entry of the log in cfg.Dir to cfg.FSM, committed or not; translate gives each the present encoding. The node must not run.
 func Replay(cfg Config, translate func(entry []byte) ([]byte, error)) (h History, err error) {
-	err = offline(&cfg, func(s *storage) error {
-		s.logs.walStore = translated{s.logs.walStore, translate}
+	err = withOfflineStorage(&cfg, func(s *storage) error {
+		s.logs.walStore = translatingLog{s.logs.walStore, translate}
 		if err := s.reconcile(&cfg); err != nil {
 			return err
 		}
@@ -84,7 +84,7 @@ func Replay(cfg Config, translate func(entry []byte) ([]byte, error)) (h History
 
 // Resume makes the empty cfg.Dir go on from a history, with cfg.FSM as the state at its end. Nothing may have been applied to cfg.FSM.
 func Resume(cfg Config, h History) error {
-	return offline(&cfg, func(s *storage) error {
+	return withOfflineStorage(&cfg, func(s *storage) error {
 		if h.Index == 0 {
 			return nil
 		}
@@ -101,12 +101,12 @@ func Resume(cfg Config, h History) error {
 			}
 			conf.Servers, names = append(conf.Servers, member), append(names, server.Node)
 		}
-		if len(names) >= indexStride {
-			return fmt.Errorf("the site has %d nodes, at most %d can be converted", len(names), indexStride-1)
+		if len(names) >= indexMultiplier {
+			return fmt.Errorf("the site has %d nodes, at most %d can be converted", len(names), indexMultiplier-1)
 		}
 		slices.Sort(names)
-		index := h.Index*indexStride + uint64(slices.Index(names, cfg.Node)+1)
-		if err := carryOut(cfg.FSM, &raft.Log{Index: index, Term: h.Term, Type: raft.LogNoop}, true); err != nil {
+		index := h.Index*indexMultiplier + uint64(slices.Index(names, cfg.Node)+1)
+		if err := applyEntry(cfg.FSM, &raft.Log{Index: index, Term: h.Term, Type: raft.LogNoop}, true); err != nil {
 			return err
 		}
 		snapshot, err := cfg.FSM.Snapshot()
@@ -126,9 +126,9 @@ func Resume(cfg Config, h History) error {
 	})
 }
 
-// offline runs f on the files of a node that does not run.
-func offline(cfg *Config, f func(*storage) error) (err error) {
-	cfg.Layer = nobody{}
+// withOfflineStorage runs f on the files of a node that does not run.
+func withOfflineStorage(cfg *Config, f func(*storage) error) (err error) {
+	cfg.Layer = nullLayer{}
 	if *cfg, err = cfg.withDefaults(); err != nil {
 		return err
 	}
@@ -139,14 +139,14 @@ func offline(cfg *Config, f func(*storage) error) (err error) {
 	return errors.Join(f(s), s.close())
 }
 
-// follower is the state as raft drives it.
-type follower struct {
+// raftFSM is the state as raft drives it.
+type raftFSM struct {
 	*fsm.FSM
 	dir string
 }
 
 // Restore installs the leader's snapshot and then drops the one made by Resume: that may have a higher index, and the next start would prefer it.
-func (f follower) Restore(source io.ReadCloser) error {
+func (f raftFSM) Restore(source io.ReadCloser) error {
 	if err := f.FSM.Restore(source); err != nil {
 		return err
 	}

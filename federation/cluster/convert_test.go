@@ -54,7 +54,7 @@ func (m *member) convert() {
 // appendAlone puts an entry into a stopped node's log that no other node has.
 func (m *member) appendAlone(n uint64) {
 	cfg := Config{Node: m.name, Dir: filepath.Join(m.dir, "raft"), Advertise: m.addr, FSM: m.fsm, FreeBytesMin: 1 << 20}
-	err := offline(&cfg, func(s *storage) error {
+	err := withOfflineStorage(&cfg, func(s *storage) error {
 		last, err := s.logs.LastIndex()
 		var l raft.Log
 		if err := errors.Join(err, s.logs.GetLog(last, &l)); err != nil {

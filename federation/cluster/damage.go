@@ -55,20 +55,20 @@ func checkMeta(dir string) error {
 	if !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	entries, fault := os.ReadDir(dir)
+	entries, dirErr := os.ReadDir(dir)
 	for _, e := range entries {
 		if strings.HasSuffix(e.Name(), ".wal") {
 			return err
 		}
 	}
-	return fault
+	return dirErr
 }
 
-// readLog reads every entry once. Snapshots bound the log, and so the time that this takes.
-func (s *storage) readLog() error {
+// verifyLog reads every entry once. Snapshots bound the log, and so the time that this takes.
+func (s *storage) verifyLog() error {
 	first, err := s.logs.FirstIndex()
-	last, fault := s.logs.LastIndex()
-	if err := errors.Join(err, fault); err != nil {
+	last, lastErr := s.logs.LastIndex()
+	if err := errors.Join(err, lastErr); err != nil {
 		return fmt.Errorf("reading the log: %w", err)
 	}
 	for i := max(first, 1); i <= last; i++ {
@@ -88,20 +88,20 @@ func (s *storage) readLog() error {
 
 // guardedMeta is raft-wal's own store of votes, with errors in place of bbolt's panics.
 type guardedMeta struct {
-	mu     sync.Mutex
-	db     metadb.BoltMetaDB
-	broken error // after a panic bbolt may hold its locks: it is not called again
+	mu       sync.Mutex
+	db       metadb.BoltMetaDB
+	panicErr error // after a panic bbolt may hold its locks: it is not called again
 }
 
 func (g *guardedMeta) do(f func() error) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.broken != nil {
-		return g.broken
+	if g.panicErr != nil {
+		return g.panicErr
 	}
 	err := boltfile.Guard(f)
 	if errors.Is(err, boltfile.ErrPanic) {
-		g.broken = err
+		g.panicErr = err
 	}
 	return err
 }

@@ -216,14 +216,14 @@ func TestLowSpaceRefusesProposals(t *testing.T) {
 	urgent := record(3)
 	urgent.Flags = ledger.FlagReserve
 	for _, m := range []*member{leader, follower} {
-		leader.cluster.lowSpace.Store(spaceLow)
+		leader.cluster.spaceLevel.Store(spaceLow)
 		if _, err := m.cluster.Propose(s.ctx(), record(2)); !errors.Is(err, ErrLowSpace) {
 			t.Fatalf("proposing on %s with little space: %v", m.name, err)
 		}
 		if _, err := m.cluster.Propose(s.ctx(), urgent); err != nil {
 			t.Fatalf("an urgent command on %s: %v", m.name, err)
 		}
-		leader.cluster.lowSpace.Store(spaceOut)
+		leader.cluster.spaceLevel.Store(spaceCritical)
 		if _, err := m.cluster.Propose(s.ctx(), urgent); !errors.Is(err, ErrLowSpace) {
 			t.Fatalf("an urgent command on %s with no space: %v", m.name, err)
 		}
@@ -268,7 +268,7 @@ func TestReserveIsGivenUpOnAFullDisk(t *testing.T) {
 		{"plenty again", 1 << 20, true},
 	} {
 		cfg.FreeBytesMin = step.min
-		if _, err := settleReserve(cfg); err != nil {
+		if _, err := updateReserve(cfg); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := os.Stat(file); (err == nil) != step.held {

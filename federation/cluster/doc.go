@@ -31,7 +31,7 @@
 //	lock                   flock; the pid that holds the directory
 //	log/                   raft-wal segments (16 MiB) and wal-meta.db (term, vote)
 //	snapshots/<id>/        raft's file snapshots, the two newest; state.bin is fsm's stream
-//	reserve                allocated room that is given up on a full disk, see settleReserve
+//	reserve                allocated room that is given up on a full disk, see updateReserve
 //	lost                   the log was dropped: no votes until Rejoin or Reseed
 //	quarantine/log/        the log that was dropped last
 //	quarantine/<id>/       snapshots that failed verification at start; never read again

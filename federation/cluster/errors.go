@@ -45,17 +45,17 @@ func (e *StorageError) Error() string {
 // Unwrap returns the cause.
 func (e *StorageError) Unwrap() error { return e.Err }
 
-// noEffect tells whether raft's error means that the entry was certainly not taken.
-func noEffect(err error) bool {
+// hadNoEffect tells whether raft's error means that the entry was certainly not taken.
+func hadNoEffect(err error) bool {
 	return errors.Is(err, raft.ErrNotLeader) || errors.Is(err, raft.ErrLeadershipTransferInProgress) || errors.Is(err, raft.ErrEnqueueTimeout)
 }
 
-// outcome turns raft's error about an entry into ours.
-func outcome(err error) error {
+// classifyRaftError turns raft's error about an entry into ours.
+func classifyRaftError(err error) error {
 	switch {
 	case err == nil:
 		return nil
-	case noEffect(err):
+	case hadNoEffect(err):
 		return fmt.Errorf("%w: %w", ErrNoLeader, err)
 	default:
 		return fmt.Errorf("%w: %w", ErrUnknownOutcome, err)

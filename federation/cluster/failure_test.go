@@ -116,7 +116,7 @@ func TestFrozenFollowerDoesNotSlowCommits(t *testing.T) {
 	for i := range uint64(n) {
 		leader.persist(record(i))
 	}
-	if took := time.Since(began); took > transportWait/2 {
+	if took := time.Since(began); took > transportTimeout/2 {
 		t.Fatalf("%d commits took %v beside a frozen follower", n, took)
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
@@ -139,7 +139,7 @@ func TestCloseBesideFrozenPeers(t *testing.T) {
 	}
 	began := time.Now()
 	leader.halt()
-	if took := time.Since(began); took > 2*drainWait+transportWait {
+	if took := time.Since(began); took > 2*drainTimeout+transportTimeout {
 		t.Fatalf("stopping beside frozen peers took %v", took)
 	}
 	s.net.heal()
@@ -179,7 +179,7 @@ func TestCloseDuringDial(t *testing.T) {
 	<-layers[0].tried
 	began := time.Now()
 	first.halt()
-	if took := time.Since(began); took > transportWait/2 {
+	if took := time.Since(began); took > transportTimeout/2 {
 		t.Fatalf("stopping took %v: it waited for a dial", took)
 	}
 }

@@ -17,8 +17,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// fetchPiece is how much of a snapshot must pass within transportWait.
-const fetchPiece = 1 << 20
+// fetchChunkBytes is how much of a snapshot must pass within transportTimeout.
+const fetchChunkBytes = 1 << 20
 
 // Fetch replaces state by that of another node, which it asks over a stream opened like those of Config.Forward, and leaves it beside the
 // log in dir as the newest snapshot. It is for a node whose own state is wrong, or does not reach to the log; votes and log stay as they are, so nothing that this node has
@@ -37,11 +37,11 @@ func Fetch(ctx context.Context, dir string, state *fsm.FSM, from net.Conn, logge
 		return err
 	}
 	defer func() { err = errors.Join(err, release()) }()
-	snaps, err := raft.NewFileSnapshotStoreWithLogger(dir, snapshotsKept, newLogAdapter(logger).hclog())
+	snaps, err := raft.NewFileSnapshotStoreWithLogger(dir, retainedSnapshots, newLogAdapter(logger).hclog())
 	if err != nil {
 		return fmt.Errorf("opening the snapshots in %s: %w", dir, err)
 	}
-	head, err := askSnapshot(from)
+	head, err := requestSnapshot(from)
 	if err != nil {
 		return err
 	}
@@ -57,7 +57,7 @@ func Fetch(ctx context.Context, dir string, state *fsm.FSM, from net.Conn, logge
 	if err != nil {
 		return fmt.Errorf("beginning a snapshot: %w", err)
 	}
-	if err := inPieces(ctx, sink, from, from, head.Size); err != nil {
+	if err := copyInChunks(ctx, sink, from, from, head.Size); err != nil {
 		return errors.Join(err, sink.Cancel())
 	}
 	if err := sink.Close(); err != nil {
@@ -73,9 +73,9 @@ func Fetch(ctx context.Context, dir string, state *fsm.FSM, from net.Conn, logge
 	return state.Restore(content)
 }
 
-// askSnapshot asks for a snapshot and reads what stands before its bytes.
-func askSnapshot(conn net.Conn) (*raft.SnapshotMeta, error) {
-	if err := conn.SetDeadline(time.Now().Add(2 * forwardWait)); err != nil {
+// requestSnapshot asks for a snapshot and reads what stands before its bytes.
+func requestSnapshot(conn net.Conn) (*raft.SnapshotMeta, error) {
+	if err := conn.SetDeadline(time.Now().Add(2 * forwardTimeout)); err != nil {
 		return nil, err
 	}
 	if err := writeFrame(conn, byte(opSnapshot), nil); err != nil {
@@ -102,7 +102,7 @@ func (c *Cluster) sendSnapshot(ctx context.Context, conn net.Conn) error {
 	if err := writeFrame(conn, byte(statusOK), encodeSnapshotHead(meta)); err != nil {
 		return err
 	}
-	return inPieces(ctx, conn, content, conn, meta.Size)
+	return copyInChunks(ctx, conn, content, conn, meta.Size)
 }
 
 func (c *Cluster) freshSnapshot() (*raft.SnapshotMeta, io.ReadCloser, error) {
@@ -116,16 +116,16 @@ func (c *Cluster) freshSnapshot() (*raft.SnapshotMeta, io.ReadCloser, error) {
 	return c.storage.snaps.Open(list[0].ID)
 }
 
-// inPieces copies n bytes, each piece within a time of its own.
-func inPieces(ctx context.Context, to io.Writer, from io.Reader, timed net.Conn, n int64) error {
+// copyInChunks copies n bytes, each piece within a time of its own.
+func copyInChunks(ctx context.Context, to io.Writer, from io.Reader, timed net.Conn, n int64) error {
 	for n > 0 {
-		if err := timed.SetDeadline(time.Now().Add(transportWait)); err != nil {
+		if err := timed.SetDeadline(time.Now().Add(transportTimeout)); err != nil {
 			return err
 		}
 		if ctx.Err() != nil { // the deadline just set may have replaced the one that ends us
 			return ctx.Err()
 		}
-		piece := min(n, fetchPiece)
+		piece := min(n, fetchChunkBytes)
 		if _, err := io.CopyN(to, from, piece); err != nil {
 			return noEOF(err)
 		}
@@ -143,10 +143,10 @@ func encodeSnapshotHead(m *raft.SnapshotMeta) []byte {
 }
 
 func decodeSnapshotHead(b []byte) (*raft.SnapshotMeta, error) {
-	c := cursor{b: b}
+	c := payloadReader{b: b}
 	m := &raft.SnapshotMeta{Index: c.u64(), Term: c.u64(), ConfigurationIndex: c.u64(), Size: int64(c.u64())}
 	list, err := decodeServers(c.take(len(b) - c.off))
-	if err := errors.Join(c.end(), err); err != nil {
+	if err := errors.Join(c.finish(), err); err != nil {
 		return nil, err
 	}
 	if m.Size < 0 {

@@ -11,16 +11,16 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// forwardGroup sends a group of calls to the leader in one request. Calls that came from
+// forwardBatch sends a group of calls to the leader in one request. Calls that came from
 // another node are answered "no leader": two nodes that each take the other for the
 // leader must not play ball with them.
-func (c *Cluster) forwardGroup(group []*call) {
+func (c *Cluster) forwardBatch(group []*proposal) {
 	leader, ok := c.Leader()
-	var own []*call
+	var own []*proposal
 	var cmds []ledger.Command
 	for _, p := range group {
-		if p.local || !ok || leader == c.cfg.Node {
-			p.done <- answer{err: fmt.Errorf("%w: this node is not it", ErrNoLeader)}
+		if p.forwarded || !ok || leader == c.cfg.Node {
+			p.done <- proposalResult{err: fmt.Errorf("%w: this node is not it", ErrNoLeader)}
 			continue
 		}
 		own = append(own, p)
@@ -32,10 +32,10 @@ func (c *Cluster) forwardGroup(group []*call) {
 	results, err := c.forwardProposal(leader, cmds)
 	for _, p := range own {
 		if err != nil {
-			p.done <- answer{err: err}
+			p.done <- proposalResult{err: err}
 			continue
 		}
-		p.done <- answer{results: results[:len(p.cmds):len(p.cmds)]}
+		p.done <- proposalResult{results: results[:len(p.cmds):len(p.cmds)]}
 		results = results[len(p.cmds):]
 	}
 }
@@ -46,7 +46,7 @@ func (c *Cluster) forwardProposal(leader string, cmds []ledger.Command) ([]ledge
 		return nil, fmt.Errorf("forwarding: %w: %w", ledger.ErrInvalid, err)
 	}
 	c.counters.forwarded.Add(1)
-	reply, err := c.askLeader(context.Background(), leader, opPropose, payload)
+	reply, err := c.callLeader(context.Background(), leader, opPropose, payload)
 	if err != nil {
 		return nil, err
 	}
@@ -60,27 +60,27 @@ func (c *Cluster) forwardProposal(leader string, cmds []ledger.Command) ([]ledge
 	return results, nil
 }
 
-// askLeader asks the leader. It gives up as soon as this node no longer takes it for the
+// callLeader asks the leader. It gives up as soon as this node no longer takes it for the
 // leader: a dead leader does not answer.
-func (c *Cluster) askLeader(ctx context.Context, leader string, op operation, payload []byte) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, forwardWait+enqueueWait) // longer than the leader takes
+func (c *Cluster) callLeader(ctx context.Context, leader string, op operation, payload []byte) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, forwardTimeout+enqueueTimeout) // longer than the leader takes
 	defer cancel()
-	return c.ask(ctx, leader, op, payload, func() bool {
+	return c.roundTrip(ctx, leader, op, payload, func() bool {
 		now, _ := c.Leader()
 		return now == leader
 	})
 }
 
-// ask makes one exchange with a node while it is worth it. Errors say what is known of
+// roundTrip makes one exchange with a node while it is worth it. Errors say what is known of
 // the effect: everything before the request has left is ErrNoLeader, everything after it
 // that is no clear answer is ErrUnknownOutcome.
-func (c *Cluster) ask(ctx context.Context, node string, op operation, payload []byte, worth func() bool) ([]byte, error) {
+func (c *Cluster) roundTrip(ctx context.Context, node string, op operation, payload []byte, stillWanted func() bool) ([]byte, error) {
 	conn, err := c.cfg.Forward(ctx, node)
 	if err != nil {
 		return nil, fmt.Errorf("%w: reaching %s: %w", ErrNoLeader, node, err)
 	}
 	defer func() { _ = conn.Close() }() // the exchange is over; its outcome is known
-	release := c.bound(ctx, conn, worth)
+	release := c.abortOnCancel(ctx, conn, stillWanted)
 	defer release()
 	if err := writeFrame(conn, byte(op), payload); err != nil {
 		return nil, fmt.Errorf("%w: asking %s: %w", ErrUnknownOutcome, node, err)
@@ -92,14 +92,14 @@ func (c *Cluster) ask(ctx context.Context, node string, op operation, payload []
 	return reply, statusError(node, status(code), reply)
 }
 
-// bound ends the exchange when its time is over, raft has ended, or it is no longer worth it.
-func (c *Cluster) bound(ctx context.Context, conn net.Conn, worth func() bool) (release func()) {
+// abortOnCancel ends the exchange when its time is over, raft has ended, or it is no longer worth it.
+func (c *Cluster) abortOnCancel(ctx context.Context, conn net.Conn, stillWanted func() bool) (release func()) {
 	over, done := make(chan struct{}), make(chan struct{})
 	go func() {
 		defer close(done)
 		for {
 			changed := c.LeaderWatch()
-			if !worth() {
+			if !stillWanted() {
 				break
 			}
 			select {
@@ -108,7 +108,7 @@ func (c *Cluster) bound(ctx context.Context, conn net.Conn, worth func() bool) (
 			case <-changed:
 				continue
 			case <-ctx.Done():
-			case <-c.dead:
+			case <-c.stopped:
 			}
 			break
 		}
@@ -122,9 +122,9 @@ func statusError(node string, s status, reply []byte) error {
 	if s == statusOK {
 		return nil
 	}
-	cur := cursor{b: reply}
+	cur := payloadReader{b: reply}
 	text := cur.text()
-	if cur.end() != nil {
+	if cur.finish() != nil {
 		text = "no reason given"
 	}
 	kind := ErrUnknownOutcome

@@ -13,48 +13,48 @@ import (
 
 // How much room the disk has for proposals.
 const (
-	spaceOK  = iota
-	spaceLow // below FreeBytesMin: only commands with ledger.FlagReserve
-	spaceOut // below a quarter of it: none, so that raft can still write terms and votes
+	spaceOK       = iota
+	spaceLow      // below FreeBytesMin: only commands with ledger.FlagReserve
+	spaceCritical // below a quarter of it: none, so that raft can still write terms and votes
 )
 
-// keepLoop passes on changes of leadership and looks after disk space and log size.
-func (c *Cluster) keepLoop(observed <-chan raft.Observation) {
-	ticker := time.NewTicker(keepInterval)
+// monitorLoop passes on changes of leadership and looks after disk space and log size.
+func (c *Cluster) monitorLoop(observed <-chan raft.Observation) {
+	ticker := time.NewTicker(monitorInterval)
 	defer ticker.Stop()
-	k := keeper{c: c}
-	k.look()
-	c.notifyLeader() // what raft observed before it was listened to
+	k := monitor{c: c}
+	k.check()
+	c.notifyLeaderChange() // what raft observed before it was listened to
 	for {
 		select {
 		case <-observed:
-			c.notifyLeader()
+			c.notifyLeaderChange()
 		case <-ticker.C:
-			k.look()
-		case <-c.leaving:
-			k.wait()
+			k.check()
+		case <-c.stopping:
+			k.waitForSnapshot()
 			return
 		}
 	}
 }
 
-// keeper remembers what has been logged and what is under way.
-type keeper struct {
-	c          *Cluster
-	bytesThen  uint64 // written when the last snapshot was asked for
-	trailing   uint64
-	space      int32
-	snapshotAt chan struct{} // closed when the snapshot under way has ended; nil when none is
+// monitor remembers what has been logged and what is under way.
+type monitor struct {
+	c               *Cluster
+	bytesAtSnapshot uint64 // written when the last snapshot was asked for
+	trailing        uint64
+	space           int32
+	snapshotDone    chan struct{} // closed when the snapshot under way has ended; nil when none is
 }
 
-func (k *keeper) look() {
-	k.lookAtSpace()
-	k.lookAtLog()
+func (m *monitor) check() {
+	m.checkSpace()
+	m.checkLog()
 }
 
-func (k *keeper) lookAtSpace() {
-	c := k.c
-	free, err := settleReserve(&c.cfg)
+func (m *monitor) checkSpace() {
+	c := m.c
+	free, err := updateReserve(&c.cfg)
 	if err != nil {
 		// Not knowing is no reason to refuse: a full disk still stops this node.
 		c.cfg.Logger.Warn("the free disk space is unknown", "error", err)
@@ -64,25 +64,25 @@ func (k *keeper) lookAtSpace() {
 	space := int32(spaceOK)
 	switch {
 	case free < c.cfg.FreeBytesMin/4:
-		space = spaceOut
+		space = spaceCritical
 	case free < c.cfg.FreeBytesMin:
 		space = spaceLow
 	}
-	if space != k.space {
+	if space != m.space {
 		c.cfg.Logger.Warn("disk space has changed", "free_bytes", free, "refusing_proposals", space != spaceOK, "below_bytes", c.cfg.FreeBytesMin)
 	}
-	if k.space == spaceOK && space != spaceOK {
+	if m.space == spaceOK && space != spaceOK {
 		c.lowSince.Store(time.Now().UnixNano())
 	}
-	k.space = space
-	c.lowSpace.Store(space)
+	m.space = space
+	c.spaceLevel.Store(space)
 }
 
-// settleReserve looks at the free space and holds, or gives up, a file of half FreeBytesMin:
+// updateReserve looks at the free space and holds, or gives up, a file of half FreeBytesMin:
 // what revokes, expires and sheds must go through whatever else has filled the disk. Given
 // up, it leaves less than FreeBytesMin free, so that only such commands use it; it is held
 // again when there is plenty.
-func settleReserve(cfg *Config) (free uint64, err error) {
+func updateReserve(cfg *Config) (free uint64, err error) {
 	if free, err = durable.FreeSpace(cfg.Dir); err != nil {
 		return 0, err
 	}
@@ -105,16 +105,16 @@ func settleReserve(cfg *Config) (free uint64, err error) {
 
 // LowSpace tells whether this node leads and refuses proposals for lack of disk space, and since when.
 func (c *Cluster) LowSpace() (since time.Time, low bool) {
-	low = c.lowSpace.Load() != spaceOK && c.IsLeader()
+	low = c.spaceLevel.Load() != spaceOK && c.IsLeader()
 	return time.Unix(0, c.lowSince.Load()), low
 }
 
-// roomFor tells whether the disk has room for a proposal.
-func (c *Cluster) roomFor(cmds []ledger.Command) bool {
-	switch c.lowSpace.Load() {
+// hasSpaceFor tells whether the disk has room for a proposal.
+func (c *Cluster) hasSpaceFor(cmds []ledger.Command) bool {
+	switch c.spaceLevel.Load() {
 	case spaceOK:
 		return true
-	case spaceOut:
+	case spaceCritical:
 		return false
 	}
 	for i := range cmds {
@@ -125,37 +125,37 @@ func (c *Cluster) roomFor(cmds []ledger.Command) bool {
 	return true
 }
 
-// lookAtLog bounds the log in bytes: raft itself counts entries only, and an entry may
+// checkLog bounds the log in bytes: raft itself counts entries only, and an entry may
 // hold one command or a megabyte of them.
-func (k *keeper) lookAtLog() {
-	c, logs := k.c, k.c.storage.logs
+func (m *monitor) checkLog() {
+	c, logs := m.c, m.c.storage.logs
 	r := c.raft.Load()
 	entries, bytes := logs.entries.Load(), logs.bytes.Load()
-	if trailing := trailingFor(c.cfg.TrailingBytes, entries, bytes); trailing != k.trailing {
+	if trailing := trailingEntries(c.cfg.TrailingBytes, entries, bytes); trailing != m.trailing {
 		rc := r.ReloadableConfig()
 		rc.TrailingLogs = trailing
 		if err := r.ReloadConfig(rc); err != nil {
 			c.cfg.Logger.Warn("the length of the kept log was not changed", "error", err)
 		}
-		k.trailing = trailing
+		m.trailing = trailing
 	}
-	if bytes-k.bytesThen < c.cfg.SnapshotBytes {
+	if bytes-m.bytesAtSnapshot < c.cfg.SnapshotBytes {
 		return
 	}
-	if k.snapshotAt != nil {
+	if m.snapshotDone != nil {
 		select {
-		case <-k.snapshotAt:
+		case <-m.snapshotDone:
 		default:
 			return
 		}
 	}
-	k.bytesThen = bytes
-	k.snapshot(r)
+	m.bytesAtSnapshot = bytes
+	m.startSnapshot(r)
 }
 
-// trailingFor is how many entries of the average size seen so far make the wanted bytes.
+// trailingEntries is how many entries of the average size seen so far make the wanted bytes.
 // It moves in powers of two, so that raft's configuration is not changed every second.
-func trailingFor(wanted, entries, bytes uint64) uint64 {
+func trailingEntries(wanted, entries, bytes uint64) uint64 {
 	if entries == 0 || bytes == 0 {
 		return trailingMin
 	}
@@ -166,20 +166,20 @@ func trailingFor(wanted, entries, bytes uint64) uint64 {
 	return n
 }
 
-// snapshot asks raft for one beside the loop: writing it may take minutes.
-func (k *keeper) snapshot(r *raft.Raft) {
+// startSnapshot asks raft for one beside the loop: writing it may take minutes.
+func (m *monitor) startSnapshot(r *raft.Raft) {
 	done := make(chan struct{})
-	k.snapshotAt = done
+	m.snapshotDone = done
 	go func() {
 		defer close(done)
-		if err := k.c.Snapshot(); err != nil && !errors.Is(err, ErrClosed) {
-			k.c.cfg.Logger.Warn("no snapshot was taken; the log keeps growing", "error", err)
+		if err := m.c.Snapshot(); err != nil && !errors.Is(err, ErrClosed) {
+			m.c.cfg.Logger.Warn("no snapshot was taken; the log keeps growing", "error", err)
 		}
 	}()
 }
 
-func (k *keeper) wait() {
-	if k.snapshotAt != nil {
-		<-k.snapshotAt
+func (m *monitor) waitForSnapshot() {
+	if m.snapshotDone != nil {
+		<-m.snapshotDone
 	}
 }

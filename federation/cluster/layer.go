@@ -15,16 +15,16 @@ type trackedLayer struct {
 	raft.StreamLayer
 	advertise net.Addr
 
-	mu     sync.Mutex
-	conns  map[*trackedConn]struct{}
-	broken bool
+	mu      sync.Mutex
+	conns   map[*trackedConn]struct{}
+	aborted bool
 
-	down      chan struct{} // closed by breakAll
+	abortCh   chan struct{} // closed by abortAll
 	closeOnce func() error
 }
 
 func newTrackedLayer(l raft.StreamLayer, node, advertise string) *trackedLayer {
-	return &trackedLayer{StreamLayer: l, advertise: nodeAddr(serverAddress(node, advertise)), conns: map[*trackedConn]struct{}{}, down: make(chan struct{}), closeOnce: sync.OnceValue(l.Close)}
+	return &trackedLayer{StreamLayer: l, advertise: nodeAddr(serverAddress(node, advertise)), conns: map[*trackedConn]struct{}{}, abortCh: make(chan struct{}), closeOnce: sync.OnceValue(l.Close)}
 }
 
 // Close closes the wrapped layer; raft's transport and Close both do.
@@ -61,7 +61,7 @@ func (l *trackedLayer) Dial(addr raft.ServerAddress, timeout time.Duration) (net
 	select {
 	case d := <-done:
 		return d.conn, d.err
-	case <-l.down:
+	case <-l.abortCh:
 		return nil, fmt.Errorf("stream to %s: %w", addr, ErrClosed)
 	}
 }
@@ -72,12 +72,12 @@ func (l *trackedLayer) track(c net.Conn, err error) (net.Conn, error) {
 	}
 	t := &trackedConn{Conn: c, layer: l}
 	l.mu.Lock()
-	broken := l.broken
-	if !broken {
+	aborted := l.aborted
+	if !aborted {
 		l.conns[t] = struct{}{}
 	}
 	l.mu.Unlock()
-	if broken {
+	if aborted {
 		// Its error would say less than this one.
 		_ = c.Close()
 		return nil, fmt.Errorf("stream to %v: %w", c.RemoteAddr(), ErrClosed)
@@ -85,12 +85,12 @@ func (l *trackedLayer) track(c net.Conn, err error) (net.Conn, error) {
 	return t, nil
 }
 
-// breakAll closes every open stream and refuses new ones.
-func (l *trackedLayer) breakAll() {
+// abortAll closes every open stream and refuses new ones.
+func (l *trackedLayer) abortAll() {
 	l.mu.Lock()
-	if !l.broken {
-		l.broken = true
-		close(l.down)
+	if !l.aborted {
+		l.aborted = true
+		close(l.abortCh)
 	}
 	open := l.conns
 	l.conns = map[*trackedConn]struct{}{}

@@ -30,18 +30,18 @@ func (c *Cluster) IsLeader() bool {
 func (c *Cluster) LeaderWatch() <-chan struct{} {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.leaderSeen
+	return c.leaderChanged
 }
 
-func (c *Cluster) notifyLeader() {
+func (c *Cluster) notifyLeaderChange() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	close(c.leaderSeen)
-	c.leaderSeen = make(chan struct{})
+	close(c.leaderChanged)
+	c.leaderChanged = make(chan struct{})
 }
 
-// isLeadership selects raft's observations that may change Leader or IsLeader.
-func isLeadership(o *raft.Observation) bool {
+// isLeadershipChange selects raft's observations that may change Leader or IsLeader.
+func isLeadershipChange(o *raft.Observation) bool {
 	switch o.Data.(type) {
 	case raft.LeaderObservation, raft.RaftState:
 		return true
@@ -50,10 +50,10 @@ func isLeadership(o *raft.Observation) bool {
 	}
 }
 
-// settled runs attempt until it has an answer other than "no leader" or LeaderWait is
+// retryWithLeader runs attempt until it has an answer other than "no leader" or LeaderWait is
 // over. attempt must have had no effect when it returns ErrNoLeader.
-func (c *Cluster) settled(ctx context.Context, attempt func(leader string) error) error {
-	if _, err := c.running(ctx); err != nil {
+func (c *Cluster) retryWithLeader(ctx context.Context, attempt func(leader string) error) error {
+	if _, err := c.waitForRaft(ctx); err != nil {
 		return err
 	}
 	deadline := time.NewTimer(c.cfg.LeaderWait)
@@ -63,17 +63,17 @@ func (c *Cluster) settled(ctx context.Context, attempt func(leader string) error
 		err := fmt.Errorf("%w", ErrNoLeader)
 		pause := c.cfg.LeaderWait // nothing to try before the next change
 		if leader, ok := c.Leader(); ok {
-			if err = attempt(leader); !retriable(err) {
+			if err = attempt(leader); !isRetriable(err) {
 				return err
 			}
-			pause = retryPause // the leader we know of may be the wrong one, or not ready
+			pause = retryDelay // the leader we know of may be the wrong one, or not ready
 		}
 		select {
 		case <-changed:
 		case <-time.After(pause):
 		case <-deadline.C:
 			return err
-		case <-c.leaving:
+		case <-c.stopping:
 			return ErrClosed
 		case <-ctx.Done():
 			return fmt.Errorf("%w: %w", err, context.Cause(ctx))

@@ -15,13 +15,13 @@ import (
 // within ten seconds are counted instead of written: raft reports a dead peer several
 // times a second.
 type logAdapter struct {
-	to *slog.Logger
+	logger *slog.Logger
 
 	mu   sync.Mutex
-	seen map[string]*repeats
+	seen map[string]*repeatState
 }
 
-type repeats struct {
+type repeatState struct {
 	until   time.Time
 	skipped int
 }
@@ -31,8 +31,8 @@ const (
 	repeatKindsMax = 256 // distinct messages remembered; raft has about a hundred
 )
 
-func newLogAdapter(to *slog.Logger) *logAdapter {
-	return &logAdapter{to: to, seen: map[string]*repeats{}}
+func newLogAdapter(logger *slog.Logger) *logAdapter {
+	return &logAdapter{logger: logger, seen: map[string]*repeatState{}}
 }
 
 // hclog returns a logger for the libraries.
@@ -44,26 +44,26 @@ func (a *logAdapter) hclog() hclog.Logger {
 
 // Accept implements hclog.SinkAdapter.
 func (a *logAdapter) Accept(_ string, level hclog.Level, msg string, args ...any) {
-	to := slogLevel(level)
-	if !a.to.Enabled(context.Background(), to) {
+	mapped := slogLevel(level)
+	if !a.logger.Enabled(context.Background(), mapped) {
 		return
 	}
-	skipped, write := a.admit(msg, time.Now())
+	skipped, write := a.shouldLog(msg, time.Now())
 	if !write {
 		return
 	}
 	attrs := make([]slog.Attr, 0, len(args)/2+1)
 	for i := 0; i+1 < len(args); i += 2 {
-		attrs = append(attrs, slog.Any(fmt.Sprint(args[i]), plain(args[i+1])))
+		attrs = append(attrs, slog.Any(fmt.Sprint(args[i]), formatValue(args[i+1])))
 	}
 	if skipped > 0 {
 		attrs = append(attrs, slog.Int("repeated", skipped))
 	}
-	a.to.LogAttrs(context.Background(), to, msg, attrs...)
+	a.logger.LogAttrs(context.Background(), mapped, msg, attrs...)
 }
 
-// plain makes hclog's deferred formats readable.
-func plain(v any) any {
+// formatValue makes hclog's deferred formats readable.
+func formatValue(v any) any {
 	switch v := v.(type) {
 	case hclog.Format:
 		if len(v) > 0 {
@@ -81,8 +81,8 @@ func plain(v any) any {
 	}
 }
 
-// admit says whether a message is written now and how many were not since the last time.
-func (a *logAdapter) admit(msg string, now time.Time) (skipped int, write bool) {
+// shouldLog says whether a message is written now and how many were not since the last time.
+func (a *logAdapter) shouldLog(msg string, now time.Time) (skipped int, write bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	r, known := a.seen[msg]
@@ -90,7 +90,7 @@ func (a *logAdapter) admit(msg string, now time.Time) (skipped int, write bool) 
 		if len(a.seen) >= repeatKindsMax {
 			clear(a.seen)
 		}
-		a.seen[msg] = &repeats{until: now.Add(repeatWindow)}
+		a.seen[msg] = &repeatState{until: now.Add(repeatWindow)}
 		return 0, true
 	}
 	if now.Before(r.until) {

@@ -27,11 +27,11 @@ func TestLogAdapter(t *testing.T) {
 	if strings.Contains(got, "not shown") || !strings.Contains(got, `servers="1 of 3"`) || strings.Count(got, "heartbeat") != 1 || !strings.Contains(got, "level=WARN") {
 		t.Fatalf("logged:\n%s", got)
 	}
-	if skipped, write := a.admit("failed to heartbeat to", time.Now().Add(repeatWindow)); !write || skipped != 5 {
+	if skipped, write := a.shouldLog("failed to heartbeat to", time.Now().Add(repeatWindow)); !write || skipped != 5 {
 		t.Fatalf("after the window: skipped %d, write %v", skipped, write)
 	}
 	for i := range 3 * repeatKindsMax {
-		a.admit(strings.Repeat("x", i), time.Now())
+		a.shouldLog(strings.Repeat("x", i), time.Now())
 	}
 	if len(a.seen) > repeatKindsMax {
 		t.Fatalf("%d messages are remembered", len(a.seen))

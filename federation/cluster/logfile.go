@@ -13,8 +13,8 @@ import (
 type logFiles struct{ *walfs.FS }
 
 // Create implements types.VFS.
-func (v logFiles) Create(dir, name string, size uint64) (types.WritableFile, error) {
-	f, err := v.FS.Create(dir, name, size)
+func (l logFiles) Create(dir, name string, size uint64) (types.WritableFile, error) {
+	f, err := l.FS.Create(dir, name, size)
 	if made, ok := f.(*walfs.File); ok && err == nil {
 		return &logFile{File: &made.File, dir: dir}, nil
 	}
@@ -22,8 +22,8 @@ func (v logFiles) Create(dir, name string, size uint64) (types.WritableFile, err
 }
 
 // OpenWriter implements types.VFS.
-func (v logFiles) OpenWriter(dir, name string) (types.WritableFile, error) {
-	f, err := v.FS.OpenWriter(dir, name)
+func (l logFiles) OpenWriter(dir, name string) (types.WritableFile, error) {
+	f, err := l.FS.OpenWriter(dir, name)
 	if opened, ok := f.(*os.File); ok && err == nil {
 		return &logFile{File: opened, dir: dir}, nil
 	}
@@ -33,9 +33,9 @@ func (v logFiles) OpenWriter(dir, name string) (types.WritableFile, error) {
 // logFile is a segment of the log that is being written. raft-wal only appends to it, from one goroutine at a time.
 type logFile struct {
 	*os.File
-	dir     string
-	named   bool // its directory has been flushed
-	prefill durable.Prefill
+	dir       string
+	dirSynced bool // its directory has been flushed
+	prefill   durable.Prefill
 }
 
 // WriteAt implements io.WriterAt.
@@ -49,13 +49,13 @@ func (f *logFile) WriteAt(p []byte, offset int64) (int, error) {
 
 // Sync makes what was written durable, and the first time also the file's name.
 func (f *logFile) Sync() error {
-	if f.named {
+	if f.dirSynced {
 		return durable.SyncData(f.File)
 	}
 	err := f.File.Sync()
 	if err == nil {
 		err = durable.SyncDir(f.dir)
 	}
-	f.named = err == nil
+	f.dirSynced = err == nil
 	return err
 }

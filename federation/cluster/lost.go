@@ -67,7 +67,7 @@ func Rejoin(ctx context.Context, cfg Config, leader net.Conn) error {
 	if err := Fetch(ctx, cfg.Dir, cfg.FSM, leader, cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))); err != nil {
 		return err
 	}
-	return withFiles(cfg, func(*storage, *Config) error { return nil })
+	return repairStorage(cfg, func(*storage, *Config) error { return nil })
 }
 
 func commitMark(ctx context.Context, conn net.Conn) error {
@@ -75,7 +75,7 @@ func commitMark(ctx context.Context, conn net.Conn) error {
 	if err != nil {
 		return err
 	}
-	if err := conn.SetDeadline(time.Now().Add(2 * forwardWait)); err != nil {
+	if err := conn.SetDeadline(time.Now().Add(2 * forwardTimeout)); err != nil {
 		return err
 	}
 	defer context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })()
@@ -96,12 +96,12 @@ func Reseed(cfg Config, other *Server) error {
 	if applied, _ := cfg.FSM.Applied(); applied == 0 {
 		return errors.New("the state is lost as well")
 	}
-	return withFiles(cfg, func(s *storage, cfg *Config) error { return s.reseed(cfg, other) })
+	return repairStorage(cfg, func(s *storage, cfg *Config) error { return s.reseed(cfg, other) })
 }
 
-// withFiles calls change with the files open. Afterwards the node may vote again, from the term after that of its state on.
-func withFiles(cfg Config, change func(*storage, *Config) error) (err error) {
-	cfg.Layer = nobody{}
+// repairStorage calls change with the files open. Afterwards the node may vote again, from the term after that of its state on.
+func repairStorage(cfg Config, change func(*storage, *Config) error) (err error) {
+	cfg.Layer = nullLayer{}
 	if cfg, err = cfg.withDefaults(); err != nil {
 		return err
 	}
@@ -111,7 +111,7 @@ func withFiles(cfg Config, change func(*storage, *Config) error) (err error) {
 	}
 	if err = change(s, &cfg); err == nil {
 		_, term := cfg.FSM.Applied()
-		err = s.abstain(term)
+		err = s.markVotedInTerm(term)
 	}
 	if err := errors.Join(err, s.close()); err != nil {
 		return err
@@ -119,8 +119,8 @@ func withFiles(cfg Config, change func(*storage, *Config) error) (err error) {
 	return errors.Join(durable.Remove(filepath.Join(cfg.Dir, lostFile)), durable.SyncDir(cfg.Dir))
 }
 
-// abstain raises the term, as one in which this node has voted already.
-func (s *storage) abstain(term uint64) error {
+// markVotedInTerm raises the term, as one in which this node has voted already.
+func (s *storage) markVotedInTerm(term uint64) error {
 	if have, err := s.logs.GetUint64([]byte(keyTerm)); err != nil || have >= term {
 		return err
 	}
@@ -128,13 +128,13 @@ func (s *storage) abstain(term uint64) error {
 }
 
 func (s *storage) reseed(cfg *Config, other *Server) error {
-	conf := alone(cfg)
+	conf := singleNodeConfiguration(cfg)
 	if other != nil {
 		conf.Servers = append(conf.Servers, raft.Server{Suffrage: raft.Voter, ID: raft.ServerID(other.Node), Address: serverAddress(other.Node, other.Address)})
 	} else if _, _, err := s.applyLog(cfg); err != nil { // alone, what is in the log is committed
 		return err
 	}
-	if _, _, err := s.newestSnapshot(cfg); err != nil {
+	if _, _, err := s.loadNewestSnapshot(cfg); err != nil {
 		return err
 	}
 	list, err := s.snaps.List()
@@ -144,15 +144,15 @@ func (s *storage) reseed(cfg *Config, other *Server) error {
 	if index, term := cfg.FSM.Applied(); len(list) == 0 || list[0].Index < index {
 		// A state gives no snapshot before it has been shown its last entry again, which changes nothing.
 		_ = cfg.FSM.Apply(&raft.Log{Index: index, Term: term, Type: raft.LogNoop})
-		if err := s.snapshotWith(cfg, conf, index, term); err != nil {
+		if err := s.writeSnapshot(cfg, conf, index, term); err != nil {
 			return err
 		}
-	} else if err := s.abstain(list[0].Term); err != nil {
+	} else if err := s.markVotedInTerm(list[0].Term); err != nil {
 		return err
 	}
 	first, err := s.logs.FirstIndex()
-	last, fault := s.logs.LastIndex()
-	if err := errors.Join(err, fault); err != nil || last == 0 {
+	last, lastErr := s.logs.LastIndex()
+	if err := errors.Join(err, lastErr); err != nil || last == 0 {
 		return err
 	}
 	return s.logs.DeleteRange(first, last) // the next entry follows the snapshot

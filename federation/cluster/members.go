@@ -43,7 +43,7 @@ func (c *Cluster) Servers() []Server {
 
 // LeaderServers returns the site's nodes as the leader knows them.
 func (c *Cluster) LeaderServers(ctx context.Context) (list []Server, err error) {
-	err = c.settled(ctx, func(leader string) error {
+	err = c.retryWithLeader(ctx, func(leader string) error {
 		if leader == c.cfg.Node {
 			if !c.IsLeader() {
 				return ErrNoLeader
@@ -51,7 +51,7 @@ func (c *Cluster) LeaderServers(ctx context.Context) (list []Server, err error) 
 			list = c.Servers()
 			return nil
 		}
-		reply, err := c.askLeader(ctx, leader, opServers, nil)
+		reply, err := c.callLeader(ctx, leader, opServers, nil)
 		if err != nil {
 			return fmt.Errorf("%w: %w", ErrNoLeader, err) // asking again does no harm
 		}
@@ -67,8 +67,8 @@ func (c *Cluster) LeaderServers(ctx context.Context) (list []Server, err error) 
 // so that adding a node that is not there cannot stop the site. When ctx ends before
 // that the node stays a member without a vote, and the error says so.
 func (c *Cluster) AddVoter(ctx context.Context, node, address string) error {
-	err := c.onLeader(ctx, opAddVoter, appendText(appendText(nil, node), address), func() error {
-		return c.addVoterHere(ctx, node, address)
+	err := c.runOnLeader(ctx, opAddVoter, appendText(appendText(nil, node), address), func() error {
+		return c.addVoterAsLeader(ctx, node, address)
 	})
 	if err != nil {
 		return fmt.Errorf("adding node %s: %w", node, err)
@@ -79,8 +79,8 @@ func (c *Cluster) AddVoter(ctx context.Context, node, address string) error {
 // Remove takes a node out of the site. It may be called on any node, also for the
 // leader, which then steps down. Removing a node that is not a member does nothing.
 func (c *Cluster) Remove(ctx context.Context, node string) error {
-	err := c.onLeader(ctx, opRemove, appendText(nil, node), func() error {
-		return c.removeHere(ctx, node)
+	err := c.runOnLeader(ctx, opRemove, appendText(nil, node), func() error {
+		return c.removeAsLeader(ctx, node)
 	})
 	if err != nil {
 		return fmt.Errorf("removing node %s: %w", node, err)
@@ -88,18 +88,18 @@ func (c *Cluster) Remove(ctx context.Context, node string) error {
 	return nil
 }
 
-// onLeader carries out an operation on the leader, wherever that is.
-func (c *Cluster) onLeader(ctx context.Context, op operation, payload []byte, here func() error) error {
-	return c.settled(ctx, func(leader string) error {
+// runOnLeader carries out an operation on the leader, wherever that is.
+func (c *Cluster) runOnLeader(ctx context.Context, op operation, payload []byte, here func() error) error {
+	return c.retryWithLeader(ctx, func(leader string) error {
 		if leader == c.cfg.Node {
 			return here()
 		}
-		_, err := c.askLeader(ctx, leader, op, payload)
+		_, err := c.callLeader(ctx, leader, op, payload)
 		return err
 	})
 }
 
-func (c *Cluster) addVoterHere(ctx context.Context, node, address string) error {
+func (c *Cluster) addVoterAsLeader(ctx context.Context, node, address string) error {
 	if node == "" || address == "" || len(node) > textBytesMax || len(address) > textBytesMax {
 		return fmt.Errorf("%w: name and address are needed", ledger.ErrInvalid)
 	}
@@ -110,7 +110,7 @@ func (c *Cluster) addVoterHere(ctx context.Context, node, address string) error 
 	case known && current.Voter && current.Address == address:
 		return nil
 	case known && current.Voter: // a new address; it keeps its vote
-		return c.change(ctx, func() raft.IndexFuture { return r.AddVoter(id, addr, 0, enqueueWait) })
+		return c.changeConfiguration(ctx, func() raft.IndexFuture { return r.AddVoter(id, addr, 0, enqueueTimeout) })
 	case !known || current.Address != address:
 		if len(c.Servers()) >= serversMax {
 			return fmt.Errorf("%w: the site has %d nodes already", ledger.ErrInvalid, serversMax)
@@ -119,14 +119,14 @@ func (c *Cluster) addVoterHere(ctx context.Context, node, address string) error 
 		if err := c.Snapshot(); err != nil {
 			c.cfg.Logger.Info("no fresh snapshot for a new node", "node", node, "error", err)
 		}
-		if err := c.change(ctx, func() raft.IndexFuture { return r.AddNonvoter(id, addr, 0, enqueueWait) }); err != nil {
+		if err := c.changeConfiguration(ctx, func() raft.IndexFuture { return r.AddNonvoter(id, addr, 0, enqueueTimeout) }); err != nil {
 			return err
 		}
 	}
-	if err := c.caughtUp(ctx, r, node); err != nil {
+	if err := c.waitForCatchUp(ctx, r, node); err != nil {
 		return err
 	}
-	return c.change(ctx, func() raft.IndexFuture { return r.AddVoter(id, addr, 0, enqueueWait) })
+	return c.changeConfiguration(ctx, func() raft.IndexFuture { return r.AddVoter(id, addr, 0, enqueueTimeout) })
 }
 
 func (c *Cluster) member(node string) (Server, bool) {
@@ -138,21 +138,21 @@ func (c *Cluster) member(node string) (Server, bool) {
 	return Server{}, false
 }
 
-// change makes one change of the configuration.
-func (c *Cluster) change(ctx context.Context, begin func() raft.IndexFuture) error {
+// changeConfiguration makes one change of the configuration.
+func (c *Cluster) changeConfiguration(ctx context.Context, begin func() raft.IndexFuture) error {
 	err := c.await(ctx, begin())
 	if err != nil && ctx.Err() != nil {
 		return fmt.Errorf("%w: %w", ErrUnknownOutcome, err)
 	}
-	return outcome(err)
+	return classifyRaftError(err)
 }
 
-// caughtUp waits until the node has applied what the state here holds now.
-func (c *Cluster) caughtUp(ctx context.Context, r *raft.Raft, node string) error {
+// waitForCatchUp waits until the node has applied what the state here holds now.
+func (c *Cluster) waitForCatchUp(ctx context.Context, r *raft.Raft, node string) error {
 	target, _ := c.cfg.FSM.Applied()
 	last := errors.New("it has not answered")
 	for {
-		index, err := c.progressOf(ctx, node)
+		index, err := c.fetchAppliedIndex(ctx, node)
 		if err == nil && index >= target {
 			return nil
 		}
@@ -166,8 +166,8 @@ func (c *Cluster) caughtUp(ctx context.Context, r *raft.Raft, node string) error
 			return fmt.Errorf("%w: leadership was lost before the node had caught up", ErrNoLeader)
 		}
 		select {
-		case <-time.After(retryPause):
-		case <-c.leaving:
+		case <-time.After(retryDelay):
+		case <-c.stopping:
 			return ErrClosed
 		case <-ctx.Done():
 			return fmt.Errorf("%w: it receives the log but has no vote yet, because it has not caught up (%w): check that it runs and is reachable, then add it again", ErrUnknownOutcome, withoutRetry(last))
@@ -175,20 +175,20 @@ func (c *Cluster) caughtUp(ctx context.Context, r *raft.Raft, node string) error
 	}
 }
 
-// progressOf asks any node how far its state is.
-func (c *Cluster) progressOf(ctx context.Context, node string) (uint64, error) {
-	ctx, cancel := context.WithTimeout(ctx, progressWait)
+// fetchAppliedIndex asks any node how far its state is.
+func (c *Cluster) fetchAppliedIndex(ctx context.Context, node string) (uint64, error) {
+	ctx, cancel := context.WithTimeout(ctx, progressTimeout)
 	defer cancel()
-	reply, err := c.ask(ctx, node, opProgress, nil, func() bool { return true })
+	reply, err := c.roundTrip(ctx, node, opProgress, nil, func() bool { return true })
 	if err != nil {
 		return 0, err
 	}
-	cur := cursor{b: reply}
+	cur := payloadReader{b: reply}
 	index := cur.u64()
-	return index, cur.end()
+	return index, cur.finish()
 }
 
-func (c *Cluster) removeHere(ctx context.Context, node string) error {
+func (c *Cluster) removeAsLeader(ctx context.Context, node string) error {
 	r := c.raft.Load()
 	if r.State() != raft.Leader {
 		return ErrNoLeader
@@ -205,5 +205,5 @@ func (c *Cluster) removeHere(ctx context.Context, node string) error {
 	if voters == 0 {
 		return fmt.Errorf("%w: it is the last node with a vote", ledger.ErrInvalid)
 	}
-	return c.change(ctx, func() raft.IndexFuture { return r.RemoveServer(raft.ServerID(node), 0, enqueueWait) })
+	return c.changeConfiguration(ctx, func() raft.IndexFuture { return r.RemoveServer(raft.ServerID(node), 0, enqueueTimeout) })
 }

@@ -36,8 +36,8 @@ import (
 // configuration, u64 bytes that follow the frame, its servers; else empty.
 // Other statuses: a string for people. string = u16 length (at most 1024) + UTF-8.
 const (
-	protocol   = 1
-	frameBytes = 6
+	protocolVersion  = 1
+	frameHeaderBytes = 6
 )
 
 type operation byte
@@ -71,8 +71,8 @@ func writeFrame(w io.Writer, code byte, payload []byte) error {
 	if len(payload) > frameBytesMax {
 		return fmt.Errorf("sending %d bytes, at most %d", len(payload), frameBytesMax)
 	}
-	b := make([]byte, 0, frameBytes+len(payload))
-	b = append(b, protocol, code)
+	b := make([]byte, 0, frameHeaderBytes+len(payload))
+	b = append(b, protocolVersion, code)
 	b = binary.BigEndian.AppendUint32(b, uint32(len(payload)))
 	_, err := w.Write(append(b, payload...))
 	return err
@@ -80,12 +80,12 @@ func writeFrame(w io.Writer, code byte, payload []byte) error {
 
 // readFrame reads one frame. A clean end before its first byte is io.EOF.
 func readFrame(r io.Reader) (code byte, payload []byte, err error) {
-	var head [frameBytes]byte
+	var head [frameHeaderBytes]byte
 	if _, err := io.ReadFull(r, head[:]); err != nil {
 		return 0, nil, err
 	}
 	n := binary.BigEndian.Uint32(head[2:])
-	if head[0] != protocol || n > frameBytesMax {
+	if head[0] != protocolVersion || n > frameBytesMax {
 		return 0, nil, fmt.Errorf("%w: version %d, payload of %d bytes", errProtocol, head[0], n)
 	}
 	if n <= frameEagerBytesMax {
@@ -110,67 +110,67 @@ func noEOF(err error) error {
 	return err
 }
 
-// cursor takes fields from a payload; the first failure sticks.
-type cursor struct {
+// payloadReader takes fields from a payload; the first failure sticks.
+type payloadReader struct {
 	b   []byte
 	off int
 	err error
 }
 
-func (c *cursor) take(n int) []byte {
-	if c.err != nil || n > len(c.b)-c.off {
-		if c.err == nil {
-			c.err = fmt.Errorf("%w: payload ends at offset %d where %d bytes are expected", errProtocol, c.off, n)
+func (r *payloadReader) take(n int) []byte {
+	if r.err != nil || n > len(r.b)-r.off {
+		if r.err == nil {
+			r.err = fmt.Errorf("%w: payload ends at offset %d where %d bytes are expected", errProtocol, r.off, n)
 		}
 		return nil
 	}
-	out := c.b[c.off : c.off+n : c.off+n]
-	c.off += n
+	out := r.b[r.off : r.off+n : r.off+n]
+	r.off += n
 	return out
 }
 
-func (c *cursor) u8() uint8 {
-	if b := c.take(1); b != nil {
+func (r *payloadReader) u8() uint8 {
+	if b := r.take(1); b != nil {
 		return b[0]
 	}
 	return 0
 }
 
-func (c *cursor) u16() int {
-	if b := c.take(2); b != nil {
+func (r *payloadReader) u16() int {
+	if b := r.take(2); b != nil {
 		return int(binary.BigEndian.Uint16(b))
 	}
 	return 0
 }
 
-func (c *cursor) u32() int {
-	if b := c.take(4); b != nil {
+func (r *payloadReader) u32() int {
+	if b := r.take(4); b != nil {
 		return int(binary.BigEndian.Uint32(b))
 	}
 	return 0
 }
 
-func (c *cursor) u64() uint64 {
-	if b := c.take(8); b != nil {
+func (r *payloadReader) u64() uint64 {
+	if b := r.take(8); b != nil {
 		return binary.BigEndian.Uint64(b)
 	}
 	return 0
 }
 
-func (c *cursor) text() string {
-	n := c.u16()
-	if c.err == nil && n > textBytesMax {
-		c.err = fmt.Errorf("%w: text of %d bytes at offset %d, at most %d", errProtocol, n, c.off, textBytesMax)
+func (r *payloadReader) text() string {
+	n := r.u16()
+	if r.err == nil && n > textBytesMax {
+		r.err = fmt.Errorf("%w: text of %d bytes at offset %d, at most %d", errProtocol, n, r.off, textBytesMax)
 	}
-	return string(c.take(n))
+	return string(r.take(n))
 }
 
-// end returns the first failure, or one about bytes left over.
-func (c *cursor) end() error {
-	if c.err == nil && c.off != len(c.b) {
-		c.err = fmt.Errorf("%w: %d bytes left over at offset %d", errProtocol, len(c.b)-c.off, c.off)
+// finish returns the first failure, or one about bytes left over.
+func (r *payloadReader) finish() error {
+	if r.err == nil && r.off != len(r.b) {
+		r.err = fmt.Errorf("%w: %d bytes left over at offset %d", errProtocol, len(r.b)-r.off, r.off)
 	}
-	return c.err
+	return r.err
 }
 
 func appendText(b []byte, s string) []byte {
@@ -183,7 +183,7 @@ func encodeProposal(cmds []ledger.Command) ([]byte, error) {
 	b := binary.BigEndian.AppendUint16(nil, 0)
 	count := uint16(0)
 	for len(cmds) > 0 {
-		n := entryLen(cmds)
+		n := commandsInNextEntry(cmds)
 		entry, err := fsm.EncodeEntry(cmds[:n])
 		if err != nil {
 			return nil, err
@@ -198,7 +198,7 @@ func encodeProposal(cmds []ledger.Command) ([]byte, error) {
 }
 
 func decodeProposal(b []byte) ([]ledger.Command, error) {
-	c := cursor{b: b}
+	c := payloadReader{b: b}
 	var all []ledger.Command
 	for range c.u16() {
 		entry := c.take(c.u32())
@@ -213,7 +213,7 @@ func decodeProposal(b []byte) ([]ledger.Command, error) {
 			return nil, fmt.Errorf("%w: more than %d commands", errProtocol, callCommandsMax)
 		}
 	}
-	if err := c.end(); err != nil {
+	if err := c.finish(); err != nil {
 		return nil, err
 	}
 	if len(all) == 0 {
@@ -248,7 +248,7 @@ func encodeServers(list []Server) []byte {
 }
 
 func decodeServers(b []byte) ([]Server, error) {
-	c := cursor{b: b}
+	c := payloadReader{b: b}
 	n := c.u16()
 	if n > serversMax {
 		return nil, fmt.Errorf("%w: %d servers, at most %d", errProtocol, n, serversMax)
@@ -259,5 +259,5 @@ func decodeServers(b []byte) ([]Server, error) {
 		flags := c.u8()
 		list[i].Voter, list[i].Leader = flags&1 != 0, flags&2 != 0
 	}
-	return list, c.end()
+	return list, c.finish()
 }

@@ -143,7 +143,7 @@ func FuzzDecodePayloads(f *testing.F) {
 	f.Add(sampleProposal(f))
 	f.Add(encodeServers(sampleServers()))
 	f.Add(appendText(nil, "text"))
-	f.Add(encodeSnapshotHead(&raft.SnapshotMeta{Index: 9, Term: 2, ConfigurationIndex: 3, Size: 1000, Configuration: alone(&Config{Node: "n1", Advertise: "10.0.0.1:7001"})}))
+	f.Add(encodeSnapshotHead(&raft.SnapshotMeta{Index: 9, Term: 2, ConfigurationIndex: 3, Size: 1000, Configuration: singleNodeConfiguration(&Config{Node: "n1", Advertise: "10.0.0.1:7001"})}))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		if cmds, err := decodeProposal(b); err == nil && (len(cmds) == 0 || len(cmds) > callCommandsMax) {
 			t.Fatalf("%d commands", len(cmds))
@@ -240,20 +240,20 @@ func TestStatusesSurviveTheWire(t *testing.T) {
 }
 
 func TestJoinSaysNoEffectOnlyWhenItHoldsForAll(t *testing.T) {
-	ok := answer{results: []ledger.Result{{}}}
-	none, unknown := answer{err: outcome(errNotLeaderForTest())}, answer{err: ErrUnknownOutcome}
+	ok := proposalResult{results: []ledger.Result{{}}}
+	none, unknown := proposalResult{err: classifyRaftError(errNotLeaderForTest())}, proposalResult{err: ErrUnknownOutcome}
 	for _, c := range []struct {
-		parts []answer
+		parts []proposalResult
 		want  error
 	}{
-		{[]answer{ok, ok}, nil},
-		{[]answer{none, none}, ErrNoLeader},
-		{[]answer{ok, none}, ErrUnknownOutcome},
-		{[]answer{none, unknown}, ErrUnknownOutcome},
-		{[]answer{unknown, none}, ErrUnknownOutcome},
+		{[]proposalResult{ok, ok}, nil},
+		{[]proposalResult{none, none}, ErrNoLeader},
+		{[]proposalResult{ok, none}, ErrUnknownOutcome},
+		{[]proposalResult{none, unknown}, ErrUnknownOutcome},
+		{[]proposalResult{unknown, none}, ErrUnknownOutcome},
 	} {
-		a := join(c.parts)
-		if !errors.Is(a.err, c.want) || errors.Is(c.want, ErrUnknownOutcome) && retriable(a.err) {
+		a := mergeResults(c.parts)
+		if !errors.Is(a.err, c.want) || errors.Is(c.want, ErrUnknownOutcome) && isRetriable(a.err) {
 			t.Errorf("%v joined to %v, want %v", c.parts, a.err, c.want)
 		}
 	}

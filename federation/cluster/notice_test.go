@@ -32,23 +32,23 @@ func TestFollowersApplyWithoutTheCommitTimer(t *testing.T) {
 }
 
 func TestNoticeNamesAnEntryThatTheFollowerHasStored(t *testing.T) {
-	var p progress
+	var p followerProgress
 	request := &raft.AppendEntriesRequest{RPCHeader: raft.RPCHeader{ID: []byte("n1")}, Term: 4, PrevLogEntry: 7, LeaderCommitIndex: 7, Entries: make([]*raft.Log, 2)}
-	p.sent(request)
-	if n := p.notice(entryID{8, 3}); n != nil {
+	p.recordSent(request)
+	if n := p.nextNotice(entryID{8, 3}); n != nil {
 		t.Fatalf("before the acknowledgement: %+v", n)
 	}
-	p.acknowledged(request)
+	p.recordAck(request)
 	for _, e := range []entryID{{7, 3}, {10, 4}} { // told by raft; not stored
-		if n := p.notice(e); n != nil {
+		if n := p.nextNotice(e); n != nil {
 			t.Fatalf("about %v: %+v", e, n)
 		}
 	}
-	n := p.notice(entryID{8, 3})
+	n := p.nextNotice(entryID{8, 3})
 	if n == nil || string(n.ID) != "n1" || n.Term != 4 || n.PrevLogEntry != 8 || n.PrevLogTerm != 3 || n.LeaderCommitIndex != 8 || len(n.Entries) > 0 {
 		t.Fatalf("notice %+v", n)
 	}
-	if n := p.notice(entryID{8, 3}); n != nil {
+	if n := p.nextNotice(entryID{8, 3}); n != nil {
 		t.Fatalf("a second notice: %+v", n)
 	}
 }

@@ -6,25 +6,25 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// pipelining is raft's transport with pipelines that end at the first failed answer.
+// failFastTransport is raft's transport with pipelines that end at the first failed answer.
 //
 // Raft 1.8.0 stops reading a pipeline's answers after such a one, and closes the pipeline only once its sender returns.
 // A sender with further requests under way waits for that reader for ever: the follower gets no more entries, and raft cannot stop.
-type pipelining struct {
+type failFastTransport struct {
 	*raft.NetworkTransport
-	notices *notices
+	notices *commitNotifier
 }
 
 // AppendEntriesPipeline implements raft.Transport.
-func (t pipelining) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAddress) (raft.AppendPipeline, error) {
+func (t failFastTransport) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAddress) (raft.AppendPipeline, error) {
 	inner, err := t.NetworkTransport.AppendEntriesPipeline(id, target)
 	if err != nil {
 		return nil, err
 	}
-	p := &pipeline{AppendPipeline: inner, answers: make(chan raft.AppendFuture), closed: make(chan struct{}), stored: make(chan struct{}, 1)}
-	p.passing.Go(p.pass)
+	p := &pipeline{AppendPipeline: inner, responses: make(chan raft.AppendFuture), closed: make(chan struct{}), stored: make(chan struct{}, 1)}
+	p.relaying.Go(p.relayResponses)
 	t.notices.sending.Go(func() { // Close does not wait for it: a silent follower would hold it up
-		t.notices.serve(p, func(r *raft.AppendEntriesRequest) {
+		t.notices.notifyFollower(p, func(r *raft.AppendEntriesRequest) {
 			_ = t.AppendEntries(id, target, r, new(raft.AppendEntriesResponse)) // raft's own messages make up for it
 		})
 	})
@@ -33,34 +33,34 @@ func (t pipelining) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAd
 
 type pipeline struct {
 	raft.AppendPipeline
-	answers chan raft.AppendFuture
-	closed  chan struct{}
-	once    sync.Once
-	passing sync.WaitGroup
+	responses chan raft.AppendFuture
+	closed    chan struct{}
+	once      sync.Once
+	relaying  sync.WaitGroup
 
-	progress progress
+	progress followerProgress
 	stored   chan struct{} // the follower has stored more entries
 }
 
 // AppendEntries implements raft.AppendPipeline.
 func (p *pipeline) AppendEntries(r *raft.AppendEntriesRequest, answer *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
-	p.progress.sent(r)
+	p.progress.recordSent(r)
 	return p.AppendPipeline.AppendEntries(r, answer)
 }
 
-func (p *pipeline) pass() {
+func (p *pipeline) relayResponses() {
 	for good := true; good; {
 		select {
 		case answer := <-p.AppendPipeline.Consumer():
 			good = answer.Response().Success
-			if good && p.progress.acknowledged(answer.Request()) {
+			if good && p.progress.recordAck(answer.Request()) {
 				select {
 				case p.stored <- struct{}{}:
 				default:
 				}
 			}
 			select {
-			case p.answers <- answer:
+			case p.responses <- answer:
 			case <-p.closed:
 				return
 			}
@@ -72,11 +72,11 @@ func (p *pipeline) pass() {
 }
 
 // Consumer implements raft.AppendPipeline.
-func (p *pipeline) Consumer() <-chan raft.AppendFuture { return p.answers }
+func (p *pipeline) Consumer() <-chan raft.AppendFuture { return p.responses }
 
 // Close implements raft.AppendPipeline.
 func (p *pipeline) Close() error {
 	p.once.Do(func() { close(p.closed) })
-	p.passing.Wait()
+	p.relaying.Wait()
 	return p.AppendPipeline.Close()
 }

@@ -13,20 +13,20 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// call is one Propose on its way.
-type call struct {
-	cmds  []ledger.Command
-	bytes int
-	local bool        // came from another node: never forwarded again
-	done  chan answer // buffered
+// proposal is one Propose on its way.
+type proposal struct {
+	cmds      []ledger.Command
+	bytes     int
+	forwarded bool                // came from another node: never forwarded again
+	done      chan proposalResult // buffered
 }
 
-type answer struct {
+type proposalResult struct {
 	results []ledger.Result
 	err     error
 }
 
-func retriable(err error) bool { return errors.Is(err, ErrNoLeader) }
+func isRetriable(err error) bool { return errors.Is(err, ErrNoLeader) }
 
 // Propose has the commands committed by the site, in order, and returns one result per
 // command once this site's leader has applied them. It may be called on any node.
@@ -40,25 +40,25 @@ func (c *Cluster) Propose(ctx context.Context, cmds ...ledger.Command) ([]ledger
 	if len(cmds) == 0 {
 		return nil, nil
 	}
-	stamped := stamp(cmds)
-	size, err := c.admissible(stamped)
+	stamped := stampCommands(cmds)
+	size, err := c.validateCommands(stamped)
 	if err != nil {
 		return nil, err
 	}
 	var results []ledger.Result
-	err = c.settled(ctx, func(string) error {
-		results, err = c.enqueue(ctx, &call{cmds: stamped, bytes: size, done: make(chan answer, 1)})
+	err = c.retryWithLeader(ctx, func(string) error {
+		results, err = c.enqueue(ctx, &proposal{cmds: stamped, bytes: size, done: make(chan proposalResult, 1)})
 		return err
 	})
-	c.counters.proposed(len(stamped), err)
+	c.counters.recordProposal(len(stamped), err)
 	if err != nil {
 		return nil, err
 	}
 	return results, nil
 }
 
-// stamp copies the commands and fills in what the proposer owes them.
-func stamp(cmds []ledger.Command) []ledger.Command {
+// stampCommands copies the commands and fills in what the proposer owes them.
+func stampCommands(cmds []ledger.Command) []ledger.Command {
 	stamped := append([]ledger.Command(nil), cmds...)
 	now := time.Now().UTC()
 	for i := range stamped {
@@ -74,8 +74,8 @@ func stamp(cmds []ledger.Command) []ledger.Command {
 	return stamped
 }
 
-// admissible refuses, before anyone else sees it, what would stop or burden the replicas.
-func (c *Cluster) admissible(cmds []ledger.Command) (bytes int, err error) {
+// validateCommands refuses, before anyone else sees it, what would stop or burden the replicas.
+func (c *Cluster) validateCommands(cmds []ledger.Command) (bytes int, err error) {
 	if len(cmds) > callCommandsMax {
 		return 0, fmt.Errorf("proposing %d commands in one call, at most %d: %w", len(cmds), callCommandsMax, ledger.ErrInvalid)
 	}
@@ -98,10 +98,10 @@ func (c *Cluster) admissible(cmds []ledger.Command) (bytes int, err error) {
 }
 
 // enqueue hands a call to the proposer and waits for its answer.
-func (c *Cluster) enqueue(ctx context.Context, p *call) ([]ledger.Result, error) {
+func (c *Cluster) enqueue(ctx context.Context, p *proposal) ([]ledger.Result, error) {
 	select {
 	case c.calls <- p:
-	case <-c.leaving:
+	case <-c.stopping:
 		return nil, ErrClosed
 	case <-ctx.Done():
 		return nil, fmt.Errorf("proposing: %w", context.Cause(ctx)) // nobody has seen it
@@ -115,108 +115,108 @@ func (c *Cluster) enqueue(ctx context.Context, p *call) ([]ledger.Result, error)
 }
 
 // proposeLoop gathers the calls that wait and hands them on, a group at a time. While
-// groupsInFlight groups are on their way callers wait, and so the next group grows:
+// maxBatchesInFlight groups are on their way callers wait, and so the next group grows:
 // batches are as large as the load makes them and nobody lingers.
 func (c *Cluster) proposeLoop() {
-	defer close(c.gathered)
-	slots := make(chan struct{}, groupsInFlight)
-	var carry *call // received, but did not fit the last group
+	defer close(c.proposerDone)
+	slots := make(chan struct{}, maxBatchesInFlight)
+	var carry *proposal // received, but did not fit the last group
 	for {
 		select {
 		case slots <- struct{}{}:
-		case <-c.leaving:
-			refuse(carry)
+		case <-c.stopping:
+			failClosed(carry)
 			return
 		}
 		first := carry
 		if first == nil {
 			select {
 			case first = <-c.calls:
-			case <-c.leaving:
+			case <-c.stopping:
 				return
 			}
 		}
-		var group []*call
-		group, carry = c.gather(first)
-		c.dispatch(group, func() { <-slots })
+		var batch []*proposal
+		batch, carry = c.gatherBatch(first)
+		c.dispatch(batch, func() { <-slots })
 	}
 }
 
-func refuse(p *call) {
+func failClosed(p *proposal) {
 	if p != nil {
-		p.done <- answer{err: ErrClosed}
+		p.done <- proposalResult{err: ErrClosed}
 	}
 }
 
-// gather adds the calls that are waiting now, up to what one entry takes.
-func (c *Cluster) gather(first *call) (group []*call, carry *call) {
-	group = []*call{first}
+// gatherBatch adds the calls that are waiting now, up to what one entry takes.
+func (c *Cluster) gatherBatch(first *proposal) (batch []*proposal, carry *proposal) {
+	batch = []*proposal{first}
 	count, size := len(first.cmds), first.bytes
 	for count < fsm.EntryCommandsMax && size < fsm.EntryBytesTarget {
 		select {
 		case p := <-c.calls:
 			if count+len(p.cmds) > fsm.EntryCommandsMax || size+p.bytes > fsm.EntryBytesTarget {
-				return group, p
+				return batch, p
 			}
-			group = append(group, p)
+			batch = append(batch, p)
 			count += len(p.cmds)
 			size += p.bytes
 		default:
-			return group, nil
+			return batch, nil
 		}
 	}
-	return group, nil
+	return batch, nil
 }
 
 // dispatch hands a group to raft, or to the leader, and returns while it is on its way.
 // Only this function, in the proposer's goroutine, hands entries to raft: commands of
 // one call stay in order.
-func (c *Cluster) dispatch(group []*call, free func()) {
+func (c *Cluster) dispatch(batch []*proposal, free func()) {
 	c.inFlight.Add(1)
 	r := c.raft.Load()
 	if r.State() == raft.Leader {
-		group = c.sift(group)
-		futures := c.submit(r, group)
+		batch = c.rejectIfNoSpace(batch)
+		futures := c.submit(r, batch)
 		go func() {
 			defer c.inFlight.Done()
 			defer free()
-			c.collect(group, futures)
+			c.deliverResults(batch, futures)
 		}()
 		return
 	}
 	go func() {
 		defer c.inFlight.Done()
 		defer free()
-		c.forwardGroup(group)
+		c.forwardBatch(batch)
 	}()
 }
 
-// sift answers the calls that the disk has no room for.
-func (c *Cluster) sift(group []*call) []*call {
-	kept := group[:0:0]
-	for _, p := range group {
-		if c.roomFor(p.cmds) {
+// rejectIfNoSpace answers the calls that the disk has no room for.
+func (c *Cluster) rejectIfNoSpace(batch []*proposal) []*proposal {
+	kept := batch[:0:0]
+	for _, p := range batch {
+		if c.hasSpaceFor(p.cmds) {
 			kept = append(kept, p)
 		} else {
-			p.done <- answer{err: fmt.Errorf("proposing: %w", ErrLowSpace)}
+			p.done <- proposalResult{err: fmt.Errorf("proposing: %w", ErrLowSpace)}
 		}
 	}
 	return kept
 }
 
 // submit encodes the group's commands as entries and hands them to raft.
-func (c *Cluster) submit(r *raft.Raft, group []*call) []entryFuture {
+func (c *Cluster) submit(r *raft.Raft, batch []*proposal) []entryFuture {
 	var cmds []ledger.Command
-	for _, p := range group {
+	for _, p := range batch {
 		cmds = append(cmds, p.cmds...)
 	}
 	var futures []entryFuture
 	for len(cmds) > 0 {
-		n := entryLen(cmds)
+		n := commandsInNextEntry(cmds)
 		data, err := fsm.EncodeEntry(cmds[:n])
 		e := entryFuture{commands: n, err: err}
 		if err == nil {
-			e.future = r.Apply(data, enqueueWait)
+			e.future = r.Apply(data, enqueueTimeout)
 			c.counters.entries.Add(1)
 			c.counters.bytes.Add(uint64(len(data)))
 		}
@@ -226,8 +226,8 @@ func (c *Cluster) submit(r *raft.Raft, group []*call) []entryFuture {
 	return futures
 }
 
-// entryLen is how many of cmds, at least one, go into the next entry.
-func entryLen(cmds []ledger.Command) int {
+// commandsInNextEntry is how many of cmds, at least one, go into the next entry.
+func commandsInNextEntry(cmds []ledger.Command) int {
 	n, size := 0, 0
 	for n < len(cmds) && n < fsm.EntryCommandsMax {
 		size += fsm.EncodedLen(&cmds[n])
@@ -246,21 +246,21 @@ type entryFuture struct {
 	err      error
 }
 
-// collect waits for the entries of a group and answers its calls.
-func (c *Cluster) collect(group []*call, futures []entryFuture) {
-	var all []answer // one per command
+// deliverResults waits for the entries of a group and answers its calls.
+func (c *Cluster) deliverResults(batch []*proposal, futures []entryFuture) {
+	var all []proposalResult // one per command
 	for _, e := range futures {
 		results, err := c.entryResults(e)
 		for i := range e.commands {
 			if err != nil {
-				all = append(all, answer{err: err})
+				all = append(all, proposalResult{err: err})
 			} else {
-				all = append(all, answer{results: results[i : i+1]})
+				all = append(all, proposalResult{results: results[i : i+1]})
 			}
 		}
 	}
-	for _, p := range group {
-		p.done <- join(all[:len(p.cmds)])
+	for _, p := range batch {
+		p.done <- mergeResults(all[:len(p.cmds)])
 		all = all[len(p.cmds):]
 	}
 }
@@ -270,7 +270,7 @@ func (c *Cluster) entryResults(e entryFuture) ([]ledger.Result, error) {
 		return nil, fmt.Errorf("proposing: %w: %w", ledger.ErrInvalid, e.err)
 	}
 	if err := c.await(context.Background(), e.future); err != nil {
-		return nil, outcome(err)
+		return nil, classifyRaftError(err)
 	}
 	switch r := e.future.Response().(type) {
 	case []ledger.Result:
@@ -285,9 +285,9 @@ func (c *Cluster) entryResults(e entryFuture) ([]ledger.Result, error) {
 	}
 }
 
-// join makes one answer of a call's commands, which may have travelled in several
+// mergeResults makes one answer of a call's commands, which may have travelled in several
 // entries: "no effect" is only said when it holds for all of them.
-func join(parts []answer) answer {
+func mergeResults(parts []proposalResult) proposalResult {
 	var results []ledger.Result
 	var failed error
 	unknown := false
@@ -303,13 +303,13 @@ func join(parts []answer) answer {
 	}
 	switch {
 	case failed == nil:
-		return answer{results: results}
+		return proposalResult{results: results}
 	case !unknown && len(results) > 0:
-		return answer{err: fmt.Errorf("%w: a part was applied: %w", ErrUnknownOutcome, withoutRetry(failed))}
+		return proposalResult{err: fmt.Errorf("%w: a part was applied: %w", ErrUnknownOutcome, withoutRetry(failed))}
 	case unknown && !errors.Is(failed, ErrUnknownOutcome):
-		return answer{err: fmt.Errorf("%w: %w", ErrUnknownOutcome, withoutRetry(failed))}
+		return proposalResult{err: fmt.Errorf("%w: %w", ErrUnknownOutcome, withoutRetry(failed))}
 	default:
-		return answer{err: failed}
+		return proposalResult{err: failed}
 	}
 }
 

@@ -33,12 +33,12 @@ func (c *Cluster) Read(ctx context.Context, level Level, fn func(tx *bbolt.Tx) e
 // Catchup returns when this node's state contains everything that had been acknowledged
 // anywhere in the site before the call.
 func (c *Cluster) Catchup(ctx context.Context) error {
-	return c.settled(ctx, func(string) error {
-		index, err := c.askReader(ctx, false)
+	return c.retryWithLeader(ctx, func(string) error {
+		index, err := c.requestReadIndex(ctx, false)
 		if err != nil {
 			return err
 		}
-		waiting, cancel := context.WithTimeout(ctx, roundWait)
+		waiting, cancel := context.WithTimeout(ctx, readRoundTimeout)
 		defer cancel()
 		err = c.cfg.FSM.WaitApplied(waiting, index)
 		if err != nil && waiting.Err() != nil && ctx.Err() == nil {
@@ -48,23 +48,23 @@ func (c *Cluster) Catchup(ctx context.Context) error {
 	})
 }
 
-// readCall is one wait for a read index.
-type readCall struct {
-	local bool // came from another node: never forwarded again
-	done  chan readAnswer
+// readRequest is one wait for a read index.
+type readRequest struct {
+	forwarded bool // came from another node: never forwarded again
+	done      chan readResult
 }
 
-type readAnswer struct {
+type readResult struct {
 	index uint64
 	err   error
 }
 
-// askReader hands a read to the reader and waits for the index it must see.
-func (c *Cluster) askReader(ctx context.Context, local bool) (uint64, error) {
-	p := &readCall{local: local, done: make(chan readAnswer, 1)}
+// requestReadIndex hands a read to the reader and waits for the index it must see.
+func (c *Cluster) requestReadIndex(ctx context.Context, local bool) (uint64, error) {
+	p := &readRequest{forwarded: local, done: make(chan readResult, 1)}
 	select {
 	case c.reads <- p:
-	case <-c.leaving:
+	case <-c.stopping:
 		return 0, ErrClosed
 	case <-ctx.Done():
 		return 0, context.Cause(ctx)
@@ -79,68 +79,68 @@ func (c *Cluster) askReader(ctx context.Context, local bool) (uint64, error) {
 
 // readLoop answers all reads that wait with one round, which begins after they came.
 func (c *Cluster) readLoop() {
-	var confirmed uint64 // the term in which this node has committed an entry as leader
+	var confirmedTerm uint64 // the term in which this node has committed an entry as leader
 	for {
-		var group []*readCall
+		var batch []*readRequest
 		select {
 		case p := <-c.reads:
-			group = append(group, p)
-		case <-c.leaving:
+			batch = append(batch, p)
+		case <-c.stopping:
 			return
 		}
-		for waiting := true; waiting && len(group) < callCommandsMax; {
+		for waiting := true; waiting && len(batch) < callCommandsMax; {
 			select {
 			case p := <-c.reads:
-				group = append(group, p)
+				batch = append(batch, p)
 			default:
 				waiting = false
 			}
 		}
 		c.counters.rounds.Add(1)
-		c.readRound(group, &confirmed)
+		c.readRound(batch, &confirmedTerm)
 	}
 }
 
-func (c *Cluster) readRound(group []*readCall, confirmed *uint64) {
-	ctx, cancel := context.WithTimeout(context.Background(), roundWait)
+func (c *Cluster) readRound(batch []*readRequest, confirmedTerm *uint64) {
+	ctx, cancel := context.WithTimeout(context.Background(), readRoundTimeout)
 	defer cancel()
 	r := c.raft.Load()
-	var here, there readAnswer // for reads of other nodes, of our own
+	var forForwarded, forLocal readResult // for reads of other nodes, of our own
 	if r.State() == raft.Leader {
-		here.index, here.err = c.readIndex(ctx, r, confirmed)
-		there = here
+		forForwarded.index, forForwarded.err = c.readIndex(ctx, r, confirmedTerm)
+		forLocal = forForwarded
 	} else {
-		here.err = fmt.Errorf("%w: this node is not it", ErrNoLeader)
-		there = here
-		if leader, ok := c.Leader(); ok && anyOwn(group) {
-			there.index, there.err = c.remoteIndex(ctx, leader)
+		forForwarded.err = fmt.Errorf("%w: this node is not it", ErrNoLeader)
+		forLocal = forForwarded
+		if leader, ok := c.Leader(); ok && hasLocalRead(batch) {
+			forLocal.index, forLocal.err = c.leaderReadIndex(ctx, leader)
 		}
 	}
-	for _, p := range group {
-		if p.local {
-			p.done <- here
+	for _, p := range batch {
+		if p.forwarded {
+			p.done <- forForwarded
 		} else {
-			p.done <- there
+			p.done <- forLocal
 		}
 	}
 }
 
-func anyOwn(group []*readCall) bool {
-	for _, p := range group {
-		if !p.local {
+func hasLocalRead(batch []*readRequest) bool {
+	for _, p := range batch {
+		if !p.forwarded {
 			return true
 		}
 	}
 	return false
 }
 
-// remoteIndex asks the leader. A read can always be tried again, so every failure is "no leader".
-func (c *Cluster) remoteIndex(ctx context.Context, leader string) (uint64, error) {
-	reply, err := c.askLeader(ctx, leader, opReadIndex, nil)
+// leaderReadIndex asks the leader. A read can always be tried again, so every failure is "no leader".
+func (c *Cluster) leaderReadIndex(ctx context.Context, leader string) (uint64, error) {
+	reply, err := c.callLeader(ctx, leader, opReadIndex, nil)
 	if err == nil {
-		cur := cursor{b: reply}
+		cur := payloadReader{b: reply}
 		index := cur.u64()
-		if err = cur.end(); err == nil {
+		if err = cur.finish(); err == nil {
 			return index, nil
 		}
 	}
@@ -151,18 +151,18 @@ func (c *Cluster) remoteIndex(ctx context.Context, leader string) (uint64, error
 // acknowledged before the call (Raft dissertation §6.4): the leader has committed an
 // entry of its own term, notes its commit index, and a quorum confirms that it still
 // leads in the same term.
-func (c *Cluster) readIndex(ctx context.Context, r *raft.Raft, confirmed *uint64) (uint64, error) {
+func (c *Cluster) readIndex(ctx context.Context, r *raft.Raft, confirmedTerm *uint64) (uint64, error) {
 	term := r.CurrentTerm()
-	if *confirmed != term {
+	if *confirmedTerm != term {
 		// Before an entry of its own term is committed a new leader may not know yet what
 		// its predecessor had acknowledged.
-		if err := c.await(ctx, r.Barrier(enqueueWait)); err != nil {
+		if err := c.await(ctx, r.Barrier(enqueueTimeout)); err != nil {
 			return 0, fmt.Errorf("%w: %w", ErrNoLeader, err)
 		}
 		if r.CurrentTerm() != term || r.State() != raft.Leader {
 			return 0, fmt.Errorf("%w: leadership has just changed", ErrNoLeader)
 		}
-		*confirmed = term
+		*confirmedTerm = term
 	}
 	commit := r.CommitIndex()
 	if err := c.await(ctx, r.VerifyLeader()); err != nil {

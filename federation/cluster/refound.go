@@ -23,7 +23,7 @@ import (
 // The node must not run. The commands come stamped, and a refused one is an error. Called
 // again after a crash it goes on.
 func Refound(cfg Config, commands ...ledger.Command) (err error) {
-	cfg.Layer = nobody{}
+	cfg.Layer = nullLayer{}
 	if cfg, err = cfg.withDefaults(); err != nil {
 		return err
 	}
@@ -53,13 +53,13 @@ func (s *storage) refound(cfg *Config, commands []ledger.Command) error {
 	if err != nil {
 		return err
 	}
-	if err := carryOut(cfg.FSM, &raft.Log{Index: index, Term: term, Type: raft.LogCommand, Data: data}, true); err != nil {
+	if err := applyEntry(cfg.FSM, &raft.Log{Index: index, Term: term, Type: raft.LogCommand, Data: data}, true); err != nil {
 		return err
 	}
 	if err := s.logs.SetUint64([]byte(keyTerm), term); err != nil {
 		return err
 	}
-	if err := s.snapshotAlone(cfg, index, term); err != nil {
+	if err := s.writeSingleNodeSnapshot(cfg, index, term); err != nil {
 		return err
 	}
 	if last == 0 {
@@ -73,7 +73,7 @@ func (s *storage) refound(cfg *Config, commands []ledger.Command) error {
 
 // applyLog brings the state up to the end of what this node has, committed or not: nobody else can tell any more.
 func (s *storage) applyLog(cfg *Config) (first, last uint64, err error) {
-	if _, _, err := s.newestSnapshot(cfg); err != nil {
+	if _, _, err := s.loadNewestSnapshot(cfg); err != nil {
 		return 0, 0, err
 	}
 	if first, err = s.logs.FirstIndex(); err == nil {
@@ -94,15 +94,15 @@ func (s *storage) applyLog(cfg *Config) (first, last uint64, err error) {
 		if l.Type != raft.LogCommand && l.Type != raft.LogConfiguration {
 			continue
 		}
-		if err := carryOut(cfg.FSM, &l, false); err != nil {
+		if err := applyEntry(cfg.FSM, &l, false); err != nil {
 			return 0, 0, err
 		}
 	}
 	return first, last, nil
 }
 
-// carryOut applies one entry. What a table refused in the site's past it refuses again; only for new commands that is an error.
-func carryOut(f *fsm.FSM, l *raft.Log, strict bool) error {
+// applyEntry applies one entry. What a table refused in the site's past it refuses again; only for new commands that is an error.
+func applyEntry(f *fsm.FSM, l *raft.Log, strict bool) error {
 	switch r := f.Apply(l).(type) {
 	case error:
 		return fmt.Errorf("applying entry %d: %w", l.Index, r)
@@ -116,12 +116,12 @@ func carryOut(f *fsm.FSM, l *raft.Log, strict bool) error {
 	return nil
 }
 
-// snapshotAlone writes the present state with a configuration that knows this node only.
-func (s *storage) snapshotAlone(cfg *Config, index, term uint64) error {
-	return s.snapshotWith(cfg, alone(cfg), index, term)
+// writeSingleNodeSnapshot writes the present state with a configuration that knows this node only.
+func (s *storage) writeSingleNodeSnapshot(cfg *Config, index, term uint64) error {
+	return s.writeSnapshot(cfg, singleNodeConfiguration(cfg), index, term)
 }
 
-func (s *storage) snapshotWith(cfg *Config, conf raft.Configuration, index, term uint64) error {
+func (s *storage) writeSnapshot(cfg *Config, conf raft.Configuration, index, term uint64) error {
 	snapshot, err := cfg.FSM.Snapshot()
 	if err != nil {
 		return err
@@ -135,11 +135,11 @@ func (s *storage) snapshotWith(cfg *Config, conf raft.Configuration, index, term
 	return snapshot.Persist(sink)
 }
 
-// nobody is the stream layer of a node that reaches nobody and is not reached.
-type nobody struct{}
+// nullLayer is the stream layer of a node that reaches nobody and is not reached.
+type nullLayer struct{}
 
-func (nobody) Accept() (net.Conn, error) { return nil, net.ErrClosed }
+func (nullLayer) Accept() (net.Conn, error) { return nil, net.ErrClosed }
 
-func (nobody) Dial(raft.ServerAddress, time.Duration) (net.Conn, error) { return nil, net.ErrClosed }
-func (nobody) Close() error                                             { return nil }
-func (nobody) Addr() net.Addr                                           { return nodeAddr("") }
+func (nullLayer) Dial(raft.ServerAddress, time.Duration) (net.Conn, error) { return nil, net.ErrClosed }
+func (nullLayer) Close() error                                             { return nil }
+func (nullLayer) Addr() net.Addr                                           { return nodeAddr("") }

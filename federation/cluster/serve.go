@@ -28,7 +28,7 @@ func (c *Cluster) ServeForward(ctx context.Context, conn net.Conn) error {
 	c.serving.Go(func() {
 		defer cancel()
 		select {
-		case <-c.leaving:
+		case <-c.stopping:
 		case <-ctx.Done():
 		}
 	})
@@ -47,7 +47,7 @@ func (c *Cluster) enterServing() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	select {
-	case <-c.leaving:
+	case <-c.stopping:
 		return false
 	default:
 		c.serving.Add(1)
@@ -58,7 +58,7 @@ func (c *Cluster) enterServing() bool {
 // serve makes exchanges until the stream ends.
 func (c *Cluster) serve(ctx context.Context, conn net.Conn) error {
 	for {
-		if err := conn.SetDeadline(time.Now().Add(requestWait)); err != nil {
+		if err := conn.SetDeadline(time.Now().Add(requestTimeout)); err != nil {
 			return err
 		}
 		if ctx.Err() != nil { // the deadline just set may have replaced the one that ends us
@@ -68,14 +68,14 @@ func (c *Cluster) serve(ctx context.Context, conn net.Conn) error {
 		if err != nil {
 			return err
 		}
-		if err := conn.SetDeadline(time.Now().Add(2 * forwardWait)); err != nil {
+		if err := conn.SetDeadline(time.Now().Add(2 * forwardTimeout)); err != nil {
 			return err
 		}
 		c.counters.served.Add(1)
 		if operation(code) == opSnapshot && len(payload) == 0 {
 			return c.sendSnapshot(ctx, conn)
 		}
-		reply, err := c.answer(ctx, operation(code), payload)
+		reply, err := c.handleRequest(ctx, operation(code), payload)
 		s := statusOK
 		if err != nil {
 			s, reply = errorStatus(err)
@@ -89,37 +89,37 @@ func (c *Cluster) serve(ctx context.Context, conn net.Conn) error {
 	}
 }
 
-// answer carries out one request. Nothing is forwarded again from here.
-func (c *Cluster) answer(ctx context.Context, op operation, payload []byte) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, forwardWait)
+// handleRequest carries out one request. Nothing is forwarded again from here.
+func (c *Cluster) handleRequest(ctx context.Context, op operation, payload []byte) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, forwardTimeout)
 	defer cancel()
-	if _, err := c.running(ctx); err != nil {
+	if _, err := c.waitForRaft(ctx); err != nil {
 		return nil, err
 	}
-	cur := cursor{b: payload}
+	cur := payloadReader{b: payload}
 	switch op {
 	case opPropose:
-		return c.answerProposal(ctx, payload)
+		return c.handleProposal(ctx, payload)
 	case opReadIndex:
-		if err := cur.end(); err != nil {
+		if err := cur.finish(); err != nil {
 			return nil, err
 		}
-		index, err := c.askReader(ctx, true)
+		index, err := c.requestReadIndex(ctx, true)
 		return binary.BigEndian.AppendUint64(nil, index), err
 	case opAddVoter:
 		node, address := cur.text(), cur.text()
-		if err := cur.end(); err != nil {
+		if err := cur.finish(); err != nil {
 			return nil, err
 		}
-		return nil, c.addVoterHere(ctx, node, address)
+		return nil, c.addVoterAsLeader(ctx, node, address)
 	case opRemove:
 		node := cur.text()
-		if err := cur.end(); err != nil {
+		if err := cur.finish(); err != nil {
 			return nil, err
 		}
-		return nil, c.removeHere(ctx, node)
+		return nil, c.removeAsLeader(ctx, node)
 	case opServers:
-		if err := cur.end(); err != nil {
+		if err := cur.finish(); err != nil {
 			return nil, err
 		}
 		if !c.IsLeader() {
@@ -128,24 +128,24 @@ func (c *Cluster) answer(ctx context.Context, op operation, payload []byte) ([]b
 		return encodeServers(c.Servers()), nil
 	case opProgress:
 		index, _ := c.cfg.FSM.Applied()
-		return binary.BigEndian.AppendUint64(nil, index), cur.end()
+		return binary.BigEndian.AppendUint64(nil, index), cur.finish()
 	case opSum:
-		return c.ownSum(), cur.end()
+		return c.encodeLastDigest(), cur.finish()
 	default:
 		return nil, fmt.Errorf("%w: unknown operation %d", errProtocol, op)
 	}
 }
 
-func (c *Cluster) answerProposal(ctx context.Context, payload []byte) ([]byte, error) {
+func (c *Cluster) handleProposal(ctx context.Context, payload []byte) ([]byte, error) {
 	cmds, err := decodeProposal(payload)
 	if err != nil {
 		return nil, err
 	}
-	size, err := c.admissible(cmds)
+	size, err := c.validateCommands(cmds)
 	if err != nil {
 		return nil, err
 	}
-	results, err := c.enqueue(ctx, &call{cmds: cmds, bytes: size, local: true, done: make(chan answer, 1)})
+	results, err := c.enqueue(ctx, &proposal{cmds: cmds, bytes: size, forwarded: true, done: make(chan proposalResult, 1)})
 	if err != nil {
 		return nil, err
 	}

@@ -290,7 +290,7 @@ func TestTrailingFor(t *testing.T) {
 		{64 << 20, 1000, 1000 * 33 << 10, 1024}, // a little more: the next power below
 		{1, 1000, 1000, trailingMin},
 	} {
-		if got := trailingFor(c.wanted, c.entries, c.bytes); got != c.want {
+		if got := trailingEntries(c.wanted, c.entries, c.bytes); got != c.want {
 			t.Errorf("trailingFor(%d, %d, %d) = %d, want %d", c.wanted, c.entries, c.bytes, got, c.want)
 		}
 	}

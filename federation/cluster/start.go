@@ -55,13 +55,13 @@ func openFiles(cfg *Config, log *logAdapter) (_ *storage, err error) {
 			err = errors.Join(err, release())
 		}
 	}()
-	if _, err := settleReserve(cfg); err != nil { // opening the log needs room itself
+	if _, err := updateReserve(cfg); err != nil { // opening the log needs room itself
 		cfg.Logger.Warn("the free disk space is unknown", "error", err)
 	}
-	if err := removeLeftovers(filepath.Join(cfg.Dir, "snapshots")); err != nil {
+	if err := removeUnfinishedSnapshots(filepath.Join(cfg.Dir, "snapshots")); err != nil {
 		return nil, err
 	}
-	snaps, err := raft.NewFileSnapshotStoreWithLogger(cfg.Dir, snapshotsKept, log.hclog())
+	snaps, err := raft.NewFileSnapshotStoreWithLogger(cfg.Dir, retainedSnapshots, log.hclog())
 	if err != nil {
 		return nil, fmt.Errorf("opening the snapshots in %s: %w", cfg.Dir, err)
 	}
@@ -76,8 +76,8 @@ func openFiles(cfg *Config, log *logAdapter) (_ *storage, err error) {
 	return s, nil
 }
 
-// removeLeftovers deletes snapshots that were being written when the process ended.
-func removeLeftovers(dir string) error {
+// removeUnfinishedSnapshots deletes snapshots that were being written when the process ended.
+func removeUnfinishedSnapshots(dir string) error {
 	entries, err := os.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -102,10 +102,10 @@ func (s *storage) reconcile(cfg *Config) error {
 	if LogLost(cfg.Dir) {
 		return ErrLogLost
 	}
-	if err := s.readLog(); err != nil {
+	if err := s.verifyLog(); err != nil {
 		return err
 	}
-	snapIndex, held, err := s.newestSnapshot(cfg)
+	snapIndex, contentIndex, err := s.loadNewestSnapshot(cfg)
 	if err != nil {
 		return err
 	}
@@ -129,7 +129,7 @@ func (s *storage) reconcile(cfg *Config) error {
 	switch {
 	case last > 0 && first > snapIndex+1:
 		return fmt.Errorf("the log in %s begins at entry %d, but the newest readable snapshot ends at %d: %w", s.logs.dir, first, snapIndex, ErrMissing)
-	case applied > max(last, snapIndex, held):
+	case applied > max(last, snapIndex, contentIndex):
 		return fmt.Errorf("the state has applied entry %d, but the log in %s ends at %d: log and state do not belong together: %w", applied, s.logs.dir, max(last, snapIndex), ErrLogDamaged)
 	case applied >= first && applied <= last && applied > 0:
 		var l raft.Log
@@ -143,10 +143,10 @@ func (s *storage) reconcile(cfg *Config) error {
 	return nil
 }
 
-// newestSnapshot finds the newest snapshot that the state already contains, restoring it
+// loadNewestSnapshot finds the newest snapshot that the state already contains, restoring it
 // if need be; one that cannot be restored is moved to quarantine and the next is tried.
 // held is the index the snapshot's content reaches.
-func (s *storage) newestSnapshot(cfg *Config) (index, held uint64, err error) {
+func (s *storage) loadNewestSnapshot(cfg *Config) (index, contentIndex uint64, err error) {
 	for {
 		list, err := s.snaps.List()
 		if err != nil {
@@ -156,9 +156,9 @@ func (s *storage) newestSnapshot(cfg *Config) (index, held uint64, err error) {
 			return 0, 0, nil
 		}
 		newest := list[0]
-		held, err := s.contain(cfg, newest.ID)
+		contentIndex, err := s.restoreIfNeeded(cfg, newest.ID)
 		if err == nil {
-			return newest.Index, held, nil
+			return newest.Index, contentIndex, nil
 		}
 		if !errors.Is(err, errBadSnapshot) {
 			return 0, 0, err
@@ -173,15 +173,15 @@ func (s *storage) newestSnapshot(cfg *Config) (index, held uint64, err error) {
 // errBadSnapshot marks a snapshot whose bytes are wrong, unlike a full disk.
 var errBadSnapshot = errors.New("unusable snapshot")
 
-// contain makes sure that the state contains the snapshot. Its header is read without
+// restoreIfNeeded makes sure that the state contains the snapshot. Its header is read without
 // verifying the rest: the usual start does not read gigabytes.
-func (s *storage) contain(cfg *Config, id string) (held uint64, err error) {
-	held, _, err = snapshotPosition(filepath.Join(cfg.Dir, "snapshots", id, "state.bin"))
+func (s *storage) restoreIfNeeded(cfg *Config, id string) (contentIndex uint64, err error) {
+	contentIndex, _, err = snapshotPosition(filepath.Join(cfg.Dir, "snapshots", id, "state.bin"))
 	if err != nil {
 		return 0, err
 	}
-	if applied, _ := cfg.FSM.Applied(); applied >= held {
-		return held, nil
+	if applied, _ := cfg.FSM.Applied(); applied >= contentIndex {
+		return contentIndex, nil
 	}
 	_, source, err := s.snaps.Open(id) // verifies raft's own checksum
 	if err != nil {
@@ -193,7 +193,7 @@ func (s *storage) contain(cfg *Config, id string) (held uint64, err error) {
 		}
 		return 0, fmt.Errorf("snapshot %s: %w", id, err)
 	}
-	return held, nil
+	return contentIndex, nil
 }
 
 func snapshotPosition(path string) (index, term uint64, err error) {
@@ -273,13 +273,13 @@ func (s *storage) bootstrap(cfg *Config) error {
 	if err := s.logs.SetUint64([]byte(keyTerm), 1); err != nil {
 		return err
 	}
-	return s.logs.StoreLog(&raft.Log{Index: 1, Term: 1, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(alone(cfg))})
+	return s.logs.StoreLog(&raft.Log{Index: 1, Term: 1, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(singleNodeConfiguration(cfg))})
 }
 
 // keyTerm is raft's key of the present term.
 const keyTerm = "CurrentTerm"
 
-// alone is a configuration that knows this node only.
-func alone(cfg *Config) raft.Configuration {
+// singleNodeConfiguration is a configuration that knows this node only.
+func singleNodeConfiguration(cfg *Config) raft.Configuration {
 	return raft.Configuration{Servers: []raft.Server{{Suffrage: raft.Voter, ID: raft.ServerID(cfg.Node), Address: serverAddress(cfg.Node, cfg.Advertise)}}}
 }

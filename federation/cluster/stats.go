@@ -19,17 +19,17 @@ type counters struct {
 	freeBytes, differing                         atomic.Uint64
 }
 
-func (k *counters) proposed(commands int, err error) {
-	k.calls.Add(1)
+func (c *counters) recordProposal(commands int, err error) {
+	c.calls.Add(1)
 	switch {
 	case err == nil:
-		k.commands.Add(uint64(commands))
+		c.commands.Add(uint64(commands))
 	case errors.Is(err, ErrUnknownOutcome):
-		k.unknown.Add(1)
+		c.unknown.Add(1)
 	case errors.Is(err, ErrNoLeader):
-		k.noLeader.Add(1)
+		c.noLeader.Add(1)
 	case errors.Is(err, ErrLowSpace):
-		k.lowSpace.Add(1)
+		c.lowSpace.Add(1)
 	}
 }
 
@@ -89,7 +89,7 @@ func (c *Cluster) Stats() Stats {
 
 // Snapshot takes a snapshot now and shortens the log. Nothing new to hold is no error.
 func (c *Cluster) Snapshot() error {
-	r, err := c.running(context.Background())
+	r, err := c.waitForRaft(context.Background())
 	if err != nil {
 		return err
 	}

@@ -19,11 +19,11 @@ import (
 // ended instead.
 type guardedStore struct {
 	walStore
-	dir     string
-	running atomic.Bool     // raft's goroutines exist: before, errors are simply returned
-	failure func(err error) // records the first failure
-	entries atomic.Uint64   // entries written since Open
-	bytes   atomic.Uint64   // their size
+	dir       string
+	running   atomic.Bool     // raft's goroutines exist: before, errors are simply returned
+	onFailure func(err error) // records the first failure
+	entries   atomic.Uint64   // entries written since Open
+	bytes     atomic.Uint64   // their size
 }
 
 // walStore is what the guard needs of raft-wal; tests put a faulty disk here.
@@ -40,13 +40,13 @@ var (
 	_ raft.MonotonicLogStore = (*guardedStore)(nil)
 )
 
-func (g *guardedStore) blow(step string, err error) error {
+func (g *guardedStore) reportFailure(step string, err error) error {
 	wrapped := &StorageError{Step: step, Dir: g.dir, Err: err}
 	if free, err := durable.FreeSpace(g.dir); err == nil {
 		wrapped.Free = free
 	}
 	if g.running.Load() {
-		g.failure(wrapped)
+		g.onFailure(wrapped)
 	}
 	return wrapped
 }
@@ -65,7 +65,7 @@ func (g *guardedStore) StoreLog(l *raft.Log) error { return g.StoreLogs([]*raft.
 // is then unknown.
 func (g *guardedStore) StoreLogs(logs []*raft.Log) error {
 	if err := g.walStore.StoreLogs(logs); err != nil {
-		return g.blow("writing the log", err)
+		return g.reportFailure("writing the log", err)
 	}
 	size := 0
 	for _, l := range logs {
@@ -80,7 +80,7 @@ func (g *guardedStore) StoreLogs(logs []*raft.Log) error {
 func (g *guardedStore) GetLog(index uint64, l *raft.Log) error {
 	err := g.walStore.GetLog(index, l)
 	if err != nil && !errors.Is(err, raft.ErrLogNotFound) && !errors.Is(err, wal.ErrClosed) {
-		err = g.blow("reading the log", err)
+		err = g.reportFailure("reading the log", err)
 		g.endRaftGoroutine()
 	}
 	return err
@@ -89,7 +89,7 @@ func (g *guardedStore) GetLog(index uint64, l *raft.Log) error {
 // Set stores a vote; raft treats a failure as "not voted".
 func (g *guardedStore) Set(key, value []byte) error {
 	if err := g.walStore.Set(key, value); err != nil {
-		return g.blow("writing the vote", err)
+		return g.reportFailure("writing the vote", err)
 	}
 	return nil
 }
@@ -97,7 +97,7 @@ func (g *guardedStore) Set(key, value []byte) error {
 // SetUint64 stores a term; raft would panic on a failure.
 func (g *guardedStore) SetUint64(key []byte, value uint64) error {
 	if err := g.walStore.SetUint64(key, value); err != nil {
-		err := g.blow("writing the term", err)
+		err := g.reportFailure("writing the term", err)
 		g.endRaftGoroutine()
 		return err
 	}
