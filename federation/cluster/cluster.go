@@ -12,7 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Cluster is this node's part in the site's agreement.
+// Cluster is this node's member of the site's Raft group.
 type Cluster struct {
 	cfg     Config
 	log     *logAdapter
@@ -20,20 +20,20 @@ type Cluster struct {
 	layer   *trackedLayer
 	notices commitNotifier
 
-	calls    chan *proposal    // Propose → proposer; unbuffered: a call not received has had no effect
-	reads    chan *readRequest // Read → reader; unbuffered
+	calls    chan *proposal    // from Propose to proposeLoop; unbuffered, so a call that was not received had no effect
+	reads    chan *readRequest // from Read to readLoop; unbuffered
 	started  chan struct{}     // closed when raft is running
-	stopping chan struct{}     // closed when stopping begins: nothing new is taken
-	stopped  chan struct{}     // closed when raft has ended: nothing is answered any more
+	stopping chan struct{}     // closed when stopping begins; no new calls are accepted
+	stopped  chan struct{}     // closed when raft has stopped; no more futures are resolved
 	failed   chan struct{}     // closed when storage has failed
 
 	raft         atomic.Pointer[raft.Raft]
-	lastDigest   atomic.Pointer[stateDigest] // of the state at the last mark; nil before the first
-	spaceLevel   atomic.Int32                // spaceOK, spaceLow, spaceCritical
-	lowSince     atomic.Int64                // when lowSpace last left spaceOK, ns
+	lastDigest   atomic.Pointer[stateDigest] // state digest at the last mark; nil before the first
+	spaceLevel   atomic.Int32                // spaceOK, spaceLow or spaceCritical
+	lowSince     atomic.Int64                // when spaceLevel last left spaceOK, in Unix nanoseconds
 	counters     counters
-	inFlight     sync.WaitGroup // groups handed to raft or forwarded
-	proposerDone chan struct{}  // closed when the proposer has ended: inFlight only falls from then on
+	inFlight     sync.WaitGroup // batches passed to raft or forwarded
+	proposerDone chan struct{}  // closed when proposeLoop has returned; inFlight then only decreases
 	serving      sync.WaitGroup // ServeForward calls
 
 	mu            sync.Mutex
@@ -52,8 +52,8 @@ const (
 	ended
 )
 
-// Open locks cfg.Dir, opens log and snapshots and makes sure that they belong to the
-// state. It starts nothing. The caller calls Close in any case.
+// Open locks cfg.Dir, opens the log and the snapshots, and checks that they are consistent with the state. It starts no
+// goroutines. The caller must call Close even if it never calls Run.
 func Open(cfg Config) (*Cluster, error) {
 	cfg, err := cfg.withDefaults()
 	if err != nil {
@@ -82,8 +82,8 @@ func Open(cfg Config) (*Cluster, error) {
 	return c, nil
 }
 
-// Bootstrap makes this node the first of a new site. It does nothing when the node has a
-// history, so the first node may call it at every start. It must come before Run.
+// Bootstrap makes this node the first of a new site. It does nothing if the node already has Raft state, so the first
+// node may call it at every start. It must be called before Run.
 func (c *Cluster) Bootstrap() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -106,8 +106,8 @@ func (c *Cluster) fail(err error) {
 	}
 }
 
-// Run starts raft and blocks until ctx ends (nil), Close is called (nil), or this node
-// must not go on (the reason). A cluster runs once.
+// Run starts raft and blocks. It returns nil when ctx ends or Close is called, and an error when this node cannot
+// continue. Run may be called only once.
 func (c *Cluster) Run(ctx context.Context) error {
 	c.mu.Lock()
 	if c.state != opened {
@@ -147,14 +147,14 @@ func (c *Cluster) Run(ctx context.Context) error {
 	loops.Wait()
 	c.inFlight.Wait()
 	c.serving.Wait()
-	if stopErr == nil { // else raft may still open pipelines
+	if stopErr == nil { // otherwise raft may still open pipelines
 		c.notices.sending.Wait()
 	}
 	return errors.Join(cause, stopErr)
 }
 
-// confirmWithVoters asks Config.Confirm when there is anybody else to vote with. It is false, without an error, when this node was
-// stopped before the others had answered.
+// confirmWithVoters calls Config.Confirm if the site has other voters. It returns false without an error if this node
+// was stopped before they answered.
 func (c *Cluster) confirmWithVoters(ctx context.Context) (bool, error) {
 	if c.cfg.Confirm == nil {
 		return true, nil
@@ -176,7 +176,7 @@ func (c *Cluster) confirmWithVoters(ctx context.Context) (bool, error) {
 	return err == nil, err
 }
 
-// withStopCancel returns a context that also ends when this cluster begins to stop.
+// withStopCancel returns a context that is also canceled when this cluster begins to stop.
 func (c *Cluster) withStopCancel(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(ctx)
 	go func() { // ends when the caller cancels, at the latest
@@ -189,7 +189,7 @@ func (c *Cluster) withStopCancel(ctx context.Context) (context.Context, context.
 	return ctx, cancel
 }
 
-// waitForStop returns nil for a wanted end, or the reason why this node must stop.
+// waitForStop blocks until this node must stop. It returns nil if the stop was requested, and otherwise the failure.
 func (c *Cluster) waitForStop(ctx context.Context) error {
 	select {
 	case <-ctx.Done():
@@ -205,9 +205,8 @@ func (c *Cluster) waitForStop(ctx context.Context) error {
 	}
 }
 
-// startRaft makes raft out of the parts. raft panics on some failures of the disk while
-// it starts, and guardedStore ends the goroutine that meets others: so it starts in a
-// goroutine of its own, and each of these becomes an error.
+// startRaft creates the raft instance. raft panics on some disk failures during start-up, and on others guardedStore
+// exits the calling goroutine. So raft is created in its own goroutine, and both cases become errors.
 func (c *Cluster) startRaft() (r *raft.Raft, trans *raft.NetworkTransport, err error) {
 	trans = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 		Stream:  c.layer,
@@ -219,7 +218,7 @@ func (c *Cluster) startRaft() (r *raft.Raft, trans *raft.NetworkTransport, err e
 	s.logs.running.Store(true)
 	done := make(chan struct{})
 	go func() {
-		err = errors.New("its goroutine was ended") // unless told otherwise below
+		err = errors.New("its goroutine was ended") // overwritten unless the goroutine is exited
 		defer close(done)
 		defer func() {
 			if p := recover(); p != nil {
@@ -237,9 +236,8 @@ func (c *Cluster) startRaft() (r *raft.Raft, trans *raft.NetworkTransport, err e
 	return r, trans, nil
 }
 
-// stopRaft ends everything in this order: take nothing new; let what is in flight be
-// committed; hand leadership over, so that the site need not miss us first; break the
-// streams, which a frozen peer would hold; end raft.
+// stopRaft shuts down in this order: refuse new calls; let in-flight entries commit; transfer leadership, so that the
+// site need not wait for a timeout; close the streams, which a frozen peer would keep open; stop raft.
 func (c *Cluster) stopRaft(r *raft.Raft, trans *raft.NetworkTransport, cause error) error {
 	c.beginStop()
 	if cause == nil {
@@ -275,7 +273,7 @@ func (c *Cluster) beginStop() {
 	}
 }
 
-// drain waits a moment for groups in flight.
+// drain waits up to drainTimeout for in-flight batches.
 func (c *Cluster) drain() {
 	done := make(chan struct{})
 	go func() {
@@ -303,8 +301,8 @@ func (c *Cluster) transferLeadership(r *raft.Raft) {
 	}
 }
 
-// await waits for a raft future, but not beyond ctx or the end of raft: raft never
-// answers some futures that are queued when it shuts down.
+// await waits for a raft future until ctx ends or raft stops. The second condition is needed because raft never
+// resolves some futures that are queued when it shuts down.
 func (c *Cluster) await(ctx context.Context, f raft.Future) error {
 	answered := make(chan error, 1)
 	go func() { answered <- f.Error() }()
@@ -323,8 +321,8 @@ func (c *Cluster) await(ctx context.Context, f raft.Future) error {
 	}
 }
 
-// Close ends Run if it is running, closes log and snapshots and gives the directory
-// back. A second Close returns what the first returned. The FSM stays open.
+// Close stops Run if it is running, closes the log and the snapshots, and unlocks the directory. Later calls return the
+// result of the first. The FSM stays open.
 func (c *Cluster) Close() error { return c.closeOnce() }
 
 func (c *Cluster) shutdown() error {
@@ -342,11 +340,11 @@ func (c *Cluster) shutdown() error {
 	} else {
 		c.serving.Wait()
 	}
-	c.notifyLeaderChange() // whoever began to watch after Run had ended
+	c.notifyLeaderChange() // wake the watchers that registered after Run returned
 	return errors.Join(c.layer.Close(), c.storage.close())
 }
 
-// waitForRaft returns raft once it has been started. It waits for that, not beyond ctx.
+// waitForRaft waits until raft has started or ctx ends, and returns raft.
 func (c *Cluster) waitForRaft(ctx context.Context) (*raft.Raft, error) {
 	select {
 	case <-c.stopping:

@@ -11,12 +11,12 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// Replicas compare their states: the leader commits a mark now and then, each node reads its own state as it was right after
-// that entry, and asks the others what they found. A table that is not deterministic, a disk that gives back other bytes than
-// were written: both would otherwise be seen by whoever happens to ask that node.
+// Replicas compare their states. The leader periodically commits a mark entry. Each node computes a digest of its state
+// right after that entry, and asks the others for theirs. This detects a non-deterministic table or silent disk
+// corruption, which would otherwise show only as wrong answers from one node.
 
-// ErrDiffers says that most nodes of the site hold another state than this one, all of them the same. This
-// node's must not be used any more: see Fetch.
+// ErrDiffers means that a majority of the site's nodes agree on a state that differs from this node's. This node's
+// state must no longer be used; see Fetch.
 var ErrDiffers = errors.New("the state of this node differs from that of the others")
 
 // stateDigest is the digest of the state after an entry.
@@ -25,13 +25,13 @@ type stateDigest struct {
 	sum   [32]byte
 }
 
-// compareLoop marks and compares until this cluster stops.
+// compareLoop proposes marks and compares digests until this cluster stops.
 func (c *Cluster) compareLoop() {
 	ctx, cancel := c.withStopCancel(context.Background())
 	defer cancel()
 	mark := time.NewTicker(c.cfg.CompareEvery)
 	defer mark.Stop()
-	var compareTimer <-chan time.Time // when they have read theirs too
+	var compareTimer <-chan time.Time // fires when the other nodes should have their digests too
 	for {
 		select {
 		case <-mark.C:
@@ -70,8 +70,8 @@ func (c *Cluster) otherVoters() []Server {
 	return list
 }
 
-// compareDigests asks the other voters for their digest of the same entry. Only more than half of the site outvote a node: where
-// nobody can tell who is right, people have to.
+// compareDigests asks the other voters for their digest at the same entry. It returns ErrDiffers only if more than half
+// of the site agrees on another digest. Without such a majority it logs the difference for an operator to resolve.
 func (c *Cluster) compareDigests(ctx context.Context) error {
 	own, voters := c.lastDigest.Load(), c.otherVoters()
 	countByDigest := map[[32]byte]int{}
@@ -79,7 +79,7 @@ func (c *Cluster) compareDigests(ctx context.Context) error {
 	for _, s := range voters {
 		reply, err := c.roundTrip(ctx, s.Node, opSum, nil, func() bool { return true })
 		if err != nil {
-			continue // it is asked again after the next mark
+			continue // this voter is asked again after the next mark
 		}
 		cur := payloadReader{b: reply}
 		index, sum := cur.u64(), cur.take(32)
@@ -99,7 +99,7 @@ func (c *Cluster) compareDigests(ctx context.Context) error {
 	return nil
 }
 
-// encodeLastDigest answers compare.
+// encodeLastDigest returns the reply to an opSum request.
 func (c *Cluster) encodeLastDigest() []byte {
 	own := c.lastDigest.Load()
 	if own == nil {

@@ -13,67 +13,66 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Config is what a cluster needs. Open works on a copy.
+// Config configures a Cluster. Open makes a copy of it.
 type Config struct {
-	// Node is this node's name, unique in the site and for ever the same.
+	// Node is this node's name. It is unique in the site and never changes.
 	Node string
-	// Dir is where log and snapshots live; created when missing, used by one process.
+	// Dir holds the log and the snapshots. It is created if missing, and only one process may use it.
 	Dir string
 	// Advertise is the address other nodes dial through their Layer; default Layer.Addr().
 	Advertise string
-	// Layer carries raft's own streams. Run closes it when it ends, Close in any case.
+	// Layer carries raft's own streams. It is closed when Run returns, or at the latest by Close.
 	Layer raft.StreamLayer
-	// FSM is the state. It is not closed here: close it after Close.
+	// FSM is the state machine. The caller closes it after Close.
 	FSM *fsm.FSM
-	// Forward opens a stream to a node of this site, at whose end ServeForward is called.
-	// Nil makes a site that can only have this one node.
+	// Forward opens a stream to a node of this site, which passes it to ServeForward. If Forward is nil, the site can
+	// have only this node.
 	Forward func(ctx context.Context, node string) (net.Conn, error)
-	// Confirm is asked by Run before this node takes part in votes, with the site's other voters as its disk knows them.
-	// An error ends Run: this is not the node the site knows, but an old copy of its disk. Nil asks nobody.
+	// Confirm is called by Run before this node takes part in elections, with the site's other voters according to the
+	// local disk. An error ends Run; it means that this node was started from an old copy of its disk. Nil skips the
+	// check.
 	Confirm func(ctx context.Context, others []Server) error
-	// Logger takes raft's messages too; default: none are written.
+	// Logger also receives raft's messages. By default nothing is logged.
 	Logger *slog.Logger
 
-	// Timing is raft's; the zero value is right for a LAN and a loaded machine.
+	// Timing holds raft's timeouts. The zero value suits a LAN and a loaded machine.
 	Timing Timing
 	// LeaderWait is how long a call waits for a leader before ErrNoLeader; default 3 s,
 	// the longest a change of leader takes.
 	LeaderWait time.Duration
-	// SnapshotEntries and SnapshotBytes say how much log may gather before a snapshot is
-	// taken; defaults 8192 entries, 128 MiB. TrailingBytes is about how much log stays
-	// after one, for followers that were away for a moment; default 64 MiB.
+	// SnapshotEntries and SnapshotBytes limit how far the log grows before a snapshot is taken; the defaults are 8192
+	// entries and 128 MiB. TrailingBytes is about how much log is kept after a snapshot, for followers that were
+	// briefly offline; default 64 MiB.
 	SnapshotEntries uint64
 	SnapshotBytes   uint64
 	TrailingBytes   uint64
 	// SegmentBytes is the size of one file of the log, allocated in advance; default 16 MiB.
 	SegmentBytes uint64
-	// FreeBytesMin is the free disk space below which this node, as leader, refuses
-	// proposals (ErrLowSpace) but those with ledger.FlagReserve. Half as much is held by a
-	// file of its own and given up for them when less than a quarter is free. Default 256 MiB.
+	// FreeBytesMin is the free disk space below which this node, as leader, refuses proposals with ErrLowSpace, except
+	// those with ledger.FlagReserve. A reserve file holds half as much space, and is released for those proposals when
+	// less than a quarter of FreeBytesMin is free. Default 256 MiB.
 	FreeBytesMin uint64
-	// CompareEvery is how often the nodes compare their states, which has each of them read
-	// all of it. Default 10 min.
+	// CompareEvery is how often the nodes compare their states. Each comparison makes every node read its entire state.
+	// Default 10 min.
 	CompareEvery time.Duration
 }
 
-// Timing relates as raft demands: Lease ≤ Heartbeat ≤ Election.
+// Timing holds raft's timeouts. Raft requires Lease ≤ Heartbeat ≤ Election.
 type Timing struct {
-	// Heartbeat is how long a follower hears nothing before it suspects the leader (after
-	// one to two times this); a leader sends ten times as often. Default 1 s: with
-	// Election 1 s a new leader stands within 3 s, and a machine whose disk or CPU stalls
-	// for half a second does not lose its leadership.
+	// Heartbeat is the heartbeat timeout. A follower suspects the leader after one to two times this without contact; a
+	// leader sends heartbeats ten times as often. Default 1 s: with an Election of 1 s, a new leader is elected within
+	// 3 s, and a machine whose disk or CPU stalls for half a second keeps its leadership.
 	Heartbeat time.Duration
 	// Election is how long a candidate waits for votes before it tries again. Default 1 s.
 	Election time.Duration
-	// Lease is how long a leader that reaches no quorum goes on believing in itself.
-	// Default 500 ms.
+	// Lease is how long a leader that cannot reach a quorum waits before it steps down. Default 500 ms.
 	Lease time.Duration
-	// Commit is how soon followers of an idle leader hear that an entry is committed (after
-	// one to two times this) if the notice that is sent at once did not reach them. Default 25 ms.
+	// Commit is the delay (one to two times this) after which the followers of an idle leader learn of a commit if the
+	// immediate commit notice did not reach them. Default 25 ms.
 	Commit time.Duration
 }
 
-// withDefaults fills zeros and reports every problem at once.
+// withDefaults fills in the zero fields and validates c. It reports all problems at once.
 func (c Config) withDefaults() (Config, error) {
 	defaultDuration(&c.Timing.Heartbeat, time.Second)
 	defaultDuration(&c.Timing.Election, time.Second)
@@ -143,14 +142,14 @@ func (c Config) raftConfig(logger *logAdapter) *raft.Config {
 	rc.LeaderLeaseTimeout = c.Timing.Lease
 	rc.CommitTimeout = c.Timing.Commit
 	rc.MaxAppendEntries = appendEntriesMax
-	// Entries that queue while one is being flushed are flushed together.
+	// Entries that are queued during a flush are flushed together.
 	rc.BatchApplyCh = true
 	rc.SnapshotThreshold = c.SnapshotEntries
 	rc.TrailingLogs = trailingMin
 	rc.NoLegacyTelemetry = true
-	// Open restores when the state itself says that it must; see start.go.
+	// Open restores a snapshot if the state's applied index requires it; see start.go.
 	rc.NoSnapshotRestoreOnStart = true
-	// A removed node keeps running as a follower without a vote: the operator decides.
+	// A removed node keeps running as a non-voting follower until the operator stops it.
 	rc.ShutdownOnRemove = false
 	if logger != nil {
 		rc.Logger = logger.hclog()

@@ -14,20 +14,21 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Converting a site's state to another format, each node by itself:
+// Each node converts the site's state to a new format independently:
 //
-// A node applies its whole log (Replay), converts the result, and keeps it as its only snapshot, with an empty log (Resume). The snapshot has the
-// term of the last entry, and an index that grows with that entry's and differs from node to node. So an election prefers the same logs as before,
-// and its winner has every committed entry. No other node matches the winner at any index, so each is sent the winner's snapshot: the replicas
-// are equal, whatever their logs were and however the conversion draws its random numbers.
+// A node applies its whole log (Replay), converts the result, and keeps it as its only snapshot, with an empty log
+// (Resume). The snapshot has the term of the last entry, and an index that grows with that entry's index and differs
+// from node to node. So an election prefers the same logs as before, and its winner has every committed entry. No other
+// node matches the winner at any index, so each receives the winner's snapshot. The replicas are therefore equal, even
+// if their logs differed or the conversion uses random numbers.
 
-// indexMultiplier leaves an index for each node of a site at every old index.
+// indexMultiplier scales old log indexes so that each node of a site gets a distinct new index for the same old one.
 const indexMultiplier = 64
 
 // convertedFile marks the snapshot that a node made of its own converted state.
 const convertedFile = "converted"
 
-// History is where a node's log ends.
+// History describes the end of a node's log.
 type History struct {
 	Index, Term uint64 // of the last entry; 0 when the node has none
 	CurrentTerm uint64
@@ -48,7 +49,8 @@ func (t translatingLog) GetLog(index uint64, l *raft.Log) (err error) {
 	return err
 }
 
-// Replay applies every entry of the log in cfg.Dir to cfg.FSM, committed or not; translate gives each the present encoding. The node must not run.
+// Replay applies every entry of the log in cfg.Dir to cfg.FSM, committed or not. translate converts each entry to the
+// current encoding. The node must not be running.
 func Replay(cfg Config, translate func(entry []byte) ([]byte, error)) (h History, err error) {
 	err = withOfflineStorage(&cfg, func(s *storage) error {
 		s.logs.walStore = translatingLog{s.logs.walStore, translate}
@@ -82,7 +84,8 @@ func Replay(cfg Config, translate func(entry []byte) ([]byte, error)) (h History
 	return h, err
 }
 
-// Resume makes the empty cfg.Dir go on from a history, with cfg.FSM as the state at its end. Nothing may have been applied to cfg.FSM.
+// Resume initializes the empty cfg.Dir to continue from h, with cfg.FSM as the state at the end of h. No entry may have
+// been applied to cfg.FSM yet.
 func Resume(cfg Config, h History) error {
 	return withOfflineStorage(&cfg, func(s *storage) error {
 		if h.Index == 0 {
@@ -114,7 +117,7 @@ func Resume(cfg Config, h History) error {
 			return err
 		}
 		defer snapshot.Release()
-		_, trans := raft.NewInmemTransport("") // it only writes addresses down
+		_, trans := raft.NewInmemTransport("") // used only to encode addresses
 		sink, err := s.snaps.Create(raft.SnapshotVersionMax, index, h.Term, conf, index, trans)
 		if err != nil {
 			return fmt.Errorf("beginning a snapshot: %w", err)
@@ -126,7 +129,7 @@ func Resume(cfg Config, h History) error {
 	})
 }
 
-// withOfflineStorage runs f on the files of a node that does not run.
+// withOfflineStorage calls f with the open storage of a node that is not running.
 func withOfflineStorage(cfg *Config, f func(*storage) error) (err error) {
 	cfg.Layer = nullLayer{}
 	if *cfg, err = cfg.withDefaults(); err != nil {
@@ -139,13 +142,14 @@ func withOfflineStorage(cfg *Config, f func(*storage) error) (err error) {
 	return errors.Join(f(s), s.close())
 }
 
-// raftFSM is the state as raft drives it.
+// raftFSM wraps the state machine that is passed to raft.
 type raftFSM struct {
 	*fsm.FSM
 	dir string
 }
 
-// Restore installs the leader's snapshot and then drops the one made by Resume: that may have a higher index, and the next start would prefer it.
+// Restore installs the leader's snapshot and then deletes the one made by Resume, which may have a higher index and
+// would be preferred at the next start.
 func (f raftFSM) Restore(source io.ReadCloser) error {
 	if err := f.FSM.Restore(source); err != nil {
 		return err
@@ -160,7 +164,7 @@ func (f raftFSM) Restore(source io.ReadCloser) error {
 		if _, err := os.Stat(filepath.Join(path, convertedFile)); err != nil {
 			continue
 		}
-		if err := durable.Move(path, path+".tmp"); err != nil { // a start removes what is left of it
+		if err := durable.Move(path, path+".tmp"); err != nil { // the next start removes any leftovers
 			return err
 		}
 		if err := os.RemoveAll(path + ".tmp"); err != nil {

@@ -21,10 +21,11 @@ import (
 	"github.com/hashicorp/raft-wal/types"
 )
 
-// ErrLogDamaged says that the log or the votes are not as this node wrote them. Trying again does not help: see DropLog.
+// ErrLogDamaged means that the log or the stored votes are corrupt. Retrying does not help; see DropLog.
 var ErrLogDamaged = errors.New("the log is damaged")
 
-// openLog opens the log. Only what certainly is damage is called so: a full disk shows up as many errors.
+// openLog opens the log. It returns ErrLogDamaged only for errors that certainly mean corruption, because a full disk
+// causes many different errors.
 func openLog(dir string, cfg *Config, log *logAdapter) (w *wal.WAL, err error) {
 	meta := &guardedMeta{}
 	if err = checkMeta(dir); err == nil {
@@ -37,7 +38,7 @@ func openLog(dir string, cfg *Config, log *logAdapter) (w *wal.WAL, err error) {
 	if err == nil {
 		return w, nil
 	}
-	_ = meta.Close() // raft-wal leaves it open, and the next try would wait for its lock for ever
+	_ = meta.Close() // raft-wal leaves it open, and the next attempt would block on its lock forever
 	for _, damage := range []error{boltfile.ErrDamaged, boltfile.ErrPanic, wal.ErrCorrupt, fs.ErrNotExist, io.EOF, io.ErrUnexpectedEOF} {
 		if errors.Is(err, damage) {
 			return nil, fmt.Errorf("%w: %w", ErrLogDamaged, err)
@@ -46,7 +47,8 @@ func openLog(dir string, cfg *Config, log *logAdapter) (w *wal.WAL, err error) {
 	return nil, err
 }
 
-// checkMeta reads the file with the votes and the list of segments. Without it raft-wal would begin anew and delete them.
+// checkMeta verifies the file that holds the votes and the list of segments. If that file were missing, raft-wal would
+// start a new log and delete the segments.
 func checkMeta(dir string) error {
 	found, err := boltfile.Check(filepath.Join(dir, metadb.FileName), boltfile.Options{})
 	if err == nil && found.OneMeta {
@@ -64,7 +66,7 @@ func checkMeta(dir string) error {
 	return dirErr
 }
 
-// verifyLog reads every entry once. Snapshots bound the log, and so the time that this takes.
+// verifyLog reads every entry once. Snapshots bound the size of the log, and so the time that this takes.
 func (s *storage) verifyLog() error {
 	first, err := s.logs.FirstIndex()
 	last, lastErr := s.logs.LastIndex()
@@ -86,11 +88,11 @@ func (s *storage) verifyLog() error {
 	return nil
 }
 
-// guardedMeta is raft-wal's own store of votes, with errors in place of bbolt's panics.
+// guardedMeta wraps raft-wal's metadata store and turns bbolt's panics into errors.
 type guardedMeta struct {
 	mu       sync.Mutex
 	db       metadb.BoltMetaDB
-	panicErr error // after a panic bbolt may hold its locks: it is not called again
+	panicErr error // after a panic bbolt may still hold its locks, so it is not called again
 }
 
 func (g *guardedMeta) do(f func() error) error {

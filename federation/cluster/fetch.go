@@ -17,14 +17,15 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// fetchChunkBytes is how much of a snapshot must pass within transportTimeout.
+// fetchChunkBytes is how much of a snapshot must be transferred within transportTimeout.
 const fetchChunkBytes = 1 << 20
 
-// Fetch replaces state by that of another node, which it asks over a stream opened like those of Config.Forward, and leaves it beside the
-// log in dir as the newest snapshot. It is for a node whose own state is wrong, or does not reach to the log; votes and log stay as they are, so nothing that this node has
-// promised is broken. The cluster of dir must be closed. It closes from.
+// Fetch replaces state with the state of another node, and stores that in dir as the newest snapshot. from is a stream
+// to the other node, opened like those of Config.Forward; Fetch closes it. Use Fetch when this node's state is wrong or
+// too old for its log. The votes and the log are unchanged, so this node loses nothing that it has acknowledged. The
+// cluster in dir must be closed.
 func Fetch(ctx context.Context, dir string, state *fsm.FSM, from net.Conn, logger *slog.Logger) (err error) {
-	defer func() { _ = from.Close() }() // nothing more is wanted of it
+	defer func() { _ = from.Close() }() // the transfer is over
 	unbind := context.AfterFunc(ctx, func() { _ = from.SetDeadline(time.Unix(1, 0)) })
 	defer unbind()
 	defer func() {
@@ -52,7 +53,7 @@ func Fetch(ctx context.Context, dir string, state *fsm.FSM, from net.Conn, logge
 	if len(have) > 0 && have[0].Index > head.Index {
 		return fmt.Errorf("its snapshot ends at entry %d, this node has one up to %d: the other is behind", head.Index, have[0].Index)
 	}
-	_, trans := raft.NewInmemTransport("") // it only writes addresses down
+	_, trans := raft.NewInmemTransport("") // used only to encode addresses
 	sink, err := snaps.Create(raft.SnapshotVersionMax, head.Index, head.Term, head.Configuration, head.ConfigurationIndex, trans)
 	if err != nil {
 		return fmt.Errorf("beginning a snapshot: %w", err)
@@ -73,7 +74,7 @@ func Fetch(ctx context.Context, dir string, state *fsm.FSM, from net.Conn, logge
 	return state.Restore(content)
 }
 
-// requestSnapshot asks for a snapshot and reads what stands before its bytes.
+// requestSnapshot requests a snapshot and reads the header that precedes its content.
 func requestSnapshot(conn net.Conn) (*raft.SnapshotMeta, error) {
 	if err := conn.SetDeadline(time.Now().Add(2 * forwardTimeout)); err != nil {
 		return nil, err
@@ -91,14 +92,14 @@ func requestSnapshot(conn net.Conn) (*raft.SnapshotMeta, error) {
 	return decodeSnapshotHead(reply)
 }
 
-// sendSnapshot answers it with a new snapshot of the present state.
+// sendSnapshot answers an opSnapshot request with a new snapshot of the current state.
 func (c *Cluster) sendSnapshot(ctx context.Context, conn net.Conn) error {
 	meta, content, err := c.freshSnapshot()
 	if err != nil {
 		s, reply := errorStatus(err)
 		return writeFrame(conn, byte(s), reply)
 	}
-	defer func() { _ = content.Close() }() // only read
+	defer func() { _ = content.Close() }() // read-only
 	if err := writeFrame(conn, byte(statusOK), encodeSnapshotHead(meta)); err != nil {
 		return err
 	}
@@ -116,13 +117,13 @@ func (c *Cluster) freshSnapshot() (*raft.SnapshotMeta, io.ReadCloser, error) {
 	return c.storage.snaps.Open(list[0].ID)
 }
 
-// copyInChunks copies n bytes, each piece within a time of its own.
+// copyInChunks copies n bytes, and sets a new deadline on timed for each chunk.
 func copyInChunks(ctx context.Context, to io.Writer, from io.Reader, timed net.Conn, n int64) error {
 	for n > 0 {
 		if err := timed.SetDeadline(time.Now().Add(transportTimeout)); err != nil {
 			return err
 		}
-		if ctx.Err() != nil { // the deadline just set may have replaced the one that ends us
+		if ctx.Err() != nil { // the new deadline may have overwritten the one set on cancellation
 			return ctx.Err()
 		}
 		piece := min(n, fetchChunkBytes)

@@ -11,9 +11,8 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// forwardBatch sends a group of calls to the leader in one request. Calls that came from
-// another node are answered "no leader": two nodes that each take the other for the
-// leader must not play ball with them.
+// forwardBatch sends a batch of calls to the leader in one request. Calls that came from another node fail with
+// ErrNoLeader, so that two nodes that each consider the other the leader do not forward them in a loop.
 func (c *Cluster) forwardBatch(group []*proposal) {
 	leader, ok := c.Leader()
 	var own []*proposal
@@ -60,10 +59,10 @@ func (c *Cluster) forwardProposal(leader string, cmds []ledger.Command) ([]ledge
 	return results, nil
 }
 
-// callLeader asks the leader. It gives up as soon as this node no longer takes it for the
-// leader: a dead leader does not answer.
+// callLeader sends a request to the leader. It gives up as soon as this node no longer considers that node the leader,
+// because a dead leader would never answer.
 func (c *Cluster) callLeader(ctx context.Context, leader string, op operation, payload []byte) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, forwardTimeout+enqueueTimeout) // longer than the leader takes
+	ctx, cancel := context.WithTimeout(ctx, forwardTimeout+enqueueTimeout) // longer than the leader's own timeout
 	defer cancel()
 	return c.roundTrip(ctx, leader, op, payload, func() bool {
 		now, _ := c.Leader()
@@ -71,9 +70,8 @@ func (c *Cluster) callLeader(ctx context.Context, leader string, op operation, p
 	})
 }
 
-// roundTrip makes one exchange with a node while it is worth it. Errors say what is known of
-// the effect: everything before the request has left is ErrNoLeader, everything after it
-// that is no clear answer is ErrUnknownOutcome.
+// roundTrip sends one request to a node and reads the reply, as long as stillWanted returns true. A failure before the
+// request is sent is ErrNoLeader (no effect). Any later failure without a clear reply is ErrUnknownOutcome.
 func (c *Cluster) roundTrip(ctx context.Context, node string, op operation, payload []byte, stillWanted func() bool) ([]byte, error) {
 	conn, err := c.cfg.Forward(ctx, node)
 	if err != nil {
@@ -92,7 +90,7 @@ func (c *Cluster) roundTrip(ctx context.Context, node string, op operation, payl
 	return reply, statusError(node, status(code), reply)
 }
 
-// abortOnCancel ends the exchange when its time is over, raft has ended, or it is no longer worth it.
+// abortOnCancel aborts I/O on conn when ctx ends, raft stops, or stillWanted returns false. release ends the watch.
 func (c *Cluster) abortOnCancel(ctx context.Context, conn net.Conn, stillWanted func() bool) (release func()) {
 	over, done := make(chan struct{}), make(chan struct{})
 	go func() {
@@ -112,7 +110,7 @@ func (c *Cluster) abortOnCancel(ctx context.Context, conn net.Conn, stillWanted 
 			}
 			break
 		}
-		_ = conn.SetDeadline(time.Unix(1, 0)) // an error means that it is closed already
+		_ = conn.SetDeadline(time.Unix(1, 0)) // an error means that conn is already closed
 	}()
 	return func() { close(over); <-done }
 }
@@ -140,7 +138,7 @@ func statusError(node string, s status, reply []byte) error {
 	return fmt.Errorf("%w: %s says: %s", kind, node, text)
 }
 
-// errorStatus is the other direction.
+// errorStatus is the inverse of statusError.
 func errorStatus(err error) (status, []byte) {
 	s := statusUnknown
 	switch {

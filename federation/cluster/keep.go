@@ -11,20 +11,20 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// How much room the disk has for proposals.
+// Levels of free disk space, which decide which proposals are accepted.
 const (
 	spaceOK       = iota
 	spaceLow      // below FreeBytesMin: only commands with ledger.FlagReserve
-	spaceCritical // below a quarter of it: none, so that raft can still write terms and votes
+	spaceCritical // below a quarter of that: no commands, so that raft can still write terms and votes
 )
 
-// monitorLoop passes on changes of leadership and looks after disk space and log size.
+// monitorLoop announces changes of leadership, and periodically checks disk space and log size.
 func (c *Cluster) monitorLoop(observed <-chan raft.Observation) {
 	ticker := time.NewTicker(monitorInterval)
 	defer ticker.Stop()
 	k := monitor{c: c}
 	k.check()
-	c.notifyLeaderChange() // what raft observed before it was listened to
+	c.notifyLeaderChange() // covers changes from before the observer was registered
 	for {
 		select {
 		case <-observed:
@@ -38,13 +38,13 @@ func (c *Cluster) monitorLoop(observed <-chan raft.Observation) {
 	}
 }
 
-// monitor remembers what has been logged and what is under way.
+// monitor holds the state of monitorLoop between checks.
 type monitor struct {
 	c               *Cluster
-	bytesAtSnapshot uint64 // written when the last snapshot was asked for
+	bytesAtSnapshot uint64 // log bytes written when the last snapshot was requested
 	trailing        uint64
 	space           int32
-	snapshotDone    chan struct{} // closed when the snapshot under way has ended; nil when none is
+	snapshotDone    chan struct{} // closed when the latest snapshot has finished; nil before the first
 }
 
 func (m *monitor) check() {
@@ -56,7 +56,7 @@ func (m *monitor) checkSpace() {
 	c := m.c
 	free, err := updateReserve(&c.cfg)
 	if err != nil {
-		// Not knowing is no reason to refuse: a full disk still stops this node.
+		// Keep accepting proposals. If the disk is really full, the failed write stops this node.
 		c.cfg.Logger.Warn("the free disk space is unknown", "error", err)
 		return
 	}
@@ -78,10 +78,9 @@ func (m *monitor) checkSpace() {
 	c.spaceLevel.Store(space)
 }
 
-// updateReserve looks at the free space and holds, or gives up, a file of half FreeBytesMin:
-// what revokes, expires and sheds must go through whatever else has filled the disk. Given
-// up, it leaves less than FreeBytesMin free, so that only such commands use it; it is held
-// again when there is plenty.
+// updateReserve allocates or releases a reserve file of half FreeBytesMin, and returns the free space. The reserve lets
+// commands that revoke, expire or shed data succeed on a full disk. Releasing it leaves less than FreeBytesMin free, so
+// that only those commands can use the space. It is allocated again when there is ample space.
 func updateReserve(cfg *Config) (free uint64, err error) {
 	if free, err = durable.FreeSpace(cfg.Dir); err != nil {
 		return 0, err
@@ -103,13 +102,13 @@ func updateReserve(cfg *Config) (free uint64, err error) {
 	return durable.FreeSpace(cfg.Dir)
 }
 
-// LowSpace tells whether this node leads and refuses proposals for lack of disk space, and since when.
+// LowSpace reports whether this node is the leader and refuses proposals for lack of disk space, and since when.
 func (c *Cluster) LowSpace() (since time.Time, low bool) {
 	low = c.spaceLevel.Load() != spaceOK && c.IsLeader()
 	return time.Unix(0, c.lowSince.Load()), low
 }
 
-// hasSpaceFor tells whether the disk has room for a proposal.
+// hasSpaceFor reports whether the free disk space allows cmds to be proposed.
 func (c *Cluster) hasSpaceFor(cmds []ledger.Command) bool {
 	switch c.spaceLevel.Load() {
 	case spaceOK:
@@ -125,8 +124,8 @@ func (c *Cluster) hasSpaceFor(cmds []ledger.Command) bool {
 	return true
 }
 
-// checkLog bounds the log in bytes: raft itself counts entries only, and an entry may
-// hold one command or a megabyte of them.
+// checkLog bounds the size of the log in bytes. raft itself counts only entries, and an entry may hold one command or a
+// megabyte of them.
 func (m *monitor) checkLog() {
 	c, logs := m.c, m.c.storage.logs
 	r := c.raft.Load()
@@ -153,8 +152,8 @@ func (m *monitor) checkLog() {
 	m.startSnapshot(r)
 }
 
-// trailingEntries is how many entries of the average size seen so far make the wanted bytes.
-// It moves in powers of two, so that raft's configuration is not changed every second.
+// trailingEntries returns how many entries of the average size so far add up to wanted bytes. The result changes in
+// powers of two, so that raft's configuration is not reloaded every second.
 func trailingEntries(wanted, entries, bytes uint64) uint64 {
 	if entries == 0 || bytes == 0 {
 		return trailingMin
@@ -166,7 +165,7 @@ func trailingEntries(wanted, entries, bytes uint64) uint64 {
 	return n
 }
 
-// startSnapshot asks raft for one beside the loop: writing it may take minutes.
+// startSnapshot takes a snapshot in the background, because writing it may take minutes.
 func (m *monitor) startSnapshot(r *raft.Raft) {
 	done := make(chan struct{})
 	m.snapshotDone = done

@@ -9,8 +9,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// trackedLayer knows every open stream of the layer it wraps, so that stopping can break
-// the calls raft has in flight: raft's own Shutdown waits for a frozen peer's time-out.
+// trackedLayer tracks the open streams of the layer that it wraps, so that stopping can abort raft's in-flight calls.
+// raft's own Shutdown would wait for a frozen peer to time out.
 type trackedLayer struct {
 	raft.StreamLayer
 	advertise net.Addr
@@ -27,7 +27,7 @@ func newTrackedLayer(l raft.StreamLayer, node, advertise string) *trackedLayer {
 	return &trackedLayer{StreamLayer: l, advertise: nodeAddr(serverAddress(node, advertise)), conns: map[*trackedConn]struct{}{}, abortCh: make(chan struct{}), closeOnce: sync.OnceValue(l.Close)}
 }
 
-// Close closes the wrapped layer; raft's transport and Close both do.
+// Close closes the wrapped layer once. Both raft's transport and Cluster.Close call it.
 func (l *trackedLayer) Close() error { return l.closeOnce() }
 
 // nodeAddr is the Raft server address under which other nodes reach this one.
@@ -36,7 +36,7 @@ type nodeAddr string
 func (nodeAddr) Network() string  { return "site" }
 func (a nodeAddr) String() string { return string(a) }
 
-// Addr returns this node's server address: raft introduces itself with it.
+// Addr returns this node's server address, which raft advertises to its peers.
 func (l *trackedLayer) Addr() net.Addr { return l.advertise }
 
 // Accept waits for a peer's stream.
@@ -45,9 +45,9 @@ func (l *trackedLayer) Accept() (net.Conn, error) {
 	return l.track(c, err)
 }
 
-// Dial opens a stream to a peer. A stream layer cannot be told to give up, and a peer that
-// is gone takes the whole timeout; stopping must not wait for it. So the dial runs beside:
-// its goroutine ends with the timeout at the latest and closes what comes too late.
+// Dial opens a stream to a peer. The wrapped Dial cannot be canceled and takes the whole timeout for a dead peer, which
+// must not delay stopping. So it runs in a goroutine, which ends by the timeout and closes a connection that arrives
+// too late.
 func (l *trackedLayer) Dial(addr raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
 	type dialed struct {
 		conn net.Conn
@@ -55,7 +55,7 @@ func (l *trackedLayer) Dial(addr raft.ServerAddress, timeout time.Duration) (net
 	}
 	done := make(chan dialed, 1)
 	go func() {
-		c, err := l.track(l.StreamLayer.Dial(addr, timeout)) // closes c when the layer is broken
+		c, err := l.track(l.StreamLayer.Dial(addr, timeout)) // closes c after abortAll
 		done <- dialed{c, err}
 	}()
 	select {
@@ -78,7 +78,7 @@ func (l *trackedLayer) track(c net.Conn, err error) (net.Conn, error) {
 	}
 	l.mu.Unlock()
 	if aborted {
-		// Its error would say less than this one.
+		// The error from Close is less useful than ErrClosed.
 		_ = c.Close()
 		return nil, fmt.Errorf("stream to %v: %w", c.RemoteAddr(), ErrClosed)
 	}
@@ -96,7 +96,7 @@ func (l *trackedLayer) abortAll() {
 	l.conns = map[*trackedConn]struct{}{}
 	l.mu.Unlock()
 	for c := range open {
-		_ = c.Conn.Close() // whoever uses it gets the error
+		_ = c.Conn.Close() // the stream's user sees the failure
 	}
 }
 
@@ -105,7 +105,7 @@ type trackedConn struct {
 	layer *trackedLayer
 }
 
-// Close closes the stream and forgets it.
+// Close closes the stream and stops tracking it.
 func (c *trackedConn) Close() error {
 	c.layer.mu.Lock()
 	delete(c.layer.conns, c)

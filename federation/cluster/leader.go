@@ -18,15 +18,15 @@ func (c *Cluster) Leader() (node string, ok bool) {
 	return string(id), id != ""
 }
 
-// IsLeader tells whether this node believes to be the leader. Another may have been
-// elected already: Read with level Leader asks the others.
+// IsLeader reports whether this node considers itself the leader. Another node may already have been elected; a Read at
+// level Leader confirms leadership with a quorum.
 func (c *Cluster) IsLeader() bool {
 	r := c.raft.Load()
 	return r != nil && r.State() == raft.Leader
 }
 
-// LeaderWatch returns a channel that is closed at the next change of leader, of this
-// node's role, or at the end. Call it before looking at Leader, again for the next.
+// LeaderWatch returns a channel that is closed at the next change of leader or of this node's role, or when the cluster
+// stops. Call it before calling Leader, and again after each change.
 func (c *Cluster) LeaderWatch() <-chan struct{} {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -40,7 +40,7 @@ func (c *Cluster) notifyLeaderChange() {
 	c.leaderChanged = make(chan struct{})
 }
 
-// isLeadershipChange selects raft's observations that may change Leader or IsLeader.
+// isLeadershipChange reports whether a raft observation may change Leader or IsLeader.
 func isLeadershipChange(o *raft.Observation) bool {
 	switch o.Data.(type) {
 	case raft.LeaderObservation, raft.RaftState:
@@ -50,8 +50,8 @@ func isLeadershipChange(o *raft.Observation) bool {
 	}
 }
 
-// retryWithLeader runs attempt until it has an answer other than "no leader" or LeaderWait is
-// over. attempt must have had no effect when it returns ErrNoLeader.
+// retryWithLeader calls attempt until it returns something other than ErrNoLeader, or LeaderWait has passed. attempt
+// must have had no effect when it returns ErrNoLeader.
 func (c *Cluster) retryWithLeader(ctx context.Context, attempt func(leader string) error) error {
 	if _, err := c.waitForRaft(ctx); err != nil {
 		return err
@@ -66,7 +66,7 @@ func (c *Cluster) retryWithLeader(ctx context.Context, attempt func(leader strin
 			if err = attempt(leader); !isRetriable(err) {
 				return err
 			}
-			pause = retryDelay // the leader we know of may be the wrong one, or not ready
+			pause = retryDelay // the known leader may be outdated or not ready
 		}
 		select {
 		case <-changed:

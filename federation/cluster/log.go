@@ -62,7 +62,7 @@ func (a *logAdapter) Accept(_ string, level hclog.Level, msg string, args ...any
 	a.logger.LogAttrs(context.Background(), mapped, msg, attrs...)
 }
 
-// formatValue makes hclog's deferred formats readable.
+// formatValue resolves hclog's lazy formats, errors and Stringers to strings.
 func formatValue(v any) any {
 	switch v := v.(type) {
 	case hclog.Format:
@@ -81,7 +81,7 @@ func formatValue(v any) any {
 	}
 }
 
-// shouldLog says whether a message is written now and how many were not since the last time.
+// shouldLog reports whether to write a message, and how many repeats of it were skipped since it was last written.
 func (a *logAdapter) shouldLog(msg string, now time.Time) (skipped int, write bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -101,8 +101,8 @@ func (a *logAdapter) shouldLog(msg string, now time.Time) (skipped int, write bo
 	return skipped, true
 }
 
-// slogLevel takes raft's errors as warnings: they tell of unreachable peers, which the
-// site survives. What it does not survive stops Run with an error.
+// slogLevel maps an hclog level to slog. raft's errors become warnings, because they report unreachable peers, which
+// the site tolerates. Fatal conditions make Run return an error instead.
 func slogLevel(l hclog.Level) slog.Level {
 	switch {
 	case l >= hclog.Warn:

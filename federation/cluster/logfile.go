@@ -34,7 +34,7 @@ func (l logFiles) OpenWriter(dir, name string) (types.WritableFile, error) {
 type logFile struct {
 	*os.File
 	dir       string
-	dirSynced bool // its directory has been flushed
+	dirSynced bool // the directory entry is durable
 	prefill   durable.Prefill
 }
 
@@ -47,7 +47,7 @@ func (f *logFile) WriteAt(p []byte, offset int64) (int, error) {
 	return n, err
 }
 
-// Sync makes what was written durable, and the first time also the file's name.
+// Sync flushes the file's content. The first call also flushes its directory entry.
 func (f *logFile) Sync() error {
 	if f.dirSynced {
 		return durable.SyncData(f.File)

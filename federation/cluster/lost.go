@@ -18,21 +18,22 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// A node that has lost its log has forgotten what it acknowledged and whom it voted for. DropLog notes that on disk, and Open then refuses until
-// Rejoin, Reseed or Refound has made it safe to vote again.
+// A node that has lost its log no longer knows which entries it acknowledged or how it voted. DropLog records that on
+// disk, and Open then fails until Rejoin, Reseed or Refound has made it safe to vote again.
 
-// ErrLogLost says that the log was dropped and has not been replaced yet. It is an ErrMissing.
+// ErrLogLost means that the log was dropped and has not been replaced yet. It wraps ErrMissing.
 var ErrLogLost = fmt.Errorf("this node lost its log and does not vote until it has the site's state again: %w", ErrMissing)
 
 const lostFile = "lost"
 
-// LogLost tells whether the cluster in dir waits for Rejoin or Reseed.
+// LogLost reports whether the cluster in dir has lost its log and needs Rejoin or Reseed.
 func LogLost(dir string) bool {
 	_, err := os.Stat(filepath.Join(dir, lostFile))
 	return err == nil
 }
 
-// DropLog moves log and votes of a closed cluster into its quarantine, in place of those dropped before, and returns where they lie; "" if nothing was left.
+// DropLog moves the log and the votes of a closed cluster to its quarantine directory, replacing any dropped before. It
+// returns their new path, or "" if there was no log.
 func DropLog(dir string) (aside string, err error) {
 	from, aside := filepath.Join(dir, "log"), filepath.Join(dir, "quarantine", "log")
 	if err := durable.EnsureDir(filepath.Dir(aside), 0o700); err != nil {
@@ -50,7 +51,8 @@ func DropLog(dir string) (aside string, err error) {
 	return aside, durable.Move(from, aside)
 }
 
-// DropSnapshot moves a snapshot of a closed cluster into its quarantine, and returns where it lies; "" if nothing was left.
+// DropSnapshot moves a snapshot of a closed cluster to its quarantine directory. It returns the new path, or "" if the
+// snapshot does not exist.
 func DropSnapshot(dir, id string) (aside string, err error) {
 	if _, err := os.Stat(filepath.Join(dir, "snapshots", id)); errors.Is(err, os.ErrNotExist) {
 		return "", nil
@@ -58,8 +60,9 @@ func DropSnapshot(dir, id string) (aside string, err error) {
 	return filepath.Join(dir, "quarantine", id), quarantine(dir, id)
 }
 
-// Rejoin replaces a lost log by the state of the leader, which it asks over a stream like those of Config.Forward. The leader first commits an
-// entry without this node. That proves that it still leads, and that its state holds all that this node may have acknowledged. It closes leader.
+// Rejoin replaces a lost log with the leader's state. leader is a stream opened like those of Config.Forward; Rejoin
+// closes it. The leader first commits an entry without this node. That proves that it is still the leader, and that its
+// state holds every entry that this node may have acknowledged.
 func Rejoin(ctx context.Context, cfg Config, leader net.Conn) error {
 	if err := commitMark(ctx, leader); err != nil {
 		return errors.Join(fmt.Errorf("asking the leader to commit without this node: %w", err), leader.Close())
@@ -89,9 +92,9 @@ func commitMark(ctx context.Context, conn net.Conn) error {
 	return statusError("it", status(code), reply)
 }
 
-// Reseed replaces a lost log or snapshot by a snapshot of this node's own state. That is safe in a site of one node, whose state holds all that was
-// acknowledged, and in a site of two, where the other has every committed entry. The caller makes sure that there is no further node; other is nil
-// in a site of one.
+// Reseed replaces a lost log or snapshot with a snapshot of this node's own state. That is safe in a site of one node,
+// whose state holds every acknowledged entry, and in a site of two, where the other node has every committed entry. The
+// caller must ensure that there is no further node. other is nil in a site of one.
 func Reseed(cfg Config, other *Server) error {
 	if applied, _ := cfg.FSM.Applied(); applied == 0 {
 		return errors.New("the state is lost as well")
@@ -99,7 +102,8 @@ func Reseed(cfg Config, other *Server) error {
 	return repairStorage(cfg, func(s *storage, cfg *Config) error { return s.reseed(cfg, other) })
 }
 
-// repairStorage calls change with the files open. Afterwards the node may vote again, from the term after that of its state on.
+// repairStorage opens the storage, calls change, and removes the marker of a lost log. The node may then vote again,
+// but only in terms later than that of its state.
 func repairStorage(cfg Config, change func(*storage, *Config) error) (err error) {
 	cfg.Layer = nullLayer{}
 	if cfg, err = cfg.withDefaults(); err != nil {
@@ -119,7 +123,8 @@ func repairStorage(cfg Config, change func(*storage, *Config) error) (err error)
 	return errors.Join(durable.Remove(filepath.Join(cfg.Dir, lostFile)), durable.SyncDir(cfg.Dir))
 }
 
-// markVotedInTerm raises the term, as one in which this node has voted already.
+// markVotedInTerm raises the current term to term and records a vote in it, so that this node cannot vote in that term
+// again.
 func (s *storage) markVotedInTerm(term uint64) error {
 	if have, err := s.logs.GetUint64([]byte(keyTerm)); err != nil || have >= term {
 		return err
@@ -131,7 +136,7 @@ func (s *storage) reseed(cfg *Config, other *Server) error {
 	conf := singleNodeConfiguration(cfg)
 	if other != nil {
 		conf.Servers = append(conf.Servers, raft.Server{Suffrage: raft.Voter, ID: raft.ServerID(other.Node), Address: serverAddress(other.Node, other.Address)})
-	} else if _, _, err := s.applyLog(cfg); err != nil { // alone, what is in the log is committed
+	} else if _, _, err := s.applyLog(cfg); err != nil { // with a single node, every log entry is committed
 		return err
 	}
 	if _, _, err := s.loadNewestSnapshot(cfg); err != nil {
@@ -142,7 +147,7 @@ func (s *storage) reseed(cfg *Config, other *Server) error {
 		return fmt.Errorf("listing the snapshots: %w", err)
 	}
 	if index, term := cfg.FSM.Applied(); len(list) == 0 || list[0].Index < index {
-		// A state gives no snapshot before it has been shown its last entry again, which changes nothing.
+		// The FSM takes no snapshot until its last entry has been applied again, which changes nothing.
 		_ = cfg.FSM.Apply(&raft.Log{Index: index, Term: term, Type: raft.LogNoop})
 		if err := s.writeSnapshot(cfg, conf, index, term); err != nil {
 			return err

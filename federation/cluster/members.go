@@ -12,15 +12,15 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// serverAddress is a Raft server address: it names the node that must answer there. An address alone is no identity;
-// another node at a dead one's address would vote as the dead one.
+// serverAddress returns a Raft server address, which includes the name of the node that must answer there. With a
+// network address alone, another node at a dead node's address could vote as the dead one.
 func serverAddress(node, address string) raft.ServerAddress {
 	return raft.ServerAddress(node + "@" + address)
 }
 
-// hostPort is the other direction.
+// hostPort returns the network address within a Raft server address.
 func hostPort(a raft.ServerAddress) string {
-	return string(a[strings.IndexByte(string(a), '@')+1:]) // a log that is being converted has no names here
+	return string(a[strings.IndexByte(string(a), '@')+1:]) // addresses in a log that is being converted have no node name
 }
 
 func serversOf(conf raft.Configuration, leader raft.ServerID) []Server {
@@ -53,7 +53,7 @@ func (c *Cluster) LeaderServers(ctx context.Context) (list []Server, err error) 
 		}
 		reply, err := c.callLeader(ctx, leader, opServers, nil)
 		if err != nil {
-			return fmt.Errorf("%w: %w", ErrNoLeader, err) // asking again does no harm
+			return fmt.Errorf("%w: %w", ErrNoLeader, err) // the request is safe to retry
 		}
 		list, err = decodeServers(reply)
 		return err
@@ -61,11 +61,9 @@ func (c *Cluster) LeaderServers(ctx context.Context) (list []Server, err error) 
 	return list, err
 }
 
-// AddVoter adds a node, or gives a member a new address. It may be called on any node,
-// and again: each step is skipped when it has been done. The new node first receives the
-// log without counting for the quorum; only when it has caught up does it get its vote,
-// so that adding a node that is not there cannot stop the site. When ctx ends before
-// that the node stays a member without a vote, and the error says so.
+// AddVoter adds a node, or gives a member a new address. It may be called on any node and is idempotent. The new node
+// first receives the log as a non-voter, and gets its vote only when it has caught up, so that adding an unreachable
+// node cannot stop the site. If ctx ends before that, the node stays a non-voter, and the error says so.
 func (c *Cluster) AddVoter(ctx context.Context, node, address string) error {
 	err := c.runOnLeader(ctx, opAddVoter, appendText(appendText(nil, node), address), func() error {
 		return c.addVoterAsLeader(ctx, node, address)
@@ -88,7 +86,7 @@ func (c *Cluster) Remove(ctx context.Context, node string) error {
 	return nil
 }
 
-// runOnLeader carries out an operation on the leader, wherever that is.
+// runOnLeader runs an operation on the leader: it calls here if this node is the leader, and otherwise forwards op.
 func (c *Cluster) runOnLeader(ctx context.Context, op operation, payload []byte, here func() error) error {
 	return c.retryWithLeader(ctx, func(leader string) error {
 		if leader == c.cfg.Node {
@@ -115,7 +113,8 @@ func (c *Cluster) addVoterAsLeader(ctx context.Context, node, address string) er
 		if len(c.Servers()) >= serversMax {
 			return fmt.Errorf("%w: the site has %d nodes already", ledger.ErrInvalid, serversMax)
 		}
-		// A newcomer restores the newest snapshot and applies the log behind it: the fresher that is, the sooner it votes.
+		// A new node restores the newest snapshot and applies the log after it, so a fresh snapshot lets it vote
+		// sooner.
 		if err := c.Snapshot(); err != nil {
 			c.cfg.Logger.Info("no fresh snapshot for a new node", "node", node, "error", err)
 		}
@@ -138,7 +137,7 @@ func (c *Cluster) member(node string) (Server, bool) {
 	return Server{}, false
 }
 
-// changeConfiguration makes one change of the configuration.
+// changeConfiguration makes one change to the Raft configuration and waits for the result.
 func (c *Cluster) changeConfiguration(ctx context.Context, begin func() raft.IndexFuture) error {
 	err := c.await(ctx, begin())
 	if err != nil && ctx.Err() != nil {
@@ -147,7 +146,7 @@ func (c *Cluster) changeConfiguration(ctx context.Context, begin func() raft.Ind
 	return classifyRaftError(err)
 }
 
-// waitForCatchUp waits until the node has applied what the state here holds now.
+// waitForCatchUp waits until node has reached the index that this node has applied at the time of the call.
 func (c *Cluster) waitForCatchUp(ctx context.Context, r *raft.Raft, node string) error {
 	target, _ := c.cfg.FSM.Applied()
 	last := errors.New("it has not answered")
@@ -160,7 +159,7 @@ func (c *Cluster) waitForCatchUp(ctx context.Context, r *raft.Raft, node string)
 			err = fmt.Errorf("it has %d of %d entries", index, target)
 		}
 		if ctx.Err() == nil {
-			last = err // the error of an attempt that ctx cut short would say less
+			last = err // an attempt that ctx interrupted has a less useful error
 		}
 		if r.State() != raft.Leader {
 			return fmt.Errorf("%w: leadership was lost before the node had caught up", ErrNoLeader)
@@ -175,7 +174,7 @@ func (c *Cluster) waitForCatchUp(ctx context.Context, r *raft.Raft, node string)
 	}
 }
 
-// fetchAppliedIndex asks any node how far its state is.
+// fetchAppliedIndex asks a node for its applied index.
 func (c *Cluster) fetchAppliedIndex(ctx context.Context, node string) (uint64, error) {
 	ctx, cancel := context.WithTimeout(ctx, progressTimeout)
 	defer cancel()

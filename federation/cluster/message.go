@@ -11,10 +11,10 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// The forward protocol: a node that is not the leader asks the leader. One stream, any
-// number of exchanges one after the other. Big-endian. A request and an answer look alike:
+// The forward protocol carries requests from a follower to the leader. One stream carries any number of exchanges in
+// sequence. Integers are big-endian. Requests and answers have the same frame format:
 //
-//	0  u8   protocol, 1
+//	0  u8   protocol version, 1
 //	1  u8   request: operation; answer: status
 //	2  u32  length of the payload, at most 18 MiB
 //	6  payload
@@ -30,11 +30,17 @@ import (
 //	7 sum         empty; answered by any node
 //	8 snapshot    empty; answered by any node, and the last exchange of its stream
 //
-// Answer payloads: ok: propose = fsm results; read index, progress = u64 index; servers =
-// u16 count, each string node, string address, u8 flags (1 voter, 2 leader); sum = u64 index
-// of the last mark, 32 bytes digest; snapshot = u64 index, u64 term, u64 index of the
-// configuration, u64 bytes that follow the frame, its servers; else empty.
-// Other statuses: a string for people. string = u16 length (at most 1024) + UTF-8.
+// Answer payloads with statusOK (empty for the other operations):
+//
+//	propose       fsm results
+//	read index    u64 index
+//	progress      u64 index
+//	servers       u16 count, each string node, string address, u8 flags (1 voter, 2 leader)
+//	sum           u64 index of the last mark, 32 bytes digest
+//	snapshot      u64 index, u64 term, u64 index of the configuration, u64 bytes that follow the frame, servers
+//
+// With any other status, the payload is a human-readable string. A string is a u16 length (at most 1024) followed by
+// UTF-8.
 const (
 	protocolVersion  = 1
 	frameHeaderBytes = 6
@@ -57,13 +63,13 @@ type status byte
 
 const (
 	statusOK       status = 0
-	statusNoLeader status = 1 // no effect: the asked node does not lead
+	statusNoLeader status = 1 // no effect: the receiving node is not the leader
 	statusUnknown  status = 2 // the outcome is unknown
-	statusInvalid  status = 3 // no effect: wrong in itself
+	statusInvalid  status = 3 // no effect: the request is invalid
 	statusLowSpace status = 4 // no effect: the leader's disk is nearly full
 )
 
-// errProtocol is wrapped by errors about a peer's bytes.
+// errProtocol is wrapped by errors about malformed data from a peer.
 var errProtocol = errors.New("the peer does not speak the forward protocol")
 
 // writeFrame sends one frame in one Write.
@@ -78,7 +84,7 @@ func writeFrame(w io.Writer, code byte, payload []byte) error {
 	return err
 }
 
-// readFrame reads one frame. A clean end before its first byte is io.EOF.
+// readFrame reads one frame. It returns io.EOF if the stream ends before the frame's first byte.
 func readFrame(r io.Reader) (code byte, payload []byte, err error) {
 	var head [frameHeaderBytes]byte
 	if _, err := io.ReadFull(r, head[:]); err != nil {
@@ -102,7 +108,7 @@ func readFrame(r io.Reader) (code byte, payload []byte, err error) {
 	return head[1], buf.Bytes(), nil
 }
 
-// noEOF marks an end in the middle of a frame.
+// noEOF converts io.EOF to io.ErrUnexpectedEOF, for a stream that ends within a frame.
 func noEOF(err error) error {
 	if errors.Is(err, io.EOF) {
 		return io.ErrUnexpectedEOF
@@ -110,7 +116,7 @@ func noEOF(err error) error {
 	return err
 }
 
-// payloadReader takes fields from a payload; the first failure sticks.
+// payloadReader reads fields from a payload. After the first error, all reads return zero values.
 type payloadReader struct {
 	b   []byte
 	off int
@@ -165,7 +171,7 @@ func (r *payloadReader) text() string {
 	return string(r.take(n))
 }
 
-// finish returns the first failure, or one about bytes left over.
+// finish returns the first read error, or an error if bytes are left over.
 func (r *payloadReader) finish() error {
 	if r.err == nil && r.off != len(r.b) {
 		r.err = fmt.Errorf("%w: %d bytes left over at offset %d", errProtocol, len(r.b)-r.off, r.off)
@@ -222,7 +228,7 @@ func decodeProposal(b []byte) ([]ledger.Command, error) {
 	return all, nil
 }
 
-// Server is one node of the site as the replicated configuration has it.
+// Server is one node of the site in the Raft configuration.
 type Server struct {
 	Node    string
 	Address string

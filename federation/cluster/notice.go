@@ -6,22 +6,24 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// commitNotifier tells followers at once that an entry is committed. Raft itself tells them with the next entry, or after Timing.Commit.
+// commitNotifier sends commit notices, which inform followers immediately that an entry is committed. Raft itself does
+// so only with the next entry, or after Timing.Commit.
 //
-// A notice is an ordinary AppendEntries without entries, so followers of every release take it. It names the committed entry, by index and term, both as
-// the previous entry and as the commit index. A follower therefore commits only a log that matches up to that entry, however late the notice comes.
+// A commit notice is an ordinary AppendEntries without entries, so followers of every release accept it. It names the
+// committed entry, by index and term, both as the previous entry and as the commit index. A follower therefore commits
+// only a log that matches up to that entry, however late the notice arrives.
 type commitNotifier struct {
 	stop    <-chan struct{}
 	sending sync.WaitGroup
 
 	mu            sync.Mutex
-	lastCommitted entryID       // committed
-	changed       chan struct{} // closed when it changes; nil while nobody waits
+	lastCommitted entryID
+	changed       chan struct{} // closed when lastCommitted changes; nil while there are no watchers
 }
 
 type entryID struct{ index, term uint64 }
 
-// recordCommit notes an entry that raft has committed.
+// recordCommit records an entry that raft has committed, and wakes the watchers.
 func (n *commitNotifier) recordCommit(l *raft.Log) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -41,7 +43,7 @@ func (n *commitNotifier) watch() (entryID, <-chan struct{}) {
 	return n.lastCommitted, n.changed
 }
 
-// notifyFollower sends one follower its notices while its pipeline is open.
+// notifyFollower sends commit notices to one follower while its pipeline is open.
 func (n *commitNotifier) notifyFollower(p *pipeline, send func(*raft.AppendEntriesRequest)) {
 	for {
 		entry, changed := n.watch()
@@ -59,11 +61,11 @@ func (n *commitNotifier) notifyFollower(p *pipeline, send func(*raft.AppendEntri
 	}
 }
 
-// followerProgress is what one follower has stored and has been told.
+// followerProgress tracks the entries that one follower has stored and the commit index that it was sent.
 type followerProgress struct {
 	mu         sync.Mutex
-	template   raft.AppendEntriesRequest // who leads in which term, as raft has said it
-	stored     uint64                    // the last entry that it has acknowledged
+	template   raft.AppendEntriesRequest // leader and term, copied from raft's last successful request
+	stored     uint64                    // index of the last acknowledged entry
 	sentCommit uint64                    // the highest commit index sent
 }
 
@@ -75,7 +77,7 @@ func (p *followerProgress) recordSent(r *raft.AppendEntriesRequest) {
 	p.sentCommit = max(p.sentCommit, min(r.LeaderCommitIndex, lastIndex(r)))
 }
 
-// recordAck notes a request that succeeded, and tells whether it stored entries that were not known to be there.
+// recordAck records a successful request and reports whether it advanced the follower's stored index.
 func (p *followerProgress) recordAck(r *raft.AppendEntriesRequest) (more bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -84,7 +86,8 @@ func (p *followerProgress) recordAck(r *raft.AppendEntriesRequest) (more bool) {
 	return more
 }
 
-// nextNotice returns what to send about a committed entry: nil if the follower lacks the entry or has been told.
+// nextNotice returns the commit notice to send for e, or nil if the follower lacks the entry or has already been
+// notified.
 func (p *followerProgress) nextNotice(e entryID) *raft.AppendEntriesRequest {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -97,7 +100,8 @@ func (p *followerProgress) nextNotice(e entryID) *raft.AppendEntriesRequest {
 	return &r
 }
 
-// notifyingFSM is the state, with a notice before each batch: followers then apply it while the leader does.
+// notifyingFSM wraps the state machine and triggers a commit notice before each batch, so that followers apply the
+// batch at the same time as the leader.
 type notifyingFSM struct {
 	raftFSM
 	notices *commitNotifier

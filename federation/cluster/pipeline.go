@@ -6,10 +6,11 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// failFastTransport is raft's transport with pipelines that end at the first failed answer.
+// failFastTransport is raft's transport with pipelines that close at the first failed response.
 //
-// Raft 1.8.0 stops reading a pipeline's answers after such a one, and closes the pipeline only once its sender returns.
-// A sender with further requests under way waits for that reader for ever: the follower gets no more entries, and raft cannot stop.
+// Raft 1.8.0 stops reading a pipeline's responses after a failed one, and closes the pipeline only when its sender
+// returns. A sender with more requests in flight waits for that reader forever, so the follower gets no more entries
+// and raft cannot stop.
 type failFastTransport struct {
 	*raft.NetworkTransport
 	notices *commitNotifier
@@ -23,9 +24,9 @@ func (t failFastTransport) AppendEntriesPipeline(id raft.ServerID, target raft.S
 	}
 	p := &pipeline{AppendPipeline: inner, responses: make(chan raft.AppendFuture), closed: make(chan struct{}), stored: make(chan struct{}, 1)}
 	p.relaying.Go(p.relayResponses)
-	t.notices.sending.Go(func() { // Close does not wait for it: a silent follower would hold it up
+	t.notices.sending.Go(func() { // pipeline.Close does not wait for this, because an unresponsive follower would block it
 		t.notices.notifyFollower(p, func(r *raft.AppendEntriesRequest) {
-			_ = t.AppendEntries(id, target, r, new(raft.AppendEntriesResponse)) // raft's own messages make up for it
+			_ = t.AppendEntries(id, target, r, new(raft.AppendEntriesResponse)) // raft's own messages deliver the commit index later
 		})
 	})
 	return p, nil
@@ -39,7 +40,7 @@ type pipeline struct {
 	relaying  sync.WaitGroup
 
 	progress followerProgress
-	stored   chan struct{} // the follower has stored more entries
+	stored   chan struct{} // signaled when the follower has stored more entries
 }
 
 // AppendEntries implements raft.AppendPipeline.
@@ -68,7 +69,7 @@ func (p *pipeline) relayResponses() {
 			return
 		}
 	}
-	_ = p.AppendPipeline.Close() // frees the sender; always nil
+	_ = p.AppendPipeline.Close() // unblocks the sender; always nil
 }
 
 // Consumer implements raft.AppendPipeline.

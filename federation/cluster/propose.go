@@ -13,11 +13,11 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// proposal is one Propose on its way.
+// proposal is one pending Propose call.
 type proposal struct {
 	cmds      []ledger.Command
 	bytes     int
-	forwarded bool                // came from another node: never forwarded again
+	forwarded bool                // came from another node, so it is never forwarded again
 	done      chan proposalResult // buffered
 }
 
@@ -28,14 +28,13 @@ type proposalResult struct {
 
 func isRetriable(err error) bool { return errors.Is(err, ErrNoLeader) }
 
-// Propose has the commands committed by the site, in order, and returns one result per
-// command once this site's leader has applied them. It may be called on any node.
-// Zero At and ID are stamped here; a caller that means to retry stamps the ID itself.
+// Propose commits the commands in order, and returns one result for each once the site's leader has applied them. It
+// may be called on any node. It fills in a zero At or ID; a caller that intends to retry must set the ID itself.
 //
-// Commands of one call may be committed in several entries with others' between them;
-// they are no transaction. Errors: ErrNoLeader, ErrLowSpace, ledger.ErrInvalid, ErrClosed and
-// the context's error before the proposal was handed on mean no effect;
-// ErrUnknownOutcome means that some, all or none of the commands may take effect.
+// The commands of one call are not a transaction: they may be committed in several entries, with other commands between
+// them. ErrNoLeader, ErrLowSpace, ledger.ErrInvalid, ErrClosed, and the context's error before the proposal was
+// submitted, mean that the call had no effect. ErrUnknownOutcome means that some, all or none of the commands may take
+// effect.
 func (c *Cluster) Propose(ctx context.Context, cmds ...ledger.Command) ([]ledger.Result, error) {
 	if len(cmds) == 0 {
 		return nil, nil
@@ -57,7 +56,7 @@ func (c *Cluster) Propose(ctx context.Context, cmds ...ledger.Command) ([]ledger
 	return results, nil
 }
 
-// stampCommands copies the commands and fills in what the proposer owes them.
+// stampCommands copies the commands and fills in a missing version, time and ID.
 func stampCommands(cmds []ledger.Command) []ledger.Command {
 	stamped := append([]ledger.Command(nil), cmds...)
 	now := time.Now().UTC()
@@ -67,14 +66,15 @@ func stampCommands(cmds []ledger.Command) []ledger.Command {
 			stamped[i].At = now
 		}
 		if stamped[i].ID == [16]byte{} {
-			// crypto/rand.Read never fails on the systems we run on: it ends the program instead.
+			// crypto/rand.Read never returns an error on supported systems; it crashes the program instead.
 			_, _ = rand.Read(stamped[i].ID[:])
 		}
 	}
 	return stamped
 }
 
-// validateCommands refuses, before anyone else sees it, what would stop or burden the replicas.
+// validateCommands rejects, before replication, commands that would stop or overload the replicas. It returns their
+// encoded size.
 func (c *Cluster) validateCommands(cmds []ledger.Command) (bytes int, err error) {
 	if len(cmds) > callCommandsMax {
 		return 0, fmt.Errorf("proposing %d commands in one call, at most %d: %w", len(cmds), callCommandsMax, ledger.ErrInvalid)
@@ -97,14 +97,14 @@ func (c *Cluster) validateCommands(cmds []ledger.Command) (bytes int, err error)
 	return bytes, nil
 }
 
-// enqueue hands a call to the proposer and waits for its answer.
+// enqueue passes a proposal to proposeLoop and waits for its result.
 func (c *Cluster) enqueue(ctx context.Context, p *proposal) ([]ledger.Result, error) {
 	select {
 	case c.calls <- p:
 	case <-c.stopping:
 		return nil, ErrClosed
 	case <-ctx.Done():
-		return nil, fmt.Errorf("proposing: %w", context.Cause(ctx)) // nobody has seen it
+		return nil, fmt.Errorf("proposing: %w", context.Cause(ctx)) // not submitted, so it had no effect
 	}
 	select {
 	case a := <-p.done:
@@ -114,13 +114,12 @@ func (c *Cluster) enqueue(ctx context.Context, p *proposal) ([]ledger.Result, er
 	}
 }
 
-// proposeLoop gathers the calls that wait and hands them on, a group at a time. While
-// maxBatchesInFlight groups are on their way callers wait, and so the next group grows:
-// batches are as large as the load makes them and nobody lingers.
+// proposeLoop collects waiting proposals and dispatches them in batches. While maxBatchesInFlight batches are in
+// flight, callers wait and the next batch grows. Batch size thus follows the load, without a batching delay.
 func (c *Cluster) proposeLoop() {
 	defer close(c.proposerDone)
 	slots := make(chan struct{}, maxBatchesInFlight)
-	var carry *proposal // received, but did not fit the last group
+	var carry *proposal // received, but did not fit into the last batch
 	for {
 		select {
 		case slots <- struct{}{}:
@@ -148,7 +147,7 @@ func failClosed(p *proposal) {
 	}
 }
 
-// gatherBatch adds the calls that are waiting now, up to what one entry takes.
+// gatherBatch adds the waiting proposals to first, up to the capacity of one entry.
 func (c *Cluster) gatherBatch(first *proposal) (batch []*proposal, carry *proposal) {
 	batch = []*proposal{first}
 	count, size := len(first.cmds), first.bytes
@@ -168,9 +167,8 @@ func (c *Cluster) gatherBatch(first *proposal) (batch []*proposal, carry *propos
 	return batch, nil
 }
 
-// dispatch hands a group to raft, or to the leader, and returns while it is on its way.
-// Only this function, in the proposer's goroutine, hands entries to raft: commands of
-// one call stay in order.
+// dispatch submits a batch to raft, or forwards it to the leader, without waiting for the result. Only this function,
+// in proposeLoop's goroutine, passes entries to raft, so the commands of one call stay in order.
 func (c *Cluster) dispatch(batch []*proposal, free func()) {
 	c.inFlight.Add(1)
 	r := c.raft.Load()
@@ -191,7 +189,7 @@ func (c *Cluster) dispatch(batch []*proposal, free func()) {
 	}()
 }
 
-// rejectIfNoSpace answers the calls that the disk has no room for.
+// rejectIfNoSpace fails the proposals for which the disk has no space, and returns the others.
 func (c *Cluster) rejectIfNoSpace(batch []*proposal) []*proposal {
 	kept := batch[:0:0]
 	for _, p := range batch {
@@ -204,7 +202,7 @@ func (c *Cluster) rejectIfNoSpace(batch []*proposal) []*proposal {
 	return kept
 }
 
-// submit encodes the group's commands as entries and hands them to raft.
+// submit encodes the batch's commands as entries and passes them to raft.
 func (c *Cluster) submit(r *raft.Raft, batch []*proposal) []entryFuture {
 	var cmds []ledger.Command
 	for _, p := range batch {
@@ -226,7 +224,7 @@ func (c *Cluster) submit(r *raft.Raft, batch []*proposal) []entryFuture {
 	return futures
 }
 
-// commandsInNextEntry is how many of cmds, at least one, go into the next entry.
+// commandsInNextEntry returns how many of cmds, at least one, go into the next entry.
 func commandsInNextEntry(cmds []ledger.Command) int {
 	n, size := 0, 0
 	for n < len(cmds) && n < fsm.EntryCommandsMax {
@@ -239,14 +237,14 @@ func commandsInNextEntry(cmds []ledger.Command) int {
 	return n
 }
 
-// entryFuture is one entry handed to raft, or why it was not.
+// entryFuture is one entry submitted to raft, or the error that prevented that.
 type entryFuture struct {
 	commands int
 	future   raft.ApplyFuture
 	err      error
 }
 
-// deliverResults waits for the entries of a group and answers its calls.
+// deliverResults waits for the entries of a batch and sends each proposal its result.
 func (c *Cluster) deliverResults(batch []*proposal, futures []entryFuture) {
 	var all []proposalResult // one per command
 	for _, e := range futures {
@@ -285,8 +283,8 @@ func (c *Cluster) entryResults(e entryFuture) ([]ledger.Result, error) {
 	}
 }
 
-// mergeResults makes one answer of a call's commands, which may have travelled in several
-// entries: "no effect" is only said when it holds for all of them.
+// mergeResults combines the results of a proposal's commands, which may be spread over several entries. It returns an
+// error that means "no effect" only if none of the commands took effect.
 func mergeResults(parts []proposalResult) proposalResult {
 	var results []ledger.Result
 	var failed error
@@ -313,5 +311,5 @@ func mergeResults(parts []proposalResult) proposalResult {
 	}
 }
 
-// withoutRetry keeps the text of an error, but not that it meant "no effect".
+// withoutRetry returns an error with the same text that no longer matches the errors meaning "no effect".
 func withoutRetry(err error) error { return errors.New(err.Error()) }

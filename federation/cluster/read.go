@@ -8,19 +8,19 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// Level says how fresh a read must be.
+// Level is the consistency level of a read.
 type Level int
 
 const (
-	// Stale reads what this node has; it may lag, and works without a leader.
+	// Stale reads this node's state, which may lag. It works without a leader.
 	Stale Level = iota
-	// Leader reads a state that contains everything acknowledged anywhere in the site
-	// before Read was called. It costs a round between leader and quorum, no disk write.
+	// Leader reads a state that contains every command acknowledged anywhere in the site before Read was called. It
+	// costs a round trip between leader and quorum, but no disk write.
 	Leader
 )
 
-// Read runs fn on the state with the given freshness; see fsm.FSM.View for what fn may
-// do. It works on any node. Errors of level Leader: ErrNoLeader, ErrClosed, ctx's.
+// Read calls fn on the state at the given consistency level; see fsm.FSM.View for the rules that fn must follow. It
+// works on any node. At level Leader it may fail with ErrNoLeader, ErrClosed or ctx's error.
 func (c *Cluster) Read(ctx context.Context, level Level, fn func(tx *bbolt.Tx) error) error {
 	if level == Leader {
 		if err := c.Catchup(ctx); err != nil {
@@ -48,9 +48,9 @@ func (c *Cluster) Catchup(ctx context.Context) error {
 	})
 }
 
-// readRequest is one wait for a read index.
+// readRequest is one pending request for a read index.
 type readRequest struct {
-	forwarded bool // came from another node: never forwarded again
+	forwarded bool // came from another node, so it is never forwarded again
 	done      chan readResult
 }
 
@@ -59,7 +59,7 @@ type readResult struct {
 	err   error
 }
 
-// requestReadIndex hands a read to the reader and waits for the index it must see.
+// requestReadIndex asks readLoop for the index that a linearizable read must see, and waits for it.
 func (c *Cluster) requestReadIndex(ctx context.Context, local bool) (uint64, error) {
 	p := &readRequest{forwarded: local, done: make(chan readResult, 1)}
 	select {
@@ -77,7 +77,7 @@ func (c *Cluster) requestReadIndex(ctx context.Context, local bool) (uint64, err
 	}
 }
 
-// readLoop answers all reads that wait with one round, which begins after they came.
+// readLoop serves all waiting reads with one leadership check, which starts after they arrived.
 func (c *Cluster) readLoop() {
 	var confirmedTerm uint64 // the term in which this node has committed an entry as leader
 	for {
@@ -105,7 +105,7 @@ func (c *Cluster) readRound(batch []*readRequest, confirmedTerm *uint64) {
 	ctx, cancel := context.WithTimeout(context.Background(), readRoundTimeout)
 	defer cancel()
 	r := c.raft.Load()
-	var forForwarded, forLocal readResult // for reads of other nodes, of our own
+	var forForwarded, forLocal readResult // results for other nodes' reads and for this node's
 	if r.State() == raft.Leader {
 		forForwarded.index, forForwarded.err = c.readIndex(ctx, r, confirmedTerm)
 		forLocal = forForwarded
@@ -134,7 +134,7 @@ func hasLocalRead(batch []*readRequest) bool {
 	return false
 }
 
-// leaderReadIndex asks the leader. A read can always be tried again, so every failure is "no leader".
+// leaderReadIndex asks the leader for a read index. A read is always safe to retry, so every failure is ErrNoLeader.
 func (c *Cluster) leaderReadIndex(ctx context.Context, leader string) (uint64, error) {
 	reply, err := c.callLeader(ctx, leader, opReadIndex, nil)
 	if err == nil {
@@ -154,8 +154,8 @@ func (c *Cluster) leaderReadIndex(ctx context.Context, leader string) (uint64, e
 func (c *Cluster) readIndex(ctx context.Context, r *raft.Raft, confirmedTerm *uint64) (uint64, error) {
 	term := r.CurrentTerm()
 	if *confirmedTerm != term {
-		// Before an entry of its own term is committed a new leader may not know yet what
-		// its predecessor had acknowledged.
+		// Until it has committed an entry of its own term, a new leader may not know which entries its predecessor
+		// acknowledged.
 		if err := c.await(ctx, r.Barrier(enqueueTimeout)); err != nil {
 			return 0, fmt.Errorf("%w: %w", ErrNoLeader, err)
 		}
@@ -174,8 +174,8 @@ func (c *Cluster) readIndex(ctx context.Context, r *raft.Raft, confirmedTerm *ui
 	return c.stateIndex(commit)
 }
 
-// stateIndex is the index at which the state contains all entries up to commit. The two
-// differ because barriers and the entry a new leader begins with never reach the state.
+// stateIndex returns the applied index at which the state contains all entries up to commit. The two differ because
+// barriers and a new leader's initial no-op entry never reach the state machine.
 func (c *Cluster) stateIndex(commit uint64) (uint64, error) {
 	applied, _ := c.cfg.FSM.Applied()
 	for i := commit; i > applied; i-- {

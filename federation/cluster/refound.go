@@ -14,14 +14,13 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Refound makes this node the only one of its site, with the state it has and every entry of its log, and then has the
-// given commands carried out, so that the site begins its new life knowing that it is one.
-// It is for a site that has lost its quorum for ever, and for a state restored from a
-// backup. What only other nodes had is gone, and they must not be started again on their
-// old disks.
+// Refound forces a new cluster with this node as its only member, from the node's state and every entry of its log. It
+// then applies the given commands, so that the state records the start of a new epoch. Use it for a site that has
+// permanently lost its quorum, or for a state restored from a backup. Entries that only other nodes had are lost, and
+// those nodes must not be started again on their old disks.
 //
-// The node must not run. The commands come stamped, and a refused one is an error. Called
-// again after a crash it goes on.
+// The node must not be running. The commands must have their time and ID set, and a refused command is an error.
+// Refound can be called again after a crash.
 func Refound(cfg Config, commands ...ledger.Command) (err error) {
 	cfg.Layer = nullLayer{}
 	if cfg, err = cfg.withDefaults(); err != nil {
@@ -48,7 +47,7 @@ func (s *storage) refound(cfg *Config, commands []ledger.Command) error {
 		return fmt.Errorf("reading the term: %w", err)
 	}
 	index, applied := cfg.FSM.Applied()
-	index, term = index+1, max(term, applied)+1 // whatever an old leader may still say is of an older term
+	index, term = index+1, max(term, applied)+1 // any message from an old leader has a lower term
 	data, err := fsm.EncodeEntry(commands)
 	if err != nil {
 		return err
@@ -71,7 +70,8 @@ func (s *storage) refound(cfg *Config, commands []ledger.Command) error {
 	return nil
 }
 
-// applyLog brings the state up to the end of what this node has, committed or not: nobody else can tell any more.
+// applyLog applies all of this node's log entries to the state, committed or not, because no other node is left to
+// determine which were committed.
 func (s *storage) applyLog(cfg *Config) (first, last uint64, err error) {
 	if _, _, err := s.loadNewestSnapshot(cfg); err != nil {
 		return 0, 0, err
@@ -101,7 +101,8 @@ func (s *storage) applyLog(cfg *Config) (first, last uint64, err error) {
 	return first, last, nil
 }
 
-// applyEntry applies one entry. What a table refused in the site's past it refuses again; only for new commands that is an error.
+// applyEntry applies one entry. A refused command is an error only if strict is set, because replaying the log repeats
+// earlier refusals.
 func applyEntry(f *fsm.FSM, l *raft.Log, strict bool) error {
 	switch r := f.Apply(l).(type) {
 	case error:
@@ -116,7 +117,7 @@ func applyEntry(f *fsm.FSM, l *raft.Log, strict bool) error {
 	return nil
 }
 
-// writeSingleNodeSnapshot writes the present state with a configuration that knows this node only.
+// writeSingleNodeSnapshot writes a snapshot of the current state with this node as the only member.
 func (s *storage) writeSingleNodeSnapshot(cfg *Config, index, term uint64) error {
 	return s.writeSnapshot(cfg, singleNodeConfiguration(cfg), index, term)
 }
@@ -127,7 +128,7 @@ func (s *storage) writeSnapshot(cfg *Config, conf raft.Configuration, index, ter
 		return err
 	}
 	defer snapshot.Release()
-	_, trans := raft.NewInmemTransport("") // it only writes addresses down
+	_, trans := raft.NewInmemTransport("") // used only to encode addresses
 	sink, err := s.snaps.Create(raft.SnapshotVersionMax, index, term, conf, index, trans)
 	if err != nil {
 		return fmt.Errorf("beginning a snapshot: %w", err)
@@ -135,7 +136,7 @@ func (s *storage) writeSnapshot(cfg *Config, conf raft.Configuration, index, ter
 	return snapshot.Persist(sink)
 }
 
-// nullLayer is the stream layer of a node that reaches nobody and is not reached.
+// nullLayer is a stream layer that neither dials nor accepts connections.
 type nullLayer struct{}
 
 func (nullLayer) Accept() (net.Conn, error) { return nil, net.ErrClosed }

@@ -12,10 +12,9 @@ import (
 	"fengsui/federation/fsm"
 )
 
-// ServeForward answers another node of this site on a stream that it opened with its
-// Config.Forward, until it closes the stream, ctx ends or this cluster stops; it closes
-// conn. The caller has made sure that the peer is a node of this site. The returned
-// error is about the stream or the peer's bytes and changes nothing here.
+// ServeForward serves a stream that another node of this site opened with its Config.Forward, until the peer closes it,
+// ctx ends or this cluster stops. It closes conn. The caller must have verified that the peer is a node of this site. A
+// returned error concerns only the stream or the peer's data, and does not affect this node.
 func (c *Cluster) ServeForward(ctx context.Context, conn net.Conn) error {
 	if !c.enterServing() {
 		return errors.Join(ErrClosed, conn.Close())
@@ -23,7 +22,7 @@ func (c *Cluster) ServeForward(ctx context.Context, conn net.Conn) error {
 	defer c.serving.Done()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	unbind := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) }) // closed already: nothing to end
+	unbind := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) }) // fails only if conn is already closed
 	defer unbind()
 	c.serving.Go(func() {
 		defer cancel()
@@ -42,7 +41,7 @@ func (c *Cluster) ServeForward(ctx context.Context, conn net.Conn) error {
 	return errors.Join(err, conn.Close())
 }
 
-// enterServing counts a ServeForward, unless the cluster has begun to stop.
+// enterServing registers a ServeForward call. It returns false if the cluster has begun to stop.
 func (c *Cluster) enterServing() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -55,13 +54,13 @@ func (c *Cluster) enterServing() bool {
 	}
 }
 
-// serve makes exchanges until the stream ends.
+// serve answers requests until the stream ends.
 func (c *Cluster) serve(ctx context.Context, conn net.Conn) error {
 	for {
 		if err := conn.SetDeadline(time.Now().Add(requestTimeout)); err != nil {
 			return err
 		}
-		if ctx.Err() != nil { // the deadline just set may have replaced the one that ends us
+		if ctx.Err() != nil { // the new deadline may have overwritten the one set on cancellation
 			return ctx.Err()
 		}
 		code, payload, err := readFrame(conn)
@@ -89,7 +88,7 @@ func (c *Cluster) serve(ctx context.Context, conn net.Conn) error {
 	}
 }
 
-// handleRequest carries out one request. Nothing is forwarded again from here.
+// handleRequest executes one request. It never forwards the request again.
 func (c *Cluster) handleRequest(ctx context.Context, op operation, payload []byte) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, forwardTimeout)
 	defer cancel()

@@ -15,9 +15,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// storage is what lies in Config.Dir, open and consistent with the state.
+// storage is the open log and snapshot store in Config.Dir, consistent with the state.
 type storage struct {
-	release func() error // gives the directory's lock back
+	release func() error // unlocks the directory
 	logs    *guardedStore
 	cache   *raft.LogCache
 	snaps   *raft.FileSnapshotStore
@@ -27,8 +27,7 @@ func (s *storage) close() error {
 	return errors.Join(s.logs.Close(), s.release())
 }
 
-// openStorage opens log and snapshots, and makes sure that they and the state tell one
-// history.
+// openStorage opens the log and the snapshots, and checks that they are consistent with the state.
 func openStorage(cfg *Config, log *logAdapter) (*storage, error) {
 	s, err := openFiles(cfg, log)
 	if err != nil {
@@ -55,7 +54,7 @@ func openFiles(cfg *Config, log *logAdapter) (_ *storage, err error) {
 			err = errors.Join(err, release())
 		}
 	}()
-	if _, err := updateReserve(cfg); err != nil { // opening the log needs room itself
+	if _, err := updateReserve(cfg); err != nil { // opening the log needs disk space too
 		cfg.Logger.Warn("the free disk space is unknown", "error", err)
 	}
 	if err := removeUnfinishedSnapshots(filepath.Join(cfg.Dir, "snapshots")); err != nil {
@@ -95,9 +94,8 @@ func removeUnfinishedSnapshots(dir string) error {
 	return nil
 }
 
-// reconcile decides from the state's own position, not from names of files, whether the
-// newest snapshot must be restored, and refuses to start where entries would be skipped
-// or a foreign log would be followed. Raft itself would notice neither.
+// reconcile uses the state's applied index, not file names, to decide whether the newest snapshot must be restored. It
+// fails if entries would be skipped or the log does not belong to the state. Raft itself would detect neither.
 func (s *storage) reconcile(cfg *Config) error {
 	if LogLost(cfg.Dir) {
 		return ErrLogLost
@@ -143,9 +141,9 @@ func (s *storage) reconcile(cfg *Config) error {
 	return nil
 }
 
-// loadNewestSnapshot finds the newest snapshot that the state already contains, restoring it
-// if need be; one that cannot be restored is moved to quarantine and the next is tried.
-// held is the index the snapshot's content reaches.
+// loadNewestSnapshot ensures that the state contains the newest snapshot, restoring it if needed. A snapshot that
+// cannot be restored is moved to quarantine, and the next is tried. contentIndex is the last index that the snapshot's
+// content covers.
 func (s *storage) loadNewestSnapshot(cfg *Config) (index, contentIndex uint64, err error) {
 	for {
 		list, err := s.snaps.List()
@@ -170,11 +168,11 @@ func (s *storage) loadNewestSnapshot(cfg *Config) (index, contentIndex uint64, e
 	}
 }
 
-// errBadSnapshot marks a snapshot whose bytes are wrong, unlike a full disk.
+// errBadSnapshot marks a corrupt snapshot, as opposed to a failure such as a full disk.
 var errBadSnapshot = errors.New("unusable snapshot")
 
-// restoreIfNeeded makes sure that the state contains the snapshot. Its header is read without
-// verifying the rest: the usual start does not read gigabytes.
+// restoreIfNeeded restores the snapshot unless the state already contains it. It first reads only the header, so that a
+// normal start does not read gigabytes.
 func (s *storage) restoreIfNeeded(cfg *Config, id string) (contentIndex uint64, err error) {
 	contentIndex, _, err = snapshotPosition(filepath.Join(cfg.Dir, "snapshots", id, "state.bin"))
 	if err != nil {
@@ -209,7 +207,7 @@ func snapshotPosition(path string) (index, term uint64, err error) {
 	return index, term, err
 }
 
-// quarantine moves a snapshot out of raft's sight without destroying evidence.
+// quarantine moves a snapshot out of raft's directory, and keeps it for diagnosis.
 func quarantine(dir, id string) error {
 	target := filepath.Join(dir, "quarantine")
 	if err := durable.EnsureDir(target, 0o700); err != nil {
@@ -251,9 +249,9 @@ func (s *storage) servers() ([]Server, error) {
 	return serversOf(conf, ""), nil
 }
 
-// bootstrap writes the first configuration of a new site: this node alone. It does
-// nothing when there is a history. It completes a bootstrap that a crash cut in half
-// (term written, entry not), which raft's own refuses to.
+// bootstrap writes the first configuration of a new site, with this node as its only member. It does nothing if Raft
+// state exists. Unlike raft's own bootstrap, it completes one that a crash interrupted between writing the term and the
+// entry.
 func (s *storage) bootstrap(cfg *Config) error {
 	last, err := s.logs.LastIndex()
 	if err != nil {
@@ -276,10 +274,10 @@ func (s *storage) bootstrap(cfg *Config) error {
 	return s.logs.StoreLog(&raft.Log{Index: 1, Term: 1, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(singleNodeConfiguration(cfg))})
 }
 
-// keyTerm is raft's key of the present term.
+// keyTerm is raft's key for the current term.
 const keyTerm = "CurrentTerm"
 
-// singleNodeConfiguration is a configuration that knows this node only.
+// singleNodeConfiguration returns a Raft configuration with this node as the only member.
 func singleNodeConfiguration(cfg *Config) raft.Configuration {
 	return raft.Configuration{Servers: []raft.Server{{Suffrage: raft.Voter, ID: raft.ServerID(cfg.Node), Address: serverAddress(cfg.Node, cfg.Advertise)}}}
 }

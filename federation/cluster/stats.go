@@ -11,7 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// counters are since Open.
+// counters holds the counts since Open.
 type counters struct {
 	calls, commands, noLeader, unknown, lowSpace atomic.Uint64
 	entries, bytes                               atomic.Uint64
@@ -33,30 +33,30 @@ func (c *counters) recordProposal(commands int, err error) {
 	}
 }
 
-// Stats is a picture of the cluster for metrics; counters are since Open.
+// Stats holds the cluster's current metrics. Counters start at Open.
 type Stats struct {
 	Leader   string // "" when unknown
 	IsLeader bool
 	Term     uint64
 	Voters   int
 
-	LastIndex, CommitIndex, AppliedIndex, SnapshotIndex uint64 // log entries; applied: in the state
+	LastIndex, CommitIndex, AppliedIndex, SnapshotIndex uint64 // log indexes; AppliedIndex is that of the state
 	LogFirst                                            uint64 // oldest entry kept
 
 	Calls, Commands      uint64 // Propose calls, commands acknowledged
-	NoLeader, Unknown    uint64 // Propose calls that ended so
+	NoLeader, Unknown    uint64 // Propose calls that failed with ErrNoLeader, ErrUnknownOutcome
 	LowSpace             uint64
-	Entries, EntryBytes  uint64 // handed to raft here as leader
+	Entries, EntryBytes  uint64 // submitted to raft by this node as leader
 	Forwarded, Served    uint64 // requests sent to the leader, answered for others
 	BadStreams           uint64 // forward streams that ended in an error
 	ReadRounds           uint64
 	LogEntries, LogBytes uint64 // written to this node's log
-	FreeBytes            uint64 // of the disk, as last seen
+	FreeBytes            uint64 // free disk space at the last check
 	Differing            uint64 // other voters whose state differed from this node's when they were last compared
 	FSM                  fsm.Stats
 }
 
-// Stats returns the present picture. Before Run it holds zeros only.
+// Stats returns the current metrics. Before Run, all but FSM are zero.
 func (c *Cluster) Stats() Stats {
 	r := c.raft.Load()
 	if r == nil {
@@ -87,7 +87,7 @@ func (c *Cluster) Stats() Stats {
 	}
 }
 
-// Snapshot takes a snapshot now and shortens the log. Nothing new to hold is no error.
+// Snapshot takes a snapshot and compacts the log. It returns nil if there is nothing new to snapshot.
 func (c *Cluster) Snapshot() error {
 	r, err := c.waitForRaft(context.Background())
 	if err != nil {

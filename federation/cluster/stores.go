@@ -12,21 +12,20 @@ import (
 	wal "github.com/hashicorp/raft-wal"
 )
 
-// guardedStore is the log and term store with a fuse. raft v1.8.0 panics in a goroutine
-// of its own when the term cannot be written or a committed entry not read, which would
-// take capture and detection down with it. Here the first failure is recorded, which
-// makes Run stop this node with the error, and where raft would panic its goroutine is
-// ended instead.
+// guardedStore wraps the log and term store, and turns their failures into an orderly stop. raft v1.8.0 panics in one
+// of its goroutines when it cannot write the term or read a committed entry, which would also kill capture and
+// detection. guardedStore records the first failure, so that Run stops this node with that error, and exits raft's
+// goroutine where raft would panic.
 type guardedStore struct {
 	walStore
 	dir       string
-	running   atomic.Bool     // raft's goroutines exist: before, errors are simply returned
+	running   atomic.Bool     // raft's goroutines exist; until then, errors are only returned
 	onFailure func(err error) // records the first failure
 	entries   atomic.Uint64   // entries written since Open
 	bytes     atomic.Uint64   // their size
 }
 
-// walStore is what the guard needs of raft-wal; tests put a faulty disk here.
+// walStore is the part of raft-wal that guardedStore uses. Tests substitute a faulty disk.
 type walStore interface {
 	raft.LogStore
 	raft.StableStore
@@ -51,7 +50,7 @@ func (g *guardedStore) reportFailure(step string, err error) error {
 	return wrapped
 }
 
-// endRaftGoroutine ends the raft goroutine that called, running its deferred calls.
+// endRaftGoroutine exits the calling raft goroutine, running its deferred calls.
 func (g *guardedStore) endRaftGoroutine() {
 	if g.running.Load() {
 		runtime.Goexit()
@@ -76,7 +75,7 @@ func (g *guardedStore) StoreLogs(logs []*raft.Log) error {
 	return nil
 }
 
-// GetLog reads one entry. Not finding one is an answer; not being able to read is not.
+// GetLog reads one entry. A missing entry is an ordinary error, but a read failure stops the node.
 func (g *guardedStore) GetLog(index uint64, l *raft.Log) error {
 	err := g.walStore.GetLog(index, l)
 	if err != nil && !errors.Is(err, raft.ErrLogNotFound) && !errors.Is(err, wal.ErrClosed) {
