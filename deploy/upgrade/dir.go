@@ -102,7 +102,7 @@ func (d Dir) Stage(b *bundle.Bundle) (Release, error) {
 	if err := d.removeUnusedPrograms(); err != nil {
 		return Release{}, err
 	}
-	if err := durable.Room(string(d), uint64(b.ProgramBytes)+spareBytes); err != nil {
+	if err := durable.CheckFreeSpace(string(d), uint64(b.ProgramBytes)+spareBytes); err != nil {
 		return Release{}, err
 	}
 	program, err := b.Program()

@@ -25,7 +25,7 @@ func WriteFile(path string, data []byte, perm fs.FileMode) (err error) {
 			err = errors.Join(err, Remove(tmp))
 		}
 	}()
-	if err := fill(f, data, perm); err != nil {
+	if err := writeAndSync(f, data, perm); err != nil {
 		return fmt.Errorf("writing %s: %w", path, errors.Join(err, f.Close()))
 	}
 	if err := f.Close(); err != nil {
@@ -34,7 +34,7 @@ func WriteFile(path string, data []byte, perm fs.FileMode) (err error) {
 	return Replace(tmp, path)
 }
 
-func fill(f *os.File, data []byte, perm fs.FileMode) error {
+func writeAndSync(f *os.File, data []byte, perm fs.FileMode) error {
 	if err := f.Chmod(perm); err != nil {
 		return err
 	}

@@ -39,7 +39,7 @@ func LockDir(dir string) (release func() error, err error) {
 	}
 	if err := flock(f); err != nil {
 		if errors.Is(err, errLocked) {
-			err = &InUseError{Dir: dir, PID: holder(f)}
+			err = &InUseError{Dir: dir, PID: readPID(f)}
 		} else {
 			err = fmt.Errorf("locking %s: %w", dir, err)
 		}
@@ -64,8 +64,8 @@ func writePID(f *os.File) error {
 	return err
 }
 
-// holder reads the process id in a lock file; 0 when there is none.
-func holder(f *os.File) int {
+// readPID reads the process id in a lock file; 0 when there is none.
+func readPID(f *os.File) int {
 	var b [24]byte
 	n, _ := f.ReadAt(b[:], 0) // a short read is the normal case, an unreadable holder is "unknown"
 	pid, err := strconv.Atoi(strings.TrimSpace(string(b[:n])))

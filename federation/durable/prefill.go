@@ -22,23 +22,23 @@ type SizedFile interface {
 // metadata, and so costs about half as much as one that writes them for the first time. The zero value is ready; it belongs to the file's only writer.
 type Prefill struct {
 	used, filled int64
-	step         int64 // recent mean
+	avgWrite     int64 // recent mean
 }
 
 // Advance notes that nothing from offset used on is needed, and may overwrite some of that with zeros. It never changes the file's size. It is a hint:
 // where it fails, the writes that follow find out.
 func (p *Prefill) Advance(f SizedFile, used int64) {
 	if p.used > 0 {
-		p.step += (max(used-p.used, 0) - p.step) / 8
+		p.avgWrite += (max(used-p.used, 0) - p.avgWrite) / 8
 	}
-	if p.used = used; used < p.filled || p.step == 0 || p.step > prefillStepMax {
+	if p.used = used; used < p.filled || p.avgWrite == 0 || p.avgWrite > prefillStepMax {
 		return
 	}
 	info, err := f.Stat()
 	if err != nil {
 		return
 	}
-	p.filled = min(used+max(prefillSteps*p.step, int64(len(zeros))), info.Size())
+	p.filled = min(used+max(prefillSteps*p.avgWrite, int64(len(zeros))), info.Size())
 	for at := used; at < p.filled && err == nil; at += int64(len(zeros)) {
 		_, err = f.WriteAt(zeros[:min(int64(len(zeros)), p.filled-at)], at)
 	}

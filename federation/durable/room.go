@@ -2,8 +2,8 @@ package durable
 
 import "fmt"
 
-// Room is nil when so many bytes are free on the volume of path, and else says how much is missing.
-func Room(path string, bytes uint64) error {
+// CheckFreeSpace is nil when so many bytes are free on the volume of path, and else says how much is missing.
+func CheckFreeSpace(path string, bytes uint64) error {
 	free, err := FreeSpace(path)
 	if err != nil || free >= bytes {
 		return err

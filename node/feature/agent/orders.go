@@ -96,7 +96,7 @@ func (g *guard) download(ctx context.Context, o *protocol.Order) (string, error)
 	dir := g.path(downloadsDir)
 	path := filepath.Join(dir, o.File.String())
 	if _, err := os.Stat(path); err != nil {
-		if err := errors.Join(os.RemoveAll(dir), os.Mkdir(dir, 0o700), durable.Room(dir, 2*uint64(o.File.Size))); err != nil {
+		if err := errors.Join(os.RemoveAll(dir), os.Mkdir(dir, 0o700), durable.CheckFreeSpace(dir, 2*uint64(o.File.Size))); err != nil {
 			return "", err
 		}
 	}

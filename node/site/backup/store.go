@@ -156,7 +156,7 @@ func (s session) receive(path string, size int64, arrival time.Time) error {
 	if err := durable.EnsureDir(filepath.Dir(path), 0o700); err != nil {
 		return err
 	}
-	if err := durable.Room(filepath.Dir(path), uint64(size)+spareBytes); err != nil {
+	if err := durable.CheckFreeSpace(filepath.Dir(path), uint64(size)+spareBytes); err != nil {
 		return err
 	}
 	f, err := os.OpenFile(path+partSuffix, os.O_CREATE|os.O_RDWR, 0o600)

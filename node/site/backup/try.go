@@ -23,7 +23,7 @@ func (s *Site) roomToTry(stateBytes int64) error {
 	if s.Scratch == "" {
 		return errors.New("there is no directory for it")
 	}
-	return errors.Join(os.RemoveAll(s.Scratch), durable.Room(filepath.Dir(s.Scratch), 2*uint64(stateBytes)+spareBytes))
+	return errors.Join(os.RemoveAll(s.Scratch), durable.CheckFreeSpace(filepath.Dir(s.Scratch), 2*uint64(stateBytes)+spareBytes))
 }
 
 // try restores a backup's state into a directory that it then removes, and reads some of the segments beside it. The secrets it cannot open: that takes the

@@ -73,7 +73,7 @@ func (d *Service) Receive(p Piece) (Received, error) {
 	if err := durable.EnsureDir(string(d.Dir), 0o700); err != nil {
 		return Received{}, err
 	}
-	if err := durable.Room(string(d.Dir), bundle.BytesMax); err != nil {
+	if err := durable.CheckFreeSpace(string(d.Dir), bundle.BytesMax); err != nil {
 		return Received{}, refusef("%w", err)
 	}
 	flags := os.O_CREATE | os.O_RDWR

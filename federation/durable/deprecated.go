@@ -1,0 +1,8 @@
+package durable
+
+// Room is the earlier name of [CheckFreeSpace].
+//
+// Deprecated: Use [CheckFreeSpace].
+func Room(path string, bytes uint64) error {
+	return CheckFreeSpace(path, bytes)
+}
