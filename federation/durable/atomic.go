@@ -44,9 +44,9 @@ func writeAndSync(f *os.File, data []byte, perm fs.FileMode) error {
 	return f.Sync()
 }
 
-// Replace renames from to to and flushes the directory, so that the rename survives a
-// crash. The caller has flushed the content of from already. Both must lie in the same
-// directory: across directories one flush would not be enough.
+// Replace renames from to to and flushes the directory, so that the rename survives a crash. The caller must already
+// have flushed the content of from. Both paths must be in the same directory, because otherwise one flush would not be
+// enough.
 func Replace(from, to string) error {
 	if filepath.Dir(from) != filepath.Dir(to) {
 		return fmt.Errorf("replacing %s by %s: not in the same directory", to, from)

@@ -13,13 +13,13 @@ import (
 // lockFile is the name LockDir creates inside the directory it locks.
 const lockFile = "lock"
 
-// InUseError says that another holder has the directory's lock.
+// InUseError means that another holder has the directory's lock.
 type InUseError struct {
 	Dir string
-	PID int // process id of the holder as it wrote it; 0 when it could not be read
+	PID int // the holder's process ID from the lock file; 0 if unreadable
 }
 
-// Error names the directory and the process, and says what to do.
+// Error returns the directory, the process and a remedy.
 func (e *InUseError) Error() string {
 	if e.PID == 0 {
 		return fmt.Sprintf("%s: already in use by another process: stop it first, or give this one a directory of its own", e.Dir)
@@ -27,10 +27,9 @@ func (e *InUseError) Error() string {
 	return fmt.Sprintf("%s: already in use by pid %d: stop it first, or give this one a directory of its own", e.Dir, e.PID)
 }
 
-// LockDir takes the lock of dir for this process, or fails at once with *InUseError
-// naming who holds it. release gives it back and may be called more than once; the
-// kernel gives it back when the process ends. A second LockDir of the same directory
-// in the same process fails as well.
+// LockDir locks dir for this process, or fails immediately with an *InUseError that names the holder. release unlocks
+// it and may be called more than once; the kernel unlocks it when the process ends. A second LockDir of the same
+// directory in the same process also fails.
 func LockDir(dir string) (release func() error, err error) {
 	path := filepath.Join(dir, lockFile)
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o600)
@@ -49,13 +48,14 @@ func LockDir(dir string) (release func() error, err error) {
 		return nil, fmt.Errorf("locking %s: writing the process id: %w", dir, errors.Join(err, f.Close()))
 	}
 	return sync.OnceValue(func() error {
-		// The content goes first: whoever looks after the unlock finds no stale holder.
-		// The file stays: removing it would let two processes lock two different inodes.
+		// Truncate before unlocking, so that the unlocked file holds no stale process ID. Keep the file: removing it
+		// would let two processes lock two different inodes.
 		return errors.Join(f.Truncate(0), f.Close())
 	}), nil
 }
 
-// writePID needs no flush: after a crash nobody holds the lock, whatever the file says.
+// writePID writes this process's ID to f. It needs no flush, because a crash releases the lock regardless of the file's
+// content.
 func writePID(f *os.File) error {
 	if err := f.Truncate(0); err != nil {
 		return err
@@ -64,10 +64,10 @@ func writePID(f *os.File) error {
 	return err
 }
 
-// readPID reads the process id in a lock file; 0 when there is none.
+// readPID returns the process ID in a lock file, or 0 if there is none.
 func readPID(f *os.File) int {
 	var b [24]byte
-	n, _ := f.ReadAt(b[:], 0) // a short read is the normal case, an unreadable holder is "unknown"
+	n, _ := f.ReadAt(b[:], 0) // a short read is normal, and a failed one means an unknown holder
 	pid, err := strconv.Atoi(strings.TrimSpace(string(b[:n])))
 	if err != nil || pid < 0 {
 		return 0
@@ -75,7 +75,7 @@ func readPID(f *os.File) int {
 	return pid
 }
 
-// errLocked is what flock returns when somebody else holds the lock.
+// errLocked is returned by flock when the lock is already held.
 var errLocked = errors.New("locked by another holder")
 
 // TryLock takes an exclusive lock on an open file until it is closed. It reports false when another holder has a lock on it.

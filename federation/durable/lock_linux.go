@@ -22,14 +22,13 @@ func flock(f *os.File) error {
 	}
 }
 
-// FreeSpace tells how many bytes an unprivileged process may still write to the file
-// system that holds path.
+// FreeSpace returns how many bytes an unprivileged process may still write to the file system that holds path.
 func FreeSpace(path string) (uint64, error) {
 	st, err := statfs(path)
 	return st.Bavail * uint64(st.Bsize), err
 }
 
-// VolumeSize tells how large the file system is that holds path.
+// VolumeSize returns the size in bytes of the file system that holds path.
 func VolumeSize(path string) (uint64, error) {
 	st, err := statfs(path)
 	return st.Blocks * uint64(st.Bsize), err
@@ -48,7 +47,8 @@ func statfs(path string) (st unix.Statfs_t, err error) {
 	}
 }
 
-// Allocate gives a part of a file its blocks without writing them, so that a full disk is found before anything is written there.
+// Allocate allocates blocks for a range of f without writing them, so that a full disk is detected before data is
+// written.
 func Allocate(f *os.File, offset, bytes int64) error {
 	for {
 		err := unix.Fallocate(int(f.Fd()), 0, offset, bytes)

@@ -6,27 +6,28 @@ import (
 )
 
 const (
-	prefillSteps   = 32       // about so many flushes overwrite for each that allocates
-	prefillStepMax = 32 << 10 // larger steps take longer to write twice than to allocate
+	prefillSteps   = 32       // approximate number of overwriting flushes for each allocating one
+	prefillStepMax = 32 << 10 // for larger writes, writing twice costs more than allocating
 )
 
 var zeros [64 << 10]byte
 
-// SizedFile is what Prefill needs of an *os.File.
+// SizedFile is the part of *os.File that Prefill uses.
 type SizedFile interface {
 	io.WriterAt
 	Stat() (fs.FileInfo, error)
 }
 
-// Prefill writes zeros into the unused end of a file that fills in small flushed steps. A flush that overwrites blocks needs no change of the file system's
-// metadata, and so costs about half as much as one that writes them for the first time. The zero value is ready; it belongs to the file's only writer.
+// Prefill writes zeros into the unused end of a file that is filled by small flushed writes. A flush that overwrites
+// blocks changes no file system metadata, and so costs about half as much as one that writes them for the first time.
+// The zero value is ready to use. Only the file's single writer may use it.
 type Prefill struct {
 	used, filled int64
-	avgWrite     int64 // recent mean
+	avgWrite     int64 // moving average of the write size
 }
 
-// Advance notes that nothing from offset used on is needed, and may overwrite some of that with zeros. It never changes the file's size. It is a hint:
-// where it fails, the writes that follow find out.
+// Advance records that the file is unused from offset used on, and may overwrite part of that range with zeros. It
+// never changes the file's size. It ignores errors, which the following writes will report.
 func (p *Prefill) Advance(f SizedFile, used int64) {
 	if p.used > 0 {
 		p.avgWrite += (max(used-p.used, 0) - p.avgWrite) / 8

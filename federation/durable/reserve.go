@@ -7,14 +7,14 @@ import (
 	"os"
 )
 
-// Reserve is a file that holds room on a disk for what must still be written when
-// everything else has filled it. The file is the state: it is there, or it was given up.
+// Reserve is a file that holds disk space for writes that must succeed when the disk is otherwise full. Its only state
+// is whether the file exists.
 type Reserve struct {
 	Path  string
 	Bytes int64
 }
 
-// Hold allocates the file if it is not there. When the disk has no room it takes none.
+// Hold allocates the file if it does not exist. If the disk has too little space, Hold allocates nothing.
 func (r Reserve) Hold() (err error) {
 	f, err := os.OpenFile(r.Path, os.O_CREATE|os.O_WRONLY, 0o600)
 	if err != nil {
@@ -28,13 +28,13 @@ func (r Reserve) Hold() (err error) {
 	return Allocate(f, 0, r.Bytes)
 }
 
-// Held tells whether the file is there.
+// Held reports whether the file exists.
 func (r Reserve) Held() bool {
 	_, err := os.Stat(r.Path)
 	return err == nil
 }
 
-// Give deletes the file, so that its room can be used. Giving twice is no error.
+// Give releases the reserved space by deleting the file. It is idempotent.
 func (r Reserve) Give() error {
 	if err := os.Remove(r.Path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("giving up reserved disk space: %w", err)

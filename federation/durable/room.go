@@ -2,7 +2,8 @@ package durable
 
 import "fmt"
 
-// CheckFreeSpace is nil when so many bytes are free on the volume of path, and else says how much is missing.
+// CheckFreeSpace returns nil if the volume of path has the given number of bytes free, and otherwise an error that
+// states the shortfall.
 func CheckFreeSpace(path string, bytes uint64) error {
 	free, err := FreeSpace(path)
 	if err != nil || free >= bytes {

@@ -5,11 +5,12 @@ import (
 	"syscall"
 )
 
-// syncFileRangeWrite is SYNC_FILE_RANGE_WRITE: begin, and do not wait.
+// syncFileRangeWrite is SYNC_FILE_RANGE_WRITE, which starts writeback without waiting for it.
 const syncFileRangeWrite = 2
 
-// WriteBack lets the kernel begin to write a part of a file that is flushed later. Without it a large file reaches the disk all at once when it
-// is flushed, and everybody else's flushes wait behind it. It is a hint: nothing is durable by it, and where it fails nothing is lost.
+// WriteBack starts writeback of a range of a file that is flushed later. Without it, a large file reaches the disk all
+// at once when it is flushed, and delays all other flushes. It is only a hint: it makes nothing durable, and its
+// failure loses nothing.
 func WriteBack(f *os.File, offset, length int64) {
 	_ = syscall.SyncFileRange(int(f.Fd()), offset, length, syncFileRangeWrite)
 }

@@ -4,5 +4,5 @@ package durable
 
 import "os"
 
-// WriteBack is a hint that only Linux takes.
+// WriteBack does nothing except on Linux.
 func WriteBack(*os.File, int64, int64) {}
