@@ -17,10 +17,10 @@ type position struct {
 }
 
 var (
-	metaKey     = []byte("state")
-	metaName    = []byte(metaBucket)
-	errNoEffect = errors.New("already applied before a restart: the result is no longer known")
-	errNotACopy = errors.New("the log and the state do not belong together: this node must be emptied and added again")
+	metaKey           = []byte("state")
+	metaName          = []byte(metaBucket)
+	errAlreadyApplied = errors.New("already applied before a restart: the result is no longer known")
+	errLogMismatch    = errors.New("the log and the state do not belong together: this node must be emptied and added again")
 )
 
 // Meta record layout, big-endian: u16 format, u64 applied index, u64 applied term.
@@ -69,33 +69,33 @@ type batch struct {
 	commands  int             // commands dispatched to tables, follow-ups too
 	refused   int             // commands of the log refused
 	skipped   int             // unknown but ignorable
-	untold    int             // commands whose trail could not be written
+	unaudited int             // commands whose trail could not be written
 	panics    []string        // of tables: what, where, and the stack
 	marked    bool            // the last entry asked for a mark: those after it are left for another transaction
 	at        position        // after the last entry
 }
 
-// place names one command of the log.
-type place struct {
+// commandPos names one command of the log.
+type commandPos struct {
 	index   uint64
 	command int
 }
 
-// verdict is what an earlier try of the same transaction found out about a command.
-type verdict struct {
-	refusal *ledger.Refusal // the answer: do not carry it out again; nil = try once more
-	panic   string          // its last one
-	silent  bool            // writing it down failed: it stands without
+// attemptOutcome is what an earlier try of the same transaction found out about a command.
+type attemptOutcome struct {
+	refusal   *ledger.Refusal // the answer: do not carry it out again; nil = try once more
+	panic     string          // its last one
+	skipAudit bool            // writing it down failed: it stands without
 }
 
-// undo says that a command has left its mark in the transaction and must not have. bbolt has
+// undoError says that a command has left its mark in the transaction and must not have. bbolt has
 // no savepoints, so everything is rolled back and done again without it.
-type undo struct {
-	at place
-	verdict
+type undoError struct {
+	at commandPos
+	attemptOutcome
 }
 
-func (u *undo) Error() string {
+func (u *undoError) Error() string {
 	return fmt.Sprintf("command %d of entry %d must be undone", u.at.command, u.at.index)
 }
 
@@ -103,16 +103,16 @@ func (u *undo) Error() string {
 // the stored position and the entries. It is used by raft, by restarts and by tests.
 // An *undo means that the transaction must be rolled back and tried again, knowing that;
 // any other error that it must be rolled back and the replica stop.
-func applyLogs(tx *bbolt.Tx, reg *registry, at position, logs []*raft.Log, known map[place]verdict) (*batch, error) {
+func applyLogs(tx *bbolt.Tx, reg *registry, at position, logs []*raft.Log, known map[commandPos]attemptOutcome) (*batch, error) {
 	out := &batch{responses: make([]any, len(logs)), changed: map[change]bool{}, at: at}
 	for i, l := range logs {
 		if l.Index <= out.at.index {
 			// A replay. Committed entries never change, so a differing term proves that log
 			// and state come from different histories.
 			if l.Index == out.at.index && l.Term != out.at.term || l.Term > out.at.term {
-				return out, fail(l, "checking", fmt.Errorf("entry %d has term %d, the state has applied up to %d of term %d: %w", l.Index, l.Term, out.at.index, out.at.term, errNotACopy))
+				return out, fatalError(l, "checking", fmt.Errorf("entry %d has term %d, the state has applied up to %d of term %d: %w", l.Index, l.Term, out.at.index, out.at.term, errLogMismatch))
 			}
-			out.responses[i] = errNoEffect
+			out.responses[i] = errAlreadyApplied
 			continue
 		}
 		if l.Type == raft.LogCommand {
@@ -137,14 +137,14 @@ func applyLogs(tx *bbolt.Tx, reg *registry, at position, logs []*raft.Log, known
 	return out, nil
 }
 
-func fail(l *raft.Log, step string, err error) error {
+func fatalError(l *raft.Log, step string, err error) error {
 	return &FatalError{Step: step, Index: l.Index, Err: err}
 }
 
-func applyEntry(tx *bbolt.Tx, reg *registry, l *raft.Log, known map[place]verdict, out *batch) ([]ledger.Result, error) {
+func applyEntry(tx *bbolt.Tx, reg *registry, l *raft.Log, known map[commandPos]attemptOutcome, out *batch) ([]ledger.Result, error) {
 	cmds, err := DecodeEntry(l.Data)
 	if err != nil {
-		return nil, fail(l, "decoding", err)
+		return nil, fatalError(l, "decoding", err)
 	}
 	results := make([]ledger.Result, len(cmds))
 	for i := range cmds {
@@ -155,26 +155,26 @@ func applyEntry(tx *bbolt.Tx, reg *registry, l *raft.Log, known map[place]verdic
 		}
 		if err := reg.check(c); err != nil {
 			if c.Flags&ledger.FlagIgnoreUnknown == 0 {
-				return nil, fail(l, "dispatching", err)
+				return nil, fatalError(l, "dispatching", err)
 			}
 			out.skipped++
 			results[i].Err = &ledger.Refusal{Code: ledger.CodeUnknownKind, Text: err.Error()}
 			continue
 		}
-		at := place{l.Index, i}
+		at := commandPos{l.Index, i}
 		v := known[at]
 		if v.refusal == nil {
 			e := execution{tx: tx, reg: reg, root: c, out: out}
-			silent := v.silent
-			results[i].Value, v, err = e.carryOut(v)
-			v.silent = silent
-			var again *undo
+			skipAudit := v.skipAudit
+			results[i].Value, v, err = e.execute(v)
+			v.skipAudit = skipAudit
+			var undoErr *undoError
 			switch {
-			case errors.As(err, &again):
-				again.at = at
-				return nil, again
+			case errors.As(err, &undoErr):
+				undoErr.at = at
+				return nil, undoErr
 			case err != nil:
-				return nil, fail(l, "applying", err)
+				return nil, fatalError(l, "applying", err)
 			}
 		}
 		if v.refusal != nil {
@@ -184,15 +184,15 @@ func applyEntry(tx *bbolt.Tx, reg *registry, l *raft.Log, known map[place]verdic
 		if v.panic != "" {
 			out.panics = append(out.panics, v.panic)
 		}
-		if v.silent {
-			out.untold++
-		} else if err := writeDown(tx, reg, c, results[i], out); err != nil {
-			var again *undo
-			if !errors.As(err, &again) {
-				return nil, fail(l, "writing down", err)
+		if v.skipAudit {
+			out.unaudited++
+		} else if err := writeAuditRecord(tx, reg, c, results[i], out); err != nil {
+			var undoErr *undoError
+			if !errors.As(err, &undoErr) {
+				return nil, fatalError(l, "writing down", err)
 			}
-			v.silent = true
-			return nil, &undo{at: at, verdict: v}
+			v.skipAudit = true
+			return nil, &undoError{at: at, attemptOutcome: v}
 		}
 	}
 	return results, nil

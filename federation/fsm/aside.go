@@ -18,9 +18,9 @@ const asideSuffix = ".aside"
 // openReadable opens the state. One that cannot be read is set aside, and an empty one takes its place: log and snapshots hold what was in
 // it. aside says why; nil when that was not needed.
 func openReadable(path string, names []string) (s *store, aside, err error) {
-	err = verify(path)
+	err = verifyFile(path)
 	if err == nil {
-		s, err = openSound(path, names)
+		s, err = openVerified(path, names)
 	}
 	if !errors.Is(err, ErrCorrupt) && !errors.Is(err, ErrUnreadable) {
 		return s, nil, err
@@ -33,8 +33,8 @@ func openReadable(path string, names []string) (s *store, aside, err error) {
 	return s, aside, err
 }
 
-// openSound is openStore for a file that verify could read. What bbolt still finds wrong with it, it says by a panic.
-func openSound(path string, names []string) (s *store, err error) {
+// openVerified is openStore for a file that verify could read. What bbolt still finds wrong with it, it says by a panic.
+func openVerified(path string, names []string) (s *store, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			err = fmt.Errorf("opening the state %s: %w: %v", path, ErrCorrupt, p)
@@ -43,9 +43,9 @@ func openSound(path string, names []string) (s *store, err error) {
 	return openStore(path, names)
 }
 
-// verify reads the whole file. bbolt does half of it at every opening, to find the free pages, but in a goroutine of its own where nobody can
+// verifyFile reads the whole file. bbolt does half of it at every opening, to find the free pages, but in a goroutine of its own where nobody can
 // catch its panic: one bad page would end the program at every start.
-func verify(path string) (err error) {
+func verifyFile(path string) (err error) {
 	defer func() {
 		if err != nil {
 			err = fmt.Errorf("reading the state %s: %w", path, err)
@@ -66,12 +66,12 @@ func verify(path string) (err error) {
 			err = fmt.Errorf("%w: %v", ErrCorrupt, p)
 		}
 	}()
-	return guarded("reading", func() error { return readAll(path) })
+	return catchReadFault("reading", func() error { return readAll(path) })
 }
 
 // readAll opens the file for reading only, which does not look for free pages.
 func readAll(path string) (err error) {
-	db, err := bbolt.Open(path, 0o600, &bbolt.Options{ReadOnly: true, Timeout: lockWait, PageSize: storePageBytes})
+	db, err := bbolt.Open(path, 0o600, &bbolt.Options{ReadOnly: true, Timeout: lockTimeout, PageSize: storePageBytes})
 	switch {
 	case errors.Is(err, berrors.ErrTimeout):
 		return nil // in use: openStore says so
@@ -100,10 +100,10 @@ func (f *FSM) Keep() error {
 	return nil
 }
 
-// noteAside remembers why the file found was not used; nil when it was.
-func (f *FSM) noteAside(why error) {
-	f.aside = why
-	if why != nil {
+// recordAside remembers why the file found was not used; nil when it was.
+func (f *FSM) recordAside(reason error) {
+	f.aside = reason
+	if reason != nil {
 		f.stats.Unreadable++
 	}
 }

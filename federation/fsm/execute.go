@@ -14,27 +14,27 @@ import (
 
 // execution is one command of the log with everything that follows from it.
 type execution struct {
-	tx      *bbolt.Tx
-	reg     *registry
-	root    *ledger.Command
-	out     *batch
-	follows int // follow-ups so far
-	bytes   int // of their bodies
+	tx            *bbolt.Tx
+	reg           *registry
+	root          *ledger.Command
+	out           *batch
+	followUps     int // follow-ups so far
+	followUpBytes int // of their bodies
 }
 
-// carryOut carries the command out, depth first. A refusal of the command itself has left
+// execute carries the command out, depth first. A refusal of the command itself has left
 // no mark and is the answer; one of a follow-up, and a panic anywhere, is an *undo.
 // known tells of a panic in an earlier try.
-func (e *execution) carryOut(known verdict) ([]byte, verdict, error) {
+func (e *execution) execute(previous attemptOutcome) ([]byte, attemptOutcome, error) {
 	value, refusal, err := e.run(e.root, 0)
 	if p, panicked := err.(*tablePanic); panicked { //nolint:errorlint // made in this file and never wrapped
-		v := verdict{panic: p.text}
-		if known.panic != "" { // twice: it is the command, not the moment
+		v := attemptOutcome{panic: p.text}
+		if previous.panic != "" { // twice: it is the command, not the moment
 			v.refusal = &ledger.Refusal{Code: ledger.CodePanic, Text: fmt.Sprintf("table %q failed on command kind %d: it has had no effect, and the program has a fault to report", p.table, p.kind)}
 		}
-		return nil, verdict{}, &undo{verdict: v}
+		return nil, attemptOutcome{}, &undoError{attemptOutcome: v}
 	}
-	return value, verdict{refusal: refusal}, err
+	return value, attemptOutcome{refusal: refusal}, err
 }
 
 // run applies one command and then what follows from it. depth 0 is the log's own command.
@@ -51,15 +51,15 @@ func (e *execution) run(c *ledger.Command, depth int) ([]byte, *ledger.Refusal, 
 		e.out.changed[change{string(o.name), topic}] = true
 	}
 	for i, next := range tx.FollowUps() {
-		e.follows++
-		e.bytes += len(next.Body)
-		if i == followUpsEach || e.follows > followUpsMax || e.bytes > followUpBytesMax || depth == followUpDepthMax {
-			return nil, nil, &undo{verdict: verdict{refusal: &ledger.Refusal{Code: ledger.CodeFollowUps, Text: fmt.Sprintf(
-				"command kind %d has too many consequences: at most %d each, %d in all, %d deep, %d bytes", e.root.Kind, followUpsEach, followUpsMax, followUpDepthMax, followUpBytesMax)}}}
+		e.followUps++
+		e.followUpBytes += len(next.Body)
+		if i == followUpsPerCommandMax || e.followUps > followUpsMax || e.followUpBytes > followUpBytesMax || depth == followUpDepthMax {
+			return nil, nil, &undoError{attemptOutcome: attemptOutcome{refusal: &ledger.Refusal{Code: ledger.CodeFollowUps, Text: fmt.Sprintf(
+				"command kind %d has too many consequences: at most %d each, %d in all, %d deep, %d bytes", e.root.Kind, followUpsPerCommandMax, followUpsMax, followUpDepthMax, followUpBytesMax)}}}
 		}
 		next.Version, next.Flags = max(next.Version, 1), 0
 		next.At, next.Actor, next.Detail = e.root.At, e.root.Actor, e.root.Detail
-		next.ID = followUpID(e.root.ID, e.follows)
+		next.ID = followUpID(e.root.ID, e.followUps)
 		var refusal *ledger.Refusal
 		err := e.reg.check(&next)
 		if err != nil { // a fault of the table, the same everywhere: no reason to stop the site
@@ -68,7 +68,7 @@ func (e *execution) run(c *ledger.Command, depth int) ([]byte, *ledger.Refusal, 
 			_, refusal, err = e.run(&next, depth+1)
 		}
 		if refusal != nil {
-			err = &undo{verdict: verdict{refusal: refusal}}
+			err = &undoError{attemptOutcome: attemptOutcome{refusal: refusal}}
 		}
 		if err != nil {
 			return nil, nil, err
@@ -77,25 +77,25 @@ func (e *execution) run(c *ledger.Command, depth int) ([]byte, *ledger.Refusal, 
 	return value, nil, nil
 }
 
-// writeDown carries out what the trail has to say about a command that has been answered.
+// writeAuditRecord carries out what the trail has to say about a command that has been answered.
 // It must not cost the command: when it fails, an *undo has everything done again without it.
-func writeDown(tx *bbolt.Tx, reg *registry, c *ledger.Command, answer ledger.Result, out *batch) error {
+func writeAuditRecord(tx *bbolt.Tx, reg *registry, c *ledger.Command, result ledger.Result, out *batch) error {
 	if reg.trail == nil {
 		return nil
 	}
-	line := reg.trail(c, answer)
-	if line == nil {
+	record := reg.trail(c, result)
+	if record == nil {
 		return nil
 	}
-	line.Version, line.At, line.Actor, line.Detail = max(line.Version, 1), c.At, c.Actor, c.Detail
-	line.ID = followUpID(c.ID, 0)
-	if err := reg.check(line); err != nil {
-		return &undo{}
+	record.Version, record.At, record.Actor, record.Detail = max(record.Version, 1), c.At, c.Actor, c.Detail
+	record.ID = followUpID(c.ID, 0)
+	if err := reg.check(record); err != nil {
+		return &undoError{}
 	}
-	e := execution{tx: tx, reg: reg, root: line, out: out}
-	_, v, err := e.carryOut(verdict{})
+	e := execution{tx: tx, reg: reg, root: record, out: out}
+	_, v, err := e.execute(attemptOutcome{})
 	if v.refusal != nil {
-		return &undo{}
+		return &undoError{}
 	}
 	return err
 }
@@ -119,22 +119,22 @@ func (p *tablePanic) Error() string { return p.text }
 // applyCommand runs the table. A read fault of the memory-mapped file arrives here as a
 // panic with an address: that is this replica's disk and not the command, so it stops
 // the state machine. Any other panic is a bug that strikes every replica alike.
-func applyCommand(tx *ledger.Tx, o owner, c *ledger.Command) (value []byte, refusal *ledger.Refusal, err error) {
+func applyCommand(tx *ledger.Tx, o tableInfo, c *ledger.Command) (value []byte, refusal *ledger.Refusal, err error) {
 	defer func() {
 		p := recover()
 		if p == nil {
 			return
 		}
 		text := fmt.Sprintf("table %q, kind %d version %d: panic: %v\n%s", o.name, c.Kind, c.Version, p, debug.Stack())
-		if _, fault := p.(interface{ Addr() uintptr }); fault {
+		if _, isFault := p.(interface{ Addr() uintptr }); isFault {
 			err = fmt.Errorf("reading the state: %s", text)
 			return
 		}
 		err = &tablePanic{string(o.name), c.Kind, text}
 	}()
-	v, no := o.table.Apply(tx, c)
-	if no != nil {
-		return nil, ledger.RefusalOf(no), nil
+	v, applyErr := o.table.Apply(tx, c)
+	if applyErr != nil {
+		return nil, ledger.RefusalOf(applyErr), nil
 	}
 	return bytes.Clone(v), nil, nil
 }

@@ -13,13 +13,13 @@ import (
 // u64 number of content bytes and a 32-byte digest. The digest is an SM3 chain: it starts
 // from a label and a header, takes in one frame (with its length) at a time, and ends
 // with the terminator. So neither side ever holds more than one frame.
-type chain [32]byte
+type digestChain [32]byte
 
-func newChain(label string, header []byte) chain {
+func newDigestChain(label string, header []byte) digestChain {
 	return gmcrypto.SM3([]byte(label), header)
 }
 
-func (c *chain) add(parts ...[]byte) {
+func (c *digestChain) add(parts ...[]byte) {
 	*c = gmcrypto.SM3(append([][]byte{c[:]}, parts...)...)
 }
 
@@ -27,12 +27,12 @@ func (c *chain) add(parts ...[]byte) {
 // is wanted.
 type frameWriter struct {
 	w     io.Writer
-	sum   chain
+	sum   digestChain
 	buf   []byte
 	total uint64
 }
 
-func newFrameWriter(w io.Writer, sum chain) *frameWriter {
+func newFrameWriter(w io.Writer, sum digestChain) *frameWriter {
 	return &frameWriter{w: w, sum: sum, buf: make([]byte, 4, 4+frameBytesMax)}
 }
 
@@ -90,14 +90,14 @@ var errTruncated = fmt.Errorf("%w: the stream ends before its digest", ErrCorrup
 // digest has matched; everything it returned before must be thrown away if it does not.
 type frameReader struct {
 	r     io.Reader
-	sum   chain
+	sum   digestChain
 	buf   []byte // the current frame with its length
 	rest  []byte // unread part of buf
 	total uint64
 	err   error // sticky
 }
 
-func newFrameReader(r io.Reader, sum chain) *frameReader {
+func newFrameReader(r io.Reader, sum digestChain) *frameReader {
 	return &frameReader{r: r, sum: sum, buf: make([]byte, 4+frameBytesMax)}
 }
 

@@ -82,7 +82,7 @@ func Open(dir string, specs []Spec) (*FSM, error) {
 	}
 	f := &FSM{path: path, reg: reg, failed: make(chan struct{}), cur: s, at: at, marks: make(chan *Mark, 1)}
 	f.watch.init()
-	f.noteAside(aside)
+	f.recordAside(aside)
 	f.countIgnoredCheckpoint(s)
 	return f, nil
 }
@@ -103,8 +103,8 @@ func (f *FSM) Close() error {
 	return closeOnce()
 }
 
-// hold returns the current store with a use counted, or ErrClosed.
-func (f *FSM) hold() (*store, error) {
+// acquireStore returns the current store with a use counted, or ErrClosed.
+func (f *FSM) acquireStore() (*store, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.cur == nil {
@@ -157,12 +157,12 @@ func (f *FSM) Reopen() error {
 		return errors.Join(ErrClosed, s.close())
 	}
 	f.cur, f.at, f.replayed = s, at, 0
-	f.noteAside(aside)
+	f.recordAside(aside)
 	f.countIgnoredCheckpoint(s)
 	if f.fatal != nil {
 		f.fatal, f.failed = nil, make(chan struct{})
 	}
-	f.watch.all()
+	f.watch.notifyAll()
 	return nil
 }
 
@@ -196,7 +196,7 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 		rest := logs[len(responses):]
 		out, err := f.applyBatch(rest)
 		switch {
-		case errors.Is(err, errRegroup):
+		case errors.Is(err, errSplitBatch):
 			for _, l := range rest {
 				responses = append(responses, f.ApplyBatch([]*raft.Log{l})...)
 			}
@@ -211,14 +211,14 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 	return responses
 }
 
-// errRegroup says that too many commands of a group had to be undone.
-var errRegroup = errors.New("apply these entries one by one")
+// errSplitBatch says that too many commands of a group had to be undone.
+var errSplitBatch = errors.New("apply these entries one by one")
 
 func (f *FSM) applyBatch(logs []*raft.Log) (out *batch, err error) {
 	if err := f.Err(); err != nil {
 		return nil, err
 	}
-	s, err := f.hold()
+	s, err := f.acquireStore()
 	if err != nil {
 		return nil, err
 	}
@@ -233,14 +233,14 @@ func (f *FSM) applyBatch(logs []*raft.Log) (out *batch, err error) {
 		out, err = f.commit(s, at, logs)
 	}
 	switch {
-	case errors.Is(err, errRegroup):
+	case errors.Is(err, errSplitBatch):
 		return nil, err
 	case err != nil:
 		return nil, f.stop(err)
 	}
-	f.note(out, logs[:len(out.responses)])
+	f.publishBatch(out, logs[:len(out.responses)])
 	if out.marked {
-		f.mark(s, out.at.index)
+		f.publishMark(s, out.at.index)
 	}
 	return out, nil
 }
@@ -249,26 +249,26 @@ func (f *FSM) applyBatch(logs []*raft.Log) (out *batch, err error) {
 // So a command's result never depends on how raft grouped the entries: it is carried out,
 // or refused, after exactly those before it.
 func (f *FSM) commit(s *store, at position, logs []*raft.Log) (*batch, error) {
-	known := map[place]verdict{}
+	known := map[commandPos]attemptOutcome{}
 	for {
 		out, err := f.transact(s, at, logs, known)
-		var again *undo
-		if !errors.As(err, &again) {
+		var undoErr *undoError
+		if !errors.As(err, &undoErr) {
 			return out, err
 		}
-		known[again.at] = again.verdict
+		known[undoErr.at] = undoErr.attemptOutcome
 		f.mu.Lock()
 		f.stats.Undone++
 		f.mu.Unlock()
-		if len(logs) > 1 && len(known) >= regroupAfter {
-			return nil, errRegroup
+		if len(logs) > 1 && len(known) >= undosPerBatchMax {
+			return nil, errSplitBatch
 		}
 	}
 }
 
 // transact runs applyLogs in one transaction. Faults of the mapped file and panics inside
 // bbolt become errors: see applyCommand.
-func (f *FSM) transact(s *store, at position, logs []*raft.Log, known map[place]verdict) (out *batch, err error) {
+func (f *FSM) transact(s *store, at position, logs []*raft.Log, known map[commandPos]attemptOutcome) (out *batch, err error) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	committing := false
 	defer func() {
@@ -291,19 +291,19 @@ func (f *FSM) transact(s *store, at position, logs []*raft.Log, known map[place]
 		return err
 	})
 	var fatal *FatalError
-	var again *undo
-	if err != nil && !errors.As(err, &fatal) && !errors.As(err, &again) {
+	var undoErr *undoError
+	if err != nil && !errors.As(err, &fatal) && !errors.As(err, &undoErr) {
 		err = &FatalError{Step: "committing", Index: logs[0].Index, Err: err}
 	}
 	return out, err
 }
 
-// note publishes what a committed batch changed.
-func (f *FSM) note(out *batch, logs []*raft.Log) {
+// publishBatch publishes what a committed batch changed.
+func (f *FSM) publishBatch(out *batch, logs []*raft.Log) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for i := range logs {
-		if err, isErr := out.responses[i].(error); isErr && errors.Is(err, errNoEffect) {
+		if err, isErr := out.responses[i].(error); isErr && errors.Is(err, errAlreadyApplied) {
 			f.stats.Replayed++
 		} else {
 			f.stats.Entries++
@@ -316,11 +316,11 @@ func (f *FSM) note(out *batch, logs []*raft.Log) {
 	f.stats.Refused += uint64(out.refused)
 	f.stats.Skipped += uint64(out.skipped)
 	f.stats.Panics += uint64(len(out.panics))
-	f.stats.Untold += uint64(out.untold)
+	f.stats.Untold += uint64(out.unaudited)
 	f.at = out.at
 	f.replayed = max(f.replayed, logs[len(logs)-1].Index)
-	f.watch.applied()
+	f.watch.notifyApplied()
 	for c := range out.changed {
-		f.watch.changed(c)
+		f.watch.notifyChanged(c)
 	}
 }

@@ -21,14 +21,14 @@ const (
 // Limits of what one command of the log may have as a consequence. They decide what is
 // refused, so they are as fixed as the wire format.
 const (
-	followUpsEach    = 16      // of one command
-	followUpsMax     = 64      // of all together
-	followUpDepthMax = 4       // follow-ups of follow-ups
-	followUpBytesMax = 1 << 20 // bodies of all together
+	followUpsPerCommandMax = 16      // of one command
+	followUpsMax           = 64      // of all together
+	followUpDepthMax       = 4       // follow-ups of follow-ups
+	followUpBytesMax       = 1 << 20 // bodies of all together
 
-	// regroupAfter is how many commands of a group are undone before its entries are applied
+	// undosPerBatchMax is how many commands of a group are undone before its entries are applied
 	// one by one: each undoing repeats the whole transaction.
-	regroupAfter = 8
+	undosPerBatchMax = 8
 	// topicsMax bounds the topics watched at once; whoever comes later wakes at every change
 	// of the table.
 	topicsMax = 4096

@@ -20,7 +20,7 @@ func (f *FSM) Marks() <-chan *Mark { return f.marks }
 // Sum reads the whole state, lets go of it, and returns its digest (see FSM.Hash).
 func (m *Mark) Sum() (sum [32]byte, err error) {
 	defer m.release()
-	err = guarded("reading the state", func() error {
+	err = catchReadFault("reading the state", func() error {
 		sum, err = hash(m.tx)
 		return err
 	})
@@ -32,8 +32,8 @@ func (m *Mark) release() {
 	m.store.release()
 }
 
-// mark keeps the present state. No other entry has been applied since: the caller is who applies.
-func (f *FSM) mark(s *store, index uint64) {
+// publishMark keeps the present state. No other entry has been applied since: the caller is who applies.
+func (f *FSM) publishMark(s *store, index uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.cur != s { // closing

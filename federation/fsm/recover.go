@@ -102,7 +102,7 @@ func lockState(file *os.File) error {
 		if locked || err != nil {
 			return err
 		}
-		time.Sleep(lockWait / attempts)
+		time.Sleep(lockTimeout / attempts)
 	}
 	return errInUse
 }
@@ -143,8 +143,8 @@ func (c *redoContent) hasSum(id int, sum uint32) bool {
 
 // reapply applies all entries in one flushed transaction.
 func reapply(s *store, reg *registry, logs []*raft.Log) error {
-	known := map[place]verdict{}
-	all := func(tx *bbolt.Tx) error {
+	known := map[commandPos]attemptOutcome{}
+	applyAll := func(tx *bbolt.Tx) error {
 		at, err := readMeta(tx)
 		if err == nil {
 			err = createBuckets(tx, reg.names)
@@ -157,11 +157,11 @@ func reapply(s *store, reg *registry, logs []*raft.Log) error {
 		return err
 	}
 	for {
-		err := guarded("applying the redo file", func() error { return s.db.Update(all) })
-		again, ok := errors.AsType[*undo](err)
+		err := catchReadFault("applying the redo file", func() error { return s.db.Update(applyAll) })
+		undoErr, ok := errors.AsType[*undoError](err)
 		if !ok {
 			return err
 		}
-		known[again.at] = again.verdict
+		known[undoErr.at] = undoErr.attemptOutcome
 	}
 }

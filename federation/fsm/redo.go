@@ -15,9 +15,9 @@ import (
 // redoSuffix names the redo file, which lies beside an open state.
 const redoSuffix = ".redo"
 
-// redo makes a small transaction durable with one sequential flush instead of bbolt's two scattered ones. It holds a checkpoint of the
+// redoLog makes a small transaction durable with one sequential flush instead of bbolt's two scattered ones. It holds a checkpoint of the
 // state and the entries applied since; DESIGN.md §8 says why that is safe. Only the goroutine that applies uses it.
-type redo struct {
+type redoLog struct {
 	db    *bbolt.DB
 	state *os.File // db's own
 
@@ -31,8 +31,8 @@ type redo struct {
 	metas  metaPages
 	buffer []byte
 
-	noRoom bool  // the file could not be made
-	failed error // a flush or a commit has failed, and another flush would falsely succeed
+	createFailed bool  // the file could not be made
+	failed       error // a flush or a commit has failed, and another flush would falsely succeed
 }
 
 // AvoidRedo leaves all flushing to bbolt from the next transaction on, or ends that. It is for the time in which the program that follows a
@@ -41,30 +41,30 @@ func (f *FSM) AvoidRedo(avoid bool) { f.avoidRedo.Store(avoid) }
 
 // prepare is called just before the transaction that has applied logs to the state at path commits. It makes the entries durable and lets
 // bbolt skip its flushes, or else leaves flushing to bbolt.
-func (r *redo) prepare(path string, tx *bbolt.Tx, logs []*raft.Log, avoid bool) error {
+func (r *redoLog) prepare(path string, tx *bbolt.Tx, logs []*raft.Log, avoid bool) error {
 	size := redoRecordLen(logs)
 	// Growing the memory map would wait for the checkpoint for ever.
-	suits := !avoid && size <= redoRecordBytesMax && tx.Size() < storeMapBytesMin/2
-	if !suits || r.end+size > redoBytes || r.checkpoint != nil && tx.Size()-r.checkpoint.Size() > redoGrowthBytesMax {
+	useRedo := !avoid && size <= redoRecordBytesMax && tx.Size() < storeMapBytesMin/2
+	if !useRedo || r.end+size > redoBytes || r.checkpoint != nil && tx.Size()-r.checkpoint.Size() > redoGrowthBytesMax {
 		if err := r.flushState(); err != nil {
 			return err
 		}
 	}
-	if !suits || !r.create(path+redoSuffix) {
+	if !useRedo || !r.ensureFile(path+redoSuffix) {
 		return nil
 	}
 	r.failed = r.append(logs)
 	return r.failed
 }
 
-// create tells whether the file is there. It is written in full, so that later flushes change no metadata and need no free space.
-func (r *redo) create(path string) bool {
-	if r.file != nil || r.noRoom {
-		return !r.noRoom
+// ensureFile tells whether the file is there. It is written in full, so that later flushes change no metadata and need no free space.
+func (r *redoLog) ensureFile(path string) bool {
+	if r.file != nil || r.createFailed {
+		return !r.createFailed
 	}
 	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
-		r.noRoom = true
+		r.createFailed = true
 		return false
 	}
 	// Page by page: the kernel would otherwise cache it in large pieces, and write a whole piece for each record.
@@ -73,7 +73,7 @@ func (r *redo) create(path string) bool {
 	}
 	if err != nil || f.Sync() != nil || durable.SyncDir(filepath.Dir(path)) != nil {
 		_ = errors.Join(f.Close(), durable.Remove(path)) // without a header it means nothing
-		r.noRoom = true
+		r.createFailed = true
 		return false
 	}
 	r.file = f
@@ -81,7 +81,7 @@ func (r *redo) create(path string) bool {
 }
 
 // append writes a record, after a header if it is the first.
-func (r *redo) append(logs []*raft.Log) (err error) {
+func (r *redoLog) append(logs []*raft.Log) (err error) {
 	if err := r.metas.read(r.state); err != nil {
 		return err
 	}
@@ -98,13 +98,13 @@ func (r *redo) append(logs []*raft.Log) (err error) {
 	if _, err := r.file.WriteAt(r.buffer, r.end); err != nil {
 		return err
 	}
-	r.end = wholePages(r.end + int64(len(r.buffer)))
+	r.end = roundUpToPage(r.end + int64(len(r.buffer)))
 	return durable.SyncData(r.file)
 }
 
 // abandonCommit is called when bbolt could not commit the transaction that was prepared. bbolt flushes when it grows the file, so the error may be
 // that of an earlier write-back, which no later flush reports again. The redo file is therefore kept, and the next opening recovers from it.
-func (r *redo) abandonCommit(cause error) {
+func (r *redoLog) abandonCommit(cause error) {
 	if r.checkpoint == nil {
 		return
 	}
@@ -115,7 +115,7 @@ func (r *redo) abandonCommit(cause error) {
 }
 
 // flushState makes the state's file complete without the redo file, and withdraws the checkpoint.
-func (r *redo) flushState() error {
+func (r *redoLog) flushState() error {
 	if r.checkpoint == nil || r.failed != nil {
 		return r.failed
 	}
@@ -132,7 +132,7 @@ func (r *redo) flushState() error {
 	return nil
 }
 
-func (r *redo) release() {
+func (r *redoLog) release() {
 	if r.checkpoint != nil {
 		_ = r.checkpoint.Rollback() // of a read transaction: only fails when it has ended already
 	}
@@ -140,7 +140,7 @@ func (r *redo) release() {
 }
 
 // close flushes the state and removes the file. After a failure the file stays, and the next opening recovers from it.
-func (r *redo) close() error {
+func (r *redoLog) close() error {
 	if r.file == nil {
 		return nil
 	}

@@ -37,7 +37,7 @@ func (m *metaPages) sums() [2]uint32 {
 	return [2]uint32{castagnoli(m[:storePageBytes]), castagnoli(m[storePageBytes:])}
 }
 
-func wholePages(n int64) int64 { return (n + storePageBytes - 1) / storePageBytes * storePageBytes }
+func roundUpToPage(n int64) int64 { return (n + storePageBytes - 1) / storePageBytes * storePageBytes }
 
 // appendRedoHeader appends the header to an empty b. Each checkpoint of a file has another tx, so the records of earlier ones do not match.
 func appendRedoHeader(b []byte, tx uint64, metas *metaPages) (_ []byte, seed uint32) {
@@ -47,7 +47,7 @@ func appendRedoHeader(b []byte, tx uint64, metas *metaPages) (_ []byte, seed uin
 	b = append(b, metas[:]...)
 	seed = castagnoli(b)
 	b = binary.BigEndian.AppendUint32(b, seed)
-	return append(b, make([]byte, wholePages(int64(len(b)))-int64(len(b)))...), seed
+	return append(b, make([]byte, roundUpToPage(int64(len(b)))-int64(len(b)))...), seed
 }
 
 func redoRecordLen(logs []*raft.Log) int64 {
@@ -100,7 +100,7 @@ func decodeRedo(b []byte) (*redoContent, error) {
 	c := &redoContent{tx: binary.BigEndian.Uint64(head[2:])}
 	copy(c.metas[:], head[2+8:])
 	c.sums = append(c.sums, c.metas.sums())
-	for at := wholePages(int64(redoHeaderBytes)); at+redoFrameBytes <= int64(len(b)); {
+	for at := roundUpToPage(int64(redoHeaderBytes)); at+redoFrameBytes <= int64(len(b)); {
 		size, rest := int64(binary.BigEndian.Uint32(b[at:])), b[at+redoFrameBytes:]
 		if size < redoSumsBytes || size > int64(len(rest)) || crc32.Update(seed, castagnoliTable, rest[:size]) != binary.BigEndian.Uint32(b[at+4:]) {
 			break
@@ -108,7 +108,7 @@ func decodeRedo(b []byte) (*redoContent, error) {
 		if !c.add(rest[:size]) {
 			return nil, fmt.Errorf("the record at byte %d: %w", at, ErrCorrupt)
 		}
-		at = wholePages(at + redoFrameBytes + size)
+		at = roundUpToPage(at + redoFrameBytes + size)
 	}
 	return c, nil
 }

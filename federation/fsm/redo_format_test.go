@@ -36,7 +36,7 @@ func TestRedoRecordsBelongToOneCheckpoint(t *testing.T) {
 }
 
 func FuzzRedoRecord(f *testing.F) {
-	first := wholePages(int64(redoHeaderBytes))
+	first := roundUpToPage(int64(redoHeaderBytes))
 	file := sampleRedo(1, &raft.Log{Index: 1, Data: []byte("entry")})
 	f.Add(file[first+redoFrameBytes:])
 	f.Fuzz(func(t *testing.T, body []byte) {

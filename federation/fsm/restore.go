@@ -23,7 +23,7 @@ func (f *FSM) Restore(source io.ReadCloser) (err error) {
 	if err := f.Err(); err != nil {
 		return err
 	}
-	old, err := f.hold() // only an open FSM may touch the files
+	old, err := f.acquireStore() // only an open FSM may touch the files
 	if err != nil {
 		return err
 	}
@@ -68,7 +68,7 @@ func (f *FSM) unpack(source io.Reader) (s *store, at position, err error) {
 	s.db.NoSync = true // one flush at the end instead of one per transaction: nobody reads this file after a crash
 	u := &unpacker{db: s.db}
 	defer u.rollback()
-	if err := u.run(newItemReader(newFrameReader(source, newChain(snapshotLabel, header[:])))); err != nil {
+	if err := u.run(newItemReader(newFrameReader(source, newDigestChain(snapshotLabel, header[:])))); err != nil {
 		return s, position{}, err
 	}
 	if err := s.db.Update(func(tx *bbolt.Tx) error { return writeMeta(tx, at) }); err != nil {
@@ -88,7 +88,7 @@ func (f *FSM) swap(s *store, at position) error {
 	if old != nil {
 		f.cur, f.at, f.replayed = s, at, at.index
 		f.stats.Restores++
-		f.watch.all()
+		f.watch.notifyAll()
 	}
 	f.mu.Unlock()
 	if old == nil { // closed meanwhile: the file is in place for the next start
@@ -149,13 +149,13 @@ func (u *unpacker) begin() (err error) {
 		} else {
 			b = u.open[len(u.open)-1].Bucket(name)
 		}
-		u.open = append(u.open, dense(b))
+		u.open = append(u.open, withHighFill(b))
 	}
 	return nil
 }
 
-// dense makes pages nearly full: keys arrive in order and are rarely inserted between.
-func dense(b *bbolt.Bucket) *bbolt.Bucket {
+// withHighFill makes pages nearly full: keys arrive in order and are rarely inserted between.
+func withHighFill(b *bbolt.Bucket) *bbolt.Bucket {
 	b.FillPercent = 0.9
 	return b
 }
@@ -174,7 +174,7 @@ func (u *unpacker) put(it item) error {
 			return err
 		}
 		u.path = append(u.path, it.key)
-		u.open = append(u.open, dense(b))
+		u.open = append(u.open, withHighFill(b))
 		if it.sequence == 0 {
 			return nil
 		}

@@ -36,7 +36,7 @@ func AppendResults(b []byte, results []ledger.Result) ([]byte, error) {
 			continue
 		}
 		ref := ledger.RefusalOf(r.Err)
-		text := cutText(ref.Text)
+		text := truncateText(ref.Text)
 		b = append(b, resultRefusal)
 		b = binary.BigEndian.AppendUint32(b, ref.Code)
 		b = binary.BigEndian.AppendUint16(b, uint16(len(text)))
@@ -45,8 +45,8 @@ func AppendResults(b []byte, results []ledger.Result) ([]byte, error) {
 	return b, nil
 }
 
-// cutText shortens s to the wire limit without cutting through a character.
-func cutText(s string) string {
+// truncateText shortens s to the wire limit without cutting through a character.
+func truncateText(s string) string {
 	if len(s) <= refusalTextBytesMax {
 		return s
 	}

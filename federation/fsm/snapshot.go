@@ -66,7 +66,7 @@ func (f *FSM) Snapshot() (raft.FSMSnapshot, error) {
 	if replayed < at.index {
 		return nil, ErrReplaying
 	}
-	s, err := f.hold()
+	s, err := f.acquireStore()
 	if err != nil {
 		return nil, err
 	}
@@ -106,7 +106,7 @@ type snapshot struct {
 
 // Persist streams the snapshot to sink and closes it, or cancels it on an error.
 func (s *snapshot) Persist(sink raft.SnapshotSink) error {
-	if err := guarded("reading the state", func() error { return writeSnapshot(sink, s.tx) }); err != nil {
+	if err := catchReadFault("reading the state", func() error { return writeSnapshot(sink, s.tx) }); err != nil {
 		return fmt.Errorf("writing snapshot %s: %w", sink.ID(), errors.Join(err, sink.Cancel()))
 	}
 	return sink.Close()
@@ -121,7 +121,7 @@ func writeSnapshot(w io.Writer, tx *bbolt.Tx) error {
 	if _, err := w.Write(header); err != nil {
 		return err
 	}
-	out := newFrameWriter(w, newChain(snapshotLabel, header))
+	out := newFrameWriter(w, newDigestChain(snapshotLabel, header))
 	if err := writeState(out, tx); err != nil {
 		return err
 	}

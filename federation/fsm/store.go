@@ -20,7 +20,7 @@ type store struct {
 	db      *bbolt.DB
 	file    *os.File        // db's own
 	prefill durable.Prefill // used inside write transactions only
-	redo    redo
+	redo    redoLog
 
 	ignoredCheckpoint bool // the redo file found at opening belonged to another state
 
@@ -30,8 +30,8 @@ type store struct {
 	err    error // of closing; read after closed
 }
 
-// lockWait is how long opening waits for another process to let go of the file.
-const lockWait = 300 * time.Millisecond
+// lockTimeout is how long opening waits for another process to let go of the file.
+const lockTimeout = 300 * time.Millisecond
 
 var errInUse = errors.New("in use by another process: stop it first")
 
@@ -49,7 +49,7 @@ func openStore(path string, names []string) (*store, error) {
 			file, err = os.OpenFile(name, flag, mode)
 			return file, err
 		},
-		Timeout:         lockWait,
+		Timeout:         lockTimeout,
 		NoFreelistSync:  true,
 		FreelistType:    bbolt.FreelistMapType,
 		InitialMmapSize: storeMapBytesMin,
@@ -61,7 +61,7 @@ func openStore(path string, names []string) (*store, error) {
 	if err != nil {
 		return nil, fmt.Errorf("opening the state %s: %w", path, err)
 	}
-	s := &store{db: db, file: file, redo: redo{db: db, state: file}, refs: 1, closed: make(chan struct{})}
+	s := &store{db: db, file: file, redo: redoLog{db: db, state: file}, refs: 1, closed: make(chan struct{})}
 	if err := s.ensureBuckets(names); err != nil {
 		return nil, fmt.Errorf("opening the state %s: %w", path, errors.Join(err, s.close()))
 	}

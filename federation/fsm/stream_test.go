@@ -23,7 +23,7 @@ func readStream(b []byte) (items int, err error) {
 	if _, err := parseSnapshotHeader(header[:]); err != nil {
 		return 0, err
 	}
-	d := newItemReader(newFrameReader(r, newChain(snapshotLabel, header[:])))
+	d := newItemReader(newFrameReader(r, newDigestChain(snapshotLabel, header[:])))
 	for {
 		it, err := d.next()
 		if errors.Is(err, io.EOF) {

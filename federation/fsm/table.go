@@ -38,8 +38,8 @@ type Spec struct {
 // metaBucket holds what the state machine itself must remember. No table can have this name.
 const metaBucket = "\x00fsm"
 
-// owner is where a kind goes.
-type owner struct {
+// tableInfo is where a kind goes.
+type tableInfo struct {
 	name       []byte
 	maxVersion uint8
 	table      Table
@@ -47,14 +47,14 @@ type owner struct {
 
 // registry maps every known kind to its owner; read-only after newRegistry.
 type registry struct {
-	kinds map[uint16]owner
+	kinds map[uint16]tableInfo
 	names []string // sorted
 	trail func(*ledger.Command, ledger.Result) *ledger.Command
 }
 
 // newRegistry checks the specs and reports every mistake at once.
 func newRegistry(specs []Spec) (*registry, error) {
-	r := &registry{kinds: map[uint16]owner{}}
+	r := &registry{kinds: map[uint16]tableInfo{}}
 	seen := map[string]bool{}
 	var problems []error
 	for _, s := range specs {
@@ -80,7 +80,7 @@ func newRegistry(specs []Spec) (*registry, error) {
 			if other, taken := r.kinds[k]; taken {
 				problems = append(problems, fmt.Errorf("table %q: kind %d belongs to table %q already", s.Name, k, other.name))
 			}
-			r.kinds[k] = owner{name: []byte(s.Name), maxVersion: max(s.MaxVersion, 1), table: s.Table}
+			r.kinds[k] = tableInfo{name: []byte(s.Name), maxVersion: max(s.MaxVersion, 1), table: s.Table}
 		}
 	}
 	r.names = slices.Sorted(maps.Keys(seen))

@@ -12,24 +12,24 @@ import (
 // copies what it keeps. It may run for long: it delays neither Apply nor a restore, but
 // pages that change meanwhile cannot be reused until it ends. fn must not call View or Close.
 func (f *FSM) View(fn func(tx *bbolt.Tx) error) error {
-	s, err := f.hold()
+	s, err := f.acquireStore()
 	if err != nil {
 		return err
 	}
 	defer s.release()
-	return guarded("reading the state", func() error { return s.db.View(fn) })
+	return catchReadFault("reading the state", func() error { return s.db.View(fn) })
 }
 
-// guarded turns a read fault of the mapped file into an error: a bad sector under the state
+// catchReadFault turns a read fault of the mapped file into an error: a bad sector under the state
 // must not end the program. Any other panic goes on.
-func guarded(step string, read func() error) (err error) {
+func catchReadFault(step string, read func() error) (err error) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	defer func() {
 		p := recover()
 		if p == nil {
 			return
 		}
-		if _, fault := p.(interface{ Addr() uintptr }); !fault {
+		if _, isFault := p.(interface{ Addr() uintptr }); !isFault {
 			panic(p)
 		}
 		err = fmt.Errorf("%s: %w: %v", step, ErrUnreadable, p)
@@ -80,7 +80,7 @@ func (f *FSM) Stats() Stats {
 func (f *FSM) Watch(table, topic string) <-chan struct{} {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.watch.on(change{table, topic})
+	return f.watch.channelFor(change{table, topic})
 }
 
 // watchers are the channels to close on change; FSM.mu guards them. Whoever waits for the
@@ -95,10 +95,10 @@ func (w *watchers) init() {
 	w.changes = map[change]chan struct{}{}
 }
 
-func (w *watchers) on(c change) <-chan struct{} {
+func (w *watchers) channelFor(c change) <-chan struct{} {
 	ch, ok := w.changes[c]
 	if !ok && c.topic != "" && len(w.changes) >= topicsMax {
-		return w.on(change{table: c.table})
+		return w.channelFor(change{table: c.table})
 	}
 	if !ok {
 		ch = make(chan struct{})
@@ -107,21 +107,21 @@ func (w *watchers) on(c change) <-chan struct{} {
 	return ch
 }
 
-func (w *watchers) applied() {
+func (w *watchers) notifyApplied() {
 	close(w.advanced)
 	w.advanced = make(chan struct{})
 }
 
-func (w *watchers) changed(c change) {
+func (w *watchers) notifyChanged(c change) {
 	if ch, ok := w.changes[c]; ok {
 		close(ch)
 		delete(w.changes, c)
 	}
 }
 
-func (w *watchers) all() {
-	w.applied()
+func (w *watchers) notifyAll() {
+	w.notifyApplied()
 	for c := range w.changes {
-		w.changed(c)
+		w.notifyChanged(c)
 	}
 }

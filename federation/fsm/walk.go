@@ -94,9 +94,9 @@ func newItemReader(r io.Reader) *itemReader {
 }
 
 // next returns the next item, or io.EOF after the last one at the top level.
-func (d *itemReader) next() (item, error) {
-	tag, err := d.r.ReadByte()
-	if errors.Is(err, io.EOF) && len(d.last) > 1 {
+func (r *itemReader) next() (item, error) {
+	tag, err := r.r.ReadByte()
+	if errors.Is(err, io.EOF) && len(r.last) > 1 {
 		return item{}, fmt.Errorf("%w: ends inside a bucket", ErrCorrupt)
 	}
 	if err != nil {
@@ -105,57 +105,57 @@ func (d *itemReader) next() (item, error) {
 	it := item{tag: tag}
 	switch {
 	case tag == itemEnter:
-		if len(d.last) > bucketDepthMax {
+		if len(r.last) > bucketDepthMax {
 			return item{}, fmt.Errorf("%w: buckets nested deeper than %d", ErrCorrupt, bucketDepthMax)
 		}
-		if it.key, err = d.key(); err != nil {
+		if it.key, err = r.readKey(); err != nil {
 			return item{}, err
 		}
 		var seq [8]byte
-		if _, err := io.ReadFull(d.r, seq[:]); err != nil {
-			return item{}, inside(err)
+		if _, err := io.ReadFull(r.r, seq[:]); err != nil {
+			return item{}, wrapTruncation(err)
 		}
 		it.sequence = binary.BigEndian.Uint64(seq[:])
-		d.last = append(d.last, nil)
-	case tag == itemPair && len(d.last) > 1:
-		if it.key, err = d.key(); err != nil {
+		r.last = append(r.last, nil)
+	case tag == itemPair && len(r.last) > 1:
+		if it.key, err = r.readKey(); err != nil {
 			return item{}, err
 		}
-		if it.value, err = d.bytes(valueBytesMax); err != nil {
+		if it.value, err = r.readBytes(valueBytesMax); err != nil {
 			return item{}, err
 		}
-	case tag == itemLeave && len(d.last) > 1:
-		d.last = d.last[:len(d.last)-1]
+	case tag == itemLeave && len(r.last) > 1:
+		r.last = r.last[:len(r.last)-1]
 	default:
-		return item{}, fmt.Errorf("%w: item %d at depth %d", ErrCorrupt, tag, len(d.last)-1)
+		return item{}, fmt.Errorf("%w: item %d at depth %d", ErrCorrupt, tag, len(r.last)-1)
 	}
 	return it, nil
 }
 
-// key reads a key, which must be greater than the one before it in the same bucket.
-func (d *itemReader) key() ([]byte, error) {
-	k, err := d.bytes(keyBytesMax)
+// readKey reads a key, which must be greater than the one before it in the same bucket.
+func (r *itemReader) readKey() ([]byte, error) {
+	k, err := r.readBytes(keyBytesMax)
 	if err != nil {
 		return nil, err
 	}
-	top := len(d.last) - 1
-	if len(k) == 0 || d.last[top] != nil && bytes.Compare(k, d.last[top]) <= 0 {
+	top := len(r.last) - 1
+	if len(k) == 0 || r.last[top] != nil && bytes.Compare(k, r.last[top]) <= 0 {
 		return nil, fmt.Errorf("%w: keys out of order", ErrCorrupt)
 	}
 	if top == 0 && bytes.Equal(k, metaName) {
 		return nil, fmt.Errorf("%w: holds the state machine's own bucket", ErrCorrupt)
 	}
-	d.last[top] = k
+	r.last[top] = k
 	return k, nil
 }
 
 // readLength reads a varint. Unlike binary.ReadUvarint, it tells an overflow, which is damage, from a failed read.
-func (d *itemReader) readLength() (uint64, error) {
+func (r *itemReader) readLength() (uint64, error) {
 	var encoded [binary.MaxVarintLen64]byte
 	for i := range encoded {
-		b, err := d.r.ReadByte()
+		b, err := r.r.ReadByte()
 		if err != nil {
-			return 0, inside(err)
+			return 0, wrapTruncation(err)
 		}
 		encoded[i] = b
 		if b < 0x80 {
@@ -169,9 +169,9 @@ func (d *itemReader) readLength() (uint64, error) {
 	return length, nil
 }
 
-// bytes reads a length and that many bytes; memory grows only as they arrive.
-func (d *itemReader) bytes(limit uint64) ([]byte, error) {
-	n, err := d.readLength()
+// readBytes reads a length and that many bytes; memory grows only as they arrive.
+func (r *itemReader) readBytes(limit uint64) ([]byte, error) {
+	n, err := r.readLength()
 	if err != nil {
 		return nil, err
 	}
@@ -180,18 +180,18 @@ func (d *itemReader) bytes(limit uint64) ([]byte, error) {
 	}
 	if n <= frameBytesMax {
 		b := make([]byte, n)
-		_, err := io.ReadFull(d.r, b)
-		return b, inside(err)
+		_, err := io.ReadFull(r.r, b)
+		return b, wrapTruncation(err)
 	}
 	var buf bytes.Buffer
-	if _, err := io.CopyN(&buf, d.r, int64(n)); err != nil {
-		return nil, inside(err)
+	if _, err := io.CopyN(&buf, r.r, int64(n)); err != nil {
+		return nil, wrapTruncation(err)
 	}
 	return buf.Bytes(), nil
 }
 
-// inside turns an end of input in the middle of an item into an error.
-func inside(err error) error {
+// wrapTruncation turns an end of input in the middle of an item into an error.
+func wrapTruncation(err error) error {
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 		return fmt.Errorf("%w: ends inside an item", ErrCorrupt)
 	}
@@ -212,7 +212,7 @@ func (f *FSM) Hash() (sum [32]byte, err error) {
 }
 
 func hash(tx *bbolt.Tx) ([32]byte, error) {
-	w := newFrameWriter(nil, newChain(hashLabel, nil))
+	w := newFrameWriter(nil, newDigestChain(hashLabel, nil))
 	if err := writeState(w, tx); err != nil {
 		return [32]byte{}, err
 	}
