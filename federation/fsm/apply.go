@@ -11,7 +11,7 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// position is the log entry up to which the state has been changed.
+// position identifies the last log entry applied to the state.
 type position struct {
 	index, term uint64
 }
@@ -37,7 +37,7 @@ func writeMeta(tx *bbolt.Tx, at position) error {
 	return tx.Bucket(metaName).Put(metaKey, b)
 }
 
-// readMeta returns the stored position; a state without a record is at the beginning.
+// readMeta returns the stored position, or the zero position if there is no meta record.
 func readMeta(tx *bbolt.Tx) (position, error) {
 	b := tx.Bucket(metaName)
 	if b == nil {
@@ -59,37 +59,37 @@ func readMeta(tx *bbolt.Tx) (position, error) {
 	return position{index: binary.BigEndian.Uint64(rec[2:]), term: binary.BigEndian.Uint64(rec[10:])}, nil
 }
 
-// change is a table that a command has written, or a topic of it that was woken.
+// change identifies a table that a command has written, or one of the table's topics.
 type change struct{ table, topic string }
 
 // batch is the outcome of applying consecutive log entries in one transaction.
 type batch struct {
 	responses []any           // one per log: []ledger.Result, or an error for an entry that was not applied
-	changed   map[change]bool // by commands that were accepted
-	commands  int             // commands dispatched to tables, follow-ups too
-	refused   int             // commands of the log refused
+	changed   map[change]bool // tables and topics changed by accepted commands
+	commands  int             // commands dispatched to tables, including follow-ups
+	refused   int             // refused commands from the log
 	skipped   int             // unknown but ignorable
-	unaudited int             // commands whose trail could not be written
-	panics    []string        // of tables: what, where, and the stack
-	marked    bool            // the last entry asked for a mark: those after it are left for another transaction
-	at        position        // after the last entry
+	unaudited int             // commands whose audit record could not be written
+	panics    []string        // table panics, each with its value, table and stack
+	marked    bool            // the last entry had a KindMark command; later entries need another transaction
+	at        position        // position after the last entry
 }
 
-// commandPos names one command of the log.
+// commandPos locates a command by its log index and its offset within the entry.
 type commandPos struct {
 	index   uint64
 	command int
 }
 
-// attemptOutcome is what an earlier try of the same transaction found out about a command.
+// attemptOutcome records how a command failed in an earlier attempt at the same transaction.
 type attemptOutcome struct {
-	refusal   *ledger.Refusal // the answer: do not carry it out again; nil = try once more
-	panic     string          // its last one
-	skipAudit bool            // writing it down failed: it stands without
+	refusal   *ledger.Refusal // final result, so the command is not run again; nil: retry it
+	panic     string          // text of the command's last panic
+	skipAudit bool            // writing the audit record failed; apply the command without one
 }
 
-// undoError says that a command has left its mark in the transaction and must not have. bbolt has
-// no savepoints, so everything is rolled back and done again without it.
+// undoError means that a failed command has already written to the transaction. bbolt has no savepoints, so the whole
+// transaction is rolled back and retried without those writes.
 type undoError struct {
 	at commandPos
 	attemptOutcome
@@ -99,16 +99,15 @@ func (u *undoError) Error() string {
 	return fmt.Sprintf("command %d of entry %d must be undone", u.at.command, u.at.index)
 }
 
-// applyLogs is the state machine itself: a function of the transaction, the registry,
-// the stored position and the entries. It is used by raft, by restarts and by tests.
-// An *undo means that the transaction must be rolled back and tried again, knowing that;
-// any other error that it must be rolled back and the replica stop.
+// applyLogs is the core of the state machine. It depends only on its arguments, and is used by Raft, by crash recovery
+// and by tests. On an *undoError the caller must roll back, add the error's outcome to known, and retry. On any other
+// error it must roll back and stop the replica.
 func applyLogs(tx *bbolt.Tx, reg *registry, at position, logs []*raft.Log, known map[commandPos]attemptOutcome) (*batch, error) {
 	out := &batch{responses: make([]any, len(logs)), changed: map[change]bool{}, at: at}
 	for i, l := range logs {
 		if l.Index <= out.at.index {
-			// A replay. Committed entries never change, so a differing term proves that log
-			// and state come from different histories.
+			// The entry is being replayed. Committed entries never change, so a different term proves that the log and
+			// the state come from different histories.
 			if l.Index == out.at.index && l.Term != out.at.term || l.Term > out.at.term {
 				return out, fatalError(l, "checking", fmt.Errorf("entry %d has term %d, the state has applied up to %d of term %d: %w", l.Index, l.Term, out.at.index, out.at.term, errLogMismatch))
 			}

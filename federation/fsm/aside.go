@@ -12,11 +12,11 @@ import (
 	berrors "go.etcd.io/bbolt/errors"
 )
 
-// asideSuffix names the state that was set aside last, kept for whoever wants to know what had happened to it.
+// asideSuffix names the most recent damaged state file, which is set aside for diagnosis.
 const asideSuffix = ".aside"
 
-// openReadable opens the state. One that cannot be read is set aside, and an empty one takes its place: log and snapshots hold what was in
-// it. aside says why; nil when that was not needed.
+// openReadable opens the state. An unreadable file is renamed with asideSuffix and replaced by an empty state, which
+// the Raft log and snapshots refill. The aside result is the reason for that, or nil if the file was readable.
 func openReadable(path string, names []string) (s *store, aside, err error) {
 	err = verifyFile(path)
 	if err == nil {
@@ -33,7 +33,8 @@ func openReadable(path string, names []string) (s *store, aside, err error) {
 	return s, aside, err
 }
 
-// openVerified is openStore for a file that verify could read. What bbolt still finds wrong with it, it says by a panic.
+// openVerified calls openStore for a file that passed verifyFile. bbolt reports any remaining damage by panicking,
+// which is converted to ErrCorrupt.
 func openVerified(path string, names []string) (s *store, err error) {
 	defer func() {
 		if p := recover(); p != nil {
@@ -43,8 +44,8 @@ func openVerified(path string, names []string) (s *store, err error) {
 	return openStore(path, names)
 }
 
-// verifyFile reads the whole file. bbolt does half of it at every opening, to find the free pages, but in a goroutine of its own where nobody can
-// catch its panic: one bad page would end the program at every start.
+// verifyFile reads the whole file to detect damage. bbolt reads part of it on every open to find the free pages, but in
+// its own goroutine, where a panic cannot be recovered. One bad page would then crash the program at every start.
 func verifyFile(path string) (err error) {
 	defer func() {
 		if err != nil {
@@ -53,7 +54,7 @@ func verifyFile(path string) (err error) {
 	}()
 	info, err := os.Stat(path)
 	if errors.Is(err, os.ErrNotExist) || err == nil && info.Size() == 0 {
-		return nil // openStore makes it
+		return nil // openStore creates it
 	}
 	if err != nil {
 		return err
@@ -69,12 +70,12 @@ func verifyFile(path string) (err error) {
 	return catchReadFault("reading", func() error { return readAll(path) })
 }
 
-// readAll opens the file for reading only, which does not look for free pages.
+// readAll reads every table of the file. It opens the file read-only, so that bbolt does not scan for free pages.
 func readAll(path string) (err error) {
 	db, err := bbolt.Open(path, 0o600, &bbolt.Options{ReadOnly: true, Timeout: lockTimeout, PageSize: storePageBytes})
 	switch {
 	case errors.Is(err, berrors.ErrTimeout):
-		return nil // in use: openStore says so
+		return nil // in use; openStore reports that
 	case errors.Is(err, berrors.ErrInvalid), errors.Is(err, berrors.ErrChecksum), errors.Is(err, berrors.ErrVersionMismatch):
 		return fmt.Errorf("%w: %w", ErrCorrupt, err)
 	case err != nil:
@@ -89,7 +90,8 @@ func readAll(path string) (err error) {
 	})
 }
 
-// Keep gives the present file a second name beside it, for whoever wants to know what had happened to it: the next Restore takes the first.
+// Keep preserves the current state file for diagnosis by hard-linking it with the suffix ".aside". The next Restore
+// replaces only the original name.
 func (f *FSM) Keep() error {
 	if err := durable.Remove(f.path + asideSuffix); err != nil {
 		return err
@@ -100,7 +102,7 @@ func (f *FSM) Keep() error {
 	return nil
 }
 
-// recordAside remembers why the file found was not used; nil when it was.
+// recordAside records why the state file was set aside. The reason is nil if the file was usable.
 func (f *FSM) recordAside(reason error) {
 	f.aside = reason
 	if reason != nil {
@@ -115,7 +117,8 @@ func (f *FSM) countIgnoredCheckpoint(s *store) {
 	}
 }
 
-// Aside says why the state that was found last could not be used and has been set aside; nil when it could.
+// Aside returns the reason why the state file was set aside as unusable when it was last opened, or nil if it was
+// usable.
 func (f *FSM) Aside() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -22,7 +22,7 @@ const (
 	entryFormat      = 2
 	entryHeaderBytes = 4
 	entryTailBytes   = 4
-	// CommandOverheadBytes is what a command costs in an entry beyond its detail and body.
+	// CommandOverheadBytes is the encoded size of a command, excluding its detail and body.
 	CommandOverheadBytes = 2 + 1 + 1 + 8 + 16 + 1 + 4 + 2 + 2 + 4
 	// noTime encodes the zero time.Time, which has no Unix nanoseconds.
 	noTime = math.MinInt64
@@ -35,8 +35,7 @@ func EncodedLen(c *ledger.Command) int {
 	return CommandOverheadBytes + len(c.Detail) + len(c.Body)
 }
 
-// EncodeEntry encodes 1..EntryCommandsMax commands as one log entry. It refuses what
-// DecodeEntry would refuse.
+// EncodeEntry encodes 1..EntryCommandsMax commands as one log entry. It enforces the same limits as DecodeEntry.
 func EncodeEntry(cmds []ledger.Command) ([]byte, error) {
 	if len(cmds) == 0 || len(cmds) > EntryCommandsMax {
 		return nil, fmt.Errorf("encoding a log entry: %d commands, want 1 to %d", len(cmds), EntryCommandsMax)

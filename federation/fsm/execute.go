@@ -12,24 +12,24 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// execution is one command of the log with everything that follows from it.
+// execution tracks one command from the log and all its follow-up commands.
 type execution struct {
 	tx            *bbolt.Tx
 	reg           *registry
 	root          *ledger.Command
 	out           *batch
-	followUps     int // follow-ups so far
-	followUpBytes int // of their bodies
+	followUps     int // number so far
+	followUpBytes int // total size of the follow-ups' bodies
 }
 
-// execute carries the command out, depth first. A refusal of the command itself has left
-// no mark and is the answer; one of a follow-up, and a panic anywhere, is an *undo.
-// known tells of a panic in an earlier try.
+// execute runs the command and its follow-ups, depth first. If the command itself is refused, it has written nothing,
+// and the refusal is its result. A refused follow-up or any panic yields an *undoError. The previous argument records a
+// panic in an earlier attempt.
 func (e *execution) execute(previous attemptOutcome) ([]byte, attemptOutcome, error) {
 	value, refusal, err := e.run(e.root, 0)
 	if p, panicked := err.(*tablePanic); panicked { //nolint:errorlint // made in this file and never wrapped
 		v := attemptOutcome{panic: p.text}
-		if previous.panic != "" { // twice: it is the command, not the moment
+		if previous.panic != "" { // a second panic is caused by the command and is not transient
 			v.refusal = &ledger.Refusal{Code: ledger.CodePanic, Text: fmt.Sprintf("table %q failed on command kind %d: it has had no effect, and the program has a fault to report", p.table, p.kind)}
 		}
 		return nil, attemptOutcome{}, &undoError{attemptOutcome: v}
@@ -37,7 +37,7 @@ func (e *execution) execute(previous attemptOutcome) ([]byte, attemptOutcome, er
 	return value, attemptOutcome{refusal: refusal}, err
 }
 
-// run applies one command and then what follows from it. depth 0 is the log's own command.
+// run applies one command and then its follow-ups. The command from the log has depth 0.
 func (e *execution) run(c *ledger.Command, depth int) ([]byte, *ledger.Refusal, error) {
 	o := e.reg.kinds[c.Kind]
 	tx := ledger.NewTx(e.tx.Bucket(o.name))
@@ -62,7 +62,7 @@ func (e *execution) run(c *ledger.Command, depth int) ([]byte, *ledger.Refusal, 
 		next.ID = followUpID(e.root.ID, e.followUps)
 		var refusal *ledger.Refusal
 		err := e.reg.check(&next)
-		if err != nil { // a fault of the table, the same everywhere: no reason to stop the site
+		if err != nil { // a bug in the table, identical on all replicas, so no reason to stop the site
 			refusal, err = &ledger.Refusal{Code: ledger.CodeUnknownKind, Text: err.Error()}, nil
 		} else {
 			_, refusal, err = e.run(&next, depth+1)
@@ -77,8 +77,8 @@ func (e *execution) run(c *ledger.Command, depth int) ([]byte, *ledger.Refusal, 
 	return value, nil, nil
 }
 
-// writeAuditRecord carries out what the trail has to say about a command that has been answered.
-// It must not cost the command: when it fails, an *undo has everything done again without it.
+// writeAuditRecord applies the audit command that Spec.Trail returns for a finished command. A failure must not fail
+// that command, so it returns an *undoError and the transaction is retried without the audit record.
 func writeAuditRecord(tx *bbolt.Tx, reg *registry, c *ledger.Command, result ledger.Result, out *batch) error {
 	if reg.trail == nil {
 		return nil
@@ -100,14 +100,14 @@ func writeAuditRecord(tx *bbolt.Tx, reg *registry, c *ledger.Command, result led
 	return err
 }
 
-// followUpID derives the id of the nth follow-up from its command's: the same on every
-// replica, and on a retry.
+// followUpID derives the ID of the nth follow-up from the root command's ID, so it is the same on every replica and on
+// a retry.
 func followUpID(root [16]byte, n int) [16]byte {
 	sum := gmcrypto.SM3(binary.BigEndian.AppendUint16(root[:], uint16(n)))
 	return [16]byte(sum[:16])
 }
 
-// tablePanic is a bug in a table: it costs the command that met it.
+// tablePanic is a panic recovered from a table. It fails only the command that triggered it.
 type tablePanic struct {
 	table string
 	kind  uint16
@@ -116,9 +116,9 @@ type tablePanic struct {
 
 func (p *tablePanic) Error() string { return p.text }
 
-// applyCommand runs the table. A read fault of the memory-mapped file arrives here as a
-// panic with an address: that is this replica's disk and not the command, so it stops
-// the state machine. Any other panic is a bug that strikes every replica alike.
+// applyCommand calls the table's Apply. A read fault in the memory-mapped file arrives as a panic with an address. It
+// is caused by this replica's disk, so it stops the state machine. Any other panic is a bug that affects every replica
+// equally.
 func applyCommand(tx *ledger.Tx, o tableInfo, c *ledger.Command) (value []byte, refusal *ledger.Refusal, err error) {
 	defer func() {
 		p := recover()

@@ -9,10 +9,10 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// A framed stream is a sequence of frames (u32 length 1..262144, bytes) ended by u32 0,
-// u64 number of content bytes and a 32-byte digest. The digest is an SM3 chain: it starts
-// from a label and a header, takes in one frame (with its length) at a time, and ends
-// with the terminator. So neither side ever holds more than one frame.
+// digestChain is the running SM3 digest of a framed stream. The stream is a sequence of frames (u32 length 1..262144,
+// bytes), terminated by u32 0, the u64 number of content bytes and the 32-byte digest. The digest starts from a label
+// and a header, absorbs one frame (with its length) at a time, and ends with the terminator. Neither side therefore
+// buffers more than one frame.
 type digestChain [32]byte
 
 func newDigestChain(label string, header []byte) digestChain {
@@ -23,8 +23,7 @@ func (c *digestChain) add(parts ...[]byte) {
 	*c = gmcrypto.SM3(append([][]byte{c[:]}, parts...)...)
 }
 
-// frameWriter cuts what is written to it into frames. w may be nil: then only the digest
-// is wanted.
+// frameWriter splits its input into frames. If w is nil, it only computes the digest.
 type frameWriter struct {
 	w     io.Writer
 	sum   digestChain
@@ -83,7 +82,7 @@ func (f *frameWriter) finish() ([32]byte, error) {
 	return f.sum, nil
 }
 
-// errTruncated is an end of the stream before its terminator.
+// errTruncated means that the stream ended before its terminator.
 var errTruncated = fmt.Errorf("%w: the stream ends before its digest", ErrCorrupt)
 
 // frameReader reads the content of a framed stream. It returns io.EOF only after the
@@ -136,7 +135,7 @@ func (f *frameReader) next() error {
 	return nil
 }
 
-// verify reads the terminator, compares, and makes sure that nothing follows.
+// verify reads the terminator, checks the length and the digest, and makes sure that no data follows.
 func (f *frameReader) verify() error {
 	var end [8 + 32 + 1]byte
 	if err := readFull(f.r, end[:40]); err != nil {

@@ -27,19 +27,19 @@ type FSM struct {
 	avoidRedo atomic.Bool
 
 	mu       sync.Mutex
-	failed   chan struct{} // closed when the state machine has stopped; a new one after Reopen
+	failed   chan struct{} // closed when the state machine stops; replaced by Reopen
 	cur      *store        // nil after Close
 	at       position
-	replayed uint64 // highest index raft has given us since Open, or restored
+	replayed uint64 // highest index received from Raft or restored since Open
 	fatal    error
-	aside    error // why the file found last was not used
+	aside    error // why the state file was set aside when last opened
 	stats    Stats
 	watch    watchers
-	marks    chan *Mark // the newest that nobody has read
+	marks    chan *Mark // holds the newest mark not yet received
 	closeErr func() error
 }
 
-// Stats counts what the state machine has done since Open.
+// Stats holds the state machine's counters since Open.
 type Stats struct {
 	Batches   uint64 // transactions committed
 	Entries   uint64 // log entries applied
@@ -47,18 +47,18 @@ type Stats struct {
 	Refused   uint64 // commands a table refused
 	Skipped   uint64 // unknown commands that were allowed to be skipped
 	Panics    uint64 // commands refused because a table panicked
-	Untold    uint64 // commands that stand without what should have been written about them
-	Undone    uint64 // transactions repeated without a command that had to be undone
+	Untold    uint64 // commands applied without their audit record
+	Undone    uint64 // transactions retried because a command had to be undone
 	Replayed  uint64 // entries that had been applied before
 	Snapshots uint64 // snapshots begun
 	Restores  uint64 // snapshots restored
 
-	Unreadable         uint64 // states found that could not be read and were set aside
+	Unreadable         uint64 // unreadable state files that were set aside
 	IgnoredCheckpoints uint64 // redo files found that belonged to another state
 }
 
-// Open opens or creates the state in dir (which it creates, mode 0700). The specs list
-// every table; two that claim one kind or one bucket are an error. It starts nothing.
+// Open opens or creates the state in dir, creating dir with mode 0700 if needed. The specs list every table. It is an
+// error if two of them claim the same kind or bucket. Open starts no goroutines.
 func Open(dir string, specs []Spec) (*FSM, error) {
 	reg, err := newRegistry(specs)
 	if err != nil {
@@ -74,7 +74,7 @@ func Open(dir string, specs []Spec) (*FSM, error) {
 	}
 	at, err := s.position()
 	if err == nil {
-		// Only the holder of the file's lock may remove what an interrupted restore left.
+		// Only the holder of the file lock may remove the temporary file of an interrupted restore.
 		err = errors.Join(durable.Remove(path+restoreSuffix), durable.SyncDir(dir))
 	}
 	if err != nil {
@@ -87,8 +87,7 @@ func Open(dir string, specs []Spec) (*FSM, error) {
 	return f, nil
 }
 
-// Close closes the state after the transactions that read it have ended. A second Close
-// returns what the first returned.
+// Close waits for open read transactions to end and closes the state. Later calls return the same result.
 func (f *FSM) Close() error {
 	f.mu.Lock()
 	if s := f.cur; s != nil {
@@ -103,7 +102,7 @@ func (f *FSM) Close() error {
 	return closeOnce()
 }
 
-// acquireStore returns the current store with a use counted, or ErrClosed.
+// acquireStore returns the current store with its reference count incremented, or ErrClosed.
 func (f *FSM) acquireStore() (*store, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -114,21 +113,20 @@ func (f *FSM) acquireStore() (*store, error) {
 	return f.cur, nil
 }
 
-// Check says whether this node can apply c. A proposer asks before it proposes, so that
-// it cannot stop the replicas with a command that its own tables do not know.
+// Check returns an error if this node cannot apply c. A proposer calls it first, so that it cannot stop the replicas
+// with a command that its own tables do not know.
 func (f *FSM) Check(c *ledger.Command) error { return f.reg.check(c) }
 
-// Failed is closed when the state machine has stopped; Err then says why, and only Reopen
-// makes it go on.
+// Failed returns a channel that is closed when the state machine stops. Err then returns the reason, and only Reopen
+// resumes it.
 func (f *FSM) Failed() <-chan struct{} {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.failed
 }
 
-// Reopen takes up a stopped state machine as a restart of the program would: from what the
-// file holds. Nobody may be applying. It waits for readers to end, and whoever reads
-// meanwhile gets ErrClosed; if it fails, that stays so until it is called again.
+// Reopen resumes a stopped state machine from the contents of its file, as a restart would. It must not run
+// concurrently with Apply. It waits for current readers, and new readers get ErrClosed until a call to Reopen succeeds.
 func (f *FSM) Reopen() error {
 	f.mu.Lock()
 	old, closing := f.cur, f.closeErr
@@ -173,7 +171,7 @@ func (f *FSM) Err() error {
 	return f.fatal
 }
 
-// stop records the first fatal error. It returns the error now in force.
+// stop records the first fatal error and returns the recorded error.
 func (f *FSM) stop(err error) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -187,9 +185,9 @@ func (f *FSM) stop(err error) error {
 // Apply applies one entry; raft calls ApplyBatch instead.
 func (f *FSM) Apply(l *raft.Log) any { return f.ApplyBatch([]*raft.Log{l})[0] }
 
-// ApplyBatch applies consecutive committed entries, in one transaction unless one of them asks for a mark, together with the
-// position of the last one. Each response is a []ledger.Result, or an error when the entry was
-// not applied by this call. After a fatal error every response is that error.
+// ApplyBatch applies consecutive committed entries and stores the position of the last one in the same transaction. An
+// entry with a KindMark command ends the transaction early. Each response is a []ledger.Result, or an error if this
+// call did not apply the entry. After a fatal error, every response is that error.
 func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 	responses := make([]any, 0, len(logs))
 	for len(responses) < len(logs) {
@@ -211,7 +209,7 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 	return responses
 }
 
-// errSplitBatch says that too many commands of a group had to be undone.
+// errSplitBatch means that too many commands of a batch had to be undone, so its entries should be applied one by one.
 var errSplitBatch = errors.New("apply these entries one by one")
 
 func (f *FSM) applyBatch(logs []*raft.Log) (out *batch, err error) {
@@ -245,9 +243,8 @@ func (f *FSM) applyBatch(logs []*raft.Log) (out *batch, err error) {
 	return out, nil
 }
 
-// commit runs applyLogs in a transaction, again for each command that has to be undone.
-// So a command's result never depends on how raft grouped the entries: it is carried out,
-// or refused, after exactly those before it.
+// commit runs applyLogs in a transaction, and retries it for each command that has to be undone. A command's result
+// therefore depends only on the commands before it, and never on how Raft batched the entries.
 func (f *FSM) commit(s *store, at position, logs []*raft.Log) (*batch, error) {
 	known := map[commandPos]attemptOutcome{}
 	for {
@@ -266,8 +263,8 @@ func (f *FSM) commit(s *store, at position, logs []*raft.Log) (*batch, error) {
 	}
 }
 
-// transact runs applyLogs in one transaction. Faults of the mapped file and panics inside
-// bbolt become errors: see applyCommand.
+// transact runs applyLogs in one transaction. Memory faults in the mapped file and panics inside bbolt become errors
+// (see applyCommand).
 func (f *FSM) transact(s *store, at position, logs []*raft.Log, known map[commandPos]attemptOutcome) (out *batch, err error) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	committing := false
@@ -281,7 +278,7 @@ func (f *FSM) transact(s *store, at position, logs []*raft.Log, known map[comman
 	}()
 	err = s.db.Update(func(tx *bbolt.Tx) error {
 		if !s.db.NoSync {
-			s.prefill.Advance(s.file, tx.Size()) // no page from there on has ever been committed
+			s.prefill.Advance(s.file, tx.Size()) // no page beyond this size has ever been committed
 		}
 		if out, err = applyLogs(tx, f.reg, at, logs, known); err != nil {
 			return err
@@ -298,7 +295,7 @@ func (f *FSM) transact(s *store, at position, logs []*raft.Log, known map[comman
 	return out, err
 }
 
-// publishBatch publishes what a committed batch changed.
+// publishBatch updates the position and counters after a committed batch, and notifies watchers.
 func (f *FSM) publishBatch(out *batch, logs []*raft.Log) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

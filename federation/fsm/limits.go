@@ -18,27 +18,26 @@ const (
 	refusalTextBytesMax = 1024
 )
 
-// Limits of what one command of the log may have as a consequence. They decide what is
-// refused, so they are as fixed as the wire format.
+// Limits on the follow-ups of one command from the log. They determine which commands are refused, so they are as fixed
+// as the wire format.
 const (
-	followUpsPerCommandMax = 16      // of one command
-	followUpsMax           = 64      // of all together
-	followUpDepthMax       = 4       // follow-ups of follow-ups
-	followUpBytesMax       = 1 << 20 // bodies of all together
+	followUpsPerCommandMax = 16      // direct follow-ups of one command
+	followUpsMax           = 64      // total at all depths
+	followUpDepthMax       = 4       // nesting depth
+	followUpBytesMax       = 1 << 20 // total size of the bodies
 
-	// undosPerBatchMax is how many commands of a group are undone before its entries are applied
-	// one by one: each undoing repeats the whole transaction.
+	// undosPerBatchMax is the number of undone commands at which a batch's entries are applied one by one instead,
+	// because each undo repeats the whole transaction.
 	undosPerBatchMax = 8
-	// topicsMax bounds the topics watched at once; whoever comes later wakes at every change
-	// of the table.
+	// topicsMax bounds the topics watched at once. Watchers of further topics wake on every change of their table.
 	topicsMax = 4096
 )
 
 // Limits of the redo file.
 const (
-	redoBytes          = 1 << 20   // its size; a transaction takes at least a page of it
-	redoRecordBytesMax = 128 << 10 // writing more a second time costs more than bbolt's own flushes
-	redoGrowthBytesMax = 128 << 10 // of the state since the checkpoint: bbolt reuses new pages only after the next one
+	redoBytes          = 1 << 20   // file size; each transaction takes at least one page
+	redoRecordBytesMax = 128 << 10 // above this, writing the data twice costs more than bbolt's own flushes
+	redoGrowthBytesMax = 128 << 10 // state growth since the checkpoint; bbolt reuses new pages only after the next one
 )
 
 // Limits of the snapshot stream.

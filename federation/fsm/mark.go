@@ -2,22 +2,22 @@ package fsm
 
 import "go.etcd.io/bbolt"
 
-// KindMark is the one command of the state machine itself. It changes nothing: every replica
-// keeps the state for a moment as it is right after the entry, so that states can be compared.
+// KindMark is the only command that the state machine handles itself. It changes nothing. Every replica briefly retains
+// a read-only view of the state right after the entry, so that the replicas' states can be compared.
 const KindMark = 0xFFFF
 
-// Mark is the state after the entry with the given index. While it is kept, pages that
-// change meanwhile cannot be reused: whoever takes it calls Sum, once.
+// Mark is a read-only view of the state right after the entry with the given index. Pages that change while it is open
+// cannot be reused, so its receiver must call Sum, exactly once.
 type Mark struct {
 	Index uint64
 	store *store
 	tx    *bbolt.Tx
 }
 
-// Marks gives the newest mark that nobody has taken.
+// Marks returns a channel that holds the newest mark not yet received.
 func (f *FSM) Marks() <-chan *Mark { return f.marks }
 
-// Sum reads the whole state, lets go of it, and returns its digest (see FSM.Hash).
+// Sum reads the whole state, releases the mark, and returns the digest (see FSM.Hash).
 func (m *Mark) Sum() (sum [32]byte, err error) {
 	defer m.release()
 	err = catchReadFault("reading the state", func() error {
@@ -28,11 +28,12 @@ func (m *Mark) Sum() (sum [32]byte, err error) {
 }
 
 func (m *Mark) release() {
-	_ = m.tx.Rollback() // of a read transaction: only fails when it has ended already
+	_ = m.tx.Rollback() // fails only if the read transaction has already ended
 	m.store.release()
 }
 
-// publishMark keeps the present state. No other entry has been applied since: the caller is who applies.
+// publishMark opens a view of the current state and sends it to f.marks. The caller is the applying goroutine, so no
+// entry after index has been applied.
 func (f *FSM) publishMark(s *store, index uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -41,14 +42,14 @@ func (f *FSM) publishMark(s *store, index uint64) {
 	}
 	tx, err := s.db.Begin(false)
 	if err != nil {
-		return // the next one will do
+		return // skip this mark; a later one serves as well
 	}
 	f.dropMark()
 	s.acquire()
 	f.marks <- &Mark{Index: index, store: s, tx: tx}
 }
 
-// dropMark lets go of a mark that nobody has taken. f.mu is held, so nobody adds another.
+// dropMark releases the unreceived mark, if any. The caller holds f.mu, so no other mark can be added.
 func (f *FSM) dropMark() {
 	select {
 	case m := <-f.marks:

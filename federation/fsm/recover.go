@@ -17,8 +17,8 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// openRecovered is openReadable for a state that may not have been closed: it goes back to the checkpoint of the redo file and applies the
-// entries after it again. A crash meanwhile only repeats that.
+// openRecovered is like openReadable, but first recovers from an unclean shutdown: it rolls back to the redo file's
+// checkpoint and reapplies the later entries. After a crash during recovery, recovery simply runs again.
 func openRecovered(path string, reg *registry) (s *store, aside, err error) {
 	saved, err := os.ReadFile(path + redoSuffix)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -55,11 +55,11 @@ func openRecovered(path string, reg *registry) (s *store, aside, err error) {
 	return s, aside, nil
 }
 
-// errForeignCheckpoint says that the redo file holds a checkpoint of another state than the one beside it.
+// errForeignCheckpoint means that the redo file's checkpoint belongs to a different state file.
 var errForeignCheckpoint = errors.New("the checkpoint belongs to another state")
 
-// rollBack puts the meta pages of the checkpoint back, and returns the entries after it. It changes nothing when the redo file has no
-// checkpoint, or one of another state.
+// rollBack restores the checkpoint's meta pages and returns the entries applied after the checkpoint. It changes
+// nothing if the redo file has no checkpoint, or one of a different state file.
 func rollBack(path string, saved []byte) (logs []*raft.Log, err error) {
 	c, err := decodeRedo(saved)
 	if c == nil {
@@ -94,7 +94,7 @@ func rollBack(path string, saved []byte) (logs []*raft.Log, err error) {
 	return c.logs, durable.SyncData(file)
 }
 
-// lockState takes the lock that bbolt takes, and waits for it as long.
+// lockState takes the same file lock as bbolt, with the same timeout.
 func lockState(file *os.File) error {
 	const attempts = 6
 	for range attempts {
@@ -107,8 +107,9 @@ func lockState(file *os.File) error {
 	return errInUse
 }
 
-// belongsTo reports whether the checkpoint was taken of the state that has these meta pages. A damaged page may be any of ours, so only a page
-// with a good checksum can show that the file was replaced, or written by an earlier release.
+// belongsTo reports whether the checkpoint was taken from the state file that has these meta pages. A damaged page
+// could be one that we wrote, so only a page with a valid checksum can prove that the file was replaced, or written by
+// an earlier release.
 func (c *redoContent) belongsTo(metas *metaPages) bool {
 	var valid, recorded int
 	var newest uint64
@@ -128,7 +129,7 @@ func (c *redoContent) belongsTo(metas *metaPages) bool {
 	case 0:
 		return true
 	case 1:
-		// Each record stands for one commit, and only the meta page of the last commit is in no record.
+		// Each record corresponds to one commit, and only the last commit's meta page appears in no record.
 		lastCommit := c.tx + uint64(len(c.sums)-1)
 		return recorded == 1 || newest == lastCommit
 	default:

@@ -12,38 +12,40 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// redoSuffix names the redo file, which lies beside an open state.
+// redoSuffix names the redo file, which is next to the state file while that is open.
 const redoSuffix = ".redo"
 
-// redoLog makes a small transaction durable with one sequential flush instead of bbolt's two scattered ones. It holds a checkpoint of the
-// state and the entries applied since; DESIGN.md §8 says why that is safe. Only the goroutine that applies uses it.
+// redoLog makes a small transaction durable with one sequential flush instead of bbolt's two scattered ones. Its file
+// holds a checkpoint of the state and the entries applied since. DESIGN.md §8 explains why that is safe. Only the
+// applying goroutine uses it.
 type redoLog struct {
 	db    *bbolt.DB
-	state *os.File // db's own
+	state *os.File // the file that db has open
 
 	file       *os.File  // nil until the first small transaction
-	checkpoint *bbolt.Tx // keeps its pages from being reused; nil while the state is flushed at every commit
-	last       int64     // where the newest record is
-	end        int64     // where the next record goes
-	seed       uint32    // the header's checksum, from which those of its records start
+	checkpoint *bbolt.Tx // keeps its pages from being reused; nil while bbolt flushes every commit
+	last       int64     // offset of the newest record
+	end        int64     // offset for the next record
+	seed       uint32    // the header's checksum, which seeds the records' checksums
 
-	// Kept for their memory.
+	// These are reused to avoid allocations.
 	metas  metaPages
 	buffer []byte
 
-	createFailed bool  // the file could not be made
+	createFailed bool  // the redo file could not be created
 	failed       error // a flush or a commit has failed, and another flush would falsely succeed
 }
 
-// AvoidRedo leaves all flushing to bbolt from the next transaction on, or ends that. It is for the time in which the program that follows a
-// power cut may be an earlier release, which knows no redo file.
+// AvoidRedo disables or re-enables the redo file, starting with the next transaction. While it is disabled, bbolt does
+// all flushing. Disable it whenever the program that starts after a power cut could be an earlier release, which does
+// not support redo files.
 func (f *FSM) AvoidRedo(avoid bool) { f.avoidRedo.Store(avoid) }
 
-// prepare is called just before the transaction that has applied logs to the state at path commits. It makes the entries durable and lets
-// bbolt skip its flushes, or else leaves flushing to bbolt.
+// prepare is called just before tx, which has applied logs to the state at path, commits. It either makes the entries
+// durable so that bbolt can skip its flushes, or leaves flushing to bbolt.
 func (r *redoLog) prepare(path string, tx *bbolt.Tx, logs []*raft.Log, avoid bool) error {
 	size := redoRecordLen(logs)
-	// Growing the memory map would wait for the checkpoint for ever.
+	// The size limit prevents growth of the memory map, which would wait forever for the checkpoint's transaction.
 	useRedo := !avoid && size <= redoRecordBytesMax && tx.Size() < storeMapBytesMin/2
 	if !useRedo || r.end+size > redoBytes || r.checkpoint != nil && tx.Size()-r.checkpoint.Size() > redoGrowthBytesMax {
 		if err := r.flushState(); err != nil {
@@ -57,7 +59,8 @@ func (r *redoLog) prepare(path string, tx *bbolt.Tx, logs []*raft.Log, avoid boo
 	return r.failed
 }
 
-// ensureFile tells whether the file is there. It is written in full, so that later flushes change no metadata and need no free space.
+// ensureFile creates the redo file if needed and reports whether it is available. The file is written at full size, so
+// that later flushes change no metadata and need no free space.
 func (r *redoLog) ensureFile(path string) bool {
 	if r.file != nil || r.createFailed {
 		return !r.createFailed
@@ -67,12 +70,13 @@ func (r *redoLog) ensureFile(path string) bool {
 		r.createFailed = true
 		return false
 	}
-	// Page by page: the kernel would otherwise cache it in large pieces, and write a whole piece for each record.
+	// Write page by page. Otherwise the kernel caches the file in large chunks and writes a whole chunk for each
+	// record.
 	for page, at := make([]byte, storePageBytes), 0; at < redoBytes && err == nil; at += storePageBytes {
 		_, err = f.Write(page)
 	}
 	if err != nil || f.Sync() != nil || durable.SyncDir(filepath.Dir(path)) != nil {
-		_ = errors.Join(f.Close(), durable.Remove(path)) // without a header it means nothing
+		_ = errors.Join(f.Close(), durable.Remove(path)) // a leftover file without a header is ignored
 		r.createFailed = true
 		return false
 	}
@@ -109,12 +113,13 @@ func (r *redoLog) abandonCommit(cause error) {
 		return
 	}
 	r.failed = cause
-	// Nobody has seen these entries, and raft applies them again. Without them recovery needs no more room than the state had, so it also works
-	// on a full disk. If this write fails, recovery applies them, which is correct too.
+	// Blank out the last record. No reader has seen its entries, and Raft applies them again. Without them, recovery
+	// needs no more space than the state already had, so it also works on a full disk. If this write fails, recovery
+	// applies them, which is also correct.
 	_, _ = r.file.WriteAt(appendRedoRecord(nil, r.seed, r.metas.sums(), nil), r.last)
 }
 
-// flushState makes the state's file complete without the redo file, and withdraws the checkpoint.
+// flushState flushes the state file so that it is complete without the redo file, and invalidates the checkpoint.
 func (r *redoLog) flushState() error {
 	if r.checkpoint == nil || r.failed != nil {
 		return r.failed
@@ -134,7 +139,7 @@ func (r *redoLog) flushState() error {
 
 func (r *redoLog) release() {
 	if r.checkpoint != nil {
-		_ = r.checkpoint.Rollback() // of a read transaction: only fails when it has ended already
+		_ = r.checkpoint.Rollback() // fails only if the read transaction has already ended
 	}
 	r.checkpoint, r.end, r.db.NoSync = nil, 0, false
 }

@@ -25,7 +25,8 @@ const (
 
 var castagnoliTable = crc32.MakeTable(crc32.Castagnoli)
 
-// metaPages are the first two pages of a bbolt file. Commits write them in turn, and the newer one names the root of the state.
+// metaPages are the first two pages of a bbolt file. Commits write them alternately, and the newer one points to the
+// root of the state.
 type metaPages [2 * storePageBytes]byte
 
 func (m *metaPages) read(state io.ReaderAt) error {
@@ -39,7 +40,8 @@ func (m *metaPages) sums() [2]uint32 {
 
 func roundUpToPage(n int64) int64 { return (n + storePageBytes - 1) / storePageBytes * storePageBytes }
 
-// appendRedoHeader appends the header to an empty b. Each checkpoint of a file has another tx, so the records of earlier ones do not match.
+// appendRedoHeader appends the header to an empty b. Each checkpoint has a different tx and thus a different seed, so
+// records left from earlier checkpoints fail their checksum.
 func appendRedoHeader(b []byte, tx uint64, metas *metaPages) (_ []byte, seed uint32) {
 	b = append(b, redoMagic...)
 	b = binary.BigEndian.AppendUint16(b, redoFormat)
@@ -78,20 +80,20 @@ func appendRedoRecord(b []byte, seed uint32, sums [2]uint32, logs []*raft.Log) [
 
 // redoContent is a decoded redo file.
 type redoContent struct {
-	tx    uint64      // bbolt's number of the checkpoint
+	tx    uint64      // bbolt's transaction ID at the checkpoint
 	metas metaPages   // as they were at the checkpoint
-	sums  [][2]uint32 // of the meta pages then and later
-	logs  []*raft.Log // applied since
+	sums  [][2]uint32 // checksums of the meta pages, at the checkpoint and later
+	logs  []*raft.Log // entries applied since the checkpoint
 }
 
-// decodeRedo reads up to the first record that is not whole. It returns nil when there is no checkpoint.
+// decodeRedo decodes the redo file up to the first incomplete record. It returns nil if there is no checkpoint.
 func decodeRedo(b []byte) (*redoContent, error) {
 	if len(b) < redoHeaderBytes+4 || string(b[:len(redoMagic)]) != redoMagic {
 		return nil, nil
 	}
 	seed := castagnoli(b[:redoHeaderBytes])
 	if seed != binary.BigEndian.Uint32(b[redoHeaderBytes:]) {
-		return nil, nil // torn, so nothing had been committed after it
+		return nil, nil // torn header, so nothing was committed after it
 	}
 	head := b[len(redoMagic):]
 	if f := binary.BigEndian.Uint16(head); f != redoFormat {
@@ -113,7 +115,7 @@ func decodeRedo(b []byte) (*redoContent, error) {
 	return c, nil
 }
 
-// add decodes the body of a record.
+// add decodes the body of a record into c and reports whether it is well formed.
 func (c *redoContent) add(body []byte) bool {
 	c.sums = append(c.sums, [2]uint32{binary.BigEndian.Uint32(body), binary.BigEndian.Uint32(body[4:])})
 	for body = body[redoSumsBytes:]; len(body) >= redoEntryBytes; {

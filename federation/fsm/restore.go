@@ -14,10 +14,9 @@ import (
 // restoreSuffix names the file a snapshot is unpacked into.
 const restoreSuffix = ".tmp"
 
-// Restore replaces the whole state by a snapshot and closes source. The snapshot is
-// unpacked into a file beside the state; only when its digest has matched and the file is
-// flushed does it take the state's name and place. On any error before that the state is
-// as it was. Readers of the old state finish on the old state.
+// Restore replaces the whole state with a snapshot and closes source. The snapshot is unpacked into a temporary file,
+// which replaces the state file only after its digest has matched and it has been flushed. An error before that leaves
+// the state unchanged. Current readers finish on the old state.
 func (f *FSM) Restore(source io.ReadCloser) (err error) {
 	defer func() { err = errors.Join(err, source.Close()) }()
 	if err := f.Err(); err != nil {
@@ -37,7 +36,7 @@ func (f *FSM) Restore(source io.ReadCloser) (err error) {
 		return fmt.Errorf("restoring a snapshot: %w", err)
 	}
 	if err := durable.Replace(f.path+restoreSuffix, f.path); err != nil {
-		// Whether the new name is durable is unknown: only a restart can tell which state this is.
+		// The rename may or may not be durable, so only a restart can determine which state is on disk.
 		return f.stop(&FatalError{Step: "restoring a snapshot up to", Index: at.index, Err: errors.Join(err, s.close())})
 	}
 	return f.swap(s, at)
@@ -65,7 +64,7 @@ func (f *FSM) unpack(source io.Reader) (s *store, at position, err error) {
 			err = errors.Join(err, s.close(), durable.Remove(tmp))
 		}
 	}()
-	s.db.NoSync = true // one flush at the end instead of one per transaction: nobody reads this file after a crash
+	s.db.NoSync = true // flush once at the end, not per transaction; the file is discarded after a crash
 	u := &unpacker{db: s.db}
 	defer u.rollback()
 	if err := u.run(newItemReader(newFrameReader(source, newDigestChain(snapshotLabel, header[:])))); err != nil {
@@ -154,7 +153,7 @@ func (u *unpacker) begin() (err error) {
 	return nil
 }
 
-// withHighFill makes pages nearly full: keys arrive in order and are rarely inserted between.
+// withHighFill makes b fill its pages to 90%, because keys arrive in order and are rarely inserted in between.
 func withHighFill(b *bbolt.Bucket) *bbolt.Bucket {
 	b.FillPercent = 0.9
 	return b
@@ -166,7 +165,7 @@ func (u *unpacker) put(it item) error {
 		var b *bbolt.Bucket
 		var err error
 		if len(u.open) == 0 {
-			b, err = u.tx.CreateBucketIfNotExists(it.key) // the specs' buckets are there
+			b, err = u.tx.CreateBucketIfNotExists(it.key) // openStore has already created the specs' buckets
 		} else {
 			b, err = u.open[len(u.open)-1].CreateBucket(it.key)
 		}
@@ -181,7 +180,7 @@ func (u *unpacker) put(it item) error {
 		return b.SetSequence(it.sequence)
 	case itemPair:
 		return u.open[len(u.open)-1].Put(it.key, it.value)
-	default: // itemLeave; itemReader lets nothing else through
+	default: // itemLeave; itemReader rejects other tags
 		u.path, u.open = u.path[:len(u.path)-1], u.open[:len(u.open)-1]
 		return nil
 	}

@@ -15,7 +15,7 @@ import (
 const (
 	resultValue   = 0
 	resultRefusal = 1
-	// resultsMax bounds what one decoded answer may hold: the results of one forwarded proposal.
+	// resultsMax bounds the results in one response to a forwarded proposal.
 	resultsMax = 1 << 14
 )
 
@@ -45,7 +45,7 @@ func AppendResults(b []byte, results []ledger.Result) ([]byte, error) {
 	return b, nil
 }
 
-// truncateText shortens s to the wire limit without cutting through a character.
+// truncateText shortens s to the wire limit without splitting a character.
 func truncateText(s string) string {
 	if len(s) <= refusalTextBytesMax {
 		return s
@@ -57,8 +57,8 @@ func truncateText(s string) string {
 	return s[:n]
 }
 
-// DecodeResults decodes what AppendResults wrote; b must hold nothing else. Values are
-// copied. Errors wrap ErrCorrupt and name the offset.
+// DecodeResults decodes the output of AppendResults; b must hold nothing else. Values are copied. Errors wrap
+// ErrCorrupt and name the offset.
 func DecodeResults(b []byte) ([]ledger.Result, error) {
 	if len(b) < 2 {
 		return nil, fmt.Errorf("results of %d bytes: %w: too short", len(b), ErrCorrupt)

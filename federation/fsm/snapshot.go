@@ -42,8 +42,8 @@ func parseSnapshotHeader(b []byte) (position, error) {
 	return position{index: binary.BigEndian.Uint64(b[12:]), term: binary.BigEndian.Uint64(b[20:])}, nil
 }
 
-// ReadSnapshotHeader reads what a snapshot says of itself: index and term of the last
-// entry it holds. The rest of r is left unread and unverified.
+// ReadSnapshotHeader returns the index and term of the last entry in a snapshot. The rest of r is left unread and
+// unverified.
 func ReadSnapshotHeader(r io.Reader) (index, term uint64, err error) {
 	var b [snapshotHeaderBytes]byte
 	if err := readFull(r, b[:]); err != nil {
@@ -53,14 +53,14 @@ func ReadSnapshotHeader(r io.Reader) (index, term uint64, err error) {
 	return at.index, at.term, err
 }
 
-// Snapshot begins a snapshot of the present state; raft calls it between two batches.
-// It only opens a read transaction: Persist does the work while Apply goes on.
+// Snapshot begins a snapshot of the current state; Raft calls it between two batches. It only opens a read transaction,
+// and Persist does the work concurrently with Apply.
 func (f *FSM) Snapshot() (raft.FSMSnapshot, error) {
 	f.mu.Lock()
 	fatal, at, replayed := f.fatal, f.at, f.replayed
 	f.mu.Unlock()
 	if fatal != nil {
-		// The state lacks entries that raft believes applied.
+		// The state lacks entries that Raft considers applied.
 		return nil, fatal
 	}
 	if replayed < at.index {
@@ -81,8 +81,8 @@ func (f *FSM) Snapshot() (raft.FSMSnapshot, error) {
 	return &snapshot{store: s, tx: tx}, nil
 }
 
-// Copy writes the present state to w as a snapshot, for a backup, and returns the index of the
-// last entry in it. Apply goes on meanwhile.
+// Copy writes the current state to w as a snapshot, for a backup, and returns the index of its last entry. It does not
+// block Apply.
 func (f *FSM) Copy(w io.Writer) (index uint64, err error) {
 	err = f.View(func(tx *bbolt.Tx) error {
 		at, err := readMeta(tx)

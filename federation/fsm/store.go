@@ -13,12 +13,11 @@ import (
 	berrors "go.etcd.io/bbolt/errors"
 )
 
-// store is one open bbolt file with a count of who uses it. A restore puts a new store
-// in place at once; the old one stays readable for those who still read it and is closed
-// by the last of them. So a swap waits for nobody and nobody waits for a swap.
+// store is a reference-counted open bbolt file. A restore installs a new store immediately. The old one stays open for
+// its current readers, and the last of them closes it, so swaps and readers never block each other.
 type store struct {
 	db      *bbolt.DB
-	file    *os.File        // db's own
+	file    *os.File        // the file that db has open
 	prefill durable.Prefill // used inside write transactions only
 	redo    redoLog
 
@@ -27,10 +26,10 @@ type store struct {
 	mu     sync.Mutex
 	refs   int // the FSM's own plus one per transaction
 	closed chan struct{}
-	err    error // of closing; read after closed
+	err    error // error from closing; valid once closed is closed
 }
 
-// lockTimeout is how long opening waits for another process to let go of the file.
+// lockTimeout is how long opening waits for another process to release the file.
 const lockTimeout = 300 * time.Millisecond
 
 var errInUse = errors.New("in use by another process: stop it first")
@@ -68,8 +67,8 @@ func openStore(path string, names []string) (*store, error) {
 	return s, nil
 }
 
-// ensureBuckets creates the missing buckets. It is the only change not made by a
-// command; it is invisible, because empty buckets count neither in snapshots nor in Hash.
+// ensureBuckets creates the missing buckets. This is the only change not made by a command. It cannot make replicas
+// differ, because snapshots and Hash ignore empty buckets.
 func (s *store) ensureBuckets(names []string) error {
 	missing := false
 	err := s.db.View(func(tx *bbolt.Tx) error {
@@ -105,14 +104,14 @@ func (s *store) position() (at position, err error) {
 	return at, err
 }
 
-// acquire counts a user; the caller makes sure that the store is still the current one.
+// acquire adds a reference. The caller must ensure that the store is still the current one.
 func (s *store) acquire() {
 	s.mu.Lock()
 	s.refs++
 	s.mu.Unlock()
 }
 
-// release gives a use back; the last one closes the file.
+// release drops a reference, and closes the file if it was the last.
 func (s *store) release() {
 	s.mu.Lock()
 	s.refs--
@@ -124,7 +123,7 @@ func (s *store) release() {
 	}
 }
 
-// close gives the FSM's own use back and waits until the file is closed.
+// close drops the FSM's own reference and waits until the file is closed.
 func (s *store) close() error {
 	s.release()
 	<-s.closed

@@ -12,40 +12,38 @@ import (
 
 // Table is one domain's part of the state: a bucket and the commands that change it.
 //
-// Apply must be a function of the state and the command alone, the same on every
-// replica and every replay: no clock, no randomness, no map order, no configuration.
-// It validates before it writes: a returned error is a refusal that every replica
-// gives, and means "no effect". An error with a method Code() uint32 carries its number
-// to the caller. The command's body and everything read from tx die with the call; the
-// value is copied. Errors of bbolt about keys and values are refusals too; errors of the
-// disk never reach a table.
+// Apply must be deterministic. It may depend only on the state and the command, and never on the clock, randomness, map
+// order or configuration. It must validate before it writes, because a returned error is a refusal, identical on every
+// replica, and means that the command had no effect. If the error has a method Code() uint32, that code reaches the
+// caller. The command's body and all data read from tx are valid only during the call; the returned value is copied.
+// bbolt's errors about keys and values are refusals too. Disk errors never reach a table.
 type Table interface {
 	Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error)
 }
 
-// Spec says which bucket and kinds a table owns.
+// Spec declares a table's bucket and command kinds.
 type Spec struct {
 	Name       string   // the bucket's name; part of the format, never changed
 	Kinds      []uint16 // the commands it applies
 	MaxVersion uint8    // highest Command.Version its table understands; 0 means 1
 	Table      Table
-	// Trail returns what this table has to write down about another command of the log, once
-	// that has been answered, also when it was refused; nil when nothing. It is carried out in
-	// the same transaction. At most one table has a trail, and it is as deterministic as Apply.
+	// Trail returns a command that records another command from the log in this table's audit trail, or nil for no
+	// record. It is called once that command has its result, even a refusal, and the returned command runs in the same
+	// transaction. At most one table may set Trail, and it must be as deterministic as Apply.
 	Trail func(c *ledger.Command, answer ledger.Result) *ledger.Command
 }
 
-// metaBucket holds what the state machine itself must remember. No table can have this name.
+// metaBucket holds the state machine's own metadata. No table can have this name.
 const metaBucket = "\x00fsm"
 
-// tableInfo is where a kind goes.
+// tableInfo describes the table that handles a command kind.
 type tableInfo struct {
 	name       []byte
 	maxVersion uint8
 	table      Table
 }
 
-// registry maps every known kind to its owner; read-only after newRegistry.
+// registry maps every known kind to its table. It is read-only after newRegistry.
 type registry struct {
 	kinds map[uint16]tableInfo
 	names []string // sorted
@@ -87,7 +85,7 @@ func newRegistry(specs []Spec) (*registry, error) {
 	return r, errors.Join(problems...)
 }
 
-// check says whether this replica can apply c, and why not.
+// check returns an error if this replica cannot apply c.
 func (r *registry) check(c *ledger.Command) error {
 	o, known := r.kinds[c.Kind]
 	switch {

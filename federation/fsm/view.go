@@ -8,9 +8,9 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// View runs fn on a consistent, read-only state. What fn reads dies with the call: it
-// copies what it keeps. It may run for long: it delays neither Apply nor a restore, but
-// pages that change meanwhile cannot be reused until it ends. fn must not call View or Close.
+// View runs fn on a consistent, read-only state. Data that fn reads is valid only during the call and must be copied to
+// be kept. A slow fn delays neither Apply nor a restore, but pages that change in the meantime cannot be reused until
+// it returns. fn must not call View or Close.
 func (f *FSM) View(fn func(tx *bbolt.Tx) error) error {
 	s, err := f.acquireStore()
 	if err != nil {
@@ -20,8 +20,8 @@ func (f *FSM) View(fn func(tx *bbolt.Tx) error) error {
 	return catchReadFault("reading the state", func() error { return s.db.View(fn) })
 }
 
-// catchReadFault turns a read fault of the mapped file into an error: a bad sector under the state
-// must not end the program. Any other panic goes on.
+// catchReadFault runs read and converts a read fault in the mapped file into an error, so that a bad sector does not
+// crash the program. Other panics propagate.
 func catchReadFault(step string, read func() error) (err error) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	defer func() {
@@ -83,8 +83,8 @@ func (f *FSM) Watch(table, topic string) <-chan struct{} {
 	return f.watch.channelFor(change{table, topic})
 }
 
-// watchers are the channels to close on change; FSM.mu guards them. Whoever waits for the
-// same thing shares one.
+// watchers holds the channels to close on a change, guarded by FSM.mu. Watchers of the same table and topic share a
+// channel.
 type watchers struct {
 	advanced chan struct{}            // closed at every advance of the position
 	changes  map[change]chan struct{} // tables, and up to topicsMax topics

@@ -11,14 +11,14 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// The content of a state as a stream of items, in key order, the same on every replica
-// whatever its file looks like:
+// A state's content is encoded as a stream of items in key order. The stream is the same on every replica, regardless
+// of the file's physical layout:
 //
-//	1, uvarint length, name, u64 sequence      enter a bucket (top level: of a table)
+//	1, uvarint length, name, u64 sequence      enter a bucket (at the top level, a table's)
 //	2, uvarint length, key, uvarint length, value
 //	3                                          leave the bucket
 //
-// The state machine's own bucket and top-level buckets without content are left out.
+// The state machine's own bucket and empty top-level buckets are omitted.
 const (
 	itemEnter = 1
 	itemPair  = 2
@@ -31,7 +31,7 @@ func writeState(w io.Writer, tx *bbolt.Tx) error {
 	c := tx.Cursor()
 	for name, value := c.First(); name != nil; name, value = c.Next() {
 		if value != nil || bytes.Equal(name, metaName) {
-			continue // bbolt allows no pairs at the top
+			continue // bbolt allows no key-value pairs at the top level
 		}
 		b := tx.Bucket(name)
 		if k, _ := b.Cursor().First(); k == nil && b.Sequence() == 0 {
@@ -86,7 +86,7 @@ type item struct {
 // itemReader decodes items and checks nesting and order.
 type itemReader struct {
 	r    *bufio.Reader
-	last [][]byte // for every open bucket and the top: the last key seen
+	last [][]byte // last key seen at the top level and in each open bucket
 }
 
 func newItemReader(r io.Reader) *itemReader {
@@ -132,7 +132,7 @@ func (r *itemReader) next() (item, error) {
 	return it, nil
 }
 
-// readKey reads a key, which must be greater than the one before it in the same bucket.
+// readKey reads a key, which must be greater than the previous key in the same bucket.
 func (r *itemReader) readKey() ([]byte, error) {
 	k, err := r.readBytes(keyBytesMax)
 	if err != nil {
@@ -149,7 +149,8 @@ func (r *itemReader) readKey() ([]byte, error) {
 	return k, nil
 }
 
-// readLength reads a varint. Unlike binary.ReadUvarint, it tells an overflow, which is damage, from a failed read.
+// readLength reads a varint. Unlike binary.ReadUvarint, it distinguishes an overflow, which means corruption, from a
+// failed read.
 func (r *itemReader) readLength() (uint64, error) {
 	var encoded [binary.MaxVarintLen64]byte
 	for i := range encoded {
@@ -169,7 +170,7 @@ func (r *itemReader) readLength() (uint64, error) {
 	return length, nil
 }
 
-// readBytes reads a length and that many bytes; memory grows only as they arrive.
+// readBytes reads a length and that many bytes. For large values, memory grows only as data arrives.
 func (r *itemReader) readBytes(limit uint64) ([]byte, error) {
 	n, err := r.readLength()
 	if err != nil {
@@ -190,7 +191,7 @@ func (r *itemReader) readBytes(limit uint64) ([]byte, error) {
 	return buf.Bytes(), nil
 }
 
-// wrapTruncation turns an end of input in the middle of an item into an error.
+// wrapTruncation converts an EOF in the middle of an item into ErrCorrupt.
 func wrapTruncation(err error) error {
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 		return fmt.Errorf("%w: ends inside an item", ErrCorrupt)
