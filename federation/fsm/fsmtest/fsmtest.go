@@ -155,43 +155,43 @@ func RoundTripWith(t *testing.T, specs []fsm.Spec, cmds ...ledger.Command) []led
 		results = append(results, r...)
 	}
 	want := Hash(t, f)
-	onlyOwnBuckets(t, f, specs)
+	assertOnlyOwnBuckets(t, f, specs)
 
 	oneTransaction := Open(t, specs...)
-	same(t, "all in one transaction", results, apply(t, oneTransaction, logs...), want, oneTransaction)
+	assertSameResults(t, "all in one transaction", results, apply(t, oneTransaction, logs...), want, oneTransaction)
 	packed := Open(t, specs...)
-	same(t, "many in one entry", results, apply(t, packed, pack(t, cmds)...), want, packed)
+	assertSameResults(t, "many in one entry", results, apply(t, packed, packEntries(t, cmds)...), want, packed)
 
 	snapshot := Snapshot(t, f)
 	for range 2 {
 		f.ApplyBatch(logs)
-		unchanged(t, "replayed", want, f)
+		assertHash(t, "replayed", want, f)
 	}
 	if err := f.Close(); err != nil {
 		t.Fatal(err)
 	}
 	again := open(t, dir, specs...)
-	unchanged(t, "restarted", want, again)
+	assertHash(t, "restarted", want, again)
 	again.ApplyBatch(logs)
-	unchanged(t, "restarted and replayed", want, again)
+	assertHash(t, "restarted and replayed", want, again)
 
 	empty := Open(t, specs...)
 	Restore(t, empty, snapshot)
-	unchanged(t, "snapshot restored into nothing", want, empty)
+	assertHash(t, "snapshot restored into nothing", want, empty)
 	empty.ApplyBatch(logs)
-	unchanged(t, "snapshot restored, then replayed", want, empty)
+	assertHash(t, "snapshot restored, then replayed", want, empty)
 	half := Open(t, specs...)
 	apply(t, half, logs[:(len(logs)+1)/2]...)
 	Restore(t, half, snapshot)
-	unchanged(t, "snapshot restored over a part", want, half)
+	assertHash(t, "snapshot restored over a part", want, half)
 	if !bytes.Equal(Snapshot(t, half), snapshot) {
 		t.Fatal("a snapshot of the restored state differs from the snapshot it came from")
 	}
 	return results
 }
 
-// pack puts as many commands into an entry as a proposer would.
-func pack(t testing.TB, cmds []ledger.Command) []*raft.Log {
+// packEntries puts as many commands into an entry as a proposer would.
+func packEntries(t testing.TB, cmds []ledger.Command) []*raft.Log {
 	t.Helper()
 	var logs []*raft.Log
 	for len(cmds) > 0 {
@@ -206,22 +206,22 @@ func pack(t testing.TB, cmds []ledger.Command) []*raft.Log {
 	return logs
 }
 
-func same(t testing.TB, how string, want, got []ledger.Result, hash [32]byte, f *fsm.FSM) {
+func assertSameResults(t testing.TB, scenario string, want, got []ledger.Result, hash [32]byte, f *fsm.FSM) {
 	t.Helper()
 	if len(got) != len(want) {
-		t.Fatalf("%s: %d results, want %d", how, len(got), len(want))
+		t.Fatalf("%s: %d results, want %d", scenario, len(got), len(want))
 	}
 	for i := range want {
 		if !bytes.Equal(got[i].Value, want[i].Value) || (got[i].Err == nil) != (want[i].Err == nil) ||
 			want[i].Err != nil && !errors.Is(got[i].Err, want[i].Err) {
-			t.Fatalf("%s: command %d answered (%x, %v), one by one it was (%x, %v)", how, i, got[i].Value, got[i].Err, want[i].Value, want[i].Err)
+			t.Fatalf("%s: command %d answered (%x, %v), one by one it was (%x, %v)", scenario, i, got[i].Value, got[i].Err, want[i].Value, want[i].Err)
 		}
 	}
-	unchanged(t, how, hash, f)
+	assertHash(t, scenario, hash, f)
 }
 
-// onlyOwnBuckets finds tables that reach round their bucket through its transaction.
-func onlyOwnBuckets(t testing.TB, f *fsm.FSM, specs []fsm.Spec) {
+// assertOnlyOwnBuckets finds tables that reach round their bucket through its transaction.
+func assertOnlyOwnBuckets(t testing.TB, f *fsm.FSM, specs []fsm.Spec) {
 	t.Helper()
 	err := f.View(func(tx *bbolt.Tx) error {
 		return tx.ForEach(func(bucket []byte, _ *bbolt.Bucket) error {
@@ -237,9 +237,9 @@ func onlyOwnBuckets(t testing.TB, f *fsm.FSM, specs []fsm.Spec) {
 	}
 }
 
-func unchanged(t testing.TB, how string, want [32]byte, f *fsm.FSM) {
+func assertHash(t testing.TB, scenario string, want [32]byte, f *fsm.FSM) {
 	t.Helper()
 	if got := Hash(t, f); got != want {
-		t.Fatalf("%s: the state differs: hash %x, want %x", how, got[:6], want[:6])
+		t.Fatalf("%s: the state differs: hash %x, want %x", scenario, got[:6], want[:6])
 	}
 }

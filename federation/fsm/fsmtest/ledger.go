@@ -27,12 +27,12 @@ type Ledger struct {
 	FSM   *fsm.FSM
 	Clock func() time.Time // stamps commands; set it before the first one
 
-	mu      sync.Mutex
-	waiting []*proposal
-	working bool
-	down    bool
-	commits int
-	ids     uint64
+	mu         sync.Mutex
+	waiting    []*proposal
+	committing bool
+	down       bool
+	commits    int
+	ids        uint64
 }
 
 type proposal struct {
@@ -63,11 +63,11 @@ func (l *Ledger) Propose(ctx context.Context, cmds ...ledger.Command) ([]ledger.
 		l.stamp(&p.cmds[i])
 	}
 	l.waiting = append(l.waiting, p)
-	lead := !l.working
-	l.working = true
+	lead := !l.committing
+	l.committing = true
 	l.mu.Unlock()
 	if lead {
-		l.work()
+		l.commitWaiting()
 	}
 	select {
 	case <-p.done:
@@ -89,14 +89,14 @@ func (l *Ledger) stamp(c *ledger.Command) {
 	}
 }
 
-// work commits until nothing waits.
-func (l *Ledger) work() {
+// commitWaiting commits until nothing waits.
+func (l *Ledger) commitWaiting() {
 	for {
 		l.mu.Lock()
 		group := l.waiting
 		l.waiting = nil
 		if len(group) == 0 {
-			l.working = false
+			l.committing = false
 			l.mu.Unlock()
 			return
 		}
