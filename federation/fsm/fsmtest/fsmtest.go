@@ -1,10 +1,8 @@
-// Package fsmtest proves, for any table, what the replicated state demands of it: the
-// same commands give the same state and answers on every replica, a refusal has no
-// effect, a snapshot loses nothing, and replays change nothing. Every table's test
-// calls RoundTrip with commands that reach all its kinds.
+// Package fsmtest checks that a table meets the requirements of the replicated state machine: the same commands give
+// the same state and results on every replica, a refusal has no effect, a snapshot loses nothing, and replays change
+// nothing. Every table's test calls RoundTrip with commands that cover all its kinds.
 //
-// It is for tests only; it deliberately knows no cluster. Functions are called from the
-// test's goroutine.
+// The package is for tests only and runs no cluster. Call its functions from the test's goroutine.
 package fsmtest
 
 import (
@@ -51,8 +49,8 @@ func Entry(t testing.TB, index uint64, cmds ...ledger.Command) *raft.Log {
 	return &raft.Log{Index: index, Term: 1, Type: raft.LogCommand, Data: data}
 }
 
-// Apply applies each command as an entry of its own after what f has applied, and
-// returns the results. It fails the test when the state machine stops.
+// Apply applies each command as a separate entry, continuing from f's last applied index, and returns the results. It
+// fails the test if the state machine stops.
 func Apply(t testing.TB, f *fsm.FSM, cmds ...ledger.Command) []ledger.Result {
 	t.Helper()
 	index, _ := f.Applied()
@@ -117,21 +115,20 @@ func Restore(t testing.TB, f *fsm.FSM, snapshot []byte) {
 	}
 }
 
-// RoundTrip applies the commands one entry each and checks that
-//   - a command that was refused changed nothing,
-//   - the same commands in one transaction, and in entries of many, give the same state and results,
-//   - replaying all of them, twice, and after a restart, changes nothing,
-//   - a snapshot restored over another state, and over an empty one, gives the same state,
-//   - no bucket but those of the tables given was made.
+// RoundTrip applies the commands, one per entry, and checks that
+//   - a refused command changes nothing,
+//   - applying them in one transaction, or many per entry, gives the same state and results,
+//   - replaying all of them, twice and after a restart, changes nothing,
+//   - restoring a snapshot over another state, or an empty one, gives the same state,
+//   - no buckets are created besides those of the given tables.
 //
-// It returns the results, so that the caller can check what was answered.
+// It returns the results for the caller to check.
 func RoundTrip(t *testing.T, spec fsm.Spec, cmds ...ledger.Command) []ledger.Result {
 	t.Helper()
 	return RoundTripWith(t, []fsm.Spec{spec}, cmds...)
 }
 
-// RoundTripWith is RoundTrip for a table whose commands read others or have commands of
-// others follow.
+// RoundTripWith is like RoundTrip, for a table that reads other tables or issues follow-up commands to them.
 func RoundTripWith(t *testing.T, specs []fsm.Spec, cmds ...ledger.Command) []ledger.Result {
 	t.Helper()
 	if len(cmds) == 0 {
@@ -190,7 +187,7 @@ func RoundTripWith(t *testing.T, specs []fsm.Spec, cmds ...ledger.Command) []led
 	return results
 }
 
-// packEntries puts as many commands into an entry as a proposer would.
+// packEntries groups commands into entries, filling each as a proposer would.
 func packEntries(t testing.TB, cmds []ledger.Command) []*raft.Log {
 	t.Helper()
 	var logs []*raft.Log
@@ -220,7 +217,7 @@ func assertSameResults(t testing.TB, scenario string, want, got []ledger.Result,
 	assertHash(t, scenario, hash, f)
 }
 
-// assertOnlyOwnBuckets finds tables that reach round their bucket through its transaction.
+// assertOnlyOwnBuckets fails the test if a table has used its bucket's transaction to create another top-level bucket.
 func assertOnlyOwnBuckets(t testing.TB, f *fsm.FSM, specs []fsm.Spec) {
 	t.Helper()
 	err := f.View(func(tx *bbolt.Tx) error {

@@ -16,11 +16,11 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// ErrDown is what Propose returns while the ledger is down.
+// ErrDown is returned by Propose while the ledger is down.
 var ErrDown = errors.New("no quorum")
 
-// Ledger is one site's replicated state without the replication: what is proposed while one
-// commit is under way is committed together in the next one, as a cluster does it.
+// Ledger is a site's state without replication. As in a cluster, proposals that arrive during one commit are batched
+// into the next.
 type Ledger struct {
 	*ledger.Ledger
 	t     testing.TB
@@ -77,7 +77,7 @@ func (l *Ledger) Propose(ctx context.Context, cmds ...ledger.Command) ([]ledger.
 	}
 }
 
-// stamp gives a command what the proposer owes it. Ids are counted: tests repeat.
+// stamp fills in the fields that a proposer must set. IDs are sequential, so that tests are reproducible.
 func (l *Ledger) stamp(c *ledger.Command) {
 	c.Version = max(c.Version, 1)
 	if c.At.IsZero() {
@@ -89,7 +89,7 @@ func (l *Ledger) stamp(c *ledger.Command) {
 	}
 }
 
-// commitWaiting commits until nothing waits.
+// commitWaiting commits batches until no proposal is waiting.
 func (l *Ledger) commitWaiting() {
 	for {
 		l.mu.Lock()
@@ -140,19 +140,19 @@ func (l *Ledger) commit(group []*proposal) {
 	}
 }
 
-// panicked finds what the state machine survives and a test must not.
+// panicked reports whether r comes from a table panic. The state machine survives one, but a test must fail.
 func panicked(r ledger.Result) bool {
 	return errors.Is(r.Err, &ledger.Refusal{Code: ledger.CodePanic})
 }
 
-// SetDown lets every Propose fail, or no longer.
+// SetDown sets whether every Propose fails with ErrDown.
 func (l *Ledger) SetDown(down bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.down = down
 }
 
-// Commits is how many transactions there were.
+// Commits returns the number of transactions so far.
 func (l *Ledger) Commits() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
