@@ -84,16 +84,16 @@ const (
 	labelPrefix          = "fengsui/" // packets of another site's ring are dropped by their label
 )
 
-// ring makes memberlist's configuration.
-func (c *Config) ring(carrier *link.GossipTransport, d *delegate, output io.Writer) (*memberlist.Config, error) {
-	ip, port, err := carrier.FinalAdvertiseAddr("", 0)
+// memberlistConfig makes memberlist's configuration.
+func (c *Config) memberlistConfig(transport *link.GossipTransport, d *delegate, output io.Writer) (*memberlist.Config, error) {
+	ip, port, err := transport.FinalAdvertiseAddr("", 0)
 	if err != nil {
 		return nil, err
 	}
 	m := memberlist.DefaultLANConfig()
 	m.Name = c.Node
 	m.Label = labelPrefix + string(c.Site)
-	m.Transport = carrier
+	m.Transport = transport
 	// memberlist looks at these even when it does not open a socket itself.
 	m.BindAddr, m.BindPort = ip.String(), port
 	m.AdvertiseAddr, m.AdvertisePort = ip.String(), port

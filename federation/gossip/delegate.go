@@ -39,13 +39,13 @@ func (d *delegate) LocalState(bool) []byte { return nil }
 func (d *delegate) MergeRemoteState([]byte, bool) {}
 
 // NotifyJoin notes a node that is alive, new or again.
-func (d *delegate) NotifyJoin(n *memberlist.Node) { d.g.note(Joined, n, true) }
+func (d *delegate) NotifyJoin(n *memberlist.Node) { d.g.recordChange(Joined, n, true) }
 
 // NotifyLeave notes a node that has left or is dead.
-func (d *delegate) NotifyLeave(n *memberlist.Node) { d.g.note(Gone, n, false) }
+func (d *delegate) NotifyLeave(n *memberlist.Node) { d.g.recordChange(Gone, n, false) }
 
 // NotifyUpdate notes new metadata.
-func (d *delegate) NotifyUpdate(n *memberlist.Node) { d.g.note(Updated, n, true) }
+func (d *delegate) NotifyUpdate(n *memberlist.Node) { d.g.recordChange(Updated, n, true) }
 
 // NotifyConflict warns of two processes under one name: a copied data directory, or a node that moved faster than its
 // old self was found dead.
@@ -54,13 +54,13 @@ func (d *delegate) NotifyConflict(existing, other *memberlist.Node) {
 	d.g.log.Warn("two nodes use one name", "node", existing.Name, "addr", hostPort(existing), "other", hostPort(other))
 }
 
-// ringLog is memberlist's log: one line a Write, passed on at debug level.
-type ringLog struct{ log *slog.Logger }
+// memberlistLog is memberlist's log: one line a Write, passed on at debug level.
+type memberlistLog struct{ log *slog.Logger }
 
 // levels are memberlist's words for severity, which begin the text of each line.
 var levels = [][]byte{[]byte("[ERR]"), []byte("[WARN]"), []byte("[INFO]"), []byte("[DEBUG]")}
 
-func (l ringLog) Write(p []byte) (int, error) {
+func (l memberlistLog) Write(p []byte) (int, error) {
 	if !l.log.Enabled(context.Background(), slog.LevelDebug) {
 		return len(p), nil
 	}

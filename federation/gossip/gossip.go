@@ -20,8 +20,8 @@ import (
 const (
 	// eventsMax bounds events nobody has taken; the oldest are dropped, and Members stays right.
 	eventsMax = 256
-	// goneMax bounds dead nodes remembered; the longest dead are forgotten.
-	goneMax = 64
+	// deadMembersMax bounds dead nodes remembered; the longest dead are forgotten.
+	deadMembersMax = 64
 	// JoinsMax bounds the addresses one Join tries.
 	JoinsMax = 64
 )
@@ -66,13 +66,13 @@ type Event struct {
 
 // Gossip is this node's view of its site.
 type Gossip struct {
-	node    string
-	self    string // our own address
-	log     *slog.Logger
-	list    *memberlist.Memberlist
-	carrier *link.GossipTransport
-	meta    atomic.Pointer[[]byte]
-	events  chan Event
+	node      string
+	selfAddr  string // our own address
+	log       *slog.Logger
+	list      *memberlist.Memberlist
+	transport *link.GossipTransport
+	meta      atomic.Pointer[[]byte]
+	events    chan Event
 
 	conflicts, malformed, dropped atomic.Uint64
 
@@ -80,8 +80,8 @@ type Gossip struct {
 	members map[string]Member
 	changed chan struct{}
 
-	life   sync.Mutex // Leave, Close, UpdateMeta: memberlist panics on some of their orders
-	closed bool
+	lifecycleMu sync.Mutex // Leave, Close, UpdateMeta: memberlist panics on some of their orders
+	closed      bool
 }
 
 // Open joins nobody yet: it makes a ring of one. The transport must not serve gossip otherwise.
@@ -97,18 +97,18 @@ func Open(cfg Config) (*Gossip, error) {
 		return nil, fmt.Errorf("gossip config: %w", err)
 	}
 	g := &Gossip{
-		node: cfg.Node, self: cfg.Transport.Advertise(), log: cfg.Logger,
+		node: cfg.Node, selfAddr: cfg.Transport.Advertise(), log: cfg.Logger,
 		events:  make(chan Event, eventsMax),
 		members: make(map[string]Member), changed: make(chan struct{}),
 	}
 	g.meta.Store(&meta)
-	g.carrier = cfg.Transport.GossipTransport()
-	ring, err := cfg.ring(g.carrier, &delegate{g}, ringLog{cfg.Logger})
+	g.transport = cfg.Transport.GossipTransport()
+	listConfig, err := cfg.memberlistConfig(g.transport, &delegate{g}, memberlistLog{cfg.Logger})
 	if err == nil {
-		g.list, err = memberlist.Create(ring)
+		g.list, err = memberlist.Create(listConfig)
 	}
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("gossip: %w", err), g.carrier.Shutdown())
+		return nil, errors.Join(fmt.Errorf("gossip: %w", err), g.transport.Shutdown())
 	}
 	return g, nil
 }
@@ -125,7 +125,7 @@ func (g *Gossip) Join(addrs []string) (int, error) {
 		if _, _, err := net.SplitHostPort(a); err != nil {
 			return 0, fmt.Errorf("gossip join %q: %w", a, err)
 		}
-		if a != g.self && !slices.Contains(others, a) {
+		if a != g.selfAddr && !slices.Contains(others, a) {
 			others = append(others, a)
 		}
 	}
@@ -136,14 +136,14 @@ func (g *Gossip) Join(addrs []string) (int, error) {
 	if n > 0 || err == nil {
 		return n, nil
 	}
-	return 0, fmt.Errorf("gossip join %s: %w", strings.Join(others, ", "), oneLine{err})
+	return 0, fmt.Errorf("gossip join %s: %w", strings.Join(others, ", "), oneLineError{err})
 }
 
-// oneLine words memberlist's many-line errors for a log.
-type oneLine struct{ err error }
+// oneLineError words memberlist's many-line errors for a log.
+type oneLineError struct{ err error }
 
-func (e oneLine) Error() string { return strings.Join(strings.Fields(e.err.Error()), " ") }
-func (e oneLine) Unwrap() error { return e.err }
+func (e oneLineError) Error() string { return strings.Join(strings.Fields(e.err.Error()), " ") }
+func (e oneLineError) Unwrap() error { return e.err }
 
 // Members gives all nodes known, the dead included, in order of name.
 func (g *Gossip) Members() []Member {
@@ -168,8 +168,8 @@ func (g *Gossip) Watch() <-chan struct{} {
 	return g.changed
 }
 
-// note records a change. memberlist holds its locks: nothing here blocks or calls back.
-func (g *Gossip) note(c Change, n *memberlist.Node, alive bool) {
+// recordChange records a change. memberlist holds its locks: nothing here blocks or calls back.
+func (g *Gossip) recordChange(c Change, n *memberlist.Node, alive bool) {
 	m := Member{Name: n.Name, Addr: hostPort(n), Alive: alive, Since: time.Now()}
 	meta, err := ParseMeta(n.Meta)
 	if err != nil {
@@ -184,7 +184,7 @@ func (g *Gossip) note(c Change, n *memberlist.Node, alive bool) {
 		m.Since = old.Since
 	}
 	g.members[m.Name] = m
-	g.forgetLocked()
+	g.pruneDeadLocked()
 	close(g.changed)
 	g.changed = make(chan struct{})
 	for {
@@ -206,19 +206,19 @@ func (g *Gossip) note(c Change, n *memberlist.Node, alive bool) {
 	}
 }
 
-// forgetLocked keeps the number of dead nodes bounded.
-func (g *Gossip) forgetLocked() {
+// pruneDeadLocked keeps the number of dead nodes bounded.
+func (g *Gossip) pruneDeadLocked() {
 	var oldest Member
-	gone := 0
+	dead := 0
 	for _, m := range g.members {
 		if m.Alive {
 			continue
 		}
-		if gone++; oldest.Name == "" || m.Since.Before(oldest.Since) {
+		if dead++; oldest.Name == "" || m.Since.Before(oldest.Since) {
 			oldest = m
 		}
 	}
-	if gone > goneMax {
+	if dead > deadMembersMax {
 		delete(g.members, oldest.Name)
 	}
 }
@@ -226,14 +226,14 @@ func (g *Gossip) forgetLocked() {
 // UpdateMeta changes what this node says about itself and waits up to a second for the others to be told.
 func (g *Gossip) UpdateMeta(m Meta) error {
 	if m.Addr == "" {
-		m.Addr = g.self
+		m.Addr = g.selfAddr
 	}
 	b, err := m.Encode()
 	if err != nil {
 		return fmt.Errorf("gossip: %w", err)
 	}
-	g.life.Lock()
-	defer g.life.Unlock()
+	g.lifecycleMu.Lock()
+	defer g.lifecycleMu.Unlock()
 	if g.closed {
 		return fmt.Errorf("gossip: %w", net.ErrClosed)
 	}
@@ -247,8 +247,8 @@ func (g *Gossip) UpdateMeta(m Meta) error {
 // Leave tells the others that this node goes, and waits at most that long for the word to be out. The node then is gone
 // at once instead of suspected first. Close follows.
 func (g *Gossip) Leave(timeout time.Duration) error {
-	g.life.Lock()
-	defer g.life.Unlock()
+	g.lifecycleMu.Lock()
+	defer g.lifecycleMu.Unlock()
 	if g.closed {
 		return nil
 	}
@@ -260,8 +260,8 @@ func (g *Gossip) Leave(timeout time.Duration) error {
 
 // Close stops without a word; others find this node dead. A second Close does nothing.
 func (g *Gossip) Close() error {
-	g.life.Lock()
-	defer g.life.Unlock()
+	g.lifecycleMu.Lock()
+	defer g.lifecycleMu.Unlock()
 	if g.closed {
 		return nil
 	}
