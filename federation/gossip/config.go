@@ -15,19 +15,19 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Config is what Open needs.
+// Config holds the parameters of Open.
 type Config struct {
 	// Node is this node's name in its site, as in its certificate.
 	Node string
-	// Site is this node's site; members of other sites are never heard.
+	// Site is this node's site. Messages from other sites are ignored.
 	Site identity.Site
-	// Transport carries everything. It must be open, and running by the time of the first Join.
+	// Transport carries all gossip traffic. It must be open, and running by the time of the first Join.
 	Transport *link.Transport
-	// Meta is what this node says about itself; an empty Addr becomes the transport's advertised address.
+	// Meta is this node's metadata. An empty Addr defaults to the transport's advertised address.
 	Meta Meta
-	// Tuning is how fast and how chatty; the zero value is DefaultTuning.
+	// Tuning sets the timing of failure detection and gossip. The zero value means DefaultTuning.
 	Tuning Tuning
-	// Logger receives what an operator should know, and memberlist's own log at debug level.
+	// Logger receives messages for the operator, and memberlist's own log at debug level.
 	Logger *slog.Logger
 }
 
@@ -36,8 +36,8 @@ type Config struct {
 type Tuning struct {
 	ProbeInterval    time.Duration // between probes of one random member each; 400 ms
 	ProbeTimeout     time.Duration // for an answer, before others are asked to probe; below ProbeInterval; 200 ms
-	SuspicionMult    int           // how many intervals a suspect may defend itself; 3
-	GossipInterval   time.Duration // between rounds of news; 100 ms
+	SuspicionMult    int           // probe intervals in which a suspected node may refute the suspicion; 3
+	GossipInterval   time.Duration // between gossip rounds; 100 ms
 	PushPullInterval time.Duration // between full exchanges with one random member; 15 s
 }
 
@@ -76,15 +76,15 @@ func (c *Config) validate() error {
 	return errors.Join(errs...)
 }
 
-// Bounds handed to memberlist.
+// Fixed settings for memberlist.
 const (
 	streamTimeout        = 2 * time.Second // dialling and state exchange
 	handoffQueueMax      = 1024
 	suspicionMaxMultiple = 2
-	labelPrefix          = "fengsui/" // packets of another site's ring are dropped by their label
+	labelPrefix          = "fengsui/" // memberlist drops packets that carry another site's label
 )
 
-// memberlistConfig makes memberlist's configuration.
+// memberlistConfig builds memberlist's configuration.
 func (c *Config) memberlistConfig(transport *link.GossipTransport, d *delegate, output io.Writer) (*memberlist.Config, error) {
 	ip, port, err := transport.FinalAdvertiseAddr("", 0)
 	if err != nil {
@@ -102,17 +102,17 @@ func (c *Config) memberlistConfig(transport *link.GossipTransport, d *delegate, 
 	m.ProbeInterval, m.ProbeTimeout = c.Tuning.ProbeInterval, c.Tuning.ProbeTimeout
 	m.SuspicionMult, m.SuspicionMaxTimeoutMult = c.Tuning.SuspicionMult, suspicionMaxMultiple
 	m.GossipInterval, m.PushPullInterval = c.Tuning.GossipInterval, c.Tuning.PushPullInterval
-	// A node that comes back at another address may have its name as soon as it is known to be dead.
+	// A node that restarts at another address may reclaim its name as soon as it is known to be dead.
 	m.DeadNodeReclaimTime = time.Nanosecond
 	m.HandoffQueueDepth = handoffQueueMax
 	m.EnableCompression = false
-	m.GossipVerifyIncoming, m.GossipVerifyOutgoing = false, false // sealed by the link
+	m.GossipVerifyIncoming, m.GossipVerifyOutgoing = false, false // the link already encrypts
 	m.Delegate, m.Events, m.Conflict = d, d, d
 	m.LogOutput = output
 	return m, nil
 }
 
-// hostPort joins what memberlist knows of a node's address.
+// hostPort returns a node's address as host:port.
 func hostPort(n *memberlist.Node) string {
 	return net.JoinHostPort(n.Addr.String(), strconv.Itoa(int(n.Port)))
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// delegate is memberlist's door to a Gossip: it decodes, notes and returns.
+// delegate implements memberlist's callbacks for a Gossip. They only decode and record changes.
 type delegate struct{ g *Gossip }
 
 var (
@@ -17,7 +17,7 @@ var (
 	_ memberlist.ConflictDelegate = (*delegate)(nil)
 )
 
-// NodeMeta gives this node's metadata.
+// NodeMeta returns this node's metadata.
 func (d *delegate) NodeMeta(limit int) []byte {
 	b := *d.g.meta.Load()
 	if len(b) > limit {
@@ -29,7 +29,7 @@ func (d *delegate) NodeMeta(limit int) []byte {
 // NotifyMsg drops user messages: none are sent.
 func (d *delegate) NotifyMsg([]byte) {}
 
-// GetBroadcasts has none to send.
+// GetBroadcasts returns nil, because there are no user broadcasts.
 func (d *delegate) GetBroadcasts(int, int) [][]byte { return nil }
 
 // LocalState has nothing to add to memberlist's own exchange.
@@ -38,26 +38,26 @@ func (d *delegate) LocalState(bool) []byte { return nil }
 // MergeRemoteState ignores additions.
 func (d *delegate) MergeRemoteState([]byte, bool) {}
 
-// NotifyJoin notes a node that is alive, new or again.
+// NotifyJoin records a node that has joined or come back.
 func (d *delegate) NotifyJoin(n *memberlist.Node) { d.g.recordChange(Joined, n, true) }
 
-// NotifyLeave notes a node that has left or is dead.
+// NotifyLeave records a node that has left or is dead.
 func (d *delegate) NotifyLeave(n *memberlist.Node) { d.g.recordChange(Gone, n, false) }
 
-// NotifyUpdate notes new metadata.
+// NotifyUpdate records new metadata.
 func (d *delegate) NotifyUpdate(n *memberlist.Node) { d.g.recordChange(Updated, n, true) }
 
-// NotifyConflict warns of two processes under one name: a copied data directory, or a node that moved faster than its
-// old self was found dead.
+// NotifyConflict warns of two processes with the same node name. The cause is a copied data directory, or a node that
+// changed its address before its old instance was declared dead.
 func (d *delegate) NotifyConflict(existing, other *memberlist.Node) {
 	d.g.conflicts.Add(1)
 	d.g.log.Warn("two nodes use one name", "node", existing.Name, "addr", hostPort(existing), "other", hostPort(other))
 }
 
-// memberlistLog is memberlist's log: one line a Write, passed on at debug level.
+// memberlistLog forwards memberlist's log, one line per Write, at debug level.
 type memberlistLog struct{ log *slog.Logger }
 
-// levels are memberlist's words for severity, which begin the text of each line.
+// levels are the severity tags that begin the message in each of memberlist's log lines.
 var levels = [][]byte{[]byte("[ERR]"), []byte("[WARN]"), []byte("[INFO]"), []byte("[DEBUG]")}
 
 func (l memberlistLog) Write(p []byte) (int, error) {
@@ -66,7 +66,7 @@ func (l memberlistLog) Write(p []byte) (int, error) {
 	}
 	line := bytes.TrimSpace(p)
 	for _, level := range levels {
-		if i := bytes.Index(line, level); i >= 0 { // what stands before is memberlist's own clock
+		if i := bytes.Index(line, level); i >= 0 { // drop memberlist's own timestamp
 			line = line[i:]
 			break
 		}

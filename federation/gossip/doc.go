@@ -1,21 +1,21 @@
-// Package gossip knows which nodes of this node's own site are alive, and what each says about itself.
+// Package gossip tracks which nodes of the local site are alive, and distributes their metadata.
 //
-// It runs memberlist (SWIM) over the link: packets are sealed datagrams, state exchange is sealed streams, and only
-// nodes whose certificate is of the same site are let in, so memberlist's own encryption is off. Liveness here is a
-// hint for people and for membership decisions; who leads and what is committed is Raft's business.
+// It runs memberlist (SWIM) over the link transport. The link encrypts packets and state exchange, and admits only
+// nodes with a certificate of the same site, so memberlist's own encryption is off. Liveness is a hint for operators
+// and for membership decisions. Raft decides leadership and commits.
 //
-// With the default tuning a site of up to seven nodes converges in well under a second and notices a node that died
-// without a word in about three seconds; an orderly Leave is known at once.
+// With the default tuning, a site of up to seven nodes converges in well under a second and detects a crashed node in
+// about three seconds. A graceful Leave is seen immediately.
 //
 // # Concurrency
 //
-// All methods may be called from any goroutine. memberlist calls the delegates with its locks held: they copy, note,
-// wake and return. memberlist runs its goroutines from Open to Close; Close stops them but memberlist offers no way to
-// wait for the last of them.
+// All methods are safe for concurrent use. memberlist calls the delegates with its locks held, so they only record the
+// change, notify watchers and return. memberlist's goroutines run from Open to Close. Close stops them, but memberlist
+// offers no way to wait for all of them.
 //
 // # Metadata on the wire
 //
-//	version(1)=1, then for each of address, version, role: length(1) bytes
+//	version(1)=1, then for each of Addr, Version, Role, Cut: length(1) bytes; then 1 if Signs is set
 //
-// at most 512 bytes in all; a reader ignores what follows.
+// The total is at most 512 bytes. A reader ignores trailing bytes.
 package gossip

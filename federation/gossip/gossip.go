@@ -16,24 +16,24 @@ import (
 	"fengsui/federation/link"
 )
 
-// Bounds of what is remembered.
+// Size limits.
 const (
-	// eventsMax bounds events nobody has taken; the oldest are dropped, and Members stays right.
+	// eventsMax bounds unread events. The oldest are dropped, which does not affect Members.
 	eventsMax = 256
-	// deadMembersMax bounds dead nodes remembered; the longest dead are forgotten.
+	// deadMembersMax bounds the dead nodes that are remembered. Those dead the longest are removed first.
 	deadMembersMax = 64
 	// JoinsMax bounds the addresses one Join tries.
 	JoinsMax = 64
 )
 
-// Change says what has happened to a member.
+// Change is the type of a membership event.
 type Change uint8
 
-// The changes.
+// The types of membership events.
 const (
-	Joined  Change = iota + 1 // alive, new or again
+	Joined  Change = iota + 1 // joined or came back
 	Gone                      // left or dead
-	Updated                   // alive, says something new about itself
+	Updated                   // alive, with new metadata
 )
 
 // String names the change.
@@ -55,10 +55,10 @@ type Member struct {
 	Addr  string // host:port of its link
 	Alive bool
 	Meta  Meta
-	Since time.Time // of the present state of Alive, by this node's clock
+	Since time.Time // when Alive last changed, by this node's clock
 }
 
-// Event is one change.
+// Event is a change to one member.
 type Event struct {
 	Change Change
 	Member Member
@@ -80,11 +80,11 @@ type Gossip struct {
 	members map[string]Member
 	changed chan struct{}
 
-	lifecycleMu sync.Mutex // Leave, Close, UpdateMeta: memberlist panics on some of their orders
+	lifecycleMu sync.Mutex // serializes Leave, Close and UpdateMeta; memberlist panics on some call orders
 	closed      bool
 }
 
-// Open joins nobody yet: it makes a ring of one. The transport must not serve gossip otherwise.
+// Open starts gossip with this node as the only member. The transport must not already be used for gossip.
 func Open(cfg Config) (*Gossip, error) {
 	if err := cfg.validate(); err != nil {
 		return nil, fmt.Errorf("gossip config: %w", err)
@@ -113,9 +113,9 @@ func Open(cfg Config) (*Gossip, error) {
 	return g, nil
 }
 
-// Join makes contact with nodes of the site at the given addresses (host:port); one that answers is enough to learn of
-// all. It returns how many answered; none is an error, unless all addresses were this node's own. It may block for two
-// seconds an address.
+// Join contacts nodes of the site at the given addresses (host:port). One response is enough to discover all nodes. It
+// returns the number that responded. Zero is an error, unless all addresses were this node's own. It may block for two
+// seconds per address.
 func (g *Gossip) Join(addrs []string) (int, error) {
 	if len(addrs) > JoinsMax {
 		addrs = addrs[:JoinsMax]
@@ -139,13 +139,13 @@ func (g *Gossip) Join(addrs []string) (int, error) {
 	return 0, fmt.Errorf("gossip join %s: %w", strings.Join(others, ", "), oneLineError{err})
 }
 
-// oneLineError words memberlist's many-line errors for a log.
+// oneLineError flattens memberlist's multi-line errors for logging.
 type oneLineError struct{ err error }
 
 func (e oneLineError) Error() string { return strings.Join(strings.Fields(e.err.Error()), " ") }
 func (e oneLineError) Unwrap() error { return e.err }
 
-// Members gives all nodes known, the dead included, in order of name.
+// Members returns all known nodes, including dead ones, sorted by name.
 func (g *Gossip) Members() []Member {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -157,18 +157,19 @@ func (g *Gossip) Members() []Member {
 	return out
 }
 
-// Events gives the changes in order, beginning with this node's own joining. A reader that falls more than 256 behind
-// misses the oldest; Members is always right. The channel is never closed.
+// Events returns a channel of changes in order, beginning with this node's own join. A reader that falls more than 256
+// events behind misses the oldest, but Members is always accurate. The channel is never closed.
 func (g *Gossip) Events() <-chan Event { return g.events }
 
-// Watch gives a channel that is closed at the next change. Take it before reading Members.
+// Watch returns a channel that is closed at the next change. Call it before reading Members.
 func (g *Gossip) Watch() <-chan struct{} {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.changed
 }
 
-// recordChange records a change. memberlist holds its locks: nothing here blocks or calls back.
+// recordChange updates a member and notifies watchers. memberlist holds its locks during the call, so it must not block
+// or call into memberlist.
 func (g *Gossip) recordChange(c Change, n *memberlist.Node, alive bool) {
 	m := Member{Name: n.Name, Addr: hostPort(n), Alive: alive, Since: time.Now()}
 	meta, err := ParseMeta(n.Meta)
@@ -223,7 +224,7 @@ func (g *Gossip) pruneDeadLocked() {
 	}
 }
 
-// UpdateMeta changes what this node says about itself and waits up to a second for the others to be told.
+// UpdateMeta changes this node's metadata and waits up to a second for it to be broadcast.
 func (g *Gossip) UpdateMeta(m Meta) error {
 	if m.Addr == "" {
 		m.Addr = g.selfAddr
@@ -244,8 +245,8 @@ func (g *Gossip) UpdateMeta(m Meta) error {
 	return nil
 }
 
-// Leave tells the others that this node goes, and waits at most that long for the word to be out. The node then is gone
-// at once instead of suspected first. Close follows.
+// Leave announces that this node is leaving, and waits up to timeout for the broadcast. Other nodes then mark it as
+// gone immediately, without suspecting it first. Call Close afterwards.
 func (g *Gossip) Leave(timeout time.Duration) error {
 	g.lifecycleMu.Lock()
 	defer g.lifecycleMu.Unlock()
@@ -258,7 +259,7 @@ func (g *Gossip) Leave(timeout time.Duration) error {
 	return nil
 }
 
-// Close stops without a word; others find this node dead. A second Close does nothing.
+// Close stops gossip without notifying other nodes, which will detect this node as dead. It is idempotent.
 func (g *Gossip) Close() error {
 	g.lifecycleMu.Lock()
 	defer g.lifecycleMu.Unlock()
@@ -274,14 +275,14 @@ func (g *Gossip) Close() error {
 
 // Stats are counters since Open.
 type Stats struct {
-	Alive, Gone   int    // members now
-	Health        int    // memberlist's opinion of this node's own health; 0 is good
+	Alive, Gone   int    // current member counts
+	Health        int    // memberlist's health score for this node; 0 is healthy
 	Conflicts     uint64 // two nodes under one name
 	MalformedMeta uint64
 	EventsDropped uint64
 }
 
-// Stats takes a snapshot.
+// Stats returns a snapshot of the counters.
 func (g *Gossip) Stats() Stats {
 	s := Stats{
 		Health: g.list.GetHealthScore(), Conflicts: g.conflicts.Load(),

@@ -22,16 +22,17 @@ var (
 	ErrMetaMalformed = errors.New("malformed node metadata")
 )
 
-// Meta is what a node says about itself. It is believed as far as the site's nodes believe each other.
+// Meta is the metadata that a node publishes about itself. It is not verified, because the nodes of a site trust each
+// other.
 type Meta struct {
-	Addr    string // where its link is reached, host:port
+	Addr    string // host:port of the node's link
 	Version string // of the program
-	Role    string // free word, such as voter or probe
-	Cut     string // of the node that holds the line upward: since when that is cut (RFC 3339); "" while it stands
-	Signs   bool   // other sites may rely on its signing what it sends; a last byte, which earlier releases ignore
+	Role    string // free-form, such as voter or probe
+	Cut     string // on the node that maintains the link to the parent: when the link went down (RFC 3339); "" while it is up
+	Signs   bool   // other sites may rely on the node to sign the data it sends; a trailing byte that earlier releases ignore
 }
 
-// Encode gives the wire form.
+// Encode returns the wire encoding.
 func (m Meta) Encode() ([]byte, error) {
 	fields := [metaFieldCount]string{m.Addr, m.Version, m.Role, m.Cut}
 	b := []byte{metaVersion}
@@ -50,7 +51,7 @@ func (m Meta) Encode() ([]byte, error) {
 	return b, nil
 }
 
-// ParseMeta reads the wire form.
+// ParseMeta decodes the wire encoding.
 func ParseMeta(b []byte) (Meta, error) {
 	if len(b) == 0 || len(b) > MetaBytesMax {
 		return Meta{}, fmt.Errorf("%w: %d bytes", ErrMetaMalformed, len(b))
