@@ -84,7 +84,7 @@ func (h *Handle) Watch() <-chan struct{} { return h.ledger.state.Watch(h.name, "
 func (h *Handle) WatchTopic(topic string) <-chan struct{} { return h.ledger.state.Watch(h.name, topic) }
 
 // Propose has one command committed by the site and returns the table's value. The
-// command's actor is that of ctx (see By) unless it names one. An error that is a
+// command's actor is that of ctx (see WithActor) unless it names one. An error that is a
 // *Refusal or wraps ErrInvalid is an answer for ever and means "no effect", a *ReadOnly
 // means "no effect" for now. After any other the command may or may not take effect: retry
 // it with the same ID, or let the table recognise what it says.
@@ -116,18 +116,18 @@ func (h *Handle) ProposeJSON(ctx context.Context, kind uint16, v any) ([]byte, e
 
 type actorKey struct{}
 
-type acting struct {
+type actorValue struct {
 	actor  Actor
 	detail []byte
 }
 
-// By returns a context whose proposals are made in the name of an actor. Whoever lets
+// WithActor returns a context whose proposals are made in the name of an actor. Whoever lets
 // somebody in (the local API, a session of another site) calls it once.
-func By(ctx context.Context, a Actor, sealedDetail []byte) context.Context {
-	return context.WithValue(ctx, actorKey{}, acting{a, sealedDetail})
+func WithActor(ctx context.Context, a Actor, sealedDetail []byte) context.Context {
+	return context.WithValue(ctx, actorKey{}, actorValue{a, sealedDetail})
 }
 
 func actorOf(ctx context.Context) (Actor, []byte) {
-	a, _ := ctx.Value(actorKey{}).(acting) // nobody: a part of the program
+	a, _ := ctx.Value(actorKey{}).(actorValue) // nobody: a part of the program
 	return a.actor, a.detail
 }

@@ -24,7 +24,7 @@ func TestACommandCarriesWhoAskedForIt(t *testing.T) {
 	h := New(nil, p).Table("t")
 	alice := Actor{Type: ActorUser, Number: 7, Roles: 1}
 	root := Actor{Type: ActorOperator}
-	ctx := By(t.Context(), alice, []byte("sealed"))
+	ctx := WithActor(t.Context(), alice, []byte("sealed"))
 	for name, c := range map[string]struct {
 		ctx    context.Context
 		given  Command
@@ -33,7 +33,7 @@ func TestACommandCarriesWhoAskedForIt(t *testing.T) {
 	}{
 		"a part":             {t.Context(), Command{}, Actor{}, ""},
 		"whoever ctx names":  {ctx, Command{}, alice, "sealed"},
-		"the innermost":      {By(ctx, root, nil), Command{}, root, ""},
+		"the innermost":      {WithActor(ctx, root, nil), Command{}, root, ""},
 		"whoever is written": {ctx, Command{Actor: root}, root, ""},
 	} {
 		c.given.Body = []byte(name)
@@ -53,7 +53,7 @@ func TestProposeEncoded(t *testing.T) {
 	p := &proposer{}
 	h := New(nil, p).Table("t")
 	alice := Actor{Type: ActorUser, Number: 7}
-	v, err := h.ProposeJSON(By(t.Context(), alice, nil), 9, map[string]string{"a": "<b>"})
+	v, err := h.ProposeJSON(WithActor(t.Context(), alice, nil), 9, map[string]string{"a": "<b>"})
 	want := Command{Kind: 9, Actor: alice, Body: []byte(`{"a":"\u003cb\u003e"}`)}
 	if err != nil || string(v) != string(want.Body) || !reflect.DeepEqual(p.last, want) {
 		t.Errorf("proposed %+v: %q, %v", p.last, v, err)

@@ -6,9 +6,9 @@ import "go.etcd.io/bbolt"
 // those of the other tables to read, and the ways to say what else must happen and whom
 // it concerns. It and everything read from it die with the command.
 type Tx struct {
-	own    *bbolt.Bucket
-	then   []Command
-	topics []string
+	own       *bbolt.Bucket
+	followUps []Command
+	topics    []string
 }
 
 // NewTx returns the Tx of one command. The state machine makes it, and tests do.
@@ -25,14 +25,14 @@ func (tx *Tx) Read(table string) *bbolt.Bucket { return tx.own.Tx().Bucket([]byt
 // time and actor and an id derived from its own, of which only Kind, Version and Body
 // are the table's to say. When it is refused, the whole command is, and nothing of it
 // has happened.
-func (tx *Tx) Then(c Command) { tx.then = append(tx.then, c) }
+func (tx *Tx) Then(c Command) { tx.followUps = append(tx.followUps, c) }
 
 // Wake says whom this change concerns: those who watch the topic wake when it has been
 // committed. Whoever watches the whole table wakes in any case.
 func (tx *Tx) Wake(topic string) { tx.topics = append(tx.topics, topic) }
 
 // FollowUps returns what Then was given.
-func (tx *Tx) FollowUps() []Command { return tx.then }
+func (tx *Tx) FollowUps() []Command { return tx.followUps }
 
 // Topics returns what Wake was given.
 func (tx *Tx) Topics() []string { return tx.topics }

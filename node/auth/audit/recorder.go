@@ -67,7 +67,7 @@ type actor struct {
 // By names who acts in a context, for its commands and for what is noted in it.
 func (r *Recorder) By(ctx context.Context, a ledger.Actor, who string) context.Context {
 	sealed := r.cfg.Seal(who)
-	return context.WithValue(ledger.By(ctx, a, sealed), actorKey{}, actor{a, who, sealed})
+	return context.WithValue(ledger.WithActor(ctx, a, sealed), actorKey{}, actor{a, who, sealed})
 }
 
 func actorOf(ctx context.Context) actor {

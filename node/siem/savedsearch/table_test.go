@@ -64,8 +64,8 @@ func TestEverybodyHasTheirOwnAndWhatIsShared(t *testing.T) {
 		t.Fatal(err)
 	}
 	b := &Service{Ledger: fsmtest.OpenTable(t, spec()).Handle, Sealer: sealer}
-	zhang := ledger.By(t.Context(), ledger.Actor{Type: ledger.ActorUser, Number: 1}, nil)
-	li := ledger.By(t.Context(), ledger.Actor{Type: ledger.ActorUser, Number: 2}, nil)
+	zhang := ledger.WithActor(t.Context(), ledger.Actor{Type: ledger.ActorUser, Number: 1}, nil)
+	li := ledger.WithActor(t.Context(), ledger.Actor{Type: ledger.ActorUser, Number: 2}, nil)
 	own, err := b.Save(zhang, Search{Name: "mine", Body: []byte("x")})
 	if err != nil {
 		t.Fatal(err)

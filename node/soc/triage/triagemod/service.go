@@ -75,7 +75,7 @@ func (m *Module) keeper() *forensics.Searcher {
 	return &forensics.Searcher{
 		Site: m.Site.String(), Next: m.tree.Searcher, Packets: m.sensor.Evidence, Rules: m.Service.rules,
 		Disclose: func(ctx context.Context, alert, user, why string) error {
-			return m.Disclose(ledger.By(ctx, ledger.Actor{Type: ledger.ActorSite}, m.records.Reader.SealActor(user)), alert, "evidence given out", why)
+			return m.Disclose(ledger.WithActor(ctx, ledger.Actor{Type: ledger.ActorSite}, m.records.Reader.SealActor(user)), alert, "evidence given out", why)
 		},
 	}
 }
