@@ -9,24 +9,23 @@ import (
 // it such a replica stops, because guessing would make its state differ from the others'.
 const FlagIgnoreUnknown uint8 = 1 << 0
 
-// FlagReserve lets a command be proposed when the leader's disk is nearly full: for what
-// frees space or must not wait. Applying it is no different.
+// FlagReserve allows a command to be proposed when the leader's disk is nearly full. It is for commands that free space
+// or cannot wait, and does not affect how they are applied.
 const FlagReserve uint8 = 1 << 1
 
 // FlagKeepExpired marks a command whose proposer does not trust its own clock. A table then deletes nothing because of the command's time.
 const FlagKeepExpired uint8 = 1 << 2
 
-// Command is one change of the replicated state, complete in itself: applying it needs
-// no clock, no randomness and no configuration. Kinds are numbers that never change
-// meaning; node/storage/schema lists them all.
+// Command is one self-contained change to the replicated state. Applying it needs no clock, randomness or
+// configuration. Kinds are numbers that never change meaning; node/storage/schema lists them all.
 type Command struct {
 	Kind    uint16
 	Version uint8     // of the body's layout, chosen by the owner of the kind; a proposer's 0 means 1
-	Flags   uint8     // FlagIgnoreUnknown, FlagReserve, FlagKeepExpired; other bits are kept and mean nothing
+	Flags   uint8     // FlagIgnoreUnknown, FlagReserve, FlagKeepExpired; other bits are preserved and ignored
 	At      time.Time // stamped by the proposer, nanosecond precision, UTC after decoding
 	ID      [16]byte  // stamped by the proposer; a retry carries the same one
-	Actor   Actor     // who asked for it
-	Detail  []byte    // more about the actor, sealed by the proposer, at most DetailBytesMax
+	Actor   Actor     // who requested the command
+	Detail  []byte    // more about the actor, encrypted by the proposer, at most DetailBytesMax
 	Body    []byte    // opaque here, at most fsm.BodyBytesMax
 }
 
@@ -38,30 +37,29 @@ func (c *Command) ExpiryTime() time.Time {
 	return c.At
 }
 
-// DetailBytesMax bounds what a command says of its actor beyond the Actor.
+// DetailBytesMax bounds the size of Command.Detail.
 const DetailBytesMax = 1 << 10
 
-// Actor is who asked for a command, in the clear, so that every replica writes the same
-// line about it.
+// Actor identifies who requested a command. It is not encrypted, so that every replica writes the same audit record.
 type Actor struct {
 	Type   ActorType
-	Number uint32 // the user's number, the operator's uid; 0 for parts
-	Roles  uint16 // the roles it acted in, a bit each
+	Number uint32 // the user's number or the operator's uid; 0 for ActorPart
+	Roles  uint16 // bit mask of the roles that the actor used
 }
 
-// ActorType says what kind of actor it is. The numbers are a file format.
+// ActorType is the kind of an actor. The numbers are a file format.
 type ActorType uint8
 
-// Who may ask for a command.
+// The types of actors.
 const (
-	ActorPart     ActorType = 0 // a part of the program, on its own
+	ActorPart     ActorType = 0 // a service of the node, acting on its own
 	ActorUser     ActorType = 1 // a person who has logged in
 	ActorSite     ActorType = 2 // another site, through its node
 	ActorNode     ActorType = 3 // another node of this site
-	ActorOperator ActorType = 4 // whoever holds the local socket
+	ActorOperator ActorType = 4 // a caller on the local socket
 )
 
-// String returns the word for people.
+// String returns the type's display name.
 func (t ActorType) String() string {
 	switch t {
 	case ActorPart:
@@ -78,20 +76,20 @@ func (t ActorType) String() string {
 	return "unknown"
 }
 
-// Result is what a table answered to one command.
+// Result is a table's response to one command.
 type Result struct {
 	Value []byte // nil when the table returned none
 	Err   error  // nil, or a *Refusal: the command had no effect
 }
 
-// Refusal is a table's deterministic "no": every replica answers the same, and the
-// command has had no effect. It survives the way from the leader to a follower.
+// Refusal is a table's deterministic rejection of a command. Every replica returns the same refusal, and the command
+// has no effect. A refusal is preserved when the leader sends it to a follower.
 type Refusal struct {
 	Code uint32 // the table's own number, from its error's Code() uint32; 0 when it has none
-	Text string // for people; cut at 1024 bytes on the wire
+	Text string // human-readable; truncated to 1024 bytes on the wire
 }
 
-// Codes that the state machine itself gives. Those of tables are below them.
+// Refusal codes of the state machine itself. Tables use lower codes.
 const (
 	CodeUnknownKind = 0xFFFF_FFFF // skipped: this replica does not know the kind, and the flags allow that
 	CodePanic       = 0xFFFF_FFFE // the table panicked
@@ -101,14 +99,14 @@ const (
 // Error returns the table's text.
 func (r *Refusal) Error() string { return r.Text }
 
-// Is tells whether target is a Refusal with the same code (and, for code 0, the same text).
+// Is reports whether target is a Refusal with the same code (and, for code 0, the same text).
 func (r *Refusal) Is(target error) bool {
-	t, ok := target.(*Refusal) // the chain is walked by errors.Is; this compares one link
+	t, ok := target.(*Refusal) // errors.Is walks the chain; this compares a single error
 	return ok && t.Code == r.Code && (r.Code != 0 || t.Text == r.Text)
 }
 
-// RefusalOf turns a table's error into what can cross the wire, so that a caller on the
-// leader and one on a follower see the same.
+// RefusalOf converts a table's error into a Refusal, which can be sent over the wire, so that callers on the leader and
+// on followers see the same error.
 func RefusalOf(err error) *Refusal {
 	var r *Refusal
 	if errors.As(err, &r) {

@@ -1,12 +1,9 @@
-// Package ledger is what everyone above uses of a site's replicated state, and the words
-// in which it is changed: a [Command] with the [Actor] who asked for it, the [Tx] in which
-// a table carries it out, the [Refusal] it may answer, and the [Handle] through which
-// the rest of the program reads one table, waits for its changes and proposes commands.
+// Package ledger is the interface through which the rest of the program uses a site's replicated state. A [Command] is
+// a change requested by an [Actor]. A table executes it in a [Tx] and may reject it with a [Refusal]. A [Handle] reads
+// one table, watches it for changes and proposes commands.
 //
-// It deliberately knows neither the state machine (package fsm) nor the agreement of
-// the nodes (package cluster): both know it, and are given to [New]. So the tables of
-// cascade and node need no more of federation than this one leaf.
+// The package imports neither the state machine (package fsm) nor consensus (package cluster). Both import it and are
+// passed to [New]. The tables of cascade and node therefore depend only on this leaf package of federation.
 //
-// Everything here may be used from any goroutine, except a Tx, which lives as long as
-// the command that it was made for.
+// Everything here is safe for concurrent use, except a Tx, which is valid only while its command executes.
 package ledger

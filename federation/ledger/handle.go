@@ -12,22 +12,21 @@ import (
 	"fengsui/internal/chinatime"
 )
 
-// ErrInvalid says that a proposal was refused as wrong in itself, without effect: it will
-// be refused for ever.
+// ErrInvalid means that a proposal is invalid and had no effect. Retrying it will never succeed.
 var ErrInvalid = errors.New("refused")
 
-// ErrEncoding says that a command's body could not be encoded, so nothing was proposed.
+// ErrEncoding means that a command's body could not be encoded, so nothing was proposed.
 var ErrEncoding = errors.New("cannot encode command")
 
-// ReadOnly is why the ledger takes no commands at present. What was proposed has had no
-// effect; reading goes on.
+// ReadOnly is the error returned while the ledger temporarily accepts no commands. The proposal had no effect, and
+// reads still work.
 type ReadOnly struct {
-	Why   string // a sentence for people, without its full stop
+	Why   string // the reason, as a human-readable sentence without its full stop
 	Since time.Time
-	Err   error // the cause, if it was one
+	Err   error // the underlying error, if any
 }
 
-// Error says why and since when.
+// Error returns the reason and the time since which the ledger is read-only.
 func (r *ReadOnly) Error() string {
 	return fmt.Sprintf("the ledger is read-only since %s: %s", r.Since.In(chinatime.Zone()).Format(time.DateTime), r.Why)
 }
@@ -41,7 +40,7 @@ type State interface {
 	Watch(table, topic string) <-chan struct{}
 }
 
-// Proposer has commands committed by the site (*cluster.Cluster).
+// Proposer commits commands through the site's Raft group (*cluster.Cluster).
 type Proposer interface {
 	Propose(ctx context.Context, cmds ...Command) ([]Result, error)
 }
@@ -52,20 +51,20 @@ type Ledger struct {
 	proposer Proposer
 }
 
-// New joins the copy that is read with the way in which it is changed.
+// New returns a Ledger that reads from state and writes through proposer.
 func New(state State, proposer Proposer) *Ledger { return &Ledger{state, proposer} }
 
 // Table returns the handle of one table.
 func (l *Ledger) Table(name string) *Handle { return &Handle{ledger: l, name: name} }
 
-// Handle is one table of the ledger for those who use it.
+// Handle gives access to one table of the ledger.
 type Handle struct {
 	ledger *Ledger
 	name   string
 }
 
-// View runs f on the table's bucket in a consistent, read-only state. What f reads dies
-// with the call: it copies what it keeps.
+// View runs f on the table's bucket in a consistent, read-only state. Data that f reads is valid only during the call
+// and must be copied to be kept.
 func (h *Handle) View(f func(b *bbolt.Bucket) error) error {
 	return h.ledger.state.View(func(tx *bbolt.Tx) error {
 		b := tx.Bucket([]byte(h.name))
@@ -80,14 +79,15 @@ func (h *Handle) View(f func(b *bbolt.Bucket) error) error {
 // the next change; to miss nothing, call it before reading.
 func (h *Handle) Watch() <-chan struct{} { return h.ledger.state.Watch(h.name, "") }
 
-// WatchTopic is Watch for changes that concern one topic of the table: see its package.
+// WatchTopic is like Watch, for one topic of the table. The table's package defines its topics.
 func (h *Handle) WatchTopic(topic string) <-chan struct{} { return h.ledger.state.Watch(h.name, topic) }
 
-// Propose has one command committed by the site and returns the table's value. The
-// command's actor is that of ctx (see WithActor) unless it names one. An error that is a
-// *Refusal or wraps ErrInvalid is an answer for ever and means "no effect", a *ReadOnly
-// means "no effect" for now. After any other the command may or may not take effect: retry
-// it with the same ID, or let the table recognise what it says.
+// Propose commits one command and returns the table's value. If the command has no actor, it gets the actor of ctx (see
+// WithActor).
+//
+// A *Refusal or an error that wraps ErrInvalid is permanent, and a *ReadOnly is temporary. In these cases the command
+// had no effect. After any other error the outcome is unknown, so retry with the same ID, or make the command
+// idempotent in its table.
 func (h *Handle) Propose(ctx context.Context, c Command) ([]byte, error) {
 	if c.Actor == (Actor{}) && c.Detail == nil {
 		c.Actor, c.Detail = actorOf(ctx)
@@ -121,13 +121,13 @@ type actorValue struct {
 	detail []byte
 }
 
-// WithActor returns a context whose proposals are made in the name of an actor. Whoever lets
-// somebody in (the local API, a session of another site) calls it once.
+// WithActor returns a context whose proposals are attributed to an actor. The code that admits a caller (the local API,
+// a session of another site) calls it once.
 func WithActor(ctx context.Context, a Actor, sealedDetail []byte) context.Context {
 	return context.WithValue(ctx, actorKey{}, actorValue{a, sealedDetail})
 }
 
 func actorOf(ctx context.Context) (Actor, []byte) {
-	a, _ := ctx.Value(actorKey{}).(actorValue) // nobody: a part of the program
+	a, _ := ctx.Value(actorKey{}).(actorValue) // the zero Actor is ActorPart
 	return a.actor, a.detail
 }
