@@ -5,55 +5,55 @@ import (
 	"sync/atomic"
 )
 
-// siteUse is what all nodes of one other site use of this node together: a site that opens a thousand sessions, or reads
+// siteUsage is what all nodes of one other site use of this node together: a site that opens a thousand sessions, or reads
 // nothing, costs its own budget and nobody else's.
-type siteUse struct {
+type siteUsage struct {
 	conns   int // guarded by the registry's lock
 	streams atomic.Int64
 	unread  atomic.Int64 // bytes of writes that wait until the site reads
 }
 
-// useLocked gives a connection of another site its place in that site's budget, or says that there is none.
-func (r *registry) useLocked(c *conn) bool {
-	if !c.foreign {
+// acquireSiteSlotLocked gives a connection of another site its place in that site's budget, or says that there is none.
+func (r *registry) acquireSiteSlotLocked(c *conn) bool {
+	if !c.isOtherSite {
 		return true
 	}
-	use := r.sites[c.peer.Site]
-	if use == nil {
-		use = &siteUse{}
-		r.sites[c.peer.Site] = use
+	usage := r.sites[c.peer.Site]
+	if usage == nil {
+		usage = &siteUsage{}
+		r.sites[c.peer.Site] = usage
 	}
-	if use.conns >= siteConnectionsMax {
+	if usage.conns >= siteConnectionsMax {
 		return false
 	}
-	use.conns++
-	c.use = use
+	usage.conns++
+	c.usage = usage
 	return true
 }
 
-func (r *registry) leaveLocked(c *conn) {
-	if c.use == nil {
+func (r *registry) releaseSiteSlotLocked(c *conn) {
+	if c.usage == nil {
 		return
 	}
-	if c.use.conns--; c.use.conns == 0 {
+	if c.usage.conns--; c.usage.conns == 0 {
 		delete(r.sites, c.peer.Site)
 	}
 }
 
-// enter counts a stream that the peer has opened, or says that it has too many. The caller leaves when it has ended.
-func (c *conn) enter() bool {
+// acquireStreamSlot counts a stream that the peer has opened, or says that it has too many. The caller leaves when it has ended.
+func (c *conn) acquireStreamSlot() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.seen++
+	c.peerStreamsSeen++
 	limit := peerStreamsMax
-	if c.guest() {
-		limit = guestStreamsMax
+	if c.isSelfSigned() {
+		limit = selfSignedStreamsMax
 	}
 	if c.serving >= limit {
 		return false
 	}
-	if c.use != nil && c.use.streams.Add(1) > siteStreamsMax {
-		c.use.streams.Add(-1)
+	if c.usage != nil && c.usage.streams.Add(1) > siteStreamsMax {
+		c.usage.streams.Add(-1)
 		return false
 	}
 	c.serving++
@@ -61,27 +61,27 @@ func (c *conn) enter() bool {
 	return true
 }
 
-func (c *conn) leave() {
+func (c *conn) releaseStreamSlot() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.serving--
-	if c.use != nil {
-		c.use.streams.Add(-1)
+	if c.usage != nil {
+		c.usage.streams.Add(-1)
 	}
 }
 
-// owe notes n bytes that are being written to a site below and returns what takes them off again. A site that leaves too
+// reserveUnread notes n bytes that are being written to a site below and returns what takes them off again. A site that leaves too
 // much unread loses the stream; a single write always passes.
-func (s *Stream) owe(n int) (paid func(), err error) {
-	use := s.conn.use
-	if use == nil || s.conn.dialed {
+func (s *Stream) reserveUnread(n int) (release func(), err error) {
+	usage := s.conn.usage
+	if usage == nil || s.conn.dialed {
 		return func() {}, nil
 	}
-	paid = func() { use.unread.Add(-int64(n)) }
-	if all := use.unread.Add(int64(n)); all > siteUnreadBytesMax && all > int64(n) {
-		paid()
+	release = func() { usage.unread.Add(-int64(n)) }
+	if total := usage.unread.Add(int64(n)); total > siteUnreadBytesMax && total > int64(n) {
+		release()
 		s.reset(streamBusy)
-		return nil, fmt.Errorf("%w: %s leaves %d bytes unread", ErrBusy, s.conn.peer.Site, all)
+		return nil, fmt.Errorf("%w: %s leaves %d bytes unread", ErrBusy, s.conn.peer.Site, total)
 	}
-	return paid, nil
+	return release, nil
 }

@@ -73,7 +73,7 @@ func carrierTLS() (server, client *tls.Config, err error) {
 // carrierConfig makes the QUIC configuration, the same for listening and dialling.
 func carrierConfig() *quic.Config {
 	return &quic.Config{
-		InitialPacketSize:              packetBytesFirst,
+		InitialPacketSize:              initialPacketBytes,
 		HandshakeIdleTimeout:           carrierIdleTimeout,
 		MaxIdleTimeout:                 idleTimeout,
 		KeepAlivePeriod:                keepAlivePeriod,
@@ -89,9 +89,9 @@ func carrierConfig() *quic.Config {
 	}
 }
 
-// derivedKey gives one of the persistent carrier keys. SM2 signatures are randomised, so the key's own encoding is the
+// deriveKey gives one of the persistent carrier keys. SM2 signatures are randomised, so the key's own encoding is the
 // only thing about it that is both secret and the same after a restart.
-func derivedKey(key *gmcrypto.PrivateKey, label string) (out [32]byte, err error) {
+func deriveKey(key *gmcrypto.PrivateKey, label string) (out [32]byte, err error) {
 	secret, err := gmcrypto.MarshalKey(key, nil)
 	if err != nil {
 		return out, fmt.Errorf("derive %s: %w", label, err)
@@ -101,8 +101,8 @@ func derivedKey(key *gmcrypto.PrivateKey, label string) (out [32]byte, err error
 	return out, nil
 }
 
-// bindingOf gives the channel binding of a carrier connection.
-func bindingOf(q *quic.Conn) ([]byte, error) {
+// channelBinding gives the channel binding of a carrier connection.
+func channelBinding(q *quic.Conn) ([]byte, error) {
 	state := q.ConnectionState().TLS
 	binding, err := state.ExportKeyingMaterial(exporterLabel, nil, exporterBytes)
 	if err != nil {

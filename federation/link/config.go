@@ -74,8 +74,8 @@ func (c Config) validate() error {
 	return errors.Join(errs...)
 }
 
-// errNoDoor answers for a transport without an Admit.
-var errNoDoor = errors.New("this node takes no streams")
+// errNoAdmitFunc answers for a transport without an Admit.
+var errNoAdmitFunc = errors.New("this node takes no streams")
 
 // admit asks the door.
 func (t *Transport) admit(p identity.Peer, k Kind) error {
@@ -85,7 +85,7 @@ func (t *Transport) admit(p identity.Peer, k Kind) error {
 	if k == KindLink {
 		return nil
 	}
-	return errNoDoor
+	return errNoAdmitFunc
 }
 
 // Target names the peer a stream or datagram is for.
@@ -113,8 +113,8 @@ func (t Target) String() string {
 	return id + "@" + t.Addr
 }
 
-// named reports whether the target is one particular node.
-func (t Target) named() bool { return t.Site != "" && t.Node != "" }
+// isSingleNode reports whether the target is one particular node.
+func (t Target) isSingleNode() bool { return t.Site != "" && t.Node != "" }
 
 // accepts reports whether an authenticated peer is who the target asks for.
 func (t Target) accepts(p identity.Peer) bool {

@@ -21,22 +21,22 @@ import (
 
 // conn is one authenticated connection.
 type conn struct {
-	t    *Transport
-	q    *quic.Conn
-	sess *channel.Session
-	seal *channel.Datagrams
+	t              *Transport
+	q              *quic.Conn
+	sess           *channel.Session
+	datagramCipher *channel.Datagrams
 
-	peer     identity.Peer
-	foreign  bool     // a node of another site
-	use      *siteUse // of that site
-	key      peerKey
-	print    gmcrypto.Fingerprint // of the peer's key
-	dialed   bool                 // by us: we are the channel's client
-	dialAddr string
-	remote   string // where its packets come from
-	ip       netip.Addr
-	born     time.Time
-	renewals uint64 // of this node's identity, when the handshake began
+	peer        identity.Peer
+	isOtherSite bool       // a node of another site
+	usage       *siteUsage // of that site
+	key         peerKey
+	fingerprint gmcrypto.Fingerprint // of the peer's key
+	dialed      bool                 // by us: we are the channel's client
+	dialAddr    string
+	remote      string // where its packets come from
+	ip          netip.Addr
+	createdAt   time.Time
+	renewals    uint64 // of this node's identity, when the handshake began
 
 	control   *channel.Conn
 	instance  [instanceBytes]byte // of the peer's process
@@ -45,38 +45,38 @@ type conn struct {
 
 	sendq chan []byte // sealed datagrams
 
-	heard   atomic.Int64 // unix nanoseconds at which the packet counter was last seen to move
-	packets uint64       // that counter; the watch's own
-	pinged  time.Time    // when the watch last sent padding; the watch's own
+	lastHeard atomic.Int64 // unix nanoseconds at which the packet counter was last seen to move
+	packets   uint64       // that counter; the watch's own
+	lastPing  time.Time    // when the watch last sent padding; the watch's own
 
-	vouched atomic.Bool // a guest that has proved an invitation
-	failed  atomic.Bool // QUIC says that it has ended, perhaps before its context does
+	invitationVerified atomic.Bool // a guest that has proved an invitation
+	failed             atomic.Bool // QUIC says that it has ended, perhaps before its context does
 
 	promote chan struct{} // the peer wants this connection used after all
 
-	mu          sync.Mutex
-	controlMu   sync.Mutex // serialises control writes; taken without mu
-	greeted     bool       // our hello is out; guarded by controlMu
-	early       []byte     // control messages that must wait for it; guarded by controlMu
-	opened      uint64     // streams we opened
-	opening     int        // streams being opened: the final number is not known before they are
-	retireSaid  bool
-	seen        uint64 // streams of the peer that arrived
-	served      map[*Stream]struct{}
-	active      int  // streams of both sides that have not ended
-	serving     int  // of those, the peer's
-	retired     bool // we open no more
-	peerRetired bool
-	peerOpened  uint64 // valid when peerRetired
-	drained     bool   // we said so
-	peerDrained bool
+	mu              sync.Mutex
+	controlMu       sync.Mutex // serialises control writes; taken without mu
+	helloSent       bool       // our hello is out; guarded by controlMu
+	pendingControl  []byte     // control messages that must wait for it; guarded by controlMu
+	opened          uint64     // streams we opened
+	opening         int        // streams being opened: the final number is not known before they are
+	retireSent      bool
+	peerStreamsSeen uint64 // streams of the peer that arrived
+	served          map[*Stream]struct{}
+	active          int  // streams of both sides that have not ended
+	serving         int  // of those, the peer's
+	retired         bool // we open no more
+	peerRetired     bool
+	peerOpened      uint64 // valid when peerRetired
+	drainedSent     bool   // we said so
+	peerDrained     bool
 }
 
-func (c *conn) guest() bool { return c.peer.Role != identity.RoleNode }
+func (c *conn) isSelfSigned() bool { return c.peer.Role != identity.RoleNode }
 
 // logLevel keeps the coming and going of guests out of the ordinary log: hosts visit by the thousand.
 func (c *conn) logLevel() slog.Level {
-	if c.guest() {
+	if c.isSelfSigned() {
 		return slog.LevelDebug
 	}
 	return slog.LevelInfo
@@ -84,15 +84,15 @@ func (c *conn) logLevel() slog.Level {
 
 // name is how the peer appears in logs; names of guests are claims and marked so.
 func (c *conn) name() string {
-	if c.guest() {
-		return "guest " + c.print.String()[:16]
+	if c.isSelfSigned() {
+		return "guest " + c.fingerprint.String()[:16]
 	}
 	return string(c.peer.Site) + "/" + c.peer.Node
 }
 
-// from is the address datagram handlers see.
-func (c *conn) from() string {
-	if c.advertise != "" && !c.guest() && c.t.sameSite(c.peer) {
+// sourceAddr is the address datagram handlers see.
+func (c *conn) sourceAddr() string {
+	if c.advertise != "" && !c.isSelfSigned() && c.t.sameSite(c.peer) {
 		return c.advertise
 	}
 	return c.remote
@@ -103,13 +103,13 @@ func (c *conn) from() string {
 func (c *conn) run() {
 	// A connection that came to stand while the transport closed is in none of Close's lists.
 	defer context.AfterFunc(c.t.ctx, func() { c.close(codeShutdown) })()
-	if c.foreign && c.renewals != c.t.renewals.Load() { // it may show the old certificate, and Renewed did not see it
+	if c.isOtherSite && c.renewals != c.t.renewals.Load() { // it may show the old certificate, and Renewed did not see it
 		c.retire()
 	}
 	var loops sync.WaitGroup
 	for _, loop := range []func(){c.controlLoop, c.datagramLoop, c.sendLoop} {
 		loops.Go(func() {
-			defer c.recovered("loop", KindLink, func() { c.close(codeProtocol) })
+			defer c.recoverPanic("loop", KindLink, func() { c.close(codeProtocol) })
 			loop()
 		})
 	}
@@ -118,10 +118,10 @@ func (c *conn) run() {
 		if err != nil {
 			break
 		}
-		c.arrived(&loops, s)
+		c.acceptStream(&loops, s)
 	}
 	<-c.q.Context().Done()
-	c.t.registry.ended(c)
+	c.t.registry.remove(c)
 	c.t.stats.closed.Add(1)
 	if ae, ok := errors.AsType[*quic.ApplicationError](context.Cause(c.q.Context())); ok && ae.Remote && ae.ErrorCode == codeRevoked {
 		c.t.noteRevoked(c.peer.Site)
@@ -130,23 +130,23 @@ func (c *conn) run() {
 	c.t.log.Log(c.t.ctx, c.logLevel(), "link down", "peer", c.name(), "dialed", c.dialed, "reason", carrierError(context.Cause(c.q.Context())))
 }
 
-// arrived serves a stream of the peer, or refuses it when the peer has too many. The peer may open the next one when this
+// acceptStream serves a stream of the peer, or refuses it when the peer has too many. The peer may open the next one when this
 // one has been dealt with.
-func (c *conn) arrived(wg *sync.WaitGroup, s *quic.Stream) {
-	ok := c.enter()
+func (c *conn) acceptStream(wg *sync.WaitGroup, s *quic.Stream) {
+	ok := c.acquireStreamSlot()
 	if !ok {
 		c.t.stats.streamsRefused.Add(1)
 		s.CancelRead(streamBusy)
 		s.CancelWrite(streamBusy)
 		s.ReleaseStreamCredit()
-		c.maybeDrained()
+		c.advanceRetirement()
 		return
 	}
 	c.t.stats.streamsActive.Add(1)
 	wg.Go(func() {
 		defer s.ReleaseStreamCredit()
 		c.serve(s)
-		c.leave()
+		c.releaseStreamSlot()
 	})
 }
 
@@ -172,26 +172,26 @@ func (c *conn) serve(qs *quic.Stream) {
 		refuse(streamKindUnknown)
 		return
 	}
-	defer c.letOut(s)
-	if err := c.letIn(s); err != nil {
+	defer c.untrackStream(s)
+	if err := c.admitStream(s); err != nil {
 		c.t.log.Debug("stream refused", "peer", c.name(), "kind", s.kind, "err", err)
 		refuse(streamKindRefused)
 		return
 	}
 	c.t.stats.streamsAccepted.Add(1)
-	defer c.recovered("stream", s.kind, func() { s.reset(streamInternal) })
+	defer c.recoverPanic("stream", s.kind, func() { s.reset(streamInternal) })
 	h(c.q.Context(), s)
 }
 
-// recovered is deferred around handlers: a panic there is counted and logged, and ends only what it served.
-func (c *conn) recovered(what string, k Kind, end func()) {
+// recoverPanic is deferred around handlers: a panic there is counted and logged, and ends only what it served.
+func (c *conn) recoverPanic(where string, k Kind, cleanup func()) {
 	v := recover()
 	if v == nil {
 		return
 	}
 	c.t.stats.panics.Add(1)
-	c.t.log.Error("handler panicked", "what", what, "kind", k, "peer", c.name(), "panic", panicText(v), "stack", stack())
-	end()
+	c.t.log.Error("handler panicked", "what", where, "kind", k, "peer", c.name(), "panic", panicText(v), "stack", stack())
+	cleanup()
 }
 
 // open opens a stream of kind k, or says errRetired or that the connection has ended.
@@ -211,7 +211,7 @@ func (c *conn) open(ctx context.Context, k Kind) (*Stream, error) {
 		c.active++
 	}
 	c.mu.Unlock()
-	c.maybeDrained()
+	c.advanceRetirement()
 	if err != nil {
 		return nil, c.noteFailure(err)
 	}
@@ -237,7 +237,7 @@ func (c *conn) streamEnded() {
 	c.active--
 	c.mu.Unlock()
 	c.t.stats.streamsActive.Add(-1)
-	c.maybeDrained()
+	c.advanceRetirement()
 }
 
 // close ends the connection; streams on it fail at once on both sides.
@@ -263,11 +263,11 @@ func (c *conn) ended() bool { return c.failed.Load() || c.q.Context().Err() != n
 
 // noteFailure remembers that an operation failed because the connection has ended.
 func (c *conn) noteFailure(err error) error {
-	ofStream := errors.Is(err, ErrStreamReset)
+	isStreamErr := errors.Is(err, ErrStreamReset)
 	if _, ok := errors.AsType[*quic.StreamError](err); ok {
-		ofStream = true
+		isStreamErr = true
 	}
-	if err = carrierError(err); !ofStream && errors.Is(err, net.ErrClosed) {
+	if err = carrierError(err); !isStreamErr && errors.Is(err, net.ErrClosed) {
 		c.failed.Store(true)
 	}
 	return err
@@ -283,28 +283,28 @@ func (c *conn) retire() {
 	c.retired = true
 	c.mu.Unlock()
 	c.t.stats.retired.Add(1)
-	c.maybeDrained()
+	c.advanceRetirement()
 }
 
-// maybeDrained takes a retired connection one step further: first tells the peer the final number of our streams, then
+// advanceRetirement takes a retired connection one step further: first tells the peer the final number of our streams, then
 // that every stream has ended, and closes when both sides have said so.
-func (c *conn) maybeDrained() {
+func (c *conn) advanceRetirement() {
 	c.mu.Lock()
-	sayRetire := c.retired && !c.retireSaid && c.opening == 0
-	if sayRetire {
-		c.retireSaid = true
+	sendRetire := c.retired && !c.retireSent && c.opening == 0
+	if sendRetire {
+		c.retireSent = true
 	}
-	sayDrained := c.retireSaid && c.peerRetired && c.seen >= c.peerOpened && c.active == 0 && !c.drained
-	if sayDrained {
-		c.drained = true
+	sendDrained := c.retireSent && c.peerRetired && c.peerStreamsSeen >= c.peerOpened && c.active == 0 && !c.drainedSent
+	if sendDrained {
+		c.drainedSent = true
 	}
 	opened := c.opened
-	done := c.drained && c.peerDrained
+	done := c.drainedSent && c.peerDrained
 	c.mu.Unlock()
-	if sayRetire {
+	if sendRetire {
 		c.sendControl(appendRetire(nil, opened))
 	}
-	if sayDrained {
+	if sendDrained {
 		c.sendControl(appendEmpty(nil, messageDrained))
 	}
 	if done {
@@ -318,8 +318,8 @@ func (c *conn) maybeDrained() {
 func (c *conn) sendControl(m []byte) {
 	c.controlMu.Lock()
 	defer c.controlMu.Unlock()
-	if !c.greeted {
-		c.early = append(c.early, m...)
+	if !c.helloSent {
+		c.pendingControl = append(c.pendingControl, m...)
 		return
 	}
 	if _, err := c.control.Write(m); err != nil {
@@ -333,7 +333,7 @@ func (c *conn) controlLoop() {
 	for {
 		kind, body, err := readControl(c.control, buf)
 		if err == nil {
-			err = c.controlMessage(kind, body)
+			err = c.handleControlMessage(kind, body)
 		}
 		if err != nil {
 			if !c.ended() && !errors.Is(err, net.ErrClosed) {
@@ -345,7 +345,7 @@ func (c *conn) controlLoop() {
 	}
 }
 
-func (c *conn) controlMessage(kind byte, body []byte) error {
+func (c *conn) handleControlMessage(kind byte, body []byte) error {
 	switch kind {
 	case messageHello:
 		return errors.New("second hello")
@@ -362,44 +362,44 @@ func (c *conn) controlMessage(kind byte, body []byte) error {
 			return errors.New("second retire")
 		}
 		c.retire()
-		c.maybeDrained()
+		c.advanceRetirement()
 	case messageDrained:
 		c.mu.Lock()
 		c.peerDrained = true
 		c.mu.Unlock()
-		c.maybeDrained()
+		c.advanceRetirement()
 	case messagePromote:
 		select {
 		case c.promote <- struct{}{}:
 		default:
 		}
-		c.t.registry.promoted(c)
+		c.t.registry.promoteSpare(c)
 	}
 	return nil
 }
 
-// observe is the watch's look at one connection.
-func (c *conn) observe(now time.Time, paused bool) {
+// checkLiveness is the watch's look at one connection.
+func (c *conn) checkLiveness(now time.Time, paused bool) {
 	if n := c.q.ConnectionStats().PacketsReceived; n != c.packets || paused {
 		c.packets = n
-		c.heard.Store(now.UnixNano())
+		c.lastHeard.Store(now.UnixNano())
 		return
 	}
-	if c.silent(now) >= paddedPingAfter && now.Sub(c.pinged) >= paddedPingAfter {
-		c.pinged = now
+	if c.silentFor(now) >= paddedPingAfter && now.Sub(c.lastPing) >= paddedPingAfter {
+		c.lastPing = now
 		_ = c.enqueue(KindLink, make([]byte, paddedPingBytes)) // a full queue will do as well
 	}
 }
 
-// silent is how long nothing has arrived, as far as the watch has seen.
-func (c *conn) silent(now time.Time) time.Duration {
-	return now.Sub(time.Unix(0, c.heard.Load()))
+// silentFor is how long nothing has arrived, as far as the watch has seen.
+func (c *conn) silentFor(now time.Time) time.Duration {
+	return now.Sub(time.Unix(0, c.lastHeard.Load()))
 }
 
-// suspect reports whether the connection has been silent for so long that new streams should not rely on it. Without a
+// isSuspect reports whether the connection has been silent for so long that new streams should not rely on it. Without a
 // running watch nothing is suspect.
-func (c *conn) suspect() bool {
-	return c.t.watching() && c.silent(time.Now()) >= suspectAfter
+func (c *conn) isSuspect() bool {
+	return c.t.isMonitoring() && c.silentFor(time.Now()) >= suspectAfter
 }
 
 func (c *conn) peerStats() PeerStats {
@@ -408,7 +408,7 @@ func (c *conn) peerStats() PeerStats {
 	defer c.mu.Unlock()
 	return PeerStats{
 		Site: c.peer.Site, Node: c.peer.Node, Role: c.peer.Role, Dialed: c.dialed, Retiring: c.retired,
-		Silent: c.silent(time.Now()), RTT: w.SmoothedRTT, Streams: c.active,
+		Silent: c.silentFor(time.Now()), RTT: w.SmoothedRTT, Streams: c.active,
 		BytesSent: w.BytesSent, BytesRecv: w.BytesReceived, Lost: w.PacketsLost,
 	}
 }

@@ -22,13 +22,13 @@ type dialCall struct {
 
 	done chan struct{}
 
-	mu     sync.Mutex
-	ended  bool
-	wanted int // by how many
-	conn   *conn
-	err    error
-	cancel context.CancelFunc
-	queue  []queuedDatagram
+	mu      sync.Mutex
+	ended   bool
+	waiters int // by how many
+	conn    *conn
+	err     error
+	cancel  context.CancelFunc
+	queue   []queuedDatagram
 
 	cancelled bool
 }
@@ -71,13 +71,13 @@ func (d *dialCall) commit() bool {
 // connect gives a connection to the target, dialling if none stands or the one that stands has fallen silent.
 func (t *Transport) connect(ctx context.Context, target Target) (*conn, error) {
 	c := t.registry.find(target)
-	if c != nil && (!c.suspect() || target.Addr == "") {
+	if c != nil && (!c.isSuspect() || target.Addr == "") {
 		return c, nil
 	}
 	if target.Addr == "" {
 		return nil, &DialError{Target: target, Reason: ErrNotConnected}
 	}
-	call, err := t.dialOnce(target, c)
+	call, err := t.joinOrStartDial(target, c)
 	if err != nil {
 		return nil, err
 	}
@@ -97,7 +97,7 @@ func (t *Transport) connect(ctx context.Context, target Target) (*conn, error) {
 func (d *dialCall) abandon() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.wanted--; d.wanted == 0 {
+	if d.waiters--; d.waiters == 0 {
 		d.cancelLocked()
 	}
 }
@@ -117,18 +117,18 @@ func ctxDialError(target Target, ctx context.Context) error {
 	return &DialError{Target: target, Reason: err, Err: err}
 }
 
-// dialOnce joins the dial under way for a target or starts one in a goroutine of its own, which Close waits for.
-func (t *Transport) dialOnce(target Target, replaces *conn) (*dialCall, error) {
-	call, made := t.registry.joinDial(target, replaces)
+// joinOrStartDial joins the dial under way for a target or starts one in a goroutine of its own, which Close waits for.
+func (t *Transport) joinOrStartDial(target Target, replaces *conn) (*dialCall, error) {
+	call, created := t.registry.joinDial(target, replaces)
 	call.mu.Lock()
-	call.wanted++
+	call.waiters++
 	call.mu.Unlock()
-	if !made {
+	if !created {
 		return call, nil
 	}
 	if !t.start(func() { t.runDial(call) }) {
 		err := &DialError{Target: target, Reason: net.ErrClosed}
-		t.registry.leaveDial(call, false)
+		t.registry.endDial(call, false)
 		call.finish(nil, err)
 		return nil, err
 	}
@@ -144,11 +144,11 @@ func (t *Transport) runDial(call *dialCall) {
 	needed := !call.ended
 	call.mu.Unlock()
 	if !needed {
-		t.registry.leaveDial(call, false)
+		t.registry.endDial(call, false)
 		return
 	}
 	if err := t.dial(ctx, call); err != nil {
-		if other := t.registry.leaveDial(call, true); other != nil {
+		if other := t.registry.endDial(call, true); other != nil {
 			other.sendControl(appendEmpty(nil, messagePromote))
 			call.finish(other, nil)
 			return
@@ -167,7 +167,7 @@ func (t *Transport) dial(ctx context.Context, call *dialCall) error {
 		needed := !call.ended
 		call.mu.Unlock()
 		if needed { // a dial cancelled because the peer came first has not failed
-			t.stats.failed(reason)
+			t.stats.countFailure(reason)
 		}
 		return &DialError{Target: target, Reason: sentinel, Err: err}
 	}
@@ -175,50 +175,50 @@ func (t *Transport) dial(ctx context.Context, call *dialCall) error {
 	if err != nil {
 		return fail(reasonUnreachable, ErrUnreachable, err)
 	}
-	place := &slot{start: time.Now(), release: func() {}}
-	q, err := t.dialCarrier(context.WithValue(ctx, slotKey{}, place), addr)
+	handshakeSlot := &slot{start: time.Now(), release: func() {}}
+	q, err := t.dialCarrier(context.WithValue(ctx, slotKey{}, handshakeSlot), addr)
 	if err != nil {
-		reason, sentinel := carrierFailure(err)
+		reason, sentinel := classifyCarrierError(err)
 		return fail(reason, sentinel, carrierError(err))
 	}
-	cut := closeOn(ctx, q)
+	stopClosing := closeOnContextDone(ctx, q)
 	c, theirs, err := t.authenticateOutgoing(ctx, q, call)
-	if struck := cut(); err == nil && struck {
+	if closed := stopClosing(); err == nil && closed {
 		err = context.Cause(ctx)
 	}
 	if err != nil {
-		reason, sentinel := t.outgoingFailure(q, err)
+		reason, sentinel := t.failOutgoing(q, err)
 		if errors.Is(sentinel, ErrRevoked) {
 			t.noteRevoked(target.Site)
 		}
 		return fail(reason, sentinel, err)
 	}
 	c.dialAddr = target.Addr
-	place.authenticated.Store(true)
+	handshakeSlot.authenticated.Store(true)
 	if !t.start(c.run) {
 		c.close(codeShutdown)
 		return fail(reasonTimeout, net.ErrClosed, net.ErrClosed)
 	}
 	wait := theirs.flags&helloWait != 0
 	if wait {
-		t.awaitOther(c)
+		t.awaitPeerConn(c)
 	}
-	use := t.registry.dialed(c, call.replaces != nil, wait)
+	chosen := t.registry.registerDialed(c, call.replaces != nil, wait)
 	if c.ended() { // it may have ended before the registry knew it
-		t.registry.ended(c)
+		t.registry.remove(c)
 	}
-	if use == nil {
+	if chosen == nil {
 		c.close(codeBusy)
 		return fail(reasonBusy, ErrBusy, errors.New("this node's connection limit is reached"))
 	}
-	if use == c && wait {
+	if chosen == c && wait {
 		c.sendControl(appendEmpty(nil, messagePromote))
 	}
 	t.stats.dialed.Add(1)
-	t.noteLet(c.peer.Site)
-	t.log.Info("link up", "peer", c.name(), "dialed", true, "used", use == c)
-	t.registry.leaveDial(call, false)
-	call.finish(use, nil)
+	t.clearRevoked(c.peer.Site)
+	t.log.Info("link up", "peer", c.name(), "dialed", true, "used", chosen == c)
+	t.registry.endDial(call, false)
+	call.finish(chosen, nil)
 	return nil
 }
 
@@ -233,8 +233,8 @@ func (t *Transport) dialCarrier(ctx context.Context, addr net.Addr) (*quic.Conn,
 	}
 }
 
-// carrierFailure words an error of the QUIC dial: nobody there, or somebody who would not have us.
-func carrierFailure(err error) (failReason, error) {
+// classifyCarrierError words an error of the QUIC dial: nobody there, or somebody who would not have us.
+func classifyCarrierError(err error) (failReason, error) {
 	if te, ok := errors.AsType[*quic.TransportError](err); ok && te.Remote {
 		if te.ErrorCode == quic.ConnectionRefused {
 			return reasonBusy, ErrBusy
@@ -247,9 +247,9 @@ func carrierFailure(err error) (failReason, error) {
 	return reasonUnreachable, ErrUnreachable
 }
 
-// outgoingFailure closes a connection whose exchange failed and words the reason: ours, or what the peer's close code
+// failOutgoing closes a connection whose exchange failed and words the reason: ours, or what the peer's close code
 // says, for which it waits a moment.
-func (t *Transport) outgoingFailure(q *quic.Conn, err error) (failReason, error) {
+func (t *Transport) failOutgoing(q *quic.Conn, err error) (failReason, error) {
 	if he, ok := errors.AsType[*handshakeError](err); ok {
 		sentinel := map[failReason]error{
 			reasonSelf: ErrSelf, reasonBusy: ErrBusy, reasonUntrusted: ErrUntrusted, reasonRefused: ErrRefused,
@@ -259,7 +259,7 @@ func (t *Transport) outgoingFailure(q *quic.Conn, err error) (failReason, error)
 			return he.reason, sentinel
 		}
 	}
-	timer := time.NewTimer(causeWait)
+	timer := time.NewTimer(closeCodeTimeout)
 	defer timer.Stop()
 	select {
 	case <-q.Context().Done():
@@ -308,19 +308,19 @@ func (t *Transport) authenticateOutgoing(ctx context.Context, q *quic.Conn, call
 	if err != nil {
 		return nil, hello{}, fmt.Errorf("open first stream: %w", err)
 	}
-	var verdict error
+	var verifyErr error
 	renewals := t.renewals.Load()
-	conf, err := t.channelConfig(q, call.target, &verdict)
+	conf, err := t.channelConfig(q, call.target, &verifyErr)
 	if err != nil {
 		return nil, hello{}, err
 	}
 	wire := &carrierStream{Stream: first, q: q}
 	sess, err := channel.Client(ctx, wire, conf)
 	if err != nil {
-		return nil, hello{}, classify(err, verdict)
+		return nil, hello{}, classifyHandshakeError(err, verifyErr)
 	}
 	if err := t.admit(sess.Peer(), KindLink); err != nil {
-		return nil, hello{}, notAdmitted(err)
+		return nil, hello{}, admissionError(err)
 	}
 	_ = wire.Close()
 	second, err := q.OpenStreamSync(ctx)
@@ -329,8 +329,8 @@ func (t *Transport) authenticateOutgoing(ctx context.Context, q *quic.Conn, call
 	}
 	c := t.newConn(q, sess, second, true)
 	c.renewals = renewals
-	if !call.target.named() {
-		t.registry.learnPeer(call, c.key)
+	if !call.target.isSingleNode() {
+		t.registry.setDialPeer(call, c.key)
 	}
 	c.serial = t.dials.Add(1)
 	mine := hello{instance: t.instance, advertise: t.advertise, serial: c.serial}
@@ -351,13 +351,13 @@ func (t *Transport) authenticateOutgoing(ctx context.Context, q *quic.Conn, call
 	return c, theirs, nil
 }
 
-// awaitOther waits, for a short while, for the connection the peer said goes first.
-func (t *Transport) awaitOther(c *conn) {
-	defer t.registry.forget(c.key)
+// awaitPeerConn waits, for a short while, for the connection the peer said goes first.
+func (t *Transport) awaitPeerConn(c *conn) {
+	defer t.registry.removeIfEmpty(c.key)
 	timer := time.NewTimer(yieldTimeout)
 	defer timer.Stop()
 	for {
-		other, changed := t.registry.watchPair(c)
+		other, changed := t.registry.watchPrimary(c)
 		if other != nil {
 			return
 		}

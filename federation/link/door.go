@@ -16,12 +16,12 @@ type Revocation struct {
 // Revoked is the last such word, nil when a connection with that site has stood since.
 func (t *Transport) Revoked() *Revocation { return t.revokedBy.Load() }
 
-// noteRevoked remembers who would not have us, noteLet that somebody does.
+// noteRevoked remembers who would not have us, clearRevoked that somebody does.
 func (t *Transport) noteRevoked(by identity.Site) {
 	t.revokedBy.Store(&Revocation{By: by, At: time.Now()})
 }
 
-func (t *Transport) noteLet(by identity.Site) {
+func (t *Transport) clearRevoked(by identity.Site) {
 	if r := t.revokedBy.Load(); r != nil && r.By == by {
 		t.revokedBy.CompareAndSwap(r, nil)
 	}
@@ -33,7 +33,7 @@ func (t *Transport) Renewed() {
 	t.renewals.Add(1)
 	conns, _ := t.registry.snapshot()
 	for _, c := range conns {
-		if c.foreign {
+		if c.isOtherSite {
 			c.retire()
 		}
 	}
@@ -76,8 +76,8 @@ func (t *Transport) readmit(conns []*conn) {
 	}
 }
 
-// notAdmitted ends an exchange with a peer that the door does not let in, or not yet.
-func notAdmitted(err error) *handshakeError {
+// admissionError ends an exchange with a peer that the door does not let in, or not yet.
+func admissionError(err error) *handshakeError {
 	if errors.Is(err, ErrNotReady) {
 		return &handshakeError{reasonBusy, codeNotReady, err}
 	}
@@ -95,77 +95,77 @@ func (c *conn) servedStreams() []*Stream {
 	return list
 }
 
-// letIn asks the door for an accepted stream and notes it, so that Readmit finds it. The door is asked after the stream
+// admitStream asks the door for an accepted stream and notes it, so that Readmit finds it. The door is asked after the stream
 // has been noted: a change between the two is seen by one of them.
-func (c *conn) letIn(s *Stream) error {
+func (c *conn) admitStream(s *Stream) error {
 	c.mu.Lock()
 	c.served[s] = struct{}{}
 	c.mu.Unlock()
 	return c.t.admit(c.peer, s.kind)
 }
 
-func (c *conn) letOut(s *Stream) {
+func (c *conn) untrackStream(s *Stream) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	delete(c.served, s)
 }
 
-// Vouch tells the link that a guest has proved an invitation. Before that it is one of many strangers and has three
+// MarkInvitationVerified tells the link that a guest has proved an invitation. Before that it is one of many strangers and has three
 // seconds; afterwards it may wait ten minutes for a decision. For other peers it does nothing.
-func (s *Stream) Vouch() {
-	if s.conn.guest() {
-		s.conn.t.registry.vouch(s.conn).run()
+func (s *Stream) MarkInvitationVerified() {
+	if s.conn.isSelfSigned() {
+		s.conn.t.registry.markInvitationVerified(s.conn).run()
 	}
 }
 
-// expire ends a guest's connection whose time is over.
-func (c *conn) expire(now time.Time) {
-	if !c.guest() || c.dialed {
+// closeIfExpired ends a guest's connection whose time is over.
+func (c *conn) closeIfExpired(now time.Time) {
+	if !c.isSelfSigned() || c.dialed {
 		return
 	}
-	limit := strangerTimeout
-	if c.vouched.Load() {
-		limit = vouchedTimeout
+	limit := uninvitedTimeout
+	if c.invitationVerified.Load() {
+		limit = invitedTimeout
 	}
-	if now.Sub(c.born) > limit {
+	if now.Sub(c.createdAt) > limit {
 		c.close(codeTimeout)
 	}
 }
 
-// crowdLocked names the guests that must go so that c may stay: the oldest stranger of c's address, or of all. So nobody
+// evictSelfSignedLocked names the guests that must go so that c may stay: the oldest stranger of c's address, or of all. So nobody
 // keeps a newcomer out by holding places.
-func (r *registry) crowdLocked(c *conn) effects {
-	var oldest, oldestHere *conn
-	all, here := 0, 0
-	for o := range r.guests {
-		if o == c || o.vouched.Load() != c.vouched.Load() {
+func (r *registry) evictSelfSignedLocked(c *conn) deferredActions {
+	var oldest, oldestSameIP *conn
+	total, sameIP := 0, 0
+	for o := range r.selfSigned {
+		if o == c || o.invitationVerified.Load() != c.invitationVerified.Load() {
 			continue
 		}
-		if all++; oldest == nil || o.born.Before(oldest.born) {
+		if total++; oldest == nil || o.createdAt.Before(oldest.createdAt) {
 			oldest = o
 		}
 		if o.ip != c.ip {
 			continue
 		}
-		if here++; oldestHere == nil || o.born.Before(oldestHere.born) {
-			oldestHere = o
+		if sameIP++; oldestSameIP == nil || o.createdAt.Before(oldestSameIP.createdAt) {
+			oldestSameIP = o
 		}
 	}
 	switch {
-	case !c.vouched.Load() && here >= strangersPerIPMax:
-		return effects{func() { oldestHere.close(codeBusy) }}
-	case all >= guestConnectionsMax:
-		return effects{func() { oldest.close(codeBusy) }}
+	case !c.invitationVerified.Load() && sameIP >= uninvitedPerIPMax:
+		return deferredActions{func() { oldestSameIP.close(codeBusy) }}
+	case total >= selfSignedConnectionsMax:
+		return deferredActions{func() { oldest.close(codeBusy) }}
 	}
 	return nil
 }
 
-// vouch moves a guest from the strangers to those who have proved an invitation.
-func (r *registry) vouch(c *conn) effects {
+// markInvitationVerified moves a guest from the strangers to those who have proved an invitation.
+func (r *registry) markInvitationVerified(c *conn) deferredActions {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if _, in := r.guests[c]; !in || c.vouched.Swap(true) {
+	if _, in := r.selfSigned[c]; !in || c.invitationVerified.Swap(true) {
 		return nil
 	}
-	return r.crowdLocked(c)
+	return r.evictSelfSignedLocked(c)
 }

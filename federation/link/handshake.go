@@ -29,8 +29,8 @@ func protocolError(err error) *handshakeError {
 
 // channelConfig makes the configuration of one exchange. What Verify said is kept in verdict, because the reason for a
 // refusal decides how the failure is reported.
-func (t *Transport) channelConfig(q *quic.Conn, want Target, verdict *error) (channel.Config, error) {
-	binding, err := bindingOf(q)
+func (t *Transport) channelConfig(q *quic.Conn, want Target, verifyErr *error) (channel.Config, error) {
+	binding, err := channelBinding(q)
 	if err != nil {
 		return channel.Config{}, err
 	}
@@ -44,7 +44,7 @@ func (t *Transport) channelConfig(q *quic.Conn, want Target, verdict *error) (ch
 			err = fmt.Errorf("%w: asked for %s, found %s/%s", ErrUntrusted, want, p.Site, p.Node)
 		}
 		if err != nil {
-			*verdict = err
+			*verifyErr = err
 			return identity.Peer{}, err
 		}
 		return p, nil
@@ -52,16 +52,16 @@ func (t *Transport) channelConfig(q *quic.Conn, want Target, verdict *error) (ch
 	return channel.Config{Key: t.cfg.Key, Chain: t.cfg.Chain(), Verify: verify, Binding: binding}, nil
 }
 
-// classify turns a failed exchange into what is counted and told.
-func classify(err, verdict error) *handshakeError {
+// classifyHandshakeError turns a failed exchange into what is counted and told.
+func classifyHandshakeError(err, verifyErr error) *handshakeError {
 	hint := channel.Hint(0)
 	if re, ok := errors.AsType[*channel.RefusedError](err); ok {
 		hint = re.Hint
 	}
 	switch {
-	case errors.Is(err, channel.ErrSelf), errors.Is(verdict, ErrSelf), hint == channel.HintSelf:
+	case errors.Is(err, channel.ErrSelf), errors.Is(verifyErr, ErrSelf), hint == channel.HintSelf:
 		return &handshakeError{reasonSelf, codeSelf, err}
-	case errors.Is(err, channel.ErrPeer), verdict != nil:
+	case errors.Is(err, channel.ErrPeer), verifyErr != nil:
 		return &handshakeError{reasonUntrusted, codeUntrusted, err}
 	case hint == channel.HintCertificate:
 		return &handshakeError{reasonRefused, codeHandshake, err}
@@ -74,27 +74,27 @@ func classify(err, verdict error) *handshakeError {
 // serveIncoming authenticates a connection the peer dialled and, if that succeeds within authTimeout of its first
 // packet, serves it to its end.
 func (t *Transport) serveIncoming(q *quic.Conn) {
-	place := slotOf(q)
-	defer place.release()
-	ctx, end := context.WithCancelCause(t.ctx)
-	defer end(nil)
-	ctx, cancel := context.WithDeadline(ctx, place.start.Add(authTimeout))
+	handshakeSlot := slotOf(q)
+	defer handshakeSlot.release()
+	ctx, abort := context.WithCancelCause(t.ctx)
+	defer abort(nil)
+	ctx, cancel := context.WithDeadline(ctx, handshakeSlot.start.Add(authTimeout))
 	defer cancel()
-	t.gate.serve(place, end)
-	cut := closeOn(ctx, q)
+	t.limiter.setAbort(handshakeSlot, abort)
+	stopClosing := closeOnContextDone(ctx, q)
 	c, wait, err := t.authenticateIncoming(ctx, q)
-	if struck := cut(); err == nil && struck {
+	if timedOut := stopClosing(); err == nil && timedOut {
 		err = &handshakeError{reasonTimeout, codeTimeout, context.Cause(ctx)}
-		t.registry.ended(c)
+		t.registry.remove(c)
 	}
-	if errors.Is(context.Cause(ctx), errGateFull) && err != nil { // counted when it gave way
+	if errors.Is(context.Cause(ctx), errTooManyHandshakes) && err != nil { // counted when it gave way
 		t.log.Debug("incoming link gave way to others", "err", err)
 		return
 	}
 	if err != nil {
 		he, ok := errors.AsType[*handshakeError](err)
 		if !ok {
-			he = classify(err, nil)
+			he = classifyHandshakeError(err, nil)
 		}
 		ae, closed := errors.AsType[*quic.ApplicationError](context.Cause(q.Context()))
 		switch closed = closed && ae.Remote; {
@@ -107,23 +107,23 @@ func (t *Transport) serveIncoming(q *quic.Conn) {
 		case closed && ae.ErrorCode == codeUntrusted && he.reason == reasonMalformed:
 			he = &handshakeError{reasonRefused, codeHandshake, err}
 		}
-		t.stats.failed(he.reason)
+		t.stats.countFailure(he.reason)
 		t.log.Debug("incoming link refused", "reason", failReasonNames[he.reason], "err", err)
 		_ = q.CloseWithError(he.code, "")
 		return
 	}
-	place.release()
-	if !c.guest() {
-		t.gate.known.add(addrPortOf(q.RemoteAddr()).Addr())
+	handshakeSlot.release()
+	if !c.isSelfSigned() {
+		t.limiter.known.add(addrPortOf(q.RemoteAddr()).Addr())
 	}
 	t.stats.accepted.Add(1)
 	t.log.Log(t.ctx, c.logLevel(), "link up", "peer", c.name(), "dialed", false, "spare", wait)
 	c.run()
 }
 
-// closeOn closes q when ctx ends first. The returned function ends the arrangement, waits for it, and tells whether it
+// closeOnContextDone closes q when ctx ends first. The returned function ends the arrangement, waits for it, and tells whether it
 // has struck.
-func closeOn(ctx context.Context, q *quic.Conn) func() (struck bool) {
+func closeOnContextDone(ctx context.Context, q *quic.Conn) func() (closed bool) {
 	done := make(chan struct{})
 	stop := context.AfterFunc(ctx, func() {
 		defer close(done)
@@ -131,7 +131,7 @@ func closeOn(ctx context.Context, q *quic.Conn) func() (struck bool) {
 		switch {
 		case errors.Is(context.Cause(ctx), net.ErrClosed):
 			code = codeShutdown
-		case errors.Is(context.Cause(ctx), errGateFull):
+		case errors.Is(context.Cause(ctx), errTooManyHandshakes):
 			code = codeBusy
 		case errors.Is(ctx.Err(), context.Canceled):
 			code = codeAbandoned
@@ -166,19 +166,19 @@ func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *
 	if err != nil {
 		return nil, false, err
 	}
-	var verdict error
+	var verifyErr error
 	renewals := t.renewals.Load()
-	conf, err := t.channelConfig(q, Target{}, &verdict)
+	conf, err := t.channelConfig(q, Target{}, &verifyErr)
 	if err != nil {
 		return nil, false, err
 	}
 	wire := &carrierStream{Stream: first, q: q}
 	sess, err := channel.Server(ctx, wire, conf)
 	if err != nil {
-		return nil, false, classify(err, verdict)
+		return nil, false, classifyHandshakeError(err, verifyErr)
 	}
 	if err := t.admit(sess.Peer(), KindLink); err != nil {
-		return nil, false, notAdmitted(err)
+		return nil, false, admissionError(err)
 	}
 	_ = wire.Close()
 	first.ReleaseStreamCredit()
@@ -196,7 +196,7 @@ func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *
 	if early.stop() {
 		return nil, false, protocolError(errors.New("stream opened before authentication"))
 	}
-	wait, ok := t.registry.accepted(c, theirs.flags)
+	wait, ok := t.registry.registerAccepted(c, theirs.flags)
 	if !ok {
 		return nil, false, &handshakeError{reasonBusy, codeBusy, ErrBusy}
 	}
@@ -206,7 +206,7 @@ func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *
 		mine.flags |= helloWait
 	}
 	if err := c.sendHello(ctx, mine); err != nil {
-		t.registry.ended(c)
+		t.registry.remove(c)
 		return nil, false, err
 	}
 	return c, wait, nil
@@ -270,14 +270,14 @@ func (t *Transport) newConn(q *quic.Conn, sess *channel.Session, control *quic.S
 	now := time.Now()
 	from := addrPortOf(q.RemoteAddr())
 	c := &conn{
-		t: t, q: q, sess: sess, seal: sess.Datagrams(),
-		peer: peer, key: keyOf(peer), print: peer.Key.Fingerprint(),
-		foreign: peer.Role == identity.RoleNode && !t.sameSite(peer), served: make(map[*Stream]struct{}),
-		dialed: dialed, remote: from.String(), ip: from.Addr(), born: now,
+		t: t, q: q, sess: sess, datagramCipher: sess.Datagrams(),
+		peer: peer, key: keyOf(peer), fingerprint: peer.Key.Fingerprint(),
+		isOtherSite: peer.Role == identity.RoleNode && !t.sameSite(peer), served: make(map[*Stream]struct{}),
+		dialed: dialed, remote: from.String(), ip: from.Addr(), createdAt: now,
 		sendq:   make(chan []byte, datagramQueueMax),
 		promote: make(chan struct{}, 1),
 	}
-	c.heard.Store(now.UnixNano())
+	c.lastHeard.Store(now.UnixNano())
 	c.control = sess.Stream(&carrierStream{Stream: control, q: q}, uint64(control.StreamID()), dialed)
 	return c
 }
@@ -306,9 +306,9 @@ func (c *conn) sendHello(ctx context.Context, h hello) error {
 		_ = c.control.SetWriteDeadline(d)
 		defer func() { _ = c.control.SetWriteDeadline(time.Time{}) }()
 	}
-	if _, err := c.control.Write(append(appendHello(nil, h), c.early...)); err != nil {
+	if _, err := c.control.Write(append(appendHello(nil, h), c.pendingControl...)); err != nil {
 		return fmt.Errorf("send hello: %w", err)
 	}
-	c.greeted, c.early = true, nil
+	c.helloSent, c.pendingControl = true, nil
 	return nil
 }

@@ -24,9 +24,9 @@ const (
 	messageDrained = 3
 	messagePromote = 4
 
-	helloVersion  = 1
-	instanceBytes = 16
-	helloFixed    = 2 + instanceBytes + 8 + 1 // bytes of a hello's body before the address
+	helloVersion    = 1
+	instanceBytes   = 16
+	helloFixedBytes = 2 + instanceBytes + 8 + 1 // bytes of a hello's body before the address
 )
 
 // Flags of a hello.
@@ -53,7 +53,7 @@ var (
 
 // appendHello encodes a hello as a whole control message.
 func appendHello(b []byte, h hello) []byte {
-	body := helloFixed + len(h.advertise)
+	body := helloFixedBytes + len(h.advertise)
 	b = append(b, messageHello)
 	b = binary.BigEndian.AppendUint16(b, uint16(body))
 	b = append(b, helloVersion, h.flags)
@@ -66,8 +66,8 @@ func appendHello(b []byte, h hello) []byte {
 // parseHello decodes the body of a hello.
 func parseHello(body []byte) (hello, error) {
 	var h hello
-	if len(body) < helloFixed {
-		return h, fmt.Errorf("%w: %d of %d bytes", errHelloShort, len(body), helloFixed)
+	if len(body) < helloFixedBytes {
+		return h, fmt.Errorf("%w: %d of %d bytes", errHelloShort, len(body), helloFixedBytes)
 	}
 	if body[0] != helloVersion {
 		return h, fmt.Errorf("hello version %d, this build speaks %d", body[0], helloVersion)
@@ -75,11 +75,11 @@ func parseHello(body []byte) (hello, error) {
 	h.flags = body[1]
 	copy(h.instance[:], body[2:])
 	h.serial = binary.BigEndian.Uint64(body[2+instanceBytes:])
-	n := int(body[helloFixed-1])
-	if len(body) < helloFixed+n {
-		return h, fmt.Errorf("%w: address of %d bytes at offset %d, %d left", errHelloShort, n, helloFixed, len(body)-helloFixed)
+	n := int(body[helloFixedBytes-1])
+	if len(body) < helloFixedBytes+n {
+		return h, fmt.Errorf("%w: address of %d bytes at offset %d, %d left", errHelloShort, n, helloFixedBytes, len(body)-helloFixedBytes)
 	}
-	h.advertise = string(body[helloFixed : helloFixed+n])
+	h.advertise = string(body[helloFixedBytes : helloFixedBytes+n])
 	return h, nil
 }
 

@@ -17,45 +17,45 @@ import (
 	"fengsui/federation/durable"
 )
 
-// known remembers where nodes have come from lately, also over a restart: whoever starts again after a cut must find its members before strangers
+// knownAddrs remembers where nodes have come from lately, also over a restart: whoever starts again after a cut must find its members before strangers
 // find it.
-type known struct {
-	mu     sync.Mutex
-	path   string // "": in memory only
-	lately map[netip.Addr]time.Time
-	saved  time.Time
-	fresh  bool // an address has come that is not on disk
+type knownAddrs struct {
+	mu       sync.Mutex
+	path     string // "": in memory only
+	lastSeen map[netip.Addr]time.Time
+	savedAt  time.Time
+	dirty    bool // an address has come that is not on disk
 }
 
-// has tells whether a node came from an address within knownFor.
-func (k *known) has(ip netip.Addr) bool {
+// has tells whether a node came from an address within knownAddrTTL.
+func (k *knownAddrs) has(ip netip.Addr) bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	at, known := k.lately[ip]
-	return known && time.Since(at) < knownFor
+	at, known := k.lastSeen[ip]
+	return known && time.Since(at) < knownAddrTTL
 }
 
 // add notes that a node came from an address. When there are too many, the one that was silent longest is forgotten.
-func (k *known) add(ip netip.Addr) {
+func (k *knownAddrs) add(ip netip.Addr) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if _, known := k.lately[ip]; !known {
-		k.fresh = true
-		if len(k.lately) >= connectionsMax {
+	if _, known := k.lastSeen[ip]; !known {
+		k.dirty = true
+		if len(k.lastSeen) >= connectionsMax {
 			var oldest netip.Addr
-			for other, at := range k.lately {
-				if !oldest.IsValid() || at.Before(k.lately[oldest]) {
+			for other, at := range k.lastSeen {
+				if !oldest.IsValid() || at.Before(k.lastSeen[oldest]) {
 					oldest = other
 				}
 			}
-			delete(k.lately, oldest)
+			delete(k.lastSeen, oldest)
 		}
 	}
-	k.lately[ip] = time.Now()
+	k.lastSeen[ip] = time.Now()
 }
 
 // load reads what an earlier process has written. Lines that cannot be read are left out, and told.
-func (k *known) load(path string) error {
+func (k *knownAddrs) load(path string) error {
 	k.path = path
 	f, err := os.Open(path)
 	if errors.Is(err, fs.ErrNotExist) || path == "" {
@@ -65,44 +65,44 @@ func (k *known) load(path string) error {
 		return fmt.Errorf("reading the addresses where nodes came from: %w", err)
 	}
 	defer func() { _ = f.Close() }()
-	if k.lately, err = readKnown(f); err != nil {
+	if k.lastSeen, err = readKnownAddrs(f); err != nil {
 		return fmt.Errorf("reading the addresses where nodes came from, %s: %w", path, err)
 	}
 	return nil
 }
 
-// readKnown reads lines of a Unix time and an address.
-func readKnown(r io.Reader) (lately map[netip.Addr]time.Time, err error) {
-	lately = map[netip.Addr]time.Time{}
+// readKnownAddrs reads lines of a Unix time and an address.
+func readKnownAddrs(r io.Reader) (lastSeen map[netip.Addr]time.Time, err error) {
+	lastSeen = map[netip.Addr]time.Time{}
 	lines, bad := bufio.NewScanner(io.LimitReader(r, 128*connectionsMax)), 0
-	for n := 1; lines.Scan() && len(lately) < connectionsMax; n++ {
+	for n := 1; lines.Scan() && len(lastSeen) < connectionsMax; n++ {
 		at, address, _ := strings.Cut(lines.Text(), " ")
-		seconds, wrong := strconv.ParseInt(at, 10, 64)
-		ip, wrongToo := netip.ParseAddr(address)
-		if wrong != nil || wrongToo != nil {
+		seconds, timeErr := strconv.ParseInt(at, 10, 64)
+		ip, addrErr := netip.ParseAddr(address)
+		if timeErr != nil || addrErr != nil {
 			if bad++; bad == 1 {
 				err = fmt.Errorf("line %d is left out: it is no time and address", n)
 			}
 			continue
 		}
-		lately[ip] = time.Unix(seconds, 0)
+		lastSeen[ip] = time.Unix(seconds, 0)
 	}
-	return lately, errors.Join(err, lines.Err())
+	return lastSeen, errors.Join(err, lines.Err())
 }
 
 // save writes the addresses when a new one has come, and once a day so that their times stay true.
-func (k *known) save() error {
+func (k *knownAddrs) save() error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if k.path == "" || !k.fresh && time.Since(k.saved) < knownSaved {
+	if k.path == "" || !k.dirty && time.Since(k.savedAt) < knownAddrSaveInterval {
 		return nil
 	}
-	lines := make([]string, 0, len(k.lately))
-	for ip, at := range k.lately {
+	lines := make([]string, 0, len(k.lastSeen))
+	for ip, at := range k.lastSeen {
 		lines = append(lines, fmt.Sprintf("%d %s\n", at.Unix(), ip))
 	}
 	slices.Sort(lines)
-	k.fresh, k.saved = false, time.Now()
+	k.dirty, k.savedAt = false, time.Now()
 	if err := durable.WriteFile(k.path, []byte(strings.Join(lines, "")), 0o600); err != nil {
 		return fmt.Errorf("keeping the addresses where nodes came from: %w", err)
 	}

@@ -12,8 +12,8 @@ const (
 	idleTimeout = 5 * time.Second
 	// keepAlivePeriod is the silence after which QUIC pings the peer.
 	keepAlivePeriod = 750 * time.Millisecond
-	// watchPeriod is how often the watch of a running transport looks at its connections.
-	watchPeriod = 250 * time.Millisecond
+	// monitorInterval is how often the watch of a running transport looks at its connections.
+	monitorInterval = 250 * time.Millisecond
 	// paddedPingAfter is the silence after which a connection is sent a packet long enough for a stateless reset.
 	paddedPingAfter = time.Second
 	// suspectAfter is the silence after which a connection is no longer trusted with new streams.
@@ -22,25 +22,25 @@ const (
 	reverifyPeriod = time.Minute
 	// yieldTimeout is how long a dialler told to wait for the peer's own connection waits before it uses its own.
 	yieldTimeout = time.Second
-	// simultaneousMax is the age up to which two connections of one pair count as dialled at the same time. It exceeds
+	// simultaneousDialWindow is the age up to which two connections of one pair count as dialled at the same time. It exceeds
 	// authTimeout: an older connection was known to the peer before it dialled, so the peer must have lost it.
-	simultaneousMax = 2 * authTimeout
+	simultaneousDialWindow = 2 * authTimeout
 	// kindTimeout is how long an accepted stream may take to say its kind.
 	kindTimeout = 3 * time.Second
-	// causeWait is how long a failed handshake waits for the peer's close code, which says why.
-	causeWait = 250 * time.Millisecond
+	// closeCodeTimeout is how long a failed handshake waits for the peer's close code, which says why.
+	closeCodeTimeout = 250 * time.Millisecond
 
 	// handshakesMax bounds concurrent unauthenticated connections: so many from strange addresses, and besides so many from
-	// those where a node came from within knownFor.
+	// those where a node came from within knownAddrTTL.
 	handshakesMax = 128
-	knownFor      = 7 * 24 * time.Hour
-	// knownSaved is how old the times of such addresses may be on disk.
-	knownSaved = 24 * time.Hour
+	knownAddrTTL  = 7 * 24 * time.Hour
+	// knownAddrSaveInterval is how old the times of such addresses may be on disk.
+	knownAddrSaveInterval = 24 * time.Hour
 	// handshakeGrace is how long a connection has its place in peace from others of its own network.
 	handshakeGrace = 500 * time.Millisecond
-	// unprovenMax bounds unauthenticated connections with those that gave way and have not ended: QUIC lets one end only when its first message is
+	// unauthenticatedMax bounds unauthenticated connections with those that gave way and have not ended: QUIC lets one end only when its first message is
 	// whole. A quarter may be of one large network.
-	unprovenMax = 1024
+	unauthenticatedMax = 1024
 	// handshakesPerIPMax bounds them per source address.
 	handshakesPerIPMax = 32
 	// handshakesRetryAbove is the number of unauthenticated connections from which on addresses must be proven (Retry).
@@ -52,21 +52,21 @@ const (
 	connectionsMax = 4096
 	// siteConnectionsMax bounds those of all nodes of one other site.
 	siteConnectionsMax = 16
-	// guestConnectionsMax bounds connections of guests (self-signed, may only enrol): so many strangers, and besides so
+	// selfSignedConnectionsMax bounds connections of guests (self-signed, may only enrol): so many strangers, and besides so
 	// many that have proved an invitation. The oldest goes when another comes.
-	guestConnectionsMax = 64
-	// strangersPerIPMax bounds the strangers of one address.
-	strangersPerIPMax = 4
-	// strangerTimeout is how long a guest may take to prove an invitation, vouchedTimeout how long it may then stay.
-	strangerTimeout = 3 * time.Second
-	vouchedTimeout  = 10 * time.Minute
+	selfSignedConnectionsMax = 64
+	// uninvitedPerIPMax bounds the strangers of one address.
+	uninvitedPerIPMax = 4
+	// uninvitedTimeout is how long a guest may take to prove an invitation, invitedTimeout how long it may then stay.
+	uninvitedTimeout = 3 * time.Second
+	invitedTimeout   = 10 * time.Minute
 
 	// peerStreamsMax bounds the streams of one peer that are being served at once. It is QUIC's own limit: whoever opens
 	// more waits until a handler has returned.
 	peerStreamsMax = 1024
-	// siteStreamsMax bounds them for all nodes of another site, guestStreamsMax for a guest; further ones are reset.
-	siteStreamsMax  = 64
-	guestStreamsMax = 8
+	// siteStreamsMax bounds them for all nodes of another site, selfSignedStreamsMax for a guest; further ones are reset.
+	siteStreamsMax       = 64
+	selfSignedStreamsMax = 8
 	// siteUnreadBytesMax bounds what waits until such a site reads it.
 	siteUnreadBytesMax = 1 << 20
 	// preAuthStreamsMax is the number of streams a dialler may open before it is authenticated: exchange and control.
@@ -79,9 +79,9 @@ const (
 	streamWindowMaxBytes = 6 << 20
 	connWindowMaxBytes   = 15 << 20
 
-	// packetBytesFirst is the UDP payload that a path must carry unfragmented: QUIC's minimum, which fits an MTU of 1280 with IPv6 too.
+	// initialPacketBytes is the UDP payload that a path must carry unfragmented: QUIC's minimum, which fits an MTU of 1280 with IPv6 too.
 	// Path MTU discovery raises it.
-	packetBytesFirst = 1200
+	initialPacketBytes = 1200
 	// datagramPayloadMax is the longest payload of SendDatagram: it fits the smallest QUIC packet with all overheads.
 	datagramPayloadMax = 1100
 	// datagramQueueMax bounds sealed datagrams waiting in one connection; further ones are dropped and counted.

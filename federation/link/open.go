@@ -68,11 +68,11 @@ func (c *Connection) Err() error {
 
 // Silent is how long nothing has been heard from the peer, to 250 ms; keep-alives make a living peer heard at least
 // every second.
-func (c *Connection) Silent() time.Duration { return c.c.silent(time.Now()) }
+func (c *Connection) Silent() time.Duration { return c.c.silentFor(time.Now()) }
 
 // Usable reports whether new streams go over this connection: it has not ended, is not being replaced, and has not
 // been silent for 2 s.
-func (c *Connection) Usable() bool { return c.c.usable() && !c.c.suspect() }
+func (c *Connection) Usable() bool { return c.c.usable() && !c.c.isSuspect() }
 
 // Release opens no more streams over this connection and ends it when the last has ended. Whoever wants the peer again
 // dials it again.
@@ -94,7 +94,7 @@ func (t *Transport) SendDatagram(target Target, k Kind, p []byte) error {
 		t.stats.datagramsDropped.Add(1)
 		return &DialError{Target: target, Reason: ErrNotConnected}
 	}
-	call, err := t.dialOnce(target, nil)
+	call, err := t.joinOrStartDial(target, nil)
 	if err != nil {
 		return err
 	}
@@ -118,7 +118,7 @@ func (c *conn) enqueue(k Kind, p []byte) error {
 	plain := make([]byte, 0, 1+len(p))
 	plain = append(append(plain, byte(k)), p...)
 	select {
-	case c.sendq <- c.seal.Seal(nil, plain):
+	case c.sendq <- c.datagramCipher.Seal(nil, plain):
 		return nil
 	default:
 		c.t.stats.datagramsDropped.Add(1)
@@ -154,19 +154,19 @@ func (c *conn) datagramLoop() {
 		if err != nil {
 			return
 		}
-		plain, err = c.seal.Open(plain[:0], b)
+		plain, err = c.datagramCipher.Open(plain[:0], b)
 		if err != nil || len(plain) == 0 {
 			c.t.stats.datagramsUndecodable.Add(1)
 			continue
 		}
 		if k := Kind(plain[0]); k != KindLink {
-			c.datagram(k, plain[1:])
+			c.dispatchDatagram(k, plain[1:])
 		}
 	}
 }
 
-// datagram gives one datagram to its handler.
-func (c *conn) datagram(k Kind, p []byte) {
+// dispatchDatagram gives one datagram to its handler.
+func (c *conn) dispatchDatagram(k Kind, p []byte) {
 	h, ok := c.t.datagramHandlerOf(k)
 	if !ok || c.t.admit(c.peer, k) != nil {
 		c.t.stats.datagramsDropped.Add(1)
@@ -174,11 +174,11 @@ func (c *conn) datagram(k Kind, p []byte) {
 	}
 	c.t.stats.datagramsReceived.Add(1)
 	c.t.stats.bytesReceived.Add(uint64(len(p)))
-	defer c.recovered("datagram", k, func() {})
-	h(c.peer, c.from(), p)
+	defer c.recoverPanic("datagram", k, func() {})
+	h(c.peer, c.sourceAddr(), p)
 }
 
-// closedListener is what Accept of the adapters returns after their Close.
-func closedListener(what string) error { return fmt.Errorf("%s: %w", what, net.ErrClosed) }
+// closedListenerError is what Accept of the adapters returns after their Close.
+func closedListenerError(name string) error { return fmt.Errorf("%s: %w", name, net.ErrClosed) }
 
 var _ io.ReadWriteCloser = (*Stream)(nil)

@@ -38,12 +38,12 @@ func (t *Transport) GossipTransport() *GossipTransport {
 		closed:  make(chan struct{}),
 	}
 	t.Handle(KindGossip, g.serve)
-	t.HandleDatagram(KindGossip, g.packet)
+	t.HandleDatagram(KindGossip, g.handlePacket)
 	return g
 }
 
-// packet copies a datagram into memberlist's queue, or drops it when memberlist does not keep up.
-func (g *GossipTransport) packet(_ identity.Peer, from string, p []byte) {
+// handlePacket copies a datagram into memberlist's queue, or drops it when memberlist does not keep up.
+func (g *GossipTransport) handlePacket(_ identity.Peer, from string, p []byte) {
 	pkt := &memberlist.Packet{Buf: append([]byte(nil), p...), From: textAddr(from), Timestamp: time.Now()}
 	select {
 	case g.packets <- pkt:

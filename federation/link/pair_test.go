@@ -257,7 +257,7 @@ func TestIdleGuestsKeepNobodyOut(t *testing.T) {
 	ca := linktest.Root(t, "440000")
 	server := start(t, ca.Node(t, "n1"), linktest.Verify(ca))
 	server.Handle(link.KindEnrol, func(ctx context.Context, s *link.Stream) {
-		s.Vouch()
+		s.MarkInvitationVerified()
 		echo(ctx, s)
 	})
 	var idle []*link.Connection

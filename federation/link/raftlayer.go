@@ -62,9 +62,9 @@ func (l *RaftLayer) Accept() (net.Conn, error) {
 	case s := <-l.streams:
 		return s, nil
 	case <-l.closed:
-		return nil, closedListener("raft layer")
+		return nil, closedListenerError("raft layer")
 	case <-l.t.ctx.Done():
-		return nil, closedListener("raft layer")
+		return nil, closedListenerError("raft layer")
 	}
 }
 

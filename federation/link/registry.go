@@ -12,14 +12,14 @@ import (
 // peerKey is who is at the other end. A guest's names are its own claim, so guests are told apart by key and never
 // found by name.
 type peerKey struct {
-	site  identity.Site
-	node  string
-	guest gmcrypto.Fingerprint
+	site          identity.Site
+	node          string
+	selfSignedKey gmcrypto.Fingerprint
 }
 
 func keyOf(p identity.Peer) peerKey {
 	if p.Role != identity.RoleNode {
-		return peerKey{guest: p.Key.Fingerprint()}
+		return peerKey{selfSignedKey: p.Key.Fingerprint()}
 	}
 	return peerKey{site: p.Site, node: p.Node}
 }
@@ -31,14 +31,14 @@ type dialKey struct {
 }
 
 func dialKeyOf(t Target) dialKey {
-	if t.named() {
+	if t.isSingleNode() {
 		return dialKey{peer: peerKey{site: t.Site, node: t.Node}}
 	}
 	return dialKey{peer: peerKey{site: t.Site, node: t.Node}, addr: t.Addr}
 }
 
-// pair is everything known about one peer.
-type pair struct {
+// peerConns is everything known about one peer.
+type peerConns struct {
 	// primary takes new streams; nil when none stands.
 	primary *conn
 	// spare is an accepted connection told to wait because ours to the same peer goes first.
@@ -48,7 +48,7 @@ type pair struct {
 	changed chan struct{}
 }
 
-func (p *pair) setPrimary(c *conn) {
+func (p *peerConns) setPrimary(c *conn) {
 	p.primary = c
 	close(p.changed)
 	p.changed = make(chan struct{})
@@ -64,27 +64,27 @@ func (p *pair) setPrimary(c *conn) {
 type registry struct {
 	mu    sync.Mutex
 	self  gmcrypto.Fingerprint
-	pairs map[peerKey]*pair
+	peers map[peerKey]*peerConns
 	dials map[dialKey]*dialCall
 	total int
-	// guests are the connections guests have dialled; sites is what each other site uses.
-	guests map[*conn]struct{}
-	sites  map[identity.Site]*siteUse
+	// selfSigned are the connections guests have dialled; sites is what each other site uses.
+	selfSigned map[*conn]struct{}
+	sites      map[identity.Site]*siteUsage
 }
 
 func (r *registry) init(self gmcrypto.Fingerprint) {
 	r.self = self
-	r.pairs = make(map[peerKey]*pair)
+	r.peers = make(map[peerKey]*peerConns)
 	r.dials = make(map[dialKey]*dialCall)
-	r.guests = make(map[*conn]struct{})
-	r.sites = make(map[identity.Site]*siteUse)
+	r.selfSigned = make(map[*conn]struct{})
+	r.sites = make(map[identity.Site]*siteUsage)
 }
 
 func (r *registry) snapshot() (conns []*conn, dialing int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	conns = make([]*conn, 0, r.total)
-	for _, p := range r.pairs {
+	for _, p := range r.peers {
 		for c := range p.all {
 			conns = append(conns, c)
 		}
@@ -92,57 +92,57 @@ func (r *registry) snapshot() (conns []*conn, dialing int) {
 	return conns, len(r.dials)
 }
 
-// oursGoesFirst reports whether, of two connections of the pair, the one we dialled is used.
-func (r *registry) oursGoesFirst(c *conn) bool {
-	return bytes.Compare(r.self[:], c.print[:]) < 0
+// ourDialWins reports whether, of two connections of the pair, the one we dialled is used.
+func (r *registry) ourDialWins(c *conn) bool {
+	return bytes.Compare(r.self[:], c.fingerprint[:]) < 0
 }
 
-// effects are what a decision wants done to other connections, outside the lock.
-type effects []func()
+// deferredActions are what a decision wants done to other connections, outside the lock.
+type deferredActions []func()
 
-func (e effects) run() {
-	for _, f := range e {
+func (a deferredActions) run() {
+	for _, f := range a {
 		f()
 	}
 }
 
 // enrol adds an authenticated connection to its pair and drops those of the peer's earlier instances.
 // It reports false when a bound is reached.
-func (r *registry) enrolLocked(c *conn) (*pair, effects, bool) {
-	if r.total >= connectionsMax || !r.useLocked(c) {
+func (r *registry) addLocked(c *conn) (*peerConns, deferredActions, bool) {
+	if r.total >= connectionsMax || !r.acquireSiteSlotLocked(c) {
 		return nil, nil, false
 	}
-	p := r.pairs[c.key]
+	p := r.peers[c.key]
 	if p == nil {
-		p = &pair{all: make(map[*conn]struct{}), changed: make(chan struct{})}
-		r.pairs[c.key] = p
+		p = &peerConns{all: make(map[*conn]struct{}), changed: make(chan struct{})}
+		r.peers[c.key] = p
 	}
-	var do effects
-	if c.guest() && !c.dialed {
-		do = r.crowdLocked(c)
-		r.guests[c] = struct{}{}
+	var actions deferredActions
+	if c.isSelfSigned() && !c.dialed {
+		actions = r.evictSelfSignedLocked(c)
+		r.selfSigned[c] = struct{}{}
 	}
 	for o := range p.all {
 		if o.instance != c.instance {
-			do = append(do, func() { o.supersede() })
+			actions = append(actions, func() { o.supersede() })
 			r.dropLocked(p, o)
 		}
 	}
-	r.pairs[c.key] = p // dropping the last of the old ones has taken the pair out
+	r.peers[c.key] = p // dropping the last of the old ones has taken the pair out
 	p.all[c] = struct{}{}
 	r.total++
-	return p, do, true
+	return p, actions, true
 }
 
 // dropLocked takes a connection out of its pair; harmless when it is not in.
-func (r *registry) dropLocked(p *pair, c *conn) {
+func (r *registry) dropLocked(p *peerConns, c *conn) {
 	if _, in := p.all[c]; !in {
 		return
 	}
 	delete(p.all, c)
 	r.total--
-	delete(r.guests, c)
-	r.leaveLocked(c)
+	delete(r.selfSigned, c)
+	r.releaseSiteSlotLocked(c)
 	if p.spare == c {
 		p.spare = nil
 	}
@@ -157,23 +157,23 @@ func (r *registry) dropLocked(p *pair, c *conn) {
 		p.setPrimary(next)
 	}
 	if len(p.all) == 0 {
-		delete(r.pairs, c.key)
+		delete(r.peers, c.key)
 	}
 }
 
-// ended takes a closed connection out.
-func (r *registry) ended(c *conn) {
+// remove takes a closed connection out.
+func (r *registry) remove(c *conn) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if p := r.pairs[c.key]; p != nil {
+	if p := r.peers[c.key]; p != nil {
 		r.dropLocked(p, c)
 	}
 }
 
-// accepted decides about a connection the peer dialled: whether it is admitted, and whether its dialler shall wait.
-func (r *registry) accepted(c *conn, flags byte) (wait, ok bool) {
+// registerAccepted decides about a connection the peer dialled: whether it is admitted, and whether its dialler shall wait.
+func (r *registry) registerAccepted(c *conn, flags byte) (wait, ok bool) {
 	r.mu.Lock()
-	p, do, ok := r.enrolLocked(c)
+	p, actions, ok := r.addLocked(c)
 	if !ok {
 		r.mu.Unlock()
 		return false, false
@@ -181,86 +181,86 @@ func (r *registry) accepted(c *conn, flags byte) (wait, ok bool) {
 	old := p.primary
 	switch {
 	case old == nil || !old.usable():
-		call := r.dialOfLocked(c.key)
-		if call != nil && r.oursGoesFirst(c) {
+		call := r.findDialLocked(c.key)
+		if call != nil && r.ourDialWins(c) {
 			p.spare, wait = c, true
 			break
 		}
 		p.setPrimary(c)
 		if call != nil {
-			do = append(do, func() { call.finish(c, nil) })
+			actions = append(actions, func() { call.finish(c, nil) })
 		}
 	case flags&helloReplaces != 0:
 		p.setPrimary(c)
-		do = append(do, old.supersede)
-	case old.dialed && r.oursGoesFirst(c) && time.Since(old.born) < simultaneousMax && !old.suspect():
+		actions = append(actions, old.supersede)
+	case old.dialed && r.ourDialWins(c) && time.Since(old.createdAt) < simultaneousDialWindow && !old.isSuspect():
 		p.spare, wait = c, true
 	case !old.dialed && old.serial > c.serial:
-		do = append(do, c.retire)
+		actions = append(actions, c.retire)
 	default:
 		p.setPrimary(c)
-		do = append(do, old.retire)
+		actions = append(actions, old.retire)
 	}
 	r.mu.Unlock()
-	do.run()
+	actions.run()
 	return wait, true
 }
 
-// dialed decides about a connection we dialled and the peer admitted. It returns the connection to use, which is
+// registerDialed decides about a connection we dialled and the peer admitted. It returns the connection to use, which is
 // another one when the peer's own goes first; nil when a bound is reached. replaces: our earlier connections are lost
 // to us. yield: the peer asked to use its own connection if that stands.
-func (r *registry) dialed(c *conn, replaces, yield bool) *conn {
+func (r *registry) registerDialed(c *conn, replaces, yield bool) *conn {
 	r.mu.Lock()
-	p, do, ok := r.enrolLocked(c)
+	p, actions, ok := r.addLocked(c)
 	if !ok {
 		r.mu.Unlock()
 		return nil
 	}
-	use, old := c, p.primary
+	chosen, old := c, p.primary
 	switch {
 	case old == nil || !old.usable():
 	case replaces:
-		do = append(do, old.supersede)
-	case old.dialed && old.serial < c.serial, !old.dialed && r.oursGoesFirst(c) && !yield:
-		do = append(do, old.retire)
+		actions = append(actions, old.supersede)
+	case old.dialed && old.serial < c.serial, !old.dialed && r.ourDialWins(c) && !yield:
+		actions = append(actions, old.retire)
 	default:
-		use = old
-		do = append(do, c.retire)
+		chosen = old
+		actions = append(actions, c.retire)
 	}
-	if use == c {
+	if chosen == c {
 		p.setPrimary(c)
 	}
-	if s := p.spare; s != nil && s != use {
+	if s := p.spare; s != nil && s != chosen {
 		p.spare = nil
-		do = append(do, s.retire)
+		actions = append(actions, s.retire)
 	}
 	r.mu.Unlock()
-	do.run()
-	return use
+	actions.run()
+	return chosen
 }
 
-// promoted makes an accepted connection that was to wait the pair's, unless a better one stands.
-func (r *registry) promoted(c *conn) {
+// promoteSpare makes an accepted connection that was to wait the pair's, unless a better one stands.
+func (r *registry) promoteSpare(c *conn) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	p := r.pairs[c.key]
+	p := r.peers[c.key]
 	if p == nil || p.spare != c {
 		return
 	}
 	p.spare = nil
-	if p.primary == nil || !p.primary.usable() || p.primary.suspect() {
+	if p.primary == nil || !p.primary.usable() || p.primary.isSuspect() {
 		p.setPrimary(c)
 	}
 }
 
-// watchPair gives the pair's present primary, if it is usable and not c, and a channel closed at the next change.
-func (r *registry) watchPair(c *conn) (other *conn, changed <-chan struct{}) {
+// watchPrimary gives the pair's present primary, if it is usable and not c, and a channel closed at the next change.
+func (r *registry) watchPrimary(c *conn) (other *conn, changed <-chan struct{}) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	p := r.pairs[c.key]
+	p := r.peers[c.key]
 	if p == nil {
-		p = &pair{all: make(map[*conn]struct{}), changed: make(chan struct{})}
-		r.pairs[c.key] = p
+		p = &peerConns{all: make(map[*conn]struct{}), changed: make(chan struct{})}
+		r.peers[c.key] = p
 	}
 	if p.primary != nil && p.primary != c && p.primary.usable() && p.primary.instance == c.instance {
 		return p.primary, p.changed
@@ -268,12 +268,12 @@ func (r *registry) watchPair(c *conn) (other *conn, changed <-chan struct{}) {
 	return nil, p.changed
 }
 
-// forget removes a pair that watchPair made and nobody joined.
-func (r *registry) forget(k peerKey) {
+// removeIfEmpty removes a pair that watchPrimary made and nobody joined.
+func (r *registry) removeIfEmpty(k peerKey) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if p := r.pairs[k]; p != nil && len(p.all) == 0 {
-		delete(r.pairs, k)
+	if p := r.peers[k]; p != nil && len(p.all) == 0 {
+		delete(r.peers, k)
 	}
 }
 
@@ -282,13 +282,13 @@ func (r *registry) forget(k peerKey) {
 func (r *registry) find(t Target) *conn {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if t.named() {
-		if p := r.pairs[peerKey{site: t.Site, node: t.Node}]; p != nil && p.primary != nil && p.primary.usable() {
+	if t.isSingleNode() {
+		if p := r.peers[peerKey{site: t.Site, node: t.Node}]; p != nil && p.primary != nil && p.primary.usable() {
 			return p.primary
 		}
 		return nil
 	}
-	for _, p := range r.pairs {
+	for _, p := range r.peers {
 		c := p.primary
 		if c == nil || !c.usable() || !t.accepts(c.peer) {
 			continue
@@ -300,8 +300,8 @@ func (r *registry) find(t Target) *conn {
 	return nil
 }
 
-// dialOfLocked gives a dial under way whose peer is known to be k.
-func (r *registry) dialOfLocked(k peerKey) *dialCall {
+// findDialLocked gives a dial under way whose peer is known to be k.
+func (r *registry) findDialLocked(k peerKey) *dialCall {
 	for _, call := range r.dials {
 		if call.peer == k {
 			return call
@@ -311,7 +311,7 @@ func (r *registry) dialOfLocked(k peerKey) *dialCall {
 }
 
 // joinDial gives the dial under way for a target, or makes one; made tells which.
-func (r *registry) joinDial(t Target, replaces *conn) (call *dialCall, made bool) {
+func (r *registry) joinDial(t Target, replaces *conn) (call *dialCall, created bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	k := dialKeyOf(t)
@@ -319,29 +319,29 @@ func (r *registry) joinDial(t Target, replaces *conn) (call *dialCall, made bool
 		return call, false
 	}
 	call = &dialCall{target: t, key: k, replaces: replaces, done: make(chan struct{})}
-	if t.named() {
+	if t.isSingleNode() {
 		call.peer = k.peer
 	}
 	r.dials[k] = call
 	return call, true
 }
 
-// learnPeer notes whom an unnamed dial has turned out to reach.
-func (r *registry) learnPeer(call *dialCall, k peerKey) {
+// setDialPeer notes whom an unnamed dial has turned out to reach.
+func (r *registry) setDialPeer(call *dialCall, k peerKey) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	call.peer = k
 }
 
-// leaveDial ends a dial. When it failed while the peer's own connection was waiting for it, that one is promoted and
+// endDial ends a dial. When it failed while the peer's own connection was waiting for it, that one is promoted and
 // returned.
-func (r *registry) leaveDial(call *dialCall, failed bool) *conn {
+func (r *registry) endDial(call *dialCall, failed bool) *conn {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.dials[call.key] == call {
 		delete(r.dials, call.key)
 	}
-	p := r.pairs[call.peer]
+	p := r.peers[call.peer]
 	if !failed || p == nil {
 		return nil
 	}
@@ -352,7 +352,7 @@ func (r *registry) leaveDial(call *dialCall, failed bool) *conn {
 			return s
 		}
 	}
-	if p.primary != nil && p.primary.usable() && !p.primary.suspect() {
+	if p.primary != nil && p.primary.usable() && !p.primary.isSuspect() {
 		return p.primary
 	}
 	return nil

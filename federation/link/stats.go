@@ -39,7 +39,7 @@ type stats struct {
 	bytesSent, bytesReceived               atomic.Uint64
 }
 
-func (s *stats) failed(r failReason) { s.failures[r].Add(1) }
+func (s *stats) countFailure(r failReason) { s.failures[r].Add(1) }
 
 // Stats is a snapshot of a transport's counters since Open, and of its present state. Bytes are plaintext of streams
 // and datagrams, kinds and control streams included.
@@ -85,7 +85,7 @@ type PeerStats struct {
 func (t *Transport) Stats() Stats {
 	s := &t.stats
 	out := Stats{
-		Handshaking:          t.gate.waiting(),
+		Handshaking:          t.limiter.pendingCount(),
 		Dialed:               s.dialed.Load(),
 		Accepted:             s.accepted.Load(),
 		HandshakesFailed:     make(map[string]uint64, reasonCount),

@@ -103,11 +103,11 @@ func (s *Stream) Read(p []byte) (int, error) {
 
 // Write seals p and sends it. One large Write costs less than many small ones: each makes at least one record.
 func (s *Stream) Write(p []byte) (int, error) {
-	paid, err := s.owe(len(p))
+	release, err := s.reserveUnread(len(p))
 	if err != nil {
 		return 0, err
 	}
-	defer paid()
+	defer release()
 	s.writing.Add(1)
 	defer s.writing.Add(-1)
 	n, err := s.sealed.Write(p)

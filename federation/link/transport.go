@@ -31,7 +31,7 @@ type Transport struct {
 	quicConf  *quic.Config
 	serverTLS *tls.Config
 	clientTLS *tls.Config
-	gate      *gate
+	limiter   *handshakeLimiter
 	registry  registry
 	stats     stats
 	dials     atomic.Uint64 // serial numbers of connections we dialled
@@ -70,25 +70,25 @@ func Open(cfg Config) (*Transport, error) {
 		self:      cfg.Key.Public().Fingerprint(),
 		socket:    cfg.PacketConn,
 		quicConf:  carrierConfig(),
-		gate:      newGate(),
+		limiter:   newHandshakeLimiter(),
 		handlers:  make(map[Kind]handler),
 		datagrams: make(map[Kind]datagramHandler),
 	}
 	if _, err := rand.Read(t.instance[:]); err != nil {
 		return nil, fmt.Errorf("link instance: %w", err)
 	}
-	if err := t.gate.known.load(cfg.KnownFile); err != nil {
+	if err := t.limiter.known.load(cfg.KnownFile); err != nil {
 		t.log.Warn("members may have to wait while strangers crowd the door", "err", err)
 	}
 	var err error
 	if t.serverTLS, t.clientTLS, err = carrierTLS(); err != nil {
 		return nil, fmt.Errorf("link: %w", err)
 	}
-	reset, err := derivedKey(cfg.Key, resetKeyLabel)
+	reset, err := deriveKey(cfg.Key, resetKeyLabel)
 	if err != nil {
 		return nil, fmt.Errorf("link: %w", err)
 	}
-	token, err := derivedKey(cfg.Key, tokenKeyLabel)
+	token, err := deriveKey(cfg.Key, tokenKeyLabel)
 	if err != nil {
 		return nil, fmt.Errorf("link: %w", err)
 	}
@@ -191,13 +191,13 @@ func (t *Transport) Run(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	stop := context.AfterFunc(t.ctx, cancel)
-	var watch sync.WaitGroup
-	watch.Go(func() { t.watch(ctx) })
+	var monitorDone sync.WaitGroup
+	monitorDone.Go(func() { t.monitor(ctx) })
 	err = t.acceptConnections(ctx, listener)
 	cancel()
 	stop()
-	watch.Wait()
-	return errors.Join(err, listener.Close(), t.gate.known.save())
+	monitorDone.Wait()
+	return errors.Join(err, listener.Close(), t.limiter.known.save())
 }
 
 // acceptConnections starts a goroutine for each connection whose first message is whole, so that it can be ended from then on; the gate has bounded
@@ -220,8 +220,8 @@ func (t *Transport) acceptConnections(ctx context.Context, l *quic.EarlyListener
 	}
 }
 
-// watching reports whether Run's watch keeps the ages of connections up to date.
-func (t *Transport) watching() bool { return t.running.Load() }
+// isMonitoring reports whether Run's watch keeps the ages of connections up to date.
+func (t *Transport) isMonitoring() bool { return t.running.Load() }
 
 // sameSite reports whether a peer is a node of this node's own site.
 func (t *Transport) sameSite(p identity.Peer) bool {
@@ -240,10 +240,10 @@ func (t *Transport) start(f func()) bool {
 	return true
 }
 
-// watch looks at the standing connections four times a second: how long each has been silent, whether it wants a
+// monitor looks at the standing connections four times a second: how long each has been silent, whether it wants a
 // padded ping, and once a minute whether its peer is still trusted.
-func (t *Transport) watch(ctx context.Context) {
-	tick := time.NewTicker(watchPeriod)
+func (t *Transport) monitor(ctx context.Context) {
+	tick := time.NewTicker(monitorInterval)
 	defer tick.Stop()
 	last, verified := time.Now(), time.Now()
 	for {
@@ -254,17 +254,17 @@ func (t *Transport) watch(ctx context.Context) {
 		}
 		now := time.Now()
 		// After a pause of our own (a stopped process, a starved machine) silence says nothing about the peers.
-		paused := now.Sub(last) > 4*watchPeriod
+		paused := now.Sub(last) > 4*monitorInterval
 		last = now
 		conns, _ := t.registry.snapshot()
 		for _, c := range conns {
-			c.observe(now, paused)
-			c.expire(now)
+			c.checkLiveness(now, paused)
+			c.closeIfExpired(now)
 		}
 		if now.Sub(verified) >= reverifyPeriod {
 			verified = now
 			t.readmit(conns)
-			if err := t.gate.known.save(); err != nil {
+			if err := t.limiter.known.save(); err != nil {
 				t.log.Warn("members may have to wait after the next start while strangers crowd the door", "err", err)
 			}
 		}

@@ -86,7 +86,7 @@ func (n *simNode) signedForgeObservation(proof []byte, wait time.Duration) {
 	if proof != nil {
 		b = append(order.AppendUint64(append(b, 0, 0, byte(len(proof))), at), proof...)
 	}
-	conn := sure(n.node.tree.Up.Open(n.s.t.Context(), link.KindShelf))
+	conn := sure(n.node.tree.Up.Open(n.s.t.Context(), link.KindObservations))
 	sure(conn.Write(b))
 	n.s.pass(wait)
 	sure(0, conn.Close())

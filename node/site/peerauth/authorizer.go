@@ -65,7 +65,7 @@ func (d *Authorizer) isReady() bool {
 func (d *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 	node := p.Role == identity.RoleNode
 	own, below := node && p.Site == d.site, node && p.Site != d.site && d.tree.Carried(d.site, p.Site)
-	forRenewal := slices.Contains([]link.Kind{link.KindLink, link.KindRenew, link.KindChart}, k)
+	forRenewal := slices.Contains([]link.Kind{link.KindLink, link.KindRenew, link.KindTopology}, k)
 	if p.Lapsed && !own && !forRenewal {
 		return fmt.Errorf("%s has a certificate that has expired: it may ask for renewal only", p)
 	}
@@ -90,7 +90,7 @@ func (d *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 		if p.Role == identity.RoleGuest {
 			return nil
 		}
-	case link.KindRenew, link.KindChart:
+	case link.KindRenew, link.KindTopology:
 		if below {
 			return register.CheckRenewer(d.register, p)
 		}
@@ -106,7 +106,7 @@ func (d *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 		if below {
 			return register.CheckChild(d.register, p)
 		}
-	case link.KindQuery, link.KindBlob, link.KindShelf:
+	case link.KindQuery, link.KindBlob, link.KindObservations:
 		switch {
 		case own:
 			return d.node(p)
@@ -123,7 +123,7 @@ func needsReadyNode(k link.Kind, own, below bool) bool {
 	switch k {
 	case link.KindEnrol, link.KindAgent:
 		return false
-	case link.KindSegment, link.KindLogCopy, link.KindQuery, link.KindBlob, link.KindShelf:
+	case link.KindSegment, link.KindLogCopy, link.KindQuery, link.KindBlob, link.KindObservations:
 		return own || below
 	}
 	return below

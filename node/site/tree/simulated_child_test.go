@@ -229,7 +229,7 @@ func (c *child) loops(transport *link.Transport, addr string) ([]func(context.Co
 	}
 	return []func(context.Context) error{
 		transport.Run, line.Run, c.heartbeat.Run, c.policies.Run, up.Run, asked.Run,
-		func(ctx context.Context) error { return charts.WatchTopology(ctx, open(link.KindChart)) },
+		func(ctx context.Context) error { return charts.WatchTopology(ctx, open(link.KindTopology)) },
 		replicate(schema.TableActs, link.KindActs), replicate(schema.TableCases, link.KindCases),
 	}, nil
 }

@@ -78,7 +78,7 @@ func (s lateSearcher) Search(ctx context.Context, q *wire.Query, found func(*wir
 
 func (t *Tree) runShelves(ctx context.Context) error {
 	return t.Observations.Run(ctx, t.fellows, func(ctx context.Context, node string) (net.Conn, error) {
-		return t.mesh.OpenNode(ctx, node, link.KindShelf)
+		return t.mesh.OpenNode(ctx, node, link.KindObservations)
 	})
 }
 

@@ -32,7 +32,7 @@ func (t *Tree) openSteering() {
 		Home:  func() identity.Site { return identity.Site(t.Enrolment().GetSite()) },
 		Heard: func() time.Time { return t.Up.heartbeat().Last },
 	}
-	t.Serve(link.KindChart, t.Register.ServeTopology)
+	t.Serve(link.KindTopology, t.Register.ServeTopology)
 	t.Health.Add("topology", t.check)
 	t.Gauge("fengsui_clocks_off", "Links below this site whose two clocks are too far apart.", func() uint64 {
 		_, count := t.clocksOff()
@@ -41,7 +41,7 @@ func (t *Tree) openSteering() {
 }
 
 func (t *Tree) knock(ctx context.Context, at identity.Site) error {
-	s, err := uplink.Call(ctx, t.mesh.Link, t.find(at), link.KindChart)
+	s, err := uplink.Call(ctx, t.mesh.Link, t.find(at), link.KindTopology)
 	if err != nil {
 		return err
 	}

@@ -72,7 +72,7 @@ func (t *Tree) openServers() error {
 	t.openSteering()
 	t.openFormerRoots()
 	t.Serve(link.KindEnrol, func(ctx context.Context, c net.Conn, p identity.Peer) error {
-		return t.Register.ServeEnrol(ctx, c, p, c.(*link.Stream).Vouch)
+		return t.Register.ServeEnrol(ctx, c, p, c.(*link.Stream).MarkInvitationVerified)
 	})
 	t.Serve(link.KindHeartbeat, func(ctx context.Context, c net.Conn, p identity.Peer) error {
 		err := t.Register.ServeHeartbeats(ctx, c, p)
@@ -89,7 +89,7 @@ func (t *Tree) openServers() error {
 		defer cancel()
 		return t.issue.Serve(ctx, c, p)
 	})
-	t.Serve(link.KindShelf, t.Observations.Receive)
+	t.Serve(link.KindObservations, t.Observations.Receive)
 	t.Serve(link.KindQuery, t.Hub.Serve)
 	return nil
 }

@@ -200,7 +200,7 @@ func (t *Tree) loops(way topology.Way, leave func()) ([]func(context.Context) er
 			if kind == link.KindUpload {
 				last.set(s)
 			}
-			if kind == link.KindUpload || kind == link.KindShelf {
+			if kind == link.KindUpload || kind == link.KindObservations {
 				return t.Throttle(ctx, s), nil // bulk takes its turn; what little else goes up does not
 			}
 			return s, nil
@@ -240,7 +240,7 @@ func (t *Tree) loops(way topology.Way, leave func()) ([]func(context.Context) er
 	t.Up.set(line, up, beat)
 	loops := []func(context.Context) error{
 		line.Run, up.Run, t.withEachChart(down.Run), asked.Run, beat.Run,
-		func(ctx context.Context) error { return t.Register.WatchTopology(ctx, open(link.KindChart)) },
+		func(ctx context.Context) error { return t.Register.WatchTopology(ctx, open(link.KindTopology)) },
 		func(ctx context.Context) error {
 			if t.selector.Watch(ctx, way); ctx.Err() == nil {
 				line.Leave()
@@ -248,7 +248,7 @@ func (t *Tree) loops(way topology.Way, leave func()) ([]func(context.Context) er
 			}
 			return nil
 		},
-		func(ctx context.Context) error { return t.Observations.Uplink(ctx, open(link.KindShelf)) },
+		func(ctx context.Context) error { return t.Observations.Uplink(ctx, open(link.KindObservations)) },
 		func(ctx context.Context) error { return t.hearParent(ctx, news) },
 		func(ctx context.Context) error { return t.lookAtParent(ctx, line) },
 		func(ctx context.Context) error { return t.watchLine(ctx, line, up, &last) },

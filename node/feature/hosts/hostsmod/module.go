@@ -82,7 +82,7 @@ func (m *Module) open(h *module.Host) (err error) {
 	m.BackupFiles = append(m.BackupFiles, m.backupFiles)
 	m.mesh.Link.Handle(link.KindHost, func(ctx context.Context, s *link.Stream) {
 		from, _ := netip.ParseAddrPort(s.RemoteAddr().String()) // a guest's is where its packets come from
-		if err := m.Service.Serve(ctx, s, hosts.Guest{Key: s.Peer().Key.Fingerprint(), From: from.Addr().Unmap(), Vouch: s.Vouch}); err != nil {
+		if err := m.Service.Serve(ctx, s, hosts.Guest{Key: s.Peer().Key.Fingerprint(), From: from.Addr().Unmap(), Vouch: s.MarkInvitationVerified}); err != nil {
 			log.Debug("a host was not served to its end", "error", err) // anybody can cause that: it is counted, and the host logs it
 		}
 	})

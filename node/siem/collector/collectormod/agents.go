@@ -56,5 +56,5 @@ func (a *agents) serve(ctx context.Context, s *link.Stream) error {
 	}
 	defer a.serving.Done()
 	defer context.AfterFunc(input, func() { _ = s.Close() })()
-	return handle(ctx, s, s.Vouch)
+	return handle(ctx, s, s.MarkInvitationVerified)
 }
