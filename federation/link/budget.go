@@ -5,15 +5,16 @@ import (
 	"sync/atomic"
 )
 
-// siteUsage is what all nodes of one other site use of this node together: a site that opens a thousand sessions, or reads
-// nothing, costs its own budget and nobody else's.
+// siteUsage tracks the resources of this node that all nodes of one remote site use together. A site that opens a
+// thousand sessions, or stops reading, exhausts only its own budget.
 type siteUsage struct {
-	conns   int // guarded by the registry's lock
+	conns   int // guarded by registry.mu
 	streams atomic.Int64
-	unread  atomic.Int64 // bytes of writes that wait until the site reads
+	unread  atomic.Int64 // bytes in writes that are blocked until the site reads
 }
 
-// acquireSiteSlotLocked gives a connection of another site its place in that site's budget, or says that there is none.
+// acquireSiteSlotLocked counts a connection with another site against that site's budget. It returns false if the
+// budget is exhausted.
 func (r *registry) acquireSiteSlotLocked(c *conn) bool {
 	if !c.isOtherSite {
 		return true
@@ -40,7 +41,8 @@ func (r *registry) releaseSiteSlotLocked(c *conn) {
 	}
 }
 
-// acquireStreamSlot counts a stream that the peer has opened, or says that it has too many. The caller leaves when it has ended.
+// acquireStreamSlot counts a stream that the peer has opened. It returns false if the peer has too many. After a
+// success, the caller must call releaseStreamSlot when the stream ends.
 func (c *conn) acquireStreamSlot() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -70,8 +72,8 @@ func (c *conn) releaseStreamSlot() {
 	}
 }
 
-// reserveUnread notes n bytes that are being written to a site below and returns what takes them off again. A site that leaves too
-// much unread loses the stream; a single write always passes.
+// reserveUnread counts n bytes that are being written to a lower site, and returns a function that releases them. If
+// the site leaves too much data unread, the stream is reset. A write is always allowed if it is the only one pending.
 func (s *Stream) reserveUnread(n int) (release func(), err error) {
 	usage := s.conn.usage
 	if usage == nil || s.conn.dialed {

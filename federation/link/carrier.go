@@ -20,7 +20,7 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// alpn names the protocol and its version inside the carrier's TLS.
+// alpn identifies the protocol and its version in QUIC's TLS handshake.
 const alpn = "fengsui/1"
 
 // exporterLabel and exporterBytes define the channel binding (RFC 5705 exporter, used as in RFC 9266).
@@ -29,15 +29,17 @@ const (
 	exporterBytes = 32
 )
 
-// Labels of the keys derived from the node key. Both keys must outlive a restart: the first so that peers recognise
-// resets of their old connections, the second so that address proofs given out before it stay good.
+// These are the labels of the keys that are derived from the node key. Both keys must survive a restart: the reset key
+// so that peers recognise resets of their old connections, and the token key so that earlier address validation tokens
+// stay valid.
 const (
 	resetKeyLabel = "fengsui link stateless reset v1"
 	tokenKeyLabel = "fengsui link retry token v1"
 )
 
-// carrierTLS makes the TLS configurations of the carrier. The certificate is ephemeral and says nothing; who the peer
-// is comes from the channel inside, which is bound to this TLS session by its exporter.
+// carrierTLS returns the TLS configurations of the carrier, the underlying QUIC connection. The certificate is
+// ephemeral and proves nothing. The peer is authenticated by the inner gmcrypto/channel handshake, which is bound to
+// this TLS session by its exporter.
 func carrierTLS() (server, client *tls.Config, err error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -58,19 +60,20 @@ func carrierTLS() (server, client *tls.Config, err error) {
 		NextProtos:             []string{alpn},
 		Certificates:           []tls.Certificate{{Certificate: [][]byte{der}, PrivateKey: key}},
 		SessionTicketsDisabled: true,
-		// Classical curves only: the carrier is not what secrecy rests on, and the first flight stays one packet.
+		// Use classical curves only. Secrecy does not depend on this TLS layer, and the first flight stays within one
+		// packet.
 		CurvePreferences: []tls.CurveID{tls.X25519, tls.CurveP256},
 	}
 	client = &tls.Config{
 		MinVersion:         tls.VersionTLS13,
 		NextProtos:         []string{alpn},
-		InsecureSkipVerify: true, // deliberate: see above
+		InsecureSkipVerify: true, // the inner channel authenticates the peer
 		CurvePreferences:   server.CurvePreferences,
 	}
 	return server, client, nil
 }
 
-// carrierConfig makes the QUIC configuration, the same for listening and dialling.
+// carrierConfig returns the QUIC configuration for both listening and dialling.
 func carrierConfig() *quic.Config {
 	return &quic.Config{
 		InitialPacketSize:              initialPacketBytes,
@@ -84,13 +87,13 @@ func carrierConfig() *quic.Config {
 		AllowConnectionWindowIncrease:  func(q *quic.Conn, _ uint64) bool { return slotOf(q).authenticated.Load() },
 		MaxIncomingStreams:             peerStreamsMax,
 		MaxIncomingUniStreams:          -1,
-		RequireStreamCreditRelease:     true, // given back when the handler has returned, not when the peer resets
+		RequireStreamCreditRelease:     true, // credit is released when the handler returns, not when the peer resets
 		EnableDatagrams:                true,
 	}
 }
 
-// deriveKey gives one of the persistent carrier keys. SM2 signatures are randomised, so the key's own encoding is the
-// only thing about it that is both secret and the same after a restart.
+// deriveKey derives a persistent QUIC key from the node key. SM2 signatures are randomised, so the private key's
+// encoding is the only input that is both secret and stable across restarts.
 func deriveKey(key *gmcrypto.PrivateKey, label string) (out [32]byte, err error) {
 	secret, err := gmcrypto.MarshalKey(key, nil)
 	if err != nil {
@@ -101,7 +104,7 @@ func deriveKey(key *gmcrypto.PrivateKey, label string) (out [32]byte, err error)
 	return out, nil
 }
 
-// channelBinding gives the channel binding of a carrier connection.
+// channelBinding returns the TLS exporter value that binds the inner channel to a QUIC connection.
 func channelBinding(q *quic.Conn) ([]byte, error) {
 	state := q.ConnectionState().TLS
 	binding, err := state.ExportKeyingMaterial(exporterLabel, nil, exporterBytes)
@@ -111,7 +114,8 @@ func channelBinding(q *quic.Conn) ([]byte, error) {
 	return binding, nil
 }
 
-// addrPortOf gives the IP address and port of a packet address, with IPv4-in-IPv6 unmapped; the zero value if it has none.
+// addrPortOf returns the IP address and port of a, with IPv4-mapped addresses unmapped. It returns the zero value if a
+// has none.
 func addrPortOf(a net.Addr) netip.AddrPort {
 	var ap netip.AddrPort
 	if u, ok := a.(*net.UDPAddr); ok {

@@ -12,7 +12,7 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Config is what a Transport needs to exist. All fields without a default are mandatory.
+// Config configures a Transport. All fields without a default are mandatory.
 type Config struct {
 	// Listen is the UDP address to bind, for example "0.0.0.0:7430"; port 0 picks a free one (see Transport.Addr).
 	Listen string
@@ -25,20 +25,22 @@ type Config struct {
 	// Chain returns the node's certificate chain, leaf first. It is called for each handshake, so a renewed
 	// certificate is used from the next connection on.
 	Chain func() []*identity.Certificate
-	// Verify decides whether a peer's chain is trusted and who it is. It is called for each handshake and again
-	// every minute for standing connections, from several goroutines.
+	// Verify decides whether a peer's certificate chain is trusted, and returns the peer's identity. It is called
+	// concurrently, for each handshake and once a minute for each established connection.
 	Verify func([]*identity.Certificate) (identity.Peer, error)
-	// Admit is the one door: it says whether a peer may open streams and send datagrams of a kind, and for KindLink
-	// whether it may have a connection at all. It is asked for each of them, and again by Readmit, from several
-	// goroutines. Nil lets nobody open anything, which is right for a transport that only dials.
+	// Admit is the only authorization check. It decides whether a peer may open streams and send datagrams of a kind
+	// and, for KindLink, whether it may connect at all. It is called concurrently, for each connection, stream and
+	// datagram, and again by Readmit. Nil rejects all incoming streams and datagrams, which suits a transport that only
+	// dials.
 	Admit func(p identity.Peer, k Kind) error
-	// Logger receives what an operator should know. It is never given addresses of unauthenticated peers.
+	// Logger receives messages for operators. Addresses of unauthenticated peers are never logged.
 	Logger *slog.Logger
 	// PacketConn, when set, is used in place of a UDP socket (simulated networks); Listen is then ignored and the
 	// caller closes it after the transport.
 	PacketConn net.PacketConn
-	// KnownFile keeps the addresses where nodes came from lately: they have places of their own while strangers crowd the door. Empty: they are
-	// forgotten with the process.
+	// KnownFile is the file that stores the addresses from which nodes connected recently. These addresses have their
+	// own handshake slots, so that a flood of unauthenticated clients cannot lock them out. If it is empty, the
+	// addresses are kept in memory only.
 	KnownFile string
 	// Resolve turns a host name into addresses; nil means the system's resolver. Literal addresses never reach it.
 	Resolve func(ctx context.Context, host string) ([]netip.Addr, error)
@@ -74,10 +76,10 @@ func (c Config) validate() error {
 	return errors.Join(errs...)
 }
 
-// errNoAdmitFunc answers for a transport without an Admit.
+// errNoAdmitFunc rejects streams and datagrams when Config.Admit is nil.
 var errNoAdmitFunc = errors.New("this node takes no streams")
 
-// admit asks the door.
+// admit calls Config.Admit. If that is nil, it allows connections but no streams or datagrams.
 func (t *Transport) admit(p identity.Peer, k Kind) error {
 	if t.cfg.Admit != nil {
 		return t.cfg.Admit(p, k)
@@ -90,15 +92,15 @@ func (t *Transport) admit(p identity.Peer, k Kind) error {
 
 // Target names the peer a stream or datagram is for.
 type Target struct {
-	// Addr is host:port. Empty means: only over a connection that already stands (the peer dialled us).
+	// Addr is host:port. If it is empty, only an existing connection is used, such as one that the peer dialled.
 	Addr string
-	// Site and Node are the identity the peer must prove. Empty means anyone Verify accepts; a Site without a Node
-	// means any node of that site. A guest never satisfies either.
+	// Site and Node are the identity that the peer must prove. If both are empty, any peer that Verify accepts matches.
+	// A Site without a Node matches any node of that site. A peer with a self-signed certificate matches neither field.
 	Site identity.Site
 	Node string
 }
 
-// String gives site/node@addr with what is known.
+// String formats the target as site/node@addr, omitting empty parts.
 func (t Target) String() string {
 	id := string(t.Site)
 	if t.Node != "" {
@@ -113,10 +115,10 @@ func (t Target) String() string {
 	return id + "@" + t.Addr
 }
 
-// isSingleNode reports whether the target is one particular node.
+// isSingleNode reports whether the target names one particular node.
 func (t Target) isSingleNode() bool { return t.Site != "" && t.Node != "" }
 
-// accepts reports whether an authenticated peer is who the target asks for.
+// accepts reports whether an authenticated peer matches the target.
 func (t Target) accepts(p identity.Peer) bool {
 	if t.Site == "" && t.Node == "" {
 		return true

@@ -27,54 +27,55 @@ type conn struct {
 	datagramCipher *channel.Datagrams
 
 	peer        identity.Peer
-	isOtherSite bool       // a node of another site
-	usage       *siteUsage // of that site
+	isOtherSite bool       // the peer is a node of another site
+	usage       *siteUsage // resource usage of the peer's site
 	key         peerKey
-	fingerprint gmcrypto.Fingerprint // of the peer's key
-	dialed      bool                 // by us: we are the channel's client
+	fingerprint gmcrypto.Fingerprint // of the peer's public key
+	dialed      bool                 // this node dialled, and is the channel's client
 	dialAddr    string
-	remote      string // where its packets come from
+	remote      string // source address of the peer's packets
 	ip          netip.Addr
 	createdAt   time.Time
-	renewals    uint64 // of this node's identity, when the handshake began
+	renewals    uint64 // Transport.renewals when the handshake began
 
 	control   *channel.Conn
-	instance  [instanceBytes]byte // of the peer's process
-	serial    uint64              // the dialler's count of its dials
-	advertise string              // the peer's claim
+	instance  [instanceBytes]byte // random id of the peer's process
+	serial    uint64              // the dialler's sequence number for this dial
+	advertise string              // listen address claimed by the peer
 
-	sendq chan []byte // sealed datagrams
+	sendq chan []byte // encrypted datagrams waiting to be sent
 
-	lastHeard atomic.Int64 // unix nanoseconds at which the packet counter was last seen to move
-	packets   uint64       // that counter; the watch's own
-	lastPing  time.Time    // when the watch last sent padding; the watch's own
+	lastHeard atomic.Int64 // Unix nanoseconds when the received-packet count last changed
+	packets   uint64       // received-packet count; used only by checkLiveness
+	lastPing  time.Time    // when padding was last sent; used only by checkLiveness
 
-	invitationVerified atomic.Bool // a guest that has proved an invitation
-	failed             atomic.Bool // QUIC says that it has ended, perhaps before its context does
+	invitationVerified atomic.Bool // a self-signed peer has proved that it holds an invitation
+	failed             atomic.Bool // QUIC reported the connection closed, possibly before its context ended
 
-	promote chan struct{} // the peer wants this connection used after all
+	promote chan struct{} // signalled when the peer asks to use this spare connection
 
 	mu              sync.Mutex
-	controlMu       sync.Mutex // serialises control writes; taken without mu
-	helloSent       bool       // our hello is out; guarded by controlMu
-	pendingControl  []byte     // control messages that must wait for it; guarded by controlMu
+	controlMu       sync.Mutex // serialises control writes; taken without holding mu
+	helloSent       bool       // guarded by controlMu
+	pendingControl  []byte     // control messages queued until the hello is sent; guarded by controlMu
 	opened          uint64     // streams we opened
-	opening         int        // streams being opened: the final number is not known before they are
+	opening         int        // opens in progress; opened is not final until they finish
 	retireSent      bool
-	peerStreamsSeen uint64 // streams of the peer that arrived
+	peerStreamsSeen uint64 // streams received from the peer
 	served          map[*Stream]struct{}
-	active          int  // streams of both sides that have not ended
-	serving         int  // of those, the peer's
-	retired         bool // we open no more
+	active          int  // open streams of both sides
+	serving         int  // open streams that the peer opened
+	retired         bool // we open no more streams
 	peerRetired     bool
-	peerOpened      uint64 // valid when peerRetired
-	drainedSent     bool   // we said so
+	peerOpened      uint64 // total streams the peer opened; valid when peerRetired
+	drainedSent     bool   // we have sent messageDrained
 	peerDrained     bool
 }
 
 func (c *conn) isSelfSigned() bool { return c.peer.Role != identity.RoleNode }
 
-// logLevel keeps the coming and going of guests out of the ordinary log: hosts visit by the thousand.
+// logLevel returns the level for logging link up and link down. Self-signed peers are logged at debug level, because
+// thousands of host agents check in.
 func (c *conn) logLevel() slog.Level {
 	if c.isSelfSigned() {
 		return slog.LevelDebug
@@ -82,7 +83,8 @@ func (c *conn) logLevel() slog.Level {
 	return slog.LevelInfo
 }
 
-// name is how the peer appears in logs; names of guests are claims and marked so.
+// name returns the peer's name for logs. A self-signed peer's name is unverified, so its key fingerprint is shown
+// instead.
 func (c *conn) name() string {
 	if c.isSelfSigned() {
 		return "guest " + c.fingerprint.String()[:16]
@@ -90,7 +92,7 @@ func (c *conn) name() string {
 	return string(c.peer.Site) + "/" + c.peer.Node
 }
 
-// sourceAddr is the address datagram handlers see.
+// sourceAddr returns the peer address that is passed to datagram handlers.
 func (c *conn) sourceAddr() string {
 	if c.advertise != "" && !c.isSelfSigned() && c.t.sameSite(c.peer) {
 		return c.advertise
@@ -101,9 +103,9 @@ func (c *conn) sourceAddr() string {
 // run serves a connection until it ends. It starts one goroutine for each loop and waits for them and for every
 // stream's handler.
 func (c *conn) run() {
-	// A connection that came to stand while the transport closed is in none of Close's lists.
+	// Transport.Close misses a connection that was established during shutdown, so close it here.
 	defer context.AfterFunc(c.t.ctx, func() { c.close(codeShutdown) })()
-	if c.isOtherSite && c.renewals != c.t.renewals.Load() { // it may show the old certificate, and Renewed did not see it
+	if c.isOtherSite && c.renewals != c.t.renewals.Load() { // the handshake may have used the old certificate, and Renewed missed it
 		c.retire()
 	}
 	var loops sync.WaitGroup
@@ -130,8 +132,8 @@ func (c *conn) run() {
 	c.t.log.Log(c.t.ctx, c.logLevel(), "link down", "peer", c.name(), "dialed", c.dialed, "reason", carrierError(context.Cause(c.q.Context())))
 }
 
-// acceptStream serves a stream of the peer, or refuses it when the peer has too many. The peer may open the next one when this
-// one has been dealt with.
+// acceptStream serves a stream that the peer opened, or refuses it if the peer has too many. The stream's QUIC credit
+// is released only after it has been handled.
 func (c *conn) acceptStream(wg *sync.WaitGroup, s *quic.Stream) {
 	ok := c.acquireStreamSlot()
 	if !ok {
@@ -150,7 +152,7 @@ func (c *conn) acceptStream(wg *sync.WaitGroup, s *quic.Stream) {
 	})
 }
 
-// serve reads the kind of an accepted stream and gives it to its handler.
+// serve reads the kind of an accepted stream and passes the stream to its handler.
 func (c *conn) serve(qs *quic.Stream) {
 	s := c.newStream(qs)
 	defer func() { _ = s.Close() }()
@@ -183,7 +185,8 @@ func (c *conn) serve(qs *quic.Stream) {
 	h(c.q.Context(), s)
 }
 
-// recoverPanic is deferred around handlers: a panic there is counted and logged, and ends only what it served.
+// recoverPanic is deferred around handlers. It counts and logs a panic, and calls cleanup to end only the affected
+// stream or connection.
 func (c *conn) recoverPanic(where string, k Kind, cleanup func()) {
 	v := recover()
 	if v == nil {
@@ -194,7 +197,7 @@ func (c *conn) recoverPanic(where string, k Kind, cleanup func()) {
 	cleanup()
 }
 
-// open opens a stream of kind k, or says errRetired or that the connection has ended.
+// open opens a stream of kind k. It returns errRetired if the connection is retired, or another error if it has ended.
 func (c *conn) open(ctx context.Context, k Kind) (*Stream, error) {
 	c.mu.Lock()
 	if c.retired {
@@ -231,7 +234,7 @@ func (c *conn) open(ctx context.Context, k Kind) (*Stream, error) {
 	return s, nil
 }
 
-// streamEnded takes one stream off the count.
+// streamEnded decrements the count of active streams.
 func (c *conn) streamEnded() {
 	c.mu.Lock()
 	c.active--
@@ -261,7 +264,7 @@ func (c *conn) usable() bool { return !c.ended() && !c.isRetired() }
 // ended reports whether the connection is gone.
 func (c *conn) ended() bool { return c.failed.Load() || c.q.Context().Err() != nil }
 
-// noteFailure remembers that an operation failed because the connection has ended.
+// noteFailure converts err with carrierError, and marks the connection as failed if err means that it has ended.
 func (c *conn) noteFailure(err error) error {
 	isStreamErr := errors.Is(err, ErrStreamReset)
 	if _, ok := errors.AsType[*quic.StreamError](err); ok {
@@ -273,7 +276,8 @@ func (c *conn) noteFailure(err error) error {
 	return err
 }
 
-// retire opens no more streams here and tells the peer; the connection closes when all its streams have ended.
+// retire stops opening streams on this connection and notifies the peer. The connection closes when all its streams
+// have ended.
 func (c *conn) retire() {
 	c.mu.Lock()
 	if c.retired {
@@ -286,8 +290,8 @@ func (c *conn) retire() {
 	c.advanceRetirement()
 }
 
-// advanceRetirement takes a retired connection one step further: first tells the peer the final number of our streams, then
-// that every stream has ended, and closes when both sides have said so.
+// advanceRetirement performs the next steps of closing a retired connection. It first sends the final number of our
+// streams, then reports that all streams have ended, and closes the connection once both sides have reported that.
 func (c *conn) advanceRetirement() {
 	c.mu.Lock()
 	sendRetire := c.retired && !c.retireSent && c.opening == 0
@@ -312,8 +316,8 @@ func (c *conn) advanceRetirement() {
 	}
 }
 
-// sendControl writes one control message, or keeps it until our hello is out: as soon as the registry knows an accepted
-// connection, others may want to say something on it. There are at most four messages in a connection's life, so it does
+// sendControl writes one control message, or queues it until our hello has been sent. Other goroutines may send on an
+// accepted connection as soon as it is registered. A connection sends at most four control messages, so the write does
 // not block.
 func (c *conn) sendControl(m []byte) {
 	c.controlMu.Lock()
@@ -378,7 +382,8 @@ func (c *conn) handleControlMessage(kind byte, body []byte) error {
 	return nil
 }
 
-// checkLiveness is the watch's look at one connection.
+// checkLiveness is called periodically by the monitor loop. It records whether packets have arrived, and sends a padded
+// ping if the connection is silent. paused means that this process was stalled, so the silence is ignored.
 func (c *conn) checkLiveness(now time.Time, paused bool) {
 	if n := c.q.ConnectionStats().PacketsReceived; n != c.packets || paused {
 		c.packets = n
@@ -387,17 +392,17 @@ func (c *conn) checkLiveness(now time.Time, paused bool) {
 	}
 	if c.silentFor(now) >= paddedPingAfter && now.Sub(c.lastPing) >= paddedPingAfter {
 		c.lastPing = now
-		_ = c.enqueue(KindLink, make([]byte, paddedPingBytes)) // a full queue will do as well
+		_ = c.enqueue(KindLink, make([]byte, paddedPingBytes)) // a full queue produces traffic anyway
 	}
 }
 
-// silentFor is how long nothing has arrived, as far as the watch has seen.
+// silentFor returns the time since the monitor loop last saw a packet arrive.
 func (c *conn) silentFor(now time.Time) time.Duration {
 	return now.Sub(time.Unix(0, c.lastHeard.Load()))
 }
 
-// isSuspect reports whether the connection has been silent for so long that new streams should not rely on it. Without a
-// running watch nothing is suspect.
+// isSuspect reports whether the connection has been silent for so long that new streams should not rely on it. It is
+// always false while the monitor loop is not running.
 func (c *conn) isSuspect() bool {
 	return c.t.isMonitoring() && c.silentFor(time.Now()) >= suspectAfter
 }

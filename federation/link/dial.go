@@ -13,18 +13,18 @@ import (
 	"fengsui/gmcrypto/channel"
 )
 
-// dialCall is one dial under way, shared by all who want its target.
+// dialCall is a dial in progress, shared by all callers with the same target.
 type dialCall struct {
 	target   Target
 	key      dialKey
-	peer     peerKey // whom it reaches, as far as known; guarded by the registry's lock
-	replaces *conn   // the silent connection it is to replace
+	peer     peerKey // the peer being dialled, if known; guarded by registry.mu
+	replaces *conn   // the silent connection that this dial replaces
 
 	done chan struct{}
 
 	mu      sync.Mutex
 	ended   bool
-	waiters int // by how many
+	waiters int // callers that still want the connection
 	conn    *conn
 	err     error
 	cancel  context.CancelFunc
@@ -38,8 +38,8 @@ type queuedDatagram struct {
 	data []byte
 }
 
-// finish ends the call for everyone who waits; only the first call counts. A dial that is no longer needed is
-// cancelled, datagrams that were waiting are sent.
+// finish completes the call for all waiters. Only the first call has an effect. It cancels a dial that is no longer
+// needed, and sends the queued datagrams.
 func (d *dialCall) finish(c *conn, err error) {
 	d.mu.Lock()
 	if d.ended {
@@ -59,8 +59,9 @@ func (d *dialCall) finish(c *conn, err error) {
 	}
 }
 
-// commit is called before our hello goes out. From then on the peer may open streams on the connection, so the dial is no longer
-// cancelled: a connection that is not needed is retired instead. It reports false when the dial is being cancelled already.
+// commit is called before our hello is sent. From then on the peer may open streams on the connection, so the dial can
+// no longer be cancelled, and an unneeded connection is retired instead. commit returns false if the dial has already
+// been cancelled.
 func (d *dialCall) commit() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -68,7 +69,7 @@ func (d *dialCall) commit() bool {
 	return !d.cancelled
 }
 
-// connect gives a connection to the target, dialling if none stands or the one that stands has fallen silent.
+// connect returns a connection to the target. It dials if there is none, or if the existing one has gone silent.
 func (t *Transport) connect(ctx context.Context, target Target) (*conn, error) {
 	c := t.registry.find(target)
 	if c != nil && (!c.isSuspect() || target.Addr == "") {
@@ -92,8 +93,8 @@ func (t *Transport) connect(ctx context.Context, target Target) (*conn, error) {
 	}
 }
 
-// abandon cancels the dial when nobody wants it any more. Somebody whose time ran out still does: the dial goes on
-// within its own bound, and the next one to ask finds the connection.
+// abandon removes a waiter, and cancels the dial if none is left. A caller whose deadline expired does not abandon the
+// dial. It continues until its own timeout, so that the next caller finds the connection.
 func (d *dialCall) abandon() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -117,7 +118,7 @@ func ctxDialError(target Target, ctx context.Context) error {
 	return &DialError{Target: target, Reason: err, Err: err}
 }
 
-// joinOrStartDial joins the dial under way for a target or starts one in a goroutine of its own, which Close waits for.
+// joinOrStartDial joins the dial in progress for a target, or starts one in a new goroutine that Close waits for.
 func (t *Transport) joinOrStartDial(target Target, replaces *conn) (*dialCall, error) {
 	call, created := t.registry.joinDial(target, replaces)
 	call.mu.Lock()
@@ -158,15 +159,16 @@ func (t *Transport) runDial(call *dialCall) {
 	}
 }
 
-// dial makes one connection: carrier, exchange, hello, and the registry's decision. The connection is served in a
-// goroutine of its own, which Close waits for. Without an error the call is finished, perhaps with another connection.
+// dial establishes one connection: the QUIC handshake, the channel handshake, the hellos, and the registration. The
+// connection is served in its own goroutine, which Close waits for. On success, dial finishes the call, possibly with
+// another connection.
 func (t *Transport) dial(ctx context.Context, call *dialCall) error {
 	target := call.target
 	fail := func(reason failReason, sentinel, err error) error {
 		call.mu.Lock()
 		needed := !call.ended
 		call.mu.Unlock()
-		if needed { // a dial cancelled because the peer came first has not failed
+		if needed { // a dial cancelled because the peer connected first is not a failure
 			t.stats.countFailure(reason)
 		}
 		return &DialError{Target: target, Reason: sentinel, Err: err}
@@ -204,7 +206,7 @@ func (t *Transport) dial(ctx context.Context, call *dialCall) error {
 		t.awaitPeerConn(c)
 	}
 	chosen := t.registry.registerDialed(c, call.replaces != nil, wait)
-	if c.ended() { // it may have ended before the registry knew it
+	if c.ended() { // it may have ended before it was registered
 		t.registry.remove(c)
 	}
 	if chosen == nil {
@@ -222,8 +224,8 @@ func (t *Transport) dial(ctx context.Context, call *dialCall) error {
 	return nil
 }
 
-// dialCarrier makes the QUIC connection. An attempt nobody answers is given up after carrierIdleTimeout and made afresh
-// until ctx ends: the first packets of a new attempt come close together, so a line that is back is found soon.
+// dialCarrier establishes the QUIC connection. An unanswered attempt is abandoned after carrierIdleTimeout and
+// restarted until ctx ends. A new attempt retransmits at short intervals, so a recovered network path is found quickly.
 func (t *Transport) dialCarrier(ctx context.Context, addr net.Addr) (*quic.Conn, error) {
 	for {
 		q, err := t.quic.Dial(ctx, addr, t.clientTLS, t.quicConf)
@@ -233,7 +235,8 @@ func (t *Transport) dialCarrier(ctx context.Context, addr net.Addr) (*quic.Conn,
 	}
 }
 
-// classifyCarrierError words an error of the QUIC dial: nobody there, or somebody who would not have us.
+// classifyCarrierError maps an error of the QUIC dial to a failure reason and a sentinel error. It distinguishes an
+// unreachable peer from one that refused the connection.
 func classifyCarrierError(err error) (failReason, error) {
 	if te, ok := errors.AsType[*quic.TransportError](err); ok && te.Remote {
 		if te.ErrorCode == quic.ConnectionRefused {
@@ -247,8 +250,8 @@ func classifyCarrierError(err error) (failReason, error) {
 	return reasonUnreachable, ErrUnreachable
 }
 
-// failOutgoing closes a connection whose exchange failed and words the reason: ours, or what the peer's close code
-// says, for which it waits a moment.
+// failOutgoing closes a connection whose handshake failed, and returns the failure reason and a sentinel error. Unless
+// the reason is known locally, it waits briefly for the peer's close code.
 func (t *Transport) failOutgoing(q *quic.Conn, err error) (failReason, error) {
 	if he, ok := errors.AsType[*handshakeError](err); ok {
 		sentinel := map[failReason]error{
@@ -293,7 +296,7 @@ func (t *Transport) failOutgoing(q *quic.Conn, err error) (failReason, error) {
 	if t.ctx.Err() != nil {
 		return reasonTimeout, net.ErrClosed
 	}
-	if ok && ae.ErrorCode == codeTimeout { // our own clock
+	if ok && ae.ErrorCode == codeTimeout { // the local timeout expired
 		return reasonTimeout, ErrTimeout
 	}
 	if isTimeout(err) || isTimeout(context.Cause(q.Context())) || errors.Is(err, context.Canceled) {
@@ -302,7 +305,7 @@ func (t *Transport) failOutgoing(q *quic.Conn, err error) (failReason, error) {
 	return reasonMalformed, ErrHandshake
 }
 
-// authenticateOutgoing runs the exchange on the first stream and swaps hellos on the second.
+// authenticateOutgoing runs the channel handshake on the first stream, and exchanges hellos on the second.
 func (t *Transport) authenticateOutgoing(ctx context.Context, q *quic.Conn, call *dialCall) (*conn, hello, error) {
 	first, err := q.OpenStreamSync(ctx)
 	if err != nil {
@@ -351,7 +354,8 @@ func (t *Transport) authenticateOutgoing(ctx context.Context, q *quic.Conn, call
 	return c, theirs, nil
 }
 
-// awaitPeerConn waits, for a short while, for the connection the peer said goes first.
+// awaitPeerConn waits up to yieldTimeout for the connection dialled by the peer, which the peer said takes priority
+// over c.
 func (t *Transport) awaitPeerConn(c *conn) {
 	defer t.registry.removeIfEmpty(c.key)
 	timer := time.NewTimer(yieldTimeout)

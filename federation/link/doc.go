@@ -1,45 +1,48 @@
-// Package link joins the nodes of the mesh: one UDP socket a node, one QUIC connection a pair of nodes, and inside it
-// nothing but SM2-authenticated, SM4-GCM-sealed streams and datagrams.
+// Package link connects nodes to each other. Each node has one UDP socket, and each pair of nodes has one QUIC
+// connection. All streams and datagrams in it are authenticated with SM2 and encrypted with SM4-GCM.
 //
-// # What it owns
+// # Responsibilities
 //
-//   - The socket. Listening and dialling share it, so a site opens one UDP port and no more.
-//   - The carrier. QUIC's own TLS 1.3 (ephemeral self-signed P-256, ALPN "fengsui/1") proves nothing and is trusted
-//     for nothing: the first stream runs gmcrypto/channel, bound to the carrier by its TLS exporter (RFC 9266 style).
-//   - One connection a pair. Whoever dialled, both sides open streams on it. Simultaneous dials are settled by the
-//     lower key fingerprint; a connection that loses is retired, never cut: its streams run to their end.
-//   - Admission. Before the exchange has ended a stranger gets one stream, 256 KiB of window, 3 s, and a place among
-//     a bounded number; under load it must first prove its address (QUIC Retry).
-//   - Dispatch. Each stream and datagram carries a Kind inside its sealed bytes; a handler is registered for
-//     each Kind, and one door (Config.Admit) says who may use it; Readmit asks it again. A handler that panics loses its stream, not the process.
+//   - The socket. Listening and dialling share it, so only one UDP port needs to be open.
+//   - The carrier, which is the underlying QUIC connection. QUIC's own TLS 1.3 (ephemeral self-signed P-256, ALPN
+//     "fengsui/1") is not trusted. The first stream runs the gmcrypto/channel handshake, which is bound to the carrier
+//     by the TLS exporter (as in RFC 9266).
+//   - One connection per pair. Both sides open streams on it, regardless of which side dialled. After simultaneous dials,
+//     the connection dialled by the lower key fingerprint wins. The other is retired: its streams may finish.
+//   - Admission control. Until the handshake ends, an unauthenticated client gets one stream, a 256 KiB window, 3 s, and
+//     one of a limited number of slots. Under load it must first validate its address (QUIC Retry).
+//   - Dispatch. Each stream and datagram carries an encrypted Kind, and each Kind has a registered handler. Config.Admit
+//     alone decides which peers may use a Kind, and Readmit repeats that check. A panic in a handler ends only its stream.
 //
-// # What it does not do
+// The package does not decide which peers are trusted (Config.Verify) or authorized (Config.Admit), and does not
+// interpret stream contents. It does not retry: a dead connection causes an error, and the next OpenStream dials again.
+// It knows nothing about the tree of sites or the Raft cluster.
 //
-// It does not decide who is trusted (Config.Verify), who may use a kind (Config.Admit), or what a stream says. It does not
-// retry: a dead connection is an error now, and the next OpenStream dials again. It knows no tree and no cluster.
-//
-// # On the wire
+// # Wire format
 //
 //	client → server  QUIC handshake                          carrier only
 //	stream 0         gmcrypto/channel handshake              Binding = exporter("EXPORTER-fengsui-channel", 32)
-//	stream 4         control: hello, hello reply, then retire/drained/promote (hello.go), sealed
-//	other streams    sealed records; the first plaintext byte is the Kind
-//	datagrams        sealed; the first plaintext byte is the Kind; kind 0 is padding that makes a restarted peer answer
+//	stream 4         control: hello, hello reply, then retire/drained/promote (hello.go), encrypted
+//	other streams    encrypted records; the first plaintext byte is the Kind
+//	datagrams        encrypted; the first plaintext byte is the Kind; kind 0 is padding that makes a restarted peer answer
 //
-// # Noticing the dead
+// # Failure detection
 //
-// A restarted peer answers the first packet longer than 42 bytes with a stateless reset (its key is derived from the
-// node key, so it survives the restart); a connection that has been silent for a second is sent such a packet. A new
-// instance of a peer that dials in ends the old connections at once. A peer that is killed and stays away is suspect
-// after 2 s without a packet: the next OpenStream then dials afresh instead of trusting the old connection, so that a
-// line that comes back is used at once. After 5 s of silence the connection ends and every stream on it with an error
-// that unwraps to net.ErrClosed.
+// A restarted peer answers the first packet longer than 42 bytes with a stateless reset. The reset key is derived from
+// the node key, so it survives the restart. Such a packet is sent on any connection that has been silent for a second.
+// When a new instance of a peer dials in, its old connections are closed at once.
+//
+// A connection becomes suspect after 2 s without a packet. The next OpenStream then dials a new connection, so that a
+// network path that recovers is used at once. After 5 s of silence the connection is closed, and all its streams fail
+// with an error that unwraps to net.ErrClosed.
 //
 // # Concurrency
 //
-// All methods of Transport and Stream may be called from any goroutine; a Stream takes one reader and one writer at a
-// time, like any net.Conn. A stream handler runs in its own goroutine and owns the stream until it returns, when the
-// stream is closed. A datagram handler runs on the connection's receive loop and must not block. Goroutines are
-// started by Run (accept, watch), by the acceptance of a connection and by a dial; Close waits for all of them.
-// Lock order: Transport.mu before conn.mu; no lock is held while a handler, Admit or Verify runs.
+// All methods of Transport and Stream may be called from any goroutine. A Stream supports one reader and one writer at
+// a time. A stream handler runs in its own goroutine and owns the stream, which is closed when the handler returns. A
+// datagram handler runs on the connection's receive loop and must not block.
+//
+// Goroutines are started by Run (accepting and monitoring), for each accepted connection, and for each dial. Close
+// waits for all of them. The lock order is Transport.mu before conn.mu. No lock is held while a handler, Admit or
+// Verify runs.
 package link

@@ -7,16 +7,16 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Revocation is a peer's word that it does not let this node in (any more).
+// Revocation records that a peer does not admit this node, or no longer does.
 type Revocation struct {
 	By identity.Site
 	At time.Time
 }
 
-// Revoked is the last such word, nil when a connection with that site has stood since.
+// Revoked returns the most recent revocation, or nil if a connection to that site has been established since.
 func (t *Transport) Revoked() *Revocation { return t.revokedBy.Load() }
 
-// noteRevoked remembers who would not have us, clearRevoked that somebody does.
+// noteRevoked records that a site rejected this node. clearRevoked removes the record when that site admits it again.
 func (t *Transport) noteRevoked(by identity.Site) {
 	t.revokedBy.Store(&Revocation{By: by, At: time.Now()})
 }
@@ -27,8 +27,8 @@ func (t *Transport) clearRevoked(by identity.Site) {
 	}
 }
 
-// Renewed says that this node has another identity from now on than its connections with other sites were made with: they
-// take no new streams, and the next ones are made afresh.
+// Renewed notifies the transport that this node's identity has changed. Existing connections with other sites are
+// retired, so that new streams use new connections.
 func (t *Transport) Renewed() {
 	t.renewals.Add(1)
 	conns, _ := t.registry.snapshot()
@@ -39,8 +39,8 @@ func (t *Transport) Renewed() {
 	}
 }
 
-// Readmit asks Verify and Admit again about every standing connection and every stream that a peer has open, and ends
-// what would not be let in now. Whoever changes what Admit answers calls it; without a call it happens once a minute.
+// Readmit calls Verify and Admit again for every established connection and every stream that a peer has open, and ends
+// those that are no longer allowed. Call it whenever Admit's results may have changed. It also runs once a minute.
 func (t *Transport) Readmit() {
 	conns, _ := t.registry.snapshot()
 	t.readmit(conns)
@@ -76,7 +76,7 @@ func (t *Transport) readmit(conns []*conn) {
 	}
 }
 
-// admissionError ends an exchange with a peer that the door does not let in, or not yet.
+// admissionError returns the handshake error for a peer that Config.Admit rejects, or cannot admit yet.
 func admissionError(err error) *handshakeError {
 	if errors.Is(err, ErrNotReady) {
 		return &handshakeError{reasonBusy, codeNotReady, err}
@@ -84,7 +84,7 @@ func admissionError(err error) *handshakeError {
 	return &handshakeError{reasonUntrusted, codeRevoked, err}
 }
 
-// servedStreams lists the peer's streams that have been let in and not ended.
+// servedStreams returns the streams that the peer opened and that are still being served.
 func (c *conn) servedStreams() []*Stream {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -95,8 +95,8 @@ func (c *conn) servedStreams() []*Stream {
 	return list
 }
 
-// admitStream asks the door for an accepted stream and notes it, so that Readmit finds it. The door is asked after the stream
-// has been noted: a change between the two is seen by one of them.
+// admitStream tracks an accepted stream for Readmit, and then checks it with Config.Admit. In this order, a concurrent
+// change of permissions is seen by at least one of the two checks.
 func (c *conn) admitStream(s *Stream) error {
 	c.mu.Lock()
 	c.served[s] = struct{}{}
@@ -110,15 +110,16 @@ func (c *conn) untrackStream(s *Stream) {
 	delete(c.served, s)
 }
 
-// MarkInvitationVerified tells the link that a guest has proved an invitation. Before that it is one of many strangers and has three
-// seconds; afterwards it may wait ten minutes for a decision. For other peers it does nothing.
+// MarkInvitationVerified records that a peer with a self-signed certificate has proved that it holds an invitation.
+// This extends its connection's time limit from three seconds to ten minutes, so that it can wait for a decision. For
+// other peers it does nothing.
 func (s *Stream) MarkInvitationVerified() {
 	if s.conn.isSelfSigned() {
 		s.conn.t.registry.markInvitationVerified(s.conn).run()
 	}
 }
 
-// closeIfExpired ends a guest's connection whose time is over.
+// closeIfExpired closes the incoming connection of a self-signed peer once it has exceeded its time limit.
 func (c *conn) closeIfExpired(now time.Time) {
 	if !c.isSelfSigned() || c.dialed {
 		return
@@ -132,8 +133,9 @@ func (c *conn) closeIfExpired(now time.Time) {
 	}
 }
 
-// evictSelfSignedLocked names the guests that must go so that c may stay: the oldest stranger of c's address, or of all. So nobody
-// keeps a newcomer out by holding places.
+// evictSelfSignedLocked returns the action that makes space for c when a limit on self-signed peers is reached. It
+// closes the oldest such connection from c's address, or the oldest overall, so that idle connections cannot lock out
+// new peers. Peers with and without a verified invitation are counted separately.
 func (r *registry) evictSelfSignedLocked(c *conn) deferredActions {
 	var oldest, oldestSameIP *conn
 	total, sameIP := 0, 0
@@ -160,7 +162,7 @@ func (r *registry) evictSelfSignedLocked(c *conn) deferredActions {
 	return nil
 }
 
-// markInvitationVerified moves a guest from the strangers to those who have proved an invitation.
+// markInvitationVerified moves a self-signed peer to the group of those with a verified invitation.
 func (r *registry) markInvitationVerified(c *conn) deferredActions {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -10,55 +10,59 @@ import (
 	"github.com/quic-go/quic-go"
 )
 
-// Reasons of a DialError, and refusals of single streams. Decide with errors.Is.
+// These errors are the reasons of a DialError, and the errors of single streams and datagrams. Test for them with
+// errors.Is.
 var (
-	// ErrUnreachable: the address does not resolve, or nothing answers there.
+	// ErrUnreachable means that the address does not resolve or does not answer.
 	ErrUnreachable = errors.New("peer unreachable")
-	// ErrTimeout: the peer answered but did not finish in time, or the caller's deadline passed first.
+	// ErrTimeout means that the peer answered but did not finish in time, or that the caller's deadline passed.
 	ErrTimeout = errors.New("timed out")
-	// ErrUntrusted: we do not accept the identity the peer showed (unknown issuer, lapsed, or not the one asked for).
+	// ErrUntrusted means that we do not accept the peer's identity: its issuer is unknown, it has expired, or it does
+	// not match the target.
 	ErrUntrusted = errors.New("peer identity not trusted")
-	// ErrRefused: the peer does not accept our identity.
+	// ErrRefused means that the peer does not accept our identity.
 	ErrRefused = errors.New("peer refused our identity")
-	// ErrRevoked: the peer knows our identity and does not let it in (any more).
+	// ErrRevoked means that the peer verified our identity but does not admit it, or no longer does.
 	ErrRevoked = errors.New("peer has revoked this identity, or never enrolled it")
-	// ErrHandshake: the exchange failed otherwise (malformed message, carrier tampered with).
+	// ErrHandshake means that the handshake failed for another reason, such as a malformed message or tampering with
+	// the QUIC connection.
 	ErrHandshake = errors.New("handshake failed")
-	// ErrBusy: the peer is at one of its limits; try later or another node.
+	// ErrBusy means that the peer has reached one of its limits. Retry later, or try another node.
 	ErrBusy = errors.New("peer is at its limit")
-	// ErrNotReady: the peer's node cannot tell yet whom it may let in; its sister nodes may. An Admit says so too.
+	// ErrNotReady means that the peer cannot make admission decisions yet. Other nodes of its site may be ready.
+	// Config.Admit may also return this error.
 	ErrNotReady = errors.New("peer is still catching up with its site")
-	// ErrSelf: the address leads back to this very node.
+	// ErrSelf means that the address belongs to this node.
 	ErrSelf = errors.New("address is this node's own")
-	// ErrNotConnected: the target has no address and no connection of its own making stands.
+	// ErrNotConnected means that the target has no address and is not connected to this node.
 	ErrNotConnected = errors.New("not connected")
-	// ErrKindRefused: the peer's door does not let us open streams of this kind.
+	// ErrKindRefused means that the peer does not allow us to open streams of this kind.
 	ErrKindRefused = errors.New("stream kind refused by peer")
-	// ErrKindUnknown: the peer serves no streams of this kind.
+	// ErrKindUnknown means that the peer has no handler for this kind.
 	ErrKindUnknown = errors.New("stream kind unknown to peer")
-	// ErrStreamReset: the peer ended the stream abruptly.
+	// ErrStreamReset means that the peer aborted the stream.
 	ErrStreamReset = errors.New("stream reset by peer")
-	// ErrDatagramDropped: a queue was full; datagrams are best effort.
+	// ErrDatagramDropped means that a queue was full. Datagrams are best effort.
 	ErrDatagramDropped = errors.New("datagram dropped")
-	// ErrDatagramSize: the payload exceeds 1100 bytes.
+	// ErrDatagramSize means that the payload exceeds 1100 bytes.
 	ErrDatagramSize = errors.New("datagram payload too long")
 )
 
-// Internal decisions; never returned to callers.
+// These errors are for internal control flow.
 var (
 	errRetired    = errors.New("connection retired")
 	errSuperseded = errors.New("superseded by another connection of the pair")
 )
 
-// DialError says why no connection to a peer could be had. It unwraps to its Reason (one of the Err values above) and to
-// the error underneath.
+// DialError describes a failure to connect to a peer. It unwraps to Reason, which is one of this package's Err values,
+// and to the underlying error.
 type DialError struct {
 	Target Target
 	Reason error
 	Err    error
 }
 
-// Error names the target and the step; identity first, address second.
+// Error returns the target, the reason and the underlying error.
 func (e *DialError) Error() string {
 	if e.Err == nil || errors.Is(e.Reason, e.Err) {
 		return fmt.Sprintf("link to %s: %v", e.Target, e.Reason)
@@ -66,7 +70,7 @@ func (e *DialError) Error() string {
 	return fmt.Sprintf("link to %s: %v: %v", e.Target, e.Reason, e.Err)
 }
 
-// Unwrap gives the reason and the cause.
+// Unwrap returns the reason and the underlying error.
 func (e *DialError) Unwrap() []error { return []error{e.Reason, e.Err} }
 
 // Timeout reports whether waiting longer might have helped; DialError satisfies net.Error.
@@ -74,21 +78,22 @@ func (e *DialError) Timeout() bool {
 	return errors.Is(e.Reason, ErrTimeout) || errors.Is(e.Reason, ErrUnreachable)
 }
 
-// Temporary is part of net.Error and follows Timeout.
+// Temporary implements net.Error. It reports whether the dial timed out, or the peer was busy or not ready.
 func (e *DialError) Temporary() bool {
 	return e.Timeout() || errors.Is(e.Reason, ErrBusy) || errors.Is(e.Reason, ErrNotReady)
 }
 
-// ClosedError is the end of a connection as seen by its streams. It unwraps to net.ErrClosed and to the cause.
+// ClosedError is the error that streams return after their connection has ended. It unwraps to net.ErrClosed and to the
+// cause.
 type ClosedError struct {
 	Reason string
 	Err    error
 }
 
-// Error says who or what ended the connection.
+// Error returns the reason why the connection ended.
 func (e *ClosedError) Error() string { return "link connection closed: " + e.Reason }
 
-// Unwrap gives net.ErrClosed first, so that callers test one standard sentinel.
+// Unwrap returns net.ErrClosed and the cause, so that callers can test for one standard sentinel.
 func (e *ClosedError) Unwrap() []error { return []error{net.ErrClosed, e.Err} }
 
 // Codes with which a connection is closed. Numbers are wire format: append only.
@@ -102,23 +107,23 @@ const (
 	codeRetired    quic.ApplicationErrorCode = 0x16 // drained; the pair uses another connection
 	codeSuperseded quic.ApplicationErrorCode = 0x17 // a newer instance or a replacement took over
 	codeRevoked    quic.ApplicationErrorCode = 0x18 // your identity is no longer accepted
-	codeSelf       quic.ApplicationErrorCode = 0x19 // you are me
+	codeSelf       quic.ApplicationErrorCode = 0x19 // the node dialled itself
 	codeAbandoned  quic.ApplicationErrorCode = 0x1a // the dialler does not need the connection any more
-	codeNotReady   quic.ApplicationErrorCode = 0x1b // this node does not know yet whom it may let in
+	codeNotReady   quic.ApplicationErrorCode = 0x1b // this node cannot make admission decisions yet
 )
 
 // Codes with which a stream is reset. Numbers are wire format: append only.
 const (
-	streamDone        quic.StreamErrorCode = 0x00 // reader finished, nothing wrong
+	streamDone        quic.StreamErrorCode = 0x00 // the reader finished normally
 	streamAborted     quic.StreamErrorCode = 0x20 // opener or handler gave up
 	streamKindUnknown quic.StreamErrorCode = 0x21
 	streamKindRefused quic.StreamErrorCode = 0x22
 	streamBusy        quic.StreamErrorCode = 0x23
 	streamInternal    quic.StreamErrorCode = 0x24 // handler failed
-	streamBadRecord   quic.StreamErrorCode = 0x25 // no readable kind in time
+	streamBadRecord   quic.StreamErrorCode = 0x25 // the kind could not be read in time
 )
 
-// closeReason words a close code for people.
+// closeReason returns a human-readable description of a close code.
 func closeReason(code quic.ApplicationErrorCode) string {
 	switch code {
 	case codeShutdown:
@@ -149,8 +154,8 @@ func closeReason(code quic.ApplicationErrorCode) string {
 	return fmt.Sprintf("code %#x", uint64(code))
 }
 
-// carrierError turns what quic-go says about a stream or connection into this package's errors. io.EOF, deadlines and
-// context ends pass unchanged.
+// carrierError converts a stream or connection error of quic-go to this package's errors. io.EOF, deadline errors and
+// context errors are returned unchanged.
 func carrierError(err error) error {
 	if err == nil {
 		return nil
@@ -190,7 +195,7 @@ func carrierError(err error) error {
 	return err
 }
 
-// isTimeout reports whether err is the end of a deadline or an unanswered carrier.
+// isTimeout reports whether err is an expired deadline or a QUIC timeout.
 func isTimeout(err error) bool {
 	if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, os.ErrDeadlineExceeded) {
 		return true

@@ -12,16 +12,17 @@ import (
 	"github.com/quic-go/quic-go"
 )
 
-// errTooManyHandshakes refuses a connection before any work is done for it, or ends one that has to give way.
+// errTooManyHandshakes refuses a connection before any work is done for it, or aborts one that is evicted.
 var errTooManyHandshakes = errors.New("too many unauthenticated connections")
 
-// handshakeLimiter counts connections that have not been authenticated yet. When there are too many, one of the prefix that has most of them gives way, so
-// that a flood only ever displaces itself. Addresses from which a node has come lately have as many places of their own.
+// handshakeLimiter limits the connections that are not authenticated yet. When there are too many, it evicts one from
+// the network prefix that has the most, so that a flood displaces only itself. Addresses from which a node connected
+// recently have a separate pool of the same size.
 type handshakeLimiter struct {
 	mu            sync.Mutex
-	pools         [2]map[*slot]struct{} // of strangers' and of known addresses
-	openByNetwork map[netip.Prefix]int  // connections not ended yet, those that gave way included, by large network
-	total         int                   // of them
+	pools         [2]map[*slot]struct{} // [0] for unknown addresses, [1] for known ones
+	openByNetwork map[netip.Prefix]int  // unreleased slots, including evicted ones, by /16 (IPv4) or /48 (IPv6)
+	total         int                   // sum of openByNetwork
 	known         knownAddrs
 }
 
@@ -29,21 +30,21 @@ func newHandshakeLimiter() *handshakeLimiter {
 	return &handshakeLimiter{pools: [2]map[*slot]struct{}{{}, {}}, openByNetwork: map[netip.Prefix]int{}, known: knownAddrs{lastSeen: map[netip.Addr]time.Time{}}}
 }
 
-// slot is one connection's place in the gate; it travels in the connection's context.
+// slot is one connection's entry in the handshakeLimiter. It is stored in the connection's context.
 type slot struct {
 	start         time.Time
 	ip            netip.Addr
-	authenticated atomic.Bool // opens the receive windows
-	release       func()      // gives the place back; idempotent
+	authenticated atomic.Bool // allows the receive windows to grow
+	release       func()      // frees the slot; idempotent
 
-	abort   context.CancelCauseFunc // ends the handshake; nil before it is served. Guarded by the gate's lock, as what follows
+	abort   context.CancelCauseFunc // aborts the handshake; nil until setAbort. This and evicted are guarded by handshakeLimiter.mu
 	evicted bool
 }
 
-// slotKey finds the slot in a connection's context.
+// slotKey is the context key of a connection's slot.
 type slotKey struct{}
 
-// slotOf gives the slot of a connection. Every connection of a Transport has one.
+// slotOf returns the slot of a connection. Every connection of a Transport has one.
 func slotOf(q *quic.Conn) *slot {
 	if s, ok := q.Context().Value(slotKey{}).(*slot); ok {
 		return s
@@ -51,7 +52,8 @@ func slotOf(q *quic.Conn) *slot {
 	return &slot{release: func() {}}
 }
 
-// acquire takes a place for a source address, or says that there is none. gaveWay tells that another connection had to go.
+// acquire takes a slot for a source address, or returns errTooManyHandshakes. evicted reports whether another
+// connection lost its slot.
 func (l *handshakeLimiter) acquire(ip netip.Addr) (s *slot, evicted bool, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -100,7 +102,8 @@ func (l *handshakeLimiter) acquire(ip netip.Addr) (s *slot, evicted bool, err er
 	return s, victim != nil, nil
 }
 
-// setAbort makes the handshake end when its place is wanted, be that before.
+// setAbort registers the function that aborts the handshake on eviction. It calls abort at once if the slot was already
+// evicted.
 func (l *handshakeLimiter) setAbort(s *slot, abort context.CancelCauseFunc) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -118,7 +121,7 @@ func slotsFromIP(pool map[*slot]struct{}, ip netip.Addr) (list []*slot) {
 	return list
 }
 
-// prefixLengths are the sizes of networks that are compared, from large to small.
+// prefixLengths returns the prefix lengths by which addresses are grouped, from the largest network to the smallest.
 func prefixLengths(ip netip.Addr) [4]int {
 	if ip.Is4() {
 		return [4]int{8, 16, 24, 32}
@@ -126,9 +129,10 @@ func prefixLengths(ip netip.Addr) [4]int {
 	return [4]int{32, 48, 56, 64}
 }
 
-// pickVictim names the connection that gives way to a new one: the oldest of the network that has most of them, and in that of the smaller network that
-// has, and so on. Where the new one's network has as many, or is the same, the other goes only when it has had time enough: or else a crowd of honest
-// nodes would push each other out for ever.
+// pickVictim selects the connection to evict for a new one, or returns nil. It finds the network with the most
+// connections, then the busiest subnet within it, and so on, and picks the oldest connection there. If that is the new
+// connection's own network, or one with no more connections than it, the victim must be older than handshakeGrace.
+// Otherwise many legitimate nodes could evict each other forever.
 func pickVictim(pool map[*slot]struct{}, next *slot) *slot {
 	list := []*slot{next}
 	for s := range pool {
@@ -153,7 +157,7 @@ func pickVictim(pool map[*slot]struct{}, next *slot) *slot {
 		case err != nil:
 			return nil
 		case own != busiest && len(networks[own]) < len(list):
-			return oldest(list) // of a network with more than the new one's: no matter how young
+			return oldest(list) // busier than the new connection's network, so no grace period applies
 		case own != busiest:
 			return oldestPastGrace(list)
 		}
@@ -171,7 +175,7 @@ func oldest(list []*slot) *slot {
 	return first
 }
 
-// oldestPastGrace is the oldest of some connections, if it has had time for its handshake.
+// oldestPastGrace returns the oldest slot in list if it is at least handshakeGrace old, and nil otherwise.
 func oldestPastGrace(list []*slot) *slot {
 	if s := oldest(list); time.Since(s.start) >= handshakeGrace {
 		return s
@@ -179,22 +183,22 @@ func oldestPastGrace(list []*slot) *slot {
 	return nil
 }
 
-// needsAddressValidation reports whether a new connection from ip has to prove its address first.
+// needsAddressValidation reports whether a new connection from ip must first validate its address (QUIC Retry).
 func (l *handshakeLimiter) needsAddressValidation(ip netip.Addr) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.total >= handshakesRetryAbove || len(slotsFromIP(l.pools[0], ip))+len(slotsFromIP(l.pools[1], ip)) >= handshakesPerIPRetryAbove
 }
 
-// pendingCount gives the number of unauthenticated connections.
+// pendingCount returns the number of unauthenticated connections that hold a slot.
 func (l *handshakeLimiter) pendingCount() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return len(l.pools[0]) + len(l.pools[1])
 }
 
-// verifySourceAddress and connContext are the gate's two doors in quic-go: both are called for each Initial packet of
-// an unknown connection, before any cryptography of ours.
+// verifySourceAddress and connContext are the quic-go callbacks that apply the handshakeLimiter. Both are called for
+// each Initial packet of an unknown connection, before this package does any cryptography.
 func (t *Transport) verifySourceAddress(a net.Addr) bool {
 	if !t.limiter.needsAddressValidation(addrPortOf(a).Addr()) {
 		return false

@@ -13,7 +13,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// handshakeError carries the reason a handshake failed for, as counted, and the code the peer is told.
+// handshakeError holds the reason under which a failed handshake is counted, and the close code that is sent to the
+// peer.
 type handshakeError struct {
 	reason failReason
 	code   quic.ApplicationErrorCode
@@ -27,8 +28,8 @@ func protocolError(err error) *handshakeError {
 	return &handshakeError{reason: reasonMalformed, code: codeProtocol, err: err}
 }
 
-// channelConfig makes the configuration of one exchange. What Verify said is kept in verdict, because the reason for a
-// refusal decides how the failure is reported.
+// channelConfig returns the configuration for one channel handshake. A verification error is stored in verifyErr,
+// because it determines how the failure is reported.
 func (t *Transport) channelConfig(q *quic.Conn, want Target, verifyErr *error) (channel.Config, error) {
 	binding, err := channelBinding(q)
 	if err != nil {
@@ -52,7 +53,7 @@ func (t *Transport) channelConfig(q *quic.Conn, want Target, verifyErr *error) (
 	return channel.Config{Key: t.cfg.Key, Chain: t.cfg.Chain(), Verify: verify, Binding: binding}, nil
 }
 
-// classifyHandshakeError turns a failed exchange into what is counted and told.
+// classifyHandshakeError maps a failed channel handshake to a failure reason and a close code.
 func classifyHandshakeError(err, verifyErr error) *handshakeError {
 	hint := channel.Hint(0)
 	if re, ok := errors.AsType[*channel.RefusedError](err); ok {
@@ -71,8 +72,8 @@ func classifyHandshakeError(err, verifyErr error) *handshakeError {
 	return &handshakeError{reasonMalformed, codeHandshake, err}
 }
 
-// serveIncoming authenticates a connection the peer dialled and, if that succeeds within authTimeout of its first
-// packet, serves it to its end.
+// serveIncoming authenticates a connection that the peer dialled. If that succeeds within authTimeout of the first
+// packet, it serves the connection until it ends.
 func (t *Transport) serveIncoming(q *quic.Conn) {
 	handshakeSlot := slotOf(q)
 	defer handshakeSlot.release()
@@ -87,7 +88,7 @@ func (t *Transport) serveIncoming(q *quic.Conn) {
 		err = &handshakeError{reasonTimeout, codeTimeout, context.Cause(ctx)}
 		t.registry.remove(c)
 	}
-	if errors.Is(context.Cause(ctx), errTooManyHandshakes) && err != nil { // counted when it gave way
+	if errors.Is(context.Cause(ctx), errTooManyHandshakes) && err != nil { // already counted at eviction
 		t.log.Debug("incoming link gave way to others", "err", err)
 		return
 	}
@@ -121,8 +122,8 @@ func (t *Transport) serveIncoming(q *quic.Conn) {
 	c.run()
 }
 
-// closeOnContextDone closes q when ctx ends first. The returned function ends the arrangement, waits for it, and tells whether it
-// has struck.
+// closeOnContextDone arranges for q to be closed when ctx ends. The returned function cancels that, waits for a close
+// in progress, and reports whether q was closed.
 func closeOnContextDone(ctx context.Context, q *quic.Conn) func() (closed bool) {
 	done := make(chan struct{})
 	stop := context.AfterFunc(ctx, func() {
@@ -147,8 +148,8 @@ func closeOnContextDone(ctx context.Context, q *quic.Conn) func() (closed bool) 
 	}
 }
 
-// authenticateIncoming runs the exchange on the first stream, reads the peer's hello on the second and answers it. A
-// third stream before the answer is a violation.
+// authenticateIncoming runs the channel handshake on the first stream, reads the peer's hello on the second, and
+// replies. A third stream before the reply is a protocol violation.
 func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *conn, wait bool, err error) {
 	select {
 	case <-q.HandshakeComplete():
@@ -212,7 +213,7 @@ func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *
 	return c, wait, nil
 }
 
-// earlyStreams takes in the streams of a peer that is not authenticated yet.
+// earlyStreams accepts the streams of a peer that is not authenticated yet.
 type earlyStreams struct {
 	streams chan *quic.Stream
 	cancel  context.CancelFunc
@@ -257,14 +258,14 @@ func (e *earlyStreams) next(ctx context.Context) (*quic.Stream, error) {
 	return s, nil
 }
 
-// stop ends the goroutine and tells whether the peer has opened too many streams.
+// stop ends the goroutine and reports whether the peer opened too many streams.
 func (e *earlyStreams) stop() bool {
 	e.cancel()
 	<-e.done
 	return e.tooMany
 }
 
-// newConn makes the connection of an exchange that has succeeded; its control stream is already there.
+// newConn creates the conn for a successful handshake, with its control stream already open.
 func (t *Transport) newConn(q *quic.Conn, sess *channel.Session, control *quic.Stream, dialed bool) *conn {
 	peer := sess.Peer()
 	now := time.Now()
@@ -298,7 +299,7 @@ func (c *conn) readHello(ctx context.Context) (hello, error) {
 	return parseHello(body)
 }
 
-// sendHello writes ours, and what had to wait for it.
+// sendHello writes our hello, followed by the control messages that were queued until then.
 func (c *conn) sendHello(ctx context.Context, h hello) error {
 	c.controlMu.Lock()
 	defer c.controlMu.Unlock()

@@ -7,17 +7,17 @@ import (
 	"io"
 )
 
-// The control stream carries messages of one shape, all sealed:
+// All messages on the control stream are encrypted and have the same framing:
 //
 //	type(1) length(2, big endian, <= 320) body(length)
 //
 //	1 hello    version(1)=1 flags(1) instance(16) serial(8) address length(1) address   dialler → acceptor, then the reply
-//	2 retire   count(8)     the sender will open no more streams; it has opened count in all
+//	2 retire   count(8)     the sender will open no more streams; it has opened count in total
 //	3 drained  empty        every stream of a retired connection has ended at the sender
-//	4 promote  empty        the connection that was to wait is used after all
+//	4 promote  empty        the spare connection (see helloWait) is to be used
 //
-// The hello is the first message each way. A reader ignores message types it does not know, and bytes of a hello after
-// the address, so that later versions may add to both.
+// The hello is the first message in each direction. A reader ignores unknown message types, and any bytes of a hello
+// after the address, so that later versions can extend both.
 const (
 	messageHello   = 1
 	messageRetire  = 2
@@ -31,19 +31,20 @@ const (
 
 // Flags of a hello.
 const (
-	// helloReplaces (dialler): whatever connection of ours you still know is lost to us.
+	// helloReplaces is set by the dialler. It means that the dialler has lost all earlier connections between the two
+	// nodes.
 	helloReplaces = 1 << 0
-	// helloWait (acceptor): I am dialling you, or have just done so, and that connection goes first; use this one only
-	// if the other does not come.
+	// helloWait is set by the acceptor. It means that the acceptor is dialling too, or has just dialled, and that its
+	// connection takes priority. The dialler should use this connection only if the other one does not arrive.
 	helloWait = 1 << 1
 )
 
 // hello introduces a running process to its authenticated peer.
 type hello struct {
 	flags     byte
-	instance  [instanceBytes]byte // random for each Transport: tells a restart from a second connection
-	serial    uint64              // the dialler's count of its dials: of two connections it dialled the later is used
-	advertise string              // where the sender says it listens; used only inside one site
+	instance  [instanceBytes]byte // random per Transport; distinguishes a restart from a second connection
+	serial    uint64              // the dialler's dial counter; of two connections, the later one is used
+	advertise string              // the sender's claimed listen address; used only within a site
 }
 
 var (

@@ -17,17 +17,17 @@ import (
 	"fengsui/federation/durable"
 )
 
-// knownAddrs remembers where nodes have come from lately, also over a restart: whoever starts again after a cut must find its members before strangers
-// find it.
+// knownAddrs holds the addresses from which nodes connected recently. It is persisted, so that a restarted node can
+// accept its peers even during a flood of unauthenticated clients.
 type knownAddrs struct {
 	mu       sync.Mutex
-	path     string // "": in memory only
+	path     string // empty = in memory only
 	lastSeen map[netip.Addr]time.Time
 	savedAt  time.Time
-	dirty    bool // an address has come that is not on disk
+	dirty    bool // an address was added since the last save
 }
 
-// has tells whether a node came from an address within knownAddrTTL.
+// has reports whether a node connected from ip within knownAddrTTL.
 func (k *knownAddrs) has(ip netip.Addr) bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -35,7 +35,7 @@ func (k *knownAddrs) has(ip netip.Addr) bool {
 	return known && time.Since(at) < knownAddrTTL
 }
 
-// add notes that a node came from an address. When there are too many, the one that was silent longest is forgotten.
+// add records that a node connected from ip. If the set is full, the least recently seen address is dropped.
 func (k *knownAddrs) add(ip netip.Addr) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -54,7 +54,7 @@ func (k *knownAddrs) add(ip netip.Addr) {
 	k.lastSeen[ip] = time.Now()
 }
 
-// load reads what an earlier process has written. Lines that cannot be read are left out, and told.
+// load reads the addresses saved by an earlier process. It skips malformed lines and reports them in the error.
 func (k *knownAddrs) load(path string) error {
 	k.path = path
 	f, err := os.Open(path)
@@ -71,7 +71,7 @@ func (k *knownAddrs) load(path string) error {
 	return nil
 }
 
-// readKnownAddrs reads lines of a Unix time and an address.
+// readKnownAddrs parses lines that each hold a Unix time and an address.
 func readKnownAddrs(r io.Reader) (lastSeen map[netip.Addr]time.Time, err error) {
 	lastSeen = map[netip.Addr]time.Time{}
 	lines, bad := bufio.NewScanner(io.LimitReader(r, 128*connectionsMax)), 0
@@ -90,7 +90,7 @@ func readKnownAddrs(r io.Reader) (lastSeen map[netip.Addr]time.Time, err error) 
 	return lastSeen, errors.Join(err, lines.Err())
 }
 
-// save writes the addresses when a new one has come, and once a day so that their times stay true.
+// save writes the file if an address was added, and otherwise once a day to keep the timestamps current.
 func (k *knownAddrs) save() error {
 	k.mu.Lock()
 	defer k.mu.Unlock()

@@ -2,85 +2,92 @@ package link
 
 import "time"
 
-// Every bound of the package, in one place. Units are in the names.
+// These are all of the package's limits and timeouts.
 const (
 	// authTimeout bounds everything from the first packet of a connection to the end of its hello exchange.
 	authTimeout = 3 * time.Second
 	// carrierIdleTimeout ends a QUIC handshake in which the peer falls silent; quic-go also ends it at twice this.
 	carrierIdleTimeout = 1500 * time.Millisecond
-	// idleTimeout ends a connection on which nothing has arrived, although keep-alives asked for an answer.
+	// idleTimeout ends a connection on which no packet has arrived, despite keep-alives.
 	idleTimeout = 5 * time.Second
 	// keepAlivePeriod is the silence after which QUIC pings the peer.
 	keepAlivePeriod = 750 * time.Millisecond
-	// monitorInterval is how often the watch of a running transport looks at its connections.
+	// monitorInterval is how often a running transport checks its connections.
 	monitorInterval = 250 * time.Millisecond
-	// paddedPingAfter is the silence after which a connection is sent a packet long enough for a stateless reset.
+	// paddedPingAfter is the silence after which a packet long enough to trigger a stateless reset is sent.
 	paddedPingAfter = time.Second
-	// suspectAfter is the silence after which a connection is no longer trusted with new streams.
+	// suspectAfter is the silence after which a connection is avoided for new streams.
 	suspectAfter = 2 * time.Second
-	// reverifyPeriod is how often the certificate chains of standing connections are verified again.
+	// reverifyPeriod is how often the certificate chains of established connections are verified again.
 	reverifyPeriod = time.Minute
-	// yieldTimeout is how long a dialler told to wait for the peer's own connection waits before it uses its own.
+	// yieldTimeout is how long a dialler that received helloWait waits for the peer's connection before it uses its
+	// own.
 	yieldTimeout = time.Second
-	// simultaneousDialWindow is the age up to which two connections of one pair count as dialled at the same time. It exceeds
-	// authTimeout: an older connection was known to the peer before it dialled, so the peer must have lost it.
+	// simultaneousDialWindow is the age up to which two connections of one pair count as dialled at the same time. It
+	// exceeds authTimeout, so the peer knew of any older connection before it dialled, and must have lost it.
 	simultaneousDialWindow = 2 * authTimeout
-	// kindTimeout is how long an accepted stream may take to say its kind.
+	// kindTimeout is how long an accepted stream may take to send its kind.
 	kindTimeout = 3 * time.Second
-	// closeCodeTimeout is how long a failed handshake waits for the peer's close code, which says why.
+	// closeCodeTimeout is how long a failed handshake waits for the peer's close code, which gives the reason.
 	closeCodeTimeout = 250 * time.Millisecond
 
-	// handshakesMax bounds concurrent unauthenticated connections: so many from strange addresses, and besides so many from
-	// those where a node came from within knownAddrTTL.
+	// handshakesMax limits concurrent unauthenticated connections. It applies separately to unknown addresses and to
+	// addresses from which a node connected within knownAddrTTL.
 	handshakesMax = 128
 	knownAddrTTL  = 7 * 24 * time.Hour
-	// knownAddrSaveInterval is how old the times of such addresses may be on disk.
+	// knownAddrSaveInterval is how often the timestamps of known addresses are refreshed on disk.
 	knownAddrSaveInterval = 24 * time.Hour
-	// handshakeGrace is how long a connection has its place in peace from others of its own network.
+	// handshakeGrace is how long a connection is protected from eviction by others from its own network.
 	handshakeGrace = 500 * time.Millisecond
-	// unauthenticatedMax bounds unauthenticated connections with those that gave way and have not ended: QUIC lets one end only when its first message is
-	// whole. A quarter may be of one large network.
+	// unauthenticatedMax limits unauthenticated connections, including evicted ones that have not ended yet: QUIC can
+	// close a connection only once its first message is complete. One /16 (IPv4) or /48 (IPv6) may use a quarter of the
+	// limit.
 	unauthenticatedMax = 1024
-	// handshakesPerIPMax bounds them per source address.
+	// handshakesPerIPMax limits concurrent unauthenticated connections per source address.
 	handshakesPerIPMax = 32
-	// handshakesRetryAbove is the number of unauthenticated connections from which on addresses must be proven (Retry).
+	// handshakesRetryAbove is the number of unauthenticated connections at which address validation (QUIC Retry)
+	// starts.
 	handshakesRetryAbove = 32
-	// handshakesPerIPRetryAbove is the same per source address; it is below handshakesPerIPMax so that packets with a
-	// forged source can never use up the places of the real owner of an address.
+	// handshakesPerIPRetryAbove is the same threshold per source address. It is below handshakesPerIPMax, so that
+	// spoofed packets cannot use up the slots of the address's real owner.
 	handshakesPerIPRetryAbove = 8
-	// connectionsMax bounds authenticated connections, in all.
+	// connectionsMax limits the total number of authenticated connections.
 	connectionsMax = 4096
-	// siteConnectionsMax bounds those of all nodes of one other site.
+	// siteConnectionsMax limits the connections with all nodes of one other site.
 	siteConnectionsMax = 16
-	// selfSignedConnectionsMax bounds connections of guests (self-signed, may only enrol): so many strangers, and besides so
-	// many that have proved an invitation. The oldest goes when another comes.
+	// selfSignedConnectionsMax limits connections from peers with a self-signed certificate, which may only enrol. It
+	// applies separately to peers with and without a verified invitation. A new connection evicts the oldest.
 	selfSignedConnectionsMax = 64
-	// uninvitedPerIPMax bounds the strangers of one address.
+	// uninvitedPerIPMax limits the self-signed peers without a verified invitation per source address.
 	uninvitedPerIPMax = 4
-	// uninvitedTimeout is how long a guest may take to prove an invitation, invitedTimeout how long it may then stay.
+	// uninvitedTimeout is how long a self-signed peer may take to prove that it holds an invitation. invitedTimeout is
+	// how long it may stay connected if it does.
 	uninvitedTimeout = 3 * time.Second
 	invitedTimeout   = 10 * time.Minute
 
-	// peerStreamsMax bounds the streams of one peer that are being served at once. It is QUIC's own limit: whoever opens
-	// more waits until a handler has returned.
+	// peerStreamsMax limits the streams of one peer that are served at once. QUIC enforces it, so opening another
+	// stream blocks until a handler has returned.
 	peerStreamsMax = 1024
-	// siteStreamsMax bounds them for all nodes of another site, selfSignedStreamsMax for a guest; further ones are reset.
+	// siteStreamsMax limits the streams served for all nodes of another site, and selfSignedStreamsMax those for one
+	// self-signed peer. Further streams are reset.
 	siteStreamsMax       = 64
 	selfSignedStreamsMax = 8
-	// siteUnreadBytesMax bounds what waits until such a site reads it.
+	// siteUnreadBytesMax limits the bytes in blocked writes to one other site.
 	siteUnreadBytesMax = 1 << 20
-	// preAuthStreamsMax is the number of streams a dialler may open before it is authenticated: exchange and control.
+	// preAuthStreamsMax is the number of streams a dialler may open before it is authenticated: the handshake stream
+	// and the control stream.
 	preAuthStreamsMax = 2
 
-	// streamWindowBytes and connWindowBytes are the first receive windows; the latter is all an unauthenticated peer
-	// can make us buffer. They grow up to the Max values as fast as an authenticated peer's data is consumed.
+	// streamWindowBytes and connWindowBytes are the initial receive windows. An unauthenticated peer can make us buffer
+	// at most connWindowBytes. For an authenticated peer the windows grow up to the Max values, depending on how fast
+	// its data is consumed.
 	streamWindowBytes    = 128 << 10
 	connWindowBytes      = 256 << 10
 	streamWindowMaxBytes = 6 << 20
 	connWindowMaxBytes   = 15 << 20
 
-	// initialPacketBytes is the UDP payload that a path must carry unfragmented: QUIC's minimum, which fits an MTU of 1280 with IPv6 too.
-	// Path MTU discovery raises it.
+	// initialPacketBytes is the UDP payload size that a path must carry unfragmented. It is QUIC's minimum, which fits
+	// an MTU of 1280 even with IPv6. Path MTU discovery raises it.
 	initialPacketBytes = 1200
 	// datagramPayloadMax is the longest payload of SendDatagram: it fits the smallest QUIC packet with all overheads.
 	datagramPayloadMax = 1100
@@ -95,7 +102,7 @@ const (
 	controlMessageMax = 320
 	// advertiseMax bounds the address a peer may claim in its hello.
 	advertiseMax = 255
-	// openAttemptsMax bounds how often OpenStream moves to another connection when the one it got has just ended.
+	// openAttemptsMax limits how many connections OpenStream tries when the one it got has just ended.
 	openAttemptsMax = 3
 	// acceptQueueMax bounds streams and packets handed to raft and memberlist but not yet taken by them.
 	acceptQueueMax = 256

@@ -11,9 +11,9 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// OpenStream opens a stream of kind k to the target, over the connection that stands or a new one. The context bounds
-// dialling and opening, not the stream. Failure to connect is a *DialError. That the peer refuses the kind shows in
-// the stream's first Read or Write (ErrKindRefused, ErrKindUnknown).
+// OpenStream opens a stream of kind k to the target, over the existing connection or a new one. The context applies to
+// dialling and opening, not to the stream. A failure to connect is a *DialError. If the peer refuses the kind, the
+// stream's first Read or Write returns ErrKindRefused or ErrKindUnknown.
 func (t *Transport) OpenStream(ctx context.Context, target Target, k Kind) (*Stream, error) {
 	var last error
 	for range openAttemptsMax {
@@ -39,11 +39,11 @@ func (t *Transport) OpenStream(ctx context.Context, target Target, k Kind) (*Str
 	return nil, fmt.Errorf("open %v stream to %s: %w", k, target, last)
 }
 
-// Connection is a handle on one standing connection, for those who watch its life.
+// Connection is a handle for monitoring one established connection.
 type Connection struct{ c *conn }
 
-// Connect gives the connection to the target that streams would go over, dialling if none stands or the one that does
-// has been silent for 2 s.
+// Connect returns the connection that streams to the target would use. It dials if there is none, or if the existing
+// one has been silent for 2 s.
 func (t *Transport) Connect(ctx context.Context, target Target) (*Connection, error) {
 	c, err := t.connect(ctx, target)
 	if err != nil {
@@ -52,13 +52,13 @@ func (t *Transport) Connect(ctx context.Context, target Target) (*Connection, er
 	return &Connection{c}, nil
 }
 
-// Peer is who is at the other end.
+// Peer returns the identity of the remote end.
 func (c *Connection) Peer() identity.Peer { return c.c.peer }
 
 // Done is closed when the connection has ended.
 func (c *Connection) Done() <-chan struct{} { return c.c.q.Context().Done() }
 
-// Err says why the connection has ended, nil while it stands. It unwraps to net.ErrClosed.
+// Err returns the reason why the connection ended, or nil while it is open. The error unwraps to net.ErrClosed.
 func (c *Connection) Err() error {
 	if c.c.q.Context().Err() == nil {
 		return nil
@@ -66,23 +66,23 @@ func (c *Connection) Err() error {
 	return carrierError(context.Cause(c.c.q.Context()))
 }
 
-// Silent is how long nothing has been heard from the peer, to 250 ms; keep-alives make a living peer heard at least
-// every second.
+// Silent returns the time since the last packet from the peer, with a resolution of 250 ms. Because of keep-alives, a
+// healthy peer sends at least one packet a second.
 func (c *Connection) Silent() time.Duration { return c.c.silentFor(time.Now()) }
 
 // Usable reports whether new streams go over this connection: it has not ended, is not being replaced, and has not
 // been silent for 2 s.
 func (c *Connection) Usable() bool { return c.c.usable() && !c.c.isSuspect() }
 
-// Release opens no more streams over this connection and ends it when the last has ended. Whoever wants the peer again
-// dials it again.
+// Release stops opening streams on this connection, and closes it when the last stream has ended. A later stream to the
+// peer dials a new connection.
 func (c *Connection) Release() { c.c.retire() }
 
 // Close ends the connection, for example because its peer does not answer although packets arrive.
 func (c *Connection) Close() { c.c.close(codeSuperseded) }
 
-// SendDatagram sends p (at most 1100 bytes, copied) to the target, best effort. It never blocks: without a connection
-// it starts a dial and keeps a few datagrams for it. An error means that p is certainly not sent.
+// SendDatagram sends a copy of p, at most 1100 bytes, to the target on a best-effort basis. It never blocks. Without a
+// connection, it starts a dial and queues a few datagrams. An error means that p was definitely not sent.
 func (t *Transport) SendDatagram(target Target, k Kind, p []byte) error {
 	if len(p) > datagramPayloadMax {
 		return fmt.Errorf("%w: %d", ErrDatagramSize, len(p))
@@ -113,7 +113,7 @@ func (t *Transport) SendDatagram(target Target, k Kind, p []byte) error {
 	return fmt.Errorf("%w: connection to %s not up", ErrDatagramDropped, target)
 }
 
-// enqueue seals a datagram and hands it to the send loop, or drops it when the connection is congested.
+// enqueue encrypts a datagram and queues it for the send loop, or drops it if the connection is congested.
 func (c *conn) enqueue(k Kind, p []byte) error {
 	plain := make([]byte, 0, 1+len(p))
 	plain = append(append(plain, byte(k)), p...)
@@ -146,7 +146,7 @@ func (c *conn) sendLoop() {
 	}
 }
 
-// datagramLoop takes datagrams in, drained at once because QUIC's receive queue is short.
+// datagramLoop receives datagrams. It reads them promptly, because QUIC's receive queue is short.
 func (c *conn) datagramLoop() {
 	var plain []byte
 	for {
@@ -165,7 +165,7 @@ func (c *conn) datagramLoop() {
 	}
 }
 
-// dispatchDatagram gives one datagram to its handler.
+// dispatchDatagram passes one datagram to its handler.
 func (c *conn) dispatchDatagram(k Kind, p []byte) {
 	h, ok := c.t.datagramHandlerOf(k)
 	if !ok || c.t.admit(c.peer, k) != nil {
@@ -178,7 +178,7 @@ func (c *conn) dispatchDatagram(k Kind, p []byte) {
 	h(c.peer, c.sourceAddr(), p)
 }
 
-// closedListenerError is what Accept of the adapters returns after their Close.
+// closedListenerError returns the error for Accept on a closed listener.
 func closedListenerError(name string) error { return fmt.Errorf("%s: %w", name, net.ErrClosed) }
 
 var _ io.ReadWriteCloser = (*Stream)(nil)

@@ -13,11 +13,11 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// GossipPacketBytes is the packet size memberlist must be configured with (UDPBufferSize): what always fits a datagram.
+// GossipPacketBytes is the largest packet that always fits in a datagram. memberlist's UDPBufferSize must be set to it.
 const GossipPacketBytes = datagramPayloadMax
 
-// GossipTransport carries memberlist: packets as sealed datagrams, streams as streams, both of KindGossip, between the
-// nodes of this node's own site. It is a memberlist.NodeAwareTransport.
+// GossipTransport implements memberlist.NodeAwareTransport between the nodes of this node's site. It uses encrypted
+// datagrams and streams of KindGossip.
 type GossipTransport struct {
 	t       *Transport
 	site    identity.Site
@@ -42,7 +42,7 @@ func (t *Transport) GossipTransport() *GossipTransport {
 	return g
 }
 
-// handlePacket copies a datagram into memberlist's queue, or drops it when memberlist does not keep up.
+// handlePacket copies a datagram into memberlist's queue, or drops it if the queue is full.
 func (g *GossipTransport) handlePacket(_ identity.Peer, from string, p []byte) {
 	pkt := &memberlist.Packet{Buf: append([]byte(nil), p...), From: textAddr(from), Timestamp: time.Now()}
 	select {
@@ -67,8 +67,8 @@ func (g *GossipTransport) serve(ctx context.Context, s *Stream) {
 	}
 }
 
-// FinalAdvertiseAddr gives the address and port this node is reached at; what memberlist was configured with (ip, port)
-// goes first.
+// FinalAdvertiseAddr returns the address and port at which this node is reached. If memberlist is configured with an
+// ip, that ip and port take precedence.
 func (g *GossipTransport) FinalAdvertiseAddr(ip string, port int) (net.IP, int, error) {
 	addr := g.t.advertise
 	if ip != "" {
@@ -91,8 +91,8 @@ func (g *GossipTransport) WriteTo(b []byte, addr string) (time.Time, error) {
 	return g.WriteToAddress(b, memberlist.Address{Addr: addr})
 }
 
-// WriteToAddress sends a packet to a named node; it never waits for a connection. A packet that could not be sent is
-// lost like any other, not an error: memberlist's probes find out.
+// WriteToAddress sends a packet to a named node, and never waits for a connection. A packet that cannot be sent is
+// treated as lost and is not an error, because memberlist's probes detect the failure.
 func (g *GossipTransport) WriteToAddress(b []byte, a memberlist.Address) (time.Time, error) {
 	err := g.t.SendDatagram(Target{Addr: a.Addr, Site: g.site, Node: a.Name}, KindGossip, b)
 	if errors.Is(err, ErrDatagramSize) {
@@ -101,7 +101,7 @@ func (g *GossipTransport) WriteToAddress(b []byte, a memberlist.Address) (time.T
 	return time.Now(), nil
 }
 
-// PacketCh gives the packets of peers.
+// PacketCh returns the channel of packets received from peers.
 func (g *GossipTransport) PacketCh() <-chan *memberlist.Packet { return g.packets }
 
 // DialTimeout opens a stream to an address.
@@ -115,15 +115,15 @@ func (g *GossipTransport) DialAddressTimeout(a memberlist.Address, timeout time.
 	defer cancel()
 	s, err := g.t.OpenStream(ctx, Target{Addr: a.Addr, Site: g.site, Node: a.Name}, KindGossip)
 	if err != nil {
-		return nil, err // not a nil *Stream in a net.Conn
+		return nil, err // avoids a non-nil net.Conn that holds a nil *Stream
 	}
 	return s, nil
 }
 
-// StreamCh gives the streams peers open.
+// StreamCh returns the channel of streams opened by peers.
 func (g *GossipTransport) StreamCh() <-chan net.Conn { return g.streams }
 
-// Shutdown ends the registration; streams already handed out go on. A second call does nothing.
+// Shutdown unregisters KindGossip. Streams that memberlist already has stay open. A second call does nothing.
 func (g *GossipTransport) Shutdown() error {
 	g.once.Do(func() {
 		close(g.closed)

@@ -13,8 +13,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// RaftLayer carries Raft's RPC connections as streams of KindRaft between the nodes of this node's own site. It is a
-// raft.StreamLayer. Both doors check the peer: Accept by the door, Dial by the identity asked for.
+// RaftLayer implements raft.StreamLayer with streams of KindRaft between the nodes of this node's site. Incoming
+// streams are authorized by Config.Admit. Dial checks that the peer has the requested identity.
 type RaftLayer struct {
 	t       *Transport
 	site    identity.Site
@@ -25,15 +25,16 @@ type RaftLayer struct {
 
 var _ raft.StreamLayer = (*RaftLayer)(nil)
 
-// RaftLayer registers KindRaft and returns its layer. A Raft server address is name@host:port, and only the node of that
-// name, of this node's site, may answer there. Closing the layer ends the registration, so that another may follow.
+// RaftLayer registers KindRaft and returns its layer. A Raft server address has the form name@host:port, and the peer
+// at that address must be the named node of this site. Closing the layer unregisters the kind, so that a new layer can
+// be created.
 func (t *Transport) RaftLayer() *RaftLayer {
 	l := &RaftLayer{t: t, site: t.site(), streams: make(chan *Stream), closed: make(chan struct{})}
 	t.Handle(KindRaft, l.serve)
 	return l
 }
 
-// site is this node's own site, by its certificate.
+// site returns this node's site, according to its certificate.
 func (t *Transport) site() identity.Site {
 	if chain := t.cfg.Chain(); len(chain) > 0 {
 		return chain[0].Site()
@@ -82,12 +83,12 @@ func (l *RaftLayer) Dial(address raft.ServerAddress, timeout time.Duration) (net
 	defer cancel()
 	s, err := l.t.OpenStream(ctx, target, KindRaft)
 	if err != nil {
-		return nil, err // not a nil *Stream in a net.Conn
+		return nil, err // avoids a non-nil net.Conn that holds a nil *Stream
 	}
 	return s, nil
 }
 
-// Close makes Accept return an error that unwraps to net.ErrClosed. Streams already handed out go on.
+// Close makes Accept return an error that unwraps to net.ErrClosed. Streams that Raft already has stay open.
 func (l *RaftLayer) Close() error {
 	l.once.Do(func() {
 		close(l.closed)

@@ -9,8 +9,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// peerKey is who is at the other end. A guest's names are its own claim, so guests are told apart by key and never
-// found by name.
+// peerKey identifies the remote end. The names in a self-signed certificate are unverified, so such a peer is
+// identified by its key and is never found by name.
 type peerKey struct {
 	site          identity.Site
 	node          string
@@ -24,7 +24,7 @@ func keyOf(p identity.Peer) peerKey {
 	return peerKey{site: p.Site, node: p.Node}
 }
 
-// dialKey groups dials: one at a time for a named node, otherwise one for each address and site.
+// dialKey deduplicates dials. There is one dial at a time per named node, or otherwise per address and site.
 type dialKey struct {
 	peer peerKey
 	addr string
@@ -37,11 +37,11 @@ func dialKeyOf(t Target) dialKey {
 	return dialKey{peer: peerKey{site: t.Site, node: t.Node}, addr: t.Addr}
 }
 
-// peerConns is everything known about one peer.
+// peerConns holds the connections with one peer.
 type peerConns struct {
-	// primary takes new streams; nil when none stands.
+	// primary is used for new streams. It is nil if there is no usable connection.
 	primary *conn
-	// spare is an accepted connection told to wait because ours to the same peer goes first.
+	// spare is an accepted connection that is on hold, because our own dial to the same peer takes priority.
 	spare *conn
 	all   map[*conn]struct{}
 	// changed is closed and replaced when primary changes.
@@ -54,20 +54,23 @@ func (p *peerConns) setPrimary(c *conn) {
 	p.changed = make(chan struct{})
 }
 
-// registry knows every authenticated connection and every dial under way, and settles which connection a pair uses.
+// registry tracks all authenticated connections and dials in progress, and decides which connection a pair of nodes
+// uses.
 //
-// When both sides of a pair have dialled, the connection dialled by the side with the lower key fingerprint is used:
-// both sides come to the same verdict without a word. The other connection is, best case, never used (its dialler is
-// told to wait), otherwise retired: no new streams, closed when the last has ended. When one side has dialled twice the
-// newer connection is used, because a node only dials when it knows of none. A connection of an earlier instance of
-// the peer's process is dead and closed at once.
+// If both sides have dialled, the connection dialled by the side with the lower key fingerprint wins, so both reach the
+// same decision without negotiating. Ideally the other connection is never used, because its dialler receives
+// helloWait. Otherwise it is retired: it takes no new streams, and closes when the last one has ended.
+//
+// If one side has dialled twice, the newer connection wins, because a node dials only when it has no usable connection.
+// A connection to an earlier instance of the peer's process is dead, and is closed at once.
 type registry struct {
 	mu    sync.Mutex
 	self  gmcrypto.Fingerprint
 	peers map[peerKey]*peerConns
 	dials map[dialKey]*dialCall
 	total int
-	// selfSigned are the connections guests have dialled; sites is what each other site uses.
+	// selfSigned holds the connections dialled by peers with a self-signed certificate. sites holds the resource usage
+	// of each other site.
 	selfSigned map[*conn]struct{}
 	sites      map[identity.Site]*siteUsage
 }
@@ -92,12 +95,13 @@ func (r *registry) snapshot() (conns []*conn, dialing int) {
 	return conns, len(r.dials)
 }
 
-// ourDialWins reports whether, of two connections of the pair, the one we dialled is used.
+// ourDialWins reports whether our dial takes priority when both this node and c's peer have dialled.
 func (r *registry) ourDialWins(c *conn) bool {
 	return bytes.Compare(r.self[:], c.fingerprint[:]) < 0
 }
 
-// deferredActions are what a decision wants done to other connections, outside the lock.
+// deferredActions are operations on connections that are decided under the registry's lock, and run after it is
+// released.
 type deferredActions []func()
 
 func (a deferredActions) run() {
@@ -106,8 +110,8 @@ func (a deferredActions) run() {
 	}
 }
 
-// enrol adds an authenticated connection to its pair and drops those of the peer's earlier instances.
-// It reports false when a bound is reached.
+// addLocked registers an authenticated connection, and drops the connections to earlier instances of the peer. It
+// returns false if a connection limit is reached.
 func (r *registry) addLocked(c *conn) (*peerConns, deferredActions, bool) {
 	if r.total >= connectionsMax || !r.acquireSiteSlotLocked(c) {
 		return nil, nil, false
@@ -128,13 +132,13 @@ func (r *registry) addLocked(c *conn) (*peerConns, deferredActions, bool) {
 			r.dropLocked(p, o)
 		}
 	}
-	r.peers[c.key] = p // dropping the last of the old ones has taken the pair out
+	r.peers[c.key] = p // dropping the last old connection removed the entry
 	p.all[c] = struct{}{}
 	r.total++
 	return p, actions, true
 }
 
-// dropLocked takes a connection out of its pair; harmless when it is not in.
+// dropLocked removes a connection from p. It does nothing if the connection is not there.
 func (r *registry) dropLocked(p *peerConns, c *conn) {
 	if _, in := p.all[c]; !in {
 		return
@@ -161,7 +165,7 @@ func (r *registry) dropLocked(p *peerConns, c *conn) {
 	}
 }
 
-// remove takes a closed connection out.
+// remove unregisters a closed connection.
 func (r *registry) remove(c *conn) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -170,7 +174,8 @@ func (r *registry) remove(c *conn) {
 	}
 }
 
-// registerAccepted decides about a connection the peer dialled: whether it is admitted, and whether its dialler shall wait.
+// registerAccepted registers a connection that the peer dialled. ok reports whether it is within the limits, and wait
+// whether the dialler should wait for our own connection.
 func (r *registry) registerAccepted(c *conn, flags byte) (wait, ok bool) {
 	r.mu.Lock()
 	p, actions, ok := r.addLocked(c)
@@ -206,9 +211,9 @@ func (r *registry) registerAccepted(c *conn, flags byte) (wait, ok bool) {
 	return wait, true
 }
 
-// registerDialed decides about a connection we dialled and the peer admitted. It returns the connection to use, which is
-// another one when the peer's own goes first; nil when a bound is reached. replaces: our earlier connections are lost
-// to us. yield: the peer asked to use its own connection if that stands.
+// registerDialed registers a connection that we dialled and the peer admitted. It returns the connection to use, which
+// is another one if the peer's dial takes priority, or nil if a limit is reached. replaces means that our earlier
+// connections are considered lost. yield means that the peer asked us to use its connection if that is established.
 func (r *registry) registerDialed(c *conn, replaces, yield bool) *conn {
 	r.mu.Lock()
 	p, actions, ok := r.addLocked(c)
@@ -239,7 +244,7 @@ func (r *registry) registerDialed(c *conn, replaces, yield bool) *conn {
 	return chosen
 }
 
-// promoteSpare makes an accepted connection that was to wait the pair's, unless a better one stands.
+// promoteSpare makes the spare connection c the primary, unless there is a healthy primary already.
 func (r *registry) promoteSpare(c *conn) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -253,7 +258,8 @@ func (r *registry) promoteSpare(c *conn) {
 	}
 }
 
-// watchPrimary gives the pair's present primary, if it is usable and not c, and a channel closed at the next change.
+// watchPrimary returns the primary connection to c's peer, if it is usable and is not c, and a channel that is closed
+// at the next change.
 func (r *registry) watchPrimary(c *conn) (other *conn, changed <-chan struct{}) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -268,7 +274,7 @@ func (r *registry) watchPrimary(c *conn) (other *conn, changed <-chan struct{}) 
 	return nil, p.changed
 }
 
-// removeIfEmpty removes a pair that watchPrimary made and nobody joined.
+// removeIfEmpty removes a peer's entry if it has no connections, such as one that watchPrimary created.
 func (r *registry) removeIfEmpty(k peerKey) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -277,8 +283,9 @@ func (r *registry) removeIfEmpty(k peerKey) {
 	}
 }
 
-// find gives the connection a target's streams go to, nil when none stands. For a target without a name it is one we
-// dialled at that address or whose packets come from it; inside a site the address a node advertises counts too.
+// find returns the connection for a target's streams, or nil if there is none. A target without a node name matches a
+// connection that we dialled at that address, or whose packets come from it. If the target names a site, the address
+// that a node advertises also matches.
 func (r *registry) find(t Target) *conn {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -300,7 +307,7 @@ func (r *registry) find(t Target) *conn {
 	return nil
 }
 
-// findDialLocked gives a dial under way whose peer is known to be k.
+// findDialLocked returns a dial in progress whose peer is known to be k, or nil.
 func (r *registry) findDialLocked(k peerKey) *dialCall {
 	for _, call := range r.dials {
 		if call.peer == k {
@@ -310,7 +317,7 @@ func (r *registry) findDialLocked(k peerKey) *dialCall {
 	return nil
 }
 
-// joinDial gives the dial under way for a target, or makes one; made tells which.
+// joinDial returns the dial in progress for a target, creating one if there is none.
 func (r *registry) joinDial(t Target, replaces *conn) (call *dialCall, created bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -326,15 +333,15 @@ func (r *registry) joinDial(t Target, replaces *conn) (call *dialCall, created b
 	return call, true
 }
 
-// setDialPeer notes whom an unnamed dial has turned out to reach.
+// setDialPeer records which peer a dial to an unnamed target has reached.
 func (r *registry) setDialPeer(call *dialCall, k peerKey) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	call.peer = k
 }
 
-// endDial ends a dial. When it failed while the peer's own connection was waiting for it, that one is promoted and
-// returned.
+// endDial unregisters a dial. If the dial failed while a spare connection from the peer was on hold, that connection is
+// promoted and returned.
 func (r *registry) endDial(call *dialCall, failed bool) *conn {
 	r.mu.Lock()
 	defer r.mu.Unlock()

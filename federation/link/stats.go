@@ -7,7 +7,7 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Reasons under which failed handshakes and streams are counted.
+// failReason is the reason under which a failed handshake is counted.
 type failReason int
 
 const (
@@ -44,14 +44,14 @@ func (s *stats) countFailure(r failReason) { s.failures[r].Add(1) }
 // Stats is a snapshot of a transport's counters since Open, and of its present state. Bytes are plaintext of streams
 // and datagrams, kinds and control streams included.
 type Stats struct {
-	Connections int // authenticated and standing, retiring ones included
+	Connections int // authenticated and open, including retiring ones
 	Retiring    int // of those, waiting for their last streams
 	Handshaking int // unauthenticated, incoming
-	Dialing     int // outgoing, not yet standing
+	Dialing     int // outgoing, not yet established
 
 	Dialed, Accepted             uint64            // handshakes that succeeded
 	HandshakesFailed             map[string]uint64 // by reason; both directions
-	Retries                      uint64            // address proofs demanded
+	Retries                      uint64            // address validations requested (QUIC Retry)
 	Closed                       uint64            // connections ended for any reason
 	Retired, Superseded, Revoked uint64            // of those, by these reasons
 	StreamsOpened                uint64            // by us
@@ -61,27 +61,27 @@ type Stats struct {
 	HandlerPanics                uint64
 	DatagramsSent, DatagramsRecv uint64
 	DatagramsDropped             uint64 // queue full, no connection, or no handler
-	DatagramsUndecodable         uint64 // not sealed by the peer, or replayed
+	DatagramsUndecodable         uint64 // not encrypted by the peer, or replayed
 	BytesSent, BytesReceived     uint64
 	Peers                        []PeerStats
 }
 
-// PeerStats is one standing connection.
+// PeerStats describes one established connection.
 type PeerStats struct {
 	Site      identity.Site
 	Node      string
 	Role      identity.Role
 	Dialed    bool // by us
 	Retiring  bool
-	Silent    time.Duration // since the last packet was seen, to 250 ms
+	Silent    time.Duration // time since the last packet, with a resolution of 250 ms
 	RTT       time.Duration // smoothed
 	Streams   int
-	BytesSent uint64 // on the wire, carrier included
+	BytesSent uint64 // on the wire, including QUIC overhead
 	BytesRecv uint64
 	Lost      uint64 // packets declared lost
 }
 
-// Stats takes a snapshot.
+// Stats returns a snapshot of the counters and connections.
 func (t *Transport) Stats() Stats {
 	s := &t.stats
 	out := Stats{

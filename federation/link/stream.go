@@ -15,7 +15,7 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// carrierStream gives a QUIC stream the shape of a net.Conn for the channel. Its errors are this package's.
+// carrierStream adapts a QUIC stream to net.Conn for gmcrypto/channel, and converts its errors to this package's.
 type carrierStream struct {
 	*quic.Stream
 	q *quic.Conn
@@ -34,14 +34,15 @@ func (s *carrierStream) Write(p []byte) (int, error) {
 	return n, carrierError(err)
 }
 
-// Close ends both directions: a QUIC stream whose read side is left open counts against the peer's limit for ever.
+// Close closes both directions. A QUIC stream whose read side is left open would count against the peer's limit
+// forever.
 func (s *carrierStream) Close() error {
 	s.CancelRead(streamDone)
 	return s.CloseWrite()
 }
 
-// CloseWrite ends our direction only. QUIC's complaint that the direction was cancelled before is no error: the peer may
-// have read the sealed end, which is what counts, and gone before the carrier's end was sent.
+// CloseWrite closes only the sending direction. It ignores QUIC's error for an already cancelled direction, because the
+// peer may have read the channel's encrypted end marker, which is authoritative, and left before the QUIC FIN was sent.
 func (s *carrierStream) CloseWrite() error {
 	_ = s.Stream.Close()
 	return nil
@@ -50,7 +51,7 @@ func (s *carrierStream) CloseWrite() error {
 func (s *carrierStream) LocalAddr() net.Addr  { return s.q.LocalAddr() }
 func (s *carrierStream) RemoteAddr() net.Addr { return s.q.RemoteAddr() }
 
-// Stream is one sealed stream to or from an authenticated peer. It is a net.Conn.
+// Stream is an encrypted stream to or from an authenticated peer. It implements net.Conn.
 type Stream struct {
 	conn   *conn
 	raw    *carrierStream
@@ -73,11 +74,11 @@ func (c *conn) newStream(qs *quic.Stream) *Stream {
 	}
 }
 
-// Peer is who is at the other end.
+// Peer returns the identity of the remote end.
 func (s *Stream) Peer() identity.Peer { return s.conn.peer }
 
-// Retired tells whether the connection has ended or takes no new streams: the next one is made on another, on which the
-// peer may have another identity.
+// Retired reports whether the stream's connection has ended or takes no new streams. The next stream then uses another
+// connection, on which the peer may have a different identity.
 func (s *Stream) Retired() bool {
 	if s.conn.ended() {
 		return true
@@ -87,21 +88,22 @@ func (s *Stream) Retired() bool {
 	return s.conn.retired
 }
 
-// Kind is what the stream is for.
+// Kind returns the stream's kind.
 func (s *Stream) Kind() Kind { return s.kind }
 
 // Done is closed when this side has closed the stream.
 func (s *Stream) Done() <-chan struct{} { return s.done }
 
-// Read reads what the peer has written. io.EOF means that the peer has closed its direction in order; anything else,
-// the loss of the connection included, is an error.
+// Read reads data from the peer. io.EOF means that the peer closed its direction gracefully. Any other end, including a
+// lost connection, gives a different error.
 func (s *Stream) Read(p []byte) (int, error) {
 	n, err := s.sealed.Read(p)
 	s.conn.t.stats.bytesReceived.Add(uint64(n))
 	return n, err
 }
 
-// Write seals p and sends it. One large Write costs less than many small ones: each makes at least one record.
+// Write encrypts and sends p. Each call produces at least one record, so one large Write is cheaper than many small
+// ones.
 func (s *Stream) Write(p []byte) (int, error) {
 	release, err := s.reserveUnread(len(p))
 	if err != nil {
@@ -115,7 +117,8 @@ func (s *Stream) Write(p []byte) (int, error) {
 	return n, err
 }
 
-// CloseWrite ends our direction in order: the peer reads io.EOF after what was written. Reading goes on.
+// CloseWrite gracefully closes the sending direction. The peer reads io.EOF after the data already written. Reading is
+// still possible.
 func (s *Stream) CloseWrite() error {
 	if err := s.sealed.CloseWrite(); err != nil {
 		return fmt.Errorf("close write: %w", err)
@@ -123,11 +126,12 @@ func (s *Stream) CloseWrite() error {
 	return nil
 }
 
-// Close ends both directions: ours in order, the peer's by telling it that nobody reads any more. What has been written
-// is still delivered while the connection stands. A Write that is blocked in another goroutine fails, and then the peer
-// sees a reset instead of an end. Close does not wait for the peer; a second Close returns the first one's result.
+// Close gracefully closes the sending direction, and asks the peer to stop sending. Data already written is still
+// delivered while the connection is open. A Write that is blocked in another goroutine fails, and the peer then sees a
+// reset instead of io.EOF. Close does not wait for the peer. A second Close returns the result of the first.
 func (s *Stream) Close() error {
-	// Not sync.Once: the first may wait for a deadline, and a simulated clock stands still while another waits for a mutex.
+	// This avoids sync.Once. The first call may wait for a deadline, and a simulated clock does not advance while
+	// another goroutine is blocked on a mutex.
 	if s.closing.Swap(true) {
 		<-s.done
 		return s.closeErr
@@ -145,13 +149,14 @@ func (s *Stream) Close() error {
 	return s.closeErr
 }
 
-// Reset ends both directions at once; the peer's reads fail, and what has not been delivered is dropped.
+// Reset aborts both directions at once. The peer's reads fail, and undelivered data is dropped.
 func (s *Stream) Reset() {
 	s.reset(streamAborted)
 	_ = s.Close()
 }
 
-// HangUp ends the stream's whole connection, because its peer has fallen silent: everything else it has open waits in vain.
+// HangUp closes the stream's whole connection. Use it when the peer has stopped responding, so that its other streams
+// do not keep waiting.
 func (s *Stream) HangUp() { s.conn.close(codeTimeout) }
 
 func (s *Stream) reset(code quic.StreamErrorCode) {
@@ -162,7 +167,7 @@ func (s *Stream) reset(code quic.StreamErrorCode) {
 // LocalAddr is the address of this node's socket.
 func (s *Stream) LocalAddr() net.Addr { return s.raw.LocalAddr() }
 
-// RemoteAddr is where the peer's packets come from.
+// RemoteAddr returns the source address of the peer's packets.
 func (s *Stream) RemoteAddr() net.Addr { return s.raw.RemoteAddr() }
 
 // SetDeadline sets both deadlines. A read or write that misses its deadline fails with os.ErrDeadlineExceeded.
@@ -174,7 +179,7 @@ func (s *Stream) SetReadDeadline(t time.Time) error { return s.sealed.SetReadDea
 // SetWriteDeadline sets the deadline of writes.
 func (s *Stream) SetWriteDeadline(t time.Time) error { return s.sealed.SetWriteDeadline(t) }
 
-// panicText words a recovered value in at most 200 bytes.
+// panicText formats a recovered value, truncated to 200 bytes.
 func panicText(v any) string {
 	s := fmt.Sprint(v)
 	if len(s) > 200 {

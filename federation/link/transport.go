@@ -18,7 +18,7 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Transport is a node's end of all its links.
+// Transport is a node's endpoint for all its links.
 type Transport struct {
 	cfg       Config
 	log       *slog.Logger
@@ -38,7 +38,7 @@ type Transport struct {
 	revokedBy atomic.Pointer[Revocation]
 	renewals  atomic.Uint64 // calls of Renewed
 
-	// ctx ends with Close; everything the transport started hangs on it.
+	// ctx is cancelled by Close. All goroutines of the transport derive their context from it.
 	ctx    context.Context
 	cancel context.CancelCauseFunc
 	wg     sync.WaitGroup // connections, handlers, dials
@@ -119,9 +119,9 @@ func Open(cfg Config) (*Transport, error) {
 	return t, nil
 }
 
-// Handle registers who serves streams of kind k that Config.Admit lets in. h owns the stream until it returns; its
-// context ends with the connection. A nil h removes the registration. Registering a kind twice panics: two owners of one
-// kind are a programmer's error.
+// Handle registers the handler for streams of kind k that Config.Admit allows. h owns the stream until it returns, and
+// its context ends with the connection. A nil h removes the registration. Registering a kind twice is a programming
+// error and panics.
 func (t *Transport) Handle(k Kind, h func(ctx context.Context, s *Stream)) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -135,9 +135,9 @@ func (t *Transport) Handle(k Kind, h func(ctx context.Context, s *Stream)) {
 	t.handlers[k] = h
 }
 
-// HandleDatagram registers who takes datagrams of kind k. h runs on the receive loop of the peer's connection and must
-// not block or keep p. from is the peer's address: the one it advertises, if the peer is of this node's site, else the
-// one its packets come from. Otherwise as Handle.
+// HandleDatagram is like Handle, for datagrams of kind k. h runs on the receive loop of the peer's connection, and must
+// not block or retain p. from is the peer's advertised address if the peer belongs to this node's site, and otherwise
+// the source address of its packets.
 func (t *Transport) HandleDatagram(k Kind, h func(peer identity.Peer, from string, p []byte)) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -168,11 +168,11 @@ func (t *Transport) datagramHandlerOf(k Kind) (datagramHandler, bool) {
 // Addr is the bound UDP address.
 func (t *Transport) Addr() net.Addr { return t.socket.LocalAddr() }
 
-// Advertise is the address other nodes are told to reach this one at.
+// Advertise returns the address at which other nodes should reach this one.
 func (t *Transport) Advertise() string { return t.advertise }
 
-// Run accepts connections and watches the standing ones until ctx ends (nil) or the transport is closed (nil) or the
-// socket fails. Connections that stand when Run returns go on until Close.
+// Run accepts connections and monitors the established ones. It returns nil when ctx ends or the transport is closed,
+// and an error if the socket fails. Established connections stay open until Close.
 func (t *Transport) Run(ctx context.Context) error {
 	if t.ctx.Err() != nil {
 		return nil
@@ -200,8 +200,8 @@ func (t *Transport) Run(ctx context.Context) error {
 	return errors.Join(err, listener.Close(), t.limiter.known.save())
 }
 
-// acceptConnections starts a goroutine for each connection whose first message is whole, so that it can be ended from then on; the gate has bounded
-// their number.
+// acceptConnections starts a goroutine for each connection whose first message is complete. From then on the connection
+// can be closed. The handshakeLimiter limits their number.
 func (t *Transport) acceptConnections(ctx context.Context, l *quic.EarlyListener) error {
 	for {
 		q, err := l.Accept(ctx)
@@ -220,7 +220,7 @@ func (t *Transport) acceptConnections(ctx context.Context, l *quic.EarlyListener
 	}
 }
 
-// isMonitoring reports whether Run's watch keeps the ages of connections up to date.
+// isMonitoring reports whether Run's monitor loop is tracking the liveness of connections.
 func (t *Transport) isMonitoring() bool { return t.running.Load() }
 
 // sameSite reports whether a peer is a node of this node's own site.
@@ -240,8 +240,8 @@ func (t *Transport) start(f func()) bool {
 	return true
 }
 
-// monitor looks at the standing connections four times a second: how long each has been silent, whether it wants a
-// padded ping, and once a minute whether its peer is still trusted.
+// monitor checks the established connections four times a second. It tracks their silence, sends padded pings, and
+// closes expired ones. Once a minute it checks that each peer is still trusted.
 func (t *Transport) monitor(ctx context.Context) {
 	tick := time.NewTicker(monitorInterval)
 	defer tick.Stop()
@@ -253,7 +253,7 @@ func (t *Transport) monitor(ctx context.Context) {
 		case <-tick.C:
 		}
 		now := time.Now()
-		// After a pause of our own (a stopped process, a starved machine) silence says nothing about the peers.
+		// If this process was paused or starved of CPU, silence says nothing about the peers.
 		paused := now.Sub(last) > 4*monitorInterval
 		last = now
 		conns, _ := t.registry.snapshot()
@@ -271,9 +271,9 @@ func (t *Transport) monitor(ctx context.Context) {
 	}
 }
 
-// Close ends all connections, tells the peers, closes the socket and waits until every goroutine of the transport has
-// ended, handlers included. Data a stream has not delivered yet is lost: whoever needs it delivered waits for an
-// answer before. A second Close returns the first one's result.
+// Close closes all connections, notifies the peers, closes the socket, and waits for all goroutines of the transport,
+// including handlers. Undelivered stream data is lost, so a caller that needs delivery must wait for a reply first. A
+// second Close returns the result of the first.
 func (t *Transport) Close() error {
 	t.closeOnce.Do(func() {
 		t.mu.Lock()
