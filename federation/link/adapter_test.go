@@ -101,7 +101,7 @@ func TestRaftLayerRefusesOthers(t *testing.T) {
 	}))}
 	layer := nodes[0].RaftLayer()
 	county := start(t, ca.Child(t, "440106").Node(t, "n1"), linktest.Verify(ca))
-	guest := start(t, linktest.Guest(t, "440000", "n3"), linktest.Verify(ca))
+	guest := start(t, linktest.SelfSigned(t, "440000", "n3"), linktest.Verify(ca))
 
 	_, err := county.RaftLayer().Dial(raft.ServerAddress("n1@"+nodes[0].Advertise()), 3*time.Second)
 	wantError(t, err, link.ErrUntrusted)

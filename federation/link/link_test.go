@@ -127,7 +127,7 @@ func TestKinds(t *testing.T) {
 	server.Handle(link.KindUpload, echo)
 	server.Handle(link.KindEnrol, echo)
 	server.Handle(link.KindIssue, func(context.Context, *link.Stream) { panic("handler is broken") })
-	guest := start(t, linktest.Guest(t, "440106", "new"), linktest.Verify(ca))
+	guest := start(t, linktest.SelfSigned(t, "440106", "new"), linktest.Verify(ca))
 	member := start(t, ca.Node(t, "n2"), linktest.Verify(ca))
 
 	f := func(name string, from *node, k link.Kind, want error) {
@@ -163,7 +163,7 @@ func TestKinds(t *testing.T) {
 func TestGuestHasFewStreams(t *testing.T) {
 	ca := linktest.Root(t, "440000")
 	server := start(t, ca.Node(t, "n1"), linktest.Verify(ca))
-	guest := start(t, linktest.Guest(t, "440106", "new"), linktest.Verify(ca))
+	guest := start(t, linktest.SelfSigned(t, "440106", "new"), linktest.Verify(ca))
 	var busy int
 	for range 12 {
 		s, err := guest.OpenStream(timeout(t, 5*time.Second), server.target(), kindEcho)

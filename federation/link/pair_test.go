@@ -263,14 +263,14 @@ func TestIdleGuestsKeepNobodyOut(t *testing.T) {
 	var idle []*link.Connection
 	connect := func() *link.Connection {
 		t.Helper()
-		g := start(t, linktest.Guest(t, "440106", "new"), linktest.Verify(ca))
+		g := start(t, linktest.SelfSigned(t, "440106", "new"), linktest.Verify(ca))
 		c, err := g.Connect(timeout(t, 5*time.Second), server.target())
 		if err != nil {
 			t.Fatal(err)
 		}
 		return c
 	}
-	honest := start(t, linktest.Guest(t, "440106", "honest"), linktest.Verify(ca))
+	honest := start(t, linktest.SelfSigned(t, "440106", "honest"), linktest.Verify(ca))
 	s, err := honest.OpenStream(timeout(t, 5*time.Second), server.target(), link.KindEnrol)
 	if err != nil {
 		t.Fatal(err)

@@ -9,8 +9,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// valid is how long test certificates are good for, from an hour before they are made.
-const valid = 24 * time.Hour
+// certValidity is how long test certificates are good for, from an hour before they are made.
+const certValidity = 24 * time.Hour
 
 // CA is the authority of one site.
 type CA struct {
@@ -37,7 +37,7 @@ func Root(tb testing.TB, site string) *CA {
 	code, err := identity.ParseSite(site)
 	must(tb, err)
 	key := newKey(tb)
-	cert, err := identity.NewRoot(key, code, "test "+site, time.Now().Add(-time.Hour), valid)
+	cert, err := identity.NewRoot(key, code, "test "+site, time.Now().Add(-time.Hour), certValidity)
 	must(tb, err)
 	return &CA{Site: code, Key: key, Chain: []*identity.Certificate{cert}}
 }
@@ -48,7 +48,7 @@ func (ca *CA) Child(tb testing.TB, site string) *CA {
 	code, err := identity.ParseSite(site)
 	must(tb, err)
 	key := newKey(tb)
-	cert, err := identity.IssueSite(ca.Key, ca.Chain[0], code, "test "+site, key.Public(), time.Now().Add(-time.Hour), valid)
+	cert, err := identity.IssueSite(ca.Key, ca.Chain[0], code, "test "+site, key.Public(), time.Now().Add(-time.Hour), certValidity)
 	must(tb, err)
 	return &CA{Site: code, Key: key, Chain: append([]*identity.Certificate{cert}, ca.Chain...)}
 }
@@ -62,13 +62,13 @@ func (ca *CA) Node(tb testing.TB, name string) *Node {
 // NodeWithKey makes a node whose key is given.
 func (ca *CA) NodeWithKey(tb testing.TB, name string, key *gmcrypto.PrivateKey) *Node {
 	tb.Helper()
-	cert, err := identity.IssueNode(ca.Key, ca.Chain[0], name, key.Public(), time.Now().Add(-time.Hour), valid)
+	cert, err := identity.IssueNode(ca.Key, ca.Chain[0], name, key.Public(), time.Now().Add(-time.Hour), certValidity)
 	must(tb, err)
 	return &Node{Site: ca.Site, Name: name, Key: key, chain: append([]*identity.Certificate{cert}, ca.Chain...)}
 }
 
-// Guest makes a newcomer that claims a site and a name.
-func Guest(tb testing.TB, site, name string) *Node {
+// SelfSigned makes a newcomer that claims a site and a name.
+func SelfSigned(tb testing.TB, site, name string) *Node {
 	tb.Helper()
 	code, err := identity.ParseSite(site)
 	must(tb, err)

@@ -33,15 +33,15 @@ func Goroutines(within time.Duration) []string {
 	tick := time.NewTicker(5 * time.Millisecond)
 	defer tick.Stop()
 	for end := time.Now().Add(within); ; <-tick.C {
-		left := running()
+		left := leakedStacks()
 		if len(left) == 0 || time.Now().After(end) {
 			return left
 		}
 	}
 }
 
-// running gives the stacks that were started by our packages or by theirs.
-func running() []string {
+// leakedStacks gives the stacks that were started by our packages or by theirs.
+func leakedStacks() []string {
 	buf := make([]byte, 1<<20)
 	for {
 		n := runtime.Stack(buf, true)

@@ -20,7 +20,7 @@ type Network struct {
 	cut     map[[2]netip.AddrPort]bool
 	loss    float64
 	delay   time.Duration
-	spread  time.Duration
+	jitter  time.Duration
 	mtu     int
 	rng     *rand.Rand
 	tap     func(from, to netip.AddrPort, p []byte)
@@ -46,7 +46,7 @@ func (n *Network) Impair(loss float64, delay time.Duration) {
 func (n *Network) Spread(d time.Duration) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.spread = d
+	n.jitter = d
 }
 
 // SetMTU silently drops IP packets longer than mtu, as a tunnel on the way does. 0 drops none.
@@ -105,8 +105,8 @@ func (n *Network) send(from, to netip.AddrPort, p []byte) {
 	lost := n.cut[[2]netip.AddrPort{from, to}] || n.loss > 0 && n.rng.Float64() < n.loss
 	lost = lost || n.mtu > 0 && len(p)+headerBytes(to) > n.mtu
 	delay := n.delay
-	if n.spread > 0 {
-		delay += time.Duration(n.rng.Int64N(int64(n.spread)))
+	if n.jitter > 0 {
+		delay += time.Duration(n.rng.Int64N(int64(n.jitter)))
 	}
 	n.mu.Unlock()
 	if lost {

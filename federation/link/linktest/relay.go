@@ -17,10 +17,10 @@ type Relay struct {
 	lost   atomic.Uint64
 	tap    atomic.Pointer[func(p []byte)]
 
-	mu     sync.Mutex
-	backs  map[netip.AddrPort]*net.UDPConn
-	wg     sync.WaitGroup
-	closed bool
+	mu        sync.Mutex
+	upstreams map[netip.AddrPort]*net.UDPConn
+	wg        sync.WaitGroup
+	closed    bool
 }
 
 // NewRelay starts a relay on loopback; it stops with the test.
@@ -30,7 +30,7 @@ func NewRelay(tb testing.TB, target net.Addr) *Relay {
 	must(tb, err)
 	to, err := net.ResolveUDPAddr("udp", target.String())
 	must(tb, err)
-	r := &Relay{front: front, target: to, backs: make(map[netip.AddrPort]*net.UDPConn)}
+	r := &Relay{front: front, target: to, upstreams: make(map[netip.AddrPort]*net.UDPConn)}
 	r.wg.Go(r.forward)
 	tb.Cleanup(r.close)
 	return r
@@ -48,7 +48,7 @@ func (r *Relay) Lost() uint64 { return r.lost.Load() }
 // Tap is shown every packet, from several goroutines. f must not keep p.
 func (r *Relay) Tap(f func(p []byte)) { r.tap.Store(&f) }
 
-func (r *Relay) pass(p []byte) bool {
+func (r *Relay) shouldForward(p []byte) bool {
 	if f := r.tap.Load(); f != nil {
 		(*f)(p)
 	}
@@ -66,28 +66,28 @@ func (r *Relay) forward() {
 		if err != nil {
 			return
 		}
-		back := r.back(from)
-		if back == nil {
+		upstream := r.upstreamFor(from)
+		if upstream == nil {
 			return
 		}
-		if r.pass(buf[:n]) {
-			_, _ = back.Write(buf[:n]) // a packet network loses packets
+		if r.shouldForward(buf[:n]) {
+			_, _ = upstream.Write(buf[:n]) // a packet network loses packets
 		}
 	}
 }
 
-// back gives the socket towards the node for one source, with a goroutine that relays the answers.
-func (r *Relay) back(from netip.AddrPort) *net.UDPConn {
+// upstreamFor gives the socket towards the node for one source, with a goroutine that relays the answers.
+func (r *Relay) upstreamFor(from netip.AddrPort) *net.UDPConn {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if b := r.backs[from]; b != nil || r.closed {
+	if b := r.upstreams[from]; b != nil || r.closed {
 		return b
 	}
 	b, err := net.DialUDP("udp", nil, r.target)
 	if err != nil {
 		return nil
 	}
-	r.backs[from] = b
+	r.upstreams[from] = b
 	r.wg.Go(func() {
 		buf := make([]byte, 65536)
 		for {
@@ -98,7 +98,7 @@ func (r *Relay) back(from netip.AddrPort) *net.UDPConn {
 				}
 				continue // ICMP: nobody listens at the moment
 			}
-			if r.pass(buf[:n]) {
+			if r.shouldForward(buf[:n]) {
 				_, _ = r.front.WriteToUDPAddrPort(buf[:n], from)
 			}
 		}
@@ -116,7 +116,7 @@ func (r *Relay) close() {
 	r.mu.Lock()
 	r.closed = true
 	_ = r.front.Close()
-	for _, b := range r.backs {
+	for _, b := range r.upstreams {
 		_ = b.Close()
 	}
 	r.mu.Unlock()
