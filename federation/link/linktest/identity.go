@@ -9,10 +9,10 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// certValidity is how long test certificates are good for, from an hour before they are made.
+// certValidity is the lifetime of test certificates. It starts an hour before they are created.
 const certValidity = 24 * time.Hour
 
-// CA is the authority of one site.
+// CA is the certificate authority of one site.
 type CA struct {
 	Site identity.Site
 	Key  *gmcrypto.PrivateKey
@@ -31,7 +31,7 @@ type Node struct {
 // Chain returns the node's certificates, leaf first, as link.Config wants them.
 func (n *Node) Chain() []*identity.Certificate { return n.chain }
 
-// Root makes the authority of a topmost site.
+// Root creates the CA of a top-level site.
 func Root(tb testing.TB, site string) *CA {
 	tb.Helper()
 	code, err := identity.ParseSite(site)
@@ -42,7 +42,7 @@ func Root(tb testing.TB, site string) *CA {
 	return &CA{Site: code, Key: key, Chain: []*identity.Certificate{cert}}
 }
 
-// Child makes the authority of a site below.
+// Child creates the CA of a child site.
 func (ca *CA) Child(tb testing.TB, site string) *CA {
 	tb.Helper()
 	code, err := identity.ParseSite(site)
@@ -67,7 +67,7 @@ func (ca *CA) NodeWithKey(tb testing.TB, name string, key *gmcrypto.PrivateKey) 
 	return &Node{Site: ca.Site, Name: name, Key: key, chain: append([]*identity.Certificate{cert}, ca.Chain...)}
 }
 
-// SelfSigned makes a newcomer that claims a site and a name.
+// SelfSigned creates an unenrolled node whose self-signed certificate claims a site and a name.
 func SelfSigned(tb testing.TB, site, name string) *Node {
 	tb.Helper()
 	code, err := identity.ParseSite(site)
@@ -78,10 +78,10 @@ func SelfSigned(tb testing.TB, site, name string) *Node {
 	return &Node{Site: code, Name: name, Key: key, chain: []*identity.Certificate{cert}}
 }
 
-// Anything is a door that lets everybody do everything.
+// Anything is a link.Config.Admit function that allows every peer to use every kind.
 func Anything(identity.Peer, link.Kind) error { return nil }
 
-// Verify trusts the given authorities, and guests.
+// Verify returns a link.Config.Verify function that accepts the given CAs and self-signed certificates.
 func Verify(cas ...*CA) func([]*identity.Certificate) (identity.Peer, error) {
 	roots := make([]*identity.Certificate, 0, len(cas))
 	for _, ca := range cas {
@@ -91,8 +91,8 @@ func Verify(cas ...*CA) func([]*identity.Certificate) (identity.Peer, error) {
 	return func(chain []*identity.Certificate) (identity.Peer, error) { return trust.Verify(chain, time.Now()) }
 }
 
-// WarmUp must be called once (in TestMain) by tests that use testing/synctest: the SM library makes a channel of its own
-// at first use, and a channel made inside one bubble may not be used in the next.
+// WarmUp must be called once, in TestMain, by tests that use testing/synctest. The SM library creates a channel on
+// first use, and a channel created inside one bubble cannot be used in another.
 func WarmUp() error {
 	_, err := gmcrypto.GenerateKey()
 	return err

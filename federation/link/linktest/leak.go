@@ -40,7 +40,7 @@ func Goroutines(within time.Duration) []string {
 	}
 }
 
-// leakedStacks gives the stacks that were started by our packages or by theirs.
+// leakedStacks returns the stacks of the goroutines that run code of the federation packages or their libraries.
 func leakedStacks() []string {
 	buf := make([]byte, 1<<20)
 	for {

@@ -10,10 +10,11 @@ import (
 	"time"
 )
 
-// packetQueueMax bounds the packets waiting at one socket; like a kernel, the network drops what comes on top.
+// packetQueueMax limits the packets queued at one socket. Like a kernel, the network drops further packets.
 const packetQueueMax = 4096
 
-// Network is a packet network in memory. Sockets see each other by address. By default nothing is lost or late.
+// Network is an in-memory packet network whose sockets reach each other by address. By default no packet is lost or
+// delayed.
 type Network struct {
 	mu      sync.Mutex
 	sockets map[netip.AddrPort]*Socket
@@ -26,7 +27,7 @@ type Network struct {
 	tap     func(from, to netip.AddrPort, p []byte)
 }
 
-// NewNetwork makes a network whose losses follow the seed.
+// NewNetwork returns a network whose random behaviour is determined by the seed.
 func NewNetwork(seed uint64) *Network {
 	return &Network{
 		sockets: make(map[netip.AddrPort]*Socket),
@@ -35,28 +36,28 @@ func NewNetwork(seed uint64) *Network {
 	}
 }
 
-// Impair sets the share of packets lost and the delay of the others, from now on.
+// Impair sets the fraction of packets that are lost, and the delay of the others.
 func (n *Network) Impair(loss float64, delay time.Duration) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.loss, n.delay = loss, delay
 }
 
-// Spread makes packets late by up to d more, each by its own share: they overtake each other.
+// Spread adds a random extra delay of up to d to each packet, which reorders packets.
 func (n *Network) Spread(d time.Duration) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.jitter = d
 }
 
-// SetMTU silently drops IP packets longer than mtu, as a tunnel on the way does. 0 drops none.
+// SetMTU makes the network silently drop IP packets longer than mtu, as a tunnel on the path would. 0 means no limit.
 func (n *Network) SetMTU(mtu int) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.mtu = mtu
 }
 
-// headerBytes is what IP and UDP add to a payload.
+// headerBytes returns the combined size of the IP and UDP headers.
 func headerBytes(to netip.AddrPort) int {
 	if to.Addr().Unmap().Is4() {
 		return 20 + 8
@@ -64,14 +65,14 @@ func headerBytes(to netip.AddrPort) int {
 	return 40 + 8
 }
 
-// Tap is shown every packet sent, lost ones included. f must not keep p.
+// Tap registers f to be called for every packet sent, including lost ones. f must not retain p.
 func (n *Network) Tap(f func(from, to netip.AddrPort, p []byte)) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.tap = f
 }
 
-// SetCut cuts or restores the line between two addresses, both ways.
+// SetCut cuts or restores the path between two addresses, in both directions.
 func (n *Network) SetCut(a, b string, cut bool) {
 	x, y := netip.MustParseAddrPort(a), netip.MustParseAddrPort(b)
 	n.mu.Lock()
@@ -203,8 +204,8 @@ func (s *Socket) SetDeadline(t time.Time) error { return s.SetReadDeadline(t) }
 // SetWriteDeadline does nothing: writes never block.
 func (s *Socket) SetWriteDeadline(time.Time) error { return nil }
 
-// SetReadDeadline wakes a waiting ReadFrom when the time has passed. A deadline set while a ReadFrom waits takes effect
-// on it only if it lies in the past, which is all that quic-go needs.
+// SetReadDeadline wakes a blocked ReadFrom when the deadline has passed. A deadline set during a ReadFrom affects that
+// call only if it is in the past, which is all that quic-go needs.
 func (s *Socket) SetReadDeadline(t time.Time) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()

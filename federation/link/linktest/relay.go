@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// Relay is a UDP relay in front of a node: what arrives at its address goes to the node, and back. Each source gets a
-// socket of its own towards the node.
+// Relay forwards UDP packets to a node, and relays the replies. It uses a separate socket towards the node for each
+// source.
 type Relay struct {
 	front  *net.UDPConn
 	target *net.UDPAddr
@@ -39,13 +39,13 @@ func NewRelay(tb testing.TB, target net.Addr) *Relay {
 // Addr is where the relay listens.
 func (r *Relay) Addr() string { return r.front.LocalAddr().String() }
 
-// SetCut cuts or restores the line.
+// SetCut stops or resumes forwarding.
 func (r *Relay) SetCut(cut bool) { r.cut.Store(cut) }
 
-// Lost is the number of packets the cut line has swallowed.
+// Lost returns the number of packets dropped while the relay was cut.
 func (r *Relay) Lost() uint64 { return r.lost.Load() }
 
-// Tap is shown every packet, from several goroutines. f must not keep p.
+// Tap registers f to be called for every packet, from several goroutines. f must not retain p.
 func (r *Relay) Tap(f func(p []byte)) { r.tap.Store(&f) }
 
 func (r *Relay) shouldForward(p []byte) bool {
@@ -71,12 +71,13 @@ func (r *Relay) forward() {
 			return
 		}
 		if r.shouldForward(buf[:n]) {
-			_, _ = upstream.Write(buf[:n]) // a packet network loses packets
+			_, _ = upstream.Write(buf[:n]) // a failed write is just packet loss
 		}
 	}
 }
 
-// upstreamFor gives the socket towards the node for one source, with a goroutine that relays the answers.
+// upstreamFor returns the socket towards the node for one source. On first use it starts a goroutine that relays the
+// replies.
 func (r *Relay) upstreamFor(from netip.AddrPort) *net.UDPConn {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -96,7 +97,7 @@ func (r *Relay) upstreamFor(from netip.AddrPort) *net.UDPConn {
 				if r.isClosed() {
 					return
 				}
-				continue // ICMP: nobody listens at the moment
+				continue // ICMP error: the node is not listening at the moment
 			}
 			if r.shouldForward(buf[:n]) {
 				_, _ = r.front.WriteToUDPAddrPort(buf[:n], from)
