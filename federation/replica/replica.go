@@ -31,8 +31,8 @@ type Config struct {
 
 // Times.
 const (
-	retryFirst = 5 * time.Second
-	retryMost  = 5 * time.Minute
+	defaultMinRetryDelay = 5 * time.Second
+	defaultMaxRetryDelay = 5 * time.Minute
 	// leaderGrace is how long a site may be without a leader before it counts as read-only: a
 	// change of leader takes less.
 	leaderGrace = 3 * time.Second
@@ -43,28 +43,28 @@ type Replica struct {
 	cfg Config
 
 	// What Run must do before it opens the next cluster.
-	reopen             bool   // read the state again
-	fetch              bool   // take that of another node
-	told               uint64 // states found unreadable that have been logged
+	needsReopen        bool   // read the state again
+	needsFetch         bool   // take that of another node
+	unreadableLogged   uint64 // states found unreadable that have been logged
 	ignoredCheckpoints uint64 // redo files of another state that have been logged
 
-	mu      sync.Mutex
-	cluster *cluster.Cluster // nil while there is none
-	changed chan struct{}    // closed when that changes
-	failure *ledger.ReadOnly // why there is none
-	alone   time.Time        // since when no leader is known; zero while one is
-	servers []cluster.Server // the last that were known
-	tries   uint64           // clusters that have failed
-	closed  bool
+	mu              sync.Mutex
+	cluster         *cluster.Cluster // nil while there is none
+	changed         chan struct{}    // closed when that changes
+	failure         *ledger.ReadOnly // why there is none
+	leaderlessSince time.Time        // since when no leader is known; zero while one is
+	servers         []cluster.Server // the last that were known
+	failureCount    uint64           // clusters that have failed
+	closed          bool
 }
 
 // New returns a Replica; Run opens its cluster.
 func New(cfg Config) *Replica {
 	if cfg.RetryFirst == 0 {
-		cfg.RetryFirst = retryFirst
+		cfg.RetryFirst = defaultMinRetryDelay
 	}
 	if cfg.RetryMost == 0 {
-		cfg.RetryMost = retryMost
+		cfg.RetryMost = defaultMaxRetryDelay
 	}
 	if cfg.Fetch == nil {
 		cfg.Fetch = func(context.Context) error { return errors.New("there is no other node to ask") }
@@ -72,22 +72,22 @@ func New(cfg Config) *Replica {
 	return &Replica{cfg: cfg, changed: make(chan struct{})}
 }
 
-// judge draws the consequences of a failure.
-func (r *Replica) judge(err error) {
-	r.reopen = r.reopen || errors.Is(err, fsm.ErrUnreadable)
-	r.fetch = r.fetch || errors.Is(err, cluster.ErrDiffers) || errors.Is(err, cluster.ErrMissing)
+// planRecovery draws the consequences of a failure.
+func (r *Replica) planRecovery(err error) {
+	r.needsReopen = r.needsReopen || errors.Is(err, fsm.ErrUnreadable)
+	r.needsFetch = r.needsFetch || errors.Is(err, cluster.ErrDiffers) || errors.Is(err, cluster.ErrMissing)
 }
 
-// settle makes the state one that the cluster can go on with.
-func (r *Replica) settle(ctx context.Context) error {
-	if r.reopen || r.cfg.State.Err() != nil {
+// recoverState makes the state one that the cluster can go on with.
+func (r *Replica) recoverState(ctx context.Context) error {
+	if r.needsReopen || r.cfg.State.Err() != nil {
 		if err := r.cfg.State.Reopen(); err != nil {
 			return err
 		}
-		r.reopen = false
+		r.needsReopen = false
 	}
-	if n := r.cfg.State.Stats().Unreadable; n > r.told {
-		r.told = n
+	if n := r.cfg.State.Stats().Unreadable; n > r.unreadableLogged {
+		r.unreadableLogged = n
 		r.cfg.Logger.Error("the state could not be read and has been set aside: it is made anew from log and snapshots", "error", r.cfg.State.Aside())
 	}
 	ignored := r.cfg.State.Stats().IgnoredCheckpoints
@@ -95,11 +95,11 @@ func (r *Replica) settle(ctx context.Context) error {
 		r.ignoredCheckpoints = ignored
 		r.cfg.Logger.Warn("state.db.redo was ignored and removed: state.db was replaced, or written by an earlier release, after the node last ran")
 	}
-	if r.fetch {
+	if r.needsFetch {
 		if err := r.cfg.Fetch(ctx); err != nil {
 			return err
 		}
-		r.fetch = false
+		r.needsFetch = false
 		r.cfg.Logger.Warn("the state of another node has taken the place of this one's, which is kept beside it")
 	}
 	return nil
@@ -107,7 +107,7 @@ func (r *Replica) settle(ctx context.Context) error {
 
 // open makes the state usable and opens the cluster.
 func (r *Replica) open(ctx context.Context) (*cluster.Cluster, error) {
-	if err := r.settle(ctx); err != nil {
+	if err := r.recoverState(ctx); err != nil {
 		return nil, err
 	}
 	c, err := r.cfg.Open()
@@ -119,32 +119,32 @@ func (r *Replica) open(ctx context.Context) (*cluster.Cluster, error) {
 	if r.closed {
 		return nil, errors.Join(cluster.ErrClosed, c.Close())
 	}
-	r.cluster, r.failure, r.alone = c, nil, time.Now()
-	r.wake()
+	r.cluster, r.failure, r.leaderlessSince = c, nil, time.Now()
+	r.notifyChanged()
 	return c, nil
 }
 
-// failed notes that there is no cluster, and why.
-func (r *Replica) failed(err error) {
+// recordFailure notes that there is no cluster, and why.
+func (r *Replica) recordFailure(err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.tries++
+	r.failureCount++
 	since := time.Now()
 	if r.failure != nil {
 		since = r.failure.Since
 	}
-	r.cluster, r.failure = nil, &ledger.ReadOnly{Why: sentence(err), Since: since, Err: err}
-	r.wake()
+	r.cluster, r.failure = nil, &ledger.ReadOnly{Why: describeFailure(err), Since: since, Err: err}
+	r.notifyChanged()
 }
 
-// wake wakes those who wait for a cluster, or for the lack of one.
-func (r *Replica) wake() {
+// notifyChanged wakes those who wait for a cluster, or for the lack of one.
+func (r *Replica) notifyChanged() {
 	close(r.changed)
 	r.changed = make(chan struct{})
 }
 
-// sentence says what has failed in the words of an operator.
-func sentence(err error) string {
+// describeFailure says what has failed in the words of an operator.
+func describeFailure(err error) string {
 	var storage *cluster.StorageError
 	var state *fsm.FatalError
 	switch {
@@ -175,8 +175,8 @@ func (r *Replica) Run(ctx context.Context) error {
 				return err
 			}
 		}
-		r.failed(err)
-		r.judge(err)
+		r.recordFailure(err)
+		r.planRecovery(err)
 		if c != nil {
 			if err := c.Close(); err != nil {
 				r.cfg.Logger.Warn("closing the failed cluster", "error", err)
@@ -207,9 +207,9 @@ func (r *Replica) watchLeader(ctx context.Context) {
 		_, ok := r.Leader()
 		r.mu.Lock()
 		if ok {
-			r.alone = time.Time{}
-		} else if r.alone.IsZero() {
-			r.alone = time.Now()
+			r.leaderlessSince = time.Time{}
+		} else if r.leaderlessSince.IsZero() {
+			r.leaderlessSince = time.Now()
 		}
 		r.mu.Unlock()
 		select {
@@ -220,7 +220,7 @@ func (r *Replica) watchLeader(ctx context.Context) {
 	}
 }
 
-func (r *Replica) now() *cluster.Cluster {
+func (r *Replica) currentCluster() *cluster.Cluster {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.cluster
@@ -233,15 +233,15 @@ func (r *Replica) ReadOnly() *ledger.ReadOnly {
 	switch {
 	case r.cluster == nil && r.failure != nil:
 		return r.failure
-	case !r.alone.IsZero() && time.Since(r.alone) > leaderGrace:
-		return &ledger.ReadOnly{Why: "the site has no leader, because fewer than half of its nodes hear each other", Since: r.alone, Err: cluster.ErrNoLeader}
+	case !r.leaderlessSince.IsZero() && time.Since(r.leaderlessSince) > leaderGrace:
+		return &ledger.ReadOnly{Why: "the site has no leader, because fewer than half of its nodes hear each other", Since: r.leaderlessSince, Err: cluster.ErrNoLeader}
 	}
 	return nil
 }
 
 // LowSpace is cluster.Cluster.LowSpace. ReadOnly leaves it out, because commands that make room still pass.
 func (r *Replica) LowSpace() (since time.Time, low bool) {
-	if c := r.now(); c != nil {
+	if c := r.currentCluster(); c != nil {
 		return c.LowSpace()
 	}
 	return time.Time{}, false
@@ -251,7 +251,7 @@ func (r *Replica) LowSpace() (since time.Time, low bool) {
 func (r *Replica) Failures() uint64 {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.tries
+	return r.failureCount
 }
 
 // Close ends Run and closes the cluster. A second Close returns nil.
@@ -259,7 +259,7 @@ func (r *Replica) Close() error {
 	r.mu.Lock()
 	c := r.cluster
 	r.closed, r.cluster = true, nil
-	r.wake()
+	r.notifyChanged()
 	r.mu.Unlock()
 	if c == nil {
 		return nil
@@ -267,9 +267,9 @@ func (r *Replica) Close() error {
 	return c.Close()
 }
 
-// ask carries out what needs a cluster, or says why there is none. While the first one is
+// withCluster carries out what needs a cluster, or says why there is none. While the first one is
 // being opened it waits.
-func (r *Replica) ask(ctx context.Context, f func(*cluster.Cluster) error) error {
+func (r *Replica) withCluster(ctx context.Context, f func(*cluster.Cluster) error) error {
 	for {
 		r.mu.Lock()
 		c, changed, closed := r.cluster, r.changed, r.closed
@@ -294,7 +294,7 @@ func (r *Replica) ask(ctx context.Context, f func(*cluster.Cluster) error) error
 // Propose has commands committed by the site; see cluster.Cluster.Propose. While the ledger
 // is read-only it says so at once.
 func (r *Replica) Propose(ctx context.Context, cmds ...ledger.Command) (results []ledger.Result, err error) {
-	err = r.ask(ctx, func(c *cluster.Cluster) error {
+	err = r.withCluster(ctx, func(c *cluster.Cluster) error {
 		results, err = c.Propose(ctx, cmds...)
 		return err
 	})
@@ -303,22 +303,22 @@ func (r *Replica) Propose(ctx context.Context, cmds ...ledger.Command) (results 
 
 // Catchup returns when this node's state holds everything acknowledged in the site before.
 func (r *Replica) Catchup(ctx context.Context) error {
-	return r.ask(ctx, func(c *cluster.Cluster) error { return c.Catchup(ctx) })
+	return r.withCluster(ctx, func(c *cluster.Cluster) error { return c.Catchup(ctx) })
 }
 
 // AddVoter adds a node to the site, or gives a member a new address.
 func (r *Replica) AddVoter(ctx context.Context, node, address string) error {
-	return r.ask(ctx, func(c *cluster.Cluster) error { return c.AddVoter(ctx, node, address) })
+	return r.withCluster(ctx, func(c *cluster.Cluster) error { return c.AddVoter(ctx, node, address) })
 }
 
 // Remove takes a node out of the site.
 func (r *Replica) Remove(ctx context.Context, node string) error {
-	return r.ask(ctx, func(c *cluster.Cluster) error { return c.Remove(ctx, node) })
+	return r.withCluster(ctx, func(c *cluster.Cluster) error { return c.Remove(ctx, node) })
 }
 
 // ServeForward answers another node of this site; it closes conn.
 func (r *Replica) ServeForward(ctx context.Context, conn net.Conn) error {
-	if c := r.now(); c != nil {
+	if c := r.currentCluster(); c != nil {
 		return c.ServeForward(ctx, conn)
 	}
 	return conn.Close() // the other asks whoever leads by then
@@ -326,7 +326,7 @@ func (r *Replica) ServeForward(ctx context.Context, conn net.Conn) error {
 
 // Leader returns the name of the leader as this node knows it.
 func (r *Replica) Leader() (node string, ok bool) {
-	if c := r.now(); c != nil {
+	if c := r.currentCluster(); c != nil {
 		return c.Leader()
 	}
 	return "", false
@@ -334,7 +334,7 @@ func (r *Replica) Leader() (node string, ok bool) {
 
 // IsLeader tells whether this node believes to be the leader.
 func (r *Replica) IsLeader() bool {
-	c := r.now()
+	c := r.currentCluster()
 	return c != nil && c.IsLeader()
 }
 
@@ -351,7 +351,7 @@ func (r *Replica) LeaderWatch() <-chan struct{} {
 // Servers returns the site's nodes as this node knows them, or knew them last.
 func (r *Replica) Servers() []cluster.Server {
 	var list []cluster.Server
-	if c := r.now(); c != nil {
+	if c := r.currentCluster(); c != nil {
 		list = c.Servers()
 	}
 	r.mu.Lock()
@@ -364,7 +364,7 @@ func (r *Replica) Servers() []cluster.Server {
 
 // LeaderServers returns the site's nodes as the leader knows them.
 func (r *Replica) LeaderServers(ctx context.Context) (list []cluster.Server, err error) {
-	err = r.ask(ctx, func(c *cluster.Cluster) error {
+	err = r.withCluster(ctx, func(c *cluster.Cluster) error {
 		list, err = c.LeaderServers(ctx)
 		return err
 	})
@@ -373,7 +373,7 @@ func (r *Replica) LeaderServers(ctx context.Context) (list []cluster.Server, err
 
 // Stats returns the present picture; zeros but for the state while there is no cluster.
 func (r *Replica) Stats() cluster.Stats {
-	if c := r.now(); c != nil {
+	if c := r.currentCluster(); c != nil {
 		return c.Stats()
 	}
 	return cluster.Stats{FSM: r.cfg.State.Stats()}
