@@ -1,18 +1,15 @@
-// Package replica keeps this node's part in the site's agreement going for as long as the
-// program runs. A cluster runs once and ends when its log, its state or its disk fails;
-// a [Replica] then says that the ledger is read-only, why and since when, closes what
-// was open, and tries again after 5 seconds, 10, … 5 minutes. So a failing disk costs
-// a node its vote and its commands, and nothing else: the state can be read, and
-// capture, detection and enforcement do not notice. A state that cannot be read, or that the
-// site's other nodes have outvoted, is replaced before the next try.
+// Package replica supervises this node's Raft cluster membership for as long as the program runs.
 //
-// It owns the opening, closing and reopening of cluster and state machine, and the
-// sentence for people. It deliberately does not know what is proposed, nor where
-// alerts wait meanwhile.
+// A cluster.Cluster runs once, and ends when its log, its state or its disk fails. A [Replica] then reports that the
+// ledger is read-only, with the reason and the start time. It closes the failed cluster, and retries with a backoff
+// from 5 seconds to 5 minutes. A failing disk thus costs a node only its vote and its ability to propose commands. The
+// state stays readable, and capture, detection and enforcement are unaffected. A state that is unreadable, or that
+// differs from the majority of the site's nodes, is replaced before the next attempt.
 //
-// Life: Run opens the cluster, again and again, and blocks until its context ends; Close
-// ends everything but the state. Every
-// method may be called from any goroutine at any time; without a cluster the methods that
-// look answer as a node does that knows of no leader, and those that ask fail with a
-// *ledger.ReadOnly.
+// The package opens, closes and reopens the cluster and the state machine, and describes failures for operators. It
+// does not know the content of proposals, nor where alerts are buffered in the meantime.
+//
+// Run opens and reopens the cluster, and blocks until its context ends. Close closes everything except the state. All
+// methods are safe for concurrent use at any time. While there is no cluster, status methods behave as on a node that
+// knows no leader, and requests fail with a *ledger.ReadOnly.
 package replica

@@ -14,46 +14,45 @@ import (
 	"fengsui/federation/task"
 )
 
-// Config is what a Replica needs.
+// Config configures a Replica.
 type Config struct {
 	State *fsm.FSM
 	// Open opens this node's cluster on State; it is called again after each failure.
 	Open func() (*cluster.Cluster, error)
-	// Fetch takes the state of another node of the site, with cluster.Fetch. Nil = there is nobody to ask.
+	// Fetch replaces the state with that of another node of the site, using cluster.Fetch. It is nil if there is no
+	// other node.
 	Fetch  func(ctx context.Context) error
 	Logger *slog.Logger
-	// Final is an error that trying again cannot mend: Run returns it. Nil = there is none.
+	// Final, if not nil, is an error that retrying cannot fix. Run returns when a failure matches it.
 	Final error
-	// RetryFirst and RetryMost are the first and the longest pause before trying again;
-	// defaults 5 s and 5 min.
+	// RetryFirst and RetryMost are the initial and the maximum delay between attempts. They default to 5 s and 5 min.
 	RetryFirst, RetryMost time.Duration
 }
 
-// Times.
 const (
 	defaultMinRetryDelay = 5 * time.Second
 	defaultMaxRetryDelay = 5 * time.Minute
-	// leaderGrace is how long a site may be without a leader before it counts as read-only: a
-	// change of leader takes less.
+	// leaderGrace is how long a site may be without a leader before it counts as read-only. A normal change of leader
+	// takes less.
 	leaderGrace = 3 * time.Second
 )
 
-// Replica is this node's copy of the site's ledger and its part in changing it.
+// Replica is this node's copy of the site's ledger, and its membership in the Raft cluster.
 type Replica struct {
 	cfg Config
 
-	// What Run must do before it opens the next cluster.
-	needsReopen        bool   // read the state again
-	needsFetch         bool   // take that of another node
-	unreadableLogged   uint64 // states found unreadable that have been logged
-	ignoredCheckpoints uint64 // redo files of another state that have been logged
+	// These fields belong to Run, which uses them before it opens the next cluster.
+	needsReopen        bool   // reopen the state
+	needsFetch         bool   // fetch the state from another node
+	unreadableLogged   uint64 // count of unreadable states already logged
+	ignoredCheckpoints uint64 // count of ignored redo files (from another state) already logged
 
 	mu              sync.Mutex
 	cluster         *cluster.Cluster // nil while there is none
-	changed         chan struct{}    // closed when that changes
-	failure         *ledger.ReadOnly // why there is none
-	leaderlessSince time.Time        // since when no leader is known; zero while one is
-	servers         []cluster.Server // the last that were known
+	changed         chan struct{}    // closed when cluster changes
+	failure         *ledger.ReadOnly // why cluster is nil
+	leaderlessSince time.Time        // zero while a leader is known
+	servers         []cluster.Server // last known members
 	failureCount    uint64           // clusters that have failed
 	closed          bool
 }
@@ -72,13 +71,13 @@ func New(cfg Config) *Replica {
 	return &Replica{cfg: cfg, changed: make(chan struct{})}
 }
 
-// planRecovery draws the consequences of a failure.
+// planRecovery decides from a failure whether the state must be reopened or fetched.
 func (r *Replica) planRecovery(err error) {
 	r.needsReopen = r.needsReopen || errors.Is(err, fsm.ErrUnreadable)
 	r.needsFetch = r.needsFetch || errors.Is(err, cluster.ErrDiffers) || errors.Is(err, cluster.ErrMissing)
 }
 
-// recoverState makes the state one that the cluster can go on with.
+// recoverState reopens or fetches the state if necessary, so that the cluster can be opened on it.
 func (r *Replica) recoverState(ctx context.Context) error {
 	if r.needsReopen || r.cfg.State.Err() != nil {
 		if err := r.cfg.State.Reopen(); err != nil {
@@ -124,7 +123,7 @@ func (r *Replica) open(ctx context.Context) (*cluster.Cluster, error) {
 	return c, nil
 }
 
-// recordFailure notes that there is no cluster, and why.
+// recordFailure records that there is no cluster, and the reason.
 func (r *Replica) recordFailure(err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -137,13 +136,13 @@ func (r *Replica) recordFailure(err error) {
 	r.notifyChanged()
 }
 
-// notifyChanged wakes those who wait for a cluster, or for the lack of one.
+// notifyChanged wakes the goroutines that wait for r.cluster to change.
 func (r *Replica) notifyChanged() {
 	close(r.changed)
 	r.changed = make(chan struct{})
 }
 
-// describeFailure says what has failed in the words of an operator.
+// describeFailure returns a description of err for operators.
 func describeFailure(err error) string {
 	var storage *cluster.StorageError
 	var state *fsm.FatalError
@@ -158,8 +157,8 @@ func describeFailure(err error) string {
 	return "this node's part in the site's agreement cannot be opened: " + err.Error()
 }
 
-// Run keeps a cluster running until ctx ends; then it returns nil, or what went wrong while
-// stopping. Before that it only returns for Config.Final.
+// Run keeps a cluster running until ctx ends, and then returns nil or the error from stopping. It returns an error
+// earlier only for Config.Final.
 func (r *Replica) Run(ctx context.Context) error {
 	watched, cancel := context.WithCancel(ctx)
 	var watching sync.WaitGroup
@@ -171,7 +170,7 @@ func (r *Replica) Run(ctx context.Context) error {
 		began := time.Now()
 		c, err := r.open(ctx)
 		if err == nil {
-			if err = c.Run(ctx); err == nil || ctx.Err() != nil { // nil: Close
+			if err = c.Run(ctx); err == nil || ctx.Err() != nil { // nil means that Close was called
 				return err
 			}
 		}
@@ -191,7 +190,7 @@ func (r *Replica) Run(ctx context.Context) error {
 		pause := retry.Next()
 		r.cfg.Logger.Error("the ledger is read-only on this node: trying again", "after", pause, "error", err)
 		if errors.Is(err, cluster.ErrHanging) {
-			<-ctx.Done() // it may still touch the state: only a new process may go on
+			<-ctx.Done() // the hung cluster may still access the state, so only a process restart is safe
 			return nil
 		}
 		if !task.Sleep(ctx, pause) {
@@ -200,7 +199,7 @@ func (r *Replica) Run(ctx context.Context) error {
 	}
 }
 
-// watchLeader keeps since when no leader is known.
+// watchLeader keeps leaderlessSince up to date.
 func (r *Replica) watchLeader(ctx context.Context) {
 	for {
 		changed := r.LeaderWatch()
@@ -226,7 +225,7 @@ func (r *Replica) currentCluster() *cluster.Cluster {
 	return r.cluster
 }
 
-// ReadOnly says why the ledger takes no commands now; nil when it does.
+// ReadOnly returns the reason why the ledger currently accepts no commands, or nil if it accepts them.
 func (r *Replica) ReadOnly() *ledger.ReadOnly {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -239,7 +238,8 @@ func (r *Replica) ReadOnly() *ledger.ReadOnly {
 	return nil
 }
 
-// LowSpace is cluster.Cluster.LowSpace. ReadOnly leaves it out, because commands that make room still pass.
+// LowSpace returns the result of cluster.Cluster.LowSpace. ReadOnly does not report this condition, because commands
+// that free space are still accepted.
 func (r *Replica) LowSpace() (since time.Time, low bool) {
 	if c := r.currentCluster(); c != nil {
 		return c.LowSpace()
@@ -267,8 +267,8 @@ func (r *Replica) Close() error {
 	return c.Close()
 }
 
-// withCluster carries out what needs a cluster, or says why there is none. While the first one is
-// being opened it waits.
+// withCluster calls f with the current cluster, or returns the reason why there is none. It waits while the first
+// cluster is being opened.
 func (r *Replica) withCluster(ctx context.Context, f func(*cluster.Cluster) error) error {
 	for {
 		r.mu.Lock()
@@ -284,15 +284,15 @@ func (r *Replica) withCluster(ctx context.Context, f func(*cluster.Cluster) erro
 			return f(c)
 		}
 		select {
-		case <-changed: // there is a cluster, or a reason why not
+		case <-changed: // a cluster was opened, or failed
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		}
 	}
 }
 
-// Propose has commands committed by the site; see cluster.Cluster.Propose. While the ledger
-// is read-only it says so at once.
+// Propose commits commands through the site's Raft group; see cluster.Cluster.Propose. It fails at once while the
+// ledger is read-only.
 func (r *Replica) Propose(ctx context.Context, cmds ...ledger.Command) (results []ledger.Result, err error) {
 	err = r.withCluster(ctx, func(c *cluster.Cluster) error {
 		results, err = c.Propose(ctx, cmds...)
@@ -321,7 +321,7 @@ func (r *Replica) ServeForward(ctx context.Context, conn net.Conn) error {
 	if c := r.currentCluster(); c != nil {
 		return c.ServeForward(ctx, conn)
 	}
-	return conn.Close() // the other asks whoever leads by then
+	return conn.Close() // the peer retries with the current leader
 }
 
 // Leader returns the name of the leader as this node knows it.
@@ -332,7 +332,7 @@ func (r *Replica) Leader() (node string, ok bool) {
 	return "", false
 }
 
-// IsLeader tells whether this node believes to be the leader.
+// IsLeader reports whether this node considers itself the leader.
 func (r *Replica) IsLeader() bool {
 	c := r.currentCluster()
 	return c != nil && c.IsLeader()
@@ -371,7 +371,7 @@ func (r *Replica) LeaderServers(ctx context.Context) (list []cluster.Server, err
 	return list, err
 }
 
-// Stats returns the present picture; zeros but for the state while there is no cluster.
+// Stats returns the cluster's statistics. While there is no cluster, only the FSM field is set.
 func (r *Replica) Stats() cluster.Stats {
 	if c := r.currentCluster(); c != nil {
 		return c.Stats()
