@@ -21,13 +21,15 @@ func Sleep(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// Backoff gives the pauses between retries: First, then twice as long each time, up to Max. It is not safe for concurrent use.
+// Backoff computes the delays between retries. They start at First and double each time, up to Max. It is not safe for
+// concurrent use.
 type Backoff struct {
 	First, Max time.Duration
-	// Jitter draws each pause from between half of it and all of it, so that clients that failed together do not retry together.
+	// Jitter randomises each delay between 50% and 100% of its value, so that clients that failed together do not retry
+	// together.
 	Jitter bool
 
-	next time.Duration // 0: First
+	next time.Duration // 0 means First
 }
 
 // Next returns the next pause and doubles the one after it.

@@ -1,12 +1,14 @@
-// Package task runs goroutines that somebody waits for, so that a panic in one ends the part it belongs to, and not the process.
+// Package task runs goroutines whose panics are passed to the goroutine that waits for them, so that a panic stops one
+// service and not the process.
 //
-// A panic in a goroutine cannot be caught from outside: it ends everything, capture and enforcement of a county included, because one session sent a
-// strange frame. A Group carries the panic to whoever waits, as if it had happened there; Catch makes an error of it where the part begins, and whoever
-// called that decides to start the part again.
+// A panic cannot be recovered from outside its goroutine. Without this package, one malformed frame in one session
+// could stop the whole node, including capture and enforcement. A Group re-raises a panic in the goroutine that calls
+// Wait. Catch, at a service's entry point, converts the panic to an error, and its caller decides whether to restart
+// the service.
 //
-// Sleep and Backoff are the pauses of retry loops; a context cuts them short.
+// Sleep and Backoff provide cancellable delays for retry loops.
 //
-// It deliberately does not restart anything itself, and knows no logger: what has gone wrong is told by who goes on.
+// The package restarts nothing and logs nothing. Both are left to the caller.
 package task
 
 import (
@@ -15,16 +17,16 @@ import (
 	"sync"
 )
 
-// Panic is what became of a goroutine.
+// Panic is an error that holds a recovered panic.
 type Panic struct {
 	Value any
 	Stack []byte // of the goroutine that panicked
 }
 
-// Error says what it was, without the stack.
+// Error returns the panic value, without the stack.
 func (p *Panic) Error() string { return fmt.Sprintf("panic: %v", p.Value) }
 
-// Catch runs f and returns its error; a panic is a *Panic.
+// Catch runs f and returns its error. If f panics, Catch returns a *Panic.
 func Catch(f func() error) (err error) {
 	defer func() {
 		if v := recover(); v != nil {
@@ -35,7 +37,7 @@ func Catch(f func() error) (err error) {
 }
 
 func panicOf(v any) *Panic {
-	if p, ok := v.(*Panic); ok { // it came from a group
+	if p, ok := v.(*Panic); ok { // re-raised by Group.Wait
 		return p
 	}
 	return &Panic{Value: v, Stack: debug.Stack()}
@@ -43,7 +45,7 @@ func panicOf(v any) *Panic {
 
 // Group is a sync.WaitGroup whose goroutines may panic. The zero value is ready.
 type Group struct {
-	// Stop is called when one has panicked, so that the others end, too. Nil: they end by themselves.
+	// Stop, if not nil, is called when a goroutine panics, and should make the others return.
 	Stop func()
 
 	wg    sync.WaitGroup
@@ -74,7 +76,7 @@ func (g *Group) fail(p *Panic) {
 	}
 }
 
-// Wait returns when all have ended. If one has panicked, Wait panics with its *Panic.
+// Wait blocks until all goroutines have returned. If any of them panicked, Wait panics with the first *Panic.
 func (g *Group) Wait() {
 	g.wg.Wait()
 	g.mu.Lock()
