@@ -43,14 +43,14 @@ type session struct {
 	*Log
 	conn      *wire.Conn
 	peer      identity.Site
-	upward    bool            // the peer is the parent
-	ackedHead []byte          // digest of the last acknowledged position in the peer's log
-	topology  *topology.Chart // the session ends when the topology changes
-	scope     []byte          // the lower site's scope in the topology, plus the signature exceptions
+	upward    bool               // the peer is the parent
+	ackedHead []byte             // digest of the last acknowledged position in the peer's log
+	topology  *topology.Document // the session ends when the topology changes
+	scope     []byte             // the lower site's scope in the topology, plus the signature exceptions
 }
 
 func (l *Log) session(conn *wire.Conn, peer identity.Site) *session {
-	s := &session{Log: l, conn: conn, peer: peer, upward: topology.Outranks(peer, l.Site), topology: l.Tree.Chart()}
+	s := &session{Log: l, conn: conn, peer: peer, upward: topology.Outranks(peer, l.Site), topology: l.Tree.Document()}
 	lower := peer
 	if s.upward {
 		lower = l.Site

@@ -17,7 +17,7 @@ func TestSessionOfAChildReadsOnlyItsOwnActs(t *testing.T) {
 	const moved = "440306"
 	top := openSite(t, fsm.Spec{Name: "acts", Kinds: Kinds(), Table: NewTable()}, province, nil)
 	top.Tree = &topology.Lineage{}
-	top.Tree.Set(&topology.Chart{Top: province, Places: map[identity.Site]topology.Place{moved: {Parent: city}}})
+	top.Tree.Set(&topology.Document{Top: province, Places: map[identity.Site]topology.Place{moved: {Parent: city}}})
 	written := 0
 	write := func(count int, homes ...identity.Site) {
 		var drafts []Draft

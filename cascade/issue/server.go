@@ -81,8 +81,8 @@ type serverSession struct {
 	have         map[Key]uint64 // versions the child has or was sent; owned by handshake, then by the writer
 	fetchesBlobs bool           // the child fetches large bodies itself
 
-	seenRevision uint64          // last index revision that the writer has processed
-	topologyDoc  *topology.Chart // the topology for which seenRevision is valid
+	seenRevision uint64             // last index revision that the writer has processed
+	topologyDoc  *topology.Document // the topology for which seenRevision is valid
 }
 
 // Serve runs one session until the stream or ctx ends, and closes conn. It returns nil on an
@@ -156,7 +156,7 @@ func (ss *serverSession) handshake() error {
 // acknowledges the child's reports.
 func (ss *serverSession) send(ctx context.Context) error {
 	for {
-		if latest := ss.cfg.Tree.Chart(); latest != ss.topologyDoc { // a changed topology may make other documents concern the child
+		if latest := ss.cfg.Tree.Document(); latest != ss.topologyDoc { // a changed topology may make other documents concern the child
 			ss.seenRevision, ss.topologyDoc = 0, latest
 		}
 		list, err := ss.index.current(ss.cfg.Ledger)

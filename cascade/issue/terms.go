@@ -46,7 +46,7 @@ func shouldForward(tree *topology.Lineage, d *wire.Document, child identity.Site
 		return false
 	}
 	return isTargeted(tree, d, child) || slices.ContainsFunc(d.GetTargets(), carries) ||
-		slices.ContainsFunc(tree.Chart().Wards(child), func(ward identity.Site) bool { return isTargeted(tree, d, ward) })
+		slices.ContainsFunc(tree.Document().Wards(child), func(ward identity.Site) bool { return isTargeted(tree, d, ward) })
 }
 
 // ProgressPrefix is prepended to a document's kind to form the kind of the document that records its roll-out progress.

@@ -30,7 +30,7 @@ func (s *Server) buildClaim(peer identity.Peer, req *wire.EnrolRequest) (*wire.C
 	switch {
 	case peer.Key == nil:
 		return nil, r, wire.Refuse(wire.CodeForbidden, "the channel proved no key")
-	case req.Purpose == wire.PurposeSite && (r.Node != "" || s.cfg.Tree.Chart().RoleOf(s.cfg.Site, r.Site) != topology.Parent):
+	case req.Purpose == wire.PurposeSite && (r.Node != "" || s.cfg.Tree.Document().RoleOf(s.cfg.Site, r.Site) != topology.Parent):
 		return nil, r, wire.Refuse(wire.CodeOutOfScope, "%s/%s cannot be a child site of %s", r.Site, r.Node, s.cfg.Site)
 	case req.Purpose == wire.PurposeNode && (r.Node == "" || r.Site != s.cfg.Site):
 		return nil, r, wire.Refuse(wire.CodeOutOfScope, "%s/%s cannot be a node of %s", r.Site, r.Node, s.cfg.Site)

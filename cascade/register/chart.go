@@ -33,7 +33,7 @@ type Signer interface {
 }
 
 // SignTopology signs a topology document. Verifiers accept only the top site's signature.
-func SignTopology(c *topology.Chart, signer Signer) (*wire.SignedChart, error) {
+func SignTopology(c *topology.Document, signer Signer) (*wire.SignedChart, error) {
 	body, err := json.Marshal(c)
 	if err != nil {
 		return nil, fmt.Errorf("write the chart: %w", err)
@@ -47,7 +47,7 @@ func SignTopology(c *topology.Chart, signer Signer) (*wire.SignedChart, error) {
 
 // VerifyTopology checks that the top site signed the topology document. It returns the document and the root
 // certificate that signed it.
-func VerifyTopology(signed *wire.SignedChart, trust Trust, now time.Time) (*topology.Chart, *identity.Certificate, error) {
+func VerifyTopology(signed *wire.SignedChart, trust Trust, now time.Time) (*topology.Document, *identity.Certificate, error) {
 	chain, err := parseChain(signed.GetChain())
 	if err != nil {
 		return nil, nil, err
@@ -87,7 +87,7 @@ func ParseTopology(text string) (*wire.SignedChart, error) {
 }
 
 // LoadTopology returns this replica's topology document in parsed and in signed form. Both are nil if there is none.
-func LoadTopology(l *ledger.Handle) (*topology.Chart, *wire.SignedChart, error) {
+func LoadTopology(l *ledger.Handle) (*topology.Document, *wire.SignedChart, error) {
 	stored, err := readTopologyRecord(l)
 	if err != nil || stored.Chart == nil {
 		return nil, nil, err
@@ -99,7 +99,7 @@ func LoadTopology(l *ledger.Handle) (*topology.Chart, *wire.SignedChart, error) 
 // ActivateTopology sets this replica's topology document on tree, unless tree already has it.
 func ActivateTopology(l *ledger.Handle, tree *topology.Lineage) error {
 	c, _, err := LoadTopology(l)
-	if err == nil && !reflect.DeepEqual(c, tree.Chart()) {
+	if err == nil && !reflect.DeepEqual(c, tree.Document()) {
 		tree.Set(c)
 	}
 	return err
@@ -177,7 +177,7 @@ func (s *Server) sendTopologyUpdates(ctx context.Context, c *wire.Conn, peer ide
 		}
 		if err := CheckChild(s.cfg.Ledger, peer); err != nil {
 			offer.Refusal = wire.StatusOf(err).GetText()
-		} else if s.cfg.Tree.Chart().RoleOf(s.cfg.Site, peer.Site) == "" {
+		} else if s.cfg.Tree.Document().RoleOf(s.cfg.Site, peer.Site) == "" {
 			offer.Refusal = "the chart is not in force here yet"
 		}
 		if err := c.Write(&wire.RegisterDown{Body: &wire.RegisterDown_Chart{Chart: offer}}); err != nil {

@@ -98,7 +98,7 @@ func CheckRenewer(l *ledger.Handle, peer identity.Peer) error {
 // CheckAncestor returns nil if peer is a node of a site above, unless it presents a site key that has been replaced. A
 // node that was removed from that site still knows the old key, but no site certifies that key again, so the newest
 // certificate seen decides.
-func CheckAncestor(l *ledger.Handle, topo *topology.Chart, here identity.Site, peer identity.Peer) error {
+func CheckAncestor(l *ledger.Handle, topo *topology.Document, here identity.Site, peer identity.Peer) error {
 	p, err := readParent(l)
 	if err != nil {
 		return err

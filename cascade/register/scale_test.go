@@ -66,7 +66,7 @@ func TestWorkForOneChildDoesNotGrowWithTheOthers(t *testing.T) {
 }
 
 func TestChildOfFollowsTheChart(t *testing.T) {
-	chart := &topology.Chart{Top: province, Places: map[identity.Site]topology.Place{
+	chart := &topology.Document{Top: province, Places: map[identity.Site]topology.Place{
 		"44010101": {Parent: "440102", Backup: "440103"},
 		"44990101": {Parent: "440103"},
 	}}

@@ -245,7 +245,7 @@ func (s *Server) Invite(ctx context.Context, inv Invitation) (token string, err 
 
 // checkInvitable returns an error if this site may not invite a child with the given code.
 func (s *Server) checkInvitable(site identity.Site) error {
-	topo := s.cfg.Tree.Chart()
+	topo := s.cfg.Tree.Document()
 	switch parent := topo.Place(site).Parent; {
 	case parent != "" && parent != s.cfg.Site:
 		return wire.Refuse(wire.CodeOutOfScope, "%s belongs below %s, by the word of %s", site, parent, topo.Top)

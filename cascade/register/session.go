@@ -36,7 +36,7 @@ func (s *Server) serveSession(ctx context.Context, c *wire.Conn, peer identity.P
 	if _, err := wire.CheckVersion(first.GetVersion()); err != nil {
 		return err
 	}
-	if s.cfg.Tree.Chart().RoleOf(s.cfg.Site, peer.Site) == "" {
+	if s.cfg.Tree.Document().RoleOf(s.cfg.Site, peer.Site) == "" {
 		return wire.Refuse(wire.CodeForbidden, "%s is not below %s", peer, s.cfg.Site)
 	}
 	v := &session{Server: s, peer: peer}

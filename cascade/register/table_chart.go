@@ -65,7 +65,7 @@ func applyTopology(b *bbolt.Bucket, at time.Time, cmd *wire.CommandChart) (*wire
 
 // updateMemberFromTopology updates a member to match the topology document. A parent's own record of a key takes
 // precedence over the document, as does any site's revocation of a key.
-func updateMemberFromTopology(m *wire.Member, topo *topology.Chart, here identity.Site) {
+func updateMemberFromTopology(m *wire.Member, topo *topology.Document, here identity.Site) {
 	site := identity.Site(m.Site)
 	p, role := topo.Place(site), topo.RoleOf(here, site)
 	same := bytes.Equal(m.Key, p.Key)
@@ -89,7 +89,7 @@ func updateMemberFromTopology(m *wire.Member, topo *topology.Chart, here identit
 }
 
 // storedTopology parses the stored topology document. It returns nil if there is none.
-func storedTopology(b *bbolt.Bucket) (*topology.Chart, error) {
+func storedTopology(b *bbolt.Bucket) (*topology.Document, error) {
 	if b == nil {
 		return nil, nil
 	}
@@ -103,11 +103,11 @@ func storedTopology(b *bbolt.Bucket) (*topology.Chart, error) {
 // parsedTopology is a topology document with the bytes that it was parsed from.
 type parsedTopology struct {
 	stored []byte
-	topo   *topology.Chart
+	topo   *topology.Document
 }
 
 // storedTopology returns the stored topology document, and parses it again only if its bytes have changed.
-func (t *Table) storedTopology(b *bbolt.Bucket) (*topology.Chart, error) {
+func (t *Table) storedTopology(b *bbolt.Bucket) (*topology.Document, error) {
 	stored := b.Get(keyTopology)
 	if last := t.topologyCache.Load(); last != nil && bytes.Equal(last.stored, stored) {
 		return last.topo, nil

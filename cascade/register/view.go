@@ -146,4 +146,4 @@ func readKeys(l *ledger.Handle) (k *wire.SiteKeys, err error) {
 }
 
 // TopologyOf returns the stored topology document, or nil if there is none.
-func TopologyOf(b *bbolt.Bucket) (*topology.Chart, error) { return storedTopology(b) }
+func TopologyOf(b *bbolt.Bucket) (*topology.Document, error) { return storedTopology(b) }

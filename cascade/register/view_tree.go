@@ -35,7 +35,7 @@ func reportsByChild(b *bbolt.Bucket, here string) ([][]Report, error) {
 }
 
 // reportsOf is like reportsByChild, but only for the given children.
-func reportsOf(b *bbolt.Bucket, here string, topo *topology.Chart, members []*wire.Member) ([][]Report, error) {
+func reportsOf(b *bbolt.Bucket, here string, topo *topology.Document, members []*wire.Member) ([][]Report, error) {
 	members = slices.DeleteFunc(members, func(m *wire.Member) bool {
 		return m.State != wire.EnrolApproved || m.Site == here || m.Standby && !m.GetLink().GetOnline()
 	})
@@ -104,7 +104,7 @@ func Reports(l *ledger.Handle, here identity.Site) (list []Report, err error) {
 
 // membersAbove returns the children that are site itself or may relay for it, ordered by code. It reads no other
 // members.
-func membersAbove(b *bbolt.Bucket, topo *topology.Chart, site identity.Site) (list []*wire.Member, _ error) {
+func membersAbove(b *bbolt.Bucket, topo *topology.Document, site identity.Site) (list []*wire.Member, _ error) {
 	for _, code := range topo.Ancestors(site) {
 		m, err := MemberOf(b, wire.PurposeSite, code, "")
 		if err != nil {
@@ -118,7 +118,7 @@ func membersAbove(b *bbolt.Bucket, topo *topology.Chart, site identity.Site) (li
 }
 
 // ChildOf returns the child that is site or an ancestor of site. If there is none, it returns site.
-func ChildOf(b *bbolt.Bucket, topo *topology.Chart, site identity.Site) (identity.Site, error) {
+func ChildOf(b *bbolt.Bucket, topo *topology.Document, site identity.Site) (identity.Site, error) {
 	members, err := membersAbove(b, topo, site)
 	for _, m := range slices.Backward(members) {
 		if child := identity.Site(m.Site); m.State != wire.EnrolMoved && topo.Contains(child, site) {
@@ -129,7 +129,7 @@ func ChildOf(b *bbolt.Bucket, topo *topology.Chart, site identity.Site) (identit
 }
 
 // readReportsOn returns the children's reports on one site.
-func readReportsOn(l *ledger.Handle, topo *topology.Chart, here, site identity.Site) (list []Report, err error) {
+func readReportsOn(l *ledger.Handle, topo *topology.Document, here, site identity.Site) (list []Report, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
 		members, err := membersAbove(b, topo, site)
 		if err != nil {

@@ -12,12 +12,12 @@ import (
 
 // Bounds of a chart.
 const (
-	ChartBytesMax = 512 << 10
-	pastMax       = 64 // former carriers of one site
+	MaxDocumentBytes = 512 << 10
+	maxPastCarriers  = 64 // former carriers of one site
 )
 
-// Chart is where the tree departs from its codes. Once it is shared it is not changed.
-type Chart struct {
+// Document is where the tree departs from its codes. Once it is shared it is not changed.
+type Document struct {
 	Version  uint64                    `json:"version"`
 	Top      identity.Site             `json:"top"`
 	Note     string                    `json:"note"` // what this version changed, for the audit of every site
@@ -51,11 +51,11 @@ type Station struct {
 }
 
 // Parse reads a chart and checks its form. Who wrote it is not looked at.
-func Parse(body []byte) (*Chart, error) {
-	if len(body) > ChartBytesMax {
-		return nil, fmt.Errorf("a chart of %d bytes, at most %d", len(body), ChartBytesMax)
+func Parse(body []byte) (*Document, error) {
+	if len(body) > MaxDocumentBytes {
+		return nil, fmt.Errorf("a chart of %d bytes, at most %d", len(body), MaxDocumentBytes)
 	}
-	c := &Chart{}
+	c := &Document{}
 	if err := json.Unmarshal(body, c); err != nil {
 		return nil, fmt.Errorf("read a chart: %w", err)
 	}
@@ -70,17 +70,17 @@ func Parse(body []byte) (*Chart, error) {
 	return c, nil
 }
 
-func (c *Chart) check(site identity.Site) error {
-	p := c.Places[site]
-	if len(p.Past) > pastMax {
-		return fmt.Errorf("it has had %d parents, at most %d", len(p.Past), pastMax)
+func (d *Document) check(site identity.Site) error {
+	p := d.Places[site]
+	if len(p.Past) > maxPastCarriers {
+		return fmt.Errorf("it has had %d parents, at most %d", len(p.Past), maxPastCarriers)
 	}
-	for i, s := range append([]identity.Site{site, p.Parent}, p.ever()...) {
+	for i, s := range append([]identity.Site{site, p.Parent}, p.allCarriers()...) {
 		switch _, err := identity.ParseSite(string(s)); {
 		case err != nil:
 			return err
-		case !c.Top.Contains(s):
-			return fmt.Errorf("%s is not of the tree of %s", s, c.Top)
+		case !d.Top.Contains(s):
+			return fmt.Errorf("%s is not of the tree of %s", s, d.Top)
 		case i > 0 && !Outranks(s, site):
 			return fmt.Errorf("%s is not of a higher tier", s)
 		}
@@ -92,68 +92,70 @@ func (c *Chart) check(site identity.Site) error {
 func Outranks(a, b identity.Site) bool { return len(a.Prefix()) < len(b.Prefix()) }
 
 // Sites lists the sites that have a place, in order.
-func (c *Chart) Sites() []identity.Site {
-	if c == nil {
+func (d *Document) Sites() []identity.Site {
+	if d == nil {
 		return nil
 	}
-	return slices.Sorted(maps.Keys(c.Places))
+	return slices.Sorted(maps.Keys(d.Places))
 }
 
 // Place is what was ordered about a site; its Parent is empty when nothing was.
-func (c *Chart) Place(site identity.Site) Place {
-	if c == nil {
+func (d *Document) Place(site identity.Site) Place {
+	if d == nil {
 		return Place{}
 	}
-	return c.Places[site]
+	return d.Places[site]
 }
 
 // Station is where a site is found; empty when the chart sends nobody there.
-func (c *Chart) Station(site identity.Site) Station {
-	if c == nil {
+func (d *Document) Station(site identity.Site) Station {
+	if d == nil {
 		return Station{}
 	}
-	return c.Stations[site]
+	return d.Stations[site]
 }
 
 // Number is the version; 0 of no chart.
-func (c *Chart) Number() uint64 {
-	if c == nil {
+func (d *Document) Number() uint64 {
+	if d == nil {
 		return 0
 	}
-	return c.Version
+	return d.Version
 }
 
-func named(sites ...identity.Site) []identity.Site {
+func nonEmpty(sites ...identity.Site) []identity.Site {
 	return slices.DeleteFunc(sites, func(s identity.Site) bool { return s == "" })
 }
 
-func (p Place) parent() []identity.Site { return named(p.Parent) }
+func (p Place) parent() []identity.Site { return nonEmpty(p.Parent) }
 
 // Carriers lists the sites through which the site's records may climb now.
-func (p Place) Carriers() []identity.Site { return named(p.Parent, p.Next, p.Former, p.Backup) }
+func (p Place) Carriers() []identity.Site { return nonEmpty(p.Parent, p.Next, p.Former, p.Backup) }
 
-func (p Place) ever() []identity.Site { return append(p.Carriers(), p.Past...) }
+func (p Place) allCarriers() []identity.Site { return append(p.Carriers(), p.Past...) }
 
 // Contains tells whether b is a or stands under its command.
-func (c *Chart) Contains(a, b identity.Site) bool { return c.reaches(a, b, Place.parent) }
+func (d *Document) Contains(a, b identity.Site) bool { return d.reaches(a, b, Place.parent) }
 
 // Carries tells whether what is b's may pass through a.
-func (c *Chart) Carries(a, b identity.Site) bool { return c.reaches(a, b, Place.Carriers) }
+func (d *Document) Carries(a, b identity.Site) bool { return d.reaches(a, b, Place.Carriers) }
 
 // Carried tells whether what is b's may pass through a, or once might.
-func (c *Chart) Carried(a, b identity.Site) bool { return a.Contains(b) || c.reaches(a, b, Place.ever) }
+func (d *Document) Carried(a, b identity.Site) bool {
+	return a.Contains(b) || d.reaches(a, b, Place.allCarriers)
+}
 
 // reaches climbs from b, by the codes up to the nearest site that has a place, and from there by the ways given.
-func (c *Chart) reaches(a, b identity.Site, ways func(Place) []identity.Site) bool {
-	if c == nil {
+func (d *Document) reaches(a, b identity.Site, upperSites func(Place) []identity.Site) bool {
+	if d == nil {
 		return a.Contains(b)
 	}
 	for queue, i := []identity.Site{b}, 0; i < len(queue); i++ {
-		placed := c.nearest(queue[i])
+		placed := d.nearestPlaced(queue[i])
 		if a.Contains(queue[i]) && (placed == "" || placed.Contains(a)) {
 			return true
 		}
-		for _, up := range ways(c.Places[placed]) {
+		for _, up := range upperSites(d.Places[placed]) {
 			if !slices.Contains(queue, up) {
 				queue = append(queue, up)
 			}
@@ -162,10 +164,10 @@ func (c *Chart) reaches(a, b identity.Site, ways func(Place) []identity.Site) bo
 	return false
 }
 
-// nearest is the site itself or the lowest above it by code that has a place; empty when none has.
-func (c *Chart) nearest(site identity.Site) identity.Site {
+// nearestPlaced is the site itself or the lowest above it by code that has a place; empty when none has.
+func (d *Document) nearestPlaced(site identity.Site) identity.Site {
 	for p := site.Prefix(); len(p) >= 2; p = p[:len(p)-2] {
-		if _, ok := c.Places[codeOf(p)]; ok {
+		if _, ok := d.Places[codeOf(p)]; ok {
 			return codeOf(p)
 		}
 	}
@@ -179,11 +181,11 @@ func codeOf(prefix string) identity.Site {
 }
 
 // Ancestors lists, in order, a site and every code below 000000 that carries it or once did, by the codes or by the chart.
-func (c *Chart) Ancestors(site identity.Site) (list []identity.Site) {
+func (d *Document) Ancestors(site identity.Site) (list []identity.Site) {
 	for queue := []identity.Site{site}; len(queue) > 0; queue = queue[1:] {
 		for p := queue[0].Prefix(); len(p) >= 2; p = p[:len(p)-2] {
 			if code := codeOf(p); !slices.Contains(list, code) {
-				list, queue = append(list, code), append(queue, c.Place(code).ever()...)
+				list, queue = append(list, code), append(queue, d.Place(code).allCarriers()...)
 			}
 		}
 	}
@@ -192,14 +194,14 @@ func (c *Chart) Ancestors(site identity.Site) (list []identity.Site) {
 }
 
 // Wards lists the sites that a carries though their codes do not lie below its own.
-func (c *Chart) Wards(a identity.Site) []identity.Site {
-	return slices.DeleteFunc(c.Sites(), func(s identity.Site) bool { return a.Contains(s) || !c.Carries(a, s) })
+func (d *Document) Wards(a identity.Site) []identity.Site {
+	return slices.DeleteFunc(d.Sites(), func(s identity.Site) bool { return a.Contains(s) || !d.Carries(a, s) })
 }
 
 // Scope is a text that changes when the chart says something else about who carries a site or those below it. It is empty where codes say all.
-func (c *Chart) Scope(site identity.Site) (text []byte) {
-	for _, s := range c.Sites() {
-		if p := c.Places[s]; c.Carried(site, s) || c.Carried(s, site) {
+func (d *Document) Scope(site identity.Site) (text []byte) {
+	for _, s := range d.Sites() {
+		if p := d.Places[s]; d.Carried(site, s) || d.Carried(s, site) {
 			text = fmt.Appendln(text, s, p.Carriers(), p.Past)
 		}
 	}
@@ -224,11 +226,11 @@ type Way struct {
 }
 
 // Ways lists where a site may hold its line, the best first; nothing when it has no place.
-func (c *Chart) Ways(site identity.Site) (list []Way) {
-	p := c.Place(site)
+func (d *Document) Ways(site identity.Site) (list []Way) {
+	p := d.Place(site)
 	all := []Way{{p.Next, Next}, {p.Parent, Parent}, {p.Backup, Backup}}
 	if p.Direct {
-		all = append(all, Way{c.Top, Direct})
+		all = append(all, Way{d.Top, Direct})
 	}
 	for _, w := range all {
 		if w.Site != "" && !slices.ContainsFunc(list, func(o Way) bool { return o.Site == w.Site }) {
@@ -239,9 +241,9 @@ func (c *Chart) Ways(site identity.Site) (list []Way) {
 }
 
 // RoleOf is what upper is to a site that would hold its line there; empty when it may not. Of a site without a place, any above its code may be the parent.
-func (c *Chart) RoleOf(upper, site identity.Site) Role {
-	ways := c.Ways(site)
-	if len(ways) == 0 && upper.Above(site) && c.Contains(upper, site) {
+func (d *Document) RoleOf(upper, site identity.Site) Role {
+	ways := d.Ways(site)
+	if len(ways) == 0 && upper.Above(site) && d.Contains(upper, site) {
 		return Parent
 	}
 	for _, w := range ways {

@@ -7,8 +7,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-func sample() *Chart {
-	return &Chart{Version: 3, Top: "440000", Places: map[identity.Site]Place{
+func sample() *Document {
+	return &Document{Version: 3, Top: "440000", Places: map[identity.Site]Place{
 		"440106": {Parent: "440300", Backup: "440400", Past: []identity.Site{"440500"}},
 		"440111": {Parent: "440100", Next: "440300"},
 	}}

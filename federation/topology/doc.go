@@ -1,6 +1,6 @@
 // Package topology says who stands below whom.
 //
-// Mostly the codes do: 440106 lies below 440100. A [Chart] lists the exceptions, as the topmost site has ordered them: sites that were moved, and those that
+// Mostly the codes do: 440106 lies below 440100. A [Document] lists the exceptions, as the topmost site has ordered them: sites that were moved, and those that
 // have a backup parent. Three questions are put to it, each wider than the one before:
 //
 //	Contains(a, b)   a commands b: its policies apply there, its people ask and act there

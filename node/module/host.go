@@ -159,7 +159,7 @@ func (h *Host) Committed(ctx context.Context, err error) error {
 // Parent is the site that commands this one; nil at the root.
 func (h *Host) Parent() *wire.Parent {
 	home := h.Enrolment()
-	if moved := h.Lineage.Chart().Place(h.Site).Parent.String(); moved != "" && moved != home.GetSite() {
+	if moved := h.Lineage.Document().Place(h.Site).Parent.String(); moved != "" && moved != home.GetSite() {
 		return &wire.Parent{Site: moved}
 	}
 	return home

@@ -147,7 +147,7 @@ func TestAMovedCountyWorksThroughItsNewCity(t *testing.T) {
 
 		_, err := d.other.node.tree.Planner.Steer(ctx, moveTo(d.other))
 		d.refused(err, "the topmost site")
-		grab := &topology.Chart{Version: 9, Top: "440000", Places: map[identity.Site]topology.Place{"440106": {Parent: "440300"}}}
+		grab := &topology.Document{Version: 9, Top: "440000", Places: map[identity.Site]topology.Place{"440106": {Parent: "440300"}}}
 		d.refused(d.county.node.tree.Register.CommitTopology(ctx, sure(register.SignTopology(grab, d.other.node.Signer()))), "not by the topmost site")
 		invite := api.InviteRequest{Purpose: "site", Site: "440106", TTL: time.Hour}
 		_, err = d.province.node.tree.Invite(ctx, invite)

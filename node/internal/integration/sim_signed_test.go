@@ -145,7 +145,7 @@ func TestSignedALyingRelayIsCaught(t *testing.T) {
 		d.notes(d.province, ids["1"], triage.Note)
 		d.agreeOn(ids["1"], "440106 440000", d.province, d.county)
 
-		chart := &topology.Chart{Version: 9, Top: "440000"}
+		chart := &topology.Document{Version: 9, Top: "440000"}
 		d.refused(d.county.node.tree.Register.CommitTopology(ctx, sure(register.SignTopology(chart, d.home.node.Signer()))), "not by the topmost site")
 
 		county := d.county.node

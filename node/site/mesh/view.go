@@ -13,7 +13,7 @@ import (
 func (m *Mesh) ChildOf(origin identity.Site) identity.Site {
 	child := origin
 	_ = m.Table(schema.TableRegister).View(func(b *bbolt.Bucket) (err error) {
-		child, err = register.ChildOf(b, m.Lineage.Chart(), origin)
+		child, err = register.ChildOf(b, m.Lineage.Document(), origin)
 		return err
 	})
 	return child

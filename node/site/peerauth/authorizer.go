@@ -80,7 +80,7 @@ func (d *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 		case own:
 			return d.node(p)
 		case node && !p.Lapsed:
-			return register.CheckAncestor(d.register, d.tree.Chart(), d.site, p)
+			return register.CheckAncestor(d.register, d.tree.Document(), d.site, p)
 		case p.Role == identity.RoleGuest:
 			return nil
 		}

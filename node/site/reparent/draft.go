@@ -21,14 +21,14 @@ const addrsMax = 7
 
 // draft is the next chart while it is drawn, with what the sites have reported.
 type draft struct {
-	topology.Chart
+	topology.Document
 	held    uint64 // version of the chart before
 	reports map[identity.Site][]register.Report
 	notes   []string // what has changed
 	now     time.Time
 }
 
-func newDraft(held *topology.Chart, self *wire.SiteState, reports []register.Report, now time.Time) *draft {
+func newDraft(held *topology.Document, self *wire.SiteState, reports []register.Report, now time.Time) *draft {
 	d := &draft{held: held.Number(), reports: map[identity.Site][]register.Report{}, now: now.UTC()}
 	d.Version, d.Top, d.Places = d.held+1, identity.Site(self.Site), map[identity.Site]topology.Place{}
 	if held != nil {
@@ -120,7 +120,7 @@ func (d *draft) arrive(p *topology.Place, parent identity.Site) {
 }
 
 // finish lists where the sites are found to which the chart sends others, and returns the chart; nil when nothing has changed.
-func (d *draft) finish() *topology.Chart {
+func (d *draft) finish() *topology.Document {
 	stations := map[identity.Site]topology.Station{}
 	for site := range d.Places {
 		for _, way := range d.Ways(site) {
@@ -131,7 +131,7 @@ func (d *draft) finish() *topology.Chart {
 		return nil
 	}
 	d.Stations, d.Note = stations, wire.Clip(cmp.Or(strings.Join(d.notes, "; "), "a parent has other addresses, or another certificate"))
-	return &d.Chart
+	return &d.Document
 }
 
 func (d *draft) station(site identity.Site) topology.Station {

@@ -14,7 +14,7 @@ func heard(site, parent string) register.Report {
 	return register.Report{SiteState: &wire.SiteState{Site: site, Parent: parent, Key: []byte(site), Certified: 1}, Live: true}
 }
 
-func draftOf(held *topology.Chart, reports ...register.Report) *draft {
+func draftOf(held *topology.Document, reports ...register.Report) *draft {
 	return newDraft(held, heard("440000", "").SiteState, reports, time.Unix(1, 0))
 }
 

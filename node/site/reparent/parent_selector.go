@@ -34,7 +34,7 @@ type ParentSelector struct {
 }
 
 func (p *ParentSelector) ways() []topology.Way {
-	if ways := p.Tree.Chart().Ways(p.Site); len(ways) > 0 {
+	if ways := p.Tree.Document().Ways(p.Site); len(ways) > 0 {
 		return ways
 	}
 	return []topology.Way{{Site: p.Home(), Role: topology.Parent}}

@@ -44,10 +44,10 @@ const (
 const lookEvery = time.Second
 
 // Chart is the one that this site holds; before the first, one of version 0.
-func (h *Planner) Chart() (topology.Chart, error) {
+func (h *Planner) Chart() (topology.Document, error) {
 	c, _, err := register.LoadTopology(h.Ledger)
 	if c == nil {
-		return topology.Chart{Top: h.Top}, err
+		return topology.Document{Top: h.Top}, err
 	}
 	return *c, nil
 }
@@ -62,7 +62,7 @@ func (h *Planner) draft() (d *draft, current bool, err error) {
 	return newDraft(held, h.Self(), reports, time.Now()), held != nil && bytes.Equal(signed.Chain[0], h.Signer.Chain()[0]), err
 }
 
-func (h *Planner) publish(ctx context.Context, c *topology.Chart) error {
+func (h *Planner) publish(ctx context.Context, c *topology.Document) error {
 	if c == nil {
 		return nil
 	}
@@ -78,9 +78,9 @@ func (h *Planner) publish(ctx context.Context, c *topology.Chart) error {
 }
 
 // Steer commits an order and returns the chart with it. A move has only begun then.
-func (h *Planner) Steer(ctx context.Context, o topology.Order) (topology.Chart, error) {
+func (h *Planner) Steer(ctx context.Context, o topology.Order) (topology.Document, error) {
 	if h.Site != h.Top {
-		return topology.Chart{}, wire.Refuse(wire.CodeForbidden, "the tree is changed at %s, the topmost site: ask a node there", h.Top)
+		return topology.Document{}, wire.Refuse(wire.CodeForbidden, "the tree is changed at %s, the topmost site: ask a node there", h.Top)
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -96,7 +96,7 @@ func (h *Planner) Steer(ctx context.Context, o topology.Order) (topology.Chart, 
 		err = h.publish(ctx, d.finish())
 	}
 	if err != nil {
-		return topology.Chart{}, err
+		return topology.Document{}, err
 	}
 	return h.Chart()
 }
@@ -167,14 +167,14 @@ func (h *Planner) Export() (string, error) {
 }
 
 // Import takes what Export wrote elsewhere. The topmost site, on this word of a person, also takes a chart of its earlier root, and signs it anew.
-func (h *Planner) Import(ctx context.Context, text string) (topology.Chart, error) {
+func (h *Planner) Import(ctx context.Context, text string) (topology.Document, error) {
 	signed, err := register.ParseTopology(text)
 	if err != nil {
-		return topology.Chart{}, err
+		return topology.Document{}, err
 	}
 	c, _, err := register.VerifyTopology(signed, h.Roots, time.Now())
 	if err != nil {
-		return topology.Chart{}, err
+		return topology.Document{}, err
 	}
 	held, err := h.Chart()
 	switch {

@@ -20,7 +20,7 @@ import (
 const OffsetMax = 5 * time.Second
 
 // View makes a tree of what sites told. Each site is used once, so that a circle in what a child tells ends.
-func View(root string, sites []*wire.SiteState, chart *topology.Chart) api.TopologySite {
+func View(root string, sites []*wire.SiteState, chart *topology.Document) api.TopologySite {
 	below := map[string][]*wire.SiteState{}
 	self := &wire.SiteState{Site: root}
 	for _, s := range sites {
@@ -57,7 +57,7 @@ func View(root string, sites []*wire.SiteState, chart *topology.Chart) api.Topol
 	return build(self, nil)
 }
 
-func describe(s *wire.SiteState, chart *topology.Chart) api.TopologySite {
+func describe(s *wire.SiteState, chart *topology.Document) api.TopologySite {
 	site := identity.Site(s.GetSite())
 	p := chart.Place(site)
 	out := api.TopologySite{

@@ -57,7 +57,7 @@ func (t *Tree) allSign() bool {
 
 // standby tells whether relay carries origin only as a backup parent, while the parent reports the site online.
 func (t *Tree) standby(relay, origin identity.Site) bool {
-	chart := t.Lineage.Chart()
+	chart := t.Lineage.Document()
 	for _, site := range chart.Sites() {
 		p := chart.Place(site)
 		if p.Backup == "" || p.Backup == p.Next || p.Backup == p.Former || !chart.Contains(relay, p.Backup) || !chart.Contains(site, origin) || chart.Contains(relay, origin) {

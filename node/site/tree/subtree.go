@@ -16,7 +16,7 @@ import (
 func (t *Tree) Protected() []netip.Addr {
 	more := slices.Clone(t.Live.Load().Parent.Via)
 	more = append(more, addresses(t.Enrolment())...)
-	for _, way := range t.Lineage.Chart().Ways(t.Site) {
+	for _, way := range t.Lineage.Document().Ways(t.Site) {
 		more = append(more, t.find(way.Site).Addrs...)
 	}
 	return t.mesh.Protected(more)

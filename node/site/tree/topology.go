@@ -59,7 +59,7 @@ func (t *Tree) AskAbove(ctx context.Context) (net.Conn, error) {
 
 // find says where a site above is: as the configuration insists, else as the ledger remembers.
 func (t *Tree) find(site identity.Site) uplink.Parent {
-	given, known := t.Live.Load().Parent.Of(site.String()), t.Lineage.Chart().Station(site).Addrs
+	given, known := t.Live.Load().Parent.Of(site.String()), t.Lineage.Document().Station(site).Addrs
 	if home := t.Enrolment(); home.GetSite() == site.String() {
 		given, known = slices.Concat(t.Live.Load().Parent.Via, given), append(addresses(home), known...)
 		if m := t.Cred.Member; m.Joined != nil { // a restored ledger may know only addresses that are gone
@@ -100,7 +100,7 @@ func (t *Tree) refusal() string {
 }
 
 // addCounts adds the site's books to what it says of itself.
-func (t *Tree) addCounts(s *wire.SiteState, chart *topology.Chart, lanes []*journal.LaneState) {
+func (t *Tree) addCounts(s *wire.SiteState, chart *topology.Document, lanes []*journal.LaneState) {
 	leaving := slices.DeleteFunc(chart.Sites(), func(site identity.Site) bool { return chart.Place(site).Former != t.Site })
 	for _, l := range lanes {
 		if s.Parent != "" && l.Pending() > 0 {
@@ -129,7 +129,7 @@ func (t *Tree) Topology(context.Context) (api.TopologySite, error) { return t.Vi
 
 func (t *Tree) View() (api.TopologySite, error) {
 	sum, err := t.Subtree()
-	return reparent.View(t.Site.String(), sum.GetSites(), t.Lineage.Chart()), err
+	return reparent.View(t.Site.String(), sum.GetSites(), t.Lineage.Document()), err
 }
 
 func (t *Tree) clocksOff() (string, int) {
@@ -160,7 +160,7 @@ func (t *Tree) check(context.Context) (telemetry.State, string) {
 type Steering struct{ *reparent.Planner }
 
 // Steer commits an order.
-func (p Steering) Steer(ctx context.Context, o topology.Order) (topology.Chart, error) {
+func (p Steering) Steer(ctx context.Context, o topology.Order) (topology.Document, error) {
 	c, err := p.Planner.Steer(ctx, o)
 	return c, api.LedgerProblem(err)
 }
@@ -172,7 +172,7 @@ func (p Steering) Export() (api.SignedChart, error) {
 }
 
 // Import takes one.
-func (p Steering) Import(ctx context.Context, signed api.SignedChart) (topology.Chart, error) {
+func (p Steering) Import(ctx context.Context, signed api.SignedChart) (topology.Document, error) {
 	c, err := p.Planner.Import(ctx, signed.PEM)
 	return c, api.LedgerProblem(err)
 }

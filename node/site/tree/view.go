@@ -166,7 +166,7 @@ func (t *Tree) Departed() (func(site, node string) bool, error) {
 
 // self is what this site says of itself.
 func (t *Tree) self() *wire.SiteState {
-	chart, certificate := t.Lineage.Chart(), t.Cred.SiteCertificate()
+	chart, certificate := t.Lineage.Document(), t.Cred.SiteCertificate()
 	key := certificate.PublicKey().Fingerprint()
 	s := &wire.SiteState{
 		Site: t.Site.String(), Name: t.SiteName(), Version: t.Version, Since: t.Started.UnixNano(), Key: key[:], Certified: certificate.NotBefore().Unix(),

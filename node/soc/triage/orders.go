@@ -41,9 +41,9 @@ type Orders struct {
 	stale    map[ID]bool
 	standing map[ID][]Act
 	issued   map[Document]string
-	compared time.Time       // when issued was read; zero: it is not to be believed
-	judged   int64           // what the clock said when orders were last let run out
-	chart    *topology.Chart // by which they were chosen
+	compared time.Time          // when issued was read; zero: it is not to be believed
+	judged   int64              // what the clock said when orders were last let run out
+	chart    *topology.Document // by which they were chosen
 }
 
 // ordersEvery is how soon it is noticed that an order has run out, that this node leads, or that issuing can be tried again.
@@ -120,7 +120,7 @@ func (o *Orders) follow() (err error) {
 	if now.Unix() < o.judged { // the clock was ahead: what seemed to have run out may stand
 		o.read = 0
 	}
-	if chart := o.Log.Tree.Chart(); chart != o.chart {
+	if chart := o.Log.Tree.Document(); chart != o.chart {
 		o.chart, o.read = chart, 0
 	}
 	o.judged = now.Unix()

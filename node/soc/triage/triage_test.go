@@ -253,7 +253,7 @@ func TestABlockGoesWithAMovedCounty(t *testing.T) {
 		other := &acts.Log{Site: "440300", Tree: tree, Ledger: o.cfg.Log.Ledger, Sealer: o.cfg.Log.Sealer, Logger: o.cfg.Log.Logger} // it holds the same acts
 		go func() { _ = (&Orders{Log: other, Publisher: o, Leads: func() bool { return true }}).Run(t.Context()) }()
 		for _, place := range []topology.Place{{Parent: city, Backup: other.Site}, {Parent: other.Site}} {
-			tree.Set(&topology.Chart{Top: "440000", Places: map[identity.Site]topology.Place{county: place}})
+			tree.Set(&topology.Document{Top: "440000", Places: map[identity.Site]topology.Place{county: place}})
 			<-time.After(2 * ordersEvery)
 			list := must(o.Issued(t.Context()))[Document{policy.KindBlocklist, county}]
 			if strings.Contains(list, "192.0.2.1") != (place.Parent == other.Site) {

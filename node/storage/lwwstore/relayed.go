@@ -44,7 +44,7 @@ func branchSum(child identity.Site) []byte { return []byte("branch " + child) }
 // childOf is the site one tier below this one under which an origin stands: by its code, unless the chart has moved it.
 func (s *Store) childOf(origin identity.Site) identity.Site {
 	const zeros = "000000"
-	chart, digits := s.cfg.Tree.Chart(), len(s.cfg.Site.Prefix())+2
+	chart, digits := s.cfg.Tree.Document(), len(s.cfg.Site.Prefix())+2
 	for p := origin.Prefix(); len(p) > digits; origin = identity.Site(p + zeros[min(len(p), len(zeros)):]) {
 		switch parent := chart.Place(origin).Parent; parent {
 		case s.cfg.Site:

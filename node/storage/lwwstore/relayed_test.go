@@ -18,7 +18,7 @@ import (
 
 func openProvince(t *testing.T) *Store {
 	var tree topology.Lineage
-	tree.Set(&topology.Chart{Top: "440000", Places: map[identity.Site]topology.Place{"440106": {Parent: "440300"}}})
+	tree.Set(&topology.Document{Top: "440000", Places: map[identity.Site]topology.Place{"440106": {Parent: "440300"}}})
 	sealer, err := gmcrypto.NewSealer(make([]byte, 16))
 	if err != nil {
 		t.Fatal(err)

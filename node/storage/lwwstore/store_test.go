@@ -236,7 +236,7 @@ func TestWhatCannotBeShownAgainIsNotRead(t *testing.T) {
 
 func TestAFormerParentSpeaksNoMore(t *testing.T) {
 	var tree topology.Lineage
-	tree.Set(&topology.Chart{Top: "440000", Places: map[identity.Site]topology.Place{"440106": {Parent: "440300", Past: []identity.Site{"440100"}}}})
+	tree.Set(&topology.Document{Top: "440000", Places: map[identity.Site]topology.Place{"440106": {Parent: "440300", Past: []identity.Site{"440100"}}}})
 	sealer, err := gmcrypto.NewSealer(make([]byte, 16))
 	must(t, err)
 	province, err := lwwstore.Open(lwwstore.Config{Site: "440000", Path: filepath.Join(t.TempDir(), "shelves.db"), Sealer: sealer, Tree: &tree})

@@ -248,7 +248,7 @@ func (l *leader) applyRules(ctx context.Context) error {
 	if err != nil || len(v.byID)+len(v.decisions) == 0 {
 		return err
 	}
-	return l.unless("rules", [...]any{v.changes, v.decided, changed, l.cfg.Tree.Chart(), fmt.Sprint(rules, v.children), period()}, func() error {
+	return l.unless("rules", [...]any{v.changes, v.decided, changed, l.cfg.Tree.Document(), fmt.Sprint(rules, v.children), period()}, func() error {
 		return l.commit(ctx, "candidates", "decided by rule", v.ruled(rules))
 	})
 }

@@ -136,7 +136,7 @@ func TestRepeatsAndReplaysChangeNothing(t *testing.T) {
 func TestACityIsOneWitnessAlsoForACountyThatHasMovedAway(t *testing.T) {
 	p := newProvince(t)
 	must(0, p.SetRules(t.Context(), SharingRules{Sites: 2}))
-	p.cfg.Tree.Set(&topology.Chart{Top: "440000", Places: map[identity.Site]topology.Place{"440106": {Parent: "440300"}}})
+	p.cfg.Tree.Set(&topology.Document{Top: "440000", Places: map[identity.Site]topology.Place{"440106": {Parent: "440300"}}})
 	city, loud := p.root.child("440100"), address(1, 1)
 	loud.Indicator.Severity, loud.Indicator.Confidence = 1, 100
 	for _, invented := range []identity.Site{"440106", "440198", "440199"} {

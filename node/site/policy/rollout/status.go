@@ -162,7 +162,7 @@ func (d *Service) survey(ctx context.Context) (s survey, err error) {
 // of is the survey of some sites.
 func (s survey) of(sites []api.TopologySite) survey {
 	s.all, s.unheard, s.below = sites, map[string]bool{}, map[identity.Site][]int{}
-	chart := s.Tree.Chart()
+	chart := s.Tree.Document()
 	for i, site := range s.all {
 		s.unheard[site.Site] = !reportsPolicies(site)
 		for _, above := range chart.Ancestors(identity.Site(site.Site)) {

@@ -8,13 +8,13 @@ import (
 )
 
 // Chart returns where the tree departs from its codes.
-func Chart(ctx context.Context, c *api.Client) (topology.Chart, error) {
-	return api.Get[topology.Chart](ctx, c, RouteChart, nil)
+func Chart(ctx context.Context, c *api.Client) (topology.Document, error) {
+	return api.Get[topology.Document](ctx, c, RouteChart, nil)
 }
 
 // Steer gives an order at the topmost site. A move is done when the site's place in Chart is settled.
-func Steer(ctx context.Context, c *api.Client, o topology.Order) (topology.Chart, error) {
-	return api.Post[topology.Chart](ctx, c, RouteTreeOrders, o)
+func Steer(ctx context.Context, c *api.Client, o topology.Order) (topology.Document, error) {
+	return api.Post[topology.Document](ctx, c, RouteTreeOrders, o)
 }
 
 // ExportChart returns the signed chart.
@@ -23,6 +23,6 @@ func ExportChart(ctx context.Context, c *api.Client) (api.SignedChart, error) {
 }
 
 // ImportChart hands a site a chart that another has exported.
-func ImportChart(ctx context.Context, c *api.Client, signed api.SignedChart) (topology.Chart, error) {
-	return api.Post[topology.Chart](ctx, c, RouteSignedChart, signed)
+func ImportChart(ctx context.Context, c *api.Client, signed api.SignedChart) (topology.Document, error) {
+	return api.Post[topology.Document](ctx, c, RouteSignedChart, signed)
 }

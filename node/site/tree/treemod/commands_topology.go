@@ -217,7 +217,7 @@ type treeOrder struct {
 	*command.Flags
 	topology.Order
 	wait  *time.Duration
-	given topology.Chart // the first that has it
+	given topology.Document // the first that has it
 }
 
 func newTreeOrder(e command.Env, verb topology.Verb) *treeOrder {
@@ -316,7 +316,7 @@ func topologyImportCommand() command.Command {
 			if err := f.ParseArgs(args, 1, 1, "one FILE"); err != nil {
 				return err
 			}
-			pem, err := command.ReadInput(e, f.Args[0], 2*topology.ChartBytesMax)
+			pem, err := command.ReadInput(e, f.Args[0], 2*topology.MaxDocumentBytes)
 			if err != nil {
 				return err
 			}

@@ -87,11 +87,11 @@ func treeRoutes(s *api.Router, tree tree.Steering) {
 	const tag = "sites"
 	api.Handle(s, tag, api.Operation{
 		Method: "GET", Path: RouteChart, ID: "chart", Need: user.RightLook, Summary: "Where the tree departs from its codes: moves, backup parents, retired sites",
-	}, func(context.Context, *api.NoInput) (topology.Chart, error) { return tree.Chart() })
+	}, func(context.Context, *api.NoInput) (topology.Document, error) { return tree.Chart() })
 	api.Handle(s, tag, api.Operation{
 		Method: "POST", Path: RouteTreeOrders, ID: "steer", Need: user.RightSites, Approval: user.ApproveSites,
 		Summary: "Move, drain or retire a site, or name its backup parent, at the topmost site",
-	}, func(ctx context.Context, in *api.Body[topology.Order]) (topology.Chart, error) {
+	}, func(ctx context.Context, in *api.Body[topology.Order]) (topology.Document, error) {
 		return tree.Steer(ctx, in.Body)
 	})
 	api.Handle(s, tag, api.Operation{
@@ -99,7 +99,7 @@ func treeRoutes(s *api.Router, tree tree.Steering) {
 	}, func(context.Context, *api.NoInput) (api.SignedChart, error) { return tree.Export() })
 	api.Handle(s, tag, api.Operation{
 		Method: "POST", Path: RouteSignedChart, ID: "import-chart", Need: user.RightSites, Approval: user.ApproveSites, Summary: "Take a chart that was carried here",
-	}, func(ctx context.Context, in *api.Body[api.SignedChart]) (topology.Chart, error) {
+	}, func(ctx context.Context, in *api.Body[api.SignedChart]) (topology.Document, error) {
 		return tree.Import(ctx, in.Body)
 	})
 }

@@ -202,7 +202,7 @@ func (f *Feed) Stored(ctx context.Context, scope triage.Scope, from, to time.Tim
 		query += fmt.Sprintf("%s:=%q ", event.Site, site)
 	} else if site != "" {
 		query += fmt.Sprintf("(%s:=%q*", event.Site, site.Prefix())
-		for _, ward := range f.Tree.Chart().Wards(site) {
+		for _, ward := range f.Tree.Document().Wards(site) {
 			query += fmt.Sprintf(" OR %s:=%q*", event.Site, ward.Prefix())
 		}
 		query += ") "
