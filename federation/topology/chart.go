@@ -10,47 +10,48 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Bounds of a chart.
+// Limits of a topology document.
 const (
 	MaxDocumentBytes = 512 << 10
-	maxPastCarriers  = 64 // former carriers of one site
+	maxPastCarriers  = 64 // per site
 )
 
-// Document is where the tree departs from its codes. Once it is shared it is not changed.
+// Document is a topology document: it lists where the tree differs from the hierarchy of site codes. It must not be
+// modified once it is shared.
 type Document struct {
 	Version  uint64                    `json:"version"`
 	Top      identity.Site             `json:"top"`
-	Note     string                    `json:"note"` // what this version changed, for the audit of every site
+	Note     string                    `json:"note"` // describes this version's change, for every site's audit trail
 	Places   map[identity.Site]Place   `json:"places,omitempty"`
 	Stations map[identity.Site]Station `json:"stations,omitempty"`
 }
 
-// Place is what was ordered about one site. Those below it go with it.
+// Place is the position in the tree that the top site has ordered for one site. The sites below it move with it.
 type Place struct {
 	Name   string `json:"name,omitempty"`
-	Key    []byte `json:"key,omitempty"`    // fingerprint of the site's key; none while its parent does not vouch for one
-	Pinned bool   `json:"pinned,omitempty"` // a person gave the key: until the move ends the old parent's word does not count
+	Key    []byte `json:"key,omitempty"`    // fingerprint of the site's key; empty while its parent attests none
+	Pinned bool   `json:"pinned,omitempty"` // an operator supplied Key; the old parent's attestation is ignored until the move ends
 
 	Parent identity.Site   `json:"parent"`
-	Next   identity.Site   `json:"next,omitempty"`   // becomes the parent when the site has arrived there
-	Former identity.Site   `json:"former,omitempty"` // was the parent, and still hands over what it holds
-	Backup identity.Site   `json:"backup,omitempty"` // stands in while the parent is dark
-	Direct bool            `json:"direct,omitempty"` // when nobody else answers, what is urgent goes to the topmost site
-	Past   []identity.Site `json:"past,omitempty"`   // all that ever carried it
+	Next   identity.Site   `json:"next,omitempty"`   // becomes the parent once the site has connected to it
+	Former identity.Site   `json:"former,omitempty"` // the previous parent, which is still forwarding the site's data
+	Backup identity.Site   `json:"backup,omitempty"` // substitutes for the parent while that is unreachable
+	Direct bool            `json:"direct,omitempty"` // urgent data goes to the top site if no other parent answers
+	Past   []identity.Site `json:"past,omitempty"`   // all sites that have ever carried it
 
-	Drained bool      `json:"drained,omitempty"` // it takes no children
-	Retired bool      `json:"retired,omitempty"` // Key opens nothing any more
-	Since   time.Time `json:"since,omitzero"`    // of the last order
+	Drained bool      `json:"drained,omitempty"` // the site accepts no children
+	Retired bool      `json:"retired,omitempty"` // Key is no longer accepted
+	Since   time.Time `json:"since,omitzero"`    // time of the last order
 }
 
-// Station is how a site is found and recognised by those that did not enrol there.
+// Station holds the addresses and key by which a site is reached and authenticated by sites that did not enrol there.
 type Station struct {
 	Addrs     []string `json:"addrs"`
 	Key       []byte   `json:"key"`       // fingerprint
-	Certified int64    `json:"certified"` // unix seconds; another key counts only when it was certified later
+	Certified int64    `json:"certified"` // Unix seconds; another key is accepted only if it was certified later
 }
 
-// Parse reads a chart and checks its form. Who wrote it is not looked at.
+// Parse decodes a topology document and validates its structure. It does not verify the author.
 func Parse(body []byte) (*Document, error) {
 	if len(body) > MaxDocumentBytes {
 		return nil, fmt.Errorf("a chart of %d bytes, at most %d", len(body), MaxDocumentBytes)
@@ -88,10 +89,11 @@ func (d *Document) check(site identity.Site) error {
 	return nil
 }
 
-// Outranks tells whether a is of a higher tier than b. Only such a site can carry b, so no mix of orders closes a loop.
+// Outranks reports whether a is of a higher tier than b. Only such a site can carry b, so no combination of orders can
+// create a cycle.
 func Outranks(a, b identity.Site) bool { return len(a.Prefix()) < len(b.Prefix()) }
 
-// Sites lists the sites that have a place, in order.
+// Sites returns the sites that have a Place, sorted.
 func (d *Document) Sites() []identity.Site {
 	if d == nil {
 		return nil
@@ -99,7 +101,7 @@ func (d *Document) Sites() []identity.Site {
 	return slices.Sorted(maps.Keys(d.Places))
 }
 
-// Place is what was ordered about a site; its Parent is empty when nothing was.
+// Place returns the site's entry. Its Parent is empty if the site has none.
 func (d *Document) Place(site identity.Site) Place {
 	if d == nil {
 		return Place{}
@@ -107,7 +109,7 @@ func (d *Document) Place(site identity.Site) Place {
 	return d.Places[site]
 }
 
-// Station is where a site is found; empty when the chart sends nobody there.
+// Station returns the site's addresses and key, or the zero value if the document directs no site there.
 func (d *Document) Station(site identity.Site) Station {
 	if d == nil {
 		return Station{}
@@ -115,7 +117,7 @@ func (d *Document) Station(site identity.Site) Station {
 	return d.Stations[site]
 }
 
-// Number is the version; 0 of no chart.
+// Number returns the version, or 0 for a nil Document.
 func (d *Document) Number() uint64 {
 	if d == nil {
 		return 0
@@ -129,23 +131,24 @@ func nonEmpty(sites ...identity.Site) []identity.Site {
 
 func (p Place) parent() []identity.Site { return nonEmpty(p.Parent) }
 
-// Carriers lists the sites through which the site's records may climb now.
+// Carriers lists the sites through which the site's records may currently be forwarded upward.
 func (p Place) Carriers() []identity.Site { return nonEmpty(p.Parent, p.Next, p.Former, p.Backup) }
 
 func (p Place) allCarriers() []identity.Site { return append(p.Carriers(), p.Past...) }
 
-// Contains tells whether b is a or stands under its command.
+// Contains reports whether b is a or is under a's authority.
 func (d *Document) Contains(a, b identity.Site) bool { return d.reaches(a, b, Place.parent) }
 
-// Carries tells whether what is b's may pass through a.
+// Carries reports whether b's data may pass through a.
 func (d *Document) Carries(a, b identity.Site) bool { return d.reaches(a, b, Place.Carriers) }
 
-// Carried tells whether what is b's may pass through a, or once might.
+// Carried reports whether b's data may pass through a, or was once allowed to.
 func (d *Document) Carried(a, b identity.Site) bool {
 	return a.Contains(b) || d.reaches(a, b, Place.allCarriers)
 }
 
-// reaches climbs from b, by the codes up to the nearest site that has a place, and from there by the ways given.
+// reaches reports whether a is found by walking up from b. The walk follows site codes to the nearest site that has a
+// Place, and continues from the sites that upperSites returns for that Place.
 func (d *Document) reaches(a, b identity.Site, upperSites func(Place) []identity.Site) bool {
 	if d == nil {
 		return a.Contains(b)
@@ -164,7 +167,7 @@ func (d *Document) reaches(a, b identity.Site, upperSites func(Place) []identity
 	return false
 }
 
-// nearestPlaced is the site itself or the lowest above it by code that has a place; empty when none has.
+// nearestPlaced returns the site itself or its lowest ancestor by code that has a Place, or "" if there is none.
 func (d *Document) nearestPlaced(site identity.Site) identity.Site {
 	for p := site.Prefix(); len(p) >= 2; p = p[:len(p)-2] {
 		if _, ok := d.Places[codeOf(p)]; ok {
@@ -174,13 +177,14 @@ func (d *Document) nearestPlaced(site identity.Site) identity.Site {
 	return ""
 }
 
-// codeOf is the code that has a prefix.
+// codeOf pads a prefix with zeros to form a site code.
 func codeOf(prefix string) identity.Site {
 	const shortest = "000000"
 	return identity.Site(prefix + shortest[min(len(prefix), len(shortest)):])
 }
 
-// Ancestors lists, in order, a site and every code below 000000 that carries it or once did, by the codes or by the chart.
+// Ancestors returns, sorted, the site and every code below 000000 that carries it or once did, according to the site
+// codes or the document.
 func (d *Document) Ancestors(site identity.Site) (list []identity.Site) {
 	for queue := []identity.Site{site}; len(queue) > 0; queue = queue[1:] {
 		for p := queue[0].Prefix(); len(p) >= 2; p = p[:len(p)-2] {
@@ -193,12 +197,13 @@ func (d *Document) Ancestors(site identity.Site) (list []identity.Site) {
 	return list
 }
 
-// Wards lists the sites that a carries though their codes do not lie below its own.
+// Wards lists the sites that a carries although their codes are not below a's.
 func (d *Document) Wards(a identity.Site) []identity.Site {
 	return slices.DeleteFunc(d.Sites(), func(s identity.Site) bool { return a.Contains(s) || !d.Carries(a, s) })
 }
 
-// Scope is a text that changes when the chart says something else about who carries a site or those below it. It is empty where codes say all.
+// Scope returns a text that changes whenever the document changes the carriers of the site or of the sites below it. It
+// is empty if the site codes alone apply.
 func (d *Document) Scope(site identity.Site) (text []byte) {
 	for _, s := range d.Sites() {
 		if p := d.Places[s]; d.Carried(site, s) || d.Carried(s, site) {
@@ -208,10 +213,10 @@ func (d *Document) Scope(site identity.Site) (text []byte) {
 	return text
 }
 
-// Role is what a site is to one that holds its line there.
+// Role is the relation of an upper site to a site that connects its uplink to it.
 type Role string
 
-// The roles, the one preferred first.
+// The roles, in order of preference.
 const (
 	Next   Role = "next"
 	Parent Role = "parent"
@@ -219,13 +224,14 @@ const (
 	Direct Role = "direct"
 )
 
-// Way is a site at which another may hold its line.
+// Way is a possible uplink target: an upper site and its role.
 type Way struct {
 	Site identity.Site
 	Role Role
 }
 
-// Ways lists where a site may hold its line, the best first; nothing when it has no place.
+// Ways lists the sites to which a site may connect its uplink, in order of preference. The list is empty if the site
+// has no Place.
 func (d *Document) Ways(site identity.Site) (list []Way) {
 	p := d.Place(site)
 	all := []Way{{p.Next, Next}, {p.Parent, Parent}, {p.Backup, Backup}}
@@ -240,7 +246,8 @@ func (d *Document) Ways(site identity.Site) (list []Way) {
 	return list
 }
 
-// RoleOf is what upper is to a site that would hold its line there; empty when it may not. Of a site without a place, any above its code may be the parent.
+// RoleOf returns the role of upper for a site that connects its uplink to it, or "" if that is not allowed. For a site
+// without a Place, any site above its code may be the parent.
 func (d *Document) RoleOf(upper, site identity.Site) Role {
 	ways := d.Ways(site)
 	if len(ways) == 0 && upper.Above(site) && d.Contains(upper, site) {

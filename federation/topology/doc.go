@@ -1,13 +1,15 @@
-// Package topology says who stands below whom.
+// Package topology describes the parent-child relations in the tree of sites.
 //
-// Mostly the codes do: 440106 lies below 440100. A [Document] lists the exceptions, as the topmost site has ordered them: sites that were moved, and those that
-// have a backup parent. Three questions are put to it, each wider than the one before:
+// By default the site codes define them: 440106 is below 440100. A topology [Document] lists the exceptions that the
+// top site has ordered: sites that were moved, and sites that have a backup parent. It defines three relations, each of
+// which includes the one before:
 //
-//	Contains(a, b)   a commands b: its policies apply there, its people ask and act there
-//	Carries(a, b)    what is b's may pass through a: also a backup parent, and both parents while a move lasts
-//	Carried(a, b)    that is so, or once was: what a did then still counts
+//	Contains(a, b)   a has authority over b: a's policies apply at b, and a's users may query and act there
+//	Carries(a, b)    b's data may pass through a; includes a backup parent, and both parents during a move
+//	Carried(a, b)    a carries b or once did, so a's actions from that time remain valid
 //
-// A [Lineage] is the chart that a node goes by now. Of either, nil answers by the codes alone.
+// A [Lineage] holds a node's current Document. A nil Document or Lineage answers from the site codes alone.
 //
-// The package does no I/O and keeps no time. Charts are signed, stored and passed on by cascade/register, and drawn by node/site/reparent.
+// The package does no I/O and reads no clock. Documents are created by node/site/reparent, and signed, stored and
+// distributed by cascade/register.
 package topology

@@ -7,16 +7,17 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Lineage is the chart that a node goes by now. The zero value, and nil, go by the codes. Any goroutine may use it, also while it reads the ledger; a table's
-// Apply may not, for replicas learn of a chart at different moments.
+// Lineage holds a node's current topology document. The zero value and nil use the site codes alone. It is safe for
+// concurrent use, also during a ledger read. A table's Apply must not use it, because replicas learn of a new document
+// at different times.
 type Lineage struct {
 	mu        sync.Mutex
 	doc       *Document
-	docCtx    context.Context // ends with the next chart
+	docCtx    context.Context // cancelled when the document is replaced
 	cancelDoc context.CancelFunc
 }
 
-// Set puts another chart into force.
+// Set replaces the current topology document.
 func (l *Lineage) Set(c *Document) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -38,19 +39,21 @@ func (l *Lineage) current() (*Document, context.Context) {
 	return l.doc, l.docCtx
 }
 
-// Document is the one in force; nil before the first.
+// Document returns the current topology document, or nil if none has been set.
 func (l *Lineage) Document() *Document {
 	c, _ := l.current()
 	return c
 }
 
-// Changed is closed with the next chart. Take it before asking.
+// Changed returns a channel that is closed when the document is replaced. Call it before querying the topology, so that
+// no change is missed.
 func (l *Lineage) Changed() <-chan struct{} {
 	_, docCtx := l.current()
 	return docCtx.Done()
 }
 
-// Bind returns a context that also ends with the next chart: for a session that decides once what concerns its peer.
+// Bind returns a context that is also cancelled when the document is replaced. It is meant for sessions that decide
+// only once which data concerns their peer.
 func (l *Lineage) Bind(ctx context.Context) (context.Context, context.CancelFunc) {
 	_, docCtx := l.current()
 	ctx, cancel := context.WithCancel(ctx)
@@ -61,14 +64,14 @@ func (l *Lineage) Bind(ctx context.Context) (context.Context, context.CancelFunc
 	}
 }
 
-// Contains tells whether b is a or stands under its command.
+// Contains reports whether b is a or is under a's authority.
 func (l *Lineage) Contains(a, b identity.Site) bool { return l.Document().Contains(a, b) }
 
-// Above is Contains of two different sites.
+// Above reports whether a contains b and is a different site.
 func (l *Lineage) Above(a, b identity.Site) bool { return a != b && l.Contains(a, b) }
 
-// Carries tells whether what is b's may pass through a.
+// Carries reports whether b's data may pass through a.
 func (l *Lineage) Carries(a, b identity.Site) bool { return l.Document().Carries(a, b) }
 
-// Carried tells whether what is b's may pass through a, or once might.
+// Carried reports whether b's data may pass through a, or was once allowed to.
 func (l *Lineage) Carried(a, b identity.Site) bool { return l.Document().Carried(a, b) }

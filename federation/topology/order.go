@@ -2,19 +2,19 @@ package topology
 
 import "fengsui/gmcrypto/identity"
 
-// Verb is what an order asks for.
+// Verb is the operation that an Order requests.
 type Verb string
 
 // The verbs.
 const (
-	Move   Verb = "move"   // Site goes below To; with its present parent there, a move under way is called off
-	BackUp Verb = "backup" // To stands in for Site's parent; none when To is empty
-	Drain  Verb = "drain"  // Site takes no more children, and those it has go below To
-	Reopen Verb = "reopen" // a drained Site takes children again
+	Move   Verb = "move"   // moves Site below To; if To is the current parent, cancels a move in progress
+	BackUp Verb = "backup" // makes To the backup parent of Site; an empty To removes it
+	Drain  Verb = "drain"  // Site accepts no more children, and its children move below To
+	Reopen Verb = "reopen" // a drained Site accepts children again
 	Retire Verb = "retire" // Site leaves the tree
 )
 
-// Order is a change of the tree that a person at the topmost site asks for.
+// Order is a change to the tree requested by an operator at the top site.
 type Order struct {
 	Verb     Verb          `json:"verb" enum:"move,backup,drain,reopen,retire"`
 	Site     identity.Site `json:"site" pattern:"^[0-9]{6,18}$"`
@@ -25,5 +25,5 @@ type Order struct {
 	Force    bool          `json:"force,omitempty" doc:"wait for nobody, though records may stay behind"`
 }
 
-// Settled tells that no move is under way.
+// Settled reports whether no move is in progress.
 func (p Place) Settled() bool { return p.Next == "" && p.Former == "" }
