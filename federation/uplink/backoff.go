@@ -10,12 +10,12 @@ const (
 	// with it the longest wait after a line comes back, is about pauseMax + 0.6 s.
 	pauseMin = 100 * time.Millisecond
 	pauseMax = time.Second
-	// stagger is the head start an address has over the next one in a round.
-	stagger = 400 * time.Millisecond
+	// dialStagger is the head start an address has over the next one in a round.
+	dialStagger = 400 * time.Millisecond
 	// roundTimeout bounds a round after its last address has been tried.
 	roundTimeout = 3 * time.Second
-	// lookPeriod is how often a standing connection and the parent's description are looked at.
-	lookPeriod = 200 * time.Millisecond
+	// pollInterval is how often a standing connection and the parent's description are looked at.
+	pollInterval = 200 * time.Millisecond
 	// addrsMax bounds the addresses of a parent that are used.
 	addrsMax = 16
 )

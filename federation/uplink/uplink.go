@@ -49,13 +49,13 @@ type Status struct {
 type Uplink struct {
 	cfg Config
 
-	mu      sync.Mutex
-	state   Status
-	conn    *link.Connection // nil while not connected
-	target  link.Target      // of conn
-	avoid   string           // the address that just proved bad; tried last in the next round
-	changed chan struct{}
-	kick    chan *link.Connection // connections somebody has found useless
+	mu       sync.Mutex
+	state    Status
+	conn     *link.Connection // nil while not connected
+	target   link.Target      // of conn
+	avoid    string           // the address that just proved bad; tried last in the next round
+	changed  chan struct{}
+	badConns chan *link.Connection // connections somebody has found useless
 }
 
 // New makes an uplink; nothing happens before Run.
@@ -65,43 +65,43 @@ func New(cfg Config) (*Uplink, error) {
 	}
 	return &Uplink{
 		cfg: cfg, state: Status{Since: time.Now()},
-		changed: make(chan struct{}), kick: make(chan *link.Connection, 1),
+		changed: make(chan struct{}), badConns: make(chan *link.Connection, 1),
 	}, nil
 }
 
 // Run keeps the line up until ctx ends, and returns nil then. The connection itself is left to the transport.
 func (u *Uplink) Run(ctx context.Context) error {
-	defer u.lost(nil)
+	defer u.setDisconnected(nil)
 	retry := task.Backoff{First: pauseMin, Max: pauseMax, Jitter: true}
-	var before *link.Connection
+	var prev *link.Connection
 	for ctx.Err() == nil {
 		parent := u.cfg.Parent()
 		if len(parent.Addrs) == 0 {
-			u.lost(nil)
-			if !task.Sleep(ctx, lookPeriod) {
+			u.setDisconnected(nil)
+			if !task.Sleep(ctx, pollInterval) {
 				return nil
 			}
 			continue
 		}
-		conn, target, err := u.round(ctx, parent)
+		conn, target, err := u.dialRound(ctx, parent)
 		if err != nil {
 			if ctx.Err() != nil {
 				return nil
 			}
-			u.lost(err)
+			u.setDisconnected(err)
 			if !retry.Wait(ctx) {
 				return nil
 			}
 			continue
 		}
-		u.found(conn, target)
-		part(before, conn)
-		before = conn
-		held := time.Now()
-		u.hold(ctx, conn, target)
-		u.lost(conn.Err())
+		u.setConnected(conn, target)
+		releasePrevious(prev, conn)
+		prev = conn
+		connectedAt := time.Now()
+		u.monitor(ctx, conn, target)
+		u.setDisconnected(conn.Err())
 		retry.Reset()
-		if time.Since(held) < pauseMin && !retry.Wait(ctx) {
+		if time.Since(connectedAt) < pauseMin && !retry.Wait(ctx) {
 			// A parent that accepts and hangs up at once is not hammered.
 			return nil
 		}
@@ -115,7 +115,7 @@ func Call(ctx context.Context, t *link.Transport, at Parent, k link.Kind) (*link
 	if len(at.Addrs) == 0 {
 		return nil, fmt.Errorf("no address of %s is known", at.Site)
 	}
-	_, target, err := (&Uplink{cfg: Config{Transport: t}}).round(ctx, at)
+	_, target, err := (&Uplink{cfg: Config{Transport: t}}).dialRound(ctx, at)
 	if err != nil {
 		return nil, err
 	}
@@ -132,21 +132,21 @@ func (u *Uplink) Leave() {
 	}
 }
 
-// part gives up the connection before the present one, unless both lead to the same node, where the link itself keeps
+// releasePrevious gives up the connection before the present one, unless both lead to the same node, where the link itself keeps
 // only one. Streams on a node that has fallen silent are cut, so that their owners move on; others run to their end.
-func part(before, now *link.Connection) {
-	if before == nil || before.Peer().Site == now.Peer().Site && before.Peer().Node == now.Peer().Node {
+func releasePrevious(prev, current *link.Connection) {
+	if prev == nil || prev.Peer().Site == current.Peer().Site && prev.Peer().Node == current.Peer().Node {
 		return
 	}
-	if before.Usable() {
-		before.Release()
+	if prev.Usable() {
+		prev.Release()
 	} else {
-		before.Close()
+		prev.Close()
 	}
 }
 
-// order gives the addresses of a round: as preferred, the one that just failed last.
-func (u *Uplink) order(p Parent) []string {
+// dialOrder gives the addresses of a round: as preferred, the one that just failed last.
+func (u *Uplink) dialOrder(p Parent) []string {
 	addrs := slices.Clone(p.Addrs[:min(len(p.Addrs), addrsMax)])
 	u.mu.Lock()
 	avoid := u.avoid
@@ -157,27 +157,27 @@ func (u *Uplink) order(p Parent) []string {
 	return addrs
 }
 
-type attempt struct {
+type dialResult struct {
 	addr string
 	conn *link.Connection
 	err  error
 }
 
-// round tries all addresses, each a little after the one before, and returns the first connection that stands. It waits
+// dialRound tries all addresses, each a little after the one before, and returns the first connection that stands. It waits
 // for its goroutines: those that come late give their connections back.
-func (u *Uplink) round(ctx context.Context, p Parent) (*link.Connection, link.Target, error) {
-	addrs := u.order(p)
-	ctx, cancel := context.WithTimeout(ctx, time.Duration(len(addrs)-1)*stagger+roundTimeout)
+func (u *Uplink) dialRound(ctx context.Context, p Parent) (*link.Connection, link.Target, error) {
+	addrs := u.dialOrder(p)
+	ctx, cancel := context.WithTimeout(ctx, time.Duration(len(addrs)-1)*dialStagger+roundTimeout)
 	defer cancel()
-	results := make(chan attempt, len(addrs))
-	var late sync.WaitGroup
-	var won *link.Connection
+	results := make(chan dialResult, len(addrs))
+	var dials sync.WaitGroup
+	var winner *link.Connection
 	defer func() {
 		cancel()
-		late.Wait()
+		dials.Wait()
 		for running := len(results); running > 0; running-- {
-			if r := <-results; r.conn != nil && won != nil {
-				part(r.conn, won)
+			if r := <-results; r.conn != nil && winner != nil {
+				releasePrevious(r.conn, winner)
 			}
 		}
 	}()
@@ -186,13 +186,13 @@ func (u *Uplink) round(ctx context.Context, p Parent) (*link.Connection, link.Ta
 		addr := addrs[next]
 		next++
 		running++
-		late.Go(func() {
+		dials.Go(func() {
 			conn, err := u.cfg.Transport.Connect(ctx, link.Target{Addr: addr, Site: p.Site})
-			results <- attempt{addr, conn, err}
+			results <- dialResult{addr, conn, err}
 		})
 	}
 	launch()
-	tick := time.NewTicker(stagger)
+	tick := time.NewTicker(dialStagger)
 	defer tick.Stop()
 	var errs []error
 	for running > 0 {
@@ -204,46 +204,46 @@ func (u *Uplink) round(ctx context.Context, p Parent) (*link.Connection, link.Ta
 		case r := <-results:
 			running--
 			if r.err == nil {
-				won = r.conn
+				winner = r.conn
 				return r.conn, link.Target{Addr: r.addr, Site: p.Site, Node: r.conn.Peer().Node}, nil
 			}
 			errs = append(errs, r.err)
 			if next < len(addrs) && ctx.Err() == nil {
 				launch() // no need to wait for the tick
-				tick.Reset(stagger)
+				tick.Reset(dialStagger)
 			}
 		}
 	}
 	return nil, link.Target{}, errors.Join(errs...)
 }
 
-// soleAddressPatience is how much longer a silent parent is waited for when it has no other node. If it is only busy, handshakes from all its children
+// soleAddressGracePeriod is how much longer a silent parent is waited for when it has no other node. If it is only busy, handshakes from all its children
 // would keep it so.
-const soleAddressPatience = 2 * time.Second
+const soleAddressGracePeriod = 2 * time.Second
 
-// hold returns when the connection is of no more use: ended, silent, complained about, or the parent is elsewhere.
-func (u *Uplink) hold(ctx context.Context, conn *link.Connection, target link.Target) {
-	look := time.NewTicker(lookPeriod)
-	defer look.Stop()
-	usable := time.Now()
+// monitor returns when the connection is of no more use: ended, silent, complained about, or the parent is elsewhere.
+func (u *Uplink) monitor(ctx context.Context, conn *link.Connection, target link.Target) {
+	ticker := time.NewTicker(pollInterval)
+	defer ticker.Stop()
+	lastUsable := time.Now()
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-conn.Done():
 			return
-		case bad := <-u.kick:
+		case bad := <-u.badConns:
 			if bad == conn {
 				u.mu.Lock()
 				u.avoid = target.Addr
 				u.mu.Unlock()
 				return
 			}
-		case <-look.C:
+		case <-ticker.C:
 			p := u.cfg.Parent()
 			if conn.Usable() {
-				usable = time.Now()
-			} else if len(p.Addrs) > 1 || time.Since(usable) >= soleAddressPatience {
+				lastUsable = time.Now()
+			} else if len(p.Addrs) > 1 || time.Since(lastUsable) >= soleAddressGracePeriod {
 				u.mu.Lock()
 				u.avoid = target.Addr
 				u.mu.Unlock()
@@ -256,8 +256,8 @@ func (u *Uplink) hold(ctx context.Context, conn *link.Connection, target link.Ta
 	}
 }
 
-// found publishes a connection.
-func (u *Uplink) found(conn *link.Connection, target link.Target) {
+// setConnected publishes a connection.
+func (u *Uplink) setConnected(conn *link.Connection, target link.Target) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	u.conn, u.target = conn, target
@@ -270,8 +270,8 @@ func (u *Uplink) found(conn *link.Connection, target link.Target) {
 	u.cfg.Logger.Info("uplink up", "site", target.Site, "node", target.Node, "addr", target.Addr)
 }
 
-// lost publishes that there is none; err says why the last attempt failed, nil that there was none.
-func (u *Uplink) lost(err error) {
+// setDisconnected publishes that there is none; err says why the last attempt failed, nil that there was none.
+func (u *Uplink) setDisconnected(err error) {
 	site := u.cfg.Parent().Site
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -328,7 +328,7 @@ func (u *Uplink) Open(ctx context.Context, k link.Kind) (*link.Stream, error) {
 				return s, nil
 			}
 			if ctx.Err() == nil {
-				u.complain(conn)
+				u.requestReconnect(conn)
 			}
 			last = err
 		}
@@ -347,13 +347,13 @@ func (u *Uplink) Avoid(s *link.Stream) {
 	conn, target := u.conn, u.target
 	u.mu.Unlock()
 	if conn != nil && s != nil && s.Peer().Node == target.Node && s.Peer().Site == target.Site {
-		u.complain(conn)
+		u.requestReconnect(conn)
 	}
 }
 
-func (u *Uplink) complain(conn *link.Connection) {
+func (u *Uplink) requestReconnect(conn *link.Connection) {
 	select {
-	case u.kick <- conn:
+	case u.badConns <- conn:
 	default: // one complaint is enough
 	}
 }
