@@ -14,38 +14,39 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// ErrOffline means that no connection to the parent stood while the caller was willing to wait.
+// ErrOffline means that no connection to the parent was available before the caller's context ended.
 var ErrOffline = errors.New("no connection to the parent site")
 
-// Parent says where the parent site is. Node certificates of that site, and only of it, are accepted there.
+// Parent identifies the parent site and its addresses. Only node certificates of that site are accepted at those
+// addresses.
 type Parent struct {
 	Site  identity.Site
-	Addrs []string // of any of its nodes, host:port; the order is the order of preference
+	Addrs []string // host:port of any of its nodes, in order of preference
 }
 
-// Config is what New needs.
+// Config configures an Uplink.
 type Config struct {
 	Transport *link.Transport
-	// Parent is asked again and again; what it returns may change (a moved parent, new addresses from a heartbeat).
-	// No addresses means that there is no parent now. It must not block.
+	// Parent is polled, and its result may change (a new parent, or new addresses from a heartbeat). A result without
+	// addresses means that there is currently no parent. It must not block.
 	Parent func() Parent
 	Logger *slog.Logger
 }
 
-// Status is what an operator sees.
+// Status describes the uplink for operators.
 type Status struct {
 	Connected bool
 	Addr      string        // of the parent's node while connected
 	Site      identity.Site // the parent
 	Node      string        // the parent's node while connected
-	Since     time.Time     // of the present value of Connected
+	Since     time.Time     // when Connected last changed
 	Err       error         // why the last attempt failed, nil while connected
 
 	Connects     uint64 // connections made since New
 	FailedRounds uint64 // rounds in which no address answered
 }
 
-// Uplink holds the line to the parent.
+// Uplink maintains the connection to the parent site.
 type Uplink struct {
 	cfg Config
 
@@ -53,12 +54,12 @@ type Uplink struct {
 	state    Status
 	conn     *link.Connection // nil while not connected
 	target   link.Target      // of conn
-	avoid    string           // the address that just proved bad; tried last in the next round
+	avoid    string           // the address that just failed; tried last in the next round
 	changed  chan struct{}
-	badConns chan *link.Connection // connections somebody has found useless
+	badConns chan *link.Connection // connections that callers have reported as unusable
 }
 
-// New makes an uplink; nothing happens before Run.
+// New returns an Uplink. It does not connect until Run is called.
 func New(cfg Config) (*Uplink, error) {
 	if cfg.Transport == nil || cfg.Parent == nil || cfg.Logger == nil {
 		return nil, errors.New("uplink config: transport, parent and logger are mandatory")
@@ -69,7 +70,7 @@ func New(cfg Config) (*Uplink, error) {
 	}, nil
 }
 
-// Run keeps the line up until ctx ends, and returns nil then. The connection itself is left to the transport.
+// Run keeps the uplink connected until ctx ends, and then returns nil. Closing the connection is left to the transport.
 func (u *Uplink) Run(ctx context.Context) error {
 	defer u.setDisconnected(nil)
 	retry := task.Backoff{First: pauseMin, Max: pauseMax, Jitter: true}
@@ -102,15 +103,15 @@ func (u *Uplink) Run(ctx context.Context) error {
 		u.setDisconnected(conn.Err())
 		retry.Reset()
 		if time.Since(connectedAt) < pauseMin && !retry.Wait(ctx) {
-			// A parent that accepts and hangs up at once is not hammered.
+			// The pause avoids a tight loop against a parent that accepts and immediately disconnects.
 			return nil
 		}
-		retry.Reset() // that pause was no failed round
+		retry.Reset() // that pause does not count as a failed round
 	}
 	return nil
 }
 
-// Call opens one stream to any node of a site, beside the line.
+// Call opens one stream to any node of a site, independently of the uplink.
 func Call(ctx context.Context, t *link.Transport, at Parent, k link.Kind) (*link.Stream, error) {
 	if len(at.Addrs) == 0 {
 		return nil, fmt.Errorf("no address of %s is known", at.Site)
@@ -122,7 +123,8 @@ func Call(ctx context.Context, t *link.Transport, at Parent, k link.Kind) (*link
 	return t.OpenStream(ctx, target, k)
 }
 
-// Leave lets the present connection end with its last stream: the line goes to another site.
+// Leave releases the current connection, which closes when its last stream ends. It is used when the uplink moves to
+// another site.
 func (u *Uplink) Leave() {
 	u.mu.Lock()
 	conn := u.conn
@@ -132,8 +134,9 @@ func (u *Uplink) Leave() {
 	}
 }
 
-// releasePrevious gives up the connection before the present one, unless both lead to the same node, where the link itself keeps
-// only one. Streams on a node that has fallen silent are cut, so that their owners move on; others run to their end.
+// releasePrevious gives up the previous connection, unless both lead to the same node, in which case package link keeps
+// only one. Streams to a node that has gone silent are aborted, so that their owners can retry. Other streams run to
+// completion.
 func releasePrevious(prev, current *link.Connection) {
 	if prev == nil || prev.Peer().Site == current.Peer().Site && prev.Peer().Node == current.Peer().Node {
 		return
@@ -145,7 +148,7 @@ func releasePrevious(prev, current *link.Connection) {
 	}
 }
 
-// dialOrder gives the addresses of a round: as preferred, the one that just failed last.
+// dialOrder returns the addresses of a round in order of preference, with the one that just failed last.
 func (u *Uplink) dialOrder(p Parent) []string {
 	addrs := slices.Clone(p.Addrs[:min(len(p.Addrs), addrsMax)])
 	u.mu.Lock()
@@ -163,8 +166,8 @@ type dialResult struct {
 	err  error
 }
 
-// dialRound tries all addresses, each a little after the one before, and returns the first connection that stands. It waits
-// for its goroutines: those that come late give their connections back.
+// dialRound dials all addresses with staggered starts, and returns the first connection that is established. It waits
+// for its goroutines, and releases connections that are established later.
 func (u *Uplink) dialRound(ctx context.Context, p Parent) (*link.Connection, link.Target, error) {
 	addrs := u.dialOrder(p)
 	ctx, cancel := context.WithTimeout(ctx, time.Duration(len(addrs)-1)*dialStagger+roundTimeout)
@@ -217,11 +220,12 @@ func (u *Uplink) dialRound(ctx context.Context, p Parent) (*link.Connection, lin
 	return nil, link.Target{}, errors.Join(errs...)
 }
 
-// soleAddressGracePeriod is how much longer a silent parent is waited for when it has no other node. If it is only busy, handshakes from all its children
-// would keep it so.
+// soleAddressGracePeriod is the extra time to wait for a silent parent that has no other node. If the parent is merely
+// overloaded, new handshakes from all its children would keep it overloaded.
 const soleAddressGracePeriod = 2 * time.Second
 
-// monitor returns when the connection is of no more use: ended, silent, complained about, or the parent is elsewhere.
+// monitor blocks until the connection is no longer usable: it has ended, gone silent or been reported as bad, or the
+// parent has changed.
 func (u *Uplink) monitor(ctx context.Context, conn *link.Connection, target link.Target) {
 	ticker := time.NewTicker(pollInterval)
 	defer ticker.Stop()
@@ -256,7 +260,7 @@ func (u *Uplink) monitor(ctx context.Context, conn *link.Connection, target link
 	}
 }
 
-// setConnected publishes a connection.
+// setConnected publishes a new connection.
 func (u *Uplink) setConnected(conn *link.Connection, target link.Target) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -270,7 +274,8 @@ func (u *Uplink) setConnected(conn *link.Connection, target link.Target) {
 	u.cfg.Logger.Info("uplink up", "site", target.Site, "node", target.Node, "addr", target.Addr)
 }
 
-// setDisconnected publishes that there is none; err says why the last attempt failed, nil that there was none.
+// setDisconnected publishes that there is no connection. err is the reason that the last attempt failed, or nil if
+// there was no attempt.
 func (u *Uplink) setDisconnected(err error) {
 	site := u.cfg.Parent().Site
 	u.mu.Lock()
@@ -295,28 +300,29 @@ func (u *Uplink) wakeLocked() {
 	u.changed = make(chan struct{})
 }
 
-// State tells whether a connection stands, to which address, and since when that is so.
+// State returns whether the uplink is connected, to which address, and when that last changed.
 func (u *Uplink) State() (connected bool, addr string, since time.Time) {
 	s := u.Status()
 	return s.Connected, s.Addr, s.Since
 }
 
-// Status is State with all that is known.
+// Status returns the full state of the uplink.
 func (u *Uplink) Status() Status {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	return u.state
 }
 
-// Watch gives a channel that is closed when Connected, or the node connected to, changes. Take it before State.
+// Watch returns a channel that is closed when Connected or the connected node changes. Call it before State, so that no
+// change is missed.
 func (u *Uplink) Watch() <-chan struct{} {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	return u.changed
 }
 
-// Open opens a stream of kind k to the parent node the line leads to, waiting for the line until ctx ends (ErrOffline).
-// An open that fails moves the line to another node and is tried there.
+// Open opens a stream of kind k to the connected parent node. It waits for a connection until ctx ends, and then
+// returns ErrOffline. If opening fails, the uplink moves to another node and Open retries there.
 func (u *Uplink) Open(ctx context.Context, k link.Kind) (*link.Stream, error) {
 	for {
 		u.mu.Lock()
@@ -340,8 +346,8 @@ func (u *Uplink) Open(ctx context.Context, k link.Kind) (*link.Stream, error) {
 	}
 }
 
-// Avoid tells that the node a stream came from does not serve (it hangs, or has lost its quorum): the line moves to
-// another node, if there is one. Streams already open stay as they are.
+// Avoid reports to the uplink that the node at the other end of s is not serving (it hangs, or has lost its quorum).
+// The uplink moves to another node, if there is one. Open streams are not affected.
 func (u *Uplink) Avoid(s *link.Stream) {
 	u.mu.Lock()
 	conn, target := u.conn, u.target
@@ -354,6 +360,6 @@ func (u *Uplink) Avoid(s *link.Stream) {
 func (u *Uplink) requestReconnect(conn *link.Connection) {
 	select {
 	case u.badConns <- conn:
-	default: // one complaint is enough
+	default: // a report is already pending
 	}
 }
