@@ -8,13 +8,13 @@ import (
 )
 
 func TestAlikeKeyStreamEqualsCTR(t *testing.T) {
-	key, err := newAlikeKey(random(DataKeySize))
+	key, err := newSIVKey(random(DataKeySize))
 	if err != nil {
 		t.Fatal(err)
 	}
 	for carried := range 17 { // bytes at the end of the counter that overflow
 		iv := slices.Concat(random(16-carried), bytes.Repeat([]byte{0xff}, carried))
-		for n := range shortMax + 20 {
+		for n := range shortInputBytesMax + 20 {
 			got := random(n)
 			want := make([]byte, n)
 			cipher.NewCTR(key.block, iv).XORKeyStream(want, got)

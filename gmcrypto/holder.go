@@ -47,17 +47,19 @@ func (s certificateSigner) Sign(_ io.Reader, msg []byte, _ crypto.SignerOpts) ([
 	return s.k.holder.Sign([]byte(defaultIdentity), msg)
 }
 
-// software holds a key in the memory of this process.
-type software struct{ k *PrivateKey }
+// softwareHolder holds a key in the memory of this process.
+type softwareHolder struct{ k *PrivateKey }
 
-func (software) Module() string { return "" }
+func (softwareHolder) Module() string { return "" }
 
-func (s software) Sign(identity, msg []byte) ([]byte, error) {
+func (s softwareHolder) Sign(identity, msg []byte) ([]byte, error) {
 	return s.k.key.Sign(rand.Reader, msg, sm2.NewSM2SignerOption(true, identity))
 }
 
-func (s software) Decrypt(ciphertext []byte) ([]byte, error) { return sm2.Decrypt(s.k.key, ciphertext) }
+func (s softwareHolder) Decrypt(ciphertext []byte) ([]byte, error) {
+	return sm2.Decrypt(s.k.key, ciphertext)
+}
 
-func (s software) Agree(ephemeral *ecdh.PrivateKey, peerStatic, peerEphemeral *ecdh.PublicKey) (*ecdh.PublicKey, error) {
+func (s softwareHolder) Agree(ephemeral *ecdh.PrivateKey, peerStatic, peerEphemeral *ecdh.PublicKey) (*ecdh.PublicKey, error) {
 	return s.k.static.SM2MQV(ephemeral, peerStatic, peerEphemeral)
 }

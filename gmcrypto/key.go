@@ -107,7 +107,7 @@ func newPrivateKey(k *sm2.PrivateKey) (*PrivateKey, error) {
 		return nil, errors.New("SM2 private key: public half does not belong to it")
 	}
 	key := &PrivateKey{key: k, static: static, pub: pub}
-	key.holder = software{key}
+	key.holder = softwareHolder{key}
 	return key, nil
 }
 

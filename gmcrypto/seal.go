@@ -62,11 +62,11 @@ type Sealer struct {
 	limit    sealLimit
 	current  atomic.Pointer[sealState]
 
-	mu    sync.RWMutex // guards the following and the change of current
-	keys  [][]byte     // the oldest first; number i is at i-1
-	alike []alikeKey   // of each key, in the same places
-	cache map[[sealSaltSize]byte]sealKey
-	added chan struct{} // closed and replaced when a key is added
+	mu      sync.RWMutex // guards the following and the change of current
+	keys    [][]byte     // the oldest first; number i is at i-1
+	sivKeys []sivKey     // of each key, in the same places
+	cache   map[[sealSaltSize]byte]sealKey
+	added   chan struct{} // closed and replaced when a key is added
 }
 
 type sealLimit struct{ messages, bytes uint64 }
@@ -117,13 +117,13 @@ func (s *Sealer) Add(key []byte) error {
 		s.indexKey = HKDFSM3(key, nil, "fengsui blind index v1", 32)
 		s.index = newKeyedMAC(s.indexKey)
 	}
-	alike, err := newAlikeKey(key)
+	siv, err := newSIVKey(key)
 	if err != nil {
 		return err
 	}
-	s.alike = append(s.alike, alike)
+	s.sivKeys = append(s.sivKeys, siv)
 	s.keys = append(s.keys, append([]byte(nil), key...))
-	if err := s.renewLocked(); err != nil {
+	if err := s.rotateSubKeyLocked(); err != nil {
 		return err
 	}
 	close(s.added)
@@ -138,11 +138,11 @@ func (s *Sealer) Keys() int {
 	return len(s.keys)
 }
 
-// keyOf gives the key of a number. The one after the newest is waited for a moment: another node has it already, and
+// awaitKey gives the key of a number. The one after the newest is waited for a moment: another node has it already, and
 // what it sealed may be here before it.
-func (s *Sealer) keyOf(number byte) []byte {
-	late := time.NewTimer(sealKeyWait)
-	defer late.Stop()
+func (s *Sealer) awaitKey(number byte) []byte {
+	timeout := time.NewTimer(sealKeyWait)
+	defer timeout.Stop()
 	for {
 		s.mu.RLock()
 		keys, added := s.keys, s.added
@@ -155,28 +155,28 @@ func (s *Sealer) keyOf(number byte) []byte {
 		}
 		select {
 		case <-added:
-		case <-late.C:
+		case <-timeout.C:
 			return nil
 		}
 	}
 }
 
-func (s *Sealer) renewLocked() error {
+func (s *Sealer) rotateSubKeyLocked() error {
 	st := &sealState{number: byte(len(s.keys))}
 	if _, err := rand.Read(st.salt[:]); err != nil {
 		return fmt.Errorf("draw seal salt: %w", err)
 	}
-	aead, err := subKey(s.keys[len(s.keys)-1], st.salt)
+	aead, err := deriveSubKey(s.keys[len(s.keys)-1], st.salt)
 	if err != nil {
 		return err
 	}
 	st.aead = aead
-	s.remember(st.salt, sealKey{st.number, aead})
+	s.cacheSubKey(st.salt, sealKey{st.number, aead})
 	s.current.Store(st)
 	return nil
 }
 
-func subKey(key []byte, salt [sealSaltSize]byte) (cipher.AEAD, error) {
+func deriveSubKey(key []byte, salt [sealSaltSize]byte) (cipher.AEAD, error) {
 	block, err := sm4.NewCipher(HKDFSM3(key, salt[:], "fengsui seal v1", DataKeySize))
 	if err != nil {
 		return nil, fmt.Errorf("derive seal key: %w", err)
@@ -188,8 +188,8 @@ func subKey(key []byte, salt [sealSaltSize]byte) (cipher.AEAD, error) {
 	return aead, nil
 }
 
-// remember is called with mu held, or before s is shared.
-func (s *Sealer) remember(salt [sealSaltSize]byte, key sealKey) {
+// cacheSubKey is called with mu held, or before s is shared.
+func (s *Sealer) cacheSubKey(salt [sealSaltSize]byte, key sealKey) {
 	for old := range s.cache {
 		if len(s.cache) < sealCacheMax {
 			break
@@ -199,8 +199,8 @@ func (s *Sealer) remember(salt [sealSaltSize]byte, key sealKey) {
 	s.cache[salt] = key
 }
 
-// next returns the sub-key and a counter value that nobody else was given.
-func (s *Sealer) next(size int) (*sealState, uint64) {
+// reserveCounter returns the sub-key and a counter value that nobody else was given.
+func (s *Sealer) reserveCounter(size int) (*sealState, uint64) {
 	for {
 		st := s.current.Load()
 		n := st.messages.Add(1)
@@ -210,7 +210,7 @@ func (s *Sealer) next(size int) (*sealState, uint64) {
 		}
 		s.mu.Lock()
 		if s.current.Load() == st {
-			if err := s.renewLocked(); err != nil {
+			if err := s.rotateSubKeyLocked(); err != nil {
 				// The derivation cannot fail for fixed sizes, and crypto/rand
 				// ends the program itself when there is no randomness.
 				panic("gmcrypto: renew seal key: " + err.Error())
@@ -224,7 +224,7 @@ func (s *Sealer) next(size int) (*sealState, uint64) {
 // authenticated, not stored: Open needs the same. dst must not overlap
 // plaintext.
 func (s *Sealer) Seal(dst, plaintext, aad []byte) []byte {
-	st, n := s.next(len(plaintext))
+	st, n := s.reserveCounter(len(plaintext))
 	dst = append(dst, st.number)
 	dst = append(dst, st.salt[:]...)
 	dst = binary.BigEndian.AppendUint64(dst, n)
@@ -245,11 +245,11 @@ func (s *Sealer) Open(dst, sealed, aad []byte) ([]byte, error) {
 		return nil, ErrDecrypt
 	}
 	if !known {
-		key := s.keyOf(sealed[0])
+		key := s.awaitKey(sealed[0])
 		if key == nil {
 			return nil, ErrDecrypt
 		}
-		aead, err := subKey(key, salt)
+		aead, err := deriveSubKey(key, salt)
 		if err != nil {
 			return nil, ErrDecrypt
 		}
@@ -261,7 +261,7 @@ func (s *Sealer) Open(dst, sealed, aad []byte) ([]byte, error) {
 	}
 	if !known { // only now: forged salts must not push real ones out
 		s.mu.Lock()
-		s.remember(salt, sub)
+		s.cacheSubKey(salt, sub)
 		s.mu.Unlock()
 	}
 	return out, nil

@@ -192,7 +192,7 @@ func TestSealFormat(t *testing.T) {
 	var salt [16]byte
 	copy(salt[:], "salt of 16 bytes")
 	s := newTestSealer(t, key)
-	aead, err := subKey(key, salt)
+	aead, err := deriveSubKey(key, salt)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -37,7 +37,7 @@ func SelfTest() error {
 
 var errSelfTest = errors.New("unexpected result")
 
-func known(hexDigits string) []byte {
+func decodeHex(hexDigits string) []byte {
 	b, err := hex.DecodeString(hexDigits)
 	if err != nil {
 		return nil // compares unequal: the self-test then fails, as it should
@@ -45,8 +45,8 @@ func known(hexDigits string) []byte {
 	return b
 }
 
-func expect(got []byte, hexDigits string) error {
-	if want := known(hexDigits); len(want) == 0 || !bytes.Equal(got, want) {
+func expectHex(got []byte, hexDigits string) error {
+	if want := decodeHex(hexDigits); len(want) == 0 || !bytes.Equal(got, want) {
 		return errSelfTest
 	}
 	return nil
@@ -55,35 +55,35 @@ func expect(got []byte, hexDigits string) error {
 // GB/T 32905-2016 A.1.
 func selfTestSM3() error {
 	d := SM3([]byte("abc"))
-	return expect(d[:], "66c7f0f462eeedd9d1f2d46bdc10e4e24167c4875cf2f7a2297da02b8f4ba8e0")
+	return expectHex(d[:], "66c7f0f462eeedd9d1f2d46bdc10e4e24167c4875cf2f7a2297da02b8f4ba8e0")
 }
 
 // Our own values, computed with both SM libraries.
 func selfTestKDF() error {
 	mac := HMACSM3([]byte("key"), []byte("The quick brown fox jumps over the lazy dog"))
 	return errors.Join(
-		expect(mac[:], selfTestHMAC),
-		expect(HKDFSM3([]byte("secret"), []byte("salt"), "info", 48), selfTestHKDF))
+		expectHex(mac[:], selfTestHMAC),
+		expectHex(HKDFSM3([]byte("secret"), []byte("salt"), "info", 48), selfTestHKDF))
 }
 
 // GB/T 32907-2016 A.1.
 func selfTestSM4() error {
-	block, err := sm4.NewCipher(known("0123456789abcdeffedcba9876543210"))
+	block, err := sm4.NewCipher(decodeHex("0123456789abcdeffedcba9876543210"))
 	if err != nil {
 		return err
 	}
-	b := known("0123456789abcdeffedcba9876543210")
+	b := decodeHex("0123456789abcdeffedcba9876543210")
 	block.Encrypt(b, b)
-	if err := expect(b, "681edf34d206965e86b3e94f536e4246"); err != nil {
+	if err := expectHex(b, "681edf34d206965e86b3e94f536e4246"); err != nil {
 		return err
 	}
 	block.Decrypt(b, b)
-	return expect(b, "0123456789abcdeffedcba9876543210")
+	return expectHex(b, "0123456789abcdeffedcba9876543210")
 }
 
 // RFC 8998 A.1.
 func selfTestGCM() error {
-	block, err := sm4.NewCipher(known("0123456789abcdeffedcba9876543210"))
+	block, err := sm4.NewCipher(decodeHex("0123456789abcdeffedcba9876543210"))
 	if err != nil {
 		return err
 	}
@@ -91,11 +91,11 @@ func selfTestGCM() error {
 	if err != nil {
 		return err
 	}
-	nonce := known("00001234567800000000abcd")
-	aad := known("feedfacedeadbeeffeedfacedeadbeefabaddad2")
-	plain := known("aaaaaaaaaaaaaaaabbbbbbbbbbbbbbbbccccccccccccccccddddddddddddddddeeeeeeeeeeeeeeeeffffffffffffffffeeeeeeeeeeeeeeeeaaaaaaaaaaaaaaaa")
+	nonce := decodeHex("00001234567800000000abcd")
+	aad := decodeHex("feedfacedeadbeeffeedfacedeadbeefabaddad2")
+	plain := decodeHex("aaaaaaaaaaaaaaaabbbbbbbbbbbbbbbbccccccccccccccccddddddddddddddddeeeeeeeeeeeeeeeeffffffffffffffffeeeeeeeeeeeeeeeeaaaaaaaaaaaaaaaa")
 	sealed := aead.Seal(nil, nonce, plain, aad)
-	if err := expect(sealed, "17f399f08c67d5ee19d0dc9969c4bb7d5fd46fd3756489069157b282bb200735d82710ca5c22f0ccfa7cbf93d496ac15a56834cbcf98c397b4024a2691233b8d83de3541e4c2b58177e065a9bf7b62ec"); err != nil {
+	if err := expectHex(sealed, "17f399f08c67d5ee19d0dc9969c4bb7d5fd46fd3756489069157b282bb200735d82710ca5c22f0ccfa7cbf93d496ac15a56834cbcf98c397b4024a2691233b8d83de3541e4c2b58177e065a9bf7b62ec"); err != nil {
 		return err
 	}
 	opened, err := aead.Open(nil, nonce, sealed, aad)

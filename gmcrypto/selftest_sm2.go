@@ -23,14 +23,14 @@ const (
 )
 
 func selfTestSignature() error {
-	k, err := ParsePrivateKey(known(selfTestPrivate))
+	k, err := ParsePrivateKey(decodeHex(selfTestPrivate))
 	if err != nil {
 		return err
 	}
-	if err := expect(k.Public().Bytes(), selfTestPublic); err != nil {
+	if err := expectHex(k.Public().Bytes(), selfTestPublic); err != nil {
 		return err
 	}
-	if !sm2.VerifyASN1WithSM2(k.pub.key, []byte(selfTestDefaultID), []byte("message digest"), known(selfTestSig)) {
+	if !sm2.VerifyASN1WithSM2(k.pub.key, []byte(selfTestDefaultID), []byte("message digest"), decodeHex(selfTestSig)) {
 		return errSelfTest
 	}
 	sig, err := k.Sign("self-test", []byte("message digest"))
@@ -49,11 +49,11 @@ func selfTestSignature() error {
 
 // GB/T 32918.5-2017 annex C: C1 || C3 || C2.
 func selfTestDecryption() error {
-	k, err := ParsePrivateKey(known(selfTestPrivate))
+	k, err := ParsePrivateKey(decodeHex(selfTestPrivate))
 	if err != nil {
 		return err
 	}
-	ct := known("0404ebfc718e8d1798620432268e77feb6415e2ede0e073c0f4f640ecd2e149a73e858f9d81e5430a57b36daab8f950a3c64e6ee6a63094d99283aff767e124df0" +
+	ct := decodeHex("0404ebfc718e8d1798620432268e77feb6415e2ede0e073c0f4f640ecd2e149a73e858f9d81e5430a57b36daab8f950a3c64e6ee6a63094d99283aff767e124df0" +
 		"59983c18f809e262923c53aec295d30383b54e39d609d160afcb1908d0bd8766" +
 		"21886ca989ca9c7d58087307ca93092d651efa")
 	pt, err := k.Decrypt(ct)
@@ -79,7 +79,7 @@ func selfTestExchange() error {
 	var k [4]*ecdh.PrivateKey
 	for i, s := range scalars {
 		var err error
-		if k[i], err = ecdh.P256().NewPrivateKey(known(s)); err != nil {
+		if k[i], err = ecdh.P256().NewPrivateKey(decodeHex(s)); err != nil {
 			return err
 		}
 	}
@@ -100,7 +100,7 @@ func selfTestExchange() error {
 	if err != nil {
 		return err
 	}
-	return expect(key, wantKey)
+	return expectHex(key, wantKey)
 }
 
 func selfTestSealer() error {

@@ -59,9 +59,9 @@ func (s *Seals) by(number int) func(Kind) Way {
 		return func(dst, value []byte) []byte {
 			sealed := append([]byte{sortOf(k)}, value...)
 			if number == 0 {
-				sealed = s.sealer.SealAlike(nil, sealed)
+				sealed = s.sealer.SealDeterministic(nil, sealed)
 			} else {
-				sealed = s.sealer.SealAlikeBy(number, nil, sealed)
+				sealed = s.sealer.SealDeterministicWithKey(number, nil, sealed)
 			}
 			return append(s.text.AppendEncode(append(dst, opening...), sealed), closing...)
 		}
@@ -157,7 +157,7 @@ func (s *Seals) Open(text string) string {
 		sealed, err := s.text.DecodeString(text[len(opening):end])
 		var value []byte
 		if err == nil {
-			value, err = s.sealer.OpenAlike(nil, sealed)
+			value, err = s.sealer.OpenDeterministic(nil, sealed)
 		}
 		switch {
 		case err != nil || len(value) == 0:

@@ -37,7 +37,7 @@ func (c chunks) path(name string) string { return segmentPath(filepath.Join(c.di
 
 // put stores a chunk unless it is there and whole.
 func (c chunks) put(plain []byte) (name string, fresh bool, err error) {
-	sealed := c.sealer.SealAlike([]byte(chunkMagic), s2.Encode(nil, plain))
+	sealed := c.sealer.SealDeterministic([]byte(chunkMagic), s2.Encode(nil, plain))
 	sum := gmcrypto.SM3(sealed)
 	name = hex.EncodeToString(sum[:])
 	if old, err := os.ReadFile(c.path(name)); err == nil && bytes.Equal(old, sealed) {
@@ -66,7 +66,7 @@ func (c chunks) get(name string) ([]byte, error) {
 	if sum := gmcrypto.SM3(sealed); hex.EncodeToString(sum[:]) != name {
 		return nil, fmt.Errorf("chunk %.16s is damaged", name)
 	}
-	packed, err := c.sealer.OpenAlike(nil, bytes.TrimPrefix(sealed, []byte(chunkMagic)))
+	packed, err := c.sealer.OpenDeterministic(nil, bytes.TrimPrefix(sealed, []byte(chunkMagic)))
 	if err != nil {
 		return nil, fmt.Errorf("chunk %.16s: %w", name, err)
 	}

@@ -79,7 +79,7 @@ func (s *Store) hide(p place) []byte {
 	if end := strings.IndexAny(p.key, separators); end >= 0 {
 		group = s.group(p.key[:end+1])
 	}
-	return s.cfg.Sealer.SealAlikeBy(1, append(place{p.shelf, p.origin, ""}.bytes(), group...), []byte(p.key))
+	return s.cfg.Sealer.SealDeterministicWithKey(1, append(place{p.shelf, p.origin, ""}.bytes(), group...), []byte(p.key))
 }
 
 func (s *Store) group(prefix string) []byte {
@@ -88,7 +88,7 @@ func (s *Store) group(prefix string) []byte {
 
 func (s *Store) unhide(k []byte) place {
 	p := placeOf(k)
-	key, err := s.cfg.Sealer.OpenAlike(nil, []byte(p.key[min(groupBytes, len(p.key)):]))
+	key, err := s.cfg.Sealer.OpenDeterministic(nil, []byte(p.key[min(groupBytes, len(p.key)):]))
 	if p.key = string(key); err != nil {
 		s.unread.Add(1)
 	}
