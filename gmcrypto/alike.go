@@ -12,10 +12,10 @@ import (
 
 const sivMACSize = 16
 
-// DeterministicOverhead is by how many bytes what SealDeterministic makes is longer than plaintext.
+// DeterministicOverhead is the number of bytes that SealDeterministic adds to the plaintext.
 const DeterministicOverhead = 1 + sivMACSize
 
-// sivKey is what SealDeterministic needs of one data key.
+// sivKey holds the MAC and cipher keys that SealDeterministic derives from one data key.
 type sivKey struct {
 	mac   *keyedMAC
 	block cipher.Block
@@ -29,7 +29,8 @@ func newSIVKey(key []byte) (sivKey, error) {
 	return sivKey{newKeyedMAC(HKDFSM3(key, nil, "fengsui alike mac v1", 32)), block}, nil
 }
 
-// seal is the construction SIV: the MAC of the value is where SM4-CTR begins, and proves on opening that nothing was changed.
+// seal encrypts with the SIV construction: the MAC of the plaintext is both the IV for SM4-CTR and the authentication
+// tag.
 func (k sivKey) seal(dst []byte, number byte, plaintext []byte) []byte {
 	mac := k.mac.sum(plaintext)
 	at := len(dst) + DeterministicOverhead
@@ -38,7 +39,8 @@ func (k sivKey) seal(dst []byte, number byte, plaintext []byte) []byte {
 	return dst
 }
 
-// shortInputBytesMax is the length up to which single blocks are faster than the library's CTR, which always makes 512 bytes of key stream.
+// shortInputBytesMax is the length up to which encrypting single blocks is faster than the library's CTR, which always
+// generates 512 bytes of key stream.
 const shortInputBytesMax = 4 * sm4.BlockSize
 
 // xorKeyStream applies SM4-CTR to b in place.
@@ -60,9 +62,9 @@ func (k sivKey) xorKeyStream(b, iv []byte) {
 	}
 }
 
-// SealDeterministic appends the sealed form of plaintext to dst. Unlike with Seal, equal values look alike, as long as the ring's newest key is the same: so they
-// can be looked up without being opened. Whoever sees the sealed forms learns which values are equal, how often they occur and how long they are. dst must
-// not overlap plaintext.
+// SealDeterministic encrypts plaintext and appends the result to dst. Unlike Seal, it gives equal ciphertexts for equal
+// values as long as the newest key is the same, so values can be looked up without decryption. The ciphertexts reveal
+// which values are equal, how often they occur and how long they are. dst must not overlap plaintext.
 func (s *Sealer) SealDeterministic(dst, plaintext []byte) []byte {
 	s.mu.RLock()
 	n := len(s.sivKeys)
@@ -71,7 +73,7 @@ func (s *Sealer) SealDeterministic(dst, plaintext []byte) []byte {
 	return key.seal(dst, byte(n), plaintext)
 }
 
-// SealDeterministicWithKey is SealDeterministic as it was when the ring had that many keys, 1 to Keys().
+// SealDeterministicWithKey is like SealDeterministic, but uses the key with the given number, from 1 to Keys().
 func (s *Sealer) SealDeterministicWithKey(number int, dst, plaintext []byte) []byte {
 	s.mu.RLock()
 	key := s.sivKeys[number-1]
@@ -79,7 +81,8 @@ func (s *Sealer) SealDeterministicWithKey(number int, dst, plaintext []byte) []b
 	return key.seal(dst, byte(number), plaintext)
 }
 
-// OpenDeterministic checks and decrypts what SealDeterministic made, and appends the plaintext to dst. Any failure is ErrDecrypt.
+// OpenDeterministic authenticates and decrypts the output of SealDeterministic, and appends the plaintext to dst. Any
+// failure is ErrDecrypt.
 func (s *Sealer) OpenDeterministic(dst, sealed []byte) ([]byte, error) {
 	if len(sealed) < DeterministicOverhead {
 		return nil, ErrDecrypt

@@ -8,7 +8,7 @@ import (
 	"github.com/emmansun/gmsm/sm3"
 )
 
-// NewSM3 begins an SM3 digest over bytes that come in pieces (GB/T 32905).
+// NewSM3 returns a streaming SM3 hash (GB/T 32905).
 func NewSM3() hash.Hash { return sm3.New() }
 
 // SM3 hashes the parts one after the other (GB/T 32905). It adds no separators:

@@ -10,10 +10,11 @@ import (
 	"github.com/emmansun/gmsm/sm2"
 )
 
-// Holder keeps the secret half of an SM2 key and does the three things that need it. This program's own holder is memory; the driver of a
-// cryptographic module implements it so that the secret never leaves the module. It must be safe for concurrent use.
+// Holder stores an SM2 private key and performs the three operations that need it. The default Holder keeps the key in
+// memory. The driver of a cryptographic module implements Holder so that the key never leaves the module. It must be
+// safe for concurrent use.
 type Holder interface {
-	// Module names the device for an inspector; "" says that the key is held in software.
+	// Module returns the name of the device, for compliance inspections, or "" if the key is held in software.
 	Module() string
 	// Sign returns the ASN.1 signature of msg under an SM2 user identity (GB/T 32918.2).
 	Sign(identity, msg []byte) ([]byte, error)
@@ -23,16 +24,16 @@ type Holder interface {
 	Agree(ephemeral *ecdh.PrivateKey, peerStatic, peerEphemeral *ecdh.PublicKey) (*ecdh.PublicKey, error)
 }
 
-// ErrHeld means that a key was to be written out that never leaves its holder.
+// ErrHeld means that a key cannot be exported, because it never leaves its Holder.
 var ErrHeld = errors.New("the key lies in a cryptographic module and cannot be copied")
 
 // HeldKey returns the private key that h holds for pub. It signs, certifies, decrypts and opens channels like any other.
 func HeldKey(pub *PublicKey, h Holder) *PrivateKey { return &PrivateKey{pub: pub, holder: h} }
 
-// Holder returns what keeps the key's secret half.
+// Holder returns the Holder that stores the private key.
 func (k *PrivateKey) Holder() Holder { return k.holder }
 
-// CertificateSigner gives the key in the form that makes certificates and requests for them.
+// CertificateSigner returns the key as a crypto.Signer for signing certificates and certificate requests.
 func (k *PrivateKey) CertificateSigner() crypto.Signer { return certificateSigner{k} }
 
 // defaultIdentity is the SM2 user identity under which certificates are signed (GB/T 35276 §10).

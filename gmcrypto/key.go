@@ -17,8 +17,7 @@ import (
 // PublicKeySize is the length in bytes of PublicKey.Bytes.
 const PublicKeySize = 65
 
-// plaintextMax bounds what Encrypt takes: SM2 encryption is for keys and
-// tokens, bulk data belongs under a Sealer.
+// plaintextMax limits the input of Encrypt. SM2 encryption is for keys and tokens; use a Sealer for bulk data.
 const plaintextMax = 64 << 10
 
 // Fingerprint is the SM3 digest of a public key's 65-byte form (or, for
@@ -31,14 +30,14 @@ func (f Fingerprint) String() string { return hex.EncodeToString(f[:]) }
 // MarshalText writes the 64 digits, for JSON.
 func (f Fingerprint) MarshalText() ([]byte, error) { return []byte(f.String()), nil }
 
-// UnmarshalText reads them.
+// UnmarshalText parses the form written by MarshalText.
 func (f *Fingerprint) UnmarshalText(b []byte) (err error) {
 	*f, err = ParseFingerprint(string(b))
 	return err
 }
 
-// ParseFingerprint reads what String wrote; colons, blanks and upper case are
-// tolerated, because people type it.
+// ParseFingerprint parses the output of String. It also accepts colons, hyphens, spaces and upper case, because people
+// type fingerprints by hand.
 func ParseFingerprint(s string) (Fingerprint, error) {
 	var f Fingerprint
 	clean := make([]byte, 0, 64)
@@ -66,13 +65,14 @@ type PrivateKey struct {
 	pub    *PublicKey
 	holder Holder
 
-	// The secret itself, where software holds it.
+	// The private key material, set only when the key is held in software.
 	key    *sm2.PrivateKey
 	static *ecdh.PrivateKey
 }
 
-// The library makes a channel when it first draws a key or signs. Made inside a testing/synctest bubble, that ends the process in the next one, in whichever
-// package and order of tests. So it is made here, by an attempt that fails at once for want of random bytes.
+// The library creates a channel the first time it generates a key or signs. If that happens inside a testing/synctest
+// bubble, using the channel in the next bubble crashes the process, in any package and test order. This call creates
+// the channel at initialization, and fails at once because its random source is empty.
 var _, _ = sm2.GenerateKey(io.MultiReader())
 
 // GenerateKey makes a new key pair from the operating system's randomness.
@@ -114,7 +114,7 @@ func newPrivateKey(k *sm2.PrivateKey) (*PrivateKey, error) {
 // Public returns the public half.
 func (k *PrivateKey) Public() *PublicKey { return k.pub }
 
-// Decrypt opens what PublicKey.Encrypt made. Any failure is ErrDecrypt.
+// Decrypt decrypts the output of PublicKey.Encrypt. Any failure is ErrDecrypt.
 func (k *PrivateKey) Decrypt(ct []byte) ([]byte, error) {
 	if len(ct) > plaintextMax+256 {
 		return nil, ErrDecrypt
@@ -126,15 +126,14 @@ func (k *PrivateKey) Decrypt(ct []byte) ([]byte, error) {
 	return pt, nil
 }
 
-// SM2 gives the library's key to the packages below gmcrypto; nobody else may
-// use it. It is nil for a HeldKey.
+// SM2 returns the underlying library key, or nil for a HeldKey. Only sub-packages of gmcrypto may use it.
 func (k *PrivateKey) SM2() *sm2.PrivateKey { return k.key }
 
-// ECDH gives the key in the form the SM2 key exchange takes, to the packages
-// below gmcrypto; nobody else may use it. It is nil for a HeldKey.
+// ECDH returns the key in the form used by the SM2 key exchange, or nil for a HeldKey. Only sub-packages of gmcrypto
+// may use it.
 func (k *PrivateKey) ECDH() *ecdh.PrivateKey { return k.static }
 
-// String tells which key this is, never the key.
+// String identifies the key by its fingerprint, without revealing it.
 func (k *PrivateKey) String() string {
 	if k == nil || k.pub == nil {
 		return "SM2 private key (none)"
@@ -151,7 +150,7 @@ func (k *PrivateKey) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, k.St
 // LogValue is String for slog.
 func (k *PrivateKey) LogValue() slog.Value { return slog.StringValue(k.String()) }
 
-// MarshalText refuses, so that no encoder writes a key by accident.
+// MarshalText always fails, so that no encoder writes a key by accident.
 func (k *PrivateKey) MarshalText() ([]byte, error) {
 	return nil, errors.New("a private key is not text: use SaveKey")
 }
@@ -203,8 +202,8 @@ func (p *PublicKey) Equal(o *PublicKey) bool {
 // String returns the fingerprint.
 func (p *PublicKey) String() string { return p.Fingerprint().String() }
 
-// Encrypt encrypts 1 byte to 64 KiB so that only the private key's owner reads
-// it (GB/T 32918.4, ASN.1 form). The result says nothing about who made it.
+// Encrypt encrypts 1 byte to 64 KiB for the owner of the private key (GB/T 32918.4, ASN.1 form). The ciphertext does
+// not authenticate its sender.
 func (p *PublicKey) Encrypt(pt []byte) ([]byte, error) {
 	if len(pt) == 0 || len(pt) > plaintextMax {
 		return nil, fmt.Errorf("encrypt with SM2: %d bytes, want 1 to %d", len(pt), plaintextMax)
@@ -216,10 +215,8 @@ func (p *PublicKey) Encrypt(pt []byte) ([]byte, error) {
 	return ct, nil
 }
 
-// SM2 gives the library's key to the packages below gmcrypto; nobody else may
-// use it.
+// SM2 returns the underlying library key. Only sub-packages of gmcrypto may use it.
 func (p *PublicKey) SM2() *ecdsa.PublicKey { return p.key }
 
-// ECDH gives the key in the form the SM2 key exchange takes, to the packages
-// below gmcrypto; nobody else may use it.
+// ECDH returns the key in the form used by the SM2 key exchange. Only sub-packages of gmcrypto may use it.
 func (p *PublicKey) ECDH() *ecdh.PublicKey { return p.pt }

@@ -18,8 +18,7 @@ const (
 	keyFileBytesMax = 16 << 10
 	pemPlainKey     = "PRIVATE KEY"
 	pemSealedKey    = "ENCRYPTED PRIVATE KEY"
-	// passphraseIterations of PBKDF2-HMAC-SM3: a fifth of a second here, once a
-	// start.
+	// passphraseIterations is the PBKDF2-HMAC-SM3 iteration count. It costs about 0.2 seconds, once per start.
 	passphraseIterations = 300_000
 )
 
@@ -44,8 +43,7 @@ func MarshalKey(k *PrivateKey, passphrase []byte) ([]byte, error) {
 	return pem.EncodeToMemory(&pem.Block{Type: pemSealedKey, Bytes: der}), nil
 }
 
-// ParseKey reads what MarshalKey wrote. A missing or wrong passphrase is
-// ErrPassphrase.
+// ParseKey parses the output of MarshalKey. It returns ErrPassphrase if the passphrase is missing or wrong.
 func ParseKey(data, passphrase []byte) (*PrivateKey, error) {
 	block, _ := pem.Decode(data)
 	if block == nil {
@@ -61,7 +59,7 @@ func ParseKey(data, passphrase []byte) (*PrivateKey, error) {
 			return nil, ErrPassphrase
 		}
 		parsed, err = pkcs8.ParsePKCS8PrivateKey(block.Bytes, passphrase)
-		if err != nil { // CBC tells a wrong passphrase only by broken padding or ASN.1
+		if err != nil { // with CBC, a wrong passphrase shows only as bad padding or ASN.1
 			return nil, fmt.Errorf("%w (%w)", ErrPassphrase, err)
 		}
 	default:
@@ -77,9 +75,8 @@ func ParseKey(data, passphrase []byte) (*PrivateKey, error) {
 	return newPrivateKey(k)
 }
 
-// SaveKey writes a private key file: PKCS#8 PEM, encrypted when passphrase is
-// not empty, mode 0600. The file appears whole or not at all, and is on disk
-// when SaveKey returns; an existing file is replaced.
+// SaveKey writes a private key file: PKCS#8 PEM, encrypted when passphrase is not empty, mode 0600. The write is
+// atomic, is durable when SaveKey returns, and replaces an existing file.
 func SaveKey(path string, k *PrivateKey, passphrase []byte) error {
 	data, err := MarshalKey(k, passphrase)
 	if err != nil {
@@ -91,8 +88,8 @@ func SaveKey(path string, k *PrivateKey, passphrase []byte) error {
 	return nil
 }
 
-// replaceFile repeats federation/durable.WriteFile in small: gmcrypto is the
-// lowest room and imports nobody.
+// replaceFile writes a file atomically. It is a small copy of federation/durable.WriteFile, because gmcrypto is the
+// lowest layer and imports no other part of the project.
 func replaceFile(path string, data []byte) error {
 	dir := filepath.Dir(path)
 	temp, err := writeTemp(dir, data)
@@ -125,15 +122,14 @@ func writeTemp(dir string, data []byte) (string, error) {
 	return f.Name(), nil
 }
 
-// LoadKey reads a private key file. It refuses a file that group or others may
-// read (ErrKeyFileMode), and says ErrPassphrase for a missing or wrong
-// passphrase; a passphrase given for a plain file is not used.
+// LoadKey reads a private key file. It returns ErrKeyFileMode if group or others have access to the file, and
+// ErrPassphrase if the passphrase is missing or wrong. The passphrase is ignored for an unencrypted file.
 func LoadKey(path string, passphrase []byte) (*PrivateKey, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, fmt.Errorf("load key: %w", err)
 	}
-	defer func() { _ = f.Close() }() // read only: nothing to lose
+	defer func() { _ = f.Close() }() // read-only, so a close error loses nothing
 	info, err := f.Stat()
 	if err != nil {
 		return nil, fmt.Errorf("load key: %w", err)

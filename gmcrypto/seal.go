@@ -18,12 +18,12 @@ import (
 const (
 	// DataKeySize is the length in bytes of a Sealer's key.
 	DataKeySize = 16
-	// SealOverhead is by how many bytes sealed data is longer than plaintext.
+	// SealOverhead is the number of bytes that Seal adds to the plaintext.
 	SealOverhead = 1 + sealSaltSize + sealCounterSize + gcmTagSize
 	// BlindIndexSize is the length in bytes of a blind index.
 	BlindIndexSize = 16
 
-	// SealKeysMax is how many data keys a ring can have.
+	// SealKeysMax is the maximum number of data keys in a Sealer's key ring.
 	SealKeysMax = 255
 
 	sealKeyWait     = time.Second
@@ -37,47 +37,46 @@ const (
 	// SM4-GCM's distinguishing advantage then stays below 2^-64 (σ²/2^129).
 	sealMessagesMax = 1 << 32
 	sealBytesMax    = 1 << 36
-	// sealCacheMax bounds the sub-keys Open remembers: one per process start of
-	// each node that ever sealed, about 1 KiB each.
+	// sealCacheMax bounds the sub-key cache of Open. There is one sub-key, of about 1 KiB, per process start of each
+	// node that has sealed data.
 	sealCacheMax = 256
 )
 
-// Sealer encrypts and authenticates stored data with SM4-GCM (GB/T 32907,
-// GB/T 36624) under a 16-byte data key that several nodes of a site may share.
+// Sealer encrypts and authenticates stored data with SM4-GCM (GB/T 32907, GB/T 36624) under a 16-byte data key that
+// several nodes of a site may share.
 //
-// A nonce never repeats although nobody coordinates: each Sealer derives its own
-// sub-key from the data key and a random 16-byte salt (HKDF-SM3), and counts
-// its messages; salt and counter travel in front of the ciphertext, and the
-// nonce is the 12 bytes there: the end of the salt and the counter. What this
-// does not survive is a virtual machine resumed twice from one memory image:
-// restart the process after cloning.
+// Nonces are unique without coordination. Each Sealer derives its own sub-key from the data key and a random 16-byte
+// salt (HKDF-SM3), and counts its messages. The salt and counter precede the ciphertext, and their last 12 bytes are
+// the nonce. This fails if a virtual machine is resumed twice from one memory image, so restart the process after
+// cloning.
 //
-// When a node that knew the data key has left, the site draws another (Add). New data is sealed under the newest; the older
-// ones stay in the ring, for what they sealed. The first byte of sealed data is the number of its key.
+// When a node that knew the data key leaves, the site generates a new key (see Add). New data is sealed under the
+// newest key, and older keys stay in the key ring to open existing data. The first byte of sealed data is the number of
+// its key.
 //
-// Safe for concurrent use. Seal allocates only to grow dst.
+// A Sealer is safe for concurrent use. Seal allocates only to grow dst.
 type Sealer struct {
 	indexKey []byte
-	index    *keyedMAC // with indexKey
+	index    *keyedMAC // keyed with indexKey
 	limit    sealLimit
 	current  atomic.Pointer[sealState]
 
-	mu      sync.RWMutex // guards the following and the change of current
-	keys    [][]byte     // the oldest first; number i is at i-1
-	sivKeys []sivKey     // of each key, in the same places
+	mu      sync.RWMutex // guards the fields below and writes to current
+	keys    [][]byte     // oldest first; key number i is at index i-1
+	sivKeys []sivKey     // for deterministic encryption; parallel to keys
 	cache   map[[sealSaltSize]byte]sealKey
 	added   chan struct{} // closed and replaced when a key is added
 }
 
 type sealLimit struct{ messages, bytes uint64 }
 
-// sealKey is a sub-key as Open remembers it, with the number of the key it comes from.
+// sealKey is a cached sub-key, with the number of the data key that it was derived from.
 type sealKey struct {
 	number byte
 	cipher.AEAD
 }
 
-// sealState is one sub-key and what has been sealed under it.
+// sealState is a sub-key with its usage counters.
 type sealState struct {
 	number   byte
 	salt     [sealSaltSize]byte
@@ -103,7 +102,7 @@ func NewSealer(keys ...[]byte) (*Sealer, error) {
 	return s, nil
 }
 
-// Add puts a key into the ring; from now on new data is sealed under it.
+// Add appends a key to the key ring. New data is then sealed under that key.
 func (s *Sealer) Add(key []byte) error {
 	if len(key) != DataKeySize {
 		return fmt.Errorf("data key has %d bytes, want %d", len(key), DataKeySize)
@@ -131,15 +130,15 @@ func (s *Sealer) Add(key []byte) error {
 	return nil
 }
 
-// Keys is how many keys the ring has.
+// Keys returns the number of keys in the key ring.
 func (s *Sealer) Keys() int {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	return len(s.keys)
 }
 
-// awaitKey gives the key of a number. The one after the newest is waited for a moment: another node has it already, and
-// what it sealed may be here before it.
+// awaitKey returns the data key with the given number, or nil. If number is the next one to be added, it waits up to
+// sealKeyWait: another node may already use that key, and its data can arrive before the key does.
 func (s *Sealer) awaitKey(number byte) []byte {
 	timeout := time.NewTimer(sealKeyWait)
 	defer timeout.Stop()
@@ -188,18 +187,19 @@ func deriveSubKey(key []byte, salt [sealSaltSize]byte) (cipher.AEAD, error) {
 	return aead, nil
 }
 
-// cacheSubKey is called with mu held, or before s is shared.
+// cacheSubKey must be called with mu held, or before s is shared.
 func (s *Sealer) cacheSubKey(salt [sealSaltSize]byte, key sealKey) {
 	for old := range s.cache {
 		if len(s.cache) < sealCacheMax {
 			break
 		}
-		delete(s.cache, old) // which one is of no consequence: it costs one derivation to have it again
+		delete(s.cache, old) // evict any entry: a miss costs only one derivation
 	}
 	s.cache[salt] = key
 }
 
-// reserveCounter returns the sub-key and a counter value that nobody else was given.
+// reserveCounter returns the current sub-key and a unique counter value for a message of size bytes. It rotates a
+// sub-key that has reached its limit.
 func (s *Sealer) reserveCounter(size int) (*sealState, uint64) {
 	for {
 		st := s.current.Load()
@@ -231,8 +231,8 @@ func (s *Sealer) Seal(dst, plaintext, aad []byte) []byte {
 	return st.aead.Seal(dst, dst[len(dst)-gcmNonceSize:], plaintext, aad)
 }
 
-// Open checks and decrypts what Seal made under the same data key and aad, and
-// appends the plaintext to dst. Any failure is ErrDecrypt.
+// Open authenticates and decrypts the output of Seal for the same data key and aad, and appends the plaintext to dst.
+// Any failure is ErrDecrypt.
 func (s *Sealer) Open(dst, sealed, aad []byte) ([]byte, error) {
 	if len(sealed) < SealOverhead {
 		return nil, ErrDecrypt
@@ -259,7 +259,7 @@ func (s *Sealer) Open(dst, sealed, aad []byte) ([]byte, error) {
 	if err != nil {
 		return nil, ErrDecrypt
 	}
-	if !known { // only now: forged salts must not push real ones out
+	if !known { // cache only after authentication, so that forged salts cannot evict real ones
 		s.mu.Lock()
 		s.cacheSubKey(salt, sub)
 		s.mu.Unlock()
@@ -267,9 +267,8 @@ func (s *Sealer) Open(dst, sealed, aad []byte) ([]byte, error) {
 	return out, nil
 }
 
-// BlindIndex returns 16 bytes that are equal for equal (field, value) under the
-// same first data key and tell nothing else: HMAC-SM3, cut. It lets sealed data be
-// looked up by equality.
+// BlindIndex returns a 16-byte truncated HMAC-SM3 that allows sealed data to be looked up by equality. It is equal for
+// equal (field, value) under the same first data key, and reveals nothing else.
 func (s *Sealer) BlindIndex(field string, value []byte) []byte {
 	var size [4]byte
 	binary.BigEndian.PutUint32(size[:], uint32(len(field)))
@@ -277,7 +276,7 @@ func (s *Sealer) BlindIndex(field string, value []byte) []byte {
 	return mac[:BlindIndexSize:BlindIndexSize]
 }
 
-// String says what this is, never the key.
+// String returns a fixed description that never includes the key.
 func (s *Sealer) String() string { return "SM4-GCM sealer" }
 
 // GoString is String.

@@ -10,9 +10,8 @@ import (
 	"github.com/emmansun/gmsm/sm4"
 )
 
-// SelfTest computes known answers with every primitive and compares; it is to
-// be called once at start, before the first key is used, and takes about a
-// millisecond. An error means the binary or the processor must not be trusted.
+// SelfTest runs a known-answer test of every primitive. Call it once at startup, before the first key is used; it takes
+// about a millisecond. An error means the binary or the processor must not be trusted.
 func SelfTest() error {
 	tests := []struct {
 		name string
@@ -58,7 +57,7 @@ func selfTestSM3() error {
 	return expectHex(d[:], "66c7f0f462eeedd9d1f2d46bdc10e4e24167c4875cf2f7a2297da02b8f4ba8e0")
 }
 
-// Our own values, computed with both SM libraries.
+// These vectors are not from a standard. They were computed with both SM libraries.
 func selfTestKDF() error {
 	mac := HMACSM3([]byte("key"), []byte("The quick brown fox jumps over the lazy dog"))
 	return errors.Join(

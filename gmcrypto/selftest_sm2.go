@@ -7,8 +7,8 @@ import (
 	"github.com/emmansun/gmsm/sm2"
 )
 
-// What the standards do not give: HMAC-SM3 and HKDF-SM3 values, computed with
-// both SM libraries (digest_test.go repeats it with the other one).
+// The standards give no vectors for HMAC-SM3 and HKDF-SM3. These were computed with both SM libraries (digest_test.go
+// checks them with the second one).
 const (
 	selfTestHMAC = "bd4a34077888162b210645b8ebf74b9af357303789357a27c7fc457244ebd398"
 	selfTestHKDF = "59fadf6f9c171ab4a9a57fa699cb54280bf8d322b4ebaa5eac37ea05409da88ae7e72f6ab919aa6ea21da2db17287a8a"
@@ -67,7 +67,7 @@ func selfTestDecryption() error {
 	return nil
 }
 
-// GB/T 32918.5-2017 annex B: both sides reach the printed 128-bit key.
+// GB/T 32918.5-2017 annex B: both sides must derive the published 128-bit key.
 func selfTestExchange() error {
 	const wantKey = "6c89347354de2484c60b4ab1fde4c6e5"
 	scalars := []string{

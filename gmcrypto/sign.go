@@ -6,9 +6,8 @@ import (
 	"github.com/emmansun/gmsm/sm2"
 )
 
-// Label names what a signature is for, such as "fengsui document v1". A
-// signature made under one label never verifies under another, nor as the
-// signature of a certificate.
+// Label names the purpose of a signature, such as "fengsui document v1", for domain separation. A signature made under
+// one label never verifies under another, nor as the signature of a certificate.
 type Label string
 
 const (
