@@ -48,25 +48,25 @@ type Conn struct {
 	buffers *bufferPool
 	closed  atomic.Bool
 
-	rmu    sync.Mutex // guards the reading half
-	in     direction
-	header [recordHeaderSize]byte
-	have   int     // bytes read of header, then of header and body
-	body   *buffer // body of the record being read, or rest of the one being delivered
-	plain  []byte  // what is left to deliver, inside body
-	rerr   error
+	rmu       sync.Mutex // guards the reading half
+	in        cipherState
+	header    [recordHeaderSize]byte
+	bytesRead int     // bytes read of header, then of header and body
+	body      *buffer // body of the record being read, or rest of the one being delivered
+	plain     []byte  // what is left to deliver, inside body
+	rerr      error
 
 	wmu   sync.Mutex // guards the writing half
-	out   direction
+	out   cipherState
 	ended bool
 	werr  error
 }
 
 func newConn(c net.Conn, buffers *bufferPool, in, out [32]byte) *Conn {
-	return &Conn{c: c, buffers: buffers, in: newDirection(in), out: newDirection(out)}
+	return &Conn{c: c, buffers: buffers, in: newCipherState(in), out: newCipherState(out)}
 }
 
-func brokenConn(c net.Conn, err error) *Conn {
+func newFailedConn(c net.Conn, err error) *Conn {
 	return &Conn{c: c, rerr: err, werr: err}
 }
 
@@ -84,7 +84,7 @@ func (c *Conn) Read(p []byte) (int, error) {
 		}
 		n, err := c.readRecord(p)
 		if err != nil {
-			return 0, c.readFailed(err)
+			return 0, c.handleReadError(err)
 		}
 		if n > 0 {
 			return n, nil
@@ -92,7 +92,7 @@ func (c *Conn) Read(p []byte) (int, error) {
 	}
 	n := copy(p, c.plain)
 	if c.plain = c.plain[n:]; len(c.plain) == 0 {
-		c.release()
+		c.releaseBuffer()
 	}
 	return n, nil
 }
@@ -122,17 +122,17 @@ func (c *Conn) readRecord(p []byte) (int, error) {
 	if direct {
 		dst = p[:0]
 	}
-	plain, err := c.in.aead.Open(dst, c.in.current(), sealed, c.header[:])
+	plain, err := c.in.aead.Open(dst, c.in.currentNonce(), sealed, c.header[:])
 	if err != nil {
 		return 0, ErrRecord
 	}
-	c.in.spent(len(plain))
-	c.have = 0
+	c.in.advance(len(plain))
+	c.bytesRead = 0
 	if kind == kindEnd {
 		return 0, errEnd
 	}
 	if direct {
-		c.release()
+		c.releaseBuffer()
 		return len(plain), nil
 	}
 	c.plain = plain
@@ -142,9 +142,9 @@ func (c *Conn) readRecord(p []byte) (int, error) {
 // fill reads into b until it is full; offset is where b begins in the record.
 func (c *Conn) fill(b []byte, offset int) error {
 	empty := 0
-	for c.have < offset+len(b) {
-		n, err := c.c.Read(b[c.have-offset:])
-		c.have += n
+	for c.bytesRead < offset+len(b) {
+		n, err := c.c.Read(b[c.bytesRead-offset:])
+		c.bytesRead += n
 		switch {
 		case n > 0:
 			empty = 0
@@ -159,9 +159,9 @@ func (c *Conn) fill(b []byte, offset int) error {
 	return nil
 }
 
-// readFailed turns the carrier's error into ours and makes it final, unless it
+// handleReadError turns the carrier's error into ours and makes it final, unless it
 // is a deadline.
-func (c *Conn) readFailed(err error) error {
+func (c *Conn) handleReadError(err error) error {
 	var timeout net.Error
 	switch {
 	case c.closed.Load():
@@ -174,13 +174,13 @@ func (c *Conn) readFailed(err error) error {
 		return err
 	}
 	c.rerr = err
-	c.release()
+	c.releaseBuffer()
 	c.in.wipe()
 	return err
 }
 
-// release gives the buffer back: an idle stream holds none.
-func (c *Conn) release() {
+// releaseBuffer gives the buffer back: an idle stream holds none.
+func (c *Conn) releaseBuffer() {
 	c.plain = nil
 	if c.body != nil {
 		c.buffers.put(c.body)
@@ -219,8 +219,8 @@ func (c *Conn) writeRecord(kind byte, p []byte) error {
 	binary.BigEndian.PutUint32(buf.b, uint32(len(p)+tagSize))
 	buf.b[0] = kind
 	header := buf.b[:recordHeaderSize]
-	c.out.aead.Seal(buf.b[recordHeaderSize:recordHeaderSize], c.out.current(), p, header)
-	c.out.spent(len(p))
+	c.out.aead.Seal(buf.b[recordHeaderSize:recordHeaderSize], c.out.currentNonce(), p, header)
+	c.out.advance(len(p))
 	n, err := c.c.Write(buf.b[:size])
 	if err == nil && n < size {
 		err = io.ErrShortWrite
@@ -271,7 +271,7 @@ func (c *Conn) Close() error {
 	err := c.c.Close()
 	if c.rmu.TryLock() {
 		c.rerr = net.ErrClosed
-		c.release()
+		c.releaseBuffer()
 		c.in.wipe()
 		c.rmu.Unlock()
 	}

@@ -59,8 +59,8 @@ func newDatagrams(send, recv [32]byte) *Datagrams {
 	return d
 }
 
-// at returns the key and nonce for a counter; the nonce is good until the next call.
-func (k *datagramKeys) at(counter uint64) (cipher.AEAD, []byte) {
+// keyAndNonce returns the key and nonce for a counter; the nonce is good until the next call.
+func (k *datagramKeys) keyAndNonce(counter uint64) (cipher.AEAD, []byte) {
 	epoch := counter >> k.epochBits
 	slot := &k.slots[epoch%uint64(len(k.slots))]
 	if slot.aead == nil || slot.epoch != epoch {
@@ -80,7 +80,7 @@ func (d *Datagrams) Seal(dst, p []byte) []byte {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.counter++
-	aead, nonce := s.at(s.counter)
+	aead, nonce := s.keyAndNonce(s.counter)
 	start := len(dst)
 	dst = binary.BigEndian.AppendUint64(dst, s.counter)
 	return aead.Seal(dst, nonce, p, dst[start:])
@@ -106,7 +106,7 @@ func (d *Datagrams) Open(dst, p []byte) ([]byte, error) {
 		// 2^24 datagrams in a row are never lost: do not derive keys for forgers.
 		return nil, fmt.Errorf("%w: counter is impossibly far ahead", ErrRecord)
 	}
-	aead, nonce := r.at(counter)
+	aead, nonce := r.keyAndNonce(counter)
 	out, err := aead.Open(dst, nonce, p[counterSize:], p[:counterSize])
 	if err != nil {
 		return nil, ErrRecord

@@ -75,10 +75,10 @@ func newExchange(key *gmcrypto.PrivateKey, random io.Reader) (*exchange, error) 
 }
 
 // point is R, without the leading 0x04.
-func (x *exchange) point() []byte { return x.ephemeral.PublicKey().Bytes()[1:] }
+func (e *exchange) point() []byte { return e.ephemeral.PublicKey().Bytes()[1:] }
 
-// side is one party as the exchange sees it.
-type side struct {
+// party is one party as the exchange sees it.
+type party struct {
 	static   *ecdh.PublicKey
 	identity []byte
 	point    []byte // R, 64 bytes
@@ -86,7 +86,7 @@ type side struct {
 
 // agree computes K, SA and SB. client and server are the two parties, peer the
 // one of them that is not us (steps A4–A9, B3–B9).
-func (x *exchange) agree(client, server, peer side) error {
+func (e *exchange) agree(client, server, peer party) error {
 	remote, err := ecdh.P256().NewPublicKey(append([]byte{4}, peer.point...))
 	if err != nil {
 		return fmt.Errorf("%w: ephemeral point: %w", ErrMalformed, err)
@@ -100,7 +100,7 @@ func (x *exchange) agree(client, server, peer side) error {
 		return fmt.Errorf("compute ZB: %w", err)
 	}
 	// The point at infinity is refused: in software, the only way this can fail.
-	shared, err := x.static.Agree(x.ephemeral, peer.static, remote)
+	shared, err := e.static.Agree(e.ephemeral, peer.static, remote)
 	if err != nil {
 		return fmt.Errorf("%w: key agreement: %w", ErrMalformed, err)
 	}
@@ -108,22 +108,22 @@ func (x *exchange) agree(client, server, peer side) error {
 	defer clear(v)
 	vx, vy := v[1:33], v[33:65]
 	// KDF(xV || yV || ZA || ZB, 256) of §5.4.3 is one SM3 block: counter 1.
-	x.key = gmcrypto.SM3(vx, vy, za, zb, []byte{0, 0, 0, 1})
+	e.key = gmcrypto.SM3(vx, vy, za, zb, []byte{0, 0, 0, 1})
 	inner := gmcrypto.SM3(vx, za, zb, client.point, server.point)
-	x.confirmB = gmcrypto.SM3([]byte{2}, vy, inner[:])
-	x.confirmA = gmcrypto.SM3([]byte{3}, vy, inner[:])
+	e.confirmB = gmcrypto.SM3([]byte{2}, vy, inner[:])
+	e.confirmA = gmcrypto.SM3([]byte{3}, vy, inner[:])
 	return nil
 }
 
-func matches(got []byte, want *[32]byte) bool {
+func confirmationMatches(got []byte, want *[32]byte) bool {
 	return subtle.ConstantTimeCompare(got, want[:]) == 1
 }
 
 // destroy overwrites what can be reached. The library's copies of the
 // ephemeral scalar cannot; they are dropped for the garbage collector.
-func (x *exchange) destroy() {
-	clear(x.key[:])
-	clear(x.confirmA[:])
-	clear(x.confirmB[:])
-	x.static, x.ephemeral = nil, nil
+func (e *exchange) destroy() {
+	clear(e.key[:])
+	clear(e.confirmA[:])
+	clear(e.confirmB[:])
+	e.static, e.ephemeral = nil, nil
 }

@@ -84,10 +84,10 @@ type handshake struct {
 	client bool
 	random io.Reader
 
-	conn net.Conn
-	log  transcript
-	x    *exchange
-	peer identity.Peer
+	conn       net.Conn
+	transcript transcript
+	exchange   *exchange
+	peer       identity.Peer
 }
 
 func run(ctx context.Context, c net.Conn, h handshake) (*Session, error) {
@@ -98,31 +98,31 @@ func run(ctx context.Context, c net.Conn, h handshake) (*Session, error) {
 	if err := h.cfg.check(); err != nil {
 		return nil, fmt.Errorf("channel %s: %w", name, err)
 	}
-	release, err := limitTime(ctx, c)
+	release, err := applyDeadline(ctx, c)
 	if err != nil {
 		return nil, fmt.Errorf("channel %s: %w", name, err)
 	}
 	h.conn = c
-	h.x, err = newExchange(h.cfg.Key, h.random)
+	h.exchange, err = newExchange(h.cfg.Key, h.random)
 	if err != nil {
 		release()
 		return nil, fmt.Errorf("channel %s: %w", name, err)
 	}
-	defer h.x.destroy()
-	h.log = newTranscript(h.cfg.Binding)
-	salt := h.log.hash
+	defer h.exchange.destroy()
+	h.transcript = newTranscript(h.cfg.Binding)
+	salt := h.transcript.hash
 	if err := steps(); err != nil {
-		h.refuse(err)
+		h.sendRefusal(err)
 		release()
 		return nil, fmt.Errorf("channel %s: %w", name, withCause(ctx, err))
 	}
 	release()
-	return newSession(h.client, h.peer, &h.x.key, salt[:], h.log.hash[:]), nil
+	return newSession(h.client, h.peer, &h.exchange.key, salt[:], h.transcript.hash[:]), nil
 }
 
-// limitTime bounds all reading and writing on c by ctx and HandshakeTimeMax,
+// applyDeadline bounds all reading and writing on c by ctx and HandshakeTimeMax,
 // until release is called.
-func limitTime(ctx context.Context, c net.Conn) (release func(), err error) {
+func applyDeadline(ctx context.Context, c net.Conn) (release func(), err error) {
 	if err := context.Cause(ctx); err != nil {
 		return nil, err
 	}
@@ -160,16 +160,16 @@ func withCause(ctx context.Context, err error) error {
 }
 
 func (h *handshake) runClient() error {
-	mine := h.x.point()
-	m1, err := newHello(mine, h.cfg.Chain)
+	localPoint := h.exchange.point()
+	m1, err := newHello(localPoint, h.cfg.Chain)
 	if err != nil {
 		return err
 	}
 	if _, err := h.conn.Write(m1); err != nil {
 		return fmt.Errorf("send hello: %w", err)
 	}
-	h.log.add(m1)
-	client := side{static: h.cfg.Key.Public().ECDH(), identity: h.log.identity(labelClient), point: mine}
+	h.transcript.add(m1)
+	client := party{static: h.cfg.Key.Public().ECDH(), identity: h.transcript.identity(labelClient), point: localPoint}
 
 	b, err := readMessage(h.conn, typeReply)
 	if err != nil {
@@ -179,23 +179,23 @@ func (h *handshake) runClient() error {
 	if err := m2.check(); err != nil {
 		return fmt.Errorf("read reply: %w", err)
 	}
-	if err := h.verify(m2.point(), m2.chain()); err != nil {
+	if err := h.verifyPeer(m2.point(), m2.chain()); err != nil {
 		return err
 	}
-	h.log.add(m2.signed())
-	server := side{static: h.peer.Key.ECDH(), identity: h.log.identity(labelServer), point: m2.point()}
-	if err := h.x.agree(client, server, server); err != nil {
+	h.transcript.add(m2.signed())
+	server := party{static: h.peer.Key.ECDH(), identity: h.transcript.identity(labelServer), point: m2.point()}
+	if err := h.exchange.agree(client, server, server); err != nil {
 		return err
 	}
-	if !matches(m2.confirm(), &h.x.confirmB) {
+	if !confirmationMatches(m2.confirm(), &h.exchange.confirmB) {
 		return fmt.Errorf("check reply: %w", ErrConfirm)
 	}
-	m3 := newConfirm(h.x.confirmA[:])
+	m3 := newConfirm(h.exchange.confirmA[:])
 	if _, err := h.conn.Write(m3); err != nil {
 		return fmt.Errorf("send confirmation: %w", err)
 	}
-	h.log.add(m2.confirm())
-	h.log.add(m3)
+	h.transcript.add(m2.confirm())
+	h.transcript.add(m3)
 	return nil
 }
 
@@ -208,47 +208,47 @@ func (h *handshake) runServer() error {
 	if err := m1.check(); err != nil {
 		return fmt.Errorf("read hello: %w", err)
 	}
-	if err := h.verify(m1.point(), m1.chain()); err != nil {
+	if err := h.verifyPeer(m1.point(), m1.chain()); err != nil {
 		return err
 	}
-	h.log.add(m1)
-	client := side{static: h.peer.Key.ECDH(), identity: h.log.identity(labelClient), point: m1.point()}
+	h.transcript.add(m1)
+	client := party{static: h.peer.Key.ECDH(), identity: h.transcript.identity(labelClient), point: m1.point()}
 
-	mine := h.x.point()
+	localPoint := h.exchange.point()
 	chain := h.cfg.Chain
 	if len(h.peer.Show) > 0 {
 		chain = h.peer.Show
 	}
-	m2, err := newReply(mine, chain)
+	m2, err := newReply(localPoint, chain)
 	if err != nil {
 		return err
 	}
-	h.log.add(m2.signed())
-	server := side{static: h.cfg.Key.Public().ECDH(), identity: h.log.identity(labelServer), point: mine}
-	if err := h.x.agree(client, server, client); err != nil {
+	h.transcript.add(m2.signed())
+	server := party{static: h.cfg.Key.Public().ECDH(), identity: h.transcript.identity(labelServer), point: localPoint}
+	if err := h.exchange.agree(client, server, client); err != nil {
 		return err
 	}
-	copy(m2.confirm(), h.x.confirmB[:])
+	copy(m2.confirm(), h.exchange.confirmB[:])
 	if _, err := h.conn.Write(m2); err != nil {
 		return fmt.Errorf("send reply: %w", err)
 	}
-	h.log.add(m2.confirm())
+	h.transcript.add(m2.confirm())
 
 	m3, err := readMessage(h.conn, typeConfirm)
 	if err != nil {
 		return fmt.Errorf("read confirmation: %w", err)
 	}
-	if !matches(confirm(m3).value(), &h.x.confirmA) {
+	if !confirmationMatches(confirm(m3).value(), &h.exchange.confirmA) {
 		return fmt.Errorf("check confirmation: %w", ErrConfirm)
 	}
-	h.log.add(m3)
+	h.transcript.add(m3)
 	return nil
 }
 
-// verify reads the peer's chain and asks whether it is accepted. The cheap
+// verifyPeer reads the peer's chain and asks whether it is accepted. The cheap
 // refusals come first.
-func (h *handshake) verify(point, chain []byte) error {
-	if bytes.Equal(point, h.x.point()) {
+func (h *handshake) verifyPeer(point, chain []byte) error {
+	if bytes.Equal(point, h.exchange.point()) {
 		return fmt.Errorf("check peer: %w: our own ephemeral point came back", ErrSelf)
 	}
 	certs, err := parseChain(chain)
@@ -276,9 +276,9 @@ func (h *handshake) verify(point, chain []byte) error {
 	return nil
 }
 
-// refuse tells the peer in one byte, where there is something to tell and
+// sendRefusal tells the peer in one byte, where there is something to tell and
 // somebody listening. Failing to is of no consequence.
-func (h *handshake) refuse(err error) {
+func (h *handshake) sendRefusal(err error) {
 	var refused *RefusedError
 	hint, ok := hintFor(err)
 	if !ok || errors.As(err, &refused) {

@@ -152,7 +152,7 @@ func checkInterop(t *testing.T, s *Session, ref *refSession) {
 
 // setLimits makes a stream change keys often.
 func setLimits(c *Conn, bytesMax, recordsMax uint64) {
-	for _, d := range []*direction{&c.in, &c.out} {
+	for _, d := range []*cipherState{&c.in, &c.out} {
 		d.bytesMax, d.recordsMax = bytesMax, recordsMax
 	}
 }

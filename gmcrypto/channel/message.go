@@ -59,22 +59,22 @@ func newHello(point []byte, chain []*identity.Certificate) (hello, error) {
 	return hello(m), setLength(m)
 }
 
-func (m hello) body() []byte     { return m[frameHeaderSize:] }
-func (m hello) point() []byte    { return m.body()[suiteSize : suiteSize+pointSize] }
-func (m hello) chain() []byte    { return m.body()[suiteSize+pointSize:] }
-func (m hello) suite() uint16    { return binary.BigEndian.Uint16(m.body()) }
-func (m hello) reserved() uint16 { return binary.BigEndian.Uint16(m.body()[2:]) }
+func (h hello) body() []byte     { return h[frameHeaderSize:] }
+func (h hello) point() []byte    { return h.body()[suiteSize : suiteSize+pointSize] }
+func (h hello) chain() []byte    { return h.body()[suiteSize+pointSize:] }
+func (h hello) suite() uint16    { return binary.BigEndian.Uint16(h.body()) }
+func (h hello) reserved() uint16 { return binary.BigEndian.Uint16(h.body()[2:]) }
 
 // check holds a received hello to its form; after it the accessors are safe.
-func (m hello) check() error {
-	if len(m.body()) < suiteSize+pointSize {
-		return fmt.Errorf("%w: hello has %d bytes", ErrMalformed, len(m.body()))
+func (h hello) check() error {
+	if len(h.body()) < suiteSize+pointSize {
+		return fmt.Errorf("%w: hello has %d bytes", ErrMalformed, len(h.body()))
 	}
-	if m.suite() != suiteSM {
-		return fmt.Errorf("%w: suite %d, want %d", ErrVersion, m.suite(), suiteSM)
+	if h.suite() != suiteSM {
+		return fmt.Errorf("%w: suite %d, want %d", ErrVersion, h.suite(), suiteSM)
 	}
-	if m.reserved() != 0 {
-		return fmt.Errorf("%w: reserved field is %d", ErrMalformed, m.reserved())
+	if h.reserved() != 0 {
+		return fmt.Errorf("%w: reserved field is %d", ErrMalformed, h.reserved())
 	}
 	return nil
 }
@@ -98,15 +98,15 @@ func newReply(point []byte, chain []*identity.Certificate) (reply, error) {
 	return reply(m), setLength(m)
 }
 
-func (m reply) body() []byte    { return m[frameHeaderSize:] }
-func (m reply) point() []byte   { return m.body()[:pointSize] }
-func (m reply) chain() []byte   { return m[frameHeaderSize+pointSize : len(m)-confirmSize] }
-func (m reply) signed() []byte  { return m[:len(m)-confirmSize] }
-func (m reply) confirm() []byte { return m[len(m)-confirmSize:] }
+func (r reply) body() []byte    { return r[frameHeaderSize:] }
+func (r reply) point() []byte   { return r.body()[:pointSize] }
+func (r reply) chain() []byte   { return r[frameHeaderSize+pointSize : len(r)-confirmSize] }
+func (r reply) signed() []byte  { return r[:len(r)-confirmSize] }
+func (r reply) confirm() []byte { return r[len(r)-confirmSize:] }
 
-func (m reply) check() error {
-	if len(m.body()) < pointSize+confirmSize {
-		return fmt.Errorf("%w: reply has %d bytes", ErrMalformed, len(m.body()))
+func (r reply) check() error {
+	if len(r.body()) < pointSize+confirmSize {
+		return fmt.Errorf("%w: reply has %d bytes", ErrMalformed, len(r.body()))
 	}
 	return nil
 }
@@ -120,7 +120,7 @@ func newConfirm(sa []byte) confirm {
 	return m
 }
 
-func (m confirm) value() []byte { return m[frameHeaderSize:] }
+func (c confirm) value() []byte { return c[frameHeaderSize:] }
 
 // newRefusal is sent instead of the next message; the body is one byte, a Hint.
 func newRefusal(h Hint) []byte {

@@ -18,16 +18,16 @@ const (
 )
 
 const (
-	nonceSize   = 12
-	tagSize     = 16
-	sm4KeySize  = 16
-	keyMaterial = sm4KeySize + nonceSize
+	nonceSize       = 12
+	tagSize         = 16
+	sm4KeySize      = 16
+	keyMaterialSize = sm4KeySize + nonceSize
 )
 
-// direction is the key of one direction of one stream, its counter, and its
+// cipherState is the key of one direction of one stream, its counter, and its
 // successor. Not safe for concurrent use: the half of the Conn that owns it
 // holds a lock.
-type direction struct {
+type cipherState struct {
 	aead    cipher.AEAD
 	secret  [32]byte
 	iv      [nonceSize]byte
@@ -39,21 +39,21 @@ type direction struct {
 	recordsMax uint64
 }
 
-func newDirection(secret [32]byte) direction {
-	d := direction{secret: secret, bytesMax: rekeyBytes, recordsMax: rekeyRecords}
-	d.install()
+func newCipherState(secret [32]byte) cipherState {
+	d := cipherState{secret: secret, bytesMax: rekeyBytes, recordsMax: rekeyRecords}
+	d.deriveKey()
 	return d
 }
 
-// install derives key and IV from the secret and starts counting anew.
-func (d *direction) install() {
-	d.aead, d.iv = recordKey(d.secret[:], labelRecordKey)
-	d.counter, d.bytes = 0, 0
+// deriveKey derives key and IV from the secret and starts counting anew.
+func (s *cipherState) deriveKey() {
+	s.aead, s.iv = recordKey(s.secret[:], labelRecordKey)
+	s.counter, s.bytes = 0, 0
 }
 
 // recordKey makes an SM4-GCM instance and its IV.
 func recordKey(secret []byte, info string) (cipher.AEAD, [nonceSize]byte) {
-	material := gmcrypto.HKDFSM3(secret, nil, info, keyMaterial)
+	material := gmcrypto.HKDFSM3(secret, nil, info, keyMaterialSize)
 	defer clear(material)
 	block, err := sm4.NewCipher(material[:sm4KeySize])
 	if err != nil {
@@ -66,31 +66,31 @@ func recordKey(secret []byte, info string) (cipher.AEAD, [nonceSize]byte) {
 	return aead, [nonceSize]byte(material[sm4KeySize:])
 }
 
-// current fills the nonce of the next record: IV xor counter.
-func (d *direction) current() []byte {
-	d.nonce = d.iv
-	low := d.nonce[4:]
-	binary.BigEndian.PutUint64(low, binary.BigEndian.Uint64(low)^d.counter)
-	return d.nonce[:]
+// currentNonce fills the nonce of the next record: IV xor counter.
+func (s *cipherState) currentNonce() []byte {
+	s.nonce = s.iv
+	low := s.nonce[4:]
+	binary.BigEndian.PutUint64(low, binary.BigEndian.Uint64(low)^s.counter)
+	return s.nonce[:]
 }
 
-// spent counts a record of n plaintext bytes and moves on to the next key when
+// advance counts a record of n plaintext bytes and moves on to the next key when
 // this one has done its part. The old secret is overwritten: who takes it later
 // cannot read what went before.
-func (d *direction) spent(n int) {
-	d.counter++
-	d.bytes += uint64(n)
-	if d.counter < d.recordsMax && d.bytes < d.bytesMax {
+func (s *cipherState) advance(n int) {
+	s.counter++
+	s.bytes += uint64(n)
+	if s.counter < s.recordsMax && s.bytes < s.bytesMax {
 		return
 	}
-	next := gmcrypto.HKDFSM3(d.secret[:], nil, labelNext, len(d.secret))
-	copy(d.secret[:], next)
+	next := gmcrypto.HKDFSM3(s.secret[:], nil, labelNext, len(s.secret))
+	copy(s.secret[:], next)
 	clear(next)
-	d.install()
+	s.deriveKey()
 }
 
-func (d *direction) wipe() {
-	clear(d.secret[:])
-	clear(d.iv[:])
-	clear(d.nonce[:])
+func (s *cipherState) wipe() {
+	clear(s.secret[:])
+	clear(s.iv[:])
+	clear(s.nonce[:])
 }

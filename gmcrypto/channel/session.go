@@ -30,7 +30,7 @@ func newSession(client bool, peer identity.Peer, key *[32]byte, salt, transcript
 	s := &Session{client: client, peer: peer}
 	copy(s.master[:], gmcrypto.HKDFSM3(key[:], salt, labelMaster+string(transcript), 32))
 	copy(s.exporter[:], gmcrypto.HKDFSM3(key[:], salt, labelExporter+string(transcript), 32))
-	fromClient, fromServer := split(gmcrypto.HKDFSM3(s.master[:], nil, labelDatagram, 64))
+	fromClient, fromServer := splitSecrets(gmcrypto.HKDFSM3(s.master[:], nil, labelDatagram, 64))
 	if client {
 		s.datagrams = newDatagrams(fromClient, fromServer)
 	} else {
@@ -39,8 +39,8 @@ func newSession(client bool, peer identity.Peer, key *[32]byte, salt, transcript
 	return s
 }
 
-// split gives the secrets of the two directions: from the client, from the server.
-func split(b []byte) (fromClient, fromServer [32]byte) {
+// splitSecrets gives the secrets of the two directions: from the client, from the server.
+func splitSecrets(b []byte) (fromClient, fromServer [32]byte) {
 	copy(fromClient[:], b[:32])
 	copy(fromServer[:], b[32:])
 	clear(b)
@@ -84,14 +84,14 @@ func (s *Session) Stream(c net.Conn, id uint64, initiator bool) *Conn {
 	defer s.mu.Unlock()
 	switch {
 	case s.destroyed:
-		return brokenConn(c, ErrDestroyed)
+		return newFailedConn(c, ErrDestroyed)
 	case initiator != s.client:
-		return brokenConn(c, ErrRole)
+		return newFailedConn(c, ErrRole)
 	case !s.used[id&3].claim(id >> 2):
-		return brokenConn(c, ErrStreamReused)
+		return newFailedConn(c, ErrStreamReused)
 	}
 	info := binary.BigEndian.AppendUint64([]byte(labelStream), id)
-	fromClient, fromServer := split(gmcrypto.HKDFSM3(s.master[:], nil, string(info), 64))
+	fromClient, fromServer := splitSecrets(gmcrypto.HKDFSM3(s.master[:], nil, string(info), 64))
 	if s.client {
 		return newConn(c, &s.buffers, fromServer, fromClient)
 	}

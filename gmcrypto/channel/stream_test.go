@@ -108,8 +108,8 @@ func TestLargestRecordAccepted(t *testing.T) {
 		b := make([]byte, size+recordOverhead)
 		n := size + tagSize
 		b[0], b[1], b[2], b[3] = kindData, byte(n>>16), byte(n>>8), byte(n)
-		c.out.aead.Seal(b[4:4], c.out.current(), make([]byte, size), b[:4])
-		c.out.spent(size)
+		c.out.aead.Seal(b[4:4], c.out.currentNonce(), make([]byte, size), b[:4])
+		c.out.advance(size)
 		return b
 	}
 	got, err := receive(server, 0, 0, f(RecordBytesMax))
@@ -164,7 +164,7 @@ func TestRecordsMoved(t *testing.T) {
 		other := records(t, client, id+4, []byte("x"), []byte("y"), []byte("z"))
 		var back [][]byte // what the server would have sent on the same stream
 		m := &memory{in: bytes.NewReader(nil)}
-		_, fromServer := split(hkdfStream(server, id))
+		_, fromServer := splitSecrets(hkdfStream(server, id))
 		c := newConn(m, &server.buffers, fromServer, fromServer)
 		if _, err := c.Write([]byte("s")); err != nil {
 			t.Fatal(err)
