@@ -10,11 +10,10 @@ const (
 	bufferMax    = RecordBytesMax + recordOverhead
 )
 
-// buffer is handed about by pointer, so that pooling it allocates nothing.
+// buffer is passed by pointer, so that pooling it does not allocate.
 type buffer struct{ b []byte }
 
-// bufferPool is shared by a session's streams; a stream borrows only while a
-// record is in its hands.
+// bufferPool is shared by a session's streams. A stream holds a buffer only while it processes a record.
 type bufferPool struct{ small, record, largest sync.Pool }
 
 func (p *bufferPool) class(size int) (*sync.Pool, int) {

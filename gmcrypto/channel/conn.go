@@ -11,10 +11,10 @@ import (
 	"time"
 )
 
-// A record is
+// A record has this layout (offset, size, content):
 //
 //	0  1  kind: 1 data, 2 end of stream
-//	1  3  length of what follows, big endian
+//	1  3  length of the rest, big endian
 //	4  …  SM4-GCM ciphertext and 16-byte tag; the four bytes above are its
 //	      additional data, the nonce is IV xor record counter
 const (
@@ -31,18 +31,19 @@ const (
 
 	// closeTimeMax is how long Close tries to send the end of the stream.
 	closeTimeMax = time.Second
-	// emptyReadsMax is how many times a carrier may return nothing and no error.
+	// emptyReadsMax limits consecutive reads of the underlying connection that return neither data nor an error.
 	emptyReadsMax = 100
 )
 
-// errEnd is the peer's authenticated end, which the carrier's io.EOF is not.
+// errEnd signals the peer's authenticated end-of-stream record, as opposed to an unauthenticated io.EOF from the
+// underlying connection.
 var errEnd = errors.New("end of stream")
 
-// Conn is one stream of a session: a net.Conn whose bytes are encrypted and
-// authenticated, and whose end is too. Reads and writes may run at once.
+// Conn is one stream of a session. It is a net.Conn whose data and end of stream are encrypted and authenticated. Reads
+// and writes may run concurrently.
 //
-// A Read that runs into a deadline may be repeated; every other read error is
-// final. The first write error is final: part of a record may have been sent.
+// A Read that times out may be retried; every other read error is permanent. Any write error is permanent, because part
+// of a record may have been sent.
 type Conn struct {
 	c       net.Conn
 	buffers *bufferPool
@@ -51,9 +52,9 @@ type Conn struct {
 	rmu       sync.Mutex // guards the reading half
 	in        cipherState
 	header    [recordHeaderSize]byte
-	bytesRead int     // bytes read of header, then of header and body
+	bytesRead int     // of the current record, including its header
 	body      *buffer // body of the record being read, or rest of the one being delivered
-	plain     []byte  // what is left to deliver, inside body
+	plain     []byte  // undelivered plaintext; a slice of body
 	rerr      error
 
 	wmu   sync.Mutex // guards the writing half
@@ -70,8 +71,8 @@ func newFailedConn(c net.Conn, err error) *Conn {
 	return &Conn{c: c, rerr: err, werr: err}
 }
 
-// Read returns decrypted bytes; io.EOF only after the peer's authenticated end,
-// ErrTruncated if the carrier ends before it, ErrRecord for anything forged.
+// Read reads decrypted bytes. It returns io.EOF only after the peer's authenticated end of stream, ErrTruncated if the
+// underlying connection ends before that, and ErrRecord for a forged record.
 func (c *Conn) Read(p []byte) (int, error) {
 	if len(p) == 0 {
 		return 0, nil
@@ -97,8 +98,8 @@ func (c *Conn) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// readRecord reads the next record, going on where a deadline interrupted it. It
-// decrypts into p when p has room for all of it, else into c.plain.
+// readRecord reads the next record, resuming where a deadline interrupted it. It decrypts into p if the whole record
+// fits, and otherwise into c.plain.
 func (c *Conn) readRecord(p []byte) (int, error) {
 	if err := c.fill(c.header[:], 0); err != nil {
 		return 0, err
@@ -159,8 +160,7 @@ func (c *Conn) fill(b []byte, offset int) error {
 	return nil
 }
 
-// handleReadError turns the carrier's error into ours and makes it final, unless it
-// is a deadline.
+// handleReadError maps err to the error that Read returns, and makes it permanent unless it is a timeout.
 func (c *Conn) handleReadError(err error) error {
 	var timeout net.Error
 	switch {
@@ -179,7 +179,7 @@ func (c *Conn) handleReadError(err error) error {
 	return err
 }
 
-// releaseBuffer gives the buffer back: an idle stream holds none.
+// releaseBuffer returns the read buffer to the pool, so that an idle stream holds none.
 func (c *Conn) releaseBuffer() {
 	c.plain = nil
 	if c.body != nil {
@@ -188,8 +188,7 @@ func (c *Conn) releaseBuffer() {
 	}
 }
 
-// Write sends p as records of RecordBytes. It returns how much of p went out in
-// whole records.
+// Write sends p in records of up to RecordBytes. It returns the number of bytes sent in complete records.
 func (c *Conn) Write(p []byte) (int, error) {
 	c.wmu.Lock()
 	defer c.wmu.Unlock()
@@ -235,8 +234,8 @@ func (c *Conn) writeRecord(kind byte, p []byte) error {
 	return err
 }
 
-// CloseWrite sends the authenticated end of the stream and, where the carrier
-// can, closes its sending side. The peer then reads io.EOF. Reading goes on.
+// CloseWrite sends the authenticated end of stream, and half-closes the underlying connection if it supports that. The
+// peer then reads io.EOF. The Conn remains readable.
 func (c *Conn) CloseWrite() error {
 	c.wmu.Lock()
 	defer c.wmu.Unlock()
@@ -253,8 +252,8 @@ func (c *Conn) CloseWrite() error {
 	return nil
 }
 
-// Close sends the authenticated end, unless a Write is under way (the peer then
-// learns that the stream was cut off), and closes the carrier. Idempotent.
+// Close sends the authenticated end of stream and closes the underlying connection. If a Write is in progress, the end
+// is not sent and the peer sees a truncated stream. Close is idempotent.
 func (c *Conn) Close() error {
 	if c.closed.Swap(true) {
 		return nil
@@ -262,7 +261,7 @@ func (c *Conn) Close() error {
 	if c.wmu.TryLock() {
 		if c.werr == nil && !c.ended {
 			_ = c.c.SetWriteDeadline(time.Now().Add(closeTimeMax))
-			_ = c.writeRecord(kindEnd, nil) // failing, the peer sees a truncated stream: the truth
+			_ = c.writeRecord(kindEnd, nil) // on failure, the peer correctly sees a truncated stream
 			c.ended = true
 		}
 		c.out.wipe()
@@ -278,18 +277,18 @@ func (c *Conn) Close() error {
 	return err
 }
 
-// LocalAddr is the carrier's.
+// LocalAddr returns the local address of the underlying connection.
 func (c *Conn) LocalAddr() net.Addr { return c.c.LocalAddr() }
 
-// RemoteAddr is the carrier's.
+// RemoteAddr returns the remote address of the underlying connection.
 func (c *Conn) RemoteAddr() net.Addr { return c.c.RemoteAddr() }
 
-// SetDeadline sets the carrier's deadlines.
+// SetDeadline sets the deadlines of the underlying connection.
 func (c *Conn) SetDeadline(t time.Time) error { return c.c.SetDeadline(t) }
 
-// SetReadDeadline sets the carrier's read deadline.
+// SetReadDeadline sets the read deadline of the underlying connection.
 func (c *Conn) SetReadDeadline(t time.Time) error { return c.c.SetReadDeadline(t) }
 
-// SetWriteDeadline sets the carrier's write deadline. A write that runs into it
-// ends the stream's writing side.
+// SetWriteDeadline sets the write deadline of the underlying connection. After a write times out, all later writes
+// fail.
 func (c *Conn) SetWriteDeadline(t time.Time) error { return c.c.SetWriteDeadline(t) }

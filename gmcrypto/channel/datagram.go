@@ -7,24 +7,23 @@ import (
 	"sync"
 )
 
-// A datagram is
+// A datagram has this layout (offset, size, content):
 //
 //	0  8  counter, from 1, big endian
 //	8  …  SM4-GCM ciphertext and 16-byte tag; the counter is its additional
-//	      data and, xor IV, its nonce
+//	      data, the nonce is IV xor counter
 const (
 	counterSize = 8
-	// Overhead is by how many bytes a sealed datagram is longer than its plaintext.
+	// Overhead is the number of bytes that sealing adds to a datagram.
 	Overhead = counterSize + tagSize
 	// replayWindow is how far behind the highest counter a datagram may arrive.
 	replayWindow = 2048
-	// epochBits: a datagram key serves 2^24 datagrams. At 1,200 bytes that is
-	// 2^30.3 blocks: below 2^-68.
+	// epochBits sets the lifetime of a datagram key to 2^24 datagrams. At 1,200 bytes each, that is 2^30.3 blocks,
+	// which keeps SM4-GCM's distinguishing advantage below 2^-68.
 	epochBits = 24
 )
 
-// Datagrams seals and opens packets that may be lost, doubled and reordered.
-// Safe for concurrent use.
+// Datagrams encrypts and decrypts packets that may be lost, duplicated and reordered. It is safe for concurrent use.
 type Datagrams struct {
 	send struct {
 		mu sync.Mutex
@@ -59,7 +58,7 @@ func newDatagrams(send, recv [32]byte) *Datagrams {
 	return d
 }
 
-// keyAndNonce returns the key and nonce for a counter; the nonce is good until the next call.
+// keyAndNonce returns the key and nonce for a counter. The nonce is valid until the next call.
 func (k *datagramKeys) keyAndNonce(counter uint64) (cipher.AEAD, []byte) {
 	epoch := counter >> k.epochBits
 	slot := &k.slots[epoch%uint64(len(k.slots))]
@@ -103,7 +102,7 @@ func (d *Datagrams) Open(dst, p []byte) ([]byte, error) {
 		return nil, ErrReplay
 	}
 	if counter>>r.epochBits > r.highest>>r.epochBits+1 {
-		// 2^24 datagrams in a row are never lost: do not derive keys for forgers.
+		// 2^24 consecutive datagrams are never lost, so this one is forged. Do not derive a key for it.
 		return nil, fmt.Errorf("%w: counter is impossibly far ahead", ErrRecord)
 	}
 	aead, nonce := r.keyAndNonce(counter)
@@ -118,7 +117,7 @@ func (d *Datagrams) Open(dst, p []byte) ([]byte, error) {
 	return out, nil
 }
 
-// advanceLocked moves the window up to counter; the counters skipped are unseen.
+// advanceLocked slides the replay window up to counter, and marks the skipped counters as unseen.
 func (d *Datagrams) advanceLocked(counter uint64) {
 	r := &d.recv
 	if counter-r.highest >= replayWindow {

@@ -9,9 +9,9 @@ import (
 
 // Errors of the handshake; match with errors.Is.
 var (
-	// ErrConfig means the caller's Config cannot work: nothing was sent.
+	// ErrConfig means the caller's Config is invalid. Nothing was sent.
 	ErrConfig = errors.New("channel configuration")
-	// ErrMalformed means the peer sent what is no message of this protocol.
+	// ErrMalformed means the peer sent an invalid handshake message.
 	ErrMalformed = errors.New("malformed handshake message")
 	// ErrVersion means the peer speaks another version or suite.
 	ErrVersion = errors.New("peer speaks another protocol version")
@@ -33,12 +33,12 @@ var (
 	ErrRecord = errors.New("record is not authentic")
 	// ErrTruncated means a stream ended without its authenticated end.
 	ErrTruncated = fmt.Errorf("stream cut off before its end: %w", io.ErrUnexpectedEOF)
-	// ErrReplay means a datagram came twice, or so late that this cannot be told.
+	// ErrReplay means a datagram is a duplicate, or is too old for the replay window.
 	ErrReplay = errors.New("datagram is repeated or too old")
 	// ErrStreamReused means a stream id was given out before in this session;
 	// its keys must not be used again.
 	ErrStreamReused = errors.New("stream id was used before in this session")
-	// ErrRole means Stream was told that the channel's client is its server.
+	// ErrRole means the initiator argument of Stream does not match this side's role in the handshake.
 	ErrRole = errors.New("initiator does not match the side that was the channel's client")
 	// ErrDestroyed means the session's keys have been wiped.
 	ErrDestroyed = fmt.Errorf("session has been destroyed: %w", net.ErrClosed)
@@ -46,12 +46,11 @@ var (
 	ErrWriteClosed = fmt.Errorf("stream is closed for writing: %w", net.ErrClosed)
 )
 
-// Hint is the reason a peer gives for ending the handshake. It is sent without
-// authentication: anyone on the path can forge it. Show it to people, never
-// decide by it.
+// Hint is the reason a peer gives for ending the handshake. It is unauthenticated, so an on-path attacker can forge it.
+// Display it to users, but never base a decision on it.
 type Hint uint8
 
-// Hints; the numbers are the protocol's and never change.
+// Values of Hint. The numbers are part of the protocol and must never change.
 const (
 	HintMalformed   Hint = 1
 	HintVersion     Hint = 2
@@ -60,7 +59,7 @@ const (
 	HintSelf        Hint = 5
 )
 
-// String says the hint in words.
+// String describes the hint.
 func (h Hint) String() string {
 	switch h {
 	case HintMalformed:
@@ -80,12 +79,12 @@ func (h Hint) String() string {
 // RefusedError means the peer ended the handshake. The reason is a hint.
 type RefusedError struct{ Hint Hint }
 
-// Error says what the peer claims.
+// Error returns the reason that the peer claims.
 func (e *RefusedError) Error() string {
 	return "peer ended the handshake (unproven): " + e.Hint.String()
 }
 
-// hintFor chooses what to tell the peer; ok is false when it is told nothing.
+// hintFor returns the hint to send to the peer for err. ok is false if no hint should be sent.
 func hintFor(err error) (h Hint, ok bool) {
 	switch {
 	case errors.Is(err, ErrVersion):

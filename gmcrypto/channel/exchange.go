@@ -12,8 +12,7 @@ import (
 	"github.com/emmansun/gmsm/sm3"
 )
 
-// Labels of the protocol. The version in them is the prologue: a side that
-// speaks another version arrives at other hashes and other keys.
+// Protocol labels. They include the version, so a peer that speaks another version derives different hashes and keys.
 const (
 	labelPrologue  = "fengsui channel v1 prologue"
 	labelClient    = "fengsui channel v1 client"
@@ -41,9 +40,8 @@ func newTranscript(binding []byte) transcript {
 
 func (t *transcript) add(part []byte) { t.hash = gmcrypto.SM3(t.hash[:], part) }
 
-// identity is the SM2 user identity of a side: its role and the transcript so
-// far. So Z, and with it the shared key and both confirmations, covers the
-// carrier binding, the versions, and every byte sent before.
+// identity returns the SM2 user identity of a party: its role label and the transcript so far. As a result Z, the
+// shared key and both confirmations cover the carrier binding, the versions, and every byte sent before.
 func (t *transcript) identity(label string) []byte { return append([]byte(label), t.hash[:]...) }
 
 // exchange is the key agreement of GB/T 32918.3-2016 §6.1 with the optional
@@ -57,12 +55,12 @@ type exchange struct {
 	confirmA [32]byte // SA = S2
 }
 
-// newExchange draws the ephemeral key (steps A1 and B1) by rejection from the
-// random source, so that a test can fix it.
+// newExchange generates the ephemeral key (steps A1 and B1) by rejection sampling from random, so that a test can
+// supply a fixed key.
 func newExchange(key *gmcrypto.PrivateKey, random io.Reader) (*exchange, error) {
 	var scalar [32]byte
 	defer clear(scalar[:])
-	for range 64 { // one draw in 2^32 is refused; 64 refusals are a broken source
+	for range 64 { // one sample in 2^32 is rejected; 64 rejections mean a broken source
 		if _, err := io.ReadFull(random, scalar[:]); err != nil {
 			return nil, fmt.Errorf("draw ephemeral key: %w", err)
 		}
@@ -74,10 +72,10 @@ func newExchange(key *gmcrypto.PrivateKey, random io.Reader) (*exchange, error) 
 	return nil, fmt.Errorf("draw ephemeral key: %w: random source gives no usable number", ErrConfig)
 }
 
-// point is R, without the leading 0x04.
+// point returns the ephemeral public point R, without the leading 0x04.
 func (e *exchange) point() []byte { return e.ephemeral.PublicKey().Bytes()[1:] }
 
-// party is one party as the exchange sees it.
+// party holds the public values of one side of the key exchange.
 type party struct {
 	static   *ecdh.PublicKey
 	identity []byte
@@ -99,7 +97,7 @@ func (e *exchange) agree(client, server, peer party) error {
 	if err != nil {
 		return fmt.Errorf("compute ZB: %w", err)
 	}
-	// The point at infinity is refused: in software, the only way this can fail.
+	// Agree rejects the point at infinity. For a software key, that is the only possible failure.
 	shared, err := e.static.Agree(e.ephemeral, peer.static, remote)
 	if err != nil {
 		return fmt.Errorf("%w: key agreement: %w", ErrMalformed, err)
@@ -119,8 +117,8 @@ func confirmationMatches(got []byte, want *[32]byte) bool {
 	return subtle.ConstantTimeCompare(got, want[:]) == 1
 }
 
-// destroy overwrites what can be reached. The library's copies of the
-// ephemeral scalar cannot; they are dropped for the garbage collector.
+// destroy zeroes the secrets. The library's copies of the ephemeral scalar are not accessible, so they are left to the
+// garbage collector.
 func (e *exchange) destroy() {
 	clear(e.key[:])
 	clear(e.confirmA[:])

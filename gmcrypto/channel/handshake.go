@@ -17,28 +17,27 @@ import (
 )
 
 const (
-	// HandshakeTimeMax ends a handshake whose context would let it run longer.
+	// HandshakeTimeMax limits a handshake, even if its context allows longer.
 	HandshakeTimeMax = 10 * time.Second
 	// BindingBytesMin is the shortest carrier binding that is accepted.
 	BindingBytesMin = 16
 	bindingBytesMax = 1024
-	// refusalTimeMax is how long we try to tell a peer why it was refused.
+	// refusalTimeMax is the write timeout for sending a refusal to the peer.
 	refusalTimeMax = 200 * time.Millisecond
 )
 
-// Config is what a side needs for a handshake. It is only read, and may be
-// shared by any number of handshakes.
+// Config configures one side of a handshake. It is never modified, and may be shared by any number of handshakes.
 type Config struct {
 	// Key is this side's private key, the one Chain[0] certifies.
 	Key *gmcrypto.PrivateKey
-	// Chain is this side's certificates, leaf first: a node's or a guest's.
+	// Chain is this side's certificate chain, leaf first. The leaf belongs to a node or to an enrolling peer
+	// (identity.RoleEnrolling).
 	Chain []*identity.Certificate
-	// Verify decides about the peer's chain, which is well formed but otherwise
-	// unproven. It must return the Peer that Chain[0] names, or an error.
+	// Verify accepts or rejects the peer's chain, which is well formed but not yet verified. It must return the Peer
+	// that the leaf certificate names, or an error.
 	Verify func([]*identity.Certificate) (identity.Peer, error)
-	// Binding is a value of 16 to 1024 bytes that both ends, and nobody else, take
-	// from the carrier: the TLS exporter (RFC 9266). A handshake between ends
-	// with different bindings fails.
+	// Binding is the channel binding: 16 to 1024 bytes from the underlying transport that only its two ends know,
+	// namely the TLS exporter (RFC 9266). A handshake between ends with different bindings fails.
 	Binding []byte
 }
 
@@ -60,20 +59,18 @@ func (c *Config) check() error {
 	return nil
 }
 
-// Client runs the handshake on c as the side that dialled. It returns a session,
-// or an error that tells the step; then c is in an unknown state and the caller
-// closes it. The handshake ends with ctx, or after HandshakeTimeMax. Not one byte
-// is read from c beyond the handshake.
+// Client runs the handshake on c as the dialling side. It returns a session, or an error that names the failed step.
+// After an error, c is in an unknown state and the caller must close it. The handshake is limited by ctx and by
+// HandshakeTimeMax. Client reads no bytes from c beyond the handshake.
 //
-// When Client returns, the server is proven to hold its key and to be on the
-// same carrier; that the server accepts us shows only with the first thing it
-// sends.
+// When Client succeeds, the server has proved that it holds its key and is on the same underlying connection. Only the
+// server's first data shows that it has accepted the client.
 func Client(ctx context.Context, c net.Conn, cfg Config) (*Session, error) {
 	return run(ctx, c, handshake{cfg: cfg, client: true, random: rand.Reader})
 }
 
-// Server runs the handshake on c as the side that was dialled; otherwise as
-// Client. When Server returns, the client is proven.
+// Server is like Client, but runs the handshake as the accepting side. When Server succeeds, the client is
+// authenticated.
 func Server(ctx context.Context, c net.Conn, cfg Config) (*Session, error) {
 	return run(ctx, c, handshake{cfg: cfg, random: rand.Reader})
 }
@@ -120,8 +117,7 @@ func run(ctx context.Context, c net.Conn, h handshake) (*Session, error) {
 	return newSession(h.client, h.peer, &h.exchange.key, salt[:], h.transcript.hash[:]), nil
 }
 
-// applyDeadline bounds all reading and writing on c by ctx and HandshakeTimeMax,
-// until release is called.
+// applyDeadline bounds all reads and writes on c by ctx and HandshakeTimeMax, until release is called.
 func applyDeadline(ctx context.Context, c net.Conn) (release func(), err error) {
 	if err := context.Cause(ctx); err != nil {
 		return nil, err
@@ -245,8 +241,7 @@ func (h *handshake) runServer() error {
 	return nil
 }
 
-// verifyPeer reads the peer's chain and asks whether it is accepted. The cheap
-// refusals come first.
+// verifyPeer parses and verifies the peer's chain, and sets h.peer. The cheap checks come first.
 func (h *handshake) verifyPeer(point, chain []byte) error {
 	if bytes.Equal(point, h.exchange.point()) {
 		return fmt.Errorf("check peer: %w: our own ephemeral point came back", ErrSelf)
@@ -269,15 +264,15 @@ func (h *handshake) verifyPeer(point, chain []byte) error {
 	case peer.Role != leaf.Role() || peer.Role != identity.RoleNode && peer.Role != identity.RoleGuest:
 		return fmt.Errorf("%w: a %s may not open channels", ErrPeer, peer.Role)
 	case h.client && peer.Role == identity.RoleGuest:
-		// A guest's name is unproven: nobody dials one.
+		// The name of an enrolling peer is unverified, so it may never be the server.
 		return fmt.Errorf("%w: the server is only a guest", ErrPeer)
 	}
 	h.peer = peer
 	return nil
 }
 
-// sendRefusal tells the peer in one byte, where there is something to tell and
-// somebody listening. Failing to is of no consequence.
+// sendRefusal sends the peer a one-byte hint for err, if there is a hint and the peer is still in the handshake. Write
+// errors are harmless and ignored.
 func (h *handshake) sendRefusal(err error) {
 	var refused *RefusedError
 	hint, ok := hintFor(err)

@@ -65,7 +65,7 @@ func (h hello) chain() []byte    { return h.body()[suiteSize+pointSize:] }
 func (h hello) suite() uint16    { return binary.BigEndian.Uint16(h.body()) }
 func (h hello) reserved() uint16 { return binary.BigEndian.Uint16(h.body()[2:]) }
 
-// check holds a received hello to its form; after it the accessors are safe.
+// check validates the format of a received hello. If it succeeds, the accessors are safe to call.
 func (h hello) check() error {
 	if len(h.body()) < suiteSize+pointSize {
 		return fmt.Errorf("%w: hello has %d bytes", ErrMalformed, len(h.body()))
@@ -83,10 +83,10 @@ func (h hello) check() error {
 //
 //	0    64  RB, the server's ephemeral point
 //	64   …   certificate chain
-//	end  32  SB, the server's key confirmation, over all that stands before it
+//	end  32  SB, the server's key confirmation, over all preceding bytes
 type reply []byte
 
-// newReply leaves SB zero; setConfirm fills it.
+// newReply builds a reply with SB zeroed. The caller fills in SB through reply.confirm.
 func newReply(point []byte, chain []*identity.Certificate) (reply, error) {
 	m := newFrame(typeReply)
 	m = append(m, point...)
@@ -158,7 +158,7 @@ func appendChain(m []byte, chain []*identity.Certificate) ([]byte, error) {
 	return m, nil
 }
 
-// parseChain reads what appendChain wrote, all of it.
+// parseChain parses the output of appendChain. It rejects trailing bytes.
 func parseChain(b []byte) ([]*identity.Certificate, error) {
 	if len(b) == 0 {
 		return nil, fmt.Errorf("%w: no certificates", ErrMalformed)
@@ -190,8 +190,7 @@ func parseChain(b []byte) ([]*identity.Certificate, error) {
 	return chain, nil
 }
 
-// readMessage reads one frame of the wanted type and not one byte more. The
-// length is checked before memory is taken for it.
+// readMessage reads exactly one frame of the wanted type. It checks the length before allocating.
 func readMessage(r io.Reader, want byte) ([]byte, error) {
 	var h [frameHeaderSize]byte
 	if _, err := io.ReadFull(r, h[:]); err != nil {
@@ -202,8 +201,8 @@ func readMessage(r io.Reader, want byte) ([]byte, error) {
 	}
 	kind, n := h[5], int(binary.BigEndian.Uint16(h[6:]))
 	if h[4] != protocolVersion {
-		// Magic, version, type and length stay where they are in every version.
-		// Reading the body lets the peer finish writing and hear why.
+		// The header layout is the same in every version. Draining the body lets the peer finish its write and read the
+		// refusal.
 		_, _ = io.CopyN(io.Discard, r, int64(min(n, bodyBytesMax)))
 		return nil, fmt.Errorf("%w: %d, want %d", ErrVersion, h[4], protocolVersion)
 	}

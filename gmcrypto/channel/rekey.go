@@ -9,9 +9,9 @@ import (
 	"github.com/emmansun/gmsm/sm4"
 )
 
-// A record key is replaced after this much, counted alike on both sides, so
-// that no message is needed and none can be suppressed. 2^30 bytes are 2^26
-// blocks: SM4-GCM's distinguishing advantage stays below 2^-76 (σ²/2^129).
+// A record key is replaced after this many bytes or records. Both sides count the same way, so there is no rekey
+// message that an attacker could suppress. 2^30 bytes are 2^26 blocks, which keeps SM4-GCM's distinguishing advantage
+// below 2^-76 (σ²/2^129).
 const (
 	rekeyBytes   = 1 << 30
 	rekeyRecords = 1 << 24
@@ -24,14 +24,13 @@ const (
 	keyMaterialSize = sm4KeySize + nonceSize
 )
 
-// cipherState is the key of one direction of one stream, its counter, and its
-// successor. Not safe for concurrent use: the half of the Conn that owns it
-// holds a lock.
+// cipherState holds the key and counters of one direction of a stream, and the secret from which the next key is
+// derived. It is not safe for concurrent use; Conn guards it with its read or write lock.
 type cipherState struct {
 	aead    cipher.AEAD
 	secret  [32]byte
 	iv      [nonceSize]byte
-	nonce   [nonceSize]byte // scratch, here so that it need not be allocated
+	nonce   [nonceSize]byte // scratch space that avoids an allocation
 	counter uint64
 	bytes   uint64
 
@@ -45,7 +44,7 @@ func newCipherState(secret [32]byte) cipherState {
 	return d
 }
 
-// deriveKey derives key and IV from the secret and starts counting anew.
+// deriveKey derives the key and IV from the secret and resets the counters.
 func (s *cipherState) deriveKey() {
 	s.aead, s.iv = recordKey(s.secret[:], labelRecordKey)
 	s.counter, s.bytes = 0, 0
@@ -66,7 +65,7 @@ func recordKey(secret []byte, info string) (cipher.AEAD, [nonceSize]byte) {
 	return aead, [nonceSize]byte(material[sm4KeySize:])
 }
 
-// currentNonce fills the nonce of the next record: IV xor counter.
+// currentNonce returns the nonce of the next record: IV xor counter.
 func (s *cipherState) currentNonce() []byte {
 	s.nonce = s.iv
 	low := s.nonce[4:]
@@ -74,9 +73,8 @@ func (s *cipherState) currentNonce() []byte {
 	return s.nonce[:]
 }
 
-// advance counts a record of n plaintext bytes and moves on to the next key when
-// this one has done its part. The old secret is overwritten: who takes it later
-// cannot read what went before.
+// advance counts a record of n plaintext bytes, and rekeys when a limit is reached. It overwrites the old secret for
+// forward secrecy.
 func (s *cipherState) advance(n int) {
 	s.counter++
 	s.bytes += uint64(n)

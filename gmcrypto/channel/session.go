@@ -9,15 +9,15 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Session is the outcome of a handshake: a proven peer and the keys agreed with
-// it. Safe for concurrent use.
+// Session is the result of a handshake: an authenticated peer and the keys agreed with it. It is safe for concurrent
+// use.
 type Session struct {
 	client    bool
 	peer      identity.Peer
 	datagrams *Datagrams
 	buffers   bufferPool
 
-	mu        sync.Mutex // guards what follows
+	mu        sync.Mutex // guards the fields below
 	master    [32]byte
 	exporter  [32]byte
 	used      [4]streamWindow
@@ -39,7 +39,7 @@ func newSession(client bool, peer identity.Peer, key *[32]byte, salt, transcript
 	return s
 }
 
-// splitSecrets gives the secrets of the two directions: from the client, from the server.
+// splitSecrets splits b into the secrets of the two directions, and zeroes b.
 func splitSecrets(b []byte) (fromClient, fromServer [32]byte) {
 	copy(fromClient[:], b[:32])
 	copy(fromServer[:], b[32:])
@@ -47,7 +47,7 @@ func splitSecrets(b []byte) (fromClient, fromServer [32]byte) {
 	return fromClient, fromServer
 }
 
-// Peer is who the handshake proved the other side to be.
+// Peer returns the authenticated identity of the other side.
 func (s *Session) Peer() identity.Peer { return s.peer }
 
 // IsClient reports whether this side was the channel's client.
@@ -70,15 +70,13 @@ func (s *Session) Export(label string, n int) []byte {
 	return gmcrypto.HKDFSM3(secret[:], nil, labelExport+label, n)
 }
 
-// Stream puts records on c, which it owns from then on. id names the stream;
-// both ends give the same, and each id at most once in a session: a repeated id
-// would repeat keys, so the Conn then returned fails with ErrStreamReused.
-// (QUIC stream ids are unique by themselves. In each of the four classes of ids
-// that agree in their two lowest bits, an id that lies 8192 or more behind the
-// highest one used is refused likewise.)
+// Stream wraps c in an encrypted stream and takes ownership of c. Both ends must pass the same id, and use each id at
+// most once in a session. A repeated id would reuse keys, so it gives a Conn that fails with ErrStreamReused. (QUIC
+// stream ids are already unique. Ids fall into four classes by their two lowest bits, and an id that is 8192 or more
+// positions behind the highest one used in its class is also rejected.)
 //
-// initiator says whether this side was the channel's client, not who opened the
-// stream; a wrong answer gives a Conn that fails with ErrRole.
+// initiator must be true if this side was the client of the handshake, regardless of which side opened the stream. A
+// wrong value gives a Conn that fails with ErrRole.
 func (s *Session) Stream(c net.Conn, id uint64, initiator bool) *Conn {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -98,8 +96,8 @@ func (s *Session) Stream(c net.Conn, id uint64, initiator bool) *Conn {
 	return newConn(c, &s.buffers, fromClient, fromServer)
 }
 
-// Destroy wipes the secrets from which streams and exports are derived: no new
-// stream can be opened, nothing exported. Open streams and datagrams go on. Idempotent.
+// Destroy wipes the secrets from which streams and exports are derived, so Stream and Export fail afterwards. Open
+// streams and datagrams keep working. Destroy is idempotent.
 func (s *Session) Destroy() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -116,7 +114,7 @@ type streamWindow struct {
 
 const streamWindowSize = 8192
 
-// claim reports whether n was free, and takes it.
+// claim marks n as used and reports whether it was free.
 func (w *streamWindow) claim(n uint64) bool {
 	switch {
 	case n >= w.next:
