@@ -17,19 +17,19 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// Result is how one algorithm fared.
+// Result is the outcome of the comparison for one algorithm.
 type Result struct {
 	Algorithm string
-	Cases     int   // that agreed
-	Err       error // the first that did not
+	Cases     int   // number of cases that agreed
+	Err       error // the first mismatch
 }
 
-// Run compares the three algorithms. Its inputs are the same every time, so that a difference can be looked into.
+// Run compares the three algorithms. Its inputs are deterministic, so that a mismatch can be reproduced.
 func Run() []Result {
 	return []Result{compare("SM2", 8, checkSM2), compare("SM3", 1100, checkSM3), compare("SM4", 600, checkSM4)}
 }
 
-// inputs is a stream of bytes that only looks random.
+// inputs is a deterministic pseudo-random byte stream.
 type inputs struct{ *rand.ChaCha8 }
 
 func (in inputs) next(n int) []byte {
@@ -80,7 +80,8 @@ func gcm(block cipher.Block, err error) (cipher.AEAD, error) {
 	return cipher.NewGCM(block)
 }
 
-// checkSM2 lets each side derive the public key itself and verify the other's signature, and ours decrypt what theirs has encrypted.
+// checkSM2 has each implementation derive the public key and verify the other's signature. It then decrypts a
+// ciphertext of the second implementation with ours.
 func checkSM2(in inputs, n int) error {
 	scalar, msg := in.next(32), in.next(1+17*n)
 	ours, err := gmcrypto.ParsePrivateKey(scalar)

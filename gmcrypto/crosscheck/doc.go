@@ -1,6 +1,6 @@
-// Package crosscheck compares SM2, SM3 and SM4 as this program computes them, with the assembly that this very processor selects, against a second
-// implementation in plain Go that shares no code with the first (tjfoc/gmsm). The self-test at every start knows a few answers; this tries every length
-// around those at which wide instructions take over.
+// Package crosscheck compares this program's SM2, SM3 and SM4, including the assembly selected for the current
+// processor, against an independent implementation in plain Go (tjfoc/gmsm). The startup self-test checks only a few
+// known answers; this package tries every input length around the thresholds at which vector instructions are used.
 //
-// The second implementation never sees a real key or a byte from outside.
+// The second implementation is never given a real key or external input.
 package crosscheck
