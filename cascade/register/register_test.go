@@ -142,7 +142,7 @@ func (s *site) newcomer(code identity.Site, node string) *newcomer {
 	n := &newcomer{key: newKey(s.t), channel: newKey(s.t)}
 	n.request = must[[]byte](s.t)(identity.NewRequest(n.key, code, node))
 	n.link = cascadetest.NewLink(func(ctx context.Context, c net.Conn) error {
-		return s.server.ServeEnrol(ctx, c, identity.Peer{Site: code, Node: "guest", Role: identity.RoleGuest, Key: n.channel.Public()}, func() { s.vouched.Add(1) })
+		return s.server.ServeEnrol(ctx, c, identity.Peer{Site: code, Node: "guest", Role: identity.RoleEnrolling, Key: n.channel.Public()}, func() { s.vouched.Add(1) })
 	})
 	s.t.Cleanup(n.link.Close)
 	return n

@@ -55,7 +55,7 @@ func TestPeersRefused(t *testing.T) {
 	early := member{newKey(t), nil}
 	early.chain = []*identity.Certificate{cert(identity.IssueNode(h.cityKey, h.city, "n3", early.key.Public(), h.now.Add(time.Hour), testYear)), h.city}
 	guest := member{newKey(t), nil}
-	guest.chain = []*identity.Certificate{cert(identity.Guest(guest.key, "440106", "n1", from))}
+	guest.chain = []*identity.Certificate{cert(identity.NewEnrolmentCertificate(guest.key, "440106", "n1", from))}
 	twin := member{h.province.key, []*identity.Certificate{cert(identity.IssueNode(h.cityKey, h.city, "n9", h.province.key.Public(), from, testYear)), h.city}}
 	broken := member{h.cityN.key, []*identity.Certificate{h.cityN.chain[0], otherRoot}}
 
@@ -85,7 +85,7 @@ func TestPeersRefused(t *testing.T) {
 	f("wrong root", stranger, identity.ErrUntrusted)
 	f("lapsed", lapsed, identity.ErrExpired)
 	f("not yet valid", early, identity.ErrNotYetValid)
-	f("guest", guest, identity.ErrGuest)
+	f("guest", guest, identity.ErrEnrolmentOnly)
 	f("broken chain", broken, ErrPeer)
 
 	// Two names for one key: whoever looks first, the server, finds out.
@@ -99,16 +99,16 @@ func TestPeersRefused(t *testing.T) {
 func TestGuestMayDialOnly(t *testing.T) {
 	h := newHouse(t)
 	key := newKey(t)
-	guest := member{key, []*identity.Certificate{must[*identity.Certificate](t)(identity.Guest(key, "440106", "n1", h.now))}}
+	guest := member{key, []*identity.Certificate{must[*identity.Certificate](t)(identity.NewEnrolmentCertificate(key, "440106", "n1", h.now))}}
 	open := func(m member) Config {
 		cfg := h.config(m)
 		cfg.Verify = func(chain []*identity.Certificate) (identity.Peer, error) {
-			return identity.NewTrust(h.root).WithGuests().Verify(chain, h.now)
+			return identity.NewTrust(h.root).WithEnrollingPeers().Verify(chain, h.now)
 		}
 		return cfg
 	}
 	c, s := attempt(t, open(guest), open(h.cityN), nil, nil)
-	if c.err != nil || s.err != nil || s.s.Peer().Role != identity.RoleGuest || s.s.Peer().String() != "440106/n1 (guest)" {
+	if c.err != nil || s.err != nil || s.s.Peer().Role != identity.RoleEnrolling || s.s.Peer().String() != "440106/n1 (guest)" {
 		t.Fatal(c.err, s.err)
 	}
 	c, s = attempt(t, open(h.cityN), open(guest), nil, nil)
@@ -124,7 +124,7 @@ func TestVerifyAnswersForOther(t *testing.T) {
 		{},
 		{Site: "440000", Node: "n1", Role: identity.RoleNode, Key: h.cityKey.Public()},
 		{Site: "440000", Node: "n1", Role: identity.RoleSite, Key: h.province.key.Public()},
-		{Site: "440000", Node: "n1", Role: identity.RoleGuest, Key: h.province.key.Public()},
+		{Site: "440000", Node: "n1", Role: identity.RoleEnrolling, Key: h.province.key.Public()},
 	}
 	for i, answer := range answers {
 		client := h.config(h.cityN)

@@ -30,11 +30,11 @@ const (
 // Certificate is an SM2 certificate that fits the profile of this package.
 // Immutable; safe to share.
 type Certificate struct {
-	x       *smx509.Certificate
-	subject subject
-	display string
-	key     *gmcrypto.PublicKey
-	print   gmcrypto.Fingerprint
+	x           *smx509.Certificate
+	subject     subject
+	displayName string
+	key         *gmcrypto.PublicKey
+	fingerprint gmcrypto.Fingerprint
 }
 
 // ParseDER reads one certificate of at most CertificateBytesMax bytes and checks
@@ -71,18 +71,18 @@ func fromX509(x *smx509.Certificate) (*Certificate, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrMalformed, err)
 	}
-	sub, err := subjectOf(x.URIs, x.Extensions)
+	sub, err := parseSubject(x.URIs, x.Extensions)
 	if err != nil {
 		return nil, err
 	}
-	if x.Subject.CommonName != sub.common() {
+	if x.Subject.CommonName != sub.commonName() {
 		return nil, fmt.Errorf("%w: common name %.80q differs from %s", ErrMalformed, x.Subject.CommonName, sub)
 	}
-	c := &Certificate{x: x, subject: sub, key: key, print: gmcrypto.SM3(x.Raw)}
+	c := &Certificate{x: x, subject: sub, key: key, fingerprint: gmcrypto.SM3(x.Raw)}
 	if len(x.Subject.Organization) > 0 {
-		c.display = x.Subject.Organization[0]
+		c.displayName = x.Subject.Organization[0]
 	}
-	if err := checkDisplay(c.display); err != nil {
+	if err := checkDisplayName(c.displayName); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrMalformed, err)
 	}
 	if err := c.checkUsage(); err != nil {
@@ -102,7 +102,7 @@ func (c *Certificate) checkUsage() error {
 		if x.IsCA || !x.BasicConstraintsValid || x.KeyUsage != usageNode {
 			return fmt.Errorf("%w: a %s must have key usage signature and key agreement, and be no authority", ErrKeyUsage, c.subject.role)
 		}
-		if c.subject.role == RoleGuest && !bytes.Equal(x.RawIssuer, x.RawSubject) {
+		if c.subject.role == RoleEnrolling && !bytes.Equal(x.RawIssuer, x.RawSubject) {
 			return fmt.Errorf("%w: a guest signs itself", ErrMalformed)
 		}
 		return nil
@@ -135,7 +135,7 @@ func (c *Certificate) Node() string { return c.subject.node }
 func (c *Certificate) Role() Role { return c.subject.role }
 
 // Name is the human name of a site, such as 广东省; it may be empty.
-func (c *Certificate) Name() string { return c.display }
+func (c *Certificate) Name() string { return c.displayName }
 
 // NotBefore is the first second of validity.
 func (c *Certificate) NotBefore() time.Time { return c.x.NotBefore }
@@ -147,11 +147,11 @@ func (c *Certificate) NotAfter() time.Time { return c.x.NotAfter }
 func (c *Certificate) PublicKey() *gmcrypto.PublicKey { return c.key }
 
 // Fingerprint is the SM3 digest of the DER bytes.
-func (c *Certificate) Fingerprint() gmcrypto.Fingerprint { return c.print }
+func (c *Certificate) Fingerprint() gmcrypto.Fingerprint { return c.fingerprint }
 
 // Equal reports whether both are the same certificate, byte for byte.
 func (c *Certificate) Equal(o *Certificate) bool {
-	return c != nil && o != nil && c.print == o.print
+	return c != nil && o != nil && c.fingerprint == o.fingerprint
 }
 
 // String is the certificate's name, such as "fengsui:node:440106:n1".

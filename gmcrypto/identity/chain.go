@@ -10,8 +10,8 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// signaturesMax bounds what a Trust remembers as verified: 64 bytes each.
-const signaturesMax = 4096
+// maxCachedSignatures bounds what a Trust remembers as verified: 64 bytes each.
+const maxCachedSignatures = 4096
 
 // Peer is who a verified chain belongs to.
 type Peer struct {
@@ -45,20 +45,20 @@ func (p Peer) String() string {
 	if p.Node != "" {
 		s += "/" + p.Node
 	}
-	if p.Role == RoleGuest {
+	if p.Role == RoleEnrolling {
 		s += " (guest)"
 	}
 	return s
 }
 
 // Trust is a set of authorities that are believed without further proof. Only
-// Follow changes it, for every Trust made from it with WithGuests too; it is safe
+// Follow changes it, for every Trust made from it with WithEnrollingPeers too; it is safe
 // for concurrent use.
 type Trust struct {
-	anchors *atomic.Pointer[map[gmcrypto.Fingerprint]anchor] // the map is never written to
-	guests  bool
-	memory  *signatureMemory
-	formers atomic.Pointer[[]former] // see SetFormer; not shared with trusts made from this one
+	anchors        *atomic.Pointer[map[gmcrypto.Fingerprint]anchor] // the map is never written to
+	allowEnrolling bool
+	signatures     *signatureCache
+	formerTrusts   atomic.Pointer[[]formerTrust] // see SetFormer; not shared with trusts made from this one
 }
 
 // NewTrust believes the given authorities. Certificates of other roles are
@@ -74,7 +74,7 @@ func NewTrust(roots ...*Certificate) *Trust {
 }
 
 func newTrust(anchors map[gmcrypto.Fingerprint]anchor) *Trust {
-	t := &Trust{anchors: &atomic.Pointer[map[gmcrypto.Fingerprint]anchor]{}, memory: &signatureMemory{seen: make(map[[64]byte]struct{})}}
+	t := &Trust{anchors: &atomic.Pointer[map[gmcrypto.Fingerprint]anchor]{}, signatures: &signatureCache{seen: make(map[[64]byte]struct{})}}
 	t.anchors.Store(&anchors)
 	return t
 }
@@ -90,11 +90,11 @@ func NewPinned(roots ...gmcrypto.Fingerprint) *Trust {
 	return newTrust(anchors)
 }
 
-// WithGuests returns a trust that believes the same authorities and besides
-// accepts guests, as Peer with RoleGuest: whoever uses it must look at the role
+// WithEnrollingPeers returns a trust that believes the same authorities and besides
+// accepts guests, as Peer with RoleEnrolling: whoever uses it must look at the role
 // before granting anything but enrolment.
-func (t *Trust) WithGuests() *Trust {
-	return &Trust{anchors: t.anchors, guests: true, memory: t.memory}
+func (t *Trust) WithEnrollingPeers() *Trust {
+	return &Trust{anchors: t.anchors, allowEnrolling: true, signatures: t.signatures}
 }
 
 // Verify believes a chain (leaf first; the root may be left out unless it is
@@ -112,10 +112,10 @@ func (t *Trust) Verify(chain []*Certificate, now time.Time) (Peer, error) {
 			return Peer{}, fmt.Errorf("certificate %d of the chain is missing: %w", i+1, ErrMalformed)
 		}
 	}
-	if chain[0].Role() == RoleGuest {
-		return t.verifyGuest(chain)
+	if chain[0].Role() == RoleEnrolling {
+		return t.verifyEnrolling(chain)
 	}
-	path, top, err := t.anchored(chain)
+	path, top, err := t.pathToAnchor(chain)
 	if err != nil {
 		if peer, ok := t.verifyFormer(chain, now); ok {
 			return peer, nil
@@ -123,7 +123,7 @@ func (t *Trust) Verify(chain []*Certificate, now time.Time) (Peer, error) {
 		return Peer{}, err
 	}
 	for i := 1; i < len(path); i++ {
-		if err := t.checkStep(path, i, top.replaced.IsZero()); err != nil {
+		if err := t.checkStep(path, i, top.replacedAt.IsZero()); err != nil {
 			return Peer{}, err
 		}
 	}
@@ -132,28 +132,28 @@ func (t *Trust) Verify(chain []*Certificate, now time.Time) (Peer, error) {
 	if err := checkTime(path, now); err != nil {
 		return peer, err
 	}
-	return peer, top.check(path, now)
+	return peer, top.checkRotation(path, now)
 }
 
-// verifyGuest checks the self-signature, which proves the key; a guest's name
+// verifyEnrolling checks the self-signature, which proves the key; a guest's name
 // and time prove nothing and are not looked at.
-func (t *Trust) verifyGuest(chain []*Certificate) (Peer, error) {
+func (t *Trust) verifyEnrolling(chain []*Certificate) (Peer, error) {
 	c := chain[0]
-	if !t.guests {
-		return Peer{}, refuse(chain, 0, ErrGuest)
+	if !t.allowEnrolling {
+		return Peer{}, newChainError(chain, 0, ErrEnrolmentOnly)
 	}
 	if len(chain) != 1 {
-		return Peer{}, refuse(chain, 1, fmt.Errorf("%w: nothing may follow a guest", ErrMalformed))
+		return Peer{}, newChainError(chain, 1, fmt.Errorf("%w: nothing may follow a guest", ErrMalformed))
 	}
 	if err := c.x.CheckSignature(c.x.SignatureAlgorithm, c.x.RawTBSCertificate, c.x.Signature); err != nil {
-		return Peer{}, refuse(chain, 0, ErrSignature)
+		return Peer{}, newChainError(chain, 0, ErrSignature)
 	}
-	return Peer{Site: c.Site(), Node: c.Node(), Role: RoleGuest, Key: c.PublicKey(), Chain: []*Certificate{c}}, nil
+	return Peer{Site: c.Site(), Node: c.Node(), Role: RoleEnrolling, Key: c.PublicKey(), Chain: []*Certificate{c}}, nil
 }
 
-// anchored returns the chain up to the first certificate that is believed
+// pathToAnchor returns the chain up to the first certificate that is believed
 // itself; or the whole chain plus the anchor that claims to have signed its end.
-func (t *Trust) anchored(chain []*Certificate) ([]*Certificate, anchor, error) {
+func (t *Trust) pathToAnchor(chain []*Certificate) ([]*Certificate, anchor, error) {
 	anchors := *t.anchors.Load()
 	for i, c := range chain {
 		if a, ok := anchors[c.Fingerprint()]; ok && c.Role() == RoleSite {
@@ -170,9 +170,9 @@ func (t *Trust) anchored(chain []*Certificate) ([]*Certificate, anchor, error) {
 	}
 	switch {
 	case top.cert == nil:
-		return nil, top, refuse(chain, len(chain)-1, ErrUntrusted)
+		return nil, top, newChainError(chain, len(chain)-1, ErrUntrusted)
 	case len(chain) == ChainMax:
-		return nil, top, refuse(chain, len(chain)-1, ErrPathLength)
+		return nil, top, newChainError(chain, len(chain)-1, ErrPathLength)
 	}
 	return append(append([]*Certificate(nil), chain...), top.cert), top, nil
 }
@@ -186,7 +186,7 @@ func namesIssuer(c, parent *Certificate) bool {
 // checkStep checks that path[i] may have signed path[i-1] and did. heir says that
 // the topmost site may come with a root that followed the one believed here; where
 // that one's successor is known, nobody else can be it.
-func (t *Trust) checkStep(path []*Certificate, i int, heir bool) error {
+func (t *Trust) checkStep(path []*Certificate, i int, allowSuccessor bool) error {
 	child, parent := path[i-1], path[i]
 	below := 0 // authorities below parent; an earlier root of the same site is not above it
 	for _, c := range path[:i] {
@@ -194,23 +194,23 @@ func (t *Trust) checkStep(path []*Certificate, i int, heir bool) error {
 			below++
 		}
 	}
-	heir = heir && child.Site() == parent.Site() && parent.Site() == path[len(path)-1].Site()
+	allowSuccessor = allowSuccessor && child.Site() == parent.Site() && parent.Site() == path[len(path)-1].Site()
 	switch {
 	case parent.Role() != RoleSite:
-		return refuse(path, i, fmt.Errorf("%w: a %s signs no certificates", ErrKeyUsage, parent.Role()))
-	case child.Role() == RoleGuest:
-		return refuse(path, i-1, ErrGuest)
-	case child.Role() == RoleSite && !parent.Site().Above(child.Site()) && !heir:
-		return refuse(path, i-1, fmt.Errorf("%w: %s is not below %s", ErrLevel, child.Site(), parent.Site()))
+		return newChainError(path, i, fmt.Errorf("%w: a %s signs no certificates", ErrKeyUsage, parent.Role()))
+	case child.Role() == RoleEnrolling:
+		return newChainError(path, i-1, ErrEnrolmentOnly)
+	case child.Role() == RoleSite && !parent.Site().Above(child.Site()) && !allowSuccessor:
+		return newChainError(path, i-1, fmt.Errorf("%w: %s is not below %s", ErrLevel, child.Site(), parent.Site()))
 	case child.Role() == RoleNode && parent.Site() != child.Site():
-		return refuse(path, i-1, fmt.Errorf("%w: a node of %s signed by %s", ErrLevel, child.Site(), parent.Site()))
+		return newChainError(path, i-1, fmt.Errorf("%w: a node of %s signed by %s", ErrLevel, child.Site(), parent.Site()))
 	case below > parent.x.MaxPathLen:
-		return refuse(path, i, fmt.Errorf("%w: %d below, %d allowed", ErrPathLength, below, parent.x.MaxPathLen))
+		return newChainError(path, i, fmt.Errorf("%w: %d below, %d allowed", ErrPathLength, below, parent.x.MaxPathLen))
 	case !namesIssuer(child, parent):
-		return refuse(path, i-1, fmt.Errorf("%w: it names another issuer", ErrSignature))
+		return newChainError(path, i-1, fmt.Errorf("%w: it names another issuer", ErrSignature))
 	}
-	if err := t.memory.check(child, parent); err != nil {
-		return refuse(path, i-1, err)
+	if err := t.signatures.check(child, parent); err != nil {
+		return newChainError(path, i-1, err)
 	}
 	return nil
 }
@@ -218,46 +218,46 @@ func (t *Trust) checkStep(path []*Certificate, i int, heir bool) error {
 func checkTime(path []*Certificate, now time.Time) error {
 	for i, c := range path {
 		if now.Before(c.NotBefore()) {
-			return refuse(path, i, fmt.Errorf("%w (begins %s)", ErrNotYetValid, c.NotBefore().Format(time.RFC3339)))
+			return newChainError(path, i, fmt.Errorf("%w (begins %s)", ErrNotYetValid, c.NotBefore().Format(time.RFC3339)))
 		}
 		if now.After(c.NotAfter()) {
-			return refuse(path, i, fmt.Errorf("%w (ended %s)", ErrExpired, c.NotAfter().Format(time.RFC3339)))
+			return newChainError(path, i, fmt.Errorf("%w (ended %s)", ErrExpired, c.NotAfter().Format(time.RFC3339)))
 		}
 	}
 	return nil
 }
 
-func refuse(chain []*Certificate, i int, reason error) error {
+func newChainError(chain []*Certificate, i int, reason error) error {
 	return &ChainError{Index: i, Subject: chain[i].String(), Reason: reason}
 }
 
-// signatureMemory remembers good signatures, so that a storm of reconnections
+// signatureCache remembers good signatures, so that a storm of reconnections
 // costs one verification a peer and not one for every authority above it. A
 // signature does not become bad with time; validity is checked elsewhere.
-type signatureMemory struct {
+type signatureCache struct {
 	mu   sync.Mutex
 	seen map[[64]byte]struct{}
 }
 
-func (m *signatureMemory) check(child, parent *Certificate) error {
+func (c *signatureCache) check(child, parent *Certificate) error {
 	var id [64]byte
 	a, b := child.Fingerprint(), parent.Fingerprint()
 	copy(id[:32], a[:])
 	copy(id[32:], b[:])
-	m.mu.Lock()
-	_, known := m.seen[id]
-	m.mu.Unlock()
+	c.mu.Lock()
+	_, known := c.seen[id]
+	c.mu.Unlock()
 	if known {
 		return nil
 	}
 	if err := child.checkSignedBy(parent); err != nil {
 		return err
 	}
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if len(m.seen) >= signaturesMax {
-		clear(m.seen)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if len(c.seen) >= maxCachedSignatures {
+		clear(c.seen)
 	}
-	m.seen[id] = struct{}{}
+	c.seen[id] = struct{}{}
 	return nil
 }

@@ -23,8 +23,8 @@ var (
 	ErrExpired = errors.New("certificate has expired")
 	// ErrNotYetValid means everything holds, but a certificate's time has not come.
 	ErrNotYetValid = errors.New("certificate is not valid yet")
-	// ErrGuest means the chain is a newcomer's self-signed certificate.
-	ErrGuest = errors.New("guest certificate: good for enrolment only")
+	// ErrEnrolmentOnly means the chain is a newcomer's self-signed certificate.
+	ErrEnrolmentOnly = errors.New("guest certificate: good for enrolment only")
 )
 
 // ChainError tells which certificate of a chain was refused.

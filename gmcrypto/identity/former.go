@@ -15,30 +15,30 @@ type Former struct {
 // SetFormer makes t also accept a site's chain that leads to one of its former roots, for a time before it joined. A node's chain is never accepted
 // that way, so a former root opens no link.
 func (t *Trust) SetFormer(list []Former) {
-	formers := make([]former, len(list))
+	formers := make([]formerTrust, len(list))
 	for i, f := range list {
-		formers[i] = former{f.Site, f.Until, NewTrust(f.Roots...)}
+		formers[i] = formerTrust{f.Site, f.Until, NewTrust(f.Roots...)}
 	}
-	t.formers.Store(&formers)
+	t.formerTrusts.Store(&formers)
 }
 
 // Present returns a trust that follows the same roots as t and accepts no former ones.
 func (t *Trust) Present() *Trust {
-	return &Trust{anchors: t.anchors, guests: t.guests, memory: t.memory}
+	return &Trust{anchors: t.anchors, allowEnrolling: t.allowEnrolling, signatures: t.signatures}
 }
 
-type former struct {
+type formerTrust struct {
 	site  Site
 	until time.Time
 	trust *Trust
 }
 
 func (t *Trust) verifyFormer(chain []*Certificate, at time.Time) (peer Peer, ok bool) {
-	formers := t.formers.Load()
+	formers := t.formerTrusts.Load()
 	if formers == nil || chain[0].Role() != RoleSite {
 		return peer, false
 	}
-	ok = slices.ContainsFunc(*formers, func(f former) bool {
+	ok = slices.ContainsFunc(*formers, func(f formerTrust) bool {
 		if !f.site.Contains(chain[0].Site()) || at.After(f.until) {
 			return false
 		}

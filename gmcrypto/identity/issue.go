@@ -14,15 +14,15 @@ import (
 	"github.com/emmansun/gmsm/smx509"
 )
 
-// guestValidity is nominal: a guest's time is not checked, because a newcomer's
+// enrolmentValidity is nominal: a guest's time is not checked, because a newcomer's
 // clock is not known and its certificate carries no right that could end.
-const guestValidity = 30 * 24 * time.Hour
+const enrolmentValidity = 30 * 24 * time.Hour
 
 // NewRoot makes the self-signed certificate of the topmost site's authority. name
 // is the human name, and may be empty. valid must be positive.
 func NewRoot(key *gmcrypto.PrivateKey, site Site, name string, from time.Time, valid time.Duration) (*Certificate, error) {
 	sub := subject{role: RoleSite, site: site}
-	t, err := template(sub, name, key.Public(), from, valid)
+	t, err := newTemplate(sub, name, key.Public(), from, valid)
 	if err != nil {
 		return nil, fmt.Errorf("make root %s: %w", sub, err)
 	}
@@ -46,7 +46,7 @@ func IssueSite(ca *gmcrypto.PrivateKey, caCert *Certificate, child Site, name st
 	if caCert.x.MaxPathLen == 0 {
 		return nil, fmt.Errorf("issue %s: %w: %s allows none below", sub, ErrPathLength, caCert)
 	}
-	t, err := template(sub, name, pub, from, valid)
+	t, err := newTemplate(sub, name, pub, from, valid)
 	if err != nil {
 		return nil, fmt.Errorf("issue %s: %w", sub, err)
 	}
@@ -62,18 +62,18 @@ func IssueNode(ca *gmcrypto.PrivateKey, caCert *Certificate, node string, pub *g
 		return nil, fmt.Errorf("issue node %q: %w", node, err)
 	}
 	sub := subject{role: RoleNode, site: caCert.Site(), node: node}
-	t, err := template(sub, "", pub, from, valid)
+	t, err := newTemplate(sub, "", pub, from, valid)
 	if err != nil {
 		return nil, fmt.Errorf("issue %s: %w", sub, err)
 	}
 	return issue(t, caCert, pub, ca)
 }
 
-// Guest makes the self-signed certificate by which a newcomer proves its key
+// NewEnrolmentCertificate makes the self-signed certificate by which a newcomer proves its key
 // while it enrols. It claims a site and a node name and proves neither.
-func Guest(key *gmcrypto.PrivateKey, site Site, node string, from time.Time) (*Certificate, error) {
-	sub := subject{role: RoleGuest, site: site, node: node}
-	t, err := template(sub, "", key.Public(), from, guestValidity)
+func NewEnrolmentCertificate(key *gmcrypto.PrivateKey, site Site, node string, from time.Time) (*Certificate, error) {
+	sub := subject{role: RoleEnrolling, site: site, node: node}
+	t, err := newTemplate(sub, "", key.Public(), from, enrolmentValidity)
 	if err != nil {
 		return nil, fmt.Errorf("make %s: %w", sub, err)
 	}
@@ -92,11 +92,11 @@ func checkIssuer(ca *gmcrypto.PrivateKey, caCert *Certificate) error {
 	return nil
 }
 
-func template(sub subject, display string, pub *gmcrypto.PublicKey, from time.Time, valid time.Duration) (*x509.Certificate, error) {
+func newTemplate(sub subject, display string, pub *gmcrypto.PublicKey, from time.Time, valid time.Duration) (*x509.Certificate, error) {
 	if err := sub.check(); err != nil {
 		return nil, err
 	}
-	if err := checkDisplay(display); err != nil {
+	if err := checkDisplayName(display); err != nil {
 		return nil, err
 	}
 	if pub == nil {

@@ -21,7 +21,7 @@ func Succeed(old *gmcrypto.PrivateKey, root *Certificate, next *gmcrypto.PublicK
 	if err := checkIssuer(old, root); err != nil {
 		return nil, fmt.Errorf("make the successor of %s: %w", root, err)
 	}
-	t, err := template(root.subject, root.display, next, from, valid)
+	t, err := newTemplate(root.subject, root.displayName, next, from, valid)
 	if err != nil {
 		return nil, fmt.Errorf("make the successor of %s: %w", root, err)
 	}
@@ -40,17 +40,17 @@ func CheckLine(roots []*Certificate) error {
 	}
 	for i, c := range roots {
 		if c.Role() != RoleSite || c.Site() != roots[0].Site() {
-			return refuse(roots, i, fmt.Errorf("%w: it is no root of %s", ErrLevel, roots[0].Site()))
+			return newChainError(roots, i, fmt.Errorf("%w: it is no root of %s", ErrLevel, roots[0].Site()))
 		}
 		if i == 0 {
 			continue
 		}
 		next := roots[i-1]
 		if !namesIssuer(next, c) || !next.NotBefore().After(c.NotBefore()) {
-			return refuse(roots, i-1, fmt.Errorf("%w: it does not follow the root before it", ErrSignature))
+			return newChainError(roots, i-1, fmt.Errorf("%w: it does not follow the root before it", ErrSignature))
 		}
 		if err := next.checkSignedBy(c); err != nil {
-			return refuse(roots, i-1, err)
+			return newChainError(roots, i-1, err)
 		}
 	}
 	return nil
@@ -66,7 +66,7 @@ func (t *Trust) Follow(line []*Certificate) error {
 	for i, c := range line {
 		a := anchor{cert: c}
 		if i > 0 {
-			a.replaced = line[i-1].NotBefore()
+			a.replacedAt = line[i-1].NotBefore()
 		}
 		anchors[c.Fingerprint()] = a
 	}
@@ -76,21 +76,21 @@ func (t *Trust) Follow(line []*Certificate) error {
 
 // anchor is an authority that is believed without further proof.
 type anchor struct {
-	cert     *Certificate // nil: known by fingerprint only
-	replaced time.Time    // when its successor began; zero: it has none
+	cert       *Certificate // nil: known by fingerprint only
+	replacedAt time.Time    // when its successor began; zero: it has none
 }
 
-// check tells whether a path that ends in the anchor may still be believed at now. What has lapsed is good for being
+// checkRotation tells whether a path that ends in the anchor may still be believed at now. What has lapsed is good for being
 // certified anew, like any certificate that has ended.
-func (a anchor) check(path []*Certificate, now time.Time) error {
+func (a anchor) checkRotation(path []*Certificate, now time.Time) error {
 	top := len(path) - 1
 	switch {
-	case a.replaced.IsZero():
+	case a.replacedAt.IsZero():
 		return nil
-	case now.After(a.replaced.Add(Overlap)):
-		return refuse(path, top, fmt.Errorf("%w (another root took its place on %s)", ErrExpired, a.replaced.Format(time.DateOnly)))
-	case top > 0 && path[top-1].Role() == RoleSite && path[top-1].NotBefore().After(a.replaced):
-		return refuse(path, top-1, fmt.Errorf("%w (issued by a root that had been replaced)", ErrExpired))
+	case now.After(a.replacedAt.Add(Overlap)):
+		return newChainError(path, top, fmt.Errorf("%w (another root took its place on %s)", ErrExpired, a.replacedAt.Format(time.DateOnly)))
+	case top > 0 && path[top-1].Role() == RoleSite && path[top-1].NotBefore().After(a.replacedAt):
+		return newChainError(path, top-1, fmt.Errorf("%w (issued by a root that had been replaced)", ErrExpired))
 	}
 	return nil
 }

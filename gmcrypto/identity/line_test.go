@@ -58,7 +58,7 @@ func TestFollow(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	guests := informed.WithGuests()
+	guests := informed.WithEnrollingPeers()
 	usurperKey, usurper := d.heir(2, rolled.Add(-time.Hour)) // made by whoever still has the first key, and dated back
 	day := 24 * time.Hour
 	f := func(name string, trust *Trust, chain []*Certificate, at time.Time, want error) {

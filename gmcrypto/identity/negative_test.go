@@ -34,7 +34,7 @@ func forge(t *testing.T, tmpl, parent *x509.Certificate, pub any, key any) []byt
 // nodeTemplate is a template that fits the profile, to be spoilt by a test.
 func nodeTemplate(t *testing.T, pub *gmcrypto.PublicKey) *x509.Certificate {
 	t.Helper()
-	tmpl, err := template(subject{role: RoleNode, site: "440106", node: "n1"}, "", pub, testDay, testYear)
+	tmpl, err := newTemplate(subject{role: RoleNode, site: "440106", node: "n1"}, "", pub, testDay, testYear)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,7 +43,7 @@ func nodeTemplate(t *testing.T, pub *gmcrypto.PublicKey) *x509.Certificate {
 
 func siteTemplate(t *testing.T, site Site, pub *gmcrypto.PublicKey, pathLen int) *x509.Certificate {
 	t.Helper()
-	tmpl, err := template(subject{role: RoleSite, site: site}, "", pub, testDay, testYear)
+	tmpl, err := newTemplate(subject{role: RoleSite, site: site}, "", pub, testDay, testYear)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -227,7 +227,7 @@ func TestVerifyRefuses(t *testing.T) {
 	der[len(der)-1] ^= 1
 	f("signature changed", ErrSignature, 0, parse(der), h.county, h.city, h.root)
 
-	f("guest", ErrGuest, 0, cert(Guest(evil, "440106", "n1", testDay)))
+	f("guest", ErrEnrolmentOnly, 0, cert(NewEnrolmentCertificate(evil, "440106", "n1", testDay)))
 }
 
 // A certificate changed in any bit is not a certificate any more, or does not
@@ -309,7 +309,7 @@ func TestIssueRefuses(t *testing.T) {
 	f("after the authority's end", ErrExpired, c, err)
 	c, err = NewRoot(k, "44", "", testDay, testYear)
 	f("bad root", nil, c, err)
-	c, err = Guest(k, "440106", "", testDay)
+	c, err = NewEnrolmentCertificate(k, "440106", "", testDay)
 	f("guest without name", nil, c, err)
 }
 

@@ -63,11 +63,11 @@ func ParseRequest(der []byte) (Request, error) {
 	if err != nil {
 		return Request{}, fmt.Errorf("request: %w: %w", ErrMalformed, err)
 	}
-	sub, err := subjectOf(x.URIs, x.Extensions)
+	sub, err := parseSubject(x.URIs, x.Extensions)
 	if err != nil {
 		return Request{}, fmt.Errorf("request: %w", err)
 	}
-	if sub.role == RoleGuest {
+	if sub.role == RoleEnrolling {
 		return Request{}, fmt.Errorf("request: %w: a guest signs itself", ErrMalformed)
 	}
 	if err := x.CheckSignature(); err != nil {

@@ -16,9 +16,9 @@ type Role uint8
 
 // The roles; the numbers are never sent or stored.
 const (
-	RoleSite  Role = iota + 1 // authority of a site
-	RoleNode                  // node of a site
-	RoleGuest                 // newcomer, may only enrol
+	RoleSite      Role = iota + 1 // authority of a site
+	RoleNode                      // node of a site
+	RoleEnrolling                 // newcomer, may only enrol
 )
 
 // String returns the word used in certificate names.
@@ -28,7 +28,7 @@ func (r Role) String() string {
 		return "site"
 	case RoleNode:
 		return "node"
-	case RoleGuest:
+	case RoleEnrolling:
 		return "guest"
 	}
 	return "unknown"
@@ -59,8 +59,8 @@ func (s subject) uri() *url.URL {
 	return &url.URL{Scheme: uriScheme, Opaque: strings.TrimPrefix(s.String(), uriScheme+":")}
 }
 
-// common is the subject's common name, for people and other tools.
-func (s subject) common() string {
+// commonName is the subject's common name, for people and other tools.
+func (s subject) commonName() string {
 	if s.role == RoleSite {
 		return string(s.site)
 	}
@@ -68,7 +68,7 @@ func (s subject) common() string {
 }
 
 func (s subject) name(display string) pkix.Name {
-	n := pkix.Name{CommonName: s.common()}
+	n := pkix.Name{CommonName: s.commonName()}
 	if display != "" {
 		n.Organization = []string{display}
 	}
@@ -86,8 +86,8 @@ func (s subject) check() error {
 	return checkNode(s.node)
 }
 
-// checkDisplay checks the human name of a site, such as 广东省.
-func checkDisplay(name string) error {
+// checkDisplayName checks the human name of a site, such as 广东省.
+func checkDisplayName(name string) error {
 	if !utf8.ValidString(name) || utf8.RuneCountInString(name) > displayRunesMax {
 		return fmt.Errorf("site name must be UTF-8 of at most %d characters", displayRunesMax)
 	}
@@ -102,8 +102,8 @@ func checkDisplay(name string) error {
 // oidAlternativeName is id-ce-subjectAltName.
 var oidAlternativeName = asn1.ObjectIdentifier{2, 5, 29, 17}
 
-// subjectOf reads the one URI that names a certificate or request.
-func subjectOf(uris []*url.URL, extensions []pkix.Extension) (subject, error) {
+// parseSubject reads the one URI that names a certificate or request.
+func parseSubject(uris []*url.URL, extensions []pkix.Extension) (subject, error) {
 	if len(uris) != 1 {
 		return subject{}, fmt.Errorf("%w: %d names, want one", ErrMalformed, len(uris))
 	}
@@ -115,7 +115,7 @@ func subjectOf(uris []*url.URL, extensions []pkix.Extension) (subject, error) {
 	case len(parts) == 3 && parts[0] == "node":
 		s = subject{role: RoleNode, site: Site(parts[1]), node: parts[2]}
 	case len(parts) == 3 && parts[0] == "guest":
-		s = subject{role: RoleGuest, site: Site(parts[1]), node: parts[2]}
+		s = subject{role: RoleEnrolling, site: Site(parts[1]), node: parts[2]}
 	default:
 		return subject{}, fmt.Errorf("%w: name %.80q is not ours", ErrMalformed, uris[0])
 	}

@@ -83,14 +83,14 @@ func TestSiteAsLeaf(t *testing.T) {
 
 func TestGuests(t *testing.T) {
 	key := newKey(t)
-	guest := must[*Certificate](t)(Guest(key, "440106", "n1", testDay))
+	guest := must[*Certificate](t)(NewEnrolmentCertificate(key, "440106", "n1", testDay))
 	h := newHouse(t)
-	open := NewTrust(h.root).WithGuests()
+	open := NewTrust(h.root).WithEnrollingPeers()
 	peer, err := open.Verify([]*Certificate{guest}, testDay.Add(100*testYear)) // a newcomer's clock is anything
-	if err != nil || peer.Role != RoleGuest || !peer.Key.Equal(key.Public()) || fmt.Sprint(peer.Path()) != "[440106]" {
+	if err != nil || peer.Role != RoleEnrolling || !peer.Key.Equal(key.Public()) || fmt.Sprint(peer.Path()) != "[440106]" {
 		t.Fatal(peer, err)
 	}
-	if _, err := NewTrust(h.root).Verify([]*Certificate{guest}, testDay); !errors.Is(err, ErrGuest) {
+	if _, err := NewTrust(h.root).Verify([]*Certificate{guest}, testDay); !errors.Is(err, ErrEnrolmentOnly) {
 		t.Fatal(err)
 	}
 	if _, err := open.Verify([]*Certificate{guest, h.county, h.city}, testDay); !errors.Is(err, ErrMalformed) {
@@ -122,18 +122,18 @@ func TestVerifyConcurrentlyAndBounded(t *testing.T) {
 		})
 	}
 	wg.Wait()
-	if len(trust.memory.seen) != 3 {
-		t.Fatalf("%d signatures remembered, want 3", len(trust.memory.seen))
+	if len(trust.signatures.seen) != 3 {
+		t.Fatalf("%d signatures remembered, want 3", len(trust.signatures.seen))
 	}
-	for i := range signaturesMax + 10 {
-		trust.memory.seen[[64]byte{byte(i), byte(i >> 8), 1}] = struct{}{}
+	for i := range maxCachedSignatures + 10 {
+		trust.signatures.seen[[64]byte{byte(i), byte(i >> 8), 1}] = struct{}{}
 	}
 	fresh := must[*Certificate](t)(IssueNode(h.countyKey, h.county, "n2", newKey(t).Public(), testDay, testYear))
 	if _, err := trust.Verify([]*Certificate{fresh, h.county, h.city}, testDay); err != nil {
 		t.Fatal(err)
 	}
-	if len(trust.memory.seen) > signaturesMax {
-		t.Fatalf("%d signatures remembered", len(trust.memory.seen))
+	if len(trust.signatures.seen) > maxCachedSignatures {
+		t.Fatalf("%d signatures remembered", len(trust.signatures.seen))
 	}
 }
 

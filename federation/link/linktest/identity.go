@@ -73,7 +73,7 @@ func SelfSigned(tb testing.TB, site, name string) *Node {
 	code, err := identity.ParseSite(site)
 	must(tb, err)
 	key := newKey(tb)
-	cert, err := identity.Guest(key, code, name, time.Now().Add(-time.Hour))
+	cert, err := identity.NewEnrolmentCertificate(key, code, name, time.Now().Add(-time.Hour))
 	must(tb, err)
 	return &Node{Site: code, Name: name, Key: key, chain: []*identity.Certificate{cert}}
 }
@@ -87,7 +87,7 @@ func Verify(cas ...*CA) func([]*identity.Certificate) (identity.Peer, error) {
 	for _, ca := range cas {
 		roots = append(roots, ca.Chain[len(ca.Chain)-1])
 	}
-	trust := identity.NewTrust(roots...).WithGuests()
+	trust := identity.NewTrust(roots...).WithEnrollingPeers()
 	return func(chain []*identity.Certificate) (identity.Peer, error) { return trust.Verify(chain, time.Now()) }
 }
 

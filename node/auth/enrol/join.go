@@ -154,7 +154,7 @@ func joinSite(ctx context.Context, cfg *Config, s store, t *wire.Token) error {
 
 // ask brings a request to the inviting site over a guest's link and waits for the decision.
 func ask(ctx context.Context, cfg *Config, t *wire.Token, node *gmcrypto.PrivateKey, request []byte, name string) (*register.Enrolled, error) {
-	guest, err := identity.Guest(node, cfg.Site, cfg.Node, cfg.Now().Add(-backdating))
+	guest, err := identity.NewEnrolmentCertificate(node, cfg.Site, cfg.Node, cfg.Now().Add(-backdating))
 	if err != nil {
 		return nil, fmt.Errorf("make the guest certificate: %w", err)
 	}

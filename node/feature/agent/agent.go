@@ -67,7 +67,7 @@ func openLink(listen string, home Home, key *gmcrypto.PrivateKey, log *slog.Logg
 	transport, err := link.Open(link.Config{
 		Listen: listen, Advertise: "127.0.0.1:1", Key: key, Verify: trust, Logger: log, // nobody dials a guest
 		Chain: func() []*identity.Certificate {
-			guest, err := identity.Guest(key, home.Site, "agent", time.Now().Add(-backdated))
+			guest, err := identity.NewEnrolmentCertificate(key, home.Site, "agent", time.Now().Add(-backdated))
 			if err != nil {
 				log.Error("a certificate could not be made", "error", err)
 				return nil

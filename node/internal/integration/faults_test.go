@@ -254,12 +254,12 @@ func TestMalformedPeers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	guest, err := identity.Guest(cred.NodeKey, "440106", "n1", time.Now().Add(-time.Hour))
+	guest, err := identity.NewEnrolmentCertificate(cred.NodeKey, "440106", "n1", time.Now().Add(-time.Hour))
 	if err != nil {
 		t.Fatal(err)
 	}
 	kinds := []link.Kind{link.KindRaft, link.KindGossip, link.KindForward, link.KindMember, link.KindSegment, link.KindEnrol, link.KindHeartbeat, link.KindRenew, link.KindUpload, link.KindIssue, link.KindActs, link.KindCases, link.KindQuery, 99}
-	impostor, err := identity.Guest(cred.NodeKey, "440100", "n2", time.Now().Add(-time.Hour)) // claims to be of the city itself
+	impostor, err := identity.NewEnrolmentCertificate(cred.NodeKey, "440100", "n2", time.Now().Add(-time.Hour)) // claims to be of the city itself
 	if err != nil {
 		t.Fatal(err)
 	}

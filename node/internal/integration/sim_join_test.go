@@ -87,7 +87,7 @@ func (n *simNode) joinSigns() *signature.Signature {
 func (n *simNode) joinAgent(root gmcrypto.Fingerprint) (err error) {
 	key, socket := sure(gmcrypto.GenerateKey()), sure(n.s.net.Listen("10.0.9.9:7430"))
 	defer socket.Close()
-	guest := sure(identity.Guest(key, n.node.Site, "agent", time.Now()))
+	guest := sure(identity.NewEnrolmentCertificate(key, n.node.Site, "agent", time.Now()))
 	transport := sure(link.Open(link.Config{
 		PacketConn: socket, Key: key, Chain: func() []*identity.Certificate { return []*identity.Certificate{guest} }, Logger: slog.New(slog.DiscardHandler),
 		Verify: register.VerifyParent(&wire.Token{Parent: n.cfg.Site, RootFingerprint: root[:]}, time.Now),

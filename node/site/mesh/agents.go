@@ -36,13 +36,13 @@ func (m *Mesh) withFormerAgents(cfg link.Config) link.Config {
 	verify, admit := cfg.Verify, cfg.Admit
 	cfg.Verify = func(chain []*identity.Certificate) (identity.Peer, error) {
 		p, err := verify(chain)
-		if err == nil && p.Role == identity.RoleGuest && p.Node == "agent" && a.begin(p.Key.Fingerprint()) {
+		if err == nil && p.Role == identity.RoleEnrolling && p.Node == "agent" && a.begin(p.Key.Fingerprint()) {
 			p.Show = a.chain
 		}
 		return p, err
 	}
 	cfg.Admit = func(p identity.Peer, k link.Kind) error {
-		if k == link.KindLink && p.Role == identity.RoleGuest {
+		if k == link.KindLink && p.Role == identity.RoleEnrolling {
 			a.finish(p.Key.Fingerprint())
 		}
 		return admit(p, k)

@@ -102,7 +102,7 @@ func (m *Mesh) openCluster() (*cluster.Cluster, error) {
 
 // Verifier believes chains under the trust's roots. Guests are let in too: a newcomer must be able to enrol. The door looks at the role.
 func Verifier(trust *identity.Trust) func([]*identity.Certificate) (identity.Peer, error) {
-	trust = trust.WithGuests()
+	trust = trust.WithEnrollingPeers()
 	return func(chain []*identity.Certificate) (identity.Peer, error) {
 		now := time.Now()
 		p, err := trust.Verify(chain, now)

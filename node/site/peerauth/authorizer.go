@@ -81,13 +81,13 @@ func (d *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 			return d.node(p)
 		case node && !p.Lapsed:
 			return register.CheckAncestor(d.register, d.tree.Document(), d.site, p)
-		case p.Role == identity.RoleGuest:
+		case p.Role == identity.RoleEnrolling:
 			return nil
 		}
 	case link.KindEnrol, link.KindAgent:
 		return nil
 	case link.KindHost: // node/feature/hosts knows the keys
-		if p.Role == identity.RoleGuest {
+		if p.Role == identity.RoleEnrolling {
 			return nil
 		}
 	case link.KindRenew, link.KindTopology:

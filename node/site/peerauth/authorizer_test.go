@@ -56,7 +56,7 @@ func TestAdmit(t *testing.T) {
 		"minted under a told name":       {peerOf(city.Node(t, "n3"), identity.RoleNode), []link.Kind{link.KindEnrol}},
 		"told key under a listed name":   {peerOf(city.NodeWithKey(t, "n2", told.Key), identity.RoleNode), []link.Kind{link.KindEnrol}},
 		"minted under a new name":        {peerOf(city.Node(t, "n9"), identity.RoleNode), []link.Kind{link.KindEnrol}},
-		"guest that claims to be listed": {peerOf(n2, identity.RoleGuest), []link.Kind{link.KindLink, link.KindEnrol}},
+		"guest that claims to be listed": {peerOf(n2, identity.RoleEnrolling), []link.Kind{link.KindLink, link.KindEnrol}},
 		"parent":                         {peerOf(province.Node(t, "n1"), identity.RoleNode), []link.Kind{link.KindLink, link.KindEnrol}},
 		"site below, never enrolled":     {peerOf(county.Node(t, "n1"), identity.RoleNode), []link.Kind{link.KindEnrol}},
 		"lapsed, listed":                 {lapsed(peerOf(n2, identity.RoleNode)), inside},

@@ -104,7 +104,7 @@ func (c *child) enrol(ctx context.Context, p *parent) error {
 		return err
 	}
 	from := time.Now().Add(-time.Minute)
-	guest, err := identity.Guest(c.nodeKey, c.site, "n1", from)
+	guest, err := identity.NewEnrolmentCertificate(c.nodeKey, c.site, "n1", from)
 	if err != nil {
 		return err
 	}
