@@ -12,14 +12,14 @@ import (
 )
 
 const (
-	// ChainMax is the most certificates a chain may have, root included, and two
-	// roots before that one for those who have not heard of it.
+	// ChainMax is the maximum number of certificates in a chain. It includes the root, and two earlier roots for peers
+	// that do not know the current one yet.
 	ChainMax = 10
-	// CertificateBytesMax is the most bytes one certificate or request may have.
+	// CertificateBytesMax is the maximum size of one certificate or request.
 	CertificateBytesMax = 8 << 10
 )
 
-// pathLengthMax is what a root allows: six authorities below it.
+// pathLengthMax is the path length constraint of a root: six authorities below it.
 const pathLengthMax = 6
 
 const (
@@ -91,8 +91,8 @@ func fromX509(x *smx509.Certificate) (*Certificate, error) {
 	return c, nil
 }
 
-// checkUsage holds basic constraints, key usage and key identifiers to what the
-// role demands.
+// checkUsage checks the basic constraints, key usage and key identifier against the requirements of the certificate's
+// role.
 func (c *Certificate) checkUsage() error {
 	x := c.x
 	if !bytes.Equal(x.SubjectKeyId, keyID(c.key)) {
@@ -125,13 +125,13 @@ func keyID(k *gmcrypto.PublicKey) []byte {
 // Raw returns a copy of the DER bytes.
 func (c *Certificate) Raw() []byte { return bytes.Clone(c.x.Raw) }
 
-// Site is the site this is the authority of, or the node belongs to.
+// Site returns the site that the authority or node belongs to.
 func (c *Certificate) Site() Site { return c.subject.site }
 
 // Node is the node's name, empty for a site authority.
 func (c *Certificate) Node() string { return c.subject.node }
 
-// Role is what the certificate is for.
+// Role returns the certificate's role.
 func (c *Certificate) Role() Role { return c.subject.role }
 
 // Name is the human name of a site, such as 广东省; it may be empty.

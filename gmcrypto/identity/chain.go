@@ -10,25 +10,25 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// maxCachedSignatures bounds what a Trust remembers as verified: 64 bytes each.
+// maxCachedSignatures bounds a Trust's cache of verified signatures. Each key takes 64 bytes.
 const maxCachedSignatures = 4096
 
-// Peer is who a verified chain belongs to.
+// Peer is the identity proved by a verified chain.
 type Peer struct {
 	Site  Site
 	Node  string // empty for a site authority
 	Role  Role
 	Key   *gmcrypto.PublicKey
 	Chain []*Certificate // leaf first, trusted root last
-	// Lapsed says that all but the time is in order: good for asking for renewal and nothing else. Verify never sets it;
-	// whoever forgives ErrExpired does.
+	// Lapsed means that the chain is valid except that it has expired, so the peer may only request renewal. Verify
+	// never sets it; a caller that tolerates ErrExpired does.
 	Lapsed bool
 	// Show is the chain that a server presents to this peer in place of its usual one. Verify never sets it.
 	Show []*Certificate
 }
 
-// Path returns the sites the peer's authority comes from: its own site first,
-// then the site that vouches for it, up to the root.
+// Path returns the sites from which the peer's authority derives: its own site first, then the site that certified it,
+// and so on up to the root.
 func (p Peer) Path() []Site {
 	path := []Site{p.Site}
 	for _, c := range p.Chain {
@@ -51,9 +51,8 @@ func (p Peer) String() string {
 	return s
 }
 
-// Trust is a set of authorities that are believed without further proof. Only
-// Follow changes it, for every Trust made from it with WithEnrollingPeers too; it is safe
-// for concurrent use.
+// Trust is a set of trust anchors. Only Follow changes the set, and the change also applies to every Trust derived with
+// WithEnrollingPeers. It is safe for concurrent use.
 type Trust struct {
 	anchors        *atomic.Pointer[map[gmcrypto.Fingerprint]anchor] // the map is never written to
 	allowEnrolling bool
@@ -61,8 +60,8 @@ type Trust struct {
 	formerTrusts   atomic.Pointer[[]formerTrust] // see SetFormer; not shared with trusts made from this one
 }
 
-// NewTrust believes the given authorities. Certificates of other roles are
-// ignored: they can vouch for nobody.
+// NewTrust returns a Trust with the given authorities as anchors. Certificates of other roles are ignored, because they
+// cannot issue certificates.
 func NewTrust(roots ...*Certificate) *Trust {
 	anchors := make(map[gmcrypto.Fingerprint]anchor, len(roots))
 	for _, c := range roots {
@@ -79,9 +78,8 @@ func newTrust(anchors map[gmcrypto.Fingerprint]anchor) *Trust {
 	return t
 }
 
-// NewPinned believes authorities of which only the fingerprint is known, as a
-// newcomer does who was given one in an invitation. A chain must then include
-// the root itself.
+// NewPinned returns a Trust whose anchors are known only by fingerprint, such as the one in an enrolling peer's
+// invitation. A chain must then include the root itself.
 func NewPinned(roots ...gmcrypto.Fingerprint) *Trust {
 	anchors := make(map[gmcrypto.Fingerprint]anchor, len(roots))
 	for _, f := range roots {
@@ -90,19 +88,17 @@ func NewPinned(roots ...gmcrypto.Fingerprint) *Trust {
 	return newTrust(anchors)
 }
 
-// WithEnrollingPeers returns a trust that believes the same authorities and besides
-// accepts guests, as Peer with RoleEnrolling: whoever uses it must look at the role
-// before granting anything but enrolment.
+// WithEnrollingPeers returns a Trust with the same anchors that also accepts self-signed enrolment certificates, as a
+// Peer with RoleEnrolling. Callers must check the role before granting anything but enrolment.
 func (t *Trust) WithEnrollingPeers() *Trust {
 	return &Trust{anchors: t.anchors, allowEnrolling: true, signatures: t.signatures}
 }
 
-// Verify believes a chain (leaf first; the root may be left out unless it is
-// known by fingerprint only) or says why not, as a *ChainError.
+// Verify verifies a chain, or returns a *ChainError with the reason for rejecting it. The chain is leaf first; the root
+// may be omitted unless it is known only by fingerprint.
 //
-// Time is checked last. With ErrExpired and ErrNotYetValid, and only with them,
-// the Peer is filled: all but the time was in order, and a renewal may look at
-// it. Never panics.
+// Validity periods are checked last. With ErrExpired and ErrNotYetValid, and with no other error, the Peer is filled
+// in: all other checks passed, so a renewal may use it. Verify never panics.
 func (t *Trust) Verify(chain []*Certificate, now time.Time) (Peer, error) {
 	if len(chain) == 0 || len(chain) > ChainMax {
 		return Peer{}, fmt.Errorf("chain of %d certificates, want 1 to %d: %w", len(chain), ChainMax, ErrMalformed)
@@ -135,8 +131,8 @@ func (t *Trust) Verify(chain []*Certificate, now time.Time) (Peer, error) {
 	return peer, top.checkRotation(path, now)
 }
 
-// verifyEnrolling checks the self-signature, which proves the key; a guest's name
-// and time prove nothing and are not looked at.
+// verifyEnrolling checks the self-signature of an enrolment certificate, which proves possession of the key. The name
+// and validity period prove nothing and are not checked.
 func (t *Trust) verifyEnrolling(chain []*Certificate) (Peer, error) {
 	c := chain[0]
 	if !t.allowEnrolling {
@@ -151,8 +147,8 @@ func (t *Trust) verifyEnrolling(chain []*Certificate) (Peer, error) {
 	return Peer{Site: c.Site(), Node: c.Node(), Role: RoleEnrolling, Key: c.PublicKey(), Chain: []*Certificate{c}}, nil
 }
 
-// pathToAnchor returns the chain up to the first certificate that is believed
-// itself; or the whole chain plus the anchor that claims to have signed its end.
+// pathToAnchor returns the chain up to its first trust anchor. If it contains none, the result is the whole chain plus
+// the anchor that its last certificate names as issuer.
 func (t *Trust) pathToAnchor(chain []*Certificate) ([]*Certificate, anchor, error) {
 	anchors := *t.anchors.Load()
 	for i, c := range chain {
@@ -163,7 +159,7 @@ func (t *Trust) pathToAnchor(chain []*Certificate) ([]*Certificate, anchor, erro
 	last := chain[len(chain)-1]
 	var top anchor
 	for _, a := range anchors {
-		// Of several certificates of one key, the one that lasts longest.
+		// Among several certificates for one key, prefer the one that expires last.
 		if a.cert != nil && namesIssuer(last, a.cert) && (top.cert == nil || a.cert.NotAfter().After(top.cert.NotAfter())) {
 			top = a
 		}
@@ -177,15 +173,15 @@ func (t *Trust) pathToAnchor(chain []*Certificate) ([]*Certificate, anchor, erro
 	return append(append([]*Certificate(nil), chain...), top.cert), top, nil
 }
 
-// namesIssuer reports whether c says that parent signed it. The profile binds
-// key identifiers to keys, so what fits has the right key.
+// namesIssuer reports whether c names parent as its issuer. The profile binds key identifiers to keys, so a matching
+// parent has the right key.
 func namesIssuer(c, parent *Certificate) bool {
 	return bytes.Equal(c.x.RawIssuer, parent.x.RawSubject) && bytes.Equal(c.x.AuthorityKeyId, parent.x.SubjectKeyId)
 }
 
-// checkStep checks that path[i] may have signed path[i-1] and did. heir says that
-// the topmost site may come with a root that followed the one believed here; where
-// that one's successor is known, nobody else can be it.
+// checkStep checks that path[i] was allowed to sign path[i-1] and did so. allowSuccessor permits the top site to
+// present a root that succeeds the trust anchor. It is false if the anchor's successor is already known, because no
+// other root can be that successor.
 func (t *Trust) checkStep(path []*Certificate, i int, allowSuccessor bool) error {
 	child, parent := path[i-1], path[i]
 	below := 0 // authorities below parent; an earlier root of the same site is not above it
@@ -231,9 +227,8 @@ func newChainError(chain []*Certificate, i int, reason error) error {
 	return &ChainError{Index: i, Subject: chain[i].String(), Reason: reason}
 }
 
-// signatureCache remembers good signatures, so that a storm of reconnections
-// costs one verification a peer and not one for every authority above it. A
-// signature does not become bad with time; validity is checked elsewhere.
+// signatureCache caches valid signatures, so that a storm of reconnections costs one verification per peer rather than
+// one per authority above it. Entries never go stale; validity periods are checked elsewhere.
 type signatureCache struct {
 	mu   sync.Mutex
 	seen map[[64]byte]struct{}

@@ -5,7 +5,7 @@ import (
 	"fmt"
 )
 
-// Why a certificate, request or chain was refused; match with errors.Is.
+// Reasons for rejecting a certificate, request or chain. Match them with errors.Is.
 var (
 	// ErrMalformed means the bytes are not a certificate of our profile.
 	ErrMalformed = errors.New("not a certificate of the expected form")
@@ -17,17 +17,17 @@ var (
 	ErrLevel = errors.New("authority may not sign for this site")
 	// ErrPathLength means there are more authorities below than one of them allows.
 	ErrPathLength = errors.New("too many authorities in the chain")
-	// ErrKeyUsage means a certificate is used for what it was not issued for.
+	// ErrKeyUsage means that a certificate is used for a purpose that it was not issued for.
 	ErrKeyUsage = errors.New("certificate is not issued for this use")
-	// ErrExpired means everything holds, but a certificate's time is over.
+	// ErrExpired means that a certificate has expired, but all other checks passed.
 	ErrExpired = errors.New("certificate has expired")
-	// ErrNotYetValid means everything holds, but a certificate's time has not come.
+	// ErrNotYetValid means that a certificate is not valid yet, but all other checks passed.
 	ErrNotYetValid = errors.New("certificate is not valid yet")
-	// ErrEnrolmentOnly means the chain is a newcomer's self-signed certificate.
+	// ErrEnrolmentOnly means that the chain is an enrolling peer's self-signed certificate.
 	ErrEnrolmentOnly = errors.New("guest certificate: good for enrolment only")
 )
 
-// ChainError tells which certificate of a chain was refused.
+// ChainError identifies the rejected certificate of a chain.
 type ChainError struct {
 	Index   int    // position in the chain, 0 is the leaf
 	Subject string // its name, such as "fengsui:node:440106:n1"

@@ -5,11 +5,11 @@ import (
 	"time"
 )
 
-// Former is the roots under which a site signed before it joined the present tree.
+// Former holds the roots under which a site signed before it joined the current tree.
 type Former struct {
-	Site  Site           // they count for this site and the codes below it
-	Roots []*Certificate // of the tree that it has left
-	Until time.Time      // when it joined
+	Site  Site           // the roots apply to this site and the codes below it
+	Roots []*Certificate // roots of the tree that the site left
+	Until time.Time      // when the site joined the current tree
 }
 
 // SetFormer makes t also accept a site's chain that leads to one of its former roots, for a time before it joined. A node's chain is never accepted

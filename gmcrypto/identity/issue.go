@@ -14,8 +14,8 @@ import (
 	"github.com/emmansun/gmsm/smx509"
 )
 
-// enrolmentValidity is nominal: a guest's time is not checked, because a newcomer's
-// clock is not known and its certificate carries no right that could end.
+// enrolmentValidity is nominal. The validity period of an enrolment certificate is not checked, because the peer's
+// clock may be wrong and the certificate grants no right that could expire.
 const enrolmentValidity = 30 * 24 * time.Hour
 
 // NewRoot makes the self-signed certificate of the topmost site's authority. name
@@ -69,8 +69,8 @@ func IssueNode(ca *gmcrypto.PrivateKey, caCert *Certificate, node string, pub *g
 	return issue(t, caCert, pub, ca)
 }
 
-// NewEnrolmentCertificate makes the self-signed certificate by which a newcomer proves its key
-// while it enrols. It claims a site and a node name and proves neither.
+// NewEnrolmentCertificate creates the self-signed certificate with which an enrolling peer proves possession of its
+// key. The site and node name in it are unproven claims.
 func NewEnrolmentCertificate(key *gmcrypto.PrivateKey, site Site, node string, from time.Time) (*Certificate, error) {
 	sub := subject{role: RoleEnrolling, site: site, node: node}
 	t, err := newTemplate(sub, "", key.Public(), from, enrolmentValidity)
@@ -109,7 +109,7 @@ func newTemplate(sub subject, display string, pub *gmcrypto.PublicKey, from time
 	if _, err := rand.Read(serial); err != nil {
 		return nil, fmt.Errorf("draw serial number: %w", err)
 	}
-	serial[0] = serial[0]&0x7f | 0x40 // positive, and of one length
+	serial[0] = serial[0]&0x7f | 0x40 // positive, and of fixed length
 	from = from.UTC().Truncate(time.Second)
 	t := &x509.Certificate{
 		SerialNumber:          new(big.Int).SetBytes(serial),
@@ -139,8 +139,8 @@ func issue(t *x509.Certificate, caCert *Certificate, pub *gmcrypto.PublicKey, ca
 	return sign(t, caCert.x.ToX509(), pub, ca)
 }
 
-// sign makes the certificate, reads it back, and verifies it: a faulty signature
-// must not leave the house, and what we issue must fit what we accept.
+// sign creates the certificate, then parses and verifies it, so that a faulty signature is never released and every
+// issued certificate fits the profile.
 func sign(t, parent *x509.Certificate, pub *gmcrypto.PublicKey, ca *gmcrypto.PrivateKey) (*Certificate, error) {
 	der, err := smx509.CreateCertificate(rand.Reader, t, parent, pub.SM2(), ca.CertificateSigner())
 	if err != nil {

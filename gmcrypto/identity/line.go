@@ -8,15 +8,15 @@ import (
 )
 
 const (
-	// Overlap is how long a root is believed after another has taken its place: a year, and the day by which
-	// certificates begin in the past.
+	// Overlap is how long a root remains trusted after it is replaced: a year, plus the day by which certificates are
+	// backdated.
 	Overlap = 366 * 24 * time.Hour
-	// LineMax is the most roots a tree remembers.
+	// LineMax is the maximum number of successive roots that a tree retains.
 	LineMax = 8
 )
 
-// Succeed makes the certificate of the root that takes the place of an earlier one. The earlier one signs it: whoever
-// believes that, and has heard of nothing else, believes its successor by the chain alone.
+// Succeed creates the certificate of a root that replaces an earlier one. The earlier root signs it, so a peer that
+// trusts only the earlier root can verify the successor from the chain alone.
 func Succeed(old *gmcrypto.PrivateKey, root *Certificate, next *gmcrypto.PublicKey, from time.Time, valid time.Duration) (*Certificate, error) {
 	if err := checkIssuer(old, root); err != nil {
 		return nil, fmt.Errorf("make the successor of %s: %w", root, err)
@@ -25,15 +25,15 @@ func Succeed(old *gmcrypto.PrivateKey, root *Certificate, next *gmcrypto.PublicK
 	if err != nil {
 		return nil, fmt.Errorf("make the successor of %s: %w", root, err)
 	}
-	if !t.NotBefore.After(root.NotBefore()) { // two of a day, or a clock that was set back: the line keeps its order
+	if !t.NotBefore.After(root.NotBefore()) { // two rotations in a day, or a clock set back: keep the roots in order
 		t.NotBefore = root.NotBefore().Add(time.Second)
 	}
 	t.MaxPathLen = pathLengthMax
-	t.AuthorityKeyId = root.x.SubjectKeyId // issuer and subject have one name, so nothing else tells them apart
+	t.AuthorityKeyId = root.x.SubjectKeyId // issuer and subject share a name, so only the key ID distinguishes them
 	return sign(t, root.x.ToX509(), next, old)
 }
 
-// CheckLine tells whether roots are those of one tree, the newest first, each signed by the one after it.
+// CheckLine checks that roots are the successive roots of one tree, newest first, each signed by the next in the slice.
 func CheckLine(roots []*Certificate) error {
 	if len(roots) == 0 || len(roots) > LineMax {
 		return fmt.Errorf("%d roots in a line, want 1 to %d: %w", len(roots), LineMax, ErrMalformed)
@@ -56,8 +56,8 @@ func CheckLine(roots []*Certificate) error {
 	return nil
 }
 
-// Follow makes t believe the roots of a line that CheckLine accepts, and nobody else: the newest without end, each other
-// one until Overlap after its successor began.
+// Follow replaces t's anchors with a succession of roots that CheckLine accepts. The newest is trusted indefinitely,
+// and each other root until Overlap after its successor became valid.
 func (t *Trust) Follow(line []*Certificate) error {
 	if err := CheckLine(line); err != nil {
 		return err
@@ -74,14 +74,14 @@ func (t *Trust) Follow(line []*Certificate) error {
 	return nil
 }
 
-// anchor is an authority that is believed without further proof.
+// anchor is a trust anchor.
 type anchor struct {
 	cert       *Certificate // nil: known by fingerprint only
-	replacedAt time.Time    // when its successor began; zero: it has none
+	replacedAt time.Time    // its successor's NotBefore; zero if it has no successor
 }
 
-// checkRotation tells whether a path that ends in the anchor may still be believed at now. What has lapsed is good for being
-// certified anew, like any certificate that has ended.
+// checkRotation checks that a path ending in the anchor is still trusted at now, given that the anchor may have been
+// replaced. It fails with ErrExpired, so the peer can renew as with any expired certificate.
 func (a anchor) checkRotation(path []*Certificate, now time.Time) error {
 	top := len(path) - 1
 	switch {

@@ -8,7 +8,7 @@ import (
 
 const (
 	pemCertificate = "CERTIFICATE"
-	// pemBytesMax is a full chain in base64, with headers and room for remarks.
+	// pemBytesMax is the size of a full chain in base64, with headers and space for explanatory text.
 	pemBytesMax = ChainMax*CertificateBytesMax*3/2 + 4096
 )
 
@@ -22,9 +22,8 @@ func MarshalPEM(certs []*Certificate) []byte {
 	return b.Bytes()
 }
 
-// ParsePEM reads 1 to ChainMax certificates. Text between the blocks is passed
-// over (RFC 7468 §2); blocks of another kind, or broken ones, are errors that
-// say which one.
+// ParsePEM parses 1 to ChainMax certificates. Text between the blocks is skipped (RFC 7468 §2). A malformed block, or
+// one of another type, causes an error that gives its position.
 func ParsePEM(data []byte) ([]*Certificate, error) {
 	if len(data) > pemBytesMax {
 		return nil, fmt.Errorf("certificates: %w: %d bytes, at most %d", ErrMalformed, len(data), pemBytesMax)

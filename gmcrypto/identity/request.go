@@ -12,13 +12,12 @@ import (
 	"github.com/emmansun/gmsm/smx509"
 )
 
-// Request is a certificate request (PKCS#10) whose signature proves that the
-// asker holds the key. It proves nothing about the name: deciding that is the
-// issuer's business. A request is not bound to a session; where replay matters,
-// compare Key with the key of the peer that brought it.
+// Request is a certificate request (PKCS#10) whose signature proves that the requester holds the key. It proves nothing
+// about the name, which the issuer must decide on. A request is not bound to a session; where replay matters, compare
+// Key with the key of the peer that submitted it.
 type Request struct {
 	Site Site
-	Node string // empty: asks to be the authority of Site
+	Node string // empty in a request for the authority certificate of Site
 	Key  *gmcrypto.PublicKey
 	Raw  []byte // the DER bytes
 }

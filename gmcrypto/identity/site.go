@@ -11,13 +11,12 @@ const (
 	nodeBytesMax  = 63
 )
 
-// Site is the code of an operations centre: six digits of GB/T 2260 (440000 a
-// province, 440100 a city, 440106 a county), or more, in pairs, for what lies
-// below a county. Trailing pairs of zeros say "this level itself". The code
-// never counts tiers.
+// Site is the code of an operations centre: six digits of GB/T 2260 (440000 a province, 440100 a city, 440106 a
+// county), with further pairs of digits for sites below a county. Trailing pairs of zeros denote the level itself.
+// Nothing depends on the number of tiers.
 type Site string
 
-// ParseSite checks a site code and says which digit is wrong.
+// ParseSite validates a site code. The error gives the position of an invalid character.
 func ParseSite(s string) (Site, error) {
 	for i := range len(s) {
 		if i >= siteDigitsMax {
@@ -42,8 +41,8 @@ func ParseSite(s string) (Site, error) {
 // String returns the code.
 func (s Site) String() string { return string(s) }
 
-// Prefix is the code without its trailing pairs of zeros: what the codes of all
-// sites below begin with. It is empty for 000000, the whole country.
+// Prefix returns the code without its trailing pairs of zeros. The codes of all sites below begin with it. It is empty
+// for 000000, the whole country.
 func (s Site) Prefix() string {
 	p := string(s)
 	for len(p) >= 2 && p[len(p)-2:] == "00" {
@@ -52,17 +51,17 @@ func (s Site) Prefix() string {
 	return p
 }
 
-// Contains reports whether other is this site or lies below it by its code.
+// Contains reports whether other is this site or, according to its code, below it.
 func (s Site) Contains(other Site) bool {
 	return s != "" && other != "" && strings.HasPrefix(other.Prefix(), s.Prefix())
 }
 
-// Above reports whether other lies strictly below this site by its code.
+// Above reports whether other is strictly below this site, according to its code.
 func (s Site) Above(other Site) bool {
 	return s.Contains(other) && len(other.Prefix()) > len(s.Prefix())
 }
 
-// checkNode checks a node name: 1 to 63 of a-z, 0-9 and, inside, the hyphen.
+// checkNode validates a node name: 1 to 63 characters from a-z, 0-9 and the hyphen, which may not be first or last.
 func checkNode(name string) error {
 	if name == "" || len(name) > nodeBytesMax {
 		return fmt.Errorf("node name has %d characters, want 1 to %d", len(name), nodeBytesMax)

@@ -11,14 +11,14 @@ import (
 	"unicode/utf8"
 )
 
-// Role is what a certificate is for.
+// Role is the kind of a certificate's holder.
 type Role uint8
 
 // The roles; the numbers are never sent or stored.
 const (
 	RoleSite      Role = iota + 1 // authority of a site
 	RoleNode                      // node of a site
-	RoleEnrolling                 // newcomer, may only enrol
+	RoleEnrolling                 // enrolling peer ("guest" in certificate names); may only enrol
 )
 
 // String returns the word used in certificate names.
@@ -41,7 +41,7 @@ const (
 	keyIdentifierLen = 20
 )
 
-// subject is what a certificate or a request names.
+// subject is the identity named by a certificate or a request.
 type subject struct {
 	role Role
 	site Site
@@ -59,7 +59,7 @@ func (s subject) uri() *url.URL {
 	return &url.URL{Scheme: uriScheme, Opaque: strings.TrimPrefix(s.String(), uriScheme+":")}
 }
 
-// commonName is the subject's common name, for people and other tools.
+// commonName returns the subject's common name, which is for people and other tools.
 func (s subject) commonName() string {
 	if s.role == RoleSite {
 		return string(s.site)
@@ -75,7 +75,7 @@ func (s subject) name(display string) pkix.Name {
 	return n
 }
 
-// check is for subjects built from a caller's words.
+// check validates the site code and the node name.
 func (s subject) check() error {
 	if _, err := ParseSite(string(s.site)); err != nil {
 		return err
@@ -86,7 +86,7 @@ func (s subject) check() error {
 	return checkNode(s.node)
 }
 
-// checkDisplayName checks the human name of a site, such as 广东省.
+// checkDisplayName validates the human-readable name of a site, such as 广东省.
 func checkDisplayName(name string) error {
 	if !utf8.ValidString(name) || utf8.RuneCountInString(name) > displayRunesMax {
 		return fmt.Errorf("site name must be UTF-8 of at most %d characters", displayRunesMax)
@@ -102,7 +102,7 @@ func checkDisplayName(name string) error {
 // oidAlternativeName is id-ce-subjectAltName.
 var oidAlternativeName = asn1.ObjectIdentifier{2, 5, 29, 17}
 
-// parseSubject reads the one URI that names a certificate or request.
+// parseSubject parses the single URI that names a certificate or request.
 func parseSubject(uris []*url.URL, extensions []pkix.Extension) (subject, error) {
 	if len(uris) != 1 {
 		return subject{}, fmt.Errorf("%w: %d names, want one", ErrMalformed, len(uris))
@@ -122,8 +122,8 @@ func parseSubject(uris []*url.URL, extensions []pkix.Extension) (subject, error)
 	if err := s.check(); err != nil {
 		return subject{}, fmt.Errorf("%w: %w", ErrMalformed, err)
 	}
-	// The extension must be, byte for byte, the one we write: no second spelling
-	// of a name, no other names beside it.
+	// The extension must match our own encoding byte for byte, which rules out alternative encodings and additional
+	// names.
 	found := 0
 	for _, e := range extensions {
 		if e.Id.Equal(oidAlternativeName) {
