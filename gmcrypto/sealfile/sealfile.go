@@ -22,41 +22,41 @@ type Sealer interface {
 }
 
 const (
-	magic      = "FSSF\x01"
-	nameBytes  = 16
-	headBytes  = len(magic) + nameBytes
-	chunkBytes = 128 << 10
-	roomMax    = 512 // what sealing may add
-	lastBit    = 1 << 31
+	magic           = "FSSF\x01"
+	nameBytes       = 16
+	headerBytes     = len(magic) + nameBytes
+	chunkBytes      = 128 << 10
+	maxSealOverhead = 512 // what sealing may add
+	lastBit         = 1 << 31
 )
 
-// place is where a chunk stands; it is what its seal covers besides the bytes.
-type place struct {
-	aad  []byte // up to the number
-	tail string
-	n    uint64
+// chunkAAD is where a chunk stands; it is what its seal covers besides the bytes.
+type chunkAAD struct {
+	prefix  []byte // up to the number
+	context string
+	n       uint64
 }
 
-func newPlace(name []byte, context string) place {
-	return place{aad: append([]byte("fengsui sealed file v1"), name...), tail: context}
+func newChunkAAD(name []byte, context string) chunkAAD {
+	return chunkAAD{prefix: append([]byte("fengsui sealed file v1"), name...), context: context}
 }
 
-func (p *place) next(last bool) []byte {
-	b := binary.BigEndian.AppendUint64(p.aad[:len(p.aad):len(p.aad)], p.n)
-	p.n++
+func (a *chunkAAD) next(last bool) []byte {
+	b := binary.BigEndian.AppendUint64(a.prefix[:len(a.prefix):len(a.prefix)], a.n)
+	a.n++
 	if last {
 		b = append(b, 1)
 	} else {
 		b = append(b, 0)
 	}
-	return append(b, p.tail...)
+	return append(b, a.context...)
 }
 
 // Writer seals what is written to it. Close ends the file; without it the file counts as cut off.
 type Writer struct {
 	w       io.Writer
 	sealer  Sealer
-	place   place
+	aad     chunkAAD
 	pending []byte
 	out     []byte
 	err     error // the first one: nothing is written after it
@@ -71,7 +71,7 @@ func NewWriter(w io.Writer, s Sealer, context string) (*Writer, error) {
 	if _, err := w.Write(append([]byte(magic), name...)); err != nil {
 		return nil, fmt.Errorf("beginning a sealed file: %w", err)
 	}
-	return &Writer{w: w, sealer: s, place: newPlace(name, context)}, nil
+	return &Writer{w: w, sealer: s, aad: newChunkAAD(name, context)}, nil
 }
 
 // Write implements io.Writer.
@@ -108,7 +108,7 @@ func (w *Writer) Close() error {
 }
 
 func (w *Writer) flush(last bool) {
-	w.out = w.sealer.Seal(append(w.out[:0], 0, 0, 0, 0), w.pending, w.place.next(last))
+	w.out = w.sealer.Seal(append(w.out[:0], 0, 0, 0, 0), w.pending, w.aad.next(last))
 	length := uint32(len(w.out) - 4)
 	if last {
 		length |= lastBit
@@ -122,28 +122,28 @@ func (w *Writer) flush(last bool) {
 
 // Reader gives back what was written.
 type Reader struct {
-	r      io.Reader
-	sealer Sealer
-	place  place
-	sealed []byte
-	clear  []byte // opened
-	rest   []byte // of it, not read yet
-	err    error
+	r         io.Reader
+	sealer    Sealer
+	aad       chunkAAD
+	sealed    []byte
+	plaintext []byte // opened
+	unread    []byte // of it, not read yet
+	err       error
 }
 
 // NewReader reads the head of a file.
 func NewReader(r io.Reader, s Sealer, context string) (*Reader, error) {
-	head := make([]byte, headBytes)
+	head := make([]byte, headerBytes)
 	if _, err := io.ReadFull(r, head); err != nil {
-		return nil, cut(err)
+		return nil, wrapReadError(err)
 	}
 	if string(head[:len(magic)]) != magic {
 		return nil, fmt.Errorf("%w: it does not begin like one", ErrDamaged)
 	}
-	return &Reader{r: r, sealer: s, place: newPlace(head[len(magic):], context)}, nil
+	return &Reader{r: r, sealer: s, aad: newChunkAAD(head[len(magic):], context)}, nil
 }
 
-func cut(err error) error {
+func wrapReadError(err error) error {
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 		return ErrCut
 	}
@@ -152,41 +152,41 @@ func cut(err error) error {
 
 // Read implements io.Reader. The error at the end is io.EOF only when the end was written.
 func (r *Reader) Read(p []byte) (int, error) {
-	for len(r.rest) == 0 {
+	for len(r.unread) == 0 {
 		if r.err != nil {
 			return 0, r.err
 		}
-		r.err = r.next()
+		r.err = r.readChunk()
 	}
-	n := copy(p, r.rest)
-	r.rest = r.rest[n:]
+	n := copy(p, r.unread)
+	r.unread = r.unread[n:]
 	return n, nil
 }
 
-// next opens a chunk. The error of the last one is io.EOF, to be given when it has been read.
-func (r *Reader) next() error {
+// readChunk opens a chunk. The error of the last one is io.EOF, to be given when it has been read.
+func (r *Reader) readChunk() error {
 	var head [4]byte
 	if _, err := io.ReadFull(r.r, head[:]); err != nil {
-		return cut(err)
+		return wrapReadError(err)
 	}
 	length := binary.BigEndian.Uint32(head[:])
 	last := length&lastBit != 0
-	if length &^= lastBit; length > chunkBytes+roomMax {
-		return fmt.Errorf("%w: chunk %d has %d bytes", ErrDamaged, r.place.n, length)
+	if length &^= lastBit; length > chunkBytes+maxSealOverhead {
+		return fmt.Errorf("%w: chunk %d has %d bytes", ErrDamaged, r.aad.n, length)
 	}
 	if cap(r.sealed) < int(length) {
 		r.sealed = make([]byte, length)
 	}
 	r.sealed = r.sealed[:length]
 	if _, err := io.ReadFull(r.r, r.sealed); err != nil {
-		return cut(err)
+		return wrapReadError(err)
 	}
-	n := r.place.n
-	clear, err := r.sealer.Open(r.clear[:0], r.sealed, r.place.next(last))
+	n := r.aad.n
+	plaintext, err := r.sealer.Open(r.plaintext[:0], r.sealed, r.aad.next(last))
 	if err != nil {
 		return fmt.Errorf("%w: chunk %d: %w", ErrDamaged, n, err)
 	}
-	r.clear, r.rest = clear, clear
+	r.plaintext, r.unread = plaintext, plaintext
 	if last {
 		return io.EOF
 	}

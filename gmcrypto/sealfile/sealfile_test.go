@@ -92,7 +92,7 @@ func TestTampering(t *testing.T) {
 	s := sealer(t, 1)
 	file, ends := sealed(t, s, []byte("first "), []byte("second "))
 	other, _ := sealed(t, s, []byte("FIRST "), []byte("SECOND "))
-	head, one := file[:headBytes], file[headBytes:ends[0]]
+	head, one := file[:headerBytes], file[headerBytes:ends[0]]
 	two, end := file[ends[0]:ends[1]], file[ends[1]:]
 	join := func(parts ...[]byte) []byte { return bytes.Join(parts, nil) }
 	for name, f := range map[string][]byte{
