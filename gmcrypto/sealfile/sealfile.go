@@ -9,13 +9,14 @@ import (
 )
 
 var (
-	// ErrCut means that the file ends before its end was written: whoever wrote it was interrupted. All that was read before is as it was written.
+	// ErrCut means that the file is truncated because its writer was interrupted. All data read before the error is
+	// authentic.
 	ErrCut = errors.New("the sealed file is cut off")
-	// ErrDamaged means that a chunk is not what was written, or is of another file.
+	// ErrDamaged means that a chunk was modified or belongs to another file.
 	ErrDamaged = errors.New("the sealed file is damaged")
 )
 
-// Sealer seals chunks; *gmcrypto.Sealer is one. Both append to dst.
+// Sealer encrypts and decrypts chunks with an AEAD; *gmcrypto.Sealer implements it. Both methods append to dst.
 type Sealer interface {
 	Seal(dst, plaintext, aad []byte) []byte
 	Open(dst, sealed, aad []byte) ([]byte, error)
@@ -26,13 +27,13 @@ const (
 	nameBytes       = 16
 	headerBytes     = len(magic) + nameBytes
 	chunkBytes      = 128 << 10
-	maxSealOverhead = 512 // what sealing may add
+	maxSealOverhead = 512 // bytes that encryption may add to a chunk
 	lastBit         = 1 << 31
 )
 
-// chunkAAD is where a chunk stands; it is what its seal covers besides the bytes.
+// chunkAAD generates the associated data that binds each chunk to its file and position.
 type chunkAAD struct {
-	prefix  []byte // up to the number
+	prefix  []byte // the part before the chunk number
 	context string
 	n       uint64
 }
@@ -52,14 +53,14 @@ func (a *chunkAAD) next(last bool) []byte {
 	return append(b, a.context...)
 }
 
-// Writer seals what is written to it. Close ends the file; without it the file counts as cut off.
+// Writer encrypts the data written to it. Close ends the file; without it the file counts as truncated.
 type Writer struct {
 	w       io.Writer
 	sealer  Sealer
 	aad     chunkAAD
 	pending []byte
 	out     []byte
-	err     error // the first one: nothing is written after it
+	err     error // first error; nothing is written after it
 }
 
 // NewWriter begins a file. Each chunk is one Write to w, so w can make it durable before the next.
@@ -88,7 +89,8 @@ func (w *Writer) Write(p []byte) (n int, err error) {
 	return n, w.err
 }
 
-// Flush seals what has been written so far, so that a reader finds it and a power cut leaves it. Each costs some 50 bytes.
+// Flush encrypts and writes the pending data, so that a reader can see it and it survives a power failure. Each flush
+// adds about 50 bytes.
 func (w *Writer) Flush() error {
 	if len(w.pending) > 0 && w.err == nil {
 		w.flush(false)
@@ -96,7 +98,7 @@ func (w *Writer) Flush() error {
 	return w.err
 }
 
-// Close writes the last chunk. It does not close what is below.
+// Close writes the last chunk. It does not close the underlying writer.
 func (w *Writer) Close() error {
 	if w.err == nil {
 		if w.flush(true); w.err == nil {
@@ -120,18 +122,18 @@ func (w *Writer) flush(last bool) {
 	}
 }
 
-// Reader gives back what was written.
+// Reader decrypts a file written by Writer.
 type Reader struct {
 	r         io.Reader
 	sealer    Sealer
 	aad       chunkAAD
 	sealed    []byte
-	plaintext []byte // opened
-	unread    []byte // of it, not read yet
+	plaintext []byte // the current chunk, decrypted
+	unread    []byte // unread part of plaintext
 	err       error
 }
 
-// NewReader reads the head of a file.
+// NewReader reads the file's header and returns a Reader for its content.
 func NewReader(r io.Reader, s Sealer, context string) (*Reader, error) {
 	head := make([]byte, headerBytes)
 	if _, err := io.ReadFull(r, head); err != nil {
@@ -150,7 +152,7 @@ func wrapReadError(err error) error {
 	return fmt.Errorf("reading a sealed file: %w", err)
 }
 
-// Read implements io.Reader. The error at the end is io.EOF only when the end was written.
+// Read implements io.Reader. It returns io.EOF only if the file is complete.
 func (r *Reader) Read(p []byte) (int, error) {
 	for len(r.unread) == 0 {
 		if r.err != nil {
@@ -163,7 +165,8 @@ func (r *Reader) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// readChunk opens a chunk. The error of the last one is io.EOF, to be given when it has been read.
+// readChunk reads and decrypts the next chunk. For the last chunk it returns io.EOF, which Read reports once the chunk
+// is consumed.
 func (r *Reader) readChunk() error {
 	var head [4]byte
 	if _, err := io.ReadFull(r.r, head[:]); err != nil {
@@ -193,7 +196,7 @@ func (r *Reader) readChunk() error {
 	return nil
 }
 
-// Vault seals files under one key, for rooms that know nothing of keys. The name is the context.
+// Vault encrypts files under one key, for packages that do not handle keys. A file's name is used as its context.
 type Vault struct{ Sealer }
 
 // Create begins a sealed file in w.
@@ -201,7 +204,7 @@ func (v Vault) Create(w io.Writer, name string) (io.WriteCloser, error) {
 	return NewWriter(w, v.Sealer, name)
 }
 
-// Unseal reads one from r.
+// Unseal returns a reader that decrypts the file in r.
 func (v Vault) Unseal(r io.Reader, name string) (io.Reader, error) {
 	return NewReader(r, v.Sealer, name)
 }
