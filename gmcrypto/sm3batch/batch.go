@@ -74,7 +74,7 @@ var vectorWorks = sync.OnceValue(func() bool {
 	return true
 })
 
-var initial = [8]uint32{0x7380166f, 0x4914b2b9, 0x172442d7, 0xda8a0600, 0xa96f30bc, 0x163138aa, 0xe38dee4d, 0xb0fb0e4e}
+var initialState = [8]uint32{0x7380166f, 0x4914b2b9, 0x172442d7, 0xda8a0600, 0xa96f30bc, 0x163138aa, 0xe38dee4d, 0xb0fb0e4e}
 
 // roundConstants are T(j) <<< j.
 var roundConstants = func() (k [64]uint32) {
@@ -106,7 +106,7 @@ func (b *Batch) sumVector(sums [][32]byte) {
 					continue
 				}
 				rest[l], index[l] = b.padded[m.start:m.next], next
-				for i, v := range &initial {
+				for i, v := range &initialState {
 					state[i][l] = v
 				}
 			}
