@@ -11,7 +11,8 @@ import (
 const (
 	lanes      = 8
 	blockBytes = 64
-	// A vector step costs as much as two or three single ones, however few lanes are in use.
+	// messagesMin is the smallest batch worth vectorizing: a vector step costs as much as two or three scalar ones,
+	// however few SIMD lanes are in use.
 	messagesMin     = 3
 	messageBytesMax = 4 << 10
 )
@@ -88,13 +89,13 @@ var roundConstants = func() (k [64]uint32) {
 	return k
 }()
 
-// sumVector gives each lane the next message as soon as it has finished one.
+// sumVector hashes the messages in parallel, giving each SIMD lane the next message as soon as it has finished one.
 func (b *Batch) sumVector(sums [][32]byte) {
 	var (
 		state [8][lanes]uint32
 		words [68][lanes]uint32
-		rest  [lanes][]byte // blocks still to be hashed; empty: the lane is free
-		index [lanes]int    // of the lane's message
+		rest  [lanes][]byte // blocks still to be hashed; empty if the SIMD lane is idle
+		index [lanes]int    // index of each SIMD lane's message
 	)
 	for next := 0; ; {
 		busy := false
