@@ -25,18 +25,18 @@ const (
 	levelFatal   = 2
 )
 
-// failure is an error of which the other end is told, by its alert alone.
-type failure struct {
+// alertError is an error of which the other end is told, by its alert alone.
+type alertError struct {
 	alert alert
 	err   error
 }
 
-func (f *failure) Error() string { return "TLCP: " + f.err.Error() }
+func (e *alertError) Error() string { return "TLCP: " + e.err.Error() }
 
-func (f *failure) Unwrap() error { return f.err }
+func (e *alertError) Unwrap() error { return e.err }
 
 func failf(a alert, format string, args ...any) error {
-	return &failure{a, fmt.Errorf(format, args...)}
+	return &alertError{a, fmt.Errorf(format, args...)}
 }
 
 func malformed(what string) error { return failf(alertDecodeError, "malformed %s", what) }

@@ -97,14 +97,14 @@ func (c *Certificate) ValidAt(t time.Time) bool {
 }
 
 // Signs tells whether the key is certified for signatures.
-func (c *Certificate) Signs() bool { return c.allows(x509.KeyUsageDigitalSignature) }
+func (c *Certificate) Signs() bool { return c.allowsUsage(x509.KeyUsageDigitalSignature) }
 
 // Encrypts tells whether the key is certified for taking secrets.
 func (c *Certificate) Encrypts() bool {
-	return c.allows(x509.KeyUsageKeyEncipherment | x509.KeyUsageDataEncipherment | x509.KeyUsageKeyAgreement)
+	return c.allowsUsage(x509.KeyUsageKeyEncipherment | x509.KeyUsageDataEncipherment | x509.KeyUsageKeyAgreement)
 }
 
-func (c *Certificate) allows(oneOf x509.KeyUsage) bool {
+func (c *Certificate) allowsUsage(oneOf x509.KeyUsage) bool {
 	return c.x.KeyUsage == 0 || c.x.KeyUsage&oneOf != 0
 }
 
@@ -118,8 +118,8 @@ func (c *Certificate) verify(message, signature []byte) error {
 	return nil
 }
 
-// servesUnder checks that a chain leads from a server's certificate to one of the roots.
-func (c *Certificate) servesUnder(roots, issuers []*Certificate) error {
+// verifyServerChain checks that a chain leads from a server's certificate to one of the roots.
+func (c *Certificate) verifyServerChain(roots, issuers []*Certificate) error {
 	pool := func(list []*Certificate) *smx509.CertPool {
 		p := smx509.NewCertPool()
 		for _, c := range list {

@@ -21,15 +21,15 @@ func Client(ctx context.Context, raw net.Conn, cfg ClientConfig) (*Conn, error) 
 	if cfg.Suites == nil {
 		cfg.Suites = []Suite{SuiteGCM, SuiteCBC}
 	}
-	return shake(ctx, raw, func(h *handshake) error {
-		if err := h.greetServer(cfg.Suites); err != nil {
+	return runHandshake(ctx, raw, func(h *handshake) error {
+		if err := h.exchangeHellos(cfg.Suites); err != nil {
 			return err
 		}
-		encryption, err := h.checkServer(cfg)
+		encryption, err := h.verifyServer(cfg)
 		if err != nil {
 			return err
 		}
-		asked, err := h.receiveHelloDone()
+		certRequested, err := h.receiveHelloDone()
 		if err != nil {
 			return err
 		}
@@ -38,10 +38,10 @@ func Client(ctx context.Context, raw net.Conn, cfg ClientConfig) (*Conn, error) 
 		if err != nil {
 			return err
 		}
-		if err := h.sendSecret(encrypted, asked, cfg.Credential); err != nil {
+		if err := h.sendSecret(encrypted, certRequested, cfg.Credential); err != nil {
 			return err
 		}
-		client, server, err := h.derive(secret)
+		client, server, err := h.deriveKeys(secret)
 		if err != nil {
 			return err
 		}
@@ -52,7 +52,7 @@ func Client(ctx context.Context, raw net.Conn, cfg ClientConfig) (*Conn, error) 
 	})
 }
 
-func (h *handshake) greetServer(suites []Suite) error {
+func (h *handshake) exchangeHellos(suites []Suite) error {
 	var offer []byte
 	for _, s := range suites {
 		offer = append(offer, uint16Bytes(uint16(s))...)
@@ -66,21 +66,21 @@ func (h *handshake) greetServer(suites []Suite) error {
 	if err != nil {
 		return err
 	}
-	var spoken uint16
+	var serverVersion uint16
 	var session cryptobyte.String
 	var compression uint8
-	if !body.ReadUint16(&spoken) || !body.ReadBytes(&h.serverRandom, randomSize) || !body.ReadUint8LengthPrefixed(&session) ||
+	if !body.ReadUint16(&serverVersion) || !body.ReadBytes(&h.serverRandom, randomSize) || !body.ReadUint8LengthPrefixed(&session) ||
 		!body.ReadUint16((*uint16)(&h.suite)) || !body.ReadUint8(&compression) {
 		return malformed("ServerHello")
 	}
-	if spoken != version || compression != noCompression || !slices.Contains(suites, h.suite) {
+	if serverVersion != version || compression != noCompression || !slices.Contains(suites, h.suite) {
 		return failf(alertIllegalParameter, "the server chose what was not offered")
 	}
 	return nil
 }
 
-// checkServer returns the certificate to which the secret may be encrypted.
-func (h *handshake) checkServer(cfg ClientConfig) (*Certificate, error) {
+// verifyServer returns the certificate to which the secret may be encrypted.
+func (h *handshake) verifyServer(cfg ClientConfig) (*Certificate, error) {
 	chain, err := h.receiveCertificates()
 	if err != nil {
 		return nil, err
@@ -93,7 +93,7 @@ func (h *handshake) checkServer(cfg ClientConfig) (*Certificate, error) {
 		return nil, failf(alertBadCertificate, "%w: %w", ErrUntrusted, err)
 	}
 	for _, c := range chain[:2] {
-		if err := c.servesUnder(cfg.Roots, chain[2:]); err != nil {
+		if err := c.verifyServerChain(cfg.Roots, chain[2:]); err != nil {
 			return nil, failf(alertBadCertificate, "%w: %w", ErrUntrusted, err)
 		}
 	}
@@ -106,22 +106,22 @@ func (h *handshake) checkServer(cfg ClientConfig) (*Certificate, error) {
 }
 
 // receiveHelloDone reads the end of the server's flight, and tells whether it asks for a certificate.
-func (h *handshake) receiveHelloDone() (asked bool, err error) {
+func (h *handshake) receiveHelloDone() (certRequested bool, err error) {
 	if err := h.fill(1); err != nil {
 		return false, err
 	}
-	if asked = messageType(h.unread[0]) == typeCertificateRequest; asked {
+	if certRequested = messageType(h.unread[0]) == typeCertificateRequest; certRequested {
 		if _, err := h.receive(typeCertificateRequest); err != nil { // whichever authorities it names: there is one credential to show
 			return false, err
 		}
 	}
 	_, err = h.receive(typeServerHelloDone)
-	return asked, err
+	return certRequested, err
 }
 
-func (h *handshake) sendSecret(encrypted []byte, asked bool, own *Credential) error {
+func (h *handshake) sendSecret(encrypted []byte, certRequested bool, own *Credential) error {
 	var chain []*Certificate
-	if asked {
+	if certRequested {
 		if own != nil {
 			chain = append([]*Certificate{own.Certificate}, own.Issuers...)
 		}

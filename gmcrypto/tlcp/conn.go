@@ -22,12 +22,12 @@ const (
 )
 
 const (
-	version      = 0x0101
-	headerSize   = 5
-	plainMax     = 1 << 14
-	bodyMax      = plainMax + 2048
-	uselessMax   = 16 // warnings and empty records in a row
-	alertTimeout = time.Second
+	version           = 0x0101
+	headerSize        = 5
+	plainMax          = 1 << 14
+	bodyMax           = plainMax + 2048
+	maxIgnoredRecords = 16 // warnings and empty records in a row
+	alertTimeout      = time.Second
 )
 
 // PrefixSize is how many bytes Begins looks at.
@@ -42,8 +42,8 @@ func appendHeader(dst []byte, kind recordType, length int) []byte {
 	return append(dst, byte(kind), version>>8, version&0xff, byte(length>>8), byte(length))
 }
 
-// direction is one half of a connection.
-type direction struct {
+// halfConn is one half of a connection.
+type halfConn struct {
 	sync.Mutex
 	protection protection
 	seq        uint64
@@ -51,13 +51,13 @@ type direction struct {
 	err        error  // once it is set, nothing more passes
 }
 
-func (d *direction) protect(p protection) { d.protection, d.seq = p, 0 }
+func (c *halfConn) setProtection(p protection) { c.protection, c.seq = p, 0 }
 
 // Conn is a connection whose handshake is done. A read that met its deadline may be tried again; a write may not.
 type Conn struct {
 	transport
 	reader  *bufio.Reader
-	in, out direction
+	in, out halfConn
 	suite   Suite
 	peer    *Certificate
 }
@@ -67,8 +67,8 @@ type transport = net.Conn
 
 func newConn(raw net.Conn) *Conn {
 	c := &Conn{transport: raw, reader: bufio.NewReaderSize(raw, headerSize+bodyMax)}
-	c.in.protect(unprotected{})
-	c.out.protect(unprotected{})
+	c.in.setProtection(unprotected{})
+	c.out.setProtection(unprotected{})
 	return c
 }
 
@@ -83,21 +83,21 @@ func (c *Conn) Read(p []byte) (int, error) {
 	c.in.Lock()
 	defer c.in.Unlock()
 	if len(c.in.pending) == 0 && len(p) > 0 && c.in.err == nil {
-		content, err := c.expect(recordData)
+		content, err := c.expectRecord(recordData)
 		if errors.Is(err, os.ErrDeadlineExceeded) {
 			return 0, err
 		}
 		c.in.pending, c.in.err = content, err
-		c.tell(err)
+		c.sendFatalAlert(err)
 	}
 	n := copy(p, c.in.pending)
 	c.in.pending = c.in.pending[n:]
 	return n, c.in.err
 }
 
-// expect returns the content of the next record that has any. It is good until the next call.
-func (c *Conn) expect(want recordType) ([]byte, error) {
-	for range uselessMax {
+// expectRecord returns the content of the next record that has any. It is good until the next call.
+func (c *Conn) expectRecord(want recordType) ([]byte, error) {
+	for range maxIgnoredRecords {
 		kind, content, err := c.readRecord()
 		switch {
 		case errors.Is(err, io.EOF):
@@ -114,7 +114,7 @@ func (c *Conn) expect(want recordType) ([]byte, error) {
 			return content, nil
 		}
 	}
-	return nil, failf(alertUnexpectedMessage, "%d records in a row that say nothing", uselessMax)
+	return nil, failf(alertUnexpectedMessage, "%d records in a row that say nothing", maxIgnoredRecords)
 }
 
 // readAlert returns nil for a mere warning.
@@ -190,18 +190,18 @@ func (c *Conn) flush() error {
 	return c.out.err
 }
 
-// tell ends the connection with the alert of an error that has one.
-func (c *Conn) tell(err error) {
-	if f, ok := errors.AsType[*failure](err); ok {
-		_ = c.end(levelFatal, f.alert) // err says more
+// sendFatalAlert ends the connection with the alert of an error that has one.
+func (c *Conn) sendFatalAlert(err error) {
+	if f, ok := errors.AsType[*alertError](err); ok {
+		_ = c.closeWithAlert(levelFatal, f.alert) // err says more
 	}
 }
 
 // Close implements net.Conn.
-func (c *Conn) Close() error { return c.end(levelWarning, alertCloseNotify) }
+func (c *Conn) Close() error { return c.closeWithAlert(levelWarning, alertCloseNotify) }
 
-// end sends a last alert and closes the line. It does not wait behind a write that hangs: closing is how that one is ended.
-func (c *Conn) end(level byte, a alert) error {
+// closeWithAlert sends a last alert and closes the line. It does not wait behind a write that hangs: closing is how that one is ended.
+func (c *Conn) closeWithAlert(level byte, a alert) error {
 	if c.out.TryLock() {
 		_ = c.SetWriteDeadline(time.Now().Add(alertTimeout)) // a courtesy, to an end that may be gone
 		c.queue(recordAlert, []byte{level, byte(a)})

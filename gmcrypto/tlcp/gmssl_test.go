@@ -28,7 +28,7 @@ const gmsslChainMax = 2048
 
 // record reads a record that must be one whole message, and leaves the message to be received.
 func (g gmssl) record() (messageType, cryptobyte.String, error) {
-	content, err := g.expect(recordHandshake)
+	content, err := g.expectRecord(recordHandshake)
 	if err != nil {
 		return 0, nil, err
 	}
@@ -85,8 +85,8 @@ func (g gmssl) server() (*Certificate, error) {
 		return nil, err
 	}
 	signing, encryption := chain[0], chain[1]
-	if err := errors.Join(signing.servesUnder(g.cfg.Roots, chain[2:]), encryption.servesUnder(g.cfg.Roots, chain[2:]), signing.x.VerifyHostname(g.cfg.ServerName)); err != nil {
-		return nil, &failure{alertBadCertificate, err}
+	if err := errors.Join(signing.verifyServerChain(g.cfg.Roots, chain[2:]), encryption.verifyServerChain(g.cfg.Roots, chain[2:]), signing.x.VerifyHostname(g.cfg.ServerName)); err != nil {
+		return nil, &alertError{alertBadCertificate, err}
 	}
 	if _, _, err := g.record(); err != nil {
 		return nil, err
@@ -146,7 +146,7 @@ func (g gmssl) run() error {
 	if asked { // over the messages, not their digest
 		g.send(typeCertificateVerify, vector(2, must(own.Key.CertificateSigner().Sign(rand.Reader, g.messages, sm2.DefaultSM2SignerOpts))))
 	}
-	client, server, err := g.derive(secret)
+	client, server, err := g.deriveKeys(secret)
 	if err != nil {
 		return err
 	}
@@ -178,7 +178,7 @@ func TestAClientThatBehavesLikeGmSSL(t *testing.T) {
 				near, far := line(t)
 				served := make(chan error, 1)
 				go func() { served <- answerOnce(t.Context(), far, p.server, answer) }()
-				client, err := shake(t.Context(), near, func(h *handshake) error { return gmssl{h, p.client, suite}.run() })
+				client, err := runHandshake(t.Context(), near, func(h *handshake) error { return gmssl{h, p.client, suite}.run() })
 				if err == nil {
 					if got, err := io.ReadAll(client); err != nil || !bytes.Equal(got, answer) {
 						t.Errorf("read %d bytes of %d: %v", len(got), len(answer), err)

@@ -51,11 +51,11 @@ type handshake struct {
 	transcript                 hash.Hash
 	messages                   []byte // what transcript has hashed
 	clientRandom, serverRandom []byte
-	master                     []byte
+	masterSecret               []byte
 }
 
-// shake runs one end's steps. It closes raw when they fail or ctx ends first.
-func shake(ctx context.Context, raw net.Conn, steps func(*handshake) error) (*Conn, error) {
+// runHandshake runs one end's steps. It closes raw when they fail or ctx ends first.
+func runHandshake(ctx context.Context, raw net.Conn, steps func(*handshake) error) (*Conn, error) {
 	h := &handshake{Conn: newConn(raw), transcript: gmcrypto.NewSM3()}
 	stop := context.AfterFunc(ctx, func() { _ = raw.Close() })
 	err := steps(h)
@@ -63,7 +63,7 @@ func shake(ctx context.Context, raw net.Conn, steps func(*handshake) error) (*Co
 		err = context.Cause(ctx)
 	}
 	if err != nil {
-		h.tell(err)
+		h.sendFatalAlert(err)
 		_ = raw.Close() // err says more
 		return nil, fmt.Errorf("handshake: %w", err)
 	}
@@ -99,7 +99,7 @@ func (h *handshake) send(kind messageType, parts ...[]byte) {
 // fill reads until n bytes of messages are there.
 func (h *handshake) fill(n int) error {
 	for len(h.unread) < n {
-		content, err := h.expect(recordHandshake)
+		content, err := h.expectRecord(recordHandshake)
 		if err != nil {
 			return err
 		}
@@ -167,7 +167,7 @@ func (h *handshake) receiveCertificates() ([]*Certificate, error) {
 		}
 		c, err := ParseCertificate(der)
 		if err != nil {
-			return nil, &failure{alertBadCertificate, err}
+			return nil, &alertError{alertBadCertificate, err}
 		}
 		chain = append(chain, c)
 	}
@@ -179,29 +179,29 @@ func (h *handshake) exchangeParams(encryption *Certificate) []byte {
 	return slices.Concat(h.clientRandom, h.serverRandom, vector(3, encryption.x.Raw))
 }
 
-// derive makes the connection's keys of the secret that the client drew.
-func (h *handshake) derive(secret []byte) (client, server protection, err error) {
-	h.master = prf(secret, "master secret", slices.Concat(h.clientRandom, h.serverRandom), secretSize)
-	return h.suite.protections(h.master, h.clientRandom, h.serverRandom)
+// deriveKeys makes the connection's keys of the secret that the client drew.
+func (h *handshake) deriveKeys(secret []byte) (client, server protection, err error) {
+	h.masterSecret = prf(secret, "master secret", slices.Concat(h.clientRandom, h.serverRandom), secretSize)
+	return h.suite.protections(h.masterSecret, h.clientRandom, h.serverRandom)
 }
 
 func (h *handshake) sendFinished(label string, p protection) error {
 	h.queue(recordChangeCipherSpec, []byte{1})
-	h.out.protect(p)
-	h.send(typeFinished, prf(h.master, label, h.transcript.Sum(nil), finishedSize))
+	h.out.setProtection(p)
+	h.send(typeFinished, prf(h.masterSecret, label, h.transcript.Sum(nil), finishedSize))
 	return h.flush()
 }
 
 func (h *handshake) receiveFinished(label string, p protection) error {
-	change, err := h.expect(recordChangeCipherSpec)
+	change, err := h.expectRecord(recordChangeCipherSpec)
 	if err != nil {
 		return err
 	}
 	if len(change) != 1 || change[0] != 1 || len(h.unread) > 0 { // nothing that came in clear may count as protected
 		return malformed("change of cipher")
 	}
-	h.in.protect(p)
-	want := prf(h.master, label, h.transcript.Sum(nil), finishedSize)
+	h.in.setProtection(p)
+	want := prf(h.masterSecret, label, h.transcript.Sum(nil), finishedSize)
 	got, err := h.receive(typeFinished)
 	if err != nil {
 		return err

@@ -58,9 +58,9 @@ func (r *Root) IssueClient(template x509.Certificate, key *gmcrypto.PublicKey) (
 	return certify(&template, r.Certificate.x.ToX509(), key, r.Key)
 }
 
-func certify(template, issuer *x509.Certificate, key *gmcrypto.PublicKey, by *gmcrypto.PrivateKey) (*Certificate, error) {
+func certify(template, issuer *x509.Certificate, key *gmcrypto.PublicKey, issuerKey *gmcrypto.PrivateKey) (*Certificate, error) {
 	template.SerialNumber, template.SignatureAlgorithm = nil, smx509.SM2WithSM3 // nil: a random one
-	der, err := smx509.CreateCertificate(rand.Reader, template, issuer, key.SM2(), by.CertificateSigner())
+	der, err := smx509.CreateCertificate(rand.Reader, template, issuer, key.SM2(), issuerKey.CertificateSigner())
 	if err != nil {
 		return nil, fmt.Errorf("make an SM2 certificate for %q: %w", template.Subject.CommonName, err)
 	}

@@ -50,23 +50,23 @@ const (
 
 // Server answers a client's handshake on raw, which it closes if that fails. ctx bounds the handshake alone.
 func Server(ctx context.Context, raw net.Conn, cfg ServerConfig) (*Conn, error) {
-	return shake(ctx, raw, func(h *handshake) error {
+	return runHandshake(ctx, raw, func(h *handshake) error {
 		hello, err := h.receiveClientHello()
 		if err != nil {
 			return err
 		}
 		own, err := cfg.Identity()
 		if err != nil {
-			return &failure{alertInternalError, err}
+			return &alertError{alertInternalError, err}
 		}
-		if err := h.greetClient(hello, own, cfg); err != nil {
+		if err := h.sendServerFlight(hello, own, cfg); err != nil {
 			return err
 		}
 		secret, err := h.receiveSecret(own, cfg.AskClients)
 		if err != nil {
 			return err
 		}
-		client, server, err := h.derive(secret)
+		client, server, err := h.deriveKeys(secret)
 		if err != nil {
 			return err
 		}
@@ -85,17 +85,17 @@ type clientHello struct {
 	asksRenegotiation bool
 }
 
-func (m *clientHello) parse(body cryptobyte.String) bool {
+func (h *clientHello) parse(body cryptobyte.String) bool {
 	var session, suites, extensions, ignored cryptobyte.String
-	if !body.ReadUint16(&m.version) || !body.ReadBytes(&m.random, randomSize) || !body.ReadUint8LengthPrefixed(&session) || len(session) > sessionIDMax ||
-		!body.ReadUint16LengthPrefixed(&suites) || !body.ReadUint8LengthPrefixed(&m.compressions) {
+	if !body.ReadUint16(&h.version) || !body.ReadBytes(&h.random, randomSize) || !body.ReadUint8LengthPrefixed(&session) || len(session) > sessionIDMax ||
+		!body.ReadUint16LengthPrefixed(&suites) || !body.ReadUint8LengthPrefixed(&h.compressions) {
 		return false
 	}
 	var number uint16
 	for suites.ReadUint16(&number) {
-		m.suites = append(m.suites, Suite(number))
+		h.suites = append(h.suites, Suite(number))
 	}
-	m.asksRenegotiation = slices.Contains(m.suites, suiteRenegotiation)
+	h.asksRenegotiation = slices.Contains(h.suites, suiteRenegotiation)
 	if !body.Empty() && !body.ReadUint16LengthPrefixed(&extensions) { // the standard knows none, but browsers send those of TLS
 		return false
 	}
@@ -103,7 +103,7 @@ func (m *clientHello) parse(body cryptobyte.String) bool {
 		if !extensions.ReadUint16(&number) || !extensions.ReadUint16LengthPrefixed(&ignored) {
 			return false
 		}
-		m.asksRenegotiation = m.asksRenegotiation || number == extensionRenegotiation
+		h.asksRenegotiation = h.asksRenegotiation || number == extensionRenegotiation
 	}
 	return suites.Empty() && body.Empty()
 }
@@ -132,7 +132,7 @@ func (h *handshake) receiveClientHello() (*clientHello, error) {
 	return &hello, nil
 }
 
-func (h *handshake) greetClient(hello *clientHello, own *Identity, cfg ServerConfig) error {
+func (h *handshake) sendServerFlight(hello *clientHello, own *Identity, cfg ServerConfig) error {
 	signature, err := own.Signing.sign(h.exchangeParams(own.Encryption.Certificate))
 	if err != nil {
 		return err
@@ -158,9 +158,9 @@ func (h *handshake) greetClient(hello *clientHello, own *Identity, cfg ServerCon
 }
 
 // receiveSecret reads the client's flight up to its ChangeCipherSpec.
-func (h *handshake) receiveSecret(own *Identity, asked bool) (secret []byte, err error) {
+func (h *handshake) receiveSecret(own *Identity, certRequested bool) (secret []byte, err error) {
 	var chain []*Certificate
-	if asked {
+	if certRequested {
 		chain, err = h.receiveCertificates()
 		if errors.Is(err, alertInternalError) || errors.Is(err, alertUnsupportedCertificate) {
 			return nil, fmt.Errorf("%w: %w", ErrRequestRefused, err)

@@ -84,8 +84,8 @@ func (s Suite) protections(master, clientRandom, serverRandom []byte) (client, s
 	return both[0], both[1], nil
 }
 
-// covered is what is authenticated with a record besides its content.
-func covered(seq uint64, kind recordType, length int) []byte {
+// additionalData is what is authenticated with a record besides its content.
+func additionalData(seq uint64, kind recordType, length int) []byte {
 	return appendHeader(binary.BigEndian.AppendUint64(make([]byte, 0, 8+headerSize), seq), kind, length)
 }
 
@@ -106,7 +106,7 @@ type gcm struct {
 
 func (g *gcm) seal(dst []byte, seq uint64, kind recordType, plain []byte) []byte {
 	dst = binary.BigEndian.AppendUint64(dst, seq) // a counter cannot repeat, as 64 random bits could
-	return g.aead.Seal(dst, slices.Concat(g.salt, dst[len(dst)-explicitSize:]), plain, covered(seq, kind, len(plain)))
+	return g.aead.Seal(dst, slices.Concat(g.salt, dst[len(dst)-explicitSize:]), plain, additionalData(seq, kind, len(plain)))
 }
 
 func (g *gcm) open(seq uint64, kind recordType, body []byte) ([]byte, bool) {
@@ -115,7 +115,7 @@ func (g *gcm) open(seq uint64, kind recordType, body []byte) ([]byte, bool) {
 		return nil, false
 	}
 	explicit, sealed := body[:explicitSize], body[explicitSize:]
-	plain, err := g.aead.Open(sealed[:0], slices.Concat(g.salt, explicit), sealed, covered(seq, kind, length))
+	plain, err := g.aead.Open(sealed[:0], slices.Concat(g.salt, explicit), sealed, additionalData(seq, kind, length))
 	return plain, err == nil
 }
 
@@ -131,7 +131,7 @@ func (c *cbc) seal(dst []byte, seq uint64, kind recordType, plain []byte) []byte
 	dst = append(dst, iv...)
 	start := len(dst)
 	c.mac.Reset()
-	c.mac.Write(covered(seq, kind, len(plain)))
+	c.mac.Write(additionalData(seq, kind, len(plain)))
 	c.mac.Write(plain)
 	dst = c.mac.Sum(append(dst, plain...))
 	missing := sm4.BlockSize - (len(dst)-start)%sm4.BlockSize
@@ -157,7 +157,7 @@ func (c *cbc) open(seq uint64, kind recordType, body []byte) ([]byte, bool) {
 	claimed := longest - int(padding) // if negative, it is none of the lengths tried
 
 	c.mac.Reset()
-	c.mac.Write(covered(seq, kind, claimed))
+	c.mac.Write(additionalData(seq, kind, claimed))
 	c.mac.Write(data[:shortest])
 	sum := make([]byte, 0, sm3.Size)
 	good := 0

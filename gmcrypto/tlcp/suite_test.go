@@ -15,9 +15,9 @@ import (
 func keyed(s Suite, said []byte) (*Conn, *recording) {
 	other := &recording{said: bytes.NewReader(said)}
 	c := newConn(other)
-	for _, d := range []*direction{&c.in, &c.out} {
+	for _, d := range []*halfConn{&c.in, &c.out} {
 		p, _, err := s.protections([]byte("master"), []byte("client"), []byte("server"))
-		d.protect(must(p, err))
+		d.setProtection(must(p, err))
 	}
 	return c, other
 }
@@ -80,7 +80,7 @@ func TestCBCIsNoPaddingOracle(t *testing.T) {
 			c, other := keyed(SuiteCBC, nil)
 			p := c.in.protection.(*cbc)
 			content, iv := randomBytes(length), randomBytes(16)
-			p.mac.Write(slices.Concat(covered(0, recordData, length), content))
+			p.mac.Write(slices.Concat(additionalData(0, recordData, length), content))
 			data := slices.Concat(content, p.mac.Sum(nil), bytes.Repeat([]byte{byte(padding)}, padding+1))
 			if spoil >= 0 {
 				data[spoil] ^= 0x40
@@ -90,8 +90,8 @@ func TestCBCIsNoPaddingOracle(t *testing.T) {
 			mac := &traced{Hash: p.mac}
 			p.mac = mac
 
-			got, err := c.expect(recordData)
-			if f, failed := errors.AsType[*failure](err); spoil < 0 && !bytes.Equal(got, content) || spoil >= 0 && (!failed || f.alert != alertBadRecordMAC) {
+			got, err := c.expectRecord(recordData)
+			if f, failed := errors.AsType[*alertError](err); spoil < 0 && !bytes.Equal(got, content) || spoil >= 0 && (!failed || f.alert != alertBadRecordMAC) {
 				t.Fatalf("padding %d, %s spoilt: %v", padding, name, err)
 			}
 			if first == nil {

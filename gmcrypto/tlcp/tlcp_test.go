@@ -157,7 +157,7 @@ func TestImpostorsAreRefused(t *testing.T) {
 		p := newParties()
 		c.change(p)
 		client, server, err := p.connect(line(t))
-		if f, ok := errors.AsType[*failure](err); client != nil || server != nil || !ok || f.alert != c.want {
+		if f, ok := errors.AsType[*alertError](err); client != nil || server != nil || !ok || f.alert != c.want {
 			t.Errorf("%s: %v, want alert %d", name, err, c.want)
 		}
 	}
