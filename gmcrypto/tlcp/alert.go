@@ -25,7 +25,7 @@ const (
 	levelFatal   = 2
 )
 
-// alertError is an error of which the other end is told, by its alert alone.
+// alertError is a local error together with the alert to send for it. The peer receives only the alert.
 type alertError struct {
 	alert alert
 	err   error
@@ -41,7 +41,7 @@ func failf(a alert, format string, args ...any) error {
 
 func malformed(what string) error { return failf(alertDecodeError, "malformed %s", what) }
 
-// Error makes an error of an alert that the other end has sent.
+// Error implements error for an alert received from the peer.
 func (a alert) Error() string {
 	return fmt.Sprintf("TLCP: the other end gave up with alert %d", uint8(a))
 }

@@ -17,7 +17,7 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// ErrUntrusted says that a server is not certified for its name by one of the client's roots.
+// ErrUntrusted means that none of the client's roots certifies the server for its name.
 var ErrUntrusted = errors.New("the server's certificate is not believed")
 
 const (
@@ -25,7 +25,8 @@ const (
 	pemRequest     = "CERTIFICATE REQUEST"
 )
 
-// Certificate is an X.509 certificate of an SM2 key, by any authority; those of the tree itself are in package identity. It is immutable.
+// Certificate is an X.509 certificate for an SM2 key, issued by any authority. The certificates of sites and nodes are
+// in package identity. It is immutable.
 type Certificate struct {
 	x   *smx509.Certificate
 	key *gmcrypto.PublicKey
@@ -54,7 +55,8 @@ func sm2Key(key any) (*gmcrypto.PublicKey, error) {
 	return gmcrypto.FromECDSA(point)
 }
 
-// ParsePEM reads the SM2 certificates of a text, at least one. Those of other algorithms, and keys, may stand between them.
+// ParsePEM parses the SM2 certificates in text, of which there must be at least one. It skips keys and certificates of
+// other algorithms.
 func ParsePEM(text []byte) ([]*Certificate, error) {
 	var list []*Certificate
 	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
@@ -91,15 +93,15 @@ func (c *Certificate) Name() string { return c.x.Subject.CommonName }
 // NotAfter is the last second of validity.
 func (c *Certificate) NotAfter() time.Time { return c.x.NotAfter }
 
-// ValidAt tells whether t lies between the certificate's beginning and its end.
+// ValidAt reports whether t is within the certificate's validity period.
 func (c *Certificate) ValidAt(t time.Time) bool {
 	return !t.Before(c.x.NotBefore) && !t.After(c.x.NotAfter)
 }
 
-// Signs tells whether the key is certified for signatures.
+// Signs reports whether the key usage permits signatures.
 func (c *Certificate) Signs() bool { return c.allowsUsage(x509.KeyUsageDigitalSignature) }
 
-// Encrypts tells whether the key is certified for taking secrets.
+// Encrypts reports whether the key usage permits encipherment or key agreement.
 func (c *Certificate) Encrypts() bool {
 	return c.allowsUsage(x509.KeyUsageKeyEncipherment | x509.KeyUsageDataEncipherment | x509.KeyUsageKeyAgreement)
 }
@@ -118,7 +120,7 @@ func (c *Certificate) verify(message, signature []byte) error {
 	return nil
 }
 
-// verifyServerChain checks that a chain leads from a server's certificate to one of the roots.
+// verifyServerChain checks that a chain leads from the server certificate c to one of the roots.
 func (c *Certificate) verifyServerChain(roots, issuers []*Certificate) error {
 	pool := func(list []*Certificate) *smx509.CertPool {
 		p := smx509.NewCertPool()
@@ -134,11 +136,11 @@ func (c *Certificate) verifyServerChain(roots, issuers []*Certificate) error {
 // Credential is a certificate with its key.
 type Credential struct {
 	Certificate *Certificate
-	Issuers     []*Certificate // between it and the root
+	Issuers     []*Certificate // intermediate certificates
 	Key         *gmcrypto.PrivateKey
 }
 
-// LoadCredential reads a certificate with its issuers behind it, and its key, from PEM files.
+// LoadCredential loads a certificate followed by its issuers, and its key, from PEM files.
 func LoadCredential(certificateFile, keyFile string, passphrase []byte) (*Credential, error) {
 	text, err := os.ReadFile(certificateFile)
 	if err != nil {

@@ -8,15 +8,15 @@ import (
 	"golang.org/x/crypto/cryptobyte"
 )
 
-// ClientConfig says whom a client believes, and how it proves itself.
+// ClientConfig holds a client's trusted roots and its own credential.
 type ClientConfig struct {
 	Roots      []*Certificate
 	ServerName string      // host name or address that the server must be certified for
-	Credential *Credential // shown when the server asks; nil: none
-	Suites     []Suite     // nil: both
+	Credential *Credential // presented if the server requests a certificate; may be nil
+	Suites     []Suite     // nil means both suites
 }
 
-// Client makes a handshake on raw, which it closes if that fails. ctx bounds the handshake alone.
+// Client performs the client handshake on raw, and closes raw if it fails. ctx applies only to the handshake.
 func Client(ctx context.Context, raw net.Conn, cfg ClientConfig) (*Conn, error) {
 	if cfg.Suites == nil {
 		cfg.Suites = []Suite{SuiteGCM, SuiteCBC}
@@ -79,7 +79,7 @@ func (h *handshake) exchangeHellos(suites []Suite) error {
 	return nil
 }
 
-// verifyServer returns the certificate to which the secret may be encrypted.
+// verifyServer authenticates the server and returns its encryption certificate.
 func (h *handshake) verifyServer(cfg ClientConfig) (*Certificate, error) {
 	chain, err := h.receiveCertificates()
 	if err != nil {
@@ -105,13 +105,13 @@ func (h *handshake) verifyServer(cfg ClientConfig) (*Certificate, error) {
 	return encryption, signing.verify(h.exchangeParams(encryption), signature)
 }
 
-// receiveHelloDone reads the end of the server's flight, and tells whether it asks for a certificate.
+// receiveHelloDone reads the end of the server's flight and reports whether the server requests a certificate.
 func (h *handshake) receiveHelloDone() (certRequested bool, err error) {
 	if err := h.fill(1); err != nil {
 		return false, err
 	}
 	if certRequested = messageType(h.unread[0]) == typeCertificateRequest; certRequested {
-		if _, err := h.receive(typeCertificateRequest); err != nil { // whichever authorities it names: there is one credential to show
+		if _, err := h.receive(typeCertificateRequest); err != nil { // the listed authorities are ignored: there is only one credential
 			return false, err
 		}
 	}

@@ -33,7 +33,7 @@ const (
 // PrefixSize is how many bytes Begins looks at.
 const PrefixSize = 3
 
-// Begins tells whether the first bytes that a client sends are those of TLCP, so that one port can serve TLS as well.
+// Begins reports whether a client's first bytes start a TLCP handshake, so that one port can serve both TLCP and TLS.
 func Begins(prefix [PrefixSize]byte) bool {
 	return recordType(prefix[0]) == recordHandshake && binary.BigEndian.Uint16(prefix[1:]) == version
 }
@@ -42,18 +42,18 @@ func appendHeader(dst []byte, kind recordType, length int) []byte {
 	return append(dst, byte(kind), version>>8, version&0xff, byte(length>>8), byte(length))
 }
 
-// halfConn is one half of a connection.
+// halfConn is the state of one direction of a connection.
 type halfConn struct {
 	sync.Mutex
 	protection protection
 	seq        uint64
-	pending    []byte // in: content that nobody has read yet; out: records that are not sent yet
-	err        error  // once it is set, nothing more passes
+	pending    []byte // in: unread content; out: unsent records
+	err        error  // sticky: once set, all further I/O fails
 }
 
 func (c *halfConn) setProtection(p protection) { c.protection, c.seq = p, 0 }
 
-// Conn is a connection whose handshake is done. A read that met its deadline may be tried again; a write may not.
+// Conn is a connection that has completed its handshake. A read that timed out may be retried; a write may not.
 type Conn struct {
 	transport
 	reader  *bufio.Reader
@@ -62,7 +62,8 @@ type Conn struct {
 	peer    *Certificate
 }
 
-// transport lends a Conn its addresses and deadlines, without letting anybody write past the protection.
+// transport is an unexported alias, so that Conn can embed a net.Conn for its addresses and deadlines without exposing
+// unencrypted writes.
 type transport = net.Conn
 
 func newConn(raw net.Conn) *Conn {
@@ -72,13 +73,14 @@ func newConn(raw net.Conn) *Conn {
 	return c
 }
 
-// Suite is what the two ends have agreed on.
+// Suite returns the negotiated cipher suite.
 func (c *Conn) Suite() Suite { return c.suite }
 
-// Peer is the certificate whose key the other end has signed with; nil for a client that showed none.
+// Peer returns the peer's signing certificate, or nil for a client that presented none.
 func (c *Conn) Peer() *Certificate { return c.peer }
 
-// Read implements net.Conn. It returns io.EOF only when the other end has said that it is done: a line that was cut is io.ErrUnexpectedEOF.
+// Read implements net.Conn. It returns io.EOF only after the peer's close_notify; a broken connection yields
+// io.ErrUnexpectedEOF.
 func (c *Conn) Read(p []byte) (int, error) {
 	c.in.Lock()
 	defer c.in.Unlock()
@@ -95,7 +97,8 @@ func (c *Conn) Read(p []byte) (int, error) {
 	return n, c.in.err
 }
 
-// expectRecord returns the content of the next record that has any. It is good until the next call.
+// expectRecord returns the content of the next non-empty record, which must be of type want. The result is valid until
+// the next call.
 func (c *Conn) expectRecord(want recordType) ([]byte, error) {
 	for range maxIgnoredRecords {
 		kind, content, err := c.readRecord()
@@ -130,7 +133,7 @@ func readAlert(content []byte) error {
 	return alert(content[1])
 }
 
-// readRecord takes a record from the line only when it is whole, so that a deadline in the middle of one loses nothing.
+// readRecord consumes a record only once it is complete, so that a timeout in the middle of a record loses no data.
 func (c *Conn) readRecord() (recordType, []byte, error) {
 	header, err := c.reader.Peek(headerSize)
 	if err != nil {
@@ -147,7 +150,7 @@ func (c *Conn) readRecord() (recordType, []byte, error) {
 	if err != nil {
 		return 0, nil, err
 	}
-	_, _ = c.reader.Discard(len(record)) // they are in the buffer
+	_, _ = c.reader.Discard(len(record)) // cannot fail: the bytes are buffered
 	content, ok := c.in.protection.open(c.in.seq, kind, record[headerSize:])
 	c.in.seq++
 	switch {
@@ -190,20 +193,21 @@ func (c *Conn) flush() error {
 	return c.out.err
 }
 
-// sendFatalAlert ends the connection with the alert of an error that has one.
+// sendFatalAlert sends the alert and closes the connection if err is an *alertError. Otherwise it does nothing.
 func (c *Conn) sendFatalAlert(err error) {
 	if f, ok := errors.AsType[*alertError](err); ok {
-		_ = c.closeWithAlert(levelFatal, f.alert) // err says more
+		_ = c.closeWithAlert(levelFatal, f.alert) // err is the more useful error
 	}
 }
 
 // Close implements net.Conn.
 func (c *Conn) Close() error { return c.closeWithAlert(levelWarning, alertCloseNotify) }
 
-// closeWithAlert sends a last alert and closes the line. It does not wait behind a write that hangs: closing is how that one is ended.
+// closeWithAlert sends a final alert and closes the connection. It does not wait for a blocked write, because closing
+// is the way to interrupt that write.
 func (c *Conn) closeWithAlert(level byte, a alert) error {
 	if c.out.TryLock() {
-		_ = c.SetWriteDeadline(time.Now().Add(alertTimeout)) // a courtesy, to an end that may be gone
+		_ = c.SetWriteDeadline(time.Now().Add(alertTimeout)) // best effort: the peer may be gone
 		c.queue(recordAlert, []byte{level, byte(a)})
 		_ = c.flush()
 		c.out.err = net.ErrClosed

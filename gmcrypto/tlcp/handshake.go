@@ -32,7 +32,7 @@ const (
 
 const (
 	messageHeaderSize = 4
-	messageMax        = 32 << 10 // what a stranger can make us hold
+	messageMax        = 32 << 10 // bounds the memory that an unauthenticated peer can consume
 	chainMax          = 10
 	randomSize        = 32
 	secretSize        = 48
@@ -43,18 +43,18 @@ const (
 	serverFinished = "server finished"
 )
 
-// handshake is what both ends keep until they have agreed. Each end is straight code that names the message it reads next: there is no state machine
-// that a message out of turn could lead astray.
+// handshake is the state of a handshake in progress, on either side. Each side is sequential code that names the
+// message it reads next, so there is no state machine for an out-of-order message to confuse.
 type handshake struct {
 	*Conn
-	unread                     []byte // of messages, which need not end where records do
+	unread                     []byte // buffered message bytes; messages need not align with records
 	transcript                 hash.Hash
-	messages                   []byte // what transcript has hashed
+	messages                   []byte // the bytes hashed into transcript
 	clientRandom, serverRandom []byte
 	masterSecret               []byte
 }
 
-// runHandshake runs one end's steps. It closes raw when they fail or ctx ends first.
+// runHandshake runs one side's handshake steps. It closes raw if they fail or ctx ends first.
 func runHandshake(ctx context.Context, raw net.Conn, steps func(*handshake) error) (*Conn, error) {
 	h := &handshake{Conn: newConn(raw), transcript: gmcrypto.NewSM3()}
 	stop := context.AfterFunc(ctx, func() { _ = raw.Close() })
@@ -64,13 +64,13 @@ func runHandshake(ctx context.Context, raw net.Conn, steps func(*handshake) erro
 	}
 	if err != nil {
 		h.sendFatalAlert(err)
-		_ = raw.Close() // err says more
+		_ = raw.Close() // err is the more useful error
 		return nil, fmt.Errorf("handshake: %w", err)
 	}
 	return h.Conn, nil
 }
 
-// vector is content behind its length, which takes so many bytes.
+// vector returns content with a big-endian length prefix of lengthSize bytes.
 func vector(lengthSize int, content []byte) []byte {
 	return append(binary.BigEndian.AppendUint32(nil, uint32(len(content)))[4-lengthSize:], content...)
 }
@@ -96,7 +96,7 @@ func (h *handshake) send(kind messageType, parts ...[]byte) {
 	h.queue(recordHandshake, message)
 }
 
-// fill reads until n bytes of messages are there.
+// fill reads until at least n bytes of messages are buffered.
 func (h *handshake) fill(n int) error {
 	for len(h.unread) < n {
 		content, err := h.expectRecord(recordHandshake)
@@ -174,12 +174,13 @@ func (h *handshake) receiveCertificates() ([]*Certificate, error) {
 	return chain, nil
 }
 
-// exchangeParams is what a server signs: it binds the encryption certificate to this connection (§6.4.5.4).
+// exchangeParams returns the data that the server signs to bind the encryption certificate to this connection
+// (§6.4.5.4).
 func (h *handshake) exchangeParams(encryption *Certificate) []byte {
 	return slices.Concat(h.clientRandom, h.serverRandom, vector(3, encryption.x.Raw))
 }
 
-// deriveKeys makes the connection's keys of the secret that the client drew.
+// deriveKeys derives the connection's keys from the premaster secret.
 func (h *handshake) deriveKeys(secret []byte) (client, server protection, err error) {
 	h.masterSecret = prf(secret, "master secret", slices.Concat(h.clientRandom, h.serverRandom), secretSize)
 	return h.suite.protections(h.masterSecret, h.clientRandom, h.serverRandom)
@@ -197,7 +198,7 @@ func (h *handshake) receiveFinished(label string, p protection) error {
 	if err != nil {
 		return err
 	}
-	if len(change) != 1 || change[0] != 1 || len(h.unread) > 0 { // nothing that came in clear may count as protected
+	if len(change) != 1 || change[0] != 1 || len(h.unread) > 0 { // data received in plaintext must not be treated as protected
 		return malformed("change of cipher")
 	}
 	h.in.setProtection(p)

@@ -13,10 +13,11 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// Root is an authority that certifies servers and clients. Its templates say name, time and hosts; usage and serial number are set here.
+// Root is an authority that certifies servers and clients. Templates supply the name, validity period and hosts; its
+// methods set the key usage and serial number.
 type Root Credential
 
-// NewRoot draws a key and certifies it by itself.
+// NewRoot generates a key and a self-signed certificate for it.
 func NewRoot(template x509.Certificate) (*Root, error) {
 	key, err := gmcrypto.GenerateKey()
 	if err != nil {
@@ -31,7 +32,7 @@ func NewRoot(template x509.Certificate) (*Root, error) {
 	return &Root{Certificate: c, Key: key}, nil
 }
 
-// IssueServer draws and certifies the two keys of a server.
+// IssueServer generates and certifies a server's signing and encryption keys.
 func (r *Root) IssueServer(template x509.Certificate) (*Identity, error) {
 	var both [2]*Credential
 	for i, usage := range []x509.KeyUsage{
@@ -59,7 +60,7 @@ func (r *Root) IssueClient(template x509.Certificate, key *gmcrypto.PublicKey) (
 }
 
 func certify(template, issuer *x509.Certificate, key *gmcrypto.PublicKey, issuerKey *gmcrypto.PrivateKey) (*Certificate, error) {
-	template.SerialNumber, template.SignatureAlgorithm = nil, smx509.SM2WithSM3 // nil: a random one
+	template.SerialNumber, template.SignatureAlgorithm = nil, smx509.SM2WithSM3 // nil selects a random serial number
 	der, err := smx509.CreateCertificate(rand.Reader, template, issuer, key.SM2(), issuerKey.CertificateSigner())
 	if err != nil {
 		return nil, fmt.Errorf("make an SM2 certificate for %q: %w", template.Subject.CommonName, err)
@@ -67,7 +68,7 @@ func certify(template, issuer *x509.Certificate, key *gmcrypto.PublicKey, issuer
 	return ParseCertificate(der)
 }
 
-// NewRequest asks for a client's certificate: PKCS#10, as PEM.
+// NewRequest returns a PEM-encoded PKCS#10 request for a client certificate.
 func NewRequest(key *gmcrypto.PrivateKey) ([]byte, error) {
 	template := &x509.CertificateRequest{Subject: pkix.Name{CommonName: "client"}, SignatureAlgorithm: smx509.SM2WithSM3}
 	der, err := smx509.CreateCertificateRequest(rand.Reader, template, key.CertificateSigner())
@@ -77,7 +78,8 @@ func NewRequest(key *gmcrypto.PrivateKey) ([]byte, error) {
 	return pem.EncodeToMemory(&pem.Block{Type: pemRequest, Bytes: der}), nil
 }
 
-// ParseRequest returns the key of a request whose maker held it. The name in it is not looked at: the issuer says whose the key is.
+// ParseRequest verifies a request's proof of possession and returns its key. The name in the request is ignored,
+// because the issuer decides whose key it is.
 func ParseRequest(text []byte) (*gmcrypto.PublicKey, error) {
 	block, _ := pem.Decode(text)
 	if block == nil || block.Type != pemRequest {

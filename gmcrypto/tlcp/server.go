@@ -14,17 +14,18 @@ import (
 // Identity is the two credentials of a server.
 type Identity struct{ Signing, Encryption *Credential }
 
-// ServerConfig says how a server proves itself, and what it asks of clients.
+// ServerConfig holds a server's credentials and its client authentication settings.
 type ServerConfig struct {
-	Identity   func() (*Identity, error) // asked at every handshake, so that certificates can change
-	AskClients bool                      // for a certificate; a client without one is served all the same
+	Identity   func() (*Identity, error) // called for every handshake, so that certificates can be rotated
+	AskClients bool                      // request a client certificate; a client without one is still served
 
-	// Authorities are named in that request, so that a client can choose its certificate; none means any. Nothing is verified against them.
-	// CheckAuthorities tells whether all of them fit.
+	// Authorities are listed in the certificate request, so that a client can choose its certificate; empty means any.
+	// Nothing is verified against them. CheckAuthorities checks that all of them fit.
 	Authorities []*Certificate
 }
 
-// ErrRequestRefused says that a client gave up when it was asked for a certificate. GmSSL does so unless it has one of an authority that is named.
+// ErrRequestRefused means that a client aborted the handshake when asked for a certificate. GmSSL does so unless it has
+// one from a listed authority.
 var ErrRequestRefused = errors.New("the client gave up at the request for its certificate")
 
 // CheckAuthorities refuses a list whose names do not all fit in a request for a certificate.
@@ -40,15 +41,16 @@ func CheckAuthorities(list []*Certificate) error {
 
 const (
 	sessionIDMax       = 32
-	authoritiesMax     = 8 << 10 // bytes of their names
+	authoritiesMax     = 8 << 10 // total bytes of the authorities' names
 	certificateTypeSM2 = 64      // ecdsa_sign
 
-	// The two ways in which a client asks whether renegotiation is safe (RFC 5746). Those built on OpenSSL 3 hang up without an answer.
+	// These are the two ways in which a client signals secure renegotiation (RFC 5746). Clients built on OpenSSL 3
+	// disconnect if the server does not respond.
 	suiteRenegotiation     = Suite(0x00ff)
 	extensionRenegotiation = 0xff01
 )
 
-// Server answers a client's handshake on raw, which it closes if that fails. ctx bounds the handshake alone.
+// Server performs the server handshake on raw, and closes raw if it fails. ctx applies only to the handshake.
 func Server(ctx context.Context, raw net.Conn, cfg ServerConfig) (*Conn, error) {
 	return runHandshake(ctx, raw, func(h *handshake) error {
 		hello, err := h.receiveClientHello()
@@ -96,7 +98,7 @@ func (h *clientHello) parse(body cryptobyte.String) bool {
 		h.suites = append(h.suites, Suite(number))
 	}
 	h.asksRenegotiation = slices.Contains(h.suites, suiteRenegotiation)
-	if !body.Empty() && !body.ReadUint16LengthPrefixed(&extensions) { // the standard knows none, but browsers send those of TLS
+	if !body.Empty() && !body.ReadUint16LengthPrefixed(&extensions) { // the standard defines no extensions, but browsers send those of TLS
 		return false
 	}
 	for !extensions.Empty() {

@@ -19,7 +19,7 @@ import (
 // Suite is a cipher suite, by its number on the wire.
 type Suite uint16
 
-// The suites that are spoken.
+// The supported cipher suites.
 const (
 	SuiteGCM Suite = 0xe053 // ECC_SM4_GCM_SM3
 	SuiteCBC Suite = 0xe013 // ECC_SM4_CBC_SM3
@@ -27,8 +27,8 @@ const (
 
 const (
 	keySize      = 16
-	saltSize     = 4 // of a GCM nonce: the part that comes from the key block
-	explicitSize = 8 // … and the part that travels with the record
+	saltSize     = 4 // part of a GCM nonce that comes from the key block
+	explicitSize = 8 // part of a GCM nonce that is sent with the record
 	paddingMax   = 255
 )
 
@@ -43,15 +43,15 @@ func prf(secret []byte, label string, seed []byte, n int) []byte {
 	return out[:n]
 }
 
-// protection guards the records of one direction.
+// protection encrypts and authenticates the records of one direction.
 type protection interface {
 	// seal appends the body of a record to dst.
 	seal(dst []byte, seq uint64, kind recordType, plain []byte) []byte
-	// open decrypts a body in place. It never says what was wrong with it.
+	// open decrypts a body in place. It never reveals why decryption failed.
 	open(seq uint64, kind recordType, body []byte) ([]byte, bool)
 }
 
-// protections cuts the key block (§6.5.2) into what guards the client's records and the server's.
+// protections splits the key block (§6.5.2) into the record protection of the client and that of the server.
 func (s Suite) protections(master, clientRandom, serverRandom []byte) (client, server protection, err error) {
 	block := prf(master, "key expansion", slices.Concat(serverRandom, clientRandom), 2*(sm3.Size+keySize))
 	pair := func(n int) [2][]byte {
@@ -84,12 +84,12 @@ func (s Suite) protections(master, clientRandom, serverRandom []byte) (client, s
 	return both[0], both[1], nil
 }
 
-// additionalData is what is authenticated with a record besides its content.
+// additionalData returns the data that is authenticated with a record besides its content.
 func additionalData(seq uint64, kind recordType, length int) []byte {
 	return appendHeader(binary.BigEndian.AppendUint64(make([]byte, 0, 8+headerSize), seq), kind, length)
 }
 
-// unprotected is a direction before its ChangeCipherSpec.
+// unprotected is the null protection used before ChangeCipherSpec.
 type unprotected struct{}
 
 func (unprotected) seal(dst []byte, _ uint64, _ recordType, plain []byte) []byte {
@@ -142,8 +142,9 @@ func (c *cbc) seal(dst []byte, seq uint64, kind recordType, plain []byte) []byte
 	return dst
 }
 
-// open must not betray what the padding says, or an attacker decrypts a byte at a time (Vaudenay; Lucky Thirteen). So it checks the MAC at every length
-// that the content could have: no branch, no address and no count of hashed bytes depends on anything but the length of the record.
+// open must not leak the padding, or an attacker could decrypt a byte at a time (Vaudenay; Lucky Thirteen). It
+// therefore checks the MAC at every possible content length, so that branches, memory addresses and the number of
+// hashed bytes depend only on the record's length.
 func (c *cbc) open(seq uint64, kind recordType, body []byte) ([]byte, bool) {
 	if len(body)%sm4.BlockSize != 0 || len(body) <= sm4.BlockSize+sm3.Size {
 		return nil, false
@@ -163,7 +164,7 @@ func (c *cbc) open(seq uint64, kind recordType, body []byte) ([]byte, bool) {
 	good := 0
 	for n := shortest; n <= longest; n++ {
 		good |= subtle.ConstantTimeEq(int32(n), int32(claimed)) & subtle.ConstantTimeCompare(c.mac.Sum(sum), data[n:n+sm3.Size])
-		good &= subtle.ConstantTimeByteEq(data[n+sm3.Size], padding) // from the right MAC on, every byte behind it is padding
+		good &= subtle.ConstantTimeByteEq(data[n+sm3.Size], padding) // every byte after the matching MAC must be padding
 		c.mac.Write(data[n : n+1])
 	}
 	if good != 1 {
