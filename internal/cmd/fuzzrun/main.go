@@ -100,7 +100,7 @@ func (r *runner) runTargets(ctx context.Context, targets []target) error {
 func (r *runner) runTarget(ctx context.Context, t target) error {
 	output, err := r.fuzz(ctx, t, r.duration)
 	if ctx.Err() != nil {
-		// An interrupted target exits with success, but has not had its time.
+		// An interrupted target exits with success, but has not run for its full time.
 		return nil
 	}
 	res := parseResult(t, output, err)
