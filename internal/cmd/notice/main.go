@@ -31,7 +31,7 @@ func main() {
 
 func run(w io.Writer, args []string) error {
 	modules, modulesErr := goModules()
-	lock, lockErr := os.ReadFile(console + "/package-lock.json")
+	lock, lockErr := os.ReadFile(consoleDir + "/package-lock.json")
 	if err := errors.Join(modulesErr, lockErr); err != nil {
 		return err
 	}
@@ -42,26 +42,26 @@ func run(w io.Writer, args []string) error {
 	switch {
 	case len(args) == 1 && args[0] == "text":
 		fmt.Fprint(w, origins)
-		list(w, "Go modules in the program, unmodified", modules)
-		list(w, "npm packages that the console depends on, unmodified", packages)
+		writeList(w, "Go modules in the program, unmodified", modules)
+		writeList(w, "npm packages that the console depends on, unmodified", packages)
 		return nil
 	case len(args) == 1 && args[0] == "licences":
-		return texts(w, append(modules, packages...))
+		return writeLicenceTexts(w, append(modules, packages...))
 	case len(args) == 2 && args[0] == "sbom":
-		return sbom(w, args[1], append(modules, packages...))
+		return writeSBOM(w, args[1], append(modules, packages...))
 	}
 	return errors.New("usage: notice text | licences | sbom VERSION")
 }
 
-func list(w io.Writer, title string, parts []part) {
+func writeList(w io.Writer, title string, deps []dependency) {
 	fmt.Fprintf(w, "\n%s\n%s\n", title, strings.Repeat("-", len(title)))
-	for _, p := range parts {
+	for _, p := range deps {
 		fmt.Fprintf(w, "%-26s %s %s\n", p.licence, p.name, p.version)
 	}
 }
 
-func texts(w io.Writer, parts []part) error {
-	for _, p := range parts {
+func writeLicenceTexts(w io.Writer, deps []dependency) error {
+	for _, p := range deps {
 		if _, err := os.Stat(p.dir); err != nil {
 			return fmt.Errorf("%s is not downloaded (make build does that): %w", p.name, err)
 		}
@@ -74,22 +74,22 @@ func texts(w io.Writer, parts []part) error {
 	return nil
 }
 
-// sbom writes CycloneDX 1.5. It has no time and no serial number, so that one source gives one file.
-func sbom(w io.Writer, version string, parts []part) error {
-	component := func(kind string, p part) map[string]any {
+// writeSBOM writes CycloneDX 1.5. It has no time and no serial number, so that one source gives one file.
+func writeSBOM(w io.Writer, version string, deps []dependency) error {
+	component := func(kind string, p dependency) map[string]any {
 		purl := "pkg:" + p.kind + "/" + strings.NewReplacer("@", "%40").Replace(p.name) + "@" + strings.ReplaceAll(p.version, "+", "%2B")
 		return map[string]any{
 			"type": kind, "bom-ref": purl, "purl": purl, "name": p.name, "version": p.version, "licenses": []any{map[string]string{"expression": p.licence}},
 		}
 	}
 	var components []any
-	for _, p := range parts {
+	for _, p := range deps {
 		components = append(components, component("library", p))
 	}
 	enc := json.NewEncoder(w)
 	enc.SetIndent("", "  ")
 	return enc.Encode(map[string]any{
 		"bomFormat": "CycloneDX", "specVersion": "1.5", "version": 1, "components": components,
-		"metadata": map[string]any{"component": component("application", part{kind: "generic", name: "fengsui", version: version, licence: "Apache-2.0"})},
+		"metadata": map[string]any{"component": component("application", dependency{kind: "generic", name: "fengsui", version: version, licence: "Apache-2.0"})},
 	})
 }

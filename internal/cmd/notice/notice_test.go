@@ -14,7 +14,7 @@ func TestLicencesAreToldApart(t *testing.T) {
 		"Apache License\n   Version 2.0, January 2004\n\n" + bsd:     "Apache-2.0 AND BSD-2-Clause",
 		"GNU GENERAL PUBLIC LICENSE\n Version 3, 29 June 2007 . . .": "",
 	} {
-		if got := recognise([]string{text}); got != want {
+		if got := detectLicences([]string{text}); got != want {
 			t.Errorf("%q is %q, want %q", text, got, want)
 		}
 	}
@@ -37,7 +37,7 @@ func TestTheConsolesDependenciesAreFollowedAndItsToolsAreNot(t *testing.T) {
 		t.Errorf("%s %v, want %s", got, err, want)
 	}
 	var bill strings.Builder
-	if err := sbom(&bill, "1.0", parts); err != nil || !strings.Contains(bill.String(), `"purl": "pkg:npm/%40s/a@1"`) {
+	if err := writeSBOM(&bill, "1.0", parts); err != nil || !strings.Contains(bill.String(), `"purl": "pkg:npm/%40s/a@1"`) {
 		t.Errorf("%v: %s", err, &bill)
 	}
 	if _, err := npmPackages([]byte(strings.Replace(lock, `"ISC"`, `""`, 1))); err == nil {

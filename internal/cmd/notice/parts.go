@@ -14,24 +14,26 @@ import (
 	"strings"
 )
 
-const console = "node/console/web"
+const consoleDir = "node/console/web"
 
-// part is a library in the program.
-type part struct {
+// dependency is a library in the program.
+type dependency struct {
 	kind          string // as in a package URL
 	name, version string
 	licence       string // an SPDX expression
 	dir           string
 }
 
-func sorted(parts map[string]part) []part {
-	list := slices.SortedFunc(maps.Values(parts), func(a, b part) int { return cmp.Or(cmp.Compare(a.name, b.name), cmp.Compare(a.version, b.version)) })
-	return slices.CompactFunc(list, func(a, b part) bool { return a.name == b.name && a.version == b.version })
+func sortedUnique(deps map[string]dependency) []dependency {
+	list := slices.SortedFunc(maps.Values(deps), func(a, b dependency) int {
+		return cmp.Or(cmp.Compare(a.name, b.name), cmp.Compare(a.version, b.version))
+	})
+	return slices.CompactFunc(list, func(a, b dependency) bool { return a.name == b.name && a.version == b.version })
 }
 
 // goModules lists the modules that the program imports on any processor that it is released for.
-func goModules() ([]part, error) {
-	parts := map[string]part{}
+func goModules() ([]dependency, error) {
+	deps := map[string]dependency{}
 	for _, arch := range []string{"amd64", "arm64", "loong64", "riscv64"} {
 		cmd := exec.Command("go", "list", "-deps", "-f", "{{with .Module}}{{if not .Main}}{{.Path}} {{.Version}} {{.Dir}}{{end}}{{end}}", ".")
 		cmd.Env, cmd.Stderr = append(os.Environ(), "CGO_ENABLED=0", "GOOS=linux", "GOARCH="+arch), os.Stderr
@@ -41,21 +43,21 @@ func goModules() ([]part, error) {
 		}
 		for line := range strings.Lines(string(out)) {
 			f := strings.SplitN(strings.TrimSpace(line), " ", 3)
-			if len(f) < 3 || parts[f[0]].name != "" {
+			if len(f) < 3 || deps[f[0]].name != "" {
 				continue
 			}
 			files, err := licenceTexts(f[2])
 			if err != nil {
 				return nil, err
 			}
-			licence := recognise(files)
+			licence := detectLicences(files)
 			if licence == "" {
 				return nil, fmt.Errorf("the licence of %s is not recognised: read it in %s and, if we may ship it, add it to internal/cmd/notice", f[0], f[2])
 			}
-			parts[f[0]] = part{"golang", f[0], f[1], licence, f[2]}
+			deps[f[0]] = dependency{"golang", f[0], f[1], licence, f[2]}
 		}
 	}
-	return sorted(parts), nil
+	return sortedUnique(deps), nil
 }
 
 var licenceFile = regexp.MustCompile(`(?i)^(licen[cs]e|copying|notice)([-_][\w-]+)?(\.md|\.txt|\.mit)?$`)
@@ -90,8 +92,8 @@ var licences = []struct{ id, phrase, without string }{
 
 var notWord = regexp.MustCompile(`[^a-z0-9]+`)
 
-// recognise names every licence that the texts hold.
-func recognise(texts []string) string {
+// detectLicences names every licence that the texts hold.
+func detectLicences(texts []string) string {
 	var ids []string
 	for _, l := range licences {
 		if slices.ContainsFunc(texts, func(text string) bool {
@@ -105,7 +107,7 @@ func recognise(texts []string) string {
 }
 
 // npmPackages lists the console's dependencies and theirs, without the tools that build it.
-func npmPackages(lockFile []byte) ([]part, error) {
+func npmPackages(lockFile []byte) ([]dependency, error) {
 	var lock struct {
 		Packages map[string]struct {
 			Version, License string
@@ -115,7 +117,7 @@ func npmPackages(lockFile []byte) ([]part, error) {
 	if err := json.Unmarshal(lockFile, &lock); err != nil {
 		return nil, fmt.Errorf("package-lock.json: %w", err)
 	}
-	parts := map[string]part{}
+	deps := map[string]dependency{}
 	for queue := []string{""}; len(queue) > 0; queue = queue[1:] {
 		for name := range lock.Packages[queue[0]].Dependencies {
 			at := path.Join(queue[0], "node_modules", name)
@@ -127,10 +129,10 @@ func npmPackages(lockFile []byte) ([]part, error) {
 			if p.License == "" {
 				return nil, fmt.Errorf("package-lock.json has no licence of %s", name)
 			}
-			if parts[at].name == "" {
-				parts[at], queue = part{"npm", name, p.Version, p.License, path.Join(console, at)}, append(queue, at)
+			if deps[at].name == "" {
+				deps[at], queue = dependency{"npm", name, p.Version, p.License, path.Join(consoleDir, at)}, append(queue, at)
 			}
 		}
 	}
-	return sorted(parts), nil
+	return sortedUnique(deps), nil
 }
