@@ -1,10 +1,10 @@
-// Command notice lists what the program is made of, from the Go module graph and the console's lock file.
+// Command notice lists the program's third-party dependencies, from the Go module graph and the console's lock file.
 //
 //	notice text           NOTICE: origins.txt, then every library with its licence
 //	notice licences       the licence texts of those libraries
 //	notice sbom VERSION   the same libraries as a CycloneDX bill of materials
 //
-// It runs in the repository's root.
+// It must run in the repository's root.
 package main
 
 import (
@@ -74,7 +74,7 @@ func writeLicenceTexts(w io.Writer, deps []dependency) error {
 	return nil
 }
 
-// writeSBOM writes CycloneDX 1.5. It has no time and no serial number, so that one source gives one file.
+// writeSBOM writes CycloneDX 1.5. It omits the timestamp and serial number, so that the output is reproducible.
 func writeSBOM(w io.Writer, version string, deps []dependency) error {
 	component := func(kind string, p dependency) map[string]any {
 		purl := "pkg:" + p.kind + "/" + strings.NewReplacer("@", "%40").Replace(p.name) + "@" + strings.ReplaceAll(p.version, "+", "%2B")

@@ -16,9 +16,9 @@ import (
 
 const consoleDir = "node/console/web"
 
-// dependency is a library in the program.
+// dependency is a third-party library in the program.
 type dependency struct {
-	kind          string // as in a package URL
+	kind          string // the type in a package URL
 	name, version string
 	licence       string // an SPDX expression
 	dir           string
@@ -31,7 +31,7 @@ func sortedUnique(deps map[string]dependency) []dependency {
 	return slices.CompactFunc(list, func(a, b dependency) bool { return a.name == b.name && a.version == b.version })
 }
 
-// goModules lists the modules that the program imports on any processor that it is released for.
+// goModules lists the modules that the program imports on any released architecture.
 func goModules() ([]dependency, error) {
 	deps := map[string]dependency{}
 	for _, arch := range []string{"amd64", "arm64", "loong64", "riscv64"} {
@@ -79,7 +79,8 @@ func licenceTexts(dir string) (texts []string, _ error) {
 	return texts, nil
 }
 
-// licences are known by a phrase of their own. One that is not here stops the build until somebody has read it.
+// licences identifies each accepted licence by a distinctive phrase. An unknown licence fails the build until it is
+// reviewed and added here.
 var licences = []struct{ id, phrase, without string }{
 	{"Apache-2.0", "apache license version 2 0", ""},
 	{"BSD-2-Clause", "redistributions in binary form must reproduce", "endorse or promote"},
@@ -92,7 +93,7 @@ var licences = []struct{ id, phrase, without string }{
 
 var notWord = regexp.MustCompile(`[^a-z0-9]+`)
 
-// detectLicences names every licence that the texts hold.
+// detectLicences returns an SPDX expression of all licences found in texts.
 func detectLicences(texts []string) string {
 	var ids []string
 	for _, l := range licences {
@@ -106,7 +107,7 @@ func detectLicences(texts []string) string {
 	return strings.Join(ids, " AND ")
 }
 
-// npmPackages lists the console's dependencies and theirs, without the tools that build it.
+// npmPackages lists the console's transitive dependencies, without its build tools.
 func npmPackages(lockFile []byte) ([]dependency, error) {
 	var lock struct {
 		Packages map[string]struct {
@@ -121,7 +122,7 @@ func npmPackages(lockFile []byte) ([]dependency, error) {
 	for queue := []string{""}; len(queue) > 0; queue = queue[1:] {
 		for name := range lock.Packages[queue[0]].Dependencies {
 			at := path.Join(queue[0], "node_modules", name)
-			for dir := queue[0]; lock.Packages[at].Version == "" && dir != "."; { // as Node looks for it: from here upward
+			for dir := queue[0]; lock.Packages[at].Version == "" && dir != "."; { // search the parent directories, as Node does
 				dir = path.Dir(dir)
 				at = path.Join(dir, "node_modules", name)
 			}
