@@ -8,28 +8,28 @@ import (
 	"fengsui/node/infra/limits"
 )
 
-// limitWords are the words of the page of limits. Each table has a title and an introduction.
-type limitWords struct {
-	page, settable, keyed, fixed, shared string
-	what, value, key, metric, lost       string
-	byVolume, byMemory, colon, comma     string
+// limitsText are the words of the page of limits. Each table has a title and an introduction.
+type limitsText struct {
+	page, settable, keyed, fixed, shared               string
+	subjectHeading, value, key, metric, atLimitHeading string
+	byVolume, byMemory, colon, comma                   string
 }
 
-func limitWordsIn(code string) limitWords {
+func limitsTextFor(code string) limitsText {
 	if code == "zh" {
-		return limitWords{
+		return limitsText{
 			page: "# 容量上限\n\n[English](limits.md)\n\n本页由 `make generate` 生成，列出随流量、日志或其他站点增长的存储和表，以及达到上限后的后果。\n",
 			settable: "## 统一监测的上限\n\n配置项为 0 或省略时取默认值，修改后需重启。按内存确定的默认值在内存不少于 8 GiB 时取最大值，内存较少时按比例减少。只有一个数值的默认值与机器无关，因为调低会影响检测或丢失数据。\n\n" +
 				"各项的指标为 `fengsui_limit_used`、`fengsui_limit_max` 和 `fengsui_limit_lost_total`，标签 `limit` 为配置项去掉 `limits.` 后的名称。" +
 				"按流量来源、输入或工作协程分别计的上限，以用量最大者为准。`fengsui node status` 列出已用九成或已有丢弃的项，缓存除外。\n\n" +
 				"主机和外部地址的删除会同步到本站点其他节点，主机的删除还会同步到上级，因此以写入节点中最小的上限为准。观测数据的大小为估算值；`shelves.db` 会重用空闲页，但不会缩小。\n",
 			keyed: "## 其他可配置的上限\n", fixed: "## 固定的上限\n\n按节点计。\n",
-			shared: "## 复制状态的上限\n\n按站点计。所有节点必须一致，因此不可配置。\n",
-			what:   "对象", value: "默认值", key: "配置项", metric: "指标", lost: "达到上限后", byVolume: "卷容量的 1/%d，%s 至 %s", byMemory: "按内存，%s 至 %s",
+			shared:         "## 复制状态的上限\n\n按站点计。所有节点必须一致，因此不可配置。\n",
+			subjectHeading: "对象", value: "默认值", key: "配置项", metric: "指标", atLimitHeading: "达到上限后", byVolume: "卷容量的 1/%d，%s 至 %s", byMemory: "按内存，%s 至 %s",
 			colon: "：", comma: "、",
 		}
 	}
-	return limitWords{
+	return limitsText{
 		page: "# Limits\n\n[中文](limits.zh-CN.md)\n\n`make generate` writes this page. It lists the stores and tables that traffic, logs or other sites can grow, " +
 			"and what happens at their limits.\n",
 		settable: "## Limits with common metrics\n\nA key that is 0 or left out has its default, and a change needs a restart. " +
@@ -41,29 +41,29 @@ func limitWordsIn(code string) limitWords {
 			"Dropped machines and external addresses also leave the site's other nodes, and machines the sites above, so the lowest limit of the nodes that record them counts. " +
 			"The size of observations is an estimate. `shelves.db` reuses its free pages, and never shrinks.\n",
 		keyed: "## Other limits with a key\n", fixed: "## Fixed limits\n\nThese count for each node.\n",
-		shared: "## Limits of replicated state\n\nThese count for each site. All nodes must agree on them, so they have no key.\n",
-		what:   "what", value: "default", key: "key", metric: "metric", lost: "at the limit", byVolume: "1/%d of the volume, %s to %s", byMemory: "by memory, %s to %s",
+		shared:         "## Limits of replicated state\n\nThese count for each site. All nodes must agree on them, so they have no key.\n",
+		subjectHeading: "what", value: "default", key: "key", metric: "metric", atLimitHeading: "at the limit", byVolume: "1/%d of the volume, %s to %s", byMemory: "by memory, %s to %s",
 		colon: ": ", comma: ", ",
 	}
 }
 
 func limitsPage(l language) string {
-	w := limitWordsIn(l.code)
-	in := func(t limits.Text) string {
+	w := limitsTextFor(l.code)
+	localize := func(t limits.Text) string {
 		if l.code == "zh" {
 			return t.ZH
 		}
 		return t.EN
 	}
 	var keyed, fixed, shared []limits.Limit
-	for _, one := range limits.Others() {
+	for _, limit := range limits.Others() {
 		switch {
-		case one.Key != "":
-			keyed = append(keyed, one)
-		case one.Shared:
-			shared = append(shared, one)
+		case limit.Key != "":
+			keyed = append(keyed, limit)
+		case limit.Shared:
+			shared = append(shared, limit)
 		default:
-			fixed = append(fixed, one)
+			fixed = append(fixed, limit)
 		}
 	}
 	var b strings.Builder
@@ -81,21 +81,21 @@ func limitsPage(l language) string {
 			return len(cells) + 1
 		}
 		b.WriteString("\n" + head + "\n")
-		columns := row(w.what, w.key, w.value, w.metric, w.lost)
+		columns := row(w.subjectHeading, w.key, w.value, w.metric, w.atLimitHeading)
 		b.WriteString(strings.Repeat("|---", columns) + "|\n")
-		for _, one := range list {
-			what, value := in(one.What), in(one.Default)
-			if len(one.Files) > 0 {
-				what += w.colon + code(strings.Join(one.Files, "`"+w.comma+"`"))
+		for _, limit := range list {
+			what, value := localize(limit.What), localize(limit.Default)
+			if len(limit.Files) > 0 {
+				what += w.colon + inlineCode(strings.Join(limit.Files, "`"+w.comma+"`"))
 			}
-			if one.VolumePart > 0 {
-				value = fmt.Sprintf(w.byVolume, one.VolumePart, amount(one, one.Value/limits.VolumeFloor), amount(one, one.Value))
-			} else if one.Max > 0 && !one.Constant {
-				value = fmt.Sprintf(w.byMemory, amount(one, one.Value/limits.MemoryFloor), amount(one, one.Value))
+			if limit.VolumePart > 0 {
+				value = fmt.Sprintf(w.byVolume, limit.VolumePart, formatAmount(limit, limit.Value/limits.VolumeFloor), formatAmount(limit, limit.Value))
+			} else if limit.Max > 0 && !limit.Constant {
+				value = fmt.Sprintf(w.byMemory, formatAmount(limit, limit.Value/limits.MemoryFloor), formatAmount(limit, limit.Value))
 			} else if value == "" {
-				value = amount(one, one.Value)
+				value = formatAmount(limit, limit.Value)
 			}
-			row(what, code(one.Key), value, code(one.Metric), in(one.Lost))
+			row(what, inlineCode(limit.Key), value, inlineCode(limit.Metric), localize(limit.Lost))
 		}
 	}
 	settable := limits.Settable()
@@ -106,14 +106,14 @@ func limitsPage(l language) string {
 	return b.String()
 }
 
-func code(text string) string {
+func inlineCode(text string) string {
 	if text == "" {
 		return "-"
 	}
 	return "`" + text + "`"
 }
 
-func amount(l limits.Limit, n int64) string {
+func formatAmount(l limits.Limit, n int64) string {
 	switch {
 	case l.Bytes && n%(1<<30) == 0:
 		return fmt.Sprintf("%d GiB", n>>30)

@@ -14,7 +14,7 @@ import (
 	"fengsui/node/config"
 )
 
-const folder = "docs/reference"
+const outputDir = "docs/reference"
 
 // language holds what a page says besides the help.
 type language struct {
@@ -44,7 +44,7 @@ func languages() []language {
 }
 
 func main() {
-	if err := write(context.Background(), folder); err != nil {
+	if err := write(context.Background(), outputDir); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
@@ -70,30 +70,30 @@ func commandsPage(ctx context.Context, l language) string {
 		for _, word := range task.Sections {
 			fmt.Fprintf(&index, "| [`%s`](#%s) | %s |\n", word.Title, strings.ReplaceAll(word.Sections[0].Title, " ", "-"), word.Summary)
 			for _, c := range word.Sections {
-				fmt.Fprintf(&body, "\n### %s\n%s", c.Title, fenced("text", c.Summary+"\n\n"+c.Text))
+				fmt.Fprintf(&body, "\n### %s\n%s", c.Title, fencedBlock("text", c.Summary+"\n\n"+c.Text))
 			}
 		}
 	}
 	fmt.Fprintf(&body, "\n## %s\n", l.shared)
 	for _, topic := range shared {
-		fmt.Fprintf(&body, "\n### %s\n%s", topic.Title, fenced("text", topic.Text))
+		fmt.Fprintf(&body, "\n### %s\n%s", topic.Title, fencedBlock("text", topic.Text))
 	}
 	return l.commands + index.String() + body.String()
 }
 
-// topKey finds a key of the top level, with the comment before it.
-var topKey = regexp.MustCompile(`(?m)^(?:#.*\n)*(\w+):`)
+// topLevelKey finds a key of the top level, with the comment before it.
+var topLevelKey = regexp.MustCompile(`(?m)^(?:#.*\n)*(\w+):`)
 
 func configurationPage(l language) string {
 	var b strings.Builder
-	starts := topKey.FindAllStringSubmatchIndex(l.example, -1)
-	b.WriteString(l.configuration + fenced("yaml", l.example[:starts[0][0]]))
+	starts := topLevelKey.FindAllStringSubmatchIndex(l.example, -1)
+	b.WriteString(l.configuration + fencedBlock("yaml", l.example[:starts[0][0]]))
 	for i, m := range starts {
 		key, end := l.example[m[2]:m[3]], len(l.example)
 		if i+1 < len(starts) {
 			end = starts[i+1][0]
 		}
-		fmt.Fprintf(&b, "\n## %s\n%s", key, fenced("yaml", l.example[m[0]:end]))
+		fmt.Fprintf(&b, "\n## %s\n%s", key, fencedBlock("yaml", l.example[m[0]:end]))
 		head := "\n" + l.variablesHead + "\n|---|---|\n"
 		for _, k := range config.Keys() {
 			if k.Env != "" && strings.HasPrefix(k.Path+".", key+".") {
@@ -105,6 +105,6 @@ func configurationPage(l language) string {
 	return b.String()
 }
 
-func fenced(kind, text string) string {
+func fencedBlock(kind, text string) string {
 	return "\n```" + kind + "\n" + strings.TrimRight(text, "\n") + "\n```\n"
 }
