@@ -8,7 +8,7 @@ import (
 	"fengsui/node/infra/limits"
 )
 
-// limitsText are the words of the page of limits. Each table has a title and an introduction.
+// limitsText holds the text of the limits page in one language. Each table has a title and an introduction.
 type limitsText struct {
 	page, settable, keyed, fixed, shared               string
 	subjectHeading, value, key, metric, atLimitHeading string

@@ -16,7 +16,7 @@ import (
 
 const outputDir = "docs/reference"
 
-// language holds what a page says besides the help.
+// language holds the fixed text of the pages in one language. The rest comes from the program's help.
 type language struct {
 	code, suffix, example        string
 	commands, shared             string
@@ -81,7 +81,7 @@ func commandsPage(ctx context.Context, l language) string {
 	return l.commands + index.String() + body.String()
 }
 
-// topLevelKey finds a key of the top level, with the comment before it.
+// topLevelKey matches a top-level YAML key, with the comment that precedes it.
 var topLevelKey = regexp.MustCompile(`(?m)^(?:#.*\n)*(\w+):`)
 
 func configurationPage(l language) string {
