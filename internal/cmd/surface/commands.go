@@ -22,12 +22,12 @@ func commandFacts(s *source, all []cli.Description, schemas map[string]string) (
 		inAPI[goType] = true
 	}
 	for _, c := range all {
-		start := s.start(c)
+		start := s.findCommand(c)
 		if start == nil {
 			return nil, nil, fmt.Errorf("the code of the command %q is not found at %s:%d", c.Name, c.File, c.Line)
 		}
 		for _, name := range c.Spellings {
-			w := &walk{source: s, command: name + ":", printed: printed, inAPI: inAPI, seen: map[string]bool{}}
+			w := &callWalker{source: s, command: name + ":", printed: printed, inAPI: inAPI, seen: map[string]bool{}}
 			w.visit(start, scope{})
 			commands.add(name)
 			for _, f := range c.Flags {
@@ -47,18 +47,18 @@ func commandFacts(s *source, all []cli.Description, schemas map[string]string) (
 	return commands, printed, nil
 }
 
-// start finds the code of a command: the literal or the call that makes its row of the table, with its name in it.
+// findCommand finds the code of a command: the literal or the call that makes its row of the table, with its name in it.
 // Where the name is computed, it is the function that runs the command.
-func (s *source) start(c cli.Description) ast.Node {
-	var maker, runner ast.Node
+func (s *source) findCommand(c cli.Description) ast.Node {
+	var constructor, runner ast.Node
 	group, verb, _ := strings.Cut(c.Name, " ")
 	for _, file := range s.commands {
 		name := s.fset.Position(file.Pos()).Filename
-		here := strings.HasSuffix(c.File, strings.TrimPrefix(name, "fengsui"))
+		inCommandFile := strings.HasSuffix(c.File, strings.TrimPrefix(name, "fengsui"))
 		for n := range ast.Preorder(file) {
 			switch n := n.(type) {
 			case *ast.CompositeLit:
-				if run := keyed(n, "Run"); run != nil && s.text(keyed(n, "Name")) == c.Name {
+				if run := fieldValue(n, "Run"); run != nil && s.constString(fieldValue(n, "Name")) == c.Name {
 					return run
 				}
 			case *ast.CallExpr:
@@ -67,27 +67,27 @@ func (s *source) start(c cli.Description) ast.Node {
 				}
 				first := n.Args[0]
 				if row, ok := first.(*ast.CompositeLit); ok {
-					first = keyed(row, "Name")
+					first = fieldValue(row, "Name")
 				}
-				if word := s.text(first); word == c.Name || word == verb && verb != "" && strings.HasPrefix(callee(n.Fun).String(), group) {
-					maker = n
+				if word := s.constString(first); word == c.Name || word == verb && verb != "" && strings.HasPrefix(callee(n.Fun).String(), group) {
+					constructor = n
 				}
 			case *ast.FuncLit, *ast.FuncDecl:
-				if here && runner == nil && s.fset.Position(n.Pos()).Line == c.Line {
+				if inCommandFile && runner == nil && s.fset.Position(n.Pos()).Line == c.Line {
 					runner = n
 				}
 			}
 		}
 	}
-	return cmp.Or(maker, runner)
+	return cmp.Or(constructor, runner)
 }
 
 func isCommand(t types.Type) bool {
 	return t != nil && t.String() == "fengsui/node/module/command.Command"
 }
 
-// walk follows the calls of one command.
-type walk struct {
+// callWalker follows the calls of one command.
+type callWalker struct {
 	*source
 	command string
 	printed facts
@@ -96,14 +96,14 @@ type walk struct {
 	seen    map[string]bool
 }
 
-// value is what is known of an expression: its type and, of a map that is written out, its entries.
-type value struct {
+// exprInfo is what is known of an expression: its type and, of a map that is written out, its entries.
+type exprInfo struct {
 	typ     types.Type
-	entries map[string]value
+	entries map[string]exprInfo
 }
 
 // scope holds what the caller passed for a function's type parameters and parameters of interface type.
-type scope map[types.Object]value
+type scope map[types.Object]exprInfo
 
 func (sc scope) resolve(t types.Type) types.Type {
 	if p, ok := t.(*types.TypeParam); ok && sc[p.Obj()].typ != nil {
@@ -112,24 +112,24 @@ func (sc scope) resolve(t types.Type) types.Type {
 	return t
 }
 
-func (w *walk) valueOf(e ast.Expr, sc scope) value {
+func (w *callWalker) valueOf(e ast.Expr, sc scope) exprInfo {
 	if id, ok := e.(*ast.Ident); ok && sc[w.info.Uses[id]].typ != nil {
 		return sc[w.info.Uses[id]]
 	}
-	v := value{typ: sc.resolve(w.info.TypeOf(e))}
+	v := exprInfo{typ: sc.resolve(w.info.TypeOf(e))}
 	if lit, ok := e.(*ast.CompositeLit); ok {
 		if _, ok := v.typ.Underlying().(*types.Map); ok {
-			v.entries = map[string]value{}
+			v.entries = map[string]exprInfo{}
 			for _, entry := range lit.Elts {
 				kv := entry.(*ast.KeyValueExpr)
-				v.entries[cmp.Or(w.text(kv.Key), "*")] = w.valueOf(kv.Value, sc)
+				v.entries[cmp.Or(w.constString(kv.Key), "*")] = w.valueOf(kv.Value, sc)
 			}
 		}
 	}
 	return v
 }
 
-func (w *walk) visit(code ast.Node, sc scope) {
+func (w *callWalker) visit(code ast.Node, sc scope) {
 	arguments := map[*ast.Ident][]ast.Expr{}
 	for n := range ast.Preorder(code) {
 		switch n := n.(type) {
@@ -137,7 +137,7 @@ func (w *walk) visit(code ast.Node, sc scope) {
 			arguments[callee(n.Fun)] = n.Args
 		case *ast.Ident:
 			if fn, ok := w.info.Uses[n].(*types.Func); ok {
-				w.call(n, fn.Origin(), arguments[n], sc)
+				w.followCall(n, fn.Origin(), arguments[n], sc)
 			}
 		}
 	}
@@ -157,14 +157,14 @@ func callee(e ast.Expr) *ast.Ident {
 	return nil
 }
 
-// call follows one use of a function. Where it is only named, there are no arguments.
-func (w *walk) call(id *ast.Ident, fn *types.Func, args []ast.Expr, sc scope) {
+// followCall follows one use of a function. Where it is only named, there are no arguments.
+func (w *callWalker) followCall(id *ast.Ident, fn *types.Func, args []ast.Expr, sc scope) {
 	name := fn.FullName()
 	if len(args) > 0 && slices.Contains([]string{"(*encoding/json.Encoder).Encode", "encoding/json.Marshal", "encoding/json.MarshalIndent"}, name) {
-		w.fields("", w.valueOf(args[0], sc), sc, nil)
+		w.recordJSON("", w.valueOf(args[0], sc), sc, nil)
 	}
 	if strings.HasPrefix(name, "(*flag.FlagSet).") && len(args) >= 3 {
-		if flag := cmp.Or(w.text(args[0]), w.text(args[1])); flag != "" && strings.HasPrefix(fn.Name(), "Bool") {
+		if flag := cmp.Or(w.constString(args[0]), w.constString(args[1])); flag != "" && strings.HasPrefix(fn.Name(), "Bool") {
 			w.flags = append(w.flags, "--"+flag)
 		} else if flag != "" {
 			w.flags = append(w.flags, "--"+flag+" VALUE")
@@ -178,7 +178,7 @@ func (w *walk) call(id *ast.Ident, fn *types.Func, args []ast.Expr, sc scope) {
 	inner, signature := scope{}, w.info.Defs[decl.Name].(*types.Func).Signature()
 	for i := range signature.TypeParams().Len() {
 		t := sc.resolve(w.info.Instances[id].TypeArgs.At(i))
-		inner[signature.TypeParams().At(i).Obj()] = value{typ: t}
+		inner[signature.TypeParams().At(i).Obj()] = exprInfo{typ: t}
 		name += " " + t.String()
 	}
 	for i := range min(len(args), signature.Params().Len()) {
@@ -193,11 +193,11 @@ func (w *walk) call(id *ast.Ident, fn *types.Func, args []ast.Expr, sc scope) {
 	}
 }
 
-// fields notes the JSON of a value as encoding/json writes it. Types of the API are opened at the top only.
-func (w *walk) fields(at string, v value, sc scope, within []types.Type) {
-	note := func(kind string) {
-		if at != "" {
-			w.printed.add(w.command, at, kind)
+// recordJSON notes the JSON of a value as encoding/json writes it. Types of the API are opened at the top only.
+func (w *callWalker) recordJSON(path string, v exprInfo, sc scope, ancestors []types.Type) {
+	record := func(kind string) {
+		if path != "" {
+			w.printed.add(w.command, path, kind)
 		}
 	}
 	t := sc.resolve(v.typ)
@@ -206,46 +206,46 @@ func (w *walk) fields(at string, v value, sc scope, within []types.Type) {
 	}
 	switch methods := types.NewMethodSet(types.NewPointer(t)); {
 	case methods.Lookup(nil, "MarshalText") != nil:
-		note("string")
+		record("string")
 		return
 	case methods.Lookup(nil, "MarshalJSON") != nil:
-		note("any")
+		record("any")
 		return
 	}
 	for key, entry := range v.entries {
-		w.fields(at+"."+key, entry, sc, within)
+		w.recordJSON(path+"."+key, entry, sc, ancestors)
 	}
 	switch u := t.Underlying().(type) {
 	case *types.Basic:
 		switch {
 		case u.Info()&types.IsString != 0:
-			note("string")
+			record("string")
 		case u.Info()&types.IsBoolean != 0:
-			note("boolean")
+			record("boolean")
 		default:
-			note("number")
+			record("number")
 		}
 	case *types.Struct:
-		note("object")
-		if !slices.Contains(within, t) && (strings.Trim(at, "[]") == "" || !w.inAPI[types.Unalias(t).String()]) {
-			w.members(at, u, sc, append(within, t))
+		record("object")
+		if !slices.Contains(ancestors, t) && (strings.Trim(path, "[]") == "" || !w.inAPI[types.Unalias(t).String()]) {
+			w.recordStructFields(path, u, sc, append(ancestors, t))
 		}
 	case *types.Map:
-		if note("object"); v.entries == nil && !slices.Contains(within, t) {
-			w.fields(at+".*", value{typ: u.Elem()}, sc, append(within, t))
+		if record("object"); v.entries == nil && !slices.Contains(ancestors, t) {
+			w.recordJSON(path+".*", exprInfo{typ: u.Elem()}, sc, append(ancestors, t))
 		}
 	case interface{ Elem() types.Type }: // a slice or an array
 		if types.Identical(u.(types.Type), types.NewSlice(types.Typ[types.Byte])) {
-			note("string")
-		} else if !slices.Contains(within, t) {
-			w.fields(at+"[]", value{typ: u.Elem()}, sc, append(within, t))
+			record("string")
+		} else if !slices.Contains(ancestors, t) {
+			w.recordJSON(path+"[]", exprInfo{typ: u.Elem()}, sc, append(ancestors, t))
 		}
 	default:
-		note("any")
+		record("any")
 	}
 }
 
-func (w *walk) members(at string, s *types.Struct, sc scope, within []types.Type) {
+func (w *callWalker) recordStructFields(path string, s *types.Struct, sc scope, ancestors []types.Type) {
 	for i := range s.NumFields() {
 		field, tag := s.Field(i), reflect.StructTag(s.Tag(i)).Get("json")
 		name, _, _ := strings.Cut(tag, ",")
@@ -254,9 +254,9 @@ func (w *walk) members(at string, s *types.Struct, sc scope, within []types.Type
 			t = p.Elem().Underlying()
 		}
 		if embedded, ok := t.(*types.Struct); ok && field.Embedded() && tag == "" {
-			w.members(at, embedded, sc, within)
+			w.recordStructFields(path, embedded, sc, ancestors)
 		} else if field.Exported() && tag != "-" {
-			w.fields(at+"."+cmp.Or(name, field.Name()), value{typ: field.Type()}, sc, within)
+			w.recordJSON(path+"."+cmp.Or(name, field.Name()), exprInfo{typ: field.Type()}, sc, ancestors)
 		}
 	}
 }

@@ -12,12 +12,12 @@ type facts map[string]bool
 
 func (f facts) add(words ...string) { f[strings.Join(words, " ")] = true }
 
-const listHead = "# Written by make generate. Lines are added, and not removed once they are in a release: see CONTRIBUTING.md.\n"
+const listHeader = "# Written by make generate. Lines are added, and not removed once they are in a release: see CONTRIBUTING.md.\n"
 
 // extend returns the list with today's facts, or an error that names each promise of the old list that is broken.
 func (f facts) extend(list string) (string, error) {
 	old := facts{}
-	for _, line := range entries(list) {
+	for _, line := range contentLines(list) {
 		old[line] = true
 	}
 	var broken []string
@@ -36,11 +36,11 @@ func (f facts) extend(list string) (string, error) {
 		return "", fmt.Errorf("programs written against a release would break:\n\t%s\n"+
 			"Keep the old form, as an alias if need be. Only what has been in no release may be changed in this file by hand", strings.Join(broken, "\n\t"))
 	}
-	return listHead + strings.Join(slices.Sorted(maps.Keys(f)), "\n") + "\n", nil
+	return listHeader + strings.Join(slices.Sorted(maps.Keys(f)), "\n") + "\n", nil
 }
 
-// entries returns the lines of a file without comments and empty lines.
-func entries(text string) (lines []string) {
+// contentLines returns the lines of a file without comments and empty lines.
+func contentLines(text string) (lines []string) {
 	for line := range strings.Lines(text) {
 		if line = strings.TrimSpace(line); line != "" && !strings.HasPrefix(line, "#") {
 			lines = append(lines, line)
@@ -49,18 +49,18 @@ func entries(text string) (lines []string) {
 	return lines
 }
 
-const namesHead = `# The name of each Go type in the OpenAPI document. make generate adds new types; a name may be changed until it is released.
+const namesHeader = `# The name of each Go type in the OpenAPI document. make generate adds new types; a name may be changed until it is released.
 # When a type is renamed or moved, change its second word here and keep the first.
 `
 
 // pinNames adds new types to the table of schema names.
 func pinNames(table string, schemas map[string]string) (string, error) {
-	for _, line := range entries(table) {
+	for _, line := range contentLines(table) {
 		if name, goType, _ := strings.Cut(line, " "); schemas[name] != goType {
 			return "", fmt.Errorf("%s is no longer in the API. If it was renamed or moved, write its new name beside %s; if it was in no release, delete the line", goType, name)
 		}
 	}
-	text := namesHead
+	text := namesHeader
 	for _, name := range slices.Sorted(maps.Keys(schemas)) {
 		text += name + " " + schemas[name] + "\n"
 	}

@@ -25,22 +25,22 @@ const (
 func compareReleases() error {
 	releases, releasesErr := os.ReadFile(releasesFile)
 	known, knownErr := os.ReadFile(knownFile)
-	now, err := libraryTypes(".")
+	current, err := libraryTypes(".")
 	if err := errors.Join(releasesErr, knownErr, err); err != nil {
 		return err
 	}
 	var broken []string
-	for _, release := range entries(string(releases)) {
-		then, err := releasedTypes(release)
+	for _, release := range contentLines(string(releases)) {
+		released, err := releasedTypes(release)
 		if err != nil {
 			return err
 		}
-		changes := incompatible(release, then, now)
-		fresh := slices.DeleteFunc(slices.Clone(changes), func(change string) bool {
-			return slices.ContainsFunc(entries(string(known)), func(k string) bool { return change == k || strings.HasSuffix(k, ":") && strings.HasPrefix(change, k) })
+		changes := incompatibleChanges(release, released, current)
+		unlisted := slices.DeleteFunc(slices.Clone(changes), func(change string) bool {
+			return slices.ContainsFunc(contentLines(string(known)), func(k string) bool { return change == k || strings.HasSuffix(k, ":") && strings.HasPrefix(change, k) })
 		})
-		fmt.Printf("Go API against %s: %d packages, %d incompatible changes, %d of them known\n", release, len(then.Packages), len(changes), len(changes)-len(fresh))
-		broken = append(broken, fresh...)
+		fmt.Printf("Go API against %s: %d packages, %d incompatible changes, %d of them known\n", release, len(released.Packages), len(changes), len(changes)-len(unlisted))
+		broken = append(broken, unlisted...)
 	}
 	if len(broken) > 0 {
 		return fmt.Errorf("programs built on a release would no longer compile:\n%s\n"+
@@ -49,8 +49,8 @@ func compareReleases() error {
 	return nil
 }
 
-func incompatible(release string, then, now *apidiff.Module) (changes []string) {
-	for _, c := range apidiff.ModuleChanges(then, now).Changes {
+func incompatibleChanges(release string, released, current *apidiff.Module) (changes []string) {
+	for _, c := range apidiff.ModuleChanges(released, current).Changes {
 		if !c.Compatible {
 			changes = append(changes, release+" "+strings.Join(strings.Fields(c.Message), " "))
 		}
@@ -75,7 +75,7 @@ func releasedTypes(release string) (*apidiff.Module, error) {
 }
 
 func libraryTypes(dir string) (*apidiff.Module, error) {
-	all, imports, err := compiled(token.NewFileSet(), dir, libraries...)
+	all, imports, err := compilePackages(token.NewFileSet(), dir, libraries...)
 	if err != nil {
 		return nil, err
 	}

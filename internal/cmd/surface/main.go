@@ -81,23 +81,23 @@ func update(write bool) error {
 			keys.add("variable", k.Env, k.Path)
 		}
 	}
-	faults := []error{
-		store(documentFile, write, func(string) (string, error) { return indented.String(), nil }),
-		store(namesFile, write, func(old string) (string, error) { return pinNames(old, schemas) }),
+	errs := []error{
+		syncFile(documentFile, write, func(string) (string, error) { return indented.String(), nil }),
+		syncFile(namesFile, write, func(old string) (string, error) { return pinNames(old, schemas) }),
 	}
-	for name, now := range map[string]facts{"api": routes, "commands": commands, "json": printed, "config": keys, "metrics": metricFacts(code), "refusals": refusals} {
-		faults = append(faults, store(filepath.Join(listsDir, name+".txt"), write, now.extend))
+	for name, current := range map[string]facts{"api": routes, "commands": commands, "json": printed, "config": keys, "metrics": metricFacts(code), "refusals": refusals} {
+		errs = append(errs, syncFile(filepath.Join(listsDir, name+".txt"), write, current.extend))
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
-// store replaces a file by what next makes of it, or only says that it would.
-func store(name string, write bool, next func(old string) (string, error)) error {
+// syncFile replaces a file by what next makes of it, or only says that it would.
+func syncFile(name string, write bool, render func(old string) (string, error)) error {
 	old, err := os.ReadFile(name)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	text, err := next(string(old))
+	text, err := render(string(old))
 	switch {
 	case err != nil:
 		return fmt.Errorf("%s: %w", name, err)

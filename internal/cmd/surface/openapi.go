@@ -42,21 +42,21 @@ func apiFacts(text []byte) (facts, error) {
 	}
 	f := facts{}
 	for name, s := range d.Components.Schemas {
-		f.value("field", name, s)
+		f.addSchema("field", name, s)
 	}
 	for route, methods := range d.Paths {
 		for method, o := range methods {
 			f.add("route", strings.ToUpper(method), route, o.OperationID)
 			f.add("takes", o.OperationID)
 			for _, p := range o.Parameters {
-				f.value("parameter", o.OperationID+" "+p.In+" "+p.Name, p.Schema)
+				f.addSchema("parameter", o.OperationID+" "+p.In+" "+p.Name, p.Schema)
 				if p.Required {
 					f.add("requires", o.OperationID, p.Name)
 				}
 			}
 			for media, c := range o.RequestBody.Content {
-				f.value("request", o.OperationID+" "+media, c.Schema)
-				d.sent(f, c.Schema)
+				f.addSchema("request", o.OperationID+" "+media, c.Schema)
+				d.addRequestFacts(f, c.Schema)
 			}
 			for status, r := range o.Responses {
 				if !strings.HasPrefix(status, "2") { // every refusal has one form, which is a schema
@@ -64,7 +64,7 @@ func apiFacts(text []byte) (facts, error) {
 				}
 				f.add("response", o.OperationID, status)
 				for media, c := range r.Content {
-					f.value("response", o.OperationID+" "+status+" "+media, c.Schema)
+					f.addSchema("response", o.OperationID+" "+status+" "+media, c.Schema)
 				}
 			}
 		}
@@ -72,8 +72,8 @@ func apiFacts(text []byte) (facts, error) {
 	return f, nil
 }
 
-// values returns the schema of a map's values.
-func (s *schema) values() *schema {
+// mapValueSchema returns the schema of a map's values.
+func (s *schema) mapValueSchema() *schema {
 	var v *schema
 	if json.Unmarshal(s.AdditionalProperties, &v) != nil { // absent, true or false
 		return nil
@@ -81,31 +81,31 @@ func (s *schema) values() *schema {
 	return v
 }
 
-func (f facts) value(kind, at string, s *schema) {
+func (f facts) addSchema(kind, location string, s *schema) {
 	switch {
 	case s == nil:
 		return
 	case s.Ref != "":
-		f.add(kind, at, path.Base(s.Ref))
+		f.add(kind, location, path.Base(s.Ref))
 	case s.Items != nil:
-		f.value(kind, at+"[]", s.Items)
-	case s.values() != nil:
-		f.value(kind, at+".*", s.values())
+		f.addSchema(kind, location+"[]", s.Items)
+	case s.mapValueSchema() != nil:
+		f.addSchema(kind, location+".*", s.mapValueSchema())
 	case s.Type == nil:
-		f.add(kind, at, "any")
+		f.add(kind, location, "any")
 	default:
-		f.add(kind, at, fmt.Sprint(s.Type))
+		f.add(kind, location, fmt.Sprint(s.Type))
 	}
 	for _, v := range s.Enum {
-		f.add(kind, at, fmt.Sprintf("= %q", fmt.Sprint(v)))
+		f.add(kind, location, fmt.Sprintf("= %q", fmt.Sprint(v)))
 	}
 	for name, p := range s.Properties {
-		f.value(kind, at+"."+name, p)
+		f.addSchema(kind, location+"."+name, p)
 	}
 }
 
-// sent notes what is required in each schema that a request can hold.
-func (d *document) sent(f facts, s *schema) {
+// addRequestFacts notes what is required in each schema that a request can hold.
+func (d *document) addRequestFacts(f facts, s *schema) {
 	if s == nil {
 		return
 	}
@@ -118,9 +118,9 @@ func (d *document) sent(f facts, s *schema) {
 			f.add("requires", name, field)
 		}
 	}
-	d.sent(f, s.Items)
-	d.sent(f, s.values())
+	d.addRequestFacts(f, s.Items)
+	d.addRequestFacts(f, s.mapValueSchema())
 	for _, p := range s.Properties {
-		d.sent(f, p)
+		d.addRequestFacts(f, p)
 	}
 }

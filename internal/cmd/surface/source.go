@@ -20,25 +20,25 @@ import (
 	"strings"
 )
 
-// listed is what go list says of a package.
-type listed struct {
+// listedPackage is what go list says of a package.
+type listedPackage struct {
 	ImportPath, Dir, Export string
 	GoFiles, Imports        []string
 	DepOnly                 bool
 }
 
-// compiled has the packages compiled as the program is, and returns them, each after its imports, with an importer of their types.
-func compiled(fset *token.FileSet, dir string, patterns ...string) ([]listed, types.Importer, error) {
+// compilePackages has the packages compiled as the program is, and returns them, each after its imports, with an importer of their types.
+func compilePackages(fset *token.FileSet, dir string, patterns ...string) ([]listedPackage, types.Importer, error) {
 	cmd := exec.Command("go", append([]string{"list", "-trimpath", "-buildvcs=false", "-export", "-deps", "-json=ImportPath,Dir,Export,GoFiles,Imports,DepOnly"}, patterns...)...)
 	cmd.Dir, cmd.Env, cmd.Stderr = dir, append(os.Environ(), "CGO_ENABLED=0"), os.Stderr
 	out, err := cmd.Output()
 	if err != nil {
 		return nil, nil, fmt.Errorf("go list in %s: %w", dir, err)
 	}
-	var all []listed
+	var all []listedPackage
 	exports := map[string]string{}
 	for dec := json.NewDecoder(bytes.NewReader(out)); dec.More(); {
-		var p listed
+		var p listedPackage
 		if err := dec.Decode(&p); err != nil {
 			return nil, nil, err
 		}
@@ -47,8 +47,8 @@ func compiled(fset *token.FileSet, dir string, patterns ...string) ([]listed, ty
 	return all, importer.ForCompiler(fset, "gc", func(name string) (io.ReadCloser, error) { return os.Open(exports[name]) }), nil
 }
 
-// printers are the packages beside node/cli that read a command's flags or print its results.
-var printers = []string{"fengsui/node/cli/demo", "fengsui/node/siem/offline/detect", "fengsui/node/siem/offline/rules", "fengsui/node/siem/offline/sigma"}
+// printerPackages are the packages beside node/cli that read a command's flags or print its results.
+var printerPackages = []string{"fengsui/node/cli/demo", "fengsui/node/siem/offline/detect", "fengsui/node/siem/offline/rules", "fengsui/node/siem/offline/sigma"}
 
 // source is the typed syntax of the packages that make commands and metrics.
 type source struct {
@@ -61,15 +61,15 @@ type source struct {
 
 func loadSource() (*source, error) {
 	s := newSource()
-	all, imports, err := compiled(s.fset, ".", ".")
+	all, imports, err := compilePackages(s.fset, ".", ".")
 	if err != nil {
 		return nil, err
 	}
 	for _, p := range all {
-		prints := strings.HasSuffix(p.ImportPath, "mod") || strings.HasSuffix(p.ImportPath, "text") || strings.HasPrefix(p.ImportPath, "fengsui/node/cli") ||
-			p.ImportPath == "fengsui/node/module/command" || slices.Contains(printers, p.ImportPath)
-		measures := slices.Contains(p.Imports, "fengsui/node/infra/telemetry") || slices.Contains(p.Imports, "fengsui/node/module")
-		if !prints && !measures {
+		hasCommands := strings.HasSuffix(p.ImportPath, "mod") || strings.HasSuffix(p.ImportPath, "text") || strings.HasPrefix(p.ImportPath, "fengsui/node/cli") ||
+			p.ImportPath == "fengsui/node/module/command" || slices.Contains(printerPackages, p.ImportPath)
+		hasMetrics := slices.Contains(p.Imports, "fengsui/node/infra/telemetry") || slices.Contains(p.Imports, "fengsui/node/module")
+		if !hasCommands && !hasMetrics {
 			continue
 		}
 		var files []*ast.File
@@ -84,10 +84,10 @@ func loadSource() (*source, error) {
 			}
 			files = append(files, file)
 		}
-		if measures {
+		if hasMetrics {
 			s.metrics = append(s.metrics, files...)
 		}
-		if err := s.check(p.ImportPath, files, imports, prints); err != nil {
+		if err := s.typeCheck(p.ImportPath, files, imports, hasCommands); err != nil {
 			return nil, err
 		}
 	}
@@ -100,8 +100,8 @@ func newSource() *source {
 	}}
 }
 
-func (s *source) check(name string, files []*ast.File, imports types.Importer, prints bool) error {
-	if _, err := (&types.Config{Importer: imports}).Check(name, s.fset, files, s.info); err != nil || !prints {
+func (s *source) typeCheck(name string, files []*ast.File, imports types.Importer, hasCommands bool) error {
+	if _, err := (&types.Config{Importer: imports}).Check(name, s.fset, files, s.info); err != nil || !hasCommands {
 		return err
 	}
 	s.commands = append(s.commands, files...)
@@ -115,16 +115,16 @@ func (s *source) check(name string, files []*ast.File, imports types.Importer, p
 	return nil
 }
 
-// text returns the value of a constant string, and "" for any other expression.
-func (s *source) text(e ast.Expr) string {
+// constString returns the value of a constant string, and "" for any other expression.
+func (s *source) constString(e ast.Expr) string {
 	if v := s.info.Types[e].Value; v != nil && v.Kind() == constant.String {
 		return constant.StringVal(v)
 	}
 	return ""
 }
 
-// keyed returns the value of one field in a struct literal.
-func keyed(lit *ast.CompositeLit, field string) ast.Expr {
+// fieldValue returns the value of one field in a struct literal.
+func fieldValue(lit *ast.CompositeLit, field string) ast.Expr {
 	for _, e := range lit.Elts {
 		if kv, ok := e.(*ast.KeyValueExpr); ok {
 			if key, ok := kv.Key.(*ast.Ident); ok && key.Name == field {
@@ -145,14 +145,14 @@ func metricFacts(s *source) facts {
 		for n := range ast.Preorder(file) {
 			switch n := n.(type) {
 			case *ast.BasicLit:
-				if metricName.MatchString(s.text(n)) {
-					f.add("metric", s.text(n))
+				if metricName.MatchString(s.constString(n)) {
+					f.add("metric", s.constString(n))
 				}
 			case *ast.CompositeLit:
-				name := s.text(keyed(n, "Name"))
-				if labels, ok := keyed(n, "Labels").(*ast.CompositeLit); ok && metricName.MatchString(name) {
+				name := s.constString(fieldValue(n, "Name"))
+				if labels, ok := fieldValue(n, "Labels").(*ast.CompositeLit); ok && metricName.MatchString(name) {
 					for _, label := range labels.Elts {
-						f.add("metric", name, "label", s.text(label))
+						f.add("metric", name, "label", s.constString(label))
 					}
 				}
 			}

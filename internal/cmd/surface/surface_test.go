@@ -69,7 +69,7 @@ func TestARemovedGoNameIsIncompatible(t *testing.T) {
 		}
 		return &apidiff.Module{Path: "fengsui", Packages: []*types.Package{pkg}}
 	}
-	got := incompatible("r1", module("func Old() {}; func Kept() {}"), module("func New() {}; func Kept() {}"))
+	got := incompatibleChanges("r1", module("func Old() {}; func Kept() {}"), module("func New() {}; func Kept() {}"))
 	if len(got) != 1 || !strings.HasSuffix(got[0], "Old: removed") {
 		t.Errorf("%q", got)
 	}
@@ -87,7 +87,7 @@ func TestARewordedRefusalOfATableFails(t *testing.T) {
 		return f.extend(list)
 	}
 	released, err := extend("", "it is taken")
-	if want := listHead + "says \"it is taken\"\n"; err != nil || released != want {
+	if want := listHeader + "says \"it is taken\"\n"; err != nil || released != want {
 		t.Fatal(released, err)
 	}
 	if _, err := extend(released, "it is in use"); err == nil {
