@@ -13,8 +13,8 @@ import (
 	"fengsui/node/module/command"
 )
 
-// commandFacts lists commands with their flags, and the fields of the JSON that each can print.
-// The fields are found in the source: every value that the command's code can hand to encoding/json.
+// commandFacts lists the commands with their flags, and the JSON fields that each can print. It finds the fields by
+// static analysis of every value that the command's code can pass to encoding/json.
 func commandFacts(s *source, all []cli.Description, schemas map[string]string) (commands, printed facts, err error) {
 	commands, printed = facts{}, facts{}
 	inAPI := map[string]bool{}
@@ -47,8 +47,8 @@ func commandFacts(s *source, all []cli.Description, schemas map[string]string) (
 	return commands, printed, nil
 }
 
-// findCommand finds the code of a command: the literal or the call that makes its row of the table, with its name in it.
-// Where the name is computed, it is the function that runs the command.
+// findCommand returns the syntax node of a command: the literal or call that creates its entry in the command table and
+// contains its name. If the name is computed, it returns the function that runs the command.
 func (s *source) findCommand(c cli.Description) ast.Node {
 	var constructor, runner ast.Node
 	group, verb, _ := strings.Cut(c.Name, " ")
@@ -86,7 +86,7 @@ func isCommand(t types.Type) bool {
 	return t != nil && t.String() == "fengsui/node/module/command.Command"
 }
 
-// callWalker follows the calls of one command.
+// callWalker walks the call graph of one command.
 type callWalker struct {
 	*source
 	command string
@@ -96,13 +96,13 @@ type callWalker struct {
 	seen    map[string]bool
 }
 
-// exprInfo is what is known of an expression: its type and, of a map that is written out, its entries.
+// exprInfo describes an expression: its type and, for a map literal, its entries.
 type exprInfo struct {
 	typ     types.Type
 	entries map[string]exprInfo
 }
 
-// scope holds what the caller passed for a function's type parameters and parameters of interface type.
+// scope binds a function's type parameters and interface-typed parameters to the caller's arguments.
 type scope map[types.Object]exprInfo
 
 func (sc scope) resolve(t types.Type) types.Type {
@@ -157,7 +157,7 @@ func callee(e ast.Expr) *ast.Ident {
 	return nil
 }
 
-// followCall follows one use of a function. Where it is only named, there are no arguments.
+// followCall follows one use of a function. args is empty if the function is referenced but not called.
 func (w *callWalker) followCall(id *ast.Ident, fn *types.Func, args []ast.Expr, sc scope) {
 	name := fn.FullName()
 	if len(args) > 0 && slices.Contains([]string{"(*encoding/json.Encoder).Encode", "encoding/json.Marshal", "encoding/json.MarshalIndent"}, name) {
@@ -173,7 +173,7 @@ func (w *callWalker) followCall(id *ast.Ident, fn *types.Func, args []ast.Expr, 
 	decl := w.functions[name]
 	if results := fn.Signature().Results(); decl == nil || name == "fengsui/node/cli.allCommands" || strings.HasSuffix(name, "command.CommonFlags") ||
 		len(args) == 0 && results.Len() == 1 && isCommand(results.At(0).Type()) {
-		return // help lists the other commands, and does not run them
+		return // help lists the other commands but does not run them
 	}
 	inner, signature := scope{}, w.info.Defs[decl.Name].(*types.Func).Signature()
 	for i := range signature.TypeParams().Len() {
@@ -193,7 +193,7 @@ func (w *callWalker) followCall(id *ast.Ident, fn *types.Func, args []ast.Expr, 
 	}
 }
 
-// recordJSON notes the JSON of a value as encoding/json writes it. Types of the API are opened at the top only.
+// recordJSON records the JSON fields that encoding/json writes for v. API types are expanded only at the top level.
 func (w *callWalker) recordJSON(path string, v exprInfo, sc scope, ancestors []types.Type) {
 	record := func(kind string) {
 		if path != "" {

@@ -7,14 +7,16 @@ import (
 	"strings"
 )
 
-// facts are the lines of one list: each is something that a program may rely on.
+// facts is the set of lines in one list of deploy/surface. Each line is a part of the public surface that other
+// programs may rely on.
 type facts map[string]bool
 
 func (f facts) add(words ...string) { f[strings.Join(words, " ")] = true }
 
 const listHeader = "# Written by make generate. Lines are added, and not removed once they are in a release: see CONTRIBUTING.md.\n"
 
-// extend returns the list with today's facts, or an error that names each promise of the old list that is broken.
+// extend returns the new content of a list from the current facts, or an error that names each incompatibility with the
+// old list.
 func (f facts) extend(list string) (string, error) {
 	old := facts{}
 	for _, line := range contentLines(list) {
@@ -22,7 +24,7 @@ func (f facts) extend(list string) (string, error) {
 	}
 	var broken []string
 	for line := range old {
-		if !f[line] && !strings.HasPrefix(line, "requires ") { // to ask for less breaks nobody
+		if !f[line] && !strings.HasPrefix(line, "requires ") { // dropping a requirement is compatible
 			broken = append(broken, "gone: "+line)
 		}
 	}

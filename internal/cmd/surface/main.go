@@ -1,10 +1,11 @@
-// Command surface guards what other people's programs rely on.
+// Command surface checks that the program's public surface stays backward compatible.
 //
-//	surface write    brings the files of deploy/surface, the OpenAPI document and its schema names up to date
+//	surface write    updates the files of deploy/surface, the OpenAPI document and its schema names
 //	surface check    fails if one of them is not up to date
 //	surface goapi    compares the exported Go API of the libraries with that of each release
 //
-// The lists in deploy/surface only grow: a line that the program no longer offers is an error in both modes.
+// The lists in deploy/surface only grow. A line that the program no longer provides is an error for both write and
+// check.
 package main
 
 import (
@@ -58,7 +59,7 @@ func update(write bool) error {
 	if err != nil {
 		return err
 	}
-	for _, route := range []string{api.RouteMetrics, api.RouteDocument, api.RouteTAXII} { // served beside the document
+	for _, route := range []string{api.RouteMetrics, api.RouteDocument, api.RouteTAXII} { // served, but not listed in the OpenAPI document
 		routes.add("route GET", route)
 	}
 	code, err := loadSource()
@@ -91,7 +92,8 @@ func update(write bool) error {
 	return errors.Join(errs...)
 }
 
-// syncFile replaces a file by what next makes of it, or only says that it would.
+// syncFile replaces a file's content with the result of render. If write is false, it instead returns an error when the
+// file is out of date.
 func syncFile(name string, write bool, render func(old string) (string, error)) error {
 	old, err := os.ReadFile(name)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {

@@ -34,7 +34,8 @@ type document struct {
 	Components struct{ Schemas map[string]*schema }
 }
 
-// apiFacts lists routes, parameters, schemas and fields. "takes X" marks what callers send: that must not require more later.
+// apiFacts lists routes, parameters, schemas and fields. "takes X" marks an input from callers, which must not gain
+// required fields later.
 func apiFacts(text []byte) (facts, error) {
 	var d document
 	if err := json.Unmarshal(text, &d); err != nil {
@@ -59,7 +60,7 @@ func apiFacts(text []byte) (facts, error) {
 				d.addRequestFacts(f, c.Schema)
 			}
 			for status, r := range o.Responses {
-				if !strings.HasPrefix(status, "2") { // every refusal has one form, which is a schema
+				if !strings.HasPrefix(status, "2") { // all error responses share one schema, which is listed already
 					continue
 				}
 				f.add("response", o.OperationID, status)
@@ -104,7 +105,7 @@ func (f facts) addSchema(kind, location string, s *schema) {
 	}
 }
 
-// addRequestFacts notes what is required in each schema that a request can hold.
+// addRequestFacts records the required fields of each schema that a request can contain.
 func (d *document) addRequestFacts(f facts, s *schema) {
 	if s == nil {
 		return

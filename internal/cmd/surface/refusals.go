@@ -12,8 +12,8 @@ import (
 
 var appliesCommands = regexp.MustCompile(`(?m)^func \(.*\) Apply\(\w+ \*ledger\.Tx`)
 
-// refusalFacts lists the sentences in the files of replicated tables. Every node writes a refusal's text into its own copy of the audit, so nodes of two
-// releases must word it alike.
+// refusalFacts lists the messages in the source files of replicated tables. Every node writes the text of a rejected
+// command's error into its own copy of the audit trail, so the text must be identical across releases.
 func refusalFacts(tree fs.FS) (facts, error) {
 	f := facts{}
 	return f, fs.WalkDir(tree, ".", func(name string, d fs.DirEntry, err error) error {

@@ -20,14 +20,15 @@ import (
 	"strings"
 )
 
-// listedPackage is what go list says of a package.
+// listedPackage is the output of go list for one package.
 type listedPackage struct {
 	ImportPath, Dir, Export string
 	GoFiles, Imports        []string
 	DepOnly                 bool
 }
 
-// compilePackages has the packages compiled as the program is, and returns them, each after its imports, with an importer of their types.
+// compilePackages compiles packages with the flags of the shipped program. It returns them in dependency order, with an
+// importer for their types.
 func compilePackages(fset *token.FileSet, dir string, patterns ...string) ([]listedPackage, types.Importer, error) {
 	cmd := exec.Command("go", append([]string{"list", "-trimpath", "-buildvcs=false", "-export", "-deps", "-json=ImportPath,Dir,Export,GoFiles,Imports,DepOnly"}, patterns...)...)
 	cmd.Dir, cmd.Env, cmd.Stderr = dir, append(os.Environ(), "CGO_ENABLED=0"), os.Stderr
@@ -47,16 +48,16 @@ func compilePackages(fset *token.FileSet, dir string, patterns ...string) ([]lis
 	return all, importer.ForCompiler(fset, "gc", func(name string) (io.ReadCloser, error) { return os.Open(exports[name]) }), nil
 }
 
-// printerPackages are the packages beside node/cli that read a command's flags or print its results.
+// printerPackages are additional packages that read a command's flags or print its results.
 var printerPackages = []string{"fengsui/node/cli/demo", "fengsui/node/siem/offline/detect", "fengsui/node/siem/offline/rules", "fengsui/node/siem/offline/sigma"}
 
-// source is the typed syntax of the packages that make commands and metrics.
+// source is the type-checked syntax of the packages that define commands and metrics.
 type source struct {
 	fset      *token.FileSet
 	info      *types.Info
 	commands  []*ast.File
 	metrics   []*ast.File
-	functions map[string]*ast.FuncDecl // of commands, by full name
+	functions map[string]*ast.FuncDecl // declared in the command packages, by full name
 }
 
 func loadSource() (*source, error) {
@@ -137,8 +138,8 @@ func fieldValue(lit *ast.CompositeLit, field string) ast.Expr {
 
 var metricName = regexp.MustCompile(`^fengsui_[a-z0-9_]+$`)
 
-// metricFacts reads names from the source, because a running node publishes only those of the parts that it has switched on.
-// Labels are found where they stand in one literal with the name.
+// metricFacts reads metric names from the source, because a running node publishes only the metrics of its enabled
+// services. Labels are found only if they are in the same composite literal as the name.
 func metricFacts(s *source) facts {
 	f := facts{}
 	for _, file := range s.metrics {
