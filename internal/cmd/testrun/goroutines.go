@@ -13,19 +13,19 @@ import (
 // startsGoroutine matches code that runs something beside its caller. A false match only costs time.
 var startsGoroutine = regexp.MustCompile(`(?m)(^|[{;])\s*go\s|\.Go\b|AfterFunc|Parallel\(|httptest\.|synctest\.|SetFinalizer|AddCleanup`)
 
-// source is what decides whether the race detector can find anything in a package.
-type source struct {
+// packageInfo is what decides whether the race detector can find anything in a package.
+type packageInfo struct {
 	concurrent           bool // the package starts goroutines
-	ownReason            bool // its tests do, or it uses unsafe, whose pointers the detector checks too
+	alwaysNeedsDetector  bool // its tests do, or it uses unsafe, whose pointers the detector checks too
 	imports, testImports []string
 }
 
-type sources map[string]source
+type packageInfos map[string]packageInfo
 
 // needsDetector reports whether a package's tests, or any code of this module that they import, may run more than one goroutine.
-func (s sources) needsDetector(pkg string) bool {
-	own, known := s[pkg]
-	if !known || own.ownReason {
+func (i packageInfos) needsDetector(pkg string) bool {
+	own, known := i[pkg]
+	if !known || own.alwaysNeedsDetector {
 		return true
 	}
 	seen := map[string]bool{}
@@ -35,13 +35,13 @@ func (s sources) needsDetector(pkg string) bool {
 			return false
 		}
 		seen[p] = true
-		return s[p].concurrent || slices.ContainsFunc(s[p].imports, reaches)
+		return i[p].concurrent || slices.ContainsFunc(i[p].imports, reaches)
 	}
 	return reaches(pkg) || slices.ContainsFunc(own.testImports, reaches)
 }
 
-// readSources reads every package of the module.
-func readSources() (sources, error) {
+// readPackageInfos reads every package of the module.
+func readPackageInfos() (packageInfos, error) {
 	const format = `{{.ImportPath}}|{{.Dir}}|{{join .Imports " "}}|{{join .TestImports " "}} {{join .XTestImports " "}}`
 	list := exec.Command("go", "list", "-race", "-f", format, "./...")
 	list.Env, list.Stderr = append(os.Environ(), "CGO_ENABLED=1"), os.Stderr
@@ -49,10 +49,10 @@ func readSources() (sources, error) {
 	if err != nil {
 		return nil, fmt.Errorf("go list: %w", err)
 	}
-	all := sources{}
+	all := packageInfos{}
 	for line := range strings.Lines(string(out)) {
 		part := strings.Split(line, "|")
-		s := source{imports: strings.Fields(part[2]), testImports: strings.Fields(part[3])}
+		s := packageInfo{imports: strings.Fields(part[2]), testImports: strings.Fields(part[3])}
 		if err := s.read(part[1]); err != nil {
 			return nil, err
 		}
@@ -61,12 +61,12 @@ func readSources() (sources, error) {
 	return all, nil
 }
 
-func (s *source) read(dir string) error {
+func (i *packageInfo) read(dir string) error {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return err
 	}
-	s.ownReason = slices.Contains(s.imports, "unsafe")
+	i.alwaysNeedsDetector = slices.Contains(i.imports, "unsafe")
 	for _, e := range entries {
 		if filepath.Ext(e.Name()) != ".go" {
 			continue
@@ -77,9 +77,9 @@ func (s *source) read(dir string) error {
 			return err
 		case !startsGoroutine.Match(text):
 		case strings.HasSuffix(e.Name(), "_test.go"):
-			s.ownReason = true
+			i.alwaysNeedsDetector = true
 		default:
-			s.concurrent = true
+			i.concurrent = true
 		}
 	}
 	return nil

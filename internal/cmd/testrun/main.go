@@ -24,12 +24,12 @@ import (
 )
 
 const (
-	excusesFile = ".ci/skips.txt"
-	skippedFile = ".cache/skipped-tests.txt"
+	allowedSkipsFile = ".ci/skips.txt"
+	skippedFile      = ".cache/skipped-tests.txt"
 )
 
-// alone are packages that run whole trees on the real clock. Beside other tests their sites take each other for dead.
-var alone = []string{"fengsui/node", "fengsui/node/cli/demo"}
+// exclusivePackages are packages that run whole trees on the real clock. Beside other tests their sites take each other for dead.
+var exclusivePackages = []string{"fengsui/node", "fengsui/node/cli/demo"}
 
 // runner says how go test is called.
 type runner struct {
@@ -55,24 +55,24 @@ func main() {
 var errFailed = errors.New("tests failed")
 
 func (r runner) main(patterns []string) error {
-	text, err := os.ReadFile(excusesFile)
+	text, err := os.ReadFile(allowedSkipsFile)
 	if err != nil {
 		return err
 	}
-	excused, err := parseExcuses(string(text))
+	allowed, err := parseAllowedSkips(string(text))
 	if err != nil {
 		return err
 	}
 	res := newResults(r.out)
 	if r.system {
-		err = r.runSkipped(res, excused)
+		err = r.runSkipped(res, allowed)
 	} else {
 		err = r.runAll(res, patterns)
 	}
 	if err != nil {
 		return err
 	}
-	if !res.report(excused, r.system) {
+	if !res.report(allowed, r.system) {
 		return errFailed
 	}
 	return nil
@@ -85,25 +85,25 @@ func (r runner) runAll(res *results, patterns []string) error {
 	if err != nil {
 		return fmt.Errorf("go list: %w", err)
 	}
-	if err := r.runByNeed(res, strings.Fields(string(packages))); err != nil {
+	if err := r.runWithSelectiveRace(res, strings.Fields(string(packages))); err != nil {
 		return err
 	}
-	var noted strings.Builder
-	for _, t := range res.with("skip") {
-		fmt.Fprintln(&noted, t.pkg, t.name)
+	var skipped strings.Builder
+	for _, t := range res.withAction("skip") {
+		fmt.Fprintln(&skipped, t.pkg, t.name)
 	}
 	if err := os.MkdirAll(filepath.Dir(skippedFile), 0o755); err != nil {
 		return err
 	}
-	return os.WriteFile(skippedFile, []byte(noted.String()), 0o644)
+	return os.WriteFile(skippedFile, []byte(skipped.String()), 0o644)
 }
 
-// runByNeed leaves the race detector out for packages with one goroutine: it finds nothing there, and makes them several times slower.
-func (r runner) runByNeed(res *results, packages []string) error {
+// runWithSelectiveRace leaves the race detector out for packages with one goroutine: it finds nothing there, and makes them several times slower.
+func (r runner) runWithSelectiveRace(res *results, packages []string) error {
 	if !r.race {
 		return r.run(res, packages)
 	}
-	all, err := readSources()
+	all, err := readPackageInfos()
 	if err != nil {
 		return err
 	}
@@ -121,17 +121,17 @@ func (r runner) runByNeed(res *results, packages []string) error {
 	return nil
 }
 
-func (r runner) runSkipped(res *results, excused excuses) error {
-	noted, err := os.ReadFile(skippedFile)
+func (r runner) runSkipped(res *results, allowed allowedSkips) error {
+	skipped, err := os.ReadFile(skippedFile)
 	if err != nil {
 		return fmt.Errorf("run make test first: %w", err)
 	}
-	byRace := map[bool][]test{}
-	for line := range strings.Lines(string(noted)) {
+	byRace := map[bool][]testID{}
+	for line := range strings.Lines(string(skipped)) {
 		pkg, name, _ := strings.Cut(strings.TrimSpace(line), " ")
-		t := test{pkg, name}
-		e := excused.of(t)
-		if e != nil && e.how != withoutRace {
+		t := testID{pkg, name}
+		e := allowed.find(t)
+		if e != nil && e.runBy != withoutRace {
 			res.outcomes[t] = &outcome{action: "skip"}
 			continue
 		}
@@ -140,7 +140,7 @@ func (r runner) runSkipped(res *results, excused excuses) error {
 		res.outcomes[t] = &outcome{action: "skip", reason: "was not run"} // until its result arrives
 	}
 	for _, r.race = range []bool{true, false} {
-		packages, pattern := selection(byRace[r.race])
+		packages, pattern := selectTests(byRace[r.race])
 		if err := r.run(res, packages, "-run", pattern); err != nil {
 			return err
 		}
@@ -148,8 +148,8 @@ func (r runner) runSkipped(res *results, excused excuses) error {
 	return nil
 }
 
-// selection returns the packages of the tests, and a pattern for -run that matches their names and no others.
-func selection(tests []test) (packages []string, pattern string) {
+// selectTests returns the packages of the tests, and a pattern for -run that matches their names and no others.
+func selectTests(tests []testID) (packages []string, pattern string) {
 	var names []string
 	for _, t := range tests {
 		packages = append(packages, t.pkg)
@@ -160,8 +160,8 @@ func selection(tests []test) (packages []string, pattern string) {
 
 // run tests the packages: most of them side by side, then those that need the machine for themselves.
 func (r runner) run(res *results, packages []string, flags ...string) error {
-	groups := [][]string{slices.DeleteFunc(slices.Clone(packages), func(p string) bool { return slices.Contains(alone, p) })}
-	for _, p := range alone {
+	groups := [][]string{slices.DeleteFunc(slices.Clone(packages), func(p string) bool { return slices.Contains(exclusivePackages, p) })}
+	for _, p := range exclusivePackages {
 		if slices.Contains(packages, p) {
 			groups = append(groups, []string{p})
 		}
@@ -170,7 +170,7 @@ func (r runner) run(res *results, packages []string, flags ...string) error {
 		if len(group) == 0 {
 			continue
 		}
-		if err := res.follow(r.command(append(slices.Clone(flags), group...))); err != nil {
+		if err := res.runAndCollect(r.command(append(slices.Clone(flags), group...))); err != nil {
 			return err
 		}
 	}

@@ -14,10 +14,10 @@ import (
 	"strings"
 )
 
-// test names a test or a subtest; with an empty name, the package.
-type test struct{ pkg, name string }
+// testID names a test or a subtest; with an empty name, the package.
+type testID struct{ pkg, name string }
 
-func (t test) String() string { return strings.TrimSpace(t.pkg + " " + t.name) }
+func (t testID) String() string { return strings.TrimSpace(t.pkg + " " + t.name) }
 
 type outcome struct {
 	action  string // pass, fail or skip
@@ -28,15 +28,15 @@ type outcome struct {
 // results gathers what go test -json says. It prints a line for each package, and the output of what fails.
 type results struct {
 	out      io.Writer
-	outcomes map[test]*outcome
-	running  map[test][]string // output so far
+	outcomes map[testID]*outcome
+	running  map[testID][]string // output so far
 }
 
 func newResults(out io.Writer) *results {
-	return &results{out: out, outcomes: map[test]*outcome{}, running: map[test][]string{}}
+	return &results{out: out, outcomes: map[testID]*outcome{}, running: map[testID][]string{}}
 }
 
-func (r *results) follow(cmd *exec.Cmd) error {
+func (r *results) runAndCollect(cmd *exec.Cmd) error {
 	events, err := cmd.StdoutPipe()
 	if err != nil {
 		return err
@@ -44,9 +44,9 @@ func (r *results) follow(cmd *exec.Cmd) error {
 	if err := cmd.Start(); err != nil {
 		return err
 	}
-	failed := len(r.with("fail"))
+	failed := len(r.withAction("fail"))
 	readErr := r.read(events)
-	if err := cmd.Wait(); err != nil && len(r.with("fail")) == failed {
+	if err := cmd.Wait(); err != nil && len(r.withAction("fail")) == failed {
 		return fmt.Errorf("go test: %w", err)
 	}
 	return readErr
@@ -67,24 +67,24 @@ func (r *results) read(events io.Reader) error {
 		if json.Unmarshal(line, &e) != nil {
 			e.Action, e.Output = "build-output", string(line)
 		}
-		switch t := (test{e.Package, e.Test}); e.Action {
+		switch t := (testID{e.Package, e.Test}); e.Action {
 		case "build-output":
 			fmt.Fprint(r.out, e.Output)
 		case "output":
 			r.running[t] = append(r.running[t], e.Output)
 		case "pass", "fail", "skip":
-			r.end(t, e.Action, e.Elapsed)
+			r.recordOutcome(t, e.Action, e.Elapsed)
 		}
 	}
 }
 
 var logLine = regexp.MustCompile(`^\s+\S+\.go:\d+: (.*)`)
 
-func (r *results) end(t test, action string, seconds float64) {
+func (r *results) recordOutcome(t testID, action string, seconds float64) {
 	if t.name == "" { // a panic or a time-out leaves tests without an end
-		for open := range r.running {
-			if open.pkg == t.pkg && open.name != "" && action == "fail" {
-				r.end(open, "fail", 0)
+		for unfinished := range r.running {
+			if unfinished.pkg == t.pkg && unfinished.name != "" && action == "fail" {
+				r.recordOutcome(unfinished, "fail", 0)
 			}
 		}
 	}
@@ -107,41 +107,41 @@ func (r *results) end(t test, action string, seconds float64) {
 	}
 }
 
-// with lists the tests that ended so. A package is listed only if it failed, and none of its tests did.
-func (r *results) with(action string) []test {
-	var list []test
+// withAction lists the tests that ended so. A package is listed only if it failed, and none of its tests did.
+func (r *results) withAction(action string) []testID {
+	var list []testID
 	for t, o := range r.outcomes {
 		if o.action == action && t.name != "" {
 			list = append(list, t)
 		}
 	}
 	for t, o := range r.outcomes {
-		if t.name == "" && action == "fail" && o.action == action && !slices.ContainsFunc(list, func(other test) bool { return other.pkg == t.pkg }) {
+		if t.name == "" && action == "fail" && o.action == action && !slices.ContainsFunc(list, func(other testID) bool { return other.pkg == t.pkg }) {
 			list = append(list, t)
 		}
 	}
-	slices.SortFunc(list, func(a, b test) int { return cmp.Compare(a.String(), b.String()) })
+	slices.SortFunc(list, func(a, b testID) int { return cmp.Compare(a.String(), b.String()) })
 	return list
 }
 
 // report prints the summary and says whether all is well. If strict, a skip without an excuse is a failure.
-func (r *results) report(excused excuses, strict bool) bool {
-	r.slowest("packages", func(t test) bool { return t.name == "" })
-	r.slowest("tests", func(t test) bool { return t.name != "" && !strings.Contains(t.name, "/") })
+func (r *results) report(allowed allowedSkips, strict bool) bool {
+	r.printSlowest("packages", func(t testID) bool { return t.name == "" })
+	r.printSlowest("tests", func(t testID) bool { return t.name != "" && !strings.Contains(t.name, "/") })
 	var failures []string
-	for _, t := range r.with("fail") {
+	for _, t := range r.withAction("fail") {
 		failures = append(failures, t.String())
 	}
-	reasons, skipped := map[string][]test{}, 0
-	for _, t := range r.with("skip") {
+	reasons, skipped := map[string][]testID{}, 0
+	for _, t := range r.withAction("skip") {
 		reason := cmp.Or(r.outcomes[t].reason, "no reason given")
-		e := excused.of(t)
-		if strict && (e == nil || e.how == withoutRace) {
-			failures = append(failures, fmt.Sprintf("%s skipped: %s (provide what it needs, or give the reason in %s)", t, reason, excusesFile))
+		e := allowed.find(t)
+		if strict && (e == nil || e.runBy == withoutRace) {
+			failures = append(failures, fmt.Sprintf("%s skipped: %s (provide what it needs, or give the reason in %s)", t, reason, allowedSkipsFile))
 			continue
 		}
 		if e != nil {
-			reason = e.why + " (" + e.how + ")"
+			reason = e.reason + " (" + e.runBy + ")"
 		}
 		reasons[reason] = append(reasons[reason], t)
 		skipped++
@@ -157,19 +157,19 @@ func (r *results) report(excused excuses, strict bool) bool {
 		fmt.Fprintf(r.out, "%5d  %.160s: %s%s\n", len(reasons[reason]), reason, reasons[reason][0], more)
 	}
 	if skipped > 0 && !strict {
-		fmt.Fprintf(r.out, "make test-system runs these, except those that %s lists.\n", excusesFile)
+		fmt.Fprintf(r.out, "make test-system runs these, except those that %s lists.\n", allowedSkipsFile)
 	}
 	fmt.Fprintln(r.out)
 	for _, f := range failures {
 		fmt.Fprintln(r.out, "FAILED", f)
 	}
-	fmt.Fprintf(r.out, "%d passed, %d failed, %d skipped\n", len(r.with("pass")), len(failures), skipped)
+	fmt.Fprintf(r.out, "%d passed, %d failed, %d skipped\n", len(r.withAction("pass")), len(failures), skipped)
 	return len(failures) == 0
 }
 
-func (r *results) slowest(title string, keep func(test) bool) {
-	list := slices.DeleteFunc(slices.Collect(maps.Keys(r.outcomes)), func(t test) bool { return !keep(t) || r.outcomes[t].seconds < 1 })
-	slices.SortFunc(list, func(a, b test) int { return cmp.Compare(r.outcomes[b].seconds, r.outcomes[a].seconds) })
+func (r *results) printSlowest(title string, keep func(testID) bool) {
+	list := slices.DeleteFunc(slices.Collect(maps.Keys(r.outcomes)), func(t testID) bool { return !keep(t) || r.outcomes[t].seconds < 1 })
+	slices.SortFunc(list, func(a, b testID) int { return cmp.Compare(r.outcomes[b].seconds, r.outcomes[a].seconds) })
 	if len(list) > 0 {
 		fmt.Fprintf(r.out, "\nSlowest %s:\n", title)
 	}

@@ -17,7 +17,7 @@ const events = `{"Action":"pass","Package":"fengsui/a","Test":"TestGood"}
 
 func summary(t *testing.T, events string, strict bool) (string, bool) {
 	t.Helper()
-	excused, err := parseExcuses("# comment\na TestSoak* make:soak takes ten minutes\n")
+	excused, err := parseAllowedSkips("# comment\na TestSoak* make:soak takes ten minutes\n")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -54,7 +54,7 @@ func TestNoFailureIsLost(t *testing.T) {
 }
 
 func TestSelectionNamesExactlyTheSkipped(t *testing.T) {
-	packages, pattern := selection([]test{{"b", "TestA/x.(y)"}, {"a", "TestB"}, {"b", "TestC"}})
+	packages, pattern := selectTests([]testID{{"b", "TestA/x.(y)"}, {"a", "TestB"}, {"b", "TestC"}})
 	if got := strings.Join(packages, " ") + " " + pattern; got != `a b ^TestA$/^x\.\(y\)$|^TestB$|^TestC$` {
 		t.Error(got)
 	}
@@ -76,9 +76,9 @@ func TestEveryExcuseNamesWhatExists(t *testing.T) {
 		}
 		return all
 	}
-	excused, err := parseExcuses(read(excusesFile))
+	excused, err := parseAllowedSkips(read(allowedSkipsFile))
 	if err != nil || len(excused) == 0 {
-		t.Fatal(excusesFile, err)
+		t.Fatal(allowedSkipsFile, err)
 	}
 	makefiles := read("Makefile", "deploy/*.mk", "deploy/make/*.mk")
 	for _, e := range excused {
@@ -87,9 +87,9 @@ func TestEveryExcuseNamesWhatExists(t *testing.T) {
 		if !regexp.MustCompile(`func ` + strings.ReplaceAll(top, "*", `\w*`) + `\(`).MatchString(code) {
 			t.Errorf("%s has no %s", e.pkg, e.pattern)
 		}
-		kind, what, _ := strings.Cut(e.how, ":")
+		kind, what, _ := strings.Cut(e.runBy, ":")
 		if kind == "make" && !strings.Contains(makefiles, "\n"+what+":") || kind == "child" && !strings.Contains(code, "func "+what+"(") || kind == "env" && !strings.Contains(code, what) {
-			t.Errorf("%s %s: there is no %s", e.pkg, e.pattern, e.how)
+			t.Errorf("%s %s: there is no %s", e.pkg, e.pattern, e.runBy)
 		}
 	}
 }
