@@ -6,10 +6,10 @@ import (
 	"strings"
 )
 
-// withoutRace is how a test runs that skips itself under the race detector.
+// withoutRace is the runBy value of a test that skips itself under the race detector.
 const withoutRace = "norace"
 
-// allowedSkip is a line of .ci/skips.txt: tests that may skip, how they are run instead, and why.
+// allowedSkip is a line of .ci/skips.txt: tests that may skip, how they are run instead, and the reason.
 type allowedSkip struct{ pkg, pattern, runBy, reason string }
 
 type allowedSkips []allowedSkip
@@ -36,7 +36,7 @@ func parseAllowedSkips(text string) (allowedSkips, error) {
 	return all, nil
 }
 
-// find returns the excuse of a test, or of the test that it is part of.
+// find returns the entry for a test or for one of its parent tests, or nil.
 func (all allowedSkips) find(t testID) *allowedSkip {
 	for i, e := range all {
 		for name := t.name; e.pkg == t.pkg && name != "." && name != "/"; name = path.Dir(name) {

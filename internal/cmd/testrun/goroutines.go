@@ -10,13 +10,13 @@ import (
 	"strings"
 )
 
-// startsGoroutine matches code that runs something beside its caller. A false match only costs time.
+// startsGoroutine matches code that may start a goroutine. A false match only costs time.
 var startsGoroutine = regexp.MustCompile(`(?m)(^|[{;])\s*go\s|\.Go\b|AfterFunc|Parallel\(|httptest\.|synctest\.|SetFinalizer|AddCleanup`)
 
-// packageInfo is what decides whether the race detector can find anything in a package.
+// packageInfo holds the facts that decide whether a package needs the race detector.
 type packageInfo struct {
 	concurrent           bool // the package starts goroutines
-	alwaysNeedsDetector  bool // its tests do, or it uses unsafe, whose pointers the detector checks too
+	alwaysNeedsDetector  bool // its tests start goroutines, or it uses unsafe, whose pointers the detector also checks
 	imports, testImports []string
 }
 

@@ -1,7 +1,8 @@
-// Command testrun runs the Go tests for `make test` and `make test-system`, and reports what was skipped and why.
+// Command testrun runs the Go tests for `make test` and `make test-system`, and reports the skipped tests with their
+// reasons.
 //
-//	testrun [-race] [-count N] PACKAGE...   every test that needs nothing but Go; notes the skipped ones
-//	testrun [-race] -system                 the tests that were noted; here a skip is a failure
+//	testrun [-race] [-count N] PACKAGE...   runs every test that needs only Go, and records the skipped ones
+//	testrun [-race] -system                 runs the recorded tests; here a skip is a failure
 //
 // Only the tests named in .ci/skips.txt may be skipped by both.
 package main
@@ -28,10 +29,11 @@ const (
 	skippedFile      = ".cache/skipped-tests.txt"
 )
 
-// exclusivePackages are packages that run whole trees on the real clock. Beside other tests their sites take each other for dead.
+// exclusivePackages run entire trees of sites on the real clock. They must run alone, because under load from other
+// tests their sites consider each other dead.
 var exclusivePackages = []string{"fengsui/node", "fengsui/node/cli/demo"}
 
-// runner says how go test is called.
+// runner holds the options for calling go test.
 type runner struct {
 	race, system bool
 	count        int
@@ -98,7 +100,8 @@ func (r runner) runAll(res *results, patterns []string) error {
 	return os.WriteFile(skippedFile, []byte(skipped.String()), 0o644)
 }
 
-// runWithSelectiveRace leaves the race detector out for packages with one goroutine: it finds nothing there, and makes them several times slower.
+// runWithSelectiveRace omits the race detector for single-goroutine packages, where it finds nothing and makes tests
+// several times slower.
 func (r runner) runWithSelectiveRace(res *results, packages []string) error {
 	if !r.race {
 		return r.run(res, packages)
@@ -158,7 +161,7 @@ func selectTests(tests []testID) (packages []string, pattern string) {
 	return slices.Compact(slices.Sorted(slices.Values(packages))), strings.Join(names, "|")
 }
 
-// run tests the packages: most of them side by side, then those that need the machine for themselves.
+// run tests the packages in parallel, and then the exclusivePackages one at a time.
 func (r runner) run(res *results, packages []string, flags ...string) error {
 	groups := [][]string{slices.DeleteFunc(slices.Clone(packages), func(p string) bool { return slices.Contains(exclusivePackages, p) })}
 	for _, p := range exclusivePackages {
@@ -178,14 +181,16 @@ func (r runner) run(res *results, packages []string, flags ...string) error {
 }
 
 func (r runner) command(args []string) *exec.Cmd {
-	// Vet is part of make check. Without the race detector the flags are those of the shipped program, and so is the cache.
+	// Vet is part of make check. Without the race detector, the flags match those of the shipped program, so the build
+	// cache is shared.
 	flags := []string{"test", "-json", "-vet=off", "-trimpath", "-shuffle=on", "-count=" + strconv.Itoa(r.count), "-timeout=" + strconv.Itoa(20*r.count) + "m"}
 	env := append(os.Environ(), "CGO_ENABLED=0")
 	if r.race {
-		// The detector waits a second at every exit unless told otherwise.
+		// By default, the race detector sleeps for a second at every exit.
 		flags, env = append(flags, "-race"), append(env, "CGO_ENABLED=1", "GORACE=atexit_sleep_ms=0 "+os.Getenv("GORACE"))
 	} else {
-		// Many tests mostly wait, so more of them run than there are processors. The race detector leaves no room for that.
+		// Many tests spend most of their time waiting, so run more of them than there are processors. The race detector
+		// needs too much CPU for that.
 		flags = append(flags, "-p="+strconv.Itoa(runtime.GOMAXPROCS(0)+1), "-parallel="+strconv.Itoa(runtime.GOMAXPROCS(0)+1))
 	}
 	if !r.system {

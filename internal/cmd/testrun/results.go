@@ -14,18 +14,18 @@ import (
 	"strings"
 )
 
-// testID names a test or a subtest; with an empty name, the package.
+// testID names a test or a subtest. With an empty name, it denotes the package.
 type testID struct{ pkg, name string }
 
 func (t testID) String() string { return strings.TrimSpace(t.pkg + " " + t.name) }
 
 type outcome struct {
 	action  string // pass, fail or skip
-	reason  string // of a skip
+	reason  string // set for a skip
 	seconds float64
 }
 
-// results gathers what go test -json says. It prints a line for each package, and the output of what fails.
+// results collects the output of go test -json. It prints a line for each package, and the output of failed tests.
 type results struct {
 	out      io.Writer
 	outcomes map[testID]*outcome
@@ -81,7 +81,7 @@ func (r *results) read(events io.Reader) error {
 var logLine = regexp.MustCompile(`^\s+\S+\.go:\d+: (.*)`)
 
 func (r *results) recordOutcome(t testID, action string, seconds float64) {
-	if t.name == "" { // a panic or a time-out leaves tests without an end
+	if t.name == "" { // after a panic or timeout, running tests never report a result
 		for unfinished := range r.running {
 			if unfinished.pkg == t.pkg && unfinished.name != "" && action == "fail" {
 				r.recordOutcome(unfinished, "fail", 0)
@@ -102,12 +102,13 @@ func (r *results) recordOutcome(t testID, action string, seconds float64) {
 			}
 		}
 	}
-	if before := r.outcomes[t]; before == nil || before.action != "fail" { // of several runs, a failure counts
+	if before := r.outcomes[t]; before == nil || before.action != "fail" { // a failure in any of several runs wins
 		r.outcomes[t] = o
 	}
 }
 
-// withAction lists the tests that ended so. A package is listed only if it failed, and none of its tests did.
+// withAction returns the tests that ended with the given action. A package is listed only if it failed and none of its
+// tests did.
 func (r *results) withAction(action string) []testID {
 	var list []testID
 	for t, o := range r.outcomes {
@@ -124,7 +125,8 @@ func (r *results) withAction(action string) []testID {
 	return list
 }
 
-// report prints the summary and says whether all is well. If strict, a skip without an excuse is a failure.
+// report prints the summary and reports whether the run succeeded. If strict is set, a skip that is not allowed counts
+// as a failure.
 func (r *results) report(allowed allowedSkips, strict bool) bool {
 	r.printSlowest("packages", func(t testID) bool { return t.name == "" })
 	r.printSlowest("tests", func(t testID) bool { return t.name != "" && !strings.Contains(t.name, "/") })
