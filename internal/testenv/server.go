@@ -38,15 +38,15 @@ func (s Server) Command(program string, args ...string) *exec.Cmd {
 	return exec.Command(s.Runner(), append([]string{program}, args...)...)
 }
 
-// ForEverybody returns the server in a place that other users can enter: a copy, if the checkout lies in a closed directory.
-func (s Server) ForEverybody(t testing.TB) Server {
+// WorldAccessible returns the server in a place that other users can enter: a copy, if the checkout lies in a closed directory.
+func (s Server) WorldAccessible(t testing.TB) Server {
 	t.Helper()
-	open := true
+	accessible := true
 	for dir := string(s); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
 		info, err := os.Stat(dir)
-		open = open && err == nil && info.Mode()&0o001 != 0
+		accessible = accessible && err == nil && info.Mode()&0o001 != 0
 	}
-	if open {
+	if accessible {
 		return s
 	}
 	dir, err := os.MkdirTemp("", "fengsui-server") // another user cannot enter t.TempDir

@@ -89,7 +89,7 @@ func prepare(t testing.TB, server, user, database string) *Server {
 	s := &Server{User: user, Database: database, Log: filepath.Join(dir, "log"), files: files, dir: dir}
 	if os.Getuid() == 0 { // neither server will run as root
 		const nobody = 65534
-		s.files, s.owner = files.ForEverybody(t), &syscall.Credential{Uid: nobody, Gid: nobody}
+		s.files, s.owner = files.WorldAccessible(t), &syscall.Credential{Uid: nobody, Gid: nobody}
 		check(t, os.Chown(dir, nobody, nobody))
 	}
 	return s
