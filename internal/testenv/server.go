@@ -10,7 +10,8 @@ import (
 // Server is the directory into which deploy/unpack has unpacked a server's Debian packages. Servers are never installed.
 type Server string
 
-// Unpacked marks a test that starts the server of this name, and finds it in the checkout's .cache/servers.
+// Unpacked marks a test that needs the named server, and returns its directory under .cache/servers in the checkout. It
+// skips the test if the server is missing.
 func Unpacked(t testing.TB, name string) Server {
 	t.Helper()
 	System(t, "the server "+name)
@@ -38,7 +39,8 @@ func (s Server) Command(program string, args ...string) *exec.Cmd {
 	return exec.Command(s.Runner(), append([]string{program}, args...)...)
 }
 
-// WorldAccessible returns the server in a place that other users can enter: a copy, if the checkout lies in a closed directory.
+// WorldAccessible returns the server in a directory that other users can enter. It makes a copy if the checkout is in a
+// private directory.
 func (s Server) WorldAccessible(t testing.TB) Server {
 	t.Helper()
 	accessible := true

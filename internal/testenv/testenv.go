@@ -1,7 +1,7 @@
-// Package testenv lets a test say what it needs of the machine beyond Go: other programs, servers, root or namespaces.
+// Package testenv lets a test declare its requirements beyond Go: other programs, servers, root or namespaces.
 //
-// Such a test skips where something is missing. `make test` skips all of them, whoever runs it; `make test-system` runs
-// them, and there a skip is a failure.
+// Such a test is skipped if a requirement is missing. `make test` always skips all of them, even for root. `make
+// test-system` runs them, and treats a skip as a failure.
 package testenv
 
 import (
@@ -10,10 +10,11 @@ import (
 	"testing"
 )
 
-// Variable is set to "off" by `make test`. It does not begin with FENGSUI_: a node refuses such variables that it does not know.
+// Variable is the environment variable that `make test` sets to "off" to skip system tests. It has no FENGSUI_ prefix,
+// because a node rejects unknown variables with that prefix.
 const Variable = "SYSTEM_TESTS"
 
-// System marks a test that needs what the words say, such as "namespaces".
+// System marks a system test. needs describes its requirement, such as "namespaces".
 func System(t testing.TB, needs string) {
 	t.Helper()
 	if os.Getenv(Variable) == "off" {
