@@ -15,7 +15,7 @@ import (
 	"unsafe"
 )
 
-const variable = "SHIFTED_CLOCK_FILE"
+const clockFileEnv = "SHIFTED_CLOCK_FILE"
 
 // offsets is the layout of the shared file: seconds to add, indexed by the kernel's clock ID.
 type offsets struct {
@@ -47,7 +47,7 @@ func New(t testing.TB) *Clock {
 }
 
 // Env returns the environment entry for a child process.
-func (c *Clock) Env() string { return variable + "=" + c.file }
+func (c *Clock) Env() string { return clockFileEnv + "=" + c.file }
 
 // Set makes the system clock wrong by offset.
 func (c *Clock) Set(offset time.Duration) { c.offsets.realtime.Store(int64(offset / time.Second)) }
@@ -57,7 +57,7 @@ func (c *Clock) FireTimers(d time.Duration) { c.offsets.monotonic.Add(int64(d / 
 
 // Install shifts this process's clocks if it was started with a Clock's Env.
 func Install() error {
-	file := os.Getenv(variable)
+	file := os.Getenv(clockFileEnv)
 	if file == "" {
 		return nil
 	}

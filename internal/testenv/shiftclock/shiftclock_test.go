@@ -11,7 +11,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	if os.Getenv(variable) == "" {
+	if os.Getenv(clockFileEnv) == "" {
 		m.Run()
 		return
 	}
