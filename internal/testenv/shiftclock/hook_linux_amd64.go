@@ -4,8 +4,8 @@ import "errors"
 
 const supported = true
 
-// replaceClockGettime puts a function that adds the offsets in place of the vDSO's clock_gettime, through which the Go runtime reads both clocks.
-// It returns false if the process has no vDSO.
+// replaceClockGettime replaces the vDSO's clock_gettime, through which the Go runtime reads both clocks, with a
+// function that adds the offsets. It returns false if the process has no vDSO.
 func replaceClockGettime(shared *offsets) bool
 
 func hookRuntime(shared *offsets) error {

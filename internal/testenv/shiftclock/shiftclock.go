@@ -1,7 +1,8 @@
-// Package shiftclock gives child processes of a test a wrong system clock, without touching the machine's.
+// Package shiftclock shifts the system clock seen by a test's child processes, without changing the machine's clock.
 //
-// A test makes a [Clock] and passes its environment entry to the children, which call [Install] first thing. All of them then read their offsets
-// from one shared file, so a change reaches a running process at once, as a real jump does. The dates that the kernel gives to files stay true.
+// A test creates a [Clock] and passes its environment entry to the children, which call [Install] at startup. They all
+// read their offsets from one shared file, so a change reaches a running process at once, like a real clock jump. File
+// timestamps set by the kernel are not shifted.
 package shiftclock
 
 import (
@@ -49,10 +50,11 @@ func New(t testing.TB) *Clock {
 // Env returns the environment entry for a child process.
 func (c *Clock) Env() string { return clockFileEnv + "=" + c.file }
 
-// Set makes the system clock wrong by offset.
+// Set shifts the system clock by offset from the true time.
 func (c *Clock) Set(offset time.Duration) { c.offsets.realtime.Store(int64(offset / time.Second)) }
 
-// FireTimers moves Go's monotonic clock ahead, so that periodic work that is due within d runs now. The system clock and the uptime stay.
+// FireTimers advances Go's monotonic clock by d, so that timers due within d fire immediately. The system clock and the
+// uptime are unchanged.
 func (c *Clock) FireTimers(d time.Duration) { c.offsets.monotonic.Add(int64(d / time.Second)) }
 
 // Install shifts this process's clocks if it was started with a Clock's Env.
