@@ -91,13 +91,13 @@ func (n *Node) WithUser(ctx context.Context, s *user.Session) context.Context {
 	return n.Recorder.Person(ctx, &now)
 }
 
-func (n *Node) requests() *approval.Service {
+func (n *Node) approvalService() *approval.Service {
 	return &approval.Service{Ledger: n.Table(schema.TableRequests), Sealer: n.Cred.Sealer, Settle: n.Settle}
 }
 
-// rescued raises an alert when the node's operator has reset an account. The line in the audit climbs too, but only auditors read that: this is also
+// alertAccountReset raises an alert when the node's operator has reset an account. The line in the audit climbs too, but only auditors read that: this is also
 // what taking over an administrator looks like, and those on duty above should see it tonight.
-func (n *Node) rescued(a *user.Account) {
+func (n *Node) alertAccountReset(a *user.Account) {
 	now := time.Now()
 	class, r, err := alertcodec.AlertRecord(&alert.Alert{
 		ID: n.Intake.NewID(), Time: now, Detector: "audit", Rule: "account-reset", Severity: 1, Entity: fmt.Sprintf("account:%d", a.Number),

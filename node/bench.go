@@ -34,25 +34,25 @@ type LedgerBenchmark struct {
 	Progress func(step string)
 }
 
-// LedgerFigures is what it finds. Times are in seconds unless the name says otherwise.
-type LedgerFigures struct {
-	Records         int     `json:"records"`
-	Templates       int     `json:"templates"` // alerts the sensor made, of which the records are variations
-	AppendPerSecond float64 `json:"append_per_second"`
-	StateBytes      int64   `json:"state_db_bytes"` // the file never shrinks, so this is its peak
-	Segments        uint64  `json:"segments"`
-	SegmentRecords  uint64  `json:"segment_records"`
-	SegmentBytes    uint64  `json:"segment_bytes"`
-	BytesPerRecord  float64 `json:"segment_bytes_per_record"`
-	Snapshot        float64 `json:"snapshot"`
-	SnapshotBytes   int64   `json:"snapshot_bytes"`
-	Restart         float64 `json:"restart_to_serving"`
-	ResidentBytes   int64   `json:"resident_bytes"`      // when all is quiet
-	ResidentMost    int64   `json:"resident_most_bytes"` // the peak under load
-	QuietP99        float64 `json:"commit_p99_quiet_ms"`
-	SealingP99      float64 `json:"commit_p99_sealing_ms"`
-	NewNodeVotes    float64 `json:"new_node_votes"`
-	NewNodeWhole    float64 `json:"new_node_has_all_segments"`
+// LedgerResults is what it finds. Times are in seconds unless the name says otherwise.
+type LedgerResults struct {
+	Records               int     `json:"records"`
+	Templates             int     `json:"templates"` // alerts the sensor made, of which the records are variations
+	AppendPerSecond       float64 `json:"append_per_second"`
+	StateBytes            int64   `json:"state_db_bytes"` // the file never shrinks, so this is its peak
+	Segments              uint64  `json:"segments"`
+	SegmentRecords        uint64  `json:"segment_records"`
+	SegmentBytes          uint64  `json:"segment_bytes"`
+	BytesPerRecord        float64 `json:"segment_bytes_per_record"`
+	Snapshot              float64 `json:"snapshot"`
+	SnapshotBytes         int64   `json:"snapshot_bytes"`
+	Restart               float64 `json:"restart_to_serving"`
+	ResidentBytes         int64   `json:"resident_bytes"`      // when all is quiet
+	ResidentPeak          int64   `json:"resident_most_bytes"` // the peak under load
+	QuietP99              float64 `json:"commit_p99_quiet_ms"`
+	SealingP99            float64 `json:"commit_p99_sealing_ms"`
+	NewNodeVotes          float64 `json:"new_node_votes"`
+	NewNodeHasAllSegments float64 `json:"new_node_has_all_segments"`
 }
 
 // bench is a site under measurement.
@@ -61,11 +61,11 @@ type bench struct {
 	ctx       context.Context
 	templates []journal.Record // still encoded: decoded, they would take more memory than the node that is measured
 	n         *Node
-	out       LedgerFigures
+	out       LedgerResults
 }
 
 // BenchLedger fills a site of one node with alerts, no two alike, and measures it: a real node, on a real disk, over the real way into the ledger.
-func BenchLedger(ctx context.Context, b LedgerBenchmark) (*LedgerFigures, error) {
+func BenchLedger(ctx context.Context, b LedgerBenchmark) (*LedgerResults, error) {
 	m := &bench{LedgerBenchmark: b, ctx: ctx}
 	m.out.Records = b.Records
 	for _, step := range []struct {
@@ -73,12 +73,12 @@ func BenchLedger(ctx context.Context, b LedgerBenchmark) (*LedgerFigures, error)
 		do   func() error
 	}{
 		{"letting the sensor make alerts", m.makeTemplates},
-		{"filling the ledger", m.loaded(m.fill)},
-		{"waiting until closed runs are segments", m.loaded(m.settle)},
-		{"measuring commits, quiet and while runs are sealed", m.loaded(m.commits)},
-		{"measuring the state", m.state},
-		{"restarting", m.restart},
-		{"adding a node", m.join},
+		{"filling the ledger", m.withPeakMemory(m.fillLedger)},
+		{"waiting until closed runs are segments", m.withPeakMemory(m.waitForSegments)},
+		{"measuring commits, quiet and while runs are sealed", m.withPeakMemory(m.measureCommits)},
+		{"measuring the state", m.measureState},
+		{"restarting", m.measureRestart},
+		{"adding a node", m.measureJoin},
 	} {
 		b.Progress(step.name)
 		if err := step.do(); err != nil {
@@ -88,34 +88,34 @@ func BenchLedger(ctx context.Context, b LedgerBenchmark) (*LedgerFigures, error)
 	return &m.out, m.stop()
 }
 
-// loaded makes a step count towards the peak of memory.
-func (m *bench) loaded(step func() error) func() error {
+// withPeakMemory makes a step count towards the peak of memory.
+func (be *bench) withPeakMemory(step func() error) func() error {
 	return func() error {
 		peak, err := resident.Peak(step)
-		m.out.ResidentMost = max(m.out.ResidentMost, peak)
+		be.out.ResidentPeak = max(be.out.ResidentPeak, peak)
 		return err
 	}
 }
 
-// begin starts a node in a directory of its own.
-func (m *bench) begin(dir, name, token string) (*Node, error) {
+// initNode starts a node in a directory of its own.
+func (be *bench) initNode(dir, name, token string) (*Node, error) {
 	port, err := net.ListenPacket("udp", "127.0.0.1:0")
 	if err != nil {
 		return nil, err
 	}
 	cfg := *config.Default()
-	cfg.Site, cfg.Node, cfg.Data, cfg.Listen = "440106", name, filepath.Join(m.Dir, dir), port.LocalAddr().String()
+	cfg.Site, cfg.Node, cfg.Data, cfg.Listen = "440106", name, filepath.Join(be.Dir, dir), port.LocalAddr().String()
 	cfg.FoldWindow = 0
 	if err := port.Close(); err != nil {
 		return nil, err
 	}
-	if err := Init(m.ctx, cfg, InitOptions{Token: token, NoBuiltin: true}); err != nil {
+	if err := Init(be.ctx, cfg, InitOptions{Token: token, NoBuiltin: true}); err != nil {
 		return nil, err
 	}
-	return run(cfg)
+	return startBenchNode(cfg)
 }
 
-func run(cfg config.Config) (*Node, error) {
+func startBenchNode(cfg config.Config) (*Node, error) {
 	n, err := Open(&cfg, Options{Logger: slog.New(slog.DiscardHandler), Version: "bench"})
 	if err != nil {
 		return nil, errors.Join(err, n.Stop())
@@ -124,47 +124,47 @@ func run(cfg config.Config) (*Node, error) {
 	return n, nil
 }
 
-func (m *bench) stop() error {
-	if m.n == nil {
+func (be *bench) stop() error {
+	if be.n == nil {
 		return nil
 	}
-	n := m.n
-	m.n = nil
+	n := be.n
+	be.n = nil
 	return n.Stop()
 }
 
-// until asks again and again.
-func (m *bench) until(f func() (bool, error)) error {
+// pollUntil asks again and again.
+func (be *bench) pollUntil(f func() (bool, error)) error {
 	for {
 		if done, err := f(); done || err != nil {
 			return err
 		}
 		select {
-		case <-m.ctx.Done():
-			return context.Cause(m.ctx)
+		case <-be.ctx.Done():
+			return context.Cause(be.ctx)
 		case <-time.After(10 * time.Millisecond):
 		}
 	}
 }
 
 // makeTemplates replays the capture in a site of its own, whose rules must not count as the measured one's memory.
-func (m *bench) makeTemplates() (err error) {
-	if m.n, err = m.begin("sensor", "n1", ""); err != nil {
+func (be *bench) makeTemplates() (err error) {
+	if be.n, err = be.initNode("sensor", "n1", ""); err != nil {
 		return err
 	}
-	n := m.n
-	if err := m.until(func() (bool, error) { return n.Cluster.IsLeader(), nil }); err != nil {
+	n := be.n
+	if err := be.pollUntil(func() (bool, error) { return n.Cluster.IsLeader(), nil }); err != nil {
 		return err
 	}
-	if _, err := n.policy.Issue(m.ctx, api.PolicyRequest{Kind: "ruleset", Name: "bench", Body: m.Rules}); err != nil {
+	if _, err := n.policy.Issue(be.ctx, api.PolicyRequest{Kind: "ruleset", Name: "bench", Body: be.Rules}); err != nil {
 		return err
 	}
-	if err := m.until(func() (bool, error) { return n.detection.Status().Signatures > 0, nil }); err != nil {
+	if err := be.pollUntil(func() (bool, error) { return n.detection.Status().Signatures > 0, nil }); err != nil {
 		return err
 	}
-	job, err := n.sensor.Service.Start(m.ctx, api.ReplayRequest{Path: m.Capture})
+	job, err := n.sensor.Service.Start(be.ctx, api.ReplayRequest{Path: be.Capture})
 	if err == nil {
-		job, err = n.sensor.Service.Wait(m.ctx, job.ID)
+		job, err = n.sensor.Service.Wait(be.ctx, job.ID)
 	}
 	if err != nil {
 		return err
@@ -182,14 +182,14 @@ func (m *bench) makeTemplates() (err error) {
 			if err != nil {
 				return err
 			}
-			m.templates = append(m.templates, records...)
+			be.templates = append(be.templates, records...)
 		}
 	}
-	m.out.Templates, m.Rules = len(m.templates), nil
-	if len(m.templates) == 0 {
+	be.out.Templates, be.Rules = len(be.templates), nil
+	if len(be.templates) == 0 {
 		return errors.New("the rules find nothing in the capture")
 	}
-	err = m.stop()
+	err = be.stop()
 	runtime.GC() // what the sensor has put into pools outlives one collection
 	debug.FreeOSMemory()
 	return err
@@ -204,9 +204,9 @@ type producer struct {
 	number  map[wire.Class]uint64
 }
 
-func (m *bench) producer(seed uint64) *producer {
+func (be *bench) newProducer(seed uint64) *producer {
 	p := journal.NewProcess(time.Now())
-	return &producer{m, rand.New(rand.NewPCG(seed, 1)), p, journal.NewIDs(p), map[wire.Class]uint64{}}
+	return &producer{be, rand.New(rand.NewPCG(seed, 1)), p, journal.NewIDs(p), map[wire.Class]uint64{}}
 }
 
 // record varies an alert of the sensor: another time, other hosts, ports and flow.
@@ -261,13 +261,13 @@ const (
 	benchWorkers = 3
 )
 
-// pour commits so many records, as fast as the site takes them.
-func (m *bench) pour(records int, seed uint64) error {
+// commitRecords commits so many records, as fast as the site takes them.
+func (be *bench) commitRecords(records int, seed uint64) error {
 	var workers sync.WaitGroup
-	faults := make(chan error, benchWorkers)
+	errs := make(chan error, benchWorkers)
 	for w := range benchWorkers {
 		workers.Go(func() {
-			p := m.producer(seed + uint64(w))
+			p := be.newProducer(seed + uint64(w))
 			left := records / benchWorkers
 			if w < records%benchWorkers {
 				left++
@@ -281,15 +281,15 @@ func (m *bench) pour(records int, seed uint64) error {
 					size := min(left, benchBatch)
 					b, err := p.batch(wire.ClassAlert, size)
 					if err != nil {
-						faults <- err
+						errs <- err
 						return
 					}
 					group, left = append(group, b), left-size
 				}
 				for len(group) > 0 {
-					answers, err := m.n.mesh.AppendOwn(m.ctx, group)
+					answers, err := be.n.mesh.AppendOwn(be.ctx, group)
 					if err != nil {
-						faults <- err
+						errs <- err
 						return
 					}
 					group = group[len(answers):]
@@ -298,41 +298,41 @@ func (m *bench) pour(records int, seed uint64) error {
 		})
 	}
 	workers.Wait()
-	close(faults)
-	return <-faults
+	close(errs)
+	return <-errs
 }
 
-func (m *bench) fill() (err error) {
-	if m.n, err = m.begin("ledger", "n1", ""); err != nil {
+func (be *bench) fillLedger() (err error) {
+	if be.n, err = be.initNode("ledger", "n1", ""); err != nil {
 		return err
 	}
-	if err := m.until(func() (bool, error) { return m.n.Cluster.IsLeader(), nil }); err != nil {
+	if err := be.pollUntil(func() (bool, error) { return be.n.Cluster.IsLeader(), nil }); err != nil {
 		return err
 	}
 	start := time.Now()
-	for done := 0; done < m.Records; {
-		part := min(m.Records-done, max(m.Records/10, 1<<18))
-		if err := m.pour(part, uint64(done)); err != nil {
+	for done := 0; done < be.Records; {
+		part := min(be.Records-done, max(be.Records/10, 1<<18))
+		if err := be.commitRecords(part, uint64(done)); err != nil {
 			return err
 		}
 		done += part
-		m.Progress(fmt.Sprintf("  %d records after %v, %d MB resident", done, time.Since(start).Round(time.Second), resident.Bytes()>>20))
+		be.Progress(fmt.Sprintf("  %d records after %v, %d MB resident", done, time.Since(start).Round(time.Second), resident.Bytes()>>20))
 	}
-	m.out.AppendPerSecond = float64(m.Records) / time.Since(start).Seconds()
+	be.out.AppendPerSecond = float64(be.Records) / time.Since(start).Seconds()
 	return nil
 }
 
-// settle waits until no closed run is in the state.
-func (m *bench) settle() error {
-	return m.until(func() (bool, error) {
-		s := m.n.History.Stats()
-		return s.Waiting == 0 && m.n.ClosedRuns() == 0, nil
+// waitForSegments waits until no closed run is in the state.
+func (be *bench) waitForSegments() error {
+	return be.pollUntil(func() (bool, error) {
+		s := be.n.History.Stats()
+		return s.Waiting == 0 && be.n.ClosedRuns() == 0, nil
 	})
 }
 
-// commits measures single alerts, one after the other: while nothing else happens, and while a run is written, held and dropped.
-func (m *bench) commits() error {
-	p := m.producer(1 << 40)
+// measureCommits measures single alerts, one after the other: while nothing else happens, and while a run is written, held and dropped.
+func (be *bench) measureCommits() error {
+	p := be.newProducer(1 << 40)
 	probe := func(while func(i int) bool) (p99 float64, err error) {
 		var took []float64
 		for i := 0; while(i); i++ {
@@ -341,13 +341,13 @@ func (m *bench) commits() error {
 				return 0, err
 			}
 			start := time.Now()
-			if _, err := m.n.mesh.AppendOwn(m.ctx, [][]byte{b}); err != nil {
+			if _, err := be.n.mesh.AppendOwn(be.ctx, [][]byte{b}); err != nil {
 				return 0, err
 			}
 			took = append(took, float64(time.Since(start).Microseconds())/1000)
 			select {
-			case <-m.ctx.Done():
-				return 0, context.Cause(m.ctx)
+			case <-be.ctx.Done():
+				return 0, context.Cause(be.ctx)
 			case <-time.After(2 * time.Millisecond):
 			}
 		}
@@ -360,10 +360,10 @@ func (m *bench) commits() error {
 		if err != nil {
 			return err
 		}
-		if err := m.pour(journal.RunRecordsMax, uint64(1<<41+round)); err != nil { // closes one run
+		if err := be.commitRecords(journal.RunRecordsMax, uint64(1<<41+round)); err != nil { // closes one run
 			return err
 		}
-		s, err := probe(func(i int) bool { return i == 0 || m.n.ClosedRuns() > 0 })
+		s, err := probe(func(i int) bool { return i == 0 || be.n.ClosedRuns() > 0 })
 		if err != nil {
 			return err
 		}
@@ -371,36 +371,36 @@ func (m *bench) commits() error {
 	}
 	slices.Sort(quiet)
 	slices.Sort(sealing)
-	m.out.QuietP99, m.out.SealingP99 = quiet[len(quiet)/2], sealing[len(sealing)/2]
+	be.out.QuietP99, be.out.SealingP99 = quiet[len(quiet)/2], sealing[len(sealing)/2]
 	return nil
 }
 
-func (m *bench) state() error {
-	info, err := os.Stat(filepath.Join(m.n.Config.Data, format.StateDir, "state.db"))
+func (be *bench) measureState() error {
+	info, err := os.Stat(filepath.Join(be.n.Config.Data, format.StateDir, "state.db"))
 	if err != nil {
 		return err
 	}
-	m.out.StateBytes = info.Size()
-	runs, err := m.n.mesh.Runs()
+	be.out.StateBytes = info.Size()
+	runs, err := be.n.mesh.Runs()
 	if err != nil {
 		return err
 	}
 	for _, r := range runs {
 		if r.Sealed {
-			m.out.Segments++
-			m.out.SegmentRecords += r.Records
-			m.out.SegmentBytes += r.Size
+			be.out.Segments++
+			be.out.SegmentRecords += r.Records
+			be.out.SegmentBytes += r.Size
 		}
 	}
-	m.out.BytesPerRecord = float64(m.out.SegmentBytes) / float64(max(m.out.SegmentRecords, 1))
+	be.out.BytesPerRecord = float64(be.out.SegmentBytes) / float64(max(be.out.SegmentRecords, 1))
 	count := &byteCount{}
 	start := time.Now()
-	if _, err := m.n.mesh.State.Copy(count); err != nil {
+	if _, err := be.n.mesh.State.Copy(count); err != nil {
 		return err
 	}
-	m.out.Snapshot, m.out.SnapshotBytes = time.Since(start).Seconds(), count.n
+	be.out.Snapshot, be.out.SnapshotBytes = time.Since(start).Seconds(), count.n
 	debug.FreeOSMemory()
-	m.out.ResidentBytes = resident.Bytes()
+	be.out.ResidentBytes = resident.Bytes()
 	return nil
 }
 
@@ -413,54 +413,54 @@ func (c *byteCount) Write(p []byte) (int, error) {
 
 var _ io.Writer = (*byteCount)(nil)
 
-// restart stops the node and measures until a new one has committed an alert and shown the newest.
-func (m *bench) restart() error {
-	cfg := *m.n.Config
-	if err := m.stop(); err != nil {
+// measureRestart stops the node and measures until a new one has committed an alert and shown the newest.
+func (be *bench) measureRestart() error {
+	cfg := *be.n.Config
+	if err := be.stop(); err != nil {
 		return err
 	}
 	start := time.Now()
-	n, err := run(cfg)
+	n, err := startBenchNode(cfg)
 	if err != nil {
 		return err
 	}
-	m.n = n
-	b, err := m.producer(1<<42).batch(wire.ClassAlarm, 1)
+	be.n = n
+	b, err := be.newProducer(1<<42).batch(wire.ClassAlarm, 1)
 	if err != nil {
 		return err
 	}
-	if err := m.until(func() (bool, error) {
-		_, err := n.mesh.AppendOwn(m.ctx, [][]byte{b})
+	if err := be.pollUntil(func() (bool, error) {
+		_, err := n.mesh.AppendOwn(be.ctx, [][]byte{b})
 		return err == nil, nil
 	}); err != nil {
 		return err
 	}
-	if _, err := n.records.Reader.Alerts(m.ctx, api.AlertFilter{Newest: true, Limit: 10}); err != nil {
+	if _, err := n.records.Reader.Alerts(be.ctx, api.AlertFilter{Newest: true, Limit: 10}); err != nil {
 		return err
 	}
-	m.out.Restart = time.Since(start).Seconds()
+	be.out.Restart = time.Since(start).Seconds()
 	return nil
 }
 
-// join adds a second node and measures until it votes, and until it holds all segments.
-func (m *bench) join() error {
-	invite, err := m.n.tree.Invite(m.ctx, api.InviteRequest{Purpose: "node", Name: "n2", TTL: time.Hour})
+// measureJoin adds a second node and measures until it votes, and until it holds all segments.
+func (be *bench) measureJoin() error {
+	invite, err := be.n.tree.Invite(be.ctx, api.InviteRequest{Purpose: "node", Name: "n2", TTL: time.Hour})
 	if err != nil {
 		return err
 	}
 	start := time.Now()
-	second, err := m.begin("second", "n2", invite.Token)
+	second, err := be.initNode("second", "n2", invite.Token)
 	if err != nil {
 		return err
 	}
-	err = m.until(func() (bool, error) { return second.mesh.IsMember(), nil })
-	m.out.NewNodeVotes = time.Since(start).Seconds()
+	err = be.pollUntil(func() (bool, error) { return second.mesh.IsMember(), nil })
+	be.out.NewNodeVotes = time.Since(start).Seconds()
 	if err == nil {
-		err = m.until(func() (bool, error) {
+		err = be.pollUntil(func() (bool, error) {
 			runs, err := second.mesh.Runs()
 			return err == nil && !slices.ContainsFunc(runs, func(r *journal.Run) bool { return r.Sealed && !slices.Contains(r.Holders, "n2") }), err
 		})
-		m.out.NewNodeWhole = time.Since(start).Seconds()
+		be.out.NewNodeHasAllSegments = time.Since(start).Seconds()
 	}
 	return errors.Join(err, second.Stop())
 }
@@ -477,13 +477,13 @@ func NewAlertSource(ctx context.Context, b LedgerBenchmark) (*AlertSource, error
 // Fill commits this many alerts to a node's ledger. Each seed gives other alerts.
 func (s *AlertSource) Fill(n *Node, records int, seed uint64) error {
 	s.bench.n = n
-	return s.bench.pour(records, seed)
+	return s.bench.commitRecords(records, seed)
 }
 
 // NewGenerator returns a function that makes the next alert record for a node.
 func (s *AlertSource) NewGenerator(n *Node, seed uint64) func() (journal.Record, error) {
 	s.bench.n = n
-	maker := s.bench.producer(seed)
+	maker := s.bench.newProducer(seed)
 	templates := s.bench.templates
 	next := 0
 	return func() (journal.Record, error) {

@@ -42,7 +42,7 @@ func (n *Node) openConsole() error {
 		}
 	}
 	for _, text := range c.Clients {
-		p, err := network(text)
+		p, err := parseClientNetwork(text)
 		if err != nil {
 			return err
 		}
@@ -52,7 +52,7 @@ func (n *Node) openConsole() error {
 	if n.console, err = console.Open(cfg); err != nil {
 		return err
 	}
-	n.watchConsole()
+	n.registerConsoleTelemetry()
 	n.Lifecycle.Add(lifecycle.Service{
 		Name: "console", Order: 510, Budget: 4 * time.Second, Run: n.console.Run, Close: n.console.Close,
 		Why: "people are told at once instead of waiting for an answer",
@@ -60,8 +60,8 @@ func (n *Node) openConsole() error {
 	return nil
 }
 
-// watchConsole publishes whom the console turns away, and when its certificates end.
-func (n *Node) watchConsole() {
+// registerConsoleTelemetry publishes whom the console turns away, and when its certificates end.
+func (n *Node) registerConsoleTelemetry() {
 	refusals := n.console.Refusals
 	n.Health.Add("console", n.checkConsole)
 	n.AddFamily(telemetry.Family{
@@ -88,7 +88,7 @@ func (n *Node) checkConsole(context.Context) (telemetry.State, string) {
 	return telemetry.OK, ""
 }
 
-func network(text string) (netip.Prefix, error) {
+func parseClientNetwork(text string) (netip.Prefix, error) {
 	if a, err := netip.ParseAddr(text); err == nil {
 		return a.Prefix(a.BitLen())
 	}

@@ -13,7 +13,7 @@ import (
 	"fengsui/node/site/damagemod"
 )
 
-func (n *Node) takeCredentials() error {
+func (n *Node) loadCredentials() error {
 	pass, err := n.Config.Passphrase()
 	if err != nil {
 		return err
@@ -26,12 +26,12 @@ func (n *Node) takeCredentials() error {
 		return fmt.Errorf("the data directory %s belongs to %s/%s, the configuration says %s/%s", n.Config.Data, m.Site, m.Node, n.Site, n.Config.Node)
 	}
 	n.Inventory.Trust()
-	n.renew(time.Now())
+	n.renewCertificateIfDue(time.Now())
 	return n.checkClock()
 }
 
-// renew issues the node's certificate anew when that is due. Where it cannot, the present one stays, and the next look tries again.
-func (n *Node) renew(now time.Time) {
+// renewCertificateIfDue issues the node's certificate anew when that is due. Where it cannot, the present one stays, and the next look tries again.
+func (n *Node) renewCertificateIfDue(now time.Time) {
 	if !n.Cred.Due(now) {
 		return
 	}
@@ -68,20 +68,20 @@ func (n *Node) renewLoop(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-tick.C:
-			n.renew(time.Now())
+			n.renewCertificateIfDue(time.Now())
 		}
 	}
 }
 
-// certificateWarn is how long before its end a certificate that was not renewed is a worry.
-const certificateWarn = 20 * 24 * time.Hour
+// certificateExpiryWarning is how long before its end a certificate that was not renewed is a worry.
+const certificateExpiryWarning = 20 * 24 * time.Hour
 
 func (n *Node) checkCertificate(context.Context) (telemetry.State, string) {
 	left := time.Until(n.Cred.Certificate().NotAfter())
 	switch {
 	case left < 0:
 		return telemetry.Failing, "the node's certificate has ended: is the clock right?"
-	case left < certificateWarn:
+	case left < certificateExpiryWarning:
 		return telemetry.Degraded, fmt.Sprintf("the node's certificate ends in %d days and was not renewed", int(left.Hours()/24))
 	}
 	return telemetry.OK, ""

@@ -64,7 +64,7 @@ func Init(ctx context.Context, cfg config.Config, opt InitOptions) error {
 		err = enrol.Join(ctx, c, opt.Token, cfg.Parent.Via)
 	}
 	if err != nil {
-		return explain(&cfg, err)
+		return explainError(&cfg, err)
 	}
 	return format.Mark(cfg.Data)
 }

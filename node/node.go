@@ -83,7 +83,7 @@ type Node struct {
 func Run(ctx context.Context, cfg config.Config, opt Options) error {
 	n, err := Open(&cfg, opt)
 	if err != nil {
-		return explain(&cfg, errors.Join(err, n.Stop()))
+		return explainError(&cfg, errors.Join(err, n.Stop()))
 	}
 	n.Start()
 	n.Log.Info("the node has started", "node", cfg.Site+"/"+cfg.Node, "version", opt.Version, "pid", os.Getpid())
@@ -99,7 +99,7 @@ func Run(ctx context.Context, cfg config.Config, opt Options) error {
 			n.Log.Error("a part of the node cannot go on: stopping", "error", err)
 		}
 	}
-	return explain(&cfg, errors.Join(err, n.Stop()))
+	return explainError(&cfg, errors.Join(err, n.Stop()))
 }
 
 // Modules returns the node's modules, in the order in which they were opened.

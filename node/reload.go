@@ -58,23 +58,23 @@ func (n *Node) reload() (config.Reloaded, error) {
 	if err == nil {
 		err = CheckConfig(next)
 	}
-	was := n.Live.Load()
-	var now *config.Config
+	previous := n.Live.Load()
+	var updated *config.Config
 	var r config.Reloaded
 	if err == nil {
-		now, r = was.Reload(next, n.Started)
-		r.Failed, err = n.settings.Manager.Reload(context.Background(), now)
+		updated, r = previous.Reload(next, n.Started)
+		r.Failed, err = n.settings.Manager.Reload(context.Background(), updated)
 	}
 	if err != nil {
 		n.Log.Error("the configuration is refused: the node goes on as it was", "error", err)
 		return config.Reloaded{}, api.Problemf(api.CodeRefused, "the node goes on as it was", "%v", err)
 	}
-	n.Live.Store(now)
+	n.Live.Store(updated)
 	n.Log.Info("the configuration was read again", "applied", strings.Join(r.Applied, ","), "needs_restart", strings.Join(r.Restart, ","))
-	if g := now.Governor; g != was.Governor { // else what `uplink limit` has set stays
+	if g := updated.Governor; g != previous.Governor { // else what `uplink limit` has set stays
 		n.sensor.Governor.Bucket().Set(governor.Limits{Link: g.Link, Upward: g.Upward}.Rate())
 	}
-	return r, n.opt.Process.Level.UnmarshalText([]byte(now.Log.Level))
+	return r, n.opt.Process.Level.UnmarshalText([]byte(updated.Log.Level))
 }
 
 func (n *Node) reloadOnHangup(ctx context.Context) error {
@@ -88,7 +88,7 @@ func (n *Node) reloadOnHangup(ctx context.Context) error {
 	}
 }
 
-func (n *Node) watchMachine() {
+func (n *Node) registerMachineMetrics() {
 	n.AddFamily(telemetry.Family{
 		Name: "fengsui_node_info", Help: "Which node this is, and the version it runs.", Kind: telemetry.Gauge, Labels: []string{"site", "node", "version"},
 		Read: func(emit func(float64, ...string)) { emit(1, n.Config.Site, n.Config.Node, n.Version) },
@@ -107,8 +107,8 @@ func (n *Node) watchMachine() {
 	})
 }
 
-// fitLimits settles the limits for this machine and publishes their use.
-func (n *Node) fitLimits() error {
+// initLimits settles the limits for this machine and publishes their use.
+func (n *Node) initLimits() error {
 	self, _ := governor.Self()() // what cannot be read is 0, and gives the largest defaults
 	volume, _ := durable.VolumeSize(n.Config.Data)
 	n.Limits = limits.NewSet(n.Config.Limits.Settable, limits.Machine{Memory: int64(self.Memory), Volume: int64(volume)})

@@ -33,8 +33,8 @@ import (
 // restoringFile marks a data directory into which a backup is being restored: what lies there may be begun anew.
 const restoringFile = "restoring"
 
-// Refounded tells what a site that began anew has.
-type Refounded struct {
+// RecoveryResult tells what a site that began anew has.
+type RecoveryResult struct {
 	Site     identity.Site `json:"site"`
 	Node     string        `json:"node"`
 	Through  time.Time     `json:"through"` // the backup, or the last entry this node has applied
@@ -58,7 +58,7 @@ type RestoreOptions struct {
 
 // Restore makes the first node of a site that begins anew from a backup: cfg.Data must hold no node. Run again after an interruption it begins
 // again.
-func Restore(ctx context.Context, cfg config.Config, opt RestoreOptions) (*Refounded, error) {
+func Restore(ctx context.Context, cfg config.Config, opt RestoreOptions) (*RecoveryResult, error) {
 	if err := gmcrypto.SelfTest(); err != nil {
 		return nil, fmt.Errorf("check the cryptography: %w", err)
 	}
@@ -66,19 +66,19 @@ func Restore(ctx context.Context, cfg config.Config, opt RestoreOptions) (*Refou
 	if err != nil {
 		return nil, err
 	}
-	copied, err := backup.Open(opt.From)
+	source, err := backup.Open(opt.From)
 	if err != nil {
 		return nil, err
 	}
-	if site := identity.Site(cfg.Site); copied.Keys.Site != site {
-		return nil, fmt.Errorf("this is a backup of %s, and %s is configured for %s", copied.Keys.Site, cfg.Data, site)
+	if site := identity.Site(cfg.Site); source.Keys.Site != site {
+		return nil, fmt.Errorf("this is a backup of %s, and %s is configured for %s", source.Keys.Site, cfg.Data, site)
 	}
-	opt.Progress(fmt.Sprintf("checking the backup that %s/%s made at %s", copied.Keys.Site, copied.Node, beijing.Stamp(copied.At)))
-	sealer, err := copied.Verify(key)
+	opt.Progress(fmt.Sprintf("checking the backup that %s/%s made at %s", source.Keys.Site, source.Node, beijing.Stamp(source.At)))
+	sealer, err := source.Verify(key)
 	if err != nil {
 		return nil, err
 	}
-	if err := clearFor(cfg.Data); err != nil {
+	if err := prepareRestoreDir(cfg.Data); err != nil {
 		return nil, err
 	}
 	f, err := fsm.Open(filepath.Join(cfg.Data, format.StateDir), restoreTables(identity.Site(cfg.Site)))
@@ -86,19 +86,19 @@ func Restore(ctx context.Context, cfg config.Config, opt RestoreOptions) (*Refou
 		return nil, err
 	}
 	defer func() { _ = f.Close() }() // a second Close; the first one's error counts
-	snapshot, err := copied.OpenState()
+	snapshot, err := source.OpenState()
 	if err != nil {
 		return nil, err
 	}
 	if err := f.Restore(snapshot); err != nil {
 		return nil, err
 	}
-	out := &Refounded{Site: copied.Keys.Site, Node: cfg.Node, Through: copied.At, Result: &nodefiles.Result{}}
-	if err := newName(f, out.Site, cfg.Node); err != nil {
+	out := &RecoveryResult{Site: source.Keys.Site, Node: cfg.Node, Through: source.At, Result: &nodefiles.Result{}}
+	if err := checkNodeNameUnused(f, out.Site, cfg.Node); err != nil {
 		return nil, err
 	}
-	opt.Progress(fmt.Sprintf("copying %d segments", copied.Segments))
-	n, damaged, err := copied.CopySegments(ctx, filepath.Join(cfg.Data, format.ArchiveDir), sealer)
+	opt.Progress(fmt.Sprintf("copying %d segments", source.Segments))
+	n, damaged, err := source.CopySegments(ctx, filepath.Join(cfg.Data, format.ArchiveDir), sealer)
 	if err != nil {
 		return nil, err
 	}
@@ -107,29 +107,29 @@ func Restore(ctx context.Context, cfg config.Config, opt RestoreOptions) (*Refou
 	}
 	out.Segments = n
 	opt.Progress("copying observations, files and the configuration")
-	merged, err := nodefiles.Restore(copied, sealer, &cfg, out.Result)
+	merged, err := nodefiles.Restore(source, sealer, &cfg, out.Result)
 	if err != nil {
 		return nil, err
 	}
-	if err := out.missLater(f, &cfg, copied, sealer); err != nil {
+	if err := out.noteTreePosition(f, &cfg, source, sealer); err != nil {
 		return nil, err
 	}
 	opt.Progress("beginning the site anew")
-	marks, err := restoreCommands(copied, key, sealer, cfg.Node)
+	commands, err := restoreCommands(source, key, sealer, cfg.Node)
 	if err != nil {
 		return nil, err
 	}
-	if err := refound(&cfg, f, opt.Logger, out, "the site was restored from a backup", marks...); err != nil {
+	if err := reinitializeSite(&cfg, f, opt.Logger, out, "the site was restored from a backup", commands...); err != nil {
 		return nil, err
 	}
 	pass, err := merged.Passphrase()
 	if err != nil {
 		return nil, err
 	}
-	if err := enrol.Restore(enrol.Config{Dir: cfg.Data, Site: out.Site, Node: cfg.Node, Passphrase: pass, Logger: opt.Logger, Progress: opt.Progress}, copied.NewestKeys(key), key); err != nil {
+	if err := enrol.Restore(enrol.Config{Dir: cfg.Data, Site: out.Site, Node: cfg.Node, Passphrase: pass, Logger: opt.Logger, Progress: opt.Progress}, source.NewestKeys(key), key); err != nil {
 		return nil, err
 	}
-	if err := clockguard.SetLastKnownTime(cfg.Data, copied.At); err != nil {
+	if err := clockguard.SetLastKnownTime(cfg.Data, source.At); err != nil {
 		return nil, err
 	}
 	if err := format.Mark(cfg.Data); err != nil {
@@ -144,16 +144,16 @@ func RestoreDefaults(from, recoveryKey string) (map[string]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	copied, err := backup.Open(from)
+	source, err := backup.Open(from)
 	if err != nil {
 		return nil, err
 	}
-	_, sealer, err := copied.Keys.Open(key)
+	_, sealer, err := source.Keys.Open(key)
 	if err != nil {
 		return nil, err
 	}
-	known := nodefiles.Addresses(copied, sealer)
-	known["site"] = copied.Keys.Site.String()
+	known := nodefiles.Addresses(source, sealer)
+	known["site"] = source.Keys.Site.String()
 	return known, nil
 }
 
@@ -171,9 +171,9 @@ func restoreTables(site identity.Site) []fsm.Spec {
 }
 
 // restoreCommands record the restore in the site's state, and leave account numbers out.
-func restoreCommands(copied *backup.Copy, key *gmcrypto.PrivateKey, sealer *gmcrypto.Sealer, node string) ([]ledger.Command, error) {
-	record := restores.Record{At: time.Now(), Through: copied.At, From: copied.Node, Node: node}
-	for _, keys := range []*enrol.Recoverable{copied.Keys, copied.NewestKeys(key)} {
+func restoreCommands(source *backup.Copy, key *gmcrypto.PrivateKey, sealer *gmcrypto.Sealer, node string) ([]ledger.Command, error) {
+	record := restores.Record{At: time.Now(), Through: source.At, From: source.Node, Node: node}
+	for _, keys := range []*enrol.Recoverable{source.Keys, source.NewestKeys(key)} {
 		public, _, err := keys.Open(key)
 		if err != nil {
 			return nil, err
@@ -181,17 +181,17 @@ func restoreCommands(copied *backup.Copy, key *gmcrypto.PrivateKey, sealer *gmcr
 		record.Keys = append(record.Keys, public.Bytes())
 	}
 	body, err := restores.Body(record, sealer)
-	return []ledger.Command{stamped(docstore.KindChange, body), stamped(user.KindRules, user.SkipBody())}, err
+	return []ledger.Command{newCommand(docstore.KindChange, body), newCommand(user.KindRules, user.SkipBody())}, err
 }
 
-func stamped(kind uint16, body []byte) ledger.Command {
+func newCommand(kind uint16, body []byte) ledger.Command {
 	c := ledger.Command{Kind: kind, Version: 1, At: time.Now(), Body: body}
 	_, _ = rand.Read(c.ID[:]) // never fails
 	return c
 }
 
-// clearFor makes room for a restored state, and touches nothing that a node or a person may have put there.
-func clearFor(dir string) error {
+// prepareRestoreDir makes room for a restored state, and touches nothing that a node or a person may have put there.
+func prepareRestoreDir(dir string) error {
 	if err := format.Check(dir); err != nil {
 		return err
 	}
@@ -201,27 +201,27 @@ func clearFor(dir string) error {
 	if err := durable.EnsureDir(dir, 0o700); err != nil {
 		return err
 	}
-	mark := filepath.Join(dir, restoringFile)
-	_, err := os.Stat(mark)
-	begun := err == nil
+	marker := filepath.Join(dir, restoringFile)
+	_, err := os.Stat(marker)
+	interrupted := err == nil
 	for _, name := range []string{format.StateDir, format.RaftDir} {
 		path := filepath.Join(dir, name)
 		if _, err := os.Stat(path); errors.Is(err, os.ErrNotExist) {
 			continue
 		}
-		if !begun {
+		if !interrupted {
 			return fmt.Errorf("%s is there already: restore into an empty directory", path)
 		}
 		if err := os.RemoveAll(path); err != nil {
 			return fmt.Errorf("begin the restore again: %w", err)
 		}
 	}
-	return durable.WriteFile(mark, []byte("fengsui node restore has not finished: run it again\n"), 0o600)
+	return durable.WriteFile(marker, []byte("fengsui node restore has not finished: run it again\n"), 0o600)
 }
 
 // RecoverQuorum makes a stopped node the only one of its site, with what it has. It is for a site most of whose nodes are gone for ever: what only
 // they had is lost, and none of the old nodes may be started again. Without accept it only tells what there is.
-func RecoverQuorum(cfg config.Config, log *slog.Logger, accept bool) (*Refounded, error) {
+func RecoverQuorum(cfg config.Config, log *slog.Logger, accept bool) (*RecoveryResult, error) {
 	if err := lockAndMigrate(&cfg, log); err != nil {
 		return nil, err
 	}
@@ -243,13 +243,13 @@ func RecoverQuorum(cfg config.Config, log *slog.Logger, accept bool) (*Refounded
 		return nil, err
 	}
 	defer func() { _ = f.Close() }() // a second Close; the first one's error counts
-	out := &Refounded{Site: cred.Member.Site, Node: cfg.Node}
+	out := &RecoveryResult{Site: cred.Member.Site, Node: cfg.Node}
 	if info, err := os.Stat(filepath.Join(cfg.Data, format.StateDir, "state.db")); err == nil {
 		out.Through = info.ModTime() // of the last commit it has seen
 	}
 	if !accept {
 		out.Index, _ = f.Applied()
-		_, err := out.commands(&cfg, f, "")
+		_, err := out.recoveryCommands(&cfg, f, "")
 		return out, errors.Join(err, f.Close())
 	}
 	// The file's time is that of the last commit, and others may have led for a while before it.
@@ -258,12 +258,12 @@ func RecoverQuorum(cfg config.Config, log *slog.Logger, accept bool) (*Refounded
 	if err != nil {
 		return nil, err
 	}
-	return out, refound(&cfg, f, log, out, "the site lost its quorum", stamped(docstore.KindChange, body))
+	return out, reinitializeSite(&cfg, f, log, out, "the site lost its quorum", newCommand(docstore.KindChange, body))
 }
 
-// refound begins the site's new life: this node alone.
-func refound(cfg *config.Config, f *fsm.FSM, log *slog.Logger, out *Refounded, reason string, more ...ledger.Command) error {
-	commands, err := out.commands(cfg, f, reason)
+// reinitializeSite begins the site's new life: this node alone.
+func reinitializeSite(cfg *config.Config, f *fsm.FSM, log *slog.Logger, out *RecoveryResult, reason string, more ...ledger.Command) error {
+	commands, err := out.recoveryCommands(cfg, f, reason)
 	if err != nil {
 		return err
 	}

@@ -15,7 +15,7 @@ func TestRestoreLeavesNewerDataUnchanged(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if err := clearFor(dir); !errors.As(err, new(*format.NewerError)) {
+		if err := prepareRestoreDir(dir); !errors.As(err, new(*format.NewerError)) {
 			t.Errorf("%s: %v", name, err)
 		}
 		if left, err := os.ReadDir(dir); err != nil || len(left) != 1 {

@@ -52,14 +52,14 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 		do   func() error
 	}
 	steps := []step{
-		{"check the cryptography", gmcrypto.SelfTest}, // a wrong processor or binary must not touch a key
-		{"read the data's format", n.checkFormat},     // a newer release's directory is not touched, not even its lock
-		{"lock the data directory", n.takeDirectory},  // a second start must not touch a file
+		{"check the cryptography", gmcrypto.SelfTest},    // a wrong processor or binary must not touch a key
+		{"read the data's format", n.checkFormat},        // a newer release's directory is not touched, not even its lock
+		{"lock the data directory", n.lockDataDirectory}, // a second start must not touch a file
 		{"check the data directory", func() error { return damagemod.Inspect(n.Inventory) }},
 		{"check the clock", n.openClockGuard}, // before a migration changes the dates of the files
 		{"open the data directory", n.migrate},
-		{"open the node's credentials", n.takeCredentials},
-		{"fit the limits to the machine", n.fitLimits},
+		{"open the node's credentials", n.loadCredentials},
+		{"fit the limits to the machine", n.initLimits},
 		{"watch the node", n.openMonitor},
 	}
 	var ready []step
@@ -85,7 +85,7 @@ func (n *Node) Start() { n.Lifecycle.StartAll() }
 // Stop stops a node, whether or not it was started. A second call returns nil.
 func (n *Node) Stop() error { return n.Lifecycle.Stop() }
 
-func (n *Node) takeDirectory() error {
+func (n *Node) lockDataDirectory() error {
 	inventory, err := damagemod.Lock(n.Config, n.Log)
 	if errors.Is(err, os.ErrNotExist) {
 		return fmt.Errorf("%w: %s (run: fengsui node init)", enrol.ErrNotEnrolled, n.Config.Data)
@@ -108,7 +108,7 @@ func (n *Node) openClockGuard() error {
 }
 
 func (n *Node) openMonitor() error {
-	n.watchMachine()
+	n.registerMachineMetrics()
 	n.countPanics()
 	n.Health.Add("parts", n.checkParts)
 	n.Health.Add("certificate", n.checkCertificate)
@@ -141,7 +141,7 @@ func shrinkAfterStart(ctx context.Context) error {
 // built at the first request, because its schemas are more than half of an idle node's heap.
 func (n *Node) Handler(log *slog.Logger) http.Handler {
 	core := api.Core{
-		Node: status{n}, Site: n.SiteName(), People: n.People, Requests: n.requests(), Recorder: n.Recorder, Rescued: n.rescued,
+		Node: status{n}, Site: n.SiteName(), People: n.People, Requests: n.approvalService(), Recorder: n.Recorder, Rescued: n.alertAccountReset,
 		Root: n.CA.Root, SM2: n.CA, Metrics: n.Metrics.Handler(), Reload: n.reload, Directories: n.Config.Console.Directories,
 	}
 	built := sync.OnceValue(func() http.Handler { return api.Handler(core, log, n.routes) })
@@ -160,8 +160,8 @@ func (n *Node) openAPI() error {
 	return err
 }
 
-// explain turns errors whose cause an operator can see into one line that says what to do.
-func explain(cfg *config.Config, err error) error {
+// explainError turns errors whose cause an operator can see into one line that says what to do.
+func explainError(cfg *config.Config, err error) error {
 	var addr *net.OpError
 	switch {
 	case err == nil:

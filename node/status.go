@@ -21,50 +21,50 @@ import (
 type status struct{ *Node }
 
 // Status says what the node says about itself.
-func (n status) Status(ctx context.Context) (api.Status, error) {
-	c := n.Cred.Certificate()
-	in := n.Intake.Stats()
+func (s status) Status(ctx context.Context) (api.Status, error) {
+	c := s.Cred.Certificate()
+	in := s.Intake.Stats()
 	out := api.Status{
-		Version: n.Version, Site: n.Site.String(), SiteName: n.SiteName(), Node: n.Config.Node, State: "running", Started: n.Started, PID: os.Getpid(),
-		Listen: n.mesh.Link.Addr().String(), Advertise: n.mesh.Link.Advertise(), Cluster: n.mesh.Status(), Parent: n.tree.ParentStatus(),
-		Capture: n.sensor.Service.Sources(), Inputs: n.collector.InputsStatus(), Detection: n.detection.Status(),
-		Pipeline: api.PipelineStatus{Queued: in.Queued, Spooled: in.Spooled + n.storage.OldSpool.Waiting(), Exposed: in.Exposed, Committed: in.Committed, Shed: in.Shed},
+		Version: s.Version, Site: s.Site.String(), SiteName: s.SiteName(), Node: s.Config.Node, State: "running", Started: s.Started, PID: os.Getpid(),
+		Listen: s.mesh.Link.Addr().String(), Advertise: s.mesh.Link.Advertise(), Cluster: s.mesh.Status(), Parent: s.tree.ParentStatus(),
+		Capture: s.sensor.Service.Sources(), Inputs: s.collector.InputsStatus(), Detection: s.detection.Status(),
+		Pipeline: api.PipelineStatus{Queued: in.Queued, Spooled: in.Spooled + s.storage.OldSpool.Waiting(), Exposed: in.Exposed, Committed: in.Committed, Shed: in.Shed},
 		Certificate: api.Certificate{
-			Fingerprint: c.Fingerprint().String(), NotBefore: c.NotBefore(), NotAfter: c.NotAfter(), RenewAt: n.Cred.RenewAt(),
+			Fingerprint: c.Fingerprint().String(), NotBefore: c.NotBefore(), NotAfter: c.NotAfter(), RenewAt: s.Cred.RenewAt(),
 		},
-		Roots: tree.RootsStatus(n.Cred.Roots()),
+		Roots: tree.RootsStatus(s.Cred.Roots()),
 	}
-	if n.console != nil {
-		out.Console = n.console.URL()
+	if s.console != nil {
+		out.Console = s.console.URL()
 		if !console.Built() {
 			out.ConsoleNote = console.NotBuilt
 		}
 	}
-	out.Load, out.Evidence, out.History, out.Events = n.sensor.LoadStatus(), n.sensor.EvidenceStatus(), n.storage.HistoryStatus(), n.events.EventsStatus()
-	out.Share, out.BlindSpots = n.forward.ShareStatus(), n.doctor.BlindSpots(ctx)
-	out.Pipeline.Alerts, out.Pipeline.Records = n.sensor.Service.Counts()
+	out.Load, out.Evidence, out.History, out.Events = s.sensor.LoadStatus(), s.sensor.EvidenceStatus(), s.storage.HistoryStatus(), s.events.EventsStatus()
+	out.Share, out.BlindSpots = s.forward.ShareStatus(), s.doctor.BlindSpots(ctx)
+	out.Pipeline.Alerts, out.Pipeline.Records = s.sensor.Service.Counts()
 	out.Pipeline.Folded = out.Pipeline.Alerts - min(out.Pipeline.Alerts, out.Pipeline.Records)
 	if !out.Cluster.Quorum { // for a moment at every start and change of leader; if it lasts, there is a reason
 		out.State = "read-only"
 	}
-	if why := storagemod.ReadOnly(n.storage.Refusal(), in); why != "" {
-		out.State, out.ReadOnly = "read-only", why
+	if reason := storagemod.ReadOnly(s.storage.Refusal(), in); reason != "" {
+		out.State, out.ReadOnly = "read-only", reason
 	}
-	out.Restarts, out.Limits = n.restarts(), n.limitsStatus()
-	out.Damage = n.damage.Losses()
-	out.Keys, out.Halted = n.tree.Keys.Fault(), n.mesh.Halted()
-	if r := n.mesh.Link.Revoked(); r != nil && (r.By == n.Site || r.By.String() == n.Parent().GetSite()) {
+	out.Restarts, out.Limits = s.restarts(), s.limitsStatus()
+	out.Damage = s.damage.Losses()
+	out.Keys, out.Halted = s.tree.Keys.Fault(), s.mesh.Halted()
+	if r := s.mesh.Link.Revoked(); r != nil && (r.By == s.Site || r.By.String() == s.Parent().GetSite()) {
 		out.Revoked = fmt.Sprintf("%s does not let this node in since %s", r.By, beijing.Stamp(r.At))
 	}
-	out.Clock = n.Clock.Status().Problem()
+	out.Clock = s.Clock.Status().Problem()
 	return out, nil
 }
 
 // Health asks all parts how they are.
-func (n status) Health(ctx context.Context) (api.Health, error) {
+func (s status) Health(ctx context.Context) (api.Health, error) {
 	words := map[telemetry.State]string{telemetry.OK: "ok", telemetry.Degraded: "degraded", telemetry.Failing: "failing"}
-	r := n.Host.Health.Report(ctx)
-	out := api.Health{Status: words[r.State], Checks: []api.HealthCheck{}, BlindSpots: n.doctor.BlindSpots(ctx)}
+	r := s.Host.Health.Report(ctx)
+	out := api.Health{Status: words[r.State], Checks: []api.HealthCheck{}, BlindSpots: s.doctor.BlindSpots(ctx)}
 	for _, f := range r.Findings {
 		out.Checks = append(out.Checks, api.HealthCheck{Name: f.Name, Status: words[f.State], Detail: f.Detail})
 	}
@@ -102,12 +102,12 @@ const (
 
 func (n *Node) checkDisk(context.Context) (telemetry.State, string) {
 	free, err := durable.FreeSpace(n.Config.Data)
-	least := cmp.Or(uint64(n.Config.Limits.FreeBytes), diskFailBytes)
+	minFree := cmp.Or(uint64(n.Config.Limits.FreeBytes), diskFailBytes)
 	switch {
 	case err != nil:
 		return telemetry.Degraded, err.Error()
-	case free < least:
-		return telemetry.Failing, fmt.Sprintf("%d MiB free: the ledger takes nothing more; %d MiB are missing", free>>20, max(least, diskWarnBytes)>>20-free>>20)
+	case free < minFree:
+		return telemetry.Failing, fmt.Sprintf("%d MiB free: the ledger takes nothing more; %d MiB are missing", free>>20, max(minFree, diskWarnBytes)>>20-free>>20)
 	case free < diskWarnBytes:
 		return telemetry.Degraded, fmt.Sprintf("%d MiB free; %d MiB are missing", free>>20, diskWarnBytes>>20-free>>20)
 	}

@@ -26,8 +26,8 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// commands revoke the other nodes, and begin a new life, so that the parent never takes a new record for an old one.
-func (out *Refounded) commands(cfg *config.Config, f *fsm.FSM, reason string) (list []ledger.Command, err error) {
+// recoveryCommands revoke the other nodes, and begin a new life, so that the parent never takes a new record for an old one.
+func (r *RecoveryResult) recoveryCommands(cfg *config.Config, f *fsm.FSM, reason string) (list []ledger.Command, err error) {
 	now := time.Now()
 	add := func(kind uint16, body []byte) {
 		c := ledger.Command{Kind: kind, Version: 1, At: now, Body: body}
@@ -48,17 +48,17 @@ func (out *Refounded) commands(cfg *config.Config, f *fsm.FSM, reason string) (l
 				return err
 			}
 			add(register.KindDecide, body)
-			out.Revoked = append(out.Revoked, m.Node)
+			r.Revoked = append(r.Revoked, m.Node)
 		}
 		_, epoch, _, err := journal.Own(tx.Bucket([]byte(schema.TableJournal)))
-		add(journal.KindNewEpoch, journal.NewEpochBody(out.Site, epoch))
+		add(journal.KindNewEpoch, journal.NewEpochBody(r.Site, epoch))
 		return err
 	})
 	return list, err
 }
 
-// missLater notes what follows from the restored site's place in the tree.
-func (out *Refounded) missLater(f *fsm.FSM, cfg *config.Config, copied *backup.Copy, sealer *gmcrypto.Sealer) error {
+// noteTreePosition notes what follows from the restored site's place in the tree.
+func (r *RecoveryResult) noteTreePosition(f *fsm.FSM, cfg *config.Config, copied *backup.Copy, sealer *gmcrypto.Sealer) error {
 	known := nodefiles.Addresses(copied, sealer)
 	place := nodefiles.Place{Address: cmp.Or(known["advertise"], known["listen"])}
 	err := f.View(func(tx *bbolt.Tx) error {
@@ -76,13 +76,13 @@ func (out *Refounded) missLater(f *fsm.FSM, cfg *config.Config, copied *backup.C
 		place.Parent = parent.GetSite()
 		return errors.Join(errParent, errNodes, errSites)
 	})
-	out.Parent = place.Parent
-	out.MissLater(place, cfg)
+	r.Parent = place.Parent
+	r.MissLater(place, cfg)
 	return err
 }
 
-// newName makes sure that the site never had a node of that name: its key would be another.
-func newName(f *fsm.FSM, site identity.Site, node string) error {
+// checkNodeNameUnused makes sure that the site never had a node of that name: its key would be another.
+func checkNodeNameUnused(f *fsm.FSM, site identity.Site, node string) error {
 	return f.View(func(tx *bbolt.Tx) error {
 		m, err := register.MemberOf(tx.Bucket([]byte(schema.TableRegister)), wire.PurposeNode, site, node)
 		if err == nil && m != nil {
@@ -136,8 +136,8 @@ func existingSite(cfg *config.Config) (site enrol.Existing, err error) {
 		children, err2 := register.Members(b, wire.PurposeSite)
 		keys, err3 := register.KeysOf(b)
 		parent, err4 := register.ParentOf(b)
-		chart, err5 := register.TopologyOf(b)
-		site.Chart, site.KeysDue = chart != nil, keys != nil && len(keys.Chain) == 0
+		topologyDoc, err5 := register.TopologyOf(b)
+		site.Chart, site.KeysDue = topologyDoc != nil, keys != nil && len(keys.Chain) == 0
 		for _, m := range nodes {
 			if m.State == wire.EnrolApproved && m.Node != cfg.Node {
 				site.Nodes = append(site.Nodes, m.Node)
@@ -149,8 +149,8 @@ func existingSite(cfg *config.Config) (site enrol.Existing, err error) {
 				site.Children = append(site.Children, m.Site)
 			}
 		}
-		if moved := chart.Place(identity.Site(cfg.Site)).Parent; moved != "" {
-			site.Parent = &enrol.ParentSite{Site: moved, Addrs: chart.Station(moved).Addrs}
+		if moved := topologyDoc.Place(identity.Site(cfg.Site)).Parent; moved != "" {
+			site.Parent = &enrol.ParentSite{Site: moved, Addrs: topologyDoc.Station(moved).Addrs}
 		} else if parent != nil {
 			site.Parent = &enrol.ParentSite{Site: identity.Site(parent.Site)}
 			for _, n := range parent.Nodes {

@@ -156,7 +156,7 @@ func runNodeRecover(_ context.Context, e command.Env, args []string) error {
 	return printRefounded(e, r, cfg.Data)
 }
 
-func printRefounded(e command.Env, r *node.Refounded, data string) error {
+func printRefounded(e command.Env, r *node.RecoveryResult, data string) error {
 	if len(r.Revoked) > 0 {
 		e.Printf("revoked: %s; never start them again, and invite new nodes in their place\n", strings.Join(r.Revoked, ", "))
 	}

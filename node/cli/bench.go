@@ -79,9 +79,9 @@ func runBenchLedger(ctx context.Context, e command.Env, args []string) (err erro
 		"segments", e.Sprintf("%d, %s, %.1f bytes a record", r.Segments, mb(int64(r.SegmentBytes)), r.BytesPerRecord),
 		"snapshot", fmt.Sprintf("%s, %s", s(r.Snapshot), mb(r.SnapshotBytes)),
 		"restart to serving", s(r.Restart),
-		"resident", e.Sprintf("%s, at most %s while records pour in", mb(r.ResidentBytes), mb(r.ResidentMost)),
+		"resident", e.Sprintf("%s, at most %s while records pour in", mb(r.ResidentBytes), mb(r.ResidentPeak)),
 		"commit, p99", e.Sprintf("%s quiet, %s while a segment is written (%.1f ×)", ms(r.QuietP99), ms(r.SealingP99), r.SealingP99/r.QuietP99),
-		"new node", e.Sprintf("votes after %s, holds all segments after %s", s(r.NewNodeVotes), s(r.NewNodeWhole)),
+		"new node", e.Sprintf("votes after %s, holds all segments after %s", s(r.NewNodeVotes), s(r.NewNodeHasAllSegments)),
 	)
 }
 
