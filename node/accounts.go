@@ -41,7 +41,8 @@ func ownCertificates(c config.Console) ca.Own {
 	}
 }
 
-// accounts is the module of users, approvals, the audit recorder and the console's certificates. Their routes are the router's own.
+// accounts is the module for users, approvals, the audit recorder and the console's certificates. Their routes are
+// built into the router.
 type accounts struct{ n *Node }
 
 // Spec implements module.Module.
@@ -85,7 +86,7 @@ func (n *Node) openAccounts(*module.Host) error {
 // WithUser returns a context whose proposals are audited under the name of the session's user.
 func (n *Node) WithUser(ctx context.Context, s *user.Session) context.Context {
 	now := *s
-	if c := api.CallerOf(ctx); c != nil && c.From.IsValid() { // where this call comes from, not where the session began
+	if c := api.CallerOf(ctx); c != nil && c.From.IsValid() { // the address of this call, not the one where the session began
 		now.From = c.From.String()
 	}
 	return n.Recorder.Person(ctx, &now)
@@ -95,8 +96,9 @@ func (n *Node) approvalService() *approval.Service {
 	return &approval.Service{Ledger: n.Table(schema.TableRequests), Sealer: n.Cred.Sealer, Settle: n.Settle}
 }
 
-// alertAccountReset raises an alert when the node's operator has reset an account. The line in the audit climbs too, but only auditors read that: this is also
-// what taking over an administrator looks like, and those on duty above should see it tonight.
+// alertAccountReset raises an alert when the node's operator has reset an account. The audit entry is forwarded upward
+// too, but only auditors read it. A takeover of an administrator's account looks the same, so the staff on duty above
+// should see it promptly.
 func (n *Node) alertAccountReset(a *user.Account) {
 	now := time.Now()
 	class, r, err := alertcodec.AlertRecord(&alert.Alert{

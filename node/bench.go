@@ -25,19 +25,19 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// LedgerBenchmark says what BenchLedger fills a site with.
+// LedgerBenchmark configures BenchLedger.
 type LedgerBenchmark struct {
 	Records  int
 	Dir      string // emptied afterwards by the caller
-	Capture  string // whose alerts are varied
+	Capture  string // packet capture whose alerts serve as templates
 	Rules    []byte
 	Progress func(step string)
 }
 
-// LedgerResults is what it finds. Times are in seconds unless the name says otherwise.
+// LedgerResults holds the measurements of BenchLedger. Times are in seconds unless the name says otherwise.
 type LedgerResults struct {
 	Records               int     `json:"records"`
-	Templates             int     `json:"templates"` // alerts the sensor made, of which the records are variations
+	Templates             int     `json:"templates"` // alerts raised by the sensor; the records are variations of them
 	AppendPerSecond       float64 `json:"append_per_second"`
 	StateBytes            int64   `json:"state_db_bytes"` // the file never shrinks, so this is its peak
 	Segments              uint64  `json:"segments"`
@@ -47,7 +47,7 @@ type LedgerResults struct {
 	Snapshot              float64 `json:"snapshot"`
 	SnapshotBytes         int64   `json:"snapshot_bytes"`
 	Restart               float64 `json:"restart_to_serving"`
-	ResidentBytes         int64   `json:"resident_bytes"`      // when all is quiet
+	ResidentBytes         int64   `json:"resident_bytes"`      // when idle
 	ResidentPeak          int64   `json:"resident_most_bytes"` // the peak under load
 	QuietP99              float64 `json:"commit_p99_quiet_ms"`
 	SealingP99            float64 `json:"commit_p99_sealing_ms"`
@@ -64,7 +64,8 @@ type bench struct {
 	out       LedgerResults
 }
 
-// BenchLedger fills a site of one node with alerts, no two alike, and measures it: a real node, on a real disk, over the real way into the ledger.
+// BenchLedger fills a single-node site with distinct alerts and measures it. It uses a real node, a real disk and the
+// real write path of the ledger.
 func BenchLedger(ctx context.Context, b LedgerBenchmark) (*LedgerResults, error) {
 	m := &bench{LedgerBenchmark: b, ctx: ctx}
 	m.out.Records = b.Records
@@ -88,7 +89,7 @@ func BenchLedger(ctx context.Context, b LedgerBenchmark) (*LedgerResults, error)
 	return &m.out, m.stop()
 }
 
-// withPeakMemory makes a step count towards the peak of memory.
+// withPeakMemory wraps a step so that it counts towards the peak memory use.
 func (be *bench) withPeakMemory(step func() error) func() error {
 	return func() error {
 		peak, err := resident.Peak(step)
@@ -97,7 +98,7 @@ func (be *bench) withPeakMemory(step func() error) func() error {
 	}
 }
 
-// initNode starts a node in a directory of its own.
+// initNode sets up and starts a node in its own directory.
 func (be *bench) initNode(dir, name, token string) (*Node, error) {
 	port, err := net.ListenPacket("udp", "127.0.0.1:0")
 	if err != nil {
@@ -133,7 +134,7 @@ func (be *bench) stop() error {
 	return n.Stop()
 }
 
-// pollUntil asks again and again.
+// pollUntil calls f until it returns true or an error.
 func (be *bench) pollUntil(f func() (bool, error)) error {
 	for {
 		if done, err := f(); done || err != nil {
@@ -147,7 +148,8 @@ func (be *bench) pollUntil(f func() (bool, error)) error {
 	}
 }
 
-// makeTemplates replays the capture in a site of its own, whose rules must not count as the measured one's memory.
+// makeTemplates replays the capture in a separate site, so that the rules do not count towards the memory of the
+// measured site.
 func (be *bench) makeTemplates() (err error) {
 	if be.n, err = be.initNode("sensor", "n1", ""); err != nil {
 		return err
@@ -190,12 +192,12 @@ func (be *bench) makeTemplates() (err error) {
 		return errors.New("the rules find nothing in the capture")
 	}
 	err = be.stop()
-	runtime.GC() // what the sensor has put into pools outlives one collection
+	runtime.GC() // objects that the sensor put into pools survive one garbage collection
 	debug.FreeOSMemory()
 	return err
 }
 
-// producer forms batches as a node does that has much to say.
+// producer generates batches as a busy node does.
 type producer struct {
 	m       *bench
 	random  *rand.Rand
@@ -209,7 +211,7 @@ func (be *bench) newProducer(seed uint64) *producer {
 	return &producer{be, rand.New(rand.NewPCG(seed, 1)), p, journal.NewIDs(p), map[wire.Class]uint64{}}
 }
 
-// record varies an alert of the sensor: another time, other hosts, ports and flow.
+// record returns a variation of a template alert, with a different time, hosts, ports and flow.
 func (p *producer) record(t *journal.Record) (journal.Record, error) {
 	what, errWhat := alertcodec.DecodeAlert(t.Type, t.Parts[0].Data)
 	who, errWho := alertcodec.DecodeAlert(t.Type, t.Parts[1].Data)
@@ -256,12 +258,12 @@ func (p *producer) batch(class wire.Class, size int) ([]byte, error) {
 }
 
 const (
-	benchBatch   = 256 // records
-	benchGroup   = 4   // batches a proposal
+	benchBatch   = 256 // records per batch
+	benchGroup   = 4   // batches per proposal
 	benchWorkers = 3
 )
 
-// commitRecords commits so many records, as fast as the site takes them.
+// commitRecords commits the given number of records, as fast as the site accepts them.
 func (be *bench) commitRecords(records int, seed uint64) error {
 	var workers sync.WaitGroup
 	errs := make(chan error, benchWorkers)
@@ -322,7 +324,7 @@ func (be *bench) fillLedger() (err error) {
 	return nil
 }
 
-// waitForSegments waits until no closed run is in the state.
+// waitForSegments waits until every closed run has been moved from the state to a segment.
 func (be *bench) waitForSegments() error {
 	return be.pollUntil(func() (bool, error) {
 		s := be.n.History.Stats()
@@ -330,7 +332,8 @@ func (be *bench) waitForSegments() error {
 	})
 }
 
-// measureCommits measures single alerts, one after the other: while nothing else happens, and while a run is written, held and dropped.
+// measureCommits measures the commit latency of single alerts in sequence, both on an idle node and while a run is
+// being archived.
 func (be *bench) measureCommits() error {
 	p := be.newProducer(1 << 40)
 	probe := func(while func(i int) bool) (p99 float64, err error) {
@@ -355,7 +358,7 @@ func (be *bench) measureCommits() error {
 		return took[len(took)*99/100], nil
 	}
 	var quiet, sealing []float64
-	for round := range 3 { // by turns: the machine's other work falls on both
+	for round := range 3 { // alternate, so that other load on the machine affects both
 		q, err := probe(func(i int) bool { return i < 400 })
 		if err != nil {
 			return err
@@ -413,7 +416,8 @@ func (c *byteCount) Write(p []byte) (int, error) {
 
 var _ io.Writer = (*byteCount)(nil)
 
-// measureRestart stops the node and measures until a new one has committed an alert and shown the newest.
+// measureRestart stops the node, and measures the time until a new one has committed an alert and listed the newest
+// alerts.
 func (be *bench) measureRestart() error {
 	cfg := *be.n.Config
 	if err := be.stop(); err != nil {
@@ -442,7 +446,7 @@ func (be *bench) measureRestart() error {
 	return nil
 }
 
-// measureJoin adds a second node and measures until it votes, and until it holds all segments.
+// measureJoin adds a second node, and measures the time until it votes and until it holds all segments.
 func (be *bench) measureJoin() error {
 	invite, err := be.n.tree.Invite(be.ctx, api.InviteRequest{Purpose: "node", Name: "n2", TTL: time.Hour})
 	if err != nil {

@@ -15,7 +15,7 @@ import (
 	"fengsui/node/infra/telemetry"
 )
 
-// openConsole listens for people, if this node has a console.
+// openConsole opens the web console's listener, if one is configured.
 func (n *Node) openConsole() error {
 	c, log := n.Config.Console, n.Log.With("part", "people")
 	if c.Listen == "" {
@@ -60,7 +60,8 @@ func (n *Node) openConsole() error {
 	return nil
 }
 
-// registerConsoleTelemetry publishes whom the console turns away, and when its certificates end.
+// registerConsoleTelemetry adds the metric of refused clients, and the health check for the expiry of the console's
+// certificates.
 func (n *Node) registerConsoleTelemetry() {
 	refusals := n.console.Refusals
 	n.Health.Add("console", n.checkConsole)

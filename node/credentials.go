@@ -30,7 +30,8 @@ func (n *Node) loadCredentials() error {
 	return n.checkClock()
 }
 
-// renewCertificateIfDue issues the node's certificate anew when that is due. Where it cannot, the present one stays, and the next look tries again.
+// renewCertificateIfDue renews the node's certificate when that is due. On failure the current one stays, and the next
+// check tries again.
 func (n *Node) renewCertificateIfDue(now time.Time) {
 	if !n.Cred.Due(now) {
 		return
@@ -42,7 +43,8 @@ func (n *Node) renewCertificateIfDue(now time.Time) {
 	n.Log.Info("the node's certificate was renewed", "until", n.Cred.Certificate().NotAfter())
 }
 
-// checkClock finds a clock that stands before everything this node was ever given; handshakes would fail one by one without saying so.
+// checkClock detects a clock that is earlier than the validity of the node's certificates. Otherwise every handshake
+// would fail without naming the cause.
 func (n *Node) checkClock() error {
 	now := time.Now()
 	_, err := n.Cred.Trust.Verify(n.Cred.Chain(), now)
@@ -59,7 +61,8 @@ func (n *Node) checkClock() error {
 	return nil
 }
 
-// renewLoop keeps the node's certificate good. It looks often: the clock may be set meanwhile, in either direction.
+// renewLoop keeps the node's certificate valid. It checks often, because the clock may be changed in either direction
+// at any time.
 func (n *Node) renewLoop(ctx context.Context) error {
 	tick := time.NewTicker(time.Minute)
 	defer tick.Stop()
@@ -73,7 +76,7 @@ func (n *Node) renewLoop(ctx context.Context) error {
 	}
 }
 
-// certificateExpiryWarning is how long before its end a certificate that was not renewed is a worry.
+// certificateExpiryWarning is how long before its expiry an unrenewed certificate degrades the node's health.
 const certificateExpiryWarning = 20 * 24 * time.Hour
 
 func (n *Node) checkCertificate(context.Context) (telemetry.State, string) {

@@ -19,21 +19,21 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// InitOptions say how a data directory is set up.
+// InitOptions configures Init.
 type InitOptions struct {
-	Token    string // of an invitation; "" makes a topmost site
+	Token    string // invitation token; "" creates a top site
 	Version  string // of the program
 	Logger   *slog.Logger
-	Progress func(step string) // one line a step; nil = nobody watches
-	Recovery func(key string)  // shows the recovery key of a new site to a person, who must keep it; nil = none is made
+	Progress func(step string) // called with one line per step; may be nil
+	Recovery func(key string)  // shows a new site's recovery key to the operator, who must keep it; nil = no key is created
 
-	NoBuiltin bool // a new site is only offered built-in detection
+	NoBuiltin bool // built-in detection is only offered to a new site, not enabled
 
 	Socket net.PacketConn // as in Options; used to contact the parent
 }
 
-// Init sets up cfg.Data: keys, certificates, and the place in the tree. With a token it waits for the inviting site's decision until ctx ends. It
-// may be run again after any interruption and goes on where it stopped.
+// Init sets up cfg.Data with keys, certificates and the site's position in the tree. With a token it waits for the
+// inviting site's decision until ctx ends. It can be run again after any interruption, and resumes where it stopped.
 func Init(ctx context.Context, cfg config.Config, opt InitOptions) error {
 	if err := gmcrypto.SelfTest(); err != nil {
 		return fmt.Errorf("check the cryptography: %w", err)
@@ -82,7 +82,8 @@ func migrateData(cfg *config.Config, log *slog.Logger) error {
 	return migrate.Run(migrate.Config{Dir: cfg.Data, Site: identity.Site(cfg.Site), Passphrase: pass, Tables: tables, Logger: log})
 }
 
-// lockAndMigrate does the same for a command that works on a stopped node. A directory that does not exist needs nothing.
+// lockAndMigrate locks and migrates the data directory, for a command that works on a stopped node. It does nothing if
+// the directory does not exist.
 func lockAndMigrate(cfg *config.Config, log *slog.Logger) error {
 	if declared, err := format.Of(cfg.Data); err != nil || declared == format.Current {
 		return err

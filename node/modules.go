@@ -51,7 +51,7 @@ import (
 	"fengsui/node/soc/triage/triagemod"
 )
 
-// assemble makes a node's modules, in the order in which they open: site, siem, soc, features.
+// assemble creates a node's modules, in the order in which they open: site, siem, soc, features.
 func assemble(opt Options) *Node {
 	n := &Node{opt: opt}
 	n.mesh = add(n, mesh.New(tables, mesh.Options{Raft: n.opt.Raft, Retry: n.opt.LedgerRetry, Socket: n.opt.Socket}))
@@ -131,7 +131,8 @@ func (n *Node) routes(r *api.Router) {
 // Specs describes the modules without opening any.
 func Specs() []module.Spec { return assemble(Options{}).specs() }
 
-// Routes declares the routes of all modules, for the OpenAPI document. Nothing stands behind them.
+// Routes declares the routes of all modules, for the OpenAPI document. The modules are not opened, so the routes cannot
+// be called.
 func Routes(r *api.Router) { assemble(Options{}).routes(r) }
 
 // tables lists every table of a site's replicated state.

@@ -1,9 +1,9 @@
-// Package node assembles the modules into one node of one site, starts it and stops it.
+// Package node assembles the modules into one node of a site, and starts and stops it.
 //
-// modules.go lists the modules, and start.go opens them. The rest is what concerns the whole node: status, reload, accounts, the console's listener,
-// setting up and restoring a data directory, and the ledger benchmark.
+// modules.go lists the modules, and start.go opens them. The other files handle the node as a whole: status, reload,
+// accounts, the console's listener, setting up and restoring a data directory, and the ledger benchmark.
 //
-// Concurrency: Run owns every goroutine a node has, and returns when all have ended.
+// Concurrency: Run owns all goroutines of a node, and returns when they have all ended.
 package node
 
 import (
@@ -37,13 +37,13 @@ import (
 	"fengsui/node/site/tree"
 )
 
-// Options are what the program gives a node besides its configuration.
+// Options holds a node's settings that do not come from the configuration file.
 type Options struct {
 	Logger  *slog.Logger // nil = discard
 	Version string       // of the program
-	Engine  []string     // starts this program as the engine of an event store; nil = this node keeps no events
-	Ready   func()       // called once everything has started; nil = nobody waits
-	Process *Process     // nil = the node is a part of another program
+	Engine  []string     // command line that starts this program as the event store's engine; nil = this node stores no events
+	Ready   func()       // called once everything has started; may be nil
+	Process *Process     // nil = the node is embedded in another program
 
 	// The remaining options are for tests, which leave the defaults when they are zero.
 
@@ -61,7 +61,7 @@ type Node struct {
 	reloading sync.Mutex
 	console   *console.Server // nil when not configured
 
-	// The modules that status, reload and the benchmark ask.
+	// The modules that status, reload and the benchmark use.
 	mesh      *mesh.Mesh
 	storage   *storagemod.Module
 	damage    *damagemod.Module
@@ -78,8 +78,8 @@ type Node struct {
 	doctor    *doctormod.Module
 }
 
-// Run runs the node that cfg.Data holds until ctx ends, then stops it in order and returns nil, or what went wrong while stopping. An error before
-// that is why the node could not start, or could not go on; nothing accepted is lost by it.
+// Run runs the node in cfg.Data until ctx ends, then shuts it down in order and returns any error from the shutdown. If
+// it returns earlier, the error says why the node could not start or continue; no accepted data is lost in that case.
 func Run(ctx context.Context, cfg config.Config, opt Options) error {
 	n, err := Open(&cfg, opt)
 	if err != nil {

@@ -20,7 +20,8 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// Process is what a node gets that has a process to itself. Only such a one reloads, makes planned backups, and is upgraded: Run then returns upgrade.ErrSwitch.
+// Process holds the hooks of a node that runs in its own process. Only such a node reloads its configuration, makes
+// scheduled backups and can be upgraded; for an upgrade, Run returns upgrade.ErrSwitch.
 type Process struct {
 	Load   func() (*config.Config, error) // reads the configuration again
 	Level  *slog.LevelVar                 // of the logger
@@ -47,7 +48,8 @@ func CheckConfig(cfg *config.Config) error {
 	return errors.Join(errs[:]...)
 }
 
-// reload takes over what needs no restart. A configuration with any mistake changes nothing.
+// reload rereads the configuration and applies the changes that need no restart. An invalid configuration changes
+// nothing.
 func (n *Node) reload() (config.Reloaded, error) {
 	if n.opt.Process == nil {
 		return config.Reloaded{}, api.Problemf(api.CodeRefused, "", "this node was not started from a configuration file")
@@ -71,7 +73,7 @@ func (n *Node) reload() (config.Reloaded, error) {
 	}
 	n.Live.Store(updated)
 	n.Log.Info("the configuration was read again", "applied", strings.Join(r.Applied, ","), "needs_restart", strings.Join(r.Restart, ","))
-	if g := updated.Governor; g != previous.Governor { // else what `uplink limit` has set stays
+	if g := updated.Governor; g != previous.Governor { // otherwise keep the limit set by `uplink limit`
 		n.sensor.Governor.Bucket().Set(governor.Limits{Link: g.Link, Upward: g.Upward}.Rate())
 	}
 	return r, n.opt.Process.Level.UnmarshalText([]byte(updated.Log.Level))
@@ -83,7 +85,7 @@ func (n *Node) reloadOnHangup(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-n.opt.Process.Hangup:
-			_, _ = n.reload() // it has told the log
+			_, _ = n.reload() // reload has logged the error
 		}
 	}
 }
@@ -102,14 +104,14 @@ func (n *Node) registerMachineMetrics() {
 		},
 	})
 	n.Gauge("fengsui_disk_free_bytes", "Free on the disk of the data directory.", func() uint64 {
-		free, _ := durable.FreeSpace(n.Config.Data) // the health check says why not
+		free, _ := durable.FreeSpace(n.Config.Data) // the health check reports the error
 		return free
 	})
 }
 
-// initLimits settles the limits for this machine and publishes their use.
+// initLimits computes the limits for this machine and registers the metrics of their use.
 func (n *Node) initLimits() error {
-	self, _ := governor.Self()() // what cannot be read is 0, and gives the largest defaults
+	self, _ := governor.Self()() // unreadable values are 0, which gives the largest defaults
 	volume, _ := durable.VolumeSize(n.Config.Data)
 	n.Limits = limits.NewSet(n.Config.Limits.Settable, limits.Machine{Memory: int64(self.Memory), Volume: int64(volume)})
 	publish := func(f telemetry.Family, value func(limits.Use) float64) {

@@ -30,34 +30,35 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// restoringFile marks a data directory into which a backup is being restored: what lies there may be begun anew.
+// restoringFile marks a data directory into which a backup is being restored. A repeated restore may discard the
+// directory's content.
 const restoringFile = "restoring"
 
-// RecoveryResult tells what a site that began anew has.
+// RecoveryResult describes a site after Restore or RecoverQuorum.
 type RecoveryResult struct {
 	Site     identity.Site `json:"site"`
 	Node     string        `json:"node"`
-	Through  time.Time     `json:"through"` // the backup, or the last entry this node has applied
+	Through  time.Time     `json:"through"` // time of the backup, or of the last entry that this node applied
 	Index    uint64        `json:"index"`
 	Revoked  []string      `json:"revoked"`           // nodes of the old site
 	Segments int           `json:"segments"`          // restored
-	Damaged  []string      `json:"damaged,omitempty"` // segments that the backup has lost
+	Damaged  []string      `json:"damaged,omitempty"` // segments that are damaged in the backup
 
-	// Of a restore alone.
-	Parent string `json:"parent,omitempty"` // hands back what it has received since the backup
+	// The remaining fields are set only by Restore.
+	Parent string `json:"parent,omitempty"` // sends back the data that it has received since the backup
 	*nodefiles.Result
 }
 
-// RestoreOptions say what is restored.
+// RestoreOptions configures Restore.
 type RestoreOptions struct {
-	From     string // a directory of backups, or one note in it
-	Key      string // the recovery key, as a person copied it
+	From     string // a directory of backups, or the note file of one backup in it
+	Key      string // the recovery key, as the operator entered it
 	Logger   *slog.Logger
 	Progress func(step string)
 }
 
-// Restore makes the first node of a site that begins anew from a backup: cfg.Data must hold no node. Run again after an interruption it begins
-// again.
+// Restore rebuilds a site from a backup, with this node as its first node. cfg.Data must not hold a node. If it is run
+// again after an interruption, it starts over.
 func Restore(ctx context.Context, cfg config.Config, opt RestoreOptions) (*RecoveryResult, error) {
 	if err := gmcrypto.SelfTest(); err != nil {
 		return nil, fmt.Errorf("check the cryptography: %w", err)
@@ -85,7 +86,7 @@ func Restore(ctx context.Context, cfg config.Config, opt RestoreOptions) (*Recov
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = f.Close() }() // a second Close; the first one's error counts
+	defer func() { _ = f.Close() }() // a second Close; only the first one's error matters
 	snapshot, err := source.OpenState()
 	if err != nil {
 		return nil, err
@@ -138,7 +139,8 @@ func Restore(ctx context.Context, cfg config.Config, opt RestoreOptions) (*Recov
 	return out, durable.Remove(filepath.Join(cfg.Data, restoringFile))
 }
 
-// RestoreDefaults returns what a backup says of the node to be made, as keys of the configuration, so that nobody has to type it again.
+// RestoreDefaults returns configuration keys for the restored node, taken from the backup, so that the operator need
+// not enter them again.
 func RestoreDefaults(from, recoveryKey string) (map[string]string, error) {
 	key, err := enrol.ParseRecovery(recoveryKey)
 	if err != nil {
@@ -157,7 +159,7 @@ func RestoreDefaults(from, recoveryKey string) (map[string]string, error) {
 	return known, nil
 }
 
-// restoreTables are the tables of a state that is being restored.
+// restoreTables returns the tables of a state that is being restored.
 func restoreTables(site identity.Site) []fsm.Spec {
 	specs := Specs()
 	for _, s := range specs {
@@ -170,7 +172,7 @@ func restoreTables(site identity.Site) []fsm.Spec {
 	return module.Tables(site, specs)
 }
 
-// restoreCommands record the restore in the site's state, and leave account numbers out.
+// restoreCommands returns the commands that record the restore in the site's state and skip a range of account numbers.
 func restoreCommands(source *backup.Copy, key *gmcrypto.PrivateKey, sealer *gmcrypto.Sealer, node string) ([]ledger.Command, error) {
 	record := restores.Record{At: time.Now(), Through: source.At, From: source.Node, Node: node}
 	for _, keys := range []*enrol.Recoverable{source.Keys, source.NewestKeys(key)} {
@@ -190,7 +192,8 @@ func newCommand(kind uint16, body []byte) ledger.Command {
 	return c
 }
 
-// prepareRestoreDir makes room for a restored state, and touches nothing that a node or a person may have put there.
+// prepareRestoreDir prepares dir for a restored state. It deletes only the leftovers of an interrupted restore, never
+// the data of a node or an operator.
 func prepareRestoreDir(dir string) error {
 	if err := format.Check(dir); err != nil {
 		return err
@@ -219,8 +222,9 @@ func prepareRestoreDir(dir string) error {
 	return durable.WriteFile(marker, []byte("fengsui node restore has not finished: run it again\n"), 0o600)
 }
 
-// RecoverQuorum makes a stopped node the only one of its site, with what it has. It is for a site most of whose nodes are gone for ever: what only
-// they had is lost, and none of the old nodes may be started again. Without accept it only tells what there is.
+// RecoverQuorum makes a stopped node the only node of its site, with the data that it has. It is for a site that has
+// permanently lost most of its nodes. Data that only those nodes had is lost, and none of them may be started again.
+// Unless accept is set, it changes nothing and only reports the node's state.
 func RecoverQuorum(cfg config.Config, log *slog.Logger, accept bool) (*RecoveryResult, error) {
 	if err := lockAndMigrate(&cfg, log); err != nil {
 		return nil, err
@@ -237,22 +241,22 @@ func RecoverQuorum(cfg config.Config, log *slog.Logger, accept bool) (*RecoveryR
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = unlock() }() // the lock ends with the process at the latest
+	defer func() { _ = unlock() }() // the lock is released when the process exits anyway
 	f, err := fsm.Open(filepath.Join(cfg.Data, format.StateDir), tables(identity.Site(cfg.Site)))
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = f.Close() }() // a second Close; the first one's error counts
+	defer func() { _ = f.Close() }() // a second Close; only the first one's error matters
 	out := &RecoveryResult{Site: cred.Member.Site, Node: cfg.Node}
 	if info, err := os.Stat(filepath.Join(cfg.Data, format.StateDir, "state.db")); err == nil {
-		out.Through = info.ModTime() // of the last commit it has seen
+		out.Through = info.ModTime() // time of the last commit that it has seen
 	}
 	if !accept {
 		out.Index, _ = f.Applied()
 		_, err := out.recoveryCommands(&cfg, f, "")
 		return out, errors.Join(err, f.Close())
 	}
-	// The file's time is that of the last commit, and others may have led for a while before it.
+	// The file's time is that of the last commit, and other nodes may have been the leader for a while before it.
 	record := restores.Record{At: time.Now(), Through: out.Through.Add(-time.Hour), Keys: [][]byte{cred.SiteKey().Public().Bytes()}, Node: cfg.Node}
 	body, err := restores.Body(record, cred.Sealer)
 	if err != nil {
@@ -261,7 +265,7 @@ func RecoverQuorum(cfg config.Config, log *slog.Logger, accept bool) (*RecoveryR
 	return out, reinitializeSite(&cfg, f, log, out, "the site lost its quorum", newCommand(docstore.KindChange, body))
 }
 
-// reinitializeSite begins the site's new life: this node alone.
+// reinitializeSite starts a new epoch of the site, with this node as the only member of its Raft group.
 func reinitializeSite(cfg *config.Config, f *fsm.FSM, log *slog.Logger, out *RecoveryResult, reason string, more ...ledger.Command) error {
 	commands, err := out.recoveryCommands(cfg, f, reason)
 	if err != nil {
@@ -269,7 +273,7 @@ func reinitializeSite(cfg *config.Config, f *fsm.FSM, log *slog.Logger, out *Rec
 	}
 	advertise := cfg.Advertise
 	if advertise == "" {
-		advertise = cfg.Listen // what it is reached at is told again when it starts
+		advertise = cfg.Listen // the node announces its real address when it starts
 	}
 	if err := cluster.Refound(cluster.Config{Node: cfg.Node, Dir: filepath.Join(cfg.Data, format.RaftDir), Advertise: advertise, FSM: f, Logger: log}, append(commands, more...)...); err != nil {
 		return err

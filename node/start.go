@@ -52,7 +52,7 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 		do   func() error
 	}
 	steps := []step{
-		{"check the cryptography", gmcrypto.SelfTest},    // a wrong processor or binary must not touch a key
+		{"check the cryptography", gmcrypto.SelfTest},    // a faulty processor or binary must not touch a key
 		{"read the data's format", n.checkFormat},        // a newer release's directory is not touched, not even its lock
 		{"lock the data directory", n.lockDataDirectory}, // a second start must not touch a file
 		{"check the data directory", func() error { return damagemod.Inspect(n.Inventory) }},
@@ -128,7 +128,8 @@ func (n *Node) openMonitor() error {
 	return err
 }
 
-// shrinkAfterStart gives back the memory that only the start has needed. The first election and the replay of the log are part of that.
+// shrinkAfterStart releases the memory that was needed only during startup, which includes the first election and the
+// replay of the log.
 func shrinkAfterStart(ctx context.Context) error {
 	if task.Sleep(ctx, 5*time.Second) {
 		resident.Shrink()
@@ -160,7 +161,7 @@ func (n *Node) openAPI() error {
 	return err
 }
 
-// explainError turns errors whose cause an operator can see into one line that says what to do.
+// explainError rewrites errors that an operator can fix into one line that says what to do.
 func explainError(cfg *config.Config, err error) error {
 	var addr *net.OpError
 	switch {

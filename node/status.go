@@ -20,7 +20,7 @@ import (
 // status implements api.Node.
 type status struct{ *Node }
 
-// Status says what the node says about itself.
+// Status returns the node's status.
 func (s status) Status(ctx context.Context) (api.Status, error) {
 	c := s.Cred.Certificate()
 	in := s.Intake.Stats()
@@ -44,7 +44,7 @@ func (s status) Status(ctx context.Context) (api.Status, error) {
 	out.Share, out.BlindSpots = s.forward.ShareStatus(), s.doctor.BlindSpots(ctx)
 	out.Pipeline.Alerts, out.Pipeline.Records = s.sensor.Service.Counts()
 	out.Pipeline.Folded = out.Pipeline.Alerts - min(out.Pipeline.Alerts, out.Pipeline.Records)
-	if !out.Cluster.Quorum { // for a moment at every start and change of leader; if it lasts, there is a reason
+	if !out.Cluster.Quorum { // briefly normal at every start and change of leader; if it lasts, there is a cause to find
 		out.State = "read-only"
 	}
 	if reason := storagemod.ReadOnly(s.storage.Refusal(), in); reason != "" {
@@ -60,7 +60,7 @@ func (s status) Status(ctx context.Context) (api.Status, error) {
 	return out, nil
 }
 
-// Health asks all parts how they are.
+// Health runs all health checks.
 func (s status) Health(ctx context.Context) (api.Health, error) {
 	words := map[telemetry.State]string{telemetry.OK: "ok", telemetry.Degraded: "degraded", telemetry.Failing: "failing"}
 	r := s.Host.Health.Report(ctx)
@@ -71,7 +71,8 @@ func (s status) Health(ctx context.Context) (api.Health, error) {
 	return out, nil
 }
 
-// restarts lists the parts that have panicked since the start. Sessions with others and log senders are parts, too.
+// restarts lists the services that have panicked since the start. Handlers of peer sessions and of log senders count as
+// services too.
 func (n *Node) restarts() (list []api.Restart) {
 	for name, p := range n.Lifecycle.Restarts() {
 		list = append(list, api.Restart{Part: name, Times: p.Times, Last: p.Last, Why: p.Why})
@@ -94,10 +95,10 @@ func (n *Node) checkParts(context.Context) (telemetry.State, string) {
 	return telemetry.Degraded, "panicked and went on: " + strings.Join(words, ", ") + ": report it with this node's log"
 }
 
-// Bounds beyond which a node is not well.
+// Thresholds of the disk health check.
 const (
 	diskWarnBytes = 1 << 30   // free on the disk of the data directory
-	diskFailBytes = 256 << 20 // below which the ledger takes nothing, unless limits.free_disk says otherwise
+	diskFailBytes = 256 << 20 // below this the ledger accepts no writes, unless limits.free_disk overrides it
 )
 
 func (n *Node) checkDisk(context.Context) (telemetry.State, string) {

@@ -26,7 +26,8 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// recoveryCommands revoke the other nodes, and begin a new life, so that the parent never takes a new record for an old one.
+// recoveryCommands returns commands that revoke the other nodes and begin a new epoch, so that the parent never
+// mistakes a new record for an old one.
 func (r *RecoveryResult) recoveryCommands(cfg *config.Config, f *fsm.FSM, reason string) (list []ledger.Command, err error) {
 	now := time.Now()
 	add := func(kind uint16, body []byte) {
@@ -57,7 +58,8 @@ func (r *RecoveryResult) recoveryCommands(cfg *config.Config, f *fsm.FSM, reason
 	return list, err
 }
 
-// noteTreePosition notes what follows from the restored site's place in the tree.
+// noteTreePosition adds to the result the consequences of the restored site's position in the tree: its parent,
+// children and other nodes.
 func (r *RecoveryResult) noteTreePosition(f *fsm.FSM, cfg *config.Config, copied *backup.Copy, sealer *gmcrypto.Sealer) error {
 	known := nodefiles.Addresses(copied, sealer)
 	place := nodefiles.Place{Address: cmp.Or(known["advertise"], known["listen"])}
@@ -81,7 +83,8 @@ func (r *RecoveryResult) noteTreePosition(f *fsm.FSM, cfg *config.Config, copied
 	return err
 }
 
-// checkNodeNameUnused makes sure that the site never had a node of that name: its key would be another.
+// checkNodeNameUnused returns an error if the site has ever had a node with that name, because the restored node would
+// have a different key.
 func checkNodeNameUnused(f *fsm.FSM, site identity.Site, node string) error {
 	return f.View(func(tx *bbolt.Tx) error {
 		m, err := register.MemberOf(tx.Bucket([]byte(schema.TableRegister)), wire.PurposeNode, site, node)
@@ -111,7 +114,7 @@ func (n *Node) Entries(class wire.Class) (all []*journal.Entry, err error) {
 
 // ClosedRuns returns the number of runs that are closed and wait to be archived.
 func (n *Node) ClosedRuns() (count int) {
-	runs, _ := n.mesh.Runs() // a state that cannot be read will be told by the next commit
+	runs, _ := n.mesh.Runs() // the next commit will report an unreadable state
 	for _, r := range runs {
 		if r.Closed && !r.Dropped {
 			count++
@@ -120,7 +123,8 @@ func (n *Node) ClosedRuns() (count int) {
 	return count
 }
 
-// existingSite reads what a site that joins a parent must consider. The data directory is locked.
+// existingSite reads the state that a site must take into account when it joins a parent. The data directory must be
+// locked.
 func existingSite(cfg *config.Config) (site enrol.Existing, err error) {
 	dir := filepath.Join(cfg.Data, format.StateDir)
 	if _, err := os.Stat(dir); errors.Is(err, os.ErrNotExist) { // it has never run
