@@ -142,7 +142,7 @@ func shrinkAfterStart(ctx context.Context) error {
 // built at the first request, because its schemas are more than half of an idle node's heap.
 func (n *Node) Handler(log *slog.Logger) http.Handler {
 	core := api.Core{
-		Node: status{n}, Site: n.SiteName(), People: n.People, Requests: n.approvalService(), Recorder: n.Recorder, Rescued: n.alertAccountReset,
+		Node: status{n}, Site: n.SiteName(), Users: n.People, Requests: n.approvalService(), Recorder: n.Recorder, OnOperatorReset: n.alertAccountReset,
 		Root: n.CA.Root, SM2: n.CA, Metrics: n.Metrics.Handler(), Reload: n.reload, Directories: n.Config.Console.Directories,
 	}
 	built := sync.OnceValue(func() http.Handler { return api.Handler(core, log, n.routes) })
@@ -154,7 +154,7 @@ func (n *Node) openAPI() error {
 		return nil
 	}
 	log := n.Log.With("part", "api")
-	server, err := api.Open(api.Config{Socket: n.Config.Socket(), Handler: n.Handler(log), Logger: log, Owner: os.Geteuid(), Acting: n.WithOperator})
+	server, err := api.Open(api.Config{Socket: n.Config.Socket(), Handler: n.Handler(log), Logger: log, Owner: os.Geteuid(), WithActor: n.WithOperator})
 	if err == nil {
 		n.Lifecycle.Add(lifecycle.Service{Name: "api", Order: 520, Budget: 4 * time.Second, Run: server.Run, Close: server.Close, Why: "first of all, no new requests"})
 	}

@@ -28,7 +28,7 @@ func (s status) Status(ctx context.Context) (api.Status, error) {
 		Version: s.Version, Site: s.Site.String(), SiteName: s.SiteName(), Node: s.Config.Node, State: "running", Started: s.Started, PID: os.Getpid(),
 		Listen: s.mesh.Link.Addr().String(), Advertise: s.mesh.Link.Advertise(), Cluster: s.mesh.Status(), Parent: s.tree.ParentStatus(),
 		Capture: s.sensor.Service.Sources(), Inputs: s.collector.InputsStatus(), Detection: s.detection.Status(),
-		Pipeline: api.PipelineStatus{Queued: in.Queued, Spooled: in.Spooled + s.storage.OldSpool.Waiting(), Exposed: in.Exposed, Committed: in.Committed, Shed: in.Shed},
+		Pipeline: api.PipelineStatus{Queued: in.Queued, Spooled: in.Spooled + s.storage.OldSpool.Waiting(), MemoryOnly: in.Exposed, Committed: in.Committed, Shed: in.Shed},
 		Certificate: api.Certificate{
 			Fingerprint: c.Fingerprint().String(), NotBefore: c.NotBefore(), NotAfter: c.NotAfter(), RenewAt: s.Cred.RenewAt(),
 		},
@@ -75,10 +75,10 @@ func (s status) Health(ctx context.Context) (api.Health, error) {
 // services too.
 func (n *Node) restarts() (list []api.Restart) {
 	for name, p := range n.Lifecycle.Restarts() {
-		list = append(list, api.Restart{Part: name, Times: p.Times, Last: p.Last, Why: p.Why})
+		list = append(list, api.Restart{Part: name, Times: p.Times, Last: p.Last, Reason: p.Why})
 	}
 	if times := n.mesh.Link.Stats().HandlerPanics; times > 0 {
-		list = append(list, api.Restart{Part: "sessions", Times: times, Why: "see the log"})
+		list = append(list, api.Restart{Part: "sessions", Times: times, Reason: "see the log"})
 	}
 	slices.SortFunc(list, func(a, b api.Restart) int { return strings.Compare(a.Part, b.Part) })
 	return list
@@ -87,7 +87,7 @@ func (n *Node) restarts() (list []api.Restart) {
 func (n *Node) checkParts(context.Context) (telemetry.State, string) {
 	var words []string
 	for _, p := range n.restarts() {
-		words = append(words, fmt.Sprintf("%s %d times (%s)", p.Part, p.Times, p.Why))
+		words = append(words, fmt.Sprintf("%s %d times (%s)", p.Part, p.Times, p.Reason))
 	}
 	if len(words) == 0 {
 		return telemetry.OK, ""

@@ -51,31 +51,31 @@ type Status struct {
 
 // ShareStatus counts what a system of others was told since the start.
 type ShareStatus struct {
-	Name    string `json:"name"`
-	Type    string `json:"type"`
-	Sent    uint64 `json:"sent"`
-	Left    uint64 `json:"left"`    // by its filter
-	Refused uint64 `json:"refused"` // by the target, for good
-	Missed  uint64 `json:"missed"`  // gone before it was there to take them
-	Error   string `json:"error,omitempty"`
+	Name     string `json:"name"`
+	Type     string `json:"type"`
+	Sent     uint64 `json:"sent"`
+	Filtered uint64 `json:"left"`    // by its filter
+	Refused  uint64 `json:"refused"` // by the target, for good
+	Missed   uint64 `json:"missed"`  // gone before it was there to take them
+	Error    string `json:"error,omitempty"`
 }
 
 // LoadStatus tells what the process uses of its machine, and what was not inspected because of that.
 type LoadStatus struct {
-	Level       int     `json:"level"`                  // 0 everything is inspected
-	CPU         float64 `json:"cpu"`                    // percent of the processors, over the last second
-	CPULimit    float64 `json:"cpu_limit,omitempty"`    // 0: none
-	Memory      float64 `json:"memory"`                 // percent of the machine's, or of the cgroup's
-	MemoryLimit float64 `json:"memory_limit,omitempty"` // 0: none
-	Upward      uint64  `json:"upward_bytes"`           // of records sent to the parent
-	Waited      float64 `json:"upward_waited_seconds"`  // by them for their turn
-	CutBytes    uint64  `json:"shed_payload_bytes"`     // not inspected: beyond the depth
-	Flows       uint64  `json:"shed_flows"`             // let go
-	FlowBytes   uint64  `json:"shed_flow_bytes"`        // of those flows
-	Held        int64   `json:"traffic_memory_bytes"`   // held for the traffic being read
-	HeldMost    int64   `json:"traffic_memory_bytes_max"`
-	GaveWay     uint64  `json:"traffic_memory_given_way"`   // times a flow had to let go because that was full
-	GaveBytes   uint64  `json:"traffic_memory_given_bytes"` // what it let go
+	Level            int     `json:"level"`                  // 0 everything is inspected
+	CPU              float64 `json:"cpu"`                    // percent of the processors, over the last second
+	CPULimit         float64 `json:"cpu_limit,omitempty"`    // 0: none
+	Memory           float64 `json:"memory"`                 // percent of the machine's, or of the cgroup's
+	MemoryLimit      float64 `json:"memory_limit,omitempty"` // 0: none
+	Upward           uint64  `json:"upward_bytes"`           // of records sent to the parent
+	Waited           float64 `json:"upward_waited_seconds"`  // by them for their turn
+	CutBytes         uint64  `json:"shed_payload_bytes"`     // not inspected: beyond the depth
+	Flows            uint64  `json:"shed_flows"`             // let go
+	FlowBytes        uint64  `json:"shed_flow_bytes"`        // of those flows
+	TrafficMemory    int64   `json:"traffic_memory_bytes"`   // held for the traffic being read
+	TrafficMemoryMax int64   `json:"traffic_memory_bytes_max"`
+	Evictions        uint64  `json:"traffic_memory_given_way"`   // times a flow had to let go because that was full
+	EvictedBytes     uint64  `json:"traffic_memory_given_bytes"` // what it let go
 }
 
 // ClusterStatus is the node's view of its site's Raft group.
@@ -109,8 +109,8 @@ type ParentStatus struct {
 	Error     string    `json:"error,omitempty"`
 	Waits     []string  `json:"waits,omitempty"` // classes of records that it does not take now, each with its own reason
 
-	CutSince time.Time `json:"cut_since,omitzero"` // since when the site has had no line, at every node alike; zero while it has one
-	Advice   *Wording  `json:"advice,omitempty" doc:"what to do, where the network is not the reason"`
+	DisconnectedSince time.Time `json:"cut_since,omitzero"` // since when the site has had no line, at every node alike; zero while it has one
+	Advice            *Wording  `json:"advice,omitempty" doc:"what to do, where the network is not the reason"`
 }
 
 // CaptureStatus is one capture source.
@@ -151,14 +151,14 @@ type AppliedDocument struct {
 
 // PipelineStatus counts what happened between detection and the ledger on this node since it started.
 type PipelineStatus struct {
-	Alerts    uint64 `json:"alerts"`    // raised by detectors, before folding
-	Folded    uint64 `json:"folded"`    // repeats that became part of a tally
-	Records   uint64 `json:"records"`   // alert records made of them: first ones and tallies
-	Queued    int    `json:"queued"`    // waiting for the ledger now
-	Spooled   uint64 `json:"spooled"`   // waiting on disk now, because there is no quorum
-	Exposed   uint64 `json:"exposed"`   // of those queued: in memory alone because the disk takes nothing, lost if the node stops
-	Committed uint64 `json:"committed"` // accepted by the ledger
-	Shed      uint64 `json:"shed"`      // given up because the queue was full (live capture only)
+	Alerts     uint64 `json:"alerts"`    // raised by detectors, before folding
+	Folded     uint64 `json:"folded"`    // repeats that became part of a tally
+	Records    uint64 `json:"records"`   // alert records made of them: first ones and tallies
+	Queued     int    `json:"queued"`    // waiting for the ledger now
+	Spooled    uint64 `json:"spooled"`   // waiting on disk now, because there is no quorum
+	MemoryOnly uint64 `json:"exposed"`   // of those queued: in memory alone because the disk takes nothing, lost if the node stops
+	Committed  uint64 `json:"committed"` // accepted by the ledger
+	Shed       uint64 `json:"shed"`      // given up because the queue was full (live capture only)
 }
 
 // Certificate is the validity of the node's own certificate.

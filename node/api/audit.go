@@ -21,34 +21,34 @@ type AuditFilter struct {
 	Limit  int       `query:"limit" default:"100" minimum:"1" maximum:"1000"`
 }
 
-// Takes tells whether a line is wanted.
-func (f *AuditFilter) Takes(l *AuditLine) bool {
-	in := func(part string, texts ...string) bool {
+// Matches tells whether a line is wanted.
+func (f *AuditFilter) Matches(l *AuditLine) bool {
+	contains := func(part string, texts ...string) bool {
 		return part == "" || slices.ContainsFunc(texts, func(t string) bool { return strings.Contains(strings.ToLower(t), strings.ToLower(part)) })
 	}
 	return !l.At.Before(f.Since) && (f.Until.IsZero() || l.At.Before(f.Until)) && (f.Kind == 0 || f.Kind == l.Kind) && (f.Site == "" || f.Site == l.Site) &&
-		(f.Topic == "" || slices.Contains(l.Topics, f.Topic)) && in(f.Actor, l.Actor, l.Name) && in(f.Text, l.Actor, l.Name, l.From, l.Object, l.Whom, l.What, l.Refused)
+		(f.Topic == "" || slices.Contains(l.Topics, f.Topic)) && contains(f.Actor, l.Actor, l.Name) && contains(f.Text, l.Actor, l.Name, l.From, l.Object, l.ObjectName, l.What, l.Refused)
 }
 
 // AuditLine says who asked for what, and what became of it.
 type AuditLine struct {
-	Site     string      `json:"site"` // whose audit
-	Seq      uint64      `json:"seq"`
-	Position uint64      `json:"position"` // among all lines that the answering site holds
-	At       time.Time   `json:"at"`
-	Actor    string      `json:"actor"`           // part, stranger, or kind and number: operator 1000
-	Roles    []user.Role `json:"roles,omitempty"` // that it held then
-	Name     string      `json:"name,omitempty"`  // of the actor; only its own site knows it
-	From     string      `json:"from,omitempty"`  // its address; the same
-	Kind     uint16      `json:"kind"`            // the command's number
-	Topics   []string    `json:"topics"`
-	Object   string      `json:"object,omitempty"`
-	Whom     string      `json:"whom,omitempty"` // the object's name, where it is somebody of this site
-	What     string      `json:"what,omitempty"`
-	Refused  string      `json:"refused,omitempty"` // why; empty: it was done
-	Digest   string      `json:"digest,omitempty"`  // SM3 of the command's body
-	Before   string      `json:"before"`            // head of the chain before the line's batch
-	After    string      `json:"after"`             // … and behind it
+	Site       string      `json:"site"` // whose audit
+	Seq        uint64      `json:"seq"`
+	Position   uint64      `json:"position"` // among all lines that the answering site holds
+	At         time.Time   `json:"at"`
+	Actor      string      `json:"actor"`           // part, stranger, or kind and number: operator 1000
+	Roles      []user.Role `json:"roles,omitempty"` // that it held then
+	Name       string      `json:"name,omitempty"`  // of the actor; only its own site knows it
+	From       string      `json:"from,omitempty"`  // its address; the same
+	Kind       uint16      `json:"kind"`            // the command's number
+	Topics     []string    `json:"topics"`
+	Object     string      `json:"object,omitempty"`
+	ObjectName string      `json:"whom,omitempty"` // the object's name, where it is somebody of this site
+	What       string      `json:"what,omitempty"`
+	Refused    string      `json:"refused,omitempty"` // why; empty: it was done
+	Digest     string      `json:"digest,omitempty"`  // SM3 of the command's body
+	Before     string      `json:"before"`            // head of the chain before the line's batch
+	After      string      `json:"after"`             // … and behind it
 
 	ZH *AuditText `json:"zh,omitempty" doc:"with Accept-Language: zh"`
 }
@@ -83,9 +83,9 @@ type AuditChain struct {
 
 // AuditProof is the outcome of checking the site's audit.
 type AuditProof struct {
-	Holds   bool   `json:"holds"`
-	Fault   string `json:"fault,omitempty"` // the first thing that does not fit
-	Lines   uint64 `json:"lines"`
-	GivenUp uint64 `json:"given_up"`
-	Root    string `json:"root,omitempty"` // fingerprint of the root of trust
+	Valid    bool   `json:"holds"`
+	Mismatch string `json:"fault,omitempty"` // the first thing that does not fit
+	Lines    uint64 `json:"lines"`
+	GivenUp  uint64 `json:"given_up"`
+	Root     string `json:"root,omitempty"` // fingerprint of the root of trust
 }

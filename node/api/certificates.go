@@ -18,7 +18,7 @@ const (
 // SM2Port is the site's authority for TLCP.
 type SM2Port interface {
 	SM2Root() ([]byte, error)
-	IssueClient(name string, key *gmcrypto.PublicKey, life time.Duration) (*tlcp.Certificate, error)
+	IssueClient(name string, key *gmcrypto.PublicKey, validity time.Duration) (*tlcp.Certificate, error)
 }
 
 // CertificateFactor names the certificate that is to be bound.
@@ -27,50 +27,50 @@ type CertificateFactor struct {
 }
 
 // SessionIn looks up the session that the caller stands for at this moment. A secret goes before a certificate, which a browser shows unasked.
-func (c *Caller) SessionIn(people *user.Service, awake bool) (*user.Session, error) {
+func (c *Caller) SessionIn(users *user.Service, markActive bool) (*user.Session, error) {
 	switch {
 	case c.Secret != "":
-		return people.Session(c.Secret, awake)
+		return users.Session(c.Secret, markActive)
 	case c.Certificate != nil:
-		return people.Program(c.Certificate)
+		return users.Program(c.Certificate)
 	}
 	return nil, user.ErrNoSession
 }
 
-func noCertificate() *Problem {
+func noCertificateProblem() *Problem {
 	return Problemf(CodeRefused, "plug the key in, and open the page anew in a browser that speaks TLCP", "this connection shows no SM2 certificate")
 }
 
 func certificateRoutes(s *Router) {
-	people := s.Core.People
+	people := s.Core.Users
 	login := Operation{Method: "POST", Path: RouteLoginCertificate, ID: "login-certificate", Open: true, Summary: "Log in: the connection's SM2 certificate as the second factor"}
-	enters(s, login, func(ctx context.Context, in *Body[Ticket], who *Caller) (string, LoginStep, error) {
+	handleSessionChange(s, login, func(ctx context.Context, in *Body[Ticket], who *Caller) (string, LoginStep, error) {
 		if who.Certificate == nil {
-			return "", LoginStep{}, noCertificate()
+			return "", LoginStep{}, noCertificateProblem()
 		}
 		w, err := people.AnswerCertificate(ctx, in.Body.Ticket, who.Certificate, who.From)
-		return w.Token, step(w), err
+		return w.Token, nextLoginStep(w), err
 	})
 	bind := Operation{Method: "POST", Path: RouteFactorCertificate, ID: "bind-certificate", Person: true, Recent: true, Summary: "Bind the connection's SM2 certificate as a second factor"}
 	Handle(s, "me", bind, func(ctx context.Context, in *Body[CertificateFactor]) (RecoveryCodes, error) {
 		who := CallerOf(ctx)
 		if who.Certificate == nil {
-			return RecoveryCodes{}, noCertificate()
+			return RecoveryCodes{}, noCertificateProblem()
 		}
 		codes, err := people.BindCertificate(ctx, who.Session, in.Body.Name, who.Certificate)
-		return RecoveryCodes{append([]string{}, codes...)}, personal(err)
+		return RecoveryCodes{append([]string{}, codes...)}, accountProblem(err)
 	})
 }
 
-// certify answers a request for a token with a certificate for the key in it.
-func (s *Router) certify(ctx context.Context, r TokenRequest) (Token, error) {
+// issueClientCertificate answers a request for a token with a certificate for the key in it.
+func (ro *Router) issueClientCertificate(ctx context.Context, r TokenRequest) (Token, error) {
 	key, err := tlcp.ParseRequest([]byte(r.Request))
 	if err != nil {
 		return Token{}, Problemf(CodeBadRequest, "make one with: fengsui certificate request", "%v", err)
 	}
-	c, err := s.Core.SM2.IssueClient(r.Name, key, Days(r.Days)) // not the owner's name: TLCP shows certificates in clear
+	c, err := ro.Core.SM2.IssueClient(r.Name, key, Days(r.Days)) // not the owner's name: TLCP shows certificates in clear
 	if err != nil {
 		return Token{}, err
 	}
-	return Token{Certificate: string(c.PEM())}, personal(s.Core.People.GrantCertificate(ctx, CallerOf(ctx).Session.Account.Number, r.Name, r.Rights, c))
+	return Token{Certificate: string(c.PEM())}, accountProblem(ro.Core.Users.GrantCertificate(ctx, CallerOf(ctx).Session.Account.Number, r.Name, r.Rights, c))
 }

@@ -62,7 +62,7 @@ func (c *Client) Metrics(ctx context.Context) ([]byte, error) {
 		return nil, err
 	}
 	defer res.Body.Close()
-	b, err := io.ReadAll(io.LimitReader(res.Body, answerBytesMax))
+	b, err := io.ReadAll(io.LimitReader(res.Body, responseBytesMax))
 	if err != nil {
 		return nil, fmt.Errorf("read metrics: %w", err)
 	}
@@ -353,7 +353,7 @@ func Call[T any](ctx context.Context, c *Client, method, path string, v url.Valu
 		return out, err
 	}
 	defer res.Body.Close()
-	if err := json.NewDecoder(io.LimitReader(res.Body, answerBytesMax)).Decode(&out); err != nil {
+	if err := json.NewDecoder(io.LimitReader(res.Body, responseBytesMax)).Decode(&out); err != nil {
 		if ctx.Err() != nil {
 			return out, ctx.Err()
 		}
@@ -379,23 +379,23 @@ func (c *Client) Send(ctx context.Context, method, path string, v url.Values, in
 	if c.socket == "" && method != http.MethodGet {
 		header.Set(HeaderKey, rand.Text())
 	}
-	pause := task.Backoff{First: retryPause, Max: retryPause << retriesMax}
+	backoff := task.Backoff{First: initialRetryDelay, Max: initialRetryDelay << retriesMax}
 	for retries := 0; ; retries++ {
 		req, err := http.NewRequestWithContext(ctx, method, c.base+path, bytes.NewReader(body))
 		if err != nil {
 			return nil, fmt.Errorf("build request of %s: %w", path, err)
 		}
 		req.Header, req.URL.RawQuery = header, v.Encode()
-		if res, err := c.exchange(req); !c.again(ctx, retries, &pause, err) {
+		if res, err := c.roundTrip(req); !c.waitForRetry(ctx, retries, &backoff, err) {
 			return res, err
 		}
 	}
 }
 
-func (c *Client) exchange(req *http.Request) (*http.Response, error) {
+func (c *Client) roundTrip(req *http.Request) (*http.Response, error) {
 	res, err := c.http.Do(req)
 	if err != nil {
-		return nil, c.unreachable(req.Context(), err)
+		return nil, c.transportError(req.Context(), err)
 	}
 	if res.StatusCode/100 == 2 {
 		return res, nil
@@ -411,7 +411,7 @@ func (c *Client) exchange(req *http.Request) (*http.Response, error) {
 	return nil, &p
 }
 
-func (c *Client) unreachable(ctx context.Context, err error) error {
+func (c *Client) transportError(ctx context.Context, err error) error {
 	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()
@@ -460,7 +460,7 @@ func (c *Client) File(ctx context.Context, route string, v url.Values) ([]byte, 
 		return nil, err
 	}
 	defer res.Body.Close()
-	file, err := io.ReadAll(http.MaxBytesReader(nil, res.Body, answerBytesMax))
+	file, err := io.ReadAll(http.MaxBytesReader(nil, res.Body, responseBytesMax))
 	if err != nil {
 		return nil, fmt.Errorf("read the answer of %s: %w", route, err)
 	}

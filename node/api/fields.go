@@ -21,12 +21,12 @@ var timeRanges = [][2]string{{"since", "until"}, {"from", "until"}, {"from", "to
 var singleLineFields = []string{"title", "name", "label", "unit", "reference"}
 
 // checkFields is middleware for the rules that hold on every route and that a schema cannot express: a time range does not end before
-// it begins, and a name has no control characters. It runs after wellFormed, which has read the body and limited its depth.
-func (s *Router) checkFields(ctx huma.Context, next func(huma.Context)) {
+// it begins, and a name has no control characters. It runs after requireWellFormed, which has read the body and limited its depth.
+func (ro *Router) checkFields(ctx huma.Context, next func(huma.Context)) {
 	r, w := humago.Unwrap(ctx)
 	problem := checkQueryRanges(ctx.Operation(), r.URL.Query())
 	if problem == nil {
-		problem = s.checkBodyFields(ctx, r)
+		problem = ro.checkBodyFields(ctx, r)
 	}
 	if problem != nil {
 		Refuse(w, problem)
@@ -65,10 +65,10 @@ func checkTimeRanges(timeText func(name string) string) *Problem {
 	return nil
 }
 
-func (s *Router) checkBodyFields(ctx huma.Context, r *http.Request) *Problem {
-	body, held := r.Body.(heldBody)
+func (ro *Router) checkBodyFields(ctx huma.Context, r *http.Request) *Problem {
+	body, buffered := r.Body.(bufferedBody)
 	declared := ctx.Operation().RequestBody
-	if !held || declared == nil || declared.Content[jsonType] == nil {
+	if !buffered || declared == nil || declared.Content[jsonType] == nil {
 		return nil
 	}
 	value, err := fastjson.ParseBytes(body.content)
@@ -78,7 +78,7 @@ func (s *Router) checkBodyFields(ctx huma.Context, r *http.Request) *Problem {
 	o := OperationOf(ctx)
 	// A failed login must reach the audit whatever its name is, and another platform's report must not be lost over its title.
 	anyNames := o.Open || o.Platform || o.AnyNames
-	checker := bodyChecker{schemas: s.Huma.OpenAPI().Components.Schemas, checkNames: !anyNames}
+	checker := bodyChecker{schemas: ro.Huma.OpenAPI().Components.Schemas, checkNames: !anyNames}
 	return checker.checkValue(declared.Content[jsonType].Schema, value)
 }
 

@@ -13,28 +13,28 @@ import (
 	"fengsui/node/storage/eventstore/fieldquery"
 )
 
-// FirstPrefix stands before the routes of the first release. They are served on the local socket only, as they were then.
-const FirstPrefix = "/v1"
+// LegacyPrefix stands before the routes of the first release. They are served on the local socket only, as they were then.
+const LegacyPrefix = "/v1"
 
 // object is a JSON object on its way between the two forms.
 type object = map[string]any
 
-// firstRoute is a route of the first release, served by today's route of the same name.
-type firstRoute struct {
-	pattern string
-	params  bool               // it reads URL parameters; the others ignored them
-	request func(object) error // changes the body
-	answer  func(object)       // changes the answer, or each line of it
+// legacyRoute is a route of the first release, served by today's route of the same name.
+type legacyRoute struct {
+	pattern  string
+	params   bool               // it reads URL parameters; the others ignored them
+	request  func(object) error // changes the body
+	response func(object)       // changes the answer, or each line of it
 }
 
-func firstRoutes() []firstRoute {
-	return []firstRoute{
+func legacyRoutes() []legacyRoute {
+	return []legacyRoute{
 		{pattern: "GET /status"},
 		{pattern: "GET /health"},
 		{pattern: "GET /metrics"},
-		{pattern: "GET /topology", answer: firstTopology},
+		{pattern: "GET /topology", response: toLegacyTopology},
 		{pattern: "GET /enforcement"},
-		{pattern: "GET /ledger/balance", answer: firstBalance},
+		{pattern: "GET /ledger/balance", response: toLegacyBalance},
 		{pattern: "GET /invites"},
 		{pattern: "POST /invites"},
 		{pattern: "GET /sites"},
@@ -43,12 +43,12 @@ func firstRoutes() []firstRoute {
 		{pattern: "POST /sites/{site}/revoke"},
 		{pattern: "DELETE /nodes/{node}", params: true},
 		{pattern: "GET /policies"},
-		{pattern: "POST /policies", request: firstPolicy},
+		{pattern: "POST /policies", request: convertLegacyPolicy},
 		{pattern: "GET /policies/{kind}/{name}", params: true},
 		{pattern: "GET /policies/{kind}/{name}/status", params: true},
-		{pattern: "GET /alerts", params: true, answer: firstAlerts},
-		{pattern: "GET /alerts/tail", params: true, answer: firstAlert},
-		{pattern: "POST /query", request: firstQuery, answer: firstAlerts},
+		{pattern: "GET /alerts", params: true, response: toLegacyAlerts},
+		{pattern: "GET /alerts/tail", params: true, response: toLegacyAlert},
+		{pattern: "POST /query", request: convertLegacyQuery, response: toLegacyAlerts},
 		{pattern: "GET /replays"},
 		{pattern: "POST /replays"},
 		{pattern: "GET /replays/{id}", params: true},
@@ -56,25 +56,25 @@ func firstRoutes() []firstRoute {
 	}
 }
 
-// withFirstRoutes serves the routes of the first release before next, with their fields and meanings.
-func withFirstRoutes(next http.Handler) http.Handler {
+// withLegacyRoutes serves the routes of the first release before next, with their fields and meanings.
+func withLegacyRoutes(next http.Handler) http.Handler {
 	mux := http.NewServeMux()
 	paths := map[string]bool{}
-	for _, route := range firstRoutes() {
+	for _, route := range legacyRoutes() {
 		method, path, _ := strings.Cut(route.pattern, " ")
-		mux.HandleFunc(method+" "+FirstPrefix+path, func(w http.ResponseWriter, r *http.Request) { route.serve(next, w, r) })
+		mux.HandleFunc(method+" "+LegacyPrefix+path, func(w http.ResponseWriter, r *http.Request) { route.serve(next, w, r) })
 		paths[path] = true
 	}
 	for path := range paths {
-		mux.HandleFunc(FirstPrefix+path, func(w http.ResponseWriter, r *http.Request) {
-			refuseFirst(w, Problemf(CodeBadMethod, "", "%s does not take %s", r.URL.Path, r.Method))
+		mux.HandleFunc(LegacyPrefix+path, func(w http.ResponseWriter, r *http.Request) {
+			writeLegacyProblem(w, Problemf(CodeBadMethod, "", "%s does not take %s", r.URL.Path, r.Method))
 		})
 	}
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
-		refuseFirst(w, Problemf(CodeNoSuchRoute, "later routes begin with "+Prefix, "no route %s", r.URL.Path))
+		writeLegacyProblem(w, Problemf(CodeNoSuchRoute, "later routes begin with "+Prefix, "no route %s", r.URL.Path))
 	})
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if strings.HasPrefix(r.URL.Path, FirstPrefix+"/") {
+		if strings.HasPrefix(r.URL.Path, LegacyPrefix+"/") {
 			mux.ServeHTTP(w, r)
 		} else {
 			next.ServeHTTP(w, r)
@@ -82,31 +82,31 @@ func withFirstRoutes(next http.Handler) http.Handler {
 	})
 }
 
-func (f firstRoute) serve(next http.Handler, w http.ResponseWriter, old *http.Request) {
+func (l legacyRoute) serve(next http.Handler, w http.ResponseWriter, old *http.Request) {
 	r := old.Clone(old.Context())
-	r.URL.Path, r.URL.RawPath, r.URL.RawQuery = Prefix+strings.TrimPrefix(r.URL.Path, FirstPrefix), "", ""
+	r.URL.Path, r.URL.RawPath, r.URL.RawQuery = Prefix+strings.TrimPrefix(r.URL.Path, LegacyPrefix), "", ""
 	if old.URL.RawPath != "" {
-		r.URL.RawPath = Prefix + strings.TrimPrefix(old.URL.RawPath, FirstPrefix)
+		r.URL.RawPath = Prefix + strings.TrimPrefix(old.URL.RawPath, LegacyPrefix)
 	}
 	r.Header.Del("Accept")
 	r.Header.Del("If-None-Match")
 	var err error
-	if f.params {
-		err = firstParams(r.URL, old.URL.Query())
+	if l.params {
+		err = convertLegacyParams(r.URL, old.URL.Query())
 	}
 	if err == nil && r.Method == http.MethodPost {
-		err = f.readBody(r)
+		err = l.convertBody(r)
 	}
 	if err != nil {
-		refuseFirst(w, err)
+		writeLegacyProblem(w, err)
 		return
 	}
-	out := &firstWriter{ResponseWriter: w, change: f.answer}
+	out := &legacyWriter{ResponseWriter: w, convert: l.response}
 	next.ServeHTTP(out, r)
 	out.finish()
 }
 
-func firstParams(u *url.URL, q url.Values) error {
+func convertLegacyParams(u *url.URL, q url.Values) error {
 	for name := range q {
 		if v := q.Get(name); v == "" || (name == "newest" || name == "wait") && v != "true" {
 			q.Del(name)
@@ -120,7 +120,7 @@ func firstParams(u *url.URL, q url.Values) error {
 		q.Del("form")
 	}
 	if q.Has("q") {
-		expr, err := firstExpr(q.Get("q"))
+		expr, err := convertLegacyExpr(q.Get("q"))
 		if err != nil {
 			return err
 		}
@@ -130,8 +130,8 @@ func firstParams(u *url.URL, q url.Values) error {
 	return nil
 }
 
-// firstExpr checks an expression, and marks it as one of the field=value language.
-func firstExpr(source string) (string, error) {
+// convertLegacyExpr checks an expression, and marks it as one of the field=value language.
+func convertLegacyExpr(source string) (string, error) {
 	e, err := fieldquery.Parse(source, time.Now())
 	if err != nil {
 		return "", Problemf(CodeBadRequest, "see: fengsui help query", "%v", err)
@@ -142,8 +142,8 @@ func firstExpr(source string) (string, error) {
 	return fieldquery.Mark(source), nil
 }
 
-// readBody gives the request today's form. The first release took any content type, null for what is not given, and names in any case.
-func (f firstRoute) readBody(r *http.Request) error {
+// convertBody gives the request today's form. The first release took any content type, null for what is not given, and names in any case.
+func (l legacyRoute) convertBody(r *http.Request) error {
 	d := json.NewDecoder(r.Body)
 	d.UseNumber()
 	var given object
@@ -163,8 +163,8 @@ func (f firstRoute) readBody(r *http.Request) error {
 			body[strings.ToLower(name)] = v
 		}
 	}
-	if f.request != nil {
-		if err := f.request(body); err != nil {
+	if l.request != nil {
+		if err := l.request(body); err != nil {
 			return err
 		}
 	}
@@ -174,21 +174,21 @@ func (f firstRoute) readBody(r *http.Request) error {
 	return err
 }
 
-// firstPolicy signs what it is given, as the first release did: each node says whether it could apply it.
-func firstPolicy(body object) error {
+// convertLegacyPolicy signs what it is given, as the first release did: each node says whether it could apply it.
+func convertLegacyPolicy(body object) error {
 	body["empty"], body["shrink"], body["force"] = true, true, true
 	return nil
 }
 
-func firstQuery(body object) (err error) {
+func convertLegacyQuery(body object) (err error) {
 	if source, ok := body["expr"].(string); ok || body["expr"] == nil {
-		body["expr"], err = firstExpr(source)
+		body["expr"], err = convertLegacyExpr(source)
 	}
 	return err
 }
 
-// refuseFirst answers with a problem in the first release's form.
-func refuseFirst(w http.ResponseWriter, err error) {
+// writeLegacyProblem answers with a problem in the first release's form.
+func writeLegacyProblem(w http.ResponseWriter, err error) {
 	p, ok := errors.AsType[*Problem](err)
 	if !ok {
 		p = Problemf(CodeInternal, "", "%v", err)
@@ -196,10 +196,10 @@ func refuseFirst(w http.ResponseWriter, err error) {
 	w.Header().Set("Content-Type", "application/json")
 	w.Header().Del("Content-Length")
 	w.WriteHeader(p.GetStatus())
-	_ = json.NewEncoder(w).Encode(firstProblem{p.Code, p.Message, p.Hint}) // the caller has gone: nobody to tell
+	_ = json.NewEncoder(w).Encode(legacyProblem{p.Code, p.Message, p.Hint}) // the caller has gone: nobody to tell
 }
 
-type firstProblem struct {
+type legacyProblem struct {
 	Code    Code   `json:"code"`
 	Message string `json:"message"`
 	Hint    string `json:"hint,omitempty"`

@@ -16,16 +16,16 @@ const (
 	alarmEpoch = 1 << 31
 )
 
-// firstWriter changes an answer line by line, and a refusal as a whole.
-type firstWriter struct {
+// legacyWriter changes an answer line by line, and a refusal as a whole.
+type legacyWriter struct {
 	http.ResponseWriter
-	change  func(object)
+	convert func(object)
 	refused bool
-	held    []byte
+	buffer  []byte
 }
 
 // WriteHeader holds a refusal back.
-func (w *firstWriter) WriteHeader(status int) {
+func (w *legacyWriter) WriteHeader(status int) {
 	if w.refused = status >= http.StatusBadRequest; !w.refused {
 		w.Header().Del("Content-Length")
 		w.ResponseWriter.WriteHeader(status)
@@ -33,50 +33,50 @@ func (w *firstWriter) WriteHeader(status int) {
 }
 
 // Write passes on every line that is complete.
-func (w *firstWriter) Write(p []byte) (int, error) {
-	if w.change == nil && !w.refused {
+func (w *legacyWriter) Write(p []byte) (int, error) {
+	if w.convert == nil && !w.refused {
 		return w.ResponseWriter.Write(p)
 	}
-	w.held = append(w.held, p...)
+	w.buffer = append(w.buffer, p...)
 	for !w.refused {
-		line, rest, whole := bytes.Cut(w.held, []byte("\n"))
-		if !whole {
+		line, rest, complete := bytes.Cut(w.buffer, []byte("\n"))
+		if !complete {
 			break
 		}
-		if w.held = rest; len(line) == 0 {
+		if w.buffer = rest; len(line) == 0 {
 			continue
 		}
-		if err := w.line(line); err != nil {
+		if err := w.writeLine(line); err != nil {
 			return 0, err
 		}
 	}
 	return len(p), nil
 }
 
-func (w *firstWriter) line(b []byte) error {
+func (w *legacyWriter) writeLine(b []byte) error {
 	d := json.NewDecoder(bytes.NewReader(b))
 	d.UseNumber()
 	var v object
 	if err := d.Decode(&v); err != nil {
 		return err
 	}
-	w.change(v)
+	w.convert(v)
 	return json.NewEncoder(w.ResponseWriter).Encode(v)
 }
 
 // Unwrap lets http.ResponseController reach the connection.
-func (w *firstWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+func (w *legacyWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
-func (w *firstWriter) finish() {
+func (w *legacyWriter) finish() {
 	switch {
 	case w.refused:
 		p := &Problem{}
-		if err := json.Unmarshal(w.held, p); err != nil || p.Code == "" {
-			p = Problemf(CodeInternal, "", "%s", bytes.TrimSpace(w.held))
+		if err := json.Unmarshal(w.buffer, p); err != nil || p.Code == "" {
+			p = Problemf(CodeInternal, "", "%s", bytes.TrimSpace(w.buffer))
 		}
-		refuseFirst(w.ResponseWriter, p)
-	case len(w.held) > 0:
-		_ = w.line(w.held) // the caller has gone: nobody to tell
+		writeLegacyProblem(w.ResponseWriter, p)
+	case len(w.buffer) > 0:
+		_ = w.writeLine(w.buffer) // the caller has gone: nobody to tell
 	}
 }
 
@@ -99,7 +99,7 @@ func numberOf(v any) uint64 {
 
 func sumOf(a, b any) json.Number { return json.Number(strconv.FormatUint(numberOf(a)+numberOf(b), 10)) }
 
-func firstAlert(a object) {
+func toLegacyAlert(a object) {
 	if a["class"] != classAlarm {
 		return
 	}
@@ -109,16 +109,16 @@ func firstAlert(a object) {
 	}
 }
 
-func firstAlerts(page object) {
+func toLegacyAlerts(page object) {
 	for _, name := range []string{"alerts", "ids", "rows"} {
 		for _, a := range objectsOf(page[name]) {
-			firstAlert(a)
+			toLegacyAlert(a)
 		}
 	}
 }
 
-// firstTopology counts all alerts as one class, and nothing else. A site behind one that is offline was called offline.
-func firstTopology(site object) {
+// toLegacyTopology counts all alerts as one class, and nothing else. A site behind one that is offline was called offline.
+func toLegacyTopology(site object) {
 	if counts, ok := site["counts"].(object); ok {
 		site["counts"] = object{classAlert: sumOf(counts[classAlert], counts[classAlarm])}
 	}
@@ -126,27 +126,27 @@ func firstTopology(site object) {
 		site["link"] = "offline"
 	}
 	for _, child := range objectsOf(site["children"]) {
-		firstTopology(child)
+		toLegacyTopology(child)
 	}
 }
 
-// firstBalance has one lane for the alerts of each origin and epoch, and no others.
-func firstBalance(balance object) {
-	lanes, at := []object{}, map[[2]any]object{}
+// toLegacyBalance has one lane for the alerts of each origin and epoch, and no others.
+func toLegacyBalance(balance object) {
+	streams, byKey := []object{}, map[[2]any]object{}
 	for _, l := range objectsOf(balance["lanes"]) {
 		if l["class"] != classAlert && l["class"] != classAlarm {
 			continue
 		}
 		key := [2]any{l["origin"], l["epoch"]}
-		if at[key] == nil {
-			at[key] = object{"origin": l["origin"], "epoch": l["epoch"], "class": classAlert}
-			lanes = append(lanes, at[key])
+		if byKey[key] == nil {
+			byKey[key] = object{"origin": l["origin"], "epoch": l["epoch"], "class": classAlert}
+			streams = append(streams, byKey[key])
 		}
 		for _, name := range []string{"produced", "shed", "delivered", "pending"} {
-			at[key][name] = sumOf(at[key][name], l[name])
+			byKey[key][name] = sumOf(byKey[key][name], l[name])
 		}
 	}
-	balance["lanes"] = lanes
+	balance["lanes"] = streams
 }
 
 // AlertTotal is the account of all alerts in a ledger, of both classes and every origin.

@@ -13,7 +13,7 @@ func TestFirstRoutes(t *testing.T) {
 	f := func(call, body, wantCall string, status int, answer string, wantStatus int, want string) {
 		t.Helper()
 		arrived := ""
-		h := withFirstRoutes(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		h := withLegacyRoutes(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			b, _ := io.ReadAll(r.Body)
 			arrived = strings.TrimSpace(r.URL.RequestURI() + " " + string(b))
 			w.WriteHeader(status)

@@ -28,10 +28,10 @@ import (
 
 const jsonType = "application/json"
 
-// wellFormed refuses what would be ambiguous or costly to decode, before it is decoded.
-func wellFormed(ctx huma.Context, next func(huma.Context)) {
+// requireWellFormed refuses what would be ambiguous or costly to decode, before it is decoded.
+func requireWellFormed(ctx huma.Context, next func(huma.Context)) {
 	r, w := humago.Unwrap(ctx)
-	p := checkHead(r, ctx.Operation())
+	p := checkParamsAndHeaders(r, ctx.Operation())
 	if p == nil && !OperationOf(ctx).Streams {
 		p = readBody(w, r, ctx.Operation())
 	}
@@ -42,7 +42,7 @@ func wellFormed(ctx huma.Context, next func(huma.Context)) {
 	next(ctx)
 }
 
-func checkHead(r *http.Request, o *huma.Operation) *Problem {
+func checkParamsAndHeaders(r *http.Request, o *huma.Operation) *Problem {
 	query, err := url.ParseQuery(r.URL.RawQuery)
 	if err != nil {
 		return Problemf(CodeBadRequest, "", "the query is malformed: %v", err) // dropping a filter would answer another question
@@ -58,7 +58,7 @@ func checkHead(r *http.Request, o *huma.Operation) *Problem {
 		if !utf8.ValidString(strings.Join(values, " ")) {
 			return Problemf(CodeBadRequest, "", "the parameter %s is not UTF-8", p.Name)
 		}
-		if p.Schema != nil && p.Schema.Format == "date-time" && slices.ContainsFunc(values, beyondClocks) {
+		if p.Schema != nil && p.Schema.Format == "date-time" && slices.ContainsFunc(values, isTimeOutOfRange) {
 			return Problemf(CodeBadRequest, "", "the parameter %s is not between the years 1678 and 2261", p.Name)
 		}
 	}
@@ -68,14 +68,14 @@ func checkHead(r *http.Request, o *huma.Operation) *Problem {
 	return nil
 }
 
-// beyondClocks tells a time that nanoseconds since 1970 cannot hold, which is how the ledger compares.
-func beyondClocks(text string) bool {
+// isTimeOutOfRange tells a time that nanoseconds since 1970 cannot hold, which is how the ledger compares.
+func isTimeOutOfRange(text string) bool {
 	t, err := time.Parse(time.RFC3339, text)
 	return err == nil && !time.Unix(0, t.UnixNano()).Equal(t)
 }
 
-// heldBody is a request body that has been read whole.
-type heldBody struct {
+// bufferedBody is a request body that has been read whole.
+type bufferedBody struct {
 	io.ReadCloser
 	content []byte
 }
@@ -84,28 +84,28 @@ func readBody(w http.ResponseWriter, r *http.Request, o *huma.Operation) *Proble
 	if r.ContentLength == 0 {
 		return nil
 	}
-	patience := BodyTimeout
+	timeout := BodyTimeout
 	if o.Security == nil { // a stranger holds a place meanwhile
-		patience = openBodyTimeout
+		timeout = publicBodyTimeout
 	}
-	line := http.NewResponseController(w)
-	_ = line.SetReadDeadline(time.Now().Add(patience)) // a recorder in a test has none
+	controller := http.NewResponseController(w)
+	_ = controller.SetReadDeadline(time.Now().Add(timeout)) // a recorder in a test has none
 	content, err := io.ReadAll(http.MaxBytesReader(w, r.Body, o.MaxBodyBytes))
 	if _, over := errors.AsType[*http.MaxBytesError](err); over {
 		return Problemf(CodeTooLarge, "", "this call takes at most %d bytes", o.MaxBodyBytes)
 	} else if err != nil {
-		return Problemf(CodeBadRequest, "", "the request did not arrive whole within %v", patience)
+		return Problemf(CodeBadRequest, "", "the request did not arrive whole within %v", timeout)
 	}
-	_ = line.SetReadDeadline(time.Time{}) // the call itself may take longer
-	r.Body = heldBody{io.NopCloser(bytes.NewReader(content)), content}
+	_ = controller.SetReadDeadline(time.Time{}) // the call itself may take longer
+	r.Body = bufferedBody{io.NopCloser(bytes.NewReader(content)), content}
 	if o.RequestBody == nil || o.RequestBody.Content[jsonType] == nil {
 		return nil
 	}
 	return checkJSON(content)
 }
 
-// exactNames makes huma refuse "Name" where the schema says "name". It would check the one and let encoding/json take the other. The switch is the process's.
-var exactNames = sync.OnceFunc(func() { huma.ValidateStrictCasing = true })
+// enableStrictCasing makes huma refuse "Name" where the schema says "name". It would check the one and let encoding/json take the other. The switch is the process's.
+var enableStrictCasing = sync.OnceFunc(func() { huma.ValidateStrictCasing = true })
 
 // checkJSON bounds the tree that a decoder would build of a text, where a value of two bytes takes dozens. And it refuses a member that is given twice:
 // only the last would be held to the schema, and all would be merged into the request.
@@ -115,8 +115,8 @@ func checkJSON(text []byte) *Problem {
 	}
 	w := jsonWalk{Decoder: json.NewDecoder(bytes.NewReader(text))}
 	w.UseNumber()
-	switch err := w.value(0); {
-	case errors.Is(err, errCostly):
+	switch err := w.walkValue(0); {
+	case errors.Is(err, errJSONTooComplex):
 		return Problemf(CodeTooLarge, "", "a body may be %d levels deep and hold %d values", jsonDepthMax, JSONValuesMax)
 	case err != nil:
 		return Problemf(CodeBadRequest, "", "read the body as JSON: %v", err)
@@ -124,18 +124,18 @@ func checkJSON(text []byte) *Problem {
 	return nil
 }
 
-var errCostly = errors.New("too deep, or too many values")
+var errJSONTooComplex = errors.New("too deep, or too many values")
 
 type jsonWalk struct {
 	*json.Decoder
 	values int
 }
 
-func (w *jsonWalk) value(depth int) error {
+func (w *jsonWalk) walkValue(depth int) error {
 	first, err := w.Token()
 	opening, nested := first.(json.Delim)
 	if w.values++; w.values > JSONValuesMax || nested && depth == jsonDepthMax {
-		return errCostly
+		return errJSONTooComplex
 	}
 	if !nested {
 		return err
@@ -152,7 +152,7 @@ func (w *jsonWalk) value(depth int) error {
 			}
 			seen[name] = true
 		}
-		if err := w.value(depth + 1); err != nil {
+		if err := w.walkValue(depth + 1); err != nil {
 			return err
 		}
 	}
@@ -162,22 +162,22 @@ func (w *jsonWalk) value(depth int) error {
 
 // CheckPath checks a path that the node is to read or write. The operator may name any; whoever comes over the network only what lies in
 // Core.Directories, or a right to export would be one to overwrite the node's own files.
-func (s *Router) CheckPath(ctx context.Context, path string) error {
+func (ro *Router) CheckPath(ctx context.Context, path string) error {
 	if !filepath.IsAbs(path) {
 		return Problemf(CodeBadRequest, "the node has another working directory than you", "the path %q is not absolute", path)
 	}
-	if CallerOf(ctx).Local() || slices.ContainsFunc(s.Core.Directories, func(dir string) bool { return liesIn(dir, path) }) {
+	if CallerOf(ctx).Local() || slices.ContainsFunc(ro.Core.Directories, func(dir string) bool { return isWithinDir(dir, path) }) {
 		return nil
 	}
 	hint := "the node's operator names such directories in console.directories"
-	if len(s.Core.Directories) > 0 {
-		hint = "choose a place in " + strings.Join(s.Core.Directories, " or ")
+	if len(ro.Core.Directories) > 0 {
+		hint = "choose a place in " + strings.Join(ro.Core.Directories, " or ")
 	}
 	return Problemf(CodeNotAllowed, hint, "%q is not in a directory that may be used from the console", path)
 }
 
-// liesIn tells whether path, which need not exist, is dir or below it, with no link that leads out.
-func liesIn(dir, path string) bool {
+// isWithinDir tells whether path, which need not exist, is dir or below it, with no link that leads out.
+func isWithinDir(dir, path string) bool {
 	rel, err := filepath.Rel(dir, path)
 	if err != nil || slices.Contains(strings.Split(path, "/"), "..") { // Rel drops "link/..", the kernel does not
 		return false
@@ -191,10 +191,10 @@ func liesIn(dir, path string) bool {
 	return err == nil || errors.Is(err, os.ErrNotExist)
 }
 
-// tagged gives what is read an ETag, and spares the body to a caller who has it already.
-func tagged(ctx huma.Context, next func(huma.Context)) {
+// etag gives what is read an ETag, and spares the body to a caller who has it already.
+func etag(ctx huma.Context, next func(huma.Context)) {
 	r, w := humago.Unwrap(ctx)
-	if r.Method != http.MethodGet || !answersJSON(ctx.Operation()) {
+	if r.Method != http.MethodGet || !respondsWithJSON(ctx.Operation()) {
 		next(ctx)
 		return
 	}
@@ -210,19 +210,19 @@ func tagged(ctx huma.Context, next func(huma.Context)) {
 	a.sendTo(w)
 }
 
-// answersJSON tells a call that answers one value from a stream or a file, which must not be held back.
-func answersJSON(o *huma.Operation) bool {
+// respondsWithJSON tells a call that answers one value from a stream or a file, which must not be held back.
+func respondsWithJSON(o *huma.Operation) bool {
 	success := o.Responses[fmt.Sprint(o.DefaultStatus)]
 	return success != nil && success.Content[jsonType] != nil
 }
 
 // Caller is who makes a call: the node's operator at the local socket, or somebody who has logged in.
 type Caller struct {
-	UID     int           // of the operator's process
-	Session *user.Session // nil: the operator, or nobody yet
-	Secret  string        // by which the session was shown
-	From    netip.Addr    // not valid at the local socket
-	Nobody  bool          // has not logged in
+	UID       int           // of the operator's process
+	Session   *user.Session // nil: the operator, or nobody yet
+	Secret    string        // by which the session was shown
+	From      netip.Addr    // not valid at the local socket
+	Anonymous bool          // has not logged in
 
 	Certificate *tlcp.Certificate // whose key the caller has proved to hold in the handshake; nil: none
 
@@ -230,7 +230,9 @@ type Caller struct {
 }
 
 // Local tells the operator at the socket from whoever came over the network.
-func (c *Caller) Local() bool { return c != nil && c.Session == nil && !c.Nobody && !c.From.IsValid() }
+func (c *Caller) Local() bool {
+	return c != nil && c.Session == nil && !c.Anonymous && !c.From.IsValid()
+}
 
 // Refusal says why the caller may not do what a call takes, nil when it may. Here every right is asked for.
 func (c *Caller) Refusal(o *Operation) *Problem {
@@ -254,7 +256,7 @@ func (c *Caller) refusalFor(o *Operation) *Problem {
 	switch {
 	case o.Open:
 		return nil
-	case c == nil || c.Nobody:
+	case c == nil || c.Anonymous:
 		return Problemf(CodeLogin, "log in", "nobody is logged in, or no longer")
 	case c.Session == nil: // could read the node's files as well
 		if o.Person {

@@ -15,7 +15,7 @@ import (
 func TestKeptAnswersAreBounded(t *testing.T) {
 	kept, now := attempts{byKey: map[string]*attempt{}}, time.Now()
 	large := newRecording()
-	large.Grow(answersBytesMax / 4)
+	large.Grow(cachedResponseBytesMax / 4)
 	for i := range 10 {
 		a, _ := kept.begin(strconv.Itoa(i), [32]byte{}, now)
 		kept.end(a, large)
@@ -23,7 +23,7 @@ func TestKeptAnswersAreBounded(t *testing.T) {
 	if len(kept.byKey) > 4 {
 		t.Errorf("%d are kept", len(kept.byKey))
 	}
-	if _, first := kept.begin("9", [32]byte{}, now.Add(2*answersKeptFor)); !first || kept.bytes != 0 {
+	if _, first := kept.begin("9", [32]byte{}, now.Add(2*cachedResponseTTL)); !first || kept.bytes != 0 {
 		t.Errorf("%d bytes outlive their time", kept.bytes)
 	}
 }

@@ -183,8 +183,8 @@ type LimitStatus struct {
 
 // Restart is a part of the node that panicked since the node's start. It costs what the part was doing; the others go on.
 type Restart struct {
-	Part  string    `json:"part"`
-	Times uint64    `json:"times"`
-	Last  time.Time `json:"last"`
-	Why   string    `json:"why"`
+	Part   string    `json:"part"`
+	Times  uint64    `json:"times"`
+	Last   time.Time `json:"last"`
+	Reason string    `json:"why"`
 }

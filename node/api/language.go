@@ -23,18 +23,18 @@ const (
 
 // preferredLanguage returns the language that an Accept-Language header rates highest, of those that the program has.
 func preferredLanguage(header string) (best i18n.Language, named bool) {
-	most := 0.0
+	bestWeight := 0.0
 	for item := range strings.SplitSeq(header, ",") {
 		tag, parameter, _ := strings.Cut(item, ";")
 		weight := 1.0
 		if q, ok := strings.CutPrefix(strings.ToLower(strings.TrimSpace(parameter)), "q="); ok {
 			weight, _ = strconv.ParseFloat(q, 64) // a malformed weight counts as 0
 		}
-		if language, ok := i18n.Parse(strings.TrimSpace(tag)); ok && weight > most {
-			best, most = language, weight
+		if language, ok := i18n.Parse(strings.TrimSpace(tag)); ok && weight > bestWeight {
+			best, bestWeight = language, weight
 		}
 	}
-	return best, most > 0
+	return best, bestWeight > 0
 }
 
 // Localized adds the message's id, its parameters and its translation to the problems of next, for callers that send Accept-Language. It works on the
@@ -55,7 +55,7 @@ type localizedWriter struct {
 
 // Write implements http.ResponseWriter. A problem is always written in one piece.
 func (w localizedWriter) Write(b []byte) (int, error) {
-	var d document
+	var d problemDocument
 	if w.Header().Get("Content-Type") != problemType || json.Unmarshal(b, &d) != nil {
 		return w.ResponseWriter.Write(b)
 	}

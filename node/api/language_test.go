@@ -28,7 +28,7 @@ func askIn(t *testing.T, h http.Handler, who *Caller, language, method, path, bo
 }
 
 func localizedHandler() http.Handler {
-	return Localized(withFirstRoutes(Handler(Core{}, slog.New(slog.DiscardHandler), func(s *Router) {
+	return Localized(withLegacyRoutes(Handler(Core{}, slog.New(slog.DiscardHandler), func(s *Router) {
 		Handle(s, "test", Operation{Method: "POST", Path: Prefix + "/fail", ID: "fail"}, func(context.Context, *NoInput) (string, error) {
 			return "", Problemf(CodeBusy, "try again in a moment", "more than %d calls at once", 7)
 		})
@@ -59,12 +59,12 @@ func TestProblemsAreTranslatedForWhoAsks(t *testing.T) {
 		path, body, want string
 	}{
 		"replayed":  {&Caller{}, Prefix + "/kept", "", `用户组 "log in" 不存在`},
-		"no login":  {&Caller{Nobody: true}, RouteTranslations, "{}", "未登录或登录已失效"},
+		"no login":  {&Caller{Anonymous: true}, RouteTranslations, "{}", "未登录或登录已失效"},
 		"no route":  {&Caller{}, Prefix + "/x", "", "接口 /api/v1/x 不存在"},
 		"bad JSON":  {&Caller{}, RouteTranslations, "x", "请求体不是有效的 JSON：字符 'x' 无效，此处应为值"},
 		"by schema": {&Caller{}, RouteTranslations, `{"x":1}`, "body：缺少必填字段 messages；body.x：不支持此字段"},
 	} {
-		var d document
+		var d problemDocument
 		if err := json.Unmarshal(askIn(t, h, c.who, "zh", "POST", c.path, c.body).Body.Bytes(), &d); err != nil || d.DetailZH != c.want {
 			t.Errorf("%s: %+v, %v", name, d, err)
 		}

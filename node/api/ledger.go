@@ -12,7 +12,7 @@ type Balance struct {
 	Delivered uint64 `json:"delivered"` // acknowledged by the parent; equals Produced at the root, which delivers to nobody
 	Pending   uint64 `json:"pending"`
 	Signed    uint64 `json:"signed"`             // the origin has signed for everything up to this record; 0: nothing signed has come yet
-	Strands   int    `json:"strands"`            // unbroken stretches held here: 1, unless something is missing or the lane has lived twice
+	Branches  int    `json:"strands"`            // unbroken stretches held here: 1, unless something is missing or the lane has lived twice
 	Disputed  uint64 `json:"disputed,omitempty"` // record at which the origin signed another head than the one here; 0: none
 	Halted    bool   `json:"halted,omitempty"`   // nothing more is taken until a person has looked
 }
@@ -35,22 +35,22 @@ type ExportRequest struct {
 	Class    string    `json:"class,omitempty"`    // "": all
 	Since    time.Time `json:"since,omitzero"`     // received here
 	Withhold bool      `json:"withhold,omitempty"` // keep back whom it happened to: addresses, accounts, excerpts
-	Why      string    `json:"why"`                // written into the audit
+	Reason   string    `json:"why"`                // written into the audit
 }
 
 // Export tells what was written.
 type Export struct {
 	File    string `json:"file"`
-	Lanes   int    `json:"lanes"`
+	Streams int    `json:"lanes"`
 	Records uint64 `json:"records"`
 	Bytes   int64  `json:"bytes"`
 }
 
 // Balances is the answer of RouteBalance.
 type Balances struct {
-	Site  string    `json:"site"`
-	Root  bool      `json:"root"` // this site has no parent
-	Lanes []Balance `json:"lanes"`
+	Site    string    `json:"site"`
+	Root    bool      `json:"root"` // this site has no parent
+	Streams []Balance `json:"lanes"`
 
 	Alerts AlertTotal `json:"alerts"` // the classes alert and alarm together
 }
@@ -93,7 +93,7 @@ type Backup struct {
 	Segments   int       `json:"segments"` // of the history, in all
 	Copied     int       `json:"copied"`   // now; the others were there from before
 
-	Key     string `json:"key,omitempty"`     // fingerprint of the site's key in it
-	Planned bool   `json:"planned,omitempty"` // it lies where the configuration says
-	Untried string `json:"untried,omitempty"` // why it was not restored on trial
+	Key              string `json:"key,omitempty"`     // fingerprint of the site's key in it
+	Planned          bool   `json:"planned,omitempty"` // it lies where the configuration says
+	UnverifiedReason string `json:"untried,omitempty"` // why it was not restored on trial
 }

@@ -15,10 +15,10 @@ type RecorderPort interface {
 	Person(ctx context.Context, s *user.Session) context.Context
 }
 
-// audited writes down calls that somebody had no right to, and those that ask for a line because they leave no command.
-func (s *Router) audited(ctx huma.Context, next func(huma.Context)) {
+// auditCalls writes down calls that somebody had no right to, and those that ask for a line because they leave no command.
+func (ro *Router) auditCalls(ctx huma.Context, next func(huma.Context)) {
 	o, who := OperationOf(ctx), CallerOf(ctx.Context())
-	if s.Core.Recorder == nil {
+	if ro.Core.Recorder == nil {
 		next(ctx)
 		return
 	}
@@ -28,13 +28,13 @@ func (s *Router) audited(ctx huma.Context, next func(huma.Context)) {
 		if n, err := strconv.ParseUint(ctx.Param("number"), 10, 32); err == nil && o.Need == user.RightUsers {
 			object = "user " + strconv.FormatUint(n, 10)
 		}
-		if p = outcome(ctx, next); p != nil {
+		if p = callAndCaptureProblem(ctx, next); p != nil {
 			refused = string(p.Code)
 		}
-		s.Core.Recorder.Called(ctx.Context(), o.ID, object, refused)
+		ro.Core.Recorder.Called(ctx.Context(), o.ID, object, refused)
 		return
 	case p != nil && p.Code == CodeNotAllowed && who.Session != nil:
-		s.Core.Recorder.Called(ctx.Context(), o.ID, "", string(p.Code))
+		ro.Core.Recorder.Called(ctx.Context(), o.ID, "", string(p.Code))
 	}
 	next(ctx)
 }

@@ -41,7 +41,7 @@ const (
 	RouteAuditProof    = Prefix + "/audit/proof"
 	RouteUpward        = Prefix + "/upward"
 
-	RouteLoginWays      = Prefix + "/login/ways"
+	RouteLoginOptions   = Prefix + "/login/ways"
 	RouteLoginChallenge = Prefix + "/login/challenge"
 	RouteLoginPasskey   = Prefix + "/login/passkey"
 	RouteLoginProvider  = Prefix + "/login/provider"
@@ -67,7 +67,7 @@ const (
 	RouteAuditSummary   = Prefix + "/audit/summary"
 	RouteAuditExport    = Prefix + "/audit/export"
 
-	RouteLoginPicture = Prefix + "/login/picture"
+	RouteLoginCaptcha = Prefix + "/login/picture"
 	RouteLogin        = Prefix + "/login"
 	RouteLoginCode    = Prefix + "/login/code"
 	RouteLoginLink    = Prefix + "/login/link"
@@ -93,29 +93,29 @@ const (
 )
 
 const (
-	BodyBytesMax    = 48 << 20 // a request body: a rule set of 32 MiB as base64 fits
-	answerBytesMax  = 256 << 20
-	lineBytesMax    = 1 << 20   // one line of a tail
-	headerBytesMax  = 256 << 10 // positions grow with the number of sites
-	callsMax        = 128       // calls being served at once, tails included
-	callTimeout     = 90 * time.Second
-	BodyTimeout     = 30 * time.Second // for a request body to come
-	ioTimeout       = 30 * time.Second
-	idleTimeout     = 60 * time.Second
-	shutdownBudget  = 3 * time.Second
-	BodyDefault     = 1 << 20  // of a call that names no other limit
-	openBodyDefault = 64 << 10 // … and that strangers may make
-	openBodyTimeout = 5 * time.Second
-	jsonDepthMax    = 32
-	JSONValuesMax   = 250_000
-	detailBytesMax  = 2000 // of a problem, which may quote what it was sent
-	keyBytesMax     = 128
-	answersKeptFor  = 10 * time.Minute // for writes that are sent again
-	answersBytesMax = 16 << 20
-	PageDefault     = 100
-	idPageMax       = 50_000
-	QueryDeadline   = 5 * time.Second
-	queryTimeoutMax = 60 * time.Second
-	inviteDefault   = 24 * time.Hour
-	inviteMax       = 30 * 24 * time.Hour
+	BodyBytesMax           = 48 << 20 // a request body: a rule set of 32 MiB as base64 fits
+	responseBytesMax       = 256 << 20
+	lineBytesMax           = 1 << 20   // one line of a tail
+	headerBytesMax         = 256 << 10 // positions grow with the number of sites
+	callsMax               = 128       // calls being served at once, tails included
+	callTimeout            = 90 * time.Second
+	BodyTimeout            = 30 * time.Second // for a request body to come
+	ioTimeout              = 30 * time.Second
+	idleTimeout            = 60 * time.Second
+	shutdownTimeout        = 3 * time.Second
+	DefaultBodyBytesMax    = 1 << 20  // of a call that names no other limit
+	publicBodyBytesMax     = 64 << 10 // … and that strangers may make
+	publicBodyTimeout      = 5 * time.Second
+	jsonDepthMax           = 32
+	JSONValuesMax          = 250_000
+	detailBytesMax         = 2000 // of a problem, which may quote what it was sent
+	keyBytesMax            = 128
+	cachedResponseTTL      = 10 * time.Minute // for writes that are sent again
+	cachedResponseBytesMax = 16 << 20
+	DefaultPageSize        = 100
+	idPageMax              = 50_000
+	QueryDeadline          = 5 * time.Second
+	queryTimeoutMax        = 60 * time.Second
+	defaultInviteTTL       = 24 * time.Hour
+	maxInviteTTL           = 30 * 24 * time.Hour
 )

@@ -10,18 +10,18 @@ import (
 	"fengsui/node/auth/user/idp"
 )
 
-// Picture is letters that a person reads before logging in.
-type Picture struct {
+// Captcha is letters that a person reads before logging in.
+type Captcha struct {
 	ID  string `json:"id"`
 	PNG []byte `json:"png"`
 }
 
 // Login is the first step.
 type Login struct {
-	Name     string `json:"name" maxLength:"64"`
-	Password string `json:"password" maxLength:"256"`
-	Picture  string `json:"picture" doc:"id of the picture"`
-	Letters  string `json:"letters" maxLength:"16" doc:"what stands in it"`
+	Name          string `json:"name" maxLength:"64"`
+	Password      string `json:"password" maxLength:"256"`
+	CaptchaID     string `json:"picture" doc:"id of the picture"`
+	CaptchaAnswer string `json:"letters" maxLength:"16" doc:"what stands in it"`
 }
 
 // LoginCode is the second step.
@@ -37,12 +37,12 @@ type LoginLink struct {
 
 // LoginStep tells what comes next.
 type LoginStep struct {
-	Next   string    `json:"next" enum:"code,in"` // code: answer with a second factor. in: logged in
-	Ticket string    `json:"ticket,omitempty"`
-	Kinds  []string  `json:"kinds,omitempty"` // of factors that may answer
-	Name   string    `json:"name,omitempty"`
-	Seen   time.Time `json:"last_login,omitzero"`
-	From   string    `json:"last_from,omitempty"`
+	Next      string    `json:"next" enum:"code,in"` // code: answer with a second factor. in: logged in
+	Ticket    string    `json:"ticket,omitempty"`
+	Kinds     []string  `json:"kinds,omitempty"` // of factors that may answer
+	Name      string    `json:"name,omitempty"`
+	LastLogin time.Time `json:"last_login,omitzero"`
+	From      string    `json:"last_from,omitempty"`
 }
 
 // LoginWays is what the login page has to know.
@@ -115,14 +115,14 @@ type OwnAlert struct {
 
 // Glimpse shows the tree at work to who is setting up their account: no address, and no alert in detail.
 type Glimpse struct {
-	Sites    []GlimpseSite `json:"sites"`  // this one first
-	Alerts   uint64        `json:"alerts"` // that have arrived here
-	Shed     uint64        `json:"shed"`
-	Climb    float64       `json:"climb_ms"`         // median of the newest, from the detector to this ledger
-	Origin   string        `json:"origin,omitempty"` // of the newest
-	Detected time.Time     `json:"detected,omitzero"`
-	Issued   time.Time     `json:"issued,omitzero"` // the newest policy
-	Applied  int           `json:"applied"`         // nodes that have put it into force
+	Sites         []GlimpseSite `json:"sites"`  // this one first
+	Alerts        uint64        `json:"alerts"` // that have arrived here
+	Shed          uint64        `json:"shed"`
+	LatencyMillis float64       `json:"climb_ms"`         // median of the newest, from the detector to this ledger
+	Origin        string        `json:"origin,omitempty"` // of the newest
+	Detected      time.Time     `json:"detected,omitzero"`
+	Issued        time.Time     `json:"issued,omitzero"` // the newest policy
+	Applied       int           `json:"applied"`         // nodes that have put it into force
 }
 
 // GlimpseSite is one site of it.
@@ -135,24 +135,24 @@ type GlimpseSite struct {
 
 // Me is whoever asks.
 type Me struct {
-	Number  uint32       `json:"number"`
-	Name    string       `json:"name"`
-	Full    string       `json:"full,omitempty"`
-	Unit    string       `json:"unit,omitempty"`
-	Roles   []user.Role  `json:"roles"`
-	Rights  []user.Right `json:"rights"`
-	Todo    []string     `json:"todo"`   // password, factor: what comes before everything else
-	Locked  bool         `json:"locked"` // the session waits for a factor
-	Idle    int          `json:"idle_minutes"`
-	Until   time.Time    `json:"until"`
-	Factors []Factor     `json:"factors"`
-	Codes   int          `json:"recovery_codes"` // left
-	Before  time.Time    `json:"last_login"`
-	From    string       `json:"last_from,omitempty"`
-	Site    string       `json:"site"`
-	Source  string       `json:"source,omitempty"` // who vouches for the account: ldap, oidc, above
-	ByLink  bool         `json:"by_link"`          // the first password is set without an old one
-	Rules   user.Rules   `json:"rules"`
+	Number    uint32       `json:"number"`
+	Name      string       `json:"name"`
+	FullName  string       `json:"full,omitempty"`
+	Unit      string       `json:"unit,omitempty"`
+	Roles     []user.Role  `json:"roles"`
+	Rights    []user.Right `json:"rights"`
+	Todo      []string     `json:"todo"`   // password, factor: what comes before everything else
+	Locked    bool         `json:"locked"` // the session waits for a factor
+	Idle      int          `json:"idle_minutes"`
+	Until     time.Time    `json:"until"`
+	Factors   []Factor     `json:"factors"`
+	Codes     int          `json:"recovery_codes"` // left
+	LastLogin time.Time    `json:"last_login"`
+	From      string       `json:"last_from,omitempty"`
+	Site      string       `json:"site"`
+	Source    string       `json:"source,omitempty"` // who vouches for the account: ldap, oidc, above
+	ByLink    bool         `json:"by_link"`          // the first password is set without an old one
+	Rules     user.Rules   `json:"rules"`
 }
 
 // Factor is a second way to prove oneself.
@@ -190,7 +190,7 @@ type Session struct {
 	Until   time.Time `json:"until"`
 	From    string    `json:"from"`
 	Factors string    `json:"factors"`
-	This    bool      `json:"this"`
+	Current bool      `json:"this"`
 }
 
 // TokenRequest asks for a token by which a program acts for oneself.
@@ -225,7 +225,7 @@ type User struct {
 	Number   uint32      `json:"number"`
 	Revision uint32      `json:"revision"`
 	Name     string      `json:"name"`
-	Full     string      `json:"full,omitempty"`
+	FullName string      `json:"full,omitempty"`
 	Unit     string      `json:"unit,omitempty"`
 	Phone    string      `json:"phone,omitempty"`
 	Roles    []user.Role `json:"roles"`
@@ -246,20 +246,20 @@ type User struct {
 
 // NewUser is an account to be made.
 type NewUser struct {
-	Name   string      `json:"name" minLength:"1" maxLength:"64"`
-	Full   string      `json:"full,omitempty" maxLength:"128"`
-	Unit   string      `json:"unit,omitempty" maxLength:"256"`
-	Phone  string      `json:"phone,omitempty" maxLength:"64"`
-	Roles  []user.Role `json:"roles,omitempty"`
-	Groups []string    `json:"groups,omitempty" maxItems:"32"`
-	Until  time.Time   `json:"until,omitzero"`
-	Sole   bool        `json:"sole,omitempty" doc:"the site's only officer: system and security administrator, duty officer and analyst. At the local socket only"`
+	Name     string      `json:"name" minLength:"1" maxLength:"64"`
+	FullName string      `json:"full,omitempty" maxLength:"128"`
+	Unit     string      `json:"unit,omitempty" maxLength:"256"`
+	Phone    string      `json:"phone,omitempty" maxLength:"64"`
+	Roles    []user.Role `json:"roles,omitempty"`
+	Groups   []string    `json:"groups,omitempty" maxItems:"32"`
+	Until    time.Time   `json:"until,omitzero"`
+	Sole     bool        `json:"sole,omitempty" doc:"the site's only officer: system and security administrator, duty officer and analyst. At the local socket only"`
 }
 
 // UserChange is what is to be different. What is left out stays.
 type UserChange struct {
 	Revision uint32      `json:"revision,omitempty" doc:"the one that was looked at; refused when there is a newer one"`
-	Full     *string     `json:"full,omitempty" maxLength:"128"`
+	FullName *string     `json:"full,omitempty" maxLength:"128"`
 	Unit     *string     `json:"unit,omitempty" maxLength:"256"`
 	Phone    *string     `json:"phone,omitempty" maxLength:"64"`
 	Roles    []user.Role `json:"roles,omitzero"`
@@ -276,11 +276,11 @@ type FirstPassword struct {
 
 // RoleList tells what each role may do, and what is asked of logins.
 type RoleList struct {
-	Roles   []RoleRights         `json:"roles"`
-	Rights  []user.Right         `json:"rights"`
-	Rules   user.Rules           `json:"rules"`
-	Bounds  []user.Bound         `json:"bounds"`
-	Matters []user.ApprovalClass `json:"matters"` // that may take an approver
+	Roles           []RoleRights         `json:"roles"`
+	Rights          []user.Right         `json:"rights"`
+	Rules           user.Rules           `json:"rules"`
+	Bounds          []user.Bound         `json:"bounds"`
+	ApprovalClasses []user.ApprovalClass `json:"matters"` // that may take an approver
 
 	SiteRights []user.Right `json:"site_rights,omitempty" doc:"those that a role of the site's own may have"`
 }

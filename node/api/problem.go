@@ -45,8 +45,8 @@ const (
 	CodeUnreadable  Code = "unreadable"    // client side: the answer is not what this version speaks
 	CodeNoSuchRoute Code = "no_such_route" // the node is of another version
 
-	CodeSecondPerson Code = "second_person" // the call waits until somebody else agrees
-	CodeFactorNeeded Code = "factor_needed" // to sign, the session shows a second factor first
+	CodeApprovalPending Code = "second_person" // the call waits until somebody else agrees
+	CodeFactorNeeded    Code = "factor_needed" // to sign, the session shows a second factor first
 )
 
 // Problem is the body of every answer that is not a success (RFC 9457), and the error a Client returns.
@@ -58,8 +58,8 @@ type Problem struct {
 	status int // that it travels with, where the code does not say
 }
 
-// document is a Problem on the wire. Title and status say nothing that the code does not: they are for programs that know only the RFC.
-type document struct {
+// problemDocument is a Problem on the wire. Title and status say nothing that the code does not: they are for programs that know only the RFC.
+type problemDocument struct {
 	Title  string `json:"title"`
 	Status int    `json:"status"`
 	Detail string `json:"detail"`
@@ -80,13 +80,13 @@ func (p *Problem) MarshalJSON() ([]byte, error) {
 	if len(detail) > detailBytesMax {
 		detail = strings.ToValidUTF8(detail[:detailBytesMax], "") + "…"
 	}
-	return json.Marshal(document{Title: http.StatusText(p.GetStatus()), Status: p.GetStatus(), Detail: detail, Code: p.Code, Hint: p.Hint})
+	return json.Marshal(problemDocument{Title: http.StatusText(p.GetStatus()), Status: p.GetStatus(), Detail: detail, Code: p.Code, Hint: p.Hint})
 }
 
 // UnmarshalJSON implements json.Unmarshaler.
 func (p *Problem) UnmarshalJSON(b []byte) error {
 	var d struct {
-		document
+		problemDocument
 		Message string `json:"message"` // a node of the first release
 	}
 	err := json.Unmarshal(b, &d)
@@ -143,7 +143,7 @@ func (p *Problem) GetStatus() int {
 		return http.StatusBadRequest
 	case CodeNotFound, CodeNoSuchRoute:
 		return http.StatusNotFound
-	case CodeConflict, CodeShrinks, CodeDone, CodeSecondPerson:
+	case CodeConflict, CodeShrinks, CodeDone, CodeApprovalPending:
 		return http.StatusConflict
 	case CodeRefused, CodeKeyReused:
 		return http.StatusUnprocessableEntity
@@ -168,8 +168,8 @@ func (p *Problem) GetStatus() int {
 	}
 }
 
-// inOurWords makes problems of what huma itself refuses: wrong types, unknown members, values out of range.
-func inOurWords(_ huma.Context, _ string, v any) (any, error) {
+// convertHumaError makes problems of what huma itself refuses: wrong types, unknown members, values out of range.
+func convertHumaError(_ huma.Context, _ string, v any) (any, error) {
 	m, ok := v.(*huma.ErrorModel)
 	if !ok {
 		return v, nil
@@ -181,14 +181,14 @@ func inOurWords(_ huma.Context, _ string, v any) (any, error) {
 	case http.StatusInternalServerError:
 		code = CodeInternal
 	}
-	var said []string
+	var messages []string
 	for _, e := range m.Errors {
-		said = append(said, strings.TrimPrefix(e.Location+": "+e.Message, ": "))
+		messages = append(messages, strings.TrimPrefix(e.Location+": "+e.Message, ": "))
 	}
-	if len(said) == 0 {
-		said = []string{m.Detail}
+	if len(messages) == 0 {
+		messages = []string{m.Detail}
 	}
-	return &Problem{Code: code, Message: strings.Join(said, "; "), status: m.Status}, nil
+	return &Problem{Code: code, Message: strings.Join(messages, "; "), status: m.Status}, nil
 }
 
 // StoreProblem turns the document store's errors into problems.

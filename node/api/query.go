@@ -16,7 +16,7 @@ type QueryRequest struct {
 	Top      string        `json:"top,omitempty" maxLength:"128"`               // instead of rows: the most frequent values of this field
 	Step     time.Duration `json:"step_ns,omitempty" minimum:"0"`               // instead of rows: how many match in each step of time
 	Offset   time.Duration `json:"offset_ns,omitempty"`                         // where steps begin, after midnight UTC; east of Greenwich it is negative
-	Why      string        `json:"why,omitempty" maxLength:"500" doc:"why it is asked; stands in the audit, beside who asked for what"`
+	Reason   string        `json:"why,omitempty" maxLength:"500" doc:"why it is asked; stands in the audit, beside who asked for what"`
 
 	Strict bool `json:"strict,omitempty" doc:"fail with the code incomplete unless every site answers in full"`
 }
@@ -85,7 +85,7 @@ func (r *QueryRequest) Complete() error {
 		return Problemf(CodeBadRequest, "", "the deadline is %v, want up to %v", r.Deadline, queryTimeoutMax)
 	}
 	if r.Limit == 0 {
-		r.Limit = PageDefault
+		r.Limit = DefaultPageSize
 	}
 	return nil
 }

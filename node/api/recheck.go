@@ -21,16 +21,16 @@ const (
 )
 
 // recheckRights ends a call when its caller loses the session, or a right on which the call relies.
-func (s *Router) recheckRights(ctx huma.Context, next func(huma.Context)) {
+func (ro *Router) recheckRights(ctx huma.Context, next func(huma.Context)) {
 	o, who := OperationOf(ctx), CallerOf(ctx.Context())
 	// Routes that need no right include those that end or renew the caller's own session.
-	if o.Need == "" || !s.canRecheck(who) {
+	if o.Need == "" || !ro.canRecheck(who) {
 		next(ctx)
 		return
 	}
 	tracked := *who
 	tracked.usedRights = &rightSet{}
-	check := func() *Problem { return s.currentRefusal(&tracked, o) }
+	check := func() *Problem { return ro.currentRefusal(&tracked, o) }
 
 	// A request body may have taken many seconds to arrive.
 	r, w := humago.Unwrap(ctx)
@@ -41,7 +41,7 @@ func (s *Router) recheckRights(ctx huma.Context, next func(huma.Context)) {
 		}
 	}
 	// A short change was allowed when it began, and its caller must learn the outcome.
-	if r.Method != http.MethodGet && !o.Reads && !o.Waits && answersJSON(ctx.Operation()) {
+	if r.Method != http.MethodGet && !o.Reads && !o.Waits && respondsWithJSON(ctx.Operation()) {
 		next(ctx)
 		return
 	}
@@ -50,8 +50,8 @@ func (s *Router) recheckRights(ctx huma.Context, next func(huma.Context)) {
 
 // canRecheck reports whether the caller has shown a credential that can be looked up again.
 // The local operator has none, nor has an approved request that the node carries out.
-func (s *Router) canRecheck(who *Caller) bool {
-	if s.Core.People == nil || who == nil || who.Session == nil {
+func (ro *Router) canRecheck(who *Caller) bool {
+	if ro.Core.Users == nil || who == nil || who.Session == nil {
 		return false
 	}
 	return who.Secret != "" || who.Certificate != nil
@@ -59,10 +59,10 @@ func (s *Router) canRecheck(who *Caller) bool {
 
 // currentRefusal looks the caller's session up again, and returns why a running call may not go on, or nil.
 // It uses no cache, so a change that this node has applied always counts.
-func (s *Router) currentRefusal(who *Caller, o *Operation) *Problem {
-	session, err := who.SessionIn(s.Core.People, false)
+func (ro *Router) currentRefusal(who *Caller, o *Operation) *Problem {
+	session, err := who.SessionIn(ro.Core.Users, false)
 	if err != nil {
-		return (&Caller{Nobody: true}).Refusal(o)
+		return (&Caller{Anonymous: true}).Refusal(o)
 	}
 	// A locked session keeps its open streams, so that alerts still sound in the duty room.
 	session.Locked = false

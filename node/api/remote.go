@@ -24,9 +24,9 @@ type Remote struct {
 }
 
 const (
-	dialTimeout = 15 * time.Second
-	retriesMax  = 4
-	retryPause  = 250 * time.Millisecond // doubles each time
+	dialTimeout       = 15 * time.Second
+	retriesMax        = 4
+	initialRetryDelay = 250 * time.Millisecond // doubles each time
 )
 
 // NewRemoteClient returns a client that sends a request again when the line breaks or the site is between two leaders. Nothing is dialled before the first call.
@@ -85,11 +85,11 @@ func (c *Client) unreachableRemote(err error) *Problem {
 	return Problemf(CodeInterrupted, "is the node running, and is this machine among its console.clients?", "call %s: %v", c.base, err)
 }
 
-// again waits and says yes when a request to a remote node has failed for a reason that passes.
-func (c *Client) again(ctx context.Context, retries int, pause *task.Backoff, err error) bool {
+// waitForRetry waits and says yes when a request to a remote node has failed for a reason that passes.
+func (c *Client) waitForRetry(ctx context.Context, retries int, backoff *task.Backoff, err error) bool {
 	code := CodeOf(err)
 	if c.socket != "" || retries == retriesMax || code != CodeInterrupted && code != CodeNoQuorum && code != CodeBusy {
 		return false
 	}
-	return pause.Wait(ctx)
+	return backoff.Wait(ctx)
 }

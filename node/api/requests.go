@@ -20,16 +20,16 @@ import (
 
 // Request is a call that takes an approver.
 type Request struct {
-	Number    uint32         `json:"number"`
-	Operation string         `json:"operation"` // its id in this document
-	State     approval.State `json:"state" enum:"waiting,agreed,declined,withdrawn,done,failed,lapsed"`
-	Asked     Signature      `json:"asked"`
-	Decided   *Signature     `json:"decided,omitempty"`
-	Until     time.Time      `json:"until"` // it lapses then
-	Why       string         `json:"why,omitempty"`
-	Remark    string         `json:"remark,omitempty"` // why it was declined, or has failed
-	Call      *approval.Call `json:"call,omitempty"`   // not in lists
-	Whom      string         `json:"whom,omitempty"`   // whose account it is about; the same
+	Number      uint32         `json:"number"`
+	Operation   string         `json:"operation"` // its id in this document
+	State       approval.State `json:"state" enum:"waiting,agreed,declined,withdrawn,done,failed,lapsed"`
+	Asked       Signature      `json:"asked"`
+	Decided     *Signature     `json:"decided,omitempty"`
+	Until       time.Time      `json:"until"` // it lapses then
+	Reason      string         `json:"why,omitempty"`
+	Remark      string         `json:"remark,omitempty"` // why it was declined, or has failed
+	Call        *approval.Call `json:"call,omitempty"`   // not in lists
+	AccountName string         `json:"whom,omitempty"`   // whose account it is about; the same
 }
 
 // Signature is who took a step, and when.
@@ -45,42 +45,42 @@ type Remark struct {
 	Text string `json:"text,omitempty" maxLength:"500"`
 }
 
-// seconded holds back a call for which the site's rules ask an approver, until one has agreed to it. The node's operator holds the site's keys,
+// requireApproval holds back a call for which the site's rules ask an approver, until one has agreed to it. The node's operator holds the site's keys,
 // and is not asked.
-func (s *Router) seconded(ctx huma.Context, next func(huma.Context)) {
+func (ro *Router) requireApproval(ctx huma.Context, next func(huma.Context)) {
 	o, who := OperationOf(ctx), CallerOf(ctx.Context())
-	if o.Approval == "" || who.Session == nil || s.Core.Requests == nil || !s.Core.People.Rules().NeedsSecond(o.Approval) && !carried(ctx.Context()) {
+	if o.Approval == "" || who.Session == nil || ro.Core.Requests == nil || !ro.Core.Users.Rules().NeedsSecond(o.Approval) && !isApprovedCall(ctx.Context()) {
 		next(ctx)
 		return
 	}
 	r, w := humago.Unwrap(ctx)
-	body, _ := r.Body.(heldBody)
+	body, _ := r.Body.(bufferedBody)
 	call := approval.Call{Operation: o.ID, Method: r.Method, Target: r.URL.RequestURI(), Body: body.content, From: who.From.String(), Fetch: o.Fetch}
-	number, agreed, err := s.Core.Requests.Pass(ctx.Context(), who.Session.Account.Number, call)
+	number, agreed, err := ro.Core.Requests.Pass(ctx.Context(), who.Session.Account.Number, call)
 	if err == nil && !agreed {
-		err = Problemf(CodeSecondPerson, "a security administrator agrees or declines within a day", "request %d waits for approval", number)
+		err = Problemf(CodeApprovalPending, "a security administrator agrees or declines within a day", "request %d waits for approval", number)
 	}
 	if err != nil {
-		Refuse(w, s.Problem(ctx.Context(), o.ID, personal(err)))
+		Refuse(w, ro.Problem(ctx.Context(), o.ID, accountProblem(err)))
 		return
 	}
-	if p := outcome(ctx, next); p != nil {
-		if err := s.Core.Requests.Move(ctx.Context(), number, approval.Failed, p.Message); err != nil {
-			s.Log.WarnContext(ctx.Context(), "a request stands as done though its call has failed", "request", number, "error", err)
+	if p := callAndCaptureProblem(ctx, next); p != nil {
+		if err := ro.Core.Requests.Move(ctx.Context(), number, approval.Failed, p.Message); err != nil {
+			ro.Log.WarnContext(ctx.Context(), "a request stands as done though its call has failed", "request", number, "error", err)
 		}
 	}
 }
 
-// outcome goes on with a call, and returns the problem that it was answered with.
-func outcome(ctx huma.Context, next func(huma.Context)) *Problem {
+// callAndCaptureProblem goes on with a call, and returns the problem that it was answered with.
+func callAndCaptureProblem(ctx huma.Context, next func(huma.Context)) *Problem {
 	r, w := humago.Unwrap(ctx)
-	seen := &watched{ResponseWriter: w}
+	seen := &problemRecorder{ResponseWriter: w}
 	next(humago.NewContext(ctx.Operation(), r.WithContext(ctx.Context()), seen))
 	return seen.problem()
 }
 
-// watched keeps the beginning of an answer that is a refusal.
-type watched struct {
+// problemRecorder keeps the beginning of an answer that is a refusal.
+type problemRecorder struct {
 	http.ResponseWriter
 	status  int
 	refusal []byte
@@ -89,53 +89,53 @@ type watched struct {
 const refusalBytesMax = 2 << 10
 
 // WriteHeader implements http.ResponseWriter.
-func (w *watched) WriteHeader(status int) {
-	w.status = status
-	w.ResponseWriter.WriteHeader(status)
+func (r *problemRecorder) WriteHeader(status int) {
+	r.status = status
+	r.ResponseWriter.WriteHeader(status)
 }
 
 // Write implements http.ResponseWriter.
-func (w *watched) Write(b []byte) (int, error) {
-	if w.status >= http.StatusBadRequest {
-		w.refusal = append(w.refusal, b[:min(len(b), refusalBytesMax-len(w.refusal))]...)
+func (r *problemRecorder) Write(b []byte) (int, error) {
+	if r.status >= http.StatusBadRequest {
+		r.refusal = append(r.refusal, b[:min(len(b), refusalBytesMax-len(r.refusal))]...)
 	}
-	return w.ResponseWriter.Write(b)
+	return r.ResponseWriter.Write(b)
 }
 
 // Unwrap lets http.ResponseController reach the connection.
-func (w *watched) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+func (r *problemRecorder) Unwrap() http.ResponseWriter { return r.ResponseWriter }
 
-func (w *watched) problem() *Problem {
-	if w.status < http.StatusBadRequest {
+func (r *problemRecorder) problem() *Problem {
+	if r.status < http.StatusBadRequest {
 		return nil
 	}
 	p := &Problem{}
-	if json.Unmarshal(w.refusal, p) != nil {
-		p = Problemf(CodeRefused, "", "%s", strings.ToLower(http.StatusText(w.status)))
+	if json.Unmarshal(r.refusal, p) != nil {
+		p = Problemf(CodeRefused, "", "%s", strings.ToLower(http.StatusText(r.status)))
 	}
 	return p
 }
 
-type carriedKey struct{}
+type approvedCallKey struct{}
 
-func carried(ctx context.Context) bool { return ctx.Value(carriedKey{}) != nil }
+func isApprovedCall(ctx context.Context) bool { return ctx.Value(approvedCallKey{}) != nil }
 
-// carryOut makes an agreed call in the name of who asked for it, by the way that every call takes: rights that they have lost since are lost.
-func (s *Router) carryOut(ctx context.Context, r *Request) error {
-	session, err := s.Core.People.OnBehalf(r.Asked.Number, r.Call.From)
+// executeApproved makes an agreed call in the name of who asked for it, by the way that every call takes: rights that they have lost since are lost.
+func (ro *Router) executeApproved(ctx context.Context, r *Request) error {
+	session, err := ro.Core.Users.OnBehalf(r.Asked.Number, r.Call.From)
 	if err != nil {
 		return err
 	}
 	from, _ := netip.ParseAddr(r.Call.From) // none is none
-	ctx = context.WithValue(context.WithoutCancel(ctx), carriedKey{}, true)
-	ctx = s.Core.Recorder.Person(WithCaller(ctx, &Caller{Session: session, From: from}), session)
+	ctx = context.WithValue(context.WithoutCancel(ctx), approvedCallKey{}, true)
+	ctx = ro.Core.Recorder.Person(WithCaller(ctx, &Caller{Session: session, From: from}), session)
 	call, err := http.NewRequestWithContext(ctx, r.Call.Method, r.Call.Target, bytes.NewReader(r.Call.Body))
 	if err != nil {
 		return fmt.Errorf("carry out request %d: %w", r.Number, err)
 	}
 	call.Header.Set("Content-Type", "application/json")
-	w := &watched{ResponseWriter: newRecording()}
-	s.Huma.Adapter().ServeHTTP(w, call)
+	w := &problemRecorder{ResponseWriter: newRecording()}
+	ro.Huma.Adapter().ServeHTTP(w, call)
 	if p := w.problem(); p != nil {
 		return Problemf(CodeRefused, p.Hint, "request %d is agreed to, and could not be carried out: %s", r.Number, p.Message)
 	}
@@ -148,7 +148,7 @@ func requestRoutes(s *Router) {
 		all, err := s.Core.Requests.Requests()
 		out := []Request{}
 		for _, r := range all {
-			if maySee(CallerOf(ctx), r) {
+			if canSeeRequest(CallerOf(ctx), r) {
 				out = append(out, s.requestOf(r))
 			}
 		}
@@ -158,7 +158,7 @@ func requestRoutes(s *Router) {
 		Number uint32 `path:"number"`
 	}
 	Handle(s, tag, Operation{Method: "GET", Path: RouteRequest, ID: "request", Whole: true, Summary: "One of them, with the call itself"}, func(ctx context.Context, in *which) (Request, error) {
-		return s.request(ctx, in.Number)
+		return s.loadRequest(ctx, in.Number)
 	})
 	type step struct {
 		Number uint32 `path:"number"`
@@ -179,42 +179,42 @@ func requestRoutes(s *Router) {
 			if who := CallerOf(ctx).Session; x.to == approval.Agreed && who != nil && who.Token != "" {
 				return Request{}, Problemf(CodeRefused, "log in to the console", "a program cannot approve a request")
 			}
-			r, err := s.request(ctx, in.Number)
+			r, err := s.loadRequest(ctx, in.Number)
 			if err == nil {
 				err = s.Core.Requests.Move(ctx, in.Number, x.to, in.Body.Text)
 			}
 			if err == nil && x.to == approval.Agreed && r.Call.Automatic() {
-				err = s.carryOut(ctx, &r)
+				err = s.executeApproved(ctx, &r)
 			}
 			if err != nil {
-				return Request{}, personal(err)
+				return Request{}, accountProblem(err)
 			}
-			return s.request(ctx, in.Number)
+			return s.loadRequest(ctx, in.Number)
 		})
 	}
 }
 
-func maySee(who *Caller, r approval.Request) bool {
+func canSeeRequest(who *Caller, r approval.Request) bool {
 	return who.May(user.RightRoles) || who.May(user.RightAudit) || who.Session.Account.Number == r.Asker
 }
 
-func (s *Router) request(ctx context.Context, number uint32) (Request, error) {
-	r, err := s.Core.Requests.Request(number)
-	if err != nil || !maySee(CallerOf(ctx), r) {
-		return Request{}, personal(cmp.Or(err, approval.ErrUnknown))
+func (ro *Router) loadRequest(ctx context.Context, number uint32) (Request, error) {
+	r, err := ro.Core.Requests.Request(number)
+	if err != nil || !canSeeRequest(CallerOf(ctx), r) {
+		return Request{}, accountProblem(cmp.Or(err, approval.ErrUnknown))
 	}
-	out := s.requestOf(r)
-	call, err := s.Core.Requests.Call(number)
-	out.Call, out.Whom = &call, s.Core.People.Whom()(strings.Replace(call.Target, RouteUsers+"/", "user ", 1))
-	return out, personal(err)
+	out := ro.requestOf(r)
+	call, err := ro.Core.Requests.Call(number)
+	out.Call, out.AccountName = &call, ro.Core.Users.Whom()(strings.Replace(call.Target, RouteUsers+"/", "user ", 1))
+	return out, accountProblem(err)
 }
 
-func (s *Router) requestOf(r approval.Request) Request {
+func (ro *Router) requestOf(r approval.Request) Request {
 	signed := func(number uint32, at time.Time) *Signature {
-		a, _ := s.Core.People.Account(number) // the operator has none
+		a, _ := ro.Core.Users.Account(number) // the operator has none
 		return &Signature{Number: number, Name: cmp.Or(a.Full, a.Name, "operator"), Roles: a.Roles, At: at}
 	}
-	out := Request{Number: r.Number, Operation: r.Operation, State: r.State, Asked: *signed(r.Asker, r.Asked), Until: r.Until, Why: r.Why, Remark: r.Remark}
+	out := Request{Number: r.Number, Operation: r.Operation, State: r.State, Asked: *signed(r.Asker, r.Asked), Until: r.Until, Reason: r.Why, Remark: r.Remark}
 	if !r.Decided.IsZero() {
 		out.Decided = signed(r.Decider, r.Decided)
 	}

@@ -41,23 +41,23 @@ type Router struct {
 
 // Document returns the OpenAPI 3.1 document, as JSON.
 func Document(routes ...func(*Router)) ([]byte, error) {
-	return build(http.NewServeMux(), Core{}, slog.New(slog.DiscardHandler), routes).Huma.OpenAPI().MarshalJSON()
+	return newRouter(http.NewServeMux(), Core{}, slog.New(slog.DiscardHandler), routes).Huma.OpenAPI().MarshalJSON()
 }
 
-// build declares the router's own routes, and those of the modules.
-func build(mux *http.ServeMux, core Core, log *slog.Logger, routes []func(*Router)) *Router {
-	exactNames()
-	s := &Router{Huma: humago.New(mux, description()), Mux: mux, Core: core, Log: log, attempts: attempts{byKey: map[string]*attempt{}}}
-	s.Huma.UseMiddleware(s.audited, s.allowed, s.confirmed, wellFormed, s.checkFields, s.recheckRights, tagged, s.idempotent, s.within, s.seconded)
+// newRouter declares the router's own routes, and those of the modules.
+func newRouter(mux *http.ServeMux, core Core, log *slog.Logger, routes []func(*Router)) *Router {
+	enableStrictCasing()
+	s := &Router{Huma: humago.New(mux, humaConfig()), Mux: mux, Core: core, Log: log, attempts: attempts{byKey: map[string]*attempt{}}}
+	s.Huma.UseMiddleware(s.auditCalls, s.authorize, s.requireRecentAuth, requireWellFormed, s.checkFields, s.recheckRights, etag, s.idempotent, s.limitDuration, s.requireApproval)
 	for _, group := range append([]func(*Router){nodeRoutes, languageRoutes, loginRoutes, selfRoutes, userRoutes}, routes...) {
 		group(s)
 	}
 	doc := s.Huma.OpenAPI()
 	schemas := doc.Components.Schemas
-	*schemas.Map()["ErrorModel"] = *huma.SchemaFromType(schemas, reflect.TypeFor[document]()) // refusals are ours, not huma's
+	*schemas.Map()["ErrorModel"] = *huma.SchemaFromType(schemas, reflect.TypeFor[problemDocument]()) // refusals are ours, not huma's
 	delete(schemas.Map(), "ErrorDetail")
 	for _, schema := range doc.Components.Schemas.Map() {
-		neverNull(schema)
+		makeArraysNonNullable(schema)
 	}
 	for _, path := range doc.Paths {
 		for _, o := range []*huma.Operation{path.Get, path.Post, path.Put, path.Patch, path.Delete} {
@@ -67,7 +67,7 @@ func build(mux *http.ServeMux, core Core, log *slog.Logger, routes []func(*Route
 			describeHeaders(o)
 			for _, r := range o.Responses {
 				for _, m := range r.Content {
-					neverNull(m.Schema)
+					makeArraysNonNullable(m.Schema)
 				}
 			}
 		}
@@ -75,27 +75,27 @@ func build(mux *http.ServeMux, core Core, log *slog.Logger, routes []func(*Route
 	return s
 }
 
-// neverNull says of lists that they may be empty, not absent: clients need not ask twice.
-func neverNull(s *huma.Schema) {
+// makeArraysNonNullable says of lists that they may be empty, not absent: clients need not ask twice.
+func makeArraysNonNullable(s *huma.Schema) {
 	if s == nil {
 		return
 	}
 	s.Nullable = s.Nullable && s.Type != huma.TypeArray
 	for _, p := range s.Properties {
-		neverNull(p)
+		makeArraysNonNullable(p)
 	}
 	if more, ok := s.AdditionalProperties.(*huma.Schema); ok {
-		neverNull(more)
+		makeArraysNonNullable(more)
 	}
-	neverNull(s.Items)
+	makeArraysNonNullable(s.Items)
 }
 
 // Handler serves the API. Whoever hands it a request has put the caller into its context (WithCaller); without one nothing is served.
 func Handler(core Core, log *slog.Logger, routes ...func(*Router)) http.Handler {
 	mux := http.NewServeMux()
-	s := build(mux, core, log, routes)
-	mux.Handle("GET "+RouteMetrics, s.metrics())
-	mux.Handle("GET "+RouteDocument, s.document())
+	s := newRouter(mux, core, log, routes)
+	mux.Handle("GET "+RouteMetrics, s.metricsHandler())
+	mux.Handle("GET "+RouteDocument, s.documentHandler())
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
 		for _, method := range []string{"GET", "POST", "PUT", "PATCH", "DELETE"} {
 			other := r.Clone(r.Context())
@@ -110,14 +110,14 @@ func Handler(core Core, log *slog.Logger, routes ...func(*Router)) http.Handler 
 	return mux
 }
 
-// description is the head of the OpenAPI document.
-func description() huma.Config {
+// humaConfig is the head of the OpenAPI document.
+func humaConfig() huma.Config {
 	c := huma.DefaultConfig("Fengsui", "1")
 	c.Info.Description = "What the console and the command line use. Refusals are problem details (RFC 9457) with a code that never changes."
 	c.CreateHooks = nil                                   // its links to schemas name the host a caller asked for
 	c.DocsPath, c.SchemasPath, c.OpenAPIPath = "", "", "" // huma would serve them to everybody
 	c.RejectUnknownQueryParameters = true
-	c.Transformers = []huma.Transformer{inOurWords, translateAudit}
+	c.Transformers = []huma.Transformer{convertHumaError, translateAudit}
 	c.Components.Schemas = huma.NewMapRegistry("#/components/schemas/", schemaName)
 	c.Components.SecuritySchemes = map[string]*huma.SecurityScheme{
 		"session": {Type: "apiKey", In: "cookie", Name: Cookie},
@@ -159,13 +159,13 @@ const MetaOperation = "operation"
 func (o Operation) Describe(tag string) huma.Operation {
 	out := huma.Operation{
 		Method: o.Method, Path: o.Path, OperationID: o.ID, Summary: o.Summary, Description: o.Text, Tags: []string{tag}, DefaultStatus: o.Status,
-		MaxBodyBytes: cmp.Or(o.BodyMax, BodyDefault), BodyReadTimeout: -1, // wellFormed reads the body
+		MaxBodyBytes: cmp.Or(o.BodyMax, DefaultBodyBytesMax), BodyReadTimeout: -1, // requireWellFormed reads the body
 		Metadata: map[string]any{MetaOperation: &o},
 		Errors:   []int{http.StatusBadRequest, http.StatusUnauthorized, http.StatusForbidden, http.StatusServiceUnavailable},
 		Security: []map[string][]string{{"session": {}}, {"token": {}}},
 	}
 	if o.Open {
-		out.Security, out.MaxBodyBytes = nil, cmp.Or(o.BodyMax, openBodyDefault)
+		out.Security, out.MaxBodyBytes = nil, cmp.Or(o.BodyMax, publicBodyBytesMax)
 	}
 	if o.Platform {
 		out.Security = []map[string][]string{{"platform": {}}}
@@ -203,7 +203,7 @@ func Handle[I, O any](s *Router, tag string, o Operation, f func(ctx context.Con
 }
 
 // Problem makes of any error one that a caller can act on.
-func (s *Router) Problem(ctx context.Context, call string, err error) *Problem {
+func (ro *Router) Problem(ctx context.Context, call string, err error) *Problem {
 	var p *Problem
 	var refusal *ledger.Refusal
 	var readOnly *ledger.ReadOnly
@@ -228,15 +228,15 @@ func (s *Router) Problem(ctx context.Context, call string, err error) *Problem {
 		return Problemf(CodeUnavailable, "", "the call was cut off")
 	}
 	reference := rand.Text()[:8]
-	s.Log.ErrorContext(ctx, "an API call broke", "call", call, "reference", reference, "error", err)
+	ro.Log.ErrorContext(ctx, "an API call broke", "call", call, "reference", reference, "error", err)
 	if !CallerOf(ctx).Local() { // nobody has looked at what this error gives away
 		return Problemf(CodeInternal, "the node's log says why, under "+reference, "the call broke inside the node")
 	}
 	return Problemf(CodeInternal, "", "%v", err)
 }
 
-// within limits how long a call may take. The limit covers the longest thing a call may wait for, except those that say so.
-func (s *Router) within(ctx huma.Context, next func(huma.Context)) {
+// limitDuration limits how long a call may take. The limit covers the longest thing a call may wait for, except those that say so.
+func (ro *Router) limitDuration(ctx huma.Context, next func(huma.Context)) {
 	if OperationOf(ctx).Waits {
 		next(ctx)
 		return
@@ -255,10 +255,10 @@ func OperationOf(ctx huma.Context) *Operation {
 	return o
 }
 
-// allowed lets nobody make a call who may not.
-func (s *Router) allowed(ctx huma.Context, next func(huma.Context)) {
+// authorize lets nobody make a call who may not.
+func (ro *Router) authorize(ctx huma.Context, next func(huma.Context)) {
 	if OperationOf(ctx).Platform {
-		s.AdmitPlatform(ctx, next)
+		ro.AdmitPlatform(ctx, next)
 		return
 	}
 	if p := CallerOf(ctx.Context()).Refusal(OperationOf(ctx)); p != nil {
@@ -269,26 +269,26 @@ func (s *Router) allowed(ctx huma.Context, next func(huma.Context)) {
 	next(ctx)
 }
 
-func (s *Router) metrics() http.Handler {
+func (ro *Router) metricsHandler() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if p := CallerOf(r.Context()).Refusal(&Operation{Need: user.RightLook}); p != nil {
 			Refuse(w, p)
 			return
 		}
-		s.Core.Metrics.ServeHTTP(w, r)
+		ro.Core.Metrics.ServeHTTP(w, r)
 	})
 }
 
-func (s *Router) document() http.Handler {
-	text := sync.OnceValues(s.Huma.OpenAPI().MarshalJSON)
+func (ro *Router) documentHandler() http.Handler {
+	text := sync.OnceValues(ro.Huma.OpenAPI().MarshalJSON)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if who := CallerOf(r.Context()); who == nil || who.Nobody {
+		if who := CallerOf(r.Context()); who == nil || who.Anonymous {
 			Refuse(w, who.Refusal(&Operation{}))
 			return
 		}
 		b, err := text()
 		if err != nil {
-			Refuse(w, s.Problem(r.Context(), "openapi", err))
+			Refuse(w, ro.Problem(r.Context(), "openapi", err))
 			return
 		}
 		w.Header().Set("Content-Type", "application/openapi+json")
@@ -347,17 +347,17 @@ type PathName struct {
 // Core is what the router's own routes and middleware use: login, accounts, approvals and the node's status.
 // Errors that are *Problem travel as they are; any other becomes CodeInternal and is logged.
 type Core struct {
-	Node        Node
-	Site        string // as people call it
-	People      *user.Service
-	Requests    *approval.Service
-	Recorder    RecorderPort
-	Rescued     func(*user.Account)    // is told when the node's operator has reset an account
-	Root        func() ([]byte, error) // PEM by which browsers trust the site
-	SM2         SM2Port
-	Metrics     http.Handler // Prometheus text
-	Reload      func() (config.Reloaded, error)
-	Directories []string // on the node's machine: where callers from the network may name paths
+	Node            Node
+	Site            string // as people call it
+	Users           *user.Service
+	Requests        *approval.Service
+	Recorder        RecorderPort
+	OnOperatorReset func(*user.Account)    // is told when the node's operator has reset an account
+	Root            func() ([]byte, error) // PEM by which browsers trust the site
+	SM2             SM2Port
+	Metrics         http.Handler // Prometheus text
+	Reload          func() (config.Reloaded, error)
+	Directories     []string // on the node's machine: where callers from the network may name paths
 }
 
 // Node tells about the node and its surroundings.

@@ -10,7 +10,7 @@ import (
 
 func nodeRoutes(s *Router) {
 	const tag = "node"
-	machineRoutes(s, tag)
+	reloadRoutes(s, tag)
 	Handle(s, tag, Operation{Method: "GET", Path: RouteStatus, ID: "status", Need: user.RightLook, Summary: "What the node says about itself"}, func(ctx context.Context, _ *NoInput) (Status, error) {
 		return s.Core.Node.Status(ctx)
 	})
@@ -85,7 +85,7 @@ type Malformed struct {
 // RouteReload has the node read its configuration again.
 const RouteReload = Prefix + "/reload"
 
-func machineRoutes(s *Router, tag string) {
+func reloadRoutes(s *Router, tag string) {
 	Handle(s, tag, Operation{
 		Method: "POST", Path: RouteReload, ID: "reload", Audited: true, Need: user.RightSystem, Summary: "Read the configuration file again",
 	}, func(context.Context, *NoInput) (config.Reloaded, error) {

@@ -16,13 +16,13 @@ import (
 // Cookie is what a browser shows for a session. The prefix has it refuse one that came over anything but TLS.
 const Cookie = "__Host-fengsui"
 
-// entered is an answer that begins, renews or ends a browser's session.
-type entered[T any] struct {
+// sessionResponse is an answer that begins, renews or ends a browser's session.
+type sessionResponse[T any] struct {
 	SetCookie http.Cookie `header:"Set-Cookie"`
 	Body      T
 }
 
-func cookie(token string) http.Cookie {
+func sessionCookie(token string) http.Cookie {
 	c := http.Cookie{Name: Cookie, Value: token, Path: "/", Secure: true, HttpOnly: true, SameSite: http.SameSiteStrictMode}
 	if token == "" {
 		c.MaxAge = -1
@@ -30,26 +30,26 @@ func cookie(token string) http.Cookie {
 	return c
 }
 
-// enters adds a call that begins, renews or ends a session.
-func enters[I, O any](s *Router, o Operation, f func(ctx context.Context, in *I, who *Caller) (token string, out O, err error)) {
+// handleSessionChange adds a call that begins, renews or ends a session.
+func handleSessionChange[I, O any](s *Router, o Operation, f func(ctx context.Context, in *I, who *Caller) (token string, out O, err error)) {
 	const tag = "login"
-	huma.Register(s.Huma, o.Describe(tag), func(ctx context.Context, in *I) (*entered[O], error) {
+	huma.Register(s.Huma, o.Describe(tag), func(ctx context.Context, in *I) (*sessionResponse[O], error) {
 		token, v, err := f(ctx, in, CallerOf(ctx))
 		if err != nil {
-			return nil, s.Problem(ctx, o.ID, personal(err))
+			return nil, s.Problem(ctx, o.ID, accountProblem(err))
 		}
 		if who := CallerOf(ctx); o.Open && who.Session != nil && who.Session.Token == "" { // its cookie is overwritten, and nobody could log out of it
-			if err := s.Core.People.Logout(ctx, who.Secret); err != nil {
+			if err := s.Core.Users.Logout(ctx, who.Secret); err != nil {
 				s.Log.WarnContext(ctx, "the session that a login replaces goes on until it locks", "error", err)
 			}
 		}
-		return &entered[O]{SetCookie: cookie(token), Body: v}, nil
+		return &sessionResponse[O]{SetCookie: sessionCookie(token), Body: v}, nil
 	})
 }
 
-// personal says in the API's words why somebody was not let in or an account not changed.
-func personal(err error) error {
-	var no *user.Denied
+// accountProblem says in the API's words why somebody was not let in or an account not changed.
+func accountProblem(err error) error {
+	var denied *user.Denied
 	var weak *user.Weak
 	var refusal *ledger.Refusal
 	var invalid *user.Invalid
@@ -65,10 +65,10 @@ func personal(err error) error {
 		return Problemf(CodeBusy, "", "%v", err)
 	case errors.Is(err, user.ErrNoProvider):
 		return Problemf(CodeConflict, "log in with an account of this site", "%v", err)
-	case errors.As(err, &no) && !no.Until.IsZero():
-		return Problemf(CodeBusy, "wait, or ask an administrator to open the account", "%v", no)
-	case errors.As(err, &no):
-		return Problemf(CodeDenied, no.What, "%v", no)
+	case errors.As(err, &denied) && !denied.Until.IsZero():
+		return Problemf(CodeBusy, "wait, or ask an administrator to open the account", "%v", denied)
+	case errors.As(err, &denied):
+		return Problemf(CodeDenied, denied.What, "%v", denied)
 	case errors.As(err, &weak):
 		return Problemf(CodeRefused, "", "%v", weak)
 	case errors.Is(err, user.ErrNoSession):
@@ -84,47 +84,47 @@ func personal(err error) error {
 func loginRoutes(s *Router) {
 	passkeyRoutes(s)
 	certificateRoutes(s)
-	vouchedRoutes(s)
-	people := s.Core.People
-	Handle(s, "login", Operation{Method: "GET", Path: RouteLoginPicture, ID: "login-picture", Open: true, Summary: "Letters to be read before logging in"}, func(ctx context.Context, _ *NoInput) (Picture, error) {
+	externalLoginRoutes(s)
+	people := s.Core.Users
+	Handle(s, "login", Operation{Method: "GET", Path: RouteLoginCaptcha, ID: "login-picture", Open: true, Summary: "Letters to be read before logging in"}, func(ctx context.Context, _ *NoInput) (Captcha, error) {
 		id, png, err := people.Picture(CallerOf(ctx).From)
 		if err != nil {
-			return Picture{}, Problemf(CodeBusy, "", "%v", err)
+			return Captcha{}, Problemf(CodeBusy, "", "%v", err)
 		}
-		return Picture{ID: id, PNG: png}, nil
+		return Captcha{ID: id, PNG: png}, nil
 	})
-	enters(s, Operation{Method: "POST", Path: RouteLogin, ID: "login", Open: true, Summary: "Log in: name and password"}, func(ctx context.Context, in *Body[Login], who *Caller) (string, LoginStep, error) {
-		w, err := people.Login(ctx, in.Body.Name, in.Body.Password, in.Body.Picture, in.Body.Letters, who.From)
-		return w.Token, step(w), err
+	handleSessionChange(s, Operation{Method: "POST", Path: RouteLogin, ID: "login", Open: true, Summary: "Log in: name and password"}, func(ctx context.Context, in *Body[Login], who *Caller) (string, LoginStep, error) {
+		w, err := people.Login(ctx, in.Body.Name, in.Body.Password, in.Body.CaptchaID, in.Body.CaptchaAnswer, who.From)
+		return w.Token, nextLoginStep(w), err
 	})
-	enters(s, Operation{Method: "POST", Path: RouteLoginCode, ID: "login-code", Open: true, Summary: "Log in: the second factor"}, func(ctx context.Context, in *Body[LoginCode], who *Caller) (string, LoginStep, error) {
+	handleSessionChange(s, Operation{Method: "POST", Path: RouteLoginCode, ID: "login-code", Open: true, Summary: "Log in: the second factor"}, func(ctx context.Context, in *Body[LoginCode], who *Caller) (string, LoginStep, error) {
 		w, err := people.Answer(ctx, in.Body.Ticket, in.Body.Code, who.From)
-		return w.Token, step(w), err
+		return w.Token, nextLoginStep(w), err
 	})
-	enters(s, Operation{Method: "POST", Path: RouteLoginLink, ID: "login-link", Open: true, Summary: "Open a new account by a link that is good once"}, func(ctx context.Context, in *Body[LoginLink], who *Caller) (string, LoginStep, error) {
+	handleSessionChange(s, Operation{Method: "POST", Path: RouteLoginLink, ID: "login-link", Open: true, Summary: "Open a new account by a link that is good once"}, func(ctx context.Context, in *Body[LoginLink], who *Caller) (string, LoginStep, error) {
 		w, err := people.Enter(ctx, in.Body.Link, who.From)
-		return w.Token, step(w), err
+		return w.Token, nextLoginStep(w), err
 	})
-	enters(s, Operation{Method: "POST", Path: RouteLogout, ID: "logout", Person: true, Asleep: true, Summary: "Log out"}, func(ctx context.Context, _ *NoInput, who *Caller) (string, struct{}, error) {
+	handleSessionChange(s, Operation{Method: "POST", Path: RouteLogout, ID: "logout", Person: true, Asleep: true, Summary: "Log out"}, func(ctx context.Context, _ *NoInput, who *Caller) (string, struct{}, error) {
 		return "", struct{}{}, people.Logout(ctx, who.Secret)
 	})
-	enters(s, Operation{Method: "PUT", Path: RouteMyPassword, ID: "set-password", Person: true, Summary: "Change one's own password; all other sessions end"}, func(ctx context.Context, in *Body[NewPassword], who *Caller) (string, struct{}, error) {
+	handleSessionChange(s, Operation{Method: "PUT", Path: RouteMyPassword, ID: "set-password", Person: true, Summary: "Change one's own password; all other sessions end"}, func(ctx context.Context, in *Body[NewPassword], who *Caller) (string, struct{}, error) {
 		token, err := people.SetPassword(ctx, who.Session, in.Body.Old, in.Body.New)
 		return token, struct{}{}, err
 	})
 }
 
-func step(w user.Welcome) LoginStep {
+func nextLoginStep(w user.Welcome) LoginStep {
 	if w.Token != "" {
 		return LoginStep{Next: "in", Name: w.Full}
 	}
-	return LoginStep{Next: "code", Ticket: w.Ticket, Kinds: w.Kinds, Name: w.Full, Seen: w.Seen, From: w.From}
+	return LoginStep{Next: "code", Ticket: w.Ticket, Kinds: w.Kinds, Name: w.Full, LastLogin: w.Seen, From: w.From}
 }
 
 func selfRoutes(s *Router) {
-	deskRoutes(s)
+	lockAndRecoveryRoutes(s)
 	const tag = "me"
-	people := s.Core.People
+	people := s.Core.Users
 	Handle(s, tag, Operation{Method: "GET", Path: RouteMe, ID: "me", Person: true, Asleep: true, Summary: "Who is logged in, and what they may do"}, func(ctx context.Context, _ *NoInput) (Me, error) {
 		return s.me(CallerOf(ctx).Session), nil
 	})
@@ -133,32 +133,32 @@ func selfRoutes(s *Router) {
 	}
 	Handle(s, tag, Operation{Method: "POST", Path: RouteWake, ID: "wake", Person: true, Asleep: true, Summary: "Go on with a session that was quiet for too long"}, func(ctx context.Context, in *Body[proof]) (struct{}, error) {
 		who := CallerOf(ctx)
-		return struct{}{}, personal(people.Wake(ctx, who.Secret, in.Body.Proof, who.From))
+		return struct{}{}, accountProblem(people.Wake(ctx, who.Secret, in.Body.Proof, who.From))
 	})
 	Handle(s, tag, Operation{Method: "POST", Path: RouteFactorOffer, ID: "offer-factor", Person: true, Summary: "Draw the secret of a second factor"}, func(ctx context.Context, in *Body[FactorOffer]) (FactorOffer, error) {
 		o, err := people.OfferFactor(CallerOf(ctx).Session, in.Body.Kind)
-		return FactorOffer{Kind: o.Kind, URL: o.URL, Secret: o.Secret}, personal(err)
+		return FactorOffer{Kind: o.Kind, URL: o.URL, Secret: o.Secret}, accountProblem(err)
 	})
 	Handle(s, tag, Operation{Method: "POST", Path: RouteFactors, ID: "bind-factor", Recent: true, Person: true, Summary: "Bind a second factor with its first code"}, func(ctx context.Context, in *Body[FactorOffer]) (RecoveryCodes, error) {
 		codes, err := people.Bind(ctx, CallerOf(ctx).Session, user.Offer{Kind: in.Body.Kind, Secret: in.Body.Secret}, in.Body.Name, in.Body.Code)
 		if codes == nil {
 			codes = []string{}
 		}
-		return RecoveryCodes{codes}, personal(err)
+		return RecoveryCodes{codes}, accountProblem(err)
 	})
 	type one struct {
 		ID string `path:"id"`
 	}
 	Handle(s, tag, Operation{Method: "DELETE", Path: RouteFactor, ID: "unbind-factor", Recent: true, Person: true, Summary: "Take a second factor away"}, func(ctx context.Context, in *one) (struct{}, error) {
-		return struct{}{}, personal(people.Unbind(ctx, CallerOf(ctx).Session, in.ID))
+		return struct{}{}, accountProblem(people.Unbind(ctx, CallerOf(ctx).Session, in.ID))
 	})
 	Handle(s, tag, Operation{Method: "GET", Path: RouteMySessions, ID: "my-sessions", Person: true, Summary: "Where one is logged in"}, func(ctx context.Context, _ *NoInput) ([]Session, error) {
 		who := CallerOf(ctx).Session
 		list, err := people.Sessions(who.Account.Number)
-		return sessionsOf(list, who.ID), personal(err)
+		return sessionsOf(list, who.ID), accountProblem(err)
 	})
 	Handle(s, tag, Operation{Method: "DELETE", Path: RouteMySession, ID: "end-my-session", Recent: true, Person: true, Summary: "End one of them"}, func(ctx context.Context, in *one) (struct{}, error) {
-		return struct{}{}, personal(people.End(ctx, CallerOf(ctx).Session.Account.Number, in.ID))
+		return struct{}{}, accountProblem(people.End(ctx, CallerOf(ctx).Session.Account.Number, in.ID))
 	})
 	Handle(s, tag, Operation{Method: "GET", Path: RouteTokens, ID: "my-tokens", Person: true, Whole: true, Summary: "The tokens by which programs act for oneself"}, func(ctx context.Context, _ *NoInput) ([]TokenLine, error) {
 		list, err := people.Tokens(CallerOf(ctx).Session.Account.Number)
@@ -166,25 +166,25 @@ func selfRoutes(s *Router) {
 		for _, x := range list {
 			out = append(out, TokenLine{ID: x.ID, Name: x.Token, Rights: x.Only, Made: x.Began, Until: x.Until, Certificate: x.Factors == user.FactorCertificate})
 		}
-		return out, personal(err)
+		return out, accountProblem(err)
 	})
 	Handle(s, tag, Operation{Method: "DELETE", Path: RouteToken, ID: "end-token", Person: true, Whole: true, Summary: "End one of them"}, func(ctx context.Context, in *one) (struct{}, error) {
-		return struct{}{}, personal(people.EndToken(ctx, CallerOf(ctx).Session.Account.Number, in.ID))
+		return struct{}{}, accountProblem(people.EndToken(ctx, CallerOf(ctx).Session.Account.Number, in.ID))
 	})
 	Handle(s, tag, Operation{Method: "POST", Path: RouteTokens, ID: "make-token", Recent: true, Person: true, Whole: true, Summary: "Let a program act for oneself, within some rights, for a time"}, func(ctx context.Context, in *Body[TokenRequest]) (Token, error) {
 		if in.Body.Request != "" {
-			return s.certify(ctx, in.Body)
+			return s.issueClientCertificate(ctx, in.Body)
 		}
 		token, err := people.MakeToken(ctx, CallerOf(ctx).Session.Account.Number, in.Body.Name, in.Body.Rights, Days(in.Body.Days))
-		return Token{Token: token}, personal(err)
+		return Token{Token: token}, accountProblem(err)
 	})
 }
 
-func (s *Router) me(who *user.Session) Me {
-	a, rules := &who.Account, s.Core.People.Rules()
+func (ro *Router) me(who *user.Session) Me {
+	a, rules := &who.Account, ro.Core.Users.Rules()
 	out := Me{
-		Number: a.Number, Name: a.Name, Full: a.Full, Unit: a.Unit, Roles: a.Roles, Rights: []user.Right{}, Todo: who.Todo, Locked: who.Locked, Idle: rules.Idle,
-		Until: who.Until, Factors: factors(a), Codes: a.Recovery, Before: a.Seen, From: a.From, Site: s.Core.Site, Source: a.Source, ByLink: who.ByLink() && a.Fresh, Rules: rules,
+		Number: a.Number, Name: a.Name, FullName: a.Full, Unit: a.Unit, Roles: a.Roles, Rights: []user.Right{}, Todo: who.Todo, Locked: who.Locked, Idle: rules.Idle,
+		Until: who.Until, Factors: factorsOf(a), Codes: a.Recovery, LastLogin: a.Seen, From: a.From, Site: ro.Core.Site, Source: a.Source, ByLink: who.ByLink() && a.Fresh, Rules: rules,
 	}
 	if out.Todo == nil {
 		out.Todo = []string{}
@@ -197,7 +197,7 @@ func (s *Router) me(who *user.Session) Me {
 	return out
 }
 
-func factors(a *user.Account) []Factor {
+func factorsOf(a *user.Account) []Factor {
 	out := []Factor{}
 	for _, f := range a.Factors {
 		out = append(out, Factor{ID: f.ID, Kind: f.Kind, Name: f.Name, Added: f.Added})
@@ -205,18 +205,18 @@ func factors(a *user.Account) []Factor {
 	return out
 }
 
-func sessionsOf(list []user.Session, this string) []Session {
+func sessionsOf(list []user.Session, currentID string) []Session {
 	out := []Session{}
 	for _, x := range list {
-		out = append(out, Session{ID: x.ID, Began: x.Began, Until: x.Until, From: x.From, Factors: x.Factors, This: x.ID == this})
+		out = append(out, Session{ID: x.ID, Began: x.Began, Until: x.Until, From: x.From, Factors: x.Factors, Current: x.ID == currentID})
 	}
 	return out
 }
 
-// confirmed locks a session whose last proof is too old for a call, so that whoever sits at the desk shows a factor first.
-func (s *Router) confirmed(ctx huma.Context, next func(huma.Context)) {
+// requireRecentAuth locks a session whose last proof is too old for a call, so that whoever sits at the desk shows a factor first.
+func (ro *Router) requireRecentAuth(ctx huma.Context, next func(huma.Context)) {
 	if who := CallerOf(ctx.Context()); OperationOf(ctx).Recent && who.Session != nil && who.Session.Stale {
-		s.Core.People.Lock(who.Session)
+		ro.Core.Users.Lock(who.Session)
 		_, w := humago.Unwrap(ctx)
 		Refuse(w, Problemf(CodeLocked, "show the password or a code, and do it again", "this takes a recent proof"))
 		return
@@ -225,7 +225,7 @@ func (s *Router) confirmed(ctx huma.Context, next func(huma.Context)) {
 }
 
 func passkeyRoutes(s *Router) {
-	people := s.Core.People
+	people := s.Core.Users
 	type page struct {
 		Origin string `header:"Origin" maxLength:"256" doc:"a browser sets it"`
 	}
@@ -233,34 +233,34 @@ func passkeyRoutes(s *Router) {
 		Origin string `header:"Origin" maxLength:"256" doc:"a browser sets it"`
 		Body   Ticket
 	}
-	challenged := func(c user.Challenge, err error) (Challenge, error) { return Challenge(c), personal(err) }
+	challenged := func(c user.Challenge, err error) (Challenge, error) { return Challenge(c), accountProblem(err) }
 	Handle(s, "login", Operation{Method: "POST", Path: RouteLoginChallenge, ID: "login-challenge", Open: true, Summary: "Log in: something for a passkey to sign"}, func(_ context.Context, in *ticketed) (Challenge, error) {
 		return challenged(people.ChallengeTicket(in.Body.Ticket, in.Origin))
 	})
-	enters(s, Operation{Method: "POST", Path: RouteLoginPasskey, ID: "login-passkey", Open: true, Summary: "Log in: a passkey as the second factor"}, func(ctx context.Context, in *Body[PasskeyAnswer], who *Caller) (string, LoginStep, error) {
+	handleSessionChange(s, Operation{Method: "POST", Path: RouteLoginPasskey, ID: "login-passkey", Open: true, Summary: "Log in: a passkey as the second factor"}, func(ctx context.Context, in *Body[PasskeyAnswer], who *Caller) (string, LoginStep, error) {
 		w, err := people.AnswerPasskey(ctx, in.Body.Ticket, in.Body.Challenge, []byte(in.Body.Credential), who.From)
-		return w.Token, step(w), err
+		return w.Token, nextLoginStep(w), err
 	})
 	Handle(s, "me", Operation{Method: "POST", Path: RouteWakeChallenge, ID: "wake-challenge", Person: true, Asleep: true, Summary: "Something for a passkey to sign, to open a locked session"}, func(ctx context.Context, in *page) (Challenge, error) {
 		return challenged(people.ChallengeSession(CallerOf(ctx).Session, in.Origin))
 	})
 	Handle(s, "me", Operation{Method: "POST", Path: RouteWakePasskey, ID: "wake-passkey", Person: true, Asleep: true, Summary: "Open a locked session with a passkey"}, func(ctx context.Context, in *Body[PasskeyAnswer]) (struct{}, error) {
 		who := CallerOf(ctx)
-		return struct{}{}, personal(people.WakePasskey(ctx, who.Secret, in.Body.Challenge, []byte(in.Body.Credential), who.From))
+		return struct{}{}, accountProblem(people.WakePasskey(ctx, who.Secret, in.Body.Challenge, []byte(in.Body.Credential), who.From))
 	})
 	Handle(s, "me", Operation{Method: "POST", Path: RoutePasskeyOffer, ID: "offer-passkey", Person: true, Recent: true, Summary: "Ask a device for a new passkey"}, func(ctx context.Context, in *page) (Challenge, error) {
 		return challenged(people.OfferPasskey(CallerOf(ctx).Session, in.Origin))
 	})
 	Handle(s, "me", Operation{Method: "POST", Path: RoutePasskeys, ID: "bind-passkey", Person: true, Summary: "Bind the passkey that it has made"}, func(ctx context.Context, in *Body[PasskeyAnswer]) (RecoveryCodes, error) {
 		codes, err := people.BindPasskey(ctx, CallerOf(ctx).Session, in.Body.Challenge, in.Body.Name, []byte(in.Body.Credential))
-		return RecoveryCodes{append([]string{}, codes...)}, personal(err)
+		return RecoveryCodes{append([]string{}, codes...)}, accountProblem(err)
 	})
 }
 
-// vouchedRoutes are the ways in for those whom others vouch for.
-func vouchedRoutes(s *Router) {
-	people := s.Core.People
-	Handle(s, "login", Operation{Method: "GET", Path: RouteLoginWays, ID: "login-ways", Open: true, Summary: "What the login page has to know"}, func(context.Context, *NoInput) (LoginWays, error) {
+// externalLoginRoutes are the ways in for those whom others vouch for.
+func externalLoginRoutes(s *Router) {
+	people := s.Core.Users
+	Handle(s, "login", Operation{Method: "GET", Path: RouteLoginOptions, ID: "login-ways", Open: true, Summary: "What the login page has to know"}, func(context.Context, *NoInput) (LoginWays, error) {
 		rules := people.Rules()
 		ways := LoginWays{Site: s.Core.Site, Failures: rules.Failures, Locked: rules.Locked}
 		d, err := people.Directories()
@@ -271,30 +271,30 @@ func vouchedRoutes(s *Router) {
 	})
 	Handle(s, "login", Operation{Method: "POST", Path: RouteLoginProvider, ID: "login-provider", Open: true, Summary: "Log in: where the OpenID provider waits"}, func(ctx context.Context, _ *NoInput) (Ticket, error) {
 		url, ticket, err := people.BeginOIDC(ctx, CallerOf(ctx).From)
-		return Ticket{Ticket: ticket, URL: url}, personal(err)
+		return Ticket{Ticket: ticket, URL: url}, accountProblem(err)
 	})
-	enters(s, Operation{Method: "POST", Path: RouteLoginReturn, ID: "login-return", Open: true, Summary: "Log in: back from the OpenID provider"}, func(ctx context.Context, in *Body[ProviderReturn], who *Caller) (string, LoginStep, error) {
+	handleSessionChange(s, Operation{Method: "POST", Path: RouteLoginReturn, ID: "login-return", Open: true, Summary: "Log in: back from the OpenID provider"}, func(ctx context.Context, in *Body[ProviderReturn], who *Caller) (string, LoginStep, error) {
 		w, err := people.FinishOIDC(ctx, in.Body.Ticket, in.Body.State, in.Body.Code, who.From)
-		return w.Token, step(w), err
+		return w.Token, nextLoginStep(w), err
 	})
-	enters(s, Operation{Method: "POST", Path: RouteLoginPass, ID: "login-pass", Open: true, Summary: "Log in with a pass of a site above"}, func(ctx context.Context, in *Body[Pass], who *Caller) (string, LoginStep, error) {
+	handleSessionChange(s, Operation{Method: "POST", Path: RouteLoginPass, ID: "login-pass", Open: true, Summary: "Log in with a pass of a site above"}, func(ctx context.Context, in *Body[Pass], who *Caller) (string, LoginStep, error) {
 		w, err := people.Visit(ctx, in.Body.Pass, who.From)
-		return w.Token, step(w), err
+		return w.Token, nextLoginStep(w), err
 	})
 	Handle(s, "me", Operation{Method: "POST", Path: RoutePasses, ID: "make-pass", Person: true, Whole: true, Recent: true, Summary: "A pass for a site below: good once, for five minutes"}, func(ctx context.Context, in *Body[PassRequest]) (Pass, error) {
 		pass, err := people.Pass(ctx, CallerOf(ctx).Session, in.Body.Site)
-		return Pass{pass}, personal(err)
+		return Pass{pass}, accountProblem(err)
 	})
 }
 
-func deskRoutes(s *Router) {
+func lockAndRecoveryRoutes(s *Router) {
 	const tag = "me"
 	Handle(s, tag, Operation{Method: "POST", Path: RouteMyLock, ID: "lock", Person: true, Asleep: true, Summary: "Lock the session now"}, func(ctx context.Context, _ *NoInput) (struct{}, error) {
-		s.Core.People.Lock(CallerOf(ctx).Session)
+		s.Core.Users.Lock(CallerOf(ctx).Session)
 		return struct{}{}, nil
 	})
 	Handle(s, tag, Operation{Method: "POST", Path: RouteRecovery, ID: "renew-recovery", Person: true, Whole: true, Recent: true, Summary: "Replace one's recovery codes"}, func(ctx context.Context, _ *NoInput) (RecoveryCodes, error) {
-		codes, err := s.Core.People.RenewRecovery(ctx, CallerOf(ctx).Session)
-		return RecoveryCodes{codes}, personal(err)
+		codes, err := s.Core.Users.RenewRecovery(ctx, CallerOf(ctx).Session)
+		return RecoveryCodes{codes}, accountProblem(err)
 	})
 }

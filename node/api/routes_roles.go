@@ -14,9 +14,9 @@ const RouteRole = RouteRoles + "/{role}"
 // roleRoutes let the security administrator define roles. Giving them to people is the system administrator's part.
 func roleRoutes(s *Router) {
 	const tag = "users"
-	people := s.Core.People
+	people := s.Core.Users
 	Handle(s, tag, Operation{Method: "GET", Path: RouteRoles, ID: "roles", Need: user.RightLook, Summary: "What each role may do, and what is asked of logins"}, func(context.Context, *NoInput) (RoleList, error) {
-		out := RoleList{Rights: user.Rights(), Rules: people.Rules(), Bounds: new(user.Rules).Bounds(), Matters: user.Matters(), SiteRights: user.SiteRoleRights()}
+		out := RoleList{Rights: user.Rights(), Rules: people.Rules(), Bounds: new(user.Rules).Bounds(), ApprovalClasses: user.Matters(), SiteRights: user.SiteRoleRights()}
 		for _, r := range user.Roles() {
 			out.Roles = append(out.Roles, RoleRights{Role: r, Rights: append([]user.Right{}, r.Rights()...)})
 		}
@@ -27,29 +27,29 @@ func roleRoutes(s *Router) {
 		return out, err
 	})
 	Handle(s, tag, Operation{Method: "POST", Path: RouteRoles, ID: "set-role", Need: user.RightRoles, Approval: user.ApproveUsers, Summary: "Define a role of the site's own, or replace it"}, func(ctx context.Context, in *Body[user.SiteRole]) (struct{}, error) {
-		if err := mayDefine(CallerOf(ctx), in.Body.Role); err != nil {
+		if err := checkCanDefineRole(CallerOf(ctx), in.Body.Role); err != nil {
 			return struct{}{}, err
 		}
-		return struct{}{}, personal(people.SetRole(ctx, in.Body))
+		return struct{}{}, accountProblem(people.SetRole(ctx, in.Body))
 	})
 	type role struct {
 		Role user.Role `path:"role" maxLength:"64"`
 	}
 	Handle(s, tag, Operation{Method: "DELETE", Path: RouteRole, ID: "remove-role", Need: user.RightRoles, Approval: user.ApproveUsers, Summary: "Remove one that nobody holds"}, func(ctx context.Context, in *role) (struct{}, error) {
-		if err := mayDefine(CallerOf(ctx), in.Role); err != nil {
+		if err := checkCanDefineRole(CallerOf(ctx), in.Role); err != nil {
 			return struct{}{}, err
 		}
-		return struct{}{}, personal(people.RemoveRole(ctx, in.Role))
+		return struct{}{}, accountProblem(people.RemoveRole(ctx, in.Role))
 	})
 }
 
-// mayDefine refuses the holder of a role, who would raise their own rights, and visitors, whose role would outlast their admission.
-func mayDefine(who *Caller, role user.Role) error {
+// checkCanDefineRole refuses the holder of a role, who would raise their own rights, and visitors, whose role would outlast their admission.
+func checkCanDefineRole(who *Caller, role user.Role) error {
 	switch {
-	case who.visiting():
+	case who.isVisitor():
 		return Problemf(CodeRefused, "ask somebody of this site", "a visitor cannot define roles")
 	case who.Session != nil && slices.Contains(who.Session.Account.SiteRoles(), role):
-		return ownRights()
+		return ownRightsProblem()
 	}
 	return nil
 }

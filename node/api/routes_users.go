@@ -17,7 +17,7 @@ func userRoutes(s *Router) {
 	requestRoutes(s)
 	roleRoutes(s)
 	const tag = "users"
-	people := s.Core.People
+	people := s.Core.Users
 	Handle(s, tag, Operation{Method: "GET", Path: RouteUsers, ID: "users", Need: user.RightPeople, Summary: "Everybody who has an account here"}, func(context.Context, *NoInput) ([]User, error) {
 		list, err := people.Accounts()
 		out := []User{}
@@ -28,7 +28,7 @@ func userRoutes(s *Router) {
 	})
 	Handle(s, tag, Operation{Method: "POST", Path: RouteUsers, ID: "add-user", Approval: user.ApproveUsers, Fetch: true, Need: user.RightUsers, Status: 201, Summary: "Make an account; its first password is shown once"}, func(ctx context.Context, in *Body[NewUser]) (FirstPassword, error) {
 		u := in.Body
-		if err := mayName(CallerOf(ctx), u.Roles); err != nil {
+		if err := checkCanAssignRoles(CallerOf(ctx), u.Roles); err != nil {
 			return FirstPassword{}, err
 		}
 		add := people.Add
@@ -38,9 +38,9 @@ func userRoutes(s *Router) {
 			}
 			add = people.AddSole
 		}
-		a, first, err := add(ctx, user.Profile{Name: u.Name, Full: u.Full, Unit: u.Unit, Phone: u.Phone}, u.Roles, u.Until, u.Groups...)
+		a, first, err := add(ctx, user.Profile{Name: u.Name, Full: u.FullName, Unit: u.Unit, Phone: u.Phone}, u.Roles, u.Until, u.Groups...)
 		if err != nil {
-			return FirstPassword{}, personal(err)
+			return FirstPassword{}, accountProblem(err)
 		}
 		return FirstPassword{userOf(&a), first}, nil
 	})
@@ -49,38 +49,38 @@ func userRoutes(s *Router) {
 		Body   UserChange
 	}
 	Handle(s, tag, Operation{Method: "PATCH", Path: RouteUser, ID: "change-user", Approval: user.ApproveUsers, Need: user.RightUsers, Summary: "Change or stop an account"}, func(ctx context.Context, in *change) (User, error) {
-		if err := mayTouch(ctx, people, in.Number, in.Body.Roles); err != nil {
+		if err := checkCanManageAccount(ctx, people, in.Number, in.Body.Roles); err != nil {
 			return User{}, err
 		}
 		if who := CallerOf(ctx).Session; who != nil && who.Account.Number == in.Number && (in.Body.Roles != nil || in.Body.Groups != nil || in.Body.Until != nil) {
-			return User{}, ownRights()
+			return User{}, ownRightsProblem()
 		}
-		c, err := alteration(people, in.Number, &in.Body)
+		c, err := buildUserChange(people, in.Number, &in.Body)
 		if err != nil {
-			return User{}, personal(err)
+			return User{}, accountProblem(err)
 		}
 		a, err := people.Alter(ctx, in.Number, c)
-		return userOf(&a), personal(err)
+		return userOf(&a), accountProblem(err)
 	})
 	type which struct {
 		Number uint32 `path:"number"`
 	}
 	Handle(s, tag, Operation{Method: "POST", Path: RouteUserReset, ID: "reset-user", Approval: user.ApproveUsers, Fetch: true, Need: user.RightUsers, Summary: "Give a new first password and take the second factors away"}, func(ctx context.Context, in *which) (FirstPassword, error) {
-		if err := mayTouch(ctx, people, in.Number, nil); err != nil {
+		if err := checkCanManageAccount(ctx, people, in.Number, nil); err != nil {
 			return FirstPassword{}, err
 		}
 		first, err := people.Reset(ctx, in.Number)
 		if err != nil {
-			return FirstPassword{}, personal(err)
+			return FirstPassword{}, accountProblem(err)
 		}
 		a, err := people.Account(in.Number)
 		if CallerOf(ctx).Session == nil {
-			s.Core.Rescued(&a)
+			s.Core.OnOperatorReset(&a)
 		}
-		return FirstPassword{userOf(&a), first}, personal(err)
+		return FirstPassword{userOf(&a), first}, accountProblem(err)
 	})
 	Handle(s, tag, Operation{Method: "POST", Path: RouteUserLink, ID: "link-user", Approval: user.ApproveUsers, Fetch: true, Audited: true, Need: user.RightUsers, Summary: "Make a link that opens a new account once, at this node"}, func(ctx context.Context, in *which) (LoginLink, error) {
-		if err := mayTouch(ctx, people, in.Number, nil); err != nil {
+		if err := checkCanManageAccount(ctx, people, in.Number, nil); err != nil {
 			return LoginLink{}, err
 		}
 		link, err := people.Link(in.Number)
@@ -90,72 +90,72 @@ func userRoutes(s *Router) {
 		return LoginLink{link}, nil
 	})
 	Handle(s, tag, Operation{Method: "POST", Path: RouteUserUnlock, ID: "unlock-user", Need: user.RightUsers, Summary: "Open an account that was locked by failures, or because it was not used"}, func(ctx context.Context, in *which) (struct{}, error) {
-		if err := mayTouch(ctx, people, in.Number, nil); err != nil {
+		if err := checkCanManageAccount(ctx, people, in.Number, nil); err != nil {
 			return struct{}{}, err
 		}
-		return struct{}{}, personal(people.Unlock(ctx, in.Number))
+		return struct{}{}, accountProblem(people.Unlock(ctx, in.Number))
 	})
 	Handle(s, tag, Operation{Method: "GET", Path: RouteUserSessions, ID: "user-sessions", Need: user.RightPeople, Summary: "Where somebody is logged in"}, func(_ context.Context, in *which) ([]Session, error) {
 		list, err := people.Sessions(in.Number)
-		return sessionsOf(list, ""), personal(err)
+		return sessionsOf(list, ""), accountProblem(err)
 	})
 	Handle(s, tag, Operation{Method: "DELETE", Path: RouteUserSessions, ID: "end-user-sessions", Need: user.RightUsers, Summary: "Log somebody out everywhere"}, func(ctx context.Context, in *which) (struct{}, error) {
-		if err := mayTouch(ctx, people, in.Number, nil); err != nil {
+		if err := checkCanManageAccount(ctx, people, in.Number, nil); err != nil {
 			return struct{}{}, err
 		}
-		return struct{}{}, personal(people.EndAll(ctx, in.Number))
+		return struct{}{}, accountProblem(people.EndAll(ctx, in.Number))
 	})
 }
 
-func (c *Caller) visiting() bool {
+func (c *Caller) isVisitor() bool {
 	return c.Session != nil && c.Session.Account.Source == user.SourceAbove
 }
 
-func ownRights() error {
+func ownRightsProblem() error {
 	return Problemf(CodeRefused, "ask another administrator", "nobody changes their own rights")
 }
 
 // accessRoutes are about who may come in, beyond single accounts.
 func accessRoutes(s *Router) {
 	const tag = "users"
-	people := s.Core.People
+	people := s.Core.Users
 	Handle(s, tag, Operation{Method: "PUT", Path: RouteLoginRules, ID: "set-login-rules", Need: user.RightRoles, Approval: user.ApproveRules, Recent: true, Summary: "Change what is asked of passwords and logins"}, func(ctx context.Context, in *Body[user.Rules]) (struct{}, error) {
-		return struct{}{}, personal(people.SetRules(ctx, in.Body))
+		return struct{}{}, accountProblem(people.SetRules(ctx, in.Body))
 	})
 	Handle(s, tag, Operation{Method: "GET", Path: RouteUserGroups, ID: "groups", Need: user.RightPeople, Summary: "The groups of people"}, func(context.Context, *NoInput) ([]user.Group, error) {
 		return people.Groups()
 	})
 	Handle(s, tag, Operation{Method: "POST", Path: RouteUserGroups, ID: "set-group", Need: user.RightUsers, Approval: user.ApproveUsers, Summary: "Make a group or replace it"}, func(ctx context.Context, in *Body[user.Group]) (struct{}, error) {
 		if who := CallerOf(ctx).Session; who != nil && slices.Contains(who.Account.Groups, in.Body.Name) {
-			return struct{}{}, ownRights()
+			return struct{}{}, ownRightsProblem()
 		}
-		return struct{}{}, personal(people.SetGroup(ctx, in.Body))
+		return struct{}{}, accountProblem(people.SetGroup(ctx, in.Body))
 	})
 	type group struct {
 		Name string `path:"name"`
 	}
 	Handle(s, tag, Operation{Method: "DELETE", Path: RouteUserGroup, ID: "remove-group", Need: user.RightUsers, Approval: user.ApproveUsers, Summary: "Remove a group"}, func(ctx context.Context, in *group) (struct{}, error) {
-		return struct{}{}, personal(people.RemoveGroup(ctx, in.Name))
+		return struct{}{}, accountProblem(people.RemoveGroup(ctx, in.Name))
 	})
 	Handle(s, tag, Operation{Method: "GET", Path: RouteAdmissions, ID: "admissions", Need: user.RightPeople, Summary: "Who of the sites above may come in"}, func(context.Context, *NoInput) ([]user.Admission, error) {
 		return people.Admissions()
 	})
 	Handle(s, tag, Operation{Method: "POST", Path: RouteAdmissions, ID: "admit", Need: user.RightUsers, Approval: user.ApproveUsers, Summary: "Let somebody of a site above in, or delegate roles to it, for a time"}, func(ctx context.Context, in *Body[user.Admission]) (user.Admission, error) {
 		who := CallerOf(ctx)
-		if who.visiting() {
+		if who.isVisitor() {
 			return user.Admission{}, Problemf(CodeRefused, "ask somebody of this site", "a visitor lets nobody in")
 		}
-		if err := mayName(who, in.Body.Roles); err != nil {
+		if err := checkCanAssignRoles(who, in.Body.Roles); err != nil {
 			return user.Admission{}, err
 		}
 		a, err := people.Admit(ctx, in.Body)
-		return a, personal(err)
+		return a, accountProblem(err)
 	})
 	type admission struct {
 		ID string `path:"id" maxLength:"16"`
 	}
 	Handle(s, tag, Operation{Method: "DELETE", Path: RouteAdmission, ID: "end-admission", Need: user.RightUsers, Summary: "End that before its time"}, func(ctx context.Context, in *admission) (struct{}, error) {
-		return struct{}{}, personal(people.EndAdmission(ctx, in.ID))
+		return struct{}{}, accountProblem(people.EndAdmission(ctx, in.ID))
 	})
 	Handle(s, tag, Operation{Method: "GET", Path: RouteDirectories, ID: "directories", Need: user.RightPeople, Summary: "The LDAP server and the OpenID provider that people may come from"}, func(context.Context, *NoInput) (idp.Directories, error) {
 		return people.Directories()
@@ -164,14 +164,14 @@ func accessRoutes(s *Router) {
 		if CallerOf(ctx).Session != nil {
 			return struct{}{}, Problemf(CodeRefused, "ask the node's operator: fengsui user directories", "whoever names a directory can come in as anybody in it")
 		}
-		return struct{}{}, personal(people.SetDirectories(ctx, in.Body))
+		return struct{}{}, accountProblem(people.SetDirectories(ctx, in.Body))
 	})
 }
 
-// alteration joins what is to change with what stays.
-func alteration(people *user.Service, number uint32, u *UserChange) (user.Change, error) {
+// buildUserChange joins what is to change with what stays.
+func buildUserChange(people *user.Service, number uint32, u *UserChange) (user.Change, error) {
 	c := user.Change{If: u.Revision, Roles: u.Roles, Groups: u.Groups, Until: u.Until, Stopped: u.Stopped}
-	if u.Full == nil && u.Unit == nil && u.Phone == nil {
+	if u.FullName == nil && u.Unit == nil && u.Phone == nil {
 		return c, nil
 	}
 	a, err := people.Account(number)
@@ -179,7 +179,7 @@ func alteration(people *user.Service, number uint32, u *UserChange) (user.Change
 		return c, err
 	}
 	p := a.Profile
-	for _, x := range []struct{ to, from *string }{{&p.Full, u.Full}, {&p.Unit, u.Unit}, {&p.Phone, u.Phone}} {
+	for _, x := range []struct{ to, from *string }{{&p.Full, u.FullName}, {&p.Unit, u.Unit}, {&p.Phone, u.Phone}} {
 		if x.from != nil {
 			*x.to = *x.from
 		}
@@ -190,20 +190,20 @@ func alteration(people *user.Service, number uint32, u *UserChange) (user.Change
 
 func userOf(a *user.Account) User {
 	return User{
-		Number: a.Number, Revision: a.Revision, Name: a.Name, Full: a.Full, Unit: a.Unit, Phone: a.Phone, Roles: a.Roles, Made: a.Made, Until: a.Until, Stopped: a.Stopped,
-		Locked: a.Locked, Fresh: a.Fresh, Factors: factors(a), Seen: a.Seen, From: a.From, Sessions: a.Sessions,
+		Number: a.Number, Revision: a.Revision, Name: a.Name, FullName: a.Full, Unit: a.Unit, Phone: a.Phone, Roles: a.Roles, Made: a.Made, Until: a.Until, Stopped: a.Stopped,
+		Locked: a.Locked, Fresh: a.Fresh, Factors: factorsOf(a), Seen: a.Seen, From: a.From, Sessions: a.Sessions,
 		Own: append([]user.Role{}, a.Own...), Groups: append([]string{}, a.Groups...), Source: a.Source, Unused: a.Unused,
 	}
 }
 
-// mayName refuses that somebody makes, or takes over, an account of an office that is there to watch theirs: the three offices (三员) are filled by
+// checkCanAssignRoles refuses that somebody makes, or takes over, an account of an office that is there to watch theirs: the three offices (三员) are filled by
 // the node's operator, and a system administrator names the others.
-func mayName(who *Caller, roles []user.Role) error {
+func checkCanAssignRoles(who *Caller, roles []user.Role) error {
 	if who.Session == nil {
 		return nil
 	}
 	for _, r := range roles {
-		if r.IsOffice() && who.visiting() {
+		if r.IsOffice() && who.isVisitor() {
 			return Problemf(CodeNotAllowed, "ask somebody of this site", "an account of the role %s is beyond a visitor: it would outlast the admission", r)
 		}
 		if (r == user.RoleSecurity || r == user.RoleAuditor) && !who.Session.Account.May(user.RightRoles) {
@@ -213,11 +213,11 @@ func mayName(who *Caller, roles []user.Role) error {
 	return nil
 }
 
-// mayTouch is mayName for an account that is there.
-func mayTouch(ctx context.Context, people *user.Service, number uint32, roles []user.Role) error {
+// checkCanManageAccount is checkCanAssignRoles for an account that is there.
+func checkCanManageAccount(ctx context.Context, people *user.Service, number uint32, roles []user.Role) error {
 	a, err := people.Account(number)
 	if err != nil {
-		return personal(err)
+		return accountProblem(err)
 	}
-	return mayName(CallerOf(ctx), append(a.Roles, roles...))
+	return checkCanAssignRoles(CallerOf(ctx), append(a.Roles, roles...))
 }

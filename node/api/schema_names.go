@@ -69,7 +69,7 @@ func goTypeName(t reflect.Type) string { return t.PkgPath() + "." + t.Name() }
 // SchemaTypes returns the Go type behind each schema of the OpenAPI document, as schema_names.txt writes it.
 // Anonymous types are left out: they are named after their operation or field.
 func SchemaTypes(routes ...func(*Router)) map[string]string {
-	schemas := build(http.NewServeMux(), Core{}, slog.New(slog.DiscardHandler), routes).Huma.OpenAPI().Components.Schemas
+	schemas := newRouter(http.NewServeMux(), Core{}, slog.New(slog.DiscardHandler), routes).Huma.OpenAPI().Components.Schemas
 	types := map[string]string{}
 	for name := range schemas.Map() {
 		t := schemas.TypeFromRef("#/components/schemas/" + name)

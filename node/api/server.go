@@ -22,8 +22,8 @@ type Config struct {
 	Handler http.Handler // see Handler
 	Logger  *slog.Logger // nil = discard
 	Owner   int          // uid that may call besides root; the node's own
-	// Acting names the caller to whatever is done in a call's context; nil: nobody asks.
-	Acting func(ctx context.Context, uid int) context.Context
+	// WithActor names the caller to whatever is done in a call's context; nil: nobody asks.
+	WithActor func(ctx context.Context, uid int) context.Context
 	// IOTimeout is how long a caller may take to send a request, or to take what is written; 0 = 30 s. It says nothing about how long a call
 	// may run.
 	IOTimeout time.Duration
@@ -65,7 +65,7 @@ func Open(cfg Config) (*Server, error) {
 	base, stop := context.WithCancelCause(context.Background())
 	s := &Server{cfg: cfg, ln: ln, stop: stop, slots: make(chan struct{}, callsMax)}
 	s.http = &http.Server{
-		Handler:           Localized(s.guard(withFirstRoutes(cfg.Handler))),
+		Handler:           Localized(s.guard(withLegacyRoutes(cfg.Handler))),
 		ReadHeaderTimeout: cfg.IOTimeout,
 		IdleTimeout:       idleTimeout,
 		MaxHeaderBytes:    headerBytesMax,
@@ -101,7 +101,7 @@ func (s *Server) Close() error {
 	var err error
 	s.closeOnce.Do(func() {
 		s.stop(http.ErrServerClosed)
-		ctx, cancel := context.WithTimeout(context.Background(), shutdownBudget)
+		ctx, cancel := context.WithTimeout(context.Background(), shutdownTimeout)
 		defer cancel()
 		if e := s.http.Shutdown(ctx); e != nil {
 			err = errors.Join(fmt.Errorf("end running API calls: %w", e), s.http.Close())
@@ -133,7 +133,7 @@ type timedBody struct {
 	out *http.ResponseController
 }
 
-func (s *Server) timed(w http.ResponseWriter, body io.ReadCloser) io.ReadCloser {
+func (s *Server) withReadTimeout(w http.ResponseWriter, body io.ReadCloser) io.ReadCloser {
 	out := http.NewResponseController(w)
 	if body == http.NoBody {
 		return body
@@ -154,12 +154,12 @@ func (b timedBody) Read(p []byte) (int, error) {
 // timedWriter limits how long a caller may take to read each thing that is written.
 type timedWriter struct {
 	http.ResponseWriter
-	within time.Duration
+	timeout time.Duration
 }
 
 // Write writes on.
 func (w timedWriter) Write(p []byte) (int, error) {
-	_ = http.NewResponseController(w.ResponseWriter).SetWriteDeadline(time.Now().Add(w.within)) // as above
+	_ = http.NewResponseController(w.ResponseWriter).SetWriteDeadline(time.Now().Add(w.timeout)) // as above
 	return w.ResponseWriter.Write(p)
 }
 
@@ -189,10 +189,10 @@ func (s *Server) guard(next http.Handler) http.Handler {
 				Refuse(w, Problemf(CodeInternal, "this is a bug: please report it", "the call broke inside the node"))
 			}
 		}()
-		r.Body = http.MaxBytesReader(w, s.timed(w, r.Body), BodyLimit(r, BodyBytesMax))
+		r.Body = http.MaxBytesReader(w, s.withReadTimeout(w, r.Body), BodyLimit(r, BodyBytesMax))
 		ctx := WithCaller(r.Context(), &Caller{UID: who.uid})
-		if s.cfg.Acting != nil {
-			ctx = s.cfg.Acting(ctx, who.uid)
+		if s.cfg.WithActor != nil {
+			ctx = s.cfg.WithActor(ctx, who.uid)
 		}
 		next.ServeHTTP(w, r.WithContext(ctx))
 	})

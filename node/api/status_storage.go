@@ -4,12 +4,12 @@ import "time"
 
 // EventsStatus tells how events come from where they are taken to the store.
 type EventsStatus struct {
-	Taken     uint64            `json:"taken"`         // into the journal, since it began
-	Bytes     int64             `json:"journal_bytes"` // that the store still needs
-	BytesMost int64             `json:"journal_bytes_max"`
-	Shed      map[string]uint64 `json:"shed,omitempty"`  // given up since the start, by kind: there was no room
-	Error     string            `json:"error,omitempty"` // why the journal takes nothing now
-	Classes   []EventAccount    `json:"classes"`         // empty when this node has no store
+	Taken    uint64            `json:"taken"`         // into the journal, since it began
+	Bytes    int64             `json:"journal_bytes"` // that the store still needs
+	BytesMax int64             `json:"journal_bytes_max"`
+	Shed     map[string]uint64 `json:"shed,omitempty"`  // given up since the start, by kind: there was no room
+	Error    string            `json:"error,omitempty"` // why the journal takes nothing now
+	Classes  []EventAccount    `json:"classes"`         // empty when this node has no store
 
 	Copies *LogCopyStatus `json:"log_copies,omitempty"` // in a site of several nodes
 }

@@ -9,18 +9,18 @@ import (
 
 // TopologySite is one site and everything below it. RouteTopology answers with the own site as root.
 type TopologySite struct {
-	Site     string            `json:"site"`
-	Name     string            `json:"name"`
-	Parent   string            `json:"parent,omitempty" doc:"where it holds its line"`
-	Link     string            `json:"link" doc:"online, offline, never; unknown behind a site that is not online; self for the answering site"`
-	Since    time.Time         `json:"since"`
-	Nodes    []TopologyNode    `json:"nodes"`
-	Counts   map[string]uint64 `json:"counts,omitempty"` // records by class, as the site last told
-	Children []TopologySite    `json:"children"`
-	Foreign  bool              `json:"foreign,omitempty"` // a platform of another maker
-	Version  string            `json:"version,omitempty"` // of its program
-	TooOld   bool              `json:"too_old,omitempty" doc:"its release cannot deliver records: upgrade it"`
-	Alerts   uint64            `json:"alerts" doc:"all its alerts: counts.alert and counts.alarm, which has those of the two worst levels"`
+	Site       string            `json:"site"`
+	Name       string            `json:"name"`
+	Parent     string            `json:"parent,omitempty" doc:"where it holds its line"`
+	Link       string            `json:"link" doc:"online, offline, never; unknown behind a site that is not online; self for the answering site"`
+	Since      time.Time         `json:"since"`
+	Nodes      []TopologyNode    `json:"nodes"`
+	Counts     map[string]uint64 `json:"counts,omitempty"` // records by class, as the site last told
+	Children   []TopologySite    `json:"children"`
+	ThirdParty bool              `json:"foreign,omitempty"` // a platform of another maker
+	Version    string            `json:"version,omitempty"` // of its program
+	TooOld     bool              `json:"too_old,omitempty" doc:"its release cannot deliver records: upgrade it"`
+	Alerts     uint64            `json:"alerts" doc:"all its alerts: counts.alert and counts.alarm, which has those of the two worst levels"`
 
 	Health SiteHealth `json:"health"`
 
@@ -30,10 +30,10 @@ type TopologySite struct {
 	ClockOff bool           `json:"clock_off,omitempty" doc:"that is too much"`
 	Backlog  uint64         `json:"backlog,omitempty" doc:"records that its parent lacks, as it last told"`
 
-	Chart   uint64          `json:"chart,omitempty" doc:"version of the chart that it goes by"`
-	Place   *topology.Place `json:"place,omitempty" doc:"what was ordered about it"`
-	Role    topology.Role   `json:"role,omitempty" doc:"with a place, what the site at which it holds its line is to it: parent, next, backup or direct"`
-	Trouble string          `json:"trouble,omitempty" doc:"why it has not gone to its next parent"`
+	TopologyVersion uint64          `json:"chart,omitempty" doc:"version of the chart that it goes by"`
+	Place           *topology.Place `json:"place,omitempty" doc:"what was ordered about it"`
+	Role            topology.Role   `json:"role,omitempty" doc:"with a place, what the site at which it holds its line is to it: parent, next, backup or direct"`
+	MoveError       string          `json:"trouble,omitempty" doc:"why it has not gone to its next parent"`
 }
 
 // States of a site's health. All but SiteOK are also levels of its problems.
@@ -80,8 +80,8 @@ type TopologyNode struct {
 	Version string `json:"version,omitempty"`
 }
 
-// Reached tells whether what is said of the site is of now.
-func (s TopologySite) Reached() bool { return s.Link == "online" || s.Link == "self" }
+// IsReachable tells whether what is said of the site is of now.
+func (s TopologySite) IsReachable() bool { return s.Link == "online" || s.Link == "self" }
 
 // All goes through the site and those below it, parents first.
 func (s TopologySite) All() iter.Seq[TopologySite] {
@@ -102,8 +102,8 @@ func (s TopologySite) Find(code string) TopologySite {
 	return TopologySite{}
 }
 
-// SignedChart is a chart as text that proves itself.
-type SignedChart struct {
+// SignedTopology is a chart as text that proves itself.
+type SignedTopology struct {
 	PEM string `json:"pem" maxLength:"900000"`
 }
 
@@ -116,10 +116,10 @@ func (r *InviteRequest) Complete() error {
 		return Problemf(CodeBadRequest, "", "an invite for a node takes neither site nor approve")
 	}
 	if r.TTL == 0 {
-		r.TTL = inviteDefault
+		r.TTL = defaultInviteTTL
 	}
-	if r.TTL < time.Minute || r.TTL > inviteMax {
-		return Problemf(CodeBadRequest, "", "an invite lasts between a minute and %d days, not %v", int(inviteMax.Hours()/24), r.TTL)
+	if r.TTL < time.Minute || r.TTL > maxInviteTTL {
+		return Problemf(CodeBadRequest, "", "an invite lasts between a minute and %d days, not %v", int(maxInviteTTL.Hours()/24), r.TTL)
 	}
 	return nil
 }

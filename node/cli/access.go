@@ -259,7 +259,7 @@ func visitorEndCommand() command.Command {
 
 func printRequests(f *command.Flags, all ...api.Request) error {
 	return command.PrintAll(f, all, []string{"number", "asked", "by", "call", "state", "approver", "why"}, func(r api.Request) []any {
-		return []any{r.Number, command.When(r.Asked.At), r.Asked.Name, r.Operation, command.Word(r.State), cmp.Or(r.Decided, &api.Signature{Name: "-"}).Name, cmp.Or(r.Remark, r.Why)}
+		return []any{r.Number, command.When(r.Asked.At), r.Asked.Name, r.Operation, command.Word(r.State), cmp.Or(r.Decided, &api.Signature{Name: "-"}).Name, cmp.Or(r.Remark, r.Reason)}
 	})
 }
 
@@ -289,7 +289,7 @@ func requestShowCommand() command.Command {
 			if *f.JSON {
 				return command.PrintJSON(f.Env.Stdout, r)
 			}
-			return command.Pairs(f.Env.Stdout, "by", r.Asked.Name, "why", r.Why, "state", command.Word(r.State), "call", r.Call.Method+" "+r.Call.Target, "sm3", r.Call.Digest, "body", string(r.Call.Body))
+			return command.Pairs(f.Env.Stdout, "by", r.Asked.Name, "why", r.Reason, "state", command.Word(r.State), "call", r.Call.Method+" "+r.Call.Target, "sm3", r.Call.Digest, "body", string(r.Call.Body))
 		}
 	})
 }

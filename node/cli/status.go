@@ -106,7 +106,7 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 		}
 	}
 	for _, p := range s.Restarts {
-		lines = append(lines, "panicked", e.Sprintf("%s, %d times: %s; it goes on. Report it with this node's log", p.Part, p.Times, p.Why))
+		lines = append(lines, "panicked", e.Sprintf("%s, %d times: %s; it goes on. Report it with this node's log", p.Part, p.Times, p.Reason))
 	}
 	for _, l := range s.Halted {
 		lines = append(lines, "halted", e.Sprintf("%s: its records were changed on the way here (fengsui help ledger resume)", l))
@@ -204,7 +204,7 @@ func eventLines(e command.Env, s api.EventsStatus) (out []any) {
 	for _, a := range s.Classes {
 		waiting += a.Waiting
 	}
-	line := e.Sprintf("%d taken, %d wait for the store; their journal files take %d of %d MB", s.Taken, waiting, s.Bytes>>20, s.BytesMost>>20)
+	line := e.Sprintf("%d taken, %d wait for the store; their journal files take %d of %d MB", s.Taken, waiting, s.Bytes>>20, s.BytesMax>>20)
 	for _, n := range s.Shed {
 		shed += n
 	}
@@ -239,8 +239,8 @@ func loadLines(e command.Env, s api.Status) (out []any) {
 		out = append(out, "load", e.Sprintf("level %d, processors %s, memory %s, shed %d bytes of payload and %d flows",
 			l.Level, share(l.CPU, l.CPULimit), share(l.Memory, l.MemoryLimit), l.CutBytes, l.Flows))
 	}
-	if l := s.Load; l.GaveWay > 0 {
-		out = append(out, "memory", e.Sprintf("%d of %d MB held for traffic; it was full: flows gave way %d times, with %d MB", l.Held>>20, l.HeldMost>>20, l.GaveWay, l.GaveBytes>>20))
+	if l := s.Load; l.Evictions > 0 {
+		out = append(out, "memory", e.Sprintf("%d of %d MB held for traffic; it was full: flows gave way %d times, with %d MB", l.TrafficMemory>>20, l.TrafficMemoryMax>>20, l.Evictions, l.EvictedBytes>>20))
 	}
 	if ev := s.Evidence; ev != nil {
 		out = append(out, "evidence", strings.TrimSpace(e.Sprintf("%d files, %d of %d MiB, the oldest of %s, %d not kept %s",

@@ -33,7 +33,7 @@ officer: system, security, duty and analyst in one account, which the compliance
 			if err := f.ParseArgs(args, 1, 1, "one name to log in with"); err != nil {
 				return err
 			}
-			r := api.NewUser{Name: f.Args[0], Full: *full, Unit: *unit, Phone: *phone, Roles: chosen[user.Role](roles), Groups: groups, Sole: *sole}
+			r := api.NewUser{Name: f.Args[0], FullName: *full, Unit: *unit, Phone: *phone, Roles: chosen[user.Role](roles), Groups: groups, Sole: *sole}
 			if len(r.Roles)+len(r.Groups) == 0 && !r.Sole {
 				return command.Usagef("want --role or --group")
 			}
@@ -122,7 +122,7 @@ func userListCommand() command.Command {
 				for i, x := range u.Factors {
 					factors[i] = x.Kind
 				}
-				return []any{u.Number, u.Name, strings.TrimSpace(u.Full + " " + u.Unit), roleNames(f, u.Roles...), userWords(u.Groups), commas(f, factors), command.When(u.Seen), userState(f, &u)}
+				return []any{u.Number, u.Name, strings.TrimSpace(u.FullName + " " + u.Unit), roleNames(f, u.Roles...), userWords(u.Groups), commas(f, factors), command.When(u.Seen), userState(f, &u)}
 			})
 		},
 	}

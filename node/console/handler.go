@@ -112,7 +112,7 @@ func (w *observed) WriteHeader(status int) {
 func (w *observed) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
 func (s *Server) caller(r *http.Request) *api.Caller {
-	who := &api.Caller{From: addrOf(r.RemoteAddr), Nobody: true}
+	who := &api.Caller{From: addrOf(r.RemoteAddr), Anonymous: true}
 	who.Certificate, _ = r.Context().Value(certificateKey{}).(*tlcp.Certificate)
 	if token, ok := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer "); ok {
 		who.Secret = token
@@ -126,7 +126,7 @@ func (s *Server) caller(r *http.Request) *api.Caller {
 	if err != nil {
 		return who
 	}
-	who.Session, who.Nobody = session, false
+	who.Session, who.Anonymous = session, false
 	return who
 }
 

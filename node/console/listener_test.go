@@ -57,7 +57,7 @@ func TestEveryAnswerTellsTheBrowserWhatNotToDo(t *testing.T) {
 	d := open(t, nil)
 	for path, kind := range map[string]string{
 		"/": "text/html; charset=utf-8", "/assets/app-1.js": "javascript", "/none.js": "text/plain; charset=utf-8",
-		api.RouteLoginPicture: "application/json", api.RouteMe: "application/problem+json",
+		api.RouteLoginCaptcha: "application/json", api.RouteMe: "application/problem+json",
 	} {
 		_, h := d.head("GET", path, "Origin", "https://evil.example")
 		for _, want := range [][2]string{

@@ -11,13 +11,13 @@ import (
 
 // welcome makes the first account of the province and returns the address that opens it once. It has every role but the auditor's.
 func (s *story) welcome(ctx context.Context) (string, error) {
-	return s.newAccount(ctx, api.NewUser{Name: "admin", Full: "管理员", Roles: user.SoleRoles(), Sole: true})
+	return s.newAccount(ctx, api.NewUser{Name: "admin", FullName: "管理员", Roles: user.SoleRoles(), Sole: true})
 }
 
 // roleAccounts are one for each role. Those of the duty room and of the unit are persons of the directory.
 func roleAccounts() []api.NewUser {
 	one := func(role user.Role, name, full string, groups ...string) api.NewUser {
-		return api.NewUser{Name: name, Full: full, Roles: []user.Role{role}, Groups: groups}
+		return api.NewUser{Name: name, FullName: full, Roles: []user.Role{role}, Groups: groups}
 	}
 	return []api.NewUser{
 		one(user.RoleSystem, "huanglixin", "黄立新"), one(user.RoleSecurity, "linxiaotong", "林晓彤"), one(user.RoleAuditor, "hezhiming", "何志明"),
@@ -31,7 +31,7 @@ func withAccounts(persons string) string {
 	rows := strings.Split(persons, "\n")
 	for i, row := range rows {
 		for _, u := range roleAccounts() {
-			if strings.HasPrefix(row, u.Full+",") {
+			if strings.HasPrefix(row, u.FullName+",") {
 				rows[i] += u.Name
 			}
 		}

@@ -228,7 +228,7 @@ func (l *Lab) bothKnow(ctx context.Context, site, want string) error {
 	}
 	return poll(ctx, func() (bool, error) {
 		for _, n := range l.Site(site) {
-			if st, err := n.Client().Status(ctx); err != nil || st.Parent.CutSince.IsZero() != (want == "online") {
+			if st, err := n.Client().Status(ctx); err != nil || st.Parent.DisconnectedSince.IsZero() != (want == "online") {
 				return false, err
 			}
 		}

@@ -70,7 +70,7 @@ func (n *Node) delivered(ctx context.Context) (map[string][]api.AlertID, error) 
 		if err != nil {
 			return false, err
 		}
-		for _, l := range b.Lanes {
+		for _, l := range b.Streams {
 			if l.Pending > 0 && (l.Class == "alert" || l.Class == "alarm") {
 				return false, nil
 			}

@@ -106,7 +106,7 @@ func enterDirectory(ctx context.Context, c *api.Client, code string, everyRole b
 		officer = "admin"
 	case county:
 		responder = "hejunjie"
-		if _, err := c.AddUser(ctx, api.NewUser{Name: responder, Full: "何俊杰", Unit: "政务服务中心", Roles: []user.Role{user.RoleUnit}}); err != nil {
+		if _, err := c.AddUser(ctx, api.NewUser{Name: responder, FullName: "何俊杰", Unit: "政务服务中心", Roles: []user.Role{user.RoleUnit}}); err != nil {
 			return err
 		}
 	}

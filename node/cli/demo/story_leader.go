@@ -113,7 +113,7 @@ func (s *story) account(ctx context.Context) error {
 				return false, err
 			}
 			here, s.balanced = nil, 0
-			for _, l := range b.Lanes {
+			for _, l := range b.Streams {
 				if l.Produced != l.Delivered+l.Pending {
 					return false, fmt.Errorf("the counts of %s do not add up: %s %s produced %d, delivered %d, pending %d", site, l.Origin, l.Class, l.Produced, l.Delivered, l.Pending)
 				}

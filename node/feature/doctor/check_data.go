@@ -51,7 +51,7 @@ func passphrase(f *facts) finding {
 
 func channel(f *facts) finding {
 	c := about("channel", "节点间国密通道", "SM channel between nodes")
-	if foreign := count(f.Tree.Children, func(s api.TopologySite) bool { return s.Foreign }); foreign > 0 {
+	if foreign := count(f.Tree.Children, func(s api.TopologySite) bool { return s.ThirdParty }); foreign > 0 {
 		return c.unseen("节点间使用 SM2、SM4-GCM；另有 %d 个第三方平台使用 HTTPS 和令牌", "nodes use SM2 and SM4-GCM; foreign platforms on HTTPS with a token: %d", foreign).
 			otherwise("出示这些平台使用 TLCP 或国密 VPN 的证明", "show that they use TLCP or an SM VPN")
 	}
@@ -71,9 +71,9 @@ func sealed(f *facts) finding {
 }
 
 func chains(f *facts) finding {
-	disputed, damaged := count(f.Books.Lanes, func(l api.Balance) bool { return l.Halted }), f.Status.History.Damaged
+	disputed, damaged := count(f.Books.Streams, func(l api.Balance) bool { return l.Halted }), f.Status.History.Damaged
 	return about("chains", "记录以哈希链保护", "Records are chained").
-		holds(disputed+damaged == 0, "%d 条 SM3 链，%d 条有争议，%d 个文件损坏", "SM3 chains: %d; disputed: %d; damaged files: %d", len(f.Books.Lanes), disputed, damaged).
+		holds(disputed+damaged == 0, "%d 条 SM3 链，%d 条有争议，%d 个文件损坏", "SM3 chains: %d; disputed: %d; damaged files: %d", len(f.Books.Streams), disputed, damaged).
 		otherwise("查看 fengsui ledger balance 和 fengsui node status", "see fengsui ledger balance and fengsui node status")
 }
 
@@ -94,7 +94,7 @@ func offsite(f *facts) finding {
 			otherwise("在异地机房部署一个节点，并向检查人员出示", "run one of its nodes in another city, and show that to the inspector")
 	}
 	var pending uint64
-	for _, l := range f.Books.Lanes {
+	for _, l := range f.Books.Streams {
 		pending += l.Pending
 	}
 	return c.unseen("告警、事件和审计实时上报 %s，%d 条待上报；日志和账号只随备份离开本站",
@@ -134,7 +134,7 @@ func attributes(f *facts) finding {
 
 func alerts(f *facts) finding {
 	var n uint64
-	for _, l := range f.Books.Lanes {
+	for _, l := range f.Books.Streams {
 		if l.Class == "alert" || l.Class == "alarm" {
 			n += l.Produced
 		}

@@ -63,7 +63,7 @@ func storageModule(f *facts) finding {
 
 func busModule(f *facts) finding {
 	return f.judged("bus", about("", "数据总线", "Data bus").
-		holds(true, "%d 条记录流，%d 个转发目标", "streams of records: %d; forwarding targets: %d", len(f.Books.Lanes), len(f.Status.Share)))
+		holds(true, "%d 条记录流，%d 个转发目标", "streams of records: %d; forwarding targets: %d", len(f.Books.Streams), len(f.Status.Share)))
 }
 
 func analysisModule(f *facts) finding {

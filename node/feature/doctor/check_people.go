@@ -115,7 +115,7 @@ func clients(f *facts) finding {
 
 func audited(f *facts) finding {
 	var lines uint64
-	for _, l := range f.Books.Lanes {
+	for _, l := range f.Books.Streams {
 		if l.Origin == f.Status.Site && l.Class == "audit" {
 			lines += l.Produced
 		}
@@ -127,8 +127,8 @@ func audited(f *facts) finding {
 
 func auditChain(f *facts) finding {
 	c := about("audit-chain", "审计记录逐条校验", "Audit verified line by line")
-	if c.At = f.proven; !f.audit.Holds {
-		return c.lacks("校验未通过：%s", "verification failed: %s", f.audit.Fault).otherwise("保留现场，执行 fengsui audit verify", "change nothing, and run: fengsui audit verify")
+	if c.At = f.proven; !f.audit.Valid {
+		return c.lacks("校验未通过：%s", "verification failed: %s", f.audit.Mismatch).otherwise("保留现场，执行 fengsui audit verify", "change nothing, and run: fengsui audit verify")
 	}
 	return c.holds(true, "%d 条构成 SM3 链，已逐条校验", "%d lines form an SM3 chain, each verified", f.audit.Lines)
 }

@@ -204,7 +204,7 @@ func (d *Doctor) Compliance(ctx context.Context) (api.Compliance, error) {
 	f.proofs, err = d.proofs.get(proofsEvery, func() (proofs, error) {
 		audit, err := d.VerifyAudit(ctx)
 		if err != nil {
-			audit = api.AuditProof{Fault: err.Error()}
+			audit = api.AuditProof{Mismatch: err.Error()}
 		}
 		return proofs{time.Now(), audit, crosscheck.Run()}, ctx.Err()
 	})

@@ -23,7 +23,7 @@ func sound() *facts {
 	now := time.Now()
 	f := &facts{now: now, config: config.Default(), nodes: []api.Vitals{{}, {Backup: now}}}
 	f.machine = machine{used: 1 << 30, free: 1 << 40, volume: "dm-0", encrypted: true, keyEncrypted: true, ntpKnown: true, synced: true, rmem: 8 << 20, wmem: 8 << 20}
-	f.proofs = proofs{audit: api.AuditProof{Holds: true}, algorithms: []crosscheck.Result{{Algorithm: "SM4"}}}
+	f.proofs = proofs{audit: api.AuditProof{Valid: true}, algorithms: []crosscheck.Result{{Algorithm: "SM4"}}}
 	f.config.Console = config.Console{Listen: ":8443", Clients: []string{"10.0.0.0/24"}}
 	f.Rules, f.Certificates = user.DefaultRules(), []api.Expiry{{Kind: "node", Until: now.Add(60 * day)}}
 	for _, role := range []user.Role{user.RoleSystem, user.RoleSecurity, user.RoleAuditor} {
@@ -35,7 +35,7 @@ func sound() *facts {
 	f.Learning, f.Assets, f.IntelSources = 1, 1, 1
 	f.nodes[0].Node, f.nodes[0].Captures = "n1", []api.CaptureLink{{Name: "eth1", State: api.LinkUp}}
 	f.Areas = map[string][]string{"n1/eth1": {"wan", "man", "cloud"}}
-	f.Books.Lanes = []api.Balance{{Class: "audit", Produced: 1}, {Class: "alarm", Produced: 1}}
+	f.Books.Streams = []api.Balance{{Class: "audit", Produced: 1}, {Class: "alarm", Produced: 1}}
 	f.Receipts, f.Policies = []api.Receipt{{Class: "audit", By: "440000", At: now}}, []api.Policy{{Kind: "ruleset", Name: "base", Created: now}}
 	return f
 }
@@ -90,12 +90,12 @@ func TestEveryFindingFollowsItsFacts(t *testing.T) {
 		"auditor":          func(f *facts) { f.Accounts[2].Roles = nil },
 		"console":          func(f *facts) { f.config.Console.Plain = true },
 		"clients":          func(f *facts) { f.config.Console.Clients = []string{"0.0.0.0/0"} },
-		"audit":            func(f *facts) { f.Books.Lanes[0].Origin = "440106" },
-		"audit-chain":      func(f *facts) { f.audit.Holds = false },
+		"audit":            func(f *facts) { f.Books.Streams[0].Origin = "440106" },
+		"audit-chain":      func(f *facts) { f.audit.Valid = false },
 		"audit-receipt":    func(f *facts) { f.Receipts = nil },
 		"algorithms":       func(f *facts) { f.algorithms[0].Err = errors.New("differs") },
 		"passphrase":       func(f *facts) { f.keyEncrypted = false },
-		"channel":          func(f *facts) { f.Tree.Children = []api.TopologySite{{Foreign: true}} },
+		"channel":          func(f *facts) { f.Tree.Children = []api.TopologySite{{ThirdParty: true}} },
 		"sealed":           func(f *facts) { f.config.Store.Seal = nil },
 		"chains":           func(f *facts) { f.Status.History.Damaged = 1 },
 		"retention":        func(f *facts) { f.Status.History.Days = 100 },
@@ -103,7 +103,7 @@ func TestEveryFindingFollowsItsFacts(t *testing.T) {
 		"baselines":        func(f *facts) { f.Learning = 0 },
 		"assets":           func(f *facts) { f.Assets = 0 },
 		"asset-attributes": func(f *facts) { f.Incomplete = 1 },
-		"alerts":           func(f *facts) { f.Books.Lanes = nil },
+		"alerts":           func(f *facts) { f.Books.Streams = nil },
 		"collection":       func(f *facts) { f.Status.Inputs = nil },
 		"policies":         func(f *facts) { f.Policies[0].States = map[string]int{"refused": 1} },
 		"fresh-rules":      func(f *facts) { f.now = f.now.Add(32 * day) },

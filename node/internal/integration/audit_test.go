@@ -43,7 +43,7 @@ func TestEveryCommandOfAPersonHasItsLine(t *testing.T) {
 	if late, err := recordsmod.Audit(ctx, n.Client, api.AuditFilter{Since: before}); err != nil || len(late) != 1 || late[0].What != "call: audit" {
 		t.Errorf("since then only the audit was read: %+v, %v", late, err)
 	}
-	if p, err := recordsmod.VerifyAudit(ctx, n.Client); err != nil || !p.Holds || p.Lines < 2 {
+	if p, err := recordsmod.VerifyAudit(ctx, n.Client); err != nil || !p.Valid || p.Lines < 2 {
 		t.Errorf("proof %+v, %v", p, err)
 	}
 }

@@ -56,7 +56,7 @@ func TestPacketsAreForWhoSaysWhy(t *testing.T) {
 	if _, err := n.Export(ctx, api.ExportRequest{To: to}); err == nil {
 		t.Error("an export without a reason was written")
 	}
-	if _, err := n.Export(ctx, api.ExportRequest{To: to, Why: "the inspection"}); err != nil {
+	if _, err := n.Export(ctx, api.ExportRequest{To: to, Reason: "the inspection"}); err != nil {
 		t.Error(err)
 	}
 	lines, err := recordsmod.Audit(ctx, n.Client, api.AuditFilter{Kind: 530, Limit: 10})

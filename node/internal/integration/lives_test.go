@@ -91,11 +91,11 @@ func TestEveryLifeOfACountyArrives(t *testing.T) {
 		t.Fatal(err)
 	}
 	epochs := map[uint32]bool{}
-	for _, l := range b.Lanes {
+	for _, l := range b.Streams {
 		epochs[l.Epoch] = epochs[l.Epoch] || l.Origin == "440106"
 	}
 	if len(epochs) < 2 {
-		t.Errorf("the books show one life: %+v", b.Lanes)
+		t.Errorf("the books show one life: %+v", b.Streams)
 	}
 	w.proves(province, "440106", total(b).Produced)
 }
@@ -104,7 +104,7 @@ func TestEveryLifeOfACountyArrives(t *testing.T) {
 func (w *world) proves(n *testNode, origin string, records uint64) {
 	w.t.Helper()
 	file := filepath.Join(w.dir, "export")
-	out, err := n.Export(w.t.Context(), api.ExportRequest{To: file, Origin: origin, Why: "a test"})
+	out, err := n.Export(w.t.Context(), api.ExportRequest{To: file, Origin: origin, Reason: "a test"})
 	if err != nil || out.Records < records { // the audit is there as well
 		w.t.Fatalf("exported %+v, %v, want %d alerts", out, err, records)
 	}

@@ -116,7 +116,7 @@ func TestAPythonPlatformRegistersUploadsTakesPoliciesAndAnswers(t *testing.T) {
 		var below []any
 		for _, city := range sure(province.Topology(ctx)).Children {
 			for _, s := range city.Children {
-				below = append(below, s.Name, s.Foreign)
+				below = append(below, s.Name, s.ThirdParty)
 			}
 		}
 		return sameText(below, "[南沙区 true]", nil)

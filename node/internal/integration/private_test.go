@@ -81,7 +81,7 @@ func TestPersonalDataIsSealedMaskedAndShownToWhoSaysWhy(t *testing.T) {
 		t.Errorf("with one: %+v, %v", clear, err)
 	}
 	var file strings.Builder
-	if err := searchmod.ExportEvents(t.Context(), county.Client, searchmod.ExportEventsRequest{QueryRequest: api.QueryRequest{Expr: phone, Store: "logs", Why: "for the unit"}, Format: "jsonl"}, &file); err != nil || !strings.Contains(file.String(), "tel 138****5678") {
+	if err := searchmod.ExportEvents(t.Context(), county.Client, searchmod.ExportEventsRequest{QueryRequest: api.QueryRequest{Expr: phone, Store: "logs", Reason: "for the unit"}, Format: "jsonl"}, &file); err != nil || !strings.Contains(file.String(), "tel 138****5678") {
 		t.Errorf("a file holds %s, %v", file.String(), err)
 	}
 	file.Reset()

@@ -155,10 +155,10 @@ func TestAnAnswerThatIsKnownIsNotSentAgain(t *testing.T) {
 func TestWhatIsCostlyOrAmbiguousIsRefused(t *testing.T) {
 	s, ctx := newShelf(), analyst(t.Context(), "li")
 	for expr, want := range map[string]int{
-		`"\\\"` + strings.Repeat("[", 99) + `"`:              200, // a text is no structure
-		strings.Repeat("[", 32) + strings.Repeat("]", 32):    413,
-		"[" + strings.Repeat("0,", api.JSONValuesMax) + "0]": 413,
-		`"` + strings.Repeat("a", api.BodyDefault) + `"`:     413,
+		`"\\\"` + strings.Repeat("[", 99) + `"`:                  200, // a text is no structure
+		strings.Repeat("[", 32) + strings.Repeat("]", 32):        413,
+		"[" + strings.Repeat("0,", api.JSONValuesMax) + "0]":     413,
+		`"` + strings.Repeat("a", api.DefaultBodyBytesMax) + `"`: 413,
 		"\"\xff\"":                400,
 		`"*","owner":1`:           422,
 		`"*","Name":""`:           422,

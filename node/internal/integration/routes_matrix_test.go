@@ -76,7 +76,7 @@ func TestEveryCallAsEveryRole(t *testing.T) {
 			}
 			open := len(call.Security) == 0
 			if !open {
-				check("nobody", &api.Caller{Nobody: true}, false)
+				check("nobody", &api.Caller{Anonymous: true}, false)
 			}
 			if call.Right == "" {
 				continue

@@ -68,7 +68,7 @@ func (f *fake) Audit(_ context.Context, r api.AuditFilter) ([]api.AuditLine, err
 }
 
 func (f *fake) VerifyAudit(context.Context) (api.AuditProof, error) {
-	return api.AuditProof{Holds: true}, f.err
+	return api.AuditProof{Valid: true}, f.err
 }
 
 func (f *fake) Resume(_ context.Context, r recordsmod.ResumeRequest) (api.Balance, error) {
@@ -296,7 +296,7 @@ func TestEveryRouteAnswersItsClientCall(t *testing.T) {
 	ok("ids", len(ids), 3, err)
 	q, err := c.Query(ctx, api.QueryRequest{Expr: "event.severity:高危"})
 	ok("query", q.ID, "q", err)
-	ok("query defaults", f.last, api.QueryRequest{Expr: "event.severity:高危", Deadline: api.QueryDeadline, Limit: api.PageDefault}, nil)
+	ok("query defaults", f.last, api.QueryRequest{Expr: "event.severity:高危", Deadline: api.QueryDeadline, Limit: api.DefaultPageSize}, nil)
 	r, err := c.StartReplay(ctx, api.ReplayRequest{Path: "/x.pcap"})
 	ok("replay", r.State, "running", err)
 	r, err = c.StartReplay(ctx, api.ReplayRequest{Path: "/x.pcap", Wait: true})

@@ -44,7 +44,7 @@ func (p simPlatform) call(status int, route string, in, out any) {
 	t := p.n.s.t
 	t.Helper()
 	method, path, _ := strings.Cut(route, " ")
-	ctx := api.WithCaller(t.Context(), &api.Caller{Nobody: true, Secret: p.secret})
+	ctx := api.WithCaller(t.Context(), &api.Caller{Anonymous: true, Secret: p.secret})
 	r, w := httptest.NewRequestWithContext(ctx, method, api.Prefix+"/platform"+path, bytes.NewReader(sure(json.Marshal(in)))), httptest.NewRecorder()
 	r.Header.Set("Content-Type", "application/json")
 	if p.api.ServeHTTP(w, r); w.Code != status || out != nil && json.Unmarshal(w.Body.Bytes(), out) != nil {

@@ -15,7 +15,7 @@ func TestEveryNodeKnowsThatTheLineIsCut(t *testing.T) {
 		cut := func(want bool) func() error {
 			return func() error {
 				for _, n := range []*simNode{county, n2} {
-					if p := n.node.tree.ParentStatus(); p == nil || p.CutSince.IsZero() == want {
+					if p := n.node.tree.ParentStatus(); p == nil || p.DisconnectedSince.IsZero() == want {
 						return fmt.Errorf("%s says %+v", n.node.Config.Node, p)
 					}
 				}

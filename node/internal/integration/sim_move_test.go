@@ -33,7 +33,7 @@ func newDelta(s *sim) *delta {
 	d.home, d.other = d.province.child("440100"), d.province.child("440300")
 	d.county = d.home.child("440106")
 	for _, site := range []string{"440100", "440300", "440106"} {
-		d.province.shows(site, "heard", func(s api.TopologySite) bool { return s.Reached() && s.Version != "" })
+		d.province.shows(site, "heard", func(s api.TopologySite) bool { return s.IsReachable() && s.Version != "" })
 	}
 	return d
 }
@@ -65,7 +65,7 @@ func (n *simNode) shows(site, what string, is func(api.TopologySite) bool) (s ap
 func (d *delta) below(city *simNode) {
 	d.t.Helper()
 	d.province.shows("440106", "settled below "+city.cfg.Site, func(s api.TopologySite) bool {
-		return s.Reached() && s.Parent == city.cfg.Site && s.Role == topology.Parent && s.Place.Settled()
+		return s.IsReachable() && s.Parent == city.cfg.Site && s.Role == topology.Parent && s.Place.Settled()
 	})
 }
 
@@ -165,7 +165,7 @@ func TestAMovedCountyWorksThroughItsNewCity(t *testing.T) {
 
 		d.cut(d.county, d.other, true)
 		d.order(moveTo(d.other))
-		d.province.shows("440106", "to say why it stays", func(s api.TopologySite) bool { return s.Trouble != "" })
+		d.province.shows("440106", "to say why it stays", func(s api.TopologySite) bool { return s.MoveError != "" })
 		d.delivers(d.home, d.province)
 		d.cut(d.county, d.other, false)
 		d.below(d.other)
@@ -275,7 +275,7 @@ func TestACityThatIsGoneAndAProvinceThatForgot(t *testing.T) {
 		s.pass(5 * time.Second)
 		d.cut(d.other, anew, false)
 		d.province = anew
-		anew.shows("440300", "ahead", func(s api.TopologySite) bool { return s.Chart > 0 })
+		anew.shows("440300", "ahead", func(s api.TopologySite) bool { return s.TopologyVersion > 0 })
 		d.refused(anew.node.tree.Planner.Fault(), "topology import")
 		sure(anew.node.tree.Planner.Import(ctx, sure(d.other.node.tree.Planner.Export())))
 		d.below(d.other)
@@ -303,7 +303,7 @@ func TestADarkCityIsSkipped(t *testing.T) {
 		d.cut(d.county, d.home, false)
 
 		d.order(topology.Order{Verb: topology.BackUp, Site: "440100", Children: true, To: "440300", Direct: true})
-		d.province.shows("440106", "to know", func(s api.TopologySite) bool { return s.Chart > 0 })
+		d.province.shows("440106", "to know", func(s api.TopologySite) bool { return s.TopologyVersion > 0 })
 		d.delivers(d.province)
 		ids, _ := d.county.courses()
 

@@ -44,7 +44,7 @@ func (d *simDesk) as() context.Context {
 		return node.WithOperator(api.WithCaller(ctx, &api.Caller{}), 0)
 	}
 	s, err := node.People.Session(d.token, true)
-	if ctx = api.WithCaller(ctx, &api.Caller{Session: s, Secret: d.token, From: simOffice, Nobody: err != nil}); err != nil {
+	if ctx = api.WithCaller(ctx, &api.Caller{Session: s, Secret: d.token, From: simOffice, Anonymous: err != nil}); err != nil {
 		return ctx
 	}
 	return node.WithUser(ctx, s)
@@ -208,7 +208,7 @@ func TestWithoutAQuorumPeopleLogInAndTheirLinesWaitOnDisk(t *testing.T) {
 		s.until("the lines at the other node, with their own time", func() error {
 			return auditHas(n2.auditOf("440106", then), "stranger|user 1|login|wrong", fmt.Sprint(then.Unix(), " user 1|user 1|logged in with password and totp"))
 		})
-		if p, err := n2.node.records.Reader.VerifyAudit(s.t.Context()); err != nil || !p.Holds {
+		if p, err := n2.node.records.Reader.VerifyAudit(s.t.Context()); err != nil || !p.Valid {
 			s.t.Errorf("%+v, %v", p, err)
 		}
 	})
@@ -231,8 +231,8 @@ func TestWhatActsOnASubtreeWaitsForASecondPerson(t *testing.T) {
 		}
 
 		block := api.PolicyRequest{Kind: "blocklist", Name: "b", Body: []byte("203.0.113.7\n")}
-		liang.call(api.CodeSecondPerson, "POST /policies", block, nil)
-		liang.call(api.CodeSecondPerson, "POST /policies", block, nil) // the same request
+		liang.call(api.CodeApprovalPending, "POST /policies", block, nil)
+		liang.call(api.CodeApprovalPending, "POST /policies", block, nil) // the same request
 		liang.call(api.CodeNotFound, "GET /policies/blocklist/b", nil, nil)
 		liang.call(api.CodeConflict, "POST /requests/1/agree", api.Remark{}, nil)
 		liu.call(api.CodeNotAllowed, "POST /requests/1/agree", api.Remark{}, nil)
@@ -241,26 +241,26 @@ func TestWhatActsOnASubtreeWaitsForASecondPerson(t *testing.T) {
 		is(approval.Done)
 		liang.call("", "GET /policies/blocklist/b", nil, nil)
 
-		liang.call(api.CodeSecondPerson, "PUT /roles/rules", user.DefaultRules(), nil)
+		liang.call(api.CodeApprovalPending, "PUT /roles/rules", user.DefaultRules(), nil)
 		fang.call("", "POST /requests/2/decline", api.Remark{Text: "no"}, &r)
 		is(approval.Declined)
 
 		// A first password is for who asked, and the agreement for this very account, once.
 		wu := api.NewUser{Name: "wu", Roles: []user.Role{user.RoleDuty}}
-		liu.call(api.CodeSecondPerson, "POST /users", wu, nil)
+		liu.call(api.CodeApprovalPending, "POST /users", wu, nil)
 		fang.call("", "POST /requests/3/agree", api.Remark{}, &r)
 		is(approval.Agreed)
-		liu.call(api.CodeSecondPerson, "POST /users", api.NewUser{Name: "wu", Roles: []user.Role{user.RoleAnalyst}}, nil)
+		liu.call(api.CodeApprovalPending, "POST /users", api.NewUser{Name: "wu", Roles: []user.Role{user.RoleAnalyst}}, nil)
 		liu.call("", "POST /users", wu, nil)
-		liu.call(api.CodeSecondPerson, "POST /users", wu, nil)
+		liu.call(api.CodeApprovalPending, "POST /users", wu, nil)
 
-		liang.call(api.CodeSecondPerson, "POST /policies", api.PolicyRequest{Kind: "nonsense", Name: "b"}, nil)
+		liang.call(api.CodeApprovalPending, "POST /policies", api.PolicyRequest{Kind: "nonsense", Name: "b"}, nil)
 		fang.call(api.CodeRefused, "POST /requests/6/agree", api.Remark{}, nil)
 		liang.call("", "GET /requests/6", nil, &r)
 		is(approval.Failed)
 
 		// Who has lost the right meanwhile gets nothing done.
-		liang.call(api.CodeSecondPerson, "POST /policies", block, nil)
+		liang.call(api.CodeApprovalPending, "POST /policies", block, nil)
 		operator.call("", "PATCH /users/1", api.UserChange{Roles: []user.Role{user.RoleDuty}}, nil)
 		fang.call(api.CodeRefused, "POST /requests/7/agree", api.Remark{}, nil)
 

@@ -95,11 +95,11 @@ func (s *sim) balanced() error {
 			return err
 		}
 		produced := map[string]int{}
-		for _, l := range b.Lanes {
+		for _, l := range b.Streams {
 			if l.Class == "audit" { // goes on growing
 				continue
 			}
-			if l.Delivered != l.Produced || l.Shed+l.Pending > 0 || l.Strands != 1 || l.Signed != l.Produced {
+			if l.Delivered != l.Produced || l.Shed+l.Pending > 0 || l.Branches != 1 || l.Signed != l.Produced {
 				return fmt.Errorf("%s/%s: %+v", n.cfg.Site, n.cfg.Node, l)
 			}
 			if l.Class != "intel" {

@@ -137,7 +137,7 @@ func TestThreeTiers(t *testing.T) {
 			if err != nil {
 				return err
 			}
-			for _, l := range b.Lanes {
+			for _, l := range b.Streams {
 				if l.Pending != 0 || l.Produced != l.Delivered+l.Shed {
 					return fmt.Errorf("%s: %+v", n.cfg.Site, l)
 				}

@@ -70,7 +70,7 @@ func BenchmarkUnitAlerts(b *testing.B) {
 			var slowest time.Duration
 			for b.Loop() {
 				page, elapsed := getPage(query)
-				if page.Total != wantTotal || len(page.Alerts) != api.PageDefault {
+				if page.Total != wantTotal || len(page.Alerts) != api.DefaultPageSize {
 					b.Fatalf("%d of %d alerts, want a full page of %d", len(page.Alerts), page.Total, wantTotal)
 				}
 				slowest = max(slowest, elapsed)

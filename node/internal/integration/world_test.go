@@ -207,7 +207,7 @@ func (n *testNode) ids(origin string) []string {
 
 // total sums the accounts of a ledger.
 func total(b api.Balances) (sum api.Balance) {
-	for _, l := range b.Lanes {
+	for _, l := range b.Streams {
 		if l.Class == "audit" {
 			continue
 		}

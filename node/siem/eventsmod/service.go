@@ -98,7 +98,7 @@ func (m *Module) attestStore(ctx context.Context) error {
 
 func (m *Module) EventsStatus() api.EventsStatus {
 	j := m.Journal.Stats()
-	out := api.EventsStatus{Taken: j.Taken.Sum(), Bytes: j.Held, BytesMost: j.BytesMax, Shed: j.Shed, Classes: []api.EventAccount{}}
+	out := api.EventsStatus{Taken: j.Taken.Sum(), Bytes: j.Held, BytesMax: j.BytesMax, Shed: j.Shed, Classes: []api.EventAccount{}}
 	if j.Fault != nil {
 		out.Error = j.Fault.Error()
 	}

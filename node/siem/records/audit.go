@@ -58,7 +58,7 @@ func (r *Reader) auditBatch(e *journal.Entry, f *api.AuditFilter, reveal func(*a
 	records, err := r.cfg.Codec.Records(e, r.cfg.Sealer)
 	for i := len(records) - 1; i >= 0 && err == nil; i-- {
 		line := r.auditLine(e, uint64(i), &records[i])
-		if reveal(&line); f.Takes(&line) && (f.Before == 0 || line.Position < f.Before) {
+		if reveal(&line); f.Matches(&line) && (f.Before == 0 || line.Position < f.Before) {
 			err = take(&line)
 		}
 	}
@@ -115,9 +115,9 @@ func (r *Reader) VerifyAudit(ctx context.Context) (api.AuditProof, error) {
 		return api.AuditProof{}, wrote
 	}
 	if err != nil {
-		return api.AuditProof{Fault: err.Error()}, nil
+		return api.AuditProof{Mismatch: err.Error()}, nil
 	}
-	p := api.AuditProof{Holds: true, Lines: report.Records, Root: report.Root.String()}
+	p := api.AuditProof{Valid: true, Lines: report.Records, Root: report.Root.String()}
 	for _, l := range report.Lanes {
 		p.GivenUp += l.GivenUp
 	}
@@ -137,7 +137,7 @@ func (r *Reader) AuditChains(top bool) ([]api.AuditChain, error) {
 	books, unbalanced := r.Balance(top)
 	receipts, unsigned := r.Receipts()
 	lives := map[string]api.Balance{r.cfg.Site.String(): {}}
-	for _, l := range books.Lanes {
+	for _, l := range books.Streams {
 		if l.Class == wire.ClassAudit.Word() && l.Epoch >= lives[l.Origin].Epoch {
 			lives[l.Origin] = l
 		}

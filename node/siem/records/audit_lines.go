@@ -73,7 +73,7 @@ func (lines AuditLines) WriteCSV(w io.Writer) error {
 	err = lines(func(l *api.AuditLine) error {
 		return out.Write([]string{
 			spreadsheet.Timestamp(l.At.Truncate(time.Second)), l.Site, fmt.Sprint(l.Seq), l.Actor, l.Name, strings.Trim(fmt.Sprint(l.Roles), "[]"), l.From,
-			fmt.Sprint(l.Kind), l.Object, l.Whom, l.What, l.Refused, l.After,
+			fmt.Sprint(l.Kind), l.Object, l.ObjectName, l.What, l.Refused, l.After,
 		})
 	})
 	return errors.Join(err, out.Flush())

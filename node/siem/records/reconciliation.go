@@ -108,7 +108,7 @@ func (r *Reader) export(ctx context.Context, f io.Writer, want func(journal.Lane
 			return err
 		}
 	}
-	out.Lanes = len(lanes)
+	out.Streams = len(lanes)
 	return w.Close()
 }
 

@@ -262,10 +262,10 @@ func TestSearchFindsOwnAlerts(t *testing.T) {
 		t.Fatal("a bad expression was accepted")
 	}
 	b, err := r.Balance(false)
-	if err != nil || len(b.Lanes) != 1 || b.Lanes[0].Produced != 300 || b.Lanes[0].Pending != 300 {
+	if err != nil || len(b.Streams) != 1 || b.Streams[0].Produced != 300 || b.Streams[0].Pending != 300 {
 		t.Fatalf("balance: %+v, %v", b, err)
 	}
-	if b, err = r.Balance(true); err != nil || b.Lanes[0].Delivered != 300 || b.Lanes[0].Pending != 0 {
+	if b, err = r.Balance(true); err != nil || b.Streams[0].Delivered != 300 || b.Streams[0].Pending != 0 {
 		t.Fatalf("balance of the root: %+v, %v", b, err)
 	}
 }
@@ -278,7 +278,7 @@ func TestEmptyLedger(t *testing.T) {
 	if p, err := r.Alerts(t.Context(), api.AlertFilter{Limit: 5, Newest: true}); err != nil || len(p.Alerts) != 0 {
 		t.Fatalf("%+v, %v", p, err)
 	}
-	if b, err := r.Balance(false); err != nil || len(b.Lanes) != 0 {
+	if b, err := r.Balance(false); err != nil || len(b.Streams) != 0 {
 		t.Fatalf("%+v, %v", b, err)
 	}
 	for _, bad := range []string{"!", "1", "0.1", "1.-1", "1.2.3", "1.99999999999999999999"} {

@@ -129,11 +129,11 @@ func (r *Reader) lanes() (list []lane, err error) {
 
 // Balance returns the account of every lane: what its origin has signed for, what is here, what the parent has.
 func (r *Reader) Balance(top bool) (api.Balances, error) {
-	out := api.Balances{Site: r.cfg.Site.String(), Root: top, Lanes: []api.Balance{}}
+	out := api.Balances{Site: r.cfg.Site.String(), Root: top, Streams: []api.Balance{}}
 	lanes, err := r.lanes()
 	for _, l := range lanes {
 		a := api.Balance{
-			Origin: l.Origin.String(), Epoch: l.Epoch, Class: l.Class.Word(), Produced: l.Produced(), Delivered: l.Delivered(), Shed: l.Shed, Pending: l.Pending(), Strands: len(l.Ends), Disputed: l.Disputed, Halted: l.Halted(),
+			Origin: l.Origin.String(), Epoch: l.Epoch, Class: l.Class.Word(), Produced: l.Produced(), Delivered: l.Delivered(), Shed: l.Shed, Pending: l.Pending(), Branches: len(l.Ends), Disputed: l.Disputed, Halted: l.Halted(),
 		}
 		if top { // there is nobody to deliver to
 			a.Delivered, a.Pending = l.Produced()-l.Shed, 0
@@ -146,7 +146,7 @@ func (r *Reader) Balance(top bool) (api.Balances, error) {
 		if l.Origin == r.cfg.Site {
 			a.Signed = l.Ends.Last() // whoever asks for a signature here gets one
 		}
-		out.Lanes = append(out.Lanes, a)
+		out.Streams = append(out.Streams, a)
 		out.Alerts.Add(a)
 	}
 	return out, err

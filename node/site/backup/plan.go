@@ -88,7 +88,7 @@ func (k *Manager) take(ctx context.Context, s Site, dir string) (api.Backup, []s
 	if err != nil {
 		return api.Backup{}, nil, err
 	}
-	return api.Backup{Note: t.Note, At: t.At, Index: t.Index, StateBytes: t.State, Segments: t.Segments, Copied: t.Copied, Key: key, Untried: t.Untried}, t.chunks, nil
+	return api.Backup{Note: t.Note, At: t.At, Index: t.Index, StateBytes: t.State, Segments: t.Segments, Copied: t.Copied, Key: key, UnverifiedReason: t.Untried}, t.chunks, nil
 }
 
 // deposit hands a backup to the parent. Segments go from where they lie: the machine may have no room for a second copy.
@@ -151,7 +151,7 @@ func (k *Manager) Run(ctx context.Context) error {
 		made, err := k.Take(ctx, "")
 		if err == nil {
 			retry.Reset()
-			k.Logger.Info("a backup was made", "note", made.Note, "new_segments", made.Copied, "tried", made.Untried == "")
+			k.Logger.Info("a backup was made", "note", made.Note, "new_segments", made.Copied, "tried", made.UnverifiedReason == "")
 		} else if ctx.Err() == nil {
 			pause = retry.Next()
 			k.fault.Store(&err)
@@ -168,8 +168,8 @@ func (k *Manager) Check(context.Context) (telemetry.State, string) {
 	}
 	switch made := Made(k.Data); {
 	case len(made) == 0:
-	case made[0].Untried != "":
-		return telemetry.Degraded, "the last backup was not restored on trial: " + made[0].Untried
+	case made[0].UnverifiedReason != "":
+		return telemetry.Degraded, "the last backup was not restored on trial: " + made[0].UnverifiedReason
 	case made[0].Key != "" && made[0].Key != k.key():
 		return telemetry.Degraded, "the site's key has changed since this node's last backup: take another (fengsui node backup)"
 	}

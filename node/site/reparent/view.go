@@ -37,15 +37,15 @@ func View(root string, sites []*wire.SiteState, chart *topology.Document) api.To
 		switch {
 		case above == nil:
 			out.Link = "self"
-		case !above.Reached(): // it may be well: nobody can say since the way to it was lost
+		case !above.IsReachable(): // it may be well: nobody can say since the way to it was lost
 			out.Link, out.Since = "unknown", above.Since
 		case s.GetSince() == 0:
 			out.Link = "never"
 		case s.GetOnline():
 			out.Link = "online"
 		}
-		out.Health = sitehealth.View(register.DecodeHealth(s.GetHealth()), out.Reached())
-		out.ClockOff = out.Reached() && time.Duration(s.GetOffset()).Abs() > OffsetMax
+		out.Health = sitehealth.View(register.DecodeHealth(s.GetHealth()), out.IsReachable())
+		out.ClockOff = out.IsReachable() && time.Duration(s.GetOffset()).Abs() > OffsetMax
 		for _, c := range below[s.GetSite()] {
 			if !used[c.GetSite()] {
 				used[c.GetSite()] = true
@@ -62,8 +62,8 @@ func describe(s *wire.SiteState, chart *topology.Document) api.TopologySite {
 	p := chart.Place(site)
 	out := api.TopologySite{
 		Site: s.GetSite(), Name: s.GetName(), Parent: s.GetParent(), Link: "offline", Nodes: []api.TopologyNode{}, Children: []api.TopologySite{},
-		Foreign: thirdparty.Foreign(s), Version: s.GetVersion(), Key: hex.EncodeToString(s.GetKey()), Offset: (*time.Duration)(s.Offset),
-		Backlog: s.GetBacklog(), Chart: s.GetChart(), Probe: s.GetProbe(), Trouble: s.GetTrouble(), TooOld: register.TooOld(s),
+		ThirdParty: thirdparty.Foreign(s), Version: s.GetVersion(), Key: hex.EncodeToString(s.GetKey()), Offset: (*time.Duration)(s.Offset),
+		Backlog: s.GetBacklog(), TopologyVersion: s.GetChart(), Probe: s.GetProbe(), MoveError: s.GetTrouble(), TooOld: register.TooOld(s),
 	}
 	if p.Parent != "" {
 		out.Place, out.Role = &p, chart.RoleOf(identity.Site(s.GetParent()), site)

@@ -118,7 +118,7 @@ type Below struct {
 // Survey sorts the sites below the top of a tree. Third-party platforms report no health, and are left out.
 func Survey(tree api.TopologySite) (b Below) {
 	for s := range tree.All() {
-		if s.Site == tree.Site || s.Foreign {
+		if s.Site == tree.Site || s.ThirdParty {
 			continue
 		}
 		h := s.Health

@@ -43,9 +43,9 @@ func (t *Tree) ParentStatus() *api.ParentStatus {
 		t.advise(out, st.Err)
 	}
 	if leader != t.Config.Node {
-		out.CutSince, _ = time.Parse(time.RFC3339, t.mesh.MetaOf(leader).Cut) // no time: not cut
+		out.DisconnectedSince, _ = time.Parse(time.RFC3339, t.mesh.MetaOf(leader).Cut) // no time: not cut
 	} else if !out.Connected {
-		out.CutSince = out.Since
+		out.DisconnectedSince = out.Since
 	}
 	return out
 }

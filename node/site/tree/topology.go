@@ -166,13 +166,13 @@ func (p Steering) Steer(ctx context.Context, o topology.Order) (topology.Documen
 }
 
 // Export returns the signed chart.
-func (p Steering) Export() (api.SignedChart, error) {
+func (p Steering) Export() (api.SignedTopology, error) {
 	text, err := p.Planner.Export()
-	return api.SignedChart{PEM: text}, api.LedgerProblem(err)
+	return api.SignedTopology{PEM: text}, api.LedgerProblem(err)
 }
 
 // Import takes one.
-func (p Steering) Import(ctx context.Context, signed api.SignedChart) (topology.Document, error) {
+func (p Steering) Import(ctx context.Context, signed api.SignedTopology) (topology.Document, error) {
 	c, err := p.Planner.Import(ctx, signed.PEM)
 	return c, api.LedgerProblem(err)
 }

@@ -367,8 +367,8 @@ func (t *Tree) tellLine(ctx context.Context) error {
 		}
 		cut := ""
 		if t.Cluster.IsLeader() && len(t.mesh.Gossip.Members()) > 1 {
-			if p := t.ParentStatus(); p != nil && !p.CutSince.IsZero() {
-				cut = p.CutSince.UTC().Format(time.RFC3339)
+			if p := t.ParentStatus(); p != nil && !p.DisconnectedSince.IsZero() {
+				cut = p.DisconnectedSince.UTC().Format(time.RFC3339)
 			}
 		}
 		if meta, role := t.mesh.MetaOf(t.Config.Node), t.Role(); meta.Cut != cut || meta.Role != role || meta.Signs != t.signs() {

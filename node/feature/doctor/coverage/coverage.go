@@ -127,7 +127,7 @@ func Judge(tree api.TopologySite, nodes []api.Vitals, assigned map[string][]stri
 func stateOf(s api.TopologySite) string {
 	silent := func(p api.SiteProblem) bool { return p.ID == blindspot.NoTraffic && p.Level == api.SiteBlind }
 	switch {
-	case !s.Reached():
+	case !s.IsReachable():
 		return Offline
 	case !s.Health.Reported:
 		return Unknown

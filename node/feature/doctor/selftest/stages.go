@@ -178,7 +178,7 @@ func (t *Tester) forward(ctx context.Context, parent *api.ParentStatus) outcome 
 			return true
 		}
 		all := true
-		for _, l := range books.Lanes {
+		for _, l := range books.Streams {
 			if l.Origin == t.Site.String() && l.Class == wire.ClassAlarm.Word() {
 				if _, ok := wanted[l.Epoch]; !ok {
 					wanted[l.Epoch] = l.Produced
@@ -186,7 +186,7 @@ func (t *Tester) forward(ctx context.Context, parent *api.ParentStatus) outcome 
 				all = all && l.Produced-l.Pending >= wanted[l.Epoch]
 			}
 		}
-		if !all && !parent.CutSince.IsZero() && time.Since(parent.CutSince) > cutLong {
+		if !all && !parent.DisconnectedSince.IsZero() && time.Since(parent.DisconnectedSince) > cutLong {
 			err = errCut
 		}
 		return err != nil || all && len(wanted) > 0
@@ -200,7 +200,7 @@ func (t *Tester) forward(ctx context.Context, parent *api.ParentStatus) outcome 
 	if s, err := t.Status(context.WithoutCancel(ctx)); err == nil && s.Parent != nil {
 		parent = s.Parent
 	}
-	if parent.CutSince.IsZero() {
+	if parent.DisconnectedSince.IsZero() {
 		return outcome{
 			api.StageFailed, say("与上级 %s 的链路正常，但上级未及时确认 %s", "the link to the parent %s is up, but it has not acknowledged in time %s", parent.Site, errors.New(strings.Join(parent.Waits, "; "))),
 			say("可能有积压：在两端查看 fengsui node status，或加大 --timeout", "there may be a backlog: see fengsui node status at both ends, or give a longer --timeout"),

@@ -41,7 +41,7 @@ func New(
 		Nodes: doctor.Nodes, Events: search.CountByNode,
 		Alerts: func(ctx context.Context) (n int, err error) {
 			books, err := records.Balance(ctx)
-			for _, l := range books.Lanes {
+			for _, l := range books.Streams {
 				if l.Class == "alert" || l.Class == "alarm" {
 					n += int(l.Produced)
 				}

@@ -126,7 +126,7 @@ func (m *Module) ShareStatus() []api.ShareStatus {
 	list := []api.ShareStatus{}
 	for i, t := range m.targets {
 		c, st := &m.Config.Share[i], t.Stats()
-		s := api.ShareStatus{Name: c.Name, Type: c.Type, Sent: st.Sent, Left: st.Left, Refused: st.Refused, Missed: st.Missed}
+		s := api.ShareStatus{Name: c.Name, Type: c.Type, Sent: st.Sent, Filtered: st.Left, Refused: st.Refused, Missed: st.Missed}
 		if st.Fault != nil {
 			s.Error = st.Fault.Error()
 		}

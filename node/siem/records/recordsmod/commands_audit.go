@@ -55,7 +55,7 @@ A kind is a number or words of its name. Topics: login, rights, policy, data, ex
 					who, number, _ := strings.Cut(l.Actor, " ")
 					l.Actor = strings.TrimSpace(e.T(who) + " " + number)
 				}
-				return []any{command.When(l.At), l.Site, l.Actor, l.Name, l.From, kind, strings.TrimSpace(l.Object + " " + l.Whom), l.What, l.Refused}
+				return []any{command.When(l.At), l.Site, l.Actor, l.Name, l.From, kind, strings.TrimSpace(l.Object + " " + l.ObjectName), l.What, l.Refused}
 			})
 		},
 	}
@@ -104,11 +104,11 @@ export it: fengsui audit export --format fsx --reason TEXT.
 			}
 			if *f.JSON {
 				err = command.PrintJSON(e.Stdout, p)
-			} else if p.Holds {
+			} else if p.Valid {
 				e.Printf("%d lines hold, %d were given up\nroot of trust: %s\n", p.Lines, p.GivenUp, p.Root)
 			}
-			if !p.Holds {
-				err = errors.Join(err, fmt.Errorf("the audit does not hold: %s", p.Fault))
+			if !p.Valid {
+				err = errors.Join(err, fmt.Errorf("the audit does not hold: %s", p.Mismatch))
 			}
 			return err
 		},

@@ -44,17 +44,17 @@ standard error, and is "alerts" with --json.
 				e.Notef("%s is the top of the tree: it delivers to nobody\n", b.Site)
 			}
 			var total api.AlertTotal // summed here: a node of an earlier release sends none
-			for _, l := range b.Lanes {
+			for _, l := range b.Streams {
 				total.Add(l)
 			}
 			e.Notef("total of alerts (classes alert and alarm): %d produced, %d delivered, %d shed, %d pending\n", total.Produced, total.Delivered, total.Shed, total.Pending)
-			for _, l := range b.Lanes {
+			for _, l := range b.Streams {
 				if l.Halted {
 					e.Notef("%s/%d/%s is halted: its origin signed another head at record %d than the one here (see: fengsui help ledger resume)\n", l.Origin, l.Epoch, l.Class, l.Disputed)
 				}
 			}
-			return command.PrintAll(f, b.Lanes, []string{"origin", "class", "life", "signed>", "produced>", "delivered>", "shed>", "pending>", "strands>"}, func(l api.Balance) []any {
-				return []any{l.Origin, command.Word(l.Class), life(e, l.Epoch), l.Signed, l.Produced, l.Delivered, l.Shed, l.Pending, l.Strands}
+			return command.PrintAll(f, b.Streams, []string{"origin", "class", "life", "signed>", "produced>", "delivered>", "shed>", "pending>", "strands>"}, func(l api.Balance) []any {
+				return []any{l.Origin, command.Word(l.Class), life(e, l.Epoch), l.Signed, l.Produced, l.Delivered, l.Shed, l.Pending, l.Branches}
 			})
 		},
 	}
@@ -138,7 +138,7 @@ audit log records who exported what, and why.
 			f.StringVar(&r.Origin, "origin", "", "only records of this site")
 			f.Alias("site", "origin")
 			f.StringVar(&r.Class, "class", "", "only records of this class")
-			f.StringVar(&r.Why, "why", "", "the reason, for the audit")
+			f.StringVar(&r.Reason, "why", "", "the reason, for the audit")
 			f.Alias("reason", "why")
 			since := f.String("since", "", "only what was received here since then")
 			withhold := f.String("withhold", "", "who: keep back whom it happened to")
@@ -171,7 +171,7 @@ audit log records who exported what, and why.
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, out)
 			}
-			e.Printf("%d records of %d streams in %s, %d bytes\n", out.Records, out.Lanes, terminal.Clean(out.File), out.Bytes)
+			e.Printf("%d records of %d streams in %s, %d bytes\n", out.Records, out.Streams, terminal.Clean(out.File), out.Bytes)
 			return nil
 		},
 	}

@@ -37,7 +37,7 @@ func (m *Module) lines(ctx context.Context, f api.AuditFilter) records.AuditLine
 	whom := m.People.Whom()
 	return m.Reader.AuditLines(ctx, f, func(l *api.AuditLine) {
 		if l.Site == m.Site.String() {
-			l.What, l.Whom = m.masking.Seals.Open(l.What), whom(l.Object)
+			l.What, l.ObjectName = m.masking.Seals.Open(l.What), whom(l.Object)
 		}
 	})
 }
@@ -90,7 +90,7 @@ func (m *Module) Resume(ctx context.Context, r ResumeRequest) (out api.Balance, 
 	}
 	m.Settle(ctx)
 	all, err := m.Reader.Balance(m.Parent() == nil)
-	for _, l := range all.Lanes {
+	for _, l := range all.Streams {
 		if l.Origin == lane.Origin.String() && l.Epoch == lane.Epoch && l.Class == lane.Class.Word() {
 			out = l
 		}
@@ -104,7 +104,7 @@ func (m *Module) Export(ctx context.Context, r api.ExportRequest) (api.Export, e
 	if r.Withhold {
 		what = "records without whom they are about, written to " + r.To
 	}
-	if err := m.Disclose(ctx, cmp.Or(r.Origin, "all sites"), what, r.Why); err != nil {
+	if err := m.Disclose(ctx, cmp.Or(r.Origin, "all sites"), what, r.Reason); err != nil {
 		return api.Export{}, err
 	}
 	return m.Reader.Export(ctx, r)

@@ -81,7 +81,7 @@ func newQueryFlags(e command.Env) *queryFlags {
 
 // request turns flags into a question.
 func (f *queryFlags) request() (r api.QueryRequest, zone *time.Location, err error) {
-	r = api.QueryRequest{Why: *f.why, Expr: strings.Join(f.Args, " "), Store: *f.in, Scope: *f.scope, Deadline: *f.deadline, Limit: *f.limit, Count: *f.count, Top: *f.top, Step: *f.each}
+	r = api.QueryRequest{Reason: *f.why, Expr: strings.Join(f.Args, " "), Store: *f.in, Scope: *f.scope, Deadline: *f.deadline, Limit: *f.limit, Count: *f.count, Top: *f.top, Step: *f.each}
 	zone = beijing.Zone()
 	if *f.zone != "" {
 		f.Env.OwnZone()
@@ -296,7 +296,7 @@ func unmask(ctx context.Context, c *api.Client, request *api.QueryRequest, r *ap
 		}
 	}
 	for some := range slices.Chunk(ids, unmaskMost) {
-		clear, err := Unmask(ctx, c, UnmaskRequest{Store: request.Store, Events: some, Why: request.Why})
+		clear, err := Unmask(ctx, c, UnmaskRequest{Store: request.Store, Events: some, Why: request.Reason})
 		if err != nil {
 			return err
 		}

@@ -23,7 +23,7 @@ func (m *Module) Note(ctx context.Context, what string, r *api.QueryRequest) {
 	if r.Scope != "" && r.Scope != "site" {
 		where += ", " + r.Scope
 	}
-	m.Recorder.Searched(ctx, audit.Search{Where: where, What: what, Query: m.masking.Quote(r.Expr), Why: r.Why})
+	m.Recorder.Searched(ctx, audit.Search{Where: where, What: what, Query: m.masking.Quote(r.Expr), Why: r.Reason})
 }
 
 // hiddenFrom lists the fields that a caller may neither read nor ask for.
@@ -90,7 +90,7 @@ func (m *Module) ExportEvents(ctx context.Context, r ExportEventsRequest) (func(
 	r.Store = cmp.Or(r.Store, search.Alerts)
 	what := "taken as " + r.Format + ":"
 	if r.Clear {
-		if err := m.Disclose(ctx, r.Store, "events in clear, "+what+" "+m.masking.Quote(r.Expr), r.Why); err != nil {
+		if err := m.Disclose(ctx, r.Store, "events in clear, "+what+" "+m.masking.Quote(r.Expr), r.Reason); err != nil {
 			return nil, err
 		}
 	} else {

@@ -12,7 +12,7 @@ func (m *Module) LoadStatus() api.LoadStatus {
 	return api.LoadStatus{
 		Level: st.Level, CPU: st.CPU, CPULimit: st.CPULimit, Memory: st.Memory, MemoryLimit: st.MemLimit, Upward: st.Upward, Waited: st.Waited,
 		CutBytes: shed.CutBytes, Flows: shed.Flows, FlowBytes: shed.FlowBytes,
-		Held: shed.Budget.Total(), HeldMost: shed.Budget.Most, GaveWay: shed.Budget.Times, GaveBytes: shed.Budget.Bytes,
+		TrafficMemory: shed.Budget.Total(), TrafficMemoryMax: shed.Budget.Most, Evictions: shed.Budget.Times, EvictedBytes: shed.Budget.Bytes,
 	}
 }
 
@@ -29,9 +29,9 @@ func (m *Module) countLoad() {
 	number(telemetry.Counter, "fengsui_shed_payload_bytes_total", "Payload not inspected because of load.", func(l api.LoadStatus) float64 { return float64(l.CutBytes) })
 	number(telemetry.Counter, "fengsui_shed_flows_total", "Flows let go because of load.", func(l api.LoadStatus) float64 { return float64(l.Flows) })
 	number(telemetry.Counter, "fengsui_shed_flow_bytes_total", "Payload of flows let go because of load.", func(l api.LoadStatus) float64 { return float64(l.FlowBytes) })
-	number(telemetry.Gauge, "fengsui_traffic_memory_bytes", "Bytes held for the traffic being read.", func(l api.LoadStatus) float64 { return float64(l.Held) })
+	number(telemetry.Gauge, "fengsui_traffic_memory_bytes", "Bytes held for the traffic being read.", func(l api.LoadStatus) float64 { return float64(l.TrafficMemory) })
 	number(telemetry.Gauge, "fengsui_traffic_memory_limit_bytes", "Bytes that may be held for it (limits.traffic_memory).", func(api.LoadStatus) float64 { return float64(m.Service.Pipeline().Budget.Total()) })
-	number(telemetry.Counter, "fengsui_traffic_memory_given_way_total", "Times a flow had to let go of what it held because that memory was full.", func(l api.LoadStatus) float64 { return float64(l.GaveWay) })
+	number(telemetry.Counter, "fengsui_traffic_memory_given_way_total", "Times a flow had to let go of what it held because that memory was full.", func(l api.LoadStatus) float64 { return float64(l.Evictions) })
 }
 
 func (m *Module) checkCapture(context.Context) (telemetry.State, string) {

@@ -40,8 +40,8 @@ func runNodeBackup(ctx context.Context, e command.Env, args []string) error {
 		return command.PrintJSON(e.Stdout, b)
 	}
 	trial := e.T("restored on trial")
-	if b.Untried != "" {
-		trial = e.Sprintf("not tried: %s", e.Message(b.Untried))
+	if b.UnverifiedReason != "" {
+		trial = e.Sprintf("not tried: %s", e.Message(b.UnverifiedReason))
 	}
 	e.Printf("%s: state of %d bytes through entry %d, %d segments, %d of them new; %s\n", terminal.Clean(b.Note), b.StateBytes, b.Index, b.Segments, b.Copied, trial)
 	return nil

@@ -65,13 +65,13 @@ func (d *Service) ask(ctx context.Context, question reconciler.Query, sites []st
 func (d *Service) askAll(ctx context.Context, q reconciler.Query, sites []api.TopologySite, within time.Duration) (map[string][]reconciler.Reply, map[string]string, error) {
 	var ours []string
 	for _, s := range sites {
-		if !s.Foreign {
+		if !s.ThirdParty {
 			ours = append(ours, s.Site)
 		}
 	}
 	replies, missing, err := d.ask(ctx, q, ours, within)
 	for _, s := range sites {
-		if s.Foreign && err == nil {
+		if s.ThirdParty && err == nil {
 			missing[s.Site] = "a platform of another maker cannot be asked"
 		}
 	}

@@ -127,7 +127,7 @@ func (d *Service) readGate(ctx context.Context, dossier *issue.DocumentInfo) (re
 	if err != nil {
 		return nil, false, err
 	}
-	s = s.of(slices.DeleteFunc(s.all, func(site api.TopologySite) bool { return site.Foreign }))
+	s = s.of(slices.DeleteFunc(s.all, func(site api.TopologySite) bool { return site.ThirdParty }))
 	st, err := s.status(dossier)
 	if err != nil {
 		return nil, false, err

@@ -217,7 +217,7 @@ func (d *Service) plan(r *api.RolloutPlan, sites []api.TopologySite, labels map[
 	for _, name := range r.Canaries {
 		before := len(canaries)
 		for _, s := range sites {
-			if !s.Foreign && (s.Site == name || slices.Contains(labels[name], s.Site)) {
+			if !s.ThirdParty && (s.Site == name || slices.Contains(labels[name], s.Site)) {
 				canaries = append(canaries, s.Site)
 			}
 		}
@@ -247,7 +247,7 @@ func (d *Service) plan(r *api.RolloutPlan, sites []api.TopologySite, labels map[
 // last wave, and so does the issuer, who has to remain able to take the version back.
 func (d *Service) queue(sites []api.TopologySite, canaries []string) (queue []string) {
 	for _, s := range sites {
-		if reachable(s) && !s.Foreign && s.Site != d.Site.String() && !slices.Contains(canaries, s.Site) {
+		if reachable(s) && !s.ThirdParty && s.Site != d.Site.String() && !slices.Contains(canaries, s.Site) {
 			queue = append(queue, s.Site)
 		}
 	}

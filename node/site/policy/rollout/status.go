@@ -78,7 +78,7 @@ func (d *Service) Online(ctx context.Context) map[string]bool {
 
 func (d *Service) meant(doc *wire.Document, all []api.TopologySite) []api.TopologySite {
 	return slices.DeleteFunc(slices.Clone(all), func(s api.TopologySite) bool {
-		return !issue.AppliesTo(d.Tree, doc, identity.Site(s.Site)) || s.Foreign && !thirdparty.Takes(doc.GetKind())
+		return !issue.AppliesTo(d.Tree, doc, identity.Site(s.Site)) || s.ThirdParty && !thirdparty.Takes(doc.GetKind())
 	})
 }
 

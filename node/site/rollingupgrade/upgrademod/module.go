@@ -88,12 +88,12 @@ func (m *Module) openReleases() error {
 }
 
 func nodesToUpgrade(s api.TopologySite) (list []rollingupgrade.Progress) {
-	if s.Foreign {
+	if s.ThirdParty {
 		return nil
 	}
 	for _, m := range s.Nodes {
 		version, _, _ := strings.Cut(m.Version, " ") // the first release is shown with a remark
-		list = append(list, rollingupgrade.Progress{Site: s.Site, Node: m.Name, Alive: m.Alive && s.Reached(), Version: version})
+		list = append(list, rollingupgrade.Progress{Site: s.Site, Node: m.Name, Alive: m.Alive && s.IsReachable(), Version: version})
 	}
 	slices.SortFunc(list, func(a, b rollingupgrade.Progress) int { return strings.Compare(a.Node, b.Node) })
 	for _, child := range s.Children {

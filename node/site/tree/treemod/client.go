@@ -18,11 +18,11 @@ func Steer(ctx context.Context, c *api.Client, o topology.Order) (topology.Docum
 }
 
 // ExportChart returns the signed chart.
-func ExportChart(ctx context.Context, c *api.Client) (api.SignedChart, error) {
-	return api.Get[api.SignedChart](ctx, c, RouteSignedChart, nil)
+func ExportChart(ctx context.Context, c *api.Client) (api.SignedTopology, error) {
+	return api.Get[api.SignedTopology](ctx, c, RouteSignedChart, nil)
 }
 
 // ImportChart hands a site a chart that another has exported.
-func ImportChart(ctx context.Context, c *api.Client, signed api.SignedChart) (topology.Document, error) {
+func ImportChart(ctx context.Context, c *api.Client, signed api.SignedTopology) (topology.Document, error) {
 	return api.Post[topology.Document](ctx, c, RouteSignedChart, signed)
 }

@@ -104,9 +104,9 @@ its history and its cases, and its policies replace the old parent's. Moving it 
 // unsettled says what a move waits for; empty when it is done.
 func unsettled(tree api.TopologySite, site, to identity.Site) string {
 	switch s := tree.Find(site.String()); {
-	case s.Trouble != "":
-		return s.Trouble
-	case s.Parent != to.String() || !s.Reached() || s.Place != nil && s.Place.Next != "":
+	case s.MoveError != "":
+		return s.MoveError
+	case s.Parent != to.String() || !s.IsReachable() || s.Place != nil && s.Place.Next != "":
 		return fmt.Sprintf("%s has not been heard at %s yet", site, to)
 	case s.Place != nil && s.Place.Former != "":
 		return fmt.Sprintf("%s has arrived; %s has yet to hand over what it holds", site, s.Place.Former)
@@ -137,7 +137,7 @@ and the most severe alerts straight to the top site when no other answers. It sw
 			return o.give(ctx, "", func(tree api.TopologySite) string {
 				site := tree.Find(o.Site.String())
 				for _, s := range append(site.Children, site, tree.Find(o.To.String())) {
-					if s.Site != "" && !s.Foreign && s.Chart < o.given.Version {
+					if s.Site != "" && !s.ThirdParty && s.TopologyVersion < o.given.Version {
 						return s.Site + " has not heard of it yet"
 					}
 				}
@@ -174,7 +174,7 @@ func topologyDrainCommand() command.Command {
 						return unsettled(tree, identity.Site(s.Site), cmp.Or(p.Next, p.Parent))
 					}
 				}
-				if s := tree.Find(o.Site.String()); s.Chart != tree.Chart || s.Chart < o.given.Version || s.Backlog > 0 {
+				if s := tree.Find(o.Site.String()); s.TopologyVersion != tree.TopologyVersion || s.TopologyVersion < o.given.Version || s.Backlog > 0 {
 					return fmt.Sprintf("%s has yet to say that all is delivered (backlog %d)", o.Site, s.Backlog)
 				}
 				return ""
@@ -324,7 +324,7 @@ func topologyImportCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			chart, err := ImportChart(ctx, c, api.SignedChart{PEM: string(pem)})
+			chart, err := ImportChart(ctx, c, api.SignedTopology{PEM: string(pem)})
 			if err != nil {
 				return err
 			}

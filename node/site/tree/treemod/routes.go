@@ -96,10 +96,10 @@ func treeRoutes(s *api.Router, tree tree.Steering) {
 	})
 	api.Handle(s, tag, api.Operation{
 		Method: "GET", Path: RouteSignedChart, ID: "export-chart", Need: user.RightSites, Summary: "The signed chart, for a site that no line reaches",
-	}, func(context.Context, *api.NoInput) (api.SignedChart, error) { return tree.Export() })
+	}, func(context.Context, *api.NoInput) (api.SignedTopology, error) { return tree.Export() })
 	api.Handle(s, tag, api.Operation{
 		Method: "POST", Path: RouteSignedChart, ID: "import-chart", Need: user.RightSites, Approval: user.ApproveSites, Summary: "Take a chart that was carried here",
-	}, func(ctx context.Context, in *api.Body[api.SignedChart]) (topology.Document, error) {
+	}, func(ctx context.Context, in *api.Body[api.SignedTopology]) (topology.Document, error) {
 		return tree.Import(ctx, in.Body)
 	})
 }

@@ -41,7 +41,7 @@ func problems(say i18n.Printer, s api.TopologySite, levels ...string) string {
 	switch {
 	case why != "" && s.Health.Stale && s.Health.Reported:
 		return say.Sprintf("last report: %s", why)
-	case why == "" && !s.Health.Reported && s.Link == "online" && !s.Foreign && !s.TooOld:
+	case why == "" && !s.Health.Reported && s.Link == "online" && !s.ThirdParty && !s.TooOld:
 		return say.T("reports no health")
 	}
 	return why

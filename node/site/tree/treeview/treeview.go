@@ -57,7 +57,7 @@ func (p *printer) site(s api.TopologySite, branch, stem string) {
 	if p.fold && branch != "" {
 		shown = slices.DeleteFunc(slices.Clone(shown), p.quiet)
 	}
-	if folded := len(s.Children) - len(shown); folded > 0 && s.Reached() {
+	if folded := len(s.Children) - len(shown); folded > 0 && s.IsReachable() {
 		notes = append(notes, p.say.Sprintf("+%d online", folded))
 	} else if folded > 0 {
 		notes = append(notes, p.say.Sprintf("+%d unknown since then", folded))
@@ -81,7 +81,7 @@ func (p *printer) site(s api.TopologySite, branch, stem string) {
 // quiet tells a site without children that is well, or shares the fate of its parent.
 func (p *printer) quiet(s api.TopologySite) bool {
 	odd := func(n api.TopologyNode) bool { return !n.Alive || n.Version != p.version }
-	well := s.Link == "online" && (s.Health.State == api.SiteOK || s.Foreign) && !s.ClockOff && !s.TooOld && s.Backlog < backlogQuiet && !slices.ContainsFunc(s.Nodes, odd)
+	well := s.Link == "online" && (s.Health.State == api.SiteOK || s.ThirdParty) && !s.ClockOff && !s.TooOld && s.Backlog < backlogQuiet && !slices.ContainsFunc(s.Nodes, odd)
 	return len(s.Children) == 0 && (well || s.Link == "unknown") && (s.Place == nil || s.Place.Settled() && s.Role == topology.Parent)
 }
 
@@ -123,12 +123,12 @@ func notesOf(say i18n.Printer, s api.TopologySite) (list []string) {
 	note(s.TooOld, "too old: upgrade it, its alerts wait there")
 	note(s.ClockOff, "clock is off")
 	note(s.Probe, "probe")
-	note(s.Foreign, "third-party")
+	note(s.ThirdParty, "third-party")
 	if p := s.Place; p != nil {
 		note(s.Role == topology.Backup, "here while %s is offline", p.Parent)
 		note(s.Role == topology.Direct, "urgent only, while %s is offline", p.Parent)
 		note(p.Next != "", "moving to %s", p.Next)
-		note(s.Trouble != "", "%s", say.Message(s.Trouble))
+		note(s.MoveError != "", "%s", say.Message(s.MoveError))
 		note(p.Former != "", "%s hands over", p.Former)
 		note(p.Backup != "" && s.Role != topology.Backup, "backup %s", p.Backup)
 		note(p.Direct && s.Role != topology.Direct, "may report directly")

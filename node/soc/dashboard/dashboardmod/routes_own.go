@@ -58,18 +58,18 @@ func glimpse(ctx context.Context, s *api.Router, alerts recordsmod.AlertService,
 		out.Sites = append(out.Sites, api.GlimpseSite{Site: t.Site, Name: t.Name, Parent: t.Parent, Online: t.Link == "online" || t.Link == "self"})
 	}
 	books, noBooks := balance(ctx)
-	for _, l := range books.Lanes {
+	for _, l := range books.Streams {
 		if l.Class == "alert" || l.Class == "alarm" {
 			out.Alerts, out.Shed = out.Alerts+l.Produced-l.Shed, out.Shed+l.Shed
 		}
 	}
-	newest, noAlerts := alerts.Alerts(ctx, api.AlertFilter{Newest: true, Limit: api.PageDefault})
+	newest, noAlerts := alerts.Alerts(ctx, api.AlertFilter{Newest: true, Limit: api.DefaultPageSize})
 	var climbs []time.Duration
 	for _, a := range newest.Alerts {
 		climbs = append(climbs, a.Received.Sub(a.Detected))
 	}
 	if slices.Sort(climbs); len(climbs) > 0 {
-		out.Origin, out.Detected, out.Climb = newest.Alerts[0].Origin, newest.Alerts[0].Detected, climbs[len(climbs)/2].Seconds()*1000
+		out.Origin, out.Detected, out.LatencyMillis = newest.Alerts[0].Origin, newest.Alerts[0].Detected, climbs[len(climbs)/2].Seconds()*1000
 	}
 	issued, noPolicies := policies.Policies(ctx)
 	for _, p := range issued {
