@@ -8,7 +8,7 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// AuditFilter says which lines of the audit are wanted.
+// AuditFilter selects audit entries.
 type AuditFilter struct {
 	Since  time.Time `query:"since"`
 	Until  time.Time `query:"until"`
@@ -21,7 +21,7 @@ type AuditFilter struct {
 	Limit  int       `query:"limit" default:"100" minimum:"1" maximum:"1000"`
 }
 
-// Matches tells whether a line is wanted.
+// Matches reports whether an audit entry passes the filter.
 func (f *AuditFilter) Matches(l *AuditLine) bool {
 	contains := func(part string, texts ...string) bool {
 		return part == "" || slices.ContainsFunc(texts, func(t string) bool { return strings.Contains(strings.ToLower(t), strings.ToLower(part)) })
@@ -30,30 +30,30 @@ func (f *AuditFilter) Matches(l *AuditLine) bool {
 		(f.Topic == "" || slices.Contains(l.Topics, f.Topic)) && contains(f.Actor, l.Actor, l.Name) && contains(f.Text, l.Actor, l.Name, l.From, l.Object, l.ObjectName, l.What, l.Refused)
 }
 
-// AuditLine says who asked for what, and what became of it.
+// AuditLine is one audit entry: the actor, the requested action and its outcome.
 type AuditLine struct {
-	Site       string      `json:"site"` // whose audit
+	Site       string      `json:"site"` // the site that recorded it
 	Seq        uint64      `json:"seq"`
-	Position   uint64      `json:"position"` // among all lines that the answering site holds
+	Position   uint64      `json:"position"` // position among all entries at the answering site
 	At         time.Time   `json:"at"`
-	Actor      string      `json:"actor"`           // part, stranger, or kind and number: operator 1000
-	Roles      []user.Role `json:"roles,omitempty"` // that it held then
-	Name       string      `json:"name,omitempty"`  // of the actor; only its own site knows it
-	From       string      `json:"from,omitempty"`  // its address; the same
+	Actor      string      `json:"actor"`           // "part" (a service), "stranger" (unauthenticated), or kind and number: "operator 1000"
+	Roles      []user.Role `json:"roles,omitempty"` // the actor's roles at the time
+	Name       string      `json:"name,omitempty"`  // the actor's name; known only at the actor's own site
+	From       string      `json:"from,omitempty"`  // the actor's address; known only at the actor's own site
 	Kind       uint16      `json:"kind"`            // the command's number
 	Topics     []string    `json:"topics"`
 	Object     string      `json:"object,omitempty"`
-	ObjectName string      `json:"whom,omitempty"` // the object's name, where it is somebody of this site
+	ObjectName string      `json:"whom,omitempty"` // set if the object is a user of this site
 	What       string      `json:"what,omitempty"`
-	Refused    string      `json:"refused,omitempty"` // why; empty: it was done
+	Refused    string      `json:"refused,omitempty"` // reason for the refusal; empty on success
 	Digest     string      `json:"digest,omitempty"`  // SM3 of the command's body
-	Before     string      `json:"before"`            // head of the chain before the line's batch
-	After      string      `json:"after"`             // … and behind it
+	Before     string      `json:"before"`            // head of the hash chain before the entry's batch
+	After      string      `json:"after"`             // head of the hash chain after that batch
 
 	ZH *AuditText `json:"zh,omitempty" doc:"with Accept-Language: zh"`
 }
 
-// AuditText is the translation of a line. Names, queries and reasons in it are unchanged.
+// AuditText is the translation of an audit entry. Names, queries and reasons in it are unchanged.
 type AuditText struct {
 	Action  string `json:"action"`
 	Detail  string `json:"detail,omitempty"`
@@ -62,29 +62,29 @@ type AuditText struct {
 	Refused string `json:"refused,omitempty"`
 }
 
-// AuditSummary counts lines, and tells how far each site's chain is written and signed for.
+// AuditSummary counts audit entries, and reports how far each site's hash chain is written and signed.
 type AuditSummary struct {
 	Lines  int            `json:"lines"`
 	Topics map[string]int `json:"topics"`
-	Locked int            `json:"locked"` // accounts that failures have locked
-	Chains []AuditChain   `json:"chains"` // this site's first
+	Locked int            `json:"locked"` // accounts locked after failed logins
+	Chains []AuditChain   `json:"chains"` // this site's chain comes first
 }
 
-// AuditChain is the present life of one site's audit.
+// AuditChain is the current epoch of one site's audit trail.
 type AuditChain struct {
 	Site     string   `json:"site"`
 	Name     string   `json:"name"`
 	Written  uint64   `json:"written"`
 	Signed   uint64   `json:"signed"` // by that site
 	Disputed bool     `json:"disputed"`
-	Top      bool     `json:"top"`               // there is nobody above to sign for it
-	Receipt  *Receipt `json:"receipt,omitempty"` // the furthest of a site above
+	Top      bool     `json:"top"`               // the site has no parent to sign a receipt
+	Receipt  *Receipt `json:"receipt,omitempty"` // the furthest-reaching receipt from a site above
 }
 
 // AuditProof is the outcome of checking the site's audit.
 type AuditProof struct {
 	Valid    bool   `json:"holds"`
-	Mismatch string `json:"fault,omitempty"` // the first thing that does not fit
+	Mismatch string `json:"fault,omitempty"` // the first inconsistency found
 	Lines    uint64 `json:"lines"`
 	GivenUp  uint64 `json:"given_up"`
 	Root     string `json:"root,omitempty"` // fingerprint of the root of trust

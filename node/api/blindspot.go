@@ -4,8 +4,8 @@ import "time"
 
 // Severities of a blind spot.
 const (
-	SeverityBlind   = "blind"   // attacks go unnoticed, or nobody hears of them
-	SeverityWarning = "warning" // some do
+	SeverityBlind   = "blind"   // attacks go undetected, or their alerts reach no one
+	SeverityWarning = "warning" // some attacks are missed
 	SeverityNote    = "note"    // nothing is missed
 )
 
@@ -34,7 +34,7 @@ type SelfTestRequest struct {
 	Timeout time.Duration `json:"timeout_ns,omitempty" minimum:"0" maximum:"60000000000" doc:"for the whole test; 0 = 20 s"`
 }
 
-// SelfTest tells how far a harmless test event came.
+// SelfTest reports how far a harmless test event got through the alert path.
 type SelfTest struct {
 	ID         string         `json:"id" doc:"of the test event; notifications name it"`
 	Passed     bool           `json:"passed" doc:"no stage failed"`
@@ -42,7 +42,7 @@ type SelfTest struct {
 	BlindSpots []BlindSpot    `json:"blind_spots" doc:"as in the status"`
 }
 
-// SelfTestStep is one step on the way of an alert.
+// SelfTestStep is the result for one stage of the alert path.
 type SelfTestStep struct {
 	ID     string        `json:"id" enum:"detection,ledger,notification,parent"`
 	State  string        `json:"state" enum:"passed,not_set_up,failed,skipped"`

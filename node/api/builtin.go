@@ -7,7 +7,7 @@ const (
 	BuiltinOffered = "offered"
 )
 
-// Builtin is the detection that comes with the program, as this node runs it.
+// Builtin describes the built-in detections as this node runs them.
 type Builtin struct {
 	State      string             `json:"state" enum:"on,off,offered" doc:"offered: the site was upgraded, and nobody has decided yet"`
 	Version    string             `json:"version" doc:"of the program"`
@@ -44,7 +44,7 @@ type BuiltinDetection struct {
 	OffBy      string      `json:"off_by,omitempty" doc:"the policy that switches it off: ISSUER/builtin/NAME"`
 }
 
-// BuiltinFilter chooses built-in detections.
+// BuiltinFilter selects built-in detections.
 type BuiltinFilter struct {
 	Select string `query:"select" maxLength:"200" doc:"all, a part, PART/CATEGORY or an id; absent: only the counts"`
 }

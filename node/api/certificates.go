@@ -9,13 +9,13 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// Routes that go by the certificate of the caller's connection.
+// Routes that use the client certificate of the caller's connection.
 const (
 	RouteLoginCertificate  = Prefix + "/login/certificate"
 	RouteFactorCertificate = Prefix + "/me/factors/certificate"
 )
 
-// SM2Port is the site's authority for TLCP.
+// SM2Port is the site's certificate authority for TLCP.
 type SM2Port interface {
 	SM2Root() ([]byte, error)
 	IssueClient(name string, key *gmcrypto.PublicKey, validity time.Duration) (*tlcp.Certificate, error)
@@ -26,7 +26,8 @@ type CertificateFactor struct {
 	Name string `json:"name,omitempty" maxLength:"64"`
 }
 
-// SessionIn looks up the session that the caller stands for at this moment. A secret goes before a certificate, which a browser shows unasked.
+// SessionIn looks up the caller's current session. A secret takes precedence over a certificate, because a browser
+// presents a certificate without being asked.
 func (c *Caller) SessionIn(users *user.Service, markActive bool) (*user.Session, error) {
 	switch {
 	case c.Secret != "":
@@ -62,13 +63,14 @@ func certificateRoutes(s *Router) {
 	})
 }
 
-// issueClientCertificate answers a request for a token with a certificate for the key in it.
+// issueClientCertificate answers a token request that contains a certificate request, by issuing a certificate for its
+// key.
 func (ro *Router) issueClientCertificate(ctx context.Context, r TokenRequest) (Token, error) {
 	key, err := tlcp.ParseRequest([]byte(r.Request))
 	if err != nil {
 		return Token{}, Problemf(CodeBadRequest, "make one with: fengsui certificate request", "%v", err)
 	}
-	c, err := ro.Core.SM2.IssueClient(r.Name, key, Days(r.Days)) // not the owner's name: TLCP shows certificates in clear
+	c, err := ro.Core.SM2.IssueClient(r.Name, key, Days(r.Days)) // not the owner's name: TLCP sends certificates in clear text
 	if err != nil {
 		return Token{}, err
 	}

@@ -21,8 +21,8 @@ import (
 	"fengsui/federation/task"
 )
 
-// Client speaks to a node, at its socket or over the network. Errors are *Problem where the node answered or could not be reached, and the context's error
-// where that ended the call.
+// Client calls a node over its local socket or over the network. An error is a *Problem if the node refused the call or
+// could not be reached, and the context's error if the context ended the call.
 type Client struct {
 	socket string // "" for a remote node
 	base   string
@@ -45,12 +45,12 @@ func (c *Client) Close() error {
 	return nil
 }
 
-// Status asks what the node says about itself.
+// Status returns the node's status.
 func (c *Client) Status(ctx context.Context) (Status, error) {
 	return Get[Status](ctx, c, RouteStatus, nil)
 }
 
-// Health asks for the node's checks.
+// Health returns the results of the node's health checks.
 func (c *Client) Health(ctx context.Context) (Health, error) {
 	return Get[Health](ctx, c, RouteHealth, nil)
 }
@@ -69,17 +69,17 @@ func (c *Client) Metrics(ctx context.Context) ([]byte, error) {
 	return b, nil
 }
 
-// Topology returns the own site and everything below it.
+// Topology returns this site and all sites below it.
 func (c *Client) Topology(ctx context.Context) (TopologySite, error) {
 	return Get[TopologySite](ctx, c, RouteTopology, nil)
 }
 
-// Invite makes a one-time enrolment token.
+// Invite creates a one-time enrolment token.
 func (c *Client) Invite(ctx context.Context, r InviteRequest) (Invite, error) {
 	return Post[Invite](ctx, c, RouteInvites, r)
 }
 
-// Invites lists the tokens made and not forgotten yet, without their secrets.
+// Invites lists the stored invites, without their secrets.
 func (c *Client) Invites(ctx context.Context) ([]Invite, error) {
 	return Get[[]Invite](ctx, c, RouteInvites, nil)
 }
@@ -89,12 +89,12 @@ func (c *Client) Sites(ctx context.Context) ([]Site, error) {
 	return Get[[]Site](ctx, c, RouteSites, nil)
 }
 
-// ApproveSite admits a child site that asked for it.
+// ApproveSite approves a child site's enrolment request.
 func (c *Client) ApproveSite(ctx context.Context, site string) (Site, error) {
 	return Post[Site](ctx, c, Fill(RouteSiteApprove, site), Decision{})
 }
 
-// RejectSite turns a request down.
+// RejectSite rejects a child site's enrolment request.
 func (c *Client) RejectSite(ctx context.Context, site, reason string) (Site, error) {
 	return Post[Site](ctx, c, Fill(RouteSiteReject, site), Decision{Reason: reason})
 }
@@ -104,32 +104,33 @@ func (c *Client) RevokeSite(ctx context.Context, site, reason string) (Site, err
 	return Post[Site](ctx, c, Fill(RouteSiteRevoke, site), Decision{Reason: reason})
 }
 
-// RemoveNode takes a node of this site out of its cluster for good, for example one whose machine is gone.
+// RemoveNode permanently removes a node from this site's cluster, for example one whose machine is lost.
 func (c *Client) RemoveNode(ctx context.Context, node, reason string) (NodeRemoval, error) {
 	return Call[NodeRemoval](ctx, c, http.MethodDelete, Fill(RouteNode, node), Values("reason", reason), nil)
 }
 
-// RenewRoot draws a new root of trust for the tree. Only the topmost site can.
+// RenewRoot generates a new root of trust for the tree. Only the top site can do so.
 func (c *Client) RenewRoot(ctx context.Context) ([]Root, error) {
 	return Post[[]Root](ctx, c, RouteRoots, struct{}{})
 }
 
-// IssuePolicy signs and commits a document, or a newer version of one.
+// IssuePolicy signs and commits a policy, or a new version of one.
 func (c *Client) IssuePolicy(ctx context.Context, r PolicyRequest) (Policy, error) {
 	return Post[Policy](ctx, c, RoutePolicies, r)
 }
 
-// Policies lists the newest version of every document this site has, own and received.
+// Policies lists the newest version of every policy at this site, whether issued here or received.
 func (c *Client) Policies(ctx context.Context) ([]Policy, error) {
 	return Get[[]Policy](ctx, c, RoutePolicies, nil)
 }
 
-// Policy returns one document with its body. issuer "" means the one document of that kind and name, an error if several issuers have one.
+// Policy returns one policy with its body. An empty issuer selects the only policy of that kind and name, and is an
+// error if several issuers have one.
 func (c *Client) Policy(ctx context.Context, issuer, kind, name string) (Policy, error) {
 	return Get[Policy](ctx, c, Fill(RoutePolicy, kind, name), Values("issuer", issuer))
 }
 
-// PolicyStatus returns what every node of the subtree did with a document.
+// PolicyStatus returns the state of a policy on every node of the subtree.
 func (c *Client) PolicyStatus(ctx context.Context, issuer, kind, name string) (PolicyStatus, error) {
 	return Get[PolicyStatus](ctx, c, Fill(RoutePolicyStatus, kind, name), Values("issuer", issuer))
 }
@@ -139,12 +140,12 @@ func (c *Client) Alerts(ctx context.Context, f AlertFilter) (AlertPage, error) {
 	return Get[AlertPage](ctx, c, RouteAlerts, f.values())
 }
 
-// AlertIDs returns one page of the short form.
+// AlertIDs returns one page of alert ids.
 func (c *Client) AlertIDs(ctx context.Context, f AlertFilter) (AlertIDPage, error) {
 	return Get[AlertIDPage](ctx, c, RouteAlertIDs, f.values())
 }
 
-// AllAlertIDs follows the pages of the short form to the end.
+// AllAlertIDs returns the alert ids from all pages.
 func (c *Client) AllAlertIDs(ctx context.Context, f AlertFilter) ([]AlertID, error) {
 	var all []AlertID
 	f.Limit = idPageMax
@@ -161,9 +162,9 @@ func (c *Client) AllAlertIDs(ctx context.Context, f AlertFilter) ([]AlertID, err
 	}
 }
 
-// TailAlerts calls fn for every alert as it is committed, until ctx ends (nil), fn returns an error (that error), or the stream breaks (a
-// Problem of CodeInterrupted: call again with After set to the last alert's Position). ready, if not nil, is called once when the stream
-// stands: everything committed after that moment will be seen.
+// TailAlerts calls fn for every alert as it is committed. It returns nil when ctx ends, and fn's error if fn fails. If
+// the stream breaks, it returns a Problem with CodeInterrupted; resume with After set to the last alert's Position.
+// ready, if not nil, is called once the stream is established. Every alert committed after that is delivered.
 func (c *Client) TailAlerts(ctx context.Context, r TailRequest, ready func(), fn func(Alert) error) error {
 	v := Values("after", r.After, "origin", r.Origin, "q", r.Expr)
 	res, err := c.Send(ctx, http.MethodGet, RouteAlertTail, v, nil)
@@ -203,7 +204,7 @@ func (c *Client) TailAlerts(ctx context.Context, r TailRequest, ready func(), fn
 	return Problemf(CodeInterrupted, "tail again from the last position", "the node closed the alert tail")
 }
 
-// Query asks this site and those below it.
+// Query runs a query on this site and the sites below it.
 func (c *Client) Query(ctx context.Context, r QueryRequest) (QueryResult, error) {
 	return Post[QueryResult](ctx, c, RouteQuery, r)
 }
@@ -227,73 +228,73 @@ func (c *Client) Replay(ctx context.Context, id string, wait bool) (Replay, erro
 	return Get[Replay](ctx, c, Fill(RouteReplay, id), v)
 }
 
-// CancelReplay stops a job; what it has raised stays.
+// CancelReplay stops a replay job. The alerts that it has already raised are kept.
 func (c *Client) CancelReplay(ctx context.Context, id string) (Replay, error) {
 	return Call[Replay](ctx, c, http.MethodDelete, Fill(RouteReplay, id), nil, nil)
 }
 
-// Enforcement returns what the block lists do on this node.
+// Enforcement returns the state of block list enforcement on this node.
 func (c *Client) Enforcement(ctx context.Context) (Enforcement, error) {
 	return Get[Enforcement](ctx, c, RouteEnforcement, nil)
 }
 
-// Balance returns the ledger accounts.
+// Balance returns the reconciliation of the ledger's streams.
 func (c *Client) Balance(ctx context.Context) (Balances, error) {
 	return Get[Balances](ctx, c, RouteBalance, nil)
 }
 
-// Backup copies the site to a directory on the node's machine. It answers when that is done.
+// Backup copies the site to a directory on the node's machine. It returns when the copy is complete.
 func (c *Client) Backup(ctx context.Context, r BackupRequest) (Backup, error) {
 	return Post[Backup](ctx, c, RouteBackups, r)
 }
 
-// Receipts returns what the sites above have signed for.
+// Receipts returns the receipts that the sites above have signed.
 func (c *Client) Receipts(ctx context.Context) ([]Receipt, error) {
 	return Get[[]Receipt](ctx, c, RouteReceipts, nil)
 }
 
-// Export writes records with their proofs into a file on the node's machine. It answers when that is done.
+// Export writes records with their proofs to a file on the node's machine. It returns when the file is complete.
 func (c *Client) Export(ctx context.Context, r ExportRequest) (Export, error) {
 	return Post[Export](ctx, c, RouteExports, r)
 }
 
-// SetUpward changes what records may use of the line upward.
+// SetUpward sets the bandwidth limit for records sent to the parent.
 func (c *Client) SetUpward(ctx context.Context, u Upward) (Upward, error) {
 	return Call[Upward](ctx, c, http.MethodPut, RouteUpward, nil, u)
 }
 
-// Users lists everybody who has an account at the site.
+// Users lists the site's accounts.
 func (c *Client) Users(ctx context.Context) ([]User, error) {
 	return Get[[]User](ctx, c, RouteUsers, nil)
 }
 
-// AddUser makes an account.
+// AddUser creates an account.
 func (c *Client) AddUser(ctx context.Context, u NewUser) (FirstPassword, error) {
 	return Post[FirstPassword](ctx, c, RouteUsers, u)
 }
 
-// ChangeUser changes or stops an account.
+// ChangeUser changes or disables an account.
 func (c *Client) ChangeUser(ctx context.Context, number uint32, u UserChange) (User, error) {
 	return Call[User](ctx, c, http.MethodPatch, Fill(RouteUser, strconv.Itoa(int(number))), nil, u)
 }
 
-// ResetUser gives somebody a new first password and takes the second factors away.
+// ResetUser gives an account a new initial password and removes its second factors.
 func (c *Client) ResetUser(ctx context.Context, number uint32) (FirstPassword, error) {
 	return Call[FirstPassword](ctx, c, http.MethodPost, Fill(RouteUserReset, strconv.Itoa(int(number))), nil, nil)
 }
 
-// UnlockUser opens an account that was locked by failures.
+// UnlockUser unlocks an account that was locked after failed logins.
 func (c *Client) UnlockUser(ctx context.Context, number uint32) error {
 	_, err := Call[struct{}](ctx, c, http.MethodPost, Fill(RouteUserUnlock, strconv.Itoa(int(number))), nil, nil)
 	return err
 }
 
-// LinkUser makes a link that opens a new account once.
+// LinkUser creates a one-time login link for a new account.
 func (c *Client) LinkUser(ctx context.Context, number uint32) (LoginLink, error) {
 	return Call[LoginLink](ctx, c, http.MethodPost, Fill(RouteUserLink, strconv.Itoa(int(number))), nil, nil)
 }
 
-// SiteRoot returns the root, as PEM, that browsers have to know to believe this site's nodes.
+// SiteRoot returns the root certificate, as PEM, that browsers need in order to trust this site's nodes.
 func (c *Client) SiteRoot(ctx context.Context) (SiteRoot, error) {
 	return Get[SiteRoot](ctx, c, RouteSiteRoot, nil)
 }
@@ -315,7 +316,7 @@ func (f AlertFilter) values() url.Values {
 	return v
 }
 
-// Values pairs up names and values and leaves empty ones out.
+// Values builds URL parameters from name and value pairs, omitting empty values.
 func Values(pairs ...string) url.Values {
 	v := url.Values{}
 	for i := 0; i+1 < len(pairs); i += 2 {
@@ -326,7 +327,7 @@ func Values(pairs ...string) url.Values {
 	return v
 }
 
-// Fill puts values into the {…} places of a route.
+// Fill substitutes vals for the {…} placeholders of a route.
 func Fill(route string, vals ...string) string {
 	for _, val := range vals {
 		open, end := strings.IndexByte(route, '{'), strings.IndexByte(route, '}')
@@ -345,7 +346,7 @@ func Post[T any](ctx context.Context, c *Client, path string, in any) (T, error)
 	return Call[T](ctx, c, http.MethodPost, path, nil, in)
 }
 
-// Call is Get and Post for any method.
+// Call is like Get and Post, for any HTTP method.
 func Call[T any](ctx context.Context, c *Client, method, path string, v url.Values, in any) (T, error) {
 	var out T
 	res, err := c.Send(ctx, method, path, v, in)
@@ -362,7 +363,7 @@ func Call[T any](ctx context.Context, c *Client, method, path string, v url.Valu
 	return out, nil
 }
 
-// Send makes one call and turns everything that is not a success into an error; the caller closes the body.
+// Send makes one call and converts every unsuccessful response into an error. The caller closes the body.
 func (c *Client) Send(ctx context.Context, method, path string, v url.Values, in any) (*http.Response, error) {
 	header := http.Header{}
 	var body []byte
@@ -426,12 +427,13 @@ func (c *Client) transportError(ctx context.Context, err error) error {
 	}
 }
 
-// Download writes to w what a call answers that says behind its answer whether that is whole.
+// Download posts r to route and copies the response body to w. It returns an error if the response's trailer marks the
+// body as incomplete.
 func (c *Client) Download(ctx context.Context, route string, r any, w io.Writer) error {
 	return c.DownloadWithHeader(ctx, route, r, w, func(http.Header) {})
 }
 
-// DownloadWithHeader is Download that first shows the header of the answer.
+// DownloadWithHeader is like Download, but first passes the response header to the callback.
 func (c *Client) DownloadWithHeader(ctx context.Context, route string, r any, w io.Writer, header func(http.Header)) error {
 	res, err := c.Send(ctx, http.MethodPost, route, nil, r)
 	if err != nil {
@@ -448,7 +450,7 @@ func (c *Client) DownloadWithHeader(ctx context.Context, route string, r any, w 
 	return nil
 }
 
-// Do makes a call that answers nothing.
+// Do makes a call whose response has no content.
 func (c *Client) Do(ctx context.Context, method, path string, in any) error {
 	_, err := Call[struct{}](ctx, c, method, path, nil, in)
 	return err

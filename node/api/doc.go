@@ -1,13 +1,15 @@
-// Package api is what people and programs may ask of a node: HTTP/JSON, described by an OpenAPI 3.1 document made from the code.
+// Package api implements a node's HTTP/JSON API, which is described by an OpenAPI 3.1 document generated from the code.
 //
-// It holds the router with its middleware, the errors, the client, the types that several layers share, and the routes of login, accounts and the
-// node's status. It knows no feature: modules declare their routes with Handle, and their client calls with Get and Post.
+// It contains the router with its middleware, the errors, the client, the types that several layers share, and the
+// routes for login, accounts and node status. It depends on no feature: modules declare their routes with Handle, and
+// their client calls with Get and Post.
 //
-// Who may call: the socket is 0600 in a directory of 0700, and the server asks the kernel for the caller's uid (SO_PEERCRED): only the uid the
-// node runs as, and root, are served.
+// The local socket has mode 0600 in a directory of mode 0700. The server gets the caller's uid from the kernel
+// (SO_PEERCRED), and serves only root and the uid that the node runs as.
 //
-// Concurrency: a Server serves any number of calls at once up to callsMax; a Client may be shared by goroutines.
+// A Server handles up to callsMax calls concurrently. A Client is safe for concurrent use.
 //
-// On the wire: requests and answers are JSON, one value each. A refusal is a Problem (RFC 9457). Tail streams are one JSON value a line (ndjson),
-// or server-sent events for who asks for those, and end only when the caller hangs up or the node stops.
+// Each request and response is one JSON value. An error response is a Problem (RFC 9457). A tail stream has one JSON
+// value per line (ndjson), or uses server-sent events on request. It ends only when the caller disconnects or the node
+// stops.
 package api

@@ -6,10 +6,11 @@ import (
 	"fengsui/analyze/document/table"
 )
 
-// CodeShrinks refuses a document that would lose half of its entries or more, or any of its sites, until the request says that this is meant.
+// CodeShrinks refuses a policy that would lose half or more of its entries, or any of its sites, unless the request
+// confirms this.
 const CodeShrinks Code = "shrinks"
 
-// PolicySite is what one site that a document is meant for has done with its newest version.
+// PolicySite is one target site's state for the newest version of a policy.
 type PolicySite struct {
 	Site   string    `json:"site"`
 	State  string    `json:"state" enum:"issued,received,waiting,applied,refused,held,ended,unknown" doc:"applied: by every node of it that runs"`
@@ -23,7 +24,7 @@ type PolicySite struct {
 	Health   string    `json:"health,omitempty" doc:"the site's state, as in the topology"`
 }
 
-// PolicyChanges is the difference between two versions of a document.
+// PolicyChanges is the difference between two versions of a policy.
 type PolicyChanges struct {
 	From     uint64         `json:"from" doc:"0: from nothing"`
 	To       uint64         `json:"to" doc:"0: to a draft"`
@@ -56,14 +57,15 @@ type PolicyChange struct {
 	HeldAt []string `json:"held_at,omitempty" doc:"the sites where they do; absent: all that the draft is meant for"`
 }
 
-// Coverage is what a block would cut off of the site's own, and of the sites below as far as they have filed it.
+// Coverage lists the assets and networks that a block would cut off, at this site and, as far as they have registered
+// them, at the sites below.
 type Coverage struct {
 	EntryCount int            `json:"entry_count"`
 	AssetCount int            `json:"asset_count"`
 	Entries    []CoveredEntry `json:"entries" doc:"the 100 with the most assets"`
 }
 
-// CoveredEntry is an address or a network to be blocked, and what stands there.
+// CoveredEntry is an address or network to be blocked, with the assets and networks that it affects.
 type CoveredEntry struct {
 	Entry      string           `json:"entry"`
 	Line       int              `json:"line,omitempty"`
@@ -80,7 +82,7 @@ type CoveredAsset struct {
 	Unit    string `json:"unit,omitempty"`
 }
 
-// CoveredNetwork is a network that is the site's own, or may be.
+// CoveredNetwork is a network that belongs, or may belong, to the site.
 type CoveredNetwork struct {
 	Kind    string `json:"kind" enum:"home,unit,private" doc:"private: nothing more is known of it"`
 	Network string `json:"network"`
@@ -88,21 +90,22 @@ type CoveredNetwork struct {
 	Unit    string `json:"unit,omitempty"`
 }
 
-// RollbackRequest issues earlier content and targets of an own document as its next version.
+// RollbackRequest reissues the content and targets of an earlier version of one of this site's policies as its next
+// version.
 type RollbackRequest struct {
 	To       uint64 `json:"to,omitempty" doc:"absent: the last version that differs from the newest"`
 	Replaces uint64 `json:"replaces,omitempty" doc:"refuse unless this is the newest version"`
 	Shrink   bool   `json:"shrink,omitempty" doc:"losing half of the entries or more is meant"`
 }
 
-// RuleFilter chooses rules.
+// RuleFilter selects rules.
 type RuleFilter struct {
 	Words string `query:"q" maxLength:"200" doc:"all of these words, anywhere in the rule"`
 	State string `query:"state" enum:",on,off"`
 	SID   uint32 `query:"sid"`
 }
 
-// RuleList is what was found in the rule sets that this site holds.
+// RuleList is the result of a search in this site's rule sets.
 type RuleList struct {
 	Total int           `json:"total" doc:"rules that are switched on, found or not"`
 	On    int           `json:"on"`
@@ -131,12 +134,12 @@ type TrafficRule struct {
 	Overrides []RuleOverride `json:"overrides,omitempty" doc:"those that decide about it"`
 }
 
-// RuleDraft is one rule, in as many lines as its writer likes.
+// RuleDraft is the text of one rule, which may span several lines.
 type RuleDraft struct {
 	Text string `json:"text" maxLength:"16384"`
 }
 
-// RuleEdit puts a rule into an own rule set, which is issued as its next version.
+// RuleEdit adds or replaces a rule in one of this site's rule sets, and issues the result as the set's next version.
 type RuleEdit struct {
 	RuleDraft
 	Name     string `json:"name" minLength:"1" doc:"of the rule set; it is begun if there is none"`
@@ -145,7 +148,7 @@ type RuleEdit struct {
 	Replaces uint64 `json:"replaces,omitempty" doc:"refuse unless this is the set's newest version"`
 }
 
-// RuleMistake says where a rule is wrong. Lines and columns count characters from 1.
+// RuleMistake locates an error in a rule. Lines and columns count characters from 1.
 type RuleMistake struct {
 	Line    int    `json:"line"`
 	Column  int    `json:"column"`
@@ -154,14 +157,14 @@ type RuleMistake struct {
 	Instead string `json:"instead,omitempty" doc:"the keyword that was probably meant"`
 }
 
-// TrialRequest tries a rule on a capture, which is kept nowhere.
+// TrialRequest tests a rule against a capture. The capture is not stored.
 type TrialRequest struct {
 	RuleDraft
 	Before  string `json:"before,omitempty" maxLength:"16384" doc:"the rule as it was, to be tried beside it"`
 	Capture []byte `json:"capture" doc:"pcap or pcapng, also with gzip; at most 8 MiB unpacked"`
 }
 
-// Trial is what a rule made of a capture.
+// Trial is the result of testing a rule against a capture.
 type Trial struct {
 	Packets uint64        `json:"packets"`
 	Checks  uint64        `json:"checks" doc:"times the prefilter brought the rule up"`
@@ -172,7 +175,7 @@ type Trial struct {
 	Miss    string        `json:"miss,omitempty" doc:"without a match: what did not hold where it came closest"`
 }
 
-// TrialHit is a place where the draft, the rule as it was, or both have matched.
+// TrialHit is a place where the draft, the previous rule, or both matched.
 type TrialHit struct {
 	Packet  uint64 `json:"packet"`
 	Src     string `json:"src"`

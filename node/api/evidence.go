@@ -2,14 +2,14 @@ package api
 
 import "time"
 
-// PlacedAlert is an alert and how far it has got.
+// PlacedAlert is an alert with its commit time and delivery state.
 type PlacedAlert struct {
 	Alert
 	Committed time.Time `json:"committed" doc:"origin's clock when its ledger took it"`
 	Delivered bool      `json:"delivered" doc:"the parent of this site is known to hold it"`
 }
 
-// AlertEvidence is what the node that raised an alert has kept of it.
+// AlertEvidence is the evidence stored by the node that raised an alert.
 type AlertEvidence struct {
 	Rule    string        `json:"rule,omitempty" doc:"as it is written there now"`
 	Hits    []EvidenceHit `json:"hits,omitempty" doc:"where the rule matches when it is tried on the packets again"`
@@ -20,7 +20,7 @@ type AlertEvidence struct {
 	Events  []Event       `json:"events,omitempty" doc:"that the alert rests on, masked as in any answer of that site"`
 }
 
-// EvidenceHit is bytes that one option of a rule has matched.
+// EvidenceHit holds the bytes that one option of a rule matched.
 type EvidenceHit struct {
 	Option string `json:"option"`
 	Buffer string `json:"buffer"`
@@ -33,13 +33,13 @@ type EvidenceHit struct {
 // LabelEvidence is the metadata that names the file of an alert's packets.
 const LabelEvidence = "evidence"
 
-// EvidenceStatus tells what was kept of alerts' packets.
+// EvidenceStatus reports on the stored packet captures of alerts.
 type EvidenceStatus struct {
-	Files   uint64 `json:"files"` // now there
+	Files   uint64 `json:"files"` // currently stored
 	Bytes   uint64 `json:"bytes"`
 	Written uint64 `json:"written"`
-	Removed uint64 `json:"removed"`  // to make room
-	NotKept uint64 `json:"not_kept"` // no room, too many at once, or the disk
+	Removed uint64 `json:"removed"`  // to free space
+	NotKept uint64 `json:"not_kept"` // no space, too many at once, or a disk error
 	Error   string `json:"error,omitempty"`
 
 	FilesMax  uint64          `json:"files_max,omitempty"`
@@ -49,7 +49,7 @@ type EvidenceStatus struct {
 	Levels    []EvidenceReach `json:"levels,omitempty"`
 }
 
-// EvidenceReach is how far back the evidence of a level goes.
+// EvidenceReach reports how far back the evidence for one alert level goes.
 type EvidenceReach struct {
 	Level       string    `json:"level" enum:"critical,high,medium,low"`
 	Files       uint64    `json:"files"`

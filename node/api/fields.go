@@ -20,8 +20,9 @@ var timeRanges = [][2]string{{"since", "until"}, {"from", "until"}, {"from", "to
 // singleLineFields are the body fields that hold a name of one line.
 var singleLineFields = []string{"title", "name", "label", "unit", "reference"}
 
-// checkFields is middleware for the rules that hold on every route and that a schema cannot express: a time range does not end before
-// it begins, and a name has no control characters. It runs after requireWellFormed, which has read the body and limited its depth.
+// checkFields is middleware for the rules that hold on every route and that a schema cannot express: a time range does
+// not end before it begins, and a name has no control characters. It runs after requireWellFormed, which has read the
+// body and limited its depth.
 func (ro *Router) checkFields(ctx huma.Context, next func(huma.Context)) {
 	r, w := humago.Unwrap(ctx)
 	problem := checkQueryRanges(ctx.Operation(), r.URL.Query())

@@ -13,18 +13,19 @@ import (
 	"fengsui/node/storage/eventstore/fieldquery"
 )
 
-// LegacyPrefix stands before the routes of the first release. They are served on the local socket only, as they were then.
+// LegacyPrefix is the path prefix of the first release's routes. As in that release, they are served only on the local
+// socket.
 const LegacyPrefix = "/v1"
 
-// object is a JSON object on its way between the two forms.
+// object is a JSON object that is being converted between the legacy and the current form.
 type object = map[string]any
 
-// legacyRoute is a route of the first release, served by today's route of the same name.
+// legacyRoute is a route of the first release, served by the current route of the same name.
 type legacyRoute struct {
 	pattern  string
-	params   bool               // it reads URL parameters; the others ignored them
-	request  func(object) error // changes the body
-	response func(object)       // changes the answer, or each line of it
+	params   bool               // whether it reads URL parameters; other routes ignore them
+	request  func(object) error // converts the request body
+	response func(object)       // converts the response, or each line of it
 }
 
 func legacyRoutes() []legacyRoute {
@@ -56,7 +57,8 @@ func legacyRoutes() []legacyRoute {
 	}
 }
 
-// withLegacyRoutes serves the routes of the first release before next, with their fields and meanings.
+// withLegacyRoutes serves the first release's routes, with their fields and meanings, by translating them for next.
+// Other requests pass through unchanged.
 func withLegacyRoutes(next http.Handler) http.Handler {
 	mux := http.NewServeMux()
 	paths := map[string]bool{}
@@ -130,7 +132,7 @@ func convertLegacyParams(u *url.URL, q url.Values) error {
 	return nil
 }
 
-// convertLegacyExpr checks an expression, and marks it as one of the field=value language.
+// convertLegacyExpr validates an expression and marks it as written in the field=value language.
 func convertLegacyExpr(source string) (string, error) {
 	e, err := fieldquery.Parse(source, time.Now())
 	if err != nil {
@@ -142,7 +144,8 @@ func convertLegacyExpr(source string) (string, error) {
 	return fieldquery.Mark(source), nil
 }
 
-// convertBody gives the request today's form. The first release took any content type, null for what is not given, and names in any case.
+// convertBody converts the request body to the current form. The first release accepted any content type, null for
+// omitted fields, and field names in any case.
 func (l legacyRoute) convertBody(r *http.Request) error {
 	d := json.NewDecoder(r.Body)
 	d.UseNumber()
@@ -174,7 +177,8 @@ func (l legacyRoute) convertBody(r *http.Request) error {
 	return err
 }
 
-// convertLegacyPolicy signs what it is given, as the first release did: each node says whether it could apply it.
+// convertLegacyPolicy disables the checks before signing, which the first release did not have. Each node reports
+// whether it could apply the policy.
 func convertLegacyPolicy(body object) error {
 	body["empty"], body["shrink"], body["force"] = true, true, true
 	return nil
@@ -187,7 +191,7 @@ func convertLegacyQuery(body object) (err error) {
 	return err
 }
 
-// writeLegacyProblem answers with a problem in the first release's form.
+// writeLegacyProblem responds with a problem in the first release's form.
 func writeLegacyProblem(w http.ResponseWriter, err error) {
 	p, ok := errors.AsType[*Problem](err)
 	if !ok {
@@ -196,7 +200,7 @@ func writeLegacyProblem(w http.ResponseWriter, err error) {
 	w.Header().Set("Content-Type", "application/json")
 	w.Header().Del("Content-Length")
 	w.WriteHeader(p.GetStatus())
-	_ = json.NewEncoder(w).Encode(legacyProblem{p.Code, p.Message, p.Hint}) // the caller has gone: nobody to tell
+	_ = json.NewEncoder(w).Encode(legacyProblem{p.Code, p.Message, p.Hint}) // fails only if the caller has disconnected
 }
 
 type legacyProblem struct {

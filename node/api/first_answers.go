@@ -7,16 +7,17 @@ import (
 	"strconv"
 )
 
-// In the first release all alerts were of one class; now those of the two worst levels have their own.
+// The first release has one class for all alerts. This release puts the two most severe levels in the class alarm.
 const (
 	classAlert = "alert"
 	classAlarm = "alarm"
 
-	// alarmEpoch is added to the epoch of an alarm. The two classes are numbered apart, and (origin, epoch, class, seq) must name one record.
+	// alarmEpoch is added to the epoch of an alarm. The two classes are numbered separately, and (origin, epoch, class,
+	// seq) must identify one record.
 	alarmEpoch = 1 << 31
 )
 
-// legacyWriter changes an answer line by line, and a refusal as a whole.
+// legacyWriter converts a successful response line by line, and an error response as a whole.
 type legacyWriter struct {
 	http.ResponseWriter
 	convert func(object)
@@ -24,7 +25,7 @@ type legacyWriter struct {
 	buffer  []byte
 }
 
-// WriteHeader holds a refusal back.
+// WriteHeader delays an error status until finish.
 func (w *legacyWriter) WriteHeader(status int) {
 	if w.refused = status >= http.StatusBadRequest; !w.refused {
 		w.Header().Del("Content-Length")
@@ -32,7 +33,7 @@ func (w *legacyWriter) WriteHeader(status int) {
 	}
 }
 
-// Write passes on every line that is complete.
+// Write converts and forwards every complete line.
 func (w *legacyWriter) Write(p []byte) (int, error) {
 	if w.convert == nil && !w.refused {
 		return w.ResponseWriter.Write(p)
@@ -76,7 +77,7 @@ func (w *legacyWriter) finish() {
 		}
 		writeLegacyProblem(w.ResponseWriter, p)
 	case len(w.buffer) > 0:
-		_ = w.writeLine(w.buffer) // the caller has gone: nobody to tell
+		_ = w.writeLine(w.buffer) // fails only if the caller has disconnected
 	}
 }
 
@@ -90,7 +91,7 @@ func objectsOf(v any) (list []object) {
 	return list
 }
 
-// numberOf is 0 for what is absent.
+// numberOf returns v as a number, or 0 if it is absent.
 func numberOf(v any) uint64 {
 	text, _ := v.(json.Number)
 	n, _ := strconv.ParseUint(string(text), 10, 64)
@@ -117,7 +118,8 @@ func toLegacyAlerts(page object) {
 	}
 }
 
-// toLegacyTopology counts all alerts as one class, and nothing else. A site behind one that is offline was called offline.
+// toLegacyTopology counts all alerts as one class and drops the other counts. A site below an offline site is reported
+// as offline, as in the first release.
 func toLegacyTopology(site object) {
 	if counts, ok := site["counts"].(object); ok {
 		site["counts"] = object{classAlert: sumOf(counts[classAlert], counts[classAlarm])}
@@ -130,7 +132,7 @@ func toLegacyTopology(site object) {
 	}
 }
 
-// toLegacyBalance has one lane for the alerts of each origin and epoch, and no others.
+// toLegacyBalance merges the alert streams of each origin and epoch into one, and drops all other streams.
 func toLegacyBalance(balance object) {
 	streams, byKey := []object{}, map[[2]any]object{}
 	for _, l := range objectsOf(balance["lanes"]) {
@@ -149,7 +151,7 @@ func toLegacyBalance(balance object) {
 	balance["lanes"] = streams
 }
 
-// AlertTotal is the account of all alerts in a ledger, of both classes and every origin.
+// AlertTotal is the reconciliation of all alerts in a ledger, over both classes and every origin.
 type AlertTotal struct {
 	Produced  uint64 `json:"produced"`
 	Delivered uint64 `json:"delivered"`
@@ -157,7 +159,7 @@ type AlertTotal struct {
 	Pending   uint64 `json:"pending"`
 }
 
-// Add counts a lane, if it is one of alerts.
+// Add adds a stream to the total if it is a stream of alerts.
 func (t *AlertTotal) Add(l Balance) {
 	if l.Class == classAlert || l.Class == classAlarm {
 		t.Produced, t.Delivered, t.Shed, t.Pending = t.Produced+l.Produced, t.Delivered+l.Delivered, t.Shed+l.Shed, t.Pending+l.Pending

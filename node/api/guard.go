@@ -28,7 +28,7 @@ import (
 
 const jsonType = "application/json"
 
-// requireWellFormed refuses what would be ambiguous or costly to decode, before it is decoded.
+// requireWellFormed is middleware that rejects an ambiguous or expensive request before it is decoded.
 func requireWellFormed(ctx huma.Context, next func(huma.Context)) {
 	r, w := humago.Unwrap(ctx)
 	p := checkParamsAndHeaders(r, ctx.Operation())
@@ -45,7 +45,7 @@ func requireWellFormed(ctx huma.Context, next func(huma.Context)) {
 func checkParamsAndHeaders(r *http.Request, o *huma.Operation) *Problem {
 	query, err := url.ParseQuery(r.URL.RawQuery)
 	if err != nil {
-		return Problemf(CodeBadRequest, "", "the query is malformed: %v", err) // dropping a filter would answer another question
+		return Problemf(CodeBadRequest, "", "the query is malformed: %v", err) // ignoring a filter would return the wrong results
 	}
 	for _, p := range o.Parameters {
 		values := query[p.Name]
@@ -62,19 +62,20 @@ func checkParamsAndHeaders(r *http.Request, o *huma.Operation) *Problem {
 			return Problemf(CodeBadRequest, "", "the parameter %s is not between the years 1678 and 2261", p.Name)
 		}
 	}
-	if r.Header.Get("If-Match") != "" { // to ignore it would overwrite what the caller means to protect
+	if r.Header.Get("If-Match") != "" { // ignoring it would overwrite data that the caller wants to protect
 		return Problemf(CodeBadRequest, "send the revision that you have read in the body: the ledger compares it", "If-Match is not taken")
 	}
 	return nil
 }
 
-// isTimeOutOfRange tells a time that nanoseconds since 1970 cannot hold, which is how the ledger compares.
+// isTimeOutOfRange reports whether text is a time that does not fit in Unix nanoseconds, the form in which the ledger
+// compares times.
 func isTimeOutOfRange(text string) bool {
 	t, err := time.Parse(time.RFC3339, text)
 	return err == nil && !time.Unix(0, t.UnixNano()).Equal(t)
 }
 
-// bufferedBody is a request body that has been read whole.
+// bufferedBody is a request body that has been read completely into memory.
 type bufferedBody struct {
 	io.ReadCloser
 	content []byte
@@ -85,11 +86,11 @@ func readBody(w http.ResponseWriter, r *http.Request, o *huma.Operation) *Proble
 		return nil
 	}
 	timeout := BodyTimeout
-	if o.Security == nil { // a stranger holds a place meanwhile
+	if o.Security == nil { // an unauthenticated client occupies a call slot while it sends
 		timeout = publicBodyTimeout
 	}
 	controller := http.NewResponseController(w)
-	_ = controller.SetReadDeadline(time.Now().Add(timeout)) // a recorder in a test has none
+	_ = controller.SetReadDeadline(time.Now().Add(timeout)) // a test recorder supports no deadline
 	content, err := io.ReadAll(http.MaxBytesReader(w, r.Body, o.MaxBodyBytes))
 	if _, over := errors.AsType[*http.MaxBytesError](err); over {
 		return Problemf(CodeTooLarge, "", "this call takes at most %d bytes", o.MaxBodyBytes)
@@ -104,11 +105,13 @@ func readBody(w http.ResponseWriter, r *http.Request, o *huma.Operation) *Proble
 	return checkJSON(content)
 }
 
-// enableStrictCasing makes huma refuse "Name" where the schema says "name". It would check the one and let encoding/json take the other. The switch is the process's.
+// enableStrictCasing makes huma reject "Name" where the schema says "name". Otherwise huma would validate one spelling
+// while encoding/json decodes the other. The setting is process-wide.
 var enableStrictCasing = sync.OnceFunc(func() { huma.ValidateStrictCasing = true })
 
-// checkJSON bounds the tree that a decoder would build of a text, where a value of two bytes takes dozens. And it refuses a member that is given twice:
-// only the last would be held to the schema, and all would be merged into the request.
+// checkJSON limits the size of the tree that a decoder would build from text, in which a two-byte value takes dozens of
+// bytes. It also rejects duplicate members: only the last would be validated against the schema, but all would be
+// merged into the request.
 func checkJSON(text []byte) *Problem {
 	if !utf8.Valid(text) {
 		return Problemf(CodeBadRequest, "", "the body is not UTF-8")
@@ -160,8 +163,9 @@ func (w *jsonWalk) walkValue(depth int) error {
 	return err
 }
 
-// CheckPath checks a path that the node is to read or write. The operator may name any; whoever comes over the network only what lies in
-// Core.Directories, or a right to export would be one to overwrite the node's own files.
+// CheckPath checks a path that the node is asked to read or write. The local operator may name any path. A network
+// caller may name only paths inside Core.Directories; otherwise the right to export would allow overwriting the node's
+// own files.
 func (ro *Router) CheckPath(ctx context.Context, path string) error {
 	if !filepath.IsAbs(path) {
 		return Problemf(CodeBadRequest, "the node has another working directory than you", "the path %q is not absolute", path)
@@ -176,7 +180,7 @@ func (ro *Router) CheckPath(ctx context.Context, path string) error {
 	return Problemf(CodeNotAllowed, hint, "%q is not in a directory that may be used from the console", path)
 }
 
-// isWithinDir tells whether path, which need not exist, is dir or below it, with no link that leads out.
+// isWithinDir reports whether path, which need not exist, is dir or below it, with no symbolic link that leads outside.
 func isWithinDir(dir, path string) bool {
 	rel, err := filepath.Rel(dir, path)
 	if err != nil || slices.Contains(strings.Split(path, "/"), "..") { // Rel drops "link/..", the kernel does not
@@ -186,12 +190,13 @@ func isWithinDir(dir, path string) bool {
 	if err != nil {
 		return false
 	}
-	defer func() { _ = root.Close() }() // only looked at
+	defer func() { _ = root.Close() }() // only read from
 	_, err = root.Stat(rel)
 	return err == nil || errors.Is(err, os.ErrNotExist)
 }
 
-// etag gives what is read an ETag, and spares the body to a caller who has it already.
+// etag is middleware that adds an ETag to JSON responses of GET requests, and omits the body if the caller already has
+// it.
 func etag(ctx huma.Context, next func(huma.Context)) {
 	r, w := humago.Unwrap(ctx)
 	if r.Method != http.MethodGet || !respondsWithJSON(ctx.Operation()) {
@@ -210,31 +215,33 @@ func etag(ctx huma.Context, next func(huma.Context)) {
 	a.sendTo(w)
 }
 
-// respondsWithJSON tells a call that answers one value from a stream or a file, which must not be held back.
+// respondsWithJSON reports whether an operation returns one JSON value, as opposed to a stream or a file, which must
+// not be buffered.
 func respondsWithJSON(o *huma.Operation) bool {
 	success := o.Responses[fmt.Sprint(o.DefaultStatus)]
 	return success != nil && success.Content[jsonType] != nil
 }
 
-// Caller is who makes a call: the node's operator at the local socket, or somebody who has logged in.
+// Caller identifies the maker of a call: the node's operator on the local socket, or a network client.
 type Caller struct {
-	UID       int           // of the operator's process
-	Session   *user.Session // nil: the operator, or nobody yet
-	Secret    string        // by which the session was shown
+	UID       int           // uid of the operator's process
+	Session   *user.Session // nil for the operator and for an anonymous caller
+	Secret    string        // the secret that identified the session
 	From      netip.Addr    // not valid at the local socket
-	Anonymous bool          // has not logged in
+	Anonymous bool          // not logged in
 
-	Certificate *tlcp.Certificate // whose key the caller has proved to hold in the handshake; nil: none
+	Certificate *tlcp.Certificate // the client certificate authenticated in the handshake; nil if none
 
 	usedRights *rightSet // the rights that May has confirmed during this call
 }
 
-// Local tells the operator at the socket from whoever came over the network.
+// Local reports whether the caller is the operator on the local socket rather than a network client.
 func (c *Caller) Local() bool {
 	return c != nil && c.Session == nil && !c.Anonymous && !c.From.IsValid()
 }
 
-// Refusal says why the caller may not do what a call takes, nil when it may. Here every right is asked for.
+// Refusal returns the reason why the caller may not perform o, or nil if it may. All rights checks go through this
+// method.
 func (c *Caller) Refusal(o *Operation) *Problem {
 	p := c.refusalFor(o)
 	if p == nil || o.OrNeed == "" {
@@ -251,14 +258,14 @@ func (c *Caller) Refusal(o *Operation) *Problem {
 	return p
 }
 
-// refusalFor is Refusal without regard to o.OrNeed.
+// refusalFor is like Refusal, but ignores o.OrNeed.
 func (c *Caller) refusalFor(o *Operation) *Problem {
 	switch {
 	case o.Open:
 		return nil
 	case c == nil || c.Anonymous:
 		return Problemf(CodeLogin, "log in", "nobody is logged in, or no longer")
-	case c.Session == nil: // could read the node's files as well
+	case c.Session == nil: // the operator, who could read the node's files anyway
 		if o.Person {
 			return Problemf(CodeNotAllowed, "log in to the console", "this is about a person's own account")
 		}
@@ -277,8 +284,9 @@ func (c *Caller) refusalFor(o *Operation) *Problem {
 	return nil
 }
 
-// May tells whether the caller has a right, for what a call does beyond its own. A part of the program has none.
-// A stream or long call that has been told yes ends when the caller loses that right.
+// May reports whether the caller has a right, for actions that go beyond the route's own right. An internal service,
+// which has no Caller, has no rights. After May has returned true, a stream or long call ends when the caller loses
+// that right.
 func (c *Caller) May(right user.Right) bool {
 	if c.Refusal(&Operation{Need: right}) != nil {
 		return false
@@ -289,12 +297,12 @@ func (c *Caller) May(right user.Right) bool {
 
 type callerKey struct{}
 
-// WithCaller names who makes the calls of a context. Each door does that before anything else.
+// WithCaller returns a context that carries the caller. Every listener calls it before anything else.
 func WithCaller(ctx context.Context, c *Caller) context.Context {
 	return context.WithValue(ctx, callerKey{}, c)
 }
 
-// CallerOf returns who makes a call, nil when no door has said so.
+// CallerOf returns the caller in ctx, or nil if no listener has set one.
 func CallerOf(ctx context.Context) *Caller {
 	c, _ := ctx.Value(callerKey{}).(*Caller)
 	return c
@@ -306,7 +314,8 @@ const RouteReplayUpload = Prefix + "/replay-upload"
 // UploadBytesMax bounds an uploaded capture.
 const UploadBytesMax = 1 << 30
 
-// BodyLimit is how long the body of a request may be, where usual is the server's limit for bodies that are held in memory.
+// BodyLimit returns the maximum size of a request's body. usual is the server's limit for bodies that are held in
+// memory.
 func BodyLimit(r *http.Request, usual int64) int64 {
 	if r.URL.Path == RouteReplayUpload {
 		return UploadBytesMax

@@ -24,8 +24,9 @@ const (
 	headerReplayed = "Idempotent-Replayed"
 )
 
-// idempotent lets a write that is sent again under its Idempotency-Key have the first answer and no second effect. The answer is kept in this node's
-// memory, since it may hold a secret; where that is gone, the ledger still knows that the write was done (node/storage/idempotency).
+// idempotent is middleware that gives a write repeated under the same Idempotency-Key the first response, with no
+// second effect. The response is kept only in this node's memory, because it may contain a secret. If it is lost, the
+// ledger still knows that the write was done (node/storage/idempotency).
 func (ro *Router) idempotent(ctx huma.Context, next func(huma.Context)) {
 	r, w := humago.Unwrap(ctx)
 	key := r.Header.Get(HeaderKey)
@@ -33,7 +34,7 @@ func (ro *Router) idempotent(ctx huma.Context, next func(huma.Context)) {
 	case !acceptsIdempotencyKey(ctx.Operation()):
 		next(ctx)
 		return
-	case key == "": // nobody will ask again, but the leader may change under this call too
+	case key == "": // the caller will not retry, but the leader may still change during this call
 		next(huma.WithContext(ctx, idempotency.Call(ctx.Context(), rand.Text())))
 		return
 	case len(key) > keyBytesMax:
@@ -63,16 +64,18 @@ func (ro *Router) idempotent(ctx huma.Context, next func(huma.Context)) {
 	}
 }
 
-// acceptsIdempotencyKey tells whether a call takes a key: one that changes something, for somebody who is known. Those of platforms may be repeated as they are.
+// acceptsIdempotencyKey reports whether an operation accepts a key: it must be a write by an authenticated caller.
+// Calls of third-party platforms can be repeated without one.
 func acceptsIdempotencyKey(o *huma.Operation) bool {
 	ours, _ := o.Metadata[MetaOperation].(*Operation)
 	return o.Method != http.MethodGet && ours != nil && !ours.Open && !ours.Reads && !ours.Streams && !ours.Platform && respondsWithJSON(o)
 }
 
-// runAttempt carries a write out. That goes on when the caller's line breaks, so that the answer is there when the caller is back.
+// runAttempt performs a write. It continues if the caller disconnects, so that the response is ready when the caller
+// retries.
 func (ro *Router) runAttempt(a *attempt, ctx huma.Context, next func(huma.Context)) {
 	response := newRecording()
-	Refuse(response, Problemf(CodeInternal, "this is a bug: please report it", "the call broke inside the node")) // stands if it panics
+	Refuse(response, Problemf(CodeInternal, "this is a bug: please report it", "the call broke inside the node")) // remains the response if the handler panics
 	defer func() { ro.attempts.end(a, response) }()
 
 	detached, cancel := context.WithCancel(context.WithoutCancel(ctx.Context()))
@@ -86,11 +89,11 @@ func (ro *Router) runAttempt(a *attempt, ctx huma.Context, next func(huma.Contex
 	response = record(idempotency.Call(detached, a.key+string(a.requestHash[:])), ctx, next)
 }
 
-// attempts are the writes of the last minutes, by key.
+// attempts holds the writes of the last few minutes, by idempotency key.
 type attempts struct {
 	mu        sync.Mutex
 	byKey     map[string]*attempt
-	completed []*attempt // those that have ended well, the oldest first
+	completed []*attempt // finished attempts whose response is retained, oldest first
 	bytes     int
 }
 
@@ -99,13 +102,13 @@ type attempt struct {
 	requestHash [32]byte
 	began       time.Time
 	done        chan struct{}
-	response    *recording // once done is closed
+	response    *recording // set when done is closed
 }
 
-// size is about what an attempt that has ended takes in memory.
+// size returns the approximate memory use of a finished attempt, in bytes.
 func (a *attempt) size() int { return a.response.Cap() + 1<<10 }
 
-// begin returns the attempt under a key, and whether it is the caller's to make.
+// begin returns the attempt for a key, and whether it is new and must be run by the caller.
 func (at *attempts) begin(key string, request [32]byte, now time.Time) (a *attempt, first bool) {
 	at.mu.Lock()
 	defer at.mu.Unlock()
@@ -123,7 +126,8 @@ func (at *attempts) begin(key string, request [32]byte, now time.Time) (a *attem
 	return a, true
 }
 
-// end keeps an answer, unless it says "not now": then the next attempt is a new one.
+// end stores an attempt's response. After a temporary failure (5xx or 429) the key is forgotten, so that a retry runs
+// again.
 func (at *attempts) end(a *attempt, answer *recording) {
 	at.mu.Lock()
 	defer at.mu.Unlock()
@@ -136,7 +140,7 @@ func (at *attempts) end(a *attempt, answer *recording) {
 	at.completed, at.bytes = append(at.completed, a), at.bytes+a.size()
 }
 
-// recording is an answer that has not been sent.
+// recording is a buffered response that has not been sent.
 type recording struct {
 	bytes.Buffer
 	header http.Header
@@ -145,7 +149,7 @@ type recording struct {
 
 func newRecording() *recording { return &recording{header: http.Header{}, status: http.StatusOK} }
 
-// record runs the rest of a call under ctx.
+// record runs the rest of the handler chain under ctx and returns the buffered response.
 func record(ctx context.Context, call huma.Context, next func(huma.Context)) *recording {
 	r, _ := humago.Unwrap(call)
 	a := newRecording()
@@ -162,10 +166,10 @@ func (r *recording) WriteHeader(status int) { r.status = status }
 func (r *recording) sendTo(w http.ResponseWriter) {
 	maps.Copy(w.Header(), r.header.Clone())
 	w.WriteHeader(r.status)
-	_, _ = w.Write(r.Bytes()) // the caller has gone: nobody to tell
+	_, _ = w.Write(r.Bytes()) // fails only if the caller has disconnected
 }
 
-// describeHeaders writes into the document what idempotent and tagged do for a call.
+// describeHeaders adds the headers of the idempotent and etag middleware to an operation in the OpenAPI document.
 func describeHeaders(o *huma.Operation) {
 	header := func(name, text string) {
 		o.Parameters = append(o.Parameters, &huma.Param{Name: name, In: "header", Description: text, Schema: &huma.Schema{Type: huma.TypeString}})

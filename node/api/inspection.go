@@ -29,11 +29,11 @@ func (w Wording) In(language string) string {
 // States of a finding or a clause.
 const (
 	Met     = "met"
-	Unknown = "unknown" // the program cannot see it: a person must look
+	Unknown = "unknown" // the program cannot check it; a person must
 	Missing = "missing"
 )
 
-// Finding is one thing that was looked at.
+// Finding is the result of one check.
 type Finding struct {
 	ID       string    `json:"id"`
 	Title    Wording   `json:"title"`
@@ -43,7 +43,7 @@ type Finding struct {
 	At       time.Time `json:"at"`
 }
 
-// Diagnosis is how a node and the machines of its site are.
+// Diagnosis describes the condition of a node and of the machines of its site.
 type Diagnosis struct {
 	Findings     []Finding `json:"findings"`
 	Nodes        []Vitals  `json:"nodes" doc:"those that answered, this one first"`
@@ -54,7 +54,7 @@ type Diagnosis struct {
 	Modules []Finding `json:"modules,omitempty" doc:"the same node under the seven modules of T/DSAG 003 §5.1"`
 }
 
-// Vitals is what one node tells of its machine.
+// Vitals is one node's report on its machine.
 type Vitals struct {
 	Node        string        `json:"node"`
 	Version     string        `json:"version"`
@@ -86,20 +86,20 @@ type CaptureLink struct {
 	State string `json:"state" enum:"up,unplugged,silent,failed"`
 }
 
-// Stored is what one kind of data takes of a node's disks.
+// Stored is the disk space that one kind of data uses on a node.
 type Stored struct {
 	Kind  string `json:"kind" enum:"ledger,archive,store,waiting,evidence"`
 	Bytes uint64 `json:"bytes"`
 	Days  int    `json:"days,omitempty" doc:"it is kept at least"`
 }
 
-// Expiry is when a certificate ends.
+// Expiry is the expiry time of a certificate.
 type Expiry struct {
 	Kind  string    `json:"kind" enum:"node,site,root,console"`
 	Until time.Time `json:"until"`
 }
 
-// Compliance is the clauses of the standards with what the node finds for each.
+// Compliance lists the clauses of the standards, with the node's findings for each.
 type Compliance struct {
 	Site      string     `json:"site"`
 	Name      string     `json:"name"`
@@ -109,7 +109,7 @@ type Compliance struct {
 	Standards []Standard `json:"standards"`
 }
 
-// Standard is one of them.
+// Standard is one standard in a compliance report.
 type Standard struct {
 	ID      string   `json:"id"`
 	Title   Wording  `json:"title"`
@@ -117,7 +117,7 @@ type Standard struct {
 	Clauses []Clause `json:"clauses"`
 }
 
-// Clause is met when all its findings are.
+// Clause is one requirement of a standard. It is met when all its findings are met.
 type Clause struct {
 	Number   string    `json:"number"`
 	Demand   Wording   `json:"demand" doc:"in short, not the standard's own words"`
@@ -126,20 +126,20 @@ type Clause struct {
 	Findings []Finding `json:"findings" doc:"the one that decides first"`
 }
 
-// ComplianceRequest asks for a file for the inspector.
+// ComplianceRequest requests a compliance report file for an inspector.
 type ComplianceRequest struct {
 	Standard string `json:"standard,omitempty" enum:",mlps,crypto,dsag" doc:"absent: all"`
 	Format   string `json:"format" enum:"html,csv"`
 	Language string `json:"language" enum:"zh,en"`
 }
 
-// ComplianceFile is that file. Its last line is the site's signature of all before it.
+// ComplianceFile is a compliance report file. Its last line is the site's signature over the preceding text.
 type ComplianceFile struct {
 	Name string `json:"name"`
 	Text string `json:"text"`
 }
 
-// Feeds is where this node's packets and logs come from.
+// Feeds lists the sources of this node's packets and logs.
 type Feeds struct {
 	Zones []string      `json:"zones"`
 	Step  time.Duration `json:"step_ns" doc:"between samples"`
@@ -147,7 +147,7 @@ type Feeds struct {
 	More  int           `json:"more" doc:"senders not listed: those that sent least"`
 }
 
-// Feed is a capture source, one sender of an input of logs, or an input that has none yet.
+// Feed is a capture source, one sender of a log input, or an input that has no senders yet.
 type Feed struct {
 	ID        string       `json:"id"`
 	Kind      string       `json:"kind" doc:"capture, or the type of the input"`
@@ -164,7 +164,7 @@ type Feed struct {
 	Malformed []Malformed  `json:"malformed,omitempty" doc:"without what was sent"`
 }
 
-// FeedSample counts packets or lines: what came = read + unread + lost.
+// FeedSample counts packets or lines: received = read + unread + lost.
 type FeedSample struct {
 	At     time.Time `json:"at"`
 	Read   uint64    `json:"read"`
@@ -172,7 +172,7 @@ type FeedSample struct {
 	Lost   uint64    `json:"lost"`
 }
 
-// LimitStatus tells how much of a limit is used.
+// LimitStatus reports how much of a limit is used.
 type LimitStatus struct {
 	Key   string `json:"key" doc:"in the configuration"`
 	Bytes bool   `json:"bytes,omitempty" doc:"used and max are bytes, not items"`
@@ -181,7 +181,8 @@ type LimitStatus struct {
 	Lost  uint64 `json:"lost" doc:"items that were dropped or refused since the node started"`
 }
 
-// Restart is a part of the node that panicked since the node's start. It costs what the part was doing; the others go on.
+// Restart describes a service that has panicked since the node started. Only that service's work in progress is lost;
+// the other services keep running.
 type Restart struct {
 	Part   string    `json:"part"`
 	Times  uint64    `json:"times"`

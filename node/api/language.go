@@ -64,7 +64,7 @@ func (w localizedWriter) Write(b []byte) (int, error) {
 	}
 	if w.printer.Language == i18n.Chinese {
 		d.DetailZH = w.printer.Message(d.Detail)
-		if d.Code != CodeDenied { // whose hint names a step, for programs
+		if d.Code != CodeDenied { // the hint of CodeDenied names a login step, for programs
 			d.HintZH = w.printer.Message(d.Hint)
 		}
 	}
@@ -77,7 +77,7 @@ func (w localizedWriter) Write(b []byte) (int, error) {
 // Unwrap lets http.ResponseController reach the connection.
 func (w localizedWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
-// translateAudit adds Chinese to a page of the audit, for callers that ask for it.
+// translateAudit adds Chinese translations to a page of audit entries, for callers that request Chinese.
 func translateAudit(ctx huma.Context, _ string, v any) (any, error) {
 	lines, ok := v.([]AuditLine)
 	if !ok {

@@ -2,43 +2,44 @@ package api
 
 import "time"
 
-// Balance is the ledger account of one origin and class at this site: produced = delivered + shed + pending.
+// Balance is the reconciliation of one origin's stream of one class at this site: produced = delivered + shed +
+// pending.
 type Balance struct {
 	Origin    string `json:"origin"`
 	Epoch     uint32 `json:"epoch"`
 	Class     string `json:"class"`
 	Produced  uint64 `json:"produced"`  // records known to this ledger
-	Shed      uint64 `json:"shed"`      // given up under the quota
-	Delivered uint64 `json:"delivered"` // acknowledged by the parent; equals Produced at the root, which delivers to nobody
+	Shed      uint64 `json:"shed"`      // dropped because of the quota
+	Delivered uint64 `json:"delivered"` // acknowledged by the parent; equals Produced at the top site, which has no parent
 	Pending   uint64 `json:"pending"`
-	Signed    uint64 `json:"signed"`             // the origin has signed for everything up to this record; 0: nothing signed has come yet
-	Branches  int    `json:"strands"`            // unbroken stretches held here: 1, unless something is missing or the lane has lived twice
-	Disputed  uint64 `json:"disputed,omitempty"` // record at which the origin signed another head than the one here; 0: none
-	Halted    bool   `json:"halted,omitempty"`   // nothing more is taken until a person has looked
+	Signed    uint64 `json:"signed"`             // the origin has signed everything up to this record; 0: no signature received yet
+	Branches  int    `json:"strands"`            // unbroken stretches held here: 1, unless records are missing or an old copy of the origin was started
+	Disputed  uint64 `json:"disputed,omitempty"` // record at which the origin signed a chain head that differs from the one here; 0: none
+	Halted    bool   `json:"halted,omitempty"`   // no more records are accepted until an operator resumes the stream
 }
 
-// Receipt is the signed word of a site above that it has a lane up to a record.
+// Receipt is a signed statement by a site above that it holds a stream up to a given record.
 type Receipt struct {
 	Origin  string    `json:"origin"`
 	Epoch   uint32    `json:"epoch"`
 	Class   string    `json:"class"`
 	By      string    `json:"by"`
-	Through uint64    `json:"through"` // the last record it covers, with everything before
-	Head    string    `json:"head"`    // of the lane's chain there
+	Through uint64    `json:"through"` // covers this record and all earlier ones
+	Head    string    `json:"head"`    // head of the stream's hash chain at that record
 	At      time.Time `json:"at"`      // by the signer's clock
 }
 
-// ExportRequest asks for records with their proofs, in a file.
+// ExportRequest requests a file of records with their proofs.
 type ExportRequest struct {
 	To       string    `json:"to"`                 // new file on the node's machine, absolute
 	Origin   string    `json:"origin,omitempty"`   // "": all
 	Class    string    `json:"class,omitempty"`    // "": all
-	Since    time.Time `json:"since,omitzero"`     // received here
-	Withhold bool      `json:"withhold,omitempty"` // keep back whom it happened to: addresses, accounts, excerpts
+	Since    time.Time `json:"since,omitzero"`     // by the time of receipt at this site
+	Withhold bool      `json:"withhold,omitempty"` // omit identifying data: addresses, accounts, excerpts
 	Reason   string    `json:"why"`                // written into the audit
 }
 
-// Export tells what was written.
+// Export describes a written export file.
 type Export struct {
 	File    string `json:"file"`
 	Streams int    `json:"lanes"`
@@ -55,45 +56,45 @@ type Balances struct {
 	Alerts AlertTotal `json:"alerts"` // the classes alert and alarm together
 }
 
-// HistoryStatus tells of closed history, which lies in files outside the ledger.
+// HistoryStatus describes the archived history, which is stored in files outside the ledger.
 type HistoryStatus struct {
 	Segments uint64 `json:"segments"`
 	Bytes    uint64 `json:"bytes"`
 	Quota    uint64 `json:"quota_bytes"`
-	Days     int    `json:"days"` // that fit at the pace of the last 30 days; -1: too early to tell
+	Days     int    `json:"days"` // days that fit in the quota at the rate of the last 30 days; -1: too early to estimate
 	Waiting  uint64 `json:"waiting"`
-	Missing  uint64 `json:"missing"` // this node still has to fetch
-	Damaged  int    `json:"damaged"` // being mended
-	Shed     uint64 `json:"shed"`    // records given up for room that would still be kept
+	Missing  uint64 `json:"missing"` // segments that this node still has to fetch
+	Damaged  int    `json:"damaged"` // segments under repair
+	Shed     uint64 `json:"shed"`    // records dropped for lack of space before their retention ended
 	Alarm    string `json:"alarm,omitempty"`
 	Error    string `json:"error,omitempty"`
 
-	Parts []HistoryShare `json:"parts"` // who has how much of it, the most first
+	Parts []HistoryShare `json:"parts"` // usage by site, largest first
 }
 
-// HistoryShare is what one child with all below it has in the archive, or the site itself.
+// HistoryShare is the archive space used by one child and its subtree, or by the site itself.
 type HistoryShare struct {
 	Site  string `json:"site"`
 	Bytes uint64 `json:"bytes"`
-	Share uint64 `json:"share_bytes"` // what it may have when there is no room for all
-	Waits bool   `json:"waits"`       // it was told to wait with its records: next, its own give way
+	Share uint64 `json:"share_bytes"` // its allowance when space is short
+	Waits bool   `json:"waits"`       // it was asked to pause its uploads; its archived records are dropped next
 }
 
-// BackupRequest asks for a copy of the site.
+// BackupRequest requests a backup of the site.
 type BackupRequest struct {
-	To string `json:"to"` // directory on the node's machine, absolute; "" = where planned backups go
+	To string `json:"to"` // absolute directory on the node's machine; "" = the directory of scheduled backups
 }
 
-// Backup tells what was copied.
+// Backup describes a completed backup.
 type Backup struct {
-	Note       string    `json:"note"` // file that names the copy
+	Note       string    `json:"note"` // the file that identifies the backup
 	At         time.Time `json:"at"`
-	Index      uint64    `json:"index"` // of the last entry in the state
+	Index      uint64    `json:"index"` // Raft index of the last entry in the state
 	StateBytes int64     `json:"state_bytes"`
-	Segments   int       `json:"segments"` // of the history, in all
-	Copied     int       `json:"copied"`   // now; the others were there from before
+	Segments   int       `json:"segments"` // total number of history segments
+	Copied     int       `json:"copied"`   // segments copied by this backup; the others were already there
 
-	Key              string `json:"key,omitempty"`     // fingerprint of the site's key in it
-	Planned          bool   `json:"planned,omitempty"` // it lies where the configuration says
-	UnverifiedReason string `json:"untried,omitempty"` // why it was not restored on trial
+	Key              string `json:"key,omitempty"`     // fingerprint of the site key in the backup
+	Planned          bool   `json:"planned,omitempty"` // stored in the configured backup directory
+	UnverifiedReason string `json:"untried,omitempty"` // why no trial restore was made
 }

@@ -9,13 +9,14 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// RecorderPort takes what the audit has to know of calls beyond their commands.
+// RecorderPort receives the audit information about calls that their ledger commands do not carry.
 type RecorderPort interface {
 	Called(ctx context.Context, call, object, refused string)
 	Person(ctx context.Context, s *user.Session) context.Context
 }
 
-// auditCalls writes down calls that somebody had no right to, and those that ask for a line because they leave no command.
+// auditCalls is middleware that records calls refused for lack of rights, and calls marked Audited, which leave no
+// ledger command.
 func (ro *Router) auditCalls(ctx huma.Context, next func(huma.Context)) {
 	o, who := OperationOf(ctx), CallerOf(ctx.Context())
 	if ro.Core.Recorder == nil {

@@ -6,7 +6,7 @@ type PolicyFile struct {
 	Content []byte `json:"content"`
 }
 
-// PolicyAccount tells what was made of a table or a loosely typed list.
+// PolicyAccount reports how a table or a loosely formatted list was imported.
 type PolicyAccount struct {
 	Rows      int      `json:"rows" doc:"rows and lines read, without comments"`
 	Entries   int      `json:"entries" doc:"made of them; a range gives several"`
@@ -15,13 +15,13 @@ type PolicyAccount struct {
 	MoreNotes int      `json:"more_notes,omitempty"`
 }
 
-// SkippedRules are those that were left out of a rule set because the engine refuses them.
+// SkippedRules describes the rules that were left out of a rule set because the engine rejects them.
 type SkippedRules struct {
 	Count   int      `json:"count"`
 	Reasons []string `json:"reasons" doc:"the first 20"`
 }
 
-// RuleOverride is one local change to rules, which updates of those rules leave in force.
+// RuleOverride is one local change to rules. It survives updates of those rules.
 type RuleOverride struct {
 	Issuer   string `json:"issuer"`
 	Name     string `json:"name" doc:"of its policy"`
@@ -45,7 +45,7 @@ type OverrideRequest struct {
 	Files  []PolicyFile `json:"files,omitempty" maxItems:"100" doc:"to add: disable.conf, enable.conf, modify.conf, classification.config, lists of overrides, or archives of them"`
 }
 
-// OverrideResult is what came of it.
+// OverrideResult is the result of an OverrideRequest.
 type OverrideResult struct {
 	Policy  Policy         `json:"policy"`
 	Added   []RuleOverride `json:"added"`

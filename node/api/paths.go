@@ -2,7 +2,7 @@ package api
 
 import "time"
 
-// Routes of version 1. A path with {…} takes a value in its place.
+// Routes of version 1. A {…} in a path is a placeholder for a value.
 const (
 	RouteStatus        = Prefix + "/status"
 	RouteHealth        = Prefix + "/health"
@@ -97,20 +97,20 @@ const (
 	responseBytesMax       = 256 << 20
 	lineBytesMax           = 1 << 20   // one line of a tail
 	headerBytesMax         = 256 << 10 // positions grow with the number of sites
-	callsMax               = 128       // calls being served at once, tails included
+	callsMax               = 128       // concurrent calls, including tails
 	callTimeout            = 90 * time.Second
-	BodyTimeout            = 30 * time.Second // for a request body to come
+	BodyTimeout            = 30 * time.Second // for a request body to arrive
 	ioTimeout              = 30 * time.Second
 	idleTimeout            = 60 * time.Second
 	shutdownTimeout        = 3 * time.Second
-	DefaultBodyBytesMax    = 1 << 20  // of a call that names no other limit
-	publicBodyBytesMax     = 64 << 10 // … and that strangers may make
+	DefaultBodyBytesMax    = 1 << 20  // for a call that sets no other limit
+	publicBodyBytesMax     = 64 << 10 // the same, for a call that needs no login
 	publicBodyTimeout      = 5 * time.Second
 	jsonDepthMax           = 32
 	JSONValuesMax          = 250_000
-	detailBytesMax         = 2000 // of a problem, which may quote what it was sent
+	detailBytesMax         = 2000 // of a problem's detail, which may quote the request
 	keyBytesMax            = 128
-	cachedResponseTTL      = 10 * time.Minute // for writes that are sent again
+	cachedResponseTTL      = 10 * time.Minute // for writes repeated under an Idempotency-Key
 	cachedResponseBytesMax = 16 << 20
 	DefaultPageSize        = 100
 	idPageMax              = 50_000

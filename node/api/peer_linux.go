@@ -7,7 +7,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// peerUID asks the kernel who opened the connection: unix(7), SO_PEERCRED.
+// peerUID returns the uid of the process that opened the connection; see SO_PEERCRED in unix(7).
 func peerUID(c net.Conn) (int, error) {
 	u, ok := c.(*net.UnixConn)
 	if !ok {

@@ -10,13 +10,13 @@ import (
 	"fengsui/node/auth/user/idp"
 )
 
-// Captcha is letters that a person reads before logging in.
+// Captcha is the CAPTCHA image that a user solves before logging in.
 type Captcha struct {
 	ID  string `json:"id"`
 	PNG []byte `json:"png"`
 }
 
-// Login is the first step.
+// Login is the first step of a login: name, password and CAPTCHA.
 type Login struct {
 	Name          string `json:"name" maxLength:"64"`
 	Password      string `json:"password" maxLength:"256"`
@@ -24,65 +24,66 @@ type Login struct {
 	CaptchaAnswer string `json:"letters" maxLength:"16" doc:"what stands in it"`
 }
 
-// LoginCode is the second step.
+// LoginCode is the second step of a login: a one-time or recovery code.
 type LoginCode struct {
 	Ticket string `json:"ticket"`
 	Code   string `json:"code" maxLength:"32" doc:"a one-time code, or a recovery code"`
 }
 
-// LoginLink opens a new account once.
+// LoginLink is a one-time login link for a new account.
 type LoginLink struct {
 	Link string `json:"link"`
 }
 
-// LoginStep tells what comes next.
+// LoginStep describes the next step of a login.
 type LoginStep struct {
 	Next      string    `json:"next" enum:"code,in"` // code: answer with a second factor. in: logged in
 	Ticket    string    `json:"ticket,omitempty"`
-	Kinds     []string  `json:"kinds,omitempty"` // of factors that may answer
+	Kinds     []string  `json:"kinds,omitempty"` // kinds of second factor that are accepted
 	Name      string    `json:"name,omitempty"`
 	LastLogin time.Time `json:"last_login,omitzero"`
 	From      string    `json:"last_from,omitempty"`
 }
 
-// LoginWays is what the login page has to know.
+// LoginWays holds the settings that the login page needs.
 type LoginWays struct {
 	Site     string `json:"site"`
 	Provider string `json:"provider,omitempty"` // title of the OpenID provider, if there is one
-	Failures int    `json:"failures"`           // that lock an account
+	Failures int    `json:"failures"`           // number of failures that locks an account
 	Locked   int    `json:"locked_minutes"`
 }
 
-// Ticket names a login that is under way.
+// Ticket identifies a login in progress.
 type Ticket struct {
 	Ticket string `json:"ticket" maxLength:"64"`
 	URL    string `json:"url,omitempty" doc:"where it goes on"`
 }
 
-// ProviderReturn is what a browser brings back from the OpenID provider, with the ticket that it has kept.
+// ProviderReturn holds the parameters that a browser brings back from the OpenID provider, and the ticket that the
+// browser kept.
 type ProviderReturn struct {
 	Ticket string `json:"ticket" maxLength:"64"`
 	State  string `json:"state" maxLength:"64"`
 	Code   string `json:"code" maxLength:"4096"`
 }
 
-// Pass is a site's word for one of its people, to a site below.
+// Pass is a credential that a site issues to one of its users for logging in at a site below.
 type Pass struct {
 	Pass string `json:"pass" maxLength:"16384"`
 }
 
-// PassRequest asks for one.
+// PassRequest requests a Pass for a site.
 type PassRequest struct {
 	Site string `json:"site" maxLength:"16"`
 }
 
-// Challenge is what a browser hands to a passkey's device.
+// Challenge is the WebAuthn challenge that a browser passes to a passkey's authenticator.
 type Challenge struct {
 	ID      string          `json:"id"`
 	Options json.RawMessage `json:"options" doc:"publicKey of navigator.credentials, bytes in base64url"`
 }
 
-// PasskeyAnswer is what the device has made of it.
+// PasskeyAnswer is the authenticator's response to a Challenge.
 type PasskeyAnswer struct {
 	Challenge  string `json:"challenge" maxLength:"64"`
 	Credential string `json:"credential" maxLength:"32768" doc:"the PublicKeyCredential as JSON"`
@@ -103,7 +104,7 @@ type OwnAlerts struct {
 	Partial   bool      `json:"partial,omitempty" doc:"alerts may be missing, because the node is still reading them or a file is damaged"`
 }
 
-// OwnAlert is an alert without what it carried.
+// OwnAlert is an alert without its payload.
 type OwnAlert struct {
 	ID     string    `json:"id"`
 	Time   time.Time `json:"time"`
@@ -113,19 +114,20 @@ type OwnAlert struct {
 	Target string    `json:"target"`
 }
 
-// Glimpse shows the tree at work to who is setting up their account: no address, and no alert in detail.
+// Glimpse is an overview of the tree for a user who is still setting up an account. It contains no addresses and no
+// alert details.
 type Glimpse struct {
 	Sites         []GlimpseSite `json:"sites"`  // this one first
-	Alerts        uint64        `json:"alerts"` // that have arrived here
+	Alerts        uint64        `json:"alerts"` // alerts received at this site
 	Shed          uint64        `json:"shed"`
-	LatencyMillis float64       `json:"climb_ms"`         // median of the newest, from the detector to this ledger
-	Origin        string        `json:"origin,omitempty"` // of the newest
+	LatencyMillis float64       `json:"climb_ms"`         // median time from detector to this ledger, over the newest alerts
+	Origin        string        `json:"origin,omitempty"` // origin of the newest alert
 	Detected      time.Time     `json:"detected,omitzero"`
-	Issued        time.Time     `json:"issued,omitzero"` // the newest policy
-	Applied       int           `json:"applied"`         // nodes that have put it into force
+	Issued        time.Time     `json:"issued,omitzero"` // when the newest policy was issued
+	Applied       int           `json:"applied"`         // nodes that have applied that policy
 }
 
-// GlimpseSite is one site of it.
+// GlimpseSite is one site in a Glimpse.
 type GlimpseSite struct {
 	Site   string `json:"site"`
 	Name   string `json:"name"`
@@ -133,7 +135,7 @@ type GlimpseSite struct {
 	Online bool   `json:"online"`
 }
 
-// Me is whoever asks.
+// Me describes the calling user.
 type Me struct {
 	Number    uint32       `json:"number"`
 	Name      string       `json:"name"`
@@ -141,21 +143,21 @@ type Me struct {
 	Unit      string       `json:"unit,omitempty"`
 	Roles     []user.Role  `json:"roles"`
 	Rights    []user.Right `json:"rights"`
-	Todo      []string     `json:"todo"`   // password, factor: what comes before everything else
+	Todo      []string     `json:"todo"`   // setup steps required before anything else: password, factor
 	Locked    bool         `json:"locked"` // the session waits for a factor
 	Idle      int          `json:"idle_minutes"`
 	Until     time.Time    `json:"until"`
 	Factors   []Factor     `json:"factors"`
-	Codes     int          `json:"recovery_codes"` // left
+	Codes     int          `json:"recovery_codes"` // unused recovery codes
 	LastLogin time.Time    `json:"last_login"`
 	From      string       `json:"last_from,omitempty"`
 	Site      string       `json:"site"`
-	Source    string       `json:"source,omitempty"` // who vouches for the account: ldap, oidc, above
+	Source    string       `json:"source,omitempty"` // external source of the account: ldap, oidc, above
 	ByLink    bool         `json:"by_link"`          // the first password is set without an old one
 	Rules     user.Rules   `json:"rules"`
 }
 
-// Factor is a second way to prove oneself.
+// Factor is a second authentication factor.
 type Factor struct {
 	ID    string    `json:"id"`
 	Kind  string    `json:"kind"`
@@ -163,7 +165,7 @@ type Factor struct {
 	Added time.Time `json:"added"`
 }
 
-// NewPassword changes one's own.
+// NewPassword changes the caller's own password.
 type NewPassword struct {
 	Old string `json:"old" maxLength:"256"`
 	New string `json:"new" maxLength:"256"`
@@ -183,7 +185,7 @@ type RecoveryCodes struct {
 	Codes []string `json:"codes"`
 }
 
-// Session is one login of somebody.
+// Session is one login session of a user.
 type Session struct {
 	ID      string    `json:"id"`
 	Began   time.Time `json:"began"`
@@ -193,7 +195,7 @@ type Session struct {
 	Current bool      `json:"this"`
 }
 
-// TokenRequest asks for a token by which a program acts for oneself.
+// TokenRequest requests an API token with which a program acts on the caller's behalf.
 type TokenRequest struct {
 	Name   string       `json:"name" minLength:"1" maxLength:"64"`
 	Rights []user.Right `json:"rights" minItems:"1"`
@@ -202,7 +204,7 @@ type TokenRequest struct {
 	Request string `json:"request,omitempty" maxLength:"4096" doc:"PKCS#10 of an SM2 key, as PEM: the answer is then a certificate instead of a token"`
 }
 
-// TokenLine is a token as it is listed.
+// TokenLine describes a token in a list.
 type TokenLine struct {
 	ID     string       `json:"id"`
 	Name   string       `json:"name"`
@@ -213,7 +215,7 @@ type TokenLine struct {
 	Certificate bool `json:"certificate,omitempty"`
 }
 
-// Token is shown once.
+// Token is a new API token. It is shown only once.
 type Token struct {
 	Token string `json:"token"`
 
@@ -229,10 +231,10 @@ type User struct {
 	Unit     string      `json:"unit,omitempty"`
 	Phone    string      `json:"phone,omitempty"`
 	Roles    []user.Role `json:"roles"`
-	Own      []user.Role `json:"own_roles"` // not through a group
+	Own      []user.Role `json:"own_roles"` // roles assigned directly, not through a group
 	Groups   []string    `json:"groups"`
-	Source   string      `json:"source,omitempty"` // who vouches for the account: ldap, oidc, above
-	Unused   bool        `json:"unused"`           // locked, for nobody has logged in for too long
+	Source   string      `json:"source,omitempty"` // external source of the account: ldap, oidc, above
+	Unused   bool        `json:"unused"`           // locked because it has not been used for too long
 	Made     time.Time   `json:"made"`
 	Until    time.Time   `json:"until,omitzero"`
 	Stopped  string      `json:"stopped,omitempty"`
@@ -244,7 +246,7 @@ type User struct {
 	Sessions int         `json:"sessions"`
 }
 
-// NewUser is an account to be made.
+// NewUser describes an account to create.
 type NewUser struct {
 	Name     string      `json:"name" minLength:"1" maxLength:"64"`
 	FullName string      `json:"full,omitempty" maxLength:"128"`
@@ -256,7 +258,7 @@ type NewUser struct {
 	Sole     bool        `json:"sole,omitempty" doc:"the site's only officer: system and security administrator, duty officer and analyst. At the local socket only"`
 }
 
-// UserChange is what is to be different. What is left out stays.
+// UserChange lists changes to an account. Omitted fields stay unchanged.
 type UserChange struct {
 	Revision uint32      `json:"revision,omitempty" doc:"the one that was looked at; refused when there is a newer one"`
 	FullName *string     `json:"full,omitempty" maxLength:"128"`
@@ -274,13 +276,13 @@ type FirstPassword struct {
 	Password string `json:"password"`
 }
 
-// RoleList tells what each role may do, and what is asked of logins.
+// RoleList holds the rights of each role, and the login rules.
 type RoleList struct {
 	Roles           []RoleRights         `json:"roles"`
 	Rights          []user.Right         `json:"rights"`
 	Rules           user.Rules           `json:"rules"`
 	Bounds          []user.Bound         `json:"bounds"`
-	ApprovalClasses []user.ApprovalClass `json:"matters"` // that may take an approver
+	ApprovalClasses []user.ApprovalClass `json:"matters"` // classes of action that can require an approver
 
 	SiteRights []user.Right `json:"site_rights,omitempty" doc:"those that a role of the site's own may have"`
 }
@@ -294,56 +296,56 @@ type RoleRights struct {
 	Description string `json:"description,omitempty"`
 }
 
-// Roles returns what each role may do, and what is asked of logins.
+// Roles returns the rights of each role, and the login rules.
 func (c *Client) Roles(ctx context.Context) (RoleList, error) {
 	return Get[RoleList](ctx, c, RouteRoles, nil)
 }
 
-// SetLoginRules changes what is asked of passwords and logins.
+// SetLoginRules sets the rules for passwords and logins.
 func (c *Client) SetLoginRules(ctx context.Context, r user.Rules) error {
 	_, err := Call[struct{}](ctx, c, http.MethodPut, RouteLoginRules, nil, r)
 	return err
 }
 
-// UserGroups lists the groups of people.
+// UserGroups lists the user groups.
 func (c *Client) UserGroups(ctx context.Context) ([]user.Group, error) {
 	return Get[[]user.Group](ctx, c, RouteUserGroups, nil)
 }
 
-// SetGroup makes a group or replaces it.
+// SetGroup creates or replaces a group.
 func (c *Client) SetGroup(ctx context.Context, g user.Group) error {
 	_, err := Call[struct{}](ctx, c, http.MethodPost, RouteUserGroups, nil, g)
 	return err
 }
 
-// RemoveGroup removes one.
+// RemoveGroup removes a group.
 func (c *Client) RemoveGroup(ctx context.Context, name string) error {
 	_, err := Call[struct{}](ctx, c, http.MethodDelete, Fill(RouteUserGroup, name), nil, nil)
 	return err
 }
 
-// Admissions lists who of the sites above may come in.
+// Admissions lists the admissions of users from the sites above.
 func (c *Client) Admissions(ctx context.Context) ([]user.Admission, error) {
 	return Get[[]user.Admission](ctx, c, RouteAdmissions, nil)
 }
 
-// Admit lets people of a site above in.
+// Admit admits users of a site above.
 func (c *Client) Admit(ctx context.Context, a user.Admission) (user.Admission, error) {
 	return Post[user.Admission](ctx, c, RouteAdmissions, a)
 }
 
-// EndAdmission ends that before its time.
+// EndAdmission ends an admission early.
 func (c *Client) EndAdmission(ctx context.Context, id string) error {
 	_, err := Call[struct{}](ctx, c, http.MethodDelete, Fill(RouteAdmission, id), nil, nil)
 	return err
 }
 
-// Directories returns those that people may come from, without their secrets.
+// Directories returns the configured external user directories, without their secrets.
 func (c *Client) Directories(ctx context.Context) (idp.Directories, error) {
 	return Get[idp.Directories](ctx, c, RouteDirectories, nil)
 }
 
-// SetDirectories replaces them.
+// SetDirectories replaces the external user directories.
 func (c *Client) SetDirectories(ctx context.Context, d idp.Directories) error {
 	_, err := Call[struct{}](ctx, c, http.MethodPut, RouteDirectories, nil, d)
 	return err

@@ -16,49 +16,50 @@ import (
 	"fengsui/node/storage/idempotency"
 )
 
-// Code names a refusal for programs. Codes are never renamed or reused.
+// Code is the machine-readable kind of a Problem. Codes are never renamed or reused.
 type Code string
 
 // Codes of problems.
 const (
-	CodeBadRequest  Code = "bad_request"   // the caller sent something wrong
+	CodeBadRequest  Code = "bad_request"   // the request is invalid
 	CodeNotFound    Code = "not_found"     // no such site, policy, job, route
 	CodeConflict    Code = "conflict"      // the state forbids it
 	CodeRefused     Code = "refused"       // rules of the system forbid it
 	CodeTooLarge    Code = "too_large"     // over a size limit
 	CodeNoQuorum    Code = "no_quorum"     // the site has no leader or no majority: read-only
-	CodeUnavailable Code = "unavailable"   // this part is not running now
+	CodeUnavailable Code = "unavailable"   // the service is not running
 	CodeIncomplete  Code = "incomplete"    // a strict query got a partial answer
 	CodeBusy        Code = "busy"          // too many calls or jobs at once
-	CodeTimeout     Code = "timeout"       // the outcome may still come
-	CodeInternal    Code = "internal"      // our fault
-	CodeNotAllowed  Code = "not_allowed"   // the caller may not
-	CodeLogin       Code = "login"         // nobody is logged in here, or no longer
-	CodeDenied      Code = "denied"        // the picture, password or code was not right; the hint says which
-	CodeLocked      Code = "locked"        // the session waits for a factor; what was typed stays
+	CodeTimeout     Code = "timeout"       // the call may still take effect
+	CodeInternal    Code = "internal"      // a fault in the node
+	CodeNotAllowed  Code = "not_allowed"   // the caller lacks the right
+	CodeLogin       Code = "login"         // not logged in, or the session has ended
+	CodeDenied      Code = "denied"        // wrong CAPTCHA, password or code; the hint names which
+	CodeLocked      Code = "locked"        // the session waits for a factor; the user's input is kept
 	CodeDone        Code = "already_done"  // an earlier attempt under this Idempotency-Key took effect, and its answer is lost
 	CodeKeyReused   Code = "key_reused"    // the Idempotency-Key belongs to another request
-	CodeUntrusted   Code = "untrusted"     // client side: the node's certificate is not believed
+	CodeUntrusted   Code = "untrusted"     // client side: the node's certificate is not trusted
 	CodeBadMethod   Code = "bad_method"    // the route exists, the method does not
 	CodeNotRunning  Code = "not_running"   // client side: nothing answers on the socket
 	CodeInterrupted Code = "interrupted"   // client side: the stream broke
-	CodeUnreadable  Code = "unreadable"    // client side: the answer is not what this version speaks
+	CodeUnreadable  Code = "unreadable"    // client side: this version cannot decode the response
 	CodeNoSuchRoute Code = "no_such_route" // the node is of another version
 
-	CodeApprovalPending Code = "second_person" // the call waits until somebody else agrees
-	CodeFactorNeeded    Code = "factor_needed" // to sign, the session shows a second factor first
+	CodeApprovalPending Code = "second_person" // the call waits for an approver
+	CodeFactorNeeded    Code = "factor_needed" // signing requires the session to present a second factor first
 )
 
 // Problem is the body of every answer that is not a success (RFC 9457), and the error a Client returns.
 type Problem struct {
 	Code    Code
-	Message string // one line, lower case: what and where
-	Hint    string // what to do about it
+	Message string // one lower-case line: the error and where it occurred
+	Hint    string // advice on fixing it
 
-	status int // that it travels with, where the code does not say
+	status int // HTTP status, if the code does not determine it
 }
 
-// problemDocument is a Problem on the wire. Title and status say nothing that the code does not: they are for programs that know only the RFC.
+// problemDocument is the wire form of a Problem. Title and Status add nothing to the code: they are for programs that
+// know only the RFC.
 type problemDocument struct {
 	Title  string `json:"title"`
 	Status int    `json:"status"`
@@ -87,7 +88,7 @@ func (p *Problem) MarshalJSON() ([]byte, error) {
 func (p *Problem) UnmarshalJSON(b []byte) error {
 	var d struct {
 		problemDocument
-		Message string `json:"message"` // a node of the first release
+		Message string `json:"message"` // sent by a node of the first release
 	}
 	err := json.Unmarshal(b, &d)
 	*p = Problem{Code: d.Code, Message: d.Detail, Hint: d.Hint}
@@ -99,7 +100,7 @@ func (p *Problem) UnmarshalJSON(b []byte) error {
 	return err
 }
 
-// Error returns the message, with the hint behind it.
+// Error returns the message, followed by the hint.
 func (p *Problem) Error() string {
 	if p.Hint == "" {
 		return p.Message
@@ -116,7 +117,7 @@ func (p *Problem) Is(target error) bool {
 // ContentType implements huma.ContentTypeFilter.
 func (p *Problem) ContentType(string) string { return problemType }
 
-// ServeHTTP answers with the problem, for a door that refuses before the API is asked.
+// ServeHTTP responds with the problem. It is for a listener that refuses a request before it reaches the API.
 func (p *Problem) ServeHTTP(w http.ResponseWriter, _ *http.Request) { Refuse(w, p) }
 
 // Problemf builds a problem.
@@ -133,7 +134,7 @@ func CodeOf(err error) Code {
 	return ""
 }
 
-// GetStatus returns the HTTP status a problem travels with.
+// GetStatus returns the problem's HTTP status.
 func (p *Problem) GetStatus() int {
 	if p.status != 0 {
 		return p.status
@@ -168,7 +169,8 @@ func (p *Problem) GetStatus() int {
 	}
 }
 
-// convertHumaError makes problems of what huma itself refuses: wrong types, unknown members, values out of range.
+// convertHumaError converts huma's own validation errors, such as wrong types, unknown members and values out of range,
+// into problems.
 func convertHumaError(_ huma.Context, _ string, v any) (any, error) {
 	m, ok := v.(*huma.ErrorModel)
 	if !ok {
@@ -206,10 +208,11 @@ func StoreProblem(err error) error {
 	return err
 }
 
-// QuorumAdvice is what to do about a site that has lost its majority.
+// QuorumAdvice is the hint for a site that has lost its quorum.
 const QuorumAdvice = "start the missing nodes; if they are lost for good, stop this node and run: fengsui node recover"
 
-// readOnlyHint is QuorumAdvice where a site has been without a leader for longer than an election takes, else the usual hint.
+// readOnlyHint returns QuorumAdvice if the site has had no leader for longer than an election takes, and usual
+// otherwise.
 func readOnlyHint(r *ledger.ReadOnly, usual string) string {
 	if r != nil && errors.Is(r.Err, cluster.ErrNoLeader) {
 		return QuorumAdvice
@@ -217,14 +220,14 @@ func readOnlyHint(r *ledger.ReadOnly, usual string) string {
 	return usual
 }
 
-// LedgerProblem turns what the rooms below say into what a caller of the API can act on.
+// LedgerProblem converts errors from the ledger and the cascade layer into problems that an API caller can act on.
 func LedgerProblem(err error) error {
 	var readOnly *ledger.ReadOnly
 	if errors.As(err, &readOnly) {
 		return Problemf(CodeNoQuorum, readOnlyHint(readOnly, "wait, or look at: fengsui node status"), "%v", readOnly)
 	}
 	var code *wire.Error
-	if !errors.As(err, &code) || errors.Is(err, idempotency.ErrDone) || errors.Is(err, idempotency.ErrUnsure) { // the API has words for these
+	if !errors.As(err, &code) || errors.Is(err, idempotency.ErrDone) || errors.Is(err, idempotency.ErrUnsure) { // Router.Problem converts these
 		return err
 	}
 	if errors.Is(err, cluster.ErrLowSpace) {

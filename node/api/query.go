@@ -2,17 +2,17 @@ package api
 
 import "time"
 
-// QueryRequest asks this site and sites below it.
+// QueryRequest is a query to this site and the sites below it.
 type QueryRequest struct {
 	Expr     string        `json:"expr" maxLength:"16384"`                      // LogsQL
-	Store    string        `json:"store,omitempty" enum:",alerts,events,logs"`  // what is looked through; "" = alerts
+	Store    string        `json:"store,omitempty" enum:",alerts,events,logs"`  // the store to search; "" = alerts
 	Since    time.Time     `json:"since,omitzero"`                              // by event time, inclusive
 	Until    time.Time     `json:"until,omitzero"`                              // exclusive
-	After    string        `json:"after,omitempty"`                             // Next of the page before
-	Scope    string        `json:"scope,omitempty"`                             // site (default): own records. subtree: own and all below. A site code: that site and all below it; with ! behind it, alone
+	After    string        `json:"after,omitempty"`                             // Next of the previous page
+	Scope    string        `json:"scope,omitempty"`                             // site (default): own records. subtree: own and all below. A site code: that site and all below it, or only that site if followed by !
 	Deadline time.Duration `json:"deadline_ns,omitempty"`                       // 0 = 5 s; at most 60 s
 	Limit    int           `json:"limit,omitempty" minimum:"0" maximum:"10000"` // rows, or values; 0 = 100
-	Count    bool          `json:"count,omitempty"`                             // only how many match
+	Count    bool          `json:"count,omitempty"`                             // return only the number of matches
 	Top      string        `json:"top,omitempty" maxLength:"128"`               // instead of rows: the most frequent values of this field
 	Step     time.Duration `json:"step_ns,omitempty" minimum:"0"`               // instead of rows: how many match in each step of time
 	Offset   time.Duration `json:"offset_ns,omitempty"`                         // where steps begin, after midnight UTC; east of Greenwich it is negative
@@ -21,12 +21,12 @@ type QueryRequest struct {
 	Strict bool `json:"strict,omitempty" doc:"fail with the code incomplete unless every site answers in full"`
 }
 
-// QueryResult holds the newest matching rows and who answered.
+// QueryResult holds the newest matching rows and lists the sites that answered.
 type QueryResult struct {
 	ID        string        `json:"id"`
 	Rows      []Alert       `json:"rows"`             // alerts
-	Events    []Event       `json:"events,omitempty"` // of the other stores
-	Next      string        `json:"next,omitempty"`   // ask with it for the next page
+	Events    []Event       `json:"events,omitempty"` // rows from the other stores
+	Next      string        `json:"next,omitempty"`   // cursor for the next page
 	Top       []ValueCount  `json:"top,omitempty"`
 	Steps     []StepCount   `json:"steps,omitempty"`
 	Matched   uint64        `json:"matched"`   // over all sites that answered, also beyond Limit
@@ -38,7 +38,7 @@ type QueryResult struct {
 	Warnings []QueryWarning `json:"warnings,omitempty"`
 }
 
-// QueryWarning says why a result may not be what was meant.
+// QueryWarning explains why a result may differ from the one intended.
 type QueryWarning struct {
 	Code       string `json:"code" doc:"unknown_field or narrow_negation"`
 	Term       string `json:"term" doc:"the field or the word of the query"`
@@ -46,23 +46,24 @@ type QueryWarning struct {
 	Text       string `json:"text"`
 }
 
-// Event is what was observed: texts by the names of docs/fields.md. Lists are JSON.
+// Event is an observed event: text values by the field names of docs/fields.md. Lists are encoded as JSON.
 type Event map[string]string
 
-// ValueCount says how many rows have a value: Count, and at most More besides at sites that could not be asked again.
+// ValueCount is the number of rows with a value. Up to More further rows may exist at sites that could not be queried
+// again.
 type ValueCount struct {
 	Value string `json:"value"`
 	Count uint64 `json:"count"`
 	More  uint64 `json:"more,omitempty"`
 }
 
-// StepCount is how many rows begin in one step.
+// StepCount is the number of rows that begin in one time step.
 type StepCount struct {
 	At    time.Time `json:"at"`
 	Count uint64    `json:"count"`
 }
 
-// SiteAnswer is one line of the completeness list.
+// SiteAnswer reports how completely one site answered a query.
 type SiteAnswer struct {
 	Site    string        `json:"site"`
 	Status  string        `json:"status"` // answered, partial, late, offline, refused
@@ -76,7 +77,7 @@ type SiteAnswer struct {
 	CopyRows uint64 `json:"copy_rows,omitempty" doc:"those of rows that came from the copy"`
 }
 
-// Complete fills what a question leaves open, and refuses what no question may have.
+// Complete fills in the defaults of a query and rejects invalid values.
 func (r *QueryRequest) Complete() error {
 	if r.Deadline == 0 {
 		r.Deadline = QueryDeadline

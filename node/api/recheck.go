@@ -16,7 +16,7 @@ import (
 const (
 	// recheckInterval is how often the rights of a long call are checked while it sends nothing.
 	recheckInterval = time.Second
-	// recheckBytes is the most that a stream sends on the strength of one check.
+	// recheckBytes is the maximum number of bytes that a stream sends between checks.
 	recheckBytes = 64 << 10
 )
 
@@ -197,7 +197,7 @@ func (w *checkedWriter) Write(b []byte) (int, error) {
 	return written, nil
 }
 
-// FlushError is what http.ResponseController flushes with.
+// FlushError implements flushing for http.ResponseController.
 func (w *checkedWriter) FlushError() error {
 	w.WriteHeader(http.StatusOK)
 	if !w.started {

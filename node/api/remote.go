@@ -15,12 +15,12 @@ import (
 	"fengsui/gmcrypto/tlcp"
 )
 
-// Remote says how a node is reached over the network, at the port of its console.
+// Remote describes how to reach a node over the network, on its console port.
 type Remote struct {
 	URL        string           // https://host:port
-	Roots      []byte           // PEM. With an SM2 root TLCP is spoken, else TLS 1.3; nil: the roots of this machine
-	Token      string           // who calls, or else …
-	Credential *tlcp.Credential // … the SM2 certificate that says so
+	Roots      []byte           // PEM. An SM2 root selects TLCP, any other TLS 1.3; nil: the system roots
+	Token      string           // authenticates the caller
+	Credential *tlcp.Credential // SM2 client certificate, an alternative to Token
 }
 
 const (
@@ -29,7 +29,8 @@ const (
 	initialRetryDelay = 250 * time.Millisecond // doubles each time
 )
 
-// NewRemoteClient returns a client that sends a request again when the line breaks or the site is between two leaders. Nothing is dialled before the first call.
+// NewRemoteClient returns a client that retries a request when the connection breaks or the site is electing a leader.
+// Nothing is dialled before the first call.
 func NewRemoteClient(r Remote) (*Client, error) {
 	u, err := url.Parse(r.URL)
 	if err != nil || u.Hostname() == "" || u.User != nil || strings.Trim(u.Path, "/") != "" {
@@ -85,7 +86,8 @@ func (c *Client) unreachableRemote(err error) *Problem {
 	return Problemf(CodeInterrupted, "is the node running, and is this machine among its console.clients?", "call %s: %v", c.base, err)
 }
 
-// waitForRetry waits and says yes when a request to a remote node has failed for a reason that passes.
+// waitForRetry reports whether a request to a remote node should be retried after a transient failure. If so, it first
+// waits for the back-off delay.
 func (c *Client) waitForRetry(ctx context.Context, retries int, backoff *task.Backoff, err error) bool {
 	code := CodeOf(err)
 	if c.socket != "" || retries == retriesMax || code != CodeInterrupted && code != CodeNoQuorum && code != CodeBusy {

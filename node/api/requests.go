@@ -18,21 +18,21 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// Request is a call that takes an approver.
+// Request is a call that needs an approver.
 type Request struct {
 	Number      uint32         `json:"number"`
-	Operation   string         `json:"operation"` // its id in this document
+	Operation   string         `json:"operation"` // its operation id in the OpenAPI document
 	State       approval.State `json:"state" enum:"waiting,agreed,declined,withdrawn,done,failed,lapsed"`
 	Asked       Signature      `json:"asked"`
 	Decided     *Signature     `json:"decided,omitempty"`
-	Until       time.Time      `json:"until"` // it lapses then
+	Until       time.Time      `json:"until"` // expiry time
 	Reason      string         `json:"why,omitempty"`
-	Remark      string         `json:"remark,omitempty"` // why it was declined, or has failed
-	Call        *approval.Call `json:"call,omitempty"`   // not in lists
-	AccountName string         `json:"whom,omitempty"`   // whose account it is about; the same
+	Remark      string         `json:"remark,omitempty"` // why it was declined or failed
+	Call        *approval.Call `json:"call,omitempty"`   // omitted in lists
+	AccountName string         `json:"whom,omitempty"`   // the account that the call concerns; omitted in lists
 }
 
-// Signature is who took a step, and when.
+// Signature records who took a step of a request, and when.
 type Signature struct {
 	Number uint32      `json:"number"` // 0: the node's operator
 	Name   string      `json:"name"`
@@ -40,13 +40,13 @@ type Signature struct {
 	At     time.Time   `json:"at"`
 }
 
-// Remark goes with a step of a request.
+// Remark is the comment that accompanies a step of a request.
 type Remark struct {
 	Text string `json:"text,omitempty" maxLength:"500"`
 }
 
-// requireApproval holds back a call for which the site's rules ask an approver, until one has agreed to it. The node's operator holds the site's keys,
-// and is not asked.
+// requireApproval is middleware that holds back a call until an approver has agreed, if the site's rules require that.
+// The node's operator holds the site's keys and needs no approval.
 func (ro *Router) requireApproval(ctx huma.Context, next func(huma.Context)) {
 	o, who := OperationOf(ctx), CallerOf(ctx.Context())
 	if o.Approval == "" || who.Session == nil || ro.Core.Requests == nil || !ro.Core.Users.Rules().NeedsSecond(o.Approval) && !isApprovedCall(ctx.Context()) {
@@ -71,7 +71,7 @@ func (ro *Router) requireApproval(ctx huma.Context, next func(huma.Context)) {
 	}
 }
 
-// callAndCaptureProblem goes on with a call, and returns the problem that it was answered with.
+// callAndCaptureProblem runs next and returns the problem that it responded with, or nil.
 func callAndCaptureProblem(ctx huma.Context, next func(huma.Context)) *Problem {
 	r, w := humago.Unwrap(ctx)
 	seen := &problemRecorder{ResponseWriter: w}
@@ -79,7 +79,7 @@ func callAndCaptureProblem(ctx huma.Context, next func(huma.Context)) *Problem {
 	return seen.problem()
 }
 
-// problemRecorder keeps the beginning of an answer that is a refusal.
+// problemRecorder passes a response through, and keeps the beginning of it if it is an error.
 type problemRecorder struct {
 	http.ResponseWriter
 	status  int
@@ -120,13 +120,14 @@ type approvedCallKey struct{}
 
 func isApprovedCall(ctx context.Context) bool { return ctx.Value(approvedCallKey{}) != nil }
 
-// executeApproved makes an agreed call in the name of who asked for it, by the way that every call takes: rights that they have lost since are lost.
+// executeApproved makes an approved call on behalf of its requester. The call passes through the normal middleware, so
+// rights that the requester has since lost no longer apply.
 func (ro *Router) executeApproved(ctx context.Context, r *Request) error {
 	session, err := ro.Core.Users.OnBehalf(r.Asked.Number, r.Call.From)
 	if err != nil {
 		return err
 	}
-	from, _ := netip.ParseAddr(r.Call.From) // none is none
+	from, _ := netip.ParseAddr(r.Call.From) // a missing address gives the zero Addr
 	ctx = context.WithValue(context.WithoutCancel(ctx), approvedCallKey{}, true)
 	ctx = ro.Core.Recorder.Person(WithCaller(ctx, &Caller{Session: session, From: from}), session)
 	call, err := http.NewRequestWithContext(ctx, r.Call.Method, r.Call.Target, bytes.NewReader(r.Call.Body))
@@ -211,7 +212,7 @@ func (ro *Router) loadRequest(ctx context.Context, number uint32) (Request, erro
 
 func (ro *Router) requestOf(r approval.Request) Request {
 	signed := func(number uint32, at time.Time) *Signature {
-		a, _ := ro.Core.Users.Account(number) // the operator has none
+		a, _ := ro.Core.Users.Account(number) // the operator has no account
 		return &Signature{Number: number, Name: cmp.Or(a.Full, a.Name, "operator"), Roles: a.Roles, At: at}
 	}
 	out := Request{Number: r.Number, Operation: r.Operation, State: r.State, Asked: *signed(r.Asker, r.Asked), Until: r.Until, Reason: r.Why, Remark: r.Remark}
@@ -221,17 +222,17 @@ func (ro *Router) requestOf(r approval.Request) Request {
 	return out
 }
 
-// Requests lists the calls that take an approver, the newest first.
+// Requests lists the calls that need an approver, newest first.
 func (c *Client) Requests(ctx context.Context) ([]Request, error) {
 	return Get[[]Request](ctx, c, RouteRequests, nil)
 }
 
-// Request returns one of them with the call itself.
+// Request returns one approval request, including its call.
 func (c *Client) Request(ctx context.Context, number string) (Request, error) {
 	return Get[Request](ctx, c, Fill(RouteRequest, number), nil)
 }
 
-// DecideRequest does what the verb says: agree, or decline.
+// DecideRequest decides on a request. verb is "agree" or "decline".
 func (c *Client) DecideRequest(ctx context.Context, number, verb, remark string) (Request, error) {
 	return Post[Request](ctx, c, Fill(RouteRequest, number)+"/"+verb, Remark{remark})
 }

@@ -6,7 +6,8 @@ import (
 	"fengsui/analyze/document/table"
 )
 
-// PolicyTerms say where, when and after what a document is in force. A site must meet every selector that is given, the targets among them.
+// PolicyTerms define where and when a policy is in force, and which other policies it needs. A site must match every
+// given selector, including the targets.
 type PolicyTerms struct {
 	Tiers   []string  `json:"tiers,omitempty" maxItems:"3" enum:"province,city,county"`
 	Labels  []string  `json:"labels,omitempty" maxItems:"16" doc:"the sites that have one of them when it is signed"`
@@ -16,7 +17,7 @@ type PolicyTerms struct {
 	Needs   []string  `json:"needs,omitempty" maxItems:"16" doc:"KIND/NAME of documents that a node puts into force first"`
 }
 
-// RolloutPlan sends a version out in waves: the canaries, then each share, then all.
+// RolloutPlan issues a version in waves: first the canaries, then each share, then all sites.
 type RolloutPlan struct {
 	Canaries  []string           `json:"canaries,omitempty" maxItems:"1024" doc:"site codes, each meaning that site alone, or labels"`
 	Shares    []int              `json:"shares,omitempty" maxItems:"6" doc:"per cent of all sites, ascending"`
@@ -25,7 +26,7 @@ type RolloutPlan struct {
 	OnFailure string             `json:"on_failure,omitempty" enum:",pause,rollback"`
 }
 
-// Rollout is how far a version has come.
+// Rollout is the progress of a version's roll-out.
 type Rollout struct {
 	Version   uint64        `json:"version"`
 	Base      uint64        `json:"base" doc:"in force where it has not arrived; 0: nothing"`
@@ -36,14 +37,14 @@ type Rollout struct {
 	Gate      []GateReading `json:"gate" doc:"when a wave last passed or failed"`
 }
 
-// RolloutWave is one wave. Its sites name it in PolicySite.
+// RolloutWave is one wave. PolicySite.Wave assigns sites to it.
 type RolloutWave struct {
 	Share  int       `json:"share" doc:"per cent of all sites reached with it; 0: canaries"`
 	Opened time.Time `json:"opened,omitzero"`
 	Passed time.Time `json:"passed,omitzero"`
 }
 
-// GateReading is one measure of a gate, which fails when its value is over its limit.
+// GateReading is one measurement of a wave's health gate. The gate fails when the value exceeds the limit.
 type GateReading struct {
 	Measure string   `json:"measure" enum:"alerts,drops,cpu,refused,ailing,stalled"`
 	Value   float64  `json:"value"`
@@ -51,13 +52,13 @@ type GateReading struct {
 	Sites   []string `json:"sites,omitempty" doc:"to blame"`
 }
 
-// PolicyCheckRequest is a document that is judged where it would go, and not signed.
+// PolicyCheckRequest requests that the target sites evaluate a policy, without signing it.
 type PolicyCheckRequest struct {
 	PolicyRequest
 	DryRun bool `json:"dry_run,omitempty" doc:"also try it on each site's recent traffic: rule sets, indicators and block lists"`
 }
 
-// PolicyCheck is what would come of a document.
+// PolicyCheck is the predicted effect of a policy.
 type PolicyCheck struct {
 	Changes PolicyChanges  `json:"changes"`
 	CostMax uint64         `json:"cost_max"`
@@ -65,7 +66,7 @@ type PolicyCheck struct {
 	Table   *table.Summary `json:"table,omitempty" doc:"of a draft that is a table"`
 }
 
-// SiteCheck is what one site would do with a document.
+// SiteCheck is the predicted effect of a policy at one site.
 type SiteCheck struct {
 	Site   string  `json:"site"`
 	State  string  `json:"state" enum:"accepts,refuses,holds,unknown"`
@@ -75,7 +76,8 @@ type SiteCheck struct {
 	DryRun *DryRun `json:"dry_run,omitempty"`
 }
 
-// DryRun counts the alerts in a sample of traffic, before repeats are folded; for a block list, the packets dropped.
+// DryRun counts the alerts in a sample of traffic, before repeats are aggregated. For a block list it counts the
+// dropped packets.
 type DryRun struct {
 	Packets uint64      `json:"packets"`
 	Before  uint64      `json:"before" doc:"by what is in force"`
@@ -91,7 +93,7 @@ type DryRunHit struct {
 	After  uint64 `json:"after"`
 }
 
-// PolicyDrift is the difference between what was issued and what nodes run when they are asked.
+// PolicyDrift is the difference between the issued policies and those that nodes report as running.
 type PolicyDrift struct {
 	Nodes    int            `json:"nodes" doc:"that answered"`
 	Findings []DriftFinding `json:"findings"`
@@ -106,20 +108,20 @@ type DriftFinding struct {
 	Detail   string `json:"detail"`
 }
 
-// PolicyAct is something done about a document.
+// PolicyAct holds the parameters of an action on a policy, such as a hold or a release.
 type PolicyAct struct {
 	Issuer  string `json:"issuer,omitempty" doc:"hold, release: needed where several sites issued one of that name"`
 	Version uint64 `json:"version,omitempty" doc:"hold: the one to stay on, absent: the one in force; otherwise: refuse unless this is the newest"`
 	Why     string `json:"why,omitempty" maxLength:"300" doc:"hold: the issuer reads it"`
 }
 
-// PolicyLabel names some sites.
+// PolicyLabel assigns a label to a set of sites.
 type PolicyLabel struct {
 	Label string   `json:"label" minLength:"1" maxLength:"40"`
 	Sites []string `json:"sites,omitempty" maxItems:"1024" doc:"none: the label is forgotten"`
 }
 
-// PolicyRepair has sites put their documents into force anew.
+// PolicyRepair makes sites apply their policies again.
 type PolicyRepair struct {
 	Sites []string `json:"sites" minItems:"1" maxItems:"1024"`
 }

@@ -22,10 +22,10 @@ import (
 	"fengsui/node/storage/idempotency"
 )
 
-// Prefix stands before every route of version 1.
+// Prefix is the path prefix of every route of version 1.
 const Prefix = "/api/v1"
 
-// Router is the API as it is described and served, whichever door a call came through.
+// Router describes and serves the API for all listeners.
 type Router struct {
 	Huma huma.API
 	Core Core
@@ -44,7 +44,7 @@ func Document(routes ...func(*Router)) ([]byte, error) {
 	return newRouter(http.NewServeMux(), Core{}, slog.New(slog.DiscardHandler), routes).Huma.OpenAPI().MarshalJSON()
 }
 
-// newRouter declares the router's own routes, and those of the modules.
+// newRouter creates a router with its own routes and those of the modules.
 func newRouter(mux *http.ServeMux, core Core, log *slog.Logger, routes []func(*Router)) *Router {
 	enableStrictCasing()
 	s := &Router{Huma: humago.New(mux, humaConfig()), Mux: mux, Core: core, Log: log, attempts: attempts{byKey: map[string]*attempt{}}}
@@ -54,7 +54,7 @@ func newRouter(mux *http.ServeMux, core Core, log *slog.Logger, routes []func(*R
 	}
 	doc := s.Huma.OpenAPI()
 	schemas := doc.Components.Schemas
-	*schemas.Map()["ErrorModel"] = *huma.SchemaFromType(schemas, reflect.TypeFor[problemDocument]()) // refusals are ours, not huma's
+	*schemas.Map()["ErrorModel"] = *huma.SchemaFromType(schemas, reflect.TypeFor[problemDocument]()) // errors use this package's format, not huma's
 	delete(schemas.Map(), "ErrorDetail")
 	for _, schema := range doc.Components.Schemas.Map() {
 		makeArraysNonNullable(schema)
@@ -75,7 +75,8 @@ func newRouter(mux *http.ServeMux, core Core, log *slog.Logger, routes []func(*R
 	return s
 }
 
-// makeArraysNonNullable says of lists that they may be empty, not absent: clients need not ask twice.
+// makeArraysNonNullable marks every array in a schema as never null, so that clients need to check only for an empty
+// list.
 func makeArraysNonNullable(s *huma.Schema) {
 	if s == nil {
 		return
@@ -90,7 +91,8 @@ func makeArraysNonNullable(s *huma.Schema) {
 	makeArraysNonNullable(s.Items)
 }
 
-// Handler serves the API. Whoever hands it a request has put the caller into its context (WithCaller); without one nothing is served.
+// Handler returns the handler of the API. The listener must put the caller into each request's context with WithCaller;
+// a request without one is refused.
 func Handler(core Core, log *slog.Logger, routes ...func(*Router)) http.Handler {
 	mux := http.NewServeMux()
 	s := newRouter(mux, core, log, routes)
@@ -110,12 +112,12 @@ func Handler(core Core, log *slog.Logger, routes ...func(*Router)) http.Handler 
 	return mux
 }
 
-// humaConfig is the head of the OpenAPI document.
+// humaConfig returns huma's configuration, including the header of the OpenAPI document.
 func humaConfig() huma.Config {
 	c := huma.DefaultConfig("Fengsui", "1")
 	c.Info.Description = "What the console and the command line use. Refusals are problem details (RFC 9457) with a code that never changes."
-	c.CreateHooks = nil                                   // its links to schemas name the host a caller asked for
-	c.DocsPath, c.SchemasPath, c.OpenAPIPath = "", "", "" // huma would serve them to everybody
+	c.CreateHooks = nil                                   // their schema links would contain the host name that the caller sent
+	c.DocsPath, c.SchemasPath, c.OpenAPIPath = "", "", "" // huma would serve them without authentication
 	c.RejectUnknownQueryParameters = true
 	c.Transformers = []huma.Transformer{convertHumaError, translateAudit}
 	c.Components.Schemas = huma.NewMapRegistry("#/components/schemas/", schemaName)
@@ -128,32 +130,32 @@ func humaConfig() huma.Config {
 	return c
 }
 
-// Operation describes a call.
+// Operation describes an API call and its access rules.
 type Operation struct {
 	Method, Path string
-	ID           string             // names it in the document, and in the clients made from that
-	Need         user.Right         // "": whoever is logged in
-	OrNeed       user.Right         // a right that will do instead of Need
-	Open         bool               // also who has not logged in
-	Platform     bool               // for foreign platforms, and nobody else
-	Person       bool               // is about the caller's own account
-	Whole        bool               // takes a password of one's own and a second factor, though no right
-	Asleep       bool               // also while the session waits for a factor
-	Recent       bool               // takes a proof of the last minutes: an older session locks first
-	Approval     user.ApprovalClass // waits for an approver, where the site's rules name this
-	Fetch        bool               // … and its answer is for who asked alone, who makes it again once it is agreed to
-	Audited      bool               // has a line in the audit though it leaves no command
+	ID           string             // operation id in the OpenAPI document and in generated clients
+	Need         user.Right         // required right; "": any logged-in user
+	OrNeed       user.Right         // a right that is accepted instead of Need
+	Open         bool               // public: needs no login
+	Platform     bool               // only for third-party platforms
+	Person       bool               // concerns the caller's own account
+	Whole        bool               // requires a fully set-up account (self-chosen password and second factor), even without Need
+	Asleep       bool               // allowed while the session is locked
+	Recent       bool               // requires authentication within the last few minutes; an older session is locked first
+	Approval     user.ApprovalClass // waits for an approver if the site's rules list this class
+	Fetch        bool               // the response is only for the requester, who repeats the call after approval
+	Audited      bool               // gets an audit entry although it leaves no ledger command
 	Summary      string
-	Text         string // more of it, for who builds on it
-	Waits        bool   // as long as the caller stays: replays run for hours when paced, a first backup copies all history
-	Reads        bool   // changes nothing though it is no GET: it takes no Idempotency-Key, and ends when its caller goes
-	Streams      bool   // reads its body itself, while it arrives: it cannot be sent again under an Idempotency-Key
-	AnyNames     bool   // takes names with control characters, such as that of a malware sample
-	BodyMax      int64  // most bytes; 0 = 1 MiB
-	Status       int    // of success; 0 = 200
+	Text         string // longer description, for API users
+	Waits        bool   // long-running, for as long as the caller stays connected: paced replays take hours, and a first backup copies all history
+	Reads        bool   // changes nothing although it is not a GET: it takes no Idempotency-Key, and ends when the caller disconnects
+	Streams      bool   // reads its own body as it arrives, so it cannot be repeated under an Idempotency-Key
+	AnyNames     bool   // accepts names with control characters, such as that of a malware sample
+	BodyMax      int64  // maximum body size in bytes; 0 = 1 MiB
+	Status       int    // HTTP status on success; 0 = 200
 }
 
-// MetaOperation is where middleware finds an operation.
+// MetaOperation is the key of the *Operation in a huma operation's metadata.
 const MetaOperation = "operation"
 
 func (o Operation) Describe(tag string) huma.Operation {
@@ -182,7 +184,7 @@ func (o Operation) Describe(tag string) huma.Operation {
 	return out
 }
 
-// Response is a body that goes out as it is.
+// Response wraps a value that is sent unchanged as the response body.
 type Response[T any] struct{ Body T }
 
 // NoInput is the input of a call that takes none.
@@ -191,7 +193,7 @@ type NoInput struct{}
 // Body is the input of a call that takes one JSON value.
 type Body[T any] struct{ Body T }
 
-// Handle adds a call that answers one value.
+// Handle registers an operation that responds with one value.
 func Handle[I, O any](s *Router, tag string, o Operation, f func(ctx context.Context, in *I) (O, error)) {
 	huma.Register(s.Huma, o.Describe(tag), func(ctx context.Context, in *I) (*Response[O], error) {
 		v, err := f(ctx, in)
@@ -202,7 +204,7 @@ func Handle[I, O any](s *Router, tag string, o Operation, f func(ctx context.Con
 	})
 }
 
-// Problem makes of any error one that a caller can act on.
+// Problem converts any error into a problem that the caller can act on.
 func (ro *Router) Problem(ctx context.Context, call string, err error) *Problem {
 	var p *Problem
 	var refusal *ledger.Refusal
@@ -229,13 +231,14 @@ func (ro *Router) Problem(ctx context.Context, call string, err error) *Problem 
 	}
 	reference := rand.Text()[:8]
 	ro.Log.ErrorContext(ctx, "an API call broke", "call", call, "reference", reference, "error", err)
-	if !CallerOf(ctx).Local() { // nobody has looked at what this error gives away
+	if !CallerOf(ctx).Local() { // an unknown error may reveal internal details
 		return Problemf(CodeInternal, "the node's log says why, under "+reference, "the call broke inside the node")
 	}
 	return Problemf(CodeInternal, "", "%v", err)
 }
 
-// limitDuration limits how long a call may take. The limit covers the longest thing a call may wait for, except those that say so.
+// limitDuration is middleware that applies callTimeout to every call that is not marked Waits. The timeout covers the
+// longest wait of such calls.
 func (ro *Router) limitDuration(ctx huma.Context, next func(huma.Context)) {
 	if OperationOf(ctx).Waits {
 		next(ctx)
@@ -255,7 +258,7 @@ func OperationOf(ctx huma.Context) *Operation {
 	return o
 }
 
-// authorize lets nobody make a call who may not.
+// authorize is middleware that refuses a caller who may not perform the operation.
 func (ro *Router) authorize(ctx huma.Context, next func(huma.Context)) {
 	if OperationOf(ctx).Platform {
 		ro.AdmitPlatform(ctx, next)
@@ -292,22 +295,22 @@ func (ro *Router) documentHandler() http.Handler {
 			return
 		}
 		w.Header().Set("Content-Type", "application/openapi+json")
-		_, _ = w.Write(b) // the caller has gone: nobody to tell
+		_, _ = w.Write(b) // fails only if the caller has disconnected
 	})
 }
 
-// Refuse answers with a problem outside of the API's own calls.
+// Refuse writes a problem as the response. It is for middleware and handlers outside huma.
 func Refuse(w http.ResponseWriter, p *Problem) {
 	b, err := p.MarshalJSON()
-	if err != nil { // a Problem is texts and a number
+	if err != nil { // cannot happen: a Problem holds only strings and a number
 		b = []byte(`{"code":"internal","detail":"the refusal has no text"}`)
 	}
 	w.Header().Set("Content-Type", problemType)
 	w.WriteHeader(p.GetStatus())
-	_, _ = w.Write(append(b, '\n')) // the caller has gone: nobody to tell
+	_, _ = w.Write(append(b, '\n')) // fails only if the caller has disconnected
 }
 
-// Stream writes a body of unknown length, and behind it whether it is whole.
+// Stream writes a body of unknown length, followed by a trailer that reports whether the body is complete.
 func Stream(w http.ResponseWriter, kind string, write func() error) {
 	w.Header().Set("Content-Type", kind)
 	w.Header().Set("Cache-Control", "no-store")
@@ -320,10 +323,10 @@ func Stream(w http.ResponseWriter, kind string, write func() error) {
 	w.Header().Set(trailerEnd, end)
 }
 
-// trailerEnd says behind a stream why it ended before its end; nothing: it is whole.
+// trailerEnd is the HTTP trailer that gives the reason why a stream ended early. It is empty for a complete stream.
 const trailerEnd = "Fengsui-End"
 
-// EndedEarly tells of an answer that has been written whether its body lacks its end.
+// EndedEarly reports whether a response that has been written is incomplete.
 func EndedEarly(w http.ResponseWriter) bool { return w.Header().Get(trailerEnd) != "" }
 
 // PathID is the input of a route with a document's id in its path.
@@ -331,7 +334,8 @@ type PathID struct {
 	ID string `path:"id" maxLength:"64"`
 }
 
-// HandleStored is Handle for a route that reads or changes the document store, whose errors it turns into problems.
+// HandleStored is like Handle, for a route that reads or changes the document store. It converts the store's errors
+// into problems.
 func HandleStored[I, O any](s *Router, tag string, o Operation, f func(context.Context, *I) (O, error)) {
 	Handle(s, tag, o, func(ctx context.Context, in *I) (O, error) {
 		out, err := f(ctx, in)
@@ -339,28 +343,28 @@ func HandleStored[I, O any](s *Router, tag string, o Operation, f func(context.C
 	})
 }
 
-// PathName is the same for a name, which may be longer.
+// PathName is like PathID, for a name, which may be longer.
 type PathName struct {
 	ID string `path:"id" maxLength:"128"`
 }
 
-// Core is what the router's own routes and middleware use: login, accounts, approvals and the node's status.
-// Errors that are *Problem travel as they are; any other becomes CodeInternal and is logged.
+// Core holds the dependencies of the router's own routes and middleware: login, accounts, approvals and the node's
+// status. An error that is a *Problem is sent unchanged. Any other becomes CodeInternal and is logged.
 type Core struct {
 	Node            Node
-	Site            string // as people call it
+	Site            string // display name
 	Users           *user.Service
 	Requests        *approval.Service
 	Recorder        RecorderPort
-	OnOperatorReset func(*user.Account)    // is told when the node's operator has reset an account
-	Root            func() ([]byte, error) // PEM by which browsers trust the site
+	OnOperatorReset func(*user.Account)    // called when the node's operator has reset an account
+	Root            func() ([]byte, error) // root certificate for browsers, as PEM
 	SM2             SM2Port
 	Metrics         http.Handler // Prometheus text
 	Reload          func() (config.Reloaded, error)
-	Directories     []string // on the node's machine: where callers from the network may name paths
+	Directories     []string // directories on the node's machine in which network callers may name paths
 }
 
-// Node tells about the node and its surroundings.
+// Node reports the node's status and health.
 type Node interface {
 	Status(ctx context.Context) (Status, error)
 	Health(ctx context.Context) (Health, error)

@@ -27,23 +27,23 @@ func nodeRoutes(s *Router) {
 	})
 }
 
-// InputStatus tells what one input of logs has taken.
+// InputStatus reports the state and counters of one log input.
 type InputStatus struct {
 	Name      string         `json:"name"`
 	Type      string         `json:"type"`
-	State     string         `json:"state"` // waiting, running, failed (tried again soon), done
+	State     string         `json:"state"` // waiting, running, failed (retried soon), done
 	Listens   []string       `json:"listens,omitempty"`
 	Error     string         `json:"error,omitempty"`
 	Lines     uint64         `json:"lines"`
 	Bytes     uint64         `json:"bytes"`
-	Shed      uint64         `json:"shed"`      // found no room
-	Cut       uint64         `json:"cut"`       // were longer than 64 KiB
-	Unread    uint64         `json:"unread"`    // no mapping pack knew them
-	Malformed uint64         `json:"malformed"` // could not be taken for a log
+	Shed      uint64         `json:"shed"`      // dropped for lack of capacity
+	Cut       uint64         `json:"cut"`       // longer than 64 KiB
+	Unread    uint64         `json:"unread"`    // not recognized by any mapping pack
+	Malformed uint64         `json:"malformed"` // not valid as a log
 	Count     int            `json:"senders_count"`
-	Senders   []SenderStatus `json:"senders"` // those who sent most, at most 100
+	Senders   []SenderStatus `json:"senders"` // the busiest senders, at most 100
 
-	Silent []SenderStatus `json:"silent,omitempty"` // those who have paused far longer than is their habit
+	Silent []SenderStatus `json:"silent,omitempty"` // senders that have been silent far longer than usual
 
 	ClockOffsets []SenderClockOffset `json:"clock_offsets,omitempty"` // senders whose times are off by whole hours, at most 100
 
@@ -57,14 +57,14 @@ type UnreadableFile struct {
 	Reason string `json:"reason"`
 }
 
-// SenderClockOffset tells that the times in a sender's logs are off by whole hours.
+// SenderClockOffset reports that the times in a sender's logs are off by whole hours.
 type SenderClockOffset struct {
 	Sender   string `json:"sender"`
 	Hours    int    `json:"hours"`               // ahead of the node's clock; below 0: behind
 	TimeZone string `json:"time_zone,omitempty"` // the input's time_zone that would correct it; absent when the logs name a zone
 }
 
-// SenderStatus tells what came from one sender.
+// SenderStatus holds the counters of one log sender.
 type SenderStatus struct {
 	Name      string      `json:"name"`
 	Lines     uint64      `json:"lines"`
@@ -78,11 +78,11 @@ type SenderStatus struct {
 type Malformed struct {
 	Kind   string    `json:"kind"`
 	Count  uint64    `json:"count"`
-	Sample string    `json:"sample"` // of the hour that began then
+	Sample string    `json:"sample"` // a sample from the hour that began at At
 	At     time.Time `json:"at"`
 }
 
-// RouteReload has the node read its configuration again.
+// RouteReload makes the node reload its configuration.
 const RouteReload = Prefix + "/reload"
 
 func reloadRoutes(s *Router, tag string) {
@@ -93,7 +93,7 @@ func reloadRoutes(s *Router, tag string) {
 	})
 }
 
-// Reload has the node read its configuration again.
+// Reload makes the node reload its configuration.
 func (c *Client) Reload(ctx context.Context) (config.Reloaded, error) {
 	return Post[config.Reloaded](ctx, c, RouteReload, nil)
 }

@@ -13,10 +13,10 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// Cookie is what a browser shows for a session. The prefix has it refuse one that came over anything but TLS.
+// Cookie is the name of the session cookie. Its __Host- prefix makes browsers accept it only over TLS.
 const Cookie = "__Host-fengsui"
 
-// sessionResponse is an answer that begins, renews or ends a browser's session.
+// sessionResponse is a response that begins, renews or ends a browser's session.
 type sessionResponse[T any] struct {
 	SetCookie http.Cookie `header:"Set-Cookie"`
 	Body      T
@@ -30,7 +30,7 @@ func sessionCookie(token string) http.Cookie {
 	return c
 }
 
-// handleSessionChange adds a call that begins, renews or ends a session.
+// handleSessionChange registers an operation that begins, renews or ends a session.
 func handleSessionChange[I, O any](s *Router, o Operation, f func(ctx context.Context, in *I, who *Caller) (token string, out O, err error)) {
 	const tag = "login"
 	huma.Register(s.Huma, o.Describe(tag), func(ctx context.Context, in *I) (*sessionResponse[O], error) {
@@ -38,7 +38,7 @@ func handleSessionChange[I, O any](s *Router, o Operation, f func(ctx context.Co
 		if err != nil {
 			return nil, s.Problem(ctx, o.ID, accountProblem(err))
 		}
-		if who := CallerOf(ctx); o.Open && who.Session != nil && who.Session.Token == "" { // its cookie is overwritten, and nobody could log out of it
+		if who := CallerOf(ctx); o.Open && who.Session != nil && who.Session.Token == "" { // the old session's cookie is overwritten, so it could never be logged out
 			if err := s.Core.Users.Logout(ctx, who.Secret); err != nil {
 				s.Log.WarnContext(ctx, "the session that a login replaces goes on until it locks", "error", err)
 			}
@@ -47,7 +47,7 @@ func handleSessionChange[I, O any](s *Router, o Operation, f func(ctx context.Co
 	})
 }
 
-// accountProblem says in the API's words why somebody was not let in or an account not changed.
+// accountProblem converts an error from a login or an account change into a problem.
 func accountProblem(err error) error {
 	var denied *user.Denied
 	var weak *user.Weak
@@ -213,7 +213,8 @@ func sessionsOf(list []user.Session, currentID string) []Session {
 	return out
 }
 
-// requireRecentAuth locks a session whose last proof is too old for a call, so that whoever sits at the desk shows a factor first.
+// requireRecentAuth is middleware that locks a session whose last authentication is too old for the call, so that the
+// person at the keyboard must authenticate again.
 func (ro *Router) requireRecentAuth(ctx huma.Context, next func(huma.Context)) {
 	if who := CallerOf(ctx.Context()); OperationOf(ctx).Recent && who.Session != nil && who.Session.Stale {
 		ro.Core.Users.Lock(who.Session)
@@ -257,7 +258,8 @@ func passkeyRoutes(s *Router) {
 	})
 }
 
-// externalLoginRoutes are the ways in for those whom others vouch for.
+// externalLoginRoutes registers the logins of users who are authenticated elsewhere: by an OpenID provider or by a site
+// above.
 func externalLoginRoutes(s *Router) {
 	people := s.Core.Users
 	Handle(s, "login", Operation{Method: "GET", Path: RouteLoginOptions, ID: "login-ways", Open: true, Summary: "What the login page has to know"}, func(context.Context, *NoInput) (LoginWays, error) {

@@ -11,7 +11,7 @@ import (
 // RouteRole names one of the site's own roles.
 const RouteRole = RouteRoles + "/{role}"
 
-// roleRoutes let the security administrator define roles. Giving them to people is the system administrator's part.
+// roleRoutes lets the security administrator define roles. The system administrator assigns them to users.
 func roleRoutes(s *Router) {
 	const tag = "users"
 	people := s.Core.Users
@@ -43,7 +43,8 @@ func roleRoutes(s *Router) {
 	})
 }
 
-// checkCanDefineRole refuses the holder of a role, who would raise their own rights, and visitors, whose role would outlast their admission.
+// checkCanDefineRole refuses a holder of the role, who could raise their own rights, and a visitor, whose role would
+// outlast the admission.
 func checkCanDefineRole(who *Caller, role user.Role) error {
 	switch {
 	case who.isVisitor():
@@ -54,13 +55,13 @@ func checkCanDefineRole(who *Caller, role user.Role) error {
 	return nil
 }
 
-// SetRole defines a role of the site's own, or replaces it.
+// SetRole creates or replaces a custom role.
 func (c *Client) SetRole(ctx context.Context, r user.SiteRole) error {
 	_, err := Call[struct{}](ctx, c, http.MethodPost, RouteRoles, nil, r)
 	return err
 }
 
-// RemoveRole removes one that nobody holds.
+// RemoveRole removes a custom role that no account holds.
 func (c *Client) RemoveRole(ctx context.Context, name string) error {
 	_, err := Call[struct{}](ctx, c, http.MethodDelete, Fill(RouteRole, name), nil, nil)
 	return err

@@ -115,7 +115,8 @@ func ownRightsProblem() error {
 	return Problemf(CodeRefused, "ask another administrator", "nobody changes their own rights")
 }
 
-// accessRoutes are about who may come in, beyond single accounts.
+// accessRoutes registers the access settings that go beyond single accounts: login rules, groups, admissions and
+// directories.
 func accessRoutes(s *Router) {
 	const tag = "users"
 	people := s.Core.Users
@@ -168,7 +169,7 @@ func accessRoutes(s *Router) {
 	})
 }
 
-// buildUserChange joins what is to change with what stays.
+// buildUserChange merges the requested changes with the account's unchanged profile fields.
 func buildUserChange(people *user.Service, number uint32, u *UserChange) (user.Change, error) {
 	c := user.Change{If: u.Revision, Roles: u.Roles, Groups: u.Groups, Until: u.Until, Stopped: u.Stopped}
 	if u.FullName == nil && u.Unit == nil && u.Phone == nil {
@@ -196,8 +197,8 @@ func userOf(a *user.Account) User {
 	}
 }
 
-// checkCanAssignRoles refuses that somebody makes, or takes over, an account of an office that is there to watch theirs: the three offices (三员) are filled by
-// the node's operator, and a system administrator names the others.
+// checkCanAssignRoles stops a caller from creating or taking over an account whose role supervises the caller's own.
+// The node's operator appoints the three administrators (三员), and a system administrator assigns the other roles.
 func checkCanAssignRoles(who *Caller, roles []user.Role) error {
 	if who.Session == nil {
 		return nil
@@ -213,7 +214,7 @@ func checkCanAssignRoles(who *Caller, roles []user.Role) error {
 	return nil
 }
 
-// checkCanManageAccount is checkCanAssignRoles for an account that is there.
+// checkCanManageAccount is like checkCanAssignRoles for an existing account, and also considers its current roles.
 func checkCanManageAccount(ctx context.Context, people *user.Service, number uint32, roles []user.Role) error {
 	a, err := people.Account(number)
 	if err != nil {

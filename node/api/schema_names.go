@@ -20,7 +20,7 @@ var schemaNamesText string
 // schemaTable is schema_names.txt.
 type schemaTable struct {
 	names    map[string]string // by Go type
-	prefixes map[string]string // by Go package: what most of its names begin with
+	prefixes map[string]string // by Go package: the most common prefix of its schema names
 }
 
 var pinnedNames = sync.OnceValue(func() schemaTable { return readSchemaTable(schemaNamesText) })

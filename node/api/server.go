@@ -13,34 +13,35 @@ import (
 	"time"
 )
 
-// socketPathMax is what sun_path holds on Linux, less the closing zero.
+// socketPathMax is the size of sun_path on Linux, minus the terminating zero.
 const socketPathMax = 107
 
-// Config says where the API listens and what it serves.
+// Config configures a Server.
 type Config struct {
 	Socket  string       // path of the unix socket; its directory must exist and be 0700
 	Handler http.Handler // see Handler
 	Logger  *slog.Logger // nil = discard
 	Owner   int          // uid that may call besides root; the node's own
-	// WithActor names the caller to whatever is done in a call's context; nil: nobody asks.
+	// WithActor records the caller in a call's context, as the actor of everything done in it. It may be nil.
 	WithActor func(ctx context.Context, uid int) context.Context
-	// IOTimeout is how long a caller may take to send a request, or to take what is written; 0 = 30 s. It says nothing about how long a call
-	// may run.
+	// IOTimeout is how long a caller may take to send a request or to read each write; 0 = 30 s. It does not limit how
+	// long a call may run.
 	IOTimeout time.Duration
 }
 
-// Server is the listening side.
+// Server serves the API on the local unix socket.
 type Server struct {
 	cfg   Config
 	ln    net.Listener
 	http  *http.Server
-	stop  context.CancelCauseFunc // ends the calls being served, tails above all
+	stop  context.CancelCauseFunc // cancels running calls, especially tails
 	slots chan struct{}
 
 	closeOnce sync.Once
 }
 
-// Open takes the socket. The caller holds the data directory's lock, so a socket file left by a crash is removed. Nothing is served before Run.
+// Open listens on the socket. The caller holds the data directory's lock, so a socket file left by a crash is removed.
+// Nothing is served before Run.
 func Open(cfg Config) (*Server, error) {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
@@ -96,7 +97,8 @@ func (s *Server) Run(ctx context.Context) error {
 	return err
 }
 
-// Close stops listening, ends running calls and waits for them. The socket file goes with the listener. A second call returns nil.
+// Close stops listening, cancels running calls and waits for them. Closing the listener removes the socket file. A
+// second call returns nil.
 func (s *Server) Close() error {
 	var err error
 	s.closeOnce.Do(func() {
@@ -115,7 +117,7 @@ func (s *Server) Close() error {
 
 type peerKey struct{}
 
-// peer is who the kernel says holds the other end of a connection.
+// peer is the process at the other end of a connection, as reported by the kernel.
 type peer struct {
 	uid int
 	err error
@@ -126,8 +128,8 @@ func withPeer(ctx context.Context, c net.Conn) context.Context {
 	return context.WithValue(ctx, peerKey{}, peer{uid, err})
 }
 
-// timedBody is a request body that must come within the I/O timeout. http.Server.ReadTimeout would do the same, and besides end every call that takes
-// longer: its deadline also meets the read by which the server notices that a caller has gone.
+// timedBody is a request body that must arrive within the I/O timeout. http.Server.ReadTimeout would also end every
+// call that takes longer, because its deadline applies to the read with which the server detects a disconnect.
 type timedBody struct {
 	io.ReadCloser
 	out *http.ResponseController
@@ -142,7 +144,7 @@ func (s *Server) withReadTimeout(w http.ResponseWriter, body io.ReadCloser) io.R
 	return timedBody{body, out}
 }
 
-// Read reads on, and lifts the deadline at the end.
+// Read reads from the body, and clears the deadline when the body ends.
 func (b timedBody) Read(p []byte) (int, error) {
 	n, err := b.ReadCloser.Read(p)
 	if err != nil {
@@ -151,22 +153,23 @@ func (b timedBody) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// timedWriter limits how long a caller may take to read each thing that is written.
+// timedWriter limits how long a caller may take to read each write.
 type timedWriter struct {
 	http.ResponseWriter
 	timeout time.Duration
 }
 
-// Write writes on.
+// Write sets a new write deadline and writes p.
 func (w timedWriter) Write(p []byte) (int, error) {
-	_ = http.NewResponseController(w.ResponseWriter).SetWriteDeadline(time.Now().Add(w.timeout)) // as above
+	_ = http.NewResponseController(w.ResponseWriter).SetWriteDeadline(time.Now().Add(w.timeout)) // fails only for a test's recorder
 	return w.ResponseWriter.Write(p)
 }
 
 // Unwrap lets http.ResponseController reach the connection.
 func (w timedWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
-// guard lets only the owner and root in, limits calls at once and request bodies, and turns a panic of a handler into a refusal.
+// guard admits only the owner and root, limits concurrent calls and body sizes, and converts a handler's panic into a
+// problem.
 func (s *Server) guard(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		who, ok := r.Context().Value(peerKey{}).(peer)

@@ -13,7 +13,7 @@ const (
 	OriginAPI     = "api"
 )
 
-// Settings is what a node collects.
+// Settings describes a node's data collection: capture sources, log inputs and related options.
 type Settings struct {
 	Node           string          `json:"node"`
 	Sources        []Collected     `json:"sources"`
@@ -34,25 +34,25 @@ type Collected struct {
 	Count    uint64        `json:"count" doc:"packets or lines since it was opened"`
 }
 
-// CollectRequest makes a capture source or log input, or replaces one.
+// CollectRequest creates or replaces a capture source or log input.
 type CollectRequest struct {
 	Settings config.Values     `json:"settings" doc:"the keys of an entry of capture.sources or inputs in the configuration file"`
 	Files    map[string]string `json:"files,omitempty" maxProperties:"4" doc:"for keys that name a file, such as tokens_file: its text. The node stores it and never shows it again"`
 }
 
-// HomeNetworks is what counts as inside: HOME_NET of rules.
+// HomeNetworks lists the internal networks: HOME_NET in rules.
 type HomeNetworks struct {
 	Networks []string `json:"networks"`
 	Origin   string   `json:"origin" enum:"default,file,api"`
 }
 
-// EvidenceSetting says whether the packets behind alerts are kept.
+// EvidenceSetting controls whether the packets behind alerts are stored.
 type EvidenceSetting struct {
 	Keep   bool   `json:"keep"`
 	Origin string `json:"origin" enum:"default,file,api"`
 }
 
-// NetworkInterface is one of the machine's.
+// NetworkInterface is one of the machine's network interfaces.
 type NetworkInterface struct {
 	Name      string   `json:"name"`
 	Up        bool     `json:"up"`
@@ -64,7 +64,7 @@ type NetworkInterface struct {
 	Source    string   `json:"source,omitempty" doc:"the capture source that reads it"`
 }
 
-// LastPacket is the headers of a packet.
+// LastPacket summarizes the headers of a packet.
 type LastPacket struct {
 	Time     time.Time `json:"time"`
 	Protocol string    `json:"protocol"`
@@ -76,13 +76,13 @@ type LastPacket struct {
 	Length   int       `json:"length"`
 }
 
-// Setup is how far the first steps at a node are.
+// Setup is the progress of a node's initial setup.
 type Setup struct {
 	Complete bool        `json:"complete" doc:"no step is open"`
 	Steps    []SetupStep `json:"steps"`
 }
 
-// SetupStep is one of them.
+// SetupStep is one step of the initial setup.
 type SetupStep struct {
 	ID    string `json:"id" enum:"account,home_networks,interface,inputs,evidence,notification"`
 	State string `json:"state" enum:"open,done,skipped"`
@@ -90,7 +90,7 @@ type SetupStep struct {
 
 // CollectChange is a change to a source or an input.
 type CollectChange struct {
-	Name     string // of the one to replace; "" adds one
-	Operator bool   // asked at the local socket: may name any file of the machine
+	Name     string // the source or input to replace; "" adds a new one
+	Operator bool   // requested on the local socket, so it may name any file on the machine
 	CollectRequest
 }

@@ -2,7 +2,7 @@ package api
 
 import "time"
 
-// Levels are numbers of alerts: critical, high, medium, low.
+// Levels holds alert counts by level: critical, high, medium, low.
 type Levels [4]uint64
 
 // Situation counts the alerts that this site's ledger holds, by the time at which they happened.
@@ -21,13 +21,13 @@ type Situation struct {
 	Rough     bool                  `json:"rough" doc:"there were too many different values to count each: the lists give lower bounds"`
 }
 
-// SiteAlerts are those of one origin: critical, high, medium, low.
+// SiteAlerts holds one origin's alert counts by level.
 type SiteAlerts struct {
 	Hour Levels `json:"hour"`
 	Day  Levels `json:"day"`
 }
 
-// Period is an hour or a day.
+// Period holds the alert counts of one hour or day.
 type Period struct {
 	At     time.Time `json:"at"`
 	Levels Levels    `json:"levels" doc:"critical, high, medium, low"`

@@ -2,32 +2,32 @@ package api
 
 import "time"
 
-// EventsStatus tells how events come from where they are taken to the store.
+// EventsStatus reports on the flow of events from intake to the event store.
 type EventsStatus struct {
-	Taken    uint64            `json:"taken"`         // into the journal, since it began
-	Bytes    int64             `json:"journal_bytes"` // that the store still needs
+	Taken    uint64            `json:"taken"`         // written to the journal since its creation
+	Bytes    int64             `json:"journal_bytes"` // journal bytes that the store still needs
 	BytesMax int64             `json:"journal_bytes_max"`
-	Shed     map[string]uint64 `json:"shed,omitempty"`  // given up since the start, by kind: there was no room
-	Error    string            `json:"error,omitempty"` // why the journal takes nothing now
+	Shed     map[string]uint64 `json:"shed,omitempty"`  // dropped for lack of space since the start, by kind
+	Error    string            `json:"error,omitempty"` // why the journal is not accepting events
 	Classes  []EventAccount    `json:"classes"`         // empty when this node has no store
 
 	Copies *LogCopyStatus `json:"log_copies,omitempty"` // in a site of several nodes
 }
 
-// EventAccount says what became of the events of one class: taken = stored + waiting + refused + missed + lost.
+// EventAccount reconciles the events of one class: taken = stored + waiting + refused + missed + lost.
 type EventAccount struct {
 	Class    string `json:"class"` // events, logs, alerts
 	Taken    uint64 `json:"taken"`
 	Stored   uint64 `json:"stored"`
 	Waiting  uint64 `json:"waiting"`
-	Refused  uint64 `json:"refused"`        // by the store, for good
-	Missed   uint64 `json:"missed"`         // lost in the journal by a damaged disk
-	Lost     uint64 `json:"lost,omitempty"` // by the store, after it had them
-	Loss     string `json:"loss,omitempty"` // when, unless an operator has accepted it
+	Refused  uint64 `json:"refused"`        // permanently rejected by the store
+	Missed   uint64 `json:"missed"`         // lost from the journal through disk damage
+	Lost     uint64 `json:"lost,omitempty"` // lost by the store after it accepted them
+	Loss     string `json:"loss,omitempty"` // when the loss occurred, unless an operator has acknowledged it
 	Balanced bool   `json:"balanced"`
-	Days     int    `json:"days"`            // they are kept
-	Starts   uint64 `json:"starts"`          // of the store's engine
-	Error    string `json:"error,omitempty"` // why they wait
+	Days     int    `json:"days"`            // retention period
+	Starts   uint64 `json:"starts"`          // number of starts of the store's engine
+	Error    string `json:"error,omitempty"` // why events are waiting
 }
 
 // FileLoss is a damaged file of a node's data directory.
@@ -49,12 +49,12 @@ type LossAcknowledgement struct {
 	All   bool     `json:"all,omitempty"`
 }
 
-// LogCopyStatus says whether this node's logs have a copy on another node.
+// LogCopyStatus reports whether this node's logs have a copy on another node.
 type LogCopyStatus struct {
 	Waiting   uint64 `json:"waiting"`         // logs taken since the start that have no copy yet
-	Backlog   int64  `json:"backlog_bytes"`   // of earlier logs whose copy is being made again
+	Backlog   int64  `json:"backlog_bytes"`   // bytes of earlier logs that are being copied again
 	Uncopied  uint64 `json:"uncopied"`        // logs that left the journal before they could be copied
 	Restoring int    `json:"restoring_files"` // fetched from other nodes, and not yet in the store
-	Bytes     int64  `json:"bytes"`           // on this node's disk, its own and those of others
-	Error     string `json:"error,omitempty"` // what degrades health
+	Bytes     int64  `json:"bytes"`           // bytes on this node's disk, for its own logs and those of other nodes
+	Error     string `json:"error,omitempty"` // the error that degrades health
 }

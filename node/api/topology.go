@@ -7,7 +7,7 @@ import (
 	"fengsui/federation/topology"
 )
 
-// TopologySite is one site and everything below it. RouteTopology answers with the own site as root.
+// TopologySite is one site and all sites below it. RouteTopology returns the answering site as the root.
 type TopologySite struct {
 	Site       string            `json:"site"`
 	Name       string            `json:"name"`
@@ -15,10 +15,10 @@ type TopologySite struct {
 	Link       string            `json:"link" doc:"online, offline, never; unknown behind a site that is not online; self for the answering site"`
 	Since      time.Time         `json:"since"`
 	Nodes      []TopologyNode    `json:"nodes"`
-	Counts     map[string]uint64 `json:"counts,omitempty"` // records by class, as the site last told
+	Counts     map[string]uint64 `json:"counts,omitempty"` // records by class, as last reported by the site
 	Children   []TopologySite    `json:"children"`
-	ThirdParty bool              `json:"foreign,omitempty"` // a platform of another maker
-	Version    string            `json:"version,omitempty"` // of its program
+	ThirdParty bool              `json:"foreign,omitempty"` // a third-party platform
+	Version    string            `json:"version,omitempty"` // version of its program
 	TooOld     bool              `json:"too_old,omitempty" doc:"its release cannot deliver records: upgrade it"`
 	Alerts     uint64            `json:"alerts" doc:"all its alerts: counts.alert and counts.alarm, which has those of the two worst levels"`
 
@@ -38,16 +38,16 @@ type TopologySite struct {
 
 // States of a site's health. All but SiteOK are also levels of its problems.
 const (
-	SiteStuck    = "stuck"    // its alerts do not get into its ledger, or are not let up
+	SiteStuck    = "stuck"    // its alerts do not reach its ledger, or are not accepted by its parent
 	SiteBlind    = "blind"    // attacks go unnoticed there
 	SiteDegraded = "degraded" // a health check fails there
-	SiteUnknown  = "unknown"  // it reports nothing, or cannot be heard now
+	SiteUnknown  = "unknown"  // it reports no health, or is unreachable
 	SiteOK       = "ok"
 
-	SiteWarning = "warning" // the level of a problem that leaves the state alone
+	SiteWarning = "warning" // the level of a problem that does not change the state
 )
 
-// SiteHealth is how a site works, over all its nodes.
+// SiteHealth is the health of a site, over all its nodes.
 type SiteHealth struct {
 	State       string        `json:"state" enum:"stuck,blind,degraded,unknown,ok"`
 	Reported    bool          `json:"reported" doc:"false: the site tells no figures, as older releases and third-party platforms do"`
@@ -62,7 +62,7 @@ type SiteHealth struct {
 	Problems    []SiteProblem `json:"problems" doc:"the worst first"`
 }
 
-// SiteProblem is one thing that is wrong at a site.
+// SiteProblem is one problem at a site.
 type SiteProblem struct {
 	ID     string  `json:"id" doc:"of a health check or a blind spot"`
 	Level  string  `json:"level" enum:"stuck,blind,degraded,unknown,warning"`
@@ -71,7 +71,7 @@ type SiteProblem struct {
 	Detail string  `json:"detail,omitempty"`
 }
 
-// TopologyNode is one node of a site, as the site last told.
+// TopologyNode is one node of a site, as last reported by the site.
 type TopologyNode struct {
 	Name    string `json:"name"`
 	Addr    string `json:"addr"`
@@ -80,10 +80,10 @@ type TopologyNode struct {
 	Version string `json:"version,omitempty"`
 }
 
-// IsReachable tells whether what is said of the site is of now.
+// IsReachable reports whether the site is online or is the answering site, so that its data is current.
 func (s TopologySite) IsReachable() bool { return s.Link == "online" || s.Link == "self" }
 
-// All goes through the site and those below it, parents first.
+// All iterates over the site and the sites below it, parents first.
 func (s TopologySite) All() iter.Seq[TopologySite] {
 	return func(yield func(TopologySite) bool) {
 		for queue := []TopologySite{s}; len(queue) > 0 && yield(queue[0]); {
@@ -92,7 +92,7 @@ func (s TopologySite) All() iter.Seq[TopologySite] {
 	}
 }
 
-// Find returns a site of the tree; an empty one when there is none of that code.
+// Find returns the site with the given code, or the zero value if the tree has none.
 func (s TopologySite) Find(code string) TopologySite {
 	for site := range s.All() {
 		if site.Site == code {
@@ -102,12 +102,12 @@ func (s TopologySite) Find(code string) TopologySite {
 	return TopologySite{}
 }
 
-// SignedTopology is a chart as text that proves itself.
+// SignedTopology is a signed topology document as PEM text.
 type SignedTopology struct {
 	PEM string `json:"pem" maxLength:"900000"`
 }
 
-// Complete puts in what was left out, and refuses what does not go together.
+// Complete fills in the defaults and rejects inconsistent fields.
 func (r *InviteRequest) Complete() error {
 	switch {
 	case r.Purpose == "site" && r.Site == "":
