@@ -1,9 +1,9 @@
-// Package parties says who attacks whom. Alerts in the API and groups in triage share it.
+// Package parties identifies the attacker and the victim. It is shared by alerts in the API and alert groups in triage.
 package parties
 
 import "fengsui/analyze/alert"
 
-// Roles is who attacks whom in an alert or a group, and how it ended. What cannot be told is left out.
+// Roles describes the attacker, the victim and the outcome of an alert or an alert group. Unknown values are omitted.
 type Roles struct {
 	Attacker       string        `json:"attacker,omitempty" doc:"the address that attacks, or that a compromised host calls; absent when that cannot be told"`
 	Victim         string        `json:"victim,omitempty" doc:"the address that is attacked or compromised; absent when that cannot be told"`
@@ -14,13 +14,13 @@ type Roles struct {
 	VictimAsset    string        `json:"victim_asset,omitempty" doc:"likewise"`
 	HTTPStatus     int           `json:"http_status,omitempty" doc:"of the response, where one was seen in time"`
 
-	SourceInside, TargetInside bool `json:"-"` // whatever their roles
+	SourceInside, TargetInside bool `json:"-"` // regardless of their roles
 }
 
-// Known tells whether either end has a role.
+// Known reports whether the attacker or the victim is known.
 func (r Roles) Known() bool { return r.Attacker != "" || r.Victim != "" }
 
-// Ends returns attacker and victim; where neither is known, source and target.
+// Ends returns the attacker and the victim, or source and target if neither is known.
 func (r Roles) Ends(source, target string) (from, to string) {
 	if r.Known() {
 		return r.Attacker, r.Victim
