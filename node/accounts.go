@@ -93,7 +93,7 @@ func (n *Node) WithUser(ctx context.Context, s *user.Session) context.Context {
 }
 
 func (n *Node) approvalService() *approval.Service {
-	return &approval.Service{Ledger: n.Table(schema.TableRequests), Sealer: n.Cred.Sealer, Settle: n.Settle}
+	return &approval.Service{Ledger: n.Table(schema.TableRequests), Sealer: n.Cred.Sealer, WaitApplied: n.Settle}
 }
 
 // alertAccountReset raises an alert when the node's operator has reset an account. The audit entry is forwarded upward

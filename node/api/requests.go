@@ -56,7 +56,7 @@ func (ro *Router) requireApproval(ctx huma.Context, next func(huma.Context)) {
 	r, w := humago.Unwrap(ctx)
 	body, _ := r.Body.(bufferedBody)
 	call := approval.Call{Operation: o.ID, Method: r.Method, Target: r.URL.RequestURI(), Body: body.content, From: who.From.String(), Fetch: o.Fetch}
-	number, agreed, err := ro.Core.Requests.Pass(ctx.Context(), who.Session.Account.Number, call)
+	number, agreed, err := ro.Core.Requests.ClaimOrRequest(ctx.Context(), who.Session.Account.Number, call)
 	if err == nil && !agreed {
 		err = Problemf(CodeApprovalPending, "a security administrator agrees or declines within a day", "request %d waits for approval", number)
 	}
@@ -65,7 +65,7 @@ func (ro *Router) requireApproval(ctx huma.Context, next func(huma.Context)) {
 		return
 	}
 	if p := callAndCaptureProblem(ctx, next); p != nil {
-		if err := ro.Core.Requests.Move(ctx.Context(), number, approval.Failed, p.Message); err != nil {
+		if err := ro.Core.Requests.Transition(ctx.Context(), number, approval.Failed, p.Message); err != nil {
 			ro.Log.WarnContext(ctx.Context(), "a request stands as done though its call has failed", "request", number, "error", err)
 		}
 	}
@@ -182,7 +182,7 @@ func requestRoutes(s *Router) {
 			}
 			r, err := s.loadRequest(ctx, in.Number)
 			if err == nil {
-				err = s.Core.Requests.Move(ctx, in.Number, x.to, in.Body.Text)
+				err = s.Core.Requests.Transition(ctx, in.Number, x.to, in.Body.Text)
 			}
 			if err == nil && x.to == approval.Agreed && r.Call.Automatic() {
 				err = s.executeApproved(ctx, &r)

@@ -52,16 +52,16 @@ type Request struct {
 
 // Service keeps the requests of a site. Whoever acts is the actor of the context.
 type Service struct {
-	Ledger *ledger.Handle
-	Sealer *gmcrypto.Sealer
-	Settle func(context.Context) // waits until this node holds what was committed
+	Ledger      *ledger.Handle
+	Sealer      *gmcrypto.Sealer
+	WaitApplied func(context.Context) // waits until this node holds what was committed
 }
 
-// Pass tells whether a call may be made now, and uses up the agreement if so. Otherwise the call waits from now on, if it did not already.
-func (b *Service) Pass(ctx context.Context, asker uint32, c Call) (number uint32, agreed bool, err error) {
+// ClaimOrRequest tells whether a call may be made now, and uses up the agreement if so. Otherwise the call waits from now on, if it did not already.
+func (svc *Service) ClaimOrRequest(ctx context.Context, asker uint32, c Call) (number uint32, agreed bool, err error) {
 	c.Bytes, c.Digest = len(c.Body), fmt.Sprintf("%x", gmcrypto.SM3(c.Body))
-	digest := b.Sealer.BlindIndex("call", []byte(c.Method+" "+c.Target+" "+c.Digest))
-	all, err := b.stored()
+	digest := svc.Sealer.BlindIndex("call", []byte(c.Method+" "+c.Target+" "+c.Digest))
+	all, err := svc.loadRequests()
 	if err != nil {
 		return 0, false, err
 	}
@@ -71,23 +71,23 @@ func (b *Service) Pass(ctx context.Context, asker uint32, c Call) (number uint32
 		case state == Waiting:
 			return r.Number, false, nil
 		case state == Agreed:
-			_, err := b.propose(ctx, step{Number: r.Number, Operation: r.Operation, To: Done})
+			_, err := svc.propose(ctx, step{Number: r.Number, Operation: r.Operation, To: Done})
 			return r.Number, err == nil, err
 		}
 	}
-	if c.Body, err = outline(c.Body); err != nil {
+	if c.Body, err = truncateBody(c.Body); err != nil {
 		return 0, false, err
 	}
 	plain, err := json.Marshal(c)
 	if err != nil {
 		return 0, false, fmt.Errorf("encode a call: %w", err)
 	}
-	number, err = b.propose(ctx, step{Operation: c.Operation, To: Waiting, Digest: digest, Call: b.Sealer.Seal(nil, plain, []byte(sealContext))})
+	number, err = svc.propose(ctx, step{Operation: c.Operation, To: Waiting, Digest: digest, Call: svc.Sealer.Seal(nil, plain, []byte(sealContext))})
 	return number, false, err
 }
 
-// outline shortens a long body without losing a field: only a document in it (the field "body") is cut. Nothing can hide behind padding.
-func outline(body []byte) ([]byte, error) {
+// truncateBody shortens a long body without losing a field: only a document in it (the field "body") is cut. Nothing can hide behind padding.
+func truncateBody(body []byte) ([]byte, error) {
 	if len(body) <= BodyBytesMax {
 		return body, nil
 	}
@@ -105,35 +105,35 @@ func outline(body []byte) ([]byte, error) {
 	return short, nil
 }
 
-// Move takes a request to another state, with some words. Who asked "moves" it to Waiting to say why.
-func (b *Service) Move(ctx context.Context, number uint32, to State, words string) error {
-	r, err := b.Request(number)
+// Transition takes a request to another state, with some words. Who asked "moves" it to Waiting to say why.
+func (svc *Service) Transition(ctx context.Context, number uint32, to State, comment string) error {
+	r, err := svc.Request(number)
 	if err == nil {
-		_, err = b.propose(ctx, step{Number: number, Operation: r.Operation, To: to, Words: b.Sealer.Seal(nil, []byte(words), []byte(sealContext))})
+		_, err = svc.propose(ctx, step{Number: number, Operation: r.Operation, To: to, Words: svc.Sealer.Seal(nil, []byte(comment), []byte(sealContext))})
 	}
 	return err
 }
 
 // Requests lists those that are kept, the newest first.
-func (b *Service) Requests() ([]Request, error) {
-	all, err := b.stored()
-	words := func(sealed []byte) string {
-		plain, _ := b.Sealer.Open(nil, sealed, []byte(sealContext)) // nothing was said
+func (svc *Service) Requests() ([]Request, error) {
+	all, err := svc.loadRequests()
+	decrypt := func(sealed []byte) string {
+		plain, _ := svc.Sealer.Open(nil, sealed, []byte(sealContext)) // nothing was said
 		return string(plain)
 	}
 	var out []Request
 	for _, r := range slices.Backward(all) {
 		out = append(out, Request{
 			Number: r.Number, Operation: r.Operation, State: r.stateAt(time.Now()), Asker: r.Asker, Decider: r.Decider,
-			Asked: r.Asked, Decided: r.Decided, Until: r.Until, Why: words(r.Why), Remark: words(r.Remark),
+			Asked: r.Asked, Decided: r.Decided, Until: r.Until, Why: decrypt(r.Why), Remark: decrypt(r.Remark),
 		})
 	}
 	return out, err
 }
 
 // Request returns one of them.
-func (b *Service) Request(number uint32) (Request, error) {
-	all, err := b.Requests()
+func (svc *Service) Request(number uint32) (Request, error) {
+	all, err := svc.Requests()
 	if err != nil {
 		return Request{}, err
 	}
@@ -144,12 +144,12 @@ func (b *Service) Request(number uint32) (Request, error) {
 }
 
 // Call returns what a request asks for.
-func (b *Service) Call(number uint32) (c Call, err error) {
-	sealed, err := b.sealedCall(number)
+func (svc *Service) Call(number uint32) (c Call, err error) {
+	sealed, err := svc.sealedCall(number)
 	if err != nil {
 		return c, err
 	}
-	plain, err := b.Sealer.Open(nil, sealed, []byte(sealContext))
+	plain, err := svc.Sealer.Open(nil, sealed, []byte(sealContext))
 	if err != nil {
 		return c, fmt.Errorf("read request %d: %w", number, err)
 	}
@@ -157,11 +157,11 @@ func (b *Service) Call(number uint32) (c Call, err error) {
 	return c, err
 }
 
-func (b *Service) propose(ctx context.Context, s step) (uint32, error) {
-	v, err := b.Ledger.ProposeJSON(ctx, KindStep, s)
+func (svc *Service) propose(ctx context.Context, s step) (uint32, error) {
+	v, err := svc.Ledger.ProposeJSON(ctx, KindStep, s)
 	if err != nil {
 		return 0, err
 	}
-	b.Settle(ctx)
+	svc.WaitApplied(ctx)
 	return binary.BigEndian.Uint32(v), nil
 }

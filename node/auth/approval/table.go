@@ -36,10 +36,10 @@ const (
 )
 
 const (
-	life     = 24 * time.Hour // for an answer, and again for using it
-	openMax  = 16             // requests of one person
-	keptMax  = 256            // in all: the oldest that is over gives way, and stays in the audit
-	keyBytes = 5
+	requestTTL        = 24 * time.Hour // for an answer, and again for using it
+	maxOpenPerUser    = 16             // requests of one person
+	maxStoredRequests = 256            // in all: the oldest that is over gives way, and stays in the audit
+	keyBytes          = 5
 )
 
 // Keys of the bucket.
@@ -66,14 +66,14 @@ type stored struct {
 }
 
 // stateAt is the state with time taken into account.
-func (r *stored) stateAt(now time.Time) State {
-	if r.State.open() && !now.Before(r.Until) {
+func (s *stored) stateAt(now time.Time) State {
+	if s.State.isOpen() && !now.Before(s.Until) {
 		return Lapsed
 	}
-	return r.State
+	return s.State
 }
 
-func (s State) open() bool { return s == Waiting || s == Agreed }
+func (s State) isOpen() bool { return s == Waiting || s == Agreed }
 
 // step is the body of the command. Who takes it is the command's actor.
 type step struct {
@@ -101,11 +101,11 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if c.Actor.Type == ledger.ActorUser {
 		person = c.Actor.Number
 	}
-	take := advance
+	apply := advanceRequest
 	if s.Number == 0 {
-		take = file
+		apply = createRequest
 	}
-	r, err := take(tx.Bucket(), &s, person, c.At)
+	r, err := apply(tx.Bucket(), &s, person, c.At)
 	if err != nil {
 		return nil, err
 	}
@@ -117,32 +117,32 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	return k[1:], tx.Bucket().Put(k, v)
 }
 
-func file(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*stored, error) {
+func createRequest(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*stored, error) {
 	if person == 0 {
 		return nil, errors.New("only somebody who has logged in asks for a second person")
 	}
-	all, own, last := requests(b), 0, uint32(0)
+	all, own, last := readRequests(b), 0, uint32(0)
 	for _, r := range all {
-		if last = r.Number; r.Asker != person || !r.stateAt(at).open() {
+		if last = r.Number; r.Asker != person || !r.stateAt(at).isOpen() {
 			continue
 		}
 		if own++; bytes.Equal(r.Digest, s.Digest) {
 			return r, nil
 		}
 	}
-	oldest := slices.IndexFunc(all, func(r *stored) bool { return !r.stateAt(at).open() })
-	if own >= openMax || len(all) >= keptMax && oldest < 0 {
-		return nil, fmt.Errorf("too many requests wait (%d of one person, %d in all): withdraw one", openMax, keptMax)
+	oldest := slices.IndexFunc(all, func(r *stored) bool { return !r.stateAt(at).isOpen() })
+	if own >= maxOpenPerUser || len(all) >= maxStoredRequests && oldest < 0 {
+		return nil, fmt.Errorf("too many requests wait (%d of one person, %d in all): withdraw one", maxOpenPerUser, maxStoredRequests)
 	}
 	var err error
-	if len(all) >= keptMax {
+	if len(all) >= maxStoredRequests {
 		err = errors.Join(b.Delete(key(prefixRequest, all[oldest].Number)), b.Delete(key(prefixCall, all[oldest].Number)))
 	}
-	r := &stored{Number: last + 1, Operation: s.Operation, Digest: s.Digest, State: Waiting, Asker: person, Asked: at, Until: at.Add(life)}
+	r := &stored{Number: last + 1, Operation: s.Operation, Digest: s.Digest, State: Waiting, Asker: person, Asked: at, Until: at.Add(requestTTL)}
 	return r, errors.Join(err, b.Put(key(prefixCall, r.Number), s.Call))
 }
 
-func advance(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*stored, error) {
+func advanceRequest(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*stored, error) {
 	r := &stored{}
 	if json.Unmarshal(b.Get(key(prefixRequest, s.Number)), r) != nil {
 		return nil, ErrUnknown
@@ -154,7 +154,7 @@ func advance(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*stored, er
 	case decides && person == r.Asker:
 		return nil, errors.New("nobody is their own second person")
 	case decides:
-		r.Decider, r.Decided, r.Until, r.Remark = person, at, at.Add(life), s.Words
+		r.Decider, r.Decided, r.Until, r.Remark = person, at, at.Add(requestTTL), s.Words
 	case person != r.Asker:
 		return nil, fmt.Errorf("request %d is somebody else's", r.Number)
 	case s.To == Waiting:
@@ -170,8 +170,8 @@ func key(prefix byte, number uint32) []byte {
 	return binary.BigEndian.AppendUint32([]byte{prefix}, number)
 }
 
-// requests reads all of them, the oldest first.
-func requests(b *bbolt.Bucket) (all []*stored) {
+// readRequests reads all of them, the oldest first.
+func readRequests(b *bbolt.Bucket) (all []*stored) {
 	cur := b.Cursor()
 	for k, v := cur.Seek([]byte{prefixRequest}); len(k) == keyBytes && k[0] == prefixRequest; k, v = cur.Next() {
 		if r := (&stored{}); json.Unmarshal(v, r) == nil {
@@ -181,16 +181,16 @@ func requests(b *bbolt.Bucket) (all []*stored) {
 	return all
 }
 
-func (b *Service) stored() (all []*stored, err error) {
-	err = b.Ledger.View(func(t *bbolt.Bucket) error {
-		all = requests(t)
+func (svc *Service) loadRequests() (all []*stored, err error) {
+	err = svc.Ledger.View(func(t *bbolt.Bucket) error {
+		all = readRequests(t)
 		return nil
 	})
 	return all, err
 }
 
-func (b *Service) sealedCall(number uint32) (sealed []byte, err error) {
-	err = b.Ledger.View(func(t *bbolt.Bucket) error {
+func (svc *Service) sealedCall(number uint32) (sealed []byte, err error) {
+	err = svc.Ledger.View(func(t *bbolt.Bucket) error {
 		if sealed = bytes.Clone(t.Get(key(prefixCall, number))); sealed == nil {
 			return ErrUnknown
 		}
@@ -199,8 +199,8 @@ func (b *Service) sealedCall(number uint32) (sealed []byte, err error) {
 	return sealed, err
 }
 
-// About says of a command what the audit writes.
-func About(body, value []byte) (object, what string) {
+// DescribeCommand says of a command what the audit writes.
+func DescribeCommand(body, value []byte) (object, action string) {
 	var s step
 	if json.Unmarshal(body, &s) != nil {
 		return "", ""

@@ -49,7 +49,7 @@ func TestTable(t *testing.T) {
 		list = append(list, s.command)
 	}
 	for i, r := range fsmtest.RoundTrip(t, spec(), list...) {
-		got := fmt.Sprintln(About(list[i].Body, r.Value))
+		got := fmt.Sprintln(DescribeCommand(list[i].Body, r.Value))
 		if r.Err != nil {
 			got = r.Err.Error()
 		}
@@ -61,18 +61,18 @@ func TestTable(t *testing.T) {
 
 func TestRequestsAreBounded(t *testing.T) {
 	f := fsmtest.Open(t, spec())
-	for day := range keptMax/openMax + 1 {
+	for day := range maxStoredRequests/maxOpenPerUser + 1 {
 		var list []ledger.Command
-		for i := range byte(openMax + 1) {
+		for i := range byte(maxOpenPerUser + 1) {
 			list = append(list, command(t, 24*day, 1, step{To: Waiting, Digest: []byte{i}}))
 		}
 		for i, r := range fsmtest.Apply(t, f, list...) {
-			if (r.Err != nil) != (i == openMax) {
+			if (r.Err != nil) != (i == maxOpenPerUser) {
 				t.Fatalf("day %d, request %d: %v", day, i, r.Err)
 			}
 		}
 	}
-	if all, err := (&Service{Ledger: ledger.New(f, nil).Table("requests")}).stored(); err != nil || len(all) != keptMax || all[0].Number != openMax+1 {
+	if all, err := (&Service{Ledger: ledger.New(f, nil).Table("requests")}).loadRequests(); err != nil || len(all) != maxStoredRequests || all[0].Number != maxOpenPerUser+1 {
 		t.Errorf("%d are kept, %v", len(all), err)
 	}
 }
@@ -80,11 +80,11 @@ func TestRequestsAreBounded(t *testing.T) {
 func TestNoFieldHidesInALongCall(t *testing.T) {
 	long := func(s string) string { return strings.Repeat(s, BodyBytesMax) }
 	for _, before := range []string{long(" "), `"body":"` + long("A") + `",`} {
-		if short, err := outline([]byte("{" + before + `"roles":["system"]}`)); err != nil || len(short) > BodyBytesMax || !strings.Contains(string(short), "system") {
+		if short, err := truncateBody([]byte("{" + before + `"roles":["system"]}`)); err != nil || len(short) > BodyBytesMax || !strings.Contains(string(short), "system") {
 			t.Errorf("%.20q: %d bytes, %v", before, len(short), err)
 		}
 	}
-	if _, err := outline([]byte(`{"name":"` + long("A") + `"}`)); err == nil {
+	if _, err := truncateBody([]byte(`{"name":"` + long("A") + `"}`)); err == nil {
 		t.Error("a field that cannot be shown was taken")
 	}
 }

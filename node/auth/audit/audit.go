@@ -111,7 +111,7 @@ func lineOf(c *ledger.Command, answer ledger.Result, subject Subject) Line {
 		_ = json.Unmarshal(c.Body, &e) // the table has refused what cannot be read
 		l.Object, l.What, l.Text = e.Object, e.What, e.Refused
 	case c.Kind == approval.KindStep:
-		l.Object, l.What = approval.About(c.Body, answer.Value)
+		l.Object, l.What = approval.DescribeCommand(c.Body, answer.Value)
 	case slices.Contains(user.Kinds(), c.Kind):
 		l.Object, l.What = user.About(c.Kind, c.Body, answer.Value)
 	}
