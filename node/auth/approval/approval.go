@@ -14,18 +14,19 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// BodyBytesMax is how much of a call's body is kept. Of a longer one the approver sees an outline and the digest, and who asked sends it again.
+// BodyBytesMax limits how much of a call's body is stored. For a longer body the approver sees a truncated form and the
+// digest, and the requester must send the call again.
 const BodyBytesMax = 128 << 10
 
 const sealContext = "fengsui approval v1"
 
-// ErrUnknown says that there is no such request.
+// ErrUnknown means that there is no such request.
 var ErrUnknown = errors.New("there is no such request")
 
-// ErrTooLong says that an approver could not be shown what they would agree to.
+// ErrTooLong means that the call is too long to be shown to an approver.
 var ErrTooLong = errors.New("the call is too long to be shown to a second person")
 
-// Call is what somebody wants done.
+// Call is the API call that needs approval.
 type Call struct {
 	Operation string `json:"operation"`
 	Method    string `json:"method"`
@@ -33,31 +34,32 @@ type Call struct {
 	Body      []byte `json:"body,omitempty"`
 	Bytes     int    `json:"bytes"`  // of the whole body
 	Digest    string `json:"digest"` // SM3 of the whole body, hex
-	From      string `json:"from"`   // address of who asked
-	Fetch     bool   `json:"fetch"`  // the answer is for who asked alone, so they make the call again themselves
+	From      string `json:"from"`   // the requester's address
+	Fetch     bool   `json:"fetch"`  // the response is only for the requester, who must repeat the call after approval
 }
 
-// Automatic tells whether the node can make the call as soon as it is agreed to.
+// Automatic reports whether the node can make the call itself as soon as it is approved.
 func (c *Call) Automatic() bool { return !c.Fetch && c.Bytes == len(c.Body) }
 
-// Request is a call on its way past an approver.
+// Request is the approval state of one call.
 type Request struct {
 	Number                uint32
 	Operation             string
 	State                 State
-	Asker, Decider        uint32 // numbers of accounts; 0: the node's operator, or nobody yet
+	Asker, Decider        uint32 // account numbers; 0: the node's operator, or not decided yet
 	Asked, Decided, Until time.Time
 	Why, Remark           string
 }
 
-// Service keeps the requests of a site. Whoever acts is the actor of the context.
+// Service manages a site's approval requests. Each step is taken in the name of the context's actor.
 type Service struct {
 	Ledger      *ledger.Handle
 	Sealer      *gmcrypto.Sealer
-	WaitApplied func(context.Context) // waits until this node holds what was committed
+	WaitApplied func(context.Context) // waits until this node has applied all committed commands
 }
 
-// ClaimOrRequest tells whether a call may be made now, and uses up the agreement if so. Otherwise the call waits from now on, if it did not already.
+// ClaimOrRequest reports whether the call is approved, and consumes the approval if so. Otherwise it creates a request
+// for the call, unless one is already waiting.
 func (svc *Service) ClaimOrRequest(ctx context.Context, asker uint32, c Call) (number uint32, agreed bool, err error) {
 	c.Bytes, c.Digest = len(c.Body), fmt.Sprintf("%x", gmcrypto.SM3(c.Body))
 	digest := svc.Sealer.BlindIndex("call", []byte(c.Method+" "+c.Target+" "+c.Digest))
@@ -86,7 +88,8 @@ func (svc *Service) ClaimOrRequest(ctx context.Context, asker uint32, c Call) (n
 	return number, false, err
 }
 
-// truncateBody shortens a long body without losing a field: only a document in it (the field "body") is cut. Nothing can hide behind padding.
+// truncateBody shortens a long body without dropping any field: only the document in the field "body" is cut. Padding
+// therefore cannot hide a field from the approver.
 func truncateBody(body []byte) ([]byte, error) {
 	if len(body) <= BodyBytesMax {
 		return body, nil
@@ -105,7 +108,8 @@ func truncateBody(body []byte) ([]byte, error) {
 	return short, nil
 }
 
-// Transition takes a request to another state, with some words. Who asked "moves" it to Waiting to say why.
+// Transition moves a request to another state, with a comment. The requester adds a justification by moving it to
+// Waiting again.
 func (svc *Service) Transition(ctx context.Context, number uint32, to State, comment string) error {
 	r, err := svc.Request(number)
 	if err == nil {
@@ -114,11 +118,11 @@ func (svc *Service) Transition(ctx context.Context, number uint32, to State, com
 	return err
 }
 
-// Requests lists those that are kept, the newest first.
+// Requests lists the stored requests, newest first.
 func (svc *Service) Requests() ([]Request, error) {
 	all, err := svc.loadRequests()
 	decrypt := func(sealed []byte) string {
-		plain, _ := svc.Sealer.Open(nil, sealed, []byte(sealContext)) // nothing was said
+		plain, _ := svc.Sealer.Open(nil, sealed, []byte(sealContext)) // fails if there is no comment
 		return string(plain)
 	}
 	var out []Request
@@ -131,7 +135,7 @@ func (svc *Service) Requests() ([]Request, error) {
 	return out, err
 }
 
-// Request returns one of them.
+// Request returns the request with the given number.
 func (svc *Service) Request(number uint32) (Request, error) {
 	all, err := svc.Requests()
 	if err != nil {
@@ -143,7 +147,7 @@ func (svc *Service) Request(number uint32) (Request, error) {
 	return Request{}, ErrUnknown
 }
 
-// Call returns what a request asks for.
+// Call returns the call of the given request.
 func (svc *Service) Call(number uint32) (c Call, err error) {
 	sealed, err := svc.sealedCall(number)
 	if err != nil {

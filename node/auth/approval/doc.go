@@ -1,9 +1,10 @@
-// Package approval keeps calls that wait for an approver.
+// Package approval stores API calls that wait for two-person approval.
 //
-// A request is one call, known by the digest of all its bytes. Somebody other than who asked agrees or declines; an agreement is used once, by who
-// asked, for that very call, within a day. Each step is a command of the ledger in the name of who took it, so both people stand in the audit.
+// A request is one call, identified by the digest of all its bytes. A person other than the requester agrees or
+// declines. An agreement can be used once, by the requester, for exactly that call, within a day. Each step is a ledger
+// command in the name of the person who took it, so both people appear in the audit.
 //
-// It deliberately knows neither what a call does nor who may agree: node/api holds calls back, and asks for rights.
+// The package knows neither the effect of a call nor who may approve it: node/api holds calls back and checks rights.
 //
-// Concurrency: a Service may be used by any number of goroutines.
+// A Service is safe for concurrent use.
 package approval

@@ -15,13 +15,13 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// KindStep is the command that takes a request one step on. The number is a file format.
+// KindStep is the command that creates a request or changes its state. The number is part of the file format.
 const KindStep uint16 = 510
 
 // Kinds lists the table's command kinds.
 func Kinds() []uint16 { return []uint16{KindStep} }
 
-// State is how far a request has come.
+// State is the state of a request.
 type State string
 
 // States.
@@ -31,21 +31,21 @@ const (
 	Declined  State = "declined"
 	Withdrawn State = "withdrawn"
 	Done      State = "done"
-	Failed    State = "failed" // the call was made, and refused for a reason of its own
-	Lapsed    State = "lapsed" // never written: time does it
+	Failed    State = "failed" // the call was made, but failed
+	Lapsed    State = "lapsed" // never stored: derived from the expiry time
 )
 
 const (
-	requestTTL        = 24 * time.Hour // for an answer, and again for using it
-	maxOpenPerUser    = 16             // requests of one person
-	maxStoredRequests = 256            // in all: the oldest that is over gives way, and stays in the audit
+	requestTTL        = 24 * time.Hour // time to decide, and again to use an approval
+	maxOpenPerUser    = 16             // open requests
+	maxStoredRequests = 256            // the oldest closed request is evicted; it remains in the audit
 	keyBytes          = 5
 )
 
 // Keys of the bucket.
 //
-//	r number(4)   stored, JSON
-//	c number(4)   its Call, sealed
+//	r number(4)   the request (type stored), JSON
+//	c number(4)   its Call, encrypted
 const (
 	prefixRequest = 'r'
 	prefixCall    = 'c'
@@ -54,18 +54,18 @@ const (
 type stored struct {
 	Number    uint32    `json:"number"`
 	Operation string    `json:"operation"`
-	Digest    []byte    `json:"digest"` // blind
+	Digest    []byte    `json:"digest"` // blind index of the call
 	State     State     `json:"state"`
 	Asker     uint32    `json:"asker"`
-	Decider   uint32    `json:"decider,omitempty"` // 0: the node's operator, or nobody yet
+	Decider   uint32    `json:"decider,omitempty"` // 0: the node's operator, or not decided yet
 	Asked     time.Time `json:"asked"`
 	Decided   time.Time `json:"decided,omitzero"`
 	Until     time.Time `json:"until"`
-	Why       []byte    `json:"why,omitempty"`    // sealed, as who asked says
-	Remark    []byte    `json:"remark,omitempty"` // sealed: why it was declined, or failed
+	Why       []byte    `json:"why,omitempty"`    // the requester's justification, encrypted
+	Remark    []byte    `json:"remark,omitempty"` // why it was declined or failed, encrypted
 }
 
-// stateAt is the state with time taken into account.
+// stateAt returns the state at the given time, taking expiry into account.
 func (s *stored) stateAt(now time.Time) State {
 	if s.State.isOpen() && !now.Before(s.Until) {
 		return Lapsed
@@ -75,23 +75,23 @@ func (s *stored) stateAt(now time.Time) State {
 
 func (s State) isOpen() bool { return s == Waiting || s == Agreed }
 
-// step is the body of the command. Who takes it is the command's actor.
+// step is the body of a KindStep command. The command's actor is the person who takes the step.
 type step struct {
 	Number    uint32 `json:"number,omitempty"` // 0: a new request
 	Operation string `json:"operation"`
 	To        State  `json:"to"`
 	Digest    []byte `json:"digest,omitempty"`
-	Call      []byte `json:"call,omitempty"`  // sealed
-	Words     []byte `json:"words,omitempty"` // sealed
+	Call      []byte `json:"call,omitempty"`  // encrypted
+	Words     []byte `json:"words,omitempty"` // comment, encrypted
 }
 
-// Table holds the requests. It has no state of its own: all of it lies in the bucket.
+// Table is the ledger table of requests. All its state is in the bucket.
 type Table struct{}
 
 // NewTable returns the table.
 func NewTable() *Table { return &Table{} }
 
-// Apply carries out one command and answers with the request's number.
+// Apply applies one command and returns the request's number.
 func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	var s step
 	if c.Kind != KindStep || c.Version > 1 || json.Unmarshal(c.Body, &s) != nil {
@@ -170,7 +170,7 @@ func key(prefix byte, number uint32) []byte {
 	return binary.BigEndian.AppendUint32([]byte{prefix}, number)
 }
 
-// readRequests reads all of them, the oldest first.
+// readRequests returns all stored requests, oldest first.
 func readRequests(b *bbolt.Bucket) (all []*stored) {
 	cur := b.Cursor()
 	for k, v := cur.Seek([]byte{prefixRequest}); len(k) == keyBytes && k[0] == prefixRequest; k, v = cur.Next() {
@@ -199,7 +199,7 @@ func (svc *Service) sealedCall(number uint32) (sealed []byte, err error) {
 	return sealed, err
 }
 
-// DescribeCommand says of a command what the audit writes.
+// DescribeCommand returns the object and the action of a command, for the audit.
 func DescribeCommand(body, value []byte) (object, action string) {
 	var s step
 	if json.Unmarshal(body, &s) != nil {
