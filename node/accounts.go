@@ -30,7 +30,7 @@ func (n *Node) WithOperator(ctx context.Context, uid int) context.Context {
 	if u, err := osuser.LookupId(strconv.Itoa(uid)); err == nil {
 		name = u.Username
 	}
-	return n.Recorder.By(ctx, ledger.Actor{Type: ledger.ActorOperator, Number: uint32(uid)}, name+" at "+n.Config.Node)
+	return n.Recorder.WithActor(ctx, ledger.Actor{Type: ledger.ActorOperator, Number: uint32(uid)}, name+" at "+n.Config.Node)
 }
 
 func ownCertificates(c config.Console) ca.Own {

@@ -116,7 +116,7 @@ func isTruncatedUTF8(b []byte) bool {
 
 // withRepeats undoes an agent's conversion of a line, so that it can be decoded again: it returns the original bytes if
 // the input is configured with a different encoding than the agent guessed. Otherwise it returns text.
-func (r *Reader) again(text []byte) []byte {
+func (r *Reader) withRepeats(text []byte) []byte {
 	guessed, encodedRaw := r.envelope.Text(event.LogCharset), r.envelope.Text(event.Raw)
 	if r.converted = guessed != "" || encodedRaw != ""; !r.converted || r.from.Encoding == "" || r.from.Encoding == guessed {
 		return text

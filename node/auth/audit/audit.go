@@ -47,8 +47,8 @@ func Decode(b []byte) (l Line, err error) {
 // Refused tells whether the command had no effect.
 func (l Line) Refused() bool { return l.Code != 0 || l.Text != "" }
 
-// always lists what has a line whoever asked for it. Commands by people have one in any case; of all others the books tell.
-func always(kind uint16, subjects map[uint16]Subject) bool {
+// isAlwaysAudited lists what has a line whoever asked for it. Commands by people have one in any case; of all others the books tell.
+func isAlwaysAudited(kind uint16, subjects map[uint16]Subject) bool {
 	switch kind {
 	case register.KindInvite, register.KindDecide, register.KindWithdraw, register.KindKeys, register.KindRenew, register.KindTopology,
 		journal.KindNewEpoch, journal.KindExpire, journal.KindShed, journal.KindHold, journal.KindTrimmed, journal.KindHalt, journal.KindResume, issue.KindCommit, KindDisclosure, KindSearch:
@@ -59,18 +59,18 @@ func always(kind uint16, subjects map[uint16]Subject) bool {
 
 // Subject describes the commands of one kind that belongs to a later layer.
 type Subject struct {
-	Always bool // they have a line whoever proposed them
-	About  func(body []byte) (object, what string)
+	Always   bool // they have a line whoever proposed them
+	Describe func(body []byte) (object, what string)
 }
 
 // Trail returns the rule by which the state machine of a site writes its lines; see fsm.Spec.
 func Trail(site identity.Site, subjects map[uint16]Subject) func(*ledger.Command, ledger.Result) *ledger.Command {
-	return func(c *ledger.Command, answer ledger.Result) *ledger.Command {
+	return func(c *ledger.Command, result ledger.Result) *ledger.Command {
 		person := c.Actor.Type == ledger.ActorUser || c.Actor.Type == ledger.ActorOperator
-		if !always(c.Kind, subjects) && (!person || c.Kind == issue.KindStage) { // pieces of a document come before it
+		if !isAlwaysAudited(c.Kind, subjects) && (!person || c.Kind == issue.KindStage) { // pieces of a document come before it
 			return nil
 		}
-		b, err := json.Marshal(lineOf(c, answer, subjects[c.Kind]))
+		b, err := json.Marshal(lineOf(c, result, subjects[c.Kind]))
 		if err != nil {
 			return nil // a Line has nothing in it that cannot be written
 		}
@@ -79,14 +79,14 @@ func Trail(site identity.Site, subjects map[uint16]Subject) func(*ledger.Command
 	}
 }
 
-func lineOf(c *ledger.Command, answer ledger.Result, subject Subject) Line {
+func lineOf(c *ledger.Command, result ledger.Result, subject Subject) Line {
 	sum := gmcrypto.SM3(c.Body)
 	l := Line{Kind: c.Kind, Actor: c.Actor.Type, Number: c.Actor.Number, Roles: c.Actor.Roles, Digest: hex.EncodeToString(sum[:])}
 	code := wire.CodeOK
 	switch {
 	case c.Kind >= 100 && c.Kind < 200:
 		var out *wire.Outcome
-		l.Object, l.What, out = register.DescribeCommand(c.Kind, c.Body, answer.Value)
+		l.Object, l.What, out = register.DescribeCommand(c.Kind, c.Body, result.Value)
 		code, l.Text = out.GetCode(), out.GetText()
 	case c.Kind == journal.KindHalt || c.Kind == journal.KindResume:
 		l.Object, l.What = journal.About(c.Kind, c.Body)
@@ -99,11 +99,11 @@ func lineOf(c *ledger.Command, answer ledger.Result, subject Subject) Line {
 	case c.Kind == deferred.KindKeep:
 		l.Object, l.What = deferred.DescribeCommand(c.Body)
 	case c.Kind == issue.KindCommit:
-		l.Object, l.What, code = issue.DescribeCommit(c.Body, answer.Value)
+		l.Object, l.What, code = issue.DescribeCommit(c.Body, result.Value)
 	case c.Kind == KindDisclosure || c.Kind == KindSearch:
-		l.Object, l.What = about(c.Kind, c.Body)
-	case subject.About != nil:
-		l.Object, l.What = subject.About(c.Body)
+		l.Object, l.What = describeCommand(c.Kind, c.Body)
+	case subject.Describe != nil:
+		l.Object, l.What = subject.Describe(c.Body)
 	case c.Kind == docstore.KindChange:
 		l.Object, l.What = docstore.About(c.Body)
 	case c.Kind == KindEvent:
@@ -111,9 +111,9 @@ func lineOf(c *ledger.Command, answer ledger.Result, subject Subject) Line {
 		_ = json.Unmarshal(c.Body, &e) // the table has refused what cannot be read
 		l.Object, l.What, l.Text = e.Object, e.What, e.Refused
 	case c.Kind == approval.KindStep:
-		l.Object, l.What = approval.DescribeCommand(c.Body, answer.Value)
+		l.Object, l.What = approval.DescribeCommand(c.Body, result.Value)
 	case slices.Contains(user.Kinds(), c.Kind):
-		l.Object, l.What = user.About(c.Kind, c.Body, answer.Value)
+		l.Object, l.What = user.About(c.Kind, c.Body, result.Value)
 	}
 	if code != wire.CodeOK && code != wire.CodePending && code != wire.CodeDuplicate {
 		l.Code = uint32(code)
@@ -121,8 +121,8 @@ func lineOf(c *ledger.Command, answer ledger.Result, subject Subject) Line {
 			l.Text = code.String()
 		}
 	}
-	if answer.Err != nil {
-		r := ledger.RefusalOf(answer.Err)
+	if result.Err != nil {
+		r := ledger.RefusalOf(result.Err)
 		l.Code, l.Text = r.Code, wire.Clip(r.Text)
 	}
 	return l

@@ -16,11 +16,11 @@ import (
 // Lines are stored in English and translated when they are read. Each kind has a context of its own in the catalogue (zh/audit.po), so that a query
 // or a reason in one kind of line cannot be taken for the wording of another.
 
-func phrase(context, text string) string {
+func translatePhrase(context, text string) string {
 	return i18n.Printer{Language: i18n.Chinese, Context: "audit " + context}.Phrase(text)
 }
 
-func contextOf(kind uint16) string {
+func catalogContextOf(kind uint16) string {
 	switch {
 	case kind == KindSearch:
 		return "search"
@@ -38,37 +38,37 @@ func contextOf(kind uint16) string {
 	return "action"
 }
 
-var repeats = regexp.MustCompile(`(?s)^(.*) (\(\d+ times more\))(: .*)?$`)
+var repeatSuffix = regexp.MustCompile(`(?s)^(.*) (\(\d+ times more\))(: .*)?$`)
 
 // ChineseAction translates what a line says was done, into a short verb and the rest. Text that the catalogue does not know stays as it is.
-func ChineseAction(kind uint16, what string) (action, detail string) {
-	var again string
-	if m := repeats.FindStringSubmatch(what); m != nil && (kind == KindSearch || kind == KindEvent) {
-		what, again = m[1]+m[3], phrase("action", m[2])
+func ChineseAction(kind uint16, text string) (action, detail string) {
+	var repeatText string
+	if m := repeatSuffix.FindStringSubmatch(text); m != nil && (kind == KindSearch || kind == KindEvent) {
+		text, repeatText = m[1]+m[3], translatePhrase("action", m[2])
 	}
-	head, call, _ := strings.Cut(what, ": ")
+	head, call, _ := strings.Cut(text, ": ")
 	switch {
 	case kind == KindEvent && head == "call":
-		action = phrase("call", call)
+		action = translatePhrase("call", call)
 	case kind == approval.KindStep:
-		action, detail = phrase(contextOf(kind), head), phrase("call", call)
+		action, detail = translatePhrase(catalogContextOf(kind), head), translatePhrase("call", call)
 	case kind == register.KindTopology:
-		action, detail = phrase("call", "steer"), i18n.Printer{Language: i18n.Chinese}.Message(what)
+		action, detail = translatePhrase("call", "steer"), i18n.Printer{Language: i18n.Chinese}.Message(text)
 	default:
-		if action = phrase(contextOf(kind), what); action != what {
+		if action = translatePhrase(catalogContextOf(kind), text); action != text {
 			action, detail, _ = strings.Cut(action, "：")
 		}
 	}
-	return action, detail + again
+	return action, detail + repeatText
 }
 
 // ChineseObject translates the kind of a line's object, and keeps its name.
-func ChineseObject(object string) string { return phrase("object", object) }
+func ChineseObject(object string) string { return translatePhrase("object", object) }
 
 // ChineseName translates the words around an actor's name: the node of an operator, the token of a user.
 func ChineseName(actor, name string) string {
 	kind, _, _ := strings.Cut(actor, " ")
-	return phrase(kind, name)
+	return translatePhrase(kind, name)
 }
 
 // ChineseRefusal translates why something was refused: a code or a message.

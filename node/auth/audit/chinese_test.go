@@ -78,7 +78,7 @@ func TestEveryRoleRightAndRuleHasAName(t *testing.T) {
 		words = append(words, bound.Name+" 1")
 	}
 	for _, word := range words {
-		if got := phrase("account", word); strings.ContainsFunc(got, unicode.IsLower) {
+		if got := translatePhrase("account", word); strings.ContainsFunc(got, unicode.IsLower) {
 			t.Errorf("%s reads %s", word, got)
 		}
 	}

@@ -8,141 +8,141 @@ import (
 
 // Times and bounds of folding.
 const (
-	foldFor   = 10 * time.Minute // repeats in this time become a number
-	foldLook  = time.Minute
-	foldMost  = 4096            // deeds remembered; the oldest is told early
-	writeMost = 3 * time.Second // for a line: a site without a majority still searches
+	aggregationWindow = 10 * time.Minute // repeats in this time become a number
+	sweepInterval     = time.Minute
+	maxTrackedActions = 4096            // deeds remembered; the oldest is told early
+	writeTimeout      = 3 * time.Second // for a line: a site without a majority still searches
 )
 
 // repeatable is what a line tells, and can tell with a count.
 type repeatable[T any] interface {
 	comparable
-	again(times uint64) T
+	withRepeats(times uint64) T
 }
 
-// folder writes a line for each thing that somebody does, and one for all its repeats: a page that looks again every few seconds is one search, and a
+// aggregator writes a line for each thing that somebody does, and one for all its repeats: a page that looks again every few seconds is one search, and a
 // thousand wrong passwords are two lines.
-type folder[T repeatable[T]] struct {
-	write func(ctx context.Context, what T) error // in the name of the actor of ctx
+type aggregator[T repeatable[T]] struct {
+	write func(ctx context.Context, action T) error // in the name of the actor of ctx
 
 	mu   sync.Mutex
-	seen map[deed[T]]*repeated[T]
+	seen map[actionKey[T]]*trackedAction[T]
 }
 
-type deed[T comparable] struct {
-	who  string
-	what T
+type actionKey[T comparable] struct {
+	actor  string
+	action T
 }
 
-type repeated[T any] struct {
-	ctx   context.Context // who it was
-	what  T
-	more  uint64
-	began time.Time
-	owed  bool // not even the first line could be written
+type trackedAction[T any] struct {
+	ctx            context.Context // who it was
+	action         T
+	repeats        uint64
+	began          time.Time
+	firstUnwritten bool // not even the first line could be written
 }
 
-// crowded tells that something would be a new line, and that there are as many as there may be.
-func (b *folder[T]) crowded(who string, what T, most int) bool {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return len(b.seen) >= most && b.seen[deed[T]{who, what}] == nil
+// isFullFor tells that something would be a new line, and that there are as many as there may be.
+func (a *aggregator[T]) isFullFor(actor string, action T, limit int) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return len(a.seen) >= limit && a.seen[actionKey[T]{actor, action}] == nil
 }
 
-// note takes what somebody has done. Its line is written before it returns, or, when that fails, later.
-func (b *folder[T]) note(ctx context.Context, who string, what T) {
-	key := deed[T]{who, what}
-	b.mu.Lock()
-	if r := b.seen[key]; r != nil && time.Since(r.began) < foldFor {
-		r.more++
-		b.mu.Unlock()
+// record takes what somebody has done. Its line is written before it returns, or, when that fails, later.
+func (a *aggregator[T]) record(ctx context.Context, actor string, action T) {
+	key := actionKey[T]{actor, action}
+	a.mu.Lock()
+	if r := a.seen[key]; r != nil && time.Since(r.began) < aggregationWindow {
+		r.repeats++
+		a.mu.Unlock()
 		return
 	}
-	old := b.seen[key]
-	if b.seen == nil {
-		b.seen = map[deed[T]]*repeated[T]{}
+	old := a.seen[key]
+	if a.seen == nil {
+		a.seen = map[actionKey[T]]*trackedAction[T]{}
 	}
-	r := &repeated[T]{ctx: context.WithoutCancel(ctx), what: what, began: time.Now(), owed: true}
-	b.seen[key] = r
-	var early *repeated[T]
-	if len(b.seen) > foldMost {
-		early = b.oldestLocked()
+	r := &trackedAction[T]{ctx: context.WithoutCancel(ctx), action: action, began: time.Now(), firstUnwritten: true}
+	a.seen[key] = r
+	var evicted *trackedAction[T]
+	if len(a.seen) > maxTrackedActions {
+		evicted = a.removeOldestLocked()
 	}
-	b.mu.Unlock()
-	for _, done := range []*repeated[T]{old, early} {
+	a.mu.Unlock()
+	for _, done := range []*trackedAction[T]{old, evicted} {
 		if done != nil {
-			b.tell(done)
+			a.flush(done)
 		}
 	}
-	b.tell(r)
+	a.flush(r)
 }
 
-// oldestLocked takes out the one that began first.
-func (b *folder[T]) oldestLocked() *repeated[T] {
-	var key deed[T]
-	for k, r := range b.seen {
-		if b.seen[key] == nil || r.began.Before(b.seen[key].began) {
+// removeOldestLocked takes out the one that began first.
+func (a *aggregator[T]) removeOldestLocked() *trackedAction[T] {
+	var key actionKey[T]
+	for k, r := range a.seen {
+		if a.seen[key] == nil || r.began.Before(a.seen[key].began) {
 			key = k
 		}
 	}
-	r := b.seen[key]
-	delete(b.seen, key)
+	r := a.seen[key]
+	delete(a.seen, key)
 	return r
 }
 
-// tell writes what is not written yet of a deed; false when that failed.
-func (b *folder[T]) tell(r *repeated[T]) bool {
-	b.mu.Lock()
-	more, owed := r.more, r.owed
-	r.more, r.owed = 0, false
-	b.mu.Unlock()
+// flush writes what is not written yet of a deed; false when that failed.
+func (a *aggregator[T]) flush(r *trackedAction[T]) bool {
+	a.mu.Lock()
+	more, owed := r.repeats, r.firstUnwritten
+	r.repeats, r.firstUnwritten = 0, false
+	a.mu.Unlock()
 	if !owed && more == 0 {
 		return true
 	}
-	ctx, cancel := context.WithTimeout(r.ctx, writeMost)
+	ctx, cancel := context.WithTimeout(r.ctx, writeTimeout)
 	defer cancel()
-	if b.write(ctx, r.what.again(more)) == nil {
+	if a.write(ctx, r.action.withRepeats(more)) == nil {
 		return true
 	}
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	r.more, r.owed = r.more+more, r.owed || owed
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	r.repeats, r.firstUnwritten = r.repeats+more, r.firstUnwritten || owed
 	return false
 }
 
 // run tells of repeats until ctx ends, and then of all that is left.
-func (b *folder[T]) run(ctx context.Context) {
-	tick := time.NewTicker(foldLook)
+func (a *aggregator[T]) run(ctx context.Context) {
+	tick := time.NewTicker(sweepInterval)
 	defer tick.Stop()
 	for {
 		select {
 		case <-ctx.Done():
-			b.sweep(0)
+			a.sweep(0)
 			return
 		case <-tick.C:
-			b.sweep(foldFor)
+			a.sweep(aggregationWindow)
 		}
 	}
 }
 
 // sweep tells of deeds that began so long ago, and forgets them. It stops at the first that cannot be written.
-func (b *folder[T]) sweep(age time.Duration) {
-	b.mu.Lock()
-	due := map[deed[T]]*repeated[T]{}
-	for key, r := range b.seen {
-		if r.owed || time.Since(r.began) >= age {
+func (a *aggregator[T]) sweep(age time.Duration) {
+	a.mu.Lock()
+	due := map[actionKey[T]]*trackedAction[T]{}
+	for key, r := range a.seen {
+		if r.firstUnwritten || time.Since(r.began) >= age {
 			due[key] = r
 		}
 	}
-	b.mu.Unlock()
+	a.mu.Unlock()
 	for key, r := range due {
-		if !b.tell(r) {
+		if !a.flush(r) {
 			return
 		}
-		b.mu.Lock()
-		if b.seen[key] == r && time.Since(r.began) >= age {
-			delete(b.seen, key)
+		a.mu.Lock()
+		if a.seen[key] == r && time.Since(r.began) >= age {
+			delete(a.seen, key)
 		}
-		b.mu.Unlock()
+		a.mu.Unlock()
 	}
 }

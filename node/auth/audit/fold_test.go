@@ -16,13 +16,13 @@ func TestRepeatedSearchesAreOneLine(t *testing.T) {
 		var mu sync.Mutex
 		var lines []string
 		down := false
-		b := &folder[Search]{write: func(_ context.Context, s Search) error {
+		b := &aggregator[Search]{write: func(_ context.Context, s Search) error {
 			mu.Lock()
 			defer mu.Unlock()
 			if down {
 				return errors.New("no majority")
 			}
-			lines = append(lines, s.said())
+			lines = append(lines, s.describe())
 			return nil
 		}}
 		ctx, cancel := context.WithCancel(t.Context())
@@ -39,14 +39,14 @@ func TestRepeatedSearchesAreOneLine(t *testing.T) {
 			lines = nil
 		}
 		ask := func(who, query string) {
-			b.note(t.Context(), who, Search{Where: "logs", What: "searched for", Query: query})
+			b.record(t.Context(), who, Search{Where: "logs", What: "searched for", Query: query})
 		}
 		for range 5 {
 			ask("li", "root")
 		}
 		ask("wang", "root")
 		want("at once", "searched for root", "searched for root")
-		<-time.After(foldFor + foldLook)
+		<-time.After(aggregationWindow + sweepInterval)
 		want("later", "searched for root (4 times more)")
 		mu.Lock()
 		down = true
@@ -57,20 +57,20 @@ func TestRepeatedSearchesAreOneLine(t *testing.T) {
 		mu.Lock()
 		down = false
 		mu.Unlock()
-		<-time.After(foldLook)
+		<-time.After(sweepInterval)
 		want("with one again", "searched for sshd (1 times more)")
-		for i := range foldMost + 10 {
+		for i := range maxTrackedActions + 10 {
 			ask("li", fmt.Sprint(i))
 		}
 		mu.Lock()
-		if len(lines) != foldMost+10 || len(b.seen) > foldMost {
+		if len(lines) != maxTrackedActions+10 || len(b.seen) > maxTrackedActions {
 			t.Errorf("%d lines, %d remembered", len(lines), len(b.seen))
 		}
 		lines = nil
 		mu.Unlock()
-		ask("li", fmt.Sprint(foldMost))
+		ask("li", fmt.Sprint(maxTrackedActions))
 		cancel()
 		<-done
-		want("at the end", fmt.Sprintf("searched for %d (1 times more)", foldMost))
+		want("at the end", fmt.Sprintf("searched for %d (1 times more)", maxTrackedActions))
 	})
 }

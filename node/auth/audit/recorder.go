@@ -15,8 +15,8 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// strangersMost is how many different failures of strangers get lines of their own in foldFor. All others are one line with a count.
-const strangersMost = 128
+// maxFailedLoginEntries is how many different failures of strangers get lines of their own in aggregationWindow. All others are one line with a count.
+const maxFailedLoginEntries = 128
 
 // Config joins a Recorder with the ledger.
 type Config struct {
@@ -30,10 +30,10 @@ type Config struct {
 // Recorder writes down what changes nothing, and so has no command of its own: searches, failed logins, refused calls. Without a majority its lines wait in
 // the node's spool, with the time at which they happened.
 type Recorder struct {
-	cfg       Config
-	searches  folder[Search]
-	events    folder[Event]
-	strangers folder[Event]
+	cfg          Config
+	searches     aggregator[Search]
+	events       aggregator[Event]
+	failedLogins aggregator[Event]
 }
 
 // NewRecorder returns a Recorder. Repeats are told while it runs.
@@ -42,14 +42,14 @@ func NewRecorder(cfg Config) *Recorder {
 	r.searches.write = func(ctx context.Context, s Search) error { return r.write(ctx, KindSearch, s.Encode, true) }
 	r.events.write = func(ctx context.Context, e Event) error { return r.write(ctx, KindEvent, e.Encode, true) }
 	// Nobody waits for these: how long a refusal takes must not tell whether its line was a new one.
-	r.strangers.write = func(ctx context.Context, e Event) error { return r.write(ctx, KindEvent, e.Encode, false) }
+	r.failedLogins.write = func(ctx context.Context, e Event) error { return r.write(ctx, KindEvent, e.Encode, false) }
 	return r
 }
 
 // Run tells of repeats until ctx ends, and then of all that is left.
 func (r *Recorder) Run(ctx context.Context) error {
 	var all sync.WaitGroup
-	for _, run := range []func(context.Context){r.searches.run, r.events.run, r.strangers.run} {
+	for _, run := range []func(context.Context){r.searches.run, r.events.run, r.failedLogins.run} {
 		all.Go(func() { run(ctx) })
 	}
 	all.Wait()
@@ -60,12 +60,12 @@ type actorKey struct{}
 
 type actor struct {
 	ledger.Actor
-	who    string
+	label  string
 	sealed []byte
 }
 
-// By names who acts in a context, for its commands and for what is noted in it.
-func (r *Recorder) By(ctx context.Context, a ledger.Actor, who string) context.Context {
+// WithActor names who acts in a context, for its commands and for what is noted in it.
+func (r *Recorder) WithActor(ctx context.Context, a ledger.Actor, who string) context.Context {
 	sealed := r.cfg.Seal(who)
 	return context.WithValue(ledger.WithActor(ctx, a, sealed), actorKey{}, actor{a, who, sealed})
 }
@@ -75,17 +75,17 @@ func actorOf(ctx context.Context) actor {
 	return a
 }
 
-const fromWord = " from "
+const fromSeparator = " from "
 
-// Whence splits what Person and Stranger have said of somebody into the name and the address.
-func Whence(who string) (name, from string) {
-	if i := strings.LastIndex(who, fromWord); i >= 0 {
-		return who[:i], who[i+len(fromWord):]
+// SplitActor splits what Person and WithAnonymousActor have said of somebody into the name and the address.
+func SplitActor(who string) (name, from string) {
+	if i := strings.LastIndex(who, fromSeparator); i >= 0 {
+		return who[:i], who[i+len(fromSeparator):]
 	}
 	return who, ""
 }
 
-// Person is By for somebody who has logged in.
+// Person is WithActor for somebody who has logged in.
 func (r *Recorder) Person(ctx context.Context, s *user.Session) context.Context {
 	a := ledger.Actor{Type: ledger.ActorUser, Number: s.Account.Number}
 	for i, role := range user.Roles() {
@@ -100,35 +100,37 @@ func (r *Recorder) Person(ctx context.Context, s *user.Session) context.Context 
 	if s.Token != "" {
 		who += " by token " + s.Token
 	}
-	return r.By(ctx, a, who+fromWord+s.From)
+	return r.WithActor(ctx, a, who+fromSeparator+s.From)
 }
 
-// Stranger is By for somebody of whom only the address is known: a user without a number.
-func (r *Recorder) Stranger(ctx context.Context, from netip.Addr) context.Context {
-	return r.By(ctx, ledger.Actor{Type: ledger.ActorUser}, fromWord+from.String())
+// WithAnonymousActor is WithActor for somebody of whom only the address is known: a user without a number.
+func (r *Recorder) WithAnonymousActor(ctx context.Context, from netip.Addr) context.Context {
+	return r.WithActor(ctx, ledger.Actor{Type: ledger.ActorUser}, fromSeparator+from.String())
 }
 
-// Searched notes a search of the context's actor.
-func (r *Recorder) Searched(ctx context.Context, s Search) { r.searches.note(ctx, actorOf(ctx).who, s) }
+// RecordSearch notes a search of the context's actor.
+func (r *Recorder) RecordSearch(ctx context.Context, s Search) {
+	r.searches.record(ctx, actorOf(ctx).label, s)
+}
 
 // Called notes a call of the API, and why it was refused if it was.
 func (r *Recorder) Called(ctx context.Context, call, object, refused string) {
-	r.events.note(ctx, actorOf(ctx).who, Event{Object: object, What: "call: " + call, Refused: refused})
+	r.events.record(ctx, actorOf(ctx).label, Event{Object: object, What: "call: " + call, Refused: refused})
 }
 
 // Happened notes something about a login that no command tells.
-func (r *Recorder) Happened(ctx context.Context, object, what string) {
-	r.events.note(ctx, actorOf(ctx).who, Event{Object: object, What: what})
+func (r *Recorder) Happened(ctx context.Context, object, action string) {
+	r.events.record(ctx, actorOf(ctx).label, Event{Object: object, What: action})
 }
 
 // Failed notes a login that has failed.
-func (r *Recorder) Failed(ctx context.Context, from netip.Addr, object, why string) {
-	e := Event{Object: object, What: "login", Refused: why}
-	if r.strangers.crowded(from.String(), e, strangersMost) {
-		r.strangers.note(r.By(ctx, ledger.Actor{Type: ledger.ActorUser}, ""), "", Event{What: e.What, Refused: "too many to tell apart"})
+func (r *Recorder) Failed(ctx context.Context, from netip.Addr, object, reason string) {
+	e := Event{Object: object, What: "login", Refused: reason}
+	if r.failedLogins.isFullFor(from.String(), e, maxFailedLoginEntries) {
+		r.failedLogins.record(r.WithActor(ctx, ledger.Actor{Type: ledger.ActorUser}, ""), "", Event{What: e.What, Refused: "too many to tell apart"})
 		return
 	}
-	r.strangers.note(r.Stranger(ctx, from), from.String(), e)
+	r.failedLogins.record(r.WithAnonymousActor(ctx, from), from.String(), e)
 }
 
 // write proposes the command that leaves the line, or spools that line. When the ledger's answer is lost the line may stand twice, under one id.

@@ -27,7 +27,7 @@ func TestStrangersCannotWriteAtWill(t *testing.T) {
 	}
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
-	if err := r.Run(ended); err != nil || told != tries || lines != 2*(strangersMost+1) {
+	if err := r.Run(ended); err != nil || told != tries || lines != 2*(maxFailedLoginEntries+1) {
 		t.Errorf("%d lines tell of %d failures, %v", lines, told, err)
 	}
 }

@@ -29,8 +29,8 @@ type Disclosure struct {
 	Why    string `json:"why"`    // as the person said
 }
 
-// whyBytesMax bounds a reason.
-const whyBytesMax = 500
+// reasonBytesMax bounds a reason.
+const reasonBytesMax = 500
 
 // Encode is the body of KindDisclosure. The error says what is wrong with the reason.
 func (d *Disclosure) Encode() ([]byte, error) {
@@ -48,8 +48,8 @@ func (d *Disclosure) check() error {
 	switch {
 	case d.Why == "":
 		return errors.New("say why: it is written into the audit")
-	case len(d.Why) > whyBytesMax:
-		return fmt.Errorf("the reason has %d bytes, at most %d are kept", len(d.Why), whyBytesMax)
+	case len(d.Why) > reasonBytesMax:
+		return fmt.Errorf("the reason has %d bytes, at most %d are kept", len(d.Why), reasonBytesMax)
 	case d.What == "":
 		return errors.New("a disclosure of nothing")
 	}
@@ -71,7 +71,7 @@ const queryBytesMax = 2000
 // Encode is the body of KindSearch.
 func (s *Search) Encode() ([]byte, error) {
 	short := *s
-	short.Query, short.Why = clip(s.Query, queryBytesMax), clip(s.Why, whyBytesMax)
+	short.Query, short.Why = clip(s.Query, queryBytesMax), clip(s.Why, reasonBytesMax)
 	b, err := json.Marshal(short)
 	if err != nil {
 		return nil, fmt.Errorf("a search: %w", err)
@@ -79,21 +79,21 @@ func (s *Search) Encode() ([]byte, error) {
 	return b, nil
 }
 
-func clip(s string, most int) string {
-	if len(s) <= most {
+func clip(s string, limit int) string {
+	if len(s) <= limit {
 		return s
 	}
-	return strings.ToValidUTF8(s[:most], "") + "…"
+	return strings.ToValidUTF8(s[:limit], "") + "…"
 }
 
 func (s *Search) check() error {
-	if s.Where == "" || s.What == "" || len(s.Query) > queryBytesMax+8 || len(s.Why) > whyBytesMax+8 {
+	if s.Where == "" || s.What == "" || len(s.Query) > queryBytesMax+8 || len(s.Why) > reasonBytesMax+8 {
 		return errors.New("a search without a place, or one that is too long")
 	}
 	return nil
 }
 
-func (s *Search) said() string {
+func (s *Search) describe() string {
 	text := s.What
 	if s.Query != "" {
 		text += " " + s.Query
@@ -107,7 +107,7 @@ func (s *Search) said() string {
 	return text
 }
 
-func (s Search) again(times uint64) Search {
+func (s Search) withRepeats(times uint64) Search {
 	s.More = times
 	return s
 }
@@ -122,7 +122,7 @@ type Event struct {
 // Encode returns the body.
 func (e Event) Encode() ([]byte, error) { return json.Marshal(e) }
 
-func (e Event) again(times uint64) Event {
+func (e Event) withRepeats(times uint64) Event {
 	if times > 0 {
 		e.What += fmt.Sprintf(" (%d times more)", times)
 	}
@@ -157,14 +157,14 @@ func (*Table) Apply(_ *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	return nil, d.check()
 }
 
-// about says of a disclosure or a search what its line tells.
-func about(kind uint16, body []byte) (object, what string) {
+// describeCommand says of a disclosure or a search what its line tells.
+func describeCommand(kind uint16, body []byte) (object, action string) {
 	if kind == KindSearch {
 		var s Search
 		if json.Unmarshal(body, &s) != nil {
 			return "", ""
 		}
-		return s.Where, s.said()
+		return s.Where, s.describe()
 	}
 	var d Disclosure
 	if json.Unmarshal(body, &d) != nil {

@@ -24,7 +24,7 @@ const (
 // Topics returns those of a line.
 func (l Line) Topics() []string {
 	topics := []string{}
-	if t := l.subject(); t != "" {
+	if t := l.mainTopic(); t != "" {
 		topics = append(topics, t)
 	}
 	if l.Refused() {
@@ -36,7 +36,7 @@ func (l Line) Topics() []string {
 	return topics
 }
 
-func (l Line) subject() string {
+func (l Line) mainTopic() string {
 	switch l.Kind {
 	case user.KindSession, user.KindLock:
 		return TopicLogin
@@ -69,8 +69,8 @@ func (l Line) subject() string {
 	return ""
 }
 
-// Held returns the roles that the actor held at the time.
-func (l Line) Held() []user.Role {
+// ActorRoles returns the roles that the actor held at the time.
+func (l Line) ActorRoles() []user.Role {
 	var roles []user.Role
 	for i, r := range user.Roles() {
 		if l.Roles&(1<<i) != 0 {

@@ -318,7 +318,7 @@ func (b *Service) denied(ctx context.Context, a *stored, from netip.Addr, step s
 	b.failed(ctx, a, from, why)
 	if !until.IsZero() && a.exists() {
 		lock := lockCommand{Number: a.Number, Until: until.UnixNano(), Failures: uint32(rules.Failures)}
-		if _, err := b.insist(b.cfg.Audit.Stranger(ctx, from), debt{fmt.Sprint("lock ", lock), KindLock, lock}); err != nil {
+		if _, err := b.insist(b.cfg.Audit.WithAnonymousActor(ctx, from), debt{fmt.Sprint("lock ", lock), KindLock, lock}); err != nil {
 			b.log.Warn("an account could not be locked at the site's other nodes", "account", a.Number, "error", err)
 		}
 	}

@@ -41,9 +41,9 @@ type Config struct {
 
 // Audit is told what no command tells it.
 type Audit interface {
-	// Person and Stranger name who acts in a context.
+	// Person and WithAnonymousActor name who acts in a context.
 	Person(ctx context.Context, s *Session) context.Context
-	Stranger(ctx context.Context, from netip.Addr) context.Context
+	WithAnonymousActor(ctx context.Context, from netip.Addr) context.Context
 	Happened(ctx context.Context, object, what string)
 	Failed(ctx context.Context, from netip.Addr, object, why string)
 }
@@ -54,8 +54,8 @@ type unaudited struct{}
 // Person implements Audit.
 func (unaudited) Person(ctx context.Context, _ *Session) context.Context { return ctx }
 
-// Stranger implements Audit.
-func (unaudited) Stranger(ctx context.Context, _ netip.Addr) context.Context { return ctx }
+// WithAnonymousActor implements Audit.
+func (unaudited) WithAnonymousActor(ctx context.Context, _ netip.Addr) context.Context { return ctx }
 
 // Happened implements Audit.
 func (unaudited) Happened(context.Context, string, string) {}

@@ -80,7 +80,7 @@ func (r *Reader) auditLine(e *journal.Entry, i uint64, rec *journal.Record) api.
 		return out
 	}
 	out.Kind, out.Object, out.What, out.Refused, out.Digest = l.Kind, l.Object, l.What, l.Text, l.Digest
-	out.Topics, out.Roles, out.Actor = l.Topics(), l.Held(), l.Actor.String()
+	out.Topics, out.Roles, out.Actor = l.Topics(), l.ActorRoles(), l.Actor.String()
 	if l.Actor == ledger.ActorUser && l.Number == 0 {
 		out.Actor = "stranger"
 	} else if l.Number != 0 || len(rec.Parts) > 1 {
@@ -88,7 +88,7 @@ func (r *Reader) auditLine(e *journal.Entry, i uint64, rec *journal.Record) api.
 	}
 	if len(rec.Parts) > 1 && e.Origin == r.cfg.Site { // of other sites only they know it
 		if name, err := r.cfg.Sealer.Open(nil, rec.Parts[1].Data, []byte(auditContext)); err == nil {
-			out.Name, out.From = audit.Whence(string(name))
+			out.Name, out.From = audit.SplitActor(string(name))
 		}
 	}
 	return out

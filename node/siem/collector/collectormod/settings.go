@@ -65,7 +65,7 @@ func (p settingsPort) LastLines(ctx context.Context, name string) ([]LastLine, e
 	if !ok {
 		return nil, api.Problemf(api.CodeNotFound, "", "this node has no input %q", name)
 	}
-	p.m.Recorder.Searched(ctx, audit.Search{Where: search.Logs, What: "read the last lines of", Query: p.m.masking.Quote(name)})
+	p.m.Recorder.RecordSearch(ctx, audit.Search{Where: search.Logs, What: "read the last lines of", Query: p.m.masking.Quote(name)})
 	masks, seals := privacy.NewMasker(p.m.masking.Answers()), p.m.masking.Seals.Sealing()
 	out := []LastLine{}
 	for _, e := range events {

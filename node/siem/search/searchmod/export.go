@@ -23,7 +23,7 @@ func (m *Module) Note(ctx context.Context, what string, r *api.QueryRequest) {
 	if r.Scope != "" && r.Scope != "site" {
 		where += ", " + r.Scope
 	}
-	m.Recorder.Searched(ctx, audit.Search{Where: where, What: what, Query: m.masking.Quote(r.Expr), Why: r.Reason})
+	m.Recorder.RecordSearch(ctx, audit.Search{Where: where, What: what, Query: m.masking.Quote(r.Expr), Why: r.Reason})
 }
 
 // hiddenFrom lists the fields that a caller may neither read nor ask for.

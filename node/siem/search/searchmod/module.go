@@ -46,7 +46,7 @@ func (m *Module) Spec() module.Spec {
 		Name: "search",
 		Tables: []module.Table{
 			{Name: schema.TableDeferred, Kinds: deferred.Kinds(), Table: deferred.Table{}},
-			{Name: schema.TableSearches, Kinds: savedsearch.Kinds(), Table: savedsearch.NewTable(), Audit: map[uint16]audit.Subject{savedsearch.KindSaved: {About: savedsearch.About}}},
+			{Name: schema.TableSearches, Kinds: savedsearch.Kinds(), Table: savedsearch.NewTable(), Audit: map[uint16]audit.Subject{savedsearch.KindSaved: {Describe: savedsearch.About}}},
 		},
 		Routes: m.routes, Commands: commands, Open: m.open, Ready: m.ready,
 	}

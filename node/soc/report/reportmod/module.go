@@ -55,7 +55,7 @@ func New(tree *tree.Tree, dispatch *dispatchmod.Module, triage *triagemod.Module
 func (m *Module) Spec() module.Spec {
 	return module.Spec{
 		Name:   "reports",
-		Tables: []module.Table{{Name: schema.TableReports, Kinds: report.Kinds(), Table: report.NewTable(), Audit: map[uint16]audit.Subject{report.KindWrite: {About: report.About}}}},
+		Tables: []module.Table{{Name: schema.TableReports, Kinds: report.Kinds(), Table: report.NewTable(), Audit: map[uint16]audit.Subject{report.KindWrite: {Describe: report.About}}}},
 		Routes: m.routes, Commands: commands, Open: m.open,
 	}
 }
