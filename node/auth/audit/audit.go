@@ -20,23 +20,23 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Type is the type of the records.
+// Type is the record type of audit entries.
 const Type = "audit"
 
-// Line is one command, as written down. It is a file format: fields are only ever added.
+// Line is the audit entry for one command. It is a file format: fields are only ever added.
 type Line struct {
 	Kind   uint16           `json:"kind"`             // the command's number
-	Actor  ledger.ActorType `json:"actor"`            // what kind of actor asked
-	Number uint32           `json:"number,omitempty"` // its number: a user's, an operator's uid
+	Actor  ledger.ActorType `json:"actor"`            // the kind of actor
+	Number uint32           `json:"number,omitempty"` // the actor's number: an account number, or an operator's uid
 	Roles  uint16           `json:"roles,omitempty"`
-	Object string           `json:"object,omitempty"` // whom or what it is about
-	What   string           `json:"what,omitempty"`   // what was asked for
-	Code   uint32           `json:"code,omitempty"`   // why it was refused; 0: it was done
-	Text   string           `json:"text,omitempty"`   // the same for people
+	Object string           `json:"object,omitempty"` // the object of the command
+	What   string           `json:"what,omitempty"`   // the requested action
+	Code   uint32           `json:"code,omitempty"`   // refusal code; 0: success
+	Text   string           `json:"text,omitempty"`   // the refusal as text
 	Digest string           `json:"digest"`           // SM3 of the command's body
 }
 
-// Decode reads a line.
+// Decode parses an audit entry.
 func Decode(b []byte) (l Line, err error) {
 	if err = json.Unmarshal(b, &l); err != nil {
 		err = fmt.Errorf("a line of the audit: %w", err)
@@ -44,10 +44,11 @@ func Decode(b []byte) (l Line, err error) {
 	return l, err
 }
 
-// Refused tells whether the command had no effect.
+// Refused reports whether the command had no effect.
 func (l Line) Refused() bool { return l.Code != 0 || l.Text != "" }
 
-// isAlwaysAudited lists what has a line whoever asked for it. Commands by people have one in any case; of all others the books tell.
+// isAlwaysAudited reports whether commands of this kind get an entry regardless of their actor. Commands by people
+// always get one. The remaining commands are covered by reconciliation.
 func isAlwaysAudited(kind uint16, subjects map[uint16]Subject) bool {
 	switch kind {
 	case register.KindInvite, register.KindDecide, register.KindWithdraw, register.KindKeys, register.KindRenew, register.KindTopology,
@@ -59,20 +60,20 @@ func isAlwaysAudited(kind uint16, subjects map[uint16]Subject) bool {
 
 // Subject describes the commands of one kind that belongs to a later layer.
 type Subject struct {
-	Always   bool // they have a line whoever proposed them
+	Always   bool // the commands get an entry regardless of their actor
 	Describe func(body []byte) (object, what string)
 }
 
-// Trail returns the rule by which the state machine of a site writes its lines; see fsm.Spec.
+// Trail returns the function with which a site's state machine derives the audit entry of a command; see fsm.Spec.
 func Trail(site identity.Site, subjects map[uint16]Subject) func(*ledger.Command, ledger.Result) *ledger.Command {
 	return func(c *ledger.Command, result ledger.Result) *ledger.Command {
 		person := c.Actor.Type == ledger.ActorUser || c.Actor.Type == ledger.ActorOperator
-		if !isAlwaysAudited(c.Kind, subjects) && (!person || c.Kind == issue.KindStage) { // pieces of a document come before it
+		if !isAlwaysAudited(c.Kind, subjects) && (!person || c.Kind == issue.KindStage) { // staged chunks of a policy precede its commit, which is audited
 			return nil
 		}
 		b, err := json.Marshal(lineOf(c, result, subjects[c.Kind]))
 		if err != nil {
-			return nil // a Line has nothing in it that cannot be written
+			return nil // cannot happen: every Line is encodable
 		}
 		n := journal.Note{Origin: site, Class: wire.ClassAudit, Type: Type, What: b}
 		return &ledger.Command{Kind: journal.KindNote, Body: n.Encode()}
@@ -108,7 +109,7 @@ func lineOf(c *ledger.Command, result ledger.Result, subject Subject) Line {
 		l.Object, l.What = docstore.About(c.Body)
 	case c.Kind == KindEvent:
 		var e Event
-		_ = json.Unmarshal(c.Body, &e) // the table has refused what cannot be read
+		_ = json.Unmarshal(c.Body, &e) // the table has already refused a malformed body
 		l.Object, l.What, l.Text = e.Object, e.What, e.Refused
 	case c.Kind == approval.KindStep:
 		l.Object, l.What = approval.DescribeCommand(c.Body, result.Value)

@@ -13,8 +13,9 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Lines are stored in English and translated when they are read. Each kind has a context of its own in the catalogue (zh/audit.po), so that a query
-// or a reason in one kind of line cannot be taken for the wording of another.
+// translatePhrase translates part of an audit entry. Entries are stored in English and translated when they are read.
+// Each kind has its own context in the catalogue (zh/audit.po), so that a query or a reason in one kind of entry cannot
+// be mistaken for the wording of another.
 
 func translatePhrase(context, text string) string {
 	return i18n.Printer{Language: i18n.Chinese, Context: "audit " + context}.Phrase(text)
@@ -40,7 +41,8 @@ func catalogContextOf(kind uint16) string {
 
 var repeatSuffix = regexp.MustCompile(`(?s)^(.*) (\(\d+ times more\))(: .*)?$`)
 
-// ChineseAction translates what a line says was done, into a short verb and the rest. Text that the catalogue does not know stays as it is.
+// ChineseAction translates an entry's action into a short verb and the remaining detail. Text that is not in the
+// catalogue stays unchanged.
 func ChineseAction(kind uint16, text string) (action, detail string) {
 	var repeatText string
 	if m := repeatSuffix.FindStringSubmatch(text); m != nil && (kind == KindSearch || kind == KindEvent) {
@@ -62,7 +64,7 @@ func ChineseAction(kind uint16, text string) (action, detail string) {
 	return action, detail + repeatText
 }
 
-// ChineseObject translates the kind of a line's object, and keeps its name.
+// ChineseObject translates the kind of an entry's object, and keeps its name.
 func ChineseObject(object string) string { return translatePhrase("object", object) }
 
 // ChineseName translates the words around an actor's name: the node of an operator, the token of a user.
@@ -71,7 +73,7 @@ func ChineseName(actor, name string) string {
 	return translatePhrase(kind, name)
 }
 
-// ChineseRefusal translates why something was refused: a code or a message.
+// ChineseRefusal translates the reason for a refusal, which is a code or a message.
 func ChineseRefusal(text string) string {
 	return i18n.Printer{Language: i18n.Chinese, Context: "audit refusal"}.Message(text)
 }

@@ -1,9 +1,11 @@
-// Package audit writes down who asked for what: one line for each command that changes who may do what, what is in force, or what is
-// kept. The line is made by every node of the site from the command itself, in the command's transaction, and lies in the site's own lane of the class
-// audit: chained, signed, carried up and kept like every record. So no command can do without its line, and nobody can write one afterwards.
+// Package audit produces the audit trail: one entry (a [Line]) for each command that changes rights, policies or stored
+// data. Every node of the site derives the entry from the command itself, in the command's transaction, and appends it
+// to the site's own stream of the class audit. Like every record, it is hash-chained, signed, forwarded to the parent
+// and retained. No command can therefore skip its entry, and no entry can be added afterwards.
 //
-// What changes nothing (a search, a failed login, a refused call) goes through the Recorder, which folds repeats, and without a majority keeps its
-// lines in the node's spool.
+// Actions that change nothing (a search, a failed login, a refused call) go through the Recorder. It aggregates
+// repeats, and keeps its entries in the node's spool while there is no quorum.
 //
-// It owns which commands have a line and what it says. It deliberately knows nothing of how lines are stored or read.
+// The package decides which commands get an entry and how the entry is worded. It does not know how entries are stored
+// or read.
 package audit

@@ -6,24 +6,24 @@ import (
 	"time"
 )
 
-// Times and bounds of folding.
+// Intervals and limits of aggregation.
 const (
-	aggregationWindow = 10 * time.Minute // repeats in this time become a number
+	aggregationWindow = 10 * time.Minute // repeats within it become one count
 	sweepInterval     = time.Minute
-	maxTrackedActions = 4096            // deeds remembered; the oldest is told early
-	writeTimeout      = 3 * time.Second // for a line: a site without a majority still searches
+	maxTrackedActions = 4096            // beyond it, the oldest action is flushed early
+	writeTimeout      = 3 * time.Second // for one entry, so that a site without a quorum can still search
 )
 
-// repeatable is what a line tells, and can tell with a count.
+// repeatable is the content of an audit entry that can carry a repeat count.
 type repeatable[T any] interface {
 	comparable
 	withRepeats(times uint64) T
 }
 
-// aggregator writes a line for each thing that somebody does, and one for all its repeats: a page that looks again every few seconds is one search, and a
-// thousand wrong passwords are two lines.
+// aggregator writes one audit entry for each distinct action of an actor, and one more for all its repeats. A page that
+// refreshes every few seconds counts as one search, and a thousand wrong passwords make two entries.
 type aggregator[T repeatable[T]] struct {
-	write func(ctx context.Context, action T) error // in the name of the actor of ctx
+	write func(ctx context.Context, action T) error // writes an entry in the name of ctx's actor
 
 	mu   sync.Mutex
 	seen map[actionKey[T]]*trackedAction[T]
@@ -35,21 +35,22 @@ type actionKey[T comparable] struct {
 }
 
 type trackedAction[T any] struct {
-	ctx            context.Context // who it was
+	ctx            context.Context // carries the actor
 	action         T
 	repeats        uint64
 	began          time.Time
-	firstUnwritten bool // not even the first line could be written
+	firstUnwritten bool // the first entry has not been written yet
 }
 
-// isFullFor tells that something would be a new line, and that there are as many as there may be.
+// isFullFor reports whether the action is not tracked yet and limit actions already are.
 func (a *aggregator[T]) isFullFor(actor string, action T, limit int) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return len(a.seen) >= limit && a.seen[actionKey[T]{actor, action}] == nil
 }
 
-// record takes what somebody has done. Its line is written before it returns, or, when that fails, later.
+// record notes an action. The entry for a new action is written before record returns, or later if that write fails. A
+// repeat is only counted.
 func (a *aggregator[T]) record(ctx context.Context, actor string, action T) {
 	key := actionKey[T]{actor, action}
 	a.mu.Lock()
@@ -77,7 +78,7 @@ func (a *aggregator[T]) record(ctx context.Context, actor string, action T) {
 	a.flush(r)
 }
 
-// removeOldestLocked takes out the one that began first.
+// removeOldestLocked removes and returns the action that began first.
 func (a *aggregator[T]) removeOldestLocked() *trackedAction[T] {
 	var key actionKey[T]
 	for k, r := range a.seen {
@@ -90,7 +91,7 @@ func (a *aggregator[T]) removeOldestLocked() *trackedAction[T] {
 	return r
 }
 
-// flush writes what is not written yet of a deed; false when that failed.
+// flush writes the unwritten first entry or repeat count of an action. It returns false if the write fails.
 func (a *aggregator[T]) flush(r *trackedAction[T]) bool {
 	a.mu.Lock()
 	more, owed := r.repeats, r.firstUnwritten
@@ -110,7 +111,7 @@ func (a *aggregator[T]) flush(r *trackedAction[T]) bool {
 	return false
 }
 
-// run tells of repeats until ctx ends, and then of all that is left.
+// run flushes repeat counts periodically until ctx ends, and then flushes all that remain.
 func (a *aggregator[T]) run(ctx context.Context) {
 	tick := time.NewTicker(sweepInterval)
 	defer tick.Stop()
@@ -125,7 +126,8 @@ func (a *aggregator[T]) run(ctx context.Context) {
 	}
 }
 
-// sweep tells of deeds that began so long ago, and forgets them. It stops at the first that cannot be written.
+// sweep flushes and forgets the actions that began at least age ago, and retries unwritten first entries. It stops at
+// the first failed write.
 func (a *aggregator[T]) sweep(age time.Duration) {
 	a.mu.Lock()
 	due := map[actionKey[T]]*trackedAction[T]{}

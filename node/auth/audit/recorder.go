@@ -15,20 +15,21 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// maxFailedLoginEntries is how many different failures of strangers get lines of their own in aggregationWindow. All others are one line with a count.
+// maxFailedLoginEntries limits how many distinct failed logins get their own entries within aggregationWindow. All
+// others share one entry with a count.
 const maxFailedLoginEntries = 128
 
-// Config joins a Recorder with the ledger.
+// Config connects a Recorder to the ledger.
 type Config struct {
 	Ledger   *ledger.Handle
-	ReadOnly func() *ledger.ReadOnly   // why the ledger takes nothing now
-	Spool    func(journal.Record) bool // takes a record of the class audit without waiting, and keeps it until the ledger has it
+	ReadOnly func() *ledger.ReadOnly   // returns why the ledger accepts no commands, or nil
+	Spool    func(journal.Record) bool // queues an audit record without blocking, and keeps it until the ledger has it
 	NewID    func() journal.ID
 	Seal     func(who string) []byte
 }
 
-// Recorder writes down what changes nothing, and so has no command of its own: searches, failed logins, refused calls. Without a majority its lines wait in
-// the node's spool, with the time at which they happened.
+// Recorder audits actions that change nothing and therefore have no command of their own: searches, failed logins and
+// refused calls. Without a quorum, its entries wait in the node's spool, with their original time.
 type Recorder struct {
 	cfg          Config
 	searches     aggregator[Search]
@@ -36,17 +37,17 @@ type Recorder struct {
 	failedLogins aggregator[Event]
 }
 
-// NewRecorder returns a Recorder. Repeats are told while it runs.
+// NewRecorder returns a Recorder. Repeat counts are written only while Run is running.
 func NewRecorder(cfg Config) *Recorder {
 	r := &Recorder{cfg: cfg}
 	r.searches.write = func(ctx context.Context, s Search) error { return r.write(ctx, KindSearch, s.Encode, true) }
 	r.events.write = func(ctx context.Context, e Event) error { return r.write(ctx, KindEvent, e.Encode, true) }
-	// Nobody waits for these: how long a refusal takes must not tell whether its line was a new one.
+	// These writes do not wait for the ledger: the duration of a refusal must not reveal whether its entry was new.
 	r.failedLogins.write = func(ctx context.Context, e Event) error { return r.write(ctx, KindEvent, e.Encode, false) }
 	return r
 }
 
-// Run tells of repeats until ctx ends, and then of all that is left.
+// Run writes repeat counts periodically until ctx ends, and then writes all that remain.
 func (r *Recorder) Run(ctx context.Context) error {
 	var all sync.WaitGroup
 	for _, run := range []func(context.Context){r.searches.run, r.events.run, r.failedLogins.run} {
@@ -64,20 +65,20 @@ type actor struct {
 	sealed []byte
 }
 
-// WithActor names who acts in a context, for its commands and for what is noted in it.
+// WithActor returns a context that names the actor for the commands and audit entries made in it.
 func (r *Recorder) WithActor(ctx context.Context, a ledger.Actor, who string) context.Context {
 	sealed := r.cfg.Seal(who)
 	return context.WithValue(ledger.WithActor(ctx, a, sealed), actorKey{}, actor{a, who, sealed})
 }
 
 func actorOf(ctx context.Context) actor {
-	a, _ := ctx.Value(actorKey{}).(actor) // nobody: a part of the program
+	a, _ := ctx.Value(actorKey{}).(actor) // the zero actor is an internal service
 	return a
 }
 
 const fromSeparator = " from "
 
-// SplitActor splits what Person and WithAnonymousActor have said of somebody into the name and the address.
+// SplitActor splits an actor's label, as built by WithUserActor or WithAnonymousActor, into the name and the address.
 func SplitActor(who string) (name, from string) {
 	if i := strings.LastIndex(who, fromSeparator); i >= 0 {
 		return who[:i], who[i+len(fromSeparator):]
@@ -85,7 +86,7 @@ func SplitActor(who string) (name, from string) {
 	return who, ""
 }
 
-// Person is WithActor for somebody who has logged in.
+// WithUserActor is like WithActor, for a logged-in user.
 func (r *Recorder) Person(ctx context.Context, s *user.Session) context.Context {
 	a := ledger.Actor{Type: ledger.ActorUser, Number: s.Account.Number}
 	for i, role := range user.Roles() {
@@ -94,7 +95,7 @@ func (r *Recorder) Person(ctx context.Context, s *user.Session) context.Context 
 		}
 	}
 	who := strings.TrimSpace(s.Account.Name + " " + s.Account.Full)
-	for _, role := range s.Account.SiteRoles() { // the line has bits for the built-in ones only
+	for _, role := range s.Account.SiteRoles() { // the entry has bits only for built-in roles
 		who += " [" + string(role) + "]"
 	}
 	if s.Token != "" {
@@ -103,27 +104,28 @@ func (r *Recorder) Person(ctx context.Context, s *user.Session) context.Context 
 	return r.WithActor(ctx, a, who+fromSeparator+s.From)
 }
 
-// WithAnonymousActor is WithActor for somebody of whom only the address is known: a user without a number.
+// WithAnonymousActor is like WithActor, for an unauthenticated client. It is recorded as a user with an address but no
+// number.
 func (r *Recorder) WithAnonymousActor(ctx context.Context, from netip.Addr) context.Context {
 	return r.WithActor(ctx, ledger.Actor{Type: ledger.ActorUser}, fromSeparator+from.String())
 }
 
-// RecordSearch notes a search of the context's actor.
+// RecordSearch records a search by the context's actor.
 func (r *Recorder) RecordSearch(ctx context.Context, s Search) {
 	r.searches.record(ctx, actorOf(ctx).label, s)
 }
 
-// Called notes a call of the API, and why it was refused if it was.
+// Called records an API call, with the reason if it was refused.
 func (r *Recorder) Called(ctx context.Context, call, object, refused string) {
 	r.events.record(ctx, actorOf(ctx).label, Event{Object: object, What: "call: " + call, Refused: refused})
 }
 
-// Happened notes something about a login that no command tells.
+// Happened records a login-related event that has no command of its own.
 func (r *Recorder) Happened(ctx context.Context, object, action string) {
 	r.events.record(ctx, actorOf(ctx).label, Event{Object: object, What: action})
 }
 
-// Failed notes a login that has failed.
+// Failed records a failed login.
 func (r *Recorder) Failed(ctx context.Context, from netip.Addr, object, reason string) {
 	e := Event{Object: object, What: "login", Refused: reason}
 	if r.failedLogins.isFullFor(from.String(), e, maxFailedLoginEntries) {
@@ -133,7 +135,8 @@ func (r *Recorder) Failed(ctx context.Context, from netip.Addr, object, reason s
 	r.failedLogins.record(r.WithAnonymousActor(ctx, from), from.String(), e)
 }
 
-// write proposes the command that leaves the line, or spools that line. When the ledger's answer is lost the line may stand twice, under one id.
+// write proposes the command that produces the entry, or spools the entry. If the ledger's response is lost, the entry
+// may appear twice with the same id.
 func (r *Recorder) write(ctx context.Context, kind uint16, encode func() ([]byte, error), wait bool) error {
 	body, err := encode()
 	if err != nil {

@@ -10,29 +10,29 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// KindDisclosure is the command that says that somebody was shown what few may see. The number is a file format.
+// KindDisclosure is the command that records that restricted data was shown to a person. The number is part of the file
+// format.
 const KindDisclosure uint16 = 530
 
-// KindSearch is the command that says that somebody has searched raw logs, or taken events into a file.
+// KindSearch is the command that records a search of raw logs, or an export of events to a file.
 const KindSearch uint16 = 531
 
-// KindEvent is the command that says that something has happened which changes nothing: a call was refused, the audit was read.
+// KindEvent is the command that records an event that changes nothing, such as a refused call or a read of the audit.
 const KindEvent uint16 = 532
 
 // Kinds lists the table's command kinds.
 func Kinds() []uint16 { return []uint16{KindDisclosure, KindSearch, KindEvent} }
 
-// Disclosure is what was shown to whoever asked for the command, and why. It is committed before anything is shown.
+// Disclosure records which data was shown to the command's actor, and why. It is committed before the data is shown.
 type Disclosure struct {
-	Object string `json:"object"` // what it is about: an alert, a site
-	What   string `json:"what"`   // what of it was shown
-	Why    string `json:"why"`    // as the person said
+	Object string `json:"object"` // the subject, such as an alert or a site
+	What   string `json:"what"`   // the part that was shown
+	Why    string `json:"why"`    // the reason that the person gave
 }
 
-// reasonBytesMax bounds a reason.
 const reasonBytesMax = 500
 
-// Encode is the body of KindDisclosure. The error says what is wrong with the reason.
+// Encode returns the body of a KindDisclosure command. It fails if the reason is missing or too long.
 func (d *Disclosure) Encode() ([]byte, error) {
 	if err := d.check(); err != nil {
 		return nil, err
@@ -56,19 +56,19 @@ func (d *Disclosure) check() error {
 	return nil
 }
 
-// Search is what was looked for by whoever asked for the command.
+// Search records a search by the command's actor.
 type Search struct {
-	Where string `json:"where"`          // the store, and the sites
-	What  string `json:"what"`           // what was done: searched, exported as csv
-	Query string `json:"query"`          // … for this; personal data in it is sealed
-	Why   string `json:"why,omitempty"`  // as the person said, who need not
-	More  uint64 `json:"more,omitempty"` // so many times again, since the line before
+	Where string `json:"where"`          // the store and the sites
+	What  string `json:"what"`           // the action: searched, exported as csv
+	Query string `json:"query"`          // personal data in it is encrypted
+	Why   string `json:"why,omitempty"`  // the optional reason that the person gave
+	More  uint64 `json:"more,omitempty"` // repeats since the previous entry
 }
 
-// queryBytesMax bounds what a line says of a query.
+// queryBytesMax limits the length of a query in an audit entry.
 const queryBytesMax = 2000
 
-// Encode is the body of KindSearch.
+// Encode returns the body of a KindSearch command.
 func (s *Search) Encode() ([]byte, error) {
 	short := *s
 	short.Query, short.Why = clip(s.Query, queryBytesMax), clip(s.Why, reasonBytesMax)
@@ -112,11 +112,11 @@ func (s Search) withRepeats(times uint64) Search {
 	return s
 }
 
-// Event is the body of KindEvent. Its words are the program's, never a caller's.
+// Event is the body of KindEvent. Its texts come from the program, never from a caller.
 type Event struct {
 	Object  string `json:"object,omitempty"`
 	What    string `json:"what"`
-	Refused string `json:"refused,omitempty"` // why
+	Refused string `json:"refused,omitempty"` // reason for the refusal
 }
 
 // Encode returns the body.
@@ -129,7 +129,8 @@ func (e Event) withRepeats(times uint64) Event {
 	return e
 }
 
-// Table takes disclosures, searches and events. It keeps nothing: the line that every command by a person leaves in the audit is all there is to it.
+// Table accepts disclosures, searches and events. It stores nothing: their only effect is the audit entry that each
+// command produces.
 type Table struct{}
 
 // NewTable returns the table.
@@ -157,7 +158,7 @@ func (*Table) Apply(_ *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	return nil, d.check()
 }
 
-// describeCommand says of a disclosure or a search what its line tells.
+// describeCommand returns the object and the action of a disclosure or a search, for its audit entry.
 func describeCommand(kind uint16, body []byte) (object, action string) {
 	if kind == KindSearch {
 		var s Search

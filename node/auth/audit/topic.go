@@ -10,10 +10,11 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Topics sort lines for who reads them. They are found when a line is read, so they may change from one version to the next.
+// Topics classify audit entries for readers. They are derived when an entry is read, so they may change between
+// versions.
 const (
 	TopicLogin   = "login"
-	TopicRights  = "rights" // accounts, roles, groups, rules, visitors, the approver
+	TopicRights  = "rights" // accounts, roles, groups, rules, visitors, approvals
 	TopicPolicy  = "policy"
 	TopicData    = "data" // raw data read, masked values shown
 	TopicExport  = "export"
@@ -21,7 +22,7 @@ const (
 	TopicNotable = "notable" // everything but routine
 )
 
-// Topics returns those of a line.
+// Topics returns the topics of an entry.
 func (l Line) Topics() []string {
 	topics := []string{}
 	if t := l.mainTopic(); t != "" {
