@@ -68,7 +68,7 @@ func (n *Node) openAccounts(*module.Host) error {
 	n.Gauge("fengsui_account_numbers_used", "Account numbers of this site that are taken, or were skipped after a restore.", n.People.NumbersUsed)
 	c := n.Config.Console
 	n.CA = ca.New(ca.Config{
-		Ledger: n.Table(schema.TableRoot), Sealer: n.Cred.Sealer, Site: n.SiteName(), Names: c.Names, Settle: n.Settle, Own: ownCertificates(c), Clock: n.Clock,
+		Ledger: n.Table(schema.TableRoot), Sealer: n.Cred.Sealer, Site: n.SiteName(), Names: c.Names, WaitApplied: n.Settle, Own: ownCertificates(c), Clock: n.Clock,
 	})
 	if err := n.CA.Check(); err != nil {
 		return err

@@ -26,7 +26,7 @@ func (n *Node) openConsole() error {
 		Platform: n.tree.Platforms.Owner,
 	}
 	if !c.Plain {
-		cfg.TLS, cfg.TLCP = n.CA.Lazy(), n.CA.Identity
+		cfg.TLS, cfg.TLCP = n.CA.LazyTLS(), n.CA.Identity
 	}
 	cfg.SkipClientCertificates = c.SkipClientCertificates
 	if c.ClientAuthorities != "" {
@@ -78,7 +78,7 @@ func (n *Node) registerConsoleTelemetry() {
 func (n *Node) checkConsole(context.Context) (telemetry.State, string) {
 	var texts []string
 	for _, notice := range n.CA.Notices(time.Now()) {
-		if notice.Ended {
+		if notice.Expired {
 			return telemetry.Failing, notice.Text
 		}
 		texts = append(texts, notice.Text)

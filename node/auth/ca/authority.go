@@ -23,7 +23,7 @@ import (
 	"fengsui/node/infra/clockguard"
 )
 
-var errNone = errors.New("the site has no root for browsers yet")
+var errNoRoot = errors.New("the site has no root for browsers yet")
 
 const keyContext = "fengsui browser root v1"
 
@@ -34,7 +34,7 @@ type Config struct {
 	Site   string   // as people call it
 	Names  []string // host names and addresses besides those of this machine
 
-	Settle func(ctx context.Context) // waits until this node holds what was committed; nil = it always does
+	WaitApplied func(ctx context.Context) // waits until this node holds what was committed; nil = it always does
 
 	Own   Own
 	Clock *clockguard.Guard
@@ -43,16 +43,16 @@ type Config struct {
 // Authority proves a node to browsers and senders of logs.
 type Authority struct {
 	cfg     Config
-	ownTLS  watched[tls.Certificate]
-	ownTLCP watched[tlcp.Identity]
+	ownTLS  watchedFiles[tls.Certificate]
+	ownTLCP watchedFiles[tlcp.Identity]
 
 	mu   sync.Mutex
 	leaf *tls.Certificate
 
 	sm2 struct {
 		sync.Mutex
-		identity *tlcp.Identity
-		drawn    time.Time
+		identity    *tlcp.Identity
+		generatedAt time.Time
 	}
 }
 
@@ -61,8 +61,8 @@ func New(cfg Config) *Authority {
 	own := cfg.Own
 	return &Authority{
 		cfg:     cfg,
-		ownTLS:  watched[tls.Certificate]{files: []string{own.Certificate, own.Key}, load: own.loadTLS},
-		ownTLCP: watched[tlcp.Identity]{files: []string{own.SigningCertificate, own.SigningKey, own.EncryptionCertificate, own.EncryptionKey}, load: own.loadTLCP},
+		ownTLS:  watchedFiles[tls.Certificate]{files: []string{own.Certificate, own.Key}, load: own.loadTLS},
+		ownTLCP: watchedFiles[tlcp.Identity]{files: []string{own.SigningCertificate, own.SigningKey, own.EncryptionCertificate, own.EncryptionKey}, load: own.loadTLCP},
 	}
 }
 
@@ -71,11 +71,11 @@ func (a *Authority) TLS() (*tls.Config, error) {
 	if _, err := a.certificate(time.Now()); err != nil {
 		return nil, err
 	}
-	return a.Lazy(), nil
+	return a.LazyTLS(), nil
 }
 
-// Lazy is TLS for a server that opens before the ledger can be written: the first browser has the certificate made.
-func (a *Authority) Lazy() *tls.Config {
+// LazyTLS is TLS for a server that opens before the ledger can be written: the first browser has the certificate made.
+func (a *Authority) LazyTLS() *tls.Config {
 	return &tls.Config{
 		MinVersion:     tls.VersionTLS12,
 		GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return a.certificate(time.Now()) },
@@ -107,20 +107,20 @@ func (a *Authority) certificate(now time.Time) (*tls.Certificate, error) {
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.leaf != nil && !now.Before(a.leaf.Leaf.NotBefore) && now.Before(a.leaf.Leaf.NotAfter.Add(-leafLife/3)) {
+	if a.leaf != nil && !now.Before(a.leaf.Leaf.NotBefore) && now.Before(a.leaf.Leaf.NotAfter.Add(-leafValidity/3)) {
 		return a.leaf, nil
 	}
 	root, key, err := a.root(now)
 	if err != nil {
 		return nil, err
 	}
-	a.leaf, err = a.issue(root, key, now)
+	a.leaf, err = a.issueLeaf(root, key, now)
 	return a.leaf, err
 }
 
 // root returns the site's root of P-256 and its key.
 func (a *Authority) root(now time.Time) (*x509.Certificate, *ecdsa.PrivateKey, error) {
-	der, plain, err := a.ensure(KindRoot, keyContext, now, a.draw)
+	der, plain, err := a.ensureRoot(KindRoot, keyContext, now, a.generateRoot)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -132,12 +132,12 @@ func (a *Authority) root(now time.Time) (*x509.Certificate, *ecdsa.PrivateKey, e
 	return root, key, err
 }
 
-func (a *Authority) draw(now time.Time) (der, plain []byte, err error) {
+func (a *Authority) generateRoot(now time.Time) (der, plain []byte, err error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return nil, nil, err
 	}
-	t := template("烽燧 "+a.cfg.Site+" CA", now, rootLife) // OpenSSL takes a leaf with its issuer's name for self-signed
+	t := certTemplate("烽燧 "+a.cfg.Site+" CA", now, rootValidity) // OpenSSL takes a leaf with its issuer's name for self-signed
 	t.IsCA, t.BasicConstraintsValid, t.KeyUsage = true, true, x509.KeyUsageCertSign|x509.KeyUsageCRLSign
 	if der, err = x509.CreateCertificate(rand.Reader, t, t, key.Public(), key); err != nil {
 		return nil, nil, err
@@ -146,68 +146,68 @@ func (a *Authority) draw(now time.Time) (der, plain []byte, err error) {
 	return der, plain, err
 }
 
-// drawer makes a root and its key.
-type drawer func(now time.Time) (der, key []byte, err error)
+// rootGenerator makes a root and its key.
+type rootGenerator func(now time.Time) (der, key []byte, err error)
 
-// ensure returns the site's root of a kind and its key, and draws one when there is none, or when it ends soon.
-func (a *Authority) ensure(kind uint16, sealedAs string, now time.Time, draw drawer) (der, key []byte, err error) {
+// ensureRoot returns the site's root of a kind and its key, and draws one when there is none, or when it ends soon.
+func (a *Authority) ensureRoot(kind uint16, aad string, now time.Time, generate rootGenerator) (der, key []byte, err error) {
 	if !a.cfg.Clock.Trusted() {
 		// People have installed the root, so a jump of the clock must not replace it, nor make one that begins in the future.
 		now = a.cfg.Clock.Now()
 	}
-	r, err := a.stored(kind)
-	if errors.Is(err, errNone) || err == nil && !r.lasts(now) {
-		if err := a.replace(kind, sealedAs, now, draw); err != nil && r == nil { // an old one is good for a while yet
+	r, err := a.storedRoot(kind)
+	if errors.Is(err, errNoRoot) || err == nil && !r.isFresh(now) {
+		if err := a.replaceRoot(kind, aad, now, generate); err != nil && r == nil { // an old one is good for a while yet
 			return nil, nil, err
 		}
-		r, err = a.stored(kind)
+		r, err = a.storedRoot(kind)
 	}
 	if err != nil {
 		return nil, nil, err
 	}
-	if key, err = a.cfg.Sealer.Open(nil, r.Key, []byte(sealedAs)); err != nil {
+	if key, err = a.cfg.Sealer.Open(nil, r.Key, []byte(aad)); err != nil {
 		return nil, nil, fmt.Errorf("open the key of the site's root for browsers: %w", err)
 	}
 	return r.Certificate, key, nil
 }
 
-// drawBudget is how long a new root may take to be committed.
-const drawBudget = 10 * time.Second
+// rootCommitTimeout is how long a new root may take to be committed.
+const rootCommitTimeout = 10 * time.Second
 
-func (a *Authority) replace(kind uint16, sealedAs string, now time.Time, draw drawer) error {
-	der, key, err := draw(now)
+func (a *Authority) replaceRoot(kind uint16, aad string, now time.Time, generate rootGenerator) error {
+	der, key, err := generate(now)
 	if err != nil {
 		return fmt.Errorf("draw a root for browsers: %w", err)
 	}
-	drawn := root{Certificate: der, Key: a.cfg.Sealer.Seal(nil, key, []byte(sealedAs))}
-	ctx, cancel := context.WithTimeout(context.Background(), drawBudget)
+	generated := root{Certificate: der, Key: a.cfg.Sealer.Seal(nil, key, []byte(aad))}
+	ctx, cancel := context.WithTimeout(context.Background(), rootCommitTimeout)
 	defer cancel()
-	if _, err = a.cfg.Ledger.ProposeJSON(ctx, kind, drawn); err != nil {
+	if _, err = a.cfg.Ledger.ProposeJSON(ctx, kind, generated); err != nil {
 		return fmt.Errorf("keep a root for browsers: %w", err)
 	}
-	if a.cfg.Settle != nil {
-		a.cfg.Settle(ctx)
+	if a.cfg.WaitApplied != nil {
+		a.cfg.WaitApplied(ctx)
 	}
 	return nil
 }
 
-func template(name string, now time.Time, life time.Duration) *x509.Certificate {
+func certTemplate(name string, now time.Time, validity time.Duration) *x509.Certificate {
 	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 127))
 	if err != nil {
 		panic("authority: no random numbers: " + err.Error())
 	}
-	return &x509.Certificate{SerialNumber: serial, Subject: pkix.Name{CommonName: name}, NotBefore: now.Add(-time.Hour), NotAfter: now.Add(life)}
+	return &x509.Certificate{SerialNumber: serial, Subject: pkix.Name{CommonName: name}, NotBefore: now.Add(-time.Hour), NotAfter: now.Add(validity)}
 }
 
-// issue certifies a key of this node for everything that it is called.
-func (a *Authority) issue(root *x509.Certificate, key *ecdsa.PrivateKey, now time.Time) (*tls.Certificate, error) {
+// issueLeaf certifies a key of this node for everything that it is called.
+func (a *Authority) issueLeaf(root *x509.Certificate, key *ecdsa.PrivateKey, now time.Time) (*tls.Certificate, error) {
 	own, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return nil, fmt.Errorf("draw a key for browsers: %w", err)
 	}
-	t := template("烽燧 "+a.cfg.Site, now, leafLife)
+	t := certTemplate("烽燧 "+a.cfg.Site, now, leafValidity)
 	t.KeyUsage, t.ExtKeyUsage = x509.KeyUsageDigitalSignature, []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}
-	t.DNSNames, t.IPAddresses = called(a.cfg.Names)
+	t.DNSNames, t.IPAddresses = hostNamesAndAddrs(a.cfg.Names)
 	der, err := x509.CreateCertificate(rand.Reader, t, root, own.Public(), key)
 	if err != nil {
 		return nil, fmt.Errorf("make a certificate for browsers: %w", err)
@@ -216,13 +216,13 @@ func (a *Authority) issue(root *x509.Certificate, key *ecdsa.PrivateKey, now tim
 	return &tls.Certificate{Certificate: [][]byte{der, root.Raw}, PrivateKey: own, Leaf: leaf}, err
 }
 
-// called lists the names and addresses under which this machine is reached.
-func called(more []string) (names []string, addrs []net.IP) {
+// hostNamesAndAddrs lists the names and addresses under which this machine is reached.
+func hostNamesAndAddrs(extra []string) (names []string, addrs []net.IP) {
 	names = []string{"localhost"}
 	if host, err := os.Hostname(); err == nil && host != "localhost" {
 		names = append(names, host)
 	}
-	for _, n := range more {
+	for _, n := range extra {
 		if ip := net.ParseIP(n); ip != nil {
 			addrs = append(addrs, ip)
 		} else if !slices.Contains(names, n) {

@@ -74,7 +74,7 @@ func TestEveryNodeIsBelievedByWhoHasTheRoot(t *testing.T) {
 	if err := shake(t, one, roots, "elsewhere.example"); err == nil {
 		t.Error("it proves to be somebody else")
 	}
-	if until, err := one.Expires(); err != nil || time.Until(until) < leafLife-time.Hour {
+	if until, err := one.Expires(); err != nil || time.Until(until) < leafValidity-time.Hour {
 		t.Errorf("good until %s, %v", until, err)
 	}
 }
@@ -129,7 +129,7 @@ func TestTable(t *testing.T) {
 	l := fsmtest.NewLedger(t, spec())
 	a := open(t, l, "")
 	command := func(at time.Time, id byte) ledger.Command {
-		der, _, err := a.draw(at)
+		der, _, err := a.generateRoot(at)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -140,7 +140,7 @@ func TestTable(t *testing.T) {
 		return ledger.Command{Kind: KindRoot, Version: 1, At: at, ID: [16]byte{id}, Body: body}
 	}
 	now := time.Now()
-	for i, r := range fsmtest.RoundTrip(t, spec(), command(now, 1), command(now.Add(time.Hour), 2), command(now.Add(rootLife), 3), ledger.Command{Kind: KindRoot, Version: 1, At: now, ID: [16]byte{4}, Body: []byte(`{"certificate":"AA=="}`)}) {
+	for i, r := range fsmtest.RoundTrip(t, spec(), command(now, 1), command(now.Add(time.Hour), 2), command(now.Add(rootValidity), 3), ledger.Command{Kind: KindRoot, Version: 1, At: now, ID: [16]byte{4}, Body: []byte(`{"certificate":"AA=="}`)}) {
 		if (r.Err != nil) != (i == 3) {
 			t.Errorf("command %d: %v", i, r.Err)
 		}

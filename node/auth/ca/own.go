@@ -90,44 +90,44 @@ func (o Own) loadTLCP() (*tlcp.Identity, error) {
 	return &tlcp.Identity{Signing: signing, Encryption: encryption}, nil
 }
 
-// rereadAfter is when files that could not be read are tried again though they look the same: their mode or their passphrase may have been mended.
-const rereadAfter = 10 * time.Second
+// reloadRetryInterval is when files that could not be read are tried again though they look the same: their mode or their passphrase may have been mended.
+const reloadRetryInterval = 10 * time.Second
 
-// watched is what some files hold, read again whenever one of them has changed.
-type watched[T any] struct {
+// watchedFiles is what some files hold, read again whenever one of them has changed.
+type watchedFiles[T any] struct {
 	files []string
 	load  func() (*T, error)
 
-	mu      sync.Mutex
-	written []int64 // of each file, at the last reading
-	read    time.Time
-	good    *T
-	err     error
+	mu       sync.Mutex
+	modTimes []int64 // of each file, at the last reading
+	loadedAt time.Time
+	lastGood *T
+	err      error
 }
 
-// look returns the last good reading, and what is wrong with the files as they are now.
-func (w *watched[T]) look() (*T, error) {
+// reload returns the last good reading, and what is wrong with the files as they are now.
+func (w *watchedFiles[T]) reload() (*T, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	written := make([]int64, len(w.files))
+	modTimes := make([]int64, len(w.files))
 	for i, name := range w.files {
 		if info, err := os.Stat(name); err == nil {
-			written[i] = info.ModTime().UnixNano()
+			modTimes[i] = info.ModTime().UnixNano()
 		}
 	}
-	if !slices.Equal(written, w.written) || w.err != nil && time.Since(w.read) > rereadAfter {
+	if !slices.Equal(modTimes, w.modTimes) || w.err != nil && time.Since(w.loadedAt) > reloadRetryInterval {
 		var fresh *T
 		if fresh, w.err = w.load(); w.err == nil {
-			w.good = fresh
+			w.lastGood = fresh
 		}
-		w.written, w.read = written, time.Now()
+		w.modTimes, w.loadedAt = modTimes, time.Now()
 	}
-	return w.good, w.err
+	return w.lastGood, w.err
 }
 
 // get goes on with the last good reading while files are half replaced.
-func (w *watched[T]) get() (*T, error) {
-	good, err := w.look()
+func (w *watchedFiles[T]) get() (*T, error) {
+	good, err := w.reload()
 	if good == nil {
 		return nil, err
 	}

@@ -70,10 +70,10 @@ func TestTheEndOfACertificateIsAnnounced(t *testing.T) {
 	if list := a.Notices(now); len(list) != 0 {
 		t.Errorf("new ones: %v", list)
 	}
-	if list := a.Notices(now.Add(leafLife - 9*25*time.Hour)); len(list) != 3 || list[0].Ended || !strings.Contains(list[0].Text, "soc.p12 ends in 9 days") {
+	if list := a.Notices(now.Add(leafValidity - 9*25*time.Hour)); len(list) != 3 || list[0].Expired || !strings.Contains(list[0].Text, "soc.p12 ends in 9 days") {
 		t.Errorf("nine days before: %v", list)
 	}
-	if list := a.Notices(now.Add(leafLife + time.Hour)); len(list) != 3 || !list[2].Ended {
+	if list := a.Notices(now.Add(leafValidity + time.Hour)); len(list) != 3 || !list[2].Expired {
 		t.Errorf("after: %v", list)
 	}
 	if err := os.Remove(cfg.Own.SigningKey); err != nil {
@@ -84,7 +84,7 @@ func TestTheEndOfACertificateIsAnnounced(t *testing.T) {
 	}
 	site := open(t, fsmtest.NewLedger(t, spec()), "")
 	must(site.SM2Root())
-	if list := site.Notices(now.Add(rootLife - rootSpare - 24*time.Hour)); len(list) != 1 || !strings.Contains(list[0].Text, "--sm2") {
+	if list := site.Notices(now.Add(rootValidity - rootRenewBefore - 24*time.Hour)); len(list) != 1 || !strings.Contains(list[0].Text, "--sm2") {
 		t.Errorf("a day before the root is replaced: %v", list)
 	}
 }

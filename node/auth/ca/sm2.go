@@ -9,8 +9,8 @@ import (
 
 const sm2KeyContext = "fengsui TLCP root v1"
 
-// identityUse is how long a node uses its keys for TLCP. That has no forward secrecy of its own; keys that live for a day, in memory alone, come near it.
-const identityUse = 24 * time.Hour
+// tlcpKeyLifetime is how long a node uses its keys for TLCP. That has no forward secrecy of its own; keys that live for a day, in memory alone, come near it.
+const tlcpKeyLifetime = 24 * time.Hour
 
 // Identity returns the two SM2 certificates by which this node proves itself over TLCP at this moment.
 func (a *Authority) Identity() (*tlcp.Identity, error) { return a.identityAt(time.Now()) }
@@ -22,18 +22,18 @@ func (a *Authority) identityAt(now time.Time) (*tlcp.Identity, error) {
 	a.sm2.Lock()
 	defer a.sm2.Unlock()
 	// Clients go by the wall clock, so the age is taken without the monotonic reading.
-	age := now.Round(0).Sub(a.sm2.drawn)
-	if a.sm2.identity != nil && age >= 0 && age < identityUse {
+	age := now.Round(0).Sub(a.sm2.generatedAt)
+	if a.sm2.identity != nil && age >= 0 && age < tlcpKeyLifetime {
 		return a.sm2.identity, nil
 	}
 	root, err := a.sm2Root(now)
 	if err != nil {
 		return nil, err
 	}
-	t := template("烽燧 "+a.cfg.Site, now, leafLife)
-	t.DNSNames, t.IPAddresses = called(a.cfg.Names)
+	t := certTemplate("烽燧 "+a.cfg.Site, now, leafValidity)
+	t.DNSNames, t.IPAddresses = hostNamesAndAddrs(a.cfg.Names)
 	a.sm2.identity, err = root.IssueServer(*t)
-	a.sm2.drawn = now
+	a.sm2.generatedAt = now
 	return a.sm2.identity, err
 }
 
@@ -47,17 +47,17 @@ func (a *Authority) SM2Root() ([]byte, error) {
 }
 
 // IssueClient certifies the key of a client. The certificate opens nothing until it is bound to an account.
-func (a *Authority) IssueClient(name string, key *gmcrypto.PublicKey, life time.Duration) (*tlcp.Certificate, error) {
+func (a *Authority) IssueClient(name string, key *gmcrypto.PublicKey, validity time.Duration) (*tlcp.Certificate, error) {
 	now := time.Now()
 	root, err := a.sm2Root(now)
 	if err != nil {
 		return nil, err
 	}
-	return root.IssueClient(*template(name, now, life), key)
+	return root.IssueClient(*certTemplate(name, now, validity), key)
 }
 
 func (a *Authority) sm2Root(now time.Time) (*tlcp.Root, error) {
-	der, plain, err := a.ensure(KindSM2Root, sm2KeyContext, now, a.drawSM2)
+	der, plain, err := a.ensureRoot(KindSM2Root, sm2KeyContext, now, a.generateSM2Root)
 	if err != nil {
 		return nil, err
 	}
@@ -69,8 +69,8 @@ func (a *Authority) sm2Root(now time.Time) (*tlcp.Root, error) {
 	return &root, err
 }
 
-func (a *Authority) drawSM2(now time.Time) (der, key []byte, err error) {
-	root, err := tlcp.NewRoot(*template("烽燧 "+a.cfg.Site+" SM2 CA", now, rootLife))
+func (a *Authority) generateSM2Root(now time.Time) (der, key []byte, err error) {
+	root, err := tlcp.NewRoot(*certTemplate("烽燧 "+a.cfg.Site+" SM2 CA", now, rootValidity))
 	if err != nil {
 		return nil, nil, err
 	}
