@@ -27,20 +27,20 @@ var errNoRoot = errors.New("the site has no root for browsers yet")
 
 const keyContext = "fengsui browser root v1"
 
-// Config says whose certificates are made.
+// Config configures an Authority.
 type Config struct {
 	Ledger *ledger.Handle
 	Sealer *gmcrypto.Sealer
-	Site   string   // as people call it
+	Site   string   // display name
 	Names  []string // host names and addresses besides those of this machine
 
-	WaitApplied func(ctx context.Context) // waits until this node holds what was committed; nil = it always does
+	WaitApplied func(ctx context.Context) // waits until this node has applied all committed commands; nil if no wait is needed
 
 	Own   Own
 	Clock *clockguard.Guard
 }
 
-// Authority proves a node to browsers and senders of logs.
+// Authority provides the certificates that a node presents to browsers and log senders.
 type Authority struct {
 	cfg     Config
 	ownTLS  watchedFiles[tls.Certificate]
@@ -66,7 +66,7 @@ func New(cfg Config) *Authority {
 	}
 }
 
-// TLS returns the settings of a server, with whichever certificate is good at each moment.
+// TLS returns a server configuration that always uses the current certificate.
 func (a *Authority) TLS() (*tls.Config, error) {
 	if _, err := a.certificate(time.Now()); err != nil {
 		return nil, err
@@ -74,7 +74,8 @@ func (a *Authority) TLS() (*tls.Config, error) {
 	return a.LazyTLS(), nil
 }
 
-// LazyTLS is TLS for a server that opens before the ledger can be written: the first browser has the certificate made.
+// LazyTLS is like TLS, for a server that opens before the ledger is writable. The certificate is issued at the first
+// handshake.
 func (a *Authority) LazyTLS() *tls.Config {
 	return &tls.Config{
 		MinVersion:     tls.VersionTLS12,
@@ -82,7 +83,7 @@ func (a *Authority) LazyTLS() *tls.Config {
 	}
 }
 
-// Expires tells until when the present certificate is good.
+// Expires returns the expiry time of the current certificate.
 func (a *Authority) Expires() (time.Time, error) {
 	c, err := a.certificate(time.Now())
 	if err != nil {
@@ -91,7 +92,7 @@ func (a *Authority) Expires() (time.Time, error) {
 	return c.Leaf.NotAfter, nil
 }
 
-// Root returns the site's root, which people install once, as PEM.
+// Root returns the site's root certificate, which users install once, as PEM.
 func (a *Authority) Root() ([]byte, error) {
 	root, _, err := a.root(time.Now())
 	if err != nil {
@@ -100,7 +101,7 @@ func (a *Authority) Root() ([]byte, error) {
 	return toPEM(root), nil
 }
 
-// certificate returns the certificate of the moment.
+// certificate returns the current TLS certificate, issuing a new one if needed.
 func (a *Authority) certificate(now time.Time) (*tls.Certificate, error) {
 	if a.cfg.Own.Certificate != "" {
 		return a.ownTLS.get()
@@ -118,7 +119,7 @@ func (a *Authority) certificate(now time.Time) (*tls.Certificate, error) {
 	return a.leaf, err
 }
 
-// root returns the site's root of P-256 and its key.
+// root returns the site's P-256 root and its key.
 func (a *Authority) root(now time.Time) (*x509.Certificate, *ecdsa.PrivateKey, error) {
 	der, plain, err := a.ensureRoot(KindRoot, keyContext, now, a.generateRoot)
 	if err != nil {
@@ -137,7 +138,7 @@ func (a *Authority) generateRoot(now time.Time) (der, plain []byte, err error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	t := certTemplate("烽燧 "+a.cfg.Site+" CA", now, rootValidity) // OpenSSL takes a leaf with its issuer's name for self-signed
+	t := certTemplate("烽燧 "+a.cfg.Site+" CA", now, rootValidity) // OpenSSL treats a leaf with its issuer's name as self-signed
 	t.IsCA, t.BasicConstraintsValid, t.KeyUsage = true, true, x509.KeyUsageCertSign|x509.KeyUsageCRLSign
 	if der, err = x509.CreateCertificate(rand.Reader, t, t, key.Public(), key); err != nil {
 		return nil, nil, err
@@ -146,18 +147,20 @@ func (a *Authority) generateRoot(now time.Time) (der, plain []byte, err error) {
 	return der, plain, err
 }
 
-// rootGenerator makes a root and its key.
+// rootGenerator creates a root certificate and its key.
 type rootGenerator func(now time.Time) (der, key []byte, err error)
 
-// ensureRoot returns the site's root of a kind and its key, and draws one when there is none, or when it ends soon.
+// ensureRoot returns the site's root of the given kind and its key. It generates a root if there is none or the stored
+// one expires soon.
 func (a *Authority) ensureRoot(kind uint16, aad string, now time.Time, generate rootGenerator) (der, key []byte, err error) {
 	if !a.cfg.Clock.Trusted() {
-		// People have installed the root, so a jump of the clock must not replace it, nor make one that begins in the future.
+		// Users have installed the root, so a jump of the clock must not replace it, nor create one that begins in the
+		// future.
 		now = a.cfg.Clock.Now()
 	}
 	r, err := a.storedRoot(kind)
 	if errors.Is(err, errNoRoot) || err == nil && !r.isFresh(now) {
-		if err := a.replaceRoot(kind, aad, now, generate); err != nil && r == nil { // an old one is good for a while yet
+		if err := a.replaceRoot(kind, aad, now, generate); err != nil && r == nil { // an existing root is still valid for a while
 			return nil, nil, err
 		}
 		r, err = a.storedRoot(kind)
@@ -171,7 +174,7 @@ func (a *Authority) ensureRoot(kind uint16, aad string, now time.Time, generate 
 	return r.Certificate, key, nil
 }
 
-// rootCommitTimeout is how long a new root may take to be committed.
+// rootCommitTimeout limits the wait for a new root to be committed.
 const rootCommitTimeout = 10 * time.Second
 
 func (a *Authority) replaceRoot(kind uint16, aad string, now time.Time, generate rootGenerator) error {
@@ -199,7 +202,7 @@ func certTemplate(name string, now time.Time, validity time.Duration) *x509.Cert
 	return &x509.Certificate{SerialNumber: serial, Subject: pkix.Name{CommonName: name}, NotBefore: now.Add(-time.Hour), NotAfter: now.Add(validity)}
 }
 
-// issueLeaf certifies a key of this node for everything that it is called.
+// issueLeaf generates a key for this node and certifies it for all the node's names and addresses.
 func (a *Authority) issueLeaf(root *x509.Certificate, key *ecdsa.PrivateKey, now time.Time) (*tls.Certificate, error) {
 	own, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -216,7 +219,7 @@ func (a *Authority) issueLeaf(root *x509.Certificate, key *ecdsa.PrivateKey, now
 	return &tls.Certificate{Certificate: [][]byte{der, root.Raw}, PrivateKey: own, Leaf: leaf}, err
 }
 
-// hostNamesAndAddrs lists the names and addresses under which this machine is reached.
+// hostNamesAndAddrs returns the names and addresses under which this machine is reached, including those in extra.
 func hostNamesAndAddrs(extra []string) (names []string, addrs []net.IP) {
 	names = []string{"localhost"}
 	if host, err := os.Hostname(); err == nil && host != "localhost" {

@@ -1,10 +1,13 @@
-// Package ca makes the certificates by which a site proves itself to browsers and to senders of logs: one of P-256 for TLS, a pair of SM2 for TLCP.
+// Package ca issues the server certificates that a site presents to browsers and log senders: a P-256 certificate for
+// TLS, and a pair of SM2 certificates for TLCP.
 //
-// A site has one root of each kind, drawn by whichever node asks first and kept in the ledger with its key sealed; people install it once.
-// Each node draws keys of its own at every start and has them certified for the names and addresses that the node has then. A unit with
-// certificates of its own gives those instead, and is told before they end.
+// A site has one root of each kind, which users install once. The first node that needs a root generates it and stores
+// it in the ledger, with its key encrypted. At every start, each node generates its own keys and certifies them for its
+// current names and addresses. An organisation may supply its own certificates instead, and is warned before they
+// expire.
 //
-// It deliberately has nothing to do with the tree's trust (gmcrypto/identity): no certificate made here opens a line between nodes.
+// The package is independent of the trust between sites (gmcrypto/identity): no certificate issued here can open a link
+// between nodes.
 //
-// Concurrency: an Authority may be used by any number of goroutines.
+// An Authority is safe for concurrent use.
 package ca

@@ -8,22 +8,23 @@ import (
 	"fengsui/node/infra/beijing"
 )
 
-// expiryNoticePeriod is how early the end of a certificate is announced: a new one has to be ordered.
+// expiryNoticePeriod is how early a certificate's expiry is announced, to leave time for ordering a new one.
 const expiryNoticePeriod = 30 * 24 * time.Hour
 
-// Notice is something about a certificate that an operator has to act on.
+// Notice is a certificate problem that an operator has to act on.
 type Notice struct {
 	Text    string
-	Expired bool // browsers refuse the certificate already
+	Expired bool // browsers already refuse the certificate
 }
 
-// Check reads the unit's own certificates, so that a mistake shows at the start and not at the first visit.
+// Check loads the organisation's own certificates, so that a mistake shows at startup rather than at the first
+// connection.
 func (a *Authority) Check() error {
 	_, err := a.ownExpiries()
 	return err
 }
 
-// Notices announces certificates that end soon or cannot be read, and roots that are about to be replaced.
+// Notices reports certificates that expire soon or cannot be read, and roots that are about to be replaced.
 func (a *Authority) Notices(now time.Time) []Notice {
 	var list []Notice
 	ends, err := a.ownExpiries()
@@ -55,7 +56,8 @@ type certExpiry struct {
 	at   time.Time
 }
 
-// ownExpiries lists the unit's certificates that are in use, and says which files cannot be read.
+// ownExpiries returns the expiry times of the organisation's certificates that are in use, and an error for files that
+// cannot be read.
 func (a *Authority) ownExpiries() (ends []certExpiry, errs error) {
 	own := a.cfg.Own
 	if own.Certificate != "" {

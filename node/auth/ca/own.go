@@ -15,7 +15,8 @@ import (
 	"fengsui/gmcrypto/tlcp"
 )
 
-// Own names the files of a unit's own certificates. For each kind that is left out, the site's authority stands in.
+// Own names the files of an organisation's own certificates. For each kind that is omitted, the site's CA issues the
+// certificate.
 type Own struct {
 	Certificate, Key                     string // for TLS: PEM, or one PKCS#12 file and no Key
 	SigningCertificate, SigningKey       string // for TLCP: PEM
@@ -42,7 +43,7 @@ func (o Own) loadTLS() (*tls.Certificate, error) {
 	return &c, nil
 }
 
-// loadPKCS12 goes by way of PEM, so that crypto/tls checks that the key belongs to the certificate.
+// loadPKCS12 converts the file to PEM, so that crypto/tls checks that the key belongs to the certificate.
 func (o Own) loadPKCS12() (none tls.Certificate, err error) {
 	passphrase, err := o.passphrase()
 	if err != nil {
@@ -90,22 +91,24 @@ func (o Own) loadTLCP() (*tlcp.Identity, error) {
 	return &tlcp.Identity{Signing: signing, Encryption: encryption}, nil
 }
 
-// reloadRetryInterval is when files that could not be read are tried again though they look the same: their mode or their passphrase may have been mended.
+// reloadRetryInterval is how often unreadable files are retried even if they look unchanged, because their mode or
+// passphrase may have been fixed.
 const reloadRetryInterval = 10 * time.Second
 
-// watchedFiles is what some files hold, read again whenever one of them has changed.
+// watchedFiles caches a value loaded from a set of files, and reloads it when any of them changes.
 type watchedFiles[T any] struct {
 	files []string
 	load  func() (*T, error)
 
 	mu       sync.Mutex
-	modTimes []int64 // of each file, at the last reading
+	modTimes []int64 // of each file, at the last load
 	loadedAt time.Time
 	lastGood *T
 	err      error
 }
 
-// reload returns the last good reading, and what is wrong with the files as they are now.
+// reload loads the files again if needed. It returns the last value that loaded successfully, and the error of the
+// latest load.
 func (w *watchedFiles[T]) reload() (*T, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -125,7 +128,7 @@ func (w *watchedFiles[T]) reload() (*T, error) {
 	return w.lastGood, w.err
 }
 
-// get goes on with the last good reading while files are half replaced.
+// get returns the last value that loaded successfully, so that half-replaced files cause no outage.
 func (w *watchedFiles[T]) get() (*T, error) {
 	good, err := w.reload()
 	if good == nil {

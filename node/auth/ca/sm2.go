@@ -9,10 +9,11 @@ import (
 
 const sm2KeyContext = "fengsui TLCP root v1"
 
-// tlcpKeyLifetime is how long a node uses its keys for TLCP. That has no forward secrecy of its own; keys that live for a day, in memory alone, come near it.
+// tlcpKeyLifetime is how long a node uses its TLCP keys. TLCP has no forward secrecy, which keys that are kept only in
+// memory for one day approximate.
 const tlcpKeyLifetime = 24 * time.Hour
 
-// Identity returns the two SM2 certificates by which this node proves itself over TLCP at this moment.
+// Identity returns the two SM2 certificates that this node currently presents over TLCP.
 func (a *Authority) Identity() (*tlcp.Identity, error) { return a.identityAt(time.Now()) }
 
 func (a *Authority) identityAt(now time.Time) (*tlcp.Identity, error) {
@@ -21,7 +22,7 @@ func (a *Authority) identityAt(now time.Time) (*tlcp.Identity, error) {
 	}
 	a.sm2.Lock()
 	defer a.sm2.Unlock()
-	// Clients go by the wall clock, so the age is taken without the monotonic reading.
+	// Clients use the wall clock, so the age is computed without the monotonic reading.
 	age := now.Round(0).Sub(a.sm2.generatedAt)
 	if a.sm2.identity != nil && age >= 0 && age < tlcpKeyLifetime {
 		return a.sm2.identity, nil
@@ -37,7 +38,7 @@ func (a *Authority) identityAt(now time.Time) (*tlcp.Identity, error) {
 	return a.sm2.identity, err
 }
 
-// SM2Root returns the root that clients of TLCP install once, as PEM.
+// SM2Root returns the root certificate that TLCP clients install once, as PEM.
 func (a *Authority) SM2Root() ([]byte, error) {
 	root, err := a.sm2Root(time.Now())
 	if err != nil {
@@ -46,7 +47,7 @@ func (a *Authority) SM2Root() ([]byte, error) {
 	return root.Certificate.PEM(), nil
 }
 
-// IssueClient certifies the key of a client. The certificate opens nothing until it is bound to an account.
+// IssueClient certifies a client's key. The certificate grants no access until it is bound to an account.
 func (a *Authority) IssueClient(name string, key *gmcrypto.PublicKey, validity time.Duration) (*tlcp.Certificate, error) {
 	now := time.Now()
 	root, err := a.sm2Root(now)

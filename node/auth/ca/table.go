@@ -12,9 +12,9 @@ import (
 	"fengsui/gmcrypto/tlcp"
 )
 
-// The commands that keep a root. The numbers are a file format.
+// The commands that store a root. The numbers are part of the file format.
 const (
-	KindRoot    uint16 = 520 // of P-256
+	KindRoot    uint16 = 520 // the P-256 root
 	KindSM2Root uint16 = 521
 )
 
@@ -23,24 +23,25 @@ func Kinds() []uint16 { return []uint16{KindRoot, KindSM2Root} }
 
 var bucketKeys = map[uint16][]byte{KindRoot: []byte("root"), KindSM2Root: []byte("sm2")}
 
-// root is an authority as it lies in the ledger.
+// root is a root certificate and its key, as stored in the ledger.
 type root struct {
 	Certificate []byte `json:"certificate"` // DER
-	Key         []byte `json:"key"`         // sealed
+	Key         []byte `json:"key"`         // encrypted
 
 	notAfter time.Time
 }
 
-// isFresh tells whether a root still has a good while to go.
+// isFresh reports whether the root remains valid for more than rootRenewBefore.
 func (r *root) isFresh(now time.Time) bool { return now.Add(rootRenewBefore).Before(r.notAfter) }
 
-// Table keeps the site's roots. It has no state of its own: all of it lies in the bucket.
+// Table is the ledger table of the site's roots. All its state is in the bucket.
 type Table struct{}
 
 // NewTable returns the table.
 func NewTable() *Table { return &Table{} }
 
-// Apply keeps a root unless there is one that still has a good while to go: of two nodes that draw one at the same time, the first wins.
+// Apply stores a root unless the existing one is still fresh. If two nodes generate a root at the same time, the first
+// wins.
 func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if bucketKeys[c.Kind] == nil || c.Version > 1 {
 		return nil, fmt.Errorf("command kind %d, version %d, does not belong to authority: upgrade this node", c.Kind, c.Version)
@@ -83,9 +84,9 @@ func decodeRoot(kind uint16, v []byte) (*root, error) {
 	return &r, nil
 }
 
-// How long certificates last. Browsers refuse leaves of more than 398 days.
+// Validity periods of certificates. Browsers refuse leaves that are valid for more than 398 days.
 const (
 	rootValidity    = 10 * 365 * 24 * time.Hour
-	rootRenewBefore = 2 * 365 * 24 * time.Hour // a root that ends sooner is replaced
+	rootRenewBefore = 2 * 365 * 24 * time.Hour // a root that expires sooner is replaced
 	leafValidity    = 90 * 24 * time.Hour
 )
