@@ -33,7 +33,7 @@ func (n *Node) loadCredentials() error {
 // renewCertificateIfDue renews the node's certificate when that is due. On failure the current one stays, and the next
 // check tries again.
 func (n *Node) renewCertificateIfDue(now time.Time) {
-	if !n.Cred.Due(now) {
+	if !n.Cred.RenewalDue(now) {
 		return
 	}
 	if err := n.Cred.Renew(now); err != nil {

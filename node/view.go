@@ -141,12 +141,12 @@ func existingSite(cfg *config.Config) (site enrol.Existing, err error) {
 		keys, err3 := register.KeysOf(b)
 		parent, err4 := register.ParentOf(b)
 		topologyDoc, err5 := register.TopologyOf(b)
-		site.Chart, site.KeysDue = topologyDoc != nil, keys != nil && len(keys.Chain) == 0
+		site.HasTopology, site.NeedsNewKey = topologyDoc != nil, keys != nil && len(keys.Chain) == 0
 		for _, m := range nodes {
 			if m.State == wire.EnrolApproved && m.Node != cfg.Node {
 				site.Nodes = append(site.Nodes, m.Node)
 			}
-			site.KeysDue = site.KeysDue || m.State == wire.EnrolRevoked && m.DecidedAt > keys.GetDrawn()
+			site.NeedsNewKey = site.NeedsNewKey || m.State == wire.EnrolRevoked && m.DecidedAt > keys.GetDrawn()
 		}
 		for _, m := range children {
 			if m.State == wire.EnrolApproved {

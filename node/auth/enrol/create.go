@@ -33,7 +33,7 @@ type Config struct {
 	Socket     net.PacketConn           // to ask the parent with; nil = a UDP socket of its own
 }
 
-func (c *Config) fill() {
+func (c *Config) setDefaults() {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
@@ -47,22 +47,22 @@ func (c *Config) fill() {
 
 // Create sets up the topmost site and its first node. Run again it completes what is missing and changes nothing that is there.
 func Create(cfg Config) error {
-	cfg.fill()
-	s, release, done, err := prepare(&cfg)
+	cfg.setDefaults()
+	s, release, done, err := prepareDir(&cfg)
 	if err != nil {
 		return err
 	}
 	defer release()
 	if done {
-		return s.recovery(&cfg)
+		return s.ensureRecoveryKey(&cfg)
 	}
 	cfg.Progress(fmt.Sprintf("making the keys of %s/%s in %s", cfg.Site, cfg.Node, cfg.Dir))
-	node, site, _, err := ownKeys(s, &cfg)
+	node, site, _, err := loadOrCreateKeys(s, &cfg)
 	if err != nil {
 		return err
 	}
 	if !s.has(trustFile) {
-		root, err := identity.NewRoot(site, cfg.Site, cfg.Name, cfg.Now().Add(-backdating), RootValid)
+		root, err := identity.NewRoot(site, cfg.Site, cfg.Name, cfg.Now().Add(-backdating), RootValidity)
 		if err != nil {
 			return fmt.Errorf("make the root certificate: %w", err)
 		}
@@ -85,14 +85,14 @@ func Create(cfg Config) error {
 	if err := s.writeMember(Member{Site: cfg.Site, Name: cfg.Name, Node: cfg.Node, First: true}); err != nil {
 		return err
 	}
-	if err := s.recovery(&cfg); err != nil {
+	if err := s.ensureRecoveryKey(&cfg); err != nil {
 		return err
 	}
 	return s.write(nodeCrtFile, identity.MarshalPEM(chain[:1]))
 }
 
-// prepare makes and locks the directory and looks whether it already is what is asked for (done).
-func prepare(cfg *Config) (s store, release func(), done bool, err error) {
+// prepareDir makes and locks the directory and looks whether it already is what is asked for (done).
+func prepareDir(cfg *Config) (s store, release func(), done bool, err error) {
 	if _, err := identity.ParseSite(cfg.Site.String()); err != nil {
 		return s, nil, false, err
 	}
@@ -134,8 +134,8 @@ func prepare(cfg *Config) (s store, release func(), done bool, err error) {
 	return s, release, false, nil
 }
 
-// ownKeys loads or makes the node's key, the data key and the site's key, for a node that is its site's first.
-func ownKeys(s store, cfg *Config) (node, site *gmcrypto.PrivateKey, sealer *gmcrypto.Sealer, err error) {
+// loadOrCreateKeys loads or makes the node's key, the data key and the site's key, for a node that is its site's first.
+func loadOrCreateKeys(s store, cfg *Config) (node, site *gmcrypto.PrivateKey, sealer *gmcrypto.Sealer, err error) {
 	if node, err = s.nodeKey(cfg.Passphrase); err != nil {
 		return nil, nil, nil, err
 	}

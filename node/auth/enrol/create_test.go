@@ -203,7 +203,7 @@ func TestSecretsReachOnlyTheirNode(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	sealed, err := c.Secrets(Roll{"n1": c.NodeKey.Public().Fingerprint()}).Seal(k.Public())
+	sealed, err := c.Secrets(NodeKeys{"n1": c.NodeKey.Public().Fingerprint()}).Seal(k.Public())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -227,20 +227,20 @@ func TestAClockAheadAndBack(t *testing.T) {
 	}
 	c, now := mustLoad(t, dir, ""), time.Now()
 	ahead := now.AddDate(0, 0, 100)
-	if !c.Due(ahead) {
+	if !c.RenewalDue(ahead) {
 		t.Fatal("not due when it has ended")
 	}
 	if err := c.Renew(ahead); err != nil {
 		t.Fatal(err)
 	}
 	c = mustLoad(t, dir, "")
-	if _, err := c.Trust.Verify(c.Chain(), now); err == nil || !c.Due(now) {
-		t.Fatalf("issued in the future: verifies with %v, due %t", err, c.Due(now))
+	if _, err := c.Trust.Verify(c.Chain(), now); err == nil || !c.RenewalDue(now) {
+		t.Fatalf("issued in the future: verifies with %v, due %t", err, c.RenewalDue(now))
 	}
 	if err := c.Renew(now); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := mustLoad(t, dir, "").Trust.Verify(c.Chain(), now); err != nil || c.Due(now) {
+	if _, err := mustLoad(t, dir, "").Trust.Verify(c.Chain(), now); err != nil || c.RenewalDue(now) {
 		t.Errorf("after the clock was set back: %v", err)
 	}
 	before := c.Certificate()

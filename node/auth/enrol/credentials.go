@@ -14,10 +14,10 @@ import (
 
 // Lifetimes. A certificate starts a day in the past so that a peer whose clock is a few hours behind still believes it.
 const (
-	RootValid  = 30 * 365 * 24 * time.Hour
-	SiteValid  = 10 * 365 * 24 * time.Hour
-	NodeValid  = 90 * 24 * time.Hour
-	backdating = 24 * time.Hour
+	RootValidity = 30 * 365 * 24 * time.Hour
+	SiteValidity = 10 * 365 * 24 * time.Hour
+	NodeValidity = 90 * 24 * time.Hour
+	backdating   = 24 * time.Hour
 )
 
 // ErrNotEnrolled means the data directory holds no complete node.
@@ -39,7 +39,7 @@ type Credentials struct {
 	siteKey  *gmcrypto.PrivateKey
 	chain    []*identity.Certificate // node, site … down to, without, the root
 	root     *identity.Certificate
-	line     []*identity.Certificate // of roots, the newest first
+	roots    []*identity.Certificate // of roots, the newest first
 }
 
 // Load reads the credentials of an enrolled node. The error is ErrNotEnrolled when enrolment has not been completed, gmcrypto.ErrPassphrase when
@@ -76,29 +76,29 @@ func Load(dir string, passphrase []byte) (*Credentials, error) {
 	if err != nil {
 		return nil, err
 	}
-	if c.line, err = s.certificates(trustFile); err != nil {
+	if c.roots, err = s.certificates(trustFile); err != nil {
 		return nil, err
 	}
 	c.Trust = identity.NewTrust()
-	if err := c.Trust.Follow(c.line); err != nil {
+	if err := c.Trust.Follow(c.roots); err != nil {
 		return nil, fmt.Errorf("read %s: %w", s.path(trustFile), err)
 	}
 	chain, err := s.certificates(nodeCrtFile)
 	if err != nil {
 		return nil, err
 	}
-	if err := c.use(chain, time.Now()); err != nil {
+	if err := c.setChain(chain, time.Now()); err != nil {
 		return nil, fmt.Errorf("%s does not belong to %s: %w", s.path(nodeCrtFile), trustFile, err)
 	}
 	if c.Recovery, err = s.recoveryKey(); err != nil {
 		return nil, err
 	}
-	return c, c.check(keys)
+	return c, c.checkConsistency(keys)
 }
 
-// check compares the parts with each other: files of two directories mixed up are told here, not by a refused handshake. Of the site's keys on disk
+// checkConsistency compares the parts with each other: files of two directories mixed up are told here, not by a refused handshake. Of the site's keys on disk
 // it takes the one the certificate is for: a change of keys may have been cut short.
-func (c *Credentials) check(keys []*gmcrypto.PrivateKey) error {
+func (c *Credentials) checkConsistency(keys []*gmcrypto.PrivateKey) error {
 	leaf, site := c.chain[0], c.SiteCertificate()
 	for _, k := range keys {
 		if site.PublicKey().Equal(k.Public()) {
@@ -132,7 +132,7 @@ func (c *Credentials) CountStart() (uint64, error) {
 func (c *Credentials) authority() (*gmcrypto.PrivateKey, []*identity.Certificate) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.siteKey, c.shown(c.chain[1:])
+	return c.siteKey, c.withRoots(c.chain[1:])
 }
 
 // SiteKey is the key of the site's authority.
@@ -148,7 +148,7 @@ func (c *Credentials) SiteCertificate() *identity.Certificate { return c.SiteCha
 func (c *Credentials) Chain() []*identity.Certificate {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.shown(c.chain)
+	return c.withRoots(c.chain)
 }
 
 // Certificate is the node's present certificate.
@@ -164,9 +164,9 @@ func (c *Credentials) RenewAt() time.Time {
 	return crt.NotBefore().Add(crt.NotAfter().Sub(crt.NotBefore()) * 2 / 3)
 }
 
-// Due tells whether the node's certificate should be issued anew: it is at two thirds of its life, or was issued by a clock that stood ahead and
+// RenewalDue tells whether the node's certificate should be issued anew: it is at two thirds of its life, or was issued by a clock that stood ahead and
 // has been set back since.
-func (c *Credentials) Due(now time.Time) bool {
+func (c *Credentials) RenewalDue(now time.Time) bool {
 	return !now.Before(c.RenewAt()) || now.Before(c.Certificate().NotBefore())
 }
 
@@ -199,7 +199,7 @@ func (c *Credentials) certify(key *gmcrypto.PrivateKey, above []*identity.Certif
 
 // issueNode certifies a node's key. above are the certificates of the site's authority, root last.
 func issueNode(key *gmcrypto.PrivateKey, above []*identity.Certificate, node string, pub *gmcrypto.PublicKey, now time.Time) ([]*identity.Certificate, error) {
-	crt, err := identity.IssueNode(key, above[0], node, pub, now.Add(-backdating), NodeValid+backdating)
+	crt, err := identity.IssueNode(key, above[0], node, pub, now.Add(-backdating), NodeValidity+backdating)
 	if err != nil {
 		return nil, fmt.Errorf("issue the certificate of node %s: %w", node, err)
 	}

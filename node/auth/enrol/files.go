@@ -37,20 +37,20 @@ const (
 
 // Member says which place of which site this directory holds.
 type Member struct {
-	Format int           `json:"format"`
-	Site   identity.Site `json:"site"`
-	Name   string        `json:"name"` // of the site
-	Node   string        `json:"node"`
-	First  bool          `json:"first"`            // the site's first node: bootstraps its cluster
-	Peers  []string      `json:"peers,omitempty"`  // addresses of the site's nodes when this one joined
-	Roll   Roll          `json:"roll,omitempty"`   // their names and keys
-	Parent *ParentSite   `json:"parent,omitempty"` // of a child site's first node, until the ledger holds it
-	Invite string        `json:"invite,omitempty"` // id of the invitation that it was last enrolled with
-	Joined *Joined       `json:"joined,omitempty"` // nil unless the site joined its parent after it began
+	Format   int           `json:"format"`
+	Site     identity.Site `json:"site"`
+	Name     string        `json:"name"` // of the site
+	Node     string        `json:"node"`
+	First    bool          `json:"first"`            // the site's first node: bootstraps its cluster
+	Peers    []string      `json:"peers,omitempty"`  // addresses of the site's nodes when this one joined
+	NodeKeys NodeKeys      `json:"roll,omitempty"`   // their names and keys
+	Parent   *ParentSite   `json:"parent,omitempty"` // of a child site's first node, until the ledger holds it
+	Invite   string        `json:"invite,omitempty"` // id of the invitation that it was last enrolled with
+	Joined   *Joined       `json:"joined,omitempty"` // nil unless the site joined its parent after it began
 }
 
-// Roll is the fingerprints of a site's nodes' keys, by name.
-type Roll = map[string]gmcrypto.Fingerprint
+// NodeKeys is the fingerprints of a site's nodes' keys, by name.
+type NodeKeys = map[string]gmcrypto.Fingerprint
 
 // ParentSite is the site above as the token and the enrolment told.
 type ParentSite struct {

@@ -13,7 +13,7 @@ import (
 // Authority certifies newcomers with a site's key. It satisfies register.Issuer and register.Secrets.
 type Authority struct {
 	Credentials *Credentials
-	Roll        func() (Roll, error) // the site's nodes now, this one included
+	NodeKeys    func() (NodeKeys, error) // the site's nodes now, this one included
 	// Clock keeps a jump of this node's clock from giving a child a certificate that begins in the future.
 	Clock *clockguard.Guard
 }
@@ -23,7 +23,7 @@ func (a Authority) IssueSite(_ context.Context, r identity.Request, name string)
 	key, above := a.Credentials.authority()
 	// After an unconfirmed jump either time may be the true one, so the certificate has to be valid at both.
 	start := a.Clock.Now()
-	validity := SiteValid + time.Since(start.Round(0)).Truncate(time.Minute)
+	validity := SiteValidity + time.Since(start.Round(0)).Truncate(time.Minute)
 	crt, err := identity.IssueSite(key, above[0], r.Site, name, r.Key, start.Add(-backdating), validity)
 	if err != nil {
 		return nil, fmt.Errorf("issue the certificate of site %s: %w", r.Site, err)
@@ -42,9 +42,9 @@ func (a Authority) IssueNode(_ context.Context, r identity.Request) ([]*identity
 
 // Secrets encrypts the site's secrets to a new node's key.
 func (a Authority) Secrets(pub *gmcrypto.PublicKey) ([]byte, error) {
-	roll, err := a.Roll()
+	nodeKeys, err := a.NodeKeys()
 	if err != nil {
 		return nil, err
 	}
-	return a.Credentials.Secrets(roll).Seal(pub)
+	return a.Credentials.Secrets(nodeKeys).Seal(pub)
 }

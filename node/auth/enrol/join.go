@@ -20,7 +20,7 @@ import (
 //
 // via, when not empty, replaces the addresses in the token (a relay, a translated address).
 func Join(ctx context.Context, cfg Config, token string, via []string) error {
-	cfg.fill()
+	cfg.setDefaults()
 	t, err := register.ParseToken(token)
 	if err != nil {
 		return err
@@ -38,8 +38,8 @@ func Join(ctx context.Context, cfg Config, token string, via []string) error {
 	if len(via) > 0 {
 		t.Addresses = slices.Clone(via)
 	}
-	s, release, done, err := prepare(&cfg)
-	if _, runs := errors.AsType[*durable.InUseError](err); runs && (store{cfg.Dir}).has(nodeCrtFile) {
+	s, release, done, err := prepareDir(&cfg)
+	if _, inUse := errors.AsType[*durable.InUseError](err); inUse && (store{cfg.Dir}).has(nodeCrtFile) {
 		if !UsedToken(cfg.Dir, token) {
 			return fmt.Errorf("the token was not used: stop the node, run this command again, and start it (%w)", err)
 		}
@@ -54,18 +54,18 @@ func Join(ctx context.Context, cfg Config, token string, via []string) error {
 		if err := joinLate(ctx, &cfg, t); err != nil {
 			return err
 		}
-		return s.recovery(&cfg)
+		return s.ensureRecoveryKey(&cfg)
 	}
 	if t.GetPurpose() == wire.PurposeNode {
-		return joinSite(ctx, &cfg, s, t)
+		return joinAsNode(ctx, &cfg, s, t)
 	}
-	return joinTree(ctx, &cfg, s, t)
+	return joinAsChildSite(ctx, &cfg, s, t)
 }
 
-// joinTree makes the first node of a child site.
-func joinTree(ctx context.Context, cfg *Config, s store, t *wire.Token) error {
+// joinAsChildSite makes the first node of a child site.
+func joinAsChildSite(ctx context.Context, cfg *Config, s store, t *wire.Token) error {
 	cfg.Progress(fmt.Sprintf("making the keys of %s/%s in %s", cfg.Site, cfg.Node, cfg.Dir))
-	node, site, _, err := ownKeys(s, cfg)
+	node, site, _, err := loadOrCreateKeys(s, cfg)
 	if err != nil {
 		return err
 	}
@@ -77,40 +77,40 @@ func joinTree(ctx context.Context, cfg *Config, s store, t *wire.Token) error {
 	if name == "" {
 		name = cfg.Site.String()
 	}
-	got, err := ask(ctx, cfg, t, node, request, name)
+	enrolled, err := requestEnrolment(ctx, cfg, t, node, request, name)
 	if err != nil {
 		return err
 	}
-	root := got.Chain[len(got.Chain)-1]
-	chain, err := issueNode(site, got.Chain, cfg.Node, node.Public(), cfg.Now())
+	root := enrolled.Chain[len(enrolled.Chain)-1]
+	chain, err := issueNode(site, enrolled.Chain, cfg.Node, node.Public(), cfg.Now())
 	if err != nil {
 		return err
 	}
 	if err := s.write(trustFile, identity.MarshalPEM([]*identity.Certificate{root})); err != nil {
 		return err
 	}
-	addrs := got.Addresses
+	addrs := enrolled.Addresses
 	if len(addrs) == 0 {
 		addrs = t.GetAddresses()
 	}
 	if err := s.writeMember(Member{
 		Site: cfg.Site, Name: cfg.Name, Node: cfg.Node, First: true, Invite: inviteOf(t),
-		Parent: &ParentSite{Site: got.Site, Addrs: addrs, RootFingerprint: root.Fingerprint().String()},
+		Parent: &ParentSite{Site: enrolled.Site, Addrs: addrs, RootFingerprint: root.Fingerprint().String()},
 	}); err != nil {
 		return err
 	}
-	if err := s.recovery(cfg); err != nil {
+	if err := s.ensureRecoveryKey(cfg); err != nil {
 		return err
 	}
 	if err := s.write(nodeCrtFile, identity.MarshalPEM(chain[:len(chain)-1])); err != nil {
 		return err
 	}
-	cfg.Progress(fmt.Sprintf("%s is enrolled below %s", cfg.Site, got.Site))
+	cfg.Progress(fmt.Sprintf("%s is enrolled below %s", cfg.Site, enrolled.Site))
 	return nil
 }
 
-// joinSite makes a further node of a site.
-func joinSite(ctx context.Context, cfg *Config, s store, t *wire.Token) error {
+// joinAsNode makes a further node of a site.
+func joinAsNode(ctx context.Context, cfg *Config, s store, t *wire.Token) error {
 	cfg.Progress(fmt.Sprintf("making the key of %s/%s in %s", cfg.Site, cfg.Node, cfg.Dir))
 	node, err := s.nodeKey(cfg.Passphrase)
 	if err != nil {
@@ -120,47 +120,47 @@ func joinSite(ctx context.Context, cfg *Config, s store, t *wire.Token) error {
 	if err != nil {
 		return fmt.Errorf("ask for a node certificate: %w", err)
 	}
-	got, err := ask(ctx, cfg, t, node, request, cfg.Node)
+	enrolled, err := requestEnrolment(ctx, cfg, t, node, request, cfg.Node)
 	if err != nil {
 		return err
 	}
-	sec, err := openSecrets(node, got.Secrets, cfg.Site)
+	sec, err := openSecrets(node, enrolled.Secrets, cfg.Site)
 	if err != nil {
 		return err
 	}
-	if len(got.Chain) < 2 || !got.Chain[1].PublicKey().Equal(sec.SiteKey.Public()) {
+	if len(enrolled.Chain) < 2 || !enrolled.Chain[1].PublicKey().Equal(sec.SiteKey.Public()) {
 		return fmt.Errorf("the secrets received do not belong to the certificate of site %s", cfg.Site)
 	}
 	if err := s.writeSecrets(node, &sec); err != nil {
 		return err
 	}
-	root := got.Chain[len(got.Chain)-1]
+	root := enrolled.Chain[len(enrolled.Chain)-1]
 	if err := s.write(trustFile, identity.MarshalPEM([]*identity.Certificate{root})); err != nil {
 		return err
 	}
-	addrs := got.Addresses
+	addrs := enrolled.Addresses
 	if len(addrs) == 0 {
 		addrs = t.GetAddresses()
 	}
-	if err := s.writeMember(Member{Site: cfg.Site, Name: sec.Name, Node: cfg.Node, Peers: addrs, Roll: sec.Roll, Invite: inviteOf(t)}); err != nil {
+	if err := s.writeMember(Member{Site: cfg.Site, Name: sec.Name, Node: cfg.Node, Peers: addrs, NodeKeys: sec.NodeKeys, Invite: inviteOf(t)}); err != nil {
 		return err
 	}
-	if err := s.write(nodeCrtFile, identity.MarshalPEM(got.Chain[:len(got.Chain)-1])); err != nil {
+	if err := s.write(nodeCrtFile, identity.MarshalPEM(enrolled.Chain[:len(enrolled.Chain)-1])); err != nil {
 		return err
 	}
 	cfg.Progress(fmt.Sprintf("%s/%s is enrolled", cfg.Site, cfg.Node))
 	return nil
 }
 
-// ask brings a request to the inviting site over a guest's link and waits for the decision.
-func ask(ctx context.Context, cfg *Config, t *wire.Token, node *gmcrypto.PrivateKey, request []byte, name string) (*register.Enrolled, error) {
-	guest, err := identity.NewEnrolmentCertificate(node, cfg.Site, cfg.Node, cfg.Now().Add(-backdating))
+// requestEnrolment brings a request to the inviting site over a guest's link and waits for the decision.
+func requestEnrolment(ctx context.Context, cfg *Config, t *wire.Token, node *gmcrypto.PrivateKey, request []byte, name string) (*register.Enrolled, error) {
+	enrolCert, err := identity.NewEnrolmentCertificate(node, cfg.Site, cfg.Node, cfg.Now().Add(-backdating))
 	if err != nil {
 		return nil, fmt.Errorf("make the guest certificate: %w", err)
 	}
 	verify := register.VerifyParent(t, cfg.Now)
 	transport, err := link.Open(link.Config{
-		Listen: ":0", PacketConn: cfg.Socket, Key: node, Chain: func() []*identity.Certificate { return []*identity.Certificate{guest} }, Logger: cfg.Logger,
+		Listen: ":0", PacketConn: cfg.Socket, Key: node, Chain: func() []*identity.Certificate { return []*identity.Certificate{enrolCert} }, Logger: cfg.Logger,
 		Advertise: "127.0.0.1:1", // never told: nobody dials a guest
 		Verify: func(chain []*identity.Certificate) (identity.Peer, error) {
 			p, err := verify(chain)
@@ -178,10 +178,10 @@ func ask(ctx context.Context, cfg *Config, t *wire.Token, node *gmcrypto.Private
 			cfg.Logger.Debug("close the guest's link", "error", err)
 		}
 	}()
-	said := map[string]bool{}
-	say := func(text string) {
-		if !said[text] { // a parent that stays away is told of once
-			said[text] = true
+	reported := map[string]bool{}
+	reportOnce := func(text string) {
+		if !reported[text] { // a parent that stays away is told of once
+			reported[text] = true
 			cfg.Progress(text)
 		}
 	}
@@ -189,28 +189,28 @@ func ask(ctx context.Context, cfg *Config, t *wire.Token, node *gmcrypto.Private
 	return register.Enrol(ctx, register.EnrolConfig{
 		Token: t, Request: request, ChannelKey: node.Public(), Name: name, Addresses: cfg.Advertise, Now: cfg.Now,
 		Open: func(ctx context.Context) (net.Conn, error) {
-			var faults []error
+			var errs []error
 			for range t.GetAddresses() {
 				addr := t.GetAddresses()[next%len(t.GetAddresses())]
 				next++
-				say("asking " + t.GetParent() + " at " + addr)
+				reportOnce("asking " + t.GetParent() + " at " + addr)
 				at := link.Target{Addr: addr, Site: identity.Site(t.GetParent())}
 				if err := checkRelease(ctx, cfg, transport, at); wire.CodeOf(err) == wire.CodeVersion {
 					return nil, err
 				} else if err != nil {
-					faults = append(faults, err)
+					errs = append(errs, err)
 					continue
 				}
 				s, err := transport.OpenStream(ctx, at, link.KindEnrol)
 				if err == nil {
 					return s, nil
 				}
-				faults = append(faults, err)
+				errs = append(errs, err)
 			}
-			return nil, errors.Join(faults...)
+			return nil, errors.Join(errs...)
 		},
-		Pending: say,
-		Retry:   func(err error) { say(fmt.Sprintf("%s: %v: trying again", t.GetParent(), oneLine(err))) },
+		Pending: reportOnce,
+		Retry:   func(err error) { reportOnce(fmt.Sprintf("%s: %v: trying again", t.GetParent(), oneLine(err))) },
 	})
 }
 

@@ -61,10 +61,10 @@ func (c *Credentials) Superseded(chain []*identity.Certificate) bool {
 		return false
 	}
 	_, err := c.Trust.Present().Verify(chain, time.Now())
-	return errors.Is(err, identity.ErrUntrusted) || c.dropped(chain[0].PublicKey())
+	return errors.Is(err, identity.ErrUntrusted) || c.isDroppedKey(chain[0].PublicKey())
 }
 
-func (c *Credentials) dropped(key *gmcrypto.PublicKey) bool {
+func (c *Credentials) isDroppedKey(key *gmcrypto.PublicKey) bool {
 	return c.Member.Joined != nil && slices.Contains(c.Member.Joined.Dropped, key.Fingerprint())
 }
 
@@ -101,7 +101,7 @@ type switchFiles struct {
 }
 
 // switchTo writes the credentials that the parent has certified. c keeps the old ones.
-func (c *Credentials) switchTo(key *gmcrypto.PrivateKey, got *register.Enrolled, t *wire.Token, now time.Time) error {
+func (c *Credentials) switchTo(key *gmcrypto.PrivateKey, enrolled *register.Enrolled, t *wire.Token, now time.Time) error {
 	var joined Joined
 	if c.Member.Joined != nil {
 		joined = *c.Member.Joined
@@ -110,26 +110,26 @@ func (c *Credentials) switchTo(key *gmcrypto.PrivateKey, got *register.Enrolled,
 	if !oldKey.Public().Equal(key.Public()) {
 		joined.Dropped = append(joined.Dropped, oldKey.Public().Fingerprint())
 	}
-	root, line := got.Chain[len(got.Chain)-1], c.Roots()
-	if !slices.ContainsFunc(line, root.Equal) {
-		joined.Former = append(joined.Former, FormerRoots{Site: c.Member.Site, Roots: string(identity.MarshalPEM(line)), Until: now.UTC()})
-		line, joined.Chain = []*identity.Certificate{root}, ""
+	root, roots := enrolled.Chain[len(enrolled.Chain)-1], c.Roots()
+	if !slices.ContainsFunc(roots, root.Equal) {
+		joined.Former = append(joined.Former, FormerRoots{Site: c.Member.Site, Roots: string(identity.MarshalPEM(roots)), Until: now.UTC()})
+		roots, joined.Chain = []*identity.Certificate{root}, ""
 		// It fails when the old authority has expired, and then no agent would accept it.
 		if crt, err := identity.IssueNode(oldKey, oldChain[0], c.Member.Node, c.NodeKey.Public(), now.Add(-backdating), identity.Overlap); err == nil {
 			joined.Chain = string(identity.MarshalPEM(append([]*identity.Certificate{crt}, oldChain...)))
 		}
 	}
-	chain, err := issueNode(key, got.Chain, c.Member.Node, c.NodeKey.Public(), now)
+	chain, err := issueNode(key, enrolled.Chain, c.Member.Node, c.NodeKey.Public(), now)
 	if err != nil {
 		return err
 	}
 	m := c.Member
 	m.Joined, m.Invite = &joined, inviteOf(t)
-	m.Parent = &ParentSite{Site: got.Site, Addrs: got.Addresses, RootFingerprint: root.Fingerprint().String()}
-	if len(got.Addresses) == 0 {
+	m.Parent = &ParentSite{Site: enrolled.Site, Addrs: enrolled.Addresses, RootFingerprint: root.Fingerprint().String()}
+	if len(enrolled.Addresses) == 0 {
 		m.Parent.Addrs = t.GetAddresses()
 	}
-	files := switchFiles{Trust: identity.MarshalPEM(line), Node: identity.MarshalPEM(chain[:len(chain)-1])}
+	files := switchFiles{Trust: identity.MarshalPEM(roots), Node: identity.MarshalPEM(chain[:len(chain)-1])}
 	if files.SiteKey, err = sealSiteKeys(m.Site, c.Sealer, key); err != nil {
 		return err
 	}

@@ -19,15 +19,15 @@ import (
 
 // Existing is what the ledger of a stopped node says about its site.
 type Existing struct {
-	Parent   *ParentSite // nil: it has none
-	Nodes    []string    // the other nodes
-	Children []string
-	Chart    bool // it holds topology orders
-	KeysDue  bool // a node has left, and still knows the site's key
+	Parent      *ParentSite // nil: it has none
+	Nodes       []string    // the other nodes
+	Children    []string
+	HasTopology bool // it holds topology orders
+	NeedsNewKey bool // a node has left, and still knows the site's key
 }
 
-// askParentWait bounds the question to one address of the present parent.
-const askParentWait = 10 * time.Second
+// parentProbeTimeout bounds the question to one address of the present parent.
+const parentProbeTimeout = 10 * time.Second
 
 // UsedToken tells whether the node in a directory was enrolled with this token.
 func UsedToken(dir, token string) bool {
@@ -61,22 +61,22 @@ func joinLate(ctx context.Context, cfg *Config, t *wire.Token) error {
 			return err
 		}
 	}
-	if site.Parent == nil || c.Member.Joined != nil && site.Parent.Site != c.Member.Parent.Site && !site.Chart {
+	if site.Parent == nil || c.Member.Joined != nil && site.Parent.Site != c.Member.Parent.Site && !site.HasTopology {
 		site.Parent = c.Member.Parent // the ledger does not have it yet
 	}
-	if site.Chart && c.IsTop() {
-		return errChart(cfg.Site)
+	if site.HasTopology && c.IsTop() {
+		return errHasTopology(cfg.Site)
 	}
 	if site.Parent != nil && site.Parent.Site.String() != t.GetParent() {
-		if err := c.checkReleased(ctx, cfg, site.Parent); err != nil {
+		if err := c.checkRevokedByParent(ctx, cfg, site.Parent); err != nil {
 			return err
 		}
 		if len(site.Nodes) > 0 {
 			return errNewKey(cfg, site.Nodes)
 		}
-		site.KeysDue = true // a key that one parent has revoked is not taken to another
+		site.NeedsNewKey = true // a key that one parent has revoked is not taken to another
 	}
-	key, got, err := c.certifyLate(ctx, cfg, t, &site)
+	key, enrolled, err := c.certifyLate(ctx, cfg, t, &site)
 	if wire.CodeOf(err) == wire.CodeNameTaken {
 		return fmt.Errorf("%w: %s knows another key of %s. If this directory takes that site's place, run `fengsui site revoke %s` there, then this command again",
 			err, t.GetParent(), cfg.Site, cfg.Site)
@@ -84,21 +84,21 @@ func joinLate(ctx context.Context, cfg *Config, t *wire.Token) error {
 	if err != nil {
 		return err
 	}
-	root := got.Chain[len(got.Chain)-1]
-	if site.Chart && root.Site() != c.Root().Site() {
-		return errChart(cfg.Site)
+	root := enrolled.Chain[len(enrolled.Chain)-1]
+	if site.HasTopology && root.Site() != c.Root().Site() {
+		return errHasTopology(cfg.Site)
 	}
-	if err := c.switchTo(key, got, t, cfg.Now()); err != nil {
+	if err := c.switchTo(key, enrolled, t, cfg.Now()); err != nil {
 		return err
 	}
-	cfg.Progress(fmt.Sprintf("%s is enrolled below %s and keeps its data", cfg.Site, got.Site))
+	cfg.Progress(fmt.Sprintf("%s is enrolled below %s and keeps its data", cfg.Site, enrolled.Site))
 	if !slices.ContainsFunc(c.Roots(), root.Equal) {
-		tellNewRoot(cfg, root, &site)
+		reportNewRoot(cfg, root, &site)
 	}
 	return nil
 }
 
-func errChart(site identity.Site) error {
+func errHasTopology(site identity.Site) error {
 	return fmt.Errorf("%s holds topology orders (fengsui topology), which cannot be carried into another tree: keep it as it is, "+
 		"or enrol a new site in an empty data directory and keep this one for its records (fengsui ledger export)", site)
 }
@@ -108,8 +108,8 @@ func errNewKey(cfg *Config, others []string) error {
 		"`fengsui node recover --data %s --accept-loss`, then this command again, and invite the other nodes anew", cfg.Site, strings.Join(others, ", "), cfg.Dir)
 }
 
-// tellNewRoot names what still depends on the root that the site has left.
-func tellNewRoot(cfg *Config, root *identity.Certificate, site *Existing) {
+// reportNewRoot names what still depends on the root that the site has left.
+func reportNewRoot(cfg *Config, root *identity.Certificate, site *Existing) {
 	cfg.Progress("new root of trust: " + root.Fingerprint().String())
 	if len(site.Nodes) > 0 {
 		cfg.Progress("every node of the site needs this: stop it, run the same command with the same token, start it. The others are " + strings.Join(site.Nodes, ", "))
@@ -121,8 +121,8 @@ func tellNewRoot(cfg *Config, root *identity.Certificate, site *Existing) {
 	cfg.Progress("take a backup after the start (fengsui node backup), and give log agents the new --root within a year")
 }
 
-// checkReleased is nil when the present parent no longer lets the site in.
-func (c *Credentials) checkReleased(ctx context.Context, cfg *Config, parent *ParentSite) error {
+// checkRevokedByParent is nil when the present parent no longer lets the site in.
+func (c *Credentials) checkRevokedByParent(ctx context.Context, cfg *Config, parent *ParentSite) error {
 	transport, err := link.Open(link.Config{
 		Listen: ":0", PacketConn: cfg.Socket, Key: c.NodeKey, Chain: c.Chain, Logger: cfg.Logger, Advertise: "127.0.0.1:1", // nobody dials it
 		Verify: func(chain []*identity.Certificate) (identity.Peer, error) { return c.Trust.Verify(chain, cfg.Now()) },
@@ -134,7 +134,7 @@ func (c *Credentials) checkReleased(ctx context.Context, cfg *Config, parent *Pa
 	state := "cannot be asked now"
 	for _, addr := range parent.Addrs {
 		cfg.Progress(fmt.Sprintf("asking the present parent %s at %s", parent.Site, addr))
-		ctx, cancel := context.WithTimeout(ctx, askParentWait)
+		ctx, cancel := context.WithTimeout(ctx, parentProbeTimeout)
 		_, err := transport.OpenStream(ctx, link.Target{Addr: addr, Site: parent.Site}, link.KindRenew)
 		cancel()
 		if errors.Is(err, link.ErrRevoked) {
@@ -157,14 +157,14 @@ func (c *Credentials) certifyLate(ctx context.Context, cfg *Config, t *wire.Toke
 		if err != nil {
 			return nil, nil, fmt.Errorf("ask for a site certificate: %w", err)
 		}
-		got, err := ask(ctx, cfg, t, c.NodeKey, request, cmp.Or(c.Member.Name, cfg.Name, cfg.Site.String()))
-		return key, got, err
+		enrolled, err := requestEnrolment(ctx, cfg, t, c.NodeKey, request, cmp.Or(c.Member.Name, cfg.Name, cfg.Site.String()))
+		return key, enrolled, err
 	}
 	alone := len(site.Nodes) == 0
-	if !alone || !site.KeysDue && !c.store.has(joinKeyFile) {
-		key, got, err := try(c.SiteKey())
+	if !alone || !site.NeedsNewKey && !c.store.has(joinKeyFile) {
+		key, enrolled, err := try(c.SiteKey())
 		if wire.CodeOf(err) != wire.CodeRevoked {
-			return key, got, err
+			return key, enrolled, err
 		}
 		if !alone {
 			return nil, nil, errNewKey(cfg, site.Nodes)

@@ -18,29 +18,29 @@ import (
 const (
 	recoveryKeyBytes   = 32
 	recoveryCheckBytes = 2
-	recoveryGroup      = 5
+	recoveryGroupChars = 5
 	recoveryLabel      = "fengsui recovery key v1"
 )
 
-func recoveryText(scalar []byte) string {
+func formatRecoveryKey(scalar []byte) string {
 	sum := gmcrypto.SM3([]byte(recoveryLabel), scalar)
 	s := base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString(append(append([]byte(nil), scalar...), sum[:recoveryCheckBytes]...))
 	var groups []string
-	for ; len(s) > recoveryGroup; s = s[recoveryGroup:] {
-		groups = append(groups, s[:recoveryGroup])
+	for ; len(s) > recoveryGroupChars; s = s[recoveryGroupChars:] {
+		groups = append(groups, s[:recoveryGroupChars])
 	}
 	return strings.Join(append(groups, s), "-")
 }
 
-// newRecovery draws a recovery key: its text, for a person, and its public half.
-func newRecovery() (string, *gmcrypto.PublicKey, error) {
+// newRecoveryKey draws a recovery key: its text, for a person, and its public half.
+func newRecoveryKey() (string, *gmcrypto.PublicKey, error) {
 	for {
 		scalar, err := randomBytes(recoveryKeyBytes)
 		if err != nil {
 			return "", nil, err
 		}
 		if k, err := gmcrypto.ParsePrivateKey(scalar); err == nil { // all but one of 2^32 are keys
-			return recoveryText(scalar), k.Public(), nil
+			return formatRecoveryKey(scalar), k.Public(), nil
 		}
 	}
 }
@@ -53,7 +53,7 @@ func ParseRecovery(text string) (*gmcrypto.PrivateKey, error) {
 	if err != nil || len(b) != recoveryKeyBytes+recoveryCheckBytes {
 		return nil, errors.New("this is no recovery key: it has 11 groups of 5 letters and digits")
 	}
-	if strings.ReplaceAll(recoveryText(b[:recoveryKeyBytes]), "-", "") != clean {
+	if strings.ReplaceAll(formatRecoveryKey(b[:recoveryKeyBytes]), "-", "") != clean {
 		return nil, errors.New("the recovery key has a slip of the pen: compare it with the original, group by group")
 	}
 	k, err := gmcrypto.ParsePrivateKey(b[:recoveryKeyBytes])
@@ -63,12 +63,12 @@ func ParseRecovery(text string) (*gmcrypto.PrivateKey, error) {
 	return k, nil
 }
 
-// recovery makes the site's recovery key where there is none, and shows it to a person, who is the only one to have it then.
-func (s store) recovery(cfg *Config) error {
+// ensureRecoveryKey makes the site's recovery key where there is none, and shows it to a person, who is the only one to have it then.
+func (s store) ensureRecoveryKey(cfg *Config) error {
 	if cfg.Recovery == nil || s.has(recoveryFile) {
 		return nil
 	}
-	text, pub, err := newRecovery()
+	text, pub, err := newRecoveryKey()
 	if err != nil {
 		return err
 	}
@@ -132,7 +132,7 @@ func (r *Recoverable) Open(key *gmcrypto.PrivateKey) (*gmcrypto.PublicKey, *gmcr
 
 // Restore sets up a node of a site that is to begin anew from a backup. Run again it completes what is missing.
 func Restore(cfg Config, r *Recoverable, key *gmcrypto.PrivateKey) error {
-	cfg.fill()
+	cfg.setDefaults()
 	if r.Site != cfg.Site {
 		return fmt.Errorf("this is a backup of %s, not of %s", r.Site, cfg.Site)
 	}
@@ -147,7 +147,7 @@ func Restore(cfg Config, r *Recoverable, key *gmcrypto.PrivateKey) error {
 	if !chain[0].PublicKey().Equal(sec.SiteKey.Public()) {
 		return fmt.Errorf("the certificates and the secrets of %s do not belong together", r.Site)
 	}
-	s, release, done, err := prepare(&cfg)
+	s, release, done, err := prepareDir(&cfg)
 	if err != nil {
 		return err
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 func TestRecoveryKeyAsPeopleCopyIt(t *testing.T) {
-	text, pub, err := newRecovery()
+	text, pub, err := newRecoveryKey()
 	if err != nil {
 		t.Fatal(err)
 	}

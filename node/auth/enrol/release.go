@@ -11,11 +11,11 @@ import (
 	"fengsui/federation/link"
 )
 
-// AnyNode in a Roll, like a name with a zero fingerprint, stands for a node whose key was not recorded: see peerauth.Authorizer.
+// AnyNode in a NodeKeys, like a name with a zero fingerprint, stands for a node whose key was not recorded: see peerauth.Authorizer.
 const AnyNode = "*"
 
-// releaseWait bounds the look at the inviting site's release; a guest has three seconds to show its invitation.
-const releaseWait = 2 * time.Second
+// releaseProbeTimeout bounds the look at the inviting site's release; a guest has three seconds to show its invitation.
+const releaseProbeTimeout = 2 * time.Second
 
 // checkRelease refuses to enrol at a site of the first release. That one does not know heartbeat streams; later ones refuse them to a guest.
 // Any other failure is left to the enrolment itself.
@@ -23,7 +23,7 @@ func checkRelease(ctx context.Context, cfg *Config, transport *link.Transport, a
 	s, err := transport.OpenStream(ctx, at, link.KindHeartbeat)
 	if err == nil {
 		defer func() { _ = s.Close() }() // nothing was sent
-		if err = s.SetReadDeadline(time.Now().Add(releaseWait)); err == nil {
+		if err = s.SetReadDeadline(time.Now().Add(releaseProbeTimeout)); err == nil {
 			_, err = s.Read(make([]byte, 1))
 		}
 	} else if !errors.Is(err, link.ErrKindUnknown) && !errors.Is(err, link.ErrKindRefused) {

@@ -18,31 +18,31 @@ type Secrets struct {
 	Name     string
 	DataKeys [][]byte // the ring, the oldest first
 	SiteKey  *gmcrypto.PrivateKey
-	Roll     Roll                // the nodes as the one who sealed this knew them
+	NodeKeys NodeKeys            // the nodes as the one who sealed this knew them
 	Recovery *gmcrypto.PublicKey // nil: the site has none
 }
 
-// secretsForm is how they travel, encrypted to a node's key.
-type secretsForm struct {
+// wireSecrets is how they travel, encrypted to a node's key.
+type wireSecrets struct {
 	Format   int           `json:"format"`
 	Site     identity.Site `json:"site"`
 	Name     string        `json:"name"`
 	DataKeys [][]byte      `json:"data_keys"`
 	SiteKey  []byte        `json:"site_key"` // PKCS#8 PEM
-	Roll     Roll          `json:"roll"`
+	NodeKeys NodeKeys      `json:"roll"`
 	Recovery []byte        `json:"recovery,omitempty"` // public half of the recovery key
 }
 
 // Secrets are those in use now.
-func (c *Credentials) Secrets(roll Roll) Secrets {
+func (c *Credentials) Secrets(nodeKeys NodeKeys) Secrets {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return Secrets{Site: c.Member.Site, Name: c.Member.Name, DataKeys: slices.Clone(c.dataKeys), SiteKey: c.siteKey, Roll: roll, Recovery: c.Recovery}
+	return Secrets{Site: c.Member.Site, Name: c.Member.Name, DataKeys: slices.Clone(c.dataKeys), SiteKey: c.siteKey, NodeKeys: nodeKeys, Recovery: c.Recovery}
 }
 
-// Draw is those to be used after a node has left: a further data key and another site key.
-func (c *Credentials) Draw(roll Roll) (Secrets, error) {
-	s := c.Secrets(roll)
+// RotatedSecrets is those to be used after a node has left: a further data key and another site key.
+func (c *Credentials) RotatedSecrets(nodeKeys NodeKeys) (Secrets, error) {
+	s := c.Secrets(nodeKeys)
 	key, err := randomBytes(gmcrypto.DataKeySize)
 	if err != nil {
 		return s, err
@@ -58,7 +58,7 @@ func (s Secrets) Seal(node *gmcrypto.PublicKey) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("encode the site's key: %w", err)
 	}
-	f := secretsForm{Format: memberFormat, Site: s.Site, Name: s.Name, DataKeys: s.DataKeys, SiteKey: pem, Roll: s.Roll}
+	f := wireSecrets{Format: memberFormat, Site: s.Site, Name: s.Name, DataKeys: s.DataKeys, SiteKey: pem, NodeKeys: s.NodeKeys}
 	if s.Recovery != nil {
 		f.Recovery = s.Recovery.Bytes()
 	}
@@ -75,14 +75,14 @@ func openSecrets(node *gmcrypto.PrivateKey, sealed []byte, site identity.Site) (
 	if err != nil {
 		return Secrets{}, fmt.Errorf("open the site's secrets: %w", err)
 	}
-	var f secretsForm
+	var f wireSecrets
 	if err := json.Unmarshal(b, &f); err != nil {
 		return Secrets{}, errors.New("the site's secrets have an unknown form") // json's error could quote them
 	}
 	if f.Format != memberFormat || f.Site != site || len(f.DataKeys) == 0 || len(f.DataKeys) > gmcrypto.SealKeysMax {
 		return Secrets{}, fmt.Errorf("the secrets received are not those of site %s", site)
 	}
-	s := Secrets{Site: f.Site, Name: f.Name, DataKeys: f.DataKeys, Roll: f.Roll}
+	s := Secrets{Site: f.Site, Name: f.Name, DataKeys: f.DataKeys, NodeKeys: f.NodeKeys}
 	if s.SiteKey, err = gmcrypto.ParseKey(f.SiteKey, nil); err == nil && len(f.Recovery) > 0 {
 		s.Recovery, err = gmcrypto.ParsePublicKey(f.Recovery)
 	}
@@ -126,11 +126,11 @@ func (c *Credentials) Adopt(sealed []byte, chain []*identity.Certificate, now ti
 			}
 		}
 	}
-	if c.dropped(s.SiteKey.Public()) {
+	if c.isDroppedKey(s.SiteKey.Public()) {
 		return c.SiteKey(), false, nil
 	}
 	if len(chain) > 0 && c.IsTop() { // whose chain is the line of roots
-		if _, err := c.Learn(chain, now); err != nil {
+		if _, err := c.UpdateRoots(chain, now); err != nil {
 			return s.SiteKey, false, err
 		}
 	}

@@ -22,7 +22,7 @@ import (
 type Config struct {
 	Credentials *enrol.Credentials
 	Register    *register.Server
-	Roll        func() (enrol.Roll, error)
+	Roll        func() (enrol.NodeKeys, error)
 	Leads       func() bool
 	LeadChanged func() <-chan struct{} // closed when Leads may answer otherwise
 	// Open opens a stream for a renewal to the parent. It is not asked at the root.
@@ -141,13 +141,13 @@ func (k *Manager) step(ctx context.Context) (more bool, err error) {
 		if err != nil {
 			return false, err
 		}
-		drawn, err := c.Draw(roll)
+		drawn, err := c.RotatedSecrets(roll)
 		if err != nil {
 			return false, err
 		}
 		shared.Chain, shared.Drawn = nil, now
 		if top {
-			if shared.Chain, err = c.Succeed(drawn.SiteKey.Public(), now); err != nil {
+			if shared.Chain, err = c.SuccessorRoots(drawn.SiteKey.Public(), now); err != nil {
 				return false, err
 			}
 		}
@@ -187,7 +187,7 @@ func (k *Manager) learn() (told []*identity.Certificate, err error) {
 	if told, err = k.cfg.Roots.Told(); err != nil || len(told) == 0 {
 		return nil, err
 	}
-	news, err := k.cfg.Credentials.Learn(told, time.Now())
+	news, err := k.cfg.Credentials.UpdateRoots(told, time.Now())
 	if news {
 		k.cfg.Logger.Info("the tree has another root", "root", told[0].Fingerprint().String(), "earlier", len(told)-1)
 	}
@@ -220,7 +220,7 @@ func (k *Manager) succeed(ctx context.Context, shared *register.Shared) error {
 	if secrets.SiteKey, err = gmcrypto.GenerateKey(); err != nil {
 		return err
 	}
-	if shared.Chain, err = c.Succeed(secrets.SiteKey.Public(), time.Now()); err != nil {
+	if shared.Chain, err = c.SuccessorRoots(secrets.SiteKey.Public(), time.Now()); err != nil {
 		return err
 	}
 	return k.commit(ctx, shared, secrets)

@@ -55,7 +55,7 @@ func (m *Mesh) connect() error {
 	if err := register.ActivateTopology(m.Ledger.Table(schema.TableRegister), &m.Lineage); err != nil {
 		return err
 	}
-	m.Auth = peerauth.New(m.Site, m.Ledger.Table(schema.TableRegister), &m.Lineage, m.Cred.Member.Roll)
+	m.Auth = peerauth.New(m.Site, m.Ledger.Table(schema.TableRegister), &m.Lineage, m.Cred.Member.NodeKeys)
 	m.recallRoll()
 	if m.Link, err = link.Open(m.withFormerAgents(link.Config{
 		Listen: m.Config.Listen, Advertise: m.Config.Advertise, Key: m.Cred.NodeKey, Chain: m.Cred.Chain, Verify: Verifier(m.Cred.Trust), Admit: m.Auth.Admit,
@@ -223,7 +223,7 @@ func (m *Mesh) Protected(more []string) []netip.Addr {
 func (m *Mesh) watchDoor(ctx context.Context) error { return m.Auth.Run(ctx, m.Link.Readmit) }
 
 // Roll is the keys of this site's nodes, this one included.
-func (m *Mesh) Roll() (enrol.Roll, error) {
+func (m *Mesh) Roll() (enrol.NodeKeys, error) {
 	roll, err := m.Auth.Roll()
 	if err != nil {
 		return nil, err

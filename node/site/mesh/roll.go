@@ -18,7 +18,7 @@ import (
 // get the state back.
 const NodesFile = "nodes.json"
 
-func (m *Mesh) keptRoll() (roll enrol.Roll) {
+func (m *Mesh) keptRoll() (roll enrol.NodeKeys) {
 	if b, err := os.ReadFile(filepath.Join(m.Config.Data, NodesFile)); err != nil || json.Unmarshal(b, &roll) != nil {
 		return nil
 	}
@@ -34,7 +34,7 @@ func (m *Mesh) recallRoll() {
 
 // KeepRoll writes NodesFile if the site's nodes have changed. A failure is tried again at the next call.
 func (m *Mesh) KeepRoll(ctx context.Context) {
-	changed := func() (enrol.Roll, bool) {
+	changed := func() (enrol.NodeKeys, bool) {
 		roll, err := register.NodeKeys(m.Table(schema.TableRegister))
 		kept := m.keptRoll()
 		return roll, err == nil && (len(roll) > 1 || kept != nil) && !maps.Equal(roll, kept)

@@ -162,12 +162,12 @@ func (m *migration) build(keys *oldKeys) error {
 // member writes the membership file. Format 1 did not record the key of a site's first node; until that node has registered itself, the others
 // know it by its name and its certificate.
 func (m *migration) member(member enrol.Member, h cluster.History) error {
-	member.Roll = enrol.Roll{}
+	member.NodeKeys = enrol.NodeKeys{}
 	for _, s := range h.Servers {
-		member.Roll[s.Node] = gmcrypto.Fingerprint{}
+		member.NodeKeys[s.Node] = gmcrypto.Fingerprint{}
 	}
 	if len(h.Servers) == 0 && !member.First {
-		member.Roll[enrol.AnyNode] = gmcrypto.Fingerprint{}
+		member.NodeKeys[enrol.AnyNode] = gmcrypto.Fingerprint{}
 	}
 	b, err := json.MarshalIndent(member, "", "  ")
 	if err != nil {

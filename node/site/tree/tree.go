@@ -29,7 +29,7 @@ import (
 func (t *Tree) openServers() error {
 	log := t.Log.With("part", "cascade")
 	sealer := t.Cred.Sealer
-	authority := enrol.Authority{Credentials: t.Cred, Roll: t.mesh.Roll, Clock: t.Clock}
+	authority := enrol.Authority{Credentials: t.Cred, NodeKeys: t.mesh.Roll, Clock: t.Clock}
 	var err error
 	if t.Register, err = register.NewServer(register.ServerConfig{
 		Site: t.Site, Node: t.Config.Node, Ledger: t.Table(schema.TableRegister), Issuer: authority, Secrets: authority,
