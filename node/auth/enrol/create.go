@@ -15,22 +15,22 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Config says whose directory is being set up.
+// Config describes the node whose data directory is being set up.
 type Config struct {
 	Dir        string
 	Site       identity.Site
-	Name       string // of the site
+	Name       string // display name of the site
 	Node       string
 	Release    string // version of this program, for messages
 	Passphrase []byte
-	Advertise  []string // addresses the node will be reached at; told when it enrols
+	Advertise  []string // the node's advertised addresses, sent when it enrols
 	Logger     *slog.Logger
-	Progress   func(step string)        // one line a step, for a person; nil = nobody watches
-	Recovery   func(key string)         // shows the recovery key of a new site to a person, once; nil = none is made
-	Begin      func() error             // called before the keys of a directory that holds no node yet are made; may be nil
+	Progress   func(step string)        // receives one line of text per step; may be nil
+	Recovery   func(key string)         // shows a new site's recovery key to the operator, once; nil = no key is created
+	Begin      func() error             // called before keys are created in a directory that holds no node yet; may be nil
 	Existing   func() (Existing, error) // reads the ledger of a site that joins a parent later; may be nil
 	Now        func() time.Time         // nil = time.Now
-	Socket     net.PacketConn           // to ask the parent with; nil = a UDP socket of its own
+	Socket     net.PacketConn           // used to contact the parent; nil = a new UDP socket
 }
 
 func (c *Config) setDefaults() {
@@ -45,7 +45,8 @@ func (c *Config) setDefaults() {
 	}
 }
 
-// Create sets up the topmost site and its first node. Run again it completes what is missing and changes nothing that is there.
+// Create sets up the top site and its first node. If run again, it creates any missing files and changes no existing
+// ones.
 func Create(cfg Config) error {
 	cfg.setDefaults()
 	s, release, done, err := prepareDir(&cfg)
@@ -91,7 +92,7 @@ func Create(cfg Config) error {
 	return s.write(nodeCrtFile, identity.MarshalPEM(chain[:1]))
 }
 
-// prepareDir makes and locks the directory and looks whether it already is what is asked for (done).
+// prepareDir creates and locks the data directory. done reports whether the directory already holds the requested node.
 func prepareDir(cfg *Config) (s store, release func(), done bool, err error) {
 	if _, err := identity.ParseSite(cfg.Site.String()); err != nil {
 		return s, nil, false, err
@@ -134,7 +135,7 @@ func prepareDir(cfg *Config) (s store, release func(), done bool, err error) {
 	return s, release, false, nil
 }
 
-// loadOrCreateKeys loads or makes the node's key, the data key and the site's key, for a node that is its site's first.
+// loadOrCreateKeys loads or creates the node's key, the data key and the site's key, for the first node of a site.
 func loadOrCreateKeys(s store, cfg *Config) (node, site *gmcrypto.PrivateKey, sealer *gmcrypto.Sealer, err error) {
 	if node, err = s.nodeKey(cfg.Passphrase); err != nil {
 		return nil, nil, nil, err
@@ -153,7 +154,7 @@ func loadOrCreateKeys(s store, cfg *Config) (node, site *gmcrypto.PrivateKey, se
 	return node, keys[0], sealer, nil
 }
 
-// ClockHint explains a certificate that is not valid now to a person whose clock may be wrong; "" for other errors.
+// ClockHint returns a hint to check the clock if err is about a certificate's validity period, and "" otherwise.
 func ClockHint(err error, now time.Time) string {
 	if errors.Is(err, identity.ErrNotYetValid) || errors.Is(err, identity.ErrExpired) {
 		return "this machine's clock says " + strings.TrimSpace(now.Format(time.DateTime+" MST")) + ": correct it if that is wrong"

@@ -12,7 +12,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Lifetimes. A certificate starts a day in the past so that a peer whose clock is a few hours behind still believes it.
+// Validity periods. A certificate starts one day in the past, so that a peer whose clock is a few hours behind still
+// accepts it.
 const (
 	RootValidity = 30 * 365 * 24 * time.Hour
 	SiteValidity = 10 * 365 * 24 * time.Hour
@@ -30,20 +31,20 @@ type Credentials struct {
 	Sealer  *gmcrypto.Sealer
 	Trust   *identity.Trust
 
-	Recovery *gmcrypto.PublicKey // opens backups with its other half; nil: the site has none
+	Recovery *gmcrypto.PublicKey // public half of the key that decrypts backups; nil if the site has none
 
 	store store
 
-	mu       sync.Mutex // guards what follows: it changes when a node leaves the site, or another root takes the place of the present one
-	dataKeys [][]byte   // the ring, the oldest first
+	mu       sync.Mutex // guards the fields below, which change when a node leaves the site or the root is replaced
+	dataKeys [][]byte   // the key ring, oldest first
 	siteKey  *gmcrypto.PrivateKey
-	chain    []*identity.Certificate // node, site … down to, without, the root
+	chain    []*identity.Certificate // the node's certificate and its issuers, without the root
 	root     *identity.Certificate
-	roots    []*identity.Certificate // of roots, the newest first
+	roots    []*identity.Certificate // all known roots, newest first
 }
 
-// Load reads the credentials of an enrolled node. The error is ErrNotEnrolled when enrolment has not been completed, gmcrypto.ErrPassphrase when
-// the passphrase does not open the key.
+// Load reads the credentials of an enrolled node. It returns ErrNotEnrolled if enrolment is incomplete, and
+// gmcrypto.ErrPassphrase if the passphrase does not decrypt the key.
 func Load(dir string, passphrase []byte) (*Credentials, error) {
 	s := store{dir}
 	if !s.has(nodeCrtFile) {
@@ -60,7 +61,7 @@ func Load(dir string, passphrase []byte) (*Credentials, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, name := range []string{dataKeyFile, siteKeyFile} { // never made anew under a complete node
+	for _, name := range []string{dataKeyFile, siteKeyFile} { // never regenerated for an enrolled node
 		if !s.has(name) {
 			return nil, fmt.Errorf("read %s: %w", s.path(name), fs.ErrNotExist)
 		}
@@ -96,8 +97,9 @@ func Load(dir string, passphrase []byte) (*Credentials, error) {
 	return c, c.checkConsistency(keys)
 }
 
-// checkConsistency compares the parts with each other: files of two directories mixed up are told here, not by a refused handshake. Of the site's keys on disk
-// it takes the one the certificate is for: a change of keys may have been cut short.
+// checkConsistency checks that the files belong together, so that a mix of two directories is reported here and not by
+// a refused handshake. Of the site keys on disk it selects the one that the certificate is for, because a key change
+// may have been interrupted.
 func (c *Credentials) checkConsistency(keys []*gmcrypto.PrivateKey) error {
 	leaf, site := c.chain[0], c.SiteCertificate()
 	for _, k := range keys {
@@ -116,10 +118,11 @@ func (c *Credentials) checkConsistency(keys []*gmcrypto.PrivateKey) error {
 	return nil
 }
 
-// Starts is how often this node has started, by its own disk. An old copy of the disk shows an older count than the site knows.
+// Starts returns the node's start count from its own disk. An old copy of the disk has a lower count than the site has
+// recorded.
 func (c *Credentials) Starts() (uint64, error) { return c.store.starts() }
 
-// CountStart adds one to it.
+// CountStart increments the start count and returns the new value.
 func (c *Credentials) CountStart() (uint64, error) {
 	n, err := c.store.starts()
 	if err != nil {
@@ -128,66 +131,67 @@ func (c *Credentials) CountStart() (uint64, error) {
 	return n + 1, c.store.write(startsFile, strconv.AppendUint(nil, n+1, 10))
 }
 
-// authority is the site's key, and its certificate and those above it, as shown to others: the root, and those before it, last.
+// authority returns the site's CA key and its chain as presented to peers, which ends with the root and earlier roots.
 func (c *Credentials) authority() (*gmcrypto.PrivateKey, []*identity.Certificate) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.siteKey, c.withRoots(c.chain[1:])
 }
 
-// SiteKey is the key of the site's authority.
+// SiteKey returns the site's CA key.
 func (c *Credentials) SiteKey() *gmcrypto.PrivateKey { key, _ := c.authority(); return key }
 
-// SiteChain is the site's certificate and those above it, as shown to others: the root, and those before it, last.
+// SiteChain returns the site's chain as presented to peers, which ends with the root and earlier roots.
 func (c *Credentials) SiteChain() []*identity.Certificate { _, chain := c.authority(); return chain }
 
-// SiteCertificate is the certificate of the site's own authority.
+// SiteCertificate returns the site's CA certificate.
 func (c *Credentials) SiteCertificate() *identity.Certificate { return c.SiteChain()[0] }
 
-// Chain is the node's present chain as shown to others, leaf first; the root, and those before it, last.
+// Chain returns the node's current chain as presented to peers: the leaf first, and the root and earlier roots last.
 func (c *Credentials) Chain() []*identity.Certificate {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.withRoots(c.chain)
 }
 
-// Certificate is the node's present certificate.
+// Certificate returns the node's current certificate.
 func (c *Credentials) Certificate() *identity.Certificate {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.chain[0]
 }
 
-// RenewAt is when the node's certificate should be issued anew: at two thirds of its life.
+// RenewAt returns when the node's certificate should be renewed: after two thirds of its validity period.
 func (c *Credentials) RenewAt() time.Time {
 	crt := c.Certificate()
 	return crt.NotBefore().Add(crt.NotAfter().Sub(crt.NotBefore()) * 2 / 3)
 }
 
-// RenewalDue tells whether the node's certificate should be issued anew: it is at two thirds of its life, or was issued by a clock that stood ahead and
-// has been set back since.
+// RenewalDue reports whether the node's certificate should be renewed: RenewAt has passed, or the certificate was
+// issued by a clock that was ahead and has since been set back.
 func (c *Credentials) RenewalDue(now time.Time) bool {
 	return !now.Before(c.RenewAt()) || now.Before(c.Certificate().NotBefore())
 }
 
-// Renew issues the node's certificate anew with the site's key. It needs nobody else, so it also works on a site that is cut off, and on a
-// node whose certificate has lapsed. The error is identity.ErrExpired when the site's own has: then only the site above can help.
+// Renew reissues the node's certificate with the site's key. It needs no other node, so it also works at a site that is
+// cut off and on a node whose certificate has expired. It returns identity.ErrExpired if the site's own certificate has
+// expired, which only the parent can renew.
 func (c *Credentials) Renew(now time.Time) error {
 	key, above := c.authority()
 	return c.certify(key, above, now)
 }
 
-// certify issues the node's certificate with an authority and uses it from now on.
+// certify issues the node's certificate with the given CA key and chain, stores it and starts using it.
 func (c *Credentials) certify(key *gmcrypto.PrivateKey, above []*identity.Certificate, now time.Time) error {
 	chain, err := issueNode(key, above, c.Member.Node, c.NodeKey.Public(), now)
 	if err != nil {
 		return err
 	}
 	peer, err := c.Trust.Verify(chain, now)
-	if err != nil { // never replaced by one that nobody would accept
+	if err != nil { // never switch to a certificate that peers would reject
 		return fmt.Errorf("the new certificate would not be accepted now: %w", err)
 	}
-	root := len(peer.Chain) - 1 // it is in a file of its own
+	root := len(peer.Chain) - 1 // the root is stored in a separate file
 	if err := c.store.write(nodeCrtFile, identity.MarshalPEM(peer.Chain[:root])); err != nil {
 		return err
 	}
@@ -197,7 +201,7 @@ func (c *Credentials) certify(key *gmcrypto.PrivateKey, above []*identity.Certif
 	return nil
 }
 
-// issueNode certifies a node's key. above are the certificates of the site's authority, root last.
+// issueNode certifies a node's key. above is the site's CA chain, root last.
 func issueNode(key *gmcrypto.PrivateKey, above []*identity.Certificate, node string, pub *gmcrypto.PublicKey, now time.Time) ([]*identity.Certificate, error) {
 	crt, err := identity.IssueNode(key, above[0], node, pub, now.Add(-backdating), NodeValidity+backdating)
 	if err != nil {

@@ -35,24 +35,24 @@ const (
 	siteKeySealAAD = "fengsui site key v1|"
 )
 
-// Member says which place of which site this directory holds.
+// Member identifies the site and the node that a data directory belongs to.
 type Member struct {
 	Format   int           `json:"format"`
 	Site     identity.Site `json:"site"`
-	Name     string        `json:"name"` // of the site
+	Name     string        `json:"name"` // display name of the site
 	Node     string        `json:"node"`
 	First    bool          `json:"first"`            // the site's first node: bootstraps its cluster
 	Peers    []string      `json:"peers,omitempty"`  // addresses of the site's nodes when this one joined
-	NodeKeys NodeKeys      `json:"roll,omitempty"`   // their names and keys
-	Parent   *ParentSite   `json:"parent,omitempty"` // of a child site's first node, until the ledger holds it
-	Invite   string        `json:"invite,omitempty"` // id of the invitation that it was last enrolled with
-	Joined   *Joined       `json:"joined,omitempty"` // nil unless the site joined its parent after it began
+	NodeKeys NodeKeys      `json:"roll,omitempty"`   // the names and keys of those nodes
+	Parent   *ParentSite   `json:"parent,omitempty"` // set on a child site's first node; used until the ledger records the parent
+	Invite   string        `json:"invite,omitempty"` // id of the invite that the node last enrolled with
+	Joined   *Joined       `json:"joined,omitempty"` // set only if the site existed before it joined its parent
 }
 
-// NodeKeys is the fingerprints of a site's nodes' keys, by name.
+// NodeKeys maps the names of a site's nodes to the fingerprints of their keys.
 type NodeKeys = map[string]gmcrypto.Fingerprint
 
-// ParentSite is the site above as the token and the enrolment told.
+// ParentSite describes the parent site, as learned from the token and the enrolment.
 type ParentSite struct {
 	Site            identity.Site `json:"site"`
 	Addrs           []string      `json:"addrs"`
@@ -115,7 +115,7 @@ func (s store) writeMember(m Member) error {
 	return s.write(memberFile, append(b, '\n'))
 }
 
-// nodeKey loads the node's key, or makes and saves one.
+// nodeKey loads the node's key, or creates and saves one.
 func (s store) nodeKey(passphrase []byte) (*gmcrypto.PrivateKey, error) {
 	k, err := gmcrypto.LoadKey(s.path(nodeKeyFile), passphrase)
 	if err == nil || !errors.Is(err, fs.ErrNotExist) {
@@ -127,7 +127,7 @@ func (s store) nodeKey(passphrase []byte) (*gmcrypto.PrivateKey, error) {
 	return k, gmcrypto.SaveKey(s.path(nodeKeyFile), k, passphrase)
 }
 
-// dataKeys loads the site's data keys, or makes and saves the first.
+// dataKeys loads the site's data keys, or creates and saves the first one.
 func (s store) dataKeys(node *gmcrypto.PrivateKey) ([][]byte, error) {
 	b, err := s.read(dataKeyFile)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -155,7 +155,7 @@ func (s store) writeDataKeys(node *gmcrypto.PrivateKey, keys [][]byte) error {
 	return s.write(dataKeyFile, sealed)
 }
 
-// siteKeys loads the keys of the site's authority, or makes and saves one. There are two after a change of keys.
+// siteKeys loads the site's CA keys, or creates and saves one. There are two after a key change.
 func (s store) siteKeys(site identity.Site, sealer *gmcrypto.Sealer) ([]*gmcrypto.PrivateKey, error) {
 	sealed, err := s.read(siteKeyFile)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -174,7 +174,7 @@ func (s store) siteKeys(site identity.Site, sealer *gmcrypto.Sealer) ([]*gmcrypt
 	}
 	var pems []string
 	if err := json.Unmarshal(b, &pems); err != nil || len(pems) == 0 {
-		return nil, fmt.Errorf("read %s: it holds no keys", s.path(siteKeyFile)) // json's error could quote them
+		return nil, fmt.Errorf("read %s: it holds no keys", s.path(siteKeyFile)) // the JSON error could quote the keys
 	}
 	var keys []*gmcrypto.PrivateKey
 	for _, pem := range pems {
@@ -211,7 +211,7 @@ func sealSiteKeys(site identity.Site, sealer *gmcrypto.Sealer, keys ...*gmcrypto
 	return sealer.Seal(nil, b, []byte(siteKeySealAAD+site.String())), nil
 }
 
-// starts reads how often the node has started.
+// starts reads the node's start count.
 func (s store) starts() (uint64, error) {
 	b, err := s.read(startsFile)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -10,15 +10,15 @@ import (
 	"fengsui/node/infra/clockguard"
 )
 
-// Authority certifies newcomers with a site's key. It satisfies register.Issuer and register.Secrets.
+// Authority certifies enrolling sites and nodes with a site's key. It implements register.Issuer and register.Secrets.
 type Authority struct {
 	Credentials *Credentials
-	NodeKeys    func() (NodeKeys, error) // the site's nodes now, this one included
+	NodeKeys    func() (NodeKeys, error) // returns the site's current nodes, including this one
 	// Clock keeps a jump of this node's clock from giving a child a certificate that begins in the future.
 	Clock *clockguard.Guard
 }
 
-// IssueSite certifies the key of a child's authority.
+// IssueSite certifies a child's CA key.
 func (a Authority) IssueSite(_ context.Context, r identity.Request, name string) ([]*identity.Certificate, error) {
 	key, above := a.Credentials.authority()
 	// After an unconfirmed jump either time may be the true one, so the certificate has to be valid at both.
@@ -31,7 +31,7 @@ func (a Authority) IssueSite(_ context.Context, r identity.Request, name string)
 	return append([]*identity.Certificate{crt}, above...), nil
 }
 
-// IssueNode certifies the key of a further node of the site.
+// IssueNode certifies the key of an additional node of the site.
 func (a Authority) IssueNode(_ context.Context, r identity.Request) ([]*identity.Certificate, error) {
 	if r.Site != a.Credentials.Member.Site {
 		return nil, fmt.Errorf("%s is not this site", r.Site)

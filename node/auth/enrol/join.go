@@ -15,10 +15,11 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Join enrols with a token: as the first node of a child site, or as a further node of a site. It waits for the decision until ctx ends. Run again
-// after any interruption, with the same token, it goes on where it stopped; the keys are kept. A site that exists already joins the token's parent with its data.
+// Join enrols with a token, as the first node of a child site or as an additional node of a site. It waits for the
+// decision until ctx ends. If run again with the same token after any interruption, it keeps its keys and resumes where
+// it stopped. An existing site joins the token's parent and keeps its data.
 //
-// via, when not empty, replaces the addresses in the token (a relay, a translated address).
+// via, if not empty, replaces the addresses in the token, for example with a relay or a NAT address.
 func Join(ctx context.Context, cfg Config, token string, via []string) error {
 	cfg.setDefaults()
 	t, err := register.ParseToken(token)
@@ -62,7 +63,7 @@ func Join(ctx context.Context, cfg Config, token string, via []string) error {
 	return joinAsChildSite(ctx, &cfg, s, t)
 }
 
-// joinAsChildSite makes the first node of a child site.
+// joinAsChildSite sets up the first node of a child site.
 func joinAsChildSite(ctx context.Context, cfg *Config, s store, t *wire.Token) error {
 	cfg.Progress(fmt.Sprintf("making the keys of %s/%s in %s", cfg.Site, cfg.Node, cfg.Dir))
 	node, site, _, err := loadOrCreateKeys(s, cfg)
@@ -109,7 +110,7 @@ func joinAsChildSite(ctx context.Context, cfg *Config, s store, t *wire.Token) e
 	return nil
 }
 
-// joinAsNode makes a further node of a site.
+// joinAsNode sets up an additional node of a site.
 func joinAsNode(ctx context.Context, cfg *Config, s store, t *wire.Token) error {
 	cfg.Progress(fmt.Sprintf("making the key of %s/%s in %s", cfg.Site, cfg.Node, cfg.Dir))
 	node, err := s.nodeKey(cfg.Passphrase)
@@ -152,7 +153,8 @@ func joinAsNode(ctx context.Context, cfg *Config, s store, t *wire.Token) error 
 	return nil
 }
 
-// requestEnrolment brings a request to the inviting site over a guest's link and waits for the decision.
+// requestEnrolment sends a certificate request to the inviting site, over a link that uses a temporary enrolment
+// certificate, and waits for the decision.
 func requestEnrolment(ctx context.Context, cfg *Config, t *wire.Token, node *gmcrypto.PrivateKey, request []byte, name string) (*register.Enrolled, error) {
 	enrolCert, err := identity.NewEnrolmentCertificate(node, cfg.Site, cfg.Node, cfg.Now().Add(-backdating))
 	if err != nil {
@@ -161,7 +163,7 @@ func requestEnrolment(ctx context.Context, cfg *Config, t *wire.Token, node *gmc
 	verify := register.VerifyParent(t, cfg.Now)
 	transport, err := link.Open(link.Config{
 		Listen: ":0", PacketConn: cfg.Socket, Key: node, Chain: func() []*identity.Certificate { return []*identity.Certificate{enrolCert} }, Logger: cfg.Logger,
-		Advertise: "127.0.0.1:1", // never told: nobody dials a guest
+		Advertise: "127.0.0.1:1", // unused: no peer dials an enrolling node
 		Verify: func(chain []*identity.Certificate) (identity.Peer, error) {
 			p, err := verify(chain)
 			if hint := ClockHint(err, cfg.Now()); hint != "" {
@@ -180,7 +182,7 @@ func requestEnrolment(ctx context.Context, cfg *Config, t *wire.Token, node *gmc
 	}()
 	reported := map[string]bool{}
 	reportOnce := func(text string) {
-		if !reported[text] { // a parent that stays away is told of once
+		if !reported[text] { // an unreachable parent is reported only once
 			reported[text] = true
 			cfg.Progress(text)
 		}

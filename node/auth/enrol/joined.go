@@ -19,16 +19,16 @@ import (
 
 // Files that exist only while an existing site joins a parent.
 const (
-	joinKeyFile = "join.key.sealed" // a new site key, kept before the parent hears of it
-	switchFile  = "join.json"       // all files that change, so that they change together
+	joinKeyFile = "join.key.sealed" // a new site key, saved before it is sent to the parent
+	switchFile  = "join.json"       // the new contents of all changing files, so that they change atomically
 )
 
 const joinKeySealAAD = "fengsui join key v1"
 
-// Joined is what a node remembers of the time before its site joined the present parent.
+// Joined holds a node's data from before its site joined the current parent.
 type Joined struct {
 	Former  []FormerRoots          `json:"former,omitempty"`
-	Dropped []gmcrypto.Fingerprint `json:"dropped,omitempty"` // site keys that were given up
+	Dropped []gmcrypto.Fingerprint `json:"dropped,omitempty"` // abandoned site keys
 	Chain   string                 `json:"chain,omitempty"`   // PEM: this node's chain under the last former root, for agents that pin it
 }
 
@@ -39,7 +39,7 @@ type FormerRoots struct {
 	Until time.Time     `json:"until"`
 }
 
-// Parse reads the certificates.
+// Parse parses and checks the certificates.
 func (f *FormerRoots) Parse() (identity.Former, error) {
 	site, err := identity.ParseSite(f.Site.String())
 	if err != nil {
@@ -55,7 +55,8 @@ func (f *FormerRoots) Parse() (identity.Former, error) {
 	return identity.Former{Site: site, Roots: roots, Until: f.Until}, nil
 }
 
-// Superseded tells whether a chain of this site in the ledger is from before it joined, and must not be used again.
+// Superseded reports whether a chain of this site in the ledger dates from before the site joined its parent, and must
+// not be used again.
 func (c *Credentials) Superseded(chain []*identity.Certificate) bool {
 	if c.Member.Joined == nil || len(chain) == 0 {
 		return false
@@ -68,7 +69,7 @@ func (c *Credentials) isDroppedKey(key *gmcrypto.PublicKey) bool {
 	return c.Member.Joined != nil && slices.Contains(c.Member.Joined.Dropped, key.Fingerprint())
 }
 
-// joinKey loads the new site key of a join that was interrupted, or makes and saves one.
+// joinKey loads the new site key of an interrupted join, or creates and saves one.
 func (c *Credentials) joinKey() (*gmcrypto.PrivateKey, error) {
 	sealed, err := c.store.read(joinKeyFile)
 	if err == nil {
@@ -94,13 +95,13 @@ func (c *Credentials) joinKey() (*gmcrypto.PrivateKey, error) {
 
 // switchFiles is the content of switchFile.
 type switchFiles struct {
-	SiteKey []byte `json:"site_key"` // sealed
+	SiteKey []byte `json:"site_key"` // encrypted
 	Trust   []byte `json:"trust"`
 	Node    []byte `json:"node"`
 	Member  []byte `json:"member"`
 }
 
-// switchTo writes the credentials that the parent has certified. c keeps the old ones.
+// switchTo writes the credentials that the parent has certified to disk. c keeps the old ones.
 func (c *Credentials) switchTo(key *gmcrypto.PrivateKey, enrolled *register.Enrolled, t *wire.Token, now time.Time) error {
 	var joined Joined
 	if c.Member.Joined != nil {
@@ -114,7 +115,7 @@ func (c *Credentials) switchTo(key *gmcrypto.PrivateKey, enrolled *register.Enro
 	if !slices.ContainsFunc(roots, root.Equal) {
 		joined.Former = append(joined.Former, FormerRoots{Site: c.Member.Site, Roots: string(identity.MarshalPEM(roots)), Until: now.UTC()})
 		roots, joined.Chain = []*identity.Certificate{root}, ""
-		// It fails when the old authority has expired, and then no agent would accept it.
+		// This fails if the old CA has expired, and then no agent would accept the certificate anyway.
 		if crt, err := identity.IssueNode(oldKey, oldChain[0], c.Member.Node, c.NodeKey.Public(), now.Add(-backdating), identity.Overlap); err == nil {
 			joined.Chain = string(identity.MarshalPEM(append([]*identity.Certificate{crt}, oldChain...)))
 		}
@@ -146,7 +147,7 @@ func (c *Credentials) switchTo(key *gmcrypto.PrivateKey, enrolled *register.Enro
 	return c.store.finishSwitch()
 }
 
-// finishSwitch carries out what switchFile holds, if there is one.
+// finishSwitch writes out the files recorded in switchFile, if it exists, and removes it.
 func (s store) finishSwitch() error {
 	b, err := s.read(switchFile)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -177,7 +178,7 @@ func (s store) remove(name string) error {
 	return durable.SyncDir(s.dir)
 }
 
-// writeOwned writes a file that the owner of the node can read, also when root runs the command.
+// writeOwned writes a file that the node's user can read, even if root runs the command.
 func (s store) writeOwned(name string, data []byte) error {
 	if err := s.write(name, data); err != nil || os.Geteuid() != 0 {
 		return err

@@ -17,19 +17,19 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Existing is what the ledger of a stopped node says about its site.
+// Existing describes a site, as read from the ledger of a stopped node.
 type Existing struct {
-	Parent      *ParentSite // nil: it has none
+	Parent      *ParentSite // nil if the site has no parent
 	Nodes       []string    // the other nodes
 	Children    []string
-	HasTopology bool // it holds topology orders
-	NeedsNewKey bool // a node has left, and still knows the site's key
+	HasTopology bool // the ledger holds a topology document
+	NeedsNewKey bool // a removed node still knows the site's key
 }
 
-// parentProbeTimeout bounds the question to one address of the present parent.
+// parentProbeTimeout limits the attempt to reach one address of the current parent.
 const parentProbeTimeout = 10 * time.Second
 
-// UsedToken tells whether the node in a directory was enrolled with this token.
+// UsedToken reports whether the node in dir was enrolled with this token.
 func UsedToken(dir, token string) bool {
 	s := store{dir}
 	t, err := register.ParseToken(token)
@@ -42,7 +42,8 @@ func UsedToken(dir, token string) bool {
 
 func inviteOf(t *wire.Token) string { return hex.EncodeToString(t.GetInviteId()) }
 
-// joinLate enrols an existing site below the token's parent. Only its certificates change, and its key where that must not be used again.
+// joinLate enrols an existing site below the token's parent. Only the site's certificates change, and its key if that
+// key must not be used again.
 func joinLate(ctx context.Context, cfg *Config, t *wire.Token) error {
 	c, err := Load(cfg.Dir, cfg.Passphrase)
 	switch {
@@ -62,7 +63,7 @@ func joinLate(ctx context.Context, cfg *Config, t *wire.Token) error {
 		}
 	}
 	if site.Parent == nil || c.Member.Joined != nil && site.Parent.Site != c.Member.Parent.Site && !site.HasTopology {
-		site.Parent = c.Member.Parent // the ledger does not have it yet
+		site.Parent = c.Member.Parent // the ledger does not record it yet
 	}
 	if site.HasTopology && c.IsTop() {
 		return errHasTopology(cfg.Site)
@@ -74,7 +75,7 @@ func joinLate(ctx context.Context, cfg *Config, t *wire.Token) error {
 		if len(site.Nodes) > 0 {
 			return errNewKey(cfg, site.Nodes)
 		}
-		site.NeedsNewKey = true // a key that one parent has revoked is not taken to another
+		site.NeedsNewKey = true // a key that one parent has revoked is not reused at another
 	}
 	key, enrolled, err := c.certifyLate(ctx, cfg, t, &site)
 	if wire.CodeOf(err) == wire.CodeNameTaken {
@@ -108,7 +109,7 @@ func errNewKey(cfg *Config, others []string) error {
 		"`fengsui node recover --data %s --accept-loss`, then this command again, and invite the other nodes anew", cfg.Site, strings.Join(others, ", "), cfg.Dir)
 }
 
-// reportNewRoot names what still depends on the root that the site has left.
+// reportNewRoot prints the new root, and lists the nodes and sites that still depend on the old one.
 func reportNewRoot(cfg *Config, root *identity.Certificate, site *Existing) {
 	cfg.Progress("new root of trust: " + root.Fingerprint().String())
 	if len(site.Nodes) > 0 {
@@ -121,10 +122,10 @@ func reportNewRoot(cfg *Config, root *identity.Certificate, site *Existing) {
 	cfg.Progress("take a backup after the start (fengsui node backup), and give log agents the new --root within a year")
 }
 
-// checkRevokedByParent is nil when the present parent no longer lets the site in.
+// checkRevokedByParent returns nil if the current parent has revoked the site.
 func (c *Credentials) checkRevokedByParent(ctx context.Context, cfg *Config, parent *ParentSite) error {
 	transport, err := link.Open(link.Config{
-		Listen: ":0", PacketConn: cfg.Socket, Key: c.NodeKey, Chain: c.Chain, Logger: cfg.Logger, Advertise: "127.0.0.1:1", // nobody dials it
+		Listen: ":0", PacketConn: cfg.Socket, Key: c.NodeKey, Chain: c.Chain, Logger: cfg.Logger, Advertise: "127.0.0.1:1", // unused: no peer dials this transport
 		Verify: func(chain []*identity.Certificate) (identity.Peer, error) { return c.Trust.Verify(chain, cfg.Now()) },
 	})
 	if err != nil {
@@ -149,8 +150,8 @@ func (c *Credentials) checkRevokedByParent(ctx context.Context, cfg *Config, par
 		cfg.Site, parent.Site, state, cfg.Site, parent.Site)
 }
 
-// certifyLate asks for a certificate of the site's key. It asks for a new key instead where a node that has left knows the present one, or the
-// parent has revoked it.
+// certifyLate requests a certificate for the site's key. It requests one for a new key instead if a removed node knows
+// the current key or the parent has revoked it.
 func (c *Credentials) certifyLate(ctx context.Context, cfg *Config, t *wire.Token, site *Existing) (*gmcrypto.PrivateKey, *register.Enrolled, error) {
 	try := func(key *gmcrypto.PrivateKey) (*gmcrypto.PrivateKey, *register.Enrolled, error) {
 		request, err := identity.NewRequest(key, cfg.Site, "")
@@ -176,9 +177,9 @@ func (c *Credentials) certifyLate(ctx context.Context, cfg *Config, t *wire.Toke
 	}
 	key, got, err := try(next)
 	switch wire.CodeOf(err) {
-	case wire.CodeNameTaken: // the parent may still go by the present key
+	case wire.CodeNameTaken: // the parent may still have the current key on record
 		return try(c.SiteKey())
-	case wire.CodeRevoked: // the next run draws another
+	case wire.CodeRevoked: // the next run generates another key
 		err = errors.Join(err, c.store.remove(joinKeyFile))
 	}
 	return key, got, err

@@ -12,9 +12,9 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// A recovery key opens what a backup keeps of a site's secrets. The site has only its public half: who steals a node or a
-// backup cannot read one. It is written as 11 groups of 5 letters and digits: the 32 bytes of the key and 2 that tell a slip of
-// the pen.
+// A recovery key decrypts the site's secrets in a backup. The site keeps only its public half, so the thief of a node
+// or a backup cannot read them. The key is written as 11 groups of 5 letters and digits, which encode its 32 bytes and
+// a 2-byte checksum against copying errors.
 const (
 	recoveryKeyBytes   = 32
 	recoveryCheckBytes = 2
@@ -32,21 +32,21 @@ func formatRecoveryKey(scalar []byte) string {
 	return strings.Join(append(groups, s), "-")
 }
 
-// newRecoveryKey draws a recovery key: its text, for a person, and its public half.
+// newRecoveryKey generates a recovery key, and returns its text form and its public half.
 func newRecoveryKey() (string, *gmcrypto.PublicKey, error) {
 	for {
 		scalar, err := randomBytes(recoveryKeyBytes)
 		if err != nil {
 			return "", nil, err
 		}
-		if k, err := gmcrypto.ParsePrivateKey(scalar); err == nil { // all but one of 2^32 are keys
+		if k, err := gmcrypto.ParsePrivateKey(scalar); err == nil { // all but one in 2^32 values are valid keys
 			return formatRecoveryKey(scalar), k.Public(), nil
 		}
 	}
 }
 
-// ParseRecovery reads a recovery key as a person copied it: blanks, hyphens and case do not matter, and 0, 1 and 8 are read as
-// the letters they resemble.
+// ParseRecovery parses a recovery key that a person has copied. Spaces, hyphens and case are ignored, and 0, 1 and 8
+// are read as the letters that they resemble.
 func ParseRecovery(text string) (*gmcrypto.PrivateKey, error) {
 	clean := strings.NewReplacer("-", "", " ", "", "\n", "", "\r", "", "\t", "", "0", "O", "1", "I", "8", "B").Replace(strings.ToUpper(text))
 	b, err := base32.StdEncoding.WithPadding(base32.NoPadding).DecodeString(clean)
@@ -63,7 +63,8 @@ func ParseRecovery(text string) (*gmcrypto.PrivateKey, error) {
 	return k, nil
 }
 
-// ensureRecoveryKey makes the site's recovery key where there is none, and shows it to a person, who is the only one to have it then.
+// ensureRecoveryKey creates the site's recovery key if there is none, and shows it to the operator, who then holds the
+// only copy.
 func (s store) ensureRecoveryKey(cfg *Config) error {
 	if cfg.Recovery == nil || s.has(recoveryFile) {
 		return nil
@@ -72,7 +73,7 @@ func (s store) ensureRecoveryKey(cfg *Config) error {
 	if err != nil {
 		return err
 	}
-	cfg.Recovery(text) // before it counts: a crash here shows another one next time
+	cfg.Recovery(text) // shown before it is saved: after a crash here, the next run shows a new key
 	return s.writeOwned(recoveryFile, pub.Bytes())
 }
 
@@ -91,7 +92,7 @@ func (s store) recoveryKey() (*gmcrypto.PublicKey, error) {
 	return k, nil
 }
 
-// Recoverable is what a backup keeps of a site's identity.
+// Recoverable is a site's identity as stored in a backup.
 type Recoverable struct {
 	Site    identity.Site
 	Name    string
@@ -99,7 +100,7 @@ type Recoverable struct {
 	Secrets []byte // encrypted to the recovery key
 }
 
-// ErrNoRecovery means that nobody could open a backup's secrets.
+// ErrNoRecovery means that the site has no recovery key, so a backup's secrets could not be decrypted.
 var ErrNoRecovery = errors.New("this site has no recovery key: run `fengsui node init` once more on this node; it makes one and shows it")
 
 // Recoverable encrypts the site's secrets to its recovery key.
@@ -117,7 +118,8 @@ func (c *Credentials) Recoverable() (*Recoverable, error) {
 	return &Recoverable{Site: c.Member.Site, Name: c.Member.Name, Chain: identity.MarshalPEM(chain), Secrets: sealed}, nil
 }
 
-// Open opens the secrets with the recovery key. It returns what the site verifies and opens its records with.
+// Open decrypts the secrets with the recovery key. It returns the site's public key, which verifies its records, and
+// the Sealer that decrypts them.
 func (r *Recoverable) Open(key *gmcrypto.PrivateKey) (*gmcrypto.PublicKey, *gmcrypto.Sealer, error) {
 	sec, err := openSecrets(key, r.Secrets, r.Site)
 	if errors.Is(err, gmcrypto.ErrDecrypt) {
@@ -130,7 +132,8 @@ func (r *Recoverable) Open(key *gmcrypto.PrivateKey) (*gmcrypto.PublicKey, *gmcr
 	return sec.SiteKey.Public(), sealer, err
 }
 
-// Restore sets up a node of a site that is to begin anew from a backup. Run again it completes what is missing.
+// Restore sets up the first node of a site that is being restored from a backup. If run again, it creates any missing
+// files.
 func Restore(cfg Config, r *Recoverable, key *gmcrypto.PrivateKey) error {
 	cfg.setDefaults()
 	if r.Site != cfg.Site {

@@ -11,14 +11,16 @@ import (
 	"fengsui/federation/link"
 )
 
-// AnyNode in a NodeKeys, like a name with a zero fingerprint, stands for a node whose key was not recorded: see peerauth.Authorizer.
+// AnyNode in NodeKeys, like a name with a zero fingerprint, represents a node whose key was not recorded. See
+// peerauth.Authorizer.
 const AnyNode = "*"
 
-// releaseProbeTimeout bounds the look at the inviting site's release; a guest has three seconds to show its invitation.
+// releaseProbeTimeout limits the probe of the inviting site's release. An enrolling peer has three seconds to present
+// its invite.
 const releaseProbeTimeout = 2 * time.Second
 
-// checkRelease refuses to enrol at a site of the first release. That one does not know heartbeat streams; later ones refuse them to a guest.
-// Any other failure is left to the enrolment itself.
+// checkRelease refuses to enrol at a site that runs the first release. That release does not know heartbeat streams,
+// whereas later ones refuse them to an enrolling peer. Any other failure is left for the enrolment itself to report.
 func checkRelease(ctx context.Context, cfg *Config, transport *link.Transport, at link.Target) error {
 	s, err := transport.OpenStream(ctx, at, link.KindHeartbeat)
 	if err == nil {

@@ -8,21 +8,21 @@ import (
 	"fengsui/node/infra/beijing"
 )
 
-// ErrReplaced means that a signature goes by a key that its site, or one above it, has replaced.
+// ErrReplaced means that a signature relies on a key that its site, or a site above it, has replaced.
 var ErrReplaced = fmt.Errorf("%w: its key was replaced", identity.ErrUntrusted)
 
-// Signatures verifies by whom documents are signed. What the site's own chain shows of those above is the newest that is known of them: an older
-// certificate with another key is one that somebody who left may still use.
+// Signatures verifies the signers of documents. The site's own chain holds the newest known certificates of the sites
+// above. An older certificate with a different key is rejected, because a removed node may still use that key.
 type Signatures struct{ *Credentials }
 
-// Verify is Trust.Verify, and besides refuses keys that are known to have been replaced.
+// Verify is like Trust.Verify, but also rejects keys that are known to have been replaced.
 func (s Signatures) Verify(chain []*identity.Certificate, now time.Time) (identity.Peer, error) {
 	peer, err := s.Trust.Present().Verify(chain, now)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for i, c := range peer.Chain { // also there when its time is over
+	for i, c := range peer.Chain { // the chain is set even if it has expired
 		if i > 0 && peer.Chain[i-1].Role() == identity.RoleSite && peer.Chain[i-1].Site() == c.Site() {
-			break // an earlier root, by which one believes in the one below it
+			break // an earlier root, which only certifies its successor
 		}
 		for _, own := range append(s.chain[1:len(s.chain):len(s.chain)], s.root) {
 			if c.Site() == own.Site() && c.Role() == identity.RoleSite && !c.PublicKey().Equal(own.PublicKey()) && !c.NotBefore().After(own.NotBefore()) {

@@ -9,33 +9,35 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// maxEarlierRootsInChain is how many roots before its own a chain carries along, for those who have not heard of the newest, or hold an invitation that names an
-// earlier one.
+// maxEarlierRootsInChain is how many earlier roots a chain carries after its own root. They serve peers that do not
+// know the newest root yet, or whose invite names an earlier one.
 const maxEarlierRootsInChain = 2
 
-// IsTop tells whether this is a node of the topmost site, whose certificate is the root.
+// IsTop reports whether this node belongs to the top site, whose certificate is the root.
 func (c *Credentials) IsTop() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.Member.Site == c.root.Site()
 }
 
-// Root is the root that this node's chain ends in. After a change of root it is the old one until the chain has been renewed.
+// Root returns the root that this node's chain ends in. After a change of root, it returns the old one until the chain
+// has been renewed.
 func (c *Credentials) Root() *identity.Certificate {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.root
 }
 
-// Roots are all that this node has heard of, the newest first.
+// Roots returns all roots that this node knows, newest first.
 func (c *Credentials) Roots() []*identity.Certificate {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return slices.Clone(c.roots)
 }
 
-// UpdateRoots takes over what the topmost site says of its roots, the newest first, and tells whether that was news. A line that does not lead on from the
-// newest root known here is refused: whoever still has the key of an earlier one cannot draw another future.
+// UpdateRoots adopts the top site's list of roots, newest first, and reports whether anything changed. It rejects a
+// list that does not continue from the newest root known here, so the holder of an earlier root's key cannot fork the
+// succession.
 func (c *Credentials) UpdateRoots(roots []*identity.Certificate, now time.Time) (changed bool, err error) {
 	known := c.Roots()
 	if slices.EqualFunc(roots, known, (*identity.Certificate).Equal) || len(roots) > 0 && slices.ContainsFunc(known[1:], roots[0].Equal) {
@@ -60,7 +62,8 @@ func (c *Credentials) UpdateRoots(roots []*identity.Certificate, now time.Time) 
 	return true, c.setChain(chain, now)
 }
 
-// SuccessorRoots draws the line that begins with the successor of the present root, whose key is next.
+// SuccessorRoots issues the successor of the current root, for the key next, and returns the list of roots that begins
+// with it.
 func (c *Credentials) SuccessorRoots(next *gmcrypto.PublicKey, now time.Time) ([]*identity.Certificate, error) {
 	key, chain := c.authority()
 	root, err := identity.Succeed(key, chain[0], next, now.Add(-backdating), RootValidity)
@@ -71,11 +74,11 @@ func (c *Credentials) SuccessorRoots(next *gmcrypto.PublicKey, now time.Time) ([
 	return line[:min(len(line), identity.LineMax)], nil
 }
 
-// setChain makes a chain of this node the present one. Where it ends is up to the roots believed: after a change of root the same certificates may lead
-// to an earlier or a later one.
+// setChain makes chain this node's current chain. The trusted roots determine where it ends: after a change of root,
+// the same certificates may lead to an earlier or a later one.
 func (c *Credentials) setChain(chain []*identity.Certificate, now time.Time) error {
 	peer, err := c.Trust.Verify(chain, now)
-	if len(peer.Chain) < 2 { // filled also when only the time is wrong
+	if len(peer.Chain) < 2 { // the chain is set even if only the validity period is wrong
 		return fmt.Errorf("the certificates of this node: %w", err)
 	}
 	c.mu.Lock()
@@ -84,7 +87,7 @@ func (c *Credentials) setChain(chain []*identity.Certificate, now time.Time) err
 	return nil
 }
 
-// withRoots is a chain that ends in the present root, with those before it. The caller holds mu.
+// withRoots returns chain followed by the current root and the roots before it. The caller holds mu.
 func (c *Credentials) withRoots(chain []*identity.Certificate) []*identity.Certificate {
 	chain = append(slices.Clone(chain), c.root)
 	if i := slices.IndexFunc(c.roots, c.root.Equal); i >= 0 {

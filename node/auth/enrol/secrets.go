@@ -12,17 +12,17 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Secrets are what the nodes of a site share.
+// Secrets holds the keys that the nodes of a site share.
 type Secrets struct {
 	Site     identity.Site
 	Name     string
-	DataKeys [][]byte // the ring, the oldest first
+	DataKeys [][]byte // the key ring, oldest first
 	SiteKey  *gmcrypto.PrivateKey
-	NodeKeys NodeKeys            // the nodes as the one who sealed this knew them
-	Recovery *gmcrypto.PublicKey // nil: the site has none
+	NodeKeys NodeKeys            // the site's nodes as known to the sender
+	Recovery *gmcrypto.PublicKey // nil if the site has none
 }
 
-// wireSecrets is how they travel, encrypted to a node's key.
+// wireSecrets is the JSON form of Secrets, which is sent encrypted to a node's key.
 type wireSecrets struct {
 	Format   int           `json:"format"`
 	Site     identity.Site `json:"site"`
@@ -33,14 +33,14 @@ type wireSecrets struct {
 	Recovery []byte        `json:"recovery,omitempty"` // public half of the recovery key
 }
 
-// Secrets are those in use now.
+// Secrets returns the secrets that are currently in use.
 func (c *Credentials) Secrets(nodeKeys NodeKeys) Secrets {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return Secrets{Site: c.Member.Site, Name: c.Member.Name, DataKeys: slices.Clone(c.dataKeys), SiteKey: c.siteKey, NodeKeys: nodeKeys, Recovery: c.Recovery}
 }
 
-// RotatedSecrets is those to be used after a node has left: a further data key and another site key.
+// RotatedSecrets returns the secrets to use after a node has left, with an additional data key and a new site key.
 func (c *Credentials) RotatedSecrets(nodeKeys NodeKeys) (Secrets, error) {
 	s := c.Secrets(nodeKeys)
 	key, err := randomBytes(gmcrypto.DataKeySize)
@@ -52,7 +52,7 @@ func (c *Credentials) RotatedSecrets(nodeKeys NodeKeys) (Secrets, error) {
 	return s, err
 }
 
-// Seal encrypts them to a node's key. Only a node that has been admitted to the site may be given them.
+// Seal encrypts the secrets to a node's key. Only a node that has been admitted to the site may receive them.
 func (s Secrets) Seal(node *gmcrypto.PublicKey) ([]byte, error) {
 	pem, err := gmcrypto.MarshalKey(s.SiteKey, nil)
 	if err != nil {
@@ -69,7 +69,7 @@ func (s Secrets) Seal(node *gmcrypto.PublicKey) ([]byte, error) {
 	return node.Encrypt(b)
 }
 
-// openSecrets is the other end of Seal.
+// openSecrets decrypts and checks the output of Seal.
 func openSecrets(node *gmcrypto.PrivateKey, sealed []byte, site identity.Site) (Secrets, error) {
 	b, err := node.Decrypt(sealed)
 	if err != nil {
@@ -77,7 +77,7 @@ func openSecrets(node *gmcrypto.PrivateKey, sealed []byte, site identity.Site) (
 	}
 	var f wireSecrets
 	if err := json.Unmarshal(b, &f); err != nil {
-		return Secrets{}, errors.New("the site's secrets have an unknown form") // json's error could quote them
+		return Secrets{}, errors.New("the site's secrets have an unknown form") // the JSON error could quote the secrets
 	}
 	if f.Format != memberFormat || f.Site != site || len(f.DataKeys) == 0 || len(f.DataKeys) > gmcrypto.SealKeysMax {
 		return Secrets{}, fmt.Errorf("the secrets received are not those of site %s", site)
@@ -89,7 +89,7 @@ func openSecrets(node *gmcrypto.PrivateKey, sealed []byte, site identity.Site) (
 	return s, err
 }
 
-// writeSecrets keeps what a node was given of its site.
+// writeSecrets saves the site's secrets that a node has received.
 func (s store) writeSecrets(node *gmcrypto.PrivateKey, sec *Secrets) error {
 	sealer, err := gmcrypto.NewSealer(sec.DataKeys...)
 	if err != nil {
@@ -106,8 +106,9 @@ func (s store) writeSecrets(node *gmcrypto.PrivateKey, sec *Secrets) error {
 	return s.writeSiteKeys(sec.Site, sealer, sec.SiteKey)
 }
 
-// Adopt takes over what the site has drawn: new data keys at once, the site key when chain says that it has been certified. It returns the site key
-// that was sealed, and whether this node has a new certificate by it. Cut short at any point, it is done again.
+// Adopt takes over the site's rotated secrets: new data keys at once, and the site key once chain certifies it. It
+// returns the site key from the secrets, and whether this node has a new certificate under that key. If it is
+// interrupted at any point, it can be run again.
 func (c *Credentials) Adopt(sealed []byte, chain []*identity.Certificate, now time.Time) (site *gmcrypto.PrivateKey, renewed bool, err error) {
 	s, err := openSecrets(c.NodeKey, sealed, c.Member.Site)
 	if err != nil {
@@ -129,7 +130,7 @@ func (c *Credentials) Adopt(sealed []byte, chain []*identity.Certificate, now ti
 	if c.isDroppedKey(s.SiteKey.Public()) {
 		return c.SiteKey(), false, nil
 	}
-	if len(chain) > 0 && c.IsTop() { // whose chain is the line of roots
+	if len(chain) > 0 && c.IsTop() { // the top site's chain is the list of roots
 		if _, err := c.UpdateRoots(chain, now); err != nil {
 			return s.SiteKey, false, err
 		}
@@ -140,7 +141,7 @@ func (c *Credentials) Adopt(sealed []byte, chain []*identity.Certificate, now ti
 	if peer, err := c.Trust.Verify(chain, now); err != nil || peer.Site != c.Member.Site || !peer.Key.Equal(s.SiteKey.Public()) {
 		return s.SiteKey, false, fmt.Errorf("the new certificate of %s is not one: %w", c.Member.Site, errors.Join(err, identity.ErrUntrusted))
 	}
-	if err := c.store.writeSiteKeys(c.Member.Site, c.Sealer, s.SiteKey, c.SiteKey()); err != nil { // the old one too: the certificate follows
+	if err := c.store.writeSiteKeys(c.Member.Site, c.Sealer, s.SiteKey, c.SiteKey()); err != nil { // keep the old key too: the certificate is written afterwards
 		return s.SiteKey, false, err
 	}
 	return s.SiteKey, true, c.certify(s.SiteKey, chain, now)
