@@ -89,7 +89,7 @@ func (n *Node) WithUser(ctx context.Context, s *user.Session) context.Context {
 	if c := api.CallerOf(ctx); c != nil && c.From.IsValid() { // the address of this call, not the one where the session began
 		now.From = c.From.String()
 	}
-	return n.Recorder.Person(ctx, &now)
+	return n.Recorder.WithUserActor(ctx, &now)
 }
 
 func (n *Node) approvalService() *approval.Service {

@@ -183,7 +183,7 @@ func restoreCommands(source *backup.Copy, key *gmcrypto.PrivateKey, sealer *gmcr
 		record.Keys = append(record.Keys, public.Bytes())
 	}
 	body, err := restores.Body(record, sealer)
-	return []ledger.Command{newCommand(docstore.KindChange, body), newCommand(user.KindRules, user.SkipBody())}, err
+	return []ledger.Command{newCommand(docstore.KindChange, body), newCommand(user.KindRules, user.SkipNumbersCommand())}, err
 }
 
 func newCommand(kind uint16, body []byte) ledger.Command {

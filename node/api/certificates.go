@@ -33,7 +33,7 @@ func (c *Caller) SessionIn(users *user.Service, markActive bool) (*user.Session,
 	case c.Secret != "":
 		return users.Session(c.Secret, markActive)
 	case c.Certificate != nil:
-		return users.Program(c.Certificate)
+		return users.CertificateSession(c.Certificate)
 	}
 	return nil, user.ErrNoSession
 }

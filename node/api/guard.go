@@ -272,7 +272,7 @@ func (c *Caller) refusalFor(o *Operation) *Problem {
 		return nil
 	case c.Session.Locked && !o.Asleep:
 		return Problemf(CodeLocked, "show the password or a code", "the session was quiet for too long")
-	case c.Session.Token != "" && (o.Person || !slices.Contains(c.Session.Only, o.Need)):
+	case c.Session.Token != "" && (o.Person || !slices.Contains(c.Session.TokenRights, o.Need)):
 		return Problemf(CodeNotAllowed, "", "the token %q was not made for this", c.Session.Token)
 	case o.Need == "" && !o.Whole:
 		return nil

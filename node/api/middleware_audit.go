@@ -12,7 +12,7 @@ import (
 // RecorderPort receives the audit information about calls that their ledger commands do not carry.
 type RecorderPort interface {
 	Called(ctx context.Context, call, object, refused string)
-	Person(ctx context.Context, s *user.Session) context.Context
+	WithUserActor(ctx context.Context, s *user.Session) context.Context
 }
 
 // auditCalls is middleware that records calls refused for lack of rights, and calls marked Audited, which leave no

@@ -49,7 +49,7 @@ type Remark struct {
 // The node's operator holds the site's keys and needs no approval.
 func (ro *Router) requireApproval(ctx huma.Context, next func(huma.Context)) {
 	o, who := OperationOf(ctx), CallerOf(ctx.Context())
-	if o.Approval == "" || who.Session == nil || ro.Core.Requests == nil || !ro.Core.Users.Rules().NeedsSecond(o.Approval) && !isApprovedCall(ctx.Context()) {
+	if o.Approval == "" || who.Session == nil || ro.Core.Requests == nil || !ro.Core.Users.Rules().NeedsApproval(o.Approval) && !isApprovedCall(ctx.Context()) {
 		next(ctx)
 		return
 	}
@@ -129,7 +129,7 @@ func (ro *Router) executeApproved(ctx context.Context, r *Request) error {
 	}
 	from, _ := netip.ParseAddr(r.Call.From) // a missing address gives the zero Addr
 	ctx = context.WithValue(context.WithoutCancel(ctx), approvedCallKey{}, true)
-	ctx = ro.Core.Recorder.Person(WithCaller(ctx, &Caller{Session: session, From: from}), session)
+	ctx = ro.Core.Recorder.WithUserActor(WithCaller(ctx, &Caller{Session: session, From: from}), session)
 	call, err := http.NewRequestWithContext(ctx, r.Call.Method, r.Call.Target, bytes.NewReader(r.Call.Body))
 	if err != nil {
 		return fmt.Errorf("carry out request %d: %w", r.Number, err)
@@ -206,7 +206,7 @@ func (ro *Router) loadRequest(ctx context.Context, number uint32) (Request, erro
 	}
 	out := ro.requestOf(r)
 	call, err := ro.Core.Requests.Call(number)
-	out.Call, out.AccountName = &call, ro.Core.Users.Whom()(strings.Replace(call.Target, RouteUsers+"/", "user ", 1))
+	out.Call, out.AccountName = &call, ro.Core.Users.AuditNameResolver()(strings.Replace(call.Target, RouteUsers+"/", "user ", 1))
 	return out, accountProblem(err)
 }
 

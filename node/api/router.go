@@ -212,7 +212,7 @@ func (ro *Router) Problem(ctx context.Context, call string, err error) *Problem 
 	switch {
 	case errors.As(err, &p):
 		return p
-	case errors.Is(err, user.ErrKeySealed):
+	case errors.Is(err, user.ErrKeyLocked):
 		return Problemf(CodeFactorNeeded, "wake the session with a code or a passkey, then ask again", "%v", err)
 	case errors.Is(err, user.ErrNotEntitled):
 		return Problemf(CodeNotAllowed, "sign in the console", "%v", err)

@@ -49,10 +49,10 @@ func handleSessionChange[I, O any](s *Router, o Operation, f func(ctx context.Co
 
 // accountProblem converts an error from a login or an account change into a problem.
 func accountProblem(err error) error {
-	var denied *user.Denied
-	var weak *user.Weak
+	var denied *user.DeniedError
+	var weak *user.WeakPasswordError
 	var refusal *ledger.Refusal
-	var invalid *user.Invalid
+	var invalid *user.InvalidError
 	var readOnly *ledger.ReadOnly
 	switch {
 	case errors.As(err, &invalid):
@@ -87,7 +87,7 @@ func loginRoutes(s *Router) {
 	externalLoginRoutes(s)
 	people := s.Core.Users
 	Handle(s, "login", Operation{Method: "GET", Path: RouteLoginCaptcha, ID: "login-picture", Open: true, Summary: "Letters to be read before logging in"}, func(ctx context.Context, _ *NoInput) (Captcha, error) {
-		id, png, err := people.Picture(CallerOf(ctx).From)
+		id, png, err := people.NewCaptcha(CallerOf(ctx).From)
 		if err != nil {
 			return Captcha{}, Problemf(CodeBusy, "", "%v", err)
 		}
@@ -102,7 +102,7 @@ func loginRoutes(s *Router) {
 		return w.Token, nextLoginStep(w), err
 	})
 	handleSessionChange(s, Operation{Method: "POST", Path: RouteLoginLink, ID: "login-link", Open: true, Summary: "Open a new account by a link that is good once"}, func(ctx context.Context, in *Body[LoginLink], who *Caller) (string, LoginStep, error) {
-		w, err := people.Enter(ctx, in.Body.Link, who.From)
+		w, err := people.LoginWithLink(ctx, in.Body.Link, who.From)
 		return w.Token, nextLoginStep(w), err
 	})
 	handleSessionChange(s, Operation{Method: "POST", Path: RouteLogout, ID: "logout", Person: true, Asleep: true, Summary: "Log out"}, func(ctx context.Context, _ *NoInput, who *Caller) (string, struct{}, error) {
@@ -114,11 +114,11 @@ func loginRoutes(s *Router) {
 	})
 }
 
-func nextLoginStep(w user.Welcome) LoginStep {
+func nextLoginStep(w user.LoginResult) LoginStep {
 	if w.Token != "" {
-		return LoginStep{Next: "in", Name: w.Full}
+		return LoginStep{Next: "in", Name: w.FullName}
 	}
-	return LoginStep{Next: "code", Ticket: w.Ticket, Kinds: w.Kinds, Name: w.Full, LastLogin: w.Seen, From: w.From}
+	return LoginStep{Next: "code", Ticket: w.Ticket, Kinds: w.Kinds, Name: w.FullName, LastLogin: w.LastLogin, From: w.From}
 }
 
 func selfRoutes(s *Router) {
@@ -133,7 +133,7 @@ func selfRoutes(s *Router) {
 	}
 	Handle(s, tag, Operation{Method: "POST", Path: RouteWake, ID: "wake", Person: true, Asleep: true, Summary: "Go on with a session that was quiet for too long"}, func(ctx context.Context, in *Body[proof]) (struct{}, error) {
 		who := CallerOf(ctx)
-		return struct{}{}, accountProblem(people.Wake(ctx, who.Secret, in.Body.Proof, who.From))
+		return struct{}{}, accountProblem(people.UnlockSession(ctx, who.Secret, in.Body.Proof, who.From))
 	})
 	Handle(s, tag, Operation{Method: "POST", Path: RouteFactorOffer, ID: "offer-factor", Person: true, Summary: "Draw the secret of a second factor"}, func(ctx context.Context, in *Body[FactorOffer]) (FactorOffer, error) {
 		o, err := people.OfferFactor(CallerOf(ctx).Session, in.Body.Kind)
@@ -164,7 +164,7 @@ func selfRoutes(s *Router) {
 		list, err := people.Tokens(CallerOf(ctx).Session.Account.Number)
 		out := []TokenLine{}
 		for _, x := range list {
-			out = append(out, TokenLine{ID: x.ID, Name: x.Token, Rights: x.Only, Made: x.Began, Until: x.Until, Certificate: x.Factors == user.FactorCertificate})
+			out = append(out, TokenLine{ID: x.ID, Name: x.Token, Rights: x.TokenRights, Made: x.Began, Until: x.Until, Certificate: x.Factors == user.FactorCertificate})
 		}
 		return out, accountProblem(err)
 	})
@@ -183,7 +183,7 @@ func selfRoutes(s *Router) {
 func (ro *Router) me(who *user.Session) Me {
 	a, rules := &who.Account, ro.Core.Users.Rules()
 	out := Me{
-		Number: a.Number, Name: a.Name, FullName: a.Full, Unit: a.Unit, Roles: a.Roles, Rights: []user.Right{}, Todo: who.Todo, Locked: who.Locked, Idle: rules.Idle,
+		Number: a.Number, Name: a.Name, FullName: a.Full, Unit: a.Unit, Roles: a.Roles, Rights: []user.Right{}, Todo: who.Todo, Locked: who.Locked, Idle: rules.IdleMinutes,
 		Until: who.Until, Factors: factorsOf(a), Codes: a.Recovery, LastLogin: a.Seen, From: a.From, Site: ro.Core.Site, Source: a.Source, ByLink: who.ByLink() && a.Fresh, Rules: rules,
 	}
 	if out.Todo == nil {
@@ -247,7 +247,7 @@ func passkeyRoutes(s *Router) {
 	})
 	Handle(s, "me", Operation{Method: "POST", Path: RouteWakePasskey, ID: "wake-passkey", Person: true, Asleep: true, Summary: "Open a locked session with a passkey"}, func(ctx context.Context, in *Body[PasskeyAnswer]) (struct{}, error) {
 		who := CallerOf(ctx)
-		return struct{}{}, accountProblem(people.WakePasskey(ctx, who.Secret, in.Body.Challenge, []byte(in.Body.Credential), who.From))
+		return struct{}{}, accountProblem(people.UnlockWithPasskey(ctx, who.Secret, in.Body.Challenge, []byte(in.Body.Credential), who.From))
 	})
 	Handle(s, "me", Operation{Method: "POST", Path: RoutePasskeyOffer, ID: "offer-passkey", Person: true, Recent: true, Summary: "Ask a device for a new passkey"}, func(ctx context.Context, in *page) (Challenge, error) {
 		return challenged(people.OfferPasskey(CallerOf(ctx).Session, in.Origin))
@@ -264,7 +264,7 @@ func externalLoginRoutes(s *Router) {
 	people := s.Core.Users
 	Handle(s, "login", Operation{Method: "GET", Path: RouteLoginOptions, ID: "login-ways", Open: true, Summary: "What the login page has to know"}, func(context.Context, *NoInput) (LoginWays, error) {
 		rules := people.Rules()
-		ways := LoginWays{Site: s.Core.Site, Failures: rules.Failures, Locked: rules.Locked}
+		ways := LoginWays{Site: s.Core.Site, Failures: rules.Failures, Locked: rules.LockoutMinutes}
 		d, err := people.Directories()
 		if d.OIDC != nil {
 			ways.Provider = d.OIDC.Title
@@ -280,11 +280,11 @@ func externalLoginRoutes(s *Router) {
 		return w.Token, nextLoginStep(w), err
 	})
 	handleSessionChange(s, Operation{Method: "POST", Path: RouteLoginPass, ID: "login-pass", Open: true, Summary: "Log in with a pass of a site above"}, func(ctx context.Context, in *Body[Pass], who *Caller) (string, LoginStep, error) {
-		w, err := people.Visit(ctx, in.Body.Pass, who.From)
+		w, err := people.LoginVisitor(ctx, in.Body.Pass, who.From)
 		return w.Token, nextLoginStep(w), err
 	})
 	Handle(s, "me", Operation{Method: "POST", Path: RoutePasses, ID: "make-pass", Person: true, Whole: true, Recent: true, Summary: "A pass for a site below: good once, for five minutes"}, func(ctx context.Context, in *Body[PassRequest]) (Pass, error) {
-		pass, err := people.Pass(ctx, CallerOf(ctx).Session, in.Body.Site)
+		pass, err := people.IssuePass(ctx, CallerOf(ctx).Session, in.Body.Site)
 		return Pass{pass}, accountProblem(err)
 	})
 }

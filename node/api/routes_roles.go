@@ -16,7 +16,7 @@ func roleRoutes(s *Router) {
 	const tag = "users"
 	people := s.Core.Users
 	Handle(s, tag, Operation{Method: "GET", Path: RouteRoles, ID: "roles", Need: user.RightLook, Summary: "What each role may do, and what is asked of logins"}, func(context.Context, *NoInput) (RoleList, error) {
-		out := RoleList{Rights: user.Rights(), Rules: people.Rules(), Bounds: new(user.Rules).Bounds(), ApprovalClasses: user.Matters(), SiteRights: user.SiteRoleRights()}
+		out := RoleList{Rights: user.Rights(), Rules: people.Rules(), Bounds: new(user.Rules).Bounds(), ApprovalClasses: user.ApprovalClasses(), SiteRights: user.SiteRoleRights()}
 		for _, r := range user.Roles() {
 			out.Roles = append(out.Roles, RoleRights{Role: r, Rights: append([]user.Right{}, r.Rights()...)})
 		}

@@ -36,7 +36,7 @@ func userRoutes(s *Router) {
 			if !CallerOf(ctx).Local() {
 				return FirstPassword{}, Problemf(CodeNotAllowed, "ask the node's operator: fengsui user add --sole", "an account with two offices cannot be made from the console")
 			}
-			add = people.AddSole
+			add = people.AddSoleOfficer
 		}
 		a, first, err := add(ctx, user.Profile{Name: u.Name, Full: u.FullName, Unit: u.Unit, Phone: u.Phone}, u.Roles, u.Until, u.Groups...)
 		if err != nil {
@@ -59,7 +59,7 @@ func userRoutes(s *Router) {
 		if err != nil {
 			return User{}, accountProblem(err)
 		}
-		a, err := people.Alter(ctx, in.Number, c)
+		a, err := people.Update(ctx, in.Number, c)
 		return userOf(&a), accountProblem(err)
 	})
 	type which struct {
@@ -171,7 +171,7 @@ func accessRoutes(s *Router) {
 
 // buildUserChange merges the requested changes with the account's unchanged profile fields.
 func buildUserChange(people *user.Service, number uint32, u *UserChange) (user.Change, error) {
-	c := user.Change{If: u.Revision, Roles: u.Roles, Groups: u.Groups, Until: u.Until, Stopped: u.Stopped}
+	c := user.Change{IfRevision: u.Revision, Roles: u.Roles, Groups: u.Groups, Until: u.Until, Stopped: u.Stopped}
 	if u.FullName == nil && u.Unit == nil && u.Phone == nil {
 		return c, nil
 	}
@@ -204,7 +204,7 @@ func checkCanAssignRoles(who *Caller, roles []user.Role) error {
 		return nil
 	}
 	for _, r := range roles {
-		if r.IsOffice() && who.isVisitor() {
+		if r.IsAdministrative() && who.isVisitor() {
 			return Problemf(CodeNotAllowed, "ask somebody of this site", "an account of the role %s is beyond a visitor: it would outlast the admission", r)
 		}
 		if (r == user.RoleSecurity || r == user.RoleAuditor) && !who.Session.Account.May(user.RightRoles) {

@@ -80,7 +80,7 @@ minutes --locked, --idle minutes, --hours of a session, days --unused. No value 
 		f.Var(&second, "second", "what takes a second person")
 		wanted := map[string]*int{}
 		for _, b := range new(user.Rules).Bounds() {
-			wanted[b.Name] = f.Int(b.Name, 0, fmt.Sprintf("%d to %d", b.Least, b.Most))
+			wanted[b.Name] = f.Int(b.Name, 0, fmt.Sprintf("%d to %d", b.Min, b.Max))
 		}
 		return func(ctx context.Context, c *api.Client) error {
 			roles, err := c.Roles(ctx)
@@ -98,7 +98,7 @@ minutes --locked, --idle minutes, --hours of a session, days --unused. No value 
 				if given[b.Name] {
 					*b.Value, changed = *wanted[b.Name], true
 				}
-				shown = append(shown, ruleName(f, b.Name), f.Sprintf("%d (%d to %d)", *b.Value, b.Least, b.Most))
+				shown = append(shown, ruleName(f, b.Name), f.Sprintf("%d (%d to %d)", *b.Value, b.Min, b.Max))
 			}
 			if changed {
 				if err := c.SetLoginRules(ctx, rules); err != nil {

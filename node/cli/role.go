@@ -14,7 +14,7 @@ import (
 func roleNames(f *command.Flags, roles ...user.Role) string {
 	words := make([]string, len(roles))
 	for i, r := range roles {
-		if words[i] = string(r); r.BuiltIn() {
+		if words[i] = string(r); r.IsBuiltIn() {
 			words[i] = f.T(words[i])
 		}
 	}

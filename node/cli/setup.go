@@ -421,7 +421,7 @@ func (s *setup) accounts(ctx context.Context, client *api.Client, st api.Status)
 		}
 	}
 	for _, u := range users {
-		if !u.Fresh || len(u.Factors) > 0 || u.Stopped != "" || !slices.ContainsFunc(u.Roles, user.Role.IsOffice) {
+		if !u.Fresh || len(u.Factors) > 0 || u.Stopped != "" || !slices.ContainsFunc(u.Roles, user.Role.IsAdministrative) {
 			continue
 		}
 		l, err := client.LinkUser(ctx, u.Number)

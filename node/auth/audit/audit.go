@@ -114,7 +114,7 @@ func lineOf(c *ledger.Command, result ledger.Result, subject Subject) Line {
 	case c.Kind == approval.KindStep:
 		l.Object, l.What = approval.DescribeCommand(c.Body, result.Value)
 	case slices.Contains(user.Kinds(), c.Kind):
-		l.Object, l.What = user.About(c.Kind, c.Body, result.Value)
+		l.Object, l.What = user.DescribeCommand(c.Kind, c.Body, result.Value)
 	}
 	if code != wire.CodeOK && code != wire.CodePending && code != wire.CodeDuplicate {
 		l.Code = uint32(code)

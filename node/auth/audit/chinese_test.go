@@ -71,7 +71,7 @@ func TestEveryRoleRightAndRuleHasAName(t *testing.T) {
 	for _, right := range user.Rights() {
 		words = append(words, string(right))
 	}
-	for _, class := range user.Matters() {
+	for _, class := range user.ApprovalClasses() {
 		words = append(words, string(class))
 	}
 	for _, bound := range new(user.Rules).Bounds() {

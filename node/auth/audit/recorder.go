@@ -87,7 +87,7 @@ func SplitActor(who string) (name, from string) {
 }
 
 // WithUserActor is like WithActor, for a logged-in user.
-func (r *Recorder) Person(ctx context.Context, s *user.Session) context.Context {
+func (r *Recorder) WithUserActor(ctx context.Context, s *user.Session) context.Context {
 	a := ledger.Actor{Type: ledger.ActorUser, Number: s.Account.Number}
 	for i, role := range user.Roles() {
 		if slices.Contains(s.Account.Roles, role) {

@@ -31,7 +31,7 @@ func (l Line) Topics() []string {
 	if l.Refused() {
 		topics = append(topics, TopicRefused)
 	}
-	if routine := []string{"", user.SaidUsed, "logged out", "session renewed", "first password given"}; !slices.Contains(routine, l.What) || l.Refused() {
+	if routine := []string{"", user.AuditProofUsed, "logged out", "session renewed", "first password given"}; !slices.Contains(routine, l.What) || l.Refused() {
 		topics = append(topics, TopicNotable)
 	}
 	return topics
@@ -49,7 +49,7 @@ func (l Line) mainTopic() string {
 	case user.KindAccount, user.KindToken, user.KindRules, user.KindGroup, user.KindAdmission, user.KindDirectories, approval.KindStep:
 		return TopicRights
 	case docstore.KindChange:
-		if strings.HasPrefix(l.Object, user.RoleObject) {
+		if strings.HasPrefix(l.Object, user.AuditRolePrefix) {
 			return TopicRights
 		}
 	case issue.KindCommit, issue.KindHold, issue.KindLabel:

@@ -8,117 +8,117 @@ import (
 	"time"
 )
 
-// SaidUsed is the line of a proof that is good once, just before that of the login.
-const SaidUsed = "one-time proof used"
+// AuditProofUsed is the line of a proof that is good once, just before that of the login.
+const AuditProofUsed = "one-time proof used"
 
-// object is how the audit calls an account. Names are sealed: the number stands for the person.
-func object(number uint32) string { return fmt.Sprintf("user %d", number) }
+// auditObject is how the audit calls an account. Names are sealed: the number stands for the person.
+func auditObject(number uint32) string { return fmt.Sprintf("user %d", number) }
 
-// Whom returns a function that names the person behind an object of the audit, "" for other objects. It remembers, and is for one goroutine.
-func (b *Service) Whom() func(object string) string {
+// AuditNameResolver returns a function that names the person behind an object of the audit, "" for other objects. It remembers, and is for one goroutine.
+func (svc *Service) AuditNameResolver() func(object string) string {
 	names := map[uint32]string{}
 	return func(object string) string {
 		var n uint32
 		if _, err := fmt.Sscanf(object, "user %d", &n); err == nil && names[n] == "" {
-			a, _ := b.Account(n) // a refused command may name one that there never was
+			a, _ := svc.Account(n) // a refused command may name one that there never was
 			names[n] = strings.TrimSpace(a.Name + " " + a.Full)
 		}
 		return names[n]
 	}
 }
 
-// About says of a command whom it concerns and what it asks for, for the audit. Every node writes these words into its state, so they are a file
+// DescribeCommand says of a command whom it concerns and what it asks for, for the audit. Every node writes these words into its state, so they are a file
 // format.
-func About(kind uint16, body, value []byte) (about, what string) {
-	var asked struct{ Number uint32 }
-	_ = json.Unmarshal(body, &asked) // a refused command has no value, and may still say whom it meant
-	if n := cmp.Or(number(value), asked.Number); n != 0 {
-		about = object(n)
+func DescribeCommand(kind uint16, body, value []byte) (about, text string) {
+	var request struct{ Number uint32 }
+	_ = json.Unmarshal(body, &request) // a refused command has no value, and may still say whom it meant
+	if n := cmp.Or(decodeNumber(value), request.Number); n != 0 {
+		about = auditObject(n)
 	}
 	switch kind {
 	case KindAccount:
 		var c accountCommand
 		if json.Unmarshal(body, &c) == nil {
-			what = c.said()
+			text = c.auditText()
 		}
 	case KindProof:
 		var c proofCommand
 		if json.Unmarshal(body, &c) == nil {
-			what = c.said()
+			text = c.auditText()
 		}
 	case KindSession:
 		var c sessionCommand
 		switch {
 		case json.Unmarshal(body, &c) != nil:
 		case c.Renewed:
-			what = "session renewed"
+			text = "session renewed"
 		case c.Begin != nil:
-			what = "logged in with " + c.Begin.Factors
+			text = "logged in with " + c.Begin.Factors
 		case c.User != 0:
-			what = "all sessions ended"
+			text = "all sessions ended"
 		default:
-			what = "logged out"
+			text = "logged out"
 		}
 	case KindLock:
 		var c lockCommand
 		switch {
 		case json.Unmarshal(body, &c) != nil:
 		case c.Until == 0:
-			what = "unlocked"
+			text = "unlocked"
 		default:
-			what = fmt.Sprintf("locked until %s after %d failures", time.Unix(0, c.Until).UTC().Format(time.RFC3339), c.Failures)
+			text = fmt.Sprintf("locked until %s after %d failures", time.Unix(0, c.Until).UTC().Format(time.RFC3339), c.Failures)
 		}
 	case KindToken:
 		var c tokenCommand
 		switch {
 		case json.Unmarshal(body, &c) != nil:
 		case c.Make != nil:
-			what = fmt.Sprintf("token %s made for %s", c.Make.Name, join(c.Make.Rights))
+			text = fmt.Sprintf("token %s made for %s", c.Make.Name, joinWithCommas(c.Make.Rights))
 		default:
-			what = "token ended"
+			text = "token ended"
 		}
 	case KindRules, KindDirectories:
 		var c settingCommand
 		if json.Unmarshal(body, &c) == nil {
-			what = c.Said
+			text = c.AuditText
 		}
 	case KindGroup:
 		var c groupCommand
 		if json.Unmarshal(body, &c) == nil {
-			about, what = "group "+c.Group.Name, c.said()
+			about, text = "group "+c.Group.Name, c.auditText()
 		}
 	case KindAdmission:
 		var c admissionCommand
 		if json.Unmarshal(body, &c) == nil {
-			about, what = "admission "+c.Admission.ID, c.said()
+			about, text = "admission "+c.Admission.ID, c.auditText()
 		}
 	}
-	return about, what
+	return about, text
 }
 
-func (r *Rules) said() string {
+func (r *Rules) auditText() string {
 	var parts []string
 	for _, n := range r.Bounds() {
 		parts = append(parts, fmt.Sprint(n.Name, " ", *n.Value))
 	}
-	return "login rules: " + join(parts) + "; second person: " + cmp.Or(join(r.Second), "none")
+	return "login rules: " + joinWithCommas(parts) + "; second person: " + cmp.Or(joinWithCommas(r.Second), "none")
 }
 
-func (c *groupCommand) said() string {
+func (c *groupCommand) auditText() string {
 	if c.Remove {
 		return "removed"
 	}
-	text := "roles " + cmp.Or(join(c.Group.Roles), "none")
+	text := "roles " + cmp.Or(joinWithCommas(c.Group.Roles), "none")
 	if c.Group.External != "" {
 		text += "; members of " + c.Group.External
 	}
 	if len(c.Group.Networks) > 0 {
-		text += "; networks " + join(c.Group.Networks)
+		text += "; networks " + joinWithCommas(c.Group.Networks)
 	}
 	return text
 }
 
-func (c *admissionCommand) said() string {
+func (c *admissionCommand) auditText() string {
 	if c.End {
 		return "ended"
 	}
@@ -126,19 +126,19 @@ func (c *admissionCommand) said() string {
 	if a.Name == nil {
 		who = "delegated to"
 	}
-	return fmt.Sprintf("%s %s until %s, roles %s", who, a.Site, moment(a.Until).Format(time.RFC3339), join(a.Roles))
+	return fmt.Sprintf("%s %s until %s, roles %s", who, a.Site, timeFromNanos(a.Until).Format(time.RFC3339), joinWithCommas(a.Roles))
 }
 
-func (c *accountCommand) said() string {
+func (c *accountCommand) auditText() string {
 	var parts []string
 	if c.Number == 0 {
 		parts = append(parts, "account made")
 	}
 	if c.Roles != nil {
-		parts = append(parts, "roles "+cmp.Or(join(c.Roles), "none"))
+		parts = append(parts, "roles "+cmp.Or(joinWithCommas(c.Roles), "none"))
 	}
 	if c.Groups != nil {
-		parts = append(parts, "groups "+cmp.Or(join(c.Groups), "none"))
+		parts = append(parts, "groups "+cmp.Or(joinWithCommas(c.Groups), "none"))
 	}
 	if c.Source != "" {
 		parts = append(parts, "from "+c.Source)
@@ -157,7 +157,7 @@ func (c *accountCommand) said() string {
 	return strings.Join(parts, ", ")
 }
 
-func (c *proofCommand) said() string {
+func (c *proofCommand) auditText() string {
 	switch {
 	case c.Reset:
 		return "reset"
@@ -176,10 +176,10 @@ func (c *proofCommand) said() string {
 	case c.Spent != nil:
 		return "recovery code used"
 	}
-	return SaidUsed
+	return AuditProofUsed
 }
 
-func join[T ~string](list []T) string {
+func joinWithCommas[T ~string](list []T) string {
 	words := make([]string, len(list))
 	for i, w := range list {
 		words[i] = string(w)

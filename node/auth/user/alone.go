@@ -15,111 +15,111 @@ import (
 // keeps in memory what it could not write down.
 
 const (
-	patience  = 5 * time.Second // with the ledger, before a login goes on without it
-	repayWait = 2 * time.Second
-	debtsMax  = 1 << 14
+	proposeTimeout     = 5 * time.Second // with the ledger, before a login goes on without it
+	retryInterval      = 2 * time.Second
+	maxPendingCommands = 1 << 14
 )
 
-// debt is a command that takes something away (a code is spent, a session ends, an account is locked). It holds at this node at once, and at the
+// pendingCommand is a command that takes something away (a code is spent, a session ends, an account is locked). It holds at this node at once, and at the
 // others when the ledger has it.
-type debt struct {
+type pendingCommand struct {
 	name string
 	kind uint16
 	body any
 }
 
-type debts struct {
-	mu   sync.Mutex
-	list []debt
-	more chan struct{}
+type pendingQueue struct {
+	mu    sync.Mutex
+	list  []pendingCommand
+	added chan struct{}
 }
 
-func (d *debts) has(name string) bool {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	return d.hasLocked(name)
+func (q *pendingQueue) has(name string) bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.hasLocked(name)
 }
 
-func (d *debts) hasLocked(name string) bool {
-	return slices.ContainsFunc(d.list, func(x debt) bool { return x.name == name })
+func (q *pendingQueue) hasLocked(name string) bool {
+	return slices.ContainsFunc(q.list, func(x pendingCommand) bool { return x.name == name })
 }
 
 // add refuses what is owed already, as the ledger would.
-func (d *debts) add(x debt) error {
-	d.mu.Lock()
-	defer d.mu.Unlock()
+func (q *pendingQueue) add(x pendingCommand) error {
+	q.mu.Lock()
+	defer q.mu.Unlock()
 	switch {
-	case d.hasLocked(x.name):
-		return errSpent
-	case len(d.list) >= debtsMax:
-		return fmt.Errorf("%w: %d changes wait for the site's majority", ErrBusy, debtsMax)
+	case q.hasLocked(x.name):
+		return errAlreadyUsed
+	case len(q.list) >= maxPendingCommands:
+		return fmt.Errorf("%w: %d changes wait for the site's majority", ErrBusy, maxPendingCommands)
 	}
-	d.list = append(d.list, x)
+	q.list = append(q.list, x)
 	select {
-	case d.more <- struct{}{}:
+	case q.added <- struct{}{}:
 	default:
 	}
 	return nil
 }
 
-var errSpent = refuse(codeSpent, "the code was used before")
+var errAlreadyUsed = refuse(codeAlreadyUsed, "the code was used before")
 
-// attempt proposes a command; answered is false when the ledger has said neither yes nor no. Who hangs up does not stop it: that would be a way around
+// tryPropose proposes a command; answered is false when the ledger has said neither yes nor no. Who hangs up does not stop it: that would be a way around
 // being locked.
-func (b *Service) attempt(ctx context.Context, kind uint16, body any) (answered bool, err error) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), patience)
+func (svc *Service) tryPropose(ctx context.Context, kind uint16, body any) (answered bool, err error) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), proposeTimeout)
 	defer cancel()
-	if _, err = b.propose(ctx, kind, body); !isAnswer(err) {
-		b.log.Warn("the ledger takes nothing: going on without it", "kind", kind, "error", err)
+	if _, err = svc.propose(ctx, kind, body); !isDefinitive(err) {
+		svc.log.Warn("the ledger takes nothing: going on without it", "kind", kind, "error", err)
 		return false, nil
 	}
 	return true, err
 }
 
-func isAnswer(err error) bool {
-	var no *ledger.Refusal
-	return err == nil || errors.As(err, &no) || errors.Is(err, ErrUnknown) || errors.Is(err, ledger.ErrInvalid)
+func isDefinitive(err error) bool {
+	var refusal *ledger.Refusal
+	return err == nil || errors.As(err, &refusal) || errors.Is(err, ErrUnknown) || errors.Is(err, ledger.ErrInvalid)
 }
 
-// insist has a command committed now, or owes it.
-func (b *Service) insist(ctx context.Context, d debt) (owed bool, err error) {
-	if b.debts.has(d.name) {
-		return false, errSpent
+// proposeOrQueue has a command committed now, or owes it.
+func (svc *Service) proposeOrQueue(ctx context.Context, d pendingCommand) (queued bool, err error) {
+	if svc.pending.has(d.name) {
+		return false, errAlreadyUsed
 	}
-	if answered, err := b.attempt(ctx, d.kind, d.body); answered {
+	if answered, err := svc.tryPropose(ctx, d.kind, d.body); answered {
 		return false, err
 	}
-	return true, b.debts.add(d)
+	return true, svc.pending.add(d)
 }
 
 // Run hands the ledger what it could not take, until ctx ends.
-func (b *Service) Run(ctx context.Context) error {
-	var again <-chan time.Time
+func (svc *Service) Run(ctx context.Context) error {
+	var retry <-chan time.Time
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-b.debts.more:
-		case <-again:
+		case <-svc.pending.added:
+		case <-retry:
 		}
-		if !b.repay(ctx) {
-			again = time.After(repayWait)
+		if !svc.flushPending(ctx) {
+			retry = time.After(retryInterval)
 		}
 	}
 }
 
-// repay proposes what is owed, in order, and tells whether all of it was answered.
-func (b *Service) repay(ctx context.Context) bool {
-	b.debts.mu.Lock()
-	owed := slices.Clone(b.debts.list)
-	b.debts.mu.Unlock()
-	for _, d := range owed {
-		if _, err := b.propose(ctx, d.kind, d.body); !isAnswer(err) {
+// flushPending proposes what is owed, in order, and tells whether all of it was answered.
+func (svc *Service) flushPending(ctx context.Context) bool {
+	svc.pending.mu.Lock()
+	pending := slices.Clone(svc.pending.list)
+	svc.pending.mu.Unlock()
+	for _, d := range pending {
+		if _, err := svc.propose(ctx, d.kind, d.body); !isDefinitive(err) {
 			return false
 		}
-		b.debts.mu.Lock()
-		b.debts.list = b.debts.list[1:]
-		b.debts.mu.Unlock()
+		svc.pending.mu.Lock()
+		svc.pending.list = svc.pending.list[1:]
+		svc.pending.mu.Unlock()
 	}
 	return true
 }

@@ -11,7 +11,7 @@ import (
 func TestAPasswordIsTakenAsItIsAndKeptCostly(t *testing.T) {
 	s := open(t)
 	me, long := s.me(s.hire("li", RoleDuty)), strings.Repeat("烽火 Tai 9 ", 10)
-	if _, err := s.SetPassword(t.Context(), me, "not the old one", long); !is[*Denied](err) {
+	if _, err := s.SetPassword(t.Context(), me, "not the old one", long); !is[*DeniedError](err) {
 		t.Fatalf("changed without the old one: %v", err)
 	}
 	_, err := s.SetPassword(t.Context(), me, good, long)
@@ -24,7 +24,7 @@ func TestAPasswordIsTakenAsItIsAndKeptCostly(t *testing.T) {
 
 	cfg := s.cfg
 	cfg.KiB = 0
-	kept := New(cfg).verifier(good)
+	kept := New(cfg).newVerifier(good)
 	salt := kept[6:][:saltBytes] // behind version and costs
 	if !bytes.HasSuffix(kept, cfg.Sealer.BlindIndex("password", argon2.IDKey([]byte(good), salt, 3, 32<<10, 1, 32))) {
 		t.Error("what is kept is not Argon2id with three passes over 32 MiB, under the site's key")
@@ -41,7 +41,7 @@ func TestSessionsAreEndedByTheirOwnerAndWithTheAccount(t *testing.T) {
 	if s.must(s.End(ctx, 1, s.me(laptop).ID)); !s.ended(laptop) || s.ended(desk) {
 		t.Error("the owner has ended the wrong one")
 	}
-	if _, err := s.Alter(ctx, 1, Change{Stopped: new("has left")}); err != nil || !s.ended(desk) {
+	if _, err := s.Update(ctx, 1, Change{Stopped: new("has left")}); err != nil || !s.ended(desk) {
 		t.Errorf("a session outlives its account: %v", err)
 	}
 }

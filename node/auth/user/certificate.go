@@ -19,20 +19,20 @@ import (
 const FactorCertificate = "certificate"
 
 // BindCertificate makes the certificate that somebody's connection shows one of their second factors.
-func (b *Service) BindCertificate(ctx context.Context, s *Session, name string, shown *tlcp.Certificate) (recovery []string, err error) {
-	if !shown.ValidAt(time.Now()) {
-		return nil, invalidf("the certificate is not valid now: its end is %s", beijing.Format(shown.NotAfter(), time.DateOnly))
+func (svc *Service) BindCertificate(ctx context.Context, s *Session, name string, cert *tlcp.Certificate) (recovery []string, err error) {
+	if !cert.ValidAt(time.Now()) {
+		return nil, invalidf("the certificate is not valid now: its end is %s", beijing.Format(cert.NotAfter(), time.DateOnly))
 	}
-	digest := certificateDigest(shown)
-	return b.bind(ctx, s, FactorCertificate, name, digest[:], 0)
+	digest := certificateDigest(cert)
+	return svc.bindFactor(ctx, s, FactorCertificate, name, digest[:], 0)
 }
 
 // AnswerCertificate is the second step of a login, by the certificate that the connection shows.
-func (b *Service) AnswerCertificate(ctx context.Context, ticket string, shown *tlcp.Certificate, from netip.Addr) (Welcome, error) {
-	digest := certificateDigest(shown)
-	return b.answer(ctx, ticket, from, func(_ context.Context, a *stored, now time.Time) (string, error) {
-		bound, err := b.factors(a, FactorCertificate)
-		if !shown.ValidAt(now) || !slices.ContainsFunc(bound, func(f storedFactor) bool { return bytes.Equal(f.Secret, digest[:]) }) {
+func (svc *Service) AnswerCertificate(ctx context.Context, ticket string, cert *tlcp.Certificate, from netip.Addr) (LoginResult, error) {
+	digest := certificateDigest(cert)
+	return svc.finishLogin(ctx, ticket, from, func(_ context.Context, a *storedAccount, now time.Time) (string, error) {
+		bound, err := svc.factors(a, FactorCertificate)
+		if !cert.ValidAt(now) || !slices.ContainsFunc(bound, func(f storedFactor) bool { return bytes.Equal(f.Secret, digest[:]) }) {
 			return "", err
 		}
 		return FactorCertificate, nil
@@ -40,13 +40,13 @@ func (b *Service) AnswerCertificate(ctx context.Context, ticket string, shown *t
 }
 
 // GrantCertificate is MakeToken for a program that shows a certificate, which the site has just issued, instead of a secret. It is listed and ends like a token.
-func (b *Service) GrantCertificate(ctx context.Context, user uint32, name string, rights []Right, c *tlcp.Certificate) error {
-	return b.grant(ctx, certificateDigest(c), tokenRecord{User: user, Name: name, Rights: rights, Until: c.NotAfter().UnixNano(), Certificate: true})
+func (svc *Service) GrantCertificate(ctx context.Context, user uint32, name string, rights []Right, c *tlcp.Certificate) error {
+	return svc.createToken(ctx, certificateDigest(c), tokenRecord{User: user, Name: name, Rights: rights, Until: c.NotAfter().UnixNano(), Certificate: true})
 }
 
-// Program returns the session of the program that was granted a certificate. One that is a second factor opens nothing by itself.
-func (b *Service) Program(shown *tlcp.Certificate) (*Session, error) {
-	return b.program(certificateDigest(shown))
+// CertificateSession returns the session of the program that was granted a certificate. One that is a second factor opens nothing by itself.
+func (svc *Service) CertificateSession(cert *tlcp.Certificate) (*Session, error) {
+	return svc.tokenSession(certificateDigest(cert))
 }
 
 // certificateDigest is not that of any token, for those begin otherwise: a certificate is public, and must be worth nothing as a bearer's secret.
@@ -54,8 +54,8 @@ func certificateDigest(c *tlcp.Certificate) [32]byte {
 	return gmcrypto.SM3([]byte("certificate "), c.Raw())
 }
 
-// shown says by what a program proves itself.
-func (t *tokenRecord) shown() string {
+// credentialKind says by what a program proves itself.
+func (t *tokenRecord) credentialKind() string {
 	if t.Certificate {
 		return FactorCertificate
 	}

@@ -32,7 +32,7 @@ func TestACertificateIsASecondFactorAndNoFirst(t *testing.T) {
 		if !opens(lost) || opens(s.certificate()) {
 			t.Error("the bound one does not open, or another of its name does")
 		}
-		if _, err := s.Program(lost); err == nil {
+		if _, err := s.CertificateSession(lost); err == nil {
 			t.Error("it opens without the password")
 		}
 		s.must(s.Unbind(ctx, s.me(token), s.me(token).Account.Factors[0].ID))
@@ -57,11 +57,11 @@ func TestAProgramsCertificateIsNoSecretAndEnds(t *testing.T) {
 			t.Error("without a name it would pass for its owner")
 		}
 		s.must(s.GrantCertificate(t.Context(), 1, "laptop", []Right{RightLook}, c))
-		if _, err := s.Program(c); err != nil || !s.ended("certificate "+string(c.Raw())) {
+		if _, err := s.CertificateSession(c); err != nil || !s.ended("certificate "+string(c.Raw())) {
 			t.Errorf("shown with its key: %v; or it opens as a bearer's secret", err)
 		}
 		<-time.After(2 * time.Hour)
-		if _, err := s.Program(c); err == nil {
+		if _, err := s.CertificateSession(c); err == nil {
 			t.Error("it opens after its end")
 		}
 	})

@@ -6,21 +6,21 @@ import (
 )
 
 // NumberOf returns the account that an object of the audit names, 0 for other objects.
-func NumberOf(about string) (n uint32) {
-	if _, err := fmt.Sscanf(about, "user %d", &n); err != nil {
+func NumberOf(object string) (n uint32) {
+	if _, err := fmt.Sscanf(object, "user %d", &n); err != nil {
 		return 0
 	}
 	return n
 }
 
-// ParseChange reads roles, groups and a stop back from what About says of KindAccount. The audit does not tell the rest.
-func ParseChange(what string) (c Change) {
-	what, why, stopped := strings.Cut(what, "stopped: ")
+// ParseChange reads roles, groups and a stop back from what DescribeCommand says of KindAccount. The audit does not tell the rest.
+func ParseChange(text string) (c Change) {
+	text, reason, stopped := strings.Cut(text, "stopped: ")
 	if stopped {
-		c.Stopped = new(strings.TrimSuffix(why, ", another end"))
+		c.Stopped = new(strings.TrimSuffix(reason, ", another end"))
 	}
 	list := ""
-	for word := range strings.SplitSeq(what, ", ") {
+	for word := range strings.SplitSeq(text, ", ") {
 		switch first, rest, _ := strings.Cut(word, " "); {
 		case word == "goes on":
 			c.Stopped, list = new(""), ""

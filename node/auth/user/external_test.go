@@ -77,7 +77,7 @@ func serveLDAP(c net.Conn) {
 
 // failures is an audit that keeps the failed logins.
 type failures struct {
-	unaudited
+	nopAudit
 	lines []string
 }
 
@@ -102,7 +102,7 @@ func TestPeopleComeFromLDAP(t *testing.T) {
 	s.must(s.SetGroup(ctx, Group{Name: "duty", Roles: []Role{RoleDuty}, External: `CN=Du\74y, DC = cn`}))
 	server := idp.LDAP{URL: "ldaps://" + ln.Addr().String(), Base: "dc=cn", Reader: "cn=reader", Password: good}
 	s.must(s.SetDirectories(ctx, idp.Directories{LDAP: &server}))
-	if _, err := s.login("wu", good, office); !is[*Denied](err) {
+	if _, err := s.login("wu", good, office); !is[*DeniedError](err) {
 		t.Errorf("a server that nobody vouches for was believed: %v", err)
 	}
 	server.Root = rootOf(lender)
@@ -116,20 +116,20 @@ func TestPeopleComeFromLDAP(t *testing.T) {
 		t.Error("the directory's word has replaced the second factor")
 	}
 	for _, try := range [][2]string{{"wu", "wrong"}, {"wu", ""}, {"wu ", good}, {"guest", good}, {"admin", good}} {
-		if _, err := s.login(try[0], try[1], office); !is[*Denied](err) {
+		if _, err := s.login(try[0], try[1], office); !is[*DeniedError](err) {
 			t.Errorf("%q: %v", try, err)
 		}
 	}
 	var log strings.Builder
 	var audit failures
 	s.log, s.cfg.Audit = slog.New(slog.NewTextHandler(&log, nil)), &audit
-	if _, err := s.login("guest", good, office); !is[*Denied](err) || !strings.Contains(log.String(), `name=guest groups="[cn=guests,dc=cn]"`) ||
+	if _, err := s.login("guest", good, office); !is[*DeniedError](err) || !strings.Contains(log.String(), `name=guest groups="[cn=guests,dc=cn]"`) ||
 		!slices.Equal(audit.lines, []string{"user of the directory, named in the node's log: " + string(failGroup)}) {
 		t.Errorf("a right password in no group: %v; audit %q; log %s", err, audit.lines, &log)
 	}
 	s.must(ln.Close())
 	for range 25 {
-		if _, err := s.LoginPerson(ctx, "wu", good, office); err == nil || s.Wake(ctx, token, good, office) == nil {
+		if _, err := s.LoginWithoutCaptcha(ctx, "wu", good, office); err == nil || s.UnlockSession(ctx, token, good, office) == nil {
 			t.Fatal("a password was taken without the directory")
 		}
 	}
@@ -175,7 +175,7 @@ func TestPeopleComeFromAnOpenIDProvider(t *testing.T) {
 	s.must(s.SetDirectories(ctx, shown)) // the secret stays
 
 	type claims = map[string]any
-	login := func(key ed25519.PrivateKey, otherState string, other claims) (Welcome, error) {
+	login := func(key ed25519.PrivateKey, otherState string, other claims) (LoginResult, error) {
 		to, ticket, err := s.BeginOIDC(ctx, office)
 		s.must(err)
 		u, err := url.Parse(to)
@@ -204,19 +204,19 @@ func TestPeopleComeFromAnOpenIDProvider(t *testing.T) {
 		}
 	}
 	for _, groups := range []any{"", "other", "other,soc", []string{}, 7, claims{"soc": true}} {
-		if _, err := login(key, "", claims{"groups": groups}); !is[*Denied](err) {
+		if _, err := login(key, "", claims{"groups": groups}); !is[*DeniedError](err) {
 			t.Errorf("groups %v: %v", groups, err)
 		}
 	}
 	for _, other := range []claims{{"aud": "x"}, {"iss": "x"}, {"exp": 1}, {"nonce": "x"}, {"groups": nil}, {"sub": "8"}, {"preferred_username": "admin"}} {
-		if _, err := login(key, "", other); !is[*Denied](err) {
+		if _, err := login(key, "", other); !is[*DeniedError](err) {
 			t.Errorf("%v: %v", other, err)
 		}
 	}
-	if _, err := login(forged, "", nil); !is[*Denied](err) {
+	if _, err := login(forged, "", nil); !is[*DeniedError](err) {
 		t.Errorf("a forged token: %v", err)
 	}
-	if _, err := login(key, "x", nil); !is[*Denied](err) {
+	if _, err := login(key, "x", nil); !is[*DeniedError](err) {
 		t.Errorf("another login's answer: %v", err)
 	}
 }

@@ -19,38 +19,38 @@ type Challenge struct {
 }
 
 // OfferPasskey asks for a new key for the console at an origin.
-func (b *Service) OfferPasskey(s *Session, origin string) (Challenge, error) {
-	return b.challenge(s.Account.Number, origin, passkey.Register)
+func (svc *Service) OfferPasskey(s *Session, origin string) (Challenge, error) {
+	return svc.challenge(s.Account.Number, origin, passkey.Register)
 }
 
 // ChallengeTicket asks somebody whose password was right for one of their keys.
-func (b *Service) ChallengeTicket(ticket, origin string) (Challenge, error) {
-	a, _, err := b.awaited(ticket, forFactor, true)
+func (svc *Service) ChallengeTicket(ticket, origin string) (Challenge, error) {
+	a, _, err := svc.accountForTicket(ticket, forFactor, true)
 	if err != nil {
 		return Challenge{}, err
 	}
-	return b.challenge(a.Number, origin, passkey.Assert)
+	return svc.challenge(a.Number, origin, passkey.Assert)
 }
 
 // ChallengeSession asks the same of somebody whose session is locked.
-func (b *Service) ChallengeSession(s *Session, origin string) (Challenge, error) {
-	return b.challenge(s.Account.Number, origin, passkey.Assert)
+func (svc *Service) ChallengeSession(s *Session, origin string) (Challenge, error) {
+	return svc.challenge(s.Account.Number, origin, passkey.Assert)
 }
 
-func (b *Service) challenge(number uint32, origin string, begin func(passkey.Owner) (*passkey.Ceremony, error)) (Challenge, error) {
-	a, err := b.numbered(number)
+func (svc *Service) challenge(number uint32, origin string, begin func(passkey.Owner) (*passkey.Ceremony, error)) (Challenge, error) {
+	a, err := svc.loadAccount(number)
 	if err != nil {
 		return Challenge{}, err
 	}
-	account, err := b.open(a)
+	account, err := svc.decryptAccount(a)
 	if err != nil {
 		return Challenge{}, err
 	}
-	keys, err := b.factors(a, FactorPasskey)
+	keys, err := svc.factors(a, FactorPasskey)
 	if err != nil {
 		return Challenge{}, err
 	}
-	owner := passkey.Owner{Site: b.cfg.Issuer, Origin: origin, Handle: a.Index, Name: account.Name, Keys: map[string][]byte{}}
+	owner := passkey.Owner{Site: svc.cfg.Issuer, Origin: origin, Handle: a.Index, Name: account.Name, Keys: map[string][]byte{}}
 	for _, f := range keys {
 		owner.Keys[f.ID] = f.Secret
 	}
@@ -58,13 +58,13 @@ func (b *Service) challenge(number uint32, origin string, begin func(passkey.Own
 	if err != nil {
 		return Challenge{}, invalidf("%v", err)
 	}
-	id, err := b.quiz.ask(waiting{purpose: forPasskey, user: number, ceremony: c}, time.Now())
+	id, err := svc.challenges.add(pendingChallenge{purpose: forPasskey, user: number, ceremony: c}, time.Now())
 	return Challenge{ID: id, Options: c.Options}, err
 }
 
 // BindPasskey keeps the key that a device has made in answer to OfferPasskey.
-func (b *Service) BindPasskey(ctx context.Context, s *Session, challenge, name string, answer []byte) ([]string, error) {
-	w, ok := b.quiz.take(challenge, time.Now(), false)
+func (svc *Service) BindPasskey(ctx context.Context, s *Session, challenge, name string, answer []byte) ([]string, error) {
+	w, ok := svc.challenges.redeem(challenge, time.Now(), false)
 	if !ok || w.purpose != forPasskey || w.user != s.Account.Number {
 		return nil, invalidf("the challenge is over: begin again")
 	}
@@ -72,28 +72,28 @@ func (b *Service) BindPasskey(ctx context.Context, s *Session, challenge, name s
 	if err != nil {
 		return nil, invalidf("%v", err)
 	}
-	return b.bind(ctx, s, FactorPasskey, name, key, int64(count))
+	return svc.bindFactor(ctx, s, FactorPasskey, name, key, int64(count))
 }
 
 // AnswerPasskey is the second step of a login, with a device's answer to ChallengeTicket.
-func (b *Service) AnswerPasskey(ctx context.Context, ticket, challenge string, answer []byte, from netip.Addr) (Welcome, error) {
-	return b.answer(ctx, ticket, from, b.byPasskey(challenge, answer))
+func (svc *Service) AnswerPasskey(ctx context.Context, ticket, challenge string, answer []byte, from netip.Addr) (LoginResult, error) {
+	return svc.finishLogin(ctx, ticket, from, svc.passkeyCheck(challenge, answer))
 }
 
-// WakePasskey opens a locked session with a device's answer to ChallengeSession.
-func (b *Service) WakePasskey(ctx context.Context, token, challenge string, answer []byte, from netip.Addr) error {
-	return b.wake(ctx, token, from, b.byPasskey(challenge, answer))
+// UnlockWithPasskey opens a locked session with a device's answer to ChallengeSession.
+func (svc *Service) UnlockWithPasskey(ctx context.Context, token, challenge string, answer []byte, from netip.Addr) error {
+	return svc.unlockSession(ctx, token, from, svc.passkeyCheck(challenge, answer))
 }
 
-func (b *Service) byPasskey(challenge string, answer []byte) prover {
-	return func(ctx context.Context, a *stored, now time.Time) (string, error) {
-		w, ok := b.quiz.take(challenge, now, false)
+func (svc *Service) passkeyCheck(challenge string, answer []byte) factorCheck {
+	return func(ctx context.Context, a *storedAccount, now time.Time) (string, error) {
+		w, ok := svc.challenges.redeem(challenge, now, false)
 		if !ok || w.purpose != forPasskey || w.user != a.Number {
 			return "", nil
 		}
 		id, count, err := w.ceremony.Asserted(answer)
 		if err != nil {
-			b.log.Info("a passkey was not taken", "account", a.Number, "error", err)
+			svc.log.Info("a passkey was not taken", "account", a.Number, "error", err)
 		}
 		for _, f := range a.Factors {
 			switch {
@@ -101,7 +101,7 @@ func (b *Service) byPasskey(challenge string, answer []byte) prover {
 			case count == 0 && f.Used == 0: // a device that does not count
 				return FactorPasskey, nil
 			case int64(count) > f.Used: // one that counts backwards is a copy
-				return b.spend(ctx, FactorPasskey, proofCommand{Number: a.Number, Used: id, Step: int64(count)})
+				return svc.consumeProof(ctx, FactorPasskey, proofCommand{Number: a.Number, Used: id, Step: int64(count)})
 			}
 		}
 		return "", nil

@@ -45,7 +45,7 @@ func (d device) answer(verb string, options []byte) []byte {
 func TestAPasskeyAnswersOnlyItsOwnPageAndOnce(t *testing.T) {
 	s, ctx := open(t), t.Context()
 	me := s.me(s.hire("li", RoleDuty))
-	if _, err := s.OfferPasskey(me, "https://10.1.1.1"); !is[*Invalid](err) {
+	if _, err := s.OfferPasskey(me, "https://10.1.1.1"); !is[*InvalidError](err) {
 		t.Errorf("at an address: %v", err)
 	}
 	c, err := s.OfferPasskey(me, consoleOrigin)
@@ -71,7 +71,7 @@ func TestAPasskeyAnswersOnlyItsOwnPageAndOnce(t *testing.T) {
 		if w, err := s.AnswerPasskey(ctx, ticket, c.ID, answer, office); (w.Token != "") != x.in {
 			t.Errorf("%s: %+v, %v", x.what, w, err)
 		}
-		if _, err := s.AnswerPasskey(ctx, s.knock("li").Ticket, c.ID, answer, office); !is[*Denied](err) {
+		if _, err := s.AnswerPasskey(ctx, s.knock("li").Ticket, c.ID, answer, office); !is[*DeniedError](err) {
 			t.Errorf("%s, replayed: %v", x.what, err)
 		}
 	}

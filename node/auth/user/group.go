@@ -20,15 +20,15 @@ const (
 )
 
 // SetGroup makes a group or replaces it. Members whose roles change by that are logged out.
-func (b *Service) SetGroup(ctx context.Context, g Group) error {
+func (svc *Service) SetGroup(ctx context.Context, g Group) error {
 	if err := checkName(g.Name); err != nil {
 		return err
 	}
-	rules, err := b.withSiteRoles(soleCharter(), g.Roles) // a group gives no office
+	rules, err := svc.withSiteRoles(soleOfficerConstraints(), g.Roles) // a group gives no office
 	if err != nil {
 		return err
 	}
-	if i := slices.IndexFunc(g.Roles, Role.IsOffice); i >= 0 {
+	if i := slices.IndexFunc(g.Roles, Role.IsAdministrative); i >= 0 {
 		return invalidf("the role %s is held in person, not by a group", g.Roles[i])
 	}
 	if len(g.Networks) > networksMax || len(g.External) > externalBytesMax {
@@ -40,25 +40,25 @@ func (b *Service) SetGroup(ctx context.Context, g Group) error {
 		}
 	}
 	g.Roles = append([]Role{}, union(g.Roles)...)
-	_, err = b.propose(ctx, KindGroup, groupCommand{Group: g, Charter: rules})
+	_, err = svc.propose(ctx, KindGroup, groupCommand{Group: g, Charter: rules})
 	return err
 }
 
 // RemoveGroup removes a group; its members keep their accounts and their other roles.
-func (b *Service) RemoveGroup(ctx context.Context, name string) error {
+func (svc *Service) RemoveGroup(ctx context.Context, name string) error {
 	if err := checkName(name); err != nil {
 		return err
 	}
-	_, err := b.propose(ctx, KindGroup, groupCommand{Group: Group{Name: name}, Remove: true, Charter: soleCharter()}) // a group gives no office
+	_, err := svc.propose(ctx, KindGroup, groupCommand{Group: Group{Name: name}, Remove: true, Charter: soleOfficerConstraints()}) // a group gives no office
 	return err
 }
 
 // Groups lists them by name.
-func (b *Service) Groups() ([]Group, error) { return listed[Group](b, prefixGroup) }
+func (svc *Service) Groups() ([]Group, error) { return listRecords[Group](svc, prefixGroup) }
 
 // GroupNetworks returns the networks of each group that has some, by its name.
-func (b *Service) GroupNetworks() (map[string][]netip.Prefix, error) {
-	groups, err := b.Groups()
+func (svc *Service) GroupNetworks() (map[string][]netip.Prefix, error) {
+	groups, err := svc.Groups()
 	if err != nil {
 		return nil, err
 	}

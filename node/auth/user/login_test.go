@@ -37,7 +37,7 @@ func (s *site) me(token string) *Session {
 }
 
 // knock takes the first step with the password good.
-func (s *site) knock(name string) Welcome {
+func (s *site) knock(name string) LoginResult {
 	s.t.Helper()
 	w, err := s.login(name, good, office)
 	s.must(err)
@@ -57,10 +57,10 @@ func is[E error](err error) bool {
 func TestRulesAreTheSitesWithinTheirBounds(t *testing.T) {
 	s := open(t)
 	for i, bound := range new(Rules).Bounds() {
-		for _, n := range []int{bound.Least - 1, bound.Most + 1} {
+		for _, n := range []int{bound.Min - 1, bound.Max + 1} {
 			r := DefaultRules()
 			*r.Bounds()[i].Value = n
-			if err := s.SetRules(t.Context(), r); !is[*Invalid](err) {
+			if err := s.SetRules(t.Context(), r); !is[*InvalidError](err) {
 				t.Errorf("%s %d: %v", bound.Name, n, err)
 			}
 		}
@@ -68,13 +68,13 @@ func TestRulesAreTheSitesWithinTheirBounds(t *testing.T) {
 	token, r := s.hire("li", RoleDuty), DefaultRules()
 	r.Length, r.Failures = 20, 3
 	s.must(New(s.cfg).SetRules(t.Context(), r)) // at another node
-	if _, err := s.SetPassword(t.Context(), s.me(token), good, "Yu men 9 Guan!"); !is[*Weak](err) {
+	if _, err := s.SetPassword(t.Context(), s.me(token), good, "Yu men 9 Guan!"); !is[*WeakPasswordError](err) {
 		t.Errorf("14 letters: %v", err)
 	}
 	for range 3 { // guessing the old password is guessing too
 		_, _ = s.SetPassword(t.Context(), s.me(token), "wrong", "")
 	}
-	if _, err := s.login("li", good, office); !is[*Denied](err) {
+	if _, err := s.login("li", good, office); !is[*DeniedError](err) {
 		t.Errorf("after three failures: %v", err)
 	}
 }
@@ -83,12 +83,12 @@ func TestGroupsGiveRolesButNoOffice(t *testing.T) {
 	s, ctx := open(t), t.Context()
 	s.hire("li", RoleDuty)
 	s.hire("zheng", RoleAuditor)
-	if err := s.SetGroup(ctx, Group{Name: "night", Roles: []Role{RoleSecurity}}); !is[*Invalid](err) {
+	if err := s.SetGroup(ctx, Group{Name: "night", Roles: []Role{RoleSecurity}}); !is[*InvalidError](err) {
 		t.Errorf("a group of an office: %v", err)
 	}
 	s.must(s.SetGroup(ctx, Group{Name: "night"}))
 	member := func(n uint32, groups ...string) error {
-		_, err := s.Alter(ctx, n, Change{Groups: append([]string{}, groups...)})
+		_, err := s.Update(ctx, n, Change{Groups: append([]string{}, groups...)})
 		return err
 	}
 	s.must(errors.Join(member(1, "night"), member(2, "night")))
@@ -116,8 +116,8 @@ func TestGuessesThatComeTogetherAreCountedOneByOne(t *testing.T) {
 	var spared atomic.Int32
 	for range 15 {
 		all.Go(func() {
-			var no *Denied
-			if _, err := s.LoginPerson(t.Context(), "li", "wrong", office); errors.As(err, &no) && no.Until.IsZero() {
+			var no *DeniedError
+			if _, err := s.LoginWithoutCaptcha(t.Context(), "li", "wrong", office); errors.As(err, &no) && no.Until.IsZero() {
 				spared.Add(1)
 			}
 		})
@@ -157,12 +157,12 @@ func TestTimeEndsProofsFirstPasswordsAndUnusedAccounts(t *testing.T) {
 				t.Errorf("want stale: %t", want)
 			}
 		}
-		<-time.After(firstPasswordLife)
-		if _, err := s.login("xu", first, office); !is[*Denied](err) {
+		<-time.After(firstPasswordTTL)
+		if _, err := s.login("xu", first, office); !is[*DeniedError](err) {
 			t.Errorf("a first password after a week: %v", err)
 		}
 		<-time.After(60 * day)
-		if _, err := s.login("li", good, office); !is[*Denied](err) {
+		if _, err := s.login("li", good, office); !is[*DeniedError](err) {
 			t.Errorf("an account after two months: %v", err)
 		}
 		s.must(s.Unlock(t.Context(), 1))
@@ -178,12 +178,12 @@ func TestWhatIsUsedUpWithoutAMajorityStaysUsedUp(t *testing.T) {
 	_, err := s.Answer(ctx, s.knock("li").Ticket, recovery[0], office)
 	s.must(errors.Join(err, s.Logout(ctx, token)))
 	holds := func(where string) {
-		if _, err := s.Answer(ctx, s.knock("li").Ticket, recovery[0], office); !is[*Denied](err) || !s.ended(token) {
+		if _, err := s.Answer(ctx, s.knock("li").Ticket, recovery[0], office); !is[*DeniedError](err) || !s.ended(token) {
 			t.Errorf("%s: the code again: %v; the session has ended: %t", where, err, s.ended(token))
 		}
 	}
 	holds("at this node")
-	if s.readOnly = false; !s.repay(ctx) {
+	if s.readOnly = false; !s.flushPending(ctx) {
 		t.Fatal("not everything was written")
 	}
 	s.Service = New(s.cfg)

@@ -33,8 +33,8 @@ func newSecret() []byte {
 	return s
 }
 
-// code is the one-time code of a step of time.
-func code(kind string, secret []byte, step int64) string {
+// otpCode is the one-time code of a step of time.
+func otpCode(kind string, secret []byte, step int64) string {
 	counter := binary.BigEndian.AppendUint64(nil, uint64(step))
 	if kind == FactorSM3 {
 		return fmt.Sprintf("%06d", codeSM3(secret, append(counter, make([]byte, 8)...)))
@@ -56,11 +56,11 @@ func codeSM3(key, input []byte) uint32 {
 	return n % otpDigits
 }
 
-// stepOf returns the step of time whose code was given, 0 when it is none of those that are good now.
-func stepOf(kind string, secret []byte, given string, now time.Time) int64 {
+// matchingStep returns the step of time whose code was given, 0 when it is none of those that are good now.
+func matchingStep(kind string, secret []byte, given string, now time.Time) int64 {
 	step, found := now.Unix()/int64(otpStep/time.Second), int64(0)
 	for s := step - otpSkew; s <= step+otpSkew; s++ {
-		if subtle.ConstantTimeCompare([]byte(code(kind, secret, s)), []byte(given)) == 1 {
+		if subtle.ConstantTimeCompare([]byte(otpCode(kind, secret, s)), []byte(given)) == 1 {
 			found = s
 		}
 	}
@@ -82,5 +82,5 @@ func CodeNow(kind, secret string, now time.Time) string {
 	if err != nil {
 		return ""
 	}
-	return code(kind, raw, now.Unix()/int64(otpStep/time.Second))
+	return otpCode(kind, raw, now.Unix()/int64(otpStep/time.Second))
 }

@@ -11,7 +11,7 @@ import (
 // TestCodes checks the tables of RFC 6238 (SHA-1, cut to six digits) and of GM/T 0021-2012, appendix C.
 func TestCodes(t *testing.T) {
 	for at, want := range map[int64]string{59: "287082", 1111111109: "081804", 1234567890: "005924", 20000000000: "353130"} {
-		if got := code(FactorTOTP, []byte("12345678901234567890"), at/30); got != want {
+		if got := otpCode(FactorTOTP, []byte("12345678901234567890"), at/30); got != want {
 			t.Errorf("at %d: %s, want %s", at, got, want)
 		}
 	}
@@ -42,12 +42,12 @@ func TestCodes(t *testing.T) {
 func TestACodeIsGoodForItsTimeOnly(t *testing.T) {
 	secret, now := newSecret(), time.Unix(1_800_000_000, 0)
 	for _, kind := range []string{FactorTOTP, FactorSM3} {
-		c := code(kind, secret, now.Unix()/30)
+		c := otpCode(kind, secret, now.Unix()/30)
 		for _, off := range []struct {
 			by   time.Duration
 			good bool
 		}{{0, true}, {30 * time.Second, true}, {-30 * time.Second, true}, {time.Minute, false}, {-time.Minute, false}} {
-			if got := stepOf(kind, secret, c, now.Add(off.by)) != 0; got != off.good {
+			if got := matchingStep(kind, secret, c, now.Add(off.by)) != 0; got != off.good {
 				t.Errorf("%s %s off: %t", kind, off.by, got)
 			}
 		}

@@ -15,15 +15,15 @@ import (
 	"golang.org/x/crypto/argon2"
 )
 
-// Weak says what is wrong with a new password.
-type Weak struct{ Why string }
+// WeakPasswordError says what is wrong with a new password.
+type WeakPasswordError struct{ Why string }
 
 // Error says it.
-func (w *Weak) Error() string { return "the new password is not taken: " + w.Why }
+func (w *WeakPasswordError) Error() string { return "the new password is not taken: " + w.Why }
 
 // SetPassword changes somebody's own password; who came by a link has no old one. All other sessions end; the one that asked gets a new token.
-func (b *Service) SetPassword(ctx context.Context, s *Session, old, fresh string) (string, error) {
-	a, err := b.numbered(s.Account.Number)
+func (svc *Service) SetPassword(ctx context.Context, s *Session, old, newPassword string) (string, error) {
+	a, err := svc.loadAccount(s.Account.Number)
 	if err != nil {
 		return "", err
 	}
@@ -32,37 +32,37 @@ func (b *Service) SetPassword(ctx context.Context, s *Session, old, fresh string
 	}
 	if !a.Fresh || !s.ByLink() {
 		from, _ := netip.ParseAddr(s.From) // without an address only the account is counted
-		if _, err := b.try(ctx, a, from, StepPassword, b.byPassword(s.Account.Name, old)); err != nil {
+		if _, err := svc.attemptProof(ctx, a, from, StepPassword, svc.passwordCheck(s.Account.Name, old)); err != nil {
 			return "", err
 		}
 	}
-	rules := b.Rules()
-	if why := rules.Weakness(fresh, s.Account.Name); why != "" {
-		return "", &Weak{why}
+	rules := svc.Rules()
+	if reason := rules.PasswordProblem(newPassword, s.Account.Name); reason != "" {
+		return "", &WeakPasswordError{reason}
 	}
 	for i, v := range append([][]byte{a.Password}, a.Past...) {
-		if i <= rules.Past && b.verify(fresh, v) {
-			return "", &Weak{fmt.Sprintf("it is one of the last %d", rules.Past+1)}
+		if i <= rules.PasswordHistory && svc.verifyPassword(newPassword, v) {
+			return "", &WeakPasswordError{fmt.Sprintf("it is one of the last %d", rules.PasswordHistory+1)}
 		}
 	}
-	if _, err := b.propose(ctx, KindProof, proofCommand{Number: a.Number, Password: b.verifier(fresh)}); err != nil {
+	if _, err := svc.propose(ctx, KindProof, proofCommand{Number: a.Number, Password: svc.newVerifier(newPassword)}); err != nil {
 		return "", err
 	}
-	if a, err = b.numbered(a.Number); err != nil {
+	if a, err = svc.loadAccount(a.Number); err != nil {
 		return "", err
 	}
-	return b.start(ctx, a, s.From, s.Factors, true, time.Now())
+	return svc.startSession(ctx, a, s.From, s.Factors, true, time.Now())
 }
 
-// Weakness says in words what is wrong with a new password, "" when nothing is.
-func (r Rules) Weakness(password, name string) string {
+// PasswordProblem says in words what is wrong with a new password, "" when nothing is.
+func (r Rules) PasswordProblem(password, name string) string {
 	if n := utf8.RuneCountInString(password); n < r.Length {
 		return fmt.Sprintf("it has %d letters, want at least %d", n, r.Length)
 	}
 	if len(password) > passwordBytesMax {
 		return fmt.Sprintf("it is longer than %d bytes", passwordBytesMax)
 	}
-	if n := classes(password); n < r.Classes {
+	if n := countCharClasses(password); n < r.Classes {
 		return fmt.Sprintf("it has %d of four kinds of letters (a, A, 1, !), want %d", n, r.Classes)
 	}
 	low := strings.ToLower(password)
@@ -84,22 +84,22 @@ func (r Rules) Weakness(password, name string) string {
 		}
 		return c
 	}, low)
-	for _, w := range common {
+	for _, w := range commonPasswordParts {
 		if strings.Contains(plain, w) && len(password) < len(w)+r.Length {
 			return fmt.Sprintf("%q is among the first that anybody tries", w)
 		}
 	}
-	if run(low) > 4 {
+	if longestRun(low) > 4 {
 		return "five letters in a row follow one another"
 	}
 	return ""
 }
 
-// common are parts of the passwords that lists of stolen ones begin with, written as Weakness reads them. Never written.
-var common = []string{"password", "qwerty", "asdfgh", "zxcvbn", "admin", "root", "letmein", "welcome", "iloveyou", "monkey", "dragon", "huawei", "fengsui", "changeme", "iqaz", "woaini", "guanli"}
+// commonPasswordParts are parts of the passwords that lists of stolen ones begin with, written as PasswordProblem reads them. Never written.
+var commonPasswordParts = []string{"password", "qwerty", "asdfgh", "zxcvbn", "admin", "root", "letmein", "welcome", "iloveyou", "monkey", "dragon", "huawei", "fengsui", "changeme", "iqaz", "woaini", "guanli"}
 
-// classes counts the kinds of letters.
-func classes(s string) int {
+// countCharClasses counts the kinds of letters.
+func countCharClasses(s string) int {
 	var small, capital, digit, other int
 	for _, c := range s {
 		switch {
@@ -116,9 +116,9 @@ func classes(s string) int {
 	return small + capital + digit + other
 }
 
-// run is the longest stretch of equal letters, or of neighbours such as 12345 or edcba.
-func run(s string) int {
-	most, n, step := 0, 1, rune(0)
+// longestRun is the longest stretch of equal letters, or of neighbours such as 12345 or edcba.
+func longestRun(s string) int {
+	longest, n, step := 0, 1, rune(0)
 	last := rune(-1)
 	for _, c := range s {
 		if d := c - last; last >= 0 && d >= -1 && d <= 1 && (n == 1 || d == step) {
@@ -126,9 +126,9 @@ func run(s string) int {
 		} else {
 			n = 1
 		}
-		last, most = c, max(most, n)
+		last, longest = c, max(longest, n)
 	}
-	return most
+	return longest
 }
 
 const (
@@ -144,18 +144,18 @@ const (
 	argonKiB    = 32 << 10
 )
 
-// verifier is what is kept of a password: version, passes, KiB, salt, and the hash under the site's pepper. Whoever steals the ledger needs the
+// newVerifier is what is kept of a password: version, passes, KiB, salt, and the hash under the site's pepper. Whoever steals the ledger needs the
 // site's key as well before the first guess.
-func (b *Service) verifier(password string) []byte {
+func (svc *Service) newVerifier(password string) []byte {
 	salt := make([]byte, saltBytes)
 	_, _ = rand.Read(salt) // never fails
-	v := binary.BigEndian.AppendUint32([]byte{verifierVersion, argonPasses}, b.cfg.KiB)
+	v := binary.BigEndian.AppendUint32([]byte{verifierVersion, argonPasses}, svc.cfg.KiB)
 	v = append(v, salt...)
-	return append(v, b.hash(password, salt, argonPasses, b.cfg.KiB)...)
+	return append(v, svc.hashPassword(password, salt, argonPasses, svc.cfg.KiB)...)
 }
 
-// verify tells whether a password is the one that v was made of.
-func (b *Service) verify(password string, v []byte) bool {
+// verifyPassword tells whether a password is the one that v was made of.
+func (svc *Service) verifyPassword(password string, v []byte) bool {
 	const head = 6
 	if len(password) > passwordBytesMax || len(v) < head+saltBytes || v[0] != verifierVersion {
 		return false
@@ -164,11 +164,11 @@ func (b *Service) verify(password string, v []byte) bool {
 	if passes == 0 || kib > 1<<20 {
 		return false
 	}
-	return subtle.ConstantTimeCompare(v[head+saltBytes:], b.hash(password, v[head:][:saltBytes], passes, kib)) == 1
+	return subtle.ConstantTimeCompare(v[head+saltBytes:], svc.hashPassword(password, v[head:][:saltBytes], passes, kib)) == 1
 }
 
-func (b *Service) hash(password string, salt []byte, passes, kib uint32) []byte {
-	b.hashing <- struct{}{} // each takes its memory: strangers may not take all there is
-	defer func() { <-b.hashing }()
-	return b.cfg.Sealer.BlindIndex("password", argon2.IDKey([]byte(password), salt, passes, kib, 1, verifierBytes))
+func (svc *Service) hashPassword(password string, salt []byte, passes, kib uint32) []byte {
+	svc.hashSlots <- struct{}{} // each takes its memory: strangers may not take all there is
+	defer func() { <-svc.hashSlots }()
+	return svc.cfg.Sealer.BlindIndex("password", argon2.IDKey([]byte(password), salt, passes, kib, 1, verifierBytes))
 }

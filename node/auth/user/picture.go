@@ -11,10 +11,10 @@ import (
 
 // Letters of a picture: five rows of a digit's seven are wide, each digit is seven rows of five points.
 const (
-	pictureDigits = 5
-	pictureWide   = 160
-	pictureHigh   = 56
-	pictureScale  = 5
+	captchaDigits = 5
+	captchaWidth  = 160
+	captchaHeight = 56
+	captchaScale  = 5
 )
 
 // glyphs are the digits 2 to 9, which nobody takes for letters: a row is five bits. Never written.
@@ -29,21 +29,21 @@ var glyphs = [8][7]uint8{
 	{0b01110, 0b10001, 0b10001, 0b01111, 0b00001, 0b00010, 0b01100},
 }
 
-// draw makes a picture that a person reads at a glance and the simplest of programs does not: leaning digits on a wave, crossed by lines.
-func draw() (text string, picture []byte) {
-	img := image.NewGray(image.Rect(0, 0, pictureWide, pictureHigh))
+// drawCaptcha makes a picture that a person reads at a glance and the simplest of programs does not: leaning digits on a wave, crossed by lines.
+func drawCaptcha() (text string, pngData []byte) {
+	img := image.NewGray(image.Rect(0, 0, captchaWidth, captchaHeight))
 	for i := range img.Pix {
 		img.Pix[i] = 0xff
 	}
 	phase, height := rand.Float64()*2*math.Pi, 2+rand.Float64()*3
 	wave := func(x, y float64) (int, int) { return int(x), int(y + height*math.Sin(phase+x/14)) }
-	for i := range pictureDigits {
+	for i := range captchaDigits {
 		n := rand.IntN(len(glyphs))
 		text += string(rune('2' + n))
 		lean, left, top := rand.Float64()*0.5-0.25, float64(10+i*29+rand.IntN(5)), float64(9+rand.IntN(5))
-		for y := range 7 * pictureScale {
-			for x := range 5 * pictureScale {
-				if glyphs[n][y/pictureScale]&(0x10>>(x/pictureScale)) != 0 {
+		for y := range 7 * captchaScale {
+			for x := range 5 * captchaScale {
+				if glyphs[n][y/captchaScale]&(0x10>>(x/captchaScale)) != 0 {
 					px, py := wave(left+float64(x)+lean*float64(y-17), top+float64(y))
 					img.SetGray(px, py, color.Gray{0x3c})
 				}
@@ -51,8 +51,8 @@ func draw() (text string, picture []byte) {
 		}
 	}
 	for range 3 {
-		a, b := float64(rand.IntN(pictureHigh)), rand.Float64()*0.6-0.3
-		for x := range pictureWide {
+		a, b := float64(rand.IntN(captchaHeight)), rand.Float64()*0.6-0.3
+		for x := range captchaWidth {
 			px, py := wave(float64(x), a+b*float64(x))
 			img.SetGray(px, py, color.Gray{0x50})
 			img.SetGray(px, py+1, color.Gray{0x50})

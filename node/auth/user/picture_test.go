@@ -10,9 +10,9 @@ func TestNobodyLogsInWithoutTheLettersOfAFreshPicture(t *testing.T) {
 	s := open(t)
 	s.hire("li", RoleDuty)
 	picture := func() (id, letters string) {
-		id, _, err := s.Picture(office)
+		id, _, err := s.NewCaptcha(office)
 		s.must(err)
-		w, _ := s.quiz.take(id, time.Now(), true)
+		w, _ := s.challenges.redeem(id, time.Now(), true)
 		return id, w.answer
 	}
 	used, letters := picture()
@@ -22,7 +22,7 @@ func TestNobodyLogsInWithoutTheLettersOfAFreshPicture(t *testing.T) {
 	fresh, right := picture()
 	for what, shown := range map[string][2]string{"no picture": {}, "a picture that was used": {used, letters}, "wrong letters": {fresh, right + "x"}} {
 		_, err := s.Login(t.Context(), "li", good, shown[0], shown[1], office)
-		if no, ok := errors.AsType[*Denied](err); !ok || no.What != StepPicture {
+		if no, ok := errors.AsType[*DeniedError](err); !ok || no.What != StepCaptcha {
 			t.Errorf("with %s: %v", what, err)
 		}
 	}

@@ -73,18 +73,20 @@ func May(roles []Role, right Right) bool {
 	return slices.ContainsFunc(roles, func(r Role) bool { return slices.Contains(r.Rights(), right) })
 }
 
-// IsOffice tells whether a role is one of the three offices.
-func (r Role) IsOffice() bool { return r == RoleSystem || r == RoleSecurity || r == RoleAuditor }
+// IsAdministrative tells whether a role is one of the three offices.
+func (r Role) IsAdministrative() bool {
+	return r == RoleSystem || r == RoleSecurity || r == RoleAuditor
+}
 
-// ourCharter is what this version of the program holds of roles.
-func ourCharter() (c charter) {
+// defaultConstraints is what this version of the program holds of roles.
+func defaultConstraints() (c roleConstraints) {
 	for i, a := range Roles() {
 		if slices.Contains(a.Rights(), RightUsers) {
 			c.Managers = append(c.Managers, a)
 		}
 		for _, b := range Roles()[i+1:] {
-			if a.IsOffice() && b.IsOffice() || a == RoleAuditor { // whoever checks does nothing that is checked
-				c.Apart = append(c.Apart, [2]Role{a, b})
+			if a.IsAdministrative() && b.IsAdministrative() || a == RoleAuditor { // whoever checks does nothing that is checked
+				c.Exclusive = append(c.Exclusive, [2]Role{a, b})
 			}
 		}
 	}
@@ -92,15 +94,15 @@ func ourCharter() (c charter) {
 }
 
 // checkRoles refuses all but built-in roles.
-func checkRoles(roles []Role) error { return checkAmong(roles, Roles()) }
+func checkRoles(roles []Role) error { return checkKnownRoles(roles, Roles()) }
 
-func checkAmong(roles, known []Role) error {
+func checkKnownRoles(roles, known []Role) error {
 	if len(roles) > len(known) {
 		return invalidf("%d roles are more than there are", len(roles))
 	}
 	for _, r := range roles {
 		if !slices.Contains(known, r) {
-			return invalidf("there is no role %q: want %s", r, join(known))
+			return invalidf("there is no role %q: want %s", r, joinWithCommas(known))
 		}
 	}
 	return nil

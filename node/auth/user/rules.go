@@ -9,16 +9,16 @@ import (
 
 // Rules are what a site asks of passwords and logins.
 type Rules struct {
-	Length   int             `json:"length"`   // least letters
-	Classes  int             `json:"classes"`  // of small and capital letters, digits, others, how many must be there
-	Past     int             `json:"past"`     // earlier passwords that may not come again
-	Days     int             `json:"days"`     // after which one must be changed
-	Failures int             `json:"failures"` // in a row that lock an account
-	Locked   int             `json:"locked"`   // minutes it stays locked
-	Idle     int             `json:"idle"`     // minutes after which a session waits for a factor
-	Hours    int             `json:"hours"`    // a session lasts in all
-	Unused   int             `json:"unused"`   // days without a login after which an account is locked
-	Second   []ApprovalClass `json:"second"`   // what nobody does alone
+	Length          int             `json:"length"`   // least letters
+	Classes         int             `json:"classes"`  // of small and capital letters, digits, others, how many must be there
+	PasswordHistory int             `json:"past"`     // earlier passwords that may not come again
+	PasswordDays    int             `json:"days"`     // after which one must be changed
+	Failures        int             `json:"failures"` // in a row that lock an account
+	LockoutMinutes  int             `json:"locked"`   // minutes it stays locked
+	IdleMinutes     int             `json:"idle"`     // minutes after which a session waits for a factor
+	SessionHours    int             `json:"hours"`    // a session lasts in all
+	DormantDays     int             `json:"unused"`   // days without a login after which an account is locked
+	Second          []ApprovalClass `json:"second"`   // what nobody does alone
 }
 
 const (
@@ -28,14 +28,14 @@ const (
 
 // DefaultRules are those of 等保 level 3 as inspectors read it.
 func DefaultRules() Rules {
-	return Rules{Length: 12, Classes: 3, Past: 5, Days: 90, Failures: 5, Locked: 10, Idle: 10, Hours: 12, Unused: 60, Second: []ApprovalClass{}}
+	return Rules{Length: 12, Classes: 3, PasswordHistory: 5, PasswordDays: 90, Failures: 5, LockoutMinutes: 10, IdleMinutes: 10, SessionHours: 12, DormantDays: 60, Second: []ApprovalClass{}}
 }
 
 // Bound is the range within which a site may choose one number of its rules.
 type Bound struct {
 	Name  string `json:"name"`
-	Least int    `json:"least"`
-	Most  int    `json:"most"`
+	Min   int    `json:"least"`
+	Max   int    `json:"most"`
 	Value *int   `json:"-"`
 }
 
@@ -44,13 +44,13 @@ func (r *Rules) Bounds() []Bound {
 	return []Bound{
 		{"length", 8, 64, &r.Length},
 		{"classes", 3, 4, &r.Classes},
-		{"past", 1, pastMax, &r.Past},
-		{"days", 1, 90, &r.Days},
+		{"past", 1, maxPasswordHistory, &r.PasswordHistory},
+		{"days", 1, 90, &r.PasswordDays},
 		{"failures", 3, 5, &r.Failures},
-		{"locked", 10, 24 * 60, &r.Locked},
-		{"idle", 1, idleMinutesMax, &r.Idle},
-		{"hours", 1, 24, &r.Hours},
-		{"unused", 7, 180, &r.Unused},
+		{"locked", 10, 24 * 60, &r.LockoutMinutes},
+		{"idle", 1, idleMinutesMax, &r.IdleMinutes},
+		{"hours", 1, 24, &r.SessionHours},
+		{"unused", 7, 180, &r.DormantDays},
 	}
 }
 
@@ -64,52 +64,52 @@ const (
 	ApproveSystem   ApprovalClass = "system"   // the site's nodes
 	ApproveUsers    ApprovalClass = "users"    // accounts, groups, visitors
 	ApproveRaw      ApprovalClass = "raw"      // packets, masked values, files of events
-	ApproveRules    ApprovalClass = "rules"    // the rules themselves; see NeedsSecond
+	ApproveRules    ApprovalClass = "rules"    // the rules themselves; see NeedsApproval
 )
 
-// Matters lists those that a site chooses from.
-func Matters() []ApprovalClass {
+// ApprovalClasses lists those that a site chooses from.
+func ApprovalClasses() []ApprovalClass {
 	return []ApprovalClass{ApprovePolicies, ApproveSites, ApproveSystem, ApproveUsers, ApproveRaw}
 }
 
-// NeedsSecond tells whether a matter takes two people. The rules do as soon as anything does, or one person could lift them and go on alone.
-func (r Rules) NeedsSecond(m ApprovalClass) bool {
+// NeedsApproval tells whether a matter takes two people. The rules do as soon as anything does, or one person could lift them and go on alone.
+func (r Rules) NeedsApproval(m ApprovalClass) bool {
 	return slices.Contains(r.Second, m) || m == ApproveRules && len(r.Second) > 0
 }
 
-// Invalid says what is wrong with what was asked for.
-type Invalid struct{ Why string }
+// InvalidError says what is wrong with what was asked for.
+type InvalidError struct{ Why string }
 
 // Error says it.
-func (e *Invalid) Error() string { return e.Why }
+func (e *InvalidError) Error() string { return e.Why }
 
-func invalidf(format string, args ...any) error { return &Invalid{fmt.Sprintf(format, args...)} }
+func invalidf(format string, args ...any) error { return &InvalidError{fmt.Sprintf(format, args...)} }
 
 // Rules returns what is asked of passwords and logins now.
-func (b *Service) Rules() Rules {
-	r := b.cfg.Rules
+func (svc *Service) Rules() Rules {
+	r := svc.cfg.Rules
 	r.Second = append([]ApprovalClass{}, r.Second...)
-	if err := b.setting(keyRules, &r); err != nil {
-		b.log.Error("the site's rules for logins cannot be read: the defaults hold, and nobody acts alone", "error", err)
-		r.Second = Matters()
+	if err := svc.loadSetting(keyRules, &r); err != nil {
+		svc.log.Error("the site's rules for logins cannot be read: the defaults hold, and nobody acts alone", "error", err)
+		r.Second = ApprovalClasses()
 	}
 	return r
 }
 
 // SetRules changes them at every node of the site.
-func (b *Service) SetRules(ctx context.Context, r Rules) error {
+func (svc *Service) SetRules(ctx context.Context, r Rules) error {
 	for _, n := range r.Bounds() {
-		if *n.Value < n.Least || *n.Value > n.Most {
-			return invalidf("%s is %d, want %d to %d", n.Name, *n.Value, n.Least, n.Most)
+		if *n.Value < n.Min || *n.Value > n.Max {
+			return invalidf("%s is %d, want %d to %d", n.Name, *n.Value, n.Min, n.Max)
 		}
 	}
 	for _, m := range r.Second {
-		if !slices.Contains(Matters(), m) {
-			return invalidf("there is no matter %q for a second person: want %s", m, join(Matters()))
+		if !slices.Contains(ApprovalClasses(), m) {
+			return invalidf("there is no matter %q for a second person: want %s", m, joinWithCommas(ApprovalClasses()))
 		}
 	}
 	r.Second = append([]ApprovalClass{}, union(r.Second)...)
-	return b.set(ctx, KindRules, r, r.said())
+	return svc.setSetting(ctx, KindRules, r, r.auditText())
 }
 
 // union returns what is in any of the lists, sorted, each once.

@@ -41,42 +41,42 @@ type Config struct {
 
 // Audit is told what no command tells it.
 type Audit interface {
-	// Person and WithAnonymousActor name who acts in a context.
-	Person(ctx context.Context, s *Session) context.Context
+	// WithUserActor and WithAnonymousActor name who acts in a context.
+	WithUserActor(ctx context.Context, s *Session) context.Context
 	WithAnonymousActor(ctx context.Context, from netip.Addr) context.Context
 	Happened(ctx context.Context, object, what string)
 	Failed(ctx context.Context, from netip.Addr, object, why string)
 }
 
-// unaudited is the Audit of a book that was given none.
-type unaudited struct{}
+// nopAudit is the Audit of a book that was given none.
+type nopAudit struct{}
 
-// Person implements Audit.
-func (unaudited) Person(ctx context.Context, _ *Session) context.Context { return ctx }
+// WithUserActor implements Audit.
+func (nopAudit) WithUserActor(ctx context.Context, _ *Session) context.Context { return ctx }
 
 // WithAnonymousActor implements Audit.
-func (unaudited) WithAnonymousActor(ctx context.Context, _ netip.Addr) context.Context { return ctx }
+func (nopAudit) WithAnonymousActor(ctx context.Context, _ netip.Addr) context.Context { return ctx }
 
 // Happened implements Audit.
-func (unaudited) Happened(context.Context, string, string) {}
+func (nopAudit) Happened(context.Context, string, string) {}
 
 // Failed implements Audit.
-func (unaudited) Failed(context.Context, netip.Addr, string, string) {}
+func (nopAudit) Failed(context.Context, netip.Addr, string, string) {}
 
 // Service answers who the people of a site are, and lets them in.
 type Service struct {
-	cfg     Config
-	log     *slog.Logger
-	hashing chan struct{}
-	gate    gate
-	live    live
-	quiz    quiz
-	debts   debts
-	roles   *docstore.Collection[*roleDocument]
+	cfg        Config
+	log        *slog.Logger
+	hashSlots  chan struct{}
+	throttle   loginThrottle
+	sessions   localSessions
+	challenges challengeStore
+	pending    pendingQueue
+	roles      *docstore.Collection[*roleDocument]
 }
 
-// hashingMax is how many passwords are checked at once.
-const hashingMax = 2
+// maxConcurrentHashes is how many passwords are checked at once.
+const maxConcurrentHashes = 2
 
 // New returns the book of a site's people.
 func New(cfg Config) *Service {
@@ -87,7 +87,7 @@ func New(cfg Config) *Service {
 		cfg.KiB = argonKiB
 	}
 	if cfg.Audit == nil {
-		cfg.Audit = unaudited{}
+		cfg.Audit = nopAudit{}
 	}
 	if cfg.ReadOnly == nil {
 		cfg.ReadOnly = func() *ledger.ReadOnly { return nil }
@@ -97,15 +97,15 @@ func New(cfg Config) *Service {
 		roles = docstore.Open[*roleDocument](cfg.Documents, rolesCollection, siteRolesMax)
 	}
 	return &Service{
-		cfg: cfg, roles: roles, log: cfg.Logger, hashing: make(chan struct{}, hashingMax),
-		gate:  gate{busy: map[uint32]chan struct{}{}},
-		live:  live{used: map[[32]byte]use{}, alone: map[[32]byte]sessionRecord{}},
-		debts: debts{more: make(chan struct{}, 1)},
+		cfg: cfg, roles: roles, log: cfg.Logger, hashSlots: make(chan struct{}, maxConcurrentHashes),
+		throttle: loginThrottle{busy: map[uint32]chan struct{}{}},
+		sessions: localSessions{activity: map[[32]byte]sessionActivity{}, uncommitted: map[[32]byte]sessionRecord{}},
+		pending:  pendingQueue{added: make(chan struct{}, 1)},
 	}
 }
 
 // Site returns whose people they are.
-func (b *Service) Site() identity.Site { return b.cfg.Site }
+func (svc *Service) Site() identity.Site { return svc.cfg.Site }
 
 // Profile is who somebody is.
 type Profile struct {
@@ -150,33 +150,33 @@ var ErrUnknown = errors.New("there is no such account")
 
 const profileContext = "fengsui user profile v1"
 
-func (b *Service) index(name string) []byte {
-	return b.cfg.Sealer.BlindIndex("user name", []byte(strings.ToLower(name)))
+func (svc *Service) nameIndex(name string) []byte {
+	return svc.cfg.Sealer.BlindIndex("user name", []byte(strings.ToLower(name)))
 }
 
-func (b *Service) open(a *stored) (Account, error) {
+func (svc *Service) decryptAccount(a *storedAccount) (Account, error) {
 	out := Account{
-		Number: a.Number, Revision: a.Revision, Roles: a.roles(), Made: moment(a.Made), Until: moment(a.Until), Stopped: a.Stopped, Locked: moment(a.Locked),
-		Fresh: a.Fresh, Password: moment(a.Set), Recovery: len(a.Recovery), Seen: moment(a.Seen), Own: a.Roles, Groups: a.Groups, Source: a.Source,
+		Number: a.Number, Revision: a.Revision, Roles: a.roles(), Made: timeFromNanos(a.Made), Until: timeFromNanos(a.Until), Stopped: a.Stopped, Locked: timeFromNanos(a.Locked),
+		Fresh: a.Fresh, Password: timeFromNanos(a.Set), Recovery: len(a.Recovery), Seen: timeFromNanos(a.Seen), Own: a.Roles, Groups: a.Groups, Source: a.Source,
 	}
-	out.granted = b.granted(out.Roles)
-	p, err := b.cfg.Sealer.Open(nil, a.Profile, []byte(profileContext))
+	out.granted = svc.siteRoleRights(out.Roles)
+	p, err := svc.cfg.Sealer.Open(nil, a.Profile, []byte(profileContext))
 	if err == nil {
 		err = json.Unmarshal(p, &out.Profile)
 	}
 	if err != nil {
 		return out, fmt.Errorf("read who account %d is: %w", a.Number, err)
 	}
-	if from, err := b.cfg.Sealer.Open(nil, a.From, []byte(fromContext)); err == nil {
+	if from, err := svc.cfg.Sealer.Open(nil, a.From, []byte(fromContext)); err == nil {
 		out.From = string(from)
 	}
 	for _, f := range a.Factors {
-		out.Factors = append(out.Factors, Factor{ID: f.ID, Kind: f.Kind, Name: f.Name, Added: moment(f.Added)})
+		out.Factors = append(out.Factors, Factor{ID: f.ID, Kind: f.Kind, Name: f.Name, Added: timeFromNanos(f.Added)})
 	}
 	return out, nil
 }
 
-func moment(ns int64) time.Time {
+func timeFromNanos(ns int64) time.Time {
 	if ns == 0 {
 		return time.Time{}
 	}
@@ -184,56 +184,56 @@ func moment(ns int64) time.Time {
 }
 
 // Accounts lists everybody, by number.
-func (b *Service) Accounts() ([]Account, error) {
-	list, sessions, err := b.everybody(time.Now())
+func (svc *Service) Accounts() ([]Account, error) {
+	list, sessions, err := svc.loadAllAccounts(time.Now())
 	if err != nil {
 		return nil, err
 	}
-	out, rules := make([]Account, len(list)), b.Rules()
+	out, rules := make([]Account, len(list)), svc.Rules()
 	for i, a := range list {
-		if out[i], err = b.open(a); err != nil {
+		if out[i], err = svc.decryptAccount(a); err != nil {
 			return nil, err
 		}
-		out[i].Sessions, out[i].Unused = sessions[a.Number], unused(a, rules, time.Now())
+		out[i].Sessions, out[i].Unused = sessions[a.Number], isDormant(a, rules, time.Now())
 	}
 	return out, nil
 }
 
 // Account returns one of them by number.
-func (b *Service) Account(number uint32) (Account, error) {
-	a, err := b.numbered(number)
+func (svc *Service) Account(number uint32) (Account, error) {
+	a, err := svc.loadAccount(number)
 	if err != nil {
 		return Account{}, err
 	}
-	return b.open(a)
+	return svc.decryptAccount(a)
 }
 
-// Named returns one of them by the name they log in with.
-func (b *Service) Named(name string) (Account, error) {
-	a, err := b.called(name)
+// AccountByName returns one of them by the name they log in with.
+func (svc *Service) AccountByName(name string) (Account, error) {
+	a, err := svc.loadAccountByName(name)
 	if err != nil {
 		return Account{}, err
 	}
-	return b.open(a)
+	return svc.decryptAccount(a)
 }
 
 // Change is what is to be different about an account. Nil leaves things as they are.
 type Change struct {
-	If      uint32 // the revision it was made for; 0: whichever
-	Profile *Profile
-	Roles   []Role
-	Groups  []string
-	Until   *time.Time
-	Stopped *string
+	IfRevision uint32 // the revision it was made for; 0: whichever
+	Profile    *Profile
+	Roles      []Role
+	Groups     []string
+	Until      *time.Time
+	Stopped    *string
 }
 
 // Add makes an account and returns its first password, which has to be changed at the first login.
-func (b *Service) Add(ctx context.Context, p Profile, roles []Role, until time.Time, groups ...string) (Account, string, error) {
-	return b.addBy(ctx, ourCharter(), p, roles, until, groups)
+func (svc *Service) Add(ctx context.Context, p Profile, roles []Role, until time.Time, groups ...string) (Account, string, error) {
+	return svc.addAccount(ctx, defaultConstraints(), p, roles, until, groups)
 }
 
-func (b *Service) addBy(ctx context.Context, rules charter, p Profile, roles []Role, until time.Time, groups []string) (Account, string, error) {
-	rules, err := b.withSiteRoles(rules, roles)
+func (svc *Service) addAccount(ctx context.Context, constraints roleConstraints, p Profile, roles []Role, until time.Time, groups []string) (Account, string, error) {
+	constraints, err := svc.withSiteRoles(constraints, roles)
 	if err = errors.Join(p.check(), err); err != nil {
 		return Account{}, "", err
 	}
@@ -241,25 +241,25 @@ func (b *Service) addBy(ctx context.Context, rules charter, p Profile, roles []R
 		return Account{}, "", invalidf("an account needs a role or a group")
 	}
 	first := firstPassword()
-	c := accountCommand{Index: b.index(p.Name), Profile: b.seal(p), Roles: roles, Groups: groups, First: b.verifier(first), Charter: rules}
+	c := accountCommand{Index: svc.nameIndex(p.Name), Profile: svc.encryptProfile(p), Roles: roles, Groups: groups, First: svc.newVerifier(first), Charter: constraints}
 	if !until.IsZero() {
 		ns := until.UnixNano()
 		c.Until = &ns
 	}
-	n, err := b.propose(ctx, KindAccount, c)
+	n, err := svc.propose(ctx, KindAccount, c)
 	if err != nil {
 		return Account{}, "", err
 	}
-	a, err := b.Account(n)
+	a, err := svc.Account(n)
 	return a, first, err
 }
 
-func (b *Service) seal(p Profile) []byte {
+func (svc *Service) encryptProfile(p Profile) []byte {
 	plain, err := json.Marshal(p)
 	if err != nil {
 		panic("user: a profile is four texts: " + err.Error())
 	}
-	return b.cfg.Sealer.Seal(nil, plain, []byte(profileContext))
+	return svc.cfg.Sealer.Seal(nil, plain, []byte(profileContext))
 }
 
 // checkName refuses names that cannot be told apart or typed.
@@ -277,23 +277,23 @@ func (p *Profile) check() error {
 	return checkName(p.Name)
 }
 
-// Alter changes an account. What somebody may do from now on ends the sessions in which they could do something else.
-func (b *Service) Alter(ctx context.Context, number uint32, c Change) (Account, error) {
-	old, err := b.Account(number)
-	rules, unknown := b.withSiteRoles(charterOf(old.Own), c.Roles)
+// Update changes an account. What somebody may do from now on ends the sessions in which they could do something else.
+func (svc *Service) Update(ctx context.Context, number uint32, c Change) (Account, error) {
+	old, err := svc.Account(number)
+	constraints, unknown := svc.withSiteRoles(constraintsFor(old.Own), c.Roles)
 	if err = errors.Join(err, unknown); err != nil {
 		return old, err
 	}
 	if old.Source != "" && (c.Roles != nil || c.Groups != nil) || old.Source == SourceAbove && c.Until != nil {
 		return old, invalidf("what this account may do follows from its groups in the directory, or from its admission: change those")
 	}
-	cmd := accountCommand{Number: number, If: c.If, Roles: c.Roles, Groups: c.Groups, Stopped: c.Stopped, Charter: rules}
+	cmd := accountCommand{Number: number, If: c.IfRevision, Roles: c.Roles, Groups: c.Groups, Stopped: c.Stopped, Charter: constraints}
 	if c.Profile != nil {
 		c.Profile.Name = old.Name // sessions, tokens and the audit know people by it
 		if err := c.Profile.check(); err != nil {
 			return old, err
 		}
-		cmd.Profile = b.seal(*c.Profile)
+		cmd.Profile = svc.encryptProfile(*c.Profile)
 	}
 	if c.Until != nil {
 		ns := int64(0)
@@ -302,60 +302,60 @@ func (b *Service) Alter(ctx context.Context, number uint32, c Change) (Account, 
 		}
 		cmd.Until = &ns
 	}
-	if _, err := b.propose(ctx, KindAccount, cmd); err != nil {
+	if _, err := svc.propose(ctx, KindAccount, cmd); err != nil {
 		return Account{}, err
 	}
-	return b.Account(number)
+	return svc.Account(number)
 }
 
 // Reset takes away somebody's second factors, recovery codes and locks, and gives a new first password to who has one here.
-func (b *Service) Reset(ctx context.Context, number uint32) (first string, err error) {
-	a, err := b.numbered(number)
+func (svc *Service) Reset(ctx context.Context, number uint32) (first string, err error) {
+	a, err := svc.loadAccount(number)
 	if err != nil {
 		return "", err
 	}
 	c := proofCommand{Number: number, Reset: true}
 	if a.Source == "" {
 		first = firstPassword()
-		c.Password, c.Fresh = b.verifier(first), true
+		c.Password, c.Fresh = svc.newVerifier(first), true
 	}
-	if _, err = b.propose(ctx, KindProof, c); err != nil {
+	if _, err = svc.propose(ctx, KindProof, c); err != nil {
 		return "", err
 	}
-	b.gate.forgive(number)
+	svc.throttle.reset(number)
 	return first, nil
 }
 
-// firstPasswordLife is how long a password is good that somebody else has seen.
-const firstPasswordLife = 7 * day
+// firstPasswordTTL is how long a password is good that somebody else has seen.
+const firstPasswordTTL = 7 * day
 
 func firstPassword() string {
 	s := randomText(16)
 	return s[:4] + "-" + s[4:8] + "-" + s[8:12] + "-" + s[12:]
 }
 
-// set replaces one of the site's settings.
-func (b *Service) set(ctx context.Context, kind uint16, value any, said string) error {
+// setSetting replaces one of the site's settings.
+func (svc *Service) setSetting(ctx context.Context, kind uint16, value any, auditText string) error {
 	raw, err := json.Marshal(value)
 	if err == nil {
-		_, err = b.propose(ctx, kind, settingCommand{Value: raw, Said: said})
+		_, err = svc.propose(ctx, kind, settingCommand{Value: raw, AuditText: auditText})
 	}
 	return err
 }
 
 // Unlock opens an account that was locked by failures, or because it was not used.
-func (b *Service) Unlock(ctx context.Context, number uint32) error {
-	b.gate.forgive(number)
-	_, err := b.propose(ctx, KindLock, lockCommand{Number: number})
+func (svc *Service) Unlock(ctx context.Context, number uint32) error {
+	svc.throttle.reset(number)
+	_, err := svc.propose(ctx, KindLock, lockCommand{Number: number})
 	return err
 }
 
 // propose has a command committed and returns the account's number.
-func (b *Service) propose(ctx context.Context, kind uint16, body any) (uint32, error) {
-	if why := b.cfg.ReadOnly(); why != nil {
-		return 0, why
+func (svc *Service) propose(ctx context.Context, kind uint16, body any) (uint32, error) {
+	if readOnlyErr := svc.cfg.ReadOnly(); readOnlyErr != nil {
+		return 0, readOnlyErr
 	}
-	v, err := b.cfg.Ledger.ProposeJSON(ctx, kind, body)
+	v, err := svc.cfg.Ledger.ProposeJSON(ctx, kind, body)
 	var r *ledger.Refusal
 	if errors.As(err, &r) && r.Code == codeUnknown {
 		return 0, ErrUnknown
@@ -363,8 +363,8 @@ func (b *Service) propose(ctx context.Context, kind uint16, body any) (uint32, e
 	if err != nil {
 		return 0, err
 	}
-	if b.cfg.Settle != nil {
-		b.cfg.Settle(ctx)
+	if svc.cfg.Settle != nil {
+		svc.cfg.Settle(ctx)
 	}
-	return number(v), nil
+	return decodeNumber(v), nil
 }

@@ -28,7 +28,7 @@ func sealer(t *testing.T) *gmcrypto.Sealer {
 
 func viewed(each func([]byte, *sessionRecord)) func(*bbolt.Bucket) error {
 	return func(b *bbolt.Bucket) error {
-		records(b, prefixSession, each)
+		forEachRecord(b, prefixSession, each)
 		return nil
 	}
 }
@@ -58,13 +58,13 @@ func open(t *testing.T) *site {
 var office = netip.MustParseAddr("10.101.3.11")
 
 // login takes the first step with the right letters.
-func (s *site) login(name, password string, from netip.Addr) (Welcome, error) {
+func (s *site) login(name, password string, from netip.Addr) (LoginResult, error) {
 	s.t.Helper()
-	id, png, err := s.Picture(office)
+	id, png, err := s.NewCaptcha(office)
 	if err != nil || len(png) < 500 {
 		s.t.Fatalf("picture of %d bytes, %v", len(png), err)
 	}
-	w, _ := s.quiz.take(id, time.Now(), true)
+	w, _ := s.challenges.redeem(id, time.Now(), true)
 	return s.Login(s.t.Context(), name, password, id, " "+w.answer, from)
 }
 
@@ -83,7 +83,7 @@ func (s *site) factor(token, kind string) (func() string, []string) {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	now := func() string { return code(kind, secret, time.Now().Unix()/30) }
+	now := func() string { return otpCode(kind, secret, time.Now().Unix()/30) }
 	recovery, err := s.Bind(s.t.Context(), me, offer, "telephone", now())
 	if err != nil {
 		s.t.Fatal(err)
@@ -101,14 +101,14 @@ func TestFromTheFirstPasswordToAFactorAndBackIn(t *testing.T) {
 			t.Fatalf("%+v, %v", a, err)
 		}
 		w, err := s.login("chen", first, office)
-		if err != nil || w.Token == "" || w.Full != "陈志远" {
+		if err != nil || w.Token == "" || w.FullName != "陈志远" {
 			t.Fatalf("first login: %+v, %v", w, err)
 		}
 		me, err := s.Session(w.Token, true)
 		if err != nil || strings.Join(me.Todo, " ") != "password factor" || me.From != "10.101.3.11" {
 			t.Fatalf("first session: %+v, %v", me, err)
 		}
-		var weak *Weak
+		var weak *WeakPasswordError
 		for _, p := range []string{"short", "alllowercaseletters", "Chen is here 123", "P@ssw0rd-1234", "Abc-12345-xyz", first} {
 			if _, err := s.SetPassword(ctx, me, first, p); !errors.As(err, &weak) {
 				t.Errorf("%q was taken: %v", p, err)
@@ -122,7 +122,7 @@ func TestFromTheFirstPasswordToAFactorAndBackIn(t *testing.T) {
 			t.Errorf("the session of the old password: %v", err)
 		}
 		now, recovery := s.factor(token, FactorSM3)
-		if me, err = s.Session(token, true); err != nil || len(me.Todo) != 0 || len(recovery) != recoveryCodes {
+		if me, err = s.Session(token, true); err != nil || len(me.Todo) != 0 || len(recovery) != recoveryCodeCount {
 			t.Errorf("after both: %+v, %d recovery codes, %v", me, len(recovery), err)
 		}
 		for i, answer := range []func() string{now, func() string { return strings.ToUpper(recovery[3]) }} {
@@ -140,7 +140,7 @@ func TestFromTheFirstPasswordToAFactorAndBackIn(t *testing.T) {
 			if err != nil || in.Token == "" {
 				t.Fatalf("answer %d: %+v, %v", i, in, err)
 			}
-			var no *Denied
+			var no *DeniedError
 			if _, err := s.Answer(ctx, again.Ticket, given, office); !errors.As(err, &no) {
 				t.Errorf("answer %d was good twice: %v", i, err)
 			}
@@ -163,7 +163,7 @@ func TestFiveFailuresLockTheAccountEverywhereAndTellNothing(t *testing.T) {
 		}
 		for _, name := range []string{"li", "nobody"} {
 			for left := 4; left >= 0; left-- {
-				var no *Denied
+				var no *DeniedError
 				_, err := s.login(name, "wrong", office)
 				if !errors.As(err, &no) || no.Left != left || no.Until.IsZero() != (left > 0) {
 					t.Fatalf("%s with %d left: %+v, %v", name, left, no, err)
@@ -174,8 +174,8 @@ func TestFiveFailuresLockTheAccountEverywhereAndTellNothing(t *testing.T) {
 			t.Error("the right password opened a locked account")
 		}
 		other := New(s.cfg) // another node of the site
-		id, _, _ := other.Picture(office)
-		w, _ := other.quiz.take(id, time.Now(), true)
+		id, _, _ := other.NewCaptcha(office)
+		w, _ := other.challenges.redeem(id, time.Now(), true)
 		if _, err := other.Login(ctx, "li", first, id, w.answer, office); err == nil {
 			t.Error("the account is locked at one node only")
 		}
@@ -224,11 +224,11 @@ func TestAQuietSessionWaitsForAFactor(t *testing.T) {
 		<-time.After(6 * time.Minute)
 		locked(true)
 		locked(true)
-		var no *Denied
-		if err := s.Wake(ctx, w.Token, "wrong", office); !errors.As(err, &no) {
+		var no *DeniedError
+		if err := s.UnlockSession(ctx, w.Token, "wrong", office); !errors.As(err, &no) {
 			t.Errorf("woken by a wrong password: %v", err)
 		}
-		if err := s.Wake(ctx, w.Token, first, office); err != nil {
+		if err := s.UnlockSession(ctx, w.Token, first, office); err != nil {
 			t.Errorf("not woken by the right one: %v", err)
 		}
 		locked(false)
@@ -286,7 +286,7 @@ func TestATokenDoesWhatItNamesWhileItsOwnerMay(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if me, err := s.Session(token, true); err != nil || me.Token != "backup" || len(me.Only) != 1 {
+		if me, err := s.Session(token, true); err != nil || me.Token != "backup" || len(me.TokenRights) != 1 {
 			t.Errorf("%+v, %v", me, err)
 		}
 		<-time.After(61 * time.Minute)
@@ -299,7 +299,7 @@ func TestATokenDoesWhatItNamesWhileItsOwnerMay(t *testing.T) {
 func TestAnOldPasswordIsChangedBeforeAnythingElse(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := open(t)
-		s.cfg.Rules.Days = 30
+		s.cfg.Rules.PasswordDays = 30
 		_, first, err := s.Add(t.Context(), Profile{Name: "luo"}, []Role{RoleDuty}, time.Time{})
 		if err != nil {
 			t.Fatal(err)
@@ -329,9 +329,9 @@ func TestASiteSetsClassesAndTheTimeOfALock(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := open(t)
 		token, r := s.hire("li", RoleDuty), DefaultRules()
-		r.Classes, r.Failures, r.Locked = 4, 3, 60
+		r.Classes, r.Failures, r.LockoutMinutes = 4, 3, 60
 		s.must(s.SetRules(t.Context(), r))
-		if _, err := s.SetPassword(t.Context(), s.me(token), good, "Yumen9GuanWaiLiu"); !is[*Weak](err) {
+		if _, err := s.SetPassword(t.Context(), s.me(token), good, "Yumen9GuanWaiLiu"); !is[*WeakPasswordError](err) {
 			t.Errorf("three classes of four: %v", err)
 		}
 		for range r.Failures {

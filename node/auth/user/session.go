@@ -26,17 +26,17 @@ const (
 
 // Session is somebody who has logged in, or a program that acts for them.
 type Session struct {
-	ID      string // names it in lists: not what the browser holds
-	Account Account
-	Began   time.Time
-	Until   time.Time
-	From    string
-	Factors string
-	Todo    []string
-	Locked  bool // waits for a factor
-	Stale   bool // its last proof is too old for what must not be done at a desk that somebody has left
-	Token   string
-	Only    []Right // of a token
+	ID          string // names it in lists: not what the browser holds
+	Account     Account
+	Began       time.Time
+	Until       time.Time
+	From        string
+	Factors     string
+	Todo        []string
+	Locked      bool // waits for a factor
+	Stale       bool // its last proof is too old for what must not be done at a desk that somebody has left
+	Token       string
+	TokenRights []Right // of a token
 
 	digest [32]byte
 }
@@ -47,7 +47,7 @@ func (s *Session) ByLink() bool { return s.Factors == linkFactor }
 // Errors of sessions.
 var (
 	ErrNoSession = errors.New("nobody is logged in, or no longer")
-	errOver      = errors.New("the account is stopped or has ended")
+	errInactive  = errors.New("the account is stopped or has ended")
 )
 
 const (
@@ -56,21 +56,21 @@ const (
 	secretLen   = 32
 )
 
-// live is what this node alone knows of sessions: when each was last used, and those that could not be committed because there was no quorum.
-type live struct {
-	mu    sync.Mutex
-	used  map[[32]byte]use
-	alone map[[32]byte]sessionRecord
+// localSessions is what this node alone knows of sessions: when each was last used, and those that could not be committed because there was no quorum.
+type localSessions struct {
+	mu          sync.Mutex
+	activity    map[[32]byte]sessionActivity
+	uncommitted map[[32]byte]sessionRecord
 }
 
-// use is when a session was last used, when its owner last proved to be there, and when that unsealed their signing key.
-type use struct{ at, proven, unsealed time.Time }
+// sessionActivity is when a session was last used, when its owner last proved to be there, and when that unsealed their signing key.
+type sessionActivity struct{ lastUsed, authenticated, keyUnlocked time.Time }
 
-// proofLife is how long a proof counts as recent.
-const proofLife = 15 * time.Minute
+// recentAuthWindow is how long a proof counts as recent.
+const recentAuthWindow = 15 * time.Minute
 
-// usedMax bounds the sessions whose last use is remembered; one that was forgotten has to be unlocked.
-const usedMax = 1 << 14
+// maxLocalSessions bounds the sessions whose last use is remembered; one that was forgotten has to be unlocked.
+const maxLocalSessions = 1 << 14
 
 func newToken(prefix string) (token string, digest [32]byte) {
 	raw := make([]byte, secretLen)
@@ -79,139 +79,139 @@ func newToken(prefix string) (token string, digest [32]byte) {
 	return token, gmcrypto.SM3([]byte(token))
 }
 
-func number(v []byte) uint32 {
+func decodeNumber(v []byte) uint32 {
 	if len(v) != 4 {
 		return 0
 	}
 	return binary.BigEndian.Uint32(v)
 }
 
-// begin makes a session and returns what the browser has to show from now on.
-func (b *Service) begin(ctx context.Context, a *stored, from, factors string, now time.Time) (string, error) {
-	return b.start(ctx, a, from, factors, false, now)
+// beginSession makes a session and returns what the browser has to show from now on.
+func (svc *Service) beginSession(ctx context.Context, a *storedAccount, from, factors string, now time.Time) (string, error) {
+	return svc.startSession(ctx, a, from, factors, false, now)
 }
 
-func (b *Service) start(ctx context.Context, a *stored, from, factors string, renewed bool, now time.Time) (string, error) {
+func (svc *Service) startSession(ctx context.Context, a *storedAccount, from, factors string, renewed bool, now time.Time) (string, error) {
 	token, digest := newToken("")
 	s := sessionRecord{
-		User: a.Number, Epoch: a.Epoch, Began: now.UnixNano(), Until: now.Add(time.Duration(b.Rules().Hours) * time.Hour).UnixNano(),
-		From: b.cfg.Sealer.Seal(nil, []byte(from), []byte(fromContext)), Factors: factors,
+		User: a.Number, Epoch: a.Epoch, Began: now.UnixNano(), Until: now.Add(time.Duration(svc.Rules().SessionHours) * time.Hour).UnixNano(),
+		From: svc.cfg.Sealer.Seal(nil, []byte(from), []byte(fromContext)), Factors: factors,
 	}
-	ctx = b.acting(ctx, a, from)
-	answered, err := b.attempt(ctx, KindSession, sessionCommand{Digest: digest[:], Begin: &s, Renewed: renewed})
+	ctx = svc.withActor(ctx, a, from)
+	answered, err := svc.tryPropose(ctx, KindSession, sessionCommand{Digest: digest[:], Begin: &s, Renewed: renewed})
 	if !answered {
-		if err = b.live.keep(digest, s); err == nil {
-			b.cfg.Audit.Happened(ctx, object(a.Number), "logged in with "+factors)
+		if err = svc.sessions.addUncommitted(digest, s); err == nil {
+			svc.cfg.Audit.Happened(ctx, auditObject(a.Number), "logged in with "+factors)
 		}
 	}
 	if err != nil {
 		return "", err
 	}
-	b.live.prove(digest, now)
+	svc.sessions.markAuthenticated(digest, now)
 	return token, nil
 }
 
-// keep holds a session that the ledger could not take.
-func (l *live) keep(digest [32]byte, s sessionRecord) error {
+// addUncommitted holds a session that the ledger could not take.
+func (l *localSessions) addUncommitted(digest [32]byte, s sessionRecord) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	maps.DeleteFunc(l.alone, func(_ [32]byte, old sessionRecord) bool { return old.Until <= s.Began })
-	if len(l.alone) >= usedMax {
+	maps.DeleteFunc(l.uncommitted, func(_ [32]byte, old sessionRecord) bool { return old.Until <= s.Began })
+	if len(l.uncommitted) >= maxLocalSessions {
 		return ErrBusy
 	}
-	l.alone[digest] = s
+	l.uncommitted[digest] = s
 	return nil
 }
 
-// touch keeps a session awake, unless it was locked meanwhile.
-func (l *live) touch(digest [32]byte, now time.Time) {
+// markActive keeps a session awake, unless it was locked meanwhile.
+func (l *localSessions) markActive(digest [32]byte, now time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if u, ok := l.used[digest]; ok {
-		l.used[digest] = use{now, u.proven, u.unsealed}
+	if u, ok := l.activity[digest]; ok {
+		l.activity[digest] = sessionActivity{now, u.authenticated, u.keyUnlocked}
 	}
 }
 
-func (l *live) prove(digest [32]byte, now time.Time) {
+func (l *localSessions) markAuthenticated(digest [32]byte, now time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if len(l.used) >= usedMax {
-		maps.DeleteFunc(l.used, func(_ [32]byte, u use) bool { return now.Sub(u.at) > idleMinutesMax*time.Minute })
+	if len(l.activity) >= maxLocalSessions {
+		maps.DeleteFunc(l.activity, func(_ [32]byte, u sessionActivity) bool { return now.Sub(u.lastUsed) > idleMinutesMax*time.Minute })
 	}
-	if len(l.used) < usedMax {
-		l.used[digest] = use{at: now, proven: now}
+	if len(l.activity) < maxLocalSessions {
+		l.activity[digest] = sessionActivity{lastUsed: now, authenticated: now}
 	}
 }
 
 // Lock has a session wait for a factor now: for who leaves the desk.
-func (b *Service) Lock(s *Session) {
-	b.live.mu.Lock()
-	defer b.live.mu.Unlock()
-	delete(b.live.used, s.digest)
+func (svc *Service) Lock(s *Session) {
+	svc.sessions.mu.Lock()
+	defer svc.sessions.mu.Unlock()
+	delete(svc.sessions.activity, s.digest)
 }
 
 // OnBehalf returns a session in which the node does what somebody has asked for earlier, with the rights they have now.
-func (b *Service) OnBehalf(number uint32, from string) (*Session, error) {
-	a, err := b.numbered(number)
+func (svc *Service) OnBehalf(number uint32, from string) (*Session, error) {
+	a, err := svc.loadAccount(number)
 	if err != nil {
 		return nil, err
 	}
-	if over(a, time.Now()) != nil {
+	if checkActive(a, time.Now()) != nil {
 		return nil, invalidf("the account of who asked is stopped or has ended")
 	}
-	account, err := b.open(a)
+	account, err := svc.decryptAccount(a)
 	return &Session{Account: account, From: from}, err
 }
 
 // Session returns whose token it is. A call that a person made (not a page that refreshes itself) keeps the session awake.
-func (b *Service) Session(token string, awake bool) (*Session, error) {
+func (svc *Service) Session(token string, isActivity bool) (*Session, error) {
 	digest := gmcrypto.SM3([]byte(token))
 	if strings.HasPrefix(token, tokenPrefix) {
-		return b.program(digest)
+		return svc.tokenSession(digest)
 	}
 	now := time.Now()
-	b.live.mu.Lock()
-	alone, isAlone := b.live.alone[digest]
-	last, known := b.live.used[digest]
-	b.live.mu.Unlock()
+	svc.sessions.mu.Lock()
+	uncommitted, isUncommitted := svc.sessions.uncommitted[digest]
+	last, known := svc.sessions.activity[digest]
+	svc.sessions.mu.Unlock()
 	var only *sessionRecord
-	if isAlone {
-		only = &alone
+	if isUncommitted {
+		only = &uncommitted
 	}
-	s, a, err := holder(b, prefixSession, digest, only, func(s *sessionRecord) uint32 { return s.User })
+	s, a, err := loadCredential(svc, prefixSession, digest, only, func(s *sessionRecord) uint32 { return s.User })
 	if err != nil {
 		return nil, err
 	}
-	if s.Epoch != a.Epoch || s.Until <= now.UnixNano() || over(a, now) != nil || b.debts.has(idOf(digest)) {
+	if s.Epoch != a.Epoch || s.Until <= now.UnixNano() || checkActive(a, now) != nil || svc.pending.has(sessionID(digest)) {
 		return nil, ErrNoSession
 	}
-	if moment(s.Began).Sub(now) > clockguard.Tolerance {
+	if timeFromNanos(s.Began).Sub(now) > clockguard.Tolerance {
 		// It began while the clock was ahead, and would outlast its hours by that much.
 		return nil, ErrNoSession
 	}
-	out, err := b.session(digest, &s, a, now)
+	out, err := svc.newSession(digest, &s, a, now)
 	if err != nil {
 		return nil, err
 	}
-	out.Stale = now.Sub(last.proven) > proofLife
-	out.Locked = !known || now.Sub(last.at) > time.Duration(b.Rules().Idle)*time.Minute
-	if awake && !out.Locked {
-		b.live.touch(digest, now)
+	out.Stale = now.Sub(last.authenticated) > recentAuthWindow
+	out.Locked = !known || now.Sub(last.lastUsed) > time.Duration(svc.Rules().IdleMinutes)*time.Minute
+	if isActivity && !out.Locked {
+		svc.sessions.markActive(digest, now)
 	}
 	return out, nil
 }
 
-func (b *Service) session(digest [32]byte, s *sessionRecord, a *stored, now time.Time) (*Session, error) {
-	account, err := b.open(a)
+func (svc *Service) newSession(digest [32]byte, s *sessionRecord, a *storedAccount, now time.Time) (*Session, error) {
+	account, err := svc.decryptAccount(a)
 	if err != nil {
 		return nil, err
 	}
-	out := &Session{ID: idOf(digest), Account: account, Began: moment(s.Began), Until: moment(s.Until), Factors: s.Factors, digest: digest}
-	if from, err := b.cfg.Sealer.Open(nil, s.From, []byte(fromContext)); err == nil {
+	out := &Session{ID: sessionID(digest), Account: account, Began: timeFromNanos(s.Began), Until: timeFromNanos(s.Until), Factors: s.Factors, digest: digest}
+	if from, err := svc.cfg.Sealer.Open(nil, s.From, []byte(fromContext)); err == nil {
 		out.From = string(from)
 	}
-	expired := a.Source == "" && now.Sub(account.Password) > time.Duration(b.Rules().Days)*day
-	if a.Fresh || expired && b.cfg.ReadOnly() == nil { // nobody is held to a change that the ledger would not take
+	expired := a.Source == "" && now.Sub(account.Password) > time.Duration(svc.Rules().PasswordDays)*day
+	if a.Fresh || expired && svc.cfg.ReadOnly() == nil { // nobody is held to a change that the ledger would not take
 		out.Todo = append(out.Todo, TodoPassword)
 	}
 	if len(a.Factors) == 0 && a.Source != SourceAbove { // a visitor has shown two at home
@@ -220,42 +220,42 @@ func (b *Service) session(digest [32]byte, s *sessionRecord, a *stored, now time
 	return out, nil
 }
 
-// over says why an account lets nobody in.
-func over(a *stored, now time.Time) error {
+// checkActive says why an account lets nobody in.
+func checkActive(a *storedAccount, now time.Time) error {
 	if a.Stopped != "" || a.Until != 0 && a.Until <= now.UnixNano() {
-		return errOver
+		return errInactive
 	}
 	return nil
 }
 
-// program returns the session of a token.
-func (b *Service) program(digest [32]byte) (*Session, error) {
+// tokenSession returns the session of a token.
+func (svc *Service) tokenSession(digest [32]byte) (*Session, error) {
 	now := time.Now()
-	r, a, err := holder(b, prefixToken, digest, nil, func(r *tokenRecord) uint32 { return r.User })
+	r, a, err := loadCredential(svc, prefixToken, digest, nil, func(r *tokenRecord) uint32 { return r.User })
 	if err != nil {
 		return nil, err
 	}
-	if r.Epoch != a.Epoch || r.Until <= now.UnixNano() || over(a, now) != nil {
+	if r.Epoch != a.Epoch || r.Until <= now.UnixNano() || checkActive(a, now) != nil {
 		return nil, ErrNoSession
 	}
-	account, err := b.open(a)
+	account, err := svc.decryptAccount(a)
 	if err != nil {
 		return nil, err
 	}
-	return &Session{ID: idOf(digest), Account: account, Began: moment(r.Made), Until: moment(r.Until), Token: r.Name, Only: r.Rights, Factors: r.shown()}, nil
+	return &Session{ID: sessionID(digest), Account: account, Began: timeFromNanos(r.Made), Until: timeFromNanos(r.Until), Token: r.Name, TokenRights: r.Rights, Factors: r.credentialKind()}, nil
 }
 
 // Sessions lists where somebody is logged in, the newest first.
-func (b *Service) Sessions(user uint32) ([]Session, error) {
+func (svc *Service) Sessions(user uint32) ([]Session, error) {
 	now := time.Now()
-	a, list, err := b.standing(user, now)
+	a, list, err := svc.activeSessions(user, now)
 	if err != nil {
 		return nil, err
 	}
-	slices.SortFunc(list, func(x, y standing) int { return cmp.Compare(y.Began, x.Began) })
+	slices.SortFunc(list, func(x, y sessionEntry) int { return cmp.Compare(y.Began, x.Began) })
 	out := make([]Session, 0, len(list))
 	for i := range list {
-		s, err := b.session(list[i].digest, &list[i].sessionRecord, a, now)
+		s, err := svc.newSession(list[i].digest, &list[i].sessionRecord, a, now)
 		if err != nil {
 			return nil, err
 		}
@@ -265,81 +265,81 @@ func (b *Service) Sessions(user uint32) ([]Session, error) {
 }
 
 // Logout ends the session of a token.
-func (b *Service) Logout(ctx context.Context, token string) error {
-	return b.end(ctx, gmcrypto.SM3([]byte(token)))
+func (svc *Service) Logout(ctx context.Context, token string) error {
+	return svc.endSession(ctx, gmcrypto.SM3([]byte(token)))
 }
 
-func (b *Service) end(ctx context.Context, digest [32]byte) error {
-	b.live.mu.Lock()
-	delete(b.live.used, digest)
-	delete(b.live.alone, digest)
-	b.live.mu.Unlock()
-	owed, err := b.insist(ctx, debt{idOf(digest), KindSession, sessionCommand{Digest: digest[:]}})
-	if owed {
-		b.cfg.Audit.Happened(ctx, "", "logged out")
+func (svc *Service) endSession(ctx context.Context, digest [32]byte) error {
+	svc.sessions.mu.Lock()
+	delete(svc.sessions.activity, digest)
+	delete(svc.sessions.uncommitted, digest)
+	svc.sessions.mu.Unlock()
+	queued, err := svc.proposeOrQueue(ctx, pendingCommand{sessionID(digest), KindSession, sessionCommand{Digest: digest[:]}})
+	if queued {
+		svc.cfg.Audit.Happened(ctx, "", "logged out")
 	}
 	return err
 }
 
-// standing returns the sessions of an account that are good at this node.
-func (b *Service) standing(user uint32, now time.Time) (*stored, []standing, error) {
-	a, list, err := b.sessionsOf(user, now)
+// activeSessions returns the sessions of an account that are good at this node.
+func (svc *Service) activeSessions(user uint32, now time.Time) (*storedAccount, []sessionEntry, error) {
+	a, list, err := svc.sessionsOf(user, now)
 	if err != nil {
 		return nil, nil, err
 	}
-	list = slices.DeleteFunc(list, func(s standing) bool { return b.debts.has(idOf(s.digest)) })
-	b.live.mu.Lock()
-	defer b.live.mu.Unlock()
-	for digest, s := range b.live.alone {
+	list = slices.DeleteFunc(list, func(s sessionEntry) bool { return svc.pending.has(sessionID(s.digest)) })
+	svc.sessions.mu.Lock()
+	defer svc.sessions.mu.Unlock()
+	for digest, s := range svc.sessions.uncommitted {
 		if s.User == user && s.Epoch == a.Epoch && s.Until > now.UnixNano() {
-			list = append(list, standing{digest, s})
+			list = append(list, sessionEntry{digest, s})
 		}
 	}
 	return a, list, nil
 }
 
 // End ends one session of somebody, by its ID.
-func (b *Service) End(ctx context.Context, user uint32, id string) error {
-	_, list, err := b.standing(user, time.Now())
+func (svc *Service) End(ctx context.Context, user uint32, id string) error {
+	_, list, err := svc.activeSessions(user, time.Now())
 	if err != nil {
 		return err
 	}
 	for _, s := range list {
-		if idOf(s.digest) == id {
-			return b.end(ctx, s.digest)
+		if sessionID(s.digest) == id {
+			return svc.endSession(ctx, s.digest)
 		}
 	}
 	return refuse(codeMissing, "there is no such session")
 }
 
-// idOf names a session in lists without telling what opens it.
-func idOf(digest [32]byte) string { return base64.RawURLEncoding.EncodeToString(digest[:9]) }
+// sessionID names a session in lists without telling what opens it.
+func sessionID(digest [32]byte) string { return base64.RawURLEncoding.EncodeToString(digest[:9]) }
 
 // EndAll ends every session of somebody.
-func (b *Service) EndAll(ctx context.Context, user uint32) error {
-	_, err := b.propose(ctx, KindSession, sessionCommand{User: user})
+func (svc *Service) EndAll(ctx context.Context, user uint32) error {
+	_, err := svc.propose(ctx, KindSession, sessionCommand{User: user})
 	return err
 }
 
 // Tokens lists those of somebody that are good now.
-func (b *Service) Tokens(user uint32) ([]Session, error) {
-	list, err := b.tokensOf(user, time.Now())
+func (svc *Service) Tokens(user uint32) ([]Session, error) {
+	list, err := svc.tokensOf(user, time.Now())
 	out := make([]Session, 0, len(list))
 	for _, t := range list {
-		out = append(out, Session{ID: idOf(t.digest), Token: t.Name, Only: t.Rights, Began: moment(t.Made), Until: moment(t.Until), Factors: t.shown()})
+		out = append(out, Session{ID: sessionID(t.digest), Token: t.Name, TokenRights: t.Rights, Began: timeFromNanos(t.Made), Until: timeFromNanos(t.Until), Factors: t.credentialKind()})
 	}
 	return out, err
 }
 
 // EndToken ends one of them.
-func (b *Service) EndToken(ctx context.Context, user uint32, id string) error {
-	list, err := b.tokensOf(user, time.Now())
+func (svc *Service) EndToken(ctx context.Context, user uint32, id string) error {
+	list, err := svc.tokensOf(user, time.Now())
 	if err != nil {
 		return err
 	}
 	for _, t := range list {
-		if idOf(t.digest) == id {
-			_, err := b.propose(ctx, KindToken, tokenCommand{Digest: t.digest[:]})
+		if sessionID(t.digest) == id {
+			_, err := svc.propose(ctx, KindToken, tokenCommand{Digest: t.digest[:]})
 			return err
 		}
 	}
@@ -347,17 +347,17 @@ func (b *Service) EndToken(ctx context.Context, user uint32, id string) error {
 }
 
 // MakeToken lets a program act for somebody within some rights, for a time. The token is shown once.
-func (b *Service) MakeToken(ctx context.Context, user uint32, name string, rights []Right, valid time.Duration) (string, error) {
+func (svc *Service) MakeToken(ctx context.Context, user uint32, name string, rights []Right, valid time.Duration) (string, error) {
 	token, digest := newToken(tokenPrefix)
-	return token, b.grant(ctx, digest, tokenRecord{User: user, Name: name, Rights: rights, Until: time.Now().Add(valid).UnixNano()})
+	return token, svc.createToken(ctx, digest, tokenRecord{User: user, Name: name, Rights: rights, Until: time.Now().Add(valid).UnixNano()})
 }
 
-// grant lets whoever shows what has this digest act as the record says.
-func (b *Service) grant(ctx context.Context, digest [32]byte, t tokenRecord) error {
+// createToken lets whoever shows what has this digest act as the record says.
+func (svc *Service) createToken(ctx context.Context, digest [32]byte, t tokenRecord) error {
 	if t.Name == "" { // by its name a token is told from a person
 		return invalidf("a token needs a name")
 	}
-	a, err := b.numbered(t.User)
+	a, err := svc.loadAccount(t.User)
 	if err != nil {
 		return err
 	}
@@ -367,13 +367,13 @@ func (b *Service) grant(ctx context.Context, digest [32]byte, t tokenRecord) err
 	if slices.Contains(t.Rights, RightUsers) { // nobody manages accounts without seeing them
 		t.Rights = union(t.Rights, []Right{RightPeople})
 	}
-	owner := Account{Roles: a.roles(), granted: b.granted(a.roles())}
+	owner := Account{Roles: a.roles(), granted: svc.siteRoleRights(a.roles())}
 	for _, r := range t.Rights {
 		if !owner.May(r) {
-			return &ledger.Refusal{Code: codeClash, Text: "the account has no right " + string(r) + " to give"}
+			return &ledger.Refusal{Code: codeConflict, Text: "the account has no right " + string(r) + " to give"}
 		}
 	}
 	t.Epoch, t.Made = a.Epoch, time.Now().UnixNano()
-	_, err = b.propose(ctx, KindToken, tokenCommand{Digest: digest[:], Make: &t})
+	_, err = svc.propose(ctx, KindToken, tokenCommand{Digest: digest[:], Make: &t})
 	return err
 }

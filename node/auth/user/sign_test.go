@@ -29,23 +29,23 @@ func TestASignatureTakesTheSecondFactorAndOutlivesTheOffice(t *testing.T) {
 			}
 			return got
 		}
-		s.must(s.Wake(t.Context(), token, good, office))
-		sign("after the password", ErrKeySealed)
+		s.must(s.UnlockSession(t.Context(), token, good, office))
+		sign("after the password", ErrKeyLocked)
 		<-time.After(time.Minute)
-		s.must(s.Wake(t.Context(), token, code(), office))
+		s.must(s.UnlockSession(t.Context(), token, code(), office))
 		first := sign("after a code", nil)
-		<-time.After(unsealedFor + time.Second)
-		sign("a while later", ErrKeySealed)
-		s.must(s.Wake(t.Context(), token, code(), office))
+		<-time.After(keyUnlockDuration + time.Second)
+		sign("a while later", ErrKeyLocked)
+		s.must(s.UnlockSession(t.Context(), token, code(), office))
 		if !bytes.Equal(sign("after another code", nil).Key, first.Key) {
 			t.Error("one person has two keys")
 		}
-		_, err := s.Alter(t.Context(), me.Account.Number, Change{Roles: []Role{RoleUnit}})
+		_, err := s.Update(t.Context(), me.Account.Number, Change{Roles: []Role{RoleUnit}})
 		s.must(err)
 		sign("having lost the role in the middle of a call", ErrNotEntitled)
 		_, err = s.Reset(t.Context(), me.Account.Number)
 		s.must(err)
-		if a, _ := s.numbered(me.Account.Number); a.Key != nil {
+		if a, _ := s.loadAccount(me.Account.Number); a.Key != nil {
 			t.Error("who resets an account could sign with its key")
 		}
 

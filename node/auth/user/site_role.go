@@ -29,21 +29,21 @@ type roleDocument struct {
 
 // Limits of a site's own roles.
 const (
-	siteRolesMax    = 64
-	heldRolesMax    = 16 // in one account or group
-	roleBytesMax    = 64
-	roleLettersMax  = 200 // of a description
-	rolesCollection = "roles"
+	siteRolesMax            = 64
+	maxAssignedRoles        = 16 // in one account or group
+	roleBytesMax            = 64
+	maxRoleDescriptionRunes = 200 // of a description
+	rolesCollection         = "roles"
 )
 
-// RoleObject begins what the audit calls a site's own role.
-const RoleObject = "role "
+// AuditRolePrefix begins what the audit calls a site's own role.
+const AuditRolePrefix = "role "
 
 // reservedRoleNames are read as something else: the first by the command line and the audit, the others by whoever approves a change.
 var reservedRoleNames = []Role{"none", "系统管理员", "安全管理员", "审计员", "值班员", "分析员", "领导", "单位"}
 
-// BuiltIn tells a role of the program from one that a site has defined.
-func (r Role) BuiltIn() bool { return slices.Contains(Roles(), r) }
+// IsBuiltIn tells a role of the program from one that a site has defined.
+func (r Role) IsBuiltIn() bool { return slices.Contains(Roles(), r) }
 
 // SiteRoleRights lists the rights that a site's own role may have. The others make up the three administrative roles, and stay with them.
 func SiteRoleRights() []Right {
@@ -64,40 +64,40 @@ func (r Right) prerequisites() []Right {
 }
 
 func (r *SiteRole) check() error {
-	odd := func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsDigit(c) && c != '-' && c != '_' }
+	isInvalid := func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsDigit(c) && c != '-' && c != '_' }
 	switch lower := Role(strings.ToLower(string(r.Role))); {
-	case r.Role == "" || len(r.Role) > roleBytesMax || strings.ContainsFunc(string(r.Role), odd):
+	case r.Role == "" || len(r.Role) > roleBytesMax || strings.ContainsFunc(string(r.Role), isInvalid):
 		return invalidf("the role name %.80q: want up to %d bytes of letters, digits, - and _", r.Role, roleBytesMax)
-	case lower.BuiltIn() || slices.Contains(reservedRoleNames, lower):
+	case lower.IsBuiltIn() || slices.Contains(reservedRoleNames, lower):
 		return invalidf("the role name %s is reserved, and built-in roles cannot be changed: choose another name", r.Role)
-	case utf8.RuneCountInString(r.Description) > roleLettersMax:
-		return invalidf("the description of a role has at most %d characters", roleLettersMax)
+	case utf8.RuneCountInString(r.Description) > maxRoleDescriptionRunes:
+		return invalidf("the description of a role has at most %d characters", maxRoleDescriptionRunes)
 	case len(r.Rights) == 0:
 		return invalidf("a role needs a right")
 	}
 	for _, right := range r.Rights {
 		switch needs := right.prerequisites(); {
 		case !slices.Contains(Rights(), right):
-			return invalidf("there is no right %.80q: want %s", right, join(SiteRoleRights()))
+			return invalidf("there is no right %.80q: want %s", right, joinWithCommas(SiteRoleRights()))
 		case !slices.Contains(SiteRoleRights(), right):
-			return invalidf("the right %s stays with the system administrator, the security administrator or the auditor: want %s", right, join(SiteRoleRights()))
+			return invalidf("the right %s stays with the system administrator, the security administrator or the auditor: want %s", right, joinWithCommas(SiteRoleRights()))
 		case needs != nil && !slices.ContainsFunc(needs, func(n Right) bool { return slices.Contains(r.Rights, n) }):
-			return invalidf("the right %s needs one of these beside it: %s", right, join(needs))
+			return invalidf("the right %s needs one of these beside it: %s", right, joinWithCommas(needs))
 		}
 	}
 	return nil
 }
 
-func (b *Service) roleDocuments() (map[string]*roleDocument, error) {
-	if b.roles == nil {
+func (svc *Service) roleDocuments() (map[string]*roleDocument, error) {
+	if svc.roles == nil {
 		return nil, nil
 	}
-	return b.roles.All()
+	return svc.roles.All()
 }
 
 // SiteRoles lists the site's own roles by name.
-func (b *Service) SiteRoles() ([]SiteRole, error) {
-	all, err := b.roleDocuments()
+func (svc *Service) SiteRoles() ([]SiteRole, error) {
+	all, err := svc.roleDocuments()
 	list := make([]SiteRole, 0, len(all))
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		list = append(list, all[name].SiteRole)
@@ -106,8 +106,8 @@ func (b *Service) SiteRoles() ([]SiteRole, error) {
 }
 
 // SetRole defines a role or replaces it. Its holders have the new rights from their next call on.
-func (b *Service) SetRole(ctx context.Context, r SiteRole) error {
-	if b.roles == nil {
+func (svc *Service) SetRole(ctx context.Context, r SiteRole) error {
+	if svc.roles == nil {
 		return invalidf("this node keeps no roles of the site's own")
 	}
 	if err := r.check(); err != nil {
@@ -115,7 +115,7 @@ func (b *Service) SetRole(ctx context.Context, r SiteRole) error {
 	}
 	r.Rights = union(r.Rights)
 	err := docstore.Retry(func() error {
-		all, err := b.roles.All()
+		all, err := svc.roles.All()
 		if err != nil {
 			return err
 		}
@@ -123,7 +123,7 @@ func (b *Service) SetRole(ctx context.Context, r SiteRole) error {
 		if old := all[d.ID]; old != nil {
 			d.Version = old.Version
 		}
-		return b.cfg.Documents.Commit(ctx, RoleObject+d.ID, "rights: "+join(r.Rights), b.roles.Put(d))
+		return svc.cfg.Documents.Commit(ctx, AuditRolePrefix+d.ID, "rights: "+joinWithCommas(r.Rights), svc.roles.Put(d))
 	})
 	if errors.Is(err, docstore.ErrFull) {
 		return refuse(codeFull, "%d roles are as many as a site may define", siteRolesMax)
@@ -132,39 +132,39 @@ func (b *Service) SetRole(ctx context.Context, r SiteRole) error {
 }
 
 // RemoveRole removes a role that no account and no group holds, so that a later one of its name begins without holders.
-func (b *Service) RemoveRole(ctx context.Context, name Role) error {
+func (svc *Service) RemoveRole(ctx context.Context, name Role) error {
 	return docstore.Retry(func() error {
-		all, err := b.roleDocuments()
+		all, err := svc.roleDocuments()
 		if err != nil {
 			return err
 		}
 		if all[string(name)] == nil {
 			return refuse(codeMissing, "the site has defined no role %.80q", name)
 		}
-		if err := b.checkUnheld(name); err != nil {
+		if err := svc.checkUnassigned(name); err != nil {
 			return err
 		}
-		return b.cfg.Documents.Commit(ctx, RoleObject+string(name), "removed", b.roles.Remove(all[string(name)]))
+		return svc.cfg.Documents.Commit(ctx, AuditRolePrefix+string(name), "removed", svc.roles.Remove(all[string(name)]))
 	})
 }
 
-func (b *Service) checkUnheld(name Role) error {
-	groups, err := b.Groups()
+func (svc *Service) checkUnassigned(name Role) error {
+	groups, err := svc.Groups()
 	if err != nil {
 		return err
 	}
 	if i := slices.IndexFunc(groups, func(g Group) bool { return slices.Contains(g.Roles, name) }); i >= 0 {
-		return refuse(codeClash, "the group %s has the role %s: take it away first", groups[i].Name, name)
+		return refuse(codeConflict, "the group %s has the role %s: take it away first", groups[i].Name, name)
 	}
-	people, err := b.Accounts()
+	people, err := svc.Accounts()
 	if i := slices.IndexFunc(people, func(a Account) bool { return slices.Contains(a.Own, name) }); i >= 0 {
-		return refuse(codeClash, "the account %s has the role %s: take it away first", people[i].Name, name)
+		return refuse(codeConflict, "the account %s has the role %s: take it away first", people[i].Name, name)
 	}
 	return err
 }
 
 // siteRolesOf returns those among roles that are not built in.
-func siteRolesOf(roles []Role) []Role { return slices.DeleteFunc(slices.Clone(roles), Role.BuiltIn) }
+func siteRolesOf(roles []Role) []Role { return slices.DeleteFunc(slices.Clone(roles), Role.IsBuiltIn) }
 
 // SiteRoles returns those of the account's roles that its site has defined.
 func (a *Account) SiteRoles() []Role { return siteRolesOf(a.Roles) }
@@ -174,16 +174,16 @@ func (a *Account) May(right Right) bool {
 	return May(a.Roles, right) || slices.Contains(a.granted, right)
 }
 
-// granted returns the rights that the site's own roles give to the holder of roles. An auditor gets none: a node of an earlier release may have
+// siteRoleRights returns the rights that the site's own roles give to the holder of roles. An auditor gets none: a node of an earlier release may have
 // put one into a group with such a role.
-func (b *Service) granted(roles []Role) (rights []Right) {
+func (svc *Service) siteRoleRights(roles []Role) (rights []Right) {
 	own := siteRolesOf(roles)
 	if len(own) == 0 || slices.Contains(roles, RoleAuditor) {
 		return nil
 	}
-	all, err := b.roleDocuments()
+	all, err := svc.roleDocuments()
 	if err != nil {
-		b.log.Error("the site's own roles cannot be read, and give no rights meanwhile", "error", err)
+		svc.log.Error("the site's own roles cannot be read, and give no rights meanwhile", "error", err)
 		return nil
 	}
 	for _, name := range own {
@@ -195,17 +195,17 @@ func (b *Service) granted(roles []Role) (rights []Right) {
 }
 
 // withSiteRoles refuses roles that are neither built in nor defined, and returns the charter in which an auditor holds none of the defined ones.
-func (b *Service) withSiteRoles(c charter, roles []Role) (charter, error) {
-	defined, err := b.SiteRoles()
+func (svc *Service) withSiteRoles(c roleConstraints, roles []Role) (roleConstraints, error) {
+	defined, err := svc.SiteRoles()
 	if err != nil {
 		return c, err
 	}
 	known := Roles()
 	for _, r := range defined {
-		known, c.Apart = append(known, r.Role), append(c.Apart, [2]Role{RoleAuditor, r.Role})
+		known, c.Exclusive = append(known, r.Role), append(c.Exclusive, [2]Role{RoleAuditor, r.Role})
 	}
-	if len(roles) > heldRolesMax {
-		return c, invalidf("an account or a group has at most %d roles", heldRolesMax)
+	if len(roles) > maxAssignedRoles {
+		return c, invalidf("an account or a group has at most %d roles", maxAssignedRoles)
 	}
-	return c, checkAmong(roles, known)
+	return c, checkKnownRoles(roles, known)
 }

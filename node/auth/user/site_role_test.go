@@ -68,9 +68,9 @@ func TestAnEarlierReleaseGrantsNothingForASiteRole(t *testing.T) {
 	_, err = s.MakeToken(ctx, wu.Number, "script", []Right{RightTriage}, time.Hour)
 	expect(t, err, "no right triage")
 
-	_, err = s.Alter(ctx, wu.Number, Change{Roles: []Role{RoleAuditor}})
+	_, err = s.Update(ctx, wu.Number, Change{Roles: []Role{RoleAuditor}})
 	expect(t, err, "nobody may be auditor and 取证")
-	_, err = earlier.Alter(ctx, wu.Number, Change{Roles: []Role{RoleAuditor}}) // which does not know that the two are apart
+	_, err = earlier.Update(ctx, wu.Number, Change{Roles: []Role{RoleAuditor}}) // which does not know that the two are apart
 	expect(t, err, "")
 	if wu, _ = s.Account(wu.Number); wu.May(RightLook) || !wu.May(RightAudit) {
 		t.Errorf("an auditor has the rights %v", wu.granted)

@@ -133,7 +133,7 @@ func TestPeopleLogInThroughSlapd(t *testing.T) {
 	s.must(s.SetGroup(ctx, Group{Name: "duty", Roles: []Role{RoleDuty}, External: "CN=值班 一组, OU=groups, DC=example, DC=cn"}))
 	directory := idp.LDAP{URL: urls[0], Base: "ou=people, dc=example, dc=cn", Reader: "cn=reader, " + slapdSuffix, Password: "reading"}
 	s.must(s.SetDirectories(ctx, idp.Directories{LDAP: &directory}))
-	if _, err := s.login("吴倩", good, office); !is[*Denied](err) {
+	if _, err := s.login("吴倩", good, office); !is[*DeniedError](err) {
 		t.Errorf("an unknown certificate: %v", err)
 	}
 	for i, who := range [][2]string{{"吴倩", "吴倩"}, {"chen.zy", "陈志远"}} {
@@ -155,7 +155,7 @@ func TestPeopleLogInThroughSlapd(t *testing.T) {
 	}{{"guest", good, failGroup}, {"nobody", good, failGroup}, {"chen.zy", good, failGroup}, {"吴倩", "wrong", failPassword}} {
 		var audit failures
 		s.cfg.Audit = &audit
-		if _, err := s.login(c.name, c.password, office); !is[*Denied](err) || len(audit.lines) != 1 || !strings.HasSuffix(audit.lines[0], string(c.why)) {
+		if _, err := s.login(c.name, c.password, office); !is[*DeniedError](err) || len(audit.lines) != 1 || !strings.HasSuffix(audit.lines[0], string(c.why)) {
 			t.Errorf("%s: %v; audit %q, want %q", c.name, err, audit.lines, c.why)
 		}
 	}

@@ -33,14 +33,14 @@ func Kinds() []uint16 {
 
 // Bounds of what is remembered.
 const (
-	accountsMax   = 10_000
-	sessionsMax   = 16 // of one person; the oldest gives way
-	tokensMax     = 64 // of one person
-	groupsMax     = 1000
-	admissionsMax = 256
-	factorsMax    = 8
-	pastMax       = 10 // verifiers of earlier passwords
-	commandMax    = 1
+	accountsMax        = 10_000
+	sessionsMax        = 16 // of one person; the oldest gives way
+	tokensMax          = 64 // of one person
+	groupsMax          = 1000
+	admissionsMax      = 256
+	factorsMax         = 8
+	maxPasswordHistory = 10 // verifiers of earlier passwords
+	maxCommandVersion  = 1
 )
 
 // Keys of the bucket. Numbers are big endian, values are JSON: fields are only ever added.
@@ -67,8 +67,8 @@ const (
 
 var keyLast = []byte{'l'}
 
-// stored is an account as it lies in the ledger. What tells who somebody is, or proves it, is sealed.
-type stored struct {
+// storedAccount is an account as it lies in the ledger. What tells who somebody is, or proves it, is sealed.
+type storedAccount struct {
 	Number   uint32         `json:"number"`
 	Revision uint32         `json:"revision"` // counts changes: who wants one says which it saw
 	Epoch    uint32         `json:"epoch"`    // sessions of an earlier one are over
@@ -99,7 +99,7 @@ type stored struct {
 }
 
 // roles returns the account's own, and then those that only its groups give it.
-func (a *stored) roles() []Role {
+func (a *storedAccount) roles() []Role {
 	all := append([]Role{}, a.Roles...)
 	for _, r := range a.Inherited {
 		if !slices.Contains(all, r) {
@@ -144,19 +144,19 @@ type tokenRecord struct {
 // Bodies of the commands.
 type (
 	accountCommand struct {
-		Number    uint32   `json:"number,omitempty"` // 0: a new one
-		If        uint32   `json:"if,omitempty"`     // the revision it is a change of; 0: whichever
-		Index     []byte   `json:"index,omitempty"`
-		Profile   []byte   `json:"profile,omitempty"`
-		Roles     []Role   `json:"roles,omitzero"`  // nil: as they are
-		Groups    []string `json:"groups,omitzero"` // the same
-		Until     *int64   `json:"until,omitempty"`
-		Stopped   *string  `json:"stopped,omitempty"` // "": goes on
-		First     []byte   `json:"first,omitempty"`   // verifier of a new one's first password
-		Source    string   `json:"source,omitempty"`
-		Subject   []byte   `json:"subject,omitempty"`
-		Admission string   `json:"admission,omitempty"`
-		Charter   charter  `json:"charter"`
+		Number    uint32          `json:"number,omitempty"` // 0: a new one
+		If        uint32          `json:"if,omitempty"`     // the revision it is a change of; 0: whichever
+		Index     []byte          `json:"index,omitempty"`
+		Profile   []byte          `json:"profile,omitempty"`
+		Roles     []Role          `json:"roles,omitzero"`  // nil: as they are
+		Groups    []string        `json:"groups,omitzero"` // the same
+		Until     *int64          `json:"until,omitempty"`
+		Stopped   *string         `json:"stopped,omitempty"` // "": goes on
+		First     []byte          `json:"first,omitempty"`   // verifier of a new one's first password
+		Source    string          `json:"source,omitempty"`
+		Subject   []byte          `json:"subject,omitempty"`
+		Admission string          `json:"admission,omitempty"`
+		Charter   roleConstraints `json:"charter"`
 	}
 	proofCommand struct {
 		Number   uint32        `json:"number"`
@@ -195,10 +195,10 @@ const (
 	codeNameTaken
 	codeUnknown
 	codeStale
-	codeClash
+	codeConflict
 	codeFull
-	codeSpent
-	codeLast
+	codeAlreadyUsed
+	codeLastRemaining
 	codeMissing
 )
 
@@ -214,8 +214,8 @@ func NewTable() *Table { return &Table{} }
 
 // Apply carries out one command and answers with the account's number.
 func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
-	if c.Version > commandMax {
-		return nil, fmt.Errorf("user command %d has version %d, known up to %d: upgrade this node", c.Kind, c.Version, commandMax)
+	if c.Version > maxCommandVersion {
+		return nil, fmt.Errorf("user command %d has version %d, known up to %d: upgrade this node", c.Kind, c.Version, maxCommandVersion)
 	}
 	b := tx.Bucket()
 	switch c.Kind {
@@ -262,30 +262,30 @@ func applyAccount(b *bbolt.Bucket, at time.Time, c *accountCommand) (uint32, err
 		return 0, refuse(codeMissing, "the admission has ended")
 	}
 	if c.Number == 0 {
-		return add(b, at, c)
+		return addAccount(b, at, c)
 	}
-	a, err := read(b, c.Number)
+	a, err := readAccount(b, c.Number)
 	if err != nil {
 		return 0, err
 	}
 	if c.If != 0 && c.If != a.Revision {
 		return 0, refuse(codeStale, "somebody else changed the account meanwhile")
 	}
-	managed, roles := c.Charter.manages(a), union(a.roles())
-	if err := c.change(b, a); err != nil {
+	managed, roles := c.Charter.isManager(a), union(a.roles())
+	if err := c.applyTo(b, a); err != nil {
 		return 0, err
 	}
 	if c.Stopped != nil || !slices.Equal(roles, union(a.roles())) {
 		a.Epoch++
 	}
-	if managed && !c.Charter.manages(a) && !slices.ContainsFunc(accounts(b), func(x *stored) bool { return x.Number != a.Number && c.Charter.manages(x) }) {
-		return 0, refuse(codeLast, "nobody else may manage accounts: give somebody that right first")
+	if managed && !c.Charter.isManager(a) && !slices.ContainsFunc(readAccounts(b), func(x *storedAccount) bool { return x.Number != a.Number && c.Charter.isManager(x) }) {
+		return 0, refuse(codeLastRemaining, "nobody else may manage accounts: give somebody that right first")
 	}
-	return a.Number, write(b, a)
+	return a.Number, writeAccount(b, a)
 }
 
-// change makes an account what the command says, without writing it.
-func (c *accountCommand) change(b *bbolt.Bucket, a *stored) error {
+// applyTo makes an account what the command says, without writing it.
+func (c *accountCommand) applyTo(b *bbolt.Bucket, a *storedAccount) error {
 	if c.Profile != nil {
 		a.Profile = c.Profile
 	}
@@ -304,39 +304,39 @@ func (c *accountCommand) change(b *bbolt.Bucket, a *stored) error {
 	if c.Admission != "" {
 		a.Admission = c.Admission
 	}
-	return inherit(a, groups(b), &c.Charter)
+	return inheritRoles(a, readGroups(b), &c.Charter)
 }
 
-// add makes a new account.
-func add(b *bbolt.Bucket, at time.Time, c *accountCommand) (uint32, error) {
+// addAccount makes a new account.
+func addAccount(b *bbolt.Bucket, at time.Time, c *accountCommand) (uint32, error) {
 	if len(c.Index) == 0 || len(c.Profile) == 0 || len(c.Roles)+len(c.Groups) == 0 {
 		return 0, errors.New("a new account without a name or a role")
 	}
 	if b.Get(nameKey(c.Index)) != nil {
 		return 0, refuse(codeNameTaken, "the name is taken")
 	}
-	a := &stored{Number: number(b.Get(keyLast)) + 1, Index: c.Index, Source: c.Source, Subject: c.Subject, Made: at.UnixNano(), Epoch: 1}
+	a := &storedAccount{Number: decodeNumber(b.Get(keyLast)) + 1, Index: c.Index, Source: c.Source, Subject: c.Subject, Made: at.UnixNano(), Epoch: 1}
 	if c.First != nil {
 		a.Password, a.Set, a.Fresh = c.First, a.Made, true
 	}
 	if a.Number > accountsMax {
 		return 0, refuse(codeFull, "%d accounts were made here: more are not possible", accountsMax)
 	}
-	if err := c.change(b, a); err != nil {
+	if err := c.applyTo(b, a); err != nil {
 		return 0, err
 	}
 	n := binary.BigEndian.AppendUint32(nil, a.Number)
-	return a.Number, errors.Join(b.Put(keyLast, n), b.Put(nameKey(c.Index), n), write(b, a))
+	return a.Number, errors.Join(b.Put(keyLast, n), b.Put(nameKey(c.Index), n), writeAccount(b, a))
 }
 
 func applyProof(b *bbolt.Bucket, at time.Time, c *proofCommand) (uint32, error) {
-	a, err := read(b, c.Number)
+	a, err := readAccount(b, c.Number)
 	if err != nil {
 		return 0, err
 	}
 	if c.Password != nil {
 		if a.Password != nil {
-			a.Past = append([][]byte{a.Password}, a.Past[:min(len(a.Past), pastMax-1)]...)
+			a.Past = append([][]byte{a.Password}, a.Past[:min(len(a.Past), maxPasswordHistory-1)]...)
 		}
 		a.Password, a.Set, a.Fresh, a.Epoch, a.Locked = c.Password, at.UnixNano(), c.Fresh, a.Epoch+1, 0
 	}
@@ -348,7 +348,7 @@ func applyProof(b *bbolt.Bucket, at time.Time, c *proofCommand) (uint32, error) 
 	}
 	if c.Drop != "" {
 		if a.Factors = slices.DeleteFunc(a.Factors, func(f storedFactor) bool { return f.ID == c.Drop }); len(a.Factors) == 0 {
-			return 0, refuse(codeLast, "the last second factor cannot be taken away: bind another one first")
+			return 0, refuse(codeLastRemaining, "the last second factor cannot be taken away: bind another one first")
 		}
 	}
 	if c.Add != nil {
@@ -361,41 +361,41 @@ func applyProof(b *bbolt.Bucket, at time.Time, c *proofCommand) (uint32, error) 
 	if c.Recovery != nil {
 		a.Recovery = c.Recovery
 	}
-	if c.Spent != nil && !drop(&a.Recovery, c.Spent) || c.Used != "" && !a.advance(c.Used, c.Step) {
-		return 0, errSpent
+	if c.Spent != nil && !removeValue(&a.Recovery, c.Spent) || c.Used != "" && !a.advanceReplayCounter(c.Used, c.Step) {
+		return 0, errAlreadyUsed
 	}
 	if c.Add != nil && len(a.Factors) == 1 { // whoever else came in by the password alone must not rise with the account
 		a.Epoch++
-		if s, ok := record[sessionRecord](b, prefixSession, c.Keep); ok && s.User == a.Number && s.Epoch+1 == a.Epoch {
+		if s, ok := getRecord[sessionRecord](b, prefixSession, c.Keep); ok && s.User == a.Number && s.Epoch+1 == a.Epoch {
 			s.Epoch = a.Epoch
-			err = put(b, prefixSession, c.Keep, s)
+			err = putByDigest(b, prefixSession, c.Keep, s)
 		}
 	}
-	return a.Number, errors.Join(err, write(b, a))
+	return a.Number, errors.Join(err, writeAccount(b, a))
 }
 
-// advance moves the mark of a factor on, and tells whether the step was a new one.
-func (a *stored) advance(factor string, step int64) bool {
-	mark := &a.Passed
+// advanceReplayCounter moves the mark of a factor on, and tells whether the step was a new one.
+func (a *storedAccount) advanceReplayCounter(factor string, step int64) bool {
+	counter := &a.Passed
 	if factor != passFactor {
 		i := slices.IndexFunc(a.Factors, func(f storedFactor) bool { return f.ID == factor })
 		if i < 0 {
 			return false
 		}
-		mark = &a.Factors[i].Used
+		counter = &a.Factors[i].Used
 	}
-	fresh := step > *mark
-	*mark = max(*mark, step)
+	fresh := step > *counter
+	*counter = max(*counter, step)
 	return fresh
 }
 
 func applyLock(b *bbolt.Bucket, at time.Time, c *lockCommand) (uint32, error) {
-	a, err := read(b, c.Number)
+	a, err := readAccount(b, c.Number)
 	if err != nil {
 		return 0, err
 	}
 	if a.Locked = c.Until; c.Until == 0 {
 		a.Opened = at.UnixNano()
 	}
-	return a.Number, write(b, a)
+	return a.Number, writeAccount(b, a)
 }

@@ -9,15 +9,15 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// charter is what the table has to know of roles. It travels in each command that needs it: during an upgrade the nodes of a site differ in their
+// roleConstraints is what the table has to know of roles. It travels in each command that needs it: during an upgrade the nodes of a site differ in their
 // code, and must not differ in what they make of a command.
-type charter struct {
-	Apart    [][2]Role `json:"apart"`    // nobody holds both
-	Managers []Role    `json:"managers"` // somebody of the site's own must keep one of these
+type roleConstraints struct {
+	Exclusive [][2]Role `json:"apart"`    // nobody holds both
+	Managers  []Role    `json:"managers"` // somebody of the site's own must keep one of these
 }
 
-func (c *charter) clash(roles []Role) (a, b Role) {
-	for _, pair := range c.Apart {
+func (c *roleConstraints) findConflict(roles []Role) (a, b Role) {
+	for _, pair := range c.Exclusive {
 		if slices.Contains(roles, pair[0]) && slices.Contains(roles, pair[1]) {
 			return pair[0], pair[1]
 		}
@@ -26,15 +26,15 @@ func (c *charter) clash(roles []Role) (a, b Role) {
 }
 
 // check refuses roles that one person may not hold together.
-func (c *charter) check(roles []Role) error {
-	if a, b := c.clash(roles); a != "" {
-		return refuse(codeClash, "nobody may be %s and %s", a, b)
+func (c *roleConstraints) check(roles []Role) error {
+	if a, b := c.findConflict(roles); a != "" {
+		return refuse(codeConflict, "nobody may be %s and %s", a, b)
 	}
 	return nil
 }
 
-// manages tells whether the site can rely on somebody to manage its accounts. It never relies on those whom others vouch for.
-func (c *charter) manages(a *stored) bool {
+// isManager tells whether the site can rely on somebody to manage its accounts. It never relies on those whom others vouch for.
+func (c *roleConstraints) isManager(a *storedAccount) bool {
 	return a.Stopped == "" && a.Source == "" && slices.ContainsFunc(a.Roles, func(r Role) bool { return slices.Contains(c.Managers, r) })
 }
 
@@ -50,30 +50,30 @@ type admissionRecord struct {
 // Bodies of the commands.
 type (
 	groupCommand struct {
-		Group   Group   `json:"group"`
-		Remove  bool    `json:"remove,omitempty"`
-		Charter charter `json:"charter"`
+		Group   Group           `json:"group"`
+		Remove  bool            `json:"remove,omitempty"`
+		Charter roleConstraints `json:"charter"`
 	}
 	admissionCommand struct {
 		Admission admissionRecord `json:"admission"`
 		End       bool            `json:"end,omitempty"`
 	}
 	settingCommand struct {
-		Value json.RawMessage `json:"value"` // kept as it comes, so that a node keeps what it does not know yet
-		Said  string          `json:"said"`  // for the audit
+		Value     json.RawMessage `json:"value"` // kept as it comes, so that a node keeps what it does not know yet
+		AuditText string          `json:"said"`  // for the audit
 	}
 )
 
 func textKey(prefix byte, text string) []byte { return append([]byte{prefix}, text...) }
 
-func groups(b *bbolt.Bucket) map[string]*Group {
+func readGroups(b *bbolt.Bucket) map[string]*Group {
 	all := map[string]*Group{}
-	records(b, prefixGroup, func(_ []byte, g *Group) { all[g.Name] = g })
+	forEachRecord(b, prefixGroup, func(_ []byte, g *Group) { all[g.Name] = g })
 	return all
 }
 
-// inherit gives an account the roles of its groups.
-func inherit(a *stored, all map[string]*Group, c *charter) error {
+// inheritRoles gives an account the roles of its groups.
+func inheritRoles(a *storedAccount, all map[string]*Group, c *roleConstraints) error {
 	a.Inherited = nil
 	for _, name := range a.Groups {
 		if all[name] == nil {
@@ -85,7 +85,7 @@ func inherit(a *stored, all map[string]*Group, c *charter) error {
 }
 
 func applyGroup(b *bbolt.Bucket, _ time.Time, c *groupCommand) (uint32, error) {
-	all, name := groups(b), c.Group.Name
+	all, name := readGroups(b), c.Group.Name
 	switch {
 	case all[name] == nil && c.Remove:
 		return 0, refuse(codeMissing, "there is no group %q", name)
@@ -93,13 +93,13 @@ func applyGroup(b *bbolt.Bucket, _ time.Time, c *groupCommand) (uint32, error) {
 		return 0, refuse(codeFull, "%d groups are as many as a site may have", groupsMax)
 	}
 	all[name] = &c.Group
-	members := slices.DeleteFunc(accounts(b), func(a *stored) bool { return !slices.Contains(a.Groups, name) })
+	members := slices.DeleteFunc(readAccounts(b), func(a *storedAccount) bool { return !slices.Contains(a.Groups, name) })
 	for _, a := range members {
 		before := a.roles()
 		if c.Remove {
 			a.Groups = slices.DeleteFunc(a.Groups, func(g string) bool { return g == name })
 		}
-		if err := inherit(a, all, &c.Charter); err != nil {
+		if err := inheritRoles(a, all, &c.Charter); err != nil {
 			return 0, err
 		}
 		if !slices.Equal(before, a.roles()) {
@@ -107,37 +107,37 @@ func applyGroup(b *bbolt.Bucket, _ time.Time, c *groupCommand) (uint32, error) {
 		}
 	}
 	for _, a := range members {
-		if err := write(b, a); err != nil {
+		if err := writeAccount(b, a); err != nil {
 			return 0, err
 		}
 	}
 	if c.Remove {
 		return 0, b.Delete(textKey(prefixGroup, name))
 	}
-	return 0, store(b, textKey(prefixGroup, name), c.Group)
+	return 0, putJSON(b, textKey(prefixGroup, name), c.Group)
 }
 
 func applyAdmission(b *bbolt.Bucket, at, expiry time.Time, c *admissionCommand) (uint32, error) {
 	if c.End {
 		return 0, endAdmission(b, at, c.Admission.ID)
 	}
-	var lapsed []string
-	standing := 0
-	records(b, prefixAdmission, func(_ []byte, r *admissionRecord) {
+	var expired []string
+	active := 0
+	forEachRecord(b, prefixAdmission, func(_ []byte, r *admissionRecord) {
 		if r.Until <= expiry.UnixNano() {
-			lapsed = append(lapsed, r.ID)
+			expired = append(expired, r.ID)
 		} else {
-			standing++
+			active++
 		}
 	})
-	if standing >= admissionsMax {
+	if active >= admissionsMax {
 		return 0, refuse(codeFull, "%d admissions are as many as may stand: end one", admissionsMax)
 	}
 	var err error
-	for _, id := range lapsed {
+	for _, id := range expired {
 		err = errors.Join(err, b.Delete(textKey(prefixAdmission, id)))
 	}
-	return 0, errors.Join(err, store(b, textKey(prefixAdmission, c.Admission.ID), c.Admission))
+	return 0, errors.Join(err, putJSON(b, textKey(prefixAdmission, c.Admission.ID), c.Admission))
 }
 
 // endAdmission also ends the accounts of those who came in by it.
@@ -145,12 +145,12 @@ func endAdmission(b *bbolt.Bucket, at time.Time, id string) error {
 	if b.Get(textKey(prefixAdmission, id)) == nil {
 		return refuse(codeMissing, "there is no admission %q", id)
 	}
-	for _, a := range accounts(b) {
+	for _, a := range readAccounts(b) {
 		if a.Admission != id {
 			continue
 		}
 		a.Until, a.Epoch = at.UnixNano(), a.Epoch+1
-		if err := write(b, a); err != nil {
+		if err := writeAccount(b, a); err != nil {
 			return err
 		}
 	}

@@ -12,16 +12,16 @@ import (
 // that were given after the backup as other people's. No node ever applies that command: the restored site starts from the snapshot behind it.
 type RestoreTable struct{}
 
-// SkipBody is the body of that command.
-func SkipBody() []byte {
-	body, _ := json.Marshal(settingCommand{Said: "account numbers skip ahead after a restore"}) // a text can be written
+// SkipNumbersCommand is the body of that command.
+func SkipNumbersCommand() []byte {
+	body, _ := json.Marshal(settingCommand{AuditText: "account numbers skip ahead after a restore"}) // a text can be written
 	return body
 }
 
 // Apply moves the last number on by 100, and by up to a quarter of what is free. The time decides how far, so that two restores of one backup differ.
 func (RestoreTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	const gap = 100
-	last := int64(number(tx.Bucket().Get(keyLast)))
+	last := int64(decodeNumber(tx.Bucket().Get(keyLast)))
 	if spread := (accountsMax - last - gap) / 4; spread > 0 {
 		last += gap + max(c.At.UnixNano()/int64(100*time.Millisecond), 0)%spread
 	}

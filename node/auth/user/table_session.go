@@ -15,77 +15,77 @@ import (
 func applySession(b *bbolt.Bucket, at, expiry time.Time, c *sessionCommand) (uint32, error) {
 	if c.Begin == nil {
 		if c.User != 0 {
-			a, err := read(b, c.User)
+			a, err := readAccount(b, c.User)
 			if err != nil {
 				return 0, err
 			}
 			a.Epoch++
-			return a.Number, write(b, a)
+			return a.Number, writeAccount(b, a)
 		}
-		s, _ := record[sessionRecord](b, prefixSession, c.Digest)
+		s, _ := getRecord[sessionRecord](b, prefixSession, c.Digest)
 		return s.User, b.Delete(digestKey(prefixSession, c.Digest))
 	}
-	a, err := read(b, c.Begin.User)
+	a, err := readAccount(b, c.Begin.User)
 	if err != nil {
 		return 0, err
 	}
 	if c.Begin.Epoch != a.Epoch {
 		return 0, refuse(codeStale, "the account was changed meanwhile")
 	}
-	if err := forget(b, prefixSession, expiry, sessionsMax-1, func(s *sessionRecord) (uint32, uint32, int64, int64) { return s.User, s.Epoch, s.Began, s.Until }, a); err != nil {
+	if err := pruneRecords(b, prefixSession, expiry, sessionsMax-1, func(s *sessionRecord) (uint32, uint32, int64, int64) { return s.User, s.Epoch, s.Began, s.Until }, a); err != nil {
 		return 0, err
 	}
 	a.Seen, a.From = at.UnixNano(), c.Begin.From
-	return a.Number, errors.Join(write(b, a), put(b, prefixSession, c.Digest, c.Begin))
+	return a.Number, errors.Join(writeAccount(b, a), putByDigest(b, prefixSession, c.Digest, c.Begin))
 }
 
 func applyToken(b *bbolt.Bucket, _, expiry time.Time, c *tokenCommand) (uint32, error) {
 	if c.Make == nil {
-		t, _ := record[tokenRecord](b, prefixToken, c.Digest)
+		t, _ := getRecord[tokenRecord](b, prefixToken, c.Digest)
 		return t.User, b.Delete(digestKey(prefixToken, c.Digest))
 	}
-	a, err := read(b, c.Make.User)
+	a, err := readAccount(b, c.Make.User)
 	if err != nil {
 		return 0, err
 	}
-	if err := forget(b, prefixToken, expiry, tokensMax-1, func(t *tokenRecord) (uint32, uint32, int64, int64) { return t.User, t.Epoch, t.Made, t.Until }, a); err != nil {
+	if err := pruneRecords(b, prefixToken, expiry, tokensMax-1, func(t *tokenRecord) (uint32, uint32, int64, int64) { return t.User, t.Epoch, t.Made, t.Until }, a); err != nil {
 		return 0, err
 	}
-	return a.Number, put(b, prefixToken, c.Digest, c.Make)
+	return a.Number, putByDigest(b, prefixToken, c.Digest, c.Make)
 }
 
-// forget removes what is over, and of what belongs to the account all but the newest keep.
-func forget[T any](b *bbolt.Bucket, prefix byte, at time.Time, keep int, about func(*T) (owner, epoch uint32, began, until int64), a *stored) error {
-	type mine struct {
+// pruneRecords removes what is over, and of what belongs to the account all but the newest keep.
+func pruneRecords[T any](b *bbolt.Bucket, prefix byte, at time.Time, keep int, fields func(*T) (owner, epoch uint32, began, until int64), a *storedAccount) error {
+	type ownRecord struct {
 		key   []byte
 		began int64
 	}
-	var own []mine
-	var gone [][]byte
+	var own []ownRecord
+	var toDelete [][]byte
 	cur := b.Cursor()
 	for k, v := cur.Seek([]byte{prefix}); bytes.HasPrefix(k, []byte{prefix}); k, v = cur.Next() {
 		var r T
 		if err := json.Unmarshal(v, &r); err != nil {
 			return fmt.Errorf("reading %x: %w", k, err)
 		}
-		owner, epoch, began, until := about(&r)
+		owner, epoch, began, until := fields(&r)
 		switch {
 		case until <= at.UnixNano(), owner == a.Number && epoch != a.Epoch:
-			gone = append(gone, bytes.Clone(k))
+			toDelete = append(toDelete, bytes.Clone(k))
 		case owner == a.Number:
-			own = append(own, mine{bytes.Clone(k), began})
+			own = append(own, ownRecord{bytes.Clone(k), began})
 		}
 	}
-	slices.SortFunc(own, func(x, y mine) int {
+	slices.SortFunc(own, func(x, y ownRecord) int {
 		if x.began != y.began {
 			return int(min(max(x.began-y.began, -1), 1))
 		}
 		return bytes.Compare(x.key, y.key)
 	})
 	for i := 0; i < len(own)-keep; i++ {
-		gone = append(gone, own[i].key)
+		toDelete = append(toDelete, own[i].key)
 	}
-	for _, k := range gone {
+	for _, k := range toDelete {
 		if err := b.Delete(k); err != nil {
 			return fmt.Errorf("forgetting %x: %w", k, err)
 		}
@@ -99,19 +99,19 @@ func nameKey(index []byte) []byte { return append([]byte{prefixName}, index...) 
 
 func digestKey(prefix byte, digest []byte) []byte { return append([]byte{prefix}, digest...) }
 
-func read(b *bbolt.Bucket, n uint32) (*stored, error) {
+func readAccount(b *bbolt.Bucket, n uint32) (*storedAccount, error) {
 	v := b.Get(accountKey(n))
 	if v == nil {
 		return nil, refuse(codeUnknown, "there is no account %d", n)
 	}
-	a := &stored{}
+	a := &storedAccount{}
 	if err := json.Unmarshal(v, a); err != nil {
 		return nil, fmt.Errorf("reading account %d: %w", n, err)
 	}
 	return a, nil
 }
 
-func write(b *bbolt.Bucket, a *stored) error {
+func writeAccount(b *bbolt.Bucket, a *storedAccount) error {
 	a.Revision++
 	v, err := json.Marshal(a)
 	if err != nil {
@@ -120,14 +120,14 @@ func write(b *bbolt.Bucket, a *stored) error {
 	return b.Put(accountKey(a.Number), v)
 }
 
-func put(b *bbolt.Bucket, prefix byte, digest []byte, r any) error {
+func putByDigest(b *bbolt.Bucket, prefix byte, digest []byte, r any) error {
 	if len(digest) != 32 {
 		return errors.New("a digest of another length")
 	}
-	return store(b, digestKey(prefix, digest), r)
+	return putJSON(b, digestKey(prefix, digest), r)
 }
 
-func store(b *bbolt.Bucket, key []byte, r any) error {
+func putJSON(b *bbolt.Bucket, key []byte, r any) error {
 	v, err := json.Marshal(r)
 	if err != nil {
 		return fmt.Errorf("encoding a record: %w", err)
@@ -135,14 +135,14 @@ func store(b *bbolt.Bucket, key []byte, r any) error {
 	return b.Put(key, v)
 }
 
-// record reads a session or token; it is not there when ok is false.
-func record[T any](b *bbolt.Bucket, prefix byte, digest []byte) (r T, ok bool) {
+// getRecord reads a session or token; it is not there when ok is false.
+func getRecord[T any](b *bbolt.Bucket, prefix byte, digest []byte) (r T, ok bool) {
 	v := b.Get(digestKey(prefix, digest))
 	return r, v != nil && json.Unmarshal(v, &r) == nil
 }
 
-// records reads all of a prefix by digest.
-func records[T any](b *bbolt.Bucket, prefix byte, each func(digest []byte, r *T)) {
+// forEachRecord reads all of a prefix by digest.
+func forEachRecord[T any](b *bbolt.Bucket, prefix byte, each func(digest []byte, r *T)) {
 	cur := b.Cursor()
 	for k, v := cur.Seek([]byte{prefix}); bytes.HasPrefix(k, []byte{prefix}); k, v = cur.Next() {
 		var r T
@@ -152,24 +152,24 @@ func records[T any](b *bbolt.Bucket, prefix byte, each func(digest []byte, r *T)
 	}
 }
 
-// accounts reads all of them, by number.
-func accounts(b *bbolt.Bucket) []*stored {
-	var list []*stored
-	records(b, prefixAccount, func(_ []byte, a *stored) { list = append(list, a) })
+// readAccounts reads all of them, by number.
+func readAccounts(b *bbolt.Bucket) []*storedAccount {
+	var list []*storedAccount
+	forEachRecord(b, prefixAccount, func(_ []byte, a *storedAccount) { list = append(list, a) })
 	return list
 }
 
-// byName finds an account by the blind index of its name.
-func byName(b *bbolt.Bucket, index []byte) (*stored, error) {
+// readAccountByName finds an account by the blind index of its name.
+func readAccountByName(b *bbolt.Bucket, index []byte) (*storedAccount, error) {
 	v := b.Get(nameKey(index))
 	if len(v) != 4 {
 		return nil, refuse(codeUnknown, "there is no account of that name")
 	}
-	return read(b, binary.BigEndian.Uint32(v))
+	return readAccount(b, binary.BigEndian.Uint32(v))
 }
 
-// drop takes v out of a list, and tells whether it was there.
-func drop(list *[][]byte, v []byte) bool {
+// removeValue takes v out of a list, and tells whether it was there.
+func removeValue(list *[][]byte, v []byte) bool {
 	i := slices.IndexFunc(*list, func(x []byte) bool { return bytes.Equal(x, v) })
 	if i >= 0 {
 		*list = slices.Delete(*list, i, i+1)

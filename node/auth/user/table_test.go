@@ -18,8 +18,8 @@ func spec() fsm.Spec { return fsm.Spec{Name: "users", Kinds: Kinds(), Table: New
 func TestTable(t *testing.T) {
 	at, n := time.Unix(1_800_000_000, 0).UTC(), byte(0)
 	command := func(kind uint16, body any) ledger.Command {
-		if c, ok := body.(accountCommand); ok && c.Charter.Apart == nil {
-			c.Charter = ourCharter()
+		if c, ok := body.(accountCommand); ok && c.Charter.Exclusive == nil {
+			c.Charter = defaultConstraints()
 			body = c
 		}
 		b, err := json.Marshal(body)
@@ -36,7 +36,7 @@ func TestTable(t *testing.T) {
 		return &sessionRecord{User: 1, Epoch: epoch, Began: at.UnixNano(), Until: until}
 	}
 	delegation := admissionRecord{ID: "a", Site: "440100", Roles: []Role{RoleSystem}, Until: until}
-	later := charter{Apart: [][2]Role{{RoleDuty, "clerk"}}, Managers: []Role{"clerk"}}
+	later := roleConstraints{Exclusive: [][2]Role{{RoleDuty, "clerk"}}, Managers: []Role{"clerk"}}
 	steps := []struct {
 		command ledger.Command
 		want    uint32 // refusal code
@@ -44,9 +44,9 @@ func TestTable(t *testing.T) {
 	}{
 		{command(KindAccount, accountCommand{Index: index("zhang"), Profile: []byte("p"), Roles: []Role{RoleSystem}}), 0, "user 1: account made, roles system"},
 		{command(KindAccount, accountCommand{Index: index("zhang"), Profile: []byte("p"), Roles: []Role{RoleDuty}}), codeNameTaken, ""},
-		{command(KindAccount, accountCommand{Index: index("li"), Profile: []byte("p"), Roles: []Role{RoleSystem, RoleAuditor}}), codeClash, ""},
+		{command(KindAccount, accountCommand{Index: index("li"), Profile: []byte("p"), Roles: []Role{RoleSystem, RoleAuditor}}), codeConflict, ""},
 		{command(KindAccount, accountCommand{Index: index("li"), Profile: []byte("p"), Roles: []Role{RoleDuty, RoleAnalyst}}), 0, "user 2: account made, roles duty, analyst"},
-		{command(KindAccount, accountCommand{Number: 1, Stopped: &stopped}), codeLast, ""},
+		{command(KindAccount, accountCommand{Number: 1, Stopped: &stopped}), codeLastRemaining, ""},
 		{command(KindAccount, accountCommand{Number: 2, If: 99, Roles: []Role{RoleDuty}}), codeStale, ""},
 		{command(KindAccount, accountCommand{Number: 2, If: 1, Stopped: &stopped, Until: &until}), 0, "user 2: stopped: left, another end"},
 		{command(KindAccount, accountCommand{Number: 9}), codeUnknown, ""},
@@ -54,9 +54,9 @@ func TestTable(t *testing.T) {
 		{command(KindProof, proofCommand{Number: 1, Password: []byte("v2")}), 0, "user 1: password changed"},
 		{command(KindProof, proofCommand{Number: 1, Add: &storedFactor{ID: "f", Kind: FactorTOTP}, Recovery: [][]byte{[]byte("r")}}), 0, "user 1: second factor added: totp"},
 		{command(KindProof, proofCommand{Number: 1, Used: "f", Step: 7}), 0, "user 1: one-time proof used"},
-		{command(KindProof, proofCommand{Number: 1, Used: "f", Step: 7}), codeSpent, ""},
+		{command(KindProof, proofCommand{Number: 1, Used: "f", Step: 7}), codeAlreadyUsed, ""},
 		{command(KindProof, proofCommand{Number: 1, Spent: []byte("r")}), 0, "user 1: recovery code used"},
-		{command(KindProof, proofCommand{Number: 1, Spent: []byte("r")}), codeSpent, ""},
+		{command(KindProof, proofCommand{Number: 1, Spent: []byte("r")}), codeAlreadyUsed, ""},
 		{command(KindSession, sessionCommand{Digest: digest("a"), Begin: session(1)}), codeStale, ""},
 		{command(KindSession, sessionCommand{Digest: digest("a"), Begin: session(4)}), 0, "user 1: logged in with "},
 		{command(KindSession, sessionCommand{Digest: digest("a")}), 0, "user 1: logged out"},
@@ -65,7 +65,7 @@ func TestTable(t *testing.T) {
 		{command(KindLock, lockCommand{Number: 1}), 0, "user 1: unlocked"},
 		{command(KindToken, tokenCommand{Digest: digest("t"), Make: &tokenRecord{User: 1, Name: "backup", Rights: []Right{RightSystem}, Until: until}}), 0, "user 1: token backup made for system"},
 		{command(KindToken, tokenCommand{Digest: digest("t")}), 0, "user 1: token ended"},
-		{command(KindProof, proofCommand{Number: 1, Drop: "f"}), codeLast, ""},
+		{command(KindProof, proofCommand{Number: 1, Drop: "f"}), codeLastRemaining, ""},
 		{command(KindProof, proofCommand{Number: 1, Reset: true}), 0, "user 1: reset"},
 		{command(KindGroup, groupCommand{Group: Group{Name: "night", Roles: []Role{RoleDuty}, External: "cn=n"}}), 0, "group night: roles duty; members of cn=n"},
 		{command(KindAccount, accountCommand{Number: 2, Groups: []string{"day"}}), codeMissing, ""},
@@ -73,10 +73,10 @@ func TestTable(t *testing.T) {
 		{command(KindAdmission, admissionCommand{Admission: delegation}), 0, "admission a: delegated to 440100 until 2027-01-15T09:00:00Z, roles system"},
 		{command(KindAdmission, admissionCommand{Admission: delegation, End: true}), 0, "admission a: ended"},
 		{command(KindAccount, accountCommand{Number: 2, Admission: "a"}), codeMissing, ""},
-		{command(KindRules, settingCommand{Value: []byte(`{"length":14}`), Said: "longer"}), 0, ": longer"},
-		{command(KindDirectories, settingCommand{Value: []byte(`"c2VhbGVk"`), Said: "none"}), 0, ": none"},
+		{command(KindRules, settingCommand{Value: []byte(`{"length":14}`), AuditText: "longer"}), 0, ": longer"},
+		{command(KindDirectories, settingCommand{Value: []byte(`"c2VhbGVk"`), AuditText: "none"}), 0, ": none"},
 		// What a node of another version proposes is judged by that version's roles, at every node.
-		{command(KindAccount, accountCommand{Number: 2, Roles: []Role{RoleDuty, "clerk"}, Charter: later}), codeClash, ""},
+		{command(KindAccount, accountCommand{Number: 2, Roles: []Role{RoleDuty, "clerk"}, Charter: later}), codeConflict, ""},
 		{command(KindAccount, accountCommand{Number: 1, Roles: []Role{RoleSecurity, RoleAuditor}, Charter: later}), 0, "user 1: roles security, auditor"},
 	}
 	var list []ledger.Command
@@ -93,7 +93,7 @@ func TestTable(t *testing.T) {
 		if r.Err != nil {
 			continue
 		}
-		if object, what := About(s.command.Kind, s.command.Body, r.Value); object+": "+what != s.said {
+		if object, what := DescribeCommand(s.command.Kind, s.command.Body, r.Value); object+": "+what != s.said {
 			t.Errorf("step %d: the audit says %q, want %q", i, object+": "+what, s.said)
 		}
 	}

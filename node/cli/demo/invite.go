@@ -11,7 +11,7 @@ import (
 
 // welcome makes the first account of the province and returns the address that opens it once. It has every role but the auditor's.
 func (s *story) welcome(ctx context.Context) (string, error) {
-	return s.newAccount(ctx, api.NewUser{Name: "admin", FullName: "管理员", Roles: user.SoleRoles(), Sole: true})
+	return s.newAccount(ctx, api.NewUser{Name: "admin", FullName: "管理员", Roles: user.SoleOfficerRoles(), Sole: true})
 }
 
 // roleAccounts are one for each role. Those of the duty room and of the unit are persons of the directory.

@@ -25,15 +25,15 @@ func accounts(f *facts) finding {
 func passwords(f *facts) finding {
 	r := f.Rules
 	return about("passwords", "口令规则", "Password rules").
-		holds(r.Length >= 8 && r.Classes >= 3 && r.Days > 0 && r.Days <= 90, "至少 %d 位、%d 类字符，有效期 %d 天", "at least %d letters of %d classes, valid for %d days", r.Length, r.Classes, r.Days).
+		holds(r.Length >= 8 && r.Classes >= 3 && r.PasswordDays > 0 && r.PasswordDays <= 90, "至少 %d 位、%d 类字符，有效期 %d 天", "at least %d letters of %d classes, valid for %d days", r.Length, r.Classes, r.PasswordDays).
 		otherwise("在登录规则中设为至少 8 位、3 类字符，有效期 1 到 90 天", "set the login rules to 8 letters of 3 classes or more, valid for 1 to 90 days")
 }
 
 func lockout(f *facts) finding {
 	r := f.Rules
 	return about("lockout", "失败锁定和空闲锁屏", "Lock after failures and idleness").
-		holds(r.Failures > 0 && r.Failures <= 5 && r.Locked >= 10 && r.Idle > 0 && r.Idle <= 10,
-			"失败 %d 次锁定 %d 分钟，空闲 %d 分钟锁屏", "%d failures lock for %d minutes; a session locks after %d idle minutes", r.Failures, r.Locked, r.Idle).
+		holds(r.Failures > 0 && r.Failures <= 5 && r.LockoutMinutes >= 10 && r.IdleMinutes > 0 && r.IdleMinutes <= 10,
+			"失败 %d 次锁定 %d 分钟，空闲 %d 分钟锁屏", "%d failures lock for %d minutes; a session locks after %d idle minutes", r.Failures, r.LockoutMinutes, r.IdleMinutes).
 		otherwise("在登录规则中设为最多 5 次、至少锁定 10 分钟、最多空闲 10 分钟", "set the login rules to 5 failures, 10 minutes locked and 10 idle, or stricter")
 }
 

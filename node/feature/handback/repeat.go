@@ -185,7 +185,7 @@ func (r *repeater) restrict(ctx context.Context, number uint32, a *account) erro
 	if change.Roles == nil && change.Groups == nil && change.Stopped == nil {
 		return nil
 	}
-	_, err = r.People.Alter(ctx, number, change)
+	_, err = r.People.Update(ctx, number, change)
 	switch _, refused := errors.AsType[*ledger.Refusal](err); {
 	case refused:
 		r.byHand = append(r.byHand, fmt.Sprintf("account %s was stopped or restricted after the backup, which cannot be repeated: %v", old.Name, err))

@@ -89,7 +89,7 @@ func TestEveryCallAsEveryRole(t *testing.T) {
 			fresh.Session.Todo = []string{user.TodoPassword}
 			check("a new account", fresh, false)
 			token := session(user.Roles()...)
-			token.Session.Token, token.Session.Only = "x", []user.Right{"another"}
+			token.Session.Token, token.Session.TokenRights = "x", []user.Right{"another"}
 			check("a token of another right", token, false)
 		}
 	}

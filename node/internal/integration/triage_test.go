@@ -50,7 +50,7 @@ func (n *simNode) officer(name string) officer {
 		n.s.t.Fatal(err)
 	}
 	login := func(password string) *user.Session {
-		return sure(book.Session(sure(book.LoginPerson(ctx, name, password, from)).Token, true))
+		return sure(book.Session(sure(book.LoginWithoutCaptcha(ctx, name, password, from)).Token, true))
 	}
 
 	sure(book.SetPassword(ctx, login(first), first, password))

@@ -69,7 +69,7 @@ func (m *Module) open(h *module.Host) error {
 		Plan: func() *plan.Plan { return m.cases.Engine.Plans.InForce().Plan }, Incidents: m.cases.Engine, Alerts: m.triage.Service.Service, LastAlert: m.records.Reader.End,
 		Inside:     func(a netip.Addr) bool { _, inside := m.dispatch.Whose(a); return inside },
 		Blockable:  func(a netip.Addr) error { return policy.Blockable(a.String(), m.tree.Protected()) },
-		TwoPersons: func() bool { return m.People.Rules().NeedsSecond(user.ApprovePolicies) }, FromLogs: m.fromLogs,
+		TwoPersons: func() bool { return m.People.Rules().NeedsApproval(user.ApprovePolicies) }, FromLogs: m.fromLogs,
 		Resolve: func(ctx context.Context, host string) ([]netip.Addr, error) {
 			return net.DefaultResolver.LookupNetIP(ctx, "ip", host)
 		},

@@ -34,7 +34,7 @@ func (m *Module) Audit(ctx context.Context, f api.AuditFilter) ([]api.AuditLine,
 
 // lines reads the audit with what this site can open of its own: whom somebody has looked for, and whose a number is.
 func (m *Module) lines(ctx context.Context, f api.AuditFilter) records.AuditLines {
-	whom := m.People.Whom()
+	whom := m.People.AuditNameResolver()
 	return m.Reader.AuditLines(ctx, f, func(l *api.AuditLine) {
 		if l.Site == m.Site.String() {
 			l.What, l.ObjectName = m.masking.Seals.Open(l.What), whom(l.Object)

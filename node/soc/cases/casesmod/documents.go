@@ -50,7 +50,7 @@ func (m *Module) Document(sent *cases.Document) *printdoc.Document {
 			from.Site = s.Name
 		}
 	}
-	if a, err := m.People.Named(sent.Who.Name); err == nil && sent.Site == m.Site {
+	if a, err := m.People.AccountByName(sent.Who.Name); err == nil && sent.Site == m.Site {
 		from.Phone = a.Phone
 	}
 	return render.Document(sent, from, m.Cred.Trust)
