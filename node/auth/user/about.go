@@ -8,30 +8,32 @@ import (
 	"time"
 )
 
-// AuditProofUsed is the line of a proof that is good once, just before that of the login.
+// AuditProofUsed is the audit text for the use of a one-time proof. It immediately precedes the entry for the login.
 const AuditProofUsed = "one-time proof used"
 
-// auditObject is how the audit calls an account. Names are sealed: the number stands for the person.
+// auditObject returns the name of an account in the audit trail. It uses the account number, because names are
+// encrypted.
 func auditObject(number uint32) string { return fmt.Sprintf("user %d", number) }
 
-// AuditNameResolver returns a function that names the person behind an object of the audit, "" for other objects. It remembers, and is for one goroutine.
+// AuditNameResolver returns a function that maps an audit object to the user's name, or to "" if the object is not an
+// account. The function caches results, and is not safe for concurrent use.
 func (svc *Service) AuditNameResolver() func(object string) string {
 	names := map[uint32]string{}
 	return func(object string) string {
 		var n uint32
 		if _, err := fmt.Sscanf(object, "user %d", &n); err == nil && names[n] == "" {
-			a, _ := svc.Account(n) // a refused command may name one that there never was
+			a, _ := svc.Account(n) // a refused command may name an account that never existed
 			names[n] = strings.TrimSpace(a.Name + " " + a.Full)
 		}
 		return names[n]
 	}
 }
 
-// DescribeCommand says of a command whom it concerns and what it asks for, for the audit. Every node writes these words into its state, so they are a file
-// format.
+// DescribeCommand returns the audit object and the audit text for a command. Every replica stores these strings, so
+// they are part of the on-disk format and must never change.
 func DescribeCommand(kind uint16, body, value []byte) (about, text string) {
 	var request struct{ Number uint32 }
-	_ = json.Unmarshal(body, &request) // a refused command has no value, and may still say whom it meant
+	_ = json.Unmarshal(body, &request) // a refused command has no result, but its body may name the account
 	if n := cmp.Or(decodeNumber(value), request.Number); n != 0 {
 		about = auditObject(n)
 	}

@@ -11,17 +11,18 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// A site that has lost its majority takes no commands, and people must get in just then. So a node lets them in by its own copy of the accounts, and
-// keeps in memory what it could not write down.
+// A site without a quorum cannot commit commands, but users must be able to log in at exactly such times. A node
+// therefore authenticates them against its local copy of the accounts, and queues in memory the commands that it could
+// not commit.
 
 const (
-	proposeTimeout     = 5 * time.Second // with the ledger, before a login goes on without it
+	proposeTimeout     = 5 * time.Second // after this, a login continues without the ledger
 	retryInterval      = 2 * time.Second
 	maxPendingCommands = 1 << 14
 )
 
-// pendingCommand is a command that takes something away (a code is spent, a session ends, an account is locked). It holds at this node at once, and at the
-// others when the ledger has it.
+// pendingCommand is an uncommitted command that revokes something: it uses up a code, ends a session or locks an
+// account. It takes effect on this node immediately, and on the others once it is committed.
 type pendingCommand struct {
 	name string
 	kind uint16
@@ -44,7 +45,7 @@ func (q *pendingQueue) hasLocked(name string) bool {
 	return slices.ContainsFunc(q.list, func(x pendingCommand) bool { return x.name == name })
 }
 
-// add refuses what is owed already, as the ledger would.
+// add queues a command. It refuses a duplicate, as the ledger would.
 func (q *pendingQueue) add(x pendingCommand) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -64,8 +65,8 @@ func (q *pendingQueue) add(x pendingCommand) error {
 
 var errAlreadyUsed = refuse(codeAlreadyUsed, "the code was used before")
 
-// tryPropose proposes a command; answered is false when the ledger has said neither yes nor no. Who hangs up does not stop it: that would be a way around
-// being locked.
+// tryPropose proposes a command. answered is false if the ledger neither committed nor refused it. Cancellation of ctx
+// is ignored, because a client could otherwise avoid a lockout by disconnecting.
 func (svc *Service) tryPropose(ctx context.Context, kind uint16, body any) (answered bool, err error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), proposeTimeout)
 	defer cancel()
@@ -81,7 +82,7 @@ func isDefinitive(err error) bool {
 	return err == nil || errors.As(err, &refusal) || errors.Is(err, ErrUnknown) || errors.Is(err, ledger.ErrInvalid)
 }
 
-// proposeOrQueue has a command committed now, or owes it.
+// proposeOrQueue commits a command, or queues it if the ledger does not answer.
 func (svc *Service) proposeOrQueue(ctx context.Context, d pendingCommand) (queued bool, err error) {
 	if svc.pending.has(d.name) {
 		return false, errAlreadyUsed
@@ -92,7 +93,7 @@ func (svc *Service) proposeOrQueue(ctx context.Context, d pendingCommand) (queue
 	return true, svc.pending.add(d)
 }
 
-// Run hands the ledger what it could not take, until ctx ends.
+// Run retries the commands that were queued while the ledger was unavailable, until ctx ends.
 func (svc *Service) Run(ctx context.Context) error {
 	var retry <-chan time.Time
 	for {
@@ -108,7 +109,7 @@ func (svc *Service) Run(ctx context.Context) error {
 	}
 }
 
-// flushPending proposes what is owed, in order, and tells whether all of it was answered.
+// flushPending proposes the queued commands in order, and reports whether the ledger answered all of them.
 func (svc *Service) flushPending(ctx context.Context) bool {
 	svc.pending.mu.Lock()
 	pending := slices.Clone(svc.pending.list)

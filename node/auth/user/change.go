@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// NumberOf returns the account that an object of the audit names, 0 for other objects.
+// NumberOf returns the number of the account that an audit object names, or 0 for other objects.
 func NumberOf(object string) (n uint32) {
 	if _, err := fmt.Sscanf(object, "user %d", &n); err != nil {
 		return 0
@@ -13,7 +13,8 @@ func NumberOf(object string) (n uint32) {
 	return n
 }
 
-// ParseChange reads roles, groups and a stop back from what DescribeCommand says of KindAccount. The audit does not tell the rest.
+// ParseChange parses the roles, groups and stop reason from the audit text of a KindAccount command. The text does not
+// include the other fields.
 func ParseChange(text string) (c Change) {
 	text, reason, stopped := strings.Cut(text, "stopped: ")
 	if stopped {

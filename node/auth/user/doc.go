@@ -1,11 +1,13 @@
-// Package user knows the people of a site: who they are, what their roles let them do, and how they prove that it is them.
+// Package user manages the accounts of a site: identities, authorization by role, and authentication.
 //
-// Accounts are a table of the ledger, so every node of the site knows them and a county logs its people in while it is cut off from above.
-// What proves a person (verifiers of passwords, secrets of one-time codes) is sealed before it is proposed, like every secret in the ledger.
+// Accounts are a table of the ledger, so every node of the site has them, and a county can log its users in while it is
+// disconnected from its parent. Credentials (password verifiers and one-time code secrets) are encrypted before they
+// are proposed, like every secret in the ledger.
 //
-// It owns roles and rights (right.go, site_role.go), groups, the rules for logins (rules.go) and the second factors (factor.go, and a file for each kind).
-// Others may vouch for a person: a directory (external.go) or a site above (visit.go). Logins go on without the site's majority (alone.go). It deliberately
-// knows nothing of HTTP: node/api asks it.
+// The package defines roles and rights (right.go, site_role.go), groups, the login rules (rules.go) and second factors
+// (factor.go, and one file for each kind). A user may also be authenticated by an external directory (external.go) or
+// by a site above (visitors.go). Logins keep working when the site has no quorum (no_quorum.go). The package
+// deliberately has no HTTP code; node/api calls it.
 //
-// Concurrency: a Service may be used by any number of goroutines.
+// A Service is safe for concurrent use.
 package user

@@ -14,7 +14,7 @@ import (
 	"fengsui/node/auth/user/idp"
 )
 
-// Who vouches for an account that has no password here.
+// These sources authenticate accounts that have no local password.
 const (
 	SourceLDAP  = "ldap"
 	SourceOIDC  = "oidc"
@@ -23,7 +23,8 @@ const (
 
 const directoriesContext = "fengsui user directories v1"
 
-// ErrNoProvider says that nobody can log in through an OpenID provider now. Why stands in the node's log: it is not for strangers.
+// ErrNoProvider means that OpenID login is currently unavailable. The reason is only in the node's log, so that
+// unauthenticated clients do not see it.
 var ErrNoProvider = errors.New("there is no identity provider, or it does not answer")
 
 func (svc *Service) directories() (d idp.Directories, err error) {
@@ -39,13 +40,13 @@ func (svc *Service) directories() (d idp.Directories, err error) {
 	return d, err
 }
 
-// Directories returns those that the site believes, without their secrets.
+// Directories returns the external directories that the site trusts, without their secrets.
 func (svc *Service) Directories() (idp.Directories, error) {
 	d, err := svc.directories()
 	return d.Public(), err
 }
 
-// SetDirectories replaces them. A secret that is left out stays, for the same server.
+// SetDirectories replaces the directory settings. An omitted secret is kept if the server is unchanged.
 func (svc *Service) SetDirectories(ctx context.Context, d idp.Directories) error {
 	if err := d.Check(); err != nil {
 		return invalidf("%v", err)
@@ -69,7 +70,7 @@ func (svc *Service) SetDirectories(ctx context.Context, d idp.Directories) error
 	return svc.setSetting(ctx, KindDirectories, svc.cfg.Sealer.Seal(nil, plain, []byte(directoriesContext)), "directories: "+cmp.Or(joinWithCommas(servers), "none"))
 }
 
-// loginLDAP returns the account of somebody whose password the directory takes.
+// loginLDAP checks a name and password with the LDAP directory, and returns the user's account.
 func (svc *Service) loginLDAP(ctx context.Context, name, password string) (*storedAccount, failure) {
 	d, err := svc.directories()
 	if err == nil && d.LDAP == nil {
@@ -89,7 +90,7 @@ func (svc *Service) loginLDAP(ctx context.Context, name, password string) (*stor
 	return svc.syncDirectoryUser(ctx, SourceLDAP, p)
 }
 
-// BeginOIDC returns where a browser logs in, and a ticket that it keeps to itself until it is back.
+// BeginOIDC returns the provider's login URL, and a ticket that the browser must keep secret until it returns.
 func (svc *Service) BeginOIDC(ctx context.Context, from netip.Addr) (url, ticket string, err error) {
 	d, err := svc.directories()
 	if err != nil || d.OIDC == nil {
@@ -104,7 +105,7 @@ func (svc *Service) BeginOIDC(ctx context.Context, from netip.Addr) (url, ticket
 	return flow.URL, ticket, err
 }
 
-// FinishOIDC is the first step of a login for who comes back from the provider.
+// FinishOIDC performs the first step of a login for a user who returns from the provider.
 func (svc *Service) FinishOIDC(ctx context.Context, ticket, state, code string, from netip.Addr) (LoginResult, error) {
 	w, ok := svc.challenges.redeem(ticket, time.Now(), false)
 	if !ok || w.purpose != forProvider {
@@ -125,7 +126,8 @@ func (svc *Service) FinishOIDC(ctx context.Context, ticket, state, code string, 
 	return svc.continueLogin(ctx, a, from, SourceOIDC)
 }
 
-// syncDirectoryUser returns the account of somebody whom a directory vouches for, in the groups that it has them in today.
+// syncDirectoryUser returns the account of a user authenticated by a directory, with its groups updated from the user's
+// current directory groups.
 func (svc *Service) syncDirectoryUser(ctx context.Context, source string, p idp.Person) (*storedAccount, failure) {
 	all, err := svc.Groups()
 	if err != nil {
@@ -144,7 +146,8 @@ func (svc *Service) syncDirectoryUser(ctx context.Context, source string, p idp.
 	return svc.syncExternalAccount(ctx, Profile{Name: p.Name, Full: p.Full, Unit: p.Unit}, p.Subject, accountCommand{Source: source, Groups: groupNames})
 }
 
-// syncExternalAccount makes the account of somebody whom others vouch for, or brings it up to date. It never hands them one that was made for somebody else.
+// syncExternalAccount creates or updates the account of an externally authenticated user. It never returns an account
+// that was created for a different subject.
 func (svc *Service) syncExternalAccount(ctx context.Context, p Profile, subject string, c accountCommand) (*storedAccount, failure) {
 	c.Subject, c.Charter = svc.cfg.Sealer.BlindIndex("user subject", []byte(c.Source+" "+subject)), defaultConstraints()
 	a, err := svc.loadAccountByName(p.Name)

@@ -12,19 +12,20 @@ import (
 
 const factorContext = "fengsui user factor v1"
 
-// recoveryFactor is what somebody has shown who used a recovery code.
+// recoveryFactor is the factor kind reported for a login with a recovery code.
 const recoveryFactor = "recovery code"
 
-// recoveryCodeCount is how many somebody gets at once.
+// recoveryCodeCount is the number of recovery codes issued at a time.
 const recoveryCodeCount = 10
 
-// recoveryCodeLength is how long each is.
+// recoveryCodeLength is the number of characters in a recovery code.
 const recoveryCodeLength = 8
 
-// factorCheck checks what somebody has shown against their account. It returns the kind of factor that was proven, "" when none was.
+// factorCheck verifies a presented credential against an account. It returns the kind of factor that was verified, or
+// "" if the credential is wrong.
 type factorCheck func(ctx context.Context, a *storedAccount, now time.Time) (kind string, err error)
 
-// factors returns an account's factors of some kinds, with their secrets opened.
+// factors returns an account's factors of the given kinds, with their secrets decrypted.
 func (svc *Service) factors(a *storedAccount, kinds ...string) ([]storedFactor, error) {
 	var list []storedFactor
 	for _, f := range a.Factors {
@@ -40,7 +41,8 @@ func (svc *Service) factors(a *storedAccount, kinds ...string) ([]storedFactor, 
 	return list, nil
 }
 
-// consumeProof writes down that a proof was used, and answers as a prover does: none is good twice.
+// consumeProof records that a one-time proof was used. Like a factorCheck it returns kind, or "" if the proof had been
+// used before.
 func (svc *Service) consumeProof(ctx context.Context, kind string, c proofCommand) (string, error) {
 	_, err := svc.proposeOrQueue(ctx, pendingCommand{fmt.Sprintf("proof %d %s %d %x", c.Number, c.Used, c.Step, c.Spent), KindProof, c})
 	if errors.Is(err, errAlreadyUsed) {
@@ -49,7 +51,8 @@ func (svc *Service) consumeProof(ctx context.Context, kind string, c proofComman
 	return kind, err
 }
 
-// bindFactor keeps a factor that its owner has just shown to hold, and returns recovery codes to who has none.
+// bindFactor stores a factor that the user has just proved to hold. It returns new recovery codes if the account has
+// none.
 func (svc *Service) bindFactor(ctx context.Context, s *Session, kind, name string, secret []byte, used int64) (codes []string, err error) {
 	c := proofCommand{Number: s.Account.Number, Keep: s.digest[:], Add: &storedFactor{
 		ID: randomText(12), Kind: kind, Name: name, Secret: svc.cfg.Sealer.Seal(nil, secret, []byte(factorContext)), Used: used,
@@ -63,7 +66,8 @@ func (svc *Service) bindFactor(ctx context.Context, s *Session, kind, name strin
 	return codes, nil
 }
 
-// Unbind takes a factor away. The last one stays: without it there would be no second proof.
+// Unbind removes a second factor. The last one cannot be removed, because the account would be left with a single
+// factor.
 func (svc *Service) Unbind(ctx context.Context, s *Session, id string) error {
 	if !slices.ContainsFunc(s.Account.Factors, func(f Factor) bool { return f.ID == id }) {
 		return refuse(codeMissing, "there is no such factor")
@@ -72,7 +76,7 @@ func (svc *Service) Unbind(ctx context.Context, s *Session, id string) error {
 	return err
 }
 
-// RenewRecovery replaces somebody's recovery codes. They are shown once.
+// RenewRecovery replaces the user's recovery codes. They cannot be retrieved later.
 func (svc *Service) RenewRecovery(ctx context.Context, s *Session) ([]string, error) {
 	codes, hashes := svc.newRecoveryCodes(s.Account.Number)
 	if _, err := svc.propose(ctx, KindProof, proofCommand{Number: s.Account.Number, Recovery: hashes}); err != nil {
@@ -89,5 +93,5 @@ func (svc *Service) newRecoveryCodes(user uint32) (codes []string, hashes [][]by
 	return codes, hashes
 }
 
-// randomText draws up to 26 letters of five bits each.
+// randomText returns a random string of up to 26 characters, each with five bits of entropy.
 func randomText(length int) string { return strings.ToLower(rand.Text()[:length]) }

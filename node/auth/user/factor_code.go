@@ -11,14 +11,15 @@ import (
 	"time"
 )
 
-// Offer is a second factor that is not bound yet: it is when a code shows that the authenticator has it.
+// Offer is a one-time code secret that is not bound yet. It is bound once a valid code proves that the authenticator
+// has it.
 type Offer struct {
 	Kind   string
-	URL    string // for the picture that an authenticator reads
-	Secret string // the same for who types
+	URL    string // for the QR code that an authenticator scans
+	Secret string // the same secret, for manual entry
 }
 
-// OfferFactor draws a secret. Nothing is kept of it before Bind.
+// OfferFactor generates a secret. Nothing is stored until Bind is called.
 func (svc *Service) OfferFactor(s *Session, kind string) (Offer, error) {
 	if kind != FactorTOTP && kind != FactorSM3 {
 		return Offer{}, invalidf("there is no factor %q: want %s or %s", kind, FactorTOTP, FactorSM3)
@@ -27,7 +28,7 @@ func (svc *Service) OfferFactor(s *Session, kind string) (Offer, error) {
 	return Offer{Kind: kind, URL: otpURL(kind, svc.cfg.Issuer, s.Account.Name, secret), Secret: base32.StdEncoding.EncodeToString(secret)}, nil
 }
 
-// Bind keeps a factor whose first code is right, and returns new recovery codes with the first one.
+// Bind stores an offered factor if firstCode is valid. It returns new recovery codes if the account has none.
 func (svc *Service) Bind(ctx context.Context, s *Session, o Offer, name, firstCode string) ([]string, error) {
 	secret, err := base32.StdEncoding.DecodeString(strings.ToUpper(o.Secret))
 	if err != nil || len(secret) != secretBytes {
@@ -40,12 +41,12 @@ func (svc *Service) Bind(ctx context.Context, s *Session, o Offer, name, firstCo
 	return svc.bindFactor(ctx, s, o.Kind, name, secret, step)
 }
 
-// Answer is the second step of a login, with a one-time code or a recovery code.
+// Answer performs the second step of a login with a one-time code or a recovery code.
 func (svc *Service) Answer(ctx context.Context, ticket, given string, from netip.Addr) (LoginResult, error) {
 	return svc.finishLogin(ctx, ticket, from, svc.codeCheck(given))
 }
 
-// normalizeCode is a code without what people type between its letters.
+// normalizeCode lowercases a code and removes spaces and dashes.
 func normalizeCode(code string) string {
 	return strings.ToLower(strings.NewReplacer(" ", "", "-", "").Replace(code))
 }

@@ -12,18 +12,19 @@ import (
 // FactorPasskey is a key pair in a device, used through the browser (WebAuthn).
 const FactorPasskey = "passkey"
 
-// Challenge is what a browser hands to a device. The answer goes back with the ID, once.
+// Challenge is a WebAuthn challenge that the browser passes to an authenticator. The response must be sent back with
+// the ID, which can be used once.
 type Challenge struct {
 	ID      string
 	Options json.RawMessage
 }
 
-// OfferPasskey asks for a new key for the console at an origin.
+// OfferPasskey returns a challenge for registering a new passkey for the console at origin.
 func (svc *Service) OfferPasskey(s *Session, origin string) (Challenge, error) {
 	return svc.challenge(s.Account.Number, origin, passkey.Register)
 }
 
-// ChallengeTicket asks somebody whose password was right for one of their keys.
+// ChallengeTicket returns a passkey challenge for a user who has passed the first step of a login.
 func (svc *Service) ChallengeTicket(ticket, origin string) (Challenge, error) {
 	a, _, err := svc.accountForTicket(ticket, forFactor, true)
 	if err != nil {
@@ -32,7 +33,7 @@ func (svc *Service) ChallengeTicket(ticket, origin string) (Challenge, error) {
 	return svc.challenge(a.Number, origin, passkey.Assert)
 }
 
-// ChallengeSession asks the same of somebody whose session is locked.
+// ChallengeSession returns a passkey challenge for a user whose session is locked.
 func (svc *Service) ChallengeSession(s *Session, origin string) (Challenge, error) {
 	return svc.challenge(s.Account.Number, origin, passkey.Assert)
 }
@@ -62,7 +63,7 @@ func (svc *Service) challenge(number uint32, origin string, begin func(passkey.O
 	return Challenge{ID: id, Options: c.Options}, err
 }
 
-// BindPasskey keeps the key that a device has made in answer to OfferPasskey.
+// BindPasskey stores the key that a device has created in response to OfferPasskey.
 func (svc *Service) BindPasskey(ctx context.Context, s *Session, challenge, name string, answer []byte) ([]string, error) {
 	w, ok := svc.challenges.redeem(challenge, time.Now(), false)
 	if !ok || w.purpose != forPasskey || w.user != s.Account.Number {
@@ -75,12 +76,12 @@ func (svc *Service) BindPasskey(ctx context.Context, s *Session, challenge, name
 	return svc.bindFactor(ctx, s, FactorPasskey, name, key, int64(count))
 }
 
-// AnswerPasskey is the second step of a login, with a device's answer to ChallengeTicket.
+// AnswerPasskey performs the second step of a login with a device's response to ChallengeTicket.
 func (svc *Service) AnswerPasskey(ctx context.Context, ticket, challenge string, answer []byte, from netip.Addr) (LoginResult, error) {
 	return svc.finishLogin(ctx, ticket, from, svc.passkeyCheck(challenge, answer))
 }
 
-// UnlockWithPasskey opens a locked session with a device's answer to ChallengeSession.
+// UnlockWithPasskey unlocks a locked session with a device's response to ChallengeSession.
 func (svc *Service) UnlockWithPasskey(ctx context.Context, token, challenge string, answer []byte, from netip.Addr) error {
 	return svc.unlockSession(ctx, token, from, svc.passkeyCheck(challenge, answer))
 }
@@ -98,9 +99,9 @@ func (svc *Service) passkeyCheck(challenge string, answer []byte) factorCheck {
 		for _, f := range a.Factors {
 			switch {
 			case f.ID != id:
-			case count == 0 && f.Used == 0: // a device that does not count
+			case count == 0 && f.Used == 0: // the device has no signature counter
 				return FactorPasskey, nil
-			case int64(count) > f.Used: // one that counts backwards is a copy
+			case int64(count) > f.Used: // a counter that does not increase indicates a cloned device
 				return svc.consumeProof(ctx, FactorPasskey, proofCommand{Number: a.Number, Used: id, Step: int64(count)})
 			}
 		}

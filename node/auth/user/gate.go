@@ -7,16 +7,17 @@ import (
 	"time"
 )
 
-// loginThrottle counts failures, by account and by where they come from. It is this node's own: what must be known everywhere, a locked account, is in the
-// ledger.
+// loginThrottle counts failed logins by account and by source address. It is local to this node. Account locks, which
+// every node must know, are stored in the ledger.
 type loginThrottle struct {
 	mu        sync.Mutex
-	byAccount map[uint32]*failureCount // by number; names that nobody has are counted by the first bytes of their index
+	byAccount map[uint32]*failureCount // by account number; unknown names use the first bytes of their blind index
 	bySource  map[netip.Prefix]*failureCount
-	busy      map[uint32]chan struct{} // closed when the try under way has been counted
+	busy      map[uint32]chan struct{} // closed when the attempt in progress has been counted
 }
 
-// acquire lets one try at an account go on at a time: guesses that come together would all pass the gate before the first is counted.
+// acquire serializes the login attempts on one account. Concurrent guesses would otherwise all pass the throttle before
+// the first is counted.
 func (l *loginThrottle) acquire(ctx context.Context, account uint32) (release func(), err error) {
 	mine := make(chan struct{})
 	for {
@@ -43,20 +44,21 @@ func (l *loginThrottle) acquire(ctx context.Context, account uint32) (release fu
 	}, nil
 }
 
-// failureCount are failures in a row.
+// failureCount tracks consecutive failures.
 type failureCount struct {
 	n     int
 	last  time.Time
 	until time.Time // locked until then
 }
 
-// maxTrackedFailures bounds what the gate remembers of each kind; the longest quiet goes.
+// maxTrackedFailures limits each of the throttle's failure maps. The entry with the oldest last failure is evicted.
 const maxTrackedFailures = 1 << 14
 
-// sourceFailureMultiplier is how many times more failures a place may have than an account: an office shares an address.
+// sourceFailureMultiplier is how many times more failures a source address may have than an account, because many users
+// may share one address.
 const sourceFailureMultiplier = 4
 
-// sourcePrefix is what counts as one source: an IPv6 network is one house.
+// sourcePrefix returns the prefix that counts as one source: an IPv4 address, or an IPv6 /64 network.
 func sourcePrefix(from netip.Addr) netip.Prefix {
 	bits := 32
 	if from.Is6() && !from.Is4In6() {
@@ -66,8 +68,8 @@ func sourcePrefix(from netip.Addr) netip.Prefix {
 	return p
 }
 
-// lockedUntil returns until when nobody may try as this person, or from this place. Failures from before the account was opened, at whichever
-// node, do not count.
+// lockedUntil returns the time until which the account or the source address is locked out, or the zero time. Failures
+// from before the account was last unlocked, on any node, do not count.
 func (l *loginThrottle) lockedUntil(account uint32, unlockedAt time.Time, from netip.Addr, now time.Time) time.Time {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -86,7 +88,8 @@ func (l *loginThrottle) lockedUntil(account uint32, unlockedAt time.Time, from n
 	return until
 }
 
-// recordFailure counts a failure and returns how many more there may be, and until when the account is locked if that was the last.
+// recordFailure counts a failure. It returns the number of attempts left and, if there are none, the time until which
+// the account is locked.
 func (l *loginThrottle) recordFailure(r Rules, account uint32, from netip.Addr, now time.Time) (left int, until time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -130,7 +133,7 @@ func dropOldest[K comparable](m map[K]*failureCount) {
 	delete(m, oldest)
 }
 
-// reset forgets the failures of a person.
+// reset clears the failures of an account.
 func (l *loginThrottle) reset(account uint32) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -6,12 +6,13 @@ import (
 	"slices"
 )
 
-// Group gives its members roles. The three offices are not among them: those are held in person.
+// Group gives its members roles. The three administrative roles are excluded, because they must be assigned to
+// individuals.
 type Group struct {
 	Name     string   `json:"name"`
 	Roles    []Role   `json:"roles"`
-	External string   `json:"external,omitempty"` // whoever a directory puts into this group of its own is a member
-	Networks []string `json:"networks,omitempty"` // whose alerts are the members' own: see RightOwn
+	External string   `json:"external,omitempty"` // directory group whose members are members of this group
+	Networks []string `json:"networks,omitempty"` // alerts about these networks count as the members' own; see RightOwn
 }
 
 const (
@@ -19,12 +20,12 @@ const (
 	externalBytesMax = 512
 )
 
-// SetGroup makes a group or replaces it. Members whose roles change by that are logged out.
+// SetGroup creates or replaces a group. Members whose roles change as a result are logged out.
 func (svc *Service) SetGroup(ctx context.Context, g Group) error {
 	if err := checkName(g.Name); err != nil {
 		return err
 	}
-	rules, err := svc.withSiteRoles(soleOfficerConstraints(), g.Roles) // a group gives no office
+	rules, err := svc.withSiteRoles(soleOfficerConstraints(), g.Roles) // a group grants no administrative role
 	if err != nil {
 		return err
 	}
@@ -49,14 +50,14 @@ func (svc *Service) RemoveGroup(ctx context.Context, name string) error {
 	if err := checkName(name); err != nil {
 		return err
 	}
-	_, err := svc.propose(ctx, KindGroup, groupCommand{Group: Group{Name: name}, Remove: true, Charter: soleOfficerConstraints()}) // a group gives no office
+	_, err := svc.propose(ctx, KindGroup, groupCommand{Group: Group{Name: name}, Remove: true, Charter: soleOfficerConstraints()}) // a group grants no administrative role
 	return err
 }
 
-// Groups lists them by name.
+// Groups lists all groups, sorted by name.
 func (svc *Service) Groups() ([]Group, error) { return listRecords[Group](svc, prefixGroup) }
 
-// GroupNetworks returns the networks of each group that has some, by its name.
+// GroupNetworks returns the networks of each group that has any, by group name.
 func (svc *Service) GroupNetworks() (map[string][]netip.Prefix, error) {
 	groups, err := svc.Groups()
 	if err != nil {

@@ -14,15 +14,15 @@ import (
 	"fengsui/node/auth/user/assertion"
 )
 
-// DeniedError is why somebody was not let in. It never tells whether there is such an account.
+// DeniedError reports a refused login. It never reveals whether the account exists.
 type DeniedError struct {
-	Left  int       // tries left before the account is locked
+	Left  int       // attempts left before the account is locked
 	Until time.Time // locked until then
-	What  string    // which step: picture, password, code
-	Why   string    // for whom others have vouched for: there is nothing left to guess
+	What  string    // the step that failed, such as StepPassword
+	Why   string    // the reason; set only if it cannot help a password guesser
 }
 
-// Error says it.
+// Error implements error.
 func (d *DeniedError) Error() string {
 	switch {
 	case !d.Until.IsZero():
@@ -44,10 +44,10 @@ const (
 	StepCaptcha  = "picture"
 	StepPassword = "password"
 	StepCode     = "code"
-	StepExternal = "others" // the word of an identity provider, or of a site above
+	StepExternal = "others" // an assertion by an identity provider or a site above
 )
 
-// failure is why a login has failed, as the audit says it; "" is none.
+// failure is the audit text for the reason that a login failed. It is "" on success.
 type failure string
 
 const (
@@ -66,17 +66,18 @@ const (
 	failAdmission            failure = "no admission stands for this person"
 )
 
-// LoginResult is what a step of a login leads to.
+// LoginResult is the result of a successful login step.
 type LoginResult struct {
-	Token     string    // what the browser shows from now on; "" while a code is wanted
-	Ticket    string    // to go on with, when a code is wanted
-	Kinds     []string  // of factors that may answer
-	FullName  string    // whose password it was
-	LastLogin time.Time // their last login
+	Token     string   // the session token; "" if a second factor is still required
+	Ticket    string   // passed to the second step, if one is required
+	Kinds     []string // kinds of second factor that the account has
+	FullName  string   // the user's full name
+	LastLogin time.Time
 	From      string
 }
 
-// Login is the first step: the picture's letters, name and password. With a second factor bound, that is wanted next.
+// Login performs the first step of a login: it checks the CAPTCHA, the name and the password. If the account has a
+// second factor, that is required next.
 func (svc *Service) Login(ctx context.Context, name, password, captchaID, captchaAnswer string, from netip.Addr) (LoginResult, error) {
 	if w, ok := svc.challenges.redeem(captchaID, time.Now(), false); !ok || w.purpose != forCaptcha || !strings.EqualFold(w.answer, strings.TrimSpace(captchaAnswer)) {
 		return LoginResult{}, &DeniedError{What: StepCaptcha}
@@ -84,11 +85,11 @@ func (svc *Service) Login(ctx context.Context, name, password, captchaID, captch
 	return svc.LoginWithoutCaptcha(ctx, name, password, from)
 }
 
-// LoginWithoutCaptcha is Login for a caller that knows by other means that a person is asking.
+// LoginWithoutCaptcha is like Login, for a caller that has verified by other means that the client is human.
 func (svc *Service) LoginWithoutCaptcha(ctx context.Context, name, password string, from netip.Addr) (LoginResult, error) {
 	a, err := svc.loadAccountByName(name)
-	placeholder := &storedAccount{Number: binary.BigEndian.Uint32(svc.nameIndex(name)) | unknownAccountBit} // counted like somebody
-	if errors.Is(err, ErrUnknown) || err == nil && (a.Source == SourceAbove || a.Source == SourceOIDC) {    // no password opens these, so none locks them
+	placeholder := &storedAccount{Number: binary.BigEndian.Uint32(svc.nameIndex(name)) | unknownAccountBit} // unknown names are throttled like real accounts
+	if errors.Is(err, ErrUnknown) || err == nil && (a.Source == SourceAbove || a.Source == SourceOIDC) {    // these have no password, so wrong passwords must not lock them
 		a = placeholder
 	} else if err != nil {
 		return LoginResult{}, err
@@ -107,20 +108,21 @@ func (svc *Service) LoginWithoutCaptcha(ctx context.Context, name, password stri
 		return svc.continueLogin(ctx, proven, from, StepPassword)
 	case failPassword:
 		return LoginResult{}, svc.denyAndCount(ctx, a, from, StepPassword, reason)
-	case failDirectory: // reads like a wrong password, or it would tell whose accounts are the site's own; locks neither account nor place
+	case failDirectory: // looks like a wrong password, to hide which accounts are local; locks neither account nor source
 		svc.auditFailure(ctx, a, from, reason)
 		left, until := svc.throttle.recordFailure(svc.Rules(), placeholder.Number, netip.Addr{}, time.Now())
 		return LoginResult{}, &DeniedError{Left: left, Until: until, What: StepPassword}
 	}
-	return LoginResult{}, svc.denyWithReason(ctx, a, from, reason) // the password was right
+	return LoginResult{}, svc.denyWithReason(ctx, a, from, reason) // the password was correct
 }
 
-// unknownAccountBit marks the number that stands for a name which nobody has.
+// unknownAccountBit marks the placeholder account number of a name that does not exist.
 const unknownAccountBit = 1 << 31
 
 func (a *storedAccount) exists() bool { return a != nil && a.Number&unknownAccountBit == 0 }
 
-// checkPassword returns the account that a password opens. The hash is computed whether or not there is one to compare it with.
+// checkPassword returns the account if the password is correct. It computes the hash even if there is no verifier to
+// compare it with.
 func (svc *Service) checkPassword(ctx context.Context, a *storedAccount, name, password string) (*storedAccount, failure) {
 	verifier := a.Password
 	if verifier == nil {
@@ -140,7 +142,7 @@ func (svc *Service) passwordCheck(name, password string) factorCheck {
 		switch _, reason := svc.checkPassword(ctx, a, name, password); {
 		case reason == "":
 			return StepPassword, nil
-		case reason == failPassword || len(normalizeCode(password)) <= recoveryCodeLength: // as a code it was a guess, whatever the directory does
+		case reason == failPassword || len(normalizeCode(password)) <= recoveryCodeLength: // short enough to be a code, so it counts as a guess even if the directory failed
 			return "", nil
 		default:
 			return "", &DeniedError{What: StepExternal, Why: string(reason)}
@@ -148,13 +150,13 @@ func (svc *Service) passwordCheck(name, password string) factorCheck {
 	}
 }
 
-// dummyVerifier is a verifier that no password fits: checking it takes as long as checking somebody's.
+// dummyVerifier returns a verifier that matches no password, but takes as long to check as a real one.
 func (svc *Service) dummyVerifier() []byte {
 	v := binary.BigEndian.AppendUint32([]byte{verifierVersion, argonPasses}, svc.cfg.KiB)
 	return append(v, make([]byte, saltBytes+verifierBytes)...)
 }
 
-// checkBarred says why somebody who has proven who they are stays out.
+// checkBarred returns the reason that an authenticated user may not log in, or "" if there is none.
 func (svc *Service) checkBarred(a *storedAccount, now time.Time) failure {
 	switch {
 	case checkActive(a, now) != nil:
@@ -169,12 +171,14 @@ func (svc *Service) checkBarred(a *storedAccount, now time.Time) failure {
 	return ""
 }
 
-// isDormant tells that nobody has logged in for so long that an administrator has to open the account. That of a visitor is watched at home.
+// isDormant reports whether the account has been unused for so long that an administrator must unlock it. Visitors are
+// exempt, because their home site checks this.
 func isDormant(a *storedAccount, r Rules, now time.Time) bool {
 	return a.Source != SourceAbove && now.Sub(timeFromNanos(max(a.Made, a.Seen, a.Set, a.Opened))) > time.Duration(r.DormantDays)*day
 }
 
-// continueLogin goes on after the first step: to the second factor, or into a session that can do nothing but bind one.
+// continueLogin continues after the first step. It issues a ticket for the second factor or, if the account has none,
+// starts a session that can only bind one.
 func (svc *Service) continueLogin(ctx context.Context, a *storedAccount, from netip.Addr, first string) (LoginResult, error) {
 	account, err := svc.decryptAccount(a)
 	if err != nil {
@@ -195,7 +199,7 @@ func (svc *Service) continueLogin(ctx context.Context, a *storedAccount, from ne
 	return out, err
 }
 
-// finishLogin is the second step, whatever the factor.
+// finishLogin performs the second step of a login, for any kind of factor.
 func (svc *Service) finishLogin(ctx context.Context, ticket string, from netip.Addr, prove factorCheck) (LoginResult, error) {
 	a, w, err := svc.accountForTicket(ticket, forFactor, true)
 	if err != nil {
@@ -211,10 +215,11 @@ func (svc *Service) finishLogin(ctx context.Context, ticket string, from netip.A
 	return LoginResult{Token: token}, err
 }
 
-// linkFactor is how a session was begun that came by a link.
+// linkFactor is the factor recorded for a session that began with a login link.
 const linkFactor = "link"
 
-// Link returns what opens a new account once, at this node, instead of its first password: for the first administrator of a site.
+// Link returns a one-time login link secret for a new account, valid on this node instead of its first password. It is
+// meant for the first administrator of a site.
 func (svc *Service) Link(number uint32) (string, error) {
 	a, err := svc.loadAccount(number)
 	if err != nil {
@@ -226,7 +231,7 @@ func (svc *Service) Link(number uint32) (string, error) {
 	return svc.challenges.add(pendingChallenge{purpose: forLink, user: a.Number, epoch: a.Epoch}, time.Now())
 }
 
-// LoginWithLink logs in by a link.
+// LoginWithLink logs in with the secret from [Service.Link].
 func (svc *Service) LoginWithLink(ctx context.Context, link string, from netip.Addr) (LoginResult, error) {
 	a, _, err := svc.accountForTicket(link, forLink, false)
 	if err != nil {
@@ -239,7 +244,7 @@ func (svc *Service) LoginWithLink(ctx context.Context, link string, from netip.A
 	return LoginResult{Token: token}, err
 }
 
-// UnlockSession opens a session that waits, with the password, a code, or a visitor's new pass.
+// UnlockSession unlocks a locked session with the password, a code, or a visitor's new pass.
 func (svc *Service) UnlockSession(ctx context.Context, token, proof string, from netip.Addr) error {
 	return svc.unlockSession(ctx, token, from, func(ctx context.Context, a *storedAccount, now time.Time) (string, error) {
 		if a.Source == SourceAbove && strings.HasPrefix(proof, assertion.Prefix) {
@@ -275,7 +280,7 @@ func (svc *Service) unlockSession(ctx context.Context, token string, from netip.
 	return nil
 }
 
-// attemptProof gives somebody one try at a proof, and returns its kind.
+// attemptProof runs one throttled authentication attempt, and returns the kind of factor that was verified.
 func (svc *Service) attemptProof(ctx context.Context, a *storedAccount, from netip.Addr, step string, prove factorCheck) (string, error) {
 	release, err := svc.beginAttempt(ctx, a, from, step)
 	if err != nil {
@@ -293,7 +298,8 @@ func (svc *Service) attemptProof(ctx context.Context, a *storedAccount, from net
 	return kind, nil
 }
 
-// beginAttempt waits for an account's turn at the gate, and refuses while it or the place is locked.
+// beginAttempt waits until no other attempt on the account is in progress. It fails if the account or the source
+// address is locked.
 func (svc *Service) beginAttempt(ctx context.Context, a *storedAccount, from netip.Addr, step string) (release func(), err error) {
 	if release, err = svc.throttle.acquire(ctx, a.Number); err != nil {
 		return nil, err
@@ -311,7 +317,8 @@ func (svc *Service) beginAttempt(ctx context.Context, a *storedAccount, from net
 	return nil, &DeniedError{Until: until, What: step}
 }
 
-// denyAndCount counts a failure; the last of them locks the account at every node of the site.
+// denyAndCount counts a failure and returns the error for it. The last allowed failure locks the account on every node
+// of the site.
 func (svc *Service) denyAndCount(ctx context.Context, a *storedAccount, from netip.Addr, step string, reason failure) error {
 	rules := svc.Rules()
 	left, until := svc.throttle.recordFailure(rules, a.Number, from, time.Now())
@@ -325,13 +332,14 @@ func (svc *Service) denyAndCount(ctx context.Context, a *storedAccount, from net
 	return &DeniedError{Left: left, Until: until, What: step}
 }
 
-// denyWithReason refuses somebody who has guessed nothing, and tells them why.
+// denyWithReason refuses a login that was not a guess, and reveals the reason to the client.
 func (svc *Service) denyWithReason(ctx context.Context, a *storedAccount, from netip.Addr, reason failure) error {
 	svc.auditFailure(ctx, a, from, reason)
 	return &DeniedError{What: StepExternal, Why: string(reason)}
 }
 
-// auditFailure tells the audit. A name that nobody has is not written down: it may be a password in the wrong field.
+// auditFailure writes a failed login to the audit trail. An unknown name is not recorded, because it may be a password
+// typed into the wrong field.
 func (svc *Service) auditFailure(ctx context.Context, a *storedAccount, from netip.Addr, reason failure) {
 	about := "unknown user"
 	if a.exists() {
@@ -342,8 +350,8 @@ func (svc *Service) auditFailure(ctx context.Context, a *storedAccount, from net
 	svc.cfg.Audit.Failed(ctx, from, about, string(reason))
 }
 
-// withActor names somebody who is just logging in as the actor of what follows.
+// withActor returns a context whose audit actor is the user who is logging in.
 func (svc *Service) withActor(ctx context.Context, a *storedAccount, from string) context.Context {
-	account, _ := svc.decryptAccount(a) // without a readable name the number stands for them
+	account, _ := svc.decryptAccount(a) // if the name is unreadable, the number identifies the user
 	return svc.cfg.Audit.WithUserActor(ctx, &Session{Account: account, From: from})
 }

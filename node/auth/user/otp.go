@@ -22,7 +22,7 @@ const (
 
 const (
 	otpStep     = 30 * time.Second
-	otpSkew     = 1 // steps before and after the present one that are good too
+	otpSkew     = 1 // time steps accepted before and after the current one
 	otpDigits   = 1_000_000
 	secretBytes = 20
 )
@@ -33,7 +33,7 @@ func newSecret() []byte {
 	return s
 }
 
-// otpCode is the one-time code of a step of time.
+// otpCode returns the one-time code for a time step.
 func otpCode(kind string, secret []byte, step int64) string {
 	counter := binary.BigEndian.AppendUint64(nil, uint64(step))
 	if kind == FactorSM3 {
@@ -56,7 +56,7 @@ func codeSM3(key, input []byte) uint32 {
 	return n % otpDigits
 }
 
-// matchingStep returns the step of time whose code was given, 0 when it is none of those that are good now.
+// matchingStep returns the time step whose code equals given, or 0 if given matches no currently valid step.
 func matchingStep(kind string, secret []byte, given string, now time.Time) int64 {
 	step, found := now.Unix()/int64(otpStep/time.Second), int64(0)
 	for s := step - otpSkew; s <= step+otpSkew; s++ {
@@ -67,7 +67,7 @@ func matchingStep(kind string, secret []byte, given string, now time.Time) int64
 	return found
 }
 
-// otpURL is what an authenticator reads from a picture.
+// otpURL returns the otpauth URL that an authenticator reads from a QR code.
 func otpURL(kind, issuer, name string, secret []byte) string {
 	v := url.Values{"secret": {base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString(secret)}, "issuer": {issuer}, "digits": {"6"}, "period": {"30"}}
 	if kind == FactorSM3 {
@@ -76,7 +76,8 @@ func otpURL(kind, issuer, name string, secret []byte) string {
 	return "otpauth://totp/" + url.PathEscape(issuer+":"+name) + "?" + v.Encode()
 }
 
-// CodeNow is the one-time code that an authenticator with this secret shows: for tests, and for who has no telephone.
+// CodeNow returns the one-time code that an authenticator with this secret shows at the time now. It is for tests, and
+// for users without a phone.
 func CodeNow(kind, secret string, now time.Time) string {
 	raw, err := base32.StdEncoding.WithPadding(base32.NoPadding).DecodeString(secret)
 	if err != nil {

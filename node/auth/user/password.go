@@ -15,13 +15,14 @@ import (
 	"golang.org/x/crypto/argon2"
 )
 
-// WeakPasswordError says what is wrong with a new password.
+// WeakPasswordError reports why a new password was rejected.
 type WeakPasswordError struct{ Why string }
 
-// Error says it.
+// Error implements error.
 func (w *WeakPasswordError) Error() string { return "the new password is not taken: " + w.Why }
 
-// SetPassword changes somebody's own password; who came by a link has no old one. All other sessions end; the one that asked gets a new token.
+// SetPassword changes the user's own password. A user who logged in with a link needs no old password. All sessions
+// end, and the calling session gets a new token.
 func (svc *Service) SetPassword(ctx context.Context, s *Session, old, newPassword string) (string, error) {
 	a, err := svc.loadAccount(s.Account.Number)
 	if err != nil {
@@ -31,7 +32,7 @@ func (svc *Service) SetPassword(ctx context.Context, s *Session, old, newPasswor
 		return "", invalidf("this account has no password here: change it where it comes from")
 	}
 	if !a.Fresh || !s.ByLink() {
-		from, _ := netip.ParseAddr(s.From) // without an address only the account is counted
+		from, _ := netip.ParseAddr(s.From) // without an address, failures count only against the account
 		if _, err := svc.attemptProof(ctx, a, from, StepPassword, svc.passwordCheck(s.Account.Name, old)); err != nil {
 			return "", err
 		}
@@ -54,7 +55,7 @@ func (svc *Service) SetPassword(ctx context.Context, s *Session, old, newPasswor
 	return svc.startSession(ctx, a, s.From, s.Factors, true, time.Now())
 }
 
-// PasswordProblem says in words what is wrong with a new password, "" when nothing is.
+// PasswordProblem describes why a new password breaks the rules, or returns "" if it is acceptable.
 func (r Rules) PasswordProblem(password, name string) string {
 	if n := utf8.RuneCountInString(password); n < r.Length {
 		return fmt.Sprintf("it has %d letters, want at least %d", n, r.Length)
@@ -69,7 +70,7 @@ func (r Rules) PasswordProblem(password, name string) string {
 	if len(name) > 2 && strings.Contains(low, strings.ToLower(name)) {
 		return "the name is in it"
 	}
-	plain := strings.Map(func(c rune) rune { // Passw0rd! is password
+	plain := strings.Map(func(c rune) rune { // undo substitutions such as Passw0rd
 		switch c {
 		case '0':
 			return 'o'
@@ -95,10 +96,11 @@ func (r Rules) PasswordProblem(password, name string) string {
 	return ""
 }
 
-// commonPasswordParts are parts of the passwords that lists of stolen ones begin with, written as PasswordProblem reads them. Never written.
+// commonPasswordParts are substrings of the most common leaked passwords, in the normalized form that PasswordProblem
+// compares. The slice is read-only.
 var commonPasswordParts = []string{"password", "qwerty", "asdfgh", "zxcvbn", "admin", "root", "letmein", "welcome", "iloveyou", "monkey", "dragon", "huawei", "fengsui", "changeme", "iqaz", "woaini", "guanli"}
 
-// countCharClasses counts the kinds of letters.
+// countCharClasses counts the character classes in s: lower case, upper case, digits and others.
 func countCharClasses(s string) int {
 	var small, capital, digit, other int
 	for _, c := range s {
@@ -116,7 +118,7 @@ func countCharClasses(s string) int {
 	return small + capital + digit + other
 }
 
-// longestRun is the longest stretch of equal letters, or of neighbours such as 12345 or edcba.
+// longestRun returns the length of the longest run of equal or consecutive characters, such as 12345 or edcba.
 func longestRun(s string) int {
 	longest, n, step := 0, 1, rune(0)
 	last := rune(-1)
@@ -138,14 +140,14 @@ const (
 	verifierVersion  = 1
 )
 
-// Costs of argon2id: 32 MiB and three passes take an old county machine a quarter of a second.
+// These argon2id costs, 32 MiB and three passes, take a quarter of a second on an old county machine.
 const (
 	argonPasses = 3
 	argonKiB    = 32 << 10
 )
 
-// newVerifier is what is kept of a password: version, passes, KiB, salt, and the hash under the site's pepper. Whoever steals the ledger needs the
-// site's key as well before the first guess.
+// newVerifier returns the stored form of a password: version, passes, KiB, salt, and the hash keyed with the site's
+// pepper. An attacker who steals the ledger also needs the site's key to test any guess.
 func (svc *Service) newVerifier(password string) []byte {
 	salt := make([]byte, saltBytes)
 	_, _ = rand.Read(salt) // never fails
@@ -154,7 +156,7 @@ func (svc *Service) newVerifier(password string) []byte {
 	return append(v, svc.hashPassword(password, salt, argonPasses, svc.cfg.KiB)...)
 }
 
-// verifyPassword tells whether a password is the one that v was made of.
+// verifyPassword reports whether password matches the verifier v.
 func (svc *Service) verifyPassword(password string, v []byte) bool {
 	const head = 6
 	if len(password) > passwordBytesMax || len(v) < head+saltBytes || v[0] != verifierVersion {
@@ -168,7 +170,7 @@ func (svc *Service) verifyPassword(password string, v []byte) bool {
 }
 
 func (svc *Service) hashPassword(password string, salt []byte, passes, kib uint32) []byte {
-	svc.hashSlots <- struct{}{} // each takes its memory: strangers may not take all there is
+	svc.hashSlots <- struct{}{} // limits the memory that unauthenticated clients can consume
 	defer func() { <-svc.hashSlots }()
 	return svc.cfg.Sealer.BlindIndex("password", argon2.IDKey([]byte(password), salt, passes, kib, 1, verifierBytes))
 }

@@ -9,7 +9,8 @@ import (
 	"math/rand/v2"
 )
 
-// Letters of a picture: five rows of a digit's seven are wide, each digit is seven rows of five points.
+// Dimensions of a CAPTCHA image. Each digit is seven rows of five dots, and each dot is captchaScale pixels wide and
+// high.
 const (
 	captchaDigits = 5
 	captchaWidth  = 160
@@ -17,7 +18,8 @@ const (
 	captchaScale  = 5
 )
 
-// glyphs are the digits 2 to 9, which nobody takes for letters: a row is five bits. Never written.
+// glyphs holds bitmaps of the digits 2 to 9, which cannot be confused with letters. Each row is five bits. The array is
+// read-only.
 var glyphs = [8][7]uint8{
 	{0b01110, 0b10001, 0b00001, 0b00110, 0b01000, 0b10000, 0b11111},
 	{0b01110, 0b10001, 0b00001, 0b00110, 0b00001, 0b10001, 0b01110},
@@ -29,7 +31,8 @@ var glyphs = [8][7]uint8{
 	{0b01110, 0b10001, 0b10001, 0b01111, 0b00001, 0b00010, 0b01100},
 }
 
-// drawCaptcha makes a picture that a person reads at a glance and the simplest of programs does not: leaning digits on a wave, crossed by lines.
+// drawCaptcha returns a random CAPTCHA text and its PNG image. The digits are slanted, follow a wave and are crossed by
+// lines, which defeats only the simplest programs.
 func drawCaptcha() (text string, pngData []byte) {
 	img := image.NewGray(image.Rect(0, 0, captchaWidth, captchaHeight))
 	for i := range img.Pix {

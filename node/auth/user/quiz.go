@@ -11,19 +11,19 @@ import (
 	"fengsui/node/auth/user/passkey"
 )
 
-// ticketTTL is how long somebody may look for their telephone.
+// ticketTTL is how long a user has to answer a challenge, such as the request for a second factor.
 const ticketTTL = 5 * time.Minute
 
-// linkTTL is how long a link is good.
+// linkTTL is how long a login link is valid.
 const linkTTL = time.Hour
 
-// challengeStore is what this node waits for: answers to pictures, and codes after passwords.
+// challengeStore holds this node's unanswered login challenges, such as CAPTCHAs and requests for a second factor.
 type challengeStore struct {
 	mu      sync.Mutex
 	pending map[string]pendingChallenge
 }
 
-// purpose is what is waited for. An ID is good for its own purpose only.
+// purpose is the kind of a challenge. An ID is valid only for its own purpose.
 type purpose uint8
 
 const (
@@ -36,23 +36,24 @@ const (
 
 type pendingChallenge struct {
 	purpose     purpose
-	from        netip.Prefix // who asked, while nobody knows who they are
-	user        uint32       // … and afterwards
-	epoch       uint32       // of that account
-	answer      string       // of a picture
-	firstFactor string       // how the first step was taken
+	from        netip.Prefix // the client's source, while the user is unknown
+	user        uint32       // the account number, once it is known
+	epoch       uint32       // the account's epoch when the challenge was issued
+	answer      string       // the CAPTCHA text
+	firstFactor string       // the factor used in the first step
 	ceremony    *passkey.Ceremony
 	flow        *idp.Flow
 	until       time.Time
 }
 
-// maxChallenges bounds them; then the next to come have to wait for the first to end. maxChallengesPerClient is what one house may have of them: its oldest gives way.
+// maxChallenges limits all pending challenges; at the limit, new ones are refused until old ones end.
+// maxChallengesPerClient limits those of one source or user, whose oldest is evicted.
 const (
 	maxChallenges          = 1 << 14
 	maxChallengesPerClient = 64
 )
 
-// ErrBusy says that a node waits for as many logins as it can.
+// ErrBusy means that the node has reached its limit of logins in progress.
 var ErrBusy = errors.New("too many people are logging in: try again in a minute")
 
 func (s *challengeStore) add(w pendingChallenge, now time.Time) (string, error) {
@@ -81,7 +82,7 @@ func (s *challengeStore) add(w pendingChallenge, now time.Time) (string, error) 
 	return id, nil
 }
 
-// evictOldest drops the oldest of a house, or of a person, that has as many as it may.
+// evictOldest drops the oldest challenge of a source or user that has reached maxChallengesPerClient.
 func (s *challengeStore) evictOldest(from netip.Prefix, user uint32) {
 	n, oldest, until := 0, "", time.Time{}
 	for k, w := range s.pending {
@@ -97,7 +98,8 @@ func (s *challengeStore) evictOldest(from netip.Prefix, user uint32) {
 	}
 }
 
-// redeem returns what was asked under an ID, once; keep leaves it for another try.
+// redeem returns the challenge with the given ID, and reports whether it is still valid. It removes the challenge
+// unless keep is set.
 func (s *challengeStore) redeem(id string, now time.Time, keep bool) (pendingChallenge, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -108,14 +110,15 @@ func (s *challengeStore) redeem(id string, now time.Time, keep bool) (pendingCha
 	return w, ok && now.Before(w.until)
 }
 
-// NewCaptcha draws letters that a person can read, and remembers them under an ID.
+// NewCaptcha creates a CAPTCHA image, and stores its answer under the returned ID.
 func (svc *Service) NewCaptcha(from netip.Addr) (id string, png []byte, err error) {
 	text, png := drawCaptcha()
 	id, err = svc.challenges.add(pendingChallenge{purpose: forCaptcha, answer: text, from: sourcePrefix(from)}, time.Now())
 	return id, png, err
 }
 
-// accountForTicket returns whose ticket or link it is. A change of the password or the roles since has ended it.
+// accountForTicket returns the account that a ticket or link belongs to. A later change of the password or the roles
+// invalidates the ticket or link.
 func (svc *Service) accountForTicket(id string, p purpose, keep bool) (*storedAccount, pendingChallenge, error) {
 	now := time.Now()
 	w, ok := svc.challenges.redeem(id, now, keep)

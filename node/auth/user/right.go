@@ -2,52 +2,53 @@ package user
 
 import "slices"
 
-// Right is one thing that a role may let somebody do. The words stand in documents and tokens and never change.
+// Right is a permission that a role can grant. The values are stored in documents and tokens, and must never change.
 type Right string
 
 // Rights.
 const (
-	RightLook     Right = "look"     // the site, its lines, its numbers; no alert in detail
+	RightLook     Right = "look"     // view the site, its links and statistics, but no alert details
 	RightAlerts   Right = "alerts"   // read alerts and search
-	RightTriage   Right = "triage"   // take alerts, mark them false, hand them on
+	RightTriage   Right = "triage"   // claim alerts, mark them as false positives, hand them over
 	RightRaw      Right = "raw"      // packets, payload excerpts, masked values
 	RightPolicies Right = "policies" // read policies and rules
-	RightIssue    Right = "issue"    // issue and take back policies
+	RightIssue    Right = "issue"    // issue and withdraw policies
 	RightSites    Right = "sites"    // invite, approve, revoke sites
 	RightSystem   Right = "system"   // nodes, backups, replays, limits
 	RightUsers    Right = "users"    // add, change and stop accounts
-	RightRoles    Right = "roles"    // set the rules for logins, and agree to what takes an approver
+	RightRoles    Right = "roles"    // set the login rules, and approve actions that need an approver
 	RightAudit    Right = "audit"    // read, check and export the audit
-	RightPeople   Right = "people"   // see who has an account
+	RightPeople   Right = "people"   // list accounts
 	RightOwn      Right = "own"      // read the alerts about the networks of one's groups
-	RightCases    Right = "cases"    // work on incidents, warnings and tickets: with RightAlerts on all, else on those of one's unit
+	RightCases    Right = "cases"    // work on incidents, warnings and tickets: all with RightAlerts, otherwise those of one's unit
 )
 
-// Rights lists all of them.
+// Rights lists all rights.
 func Rights() []Right {
 	return []Right{RightLook, RightAlerts, RightTriage, RightRaw, RightPolicies, RightIssue, RightSites, RightSystem, RightUsers, RightRoles, RightAudit, RightPeople, RightOwn, RightCases}
 }
 
-// Role is a set of rights that goes with an office.
+// Role is a named set of rights.
 type Role string
 
-// Roles. The first three are the three offices (三员) of which one person holds at most one.
+// Built-in roles. The first three are the administrative roles (三员), of which one person may hold at most one.
 const (
-	RoleSystem   Role = "system"   // 系统管理员
-	RoleSecurity Role = "security" // 安全管理员
-	RoleAuditor  Role = "auditor"  // 审计员
-	RoleDuty     Role = "duty"     // 值班员
-	RoleAnalyst  Role = "analyst"  // 分析员
-	RoleLeader   Role = "leader"   // 网信办: decides, and sees what that takes
-	RoleUnit     Role = "unit"     // 单位: sees only its own
+	RoleSystem   Role = "system"   // system administrator (系统管理员)
+	RoleSecurity Role = "security" // security administrator (安全管理员)
+	RoleAuditor  Role = "auditor"  // auditor (审计员)
+	RoleDuty     Role = "duty"     // duty officer (值班员)
+	RoleAnalyst  Role = "analyst"  // analyst (分析员)
+	RoleLeader   Role = "leader"   // decision maker (网信办); sees the data needed to decide
+	RoleUnit     Role = "unit"     // member of a unit (单位); sees only that unit's data
 )
 
-// Roles lists the built-in ones, as a person would. The audit knows a role by its place here: append.
+// Roles lists the built-in roles in display order. The audit trail identifies a role by its index here, so new roles
+// must be appended.
 func Roles() []Role {
 	return []Role{RoleSystem, RoleSecurity, RoleAuditor, RoleDuty, RoleAnalyst, RoleLeader, RoleUnit}
 }
 
-// Rights returns what a role lets somebody do.
+// Rights returns the rights of a built-in role.
 func (r Role) Rights() []Right {
 	switch r {
 	case RoleSystem:
@@ -68,24 +69,25 @@ func (r Role) Rights() []Right {
 	return nil
 }
 
-// May tells whether one of the built-in roles gives a right. For a person, ask Account.May: it also knows the site's own roles.
+// May reports whether one of the built-in roles grants right. For a user, call [Account.May], which also covers
+// site-defined roles.
 func May(roles []Role, right Right) bool {
 	return slices.ContainsFunc(roles, func(r Role) bool { return slices.Contains(r.Rights(), right) })
 }
 
-// IsAdministrative tells whether a role is one of the three offices.
+// IsAdministrative reports whether r is one of the three administrative roles.
 func (r Role) IsAdministrative() bool {
 	return r == RoleSystem || r == RoleSecurity || r == RoleAuditor
 }
 
-// defaultConstraints is what this version of the program holds of roles.
+// defaultConstraints returns the role constraints of this version of the program.
 func defaultConstraints() (c roleConstraints) {
 	for i, a := range Roles() {
 		if slices.Contains(a.Rights(), RightUsers) {
 			c.Managers = append(c.Managers, a)
 		}
 		for _, b := range Roles()[i+1:] {
-			if a.IsAdministrative() && b.IsAdministrative() || a == RoleAuditor { // whoever checks does nothing that is checked
+			if a.IsAdministrative() && b.IsAdministrative() || a == RoleAuditor { // separation of duties: an auditor holds no other role
 				c.Exclusive = append(c.Exclusive, [2]Role{a, b})
 			}
 		}
@@ -93,7 +95,7 @@ func defaultConstraints() (c roleConstraints) {
 	return c
 }
 
-// checkRoles refuses all but built-in roles.
+// checkRoles returns an error unless all roles are built in.
 func checkRoles(roles []Role) error { return checkKnownRoles(roles, Roles()) }
 
 func checkKnownRoles(roles, known []Role) error {

@@ -7,18 +7,18 @@ import (
 	"time"
 )
 
-// Rules are what a site asks of passwords and logins.
+// Rules are a site's password and login requirements.
 type Rules struct {
-	Length          int             `json:"length"`   // least letters
-	Classes         int             `json:"classes"`  // of small and capital letters, digits, others, how many must be there
-	PasswordHistory int             `json:"past"`     // earlier passwords that may not come again
-	PasswordDays    int             `json:"days"`     // after which one must be changed
-	Failures        int             `json:"failures"` // in a row that lock an account
-	LockoutMinutes  int             `json:"locked"`   // minutes it stays locked
-	IdleMinutes     int             `json:"idle"`     // minutes after which a session waits for a factor
-	SessionHours    int             `json:"hours"`    // a session lasts in all
+	Length          int             `json:"length"`   // minimum number of characters
+	Classes         int             `json:"classes"`  // required character classes, of lower case, upper case, digits and others
+	PasswordHistory int             `json:"past"`     // earlier passwords that may not be reused
+	PasswordDays    int             `json:"days"`     // maximum age of a password
+	Failures        int             `json:"failures"` // consecutive failures that lock an account
+	LockoutMinutes  int             `json:"locked"`   // how long an account stays locked
+	IdleMinutes     int             `json:"idle"`     // idle time after which a session is locked
+	SessionHours    int             `json:"hours"`    // maximum lifetime of a session
 	DormantDays     int             `json:"unused"`   // days without a login after which an account is locked
-	Second          []ApprovalClass `json:"second"`   // what nobody does alone
+	Second          []ApprovalClass `json:"second"`   // classes of action that need two-person approval
 }
 
 const (
@@ -26,12 +26,12 @@ const (
 	idleMinutesMax = 10
 )
 
-// DefaultRules are those of 等保 level 3 as inspectors read it.
+// DefaultRules returns the rules of MLPS (等保) level 3, as inspectors interpret it.
 func DefaultRules() Rules {
 	return Rules{Length: 12, Classes: 3, PasswordHistory: 5, PasswordDays: 90, Failures: 5, LockoutMinutes: 10, IdleMinutes: 10, SessionHours: 12, DormantDays: 60, Second: []ApprovalClass{}}
 }
 
-// Bound is the range within which a site may choose one number of its rules.
+// Bound is the allowed range of one numeric rule.
 type Bound struct {
 	Name  string `json:"name"`
 	Min   int    `json:"least"`
@@ -39,7 +39,8 @@ type Bound struct {
 	Value *int   `json:"-"`
 }
 
-// Bounds lists the numbers of the rules. The lax end of each range is what an inspection still lets pass.
+// Bounds lists the numeric rules with their ranges. The lax end of each range is the weakest value that still passes an
+// inspection.
 func (r *Rules) Bounds() []Bound {
 	return []Bound{
 		{"length", 8, 64, &r.Length},
@@ -54,38 +55,39 @@ func (r *Rules) Bounds() []Bound {
 	}
 }
 
-// ApprovalClass is a kind of call for which a site may ask that an approver agrees.
+// ApprovalClass is a class of actions for which a site may require two-person approval.
 type ApprovalClass string
 
-// Matters.
+// The approval classes.
 const (
-	ApprovePolicies ApprovalClass = "policies" // rules, indicators and blocks that go down the tree
+	ApprovePolicies ApprovalClass = "policies" // rules, indicators and blocks issued to the sites below
 	ApproveSites    ApprovalClass = "sites"    // revoking a site, a new root of trust
 	ApproveSystem   ApprovalClass = "system"   // the site's nodes
 	ApproveUsers    ApprovalClass = "users"    // accounts, groups, visitors
 	ApproveRaw      ApprovalClass = "raw"      // packets, masked values, files of events
-	ApproveRules    ApprovalClass = "rules"    // the rules themselves; see NeedsApproval
+	ApproveRules    ApprovalClass = "rules"    // the login rules themselves; see NeedsApproval
 )
 
-// ApprovalClasses lists those that a site chooses from.
+// ApprovalClasses lists the classes that a site can choose from.
 func ApprovalClasses() []ApprovalClass {
 	return []ApprovalClass{ApprovePolicies, ApproveSites, ApproveSystem, ApproveUsers, ApproveRaw}
 }
 
-// NeedsApproval tells whether a matter takes two people. The rules do as soon as anything does, or one person could lift them and go on alone.
+// NeedsApproval reports whether actions of class m need two-person approval. Changing the rules needs it as soon as any
+// class does, because one person could otherwise lift the requirement and then act alone.
 func (r Rules) NeedsApproval(m ApprovalClass) bool {
 	return slices.Contains(r.Second, m) || m == ApproveRules && len(r.Second) > 0
 }
 
-// InvalidError says what is wrong with what was asked for.
+// InvalidError reports an invalid request.
 type InvalidError struct{ Why string }
 
-// Error says it.
+// Error implements error.
 func (e *InvalidError) Error() string { return e.Why }
 
 func invalidf(format string, args ...any) error { return &InvalidError{fmt.Sprintf(format, args...)} }
 
-// Rules returns what is asked of passwords and logins now.
+// Rules returns the current password and login requirements.
 func (svc *Service) Rules() Rules {
 	r := svc.cfg.Rules
 	r.Second = append([]ApprovalClass{}, r.Second...)
@@ -96,7 +98,7 @@ func (svc *Service) Rules() Rules {
 	return r
 }
 
-// SetRules changes them at every node of the site.
+// SetRules changes the rules on every node of the site.
 func (svc *Service) SetRules(ctx context.Context, r Rules) error {
 	for _, n := range r.Bounds() {
 		if *n.Value < n.Min || *n.Value > n.Max {
@@ -112,7 +114,7 @@ func (svc *Service) SetRules(ctx context.Context, r Rules) error {
 	return svc.setSetting(ctx, KindRules, r, r.auditText())
 }
 
-// union returns what is in any of the lists, sorted, each once.
+// union returns the sorted, deduplicated elements of all lists.
 func union[T ~string](lists ...[]T) []T {
 	all := slices.Concat(lists...)
 	slices.Sort(all)

@@ -19,36 +19,37 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Config says where people are kept and by which rules.
+// Config configures a Service.
 type Config struct {
 	Ledger *ledger.Handle
 	Sealer *gmcrypto.Sealer
-	Issuer string                    // as authenticators show it: the site's name
-	Rules  Rules                     // until the site sets its own
+	Issuer string                    // the site's name, as authenticators show it
+	Rules  Rules                     // used until the site sets its own
 	Logger *slog.Logger              // nil = discard
-	Settle func(ctx context.Context) // waits until this node holds what was committed, so that people read what they wrote; nil = it always does
-	KiB    uint32                    // memory that checking a password takes; 0 = 32 MiB
+	Settle func(ctx context.Context) // waits until this node has applied committed writes (read-your-writes); nil = no wait is needed
+	KiB    uint32                    // memory cost of a password hash; 0 = 32 MiB
 
-	Documents *docstore.Store // keeps the site's own roles; nil = it has none
+	Documents *docstore.Store // stores site-defined roles; nil = the site has none
 
 	Site     identity.Site
-	Signer   assertion.Signer        // vouches for the site's people below
-	Trust    assertion.Trust         // … and tells who vouches for visitors
-	Tree     *topology.Lineage       // … and who is above and below
-	Audit    Audit                   // nil = commands have their lines, nothing else has
-	ReadOnly func() *ledger.ReadOnly // why the ledger takes nothing now; nil = it says so when it is asked
+	Signer   assertion.Signer        // signs passes for this site's users to visit sites below
+	Trust    assertion.Trust         // verifies the passes of visitors
+	Tree     *topology.Lineage       // the tree of sites
+	Audit    Audit                   // nil = only commands are audited
+	ReadOnly func() *ledger.ReadOnly // why the ledger is currently read-only; nil = found out only by proposing
 }
 
-// Audit is told what no command tells it.
+// Audit records the events that are not ledger commands.
 type Audit interface {
-	// WithUserActor and WithAnonymousActor name who acts in a context.
+	// WithUserActor and WithAnonymousActor return a context whose actor is a logged-in user or an unauthenticated
+	// client.
 	WithUserActor(ctx context.Context, s *Session) context.Context
 	WithAnonymousActor(ctx context.Context, from netip.Addr) context.Context
 	Happened(ctx context.Context, object, what string)
 	Failed(ctx context.Context, from netip.Addr, object, why string)
 }
 
-// nopAudit is the Audit of a book that was given none.
+// nopAudit is the Audit used if none is configured.
 type nopAudit struct{}
 
 // WithUserActor implements Audit.
@@ -63,7 +64,7 @@ func (nopAudit) Happened(context.Context, string, string) {}
 // Failed implements Audit.
 func (nopAudit) Failed(context.Context, netip.Addr, string, string) {}
 
-// Service answers who the people of a site are, and lets them in.
+// Service manages the accounts of a site and authenticates their users.
 type Service struct {
 	cfg        Config
 	log        *slog.Logger
@@ -75,10 +76,10 @@ type Service struct {
 	roles      *docstore.Collection[*roleDocument]
 }
 
-// maxConcurrentHashes is how many passwords are checked at once.
+// maxConcurrentHashes is the number of password hashes that may be computed at once.
 const maxConcurrentHashes = 2
 
-// New returns the book of a site's people.
+// New returns a Service.
 func New(cfg Config) *Service {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
@@ -104,48 +105,48 @@ func New(cfg Config) *Service {
 	}
 }
 
-// Site returns whose people they are.
+// Site returns the site that the accounts belong to.
 func (svc *Service) Site() identity.Site { return svc.cfg.Site }
 
-// Profile is who somebody is.
+// Profile holds a user's personal details.
 type Profile struct {
-	Name  string `json:"name"` // to log in with
+	Name  string `json:"name"` // login name
 	Full  string `json:"full,omitempty"`
 	Unit  string `json:"unit,omitempty"`
 	Phone string `json:"phone,omitempty"`
 }
 
-// Account is somebody as the site knows them.
+// Account is the decrypted view of a user's account.
 type Account struct {
 	Number, Revision uint32
 	Profile
-	Roles    []Role // all, also those of its groups
-	Own      []Role // those given to the person
+	Roles    []Role // all roles, including those of its groups
+	Own      []Role // roles assigned to the account itself
 	Groups   []string
-	Source   string // who vouches for them; "": their password
-	Unused   bool   // locked, for nobody has logged in for too long; only in Accounts
+	Source   string // the external authenticator; "": a local password
+	Unused   bool   // locked after too long without a login; set only by Accounts
 	Made     time.Time
-	Until    time.Time // zero: no end
-	Stopped  string    // why; "": not
-	Locked   time.Time // until then
-	Fresh    bool      // the password must be changed first of all
-	Password time.Time // when it was set; zero: none yet
+	Until    time.Time // expiry; zero: none
+	Stopped  string    // the reason that it is disabled; "": enabled
+	Locked   time.Time // locked until this time
+	Fresh    bool      // the password must be changed before anything else
+	Password time.Time // when the password was set; zero: none yet
 	Factors  []Factor
-	Recovery int // codes left
+	Recovery int // unused recovery codes
 	Seen     time.Time
 	From     string
 	Sessions int
 
-	granted []Right // by the site's own roles
+	granted []Right // rights from site-defined roles
 }
 
-// Factor is a second way to prove oneself.
+// Factor is a second authentication factor.
 type Factor struct {
 	ID, Kind, Name string
 	Added          time.Time
 }
 
-// ErrUnknown says that there is no such account.
+// ErrUnknown means that there is no such account.
 var ErrUnknown = errors.New("there is no such account")
 
 const profileContext = "fengsui user profile v1"
@@ -183,7 +184,7 @@ func timeFromNanos(ns int64) time.Time {
 	return time.Unix(0, ns).UTC()
 }
 
-// Accounts lists everybody, by number.
+// Accounts lists all accounts, sorted by number.
 func (svc *Service) Accounts() ([]Account, error) {
 	list, sessions, err := svc.loadAllAccounts(time.Now())
 	if err != nil {
@@ -199,7 +200,7 @@ func (svc *Service) Accounts() ([]Account, error) {
 	return out, nil
 }
 
-// Account returns one of them by number.
+// Account returns the account with the given number.
 func (svc *Service) Account(number uint32) (Account, error) {
 	a, err := svc.loadAccount(number)
 	if err != nil {
@@ -208,7 +209,7 @@ func (svc *Service) Account(number uint32) (Account, error) {
 	return svc.decryptAccount(a)
 }
 
-// AccountByName returns one of them by the name they log in with.
+// AccountByName returns the account with the given login name.
 func (svc *Service) AccountByName(name string) (Account, error) {
 	a, err := svc.loadAccountByName(name)
 	if err != nil {
@@ -217,9 +218,9 @@ func (svc *Service) AccountByName(name string) (Account, error) {
 	return svc.decryptAccount(a)
 }
 
-// Change is what is to be different about an account. Nil leaves things as they are.
+// Change describes an update of an account. Nil fields are left unchanged.
 type Change struct {
-	IfRevision uint32 // the revision it was made for; 0: whichever
+	IfRevision uint32 // expected revision (optimistic locking); 0: any
 	Profile    *Profile
 	Roles      []Role
 	Groups     []string
@@ -227,7 +228,7 @@ type Change struct {
 	Stopped    *string
 }
 
-// Add makes an account and returns its first password, which has to be changed at the first login.
+// Add creates an account and returns its first password, which must be changed at the first login.
 func (svc *Service) Add(ctx context.Context, p Profile, roles []Role, until time.Time, groups ...string) (Account, string, error) {
 	return svc.addAccount(ctx, defaultConstraints(), p, roles, until, groups)
 }
@@ -262,7 +263,7 @@ func (svc *Service) encryptProfile(p Profile) []byte {
 	return svc.cfg.Sealer.Seal(nil, plain, []byte(profileContext))
 }
 
-// checkName refuses names that cannot be told apart or typed.
+// checkName rejects names that are ambiguous or cannot be typed.
 func checkName(name string) error {
 	if name == "" || len(name) > 64 || strings.ContainsFunc(name, func(r rune) bool { return unicode.IsSpace(r) || !unicode.IsPrint(r) || r == '/' || r == ':' }) {
 		return invalidf("the name %q: want up to 64 bytes without spaces, slashes and colons", name)
@@ -277,7 +278,7 @@ func (p *Profile) check() error {
 	return checkName(p.Name)
 }
 
-// Update changes an account. What somebody may do from now on ends the sessions in which they could do something else.
+// Update changes an account. A change of its roles ends its existing sessions.
 func (svc *Service) Update(ctx context.Context, number uint32, c Change) (Account, error) {
 	old, err := svc.Account(number)
 	constraints, unknown := svc.withSiteRoles(constraintsFor(old.Own), c.Roles)
@@ -289,7 +290,7 @@ func (svc *Service) Update(ctx context.Context, number uint32, c Change) (Accoun
 	}
 	cmd := accountCommand{Number: number, If: c.IfRevision, Roles: c.Roles, Groups: c.Groups, Stopped: c.Stopped, Charter: constraints}
 	if c.Profile != nil {
-		c.Profile.Name = old.Name // sessions, tokens and the audit know people by it
+		c.Profile.Name = old.Name // immutable, because sessions, tokens and the audit identify users by it
 		if err := c.Profile.check(); err != nil {
 			return old, err
 		}
@@ -308,7 +309,8 @@ func (svc *Service) Update(ctx context.Context, number uint32, c Change) (Accoun
 	return svc.Account(number)
 }
 
-// Reset takes away somebody's second factors, recovery codes and locks, and gives a new first password to who has one here.
+// Reset removes a user's second factors, recovery codes and locks. For a local account, it also sets and returns a new
+// first password.
 func (svc *Service) Reset(ctx context.Context, number uint32) (first string, err error) {
 	a, err := svc.loadAccount(number)
 	if err != nil {
@@ -326,7 +328,7 @@ func (svc *Service) Reset(ctx context.Context, number uint32) (first string, err
 	return first, nil
 }
 
-// firstPasswordTTL is how long a password is good that somebody else has seen.
+// firstPasswordTTL is how long a first password, which another person has seen, is valid.
 const firstPasswordTTL = 7 * day
 
 func firstPassword() string {
@@ -343,14 +345,14 @@ func (svc *Service) setSetting(ctx context.Context, kind uint16, value any, audi
 	return err
 }
 
-// Unlock opens an account that was locked by failures, or because it was not used.
+// Unlock unlocks an account that was locked after failures or for being unused.
 func (svc *Service) Unlock(ctx context.Context, number uint32) error {
 	svc.throttle.reset(number)
 	_, err := svc.propose(ctx, KindLock, lockCommand{Number: number})
 	return err
 }
 
-// propose has a command committed and returns the account's number.
+// propose commits a command and returns the number of the affected account.
 func (svc *Service) propose(ctx context.Context, kind uint16, body any) (uint32, error) {
 	if readOnlyErr := svc.cfg.ReadOnly(); readOnlyErr != nil {
 		return 0, readOnlyErr

@@ -18,30 +18,30 @@ import (
 	"fengsui/node/infra/clockguard"
 )
 
-// What a session has to do before anything else.
+// These are the tasks that a session must complete before it may do anything else.
 const (
-	TodoPassword = "password" // change it
-	TodoFactor   = "factor"   // bind a second one
+	TodoPassword = "password" // change the password
+	TodoFactor   = "factor"   // bind a second factor
 )
 
-// Session is somebody who has logged in, or a program that acts for them.
+// Session is the login of a user, or of a program that acts for a user.
 type Session struct {
-	ID          string // names it in lists: not what the browser holds
+	ID          string // public identifier for lists; not the secret token
 	Account     Account
 	Began       time.Time
 	Until       time.Time
 	From        string
 	Factors     string
 	Todo        []string
-	Locked      bool // waits for a factor
-	Stale       bool // its last proof is too old for what must not be done at a desk that somebody has left
+	Locked      bool // a factor is required to continue
+	Stale       bool // the last authentication is too old for sensitive actions
 	Token       string
-	TokenRights []Right // of a token
+	TokenRights []Right // the rights that a token is limited to
 
 	digest [32]byte
 }
 
-// ByLink tells whether the session began with a link instead of a password.
+// ByLink reports whether the session began with a login link instead of a password.
 func (s *Session) ByLink() bool { return s.Factors == linkFactor }
 
 // Errors of sessions.
@@ -56,20 +56,22 @@ const (
 	secretLen   = 32
 )
 
-// localSessions is what this node alone knows of sessions: when each was last used, and those that could not be committed because there was no quorum.
+// localSessions is the session state that only this node has: the activity of each session, and the sessions that could
+// not be committed for lack of a quorum.
 type localSessions struct {
 	mu          sync.Mutex
 	activity    map[[32]byte]sessionActivity
 	uncommitted map[[32]byte]sessionRecord
 }
 
-// sessionActivity is when a session was last used, when its owner last proved to be there, and when that unsealed their signing key.
+// sessionActivity records when a session was last used, when its user last authenticated, and when that unlocked the
+// user's signing key.
 type sessionActivity struct{ lastUsed, authenticated, keyUnlocked time.Time }
 
-// recentAuthWindow is how long a proof counts as recent.
+// recentAuthWindow is how long an authentication counts as recent.
 const recentAuthWindow = 15 * time.Minute
 
-// maxLocalSessions bounds the sessions whose last use is remembered; one that was forgotten has to be unlocked.
+// maxLocalSessions limits each map of localSessions. A session whose activity is not tracked counts as locked.
 const maxLocalSessions = 1 << 14
 
 func newToken(prefix string) (token string, digest [32]byte) {
@@ -86,7 +88,7 @@ func decodeNumber(v []byte) uint32 {
 	return binary.BigEndian.Uint32(v)
 }
 
-// beginSession makes a session and returns what the browser has to show from now on.
+// beginSession creates a session and returns its token.
 func (svc *Service) beginSession(ctx context.Context, a *storedAccount, from, factors string, now time.Time) (string, error) {
 	return svc.startSession(ctx, a, from, factors, false, now)
 }
@@ -111,7 +113,7 @@ func (svc *Service) startSession(ctx context.Context, a *storedAccount, from, fa
 	return token, nil
 }
 
-// addUncommitted holds a session that the ledger could not take.
+// addUncommitted stores a session that the ledger could not commit.
 func (l *localSessions) addUncommitted(digest [32]byte, s sessionRecord) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -123,7 +125,7 @@ func (l *localSessions) addUncommitted(digest [32]byte, s sessionRecord) error {
 	return nil
 }
 
-// markActive keeps a session awake, unless it was locked meanwhile.
+// markActive resets a session's idle timer, unless the session was locked meanwhile.
 func (l *localSessions) markActive(digest [32]byte, now time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -143,14 +145,14 @@ func (l *localSessions) markAuthenticated(digest [32]byte, now time.Time) {
 	}
 }
 
-// Lock has a session wait for a factor now: for who leaves the desk.
+// Lock locks a session immediately, so that a factor is required to continue. It is for a user who steps away.
 func (svc *Service) Lock(s *Session) {
 	svc.sessions.mu.Lock()
 	defer svc.sessions.mu.Unlock()
 	delete(svc.sessions.activity, s.digest)
 }
 
-// OnBehalf returns a session in which the node does what somebody has asked for earlier, with the rights they have now.
+// OnBehalf returns a session in which the node performs a user's earlier request, with the user's current rights.
 func (svc *Service) OnBehalf(number uint32, from string) (*Session, error) {
 	a, err := svc.loadAccount(number)
 	if err != nil {
@@ -163,7 +165,8 @@ func (svc *Service) OnBehalf(number uint32, from string) (*Session, error) {
 	return &Session{Account: account, From: from}, err
 }
 
-// Session returns whose token it is. A call that a person made (not a page that refreshes itself) keeps the session awake.
+// Session returns the session of a token. isActivity resets the idle timer; set it for calls made by a user, but not
+// for automatic page refreshes.
 func (svc *Service) Session(token string, isActivity bool) (*Session, error) {
 	digest := gmcrypto.SM3([]byte(token))
 	if strings.HasPrefix(token, tokenPrefix) {
@@ -186,7 +189,7 @@ func (svc *Service) Session(token string, isActivity bool) (*Session, error) {
 		return nil, ErrNoSession
 	}
 	if timeFromNanos(s.Began).Sub(now) > clockguard.Tolerance {
-		// It began while the clock was ahead, and would outlast its hours by that much.
+		// The session began while the clock was ahead, and would outlive its maximum lifetime by that much.
 		return nil, ErrNoSession
 	}
 	out, err := svc.newSession(digest, &s, a, now)
@@ -211,16 +214,16 @@ func (svc *Service) newSession(digest [32]byte, s *sessionRecord, a *storedAccou
 		out.From = string(from)
 	}
 	expired := a.Source == "" && now.Sub(account.Password) > time.Duration(svc.Rules().PasswordDays)*day
-	if a.Fresh || expired && svc.cfg.ReadOnly() == nil { // nobody is held to a change that the ledger would not take
+	if a.Fresh || expired && svc.cfg.ReadOnly() == nil { // no change is required while the ledger could not store it
 		out.Todo = append(out.Todo, TodoPassword)
 	}
-	if len(a.Factors) == 0 && a.Source != SourceAbove { // a visitor has shown two at home
+	if len(a.Factors) == 0 && a.Source != SourceAbove { // a visitor has used two factors at the home site
 		out.Todo = append(out.Todo, TodoFactor)
 	}
 	return out, nil
 }
 
-// checkActive says why an account lets nobody in.
+// checkActive returns an error if the account is disabled or has expired.
 func checkActive(a *storedAccount, now time.Time) error {
 	if a.Stopped != "" || a.Until != 0 && a.Until <= now.UnixNano() {
 		return errInactive
@@ -228,7 +231,7 @@ func checkActive(a *storedAccount, now time.Time) error {
 	return nil
 }
 
-// tokenSession returns the session of a token.
+// tokenSession returns the session of an API token or a granted certificate.
 func (svc *Service) tokenSession(digest [32]byte) (*Session, error) {
 	now := time.Now()
 	r, a, err := loadCredential(svc, prefixToken, digest, nil, func(r *tokenRecord) uint32 { return r.User })
@@ -245,7 +248,7 @@ func (svc *Service) tokenSession(digest [32]byte) (*Session, error) {
 	return &Session{ID: sessionID(digest), Account: account, Began: timeFromNanos(r.Made), Until: timeFromNanos(r.Until), Token: r.Name, TokenRights: r.Rights, Factors: r.credentialKind()}, nil
 }
 
-// Sessions lists where somebody is logged in, the newest first.
+// Sessions lists a user's sessions, newest first.
 func (svc *Service) Sessions(user uint32) ([]Session, error) {
 	now := time.Now()
 	a, list, err := svc.activeSessions(user, now)
@@ -281,7 +284,7 @@ func (svc *Service) endSession(ctx context.Context, digest [32]byte) error {
 	return err
 }
 
-// activeSessions returns the sessions of an account that are good at this node.
+// activeSessions returns the sessions of an account that are valid on this node.
 func (svc *Service) activeSessions(user uint32, now time.Time) (*storedAccount, []sessionEntry, error) {
 	a, list, err := svc.sessionsOf(user, now)
 	if err != nil {
@@ -298,7 +301,7 @@ func (svc *Service) activeSessions(user uint32, now time.Time) (*storedAccount, 
 	return a, list, nil
 }
 
-// End ends one session of somebody, by its ID.
+// End ends the user's session with the given ID.
 func (svc *Service) End(ctx context.Context, user uint32, id string) error {
 	_, list, err := svc.activeSessions(user, time.Now())
 	if err != nil {
@@ -312,16 +315,16 @@ func (svc *Service) End(ctx context.Context, user uint32, id string) error {
 	return refuse(codeMissing, "there is no such session")
 }
 
-// sessionID names a session in lists without telling what opens it.
+// sessionID returns the public ID of a session or token, which does not reveal its secret.
 func sessionID(digest [32]byte) string { return base64.RawURLEncoding.EncodeToString(digest[:9]) }
 
-// EndAll ends every session of somebody.
+// EndAll ends all sessions of a user.
 func (svc *Service) EndAll(ctx context.Context, user uint32) error {
 	_, err := svc.propose(ctx, KindSession, sessionCommand{User: user})
 	return err
 }
 
-// Tokens lists those of somebody that are good now.
+// Tokens lists a user's valid API tokens.
 func (svc *Service) Tokens(user uint32) ([]Session, error) {
 	list, err := svc.tokensOf(user, time.Now())
 	out := make([]Session, 0, len(list))
@@ -331,7 +334,7 @@ func (svc *Service) Tokens(user uint32) ([]Session, error) {
 	return out, err
 }
 
-// EndToken ends one of them.
+// EndToken revokes the user's token with the given ID.
 func (svc *Service) EndToken(ctx context.Context, user uint32, id string) error {
 	list, err := svc.tokensOf(user, time.Now())
 	if err != nil {
@@ -346,15 +349,16 @@ func (svc *Service) EndToken(ctx context.Context, user uint32, id string) error 
 	return refuse(codeMissing, "there is no such token")
 }
 
-// MakeToken lets a program act for somebody within some rights, for a time. The token is shown once.
+// MakeToken creates an API token that lets a program act for a user, with limited rights and for a limited time. The
+// token cannot be retrieved later.
 func (svc *Service) MakeToken(ctx context.Context, user uint32, name string, rights []Right, valid time.Duration) (string, error) {
 	token, digest := newToken(tokenPrefix)
 	return token, svc.createToken(ctx, digest, tokenRecord{User: user, Name: name, Rights: rights, Until: time.Now().Add(valid).UnixNano()})
 }
 
-// createToken lets whoever shows what has this digest act as the record says.
+// createToken stores t, which authorizes the holder of the credential with this digest.
 func (svc *Service) createToken(ctx context.Context, digest [32]byte, t tokenRecord) error {
-	if t.Name == "" { // by its name a token is told from a person
+	if t.Name == "" { // the name distinguishes a token's session from a user's
 		return invalidf("a token needs a name")
 	}
 	a, err := svc.loadAccount(t.User)
@@ -364,7 +368,7 @@ func (svc *Service) createToken(ctx context.Context, digest [32]byte, t tokenRec
 	if a.Source != "" {
 		return invalidf("tokens are for the site's own accounts: one of this would outlast the word of who vouches for it")
 	}
-	if slices.Contains(t.Rights, RightUsers) { // nobody manages accounts without seeing them
+	if slices.Contains(t.Rights, RightUsers) { // managing accounts requires listing them
 		t.Rights = union(t.Rights, []Right{RightPeople})
 	}
 	owner := Account{Roles: a.roles(), granted: svc.siteRoleRights(a.roles())}

@@ -11,16 +11,17 @@ import (
 	"fengsui/node/auth/user/signature"
 )
 
-// Why somebody cannot sign.
+// Errors returned by Sign.
 var (
 	ErrKeyLocked   = errors.New("your signing key is locked until you show your second factor")
 	ErrNotEntitled = errors.New("only a person signs, who is logged in at their own site and whose account is still as it was then")
 )
 
-// keyUnlockDuration is how long a second factor lets its session sign: long enough for a few papers, as no code is good twice.
+// keyUnlockDuration is how long a session may sign after presenting a second factor. It allows for several documents,
+// because a code cannot be used twice.
 const keyUnlockDuration = 2 * time.Minute
 
-// unlockSigningKey lets a session sign, if what it has just shown is a second factor.
+// unlockSigningKey allows a session to sign, if the kind of factor that it has just presented is a second factor.
 func (l *localSessions) unlockSigningKey(digest [32]byte, a *storedAccount, kind string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -30,13 +31,14 @@ func (l *localSessions) unlockSigningKey(digest [32]byte, a *storedAccount, kind
 	}
 }
 
-// Sign puts a person's own signature under a statement. Whether it is theirs to sign, the caller has decided by the session's roles.
+// Sign signs a statement with the user's personal key. The caller must have checked that the session's roles allow the
+// user to sign it.
 func (svc *Service) Sign(ctx context.Context, s *Session, statement signature.Statement) (*signature.Signature, error) {
 	if s == nil || s.Token != "" {
 		return nil, ErrNotEntitled
 	}
 	now := time.Now()
-	a, sessions, err := svc.activeSessions(s.Account.Number, now) // a change of roles has ended them all
+	a, sessions, err := svc.activeSessions(s.Account.Number, now) // a change of roles ends all sessions
 	if err != nil {
 		return nil, err
 	}
@@ -57,7 +59,7 @@ func (svc *Service) Sign(ctx context.Context, s *Session, statement signature.St
 	return signature.Sign(signature.Claim{Statement: statement, Site: svc.cfg.Site, Name: s.Account.Name, Full: s.Account.Full, Unit: s.Account.Unit, At: now}, key, svc.cfg.Signer)
 }
 
-// signingKey opens an account's key, which is drawn when it first signs.
+// signingKey returns an account's decrypted signing key, and generates one on first use.
 func (svc *Service) signingKey(ctx context.Context, a *storedAccount) (*gmcrypto.PrivateKey, error) {
 	aad := fmt.Appendf(nil, "fengsui user signing key v1 %d", a.Number)
 	if a.Key != nil {

@@ -12,8 +12,8 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// A site's own roles lie in the document store, and accounts and groups hold only their names. So a node of an earlier release applies every command
-// alike, and gives nothing for a name that it does not know.
+// Site-defined roles are kept in the document store, and accounts and groups hold only their names. A node of an
+// earlier release therefore applies every command identically, and grants nothing for a name that it does not know.
 
 // SiteRole is a role that a site has defined itself.
 type SiteRole struct {
@@ -27,30 +27,33 @@ type roleDocument struct {
 	SiteRole
 }
 
-// Limits of a site's own roles.
+// Limits of site-defined roles.
 const (
 	siteRolesMax            = 64
-	maxAssignedRoles        = 16 // in one account or group
+	maxAssignedRoles        = 16 // per account or group
 	roleBytesMax            = 64
-	maxRoleDescriptionRunes = 200 // of a description
+	maxRoleDescriptionRunes = 200
 	rolesCollection         = "roles"
 )
 
-// AuditRolePrefix begins what the audit calls a site's own role.
+// AuditRolePrefix is the prefix of the audit object for a site-defined role.
 const AuditRolePrefix = "role "
 
-// reservedRoleNames are read as something else: the first by the command line and the audit, the others by whoever approves a change.
+// reservedRoleNames would be misread: the first by the command line and the audit trail, and the others, which are the
+// Chinese names of built-in roles, by the approver of a change.
 var reservedRoleNames = []Role{"none", "系统管理员", "安全管理员", "审计员", "值班员", "分析员", "领导", "单位"}
 
-// IsBuiltIn tells a role of the program from one that a site has defined.
+// IsBuiltIn reports whether r is a built-in role rather than a site-defined one.
 func (r Role) IsBuiltIn() bool { return slices.Contains(Roles(), r) }
 
-// SiteRoleRights lists the rights that a site's own role may have. The others make up the three administrative roles, and stay with them.
+// SiteRoleRights lists the rights that a site-defined role may have. The other rights are reserved for the three
+// administrative roles.
 func SiteRoleRights() []Right {
 	return []Right{RightLook, RightAlerts, RightTriage, RightRaw, RightPolicies, RightPeople, RightOwn, RightCases}
 }
 
-// prerequisites returns the rights of which a role needs one beside r: nobody acts on what they cannot see.
+// prerequisites returns the rights of which a role needs at least one in addition to r. A user must be able to see the
+// data to act on it.
 func (r Right) prerequisites() []Right {
 	switch r {
 	case RightAlerts, RightPolicies, RightPeople:
@@ -95,7 +98,7 @@ func (svc *Service) roleDocuments() (map[string]*roleDocument, error) {
 	return svc.roles.All()
 }
 
-// SiteRoles lists the site's own roles by name.
+// SiteRoles lists the site-defined roles, sorted by name.
 func (svc *Service) SiteRoles() ([]SiteRole, error) {
 	all, err := svc.roleDocuments()
 	list := make([]SiteRole, 0, len(all))
@@ -105,7 +108,7 @@ func (svc *Service) SiteRoles() ([]SiteRole, error) {
 	return list, err
 }
 
-// SetRole defines a role or replaces it. Its holders have the new rights from their next call on.
+// SetRole creates or replaces a role. The new rights apply from each holder's next call.
 func (svc *Service) SetRole(ctx context.Context, r SiteRole) error {
 	if svc.roles == nil {
 		return invalidf("this node keeps no roles of the site's own")
@@ -131,7 +134,8 @@ func (svc *Service) SetRole(ctx context.Context, r SiteRole) error {
 	return err
 }
 
-// RemoveRole removes a role that no account and no group holds, so that a later one of its name begins without holders.
+// RemoveRole removes a role. It fails if an account or group has the role, so that a later role of the same name starts
+// without holders.
 func (svc *Service) RemoveRole(ctx context.Context, name Role) error {
 	return docstore.Retry(func() error {
 		all, err := svc.roleDocuments()
@@ -169,13 +173,13 @@ func siteRolesOf(roles []Role) []Role { return slices.DeleteFunc(slices.Clone(ro
 // SiteRoles returns those of the account's roles that its site has defined.
 func (a *Account) SiteRoles() []Role { return siteRolesOf(a.Roles) }
 
-// May tells whether one of the account's roles gives a right.
+// May reports whether one of the account's roles grants right.
 func (a *Account) May(right Right) bool {
 	return May(a.Roles, right) || slices.Contains(a.granted, right)
 }
 
-// siteRoleRights returns the rights that the site's own roles give to the holder of roles. An auditor gets none: a node of an earlier release may have
-// put one into a group with such a role.
+// siteRoleRights returns the rights granted by the site-defined roles among roles. An auditor gets none, because a node
+// of an earlier release may have put an auditor into a group with such a role.
 func (svc *Service) siteRoleRights(roles []Role) (rights []Right) {
 	own := siteRolesOf(roles)
 	if len(own) == 0 || slices.Contains(roles, RoleAuditor) {
@@ -194,7 +198,8 @@ func (svc *Service) siteRoleRights(roles []Role) (rights []Right) {
 	return slices.DeleteFunc(rights, func(r Right) bool { return !slices.Contains(SiteRoleRights(), r) })
 }
 
-// withSiteRoles refuses roles that are neither built in nor defined, and returns the charter in which an auditor holds none of the defined ones.
+// withSiteRoles checks that all roles are built in or site-defined. It returns c extended so that an auditor may hold
+// no site-defined role.
 func (svc *Service) withSiteRoles(c roleConstraints, roles []Role) (roleConstraints, error) {
 	defined, err := svc.SiteRoles()
 	if err != nil {

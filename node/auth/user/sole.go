@@ -6,22 +6,24 @@ import (
 	"time"
 )
 
-// SoleOfficerRoles are those of a site's only security officer. The audit stays apart.
+// SoleOfficerRoles returns the roles of a site's only security officer. The auditor role stays separate.
 func SoleOfficerRoles() []Role { return []Role{RoleSystem, RoleSecurity, RoleDuty, RoleAnalyst} }
 
-// IsSoleOfficer tells whether roles join the offices of the system and the security administrator.
+// IsSoleOfficer reports whether roles include both the system administrator and the security administrator.
 func IsSoleOfficer(roles []Role) bool {
 	return slices.Contains(roles, RoleSystem) && slices.Contains(roles, RoleSecurity)
 }
 
-// soleOfficerConstraints lets one person hold those two offices. A charter travels in its command, so every version of the program applies it alike.
+// soleOfficerConstraints allows one person to be both system and security administrator. Constraints are sent in each
+// command, so every version of the program applies them identically.
 func soleOfficerConstraints() roleConstraints {
 	c := defaultConstraints()
 	c.Exclusive = slices.DeleteFunc(c.Exclusive, func(pair [2]Role) bool { return IsSoleOfficer(pair[:]) })
 	return c
 }
 
-// constraintsFor is the charter by which an account is changed: who holds both offices may keep them, and nobody gets the second one.
+// constraintsFor returns the constraints for updating an account with the given roles. An account that has both
+// administrator roles may keep them, but no other account may gain the second one.
 func constraintsFor(held []Role) roleConstraints {
 	if IsSoleOfficer(held) {
 		return soleOfficerConstraints()
@@ -29,7 +31,7 @@ func constraintsFor(held []Role) roleConstraints {
 	return defaultConstraints()
 }
 
-// AddSoleOfficer is Add for a site's only security officer, who may be system and security administrator at once.
+// AddSoleOfficer is like Add, for a site's only security officer, who may be both system and security administrator.
 func (svc *Service) AddSoleOfficer(ctx context.Context, p Profile, roles []Role, until time.Time, groups ...string) (Account, string, error) {
 	return svc.addAccount(ctx, soleOfficerConstraints(), p, union(roles, SoleOfficerRoles()), until, groups)
 }

@@ -13,17 +13,17 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// Command kinds of the table. The numbers are a file format.
+// Command kinds of the table. The numbers are stored on disk and must not change.
 const (
-	KindAccount     uint16 = 500 // who somebody is and may do
-	KindProof       uint16 = 501 // how somebody proves to be that
-	KindSession     uint16 = 502 // logged in, logged out
-	KindLock        uint16 = 503 // after too many failures, and back
-	KindToken       uint16 = 504 // for a program that acts for somebody
-	KindRules       uint16 = 505 // what is asked of passwords and logins
+	KindAccount     uint16 = 500 // profile, roles and groups
+	KindProof       uint16 = 501 // passwords and other credentials
+	KindSession     uint16 = 502 // login and logout
+	KindLock        uint16 = 503 // lockout and unlock
+	KindToken       uint16 = 504 // API tokens
+	KindRules       uint16 = 505 // password and login rules
 	KindGroup       uint16 = 506
-	KindAdmission   uint16 = 507 // people of a site above are let in
-	KindDirectories uint16 = 508 // who else may vouch for people
+	KindAdmission   uint16 = 507 // admits users of a site above
+	KindDirectories uint16 = 508 // external identity providers
 )
 
 // Kinds lists the table's command kinds.
@@ -31,11 +31,11 @@ func Kinds() []uint16 {
 	return []uint16{KindAccount, KindProof, KindSession, KindLock, KindToken, KindRules, KindGroup, KindAdmission, KindDirectories}
 }
 
-// Bounds of what is remembered.
+// Storage limits.
 const (
 	accountsMax        = 10_000
-	sessionsMax        = 16 // of one person; the oldest gives way
-	tokensMax          = 64 // of one person
+	sessionsMax        = 16 // per account; the oldest is evicted
+	tokensMax          = 64 // per account
 	groupsMax          = 1000
 	admissionsMax      = 256
 	factorsMax         = 8
@@ -43,17 +43,17 @@ const (
 	maxCommandVersion  = 1
 )
 
-// Keys of the bucket. Numbers are big endian, values are JSON: fields are only ever added.
+// Key layout of the bucket. Numbers are big-endian. Values are JSON, and fields may only be added.
 //
-//	a number(4)    stored
+//	a number(4)    storedAccount
 //	n index(16)    number of the account with that name
-//	s digest(32)   sessionRecord, by the SM3 of what the browser holds
+//	s digest(32)   sessionRecord, by the SM3 of the session token
 //	t digest(32)   tokenRecord
 //	g name         Group
 //	v id           admissionRecord
 //	r              Rules
-//	d              directory.Directories, sealed
-//	l              the last number given(4)
+//	d              idp.Directories, encrypted
+//	l              the last account number assigned(4)
 const (
 	prefixAccount   = 'a'
 	prefixName      = 'n'
@@ -67,38 +67,38 @@ const (
 
 var keyLast = []byte{'l'}
 
-// storedAccount is an account as it lies in the ledger. What tells who somebody is, or proves it, is sealed.
+// storedAccount is an account as stored in the ledger. Personal details and credentials are encrypted or hashed.
 type storedAccount struct {
 	Number   uint32         `json:"number"`
-	Revision uint32         `json:"revision"` // counts changes: who wants one says which it saw
-	Epoch    uint32         `json:"epoch"`    // sessions of an earlier one are over
-	Index    []byte         `json:"index"`    // blind, of the name
-	Profile  []byte         `json:"profile"`  // sealed
+	Revision uint32         `json:"revision"` // incremented on each write, for optimistic locking
+	Epoch    uint32         `json:"epoch"`    // sessions of an earlier epoch are invalid
+	Index    []byte         `json:"index"`    // blind index of the name
+	Profile  []byte         `json:"profile"`  // encrypted
 	Roles    []Role         `json:"roles"`
 	Made     int64          `json:"made"`
-	Until    int64          `json:"until,omitempty"`   // the account ends then
-	Stopped  string         `json:"stopped,omitempty"` // why
+	Until    int64          `json:"until,omitempty"`   // when the account expires
+	Stopped  string         `json:"stopped,omitempty"` // the reason that it is disabled
 	Password []byte         `json:"password,omitempty"`
-	Set      int64          `json:"set,omitempty"`   // when the password was
-	Fresh    bool           `json:"fresh,omitempty"` // given by somebody else: to be changed first of all
+	Set      int64          `json:"set,omitempty"`   // when the password was set
+	Fresh    bool           `json:"fresh,omitempty"` // the password was set by another person and must be changed first
 	Past     [][]byte       `json:"past,omitempty"`
 	Factors  []storedFactor `json:"factors,omitempty"`
-	Recovery [][]byte       `json:"recovery,omitempty"` // blind, of the codes not used yet
-	Locked   int64          `json:"locked,omitempty"`   // until then
+	Recovery [][]byte       `json:"recovery,omitempty"` // blind indexes of the unused recovery codes
+	Locked   int64          `json:"locked,omitempty"`   // locked until this time
 	Seen     int64          `json:"seen,omitempty"`     // last login
-	From     []byte         `json:"from,omitempty"`     // sealed, of that
+	From     []byte         `json:"from,omitempty"`     // encrypted source address of the last login
 
-	Opened    int64    `json:"opened,omitempty"` // when an administrator last let them in again
+	Opened    int64    `json:"opened,omitempty"` // when an administrator last unlocked or reset the account
 	Groups    []string `json:"groups,omitempty"`
-	Inherited []Role   `json:"inherited,omitempty"` // from those
-	Source    string   `json:"source,omitempty"`    // who vouches for them; "": their password
-	Subject   []byte   `json:"subject,omitempty"`   // blind: as whom
-	Admission string   `json:"admission,omitempty"` // by which a visitor came
-	Passed    int64    `json:"passed,omitempty"`    // when the last pass they showed was made
-	Key       []byte   `json:"key,omitempty"`       // sealed: their own, to sign with
+	Inherited []Role   `json:"inherited,omitempty"` // roles from Groups
+	Source    string   `json:"source,omitempty"`    // the external authenticator; "": a local password
+	Subject   []byte   `json:"subject,omitempty"`   // blind index of the identity at Source
+	Admission string   `json:"admission,omitempty"` // ID of a visitor's admission
+	Passed    int64    `json:"passed,omitempty"`    // issue time of the last pass used
+	Key       []byte   `json:"key,omitempty"`       // encrypted personal signing key
 }
 
-// roles returns the account's own, and then those that only its groups give it.
+// roles returns the account's direct roles, followed by those that it has only through groups.
 func (a *storedAccount) roles() []Role {
 	all := append([]Role{}, a.Roles...)
 	for _, r := range a.Inherited {
@@ -109,27 +109,27 @@ func (a *storedAccount) roles() []Role {
 	return all
 }
 
-// storedFactor is a second way to prove oneself.
+// storedFactor is a second factor as stored in the ledger.
 type storedFactor struct {
 	ID     string `json:"id"`
 	Kind   string `json:"kind"`
 	Name   string `json:"name,omitempty"`
-	Secret []byte `json:"secret"` // sealed
+	Secret []byte `json:"secret"` // encrypted
 	Added  int64  `json:"added"`
-	Used   int64  `json:"used,omitempty"` // the last step of time whose code was taken: none is good twice
+	Used   int64  `json:"used,omitempty"` // last accepted time step or counter, to prevent replay
 }
 
-// sessionRecord is a login that stands.
+// sessionRecord is a session as stored in the ledger.
 type sessionRecord struct {
 	User    uint32 `json:"user"`
 	Epoch   uint32 `json:"epoch"`
 	Began   int64  `json:"began"`
 	Until   int64  `json:"until"`
-	From    []byte `json:"from"` // sealed
+	From    []byte `json:"from"` // encrypted source address
 	Factors string `json:"factors"`
 }
 
-// tokenRecord lets a program act for somebody, within rights that it names.
+// tokenRecord is an API token, which lets a program act for a user with the listed rights.
 type tokenRecord struct {
 	User   uint32  `json:"user"`
 	Epoch  uint32  `json:"epoch"`
@@ -138,21 +138,21 @@ type tokenRecord struct {
 	Made   int64   `json:"made"`
 	Until  int64   `json:"until"`
 
-	Certificate bool `json:"certificate,omitempty"` // is shown instead of a secret
+	Certificate bool `json:"certificate,omitempty"` // the credential is a certificate instead of a secret
 }
 
 // Bodies of the commands.
 type (
 	accountCommand struct {
-		Number    uint32          `json:"number,omitempty"` // 0: a new one
-		If        uint32          `json:"if,omitempty"`     // the revision it is a change of; 0: whichever
+		Number    uint32          `json:"number,omitempty"` // 0: create an account
+		If        uint32          `json:"if,omitempty"`     // expected revision; 0: any
 		Index     []byte          `json:"index,omitempty"`
 		Profile   []byte          `json:"profile,omitempty"`
-		Roles     []Role          `json:"roles,omitzero"`  // nil: as they are
-		Groups    []string        `json:"groups,omitzero"` // the same
+		Roles     []Role          `json:"roles,omitzero"`  // nil: unchanged
+		Groups    []string        `json:"groups,omitzero"` // nil: unchanged
 		Until     *int64          `json:"until,omitempty"`
-		Stopped   *string         `json:"stopped,omitempty"` // "": goes on
-		First     []byte          `json:"first,omitempty"`   // verifier of a new one's first password
+		Stopped   *string         `json:"stopped,omitempty"` // "": enable the account
+		First     []byte          `json:"first,omitempty"`   // verifier of a new account's first password
 		Source    string          `json:"source,omitempty"`
 		Subject   []byte          `json:"subject,omitempty"`
 		Admission string          `json:"admission,omitempty"`
@@ -163,29 +163,29 @@ type (
 		Password []byte        `json:"password,omitempty"`
 		Fresh    bool          `json:"fresh,omitempty"`
 		Add      *storedFactor `json:"add,omitempty"`
-		Drop     string        `json:"drop,omitempty"`  // a factor's id
-		Reset    bool          `json:"reset,omitempty"` // all factors, recovery codes, sessions and locks go
-		Keep     []byte        `json:"keep,omitempty"`  // the session that adds a factor
+		Drop     string        `json:"drop,omitempty"`  // ID of a factor to remove
+		Reset    bool          `json:"reset,omitempty"` // remove all factors, recovery codes, sessions and locks
+		Keep     []byte        `json:"keep,omitempty"`  // digest of the session that adds a factor; it stays valid
 		Recovery [][]byte      `json:"recovery,omitempty"`
 		Spent    []byte        `json:"spent,omitempty"` // a recovery code that was used
-		Used     string        `json:"used,omitempty"`  // a factor that was used, in Step
+		Used     string        `json:"used,omitempty"`  // ID of a factor that was used at Step
 		Step     int64         `json:"step,omitempty"`
-		Key      []byte        `json:"key,omitempty"` // to sign with
+		Key      []byte        `json:"key,omitempty"` // encrypted signing key
 	}
 	sessionCommand struct {
 		Digest  []byte         `json:"digest"`
-		Begin   *sessionRecord `json:"begin,omitempty"`   // nil: it ends
-		User    uint32         `json:"user,omitempty"`    // all sessions of this one end
-		Renewed bool           `json:"renewed,omitempty"` // it replaces the one that has changed the password: nobody has logged in
+		Begin   *sessionRecord `json:"begin,omitempty"`   // nil: end the session
+		User    uint32         `json:"user,omitempty"`    // end all sessions of this account
+		Renewed bool           `json:"renewed,omitempty"` // replaces the session that changed the password; not a new login
 	}
 	lockCommand struct {
 		Number   uint32 `json:"number"`
-		Until    int64  `json:"until"`              // 0: it is opened again
-		Failures uint32 `json:"failures,omitempty"` // that led to it
+		Until    int64  `json:"until"`              // 0: unlock
+		Failures uint32 `json:"failures,omitempty"` // number of failures that caused the lock
 	}
 	tokenCommand struct {
 		Digest []byte       `json:"digest"`
-		Make   *tokenRecord `json:"make,omitempty"` // nil: it ends
+		Make   *tokenRecord `json:"make,omitempty"` // nil: revoke the token
 	}
 )
 
@@ -206,13 +206,13 @@ func refuse(code uint32, format string, args ...any) error {
 	return &ledger.Refusal{Code: code, Text: fmt.Sprintf(format, args...)}
 }
 
-// Table holds the people of a site. It has no state of its own: all of it lies in the bucket.
+// Table is the ledger table of a site's accounts. All of its state is in its bucket.
 type Table struct{}
 
 // NewTable returns the table.
 func NewTable() *Table { return &Table{} }
 
-// Apply carries out one command and answers with the account's number.
+// Apply applies one command and returns the number of the affected account.
 func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if c.Version > maxCommandVersion {
 		return nil, fmt.Errorf("user command %d has version %d, known up to %d: upgrade this node", c.Kind, c.Version, maxCommandVersion)
@@ -284,7 +284,7 @@ func applyAccount(b *bbolt.Bucket, at time.Time, c *accountCommand) (uint32, err
 	return a.Number, writeAccount(b, a)
 }
 
-// applyTo makes an account what the command says, without writing it.
+// applyTo applies the command's changes to a in memory, without storing it.
 func (c *accountCommand) applyTo(b *bbolt.Bucket, a *storedAccount) error {
 	if c.Profile != nil {
 		a.Profile = c.Profile
@@ -307,7 +307,7 @@ func (c *accountCommand) applyTo(b *bbolt.Bucket, a *storedAccount) error {
 	return inheritRoles(a, readGroups(b), &c.Charter)
 }
 
-// addAccount makes a new account.
+// addAccount creates an account.
 func addAccount(b *bbolt.Bucket, at time.Time, c *accountCommand) (uint32, error) {
 	if len(c.Index) == 0 || len(c.Profile) == 0 || len(c.Roles)+len(c.Groups) == 0 {
 		return 0, errors.New("a new account without a name or a role")
@@ -343,7 +343,7 @@ func applyProof(b *bbolt.Bucket, at time.Time, c *proofCommand) (uint32, error) 
 	if c.Reset {
 		a.Factors, a.Recovery, a.Locked, a.Opened, a.Epoch = nil, nil, 0, at.UnixNano(), a.Epoch+1
 	}
-	if c.Reset || c.Key != nil { // who resets an account must not come by its key
+	if c.Reset || c.Key != nil { // an administrator who resets an account must not gain its signing key
 		a.Key = c.Key
 	}
 	if c.Drop != "" {
@@ -364,7 +364,7 @@ func applyProof(b *bbolt.Bucket, at time.Time, c *proofCommand) (uint32, error) 
 	if c.Spent != nil && !removeValue(&a.Recovery, c.Spent) || c.Used != "" && !a.advanceReplayCounter(c.Used, c.Step) {
 		return 0, errAlreadyUsed
 	}
-	if c.Add != nil && len(a.Factors) == 1 { // whoever else came in by the password alone must not rise with the account
+	if c.Add != nil && len(a.Factors) == 1 { // end other password-only sessions, which must not gain full access
 		a.Epoch++
 		if s, ok := getRecord[sessionRecord](b, prefixSession, c.Keep); ok && s.User == a.Number && s.Epoch+1 == a.Epoch {
 			s.Epoch = a.Epoch
@@ -374,7 +374,7 @@ func applyProof(b *bbolt.Bucket, at time.Time, c *proofCommand) (uint32, error) 
 	return a.Number, errors.Join(err, writeAccount(b, a))
 }
 
-// advanceReplayCounter moves the mark of a factor on, and tells whether the step was a new one.
+// advanceReplayCounter raises the last used step of a factor, and reports whether step was new.
 func (a *storedAccount) advanceReplayCounter(factor string, step int64) bool {
 	counter := &a.Passed
 	if factor != passFactor {

@@ -9,11 +9,11 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// roleConstraints is what the table has to know of roles. It travels in each command that needs it: during an upgrade the nodes of a site differ in their
-// code, and must not differ in what they make of a command.
+// roleConstraints holds the rules about roles that the table enforces. They are sent in each command that needs them,
+// because during an upgrade the nodes of a site run different code but must apply a command identically.
 type roleConstraints struct {
-	Exclusive [][2]Role `json:"apart"`    // nobody holds both
-	Managers  []Role    `json:"managers"` // somebody of the site's own must keep one of these
+	Exclusive [][2]Role `json:"apart"`    // pairs of roles that no account may hold together
+	Managers  []Role    `json:"managers"` // at least one local account must keep one of these
 }
 
 func (c *roleConstraints) findConflict(roles []Role) (a, b Role) {
@@ -33,16 +33,17 @@ func (c *roleConstraints) check(roles []Role) error {
 	return nil
 }
 
-// isManager tells whether the site can rely on somebody to manage its accounts. It never relies on those whom others vouch for.
+// isManager reports whether the site can rely on this account to manage its accounts. Externally authenticated accounts
+// never count.
 func (c *roleConstraints) isManager(a *storedAccount) bool {
 	return a.Stopped == "" && a.Source == "" && slices.ContainsFunc(a.Roles, func(r Role) bool { return slices.Contains(c.Managers, r) })
 }
 
-// admissionRecord is an Admission as it lies in the ledger.
+// admissionRecord is an Admission as stored in the ledger.
 type admissionRecord struct {
 	ID    string `json:"id"`
 	Site  string `json:"site"`
-	Name  []byte `json:"name,omitempty"` // sealed
+	Name  []byte `json:"name,omitempty"` // encrypted
 	Roles []Role `json:"roles"`
 	Until int64  `json:"until"`
 }
@@ -59,8 +60,8 @@ type (
 		End       bool            `json:"end,omitempty"`
 	}
 	settingCommand struct {
-		Value     json.RawMessage `json:"value"` // kept as it comes, so that a node keeps what it does not know yet
-		AuditText string          `json:"said"`  // for the audit
+		Value     json.RawMessage `json:"value"` // stored verbatim, so that a node preserves fields that it does not know
+		AuditText string          `json:"said"`
 	}
 )
 
@@ -72,7 +73,7 @@ func readGroups(b *bbolt.Bucket) map[string]*Group {
 	return all
 }
 
-// inheritRoles gives an account the roles of its groups.
+// inheritRoles recomputes the roles that an account gets from its groups.
 func inheritRoles(a *storedAccount, all map[string]*Group, c *roleConstraints) error {
 	a.Inherited = nil
 	for _, name := range a.Groups {
@@ -140,7 +141,7 @@ func applyAdmission(b *bbolt.Bucket, at, expiry time.Time, c *admissionCommand) 
 	return 0, errors.Join(err, putJSON(b, textKey(prefixAdmission, c.Admission.ID), c.Admission))
 }
 
-// endAdmission also ends the accounts of those who came in by it.
+// endAdmission deletes an admission, and expires the accounts of the visitors that it admitted.
 func endAdmission(b *bbolt.Bucket, at time.Time, id string) error {
 	if b.Get(textKey(prefixAdmission, id)) == nil {
 		return refuse(codeMissing, "there is no admission %q", id)

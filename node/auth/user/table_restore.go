@@ -8,17 +8,19 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// RestoreTable is the table while a backup is restored. It reads KindRules as the order to leave account numbers out: the audit above knows those
-// that were given after the backup as other people's. No node ever applies that command: the restored site starts from the snapshot behind it.
+// RestoreTable replaces Table while a backup is restored. It treats KindRules as a command to skip account numbers,
+// because the audit trail at the sites above attributes the numbers assigned after the backup to other users. No node
+// ever applies that command: the restored site starts from the snapshot taken after it.
 type RestoreTable struct{}
 
-// SkipNumbersCommand is the body of that command.
+// SkipNumbersCommand returns the body of the command that RestoreTable applies.
 func SkipNumbersCommand() []byte {
-	body, _ := json.Marshal(settingCommand{AuditText: "account numbers skip ahead after a restore"}) // a text can be written
+	body, _ := json.Marshal(settingCommand{AuditText: "account numbers skip ahead after a restore"}) // cannot fail for a string
 	return body
 }
 
-// Apply moves the last number on by 100, and by up to a quarter of what is free. The time decides how far, so that two restores of one backup differ.
+// Apply advances the last account number by 100 plus up to a quarter of the free numbers. The amount depends on the
+// time, so that two restores of one backup differ.
 func (RestoreTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	const gap = 100
 	last := int64(decodeNumber(tx.Bucket().Get(keyLast)))

@@ -54,7 +54,8 @@ func applyToken(b *bbolt.Bucket, _, expiry time.Time, c *tokenCommand) (uint32, 
 	return a.Number, putByDigest(b, prefixToken, c.Digest, c.Make)
 }
 
-// pruneRecords removes what is over, and of what belongs to the account all but the newest keep.
+// pruneRecords deletes the expired sessions or tokens under prefix. Of account a, it also deletes those of an earlier
+// epoch, and all but the newest keep.
 func pruneRecords[T any](b *bbolt.Bucket, prefix byte, at time.Time, keep int, fields func(*T) (owner, epoch uint32, began, until int64), a *storedAccount) error {
 	type ownRecord struct {
 		key   []byte
@@ -135,13 +136,13 @@ func putJSON(b *bbolt.Bucket, key []byte, r any) error {
 	return b.Put(key, v)
 }
 
-// getRecord reads a session or token; it is not there when ok is false.
+// getRecord reads a session or token. ok is false if there is none.
 func getRecord[T any](b *bbolt.Bucket, prefix byte, digest []byte) (r T, ok bool) {
 	v := b.Get(digestKey(prefix, digest))
 	return r, v != nil && json.Unmarshal(v, &r) == nil
 }
 
-// forEachRecord reads all of a prefix by digest.
+// forEachRecord calls each for every record under prefix, with the rest of its key.
 func forEachRecord[T any](b *bbolt.Bucket, prefix byte, each func(digest []byte, r *T)) {
 	cur := b.Cursor()
 	for k, v := cur.Seek([]byte{prefix}); bytes.HasPrefix(k, []byte{prefix}); k, v = cur.Next() {
@@ -152,7 +153,7 @@ func forEachRecord[T any](b *bbolt.Bucket, prefix byte, each func(digest []byte,
 	}
 }
 
-// readAccounts reads all of them, by number.
+// readAccounts reads all accounts, sorted by number.
 func readAccounts(b *bbolt.Bucket) []*storedAccount {
 	var list []*storedAccount
 	forEachRecord(b, prefixAccount, func(_ []byte, a *storedAccount) { list = append(list, a) })
@@ -168,7 +169,7 @@ func readAccountByName(b *bbolt.Bucket, index []byte) (*storedAccount, error) {
 	return readAccount(b, binary.BigEndian.Uint32(v))
 }
 
-// removeValue takes v out of a list, and tells whether it was there.
+// removeValue removes v from a list, and reports whether it was present.
 func removeValue(list *[][]byte, v []byte) bool {
 	i := slices.IndexFunc(*list, func(x []byte) bool { return bytes.Equal(x, v) })
 	if i >= 0 {

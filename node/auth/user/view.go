@@ -10,7 +10,7 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// view reads the table; a refusal that means "there is none" becomes ErrUnknown.
+// view reads the table, and converts a refusal for an unknown account to ErrUnknown.
 func (svc *Service) view(f func(t *bbolt.Bucket) error) error {
 	err := svc.cfg.Ledger.View(f)
 	var r *ledger.Refusal
@@ -20,7 +20,7 @@ func (svc *Service) view(f func(t *bbolt.Bucket) error) error {
 	return err
 }
 
-// loadAccount returns an account by its number.
+// loadAccount returns the account with the given number.
 func (svc *Service) loadAccount(n uint32) (a *storedAccount, err error) {
 	err = svc.view(func(t *bbolt.Bucket) (err error) {
 		a, err = readAccount(t, n)
@@ -29,7 +29,7 @@ func (svc *Service) loadAccount(n uint32) (a *storedAccount, err error) {
 	return a, err
 }
 
-// loadAccountByName returns an account by its name.
+// loadAccountByName returns the account with the given login name.
 func (svc *Service) loadAccountByName(name string) (a *storedAccount, err error) {
 	err = svc.view(func(t *bbolt.Bucket) (err error) {
 		a, err = readAccountByName(t, svc.nameIndex(name))
@@ -38,7 +38,7 @@ func (svc *Service) loadAccountByName(name string) (a *storedAccount, err error)
 	return a, err
 }
 
-// loadAllAccounts returns all accounts, and how many sessions each has.
+// loadAllAccounts returns all accounts, and the number of valid sessions of each.
 func (svc *Service) loadAllAccounts(now time.Time) (list []*storedAccount, sessions map[uint32]int, err error) {
 	sessions = map[uint32]int{}
 	err = svc.view(func(t *bbolt.Bucket) error {
@@ -57,16 +57,18 @@ func (svc *Service) loadAllAccounts(now time.Time) (list []*storedAccount, sessi
 	return list, sessions, err
 }
 
-// NumbersUsed is how many of the site's account numbers are taken or were skipped. It is 0 while the ledger cannot be read.
+// NumbersUsed returns how many of the site's account numbers are assigned or were skipped. It returns 0 while the
+// ledger cannot be read.
 func (svc *Service) NumbersUsed() (n uint64) {
-	_ = svc.view(func(t *bbolt.Bucket) error { // whoever reads the accounts gets the error
+	_ = svc.view(func(t *bbolt.Bucket) error { // reading the accounts reports this error
 		n = uint64(decodeNumber(t.Get(keyLast)))
 		return nil
 	})
 	return n
 }
 
-// loadCredential returns a session or token by its digest, and whose it is. known is one that lies nowhere but in memory.
+// loadCredential returns the session or token with the given digest, and its account. If uncommitted is not nil, it is
+// a record that exists only in memory, and is used instead of the stored one.
 func loadCredential[T any](b *Service, prefix byte, digest [32]byte, uncommitted *T, user func(*T) uint32) (r T, a *storedAccount, err error) {
 	err = b.view(func(t *bbolt.Bucket) (err error) {
 		ok := uncommitted != nil
@@ -90,7 +92,7 @@ type sessionEntry struct {
 	sessionRecord
 }
 
-// sessionsOf returns the sessions of an account that are good now.
+// sessionsOf returns the valid sessions of an account that are stored in the ledger.
 func (svc *Service) sessionsOf(user uint32, now time.Time) (a *storedAccount, list []sessionEntry, err error) {
 	err = svc.view(func(t *bbolt.Bucket) (err error) {
 		if a, err = readAccount(t, user); err != nil {
@@ -112,7 +114,7 @@ type tokenEntry struct {
 	tokenRecord
 }
 
-// tokensOf returns the tokens of an account that are good now.
+// tokensOf returns the valid tokens of an account.
 func (svc *Service) tokensOf(user uint32, now time.Time) (list []tokenEntry, err error) {
 	err = svc.view(func(t *bbolt.Bucket) error {
 		a, err := readAccount(t, user)
@@ -129,7 +131,7 @@ func (svc *Service) tokensOf(user uint32, now time.Time) (list []tokenEntry, err
 	return list, err
 }
 
-// loadSetting reads one of the site's settings into v, which stays as it is when there is none.
+// loadSetting reads one of the site's settings into v. If the setting is not stored, v is unchanged.
 func (svc *Service) loadSetting(key byte, v any) error {
 	return svc.view(func(t *bbolt.Bucket) error {
 		if raw := t.Get([]byte{key}); raw != nil {
@@ -139,7 +141,7 @@ func (svc *Service) loadSetting(key byte, v any) error {
 	})
 }
 
-// listRecords returns everything under a prefix.
+// listRecords returns all records under a prefix.
 func listRecords[T any](b *Service, prefix byte) ([]T, error) {
 	list := []T{}
 	err := b.view(func(t *bbolt.Bucket) error {

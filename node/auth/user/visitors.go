@@ -13,8 +13,9 @@ import (
 	"fengsui/node/auth/user/assertion"
 )
 
-// Admission lets people of a site above in, for a time. With a name it is for that person, in these roles. Without one it delegates the roles:
-// whoever holds one of them above holds it here.
+// Admission allows users of a site above to log in here as visitors, for a limited time. With a Name, it admits that
+// user with these roles. Without one, it delegates the roles: any user who holds one of them at the site above also
+// holds it here.
 type Admission struct {
 	ID    string    `json:"id,omitempty"`
 	Site  string    `json:"site" maxLength:"16"`
@@ -29,7 +30,7 @@ const (
 	passFactor       = "pass"
 )
 
-// Admit lets people of a site above in.
+// Admit creates an admission for users of a site above.
 func (svc *Service) Admit(ctx context.Context, a Admission) (Admission, error) {
 	site, err := identity.ParseSite(a.Site)
 	switch left := time.Until(a.Until); {
@@ -52,13 +53,14 @@ func (svc *Service) Admit(ctx context.Context, a Admission) (Admission, error) {
 	return a, err
 }
 
-// EndAdmission ends one before its time, and the sessions of those who came by it.
+// EndAdmission ends an admission early, together with the sessions of the visitors that it admitted.
 func (svc *Service) EndAdmission(ctx context.Context, id string) error {
 	_, err := svc.propose(ctx, KindAdmission, admissionCommand{Admission: admissionRecord{ID: id}, End: true})
 	return err
 }
 
-// Admissions lists those that stand: first those of named people, and the longest first.
+// Admissions lists the unexpired admissions. Those of named users come first, and those with the same name are sorted
+// by latest expiry first.
 func (svc *Service) Admissions() ([]Admission, error) {
 	all, err := listRecords[admissionRecord](svc, prefixAdmission)
 	out := []Admission{}
@@ -77,7 +79,7 @@ func (svc *Service) Admissions() ([]Admission, error) {
 	return out, err
 }
 
-// grants returns the roles that an admission gives to the bearer of a pass.
+// grants returns the roles that the admission gives to the bearer of a pass.
 func (a *Admission) grants(p *assertion.Pass) []Role {
 	switch {
 	case a.Site != p.From.String():
@@ -90,7 +92,7 @@ func (a *Admission) grants(p *assertion.Pass) []Role {
 	return nil
 }
 
-// IssuePass vouches for somebody who is logged in here, to a site below.
+// IssuePass returns a signed pass with which a user who is logged in here can log in at a site below.
 func (svc *Service) IssuePass(ctx context.Context, s *Session, to string) (string, error) {
 	site, err := identity.ParseSite(to)
 	switch {
@@ -101,7 +103,7 @@ func (svc *Service) IssuePass(ctx context.Context, s *Session, to string) (strin
 	}
 	p := assertion.Pass{From: svc.cfg.Site, To: site, Name: s.Account.Name, Full: s.Account.Full, Unit: svc.cfg.Issuer, Issued: time.Now()}
 	for _, r := range s.Account.Roles {
-		if r.IsBuiltIn() { // a site's own roles mean nothing elsewhere
+		if r.IsBuiltIn() { // site-defined roles have no meaning at other sites
 			p.Roles = append(p.Roles, string(r))
 		}
 	}
@@ -109,7 +111,7 @@ func (svc *Service) IssuePass(ctx context.Context, s *Session, to string) (strin
 	return p.Sign(svc.cfg.Signer)
 }
 
-// LoginVisitor logs in the bearer of a pass, if an admission stands for them.
+// LoginVisitor logs in the bearer of a pass, if a valid admission covers that user.
 func (svc *Service) LoginVisitor(ctx context.Context, text string, from netip.Addr) (LoginResult, error) {
 	now := time.Now()
 	p, err := assertion.Verify(text, svc.cfg.Site, svc.cfg.Tree, svc.cfg.Trust, now)
@@ -140,7 +142,7 @@ func (svc *Service) LoginVisitor(ctx context.Context, text string, from netip.Ad
 	return LoginResult{Token: token, FullName: p.Full}, err
 }
 
-// visitorName is the name of a visitor's account.
+// visitorName returns the name of a visitor's account.
 func visitorName(p *assertion.Pass) string { return p.Name + "@" + p.From.String() }
 
 func (svc *Service) passCheck(text string) factorCheck {
