@@ -17,8 +17,8 @@ import (
 const (
 	// Prefix stands before every pass.
 	Prefix = "fsp_"
-	// Life is how long a pass is good, and how far the two sites' clocks may differ.
-	Life = 5 * time.Minute
+	// TTL is how long a pass is good, and how far the two sites' clocks may differ.
+	TTL = 5 * time.Minute
 
 	label    gmcrypto.Label = "fengsui visitor pass v1"
 	bytesMax                = 16 << 10
@@ -62,28 +62,28 @@ func (p *Pass) Sign(s Signer) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("sign a pass: %w", err)
 	}
-	whole, err := json.Marshal(envelope{Pass: body, Chain: s.Chain(), Signature: signature})
-	return Prefix + base64.RawURLEncoding.EncodeToString(whole), err
+	encoded, err := json.Marshal(envelope{Pass: body, Chain: s.Chain(), Signature: signature})
+	return Prefix + base64.RawURLEncoding.EncodeToString(encoded), err
 }
 
-var errForm = errors.New("this is no pass, or not the whole of one")
+var errMalformed = errors.New("this is no pass, or not the whole of one")
 
 // Verify returns what a pass says, if a site above this one has signed it for this one, just now.
 func Verify(text string, here identity.Site, tree *topology.Lineage, trust Trust, now time.Time) (*Pass, error) {
 	text, ok := strings.CutPrefix(text, Prefix)
 	if !ok || len(text) > bytesMax {
-		return nil, errForm
+		return nil, errMalformed
 	}
 	var e envelope
 	var p Pass
-	whole, err := base64.RawURLEncoding.DecodeString(text)
-	if err != nil || json.Unmarshal(whole, &e) != nil || json.Unmarshal(e.Pass, &p) != nil {
-		return nil, errForm
+	encoded, err := base64.RawURLEncoding.DecodeString(text)
+	if err != nil || json.Unmarshal(encoded, &e) != nil || json.Unmarshal(e.Pass, &p) != nil {
+		return nil, errMalformed
 	}
 	chain := make([]*identity.Certificate, len(e.Chain))
 	for i, der := range e.Chain {
 		if chain[i], err = identity.ParseDER(der); err != nil {
-			return nil, errForm
+			return nil, errMalformed
 		}
 	}
 	signer, err := trust.Verify(chain, now)
@@ -94,8 +94,8 @@ func Verify(text string, here identity.Site, tree *topology.Lineage, trust Trust
 		return nil, errors.New("the pass is not signed by a site above this one")
 	case p.To != here:
 		return nil, fmt.Errorf("the pass is for %s, this is %s", p.To, here)
-	case now.Sub(p.Issued).Abs() > Life:
-		return nil, fmt.Errorf("the pass was made at %s and is good for %v: fetch another", beijing.Stamp(p.Issued), Life)
+	case now.Sub(p.Issued).Abs() > TTL:
+		return nil, fmt.Errorf("the pass was made at %s and is good for %v: fetch another", beijing.Stamp(p.Issued), TTL)
 	}
 	return &p, nil
 }

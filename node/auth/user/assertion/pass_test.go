@@ -45,8 +45,8 @@ func TestOnlyASiteAboveVouches(t *testing.T) {
 		"a node":                   {holder{node.Key, node.Chain()}.pass(t, "440100", "440106", now), false},
 		"another key":              {holder{node.Key, city.Chain}.pass(t, "440100", "440106", now), false},
 		"for another county":       {of(city).pass(t, "440100", "440111", now), false},
-		"old":                      {of(city).pass(t, "440100", "440106", now.Add(-2*Life)), false},
-		"not yet made":             {of(city).pass(t, "440100", "440106", now.Add(2*Life)), false},
+		"old":                      {of(city).pass(t, "440100", "440106", now.Add(-2*TTL)), false},
+		"not yet made":             {of(city).pass(t, "440100", "440106", now.Add(2*TTL)), false},
 	} {
 		if _, err := Verify(x.text, "440106", nil, identity.NewTrust(root.Chain[0]), now); (err == nil) != x.good {
 			t.Errorf("%s: %v", what, err)
