@@ -1,5 +1,6 @@
-// Package assertion is a site's signed word to a site below it: "this is one of our people, who has just proven that with two factors".
+// Package assertion implements visitor passes. A pass is a site's signed statement to a site below that the bearer is
+// one of its users and has just authenticated with two factors.
 //
-// A pass is checked by the certificates of the tree alone, so it needs no line between the two. It gives no right: whom a site lets in, as what and
-// for how long, that site has said before (user.Admission).
+// A pass is verified with the tree's certificates alone, so the two sites need no link. A pass grants no rights: the
+// lower site decides in advance which users it admits, with which roles and for how long (user.Admission).
 package assertion

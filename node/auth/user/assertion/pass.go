@@ -15,23 +15,23 @@ import (
 )
 
 const (
-	// Prefix stands before every pass.
+	// Prefix begins every encoded pass.
 	Prefix = "fsp_"
-	// TTL is how long a pass is good, and how far the two sites' clocks may differ.
+	// TTL is how long a pass is valid, and also the maximum clock skew between the two sites.
 	TTL = 5 * time.Minute
 
 	label    gmcrypto.Label = "fengsui visitor pass v1"
 	bytesMax                = 16 << 10
 )
 
-// Pass is what is signed.
+// Pass holds the signed claims about a user.
 type Pass struct {
 	From   identity.Site `json:"from"`
 	To     identity.Site `json:"to"`
 	Name   string        `json:"name"`
 	Full   string        `json:"full,omitempty"`
 	Unit   string        `json:"unit,omitempty"`
-	Roles  []string      `json:"roles"` // held at home
+	Roles  []string      `json:"roles"` // held at the home site
 	Issued time.Time     `json:"issued"`
 }
 
@@ -41,7 +41,7 @@ type Signer interface {
 	Chain() [][]byte
 }
 
-// Trust tells whose a chain of certificates is.
+// Trust verifies a certificate chain and returns its owner.
 type Trust interface {
 	Verify(chain []*identity.Certificate, now time.Time) (identity.Peer, error)
 }
@@ -52,7 +52,7 @@ type envelope struct {
 	Signature []byte   `json:"signature"`
 }
 
-// Sign returns the pass as a text that fits into an address.
+// Sign signs the pass and returns it as URL-safe text.
 func (p *Pass) Sign(s Signer) (string, error) {
 	body, err := json.Marshal(p)
 	if err != nil {
@@ -68,7 +68,7 @@ func (p *Pass) Sign(s Signer) (string, error) {
 
 var errMalformed = errors.New("this is no pass, or not the whole of one")
 
-// Verify returns what a pass says, if a site above this one has signed it for this one, just now.
+// Verify decodes a pass, and checks that a site above this one has signed it for this site within TTL.
 func Verify(text string, here identity.Site, tree *topology.Lineage, trust Trust, now time.Time) (*Pass, error) {
 	text, ok := strings.CutPrefix(text, Prefix)
 	if !ok || len(text) > bytesMax {
