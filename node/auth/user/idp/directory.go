@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// patience is how long a directory has for one login.
-const patience = 10 * time.Second
+// loginTimeout is how long a directory has for one login.
+const loginTimeout = 10 * time.Second
 
 // ErrDenied says that the directory has answered, and does not vouch for the person.
 var ErrDenied = errors.New("the directory does not know this name and password")
@@ -31,14 +31,14 @@ type Directories struct {
 
 // Check says what is wrong with the settings. Nobody is asked.
 func (d Directories) Check() error {
-	var faults []error
+	var errs []error
 	if d.LDAP != nil {
-		faults = append(faults, d.LDAP.check())
+		errs = append(errs, d.LDAP.check())
 	}
 	if d.OIDC != nil {
-		faults = append(faults, d.OIDC.check())
+		errs = append(errs, d.OIDC.check())
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
 // Public returns the settings without their secrets.
@@ -56,16 +56,16 @@ func (d Directories) Public() Directories {
 
 // KeepSecrets fills in those that were left out, unless they would now go to another server than the one they were given for.
 func (d Directories) KeepSecrets(old Directories) {
-	if now, was := d.LDAP, old.LDAP; now != nil && was != nil && now.Password == "" && now.URL == was.URL && now.Root == was.Root {
-		now.Password = was.Password
+	if current, previous := d.LDAP, old.LDAP; current != nil && previous != nil && current.Password == "" && current.URL == previous.URL && current.Root == previous.Root {
+		current.Password = previous.Password
 	}
-	if now, was := d.OIDC, old.OIDC; now != nil && was != nil && now.Secret == "" && now.Issuer == was.Issuer && now.Root == was.Root {
-		now.Secret = was.Secret
+	if current, previous := d.OIDC, old.OIDC; current != nil && previous != nil && current.Secret == "" && current.Issuer == previous.Issuer && current.Root == previous.Root {
+		current.Secret = previous.Secret
 	}
 }
 
-// trusting believes the certificates of a PEM text, or without one those of the system.
-func trusting(root string) (*tls.Config, error) {
+// newTLSConfig believes the certificates of a PEM text, or without one those of the system.
+func newTLSConfig(root string) (*tls.Config, error) {
 	c := &tls.Config{MinVersion: tls.VersionTLS12}
 	if root != "" {
 		if c.RootCAs = x509.NewCertPool(); !c.RootCAs.AppendCertsFromPEM([]byte(root)) {
@@ -75,4 +75,4 @@ func trusting(root string) (*tls.Config, error) {
 	return c, nil
 }
 
-func loopback(host string) bool { return net.ParseIP(host).IsLoopback() }
+func isLoopback(host string) bool { return net.ParseIP(host).IsLoopback() }

@@ -35,7 +35,7 @@ func (l *LDAP) check() error {
 	if ldap.EscapeFilter(l.Attribute) != l.Attribute {
 		return fmt.Errorf("ldap.attribute is %q, want a name like uid", l.Attribute)
 	}
-	_, err := trusting(l.Root)
+	_, err := newTLSConfig(l.Root)
 	return err
 }
 
@@ -44,7 +44,7 @@ func (l *LDAP) Login(ctx context.Context, name, password string) (Person, error)
 	if password == "" { // to a server that is an anonymous bind, and succeeds
 		return Person{}, ErrDenied
 	}
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
 	conn, err := l.dial(ctx)
 	if err != nil {
@@ -70,18 +70,18 @@ func (l *LDAP) Login(ctx context.Context, name, password string) (Person, error)
 // dial returns a connection that ends with ctx.
 func (l *LDAP) dial(ctx context.Context) (*ldap.Conn, error) {
 	u, badURL := url.Parse(l.URL)
-	secure, badRoot := trusting(l.Root)
+	secure, badRoot := newTLSConfig(l.Root)
 	if err := errors.Join(badURL, badRoot); err != nil {
 		return nil, err
 	}
 	secure.ServerName = u.Hostname()
-	conn, err := ldap.DialURL(l.URL, ldap.DialWithDialer(&net.Dialer{Timeout: patience}), ldap.DialWithTLSConfig(secure))
+	conn, err := ldap.DialURL(l.URL, ldap.DialWithDialer(&net.Dialer{Timeout: loginTimeout}), ldap.DialWithTLSConfig(secure))
 	if err != nil {
 		return nil, err
 	}
-	conn.SetTimeout(patience)
+	conn.SetTimeout(loginTimeout)
 	context.AfterFunc(ctx, func() { _ = conn.Close() }) // nothing was written that could be lost
-	if u.Scheme == "ldap" && (l.Root != "" || !loopback(u.Hostname())) {
+	if u.Scheme == "ldap" && (l.Root != "" || !isLoopback(u.Hostname())) {
 		err = conn.StartTLS(secure)
 	}
 	return conn, err

@@ -16,8 +16,8 @@ import (
 	"fengsui/node/infra/egress"
 )
 
-// answerBytesMax bounds whatever a provider sends.
-const answerBytesMax = 1 << 20
+// maxResponseBytes bounds whatever a provider sends.
+const maxResponseBytes = 1 << 20
 
 // OIDC says which OpenID provider is believed.
 type OIDC struct {
@@ -30,19 +30,19 @@ type OIDC struct {
 	Scopes   []string `json:"scopes,omitempty" maxItems:"8" doc:"besides openid and profile, where the claim groups needs one"`
 }
 
-func secureURL(text string) bool {
+func isSecureURL(text string) bool {
 	u, err := url.Parse(text)
-	return err == nil && u.Host != "" && u.User == nil && (u.Scheme == "https" || u.Scheme == "http" && loopback(u.Hostname()))
+	return err == nil && u.Host != "" && u.User == nil && (u.Scheme == "https" || u.Scheme == "http" && isLoopback(u.Hostname()))
 }
 
 func (o *OIDC) check() error {
 	switch {
-	case !secureURL(o.Issuer) || !secureURL(o.Redirect):
+	case !isSecureURL(o.Issuer) || !isSecureURL(o.Redirect):
 		return fmt.Errorf("oidc.issuer is %q and oidc.redirect %q, want https://… for both", o.Issuer, o.Redirect)
 	case o.Client == "" || o.Title == "":
 		return errors.New("oidc needs a title and the id of its client")
 	}
-	_, err := trusting(o.Root)
+	_, err := newTLSConfig(o.Root)
 	return err
 }
 
@@ -58,13 +58,13 @@ type Flow struct {
 
 // Begin asks the provider where it takes logins.
 func (o *OIDC) Begin(ctx context.Context) (*Flow, error) {
-	secure, err := trusting(o.Root)
+	secure, err := newTLSConfig(o.Root)
 	if err != nil {
 		return nil, err
 	}
 	f := &Flow{state: rand.Text(), nonce: rand.Text(), verifier: oauth2.GenerateVerifier()}
-	f.client = egress.NewClient(egress.Options{Guard: egress.Service, TLS: secure, Redirect: egress.FollowRedirects, Timeout: patience})
-	f.client.Transport = guarded{f.client.Transport}
+	f.client = egress.NewClient(egress.Options{Guard: egress.Service, TLS: secure, Redirect: egress.FollowRedirects, Timeout: loginTimeout})
+	f.client.Transport = guardedTransport{f.client.Transport}
 	if f.provider, err = oidc.NewProvider(oidc.ClientContext(ctx, f.client), o.Issuer); err != nil {
 		return nil, fmt.Errorf("reach %s: %w", o.Issuer, err)
 	}
@@ -72,7 +72,7 @@ func (o *OIDC) Begin(ctx context.Context) (*Flow, error) {
 		ClientID: o.Client, ClientSecret: o.Secret, Endpoint: f.provider.Endpoint(), RedirectURL: o.Redirect,
 		Scopes: append([]string{oidc.ScopeOpenID, "profile"}, o.Scopes...),
 	}
-	if f.URL = f.oauth.AuthCodeURL(f.state, oidc.Nonce(f.nonce), oauth2.S256ChallengeOption(f.verifier)); !secureURL(f.URL) {
+	if f.URL = f.oauth.AuthCodeURL(f.state, oidc.Nonce(f.nonce), oauth2.S256ChallengeOption(f.verifier)); !isSecureURL(f.URL) {
 		return nil, fmt.Errorf("%s takes logins at %q, want https", o.Issuer, f.oauth.Endpoint.AuthURL)
 	}
 	return f, nil
@@ -122,17 +122,17 @@ func (g *groups) UnmarshalJSON(claim []byte) error {
 	return nil
 }
 
-// guarded holds every address that a provider names to the rules for its own.
-type guarded struct{ next http.RoundTripper }
+// guardedTransport holds every address that a provider names to the rules for its own.
+type guardedTransport struct{ next http.RoundTripper }
 
 // RoundTrip implements http.RoundTripper.
-func (g guarded) RoundTrip(r *http.Request) (*http.Response, error) {
-	if !secureURL(r.URL.String()) {
+func (g guardedTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	if !isSecureURL(r.URL.String()) {
 		return nil, errors.New("nothing is sent without TLS")
 	}
 	res, err := g.next.RoundTrip(r)
 	if err == nil {
-		res.Body = http.MaxBytesReader(nil, res.Body, answerBytesMax)
+		res.Body = http.MaxBytesReader(nil, res.Body, maxResponseBytes)
 	}
 	return res, err
 }
