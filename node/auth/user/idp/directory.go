@@ -8,28 +8,28 @@ import (
 	"time"
 )
 
-// loginTimeout is how long a directory has for one login.
+// loginTimeout is the time that a directory has to answer one login.
 const loginTimeout = 10 * time.Second
 
-// ErrDenied says that the directory has answered, and does not vouch for the person.
+// ErrDenied means that the directory has answered and rejected the user.
 var ErrDenied = errors.New("the directory does not know this name and password")
 
-// Person is somebody as a directory knows them.
+// Person is a user as described by a directory.
 type Person struct {
-	Subject string // tells them from an earlier or later holder of the name
+	Subject string // stable ID that distinguishes successive holders of a name
 	Name    string
 	Full    string
 	Unit    string
 	Groups  []string
 }
 
-// Directories are those that a site believes.
+// Directories holds the identity providers that a site trusts.
 type Directories struct {
 	LDAP *LDAP `json:"ldap,omitempty"`
 	OIDC *OIDC `json:"oidc,omitempty"`
 }
 
-// Check says what is wrong with the settings. Nobody is asked.
+// Check validates the settings without contacting any server.
 func (d Directories) Check() error {
 	var errs []error
 	if d.LDAP != nil {
@@ -54,7 +54,8 @@ func (d Directories) Public() Directories {
 	return d
 }
 
-// KeepSecrets fills in those that were left out, unless they would now go to another server than the one they were given for.
+// KeepSecrets copies omitted secrets from old, unless they would then be sent to a different server than the one they
+// were entered for.
 func (d Directories) KeepSecrets(old Directories) {
 	if current, previous := d.LDAP, old.LDAP; current != nil && previous != nil && current.Password == "" && current.URL == previous.URL && current.Root == previous.Root {
 		current.Password = previous.Password
@@ -64,7 +65,8 @@ func (d Directories) KeepSecrets(old Directories) {
 	}
 }
 
-// newTLSConfig believes the certificates of a PEM text, or without one those of the system.
+// newTLSConfig returns a TLS configuration that trusts the PEM certificates in root, or the system's roots if root is
+// empty.
 func newTLSConfig(root string) (*tls.Config, error) {
 	c := &tls.Config{MinVersion: tls.VersionTLS12}
 	if root != "" {

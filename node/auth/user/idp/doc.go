@@ -1,6 +1,6 @@
-// Package idp asks somebody else who a person is: an LDAP server (OpenLDAP, Active Directory) by name and password, or an OpenID provider through
-// the browser.
+// Package idp authenticates users with an external identity provider: an LDAP server (OpenLDAP, Active Directory) by
+// name and password, or an OpenID provider through the browser.
 //
-// It tells who they are and in which groups. What that lets them do here, and their second factor, are the business of package user. Nothing is
-// sent without TLS, except on loopback.
+// It returns the user's identity and groups. Package user handles authorization and the second factor. Nothing is sent
+// without TLS, except on loopback.
 package idp

@@ -13,7 +13,7 @@ import (
 	"github.com/go-ldap/ldap/v3"
 )
 
-// LDAP says how people are found in a directory.
+// LDAP configures how users are looked up in an LDAP directory.
 type LDAP struct {
 	URL       string `json:"url" maxLength:"256" doc:"ldaps://host, or ldap://host with StartTLS"`
 	Root      string `json:"root,omitempty" maxLength:"16384" doc:"PEM by which the server is believed; empty: the system's roots"`
@@ -39,9 +39,9 @@ func (l *LDAP) check() error {
 	return err
 }
 
-// Login finds somebody by name and tries their password.
+// Login looks up a user by name, and verifies the password by binding as that user.
 func (l *LDAP) Login(ctx context.Context, name, password string) (Person, error) {
-	if password == "" { // to a server that is an anonymous bind, and succeeds
+	if password == "" { // a server would treat this as an anonymous bind, which succeeds
 		return Person{}, ErrDenied
 	}
 	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
@@ -67,7 +67,7 @@ func (l *LDAP) Login(ctx context.Context, name, password string) (Person, error)
 	}, nil
 }
 
-// dial returns a connection that ends with ctx.
+// dial returns a connection that is closed when ctx ends.
 func (l *LDAP) dial(ctx context.Context) (*ldap.Conn, error) {
 	u, badURL := url.Parse(l.URL)
 	secure, badRoot := newTLSConfig(l.Root)
@@ -80,7 +80,7 @@ func (l *LDAP) dial(ctx context.Context) (*ldap.Conn, error) {
 		return nil, err
 	}
 	conn.SetTimeout(loginTimeout)
-	context.AfterFunc(ctx, func() { _ = conn.Close() }) // nothing was written that could be lost
+	context.AfterFunc(ctx, func() { _ = conn.Close() }) // no written data can be lost
 	if u.Scheme == "ldap" && (l.Root != "" || !isLoopback(u.Hostname())) {
 		err = conn.StartTLS(secure)
 	}
@@ -100,20 +100,22 @@ func (l *LDAP) find(conn *ldap.Conn, name string) (*ldap.Entry, error) {
 	if err != nil {
 		return nil, fmt.Errorf("search %s at %s: %w", l.Base, l.URL, err)
 	}
-	// Servers take many spellings for one name, and each would get its own count of failures.
+	// Servers accept many spellings of one name, and each spelling would get its own count of failures.
 	if len(found.Entries) != 1 || !sameName(found.Entries[0].GetEqualFoldAttributeValue(l.attribute()), name) {
 		return nil, ErrDenied
 	}
 	return found.Entries[0], nil
 }
 
-// sameName compares as accounts are told apart. Unicode's folding is wider: it takes ſ for s.
+// sameName compares names in the same way as account names are compared. Unicode case folding would be too lax: it
+// equates ſ with s.
 func sameName(a, b string) bool {
 	a, b = strings.ToLower(a), strings.ToLower(b)
 	return a == b
 }
 
-// SameGroup tells whether two names mean one group. Distinguished names may differ in case, spaces and escapes.
+// SameGroup reports whether two names denote the same group. Distinguished names may differ in case, spaces and
+// escapes.
 func SameGroup(a, b string) bool {
 	if strings.EqualFold(a, b) {
 		return true

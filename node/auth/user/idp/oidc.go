@@ -16,10 +16,10 @@ import (
 	"fengsui/node/infra/egress"
 )
 
-// maxResponseBytes bounds whatever a provider sends.
+// maxResponseBytes limits every response from a provider.
 const maxResponseBytes = 1 << 20
 
-// OIDC says which OpenID provider is believed.
+// OIDC configures a trusted OpenID provider.
 type OIDC struct {
 	Title    string   `json:"title" maxLength:"64" doc:"as the login page calls it"`
 	Issuer   string   `json:"issuer" maxLength:"256"`
@@ -46,9 +46,9 @@ func (o *OIDC) check() error {
 	return err
 }
 
-// Flow is a login that is under way at the provider: authorization code with PKCE.
+// Flow is a login in progress at the provider. It uses the authorization code flow with PKCE.
 type Flow struct {
-	URL string // where the browser goes
+	URL string // the URL to redirect the browser to
 
 	state, nonce, verifier string
 	client                 *http.Client
@@ -56,7 +56,7 @@ type Flow struct {
 	provider               *oidc.Provider
 }
 
-// Begin asks the provider where it takes logins.
+// Begin discovers the provider's endpoints and starts a login.
 func (o *OIDC) Begin(ctx context.Context) (*Flow, error) {
 	secure, err := newTLSConfig(o.Root)
 	if err != nil {
@@ -78,7 +78,7 @@ func (o *OIDC) Begin(ctx context.Context) (*Flow, error) {
 	return f, nil
 }
 
-// Finish takes what the browser has brought back, and asks the provider who it was.
+// Finish exchanges the code that the browser brought back for an ID token, and returns the user that it identifies.
 func (f *Flow) Finish(ctx context.Context, state, code string) (Person, error) {
 	if state != f.state {
 		return Person{}, errors.New("the answer belongs to another login")
@@ -107,10 +107,10 @@ func (f *Flow) Finish(ctx context.Context, state, code string) (Person, error) {
 	return Person{Subject: token.Issuer + " " + token.Subject, Name: cmp.Or(claims.Name, token.Subject), Full: claims.Full, Groups: claims.Groups}, nil
 }
 
-// groups is a claim that is a list of names, or one name: AD FS and others leave out the list around a single value.
+// groups is a claim that is a list of names or a single name. AD FS and others omit the list around a single value.
 type groups []string
 
-// UnmarshalJSON implements json.Unmarshaler. A name is never split, for a DN has commas.
+// UnmarshalJSON implements json.Unmarshaler. A name is never split, because a DN contains commas.
 func (g *groups) UnmarshalJSON(claim []byte) error {
 	if json.Unmarshal(claim, (*[]string)(g)) == nil {
 		return nil
@@ -122,7 +122,8 @@ func (g *groups) UnmarshalJSON(claim []byte) error {
 	return nil
 }
 
-// guardedTransport holds every address that a provider names to the rules for its own.
+// guardedTransport applies the rule for the provider's own URL to every URL that the provider names, and limits the
+// size of responses.
 type guardedTransport struct{ next http.RoundTripper }
 
 // RoundTrip implements http.RoundTripper.
