@@ -21,7 +21,7 @@ type Challenge struct {
 
 // OfferPasskey returns a challenge for registering a new passkey for the console at origin.
 func (svc *Service) OfferPasskey(s *Session, origin string) (Challenge, error) {
-	return svc.challenge(s.Account.Number, origin, passkey.Register)
+	return svc.challenge(s.Account.Number, origin, passkey.BeginRegistration)
 }
 
 // ChallengeTicket returns a passkey challenge for a user who has passed the first step of a login.
@@ -30,12 +30,12 @@ func (svc *Service) ChallengeTicket(ticket, origin string) (Challenge, error) {
 	if err != nil {
 		return Challenge{}, err
 	}
-	return svc.challenge(a.Number, origin, passkey.Assert)
+	return svc.challenge(a.Number, origin, passkey.BeginLogin)
 }
 
 // ChallengeSession returns a passkey challenge for a user whose session is locked.
 func (svc *Service) ChallengeSession(s *Session, origin string) (Challenge, error) {
-	return svc.challenge(s.Account.Number, origin, passkey.Assert)
+	return svc.challenge(s.Account.Number, origin, passkey.BeginLogin)
 }
 
 func (svc *Service) challenge(number uint32, origin string, begin func(passkey.Owner) (*passkey.Ceremony, error)) (Challenge, error) {
@@ -69,7 +69,7 @@ func (svc *Service) BindPasskey(ctx context.Context, s *Session, challenge, name
 	if !ok || w.purpose != forPasskey || w.user != s.Account.Number {
 		return nil, invalidf("the challenge is over: begin again")
 	}
-	key, count, err := w.ceremony.Registered(answer)
+	key, count, err := w.ceremony.FinishRegistration(answer)
 	if err != nil {
 		return nil, invalidf("%v", err)
 	}
@@ -92,7 +92,7 @@ func (svc *Service) passkeyCheck(challenge string, answer []byte) factorCheck {
 		if !ok || w.purpose != forPasskey || w.user != a.Number {
 			return "", nil
 		}
-		id, count, err := w.ceremony.Asserted(answer)
+		id, count, err := w.ceremony.FinishLogin(answer)
 		if err != nil {
 			svc.log.Info("a passkey was not taken", "account", a.Number, "error", err)
 		}

@@ -78,15 +78,15 @@ func TestAPasskeyAnswersOnlyItsOwnPageAndOnce(t *testing.T) {
 }
 
 func FuzzPasskey(f *testing.F) {
-	c, err := passkey.Register(passkey.Owner{Site: "天河区", Origin: consoleOrigin, Handle: []byte("li"), Name: "li"})
+	c, err := passkey.BeginRegistration(passkey.Owner{Site: "天河区", Origin: consoleOrigin, Handle: []byte("li"), Name: "li"})
 	if err != nil {
 		f.Fatal(err)
 	}
 	f.Add(device{1, 0, consoleOrigin}.answer("create", c.Options))
 	f.Add(device{1, 0, consoleOrigin}.answer("get", c.Options))
 	f.Fuzz(func(t *testing.T, answer []byte) {
-		_, _, _ = c.Registered(answer)
-		if _, _, err := c.Asserted(answer); err == nil {
+		_, _, _ = c.FinishRegistration(answer)
+		if _, _, err := c.FinishLogin(answer); err == nil {
 			t.Error("somebody without a key has signed")
 		}
 	})

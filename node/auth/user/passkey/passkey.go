@@ -10,8 +10,8 @@ import (
 	"github.com/go-webauthn/webauthn/webauthn"
 )
 
-// keyBytesMax bounds what is kept of a key: an RSA key of 4096 bits with the longest id fits.
-const keyBytesMax = 4 << 10
+// maxStoredKeyBytes bounds what is kept of a key: an RSA key of 4096 bits with the longest id fits.
+const maxStoredKeyBytes = 4 << 10
 
 // Owner is somebody at a browser.
 type Owner struct {
@@ -19,11 +19,11 @@ type Owner struct {
 	Origin string // of the page: https://soc.example.gov.cn
 	Handle []byte // stands for the person and tells nothing about them
 	Name   string
-	Keys   map[string][]byte // what Registered has returned for them, by the caller's ids
+	Keys   map[string][]byte // what FinishRegistration has returned for them, by the caller's ids
 }
 
-// key is what is kept of one.
-type key struct {
+// storedKey is what is kept of one.
+type storedKey struct {
 	Origin     string              `json:"origin"`
 	Credential webauthn.Credential `json:"credential"`
 }
@@ -32,108 +32,108 @@ type key struct {
 type Ceremony struct {
 	Options json.RawMessage // for navigator.credentials
 
-	party   *webauthn.WebAuthn
-	holder  holder
-	ids     map[string]string // the caller's, by the device's
-	session *webauthn.SessionData
+	relyingParty *webauthn.WebAuthn
+	user         webauthnUser
+	ids          map[string]string // the caller's, by the device's
+	session      *webauthn.SessionData
 }
 
-// holder is an Owner as the library asks for one.
-type holder struct {
+// webauthnUser is an Owner as the library asks for one.
+type webauthnUser struct {
 	Owner
 	credentials webauthn.Credentials
 }
 
 // WebAuthnID implements webauthn.User.
-func (h holder) WebAuthnID() []byte { return h.Handle }
+func (u webauthnUser) WebAuthnID() []byte { return u.Handle }
 
 // WebAuthnName implements webauthn.User.
-func (h holder) WebAuthnName() string { return h.Name }
+func (u webauthnUser) WebAuthnName() string { return u.Name }
 
 // WebAuthnDisplayName implements webauthn.User.
-func (h holder) WebAuthnDisplayName() string { return h.Name }
+func (u webauthnUser) WebAuthnDisplayName() string { return u.Name }
 
 // WebAuthnCredentials implements webauthn.User.
-func (h holder) WebAuthnCredentials() []webauthn.Credential { return h.credentials }
+func (u webauthnUser) WebAuthnCredentials() []webauthn.Credential { return u.credentials }
 
-func begin(o Owner) (*Ceremony, error) {
+func newCeremony(o Owner) (*Ceremony, error) {
 	u, err := url.Parse(o.Origin)
 	if err != nil || u.Hostname() == "" || net.ParseIP(u.Hostname()) != nil {
 		return nil, fmt.Errorf("passkeys need the console to be opened by a host name, not as %q", o.Origin)
 	}
-	c := &Ceremony{holder: holder{Owner: o}, ids: map[string]string{}}
-	if c.party, err = webauthn.New(&webauthn.Config{RPID: u.Hostname(), RPDisplayName: o.Site, RPOrigins: []string{o.Origin}}); err != nil {
+	c := &Ceremony{user: webauthnUser{Owner: o}, ids: map[string]string{}}
+	if c.relyingParty, err = webauthn.New(&webauthn.Config{RPID: u.Hostname(), RPDisplayName: o.Site, RPOrigins: []string{o.Origin}}); err != nil {
 		return nil, fmt.Errorf("passkeys at %q: %w", o.Origin, err)
 	}
 	for id, raw := range o.Keys {
-		var k key
+		var k storedKey
 		if err := json.Unmarshal(raw, &k); err != nil {
 			return nil, fmt.Errorf("read passkey %s: %w", id, err)
 		}
 		if k.Origin == o.Origin {
-			c.holder.credentials, c.ids[string(k.Credential.ID)] = append(c.holder.credentials, k.Credential), id
+			c.user.credentials, c.ids[string(k.Credential.ID)] = append(c.user.credentials, k.Credential), id
 		}
 	}
 	return c, nil
 }
 
-// Register asks a device that holds none of the owner's keys for a new one.
-func Register(o Owner) (*Ceremony, error) {
-	c, err := begin(o)
+// BeginRegistration asks a device that holds none of the owner's keys for a new one.
+func BeginRegistration(o Owner) (*Ceremony, error) {
+	c, err := newCeremony(o)
 	if err != nil {
 		return nil, err
 	}
-	asked, session, err := c.party.BeginRegistration(c.holder, webauthn.WithExclusions(c.holder.credentials.CredentialDescriptors()))
+	options, session, err := c.relyingParty.BeginRegistration(c.user, webauthn.WithExclusions(c.user.credentials.CredentialDescriptors()))
 	if err != nil {
 		return nil, fmt.Errorf("ask for a new passkey: %w", err)
 	}
 	c.session = session
-	c.Options, err = json.Marshal(asked.Response)
+	c.Options, err = json.Marshal(options.Response)
 	return c, err
 }
 
-// Registered checks the answer to Register, and returns what is to be kept with the device's counter.
-func (c *Ceremony) Registered(answer []byte) (kept []byte, count uint32, err error) {
-	parsed, err := protocol.ParseCredentialCreationResponseBytes(answer)
+// FinishRegistration checks the answer to BeginRegistration, and returns what is to be kept with the device's counter.
+func (c *Ceremony) FinishRegistration(response []byte) (stored []byte, count uint32, err error) {
+	parsed, err := protocol.ParseCredentialCreationResponseBytes(response)
 	if err != nil {
 		return nil, 0, fmt.Errorf("read the device's answer: %w", err)
 	}
-	made, err := c.party.CreateCredential(c.holder, *c.session, parsed)
+	credential, err := c.relyingParty.CreateCredential(c.user, *c.session, parsed)
 	if err != nil {
 		return nil, 0, fmt.Errorf("check the new passkey: %w", err)
 	}
-	made.Attestation = webauthn.CredentialAttestation{} // nobody asks who built the device
-	if kept, err = json.Marshal(key{Origin: c.holder.Origin, Credential: *made}); len(kept) > keyBytesMax {
-		return nil, 0, fmt.Errorf("the passkey has %d bytes, at most %d are kept", len(kept), keyBytesMax)
+	credential.Attestation = webauthn.CredentialAttestation{} // nobody asks who built the device
+	if stored, err = json.Marshal(storedKey{Origin: c.user.Origin, Credential: *credential}); len(stored) > maxStoredKeyBytes {
+		return nil, 0, fmt.Errorf("the passkey has %d bytes, at most %d are kept", len(stored), maxStoredKeyBytes)
 	}
-	return kept, made.Authenticator.SignCount, err
+	return stored, credential.Authenticator.SignCount, err
 }
 
-// Assert asks for a signature by one of the owner's keys.
-func Assert(o Owner) (*Ceremony, error) {
-	c, err := begin(o)
+// BeginLogin asks for a signature by one of the owner's keys.
+func BeginLogin(o Owner) (*Ceremony, error) {
+	c, err := newCeremony(o)
 	if err != nil {
 		return nil, err
 	}
 	if len(c.ids) == 0 {
 		return nil, fmt.Errorf("no passkey was bound at %s: open the console by the address at which it was", o.Origin)
 	}
-	asked, session, err := c.party.BeginLogin(c.holder)
+	options, session, err := c.relyingParty.BeginLogin(c.user)
 	if err != nil {
 		return nil, fmt.Errorf("ask for a passkey: %w", err)
 	}
 	c.session = session
-	c.Options, err = json.Marshal(asked.Response)
+	c.Options, err = json.Marshal(options.Response)
 	return c, err
 }
 
-// Asserted checks the answer to Assert, and returns which key has signed with the device's counter.
-func (c *Ceremony) Asserted(answer []byte) (id string, count uint32, err error) {
-	parsed, err := protocol.ParseCredentialRequestResponseBytes(answer)
+// FinishLogin checks the answer to BeginLogin, and returns which key has signed with the device's counter.
+func (c *Ceremony) FinishLogin(response []byte) (id string, count uint32, err error) {
+	parsed, err := protocol.ParseCredentialRequestResponseBytes(response)
 	if err != nil {
 		return "", 0, fmt.Errorf("read the device's answer: %w", err)
 	}
-	used, err := c.party.ValidateLogin(c.holder, *c.session, parsed)
+	used, err := c.relyingParty.ValidateLogin(c.user, *c.session, parsed)
 	if err != nil {
 		return "", 0, fmt.Errorf("check the passkey: %w", err)
 	}
