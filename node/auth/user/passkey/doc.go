@@ -1,5 +1,9 @@
-// Package passkey holds the two ceremonies of WebAuthn: a device makes a key, and later signs with it.
+// Package passkey implements the two WebAuthn ceremonies: registration, in which an authenticator creates a key, and
+// authentication, in which it signs with that key.
 //
-// A key belongs to the origin at which it was made, and answers from any other are refused: that is what makes it proof against a copied login page.
-// The package keeps nothing. Where keys lie, that a ceremony is used once and that a device's counter only grows are its caller's business.
+// A key is bound to the origin at which it was registered, and responses from any other origin are refused. This
+// protects against phishing with a copied login page.
+//
+// The package stores nothing. The caller must store the keys, use each ceremony only once, and check that an
+// authenticator's signature counter only increases.
 package passkey

@@ -10,35 +10,35 @@ import (
 	"github.com/go-webauthn/webauthn/webauthn"
 )
 
-// maxStoredKeyBytes bounds what is kept of a key: an RSA key of 4096 bits with the longest id fits.
+// maxStoredKeyBytes limits the size of a stored key. A 4096-bit RSA key with the longest credential id fits.
 const maxStoredKeyBytes = 4 << 10
 
-// Owner is somebody at a browser.
+// Owner is the user who registers a passkey or logs in with one.
 type Owner struct {
-	Site   string // as devices show it
-	Origin string // of the page: https://soc.example.gov.cn
-	Handle []byte // stands for the person and tells nothing about them
+	Site   string // display name of the site, shown by authenticators
+	Origin string // origin of the page, such as https://soc.example.gov.cn
+	Handle []byte // opaque WebAuthn user handle, without personal data
 	Name   string
-	Keys   map[string][]byte // what FinishRegistration has returned for them, by the caller's ids
+	Keys   map[string][]byte // results of FinishRegistration, by the caller's key id
 }
 
-// storedKey is what is kept of one.
+// storedKey is the stored form of a passkey.
 type storedKey struct {
 	Origin     string              `json:"origin"`
 	Credential webauthn.Credential `json:"credential"`
 }
 
-// Ceremony waits for a device's answer.
+// Ceremony is a registration or login that is waiting for the authenticator's response.
 type Ceremony struct {
 	Options json.RawMessage // for navigator.credentials
 
 	relyingParty *webauthn.WebAuthn
 	user         webauthnUser
-	ids          map[string]string // the caller's, by the device's
+	ids          map[string]string // the caller's key id, by credential id
 	session      *webauthn.SessionData
 }
 
-// webauthnUser is an Owner as the library asks for one.
+// webauthnUser adapts an Owner to webauthn.User.
 type webauthnUser struct {
 	Owner
 	credentials webauthn.Credentials
@@ -77,7 +77,8 @@ func newCeremony(o Owner) (*Ceremony, error) {
 	return c, nil
 }
 
-// BeginRegistration asks a device that holds none of the owner's keys for a new one.
+// BeginRegistration starts the registration of a new key. It excludes authenticators that already hold one of the
+// owner's keys.
 func BeginRegistration(o Owner) (*Ceremony, error) {
 	c, err := newCeremony(o)
 	if err != nil {
@@ -92,7 +93,8 @@ func BeginRegistration(o Owner) (*Ceremony, error) {
 	return c, err
 }
 
-// FinishRegistration checks the answer to BeginRegistration, and returns what is to be kept with the device's counter.
+// FinishRegistration verifies the response to BeginRegistration. It returns the key to store and the authenticator's
+// signature counter.
 func (c *Ceremony) FinishRegistration(response []byte) (stored []byte, count uint32, err error) {
 	parsed, err := protocol.ParseCredentialCreationResponseBytes(response)
 	if err != nil {
@@ -102,14 +104,14 @@ func (c *Ceremony) FinishRegistration(response []byte) (stored []byte, count uin
 	if err != nil {
 		return nil, 0, fmt.Errorf("check the new passkey: %w", err)
 	}
-	credential.Attestation = webauthn.CredentialAttestation{} // nobody asks who built the device
+	credential.Attestation = webauthn.CredentialAttestation{} // attestation is not used
 	if stored, err = json.Marshal(storedKey{Origin: c.user.Origin, Credential: *credential}); len(stored) > maxStoredKeyBytes {
 		return nil, 0, fmt.Errorf("the passkey has %d bytes, at most %d are kept", len(stored), maxStoredKeyBytes)
 	}
 	return stored, credential.Authenticator.SignCount, err
 }
 
-// BeginLogin asks for a signature by one of the owner's keys.
+// BeginLogin starts a login, which requests a signature by one of the owner's keys.
 func BeginLogin(o Owner) (*Ceremony, error) {
 	c, err := newCeremony(o)
 	if err != nil {
@@ -127,7 +129,8 @@ func BeginLogin(o Owner) (*Ceremony, error) {
 	return c, err
 }
 
-// FinishLogin checks the answer to BeginLogin, and returns which key has signed with the device's counter.
+// FinishLogin verifies the response to BeginLogin. It returns the id of the key that signed and the authenticator's
+// signature counter.
 func (c *Ceremony) FinishLogin(response []byte) (id string, count uint32, err error) {
 	parsed, err := protocol.ParseCredentialRequestResponseBytes(response)
 	if err != nil {
