@@ -1,9 +1,10 @@
-// Package signature is what a person leaves under a document: their own SM2 signature over its digest, and their site's word that the key was theirs, and
-// they entitled, at that moment. Whoever trusts the tree's root can check both, anywhere, also after the person has left and the certificates have run out.
+// Package signature creates and verifies personal signatures on documents.
 //
-// Where keys are kept and who may use them it leaves to package user.
+// A signature has two parts: the person's own SM2 signature over the document's digest, and their site's
+// countersignature, which attests that the key was theirs and that they were authorized at that time. Anyone who trusts
+// the tree's root can verify both, even after the person has left and the certificates have expired.
 //
-// Concurrency: there is no state.
+// Key storage and access control are left to package user. The package has no state.
 package signature
 
 import (
@@ -22,7 +23,7 @@ const (
 	witnessLabel gmcrypto.Label = "fengsui signature witness v1"
 )
 
-// Statement is what somebody puts their name to.
+// Statement identifies the document and the case step that a person signs.
 type Statement struct {
 	Case     string               `json:"case"`
 	Subject  string               `json:"subject,omitempty"`
@@ -30,38 +31,39 @@ type Statement struct {
 	Role     string               `json:"role,omitempty"`
 	Level    string               `json:"level,omitempty"`
 	Document gmcrypto.Fingerprint `json:"document"`
-	Previous gmcrypto.Fingerprint `json:"previous,omitzero"` // Digest of the signature before it in a chain
+	Previous gmcrypto.Fingerprint `json:"previous,omitzero"` // Digest of the previous signature in a chain
 }
 
-// Claim is what is signed, as JSON: so fields are only ever added, and left out when they are empty.
+// Claim is the signed data. Its JSON encoding is signed, so fields may only be added, and new fields must be omitted
+// when empty.
 type Claim struct {
 	Statement
 	Site identity.Site `json:"site"`
-	Name string        `json:"name"` // of the account
+	Name string        `json:"name"` // account name
 	Full string        `json:"full,omitempty"`
 	Unit string        `json:"unit,omitempty"`
 	At   time.Time     `json:"at"`
 	Key  []byte        `json:"key"`
 }
 
-// Signature is a Claim with its proof. It names a person: seal it before it is proposed.
+// Signature is a Claim with its signatures. It contains personal data, so encrypt it before proposing it to the ledger.
 type Signature struct {
 	Claim
-	Own     []byte   `json:"own"`     // by Key
-	Witness []byte   `json:"witness"` // by the site
+	Own     []byte   `json:"own"`     // the person's signature, made with Key
+	Witness []byte   `json:"witness"` // the site's countersignature
 	Chain   [][]byte `json:"chain"`   // the site's certificates
 }
 
-// Digest is the SM3 of the claim.
+// Digest returns the SM3 hash of the claim's JSON encoding.
 func (c *Claim) Digest() gmcrypto.Fingerprint {
 	text, err := json.Marshal(c)
-	if err != nil { // a time that JSON cannot hold: nobody has signed that
+	if err != nil { // the time cannot be encoded as JSON, so the claim was never signed
 		return gmcrypto.Fingerprint{}
 	}
 	return gmcrypto.SM3(text)
 }
 
-// Sign signs a claim with a person's key, before their site.
+// Sign signs a claim with a person's key, and has their site countersign it.
 func Sign(c Claim, key *gmcrypto.PrivateKey, site assertion.Signer) (s *Signature, err error) {
 	c.Key, c.At = key.Public().Bytes(), c.At.UTC()
 	s, digest := &Signature{Claim: c, Chain: site.Chain()}, c.Digest()
@@ -74,7 +76,8 @@ func Sign(c Claim, key *gmcrypto.PrivateKey, site assertion.Signer) (s *Signatur
 	return s, nil
 }
 
-// Verify says why the claim is not to be believed. Whether it is about the document at hand, the caller sees in its Statement.
+// Verify checks both signatures and the site's certificate chain. The caller must check that the Statement refers to
+// the expected document.
 func (s *Signature) Verify(trust assertion.Trust) error {
 	digest := s.Digest()
 	key, err := gmcrypto.ParsePublicKey(s.Key)
@@ -97,7 +100,7 @@ func (s *Signature) Verify(trust assertion.Trust) error {
 	return nil
 }
 
-// Line is the signature as it stands on paper, behind the name of its step.
+// Line formats the signature for a printed document, where it follows the name of its step.
 func (c *Claim) Line(zone *time.Location) string {
 	who := c.Full
 	if who == "" {
