@@ -82,7 +82,7 @@ func newSite(t *testing.T, code identity.Site, ca, root *linktest.CA) *site {
 			return []cases.Unit{{ID: "health", Name: "卫健局"}, {ID: "education", Name: "教育局"}}
 		},
 		Sign: func(_ context.Context, what signature.Statement) (*signature.Signature, error) {
-			return signaturetest.Site{CA: ca}.Person(what)
+			return signaturetest.Site{CA: ca}.SignAsPerson(what)
 		},
 	}
 	return s

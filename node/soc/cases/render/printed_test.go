@@ -19,7 +19,7 @@ func TestAPaperShowsOnlySignaturesThatFit(t *testing.T) {
 			Case: cases.Row{Number: "42", Kind: cases.KindIncident}, Template: "# 事件报告\n报：{收件}    签发：{签发人}    电话：{电话}\n地点在{地点}。\n[表格]\n{发文机关}",
 			Report: cases.Report{By: government, Fields: []cases.FormItem{{Name: "地点", Value: "{签发人}"}}},
 		}
-		s, err := Sign(p, signaturetest.Site{CA: city.Child(t, "440106")}.Person)
+		s, err := Sign(p, signaturetest.Site{CA: city.Child(t, "440106")}.SignAsPerson)
 		if err != nil {
 			t.Fatal(err)
 		}

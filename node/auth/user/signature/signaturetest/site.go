@@ -23,11 +23,11 @@ func (s Site) Chain() (raw [][]byte) {
 	return raw
 }
 
-// Person signs as 许静, with a new key each time.
-func (s Site) Person(what signature.Statement) (*signature.Signature, error) {
+// SignAsPerson signs as 许静, with a new key each time.
+func (s Site) SignAsPerson(statement signature.Statement) (*signature.Signature, error) {
 	key, err := gmcrypto.GenerateKey()
 	if err != nil {
 		return nil, err
 	}
-	return signature.Sign(signature.Claim{Statement: what, Site: s.CA.Chain[0].Site(), Name: "xu", Full: "许静", At: time.Now()}, key, s)
+	return signature.Sign(signature.Claim{Statement: statement, Site: s.CA.Chain[0].Site(), Name: "xu", Full: "许静", At: time.Now()}, key, s)
 }
