@@ -1,4 +1,4 @@
-// Package signaturetest lets tests sign as a site, and as somebody of it.
+// Package signaturetest lets tests sign as a site, or as a person of that site.
 package signaturetest
 
 import (
@@ -9,13 +9,13 @@ import (
 	"fengsui/node/auth/user/signature"
 )
 
-// Site is a assertion.Signer.
+// Site implements assertion.Signer with a test CA.
 type Site struct{ CA *linktest.CA }
 
 // Sign signs with the site's key.
 func (s Site) Sign(l gmcrypto.Label, msg []byte) ([]byte, error) { return s.CA.Key.Sign(l, msg) }
 
-// Chain returns its certificates.
+// Chain returns the site's certificates.
 func (s Site) Chain() (raw [][]byte) {
 	for _, c := range s.CA.Chain {
 		raw = append(raw, c.Raw())
@@ -23,7 +23,7 @@ func (s Site) Chain() (raw [][]byte) {
 	return raw
 }
 
-// SignAsPerson signs as 许静, with a new key each time.
+// SignAsPerson signs a statement as the test user 许静, with a new key each time.
 func (s Site) SignAsPerson(statement signature.Statement) (*signature.Signature, error) {
 	key, err := gmcrypto.GenerateKey()
 	if err != nil {
