@@ -14,8 +14,8 @@ import (
 	"fengsui/node/module/command"
 )
 
-// chosen converts a list of the command line: nil when the flag was not given, empty for "none".
-func chosen[T ~string](l command.List) []T {
+// parseListFlag converts a list of the command line: nil when the flag was not given, empty for "none".
+func parseListFlag[T ~string](l command.List) []T {
 	if l == nil {
 		return nil
 	}
@@ -28,11 +28,11 @@ func chosen[T ~string](l command.List) []T {
 	return out
 }
 
-// userWords lists users' own words.
-func userWords(items []string) string { return cmp.Or(strings.Join(items, ", "), "-") }
+// joinUntranslated lists users' own words.
+func joinUntranslated(items []string) string { return cmp.Or(strings.Join(items, ", "), "-") }
 
-// commas lists words of the program, translated.
-func commas[T ~string](f *command.Flags, items []T) string {
+// joinTranslated lists words of the program, translated.
+func joinTranslated[T ~string](f *command.Flags, items []T) string {
 	words := make([]string, len(items))
 	for i, item := range items {
 		words[i] = f.T(string(item))
@@ -52,13 +52,13 @@ func userChangeCommand() command.Command {
 		f.Var(&groups, "group", "its groups from now on")
 		resume := f.Bool("resume", false, "let a stopped account go on")
 		return func(ctx context.Context, c *api.Client) error {
-			change := api.UserChange{Roles: chosen[user.Role](roles), Groups: chosen[string](groups)}
+			change := api.UserChange{Roles: parseListFlag[user.Role](roles), Groups: parseListFlag[string](groups)}
 			if *resume {
 				change.Stopped = new("")
 			} else if roles == nil && groups == nil {
 				return command.Usagef("want --role, --group or --resume")
 			}
-			u, err := named(ctx, c, f.Args[0])
+			u, err := findUserByName(ctx, c, f.Args[0])
 			if err == nil {
 				_, err = c.ChangeUser(ctx, u.Number, change)
 			}
@@ -76,8 +76,8 @@ minutes --locked, --idle minutes, --hours of a session, days --unused. No value 
 
     fengsui user rules --length 14 --second policies,sites`,
 	}, "", func(f *command.Flags) command.Action {
-		var second command.List
-		f.Var(&second, "second", "what takes a second person")
+		var approvalClasses command.List
+		f.Var(&approvalClasses, "second", "what takes a second person")
 		wanted := map[string]*int{}
 		for _, b := range new(user.Rules).Bounds() {
 			wanted[b.Name] = f.Int(b.Name, 0, fmt.Sprintf("%d to %d", b.Min, b.Max))
@@ -89,9 +89,9 @@ minutes --locked, --idle minutes, --hours of a session, days --unused. No value 
 			}
 			given := map[string]bool{}
 			f.Visit(func(x *flag.Flag) { given[x.Name] = true })
-			rules, changed := roles.Rules, second != nil
+			rules, changed := roles.Rules, approvalClasses != nil
 			if changed {
-				rules.Second = chosen[user.ApprovalClass](second)
+				rules.Second = parseListFlag[user.ApprovalClass](approvalClasses)
 			}
 			var shown []any
 			for _, b := range rules.Bounds() {
@@ -108,7 +108,7 @@ minutes --locked, --idle minutes, --hours of a session, days --unused. No value 
 			if *f.JSON {
 				return command.PrintJSON(f.Env.Stdout, rules)
 			}
-			return command.Pairs(f.Env.Stdout, append(shown, ruleName(f, "second"), commas(f, rules.Second))...)
+			return command.Pairs(f.Env.Stdout, append(shown, ruleName(f, "second"), joinTranslated(f, rules.Second))...)
 		}
 	})
 }
@@ -169,7 +169,7 @@ func groupSetCommand() command.Command {
 			if roles == nil {
 				return command.Usagef("want --role")
 			}
-			return c.SetGroup(ctx, user.Group{Name: f.Args[0], Roles: chosen[user.Role](roles), External: *external, Networks: networks})
+			return c.SetGroup(ctx, user.Group{Name: f.Args[0], Roles: parseListFlag[user.Role](roles), External: *external, Networks: networks})
 		}
 	})
 }
@@ -184,7 +184,7 @@ func groupListCommand() command.Command {
 				return err
 			}
 			return command.PrintAll(f, groups, []string{"name", "roles", "networks", "external"}, func(g user.Group) []any {
-				return []any{g.Name, roleNames(f, g.Roles...), userWords(g.Networks), cmp.Or(g.External, "-")}
+				return []any{g.Name, roleNames(f, g.Roles...), joinUntranslated(g.Networks), cmp.Or(g.External, "-")}
 			})
 		}
 	})
@@ -219,7 +219,7 @@ in their own console and present it at this one. Prints the admission's id.
 			if roles == nil || *valid == 0 {
 				return command.Usagef("want --role and --duration")
 			}
-			a, err := c.Admit(ctx, user.Admission{Site: f.Args[0], Name: *name, Roles: chosen[user.Role](roles), Until: time.Now().Add(*valid)})
+			a, err := c.Admit(ctx, user.Admission{Site: f.Args[0], Name: *name, Roles: parseListFlag[user.Role](roles), Until: time.Now().Add(*valid)})
 			if err == nil {
 				_, err = fmt.Fprintln(f.Env.Stdout, a.ID)
 			}
@@ -238,7 +238,7 @@ func visitorListCommand() command.Command {
 				return err
 			}
 			return command.PrintAll(f, all, []string{"id", "site", "who", "roles", "until"}, func(a user.Admission) []any {
-				return []any{a.ID, a.Site, cmp.Or(a.Name, f.T("whoever holds the role")), commas(f, a.Roles), command.When(a.Until)}
+				return []any{a.ID, a.Site, cmp.Or(a.Name, f.T("whoever holds the role")), joinTranslated(f, a.Roles), command.When(a.Until)}
 			})
 		}
 	})

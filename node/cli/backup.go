@@ -52,14 +52,14 @@ func runNodeRestore(ctx context.Context, e command.Env, args []string) error {
 	if err := f.Confirm("The site will be restored from %s, and all its former nodes will be revoked for good.\nData recorded after the backup is lost unless it reached the parent site.", *from); err != nil {
 		return err
 	}
-	known, unread := node.RestoreDefaults(*from, string(key))
+	defaults, readErr := node.RestoreDefaults(*from, string(key))
 	if s.Values["listen"] != "" {
-		delete(known, "advertise")
+		delete(defaults, "advertise")
 	}
-	cfg, err := initConfig(e, *data, s.Values, known)
+	cfg, err := initConfig(e, *data, s.Values, defaults)
 	if err != nil {
-		if s.Values["site"] == "" && unread != nil { // the backup was to tell
-			return unread
+		if s.Values["site"] == "" && readErr != nil { // the backup was to tell
+			return readErr
 		}
 		return err
 	}
@@ -81,7 +81,7 @@ func runNodeRestore(ctx context.Context, e command.Env, args []string) error {
 	}
 	e.Printf("%s is restored as it was at %s, with %d segments\n", r.Site, beijing.Format(r.Through, time.DateTime), r.Segments)
 	e.Printf("taken over: %d observations, %d files, %d settings\n", r.Observations, r.Files, r.Settings)
-	if err := printRefounded(e, r, cfg.Data); err != nil {
+	if err := printRestoreResult(e, r, cfg.Data); err != nil {
 		return err
 	}
 	if r.Parent != "" {
@@ -153,10 +153,10 @@ func runNodeRecover(_ context.Context, e command.Env, args []string) error {
 		}
 		return fmt.Errorf("nothing was changed; to go on with this node alone, and for ever without %s, add --accept-loss", others)
 	}
-	return printRefounded(e, r, cfg.Data)
+	return printRestoreResult(e, r, cfg.Data)
 }
 
-func printRefounded(e command.Env, r *node.RecoveryResult, data string) error {
+func printRestoreResult(e command.Env, r *node.RecoveryResult, data string) error {
 	if len(r.Revoked) > 0 {
 		e.Printf("revoked: %s; never start them again, and invite new nodes in their place\n", strings.Join(r.Revoked, ", "))
 	}

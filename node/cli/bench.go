@@ -37,7 +37,7 @@ other machines: docs/bench-ledger.md.
 func runBenchLedger(ctx context.Context, e command.Env, args []string) (err error) {
 	f := command.NewFlags(e)
 	records := f.Int("records", 1_000_000, "alerts")
-	where := f.String("dir", "", "directory for the site's data")
+	parentDir := f.String("dir", "", "directory for the site's data")
 	capture := f.String("pcap", "", "capture whose alerts are varied")
 	ruleFile := f.String("rules", "", "rules that raise them")
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
@@ -46,7 +46,7 @@ func runBenchLedger(ctx context.Context, e command.Env, args []string) (err erro
 	if *records < 1 || (*capture == "") != (*ruleFile == "") {
 		return command.Usagef("want at least one record, and --pcap and --rules together or not at all")
 	}
-	dir, err := os.MkdirTemp(*where, "fengsui-bench-")
+	dir, err := os.MkdirTemp(*parentDir, "fengsui-bench-")
 	if err != nil {
 		return fmt.Errorf("make a directory for the site: %w", err)
 	}
@@ -114,15 +114,15 @@ during merges. Results from other machines: docs/bench-store.md.
 func runBenchStore(ctx context.Context, e command.Env, args []string) (err error) {
 	f := command.NewFlags(e)
 	rows := f.Int("rows", 1_000_000, "events")
-	where := f.String("dir", "", "directory for the store")
-	plain := f.Bool("no-community-id", false, "flows without their Community ID")
+	parentDir := f.String("dir", "", "directory for the store")
+	noCommunityID := f.Bool("no-community-id", false, "flows without their Community ID")
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
 	if *rows < 1 {
 		return command.Usagef("--rows %d: want at least one", *rows)
 	}
-	dir, err := os.MkdirTemp(*where, "fengsui-bench-")
+	dir, err := os.MkdirTemp(*parentDir, "fengsui-bench-")
 	if err != nil {
 		return fmt.Errorf("make a directory for the store: %w", err)
 	}
@@ -132,7 +132,7 @@ func runBenchStore(ctx context.Context, e command.Env, args []string) (err error
 		return fmt.Errorf("find this program: %w", err)
 	}
 	r, err := benchmark.Run(ctx, benchmark.Config{
-		Rows: *rows, Dir: dir, Command: []string{self, eventsmod.EngineWord}, CommunityID: !*plain,
+		Rows: *rows, Dir: dir, Command: []string{self, eventsmod.EngineWord}, CommunityID: !*noCommunityID,
 		Progress: func(step string) { fmt.Fprintln(e.Stderr, terminal.Clean(e.Message(step))) },
 	})
 	if err != nil {

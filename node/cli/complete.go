@@ -35,7 +35,7 @@ policy names and case numbers. The packages install all three.
 			}
 			switch root := (&cobra.Command{Use: "fengsui"}); strings.Join(f.Args, "") {
 			case "", "bash":
-				return errors.Join(root.GenBashCompletionV2(e.Stdout, true), printText(e, bashAlone))
+				return errors.Join(root.GenBashCompletionV2(e.Stdout, true), printText(e, bashCompletionFallback))
 			case "zsh":
 				return root.GenZshCompletion(e.Stdout)
 			case "fish":
@@ -46,8 +46,8 @@ policy names and case numbers. The packages install all three.
 	}
 }
 
-// bashAlone replaces the one function of cobra's script that needs the package bash-completion, which minimal servers lack.
-const bashAlone = `
+// bashCompletionFallback replaces the one function of cobra's script that needs the package bash-completion, which minimal servers lack.
+const bashCompletionFallback = `
 __fengsui_init_completion()
 {
     local line=${COMP_LINE:0:COMP_POINT}
@@ -68,8 +68,8 @@ func (t commandTree) complete(ctx context.Context, e command.Env, args []string)
 	e.Terminal = true // the shell shows what it is sent, so the locale counts
 	e = e.Begin(ctx, "")
 	_, _ = command.CommonFlags(e, slices.Concat(leading, before), false) // for --lang
-	t.describe(e.Lang())
-	for node, c := range t.of {
+	t.setSummaries(e.Lang())
+	for node, c := range t.commandOf {
 		node.ValidArgsFunction = func(_ *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
 			if c.Name == "help" {
 				return t.helpTopics(args, word), cobra.ShellCompDirectiveNoFileComp
@@ -95,27 +95,27 @@ func (t commandTree) complete(ctx context.Context, e command.Env, args []string)
 	return command.ExitDone
 }
 
-// describe gives every noun and verb its summary.
-func (t commandTree) describe(lang string) {
+// setSummaries gives every noun and verb its summary.
+func (t commandTree) setSummaries(lang string) {
 	for _, node := range t.root.Commands() {
 		node.Short = nounSummary(node.Name(), lang)
 	}
-	for node, c := range t.of {
+	for node, c := range t.commandOf {
 		node.Short = summaryIn(*c, lang)
 	}
 }
 
-func (t commandTree) helpTopics(args []string, word string) (offers []string) {
+func (t commandTree) helpTopics(args []string, word string) (candidates []string) {
 	node, _, rest := t.find(args)
 	if len(args) == 0 {
-		offers = []string{"--all", "exit-codes", "output", "remote"}
+		candidates = []string{"--all", "exit-codes", "output", "remote"}
 	}
 	for _, sub := range node.Commands() {
 		if !sub.Hidden && len(rest) == 0 {
-			offers = append(offers, sub.Name()+"\t"+sub.Short)
+			candidates = append(candidates, sub.Name()+"\t"+sub.Short)
 		}
 	}
-	return fitting(offers, word)
+	return filterCompletions(candidates, word)
 }
 
 var (
@@ -132,55 +132,55 @@ func completeCommand(ctx context.Context, e command.Env, c command.Command, args
 		if !strings.HasPrefix(word, "-") {
 			return nil, cobra.ShellCompDirectiveDefault
 		}
-		offers := flagInHelp.FindAllString(c.Args+" "+c.Help+" --help --lang --output", -1)
-		return fitting(slices.Compact(slices.Sorted(slices.Values(offers))), word), cobra.ShellCompDirectiveNoFileComp
+		candidates := flagInHelp.FindAllString(c.Args+" "+c.Help+" --help --lang --output", -1)
+		return filterCompletions(slices.Compact(slices.Sorted(slices.Values(candidates))), word), cobra.ShellCompDirectiveNoFileComp
 	}
-	positional, open := readTyped(f, args)
-	if name, value, hasValue := command.FlagOf(word); open == "" && hasValue {
-		open, word = name, value
-	} else if open == "" && strings.HasPrefix(word, "-") {
-		offers := []string{"--help"}
+	positional, pendingFlag := parseTypedArgs(f, args)
+	if name, value, hasValue := command.FlagOf(word); pendingFlag == "" && hasValue {
+		pendingFlag, word = name, value
+	} else if pendingFlag == "" && strings.HasPrefix(word, "-") {
+		candidates := []string{"--help"}
 		f.VisitAll(func(known *flag.Flag) {
 			if !f.Hidden(known.Name) && known.Name != "o" && (known.Name != "yes" || strings.Contains(c.Args, "--yes")) {
-				offers = append(offers, "--"+known.Name)
+				candidates = append(candidates, "--"+known.Name)
 			}
 		})
-		return fitting(offers, word), cobra.ShellCompDirectiveNoFileComp
+		return filterCompletions(candidates, word), cobra.ShellCompDirectiveNoFileComp
 	}
 	var offers []string
 	known := false
-	for _, what := range wanted(c, f, open, len(positional)) {
-		values, ok := valuesOf(ctx, c, f, what, positional)
+	for _, placeholder := range expectedValues(c, f, pendingFlag, len(positional)) {
+		values, ok := valuesOf(ctx, c, f, placeholder, positional)
 		offers, known = append(offers, values...), known || ok
 	}
 	if !known {
 		return nil, cobra.ShellCompDirectiveDefault // files
 	}
-	return fitting(offers, word), cobra.ShellCompDirectiveNoFileComp
+	return filterCompletions(offers, word), cobra.ShellCompDirectiveNoFileComp
 }
 
-// readTyped returns the arguments, and the flag that still lacks its value. It sets the flags that choose the node, and no others.
-func readTyped(f *command.Flags, args []string) (positional []string, open string) {
+// parseTypedArgs returns the arguments, and the flag that still lacks its value. It sets the flags that choose the node, and no others.
+func parseTypedArgs(f *command.Flags, args []string) (positional []string, pendingFlag string) {
 	for _, arg := range args {
 		name, value, hasValue := command.FlagOf(arg)
 		switch {
-		case open != "":
-			name, value, open = open, arg, ""
+		case pendingFlag != "":
+			name, value, pendingFlag = pendingFlag, arg, ""
 		case name == "":
 			positional = append(positional, arg)
 		case !hasValue && f.Lookup(name) != nil && !command.IsSwitch(f.Lookup(name)) && name != "wait":
-			open = name
+			pendingFlag = name
 			continue
 		}
 		if name == "data" || name == "config" || name == "server" {
 			_ = f.Set(name, value) // where the command has none, nothing is asked
 		}
 	}
-	return positional, open
+	return positional, pendingFlag
 }
 
-// wanted reads in the synopsis what a flag, or else the argument at an index, may be: placeholders such as SITE, and literal words.
-func wanted(c command.Command, f *command.Flags, flagName string, index int) []string {
+// expectedValues reads in the synopsis what a flag, or else the argument at an index, may be: placeholders such as SITE, and literal words.
+func expectedValues(c command.Command, f *command.Flags, flagName string, index int) []string {
 	switch {
 	case f.Completer("--"+flagName) != nil:
 		return []string{"--" + flagName}
@@ -212,25 +212,25 @@ func wanted(c command.Command, f *command.Flags, flagName string, index int) []s
 	return choices
 }
 
-const completionPatience = time.Second
+const completionTimeout = time.Second
 
 // valuesOf lists what may stand for a placeholder. It is silent where no node answers in time.
-func valuesOf(ctx context.Context, c command.Command, f *command.Flags, what string, args []string) (values []string, known bool) {
+func valuesOf(ctx context.Context, c command.Command, f *command.Flags, placeholder string, args []string) (values []string, known bool) {
 	noun, _, _ := strings.Cut(c.Name, " ")
-	completer := f.Completer(what)
+	completer := f.Completer(placeholder)
 	switch {
 	case completer != nil:
-	case what != strings.ToUpper(what):
-		return []string{what}, true
-	case noun == "policy" && what == "KIND":
+	case placeholder != strings.ToUpper(placeholder):
+		return []string{placeholder}, true
+	case noun == "policy" && placeholder == "KIND":
 		return policy.Kinds(), true
 	default:
-		completer = commonCompleter(noun, what)
+		completer = commonCompleter(noun, placeholder)
 	}
 	if completer == nil || !f.AsksNode() {
 		return nil, false
 	}
-	ctx, cancel := context.WithTimeout(ctx, completionPatience)
+	ctx, cancel := context.WithTimeout(ctx, completionTimeout)
 	defer cancel()
 	if client, err := f.Client(); err == nil {
 		values, _ = completer(ctx, client, args)
@@ -294,13 +294,13 @@ func caseNumbers(kind cases.Kind) command.Completer {
 	}
 }
 
-// fitting keeps the offers that begin with a word. Names come from other people, so only those pass that mean nothing to a shell.
-func fitting(offers []string, word string) (kept []string) {
-	for _, offer := range offers {
+// filterCompletions keeps the offers that begin with a word. Names come from other people, so only those pass that mean nothing to a shell.
+func filterCompletions(candidates []string, word string) (matches []string) {
+	for _, offer := range candidates {
 		value, description, _ := strings.Cut(offer, "\t")
 		if strings.HasPrefix(value, word) && plainWord.MatchString(value) {
-			kept = append(kept, strings.TrimSuffix(value+"\t"+terminal.Cut(terminal.Clean(description), 80), "\t"))
+			matches = append(matches, strings.TrimSuffix(value+"\t"+terminal.Cut(terminal.Clean(description), 80), "\t"))
 		}
 	}
-	return kept
+	return matches
 }

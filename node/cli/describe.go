@@ -44,9 +44,9 @@ func Describe(ctx context.Context) []Description {
 
 // declaredFlags asks a command for its help, which stops it once it has declared its flags. It returns nil where another package reads them.
 func declaredFlags(ctx context.Context, c command.Command, environ []string) *command.Flags {
-	var asked command.HelpAsked
-	if errors.As(c.Run(ctx, command.Env{Stdin: strings.NewReader(""), Stdout: io.Discard, Stderr: io.Discard, Environ: environ}, []string{"--help"}), &asked) {
-		return asked.Flags
+	var helpRequest command.HelpAsked
+	if errors.As(c.Run(ctx, command.Env{Stdin: strings.NewReader(""), Stdout: io.Discard, Stderr: io.Discard, Environ: environ}, []string{"--help"}), &helpRequest) {
+		return helpRequest.Flags
 	}
 	return nil
 }
@@ -84,9 +84,9 @@ func Help(ctx context.Context, lang string) (tasks, shared []HelpSection) {
 func fullHelp(ctx context.Context, c command.Command, lang string) string {
 	e := command.Env{Stdin: strings.NewReader(""), Stdout: io.Discard, Stderr: io.Discard, Environ: []string{config.EnvLanguage + "=" + lang}}.Begin(ctx, c.Name)
 	_, text, _ := strings.Cut(commandHelp(e, c), "\n\n")
-	var asked command.HelpAsked
-	if errors.As(c.Run(ctx, e, []string{"--help"}), &asked) && asked.More != "" {
-		text += "\n" + asked.More
+	var helpRequest command.HelpAsked
+	if errors.As(c.Run(ctx, e, []string{"--help"}), &helpRequest) && helpRequest.More != "" {
+		text += "\n" + helpRequest.More
 	}
 	return text
 }

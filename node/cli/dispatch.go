@@ -14,12 +14,12 @@ import (
 // commandTree holds the commands as cobra's nouns and verbs. Each command reads its own flags, because cobra's reader would refuse -data and take
 // it for -d -a -t -a.
 type commandTree struct {
-	root *cobra.Command
-	of   map[*cobra.Command]*command.Command // none for a noun that is no command
+	root      *cobra.Command
+	commandOf map[*cobra.Command]*command.Command // none for a noun that is no command
 }
 
 func newCommandTree() commandTree {
-	t := commandTree{of: map[*cobra.Command]*command.Command{}, root: &cobra.Command{
+	t := commandTree{commandOf: map[*cobra.Command]*command.Command{}, root: &cobra.Command{
 		Use: "fengsui", Args: cobra.ArbitraryArgs, SuggestionsMinimumDistance: 2, DisableFlagParsing: true, SilenceErrors: true, SilenceUsage: true,
 		CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true},
 	}}
@@ -38,7 +38,7 @@ func newCommandTree() commandTree {
 		if two {
 			node = child(node, c.Name, verb)
 		}
-		node.Hidden, t.of[node] = c.Hidden, &c
+		node.Hidden, t.commandOf[node] = c.Hidden, &c
 		node.Run = func(*cobra.Command, []string) {} // cobra offers only what has one
 	}
 	t.root.SetHelpCommand(known["help"])
@@ -50,7 +50,7 @@ func (t commandTree) find(args []string) (node *cobra.Command, typed string, res
 	if len(args) > 0 && strings.Count(args[0], " ") == 1 { // both words in one argument
 		args = append(strings.Split(args[0], " "), args[1:]...)
 	}
-	for node, c := range t.of {
+	for node, c := range t.commandOf {
 		if c.Hidden && len(args) > 0 && args[0] == c.Name { // it may look like a flag
 			return node, c.Name, args[1:]
 		}
@@ -64,14 +64,14 @@ func (t commandTree) find(args []string) (node *cobra.Command, typed string, res
 	return node, strings.Join(args[:n], " "), args[n:]
 }
 
-// unknown says that a word is no command below a noun, or below the root.
-func (t commandTree) unknown(node *cobra.Command, word string) error {
-	near := node.SuggestionsFor(word)
-	slices.Sort(near)
-	meant := strings.Join(near[:min(len(near), 4)], ", ")
+// unknownCommandError says that a word is no command below a noun, or below the root.
+func (t commandTree) unknownCommandError(node *cobra.Command, word string) error {
+	suggestions := node.SuggestionsFor(word)
+	slices.Sort(suggestions)
+	suggestionList := strings.Join(suggestions[:min(len(suggestions), 4)], ", ")
 	switch {
-	case word != "" && meant != "":
-		return command.Usagef("unknown command %q; did you mean %s?", word, meant)
+	case word != "" && suggestionList != "":
+		return command.Usagef("unknown command %q; did you mean %s?", word, suggestionList)
 	case node == t.root:
 		return command.Usagef("unknown command %q; `fengsui help` lists the commands", word)
 	}
@@ -98,8 +98,8 @@ func leadingFlags(args []string) (leading, rest []string) {
 	return leading, args
 }
 
-// withoutNode drops the flags that choose a node, so that an alias such as "fengsui --data DIR" serves the commands about the program too.
-func withoutNode(leading []string) (kept []string) {
+// withoutNodeFlags drops the flags that choose a node, so that an alias such as "fengsui --data DIR" serves the commands about the program too.
+func withoutNodeFlags(leading []string) (remaining []string) {
 	for len(leading) > 0 {
 		name, _, hasValue := command.FlagOf(leading[0])
 		n := 2
@@ -107,11 +107,11 @@ func withoutNode(leading []string) (kept []string) {
 			n = 1
 		}
 		if name != "data" && name != "config" && name != "server" {
-			kept = append(kept, leading[:n]...)
+			remaining = append(remaining, leading[:n]...)
 		}
 		leading = leading[n:]
 	}
-	return kept
+	return remaining
 }
 
 func isHelpFlag(arg string) bool { return arg == "-h" || arg == "-help" || arg == "--help" }
@@ -126,19 +126,19 @@ func run(ctx context.Context, args []string, e command.Env) int {
 		args = []string{"version"}
 	}
 	node, typed, rest := t.find(args)
-	c := t.of[node]
+	c := t.commandOf[node]
 	switch {
 	case c == nil:
-		return t.runNoun(e.Begin(ctx, node.Name()), node, typed, slices.Concat(withoutNode(leading), rest))
+		return t.runNoun(e.Begin(ctx, node.Name()), node, typed, slices.Concat(withoutNodeFlags(leading), rest))
 	case c.Hidden: // a child process of the node
 		return report(e, typed, c.Run(ctx, e, rest))
 	case slices.Contains([]string{"help", "version", "completion", "man", "api"}, c.Name):
-		leading = withoutNode(leading)
+		leading = withoutNodeFlags(leading)
 	}
 	e = e.Begin(ctx, c.Name)
 	err := c.Run(ctx, e, slices.Concat(leading, rest))
-	if asked := (command.HelpAsked{}); errors.As(err, &asked) {
-		err = printCommandHelp(e, *c, asked.More)
+	if helpRequest := (command.HelpAsked{}); errors.As(err, &helpRequest) {
+		err = printCommandHelp(e, *c, helpRequest.More)
 	}
 	return report(e, typed, e.End(err))
 }
@@ -156,7 +156,7 @@ func (t commandTree) runNoun(e command.Env, node *cobra.Command, typed string, a
 	case len(args) > 0 && isHelpFlag(args[0]):
 		return report(e, typed, e.End(printText(e, page)))
 	case len(args) > 0 && (node == t.root || !strings.HasPrefix(args[0], "-")):
-		err = t.unknown(node, args[0])
+		err = t.unknownCommandError(node, args[0])
 	case e.Format() != "":
 		err = command.Usagef("want a command")
 	default:

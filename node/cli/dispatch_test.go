@@ -99,7 +99,7 @@ func TestEarlierNamesCallTheSameCommand(t *testing.T) {
 	tree, used := newCommandTree(), map[string]bool{}
 	for _, c := range commands() {
 		for _, name := range spellings(c.Name) {
-			if node, _, rest := tree.find(strings.Fields(name)); len(rest) > 0 || tree.of[node].Name != c.Name {
+			if node, _, rest := tree.find(strings.Fields(name)); len(rest) > 0 || tree.commandOf[node].Name != c.Name {
 				t.Errorf("%s does not call %s", name, c.Name)
 			}
 			used[name], used[strings.Fields(name)[0]] = true, true
@@ -140,7 +140,7 @@ func TestCompletionWithoutANode(t *testing.T) {
 			t.Errorf("%s: exit code %d, %q, want %q; %s", line, code, out, want, errs)
 		}
 	}
-	if got := fitting([]string{"a$(id)", "a b", "a1\tx\n\x1b[2J", "b"}, "a"); !slices.Equal(got, []string{"a1\tx  [2J"}) {
+	if got := filterCompletions([]string{"a$(id)", "a b", "a1\tx\n\x1b[2J", "b"}, "a"); !slices.Equal(got, []string{"a1\tx  [2J"}) {
 		t.Errorf("%q", got)
 	}
 }
@@ -168,7 +168,7 @@ func TestEveryCommandIsFoundByItsName(t *testing.T) {
 	tree := newCommandTree()
 	for _, c := range allCommands() {
 		node, _, rest := tree.find(append(strings.Fields(c.Name), "--json"))
-		if found := tree.of[node]; found == nil || found.Name != listedName(c.Name) || !slices.Equal(rest, []string{"--json"}) {
+		if found := tree.commandOf[node]; found == nil || found.Name != listedName(c.Name) || !slices.Equal(rest, []string{"--json"}) {
 			t.Errorf("%s: found %s, then %q", c.Name, node.Name(), rest)
 		}
 	}

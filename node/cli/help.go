@@ -67,13 +67,13 @@ func runHelp(_ context.Context, e command.Env, args []string) error {
 	t := newCommandTree()
 	switch node, _, rest := t.find(f.Args); {
 	case len(rest) > 0 && node.HasSubCommands():
-		return t.unknown(node, rest[0])
+		return t.unknownCommandError(node, rest[0])
 	case len(rest) > 0:
 		return command.Usagef("unexpected argument %q", rest[0])
-	case t.of[node] == nil:
+	case t.commandOf[node] == nil:
 		return printText(e, nounHelp(e, node.Name()))
 	default:
-		return printCommandHelp(e, *t.of[node], "")
+		return printCommandHelp(e, *t.commandOf[node], "")
 	}
 }
 

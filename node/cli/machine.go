@@ -93,11 +93,11 @@ func runNodeRun(ctx context.Context, e command.Env, args []string) error {
 	hangup := make(chan os.Signal, 1)
 	signal.Notify(hangup, syscall.SIGHUP)
 	defer signal.Stop(hangup)
-	line := append([]string{self, "node", "run"}, args...)
-	if err := supervise(ctx, f, s, line[1:], hangup); !errors.Is(err, upgrade.ErrSwitch) {
+	argv := append([]string{self, "node", "run"}, args...)
+	if err := supervise(ctx, f, s, argv[1:], hangup); !errors.Is(err, upgrade.ErrSwitch) {
 		return err
 	}
-	data, err := beNode(ctx, f, s, self, hangup)
+	data, err := runNodeInProcess(ctx, f, s, self, hangup)
 	execProgram := syscall.Exec
 	switch {
 	case !errors.Is(err, upgrade.ErrSwitch):
@@ -112,18 +112,18 @@ func runNodeRun(ctx context.Context, e command.Env, args []string) error {
 	}
 	signal.Ignore(syscall.SIGHUP) // until the next program listens for it
 	// The same process begins again as the supervisor, without the node's memory.
-	return fmt.Errorf("start %s again: %w", self, execProgram(self, line, e.Environ))
+	return fmt.Errorf("start %s again: %w", self, execProgram(self, argv, e.Environ))
 }
 
-// beNode runs the node in this process. It returns the data directory, and why the node has ended.
-func beNode(ctx context.Context, f *command.Flags, s command.ConfigFlags, self string, hangup <-chan os.Signal) (string, error) {
+// runNodeInProcess runs the node in this process. It returns the data directory, and why the node has ended.
+func runNodeInProcess(ctx context.Context, f *command.Flags, s command.ConfigFlags, self string, hangup <-chan os.Signal) (string, error) {
 	e := f.Env
 	process := &node.Process{Load: func() (*config.Config, error) { return f.LoadConfig(s) }, Level: &slog.LevelVar{}, Hangup: hangup}
 	cfg, err := process.Load()
 	if err != nil {
 		return "", err
 	}
-	stderr := boundLog(e.Stderr, cfg.Data, logBytesMax)
+	stderr := limitLogSize(e.Stderr, cfg.Data, logBytesMax)
 	logger, err := telemetry.NewLoggerAt(systemd.Journal(terminal.Unwrap(stderr), e.Getenv("JOURNAL_STREAM")), process.Level, cfg.Log.Level, cfg.Log.Format)
 	if err != nil {
 		return "", err
@@ -163,8 +163,8 @@ configuration changes nothing. SIGHUP does the same and reports in the log.
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, r)
 			}
-			for _, why := range r.Failed {
-				e.Notef("not opened, and tried again: %s\n", terminal.Clean(e.Message(why)))
+			for _, reason := range r.Failed {
+				e.Notef("not opened, and tried again: %s\n", terminal.Clean(e.Message(reason)))
 			}
 			return command.Pairs(e.Stdout, "applied", cmp.Or(strings.Join(r.Applied, ", "), e.T("nothing")), "needs a restart", cmp.Or(strings.Join(r.Restart, ", "), e.T("nothing")))
 		},

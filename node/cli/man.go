@@ -40,9 +40,9 @@ func manCommand() command.Command {
 // manPages has a page for the program, for each noun and for each command, in the language of e.
 func manPages(e command.Env) (map[string]string, error) {
 	t := newCommandTree()
-	t.describe(e.Lang())
+	t.setSummaries(e.Lang())
 	t.root.Use, t.root.Short, t.root.Long = "fengsui COMMAND …", e.T("security monitoring for government networks"), rootHelp(e)
-	for node, c := range t.of {
+	for node, c := range t.commandOf {
 		node.Use, node.Long = strings.TrimSpace(node.Use+" "+c.Args), bodyIn(*c, e.Lang())+"\n\n"
 	}
 	for _, node := range t.root.Commands() {

@@ -63,11 +63,11 @@ func runNodeInit(ctx context.Context, e command.Env, args []string) error {
 	if *data == "" {
 		return command.Usagef("want --data DIR")
 	}
-	token, known, err := readToken(e, *invite)
+	token, defaults, err := readToken(e, *invite)
 	if err != nil {
 		return err
 	}
-	cfg, err := initConfig(e, *data, s.Values, known)
+	cfg, err := initConfig(e, *data, s.Values, defaults)
 	if err != nil {
 		return err
 	}
@@ -75,7 +75,7 @@ func runNodeInit(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	began, last, recovery := time.Now(), "", ""
+	began, last, recoveryKey := time.Now(), "", ""
 	waiting, cancel := ctx, func() {}
 	if *wait > 0 {
 		waiting, cancel = context.WithTimeout(ctx, *wait)
@@ -86,7 +86,7 @@ func runNodeInit(ctx context.Context, e command.Env, args []string) error {
 			fmt.Fprintln(e.Stderr, terminal.Clean(localize.Message(e.Stderr, step)))
 		}
 		last = step
-	}, Recovery: func(key string) { recovery = key }})
+	}, Recovery: func(key string) { recoveryKey = key }})
 	if err != nil && ctx.Err() == nil && waiting.Err() != nil {
 		return fmt.Errorf("not enrolled within %s (%s); run the same command again to go on", *wait, last)
 	}
@@ -95,20 +95,20 @@ func runNodeInit(ctx context.Context, e command.Env, args []string) error {
 	}
 	if *f.JSON {
 		out := map[string]any{"site": cfg.Site, "node": cfg.Node, "data": cfg.Data, "config": cfg.Path, "ms": time.Since(began).Milliseconds()}
-		if recovery != "" {
-			out["recovery_key"] = recovery
+		if recoveryKey != "" {
+			out["recovery_key"] = recoveryKey
 		}
 		return command.PrintJSON(e.Stdout, out)
 	}
-	if recovery != "" {
-		e.Printf("recovery key: %s\n  It opens the backups of %s and is shown only now. Write it down and keep it away from this machine.\n", recovery, cfg.Site)
+	if recoveryKey != "" {
+		e.Printf("recovery key: %s\n  It opens the backups of %s and is shown only now. Write it down and keep it away from this machine.\n", recoveryKey, cfg.Site)
 	}
 	e.Printf("%s/%s is ready; start it with `fengsui node run --data %s`\n", cfg.Site, cfg.Node, cfg.Data)
 	return nil
 }
 
 // readToken reads an invite and what it says about the node to be made, so that nobody has to type it again.
-func readToken(e command.Env, path string) (token string, known map[string]string, err error) {
+func readToken(e command.Env, path string) (token string, defaults map[string]string, err error) {
 	if path == "" {
 		return "", nil, nil
 	}
@@ -120,26 +120,26 @@ func readToken(e command.Env, path string) (token string, known map[string]strin
 	if err != nil {
 		return "", nil, err
 	}
-	known = map[string]string{"site": t.GetSite(), "node": cmp.Or(t.GetNode(), "n1")}
+	defaults = map[string]string{"site": t.GetSite(), "node": cmp.Or(t.GetNode(), "n1")}
 	if t.GetPurpose() == wire.PurposeNode && t.GetNode() == "" {
-		delete(known, "node") // n1 is there already: a person must choose
+		delete(defaults, "node") // n1 is there already: a person must choose
 	}
 	if t.GetName() != "" {
-		known["name"] = t.GetName()
+		defaults["name"] = t.GetName()
 	}
-	return strings.TrimSpace(string(b)), known, nil
+	return strings.TrimSpace(string(b)), defaults, nil
 }
 
 // initConfig loads the configuration in dir, after writing it where there is none: from the given values, and for the rest from what is known.
 // Where there is one, the values must agree with it: settings given twice and differently are a mistake somebody should see.
-func initConfig(e command.Env, dir string, values, known map[string]string) (*config.Config, error) {
+func initConfig(e command.Env, dir string, values, defaults map[string]string) (*config.Config, error) {
 	values, err := withAbsoluteNames(values)
 	if err != nil {
 		return nil, err
 	}
 	path := filepath.Join(dir, config.FileName)
 	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
-		all := maps.Clone(known)
+		all := maps.Clone(defaults)
 		if all == nil {
 			all = map[string]string{}
 		}
@@ -151,17 +151,17 @@ func initConfig(e command.Env, dir string, values, known map[string]string) (*co
 		return nil, fmt.Errorf("look for a configuration: %w", err)
 	}
 	overrides := config.Overrides{Environ: command.ConfigEnviron(e)}
-	plain, err := config.Load(path, overrides)
+	fromFile, err := config.Load(path, overrides)
 	if err != nil {
 		return nil, err
 	}
 	overrides.Flags = values
-	with, err := config.Load(path, overrides)
+	withFlags, err := config.Load(path, overrides)
 	if err != nil {
 		return nil, err
 	}
 	var a, b bytes.Buffer
-	if err := errors.Join(plain.Dump(&a), with.Dump(&b)); err != nil {
+	if err := errors.Join(fromFile.Dump(&a), withFlags.Dump(&b)); err != nil {
 		return nil, err
 	}
 	unmarked := func(b *bytes.Buffer) string {
@@ -170,7 +170,7 @@ func initConfig(e command.Env, dir string, values, known map[string]string) (*co
 	if unmarked(&a) != unmarked(&b) {
 		return nil, command.Usagef("%s is there already and says otherwise; edit it, or leave the settings out", path)
 	}
-	return plain, nil
+	return fromFile, nil
 }
 
 // withAbsoluteNames keeps the meaning of file names: on a command line they start at the working directory, in the configuration at its own.

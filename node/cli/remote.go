@@ -42,7 +42,7 @@ Unlike a token, the key never leaves this machine. Then see "fengsui help remote
 			if err := f.ParseArgs(args, 1, 1, "the file of the key"); err != nil {
 				return err
 			}
-			key, err := clientKey(e, f.Args[0])
+			key, err := loadOrCreateClientKey(e, f.Args[0])
 			if err != nil {
 				return err
 			}
@@ -59,8 +59,8 @@ Unlike a token, the key never leaves this machine. Then see "fengsui help remote
 	}
 }
 
-// clientKey reads a key file, or makes it.
-func clientKey(e command.Env, path string) (*gmcrypto.PrivateKey, error) {
+// loadOrCreateClientKey reads a key file, or makes it.
+func loadOrCreateClientKey(e command.Env, path string) (*gmcrypto.PrivateKey, error) {
 	passphrase, err := command.SecretIn(e, "FENGSUI_CLIENT_PASSPHRASE_FILE")
 	if err != nil {
 		return nil, err

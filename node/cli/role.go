@@ -36,7 +36,7 @@ A change applies at once to all who hold the role. Assign it with fengsui user c
 			if rights == nil {
 				return command.Usagef("want --right")
 			}
-			return c.SetRole(ctx, user.SiteRole{Role: user.Role(f.Args[0]), Rights: chosen[user.Right](rights), Description: *description})
+			return c.SetRole(ctx, user.SiteRole{Role: user.Role(f.Args[0]), Rights: parseListFlag[user.Right](rights), Description: *description})
 		}
 	})
 }

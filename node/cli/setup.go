@@ -65,7 +65,7 @@ type setup struct {
 	f       *command.Flags
 	values  map[string]string // of the configuration, by key path
 	english bool
-	answers *bufio.Reader // nil: nobody is asked
+	input   *bufio.Reader // nil: nobody is asked
 
 	data, invite, user, home  string
 	interfaces                command.List
@@ -73,9 +73,9 @@ type setup struct {
 	foreground, separate, yes bool
 	builtin                   bool
 
-	token  string
-	known  map[string]string // what the token says
-	result setupResult
+	token         string
+	tokenDefaults map[string]string // what the token says
+	result        setupResult
 }
 
 // setupResult is what --json prints.
@@ -106,7 +106,7 @@ func runSetup(ctx context.Context, e command.Env, args []string) error {
 	defer func() { _ = client.Close() }() // only idle connections
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	node, err := s.bringUp(ctx, client)
+	node, err := s.initAndStart(ctx, client)
 	if err == nil {
 		err = s.finish(ctx, client)
 	}
@@ -149,7 +149,7 @@ func (s *setup) parse(args []string) error {
 	}
 	s.english = strings.HasPrefix(cmp.Or(*lang, s.e.Getenv(config.EnvLanguage), s.e.Getenv("LC_ALL"), s.e.Getenv("LC_MESSAGES"), s.e.Getenv("LANG")), "en")
 	if in, ok := s.e.Stdin.(*os.File); ok && term.IsTerminal(int(in.Fd())) && !s.yes && !*f.JSON {
-		s.answers = bufio.NewReader(in)
+		s.input = bufio.NewReader(in)
 	}
 	if s.data == "" && os.Geteuid() == 0 {
 		s.data = command.DataDefault
@@ -161,31 +161,31 @@ func (s *setup) parse(args []string) error {
 	if s.data, err = filepath.Abs(cmp.Or(s.data, "fengsui-data")); err != nil {
 		return fmt.Errorf("find the data directory: %w", err)
 	}
-	s.token, s.known, err = readToken(s.e, s.invite)
+	s.token, s.tokenDefaults, err = readToken(s.e, s.invite)
 	return err
 }
 
-func (s *setup) words(zh, en string) string {
+func (s *setup) localized(zh, en string) string {
 	if s.english {
 		return en
 	}
 	return zh
 }
 
-// message translates a message of the node.
-func (s *setup) message(text string) string {
-	return s.words(i18n.Printer{Language: i18n.Chinese}.Message(text), text)
+// translate translates a message of the node.
+func (s *setup) translate(text string) string {
+	return s.localized(i18n.Printer{Language: i18n.Chinese}.Message(text), text)
 }
 
-// say tells the person a line; with --json nothing is said.
-func (s *setup) say(zh, en string, args ...any) {
+// printLine tells the person a line; with --json nothing is said.
+func (s *setup) printLine(zh, en string, args ...any) {
 	if !*s.f.JSON {
-		fmt.Fprintln(s.e.Stdout, fmt.Sprintf(s.words(zh, en), args...))
+		fmt.Fprintln(s.e.Stdout, fmt.Sprintf(s.localized(zh, en), args...))
 	}
 }
 
-// bringUp makes the node where there is none, and starts it where it does not run. It returns the node that runs in this process, if one does.
-func (s *setup) bringUp(ctx context.Context, client *api.Client) (*started, error) {
+// initAndStart makes the node where there is none, and starts it where it does not run. It returns the node that runs in this process, if one does.
+func (s *setup) initAndStart(ctx context.Context, client *api.Client) (*startedNode, error) {
 	_, err := os.Stat(filepath.Join(s.data, config.FileName))
 	fresh := errors.Is(err, fs.ErrNotExist)
 	if errors.Is(err, fs.ErrPermission) {
@@ -200,7 +200,7 @@ func (s *setup) bringUp(ctx context.Context, client *api.Client) (*started, erro
 	}
 	if fresh {
 		_ = os.Remove(filepath.Join(s.data, joiningName)) // of a run that ended before it wrote anything
-		if err := s.interview(ctx); err != nil {
+		if err := s.promptForSettings(ctx); err != nil {
 			return nil, err
 		}
 		if err := s.fillDefaults(); err != nil {
@@ -219,7 +219,7 @@ func (s *setup) bringUp(ctx context.Context, client *api.Client) (*started, erro
 func (s *setup) checkRunning(st api.Status) error {
 	if s.token != "" && !enrol.UsedToken(s.data, s.token) {
 		advice := "choose another directory with --data"
-		if s.known["site"] == st.Site {
+		if s.tokenDefaults["site"] == st.Site {
 			advice = fmt.Sprintf("to join a parent with it, stop the node (process %d) and run this again", st.PID)
 		}
 		return fmt.Errorf("%s holds %s/%s, which was not made by this invitation: %s", s.data, st.Site, st.Node, advice)
@@ -234,42 +234,42 @@ func (s *setup) checkRunning(st api.Status) error {
 	return err
 }
 
-// interview asks for what the flags leave open.
-func (s *setup) interview(ctx context.Context) error {
-	if s.answers == nil || s.token != "" || s.values["site"] != "" {
+// promptForSettings asks for what the flags leave open.
+func (s *setup) promptForSettings(ctx context.Context) error {
+	if s.input == nil || s.token != "" || s.values["site"] != "" {
 		return nil
 	}
-	s.say("烽燧初始化。直接回车即采用方括号中的默认值。\n", "Fengsui setup. Enter takes the default in brackets.\n")
-	_, err := s.ask(ctx, "上级站点发来的邀请文件（独立部署请直接回车）", "Invitation file from the parent site (none for a standalone site)", "", func(path string) (err error) {
+	s.printLine("烽燧初始化。直接回车即采用方括号中的默认值。\n", "Fengsui setup. Enter takes the default in brackets.\n")
+	_, err := s.prompt(ctx, "上级站点发来的邀请文件（独立部署请直接回车）", "Invitation file from the parent site (none for a standalone site)", "", func(path string) (err error) {
 		if path == "-" {
-			return errors.New(s.words("请输入文件路径", "give the path of a file"))
+			return errors.New(s.localized("请输入文件路径", "give the path of a file"))
 		}
-		s.token, s.known, err = readToken(s.e, path)
+		s.token, s.tokenDefaults, err = readToken(s.e, path)
 		return err
 	})
 	if err == nil && s.token == "" {
-		s.values["site"], err = s.ask(ctx, "行政区划代码（6 位，如 440106；以后不能修改）", "Division code (6 digits, such as 440106; it cannot be changed later)", trialSite, s.valid("site",
-			s.words("应为 6 位数字，如 440106", "want 6 digits, such as 440106")))
+		s.values["site"], err = s.prompt(ctx, "行政区划代码（6 位，如 440106；以后不能修改）", "Division code (6 digits, such as 440106; it cannot be changed later)", trialSite, s.configValidator("site",
+			s.localized("应为 6 位数字，如 440106", "want 6 digits, such as 440106")))
 	}
 	if err == nil && s.token == "" && s.values["name"] == "" {
-		s.values["name"], err = s.ask(ctx, "站点名称", "Name of the site", s.defaultName(), s.valid("name", s.words("最多 64 个字", "want at most 64 characters")))
+		s.values["name"], err = s.prompt(ctx, "站点名称", "Name of the site", s.defaultName(), s.configValidator("name", s.localized("最多 64 个字", "want at most 64 characters")))
 	}
 	if err == nil && !s.separate {
 		var one string
-		one, err = s.ask(ctx, "是否只有一名安全员（y：一个账号；n：三员分立，三个账号）", "Is there one security officer only (y: one account; n: three, with duties separated)", "y", func(a string) error {
+		one, err = s.prompt(ctx, "是否只有一名安全员（y：一个账号；n：三员分立，三个账号）", "Is there one security officer only (y: one account; n: three, with duties separated)", "y", func(a string) error {
 			if !slices.Contains([]string{"y", "yes", "是", "n", "no", "否"}, strings.ToLower(a)) {
-				return errors.New(s.words("请输入 y 或 n", "answer y or n"))
+				return errors.New(s.localized("请输入 y 或 n", "answer y or n"))
 			}
 			return nil
 		})
 		s.separate = slices.Contains([]string{"n", "no", "否"}, strings.ToLower(one))
 	}
-	s.say("", "")
+	s.printLine("", "")
 	return err
 }
 
-// valid checks an answer as the configuration will.
-func (s *setup) valid(key, complaint string) func(string) error {
+// configValidator checks an answer as the configuration will.
+func (s *setup) configValidator(key, errorText string) func(string) error {
 	return func(answer string) error {
 		values := map[string]string{"site": trialSite, "node": "n1", "data": ".", "listen": "127.0.0.1:7400", key: answer}
 		text, err := json.Marshal(values)
@@ -277,21 +277,21 @@ func (s *setup) valid(key, complaint string) func(string) error {
 			_, err = config.Parse("answer", s.data, text)
 		}
 		if err != nil {
-			return errors.New(complaint)
+			return errors.New(errorText)
 		}
 		return nil
 	}
 }
 
-// ask puts a question until check takes the answer.
-func (s *setup) ask(ctx context.Context, zh, en, preset string, check func(string) error) (string, error) {
+// prompt puts a question until check takes the answer.
+func (s *setup) prompt(ctx context.Context, zh, en, defaultAnswer string, check func(string) error) (string, error) {
 	for {
-		fmt.Fprintf(s.e.Stdout, "%s: ", strings.TrimSuffix(s.words(zh, en)+" ["+preset+"]", " []"))
+		fmt.Fprintf(s.e.Stdout, "%s: ", strings.TrimSuffix(s.localized(zh, en)+" ["+defaultAnswer+"]", " []"))
 		var line string
 		read := make(chan error, 1)
 		go func() { // a terminal cannot be interrupted; the program ends when ctx does
 			var err error
-			line, err = s.answers.ReadString('\n')
+			line, err = s.input.ReadString('\n')
 			read <- err
 		}()
 		select {
@@ -302,7 +302,7 @@ func (s *setup) ask(ctx context.Context, zh, en, preset string, check func(strin
 				return "", errors.New("the question was not answered, and nothing was made; --yes takes the defaults")
 			}
 		}
-		answer := cmp.Or(strings.TrimSpace(line), preset)
+		answer := cmp.Or(strings.TrimSpace(line), defaultAnswer)
 		if narrow := width.Fold.String(answer); strings.Trim(narrow, "0123456789yYnN") == "" { // typed with a Chinese input method
 			answer = narrow
 		}
@@ -310,13 +310,13 @@ func (s *setup) ask(ctx context.Context, zh, en, preset string, check func(strin
 		if err == nil {
 			return answer, nil
 		}
-		fmt.Fprintf(s.e.Stdout, "  %s\n", terminal.Clean(s.message(err.Error())))
+		fmt.Fprintf(s.e.Stdout, "  %s\n", terminal.Clean(s.translate(err.Error())))
 	}
 }
 
 func (s *setup) defaultName() string {
 	if s.values["site"] == trialSite {
-		return s.words("试用站点", "Trial site")
+		return s.localized("试用站点", "Trial site")
 	}
 	return s.values["site"]
 }
@@ -331,15 +331,15 @@ func (s *setup) initNode(ctx context.Context) error {
 		args = append(args, "--set", key+"="+s.values[key])
 	}
 	if s.token != "" {
-		s.say("正在加入。若邀请需要审批，请上级执行 fengsui site approve %s。", "Joining. If the invitation needs approval, the parent runs: fengsui site approve %s", s.known["site"])
+		s.printLine("正在加入。若邀请需要审批，请上级执行 fengsui site approve %s。", "Joining. If the invitation needs approval, the parent runs: fengsui site approve %s", s.tokenDefaults["site"])
 		args, e.Stderr = append(args, "--invite", "-"), s.e.Stderr
 		if !*s.f.JSON { // the steps come in setup's language, although `node init` runs with --json
-			e.Stderr = command.Env{Stderr: s.e.Stderr, Environ: []string{config.EnvLanguage + "=" + s.words("zh", "en")}}.Begin(ctx, "node init").Stderr
+			e.Stderr = command.Env{Stderr: s.e.Stderr, Environ: []string{config.EnvLanguage + "=" + s.localized("zh", "en")}}.Begin(ctx, "node init").Stderr
 		}
 		if err := errors.Join(os.MkdirAll(s.data, 0o700), os.WriteFile(joining, nil, 0o600)); err != nil {
 			return fmt.Errorf("make the data directory: %w", err)
 		}
-	} else if _, err := os.Stat(joining); err == nil && !enrolled(s.data) {
+	} else if _, err := os.Stat(joining); err == nil && !isEnrolled(s.data) {
 		return fmt.Errorf("%s is waiting to join its parent: run this again with the same --invite", s.data)
 	}
 	if err := runNodeInit(ctx, e, args); err != nil {
@@ -350,8 +350,8 @@ func (s *setup) initNode(ctx context.Context) error {
 	}
 	_ = os.Remove(joining) // it means nothing once the node is enrolled
 	if key := s.result.RecoveryKey; key != "" {
-		s.say("已创建站点 %s，数据目录 %s\n", "Made the site %s in %s\n", s.result.Site, s.data)
-		s.say("恢复密钥：%s\n  用于解密本站点的备份，只显示这一次。请抄写下来，不要保存在这台机器上。\n",
+		s.printLine("已创建站点 %s，数据目录 %s\n", "Made the site %s in %s\n", s.result.Site, s.data)
+		s.printLine("恢复密钥：%s\n  用于解密本站点的备份，只显示这一次。请抄写下来，不要保存在这台机器上。\n",
 			"Recovery key: %s\n  It opens the site's backups and is shown only now. Write it down and keep it away from this machine.\n", key)
 	}
 	return nil
@@ -365,40 +365,40 @@ func (s *setup) finish(ctx context.Context, client *api.Client) error {
 	}
 	r := &s.result
 	r.Site, r.Node, r.Data, r.PID, r.Console = st.Site, st.Node, s.data, st.PID, s.consoleURL(st)
-	s.tellStarted()
-	refused := s.collect(ctx, client) // the link is worth having all the same
+	s.printStarted()
+	captureErr := s.configureCapture(ctx, client) // the link is worth having all the same
 	if r.Console != "" {
-		if err := s.accounts(ctx, client, st); err != nil {
+		if err := s.createAccounts(ctx, client, st); err != nil {
 			return err
 		}
 	}
-	s.tellConsole(st)
+	s.printConsoleAccess(st)
 	if *s.f.JSON {
-		return errors.Join(command.PrintJSON(s.e.Stdout, r), refused)
+		return errors.Join(command.PrintJSON(s.e.Stdout, r), captureErr)
 	}
-	return refused
+	return captureErr
 }
 
-func (s *setup) collect(ctx context.Context, client *api.Client) error {
-	var faults []error
+func (s *setup) configureCapture(ctx context.Context, client *api.Client) error {
+	var errs []error
 	if s.home != "" {
 		_, err := collectormod.SetHomeNetworks(ctx, client, []string{s.home})
-		faults = append(faults, err)
+		errs = append(errs, err)
 	}
 	for _, name := range s.interfaces {
-		now, err := collectormod.Settings(ctx, client)
-		if err == nil && !slices.ContainsFunc(now.Sources, func(c api.Collected) bool { return c.Settings.Text("interface") == name }) {
+		settings, err := collectormod.Settings(ctx, client)
+		if err == nil && !slices.ContainsFunc(settings.Sources, func(c api.Collected) bool { return c.Settings.Text("interface") == name }) {
 			if _, err = collectormod.PutCollected(ctx, client, collectormod.RouteSources, "", api.CollectRequest{Settings: config.Values{"interface": name}}); err == nil {
-				s.say("已开始采集网卡 %s。", "Capturing %s.", name)
+				s.printLine("已开始采集网卡 %s。", "Capturing %s.", name)
 			}
 		}
-		faults = append(faults, err)
+		errs = append(errs, err)
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
-// accounts makes the first accounts of a site, and a link for each administrator or auditor who has no password of their own yet.
-func (s *setup) accounts(ctx context.Context, client *api.Client, st api.Status) error {
+// createAccounts makes the first accounts of a site, and a link for each administrator or auditor who has no password of their own yet.
+func (s *setup) createAccounts(ctx context.Context, client *api.Client, st api.Status) error {
 	wanted := []api.NewUser{{Name: s.user, Sole: true}}
 	if s.separate {
 		wanted = []api.NewUser{
@@ -413,11 +413,11 @@ func (s *setup) accounts(ctx context.Context, client *api.Client, st api.Status)
 	}
 	if len(users) == 0 && st.Cluster.IsLeader && len(st.Cluster.Nodes) == 1 { // a further node may not have heard of its site's accounts yet
 		for _, u := range wanted {
-			made, err := client.AddUser(ctx, u)
+			created, err := client.AddUser(ctx, u)
 			if err != nil {
 				return err
 			}
-			users = append(users, made.User)
+			users = append(users, created.User)
 		}
 	}
 	for _, u := range users {
@@ -433,38 +433,38 @@ func (s *setup) accounts(ctx context.Context, client *api.Client, st api.Status)
 	return nil
 }
 
-func (s *setup) tellConsole(st api.Status) {
+func (s *setup) printConsoleAccess(st api.Status) {
 	r, flag := &s.result, ""
 	if s.data != command.DataDefault {
-		flag = " --data " + shellWord(s.data)
+		flag = " --data " + shellQuote(s.data)
 	}
 	if st.ConsoleNote != "" {
-		s.say("\n警告：本程序编译时未包含控制台，下面的地址打不开页面。请用 make build 重新编译。",
+		s.printLine("\n警告：本程序编译时未包含控制台，下面的地址打不开页面。请用 make build 重新编译。",
 			"\nWarning: this program was built without the console, so the address below opens no page. Build it with make build.")
 	}
 	switch {
 	case r.Console == "" && config.Peek(filepath.Join(s.data, config.FileName), config.Overrides{}).Probe:
-		s.say("\n本节点是探针，没有控制台。添加采集网卡：fengsui capture add 网卡名%s", "\nThis node is a probe and has no console. To capture: fengsui capture add INTERFACE%s", flag)
+		s.printLine("\n本节点是探针，没有控制台。添加采集网卡：fengsui capture add 网卡名%s", "\nThis node is a probe and has no console. To capture: fengsui capture add INTERFACE%s", flag)
 		return
 	case r.Console == "":
-		s.say("\n本节点没有开启控制台。请先停止节点，再运行一次本命令。", "\nThis node has no console. Stop it, and run this command again.")
+		s.printLine("\n本节点没有开启控制台。请先停止节点，再运行一次本命令。", "\nThis node has no console. Stop it, and run this command again.")
 		return
 	case len(r.Accounts) == 0:
-		s.say("\n控制台：%s\n  忘记口令时：fengsui user reset 账号%s", "\nConsole: %s\n  For a lost password: fengsui user reset NAME%s", r.Console, flag)
+		s.printLine("\n控制台：%s\n  忘记口令时：fengsui user reset 账号%s", "\nConsole: %s\n  For a lost password: fengsui user reset NAME%s", r.Console, flag)
 		return
 	}
-	s.say("\n请在浏览器中打开下面的链接，设置口令并完成初始设置。链接一小时内有效，只能使用一次。", "\nOpen this link in a browser to set a password and finish the setup. It works once, within the hour.")
+	s.printLine("\n请在浏览器中打开下面的链接，设置口令并完成初始设置。链接一小时内有效，只能使用一次。", "\nOpen this link in a browser to set a password and finish the setup. It works once, within the hour.")
 	for _, a := range r.Accounts {
-		s.say("\n  账号 %s：\n  %s", "\n  Account %s:\n  %s", terminal.Clean(a.Name), a.Link)
+		s.printLine("\n  账号 %s：\n  %s", "\n  Account %s:\n  %s", terminal.Clean(a.Name), a.Link)
 	}
 	if strings.HasPrefix(st.Console, "https:") {
-		s.say("\n浏览器会提示证书不受信任，因为证书由本站点自己签发。导入根证书后不再提示：fengsui site root%s",
+		s.printLine("\n浏览器会提示证书不受信任，因为证书由本站点自己签发。导入根证书后不再提示：fengsui site root%s",
 			"\nThe browser will warn of the certificate, which this site has made itself. Install its root to end that: fengsui site root%s", flag)
 	}
 }
 
-// shellWord quotes a text for a command that is to be copied.
-func shellWord(s string) string {
+// shellQuote quotes a text for a command that is to be copied.
+func shellQuote(s string) string {
 	if !strings.ContainsAny(s, " \t\n\"'\\$`&;|<>()*?[]#~!{}") {
 		return s
 	}

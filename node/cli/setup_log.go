@@ -18,8 +18,8 @@ type rotatingLog struct {
 	max  int64
 }
 
-// boundLog limits stderr if it is the log in the data directory. Any other belongs to whoever started the node.
-func boundLog(stderr io.Writer, data string, limit int64) io.Writer {
+// limitLogSize limits stderr if it is the log in the data directory. Any other belongs to whoever started the node.
+func limitLogSize(stderr io.Writer, data string, limit int64) io.Writer {
 	file, ok := terminal.Unwrap(stderr).(*os.File)
 	if !ok {
 		return stderr

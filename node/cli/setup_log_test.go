@@ -15,7 +15,7 @@ func TestOnlyTheBackgroundLogIsRotated(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		log := boundLog(file, dir, 4)
+		log := limitLogSize(file, dir, 4)
 		for i := range 5 {
 			fmt.Fprintln(log, i)
 		}

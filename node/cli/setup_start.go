@@ -25,12 +25,12 @@ import (
 )
 
 const (
-	meshPort    = 7400
-	consolePort = 8443
-	portsTried  = 100
-	logName     = "fengsui.log" // of a node in the background; that of the run before is kept beside it
-	startWait   = 15 * time.Minute
-	quorumWait  = time.Minute
+	meshPort        = 7400
+	consolePort     = 8443
+	maxPortAttempts = 100
+	logName         = "fengsui.log" // of a node in the background; that of the run before is kept beside it
+	startTimeout    = 15 * time.Minute
+	quorumTimeout   = time.Minute
 )
 
 // fillDefaults gives a new configuration what nobody has chosen.
@@ -56,7 +56,7 @@ func (s *setup) fillDefaults() (err error) {
 
 // freeAddress is all addresses of this machine with the first free port from one on.
 func freeAddress(network string, from int) (string, error) {
-	for port := from; port < from+portsTried; port++ {
+	for port := from; port < from+maxPortAttempts; port++ {
 		address := "0.0.0.0:" + strconv.Itoa(port)
 		var socket io.Closer
 		var err error
@@ -69,7 +69,7 @@ func freeAddress(network string, from int) (string, error) {
 			return address, socket.Close()
 		}
 	}
-	return "", fmt.Errorf("no %s port from %d to %d is free: give --listen and --console", network, from, from+portsTried-1)
+	return "", fmt.Errorf("no %s port from %d to %d is free: give --listen and --console", network, from, from+maxPortAttempts-1)
 }
 
 // ownAddress is where others most likely reach this machine: at the interface of the default route, else at the first that has an address.
@@ -140,7 +140,7 @@ func (s *setup) addConsole() error {
 
 // unitFor names the systemd unit that runs the node of a data directory, "" where the package is not installed under root or has none for it.
 func unitFor(root, data string) string {
-	there := func(path string) bool {
+	exists := func(path string) bool {
 		_, err := os.Stat(filepath.Join(root, path))
 		return err == nil
 	}
@@ -150,8 +150,8 @@ func unitFor(root, data string) string {
 	} else if data != command.DataDefault {
 		return ""
 	}
-	installed := slices.ContainsFunc([]string{"etc", "usr/lib", "lib"}, func(dir string) bool { return there(dir + "/systemd/system/" + file) })
-	if !installed || !there("run/systemd/system") {
+	installed := slices.ContainsFunc([]string{"etc", "usr/lib", "lib"}, func(dir string) bool { return exists(dir + "/systemd/system/" + file) })
+	if !installed || !exists("run/systemd/system") {
 		return ""
 	}
 	return unit
@@ -179,14 +179,14 @@ func checkNotPackaged(root, data string) error {
 	return nil
 }
 
-// started is a node that this command has started.
-type started struct {
+// startedNode is a node that this command has started.
+type startedNode struct {
 	ended chan struct{}
 	err   error
 }
 
-func begin(run func() error) *started {
-	n := &started{ended: make(chan struct{})}
+func runInGoroutine(run func() error) *startedNode {
+	n := &startedNode{ended: make(chan struct{})}
 	go func() {
 		defer close(n.ended)
 		n.err = run()
@@ -194,34 +194,34 @@ func begin(run func() error) *started {
 	return n
 }
 
-func (n *started) wait() error {
+func (n *startedNode) wait() error {
 	<-n.ended
 	return n.err
 }
 
 // start starts the node and waits until it takes changes. It returns the node if that runs in this process.
-func (s *setup) start(ctx context.Context, client *api.Client) (*started, error) {
+func (s *setup) start(ctx context.Context, client *api.Client) (*startedNode, error) {
 	if s.foreground {
 		s.result.Started = "foreground"
-		node := begin(func() error { return runNodeRun(ctx, s.e, []string{"--data", s.data}) })
-		if err := ready(ctx, client, node.ended); !errors.Is(err, errEnded) {
+		node := runInGoroutine(func() error { return runNodeRun(ctx, s.e, []string{"--data", s.data}) })
+		if err := waitUntilReady(ctx, client, node.ended); !errors.Is(err, errNodeExited) {
 			return node, err
 		}
-		return nil, cmp.Or(node.wait(), ctx.Err(), errEnded)
+		return nil, cmp.Or(node.wait(), ctx.Err(), errNodeExited)
 	}
 	if unit := unitFor("/", s.data); unit != "" {
 		s.result.Started = "systemd"
 		if out, err := exec.CommandContext(ctx, "systemctl", "enable", "--now", unit).CombinedOutput(); err != nil {
 			return nil, fmt.Errorf("systemctl enable --now %s: %w: %s; see: journalctl -u %s", unit, err, bytes.TrimSpace(out), unit)
 		}
-		return nil, ready(ctx, client, nil)
+		return nil, waitUntilReady(ctx, client, nil)
 	}
 	s.result.Started = "background"
 	node, err := s.detach()
 	if err != nil {
 		return nil, err
 	}
-	if err = ready(ctx, client, node.ended); errors.Is(err, errEnded) {
+	if err = waitUntilReady(ctx, client, node.ended); errors.Is(err, errNodeExited) {
 		log, _ := os.ReadFile(filepath.Join(s.data, logName))
 		lines := strings.Split(strings.TrimSpace(string(log)), "\n")
 		return nil, fmt.Errorf("%w: %s", err, strings.TrimPrefix(lines[len(lines)-1], "fengsui: node run: "))
@@ -230,7 +230,7 @@ func (s *setup) start(ctx context.Context, client *api.Client) (*started, error)
 }
 
 // detach runs the node in a session of its own, which outlives this command and its terminal.
-func (s *setup) detach() (*started, error) {
+func (s *setup) detach() (*startedNode, error) {
 	self, err := os.Executable()
 	if err != nil {
 		return nil, fmt.Errorf("find this program: %w", err)
@@ -247,36 +247,36 @@ func (s *setup) detach() (*started, error) {
 	if err := cmd.Start(); err != nil {
 		return nil, fmt.Errorf("start the node: %w", err)
 	}
-	return begin(cmd.Wait), nil
+	return runInGoroutine(cmd.Wait), nil
 }
 
-var errEnded = errors.New("the node did not start")
+var errNodeExited = errors.New("the node did not start")
 
-// ready waits until the node answers and its site has a leader.
-func ready(ctx context.Context, client *api.Client, ended <-chan struct{}) error {
+// waitUntilReady waits until the node answers and its site has a leader.
+func waitUntilReady(ctx context.Context, client *api.Client, ended <-chan struct{}) error {
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
-	for end := time.Now().Add(startWait); time.Now().Before(end); {
+	for end := time.Now().Add(startTimeout); time.Now().Before(end); {
 		st, err := client.Status(ctx)
 		switch {
 		case err == nil && st.State == "running":
 			return nil
-		case err == nil && time.Since(st.Started) > quorumWait:
+		case err == nil && time.Since(st.Started) > quorumTimeout:
 			return fmt.Errorf("the node runs as process %d, and takes no changes (%s): see `fengsui node status`", st.PID, cmp.Or(st.ReadOnly, "its site has no leader"))
 		}
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-ended:
-			return errEnded
+			return errNodeExited
 		case <-tick.C:
 		}
 	}
-	return fmt.Errorf("the node has not answered within %v", startWait)
+	return fmt.Errorf("the node has not answered within %v", startTimeout)
 }
 
-// tellStarted says how the node runs and how to stop it.
-func (s *setup) tellStarted() {
+// printStarted says how the node runs and how to stop it.
+func (s *setup) printStarted() {
 	r := &s.result
 	r.Stop = "kill " + strconv.Itoa(r.PID)
 	unit := unitFor("/", s.data)
@@ -285,13 +285,13 @@ func (s *setup) tellStarted() {
 	}
 	switch r.Started {
 	case "before":
-		s.say("节点 %s/%s 已在运行。停止：%s", "The node %s/%s runs already. To stop it: %s", r.Site, r.Node, r.Stop)
+		s.printLine("节点 %s/%s 已在运行。停止：%s", "The node %s/%s runs already. To stop it: %s", r.Site, r.Node, r.Stop)
 	case "systemd":
-		s.say("节点已由 systemd 启动，并已设为开机自启。停止：%s", "systemd runs the node, also after a reboot. To stop it: %s", r.Stop)
+		s.printLine("节点已由 systemd 启动，并已设为开机自启。停止：%s", "systemd runs the node, also after a reboot. To stop it: %s", r.Stop)
 	case "foreground":
-		s.say("节点在前台运行。按 Ctrl-C 停止。", "The node runs in the foreground. Ctrl-C stops it.")
+		s.printLine("节点在前台运行。按 Ctrl-C 停止。", "The node runs in the foreground. Ctrl-C stops it.")
 	default:
-		s.say("节点已在后台运行，日志在 %s。\n  停止：%s\n  停止或重启机器后，再运行一次本命令即可启动。",
+		s.printLine("节点已在后台运行，日志在 %s。\n  停止：%s\n  停止或重启机器后，再运行一次本命令即可启动。",
 			"The node runs in the background, and logs to %s.\n  To stop it: %s\n  After that, or after a reboot, this command starts it again.", filepath.Join(s.data, logName), r.Stop)
 	}
 }
@@ -299,8 +299,8 @@ func (s *setup) tellStarted() {
 // joiningName marks a data directory whose invitation has not been granted yet. Without it a second run could make a root of trust there.
 const joiningName = "joining"
 
-// enrolled tells whether a node has its certificate.
-func enrolled(data string) bool {
+// isEnrolled tells whether a node has its certificate.
+func isEnrolled(data string) bool {
 	_, err := os.Stat(filepath.Join(data, "node.crt"))
 	return err == nil
 }

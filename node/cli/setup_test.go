@@ -19,8 +19,8 @@ func TestSetupAsksUntilItUnderstands(t *testing.T) {
 	var out bytes.Buffer
 	e := command.Env{Stdout: &out}
 	s := &setup{e: e, f: command.NewFlags(e), data: t.TempDir(), values: map[string]string{}}
-	s.answers = bufio.NewReader(strings.NewReader("/no/such/token\n\n4401\n４４０１０６\r\n天河区\n也许\n否\n"))
-	if err := s.interview(t.Context()); err != nil || s.values["site"] != "440106" || s.values["name"] != "天河区" || !s.separate {
+	s.input = bufio.NewReader(strings.NewReader("/no/such/token\n\n4401\n４４０１０６\r\n天河区\n也许\n否\n"))
+	if err := s.promptForSettings(t.Context()); err != nil || s.values["site"] != "440106" || s.values["name"] != "天河区" || !s.separate {
 		t.Fatalf("%v: %v, %s", err, s.values, &out)
 	}
 	for _, want := range []string{"文件或目录不存在", "应为 6 位数字", "请输入 y 或 n"} {
@@ -28,8 +28,8 @@ func TestSetupAsksUntilItUnderstands(t *testing.T) {
 			t.Errorf("%q is not in %s", want, &out)
 		}
 	}
-	s.values, s.answers = map[string]string{}, bufio.NewReader(strings.NewReader("\n"))
-	if err := s.interview(t.Context()); err == nil {
+	s.values, s.input = map[string]string{}, bufio.NewReader(strings.NewReader("\n"))
+	if err := s.promptForSettings(t.Context()); err == nil {
 		t.Error("the end of input was taken for an answer")
 	}
 }

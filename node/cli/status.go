@@ -101,8 +101,8 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 		if s.Parent.Advice != nil {
 			lines = append(lines, "to do", s.Parent.Advice.In(e.Lang()))
 		}
-		for _, why := range s.Parent.Waits {
-			lines = append(lines, "waits", e.Message(why))
+		for _, reason := range s.Parent.Waits {
+			lines = append(lines, "waits", e.Message(reason))
 		}
 	}
 	for _, p := range s.Restarts {
@@ -116,7 +116,7 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 	lines = append(lines, eventLines(e, s.Events)...)
 	lines = append(lines, limitLines(e, s.Limits)...)
 	for _, t := range s.Share {
-		lines = append(lines, "shared", e.Sprintf("%s (%s): %d sent, %d refused, %d missed", t.Name, t.Type, t.Sent, t.Refused, t.Missed)+andWhy(e, t.Error))
+		lines = append(lines, "shared", e.Sprintf("%s (%s): %d sent, %d refused, %d missed", t.Name, t.Type, t.Sent, t.Refused, t.Missed)+messageSuffix(e, t.Error))
 	}
 	if err := command.Pairs(w, append(lines, loadLines(e, s)...)...); err != nil {
 		return err
@@ -187,11 +187,11 @@ func historyLine(e command.Env, h api.HistoryStatus) string {
 			line += e.Sprintf("; %s has %d MB of it, its share is %d MB: it was told to wait", p.Site, p.Bytes>>20, p.Share>>20)
 		}
 	}
-	return line + andWhy(e, h.Alarm) + andWhy(e, h.Error)
+	return line + messageSuffix(e, h.Alarm) + messageSuffix(e, h.Error)
 }
 
-// andWhy adds a message of the node to a line, if there is one.
-func andWhy(e command.Env, message string) string {
+// messageSuffix adds a message of the node to a line, if there is one.
+func messageSuffix(e command.Env, message string) string {
 	if message == "" {
 		return ""
 	}
@@ -211,18 +211,18 @@ func eventLines(e command.Env, s api.EventsStatus) (out []any) {
 	if shed > 0 {
 		line += e.Sprintf(", %d shed", shed)
 	}
-	out = append(out, "events", line+andWhy(e, s.Error))
+	out = append(out, "events", line+messageSuffix(e, s.Error))
 	for _, a := range s.Classes {
 		line := e.Sprintf("%s: %d taken = %d stored + %d waiting + %d refused + %d missed, kept for %d days", a.Class, a.Taken, a.Stored, a.Waiting, a.Refused, a.Missed, a.Days)
 		if a.Lost > 0 {
 			line = e.Sprintf("%s: %d taken = %d stored + %d waiting + %d refused + %d missed + %d lost, kept for %d days",
 				a.Class, a.Taken, a.Stored, a.Waiting, a.Refused, a.Missed, a.Lost, a.Days)
 		}
-		out = append(out, "stored", line+andWhy(e, a.Error)+andWhy(e, a.Loss))
+		out = append(out, "stored", line+messageSuffix(e, a.Error)+messageSuffix(e, a.Loss))
 	}
 	if c := s.Copies; c != nil {
 		line := e.Sprintf("%d logs wait for a second node, %d were never copied, %d MB here", c.Waiting, c.Uncopied, c.Bytes>>20)
-		out = append(out, "copies", line+andWhy(e, c.Error))
+		out = append(out, "copies", line+messageSuffix(e, c.Error))
 	}
 	return out
 }

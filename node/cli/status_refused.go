@@ -10,8 +10,8 @@ import (
 	"fengsui/node/infra/terminal"
 )
 
-// refusedShown is how many lines of refused requests or unreadable files an input gets in the status.
-const refusedShown = 10
+// maxLinesPerInput is how many lines of refused requests or unreadable files an input gets in the status.
+const maxLinesPerInput = 10
 
 // printRefused lists the requests that HTTP inputs did not take: a line for each sender and kind, with one example.
 func printRefused(w io.Writer, inputs []api.InputStatus) {
@@ -23,13 +23,13 @@ func printRefused(w io.Writer, inputs []api.InputStatus) {
 				if in.Type != "http" || !slices.Contains(kinds, m.Kind) {
 					continue
 				}
-				if lines++; lines <= refusedShown {
+				if lines++; lines <= maxLinesPerInput {
 					fmt.Fprint(w, terminal.PrinterOf(w).Sprintf("input %s refused %d requests of %s, such as %q\n", in.Name, m.Count, from.Name, m.Sample))
 				}
 			}
 		}
-		if lines > refusedShown {
-			fmt.Fprint(w, terminal.PrinterOf(w).Sprintf("input %s: --json shows %d more kinds of refused requests\n", in.Name, lines-refusedShown))
+		if lines > maxLinesPerInput {
+			fmt.Fprint(w, terminal.PrinterOf(w).Sprintf("input %s: --json shows %d more kinds of refused requests\n", in.Name, lines-maxLinesPerInput))
 		}
 	}
 }
@@ -37,7 +37,7 @@ func printRefused(w io.Writer, inputs []api.InputStatus) {
 // printUnreadable lists the files that inputs cannot read.
 func printUnreadable(w io.Writer, inputs []api.InputStatus) {
 	for _, in := range inputs {
-		shown := in.UnreadableFiles[:min(len(in.UnreadableFiles), refusedShown)]
+		shown := in.UnreadableFiles[:min(len(in.UnreadableFiles), maxLinesPerInput)]
 		for _, f := range shown {
 			fmt.Fprint(w, terminal.PrinterOf(w).Sprintf("input %s cannot read %q: %q\n", in.Name, f.Path, f.Reason))
 		}

@@ -33,7 +33,7 @@ officer: system, security, duty and analyst in one account, which the compliance
 			if err := f.ParseArgs(args, 1, 1, "one name to log in with"); err != nil {
 				return err
 			}
-			r := api.NewUser{Name: f.Args[0], FullName: *full, Unit: *unit, Phone: *phone, Roles: chosen[user.Role](roles), Groups: groups, Sole: *sole}
+			r := api.NewUser{Name: f.Args[0], FullName: *full, Unit: *unit, Phone: *phone, Roles: parseListFlag[user.Role](roles), Groups: groups, Sole: *sole}
 			if len(r.Roles)+len(r.Groups) == 0 && !r.Sole {
 				return command.Usagef("want --role or --group")
 			}
@@ -51,11 +51,11 @@ officer: system, security, duty and analyst in one account, which the compliance
 			if *link {
 				return addWithLink(ctx, f, c, r)
 			}
-			made, err := c.AddUser(ctx, r)
+			created, err := c.AddUser(ctx, r)
 			if err != nil {
 				return err
 			}
-			return printPassword(f, made)
+			return printPassword(f, created)
 		},
 	}
 }
@@ -82,11 +82,11 @@ func addWithLink(ctx context.Context, f *command.Flags, c *api.Client, r api.New
 	if st.Console == "" && !*f.JSON {
 		return &api.Problem{Code: api.CodeUnavailable, Message: "there is no console at this node, and no account was made", Hint: "set console.listen and start it again, or leave out --link"}
 	}
-	made, err := c.AddUser(ctx, r)
+	created, err := c.AddUser(ctx, r)
 	if err != nil {
 		return err
 	}
-	l, err := c.LinkUser(ctx, made.User.Number)
+	l, err := c.LinkUser(ctx, created.User.Number)
 	if err != nil {
 		return err
 	}
@@ -122,19 +122,19 @@ func userListCommand() command.Command {
 				for i, x := range u.Factors {
 					factors[i] = x.Kind
 				}
-				return []any{u.Number, u.Name, strings.TrimSpace(u.FullName + " " + u.Unit), roleNames(f, u.Roles...), userWords(u.Groups), commas(f, factors), command.When(u.Seen), userState(f, &u)}
+				return []any{u.Number, u.Name, strings.TrimSpace(u.FullName + " " + u.Unit), roleNames(f, u.Roles...), joinUntranslated(u.Groups), joinTranslated(f, factors), command.When(u.Seen), userState(f, &u)}
 			})
 		},
 	}
 }
 
-// stoppedHere is the reason that `user disable` stores.
-const stoppedHere = "stopped at the command line"
+// cliDisableReason is the reason that `user disable` stores.
+const cliDisableReason = "stopped at the command line"
 
 func userState(f *command.Flags, u *api.User) string {
 	switch now := time.Now(); {
-	case u.Stopped == stoppedHere: // any other reason is a user's text
-		return f.Sprintf("stopped: %s", f.T(stoppedHere))
+	case u.Stopped == cliDisableReason: // any other reason is a user's text
+		return f.Sprintf("stopped: %s", f.T(cliDisableReason))
 	case u.Stopped != "":
 		return f.Sprintf("stopped: %s", u.Stopped)
 	case !u.Until.IsZero() && u.Until.Before(now):
@@ -151,8 +151,8 @@ func userState(f *command.Flags, u *api.User) string {
 	return "-"
 }
 
-// named finds an account by the name that was given.
-func named(ctx context.Context, c *api.Client, name string) (*api.User, error) {
+// findUserByName finds an account by the name that was given.
+func findUserByName(ctx context.Context, c *api.Client, name string) (*api.User, error) {
 	users, err := c.Users(ctx)
 	if err != nil {
 		return nil, err
@@ -165,15 +165,15 @@ func named(ctx context.Context, c *api.Client, name string) (*api.User, error) {
 	return nil, api.Problemf(api.CodeNotFound, "see: fengsui user list", "there is no account %s", name)
 }
 
-// onUser is a command about one account.
-func onUser(name, args, summary, help string, do func(ctx context.Context, f *command.Flags, c *api.Client, u *api.User) error) command.Command {
+// singleUserCommand is a command about one account.
+func singleUserCommand(name, args, summary, help string, do func(ctx context.Context, f *command.Flags, c *api.Client, u *api.User) error) command.Command {
 	return command.Command{Name: name, Args: args, Summary: summary, Help: help + command.NodeFlagsHelp, Run: func(ctx context.Context, e command.Env, args []string) error {
 		f := command.NewFlags(e).ForNode()
 		c, err := f.ParseAndDial(args, 1, 1, "the name of one account")
 		if err != nil {
 			return err
 		}
-		u, err := named(ctx, c, f.Args[0])
+		u, err := findUserByName(ctx, c, f.Args[0])
 		if err != nil {
 			return err
 		}
@@ -182,7 +182,7 @@ func onUser(name, args, summary, help string, do func(ctx context.Context, f *co
 }
 
 func userResetCommand() command.Command {
-	return onUser("user reset", "NAME [--yes] [--json]", "reset a user's password and second factors", `Prints a new initial password and removes the second factors. The audit log records who did it, and an alert goes to the sites above.
+	return singleUserCommand("user reset", "NAME [--yes] [--json]", "reset a user's password and second factors", `Prints a new initial password and removes the second factors. The audit log records who did it, and an alert goes to the sites above.
 
     fengsui user reset chen`, func(ctx context.Context, f *command.Flags, c *api.Client, u *api.User) error {
 		if err := f.Confirm("The password of %s will be replaced and the second factors removed. An alert goes to the sites above.", u.Name); err != nil {
@@ -197,7 +197,7 @@ func userResetCommand() command.Command {
 }
 
 func userUnlockCommand() command.Command {
-	return onUser("user unlock", "NAME", "unlock an account that failed logins have locked", `A lockout after failed logins also ends by itself. A lockout for inactivity does not.
+	return singleUserCommand("user unlock", "NAME", "unlock an account that failed logins have locked", `A lockout after failed logins also ends by itself. A lockout for inactivity does not.
 
     fengsui user unlock chen`, func(ctx context.Context, _ *command.Flags, c *api.Client, u *api.User) error {
 		return c.UnlockUser(ctx, u.Number)
@@ -205,14 +205,14 @@ func userUnlockCommand() command.Command {
 }
 
 func userStopCommand() command.Command {
-	return onUser("user stop", "NAME [--yes]", "disable an account", `The user's sessions end at once. Past actions stay in the audit log under the user's name.
+	return singleUserCommand("user stop", "NAME [--yes]", "disable an account", `The user's sessions end at once. Past actions stay in the audit log under the user's name.
 
     fengsui user disable chen`, func(ctx context.Context, f *command.Flags, c *api.Client, u *api.User) error {
 		if err := f.Confirm("Account %s will be disabled, and its sessions end at once.", u.Name); err != nil {
 			return err
 		}
-		why := stoppedHere
-		_, err := c.ChangeUser(ctx, u.Number, api.UserChange{Stopped: &why})
+		reason := cliDisableReason
+		_, err := c.ChangeUser(ctx, u.Number, api.UserChange{Stopped: &reason})
 		return err
 	})
 }
