@@ -14,7 +14,8 @@ import (
 	"fengsui/node/module/command"
 )
 
-// parseListFlag converts a list of the command line: nil when the flag was not given, empty for "none".
+// parseListFlag converts the value of a list flag. It returns nil if the flag was not given, and an empty slice for
+// "none".
 func parseListFlag[T ~string](l command.List) []T {
 	if l == nil {
 		return nil
@@ -28,10 +29,10 @@ func parseListFlag[T ~string](l command.List) []T {
 	return out
 }
 
-// joinUntranslated lists users' own words.
+// joinUntranslated joins user-supplied strings with commas, or returns "-" if there are none.
 func joinUntranslated(items []string) string { return cmp.Or(strings.Join(items, ", "), "-") }
 
-// joinTranslated lists words of the program, translated.
+// joinTranslated translates built-in terms and joins them with commas, or returns "-" if there are none.
 func joinTranslated[T ~string](f *command.Flags, items []T) string {
 	words := make([]string, len(items))
 	for i, item := range items {
@@ -113,7 +114,7 @@ minutes --locked, --idle minutes, --hours of a session, days --unused. No value 
 	})
 }
 
-// ruleName keeps the flag's name beside its translation.
+// ruleName returns the label of a login rule. In Chinese, the flag's name follows the translation.
 func ruleName(f *command.Flags, name string) string {
 	if f.Env.Lang() == "en" {
 		return name

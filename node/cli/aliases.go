@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// listedNames maps the names of earlier releases, which keep working, to those that help lists. A key is a noun, or a verb behind its listed noun.
+// listedNames maps old command names, which keep working, to the names that help lists. A key is a noun, or a listed
+// noun followed by an old verb.
 var listedNames = map[string]string{
 	"decoy":            "honeypot",
 	"linkage":          "response",
@@ -22,7 +23,7 @@ var listedNames = map[string]string{
 	"website judge":    "analyse",
 }
 
-// listedName is the name that help lists for a noun or a command, however it is spelt.
+// listedName returns the name that help lists for a noun or a command, given any of its spellings.
 func listedName(name string) string {
 	noun, verb, two := strings.Cut(name, " ")
 	if noun = cmp.Or(listedNames[noun], noun); !two {

@@ -58,7 +58,7 @@ func runNodeRestore(ctx context.Context, e command.Env, args []string) error {
 	}
 	cfg, err := initConfig(e, *data, s.Values, defaults)
 	if err != nil {
-		if s.Values["site"] == "" && readErr != nil { // the backup was to tell
+		if s.Values["site"] == "" && readErr != nil { // the site code was expected from the backup, which could not be read
 			return readErr
 		}
 		return err

@@ -46,7 +46,8 @@ policy names and case numbers. The packages install all three.
 	}
 }
 
-// bashCompletionFallback replaces the one function of cobra's script that needs the package bash-completion, which minimal servers lack.
+// bashCompletionFallback replaces the one function of cobra's script that needs the bash-completion package, which
+// minimal servers lack.
 const bashCompletionFallback = `
 __fengsui_init_completion()
 {
@@ -58,14 +59,14 @@ __fengsui_init_completion()
 }
 `
 
-// complete answers a shell's script. The last of args is the word that is being typed.
+// complete handles a request from a shell's completion script. The last of args is the word being typed.
 func (t commandTree) complete(ctx context.Context, e command.Env, args []string) int {
 	if len(args) < 2 {
 		return command.ExitUsage
 	}
 	word := args[len(args)-1]
 	leading, before := leadingFlags(args[1 : len(args)-1])
-	e.Terminal = true // the shell shows what it is sent, so the locale counts
+	e.Terminal = true // the shell displays the output, so use the locale's language
 	e = e.Begin(ctx, "")
 	_, _ = command.CommonFlags(e, slices.Concat(leading, before), false) // for --lang
 	t.setSummaries(e.Lang())
@@ -95,7 +96,7 @@ func (t commandTree) complete(ctx context.Context, e command.Env, args []string)
 	return command.ExitDone
 }
 
-// setSummaries gives every noun and verb its summary.
+// setSummaries sets the summary of every noun and verb, in the given language.
 func (t commandTree) setSummaries(lang string) {
 	for _, node := range t.root.Commands() {
 		node.Short = nounSummary(node.Name(), lang)
@@ -125,10 +126,10 @@ var (
 	plainWord  = regexp.MustCompile(`^[\pL\pN_.,:/@+=-]+$`)
 )
 
-// completeCommand offers a command's flags, or the values of the flag or argument that is being typed.
+// completeCommand returns completions for a command's flags, or for the value of the flag or argument being typed.
 func completeCommand(ctx context.Context, e command.Env, c command.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
 	f := declaredFlags(ctx, c, e.Environ)
-	if f == nil { // another package reads them
+	if f == nil { // another package parses this command's flags
 		if !strings.HasPrefix(word, "-") {
 			return nil, cobra.ShellCompDirectiveDefault
 		}
@@ -154,12 +155,13 @@ func completeCommand(ctx context.Context, e command.Env, c command.Command, args
 		offers, known = append(offers, values...), known || ok
 	}
 	if !known {
-		return nil, cobra.ShellCompDirectiveDefault // files
+		return nil, cobra.ShellCompDirectiveDefault // let the shell complete file names
 	}
 	return filterCompletions(offers, word), cobra.ShellCompDirectiveNoFileComp
 }
 
-// parseTypedArgs returns the arguments, and the flag that still lacks its value. It sets the flags that choose the node, and no others.
+// parseTypedArgs returns the positional arguments, and the flag that still needs a value. It sets only the flags that
+// select the node.
 func parseTypedArgs(f *command.Flags, args []string) (positional []string, pendingFlag string) {
 	for _, arg := range args {
 		name, value, hasValue := command.FlagOf(arg)
@@ -173,13 +175,14 @@ func parseTypedArgs(f *command.Flags, args []string) (positional []string, pendi
 			continue
 		}
 		if name == "data" || name == "config" || name == "server" {
-			_ = f.Set(name, value) // where the command has none, nothing is asked
+			_ = f.Set(name, value) // if the command lacks this flag, it contacts no node
 		}
 	}
 	return positional, pendingFlag
 }
 
-// expectedValues reads in the synopsis what a flag, or else the argument at an index, may be: placeholders such as SITE, and literal words.
+// expectedValues looks up in the synopsis which values a flag accepts or, if flagName is empty, the argument at index.
+// The results are placeholders such as SITE, or literal words.
 func expectedValues(c command.Command, f *command.Flags, flagName string, index int) []string {
 	switch {
 	case f.Completer("--"+flagName) != nil:
@@ -214,7 +217,8 @@ func expectedValues(c command.Command, f *command.Flags, flagName string, index 
 
 const completionTimeout = time.Second
 
-// valuesOf lists what may stand for a placeholder. It is silent where no node answers in time.
+// valuesOf returns the completions for a placeholder. It returns none, without an error, if the node does not respond
+// in time.
 func valuesOf(ctx context.Context, c command.Command, f *command.Flags, placeholder string, args []string) (values []string, known bool) {
 	noun, _, _ := strings.Cut(c.Name, " ")
 	completer := f.Completer(placeholder)
@@ -256,7 +260,7 @@ func commonCompleter(noun, placeholder string) command.Completer {
 	return nil
 }
 
-// childSites includes those that wait for approval.
+// childSites returns the child sites, including those that await approval.
 func childSites(ctx context.Context, c *api.Client, _ []string) (values []string, err error) {
 	sites, err := c.Sites(ctx)
 	for _, s := range sites {
@@ -294,7 +298,8 @@ func caseNumbers(kind cases.Kind) command.Completer {
 	}
 }
 
-// filterCompletions keeps the offers that begin with a word. Names come from other people, so only those pass that mean nothing to a shell.
+// filterCompletions returns the candidates that start with word. Names come from other users, so candidates with shell
+// metacharacters are dropped.
 func filterCompletions(candidates []string, word string) (matches []string) {
 	for _, offer := range candidates {
 		value, description, _ := strings.Cut(offer, "\t")

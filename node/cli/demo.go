@@ -80,7 +80,7 @@ func runDemo(ctx context.Context, e command.Env, args []string) error {
 			return err
 		}
 	}
-	if errors.As(err, &process) && ctx.Err() == nil { // who interrupts a demo knows why its processes ended
+	if errors.As(err, &process) && ctx.Err() == nil { // after an interrupt, the logs of the stopped processes are of no interest
 		fmt.Fprintf(e.Stderr, "last lines of %s:\n", process.Node)
 		for _, line := range process.Log {
 			fmt.Fprintf(e.Stderr, "  %s\n", terminal.Clean(line))

@@ -15,16 +15,16 @@ import (
 	"fengsui/node/module/command"
 )
 
-// Description is what scripts can rely on of one command.
+// Description is the part of a command's interface that scripts can rely on.
 type Description struct {
-	Name      string       // as its source has it
-	Spellings []string     // every name that calls it
-	Flags     []*flag.Flag // none where another package reads them
-	File      string       // where the function that runs it begins
+	Name      string       // as declared in the source
+	Spellings []string     // every name that invokes it
+	Flags     []*flag.Flag // nil if another package parses the flags
+	File      string       // source file of its Run function
 	Line      int
 }
 
-// Describe lists the commands with the flags that they really take, hidden aliases included.
+// Describe lists the commands with the flags that they actually accept, including hidden aliases.
 func Describe(ctx context.Context) []Description {
 	var all []Description
 	for _, c := range allCommands() {
@@ -42,7 +42,8 @@ func Describe(ctx context.Context) []Description {
 	return all
 }
 
-// declaredFlags asks a command for its help, which stops it once it has declared its flags. It returns nil where another package reads them.
+// declaredFlags returns a command's flags by running it with --help, which stops it once it has declared them. It
+// returns nil if another package parses the flags.
 func declaredFlags(ctx context.Context, c command.Command, environ []string) *command.Flags {
 	var helpRequest command.HelpAsked
 	if errors.As(c.Run(ctx, command.Env{Stdin: strings.NewReader(""), Stdout: io.Discard, Stderr: io.Discard, Environ: environ}, []string{"--help"}), &helpRequest) {
@@ -51,14 +52,15 @@ func declaredFlags(ctx context.Context, c command.Command, environ []string) *co
 	return nil
 }
 
-// HelpSection is a task, a first word, a command or a topic of the help.
+// HelpSection is a part of the help: a task, a noun (the first word of commands), a command or a topic.
 type HelpSection struct {
 	Title, Summary string
-	Text           string // as `fengsui help` lays it out
+	Text           string // formatted as by `fengsui help`
 	Sections       []HelpSection
 }
 
-// Help returns the whole help in one language: the tasks with their first words and commands, and the topics that all commands share.
+// Help returns the complete help in one language: the tasks with their nouns and commands, and the topics that all
+// commands share.
 func Help(ctx context.Context, lang string) (tasks, shared []HelpSection) {
 	all := commands()
 	for _, g := range nounGroups {
@@ -80,7 +82,7 @@ func Help(ctx context.Context, lang string) (tasks, shared []HelpSection) {
 	return tasks, shared
 }
 
-// fullHelp is what a command prints for --help, without the first line, which is its summary.
+// fullHelp returns a command's --help output without the first line, which is its summary.
 func fullHelp(ctx context.Context, c command.Command, lang string) string {
 	e := command.Env{Stdin: strings.NewReader(""), Stdout: io.Discard, Stderr: io.Discard, Environ: []string{config.EnvLanguage + "=" + lang}}.Begin(ctx, c.Name)
 	_, text, _ := strings.Cut(commandHelp(e, c), "\n\n")

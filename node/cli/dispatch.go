@@ -11,11 +11,11 @@ import (
 	"fengsui/node/module/command"
 )
 
-// commandTree holds the commands as cobra's nouns and verbs. Each command reads its own flags, because cobra's reader would refuse -data and take
-// it for -d -a -t -a.
+// commandTree holds the commands as a cobra tree of nouns and verbs. Each command parses its own flags, because cobra
+// would read -data as -d -a -t -a and refuse it.
 type commandTree struct {
 	root      *cobra.Command
-	commandOf map[*cobra.Command]*command.Command // none for a noun that is no command
+	commandOf map[*cobra.Command]*command.Command // no entry for a noun that is not itself a command
 }
 
 func newCommandTree() commandTree {
@@ -39,19 +39,20 @@ func newCommandTree() commandTree {
 			node = child(node, c.Name, verb)
 		}
 		node.Hidden, t.commandOf[node] = c.Hidden, &c
-		node.Run = func(*cobra.Command, []string) {} // cobra offers only what has one
+		node.Run = func(*cobra.Command, []string) {} // cobra completes only runnable commands
 	}
 	t.root.SetHelpCommand(known["help"])
 	return t
 }
 
-// find returns the noun or command that args begin with, the words that named it, and the rest. A verb counts only directly behind its noun.
+// find returns the noun or command that args begin with, the words that named it, and the remaining arguments. A verb
+// must directly follow its noun.
 func (t commandTree) find(args []string) (node *cobra.Command, typed string, rest []string) {
 	if len(args) > 0 && strings.Count(args[0], " ") == 1 { // both words in one argument
 		args = append(strings.Split(args[0], " "), args[1:]...)
 	}
 	for node, c := range t.commandOf {
-		if c.Hidden && len(args) > 0 && args[0] == c.Name { // it may look like a flag
+		if c.Hidden && len(args) > 0 && args[0] == c.Name { // a hidden command's name may look like a flag
 			return node, c.Name, args[1:]
 		}
 	}
@@ -59,12 +60,12 @@ func (t commandTree) find(args []string) (node *cobra.Command, typed string, res
 	for n < min(2, len(args)) && args[n] != "" && args[n][0] != '-' {
 		n++
 	}
-	node, left, _ := t.root.Find(slices.Clone(args[:n])) // no error: the root takes any arguments
+	node, left, _ := t.root.Find(slices.Clone(args[:n])) // cannot fail, because the root accepts any arguments
 	n -= len(left)
 	return node, strings.Join(args[:n], " "), args[n:]
 }
 
-// unknownCommandError says that a word is no command below a noun, or below the root.
+// unknownCommandError returns the usage error for an unknown word after a noun, or at the root.
 func (t commandTree) unknownCommandError(node *cobra.Command, word string) error {
 	suggestions := node.SuggestionsFor(word)
 	slices.Sort(suggestions)
@@ -82,7 +83,7 @@ func (t commandTree) unknownCommandError(node *cobra.Command, word string) error
 	return command.Usagef("unknown command %q; commands here are %s", word, strings.Join(verbs, ", "))
 }
 
-// leadingFlags splits off the flags that may stand before a command.
+// leadingFlags splits off the flags that may precede a command.
 func leadingFlags(args []string) (leading, rest []string) {
 	for len(args) > 0 {
 		name, _, hasValue := command.FlagOf(args[0])
@@ -98,7 +99,8 @@ func leadingFlags(args []string) (leading, rest []string) {
 	return leading, args
 }
 
-// withoutNodeFlags drops the flags that choose a node, so that an alias such as "fengsui --data DIR" serves the commands about the program too.
+// withoutNodeFlags drops the flags that select a node, so that a shell alias such as "fengsui --data DIR" also works
+// for commands such as help and version.
 func withoutNodeFlags(leading []string) (remaining []string) {
 	for len(leading) > 0 {
 		name, _, hasValue := command.FlagOf(leading[0])
@@ -143,7 +145,7 @@ func run(ctx context.Context, args []string, e command.Env) int {
 	return report(e, typed, e.End(err))
 }
 
-// runNoun answers a line that names no command with the page of its noun, or with a suggestion.
+// runNoun handles a command line that names no command. It prints the noun's help page, or a suggestion.
 func (t commandTree) runNoun(e command.Env, node *cobra.Command, typed string, args []string) int {
 	args, err := command.CommonFlags(e, args, false)
 	args = slices.DeleteFunc(args, func(a string) bool { return a == "--json" })

@@ -1,9 +1,10 @@
-// Package cli is the command line: a table of commands, what each prints, and how it ends.
+// Package cli implements the command line: the table of commands, their output and their exit codes.
 //
-// Results go to standard output, everything else to standard error. Every command has --help with an example that runs, and
-// -o or --json for programs. Exit codes: 0 done, 1 failed, 2 wrongly asked (usage, configuration). Errors are one line
-// that says what, where, and what to do.
+// Results go to standard output, and everything else to standard error. Every command has --help with a working
+// example, and -o or --json for programs. The exit code is 0 for success, 1 for failure, and 2 for a usage or
+// configuration error. An error is one line that gives the problem, its location and the remedy.
 //
-// Commands that ask a node speak to its local socket (node/api) and decide nothing themselves. Only `node init`, `node run`,
-// `demo` and `detect` do their work in this process. main.go does nothing but call Main: everything can be run from a test.
+// Commands that query a node use its local socket (node/api) and make no decisions themselves. Only `node init`, `node
+// run`, `demo` and `detect` do their work in this process. The program's main function only calls Main, so everything
+// can be run from a test.
 package cli

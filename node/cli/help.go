@@ -89,7 +89,7 @@ func printText(e command.Env, text string) error {
 	return err
 }
 
-// rootHelp lists the nouns by task, two in a line of 80 columns.
+// rootHelp lists the nouns by task, two per 80-column line.
 func rootHelp(e command.Env) string {
 	var b strings.Builder
 	b.WriteString(e.T("Fengsui 烽燧: security monitoring for government networks.\n\nusage: fengsui [--data DIR | --server URL] [--lang zh|en] [-o FORMAT] COMMAND …\n\n"))
@@ -162,7 +162,7 @@ func commandHelp(e command.Env, c command.Command) string {
 	return e.Sprintf("%s: %s\n\nusage: fengsui %s\n\n%s\n", c.Name, summaryIn(c, e.Lang()), strings.TrimSpace(c.Name+" "+c.Args), bodyIn(c, e.Lang()))
 }
 
-// printCommandHelp explains one command, and lists the others of a word that is a noun too.
+// printCommandHelp prints the help of one command. If its name is also a noun, it lists that noun's commands.
 func printCommandHelp(e command.Env, c command.Command, more string) error {
 	text := commandHelp(e, c)
 	if others := commandsOf(c.Name); len(others) > 0 {

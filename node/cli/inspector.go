@@ -20,8 +20,9 @@ func (i nodeInspector) ReadCoverage(ctx context.Context) (upgrade.Coverage, erro
 	return upgrademod.ReadCoverage(ctx, i.socket)
 }
 
-// IsConfigured reads the settings again each time, because the operator may change them during a trial. Settings that
-// cannot be read excuse nothing.
+// IsConfigured reports whether a source is in the configuration. It rereads the configuration each time, because the
+// operator may change it during an upgrade trial. If the configuration cannot be read, every source counts as
+// configured.
 func (i nodeInspector) IsConfigured(source string) bool {
 	cfg := i.readConfig()
 	if cfg.Data == "" {

@@ -24,8 +24,8 @@ import (
 	"fengsui/node/site/migrate"
 )
 
-// supervise runs the program of a bundle where the node has one, and else returns upgrade.ErrSwitch. It needs only the data directory: the configuration may
-// hold keys that this version does not know.
+// supervise runs the program of the node's upgrade bundle, or returns upgrade.ErrSwitch if there is none. It needs only
+// the data directory, because the configuration may hold keys that this version does not know.
 func supervise(ctx context.Context, f *command.Flags, s command.ConfigFlags, args []string, hangup <-chan os.Signal) error {
 	e := f.Env
 	path, err := f.ConfigPath()
@@ -66,7 +66,7 @@ func supervise(ctx context.Context, f *command.Flags, s command.ConfigFlags, arg
 		return command.Exit(upgrade.ExitSwitch)
 	}
 	var exit interface{ ExitCode() int }
-	if errors.As(err, &exit) && exit.ExitCode() > 0 { // it has said why
+	if errors.As(err, &exit) && exit.ExitCode() > 0 { // the child process has already printed its error
 		return command.Exit(exit.ExitCode())
 	}
 	return err
@@ -111,11 +111,12 @@ func runNodeRun(ctx context.Context, e command.Env, args []string) error {
 		return command.Exit(upgrade.ExitSwitch)
 	}
 	signal.Ignore(syscall.SIGHUP) // until the next program listens for it
-	// The same process begins again as the supervisor, without the node's memory.
+	// Re-execute this process as the supervisor, which releases the node's memory.
 	return fmt.Errorf("start %s again: %w", self, execProgram(self, argv, e.Environ))
 }
 
-// runNodeInProcess runs the node in this process. It returns the data directory, and why the node has ended.
+// runNodeInProcess runs the node in this process. It returns the data directory and the error with which the node
+// stopped.
 func runNodeInProcess(ctx context.Context, f *command.Flags, s command.ConfigFlags, self string, hangup <-chan os.Signal) (string, error) {
 	e := f.Env
 	process := &node.Process{Load: func() (*config.Config, error) { return f.LoadConfig(s) }, Level: &slog.LevelVar{}, Hangup: hangup}
@@ -137,7 +138,7 @@ func runNodeInProcess(ctx context.Context, f *command.Flags, s command.ConfigFla
 			logger.Warn("systemd has not heard that the node is ready", "error", err)
 		}
 		if *f.JSON {
-			_ = command.PrintJSON(e.Stdout, map[string]any{"ready": true, "site": cfg.Site, "node": cfg.Node, "pid": os.Getpid()}) // whoever waits for it is gone
+			_ = command.PrintJSON(e.Stdout, map[string]any{"ready": true, "site": cfg.Site, "node": cfg.Node, "pid": os.Getpid()}) // fails only if the reader has gone
 		}
 	}})
 }

@@ -23,7 +23,7 @@ func thisBuild() release.Build {
 	return release.Build{Version: cmp.Or(version, build.Version), Commit: cmp.Or(commit, build.Commit)}
 }
 
-// Main runs one command and returns its exit code. args is without the program's name.
+// Main runs one command and returns its exit code. args excludes the program's name.
 func Main(args []string, e command.Env) int {
 	sandbox.Enter()
 	for _, s := range node.Specs() {
@@ -37,7 +37,7 @@ func Main(args []string, e command.Env) int {
 	return run(ctx, args, e)
 }
 
-// ownCommands are those that set a node up, run it and manage its accounts. All others belong to modules.
+// ownCommands returns the commands that set up a node, run it and manage its accounts. All others belong to modules.
 func ownCommands() []command.Command {
 	return slices.Concat(
 		command.At(10, setupCommand(), demoCommand(), nodeInitCommand(), nodeRunCommand(), nodeStatusCommand()),
@@ -52,7 +52,7 @@ func ownCommands() []command.Command {
 	)
 }
 
-// allCommands is the dispatch table, in the order of help.
+// allCommands returns the dispatch table, in the order in which help lists it.
 func allCommands() []command.Command {
 	all := ownCommands()
 	for _, s := range node.Specs() {
@@ -64,7 +64,7 @@ func allCommands() []command.Command {
 	return all
 }
 
-// commands are those that people call, under their listed names.
+// commands returns the commands that are not hidden, under the names that help lists.
 func commands() []command.Command {
 	all := slices.DeleteFunc(allCommands(), func(c command.Command) bool { return c.Hidden })
 	for i := range all {

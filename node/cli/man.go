@@ -37,7 +37,7 @@ func manCommand() command.Command {
 	}
 }
 
-// manPages has a page for the program, for each noun and for each command, in the language of e.
+// manPages returns the man pages for the program, each noun and each command, in the language of e.
 func manPages(e command.Env) (map[string]string, error) {
 	t := newCommandTree()
 	t.setSummaries(e.Lang())

@@ -107,7 +107,8 @@ func runNodeInit(ctx context.Context, e command.Env, args []string) error {
 	return nil
 }
 
-// readToken reads an invite and what it says about the node to be made, so that nobody has to type it again.
+// readToken reads an invitation. It also returns the settings that the invitation implies for the new node, so that the
+// user need not enter them.
 func readToken(e command.Env, path string) (token string, defaults map[string]string, err error) {
 	if path == "" {
 		return "", nil, nil
@@ -122,7 +123,7 @@ func readToken(e command.Env, path string) (token string, defaults map[string]st
 	}
 	defaults = map[string]string{"site": t.GetSite(), "node": cmp.Or(t.GetNode(), "n1")}
 	if t.GetPurpose() == wire.PurposeNode && t.GetNode() == "" {
-		delete(defaults, "node") // n1 is there already: a person must choose
+		delete(defaults, "node") // the site already has an n1, so the user must choose a name
 	}
 	if t.GetName() != "" {
 		defaults["name"] = t.GetName()
@@ -130,8 +131,9 @@ func readToken(e command.Env, path string) (token string, defaults map[string]st
 	return strings.TrimSpace(string(b)), defaults, nil
 }
 
-// initConfig loads the configuration in dir, after writing it where there is none: from the given values, and for the rest from what is known.
-// Where there is one, the values must agree with it: settings given twice and differently are a mistake somebody should see.
+// initConfig loads the configuration in dir. If there is none, it first writes one from values, with defaults for the
+// remaining keys. If there is one, values must agree with it, because conflicting settings are a mistake that the user
+// should see.
 func initConfig(e command.Env, dir string, values, defaults map[string]string) (*config.Config, error) {
 	values, err := withAbsoluteNames(values)
 	if err != nil {
@@ -173,7 +175,8 @@ func initConfig(e command.Env, dir string, values, defaults map[string]string) (
 	return fromFile, nil
 }
 
-// withAbsoluteNames keeps the meaning of file names: on a command line they start at the working directory, in the configuration at its own.
+// withAbsoluteNames makes the file names in values absolute. On the command line they are relative to the working
+// directory, but in the configuration they would be relative to its directory.
 func withAbsoluteNames(values map[string]string) (map[string]string, error) {
 	values = maps.Clone(values)
 	for key, name := range values {
@@ -189,7 +192,7 @@ func withAbsoluteNames(values map[string]string) (map[string]string, error) {
 	return values, nil
 }
 
-// writeConfig makes the first configuration of a node.
+// writeConfig writes the initial configuration of a node.
 func writeConfig(e command.Env, dir, path string, values map[string]string) error {
 	var b strings.Builder
 	b.WriteString("# Written by `fengsui node init`. `fengsui help config` shows every key with its meaning and default.\n")
@@ -235,7 +238,7 @@ func writeConfig(e command.Env, dir, path string, values map[string]string) erro
 	if _, err := config.Parse("settings", abs, []byte(b.String())); err != nil {
 		var problems config.Problems
 		if errors.As(err, &problems) {
-			for i := range problems { // the file does not exist: only the keys mean something to the reader
+			for i := range problems { // the file does not exist yet, so positions in it would mean nothing
 				problems[i].File, problems[i].Line, problems[i].Column = "settings", 0, 0
 			}
 		}

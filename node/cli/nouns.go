@@ -2,7 +2,7 @@ package cli
 
 import "fengsui/node/api"
 
-// noun is the first word of commands, with what they are about in at most 26 columns.
+// noun is the first word of a group of commands, with an English and a Chinese summary of at most 26 columns.
 type noun struct{ name, en, zh string }
 
 func (n noun) in(lang string) string { return api.Wording{EN: n.en, ZH: n.zh}.In(lang) }

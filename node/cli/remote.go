@@ -13,7 +13,7 @@ import (
 	"fengsui/node/module/command"
 )
 
-// remoteHelp is `fengsui help remote`.
+// remoteHelp is the text of `fengsui help remote`.
 const remoteHelp = `Commands that talk to a node can reach one on another machine, at its console port, with the permissions of an account.
 
   --server URL, FENGSUI_SERVER    https://host:port
@@ -59,7 +59,6 @@ Unlike a token, the key never leaves this machine. Then see "fengsui help remote
 	}
 }
 
-// loadOrCreateClientKey reads a key file, or makes it.
 func loadOrCreateClientKey(e command.Env, path string) (*gmcrypto.PrivateKey, error) {
 	passphrase, err := command.SecretIn(e, "FENGSUI_CLIENT_PASSPHRASE_FILE")
 	if err != nil {

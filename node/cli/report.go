@@ -11,7 +11,7 @@ import (
 	"fengsui/node/module/command"
 )
 
-// report says how a command ended and returns the exit code. name is the command as it was typed.
+// report prints a command's error, if any, and returns the exit code. name is the command as it was typed.
 func report(e command.Env, name string, err error) int {
 	var exit command.Exit
 	switch {
@@ -35,7 +35,7 @@ func printError(e command.Env, name string, err error, pointToHelp bool) {
 	var text string
 	switch {
 	case e.Format() == command.FormatJSON || e.Format() == command.FormatJSONL:
-		_ = command.PrintJSON(e.Stderr, map[string]failure{"error": failureOf(name, err, pointToHelp)}) // nobody to tell
+		_ = command.PrintJSON(e.Stderr, map[string]failure{"error": failureOf(name, err, pointToHelp)}) // a failed write to stderr cannot be reported
 		return
 	case errors.As(err, &problems):
 		for _, p := range problems {
@@ -57,7 +57,8 @@ func printError(e command.Env, name string, err error, pointToHelp bool) {
 	fmt.Fprintf(e.Stderr, "fengsui: %s\n", text)
 }
 
-// failure is an error for -o json and jsonl. Its code is one of the API's, or else usage, configuration, declined or failed.
+// failure is the form of an error for -o json and jsonl. Its code is an API error code, or one of "usage",
+// "configuration", "declined" and "failed".
 type failure struct {
 	Code    api.Code `json:"code"`
 	Message string   `json:"message"`

@@ -10,7 +10,8 @@ import (
 	"fengsui/node/module/command"
 )
 
-// roleNames lists roles. Only the built-in ones are translated: the others are the site's own words.
+// roleNames joins role names with commas. Only built-in roles are translated, because custom ones are named by the
+// site.
 func roleNames(f *command.Flags, roles ...user.Role) string {
 	words := make([]string, len(roles))
 	for i, r := range roles {

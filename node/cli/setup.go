@@ -31,7 +31,7 @@ import (
 	"fengsui/node/siem/collector/collectormod"
 )
 
-// trialSite is the code of a site whose operator has given none. No division of GB/T 2260 has it.
+// trialSite is the site code used when the operator gives none. No division in GB/T 2260 has this code.
 const trialSite = "999999"
 
 func setupCommand() command.Command {
@@ -59,13 +59,13 @@ it uses the defaults. A second run changes nothing that exists: it starts a stop
 	}
 }
 
-// setup is one run of the command.
+// setup holds the state of one run of the setup command.
 type setup struct {
 	e       command.Env
 	f       *command.Flags
-	values  map[string]string // of the configuration, by key path
+	values  map[string]string // configuration values, by key path
 	english bool
-	input   *bufio.Reader // nil: nobody is asked
+	input   *bufio.Reader // the terminal; nil if setup is not interactive
 
 	data, invite, user, home  string
 	interfaces                command.List
@@ -74,11 +74,11 @@ type setup struct {
 	builtin                   bool
 
 	token         string
-	tokenDefaults map[string]string // what the token says
+	tokenDefaults map[string]string // configuration values implied by the invitation
 	result        setupResult
 }
 
-// setupResult is what --json prints.
+// setupResult is the output for --json.
 type setupResult struct {
 	Site        string         `json:"site"`
 	Node        string         `json:"node"`
@@ -103,7 +103,7 @@ func runSetup(ctx context.Context, e command.Env, args []string) error {
 		return err
 	}
 	client := api.NewClient(filepath.Join(s.data, api.SocketName))
-	defer func() { _ = client.Close() }() // only idle connections
+	defer func() { _ = client.Close() }() // closes only idle connections
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	node, err := s.initAndStart(ctx, client)
@@ -172,19 +172,20 @@ func (s *setup) localized(zh, en string) string {
 	return zh
 }
 
-// translate translates a message of the node.
+// translate translates a message from the node into setup's language.
 func (s *setup) translate(text string) string {
 	return s.localized(i18n.Printer{Language: i18n.Chinese}.Message(text), text)
 }
 
-// printLine tells the person a line; with --json nothing is said.
+// printLine prints a line in setup's language. With --json it prints nothing.
 func (s *setup) printLine(zh, en string, args ...any) {
 	if !*s.f.JSON {
 		fmt.Fprintln(s.e.Stdout, fmt.Sprintf(s.localized(zh, en), args...))
 	}
 }
 
-// initAndStart makes the node where there is none, and starts it where it does not run. It returns the node that runs in this process, if one does.
+// initAndStart creates the node if it does not exist, and starts it if it is not running. It returns the node if that
+// runs in this process, and nil otherwise.
 func (s *setup) initAndStart(ctx context.Context, client *api.Client) (*startedNode, error) {
 	_, err := os.Stat(filepath.Join(s.data, config.FileName))
 	fresh := errors.Is(err, fs.ErrNotExist)
@@ -199,7 +200,7 @@ func (s *setup) initAndStart(ctx context.Context, client *api.Client) (*startedN
 		return nil, err
 	}
 	if fresh {
-		_ = os.Remove(filepath.Join(s.data, joiningName)) // of a run that ended before it wrote anything
+		_ = os.Remove(filepath.Join(s.data, joiningName)) // left by a run that ended before it wrote the configuration
 		if err := s.promptForSettings(ctx); err != nil {
 			return nil, err
 		}
@@ -215,7 +216,7 @@ func (s *setup) initAndStart(ctx context.Context, client *api.Client) (*startedN
 	return s.start(ctx, client)
 }
 
-// checkRunning refuses flags that the node which runs here does not agree with.
+// checkRunning refuses flags that conflict with the node that is already running.
 func (s *setup) checkRunning(st api.Status) error {
 	if s.token != "" && !enrol.UsedToken(s.data, s.token) {
 		advice := "choose another directory with --data"
@@ -234,7 +235,7 @@ func (s *setup) checkRunning(st api.Status) error {
 	return err
 }
 
-// promptForSettings asks for what the flags leave open.
+// promptForSettings asks interactively for the settings that the flags did not give.
 func (s *setup) promptForSettings(ctx context.Context) error {
 	if s.input == nil || s.token != "" || s.values["site"] != "" {
 		return nil
@@ -268,7 +269,7 @@ func (s *setup) promptForSettings(ctx context.Context) error {
 	return err
 }
 
-// configValidator checks an answer as the configuration will.
+// configValidator returns a function that checks a value for key by parsing it as configuration.
 func (s *setup) configValidator(key, errorText string) func(string) error {
 	return func(answer string) error {
 		values := map[string]string{"site": trialSite, "node": "n1", "data": ".", "listen": "127.0.0.1:7400", key: answer}
@@ -283,13 +284,13 @@ func (s *setup) configValidator(key, errorText string) func(string) error {
 	}
 }
 
-// prompt puts a question until check takes the answer.
+// prompt asks for a value until check accepts the answer.
 func (s *setup) prompt(ctx context.Context, zh, en, defaultAnswer string, check func(string) error) (string, error) {
 	for {
 		fmt.Fprintf(s.e.Stdout, "%s: ", strings.TrimSuffix(s.localized(zh, en)+" ["+defaultAnswer+"]", " []"))
 		var line string
 		read := make(chan error, 1)
-		go func() { // a terminal cannot be interrupted; the program ends when ctx does
+		go func() { // a terminal read cannot be interrupted; the program exits when ctx ends
 			var err error
 			line, err = s.input.ReadString('\n')
 			read <- err
@@ -303,7 +304,7 @@ func (s *setup) prompt(ctx context.Context, zh, en, defaultAnswer string, check 
 			}
 		}
 		answer := cmp.Or(strings.TrimSpace(line), defaultAnswer)
-		if narrow := width.Fold.String(answer); strings.Trim(narrow, "0123456789yYnN") == "" { // typed with a Chinese input method
+		if narrow := width.Fold.String(answer); strings.Trim(narrow, "0123456789yYnN") == "" { // full-width characters from a Chinese input method
 			answer = narrow
 		}
 		err := check(answer)
@@ -321,7 +322,7 @@ func (s *setup) defaultName() string {
 	return s.values["site"]
 }
 
-// initNode is `fengsui node init`.
+// initNode runs `fengsui node init`.
 func (s *setup) initNode(ctx context.Context) error {
 	var out bytes.Buffer
 	joining := filepath.Join(s.data, joiningName)
@@ -333,7 +334,7 @@ func (s *setup) initNode(ctx context.Context) error {
 	if s.token != "" {
 		s.printLine("正在加入。若邀请需要审批，请上级执行 fengsui site approve %s。", "Joining. If the invitation needs approval, the parent runs: fengsui site approve %s", s.tokenDefaults["site"])
 		args, e.Stderr = append(args, "--invite", "-"), s.e.Stderr
-		if !*s.f.JSON { // the steps come in setup's language, although `node init` runs with --json
+		if !*s.f.JSON { // print progress in setup's language, although `node init` runs with --json
 			e.Stderr = command.Env{Stderr: s.e.Stderr, Environ: []string{config.EnvLanguage + "=" + s.localized("zh", "en")}}.Begin(ctx, "node init").Stderr
 		}
 		if err := errors.Join(os.MkdirAll(s.data, 0o700), os.WriteFile(joining, nil, 0o600)); err != nil {
@@ -348,7 +349,7 @@ func (s *setup) initNode(ctx context.Context) error {
 	if err := json.Unmarshal(out.Bytes(), &s.result); err != nil {
 		return fmt.Errorf("read what node init says: %w", err)
 	}
-	_ = os.Remove(joining) // it means nothing once the node is enrolled
+	_ = os.Remove(joining) // the marker is ignored once the node is enrolled
 	if key := s.result.RecoveryKey; key != "" {
 		s.printLine("已创建站点 %s，数据目录 %s\n", "Made the site %s in %s\n", s.result.Site, s.data)
 		s.printLine("恢复密钥：%s\n  用于解密本站点的备份，只显示这一次。请抄写下来，不要保存在这台机器上。\n",
@@ -357,7 +358,7 @@ func (s *setup) initNode(ctx context.Context) error {
 	return nil
 }
 
-// finish sets what the flags ask for in the running node, makes the first accounts, and says how to go on.
+// finish applies the flags to the running node, creates the first accounts, and prints the next steps.
 func (s *setup) finish(ctx context.Context, client *api.Client) error {
 	st, err := client.Status(ctx)
 	if err != nil {
@@ -366,7 +367,7 @@ func (s *setup) finish(ctx context.Context, client *api.Client) error {
 	r := &s.result
 	r.Site, r.Node, r.Data, r.PID, r.Console = st.Site, st.Node, s.data, st.PID, s.consoleURL(st)
 	s.printStarted()
-	captureErr := s.configureCapture(ctx, client) // the link is worth having all the same
+	captureErr := s.configureCapture(ctx, client) // print the login link even if this fails
 	if r.Console != "" {
 		if err := s.createAccounts(ctx, client, st); err != nil {
 			return err
@@ -397,7 +398,8 @@ func (s *setup) configureCapture(ctx context.Context, client *api.Client) error 
 	return errors.Join(errs...)
 }
 
-// createAccounts makes the first accounts of a site, and a link for each administrator or auditor who has no password of their own yet.
+// createAccounts creates the first accounts of a site, and a login link for each administrator or auditor who has not
+// set a password yet.
 func (s *setup) createAccounts(ctx context.Context, client *api.Client, st api.Status) error {
 	wanted := []api.NewUser{{Name: s.user, Sole: true}}
 	if s.separate {
@@ -411,7 +413,7 @@ func (s *setup) createAccounts(ctx context.Context, client *api.Client, st api.S
 	if err != nil {
 		return err
 	}
-	if len(users) == 0 && st.Cluster.IsLeader && len(st.Cluster.Nodes) == 1 { // a further node may not have heard of its site's accounts yet
+	if len(users) == 0 && st.Cluster.IsLeader && len(st.Cluster.Nodes) == 1 { // an additional node may not have received its site's accounts yet
 		for _, u := range wanted {
 			created, err := client.AddUser(ctx, u)
 			if err != nil {
@@ -463,7 +465,7 @@ func (s *setup) printConsoleAccess(st api.Status) {
 	}
 }
 
-// shellQuote quotes a text for a command that is to be copied.
+// shellQuote quotes s, if necessary, for use in a shell command that the user will copy.
 func shellQuote(s string) string {
 	if !strings.ContainsAny(s, " \t\n\"'\\$`&;|<>()*?[]#~!{}") {
 		return s

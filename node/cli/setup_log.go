@@ -8,17 +8,19 @@ import (
 	"fengsui/node/infra/terminal"
 )
 
-// logBytesMax bounds the log of a node in the background. As much again is kept beside it.
+// logBytesMax limits the log of a node that runs in the background. One rotated file of the same size is kept too.
 const logBytesMax = 32 << 20
 
-// rotatingLog is the standard error of a node that `setup` has started. The file is copied and emptied, not renamed: child processes write to it too.
+// rotatingLog is the standard error of a node that `setup` has started. Rotation copies and truncates the file instead
+// of renaming it, because child processes write to it too.
 type rotatingLog struct {
 	file *os.File
 	path string
 	max  int64
 }
 
-// limitLogSize limits stderr if it is the log in the data directory. Any other belongs to whoever started the node.
+// limitLogSize adds rotation to stderr if it is the log file in the data directory. Any other destination is managed by
+// the process that started the node.
 func limitLogSize(stderr io.Writer, data string, limit int64) io.Writer {
 	file, ok := terminal.Unwrap(stderr).(*os.File)
 	if !ok {
@@ -37,7 +39,7 @@ func limitLogSize(stderr io.Writer, data string, limit int64) io.Writer {
 func (l rotatingLog) Write(line []byte) (int, error) {
 	if info, err := l.file.Stat(); err == nil && info.Size() >= l.max {
 		if old, err := os.ReadFile(l.path); err == nil {
-			_ = os.WriteFile(l.path+".1", old, 0o600) // on a full disk the older lines are lost, and the newer get room
+			_ = os.WriteFile(l.path+".1", old, 0o600) // on a full disk, lose the older lines to make space for newer ones
 		}
 		if err := l.file.Truncate(0); err != nil {
 			return 0, err

@@ -28,12 +28,12 @@ const (
 	meshPort        = 7400
 	consolePort     = 8443
 	maxPortAttempts = 100
-	logName         = "fengsui.log" // of a node in the background; that of the run before is kept beside it
+	logName         = "fengsui.log" // log of a node in the background; the previous run's log is kept beside it
 	startTimeout    = 15 * time.Minute
 	quorumTimeout   = time.Minute
 )
 
-// fillDefaults gives a new configuration what nobody has chosen.
+// fillDefaults sets defaults for the values of a new configuration that the user has not given.
 func (s *setup) fillDefaults() (err error) {
 	v := s.values
 	if s.token == "" {
@@ -54,7 +54,7 @@ func (s *setup) fillDefaults() (err error) {
 	return err
 }
 
-// freeAddress is all addresses of this machine with the first free port from one on.
+// freeAddress returns the wildcard address with the first free port, starting at from.
 func freeAddress(network string, from int) (string, error) {
 	for port := from; port < from+maxPortAttempts; port++ {
 		address := "0.0.0.0:" + strconv.Itoa(port)
@@ -72,7 +72,8 @@ func freeAddress(network string, from int) (string, error) {
 	return "", fmt.Errorf("no %s port from %d to %d is free: give --listen and --console", network, from, from+maxPortAttempts-1)
 }
 
-// ownAddress is where others most likely reach this machine: at the interface of the default route, else at the first that has an address.
+// ownAddress returns the address at which other machines most likely reach this one: that of the default route's
+// interface, or else of the first interface that has one.
 func ownAddress() netip.Addr {
 	routes, _ := os.ReadFile("/proc/self/net/route")
 	list, _ := net.Interfaces()
@@ -95,10 +96,10 @@ func ownAddress() netip.Addr {
 	return best
 }
 
-// consoleURL is the console as a browser on another machine finds it.
+// consoleURL returns the console's URL for a browser on another machine.
 func (s *setup) consoleURL(st api.Status) string {
 	u, err := url.Parse(st.Console)
-	if err != nil || u.Hostname() != "localhost" { // which stands for all addresses
+	if err != nil || u.Hostname() != "localhost" { // localhost here means that the console listens on all addresses
 		return st.Console
 	}
 	host := ownAddress().String()
@@ -109,7 +110,7 @@ func (s *setup) consoleURL(st api.Status) string {
 	return u.String()
 }
 
-// addConsole gives a console to a node that `node init` has made without one.
+// addConsole adds a console to the configuration of a node that `node init` created without one.
 func (s *setup) addConsole() error {
 	path := filepath.Join(s.data, config.FileName)
 	cfg, err := config.Load(path, config.Overrides{Environ: command.ConfigEnviron(s.e)})
@@ -130,7 +131,7 @@ func (s *setup) addConsole() error {
 	if _, err := config.Parse(path, s.data, append(old, more...)); err != nil {
 		return fmt.Errorf("%s has no console, and one cannot be added to it: write `listen: %s` under console, and run this again", path, address)
 	}
-	file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0) // in place: the file keeps its owner
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0) // append in place, so that the file keeps its owner
 	if err != nil {
 		return err
 	}
@@ -138,7 +139,8 @@ func (s *setup) addConsole() error {
 	return errors.Join(err, file.Close())
 }
 
-// unitFor names the systemd unit that runs the node of a data directory, "" where the package is not installed under root or has none for it.
+// unitFor returns the systemd unit that runs the node of a data directory. It returns "" if the package is not
+// installed under the directory root, or has no unit for that data directory.
 func unitFor(root, data string) string {
 	exists := func(path string) bool {
 		_, err := os.Stat(filepath.Join(root, path))
@@ -157,7 +159,7 @@ func unitFor(root, data string) string {
 	return unit
 }
 
-// checkOwner keeps root from running the node of another user: that user could not open the files afterwards.
+// checkOwner prevents root from running another user's node, because that user could not open the files afterwards.
 func (s *setup) checkOwner() error {
 	var st syscall.Stat_t
 	if syscall.Stat(filepath.Join(s.data, config.FileName), &st) != nil || int(st.Uid) == os.Geteuid() || !s.foreground && unitFor("/", s.data) != "" {
@@ -166,7 +168,8 @@ func (s *setup) checkOwner() error {
 	return fmt.Errorf("the node in %s belongs to the user with id %d: run this as that user", s.data, st.Uid)
 }
 
-// checkNotPackaged keeps root from running the node of the package's service by hand: the service could not open the files afterwards.
+// checkNotPackaged prevents root from manually running the node of the packaged service, because the service could not
+// open the files afterwards.
 func checkNotPackaged(root, data string) error {
 	data, err := filepath.Abs(data)
 	if err != nil {
@@ -199,7 +202,7 @@ func (n *startedNode) wait() error {
 	return n.err
 }
 
-// start starts the node and waits until it takes changes. It returns the node if that runs in this process.
+// start starts the node and waits until it accepts changes. It returns the node if that runs in this process.
 func (s *setup) start(ctx context.Context, client *api.Client) (*startedNode, error) {
 	if s.foreground {
 		s.result.Started = "foreground"
@@ -252,7 +255,7 @@ func (s *setup) detach() (*startedNode, error) {
 
 var errNodeExited = errors.New("the node did not start")
 
-// waitUntilReady waits until the node answers and its site has a leader.
+// waitUntilReady waits until the node responds and its site has a leader.
 func waitUntilReady(ctx context.Context, client *api.Client, ended <-chan struct{}) error {
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
@@ -275,7 +278,7 @@ func waitUntilReady(ctx context.Context, client *api.Client, ended <-chan struct
 	return fmt.Errorf("the node has not answered within %v", startTimeout)
 }
 
-// printStarted says how the node runs and how to stop it.
+// printStarted prints how the node is running and how to stop it.
 func (s *setup) printStarted() {
 	r := &s.result
 	r.Stop = "kill " + strconv.Itoa(r.PID)
@@ -296,10 +299,11 @@ func (s *setup) printStarted() {
 	}
 }
 
-// joiningName marks a data directory whose invitation has not been granted yet. Without it a second run could make a root of trust there.
+// joiningName is the file that marks a data directory whose invitation has not been approved yet. Without it, a second
+// run could create a root of trust there.
 const joiningName = "joining"
 
-// isEnrolled tells whether a node has its certificate.
+// isEnrolled reports whether a node has its certificate.
 func isEnrolled(data string) bool {
 	_, err := os.Stat(filepath.Join(data, "node.crt"))
 	return err == nil

@@ -50,7 +50,8 @@ func runNodeStatus(ctx context.Context, e command.Env, args []string) error {
 	return show(e.Stdout)
 }
 
-// alertsLine counts the alerts. They also wait on disk when the site has a leader, as when its disk is full.
+// alertsLine formats the alert counters. Alerts can be spooled to disk even when the site has a leader, for example if
+// its disk is full.
 func alertsLine(e command.Env, s api.Status) string {
 	p, disk := s.Pipeline, e.T("on disk without quorum")
 	if s.Cluster.Leader != "" && (p.Spooled > 0 || s.ReadOnly != "") {
@@ -156,7 +157,7 @@ func parentLine(e command.Env, p *api.ParentStatus, node string) string {
 	return e.Sprintf("%s, not connected for %s: %s", p.Site, command.Since(p.Since), e.Message(p.Error))
 }
 
-// inputNotes says what an operator should look at.
+// inputNotes summarises an input's senders, losses and errors.
 func inputNotes(e command.Env, in api.InputStatus) string {
 	notes := []string{e.Sprintf("%d senders", in.Count)}
 	for _, n := range []struct {
@@ -173,7 +174,7 @@ func inputNotes(e command.Env, in api.InputStatus) string {
 	return strings.Join(notes, e.T(", "))
 }
 
-// historyLine says how much there is and how long it fits.
+// historyLine formats the size of the archived history, and how many days fit in its quota.
 func historyLine(e command.Env, h api.HistoryStatus) string {
 	line := e.Sprintf("%d segments, %d of %d MB", h.Segments, h.Bytes>>20, h.Quota>>20)
 	if h.Days >= 0 {
@@ -190,7 +191,7 @@ func historyLine(e command.Env, h api.HistoryStatus) string {
 	return line + messageSuffix(e, h.Alarm) + messageSuffix(e, h.Error)
 }
 
-// messageSuffix adds a message of the node to a line, if there is one.
+// messageSuffix returns a translated message of the node, to be appended to a line, or "" if message is empty.
 func messageSuffix(e command.Env, message string) string {
 	if message == "" {
 		return ""
@@ -198,7 +199,7 @@ func messageSuffix(e command.Env, message string) string {
 	return e.T("; ") + e.Message(message)
 }
 
-// eventLines count the events.
+// eventLines formats the event counters.
 func eventLines(e command.Env, s api.EventsStatus) (out []any) {
 	var waiting, shed uint64
 	for _, a := range s.Classes {
@@ -227,7 +228,7 @@ func eventLines(e command.Env, s api.EventsStatus) (out []any) {
 	return out
 }
 
-// loadLines tell about limits and evidence, where there are any.
+// loadLines formats the load, memory and evidence status, where there is any to report.
 func loadLines(e command.Env, s api.Status) (out []any) {
 	if l := s.Load; l.CPULimit > 0 || l.MemoryLimit > 0 || l.Level > 0 {
 		share := func(v, limit float64) string {

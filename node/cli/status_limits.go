@@ -8,7 +8,8 @@ import (
 	"fengsui/node/module/command"
 )
 
-// limitLines show the size of the observation store, and other limits once they are nearly reached or have cost something. A cache is full by design.
+// limitLines formats the size of the observation store, and other limits once they are nearly reached or have caused
+// losses. Caches are skipped, because they are full by design.
 func limitLines(e command.Env, list []api.LimitStatus) (out []any) {
 	settable := limits.Settable()
 	for _, l := range list {

@@ -10,10 +10,10 @@ import (
 	"fengsui/node/infra/terminal"
 )
 
-// maxLinesPerInput is how many lines of refused requests or unreadable files an input gets in the status.
+// maxLinesPerInput is how many lines of refused requests or unreadable files the status shows for one input.
 const maxLinesPerInput = 10
 
-// printRefused lists the requests that HTTP inputs did not take: a line for each sender and kind, with one example.
+// printRefused lists the requests that HTTP inputs refused: one line per sender and kind, with an example.
 func printRefused(w io.Writer, inputs []api.InputStatus) {
 	kinds := []string{push.KindToken, push.KindPath, push.KindRequest, push.KindDeferred}
 	for _, in := range inputs {

@@ -73,7 +73,8 @@ func printPassword(f *command.Flags, p api.FirstPassword) error {
 	return err
 }
 
-// addWithLink makes no account whose link would lead nowhere. A program gets the link's secret alone, and knows where to bring it.
+// addWithLink creates an account and prints its login link. Without a console the link would not work, so no account is
+// created. The exception is --json, where the calling program gets only the link's secret and builds the URL itself.
 func addWithLink(ctx context.Context, f *command.Flags, c *api.Client, r api.NewUser) error {
 	st, err := c.Status(ctx)
 	if err != nil {
@@ -133,7 +134,7 @@ const cliDisableReason = "stopped at the command line"
 
 func userState(f *command.Flags, u *api.User) string {
 	switch now := time.Now(); {
-	case u.Stopped == cliDisableReason: // any other reason is a user's text
+	case u.Stopped == cliDisableReason: // any other reason was entered by a user, and is not translated
 		return f.Sprintf("stopped: %s", f.T(cliDisableReason))
 	case u.Stopped != "":
 		return f.Sprintf("stopped: %s", u.Stopped)
@@ -151,7 +152,7 @@ func userState(f *command.Flags, u *api.User) string {
 	return "-"
 }
 
-// findUserByName finds an account by the name that was given.
+// findUserByName returns the account with the given name, ignoring case.
 func findUserByName(ctx context.Context, c *api.Client, name string) (*api.User, error) {
 	users, err := c.Users(ctx)
 	if err != nil {
@@ -165,7 +166,7 @@ func findUserByName(ctx context.Context, c *api.Client, name string) (*api.User,
 	return nil, api.Problemf(api.CodeNotFound, "see: fengsui user list", "there is no account %s", name)
 }
 
-// singleUserCommand is a command about one account.
+// singleUserCommand returns a command that acts on the account named by its argument.
 func singleUserCommand(name, args, summary, help string, do func(ctx context.Context, f *command.Flags, c *api.Client, u *api.User) error) command.Command {
 	return command.Command{Name: name, Args: args, Summary: summary, Help: help + command.NodeFlagsHelp, Run: func(ctx context.Context, e command.Env, args []string) error {
 		f := command.NewFlags(e).ForNode()
