@@ -13,23 +13,23 @@ import (
 	"fengsui/node/soc/triage/triagemod"
 )
 
-type said = map[string]string
+type formFields = map[string]string
 
-// casework gives the day its incidents, tickets and a warning, through the API. The demo has nobody's key: its approvals are by telephone, and owe their signatures.
-func (s *story) casework(ctx context.Context, sites []watched) error {
-	ctx, cancel := context.WithTimeout(ctx, stepBudget)
+// createCases gives the day its incidents, tickets and a warning, through the API. The demo has nobody's key: its approvals are by telephone, and owe their signatures.
+func (s *scenario) createCases(ctx context.Context, sites []trafficSite) error {
+	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	c := s.lab.Site(county)[0].Client()
-	past, err := pastIncident(ctx, c)
+	past, err := createClosedIncident(ctx, c)
 	s.closedIncident = past.Number
-	if err := errors.Join(err, breachIncident(ctx, c), repairs(ctx, c), s.warn(ctx, sites)); err != nil {
+	if err := errors.Join(err, createBreachIncident(ctx, c), createTickets(ctx, c), s.issueWarning(ctx, sites)); err != nil {
 		return fmt.Errorf("lay out the day's cases: %w", err)
 	}
 	return nil
 }
 
-// playCase opens a case and enters what followed.
-func playCase(ctx context.Context, c *api.Client, o cases.Opening, entries ...cases.Entry) (cases.View, error) {
+// openCaseWithEntries opens a case and enters what followed.
+func openCaseWithEntries(ctx context.Context, c *api.Client, o cases.Opening, entries ...cases.Entry) (cases.View, error) {
 	v, err := casesmod.OpenCase(ctx, c, o)
 	for i := 0; err == nil && i < len(entries); i++ {
 		v, err = casesmod.EnterCase(ctx, c, v.Number, entries[i])
@@ -40,34 +40,34 @@ func playCase(ctx context.Context, c *api.Client, o cases.Opening, entries ...ca
 	return v, nil
 }
 
-func phoned(office, caller, answered string, at time.Time) cases.Entry {
-	return cases.Entry{What: "报告", By: office, Stated: caller, At: at, Said: said{"via": "电话", "answered": answered}}
+func phoneReport(office, caller, answered string, at time.Time) cases.Entry {
+	return cases.Entry{What: "报告", By: office, Stated: caller, At: at, Said: formFields{"via": "电话", "answered": answered}}
 }
 
-// pastIncident is over, with one call that was late.
-func pastIncident(ctx context.Context, c *api.Client) (cases.View, error) {
+// createClosedIncident is over, with one call that was late.
+func createClosedIncident(ctx context.Context, c *api.Client) (cases.View, error) {
 	ago := func(minutes time.Duration) time.Time { return time.Now().Add(-minutes * time.Minute) }
-	form := said{"form": "事件信息报告"}
-	return playCase(ctx, c,
+	form := formFields{"form": "事件信息报告"}
+	return openCaseWithEntries(ctx, c,
 		cases.Opening{
 			Kind: cases.KindIncident, Title: "卫健局一台办公终端被植入挖矿程序", Address: "10.106.16.40", Source: "unit", Occurred: ago(75),
-			Fields: said{
+			Fields: formFields{
 				"事发原因": "安装了捆绑挖矿程序的软件", "危害程度": "一台终端变慢", "影响范围": "一台办公终端", "社会稳定情况": "平稳", "事态发展趋势": "没有扩散",
 				"可能造成的损失": "无", "采取的应对措施": "断网，重装系统", "其他与事件相关内容": "无",
 			},
 		},
-		phoned("事发单位", "谭敏", "陈志远", ago(62)),
-		cases.Entry{What: "核实", At: ago(48), Said: said{"class": "失陷主机事件", "系统损失": "较小"}},
-		phoned("县委网信办", "许静", "周敏", ago(45)), phoned("县政府", "刘建国", "周敏", ago(37)), phoned("县委办公室", "黄伟", "梁海燕", ago(22)),
+		phoneReport("事发单位", "谭敏", "陈志远", ago(62)),
+		cases.Entry{What: "核实", At: ago(48), Said: formFields{"class": "失陷主机事件", "系统损失": "较小"}},
+		phoneReport("县委网信办", "许静", "周敏", ago(45)), phoneReport("县政府", "刘建国", "周敏", ago(37)), phoneReport("县委办公室", "黄伟", "梁海燕", ago(22)),
 		cases.Entry{What: cases.PaperApproved, Stated: "许静", Said: form}, cases.Entry{What: cases.PaperApproved, Stated: "刘建国", Said: form},
-		cases.Entry{What: "报告", By: "县政府", Stated: "刘建国", Said: said{"via": "书面"}},
-		cases.Entry{What: "报告", By: "县委办公室", Stated: "黄伟", Said: said{"via": "书面"}},
+		cases.Entry{What: "报告", By: "县政府", Stated: "刘建国", Said: formFields{"via": "书面"}},
+		cases.Entry{What: "报告", By: "县委办公室", Stated: "黄伟", Said: formFields{"via": "书面"}},
 		cases.Entry{What: "处置完成", Text: "已重装；同网段没有其他终端连接矿池"}, cases.Entry{What: "结案"},
 	)
 }
 
-// breachIncident has just been verified: its clocks run while the visitor looks.
-func breachIncident(ctx context.Context, c *api.Client) error {
+// createBreachIncident has just been verified: its clocks run while the visitor looks.
+func createBreachIncident(ctx context.Context, c *api.Client) error {
 	var found triage.Listing
 	if err := poll(ctx, func() (ok bool, err error) {
 		found, err = triagemod.AlertGroups(ctx, c, triage.Filter{Text: "Reverse shell", Limit: 1})
@@ -77,43 +77,43 @@ func breachIncident(ctx context.Context, c *api.Client) error {
 	}
 	shell := found.Groups[0]
 	member := func(duty, name, office, phone string) cases.Entry {
-		return cases.Entry{What: cases.MemberJoined, Said: said{"duty": duty, "name": name, "office": office, "phone": phone}}
+		return cases.Entry{What: cases.MemberJoined, Said: formFields{"duty": duty, "name": name, "office": office, "phone": phone}}
 	}
-	_, err := playCase(ctx, c,
+	_, err := openCaseWithEntries(ctx, c,
 		cases.Opening{Kind: cases.KindIncident, Title: "政务服务网服务器被控制，向外反弹 Shell", Groups: []string{string(shell.ID)}},
-		phoned("事发单位", "何俊杰", "陈志远", time.Time{}),
-		cases.Entry{What: "核实", Said: said{"class": "失陷主机事件", "影响对象": "其他重要网络和信息系统", "系统损失": "较大"}},
-		phoned("县委网信办", "许静", "周敏", time.Time{}), phoned("县政府", "刘建国", "周敏", time.Time{}),
+		phoneReport("事发单位", "何俊杰", "陈志远", time.Time{}),
+		cases.Entry{What: "核实", Said: formFields{"class": "失陷主机事件", "影响对象": "其他重要网络和信息系统", "系统损失": "较大"}},
+		phoneReport("县委网信办", "许静", "周敏", time.Time{}), phoneReport("县政府", "刘建国", "周敏", time.Time{}),
 		member("指挥", "罗文斌", "网络安全应急办", "10000000101"), member("技术", "何俊杰", "政务服务中心", "10000000202"),
-		cases.Entry{What: "步骤完成", Said: said{"step": "1"}},
-		cases.Entry{What: cases.TaskAdded, Text: "清除后门并修补漏洞", Said: said{"owner": "何俊杰", "needs": "留存证据"}},
+		cases.Entry{What: "步骤完成", Said: formFields{"step": "1"}},
+		cases.Entry{What: cases.TaskAdded, Text: "清除后门并修补漏洞", Said: formFields{"owner": "何俊杰", "needs": "留存证据"}},
 	)
 	return err
 }
 
-// repairs are tickets at three stages.
-func repairs(ctx context.Context, c *api.Client) error {
+// createTickets are tickets at three stages.
+func createTickets(ctx context.Context, c *api.Client) error {
 	ticket := func(address string, severity int, title, found, impact string, tasks ...string) cases.Opening {
 		return cases.Opening{
-			Kind: cases.KindTicket, Source: "check", Class: "网络漏洞事件", Address: address, Severity: severity, Title: title, Text: found, Tasks: tasks, Fields: said{"影响程度": impact},
+			Kind: cases.KindTicket, Source: "check", Class: "网络漏洞事件", Address: address, Severity: severity, Title: title, Text: found, Tasks: tasks, Fields: formFields{"影响程度": impact},
 		}
 	}
-	asked := cases.Entry{What: "申请复测"}
-	_, closed := playCase(ctx, c, ticket("10.106.8.11", 3, "政务服务网的配置接口对外开放", "不用登录就能访问 /actuator/env。", "配置可被读取", "在网关上禁止 /actuator"),
-		asked, cases.Entry{What: "复测", Said: said{"result": "通过"}}, cases.Entry{What: "结案"})
-	_, waiting := playCase(ctx, c, ticket("10.106.9.22", 3, "社保查询系统的控制台用默认口令", "WebLogic 控制台的口令没有改过。", "应用可被替换", "改口令，只许运维网段访问"), asked)
-	_, failed := playCase(ctx, c, ticket("10.106.8.12", 2, "教育局网站的 ThinkPHP 能被远程执行命令", "版本是 5.0.20，今天已有人试过。", "服务器可被控制", "开启强制路由", "升级到 5.0.24"),
-		asked, cases.Entry{What: "复测", Said: said{"result": "没有通过"}, Text: "正式机仍是 5.0.20"}, cases.Entry{What: cases.Noted, Text: "升级的是不是测试机？"})
+	retestRequest := cases.Entry{What: "申请复测"}
+	_, closed := openCaseWithEntries(ctx, c, ticket("10.106.8.11", 3, "政务服务网的配置接口对外开放", "不用登录就能访问 /actuator/env。", "配置可被读取", "在网关上禁止 /actuator"),
+		retestRequest, cases.Entry{What: "复测", Said: formFields{"result": "通过"}}, cases.Entry{What: "结案"})
+	_, waiting := openCaseWithEntries(ctx, c, ticket("10.106.9.22", 3, "社保查询系统的控制台用默认口令", "WebLogic 控制台的口令没有改过。", "应用可被替换", "改口令，只许运维网段访问"), retestRequest)
+	_, failed := openCaseWithEntries(ctx, c, ticket("10.106.8.12", 2, "教育局网站的 ThinkPHP 能被远程执行命令", "版本是 5.0.20，今天已有人试过。", "服务器可被控制", "开启强制路由", "升级到 5.0.24"),
+		retestRequest, cases.Entry{What: "复测", Said: formFields{"result": "没有通过"}, Text: "正式机仍是 5.0.20"}, cases.Entry{What: cases.Noted, Text: "升级的是不是测试机？"})
 	return errors.Join(closed, waiting, failed)
 }
 
-// warn issues a warning from the province, which every second site confirms.
-func (s *story) warn(ctx context.Context, sites []watched) error {
-	v, err := playCase(ctx, s.lab.Alive(province).Client(),
+// issueWarning issues a warning from the province, which every second site confirms.
+func (s *scenario) issueWarning(ctx context.Context, sites []trafficSite) error {
+	v, err := openCaseWithEntries(ctx, s.lab.RunningNode(province).Client(),
 		cases.Opening{
 			Kind: cases.KindWarning, Colour: "橙", Class: "漏洞利用事件", Title: "针对政务网站的批量漏洞利用", Text: "同一来源今天在多地探测并利用 Web 框架漏洞，已有一处得手。",
 			Tasks: []string{"排查对外网站的框架版本"},
-			Fields: said{
+			Fields: formFields{
 				"可能影响范围": "全省对互联网提供服务的政务网站", "警示事项": "198.51.100.88 正在批量利用已公开的漏洞", "威胁方式": "先读取配置，再远程执行命令",
 				"涉及对象": "使用 ThinkPHP、Spring 的应用", "影响程度": "服务器可被控制，数据可被窃取", "时限要求": "30 分钟内确认收悉，24 小时内完成排查",
 				"应采取的措施": "1. 升级框架\n2. 关闭对外的管理接口\n3. 禁止服务器主动外联",

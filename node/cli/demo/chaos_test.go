@@ -39,7 +39,7 @@ func labConfig(t *testing.T) LabConfig {
 
 // tree is a grown lab with rules in force, traffic at hand, and watched tails.
 type tree struct {
-	*story
+	*scenario
 	t *testing.T
 }
 
@@ -54,7 +54,7 @@ func grow(t *testing.T) *tree {
 		t.Fatal(err)
 	}
 	life, cancel := context.WithCancel(context.Background())
-	s := &story{lab: l, out: newPrinter(t.Output(), true, os.Getenv), watch: newWatcher(), o: Options{}}
+	s := &scenario{lab: l, out: newPrinter(t.Output(), true, os.Getenv), watch: newWatcher(), opts: Options{}}
 	t.Cleanup(func() {
 		if t.Failed() {
 			for _, n := range l.Nodes {
@@ -76,7 +76,7 @@ func grow(t *testing.T) *tree {
 	defer stop()
 	tr.must(s.prepare())
 	tr.must(s.start(ctx))
-	tr.must(s.follow(life, ctx))
+	tr.must(s.startTails(life, ctx))
 	tr.must(s.policy(ctx))
 	return tr
 }
@@ -130,17 +130,17 @@ func (tr *tree) killDuringBurst(i int, victim *Node, moment time.Duration) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), chaosBudget)
 	defer cancel()
-	before, _ := tr.watch.count(atCounty)
+	before, _ := tr.watch.count(tierCounty)
 	burst := make(chan error, 1)
 	go func() { _, err := tr.replay(ctx, 3, 0); burst <- err }()
 	select {
 	case <-time.After(moment):
 	case <-ctx.Done():
 	}
-	atKill, _ := tr.watch.count(atProvince)
+	atKill, _ := tr.watch.count(tierProvince)
 	tr.must(victim.Kill())
 	tr.must(victim.Start(ctx))
-	tr.must(tr.lab.Whole(ctx, victim))
+	tr.must(tr.lab.AwaitHealthy(ctx, victim))
 	err := <-burst
 	sensor := victim.ID() == county+"/n1"
 	if err != nil && !sensor {
@@ -152,27 +152,27 @@ func (tr *tree) killDuringBurst(i int, victim *Node, moment time.Duration) {
 		}
 	}
 	a := tr.settled(ctx)
-	after, _ := tr.watch.count(atCounty)
+	after, _ := tr.watch.count(tierCounty)
 	t.Logf("kill %2d: %s after %3d ms of the burst, %4d of its alerts at the province; %4d alerts, ledgers %d = %d = %d",
 		i, victim.ID(), moment.Milliseconds(), atKill-before, after-before, a.county, a.city, a.province)
 }
 
 // settled waits until the three ledgers hold the same records and none that was ever seen committed is missing.
-func (tr *tree) settled(ctx context.Context) account {
+func (tr *tree) settled(ctx context.Context) ledgerComparison {
 	t := tr.t
 	t.Helper()
-	var a account
+	var a ledgerComparison
 	var own []api.AlertID
 	err := poll(ctx, func() (bool, error) {
-		var ledgers [tiers][]api.AlertID
+		var ledgers [numTiers][]api.AlertID
 		for tier, site := range []string{county, city, province} {
 			var err error
-			if ledgers[tier], err = tr.ids(ctx, tr.lab.Alive(site)); err != nil {
+			if ledgers[tier], err = tr.countyAlertIDs(ctx, tr.lab.RunningNode(site)); err != nil {
 				return false, err
 			}
 		}
-		own, a = ledgers[atCounty], compare(ledgers[atCounty], ledgers[atCity], ledgers[atProvince])
-		if a.duplicated > 0 || a.strange > 0 {
+		own, a = ledgers[tierCounty], compareLedgers(ledgers[tierCounty], ledgers[tierCity], ledgers[tierProvince])
+		if a.duplicated > 0 || a.unexpected > 0 {
 			return false, fmt.Errorf("%+v", a)
 		}
 		return a.equal(), nil
@@ -184,12 +184,12 @@ func (tr *tree) settled(ctx context.Context) account {
 	for _, r := range own {
 		held[r.ID] = true
 	}
-	tr.must(tr.watch.wait(ctx, atProvince, len(own)))
+	tr.must(tr.watch.wait(ctx, tierProvince, len(own)))
 	for _, c := range tr.watch.since(0) {
 		if !held[c.alert.ID] {
 			t.Errorf("record %s was committed and is gone", c.alert.ID)
 		}
-		for tier, n := range c.times {
+		for tier, n := range c.seenCount {
 			if n > 1 {
 				t.Errorf("record %s was told %d times at tier %d", c.alert.ID, n, tier)
 			}
@@ -206,12 +206,12 @@ func TestFrozenChildSlowsNobody(t *testing.T) {
 	frozen := tr.lab.Node(sibling + "/n1")
 	measure := func() (p50, p99 time.Duration) {
 		from := tr.watch.len()
-		_, err := tr.replay(ctx, 1, alertsSpeed)
+		_, err := tr.replay(ctx, 1, replaySpeed)
 		tr.must(err)
 		tr.settled(ctx)
 		var all []time.Duration
 		for _, c := range tr.watch.since(from) {
-			all = append(all, c.up(atProvince))
+			all = append(all, c.latency(tierProvince))
 		}
 		return quantile(all, 0.5), quantile(all, 0.99)
 	}
@@ -251,7 +251,7 @@ func TestFrozenChildSlowsNobody(t *testing.T) {
 	t.Logf("rule set applied by the others after %s", d)
 	thaw()
 	tr.must(poll(ctx, func() (bool, error) {
-		s, err := tr.lab.Node(province+"/n1").Client().PolicyStatus(ctx, "", kindRules, documentName)
+		s, err := tr.lab.Node(province+"/n1").Client().PolicyStatus(ctx, "", kindRules, policyName)
 		return slices.ContainsFunc(s.Nodes, func(n api.PolicyState) bool {
 			return n.Site == sibling && n.Version == s.Policy.Version && n.State == "applied"
 		}), err
@@ -263,10 +263,10 @@ func (tr *tree) issueWhile(ctx context.Context, not *Node) time.Duration {
 	tr.t.Helper()
 	client := tr.lab.Node(province + "/n1").Client()
 	began := time.Now()
-	p, err := client.IssuePolicy(ctx, api.PolicyRequest{Kind: kindRules, Name: documentName, Body: append(sampledata.Rules(), "# again\n"...)})
+	p, err := client.IssuePolicy(ctx, api.PolicyRequest{Kind: kindRules, Name: policyName, Body: append(sampledata.Rules(), "# again\n"...)})
 	tr.must(err)
 	tr.must(poll(ctx, func() (bool, error) {
-		s, err := client.PolicyStatus(ctx, p.Issuer, kindRules, documentName)
+		s, err := client.PolicyStatus(ctx, p.Issuer, kindRules, policyName)
 		applied := 0
 		for _, n := range s.Nodes {
 			if n.Version == p.Version && n.State == "applied" && n.Site+"/"+n.Node != not.ID() {

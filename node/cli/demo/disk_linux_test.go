@@ -55,12 +55,12 @@ func TestFullDiskLosesNothingAccepted(t *testing.T) {
 	nodes, err := l.Reserve(county, "n1")
 	must(err)
 	n := nodes[0]
-	s := &story{lab: l}
+	s := &scenario{lab: l}
 	must(s.prepare())
-	must(l.Init(ctx, n, siteName(county), "", foldWindow, "capture.home_net=[10.0.0.0/8]"))
+	must(l.Init(ctx, n, siteName(county), "", aggregationWindowSetting, "capture.home_net=[10.0.0.0/8]"))
 	must(n.Start(ctx))
-	must(l.Whole(ctx, n))
-	_, err = n.Client().IssuePolicy(ctx, api.PolicyRequest{Kind: kindRules, Name: documentName, Body: sampledata.Rules()})
+	must(l.AwaitHealthy(ctx, n))
+	_, err = n.Client().IssuePolicy(ctx, api.PolicyRequest{Kind: kindRules, Name: policyName, Body: sampledata.Rules()})
 	must(err)
 	must(poll(ctx, func() (bool, error) {
 		st, err := n.Client().Status(ctx)
@@ -79,7 +79,7 @@ func TestFullDiskLosesNothingAccepted(t *testing.T) {
 	passes := 0
 	for err = nil; err == nil && passes < 400; passes++ {
 		if err = replay(5 * time.Second); err == nil {
-			accepted, err = s.ids(ctx, n)
+			accepted, err = s.countyAlertIDs(ctx, n)
 		}
 	}
 	t.Logf("%d passes were accepted, then: %v", passes-1, err)
@@ -98,15 +98,15 @@ func TestFullDiskLosesNothingAccepted(t *testing.T) {
 		t.Logf("the node had stopped by itself: %v", l.Failure())
 		must(n.Start(ctx))
 	}
-	must(l.Whole(ctx, n))
+	must(l.AwaitHealthy(ctx, n))
 	roomy := time.Now()
 	must(replay(time.Minute))
 	t.Logf("with room again a pass took %s", time.Since(roomy))
 	must(n.Kill())
 	must(n.Start(ctx))
-	must(l.Whole(ctx, n))
+	must(l.AwaitHealthy(ctx, n))
 	must(replay(time.Minute))
-	now, err := s.ids(ctx, n)
+	now, err := s.countyAlertIDs(ctx, n)
 	must(err)
 	held := map[string]bool{}
 	for _, r := range now {

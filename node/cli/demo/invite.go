@@ -9,20 +9,20 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// welcome makes the first account of the province and returns the address that opens it once. It has every role but the auditor's.
-func (s *story) welcome(ctx context.Context) (string, error) {
+// createAdmin makes the first account of the province and returns the address that opens it once. It has every role but the auditor's.
+func (s *scenario) createAdmin(ctx context.Context) (string, error) {
 	return s.newAccount(ctx, api.NewUser{Name: "admin", FullName: "管理员", Roles: user.SoleOfficerRoles(), Sole: true})
 }
 
 // roleAccounts are one for each role. Those of the duty room and of the unit are persons of the directory.
 func roleAccounts() []api.NewUser {
-	one := func(role user.Role, name, full string, groups ...string) api.NewUser {
+	account := func(role user.Role, name, full string, groups ...string) api.NewUser {
 		return api.NewUser{Name: name, FullName: full, Roles: []user.Role{role}, Groups: groups}
 	}
 	return []api.NewUser{
-		one(user.RoleSystem, "huanglixin", "黄立新"), one(user.RoleSecurity, "linxiaotong", "林晓彤"), one(user.RoleAuditor, "hezhiming", "何志明"),
-		one(user.RoleDuty, "jiangchen", "江晨", staffGroup), one(user.RoleAnalyst, "fanghui", "方慧", staffGroup),
-		one(user.RoleLeader, "luowenbin", "罗文斌", staffGroup), one(user.RoleUnit, "hejunjie", "何俊杰", unitGroup),
+		account(user.RoleSystem, "huanglixin", "黄立新"), account(user.RoleSecurity, "linxiaotong", "林晓彤"), account(user.RoleAuditor, "hezhiming", "何志明"),
+		account(user.RoleDuty, "jiangchen", "江晨", staffGroup), account(user.RoleAnalyst, "fanghui", "方慧", staffGroup),
+		account(user.RoleLeader, "luowenbin", "罗文斌", staffGroup), account(user.RoleUnit, "hejunjie", "何俊杰", unitGroup),
 	}
 }
 
@@ -39,10 +39,10 @@ func withAccounts(persons string) string {
 	return strings.Join(rows, "\n")
 }
 
-// roleLinks makes the accounts of the roles, and returns the address of each.
-func (s *story) roleLinks(ctx context.Context) (links map[user.Role]string, err error) {
+// createRoleAccounts makes the accounts of the roles, and returns the address of each.
+func (s *scenario) createRoleAccounts(ctx context.Context) (links map[user.Role]string, err error) {
 	links = map[user.Role]string{}
-	if s.o.Bare {
+	if s.opts.Bare {
 		return links, nil
 	}
 	if err := addGroups(ctx, s.lab.Node(province+"/n1").Client()); err != nil {
@@ -57,13 +57,13 @@ func (s *story) roleLinks(ctx context.Context) (links map[user.Role]string, err 
 }
 
 // newAccount makes an account at the province, and returns the address that opens it once.
-func (s *story) newAccount(ctx context.Context, u api.NewUser) (string, error) {
+func (s *scenario) newAccount(ctx context.Context, u api.NewUser) (string, error) {
 	c := s.lab.Node(province + "/n1").Client()
-	made, err := c.AddUser(ctx, u)
+	created, err := c.AddUser(ctx, u)
 	if err != nil {
 		return "", fmt.Errorf("make the account %s: %w", u.Name, err)
 	}
-	link, err := c.LinkUser(ctx, made.User.Number)
+	link, err := c.LinkUser(ctx, created.User.Number)
 	if err != nil {
 		return "", fmt.Errorf("make a link to the account %s: %w", u.Name, err)
 	}
@@ -71,8 +71,8 @@ func (s *story) newAccount(ctx context.Context, u api.NewUser) (string, error) {
 	return st.Console + "/welcome#" + link.Link, err
 }
 
-// announce tells a program where the sites are.
-func (s *story) announce(ctx context.Context, link string, links map[user.Role]string) error {
+// printSitesJSON tells a program where the sites are.
+func (s *scenario) printSitesJSON(ctx context.Context, link string, links map[user.Role]string) error {
 	sites := map[string]any{}
 	for _, n := range s.lab.Nodes {
 		st, err := n.Client().Status(ctx)
@@ -83,12 +83,12 @@ func (s *story) announce(ctx context.Context, link string, links map[user.Role]s
 			sites[n.Site] = map[string]string{"console": st.Console, "data": n.Data}
 		}
 	}
-	s.out.object(map[string]any{"step": "open", "link": link, "links": links, "sites": sites})
+	s.out.writeJSON(map[string]any{"step": "open", "link": link, "links": links, "sites": sites})
 	return nil
 }
 
-// invite tells a person what to try, and last of all the address for a browser.
-func (s *story) invite(link string, links map[user.Role]string) {
+// printInstructions tells a person what to try, and last of all the address for a browser.
+func (s *scenario) printInstructions(link string, links map[user.Role]string) {
 	heading := func(bold, dim string) {
 		s.out.write("\n  " + s.out.style.Bold(bold) + "  " + s.out.style.Dim(dim) + "\n")
 	}
@@ -104,7 +104,7 @@ func (s *story) invite(link string, links map[user.Role]string) {
 		{"ledger balance", city},
 		{"user add duty --role duty --group " + staffGroup + " --link", county},
 	} {
-		s.out.write("     " + s.o.Program + " " + c[0] + " " + s.out.style.Dim("--data "+s.lab.Site(c[1])[0].Data))
+		s.out.write("     " + s.opts.Program + " " + c[0] + " " + s.out.style.Dim("--data "+s.lab.Site(c[1])[0].Data))
 	}
 	heading("Type here", "and watch the console:")
 	s.out.write("     cut " + city + "     mend " + city + "     attack " + county)

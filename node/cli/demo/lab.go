@@ -31,26 +31,26 @@ type LabConfig struct {
 
 // Lab is a set of nodes as processes on this machine, and a relay. Failed tells when one of them ended without being told to.
 type Lab struct {
-	Dir   string // temporary directory, removed by Close
-	Nodes []*Node
-	Lines map[string]*faultnet.Relay // to its parent, by the code of a site
+	Dir    string // temporary directory, removed by Close
+	Nodes  []*Node
+	Relays map[string]*faultnet.Relay // to its parent, by the code of a site
 
-	binary  string
-	environ []string
-	seed    uint64
-	port    int // the last one given
-	spawner *spawner
-	wg      sync.WaitGroup
-	small   bool
-	stops   []context.CancelFunc // of the relays
+	binary     string
+	environ    []string
+	seed       uint64
+	lastPort   int // the last one given
+	spawner    *spawner
+	wg         sync.WaitGroup
+	small      bool
+	stopRelays []context.CancelFunc // of the relays
 
-	failed  chan struct{}
-	once    sync.Once
-	failure error
+	failed   chan struct{}
+	failOnce sync.Once
+	failure  error
 
-	keep    bool // Close leaves the directory
-	closing sync.Once
-	closed  error
+	keepDir   bool // Close leaves the directory
+	closeOnce sync.Once
+	closeErr  error
 }
 
 // NewLab makes the directory; nodes are added to it.
@@ -70,8 +70,8 @@ func NewLab(c LabConfig) (*Lab, error) {
 		return nil, errors.Join(fmt.Errorf("make a directory for the demo: %s is too long for a socket; set TMPDIR to a shorter one", dir), os.Remove(dir))
 	}
 	return &Lab{
-		Dir: dir, Lines: map[string]*faultnet.Relay{},
-		binary: c.Binary, environ: c.Environ, seed: c.Seed, port: rand.N(portCount), small: c.Small, spawner: newSpawner(), failed: make(chan struct{}),
+		Dir: dir, Relays: map[string]*faultnet.Relay{},
+		binary: c.Binary, environ: c.Environ, seed: c.Seed, lastPort: rand.N(portCount), small: c.Small, spawner: newSpawner(), failed: make(chan struct{}),
 	}, nil
 }
 
@@ -81,7 +81,7 @@ func (l *Lab) Failed() <-chan struct{} { return l.failed }
 // Failure is why Failed was closed. Only valid after that.
 func (l *Lab) Failure() error { return l.failure }
 
-func (l *Lab) fail(err error) { l.once.Do(func() { l.failure = err; close(l.failed) }) }
+func (l *Lab) fail(err error) { l.failOnce.Do(func() { l.failure = err; close(l.failed) }) }
 
 // Reserve adds nodes with free ports.
 func (l *Lab) Reserve(site string, names ...string) ([]*Node, error) {
@@ -107,8 +107,8 @@ const portFirst, portCount = 12000, 20000
 // freePort returns the next address of the loopback interface that nobody listens on.
 func (l *Lab) freePort() (addr string, err error) {
 	for range portCount {
-		l.port++
-		addr = fmt.Sprintf("127.0.0.1:%d", portFirst+l.port%portCount)
+		l.lastPort++
+		addr = fmt.Sprintf("127.0.0.1:%d", portFirst+l.lastPort%portCount)
 		var c net.PacketConn
 		if c, err = net.ListenPacket("udp", addr); err == nil {
 			return addr, c.Close()
@@ -138,8 +138,8 @@ func (l *Lab) Site(code string) []*Node {
 	return out
 }
 
-// lay opens the relay through which a site reaches its parent, and runs it until Close.
-func (l *Lab) lay(site string) error {
+// startRelay opens the relay through which a site reaches its parent, and runs it until Close.
+func (l *Lab) startRelay(site string) error {
 	var targets []string
 	for _, n := range l.Site(parentOf(site)) {
 		targets = append(targets, n.Addr)
@@ -149,7 +149,7 @@ func (l *Lab) lay(site string) error {
 		return err
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	l.Lines[site], l.stops = r, append(l.stops, cancel)
+	l.Relays[site], l.stopRelays = r, append(l.stopRelays, cancel)
 	l.wg.Go(func() {
 		if err := r.Run(ctx); err != nil {
 			l.fail(fmt.Errorf("relay: %w", err))
@@ -208,8 +208,8 @@ func (l *Lab) Approve(ctx context.Context, at *Node, site string) error {
 	return err
 }
 
-// pollEvery is how often a state is looked at that cannot be waited for.
-const pollEvery = 10 * time.Millisecond
+// pollInterval is how often a state is looked at that cannot be waited for.
+const pollInterval = 10 * time.Millisecond
 
 // poll calls f until it says true, fails for good, or ctx ends. Refusals that come and go (no quorum, not running yet) are retried;
 // when ctx ends the last of them is told.
@@ -219,17 +219,17 @@ func poll(ctx context.Context, f func() (bool, error)) error {
 		if ok && err == nil {
 			return nil
 		}
-		if err != nil && !passing(err) {
+		if err != nil && !isTransient(err) {
 			return err
 		}
-		if !task.Sleep(ctx, pollEvery+time.Since(began)/20) { // who has waited long asks less often
+		if !task.Sleep(ctx, pollInterval+time.Since(began)/20) { // who has waited long asks less often
 			return errors.Join(context.Cause(ctx), err)
 		}
 	}
 }
 
-// passing tells refusals that may be gone in a moment.
-func passing(err error) bool {
+// isTransient tells refusals that may be gone in a moment.
+func isTransient(err error) bool {
 	switch api.CodeOf(err) {
 	case api.CodeNoQuorum, api.CodeUnavailable, api.CodeNotRunning, api.CodeInterrupted, api.CodeBusy, api.CodeTimeout:
 		return true
@@ -237,12 +237,12 @@ func passing(err error) bool {
 	return false
 }
 
-// engineEnd is how long the engines of killed nodes may take to notice and end. They write until then.
-const engineEnd = 10 * time.Second
+// engineExitTimeout is how long the engines of killed nodes may take to notice and end. They write until then.
+const engineExitTimeout = 10 * time.Second
 
-// clear removes the directory.
-func (l *Lab) clear() (err error) {
-	ctx, cancel := context.WithTimeout(context.Background(), engineEnd)
+// removeDir removes the directory.
+func (l *Lab) removeDir() (err error) {
+	ctx, cancel := context.WithTimeout(context.Background(), engineExitTimeout)
 	defer cancel()
 	if poll(ctx, func() (bool, error) { err = os.RemoveAll(l.Dir); return err == nil, nil }) == nil {
 		return nil
@@ -252,7 +252,7 @@ func (l *Lab) clear() (err error) {
 
 // Close ends all processes, the relay, and removes the directory. Nodes are not asked to stop in order: nothing they hold is wanted any more.
 func (l *Lab) Close() error {
-	l.closing.Do(func() {
+	l.closeOnce.Do(func() {
 		var errs []error
 		for _, n := range l.Nodes { // all at once: the last would be busy looking for the first
 			_, _ = n.signal(os.Kill, true) // Kill tells
@@ -261,15 +261,15 @@ func (l *Lab) Close() error {
 			errs = append(errs, n.Kill())
 			_ = n.client.Close() // only idle connections
 		}
-		for _, stop := range l.stops {
+		for _, stop := range l.stopRelays {
 			stop()
 		}
 		l.wg.Wait()
 		l.spawner.close()
-		if !l.keep {
-			errs = append(errs, l.clear())
+		if !l.keepDir {
+			errs = append(errs, l.removeDir())
 		}
-		l.closed = errors.Join(errs...)
+		l.closeErr = errors.Join(errs...)
 	})
-	return l.closed
+	return l.closeErr
 }

@@ -24,7 +24,7 @@ type machines struct {
 	*tree
 	ctx   context.Context
 	net   *faultnet.Switch
-	books *books
+	books *reconciler
 	began time.Time
 }
 
@@ -38,9 +38,9 @@ func built(t *testing.T, target string) *tree {
 	if err != nil {
 		t.Fatal(err)
 	}
-	tr := &tree{&story{lab: l, out: newPrinter(t.Output(), false, os.Getenv)}, t}
+	tr := &tree{&scenario{lab: l, out: newPrinter(t.Output(), false, os.Getenv)}, t}
 	t.Cleanup(func() {
-		if l.keep = t.Failed(); l.keep {
+		if l.keepDir = t.Failed(); l.keepDir {
 			t.Logf("data and logs stay in %s", l.Dir)
 		}
 		tr.must(l.Close())
@@ -73,14 +73,14 @@ func TestLab(t *testing.T) {
 	faultnet.Heal(m)
 
 	var b Balance
-	m.until(func() (err error) { b, err = m.books.settle(ctx); return err })
+	m.until(func() (err error) { b, err = m.books.reconcile(ctx); return err })
 	var packets faultnet.Stats
 	for line := range m.net.Lines {
 		s := line.Stats()
 		packets.Passed, packets.Cut, packets.Lost = packets.Passed+s.Passed, packets.Cut+s.Cut, packets.Lost+s.Lost
 	}
 	m.tell("the relays passed %d packets, dropped %d at cuts and lost %d", packets.Passed, packets.Cut, packets.Lost)
-	m.out.closing(b, nil)
+	m.out.printSummary(b, nil)
 }
 
 func (m *machines) tell(format string, args ...any) {
@@ -113,7 +113,7 @@ func (tr *tree) fengsui(ctx context.Context, line string) (string, error) {
 func (m *machines) grow(seed uint64) {
 	l := m.lab
 	ids := []string{province + "/n1", province + "/n2", province + "/n3", city + "/n1", otherCity + "/n1", county + "/n1", sibling + "/n1"}
-	m.net, m.books = faultnet.NewSwitch(len(ids), seed), &books{lab: l}
+	m.net, m.books = faultnet.NewSwitch(len(ids), seed), &reconciler{lab: l}
 	m.t.Cleanup(func() { m.must(m.net.Close()) })
 	key, err := m.fengsui(m.ctx, "bundle key release.key")
 	m.must(err)
@@ -137,7 +137,7 @@ func (m *machines) grow(seed uint64) {
 			m.must(l.enrol(m.ctx, n, l.Site(parentOf(site))[0], trust))
 		}
 		m.must(n.Start(m.ctx))
-		m.must(l.Whole(m.ctx, n))
+		m.must(l.AwaitHealthy(m.ctx, n))
 	}
 	_, err = m.issue(m.ctx, kindRules, m.rules, nil, "applied")
 	m.must(err)
@@ -242,7 +242,7 @@ func TestWholeCounty(t *testing.T) {
 	tr.must(err)
 	_, err = tr.issue(ctx, kindRules, tr.rules, nil, "applied")
 	tr.must(err)
-	before, began, most := usedBy(n), time.Now(), uint64(0)
+	before, began, most := measureUsage(n), time.Now(), uint64(0)
 	var alerts uint64
 	const seconds, captureSeconds, lines = 60, 20, 200
 	for second := range seconds {
@@ -258,7 +258,7 @@ func TestWholeCounty(t *testing.T) {
 		if !task.Sleep(ctx, time.Until(began.Add(time.Duration(second+1)*time.Second))) {
 			tr.must(context.Cause(ctx))
 		}
-		most = max(most, usedBy(n).resident)
+		most = max(most, measureUsage(n).resident)
 	}
 	replays, err := n.Client().Replays(ctx)
 	tr.must(err)
@@ -268,5 +268,5 @@ func TestWholeCounty(t *testing.T) {
 	st, err := n.Client().Status(ctx)
 	tr.must(err)
 	t.Logf("%d signatures; a second: %d alerts, %d lines, %d events in all; %d MB resident at most, %.2f of a core",
-		st.Detection.Signatures, alerts/seconds, lines, st.Events.Taken/seconds, most>>20, (usedBy(n).cpu-before.cpu).Seconds()/seconds)
+		st.Detection.Signatures, alerts/seconds, lines, st.Events.Taken/seconds, most>>20, (measureUsage(n).cpu-before.cpu).Seconds()/seconds)
 }

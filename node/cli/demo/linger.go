@@ -19,50 +19,50 @@ import (
 )
 
 const (
-	dayRules    = "day"           // name of the rule set
-	momentEvery = 4 * time.Second // something happens somewhere: often enough to see, seldom enough to cost nothing
+	dayRules        = "day"           // name of the rule set
+	trafficInterval = 4 * time.Second // something happens somewhere: often enough to see, seldom enough to cost nothing
 )
 
-// watched is a site that has traffic.
-type watched struct {
+// trafficSite is a site that has traffic.
+type trafficSite struct {
 	*day.Site
 	node *Node
 }
 
-// linger gives the tree an ordinary day and takes orders, until ctx ends or something fails. It never returns nil.
-func (s *story) linger(ctx context.Context) error {
-	link, err := s.welcome(ctx)
+// runInteractive gives the tree an ordinary day and takes orders, until ctx ends or something fails. It never returns nil.
+func (s *scenario) runInteractive(ctx context.Context) error {
+	link, err := s.createAdmin(ctx)
 	if err != nil {
 		return err
 	}
-	if s.o.Shape != (Shape{}) {
-		s.out.say("Still running until Ctrl-C. Ask the province with --data %s, or open its console: %s", s.lab.Nodes[0].Data, link)
+	if s.opts.Shape != (Shape{}) {
+		s.out.printf("Still running until Ctrl-C. Ask the province with --data %s, or open its console: %s", s.lab.Nodes[0].Data, link)
 		<-ctx.Done()
 		return context.Cause(ctx)
 	}
-	links, err := s.roleLinks(ctx)
+	links, err := s.createRoleAccounts(ctx)
 	if err != nil {
 		return err
 	}
-	if err := s.staff(ctx); err != nil {
+	if err := s.setUpStaff(ctx); err != nil {
 		return err
 	}
-	if !s.o.JSON { // a person can choose a password while the day is laid out; a program wants to find it whole
-		s.invite(link, links)
+	if !s.opts.JSON { // a person can choose a password while the day is laid out; a program wants to find it whole
+		s.printInstructions(link, links)
 	}
-	sites, err := s.dawn(ctx)
+	sites, err := s.startDay(ctx)
 	if err == nil {
-		err = s.casework(ctx, sites)
+		err = s.createCases(ctx, sites)
 	}
-	if err == nil && s.o.JSON {
-		err = s.announce(ctx, link, links)
+	if err == nil && s.opts.JSON {
+		err = s.printSitesJSON(ctx, link, links)
 	}
 	if err != nil {
 		return err
 	}
 	filled := s.startSamples(ctx)
-	orders := readLines(ctx, s.o.Stdin)
-	tick := time.NewTicker(momentEvery)
+	commands := readLines(ctx, s.opts.Stdin)
+	tick := time.NewTicker(trafficInterval)
 	defer tick.Stop()
 	for turn := 0; err == nil; turn++ {
 		select {
@@ -70,14 +70,14 @@ func (s *story) linger(ctx context.Context) error {
 			err = context.Cause(ctx)
 		case outcome := <-filled:
 			if ctx.Err() == nil {
-				s.tellSamples(outcome)
+				s.reportSamples(outcome)
 			}
-		case line := <-orders:
-			s.answer(line, s.obey(ctx, line))
+		case line := <-commands:
+			s.printCommandResult(line, s.runCommand(ctx, line))
 		case now := <-tick.C:
-			tick.Reset(momentEvery/2 + rand.N(momentEvery))
+			tick.Reset(trafficInterval/2 + rand.N(trafficInterval))
 			site := sites[turn%len(sites)]
-			if err = s.feed(ctx, site.node, site.Moment(now)); passing(err) {
+			if err = s.feedTraces(ctx, site.node, site.Moment(now)); isTransient(err) {
 				err = nil
 			}
 		}
@@ -85,35 +85,35 @@ func (s *story) linger(ctx context.Context) error {
 	return err
 }
 
-// dawn brings in the further cities, and gives them and the counties the day that lies behind them.
-func (s *story) dawn(ctx context.Context) (sites []watched, err error) {
-	if _, err := s.lab.Alive(province).Client().IssuePolicy(ctx, api.PolicyRequest{Kind: kindRules, Name: dayRules, Body: day.Rules()}); err != nil {
+// startDay brings in the further cities, and gives them and the counties the day that lies behind them.
+func (s *scenario) startDay(ctx context.Context) (sites []trafficSite, err error) {
+	if _, err := s.lab.RunningNode(province).Client().IssuePolicy(ctx, api.PolicyRequest{Kind: kindRules, Name: dayRules, Body: day.Rules()}); err != nil {
 		return nil, fmt.Errorf("issue the rules of the day: %w", err)
 	}
-	codes := append([]string{county, sibling}, cities()[1:max(1, s.o.Cities)]...)
+	codes := append([]string{county, sibling}, cities()[1:max(1, s.opts.Cities)]...)
 	for i, code := range codes {
-		site, err := s.wake(ctx, code, 3+60/float64(i+2))
+		site, err := s.startSiteDay(ctx, code, 3+60/float64(i+2))
 		if err != nil {
-			return nil, fmt.Errorf("begin the day at %s: %w", named(code), err)
+			return nil, fmt.Errorf("begin the day at %s: %w", siteLabel(code), err)
 		}
 		sites = append(sites, site)
 	}
-	return sites, s.feed(ctx, sites[0].node, sites[0].Breach(time.Now()))
+	return sites, s.feedTraces(ctx, sites[0].node, sites[0].Breach(time.Now()))
 }
 
-func (s *story) wake(ctx context.Context, code string, perHour float64) (watched, error) {
-	ctx, cancel := context.WithTimeout(ctx, stepBudget)
+func (s *scenario) startSiteDay(ctx context.Context, code string, perHour float64) (trafficSite, error) {
+	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	if len(s.lab.Site(code)) == 0 {
 		if err := s.lab.addSite(ctx, code); err != nil {
-			return watched{}, err
+			return trafficSite{}, err
 		}
 	}
-	site := watched{day.New(code, siteName(code), perHour), s.lab.Site(code)[0]}
+	site := trafficSite{day.New(code, siteName(code), perHour), s.lab.Site(code)[0]}
 	if err := site.node.awaitPolicy(ctx, dayRules); err != nil {
 		return site, err
 	}
-	return site, s.feed(ctx, site.node, site.Past(time.Now()))
+	return site, s.feedTraces(ctx, site.node, site.Past(time.Now()))
 }
 
 // awaitPolicy waits until a node detects by a policy.
@@ -128,8 +128,8 @@ func (n *Node) awaitPolicy(ctx context.Context, name string) error {
 	return nil
 }
 
-// feed lets a node see traffic, and the county its logs as well.
-func (s *story) feed(ctx context.Context, n *Node, t *day.Traces) error {
+// feedTraces lets a node see traffic, and the county its logs as well.
+func (s *scenario) feedTraces(ctx context.Context, n *Node, t *day.Traces) error {
 	pcap := filepath.Join(s.lab.Dir, "day.pcap")
 	if err := os.WriteFile(pcap, t.Pcap(), 0o600); err != nil {
 		return fmt.Errorf("lay out the day's traffic: %w", err)
@@ -137,7 +137,7 @@ func (s *story) feed(ctx context.Context, n *Node, t *day.Traces) error {
 	if _, err := n.replay(ctx, api.ReplayRequest{Path: pcap, OwnTime: true}); err != nil || n.Site != county {
 		return err
 	}
-	return errors.Join(appendTo(s.lab.accessLog(), t.Access), n.syslog(ctx, t.Syslog))
+	return errors.Join(appendTo(s.lab.accessLog(), t.Access), n.sendSyslog(ctx, t.Syslog))
 }
 
 // replay runs a capture through the node's detection, and returns when its alerts are in the ledger.
@@ -153,8 +153,8 @@ func (n *Node) replay(ctx context.Context, request api.ReplayRequest) (api.Repla
 	return r, nil
 }
 
-// syslog sends lines to the node's input for them, if that listens.
-func (n *Node) syslog(ctx context.Context, lines []byte) error {
+// sendSyslog sends lines to the node's input for them, if that listens.
+func (n *Node) sendSyslog(ctx context.Context, lines []byte) error {
 	st, err := n.Client().Status(ctx)
 	i := slices.IndexFunc(st.Inputs, func(in api.InputStatus) bool { return in.Type == "syslog" && len(in.Listens) > 0 })
 	if i < 0 {
@@ -186,43 +186,43 @@ func readLines(ctx context.Context, r io.Reader) <-chan string {
 	return lines
 }
 
-// obey carries out an order, and returns when the tree shows it.
-func (s *story) obey(ctx context.Context, order string) error {
-	ctx, cancel := context.WithTimeout(ctx, stepBudget)
+// runCommand carries out an order, and returns when the tree shows it.
+func (s *scenario) runCommand(ctx context.Context, command string) error {
+	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
-	verb, site, _ := strings.Cut(order, " ")
-	if line := s.lab.Lines[site]; line != nil {
+	verb, site, _ := strings.Cut(command, " ")
+	if relay := s.lab.Relays[site]; relay != nil {
 		switch verb {
 		case "cut":
-			line.Cut()
-			return s.lab.bothKnow(ctx, site, "offline")
+			relay.Cut()
+			return s.lab.awaitLinkOnBothSides(ctx, site, "offline")
 		case "mend":
-			line.Heal()
-			return s.lab.bothKnow(ctx, site, "online")
+			relay.Heal()
+			return s.lab.awaitLinkOnBothSides(ctx, site, "online")
 		case "attack":
 			_, err := s.lab.Site(site)[0].replay(ctx, api.ReplayRequest{Path: s.pcap, Rebase: true})
 			return err
 		}
 	}
-	return fmt.Errorf("%q is no order: write cut, mend or attack, and the code of a site below the province", order)
+	return fmt.Errorf("%q is no order: write cut, mend or attack, and the code of a site below the province", command)
 }
 
-func (s *story) answer(order string, err error) {
-	verb, site, _ := strings.Cut(order, " ")
+func (s *scenario) printCommandResult(command string, err error) {
+	verb, site, _ := strings.Cut(command, " ")
 	switch {
-	case s.o.JSON && err != nil:
-		s.out.object(map[string]any{"step": verb, "error": err.Error()})
-	case s.o.JSON:
-		s.out.object(map[string]any{"step": verb, "site": site})
+	case s.opts.JSON && err != nil:
+		s.out.writeJSON(map[string]any{"step": verb, "error": err.Error()})
+	case s.opts.JSON:
+		s.out.writeJSON(map[string]any{"step": verb, "site": site})
 	case err != nil:
 		s.out.note("%v", err)
 	default:
-		s.out.fact(named(site), verb, "done")
+		s.out.row(siteLabel(site), verb, "done")
 	}
 }
 
-// bothKnow waits until every node of a site and its parent see the line between them in a state.
-func (l *Lab) bothKnow(ctx context.Context, site, want string) error {
+// awaitLinkOnBothSides waits until every node of a site and its parent see the line between them in a state.
+func (l *Lab) awaitLinkOnBothSides(ctx context.Context, site, want string) error {
 	if err := l.Link(ctx, parentOf(site), site, want); err != nil {
 		return err
 	}

@@ -12,41 +12,41 @@ import (
 
 // printer tells the story: to people as it happens, or to programs as one JSON object a step.
 type printer struct {
-	w       io.Writer
-	json    bool
-	style   terminal.Style
-	columns int
-	began   time.Time // of the step
-	number  int       // of the step
-	step    string    // its name, for programs
+	w          io.Writer
+	json       bool
+	style      terminal.Style
+	columns    int
+	stepStart  time.Time // of the step
+	stepNumber int       // of the step
+	stepName   string    // its name, for programs
 }
 
 const (
-	columnsMost   = 110 // wider lines are hard to read
-	columnsNone   = 100 // where the output is no terminal
-	columnsLeast  = 40
-	indent        = "     "
-	nameColumns   = 19
-	figureColumns = 9
+	maxColumns     = 110 // wider lines are hard to read
+	defaultColumns = 100 // where the output is no terminal
+	minColumns     = 40
+	indent         = "     "
+	nameColumns    = 19
+	valueColumns   = 9
 )
 
 func newPrinter(w io.Writer, asJSON bool, getenv func(string) string) *printer {
-	return &printer{w: terminal.Unwrap(w), json: asJSON, style: terminal.NewStyle(w, getenv), columns: max(columnsLeast, min(columnsMost, terminal.Columns(w, columnsNone)))}
+	return &printer{w: terminal.Unwrap(w), json: asJSON, style: terminal.NewStyle(w, getenv), columns: max(minColumns, min(maxColumns, terminal.Columns(w, defaultColumns)))}
 }
 
 func (p *printer) write(line string) {
 	_, _ = io.WriteString(p.w, line+"\n") // where nobody listens there is nobody to tell
 }
 
-// say prints a line to people. Its parts are plain text: colour is added after the width has been reckoned.
-func (p *printer) say(format string, args ...any) {
+// printf prints a line to people. Its parts are plain text: colour is added after the width has been reckoned.
+func (p *printer) printf(format string, args ...any) {
 	if !p.json {
 		p.write(terminal.Cut(terminal.Clean(fmt.Sprintf(format, args...)), p.columns))
 	}
 }
 
-// title opens the story.
-func (p *printer) title() {
+// printTitle opens the story.
+func (p *printer) printTitle() {
 	if p.json {
 		return
 	}
@@ -54,25 +54,25 @@ func (p *printer) title() {
 	p.write("  " + p.style.Bold("烽燧 Fengsui") + p.style.Dim("  three tiers on this machine: real processes, real traffic, a cut line, a killed leader"))
 }
 
-// begin opens a step: a sign, an English and a Chinese heading.
-func (p *printer) begin(step, sign, heading, chinese string) {
-	p.began, p.step = time.Now(), step
-	p.number++
+// beginStep opens a step: a sign, an English and a Chinese heading.
+func (p *printer) beginStep(step, sign, heading, chinese string) {
+	p.stepStart, p.stepName = time.Now(), step
+	p.stepNumber++
 	if !p.json {
 		p.write("")
 		p.write(fmt.Sprintf("  %s  %s  %s", p.style.Warn(sign), p.style.Bold(heading), p.style.Dim(chinese)))
 	}
 }
 
-// fact prints one line of a step: who, what, and a figure at the right edge. What does not fit goes on below.
-func (p *printer) fact(who, what, figure string) {
+// row prints one line of a step: who, what, and a figure at the right edge. What does not fit goes on below.
+func (p *printer) row(name, text, value string) {
 	if p.json {
 		return
 	}
-	room := p.columns - len(indent) - nameColumns - 2 - figureColumns - 1
-	lines := wrap(terminal.Clean(what), room)
-	p.write(indent + terminal.Pad(terminal.Cut(terminal.Clean(who), nameColumns), nameColumns) + "  " +
-		terminal.Pad(lines[0], room) + " " + p.style.Good(terminal.PadLeft(figure, figureColumns)))
+	textColumns := p.columns - len(indent) - nameColumns - 2 - valueColumns - 1
+	lines := wrap(terminal.Clean(text), textColumns)
+	p.write(indent + terminal.Pad(terminal.Cut(terminal.Clean(name), nameColumns), nameColumns) + "  " +
+		terminal.Pad(lines[0], textColumns) + " " + p.style.Good(terminal.PadLeft(value, valueColumns)))
 	for _, more := range lines[1:] {
 		p.write(indent + terminal.Pad("", nameColumns) + "  " + more)
 	}
@@ -89,21 +89,21 @@ func (p *printer) note(format string, args ...any) {
 }
 
 // wrap breaks a text into lines of at most room columns, at spaces where there are any. It returns at least one line.
-func wrap(s string, room int) []string {
+func wrap(s string, columns int) []string {
 	var out []string
-	for terminal.Width(s) > room {
-		head := fold(s, room)
+	for terminal.Width(s) > columns {
+		head := fittingPrefix(s, columns)
 		out = append(out, strings.TrimSpace(head))
 		s = strings.TrimSpace(s[len(head):])
 	}
 	return append(out, s)
 }
 
-// fold returns the start of a line that fits, up to a space where there is one, and at least one character.
-func fold(line string, room int) string {
+// fittingPrefix returns the start of a line that fits, up to a space where there is one, and at least one character.
+func fittingPrefix(line string, columns int) string {
 	width, end := 0, 0
 	for i, r := range line {
-		if width += terminal.Width(string(r)); width > room && i > 0 {
+		if width += terminal.Width(string(r)); width > columns && i > 0 {
 			break
 		}
 		end = i + len(string(r))
@@ -114,20 +114,20 @@ func fold(line string, room int) string {
 	return line[:end]
 }
 
-// end closes a step; fields go to programs, beside its name and time.
-func (p *printer) end(fields map[string]any) {
+// endStep closes a step; fields go to programs, beside its name and time.
+func (p *printer) endStep(fields map[string]any) {
 	if !p.json {
 		return
 	}
-	out := map[string]any{"step": p.step, "number": p.number, "ms": ms(time.Since(p.began))}
+	out := map[string]any{"step": p.stepName, "number": p.stepNumber, "ms": ms(time.Since(p.stepStart))}
 	for k, v := range fields {
 		out[k] = v
 	}
-	p.object(out)
+	p.writeJSON(out)
 }
 
-// object prints one JSON object on a line.
-func (p *printer) object(v any) {
+// writeJSON prints one JSON object on a line.
+func (p *printer) writeJSON(v any) {
 	b, err := json.Marshal(v)
 	if err != nil {
 		b = fmt.Appendf(nil, `{"error":%q}`, err.Error())
@@ -140,8 +140,8 @@ func ms(d time.Duration) float64 {
 	return float64(d.Round(100*time.Microsecond)) / float64(time.Millisecond)
 }
 
-// took renders a duration for people: 7.4 ms, 312 ms, 6.2 s.
-func took(d time.Duration) string {
+// formatDuration renders a duration for people: 7.4 ms, 312 ms, 6.2 s.
+func formatDuration(d time.Duration) string {
 	switch {
 	case d < 0:
 		return "-"
@@ -153,10 +153,10 @@ func took(d time.Duration) string {
 	return fmt.Sprintf("%.1f s", d.Seconds())
 }
 
-// closing is the last line: the balance for a person, the summary for a program.
-func (p *printer) closing(b Balance, summary any) {
+// printSummary is the last line: the balance for a person, the summary for a program.
+func (p *printer) printSummary(b Balance, summary any) {
 	if p.json {
-		p.object(summary)
+		p.writeJSON(summary)
 		return
 	}
 	p.write("")

@@ -20,10 +20,10 @@ import (
 )
 
 const (
-	readyBudget = 30 * time.Second // a node that is not ready by then will not be
-	stopBudget  = 10 * time.Second // after SIGTERM; then it is killed
-	logLines    = 12               // of a process's log shown when it failed
-	logTail     = 16 << 10         // bytes of the log looked at for them
+	readyTimeout = 30 * time.Second // a node that is not ready by then will not be
+	stopTimeout  = 10 * time.Second // after SIGTERM; then it is killed
+	logLines     = 12               // of a process's log shown when it failed
+	logTailBytes = 16 << 10         // bytes of the log looked at for them
 )
 
 // Node is one node of the lab: its data directory, and its process while it runs.
@@ -39,17 +39,17 @@ type Node struct {
 	userns bool // start in a user namespace of its own, for the right to make a network namespace
 
 	mu      sync.Mutex
-	running *run // nil while it does not run
+	running *nodeProcess // nil while it does not run
 }
 
-// run is one life of a node's process.
-type run struct {
-	cmd     *exec.Cmd
-	ready   chan struct{} // closed when the node has said so
-	exited  chan struct{} // closed when the process is gone
-	err     error         // how it ended; read after exited
-	wanted  bool          // it was told to end; guarded by Node.mu
-	readied sync.Once
+// nodeProcess is one life of a node's process.
+type nodeProcess struct {
+	cmd           *exec.Cmd
+	ready         chan struct{} // closed when the node has said so
+	exited        chan struct{} // closed when the process is gone
+	err           error         // how it ended; read after exited
+	stopRequested bool          // it was told to end; guarded by Node.mu
+	readyOnce     sync.Once
 }
 
 // ID is the node's full name, such as 440106/n1.
@@ -90,8 +90,8 @@ func (n *Node) LogTail() []string {
 		return nil
 	}
 	defer func() { _ = f.Close() }() // only read
-	if info, err := f.Stat(); err == nil && info.Size() > logTail {
-		if _, err := f.Seek(-logTail, io.SeekEnd); err != nil {
+	if info, err := f.Stat(); err == nil && info.Size() > logTailBytes {
+		if _, err := f.Seek(-logTailBytes, io.SeekEnd); err != nil {
 			return nil
 		}
 	}
@@ -109,26 +109,26 @@ func (n *Node) Start(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, readyBudget)
+	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()
 	select {
 	case <-r.ready:
 		return nil
 	case <-r.exited:
-		return n.failure(fmt.Errorf("ended before it was ready: %w", orDone(r.err)))
+		return n.failure(fmt.Errorf("ended before it was ready: %w", exitError(r.err)))
 	case <-ctx.Done():
 		return n.failure(fmt.Errorf("is not ready: %w", ctx.Err()))
 	}
 }
 
-func orDone(err error) error {
+func exitError(err error) error {
 	if err == nil {
 		return errors.New("exit code 0")
 	}
 	return err
 }
 
-func (n *Node) launch() (*run, error) {
+func (n *Node) launch() (*nodeProcess, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.running != nil {
@@ -146,7 +146,7 @@ func (n *Node) launch() (*run, error) {
 	if err != nil {
 		return nil, fmt.Errorf("start %s: %w", n.ID(), err)
 	}
-	r := &run{cmd: cmd, ready: make(chan struct{}), exited: make(chan struct{})}
+	r := &nodeProcess{cmd: cmd, ready: make(chan struct{}), exited: make(chan struct{})}
 	if err := n.host.do(cmd.Start); err != nil {
 		return nil, fmt.Errorf("start %s: %w", n.ID(), err)
 	}
@@ -156,34 +156,34 @@ func (n *Node) launch() (*run, error) {
 }
 
 // watch reads what the node says until it ends, and tells the lab when that was not asked for.
-func (n *Node) watch(r *run, out io.Reader) {
+func (n *Node) watch(r *nodeProcess, out io.Reader) {
 	lines := bufio.NewScanner(out)
 	for lines.Scan() {
-		var said struct{ Ready bool }
-		if json.Unmarshal(lines.Bytes(), &said) == nil && said.Ready {
-			r.readied.Do(func() { close(r.ready) })
+		var msg struct{ Ready bool }
+		if json.Unmarshal(lines.Bytes(), &msg) == nil && msg.Ready {
+			r.readyOnce.Do(func() { close(r.ready) })
 		}
 	}
 	r.err = r.cmd.Wait()
 	n.mu.Lock()
-	wanted := r.wanted
+	stopRequested := r.stopRequested
 	n.running = nil
 	n.mu.Unlock()
 	close(r.exited)
-	if !wanted {
-		n.lab.fail(n.failure(fmt.Errorf("ended by itself: %w", orDone(r.err))))
+	if !stopRequested {
+		n.lab.fail(n.failure(fmt.Errorf("ended by itself: %w", exitError(r.err))))
 	}
 }
 
 // signal sends sig to the process; end says that its end is wanted. It returns the life that was signalled, nil where none was.
-func (n *Node) signal(sig os.Signal, end bool) (*run, error) {
+func (n *Node) signal(sig os.Signal, expectExit bool) (*nodeProcess, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	r := n.running
 	if r == nil {
 		return nil, nil
 	}
-	r.wanted = r.wanted || end
+	r.stopRequested = r.stopRequested || expectExit
 	if err := r.cmd.Process.Signal(sig); err != nil && !errors.Is(err, os.ErrProcessDone) {
 		return r, fmt.Errorf("send %v to %s: %w", sig, n.ID(), err)
 	}
@@ -206,7 +206,7 @@ func (n *Node) Stop() error {
 	if r == nil || err != nil {
 		return err
 	}
-	timer := time.NewTimer(stopBudget)
+	timer := time.NewTimer(stopTimeout)
 	defer timer.Stop()
 	select {
 	case <-r.exited:
@@ -215,7 +215,7 @@ func (n *Node) Stop() error {
 		}
 		return nil
 	case <-timer.C:
-		return errors.Join(n.failure(fmt.Errorf("did not stop in %s", stopBudget)), n.Kill())
+		return errors.Join(n.failure(fmt.Errorf("did not stop in %s", stopTimeout)), n.Kill())
 	}
 }
 

@@ -17,39 +17,39 @@ import (
 )
 
 const (
-	questionDeadline = 5 * time.Second
-	idleFor          = 10 * time.Second         // five heart-beats
-	smallReserve     = "limits.free_disk=16MiB" // the usual reserves of 144 sites would take 18 GB of one disk
-	deadOneIn        = 12                       // of 122 counties, ten
+	queryDeadline = 5 * time.Second
+	idleDuration  = 10 * time.Second         // five heart-beats
+	smallReserve  = "limits.free_disk=16MiB" // the usual reserves of 144 sites would take 18 GB of one disk
+	killOneIn     = 12                       // of 122 counties, ten
 )
 
-// wholeProvince is the story told with --shape: as many sites as a province has, each a process with its own ledger. Only the province keeps an event store.
-type wholeProvince struct {
-	*story
-	began    time.Time
-	top      *Node
-	counties []*Node
-	books    *books
-	memory   uint64 // the most that all processes held after a step
+// provinceScenario is the story told with --shape: as many sites as a province has, each a process with its own ledger. Only the province keeps an event store.
+type provinceScenario struct {
+	*scenario
+	began      time.Time
+	top        *Node
+	counties   []*Node
+	reconciler *reconciler
+	peakMemory uint64 // the most that all processes held after a step
 }
 
-func (s *story) provinceSteps() []step {
-	p := &wholeProvince{story: s, began: time.Now(), books: &books{lab: s.lab}}
+func (s *scenario) provinceSteps() []step {
+	p := &provinceScenario{scenario: s, began: time.Now(), reconciler: &reconciler{lab: s.lab}}
 	s.lab.environ = append(s.lab.environ, "GOMAXPROCS=1") // there are far more processes than processors: threads that look for work only take it from others
-	steps := []step{{"start", p.grow}, {"idle", p.idle}, {"policy", p.command}, {"alerts", p.attack}, {"dark", p.dark}, {"account", p.close}}
+	steps := []step{{"start", p.startSites}, {"idle", p.measureIdle}, {"policy", p.issuePolicies}, {"alerts", p.attack}, {"dark", p.killCounties}, {"account", p.reconcile}}
 	for i, st := range steps {
 		steps[i].run = func(ctx context.Context) error {
-			ctx, cancel := context.WithTimeout(ctx, stepBudget+time.Duration(s.o.Shape.Counties)*3*time.Second)
+			ctx, cancel := context.WithTimeout(ctx, stepTimeout+time.Duration(s.opts.Shape.Counties)*3*time.Second)
 			defer cancel()
-			p.memory = max(p.memory, usedBy(s.lab.Nodes...).shared)
+			p.peakMemory = max(p.peakMemory, measureUsage(s.lab.Nodes...).proportional)
 			return st.run(ctx)
 		}
 	}
 	return steps
 }
 
-// each does something with every node, with a few more at a time than there are processors: most of it waits.
-func each(ctx context.Context, nodes []*Node, do func(context.Context, *Node) error) error {
+// forEachNode does something with every node, with a few more at a time than there are processors: most of it waits.
+func forEachNode(ctx context.Context, nodes []*Node, do func(context.Context, *Node) error) error {
 	g, ctx := errgroup.WithContext(ctx)
 	g.SetLimit(2 * runtime.GOMAXPROCS(0))
 	for _, n := range nodes {
@@ -63,9 +63,9 @@ func each(ctx context.Context, nodes []*Node, do func(context.Context, *Node) er
 	return g.Wait()
 }
 
-func (p *wholeProvince) grow(ctx context.Context) error {
-	l, shape := p.lab, p.o.Shape
-	p.out.begin("start", "起", fmt.Sprintf("%d sites start, and earn their place in the tree", 1+shape.Cities+shape.Counties), "建站：邀请、登记、审批、入网")
+func (p *provinceScenario) startSites(ctx context.Context) error {
+	l, shape := p.lab, p.opts.Shape
+	p.out.beginStep("start", "起", fmt.Sprintf("%d sites start, and earn their place in the tree", 1+shape.Cities+shape.Counties), "建站：邀请、登记、审批、入网")
 	for i, codes := range [][]string{{province}, cities()[:shape.Cities], counties(shape.Cities)[:shape.Counties]} {
 		before := len(l.Nodes)
 		for _, code := range codes {
@@ -74,11 +74,11 @@ func (p *wholeProvince) grow(ctx context.Context) error {
 			}
 		}
 		p.top, p.counties = l.Nodes[0], l.Nodes[before:]
-		err := each(ctx, l.Nodes[before:], func(ctx context.Context, n *Node) error {
+		err := forEachNode(ctx, l.Nodes[before:], func(ctx context.Context, n *Node) error {
 			if n == p.top {
-				return l.first(ctx, n, nil)
+				return l.startFirstNode(ctx, n, nil)
 			}
-			if err := l.enrol(ctx, n, l.Alive(parentOf(n.Site)), append(enforcing(n), smallReserve, "store.off=true")...); err != nil {
+			if err := l.enrol(ctx, n, l.RunningNode(parentOf(n.Site)), append(enforcementSettings(n), smallReserve, "store.off=true")...); err != nil {
 				return err
 			}
 			return n.Start(ctx)
@@ -86,28 +86,28 @@ func (p *wholeProvince) grow(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		p.out.fact([]string{"province", "cities", "counties"}[i], fmt.Sprintf("%d running", len(codes)), took(time.Since(p.began)))
+		p.out.row([]string{"province", "cities", "counties"}[i], fmt.Sprintf("%d running", len(codes)), formatDuration(time.Since(p.began)))
 	}
-	if err := p.sees(ctx, len(l.Nodes)-1); err != nil {
+	if err := p.awaitOnlineSites(ctx, len(l.Nodes)-1); err != nil {
 		return err
 	}
 	tree, err := l.call(ctx, "", "topology", "show", "--data", p.top.Data)
 	if err != nil {
 		return err
 	}
-	if !p.o.JSON {
+	if !p.opts.JSON {
 		p.out.write("\n" + indent + strings.ReplaceAll(strings.TrimSpace(string(tree)), "\n", "\n"+indent))
 	}
-	p.out.end(map[string]any{"sites": len(l.Nodes), "dir": l.Dir})
+	p.out.endStep(map[string]any{"sites": len(l.Nodes), "dir": l.Dir})
 	return nil
 }
 
-// sees waits until the province's picture of the tree has so many sites online.
-func (p *wholeProvince) sees(ctx context.Context, want int) error {
+// awaitOnlineSites waits until the province's picture of the tree has so many sites online.
+func (p *provinceScenario) awaitOnlineSites(ctx context.Context, want int) error {
 	seen := 0
 	err := poll(ctx, func() (bool, error) {
 		tree, err := p.top.Client().Topology(ctx)
-		seen = online(tree)
+		seen = countOnline(tree)
 		return seen == want, err
 	})
 	if err != nil {
@@ -116,83 +116,83 @@ func (p *wholeProvince) sees(ctx context.Context, want int) error {
 	return nil
 }
 
-func online(site api.TopologySite) (n int) {
+func countOnline(site api.TopologySite) (n int) {
 	for _, child := range site.Children {
 		if child.Link == "online" {
-			n += 1 + online(child)
+			n += 1 + countOnline(child)
 		}
 	}
 	return n
 }
 
-// idle measures what the nodes of the province and of a county cost while nothing happens.
-func (p *wholeProvince) idle(ctx context.Context) error {
-	p.out.begin("idle", "静", "Nothing happens; what does that cost?", "空闲：处理器与内存")
+// measureIdle measures what the nodes of the province and of a county cost while nothing happens.
+func (p *provinceScenario) measureIdle(ctx context.Context) error {
+	p.out.beginStep("idle", "静", "Nothing happens; what does that cost?", "空闲：处理器与内存")
 	nodes := []*Node{p.top, p.counties[0]}
-	before := []usage{usedBy(nodes[0]), usedBy(nodes[1])}
-	if !task.Sleep(ctx, idleFor) {
+	before := []resourceUsage{measureUsage(nodes[0]), measureUsage(nodes[1])}
+	if !task.Sleep(ctx, idleDuration) {
 		return context.Cause(ctx)
 	}
 	fields := map[string]any{}
 	for i, name := range []string{"province", "county"} {
-		now := usedBy(nodes[i])
-		share := float64(10_000*(now.cpu-before[i].cpu)/idleFor) / 100
-		p.out.fact(named(nodes[i].Site), fmt.Sprintf("%d MB resident, and of a core", now.resident>>20), fmt.Sprintf("%.1f %%", share))
+		now := measureUsage(nodes[i])
+		share := float64(10_000*(now.cpu-before[i].cpu)/idleDuration) / 100
+		p.out.row(siteLabel(nodes[i].Site), fmt.Sprintf("%d MB resident, and of a core", now.resident>>20), fmt.Sprintf("%.1f %%", share))
 		fields[name+"_cpu_percent"], fields[name+"_resident_mb"], fields[name+"_private_mb"] = share, now.resident>>20, now.private>>20
 	}
-	p.out.end(fields)
+	p.out.endStep(fields)
 	return nil
 }
 
-// command sends rules to every site, and a block list after them.
-func (p *wholeProvince) command(ctx context.Context) error {
-	p.out.begin("policy", "令", "The province issues rules and a block list to all", "政令下达：签发、中继、生效")
+// issuePolicies sends rules to every site, and a block list after them.
+func (p *provinceScenario) issuePolicies(ctx context.Context) error {
+	p.out.beginStep("policy", "令", "The province issues rules and a block list to all", "政令下达：签发、中继、生效")
 	rules, err := p.issue(ctx, kindRules, p.rules, nil, "applied")
 	if err != nil {
 		return err
 	}
-	p.out.fact(rules.label(), fmt.Sprintf("applied by the last of %d sites after", len(rules.states)), took(rules.last))
+	p.out.row(rules.label(), fmt.Sprintf("applied by the last of %d sites after", len(rules.states)), formatDuration(rules.last))
 	block, err := p.issue(ctx, kindBlock, sampledata.BlockList(), nil, "")
 	if err != nil {
 		return err
 	}
 	enforced := 0
 	for _, n := range p.counties {
-		if _, err := p.enforced(ctx, n.ID()); err == nil {
+		if _, err := p.blockedEntries(ctx, n.ID()); err == nil {
 			enforced++
 		}
 	}
-	p.out.fact(block.label(), fmt.Sprintf("in the kernels of %d of %d counties; the last had dealt with it after", enforced, len(p.counties)), took(block.last))
-	p.out.end(map[string]any{"ruleset_ms": ms(rules.last), "blocklist_ms": ms(block.last), "counties_enforcing": enforced})
+	p.out.row(block.label(), fmt.Sprintf("in the kernels of %d of %d counties; the last had dealt with it after", enforced, len(p.counties)), formatDuration(block.last))
+	p.out.endStep(map[string]any{"ruleset_ms": ms(rules.last), "blocklist_ms": ms(block.last), "counties_enforcing": enforced})
 	return nil
 }
 
 // attack lets every county see the capture.
-func (p *wholeProvince) attack(ctx context.Context) error {
-	p.out.begin("alerts", "烽", "Every county is attacked", "烽火传警：县区发现，省市即知")
-	if err := each(ctx, p.counties, p.detect); err != nil {
+func (p *provinceScenario) attack(ctx context.Context) error {
+	p.out.beginStep("alerts", "烽", "Every county is attacked", "烽火传警：县区发现，省市即知")
+	if err := forEachNode(ctx, p.counties, p.detect); err != nil {
 		return err
 	}
-	b, err := p.books.settle(ctx)
+	b, err := p.reconciler.reconcile(ctx)
 	if err != nil {
 		return err
 	}
-	p.out.fact(fmt.Sprintf("%d alerts", b.Detected), "found in the traffic, and all at the province after", took(time.Since(p.out.began)))
-	all, err := p.ask(ctx, len(p.lab.Nodes))
+	p.out.row(fmt.Sprintf("%d alerts", b.Detected), "found in the traffic, and all at the province after", formatDuration(time.Since(p.out.stepStart)))
+	all, err := p.querySubtree(ctx, len(p.lab.Nodes))
 	if err != nil {
 		return err
 	}
-	p.out.end(map[string]any{"alerts": b.Detected, "query_ms": ms(all)})
+	p.out.endStep(map[string]any{"alerts": b.Detected, "query_ms": ms(all)})
 	return nil
 }
 
-func (p *wholeProvince) detect(ctx context.Context, n *Node) error {
-	return p.books.replay(ctx, n, p.pcap)
+func (p *provinceScenario) detect(ctx context.Context, n *Node) error {
+	return p.reconciler.replay(ctx, n, p.pcap)
 }
 
-// ask puts a question to the whole tree, which so many sites must answer.
-func (p *wholeProvince) ask(ctx context.Context, living int) (time.Duration, error) {
-	r, err := p.top.Client().Query(ctx, api.QueryRequest{Expr: "*", Scope: "subtree", Deadline: questionDeadline, Limit: 10})
+// querySubtree puts a question to the whole tree, which so many sites must answer.
+func (p *provinceScenario) querySubtree(ctx context.Context, living int) (time.Duration, error) {
+	r, err := p.top.Client().Query(ctx, api.QueryRequest{Expr: "*", Scope: "subtree", Deadline: queryDeadline, Limit: 10})
 	if err != nil {
 		return 0, fmt.Errorf("query the subtree: %w", err)
 	}
@@ -200,44 +200,44 @@ func (p *wholeProvince) ask(ctx context.Context, living int) (time.Duration, err
 	if len(r.Sites) != len(p.lab.Nodes) || len(r.Sites)-len(silent) != living {
 		return 0, fmt.Errorf("query the subtree: %d of %d sites live, and the answer names %d, of which %d were silent: %v", living, len(p.lab.Nodes), len(r.Sites), len(silent), silent[:min(len(silent), 12)])
 	}
-	p.out.fact("query the subtree", fmt.Sprintf("%d sites answered, %d are named as silent; the deadline was %v", living, len(silent), questionDeadline), took(r.Elapsed))
+	p.out.row("query the subtree", fmt.Sprintf("%d sites answered, %d are named as silent; the deadline was %v", living, len(silent), queryDeadline), formatDuration(r.Elapsed))
 	return r.Elapsed, nil
 }
 
-// dark kills some counties the moment they have detected more, asks before anybody knows, and starts them again.
-func (p *wholeProvince) dark(ctx context.Context) error {
-	dead := p.counties[:max(1, len(p.counties)/deadOneIn)]
-	p.out.begin("dark", "断", fmt.Sprintf("%d of %d counties killed; the others answer", len(dead), len(p.counties)), "失联：谁没有回答，一目了然")
-	err := each(ctx, dead, func(ctx context.Context, n *Node) error { return errors.Join(p.detect(ctx, n), n.Kill()) })
+// killCounties kills some counties the moment they have detected more, asks before anybody knows, and starts them again.
+func (p *provinceScenario) killCounties(ctx context.Context) error {
+	dead := p.counties[:max(1, len(p.counties)/killOneIn)]
+	p.out.beginStep("dark", "断", fmt.Sprintf("%d of %d counties killed; the others answer", len(dead), len(p.counties)), "失联：谁没有回答，一目了然")
+	err := forEachNode(ctx, dead, func(ctx context.Context, n *Node) error { return errors.Join(p.detect(ctx, n), n.Kill()) })
 	if err != nil {
 		return err
 	}
 	killed, living := time.Now(), len(p.lab.Nodes)-len(dead)
-	answered, err := p.ask(ctx, living)
+	answered, err := p.querySubtree(ctx, living)
 	if err != nil {
 		return err
 	}
-	if err := p.sees(ctx, living-1); err != nil {
+	if err := p.awaitOnlineSites(ctx, living-1); err != nil {
 		return err
 	}
 	seen := time.Since(killed)
-	p.out.fact(named(province), "shows them offline after", took(seen))
-	if err := each(ctx, dead, func(ctx context.Context, n *Node) error { return n.Start(ctx) }); err != nil {
+	p.out.row(siteLabel(province), "shows them offline after", formatDuration(seen))
+	if err := forEachNode(ctx, dead, func(ctx context.Context, n *Node) error { return n.Start(ctx) }); err != nil {
 		return err
 	}
-	p.out.end(map[string]any{"dead": len(dead), "answered": living, "query_ms": ms(answered), "deadline_ms": ms(questionDeadline), "offline_seen_ms": ms(seen)})
+	p.out.endStep(map[string]any{"dead": len(dead), "answered": living, "query_ms": ms(answered), "deadline_ms": ms(queryDeadline), "offline_seen_ms": ms(seen)})
 	return nil
 }
 
-// close compares every county's ledger with its city's and the province's, record by record.
-func (p *wholeProvince) close(ctx context.Context) error {
-	p.out.begin("account", "账", "They are back, and the books are closed", "对账：产生 = 已上报")
-	b, err := p.books.settle(ctx)
+// reconcile compares every county's ledger with its city's and the province's, record by record.
+func (p *provinceScenario) reconcile(ctx context.Context) error {
+	p.out.beginStep("account", "账", "They are back, and the books are closed", "对账：产生 = 已上报")
+	b, err := p.reconciler.reconcile(ctx)
 	if err != nil {
 		return err
 	}
-	p.out.fact(fmt.Sprintf("%d sites", len(p.lab.Nodes)), fmt.Sprintf("held %d MB of memory together at most, and all this took", p.memory>>20), took(time.Since(p.began)))
-	p.out.end(map[string]any{"sites": len(p.lab.Nodes), "memory_mb": p.memory >> 20, "total_ms": ms(time.Since(p.began))})
-	p.out.closing(b, b)
+	p.out.row(fmt.Sprintf("%d sites", len(p.lab.Nodes)), fmt.Sprintf("held %d MB of memory together at most, and all this took", p.peakMemory>>20), formatDuration(time.Since(p.began)))
+	p.out.endStep(map[string]any{"sites": len(p.lab.Nodes), "memory_mb": p.peakMemory >> 20, "total_ms": ms(time.Since(p.began))})
+	p.out.printSummary(b, b)
 	return nil
 }

@@ -18,8 +18,8 @@ type Balance struct {
 	Duplicated int `json:"duplicated"`
 }
 
-// books remember what the detectors of many sites have raised, and hold the ledgers against it.
-type books struct {
+// reconciler remember what the detectors of many sites have raised, and hold the ledgers against it.
+type reconciler struct {
 	lab   *Lab
 	moved map[string]string // counties that are below another city than their code says
 
@@ -28,33 +28,33 @@ type books struct {
 }
 
 // replay lets a node see a capture.
-func (b *books) replay(ctx context.Context, n *Node, pcap string) error {
+func (re *reconciler) replay(ctx context.Context, n *Node, pcap string) error {
 	r, err := n.replay(ctx, api.ReplayRequest{Path: pcap, Rebase: true})
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if b.raised == nil {
-		b.raised = map[string]int{}
+	re.mu.Lock()
+	defer re.mu.Unlock()
+	if re.raised == nil {
+		re.raised = map[string]int{}
 	}
-	b.raised[n.Site] += int(r.Alerts)
+	re.raised[n.Site] += int(r.Alerts)
 	return err
 }
 
-// settle waits until nothing is under way, and compares each county's ledger with its city's and the province's by record ID.
-func (b *books) settle(ctx context.Context) (sum Balance, err error) {
-	held := map[string]map[string][]api.AlertID{}
-	for i := len(b.lab.Nodes) - 1; i >= 0; i-- { // children first: what they have delivered, their parents have
-		n := b.lab.Nodes[i]
-		if held[n.Site], err = n.delivered(ctx); err != nil {
+// reconcile waits until nothing is under way, and compares each county's ledger with its city's and the province's by record ID.
+func (re *reconciler) reconcile(ctx context.Context) (sum Balance, err error) {
+	idsBySite := map[string]map[string][]api.AlertID{}
+	for i := len(re.lab.Nodes) - 1; i >= 0; i-- { // children first: what they have delivered, their parents have
+		n := re.lab.Nodes[i]
+		if idsBySite[n.Site], err = n.awaitDelivered(ctx); err != nil {
 			return sum, err
 		}
 	}
-	for site, raised := range b.raised {
-		a := compare(held[site][site], held[cmp.Or(b.moved[site], parentOf(site))][site], held[province][site])
+	for site, raised := range re.raised {
+		a := compareLedgers(idsBySite[site][site], idsBySite[cmp.Or(re.moved[site], parentOf(site))][site], idsBySite[province][site])
 		sum.Detected += raised
 		sum.City += a.city
 		sum.Province += a.province
 		sum.Lost += a.lost + max(0, raised-a.county)
-		sum.Duplicated += a.duplicated + a.strange + max(0, a.county-raised)
+		sum.Duplicated += a.duplicated + a.unexpected + max(0, a.county-raised)
 	}
 	if sum.Lost+sum.Duplicated > 0 || sum.Detected == 0 {
 		err = fmt.Errorf("the counts do not add up: %+v", sum)
@@ -62,8 +62,8 @@ func (b *books) settle(ctx context.Context) (sum Balance, err error) {
 	return sum, err
 }
 
-// delivered waits until the node's parent has acknowledged all its alerts, and returns them by their origin.
-func (n *Node) delivered(ctx context.Context) (map[string][]api.AlertID, error) {
+// awaitDelivered waits until the node's parent has acknowledged all its alerts, and returns them by their origin.
+func (n *Node) awaitDelivered(ctx context.Context) (map[string][]api.AlertID, error) {
 	var all []api.AlertID
 	err := poll(ctx, func() (bool, error) {
 		b, err := n.Client().Balance(ctx)
@@ -81,9 +81,9 @@ func (n *Node) delivered(ctx context.Context) (map[string][]api.AlertID, error) 
 	if err != nil {
 		return nil, fmt.Errorf("wait until %s has delivered its alerts: %w", n.ID(), err)
 	}
-	by := map[string][]api.AlertID{}
+	byOrigin := map[string][]api.AlertID{}
 	for _, a := range all {
-		by[a.Origin] = append(by[a.Origin], a)
+		byOrigin[a.Origin] = append(byOrigin[a.Origin], a)
 	}
-	return by, nil
+	return byOrigin, nil
 }

@@ -76,7 +76,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		return err
 	}
 	defer func() {
-		l.keep = l.keep || o.Keep
+		l.keepDir = l.keepDir || o.Keep
 		err = errors.Join(err, l.Close())
 		if o.Keep {
 			fmt.Fprintf(o.Stderr, "kept %s\n", l.Dir)
@@ -94,7 +94,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		case <-ctx.Done():
 		}
 	}()
-	s := &story{o: o, lab: l, out: newPrinter(o.Stdout, o.JSON, o.Getenv), watch: newWatcher()}
+	s := &scenario{opts: o, lab: l, out: newPrinter(o.Stdout, o.JSON, o.Getenv), watch: newWatcher()}
 	defer s.wg.Wait() // tails end with ctx
 	defer cancel(nil)
 	if err := s.prepare(); err != nil {
@@ -103,7 +103,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	if o.Warning != "" {
 		fmt.Fprintln(o.Stderr, "fengsui:", o.Warning)
 	}
-	s.out.title()
+	s.out.printTitle()
 	for _, step := range s.steps(ctx) {
 		if err := step.run(ctx); err != nil {
 			if cause := context.Cause(ctx); cause != nil && !errors.Is(err, cause) {
@@ -115,7 +115,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	if o.Once || !o.Small && !terminal.IsTerminal(o.Stdout) {
 		return nil
 	}
-	err = s.linger(ctx)
+	err = s.runInteractive(ctx)
 	if cause := context.Cause(ctx); errors.Is(cause, context.Canceled) {
 		return nil
 	} else if cause != nil {
@@ -125,12 +125,12 @@ func Run(ctx context.Context, o Options) (err error) {
 }
 
 // prepare puts traffic and rules where the processes can read them.
-func (s *story) prepare() error {
+func (s *scenario) prepare() error {
 	s.pcap = filepath.Join(s.lab.Dir, "county.pcap.gz")
-	if s.o.Pcap != "" {
-		abs, err := filepath.Abs(s.o.Pcap)
+	if s.opts.Pcap != "" {
+		abs, err := filepath.Abs(s.opts.Pcap)
 		if err != nil {
-			return fmt.Errorf("find %s: %w", s.o.Pcap, err)
+			return fmt.Errorf("find %s: %w", s.opts.Pcap, err)
 		}
 		s.pcap = abs
 		if _, err := os.Stat(abs); err != nil {
@@ -140,9 +140,9 @@ func (s *story) prepare() error {
 		return fmt.Errorf("lay out the capture: %w", err)
 	}
 	s.rules = sampledata.Rules()
-	if len(s.o.Rules) > 0 {
+	if len(s.opts.Rules) > 0 {
 		s.rules = nil
-		for _, name := range s.o.Rules {
+		for _, name := range s.opts.Rules {
 			b, err := os.ReadFile(name)
 			if err != nil {
 				return fmt.Errorf("read rules: %w", err)
@@ -153,5 +153,5 @@ func (s *story) prepare() error {
 	return nil
 }
 
-// stepBudget bounds one step: whatever it waits for has happened by then, or will not.
-const stepBudget = 3 * time.Minute
+// stepTimeout bounds one step: whatever it waits for has happened by then, or will not.
+const stepTimeout = 3 * time.Minute

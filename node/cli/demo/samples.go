@@ -16,54 +16,54 @@ import (
 	"fengsui/node/api"
 )
 
-// samples fills the pages of the province's console that the day's traffic and cases leave empty. Everything goes through the API, and
+// sampleLoader fills the pages of the province's console that the day's traffic and cases leave empty. Everything goes through the API, and
 // whatever is scanned, visited or ordered about is a server of the demo on loopback.
-type samples struct {
-	lab         *Lab
-	top, county *Node
-	closed      string // number of the county's closed incident
+type sampleLoader struct {
+	lab            *Lab
+	top, county    *Node
+	closedIncident string // number of the county's closed incident
 
-	life    context.Context // of the servers and agents, which outlast the filling
+	demoCtx context.Context // of the servers and agents, which outlast the filling
 	running *sync.WaitGroup
 }
 
-// samplesAtOnce leaves the machine to the visitor: most of the filling is waiting.
-const samplesAtOnce = 4
+// maxConcurrentSamples leaves the machine to the visitor: most of the filling is waiting.
+const maxConcurrentSamples = 4
 
 // startSamples fills the pages in the background, and tells the outcome once. A part that fails leaves the others and the demo running.
-func (s *story) startSamples(life context.Context) <-chan error {
+func (s *scenario) startSamples(demoCtx context.Context) <-chan error {
 	done := make(chan error, 1)
-	if s.o.Bare {
+	if s.opts.Bare {
 		return done
 	}
-	x := &samples{lab: s.lab, top: s.lab.Site(province)[0], county: s.lab.Site(county)[0], closed: s.closedIncident, life: life, running: &s.wg}
+	x := &sampleLoader{lab: s.lab, top: s.lab.Site(province)[0], county: s.lab.Site(county)[0], closedIncident: s.closedIncident, demoCtx: demoCtx, running: &s.wg}
 	s.wg.Go(func() {
-		ctx, cancel := context.WithTimeout(life, stepBudget)
+		ctx, cancel := context.WithTimeout(demoCtx, stepTimeout)
 		defer cancel()
 		done <- x.fill(ctx)
 	})
 	return done
 }
 
-func (x *samples) fill(ctx context.Context) error {
+func (s *sampleLoader) fill(ctx context.Context) error {
 	parts := []step{
-		{"province", x.province},
-		{"websites", x.websites},
-		{"honeypots", x.honeypots},
-		{"hosts", x.hosts},
-		{"data", x.data},
-		{"files", x.files},
-		{"intelligence", x.intelligence},
-		{"response", x.response},
-		{"scan", x.scan},
-		{"rules", x.rules},
-		{"risks", x.risks},
-		{"registers", x.registers},
-		{"triage", x.triage},
+		{"province", s.province},
+		{"websites", s.websites},
+		{"honeypots", s.honeypots},
+		{"hosts", s.hosts},
+		{"data", s.data},
+		{"files", s.files},
+		{"intelligence", s.intelligence},
+		{"response", s.response},
+		{"scan", s.scan},
+		{"rules", s.rules},
+		{"risks", s.risks},
+		{"registers", s.registers},
+		{"triage", s.triage},
 	}
 	errs := make([]error, len(parts))
 	var g errgroup.Group
-	g.SetLimit(samplesAtOnce)
+	g.SetLimit(maxConcurrentSamples)
 	for i, part := range parts {
 		g.Go(func() error {
 			if err := part.run(ctx); err != nil {
@@ -73,35 +73,35 @@ func (x *samples) fill(ctx context.Context) error {
 		})
 	}
 	_ = g.Wait()                                            // the errors are in errs
-	return errors.Join(errors.Join(errs...), x.report(ctx)) // last, so that it counts the rest
+	return errors.Join(errors.Join(errs...), s.report(ctx)) // last, so that it counts the rest
 }
 
-func (s *story) tellSamples(err error) {
+func (s *scenario) reportSamples(err error) {
 	switch {
-	case s.o.JSON && err != nil:
-		s.out.object(map[string]any{"step": "samples", "error": err.Error()})
-	case s.o.JSON:
-		s.out.object(map[string]any{"step": "samples"})
+	case s.opts.JSON && err != nil:
+		s.out.writeJSON(map[string]any{"step": "samples", "error": err.Error()})
+	case s.opts.JSON:
+		s.out.writeJSON(map[string]any{"step": "samples"})
 	case err != nil:
 		s.out.note("Some pages lack their sample data: %v", err)
 	}
 }
 
 // listen serves on a free port of loopback until the demo ends, and returns the address.
-func (x *samples) listen(h http.Handler) (string, error) {
+func (s *sampleLoader) listen(h http.Handler) (string, error) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return "", fmt.Errorf("start a server on loopback: %w", err)
 	}
 	server := &http.Server{Handler: h, ReadHeaderTimeout: 5 * time.Second}
-	context.AfterFunc(x.life, func() { _ = server.Close() })
-	x.running.Go(func() { _ = server.Serve(l) }) // ends with Close
+	context.AfterFunc(s.demoCtx, func() { _ = server.Close() })
+	s.running.Go(func() { _ = server.Serve(l) }) // ends with Close
 	return l.Addr().String(), nil
 }
 
 // replay lets a node see a capture at the times that it has.
-func (x *samples) replay(ctx context.Context, n *Node, name string, pcap []byte) error {
-	path := filepath.Join(x.lab.Dir, name+".pcap")
+func (s *sampleLoader) replay(ctx context.Context, n *Node, name string, pcap []byte) error {
+	path := filepath.Join(s.lab.Dir, name+".pcap")
 	if err := os.WriteFile(path, pcap, 0o600); err != nil {
 		return fmt.Errorf("write the capture: %w", err)
 	}
@@ -109,5 +109,5 @@ func (x *samples) replay(ctx context.Context, n *Node, name string, pcap []byte)
 	return err
 }
 
-// failure keeps only the error of a call.
-func failure[T any](_ T, err error) error { return err }
+// errorOnly keeps only the error of a call.
+func errorOnly[T any](_ T, err error) error { return err }

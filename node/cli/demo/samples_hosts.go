@@ -13,24 +13,24 @@ import (
 )
 
 // hostFiles are what an agent reads of a server; root says whether root may log in.
-func hostFiles(root string) map[string]string {
+func hostFiles(permitRootLogin string) map[string]string {
 	return map[string]string{
 		"etc/os-release":      "ID=debian\nVERSION_ID=\"12\"\nPRETTY_NAME=\"Debian GNU/Linux 12\"\n",
 		"etc/passwd":          "root:x:0:0::/root:/bin/sh\n",
 		"etc/login.defs":      "PASS_MAX_DAYS 90\nUMASK 027\n",
-		"etc/ssh/sshd_config": "PermitRootLogin " + root + "\nMaxAuthTries 4\n",
+		"etc/ssh/sshd_config": "PermitRootLogin " + permitRootLogin + "\nMaxAuthTries 4\n",
 		"var/lib/dpkg/status": "Package: portal\nStatus: install ok installed\nArchitecture: all\nVersion: 2.4.1\n\n",
 	}
 }
 
 // hosts enrols two real agents, each over a directory that stands for its server. They take no orders.
-func (x *samples) hosts(ctx context.Context) error {
-	c := x.top.Client()
+func (s *sampleLoader) hosts(ctx context.Context) error {
+	c := s.top.Client()
 	invitation, err := hostsmod.InviteHosts(ctx, c, hostsmod.HostInvite{Group: "政务服务中心", Hosts: 2, Valid: time.Hour})
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(x.agent(ctx, invitation.Token, "portal-01", "yes"), x.agent(ctx, invitation.Token, "portal-02", "no")); err != nil {
+	if err := errors.Join(s.startAgent(ctx, invitation.Token, "portal-01", "yes"), s.startAgent(ctx, invitation.Token, "portal-02", "no")); err != nil {
 		return err
 	}
 	library := hosts.Notice{Kind: "library", Name: "webshell.db", To: "2", Severity: "medium", Note: "网页后门特征库（演示）"}
@@ -43,22 +43,22 @@ func (x *samples) hosts(ctx context.Context) error {
 	})
 }
 
-func (x *samples) agent(ctx context.Context, token, name, root string) error {
-	system, data := filepath.Join(x.lab.Dir, name), filepath.Join(x.lab.Dir, name+"-agent")
-	for file, text := range hostFiles(root) {
+func (s *sampleLoader) startAgent(ctx context.Context, token, name, permitRootLogin string) error {
+	system, data := filepath.Join(s.lab.Dir, name), filepath.Join(s.lab.Dir, name+"-agent")
+	for file, text := range hostFiles(permitRootLogin) {
 		path := filepath.Join(system, file)
 		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, []byte(text), 0o600)); err != nil {
 			return err
 		}
 	}
-	if _, err := x.lab.call(ctx, token, "agent", "enrol", "-", "--name", name, "--data", data); err != nil {
+	if _, err := s.lab.call(ctx, token, "agent", "enrol", "-", "--name", name, "--data", data); err != nil {
 		return err
 	}
-	cmd := x.lab.command("agent", "run", "--data", data, "--system", system, "--hear", "off")
-	if err := x.lab.spawner.do(cmd.Start); err != nil {
+	cmd := s.lab.command("agent", "run", "--data", data, "--system", system, "--hear", "off")
+	if err := s.lab.spawner.do(cmd.Start); err != nil {
 		return fmt.Errorf("start the agent of %s: %w", name, err)
 	}
-	context.AfterFunc(x.life, func() { _ = cmd.Process.Kill() })
-	x.running.Go(func() { _ = cmd.Wait() }) // an agent that ends early shows in the console
+	context.AfterFunc(s.demoCtx, func() { _ = cmd.Process.Kill() })
+	s.running.Go(func() { _ = cmd.Wait() }) // an agent that ends early shows in the console
 	return nil
 }

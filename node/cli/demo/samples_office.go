@@ -36,19 +36,19 @@ import (
 func provinceDay() *day.Site { return day.New(province, "省", 6) }
 
 // province gives the province a network of its own: assets in a cloud, a day of traffic and logs, a scanner's report, and tickets from that.
-func (x *samples) province(ctx context.Context) error {
-	c, site := x.top.Client(), provinceDay()
+func (s *sampleLoader) province(ctx context.Context) error {
+	c, site := s.top.Client(), provinceDay()
 	tenant := cloud.Tenant{Name: "政务服务中心", Platform: "省政务云", Unit: "政务服务中心", VPCs: []cloud.VPC{
 		{ID: "portal", Name: "门户网站", Networks: []string{"10.0.8.0/24"}}, {ID: "business", Name: "业务系统", Networks: []string{"10.0.9.0/24"}},
 	}}
 	tenant.ID = "service-centre"
 	input := api.CollectRequest{Settings: config.Values{"type": "syslog", "name": "hosts", "listen": "127.0.0.1:0", "protocol": "tcp"}}
 	if err := errors.Join(
-		failure(dispatchmod.ImportEntries(ctx, c, "assets", dispatchmod.TableImport{Content: []byte(site.Inventory())})),
+		errorOnly(dispatchmod.ImportEntries(ctx, c, "assets", dispatchmod.TableImport{Content: []byte(site.Inventory())})),
 		cloudmod.SaveTenant(ctx, c, tenant),
-		failure(api.Post[any](ctx, c, collectormod.RouteSettings+"/inputs", input)),
-		failure(vulnmgmtmod.ImportWeaknesses(ctx, c, vulnmgmt.Upload{Content: site.Scan()})),
-		x.top.awaitPolicy(ctx, dayRules),
+		errorOnly(api.Post[any](ctx, c, collectormod.RouteSettings+"/inputs", input)),
+		errorOnly(vulnmgmtmod.ImportWeaknesses(ctx, c, vulnmgmt.Upload{Content: site.Scan()})),
+		s.top.awaitPolicy(ctx, dayRules),
 	); err != nil {
 		return err
 	}
@@ -59,7 +59,7 @@ func (x *samples) province(ctx context.Context) error {
 		return err
 	}
 	past := site.Past(time.Now())
-	return errors.Join(x.replay(ctx, x.top, "province", past.Pcap()), x.top.syslog(ctx, past.Syslog), x.business(ctx), remediate(ctx, c), remediate(ctx, x.county.Client()))
+	return errors.Join(s.replay(ctx, s.top, "province", past.Pcap()), s.top.sendSyslog(ctx, past.Syslog), s.business(ctx), remediate(ctx, c), remediate(ctx, s.county.Client()))
 }
 
 // remediate sends the vulnerabilities of a site's portal to its unit, and fixes the two least urgent of the others.
@@ -81,9 +81,9 @@ func remediate(ctx context.Context, c *api.Client) error {
 			others = append(others, w.ID)
 		}
 	}
-	errs := []error{failure(vulnmgmtmod.TicketWeaknesses(ctx, c, portal))}
+	errs := []error{errorOnly(vulnmgmtmod.TicketWeaknesses(ctx, c, portal))}
 	for _, id := range others[max(0, len(others)-2):] {
-		errs = append(errs, failure(vulnmgmtmod.DecideWeakness(ctx, c, id, vulnmgmt.Verdict{State: vulnmgmt.Mended, Reason: "已按建议整改，人工复测通过"})))
+		errs = append(errs, errorOnly(vulnmgmtmod.DecideWeakness(ctx, c, id, vulnmgmt.Verdict{State: vulnmgmt.Mended, Reason: "已按建议整改，人工复测通过"})))
 	}
 	return errors.Join(errs...)
 }
@@ -95,14 +95,14 @@ update.office-patch.example,rat,远控木马回连域名,随钓鱼邮件附件�
 http://subsidy.example/login,stealer,补贴申领钓鱼页面,仿冒政务服务网登录页
 `
 
-func (x *samples) intelligence(ctx context.Context) error {
-	below := x.county.Client()
+func (s *sampleLoader) intelligence(ctx context.Context) error {
+	below := s.county.Client()
 	finding := threatintel.Decision{Act: threatintel.Add, Share: true, Claim: claim.Claim{Value: "198.19.77.21", Profile: claim.Profile{Name: "网页后门控制端"}}}
 	return errors.Join(
-		failure(threatintelmod.ImportIntel(ctx, x.top.Client(), threatintel.Import{Source: "省网络安全通报", File: "indicators.csv", Content: []byte(indicators)})),
-		failure(threatintelmod.DecideIntel(ctx, below, finding)),
-		failure(api.Post[any](ctx, below, threatintelmod.RouteLessons, sharing.Lesson{
-			Case: x.closed, Summary: "一台办公终端持续连接矿池，运行明显变慢。", Cause: "安装了捆绑挖矿程序的软件。",
+		errorOnly(threatintelmod.ImportIntel(ctx, s.top.Client(), threatintel.Import{Source: "省网络安全通报", File: "indicators.csv", Content: []byte(indicators)})),
+		errorOnly(threatintelmod.DecideIntel(ctx, below, finding)),
+		errorOnly(api.Post[any](ctx, below, threatintelmod.RouteLessons, sharing.Lesson{
+			Case: s.closedIncident, Summary: "一台办公终端持续连接矿池，运行明显变慢。", Cause: "安装了捆绑挖矿程序的软件。",
 			Handling: "断网后重装系统，并排查同网段终端。", Advice: "办公终端仅从软件仓库安装程序，并在出口封禁矿池地址。",
 		})),
 	)
@@ -112,23 +112,23 @@ const log4shell = `{"title": "Log4j 远程执行代码漏洞", "indicators": ["1
 "severity": "critical", "exploited": true, "solution": "升级到 2.17.1", "affects": [{"product": "log4j", "from": "2.0", "before": "2.15.0"}]}]}`
 
 // rules issues a warning package, and switches one rule off.
-func (x *samples) rules(ctx context.Context) error {
-	c := x.top.Client()
+func (s *sampleLoader) rules(ctx context.Context) error {
+	c := s.top.Client()
 	return errors.Join(
-		failure(c.IssuePolicy(ctx, api.PolicyRequest{Kind: policy.KindCatalog, Name: "log4shell", Body: []byte(log4shell)})),
-		failure(policymod.ChangeOverrides(ctx, c, api.OverrideRequest{Add: []string{"disable 9100001 # 互联网测绘扫描，数量多且无需处置"}})),
+		errorOnly(c.IssuePolicy(ctx, api.PolicyRequest{Kind: policy.KindCatalog, Name: "log4shell", Body: []byte(log4shell)})),
+		errorOnly(policymod.ChangeOverrides(ctx, c, api.OverrideRequest{Add: []string{"disable 9100001 # 互联网测绘扫描，数量多且无需处置"}})),
 	)
 }
 
-func (x *samples) risks(ctx context.Context) error {
-	c := x.top.Client()
+func (s *sampleLoader) risks(ctx context.Context) error {
+	c := s.top.Client()
 	return errors.Join(
-		failure(vulnmgmtmod.SaveRisk(ctx, c, posture.Entry{
+		errorOnly(vulnmgmtmod.SaveRisk(ctx, c, posture.Entry{
 			Asset: "省社保查询系统", Threat: "people", Kind: "managerial", Weakness: "外包运维人员共用管理员账号", Controls: "运维操作经跳板机审计",
 			Factors:   risk.Factors{Confidentiality: 5, Integrity: 4, Availability: 4, Threat: 3, Weakness: 4, Controls: 1},
 			Treatment: "reduce", Plan: "一人一账号，并启用双因素认证", Owner: "邹倩",
 		})),
-		failure(vulnmgmtmod.SaveRisk(ctx, c, posture.Entry{
+		errorOnly(vulnmgmtmod.SaveRisk(ctx, c, posture.Entry{
 			Asset: "省档案馆文件服务器", Threat: "environment", Kind: "technical", Weakness: "机房仅有单路供电", Controls: "不间断电源可供电 30 分钟",
 			Factors:   risk.Factors{Confidentiality: 3, Integrity: 3, Availability: 3, Threat: 2, Weakness: 3, Controls: 1},
 			Treatment: "transfer", Plan: "迁入省政务云", Owner: "李敏",
@@ -137,24 +137,24 @@ func (x *samples) risks(ctx context.Context) error {
 }
 
 // registers enters records, and plans a key period that has not begun.
-func (x *samples) registers(ctx context.Context) error {
-	c, today := x.top.Client(), time.Now().In(stats.Beijing())
+func (s *sampleLoader) registers(ctx context.Context) error {
+	c, today := s.top.Client(), time.Now().In(stats.Beijing())
 	date := today.Format(time.DateOnly)
 	var errs []error
 	for id, entry := range map[string]cases.Entry{
 		"intel":    {Text: "导入省网络安全通报的威胁指标 4 条"},
-		"meeting":  {Fields: said{"日期": date, "参加人": "罗文斌、许静、方慧", "议题": "政务网站批量漏洞利用", "决定": "发布橙色预警，限期完成排查", "责任人": "许静"}},
-		"training": {Fields: said{"内容": "钓鱼邮件识别", "参加人": "各单位网络管理员 42 人"}},
+		"meeting":  {Fields: formFields{"日期": date, "参加人": "罗文斌、许静、方慧", "议题": "政务网站批量漏洞利用", "决定": "发布橙色预警，限期完成排查", "责任人": "许静"}},
+		"training": {Fields: formFields{"内容": "钓鱼邮件识别", "参加人": "各单位网络管理员 42 人"}},
 	} {
-		errs = append(errs, failure(casesmod.AddRecord(ctx, c, id, entry)))
+		errs = append(errs, errorOnly(casesmod.AddRecord(ctx, c, id, entry)))
 	}
 	period := cases.Opening{Kind: cases.KindPeriod, Title: "重要会议期间网络安全保障", From: today.AddDate(0, 0, 14), Until: today.AddDate(0, 0, 20)}
-	return errors.Join(append(errs, failure(casesmod.OpenCase(ctx, c, period)))...)
+	return errors.Join(append(errs, errorOnly(casesmod.OpenCase(ctx, c, period)))...)
 }
 
 // triage closes the county's scans, and takes what else is not urgent. The urgent groups are left to the visitor.
-func (x *samples) triage(ctx context.Context) error {
-	c := x.county.Client()
+func (s *sampleLoader) triage(ctx context.Context) error {
+	c := s.county.Client()
 	list, err := triagemod.AlertGroups(ctx, c, triage.Filter{Levels: []string{"3", "4"}, States: []string{"open"}, Limit: 100})
 	if err != nil {
 		return err
@@ -165,14 +165,14 @@ func (x *samples) triage(ctx context.Context) error {
 		d.Groups = append(d.Groups, g.ID)
 	}
 	for _, d := range slices.DeleteFunc(decisions, func(d triage.Decision) bool { return len(d.Groups) == 0 }) {
-		err = errors.Join(err, failure(triagemod.Triage(ctx, c, d)))
+		err = errors.Join(err, errorOnly(triagemod.Triage(ctx, c, d)))
 	}
 	return err
 }
 
 // report drafts the month's. Submitting and signing it are left to the visitor, since a signature takes a person's key.
-func (x *samples) report(ctx context.Context) error {
-	c := x.top.Client()
+func (s *sampleLoader) report(ctx context.Context) error {
+	c := s.top.Client()
 	draft, err := reportmod.BeginReport(ctx, c, stats.Month)
 	if err == nil {
 		_, err = reportmod.WriteReport(ctx, c, draft.ID, "next", report.Edit{Body: "一是督促各地完成政务网站框架漏洞整改；二是复盘本期 {事件} 起事件；三是开展弱口令专项检查。"})

@@ -11,25 +11,25 @@ import (
 	"time"
 )
 
-// service is a web server of the county, which knows nothing of Fengsui and writes its access log into a file. It stands behind a proxy, to which it
+// webServer is a web server of the county, which knows nothing of Fengsui and writes its access log into a file. It stands behind a proxy, to which it
 // talks over a socket: on the demo's network everything is between nodes.
-type service struct {
+type webServer struct {
 	http   *http.Server
 	socket string
 	log    *os.File
 	mu     sync.Mutex // one line at a time
 }
 
-// client is whom the proxy names.
-const client = "203.0.113.9"
+// attackerIP is whom the proxy names.
+const attackerIP = "203.0.113.9"
 
-// serve starts the web server.
-func serve(log string) (*service, error) {
+// startWebServer starts the web server.
+func startWebServer(log string) (*webServer, error) {
 	f, err := os.OpenFile(log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
 		return nil, fmt.Errorf("open the web server's log: %w", err)
 	}
-	s := &service{socket: log + ".sock", log: f}
+	s := &webServer{socket: log + ".sock", log: f}
 	l, err := net.Listen("unix", s.socket)
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("start the web server: %w", err), f.Close())
@@ -39,13 +39,13 @@ func serve(log string) (*service, error) {
 	return s, nil
 }
 
-func (s *service) close() {
+func (s *webServer) close() {
 	_ = s.http.Close()
 	_ = s.log.Close()
 }
 
 // ServeHTTP answers as a server that has been told to keep quiet, and logs in the combined form.
-func (s *service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (s *webServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	const answer = "404 page not found\n"
 	http.Error(w, "404 page not found", http.StatusNotFound)
 	s.mu.Lock()
@@ -53,14 +53,14 @@ func (s *service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	fmt.Fprintf(s.log, "%s - - [%s] \"%s %s %s\" 404 %d \"-\" %q\n", r.Header.Get("X-Forwarded-For"), time.Now().Format("02/Jan/2006:15:04:05 -0700"), r.Method, r.RequestURI, r.Proto, len(answer), r.UserAgent())
 }
 
-// ask sends one request as it is written: a client of the standard library would put the path right.
-func (s *service) ask(ctx context.Context, path string) error {
+// get sends one request as it is written: a client of the standard library would put the path right.
+func (s *webServer) get(ctx context.Context, path string) error {
 	conn, err := (&net.Dialer{}).DialContext(ctx, "unix", s.socket)
 	if err != nil {
 		return fmt.Errorf("ask the web server: %w", err)
 	}
 	defer conn.Close()
-	if _, err := fmt.Fprintf(conn, "GET %s HTTP/1.1\r\nHost: www.example.gov.cn\r\nX-Forwarded-For: "+client+"\r\nUser-Agent: curl/8.5.0\r\nConnection: close\r\n\r\n", path); err != nil {
+	if _, err := fmt.Fprintf(conn, "GET %s HTTP/1.1\r\nHost: www.example.gov.cn\r\nX-Forwarded-For: "+attackerIP+"\r\nUser-Agent: curl/8.5.0\r\nConnection: close\r\n\r\n", path); err != nil {
 		return fmt.Errorf("ask the web server: %w", err)
 	}
 	_, err = conn.Read(make([]byte, 1))

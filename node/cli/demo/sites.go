@@ -62,8 +62,8 @@ func parentOf(code string) string {
 	return code[:4] + "00"
 }
 
-// named shows a site by code and name.
-func named(code string) string { return code + " " + siteName(code) }
+// siteLabel shows a site by code and name.
+func siteLabel(code string) string { return code + " " + siteName(code) }
 
 // Shape is the size of a province whose sites have one node each. It is a flag's value, written 1,21,122; the zero Shape is none.
 type Shape struct{ Cities, Counties int }
@@ -73,16 +73,16 @@ func (s *Shape) String() string { return fmt.Sprintf("1,%d,%d", s.Cities, s.Coun
 
 // Set reads a shape that Guangdong has the sites for.
 func (s *Shape) Set(text string) error {
-	var read Shape
-	if _, err := fmt.Sscanf(text, "1,%d,%d", &read.Cities, &read.Counties); err != nil || read.String() != text {
+	var parsed Shape
+	if _, err := fmt.Sscanf(text, "1,%d,%d", &parsed.Cities, &parsed.Counties); err != nil || parsed.String() != text {
 		return fmt.Errorf("%q is no shape: write one province, its cities and its counties, such as 1,21,122", text)
 	}
-	if read.Cities < 1 || read.Cities > len(cities()) {
-		return fmt.Errorf("the province has 1 to %d cities, not %d", len(cities()), read.Cities)
+	if parsed.Cities < 1 || parsed.Cities > len(cities()) {
+		return fmt.Errorf("the province has 1 to %d cities, not %d", len(cities()), parsed.Cities)
 	}
-	if most := len(counties(read.Cities)); read.Counties < 1 || read.Counties > most {
-		return fmt.Errorf("these cities have 1 to %d counties, not %d", most, read.Counties)
+	if maxCounties := len(counties(parsed.Cities)); parsed.Counties < 1 || parsed.Counties > maxCounties {
+		return fmt.Errorf("these cities have 1 to %d counties, not %d", maxCounties, parsed.Counties)
 	}
-	*s = read
+	*s = parsed
 	return nil
 }

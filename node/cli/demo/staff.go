@@ -62,11 +62,11 @@ const persons = `name,unit,title,phone,filed,deputy,account
 郭颖,finance,网管,10000000702,responder,,
 `
 
-// staff gives the sites of the story a directory, a roster, a scan and a file drop, as their own people would: through the API.
-func (s *story) staff(ctx context.Context) error {
+// setUpStaff gives the sites of the story a directory, a roster, a scan and a file drop, as their own people would: through the API.
+func (s *scenario) setUpStaff(ctx context.Context) error {
 	for _, code := range []string{province, city, county, sibling} {
 		c := s.lab.Site(code)[0].Client()
-		err := enterDirectory(ctx, c, code, !s.o.Bare)
+		err := enterDirectory(ctx, c, code, !s.opts.Bare)
 		if err == nil {
 			err = enterRoster(ctx, c)
 		}
@@ -79,7 +79,7 @@ func (s *story) staff(ctx context.Context) error {
 			err = errors.Join(os.MkdirAll(drop, 0o700), dispatchmod.SaveChannel(ctx, c, channel))
 		}
 		if err != nil {
-			return fmt.Errorf("staff %s: %w", named(code), err)
+			return fmt.Errorf("staff %s: %w", siteLabel(code), err)
 		}
 	}
 	return nil

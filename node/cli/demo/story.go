@@ -9,9 +9,9 @@ import (
 	"fengsui/node/api"
 )
 
-// story is one telling.
-type story struct {
-	o     Options
+// scenario is one telling.
+type scenario struct {
+	opts  Options
 	lab   *Lab
 	out   *printer
 	watch *watcher
@@ -36,39 +36,39 @@ type step struct {
 	run  func(context.Context) error
 }
 
-func (s *story) steps(life context.Context) []step {
-	if s.o.Shape != (Shape{}) {
+func (s *scenario) steps(demoCtx context.Context) []step {
+	if s.opts.Shape != (Shape{}) {
 		return s.provinceSteps()
 	}
-	budgeted := func(f func(context.Context) error) func(context.Context) error {
+	withTimeout := func(f func(context.Context) error) func(context.Context) error {
 		return func(ctx context.Context) error {
-			ctx, cancel := context.WithTimeout(ctx, stepBudget)
+			ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 			defer cancel()
 			return f(ctx)
 		}
 	}
-	if s.o.Small {
+	if s.opts.Small {
 		grow := func(ctx context.Context) error { _, err := s.lab.Grow(ctx); return err }
-		return []step{{"start", budgeted(grow)}, {"policy", budgeted(s.policy)}, {"block", budgeted(s.block)}}
+		return []step{{"start", withTimeout(grow)}, {"policy", withTimeout(s.policy)}, {"block", withTimeout(s.block)}}
 	}
 	return []step{
-		{"start", budgeted(s.start)},
-		{"follow", budgeted(func(ctx context.Context) error { return s.follow(life, ctx) })},
-		{"policy", budgeted(s.policy)},
-		{"alerts", budgeted(s.alerts)},
-		{"logs", budgeted(s.logs)},
-		{"block", budgeted(s.block)},
-		{"cut", budgeted(s.cut)},
-		{"heal", budgeted(s.heal)},
-		{"leader", budgeted(s.leader)},
-		{"intel", budgeted(s.intel)},
-		{"account", budgeted(s.account)},
+		{"start", withTimeout(s.start)},
+		{"follow", withTimeout(func(ctx context.Context) error { return s.startTails(demoCtx, ctx) })},
+		{"policy", withTimeout(s.policy)},
+		{"alerts", withTimeout(s.alerts)},
+		{"logs", withTimeout(s.logs)},
+		{"block", withTimeout(s.block)},
+		{"cut", withTimeout(s.cutLink)},
+		{"heal", withTimeout(s.restoreLink)},
+		{"leader", withTimeout(s.killLeader)},
+		{"intel", withTimeout(s.shareIndicator)},
+		{"account", withTimeout(s.checkReconciliation)},
 	}
 }
 
 // start makes the tree through the real registration.
-func (s *story) start(ctx context.Context) error {
-	s.out.begin("start", "起", "Eight nodes start, and earn their place in the tree", "建站：邀请、登记、审批、入网")
+func (s *scenario) start(ctx context.Context) error {
+	s.out.beginStep("start", "起", "Eight nodes start, and earn their place in the tree", "建站：邀请、登记、审批、入网")
 	spans, err := s.lab.Grow(ctx)
 	if err != nil {
 		return err
@@ -80,23 +80,23 @@ func (s *story) start(ctx context.Context) error {
 		{"  ├ ", county, "invited, asked, approved by the city; sees traffic"},
 		{"  └ ", sibling, "invited, asked, approved by the city"},
 	} {
-		s.out.fact(site.branch+named(site.code), site.what, took(spans[site.code]))
+		s.out.row(site.branch+siteLabel(site.code), site.what, formatDuration(spans[site.code]))
 		sites[site.code] = ms(spans[site.code])
 	}
-	s.out.end(map[string]any{"processes": len(s.lab.Nodes), "dir": s.lab.Dir, "sites_ms": sites})
+	s.out.endStep(map[string]any{"processes": len(s.lab.Nodes), "dir": s.lab.Dir, "sites_ms": sites})
 	return nil
 }
 
-// follow opens the tails of the three tiers, which live as long as the demo, and returns when they stand.
-func (s *story) follow(life, ctx context.Context) error {
-	ready := make(chan struct{}, tiers)
+// startTails opens the tails of the three tiers, which live as long as the demo, and returns when they stand.
+func (s *scenario) startTails(demoCtx, ctx context.Context) error {
+	ready := make(chan struct{}, numTiers)
 	for tier, site := range []string{county, city, province} {
 		nodes := s.lab.Site(site)
 		// Begin with the last node: the first is likely to lead, and the leader of the province will be killed.
 		slices.Reverse(nodes)
-		s.wg.Go(func() { s.watch.tail(life, tier, nodes, func() { ready <- struct{}{} }) })
+		s.wg.Go(func() { s.watch.tail(demoCtx, tier, nodes, func() { ready <- struct{}{} }) })
 	}
-	for range tiers {
+	for range numTiers {
 		select {
 		case <-ready:
 		case <-ctx.Done():
@@ -108,7 +108,7 @@ func (s *story) follow(life, ctx context.Context) error {
 
 // replay runs passes of the capture through the county's detection, each a job of its own with its own state, and returns when
 // all their alerts are in the county's ledger.
-func (s *story) replay(ctx context.Context, passes int, speed float64) (int, error) {
+func (s *scenario) replay(ctx context.Context, passes int, speed float64) (int, error) {
 	total := 0
 	for range passes {
 		r, err := s.lab.Site(county)[0].replay(ctx, api.ReplayRequest{Path: s.pcap, Speed: speed, Rebase: true})
@@ -123,8 +123,8 @@ func (s *story) replay(ctx context.Context, passes int, speed float64) (int, err
 	return total, nil
 }
 
-// ids reads the records a node's ledger holds of the county.
-func (s *story) ids(ctx context.Context, n *Node) ([]api.AlertID, error) {
+// countyAlertIDs reads the records a node's ledger holds of the county.
+func (s *scenario) countyAlertIDs(ctx context.Context, n *Node) ([]api.AlertID, error) {
 	var out []api.AlertID
 	err := poll(ctx, func() (bool, error) {
 		var err error
@@ -137,27 +137,27 @@ func (s *story) ids(ctx context.Context, n *Node) ([]api.AlertID, error) {
 	return out, nil
 }
 
-// settle waits until the county's records are at all three tiers, and compares the ledgers by record ID.
-func (s *story) settle(ctx context.Context) (account, error) {
-	own, err := s.ids(ctx, s.lab.Node(county+"/n1"))
+// awaitEqualLedgers waits until the county's records are at all three tiers, and compares the ledgers by record ID.
+func (s *scenario) awaitEqualLedgers(ctx context.Context) (ledgerComparison, error) {
+	own, err := s.countyAlertIDs(ctx, s.lab.Node(county+"/n1"))
 	if err != nil {
-		return account{}, err
+		return ledgerComparison{}, err
 	}
-	for _, tier := range []int{atCounty, atCity, atProvince} {
+	for _, tier := range []int{tierCounty, tierCity, tierProvince} {
 		if err := s.watch.wait(ctx, tier, len(own)); err != nil {
 			n, _ := s.watch.count(tier)
-			return account{}, fmt.Errorf("wait for the county's %d records at %s, %d are there: %w", len(own), []string{county, city, province}[tier], n, err)
+			return ledgerComparison{}, fmt.Errorf("wait for the county's %d records at %s, %d are there: %w", len(own), []string{county, city, province}[tier], n, err)
 		}
 	}
-	cityIDs, err := s.ids(ctx, s.lab.Alive(city))
+	cityIDs, err := s.countyAlertIDs(ctx, s.lab.RunningNode(city))
 	if err != nil {
-		return account{}, err
+		return ledgerComparison{}, err
 	}
-	provinceIDs, err := s.ids(ctx, s.lab.Alive(province))
+	provinceIDs, err := s.countyAlertIDs(ctx, s.lab.RunningNode(province))
 	if err != nil {
-		return account{}, err
+		return ledgerComparison{}, err
 	}
-	a := compare(own, cityIDs, provinceIDs)
+	a := compareLedgers(own, cityIDs, provinceIDs)
 	s.mu.Lock()
 	raised := int(s.raised)
 	s.mu.Unlock()
@@ -166,14 +166,14 @@ func (s *story) settle(ctx context.Context) (account, error) {
 		a.duplicated += max(0, a.county-raised)
 	}
 	for _, c := range s.watch.since(0) {
-		for _, n := range c.times {
+		for _, n := range c.seenCount {
 			if n > 1 {
 				a.duplicated++
 			}
 		}
 	}
 	if !a.equal() {
-		return a, fmt.Errorf("the ledgers differ: raised %d, county %d, city %d, province %d; %d lost, %d duplicated, %d of nowhere", raised, a.county, a.city, a.province, a.lost, a.duplicated, a.strange)
+		return a, fmt.Errorf("the ledgers differ: raised %d, county %d, city %d, province %d; %d lost, %d duplicated, %d of nowhere", raised, a.county, a.city, a.province, a.lost, a.duplicated, a.unexpected)
 	}
 	return a, nil
 }

@@ -7,15 +7,15 @@ import (
 	"time"
 )
 
-// leader kills the province's leader in the middle of a burst.
-func (s *story) leader(ctx context.Context) error {
-	s.out.begin("leader", "折", "The province's leader is killed in the middle of a burst", "折将：省级主节点被杀，不丢不重")
-	passes := min(burstPasses, burstAtLeast/max(1, s.perPass)+1)
-	before, _ := s.watch.count(atProvince)
+// killLeader kills the province's leader in the middle of a burst.
+func (s *scenario) killLeader(ctx context.Context) error {
+	s.out.beginStep("leader", "折", "The province's leader is killed in the middle of a burst", "折将：省级主节点被杀，不丢不重")
+	passes := min(maxBurstPasses, minBurstAlerts/max(1, s.perPass)+1)
+	before, _ := s.watch.count(tierProvince)
 	began := time.Now()
 	burst := make(chan error, 1)
 	go func() { _, err := s.replay(ctx, passes, 0); burst <- err }() // waited for below
-	err := s.watch.wait(ctx, atProvince, before+max(1, passes*s.perPass/4))
+	err := s.watch.wait(ctx, tierProvince, before+max(1, passes*s.perPass/4))
 	if err != nil {
 		return errors.Join(fmt.Errorf("wait for the burst to reach the province: %w", err), <-burst)
 	}
@@ -23,7 +23,7 @@ func (s *story) leader(ctx context.Context) error {
 	if err != nil {
 		return errors.Join(err, <-burst)
 	}
-	at, _ := s.watch.count(atProvince)
+	at, _ := s.watch.count(tierProvince)
 	if err := leader.Kill(); err != nil {
 		return errors.Join(err, <-burst)
 	}
@@ -33,39 +33,39 @@ func (s *story) leader(ctx context.Context) error {
 		return errors.Join(err, <-burst)
 	}
 	elected := time.Since(killed)
-	s.out.fact(leader.ID(), fmt.Sprintf("killed (-9) with %d of the burst's alerts at the province", at-before), "")
-	s.out.fact(next.ID(), "leads after", took(elected))
-	if err := s.watch.wait(ctx, atProvince, at+1); err != nil {
+	s.out.row(leader.ID(), fmt.Sprintf("killed (-9) with %d of the burst's alerts at the province", at-before), "")
+	s.out.row(next.ID(), "leads after", formatDuration(elected))
+	if err := s.watch.wait(ctx, tierProvince, at+1); err != nil {
 		return errors.Join(fmt.Errorf("wait for records after the election: %w", err), <-burst)
 	}
 	if err := <-burst; err != nil {
 		return err
 	}
-	a, err := s.settle(ctx)
+	a, err := s.awaitEqualLedgers(ctx)
 	if err != nil {
 		return err
 	}
 	done := time.Since(began)
 	all := a.province - before
-	s.out.fact(fmt.Sprintf("%d alerts", all), fmt.Sprintf("raised and carried up two tiers through it: %.0f a second", float64(all)/done.Seconds()), took(done))
-	s.equal(a)
-	if all < burstAtLeast && passes < burstPasses {
-		return fmt.Errorf("the burst was %d alerts, want %d", all, burstAtLeast)
+	s.out.row(fmt.Sprintf("%d alerts", all), fmt.Sprintf("raised and carried up two tiers through it: %.0f a second", float64(all)/done.Seconds()), formatDuration(done))
+	s.printLedgersEqual(a)
+	if all < minBurstAlerts && passes < maxBurstPasses {
+		return fmt.Errorf("the burst was %d alerts, want %d", all, minBurstAlerts)
 	}
 	back := time.Now()
 	if err := leader.Start(ctx); err != nil {
 		return err
 	}
 	err = poll(ctx, func() (bool, error) {
-		ids, err := s.ids(ctx, leader)
+		ids, err := s.countyAlertIDs(ctx, leader)
 		return len(ids) == a.province, err
 	})
 	if err != nil {
 		return fmt.Errorf("wait until %s has caught up: %w", leader.ID(), err)
 	}
 	caught := time.Since(back)
-	s.out.fact(leader.ID(), "started again, and holds everything after", took(caught))
-	s.out.end(map[string]any{
+	s.out.row(leader.ID(), "started again, and holds everything after", formatDuration(caught))
+	s.out.endStep(map[string]any{
 		"killed": leader.ID(), "leads": next.ID(), "election_ms": ms(elected), "burst": all, "burst_ms": ms(done), "rejoin_ms": ms(caught),
 		"county": a.county, "city": a.city, "province": a.province,
 	})
@@ -73,11 +73,11 @@ func (s *story) leader(ctx context.Context) error {
 }
 
 // leaderOf asks the nodes of a site who leads; not is a node that is known not to.
-func (s *story) leaderOf(ctx context.Context, site string, not *Node) (*Node, error) {
+func (s *scenario) leaderOf(ctx context.Context, site string, exclude *Node) (*Node, error) {
 	var found *Node
 	err := poll(ctx, func() (bool, error) {
 		for _, n := range s.lab.Site(site) {
-			if n == not {
+			if n == exclude {
 				continue
 			}
 			st, err := n.Client().Status(ctx)
@@ -97,18 +97,18 @@ func (s *story) leaderOf(ctx context.Context, site string, not *Node) (*Node, er
 	return found, nil
 }
 
-// account closes the books: ledgers equal, and every lane balanced.
-func (s *story) account(ctx context.Context) error {
-	s.out.begin("account", "账", "The books are closed", "对账：产生 = 已上报 + 待上报")
-	a, err := s.settle(ctx)
+// checkReconciliation closes the books: ledgers equal, and every lane balanced.
+func (s *scenario) checkReconciliation(ctx context.Context) error {
+	s.out.beginStep("account", "账", "The books are closed", "对账：产生 = 已上报 + 待上报")
+	a, err := s.awaitEqualLedgers(ctx)
 	if err != nil {
 		return err
 	}
-	var lanes []map[string]any
+	var streams []map[string]any
 	for _, site := range []string{county, city} {
 		var here []map[string]any
 		err := poll(ctx, func() (bool, error) {
-			b, err := s.lab.Alive(site).Client().Balance(ctx)
+			b, err := s.lab.RunningNode(site).Client().Balance(ctx)
 			if err != nil {
 				return false, err
 			}
@@ -132,13 +132,13 @@ func (s *story) account(ctx context.Context) error {
 		if err != nil {
 			return fmt.Errorf("reconcile the counts of %s: %w", site, err)
 		}
-		lanes = append(lanes, here...)
-		s.out.fact(named(site), fmt.Sprintf("produced %d = delivered %d + pending 0", s.balanced, s.balanced), "balanced")
+		streams = append(streams, here...)
+		s.out.row(siteLabel(site), fmt.Sprintf("produced %d = delivered %d + pending 0", s.balanced, s.balanced), "balanced")
 	}
-	s.equal(a)
+	s.printLedgersEqual(a)
 	s.summary.Detected, s.summary.City, s.summary.Province = a.county, a.city, a.province
 	s.summary.Lost, s.summary.Duplicated = a.lost, a.duplicated
-	s.out.end(map[string]any{"lanes": lanes})
-	s.out.closing(s.summary.Balance, s.summary)
+	s.out.endStep(map[string]any{"lanes": streams})
+	s.out.printSummary(s.summary.Balance, s.summary)
 	return nil
 }

@@ -20,48 +20,48 @@ const (
 
 // logs lets a web server of the county be attacked. Its log arrives there, a rule over logs raises an alert at the province, and a question to the
 // subtree finds the line.
-func (s *story) logs(ctx context.Context) error {
-	s.out.begin("logs", "志", "A county's web server is attacked; its log tells the province", "日志汇聚：规则判日志，一问见原文")
+func (s *scenario) logs(ctx context.Context) error {
+	s.out.beginStep("logs", "志", "A county's web server is attacked; its log tells the province", "日志汇聚：规则判日志，一问见原文")
 	rules, err := s.issue(ctx, kindSigma, sigma.Bundle([]sigma.File{{Name: "demo.yml", Text: sampledata.Sigma()}}), nil, "applied")
 	if err != nil {
 		return err
 	}
-	s.out.fact(rules.label(), rules.perSite(), took(rules.last))
-	web, err := serve(s.lab.accessLog())
+	s.out.row(rules.label(), rules.formatDelays(), formatDuration(rules.last))
+	web, err := startWebServer(s.lab.accessLog())
 	if err != nil {
 		return err
 	}
 	defer web.close()
 	began := time.Now()
 	for _, path := range []string{"/", "/news/2026/12.html", attackPath} {
-		if err := web.ask(ctx, path); err != nil {
+		if err := web.get(ctx, path); err != nil {
 			return err
 		}
 	}
 	s.mu.Lock()
 	s.raised++ // the one alert
 	s.mu.Unlock()
-	up, err := s.alerted(ctx, began)
+	up, err := s.awaitLogAlert(ctx, began)
 	if err != nil {
 		return err
 	}
-	s.out.fact(named(county), attackTitle+" · province", took(up))
-	line, found, err := s.search(ctx, began)
+	s.out.row(siteLabel(county), attackTitle+" · province", formatDuration(up))
+	line, found, err := s.awaitLogLine(ctx, began)
 	if err != nil {
 		return err
 	}
-	s.out.fact("search the subtree", line, took(found))
-	s.out.end(map[string]any{"alert_ms": ms(up), "search_ms": ms(found), "line": line})
+	s.out.row("search the subtree", line, formatDuration(found))
+	s.out.endStep(map[string]any{"alert_ms": ms(up), "search_ms": ms(found), "line": line})
 	return nil
 }
 
-// alerted waits until the province has the alert and returns how long after the attack.
-func (s *story) alerted(ctx context.Context, began time.Time) (time.Duration, error) {
+// awaitLogAlert waits until the province has the alert and returns how long after the attack.
+func (s *scenario) awaitLogAlert(ctx context.Context, began time.Time) (time.Duration, error) {
 	for {
-		_, changed := s.watch.count(atProvince)
+		_, changed := s.watch.count(tierProvince)
 		for _, c := range s.watch.since(0) {
-			if strings.Contains(c.alert.Msg, attackTitle) && c.times[atProvince] > 0 {
-				return c.seen[atProvince].Sub(began), nil
+			if strings.Contains(c.alert.Msg, attackTitle) && c.seenCount[tierProvince] > 0 {
+				return c.seen[tierProvince].Sub(began), nil
 			}
 		}
 		select {
@@ -72,8 +72,8 @@ func (s *story) alerted(ctx context.Context, began time.Time) (time.Duration, er
 	}
 }
 
-// search asks the province for the line until the county's store shows it.
-func (s *story) search(ctx context.Context, began time.Time) (line string, after time.Duration, err error) {
+// awaitLogLine asks the province for the line until the county's store shows it.
+func (s *scenario) awaitLogLine(ctx context.Context, began time.Time) (line string, after time.Duration, err error) {
 	client := s.lab.Node(province + "/n1").Client()
 	err = poll(ctx, func() (bool, error) {
 		r, err := client.Query(ctx, api.QueryRequest{Expr: `"users.sql"`, Store: "logs", Scope: "subtree", Deadline: 2 * time.Second, Limit: 10})

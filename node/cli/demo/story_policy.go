@@ -17,12 +17,12 @@ const (
 	kindIndicators = "indicators"
 	kindSigma      = "sigma"
 	kindBlock      = "blocklist"
-	documentName   = "demo"
+	policyName     = "demo"
 )
 
 // policy lets the province issue rules and indicators, and every node of the tree apply them.
-func (s *story) policy(ctx context.Context) error {
-	s.out.begin("policy", "令", "The province issues rules; every node of the tree applies them", "政令下达：签发、中继、生效")
+func (s *scenario) policy(ctx context.Context) error {
+	s.out.beginStep("policy", "令", "The province issues rules; every node of the tree applies them", "政令下达：签发、中继、生效")
 	rules, err := s.issue(ctx, kindRules, s.rules, nil, "applied")
 	if err != nil {
 		return err
@@ -39,26 +39,26 @@ func (s *story) policy(ctx context.Context) error {
 		return fmt.Errorf("%s says the rules are applied and has none", county)
 	}
 	fields := map[string]any{"signatures": status.Detection.Signatures, "indicators": status.Detection.Indicators}
-	for _, d := range []*issued{rules, indicators} {
-		s.out.fact(d.label(), d.perSite(), took(d.last))
-		fields[d.kind+"_ms"] = d.sites()
+	for _, d := range []*issuedPolicy{rules, indicators} {
+		s.out.row(d.label(), d.formatDelays(), formatDuration(d.last))
+		fields[d.kind+"_ms"] = d.delaysMS()
 	}
 	s.summary.PolicyMS = ms(rules.last)
 	s.out.note("%d signatures and %d indicators judge the traffic now. A rule set that could not be honoured whole would be refused by name and reason.", status.Detection.Signatures, status.Detection.Indicators)
-	s.out.end(fields)
+	s.out.endStep(fields)
 	return nil
 }
 
-// issued is one document on its way: what each node did with it, and when.
-type issued struct {
+// issuedPolicy is one document on its way: what each node did with it, and when.
+type issuedPolicy struct {
 	kind   string
 	states []api.PolicyState
 	began  time.Time
 	last   time.Duration // until the last node had dealt with it
 }
 
-func (d *issued) label() string {
-	switch d.kind {
+func (p *issuedPolicy) label() string {
+	switch p.kind {
 	case kindRules:
 		return "rule set"
 	case kindIndicators:
@@ -69,30 +69,30 @@ func (d *issued) label() string {
 	return "block list"
 }
 
-// bySite is how long after issuing the last node of each site had dealt with the document.
-func (d *issued) bySite() (codes []string, after map[string]time.Duration) {
+// delayBySite is how long after issuing the last node of each site had dealt with the document.
+func (p *issuedPolicy) delayBySite() (codes []string, after map[string]time.Duration) {
 	after = map[string]time.Duration{}
-	for _, n := range d.states {
+	for _, n := range p.states {
 		if !slices.Contains(codes, n.Site) {
 			codes = append(codes, n.Site)
 		}
-		after[n.Site] = max(after[n.Site], n.At.Sub(d.began))
+		after[n.Site] = max(after[n.Site], n.At.Sub(p.began))
 	}
 	slices.Sort(codes)
 	return codes, after
 }
 
-func (d *issued) perSite() string {
-	codes, after := d.bySite()
+func (p *issuedPolicy) formatDelays() string {
+	codes, after := p.delayBySite()
 	parts := make([]string, len(codes))
 	for i, c := range codes {
-		parts[i] = siteName(c) + " " + took(after[c])
+		parts[i] = siteName(c) + " " + formatDuration(after[c])
 	}
 	return strings.Join(parts, " · ")
 }
 
-func (d *issued) sites() map[string]float64 {
-	codes, after := d.bySite()
+func (p *issuedPolicy) delaysMS() map[string]float64 {
+	codes, after := p.delayBySite()
 	out := map[string]float64{}
 	for _, c := range codes {
 		out[c] = ms(after[c])
@@ -101,10 +101,10 @@ func (d *issued) sites() map[string]float64 {
 }
 
 // issue issues a document at the province and waits until every node it is for has answered. want is the state all must be in; "" = any final one.
-func (s *story) issue(ctx context.Context, kind string, body []byte, targets []string, want string) (*issued, error) {
+func (s *scenario) issue(ctx context.Context, kind string, body []byte, targets []string, want string) (*issuedPolicy, error) {
 	client := s.lab.Node(province + "/n1").Client()
-	d := &issued{kind: kind, began: time.Now()}
-	p, err := client.IssuePolicy(ctx, api.PolicyRequest{Kind: kind, Name: documentName, Targets: targets, Body: body})
+	d := &issuedPolicy{kind: kind, began: time.Now()}
+	p, err := client.IssuePolicy(ctx, api.PolicyRequest{Kind: kind, Name: policyName, Targets: targets, Body: body})
 	if err != nil {
 		return nil, fmt.Errorf("issue the %s: %w", d.label(), err)
 	}
@@ -115,7 +115,7 @@ func (s *story) issue(ctx context.Context, kind string, body []byte, targets []s
 		}
 	}
 	err = poll(ctx, func() (bool, error) {
-		st, err := client.PolicyStatus(ctx, p.Issuer, kind, documentName)
+		st, err := client.PolicyStatus(ctx, p.Issuer, kind, policyName)
 		if err != nil {
 			return false, err
 		}
@@ -140,8 +140,8 @@ func (s *story) issue(ctx context.Context, kind string, body []byte, targets []s
 }
 
 // block lets the province block the attackers: enforced where the node has the right to, refused with the reason where not.
-func (s *story) block(ctx context.Context) error {
-	s.out.begin("block", "禁", "The province blocks the attackers; who may, enforces", "封禁：有权者执行，无权者说明理由")
+func (s *scenario) block(ctx context.Context) error {
+	s.out.beginStep("block", "禁", "The province blocks the attackers; who may, enforces", "封禁：有权者执行，无权者说明理由")
 	d, err := s.issue(ctx, kindBlock, sampledata.BlockList(), []string{county, sibling}, "")
 	if err != nil {
 		return err
@@ -158,24 +158,24 @@ func (s *story) block(ctx context.Context) error {
 	for _, n := range d.states {
 		l := line{n.Site, n.Node, n.State, n.Reason, ms(n.At.Sub(d.began)), nil}
 		if n.State == "applied" {
-			if l.Kernel, err = s.enforced(ctx, n.Site+"/"+n.Node); err != nil {
+			if l.Kernel, err = s.blockedEntries(ctx, n.Site+"/"+n.Node); err != nil {
 				return err
 			}
-			s.out.fact(named(n.Site), fmt.Sprintf("enforced; the kernel holds %d entries", len(l.Kernel)), took(n.At.Sub(d.began)))
+			s.out.row(siteLabel(n.Site), fmt.Sprintf("enforced; the kernel holds %d entries", len(l.Kernel)), formatDuration(n.At.Sub(d.began)))
 			s.out.note("%s", strings.Join(l.Kernel, "  "))
 			s.blocked = l.Kernel
 		} else {
-			s.out.fact(named(n.Site), "refused, and the province knows why:", took(n.At.Sub(d.began)))
+			s.out.row(siteLabel(n.Site), "refused, and the province knows why:", formatDuration(n.At.Sub(d.began)))
 			s.out.note("%s", n.Reason)
 		}
 		lines = append(lines, l)
 	}
-	s.out.end(map[string]any{"nodes": lines})
+	s.out.endStep(map[string]any{"nodes": lines})
 	return nil
 }
 
-// enforced reads back what a node blocks, from its kernel.
-func (s *story) enforced(ctx context.Context, id string) ([]string, error) {
+// blockedEntries reads back what a node blocks, from its kernel.
+func (s *scenario) blockedEntries(ctx context.Context, id string) ([]string, error) {
 	e, err := s.lab.Node(id).Client().Enforcement(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("ask %s what it blocks: %w", id, err)

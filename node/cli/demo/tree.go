@@ -32,7 +32,7 @@ func (l *Lab) Grow(ctx context.Context) (map[string]time.Duration, error) {
 			return nil, err
 		}
 	}
-	if err := errors.Join(l.lay(city), l.lay(county), l.lay(sibling)); err != nil {
+	if err := errors.Join(l.startRelay(city), l.startRelay(county), l.startRelay(sibling)); err != nil {
 		return nil, err
 	}
 	began := time.Now()
@@ -44,27 +44,27 @@ func (l *Lab) Grow(ctx context.Context) (map[string]time.Duration, error) {
 		spans[site] = time.Since(began)
 		return err
 	}
-	if err := l.first(ctx, l.Site(province)[0], nil); err != nil {
+	if err := l.startFirstNode(ctx, l.Site(province)[0], nil); err != nil {
 		return nil, err
 	}
 	g, all := errgroup.WithContext(ctx)
-	g.Go(func() error { return done(province, l.others(all, province)) })
+	g.Go(func() error { return done(province, l.startOtherNodes(all, province)) })
 	g.Go(func() error {
-		if err := l.first(all, l.Site(city)[0], l.Site(province)[0]); err != nil {
+		if err := l.startFirstNode(all, l.Site(city)[0], l.Site(province)[0]); err != nil {
 			return err
 		}
-		g.Go(func() error { return done(city, l.others(all, city)) })
+		g.Go(func() error { return done(city, l.startOtherNodes(all, city)) })
 		g.Go(func() error {
-			return done(county, l.first(all, l.Site(county)[0], l.Site(city)[0], enforcing(l.Site(county)[0])...))
+			return done(county, l.startFirstNode(all, l.Site(county)[0], l.Site(city)[0], enforcementSettings(l.Site(county)[0])...))
 		})
-		g.Go(func() error { return done(sibling, l.first(all, l.Site(sibling)[0], l.Site(city)[0])) })
+		g.Go(func() error { return done(sibling, l.startFirstNode(all, l.Site(sibling)[0], l.Site(city)[0])) })
 		return nil
 	})
 	if err := g.Wait(); err != nil {
 		return nil, err
 	}
 	for _, n := range l.Nodes {
-		if err := l.Whole(ctx, n); err != nil {
+		if err := l.AwaitHealthy(ctx, n); err != nil {
 			return nil, err
 		}
 	}
@@ -76,9 +76,9 @@ func (l *Lab) Grow(ctx context.Context) (map[string]time.Duration, error) {
 	return spans, nil
 }
 
-// enforcing are the settings that let a county enforce in a namespace of its own: as root in any case, otherwise where the kernel
+// enforcementSettings are the settings that let a county enforce in a namespace of its own: as root in any case, otherwise where the kernel
 // lets a process have a user namespace.
-func enforcing(n *Node) []string {
+func enforcementSettings(n *Node) []string {
 	if runtime.GOOS != "linux" {
 		return nil
 	}
@@ -88,27 +88,27 @@ func enforcing(n *Node) []string {
 	return []string{"enforce.mode=nftables", "enforce.namespace=private"}
 }
 
-// foldWindow keeps the tallies of repeated alerts inside the demo's patience.
-const foldWindow = "capture.fold_window=5s"
+// aggregationWindowSetting keeps the tallies of repeated alerts inside the demo's patience.
+const aggregationWindowSetting = "capture.fold_window=5s"
 
 // loopbackWebsites lets a node watch the websites that the demo serves.
 const loopbackWebsites = "websites.loopback=true"
 
-// first makes and starts the first node of a site: the root, or one that is invited, asks, and is approved.
-func (l *Lab) first(ctx context.Context, n, parent *Node, settings ...string) error {
-	settings = append(settings, foldWindow, "console.listen=127.0.0.1:0", "console.plain=true", loopbackWebsites)
+// startFirstNode makes and starts the first node of a site: the root, or one that is invited, asks, and is approved.
+func (l *Lab) startFirstNode(ctx context.Context, n, parent *Node, settings ...string) error {
+	settings = append(settings, aggregationWindowSetting, "console.listen=127.0.0.1:0", "console.plain=true", loopbackWebsites)
 	if parent == nil {
 		if err := l.Init(ctx, n, siteName(n.Site), "", settings...); err != nil {
 			return err
 		}
 		return n.Start(ctx)
 	}
-	settings = append(settings, "parent.via="+strings.Join(l.Lines[n.Site].Fronts(), ","))
+	settings = append(settings, "parent.via="+strings.Join(l.Relays[n.Site].Fronts(), ","))
 	settings = append(settings, "evidence.dir="+filepath.Join(n.Data, "evidence"), "evidence.ring=8MiB")
 	if err := l.enrol(ctx, n, parent, settings...); err != nil {
 		return err
 	}
-	if err := l.furnish(n); err != nil {
+	if err := l.writeSiteConfig(n); err != nil {
 		return fmt.Errorf("configure %s: %w", n.ID(), err)
 	}
 	return n.Start(ctx)
@@ -132,17 +132,17 @@ func (l *Lab) addSite(ctx context.Context, code string) error {
 	if err != nil {
 		return err
 	}
-	if err := l.lay(code); err != nil {
+	if err := l.startRelay(code); err != nil {
 		return err
 	}
-	return l.first(ctx, nodes[0], l.Site(parentOf(code))[0])
+	return l.startFirstNode(ctx, nodes[0], l.Site(parentOf(code))[0])
 }
 
 // accessLog is the file into which a web server of the county writes.
 func (l *Lab) accessLog() string { return filepath.Join(l.Dir, "access.log") }
 
-// furnish tells a node its zones and assets. The county also follows the web server's log and takes syslog.
-func (l *Lab) furnish(n *Node) error {
+// writeSiteConfig tells a node its zones and assets. The county also follows the web server's log and takes syslog.
+func (l *Lab) writeSiteConfig(n *Node) error {
 	site := day.New(n.Site, siteName(n.Site), 0)
 	more := "\nzones_file: zones.txt\nassets_file: assets.txt\n"
 	if n.Site == county {
@@ -165,15 +165,15 @@ func appendTo(file string, text []byte) error {
 	return errors.Join(err, f.Close())
 }
 
-// others brings in the further nodes of a site, one after the other: each is a change of who votes.
-func (l *Lab) others(ctx context.Context, site string) error {
+// startOtherNodes brings in the further nodes of a site, one after the other: each is a change of who votes.
+func (l *Lab) startOtherNodes(ctx context.Context, site string) error {
 	nodes := l.Site(site)
 	for _, n := range nodes[1:] {
 		token, err := l.InviteNode(ctx, nodes[0], n.Name)
 		if err != nil {
 			return err
 		}
-		if err := l.Init(ctx, n, siteName(site), token, foldWindow, loopbackWebsites); err != nil {
+		if err := l.Init(ctx, n, siteName(site), token, aggregationWindowSetting, loopbackWebsites); err != nil {
 			return err
 		}
 		if err := n.Start(ctx); err != nil {
@@ -183,8 +183,8 @@ func (l *Lab) others(ctx context.Context, site string) error {
 	return nil
 }
 
-// Whole waits until a node runs, sees all nodes of its site alive and voting, and knows a leader.
-func (l *Lab) Whole(ctx context.Context, n *Node) error {
+// AwaitHealthy waits until a node runs, sees all nodes of its site alive and voting, and knows a leader.
+func (l *Lab) AwaitHealthy(ctx context.Context, n *Node) error {
 	size := len(l.Site(n.Site))
 	err := poll(ctx, func() (bool, error) {
 		st, err := n.Client().Status(ctx)
@@ -208,7 +208,7 @@ func (l *Lab) Whole(ctx context.Context, n *Node) error {
 // Link waits until a site sees the link of a child in a state.
 func (l *Lab) Link(ctx context.Context, parent, child, want string) error {
 	err := poll(ctx, func() (bool, error) {
-		sites, err := l.Alive(parent).Client().Sites(ctx)
+		sites, err := l.RunningNode(parent).Client().Sites(ctx)
 		for _, c := range sites {
 			if c.Site == child && c.Link == want {
 				return true, nil
@@ -222,8 +222,8 @@ func (l *Lab) Link(ctx context.Context, parent, child, want string) error {
 	return nil
 }
 
-// Alive returns a running node of a site, not the first where there is another.
-func (l *Lab) Alive(site string) *Node {
+// RunningNode returns a running node of a site, not the first where there is another.
+func (l *Lab) RunningNode(site string) *Node {
 	nodes := l.Site(site)
 	for i := len(nodes) - 1; i > 0; i-- {
 		if nodes[i].PID() != 0 {

@@ -11,33 +11,33 @@ import (
 
 // The three tiers an alert of the county is seen at.
 const (
-	atCounty = iota
-	atCity
-	atProvince
-	tiers
+	tierCounty = iota
+	tierCity
+	tierProvince
+	numTiers
 )
 
-// climb is one alert on its way up, as the tails saw it.
-type climb struct {
-	alert api.Alert
-	seen  [tiers]time.Time // zero where it has not been seen
-	times [tiers]int       // how often: more than once is a fault
+// trackedAlert is one alert on its way up, as the tails saw it.
+type trackedAlert struct {
+	alert     api.Alert
+	seen      [numTiers]time.Time // zero where it has not been seen
+	seenCount [numTiers]int       // how often: more than once is a fault
 }
 
-// up is how long after detection the alert was seen at a tier.
-func (c *climb) up(tier int) time.Duration { return c.seen[tier].Sub(c.alert.Detected) }
+// latency is how long after detection the alert was seen at a tier.
+func (a *trackedAlert) latency(tier int) time.Duration { return a.seen[tier].Sub(a.alert.Detected) }
 
 // watcher follows the alert tails of the three tiers and remembers when each record was seen where.
 type watcher struct {
 	mu      sync.Mutex
-	climbs  map[string]*climb // by record ID
-	order   []*climb          // in the order of first sight
-	counts  [tiers]int        // records seen at each tier
-	changed chan struct{}     // closed and replaced when something was seen
+	alerts  map[string]*trackedAlert // by record ID
+	order   []*trackedAlert          // in the order of first sight
+	counts  [numTiers]int            // records seen at each tier
+	changed chan struct{}            // closed and replaced when something was seen
 }
 
 func newWatcher() *watcher {
-	return &watcher{climbs: map[string]*climb{}, changed: make(chan struct{})}
+	return &watcher{alerts: map[string]*trackedAlert{}, changed: make(chan struct{})}
 }
 
 // tail follows one tier until ctx ends. When the node it listens to goes away it goes on with another of the site, from where it
@@ -49,28 +49,28 @@ func (w *watcher) tail(ctx context.Context, tier int, nodes []*Node, ready func(
 		n := nodes[i%len(nodes)]
 		_ = n.Client().TailAlerts(ctx, api.TailRequest{After: after}, ready, func(a api.Alert) error { // ends when the node does; the next is tried
 			after = a.Position
-			w.see(tier, a)
+			w.record(tier, a)
 			return nil
 		})
 		select {
 		case <-ctx.Done():
-		case <-time.After(pollEvery):
+		case <-time.After(pollInterval):
 		}
 	}
 }
 
-func (w *watcher) see(tier int, a api.Alert) {
+func (w *watcher) record(tier int, a api.Alert) {
 	now := time.Now()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	c := w.climbs[a.ID]
+	c := w.alerts[a.ID]
 	if c == nil {
-		c = &climb{alert: a}
-		w.climbs[a.ID] = c
+		c = &trackedAlert{alert: a}
+		w.alerts[a.ID] = c
 		w.order = append(w.order, c)
 	}
-	c.times[tier]++
-	if c.times[tier] == 1 {
+	c.seenCount[tier]++
+	if c.seenCount[tier] == 1 {
 		c.seen[tier] = now
 		w.counts[tier]++
 	}
@@ -101,10 +101,10 @@ func (w *watcher) wait(ctx context.Context, tier, n int) error {
 }
 
 // since returns copies of the climbs from the i-th on.
-func (w *watcher) since(i int) []climb {
+func (w *watcher) since(i int) []trackedAlert {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	out := make([]climb, 0, len(w.order)-i)
+	out := make([]trackedAlert, 0, len(w.order)-i)
 	for _, c := range w.order[i:] {
 		out = append(out, *c)
 	}
@@ -128,17 +128,17 @@ func quantile(all []time.Duration, q float64) time.Duration {
 	return sorted[min(len(sorted)-1, int(q*float64(len(sorted))))]
 }
 
-// account compares the records three ledgers hold of one origin.
-type account struct {
+// ledgerComparison compares the records three ledgers hold of one origin.
+type ledgerComparison struct {
 	county, city, province int
 	lost                   int // records of the county that a tier above lacks
 	duplicated             int // records a ledger holds more than once, or under two numbers
-	strange                int // records a tier above holds that the county does not
+	unexpected             int // records a tier above holds that the county does not
 }
 
-// compare reads the ledgers in full, by record ID.
-func compare(county, city, province []api.AlertID) account {
-	a := account{county: len(county), city: len(city), province: len(province)}
+// compareLedgers reads the ledgers in full, by record ID.
+func compareLedgers(county, city, province []api.AlertID) ledgerComparison {
+	a := ledgerComparison{county: len(county), city: len(city), province: len(province)}
 	own := map[string]bool{}
 	for _, r := range county {
 		own[r.ID] = true
@@ -158,7 +158,7 @@ func compare(county, city, province []api.AlertID) account {
 			}
 			ids[r.ID], places[p] = true, true
 			if i > 0 && !own[r.ID] {
-				a.strange++
+				a.unexpected++
 			}
 		}
 		if i > 0 {
@@ -173,4 +173,4 @@ func compare(county, city, province []api.AlertID) account {
 }
 
 // equal tells whether all three hold exactly the same records.
-func (a account) equal() bool { return a.lost == 0 && a.duplicated == 0 && a.strange == 0 }
+func (c ledgerComparison) equal() bool { return c.lost == 0 && c.duplicated == 0 && c.unexpected == 0 }

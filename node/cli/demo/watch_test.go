@@ -23,8 +23,8 @@ func ids(ids ...string) []api.AlertID {
 func TestCompareFindsEveryKindOfFault(t *testing.T) {
 	f := func(county, city, province []api.AlertID, lost, duplicated, strange int) {
 		t.Helper()
-		a := compare(county, city, province)
-		if a.lost != lost || a.duplicated != duplicated || a.strange != strange || a.equal() != (lost+duplicated+strange == 0) {
+		a := compareLedgers(county, city, province)
+		if a.lost != lost || a.duplicated != duplicated || a.unexpected != strange || a.equal() != (lost+duplicated+strange == 0) {
 			t.Errorf("%+v, want %d lost, %d duplicated, %d strange", a, lost, duplicated, strange)
 		}
 	}
@@ -57,23 +57,23 @@ func TestQuantileIsNearestRank(t *testing.T) {
 
 func TestWatcherCountsARecordOncePerTier(t *testing.T) {
 	w := newWatcher()
-	w.see(atCounty, api.Alert{ID: "a"})
-	w.see(atCity, api.Alert{ID: "a"})
-	w.see(atCity, api.Alert{ID: "a"})
-	w.see(atProvince, api.Alert{ID: "b"})
-	if n, _ := w.count(atCity); n != 1 || w.len() != 2 {
+	w.record(tierCounty, api.Alert{ID: "a"})
+	w.record(tierCity, api.Alert{ID: "a"})
+	w.record(tierCity, api.Alert{ID: "a"})
+	w.record(tierProvince, api.Alert{ID: "b"})
+	if n, _ := w.count(tierCity); n != 1 || w.len() != 2 {
 		t.Errorf("%d at the city, %d in all", n, w.len())
 	}
-	if c := w.since(0)[0]; c.times != [tiers]int{1, 2, 0} {
-		t.Errorf("%v", c.times)
+	if c := w.since(0)[0]; c.seenCount != [numTiers]int{1, 2, 0} {
+		t.Errorf("%v", c.seenCount)
 	}
-	if err := w.wait(t.Context(), atProvince, 1); err != nil {
+	if err := w.wait(t.Context(), tierProvince, 1); err != nil {
 		t.Error(err)
 	}
 	ctx, cancel := context.WithCancelCause(t.Context())
 	why := errors.New("why")
 	cancel(why)
-	if err := w.wait(ctx, atProvince, 2); !errors.Is(err, why) {
+	if err := w.wait(ctx, tierProvince, 2); !errors.Is(err, why) {
 		t.Errorf("%v", err)
 	}
 }
@@ -82,12 +82,12 @@ func TestPrinterFitsItsWidth(t *testing.T) {
 	var b bytes.Buffer
 	p := newPrinter(&b, false, func(string) string { return "" })
 	p.columns = 60
-	p.title()
-	p.begin("x", "烽", "Heading", "标题")
-	p.fact("440106 天河区", strings.Repeat("检测 detection ", 10), "7.4 ms")
+	p.printTitle()
+	p.beginStep("x", "烽", "Heading", "标题")
+	p.row("440106 天河区", strings.Repeat("检测 detection ", 10), "7.4 ms")
 	p.note("%s", strings.Repeat("理由 because of something long ", 6))
 	p.note("%s", strings.Repeat("长", 100))
-	p.end(nil)
+	p.endStep(nil)
 	for i, line := range strings.Split(b.String(), "\n") {
 		if i > 4 && terminal.Width(line) > 60 {
 			t.Errorf("line %d is %d wide: %q", i, terminal.Width(line), line)
@@ -107,12 +107,12 @@ func TestPrinterFitsItsWidth(t *testing.T) {
 func TestPrinterForProgramsPrintsObjectsOnly(t *testing.T) {
 	var b bytes.Buffer
 	p := newPrinter(&b, true, func(string) string { return "" })
-	p.title()
-	p.begin("policy", "令", "Heading", "标题")
-	p.fact("a", "b", "c")
+	p.printTitle()
+	p.beginStep("policy", "令", "Heading", "标题")
+	p.row("a", "b", "c")
 	p.note("d")
-	p.say("e")
-	p.end(map[string]any{"n": 1})
+	p.printf("e")
+	p.endStep(map[string]any{"n": 1})
 	if got := b.String(); !strings.HasPrefix(got, `{"ms":`) || !strings.HasSuffix(got, `,"n":1,"number":1,"step":"policy"}`+"\n") || strings.Count(got, "\n") != 1 {
 		t.Errorf("%q", got)
 	}
