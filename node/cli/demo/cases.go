@@ -15,7 +15,8 @@ import (
 
 type formFields = map[string]string
 
-// createCases gives the day its incidents, tickets and a warning, through the API. The demo has nobody's key: its approvals are by telephone, and owe their signatures.
+// createCases adds the simulated day's incidents, tickets and a warning through the API. The demo holds no user's
+// signing key, so its approvals are recorded as given by telephone, with the signatures outstanding.
 func (s *scenario) createCases(ctx context.Context, sites []trafficSite) error {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
@@ -28,7 +29,7 @@ func (s *scenario) createCases(ctx context.Context, sites []trafficSite) error {
 	return nil
 }
 
-// openCaseWithEntries opens a case and enters what followed.
+// openCaseWithEntries opens a case and adds the entries to it.
 func openCaseWithEntries(ctx context.Context, c *api.Client, o cases.Opening, entries ...cases.Entry) (cases.View, error) {
 	v, err := casesmod.OpenCase(ctx, c, o)
 	for i := 0; err == nil && i < len(entries); i++ {
@@ -44,7 +45,7 @@ func phoneReport(office, caller, answered string, at time.Time) cases.Entry {
 	return cases.Entry{What: "报告", By: office, Stated: caller, At: at, Said: formFields{"via": "电话", "answered": answered}}
 }
 
-// createClosedIncident is over, with one call that was late.
+// createClosedIncident creates a closed incident in which one telephone report was late.
 func createClosedIncident(ctx context.Context, c *api.Client) (cases.View, error) {
 	ago := func(minutes time.Duration) time.Time { return time.Now().Add(-minutes * time.Minute) }
 	form := formFields{"form": "事件信息报告"}
@@ -66,7 +67,8 @@ func createClosedIncident(ctx context.Context, c *api.Client) (cases.View, error
 	)
 }
 
-// createBreachIncident has just been verified: its clocks run while the visitor looks.
+// createBreachIncident creates an incident that has just been verified, so its time limits are running while the user
+// explores the console.
 func createBreachIncident(ctx context.Context, c *api.Client) error {
 	var found triage.Listing
 	if err := poll(ctx, func() (ok bool, err error) {
@@ -91,7 +93,7 @@ func createBreachIncident(ctx context.Context, c *api.Client) error {
 	return err
 }
 
-// createTickets are tickets at three stages.
+// createTickets creates three tickets: one closed, one awaiting a retest, and one that failed its retest.
 func createTickets(ctx context.Context, c *api.Client) error {
 	ticket := func(address string, severity int, title, found, impact string, tasks ...string) cases.Opening {
 		return cases.Opening{
@@ -125,7 +127,7 @@ func (s *scenario) issueWarning(ctx context.Context, sites []trafficSite) error 
 		c := sites[i].node.Client()
 		err = poll(ctx, func() (bool, error) {
 			_, err := casesmod.EnterCase(ctx, c, v.Number, cases.Entry{What: "确认收到"})
-			if api.CodeOf(err) == api.CodeNotFound { // still on its way down
+			if api.CodeOf(err) == api.CodeNotFound { // the warning has not reached this site yet
 				return false, nil
 			}
 			return err == nil, err

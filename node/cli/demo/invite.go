@@ -9,12 +9,14 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// createAdmin makes the first account of the province and returns the address that opens it once. It has every role but the auditor's.
+// createAdmin creates the province's first account, with every role but the auditor's, and returns its one-time login
+// URL.
 func (s *scenario) createAdmin(ctx context.Context) (string, error) {
 	return s.newAccount(ctx, api.NewUser{Name: "admin", FullName: "管理员", Roles: user.SoleOfficerRoles(), Sole: true})
 }
 
-// roleAccounts are one for each role. Those of the duty room and of the unit are persons of the directory.
+// roleAccounts returns one account for each role. The accounts of the duty room and of the unit belong to persons in
+// the directory.
 func roleAccounts() []api.NewUser {
 	account := func(role user.Role, name, full string, groups ...string) api.NewUser {
 		return api.NewUser{Name: name, FullName: full, Roles: []user.Role{role}, Groups: groups}
@@ -26,7 +28,7 @@ func roleAccounts() []api.NewUser {
 	}
 }
 
-// withAccounts fills the last column of a table of persons for those who have one of roleAccounts.
+// withAccounts fills in the account name, the last column of a CSV table of persons, for those in roleAccounts.
 func withAccounts(persons string) string {
 	rows := strings.Split(persons, "\n")
 	for i, row := range rows {
@@ -39,7 +41,7 @@ func withAccounts(persons string) string {
 	return strings.Join(rows, "\n")
 }
 
-// createRoleAccounts makes the accounts of the roles, and returns the address of each.
+// createRoleAccounts creates an account for each role, and returns their one-time login URLs.
 func (s *scenario) createRoleAccounts(ctx context.Context) (links map[user.Role]string, err error) {
 	links = map[user.Role]string{}
 	if s.opts.Bare {
@@ -56,7 +58,7 @@ func (s *scenario) createRoleAccounts(ctx context.Context) (links map[user.Role]
 	return links, nil
 }
 
-// newAccount makes an account at the province, and returns the address that opens it once.
+// newAccount creates an account at the province, and returns its one-time login URL.
 func (s *scenario) newAccount(ctx context.Context, u api.NewUser) (string, error) {
 	c := s.lab.Node(province + "/n1").Client()
 	created, err := c.AddUser(ctx, u)
@@ -71,7 +73,7 @@ func (s *scenario) newAccount(ctx context.Context, u api.NewUser) (string, error
 	return st.Console + "/welcome#" + link.Link, err
 }
 
-// printSitesJSON tells a program where the sites are.
+// printSitesJSON prints the login URLs and each site's console address and data directory as JSON.
 func (s *scenario) printSitesJSON(ctx context.Context, link string, links map[user.Role]string) error {
 	sites := map[string]any{}
 	for _, n := range s.lab.Nodes {
@@ -87,7 +89,7 @@ func (s *scenario) printSitesJSON(ctx context.Context, link string, links map[us
 	return nil
 }
 
-// printInstructions tells a person what to try, and last of all the address for a browser.
+// printInstructions prints commands to try, followed by the console's login URL.
 func (s *scenario) printInstructions(link string, links map[user.Role]string) {
 	heading := func(bold, dim string) {
 		s.out.write("\n  " + s.out.style.Bold(bold) + "  " + s.out.style.Dim(dim) + "\n")

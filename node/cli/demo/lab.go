@@ -17,32 +17,33 @@ import (
 	"fengsui/node/api"
 )
 
-// socketPathMax is the longest name of a unix socket, less the end mark.
+// socketPathMax is the maximum length of a unix socket path, without the terminating NUL.
 const socketPathMax = 107
 
-// LabConfig of a Lab.
+// LabConfig configures a Lab.
 type LabConfig struct {
 	Binary  string   // the fengsui binary; "" = this program
 	Environ []string // added to every child's environment
-	Root    string   // directory to make the lab's directory in; "" = the system's
-	Seed    uint64   // of the relays
+	Root    string   // parent of the lab's directory; "" = the system's temporary directory
+	Seed    uint64   // random seed of the relays
 	Small   bool     // Grow gives every site one node
 }
 
-// Lab is a set of nodes as processes on this machine, and a relay. Failed tells when one of them ended without being told to.
+// Lab is a set of nodes that run as processes on this machine, and the relays between their sites. Failed signals when
+// one of them exits unexpectedly.
 type Lab struct {
 	Dir    string // temporary directory, removed by Close
 	Nodes  []*Node
-	Relays map[string]*faultnet.Relay // to its parent, by the code of a site
+	Relays map[string]*faultnet.Relay // by site code: the relay between the site and its parent
 
 	binary     string
 	environ    []string
 	seed       uint64
-	lastPort   int // the last one given
+	lastPort   int // offset of the last port assigned
 	spawner    *spawner
 	wg         sync.WaitGroup
 	small      bool
-	stopRelays []context.CancelFunc // of the relays
+	stopRelays []context.CancelFunc
 
 	failed   chan struct{}
 	failOnce sync.Once
@@ -53,7 +54,7 @@ type Lab struct {
 	closeErr  error
 }
 
-// NewLab makes the directory; nodes are added to it.
+// NewLab creates a lab's directory. The lab has no nodes yet.
 func NewLab(c LabConfig) (*Lab, error) {
 	if c.Binary == "" {
 		self, err := os.Executable()
@@ -75,10 +76,10 @@ func NewLab(c LabConfig) (*Lab, error) {
 	}, nil
 }
 
-// Failed is closed when a process ended without being told to; Failure says which.
+// Failed returns a channel that is closed when a process exits unexpectedly. Failure then returns the error.
 func (l *Lab) Failed() <-chan struct{} { return l.failed }
 
-// Failure is why Failed was closed. Only valid after that.
+// Failure returns the error that closed the Failed channel. It is valid only after that.
 func (l *Lab) Failure() error { return l.failure }
 
 func (l *Lab) fail(err error) { l.failOnce.Do(func() { l.failure = err; close(l.failed) }) }
@@ -101,10 +102,10 @@ func (l *Lab) Reserve(site string, names ...string) ([]*Node, error) {
 	return out, nil
 }
 
-// The ports of nodes lie below those that the system hands out by itself, so that nobody is given one while its node is away.
+// Node ports are below the ephemeral range, so that the system does not assign a stopped node's port to another socket.
 const portFirst, portCount = 12000, 20000
 
-// freePort returns the next address of the loopback interface that nobody listens on.
+// freePort returns the next loopback address whose UDP port is unused.
 func (l *Lab) freePort() (addr string, err error) {
 	for range portCount {
 		l.lastPort++
@@ -117,7 +118,7 @@ func (l *Lab) freePort() (addr string, err error) {
 	return "", err
 }
 
-// Node finds a node by its full name; nil where there is none.
+// Node returns the node with the given full name, or nil.
 func (l *Lab) Node(id string) *Node {
 	for _, n := range l.Nodes {
 		if n.ID() == id {
@@ -158,8 +159,9 @@ func (l *Lab) startRelay(site string) error {
 	return nil
 }
 
-// Init makes a node with `fengsui node init`. invite is a token, "" for the first node of a root. It returns when the node is
-// enrolled, which for a site's first node means approved. Built-in detection is left off: the stories count the alerts of the rules that they issue.
+// Init creates a node with `fengsui node init`. invite is a token, or "" for the first node of a root site. Init
+// returns when the node is enrolled, which for a site's first node requires approval. Built-in detection is off,
+// because the scenarios count the alerts of the rules that they issue.
 func (l *Lab) Init(ctx context.Context, n *Node, name, invite string, settings ...string) error {
 	args := []string{"node", "init", "--json", "--builtin=false", "--data", n.Data, "--site", n.Site, "--node", n.Name, "--listen", n.Addr}
 	if name != "" {
@@ -175,13 +177,13 @@ func (l *Lab) Init(ctx context.Context, n *Node, name, invite string, settings .
 	return err
 }
 
-// InviteNode asks a running node for the token of a further node of its site.
+// InviteNode asks a running node for an invitation token for another node of its site.
 func (l *Lab) InviteNode(ctx context.Context, at *Node, name string) (string, error) {
 	out, err := l.call(ctx, "", "node", "invite", name, "--data", at.Data)
 	return strings.TrimSpace(string(out)), err
 }
 
-// InviteSite asks a running node for the token of a site below its own.
+// InviteSite asks a running node for an invitation token for a child site.
 func (l *Lab) InviteSite(ctx context.Context, at *Node, site, name string) (string, error) {
 	out, err := l.call(ctx, "", "site", "invite", site, "--name", name, "--data", at.Data)
 	return strings.TrimSpace(string(out)), err
@@ -208,11 +210,11 @@ func (l *Lab) Approve(ctx context.Context, at *Node, site string) error {
 	return err
 }
 
-// pollInterval is how often a state is looked at that cannot be waited for.
+// pollInterval is the initial interval for polling a state that has no change notification.
 const pollInterval = 10 * time.Millisecond
 
-// poll calls f until it says true, fails for good, or ctx ends. Refusals that come and go (no quorum, not running yet) are retried;
-// when ctx ends the last of them is told.
+// poll calls f until it returns true or a permanent error, or ctx ends. It retries transient errors (no quorum, not
+// running yet), and includes the last of them in its error when ctx ends.
 func poll(ctx context.Context, f func() (bool, error)) error {
 	for began := time.Now(); ; {
 		ok, err := f()
@@ -222,13 +224,13 @@ func poll(ctx context.Context, f func() (bool, error)) error {
 		if err != nil && !isTransient(err) {
 			return err
 		}
-		if !task.Sleep(ctx, pollInterval+time.Since(began)/20) { // who has waited long asks less often
+		if !task.Sleep(ctx, pollInterval+time.Since(began)/20) { // the interval grows with the time already waited
 			return errors.Join(context.Cause(ctx), err)
 		}
 	}
 }
 
-// isTransient tells refusals that may be gone in a moment.
+// isTransient reports whether err is an API error that is worth retrying.
 func isTransient(err error) bool {
 	switch api.CodeOf(err) {
 	case api.CodeNoQuorum, api.CodeUnavailable, api.CodeNotRunning, api.CodeInterrupted, api.CodeBusy, api.CodeTimeout:
@@ -237,10 +239,10 @@ func isTransient(err error) bool {
 	return false
 }
 
-// engineExitTimeout is how long the engines of killed nodes may take to notice and end. They write until then.
+// engineExitTimeout is how long the event store engines of killed nodes may take to exit. They write files until then.
 const engineExitTimeout = 10 * time.Second
 
-// removeDir removes the directory.
+// removeDir removes the lab's directory, retrying for up to engineExitTimeout.
 func (l *Lab) removeDir() (err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), engineExitTimeout)
 	defer cancel()
@@ -250,12 +252,13 @@ func (l *Lab) removeDir() (err error) {
 	return err
 }
 
-// Close ends all processes, the relay, and removes the directory. Nodes are not asked to stop in order: nothing they hold is wanted any more.
+// Close kills all processes, stops the relays and removes the directory. Nodes are not stopped gracefully, because
+// their data is discarded.
 func (l *Lab) Close() error {
 	l.closeOnce.Do(func() {
 		var errs []error
-		for _, n := range l.Nodes { // all at once: the last would be busy looking for the first
-			_, _ = n.signal(os.Kill, true) // Kill tells
+		for _, n := range l.Nodes { // kill all at once, or the last nodes would be busy reconnecting to the first
+			_, _ = n.signal(os.Kill, true) // Kill below reports errors
 		}
 		for _, n := range l.Nodes {
 			errs = append(errs, n.Kill())

@@ -20,16 +20,17 @@ import (
 
 const (
 	dayRules        = "day"           // name of the rule set
-	trafficInterval = 4 * time.Second // something happens somewhere: often enough to see, seldom enough to cost nothing
+	trafficInterval = 4 * time.Second // mean time between simulated events: frequent enough to see, rare enough to be cheap
 )
 
-// trafficSite is a site that has traffic.
+// trafficSite is a site with simulated traffic.
 type trafficSite struct {
 	*day.Site
 	node *Node
 }
 
-// runInteractive gives the tree an ordinary day and takes orders, until ctx ends or something fails. It never returns nil.
+// runInteractive simulates an ordinary day and runs the commands typed on standard input, until ctx ends or a step
+// fails. It never returns nil.
 func (s *scenario) runInteractive(ctx context.Context) error {
 	link, err := s.createAdmin(ctx)
 	if err != nil {
@@ -47,7 +48,7 @@ func (s *scenario) runInteractive(ctx context.Context) error {
 	if err := s.setUpStaff(ctx); err != nil {
 		return err
 	}
-	if !s.opts.JSON { // a person can choose a password while the day is laid out; a program wants to find it whole
+	if !s.opts.JSON { // a user can choose a password while the day's data loads; a program waits for all of it
 		s.printInstructions(link, links)
 	}
 	sites, err := s.startDay(ctx)
@@ -85,7 +86,7 @@ func (s *scenario) runInteractive(ctx context.Context) error {
 	return err
 }
 
-// startDay brings in the further cities, and gives them and the counties the day that lies behind them.
+// startDay adds the extra cities, and feeds them and the counties the traffic of the past day.
 func (s *scenario) startDay(ctx context.Context) (sites []trafficSite, err error) {
 	if _, err := s.lab.RunningNode(province).Client().IssuePolicy(ctx, api.PolicyRequest{Kind: kindRules, Name: dayRules, Body: day.Rules()}); err != nil {
 		return nil, fmt.Errorf("issue the rules of the day: %w", err)
@@ -116,7 +117,7 @@ func (s *scenario) startSiteDay(ctx context.Context, code string, perHour float6
 	return site, s.feedTraces(ctx, site.node, site.Past(time.Now()))
 }
 
-// awaitPolicy waits until a node detects by a policy.
+// awaitPolicy waits until the node's detection has applied the named policy.
 func (n *Node) awaitPolicy(ctx context.Context, name string) error {
 	err := poll(ctx, func() (bool, error) {
 		st, err := n.Client().Status(ctx)
@@ -128,7 +129,7 @@ func (n *Node) awaitPolicy(ctx context.Context, name string) error {
 	return nil
 }
 
-// feedTraces lets a node see traffic, and the county its logs as well.
+// feedTraces replays traffic at a node. For the county, it also delivers the logs.
 func (s *scenario) feedTraces(ctx context.Context, n *Node, t *day.Traces) error {
 	pcap := filepath.Join(s.lab.Dir, "day.pcap")
 	if err := os.WriteFile(pcap, t.Pcap(), 0o600); err != nil {
@@ -153,7 +154,7 @@ func (n *Node) replay(ctx context.Context, request api.ReplayRequest) (api.Repla
 	return r, nil
 }
 
-// sendSyslog sends lines to the node's input for them, if that listens.
+// sendSyslog sends lines to the node's syslog input, if it has one that is listening.
 func (n *Node) sendSyslog(ctx context.Context, lines []byte) error {
 	st, err := n.Client().Status(ctx)
 	i := slices.IndexFunc(st.Inputs, func(in api.InputStatus) bool { return in.Type == "syslog" && len(in.Listens) > 0 })
@@ -168,7 +169,8 @@ func (n *Node) sendSyslog(ctx context.Context, lines []byte) error {
 	return errors.Join(err, conn.Close())
 }
 
-// readLines hands on what is typed. Its goroutine cannot be waited for: a read from a terminal ends only with the process.
+// readLines returns a channel of the lines read from r. Its goroutine cannot be waited for, because a read from a
+// terminal cannot be interrupted.
 func readLines(ctx context.Context, r io.Reader) <-chan string {
 	lines := make(chan string)
 	if r == nil {
@@ -186,7 +188,7 @@ func readLines(ctx context.Context, r io.Reader) <-chan string {
 	return lines
 }
 
-// runCommand carries out an order, and returns when the tree shows it.
+// runCommand runs a cut, mend or attack command, and returns when the sites show its effect.
 func (s *scenario) runCommand(ctx context.Context, command string) error {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
@@ -221,7 +223,7 @@ func (s *scenario) printCommandResult(command string, err error) {
 	}
 }
 
-// awaitLinkOnBothSides waits until every node of a site and its parent see the line between them in a state.
+// awaitLinkOnBothSides waits until a site's parent and every node of the site see their link in the state want.
 func (l *Lab) awaitLinkOnBothSides(ctx context.Context, site, want string) error {
 	if err := l.Link(ctx, parentOf(site), site, want); err != nil {
 		return err

@@ -10,20 +10,20 @@ import (
 	"fengsui/node/infra/terminal"
 )
 
-// printer tells the story: to people as it happens, or to programs as one JSON object a step.
+// printer prints the scenario's progress, as text or as one JSON object for each step.
 type printer struct {
 	w          io.Writer
 	json       bool
 	style      terminal.Style
 	columns    int
-	stepStart  time.Time // of the step
-	stepNumber int       // of the step
-	stepName   string    // its name, for programs
+	stepStart  time.Time
+	stepNumber int
+	stepName   string // used in JSON output
 }
 
 const (
 	maxColumns     = 110 // wider lines are hard to read
-	defaultColumns = 100 // where the output is no terminal
+	defaultColumns = 100 // used if the output is not a terminal
 	minColumns     = 40
 	indent         = "     "
 	nameColumns    = 19
@@ -35,17 +35,18 @@ func newPrinter(w io.Writer, asJSON bool, getenv func(string) string) *printer {
 }
 
 func (p *printer) write(line string) {
-	_, _ = io.WriteString(p.w, line+"\n") // where nobody listens there is nobody to tell
+	_, _ = io.WriteString(p.w, line+"\n") // there is nowhere to report a failed write
 }
 
-// printf prints a line to people. Its parts are plain text: colour is added after the width has been reckoned.
+// printf prints a line in text mode, cut to the terminal's width. The arguments must be plain text, without colour
+// codes.
 func (p *printer) printf(format string, args ...any) {
 	if !p.json {
 		p.write(terminal.Cut(terminal.Clean(fmt.Sprintf(format, args...)), p.columns))
 	}
 }
 
-// printTitle opens the story.
+// printTitle prints the demo's heading in text mode.
 func (p *printer) printTitle() {
 	if p.json {
 		return
@@ -54,7 +55,7 @@ func (p *printer) printTitle() {
 	p.write("  " + p.style.Bold("烽燧 Fengsui") + p.style.Dim("  three tiers on this machine: real processes, real traffic, a cut line, a killed leader"))
 }
 
-// beginStep opens a step: a sign, an English and a Chinese heading.
+// beginStep starts a step, and prints its symbol and its English and Chinese headings.
 func (p *printer) beginStep(step, sign, heading, chinese string) {
 	p.stepStart, p.stepName = time.Now(), step
 	p.stepNumber++
@@ -64,7 +65,7 @@ func (p *printer) beginStep(step, sign, heading, chinese string) {
 	}
 }
 
-// row prints one line of a step: who, what, and a figure at the right edge. What does not fit goes on below.
+// row prints one line of a step: a name, a text and a right-aligned value. Long text wraps onto further lines.
 func (p *printer) row(name, text, value string) {
 	if p.json {
 		return
@@ -78,7 +79,8 @@ func (p *printer) row(name, text, value string) {
 	}
 }
 
-// note prints an aside of a step, in full: it may hold a reason somebody needs.
+// note prints a remark within a step. It wraps the text instead of cutting it, because the text may be an error's
+// reason.
 func (p *printer) note(format string, args ...any) {
 	if p.json {
 		return
@@ -88,7 +90,7 @@ func (p *printer) note(format string, args ...any) {
 	}
 }
 
-// wrap breaks a text into lines of at most room columns, at spaces where there are any. It returns at least one line.
+// wrap breaks s into lines of at most the given width, at spaces where possible. It returns at least one line.
 func wrap(s string, columns int) []string {
 	var out []string
 	for terminal.Width(s) > columns {
@@ -99,7 +101,8 @@ func wrap(s string, columns int) []string {
 	return append(out, s)
 }
 
-// fittingPrefix returns the start of a line that fits, up to a space where there is one, and at least one character.
+// fittingPrefix returns the longest prefix of line that fits the width, ending at a space where possible. It returns at
+// least one character.
 func fittingPrefix(line string, columns int) string {
 	width, end := 0, 0
 	for i, r := range line {
@@ -114,7 +117,7 @@ func fittingPrefix(line string, columns int) string {
 	return line[:end]
 }
 
-// endStep closes a step; fields go to programs, beside its name and time.
+// endStep finishes a step. In JSON mode it prints fields with the step's name and duration.
 func (p *printer) endStep(fields map[string]any) {
 	if !p.json {
 		return
@@ -135,12 +138,12 @@ func (p *printer) writeJSON(v any) {
 	p.write(string(b))
 }
 
-// ms gives a duration as milliseconds with a tenth.
+// ms converts a duration to milliseconds, rounded to a tenth.
 func ms(d time.Duration) float64 {
 	return float64(d.Round(100*time.Microsecond)) / float64(time.Millisecond)
 }
 
-// formatDuration renders a duration for people: 7.4 ms, 312 ms, 6.2 s.
+// formatDuration formats a duration for display: 7.4 ms, 312 ms, 6.2 s.
 func formatDuration(d time.Duration) string {
 	switch {
 	case d < 0:
@@ -153,7 +156,7 @@ func formatDuration(d time.Duration) string {
 	return fmt.Sprintf("%.1f s", d.Seconds())
 }
 
-// printSummary is the last line: the balance for a person, the summary for a program.
+// printSummary prints the last line: b in text mode, or summary in JSON mode.
 func (p *printer) printSummary(b Balance, summary any) {
 	if p.json {
 		p.writeJSON(summary)

@@ -20,10 +20,10 @@ import (
 )
 
 const (
-	readyTimeout = 30 * time.Second // a node that is not ready by then will not be
+	readyTimeout = 30 * time.Second // a node that is not ready by then has failed
 	stopTimeout  = 10 * time.Second // after SIGTERM; then it is killed
-	logLines     = 12               // of a process's log shown when it failed
-	logTailBytes = 16 << 10         // bytes of the log looked at for them
+	logLines     = 12               // log lines shown for a failed process
+	logTailBytes = 16 << 10         // bytes read from the log's end to find those lines
 )
 
 // Node is one node of the lab: its data directory, and its process while it runs.
@@ -42,13 +42,13 @@ type Node struct {
 	running *nodeProcess // nil while it does not run
 }
 
-// nodeProcess is one life of a node's process.
+// nodeProcess is one run of a node's process.
 type nodeProcess struct {
 	cmd           *exec.Cmd
-	ready         chan struct{} // closed when the node has said so
-	exited        chan struct{} // closed when the process is gone
-	err           error         // how it ended; read after exited
-	stopRequested bool          // it was told to end; guarded by Node.mu
+	ready         chan struct{} // closed when the node reports that it is ready
+	exited        chan struct{} // closed when the process has exited
+	err           error         // exit error; valid after exited is closed
+	stopRequested bool          // the exit is expected; guarded by Node.mu
 	readyOnce     sync.Once
 }
 
@@ -58,7 +58,7 @@ func (n *Node) ID() string { return n.Site + "/" + n.Name }
 // Client is the client of the node's local socket.
 func (n *Node) Client() *api.Client { return n.client }
 
-// PID of the running process, or 0.
+// PID returns the ID of the running process, or 0.
 func (n *Node) PID() int {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -68,17 +68,17 @@ func (n *Node) PID() int {
 	return n.running.cmd.Process.Pid
 }
 
-// ProcessError says that a process ended, or did not get ready, and what it said last.
+// ProcessError reports that a process exited or did not become ready, with the end of its log.
 type ProcessError struct {
 	Node string   // such as 440106/n1
-	Err  error    // how it ended
+	Err  error    // exit error
 	Log  []string // last lines of its log
 }
 
-// Error names the process; the log lines are for whoever prints it.
+// Error names the process and the cause. It omits Log, which the caller may print.
 func (p *ProcessError) Error() string { return fmt.Sprintf("process %s: %v", p.Node, p.Err) }
 
-// Unwrap returns how it ended.
+// Unwrap returns the exit error.
 func (p *ProcessError) Unwrap() error { return p.Err }
 
 func (n *Node) failure(err error) error { return &ProcessError{n.ID(), err, n.LogTail()} }
@@ -89,7 +89,7 @@ func (n *Node) LogTail() []string {
 	if err != nil {
 		return nil
 	}
-	defer func() { _ = f.Close() }() // only read
+	defer func() { _ = f.Close() }() // read-only
 	if info, err := f.Stat(); err == nil && info.Size() > logTailBytes {
 		if _, err := f.Seek(-logTailBytes, io.SeekEnd); err != nil {
 			return nil
@@ -138,7 +138,7 @@ func (n *Node) launch() (*nodeProcess, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open log of %s: %w", n.ID(), err)
 	}
-	defer func() { _ = log.Close() }() // the child has its own
+	defer func() { _ = log.Close() }() // the child has its own descriptor
 	cmd := n.lab.command("node", "run", "--data", n.Data, "--json")
 	cmd.Stderr = log
 	cmd.SysProcAttr = processAttributes(n.userns)
@@ -155,7 +155,7 @@ func (n *Node) launch() (*nodeProcess, error) {
 	return r, nil
 }
 
-// watch reads what the node says until it ends, and tells the lab when that was not asked for.
+// watch reads the node's output until the process exits, and reports an unexpected exit to the lab.
 func (n *Node) watch(r *nodeProcess, out io.Reader) {
 	lines := bufio.NewScanner(out)
 	for lines.Scan() {
@@ -175,7 +175,8 @@ func (n *Node) watch(r *nodeProcess, out io.Reader) {
 	}
 }
 
-// signal sends sig to the process; end says that its end is wanted. It returns the life that was signalled, nil where none was.
+// signal sends sig to the process. expectExit marks the process's exit as intended. It returns the signalled process,
+// or nil if none is running.
 func (n *Node) signal(sig os.Signal, expectExit bool) (*nodeProcess, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -200,7 +201,7 @@ func (n *Node) Kill() error {
 	return nil
 }
 
-// Stop asks the process to end in order, and kills it when it does not.
+// Stop asks the process to shut down gracefully, and kills it after stopTimeout.
 func (n *Node) Stop() error {
 	r, err := n.signal(syscall.SIGTERM, true)
 	if r == nil || err != nil {
@@ -219,14 +220,14 @@ func (n *Node) Stop() error {
 	}
 }
 
-// Freeze stops the process where it stands (SIGSTOP); Thaw lets it go on.
+// Freeze suspends the process with SIGSTOP until Thaw.
 func (n *Node) Freeze() error { _, err := n.signal(syscall.SIGSTOP, false); return err }
 
 // Thaw ends a Freeze.
 func (n *Node) Thaw() error { _, err := n.signal(syscall.SIGCONT, false); return err }
 
-// spawner starts all children from one thread, which stays as long as the lab: children ask to be killed when the thread that
-// started them ends, and Go ends threads when it likes.
+// spawner starts all children from one OS thread that lives as long as the lab. Children are killed when the thread
+// that started them exits (Pdeathsig), and Go may end other threads at any time.
 type spawner struct {
 	work chan func()
 	done chan struct{}
@@ -234,7 +235,7 @@ type spawner struct {
 
 func newSpawner() *spawner {
 	s := &spawner{make(chan func()), make(chan struct{})}
-	go func() { // ends with close
+	go func() { // exits when close is called
 		defer close(s.done)
 		lockThread()
 		for f := range s.work {
@@ -255,7 +256,7 @@ func (s *spawner) close() {
 	<-s.done
 }
 
-// command prepares a call of this binary with none of our own settings in its environment.
+// command prepares a command of this binary, without the FENGSUI_ variables of this process's environment.
 func (l *Lab) command(args ...string) *exec.Cmd {
 	cmd := exec.Command(l.binary, args...)
 	for _, kv := range os.Environ() {
@@ -281,7 +282,7 @@ func (l *Lab) callOn(ctx context.Context, host *spawner, stdin string, args ...s
 	if err := host.do(cmd.Start); err != nil {
 		return nil, fmt.Errorf("run fengsui %s: %w", strings.Join(args, " "), err)
 	}
-	stop := context.AfterFunc(ctx, func() { _ = cmd.Process.Kill() }) // Wait below reports
+	stop := context.AfterFunc(ctx, func() { _ = cmd.Process.Kill() }) // Wait below reports the failure
 	defer stop()
 	if err := cmd.Wait(); err != nil {
 		if ctx.Err() != nil {

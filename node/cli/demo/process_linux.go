@@ -7,8 +7,8 @@ import (
 	"syscall"
 )
 
-// processAttributes makes a child die with us, and out of reach of the terminal's Ctrl-C, which is for us alone. userns gives it
-// a user namespace in which it has the right to make network namespaces although we are not root.
+// processAttributes makes a child die with this process, and puts it in its own process group so that Ctrl-C does not
+// reach it. With userns, the child gets a user namespace in which it can create network namespaces without root.
 func processAttributes(userns bool) *syscall.SysProcAttr {
 	a := &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL, Setpgid: true}
 	if userns {
@@ -21,7 +21,7 @@ func processAttributes(userns bool) *syscall.SysProcAttr {
 
 func lockThread() { runtime.LockOSThread() }
 
-// userNamespaces tells whether the kernel lets us have a user namespace, by making one for a process that ends at once.
+// userNamespaces reports whether the kernel allows a user namespace, by running the short-lived cmd in one.
 func userNamespaces(cmd *exec.Cmd) bool {
 	cmd.SysProcAttr = processAttributes(true)
 	return cmd.Run() == nil

@@ -7,7 +7,7 @@ import (
 	"syscall"
 )
 
-// processAttributes: only Linux can tie a child's life to ours.
+// processAttributes sets nothing, because only Linux can kill a child when its parent dies.
 func processAttributes(bool) *syscall.SysProcAttr { return &syscall.SysProcAttr{} }
 
 func lockThread() {}

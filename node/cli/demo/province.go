@@ -18,24 +18,25 @@ import (
 
 const (
 	queryDeadline = 5 * time.Second
-	idleDuration  = 10 * time.Second         // five heart-beats
-	smallReserve  = "limits.free_disk=16MiB" // the usual reserves of 144 sites would take 18 GB of one disk
-	killOneIn     = 12                       // of 122 counties, ten
+	idleDuration  = 10 * time.Second         // five heartbeats
+	smallReserve  = "limits.free_disk=16MiB" // the default reserves of 144 sites would take 18 GB of one disk
+	killOneIn     = 12                       // ten of 122 counties
 )
 
-// provinceScenario is the story told with --shape: as many sites as a province has, each a process with its own ledger. Only the province keeps an event store.
+// provinceScenario is the scenario for --shape: as many sites as a real province has, each a process with its own
+// ledger. Only the province has an event store.
 type provinceScenario struct {
 	*scenario
 	began      time.Time
 	top        *Node
 	counties   []*Node
 	reconciler *reconciler
-	peakMemory uint64 // the most that all processes held after a step
+	peakMemory uint64 // highest total memory of all processes, sampled between steps
 }
 
 func (s *scenario) provinceSteps() []step {
 	p := &provinceScenario{scenario: s, began: time.Now(), reconciler: &reconciler{lab: s.lab}}
-	s.lab.environ = append(s.lab.environ, "GOMAXPROCS=1") // there are far more processes than processors: threads that look for work only take it from others
+	s.lab.environ = append(s.lab.environ, "GOMAXPROCS=1") // there are far more processes than CPUs, so spinning threads would only slow the others
 	steps := []step{{"start", p.startSites}, {"idle", p.measureIdle}, {"policy", p.issuePolicies}, {"alerts", p.attack}, {"dark", p.killCounties}, {"account", p.reconcile}}
 	for i, st := range steps {
 		steps[i].run = func(ctx context.Context) error {
@@ -48,7 +49,8 @@ func (s *scenario) provinceSteps() []step {
 	return steps
 }
 
-// forEachNode does something with every node, with a few more at a time than there are processors: most of it waits.
+// forEachNode calls do for every node. It runs twice as many calls at once as there are CPUs, because the calls mostly
+// wait.
 func forEachNode(ctx context.Context, nodes []*Node, do func(context.Context, *Node) error) error {
 	g, ctx := errgroup.WithContext(ctx)
 	g.SetLimit(2 * runtime.GOMAXPROCS(0))
@@ -102,7 +104,7 @@ func (p *provinceScenario) startSites(ctx context.Context) error {
 	return nil
 }
 
-// awaitOnlineSites waits until the province's picture of the tree has so many sites online.
+// awaitOnlineSites waits until the province's topology shows want sites online.
 func (p *provinceScenario) awaitOnlineSites(ctx context.Context, want int) error {
 	seen := 0
 	err := poll(ctx, func() (bool, error) {
@@ -125,7 +127,7 @@ func countOnline(site api.TopologySite) (n int) {
 	return n
 }
 
-// measureIdle measures what the nodes of the province and of a county cost while nothing happens.
+// measureIdle measures the CPU and memory use of an idle province node and county node.
 func (p *provinceScenario) measureIdle(ctx context.Context) error {
 	p.out.beginStep("idle", "静", "Nothing happens; what does that cost?", "空闲：处理器与内存")
 	nodes := []*Node{p.top, p.counties[0]}
@@ -144,7 +146,7 @@ func (p *provinceScenario) measureIdle(ctx context.Context) error {
 	return nil
 }
 
-// issuePolicies sends rules to every site, and a block list after them.
+// issuePolicies issues rules to every site, and then a block list.
 func (p *provinceScenario) issuePolicies(ctx context.Context) error {
 	p.out.beginStep("policy", "令", "The province issues rules and a block list to all", "政令下达：签发、中继、生效")
 	rules, err := p.issue(ctx, kindRules, p.rules, nil, "applied")
@@ -167,7 +169,7 @@ func (p *provinceScenario) issuePolicies(ctx context.Context) error {
 	return nil
 }
 
-// attack lets every county see the capture.
+// attack replays the capture at every county.
 func (p *provinceScenario) attack(ctx context.Context) error {
 	p.out.beginStep("alerts", "烽", "Every county is attacked", "烽火传警：县区发现，省市即知")
 	if err := forEachNode(ctx, p.counties, p.detect); err != nil {
@@ -190,7 +192,7 @@ func (p *provinceScenario) detect(ctx context.Context, n *Node) error {
 	return p.reconciler.replay(ctx, n, p.pcap)
 }
 
-// querySubtree puts a question to the whole tree, which so many sites must answer.
+// querySubtree queries the whole tree, and checks that the number of sites that answer equals living.
 func (p *provinceScenario) querySubtree(ctx context.Context, living int) (time.Duration, error) {
 	r, err := p.top.Client().Query(ctx, api.QueryRequest{Expr: "*", Scope: "subtree", Deadline: queryDeadline, Limit: 10})
 	if err != nil {
@@ -204,7 +206,8 @@ func (p *provinceScenario) querySubtree(ctx context.Context, living int) (time.D
 	return r.Elapsed, nil
 }
 
-// killCounties kills some counties the moment they have detected more, asks before anybody knows, and starts them again.
+// killCounties kills some counties right after they have detected more alerts, queries the tree before they are known
+// to be offline, and restarts them.
 func (p *provinceScenario) killCounties(ctx context.Context) error {
 	dead := p.counties[:max(1, len(p.counties)/killOneIn)]
 	p.out.beginStep("dark", "断", fmt.Sprintf("%d of %d counties killed; the others answer", len(dead), len(p.counties)), "失联：谁没有回答，一目了然")

@@ -9,7 +9,7 @@ import (
 	"fengsui/node/api"
 )
 
-// Balance says what has become of the alerts that counties detected.
+// Balance counts how many of the alerts that counties detected arrived at the sites above.
 type Balance struct {
 	Detected   int `json:"detected"`
 	City       int `json:"city"` // of those, in the ledgers of their cities
@@ -18,16 +18,16 @@ type Balance struct {
 	Duplicated int `json:"duplicated"`
 }
 
-// reconciler remember what the detectors of many sites have raised, and hold the ledgers against it.
+// reconciler counts the alerts that each site has raised, and compares the ledgers with those counts.
 type reconciler struct {
 	lab   *Lab
-	moved map[string]string // counties that are below another city than their code says
+	moved map[string]string // parent city of each county that has moved from the city in its code
 
 	mu     sync.Mutex
 	raised map[string]int // by site
 }
 
-// replay lets a node see a capture.
+// replay replays a capture at a node and counts its alerts.
 func (re *reconciler) replay(ctx context.Context, n *Node, pcap string) error {
 	r, err := n.replay(ctx, api.ReplayRequest{Path: pcap, Rebase: true})
 	re.mu.Lock()
@@ -39,10 +39,11 @@ func (re *reconciler) replay(ctx context.Context, n *Node, pcap string) error {
 	return err
 }
 
-// reconcile waits until nothing is under way, and compares each county's ledger with its city's and the province's by record ID.
+// reconcile waits until all alerts are delivered, and compares each county's ledger with its city's and the province's
+// by record ID.
 func (re *reconciler) reconcile(ctx context.Context) (sum Balance, err error) {
 	idsBySite := map[string]map[string][]api.AlertID{}
-	for i := len(re.lab.Nodes) - 1; i >= 0; i-- { // children first: what they have delivered, their parents have
+	for i := len(re.lab.Nodes) - 1; i >= 0; i-- { // children first, so that each parent already has their alerts
 		n := re.lab.Nodes[i]
 		if idsBySite[n.Site], err = n.awaitDelivered(ctx); err != nil {
 			return sum, err
@@ -62,7 +63,7 @@ func (re *reconciler) reconcile(ctx context.Context) (sum Balance, err error) {
 	return sum, err
 }
 
-// awaitDelivered waits until the node's parent has acknowledged all its alerts, and returns them by their origin.
+// awaitDelivered waits until the node's parent has acknowledged all its alerts, and returns them by origin.
 func (n *Node) awaitDelivered(ctx context.Context) (map[string][]api.AlertID, error) {
 	var all []api.AlertID
 	err := poll(ctx, func() (bool, error) {

@@ -13,60 +13,62 @@ import (
 	"fengsui/node/infra/terminal"
 )
 
-// Options of Run.
+// Options configures Run.
 type Options struct {
 	Warning string // printed once the files have been read
 
-	Once    bool     // end after the story even on a terminal
-	Small   bool     // one node a site and no story: only the tree at work, until ctx ends
-	Bare    bool     // while the tree is at work: only traffic and cases, no other sample data and no account for each role
-	Shape   Shape    // a whole province of this size, with a story of its own
-	Cities  int      // how many the province has while the tree is at work; 0 = 1
-	JSON    bool     // one object a step instead of prose
-	Keep    bool     // leave the directory, to look at what the processes left
+	Once    bool     // exit after the scenario, even on a terminal
+	Small   bool     // one node per site; skip the scenario and run interactively until ctx ends
+	Bare    bool     // in interactive mode, add only traffic and cases: no other sample data or role accounts
+	Shape   Shape    // run the scenario for a whole province of this size
+	Cities  int      // number of cities in interactive mode; 0 = 1
+	JSON    bool     // print one JSON object per step instead of text
+	Keep    bool     // keep the directory for inspection
 	Pcap    string   // capture file to replay instead of the shipped one
 	Rules   []string // rule files instead of the shipped ones
-	Program string   // what the reader calls this program, for the commands to try
+	Program string   // program name shown in the suggested commands
 	Binary  string   // the program to start; "" = this one
 	Environ []string // added to every child's environment
-	Seed    uint64   // of the relay's decisions by chance
+	Seed    uint64   // random seed of the relays
 
-	Stdin          io.Reader // orders while the tree is at work, one a line; may be nil
+	Stdin          io.Reader // commands in interactive mode, one per line; may be nil
 	Stdout, Stderr io.Writer
 	Getenv         func(string) string
-	Lab            func(*Lab) // when given, called once with the lab before anything starts: tests look at it from outside
+	Lab            func(*Lab) // if set, called once with the lab before any node starts; for tests
 }
 
-// StepError says which step of the story was not true.
+// StepError reports which step of the scenario failed.
 type StepError struct {
 	Step string
 	Err  error
 }
 
-// Error names the step and what went wrong.
+// Error returns the step's name and the cause.
 func (e *StepError) Error() string { return "step " + e.Step + ": " + e.Err.Error() }
 
-// Unwrap returns what went wrong.
+// Unwrap returns the cause.
 func (e *StepError) Unwrap() error { return e.Err }
 
 // Summary is the last object of --json.
 type Summary struct {
 	Balance
-	UpP50           float64      `json:"up_ms_p50"` // detection in the county to seen at the province, in quiet operation
+	UpP50           float64      `json:"up_ms_p50"` // from detection in the county to arrival at the province, without load
 	UpP99           float64      `json:"up_ms_p99"`
-	PolicyMS        float64      `json:"policy_ms"`        // rule set issued by the province to applied at the last node of the tree
+	PolicyMS        float64      `json:"policy_ms"`        // from issuing the rule set to its application at the last node
 	OfflineDetected int          `json:"offline_detected"` // alerts the county raised while it was cut off
-	CatchUpMS       float64      `json:"catch_up_ms"`      // line back to all of them at the province
+	CatchUpMS       float64      `json:"catch_up_ms"`      // from restoring the link until all those alerts are at the province
 	Query           QuerySummary `json:"query"`
 }
 
-// QuerySummary counts who answered the question over the subtree while the county was cut off.
+// QuerySummary counts the sites that answered the subtree query while the county was cut off, and those that were
+// offline.
 type QuerySummary struct {
 	Answered int `json:"answered"`
 	Offline  int `json:"offline"`
 }
 
-// Run tells the story. It returns nil when all of it was true, or when ctx ended after it. Processes and directory are gone then.
+// Run runs the scenario. It returns nil if all steps passed, also if ctx ends afterwards. The processes and the
+// directory are removed before it returns.
 func Run(ctx context.Context, o Options) (err error) {
 	if o.Cities < 0 || o.Cities > len(cities()) {
 		return fmt.Errorf("the province has 1 to %d cities, not %d", len(cities()), o.Cities)
@@ -95,7 +97,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		}
 	}()
 	s := &scenario{opts: o, lab: l, out: newPrinter(o.Stdout, o.JSON, o.Getenv), watch: newWatcher()}
-	defer s.wg.Wait() // tails end with ctx
+	defer s.wg.Wait() // the alert tails end with ctx
 	defer cancel(nil)
 	if err := s.prepare(); err != nil {
 		return err
@@ -153,5 +155,5 @@ func (s *scenario) prepare() error {
 	return nil
 }
 
-// stepTimeout bounds one step: whatever it waits for has happened by then, or will not.
+// stepTimeout limits the duration of one step.
 const stepTimeout = 3 * time.Minute

@@ -16,21 +16,22 @@ import (
 	"fengsui/node/api"
 )
 
-// sampleLoader fills the pages of the province's console that the day's traffic and cases leave empty. Everything goes through the API, and
-// whatever is scanned, visited or ordered about is a server of the demo on loopback.
+// sampleLoader fills the pages of the province's console that the simulated traffic and cases leave empty. It uses only
+// the API, and every target that is scanned, checked or sent commands is one of the demo's own servers on loopback.
 type sampleLoader struct {
 	lab            *Lab
 	top, county    *Node
-	closedIncident string // number of the county's closed incident
+	closedIncident string // case number of the county's closed incident
 
-	demoCtx context.Context // of the servers and agents, which outlast the filling
+	demoCtx context.Context // lifetime of the servers and agents, which outlast the loading
 	running *sync.WaitGroup
 }
 
-// maxConcurrentSamples leaves the machine to the visitor: most of the filling is waiting.
+// maxConcurrentSamples keeps the machine responsive for the user. Loading consists mostly of waiting.
 const maxConcurrentSamples = 4
 
-// startSamples fills the pages in the background, and tells the outcome once. A part that fails leaves the others and the demo running.
+// startSamples loads the sample data in the background, and sends the outcome once on the returned channel. If one part
+// fails, the other parts and the demo continue.
 func (s *scenario) startSamples(demoCtx context.Context) <-chan error {
 	done := make(chan error, 1)
 	if s.opts.Bare {
@@ -73,7 +74,7 @@ func (s *sampleLoader) fill(ctx context.Context) error {
 		})
 	}
 	_ = g.Wait()                                            // the errors are in errs
-	return errors.Join(errors.Join(errs...), s.report(ctx)) // last, so that it counts the rest
+	return errors.Join(errors.Join(errs...), s.report(ctx)) // last, so that the report covers the other data
 }
 
 func (s *scenario) reportSamples(err error) {
@@ -99,7 +100,7 @@ func (s *sampleLoader) listen(h http.Handler) (string, error) {
 	return l.Addr().String(), nil
 }
 
-// replay lets a node see a capture at the times that it has.
+// replay replays a capture at a node with its original timestamps.
 func (s *sampleLoader) replay(ctx context.Context, n *Node, name string, pcap []byte) error {
 	path := filepath.Join(s.lab.Dir, name+".pcap")
 	if err := os.WriteFile(path, pcap, 0o600); err != nil {
@@ -109,5 +110,5 @@ func (s *sampleLoader) replay(ctx context.Context, n *Node, name string, pcap []
 	return err
 }
 
-// errorOnly keeps only the error of a call.
+// errorOnly discards a call's result and returns its error.
 func errorOnly[T any](_ T, err error) error { return err }

@@ -12,7 +12,7 @@ import (
 	"fengsui/node/feature/hosts/hostsmod"
 )
 
-// hostFiles are what an agent reads of a server; root says whether root may log in.
+// hostFiles returns the files that an agent reads on a simulated server.
 func hostFiles(permitRootLogin string) map[string]string {
 	return map[string]string{
 		"etc/os-release":      "ID=debian\nVERSION_ID=\"12\"\nPRETTY_NAME=\"Debian GNU/Linux 12\"\n",
@@ -23,7 +23,7 @@ func hostFiles(permitRootLogin string) map[string]string {
 	}
 }
 
-// hosts enrols two real agents, each over a directory that stands for its server. They take no orders.
+// hosts enrols two real agents, each on a directory that simulates its server's file system. They accept no commands.
 func (s *sampleLoader) hosts(ctx context.Context) error {
 	c := s.top.Client()
 	invitation, err := hostsmod.InviteHosts(ctx, c, hostsmod.HostInvite{Group: "政务服务中心", Hosts: 2, Valid: time.Hour})

@@ -35,7 +35,8 @@ import (
 
 func provinceDay() *day.Site { return day.New(province, "省", 6) }
 
-// province gives the province a network of its own: assets in a cloud, a day of traffic and logs, a scanner's report, and tickets from that.
+// province gives the province its own network: assets in a cloud, a day of traffic and logs, a scanner's report, and
+// tickets from that report.
 func (s *sampleLoader) province(ctx context.Context) error {
 	c, site := s.top.Client(), provinceDay()
 	tenant := cloud.Tenant{Name: "政务服务中心", Platform: "省政务云", Unit: "政务服务中心", VPCs: []cloud.VPC{
@@ -52,7 +53,7 @@ func (s *sampleLoader) province(ctx context.Context) error {
 	); err != nil {
 		return err
 	}
-	if err := poll(ctx, func() (bool, error) { // traffic counts for a tenant once its VPCs are zones
+	if err := poll(ctx, func() (bool, error) { // traffic is attributed to a tenant only once its VPCs have become zones
 		list, err := vulnmgmtmod.Weaknesses(ctx, c, vulnmgmt.Filter{Scope: province + "!", Zone: tenant.ID + "/portal", Limit: 1})
 		return list.Total > 0, err
 	}); err != nil {
@@ -136,7 +137,7 @@ func (s *sampleLoader) risks(ctx context.Context) error {
 	)
 }
 
-// registers enters records, and plans a key period that has not begun.
+// registers adds entries to the registers, and plans a key period that has not begun.
 func (s *sampleLoader) registers(ctx context.Context) error {
 	c, today := s.top.Client(), time.Now().In(stats.Beijing())
 	date := today.Format(time.DateOnly)
@@ -152,7 +153,8 @@ func (s *sampleLoader) registers(ctx context.Context) error {
 	return errors.Join(append(errs, errorOnly(casesmod.OpenCase(ctx, c, period)))...)
 }
 
-// triage closes the county's scans, and takes what else is not urgent. The urgent groups are left to the visitor.
+// triage closes the county's alert groups for scans, and takes the other non-urgent groups for handling. The urgent
+// groups are left for the user.
 func (s *sampleLoader) triage(ctx context.Context) error {
 	c := s.county.Client()
 	list, err := triagemod.AlertGroups(ctx, c, triage.Filter{Levels: []string{"3", "4"}, States: []string{"open"}, Limit: 100})
@@ -170,7 +172,8 @@ func (s *sampleLoader) triage(ctx context.Context) error {
 	return err
 }
 
-// report drafts the month's. Submitting and signing it are left to the visitor, since a signature takes a person's key.
+// report drafts the monthly report. Submitting and signing it are left for the user, since a signature needs a user's
+// key.
 func (s *sampleLoader) report(ctx context.Context) error {
 	c := s.top.Client()
 	draft, err := reportmod.BeginReport(ctx, c, stats.Month)

@@ -11,19 +11,19 @@ import (
 	"time"
 )
 
-// webServer is a web server of the county, which knows nothing of Fengsui and writes its access log into a file. It stands behind a proxy, to which it
-// talks over a socket: on the demo's network everything is between nodes.
+// webServer is an ordinary web server in the county, which writes its access log to a file. It acts as if behind a
+// proxy and listens on a unix socket, so that the demo's network carries only traffic between nodes.
 type webServer struct {
 	http   *http.Server
 	socket string
 	log    *os.File
-	mu     sync.Mutex // one line at a time
+	mu     sync.Mutex // serializes writes to log
 }
 
-// attackerIP is whom the proxy names.
+// attackerIP is the client address that the simulated proxy reports.
 const attackerIP = "203.0.113.9"
 
-// startWebServer starts the web server.
+// startWebServer starts a web server that logs to the file log.
 func startWebServer(log string) (*webServer, error) {
 	f, err := os.OpenFile(log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
@@ -35,7 +35,7 @@ func startWebServer(log string) (*webServer, error) {
 		return nil, errors.Join(fmt.Errorf("start the web server: %w", err), f.Close())
 	}
 	s.http = &http.Server{Handler: s, ReadHeaderTimeout: time.Second}
-	go func() { _ = s.http.Serve(l) }() // ends with close
+	go func() { _ = s.http.Serve(l) }() // exits when close is called
 	return s, nil
 }
 
@@ -44,7 +44,7 @@ func (s *webServer) close() {
 	_ = s.log.Close()
 }
 
-// ServeHTTP answers as a server that has been told to keep quiet, and logs in the combined form.
+// ServeHTTP answers every request with 404, and logs it in the Combined Log Format.
 func (s *webServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	const answer = "404 page not found\n"
 	http.Error(w, "404 page not found", http.StatusNotFound)
@@ -53,7 +53,7 @@ func (s *webServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	fmt.Fprintf(s.log, "%s - - [%s] \"%s %s %s\" 404 %d \"-\" %q\n", r.Header.Get("X-Forwarded-For"), time.Now().Format("02/Jan/2006:15:04:05 -0700"), r.Method, r.RequestURI, r.Proto, len(answer), r.UserAgent())
 }
 
-// get sends one request as it is written: a client of the standard library would put the path right.
+// get sends a GET request with path unchanged. The standard library's client would normalize the path.
 func (s *webServer) get(ctx context.Context, path string) error {
 	conn, err := (&net.Dialer{}).DialContext(ctx, "unix", s.socket)
 	if err != nil {

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// The sites of the story (GB/T 2260).
+// The GB/T 2260 codes of the scenario's sites.
 const (
 	province = "440000"
 	city     = "440100"
@@ -21,7 +21,7 @@ var guangdong string
 
 const codeDigits = len(province)
 
-// cities of the province, by code.
+// cities returns the codes of the province's cities.
 func cities() (codes []string) {
 	for line := range strings.Lines(guangdong) {
 		codes = append(codes, line[:codeDigits])
@@ -29,7 +29,8 @@ func cities() (codes []string) {
 	return codes
 }
 
-// counties of the first so many cities: the first of each city, then the second of each, and so on.
+// counties returns the county codes of the first ofCities cities: the first county of each city, then the second of
+// each, and so on.
 func counties(ofCities int) (codes []string) {
 	lines := strings.Split(guangdong, "\n")[:ofCities]
 	for rank, more := 1, true; more; rank++ {
@@ -62,16 +63,17 @@ func parentOf(code string) string {
 	return code[:4] + "00"
 }
 
-// siteLabel shows a site by code and name.
+// siteLabel returns a site's code and name.
 func siteLabel(code string) string { return code + " " + siteName(code) }
 
-// Shape is the size of a province whose sites have one node each. It is a flag's value, written 1,21,122; the zero Shape is none.
+// Shape is the size of a province whose sites have one node each. It is a flag value of the form 1,21,122. The zero
+// Shape means that the flag is not set.
 type Shape struct{ Cities, Counties int }
 
-// String writes the shape as Set reads it.
+// String formats the shape in the form that Set accepts.
 func (s *Shape) String() string { return fmt.Sprintf("1,%d,%d", s.Cities, s.Counties) }
 
-// Set reads a shape that Guangdong has the sites for.
+// Set parses a shape, which must not exceed the cities and counties of Guangdong.
 func (s *Shape) Set(text string) error {
 	var parsed Shape
 	if _, err := fmt.Sscanf(text, "1,%d,%d", &parsed.Cities, &parsed.Counties); err != nil || parsed.String() != text {

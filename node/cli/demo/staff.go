@@ -20,7 +20,8 @@ import (
 	"fengsui/node/soc/notify/gateway"
 )
 
-// Groups of accounts at each site. The duty room holds all roles of its tier, so that one visitor can play every part of the plan.
+// Account groups at each site. The duty room holds all roles of its tier, so that one user can act in every role of the
+// emergency plan.
 const (
 	staffGroup = "duty-room"
 	unitGroup  = "service-centre"
@@ -36,7 +37,7 @@ archives,档案馆,资产管理单位,
 finance,财政局,成员单位;资产管理单位,
 `
 
-// No network gives out numbers that begin with 100.
+// The phone numbers begin with 100, which no carrier assigns.
 const persons = `name,unit,title,phone,filed,deputy,account
 罗文斌,duty-room,副主任,10000000101,leader,许静,
 许静,duty-room,科长,10000000102,,罗文斌,
@@ -62,7 +63,8 @@ const persons = `name,unit,title,phone,filed,deputy,account
 郭颖,finance,网管,10000000702,responder,,
 `
 
-// setUpStaff gives the sites of the story a directory, a roster, a scan and a file drop, as their own people would: through the API.
+// setUpStaff gives the scenario's sites a directory, a duty roster, a scan report and a notification channel that
+// writes files, all through the API.
 func (s *scenario) setUpStaff(ctx context.Context) error {
 	for _, code := range []string{province, city, county, sibling} {
 		c := s.lab.Site(code)[0].Client()
@@ -129,7 +131,8 @@ func enterDirectory(ctx context.Context, c *api.Client, code string, everyRole b
 	return nil
 }
 
-// enterRoster leaves one night a week without an analyst, and puts the demo's officer on duty at whatever hour it is.
+// enterRoster sets a roster that leaves one night a week without an analyst, and puts the demo's officer on duty for
+// the current shift.
 func enterRoster(ctx context.Context, c *api.Client) error {
 	shift := func(name, start string, turns ...string) duty.Shift {
 		s := duty.Shift{Name: name, Start: start}

@@ -9,24 +9,24 @@ import (
 	"fengsui/node/api"
 )
 
-// scenario is one telling.
+// scenario holds the state of one run of the demo.
 type scenario struct {
 	opts  Options
 	lab   *Lab
 	out   *printer
 	watch *watcher
-	wg    sync.WaitGroup // tails
+	wg    sync.WaitGroup // background goroutines, such as alert tails
 	pcap  string
 	rules []byte
 
 	mu      sync.Mutex
-	raised  uint64 // alert records the replays handed to the county's ledger
-	perPass int    // records of one pass
+	raised  uint64 // alert records that the replays wrote to the county's ledger
+	perPass int    // alert records from one replay of the capture
 
-	blocked  []string // what the county's kernel blocks, as read back
+	blocked  []string // entries blocked in the county's kernel, as read back
 	balanced uint64
 
-	closedIncident string // number of the one that the county has closed
+	closedIncident string // case number of the county's closed incident
 
 	summary Summary
 }
@@ -66,7 +66,7 @@ func (s *scenario) steps(demoCtx context.Context) []step {
 	}
 }
 
-// start makes the tree through the real registration.
+// start builds the tree of sites through the real registration.
 func (s *scenario) start(ctx context.Context) error {
 	s.out.beginStep("start", "起", "Eight nodes start, and earn their place in the tree", "建站：邀请、登记、审批、入网")
 	spans, err := s.lab.Grow(ctx)
@@ -87,12 +87,14 @@ func (s *scenario) start(ctx context.Context) error {
 	return nil
 }
 
-// startTails opens the tails of the three tiers, which live as long as the demo, and returns when they stand.
+// startTails starts following the alerts of the three tiers for the rest of the demo, and returns when all three tails
+// are connected.
 func (s *scenario) startTails(demoCtx, ctx context.Context) error {
 	ready := make(chan struct{}, numTiers)
 	for tier, site := range []string{county, city, province} {
 		nodes := s.lab.Site(site)
-		// Begin with the last node: the first is likely to lead, and the leader of the province will be killed.
+		// Begin with the last node, because the first is likely to be the leader, and the province's leader will be
+		// killed.
 		slices.Reverse(nodes)
 		s.wg.Go(func() { s.watch.tail(demoCtx, tier, nodes, func() { ready <- struct{}{} }) })
 	}
@@ -106,8 +108,8 @@ func (s *scenario) startTails(demoCtx, ctx context.Context) error {
 	return nil
 }
 
-// replay runs passes of the capture through the county's detection, each a job of its own with its own state, and returns when
-// all their alerts are in the county's ledger.
+// replay runs the capture through the county's detection passes times, each as a separate job with its own state. It
+// returns when all their alerts are in the county's ledger.
 func (s *scenario) replay(ctx context.Context, passes int, speed float64) (int, error) {
 	total := 0
 	for range passes {
@@ -123,7 +125,7 @@ func (s *scenario) replay(ctx context.Context, passes int, speed float64) (int, 
 	return total, nil
 }
 
-// countyAlertIDs reads the records a node's ledger holds of the county.
+// countyAlertIDs returns the IDs of the county's alerts in a node's ledger.
 func (s *scenario) countyAlertIDs(ctx context.Context, n *Node) ([]api.AlertID, error) {
 	var out []api.AlertID
 	err := poll(ctx, func() (bool, error) {

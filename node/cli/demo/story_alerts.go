@@ -13,10 +13,10 @@ import (
 )
 
 const (
-	replaySpeed    = 5    // of the shipped capture, which lasts about twenty seconds; other captures go as fast as possible
-	maxAlertsShown = 6    // alerts told one by one
-	minBurstAlerts = 2000 // alerts of a burst
-	maxBurstPasses = 200  // at most, for captures with few alerts
+	replaySpeed    = 5 // speed factor for the shipped capture, which lasts about 20 s; others replay at full speed
+	maxAlertsShown = 6 // alerts printed individually
+	minBurstAlerts = 2000
+	maxBurstPasses = 200 // limits the replays of a capture with few alerts
 )
 
 // alerts replays the traffic at the county and follows the alerts to city and province.
@@ -28,7 +28,7 @@ func (s *scenario) alerts(ctx context.Context) error {
 	}
 	shown := make(chan struct{})
 	showing, stop := context.WithCancel(ctx)
-	go func() { defer close(shown); s.printAlerts(showing) }() // ended and waited for below
+	go func() { defer close(shown); s.printAlerts(showing) }() // stopped and waited for below
 	n, err := s.replay(ctx, 1, speed)
 	if err == nil && n == 0 {
 		err = errors.New("no alert: the rules match nothing in the capture")
@@ -59,7 +59,7 @@ func (s *scenario) alerts(ctx context.Context) error {
 	return nil
 }
 
-// printAlerts tells some alerts one by one, each kind of attack once, when the province has them.
+// printAlerts prints some alerts as they reach the province, one for each kind of attack.
 func (s *scenario) printAlerts(ctx context.Context) {
 	printed := map[string]bool{}
 	for len(printed) < maxAlertsShown {
@@ -79,7 +79,7 @@ func (s *scenario) printAlerts(ctx context.Context) {
 	}
 }
 
-// cutLink takes the line between county and city away.
+// cutLink cuts the link between county and city, and checks that the county continues to work.
 func (s *scenario) cutLink(ctx context.Context) error {
 	s.out.beginStep("cut", "断", "The line between county and city is cut; the county goes on alone", "断链：县区自治，检测与封禁不停")
 	before, _ := s.watch.count(tierCity)
@@ -124,7 +124,7 @@ func (s *scenario) cutLink(ctx context.Context) error {
 	return nil
 }
 
-// queryWhileCut asks the whole subtree while one county is dark.
+// queryWhileCut queries the whole subtree while one county is offline.
 func (s *scenario) queryWhileCut(ctx context.Context) ([]api.SiteAnswer, error) {
 	r, err := s.lab.Node(province+"/n1").Client().Query(ctx, api.QueryRequest{Expr: "*", Scope: "subtree", Deadline: 2 * time.Second, Limit: 10})
 	if err != nil {
@@ -148,7 +148,7 @@ func (s *scenario) queryWhileCut(ctx context.Context) ([]api.SiteAnswer, error) 
 	return r.Sites, nil
 }
 
-// restoreLink gives the line back and waits until everything has arrived.
+// restoreLink restores the link and waits until all records have arrived.
 func (s *scenario) restoreLink(ctx context.Context) error {
 	s.out.beginStep("heal", "续", "The line is back; everything arrives, once", "复链：补传不重不漏")
 	began := time.Now()
@@ -174,7 +174,7 @@ func (s *scenario) restoreLink(ctx context.Context) error {
 	return nil
 }
 
-// printLedgersEqual tells that the ledgers hold the same records.
+// printLedgersEqual prints that the three ledgers hold the same records.
 func (s *scenario) printLedgersEqual(a ledgerComparison) {
 	s.out.row("three ledgers", fmt.Sprintf("county %d = city %d = province %d, record by record", a.county, a.city, a.province), "lost 0")
 }

@@ -17,10 +17,10 @@ import (
 	"fengsui/node/feature/threatintel/threatintelmod"
 )
 
-// indicatorIP is an address that no other traffic of the demo has.
+// indicatorIP is an address that appears in no other traffic of the demo.
 const indicatorIP = "198.19.77.7"
 
-// shareIndicator lets the finding of one county raise an alert in a county of another city.
+// shareIndicator shows that an indicator from one county raises an alert in a county of another city.
 func (s *scenario) shareIndicator(ctx context.Context) error {
 	s.out.beginStep("intel", "报", "One county's finding protects a county of another city", "情报上报：一县发现，全省设防")
 	otherCity, otherCounty := cities()[1], counties(2)[1]
@@ -68,7 +68,7 @@ func (s *scenario) shareIndicator(ctx context.Context) error {
 	return nil
 }
 
-// awaitFinding waits until a look-up of the reported address gives what is wanted.
+// awaitFinding waits until the result of looking up indicatorIP satisfies wanted.
 func (n *Node) awaitFinding(ctx context.Context, wanted func(threatintel.Finding) bool) error {
 	err := poll(ctx, func() (bool, error) {
 		found, err := threatintelmod.LookUp(ctx, n.Client(), []string{indicatorIP})

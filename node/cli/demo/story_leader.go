@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// killLeader kills the province's leader in the middle of a burst.
+// killLeader kills the province's leader in the middle of a burst of alerts.
 func (s *scenario) killLeader(ctx context.Context) error {
 	s.out.beginStep("leader", "折", "The province's leader is killed in the middle of a burst", "折将：省级主节点被杀，不丢不重")
 	passes := min(maxBurstPasses, minBurstAlerts/max(1, s.perPass)+1)
@@ -72,7 +72,7 @@ func (s *scenario) killLeader(ctx context.Context) error {
 	return nil
 }
 
-// leaderOf asks the nodes of a site who leads; not is a node that is known not to.
+// leaderOf waits until a node of the site other than exclude is the leader, and returns it.
 func (s *scenario) leaderOf(ctx context.Context, site string, exclude *Node) (*Node, error) {
 	var found *Node
 	err := poll(ctx, func() (bool, error) {
@@ -97,7 +97,7 @@ func (s *scenario) leaderOf(ctx context.Context, site string, exclude *Node) (*N
 	return found, nil
 }
 
-// checkReconciliation closes the books: ledgers equal, and every lane balanced.
+// checkReconciliation checks that the ledgers are equal and that the counts of every stream add up.
 func (s *scenario) checkReconciliation(ctx context.Context) error {
 	s.out.beginStep("account", "账", "The books are closed", "对账：产生 = 已上报 + 待上报")
 	a, err := s.awaitEqualLedgers(ctx)
@@ -122,7 +122,7 @@ func (s *scenario) checkReconciliation(ctx context.Context) error {
 				}
 				if l.Origin == county {
 					here = append(here, map[string]any{"site": site, "origin": l.Origin, "class": l.Class, "produced": l.Produced, "delivered": l.Delivered, "pending": l.Pending})
-					if l.Class == "alert" || l.Class == "alarm" { // the other classes are no alerts
+					if l.Class == "alert" || l.Class == "alarm" { // the other classes are not alerts
 						s.balanced += l.Produced
 					}
 				}

@@ -12,14 +12,14 @@ import (
 	"fengsui/node/infra/sampledata"
 )
 
-// The attack that the web server's log tells of.
+// The attack that appears in the web server's log.
 const (
 	attackPath  = "/download?file=../../../../var/backups/users.sql"
 	attackTitle = "DEMO path traversal in a web server's log"
 )
 
-// logs lets a web server of the county be attacked. Its log arrives there, a rule over logs raises an alert at the province, and a question to the
-// subtree finds the line.
+// logs attacks the county's web server. The county collects the server's log, a Sigma rule raises an alert that reaches
+// the province, and a query to the subtree finds the log line.
 func (s *scenario) logs(ctx context.Context) error {
 	s.out.beginStep("logs", "志", "A county's web server is attacked; its log tells the province", "日志汇聚：规则判日志，一问见原文")
 	rules, err := s.issue(ctx, kindSigma, sigma.Bundle([]sigma.File{{Name: "demo.yml", Text: sampledata.Sigma()}}), nil, "applied")
@@ -39,7 +39,7 @@ func (s *scenario) logs(ctx context.Context) error {
 		}
 	}
 	s.mu.Lock()
-	s.raised++ // the one alert
+	s.raised++ // the attack raises one alert
 	s.mu.Unlock()
 	up, err := s.awaitLogAlert(ctx, began)
 	if err != nil {
@@ -55,7 +55,7 @@ func (s *scenario) logs(ctx context.Context) error {
 	return nil
 }
 
-// awaitLogAlert waits until the province has the alert and returns how long after the attack.
+// awaitLogAlert waits until the province has the alert, and returns the time from the attack to its arrival.
 func (s *scenario) awaitLogAlert(ctx context.Context, began time.Time) (time.Duration, error) {
 	for {
 		_, changed := s.watch.count(tierProvince)
@@ -72,7 +72,7 @@ func (s *scenario) awaitLogAlert(ctx context.Context, began time.Time) (time.Dur
 	}
 }
 
-// awaitLogLine asks the province for the line until the county's store shows it.
+// awaitLogLine queries the province until the county's event store returns the attack's log line.
 func (s *scenario) awaitLogLine(ctx context.Context, began time.Time) (line string, after time.Duration, err error) {
 	client := s.lab.Node(province + "/n1").Client()
 	err = poll(ctx, func() (bool, error) {

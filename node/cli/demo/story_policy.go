@@ -11,7 +11,7 @@ import (
 	"fengsui/node/infra/sampledata"
 )
 
-// documents issued by the demo.
+// Kinds and name of the policies that the demo issues.
 const (
 	kindRules      = "ruleset"
 	kindIndicators = "indicators"
@@ -20,7 +20,7 @@ const (
 	policyName     = "demo"
 )
 
-// policy lets the province issue rules and indicators, and every node of the tree apply them.
+// policy issues rules and indicators at the province, and waits until every node has applied them.
 func (s *scenario) policy(ctx context.Context) error {
 	s.out.beginStep("policy", "令", "The province issues rules; every node of the tree applies them", "政令下达：签发、中继、生效")
 	rules, err := s.issue(ctx, kindRules, s.rules, nil, "applied")
@@ -49,12 +49,12 @@ func (s *scenario) policy(ctx context.Context) error {
 	return nil
 }
 
-// issuedPolicy is one document on its way: what each node did with it, and when.
+// issuedPolicy records how and when each node processed one policy.
 type issuedPolicy struct {
 	kind   string
 	states []api.PolicyState
 	began  time.Time
-	last   time.Duration // until the last node had dealt with it
+	last   time.Duration // time until the last node had processed it
 }
 
 func (p *issuedPolicy) label() string {
@@ -69,7 +69,7 @@ func (p *issuedPolicy) label() string {
 	return "block list"
 }
 
-// delayBySite is how long after issuing the last node of each site had dealt with the document.
+// delayBySite returns, for each site, the time from issuing the policy until the site's last node had processed it.
 func (p *issuedPolicy) delayBySite() (codes []string, after map[string]time.Duration) {
 	after = map[string]time.Duration{}
 	for _, n := range p.states {
@@ -100,7 +100,8 @@ func (p *issuedPolicy) delaysMS() map[string]float64 {
 	return out
 }
 
-// issue issues a document at the province and waits until every node it is for has answered. want is the state all must be in; "" = any final one.
+// issue issues a policy at the province and waits until every targeted node has reported its outcome. want is the state
+// that all must reach; "" accepts any final state.
 func (s *scenario) issue(ctx context.Context, kind string, body []byte, targets []string, want string) (*issuedPolicy, error) {
 	client := s.lab.Node(province + "/n1").Client()
 	d := &issuedPolicy{kind: kind, began: time.Now()}
@@ -139,7 +140,8 @@ func (s *scenario) issue(ctx context.Context, kind string, body []byte, targets 
 	return d, nil
 }
 
-// block lets the province block the attackers: enforced where the node has the right to, refused with the reason where not.
+// block issues a block list against the attackers. Nodes with the necessary privileges enforce it, and the others
+// refuse it with a reason.
 func (s *scenario) block(ctx context.Context) error {
 	s.out.beginStep("block", "禁", "The province blocks the attackers; who may, enforces", "封禁：有权者执行，无权者说明理由")
 	d, err := s.issue(ctx, kindBlock, sampledata.BlockList(), []string{county, sibling}, "")
@@ -174,7 +176,7 @@ func (s *scenario) block(ctx context.Context) error {
 	return nil
 }
 
-// blockedEntries reads back what a node blocks, from its kernel.
+// blockedEntries reads back from a node's kernel the entries that it blocks.
 func (s *scenario) blockedEntries(ctx context.Context, id string) ([]string, error) {
 	e, err := s.lab.Node(id).Client().Enforcement(ctx)
 	if err != nil {

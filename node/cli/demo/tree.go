@@ -17,9 +17,9 @@ import (
 	"fengsui/node/config"
 )
 
-// Grow makes the tree of the story: a province and a city of three nodes, two counties of one, enrolled through the real
-// registration. Each reaches its parent through a relay; the first county may enforce in a namespace of its own. It returns when
-// all sites have their voters and all links stand, with how long each site took.
+// Grow builds the scenario's tree through the real registration: a province and a city of three nodes, and two counties
+// of one. Each site reaches its parent through a relay, and the first county may enforce block lists in its own
+// namespace. Grow returns when all sites have their voters and all links are online, with the time that each site took.
 func (l *Lab) Grow(ctx context.Context) (map[string]time.Duration, error) {
 	for _, site := range []struct {
 		code  string
@@ -76,8 +76,8 @@ func (l *Lab) Grow(ctx context.Context) (map[string]time.Duration, error) {
 	return spans, nil
 }
 
-// enforcementSettings are the settings that let a county enforce in a namespace of its own: as root in any case, otherwise where the kernel
-// lets a process have a user namespace.
+// enforcementSettings returns the settings that let a county enforce block lists in its own network namespace. That
+// works as root, or if the kernel allows user namespaces.
 func enforcementSettings(n *Node) []string {
 	if runtime.GOOS != "linux" {
 		return nil
@@ -88,13 +88,15 @@ func enforcementSettings(n *Node) []string {
 	return []string{"enforce.mode=nftables", "enforce.namespace=private"}
 }
 
-// aggregationWindowSetting keeps the tallies of repeated alerts inside the demo's patience.
+// aggregationWindowSetting shortens the window for aggregating repeated alerts, so that their counts arrive while the
+// demo waits.
 const aggregationWindowSetting = "capture.fold_window=5s"
 
 // loopbackWebsites lets a node watch the websites that the demo serves.
 const loopbackWebsites = "websites.loopback=true"
 
-// startFirstNode makes and starts the first node of a site: the root, or one that is invited, asks, and is approved.
+// startFirstNode creates and starts the first node of a site. If parent is nil, the site is the root; otherwise the
+// node enrols with parent.
 func (l *Lab) startFirstNode(ctx context.Context, n, parent *Node, settings ...string) error {
 	settings = append(settings, aggregationWindowSetting, "console.listen=127.0.0.1:0", "console.plain=true", loopbackWebsites)
 	if parent == nil {
@@ -114,7 +116,7 @@ func (l *Lab) startFirstNode(ctx context.Context, n, parent *Node, settings ...s
 	return n.Start(ctx)
 }
 
-// enrol has a site's first node invited, lets it ask, and approves it.
+// enrol invites a site's first node, initializes it with the invitation, and approves its request.
 func (l *Lab) enrol(ctx context.Context, n, parent *Node, settings ...string) error {
 	token, err := l.InviteSite(ctx, parent, n.Site, siteName(n.Site))
 	if err != nil {
@@ -138,10 +140,11 @@ func (l *Lab) addSite(ctx context.Context, code string) error {
 	return l.startFirstNode(ctx, nodes[0], l.Site(parentOf(code))[0])
 }
 
-// accessLog is the file into which a web server of the county writes.
+// accessLog returns the path of the county's web server log.
 func (l *Lab) accessLog() string { return filepath.Join(l.Dir, "access.log") }
 
-// writeSiteConfig tells a node its zones and assets. The county also follows the web server's log and takes syslog.
+// writeSiteConfig writes a node's zones and assets. For the county, it also configures inputs for the web server's log
+// and for syslog.
 func (l *Lab) writeSiteConfig(n *Node) error {
 	site := day.New(n.Site, siteName(n.Site), 0)
 	more := "\nzones_file: zones.txt\nassets_file: assets.txt\n"
@@ -165,7 +168,7 @@ func appendTo(file string, text []byte) error {
 	return errors.Join(err, f.Close())
 }
 
-// startOtherNodes brings in the further nodes of a site, one after the other: each is a change of who votes.
+// startOtherNodes adds the remaining nodes of a site, one at a time, because each changes the Raft membership.
 func (l *Lab) startOtherNodes(ctx context.Context, site string) error {
 	nodes := l.Site(site)
 	for _, n := range nodes[1:] {
@@ -183,7 +186,7 @@ func (l *Lab) startOtherNodes(ctx context.Context, site string) error {
 	return nil
 }
 
-// AwaitHealthy waits until a node runs, sees all nodes of its site alive and voting, and knows a leader.
+// AwaitHealthy waits until a node is running, sees all nodes of its site alive and voting, and knows a leader.
 func (l *Lab) AwaitHealthy(ctx context.Context, n *Node) error {
 	size := len(l.Site(n.Site))
 	err := poll(ctx, func() (bool, error) {
@@ -205,7 +208,7 @@ func (l *Lab) AwaitHealthy(ctx context.Context, n *Node) error {
 	return nil
 }
 
-// Link waits until a site sees the link of a child in a state.
+// Link waits until parent sees its link to child in the state want.
 func (l *Lab) Link(ctx context.Context, parent, child, want string) error {
 	err := poll(ctx, func() (bool, error) {
 		sites, err := l.RunningNode(parent).Client().Sites(ctx)
@@ -222,7 +225,7 @@ func (l *Lab) Link(ctx context.Context, parent, child, want string) error {
 	return nil
 }
 
-// RunningNode returns a running node of a site, not the first where there is another.
+// RunningNode returns a running node of a site. It returns the first node only if no other is running.
 func (l *Lab) RunningNode(site string) *Node {
 	nodes := l.Site(site)
 	for i := len(nodes) - 1; i > 0; i-- {

@@ -9,12 +9,13 @@ import (
 	"time"
 )
 
-// resourceUsage is what nodes cost with their event stores, as Linux tells it; zero elsewhere.
+// resourceUsage is the CPU time and memory of nodes and their event stores, from Linux's /proc. It is zero on other
+// systems.
 type resourceUsage struct {
 	cpu          time.Duration
 	resident     uint64 // bytes
-	proportional uint64 // the same, with pages that processes share counted once
-	private      uint64 // without the pages of files, which are mostly those of the program
+	proportional uint64 // PSS: resident bytes, with shared pages counted once
+	private      uint64 // resident bytes without file-backed pages, which are mostly the binary
 }
 
 func measureUsage(nodes ...*Node) (sum resourceUsage) {
@@ -31,22 +32,22 @@ func measureUsage(nodes ...*Node) (sum resourceUsage) {
 	return sum
 }
 
-// readProcFiles reads files about a process.
+// readProcFiles reads the files under /proc/pid that match pattern.
 func readProcFiles(pid, pattern string) (texts []string) {
 	files, _ := filepath.Glob(filepath.Join("/proc", pid, pattern)) // the patterns are well-formed
 	for _, f := range files {
-		b, _ := os.ReadFile(f) // a process that has ended costs nothing
+		b, _ := os.ReadFile(f) // an exited process counts as zero
 		texts = append(texts, string(b))
 	}
 	return texts
 }
 
-// sumNumbersAfter adds up the number that follows a word in each text.
+// sumNumbersAfter adds up the number that follows word in each text.
 func sumNumbersAfter(word string, texts []string) (total uint64) {
 	for _, text := range texts {
 		var n uint64
 		_, rest, _ := strings.Cut(text, word)
-		_, _ = fmt.Sscan(rest, &n) // none counts as 0
+		_, _ = fmt.Sscan(rest, &n) // a missing number counts as 0
 		total += n
 	}
 	return total

@@ -9,7 +9,7 @@ import (
 	"fengsui/node/api"
 )
 
-// The three tiers an alert of the county is seen at.
+// The three tiers at which a county's alert is seen.
 const (
 	tierCounty = iota
 	tierCity
@@ -17,31 +17,31 @@ const (
 	numTiers
 )
 
-// trackedAlert is one alert on its way up, as the tails saw it.
+// trackedAlert records when one alert was seen at each tier.
 type trackedAlert struct {
 	alert     api.Alert
 	seen      [numTiers]time.Time // zero where it has not been seen
-	seenCount [numTiers]int       // how often: more than once is a fault
+	seenCount [numTiers]int       // more than 1 means a duplicate
 }
 
-// latency is how long after detection the alert was seen at a tier.
+// latency returns how long after detection the alert was seen at a tier.
 func (a *trackedAlert) latency(tier int) time.Duration { return a.seen[tier].Sub(a.alert.Detected) }
 
 // watcher follows the alert tails of the three tiers and remembers when each record was seen where.
 type watcher struct {
 	mu      sync.Mutex
 	alerts  map[string]*trackedAlert // by record ID
-	order   []*trackedAlert          // in the order of first sight
+	order   []*trackedAlert          // in the order first seen
 	counts  [numTiers]int            // records seen at each tier
-	changed chan struct{}            // closed and replaced when something was seen
+	changed chan struct{}            // closed and replaced when a record is seen
 }
 
 func newWatcher() *watcher {
 	return &watcher{alerts: map[string]*trackedAlert{}, changed: make(chan struct{})}
 }
 
-// tail follows one tier until ctx ends. When the node it listens to goes away it goes on with another of the site, from where it
-// was: positions are the same at all nodes of a site.
+// tail follows the alerts of one tier until ctx ends. If its node fails, it resumes from the same position on another
+// node of the site, because positions are the same on all of a site's nodes.
 func (w *watcher) tail(ctx context.Context, tier int, nodes []*Node, ready func()) {
 	after := api.TailStart
 	ready = sync.OnceFunc(ready)
@@ -78,7 +78,7 @@ func (w *watcher) record(tier int, a api.Alert) {
 	w.changed = make(chan struct{})
 }
 
-// count returns how many records were seen at a tier, and what is closed when that may have changed.
+// count returns how many records were seen at a tier, and a channel that is closed when that may have changed.
 func (w *watcher) count(tier int) (int, <-chan struct{}) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -100,7 +100,7 @@ func (w *watcher) wait(ctx context.Context, tier, n int) error {
 	}
 }
 
-// since returns copies of the climbs from the i-th on.
+// since returns copies of the tracked alerts from index i on.
 func (w *watcher) since(i int) []trackedAlert {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -111,7 +111,7 @@ func (w *watcher) since(i int) []trackedAlert {
 	return out
 }
 
-// len is how many records have been seen at all.
+// len returns how many records have been seen at any tier.
 func (w *watcher) len() int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -128,7 +128,7 @@ func quantile(all []time.Duration, q float64) time.Duration {
 	return sorted[min(len(sorted)-1, int(q*float64(len(sorted))))]
 }
 
-// ledgerComparison compares the records three ledgers hold of one origin.
+// ledgerComparison is the result of comparing the records that three ledgers hold of one origin.
 type ledgerComparison struct {
 	county, city, province int
 	lost                   int // records of the county that a tier above lacks
@@ -136,7 +136,7 @@ type ledgerComparison struct {
 	unexpected             int // records a tier above holds that the county does not
 }
 
-// compareLedgers reads the ledgers in full, by record ID.
+// compareLedgers compares the three ledgers by record ID.
 func compareLedgers(county, city, province []api.AlertID) ledgerComparison {
 	a := ledgerComparison{county: len(county), city: len(city), province: len(province)}
 	own := map[string]bool{}
@@ -172,5 +172,5 @@ func compareLedgers(county, city, province []api.AlertID) ledgerComparison {
 	return a
 }
 
-// equal tells whether all three hold exactly the same records.
+// equal reports whether all three ledgers hold exactly the same records.
 func (c ledgerComparison) equal() bool { return c.lost == 0 && c.duplicated == 0 && c.unexpected == 0 }
