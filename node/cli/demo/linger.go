@@ -78,7 +78,7 @@ func (s *scenario) runInteractive(ctx context.Context) error {
 		case now := <-tick.C:
 			tick.Reset(trafficInterval/2 + rand.N(trafficInterval))
 			site := sites[turn%len(sites)]
-			if err = s.feedTraces(ctx, site.node, site.Moment(now)); isTransient(err) {
+			if err = s.feedTraces(ctx, site.node, site.RandomEpisode(now)); isTransient(err) {
 				err = nil
 			}
 		}
@@ -114,7 +114,7 @@ func (s *scenario) startSiteDay(ctx context.Context, code string, perHour float6
 	if err := site.node.awaitPolicy(ctx, dayRules); err != nil {
 		return site, err
 	}
-	return site, s.feedTraces(ctx, site.node, site.Past(time.Now()))
+	return site, s.feedTraces(ctx, site.node, site.PastDay(time.Now()))
 }
 
 // awaitPolicy waits until the node's detection has applied the named policy.

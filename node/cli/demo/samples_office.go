@@ -59,7 +59,7 @@ func (s *sampleLoader) province(ctx context.Context) error {
 	}); err != nil {
 		return err
 	}
-	past := site.Past(time.Now())
+	past := site.PastDay(time.Now())
 	return errors.Join(s.replay(ctx, s.top, "province", past.Pcap()), s.top.sendSyslog(ctx, past.Syslog), s.business(ctx), remediate(ctx, c), remediate(ctx, s.county.Client()))
 }
 

@@ -187,7 +187,7 @@ func (s *sampleLoader) business(ctx context.Context) error {
 	if err := s.top.awaitPolicy(ctx, name); err != nil {
 		return err
 	}
-	return s.top.sendSyslog(ctx, provinceDay().Counter(time.Now()))
+	return s.top.sendSyslog(ctx, provinceDay().BusinessLog(time.Now()))
 }
 
 func (s *sampleLoader) data(ctx context.Context) error {
@@ -205,6 +205,6 @@ func (s *sampleLoader) data(ctx context.Context) error {
 			return found.Total > 0, err
 		}
 		replayed = time.Now()
-		return false, s.replay(ctx, s.top, "api", site.Calls(replayed).Pcap())
+		return false, s.replay(ctx, s.top, "api", site.APITraffic(replayed).Pcap())
 	})
 }

@@ -10,7 +10,7 @@ import (
 	"fengsui/capture/packettest"
 )
 
-// Benefits describes the business system whose log Counter writes.
+// Benefits describes the business system whose log BusinessLog writes.
 const Benefits = `system: benefits
 title: 社保查询系统
 logs: {app: benefits}
@@ -26,8 +26,8 @@ resources:
   待遇申请: {path: /claims/*}
 `
 
-// Counter is the syslog of the business system: clerks look up one person at a time, until one exports the whole register.
-func (s *Site) Counter(now time.Time) (lines []byte) {
+// BusinessLog is the syslog of the business system: clerks look up one person at a time, until one exports the whole register.
+func (s *Site) BusinessLog(now time.Time) (lines []byte) {
 	accounts := []string{"wu.hao", "he.min", "ma.jun", "zhao.qian", "sun.li", "li.na"}
 	log := func(clerk int, path string, rows int) {
 		lines = fmt.Appendf(lines, `<30>%s shebao benefits: {"app":"benefits","user":%q,"session":"%032x","ip":"10.%d.16.%d","method":"GET","path":%q,"status":200,"rows":%d}`+"\n",
@@ -35,7 +35,7 @@ func (s *Site) Counter(now time.Time) (lines []byte) {
 	}
 	for clerk := range accounts {
 		for range 4 + clerk {
-			person := 1000 + s.chance.IntN(9000)
+			person := 1000 + s.rng.IntN(9000)
 			log(clerk, fmt.Sprint("/citizens/", person), 1)
 			log(clerk, fmt.Sprint([]string{"/payments/", "/claims/"}[clerk/3], person), 12)
 		}
@@ -47,19 +47,19 @@ func (s *Site) Counter(now time.Time) (lines []byte) {
 // API is the address of the system's interface.
 func (s *Site) API() netip.Addr { return s.addr(hosts()[3]) }
 
-// Calls is the traffic of that interface: a stranger reads persons one by one without logging in, and a clerk exports many.
-func (s *Site) Calls(now time.Time) *Traces {
+// APITraffic is the traffic of that interface: a stranger reads persons one by one without logging in, and a clerk exports many.
+func (s *Site) APITraffic(now time.Time) *Traces {
 	t := &Traces{packets: packettest.NewCapture()}
 	t.packets.Now = now.Add(-time.Minute)
-	call := func(from netip.Addr, path, header, answer string) {
-		c := t.packets.TCP(netip.AddrPortFrom(from, s.port()), netip.AddrPortFrom(s.API(), 80)).Handshake()
+	call := func(from netip.Addr, path, header, body string) {
+		c := t.packets.TCP(netip.AddrPortFrom(from, s.randomPort()), netip.AddrPortFrom(s.API(), 80)).Handshake()
 		defer c.Close()
 		c.Send(packet.ToServer, fmt.Appendf(nil, "GET %s HTTP/1.1\r\nHost: shebao.example\r\n%s\r\n", path, header))
-		c.Send(packet.ToClient, fmt.Appendf(nil, "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s", len(answer), answer))
+		c.Send(packet.ToClient, fmt.Appendf(nil, "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s", len(body), body))
 	}
 	var all []string
 	for n := range 120 {
-		all = append(all, citizen(n))
+		all = append(all, fakeCitizen(n))
 	}
 	for n, one := range all[:12] {
 		call(netip.AddrFrom4([4]byte{198, 51, 100, 23}), fmt.Sprint("/api/insured/", 7100+n), "", one)
@@ -68,8 +68,8 @@ func (s *Site) Calls(now time.Time) *Traces {
 	return t
 }
 
-// citizen is nobody, with an identity number of the right form (GB 11643).
-func citizen(n int) string {
+// fakeCitizen is nobody, with an identity number of the right form (GB 11643).
+func fakeCitizen(n int) string {
 	digits := fmt.Sprintf("440106%d%02d%02d%03d", 1950+n%50, 1+n%12, 1+n%28, 100+n)
 	sum := 0
 	for _, d := range digits {

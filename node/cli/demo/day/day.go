@@ -24,20 +24,20 @@ type Site struct {
 	name    string
 	network byte // 10.network.0.0/16
 	perHour float64
-	chance  *rand.Rand
+	rng     *rand.Rand
 }
 
 // New returns a site at which about perHour things happen in the busiest hour. The same code gives the same day.
 func New(code, name string, perHour float64) *Site {
 	n, _ := strconv.ParseUint(code, 10, 64) // any number will do
-	return &Site{name: name, network: byte(n % 10000 % 251), perHour: perHour, chance: rand.New(rand.NewPCG(n, 0))}
+	return &Site{name: name, network: byte(n % 10000 % 251), perHour: perHour, rng: rand.New(rand.NewPCG(n, 0))}
 }
 
 // host is a machine of a site: 10.network.subnet.number.
 type host struct {
-	subnet, number byte
-	name, unit     string
-	registered     string // the further columns of Inventory
+	subnet, number   byte
+	name, unit       string
+	inventoryColumns string // the further columns of Inventory
 }
 
 func hosts() []host {
@@ -79,7 +79,7 @@ func (s *Site) Assets() []byte {
 func (s *Site) Inventory() string {
 	table := []byte("ip,name,unit,type,system,place,owner,importance,cii,data\n")
 	for _, h := range hosts() {
-		table = fmt.Appendf(table, "%s,%s%s,%s,%s\n", s.addr(h), s.name, h.name, h.unit, h.registered)
+		table = fmt.Appendf(table, "%s,%s%s,%s,%s\n", s.addr(h), s.name, h.name, h.unit, h.inventoryColumns)
 	}
 	return string(table)
 }
@@ -94,29 +94,29 @@ type Traces struct {
 // Pcap is the traffic as a capture file.
 func (t *Traces) Pcap() []byte { return t.packets.Pcap(binary.LittleEndian, false) }
 
-// Past is the 24 hours before now. What is grave has happened lately: anything older would have been dealt with.
-func (s *Site) Past(now time.Time) *Traces {
-	const lately = 3 * time.Hour
+// PastDay is the 24 hours before now. What is grave has happened lately: anything older would have been dealt with.
+func (s *Site) PastDay(now time.Time) *Traces {
+	const recent = 3 * time.Hour
 	busy := [24]float64{.3, .25, .22, .2, .2, .22, .3, .5, .8, .95, 1, .9, .7, .72, .85, .88, .82, .7, .58, .52, .48, .44, .4, .35}
 	t := &Traces{packets: packettest.NewCapture()}
 	for at := now.Add(-24 * time.Hour); at.Before(now); {
 		t.packets.Now = at
-		s.play(t, s.draw(now.Sub(at) < lately))
-		gap := (0.2 + 1.6*s.chance.Float64()) / (s.perHour * busy[at.In(logs.China()).Hour()])
+		s.addEpisode(t, s.pickEpisode(now.Sub(at) < recent))
+		gap := (0.2 + 1.6*s.rng.Float64()) / (s.perHour * busy[at.In(logs.China()).Hour()])
 		at = t.packets.Now.Add(time.Duration(gap * float64(time.Hour)))
 	}
 	return t
 }
 
-// Moment is one thing that happens now.
-func (s *Site) Moment(now time.Time) *Traces { return s.one(now, s.draw(true)) }
+// RandomEpisode is one thing that happens now.
+func (s *Site) RandomEpisode(now time.Time) *Traces { return s.tracesOf(now, s.pickEpisode(true)) }
 
 // Breach is a server that falls into somebody's hands now.
-func (s *Site) Breach(now time.Time) *Traces { return s.one(now, breach()) }
+func (s *Site) Breach(now time.Time) *Traces { return s.tracesOf(now, breach()) }
 
-func (s *Site) one(now time.Time, e episode) *Traces {
+func (s *Site) tracesOf(now time.Time, e episode) *Traces {
 	t := &Traces{packets: packettest.NewCapture()}
 	t.packets.Now = now
-	s.play(t, e)
+	s.addEpisode(t, e)
 	return t
 }

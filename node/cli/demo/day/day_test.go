@@ -17,7 +17,7 @@ func TestEachEpisodeIsFoundByItsRuleAlone(t *testing.T) {
 	site, dir := New("440106", "天河区", 10), t.TempDir()
 	pcap, ruleFile := filepath.Join(dir, "day.pcap"), filepath.Join(dir, "day.rules")
 	for i, e := range append(episodes(), breach()) {
-		if err := errors.Join(os.WriteFile(pcap, site.one(time.Now(), e).Pcap(), 0o600), os.WriteFile(ruleFile, Rules(), 0o600)); err != nil {
+		if err := errors.Join(os.WriteFile(pcap, site.tracesOf(time.Now(), e).Pcap(), 0o600), os.WriteFile(ruleFile, Rules(), 0o600)); err != nil {
 			t.Fatal(err)
 		}
 		var out, errs bytes.Buffer

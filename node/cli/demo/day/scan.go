@@ -2,8 +2,8 @@ package day
 
 import "fmt"
 
-// flaws are rows of Nessus's CSV, by the host's place in hosts.
-var flaws = []struct {
+// vulnerabilities are rows of Nessus's CSV, by the host's place in hosts.
+var vulnerabilities = []struct {
 	host int
 	row  string
 }{
@@ -21,7 +21,7 @@ var flaws = []struct {
 // Scan is the site's last report of a scanner. Sites with an odd network have fixed every second flaw.
 func (s *Site) Scan() []byte {
 	table := []byte("Plugin ID,Host,Port,Risk,CVE,Name,Solution\n")
-	for i, f := range flaws {
+	for i, f := range vulnerabilities {
 		if s.network%2 == 0 || i%2 == 1 {
 			table = fmt.Appendf(table, "%d,%s,%s\n", i+1, s.addr(hosts()[f.host]), f.row)
 		}
