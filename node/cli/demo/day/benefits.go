@@ -10,7 +10,7 @@ import (
 	"fengsui/capture/packettest"
 )
 
-// Benefits describes the business system whose log BusinessLog writes.
+// Benefits is the policy that describes the business system whose log BusinessLog generates.
 const Benefits = `system: benefits
 title: 社保查询系统
 logs: {app: benefits}
@@ -26,7 +26,8 @@ resources:
   待遇申请: {path: /claims/*}
 `
 
-// BusinessLog is the syslog of the business system: clerks look up one person at a time, until one exports the whole register.
+// BusinessLog returns the business system's syslog: clerks look up one person at a time, until one exports the whole
+// register.
 func (s *Site) BusinessLog(now time.Time) (lines []byte) {
 	accounts := []string{"wu.hao", "he.min", "ma.jun", "zhao.qian", "sun.li", "li.na"}
 	log := func(clerk int, path string, rows int) {
@@ -44,10 +45,10 @@ func (s *Site) BusinessLog(now time.Time) (lines []byte) {
 	return lines
 }
 
-// API is the address of the system's interface.
+// API returns the address of the business system's API.
 func (s *Site) API() netip.Addr { return s.addr(hosts()[3]) }
 
-// APITraffic is the traffic of that interface: a stranger reads persons one by one without logging in, and a clerk exports many.
+// APITraffic returns traffic to that API: an unauthenticated client reads persons one by one, and a clerk exports many.
 func (s *Site) APITraffic(now time.Time) *Traces {
 	t := &Traces{packets: packettest.NewCapture()}
 	t.packets.Now = now.Add(-time.Minute)
@@ -68,7 +69,7 @@ func (s *Site) APITraffic(now time.Time) *Traces {
 	return t
 }
 
-// fakeCitizen is nobody, with an identity number of the right form (GB 11643).
+// fakeCitizen returns a fictitious person as JSON, with a well-formed identity number (GB 11643).
 func fakeCitizen(n int) string {
 	digits := fmt.Sprintf("440106%d%02d%02d%03d", 1950+n%50, 1+n%12, 1+n%28, 100+n)
 	sum := 0

@@ -16,7 +16,7 @@ import (
 //go:embed day.rules
 var rules []byte
 
-// Rules finds what happens in the day. Callers must not change it.
+// Rules returns the detection rules for the simulated traffic. Callers must not modify the result.
 func Rules() []byte { return rules }
 
 // Site is the network of one site.
@@ -27,9 +27,9 @@ type Site struct {
 	rng     *rand.Rand
 }
 
-// New returns a site at which about perHour things happen in the busiest hour. The same code gives the same day.
+// New returns a site with about perHour episodes in its busiest hour. The same code always gives the same day.
 func New(code, name string, perHour float64) *Site {
-	n, _ := strconv.ParseUint(code, 10, 64) // any number will do
+	n, _ := strconv.ParseUint(code, 10, 64) // used only as a seed, so any number will do
 	return &Site{name: name, network: byte(n % 10000 % 251), perHour: perHour, rng: rand.New(rand.NewPCG(n, 0))}
 }
 
@@ -37,7 +37,7 @@ func New(code, name string, perHour float64) *Site {
 type host struct {
 	subnet, number   byte
 	name, unit       string
-	inventoryColumns string // the further columns of Inventory
+	inventoryColumns string // the remaining columns of Inventory
 }
 
 func hosts() []host {
@@ -56,7 +56,7 @@ func (s *Site) addr(h host) netip.Addr {
 	return netip.AddrFrom4([4]byte{10, s.network, h.subnet, h.number})
 }
 
-// Zones is the site's zones_file. Its senders of syslog are on this machine.
+// Zones returns the content of the site's zones_file. The site's syslog senders are on this machine.
 func (s *Site) Zones() []byte {
 	return fmt.Appendf(nil, `互联网出口区 boundary 10.%[1]d.8.0/24
 政务云平台区 in-vpc 10.%[1]d.9.0/24
@@ -66,7 +66,7 @@ func (s *Site) Zones() []byte {
 `, s.network)
 }
 
-// Assets is the site's assets_file.
+// Assets returns the content of the site's assets_file.
 func (s *Site) Assets() []byte {
 	text := fmt.Appendf(nil, "10.%[1]d.8.0/24 name=%[2]s门户网站群 unit=信息中心\n10.%[1]d.16.0/20 name=%[2]s办公终端 unit=信息中心\n", s.network, s.name)
 	for _, h := range hosts() {
@@ -75,7 +75,7 @@ func (s *Site) Assets() []byte {
 	return text
 }
 
-// Inventory is the site's hosts as a table for its directory.
+// Inventory returns the site's hosts as a CSV table for its directory.
 func (s *Site) Inventory() string {
 	table := []byte("ip,name,unit,type,system,place,owner,importance,cii,data\n")
 	for _, h := range hosts() {
@@ -84,17 +84,18 @@ func (s *Site) Inventory() string {
 	return string(table)
 }
 
-// Traces are what some time at a site has left behind.
+// Traces holds the packets and logs of a period at a site.
 type Traces struct {
-	Access  []byte // lines of the web servers
-	Syslog  []byte // lines of the hosts
+	Access  []byte // web server log lines
+	Syslog  []byte // host log lines
 	packets *packettest.Capture
 }
 
-// Pcap is the traffic as a capture file.
+// Pcap returns the traffic as a capture file.
 func (t *Traces) Pcap() []byte { return t.packets.Pcap(binary.LittleEndian, false) }
 
-// PastDay is the 24 hours before now. What is grave has happened lately: anything older would have been dealt with.
+// PastDay returns the traces of the 24 hours before now. Serious attacks occur only in the last three hours, since
+// older ones would already have been handled.
 func (s *Site) PastDay(now time.Time) *Traces {
 	const recent = 3 * time.Hour
 	busy := [24]float64{.3, .25, .22, .2, .2, .22, .3, .5, .8, .95, 1, .9, .7, .72, .85, .88, .82, .7, .58, .52, .48, .44, .4, .35}
@@ -108,10 +109,10 @@ func (s *Site) PastDay(now time.Time) *Traces {
 	return t
 }
 
-// RandomEpisode is one thing that happens now.
+// RandomEpisode returns the traces of one randomly chosen episode at time now.
 func (s *Site) RandomEpisode(now time.Time) *Traces { return s.tracesOf(now, s.pickEpisode(true)) }
 
-// Breach is a server that falls into somebody's hands now.
+// Breach returns the traces of a server that is compromised at time now.
 func (s *Site) Breach(now time.Time) *Traces { return s.tracesOf(now, breach()) }
 
 func (s *Site) tracesOf(now time.Time, e episode) *Traces {

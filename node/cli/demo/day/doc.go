@@ -1,7 +1,9 @@
-// Package day invents an ordinary day at a site of the demo: visitors, scanners, now and then something grave, few at night and most before noon.
+// Package day simulates an ordinary day at a site of the demo: visitors, scanners and an occasional serious attack,
+// with little activity at night and a peak before noon.
 //
-// It writes packets and lines of logs, never alerts: what the console shows of them has gone through capture, detection, the ledger and the tree like
-// anything else. Addresses outside are those set aside for documentation, names end in .example.
+// It generates packets and log lines, never alerts, so the alerts in the console have passed through capture,
+// detection, the ledger and the tree like real ones. External addresses are from the ranges reserved for documentation,
+// and names end in .example.
 //
-// Concurrency: a Site belongs to one goroutine.
+// A Site is not safe for concurrent use.
 package day

@@ -10,16 +10,16 @@ import (
 	"fengsui/capture/packet"
 )
 
-// episode is one thing that a rule of day.rules finds.
+// episode is one simulated activity that a rule of day.rules detects.
 type episode struct {
-	weight      int   // how often, among all
+	weight      int   // relative frequency
 	severe      bool  // high or critical
-	hosts       []int // whom it may happen to
-	remoteOctet byte  // 198.51.100.stranger is the other end
+	hosts       []int // possible targets, as indexes into hosts()
+	remoteOctet byte  // the remote address is 198.51.100.remoteOctet
 	outbound    bool  // the host opens the connection
 	port        uint16
 
-	request, agent string // of HTTP; without them, body is all that is sent
+	request, agent string // HTTP request line and User-Agent; without a request, only body is sent
 	body           string
 }
 
@@ -42,7 +42,7 @@ func breach() episode {
 	return episode{severe: true, hosts: []int{0}, remoteOctet: 88, outbound: true, port: 9001, body: "uid=0(root) gid=0(root) groups=0(root)\n"}
 }
 
-// pickEpisode chooses an episode by its weight.
+// pickEpisode chooses a random episode by weight.
 func (s *Site) pickEpisode(allowSevere bool) (chosen episode) {
 	sum := 0
 	for _, e := range episodes() {
@@ -56,7 +56,7 @@ func (s *Site) pickEpisode(allowSevere bool) (chosen episode) {
 	return chosen
 }
 
-// addEpisode lets an episode happen, beside a harmless visitor and somebody who guesses a password.
+// addEpisode adds an episode to t, along with a harmless page view and a failed SSH login.
 func (s *Site) addEpisode(t *Traces, e episode) {
 	from, to := netip.AddrFrom4([4]byte{198, 51, 100, e.remoteOctet}), s.addr(hosts()[e.hosts[s.rng.IntN(len(e.hosts))]])
 	t.Syslog = fmt.Appendf(t.Syslog, "<38>1 %s jump-1 sshd %d - - Failed password for root from %s port %d ssh2\n",
@@ -73,7 +73,7 @@ func (s *Site) addEpisode(t *Traces, e episode) {
 
 func (s *Site) randomPort() uint16 { return uint16(32768 + s.rng.IntN(28000)) }
 
-// addConnection is one connection, and where it is HTTP the server's line about it.
+// addConnection adds one connection to t and, for HTTP, the server's access log line.
 func (s *Site) addConnection(t *Traces, from, to netip.Addr, e episode, status string) {
 	c := t.packets.TCP(netip.AddrPortFrom(from, s.randomPort()), netip.AddrPortFrom(to, e.port)).Handshake()
 	defer c.Close()

@@ -2,7 +2,7 @@ package day
 
 import "fmt"
 
-// vulnerabilities are rows of Nessus's CSV, by the host's place in hosts.
+// vulnerabilities holds rows of a Nessus CSV report, each with an index into hosts().
 var vulnerabilities = []struct {
 	host int
 	row  string
@@ -18,7 +18,8 @@ var vulnerabilities = []struct {
 	{5, "22,Low,CVE-2008-5161,SSH 启用了 CBC 模式,停用 CBC 模式"},
 }
 
-// Scan is the site's last report of a scanner. Sites with an odd network have fixed every second flaw.
+// Scan returns the site's latest vulnerability scan report. Sites with an odd network number have fixed every second
+// vulnerability.
 func (s *Site) Scan() []byte {
 	table := []byte("Plugin ID,Host,Port,Risk,CVE,Name,Solution\n")
 	for i, f := range vulnerabilities {
