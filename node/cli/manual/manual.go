@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra/doc"
 )
 
-// coding makes groff read a page as UTF-8.
-const coding = ".\\\" -*- coding: UTF-8 -*-\n"
+// utf8Header makes groff read a page as UTF-8.
+const utf8Header = ".\\\" -*- coding: UTF-8 -*-\n"
 
 var chineseHeadings = strings.NewReplacer("\n.SH NAME\n", "\n.SH 名称\n", "\n.SH SYNOPSIS\n", "\n.SH 概要\n", "\n.SH DESCRIPTION\n", "\n.SH 描述\n", "\n.SH SEE ALSO\n", "\n.SH 参见\n")
 
@@ -25,7 +25,7 @@ func Pages(version string, c *cobra.Command, chinese bool) (map[string]string, e
 		}
 		left = append(left, c.Commands()...)
 		name, args, _ := strings.Cut(c.Use, " ")
-		c.Use, c.Short, c.Long = strings.TrimSpace(name+" "+literal(args)), literal(c.Short), markdown(c.Long)
+		c.Use, c.Short, c.Long = strings.TrimSpace(name+" "+escapeMarkdown(args)), escapeMarkdown(c.Short), helpToMarkdown(c.Long)
 		c.DisableAutoGenTag, c.DisableFlagsInUseLine = true, true
 		c.Flags().Bool("help", false, "") // or cobra adds and lists one
 		var page bytes.Buffer
@@ -40,7 +40,7 @@ func Pages(version string, c *cobra.Command, chinese bool) (map[string]string, e
 		if chinese {
 			text = chineseHeadings.Replace(text)
 		}
-		pages[strings.ReplaceAll(c.CommandPath(), " ", "-")+".1"] = coding + text
+		pages[strings.ReplaceAll(c.CommandPath(), " ", "-")+".1"] = utf8Header + text
 	}
 	return pages, nil
 }
@@ -53,18 +53,18 @@ var (
 	numbered   = regexp.MustCompile(`(?m)^(\d+)\.`)
 )
 
-func literal(text string) string {
+func escapeMarkdown(text string) string {
 	return numbered.ReplaceAllString(markup.ReplaceAllString(text, `\$0`), `$1\.`)
 }
 
-// markdown leaves paragraphs with indented lines, which are examples and tables, as they are laid out.
-func markdown(help string) string {
+// helpToMarkdown leaves paragraphs with indented lines, which are examples and tables, as they are laid out.
+func helpToMarkdown(help string) string {
 	var b strings.Builder
 	for p := range strings.SplitSeq(help, "\n\n") {
 		if strings.Contains("\n"+p, "\n  ") {
 			fmt.Fprintf(&b, "~~~~\n%s\n~~~~\n\n", p)
 		} else {
-			b.WriteString(literal(p) + "\n\n")
+			b.WriteString(escapeMarkdown(p) + "\n\n")
 		}
 	}
 	return b.String()
@@ -73,5 +73,5 @@ func markdown(help string) string {
 // Configuration is the page of the configuration file.
 func Configuration(version, example string) string {
 	escaped := strings.NewReplacer(`\`, `\e`, "-", `\-`, "'", `\(aq`, "`", `\(ga`, "\n.", "\n\\&.").Replace(example)
-	return coding + fmt.Sprintf(".TH FENGSUI.YAML 5 \"\" \"Fengsui %s\"\n.nh\n.ad l\n.SH NAME\nfengsui.yaml \\- configuration of a node\n.SH DESCRIPTION\n.nf\n\\&%s\n.fi\n", version, escaped)
+	return utf8Header + fmt.Sprintf(".TH FENGSUI.YAML 5 \"\" \"Fengsui %s\"\n.nh\n.ad l\n.SH NAME\nfengsui.yaml \\- configuration of a node\n.SH DESCRIPTION\n.nf\n\\&%s\n.fi\n", version, escaped)
 }
