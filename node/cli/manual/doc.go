@@ -1,2 +1,2 @@
-// Package manual turns help into man pages, so that they cannot fall behind.
+// Package manual generates man pages from the command help, so that they stay up to date.
 package manual

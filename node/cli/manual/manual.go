@@ -27,7 +27,7 @@ func Pages(version string, c *cobra.Command, chinese bool) (map[string]string, e
 		name, args, _ := strings.Cut(c.Use, " ")
 		c.Use, c.Short, c.Long = strings.TrimSpace(name+" "+escapeMarkdown(args)), escapeMarkdown(c.Short), helpToMarkdown(c.Long)
 		c.DisableAutoGenTag, c.DisableFlagsInUseLine = true, true
-		c.Flags().Bool("help", false, "") // or cobra adds and lists one
+		c.Flags().Bool("help", false, "") // otherwise cobra adds and lists its own
 		var page bytes.Buffer
 		if err := c.Flags().MarkHidden("help"); err != nil {
 			return nil, err
@@ -46,9 +46,9 @@ func Pages(version string, c *cobra.Command, chinese bool) (map[string]string, e
 }
 
 var (
-	buildDate  = regexp.MustCompile(`(?m)^(\.TH "[^"]*" "1" )"[^"]*"`) // would make two builds of one version differ
+	buildDate  = regexp.MustCompile(`(?m)^(\.TH "[^"]*" "1" )"[^"]*"`) // removed to keep builds reproducible
 	textLine   = regexp.MustCompile(`(?m)^[^.\n].*$`)
-	minusSigns = strings.NewReplacer(`\\`, `\\`, `\-`, `\-`, "-", `\-`, "'", `\(aq`, "`", `\(ga`) // so that what is copied from a page runs
+	minusSigns = strings.NewReplacer(`\\`, `\\`, `\-`, `\-`, "-", `\-`, "'", `\(aq`, "`", `\(ga`) // keeps commands copied from a page runnable
 	markup     = regexp.MustCompile("[\\\\`*_\\[\\]<>#|~&+!:-]")
 	numbered   = regexp.MustCompile(`(?m)^(\d+)\.`)
 )
@@ -57,7 +57,8 @@ func escapeMarkdown(text string) string {
 	return numbered.ReplaceAllString(markup.ReplaceAllString(text, `\$0`), `$1\.`)
 }
 
-// helpToMarkdown leaves paragraphs with indented lines, which are examples and tables, as they are laid out.
+// helpToMarkdown converts help text to Markdown. Paragraphs with indented lines, which are examples and tables, keep
+// their layout.
 func helpToMarkdown(help string) string {
 	var b strings.Builder
 	for p := range strings.SplitSeq(help, "\n\n") {
@@ -70,7 +71,7 @@ func helpToMarkdown(help string) string {
 	return b.String()
 }
 
-// Configuration is the page of the configuration file.
+// Configuration returns the man page of the configuration file.
 func Configuration(version, example string) string {
 	escaped := strings.NewReplacer(`\`, `\e`, "-", `\-`, "'", `\(aq`, "`", `\(ga`, "\n.", "\n\\&.").Replace(example)
 	return utf8Header + fmt.Sprintf(".TH FENGSUI.YAML 5 \"\" \"Fengsui %s\"\n.nh\n.ad l\n.SH NAME\nfengsui.yaml \\- configuration of a node\n.SH DESCRIPTION\n.nf\n\\&%s\n.fi\n", version, escaped)
