@@ -33,7 +33,7 @@ func CheckConfig(cfg *config.Config) error {
 	if err := format.Check(cfg.Data); err != nil {
 		return err
 	}
-	if missing := cfg.Missing(); len(missing) > 0 {
+	if missing := cfg.MissingFiles(); len(missing) > 0 {
 		return missing
 	}
 	var errs [6]error

@@ -114,7 +114,7 @@ func (s *setup) consoleURL(st api.Status) string {
 func (s *setup) addConsole() error {
 	path := filepath.Join(s.data, config.FileName)
 	cfg, err := config.Load(path, config.Overrides{Environ: command.ConfigEnviron(s.e)})
-	if err != nil || cfg.Probe || cfg.Given("console.listen") {
+	if err != nil || cfg.Probe || cfg.IsSet("console.listen") {
 		return err
 	}
 	address := s.values["console.listen"]

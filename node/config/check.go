@@ -89,11 +89,11 @@ func checkFilter(s string) string {
 	return checkNotEmpty(s)
 }
 
-// checkMember accepts a network, vlan:N or vni:N.
-func checkMember(s string) string {
+// checkZoneMember accepts a network, vlan:N or vni:N.
+func checkZoneMember(s string) string {
 	var z zone.Zone
-	if why := z.Member(s); why != "" {
-		return "is no member of a zone: " + why
+	if reason := z.Member(s); reason != "" {
+		return "is no member of a zone: " + reason
 	}
 	return ""
 }
@@ -118,20 +118,20 @@ func checkListen(s string) string {
 	return ""
 }
 
-// checkMetrics accepts IP:port, and nothing at all, which means not served.
-func checkMetrics(s string) string {
+// checkOptionalListen accepts IP:port, and nothing at all, which means not served.
+func checkOptionalListen(s string) string {
 	if s == "" {
 		return ""
 	}
 	host, port, err := net.SplitHostPort(s)
-	if err != nil || !goodPort(port, true) || host != "" && net.ParseIP(host) == nil && host != "localhost" {
+	if err != nil || !isValidPort(port, true) || host != "" && net.ParseIP(host) == nil && host != "localhost" {
 		return "is not an address to listen at; write IP:port, such as 127.0.0.1:9440"
 	}
 	return ""
 }
 
-// checkStore accepts the address of a store, without the path of a single request.
-func checkStore(s string) string {
+// checkStoreURL accepts the address of a store, without the path of a single request.
+func checkStoreURL(s string) string {
 	u, err := url.Parse(s)
 	if s != "" && (err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.RawQuery != "") {
 		return "is not the address of a store; write such as http://10.20.0.30:9428"
@@ -153,7 +153,7 @@ func checkNetwork(s string) string {
 // checkReachable accepts host:port that another machine could send to.
 func checkReachable(s string) string {
 	host, port, err := net.SplitHostPort(s)
-	if err != nil || host == "" || len(host) > hostBytesMax || strings.ContainsAny(host, " /\t\n") || !goodPort(port, false) {
+	if err != nil || host == "" || len(host) > hostBytesMax || strings.ContainsAny(host, " /\t\n") || !isValidPort(port, false) {
 		return "is not an address to send to; write host:port, such as 10.20.0.11:7400"
 	}
 	if ip, err := netip.ParseAddr(host); err == nil && ip.IsUnspecified() {
@@ -169,7 +169,7 @@ func checkStorageNode(s string) string {
 	return checkReachable(s)
 }
 
-func checkOther(s string) string {
+func checkSiteAddress(s string) string {
 	site, addr, _ := strings.Cut(s, "=")
 	if checkSite(site) != "" {
 		return "does not begin with a site's code; write SITE=host:port, such as 440300=10.20.0.11:7400"
@@ -177,9 +177,9 @@ func checkOther(s string) string {
 	return checkReachable(addr)
 }
 
-func goodPort(s string, zero bool) bool {
+func isValidPort(s string, allowZero bool) bool {
 	n, err := strconv.ParseUint(s, 10, 16)
-	return err == nil && (n > 0 || zero)
+	return err == nil && (n > 0 || allowZero)
 }
 
 func checkFingerprint(s string) string {

@@ -50,16 +50,16 @@ type Config struct {
 	Backup      Backup   // what the node copies by itself, and keeps for children
 	UpgradeKeys []string // upgrade.keys: fingerprints of the keys whose bundles this node runs
 
-	Packs   string   // packs: directory of more mapping packs; "" = none
-	Inputs  []Input  // inputs: where logs come from
-	Share   []Share  // share: who is told of alerts and events
-	History History  // how long records are kept, and in how much room
-	Enforce Enforce  // what this node may block
-	Console Console  // where people log in
-	Metrics Metrics  // Prometheus and health over HTTP
-	Log     Log      // the node's own log
-	Limits  Limits   // upper bounds
-	given   []string // key paths that did not come from defaults, for Dump
+	Packs        string   // packs: directory of more mapping packs; "" = none
+	Inputs       []Input  // inputs: where logs come from
+	Share        []Share  // share: who is told of alerts and events
+	History      History  // how long records are kept, and in how much room
+	Enforce      Enforce  // what this node may block
+	Console      Console  // where people log in
+	Metrics      Metrics  // Prometheus and health over HTTP
+	Log          Log      // the node's own log
+	Limits       Limits   // upper bounds
+	explicitKeys []string // key paths that did not come from defaults, for Dump
 }
 
 // Parent says how to reach the site above.
@@ -68,8 +68,8 @@ type Parent struct {
 	Others []string // the same for sites other than the one enrolled at, each as SITE=host:port
 }
 
-// Of lists the addresses that Others gives for a site.
-func (p Parent) Of(site string) (list []string) {
+// AddressesOf lists the addresses that Others gives for a site.
+func (p Parent) AddressesOf(site string) (list []string) {
 	for _, entry := range p.Others {
 		if addr, ok := strings.CutPrefix(entry, site+"="); ok {
 			list = append(list, addr)
@@ -146,8 +146,8 @@ type Store struct {
 	Adopt    []string      // store.adopt: removed nodes whose logs this node takes over
 }
 
-// External tells that the events are kept on other machines, which all nodes of the site share.
-func (s Store) External() bool { return s.URL != "" || len(s.Nodes) > 0 }
+// IsExternal tells that the events are kept on other machines, which all nodes of the site share.
+func (s Store) IsExternal() bool { return s.URL != "" || len(s.Nodes) > 0 }
 
 // Modes of Enforce.Mode and Enforce.Namespace.
 const (

@@ -49,7 +49,7 @@ func TestExampleLoadsAndShowsEveryKey(t *testing.T) {
 	want.Store.MirrorNodes = []string{}
 	want.Enforce.Mode, want.Metrics.Listen, want.Parent.Via = EnforceNftables, "127.0.0.1:9440", []string{}
 	want.Console = Console{Listen: "127.0.0.1:8443", Clients: []string{"127.0.0.0/8", "10.101.0.0/16"}, Names: []string{"soc.example.gov.cn"}, Directories: []string{"/var/backups/fengsui"}, LogDirectories: []string{"/var/log"}}
-	want.given, want.Inputs, want.Share = c.given, c.Inputs, c.Share // TestExampleShowsEveryInput
+	want.explicitKeys, want.Inputs, want.Share = c.explicitKeys, c.Inputs, c.Share // TestExampleShowsEveryInput
 	if !reflect.DeepEqual(c, want) {
 		t.Errorf("got  %+v\nwant %+v", c, want)
 	}
@@ -271,7 +271,7 @@ func TestDumpIsAConfigurationAndShowsNoSecret(t *testing.T) {
 	if err != nil {
 		t.Fatalf("%v\n%s", err, b.String())
 	}
-	again.PassphraseFile, again.given, again.Path = c.PassphraseFile, c.given, c.Path
+	again.PassphraseFile, again.explicitKeys, again.Path = c.PassphraseFile, c.explicitKeys, c.Path
 	if !reflect.DeepEqual(again, c) {
 		t.Errorf("got  %+v\nwant %+v", again, c)
 	}

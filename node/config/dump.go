@@ -31,7 +31,7 @@ func (c *Config) Dump(w io.Writer) error {
 			section = ""
 		}
 		origin := "default"
-		if slices.Contains(c.given, k.path) {
+		if slices.Contains(c.explicitKeys, k.path) {
 			origin = "given"
 		}
 		value := dumpValue(k.ptr(c))

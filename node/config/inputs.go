@@ -40,8 +40,8 @@ type Input struct {
 
 // transport is one type of input.
 type transport struct {
-	name string
-	open func() logs.Input // with its defaults
+	name     string
+	newInput func() logs.Input // with its defaults
 }
 
 // transports are all ways in, in the order of the example.
@@ -75,7 +75,7 @@ func inputKeys() []key[Input] {
 		{path: "name", doc: "what the input is called", ptr: func(i *Input) any { return &i.Name }, check: checkName},
 		{path: "unit", doc: "organization its senders belong to", ptr: func(i *Input) any { return &i.Unit }, check: checkName},
 		{path: "pack", doc: "mapping pack of its lines; left out: found by each line", ptr: func(i *Input) any { return &i.Pack }, check: checkNotEmpty},
-		{path: "time_zone", doc: "of times that name none", ptr: func(i *Input) any { return &i.Zone }, check: checkZone},
+		{path: "time_zone", doc: "of times that name none", ptr: func(i *Input) any { return &i.Zone }, check: checkTimeZone},
 		{path: "encoding", doc: "of its lines: utf-8, gb18030, gbk, big5, latin1, utf-16; left out: found from them", ptr: func(i *Input) any { return &i.Encoding }, check: checkEncoding},
 	}
 }
@@ -115,8 +115,8 @@ func settingKeys(settings []logs.Setting) (out []key[Input]) {
 	return out
 }
 
-// inputs reads the list of inputs.
-func (r *reader) inputs(n ast.Node) {
+// readInputs reads the list of inputs.
+func (r *reader) readInputs(n ast.Node) {
 	if n == nil || n.Type() == ast.NullType {
 		return
 	}
@@ -126,7 +126,7 @@ func (r *reader) inputs(n ast.Node) {
 		return
 	}
 	for i, item := range list.Values {
-		if in, ok := r.input(item, fmt.Sprintf("%s[%d]", inputsPath, i)); ok {
+		if in, ok := r.readInput(item, fmt.Sprintf("%s[%d]", inputsPath, i)); ok {
 			if slices.ContainsFunc(r.config.Inputs, func(o Input) bool { return o.Name == in.Name }) {
 				r.add(item, fmt.Sprintf("%s[%d]", inputsPath, i), "another input is called "+quote(in.Name)+" too", "give each a name")
 			}
@@ -135,7 +135,7 @@ func (r *reader) inputs(n ast.Node) {
 	}
 }
 
-func (r *reader) input(item ast.Node, path string) (in Input, ok bool) {
+func (r *reader) readInput(item ast.Node, path string) (in Input, ok bool) {
 	values, ok := r.mapping(item, path)
 	if !ok {
 		return in, false
@@ -145,7 +145,7 @@ func (r *reader) input(item ast.Node, path string) (in Input, ok bool) {
 		for _, v := range values {
 			if k, isText := v.Key.(*ast.StringNode); isText && k.Value == "type" {
 				if text, _ := scalar(v.Value); text == t.name {
-					in.Run = t.open()
+					in.Run = t.newInput()
 				}
 			}
 		}
@@ -161,7 +161,7 @@ func (r *reader) input(item ast.Node, path string) (in Input, ok bool) {
 		case j >= 0:
 			setField(r, fields[j], path+"."+name, &in, v.Value)
 		case in.Run != nil:
-			r.unknown(v.Key, path+"."+name, names(fields))
+			r.addUnknownKey(v.Key, path+"."+name, keyPaths(fields))
 		}
 	}
 	if len(r.problems) > before {
@@ -171,8 +171,8 @@ func (r *reader) input(item ast.Node, path string) (in Input, ok bool) {
 		r.add(item, path, "type is not given", "add one of "+strings.Join(transportNames(), ", "))
 		return in, false
 	}
-	if why := in.Run.Check(); why != "" {
-		r.add(item, path, why, "")
+	if reason := in.Run.Check(); reason != "" {
+		r.add(item, path, reason, "")
 	}
 	if in.Name == "" {
 		in.Name = in.Type
@@ -205,8 +205,8 @@ func checkEncoding(s string) string {
 	return ""
 }
 
-// checkZone accepts an offset or a name of the time zone database.
-func checkZone(s string) string {
+// checkTimeZone accepts an offset or a name of the time zone database.
+func checkTimeZone(s string) string {
 	if _, err := ParseZone(s); err != nil {
 		return "is no time zone; write such as +08:00 or Asia/Urumqi"
 	}

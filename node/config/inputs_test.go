@@ -13,12 +13,12 @@ func TestExampleShowsEveryInput(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, tr := range transports() {
-		for _, s := range tr.open().Settings() {
+		for _, s := range tr.newInput().Settings() {
 			if s.Name == "password_file" && tr.name == "sftp" {
 				continue // it excludes key_file, and stands there as a comment
 			}
 			if !slices.ContainsFunc(c.Inputs, func(in Input) bool {
-				return in.Type == tr.name && slices.Contains(c.given, inputsPath+"["+strconv.Itoa(slices.IndexFunc(c.Inputs, func(o Input) bool { return o.Name == in.Name }))+"]."+s.Name)
+				return in.Type == tr.name && slices.Contains(c.explicitKeys, inputsPath+"["+strconv.Itoa(slices.IndexFunc(c.Inputs, func(o Input) bool { return o.Name == in.Name }))+"]."+s.Name)
 			}) {
 				t.Errorf("the example does not show %s of %s", s.Name, tr.name)
 			}

@@ -29,7 +29,7 @@ func namedKeys() []key[Config] {
 		{path: "listen", doc: "UDP address for everything between nodes", ptr: func(c *Config) any { return &c.Listen }, check: checkListen},
 		{path: "advertise", doc: "UDP address other nodes reach this one at", ptr: func(c *Config) any { return &c.Advertise }, check: checkReachable},
 		{path: "parent.via", doc: "UDP addresses of the parent site to use instead of the announced ones", ptr: func(c *Config) any { return &c.Parent.Via }, check: checkReachable},
-		{path: "parent.others", doc: "the same for a new or backup parent, each as SITE=host:port", ptr: func(c *Config) any { return &c.Parent.Others }, check: checkOther},
+		{path: "parent.others", doc: "the same for a new or backup parent, each as SITE=host:port", ptr: func(c *Config) any { return &c.Parent.Others }, check: checkSiteAddress},
 		{path: "probe", doc: "this node only watches; people work at the parent site", ptr: func(c *Config) any { return &c.Probe }},
 		{path: "adopt", doc: "sites of other parents may be moved here, or fall back to this one", ptr: func(c *Config) any { return &c.Adopt }},
 		{path: "accept_unsigned", doc: "sites that went back to a release that does not sign", ptr: func(c *Config) any { return &c.AcceptUnsigned }, check: checkSite},
@@ -77,7 +77,7 @@ func namedKeys() []key[Config] {
 		{path: "backup.quota", doc: "disk for the backups of each child; 0 = none are taken", ptr: func(c *Config) any { return &c.Backup.Quota }},
 		{path: "upgrade.keys", doc: "fingerprints of the keys trusted to sign upgrade bundles", ptr: func(c *Config) any { return &c.UpgradeKeys }, check: checkFingerprint},
 		{path: "store.off", doc: "keep no events, only the alerts of the ledger: for a very small machine", ptr: func(c *Config) any { return &c.Store.Off }},
-		{path: "store.url", doc: "VictoriaLogs cluster that keeps events; empty = this node does", ptr: func(c *Config) any { return &c.Store.URL }, check: checkStore},
+		{path: "store.url", doc: "VictoriaLogs cluster that keeps events; empty = this node does", ptr: func(c *Config) any { return &c.Store.URL }, check: checkStoreURL},
 		{path: "store.nodes", doc: "storage nodes that keep events, each as host:port; empty = this node does", ptr: func(c *Config) any { return &c.Store.Nodes }, check: checkStorageNode},
 		{path: "store.mirror_nodes", doc: "other storage nodes, which keep a second copy of all events; empty = one copy", ptr: func(c *Config) any { return &c.Store.MirrorNodes }, check: checkStorageNode},
 		{path: "store.key_file", doc: "file with their key, from `fengsui store key`", ptr: func(c *Config) any { return &c.Store.KeyFile }, check: checkNotEmpty, file: true},
@@ -91,7 +91,7 @@ func namedKeys() []key[Config] {
 		{path: "store.seal", doc: "what is encrypted there: " + strings.Join(privacy.Kinds(), ", "), ptr: func(c *Config) any { return &c.Store.Seal }, check: oneOf(privacy.Kinds()...)},
 		{path: "enforce.mode", doc: "off or nftables", ptr: func(c *Config) any { return &c.Enforce.Mode }, check: oneOf(EnforceOff, EnforceNftables)},
 		{path: "enforce.namespace", doc: "host or private", ptr: func(c *Config) any { return &c.Enforce.Namespace }, check: oneOf(NamespaceHost, NamespacePrivate)},
-		{path: "console.listen", doc: "TCP address where people log in", ptr: func(c *Config) any { return &c.Console.Listen }, check: checkMetrics},
+		{path: "console.listen", doc: "TCP address where people log in", ptr: func(c *Config) any { return &c.Console.Listen }, check: checkOptionalListen},
 		{path: "console.clients", doc: "addresses and networks that may connect", ptr: func(c *Config) any { return &c.Console.Clients }, check: checkNetwork},
 		{path: "console.names", doc: "host names and addresses that certificates are made for", ptr: func(c *Config) any { return &c.Console.Names }, check: checkNotEmpty},
 		{path: "console.certificate", doc: "PEM or PKCS#12 file of the unit's own certificate", ptr: func(c *Config) any { return &c.Console.Certificate }, check: checkNotEmpty, file: true},
@@ -107,7 +107,7 @@ func namedKeys() []key[Config] {
 		{path: "console.directories", doc: "where the console may write backups and exports and read captures", ptr: func(c *Config) any { return &c.Console.Directories }, check: checkAbsolute},
 		{path: "console.log_directories", doc: "where inputs that are made in the console may read log files", ptr: func(c *Config) any { return &c.Console.LogDirectories }, check: checkAbsolute},
 		{path: "console.plain", doc: "without TLS, on loopback alone", ptr: func(c *Config) any { return &c.Console.Plain }},
-		{path: "metrics.listen", doc: "TCP address for Prometheus metrics and health", ptr: func(c *Config) any { return &c.Metrics.Listen }, check: checkMetrics},
+		{path: "metrics.listen", doc: "TCP address for Prometheus metrics and health", ptr: func(c *Config) any { return &c.Metrics.Listen }, check: checkOptionalListen},
 		{path: "log.level", doc: "debug, info, warn or error", ptr: func(c *Config) any { return &c.Log.Level }, check: oneOf("debug", "info", "warn", "error")},
 		{path: "log.format", doc: "text or json", ptr: func(c *Config) any { return &c.Log.Format }, check: oneOf("text", "json")},
 		{path: "limits.workers", doc: "goroutines that inspect packets; 0 = by the number of cores", ptr: func(c *Config) any { return &c.Limits.Workers }},
@@ -151,14 +151,14 @@ func zoneKeys() []key[zoneEntry] {
 	return []key[zoneEntry]{
 		{path: "name", doc: "what the zone is called in events", ptr: func(z *zoneEntry) any { return &z.name }, check: zone.CheckName},
 		{path: "kind", doc: "boundary, management, in-vpc or inter-vpc", ptr: func(z *zoneEntry) any { return &z.kind }, check: oneOf("boundary", "management", "in-vpc", "inter-vpc")},
-		{path: "members", doc: "networks, vlan:N and vni:N", ptr: func(z *zoneEntry) any { return &z.members }, check: checkMember},
+		{path: "members", doc: "networks, vlan:N and vni:N", ptr: func(z *zoneEntry) any { return &z.members }, check: checkZoneMember},
 	}
 }
 
 // Bounds of the numbers, by key path; what is not listed may be anything its form allows.
 type bound struct{ min, max float64 }
 
-func bounds(path string) (bound, bool) {
+func boundsOf(path string) (bound, bool) {
 	switch path {
 	case "speed":
 		return bound{0, 1000}, true
@@ -250,7 +250,7 @@ func Keys() []Key {
 		out = append(out, Key{sharePath + "[]." + k.path, "", k.doc})
 	}
 	for _, t := range transports() {
-		for _, s := range t.open().Settings() {
+		for _, s := range t.newInput().Settings() {
 			out = append(out, Key{inputsPath + "[" + t.name + "]." + s.Name, "", s.Doc})
 		}
 	}

@@ -37,7 +37,7 @@ func (v limitValue) format(n int64) string {
 
 func (v limitValue) String() string { return v.format(*v.value) }
 
-func (v limitValue) set(text string) (complaint string) {
+func (v limitValue) set(text string) (problem string) {
 	n, ok := parseSize(text)
 	switch {
 	case v.limit.Bytes && !ok:

@@ -11,8 +11,8 @@ import (
 	"fengsui/capture/zone"
 )
 
-// names lists the keys a section of a list may hold.
-func names[T any](fields []key[T]) []string {
+// keyPaths lists the keys a section of a list may hold.
+func keyPaths[T any](fields []key[T]) []string {
 	out := make([]string, len(fields))
 	for i, k := range fields {
 		out[i] = k.path
@@ -20,8 +20,8 @@ func names[T any](fields []key[T]) []string {
 	return out
 }
 
-// sources reads the list of capture sources.
-func (r *reader) sources(n ast.Node) {
+// readSources reads the list of capture sources.
+func (r *reader) readSources(n ast.Node) {
 	if n == nil || n.Type() == ast.NullType {
 		return
 	}
@@ -45,7 +45,7 @@ func (r *reader) sources(n ast.Node) {
 			}
 			j := slices.IndexFunc(fields, func(k key[Capture]) bool { return k.path == name })
 			if j < 0 {
-				r.unknown(v.Key, path+"."+name, names(fields))
+				r.addUnknownKey(v.Key, path+"."+name, keyPaths(fields))
 				continue
 			}
 			setField(r, fields[j], path+"."+name, &s, v.Value)
@@ -55,13 +55,13 @@ func (r *reader) sources(n ast.Node) {
 		if pcap == iface {
 			r.add(item, path, "wants exactly one of pcap and interface", "")
 		}
-		only, of, not := []string{"workers", "snaplen", "ring", "promiscuous"}, "interface", "pcap"
+		invalidKeys, otherKind, thisKind := []string{"workers", "snaplen", "ring", "promiscuous"}, "interface", "pcap"
 		if iface {
-			only, of, not = []string{"speed", "repeat"}, "pcap", "interface"
+			invalidKeys, otherKind, thisKind = []string{"speed", "repeat"}, "pcap", "interface"
 		}
-		for _, name := range only {
+		for _, name := range invalidKeys {
 			if _, given := r.seen[path+"."+name]; given && pcap != iface {
-				r.add(item, path+"."+name, "belongs to "+of+", not to "+not, "remove it")
+				r.add(item, path+"."+name, "belongs to "+otherKind+", not to "+thisKind, "remove it")
 			}
 		}
 		if s.Name == "" {
@@ -71,8 +71,8 @@ func (r *reader) sources(n ast.Node) {
 	}
 }
 
-// zones reads the list of zones.
-func (r *reader) zones(n ast.Node) {
+// readZones reads the list of zones.
+func (r *reader) readZones(n ast.Node) {
 	if n == nil || n.Type() == ast.NullType {
 		return
 	}
@@ -98,7 +98,7 @@ func (r *reader) zones(n ast.Node) {
 			}
 			j := slices.IndexFunc(fields, func(k key[zoneEntry]) bool { return k.path == name })
 			if j < 0 {
-				r.unknown(v.Key, path+"."+name, names(fields))
+				r.addUnknownKey(v.Key, path+"."+name, keyPaths(fields))
 				continue
 			}
 			setField(r, fields[j], path+"."+name, &e, v.Value)

@@ -60,17 +60,17 @@ func load(path string, o Overrides) (*Config, error) {
 	}
 	c, problems := parse(path, filepath.Dir(abs), text)
 	c.Path = abs
-	problems = append(problems, override(c, o)...)
+	problems = append(problems, applyOverrides(c, o)...)
 	if len(problems) == 0 {
-		problems = append(problems, relate(c, path)...)
+		problems = append(problems, crossCheck(c, path)...)
 	} else {
 		// Relations are only told about what is well formed, so that one mistake is not reported twice.
-		problems = append(problems, required(c, path, problems)...)
+		problems = append(problems, checkRequired(c, path, problems)...)
 	}
 	if len(problems) > 0 {
 		return c, Problems(problems)
 	}
-	complete(c)
+	fillDerived(c)
 	return c, nil
 }
 
@@ -78,19 +78,19 @@ func load(path string, o Overrides) (*Config, error) {
 func Parse(name, dir string, text []byte) (*Config, error) {
 	c, problems := parse(name, dir, text)
 	if len(problems) == 0 {
-		problems = append(problems, relate(c, name)...)
+		problems = append(problems, crossCheck(c, name)...)
 	} else {
-		problems = append(problems, required(c, name, problems)...)
+		problems = append(problems, checkRequired(c, name, problems)...)
 	}
 	if len(problems) > 0 {
 		return nil, Problems(problems)
 	}
-	complete(c)
+	fillDerived(c)
 	return c, nil
 }
 
-// complete fills what follows from other settings.
-func complete(c *Config) {
+// fillDerived fills what follows from other settings.
+func fillDerived(c *Config) {
 	if c.Name == "" {
 		c.Name = c.Site
 	}
@@ -117,8 +117,8 @@ func parse(name, dir string, text []byte) (*Config, []Problem) {
 	}
 	file, err := yamltext.Parse(text, parser.AllowDuplicateMapKey())
 	if err != nil {
-		r.syntax(err)
-		return r.config, explain(name, text, r.problems)
+		r.addSyntaxError(err)
+		return r.config, addEncodingHints(name, text, r.problems)
 	}
 	docs := 0
 	for _, d := range file.Docs {
@@ -129,7 +129,7 @@ func parse(name, dir string, text []byte) (*Config, []Problem) {
 			r.add(d.Body, "", "a second document starts here", "keep one document in the file")
 			break
 		}
-		r.section(d.Body, "")
+		r.readSection(d.Body, "")
 	}
 	slices.SortStableFunc(r.problems, func(a, b Problem) int {
 		if a.Line != b.Line {
@@ -137,25 +137,25 @@ func parse(name, dir string, text []byte) (*Config, []Problem) {
 		}
 		return a.Column - b.Column
 	})
-	return r.config, explain(name, text, r.problems)
+	return r.config, addEncodingHints(name, text, r.problems)
 }
 
 func (r *reader) add(n ast.Node, key, text, hint string) {
 	p := Problem{File: r.name, Key: key, Text: text, Hint: hint}
 	if n != nil {
-		p.Line, p.Column = position(start(n))
+		p.Line, p.Column = position(firstToken(n))
 	}
 	r.problems = append(r.problems, p)
 }
 
-// start is the token a person would point at: a block of keys starts at its first key, which the parser does not say.
-func start(n ast.Node) *token.Token {
+// firstToken is the token a person would point at: a block of keys starts at its first key, which the parser does not say.
+func firstToken(n ast.Node) *token.Token {
 	switch m := n.(type) {
 	case *ast.MappingValueNode:
-		return start(m.Key)
+		return firstToken(m.Key)
 	case *ast.MappingNode:
 		if !m.IsFlowStyle && len(m.Values) > 0 {
-			return start(m.Values[0])
+			return firstToken(m.Values[0])
 		}
 	}
 	return n.GetToken()
@@ -168,8 +168,8 @@ func position(t *token.Token) (line, column int) {
 	return max(t.Position.Line, 1), max(t.Position.Column, 1)
 }
 
-// syntax reports text that is not YAML. Only the first such place is known to the parser.
-func (r *reader) syntax(err *yamltext.Error) {
+// addSyntaxError reports text that is not YAML. Only the first such place is known to the parser.
+func (r *reader) addSyntaxError(err *yamltext.Error) {
 	p := Problem{File: r.name, Line: max(err.Line, 1), Column: max(err.Column, 1), Text: "not YAML: " + oneLine(err.Reason), Hint: "check indentation, colons and quotes there"}
 	r.problems = append(r.problems, p)
 }
@@ -183,8 +183,8 @@ func oneLine(s string) string {
 	return s
 }
 
-// section walks one mapping whose keys all start with prefix.
-func (r *reader) section(n ast.Node, prefix string) {
+// readSection walks one mapping whose keys all start with prefix.
+func (r *reader) readSection(n ast.Node, prefix string) {
 	values, ok := r.mapping(n, strings.TrimSuffix(prefix, "."))
 	if !ok {
 		return
@@ -200,19 +200,19 @@ func (r *reader) section(n ast.Node, prefix string) {
 			continue
 		}
 		if path == sourcesPath {
-			r.sources(v.Value)
+			r.readSources(v.Value)
 			continue
 		}
 		if path == zonesPath {
-			r.zones(v.Value)
+			r.readZones(v.Value)
 			continue
 		}
 		if path == inputsPath {
-			r.inputs(v.Value)
+			r.readInputs(v.Value)
 			continue
 		}
 		if path == sharePath {
-			r.shares(v.Value)
+			r.readShares(v.Value)
 			continue
 		}
 		if i := slices.IndexFunc(fields, func(k key[Config]) bool { return k.path == path }); i >= 0 {
@@ -221,11 +221,11 @@ func (r *reader) section(n ast.Node, prefix string) {
 		}
 		if slices.ContainsFunc(fields, func(k key[Config]) bool { return strings.HasPrefix(k.path, path+".") }) {
 			if v.Value != nil && v.Value.Type() != ast.NullType { // an empty section means its defaults
-				r.section(v.Value, path+".")
+				r.readSection(v.Value, path+".")
 			}
 			continue
 		}
-		r.unknown(v.Key, path, siblings(prefix))
+		r.addUnknownKey(v.Key, path, keysUnder(prefix))
 	}
 }
 
@@ -261,7 +261,7 @@ func (r *reader) keyName(v *ast.MappingValueNode, prefix string) (string, bool) 
 	return s.Value, true
 }
 
-func (r *reader) unknown(n ast.Node, path string, known []string) {
+func (r *reader) addUnknownKey(n ast.Node, path string, known []string) {
 	last := path[strings.LastIndexByte(path, '.')+1:]
 	if slices.Contains(known, last+"_file") {
 		r.add(n, path, "secrets are not written into this file", "put it into a file of mode 0600 and use "+last+"_file")
@@ -278,8 +278,8 @@ func (r *reader) unknown(n ast.Node, path string, known []string) {
 	r.add(n, path, "unknown key", hint)
 }
 
-// siblings lists the names that may stand directly under prefix.
-func siblings(prefix string) []string {
+// keysUnder lists the names that may stand directly under prefix.
+func keysUnder(prefix string) []string {
 	paths := []string{sourcesPath, zonesPath, inputsPath, sharePath}
 	for _, k := range keys() {
 		paths = append(paths, k.path)

@@ -5,7 +5,7 @@ import "strconv"
 // autoBool is a setting that is true, false or auto. auto implies true.
 type autoBool struct{ value, auto *bool }
 
-func (a autoBool) set(text string) (complaint string) {
+func (a autoBool) set(text string) (problem string) {
 	if text == "auto" {
 		*a.value, *a.auto = true, true
 		return ""

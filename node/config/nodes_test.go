@@ -55,7 +55,7 @@ func TestMirrorNodesMustBeOtherStorageNodes(t *testing.T) {
 		"lists an address that is in store.nodes too": withCopies([]string{a}, []string{b, a}),
 	} {
 		got := ""
-		c.relateNodes(func(_, text, _ string) { got = text })
+		c.crossCheckStorageNodes(func(_, text, _ string) { got = text })
 		if got != want {
 			t.Errorf("%+v: %q, want %q", c.Store, got, want)
 		}

@@ -13,8 +13,8 @@ const EnvConfig = "FENGSUI_CONFIG"
 // EnvLanguage names the variable that chooses the language of the command line.
 const EnvLanguage = "FENGSUI_LANG"
 
-// override applies the environment, then flags. Both are texts; lists are separated by commas.
-func override(c *Config, o Overrides) []Problem {
+// applyOverrides applies the environment, then flags. Both are texts; lists are separated by commas.
+func applyOverrides(c *Config, o Overrides) []Problem {
 	var out []Problem
 	fields := keys()
 	names := make([]string, len(fields))
@@ -22,15 +22,15 @@ func override(c *Config, o Overrides) []Problem {
 		names[i] = envName(k.path)
 	}
 	set := func(k key[Config], source, shown, text string) {
-		if complaint := setText(k, c, ".", text); complaint != "" {
-			out = append(out, Problem{File: source, Key: shown, Text: quote(text) + " " + complaint})
+		if problem := setText(k, c, ".", text); problem != "" {
+			out = append(out, Problem{File: source, Key: shown, Text: quote(text) + " " + problem})
 			return
 		}
-		c.given = append(c.given, k.path)
+		c.explicitKeys = append(c.explicitKeys, k.path)
 	}
 	for _, kv := range o.Environ {
 		name, text, _ := strings.Cut(kv, "=")
-		if !strings.HasPrefix(name, envPrefix) || foreignEnv(name) {
+		if !strings.HasPrefix(name, envPrefix) || isNonSettingEnv(name) {
 			continue
 		}
 		i := slices.Index(names, name)
@@ -60,9 +60,9 @@ func override(c *Config, o Overrides) []Problem {
 	return out
 }
 
-// foreignEnv tells variables that carry our prefix without being settings: the name of the configuration file itself, those by which the command line
+// isNonSettingEnv tells variables that carry our prefix without being settings: the name of the configuration file itself, those by which the command line
 // chooses its language or reaches a remote node, and what Kubernetes puts into containers for a service called fengsui.
-func foreignEnv(name string) bool {
+func isNonSettingEnv(name string) bool {
 	rest := strings.TrimPrefix(name, envPrefix)
 	return name == EnvConfig || name == EnvLanguage || strings.HasSuffix(rest, "SERVICE_HOST") || strings.Contains(rest, "SERVICE_PORT") ||
 		rest == "PORT" || strings.HasPrefix(rest, "PORT_") || rest == "SERVER" || strings.HasPrefix(rest, "CLIENT_")

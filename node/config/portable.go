@@ -30,10 +30,10 @@ type Portable struct {
 
 // Portable returns the settings that were given or differ from their defaults.
 func (c *Config) Portable() Portable {
-	p, plain := Portable{Lists: map[string][][]Setting{}}, Default()
-	plain.Name = c.Site
+	p, defaults := Portable{Lists: map[string][][]Setting{}}, Default()
+	defaults.Name = c.Site
 	for _, k := range keys() {
-		if value := dumpValue(k.ptr(c)); value != `""` && (c.Given(k.path) || value != dumpValue(k.ptr(plain))) {
+		if value := dumpValue(k.ptr(c)); value != `""` && (c.IsSet(k.path) || value != dumpValue(k.ptr(defaults))) {
 			p.Keys = append(p.Keys, Setting{k.path, value, k.file || k.path == "plan" && filepath.IsAbs(c.Plan)})
 		}
 	}

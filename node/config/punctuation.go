@@ -11,26 +11,26 @@ import (
 	"fengsui/analyze/document"
 )
 
-// wideMarks are what a Chinese input method or a word processor puts in the place of YAML's punctuation.
-const wideMarks = "：，；“”‘’【】［］｛｝－＃\u3000\u00a0"
+// fullWidthMarks are what a Chinese input method or a word processor puts in the place of YAML's punctuation.
+const fullWidthMarks = "：，；“”‘’【】［］｛｝－＃\u3000\u00a0"
 
-// wideSyntax finds such a mark where only syntax can stand: in the indentation, as a dash, or behind a key.
-var wideSyntax = regexp.MustCompile(`^[ -]*(?:([\x{3000}\x{a0}－＃])|[\w.]+ *(：)|[\w.]+:([\x{3000}\x{a0}]))`)
+// fullWidthSyntax finds such a mark where only syntax can stand: in the indentation, as a dash, or behind a key.
+var fullWidthSyntax = regexp.MustCompile(`^[ -]*(?:([\x{3000}\x{a0}－＃])|[\w.]+ *(：)|[\w.]+:([\x{3000}\x{a0}]))`)
 
 // WidePunctuation finds the first full-width mark that stands where YAML needs its ASCII form. It is nil if there is none.
 func WidePunctuation(text []byte) *Problem {
 	number := 0
 	for line := range bytes.Lines(text) {
 		number++
-		if m := wideSyntax.FindSubmatchIndex(line); m != nil {
+		if m := fullWidthSyntax.FindSubmatchIndex(line); m != nil {
 			at := max(m[2], m[4], m[6])
-			return &Problem{Line: number, Column: 1 + utf8.RuneCount(line[:at]), Text: wideText(line[at:])}
+			return &Problem{Line: number, Column: 1 + utf8.RuneCount(line[:at]), Text: fullWidthMessage(line[at:])}
 		}
 	}
 	return nil
 }
 
-func wideText(from []byte) string {
+func fullWidthMessage(from []byte) string {
 	mark, _ := utf8.DecodeRune(from)
 	if mark == '\u3000' || mark == '\u00a0' {
 		return fmt.Sprintf("this line has a full-width or no-break space (%U): type an ordinary space", mark)
@@ -39,8 +39,8 @@ func wideText(from []byte) string {
 	return fmt.Sprintf("this line has the full-width %c: type %s instead", mark, ascii)
 }
 
-// explain names the encoding or the punctuation behind the problems of a text. The parser often stumbles lines away from them.
-func explain(name string, text []byte, problems []Problem) []Problem {
+// addEncodingHints names the encoding or the punctuation behind the problems of a text. The parser often stumbles lines away from them.
+func addEncodingHints(name string, text []byte, problems []Problem) []Problem {
 	if len(problems) == 0 {
 		return nil
 	}
@@ -53,8 +53,8 @@ func explain(name string, text []byte, problems []Problem) []Problem {
 			continue
 		}
 		line, _, _ := bytes.Cut(lines[p.Line-1], []byte(" #"))
-		if at := bytes.IndexAny(line, wideMarks); at >= 0 {
-			problems[i].Hint = strings.TrimSuffix(wideText(line[at:])+"; "+p.Hint, "; ")
+		if at := bytes.IndexAny(line, fullWidthMarks); at >= 0 {
+			problems[i].Hint = strings.TrimSuffix(fullWidthMessage(line[at:])+"; "+p.Hint, "; ")
 			if wide != nil && wide.Line == p.Line {
 				wide = nil
 			}

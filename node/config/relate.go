@@ -9,16 +9,16 @@ import (
 	"strings"
 )
 
-// required reports settings without default that were not given, leaving out those already complained about.
-func required(c *Config, name string, already []Problem) []Problem {
+// checkRequired reports settings without default that were not given, leaving out those already complained about.
+func checkRequired(c *Config, name string, already []Problem) []Problem {
 	var out []Problem
 	for _, k := range []struct{ path, value, hint string }{
 		{"site", c.Site, "add the GB/T 2260 code of this site, such as `site: 440106`"},
 		{"node", c.Node, "add the name of this node, such as `node: n1`"},
 		{"data", c.Data, "add the data directory, such as `data: /var/lib/fengsui`"},
 	} {
-		told := slices.ContainsFunc(already, func(p Problem) bool { return p.Key == k.path || p.Key == "" || p.Key == envName(k.path) })
-		if k.value == "" && !told {
+		reported := slices.ContainsFunc(already, func(p Problem) bool { return p.Key == k.path || p.Key == "" || p.Key == envName(k.path) })
+		if k.value == "" && !reported {
 			out = append(out, Problem{File: name, Key: k.path, Text: "is not given", Hint: k.hint})
 		}
 	}
@@ -28,9 +28,9 @@ func required(c *Config, name string, already []Problem) []Problem {
 // raftLogBytesMin keeps a busy node from writing snapshots all the time.
 const raftLogBytesMin = 24 << 20
 
-// relate checks settings against each other.
-func relate(c *Config, name string) []Problem {
-	out := required(c, name, nil)
+// crossCheck checks settings against each other.
+func crossCheck(c *Config, name string) []Problem {
+	out := checkRequired(c, name, nil)
 	add := func(key, text, hint string) {
 		out = append(out, Problem{File: name, Key: key, Text: text, Hint: hint})
 	}
@@ -40,12 +40,12 @@ func relate(c *Config, name string) []Problem {
 	if c.Enforce.Mode == EnforceOff && c.Enforce.Namespace == NamespacePrivate {
 		add("enforce.namespace", "is private, which has no meaning while enforce.mode is off", "set enforce.mode to nftables or remove enforce.namespace")
 	}
-	for _, kept := range []struct {
+	for _, retention := range []struct {
 		path string
 		days int
 	}{{"history.days", c.History.Days}, {"store.events", c.Store.EventDays}, {"store.logs", c.Store.LogDays}, {"store.alerts", c.Store.AlertDays}} {
-		if kept.days < HistoryDaysMin {
-			add(kept.path, fmt.Sprintf("is %d, and T/DSAG 003-2025 §6.2 c wants logs and history kept for 6 months", kept.days), fmt.Sprintf("write %d or more", HistoryDaysMin))
+		if retention.days < HistoryDaysMin {
+			add(retention.path, fmt.Sprintf("is %d, and T/DSAG 003-2025 §6.2 c wants logs and history kept for 6 months", retention.days), fmt.Sprintf("write %d or more", HistoryDaysMin))
 		}
 	}
 	if within, err := filepath.Rel(c.Data, c.Backup.Dir); c.Backup.Dir != "" && err == nil && filepath.IsLocal(within) {
@@ -64,7 +64,7 @@ func relate(c *Config, name string) []Problem {
 	if c.Store.Off && (c.Store.URL != "" || len(c.Inputs) > 0) {
 		add("store.off", "goes with neither store.url nor inputs: logs would be acknowledged and never kept", "remove store.off, or those")
 	}
-	c.relateNodes(add)
+	c.crossCheckStorageNodes(add)
 	if c.Files.Store == "" && (c.Files.StoreBytes > 0 || c.Files.StoreFiles > 0) {
 		add("files.store", "is not given although its size is", "add the directory, or remove the sizes")
 	}
@@ -104,7 +104,7 @@ func (c *Config) relateConsole(add func(key, text, hint string)) {
 // storageNodesMax is how many storage nodes a site may have.
 const storageNodesMax = 64
 
-func (c *Config) relateNodes(add func(key, text, hint string)) {
+func (c *Config) crossCheckStorageNodes(add func(key, text, hint string)) {
 	switch s := c.Store; {
 	case len(s.Nodes) == 0 && len(s.MirrorNodes) > 0:
 		add("store.mirror_nodes", "is given without store.nodes", "list the storage nodes of the first copy in store.nodes")

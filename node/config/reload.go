@@ -8,13 +8,13 @@ import (
 	"time"
 )
 
-// live lists the keys that a running node takes over.
-var live = []string{
+// reloadableKeys lists the keys that a running node takes over.
+var reloadableKeys = []string{
 	"parent.via", "parent.others", "governor.link", "governor.upward", "backup.every", "backup.dir", "backup.parent", "backup.quota", "upgrade.keys", "log.level",
 	"capture.home_net", "console.log_directories", "store.nodes", "store.mirror_nodes",
 }
 
-func isLive(path string) bool { return slices.Contains(live, path) }
+func isReloadable(path string) bool { return slices.Contains(reloadableKeys, path) }
 
 // changesCopies reports whether next has another number of copies on storage nodes, or moves a storage node from one copy to the other.
 func (s Store) changesCopies(next Store) bool {
@@ -44,7 +44,7 @@ func (c *Config) Reload(next *Config, started time.Time) (*Config, Reloaded) {
 		switch {
 		case !same && (k.path == "store.nodes" || k.path == "store.mirror_nodes") && c.Store.changesCopies(next.Store):
 			r.Restart = append(r.Restart, k.path)
-		case !same && isLive(k.path):
+		case !same && isReloadable(k.path):
 			reflect.ValueOf(k.ptr(&merged)).Elem().Set(reflect.ValueOf(k.ptr(next)).Elem())
 			r.Applied = append(r.Applied, k.path)
 		case !same, k.file && writtenSince(k.ptr(c), started):
@@ -67,7 +67,7 @@ func (c *Config) Reload(next *Config, started time.Time) (*Config, Reloaded) {
 		}
 	}
 	merged.Capture, merged.Inputs = next.Capture, next.Inputs
-	merged.given = slices.Concat(slices.DeleteFunc(slices.Clone(c.given), isLive), slices.DeleteFunc(slices.Clone(next.given), func(k string) bool { return !isLive(k) }))
+	merged.explicitKeys = slices.Concat(slices.DeleteFunc(slices.Clone(c.explicitKeys), isReloadable), slices.DeleteFunc(slices.Clone(next.explicitKeys), func(k string) bool { return !isReloadable(k) }))
 	slices.Sort(r.Applied[fixed:])
 	slices.Sort(r.Restart)
 	return &merged, r
@@ -82,20 +82,20 @@ func writtenSince(value any, since time.Time) bool {
 	return err == nil && !info.IsDir() && info.ModTime().After(since)
 }
 
-// Missing reports the files that a node would read at its start and that are not there. Directories that it writes to it makes itself.
-func (c *Config) Missing() (out Problems) {
-	look := func(key, name string) {
+// MissingFiles reports the files that a node would read at its start and that are not there. Directories that it writes to it makes itself.
+func (c *Config) MissingFiles() (out Problems) {
+	check := func(key, name string) {
 		if _, err := os.Stat(name); name != "" && err != nil {
 			out = append(out, Problem{File: c.Path, Key: key, Text: err.Error(), Hint: "put it there, or remove the key"})
 		}
 	}
 	for _, k := range keys() {
 		if name, ok := k.ptr(c).(*string); ok && k.file && !slices.Contains([]string{"data", "files.store", "evidence.dir", "backup.dir"}, k.path) {
-			look(k.path, *name)
+			check(k.path, *name)
 		}
 	}
 	for _, s := range c.Capture {
-		look(sourcesPath, s.Pcap)
+		check(sourcesPath, s.Pcap)
 	}
 	return out
 }

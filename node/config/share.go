@@ -55,8 +55,8 @@ func checkField(s string) string {
 	return ""
 }
 
-// shares reads the list of targets.
-func (r *reader) shares(n ast.Node) {
+// readShares reads the list of targets.
+func (r *reader) readShares(n ast.Node) {
 	if n == nil || n.Type() == ast.NullType {
 		return
 	}
@@ -81,7 +81,7 @@ func (r *reader) shares(n ast.Node) {
 			}
 			j := slices.IndexFunc(fields, func(k key[Share]) bool { return k.path == name })
 			if j < 0 {
-				r.unknown(v.Key, path+"."+name, names(fields))
+				r.addUnknownKey(v.Key, path+"."+name, keyPaths(fields))
 				continue
 			}
 			setField(r, fields[j], path+"."+name, &s, v.Value)
@@ -92,8 +92,8 @@ func (r *reader) shares(n ast.Node) {
 		if len(r.problems) > before {
 			continue
 		}
-		if why := s.wrong(); why != "" {
-			r.add(item, path, why, "")
+		if problem := s.validate(); problem != "" {
+			r.add(item, path, problem, "")
 		}
 		if slices.ContainsFunc(r.config.Share, func(o Share) bool { return o.Name == s.Name }) {
 			r.add(item, path, "another target is called "+quote(s.Name)+" too", "give each a name")
@@ -102,8 +102,8 @@ func (r *reader) shares(n ast.Node) {
 	}
 }
 
-// wrong says what does not go together.
-func (s *Share) wrong() string {
+// validate says what does not go together.
+func (s *Share) validate() string {
 	switch {
 	case s.Type == "":
 		return "type is not given; add one of syslog, webhook, kafka"
@@ -119,18 +119,18 @@ func (s *Share) wrong() string {
 		}
 		return ""
 	case s.Type == "syslog":
-		return checkPlace(s.To)
+		return checkHostPort(s.To)
 	}
 	for _, b := range s.Brokers {
-		if why := checkPlace(b); why != "" {
-			return why
+		if problem := checkHostPort(b); problem != "" {
+			return problem
 		}
 	}
 	return ""
 }
 
-func checkPlace(s string) string {
-	if host, port, err := net.SplitHostPort(s); err != nil || host == "" || !goodPort(port, false) {
+func checkHostPort(s string) string {
+	if host, port, err := net.SplitHostPort(s); err != nil || host == "" || !isValidPort(port, false) {
 		return quote(s) + " is no address; write such as 10.20.0.9:6514"
 	}
 	return ""

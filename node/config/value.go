@@ -52,7 +52,7 @@ func scalar(n ast.Node) (string, bool) {
 
 // setField converts one node into the place its key points to, or reports why not.
 func setField[T any](r *reader, k key[T], path string, into *T, n ast.Node) {
-	wrong := func(want string) { r.add(n, path, "is "+kindOf(n)+", want "+want, "") }
+	addTypeError := func(want string) { r.add(n, path, "is "+kindOf(n)+", want "+want, "") }
 	if n == nil || n.Type() == ast.NullType {
 		r.add(n, path, "has no value", "give one or remove the key")
 		return
@@ -61,14 +61,14 @@ func setField[T any](r *reader, k key[T], path string, into *T, n ast.Node) {
 	case *bool:
 		b, ok := n.(*ast.BoolNode)
 		if !ok {
-			wrong("true or false")
+			addTypeError("true or false")
 			return
 		}
 		*p = b.Value
 	case *[]string:
-		r.list(n, path, k.check, p)
+		r.readList(n, path, k.check, p)
 	case *map[string]string:
-		r.variables(n, path, k.check, p)
+		r.readVariables(n, path, k.check, p)
 	default:
 		text, ok := scalar(n)
 		if list, isList := n.(*ast.SequenceNode); !ok && isList && (k.path == "capture.home_net" || k.path == "capture.external_net") {
@@ -78,21 +78,21 @@ func setField[T any](r *reader, k key[T], path string, into *T, n ast.Node) {
 			text, ok = n.GetToken().Value, true
 		}
 		if !ok {
-			wrong(wanted(p))
+			addTypeError(describeType(p))
 			return
 		}
-		if complaint := setText(k, into, r.dir, text); complaint != "" {
-			r.add(n, path, quote(text)+" "+complaint, "")
+		if problem := setText(k, into, r.dir, text); problem != "" {
+			r.add(n, path, quote(text)+" "+problem, "")
 		}
 	}
-	r.config.given = append(r.config.given, path)
+	r.config.explicitKeys = append(r.config.explicitKeys, path)
 }
 
-func wanted(p any) string {
+func describeType(p any) string {
 	switch p := p.(type) {
 	case limitValue:
 		if p.limit.Bytes {
-			return wanted(p.value)
+			return describeType(p.value)
 		}
 		return "a number"
 	case autoBool:
@@ -109,13 +109,13 @@ func wanted(p any) string {
 
 // setText converts text into the place its key points to and checks it. It returns "" or the complaint.
 func setText[T any](k key[T], into *T, dir, text string) string {
-	limit, bounded := bounds(k.path)
+	limit, bounded := boundsOf(k.path)
 	outside := func(v float64) bool { return bounded && !(v >= limit.min && v <= limit.max) }
 	switch p := k.ptr(into).(type) {
 	case *string:
 		if k.check != nil {
-			if complaint := k.check(text); complaint != "" {
-				return complaint
+			if problem := k.check(text); problem != "" {
+				return problem
 			}
 		}
 		if k.file && !filepath.IsAbs(text) {
@@ -172,8 +172,8 @@ func setText[T any](k key[T], into *T, dir, text string) string {
 		var list []string
 		for _, item := range strings.Split(text, ",") {
 			item = strings.TrimSpace(item)
-			if complaint := k.check(item); complaint != "" {
-				return complaint
+			if problem := k.check(item); problem != "" {
+				return problem
 			}
 			list = append(list, item)
 		}
@@ -184,7 +184,7 @@ func setText[T any](k key[T], into *T, dir, text string) string {
 	return ""
 }
 
-func (r *reader) list(n ast.Node, path string, check func(string) string, p *[]string) {
+func (r *reader) readList(n ast.Node, path string, check func(string) string, p *[]string) {
 	seq, ok := n.(*ast.SequenceNode)
 	if !ok {
 		r.add(n, path, "is "+kindOf(n)+", want a list", "write [a, b] or one dash a line")
@@ -198,8 +198,8 @@ func (r *reader) list(n ast.Node, path string, check func(string) string, p *[]s
 			r.add(item, at, "is "+kindOf(item)+", want text", "")
 			continue
 		}
-		if complaint := check(text); complaint != "" {
-			r.add(item, at, quote(text)+" "+complaint, "")
+		if problem := check(text); problem != "" {
+			r.add(item, at, quote(text)+" "+problem, "")
 			continue
 		}
 		out = append(out, text)
@@ -207,8 +207,8 @@ func (r *reader) list(n ast.Node, path string, check func(string) string, p *[]s
 	*p = out
 }
 
-// variables reads rule variables: upper-case names with rule-language values.
-func (r *reader) variables(n ast.Node, path string, check func(string) string, p *map[string]string) {
+// readVariables reads rule variables: upper-case names with rule-language values.
+func (r *reader) readVariables(n ast.Node, path string, check func(string) string, p *map[string]string) {
 	values, ok := r.mapping(n, path)
 	if !ok {
 		return
@@ -219,7 +219,7 @@ func (r *reader) variables(n ast.Node, path string, check func(string) string, p
 		if !ok {
 			continue
 		}
-		if !variableName(name) {
+		if !isVariableName(name) {
 			r.add(v.Key, path+"."+quote(name), "is not a variable name", "use capitals, digits and underscores, such as HTTP_SERVERS")
 			continue
 		}
@@ -231,8 +231,8 @@ func (r *reader) variables(n ast.Node, path string, check func(string) string, p
 			r.add(v.Value, path+"."+name, "is "+kindOf(v.Value)+", want text or a list", "")
 			continue
 		}
-		if complaint := check(text); complaint != "" {
-			r.add(v.Value, path+"."+name, quote(text)+" "+complaint, "")
+		if problem := check(text); problem != "" {
+			r.add(v.Value, path+"."+name, quote(text)+" "+problem, "")
 			continue
 		}
 		out[name] = text
@@ -240,7 +240,7 @@ func (r *reader) variables(n ast.Node, path string, check func(string) string, p
 	*p = out
 }
 
-func variableName(s string) bool {
+func isVariableName(s string) bool {
 	for i, r := range s {
 		if !(r >= 'A' && r <= 'Z' || r == '_' || i > 0 && r >= '0' && r <= '9') {
 			return false

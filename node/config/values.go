@@ -45,12 +45,12 @@ func ParseInput(v Values, dir string) (Input, error) {
 	if i < 0 {
 		return in, fmt.Errorf("type: %s is not one of %s", quote(v.Text("type")), strings.Join(transportNames(), ", "))
 	}
-	in.Run = transports()[i].open()
+	in.Run = transports()[i].newInput()
 	if err := setValues(in.keys(), &in, dir, v); err != nil {
 		return in, err
 	}
-	if why := in.Run.Check(); why != "" {
-		return in, errors.New(why)
+	if problem := in.Run.Check(); problem != "" {
+		return in, errors.New(problem)
 	}
 	in.Name = cmp.Or(in.Name, in.Type)
 	return in, nil
@@ -77,30 +77,30 @@ func (in Input) Files() map[string]string {
 }
 
 // Values returns every setting that is not empty, defaults too.
-func (s Capture) Values() Values {
-	if s.Interface != "" {
-		return valuesOf(interfaceKeys(), &s)
+func (c Capture) Values() Values {
+	if c.Interface != "" {
+		return valuesOf(interfaceKeys(), &c)
 	}
 	return valuesOf(slices.DeleteFunc(sourceKeys(), func(k key[Capture]) bool {
 		return slices.Contains([]string{"workers", "snaplen", "ring", "promiscuous"}, k.path)
-	}), &s)
+	}), &c)
 }
 
-// Given tells whether the file, the environment or a flag has set a key.
-func (c *Config) Given(path string) bool { return slices.Contains(c.given, path) }
+// IsSet tells whether the file, the environment or a flag has set a key.
+func (c *Config) IsSet(path string) bool { return slices.Contains(c.explicitKeys, path) }
 
 func setValues[T any](fields []key[T], into *T, dir string, v Values) error {
 	for _, name := range slices.Sorted(maps.Keys(v)) {
 		i := slices.IndexFunc(fields, func(k key[T]) bool { return k.path == name })
 		if i < 0 {
-			hint := "keys here are " + strings.Join(names(fields), ", ")
-			if near := Nearest(name, names(fields)); near != "" {
+			hint := "keys here are " + strings.Join(keyPaths(fields), ", ")
+			if near := Nearest(name, keyPaths(fields)); near != "" {
 				hint = "did you mean " + near + "?"
 			}
 			return fmt.Errorf("%s: unknown key; %s", quote(name), hint)
 		}
-		if complaint := setValue(fields[i], into, dir, v[name]); complaint != "" {
-			return fmt.Errorf("%s: %s", name, complaint)
+		if problem := setValue(fields[i], into, dir, v[name]); problem != "" {
+			return fmt.Errorf("%s: %s", name, problem)
 		}
 	}
 	return nil
@@ -122,8 +122,8 @@ func setValue[T any](k key[T], into *T, dir string, value any) string {
 	default:
 		return "is not text, a number, true or false, or a list of texts"
 	}
-	if complaint := setText(k, into, dir, text); complaint != "" {
-		return quote(text) + " " + complaint
+	if problem := setText(k, into, dir, text); problem != "" {
+		return quote(text) + " " + problem
 	}
 	return ""
 }
@@ -138,8 +138,8 @@ func setList[T any](k key[T], into *T, items []any) string {
 		if list[i], ok = item.(string); !ok {
 			return fmt.Sprintf("item %d is not text", i+1)
 		}
-		if complaint := k.check(list[i]); complaint != "" {
-			return quote(list[i]) + " " + complaint
+		if problem := k.check(list[i]); problem != "" {
+			return quote(list[i]) + " " + problem
 		}
 	}
 	*p = list

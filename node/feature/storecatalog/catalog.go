@@ -84,7 +84,7 @@ func (c *Catalog) List(ctx context.Context) []StoredClass {
 }
 
 func (c *Catalog) events(ctx context.Context, d StoredClass) StoredClass {
-	if d.Placement, d.Counted, d.Nodes = "sharded", "day", []NodeCount{}; c.Config.Store.External() {
+	if d.Placement, d.Counted, d.Nodes = "sharded", "day", []NodeCount{}; c.Config.Store.IsExternal() {
 		d.Placement = "cluster"
 	}
 	r, err := c.Events(ctx, d.Store, d.Query, time.Now().Add(-window))

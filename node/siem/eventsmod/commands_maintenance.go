@@ -190,7 +190,7 @@ func copyStore(_ context.Context, e command.Env, args []string, way string, f fu
 	}
 	if way == "to" {
 		damage = errors.Join(damage, checkBackupCoverage(cfg.Store))
-	} else if cfg.Store.External() {
+	} else if cfg.Store.IsExternal() {
 		e.Notef("the restored events are in this node's own directory, which is not searched: run fengsui store move\n")
 	}
 	if *fl.JSON {
@@ -220,7 +220,7 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 	if err != nil {
 		return err
 	}
-	if !cfg.Store.External() {
+	if !cfg.Store.IsExternal() {
 		return command.Usagef("store.url in the configuration names no cluster")
 	}
 	if err := eachStorage(dir, func(s storage) error {

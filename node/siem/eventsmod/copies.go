@@ -68,7 +68,7 @@ func (m *Module) openCopies() (err error) {
 		Hold: victorialogs.Hold, Keep: m.Store.Kept(event.ClassLog),
 		Wait: m.Config.Store.CopyWait, Off: m.Config.Store.CopyOff, Adopt: m.Config.Store.Adopt, Logger: m.Log.With("part", "log copies"),
 	}
-	if m.Config.Store.External() {
+	if m.Config.Store.IsExternal() {
 		cfg.Keep = clusterCopyKeep
 	}
 	if m.copies, err = logcopy.Open(cfg); err != nil {

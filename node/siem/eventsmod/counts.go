@@ -43,7 +43,7 @@ type counted struct {
 
 // openCounts reads the records of the embedded storages. It runs before the pump does.
 func (m *Module) openCounts() {
-	if m.Store == nil || m.Config.Store.External() {
+	if m.Store == nil || m.Config.Store.IsExternal() {
 		return
 	}
 	for class := event.ClassTraffic; class <= event.ClassAlert; class++ {

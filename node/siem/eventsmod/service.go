@@ -74,7 +74,7 @@ const attestEvery = time.Hour
 
 // attestStore signs the files of days that are over, so that `fengsui store verify` finds what has changed since.
 func (m *Module) attestStore(ctx context.Context) error {
-	if m.Config.Store.External() {
+	if m.Config.Store.IsExternal() {
 		<-ctx.Done()
 		return nil
 	}

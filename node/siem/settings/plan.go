@@ -149,7 +149,7 @@ func (s *state) homeNetworks() api.HomeNetworks {
 		out.Networks = strings.Split(inner, ",")
 	}
 	switch {
-	case variable || s.file.Given("capture.home_net") || text != config.Default().HomeNet:
+	case variable || s.file.IsSet("capture.home_net") || text != config.Default().HomeNet:
 		out.Origin = api.OriginFile
 	case len(s.stored.HomeNetworks) > 0:
 		out.Networks, out.Origin = s.stored.HomeNetworks, api.OriginAPI

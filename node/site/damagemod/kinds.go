@@ -142,5 +142,5 @@ func dayExpired(cfg *config.Config, name string) bool {
 	_, aside := os.Stat(filepath.Join(cfg.Data, format.StoreDir, class, "quarantine", day))
 	const legalDays = 184 // kept whatever the configuration says
 	days := max(legalDays, map[string]int{"events": cfg.Store.EventDays, "logs": cfg.Store.LogDays, "alerts": cfg.Store.AlertDays}[class])
-	return err != nil || aside == nil || cfg.Store.Off || cfg.Store.External() || time.Since(began) > time.Duration(days-1)*24*time.Hour
+	return err != nil || aside == nil || cfg.Store.Off || cfg.Store.IsExternal() || time.Since(began) > time.Duration(days-1)*24*time.Hour
 }

@@ -24,7 +24,7 @@ func (t *Tree) Protected() []netip.Addr {
 
 // others lists the nodes of this site that keep events besides this one. Nodes that share a store answer for each other.
 func (t *Tree) others() []string {
-	if t.Config.Store.External() {
+	if t.Config.Store.IsExternal() {
 		return nil
 	}
 	return t.fellows()

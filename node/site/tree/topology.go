@@ -59,7 +59,7 @@ func (t *Tree) AskAbove(ctx context.Context) (net.Conn, error) {
 
 // find says where a site above is: as the configuration insists, else as the ledger remembers.
 func (t *Tree) find(site identity.Site) uplink.Parent {
-	given, known := t.Live.Load().Parent.Of(site.String()), t.Lineage.Document().Station(site).Addrs
+	given, known := t.Live.Load().Parent.AddressesOf(site.String()), t.Lineage.Document().Station(site).Addrs
 	if home := t.Enrolment(); home.GetSite() == site.String() {
 		given, known = slices.Concat(t.Live.Load().Parent.Via, given), append(addresses(home), known...)
 		if m := t.Cred.Member; m.Joined != nil { // a restored ledger may know only addresses that are gone

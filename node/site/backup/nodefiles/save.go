@@ -69,7 +69,7 @@ func (n Node) Save(w *backup.Writer) (any, error) {
 		f.Evidence = countFiles(filepath.Join(data, "evidence"))
 	}
 	_, err = os.Stat(filepath.Join(data, format.StoreDir))
-	f.Events = err == nil && !c.Store.Off && !c.Store.External()
+	f.Events = err == nil && !c.Store.Off && !c.Store.IsExternal()
 	children, _ := os.ReadDir(n.ChildBackups) // most sites keep none
 	for _, child := range children {
 		if notes, _ := filepath.Glob(filepath.Join(n.ChildBackups, child.Name(), "*.backup")); len(notes) > 0 {
