@@ -17,9 +17,9 @@ import (
 )
 
 const (
-	siteDigitsMax = 24  // six tiers below the county are more than any map has
+	siteDigitsMax = 24  // allows more tiers below the county than any real hierarchy has
 	nameRunesMax  = 64  // fits a console column
-	nodeBytesMax  = 32  // goes into certificates and file names
+	nodeBytesMax  = 32  // the name is used in certificates and file names
 	ifaceBytesMax = 15  // IFNAMSIZ - 1
 	hostBytesMax  = 253 // RFC 1035
 )
@@ -118,7 +118,7 @@ func checkListen(s string) string {
 	return ""
 }
 
-// checkOptionalListen accepts IP:port, and nothing at all, which means not served.
+// checkOptionalListen accepts IP:port, or an empty string, which disables the listener.
 func checkOptionalListen(s string) string {
 	if s == "" {
 		return ""
@@ -130,7 +130,7 @@ func checkOptionalListen(s string) string {
 	return ""
 }
 
-// checkStoreURL accepts the address of a store, without the path of a single request.
+// checkStoreURL accepts the base URL of an event store.
 func checkStoreURL(s string) string {
 	u, err := url.Parse(s)
 	if s != "" && (err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.RawQuery != "") {

@@ -9,21 +9,21 @@ import (
 	"fengsui/node/infra/limits"
 )
 
-// Config is everything a node is told from outside. The zero value is not usable; Load and Default make one.
+// Config holds all settings of a node. The zero value is not usable; use Load or Default.
 type Config struct {
 	Path string // file it was read from, absolute; "" when made without a file
 
 	Site           string    // GB/T 2260 code of the site this node serves, such as 440106
-	Name           string    // what people call the site; the code when not given
-	Node           string    // name of this node, unique inside the site, n1..n7 by custom
+	Name           string    // display name of the site; defaults to the code
+	Node           string    // name of this node, unique within the site, n1..n7 by convention
 	Data           string    // data directory, absolute
 	Listen         string    // UDP address for everything between nodes
 	Advertise      string    // UDP address other nodes reach this one at; "" = the address bound
 	Parent         Parent    // the site above
-	Probe          bool      // this node only watches: its people, and its cases, are at the parent
-	Adopt          bool      // the topmost site may move sites here, or make this one their backup parent
-	AcceptUnsigned []string  // sites that have gone back to a release that does not sign
-	PassphraseFile string    // file whose first line opens this node's private key; "" = key is not encrypted
+	Probe          bool      // this node only monitors; its users and cases are at the parent
+	Adopt          bool      // the top site may move other sites under this one, or make it their backup parent
+	AcceptUnsigned []string  // sites that were downgraded to a release that does not sign
+	PassphraseFile string    // file whose first line decrypts this node's private key; "" = key is not encrypted
 	Capture        []Capture // capture.sources: where frames come from
 
 	HomeNet            string            // capture.home_net: HOME_NET in the rule language, such as [10.0.0.0/8,192.168.0.0/16]
@@ -31,44 +31,45 @@ type Config struct {
 	Vars               map[string]string // capture.vars: further address and port variables for rules, such as HTTP_PORTS: "[80,8080]"
 	ChecksumValidation bool              // capture.checksum_validation: leave packets with wrong checksums out of streams
 	Mirror             Mirror
-	FoldWindow         time.Duration // capture.fold_window: repeats of one alert inside this time become a count
+	FoldWindow         time.Duration // capture.fold_window: repeats of an alert within this time are aggregated
 
-	Zones     []zone.Zone // zones: the parts of the network, for telling north-south from east-west
-	Places    string      // places_file: where public addresses are, as CSV; "" = not known
-	Assets    string      // assets_file: whose the site's own addresses are; "" = not known
-	Plan      string      // plan: the emergency plan while none is issued, by its id or absolute path; "" = default
-	Masking   string      // masking_file: what becomes of personal data on its way out; "" = as built in
+	Zones     []zone.Zone // zones: the parts of the network, to distinguish north-south from east-west traffic
+	Places    string      // places_file: locations of public addresses, as CSV; "" = unknown
+	Assets    string      // assets_file: owners of the site's own addresses; "" = unknown
+	Plan      string      // plan: ID or absolute path of the emergency plan used until one is issued; "" = default
+	Masking   string      // masking_file: masking rules for personal data that leaves the site; "" = built-in rules
 	ZonesFile string      // zones_file: more zones, in the text form of capture/zone; "" = none
-	// SigmaValuesFile is sigma_values_file: what placeholders of Sigma rules mean at this site, such as Administrators = root, admin*; "" = none.
+	// SigmaValuesFile (sigma_values_file) defines this site's values for placeholders in Sigma rules, such as
+	// Administrators = root, admin*. It is optional.
 	SigmaValuesFile string
-	Files           Files    // what is computed over and kept of files seen on the wire
-	Websites        Websites // what may be watched
+	Files           Files    // hashing and storage of files seen in traffic
+	Websites        Websites // restrictions on website monitoring
 	Evidence        Evidence // packets kept for each alert
-	Governor        Governor // what a probe may use of the machine it runs on
+	Governor        Governor // limits on a probe's use of its machine
 	Store           Store    // where events are kept, and how long
 
-	Backup      Backup   // what the node copies by itself, and keeps for children
+	Backup      Backup   // the node's scheduled backups, and those stored for children
 	UpgradeKeys []string // upgrade.keys: fingerprints of the keys whose bundles this node runs
 
 	Packs        string   // packs: directory of more mapping packs; "" = none
 	Inputs       []Input  // inputs: where logs come from
-	Share        []Share  // share: who is told of alerts and events
-	History      History  // how long records are kept, and in how much room
-	Enforce      Enforce  // what this node may block
-	Console      Console  // where people log in
+	Share        []Share  // share: external systems that receive alerts and events
+	History      History  // retention and disk quota of records
+	Enforce      Enforce  // enforcement of block lists
+	Console      Console  // the web console
 	Metrics      Metrics  // Prometheus and health over HTTP
 	Log          Log      // the node's own log
 	Limits       Limits   // upper bounds
-	explicitKeys []string // key paths that did not come from defaults, for Dump
+	explicitKeys []string // key paths that were set explicitly, for Dump
 }
 
 // Parent says how to reach the site above.
 type Parent struct {
-	Via    []string // UDP addresses tried instead of those the parent announces (a relay, a translated address); empty = as announced
-	Others []string // the same for sites other than the one enrolled at, each as SITE=host:port
+	Via    []string // UDP addresses used instead of those the parent announces (a relay, NAT); empty = as announced
+	Others []string // the same for sites other than the one this site enrolled with, each as SITE=host:port
 }
 
-// AddressesOf lists the addresses that Others gives for a site.
+// AddressesOf returns the addresses that Others lists for a site.
 func (p Parent) AddressesOf(site string) (list []string) {
 	for _, entry := range p.Others {
 		if addr, ok := strings.CutPrefix(entry, site+"="); ok {
@@ -78,64 +79,64 @@ func (p Parent) AddressesOf(site string) (list []string) {
 	return list
 }
 
-// Capture is one place frames come from. Exactly one of Pcap and Interface is set.
+// Capture is one source of frames. Exactly one of Pcap and Interface is set.
 type Capture struct {
-	Name      string  // what the source is called in the log and metrics; the interface or the file's base name when not given
+	Name      string  // used in the log and metrics; defaults to the interface or the file's base name
 	Pcap      string  // file (pcap, pcapng, or either compressed with gzip), absolute
 	Speed     float64 // 1 = as captured, 2 = twice as fast, 0 = as fast as possible
 	Repeat    int     // passes over the file, at least 1
 	Interface string  // network interface, live; needs CAP_NET_RAW
 
-	Filter      string // tcpdump expression; what it refuses is not looked at
-	Workers     int    // of an interface: rings and goroutines that share its traffic; 0 = limits.workers
-	SnapLen     int    // of an interface: bytes kept of a frame; 0 = all
-	RingBytes   int64  // of an interface: memory shared with the kernel, for each worker; 0 = 32 MiB
-	Promiscuous bool   // of an interface: also what is not addressed to this machine
+	Filter      string // tcpdump expression; only matching packets are inspected
+	Workers     int    // interface only: rings and goroutines that share its traffic; 0 = limits.workers
+	SnapLen     int    // interface only: bytes kept of a frame; 0 = all
+	RingBytes   int64  // interface only: memory shared with the kernel, per worker; 0 = 32 MiB
+	Promiscuous bool   // interface only: also capture frames addressed to other machines
 }
 
-// Files says what is computed over files and whether whole files are kept.
+// Files configures the hashing and storage of files seen in traffic.
 type Files struct {
 	Digests    []string // md5, sha1, sha256, sm3; indicators of other kinds of digest match nothing
-	KeepBytes  int64    // files.keep: first bytes looked at by rules; 0 = 100 KiB
+	KeepBytes  int64    // files.keep: leading bytes that rules inspect; 0 = 100 KiB
 	Store      string   // files.store: directory for files that rules ask to keep; "" = none are kept
-	StoreBytes int64    // files.store_bytes: of that directory; 0 = 2 GiB
-	StoreFiles int      // files.store_files: in that directory; 0 = 100000
-	Judge      bool     // files.judge: programs, documents and archives are kept there too, and judged
+	StoreBytes int64    // files.store_bytes: size limit of that directory; 0 = 2 GiB
+	StoreFiles int      // files.store_files: file limit of that directory; 0 = 100000
+	Judge      bool     // files.judge: programs, documents and archives are also stored there and analyzed
 }
 
-// Websites says what only the operator may allow of watching them.
+// Websites holds the website monitoring options that only the operator may enable.
 type Websites struct {
-	Loopback bool // websites.loopback: a website may lie on this machine
+	Loopback bool // websites.loopback: websites on this machine may be monitored
 }
 
-// Evidence says what packets are kept for each alert. A zero field takes the default of capture/evidence.
+// Evidence configures the packets kept for each alert. A zero field takes the default of capture/evidence.
 type Evidence struct {
 	Dir       string        // evidence.dir: directory of the pcapng files; "" = in the data directory, when switched on
-	Bytes     int64         // evidence.bytes: of that directory
-	Files     int           // evidence.files: in that directory
+	Bytes     int64         // evidence.bytes: size limit of that directory
+	Files     int           // evidence.files: file limit of that directory
 	RingBytes int64         // evidence.ring: recent packets in memory, for each worker
 	Before    time.Duration // evidence.before: packet time kept before an alert
-	After     time.Duration // evidence.after: and after it
-	CutBytes  int64         // evidence.cut: of one alert's packets
+	After     time.Duration // evidence.after: packet time kept after an alert
+	CutBytes  int64         // evidence.cut: size limit of one alert's packets
 }
 
-// Governor bounds what this process uses; 0 is no limit.
+// Governor limits the resources that this process uses. 0 means no limit.
 type Governor struct {
 	CPU    float64 // governor.cpu: percent of all processors
 	Memory float64 // governor.memory: percent of the machine's memory
-	Link   int     // governor.link: bandwidth of the link upward, Mbit/s
-	Upward float64 // governor.upward: percent of that link
+	Link   int     // governor.link: bandwidth of the link to the parent, Mbit/s
+	Upward float64 // governor.upward: percent of that link that uploads may use
 }
 
-// Store says where events are kept, and how long. Days below HistoryDaysMin are refused.
+// Store configures where events are stored, and for how many days. Values below HistoryDaysMin are rejected.
 type Store struct {
 	Off       bool     // store.off: no events are kept; the ledger still has every alert
 	URL       string   // store.url: of a VictoriaLogs cluster; "" = this node keeps its own
 	EventDays int      // store.events: flows, transactions, files
-	LogDays   int      // store.logs: lines of logs
-	AlertDays int      // store.alerts: what devices and detectors found
-	Quota     int64    // store.quota: of this node's own; 0 = the volume
-	Seal      []string // store.seal: kinds of node/infra/privacy
+	LogDays   int      // store.logs: log lines
+	AlertDays int      // store.alerts: alerts from devices and detectors
+	Quota     int64    // store.quota: disk for this node's own store; 0 = the whole volume
+	Seal      []string // store.seal: kinds of personal data to encrypt (see node/infra/privacy)
 
 	Nodes       []string // store.nodes: storage nodes that keep the events, as host:port
 	MirrorNodes []string // store.mirror_nodes: other storage nodes, which keep a second copy
@@ -146,7 +147,7 @@ type Store struct {
 	Adopt    []string      // store.adopt: removed nodes whose logs this node takes over
 }
 
-// IsExternal tells that the events are kept on other machines, which all nodes of the site share.
+// IsExternal reports whether events are stored on other machines, which all nodes of the site share.
 func (s Store) IsExternal() bool { return s.URL != "" || len(s.Nodes) > 0 }
 
 // Modes of Enforce.Mode and Enforce.Namespace.
@@ -155,52 +156,53 @@ const (
 	EnforceNftables = "nftables" // block lists become nftables sets and drop rules; needs CAP_NET_ADMIN
 
 	NamespaceHost    = "host"    // the network namespace the process was started in
-	NamespacePrivate = "private" // a fresh, empty network namespace: rehearsals, containers, the demo
+	NamespacePrivate = "private" // a new, empty network namespace, for dry runs, containers and the demo
 )
 
-// Enforce says whether and where block lists are put into force.
+// Enforce configures whether and where block lists are enforced.
 type Enforce struct {
 	Mode      string // EnforceOff or EnforceNftables
 	Namespace string // NamespaceHost or NamespacePrivate
 }
 
-// HistoryDaysMin is how long the law wants logs and history kept.
+// HistoryDaysMin is the legally required retention of logs and history.
 const HistoryDaysMin = 184
 
-// History bounds what is kept of records.
+// History configures the retention and disk quota of records.
 type History struct {
-	Days       int   // history.days: most classes; warnings, incidents and tickets stay three years
+	Days       int   // history.days: for most classes; warnings, incidents and tickets are kept three years
 	QuotaBytes int64 // history.quota: all segments together; 0 = 70 % of the volume
 }
 
-// Backup plans backups.
+// Backup configures scheduled backups.
 type Backup struct {
 	Every  time.Duration // backup.every: 0 = never
-	Dir    string        // backup.dir: where to
-	Parent bool          // backup.parent: without Dir, a site of one node hands them to its parent
-	Quota  int64         // backup.quota: disk for those of each child
+	Dir    string        // backup.dir: destination
+	Parent bool          // backup.parent: without Dir, a single-node site sends its backups to its parent
+	Quota  int64         // backup.quota: disk for each child's backups
 }
 
-// Console says where people log in, and who may try.
+// Console configures the web console's listener and who may connect to it.
 type Console struct {
-	Listen      string   // console.listen: TCP address; "" = people cannot log in at this node
+	Listen      string   // console.listen: TCP address; "" = no console on this node
 	Clients     []string // console.clients: addresses and networks that may connect; empty = all
 	Names       []string // console.names: host names and addresses that certificates are made for, besides those of this machine
-	Certificate string   // console.certificate: PEM or PKCS#12 file of the unit's own certificate; "" = one of the site's authority
+	Certificate string   // console.certificate: PEM or PKCS#12 file of the organization's own certificate; "" = issued by the site's CA
 	Key         string   // console.key: PEM file of its key
-	Plain       bool     // console.plain: without TLS, on loopback alone
+	Plain       bool     // console.plain: no TLS, on loopback only
 
 	SkipClientCertificates bool   // console.tlcp_skip_client_certificates
 	ClientAuthorities      string // console.tlcp_client_authorities: PEM file
 
 	TLCP           TLCP
 	PassphraseFile string   // console.passphrase_file: of the PKCS#12 file and of the SM2 keys
-	Rate           int      // console.rate: calls a second of one account; 0 = default
-	Directories    []string // console.directories: where people of the console may have backups and exports written and captures read
-	LogDirectories []string // console.log_directories: where people of the console may have log files read
+	Rate           int      // console.rate: calls per second per account; 0 = default
+	Directories    []string // console.directories: where console users may write backups and exports and read captures
+	LogDirectories []string // console.log_directories: where inputs created in the console may read log files
 }
 
-// TLCP names the PEM files of the unit's own pair of SM2 certificates; all "" = a pair of the site's authority.
+// TLCP names the PEM files of the organization's own pair of SM2 certificates. If all are empty, the site's CA issues a
+// pair.
 type TLCP struct {
 	SigningCertificate, SigningKey       string
 	EncryptionCertificate, EncryptionKey string
@@ -217,21 +219,22 @@ type Log struct {
 	Format string // text or json
 }
 
-// Limits are upper bounds; 0 means the default of the part that enforces it, where what happens beyond it is said.
+// Limits holds upper bounds. 0 selects the default of the component that enforces the limit, which also documents the
+// behaviour beyond it.
 type Limits struct {
-	Settable limits.Values // 0 = by the machine
+	Settable limits.Values // 0 = sized for the machine
 
 	Workers    int   // goroutines that inspect packets
 	AlertQueue int   // alerts waiting to be committed
 	SpoolBytes int64 // limits.spool: disk for alerts that wait for a quorum
-	FreeBytes  int64 // limits.free_disk: below it the ledger takes only what makes room; half as much is held in reserve
+	FreeBytes  int64 // limits.free_disk: below it the ledger accepts only commands that free space; half as much is reserved
 	EventBytes int64 // limits.events: disk for events on their way to the store
 
 	RaftLogBytes int64 // limits.raft_log: disk for the Raft log, without its snapshots
 	TrafficBytes int64 // limits.traffic_memory: memory for streams, fragments, transactions and files being read
 }
 
-// FileName is what a node's configuration is called inside its data directory.
+// FileName is the name of a node's configuration file in its data directory.
 const FileName = "fengsui.yaml"
 
 // SocketName is the local socket inside the data directory over which the command line talks to the node.
@@ -240,7 +243,7 @@ const SocketName = "fengsui.sock"
 // Socket is the path of the node's local socket.
 func (c *Config) Socket() string { return filepath.Join(c.Data, SocketName) }
 
-// Default returns the settings an empty file stands for. Site, Node and Data have no default.
+// Default returns the settings of an empty file. Site, Node and Data have no default.
 func Default() *Config {
 	return &Config{
 		Listen:             "0.0.0.0:7400",

@@ -1,13 +1,15 @@
-// Package config reads the one YAML file a node is run by.
+// Package config reads a node's YAML configuration file.
 //
-// It owns the tree of settings ([Config]), their defaults, the table of keys (keys.go) that is at once decoder, documentation
-// and list of what may be overridden, and the commented example every operator starts from ([Example]).
+// It defines the settings ([Config]), their defaults, and the commented example that operators start from ([Example]).
+// One table of keys (keys.go) drives decoding, documentation and overrides.
 //
-// Reading is strict: unknown keys, keys given twice, wrong types, bad values and settings that contradict each other are all
-// reported together ([Problems]), each with file, line, column, key path and what to do. What the file leaves out takes its
-// default; FENGSUI_* variables override the file, flags override both. Secrets are never values here, only names of files
-// ([Config.Passphrase] reads one); [Config.Dump] can therefore show everything, and still masks what names a secret.
+// Parsing is strict. Unknown or duplicate keys, wrong types, invalid values and contradictory settings are all reported
+// together ([Problems]), each with file, line, column, key path and a hint. Omitted keys take their defaults, FENGSUI_*
+// variables override the file, and flags override both. The file never holds secrets, only the names of files that do
+// ([Config.Passphrase] reads one). [Config.Dump] could therefore show everything, but it still masks the name of the
+// node's passphrase file.
 //
-// Not here: opening sockets, directories or devices, or asking whether they can be opened. That is found out by whoever opens
-// them. A loaded Config is a plain value, copied by assignment except for its slices and map, which nobody writes to.
+// The package does not open sockets, directories or devices, or check that they can be opened; the code that uses them
+// does. A loaded Config is a plain value that can be copied by assignment. Copies share its slices and map, which must
+// not be modified.
 package config

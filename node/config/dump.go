@@ -8,11 +8,11 @@ import (
 	"time"
 )
 
-// masked stands for what a dump does not show.
+// masked replaces a value that Dump hides.
 const masked = "(set, not shown)"
 
-// Dump writes the settings in force as YAML, each marked with where it came from: given or default. What points at a secret is
-// masked, so that a dump can be sent to whoever helps.
+// Dump writes the effective settings as YAML, each marked as given or default. The name of the node's passphrase file
+// is masked, so that a dump can be sent to support.
 func (c *Config) Dump(w io.Writer) error {
 	var b strings.Builder
 	section := ""

@@ -25,26 +25,26 @@ import (
 	"fengsui/capture/logs/zeek"
 )
 
-// Input is one way in for logs.
+// Input is one configured source of logs.
 type Input struct {
-	Name string     // what it is called; its type when not given
-	Type string     // which transport
+	Name string     // defaults to Type
+	Type string     // name of the transport
 	Unit string     // organization its senders belong to; "" = not known
-	Pack string     // mapping pack of its lines; "" = found by each line
-	Zone string     // time zone of times that name none; "" = +08:00
-	Run  logs.Input // with its own settings
+	Pack string     // mapping pack for its lines; "" = detected per line
+	Zone string     // time zone for timestamps without one; "" = +08:00
+	Run  logs.Input // the transport's implementation and its settings
 
-	Encoding string // of its lines; "" = found from them
-	Failover bool   // of the nodes that have an input of this name, one runs it
+	Encoding string // character encoding of its lines; "" = detected
+	Failover bool   // only one of the nodes that have an input of this name runs it
 }
 
 // transport is one type of input.
 type transport struct {
 	name     string
-	newInput func() logs.Input // with its defaults
+	newInput func() logs.Input // returns an input with default settings
 }
 
-// transports are all ways in, in the order of the example.
+// transports returns all input types, in the order of the example file.
 func transports() []transport {
 	return []transport{
 		{"syslog", func() logs.Input { return syslog.New() }},
@@ -65,10 +65,10 @@ func transports() []transport {
 	}
 }
 
-// inputsPath is the list of inputs.
+// inputsPath is the key of the list of inputs.
 const inputsPath = "inputs"
 
-// inputKeys are what every input may say; its transport adds its own.
+// inputKeys returns the keys common to all inputs. Each transport adds its own.
 func inputKeys() []key[Input] {
 	return []key[Input]{
 		{path: "type", doc: "how logs arrive: " + strings.Join(transportNames(), ", "), ptr: func(i *Input) any { return &i.Type }, check: oneOf(transportNames()...)},
@@ -80,13 +80,13 @@ func inputKeys() []key[Input] {
 	}
 }
 
-// keys are all that an input may say.
+// keys returns all keys that are valid for this input.
 func (in *Input) keys() []key[Input] {
 	keys := inputKeys()
 	switch in.Run.(type) {
 	case nil:
 		return keys
-	case *sftp.Config, *smb.Config, *sqltable.Config, *snmp.Poll: // a Kafka group shares its topics by itself
+	case *sftp.Config, *smb.Config, *sqltable.Config, *snmp.Poll: // not Kafka, whose consumer groups already share topics among nodes
 		keys = append(keys, failoverKey())
 	}
 	return append(keys, settingKeys(in.Run.Settings())...)
@@ -103,7 +103,7 @@ func transportNames() (out []string) {
 	return out
 }
 
-// settingKeys are the keys of one transport.
+// settingKeys converts a transport's settings to keys.
 func settingKeys(settings []logs.Setting) (out []key[Input]) {
 	for _, s := range settings {
 		check := s.Check
@@ -141,7 +141,7 @@ func (r *reader) readInput(item ast.Node, path string) (in Input, ok bool) {
 		return in, false
 	}
 	before := len(r.problems)
-	for _, t := range transports() { // the type decides which keys there are, wherever it stands
+	for _, t := range transports() { // find the type first, because it determines the valid keys
 		for _, v := range values {
 			if k, isText := v.Key.(*ast.StringNode); isText && k.Value == "type" {
 				if text, _ := scalar(v.Value); text == t.name {
@@ -205,7 +205,7 @@ func checkEncoding(s string) string {
 	return ""
 }
 
-// checkTimeZone accepts an offset or a name of the time zone database.
+// checkTimeZone accepts a UTC offset or a name from the time zone database.
 func checkTimeZone(s string) string {
 	if _, err := ParseZone(s); err != nil {
 		return "is no time zone; write such as +08:00 or Asia/Urumqi"
@@ -213,7 +213,7 @@ func checkTimeZone(s string) string {
 	return ""
 }
 
-// ParseZone reads what time_zone says.
+// ParseZone parses the value of time_zone.
 func ParseZone(s string) (*time.Location, error) {
 	if at, err := time.Parse("-07:00", s); err == nil {
 		_, offset := at.Zone()

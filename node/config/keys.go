@@ -9,14 +9,14 @@ import (
 	"fengsui/node/infra/privacy"
 )
 
-// key describes one setting: where it stands in the file, what it means, where its value goes, and what values are good.
-// ptr returns a pointer whose type decides the form: *string, *bool, *int, *int64 (a size), *float64, *time.Duration,
-// *[]string, *map[string]string, autoBool, limitValue.
+// key describes one setting: its path in the file, its documentation, its destination field and its validation. The
+// type of the pointer that ptr returns determines the value's format: *string, *bool, *int, *int64 (a size), *float64,
+// *time.Duration, *[]string, *map[string]string, autoBool or limitValue.
 type key[T any] struct {
 	path  string
 	doc   string
 	ptr   func(*T) any
-	check func(text string) string // "" or what is wrong and what to do; called for each text of a string or list
+	check func(text string) string // returns "" or the problem and its fix; called for a string or each item of a list
 	file  bool                     // the value names a file: relative names are relative to the configuration file
 }
 
@@ -120,7 +120,7 @@ func namedKeys() []key[Config] {
 	}
 }
 
-// sourcesPath is the one key that holds a list of sections.
+// sourcesPath is the key of the list of capture sources.
 const sourcesPath = "capture.sources"
 
 func sourceKeys() []key[Capture] {
@@ -138,10 +138,10 @@ func sourceKeys() []key[Capture] {
 	}
 }
 
-// zonesPath is the other one.
+// zonesPath is the key of the list of zones.
 const zonesPath = "zones"
 
-// zoneEntry is a zone as it is written.
+// zoneEntry is a zone as written in the file.
 type zoneEntry struct {
 	name, kind string
 	members    []string
@@ -155,7 +155,8 @@ func zoneKeys() []key[zoneEntry] {
 	}
 }
 
-// Bounds of the numbers, by key path; what is not listed may be anything its form allows.
+// bound is the allowed range of a numeric setting. Settings that boundsOf does not list may have any value of their
+// type.
 type bound struct{ min, max float64 }
 
 func boundsOf(path string) (bound, bool) {
@@ -202,7 +203,7 @@ func boundsOf(path string) (bound, bool) {
 	return bound{}, false
 }
 
-// secretKeys are keys people try to write secrets under, with what to write instead.
+// secretKeys maps keys under which users try to write secrets to the setting to use instead.
 var secretKeys = map[string]string{
 	"passphrase": "passphrase_file",
 	"password":   "passphrase_file",

@@ -11,7 +11,7 @@ import (
 	"fengsui/capture/zone"
 )
 
-// keyPaths lists the keys a section of a list may hold.
+// keyPaths returns the paths of the given keys.
 func keyPaths[T any](fields []key[T]) []string {
 	out := make([]string, len(fields))
 	for i, k := range fields {
@@ -109,12 +109,13 @@ func (r *reader) readZones(n ast.Node) {
 			}
 		}
 		z := zone.Zone{Name: e.name}
-		z.Kind, _ = zone.ParseKind(e.kind) // a wrong kind was reported
+		z.Kind, _ = zone.ParseKind(e.kind) // an invalid kind was already reported
 		for _, m := range e.members {
-			z.Member(m) // and so was a wrong member
+			z.Member(m) // an invalid member was already reported
 		}
 		zones = append(zones, z)
-		// Each zone is tried with those before it, so that a conflict is reported where it begins.
+		// Each zone is checked together with the earlier ones, so that a conflict is reported at the zone that
+		// introduces it.
 		if len(r.problems) == before {
 			if _, err := zone.New(zones); err != nil {
 				r.add(item, path, err.Error(), "")

@@ -16,8 +16,8 @@ import (
 	"fengsui/capture/yamltext"
 )
 
-// fileBytesMax bounds a configuration file. All that `fengsui help config` prints must fit, with the operator's zones and inputs added.
-// What would make the parser slow is refused by yamltext, whatever the size.
+// fileBytesMax bounds a configuration file. The output of `fengsui help config` must fit, plus the operator's zones and
+// inputs. yamltext rejects input that would make the parser slow, regardless of size.
 const fileBytesMax = 256 << 10
 
 // Overrides are the settings that come from outside the file.
@@ -26,8 +26,8 @@ type Overrides struct {
 	Flags   map[string]string // key path to text; wins over everything
 }
 
-// Load reads the file at path, applies the overrides and checks the whole. The error is a Problems holding everything that is
-// wrong, or, when the file cannot be read at all, an error that says so.
+// Load reads the file at path, applies the overrides and validates the result. The error is a Problems that lists every
+// problem, unless the file cannot be read at all.
 func Load(path string, o Overrides) (*Config, error) {
 	c, err := load(path, o)
 	if err != nil {
@@ -36,7 +36,7 @@ func Load(path string, o Overrides) (*Config, error) {
 	return c, nil
 }
 
-// Peek returns the settings that can be read, whatever is wrong with others: the file may be meant for a newer version.
+// Peek returns the valid settings and ignores any problems, because the file may be meant for a newer release.
 func Peek(path string, o Overrides) *Config {
 	if c, _ := load(path, o); c != nil {
 		return c
@@ -64,7 +64,7 @@ func load(path string, o Overrides) (*Config, error) {
 	if len(problems) == 0 {
 		problems = append(problems, crossCheck(c, path)...)
 	} else {
-		// Relations are only told about what is well formed, so that one mistake is not reported twice.
+		// Cross-checks need well-formed values. Skip them, so that one mistake is not reported twice.
 		problems = append(problems, checkRequired(c, path, problems)...)
 	}
 	if len(problems) > 0 {
@@ -74,7 +74,8 @@ func load(path string, o Overrides) (*Config, error) {
 	return c, nil
 }
 
-// Parse reads a configuration from text alone; relative file names are taken relative to dir. name stands for the file in problems.
+// Parse reads a configuration from text, without overrides. Relative file names are resolved against dir. Problems use
+// name as the file name.
 func Parse(name, dir string, text []byte) (*Config, error) {
 	c, problems := parse(name, dir, text)
 	if len(problems) == 0 {
@@ -89,7 +90,7 @@ func Parse(name, dir string, text []byte) (*Config, error) {
 	return c, nil
 }
 
-// fillDerived fills what follows from other settings.
+// fillDerived sets the defaults that depend on other settings.
 func fillDerived(c *Config) {
 	if c.Name == "" {
 		c.Name = c.Site
@@ -148,7 +149,8 @@ func (r *reader) add(n ast.Node, key, text, hint string) {
 	r.problems = append(r.problems, p)
 }
 
-// firstToken is the token a person would point at: a block of keys starts at its first key, which the parser does not say.
+// firstToken returns the token at which to report a problem with n. For a block mapping that is its first key, not the
+// token that the parser gives.
 func firstToken(n ast.Node) *token.Token {
 	switch m := n.(type) {
 	case *ast.MappingValueNode:
@@ -168,13 +170,13 @@ func position(t *token.Token) (line, column int) {
 	return max(t.Position.Line, 1), max(t.Position.Column, 1)
 }
 
-// addSyntaxError reports text that is not YAML. Only the first such place is known to the parser.
+// addSyntaxError reports invalid YAML. The parser finds only the first such error.
 func (r *reader) addSyntaxError(err *yamltext.Error) {
 	p := Problem{File: r.name, Line: max(err.Line, 1), Column: max(err.Column, 1), Text: "not YAML: " + oneLine(err.Reason), Hint: "check indentation, colons and quotes there"}
 	r.problems = append(r.problems, p)
 }
 
-// oneLine keeps a message from another library to one bounded line.
+// oneLine shortens a library's error message to one line of bounded length.
 func oneLine(s string) string {
 	s, _, _ = strings.Cut(s, "\n")
 	if len(s) > 160 {
@@ -183,7 +185,7 @@ func oneLine(s string) string {
 	return s
 }
 
-// readSection walks one mapping whose keys all start with prefix.
+// readSection reads one mapping whose key paths all start with prefix.
 func (r *reader) readSection(n ast.Node, prefix string) {
 	values, ok := r.mapping(n, strings.TrimSuffix(prefix, "."))
 	if !ok {
@@ -242,7 +244,8 @@ func (r *reader) mapping(n ast.Node, path string) ([]*ast.MappingValueNode, bool
 	return nil, false
 }
 
-// keyName returns the name of one entry, or reports why it has none, or that it was given before.
+// keyName returns the name of an entry. It adds a problem and returns false if the key is not a string or is a
+// duplicate.
 func (r *reader) keyName(v *ast.MappingValueNode, prefix string) (string, bool) {
 	s, ok := v.Key.(*ast.StringNode)
 	if !ok {
@@ -278,7 +281,7 @@ func (r *reader) addUnknownKey(n ast.Node, path string, known []string) {
 	r.add(n, path, "unknown key", hint)
 }
 
-// keysUnder lists the names that may stand directly under prefix.
+// keysUnder lists the names that are valid directly under prefix.
 func keysUnder(prefix string) []string {
 	paths := []string{sourcesPath, zonesPath, inputsPath, sharePath}
 	for _, k := range keys() {

@@ -25,11 +25,11 @@ func (a autoBool) String() string {
 	return strconv.FormatBool(*a.value)
 }
 
-// Mirror says which faults of mirror ports and network cards are made up for.
+// Mirror selects the workarounds for defects of mirror ports and network cards.
 type Mirror struct {
 	ChecksumAuto bool // capture.checksum_validation is auto
 	VLANTracking bool // capture.vlan_tracking
-	VLANAuto     bool // it is auto
+	VLANAuto     bool // capture.vlan_tracking is auto
 	ZeroLength   bool // capture.zero_length
 	SynAckFirst  bool // capture.synack_first
 	AsyncOneside bool // capture.async_oneside
@@ -38,6 +38,7 @@ type Mirror struct {
 
 const externalNetPath = "capture.external_net"
 
-// NewSiteDefaults is what a new configuration file says besides the given settings. It is written in one line so that a capture section can still be
-// appended to the file; external_net in that section wins.
+// NewSiteDefaults is the text that a new configuration file has in addition to the given settings. It uses a one-line
+// dotted key so that a capture section can still be appended to the file. An external_net in that section takes
+// precedence.
 const NewSiteDefaults = "# Attackers may have private addresses too. \"!$HOME_NET\" makes rules ignore them.\n" + externalNetPath + ": any\n"

@@ -13,7 +13,7 @@ const EnvConfig = "FENGSUI_CONFIG"
 // EnvLanguage names the variable that chooses the language of the command line.
 const EnvLanguage = "FENGSUI_LANG"
 
-// applyOverrides applies the environment, then flags. Both are texts; lists are separated by commas.
+// applyOverrides applies the environment and then the flags. Both give values as text, with lists separated by commas.
 func applyOverrides(c *Config, o Overrides) []Problem {
 	var out []Problem
 	fields := keys()
@@ -60,8 +60,9 @@ func applyOverrides(c *Config, o Overrides) []Problem {
 	return out
 }
 
-// isNonSettingEnv tells variables that carry our prefix without being settings: the name of the configuration file itself, those by which the command line
-// chooses its language or reaches a remote node, and what Kubernetes puts into containers for a service called fengsui.
+// isNonSettingEnv reports whether a variable has our prefix but is not a setting. These are the name of the
+// configuration file, the command line's language and remote node, and the variables that Kubernetes injects for a
+// service called fengsui.
 func isNonSettingEnv(name string) bool {
 	rest := strings.TrimPrefix(name, envPrefix)
 	return name == EnvConfig || name == EnvLanguage || strings.HasSuffix(rest, "SERVICE_HOST") || strings.Contains(rest, "SERVICE_PORT") ||

@@ -8,20 +8,20 @@ import (
 	"strings"
 )
 
-// Setting is a key with its value as YAML. Backups hold it as JSON: fields are only ever added.
+// Setting is a key with its value as YAML. Backups store it as JSON, so fields may only be added.
 type Setting struct {
 	Key   string `json:"key"`
 	Value string `json:"value"`
 	File  bool   `json:"file,omitempty"` // the value names a file or a directory
 }
 
-// Text returns the value if it is a text, else "".
+// Text returns the value if it is a string, or else "".
 func (s Setting) Text() string {
 	text, _ := strconv.Unquote(s.Value)
 	return text
 }
 
-// Portable is a configuration that can be edited and written as a file again, wherever its values came from.
+// Portable is a configuration that can be edited and written back to a file, regardless of where its values came from.
 type Portable struct {
 	Keys  []Setting              `json:"keys,omitempty"`
 	Lists map[string][][]Setting `json:"lists,omitempty"` // capture.sources, inputs, share

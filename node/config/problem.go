@@ -11,8 +11,8 @@ type Problem struct {
 	Line   int    // from 1; 0 when the problem has no place in a file
 	Column int    // from 1, in characters
 	Key    string // key path such as capture.sources[0].speed, or the variable or flag; "" when the text is not YAML at all
-	Text   string // what is wrong
-	Hint   string // what to do; "" when Text says it
+	Text   string // description of the problem
+	Hint   string // how to fix it; "" if Text already says so
 }
 
 // String renders the problem in one line: file:line:column: key: text; hint.
@@ -44,7 +44,7 @@ func (ps Problems) Error() string {
 	return strings.Join(lines, "\n")
 }
 
-// Nearest returns the candidate most like name, or "" when none is alike enough to be what was meant.
+// Nearest returns the candidate most similar to name, or "" if none is close enough for name to be a typo of it.
 func Nearest(name string, candidates []string) string {
 	best, bestDistance := "", 1+len(name)/3
 	for _, c := range candidates {
@@ -55,8 +55,8 @@ func Nearest(name string, candidates []string) string {
 	return best
 }
 
-// editDistance counts the insertions, deletions, replacements and swaps of neighbours between two short names. Long names
-// are cut: they are nobody's typing error.
+// editDistance counts the insertions, deletions, substitutions and adjacent transpositions between two names. Long
+// names are truncated, because they are not typos.
 func editDistance(a, b string) int {
 	const longest = 64
 	a, b = a[:min(len(a), longest)], b[:min(len(b), longest)]

@@ -11,13 +11,15 @@ import (
 	"fengsui/analyze/document"
 )
 
-// fullWidthMarks are what a Chinese input method or a word processor puts in the place of YAML's punctuation.
+// fullWidthMarks are the characters that a Chinese input method or a word processor substitutes for YAML's punctuation.
 const fullWidthMarks = "：，；“”‘’【】［］｛｝－＃\u3000\u00a0"
 
-// fullWidthSyntax finds such a mark where only syntax can stand: in the indentation, as a dash, or behind a key.
+// fullWidthSyntax matches such a character where only YAML syntax is valid: in the indentation, as a dash, or after a
+// key.
 var fullWidthSyntax = regexp.MustCompile(`^[ -]*(?:([\x{3000}\x{a0}－＃])|[\w.]+ *(：)|[\w.]+:([\x{3000}\x{a0}]))`)
 
-// WidePunctuation finds the first full-width mark that stands where YAML needs its ASCII form. It is nil if there is none.
+// WidePunctuation reports the first full-width character in a position where YAML needs its ASCII form. It returns nil
+// if there is none.
 func WidePunctuation(text []byte) *Problem {
 	number := 0
 	for line := range bytes.Lines(text) {
@@ -39,7 +41,8 @@ func fullWidthMessage(from []byte) string {
 	return fmt.Sprintf("this line has the full-width %c: type %s instead", mark, ascii)
 }
 
-// addEncodingHints names the encoding or the punctuation behind the problems of a text. The parser often stumbles lines away from them.
+// addEncodingHints points out a wrong encoding or full-width punctuation as the cause of problems. The parser often
+// fails several lines away from that cause.
 func addEncodingHints(name string, text []byte, problems []Problem) []Problem {
 	if len(problems) == 0 {
 		return nil

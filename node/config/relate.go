@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// checkRequired reports settings without default that were not given, leaving out those already complained about.
+// checkRequired reports missing required settings, except those that already have a problem.
 func checkRequired(c *Config, name string, already []Problem) []Problem {
 	var out []Problem
 	for _, k := range []struct{ path, value, hint string }{

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// reloadableKeys lists the keys that a running node takes over.
+// reloadableKeys lists the keys that take effect without a restart.
 var reloadableKeys = []string{
 	"parent.via", "parent.others", "governor.link", "governor.upward", "backup.every", "backup.dir", "backup.parent", "backup.quota", "upgrade.keys", "log.level",
 	"capture.home_net", "console.log_directories", "store.nodes", "store.mirror_nodes",
@@ -28,15 +28,15 @@ func sharesAddress(a, b []string) bool {
 	return slices.ContainsFunc(a, func(address string) bool { return slices.Contains(b, address) })
 }
 
-// Reloaded tells what became of the keys that have changed.
+// Reloaded lists the changed keys by the outcome of a reload.
 type Reloaded struct {
 	Applied []string `json:"applied"`
 	Restart []string `json:"restart" doc:"in force only after a restart"`
 	Failed  []string `json:"failed,omitempty" doc:"sources and inputs that could not be opened, with the cause; they are tried again"`
 }
 
-// Reload returns the configuration of a node that has run with c since started, once it has taken from next what it can. A key also counts as changed when the
-// file that it names was written since.
+// Reload returns c with the reloadable settings of next applied. started is when the node began to run with c. A key
+// also counts as changed if the file that it names was modified since then.
 func (c *Config) Reload(next *Config, started time.Time) (*Config, Reloaded) {
 	merged, r := *c, Reloaded{Applied: []string{}, Restart: []string{}}
 	for _, k := range keys() {
@@ -82,7 +82,8 @@ func writtenSince(value any, since time.Time) bool {
 	return err == nil && !info.IsDir() && info.ModTime().After(since)
 }
 
-// MissingFiles reports the files that a node would read at its start and that are not there. Directories that it writes to it makes itself.
+// MissingFiles reports missing files that the node would read at startup. It skips the directories that the node writes
+// to, which the node creates itself.
 func (c *Config) MissingFiles() (out Problems) {
 	check := func(key, name string) {
 		if _, err := os.Stat(name); name != "" && err != nil {

@@ -11,7 +11,7 @@ import (
 // passphraseBytesMax bounds the passphrase file: a passphrase is typed or generated, never a document.
 const passphraseBytesMax = 4096
 
-// ErrSecretReadable is returned for a secret file that others than its owner may read.
+// ErrSecretReadable is returned for a secret file that is accessible to users other than its owner.
 var ErrSecretReadable = errors.New("others than its owner may read it; run chmod 600")
 
 // Passphrase reads the first line of the passphrase file. It returns nil when none is configured.
@@ -19,7 +19,8 @@ func (c *Config) Passphrase() ([]byte, error) {
 	return ReadSecret("passphrase_file", c.PassphraseFile)
 }
 
-// ReadSecret reads the first line of the file that a setting names, which only its owner may read. It returns nil for no path.
+// ReadSecret reads the first line of the file that a setting names. The file must be accessible only to its owner. It
+// returns nil if path is empty.
 func ReadSecret(setting, path string) ([]byte, error) {
 	if path == "" {
 		return nil, nil

@@ -12,20 +12,20 @@ import (
 	"fengsui/capture/event"
 )
 
-// Share is a system of others that is told of alerts and events.
+// Share is an external system to which alerts and events are forwarded.
 type Share struct {
 	Name        string
 	Type        string   // syslog, webhook or kafka
 	To          string   // host:port of syslog, URL of a webhook
-	Brokers     []string // of Kafka
-	Topic       string   // of Kafka
+	Brokers     []string // Kafka only
+	Topic       string   // Kafka only
 	What        []string // alerts, third-party, logs, events; empty = alerts
-	Filter      string   // in the language of searches; "" = everything
+	Filter      string   // in the search query language; "" = everything
 	Format      string   // json or cef
-	Hide, Mask  []string // fields
-	TLS         bool     // for syslog and Kafka; a URL says it itself
-	Authorities string   // PEM file; "" = those of the system
-	TokenFile   string   // of a webhook
+	Hide, Mask  []string // fields to omit, and fields to mask
+	TLS         bool     // for syslog and Kafka; a webhook's URL scheme selects TLS
+	Authorities string   // PEM file of trusted CAs; "" = the system's
+	TokenFile   string   // webhook only
 }
 
 const sharePath = "share"
@@ -55,7 +55,7 @@ func checkField(s string) string {
 	return ""
 }
 
-// readShares reads the list of targets.
+// readShares reads the list of forwarding targets.
 func (r *reader) readShares(n ast.Node) {
 	if n == nil || n.Type() == ast.NullType {
 		return
@@ -102,7 +102,7 @@ func (r *reader) readShares(n ast.Node) {
 	}
 }
 
-// validate says what does not go together.
+// validate describes the first missing or conflicting setting, or returns "".
 func (s *Share) validate() string {
 	switch {
 	case s.Type == "":

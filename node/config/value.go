@@ -11,7 +11,7 @@ import (
 	"github.com/goccy/go-yaml/ast"
 )
 
-// kindOf names the form of a node the way a person would.
+// kindOf describes a YAML node's type for an error message.
 func kindOf(n ast.Node) string {
 	if n == nil {
 		return "nothing"
@@ -35,7 +35,8 @@ func kindOf(n ast.Node) string {
 	return "something else"
 }
 
-// scalar returns the text of a node that may stand for text or number. Numbers keep the digits as written: a site code is text.
+// scalar returns the text of a string or number node. Numbers keep their digits as written, because a site code is
+// text.
 func scalar(n ast.Node) (string, bool) {
 	switch v := n.(type) {
 	case *ast.StringNode:
@@ -50,7 +51,7 @@ func scalar(n ast.Node) (string, bool) {
 	return "", false
 }
 
-// setField converts one node into the place its key points to, or reports why not.
+// setField stores a YAML node's value in the key's field, or adds a problem.
 func setField[T any](r *reader, k key[T], path string, into *T, n ast.Node) {
 	addTypeError := func(want string) { r.add(n, path, "is "+kindOf(n)+", want "+want, "") }
 	if n == nil || n.Type() == ast.NullType {
@@ -107,7 +108,7 @@ func describeType(p any) string {
 	return "text (put it in quotes)"
 }
 
-// setText converts text into the place its key points to and checks it. It returns "" or the complaint.
+// setText parses and validates text and stores it in the key's field. It returns "" or a description of the problem.
 func setText[T any](k key[T], into *T, dir, text string) string {
 	limit, bounded := boundsOf(k.path)
 	outside := func(v float64) bool { return bounded && !(v >= limit.min && v <= limit.max) }
@@ -207,7 +208,7 @@ func (r *reader) readList(n ast.Node, path string, check func(string) string, p 
 	*p = out
 }
 
-// readVariables reads rule variables: upper-case names with rule-language values.
+// readVariables reads rule variables, which have upper-case names and values in the rule language.
 func (r *reader) readVariables(n ast.Node, path string, check func(string) string, p *map[string]string) {
 	values, ok := r.mapping(n, path)
 	if !ok {
@@ -249,7 +250,7 @@ func isVariableName(s string) bool {
 	return s != "" && len(s) <= 64
 }
 
-// ruleList writes a YAML list of texts, nested lists included, as the rule language writes it.
+// ruleList converts a YAML list of strings, including nested lists, to the rule language's list syntax.
 func ruleList(seq *ast.SequenceNode) (string, bool) {
 	items := make([]string, 0, len(seq.Values))
 	for _, v := range seq.Values {
@@ -294,7 +295,7 @@ func formatSize(n int64) string {
 	return "0B"
 }
 
-// quote shows a value from outside in a message, bounded and printable.
+// quote quotes and truncates an untrusted value for an error message.
 func quote(s string) string {
 	const longest = 60
 	if len(s) > longest {

@@ -11,7 +11,8 @@ import (
 	"time"
 )
 
-// Values are the keys of one capture source or input with their values, as JSON has them: text, number, true or false, or a list of texts.
+// Values holds the settings of one capture source or input as JSON values: strings, numbers, booleans or lists of
+// strings.
 type Values map[string]any
 
 // Text returns the value of a key if it is text.
@@ -20,7 +21,7 @@ func (v Values) Text(name string) string {
 	return s
 }
 
-// interfaceKeys are the keys of a source that is an interface.
+// interfaceKeys returns the keys that are valid for a network interface source.
 func interfaceKeys() []key[Capture] {
 	return slices.DeleteFunc(sourceKeys(), func(k key[Capture]) bool { return k.path == "pcap" || k.path == "speed" || k.path == "repeat" })
 }
@@ -86,7 +87,7 @@ func (c Capture) Values() Values {
 	}), &c)
 }
 
-// IsSet tells whether the file, the environment or a flag has set a key.
+// IsSet reports whether the file, the environment or a flag has set a key.
 func (c *Config) IsSet(path string) bool { return slices.Contains(c.explicitKeys, path) }
 
 func setValues[T any](fields []key[T], into *T, dir string, v Values) error {
