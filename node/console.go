@@ -22,7 +22,7 @@ func (n *Node) openConsole() error {
 		return nil
 	}
 	cfg := console.Config{
-		Listen: c.Listen, Rate: c.Rate, API: n.Handler(log), People: n.People, Acting: n.WithUser, Console: console.Pages(), Logger: log,
+		Listen: c.Listen, Rate: c.Rate, API: n.Handler(log), Users: n.People, WithActor: n.WithUser, Console: console.Pages(), Logger: log,
 		Platform: n.tree.Platforms.Owner,
 	}
 	if !c.Plain {

@@ -53,7 +53,7 @@ func open(t testing.TB, change func(*console.Config)) *desk {
 		t.Fatal(err)
 	}
 	cfg := console.Config{
-		Listen: "127.0.0.1:0", TLS: proofs.LazyTLS(), TLCP: proofs.Identity, People: d.people, Logger: log,
+		Listen: "127.0.0.1:0", TLS: proofs.LazyTLS(), TLCP: proofs.Identity, Users: d.people, Logger: log,
 		API:     api.Handler(api.Core{Users: d.people, Site: "天河区", Root: proofs.Root, SM2: proofs}, log, refusedRoutes),
 		Console: fstest.MapFS{"index.html": {Data: []byte("<title>烽燧")}, "assets/app-1.js": {Data: []byte("1")}},
 	}

@@ -11,8 +11,8 @@ import (
 	"fengsui/node/api"
 )
 
-// policy lets a page run only what it came with: no script or style from elsewhere or inline, no frame around it, no request to outside.
-const policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data: blob:; font-src 'self'; connect-src 'self'; " +
+// contentSecurityPolicy lets a page run only what it came with: no script or style from elsewhere or inline, no frame around it, no request to outside.
+const contentSecurityPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data: blob:; font-src 'self'; connect-src 'self'; " +
 	"manifest-src 'self'; object-src 'none'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
 
 // quietHeader marks calls that a page makes by itself: they do not keep a session awake.
@@ -20,23 +20,23 @@ const quietHeader = "Fengsui-Quiet"
 
 func (s *Server) handler() http.Handler {
 	mux := http.NewServeMux()
-	mux.Handle(api.Prefix+"/", s.calls(s.cfg.API))
-	mux.Handle(api.RouteTAXII, s.calls(s.cfg.API))
+	mux.Handle(api.Prefix+"/", s.apiMiddleware(s.cfg.API))
+	mux.Handle(api.RouteTAXII, s.apiMiddleware(s.cfg.API))
 	if s.cfg.Console != nil {
 		mux.Handle("/", newPages(s.cfg.Console))
 	}
 	origins := http.NewCrossOriginProtection()
 	origins.SetDenyHandler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		s.refusals.note("origin", "from", r.RemoteAddr)
+		s.refusals.record("origin", "from", r.RemoteAddr)
 		api.Problemf(api.CodeNotAllowed, "", "a page of another origin may not make this call").ServeHTTP(w, r)
 	}))
-	return api.Localized(s.headers(patient(origins.Handler(mux))))
+	return api.Localized(s.withSecurityHeaders(withDeadlines(origins.Handler(mux))))
 }
 
-func (s *Server) headers(next http.Handler) http.Handler {
+func (s *Server) withSecurityHeaders(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		h := w.Header()
-		h.Set("Content-Security-Policy", policy)
+		h.Set("Content-Security-Policy", contentSecurityPolicy)
 		h.Set("X-Content-Type-Options", "nosniff")
 		h.Set("X-Frame-Options", "DENY")
 		h.Set("Referrer-Policy", "no-referrer")
@@ -50,123 +50,123 @@ func (s *Server) headers(next http.Handler) http.Handler {
 	})
 }
 
-// calls finds out who makes a call before the API looks at it.
-func (s *Server) calls(next http.Handler) http.Handler {
+// apiMiddleware finds out who makes a call before the API looks at it.
+func (s *Server) apiMiddleware(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Cache-Control", "no-store")
-		who := s.caller(r)
-		limits, client := s.strangers, source(who.From)
-		if who.Session != nil {
-			limits, client = s.known, fmt.Sprint("account ", who.Session.Account.Number)
+		caller := s.identifyCaller(r)
+		limits, client := s.anonymous, clientKey(caller.From)
+		if caller.Session != nil {
+			limits, client = s.authenticated, fmt.Sprint("account ", caller.Session.Account.Number)
 		} else if s.cfg.Platform != nil {
-			if code := s.cfg.Platform(who.Secret); code != "" {
+			if code := s.cfg.Platform(caller.Secret); code != "" {
 				limits, client = s.platforms, "platform "+code
 			}
 		}
-		leave, ok := limits.enter(client, time.Now())
+		release, ok := limits.acquire(client, time.Now())
 		if !ok {
-			s.refusals.note("rate", "client", client, "from", who.From)
+			s.refusals.record("rate", "client", client, "from", caller.From)
 			w.Header().Set("Retry-After", "1")
 			api.Problemf(api.CodeBusy, "try again in a moment", "more calls than the node takes from one client").ServeHTTP(w, r)
 			return
 		}
-		defer leave()
+		defer release()
 		defer func() {
 			if p := recover(); p != nil {
 				s.cfg.Logger.Error("an API call panicked", "route", r.Pattern, "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
 				api.Problemf(api.CodeInternal, "this is a bug: please report it", "the call broke inside the node").ServeHTTP(w, r)
 			}
 		}()
-		ctx := api.WithCaller(r.Context(), who)
-		if who.Session != nil && s.cfg.Acting != nil {
-			ctx = s.cfg.Acting(ctx, who.Session)
+		ctx := api.WithCaller(r.Context(), caller)
+		if caller.Session != nil && s.cfg.WithActor != nil {
+			ctx = s.cfg.WithActor(ctx, caller.Session)
 		}
 		r = r.WithContext(ctx)
 		r.Body = http.MaxBytesReader(w, r.Body, api.BodyLimit(r, bodyBytesMax))
-		answer := &observed{ResponseWriter: w}
-		next.ServeHTTP(answer, r)
-		if reason := reasons[answer.status]; reason != "" {
-			s.refusals.note(reason, "client", client, "from", who.From, "route", r.Pattern)
+		recorder := &statusRecorder{ResponseWriter: w}
+		next.ServeHTTP(recorder, r)
+		if reason := refusalReasons[recorder.status]; reason != "" {
+			s.refusals.record(reason, "client", client, "from", caller.From, "route", r.Pattern)
 		}
 	})
 }
 
-// reasons names the API's refusals that somebody who watches for attacks wants counted.
-var reasons = map[int]string{
+// refusalReasons names the API's refusals that somebody who watches for attacks wants counted.
+var refusalReasons = map[int]string{
 	http.StatusForbidden: "right", http.StatusBadRequest: "input", http.StatusUnprocessableEntity: "input", http.StatusRequestEntityTooLarge: "input",
 }
 
-// observed notes the status of an answer.
-type observed struct {
+// statusRecorder notes the status of an answer.
+type statusRecorder struct {
 	http.ResponseWriter
 	status int
 }
 
 // WriteHeader implements http.ResponseWriter.
-func (w *observed) WriteHeader(status int) {
-	w.status = status
-	w.ResponseWriter.WriteHeader(status)
+func (r *statusRecorder) WriteHeader(status int) {
+	r.status = status
+	r.ResponseWriter.WriteHeader(status)
 }
 
 // Unwrap lets http.ResponseController reach the connection.
-func (w *observed) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+func (r *statusRecorder) Unwrap() http.ResponseWriter { return r.ResponseWriter }
 
-func (s *Server) caller(r *http.Request) *api.Caller {
-	who := &api.Caller{From: addrOf(r.RemoteAddr), Anonymous: true}
-	who.Certificate, _ = r.Context().Value(certificateKey{}).(*tlcp.Certificate)
+func (s *Server) identifyCaller(r *http.Request) *api.Caller {
+	caller := &api.Caller{From: addrOf(r.RemoteAddr), Anonymous: true}
+	caller.Certificate, _ = r.Context().Value(certificateKey{}).(*tlcp.Certificate)
 	if token, ok := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer "); ok {
-		who.Secret = token
+		caller.Secret = token
 	} else if _, token, ok := r.BasicAuth(); ok && strings.HasPrefix(r.URL.Path, api.RouteTAXII) { // all that many of its clients can do
-		who.Secret = token
+		caller.Secret = token
 	} else if c, err := r.Cookie(api.Cookie); err == nil {
-		who.Secret = c.Value
+		caller.Secret = c.Value
 	}
-	awake := r.Header.Get(quietHeader) == "" && r.Header.Get("Accept") != "text/event-stream"
-	session, err := who.SessionIn(s.cfg.People, awake)
+	keepAlive := r.Header.Get(quietHeader) == "" && r.Header.Get("Accept") != "text/event-stream"
+	session, err := caller.SessionIn(s.cfg.Users, keepAlive)
 	if err != nil {
-		return who
+		return caller
 	}
-	who.Session, who.Anonymous = session, false
-	return who
+	caller.Session, caller.Anonymous = session, false
+	return caller
 }
 
-// patient bounds how long a client may take to send a body, even one that nobody wants, and to take each piece of the answer.
-func patient(next http.Handler) http.Handler {
+// withDeadlines bounds how long a client may take to send a body, even one that nobody wants, and to take each piece of the answer.
+func withDeadlines(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.ContentLength != 0 {
 			_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(sendTimeout)) // the API lifts it when it has the body
 		}
-		next.ServeHTTP(slowly{w}, r)
+		next.ServeHTTP(deadlineWriter{w}, r)
 		if api.EndedEarly(w) && r.Header.Get("Sec-Fetch-Mode") != "" {
 			// A page cannot read the trailer that says so: its download has to fail, or half a file would pass for the whole.
-			_ = slowly{w}.FlushError() // without any answer it would ask again
-			slowly{w}.until(time.Unix(1, 0))
+			_ = deadlineWriter{w}.FlushError() // without any answer it would ask again
+			deadlineWriter{w}.setDeadline(time.Unix(1, 0))
 			return
 		}
-		slowly{w}.until(time.Now().Add(sendTimeout)) // for what is still in the buffer
+		deadlineWriter{w}.setDeadline(time.Now().Add(sendTimeout)) // for what is still in the buffer
 	})
 }
 
-// slowly gives a browser some time for each thing that it is sent, and no more. Between them there is no deadline: HTTP/2 would end a quiet stream at it.
-type slowly struct{ http.ResponseWriter }
+// deadlineWriter gives a browser some time for each thing that it is sent, and no more. Between them there is no deadline: HTTP/2 would end a quiet stream at it.
+type deadlineWriter struct{ http.ResponseWriter }
 
-func (w slowly) until(t time.Time) {
+func (w deadlineWriter) setDeadline(t time.Time) {
 	_ = http.NewResponseController(w.ResponseWriter).SetWriteDeadline(t) // on a closed connection the write fails as well
 }
 
 // Write implements http.ResponseWriter.
-func (w slowly) Write(b []byte) (int, error) {
-	w.until(time.Now().Add(sendTimeout))
-	defer w.until(time.Time{})
+func (w deadlineWriter) Write(b []byte) (int, error) {
+	w.setDeadline(time.Now().Add(sendTimeout))
+	defer w.setDeadline(time.Time{})
 	return w.ResponseWriter.Write(b)
 }
 
 // FlushError is what http.ResponseController flushes with.
-func (w slowly) FlushError() error {
-	w.until(time.Now().Add(sendTimeout))
-	defer w.until(time.Time{})
+func (w deadlineWriter) FlushError() error {
+	w.setDeadline(time.Now().Add(sendTimeout))
+	defer w.setDeadline(time.Time{})
 	return http.NewResponseController(w.ResponseWriter).Flush()
 }
 
 // Unwrap lets http.ResponseController reach the connection.
-func (w slowly) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+func (w deadlineWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }

@@ -9,48 +9,48 @@ import (
 )
 
 const (
-	burst     = 4 * time.Second // a client may spend its share of this much time at once
-	modest    = 8               // places that one honest browser holds at once
-	sharesMax = 1 << 16
+	burstWindow      = 4 * time.Second // a client may spend its share of this much time at once
+	lightClientSlots = 8               // places that one honest browser holds at once
+	clientsMax       = 1 << 16
 )
 
 // limiter shares something among clients: each may begin so many a second and hold so many at once, and all together so many. The second half of all
 // places is for the modest, so that a few greedy ones shut nobody out.
 type limiter struct {
-	perSecond, each, all int
+	perSecond, perClientMax, totalMax int
 
-	mu     sync.Mutex
-	held   int
-	shares map[string]*share
-	swept  time.Time
+	mu      sync.Mutex
+	held    int
+	clients map[string]*clientUsage
+	swept   time.Time
 }
 
-type share struct {
-	held  int
-	spent time.Time // up to this moment the client's rate is used
+type clientUsage struct {
+	held      int
+	usedUntil time.Time // up to this moment the client's rate is used
 }
 
-func newLimiter(perSecond, each, all int) *limiter {
-	return &limiter{perSecond: max(perSecond, 1), each: each, all: all, shares: map[string]*share{}}
+func newLimiter(perSecond, perClientMax, totalMax int) *limiter {
+	return &limiter{perSecond: max(perSecond, 1), perClientMax: perClientMax, totalMax: totalMax, clients: map[string]*clientUsage{}}
 }
 
-// enter takes a place for a client, if there is one. leave may be called more than once.
-func (l *limiter) enter(client string, now time.Time) (leave func(), ok bool) {
+// acquire takes a place for a client, if there is one. leave may be called more than once.
+func (l *limiter) acquire(client string, now time.Time) (release func(), ok bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if now.Sub(l.swept) > burst { // who holds nothing and owes nothing is like one who never came
-		maps.DeleteFunc(l.shares, func(_ string, s *share) bool { return s.held == 0 && s.spent.Before(now) })
+	if now.Sub(l.swept) > burstWindow { // who holds nothing and owes nothing is like one who never came
+		maps.DeleteFunc(l.clients, func(_ string, s *clientUsage) bool { return s.held == 0 && s.usedUntil.Before(now) })
 		l.swept = now
 	}
-	s := l.shares[client]
-	if s == nil && len(l.shares) < sharesMax {
-		s = &share{}
-		l.shares[client] = s
+	s := l.clients[client]
+	if s == nil && len(l.clients) < clientsMax {
+		s = &clientUsage{}
+		l.clients[client] = s
 	}
-	if s == nil || l.held >= l.all || s.held >= l.each || l.held >= l.all/2 && s.held >= modest || s.spent.Sub(now) >= burst {
+	if s == nil || l.held >= l.totalMax || s.held >= l.perClientMax || l.held >= l.totalMax/2 && s.held >= lightClientSlots || s.usedUntil.Sub(now) >= burstWindow {
 		return nil, false
 	}
-	s.spent = now.Add(max(s.spent.Sub(now), 0) + time.Second/time.Duration(l.perSecond))
+	s.usedUntil = now.Add(max(s.usedUntil.Sub(now), 0) + time.Second/time.Duration(l.perSecond))
 	s.held++
 	l.held++
 	return sync.OnceFunc(func() {
@@ -61,17 +61,17 @@ func (l *limiter) enter(client string, now time.Time) (leave func(), ok bool) {
 	}), true
 }
 
-// source is what counts as one client among addresses: a single machine has a whole network of IPv6 to choose from.
-func source(from netip.Addr) string {
+// clientKey is what counts as one client among addresses: a single machine has a whole network of IPv6 to choose from.
+func clientKey(from netip.Addr) string {
 	p, _ := from.Prefix(min(from.BitLen(), 64)) // the length fits
 	return p.String()
 }
 
-// logEvery keeps strangers from filling the log.
-const logEvery = 10 * time.Second
+// refusalLogInterval keeps strangers from filling the log.
+const refusalLogInterval = 10 * time.Second
 
-// refusals counts whom the door has turned away, by reason, and logs an example of each now and then.
-type refusals struct {
+// refusalCounter counts whom the door has turned away, by reason, and logs an example of each now and then.
+type refusalCounter struct {
 	log *slog.Logger
 
 	mu     sync.Mutex
@@ -79,11 +79,11 @@ type refusals struct {
 	logged map[string]time.Time
 }
 
-func (r *refusals) note(reason string, attrs ...any) {
+func (r *refusalCounter) record(reason string, attrs ...any) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.counts[reason]++
-	if time.Since(r.logged[reason]) >= logEvery {
+	if time.Since(r.logged[reason]) >= refusalLogInterval {
 		r.logged[reason] = time.Now()
 		r.log.Warn("the console refused a client", append([]any{"reason", reason, "since_start", r.counts[reason]}, attrs...)...)
 	}

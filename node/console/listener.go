@@ -19,7 +19,7 @@ import (
 const (
 	firstBytesTimeout = 10 * time.Second
 	handshakeTimeout  = time.Minute // somebody may have to choose a certificate and type its PIN
-	acceptPause       = 100 * time.Millisecond
+	acceptRetryDelay  = 100 * time.Millisecond
 )
 
 // listener hands net/http the connections of those who may connect, with their handshake done. A client that dawdles keeps no other waiting.
@@ -40,41 +40,41 @@ func (l *listener) Accept() (net.Conn, error) {
 
 // run accepts until the port is closed. Handshakes under way end with ctx.
 func (l *listener) run(ctx context.Context) {
-	var greetings sync.WaitGroup
+	var handshakes sync.WaitGroup
 	defer close(l.ready)
-	defer greetings.Wait()
+	defer handshakes.Wait()
 	for {
 		raw, err := l.Listener.Accept()
 		switch {
 		case errors.Is(err, net.ErrClosed):
 			return
 		case err != nil: // out of descriptors, for now
-			l.s.refusals.note("connections", "error", err)
-			time.Sleep(acceptPause)
+			l.s.refusals.record("connections", "error", err)
+			time.Sleep(acceptRetryDelay)
 		default:
 			if c := l.admit(raw); c != nil {
-				greetings.Go(func() { l.greet(ctx, c) })
+				handshakes.Go(func() { l.handshakeAndQueue(ctx, c) })
 			}
 		}
 	}
 }
 
 // admit closes a connection that may not be, without a word: a stranger learns nothing.
-func (l *listener) admit(raw net.Conn) *admitted {
+func (l *listener) admit(raw net.Conn) *admittedConn {
 	from, ranges := addrOf(raw.RemoteAddr().String()), l.s.cfg.Clients
 	reason := "address"
 	if len(ranges) == 0 || slices.ContainsFunc(ranges, func(p netip.Prefix) bool { return p.Contains(from) }) {
-		if leave, ok := l.s.connections.enter(source(from), time.Now()); ok {
-			return &admitted{Conn: raw, leave: leave}
+		if release, ok := l.s.connections.acquire(clientKey(from), time.Now()); ok {
+			return &admittedConn{Conn: raw, release: release}
 		}
 		reason = "connections"
 	}
-	l.s.refusals.note(reason, "from", from)
+	l.s.refusals.record(reason, "from", from)
 	_ = raw.Close()
 	return nil
 }
 
-func (l *listener) greet(ctx context.Context, raw *admitted) {
+func (l *listener) handshakeAndQueue(ctx context.Context, raw *admittedConn) {
 	stop := context.AfterFunc(ctx, func() { _ = raw.Close() })
 	c, err := l.handshake(ctx, raw)
 	stop()
@@ -84,20 +84,20 @@ func (l *listener) greet(ctx context.Context, raw *admitted) {
 			return
 		case <-ctx.Done():
 		}
-	} else if !errors.Is(err, errSilent) && ctx.Err() == nil {
-		l.s.refusals.note("handshake", "from", raw.RemoteAddr(), "error", err)
+	} else if !errors.Is(err, errNoClientData) && ctx.Err() == nil {
+		l.s.refusals.record("handshake", "from", raw.RemoteAddr(), "error", err)
 	}
 	_ = raw.Close()
 }
 
-// errSilent is nobody's fault: browsers connect in advance, and load balancers only look.
-var errSilent = errors.New("the client said nothing")
+// errNoClientData is nobody's fault: browsers connect in advance, and load balancers only look.
+var errNoClientData = errors.New("the client said nothing")
 
-// plainAnswer does not redirect: a program that sends its token in clear must notice.
-const plainAnswer = "HTTP/1.0 400 Bad Request\r\nContent-Type: text/plain; charset=utf-8\r\n\r\n请用 https:// 访问。This port speaks TLS 1.3 and TLCP: use https://\n"
+// plainHTTPResponse does not redirect: a program that sends its token in clear must notice.
+const plainHTTPResponse = "HTTP/1.0 400 Bad Request\r\nContent-Type: text/plain; charset=utf-8\r\n\r\n请用 https:// 访问。This port speaks TLS 1.3 and TLCP: use https://\n"
 
 // handshake speaks TLS or TLCP, whichever the client begins with.
-func (l *listener) handshake(ctx context.Context, raw *admitted) (_ net.Conn, err error) {
+func (l *listener) handshake(ctx context.Context, raw *admittedConn) (_ net.Conn, err error) {
 	cfg := &l.s.cfg
 	if cfg.TLS == nil {
 		return raw, nil
@@ -109,7 +109,7 @@ func (l *listener) handshake(ctx context.Context, raw *admitted) (_ net.Conn, er
 	}()
 	prefix, err := raw.peek()
 	if err != nil {
-		return nil, errSilent
+		return nil, errNoClientData
 	}
 	ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
 	defer cancel()
@@ -123,20 +123,20 @@ func (l *listener) handshake(ctx context.Context, raw *admitted) (_ net.Conn, er
 	c := tls.Server(raw, cfg.TLS)
 	err = c.HandshakeContext(ctx)
 	if other, ok := errors.AsType[tls.RecordHeaderError](err); ok && other.Conn != nil {
-		_, _ = io.WriteString(raw, plainAnswer) // err says more
+		_, _ = io.WriteString(raw, plainHTTPResponse) // err says more
 	}
 	return c, err
 }
 
-// admitted is a connection that holds one of its source's places.
-type admitted struct {
+// admittedConn is a connection that holds one of its source's places.
+type admittedConn struct {
 	net.Conn
-	peeked bytes.Reader
-	leave  func()
+	peeked  bytes.Reader
+	release func()
 }
 
 // peek returns the first bytes, which Read then gives again.
-func (c *admitted) peek() (prefix [tlcp.PrefixSize]byte, err error) {
+func (c *admittedConn) peek() (prefix [tlcp.PrefixSize]byte, err error) {
 	if err := c.SetReadDeadline(time.Now().Add(firstBytesTimeout)); err != nil {
 		return prefix, err
 	}
@@ -148,7 +148,7 @@ func (c *admitted) peek() (prefix [tlcp.PrefixSize]byte, err error) {
 }
 
 // Read implements net.Conn.
-func (c *admitted) Read(p []byte) (int, error) {
+func (c *admittedConn) Read(p []byte) (int, error) {
 	if c.peeked.Len() > 0 {
 		return c.peeked.Read(p)
 	}
@@ -156,8 +156,8 @@ func (c *admitted) Read(p []byte) (int, error) {
 }
 
 // Close implements net.Conn.
-func (c *admitted) Close() error {
-	c.leave()
+func (c *admittedConn) Close() error {
+	c.release()
 	return c.Conn.Close()
 }
 

@@ -20,8 +20,8 @@ type pages map[string]func() (*file, error)
 
 // file is read and packed when it is first asked for.
 type file struct {
-	plain, packed []byte
-	tag           string
+	plain, gzipped []byte
+	etag           string
 }
 
 func newPages(console fs.FS) pages {
@@ -40,15 +40,15 @@ func readFile(console fs.FS, name string) (*file, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &file{plain: plain, tag: fmt.Sprintf(`W/"%.12x"`, gmcrypto.SM3(plain))} // weak: packed or not, it is the same
+	f := &file{plain: plain, etag: fmt.Sprintf(`W/"%.12x"`, gmcrypto.SM3(plain))} // weak: packed or not, it is the same
 	if !slices.Contains([]string{".html", ".js", ".css", ".json", ".svg"}, path.Ext(name)) {
 		return f, nil
 	}
-	var packed bytes.Buffer
-	z := gzip.NewWriter(&packed)
+	var gzipped bytes.Buffer
+	z := gzip.NewWriter(&gzipped)
 	_, _ = z.Write(plain) // Close tells
 	err = z.Close()
-	f.packed = packed.Bytes()
+	f.gzipped = gzipped.Bytes()
 	return f, err
 }
 
@@ -76,16 +76,16 @@ func (p pages) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "the page cannot be read", http.StatusInternalServerError)
 		return
 	}
-	h.Set("ETag", f.tag)
+	h.Set("ETag", f.etag)
 	h.Set("Vary", "Accept-Encoding")
 	h.Set("Cache-Control", "no-cache")
 	if strings.HasPrefix(name, "assets/") { // their names change with what is in them
 		h.Set("Cache-Control", "public, max-age=31536000, immutable")
 	}
 	content := f.plain
-	if f.packed != nil && strings.Contains(r.Header.Get("Accept-Encoding"), "gzip") {
+	if f.gzipped != nil && strings.Contains(r.Header.Get("Accept-Encoding"), "gzip") {
 		h.Set("Content-Encoding", "gzip")
-		content = f.packed
+		content = f.gzipped
 	}
 	http.ServeContent(w, r, name, time.Time{}, bytes.NewReader(content))
 }

@@ -21,20 +21,20 @@ import (
 
 // Limits of the door.
 const (
-	headerBytesMax = 32 << 10
-	bodyBytesMax   = 48 << 20 // a rule set of 32 MiB as base64 fits
-	sendTimeout    = 30 * time.Second
-	idleTimeout    = 2 * time.Minute
-	shutdownBudget = 3 * time.Second
-	connsMax       = 4096
-	connsOfOne     = 256 // of one address: an office behind a translated one, not a flood
-	callsMax       = 1024
-	callsOfOne     = 128 // of one account, its streams included
-	strangersMax   = 1024
-	strangersOfOne = 32
+	headerBytesMax              = 32 << 10
+	bodyBytesMax                = 48 << 20 // a rule set of 32 MiB as base64 fits
+	sendTimeout                 = 30 * time.Second
+	idleTimeout                 = 2 * time.Minute
+	shutdownTimeout             = 3 * time.Second
+	connsMax                    = 4096
+	connsPerAddressMax          = 256 // of one address: an office behind a translated one, not a flood
+	callsMax                    = 1024
+	callsPerAccountMax          = 128 // of one account, its streams included
+	anonymousCallsMax           = 1024
+	anonymousCallsPerAddressMax = 32
 
-	callsOfPlatform = 16
-	rateDefault     = 500
+	callsPerPlatformMax = 16
+	rateDefault         = 500
 )
 
 // Config says where people are let in, and to what.
@@ -47,15 +47,15 @@ type Config struct {
 	SkipClientCertificates bool                // TLCP asks for none
 	ClientAuthorities      []*tlcp.Certificate // named when it asks
 
-	Rate   int // calls a second of one account, and connections of one address; strangers have a tenth of the calls. 0 = 500
-	API    http.Handler
-	People *user.Service
+	Rate  int // calls a second of one account, and connections of one address; strangers have a tenth of the calls. 0 = 500
+	API   http.Handler
+	Users *user.Service
 	// Platform names the foreign platform whose token a secret is, "" when there is none. It may be nil.
 	Platform func(secret string) string
-	// Acting names somebody to whatever is done in a call's context.
-	Acting  func(ctx context.Context, s *user.Session) context.Context
-	Console fs.FS // the pages; nil: the API alone
-	Logger  *slog.Logger
+	// WithActor names somebody to whatever is done in a call's context.
+	WithActor func(ctx context.Context, s *user.Session) context.Context
+	Console   fs.FS // the pages; nil: the API alone
+	Logger    *slog.Logger
 }
 
 // Server is the door.
@@ -66,9 +66,9 @@ type Server struct {
 	base context.Context
 	stop context.CancelCauseFunc
 
-	connections, known, strangers *limiter // who has not logged in cannot take the place of who has
-	platforms                     *limiter // nor can a platform, or anybody a platform's
-	refusals                      refusals
+	connections, authenticated, anonymous *limiter // who has not logged in cannot take the place of who has
+	platforms                             *limiter // nor can a platform, or anybody a platform's
+	refusals                              refusalCounter
 }
 
 // Open takes the address. Nothing is served before Run.
@@ -86,9 +86,9 @@ func Open(cfg Config) (*Server, error) {
 	}
 	rate := cmp.Or(cfg.Rate, rateDefault)
 	s := &Server{
-		cfg: cfg, ln: ln, refusals: refusals{log: cfg.Logger, counts: map[string]uint64{}, logged: map[string]time.Time{}},
-		connections: newLimiter(rate, connsOfOne, connsMax), known: newLimiter(rate, callsOfOne, callsMax), strangers: newLimiter(rate/10, strangersOfOne, strangersMax),
-		platforms: newLimiter(rate, callsOfPlatform, math.MaxInt), // a site has few
+		cfg: cfg, ln: ln, refusals: refusalCounter{log: cfg.Logger, counts: map[string]uint64{}, logged: map[string]time.Time{}},
+		connections: newLimiter(rate, connsPerAddressMax, connsMax), authenticated: newLimiter(rate, callsPerAccountMax, callsMax), anonymous: newLimiter(rate/10, anonymousCallsPerAddressMax, anonymousCallsMax),
+		platforms: newLimiter(rate, callsPerPlatformMax, math.MaxInt), // a site has few
 	}
 	s.base, s.stop = context.WithCancelCause(context.Background())
 	s.http = &http.Server{
@@ -118,11 +118,11 @@ func (s *Server) URL() string {
 
 // Run serves until ctx ends, then lets running calls finish for a moment.
 func (s *Server) Run(ctx context.Context) error {
-	var both sync.WaitGroup
-	defer both.Wait()
+	var wg sync.WaitGroup
+	defer wg.Wait()
 	ln, served := &listener{Listener: s.ln, s: s, ready: make(chan net.Conn)}, make(chan error, 1)
-	both.Go(func() { ln.run(s.base) })
-	both.Go(func() { served <- s.http.Serve(ln) })
+	wg.Go(func() { ln.run(s.base) })
+	wg.Go(func() { served <- s.http.Serve(ln) })
 	select {
 	case err := <-served:
 		return errors.Join(fmt.Errorf("serve the console: %w", err), s.Close())
@@ -138,7 +138,7 @@ func (s *Server) Run(ctx context.Context) error {
 // Close ends what is open. A second call returns nil.
 func (s *Server) Close() error {
 	s.stop(http.ErrServerClosed)
-	ctx, cancel := context.WithTimeout(context.Background(), shutdownBudget)
+	ctx, cancel := context.WithTimeout(context.Background(), shutdownTimeout)
 	defer cancel()
 	err := s.http.Shutdown(ctx)
 	if errors.Is(err, context.DeadlineExceeded) {
