@@ -1,9 +1,11 @@
-// Package console is the door for people: the console's pages and the API behind TLS 1.3 or TLCP on one port, for whoever has logged in.
+// Package console is the web server for users. It serves the console's pages and the API on one port, over TLS 1.3 or
+// TLCP.
 //
-// It owns the listener, who may reach it and how often, the headers that keep a browser from doing what it should not, and how a request shows whose it is
-// (a cookie, a token, an SM2 certificate). It decides nothing about accounts (node/auth/user) and nothing about rights (node/api).
+// It handles the listener, address restrictions, rate limits, browser security headers, and the extraction of a
+// request's credentials (a cookie, a token or an SM2 certificate). Accounts belong to node/auth/user, and authorization
+// to node/api.
 //
-// Plain HTTP is served on loopback alone.
+// Plain HTTP is served only on loopback.
 //
-// Concurrency: a Server serves any number of browsers; Run blocks.
+// A Server handles any number of clients concurrently. Run blocks.
 package console

@@ -11,11 +11,12 @@ import (
 	"fengsui/node/api"
 )
 
-// contentSecurityPolicy lets a page run only what it came with: no script or style from elsewhere or inline, no frame around it, no request to outside.
+// contentSecurityPolicy allows a page to load only its own resources: no external or inline scripts or styles, no
+// framing, and no requests to other origins.
 const contentSecurityPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data: blob:; font-src 'self'; connect-src 'self'; " +
 	"manifest-src 'self'; object-src 'none'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
 
-// quietHeader marks calls that a page makes by itself: they do not keep a session awake.
+// quietHeader marks a page's background calls, which do not reset the session's idle timeout.
 const quietHeader = "Fengsui-Quiet"
 
 func (s *Server) handler() http.Handler {
@@ -50,7 +51,8 @@ func (s *Server) withSecurityHeaders(next http.Handler) http.Handler {
 	})
 }
 
-// apiMiddleware finds out who makes a call before the API looks at it.
+// apiMiddleware identifies and rate-limits the caller before passing a request to the API. It also bounds the body,
+// recovers from panics and counts refusals.
 func (s *Server) apiMiddleware(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Cache-Control", "no-store")
@@ -91,12 +93,12 @@ func (s *Server) apiMiddleware(next http.Handler) http.Handler {
 	})
 }
 
-// refusalReasons names the API's refusals that somebody who watches for attacks wants counted.
+// refusalReasons maps the API's error statuses that may indicate an attack to the reason under which they are counted.
 var refusalReasons = map[int]string{
 	http.StatusForbidden: "right", http.StatusBadRequest: "input", http.StatusUnprocessableEntity: "input", http.StatusRequestEntityTooLarge: "input",
 }
 
-// statusRecorder notes the status of an answer.
+// statusRecorder records the status code of a response.
 type statusRecorder struct {
 	http.ResponseWriter
 	status int
@@ -116,7 +118,7 @@ func (s *Server) identifyCaller(r *http.Request) *api.Caller {
 	caller.Certificate, _ = r.Context().Value(certificateKey{}).(*tlcp.Certificate)
 	if token, ok := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer "); ok {
 		caller.Secret = token
-	} else if _, token, ok := r.BasicAuth(); ok && strings.HasPrefix(r.URL.Path, api.RouteTAXII) { // all that many of its clients can do
+	} else if _, token, ok := r.BasicAuth(); ok && strings.HasPrefix(r.URL.Path, api.RouteTAXII) { // many TAXII clients support only Basic authentication
 		caller.Secret = token
 	} else if c, err := r.Cookie(api.Cookie); err == nil {
 		caller.Secret = c.Value
@@ -130,24 +132,27 @@ func (s *Server) identifyCaller(r *http.Request) *api.Caller {
 	return caller
 }
 
-// withDeadlines bounds how long a client may take to send a body, even one that nobody wants, and to take each piece of the answer.
+// withDeadlines bounds how long a client may take to send a body, even one that the handler does not read, and to
+// receive each part of the response.
 func withDeadlines(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.ContentLength != 0 {
-			_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(sendTimeout)) // the API lifts it when it has the body
+			_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(sendTimeout)) // the API clears the deadline once it has read the body
 		}
 		next.ServeHTTP(deadlineWriter{w}, r)
 		if api.EndedEarly(w) && r.Header.Get("Sec-Fetch-Mode") != "" {
-			// A page cannot read the trailer that says so: its download has to fail, or half a file would pass for the whole.
-			_ = deadlineWriter{w}.FlushError() // without any answer it would ask again
+			// A browser page cannot read the trailer that reports an incomplete response. Make the download fail, or a
+			// partial file would look complete.
+			_ = deadlineWriter{w}.FlushError() // without any response the browser would retry
 			deadlineWriter{w}.setDeadline(time.Unix(1, 0))
 			return
 		}
-		deadlineWriter{w}.setDeadline(time.Now().Add(sendTimeout)) // for what is still in the buffer
+		deadlineWriter{w}.setDeadline(time.Now().Add(sendTimeout)) // for data that is still buffered
 	})
 }
 
-// deadlineWriter gives a browser some time for each thing that it is sent, and no more. Between them there is no deadline: HTTP/2 would end a quiet stream at it.
+// deadlineWriter sets a deadline for each write and flush. It clears the deadline in between, because HTTP/2 would
+// otherwise end an idle stream.
 type deadlineWriter struct{ http.ResponseWriter }
 
 func (w deadlineWriter) setDeadline(t time.Time) {
@@ -161,7 +166,7 @@ func (w deadlineWriter) Write(b []byte) (int, error) {
 	return w.ResponseWriter.Write(b)
 }
 
-// FlushError is what http.ResponseController flushes with.
+// FlushError implements flushing for http.ResponseController.
 func (w deadlineWriter) FlushError() error {
 	w.setDeadline(time.Now().Add(sendTimeout))
 	defer w.setDeadline(time.Time{})

@@ -9,13 +9,13 @@ import (
 )
 
 const (
-	burstWindow      = 4 * time.Second // a client may spend its share of this much time at once
-	lightClientSlots = 8               // places that one honest browser holds at once
+	burstWindow      = 4 * time.Second // a client may use this much time's allowance in one burst
+	lightClientSlots = 8               // slots that one ordinary browser holds at once
 	clientsMax       = 1 << 16
 )
 
-// limiter shares something among clients: each may begin so many a second and hold so many at once, and all together so many. The second half of all
-// places is for the modest, so that a few greedy ones shut nobody out.
+// limiter limits each client's rate and concurrency, and the total concurrency. The second half of all slots is
+// reserved for clients that hold fewer than lightClientSlots, so that a few heavy clients cannot lock out the others.
 type limiter struct {
 	perSecond, perClientMax, totalMax int
 
@@ -27,18 +27,18 @@ type limiter struct {
 
 type clientUsage struct {
 	held      int
-	usedUntil time.Time // up to this moment the client's rate is used
+	usedUntil time.Time // the client's rate allowance is consumed up to this time
 }
 
 func newLimiter(perSecond, perClientMax, totalMax int) *limiter {
 	return &limiter{perSecond: max(perSecond, 1), perClientMax: perClientMax, totalMax: totalMax, clients: map[string]*clientUsage{}}
 }
 
-// acquire takes a place for a client, if there is one. leave may be called more than once.
+// acquire takes a slot for a client, if one is available. release may be called more than once.
 func (l *limiter) acquire(client string, now time.Time) (release func(), ok bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if now.Sub(l.swept) > burstWindow { // who holds nothing and owes nothing is like one who never came
+	if now.Sub(l.swept) > burstWindow { // forget clients that hold no slots and have their full allowance
 		maps.DeleteFunc(l.clients, func(_ string, s *clientUsage) bool { return s.held == 0 && s.usedUntil.Before(now) })
 		l.swept = now
 	}
@@ -61,16 +61,17 @@ func (l *limiter) acquire(client string, now time.Time) (release func(), ok bool
 	}), true
 }
 
-// clientKey is what counts as one client among addresses: a single machine has a whole network of IPv6 to choose from.
+// clientKey returns the rate-limiting key of an address. IPv6 addresses are grouped by /64, because one machine can use
+// a whole such network.
 func clientKey(from netip.Addr) string {
-	p, _ := from.Prefix(min(from.BitLen(), 64)) // the length fits
+	p, _ := from.Prefix(min(from.BitLen(), 64)) // the prefix length is always valid
 	return p.String()
 }
 
-// refusalLogInterval keeps strangers from filling the log.
+// refusalLogInterval keeps unauthenticated clients from flooding the log.
 const refusalLogInterval = 10 * time.Second
 
-// refusalCounter counts whom the door has turned away, by reason, and logs an example of each now and then.
+// refusalCounter counts refused connections and calls by reason, and periodically logs an example of each.
 type refusalCounter struct {
 	log *slog.Logger
 
@@ -89,7 +90,7 @@ func (r *refusalCounter) record(reason string, attrs ...any) {
 	}
 }
 
-// Refusals returns how many connections and calls were turned away since the start, by reason.
+// Refusals returns the number of connections and calls refused since the start, by reason.
 func (s *Server) Refusals() map[string]uint64 {
 	s.refusals.mu.Lock()
 	defer s.refusals.mu.Unlock()

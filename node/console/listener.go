@@ -18,11 +18,12 @@ import (
 
 const (
 	firstBytesTimeout = 10 * time.Second
-	handshakeTimeout  = time.Minute // somebody may have to choose a certificate and type its PIN
+	handshakeTimeout  = time.Minute // a user may have to choose a certificate and type its PIN
 	acceptRetryDelay  = 100 * time.Millisecond
 )
 
-// listener hands net/http the connections of those who may connect, with their handshake done. A client that dawdles keeps no other waiting.
+// listener gives net/http the connections of allowed clients, after their handshake. Handshakes run concurrently, so a
+// slow client does not block others.
 type listener struct {
 	net.Listener
 	s     *Server
@@ -38,7 +39,7 @@ func (l *listener) Accept() (net.Conn, error) {
 	return c, nil
 }
 
-// run accepts until the port is closed. Handshakes under way end with ctx.
+// run accepts connections until the port is closed. Pending handshakes end with ctx.
 func (l *listener) run(ctx context.Context) {
 	var handshakes sync.WaitGroup
 	defer close(l.ready)
@@ -48,7 +49,7 @@ func (l *listener) run(ctx context.Context) {
 		switch {
 		case errors.Is(err, net.ErrClosed):
 			return
-		case err != nil: // out of descriptors, for now
+		case err != nil: // temporarily out of file descriptors
 			l.s.refusals.record("connections", "error", err)
 			time.Sleep(acceptRetryDelay)
 		default:
@@ -59,7 +60,8 @@ func (l *listener) run(ctx context.Context) {
 	}
 }
 
-// admit closes a connection that may not be, without a word: a stranger learns nothing.
+// admit checks a connection against the allowed addresses and the connection limits. It closes a refused connection
+// silently and returns nil, so that an unauthenticated client learns nothing.
 func (l *listener) admit(raw net.Conn) *admittedConn {
 	from, ranges := addrOf(raw.RemoteAddr().String()), l.s.cfg.Clients
 	reason := "address"
@@ -90,20 +92,21 @@ func (l *listener) handshakeAndQueue(ctx context.Context, raw *admittedConn) {
 	_ = raw.Close()
 }
 
-// errNoClientData is nobody's fault: browsers connect in advance, and load balancers only look.
+// errNoClientData is not counted as a refusal, because browsers preconnect and load balancers only probe the port.
 var errNoClientData = errors.New("the client said nothing")
 
-// plainHTTPResponse does not redirect: a program that sends its token in clear must notice.
+// plainHTTPResponse answers plain HTTP on the TLS port. It does not redirect, so that a program that sends its token
+// unencrypted notices the mistake.
 const plainHTTPResponse = "HTTP/1.0 400 Bad Request\r\nContent-Type: text/plain; charset=utf-8\r\n\r\n请用 https:// 访问。This port speaks TLS 1.3 and TLCP: use https://\n"
 
-// handshake speaks TLS or TLCP, whichever the client begins with.
+// handshake performs a TLS or TLCP handshake, depending on the client's first bytes.
 func (l *listener) handshake(ctx context.Context, raw *admittedConn) (_ net.Conn, err error) {
 	cfg := &l.s.cfg
 	if cfg.TLS == nil {
 		return raw, nil
 	}
 	defer func() {
-		if p := recover(); p != nil { // net/http would guard a handshake of its own, too
+		if p := recover(); p != nil { // net/http also recovers from panics in its own handshakes
 			err = fmt.Errorf("panic, please report it: %v", p)
 		}
 	}()
@@ -123,19 +126,19 @@ func (l *listener) handshake(ctx context.Context, raw *admittedConn) (_ net.Conn
 	c := tls.Server(raw, cfg.TLS)
 	err = c.HandshakeContext(ctx)
 	if other, ok := errors.AsType[tls.RecordHeaderError](err); ok && other.Conn != nil {
-		_, _ = io.WriteString(raw, plainHTTPResponse) // err says more
+		_, _ = io.WriteString(raw, plainHTTPResponse) // the handshake error is the more useful one
 	}
 	return c, err
 }
 
-// admittedConn is a connection that holds one of its source's places.
+// admittedConn is a connection that holds one of its client's limiter slots.
 type admittedConn struct {
 	net.Conn
 	peeked  bytes.Reader
 	release func()
 }
 
-// peek returns the first bytes, which Read then gives again.
+// peek returns the connection's first bytes without consuming them.
 func (c *admittedConn) peek() (prefix [tlcp.PrefixSize]byte, err error) {
 	if err := c.SetReadDeadline(time.Now().Add(firstBytesTimeout)); err != nil {
 		return prefix, err
@@ -163,7 +166,8 @@ func (c *admittedConn) Close() error {
 
 type certificateKey struct{}
 
-// withCertificate keeps what a client of TLCP has shown for its requests: net/http knows of TLS alone.
+// withCertificate stores a TLCP client's certificate in the connection's context, because net/http does so only for
+// TLS.
 func withCertificate(ctx context.Context, c net.Conn) context.Context {
 	if c, ok := c.(*tlcp.Conn); ok {
 		return context.WithValue(ctx, certificateKey{}, c.Peer())

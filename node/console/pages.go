@@ -15,10 +15,11 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// pages serves the console: files as they are, and its first page for every other address, which the page itself then reads.
+// pages serves the console's single-page application: static files by name, and index.html for every other path, which
+// the application then routes itself.
 type pages map[string]func() (*file, error)
 
-// file is read and packed when it is first asked for.
+// file is a static file, read and compressed on first request.
 type file struct {
 	plain, gzipped []byte
 	etag           string
@@ -26,7 +27,7 @@ type file struct {
 
 func newPages(console fs.FS) pages {
 	p := pages{}
-	_ = fs.WalkDir(console, ".", func(name string, d fs.DirEntry, err error) error { // what cannot be listed is not served
+	_ = fs.WalkDir(console, ".", func(name string, d fs.DirEntry, err error) error { // files that cannot be listed are not served
 		if err == nil && !d.IsDir() && !strings.Contains("/"+name, "/.") {
 			p[name] = sync.OnceValues(func() (*file, error) { return readFile(console, name) })
 		}
@@ -40,13 +41,13 @@ func readFile(console fs.FS, name string) (*file, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &file{plain: plain, etag: fmt.Sprintf(`W/"%.12x"`, gmcrypto.SM3(plain))} // weak: packed or not, it is the same
+	f := &file{plain: plain, etag: fmt.Sprintf(`W/"%.12x"`, gmcrypto.SM3(plain))} // weak ETag: the same with and without gzip
 	if !slices.Contains([]string{".html", ".js", ".css", ".json", ".svg"}, path.Ext(name)) {
 		return f, nil
 	}
 	var gzipped bytes.Buffer
 	z := gzip.NewWriter(&gzipped)
-	_, _ = z.Write(plain) // Close tells
+	_, _ = z.Write(plain) // Close reports any error
 	err = z.Close()
 	f.gzipped = gzipped.Bytes()
 	return f, err
@@ -62,7 +63,7 @@ func (p pages) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	name := strings.TrimPrefix(path.Clean(r.URL.Path), "/")
 	if p[name] == nil {
-		if path.Ext(name) != "" && r.Header.Get("Sec-Fetch-Dest") != "document" { // a file that is not there, not an address of a page
+		if path.Ext(name) != "" && r.Header.Get("Sec-Fetch-Dest") != "document" { // a missing file, not a route of the application
 			http.NotFound(w, r)
 			return
 		}
@@ -79,7 +80,7 @@ func (p pages) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.Set("ETag", f.etag)
 	h.Set("Vary", "Accept-Encoding")
 	h.Set("Cache-Control", "no-cache")
-	if strings.HasPrefix(name, "assets/") { // their names change with what is in them
+	if strings.HasPrefix(name, "assets/") { // their names include a hash of their content
 		h.Set("Cache-Control", "public, max-age=31536000, immutable")
 	}
 	content := f.plain

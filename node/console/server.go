@@ -19,7 +19,7 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// Limits of the door.
+// Server limits.
 const (
 	headerBytesMax              = 32 << 10
 	bodyBytesMax                = 48 << 20 // a rule set of 32 MiB as base64 fits
@@ -27,9 +27,9 @@ const (
 	idleTimeout                 = 2 * time.Minute
 	shutdownTimeout             = 3 * time.Second
 	connsMax                    = 4096
-	connsPerAddressMax          = 256 // of one address: an office behind a translated one, not a flood
+	connsPerAddressMax          = 256 // enough for an office behind NAT, but not for a flood
 	callsMax                    = 1024
-	callsPerAccountMax          = 128 // of one account, its streams included
+	callsPerAccountMax          = 128 // including the account's streams
 	anonymousCallsMax           = 1024
 	anonymousCallsPerAddressMax = 32
 
@@ -37,28 +37,28 @@ const (
 	rateDefault         = 500
 )
 
-// Config says where people are let in, and to what.
+// Config configures a Server.
 type Config struct {
 	Listen  string                         // TCP address
-	Clients []netip.Prefix                 // who may connect; none = everybody
-	TLS     *tls.Config                    // nil: plain HTTP, on loopback alone
-	TLCP    func() (*tlcp.Identity, error) // proves the node to clients of TLCP, on the same port; nil: TLS alone
+	Clients []netip.Prefix                 // allowed client networks; empty = all
+	TLS     *tls.Config                    // nil: plain HTTP, on loopback only
+	TLCP    func() (*tlcp.Identity, error) // the node's identity for TLCP clients, on the same port; nil: TLS only
 
-	SkipClientCertificates bool                // TLCP asks for none
-	ClientAuthorities      []*tlcp.Certificate // named when it asks
+	SkipClientCertificates bool                // do not request certificates from TLCP clients
+	ClientAuthorities      []*tlcp.Certificate // CAs named in the certificate request
 
-	Rate  int // calls a second of one account, and connections of one address; strangers have a tenth of the calls. 0 = 500
+	Rate  int // calls per second per account, and connections per second per address; unauthenticated clients get a tenth of the calls; 0 = 500
 	API   http.Handler
 	Users *user.Service
-	// Platform names the foreign platform whose token a secret is, "" when there is none. It may be nil.
+	// Platform returns the third-party platform that has secret as its token, or "" if there is none. It may be nil.
 	Platform func(secret string) string
-	// WithActor names somebody to whatever is done in a call's context.
+	// WithActor returns a context that attributes a call's actions to the session's user.
 	WithActor func(ctx context.Context, s *user.Session) context.Context
-	Console   fs.FS // the pages; nil: the API alone
+	Console   fs.FS // the pages; nil: serve only the API
 	Logger    *slog.Logger
 }
 
-// Server is the door.
+// Server serves the console's pages and the API.
 type Server struct {
 	cfg  Config
 	ln   net.Listener
@@ -66,12 +66,12 @@ type Server struct {
 	base context.Context
 	stop context.CancelCauseFunc
 
-	connections, authenticated, anonymous *limiter // who has not logged in cannot take the place of who has
-	platforms                             *limiter // nor can a platform, or anybody a platform's
+	connections, authenticated, anonymous *limiter // separate, so that unauthenticated clients cannot use up logged-in users' slots
+	platforms                             *limiter // likewise separate, for third-party platforms
 	refusals                              refusalCounter
 }
 
-// Open takes the address. Nothing is served before Run.
+// Open binds the listen address. Nothing is served before Run.
 func Open(cfg Config) (*Server, error) {
 	ln, err := net.Listen("tcp", cfg.Listen)
 	if err != nil {
@@ -88,7 +88,7 @@ func Open(cfg Config) (*Server, error) {
 	s := &Server{
 		cfg: cfg, ln: ln, refusals: refusalCounter{log: cfg.Logger, counts: map[string]uint64{}, logged: map[string]time.Time{}},
 		connections: newLimiter(rate, connsPerAddressMax, connsMax), authenticated: newLimiter(rate, callsPerAccountMax, callsMax), anonymous: newLimiter(rate/10, anonymousCallsPerAddressMax, anonymousCallsMax),
-		platforms: newLimiter(rate, callsPerPlatformMax, math.MaxInt), // a site has few
+		platforms: newLimiter(rate, callsPerPlatformMax, math.MaxInt), // no total limit, because a site has few platforms
 	}
 	s.base, s.stop = context.WithCancelCause(context.Background())
 	s.http = &http.Server{
@@ -100,10 +100,10 @@ func Open(cfg Config) (*Server, error) {
 	return s, nil
 }
 
-// Addr is the address taken.
+// Addr returns the bound address.
 func (s *Server) Addr() net.Addr { return s.ln.Addr() }
 
-// URL is what people write into a browser on this machine.
+// URL returns the console's address for a browser on this machine.
 func (s *Server) URL() string {
 	scheme := "https"
 	if s.cfg.TLS == nil {
@@ -116,7 +116,7 @@ func (s *Server) URL() string {
 	return scheme + "://" + a.String()
 }
 
-// Run serves until ctx ends, then lets running calls finish for a moment.
+// Run serves until ctx ends, and then gives running calls up to shutdownTimeout to finish.
 func (s *Server) Run(ctx context.Context) error {
 	var wg sync.WaitGroup
 	defer wg.Wait()
@@ -135,7 +135,7 @@ func (s *Server) Run(ctx context.Context) error {
 	return err
 }
 
-// Close ends what is open. A second call returns nil.
+// Close shuts down the listener and all connections. A second call returns nil.
 func (s *Server) Close() error {
 	s.stop(http.ErrServerClosed)
 	ctx, cancel := context.WithTimeout(context.Background(), shutdownTimeout)
