@@ -38,10 +38,10 @@ type Config struct {
 }
 
 const (
-	retryFirst = time.Second
-	retryMost  = time.Minute
-	backdated  = time.Hour
-	keptFor    = 100 * 365 * 24 * time.Hour // the node decides which times it believes
+	minRetryDelay  = time.Second
+	maxRetryDelay  = time.Minute
+	certBackdating = time.Hour
+	maxLogAge      = 100 * 365 * 24 * time.Hour // the node decides which times it believes
 )
 
 // Run follows the inputs until ctx ends.
@@ -58,8 +58,8 @@ func Run(ctx context.Context, cfg Config) error {
 	up := &uplink{cfg: &cfg, limiter: newLimiter(cfg.Rate), open: func(ctx context.Context) (net.Conn, error) {
 		return transport.OpenStream(ctx, link.Target{Addr: cfg.Addr, Site: cfg.Site}, link.KindAgent)
 	}}
-	defer up.hangUp()
-	return follow(ctx, cfg.Inputs, up, cfg.Data, cfg.Logger)
+	defer up.close()
+	return forwardInputs(ctx, cfg.Inputs, up, cfg.Data, cfg.Logger)
 }
 
 func openLink(listen string, home Home, key *gmcrypto.PrivateKey, log *slog.Logger) (*link.Transport, error) {
@@ -67,12 +67,12 @@ func openLink(listen string, home Home, key *gmcrypto.PrivateKey, log *slog.Logg
 	transport, err := link.Open(link.Config{
 		Listen: listen, Advertise: "127.0.0.1:1", Key: key, Verify: trust, Logger: log, // nobody dials a guest
 		Chain: func() []*identity.Certificate {
-			guest, err := identity.NewEnrolmentCertificate(key, home.Site, "agent", time.Now().Add(-backdated))
+			cert, err := identity.NewEnrolmentCertificate(key, home.Site, "agent", time.Now().Add(-certBackdating))
 			if err != nil {
 				log.Error("a certificate could not be made", "error", err)
 				return nil
 			}
-			return []*identity.Certificate{guest}
+			return []*identity.Certificate{cert}
 		},
 	})
 	if err != nil {
@@ -81,14 +81,14 @@ func openLink(listen string, home Home, key *gmcrypto.PrivateKey, log *slog.Logg
 	return transport, nil
 }
 
-// follow gives what the inputs read to a journal, as it is: the node says what it means.
-func follow(ctx context.Context, inputs []collector.Input, to collector.Journal, data string, log *slog.Logger) error {
+// forwardInputs gives what the inputs read to a journal, as it is: the node says what it means.
+func forwardInputs(ctx context.Context, inputs []collector.Input, to collector.Journal, data string, log *slog.Logger) error {
 	none, err := normalize.Compile(nil)
 	if err != nil {
 		return err
 	}
 	return collector.New(collector.Config{
-		Inputs: inputs, Journal: to, Packs: normalize.NewPacks(none), Dir: filepath.Join(data, "positions"), Kept: keptFor, Logger: log, Forward: true,
+		Inputs: inputs, Journal: to, Packs: normalize.NewPacks(none), Dir: filepath.Join(data, "positions"), Kept: maxLogAge, Logger: log, Forward: true,
 	}).Run(ctx)
 }
 
@@ -111,7 +111,7 @@ func (u *uplink) Append(ctx context.Context, b *event.Batch) error {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	u.packed, u.text = wire.AppendEvents(u.packed[:0], u.text, b)
-	retry := task.Backoff{First: retryFirst, Max: retryMost}
+	retry := task.Backoff{First: minRetryDelay, Max: maxRetryDelay}
 	for {
 		err := u.send(ctx)
 		if err == nil || ctx.Err() != nil {
@@ -127,7 +127,7 @@ func (u *uplink) Append(ctx context.Context, b *event.Batch) error {
 func (u *uplink) send(ctx context.Context) (err error) {
 	defer func() {
 		if err != nil {
-			u.drop()
+			u.closeConnLocked()
 		}
 	}()
 	if u.conn == nil {
@@ -176,17 +176,17 @@ func pace(ctx context.Context, l *rate.Limiter, size int) error {
 	return nil
 }
 
-func (u *uplink) drop() {
+func (u *uplink) closeConnLocked() {
 	if u.conn != nil {
 		_ = u.conn.Close()
 	}
 	u.conn = nil
 }
 
-func (u *uplink) hangUp() {
+func (u *uplink) close() {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	u.drop()
+	u.closeConnLocked()
 }
 
 // Offer implements collector.Journal: inputs that cannot wait are none of an agent's.

@@ -188,6 +188,6 @@ func from(host int) Dial {
 		if err != nil {
 			_ = transport.Close()
 		}
-		return ownLink{stream, transport}, err
+		return transportConn{stream, transport}, err
 	}
 }

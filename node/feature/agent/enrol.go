@@ -23,12 +23,12 @@ const (
 	keyFile       = "key"
 	nextKeyFile   = "key.next"
 	stateFile     = "host.json"
-	filesFile     = "files.json"
+	fileStateFile = "files.json"
 	isolationFile = "isolation.json"
 	downloadsDir  = "downloads"
 )
 
-const visitTimeout = time.Minute
+const checkInTimeout = time.Minute
 
 // Home is the site that a host belongs to.
 type Home struct {
@@ -44,14 +44,14 @@ type state struct {
 	Sisters   []string          `json:"sisters,omitempty"` // as the site names them now
 	Baseline  string            `json:"baseline,omitempty"`
 	Libraries map[string]string `json:"libraries,omitempty"` // versions
-	Done      []carried         `json:"done,omitempty"`
+	Done      []completedOrder  `json:"done,omitempty"`
 }
 
 // Dial opens a stream to a node, on which the key is proved.
 type Dial func(ctx context.Context, home Home, key *gmcrypto.PrivateKey, addr string) (net.Conn, error)
 
-// OverLink is the Dial of a real host. Its socket lasts as long as the stream.
-func OverLink(ctx context.Context, home Home, key *gmcrypto.PrivateKey, addr string) (net.Conn, error) {
+// DialLink is the Dial of a real host. Its socket lasts as long as the stream.
+func DialLink(ctx context.Context, home Home, key *gmcrypto.PrivateKey, addr string) (net.Conn, error) {
 	transport, err := openLink(":0", home, key, slog.New(slog.DiscardHandler)) // what goes wrong is returned
 	if err != nil {
 		return nil, err
@@ -60,19 +60,19 @@ func OverLink(ctx context.Context, home Home, key *gmcrypto.PrivateKey, addr str
 	if err != nil {
 		return nil, errors.Join(err, transport.Close())
 	}
-	return ownLink{stream, transport}, nil
+	return transportConn{stream, transport}, nil
 }
 
-type ownLink struct {
+type transportConn struct {
 	net.Conn
 	transport *link.Transport
 }
 
-func (l ownLink) Close() error { return l.transport.Close() }
+func (c transportConn) Close() error { return c.transport.Close() }
 
 // call greets a node, and if it is welcome goes on with talk.
-func (d Dial) call(ctx context.Context, home Home, key *gmcrypto.PrivateKey, addr string, hello protocol.Hello, talk func(net.Conn, protocol.Welcome) error) error {
-	ctx, cancel := context.WithTimeout(ctx, visitTimeout)
+func (d Dial) call(ctx context.Context, home Home, key *gmcrypto.PrivateKey, addr string, hello protocol.Hello, exchange func(net.Conn, protocol.Welcome) error) error {
+	ctx, cancel := context.WithTimeout(ctx, checkInTimeout)
 	defer cancel()
 	conn, err := d(ctx, home, key, addr)
 	if err != nil {
@@ -90,7 +90,7 @@ func (d Dial) call(ctx context.Context, home Home, key *gmcrypto.PrivateKey, add
 	case welcome.Refusal != "":
 		return fmt.Errorf("%s refuses: %s", addr, welcome.Refusal)
 	}
-	return talk(conn, welcome)
+	return exchange(conn, welcome)
 }
 
 // Enrol makes a key in the directory data and has the token's site take it for the host of that name. It may be tried again.
@@ -111,7 +111,7 @@ func Enrol(ctx context.Context, dial Dial, data, name string, token protocol.Tok
 	err = errors.New("the token names no node")
 	for _, addr := range token.Nodes {
 		if err = dial.call(ctx, s.Home, key, addr, protocol.Hello{Host: name, Invitation: token.Secret}, func(net.Conn, protocol.Welcome) error { return nil }); err == nil {
-			return save(filepath.Join(data, stateFile), s)
+			return saveJSON(filepath.Join(data, stateFile), s)
 		}
 	}
 	return fmt.Errorf("enrol %s: %w", name, err)
@@ -129,7 +129,7 @@ func ensureKey(path string) (*gmcrypto.PrivateKey, error) {
 	return key, gmcrypto.SaveKey(path, key, nil)
 }
 
-func save(path string, v any) error {
+func saveJSON(path string, v any) error {
 	text, err := json.Marshal(v)
 	if err != nil {
 		return err
@@ -137,7 +137,7 @@ func save(path string, v any) error {
 	return durable.WriteFile(path, text, 0o600)
 }
 
-func load(path string, v any) error {
+func loadJSON(path string, v any) error {
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return err

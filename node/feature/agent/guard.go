@@ -30,83 +30,83 @@ import (
 	"fengsui/node/siem/collector"
 )
 
-// Terms are what a host's owner has decided. The site cannot change them.
-type Terms struct {
-	Data      string
-	System    string          // the root of the host's files
-	Allow     []string        // orders, and visit.Samples
-	Libraries string          // the directory that libraries are put into
-	Patches   software.Origin // which packages are installed
-	Watch     []string        // patterns of files
-	Hear      string          // a way of package activity
-	Every     time.Duration   // between two looks at the host
-	Rate      int             // bytes a second, of events and files; 0 = no bound
-	Inputs    []collector.Input
+// Options are what a host's owner has decided. The site cannot change them.
+type Options struct {
+	Data           string
+	System         string          // the root of the host's files
+	Allow          []string        // orders, and visit.Samples
+	Libraries      string          // the directory that libraries are put into
+	Patches        software.Origin // which packages are installed
+	Watch          []string        // patterns of files
+	ActivitySource string          // a way of package activity
+	ScanInterval   time.Duration   // between two looks at the host
+	Rate           int             // bytes a second, of events and files; 0 = no bound
+	Inputs         []collector.Input
 
-	Version  string
-	Dial     Dial
-	Firewall Firewall
-	Looked   func() // is called after each look, which is when memory can be given back; may be nil
-	Logger   *slog.Logger
+	Version   string
+	Dial      Dial
+	Firewall  Firewall
+	AfterScan func() // is called after each look, which is when memory can be given back; may be nil
+	Logger    *slog.Logger
 }
 
 // Check says what is wrong with the terms, in the words of the command line.
-func (t *Terms) Check() error {
-	for _, word := range t.Allow {
+func (o *Options) Check() error {
+	for _, word := range o.Allow {
 		if !slices.Contains([]string{protocol.DoIsolate, protocol.DoPatch, protocol.DoLibrary, protocol.Samples}, word) {
 			return fmt.Errorf("--allow takes isolate, patch, library and samples, not %q", word)
 		}
 	}
-	for _, path := range append([]string{t.System}, t.Watch...) {
+	for _, path := range append([]string{o.System}, o.Watch...) {
 		if _, err := filepath.Match(path, ""); err != nil || !filepath.IsAbs(path) || path != filepath.Clean(path) {
 			return fmt.Errorf("%q is no whole path: write such as /var/www, without a slash at its end", path)
 		}
 	}
 	switch {
-	case slices.Contains(t.Allow, protocol.DoLibrary) != (t.Libraries != ""):
+	case slices.Contains(o.Allow, protocol.DoLibrary) != (o.Libraries != ""):
 		return errors.New("--allow library and --libraries go together")
-	case t.Patches != (software.Origin{}) && !slices.Contains(t.Allow, protocol.DoPatch):
+	case o.Patches != (software.Origin{}) && !slices.Contains(o.Allow, protocol.DoPatch):
 		return errors.New("--patch-signed and --patch-pins need --allow patch")
-	case !slices.Contains([]string{activity.Auto, activity.Audit, activity.EBPF, activity.Off}, t.Hear):
+	case !slices.Contains([]string{activity.Auto, activity.Audit, activity.EBPF, activity.Off}, o.ActivitySource):
 		return errors.New("--hear is auto, audit, ebpf or off")
-	case t.Every < time.Second:
+	case o.ScanInterval < time.Second:
 		return errors.New("--every is a second at least")
 	}
-	return t.Patches.Check()
+	return o.Patches.Check()
 }
 
 const (
-	spoolBytes   = 256 << 20
-	sendingMost  = 20 * time.Second // in one visit: orders must not wait for a backlog
-	pauseLongest = 5 * time.Minute
+	spoolBytes         = 256 << 20
+	maxEventUploadTime = 20 * time.Second // in one visit: orders must not wait for a backlog
+	maxCheckInInterval = 5 * time.Minute
 )
 
-// guard is an enrolled agent. One goroutine looks, visits and obeys in turn; others only fill the spool and keep the isolation.
-type guard struct {
-	Terms
-	state   state
-	key     *gmcrypto.PrivateKey
-	spool   *spool.Spool
-	kernel  activity.Source // nil: it is not heard
-	faults  map[string]string
-	turn    int // which node is asked
-	limiter *rate.Limiter
-	keeper  *isolationKeeper
-	outcome *protocol.Outcome // that the site has not heard of
+// enrolledAgent is an enrolled agent. One goroutine looks, visits and obeys in turn; others only fill the spool and keep the isolation.
+type enrolledAgent struct {
+	Options
+	state      state
+	key        *gmcrypto.PrivateKey
+	spool      *spool.Spool
+	kernel     activity.Source // nil: it is not heard
+	taskErrors map[string]string
+	nodeIndex  int // which node is asked
+	limiter    *rate.Limiter
+	isolation  *isolationManager
+	outcome    *protocol.Outcome // that the site has not heard of
 
-	taker    inventory.Taker
-	files    files
-	findings protocol.Findings
-	digest   string
-	looked   time.Time
+	collector inventory.Taker
+	files     fileState
+	findings  protocol.Findings
+	digest    string
+	lastScan  time.Time
 }
 
-// Guard watches the host and visits its site until ctx ends.
-func Guard(ctx context.Context, terms Terms) error {
-	g := &guard{Terms: terms, faults: map[string]string{}, limiter: newLimiter(terms.Rate), taker: inventory.Taker{Root: terms.System, Proc: "/proc"}}
-	g.keeper = newIsolationKeeper(terms)
+// RunEnrolled watches the host and visits its site until ctx ends.
+func RunEnrolled(ctx context.Context, opts Options) error {
+	g := &enrolledAgent{Options: opts, taskErrors: map[string]string{}, limiter: newLimiter(opts.Rate), collector: inventory.Taker{Root: opts.System, Proc: "/proc"}}
+	g.isolation = newIsolationManager(opts)
 	g.state.Libraries = map[string]string{}
-	if err := load(g.path(stateFile), &g.state); errors.Is(err, os.ErrNotExist) || err == nil && len(g.state.Nodes) == 0 {
+	if err := loadJSON(g.path(stateFile), &g.state); errors.Is(err, os.ErrNotExist) || err == nil && len(g.state.Nodes) == 0 {
 		return fmt.Errorf("%s belongs to no site: run `fengsui agent enrol` first", g.Data)
 	} else if err != nil {
 		return err
@@ -122,16 +122,16 @@ func Guard(ctx context.Context, terms Terms) error {
 	if g.spool, err = spool.Open(g.path("spool"), spoolBytes); err != nil {
 		return err
 	}
-	if err := load(g.path(filesFile), &g.files); !errors.Is(err, os.ErrNotExist) {
-		g.note("remember files", err)
+	if err := loadJSON(g.path(fileStateFile), &g.files); !errors.Is(err, os.ErrNotExist) {
+		g.recordTaskResult("remember files", err)
 	}
-	if g.Hear != activity.Off {
-		g.kernel, err = activity.Open(g.Hear)
-		g.note("hear the kernel", err)
+	if g.ActivitySource != activity.Off {
+		g.kernel, err = activity.Open(g.ActivitySource)
+		g.recordTaskResult("hear the kernel", err)
 	}
 	parts, ctx := errgroup.WithContext(ctx)
 	parts.Go(func() error {
-		g.keeper.run(ctx)
+		g.isolation.run(ctx)
 		return nil
 	})
 	if g.kernel != nil {
@@ -144,72 +144,72 @@ func Guard(ctx context.Context, terms Terms) error {
 		})
 	}
 	if len(g.Inputs) > 0 {
-		parts.Go(func() error { return follow(ctx, g.Inputs, g.spool, g.Data, g.Logger) })
+		parts.Go(func() error { return forwardInputs(ctx, g.Inputs, g.spool, g.Data, g.Logger) })
 	}
 	g.Logger.Info("the agent has started", "host", g.state.Name, "site", g.state.Site, "hears", g.condition().Hears, "allows", g.Allow)
 	if slices.Contains(g.Allow, protocol.DoPatch) && g.Patches == (software.Origin{}) {
 		g.Logger.Warn("any package that the site sends runs its scripts as root: --patch-signed or --patch-pins restricts that")
 	}
-	g.rounds(ctx)
+	g.checkInLoop(ctx)
 	return errors.Join(parts.Wait(), g.spool.Close())
 }
 
-func (g *guard) path(name string) string { return filepath.Join(g.Data, name) }
+func (e *enrolledAgent) path(name string) string { return filepath.Join(e.Data, name) }
 
-// note keeps the last word on one task for the site, and logs it when it changes.
-func (g *guard) note(what string, err error) {
+// recordTaskResult keeps the last word on one task for the site, and logs it when it changes.
+func (e *enrolledAgent) recordTaskResult(taskName string, err error) {
 	if err == nil || errors.Is(err, context.Canceled) {
-		delete(g.faults, what)
-	} else if text := what + ": " + err.Error(); g.faults[what] != text {
-		g.faults[what] = text
-		g.Logger.Warn("the agent cannot "+what, "error", err)
+		delete(e.taskErrors, taskName)
+	} else if text := taskName + ": " + err.Error(); e.taskErrors[taskName] != text {
+		e.taskErrors[taskName] = text
+		e.Logger.Warn("the agent cannot "+taskName, "error", err)
 	}
 }
 
-func (g *guard) rounds(ctx context.Context) {
-	retry := task.Backoff{First: retryFirst, Max: retryMost}
+func (e *enrolledAgent) checkInLoop(ctx context.Context) {
+	retry := task.Backoff{First: minRetryDelay, Max: maxRetryDelay}
 	for ctx.Err() == nil {
-		g.note("keep the isolation", g.keeper.keep())
-		if time.Since(g.looked) >= g.Every {
-			g.note("look at the host", g.look(ctx))
+		e.recordTaskResult("keep the isolation", e.isolation.reconcile())
+		if time.Since(e.lastScan) >= e.ScanInterval {
+			e.recordTaskResult("look at the host", e.scanHost(ctx))
 		}
-		pause, err := g.round(ctx)
+		pause, err := e.checkIn(ctx)
 		if err == nil {
 			retry.Reset()
 		} else if ctx.Err() == nil {
-			if pause = retry.Next(); pause < retryMost { // a month without a line is a few lines of log
-				g.Logger.Warn("the site was not reached and will be tried again", "error", err)
+			if pause = retry.Next(); pause < maxRetryDelay { // a month without a line is a few lines of log
+				e.Logger.Warn("the site was not reached and will be tried again", "error", err)
 			}
-			g.turn++
+			e.nodeIndex++
 		}
 		task.Sleep(ctx, pause*3/4+random.N(pause/2+1)) // hosts that were switched on together must not stay together
 	}
 }
 
-func (g *guard) call(ctx context.Context, hello protocol.Hello, talk func(net.Conn, protocol.Welcome) error) error {
-	nodes := slices.Concat(g.state.Nodes, g.state.Sisters)
-	addr := nodes[g.turn%len(nodes)]
-	if open := g.keeper.current().Nodes; len(open) > 0 { // names cannot be looked up now
-		addr = open[g.turn%len(open)].String()
+func (e *enrolledAgent) call(ctx context.Context, hello protocol.Hello, exchange func(net.Conn, protocol.Welcome) error) error {
+	nodes := slices.Concat(e.state.Nodes, e.state.Sisters)
+	addr := nodes[e.nodeIndex%len(nodes)]
+	if open := e.isolation.current().Nodes; len(open) > 0 { // names cannot be looked up now
+		addr = open[e.nodeIndex%len(open)].String()
 	}
-	hello.Host = g.state.Name
-	return g.Dial.call(ctx, g.state.Home, g.key, addr, hello, talk)
+	hello.Host = e.state.Name
+	return e.Dial.call(ctx, e.state.Home, e.key, addr, hello, exchange)
 }
 
-// round is one visit and what follows from it. It returns when the next is due.
-func (g *guard) round(ctx context.Context) (time.Duration, error) {
+// checkIn is one visit and what follows from it. It returns when the next is due.
+func (e *enrolledAgent) checkIn(ctx context.Context) (time.Duration, error) {
 	var answer protocol.Answer
 	nonce := rand.Text()
-	err := g.call(ctx, protocol.Hello{}, func(conn net.Conn, w protocol.Welcome) error {
-		if err := protocol.Write(conn, g.report(nonce, w)); err != nil {
+	err := e.call(ctx, protocol.Hello{}, func(conn net.Conn, w protocol.Welcome) error {
+		if err := protocol.Write(conn, e.buildReport(nonce, w)); err != nil {
 			return err
 		}
 		if err := protocol.Read(conn, protocol.FrameMax, &answer); err != nil {
 			return err
 		}
-		g.note("keep what the site says", g.heed(&answer))
+		e.recordTaskResult("keep what the site says", e.applyAnswer(&answer))
 		if w.Events && answer.Taken && answer.Order == nil {
-			g.note("hand over events", g.handOver(ctx, conn))
+			e.recordTaskResult("hand over events", e.uploadEvents(ctx, conn))
 		}
 		return nil
 	})
@@ -217,40 +217,40 @@ func (g *guard) round(ctx context.Context) (time.Duration, error) {
 		return 0, err
 	}
 	if answer.Order != nil {
-		g.note("carry out an order", g.obey(ctx, answer.Order, nonce))
+		e.recordTaskResult("carry out an order", e.handleOrder(ctx, answer.Order, nonce))
 	}
-	if g.outcome != nil || g.looked.IsZero() || answer.Renewed {
-		return retryFirst, nil
+	if e.outcome != nil || e.lastScan.IsZero() || answer.Renewed {
+		return minRetryDelay, nil
 	}
-	return min(max(answer.Next, retryFirst), pauseLongest), nil
+	return min(max(answer.Next, minRetryDelay), maxCheckInInterval), nil
 }
 
-func (g *guard) condition() protocol.Condition {
+func (e *enrolledAgent) condition() protocol.Condition {
 	c := protocol.Condition{
-		Version: g.Version, Allows: g.Allow, Hears: activity.Off, Watched: len(g.files.Index.Files), Unwatched: g.files.Index.Left, Dropped: g.spool.Dropped(),
-		Faults: slices.Sorted(maps.Values(g.faults)), Isolated: len(g.keeper.current().Nodes) > 0 && g.Firewall.Isolated(),
+		Version: e.Version, Allows: e.Allow, Hears: activity.Off, Watched: len(e.files.Index.Files), Unwatched: e.files.Index.Left, Dropped: e.spool.Dropped(),
+		Faults: slices.Sorted(maps.Values(e.taskErrors)), Isolated: len(e.isolation.current().Nodes) > 0 && e.Firewall.Isolated(),
 	}
-	gap := g.keeper.describeLastGap()
+	gap := e.isolation.describeLastGap()
 	if gap != "" {
 		c.Faults = append(c.Faults, gap)
 	}
-	if g.kernel != nil {
-		c.Hears, c.Dropped = g.kernel.Name(), c.Dropped+g.kernel.Lost()
+	if e.kernel != nil {
+		c.Hears, c.Dropped = e.kernel.Name(), c.Dropped+e.kernel.Lost()
 	}
 	return c
 }
 
-func (g *guard) report(nonce string, w protocol.Welcome) *protocol.Report {
+func (e *enrolledAgent) buildReport(nonce string, w protocol.Welcome) *protocol.Report {
 	r := &protocol.Report{
-		Nonce: nonce, Condition: g.condition(), Digest: g.digest, Baseline: protocol.Digest(g.state.Baseline),
-		Changes: g.files.Changes, Untold: g.files.Untold, Sample: g.sample(), Outcome: g.outcome,
+		Nonce: nonce, Condition: e.condition(), Digest: e.digest, Baseline: protocol.Digest(e.state.Baseline),
+		Changes: e.files.Changes, Untold: e.files.Untold, Sample: e.nextSample(), Outcome: e.outcome,
 	}
-	if g.digest != "" && g.digest != w.Findings {
-		r.Findings = &g.findings
+	if e.digest != "" && e.digest != w.Findings {
+		r.Findings = &e.findings
 	}
 	if w.Renew {
-		next, err := ensureKey(g.path(nextKeyFile))
-		if g.note("make a new key", err); err == nil {
+		next, err := ensureKey(e.path(nextKeyFile))
+		if e.recordTaskResult("make a new key", err); err == nil {
 			r.NextKey = next.Public().Fingerprint()
 		}
 	}
@@ -258,45 +258,45 @@ func (g *guard) report(nonce string, w protocol.Welcome) *protocol.Report {
 	return r
 }
 
-// heed takes in all of an answer but its order.
-func (g *guard) heed(a *protocol.Answer) error {
-	var faults []error
+// applyAnswer takes in all of an answer but its order.
+func (e *enrolledAgent) applyAnswer(a *protocol.Answer) error {
+	var errs []error
 	if a.Taken {
-		g.outcome = nil
-		faults = append(faults, g.files.told(g.path(filesFile)))
+		e.outcome = nil
+		errs = append(errs, e.files.markReported(e.path(fileStateFile)))
 	}
 	if a.Renewed {
-		faults = append(faults, g.useNextKey())
+		errs = append(errs, e.useNextKey())
 	}
 	if a.Baseline != nil {
-		g.state.Baseline, g.looked = *a.Baseline, time.Time{}
+		e.state.Baseline, e.lastScan = *a.Baseline, time.Time{}
 	}
-	if a.Baseline != nil || a.Root != g.state.Root || !slices.Equal(a.Nodes, g.state.Sisters) {
-		g.state.Root, g.state.Sisters = a.Root, a.Nodes
-		faults = append(faults, save(g.path(stateFile), g.state))
+	if a.Baseline != nil || a.Root != e.state.Root || !slices.Equal(a.Nodes, e.state.Sisters) {
+		e.state.Root, e.state.Sisters = a.Root, a.Nodes
+		errs = append(errs, saveJSON(e.path(stateFile), e.state))
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
-func (g *guard) useNextKey() error {
-	next, err := gmcrypto.LoadKey(g.path(nextKeyFile), nil)
+func (e *enrolledAgent) useNextKey() error {
+	next, err := gmcrypto.LoadKey(e.path(nextKeyFile), nil)
 	if err != nil {
 		return err
 	}
-	if err := durable.Replace(g.path(nextKeyFile), g.path(keyFile)); err != nil {
+	if err := durable.Replace(e.path(nextKeyFile), e.path(keyFile)); err != nil {
 		return err
 	}
-	g.key = next
+	e.key = next
 	return nil
 }
 
-func (g *guard) handOver(ctx context.Context, conn net.Conn) error {
-	for began := time.Now(); time.Since(began) < sendingMost; {
-		batches, more, err := g.spool.Oldest()
+func (e *enrolledAgent) uploadEvents(ctx context.Context, conn net.Conn) error {
+	for began := time.Now(); time.Since(began) < maxEventUploadTime; {
+		batches, more, err := e.spool.Oldest()
 		if err != nil || batches == nil {
 			return err
 		}
-		if err := pace(ctx, g.limiter, len(batches)); err != nil {
+		if err := pace(ctx, e.limiter, len(batches)); err != nil {
 			return err
 		}
 		if err := protocol.WriteFrame(conn, batches); err != nil {
@@ -305,7 +305,7 @@ func (g *guard) handOver(ctx context.Context, conn net.Conn) error {
 		if _, err := io.CopyN(io.Discard, conn, 1); err != nil {
 			return err
 		}
-		if err := g.spool.Sent(); err != nil || !more {
+		if err := e.spool.Sent(); err != nil || !more {
 			return err
 		}
 	}

@@ -26,7 +26,7 @@ const (
 
 // Firewall is the host's: enforce.Isolator.
 type Firewall interface {
-	Isolate(nodes []netip.AddrPort, allow []netip.Prefix, lasts time.Duration) error
+	Isolate(nodes []netip.AddrPort, allow []netip.Prefix, duration time.Duration) error
 	Isolated() bool
 	// Remaining returns the time until the kernel ends the isolation, or zero if it has no such timeout.
 	Remaining() time.Duration
@@ -47,18 +47,18 @@ func Release(data string, firewall Firewall) error {
 	return errors.Join(os.RemoveAll(filepath.Join(data, isolationFile)), firewall.Release())
 }
 
-func (g *guard) isolate(ctx context.Context, o *protocol.Order) error {
-	nodes := g.keeper.current().Nodes
+func (e *enrolledAgent) isolate(ctx context.Context, o *protocol.Order) error {
+	nodes := e.isolation.current().Nodes
 	if len(nodes) == 0 {
-		nodes = resolve(ctx, slices.Concat(g.state.Nodes, g.state.Sisters))
+		nodes = resolveNodes(ctx, slices.Concat(e.state.Nodes, e.state.Sisters))
 	}
 	if len(nodes) == 0 {
 		return errors.New("no address of a node is known, so the site could not let the host back")
 	}
-	return g.keeper.begin(isolation{Decided: o.Decided, Nodes: nodes, Allow: o.Allow}, min(o.For, protocol.IsolationMax))
+	return e.isolation.begin(isolation{Decided: o.Decided, Nodes: nodes, Allow: o.Allow}, min(o.For, protocol.IsolationMax))
 }
 
-func resolve(ctx context.Context, nodes []string) (list []netip.AddrPort) {
+func resolveNodes(ctx context.Context, nodes []string) (list []netip.AddrPort) {
 	for _, node := range nodes { // one that cannot be found is left out
 		host, port, _ := net.SplitHostPort(node)
 		number, _ := strconv.ParseUint(port, 10, 16)
@@ -72,172 +72,172 @@ func resolve(ctx context.Context, nodes []string) (list []netip.AddrPort) {
 	return list
 }
 
-// isolationKeeper keeps an isolation in the kernel for the time that was ordered. It measures that time with the monotonic clock, as the kernel
+// isolationManager keeps an isolation in the kernel for the time that was ordered. It measures that time with the monotonic clock, as the kernel
 // does, so setting the host's clock neither shortens nor lengthens it. It is safe for concurrent use.
-type isolationKeeper struct {
+type isolationManager struct {
 	data      string
 	allowed   bool // by the host's owner
 	firewall  Firewall
 	log       *slog.Logger
 	wallClock func() time.Time
-	begun     chan struct{} // wakes run
+	started   chan struct{} // wakes run
 
 	mu         sync.Mutex
-	hold       isolation
+	active     isolation
 	deadline   time.Time // monotonic; zero while the host is not to be isolated
 	lastIntact time.Time // zero until this process has seen the isolation in force
 	lastGap    string
 }
 
-func newIsolationKeeper(terms Terms) *isolationKeeper {
-	return &isolationKeeper{
-		data:      terms.Data,
-		allowed:   slices.Contains(terms.Allow, protocol.DoIsolate),
-		firewall:  terms.Firewall,
-		log:       terms.Logger,
+func newIsolationManager(opts Options) *isolationManager {
+	return &isolationManager{
+		data:      opts.Data,
+		allowed:   slices.Contains(opts.Allow, protocol.DoIsolate),
+		firewall:  opts.Firewall,
+		log:       opts.Logger,
 		wallClock: func() time.Time { return time.Now().Round(0) },
-		begun:     make(chan struct{}, 1),
+		started:   make(chan struct{}, 1),
 	}
 }
 
 // run checks an isolation every second until ctx ends. Visits to the site are too far apart for that: a patch may take many minutes.
-func (k *isolationKeeper) run(ctx context.Context) {
+func (m *isolationManager) run(ctx context.Context) {
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-k.begun:
+		case <-m.started:
 		}
-		for len(k.current().Nodes) > 0 && task.Sleep(ctx, isolationCheckInterval) {
-			_ = k.keep() // the next visit calls keep too, and reports an error that lasts
+		for len(m.current().Nodes) > 0 && task.Sleep(ctx, isolationCheckInterval) {
+			_ = m.reconcile() // the next visit calls keep too, and reports an error that lasts
 		}
 	}
 }
 
 // current returns the isolation that should be in force, or the zero value.
-func (k *isolationKeeper) current() isolation {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	return k.hold
+func (m *isolationManager) current() isolation {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.active
 }
 
 // describeLastGap returns the last interruption of the current isolation as a sentence, or "".
-func (k *isolationKeeper) describeLastGap() string {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	return k.lastGap
+func (m *isolationManager) describeLastGap() string {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.lastGap
 }
 
 // begin puts a new isolation into force, in place of any other.
-func (k *isolationKeeper) begin(hold isolation, lasts time.Duration) error {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if err := k.firewall.Isolate(hold.Nodes, hold.Allow, lasts); err != nil {
+func (m *isolationManager) begin(iso isolation, duration time.Duration) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if err := m.firewall.Isolate(iso.Nodes, iso.Allow, duration); err != nil {
 		return err
 	}
-	k.holdLocked(hold, lasts)
-	k.lastIntact = k.wallClock()
-	return k.saveLocked()
+	m.setActiveLocked(iso, duration)
+	m.lastIntact = m.wallClock()
+	return m.saveLocked()
 }
 
 // release ends the isolation.
-func (k *isolationKeeper) release() error {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	return k.releaseLocked()
+func (m *isolationManager) release() error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.releaseLocked()
 }
 
-// keep makes the kernel agree with the file: after a reboot, after somebody has reloaded the firewall, after Release.
-func (k *isolationKeeper) keep() error {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if k.deadline.IsZero() {
-		err := k.resumeLocked()
+// reconcile makes the kernel agree with the file: after a reboot, after somebody has reloaded the firewall, after Release.
+func (m *isolationManager) reconcile() error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.deadline.IsZero() {
+		err := m.resumeLocked()
 		if errors.Is(err, os.ErrNotExist) {
 			return nil
 		}
 		if err != nil {
-			return errors.Join(err, k.releaseLocked())
+			return errors.Join(err, m.releaseLocked())
 		}
 	}
 	// Release removes the file before the table. Reading them in the other order keeps it from being taken for a firewall reload.
-	intact := k.firewall.Isolated()
-	_, err := os.Stat(k.path())
-	left := time.Until(k.deadline)
-	if errors.Is(err, os.ErrNotExist) || left <= 0 || !k.allowed {
-		return k.releaseLocked()
+	intact := m.firewall.Isolated()
+	_, err := os.Stat(m.path())
+	left := time.Until(m.deadline)
+	if errors.Is(err, os.ErrNotExist) || left <= 0 || !m.allowed {
+		return m.releaseLocked()
 	}
 	if intact {
-		k.lastIntact = k.wallClock()
-	} else if err := k.restoreLocked(left); err != nil {
+		m.lastIntact = m.wallClock()
+	} else if err := m.restoreLocked(left); err != nil {
 		return err
 	}
-	drift := k.wallClock().Add(time.Until(k.deadline)).Sub(k.hold.Until)
+	drift := m.wallClock().Add(time.Until(m.deadline)).Sub(m.active.Until)
 	if drift.Abs() > maxClockDrift {
-		return k.saveLocked() // after a reboot only the wall clock is left to go by
+		return m.saveLocked() // after a reboot only the wall clock is left to go by
 	}
 	return nil
 }
 
 // resumeLocked takes over the isolation of an earlier process. The wall clock decides what is left of it only if the kernel does not know.
-func (k *isolationKeeper) resumeLocked() error {
-	var hold isolation
-	if err := load(k.path(), &hold); err != nil {
+func (m *isolationManager) resumeLocked() error {
+	var iso isolation
+	if err := loadJSON(m.path(), &iso); err != nil {
 		return err
 	}
-	left := k.firewall.Remaining()
+	left := m.firewall.Remaining()
 	if left <= 0 {
-		left = min(hold.Until.Sub(k.wallClock()), cmp.Or(hold.Left, protocol.IsolationMax))
+		left = min(iso.Until.Sub(m.wallClock()), cmp.Or(iso.Left, protocol.IsolationMax))
 	}
-	k.holdLocked(hold, min(left, protocol.IsolationMax))
+	m.setActiveLocked(iso, min(left, protocol.IsolationMax))
 	return nil
 }
 
-func (k *isolationKeeper) holdLocked(hold isolation, left time.Duration) {
-	k.hold = hold
-	k.deadline = time.Now().Add(left)
+func (m *isolationManager) setActiveLocked(iso isolation, left time.Duration) {
+	m.active = iso
+	m.deadline = time.Now().Add(left)
 	select {
-	case k.begun <- struct{}{}:
+	case m.started <- struct{}{}:
 	default:
 	}
 }
 
 // restoreLocked writes the table again, and records the gap.
-func (k *isolationKeeper) restoreLocked(left time.Duration) error {
+func (m *isolationManager) restoreLocked(left time.Duration) error {
 	if left < isolationCheckInterval {
 		return nil // the kernel rounds its timeout, so it may end a moment before the deadline
 	}
-	if err := k.firewall.Isolate(k.hold.Nodes, k.hold.Allow, left); err != nil {
+	if err := m.firewall.Isolate(m.active.Nodes, m.active.Allow, left); err != nil {
 		return err
 	}
-	from, until := k.lastIntact, k.wallClock()
-	k.lastIntact = until
+	from, until := m.lastIntact, m.wallClock()
+	m.lastIntact = until
 	if from.IsZero() {
-		k.log.Info("the isolation was restored at the agent's start", "left", left.Round(time.Second))
+		m.log.Info("the isolation was restored at the agent's start", "left", left.Round(time.Second))
 		return nil
 	}
-	k.log.Warn("the isolation was changed from outside, and was restored after a gap", "from", from, "until", until)
-	k.lastGap = fmt.Sprintf("keep the isolation: it was interrupted between %s and %s, and has been restored",
+	m.log.Warn("the isolation was changed from outside, and was restored after a gap", "from", from, "until", until)
+	m.lastGap = fmt.Sprintf("keep the isolation: it was interrupted between %s and %s, and has been restored",
 		from.Format(time.RFC3339), until.Format(time.RFC3339))
 	return nil
 }
 
-func (k *isolationKeeper) saveLocked() error {
-	hold := k.hold
-	hold.Left = time.Until(k.deadline)
-	hold.Until = k.wallClock().Add(hold.Left)
-	if err := save(k.path(), hold); err != nil {
+func (m *isolationManager) saveLocked() error {
+	iso := m.active
+	iso.Left = time.Until(m.deadline)
+	iso.Until = m.wallClock().Add(iso.Left)
+	if err := saveJSON(m.path(), iso); err != nil {
 		return err
 	}
-	k.hold = hold
+	m.active = iso
 	return nil
 }
 
-func (k *isolationKeeper) releaseLocked() error {
-	k.hold = isolation{}
-	k.deadline, k.lastIntact = time.Time{}, time.Time{}
-	k.lastGap = ""
-	return Release(k.data, k.firewall)
+func (m *isolationManager) releaseLocked() error {
+	m.active = isolation{}
+	m.deadline, m.lastIntact = time.Time{}, time.Time{}
+	m.lastGap = ""
+	return Release(m.data, m.firewall)
 }
 
-func (k *isolationKeeper) path() string { return filepath.Join(k.data, isolationFile) }
+func (m *isolationManager) path() string { return filepath.Join(m.data, isolationFile) }

@@ -18,7 +18,7 @@ type fakeHost struct {
 	t    *testing.T
 	data string
 
-	keeper *isolationKeeper
+	keeper *isolationManager
 	stop   func()
 
 	mu     sync.Mutex
@@ -62,7 +62,7 @@ func (h *fakeHost) must(err error) {
 }
 
 func (h *fakeHost) startAgent() {
-	keeper := newIsolationKeeper(Terms{Data: h.data, Allow: []string{protocol.DoIsolate}, Firewall: h, Logger: slog.New(slog.DiscardHandler)})
+	keeper := newIsolationManager(Options{Data: h.data, Allow: []string{protocol.DoIsolate}, Firewall: h, Logger: slog.New(slog.DiscardHandler)})
 	keeper.wallClock = h.wallClock
 	ctx, cancel := context.WithCancel(h.t.Context())
 	var running sync.WaitGroup
@@ -72,7 +72,7 @@ func (h *fakeHost) startAgent() {
 		cancel()
 		running.Wait()
 	}
-	h.must(keeper.keep())
+	h.must(keeper.reconcile())
 }
 
 // wantLeft lets a minute of the bubble's time pass, and then compares the kernel's timeout.

@@ -17,8 +17,8 @@ import (
 	"fengsui/node/feature/agent/software"
 )
 
-// files is the last scan together with what the site has not heard of. They are saved as one, so no change is lost between the two.
-type files struct {
+// fileState is the last scan together with what the site has not heard of. They are saved as one, so no change is lost between the two.
+type fileState struct {
 	Index    integrity.Index
 	Versions map[string]string // of the packages at that scan
 	Changes  []integrity.Change
@@ -27,55 +27,55 @@ type files struct {
 }
 
 // add queues a change. When there is no room, one that a package explains gives way.
-func (f *files) add(c integrity.Change) {
-	switch harmless := slices.IndexFunc(f.Changes, func(o integrity.Change) bool { return o.Package != "" }); {
+func (f *fileState) add(c integrity.Change) {
+	switch explained := slices.IndexFunc(f.Changes, func(o integrity.Change) bool { return o.Package != "" }); {
 	case len(f.Changes) < protocol.ListMax:
 		f.Changes = append(f.Changes, c)
 	case c.Package != "":
-	case harmless >= 0:
-		f.Changes[harmless] = c
+	case explained >= 0:
+		f.Changes[explained] = c
 	case f.Untold < math.MaxUint16:
 		f.Untold++
 	}
 }
 
-// told forgets what the last report has carried.
-func (f *files) told(path string) error {
+// markReported forgets what the last report has carried.
+func (f *fileState) markReported(path string) error {
 	if len(f.Changes)+len(f.Samples) == 0 {
 		return nil
 	}
 	f.Changes, f.Untold, f.Samples = nil, 0, f.Samples[min(1, len(f.Samples)):]
-	return save(path, f)
+	return saveJSON(path, f)
 }
 
-// look takes the inventory, runs the checks and scans the files.
-func (g *guard) look(ctx context.Context) error {
-	if g.looked = time.Now(); g.Looked != nil {
-		defer g.Looked()
+// scanHost takes the inventory, runs the checks and scans the files.
+func (e *enrolledAgent) scanHost(ctx context.Context) error {
+	if e.lastScan = time.Now(); e.AfterScan != nil {
+		defer e.AfterScan()
 	}
-	inv, err := g.taker.Take(ctx)
+	inv, err := e.collector.Take(ctx)
 	if err != nil { // a broken package manager must not blind the rest
-		return errors.Join(err, g.scan(ctx, g.files.Versions))
+		return errors.Join(err, e.scanFiles(ctx, e.files.Versions))
 	}
-	checks, err := baseline.Compile(g.state.Baseline)
-	g.findings = protocol.Findings{Inventory: inv, Results: baseline.Run(checks, g.System, inv.Programs)}
-	for _, name := range slices.Sorted(maps.Keys(g.state.Libraries)) {
-		if _, err := os.Stat(filepath.Join(g.Libraries, name)); err == nil {
-			g.findings.Libraries = append(g.findings.Libraries, protocol.SignatureFile{Name: name, Version: g.state.Libraries[name]})
+	checks, err := baseline.Compile(e.state.Baseline)
+	e.findings = protocol.Findings{Inventory: inv, Results: baseline.Run(checks, e.System, inv.Programs)}
+	for _, name := range slices.Sorted(maps.Keys(e.state.Libraries)) {
+		if _, err := os.Stat(filepath.Join(e.Libraries, name)); err == nil {
+			e.findings.Libraries = append(e.findings.Libraries, protocol.SignatureFile{Name: name, Version: e.state.Libraries[name]})
 		}
 	}
-	g.digest = protocol.Digest(g.findings)
+	e.digest = protocol.Digest(e.findings)
 	versions := map[string]string{}
 	for _, p := range inv.Packages {
 		versions[p.Name] += p.Version + " "
 	}
-	return errors.Join(err, g.scan(ctx, versions))
+	return errors.Join(err, e.scanFiles(ctx, versions))
 }
 
-func (g *guard) scan(ctx context.Context, versions map[string]string) error {
-	f := &g.files
-	g.note("watch files", integrity.Idle(g.System, g.Watch))
-	index, changes, err := integrity.Scan(ctx, g.System, g.Watch, f.Index)
+func (e *enrolledAgent) scanFiles(ctx context.Context, versions map[string]string) error {
+	f := &e.files
+	e.recordTaskResult("watch files", integrity.Idle(e.System, e.Watch))
+	index, changes, err := integrity.Scan(ctx, e.System, e.Watch, f.Index)
 	if err != nil {
 		return err
 	}
@@ -86,19 +86,19 @@ func (g *guard) scan(ctx context.Context, versions map[string]string) error {
 		for _, c := range changes {
 			paths = append(paths, c.Path)
 		}
-		owners, err = software.Find(g.System).Owners(ctx, paths)
+		owners, err = software.Find(e.System).Owners(ctx, paths)
 	}
 	for _, c := range changes {
 		if name := owners[c.Path]; versions[name] != f.Versions[name] {
 			c.Package = name
-		} else if slices.Contains(g.Allow, protocol.Samples) && len(f.Samples) < protocol.ListMax && isProgram(c.Path, index.Files[c.Path]) {
+		} else if slices.Contains(e.Allow, protocol.Samples) && len(f.Samples) < protocol.ListMax && isProgram(c.Path, index.Files[c.Path]) {
 			f.Samples = append(f.Samples, c.Path)
 		}
 		f.add(c)
 	}
-	news := upgraded || len(changes) > 0 || !slices.Equal(index.Patterns, f.Index.Patterns)
-	if f.Index, f.Versions = index, versions; news {
-		return errors.Join(err, save(g.path(filesFile), f))
+	changed := upgraded || len(changes) > 0 || !slices.Equal(index.Patterns, f.Index.Patterns)
+	if f.Index, f.Versions = index, versions; changed {
+		return errors.Join(err, saveJSON(e.path(fileStateFile), f))
 	}
 	return err
 }
@@ -108,13 +108,13 @@ func isProgram(path string, f integrity.File) bool {
 	return f.Mode&0o004 != 0 && (f.Mode&0o111 != 0 || slices.Contains([]string{".php", ".jsp", ".jspx", ".asp", ".aspx", ".so"}, filepath.Ext(path)))
 }
 
-func (g *guard) sample() *protocol.Sample {
-	if len(g.files.Samples) == 0 || !slices.Contains(g.Allow, protocol.Samples) {
+func (e *enrolledAgent) nextSample() *protocol.Sample {
+	if len(e.files.Samples) == 0 || !slices.Contains(e.Allow, protocol.Samples) {
 		return nil
 	}
 	var content bytes.Buffer
-	path := g.files.Samples[0]
-	if integrity.CopyPublic(&content, g.System, path, protocol.SampleMax+1) != nil || content.Len() > protocol.SampleMax {
+	path := e.files.Samples[0]
+	if integrity.CopyPublic(&content, e.System, path, protocol.SampleMax+1) != nil || content.Len() > protocol.SampleMax {
 		return nil // its change is told all the same
 	}
 	return &protocol.Sample{Path: path, Content: content.Bytes()}

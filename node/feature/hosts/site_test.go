@@ -148,13 +148,13 @@ func (w *wall) Remaining() time.Duration { return max(0, time.Until(time.Unix(0,
 
 // machine is the real agent on a system of its own, which has portal 1.0.
 type machine struct {
-	agent.Terms
+	agent.Options
 	stop func()
 }
 
 func (s *site) machine(name string, allow ...string) *machine {
-	m := &machine{Terms: agent.Terms{
-		Data: s.t.TempDir(), System: agenttest.System(s.t, "portal", "1.0"), Libraries: s.t.TempDir(), Allow: allow, Watch: []string{"/usr/sbin"}, Hear: "off", Every: 10 * day,
+	m := &machine{Options: agent.Options{
+		Data: s.t.TempDir(), System: agenttest.System(s.t, "portal", "1.0"), Libraries: s.t.TempDir(), Allow: allow, Watch: []string{"/usr/sbin"}, ActivitySource: "off", ScanInterval: 10 * day,
 		Dial: s.dial, Firewall: &wall{}, Logger: s.cfg.Logger,
 	}, stop: func() {}}
 	s.ok(agent.Enrol(s.t.Context(), s.dial, m.Data, name, s.token()))
@@ -164,8 +164,8 @@ func (s *site) machine(name string, allow ...string) *machine {
 
 func (s *site) restart(m *machine) {
 	m.stop()
-	terms := m.Terms
-	m.stop = s.start(func(ctx context.Context) error { return agent.Guard(ctx, terms) })
+	terms := m.Options
+	m.stop = s.start(func(ctx context.Context) error { return agent.RunEnrolled(ctx, terms) })
 	pass(5 * time.Second)
 }
 

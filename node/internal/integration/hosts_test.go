@@ -31,7 +31,7 @@ func TestAnEnrolledHostIsWatched(t *testing.T) {
 	w.until("the host is enrolled", func() error {
 		in, err := hostsmod.InviteHosts(t.Context(), n.Client, hostsmod.HostInvite{Hosts: 1, Valid: time.Hour})
 		token, wrong := protocol.ParseToken(in.Token)
-		return errors.Join(err, wrong, agent.Enrol(t.Context(), agent.OverLink, data, "web01", token))
+		return errors.Join(err, wrong, agent.Enrol(t.Context(), agent.DialLink, data, "web01", token))
 	})
 	if _, err := n.IssuePolicy(t.Context(), api.PolicyRequest{Kind: policy.KindSigma, Name: "local", Body: sigma.Bundle([]sigma.File{{Name: "ssh.yml", Text: []byte(sigmaRules)}})}); err != nil {
 		t.Fatal(err)
@@ -44,8 +44,8 @@ func TestAnEnrolledHostIsWatched(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan error)
 	go func() {
-		ended <- agent.Guard(ctx, agent.Terms{
-			Data: data, System: root, Watch: []string{"/etc"}, Hear: "off", Dial: agent.OverLink, Logger: w.log, Inputs: []collector.Input{{Name: "files", Kind: "file", Run: log}},
+		ended <- agent.RunEnrolled(ctx, agent.Options{
+			Data: data, System: root, Watch: []string{"/etc"}, ActivitySource: "off", Dial: agent.DialLink, Logger: w.log, Inputs: []collector.Input{{Name: "files", Kind: "file", Run: log}},
 		})
 	}()
 	defer func() {

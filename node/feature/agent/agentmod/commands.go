@@ -182,7 +182,7 @@ func enrolAgent(ctx context.Context, e command.Env, args []string) error {
 	if len(nodes) > 0 {
 		token.Nodes = nodes
 	}
-	if err := agent.Enrol(ctx, agent.OverLink, *data, *name, token); err != nil {
+	if err := agent.Enrol(ctx, agent.DialLink, *data, *name, token); err != nil {
 		return err
 	}
 	e.Printf("%s is a host of %s; next: fengsui agent run\n", *name, token.Site)
@@ -191,14 +191,14 @@ func enrolAgent(ctx context.Context, e command.Env, args []string) error {
 
 func guardHost(ctx context.Context, e command.Env, args []string) (err error) {
 	f := command.NewFlags(e)
-	t := agent.Terms{Watch: integrity.Watched(), Version: e.Version, Dial: agent.OverLink, Firewall: enforce.Isolator{}, Looked: resident.Shrink}
+	t := agent.Options{Watch: integrity.Watched(), Version: e.Version, Dial: agent.DialLink, Firewall: enforce.Isolator{}, AfterScan: resident.Shrink}
 	f.StringVar(&t.Data, "data", agentData, "")
 	f.StringVar(&t.System, "system", "/", "")
 	f.StringVar(&t.Libraries, "libraries", "", "")
 	f.BoolVar(&t.Patches.Signed, "patch-signed", false, "")
 	f.StringVar(&t.Patches.Pins, "patch-pins", "", "")
-	f.StringVar(&t.Hear, "hear", activity.Auto, "")
-	f.DurationVar(&t.Every, "every", time.Minute, "")
+	f.StringVar(&t.ActivitySource, "hear", activity.Auto, "")
+	f.DurationVar(&t.ScanInterval, "every", time.Minute, "")
 	f.Var((*command.List)(&t.Allow), "allow", "")
 	f.Var((*command.List)(&t.Watch), "watch", "")
 	files, journal, line := f.String("files", "", ""), f.Bool("journal", false, ""), f.Int("link", 0, "")
@@ -218,5 +218,5 @@ func guardHost(ctx context.Context, e command.Env, args []string) (err error) {
 	limitAgent()
 	runtime.GOMAXPROCS(1) // whatever happens, the host keeps its other cores
 	debug.SetGCPercent(30)
-	return agent.Guard(ctx, t)
+	return agent.RunEnrolled(ctx, t)
 }
