@@ -25,12 +25,12 @@ import (
 	"fengsui/node/siem/collector"
 )
 
-// Config says where logs come from and go to.
+// Config holds the log inputs and the node to send them to.
 type Config struct {
-	Data   string // positions
+	Data   string // directory for read positions
 	Addr   string // of a node, host:port
 	Site   identity.Site
-	Root   gmcrypto.Fingerprint // by which the node is believed
+	Root   gmcrypto.Fingerprint // root certificate by which the node is authenticated
 	Token  string
 	Rate   int // bytes a second; 0 = no bound
 	Inputs []collector.Input
@@ -41,7 +41,7 @@ const (
 	minRetryDelay  = time.Second
 	maxRetryDelay  = time.Minute
 	certBackdating = time.Hour
-	maxLogAge      = 100 * 365 * 24 * time.Hour // the node decides which times it believes
+	maxLogAge      = 100 * 365 * 24 * time.Hour // effectively unlimited: the node decides which timestamps to accept
 )
 
 // Run follows the inputs until ctx ends.
@@ -54,7 +54,7 @@ func Run(ctx context.Context, cfg Config) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = transport.Close() }() // the process ends
+	defer func() { _ = transport.Close() }() // the process is exiting
 	up := &uplink{cfg: &cfg, limiter: newLimiter(cfg.Rate), open: func(ctx context.Context) (net.Conn, error) {
 		return transport.OpenStream(ctx, link.Target{Addr: cfg.Addr, Site: cfg.Site}, link.KindAgent)
 	}}
@@ -65,7 +65,7 @@ func Run(ctx context.Context, cfg Config) error {
 func openLink(listen string, home Home, key *gmcrypto.PrivateKey, log *slog.Logger) (*link.Transport, error) {
 	trust := register.VerifyParent(&cascade.Token{Parent: home.Site.String(), RootFingerprint: home.Root[:]}, time.Now)
 	transport, err := link.Open(link.Config{
-		Listen: listen, Advertise: "127.0.0.1:1", Key: key, Verify: trust, Logger: log, // nobody dials a guest
+		Listen: listen, Advertise: "127.0.0.1:1", Key: key, Verify: trust, Logger: log, // a placeholder, because an agent is never dialled
 		Chain: func() []*identity.Certificate {
 			cert, err := identity.NewEnrolmentCertificate(key, home.Site, "agent", time.Now().Add(-certBackdating))
 			if err != nil {
@@ -81,7 +81,7 @@ func openLink(listen string, home Home, key *gmcrypto.PrivateKey, log *slog.Logg
 	return transport, nil
 }
 
-// forwardInputs gives what the inputs read to a journal, as it is: the node says what it means.
+// forwardInputs passes the lines that the inputs read to a journal, unparsed. The node parses them.
 func forwardInputs(ctx context.Context, inputs []collector.Input, to collector.Journal, data string, log *slog.Logger) error {
 	none, err := normalize.Compile(nil)
 	if err != nil {
@@ -92,7 +92,7 @@ func forwardInputs(ctx context.Context, inputs []collector.Input, to collector.J
 	}).Run(ctx)
 }
 
-// uplink gives batches to the node. It takes the place of a node's journal: what it has taken is on the node's disk.
+// uplink is a collector.Journal that sends batches to the node. When Append succeeds, the batch is on the node's disk.
 type uplink struct {
 	cfg  *Config
 	open func(context.Context) (net.Conn, error)
@@ -105,7 +105,7 @@ type uplink struct {
 
 // Append implements collector.Journal. It tries again until ctx ends.
 func (u *uplink) Append(ctx context.Context, b *event.Batch) error {
-	if err := ctx.Err(); err != nil { // who cannot wait may not begin either
+	if err := ctx.Err(); err != nil { // a caller that cannot wait must not start a send
 		return err
 	}
 	u.mu.Lock()
@@ -123,7 +123,7 @@ func (u *uplink) Append(ctx context.Context, b *event.Batch) error {
 	}
 }
 
-// send writes what is packed and waits until the node has it.
+// send writes the encoded batch and waits for the node's acknowledgement.
 func (u *uplink) send(ctx context.Context) (err error) {
 	defer func() {
 		if err != nil {
@@ -153,10 +153,10 @@ func (u *uplink) send(ctx context.Context) (err error) {
 	return err
 }
 
-// burstBytes is how far an agent may be ahead of its rate.
+// burstBytes is how far an agent may exceed its rate in a burst.
 const burstBytes = 4 << 10
 
-// newLimiter returns a limiter of so many bytes a second; 0 = no bound.
+// newLimiter returns a rate limiter for perSecond bytes a second. 0 means no limit.
 func newLimiter(perSecond int) *rate.Limiter {
 	if perSecond <= 0 {
 		return rate.NewLimiter(rate.Inf, burstBytes)
@@ -164,8 +164,8 @@ func newLimiter(perSecond int) *rate.Limiter {
 	return rate.NewLimiter(rate.Limit(perSecond), burstBytes)
 }
 
-// pace waits until the earlier batches are paid for, and then charges this one. Charging first would leave
-// an open stream idle for as long as a large batch costs.
+// pace waits until the rate limit has caught up with the earlier batches, and then charges this one. Charging first
+// would leave an open stream idle for the whole time that a large batch costs.
 func pace(ctx context.Context, l *rate.Limiter, size int) error {
 	if d := l.ReserveN(time.Now(), 0).Delay(); d > 0 && !task.Sleep(ctx, d) {
 		return ctx.Err()
@@ -189,7 +189,7 @@ func (u *uplink) close() {
 	u.closeConnLocked()
 }
 
-// Offer implements collector.Journal: inputs that cannot wait are none of an agent's.
+// Offer implements collector.Journal. It always refuses, because an agent has no inputs that cannot wait.
 func (u *uplink) Offer(*event.Batch) bool { return false }
 
 // Commit implements collector.Journal.

@@ -1,7 +1,10 @@
-// Package agent is this program on a host that is no node. It reaches a node through its one secure port, and believes it by the fingerprint of the root.
+// Package agent implements the host agent, which is this program running on a host that is not a node. It connects to a
+// node's secure port, and authenticates the node by the fingerprint of the root certificate.
 //
-// With a token alone ([Run]) it follows files and the journal. Those are the buffer: a position moves on when the node has the lines on disk.
+// With only a token ([Run]), the agent tails files and the systemd journal. These serve as the buffer: a read position
+// advances only when the node has the lines on disk.
 //
-// Enrolled ([Enrol], [RunEnrolled]) it has a key of its own and also looks at its host, through the packages below this one; it visits its site to report, and
-// carries out those signed orders that the host's owner allows. The other end is node/feature/hosts. What the agent may use of memory, disk and line is bounded.
+// An enrolled agent ([Enrol], [RunEnrolled]) has its own key, and also inspects its host using the subpackages. It
+// checks in at its site to report, and carries out the signed orders that the host's owner allows. The site's side is
+// node/feature/hosts. The agent's use of memory, disk and bandwidth is limited.
 package agent

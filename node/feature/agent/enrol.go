@@ -18,7 +18,7 @@ import (
 	"fengsui/node/feature/agent/protocol"
 )
 
-// What an enrolled agent keeps in its directory.
+// These are the files in an enrolled agent's data directory.
 const (
 	keyFile       = "key"
 	nextKeyFile   = "key.next"
@@ -36,23 +36,23 @@ type Home struct {
 	Root gmcrypto.Fingerprint `json:"root"`
 }
 
-// state is what an agent remembers of its site.
+// state is the agent's persistent state, stored in stateFile.
 type state struct {
 	Home
 	Name      string            `json:"name"`
 	Nodes     []string          `json:"nodes"`             // as given at enrolment
-	Sisters   []string          `json:"sisters,omitempty"` // as the site names them now
+	Sisters   []string          `json:"sisters,omitempty"` // the site's current list of its nodes
 	Baseline  string            `json:"baseline,omitempty"`
-	Libraries map[string]string `json:"libraries,omitempty"` // versions
+	Libraries map[string]string `json:"libraries,omitempty"` // installed version of each signature library, by name
 	Done      []completedOrder  `json:"done,omitempty"`
 }
 
-// Dial opens a stream to a node, on which the key is proved.
+// Dial opens a stream to a node, authenticated with key.
 type Dial func(ctx context.Context, home Home, key *gmcrypto.PrivateKey, addr string) (net.Conn, error)
 
-// DialLink is the Dial of a real host. Its socket lasts as long as the stream.
+// DialLink is the Dial that real hosts use. It opens a socket that is closed together with the stream.
 func DialLink(ctx context.Context, home Home, key *gmcrypto.PrivateKey, addr string) (net.Conn, error) {
-	transport, err := openLink(":0", home, key, slog.New(slog.DiscardHandler)) // what goes wrong is returned
+	transport, err := openLink(":0", home, key, slog.New(slog.DiscardHandler)) // errors are returned, not logged
 	if err != nil {
 		return nil, err
 	}
@@ -70,7 +70,7 @@ type transportConn struct {
 
 func (c transportConn) Close() error { return c.transport.Close() }
 
-// call greets a node, and if it is welcome goes on with talk.
+// call connects to a node and sends hello. Unless the node refuses, it then runs exchange.
 func (d Dial) call(ctx context.Context, home Home, key *gmcrypto.PrivateKey, addr string, hello protocol.Hello, exchange func(net.Conn, protocol.Welcome) error) error {
 	ctx, cancel := context.WithTimeout(ctx, checkInTimeout)
 	defer cancel()
@@ -93,7 +93,8 @@ func (d Dial) call(ctx context.Context, home Home, key *gmcrypto.PrivateKey, add
 	return exchange(conn, welcome)
 }
 
-// Enrol makes a key in the directory data and has the token's site take it for the host of that name. It may be tried again.
+// Enrol creates a key in the directory data, and registers it under the given host name at the token's site. It is safe
+// to retry.
 func Enrol(ctx context.Context, dial Dial, data, name string, token protocol.Token) error {
 	if err := durable.EnsureDir(data, 0o700); err != nil {
 		return err
@@ -102,7 +103,7 @@ func Enrol(ctx context.Context, dial Dial, data, name string, token protocol.Tok
 	if err != nil {
 		return err
 	}
-	defer func() { _ = unlock() }() // ends with the process at the latest
+	defer func() { _ = unlock() }() // the lock is released at process exit anyway
 	key, err := ensureKey(filepath.Join(data, keyFile))
 	if err != nil {
 		return err
@@ -117,7 +118,7 @@ func Enrol(ctx context.Context, dial Dial, data, name string, token protocol.Tok
 	return fmt.Errorf("enrol %s: %w", name, err)
 }
 
-// ensureKey loads a key or makes it: it is on disk before anybody hears of it.
+// ensureKey loads a key, or creates and saves one. The key is on disk before it is ever sent.
 func ensureKey(path string) (*gmcrypto.PrivateKey, error) {
 	key, err := gmcrypto.LoadKey(path, nil)
 	if !errors.Is(err, os.ErrNotExist) {

@@ -30,27 +30,27 @@ import (
 	"fengsui/node/siem/collector"
 )
 
-// Options are what a host's owner has decided. The site cannot change them.
+// Options are the settings chosen by the host's owner. The site cannot change them.
 type Options struct {
 	Data           string
-	System         string          // the root of the host's files
-	Allow          []string        // orders, and visit.Samples
-	Libraries      string          // the directory that libraries are put into
-	Patches        software.Origin // which packages are installed
-	Watch          []string        // patterns of files
-	ActivitySource string          // a way of package activity
-	ScanInterval   time.Duration   // between two looks at the host
+	System         string          // root directory of the host's file system
+	Allow          []string        // permitted kinds of order, and protocol.Samples
+	Libraries      string          // directory in which signature libraries are installed
+	Patches        software.Origin // which package files may be installed
+	Watch          []string        // glob patterns of files to monitor
+	ActivitySource string          // activity.Auto, Audit, EBPF or Off
+	ScanInterval   time.Duration   // time between scans of the host
 	Rate           int             // bytes a second, of events and files; 0 = no bound
 	Inputs         []collector.Input
 
 	Version   string
 	Dial      Dial
 	Firewall  Firewall
-	AfterScan func() // is called after each look, which is when memory can be given back; may be nil
+	AfterScan func() // called after each scan, a good time to release memory; may be nil
 	Logger    *slog.Logger
 }
 
-// Check says what is wrong with the terms, in the words of the command line.
+// Check validates the options. Its errors refer to the command-line flags.
 func (o *Options) Check() error {
 	for _, word := range o.Allow {
 		if !slices.Contains([]string{protocol.DoIsolate, protocol.DoPatch, protocol.DoLibrary, protocol.Samples}, word) {
@@ -77,22 +77,23 @@ func (o *Options) Check() error {
 
 const (
 	spoolBytes         = 256 << 20
-	maxEventUploadTime = 20 * time.Second // in one visit: orders must not wait for a backlog
+	maxEventUploadTime = 20 * time.Second // per check-in, so that orders do not wait behind a backlog
 	maxCheckInInterval = 5 * time.Minute
 )
 
-// enrolledAgent is an enrolled agent. One goroutine looks, visits and obeys in turn; others only fill the spool and keep the isolation.
+// enrolledAgent is a running enrolled agent. One goroutine scans the host, checks in and executes orders, in turn. The
+// others only fill the spool and maintain the isolation.
 type enrolledAgent struct {
 	Options
 	state      state
 	key        *gmcrypto.PrivateKey
 	spool      *spool.Spool
-	kernel     activity.Source // nil: it is not heard
+	kernel     activity.Source // nil if kernel activity is not monitored
 	taskErrors map[string]string
-	nodeIndex  int // which node is asked
+	nodeIndex  int // selects the node to contact; incremented after a failure
 	limiter    *rate.Limiter
 	isolation  *isolationManager
-	outcome    *protocol.Outcome // that the site has not heard of
+	outcome    *protocol.Outcome // not yet reported to the site
 
 	collector inventory.Taker
 	files     fileState
@@ -101,7 +102,7 @@ type enrolledAgent struct {
 	lastScan  time.Time
 }
 
-// RunEnrolled watches the host and visits its site until ctx ends.
+// RunEnrolled monitors the host and checks in at its site until ctx ends.
 func RunEnrolled(ctx context.Context, opts Options) error {
 	g := &enrolledAgent{Options: opts, taskErrors: map[string]string{}, limiter: newLimiter(opts.Rate), collector: inventory.Taker{Root: opts.System, Proc: "/proc"}}
 	g.isolation = newIsolationManager(opts)
@@ -115,7 +116,7 @@ func RunEnrolled(ctx context.Context, opts Options) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = unlock() }() // ends with the process at the latest
+	defer func() { _ = unlock() }() // the lock is released at process exit anyway
 	if g.key, err = gmcrypto.LoadKey(g.path(keyFile), nil); err != nil {
 		return err
 	}
@@ -156,7 +157,8 @@ func RunEnrolled(ctx context.Context, opts Options) error {
 
 func (e *enrolledAgent) path(name string) string { return filepath.Join(e.Data, name) }
 
-// recordTaskResult keeps the last word on one task for the site, and logs it when it changes.
+// recordTaskResult stores the latest error of a task for the next report, or clears it on success. It logs the error
+// when it changes.
 func (e *enrolledAgent) recordTaskResult(taskName string, err error) {
 	if err == nil || errors.Is(err, context.Canceled) {
 		delete(e.taskErrors, taskName)
@@ -177,26 +179,26 @@ func (e *enrolledAgent) checkInLoop(ctx context.Context) {
 		if err == nil {
 			retry.Reset()
 		} else if ctx.Err() == nil {
-			if pause = retry.Next(); pause < maxRetryDelay { // a month without a line is a few lines of log
+			if pause = retry.Next(); pause < maxRetryDelay { // stop logging at the maximum delay, so that a long outage logs only a few lines
 				e.Logger.Warn("the site was not reached and will be tried again", "error", err)
 			}
 			e.nodeIndex++
 		}
-		task.Sleep(ctx, pause*3/4+random.N(pause/2+1)) // hosts that were switched on together must not stay together
+		task.Sleep(ctx, pause*3/4+random.N(pause/2+1)) // jitter, so that hosts that started together do not check in together
 	}
 }
 
 func (e *enrolledAgent) call(ctx context.Context, hello protocol.Hello, exchange func(net.Conn, protocol.Welcome) error) error {
 	nodes := slices.Concat(e.state.Nodes, e.state.Sisters)
 	addr := nodes[e.nodeIndex%len(nodes)]
-	if open := e.isolation.current().Nodes; len(open) > 0 { // names cannot be looked up now
+	if open := e.isolation.current().Nodes; len(open) > 0 { // DNS is unreachable while the host is isolated
 		addr = open[e.nodeIndex%len(open)].String()
 	}
 	hello.Host = e.state.Name
 	return e.Dial.call(ctx, e.state.Home, e.key, addr, hello, exchange)
 }
 
-// checkIn is one visit and what follows from it. It returns when the next is due.
+// checkIn reports to the site once and acts on its answer. It returns the delay until the next check-in.
 func (e *enrolledAgent) checkIn(ctx context.Context) (time.Duration, error) {
 	var answer protocol.Answer
 	nonce := rand.Text()
@@ -258,7 +260,7 @@ func (e *enrolledAgent) buildReport(nonce string, w protocol.Welcome) *protocol.
 	return r
 }
 
-// applyAnswer takes in all of an answer but its order.
+// applyAnswer applies everything in the site's answer except its order.
 func (e *enrolledAgent) applyAnswer(a *protocol.Answer) error {
 	var errs []error
 	if a.Taken {

@@ -21,10 +21,10 @@ import (
 
 const (
 	isolationCheckInterval = time.Second
-	maxClockDrift          = 5 * time.Second // beyond it, the end in the isolation's file is written again
+	maxClockDrift          = 5 * time.Second // with more drift, the end time in the isolation's file is rewritten
 )
 
-// Firewall is the host's: enforce.Isolator.
+// Firewall controls the host's firewall. enforce.Isolator implements it.
 type Firewall interface {
 	Isolate(nodes []netip.AddrPort, allow []netip.Prefix, duration time.Duration) error
 	Isolated() bool
@@ -33,16 +33,18 @@ type Firewall interface {
 	Release() error
 }
 
-// isolation is one that is in force. Its file is the truth: it brings the isolation back after a reboot, and who removes it ends it.
+// isolation is an active network isolation. Its file is the source of truth: it restores the isolation after a reboot,
+// and removing it ends the isolation.
 type isolation struct {
 	Decided time.Time        `json:"decided"`        // by the site's clock
-	Until   time.Time        `json:"until"`          // by the host's
-	Left    time.Duration    `json:"left,omitempty"` // when the file was written
+	Until   time.Time        `json:"until"`          // by the host's clock
+	Left    time.Duration    `json:"left,omitempty"` // time remaining when the file was written
 	Nodes   []netip.AddrPort `json:"nodes"`
 	Allow   []netip.Prefix   `json:"allow,omitempty"`
 }
 
-// Release ends an isolation at the host itself. It needs neither network nor a running agent; the site hears of it at the next visit.
+// Release ends an isolation locally. It needs neither the network nor a running agent. The site learns of it at the
+// next check-in.
 func Release(data string, firewall Firewall) error {
 	return errors.Join(os.RemoveAll(filepath.Join(data, isolationFile)), firewall.Release())
 }
@@ -59,7 +61,7 @@ func (e *enrolledAgent) isolate(ctx context.Context, o *protocol.Order) error {
 }
 
 func resolveNodes(ctx context.Context, nodes []string) (list []netip.AddrPort) {
-	for _, node := range nodes { // one that cannot be found is left out
+	for _, node := range nodes { // nodes that do not resolve are skipped
 		host, port, _ := net.SplitHostPort(node)
 		number, _ := strconv.ParseUint(port, 10, 16)
 		addrs, _ := net.DefaultResolver.LookupNetIP(ctx, "ip", host)
@@ -72,11 +74,12 @@ func resolveNodes(ctx context.Context, nodes []string) (list []netip.AddrPort) {
 	return list
 }
 
-// isolationManager keeps an isolation in the kernel for the time that was ordered. It measures that time with the monotonic clock, as the kernel
-// does, so setting the host's clock neither shortens nor lengthens it. It is safe for concurrent use.
+// isolationManager keeps an isolation active in the kernel for the ordered duration. Like the kernel, it uses the
+// monotonic clock, so setting the host's clock neither shortens nor lengthens the isolation. It is safe for concurrent
+// use.
 type isolationManager struct {
 	data      string
-	allowed   bool // by the host's owner
+	allowed   bool // the host's owner permits isolation
 	firewall  Firewall
 	log       *slog.Logger
 	wallClock func() time.Time
@@ -100,7 +103,8 @@ func newIsolationManager(opts Options) *isolationManager {
 	}
 }
 
-// run checks an isolation every second until ctx ends. Visits to the site are too far apart for that: a patch may take many minutes.
+// run reconciles an active isolation every second until ctx ends. Check-ins are too far apart for that, because a patch
+// may take many minutes.
 func (m *isolationManager) run(ctx context.Context) {
 	for {
 		select {
@@ -109,7 +113,7 @@ func (m *isolationManager) run(ctx context.Context) {
 		case <-m.started:
 		}
 		for len(m.current().Nodes) > 0 && task.Sleep(ctx, isolationCheckInterval) {
-			_ = m.reconcile() // the next visit calls keep too, and reports an error that lasts
+			_ = m.reconcile() // the next check-in also calls reconcile, and reports a persistent error
 		}
 	}
 }
@@ -147,7 +151,8 @@ func (m *isolationManager) release() error {
 	return m.releaseLocked()
 }
 
-// reconcile makes the kernel agree with the file: after a reboot, after somebody has reloaded the firewall, after Release.
+// reconcile makes the kernel's firewall match the isolation's file, for example after a reboot, a firewall reload or
+// Release.
 func (m *isolationManager) reconcile() error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -160,7 +165,8 @@ func (m *isolationManager) reconcile() error {
 			return errors.Join(err, m.releaseLocked())
 		}
 	}
-	// Release removes the file before the table. Reading them in the other order keeps it from being taken for a firewall reload.
+	// Release removes the file before the firewall table. Check them in the opposite order, so that a release is not
+	// mistaken for a firewall reload.
 	intact := m.firewall.Isolated()
 	_, err := os.Stat(m.path())
 	left := time.Until(m.deadline)
@@ -174,12 +180,13 @@ func (m *isolationManager) reconcile() error {
 	}
 	drift := m.wallClock().Add(time.Until(m.deadline)).Sub(m.active.Until)
 	if drift.Abs() > maxClockDrift {
-		return m.saveLocked() // after a reboot only the wall clock is left to go by
+		return m.saveLocked() // after a reboot, only the wall clock is available
 	}
 	return nil
 }
 
-// resumeLocked takes over the isolation of an earlier process. The wall clock decides what is left of it only if the kernel does not know.
+// resumeLocked takes over the isolation of an earlier process. It gets the remaining time from the kernel, and uses the
+// wall clock only as a fallback.
 func (m *isolationManager) resumeLocked() error {
 	var iso isolation
 	if err := loadJSON(m.path(), &iso); err != nil {
@@ -202,7 +209,7 @@ func (m *isolationManager) setActiveLocked(iso isolation, left time.Duration) {
 	}
 }
 
-// restoreLocked writes the table again, and records the gap.
+// restoreLocked rewrites the firewall table and records the interruption.
 func (m *isolationManager) restoreLocked(left time.Duration) error {
 	if left < isolationCheckInterval {
 		return nil // the kernel rounds its timeout, so it may end a moment before the deadline

@@ -17,16 +17,17 @@ import (
 	"fengsui/node/feature/agent/software"
 )
 
-// fileState is the last scan together with what the site has not heard of. They are saved as one, so no change is lost between the two.
+// fileState holds the last file scan and the changes not yet reported to the site. They are saved together, so that no
+// change is lost between scanning and reporting. Untold counts the unexplained changes that did not fit in Changes.
 type fileState struct {
 	Index    integrity.Index
-	Versions map[string]string // of the packages at that scan
+	Versions map[string]string // package versions at that scan
 	Changes  []integrity.Change
 	Untold   uint16
-	Samples  []string // paths
+	Samples  []string // paths of files to send as samples
 }
 
-// add queues a change. When there is no room, one that a package explains gives way.
+// add queues a change. If the queue is full, changes explained by a package upgrade are dropped first.
 func (f *fileState) add(c integrity.Change) {
 	switch explained := slices.IndexFunc(f.Changes, func(o integrity.Change) bool { return o.Package != "" }); {
 	case len(f.Changes) < protocol.ListMax:
@@ -39,7 +40,7 @@ func (f *fileState) add(c integrity.Change) {
 	}
 }
 
-// markReported forgets what the last report has carried.
+// markReported removes the changes and the sample that the last report delivered, and saves the state.
 func (f *fileState) markReported(path string) error {
 	if len(f.Changes)+len(f.Samples) == 0 {
 		return nil
@@ -48,13 +49,13 @@ func (f *fileState) markReported(path string) error {
 	return saveJSON(path, f)
 }
 
-// scanHost takes the inventory, runs the checks and scans the files.
+// scanHost takes the inventory, runs the baseline checks and scans the files.
 func (e *enrolledAgent) scanHost(ctx context.Context) error {
 	if e.lastScan = time.Now(); e.AfterScan != nil {
 		defer e.AfterScan()
 	}
 	inv, err := e.collector.Take(ctx)
-	if err != nil { // a broken package manager must not blind the rest
+	if err != nil { // a broken package manager must not prevent the file scan
 		return errors.Join(err, e.scanFiles(ctx, e.files.Versions))
 	}
 	checks, err := baseline.Compile(e.state.Baseline)
@@ -103,7 +104,7 @@ func (e *enrolledAgent) scanFiles(ctx context.Context, versions map[string]strin
 	return err
 }
 
-// isProgram tells what can be run, by the kernel or a web server, and what every account may read anyway.
+// isProgram reports whether a file is world-readable and can be executed, by the kernel or by a web server.
 func isProgram(path string, f integrity.File) bool {
 	return f.Mode&0o004 != 0 && (f.Mode&0o111 != 0 || slices.Contains([]string{".php", ".jsp", ".jspx", ".asp", ".aspx", ".so"}, filepath.Ext(path)))
 }
@@ -115,7 +116,7 @@ func (e *enrolledAgent) nextSample() *protocol.Sample {
 	var content bytes.Buffer
 	path := e.files.Samples[0]
 	if integrity.CopyPublic(&content, e.System, path, protocol.SampleMax+1) != nil || content.Len() > protocol.SampleMax {
-		return nil // its change is told all the same
+		return nil // the change to the file is still reported
 	}
 	return &protocol.Sample{Path: path, Content: content.Bytes()}
 }

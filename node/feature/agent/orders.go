@@ -20,23 +20,23 @@ import (
 
 const maxCompletedOrders = 64
 
-// completedOrder is an order that was carried out or refused, with the proof of who gave it.
+// completedOrder is an order that was executed or refused, with the signature of its issuer.
 type completedOrder struct {
 	protocol.Outcome
 	Proof *protocol.Signed `json:"proof"`
 }
 
-// errRetryLater marks what is no outcome yet: the site gives the order again.
+// errRetryLater marks a temporary failure. No outcome is reported, so the site sends the order again.
 var errRetryLater = errors.New("it will be tried again")
 
-// handleOrder carries out an order once. One that comes again gets the outcome of the first time.
+// handleOrder verifies an order and executes it at most once. A repeated order gets the outcome of the first execution.
 func (e *enrolledAgent) handleOrder(ctx context.Context, signed *protocol.Signed, nonce string) error {
 	o, err := signed.Open(e.state.Root, e.state.Site, e.state.Name, nonce)
 	if err != nil {
 		return fmt.Errorf("it is not believed: %w", err)
 	}
 	if o.Do == protocol.DoRelease {
-		if o.Decided.Before(e.isolation.current().Decided) { // from a node that is behind its site
+		if o.Decided.Before(e.isolation.current().Decided) { // stale order, from a node that lags behind its site
 			return nil
 		}
 		e.Logger.Info("the site lets the host back")
@@ -71,7 +71,7 @@ func (e *enrolledAgent) executeOrder(ctx context.Context, o *protocol.Order) err
 	if errors.Is(err, errRetryLater) {
 		return err
 	}
-	defer func() { _ = os.RemoveAll(e.path(downloadsDir)) }() // or with the next download
+	defer func() { _ = os.RemoveAll(e.path(downloadsDir)) }() // on failure, the next download removes it
 	if err != nil {
 		return err
 	}
@@ -86,11 +86,11 @@ func (e *enrolledAgent) executeOrder(ctx context.Context, o *protocol.Order) err
 	if err := manager.Verify(ctx, e.Patches, file, o.Name); err != nil {
 		return err
 	}
-	e.recordTaskResult("look at the host", e.scanHost(ctx)) // what was changed before must not pass for the patch's doing
+	e.recordTaskResult("look at the host", e.scanHost(ctx)) // scan first, so that earlier changes are not attributed to the patch
 	return manager.Upgrade(ctx, file, o.Name, o.Version)
 }
 
-// download fetches the file of an order, going on where the last try has ended, and checks it against the signed digest.
+// download fetches the file of an order, resuming an earlier attempt, and checks it against the signed digest.
 func (e *enrolledAgent) download(ctx context.Context, o *protocol.Order) (string, error) {
 	const chunkBytes = 64 << 10
 	dir := e.path(downloadsDir)
@@ -127,7 +127,8 @@ func (e *enrolledAgent) download(ctx context.Context, o *protocol.Order) (string
 	return path, nil
 }
 
-// installLibrary puts a file where the host's scanner looks for it, whole or not at all, and never one that can be run.
+// installLibrary atomically installs a signature file where the host's scanner looks for it. The file is never
+// executable.
 func (e *enrolledAgent) installLibrary(file string, o *protocol.Order) error {
 	if o.Name == "" || strings.HasPrefix(o.Name, ".") || strings.Contains(o.Name, "/") {
 		return fmt.Errorf("%.80q is no plain name of a file", o.Name)
