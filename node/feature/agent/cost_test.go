@@ -131,7 +131,7 @@ func BenchmarkFleet(b *testing.B) {
 	var e event.Event
 	var batch event.Batch
 	for i := range 20 {
-		activity.Act{Executable: "/bin/true", Command: fmt.Sprint("true ", i)}.Event(&e, time.Now())
+		activity.Activity{Executable: "/bin/true", Command: fmt.Sprint("true ", i)}.Event(&e, time.Now())
 		batch.Add(&e)
 	}
 	events, _ := wire.AppendEvents(nil, nil, &batch)

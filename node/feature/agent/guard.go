@@ -138,7 +138,7 @@ func RunEnrolled(ctx context.Context, opts Options) error {
 	if g.kernel != nil {
 		var e event.Event
 		parts.Go(func() error {
-			return g.kernel.Run(ctx, func(a activity.Act) {
+			return g.kernel.Run(ctx, func(a activity.Activity) {
 				a.Event(&e, time.Now())
 				g.spool.Add(&e)
 			})

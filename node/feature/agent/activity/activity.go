@@ -22,8 +22,8 @@ const (
 	Off   = "off"
 )
 
-// Act is a program that starts or, where To is valid, connects.
-type Act struct {
+// Activity is a program that starts or, where To is valid, connects.
+type Activity struct {
 	PID, Parent, UID uint32
 	Name, Executable string
 	ParentName       string
@@ -36,32 +36,32 @@ type Source interface {
 	// Name is Audit or EBPF.
 	Name() string
 	// Run tells of acts until ctx ends, and then frees the source.
-	Run(ctx context.Context, tell func(Act)) error
+	Run(ctx context.Context, handle func(Activity)) error
 	// Lost counts how often the kernel had no room.
 	Lost() uint64
 }
 
 // Open begins to listen.
-func Open(way string) (Source, error) {
-	switch way {
+func Open(source string) (Source, error) {
+	switch source {
 	case Audit:
 		return openAudit()
 	case EBPF:
-		return openProbes()
+		return openEBPF()
 	}
-	s, first := openProbes()
-	if first == nil {
+	s, ebpfErr := openEBPF()
+	if ebpfErr == nil {
 		return s, nil
 	}
-	s, second := openAudit()
-	if second != nil {
-		return nil, errors.Join(first, second)
+	s, auditErr := openAudit()
+	if auditErr != nil {
+		return nil, errors.Join(ebpfErr, auditErr)
 	}
 	return s, nil
 }
 
 // Event writes the act as an event, with what /proc still knows of the process and its parent.
-func (a Act) Event(e *event.Event, now time.Time) {
+func (a Activity) Event(e *event.Event, now time.Time) {
 	executable := func(pid uint32) string {
 		path, _ := os.Readlink(fmt.Sprintf("/proc/%d/exe", pid)) // it may have ended
 		return path

@@ -22,8 +22,8 @@ import (
 // The audit subsystem has no namespaces, so no test gives the kernel rules: these records are written by hand.
 func TestAuditRecordsAreJoined(t *testing.T) {
 	const who = ` arch=c000003e success=yes a0=55d0 ppid=7 pid=8 auid=1000 uid=33 comm="sh" exe=2F746D702F612062 `
-	var got []Act
-	pending := calls{}
+	var got []Activity
+	pending := pendingCalls{}
 	for _, r := range []struct {
 		kind           uint16
 		serial, fields string
@@ -47,7 +47,7 @@ func TestAuditRecordsAreJoined(t *testing.T) {
 			got = append(got, a)
 		}
 	}
-	want := slices.Repeat([]Act{{PID: 8, Parent: 7, UID: 33, Name: "sh", Executable: "/tmp/a b"}}, 2)
+	want := slices.Repeat([]Activity{{PID: 8, Parent: 7, UID: 33, Name: "sh", Executable: "/tmp/a b"}}, 2)
 	want[0].Command, want[1].To = "sh cafe id -u", netip.MustParseAddrPort("203.0.113.9:4444")
 	if !slices.Equal(got, want) || len(pending) > 0 {
 		t.Errorf("%+v\nwant %+v", got, want)
@@ -57,7 +57,7 @@ func TestAuditRecordsAreJoined(t *testing.T) {
 func FuzzAudit(f *testing.F) {
 	f.Add(`key="fengsui-connect" pid=1 a0="x" a1[1]=41 saddr=0A000016`)
 	f.Fuzz(func(t *testing.T, fields string) {
-		pending := calls{}
+		pending := pendingCalls{}
 		for _, kind := range []uint16{unix.AUDIT_SYSCALL, unix.AUDIT_EXECVE, unix.AUDIT_SOCKADDR, unix.AUDIT_EOE} {
 			if a, _ := pending.add(kind, "audit(1:1): "+fields); len(a.Command) > commandMax {
 				t.Error("the command has no bound")
@@ -93,13 +93,13 @@ func TestTheKernelTellsThroughEBPF(t *testing.T) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	var got []Act
-	err = source.Run(ctx, func(a Act) {
+	var got []Activity
+	err = source.Run(ctx, func(a Activity) {
 		if got = append(got, a); len(got) == 2 {
 			cancel()
 		}
 	})
-	want := []Act{
+	want := []Activity{
 		{PID: uint32(child.Process.Pid), Name: "true", Executable: "/bin/true", ParentName: "activity.test", Command: strings.Join(child.Args, " ")[:argumentBytes]},
 		{PID: 1, Name: "activity.test", To: netip.MustParseAddrPort("127.0.0.9:9")},
 	}
@@ -116,7 +116,7 @@ func TestTheKernelTellsThroughEBPF(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	a.namespace.Ino = firstNamespace
+	a.namespace.Ino = initPIDNamespace
 	for _, code := range []asm.Instructions{a.exec(), a.connect()} {
 		if _, err := newProgram(code); err != nil {
 			t.Error(err)

@@ -47,10 +47,10 @@ func openAudit() (Source, error) {
 func (*auditSource) Name() string   { return Audit }
 func (s *auditSource) Lost() uint64 { return s.lost.Load() }
 
-func (s *auditSource) Run(ctx context.Context, tell func(Act)) error {
+func (s *auditSource) Run(ctx context.Context, handle func(Activity)) error {
 	defer s.socket.Close()
 	defer context.AfterFunc(ctx, func() { _ = s.socket.Close() })()
-	message, pending := make([]byte, 16<<10), calls{}
+	message, pending := make([]byte, 16<<10), pendingCalls{}
 	for {
 		n, err := s.socket.Read(message)
 		switch {
@@ -61,40 +61,40 @@ func (s *auditSource) Run(ctx context.Context, tell func(Act)) error {
 		case err != nil:
 			return fmt.Errorf("read from the audit subsystem: %w", err)
 		case n > unix.NLMSG_HDRLEN:
-			if act, whole := pending.add(binary.NativeEndian.Uint16(message[4:]), string(message[unix.NLMSG_HDRLEN:n])); whole {
-				tell(act)
+			if act, complete := pending.add(binary.NativeEndian.Uint16(message[4:]), string(message[unix.NLMSG_HDRLEN:n])); complete {
+				handle(act)
 			}
 		}
 	}
 }
 
-// calls joins the records of each system call, by their stamp. Those of several processors come mixed.
-type calls map[string]*call
+// pendingCalls joins the records of each system call, by their stamp. Those of several processors come mixed.
+type pendingCalls map[string]*pendingCall
 
-type call struct {
-	Act
+type pendingCall struct {
+	Activity
 	connects, started bool
 }
 
 // add takes a record "audit(TIME:SERIAL): pairs", and returns the act that it completes.
-func (pending calls) add(kind uint16, record string) (Act, bool) {
+func (pending pendingCalls) add(kind uint16, record string) (Activity, bool) {
 	stamp, pairs, _ := strings.Cut(strings.TrimRight(record, "\x00\n"), "):")
 	if kind == unix.AUDIT_SYSCALL {
 		if len(pending) >= pendingMax {
 			clear(pending) // their ends were lost, which is counted
 		}
-		pending[stamp] = &call{}
+		pending[stamp] = &pendingCall{}
 	}
 	c := pending[stamp]
 	if c == nil {
-		return Act{}, false
+		return Activity{}, false
 	}
 	for pair := range strings.FieldsSeq(pairs) {
 		switch key, value, _ := strings.Cut(pair, "="); {
 		case kind == unix.AUDIT_SYSCALL:
-			c.describe(key, value)
+			c.setField(key, value)
 		case kind == unix.AUDIT_EXECVE && key != "argc" && !strings.HasSuffix(key, "_len"):
-			if goesOn := strings.HasSuffix(key, "]") && !strings.HasSuffix(key, "[0]"); c.started && !goesOn {
+			if isContinuation := strings.HasSuffix(key, "]") && !strings.HasSuffix(key, "[0]"); c.started && !isContinuation {
 				c.Command += " "
 			}
 			c.Command += unquote(value)
@@ -104,13 +104,13 @@ func (pending calls) add(kind uint16, record string) (Act, bool) {
 		}
 	}
 	if kind != unix.AUDIT_EOE {
-		return Act{}, false
+		return Activity{}, false
 	}
 	delete(pending, stamp)
-	return c.Act, c.started || c.To.IsValid()
+	return c.Activity, c.started || c.To.IsValid()
 }
 
-func (c *call) describe(key, value string) {
+func (c *pendingCall) setField(key, value string) {
 	number := func() uint32 {
 		n, _ := strconv.ParseUint(value, 10, 32)
 		return uint32(n)

@@ -22,16 +22,16 @@ import (
 
 const ringBytes = 512 << 10 // about 380 records
 
-// probes reads what two programs in the kernel write into a ring.
-type probes struct {
+// ebpfSource reads what two programs in the kernel write into a ring.
+type ebpfSource struct {
 	ring    *ringbuf.Reader
 	missed  *ebpf.Map
 	lost    atomic.Uint64
 	closers []io.Closer
 }
 
-func openProbes() (Source, error) {
-	p := &probes{}
+func openEBPF() (Source, error) {
+	p := &ebpfSource{}
 	if err := p.load(); err != nil {
 		p.close()
 		return nil, fmt.Errorf("load eBPF programs: %w", err)
@@ -39,17 +39,17 @@ func openProbes() (Source, error) {
 	return p, nil
 }
 
-func (p *probes) load() error {
+func (s *ebpfSource) load() error {
 	ring, err := ebpf.NewMap(&ebpf.MapSpec{Type: ebpf.RingBuf, MaxEntries: ringBytes})
 	if err != nil {
 		return err
 	}
-	p.closers = append(p.closers, ring)
-	if p.missed, err = ebpf.NewMap(&ebpf.MapSpec{Type: ebpf.Array, KeySize: 4, ValueSize: 8, MaxEntries: 1}); err != nil {
+	s.closers = append(s.closers, ring)
+	if s.missed, err = ebpf.NewMap(&ebpf.MapSpec{Type: ebpf.Array, KeySize: 4, ValueSize: 8, MaxEntries: 1}); err != nil {
 		return err
 	}
-	p.closers = append(p.closers, p.missed)
-	a, err := newAssembler(ring.FD(), p.missed.FD())
+	s.closers = append(s.closers, s.missed)
+	a, err := newAssembler(ring.FD(), s.missed.FD())
 	if err != nil {
 		return err
 	}
@@ -62,15 +62,15 @@ func (p *probes) load() error {
 		if err != nil {
 			return err
 		}
-		p.closers = append(p.closers, program)
+		s.closers = append(s.closers, program)
 		attached, err := link.AttachRawTracepoint(link.RawTracepointOptions{Name: point, Program: program})
 		if err != nil {
 			return err
 		}
-		p.closers = append(p.closers, attached)
+		s.closers = append(s.closers, attached)
 	}
-	if p.ring, err = ringbuf.NewReader(ring); err == nil {
-		p.closers = append(p.closers, p.ring)
+	if s.ring, err = ringbuf.NewReader(ring); err == nil {
+		s.closers = append(s.closers, s.ring)
 	}
 	return err
 }
@@ -80,24 +80,24 @@ func newProgram(code asm.Instructions) (*ebpf.Program, error) {
 	return ebpf.NewProgram(&ebpf.ProgramSpec{Name: "fengsui", Type: ebpf.RawTracepoint, Instructions: code, License: "Dual BSD/GPL"})
 }
 
-func (p *probes) close() {
-	for _, c := range slices.Backward(p.closers) {
+func (s *ebpfSource) close() {
+	for _, c := range slices.Backward(s.closers) {
 		_ = c.Close() // the kernel frees them with the process at the latest
 	}
 }
 
-func (*probes) Name() string   { return EBPF }
-func (p *probes) Lost() uint64 { return p.lost.Load() }
+func (*ebpfSource) Name() string   { return EBPF }
+func (s *ebpfSource) Lost() uint64 { return s.lost.Load() }
 
-func (p *probes) Run(ctx context.Context, tell func(Act)) error {
-	defer p.close()
-	defer context.AfterFunc(ctx, func() { _ = p.ring.Close() })()
+func (s *ebpfSource) Run(ctx context.Context, handle func(Activity)) error {
+	defer s.close()
+	defer context.AfterFunc(ctx, func() { _ = s.ring.Close() })()
 	var r ringbuf.Record
 	for {
-		p.ring.SetDeadline(time.Now().Add(time.Second))
-		err := p.ring.ReadInto(&r)
-		for ; err == nil; err = p.ring.ReadInto(&r) {
-			tell(decode(r.RawSample))
+		s.ring.SetDeadline(time.Now().Add(time.Second))
+		err := s.ring.ReadInto(&r)
+		for ; err == nil; err = s.ring.ReadInto(&r) {
+			handle(decode(r.RawSample))
 		}
 		if ctx.Err() != nil {
 			return nil
@@ -105,15 +105,15 @@ func (p *probes) Run(ctx context.Context, tell func(Act)) error {
 		if !errors.Is(err, os.ErrDeadlineExceeded) {
 			return fmt.Errorf("read from the eBPF programs: %w", err)
 		}
-		if n := uint64(0); p.missed.Lookup(uint32(0), &n) == nil {
-			p.lost.Store(n)
+		if n := uint64(0); s.missed.Lookup(uint32(0), &n) == nil {
+			s.lost.Store(n)
 		}
 	}
 }
 
-func decode(r []byte) Act {
+func decode(r []byte) Activity {
 	number := func(at int) uint32 { return binary.NativeEndian.Uint32(r[at:]) }
-	a := Act{PID: number(atPID), UID: number(atUID), Name: unix.ByteSliceToString(r[atName:][:nameBytes])}
+	a := Activity{PID: number(atPID), UID: number(atUID), Name: unix.ByteSliceToString(r[atName:][:nameBytes])}
 	if len(r) == connectBytes {
 		to := netip.AddrFrom4([4]byte(r[atIPv4:]))
 		if binary.NativeEndian.Uint16(r[atFamily:]) == unix.AF_INET6 {

@@ -21,14 +21,14 @@ const (
 
 // Registers that outlast calls.
 const (
-	arguments = asm.R6 // of the tracepoint
-	record    = asm.R7
-	object    = asm.R8 // the structure of the kernel that is being read
-	spare     = asm.R9
+	regArgs    = asm.R6 // of the tracepoint
+	regRecord  = asm.R7
+	regObject  = asm.R8 // the structure of the kernel that is being read
+	regScratch = asm.R9
 )
 
-// firstNamespace is the inode of the machine's own namespace of process IDs.
-const firstNamespace = 0xEFFFFFFC
+// initPIDNamespace is the inode of the machine's own namespace of process IDs.
+const initPIDNamespace = 0xEFFFFFFC
 
 // assembler writes programs for the running kernel, whose BTF says where the members of its structures are.
 type assembler struct {
@@ -51,22 +51,22 @@ func newAssembler(ring, missed int) (*assembler, error) {
 
 // exec runs at sched_process_exec(task, old_pid, binprm): the new program is in place and has not run yet.
 func (a *assembler) exec() asm.Instructions {
-	parentID := a.copy(atParent, 4, "task_struct", "tgid")
-	if a.namespace.Ino != firstNamespace { // that number would mean another process here
-		parentID = asm.Instructions{asm.StoreImm(record, atParent, 0, asm.Word)}
+	parentID := a.copyMember(atParent, 4, "task_struct", "tgid")
+	if a.namespace.Ino != initPIDNamespace { // that number would mean another process here
+		parentID = asm.Instructions{asm.StoreImm(regRecord, atParent, 0, asm.Word)}
 	}
 	return slices.Concat(
 		a.begin(atArguments+argumentBytes),
-		argument(0), a.follow(object, "task_struct", "real_parent"), parentID, a.copy(atParentName, nameBytes, "task_struct", "comm"),
-		argument(2), a.follow(object, "linux_binprm", "filename"),
-		address(asm.R1, record, atFile), asm.Instructions{asm.Mov.Imm(asm.R2, atArguments-atFile), asm.Mov.Reg(asm.R3, object), asm.FnProbeReadKernelStr.Call()},
-		argument(0), a.follow(object, "task_struct", "mm"), a.follow(spare, "mm_struct", "arg_end"), a.follow(object, "mm_struct", "arg_start"),
-		address(asm.R1, record, atArguments), asm.Instructions{
-			asm.Sub.Reg(spare, object),
-			asm.JLE.Imm(spare, argumentBytes, "fits"),
-			asm.Mov.Imm(spare, argumentBytes),
-			asm.StoreMem(record, atLength, spare, asm.Word).WithSymbol("fits"),
-			asm.Mov.Reg(asm.R2, spare), asm.Mov.Reg(asm.R3, object), asm.FnProbeReadUser.Call(),
+		loadArgument(0), a.loadMember(regObject, "task_struct", "real_parent"), parentID, a.copyMember(atParentName, nameBytes, "task_struct", "comm"),
+		loadArgument(2), a.loadMember(regObject, "linux_binprm", "filename"),
+		loadAddress(asm.R1, regRecord, atFile), asm.Instructions{asm.Mov.Imm(asm.R2, atArguments-atFile), asm.Mov.Reg(asm.R3, regObject), asm.FnProbeReadKernelStr.Call()},
+		loadArgument(0), a.loadMember(regObject, "task_struct", "mm"), a.loadMember(regScratch, "mm_struct", "arg_end"), a.loadMember(regObject, "mm_struct", "arg_start"),
+		loadAddress(asm.R1, regRecord, atArguments), asm.Instructions{
+			asm.Sub.Reg(regScratch, regObject),
+			asm.JLE.Imm(regScratch, argumentBytes, "fits"),
+			asm.Mov.Imm(regScratch, argumentBytes),
+			asm.StoreMem(regRecord, atLength, regScratch, asm.Word).WithSymbol("fits"),
+			asm.Mov.Reg(asm.R2, regScratch), asm.Mov.Reg(asm.R3, regObject), asm.FnProbeReadUser.Call(),
 		},
 		a.end(),
 	)
@@ -76,66 +76,66 @@ func (a *assembler) exec() asm.Instructions {
 func (a *assembler) connect() asm.Instructions {
 	return slices.Concat(
 		asm.Instructions{asm.LoadMem(asm.R2, asm.R1, 16, asm.DWord), asm.JNE.Imm(asm.R2, unix.BPF_TCP_SYN_SENT, "out")},
-		a.begin(connectBytes), argument(0),
-		a.copy(atFamily, 2, "sock_common", "skc_family"), a.copy(atPort, 2, "sock_common", "skc_dport"),
-		a.copy(atIPv4, 4, "sock_common", "skc_daddr"), a.copy(atIPv6, 16, "sock_common", "skc_v6_daddr"),
+		a.begin(connectBytes), loadArgument(0),
+		a.copyMember(atFamily, 2, "sock_common", "skc_family"), a.copyMember(atPort, 2, "sock_common", "skc_dport"),
+		a.copyMember(atIPv4, 4, "sock_common", "skc_daddr"), a.copyMember(atIPv6, 16, "sock_common", "skc_v6_daddr"),
 		a.end(),
 	)
 }
 
 // begin reserves a record and writes who acts. An agent in a container hears of that container alone.
 func (a *assembler) begin(size int32) asm.Instructions {
-	who := asm.Instructions{asm.FnGetCurrentPidTgid.Call(), asm.RSh.Imm(asm.R0, 32), asm.Mov.Reg(spare, asm.R0)}
-	if a.namespace.Ino != firstNamespace {
-		who = append(
-			address(asm.R3, asm.RFP, -8),
+	loadPID := asm.Instructions{asm.FnGetCurrentPidTgid.Call(), asm.RSh.Imm(asm.R0, 32), asm.Mov.Reg(regScratch, asm.R0)}
+	if a.namespace.Ino != initPIDNamespace {
+		loadPID = append(
+			loadAddress(asm.R3, asm.RFP, -8),
 			asm.LoadImm(asm.R1, int64(a.namespace.Dev), asm.DWord), asm.LoadImm(asm.R2, int64(a.namespace.Ino), asm.DWord), asm.Mov.Imm(asm.R4, 8),
-			asm.FnGetNsCurrentPidTgid.Call(), asm.JNE.Imm(asm.R0, 0, "out"), asm.LoadMem(spare, asm.RFP, -4, asm.Word),
+			asm.FnGetNsCurrentPidTgid.Call(), asm.JNE.Imm(asm.R0, 0, "out"), asm.LoadMem(regScratch, asm.RFP, -4, asm.Word),
 		)
 	}
-	return slices.Concat(asm.Instructions{asm.Mov.Reg(arguments, asm.R1)}, who, asm.Instructions{
+	return slices.Concat(asm.Instructions{asm.Mov.Reg(regArgs, asm.R1)}, loadPID, asm.Instructions{
 		asm.LoadMapPtr(asm.R1, a.ring), asm.Mov.Imm(asm.R2, size), asm.Mov.Imm(asm.R3, 0), asm.FnRingbufReserve.Call(),
-		asm.JEq.Imm(asm.R0, 0, "full"), asm.Mov.Reg(record, asm.R0),
-		asm.StoreMem(record, atPID, spare, asm.Word),
-		asm.FnGetCurrentUidGid.Call(), asm.StoreMem(record, atUID, asm.R0, asm.Word),
-	}, address(asm.R1, record, atName), asm.Instructions{asm.Mov.Imm(asm.R2, nameBytes), asm.FnGetCurrentComm.Call()})
+		asm.JEq.Imm(asm.R0, 0, "full"), asm.Mov.Reg(regRecord, asm.R0),
+		asm.StoreMem(regRecord, atPID, regScratch, asm.Word),
+		asm.FnGetCurrentUidGid.Call(), asm.StoreMem(regRecord, atUID, asm.R0, asm.Word),
+	}, loadAddress(asm.R1, regRecord, atName), asm.Instructions{asm.Mov.Imm(asm.R2, nameBytes), asm.FnGetCurrentComm.Call()})
 }
 
 // end hands the record over, or counts that there was none.
 func (a *assembler) end() asm.Instructions {
 	return asm.Instructions{
-		asm.Mov.Reg(asm.R1, record), asm.Mov.Imm(asm.R2, 0), asm.FnRingbufSubmit.Call(), asm.Ja.Label("out"),
+		asm.Mov.Reg(asm.R1, regRecord), asm.Mov.Imm(asm.R2, 0), asm.FnRingbufSubmit.Call(), asm.Ja.Label("out"),
 		asm.LoadMapValue(asm.R1, a.missed, 0).WithSymbol("full"), asm.Mov.Imm(asm.R2, 1), asm.StoreXAdd(asm.R1, asm.R2, asm.DWord),
 		asm.Mov.Imm(asm.R0, 0).WithSymbol("out"), asm.Return(),
 	}
 }
 
-// argument is: object = arguments[n].
-func argument(n int16) asm.Instructions {
-	return asm.Instructions{asm.LoadMem(object, arguments, 8*n, asm.DWord)}
+// loadArgument is: object = arguments[n].
+func loadArgument(n int16) asm.Instructions {
+	return asm.Instructions{asm.LoadMem(regObject, regArgs, 8*n, asm.DWord)}
 }
 
-// address is: to = base + offset.
-func address(to, base asm.Register, offset int32) asm.Instructions {
+// loadAddress is: to = base + offset.
+func loadAddress(to, base asm.Register, offset int32) asm.Instructions {
 	return asm.Instructions{asm.Mov.Reg(to, base), asm.Add.Imm(to, offset)}
 }
 
-// follow is: to = object->member, for a member of 8 bytes.
-func (a *assembler) follow(to asm.Register, structure, member string) asm.Instructions {
-	return slices.Concat(address(asm.R1, asm.RFP, -8), a.read(8, structure, member), asm.Instructions{asm.LoadMem(to, asm.RFP, -8, asm.DWord)})
+// loadMember is: to = object->member, for a member of 8 bytes.
+func (a *assembler) loadMember(to asm.Register, structure, member string) asm.Instructions {
+	return slices.Concat(loadAddress(asm.R1, asm.RFP, -8), a.readMember(8, structure, member), asm.Instructions{asm.LoadMem(to, asm.RFP, -8, asm.DWord)})
 }
 
-// copy is: record[at:at+size] = object->member.
-func (a *assembler) copy(at, size int32, structure, member string) asm.Instructions {
-	return append(address(asm.R1, record, at), a.read(size, structure, member)...)
+// copyMember is: record[at:at+size] = object->member.
+func (a *assembler) copyMember(at, size int32, structure, member string) asm.Instructions {
+	return append(loadAddress(asm.R1, regRecord, at), a.readMember(size, structure, member)...)
 }
 
-// read copies a member of object to where R1 points.
-func (a *assembler) read(size int32, structure, member string) asm.Instructions {
+// readMember copies a member of object to where R1 points.
+func (a *assembler) readMember(size int32, structure, member string) asm.Instructions {
 	candidates, _ := a.types.AnyTypesByName(structure) // none is told below
 	for _, t := range candidates {
 		if offset, ok := offsetOf(t, member); ok {
-			return append(address(asm.R3, object, int32(offset.Bytes())), asm.Mov.Imm(asm.R2, size), asm.FnProbeReadKernel.Call())
+			return append(loadAddress(asm.R3, regObject, int32(offset.Bytes())), asm.Mov.Imm(asm.R2, size), asm.FnProbeReadKernel.Call())
 		}
 	}
 	a.err = fmt.Errorf("this kernel's %s has no %s", structure, member)
