@@ -14,7 +14,7 @@ import (
 	"fengsui/capture/logs/agent"
 )
 
-// Ways to hear the kernel.
+// These values select the source of kernel activity.
 const (
 	Auto  = "auto" // eBPF where the kernel allows, else audit
 	Audit = "audit"
@@ -22,7 +22,7 @@ const (
 	Off   = "off"
 )
 
-// Activity is a program that starts or, where To is valid, connects.
+// Activity is a process start or, if To is valid, an outgoing connection.
 type Activity struct {
 	PID, Parent, UID uint32
 	Name, Executable string
@@ -31,17 +31,17 @@ type Activity struct {
 	To               netip.AddrPort
 }
 
-// Source is one way, opened.
+// Source is an open source of kernel activity.
 type Source interface {
-	// Name is Audit or EBPF.
+	// Name returns Audit or EBPF.
 	Name() string
-	// Run tells of acts until ctx ends, and then frees the source.
+	// Run calls handle for each Activity until ctx ends, and then releases the source.
 	Run(ctx context.Context, handle func(Activity)) error
-	// Lost counts how often the kernel had no room.
+	// Lost returns how often the kernel's buffer overflowed.
 	Lost() uint64
 }
 
-// Open begins to listen.
+// Open opens the named source. For Auto it tries eBPF first, and then audit.
 func Open(source string) (Source, error) {
 	switch source {
 	case Audit:
@@ -60,10 +60,10 @@ func Open(source string) (Source, error) {
 	return s, nil
 }
 
-// Event writes the act as an event, with what /proc still knows of the process and its parent.
+// Event fills e from the activity, adding any details of the process and its parent that /proc still has.
 func (a Activity) Event(e *event.Event, now time.Time) {
 	executable := func(pid uint32) string {
-		path, _ := os.Readlink(fmt.Sprintf("/proc/%d/exe", pid)) // it may have ended
+		path, _ := os.Readlink(fmt.Sprintf("/proc/%d/exe", pid)) // the process may have exited
 		return path
 	}
 	if !filepath.IsAbs(a.Executable) {

@@ -15,13 +15,14 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Rules makes the audit subsystem tell what this package listens for. It is a file for /etc/audit/rules.d.
+// Rules holds the audit rules that produce the records that this package needs. It is the content of a file for
+// /etc/audit/rules.d.
 const Rules = `-a always,exit -F arch=b64 -S execve,execveat -k fengsui-exec
 -a always,exit -F arch=b64 -S connect -k ` + connectKey + "\n"
 
 const (
-	connectKey = "fengsui-connect" // other calls carry addresses too, and their numbers differ by processor
-	pendingMax = 256               // calls whose last record has not come
+	connectKey = "fengsui-connect" // identifies connect: other calls carry addresses too, and call numbers differ by architecture
+	pendingMax = 256               // system calls whose last record has not arrived
 	commandMax = 4096
 )
 
@@ -37,7 +38,7 @@ func openAudit() (Source, error) {
 		return nil, fmt.Errorf("listen to the audit subsystem: %w", err)
 	}
 	socket := os.NewFile(uintptr(fd), "audit")
-	_ = unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_RCVBUFFORCE, 1<<20) // with less, more is counted as lost
+	_ = unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_RCVBUFFORCE, 1<<20) // on failure the buffer is smaller, and more is counted as lost
 	if err := unix.Bind(fd, &unix.SockaddrNetlink{Family: unix.AF_NETLINK, Groups: unix.AUDIT_NLGRP_READLOG}); err != nil {
 		return nil, errors.Join(fmt.Errorf("listen to the audit subsystem, which takes CAP_AUDIT_READ: %w", err), socket.Close())
 	}
@@ -68,7 +69,8 @@ func (s *auditSource) Run(ctx context.Context, handle func(Activity)) error {
 	}
 }
 
-// pendingCalls joins the records of each system call, by their stamp. Those of several processors come mixed.
+// pendingCalls assembles the records of each system call, keyed by their audit stamp. Records from different CPUs
+// arrive interleaved.
 type pendingCalls map[string]*pendingCall
 
 type pendingCall struct {
@@ -76,12 +78,12 @@ type pendingCall struct {
 	connects, started bool
 }
 
-// add takes a record "audit(TIME:SERIAL): pairs", and returns the act that it completes.
+// add processes a record of the form "audit(TIME:SERIAL): pairs". If the record completes an Activity, add returns it.
 func (pending pendingCalls) add(kind uint16, record string) (Activity, bool) {
 	stamp, pairs, _ := strings.Cut(strings.TrimRight(record, "\x00\n"), "):")
 	if kind == unix.AUDIT_SYSCALL {
 		if len(pending) >= pendingMax {
-			clear(pending) // their ends were lost, which is counted
+			clear(pending) // their final records were lost, which Lost has counted
 		}
 		pending[stamp] = &pendingCall{}
 	}
@@ -131,7 +133,8 @@ func (c *pendingCall) setField(key, value string) {
 	}
 }
 
-// unquote reads a value that a process has chosen: in quotes when it is harmless, else in hexadecimal.
+// unquote decodes a process-controlled audit value, which is quoted if it has no special characters, and hex-encoded
+// otherwise.
 func unquote(value string) string {
 	if raw, err := hex.DecodeString(value); err == nil {
 		return string(raw)

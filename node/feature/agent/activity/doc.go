@@ -1,6 +1,8 @@
-// Package activity hears from the kernel which programs start and where they connect.
+// Package activity receives process starts and outgoing connections from the kernel.
 //
-// There are two ways. The audit subsystem is in every kernel; the package listens beside auditd and leaves its rules to the host's owner, see [Rules].
-// eBPF needs no rules, and a kernel of 5.8 or later with BTF; its two programs are assembled here, so that no C compiler is needed, and end with the process.
-// Neither ever makes a process wait: what finds no room is counted.
+// There are two sources. The audit subsystem is available in every kernel. The package listens alongside auditd, and
+// leaves the audit rules to the host's owner; see [Rules]. eBPF needs no rules, but requires kernel 5.8 or later with
+// BTF. The two eBPF programs are assembled in Go, so no C compiler is needed, and are unloaded when the process exits.
+//
+// Neither source ever blocks a process. Events that do not fit in the buffer are dropped and counted.
 package activity

@@ -22,7 +22,7 @@ import (
 
 const ringBytes = 512 << 10 // about 380 records
 
-// ebpfSource reads what two programs in the kernel write into a ring.
+// ebpfSource reads the records that two eBPF programs write to a ring buffer.
 type ebpfSource struct {
 	ring    *ringbuf.Reader
 	missed  *ebpf.Map
@@ -76,13 +76,13 @@ func (s *ebpfSource) load() error {
 }
 
 func newProgram(code asm.Instructions) (*ebpf.Program, error) {
-	// The kernel lets only programs under a licence that goes with its own read its memory.
+	// The kernel lets only programs with a GPL-compatible licence read its memory.
 	return ebpf.NewProgram(&ebpf.ProgramSpec{Name: "fengsui", Type: ebpf.RawTracepoint, Instructions: code, License: "Dual BSD/GPL"})
 }
 
 func (s *ebpfSource) close() {
 	for _, c := range slices.Backward(s.closers) {
-		_ = c.Close() // the kernel frees them with the process at the latest
+		_ = c.Close() // the kernel frees them at process exit anyway
 	}
 }
 

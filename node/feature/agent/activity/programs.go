@@ -9,7 +9,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Where things stand in a record. The two kinds begin alike, and are told apart by their size.
+// These are the field offsets and sizes in a ring buffer record. Exec and connect records start with the same fields,
+// and are distinguished by their size.
 const (
 	atPID, atUID, atName, nameBytes = 0, 4, 8, 16
 
@@ -19,21 +20,21 @@ const (
 	argumentBytes                                         = 1024
 )
 
-// Registers that outlast calls.
+// These registers are preserved across helper calls.
 const (
-	regArgs    = asm.R6 // of the tracepoint
+	regArgs    = asm.R6 // the tracepoint's arguments
 	regRecord  = asm.R7
-	regObject  = asm.R8 // the structure of the kernel that is being read
+	regObject  = asm.R8 // the kernel structure being read
 	regScratch = asm.R9
 )
 
-// initPIDNamespace is the inode of the machine's own namespace of process IDs.
+// initPIDNamespace is the inode number of the machine's initial PID namespace.
 const initPIDNamespace = 0xEFFFFFFC
 
-// assembler writes programs for the running kernel, whose BTF says where the members of its structures are.
+// assembler generates eBPF programs for the running kernel, using its BTF for the offsets of structure members.
 type assembler struct {
 	types        *btf.Spec
-	ring, missed int // descriptors of maps
+	ring, missed int // map file descriptors
 	namespace    unix.Stat_t
 	err          error
 }
@@ -43,16 +44,17 @@ func newAssembler(ring, missed int) (*assembler, error) {
 	if err := unix.Stat("/proc/self/ns/pid", &a.namespace); err != nil {
 		return nil, err
 	}
-	defer btf.FlushKernelSpec() // megabytes that are needed once
+	defer btf.FlushKernelSpec() // frees megabytes that are needed only once
 	var err error
 	a.types, err = btf.LoadKernelSpec()
 	return a, err
 }
 
-// exec runs at sched_process_exec(task, old_pid, binprm): the new program is in place and has not run yet.
+// exec returns the program for the tracepoint sched_process_exec(task, old_pid, binprm). At that point the new
+// executable is loaded but has not run yet.
 func (a *assembler) exec() asm.Instructions {
 	parentID := a.copyMember(atParent, 4, "task_struct", "tgid")
-	if a.namespace.Ino != initPIDNamespace { // that number would mean another process here
+	if a.namespace.Ino != initPIDNamespace { // in another PID namespace, the global id would name a different process
 		parentID = asm.Instructions{asm.StoreImm(regRecord, atParent, 0, asm.Word)}
 	}
 	return slices.Concat(
@@ -72,7 +74,8 @@ func (a *assembler) exec() asm.Instructions {
 	)
 }
 
-// connect runs at inet_sock_set_state(socket, old, new). A socket comes to SYN_SENT within the call of the process that connects.
+// connect returns the program for the tracepoint inet_sock_set_state(socket, old, new). A socket enters SYN_SENT during
+// the system call of the connecting process.
 func (a *assembler) connect() asm.Instructions {
 	return slices.Concat(
 		asm.Instructions{asm.LoadMem(asm.R2, asm.R1, 16, asm.DWord), asm.JNE.Imm(asm.R2, unix.BPF_TCP_SYN_SENT, "out")},
@@ -83,7 +86,8 @@ func (a *assembler) connect() asm.Instructions {
 	)
 }
 
-// begin reserves a record and writes who acts. An agent in a container hears of that container alone.
+// begin reserves a record and writes the current process's PID, UID and name. An agent in a container sees only that
+// container's processes.
 func (a *assembler) begin(size int32) asm.Instructions {
 	loadPID := asm.Instructions{asm.FnGetCurrentPidTgid.Call(), asm.RSh.Imm(asm.R0, 32), asm.Mov.Reg(regScratch, asm.R0)}
 	if a.namespace.Ino != initPIDNamespace {
@@ -101,7 +105,7 @@ func (a *assembler) begin(size int32) asm.Instructions {
 	}, loadAddress(asm.R1, regRecord, atName), asm.Instructions{asm.Mov.Imm(asm.R2, nameBytes), asm.FnGetCurrentComm.Call()})
 }
 
-// end hands the record over, or counts that there was none.
+// end submits the record, or counts a miss if none could be reserved.
 func (a *assembler) end() asm.Instructions {
 	return asm.Instructions{
 		asm.Mov.Reg(asm.R1, regRecord), asm.Mov.Imm(asm.R2, 0), asm.FnRingbufSubmit.Call(), asm.Ja.Label("out"),
@@ -110,29 +114,29 @@ func (a *assembler) end() asm.Instructions {
 	}
 }
 
-// loadArgument is: object = arguments[n].
+// loadArgument emits regObject = regArgs[n].
 func loadArgument(n int16) asm.Instructions {
 	return asm.Instructions{asm.LoadMem(regObject, regArgs, 8*n, asm.DWord)}
 }
 
-// loadAddress is: to = base + offset.
+// loadAddress emits to = base + offset.
 func loadAddress(to, base asm.Register, offset int32) asm.Instructions {
 	return asm.Instructions{asm.Mov.Reg(to, base), asm.Add.Imm(to, offset)}
 }
 
-// loadMember is: to = object->member, for a member of 8 bytes.
+// loadMember emits to = regObject->member, for a member of 8 bytes.
 func (a *assembler) loadMember(to asm.Register, structure, member string) asm.Instructions {
 	return slices.Concat(loadAddress(asm.R1, asm.RFP, -8), a.readMember(8, structure, member), asm.Instructions{asm.LoadMem(to, asm.RFP, -8, asm.DWord)})
 }
 
-// copyMember is: record[at:at+size] = object->member.
+// copyMember emits regRecord[at:at+size] = regObject->member.
 func (a *assembler) copyMember(at, size int32, structure, member string) asm.Instructions {
 	return append(loadAddress(asm.R1, regRecord, at), a.readMember(size, structure, member)...)
 }
 
-// readMember copies a member of object to where R1 points.
+// readMember emits a copy of regObject->member to the address in R1.
 func (a *assembler) readMember(size int32, structure, member string) asm.Instructions {
-	candidates, _ := a.types.AnyTypesByName(structure) // none is told below
+	candidates, _ := a.types.AnyTypesByName(structure) // a missing type is reported below
 	for _, t := range candidates {
 		if offset, ok := offsetOf(t, member); ok {
 			return append(loadAddress(asm.R3, regObject, int32(offset.Bytes())), asm.Mov.Imm(asm.R2, size), asm.FnProbeReadKernel.Call())
