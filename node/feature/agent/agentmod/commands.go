@@ -29,8 +29,8 @@ import (
 
 // What an agent may use of its host, in percent: LD/T 6.1.
 const (
-	agentMemory = 5
-	agentLink   = 10
+	maxMemoryPercent    = 5
+	maxBandwidthPercent = 10
 )
 
 func agentCommand() command.Command {
@@ -58,7 +58,7 @@ func runAgent(ctx context.Context, e command.Env, args []string) error {
 	f.StringVar(&cfg.Addr, "node", "", "")
 	f.StringVar(&cfg.Data, "data", "", "")
 	site, root, token := f.String("site", "", ""), f.String("root", "", ""), f.String("token-file", "", "")
-	files, journal, line := f.String("files", "", ""), f.Bool("journal", false, ""), f.Int("link", 0, "")
+	files, journal, linkMbps := f.String("files", "", ""), f.Bool("journal", false, ""), f.Int("link", 0, "")
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
@@ -72,11 +72,11 @@ func runAgent(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return fmt.Errorf("read the agent's token: %w", err)
 	}
-	cfg.Site, cfg.Token, cfg.Rate = identity.Site(*site), strings.TrimSpace(string(document.PlainText(text))), uploadRate(*line, os.DirFS("/sys/class/net"))
+	cfg.Site, cfg.Token, cfg.Rate = identity.Site(*site), strings.TrimSpace(string(document.PlainText(text))), uploadRate(*linkMbps, os.DirFS("/sys/class/net"))
 	if cfg.Inputs, err = agentInputs(*files, *journal); err != nil {
 		return err
 	}
-	limitAgent()
+	setMemoryLimit()
 	return agent.Run(ctx, cfg)
 }
 
@@ -98,14 +98,14 @@ func agentInputs(files string, journal bool) (inputs []collector.Input, err erro
 	return inputs, nil
 }
 
-func limitAgent() {
+func setMemoryLimit() {
 	if host, err := governor.Self()(); err == nil { // where the kernel does not say, there is no bound
-		debug.SetMemoryLimit(int64(host.Memory / 100 * agentMemory))
+		debug.SetMemoryLimit(int64(host.Memory / 100 * maxMemoryPercent))
 	}
 }
 
-// agentData is where an enrolled agent keeps its key and what waits to be sent.
-const agentData = "/var/lib/fengsui-agent"
+// defaultDataDir is where an enrolled agent keeps its key and what waits to be sent.
+const defaultDataDir = "/var/lib/fengsui-agent"
 
 func agentCommands() []command.Command {
 	return []command.Command{
@@ -134,14 +134,14 @@ installs only files whose SHA-256 is in FILE, as sha256sum prints it. With both,
 --watch adds to the files that are watched by default. --system is the root of the host's files, if not /.
 
     fengsui agent run --allow isolate,library --libraries /var/lib/clamav --watch /var/www --journal`,
-			Run: guardHost,
+			Run: runEnrolledAgent,
 		},
 		{
 			Name: "agent release", Args: "[--data DIR]", Summary: "end this host's isolation, without any network",
 			Help: "It works whether or not the agent runs. The site raises an alert when it is told.\n\n    fengsui agent release",
 			Run: func(_ context.Context, e command.Env, args []string) error {
 				f := command.NewFlags(e)
-				data := f.String("data", agentData, "")
+				data := f.String("data", defaultDataDir, "")
 				if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 					return err
 				}
@@ -164,8 +164,8 @@ installs only files whose SHA-256 is in FILE, as sha256sum prints it. With both,
 
 func enrolAgent(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e)
-	own, _ := os.Hostname() // the site says so if that is no name
-	name, data := f.String("name", strings.ToLower(own), ""), f.String("data", agentData, "")
+	hostname, _ := os.Hostname() // the site says so if that is no name
+	name, data := f.String("name", strings.ToLower(hostname), ""), f.String("data", defaultDataDir, "")
 	var nodes command.List
 	f.Var(&nodes, "node", "")
 	if err := f.ParseArgs(args, 1, 1, "the file of a token"); err != nil {
@@ -189,10 +189,10 @@ func enrolAgent(ctx context.Context, e command.Env, args []string) error {
 	return nil
 }
 
-func guardHost(ctx context.Context, e command.Env, args []string) (err error) {
+func runEnrolledAgent(ctx context.Context, e command.Env, args []string) (err error) {
 	f := command.NewFlags(e)
 	t := agent.Options{Watch: integrity.Watched(), Version: e.Version, Dial: agent.DialLink, Firewall: enforce.Isolator{}, AfterScan: resident.Shrink}
-	f.StringVar(&t.Data, "data", agentData, "")
+	f.StringVar(&t.Data, "data", defaultDataDir, "")
 	f.StringVar(&t.System, "system", "/", "")
 	f.StringVar(&t.Libraries, "libraries", "", "")
 	f.BoolVar(&t.Patches.Signed, "patch-signed", false, "")
@@ -201,21 +201,21 @@ func guardHost(ctx context.Context, e command.Env, args []string) (err error) {
 	f.DurationVar(&t.ScanInterval, "every", time.Minute, "")
 	f.Var((*command.List)(&t.Allow), "allow", "")
 	f.Var((*command.List)(&t.Watch), "watch", "")
-	files, journal, line := f.String("files", "", ""), f.Bool("journal", false, ""), f.Int("link", 0, "")
+	files, journal, linkMbps := f.String("files", "", ""), f.Bool("journal", false, ""), f.Int("link", 0, "")
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
 	if err := t.Check(); err != nil {
 		return command.Usagef("%v", err)
 	}
-	t.Rate = uploadRate(*line, os.DirFS("/sys/class/net"))
+	t.Rate = uploadRate(*linkMbps, os.DirFS("/sys/class/net"))
 	if t.Inputs, err = agentInputs(*files, *journal); err != nil {
 		return err
 	}
 	if t.Logger, err = telemetry.NewLogger(e.Stderr, "info", "text"); err != nil {
 		return err
 	}
-	limitAgent()
+	setMemoryLimit()
 	runtime.GOMAXPROCS(1) // whatever happens, the host keeps its other cores
 	debug.SetGCPercent(30)
 	return agent.RunEnrolled(ctx, t)

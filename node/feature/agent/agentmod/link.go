@@ -6,23 +6,23 @@ import (
 	"strings"
 )
 
-// linkDefault is the bandwidth in Mbit/s of a host whose network cards do not tell theirs, as those of virtual machines.
-const linkDefault = 100
+// defaultLinkMbps is the bandwidth in Mbit/s of a host whose network cards do not tell theirs, as those of virtual machines.
+const defaultLinkMbps = 100
 
 // uploadRate returns the bytes a second that an agent may send. Without --link it goes by the slowest network card in cards, which is /sys/class/net.
-func uploadRate(link int, cards fs.FS) int {
-	if link <= 0 {
-		link = 0
-		devices, _ := fs.Glob(cards, "*/device") // bridges and tunnels have none
+func uploadRate(linkMbps int, sysClassNet fs.FS) int {
+	if linkMbps <= 0 {
+		linkMbps = 0
+		devices, _ := fs.Glob(sysClassNet, "*/device") // bridges and tunnels have none
 		for _, device := range devices {
-			text, _ := fs.ReadFile(cards, strings.TrimSuffix(device, "device")+"speed") // fails for a card that is down
-			if speed, _ := strconv.Atoi(strings.TrimSpace(string(text))); speed > 0 && (link == 0 || speed < link) {
-				link = speed
+			text, _ := fs.ReadFile(sysClassNet, strings.TrimSuffix(device, "device")+"speed") // fails for a card that is down
+			if speed, _ := strconv.Atoi(strings.TrimSpace(string(text))); speed > 0 && (linkMbps == 0 || speed < linkMbps) {
+				linkMbps = speed
 			}
 		}
 	}
-	if link == 0 {
-		link = linkDefault
+	if linkMbps == 0 {
+		linkMbps = defaultLinkMbps
 	}
-	return link * 1_000_000 / 8 * agentLink / 100
+	return linkMbps * 1_000_000 / 8 * maxBandwidthPercent / 100
 }

@@ -31,7 +31,7 @@ func TestAgentLimitsItselfToATwentiethOfTheMemory(t *testing.T) {
 		t.Fatal(err)
 	}
 	before := debug.SetMemoryLimit(-1)
-	limitAgent()
+	setMemoryLimit()
 	if limit := uint64(debug.SetMemoryLimit(before)); limit > host.Memory/20 || limit < host.Memory/21 {
 		t.Errorf("a limit of %d bytes on a host with %d", limit, host.Memory)
 	}
