@@ -27,7 +27,7 @@ import (
 	"fengsui/node/siem/sensor/governor"
 )
 
-// What an agent may use of its host, in percent: LD/T 6.1.
+// These are the shares of its host's resources that an agent may use, from LD/T 6.1.
 const (
 	maxMemoryPercent    = 5
 	maxBandwidthPercent = 10
@@ -99,12 +99,12 @@ func agentInputs(files string, journal bool) (inputs []collector.Input, err erro
 }
 
 func setMemoryLimit() {
-	if host, err := governor.Self()(); err == nil { // where the kernel does not say, there is no bound
+	if host, err := governor.Self()(); err == nil { // if the memory size is unknown, there is no limit
 		debug.SetMemoryLimit(int64(host.Memory / 100 * maxMemoryPercent))
 	}
 }
 
-// defaultDataDir is where an enrolled agent keeps its key and what waits to be sent.
+// defaultDataDir is where an enrolled agent keeps its key and its unsent data.
 const defaultDataDir = "/var/lib/fengsui-agent"
 
 func agentCommands() []command.Command {
@@ -164,7 +164,7 @@ installs only files whose SHA-256 is in FILE, as sha256sum prints it. With both,
 
 func enrolAgent(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e)
-	hostname, _ := os.Hostname() // the site says so if that is no name
+	hostname, _ := os.Hostname() // the site rejects an invalid name
 	name, data := f.String("name", strings.ToLower(hostname), ""), f.String("data", defaultDataDir, "")
 	var nodes command.List
 	f.Var(&nodes, "node", "")
@@ -216,7 +216,7 @@ func runEnrolledAgent(ctx context.Context, e command.Env, args []string) (err er
 		return err
 	}
 	setMemoryLimit()
-	runtime.GOMAXPROCS(1) // whatever happens, the host keeps its other cores
+	runtime.GOMAXPROCS(1) // never use more than one of the host's cores
 	debug.SetGCPercent(30)
 	return agent.RunEnrolled(ctx, t)
 }

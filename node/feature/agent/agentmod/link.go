@@ -6,16 +6,17 @@ import (
 	"strings"
 )
 
-// defaultLinkMbps is the bandwidth in Mbit/s of a host whose network cards do not tell theirs, as those of virtual machines.
+// defaultLinkMbps is the bandwidth assumed for a host whose network interfaces report no speed, as in virtual machines.
 const defaultLinkMbps = 100
 
-// uploadRate returns the bytes a second that an agent may send. Without --link it goes by the slowest network card in cards, which is /sys/class/net.
+// uploadRate returns the bytes a second that an agent may send. Without --link, it uses the speed of the slowest
+// network interface in /sys/class/net.
 func uploadRate(linkMbps int, sysClassNet fs.FS) int {
 	if linkMbps <= 0 {
 		linkMbps = 0
 		devices, _ := fs.Glob(sysClassNet, "*/device") // bridges and tunnels have none
 		for _, device := range devices {
-			text, _ := fs.ReadFile(sysClassNet, strings.TrimSuffix(device, "device")+"speed") // fails for a card that is down
+			text, _ := fs.ReadFile(sysClassNet, strings.TrimSuffix(device, "device")+"speed") // fails for an interface that is down
 			if speed, _ := strconv.Atoi(strings.TrimSpace(string(text))); speed > 0 && (linkMbps == 0 || speed < linkMbps) {
 				linkMbps = speed
 			}

@@ -1,4 +1,4 @@
-// Package agentmod has the commands that run on a watched host. They need no node in their process.
+// Package agentmod provides the commands that run on a monitored host. They need no node in their process.
 package agentmod
 
 import (
