@@ -1,4 +1,5 @@
-// Package agenttest gives tests a system of their own in a directory, with packages that the real dpkg installs there.
+// Package agenttest creates a fake system root in a directory for tests, with packages that the real dpkg can install
+// there.
 package agenttest
 
 import (
@@ -45,7 +46,7 @@ func System(t testing.TB, name, version string) string {
 	return root
 }
 
-// Deb builds such a package and returns its path.
+// Deb builds a package like the one that System installs, and returns its path.
 func Deb(t testing.TB, name, version string) string {
 	t.Helper()
 	tree := filepath.Join(t.TempDir(), name)
