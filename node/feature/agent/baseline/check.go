@@ -96,10 +96,10 @@ func parse(text string) (d document, err error) {
 	if len(text) > textMax {
 		return d, fmt.Errorf("a baseline has at most %d bytes", textMax)
 	}
-	file, wrong := yamltext.Parse([]byte(text))
+	file, parseErr := yamltext.Parse([]byte(text))
 	switch {
-	case wrong != nil:
-		return d, wrong
+	case parseErr != nil:
+		return d, parseErr
 	case len(file.Docs) > 1:
 		return d, errors.New("a baseline is one YAML document")
 	case len(file.Docs) == 0 || file.Docs[0].Body == nil:

@@ -24,8 +24,8 @@ const (
 )
 
 const (
-	filesMax = 256 // of one check
-	fileMax  = 1 << 20
+	filesMax     = 256 // of one check
+	fileBytesMax = 1 << 20
 )
 
 // Result is what one check came to.
@@ -39,17 +39,17 @@ type Result struct {
 func Run(checks []Check, root string, programs []inventory.Program) []Result {
 	results := make([]Result, len(checks))
 	for i := range checks {
-		p := probe{Check: &checks[i], root: strings.TrimSuffix(root, "/")}
+		p := checkRun{Check: &checks[i], root: strings.TrimSuffix(root, "/")}
 		for _, pattern := range p.Files {
 			found, _ := filepath.Glob(p.root + pattern) // Compile has tried the pattern
 			p.paths = append(p.paths, found[:min(len(found), filesMax-len(p.paths))]...)
 		}
-		switch holds, found, err := p.run(programs); {
+		switch passed, found, err := p.run(programs); {
 		case len(p.Files) > 0 && len(p.paths) == 0:
 			results[i] = Result{p.ID, Absent, ""}
 		case err != nil:
 			results[i] = Result{p.ID, Unreadable, err.Error()}
-		case holds:
+		case passed:
 			results[i] = Result{p.ID, Passed, found}
 		default:
 			results[i] = Result{p.ID, Failed, found}
@@ -58,47 +58,47 @@ func Run(checks []Check, root string, programs []inventory.Program) []Result {
 	return results
 }
 
-// probe is a check on one system.
-type probe struct {
+// checkRun is a check on one system.
+type checkRun struct {
 	*Check
 	root  string
 	paths []string
 }
 
-func (p *probe) run(programs []inventory.Program) (holds bool, found string, err error) {
+func (c *checkRun) run(programs []inventory.Program) (passed bool, found string, err error) {
 	switch {
-	case p.Setting != nil:
-		return p.setting()
-	case p.Mode != "":
-		for _, path := range p.paths {
-			if info, err := os.Stat(path); err == nil && uint64(info.Mode().Perm())&^p.mode != 0 {
-				return false, fmt.Sprintf("%s: %o", path[len(p.root):], info.Mode().Perm()), nil
+	case c.Setting != nil:
+		return c.checkSetting()
+	case c.Mode != "":
+		for _, path := range c.paths {
+			if info, err := os.Stat(path); err == nil && uint64(info.Mode().Perm())&^c.mode != 0 {
+				return false, fmt.Sprintf("%s: %o", path[len(c.root):], info.Mode().Perm()), nil
 			}
 		}
 		return true, "", nil
-	case len(p.Running) > 0:
-		if slices.ContainsFunc(programs, func(r inventory.Program) bool { return slices.Contains(p.Running, filepath.Base(r.Path)) }) {
+	case len(c.Running) > 0:
+		if slices.ContainsFunc(programs, func(r inventory.Program) bool { return slices.Contains(c.Running, filepath.Base(r.Path)) }) {
 			return true, "", nil
 		}
-		return false, fmt.Sprintf("none of these programs runs: %s", strings.Join(p.Running, ", ")), nil
-	case len(p.Closed) > 0:
+		return false, fmt.Sprintf("none of these programs runs: %s", strings.Join(c.Running, ", ")), nil
+	case len(c.Closed) > 0:
 		for _, r := range programs {
-			if i := slices.IndexFunc(r.Ports, func(o inventory.Port) bool { return slices.Contains(p.Closed, o.Number) }); i >= 0 {
+			if i := slices.IndexFunc(r.Ports, func(o inventory.Port) bool { return slices.Contains(c.Closed, o.Number) }); i >= 0 {
 				return false, fmt.Sprintf("%s: %d/%s", r.Path, r.Ports[i].Number, r.Ports[i].Transport), nil
 			}
 		}
 		return true, "", nil
 	}
-	err = p.lines(func(where, line string) bool {
-		if found == "" && p.pattern.MatchString(line) {
+	err = c.eachLine(func(where, line string) bool {
+		if found == "" && c.pattern.MatchString(line) {
 			found = where
 		}
 		return found == ""
 	})
-	if found == "" && p.Has != "" && len(p.paths) > 0 {
-		return false, fmt.Sprintf("the required line is missing from %s", p.paths[0][len(p.root):]), err
+	if found == "" && c.Has != "" && len(c.paths) > 0 {
+		return false, fmt.Sprintf("the required line is missing from %s", c.paths[0][len(c.root):]), err
 	}
-	return (found != "") == (p.Has != ""), found, err
+	return (found != "") == (c.Has != ""), found, err
 }
 
 func (s *Setting) allows(value string) bool {
@@ -118,11 +118,11 @@ type block struct {
 	assignment
 }
 
-func (p *probe) setting() (holds bool, found string, err error) {
-	s := p.Setting
+func (c *checkRun) checkSetting() (passed bool, found string, err error) {
+	s := c.Setting
 	general := assignment{value: s.Default}
 	var blocks []block
-	err = p.lines(func(where, line string) bool {
+	err = c.eachLine(func(where, line string) bool {
 		words, file := strings.FieldsFunc(line, func(r rune) bool { return strings.ContainsRune(" \t=\"';", r) }), where[:strings.LastIndexByte(where, ':')]
 		if s.Key == "" {
 			words = slices.Insert(words, 0, "")
@@ -155,7 +155,7 @@ func (p *probe) setting() (holds bool, found string, err error) {
 			return false, fmt.Sprintf("%s: %s %.40s (%s)", b.where, s.Key, b.value, s.Blocks), err
 		}
 	}
-	name := cmp.Or(s.Key, p.Files[0])
+	name := cmp.Or(s.Key, c.Files[0])
 	switch {
 	case general.where != "":
 		found = general.where + ": " + strings.TrimSpace(fmt.Sprintf("%s %.40s", s.Key, general.value))
@@ -167,41 +167,41 @@ func (p *probe) setting() (holds bool, found string, err error) {
 	return s.allows(general.value), found, err
 }
 
-// lines shows the lines of the files without their comments. When each says false, the next file begins.
-func (p *probe) lines(each func(where, line string) bool) error {
-	for _, path := range p.paths {
+// eachLine shows the lines of the files without their comments. When each says false, the next file begins.
+func (c *checkRun) eachLine(each func(where, line string) bool) error {
+	for _, path := range c.paths {
 		if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 			continue
 		}
-		if p.Own && !p.public(path) {
-			return fmt.Errorf("%s is not for everybody to read, and so not for a site's own check", path[len(p.root):])
+		if c.Own && !c.isWorldReadable(path) {
+			return fmt.Errorf("%s is not for everybody to read, and so not for a site's own check", path[len(c.root):])
 		}
 		f, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0)
 		if err != nil {
 			return err
 		}
-		s := bufio.NewScanner(io.LimitReader(f, fileMax))
+		s := bufio.NewScanner(io.LimitReader(f, fileBytesMax))
 		for n := 1; s.Scan(); n++ {
 			line, _, _ := strings.Cut(strings.TrimSpace(s.Text()), " #")
-			if line == "" || line[0] == '#' || p.except != nil && p.except.MatchString(line) {
+			if line == "" || line[0] == '#' || c.except != nil && c.except.MatchString(line) {
 				continue
 			}
-			if !each(fmt.Sprintf("%s:%d", path[len(p.root):], n), line) {
+			if !each(fmt.Sprintf("%s:%d", path[len(c.root):], n), line) {
 				break
 			}
 		}
 		_ = f.Close() // only read
 		if s.Err() != nil {
-			return fmt.Errorf("read %s: %w", path[len(p.root):], s.Err())
+			return fmt.Errorf("read %s: %w", path[len(c.root):], s.Err())
 		}
 	}
 	return nil
 }
 
-// public tells whether every account may read a file and reach it.
-func (p *probe) public(path string) bool {
+// isWorldReadable tells whether every account may read a file and reach it.
+func (c *checkRun) isWorldReadable(path string) bool {
 	path, err := filepath.EvalSymlinks(path)
-	for need := os.FileMode(0o004); err == nil && path != p.root && path != "/"; path, need = filepath.Dir(path), 0o001 {
+	for need := os.FileMode(0o004); err == nil && path != c.root && path != "/"; path, need = filepath.Dir(path), 0o001 {
 		if info, err := os.Stat(path); err != nil || info.Mode()&need == 0 {
 			return false
 		}
