@@ -19,20 +19,20 @@ import (
 //go:embed shipped.yaml
 var shipped string
 
-// Bounds of a site's own text.
+// These are the limits on a site's own baseline document.
 const (
 	textMax    = 64 << 10
 	checksMax  = 200
 	patternMax = 512
 )
 
-// Words is a text in both languages.
+// Words is a text in Chinese and English.
 type Words struct {
 	ZH string `json:"zh" yaml:"zh"`
 	EN string `json:"en" yaml:"en"`
 }
 
-// Check is one thing that must hold.
+// Check is one requirement on a host's configuration.
 type Check struct {
 	ID       string `json:"id" yaml:"id"`
 	Clause   string `json:"clause,omitempty" yaml:"clause"`
@@ -41,25 +41,25 @@ type Check struct {
 	Mend     string `json:"mend,omitempty" yaml:"mend" doc:"the line or command that puts it right"`
 	Own      bool   `json:"own,omitempty" yaml:"-"`
 
-	Files   []string `json:"-" yaml:"files"` // patterns; where none matches, the check does not apply
+	Files   []string `json:"-" yaml:"files"` // glob patterns; if none matches, the check does not apply
 	Setting *Setting `json:"-" yaml:"setting"`
-	Has     string   `json:"-" yaml:"has"`     // some line matches
-	Lacks   string   `json:"-" yaml:"lacks"`   // no line matches
-	Except  string   `json:"-" yaml:"except"`  // lines that do not count
-	Mode    string   `json:"-" yaml:"mode"`    // the most that the files permit, in octal
-	Running []string `json:"-" yaml:"running"` // one of these programs
-	Closed  []uint16 `json:"-" yaml:"closed"`  // ports
+	Has     string   `json:"-" yaml:"has"`     // a pattern that some line must match
+	Lacks   string   `json:"-" yaml:"lacks"`   // a pattern that no line may match
+	Except  string   `json:"-" yaml:"except"`  // a pattern of lines to ignore
+	Mode    string   `json:"-" yaml:"mode"`    // the maximum permissions of the files, in octal
+	Running []string `json:"-" yaml:"running"` // one of these programs must be running
+	Closed  []uint16 `json:"-" yaml:"closed"`  // ports that must not be listening
 
 	pattern, except *regexp.Regexp
 	mode            uint64
 }
 
-// Setting is a line "key value" or "key = value", and what its value may be.
+// Setting describes a "key value" or "key = value" line, and its permitted values.
 type Setting struct {
-	Key     string   `yaml:"key"`    // "": the line is the value
-	First   bool     `yaml:"first"`  // the first line counts, not the last
+	Key     string   `yaml:"key"`    // if empty, the whole line is the value
+	First   bool     `yaml:"first"`  // the first occurrence wins, not the last
 	Until   string   `yaml:"until"`  // the key at which a file's general part ends
-	Blocks  string   `yaml:"blocks"` // the key that begins a block of exceptions, whose value must hold too
+	Blocks  string   `yaml:"blocks"` // the key that starts a block of overrides, whose values must comply too
 	Default string   `yaml:"default"`
 	Is      []string `yaml:"is"`
 	Between []int64  `yaml:"between"`
@@ -70,7 +70,8 @@ type document struct {
 	Checks []Check  `yaml:"checks"`
 }
 
-// Compile returns the shipped checks, without those that a site's own text skips or replaces, and then its own. The text may be empty.
+// Compile returns the shipped checks, except those that the site's own document skips or replaces, followed by the
+// site's checks. own may be empty.
 func Compile(own string) ([]Check, error) {
 	base, err := parse(shipped)
 	if err != nil {
@@ -106,7 +107,7 @@ func parse(text string) (d document, err error) {
 		return d, nil
 	}
 	defer func() {
-		if recover() != nil { // the library's decoder does on some tags
+		if recover() != nil { // the YAML decoder panics on some tags
 			err = errors.New("the baseline is not plain YAML")
 		}
 	}()

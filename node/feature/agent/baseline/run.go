@@ -15,7 +15,7 @@ import (
 	"fengsui/node/feature/agent/inventory"
 )
 
-// What a check can come to.
+// These are the possible states of a Result.
 const (
 	Passed     = "passed"
 	Failed     = "failed"
@@ -24,24 +24,24 @@ const (
 )
 
 const (
-	filesMax     = 256 // of one check
+	filesMax     = 256 // per check
 	fileBytesMax = 1 << 20
 )
 
-// Result is what one check came to.
+// Result is the outcome of one check.
 type Result struct {
 	Check string `json:"check"`
 	State string `json:"state" doc:"passed, failed, absent or unreadable"`
 	Found string `json:"found,omitempty" doc:"where, and the value of a setting; never a whole line"`
 }
 
-// Run holds the system under root against the checks.
+// Run evaluates the checks against the system under root.
 func Run(checks []Check, root string, programs []inventory.Program) []Result {
 	results := make([]Result, len(checks))
 	for i := range checks {
 		p := checkRun{Check: &checks[i], root: strings.TrimSuffix(root, "/")}
 		for _, pattern := range p.Files {
-			found, _ := filepath.Glob(p.root + pattern) // Compile has tried the pattern
+			found, _ := filepath.Glob(p.root + pattern) // Compile has validated the pattern
 			p.paths = append(p.paths, found[:min(len(found), filesMax-len(p.paths))]...)
 		}
 		switch passed, found, err := p.run(programs); {
@@ -58,7 +58,7 @@ func Run(checks []Check, root string, programs []inventory.Program) []Result {
 	return results
 }
 
-// checkRun is a check on one system.
+// checkRun is the evaluation of one check on one system.
 type checkRun struct {
 	*Check
 	root  string
@@ -114,7 +114,7 @@ type assignment struct{ value, where string }
 // block is the part of a file from one line with Setting.Blocks to the next.
 type block struct {
 	file string
-	all  bool // "Match all": it overrides the general part for everybody
+	all  bool // "Match all": overrides the general part for all users
 	assignment
 }
 
@@ -139,7 +139,7 @@ func (c *checkRun) checkSetting() (passed bool, found string, err error) {
 		if n := len(blocks); n > 0 && blocks[n-1].file == file {
 			to = &blocks[n-1].assignment
 		}
-		// The key may stand anywhere: behind "export", or among the arguments of a PAM module.
+		// The key may appear anywhere in the line, such as after "export" or among the arguments of a PAM module.
 		i := slices.IndexFunc(words, func(w string) bool { return strings.EqualFold(w, s.Key) })
 		if i >= 0 && i+1 < len(words) && (to.where == "" || !s.First) {
 			*to = assignment{words[i+1], where}
@@ -167,7 +167,8 @@ func (c *checkRun) checkSetting() (passed bool, found string, err error) {
 	return s.allows(general.value), found, err
 }
 
-// eachLine shows the lines of the files without their comments. When each says false, the next file begins.
+// eachLine calls each for the lines of the files, with comments removed. If each returns false, the rest of that file
+// is skipped.
 func (c *checkRun) eachLine(each func(where, line string) bool) error {
 	for _, path := range c.paths {
 		if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
@@ -190,7 +191,7 @@ func (c *checkRun) eachLine(each func(where, line string) bool) error {
 				break
 			}
 		}
-		_ = f.Close() // only read
+		_ = f.Close() // read-only file
 		if s.Err() != nil {
 			return fmt.Errorf("read %s: %w", path[len(c.root):], s.Err())
 		}
@@ -198,7 +199,7 @@ func (c *checkRun) eachLine(each func(where, line string) bool) error {
 	return nil
 }
 
-// isWorldReadable tells whether every account may read a file and reach it.
+// isWorldReadable reports whether every user can read a file and traverse the directories above it.
 func (c *checkRun) isWorldReadable(path string) bool {
 	path, err := filepath.EvalSymlinks(path)
 	for need := os.FileMode(0o004); err == nil && path != c.root && path != "/"; path, need = filepath.Dir(path), 0o001 {
