@@ -75,7 +75,7 @@ func (e *enrolledAgent) scanHost(ctx context.Context) error {
 
 func (e *enrolledAgent) scanFiles(ctx context.Context, versions map[string]string) error {
 	f := &e.files
-	e.recordTaskResult("watch files", integrity.Idle(e.System, e.Watch))
+	e.recordTaskResult("watch files", integrity.CheckPatternsMatch(e.System, e.Watch))
 	index, changes, err := integrity.Scan(ctx, e.System, e.Watch, f.Index)
 	if err != nil {
 		return err

@@ -191,7 +191,7 @@ func enrolAgent(ctx context.Context, e command.Env, args []string) error {
 
 func runEnrolledAgent(ctx context.Context, e command.Env, args []string) (err error) {
 	f := command.NewFlags(e)
-	t := agent.Options{Watch: integrity.Watched(), Version: e.Version, Dial: agent.DialLink, Firewall: enforce.Isolator{}, AfterScan: resident.Shrink}
+	t := agent.Options{Watch: integrity.DefaultPatterns(), Version: e.Version, Dial: agent.DialLink, Firewall: enforce.Isolator{}, AfterScan: resident.Shrink}
 	f.StringVar(&t.Data, "data", defaultDataDir, "")
 	f.StringVar(&t.System, "system", "/", "")
 	f.StringVar(&t.Libraries, "libraries", "", "")

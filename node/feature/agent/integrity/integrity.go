@@ -18,17 +18,17 @@ import (
 )
 
 const (
-	filesMax  = 20_000
-	reserved  = filesMax / 10 // of them, for patterns that have few: who floods a directory must not hide what is new elsewhere
-	few       = filesMax / 5
-	hashedMax = 256 << 20 // a larger file is known by its size and time
+	filesMax        = 20_000
+	reservedSlots   = filesMax / 10 // of them, for patterns that have few: who floods a directory must not hide what is new elsewhere
+	smallPatternMax = filesMax / 5
+	hashedBytesMax  = 256 << 20 // a larger file is known by its size and time
 
 	// The kernel's clock for files is coarse: one written just before a scan may be written again with the same time.
-	settling = 2 * time.Second
+	ctimeSettleTime = 2 * time.Second
 )
 
-// Watched is what every agent watches: who may log in, what starts by itself, and the programs.
-func Watched() []string {
+// DefaultPatterns is what every agent watches: who may log in, what starts by itself, and the programs.
+func DefaultPatterns() []string {
 	return []string{
 		"/etc/passwd", "/etc/shadow", "/etc/group", "/etc/sudoers", "/etc/sudoers.d", "/etc/pam.d", "/etc/ssh", "/root/.ssh/authorized_keys", "/home/*/.ssh/authorized_keys",
 		"/etc/ld.so.preload", "/etc/profile", "/etc/profile.d", "/etc/rc.local", "/etc/cron*", "/var/spool/cron", "/etc/systemd/system", "/etc/init.d", "/etc/hosts",
@@ -69,84 +69,84 @@ func (f File) String() string {
 func Scan(ctx context.Context, root string, patterns []string, old Index) (Index, []Change, error) {
 	root = strings.TrimSuffix(root, "/")
 	now, index := time.Now(), Index{Patterns: patterns, Files: make(map[string]File, len(old.Files))}
-	room := filesMax - len(old.Files) // a flood of new files must not push known ones out
+	freeSlots := filesMax - len(old.Files) // a flood of new files must not push known ones out
 	var changes []Change
-	var has int // files of the pattern in hand
-	visit := func(path string, d fs.DirEntry, err error) error {
-		name := readable(path[len(root):])
+	var patternFiles int // files of the pattern in hand
+	scanEntry := func(path string, d fs.DirEntry, err error) error {
+		name := escapeName(path[len(root):])
 		if _, done := index.Files[name]; done || err != nil || d.IsDir() {
 			return ctx.Err()
 		}
-		was, known := old.Files[name]
+		previous, known := old.Files[name]
 		if !known {
-			if room <= 0 || room <= reserved && has > few {
+			if freeSlots <= 0 || freeSlots <= reservedSlots && patternFiles > smallPatternMax {
 				index.Left++
 				return nil
 			}
-			room, has = room-1, has+1
+			freeSlots, patternFiles = freeSlots-1, patternFiles+1
 		}
-		is, there := look(path, was, now)
-		if !there {
+		current, exists := inspectFile(path, previous, now)
+		if !exists {
 			return nil
 		}
-		index.Files[name] = is
+		index.Files[name] = current
 		switch {
 		case !known && covers(old.Patterns, name):
-			changes = append(changes, Change{Path: name, What: "added", After: is.String(), At: now})
-		case known && is.Digest != was.Digest:
-			changes = append(changes, Change{Path: name, What: "content", Before: was.String(), After: is.String(), At: now})
-		case known && (is.Mode != was.Mode || is.UID != was.UID || is.GID != was.GID):
-			changes = append(changes, Change{Path: name, What: "rights", Before: was.String(), After: is.String(), At: now})
+			changes = append(changes, Change{Path: name, What: "added", After: current.String(), At: now})
+		case known && current.Digest != previous.Digest:
+			changes = append(changes, Change{Path: name, What: "content", Before: previous.String(), After: current.String(), At: now})
+		case known && (current.Mode != previous.Mode || current.UID != previous.UID || current.GID != previous.GID):
+			changes = append(changes, Change{Path: name, What: "rights", Before: previous.String(), After: current.String(), At: now})
 		}
 		return ctx.Err()
 	}
 	for _, pattern := range patterns {
-		has = old.count(pattern)
+		patternFiles = old.count(pattern)
 		tops, err := filepath.Glob(root + pattern)
 		for i := 0; err == nil && i < len(tops); i++ {
-			err = filepath.WalkDir(tops[i], visit)
+			err = filepath.WalkDir(tops[i], scanEntry)
 		}
 		if err != nil {
 			return old, nil, fmt.Errorf("look at %s: %w", pattern, err)
 		}
 	}
-	for name, was := range old.Files {
-		if _, there := index.Files[name]; !there && covers(patterns, name) {
-			changes = append(changes, Change{Path: name, What: "removed", Before: was.String(), At: now})
+	for name, previous := range old.Files {
+		if _, exists := index.Files[name]; !exists && covers(patterns, name) {
+			changes = append(changes, Change{Path: name, What: "removed", Before: previous.String(), At: now})
 		}
 	}
 	slices.SortFunc(changes, func(a, b Change) int { return cmp.Compare(a.Path, b.Path) })
 	return index, changes, nil
 }
 
-// Idle says which of the owner's patterns watch nothing. Those of Watched need not exist on every host.
-func Idle(root string, patterns []string) error {
-	var idle []string
+// CheckPatternsMatch says which of the owner's patterns watch nothing. Those of DefaultPatterns need not exist on every host.
+func CheckPatternsMatch(root string, patterns []string) error {
+	var unmatched []string
 	for _, pattern := range patterns {
-		if slices.Contains(Watched(), pattern) {
+		if slices.Contains(DefaultPatterns(), pattern) {
 			continue
 		}
 		tops, _ := filepath.Glob(strings.TrimSuffix(root, "/") + pattern) // Scan reports a bad pattern
 		if !slices.ContainsFunc(tops, func(path string) bool { return !linksToDirectory(path) }) {
-			idle = append(idle, pattern)
+			unmatched = append(unmatched, pattern)
 		}
 	}
-	if len(idle) > 0 {
-		return fmt.Errorf("--watch matches nothing, or only a link to a directory, which is not followed: %s", strings.Join(idle, ", "))
+	if len(unmatched) > 0 {
+		return fmt.Errorf("--watch matches nothing, or only a link to a directory, which is not followed: %s", strings.Join(unmatched, ", "))
 	}
 	return nil
 }
 
 func linksToDirectory(path string) bool {
-	_, notLink := os.Readlink(path)
+	_, linkErr := os.Readlink(path)
 	info, err := os.Stat(path)
-	return notLink == nil && err == nil && info.IsDir()
+	return linkErr == nil && err == nil && info.IsDir()
 }
 
 // count is how many files a pattern covers.
-func (x Index) count(pattern string) (n int) {
+func (i Index) count(pattern string) (n int) {
 	literal := pattern[:strings.IndexAny(pattern+"*", `*?[\`)]
-	for name := range x.Files {
+	for name := range i.Files {
 		if strings.HasPrefix(name, literal) && covers([]string{pattern}, name) {
 			n++
 		}
@@ -154,8 +154,8 @@ func (x Index) count(pattern string) (n int) {
 	return n
 }
 
-// readable escapes bytes that are no UTF-8, as in names written in GBK: JSON would make all of them alike.
-func readable(name string) string {
+// escapeName escapes bytes that are no UTF-8, as in names written in GBK: JSON would make all of them alike.
+func escapeName(name string) string {
 	if utf8.ValidString(name) {
 		return name
 	}
@@ -175,38 +175,38 @@ func covers(patterns []string, name string) bool {
 	return false
 }
 
-func look(path string, was File, now time.Time) (is File, there bool) {
+func inspectFile(path string, previous File, now time.Time) (current File, exists bool) {
 	var st syscall.Stat_t
 	if syscall.Lstat(path, &st) != nil {
-		return is, false
+		return current, false
 	}
-	is = File{Mode: st.Mode, UID: st.Uid, GID: st.Gid, Stamp: st.Ctim.Nano()}
+	current = File{Mode: st.Mode, UID: st.Uid, GID: st.Gid, Stamp: st.Ctim.Nano()}
 	switch kind := st.Mode & syscall.S_IFMT; {
-	case is.Stamp == was.Stamp:
-		is.Digest = was.Digest
+	case current.Stamp == previous.Stamp:
+		current.Digest = previous.Digest
 	case kind == syscall.S_IFLNK:
 		target, _ := os.Readlink(path)
-		is.Digest = gmcrypto.SM3([]byte(target))
+		current.Digest = gmcrypto.SM3([]byte(target))
 	case kind == syscall.S_IFREG:
 		sum := gmcrypto.NewSM3()
-		if st.Size > hashedMax || read(sum, path, hashedMax, func(*os.File) bool { return true }) != nil {
-			_, _ = fmt.Fprint(sum, st.Size, is.Stamp) // a hash takes everything
+		if st.Size > hashedBytesMax || copyRegularFile(sum, path, hashedBytesMax, func(*os.File) bool { return true }) != nil {
+			_, _ = fmt.Fprint(sum, st.Size, current.Stamp) // a hash takes everything
 		}
-		sum.Sum(is.Digest[:0])
+		sum.Sum(current.Digest[:0])
 	}
-	if now.Sub(time.Unix(0, is.Stamp)).Abs() < settling {
-		is.Stamp = 0
+	if now.Sub(time.Unix(0, current.Stamp)).Abs() < ctimeSettleTime {
+		current.Stamp = 0
 	}
-	return is, true
+	return current, true
 }
 
 // CopyPublic reads at most so much of a file under root, if every account could do so.
-func CopyPublic(to io.Writer, root, name string, most int64) error {
+func CopyPublic(to io.Writer, root, name string, maxBytes int64) error {
 	root, err := filepath.EvalSymlinks(root)
 	if err != nil {
 		return err
 	}
-	return read(to, filepath.Join(root, name), most, func(f *os.File) bool {
+	return copyRegularFile(to, filepath.Join(root, name), maxBytes, func(f *os.File) bool {
 		if info, err := f.Stat(); err != nil || info.Mode()&0o004 == 0 {
 			return false
 		}
@@ -220,16 +220,16 @@ func CopyPublic(to io.Writer, root, name string, most int64) error {
 	})
 }
 
-// read copies at most so much of a file that somebody may have turned into a link or a pipe meanwhile.
-func read(to io.Writer, path string, most int64, may func(*os.File) bool) error {
+// copyRegularFile copies at most so much of a file that somebody may have turned into a link or a pipe meanwhile.
+func copyRegularFile(to io.Writer, path string, maxBytes int64, allowed func(*os.File) bool) error {
 	f, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NOFOLLOW|syscall.O_NONBLOCK, 0)
 	if err != nil {
 		return err
 	}
 	defer f.Close()
-	if info, err := f.Stat(); err != nil || !info.Mode().IsRegular() || !may(f) {
+	if info, err := f.Stat(); err != nil || !info.Mode().IsRegular() || !allowed(f) {
 		return fmt.Errorf("%s is no plain file, or not to be read", path)
 	}
-	_, err = io.Copy(to, io.LimitReader(f, most))
+	_, err = io.Copy(to, io.LimitReader(f, maxBytes))
 	return err
 }

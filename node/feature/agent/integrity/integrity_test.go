@@ -50,11 +50,11 @@ func TestPatternsThatWatchNothingAreNamed(t *testing.T) {
 	if err := errors.Join(os.Mkdir(root+"/empty", 0o755), os.Symlink("srv/www", root+"/www")); err != nil {
 		t.Fatal(err)
 	}
-	good := append(Watched(), "/srv/*", "/empty")
-	if err := Idle(root, good); err != nil {
+	good := append(DefaultPatterns(), "/srv/*", "/empty")
+	if err := CheckPatternsMatch(root, good); err != nil {
 		t.Error(err)
 	}
-	if err := Idle(root, append(good, "/wwww", "/srv/*.php", "/www")); err == nil || !strings.HasSuffix(err.Error(), ": /wwww, /srv/*.php, /www") {
+	if err := CheckPatternsMatch(root, append(good, "/wwww", "/srv/*.php", "/www")); err == nil || !strings.HasSuffix(err.Error(), ": /wwww, /srv/*.php, /www") {
 		t.Error(err)
 	}
 }
