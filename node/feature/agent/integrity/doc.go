@@ -1,5 +1,5 @@
-// Package integrity notices files that were added, removed or changed: in content, mode, owner, or where a link points.
+// Package integrity detects files that were added, removed or changed in content, mode, owner or link target.
 //
-// A scan reads only files whose inode has changed since the last, by the time that the kernel keeps and no program can set back. It follows no link and
-// opens no device. What was changed and changed back between two scans is not seen.
+// A scan reads only the files whose inode change time (ctime), which no program can set back, differs from the last
+// scan. It follows no links and opens no devices. A change that is reverted between two scans is not detected.
 package integrity

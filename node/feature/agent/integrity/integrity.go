@@ -19,15 +19,16 @@ import (
 
 const (
 	filesMax        = 20_000
-	reservedSlots   = filesMax / 10 // of them, for patterns that have few: who floods a directory must not hide what is new elsewhere
+	reservedSlots   = filesMax / 10 // kept for patterns with few files, so that flooding one directory cannot hide new files elsewhere
 	smallPatternMax = filesMax / 5
-	hashedBytesMax  = 256 << 20 // a larger file is known by its size and time
+	hashedBytesMax  = 256 << 20 // a larger file is identified by its size and ctime
 
-	// The kernel's clock for files is coarse: one written just before a scan may be written again with the same time.
+	// File timestamps are coarse, so a file written just before a scan can be written again with the same ctime.
 	ctimeSettleTime = 2 * time.Second
 )
 
-// DefaultPatterns is what every agent watches: who may log in, what starts by itself, and the programs.
+// DefaultPatterns returns the paths that every agent monitors: login configuration, autostart configuration and
+// executables.
 func DefaultPatterns() []string {
 	return []string{
 		"/etc/passwd", "/etc/shadow", "/etc/group", "/etc/sudoers", "/etc/sudoers.d", "/etc/pam.d", "/etc/ssh", "/root/.ssh/authorized_keys", "/home/*/.ssh/authorized_keys",
@@ -36,19 +37,19 @@ func DefaultPatterns() []string {
 	}
 }
 
-// File is what is remembered of one.
+// File is the recorded state of one file.
 type File struct {
 	Digest   gmcrypto.Fingerprint // SM3 of the content, or of a link's target
 	Mode     uint32
 	UID, GID uint32
-	Stamp    int64 // of the inode's last change; 0: read it again
+	Stamp    int64 // ctime in nanoseconds; 0 forces a reread at the next scan
 }
 
 // Index is the outcome of a scan.
 type Index struct {
 	Patterns []string
 	Files    map[string]File
-	Left     int // files beyond the bound, which are not watched
+	Left     int // files beyond the limit, which are not monitored
 }
 
 // Change is a difference between two scans.
@@ -65,13 +66,14 @@ func (f File) String() string {
 	return fmt.Sprintf("%04o %d:%d %x", f.Mode&0o7777, f.UID, f.GID, f.Digest[:])
 }
 
-// Scan looks at what the patterns name under root, and says how it differs from old. What comes under watch, or leaves it, is no change.
+// Scan indexes the files under root that the patterns match, and returns the differences from old. A file that enters
+// or leaves the index because the patterns changed is not a change.
 func Scan(ctx context.Context, root string, patterns []string, old Index) (Index, []Change, error) {
 	root = strings.TrimSuffix(root, "/")
 	now, index := time.Now(), Index{Patterns: patterns, Files: make(map[string]File, len(old.Files))}
 	freeSlots := filesMax - len(old.Files) // a flood of new files must not push known ones out
 	var changes []Change
-	var patternFiles int // files of the pattern in hand
+	var patternFiles int // files of the current pattern
 	scanEntry := func(path string, d fs.DirEntry, err error) error {
 		name := escapeName(path[len(root):])
 		if _, done := index.Files[name]; done || err != nil || d.IsDir() {
@@ -119,7 +121,8 @@ func Scan(ctx context.Context, root string, patterns []string, old Index) (Index
 	return index, changes, nil
 }
 
-// CheckPatternsMatch says which of the owner's patterns watch nothing. Those of DefaultPatterns need not exist on every host.
+// CheckPatternsMatch returns an error that lists the owner's patterns that match nothing to monitor. DefaultPatterns
+// are exempt, because they need not exist on every host.
 func CheckPatternsMatch(root string, patterns []string) error {
 	var unmatched []string
 	for _, pattern := range patterns {
@@ -154,7 +157,8 @@ func (i Index) count(pattern string) (n int) {
 	return n
 }
 
-// escapeName escapes bytes that are no UTF-8, as in names written in GBK: JSON would make all of them alike.
+// escapeName escapes bytes that are not valid UTF-8, as in GBK file names. JSON would replace all of them with the same
+// character.
 func escapeName(name string) string {
 	if utf8.ValidString(name) {
 		return name
@@ -163,7 +167,7 @@ func escapeName(name string) string {
 	return quoted[1 : len(quoted)-1]
 }
 
-// covers tells whether a pattern names the file or a directory above it.
+// covers reports whether one of the patterns matches the file or a directory above it.
 func covers(patterns []string, name string) bool {
 	for ; len(name) > 1; name = filepath.Dir(name) {
 		for _, pattern := range patterns {
@@ -190,7 +194,7 @@ func inspectFile(path string, previous File, now time.Time) (current File, exist
 	case kind == syscall.S_IFREG:
 		sum := gmcrypto.NewSM3()
 		if st.Size > hashedBytesMax || copyRegularFile(sum, path, hashedBytesMax, func(*os.File) bool { return true }) != nil {
-			_, _ = fmt.Fprint(sum, st.Size, current.Stamp) // a hash takes everything
+			_, _ = fmt.Fprint(sum, st.Size, current.Stamp) // writing to a hash never fails
 		}
 		sum.Sum(current.Digest[:0])
 	}
@@ -200,7 +204,7 @@ func inspectFile(path string, previous File, now time.Time) (current File, exist
 	return current, true
 }
 
-// CopyPublic reads at most so much of a file under root, if every account could do so.
+// CopyPublic copies at most maxBytes of a file under root, provided that every user could read it.
 func CopyPublic(to io.Writer, root, name string, maxBytes int64) error {
 	root, err := filepath.EvalSymlinks(root)
 	if err != nil {
@@ -210,7 +214,7 @@ func CopyPublic(to io.Writer, root, name string, maxBytes int64) error {
 		if info, err := f.Stat(); err != nil || info.Mode()&0o004 == 0 {
 			return false
 		}
-		path, err := os.Readlink(fmt.Sprint("/proc/self/fd/", f.Fd())) // where it really lies: a directory on the way may have become a link
+		path, err := os.Readlink(fmt.Sprint("/proc/self/fd/", f.Fd())) // the real path: a parent directory may have been replaced by a link
 		for dir := filepath.Dir(path); dir != root && len(dir) > 1; dir = filepath.Dir(dir) {
 			if info, err := os.Stat(dir); err != nil || info.Mode()&0o001 == 0 {
 				return false
@@ -220,7 +224,8 @@ func CopyPublic(to io.Writer, root, name string, maxBytes int64) error {
 	})
 }
 
-// copyRegularFile copies at most so much of a file that somebody may have turned into a link or a pipe meanwhile.
+// copyRegularFile copies at most maxBytes of a file. It guards against the file having been replaced by a link or a
+// pipe.
 func copyRegularFile(to io.Writer, path string, maxBytes int64, allowed func(*os.File) bool) error {
 	f, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NOFOLLOW|syscall.O_NONBLOCK, 0)
 	if err != nil {
