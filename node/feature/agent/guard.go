@@ -95,7 +95,7 @@ type enrolledAgent struct {
 	isolation  *isolationManager
 	outcome    *protocol.Outcome // not yet reported to the site
 
-	collector inventory.Taker
+	collector inventory.Collector
 	files     fileState
 	findings  protocol.Findings
 	digest    string
@@ -104,7 +104,7 @@ type enrolledAgent struct {
 
 // RunEnrolled monitors the host and checks in at its site until ctx ends.
 func RunEnrolled(ctx context.Context, opts Options) error {
-	g := &enrolledAgent{Options: opts, taskErrors: map[string]string{}, limiter: newLimiter(opts.Rate), collector: inventory.Taker{Root: opts.System, Proc: "/proc"}}
+	g := &enrolledAgent{Options: opts, taskErrors: map[string]string{}, limiter: newLimiter(opts.Rate), collector: inventory.Collector{Root: opts.System, Proc: "/proc"}}
 	g.isolation = newIsolationManager(opts)
 	g.state.Libraries = map[string]string{}
 	if err := loadJSON(g.path(stateFile), &g.state); errors.Is(err, os.ErrNotExist) || err == nil && len(g.state.Nodes) == 0 {

@@ -54,7 +54,7 @@ func (e *enrolledAgent) scanHost(ctx context.Context) error {
 	if e.lastScan = time.Now(); e.AfterScan != nil {
 		defer e.AfterScan()
 	}
-	inv, err := e.collector.Take(ctx)
+	inv, err := e.collector.Collect(ctx)
 	if err != nil { // a broken package manager must not prevent the file scan
 		return errors.Join(err, e.scanFiles(ctx, e.files.Versions))
 	}

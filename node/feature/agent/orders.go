@@ -76,7 +76,7 @@ func (e *enrolledAgent) executeOrder(ctx context.Context, o *protocol.Order) err
 		return err
 	}
 	defer func() {
-		e.collector.Forget()
+		e.collector.InvalidateCache()
 		e.lastScan = time.Time{}
 	}()
 	if o.Do == protocol.DoLibrary {

@@ -43,70 +43,70 @@ type Port struct {
 	Transport string `json:"transport"`
 }
 
-// Taker takes the inventories of one system. It asks the package manager only for what it has not been told.
-type Taker struct {
+// Collector takes the inventories of one system. It asks the package manager only for what it has not been told.
+type Collector struct {
 	Root string // of the files
 	Proc string // where the kernel shows processes
 
-	read     time.Time
-	packages []software.Package
-	owners   map[string]string
+	dbModTime time.Time
+	packages  []software.Package
+	owners    map[string]string
 }
 
-// Take looks at the host now.
-func (t *Taker) Take(ctx context.Context) (Inventory, error) {
-	manager := software.Find(t.Root)
-	if changed := manager.Changed(); t.owners == nil || !changed.Equal(t.read) {
+// Collect looks at the host now.
+func (c *Collector) Collect(ctx context.Context) (Inventory, error) {
+	manager := software.Find(c.Root)
+	if changed := manager.Changed(); c.owners == nil || !changed.Equal(c.dbModTime) {
 		packages, err := manager.Installed(ctx)
 		if err != nil {
 			return Inventory{}, err
 		}
-		t.read, t.packages, t.owners = changed, packages, map[string]string{}
+		c.dbModTime, c.packages, c.owners = changed, packages, map[string]string{}
 	}
-	running := t.processes()
-	if err := t.learnOwners(ctx, manager, running); err != nil {
+	running := c.scanProcesses()
+	if err := c.cacheOwners(ctx, manager, running); err != nil {
 		return Inventory{}, err
 	}
 	release := map[string]string{}
-	for line := range strings.Lines(text(t.Root, "etc/os-release")) {
+	for line := range strings.Lines(readTextFile(c.Root, "etc/os-release")) {
 		key, value, _ := strings.Cut(strings.TrimSpace(line), "=")
 		release[key] = strings.Trim(value, `"'`)
 	}
 	inv := Inventory{
 		System: strings.ToLower(strings.TrimSpace(release["ID"] + " " + release["VERSION_ID"])), OS: cmp.Or(release["PRETTY_NAME"], "Linux"),
-		Kernel: text(t.Proc, "sys/kernel/osrelease"), Arch: runtime.GOARCH, Cores: runtime.NumCPU(), Addresses: addresses(), Format: manager.Format, Packages: t.packages,
+		Kernel: readTextFile(c.Proc, "sys/kernel/osrelease"), Arch: runtime.GOARCH, Cores: runtime.NumCPU(), Addresses: addresses(), Format: manager.Format, Packages: c.packages,
 	}
 	for _, path := range slices.Sorted(maps.Keys(running)) {
-		inv.Programs = append(inv.Programs, running[path].program(path, t.owners))
+		inv.Programs = append(inv.Programs, running[path].program(path, c.owners))
 	}
 	return inv, nil
 }
 
-// Forget makes the next inventory ask the package manager, whatever the time of its database says.
-func (t *Taker) Forget() { t.owners = nil }
+// InvalidateCache makes the next inventory ask the package manager, whatever the time of its database says.
+func (c *Collector) InvalidateCache() { c.owners = nil }
 
-func (t *Taker) learnOwners(ctx context.Context, manager software.Manager, running map[string]*processes) error {
-	const remembered = 10_000
-	if len(t.owners) > remembered {
-		clear(t.owners)
+func (c *Collector) cacheOwners(ctx context.Context, manager software.Manager, running map[string]*processes) error {
+	const maxCachedOwners = 10_000
+	if len(c.owners) > maxCachedOwners {
+		clear(c.owners)
 	}
 	var unknown []string
 	for _, p := range running {
 		for file := range p.code {
-			if _, known := t.owners[file]; !known {
+			if _, known := c.owners[file]; !known {
 				unknown = append(unknown, file)
 			}
 		}
 	}
 	owners, err := manager.Owners(ctx, unknown)
 	if err == nil {
-		maps.Copy(t.owners, owners)
+		maps.Copy(c.owners, owners)
 	}
 	return err
 }
 
-// text is a small file, or nothing where there is none.
-func text(path ...string) string {
+// readTextFile is a small file, or nothing where there is none.
+func readTextFile(path ...string) string {
 	b, _ := os.ReadFile(filepath.Join(path...))
 	return strings.TrimSpace(string(b))
 }

@@ -26,7 +26,7 @@ func TestWhatIsInUse(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	inv, err := (&Taker{Root: root, Proc: proc}).Take(t.Context())
+	inv, err := (&Collector{Root: root, Proc: proc}).Collect(t.Context())
 	const want = "debian 12 [{portal 1.0 all}] [{/bin/backup [] [] []} {/usr/sbin/portal [{443 tcp}] [portal] [portal]}]"
 	if got := fmt.Sprintf("%s %v %v", inv.System, inv.Packages, inv.Programs); err != nil || got != want {
 		t.Errorf("%s, %v\nwant %s", got, err, want)

@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	deleted        = " (deleted)"
+	deletedSuffix  = " (deleted)"
 	descriptorsMax = 1024  // of one process; listening sockets are among the first
 	ephemeralFirst = 32768 // UDP sockets from here on are clients'
 )
@@ -42,15 +42,15 @@ func (p *processes) program(path string, owners map[string]string) Program {
 	return out
 }
 
-// processes walks /proc. What cannot be read has ended meanwhile, or is a thread of the kernel.
-func (t *Taker) processes() map[string]*processes {
-	sockets, all := t.listening(), map[string]*processes{}
-	root, _ := os.Stat(t.Root)
-	dirs, _ := filepath.Glob(filepath.Join(t.Proc, "[0-9]*"))
+// scanProcesses walks /proc. What cannot be read has ended meanwhile, or is a thread of the kernel.
+func (c *Collector) scanProcesses() map[string]*processes {
+	sockets, all := c.listeningSockets(), map[string]*processes{}
+	root, _ := os.Stat(c.Root)
+	dirs, _ := filepath.Glob(filepath.Join(c.Proc, "[0-9]*"))
 	for _, dir := range dirs {
 		exe, _ := os.Readlink(filepath.Join(dir, "exe"))
-		path, _, ours := t.inside(exe)
-		if !ours {
+		path, _, underRoot := c.pathUnderRoot(exe)
+		if !underRoot {
 			continue
 		}
 		if all[path] == nil {
@@ -58,12 +58,12 @@ func (t *Taker) processes() map[string]*processes {
 		}
 		p := all[path]
 		p.addPorts(filepath.Join(dir, "fd"), sockets)
-		if its, err := os.Stat(filepath.Join(dir, "root")); t.Root == "/" && err == nil && !os.SameFile(root, its) {
+		if procRoot, err := os.Stat(filepath.Join(dir, "root")); c.Root == "/" && err == nil && !os.SameFile(root, procRoot) {
 			continue // a container's files are not those of the host's packages
 		}
-		lines(filepath.Join(dir, "maps"), func(line []byte) {
+		eachLine(filepath.Join(dir, "maps"), func(line []byte) {
 			if at := bytes.IndexByte(line, '/'); at > 0 && bytes.Contains(line[:at], []byte("xp ")) {
-				if file, replaced, ours := t.inside(string(line[at:])); ours {
+				if file, replaced, underRoot := c.pathUnderRoot(string(line[at:])); underRoot {
 					p.code[file] = p.code[file] || replaced
 				}
 			}
@@ -87,21 +87,21 @@ func (p *processes) addPorts(dir string, sockets map[string]Port) {
 	}
 }
 
-// inside turns the kernel's name of a file into the system's own.
-func (t *Taker) inside(name string) (path string, replaced, ok bool) {
-	name, replaced = strings.CutSuffix(name, deleted)
+// pathUnderRoot turns the kernel's name of a file into the system's own.
+func (c *Collector) pathUnderRoot(name string) (path string, replaced, ok bool) {
+	name, replaced = strings.CutSuffix(name, deletedSuffix)
 	if replaced { // older kernels show the name under which the new file was unpacked
 		name, _, _ = strings.Cut(strings.TrimSuffix(name, ".dpkg-new"), ";")
 	}
-	path, ok = strings.CutPrefix(name, strings.TrimSuffix(t.Root, "/")+"/")
+	path, ok = strings.CutPrefix(name, strings.TrimSuffix(c.Root, "/")+"/")
 	return "/" + path, replaced, ok
 }
 
-// listening maps what a descriptor links to onto its port, for sockets that other machines can reach.
-func (t *Taker) listening() map[string]Port {
+// listeningSockets maps what a descriptor links to onto its port, for sockets that other machines can reach.
+func (c *Collector) listeningSockets() map[string]Port {
 	sockets := map[string]Port{}
 	for table, state := range map[string]string{"tcp": "0A", "tcp6": "0A", "udp": "07", "udp6": "07"} {
-		lines(filepath.Join(t.Proc, "net", table), func(line []byte) {
+		eachLine(filepath.Join(c.Proc, "net", table), func(line []byte) {
 			f := bytes.Fields(line)
 			if len(f) < 10 || string(f[3]) != state {
 				return
@@ -127,7 +127,7 @@ func socketAddress(s string) netip.AddrPort {
 	return netip.AddrPortFrom(addr.Unmap(), uint16(number))
 }
 
-func lines(path string, each func([]byte)) {
+func eachLine(path string, each func([]byte)) {
 	f, err := os.Open(path)
 	if err != nil {
 		return
