@@ -1,5 +1,7 @@
-// Package inventory says what a Linux host is and what runs on it: system, addresses, packages, programs with their ports, and which packages those programs
-// have in memory. That last tells a vulnerability in use from one that only lies on the disk, and a patched file from a patched process.
+// Package inventory describes a Linux host: its operating system, addresses and packages, the running programs with
+// their ports, and the packages that those programs have loaded. The loaded packages distinguish a vulnerability that
+// is in use from one that is only on disk, and a patched file from a patched process.
 //
-// It only reads. Two inventories of a host that has not changed are equal, so one is sent only when there is news.
+// The package only reads. Two inventories of an unchanged host are equal, so an inventory is sent only when it has
+// changed.
 package inventory

@@ -16,7 +16,7 @@ import (
 	"fengsui/node/feature/agent/software"
 )
 
-// Inventory is what a host is.
+// Inventory describes a host and its software.
 type Inventory struct {
 	System    string             `json:"system" doc:"ID and VERSION_ID of os-release: debian 12"`
 	OS        string             `json:"os"`
@@ -29,7 +29,7 @@ type Inventory struct {
 	Programs  []Program          `json:"programs,omitempty" maxItems:"500"`
 }
 
-// Program stands for all processes of one executable.
+// Program represents all processes of one executable.
 type Program struct {
 	Path     string   `json:"path"`
 	Ports    []Port   `json:"ports,omitempty" doc:"where others can reach it"`
@@ -43,17 +43,17 @@ type Port struct {
 	Transport string `json:"transport"`
 }
 
-// Collector takes the inventories of one system. It asks the package manager only for what it has not been told.
+// Collector collects the inventories of one system. It caches the results of the package manager.
 type Collector struct {
-	Root string // of the files
-	Proc string // where the kernel shows processes
+	Root string // root of the file system
+	Proc string // mount point of procfs
 
 	dbModTime time.Time
 	packages  []software.Package
 	owners    map[string]string
 }
 
-// Collect looks at the host now.
+// Collect returns the host's current inventory.
 func (c *Collector) Collect(ctx context.Context) (Inventory, error) {
 	manager := software.Find(c.Root)
 	if changed := manager.Changed(); c.owners == nil || !changed.Equal(c.dbModTime) {
@@ -82,7 +82,7 @@ func (c *Collector) Collect(ctx context.Context) (Inventory, error) {
 	return inv, nil
 }
 
-// InvalidateCache makes the next inventory ask the package manager, whatever the time of its database says.
+// InvalidateCache makes the next Collect query the package manager, regardless of its database's modification time.
 func (c *Collector) InvalidateCache() { c.owners = nil }
 
 func (c *Collector) cacheOwners(ctx context.Context, manager software.Manager, running map[string]*processes) error {
@@ -105,14 +105,14 @@ func (c *Collector) cacheOwners(ctx context.Context, manager software.Manager, r
 	return err
 }
 
-// readTextFile is a small file, or nothing where there is none.
+// readTextFile returns the trimmed content of a small file, or "" if it cannot be read.
 func readTextFile(path ...string) string {
 	b, _ := os.ReadFile(filepath.Join(path...))
 	return strings.TrimSpace(string(b))
 }
 
 func addresses() (list []string) {
-	all, _ := net.InterfaceAddrs() // the site sees where the host comes from anyway
+	all, _ := net.InterfaceAddrs() // on failure, the site still sees the host's source address
 	for _, a := range all {
 		if p, err := netip.ParsePrefix(a.String()); err == nil && p.Addr().IsGlobalUnicast() {
 			list = append(list, p.Addr().String())

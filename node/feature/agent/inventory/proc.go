@@ -17,13 +17,13 @@ import (
 
 const (
 	deletedSuffix  = " (deleted)"
-	descriptorsMax = 1024  // of one process; listening sockets are among the first
-	ephemeralFirst = 32768 // UDP sockets from here on are clients'
+	descriptorsMax = 1024  // per process; listening sockets are among the first
+	ephemeralFirst = 32768 // UDP sockets on this port or above are clients
 )
 
-// processes is what those of one executable hold.
+// processes holds the mapped files and the ports of all processes of one executable.
 type processes struct {
-	code  map[string]bool // files mapped to be run; true: replaced or removed since
+	code  map[string]bool // files mapped as executable; true if since replaced or removed
 	ports map[Port]bool
 }
 
@@ -42,7 +42,8 @@ func (p *processes) program(path string, owners map[string]string) Program {
 	return out
 }
 
-// scanProcesses walks /proc. What cannot be read has ended meanwhile, or is a thread of the kernel.
+// scanProcesses walks /proc, and groups the processes by executable. Entries that cannot be read have exited, or are
+// kernel threads.
 func (c *Collector) scanProcesses() map[string]*processes {
 	sockets, all := c.listeningSockets(), map[string]*processes{}
 	root, _ := os.Stat(c.Root)
@@ -87,7 +88,8 @@ func (p *processes) addPorts(dir string, sockets map[string]Port) {
 	}
 }
 
-// pathUnderRoot turns the kernel's name of a file into the system's own.
+// pathUnderRoot converts a file name from /proc to a path relative to Root. It also reports whether the file has been
+// replaced, and whether it is under Root at all.
 func (c *Collector) pathUnderRoot(name string) (path string, replaced, ok bool) {
 	name, replaced = strings.CutSuffix(name, deletedSuffix)
 	if replaced { // older kernels show the name under which the new file was unpacked
@@ -97,7 +99,8 @@ func (c *Collector) pathUnderRoot(name string) (path string, replaced, ok bool) 
 	return "/" + path, replaced, ok
 }
 
-// listeningSockets maps what a descriptor links to onto its port, for sockets that other machines can reach.
+// listeningSockets returns the ports of the sockets that other machines can reach, keyed by their link target in
+// /proc/PID/fd.
 func (c *Collector) listeningSockets() map[string]Port {
 	sockets := map[string]Port{}
 	for table, state := range map[string]string{"tcp": "0A", "tcp6": "0A", "udp": "07", "udp6": "07"} {
@@ -115,7 +118,7 @@ func (c *Collector) listeningSockets() map[string]Port {
 	return sockets
 }
 
-// socketAddress reads 0100007F:0016, whose address is words in the order of the processor.
+// socketAddress parses an address such as 0100007F:0016, whose IP is made of 32-bit words in host byte order.
 func socketAddress(s string) netip.AddrPort {
 	host, port, _ := strings.Cut(s, ":")
 	raw, _ := hex.DecodeString(host)
