@@ -256,7 +256,7 @@ func (e *enrolledAgent) buildReport(nonce string, w protocol.Welcome) *protocol.
 			r.NextKey = next.Public().Fingerprint()
 		}
 	}
-	r.Tame()
+	r.Sanitize()
 	return r
 }
 

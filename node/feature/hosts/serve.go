@@ -136,7 +136,7 @@ func (f *Service) talk(ctx context.Context, conn net.Conn, m *Member, from netip
 	if err := protocol.Read(conn, protocol.FrameMax, &r); err != nil {
 		return err
 	}
-	r.Tame()
+	r.Sanitize()
 	d, err := f.decisions()
 	if err != nil {
 		return err

@@ -35,13 +35,13 @@ func WriteFrame(w io.Writer, body []byte) error {
 }
 
 // ReadFrame reads one body, taking memory only for what really comes.
-func ReadFrame(r io.Reader, most uint32) ([]byte, error) {
+func ReadFrame(r io.Reader, maxBytes uint32) ([]byte, error) {
 	var size uint32
 	if err := binary.Read(r, binary.BigEndian, &size); err != nil {
 		return nil, err
 	}
-	if size > most {
-		return nil, fmt.Errorf("%w: %d bytes are more than %d", ErrMalformed, size, most)
+	if size > maxBytes {
+		return nil, fmt.Errorf("%w: %d bytes are more than %d", ErrMalformed, size, maxBytes)
 	}
 	body, err := io.ReadAll(io.LimitReader(r, int64(size)))
 	if err == nil && len(body) < int(size) {
@@ -60,8 +60,8 @@ func Write(w io.Writer, message any) error {
 }
 
 // Read reads a message of at most so many bytes.
-func Read(r io.Reader, most uint32, message any) error {
-	text, err := ReadFrame(r, most)
+func Read(r io.Reader, maxBytes uint32, message any) error {
+	text, err := ReadFrame(r, maxBytes)
 	if err != nil {
 		return err
 	}
@@ -74,29 +74,29 @@ func Read(r io.Reader, most uint32, message any) error {
 	return nil
 }
 
-// Tame cuts every list and text of a report to its bound, and takes out what a terminal would obey.
-func (r *Report) Tame() { tame(reflect.ValueOf(r), 0) }
+// Sanitize cuts every list and text of a report to its bound, and takes out what a terminal would obey.
+func (r *Report) Sanitize() { sanitize(reflect.ValueOf(r), 0) }
 
-func tame(v reflect.Value, most int) {
+func sanitize(v reflect.Value, maxItems int) {
 	switch v.Kind() {
 	case reflect.Pointer:
-		tame(v.Elem(), most)
+		sanitize(v.Elem(), maxItems)
 	case reflect.Struct:
 		for i := range v.NumField() {
 			if f := v.Type().Field(i); f.IsExported() {
 				bound, _ := strconv.Atoi(cmp.Or(f.Tag.Get("maxItems"), "0"))
-				tame(v.Field(i), cmp.Or(bound, ListMax))
+				sanitize(v.Field(i), cmp.Or(bound, ListMax))
 			}
 		}
 	case reflect.Slice:
 		if v.Type().Elem().Kind() == reflect.Uint8 {
 			return
 		}
-		if v.Len() > most { // a copy, so that what is kept does not hold on to the rest
-			v.Set(reflect.AppendSlice(reflect.Zero(v.Type()), v.Slice(0, most)))
+		if v.Len() > maxItems { // a copy, so that what is kept does not hold on to the rest
+			v.Set(reflect.AppendSlice(reflect.Zero(v.Type()), v.Slice(0, maxItems)))
 		}
 		for i := range v.Len() {
-			tame(v.Index(i), 0)
+			sanitize(v.Index(i), 0)
 		}
 	case reflect.String:
 		s := v.String()

@@ -119,9 +119,9 @@ func (t Token) Text() string {
 
 // ParseToken reads what Text writes.
 func ParseToken(s string) (t Token, err error) {
-	body, ours := strings.CutPrefix(strings.TrimSpace(s), tokenPrefix)
+	body, hasPrefix := strings.CutPrefix(strings.TrimSpace(s), tokenPrefix)
 	text, err := base64.RawURLEncoding.DecodeString(body)
-	if !ours || err != nil || json.Unmarshal(text, &t) != nil || t.Secret == "" {
+	if !hasPrefix || err != nil || json.Unmarshal(text, &t) != nil || t.Secret == "" {
 		return t, errors.New("that is no whole token for a host: `fengsui host invite` makes one")
 	}
 	return t, nil

@@ -51,7 +51,7 @@ func FuzzReport(f *testing.F) {
 		if Read(bytes.NewReader(frame), FrameMax, &r) != nil {
 			return
 		}
-		if r.Tame(); bytes.ContainsAny([]byte(r.Nonce), "\x1b\n") || len(r.Changes) > ListMax {
+		if r.Sanitize(); bytes.ContainsAny([]byte(r.Nonce), "\x1b\n") || len(r.Changes) > ListMax {
 			t.Errorf("not tamed: %+v", r)
 		}
 	})
