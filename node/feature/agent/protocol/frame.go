@@ -14,18 +14,18 @@ import (
 	"unicode"
 )
 
-// Bounds of what is said.
+// These are the limits on messages.
 const (
 	HelloMax  = 2 << 10
 	FrameMax  = 4 << 20
 	SampleMax = 1 << 20
-	ListMax   = 256 // where a field's tag maxItems does not say otherwise
+	ListMax   = 256 // unless the field has a maxItems tag
 
 	textMax   = 512
-	valuesMax = 100_000 // a value of three bytes takes a hundred once it is decoded
+	valuesMax = 100_000 // a three-byte JSON value can take a hundred bytes once decoded
 )
 
-// ErrMalformed is a frame that no agent sends.
+// ErrMalformed means that a frame is oversized or cannot be decoded.
 var ErrMalformed = errors.New("the message cannot be read")
 
 // WriteFrame sends one body.
@@ -34,7 +34,7 @@ func WriteFrame(w io.Writer, body []byte) error {
 	return err
 }
 
-// ReadFrame reads one body, taking memory only for what really comes.
+// ReadFrame reads one body of at most maxBytes. It allocates memory only for data that actually arrives.
 func ReadFrame(r io.Reader, maxBytes uint32) ([]byte, error) {
 	var size uint32
 	if err := binary.Read(r, binary.BigEndian, &size); err != nil {
@@ -59,7 +59,7 @@ func Write(w io.Writer, message any) error {
 	return WriteFrame(w, text)
 }
 
-// Read reads a message of at most so many bytes.
+// Read reads a message of at most maxBytes.
 func Read(r io.Reader, maxBytes uint32, message any) error {
 	text, err := ReadFrame(r, maxBytes)
 	if err != nil {
@@ -74,7 +74,8 @@ func Read(r io.Reader, maxBytes uint32, message any) error {
 	return nil
 }
 
-// Sanitize cuts every list and text of a report to its bound, and takes out what a terminal would obey.
+// Sanitize truncates every list and string of a report to its limit, and replaces characters that a terminal would
+// interpret.
 func (r *Report) Sanitize() { sanitize(reflect.ValueOf(r), 0) }
 
 func sanitize(v reflect.Value, maxItems int) {
@@ -92,7 +93,7 @@ func sanitize(v reflect.Value, maxItems int) {
 		if v.Type().Elem().Kind() == reflect.Uint8 {
 			return
 		}
-		if v.Len() > maxItems { // a copy, so that what is kept does not hold on to the rest
+		if v.Len() > maxItems { // copy, so that the truncated part can be garbage collected
 			v.Set(reflect.AppendSlice(reflect.Zero(v.Type()), v.Slice(0, maxItems)))
 		}
 		for i := range v.Len() {

@@ -15,23 +15,23 @@ import (
 	"fengsui/node/feature/agent/inventory"
 )
 
-// Hello opens a visit.
+// Hello is the first message on a host's connection.
 type Hello struct {
 	Host       string `json:"host"`
-	Invitation string `json:"invitation,omitempty"` // the secret of a token: the host asks to be enrolled, and for nothing else
-	Fetch      string `json:"fetch,omitempty"`      // the order whose file it asks for
+	Invitation string `json:"invitation,omitempty"` // the secret of a token; the host requests only enrolment
+	Fetch      string `json:"fetch,omitempty"`      // id of the order whose file is requested
 	Offset     int64  `json:"offset,omitempty"`
 }
 
 // Welcome answers a Hello.
 type Welcome struct {
 	Refusal  string `json:"refusal,omitempty"`
-	Findings string `json:"findings,omitempty"` // the digest of those that the site has
-	Renew    bool   `json:"renew,omitempty"`    // the key has served its time
-	Events   bool   `json:"events,omitempty"`   // this node takes them
+	Findings string `json:"findings,omitempty"` // digest of the findings that the site has
+	Renew    bool   `json:"renew,omitempty"`    // the host's key is due for renewal
+	Events   bool   `json:"events,omitempty"`   // this node accepts events
 }
 
-// Findings is what a host has found when it looked at itself.
+// Findings is the result of a host's scan of itself.
 type Findings struct {
 	Inventory inventory.Inventory `json:"inventory"`
 	Results   []baseline.Result   `json:"results,omitempty"`
@@ -44,7 +44,7 @@ type SignatureFile struct {
 	Version string `json:"version"`
 }
 
-// Condition is how the agent itself is.
+// Condition is the status of the agent itself.
 type Condition struct {
 	Version   string   `json:"version"`
 	Allows    []string `json:"allows,omitempty" maxItems:"8" doc:"what the host's owner lets the site do: isolate, patch, library, samples"`
@@ -56,37 +56,37 @@ type Condition struct {
 	Isolated  bool     `json:"isolated,omitempty" doc:"as its kernel says"`
 }
 
-// Report is what a host says of itself.
+// Report is the status that a host sends at a check-in.
 type Report struct {
 	Nonce     string               `json:"nonce"`
 	Condition Condition            `json:"condition"`
-	Digest    string               `json:"digest"` // of its findings
+	Digest    string               `json:"digest"` // digest of the host's findings
 	Findings  *Findings            `json:"findings,omitempty"`
-	Baseline  string               `json:"baseline"` // the digest of the site's own checks as it has them
+	Baseline  string               `json:"baseline"` // digest of the host's copy of the site's own checks
 	Changes   []integrity.Change   `json:"changes,omitempty"`
-	Untold    uint16               `json:"untold,omitempty"` // further changes that nothing explains, for which there was no room
+	Untold    uint16               `json:"untold,omitempty"` // number of further unexplained changes that did not fit in Changes
 	Sample    *Sample              `json:"sample,omitempty"`
 	Outcome   *Outcome             `json:"outcome,omitempty"`
 	NextKey   gmcrypto.Fingerprint `json:"next_key,omitzero"`
 }
 
-// Sample is a program that has appeared on the host, to be judged.
+// Sample is a program that has appeared on the host, sent for analysis.
 type Sample struct {
 	Path    string `json:"path"`
 	Content []byte `json:"content"`
 }
 
-// Outcome is what became of an order.
+// Outcome is the result of an order.
 type Outcome struct {
 	Order string    `json:"order"`
 	Error string    `json:"error,omitempty"`
-	At    time.Time `json:"at,omitzero"` // when the site heard of it
+	At    time.Time `json:"at,omitzero"` // when the site received it
 }
 
-// Answer ends the talk.
+// Answer is the site's reply to a Report.
 type Answer struct {
-	Taken    bool                 `json:"taken"`             // the report; not from a key that has lapsed
-	Renewed  bool                 `json:"renewed,omitempty"` // the next key is known
+	Taken    bool                 `json:"taken"`             // the report was accepted; false if the host's key has expired
+	Renewed  bool                 `json:"renewed,omitempty"` // the site has registered Report.NextKey
 	Order    *Signed              `json:"order,omitempty"`
 	Baseline *string              `json:"baseline,omitempty"`
 	Next     time.Duration        `json:"next"`
@@ -94,10 +94,10 @@ type Answer struct {
 	Nodes    []string             `json:"nodes,omitempty"`
 }
 
-// Digest names a value of this package, or a text.
+// Digest returns a short hash of the JSON encoding of a message or a string.
 func Digest(v any) string {
 	sum := gmcrypto.NewSM3()
-	_ = json.NewEncoder(sum).Encode(v) // plain data, into a hash
+	_ = json.NewEncoder(sum).Encode(v) // plain data written to a hash cannot fail
 	return fmt.Sprintf("%.12x", sum.Sum(nil))
 }
 
@@ -111,13 +111,13 @@ type Token struct {
 
 const tokenPrefix = "fshost1."
 
-// Text is the token as people pass it on.
+// Text returns the token in the form that users copy to a host.
 func (t Token) Text() string {
-	text, _ := json.Marshal(t) // plain data
+	text, _ := json.Marshal(t) // plain data cannot fail
 	return tokenPrefix + base64.RawURLEncoding.EncodeToString(text)
 }
 
-// ParseToken reads what Text writes.
+// ParseToken parses the output of [Token.Text].
 func ParseToken(s string) (t Token, err error) {
 	body, hasPrefix := strings.CutPrefix(strings.TrimSpace(s), tokenPrefix)
 	text, err := base64.RawURLEncoding.DecodeString(body)

@@ -11,7 +11,7 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// All that a site can order. None carries a command.
+// These are all the actions that a site can order. None carries a command to execute.
 const (
 	DoIsolate = "isolate"
 	DoRelease = "release"
@@ -19,7 +19,7 @@ const (
 	DoLibrary = "library"
 )
 
-// Samples is allowed like an order, and lets the agent send programs that appear on the host.
+// Samples is a permission that is granted like an order. It lets the agent send programs that appear on the host.
 const Samples = "samples"
 
 // IsolationMax is how long one order may isolate a host.
@@ -27,14 +27,14 @@ const IsolationMax = 7 * 24 * time.Hour
 
 const orderLabel gmcrypto.Label = "host order v1"
 
-// Order is for one host, in one visit.
+// Order is an instruction for one host, valid for one check-in.
 type Order struct {
 	ID    string `json:"id"`
 	Host  string `json:"host"`
-	Nonce string `json:"nonce"` // of the report that it answers: an old order cannot be played again, whatever the clocks say
+	Nonce string `json:"nonce"` // nonce of the report that it answers; prevents replay without relying on clocks
 	Do    string `json:"do"`
 
-	Decided time.Time      `json:"decided,omitzero"` // when the isolation was that it begins or ends
+	Decided time.Time      `json:"decided,omitzero"` // when the isolation that this order starts or ends was decided
 	For     time.Duration  `json:"for,omitempty"`
 	Allow   []netip.Prefix `json:"allow,omitempty"`
 
@@ -43,7 +43,7 @@ type Order struct {
 	File    blob.Ref `json:"file,omitzero"`
 }
 
-// Signed is an order with the proof of who gave it. The host keeps it.
+// Signed is an order with its issuer's signature. The host stores it.
 type Signed struct {
 	Order     json.RawMessage `json:"order"`
 	Signature []byte          `json:"signature"`
@@ -60,7 +60,8 @@ func (o *Order) Sign(key *gmcrypto.PrivateKey, chain []*identity.Certificate) (*
 	return &Signed{text, signature, string(identity.MarshalPEM(chain))}, err
 }
 
-// Open returns the order if that site, under that root, has given it to that host in answer to that nonce.
+// Open verifies and returns the order. It must be signed by the given site under the given root, and be addressed to
+// host in answer to nonce.
 func (s *Signed) Open(root gmcrypto.Fingerprint, site identity.Site, host, nonce string) (*Order, error) {
 	chain, err := identity.ParsePEM([]byte(s.Chain))
 	if err != nil {
