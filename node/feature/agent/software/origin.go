@@ -85,9 +85,9 @@ func (m Manager) Verify(ctx context.Context, o Origin, file, name string) error 
 	case !o.Signed:
 		return fmt.Errorf("the host's owner has not pinned this file (SHA-256 %s)", sum)
 	case m.Format == RPM:
-		err = m.rpmSigned(ctx, file)
+		err = m.checkRPMSignature(ctx, file)
 	default:
-		err = m.aptLists(ctx, name, sum)
+		err = m.checkAptLists(ctx, name, sum)
 	}
 	if err != nil {
 		return fmt.Errorf("the host's owner requires the vendor's signature: %w", err)
@@ -106,14 +106,14 @@ func digestOf(file string) (string, error) {
 	return hex.EncodeToString(sum.Sum(nil)), err
 }
 
-// rpmSigned checks the signature inside the file against the keys that were imported into rpm. rpm also succeeds for a file without any signature, so
+// checkRPMSignature checks the signature inside the file against the keys that were imported into rpm. rpm also succeeds for a file without any signature, so
 // its verdict has to name one: "digests signatures OK", before version 4.14 "rsa sha1 (md5) pgp md5 OK".
-func (m Manager) rpmSigned(ctx context.Context, file string) error {
+func (m Manager) checkRPMSignature(ctx context.Context, file string) error {
 	signed := false
-	err := run(ctx, m.rpm("--checksig", file), func(line []byte) {
-		verdict, ours := strings.CutPrefix(string(line), file+": ")
+	err := runCommand(ctx, m.rpm("--checksig", file), func(line []byte) {
+		verdict, isForFile := strings.CutPrefix(string(line), file+": ")
 		words := strings.Fields(verdict)
-		signed = signed || ours && slices.ContainsFunc(words, func(w string) bool { return w == "signatures" || w == "pgp" || w == "gpg" })
+		signed = signed || isForFile && slices.ContainsFunc(words, func(w string) bool { return w == "signatures" || w == "pgp" || w == "gpg" })
 	})
 	switch {
 	case err != nil:
@@ -127,13 +127,13 @@ func (m Manager) rpmSigned(ctx context.Context, file string) error {
 // debName is what Debian allows. apt would take other arguments for options, files or search patterns.
 var debName = regexp.MustCompile(`^[a-z0-9][a-z0-9+.-]*$`)
 
-// aptLists looks for the digest in apt's package lists. A .deb carries no signature: the vendor signs those lists, and apt checks that when it gets them.
-func (m Manager) aptLists(ctx context.Context, name, sum string) error {
+// checkAptLists looks for the digest in apt's package lists. A .deb carries no signature: the vendor signs those lists, and apt checks that when it gets them.
+func (m Manager) checkAptLists(ctx context.Context, name, sum string) error {
 	if !debName.MatchString(name) {
 		return fmt.Errorf("%.64q is no name of a package", name)
 	}
 	listed := false
-	err := run(ctx, []string{
+	err := runCommand(ctx, []string{
 		"apt-cache", "-o", "Dir=" + m.root, "-o", "Dir::State::status=" + filepath.Join(m.root, m.database),
 		"-o", "Dir::Cache::pkgcache=", "-o", "Dir::Cache::srcpkgcache=", "show", name,
 	}, func(line []byte) { listed = listed || string(line) == "SHA256: "+sum })

@@ -75,7 +75,7 @@ func TestAnRPMMustBeSignedByAnImportedKey(t *testing.T) {
 	testenv.Programs(t, "rpmbuild", "rpmsign", "gpg", "gpgconf")
 	do := func(command ...string) {
 		t.Helper()
-		if err := run(t.Context(), command, func([]byte) {}); err != nil {
+		if err := runCommand(t.Context(), command, func([]byte) {}); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -87,9 +87,9 @@ func (m Manager) rpm(args ...string) []string {
 func (m Manager) Installed(ctx context.Context) (list []Package, err error) {
 	switch m.Format {
 	case Deb:
-		list, err = packages(ctx, "dpkg-query", "--admindir", filepath.Join(m.root, "var/lib/dpkg"), "--show", "--showformat", debFields+" ${db:Status-Status}\n")
+		list, err = queryPackages(ctx, "dpkg-query", "--admindir", filepath.Join(m.root, "var/lib/dpkg"), "--show", "--showformat", debFields+" ${db:Status-Status}\n")
 	case RPM:
-		list, err = packages(ctx, m.rpm("--query", "--all", "--queryformat", rpmFields+"\n")...)
+		list, err = queryPackages(ctx, m.rpm("--query", "--all", "--queryformat", rpmFields+"\n")...)
 	}
 	slices.SortStableFunc(list, func(a, b Package) int {
 		return cmp.Or(cmp.Compare(a.Name, b.Name), m.Format.Compare(a.Version, b.Version))
@@ -97,8 +97,8 @@ func (m Manager) Installed(ctx context.Context) (list []Package, err error) {
 	return list, err
 }
 
-func packages(ctx context.Context, command ...string) (list []Package, err error) {
-	err = run(ctx, command, func(line []byte) {
+func queryPackages(ctx context.Context, command ...string) (list []Package, err error) {
+	err = runCommand(ctx, command, func(line []byte) {
 		if f := strings.Fields(string(line)); len(f) >= 3 && f[len(f)-1] != "config-files" && f[len(f)-1] != "not-installed" {
 			list = append(list, Package{f[0], f[1], f[2]})
 		}
@@ -113,7 +113,7 @@ func (m Manager) Owners(ctx context.Context, files []string) (map[string]string,
 	for _, f := range files {
 		merged[strings.TrimPrefix(f, "/usr")] = ""
 	}
-	note := func(name, file []byte) {
+	record := func(name, file []byte) {
 		file = bytes.TrimPrefix(file, []byte("/usr"))
 		if _, wanted := merged[string(file)]; wanted {
 			merged[string(file)] = string(name)
@@ -123,11 +123,11 @@ func (m Manager) Owners(ctx context.Context, files []string) (map[string]string,
 	switch {
 	case len(files) == 0:
 	case m.Format == Deb:
-		err = m.debFiles(note)
+		err = m.eachDebFile(record)
 	case m.Format == RPM:
-		err = run(ctx, m.rpm("--query", "--all", "--queryformat", "[%{=NAME} %{FILENAMES}\n]"), func(line []byte) {
+		err = runCommand(ctx, m.rpm("--query", "--all", "--queryformat", "[%{=NAME} %{FILENAMES}\n]"), func(line []byte) {
 			name, file, _ := bytes.Cut(line, []byte(" "))
-			note(name, file)
+			record(name, file)
 		})
 	}
 	owners := make(map[string]string, len(files))
@@ -137,8 +137,8 @@ func (m Manager) Owners(ctx context.Context, files []string) (map[string]string,
 	return owners, err
 }
 
-// debFiles reads dpkg's lists itself: dpkg-query --search would hold all of them in memory.
-func (m Manager) debFiles(note func(name, file []byte)) error {
+// eachDebFile reads dpkg's lists itself: dpkg-query --search would hold all of them in memory.
+func (m Manager) eachDebFile(record func(name, file []byte)) error {
 	lists, err := filepath.Glob(filepath.Join(m.root, "var/lib/dpkg/info/*.list"))
 	for _, list := range lists {
 		f, err := os.Open(list)
@@ -147,7 +147,7 @@ func (m Manager) debFiles(note func(name, file []byte)) error {
 		}
 		name, _, _ := bytes.Cut([]byte(strings.TrimSuffix(filepath.Base(list), ".list")), []byte(":"))
 		for lines := bufio.NewScanner(f); lines.Scan(); {
-			note(name, lines.Bytes())
+			record(name, lines.Bytes())
 		}
 		_ = f.Close() // only read
 	}
@@ -161,7 +161,7 @@ func (m Manager) Upgrade(ctx context.Context, file, name, version string) error 
 	if m.Format == RPM {
 		describe, install = m.rpm("--query", "--package", "--queryformat", rpmFields+"\n", file), m.rpm("--upgrade", file)
 	}
-	inside, err := packages(ctx, describe...)
+	inside, err := queryPackages(ctx, describe...)
 	if err != nil {
 		return err
 	}
@@ -182,17 +182,17 @@ func (m Manager) Upgrade(ctx context.Context, file, name, version string) error 
 	// A package manager that is killed leaves half a package: the agent's end waits for it.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 15*time.Minute)
 	defer cancel()
-	return run(ctx, install, func([]byte) {})
+	return runCommand(ctx, install, func([]byte) {})
 }
 
-// run hands on each line that a command prints. Its error ends with the last of what the command complained of.
-func run(ctx context.Context, command []string, line func([]byte)) error {
+// runCommand hands on each line that a command prints. Its error ends with the last of what the command complained of.
+func runCommand(ctx context.Context, command []string, line func([]byte)) error {
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
 	cmd.Env = []string{"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C", "DEBIAN_FRONTEND=noninteractive"}
 	cmd.WaitDelay = 10 * time.Second // a service that a package starts may keep the pipes
-	var complaint strings.Builder
+	var stderr strings.Builder
 	out, in := io.Pipe()
-	cmd.Stdout, cmd.Stderr = in, &complaint
+	cmd.Stdout, cmd.Stderr = in, &stderr
 	ended := make(chan error, 1)
 	go func() {
 		ended <- cmd.Run()
@@ -203,8 +203,8 @@ func run(ctx context.Context, command []string, line func([]byte)) error {
 	}
 	_, _ = io.Copy(io.Discard, out) // after a line that was too long
 	if err := <-ended; err != nil && (cmd.ProcessState == nil || !cmd.ProcessState.Success()) {
-		said := strings.Join(strings.Fields(complaint.String()), " ")
-		return fmt.Errorf("%s: %w: %s", command[0], err, said[max(0, len(said)-400):])
+		message := strings.Join(strings.Fields(stderr.String()), " ")
+		return fmt.Errorf("%s: %w: %s", command[0], err, message[max(0, len(message)-400):])
 	}
 	return nil
 }

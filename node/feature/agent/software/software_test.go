@@ -65,7 +65,7 @@ func TestRPM(t *testing.T) {
 	testenv.Root(t) // packages are installed into a directory of the test
 	testenv.Programs(t, "rpmbuild")
 	do := func(command ...string) {
-		if err := run(t.Context(), command, func([]byte) {}); err != nil {
+		if err := runCommand(t.Context(), command, func([]byte) {}); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -11,12 +11,12 @@ func (f Format) Compare(a, b string) int {
 	if f == RPM {
 		part = compareRPM
 	}
-	epochA, versionA, releaseA := split(a)
-	epochB, versionB, releaseB := split(b)
+	epochA, versionA, releaseA := splitVersion(a)
+	epochB, versionB, releaseB := splitVersion(b)
 	return cmp.Or(compareNumbers(epochA, epochB), part(versionA, versionB), part(releaseA, releaseB))
 }
 
-func split(s string) (epoch, version, release string) {
+func splitVersion(s string) (epoch, version, release string) {
 	if head, rest, ok := strings.Cut(s, ":"); ok {
 		epoch, s = head, rest
 	}
@@ -26,11 +26,11 @@ func split(s string) (epoch, version, release string) {
 	return epoch, s, ""
 }
 
-func digit(c byte) bool  { return '0' <= c && c <= '9' }
-func letter(c byte) bool { return 'a' <= c|0x20 && c|0x20 <= 'z' }
+func isDigit(c byte) bool  { return '0' <= c && c <= '9' }
+func isLetter(c byte) bool { return 'a' <= c|0x20 && c|0x20 <= 'z' }
 
-// take removes the leading run of a class of bytes from *s and returns it.
-func take(s *string, class func(byte) bool) (run string) {
+// cutRun removes the leading run of a class of bytes from *s and returns it.
+func cutRun(s *string, class func(byte) bool) (run string) {
 	n := 0
 	for n < len(*s) && class((*s)[n]) {
 		n++
@@ -53,20 +53,20 @@ func compareDeb(a, b string) int {
 			return 0
 		case s[i] == '~':
 			return -1
-		case letter(s[i]):
+		case isLetter(s[i]):
 			return int(s[i])
 		}
 		return int(s[i]) + 256
 	}
-	other := func(c byte) bool { return !digit(c) }
+	other := func(c byte) bool { return !isDigit(c) }
 	for a != "" || b != "" {
-		x, y := take(&a, other), take(&b, other)
+		x, y := cutRun(&a, other), cutRun(&b, other)
 		for i := range max(len(x), len(y)) {
 			if c := cmp.Compare(weight(x, i), weight(y, i)); c != 0 {
 				return c
 			}
 		}
-		if c := compareNumbers(take(&a, digit), take(&b, digit)); c != 0 {
+		if c := compareNumbers(cutRun(&a, isDigit), cutRun(&b, isDigit)); c != 0 {
 			return c
 		}
 	}
@@ -77,15 +77,15 @@ func compareDeb(a, b string) int {
 func compareRPM(a, b string) int {
 	const tilde, end, caret, word, number = 0, 1, 2, 3, 4
 	next := func(s *string) (kind int, segment string) {
-		take(s, func(c byte) bool { return !digit(c) && !letter(c) && c != '~' && c != '^' })
+		cutRun(s, func(c byte) bool { return !isDigit(c) && !isLetter(c) && c != '~' && c != '^' })
 		if *s == "" {
 			return end, ""
 		}
 		switch first := (*s)[0]; {
-		case digit(first):
-			return number, take(s, digit)
-		case letter(first):
-			return word, take(s, letter)
+		case isDigit(first):
+			return number, cutRun(s, isDigit)
+		case isLetter(first):
+			return word, cutRun(s, isLetter)
 		case first == '~':
 			kind = tilde
 		default:
