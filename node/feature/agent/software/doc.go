@@ -1,3 +1,4 @@
-// Package software speaks to a host's package manager, dpkg or rpm: what is installed, which package a file belongs to, which of two versions is newer,
-// and the upgrade of one installed package from a file. It installs nothing new, resolves no dependencies and uses no network.
+// Package software wraps a host's package manager, dpkg or rpm. It lists installed packages, finds the package that
+// owns a file, compares versions, and upgrades one installed package from a file. It installs no new packages, resolves
+// no dependencies and does not use the network.
 package software

@@ -14,21 +14,22 @@ import (
 	"strings"
 )
 
-// Origin says which package files a host's owner accepts. A file has to meet one of the conditions that are set; the zero value accepts any.
+// Origin specifies which package files a host's owner accepts. A file must meet one of the conditions that are set. The
+// zero value accepts any file.
 type Origin struct {
-	Signed bool   // by a vendor whom the host's package manager trusts
+	Signed bool   // signed by a vendor that the host's package manager trusts
 	Pins   string // a file of SHA-256 digests, as sha256sum prints them
 }
 
 const pinsBytesMax = 4 << 20
 
-// Check says whether the pins can be read.
+// Check returns an error if the Pins file cannot be read.
 func (o Origin) Check() error {
 	_, err := o.pins()
 	return err
 }
 
-// pins are read for each patch, so that the owner can add one while the agent runs.
+// pins reads the pinned digests. It is called for each patch, so that the owner can add one while the agent runs.
 func (o Origin) pins() ([]string, error) {
 	if o.Pins == "" {
 		return nil, nil
@@ -106,8 +107,9 @@ func digestOf(file string) (string, error) {
 	return hex.EncodeToString(sum.Sum(nil)), err
 }
 
-// checkRPMSignature checks the signature inside the file against the keys that were imported into rpm. rpm also succeeds for a file without any signature, so
-// its verdict has to name one: "digests signatures OK", before version 4.14 "rsa sha1 (md5) pgp md5 OK".
+// checkRPMSignature checks the file's embedded signature against the keys imported into rpm. rpm also succeeds for an
+// unsigned file, so its output must mention a signature: "digests signatures OK" or, before version 4.14, "rsa sha1
+// (md5) pgp md5 OK".
 func (m Manager) checkRPMSignature(ctx context.Context, file string) error {
 	signed := false
 	err := runCommand(ctx, m.rpm("--checksig", file), func(line []byte) {
@@ -124,10 +126,11 @@ func (m Manager) checkRPMSignature(ctx context.Context, file string) error {
 	return nil
 }
 
-// debName is what Debian allows. apt would take other arguments for options, files or search patterns.
+// debName matches valid Debian package names. apt would interpret other arguments as options, files or search patterns.
 var debName = regexp.MustCompile(`^[a-z0-9][a-z0-9+.-]*$`)
 
-// checkAptLists looks for the digest in apt's package lists. A .deb carries no signature: the vendor signs those lists, and apt checks that when it gets them.
+// checkAptLists looks for the digest in apt's package lists. A .deb has no signature of its own. The vendor signs the
+// lists, and apt verifies them when it downloads them.
 func (m Manager) checkAptLists(ctx context.Context, name, sum string) error {
 	if !debName.MatchString(name) {
 		return fmt.Errorf("%.64q is no name of a package", name)

@@ -18,13 +18,13 @@ import (
 // Format is a kind of package.
 type Format string
 
-// The formats.
+// These are the supported package formats.
 const (
 	Deb Format = "deb"
 	RPM Format = "rpm"
 )
 
-// FormatOf tells a package by its first bytes; "" for any other file.
+// FormatOf identifies a package by its first bytes. It returns "" for any other file.
 func FormatOf(head []byte) Format {
 	switch {
 	case bytes.HasPrefix(head, []byte("!<arch>\ndebian-binary")):
@@ -35,7 +35,7 @@ func FormatOf(head []byte) Format {
 	return ""
 }
 
-// Package is one that is installed.
+// Package is an installed package.
 type Package struct {
 	Name    string `json:"name"`
 	Version string `json:"version"`
@@ -44,12 +44,12 @@ type Package struct {
 
 // Manager is the package manager of a system.
 type Manager struct {
-	Format   Format // "": the system has none that is known here, and so no packages
+	Format   Format // empty if the system has no supported package manager, and so no packages
 	root     string
 	database string
 }
 
-// Find looks which manager the system under root has.
+// Find detects the package manager of the system under root.
 func Find(root string) Manager {
 	for _, m := range []Manager{
 		{Deb, root, "/var/lib/dpkg/status"},
@@ -64,7 +64,7 @@ func Find(root string) Manager {
 	return Manager{root: root}
 }
 
-// Changed is when the manager last wrote its database.
+// Changed returns the time when the package manager last wrote its database.
 func (m Manager) Changed() time.Time {
 	info, err := os.Stat(filepath.Join(m.root, m.database))
 	if err != nil {
@@ -73,7 +73,7 @@ func (m Manager) Changed() time.Time {
 	return info.ModTime()
 }
 
-// What both managers are asked to print of a package.
+// These are the query formats that print a package's name, version and architecture.
 const (
 	debFields = "${Package} ${Version} ${Architecture}"
 	rpmFields = "%{NAME} %|EPOCH?{%{EPOCH}:}:{}|%{VERSION}-%{RELEASE} %{ARCH}"
@@ -83,7 +83,8 @@ func (m Manager) rpm(args ...string) []string {
 	return append([]string{"rpm", "--root", m.root, "--dbpath", filepath.Dir(m.database)}, args...)
 }
 
-// Installed lists the packages by name and version. A name may come twice: kernels, two architectures.
+// Installed lists the packages, sorted by name and version. A name may occur more than once, as for kernels or multiple
+// architectures.
 func (m Manager) Installed(ctx context.Context) (list []Package, err error) {
 	switch m.Format {
 	case Deb:
@@ -106,7 +107,7 @@ func queryPackages(ctx context.Context, command ...string) (list []Package, err 
 	return list, err
 }
 
-// Owners says which package each of the files belongs to; "" for none.
+// Owners returns the package that owns each file, or "" for a file without one.
 func (m Manager) Owners(ctx context.Context, files []string) (map[string]string, error) {
 	// A package may list /lib/x where the kernel says /usr/lib/x.
 	merged := map[string]string{}
@@ -137,7 +138,8 @@ func (m Manager) Owners(ctx context.Context, files []string) (map[string]string,
 	return owners, err
 }
 
-// eachDebFile reads dpkg's lists itself: dpkg-query --search would hold all of them in memory.
+// eachDebFile calls record for every file of every package. It reads dpkg's lists directly, because dpkg-query --search
+// would hold all of them in memory.
 func (m Manager) eachDebFile(record func(name, file []byte)) error {
 	lists, err := filepath.Glob(filepath.Join(m.root, "var/lib/dpkg/info/*.list"))
 	for _, list := range lists {
@@ -149,12 +151,13 @@ func (m Manager) eachDebFile(record func(name, file []byte)) error {
 		for lines := bufio.NewScanner(f); lines.Scan(); {
 			record(name, lines.Bytes())
 		}
-		_ = f.Close() // only read
+		_ = f.Close() // read-only file
 	}
 	return err
 }
 
-// Upgrade installs a file, if it is that version of that package, and the package is installed in an older one.
+// Upgrade installs a package file, provided that it holds the given name and version, and that an older version is
+// installed.
 func (m Manager) Upgrade(ctx context.Context, file, name, version string) error {
 	describe := []string{"dpkg-deb", "--showformat", debFields + "\n", "--show", file}
 	install := []string{"dpkg", "--root", m.root, "--log", filepath.Join(m.root, "var/log/dpkg.log"), "--force-confold", "--refuse-downgrade", "--install", file}
@@ -179,17 +182,18 @@ func (m Manager) Upgrade(ctx context.Context, file, name, version string) error 
 	if !slices.ContainsFunc(all, func(p Package) bool { return m.Format.Compare(p.Version, version) < 0 }) {
 		return fmt.Errorf("%s is installed in version %s, which is not older than %s", name, all[0].Version, version)
 	}
-	// A package manager that is killed leaves half a package: the agent's end waits for it.
+	// Killing a package manager leaves a half-installed package, so the agent's shutdown waits for it.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 15*time.Minute)
 	defer cancel()
 	return runCommand(ctx, install, func([]byte) {})
 }
 
-// runCommand hands on each line that a command prints. Its error ends with the last of what the command complained of.
+// runCommand runs a command and calls line for each line of its output. On failure, the error includes the end of the
+// command's stderr.
 func runCommand(ctx context.Context, command []string, line func([]byte)) error {
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
 	cmd.Env = []string{"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C", "DEBIAN_FRONTEND=noninteractive"}
-	cmd.WaitDelay = 10 * time.Second // a service that a package starts may keep the pipes
+	cmd.WaitDelay = 10 * time.Second // a service started by the package may keep the pipes open
 	var stderr strings.Builder
 	out, in := io.Pipe()
 	cmd.Stdout, cmd.Stderr = in, &stderr
@@ -201,7 +205,7 @@ func runCommand(ctx context.Context, command []string, line func([]byte)) error 
 	for lines := bufio.NewScanner(out); lines.Scan(); {
 		line(lines.Bytes())
 	}
-	_, _ = io.Copy(io.Discard, out) // after a line that was too long
+	_, _ = io.Copy(io.Discard, out) // drain the rest if a line was too long
 	if err := <-ended; err != nil && (cmd.ProcessState == nil || !cmd.ProcessState.Success()) {
 		message := strings.Join(strings.Fields(stderr.String()), " ")
 		return fmt.Errorf("%s: %w: %s", command[0], err, message[max(0, len(message)-400):])

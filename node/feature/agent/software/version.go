@@ -29,7 +29,7 @@ func splitVersion(s string) (epoch, version, release string) {
 func isDigit(c byte) bool  { return '0' <= c && c <= '9' }
 func isLetter(c byte) bool { return 'a' <= c|0x20 && c|0x20 <= 'z' }
 
-// cutRun removes the leading run of a class of bytes from *s and returns it.
+// cutRun removes the leading bytes that satisfy class from *s, and returns them.
 func cutRun(s *string, class func(byte) bool) (run string) {
 	n := 0
 	for n < len(*s) && class((*s)[n]) {
@@ -39,7 +39,7 @@ func cutRun(s *string, class func(byte) bool) (run string) {
 	return run
 }
 
-// compareNumbers takes digits of any length.
+// compareNumbers compares decimal numbers of any length.
 func compareNumbers(a, b string) int {
 	a, b = strings.TrimLeft(a, "0"), strings.TrimLeft(b, "0")
 	return cmp.Or(cmp.Compare(len(a), len(b)), strings.Compare(a, b))
