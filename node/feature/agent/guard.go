@@ -307,7 +307,7 @@ func (e *enrolledAgent) uploadEvents(ctx context.Context, conn net.Conn) error {
 		if _, err := io.CopyN(io.Discard, conn, 1); err != nil {
 			return err
 		}
-		if err := e.spool.Sent(); err != nil || !more {
+		if err := e.spool.RemoveOldest(); err != nil || !more {
 			return err
 		}
 	}

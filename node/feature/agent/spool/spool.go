@@ -17,19 +17,19 @@ import (
 
 const (
 	segmentBytes = 256 << 10
-	gatherBytes  = 64 << 10 // single events are packed together
+	batchBytes   = 64 << 10 // single events are packed together
 )
 
 // Spool is a directory of segments, each a run of batches as agents send them. It is a collector.Journal.
 type Spool struct {
-	dir  string
-	most int64
+	dir      string
+	maxBytes int64
 
 	mu           sync.Mutex
 	segments     []segment
 	open         *os.File // the last of them, or nil
 	size         int64
-	gathered     event.Batch
+	pending      event.Batch
 	packed, text []byte
 	dropped      uint64
 }
@@ -37,15 +37,15 @@ type Spool struct {
 type segment struct{ number, size int64 }
 
 // Open takes up what dir holds.
-func Open(dir string, most int64) (*Spool, error) {
+func Open(dir string, maxBytes int64) (*Spool, error) {
 	if err := durable.EnsureDir(dir, 0o700); err != nil {
 		return nil, err
 	}
 	entries, err := os.ReadDir(dir)
-	s := &Spool{dir: dir, most: most}
+	s := &Spool{dir: dir, maxBytes: maxBytes}
 	for _, e := range entries {
-		number, foreign := strconv.ParseInt(e.Name(), 10, 64)
-		if info, err := e.Info(); err == nil && foreign == nil {
+		number, parseErr := strconv.ParseInt(e.Name(), 10, 64)
+		if info, err := e.Info(); err == nil && parseErr == nil {
 			s.segments, s.size = append(s.segments, segment{number, info.Size()}), s.size+info.Size()
 		}
 	}
@@ -58,16 +58,16 @@ func (s *Spool) path(g segment) string { return filepath.Join(s.dir, fmt.Sprintf
 func (s *Spool) Add(e *event.Event) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.gathered.Add(e); s.gathered.Size() >= gatherBytes {
+	if s.pending.Add(e); s.pending.Size() >= batchBytes {
 		s.flush()
 	}
 }
 
 func (s *Spool) flush() {
-	if s.gathered.Len() > 0 && (s.size >= s.most || s.write(&s.gathered) != nil) {
-		s.dropped += uint64(s.gathered.Len())
+	if s.pending.Len() > 0 && (s.size >= s.maxBytes || s.write(&s.pending) != nil) {
+		s.dropped += uint64(s.pending.Len())
 	}
-	s.gathered.Reset()
+	s.pending.Reset()
 }
 
 // Append takes logs as soon as there is room.
@@ -86,7 +86,7 @@ func (s *Spool) Append(ctx context.Context, b *event.Batch) error {
 func (s *Spool) Offer(b *event.Batch) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.size < s.most/2 && s.write(b) == nil
+	return s.size < s.maxBytes/2 && s.write(b) == nil
 }
 
 // Commit returns when the logs that were taken are on disk.
@@ -117,12 +117,12 @@ func (s *Spool) write(b *event.Batch) (err error) {
 	}
 	last.size, s.size = last.size+int64(len(s.packed)), s.size+int64(len(s.packed))
 	if last.size >= segmentBytes {
-		return s.seal()
+		return s.closeSegment()
 	}
 	return nil
 }
 
-func (s *Spool) seal() error {
+func (s *Spool) closeSegment() error {
 	f := s.open
 	if s.open = nil; f == nil {
 		return nil
@@ -130,7 +130,7 @@ func (s *Spool) seal() error {
 	return errors.Join(f.Sync(), f.Close())
 }
 
-// Oldest returns the segment whose turn it is, nil when there is none, and whether others wait behind it. It stays until Sent.
+// Oldest returns the segment whose turn it is, nil when there is none, and whether others wait behind it. It stays until RemoveOldest.
 func (s *Spool) Oldest() (batches []byte, more bool, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -138,7 +138,7 @@ func (s *Spool) Oldest() (batches []byte, more bool, err error) {
 		return nil, false, nil
 	}
 	if more = len(s.segments) > 1; !more {
-		if err := s.seal(); err != nil {
+		if err := s.closeSegment(); err != nil {
 			return nil, false, err
 		}
 	}
@@ -148,8 +148,8 @@ func (s *Spool) Oldest() (batches []byte, more bool, err error) {
 	return batches, more, err
 }
 
-// Sent lets go of what Oldest has returned.
-func (s *Spool) Sent() error {
+// RemoveOldest lets go of what Oldest has returned.
+func (s *Spool) RemoveOldest() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	first := s.segments[0]
@@ -169,5 +169,5 @@ func (s *Spool) Close() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.flush()
-	return s.seal()
+	return s.closeSegment()
 }

@@ -26,12 +26,12 @@ func TestWhatIsNotKeptIsCounted(t *testing.T) {
 		s.Add(&e)
 	}
 	var logs event.Batch
-	if logs.Add(&e); s.Offer(&logs) || s.Close() != nil || s.Dropped() == 0 || s.size > most+2*gatherBytes {
+	if logs.Add(&e); s.Offer(&logs) || s.Close() != nil || s.Dropped() == 0 || s.size > most+2*batchBytes {
 		t.Fatalf("%d bytes, %d dropped", s.size, s.Dropped())
 	}
 	told := int(s.Dropped())
 	s, err = Open(dir, most)
-	for more := true; more && err == nil; err = s.Sent() {
+	for more := true; more && err == nil; err = s.RemoveOldest() {
 		var rest []byte
 		for rest, more, _ = s.Oldest(); len(rest) > 0; {
 			end := 4 + binary.BigEndian.Uint32(rest)
