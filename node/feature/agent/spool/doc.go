@@ -1,5 +1,6 @@
-// Package spool keeps an agent's events on disk between two visits to its site, and through weeks without one.
+// Package spool buffers an agent's events on disk between check-ins, even for weeks without one.
 //
-// It is bounded. Logs, which their own files keep, wait once it is half full; the other half is for what the kernel tells only once, and when that is full
-// too the newest is dropped and counted. All methods may be called from any goroutine.
+// The size is limited. Logs, which their own files retain, are held back once the spool is half full. The other half is
+// reserved for kernel events, which cannot be read again. When that is full too, the newest events are dropped and
+// counted. All methods are safe for concurrent use.
 package spool

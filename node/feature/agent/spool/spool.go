@@ -17,17 +17,18 @@ import (
 
 const (
 	segmentBytes = 256 << 10
-	batchBytes   = 64 << 10 // single events are packed together
+	batchBytes   = 64 << 10 // single events are batched up to this size
 )
 
-// Spool is a directory of segments, each a run of batches as agents send them. It is a collector.Journal.
+// Spool is a directory of segment files, each a sequence of batches in the agent's wire format. It implements
+// collector.Journal.
 type Spool struct {
 	dir      string
 	maxBytes int64
 
 	mu           sync.Mutex
 	segments     []segment
-	open         *os.File // the last of them, or nil
+	open         *os.File // the last segment, or nil if it is closed
 	size         int64
 	pending      event.Batch
 	packed, text []byte
@@ -36,7 +37,7 @@ type Spool struct {
 
 type segment struct{ number, size int64 }
 
-// Open takes up what dir holds.
+// Open opens the spool in dir, including any segments already there.
 func Open(dir string, maxBytes int64) (*Spool, error) {
 	if err := durable.EnsureDir(dir, 0o700); err != nil {
 		return nil, err
@@ -54,7 +55,7 @@ func Open(dir string, maxBytes int64) (*Spool, error) {
 
 func (s *Spool) path(g segment) string { return filepath.Join(s.dir, fmt.Sprintf("%016d", g.number)) }
 
-// Add takes an event that cannot wait.
+// Add queues an event without waiting for space. If the spool is full, the event is dropped.
 func (s *Spool) Add(e *event.Event) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -70,7 +71,7 @@ func (s *Spool) flush() {
 	s.pending.Reset()
 }
 
-// Append takes logs as soon as there is room.
+// Append writes a batch of logs, waiting until there is space.
 func (s *Spool) Append(ctx context.Context, b *event.Batch) error {
 	for !s.Offer(b) {
 		select {
@@ -82,14 +83,14 @@ func (s *Spool) Append(ctx context.Context, b *event.Batch) error {
 	return nil
 }
 
-// Offer takes logs if there is room.
+// Offer writes a batch of logs if there is space, and reports whether it did.
 func (s *Spool) Offer(b *event.Batch) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.size < s.maxBytes/2 && s.write(b) == nil
 }
 
-// Commit returns when the logs that were taken are on disk.
+// Commit returns when the logs written so far are on disk.
 func (s *Spool) Commit(context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -130,7 +131,8 @@ func (s *Spool) closeSegment() error {
 	return errors.Join(f.Sync(), f.Close())
 }
 
-// Oldest returns the segment whose turn it is, nil when there is none, and whether others wait behind it. It stays until RemoveOldest.
+// Oldest returns the oldest segment, or nil if there is none, and whether more segments follow. The segment stays in
+// the spool until RemoveOldest is called.
 func (s *Spool) Oldest() (batches []byte, more bool, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -142,13 +144,13 @@ func (s *Spool) Oldest() (batches []byte, more bool, err error) {
 			return nil, false, err
 		}
 	}
-	if batches, err = os.ReadFile(s.path(s.segments[0])); errors.Is(err, os.ErrNotExist) { // somebody has made room on the disk
+	if batches, err = os.ReadFile(s.path(s.segments[0])); errors.Is(err, os.ErrNotExist) { // deleted externally to free disk space
 		return []byte{}, more, nil
 	}
 	return batches, more, err
 }
 
-// RemoveOldest lets go of what Oldest has returned.
+// RemoveOldest deletes the segment that Oldest returned.
 func (s *Spool) RemoveOldest() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -157,14 +159,14 @@ func (s *Spool) RemoveOldest() error {
 	return os.RemoveAll(s.path(first))
 }
 
-// Dropped counts the events that found no room since Open.
+// Dropped returns the number of events dropped since Open.
 func (s *Spool) Dropped() uint64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.dropped
 }
 
-// Close writes what is in memory.
+// Close writes the pending events and closes the current segment.
 func (s *Spool) Close() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
