@@ -24,9 +24,9 @@ import (
 
 const (
 	// DaysMax is how far back the use of systems is kept.
-	DaysMax   = 31
-	saveEvery = 5 * time.Minute
-	sealedAs  = "business actors"
+	DaysMax      = 31
+	saveInterval = 5 * time.Minute
+	baselineAAD  = "business actors"
 )
 
 // Config joins a Service with its node.
@@ -47,24 +47,24 @@ type Service struct {
 
 	cfg               Config
 	byAccount, byRole *lwwstore.Collection[business.Day] // under date/system/node
-	now               atomic.Pointer[[]*business.System]
-	begin             sync.Once
-	begun             chan struct{}
-	shelving          sync.Mutex
+	systems           atomic.Pointer[[]*business.System]
+	startOnce         sync.Once
+	started           chan struct{}
+	flushMu           sync.Mutex
 }
 
 // New returns a book without descriptions.
 func New(cfg Config) *Service {
-	const most, keep = 3 * (DaysMax + 1) * business.SystemsMax, DaysMax * 24 * time.Hour
+	const maxKeys, ttl = 3 * (DaysMax + 1) * business.SystemsMax, DaysMax * 24 * time.Hour
 	return &Service{
-		cfg: cfg, begun: make(chan struct{}),
-		byAccount: lwwstore.Of[business.Day](cfg.Observations, lwwstore.Kind{Name: "business-accounts", Most: most, Keep: keep}),
-		byRole:    lwwstore.Of[business.Day](cfg.Observations, lwwstore.Kind{Name: "business-roles", Climbs: true, Most: most, Keep: keep}),
+		cfg: cfg, started: make(chan struct{}),
+		byAccount: lwwstore.Of[business.Day](cfg.Observations, lwwstore.Kind{Name: "business-accounts", Most: maxKeys, Keep: ttl}),
+		byRole:    lwwstore.Of[business.Day](cfg.Observations, lwwstore.Kind{Name: "business-roles", Climbs: true, Most: maxKeys, Keep: ttl}),
 	}
 }
 
-// read adds the systems of a document to a list.
-func read(list []*business.System, name string, body []byte) ([]*business.System, error) {
+// appendSystems adds the systems of a document to a list.
+func appendSystems(list []*business.System, name string, body []byte) ([]*business.System, error) {
 	for _, f := range sigma.Unbundle(name, body) {
 		more, err := business.Read(f.Name, f.Text)
 		if err != nil {
@@ -83,59 +83,61 @@ func read(list []*business.System, name string, body []byte) ([]*business.System
 }
 
 // Build implements policy.Builder. Where two describe a system of one name, that of the higher site stands.
-func (b *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
+func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var list []*business.System
 	refused := map[policy.Key]string{}
 	for _, d := range slices.SortedFunc(slices.Values(docs), func(x, y policy.Document) int { return cmp.Compare(x.String(), y.String()) }) {
-		if longer, err := read(list, d.Name, d.Body); err != nil {
+		if longer, err := appendSystems(list, d.Name, d.Body); err != nil {
 			refused[d.Key] = err.Error()
 		} else {
 			list = longer
 		}
 	}
 	return func(context.Context) (int, error) {
-		b.use(list)
+		svc.applySystems(list)
 		return len(list), nil
 	}, refused
 }
 
-func (b *Service) use(list []*business.System) {
+func (svc *Service) applySystems(list []*business.System) {
 	if len(list) == 0 {
-		if b.now.Swap(nil) != nil {
-			b.cfg.Use(nil)
+		if svc.systems.Swap(nil) != nil {
+			svc.cfg.Use(nil)
 		}
 		return
 	}
-	b.begin.Do(func() {
-		if err := b.restore(); err != nil && !errors.Is(err, os.ErrNotExist) {
-			b.cfg.Logger.Warn("what is usual in business systems has to be learnt again", "file", b.cfg.File, "error", err)
-			if b.cfg.Damaged != nil {
-				b.cfg.Damaged()
+	svc.startOnce.Do(func() {
+		if err := svc.restore(); err != nil && !errors.Is(err, os.ErrNotExist) {
+			svc.cfg.Logger.Warn("what is usual in business systems has to be learnt again", "file", svc.cfg.File, "error", err)
+			if svc.cfg.Damaged != nil {
+				svc.cfg.Damaged()
 			}
 		}
-		close(b.begun)
+		close(svc.started)
 	})
-	b.now.Store(&list)
-	b.cfg.Use(business.NewDetector(list, b.cfg.Site, &b.Memory))
+	svc.systems.Store(&list)
+	svc.cfg.Use(business.NewDetector(list, svc.cfg.Site, &svc.Memory))
 }
 
-func (b *Service) restore() error {
-	text, err := os.ReadFile(b.cfg.File)
+func (svc *Service) restore() error {
+	text, err := os.ReadFile(svc.cfg.File)
 	if err == nil {
-		text, err = b.cfg.Sealer.Open(nil, text, []byte(sealedAs))
+		text, err = svc.cfg.Sealer.Open(nil, text, []byte(baselineAAD))
 	}
 	if err != nil {
 		return err
 	}
-	return b.Memory.Restore(text)
+	return svc.Memory.Restore(text)
 }
 
 // Systems returns those in force.
-func (b *Service) Systems() []*business.System { return *cmp.Or(b.now.Load(), new([]*business.System)) }
+func (svc *Service) Systems() []*business.System {
+	return *cmp.Or(svc.systems.Load(), new([]*business.System))
+}
 
 // SystemAt names the first system that has a server at an address; "" if none has.
-func (b *Service) SystemAt(a netip.Addr) string {
-	for _, s := range b.Systems() {
+func (svc *Service) SystemAt(a netip.Addr) string {
+	for _, s := range svc.Systems() {
 		if s.Serves(a) {
 			return s.Name
 		}
@@ -144,49 +146,49 @@ func (b *Service) SystemAt(a netip.Addr) string {
 }
 
 // Run writes down what was counted and learnt, now and then and when ctx ends. Until a system is described it does nothing.
-func (b *Service) Run(ctx context.Context) error {
+func (svc *Service) Run(ctx context.Context) error {
 	select {
 	case <-ctx.Done():
-	case <-b.begun:
+	case <-svc.started:
 	}
 	for last := false; !last; {
 		select {
 		case <-ctx.Done():
 			last = true
-		case <-time.After(saveEvery):
+		case <-time.After(saveInterval):
 		}
-		text, err := b.Memory.Save()
+		text, err := svc.Memory.Save()
 		if text != nil {
-			err = durable.WriteFile(b.cfg.File, b.cfg.Sealer.Seal(nil, text, []byte(sealedAs)), 0o600)
+			err = durable.WriteFile(svc.cfg.File, svc.cfg.Sealer.Seal(nil, text, []byte(baselineAAD)), 0o600)
 		}
-		if err := errors.Join(err, b.shelve(time.Now())); err != nil {
+		if err := errors.Join(err, svc.flushUsage(time.Now())); err != nil {
 			return fmt.Errorf("write down the use of business systems: %w", err)
 		}
 	}
 	return nil
 }
 
-// shelve adds what was counted since the last time to the days of this node.
-func (b *Service) shelve(now time.Time) error {
-	b.shelving.Lock()
-	defer b.shelving.Unlock()
+// flushUsage adds what was counted since the last time to the days of this node.
+func (svc *Service) flushUsage(now time.Time) error {
+	svc.flushMu.Lock()
+	defer svc.flushMu.Unlock()
 	accounts, roles := map[string]business.Day{}, map[string]business.Day{}
-	for _, more := range b.Memory.TakeDays() {
-		if more.Date < dateOf(now, DaysMax) { // nobody would be shown it
+	for _, counted := range svc.Memory.TakeDays() {
+		if counted.Date < dateOf(now, DaysMax) { // nobody would be shown it
 			continue
 		}
-		key := more.Date + "/" + more.System + "/" + b.cfg.Node
-		day, _, err := b.byAccount.Get(b.cfg.Observations.Site(), key)
+		key := counted.Date + "/" + counted.System + "/" + svc.cfg.Node
+		day, _, err := svc.byAccount.Get(svc.cfg.Observations.Site(), key)
 		if err != nil {
 			return err
 		}
-		day.Merge(more)
+		day.Merge(counted)
 		accounts[key], roles[key] = day, day.ByRole()
 	}
 	if len(accounts) == 0 {
 		return nil
 	}
-	return errors.Join(b.byAccount.PutAll(accounts), b.byRole.PutAll(roles))
+	return errors.Join(svc.byAccount.PutAll(accounts), svc.byRole.PutAll(roles))
 }
 
 func dateOf(now time.Time, daysAgo int) string {

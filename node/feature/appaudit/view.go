@@ -50,7 +50,7 @@ type Graph struct {
 }
 
 // List returns the systems of this site and those below over the last days, today among them. Those with most alerts come first.
-func (b *Service) List(now time.Time, days int) ([]*System, error) {
+func (svc *Service) List(now time.Time, days int) ([]*System, error) {
 	list, known := []*System{}, map[[2]string]*System{}
 	find := func(site identity.Site, name string) *System {
 		key := [2]string{site.String(), name}
@@ -60,10 +60,10 @@ func (b *Service) List(now time.Time, days int) ([]*System, error) {
 		}
 		return known[key]
 	}
-	for _, s := range b.Systems() {
-		find(b.cfg.Observations.Site(), s.Name).Title = s.Title
+	for _, s := range svc.Systems() {
+		find(svc.cfg.Observations.Site(), s.Name).Title = s.Title
 	}
-	err := b.each(b.byRole, "", "", now, days, func(site identity.Site, d *business.Day) { find(site, d.System).add(d) })
+	err := svc.eachDay(svc.byRole, "", "", now, days, func(site identity.Site, d *business.Day) { find(site, d.System).add(d) })
 	slices.SortFunc(list, func(x, y *System) int {
 		return cmp.Or(cmp.Compare(y.Alerts, x.Alerts), cmp.Compare(y.Acts, x.Acts), cmp.Compare(x.Site, y.Site), cmp.Compare(x.Name, y.Name))
 	})
@@ -71,13 +71,13 @@ func (b *Service) List(now time.Time, days int) ([]*System, error) {
 }
 
 // Graph returns who read what in one system over the last days.
-func (b *Service) Graph(site identity.Site, name string, now time.Time, days int) (Graph, error) {
-	g, from := Graph{System: System{Site: site, Name: name}, Named: site == b.cfg.Observations.Site()}, b.byRole
+func (svc *Service) Graph(site identity.Site, name string, now time.Time, days int) (Graph, error) {
+	g, from := Graph{System: System{Site: site, Name: name}, Named: site == svc.cfg.Observations.Site()}, svc.byRole
 	if g.Named {
-		from, g.Title = b.byAccount, cmp.Or(business.Named(b.Systems(), name), &business.System{}).Title
+		from, g.Title = svc.byAccount, cmp.Or(business.Named(svc.Systems(), name), &business.System{}).Title
 	}
 	all := business.Day{Uses: []business.Use{}}
-	if err := b.each(from, site, name+"/", now, days, func(_ identity.Site, d *business.Day) { all.Merge(d) }); err != nil {
+	if err := svc.eachDay(from, site, name+"/", now, days, func(_ identity.Site, d *business.Day) { all.Merge(d) }); err != nil {
 		return g, err
 	}
 	if g.add(&all); g.Title == "" {
@@ -88,9 +88,9 @@ func (b *Service) Graph(site identity.Site, name string, now time.Time, days int
 	return g, nil
 }
 
-// each shows the last days, with all that this node has counted so far.
-func (b *Service) each(from *lwwstore.Collection[business.Day], site identity.Site, prefix string, now time.Time, days int, do func(identity.Site, *business.Day)) error {
-	err := b.shelve(now)
+// eachDay shows the last days, with all that this node has counted so far.
+func (svc *Service) eachDay(from *lwwstore.Collection[business.Day], site identity.Site, prefix string, now time.Time, days int, do func(identity.Site, *business.Day)) error {
+	err := svc.flushUsage(now)
 	for ago := 0; ago < days && err == nil; ago++ {
 		err = from.Each(site, dateOf(now, ago)+"/"+prefix, func(item lwwstore.Item[business.Day]) bool {
 			do(item.Origin, &item.Value)
