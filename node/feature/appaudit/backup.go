@@ -2,7 +2,7 @@ package appaudit
 
 import "fengsui/federation/durable"
 
-// BackupFiles writes down now what is usual in business systems, and returns that file.
+// BackupFiles saves the learnt baselines of the business systems, and returns the path of their file.
 func (svc *Service) BackupFiles() ([]string, error) {
 	text, err := svc.Memory.Save()
 	if text != nil {

@@ -1,5 +1,7 @@
-// Package appaudit keeps the watch over business systems at work on a node. A [Book] makes the detector of the documents of the kind "business", keeps what it has
-// learnt in a sealed file, and puts who read what on two shelves: by account for this site, by role for those above.
+// Package appaudit runs the auditing of business systems on a node. A [Service] builds a detector from the policies of
+// kind "business", and saves the learnt baselines in an encrypted file. It records daily usage in two collections of
+// the observation store: by account for this site, and by role for the sites above.
 //
-// What a description means is in analyze/business. Each node judges what it sees itself; the days of all nodes are added up when they are read.
+// The descriptions of business systems are defined in analyze/business. Each node evaluates only the events that it
+// sees. The daily statistics of all nodes are summed when they are read.
 package appaudit

@@ -23,37 +23,37 @@ import (
 )
 
 const (
-	// DaysMax is how far back the use of systems is kept.
+	// DaysMax is how many days of usage statistics are kept.
 	DaysMax      = 31
 	saveInterval = 5 * time.Minute
 	baselineAAD  = "business actors"
 )
 
-// Config joins a Service with its node.
+// Config connects a Service to its node.
 type Config struct {
 	business.Site
 	Node         string
 	Observations *lwwstore.Store
-	File         string // of what was learnt
+	File         string // path of the file with the learnt baselines
 	Sealer       *gmcrypto.Sealer
-	Use          func(engine.Detector) // puts the detector into force; it is nil when no system is described
+	Use          func(engine.Detector) // installs the detector, which is nil when no system is described
 	Logger       *slog.Logger
-	Damaged      func() // optional: File cannot be read
+	Damaged      func() // optional; called if File cannot be read
 }
 
-// Service holds the descriptions that are in force. Any goroutine may use it.
+// Service holds the active descriptions of business systems. It is safe for concurrent use.
 type Service struct {
 	Memory business.Memory
 
 	cfg               Config
-	byAccount, byRole *lwwstore.Collection[business.Day] // under date/system/node
+	byAccount, byRole *lwwstore.Collection[business.Day] // keyed by date/system/node
 	systems           atomic.Pointer[[]*business.System]
 	startOnce         sync.Once
 	started           chan struct{}
 	flushMu           sync.Mutex
 }
 
-// New returns a book without descriptions.
+// New returns a Service without descriptions.
 func New(cfg Config) *Service {
 	const maxKeys, ttl = 3 * (DaysMax + 1) * business.SystemsMax, DaysMax * 24 * time.Hour
 	return &Service{
@@ -63,7 +63,7 @@ func New(cfg Config) *Service {
 	}
 }
 
-// appendSystems adds the systems of a document to a list.
+// appendSystems appends the systems described in a policy to list.
 func appendSystems(list []*business.System, name string, body []byte) ([]*business.System, error) {
 	for _, f := range sigma.Unbundle(name, body) {
 		more, err := business.Read(f.Name, f.Text)
@@ -82,7 +82,7 @@ func appendSystems(list []*business.System, name string, body []byte) ([]*busine
 	return list, nil
 }
 
-// Build implements policy.Builder. Where two describe a system of one name, that of the higher site stands.
+// Build implements policy.Builder. If two policies describe a system of the same name, that of the higher site wins.
 func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var list []*business.System
 	refused := map[policy.Key]string{}
@@ -130,12 +130,12 @@ func (svc *Service) restore() error {
 	return svc.Memory.Restore(text)
 }
 
-// Systems returns those in force.
+// Systems returns the active descriptions.
 func (svc *Service) Systems() []*business.System {
 	return *cmp.Or(svc.systems.Load(), new([]*business.System))
 }
 
-// SystemAt names the first system that has a server at an address; "" if none has.
+// SystemAt returns the name of the first system that has a server at an address, or "" if there is none.
 func (svc *Service) SystemAt(a netip.Addr) string {
 	for _, s := range svc.Systems() {
 		if s.Serves(a) {
@@ -145,7 +145,8 @@ func (svc *Service) SystemAt(a netip.Addr) string {
 	return ""
 }
 
-// Run writes down what was counted and learnt, now and then and when ctx ends. Until a system is described it does nothing.
+// Run saves the usage statistics and the learnt baselines, periodically and when ctx ends. It does nothing until a
+// system is described.
 func (svc *Service) Run(ctx context.Context) error {
 	select {
 	case <-ctx.Done():
@@ -168,13 +169,13 @@ func (svc *Service) Run(ctx context.Context) error {
 	return nil
 }
 
-// flushUsage adds what was counted since the last time to the days of this node.
+// flushUsage adds the usage counted since the last call to this node's daily statistics in the observation store.
 func (svc *Service) flushUsage(now time.Time) error {
 	svc.flushMu.Lock()
 	defer svc.flushMu.Unlock()
 	accounts, roles := map[string]business.Day{}, map[string]business.Day{}
 	for _, counted := range svc.Memory.TakeDays() {
-		if counted.Date < dateOf(now, DaysMax) { // nobody would be shown it
+		if counted.Date < dateOf(now, DaysMax) { // too old to be displayed
 			continue
 		}
 		key := counted.Date + "/" + counted.System + "/" + svc.cfg.Node

@@ -12,10 +12,10 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// ErrUnknown means that a system is neither described here nor heard of from below.
+// ErrUnknown means that a system is neither described here nor reported by a site below.
 var ErrUnknown = errors.New("no such business system")
 
-// System is one of one site, over some days.
+// System summarises one business system of one site over a number of days.
 type System struct {
 	Site      identity.Site `json:"site"`
 	Name      string        `json:"name"`
@@ -41,7 +41,7 @@ func (s *System) add(d *business.Day) {
 	}
 }
 
-// Graph is who read what in one system.
+// Graph shows which accounts or roles read which resources in one system.
 type Graph struct {
 	System
 	Named bool           `json:"named" doc:"uses name accounts; those of a site below name roles only"`
@@ -49,7 +49,8 @@ type Graph struct {
 	Uses  []business.Use `json:"uses" doc:"most rows first"`
 }
 
-// List returns the systems of this site and those below over the last days, today among them. Those with most alerts come first.
+// List returns the systems of this site and the sites below, over the given number of days including today. Those with
+// the most alerts come first.
 func (svc *Service) List(now time.Time, days int) ([]*System, error) {
 	list, known := []*System{}, map[[2]string]*System{}
 	find := func(site identity.Site, name string) *System {
@@ -70,7 +71,7 @@ func (svc *Service) List(now time.Time, days int) ([]*System, error) {
 	return list, err
 }
 
-// Graph returns who read what in one system over the last days.
+// Graph returns the usage of one system over the given number of days.
 func (svc *Service) Graph(site identity.Site, name string, now time.Time, days int) (Graph, error) {
 	g, from := Graph{System: System{Site: site, Name: name}, Named: site == svc.cfg.Observations.Site()}, svc.byRole
 	if g.Named {
@@ -88,7 +89,7 @@ func (svc *Service) Graph(site identity.Site, name string, now time.Time, days i
 	return g, nil
 }
 
-// eachDay shows the last days, with all that this node has counted so far.
+// eachDay calls do for the statistics of the given number of days. It first flushes this node's current counts.
 func (svc *Service) eachDay(from *lwwstore.Collection[business.Day], site identity.Site, prefix string, now time.Time, days int, do func(identity.Site, *business.Day)) error {
 	err := svc.flushUsage(now)
 	for ago := 0; ago < days && err == nil; ago++ {
