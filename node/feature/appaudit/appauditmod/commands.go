@@ -45,7 +45,7 @@ recognised; FIELD is account, role, session, address, method, path, module, acti
 			progress.Show("reading %d files or folders …", len(f.Args)-1)
 			proposal, err := trial.Learn(ctx, f.Args[0], f.Args[1:], columns)
 			progress.Done()
-			if noteUnread(e, proposal.Notes); err != nil {
+			if printReadErrors(e, proposal.Notes); err != nil {
 				return err
 			}
 			for _, p := range proposal.Polls {
@@ -61,7 +61,7 @@ recognised; FIELD is account, role, session, address, method, path, module, acti
 	}
 }
 
-func noteUnread(e command.Env, notes []error) {
+func printReadErrors(e command.Env, notes []error) {
 	for _, note := range notes {
 		e.Notef("%s\n", terminal.Clean(e.Message(note.Error())))
 	}
@@ -97,7 +97,7 @@ func businessCheckCommand() command.Command {
 			progress.Show("reading %d files or folders …", len(f.Args)-1)
 			t, err := trial.Try(ctx, list, business.Site{Worked: shipped.Calendar().Worked}, f.Args[1:], columns)
 			progress.Done()
-			if noteUnread(e, t.Notes); err != nil {
+			if printReadErrors(e, t.Notes); err != nil {
 				return err
 			}
 			f.Rows("")

@@ -31,7 +31,7 @@ func businessRoutes(s *api.Router, apps *Module) {
 	type Span struct {
 		Days int `query:"days" default:"7" minimum:"1" maximum:"31" doc:"today among them"`
 	}
-	type which struct {
+	type systemParams struct {
 		Span
 		Name string `path:"name" maxLength:"48"`
 		Site string `query:"site" pattern:"^[0-9]{0,12}$" doc:"this one, without it"`
@@ -42,7 +42,7 @@ func businessRoutes(s *api.Router, apps *Module) {
 	})
 
 	o = api.Operation{Method: "GET", Path: RouteBusinessSystem, ID: "business-graph", Need: user.RightAlerts, Summary: "Who read what in one system"}
-	api.Handle(s, tag, o, func(ctx context.Context, in *which) (appaudit.Graph, error) {
+	api.Handle(s, tag, o, func(ctx context.Context, in *systemParams) (appaudit.Graph, error) {
 		return apps.Graph(ctx, in.Site, in.Name, in.Days)
 	})
 

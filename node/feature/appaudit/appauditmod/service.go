@@ -49,8 +49,8 @@ func (m *Module) openBusiness() {
 	m.Counter("fengsui_business_withheld_total", "Alerts beyond what one check raises for one system in an hour.", m.svc.Memory.Withheld.Load)
 }
 
-// shown is what people of this site read: what a search would show them, and names masked.
-func (m *Module) shown() func(event.Name, string) string {
+// displayMasker is what people of this site read: what a search would show them, and names masked.
+func (m *Module) displayMasker() func(event.Name, string) string {
 	masks, sealing := m.masking.Builtin.Ways(privacy.Answers, m.masking.Seals), m.masking.Seals.Sealing()
 	return func(field event.Name, text string) string {
 		if field == event.UserName && text != "" && m.masking.Seals.Sealed(field) {
@@ -71,9 +71,9 @@ func (m *Module) Graph(_ context.Context, site, name string, days int) (appaudit
 	if errors.Is(err, appaudit.ErrUnknown) {
 		return g, api.Problemf(api.CodeNotFound, "`fengsui business list` shows them", "%v", err)
 	}
-	shown := m.shown()
+	mask := m.displayMasker()
 	for i, u := range g.Uses {
-		g.Uses[i].Account, g.Uses[i].Resource = shown(event.UserName, u.Account), shown(event.URLPath, u.Resource)
+		g.Uses[i].Account, g.Uses[i].Resource = mask(event.UserName, u.Account), mask(event.URLPath, u.Resource)
 	}
 	return g, err
 }
@@ -84,7 +84,7 @@ func (m *Module) Trace(ctx context.Context, q trace.Query) (*trace.Trace, error)
 	if err != nil {
 		return nil, err
 	}
-	t.Cover(m.shown())
+	t.Cover(m.displayMasker())
 	return t, nil
 }
 
@@ -94,8 +94,8 @@ func (m *Module) trace(ctx context.Context, q trace.Query) (t *trace.Trace, a *a
 	if err != nil {
 		return nil, nil, err
 	}
-	asked := strings.Fields(fmt.Sprintln(q.Alert, q.System, q.Account, q.Address, q.Clue))
-	m.search.Note(ctx, "traced", &api.QueryRequest{Store: search.Logs, Expr: strings.Join(asked, " ")})
+	terms := strings.Fields(fmt.Sprintln(q.Alert, q.System, q.Account, q.Address, q.Clue))
+	m.search.Note(ctx, "traced", &api.QueryRequest{Store: search.Logs, Expr: strings.Join(terms, " ")})
 	if q.Alert == "" {
 		q.Account = m.masking.Seals.WithoutRaw().Open(q.Account)
 		t, err = tracer.FromQuestion(ctx, q, time.Now())
@@ -137,7 +137,7 @@ func leadOf(a *api.Alert) trace.Lead {
 }
 
 func (m *Module) tracer(ctx context.Context) (*trace.Tracer, error) {
-	known, err := m.dispatch.Service.Directory.View()
+	directory, err := m.dispatch.Service.Directory.View()
 	if err != nil {
 		return nil, err
 	}
@@ -156,13 +156,13 @@ func (m *Module) tracer(ctx context.Context) (*trace.Tracer, error) {
 			return rows, page.Complete && !page.Truncated, err
 		},
 		Person: func(system, account string) (name, unit string) {
-			if who := known.ByLogin(system, account); who != nil {
-				return who.Name, known.UnitName(who.Unit)
+			if who := directory.ByLogin(system, account); who != nil {
+				return who.Name, directory.UnitName(who.Unit)
 			}
 			return "", ""
 		},
 		Machine: func(address netip.Addr) (name, place string) {
-			if a := known.AssetAt(address); a != nil {
+			if a := directory.AssetAt(address); a != nil {
 				return a.Name, a.Place
 			}
 			return "", ""
@@ -184,9 +184,9 @@ func (m *Module) Evidence(ctx context.Context, r TraceEvidenceRequest) ([]byte, 
 	}
 	var mask func(trace.Row) trace.Row
 	how := "in clear"
-	if ways := m.masking.Exports(); !r.Clear {
-		how, mask = "masked", ways.Map
-		t.Cover(func(field event.Name, text string) string { return masking.Covered(ways, field, text) })
+	if rules := m.masking.Exports(); !r.Clear {
+		how, mask = "masked", rules.Map
+		t.Cover(func(field event.Name, text string) string { return masking.Covered(rules, field, text) })
 	}
 	files, err := t.Files(mask)
 	if a != nil && err == nil {
