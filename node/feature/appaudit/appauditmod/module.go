@@ -1,4 +1,5 @@
-// Package appauditmod audits who does what in business systems, and traces it to people and machines.
+// Package appauditmod is the module that audits user activity in business systems, and traces it to people and
+// machines.
 package appauditmod
 
 import (

@@ -38,7 +38,7 @@ func (m *Module) openBusiness() {
 			Table: m.data.Catalog.Table,
 		},
 		Node: m.Config.Node, Observations: m.Observations, File: filepath.Join(m.Config.Data, "business"), Sealer: m.Cred.Sealer, Logger: m.Log.With("part", "business"),
-		Damaged: func() { _ = m.Inventory.PutAside("business") }, // else it is overwritten
+		Damaged: func() { _ = m.Inventory.PutAside("business") }, // on failure, the damaged file is overwritten later
 		Use:     func(d engine.Detector) { m.detection.Rules.Use(business.Name, d) },
 	})
 	memory := &m.svc.Memory
@@ -49,7 +49,8 @@ func (m *Module) openBusiness() {
 	m.Counter("fengsui_business_withheld_total", "Alerts beyond what one check raises for one system in an hour.", m.svc.Memory.Withheld.Load)
 }
 
-// displayMasker is what people of this site read: what a search would show them, and names masked.
+// displayMasker returns a function that prepares a field's value for this site's users. It applies the same masking as
+// a search, and also masks names.
 func (m *Module) displayMasker() func(event.Name, string) string {
 	masks, sealing := m.masking.Builtin.Ways(privacy.Answers, m.masking.Seals), m.masking.Seals.Sealing()
 	return func(field event.Name, text string) string {
@@ -60,12 +61,12 @@ func (m *Module) displayMasker() func(event.Name, string) string {
 	}
 }
 
-// Systems lists those of this site and below.
+// Systems lists the business systems of this site and the sites below.
 func (m *Module) Systems(_ context.Context, days int) ([]*appaudit.System, error) {
 	return m.svc.List(time.Now(), days)
 }
 
-// Graph tells who read what.
+// Graph returns the usage of one system, with accounts and resources masked.
 func (m *Module) Graph(_ context.Context, site, name string, days int) (appaudit.Graph, error) {
 	g, err := m.svc.Graph(cmp.Or(identity.Site(site), m.Site), name, time.Now(), days)
 	if errors.Is(err, appaudit.ErrUnknown) {
@@ -78,7 +79,7 @@ func (m *Module) Graph(_ context.Context, site, name string, days int) (appaudit
 	return g, err
 }
 
-// Trace follows a question to sessions, people and machines.
+// Trace follows a query to sessions, people and machines, and masks the result.
 func (m *Module) Trace(ctx context.Context, q trace.Query) (*trace.Trace, error) {
 	t, _, err := m.trace(ctx, q)
 	if err != nil {
@@ -88,7 +89,7 @@ func (m *Module) Trace(ctx context.Context, q trace.Query) (*trace.Trace, error)
 	return t, nil
 }
 
-// trace is in clear. It stands in the audit like any search of logs.
+// trace returns an unmasked trace. It is recorded in the audit log like any search of logs.
 func (m *Module) trace(ctx context.Context, q trace.Query) (t *trace.Trace, a *api.PlacedAlert, err error) {
 	tracer, err := m.tracer(ctx)
 	if err != nil {
@@ -170,7 +171,8 @@ func (m *Module) tracer(ctx context.Context) (*trace.Tracer, error) {
 	}, nil
 }
 
-// Evidence seals a trace with its events. The audit has the package's digest before anybody has the package.
+// Evidence returns a signed package of a trace and its events. The package's digest is recorded in the audit log before
+// the package is returned.
 func (m *Module) Evidence(ctx context.Context, r TraceEvidenceRequest) ([]byte, error) {
 	if r.Clear && !api.CallerOf(ctx).May(user.RightRaw) {
 		return nil, api.Problemf(api.CodeNotAllowed, "", "evidence in clear takes the right %q, which none of your roles has", user.RightRaw)
@@ -190,7 +192,7 @@ func (m *Module) Evidence(ctx context.Context, r TraceEvidenceRequest) ([]byte, 
 	}
 	files, err := t.Files(mask)
 	if a != nil && err == nil {
-		if !r.Clear { // the trace says who it was, as the rules for exports allow
+		if !r.Clear { // the trace identifies the person, as far as the export rules allow
 			a.Entity, a.Line, a.SrcIP, a.Roles = "", "", "", triage.Roles{Outcome: a.Outcome}
 		}
 		files["alert.json"], err = json.MarshalIndent(a, "", "  ")
