@@ -85,7 +85,7 @@ func (m *Module) Trace(ctx context.Context, q trace.Query) (*trace.Trace, error)
 	if err != nil {
 		return nil, err
 	}
-	t.Cover(m.displayMasker())
+	t.MaskFields(m.displayMasker())
 	return t, nil
 }
 
@@ -99,11 +99,11 @@ func (m *Module) trace(ctx context.Context, q trace.Query) (t *trace.Trace, a *a
 	m.search.Note(ctx, "traced", &api.QueryRequest{Store: search.Logs, Expr: strings.Join(terms, " ")})
 	if q.Alert == "" {
 		q.Account = m.masking.Seals.WithoutRaw().Open(q.Account)
-		t, err = tracer.FromQuestion(ctx, q, time.Now())
+		t, err = tracer.FromQuery(ctx, q, time.Now())
 	} else if a, err = m.alert(ctx, q.Alert); err == nil {
 		t, err = tracer.FromAlert(ctx, leadOf(&a.Alert))
 	}
-	if errors.Is(err, trace.ErrQuestion) {
+	if errors.Is(err, trace.ErrNothingToTrace) {
 		err = api.Problemf(api.CodeBadRequest, "", "%v", err)
 	}
 	return t, a, err
@@ -126,8 +126,8 @@ func (m *Module) alert(ctx context.Context, text string) (*api.PlacedAlert, erro
 	return a, nil
 }
 
-func leadOf(a *api.Alert) trace.Lead {
-	l := trace.Lead{System: strings.Join(a.Metadata[business.LabelSystem], ""), At: a.Time}
+func leadOf(a *api.Alert) trace.AlertLead {
+	l := trace.AlertLead{System: strings.Join(a.Metadata[business.LabelSystem], ""), At: a.Time}
 	for i, end := range []string{a.SrcIP, a.DestIP} {
 		l.Ends[i], _ = netip.ParseAddr(end) // an alert may lack either
 	}
@@ -188,7 +188,7 @@ func (m *Module) Evidence(ctx context.Context, r TraceEvidenceRequest) ([]byte, 
 	how := "in clear"
 	if rules := m.masking.Exports(); !r.Clear {
 		how, mask = "masked", rules.Map
-		t.Cover(func(field event.Name, text string) string { return masking.Covered(rules, field, text) })
+		t.MaskFields(func(field event.Name, text string) string { return masking.Covered(rules, field, text) })
 	}
 	files, err := t.Files(mask)
 	if a != nil && err == nil {

@@ -17,7 +17,7 @@ func TestSplit(t *testing.T) {
 		"0 1 view -, 1 2 view -, 2 1 view -, 40 1 view -":   "[2 1 1]",
 		"0 1 view -, 1 1 login -, 2 1 logout -, 3 1 view -": "[1 2 1]",
 	} {
-		var deeds []deed
+		var deeds []action
 		for act := range strings.SplitSeq(acts, ",") {
 			var a business.Act
 			var minute, desk byte
@@ -25,10 +25,10 @@ func TestSplit(t *testing.T) {
 				t.Fatal(err)
 			}
 			a.At, a.Address, a.Session = time.Unix(60*int64(minute), 0), netip.AddrFrom4([4]byte{10, 0, 0, desk}), strings.Trim(a.Session, "-")
-			deeds = append(deeds, deed{Act: a})
+			deeds = append(deeds, action{Act: a})
 		}
 		var sizes []int
-		for _, s := range split(deeds) {
+		for _, s := range splitSessions(deeds) {
 			sizes = append(sizes, len(s))
 		}
 		if fmt.Sprint(sizes) != want {

@@ -27,8 +27,8 @@ type Trace struct {
 	Gaps     []Gap      `json:"gaps" enum:"events,cut,person,machine"`
 	Events   int        `json:"events" doc:"how many it rests on"`
 
-	rows map[string]Row  // by their id
-	keys map[string]bool // of the sessions, whole
+	rows       map[string]Row  // by their id
+	sessionIDs map[string]bool // of the sessions, whole
 }
 
 // Gap is something that a trace could not tell.
@@ -42,7 +42,7 @@ const (
 	NoMachine Gap = "machine"
 )
 
-var gapWords = map[Gap]string{
+var gapMessages = map[Gap]string{
 	NoEvents:  "no stored event fits: they may not have arrived yet, or are no longer kept",
 	Cut:       "there are more events than were read, or a node has not answered: amounts are at least these",
 	NoPerson:  "neither the directory nor the log says whose an account is",
@@ -92,24 +92,24 @@ type Step struct {
 	Rows     int64         `json:"rows"`
 }
 
-// Cover changes each text that was taken from an event or the directory, as that of the given field would be.
-func (t *Trace) Cover(as func(field event.Name, text string) string) {
-	cover := func(field event.Name, text *string) {
+// MaskFields changes each text that was taken from an event or the directory, as that of the given field would be.
+func (t *Trace) MaskFields(mask func(field event.Name, text string) string) {
+	maskField := func(field event.Name, text *string) {
 		if *text != "" {
-			*text = as(field, *text)
+			*text = mask(field, *text)
 		}
 	}
 	for _, s := range t.Sessions {
-		cover(event.UserName, &s.Account)
-		cover(event.UserFullName, &s.Person)
+		maskField(event.UserName, &s.Account)
+		maskField(event.UserFullName, &s.Person)
 		for _, m := range s.Machines {
-			cover(event.SourceIP, &m.Address)
-			cover(event.SourceMAC, &m.MAC)
-			cover(event.DHCPHostname, &m.Host)
-			cover(event.UserAgentOriginal, &m.Agent)
+			maskField(event.SourceIP, &m.Address)
+			maskField(event.SourceMAC, &m.MAC)
+			maskField(event.DHCPHostname, &m.Host)
+			maskField(event.UserAgentOriginal, &m.Agent)
 		}
 		for i := range s.Steps {
-			cover(event.URLPath, &s.Steps[i].Resource)
+			maskField(event.URLPath, &s.Steps[i].Resource)
 		}
 	}
 }
@@ -117,7 +117,7 @@ func (t *Trace) Cover(as func(field event.Name, text string) string) {
 // Files returns those of an evidence package. mask says what an event reads there, and the keys of sessions are then cut short; nil leaves all in clear.
 func (t *Trace) Files(mask func(Row) Row) (map[string][]byte, error) {
 	var pairs []string
-	for key := range t.keys {
+	for key := range t.sessionIDs {
 		pairs = append(pairs, key, shortID(key))
 	}
 	shorten := strings.NewReplacer(pairs...)
@@ -136,8 +136,8 @@ func (t *Trace) Files(mask func(Row) Row) (map[string][]byte, error) {
 			return nil, fmt.Errorf("write event %s: %w", id, err)
 		}
 	}
-	whole, err := json.MarshalIndent(t, "", "  ")
-	return map[string][]byte{"events.jsonl": events.Bytes(), "trace.json": whole, "report.txt": []byte(t.String())}, err
+	traceJSON, err := json.MarshalIndent(t, "", "  ")
+	return map[string][]byte{"events.jsonl": events.Bytes(), "trace.json": traceJSON, "report.txt": []byte(t.String())}, err
 }
 
 // String is the trace as a person reads it.
@@ -156,25 +156,25 @@ func (t *Trace) Report(translate func(string) string) string {
 	for _, s := range t.Sessions {
 		b.WriteByte('\n')
 		line("session", s.ID, fmt.Sprintf(translate("%s to %s"), when(s.From), when(s.To)),
-			fmt.Sprintf(translate("%d acts, %d rows read"), s.Acts, s.Rows), word(s.Inferred, translate("inferred from time and amount")))
-		line("account", cmp.Or(s.Account, translate("none")), s.Role, word(s.Program, translate("a program")), s.Person, s.Unit)
+			fmt.Sprintf(translate("%d acts, %d rows read"), s.Acts, s.Rows), textIf(s.Inferred, translate("inferred from time and amount")))
+		line("account", cmp.Or(s.Account, translate("none")), s.Role, textIf(s.Program, translate("a program")), s.Person, s.Unit)
 		for _, m := range s.Machines {
-			line("machine", m.Address, m.Host, m.MAC, word(!m.Leased.IsZero(), fmt.Sprintf(translate("leased %s"), when(m.Leased))), m.Asset, m.Place, m.Agent)
+			line("machine", m.Address, m.Host, m.MAC, textIf(!m.Leased.IsZero(), fmt.Sprintf(translate("leased %s"), when(m.Leased))), m.Asset, m.Place, m.Agent)
 		}
 		for _, x := range s.Steps {
-			line(beijing.Format(x.At, time.TimeOnly), word(x.Asked, "▶ ")+translate(string(x.Verb))+" "+word(x.Table, translate("table "))+x.Resource,
-				word(x.Acts > 1, fmt.Sprintf(translate("%d times"), x.Acts)), word(x.Rows > 0, fmt.Sprintf(translate("%d rows"), x.Rows)),
-				word(x.Refused, translate("refused")), word(x.Inferred, translate("inferred")))
+			line(beijing.Format(x.At, time.TimeOnly), textIf(x.Asked, "▶ ")+translate(string(x.Verb))+" "+textIf(x.Table, translate("table "))+x.Resource,
+				textIf(x.Acts > 1, fmt.Sprintf(translate("%d times"), x.Acts)), textIf(x.Rows > 0, fmt.Sprintf(translate("%d rows"), x.Rows)),
+				textIf(x.Refused, translate("refused")), textIf(x.Inferred, translate("inferred")))
 		}
 	}
 	for _, g := range t.Gaps {
-		line("gap", translate(gapWords[g]))
+		line("gap", translate(gapMessages[g]))
 	}
 	return b.String()
 }
 
-func word(holds bool, text string) string {
-	if holds {
+func textIf(cond bool, text string) string {
+	if cond {
 		return text
 	}
 	return ""

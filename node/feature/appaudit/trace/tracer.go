@@ -17,24 +17,24 @@ import (
 
 // The stores of events.
 const (
-	logs    = "logs"
-	traffic = "events"
+	logStore     = "logs"
+	trafficStore = "events"
 )
 
 const (
-	pageRows    = 5000
-	rowsMax     = 50_000 // read for one trace
-	sessionsMax = 20
-	hiddenMax   = 5 // acts behind which a person is looked for
+	pageRows          = 5000
+	rowsMax           = 50_000 // read for one trace
+	sessionsMax       = 20
+	maxAnonymousSeeds = 5 // acts behind which a person is looked for
 
-	week = 7 * 24 * time.Hour
-	stay = 12 * time.Hour   // that a session may last before and after
-	near = 30 * time.Second // between a request and its statement: a log tells of the one when it ends, of the other when it begins
-	same = 2 * time.Second
+	week                   = 7 * 24 * time.Hour
+	sessionSearchWindow    = 12 * time.Hour   // that a session may last before and after
+	requestStatementWindow = 30 * time.Second // between a request and its statement: a log tells of the one when it ends, of the other when it begins
+	simultaneousWindow     = 2 * time.Second
 )
 
-// ErrQuestion means that a question cannot be followed.
-var ErrQuestion = errors.New("nothing to trace")
+// ErrNothingToTrace means that a question cannot be followed.
+var ErrNothingToTrace = errors.New("nothing to trace")
 
 // Query says where to begin: at an alert, or in a system at all that is given of account, address and clue.
 type Query struct {
@@ -47,8 +47,8 @@ type Query struct {
 	Until   time.Time `json:"until,omitzero"`
 }
 
-// Lead is what an alert says.
-type Lead struct {
+// AlertLead is what an alert says.
+type AlertLead struct {
 	System string // "": the one that has a server at one of the ends
 	Event  string // its event.id, if any
 	At     time.Time
@@ -72,44 +72,44 @@ type Tracer struct {
 }
 
 // FromAlert traces what an alert is about.
-func (t *Tracer) FromAlert(ctx context.Context, l Lead) (*Trace, error) {
+func (t *Tracer) FromAlert(ctx context.Context, l AlertLead) (*Trace, error) {
 	i := slices.IndexFunc(t.Systems, func(s *business.System) bool {
 		return s.Name == l.System || l.System == "" && slices.ContainsFunc(l.Ends[:], s.Serves)
 	})
 	if i < 0 {
-		return nil, fmt.Errorf("%w: the alert concerns no business system that is described here", ErrQuestion)
+		return nil, fmt.Errorf("%w: the alert concerns no business system that is described here", ErrNothingToTrace)
 	}
-	w := t.begin(t.Systems[i])
-	var seeds []deed
+	w := t.newBuilder(t.Systems[i])
+	var seeds []action
 	if l.Event != "" {
 		seeds = w.find(ctx, fmt.Sprintf("event.id:=%q", l.Event), time.Time{}, time.Time{})
 	}
 	for _, end := range l.Ends {
 		if len(seeds) == 0 && end.IsValid() && !w.system.Serves(end) {
-			seeds = w.by(ctx, "", end, "", l.At.Add(-same), l.At.Add(same))
+			seeds = w.findMatching(ctx, "", end, "", l.At.Add(-simultaneousWindow), l.At.Add(simultaneousWindow))
 		}
 	}
 	return w.follow(ctx, seeds)
 }
 
-// FromQuestion traces an account, an address or a clue.
-func (t *Tracer) FromQuestion(ctx context.Context, q Query, now time.Time) (*Trace, error) {
+// FromQuery traces an account, an address or a clue.
+func (t *Tracer) FromQuery(ctx context.Context, q Query, now time.Time) (*Trace, error) {
 	s := business.Named(t.Systems, q.System)
 	address, err := netip.ParseAddr(q.Address)
 	switch {
 	case s == nil:
-		return nil, fmt.Errorf("%w: no business system %q is described here", ErrQuestion, q.System)
+		return nil, fmt.Errorf("%w: no business system %q is described here", ErrNothingToTrace, q.System)
 	case q.Address != "" && err != nil:
-		return nil, fmt.Errorf("%w: %q is no address", ErrQuestion, q.Address)
+		return nil, fmt.Errorf("%w: %q is no address", ErrNothingToTrace, q.Address)
 	case q.Account+q.Address+strings.TrimSpace(q.Clue) == "":
-		return nil, fmt.Errorf("%w: name an alert, an account, an address or a clue", ErrQuestion)
+		return nil, fmt.Errorf("%w: name an alert, an account, an address or a clue", ErrNothingToTrace)
 	}
-	w := t.begin(s)
-	return w.follow(ctx, w.by(ctx, strings.ToLower(q.Account), address, q.Clue, cmp.Or(q.Since, cmp.Or(q.Until, now).Add(-week)), q.Until))
+	w := t.newBuilder(s)
+	return w.follow(ctx, w.findMatching(ctx, strings.ToLower(q.Account), address, q.Clue, cmp.Or(q.Since, cmp.Or(q.Until, now).Add(-week)), q.Until))
 }
 
-// walk is one trace being made. It keeps its first error, and finds nothing after it.
-type walk struct {
+// traceBuilder is one trace being made. It keeps its first error, and finds nothing after it.
+type traceBuilder struct {
 	*Tracer
 	system *business.System
 	trace  *Trace
@@ -117,12 +117,12 @@ type walk struct {
 	err    error
 }
 
-// deed is an act with its stored event.
-type deed struct {
+// action is an act with its stored event.
+type action struct {
 	business.Act
-	row             Row
-	store           string
-	asked, inferred bool
+	row              Row
+	store            string
+	isSeed, inferred bool
 }
 
 func idOf(r Row) string { return r["fengsui.node"] + "/" + r["event.sequence"] }
@@ -132,68 +132,68 @@ func timeOf(r Row) time.Time {
 	return at
 }
 
-// program tells that no person holds the account. Of a database's accounts only the description can say otherwise.
-func (d *deed) program() bool { return d.Program || d.Database && d.Role == "" }
+// isProgram tells that no person holds the account. Of a database's accounts only the description can say otherwise.
+func (a *action) isProgram() bool { return a.Program || a.Database && a.Role == "" }
 
-func (t *Tracer) begin(s *business.System) *walk {
-	empty := &Trace{System: s.Name, Title: s.Title, Sessions: []*Session{}, Gaps: []Gap{}, rows: map[string]Row{}, keys: map[string]bool{}}
-	return &walk{Tracer: t, system: s, trace: empty}
+func (t *Tracer) newBuilder(s *business.System) *traceBuilder {
+	empty := &Trace{System: s.Name, Title: s.Title, Sessions: []*Session{}, Gaps: []Gap{}, rows: map[string]Row{}, sessionIDs: map[string]bool{}}
+	return &traceBuilder{Tracer: t, system: s, trace: empty}
 }
 
-func (w *walk) gap(is bool, g Gap) {
-	if is && !slices.Contains(w.trace.Gaps, g) {
-		w.trace.Gaps = append(w.trace.Gaps, g)
+func (t *traceBuilder) addGapIf(cond bool, g Gap) {
+	if cond && !slices.Contains(t.trace.Gaps, g) {
+		t.trace.Gaps = append(t.trace.Gaps, g)
 	}
 }
 
-func (w *walk) search(ctx context.Context, s Search) (rows []Row, all bool) {
-	if w.err == nil && w.read < rowsMax {
-		rows, all, w.err = w.Search(ctx, s)
-		w.read += len(rows)
+func (t *traceBuilder) search(ctx context.Context, s Search) (rows []Row, all bool) {
+	if t.err == nil && t.read < rowsMax {
+		rows, all, t.err = t.Search(ctx, s)
+		t.read += len(rows)
 	}
 	return rows, all
 }
 
 // find returns the acts of the system in the events that expr chooses.
-func (w *walk) find(ctx context.Context, expr string, since, until time.Time) (found []deed) {
+func (t *traceBuilder) find(ctx context.Context, expr string, since, until time.Time) (found []action) {
 	var e event.Event
-	for _, store := range []string{logs, traffic} {
-		own := filter(w.system, store)
+	for _, store := range []string{logStore, trafficStore} {
+		own := systemFilter(t.system, store)
 		if own == "" {
 			continue
 		}
-		rows, all := w.search(ctx, Search{store, "(" + own + ") " + expr, since, until, pageRows})
-		w.gap(!all, Cut)
+		rows, all := t.search(ctx, Search{store, "(" + own + ") " + expr, since, until, pageRows})
+		t.addGapIf(!all, Cut)
 		for _, row := range rows {
-			for _, a := range w.system.Acts(nil, eventOf(&e, row)) {
-				found = append(found, deed{Act: a, row: row, store: store})
+			for _, a := range t.system.Acts(nil, eventOf(&e, row)) {
+				found = append(found, action{Act: a, row: row, store: store})
 			}
 		}
 	}
 	return found
 }
 
-// by finds the acts that have all that is given.
-func (w *walk) by(ctx context.Context, account string, address netip.Addr, clue string, since, until time.Time) []deed {
+// findMatching finds the acts that have all that is given.
+func (t *traceBuilder) findMatching(ctx context.Context, account string, address netip.Addr, clue string, since, until time.Time) []action {
 	var expr string
 	if account != "" {
-		var either []string
-		for _, field := range w.system.AccountFields() {
-			either = append(either, fmt.Sprintf("%q:i(%q) or %[1]q:=%[2]q", field, account)) // what is sealed is found by its exact value alone
+		var alternatives []string
+		for _, field := range t.system.AccountFields() {
+			alternatives = append(alternatives, fmt.Sprintf("%q:i(%q) or %[1]q:=%[2]q", field, account)) // what is sealed is found by its exact value alone
 		}
-		expr = "(" + strings.Join(either, " or ") + ")"
+		expr = "(" + strings.Join(alternatives, " or ") + ")"
 	}
-	expr += word(address.IsValid(), fmt.Sprintf(" %q", address)) + word(clue != "", fmt.Sprintf(" %q", clue))
-	return slices.DeleteFunc(w.find(ctx, expr, since, until), func(d deed) bool {
+	expr += textIf(address.IsValid(), fmt.Sprintf(" %q", address)) + textIf(clue != "", fmt.Sprintf(" %q", clue))
+	return slices.DeleteFunc(t.find(ctx, expr, since, until), func(d action) bool {
 		return account != "" && d.Account != account || address.IsValid() && d.Address != address
 	})
 }
 
-// filter chooses the events of a system, in LogsQL.
-func filter(s *business.System, store string) string {
-	var either []string
+// systemFilter chooses the events of a system, in LogsQL.
+func systemFilter(s *business.System, store string) string {
+	var alternatives []string
 	for _, server := range s.Servers {
-		either = append(either, fmt.Sprintf("(destination.ip:=%q destination.port:=%d)", server.Addr(), server.Port()))
+		alternatives = append(alternatives, fmt.Sprintf("(destination.ip:=%q destination.port:=%d)", server.Addr(), server.Port()))
 	}
 	for _, selector := range s.Logs {
 		var all []string
@@ -204,11 +204,11 @@ func filter(s *business.System, store string) string {
 			}
 			all = append(all, "("+strings.Join(values, " or ")+")")
 		}
-		if store == logs {
-			either = append(either, "("+strings.Join(all, " ")+")")
+		if store == logStore {
+			alternatives = append(alternatives, "("+strings.Join(all, " ")+")")
 		}
 	}
-	return strings.Join(either, " or ")
+	return strings.Join(alternatives, " or ")
 }
 
 func eventOf(e *event.Event, row Row) *event.Event {
@@ -224,20 +224,20 @@ func eventOf(e *event.Event, row Row) *event.Event {
 	return e
 }
 
-// behind finds the requests of people that may have caused an act without a person: from the same address at that moment; or, for a statement, those of as many
+// inferRequests finds the requests of people that may have caused an act without a person: from the same address at that moment; or, for a statement, those of as many
 // rows, else the exports near it, else all of that moment which do the like.
-func (w *walk) behind(ctx context.Context, seed deed) []deed {
-	requests := slices.DeleteFunc(w.find(ctx, `fengsui.db.statement:""`, seed.At.Add(-near), seed.At.Add(near)), func(d deed) bool { return d.Account == "" })
-	together := func(d deed) bool { return d.At.Sub(seed.At).Abs() <= same }
-	tests := []func(deed) bool{func(d deed) bool { return d.Address == seed.Address && together(d) }}
+func (t *traceBuilder) inferRequests(ctx context.Context, seed action) []action {
+	requests := slices.DeleteFunc(t.find(ctx, `fengsui.db.statement:""`, seed.At.Add(-requestStatementWindow), seed.At.Add(requestStatementWindow)), func(d action) bool { return d.Account == "" })
+	together := func(d action) bool { return d.At.Sub(seed.At).Abs() <= simultaneousWindow }
+	tests := []func(action) bool{func(d action) bool { return d.Address == seed.Address && together(d) }}
 	if seed.Database {
-		tests = []func(deed) bool{
-			func(d deed) bool { return seed.Rows > 1 && d.Rows == seed.Rows },
-			func(d deed) bool { return seed.Reads() && seed.Whole && d.Reads() && d.Verb == business.Export },
-			func(d deed) bool { return together(d) && (d.Reads() == seed.Reads() || seed.Verb == business.Alter) },
+		tests = []func(action) bool{
+			func(d action) bool { return seed.Rows > 1 && d.Rows == seed.Rows },
+			func(d action) bool { return seed.Reads() && seed.Whole && d.Reads() && d.Verb == business.Export },
+			func(d action) bool { return together(d) && (d.Reads() == seed.Reads() || seed.Verb == business.Alter) },
 		}
 	}
-	var found []deed
+	var found []action
 	for i := 0; i < len(tests) && found == nil; i++ {
 		for _, d := range requests {
 			if d.inferred = true; tests[i](d) {
@@ -249,37 +249,37 @@ func (w *walk) behind(ctx context.Context, seed deed) []deed {
 }
 
 // follow finds the sessions in which the seeds happened.
-func (w *walk) follow(ctx context.Context, seeds []deed) (*Trace, error) {
-	hidden := slices.DeleteFunc(slices.Clone(seeds), func(d deed) bool { return d.Account != "" && (!d.Database || !d.program()) })
-	for _, seed := range hidden[:min(len(hidden), hiddenMax)] {
-		seeds = append(seeds, w.behind(ctx, seed)...)
+func (t *traceBuilder) follow(ctx context.Context, seeds []action) (*Trace, error) {
+	anonymous := slices.DeleteFunc(slices.Clone(seeds), func(d action) bool { return d.Account != "" && (!d.Database || !d.isProgram()) })
+	for _, seed := range anonymous[:min(len(anonymous), maxAnonymousSeeds)] {
+		seeds = append(seeds, t.inferRequests(ctx, seed)...)
 	}
 	var actors []string
-	of := map[string][]deed{}
+	byActor := map[string][]action{}
 	for _, d := range seeds {
-		if d.asked = true; of[d.Actor()] == nil {
+		if d.isSeed = true; byActor[d.Actor()] == nil {
 			actors = append(actors, d.Actor())
 		}
-		of[d.Actor()] = append(of[d.Actor()], d)
+		byActor[d.Actor()] = append(byActor[d.Actor()], d)
 	}
-	var stays [][]deed
+	var sessions [][]action
 	for _, actor := range actors[:min(len(actors), sessionsMax)] {
-		stays = append(stays, split(w.around(ctx, of[actor]))...)
+		sessions = append(sessions, splitSessions(t.addSurrounding(ctx, byActor[actor]))...)
 	}
-	stays = slices.DeleteFunc(stays, func(s []deed) bool { return !slices.ContainsFunc(s, func(d deed) bool { return d.asked }) })
-	slices.SortStableFunc(stays, func(a, b []deed) int { return cmp.Compare(weight(b), weight(a)) })
-	w.gap(len(stays) == 0, NoEvents)
-	w.gap(max(len(stays), len(actors)) > sessionsMax || len(hidden) > hiddenMax, Cut)
-	for _, deeds := range stays[:min(len(stays), sessionsMax)] {
-		w.trace.Sessions = append(w.trace.Sessions, w.session(ctx, deeds))
+	sessions = slices.DeleteFunc(sessions, func(s []action) bool { return !slices.ContainsFunc(s, func(d action) bool { return d.isSeed }) })
+	slices.SortStableFunc(sessions, func(a, b []action) int { return cmp.Compare(sessionRank(b), sessionRank(a)) })
+	t.addGapIf(len(sessions) == 0, NoEvents)
+	t.addGapIf(max(len(sessions), len(actors)) > sessionsMax || len(anonymous) > maxAnonymousSeeds, Cut)
+	for _, actions := range sessions[:min(len(sessions), sessionsMax)] {
+		t.trace.Sessions = append(t.trace.Sessions, t.buildSession(ctx, actions))
 	}
-	w.trace.Events = len(w.trace.rows)
-	return w.trace, w.err
+	t.trace.Events = len(t.trace.rows)
+	return t.trace, t.err
 }
 
-// around adds to the seeds of one actor what else he did, in order. A program's other work is other people's, and stays out.
-func (w *walk) around(ctx context.Context, seeds []deed) []deed {
-	inOrder := func(a, b deed) int {
+// addSurrounding adds to the seeds of one actor what else he did, in order. A program's other work is other people's, and stays out.
+func (t *traceBuilder) addSurrounding(ctx context.Context, seeds []action) []action {
+	inOrder := func(a, b action) int {
 		if !a.At.Equal(b.At) {
 			return a.At.Compare(b.At)
 		}
@@ -289,10 +289,10 @@ func (w *walk) around(ctx context.Context, seeds []deed) []deed {
 	if first.Account != "" {
 		first.Address = netip.Addr{}
 	}
-	if !first.program() && first.Actor() != "" {
-		more := w.by(ctx, first.Account, first.Address, "", first.At.Add(-stay), last.At.Add(stay))
-		seeds = append(seeds, slices.DeleteFunc(more, func(d deed) bool { return d.Account != first.Account })...)
+	if !first.isProgram() && first.Actor() != "" {
+		more := t.findMatching(ctx, first.Account, first.Address, "", first.At.Add(-sessionSearchWindow), last.At.Add(sessionSearchWindow))
+		seeds = append(seeds, slices.DeleteFunc(more, func(d action) bool { return d.Account != first.Account })...)
 	}
 	slices.SortStableFunc(seeds, inOrder)
-	return slices.CompactFunc(seeds, func(a, b deed) bool { return inOrder(a, b) == 0 })
+	return slices.CompactFunc(seeds, func(a, b action) bool { return inOrder(a, b) == 0 })
 }
