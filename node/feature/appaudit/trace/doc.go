@@ -1,10 +1,11 @@
-// Package trace follows an alert, an account, an address or a piece of a leaked record through a site's stored events, to the sessions in which it happened, the
-// people they belonged to and the machines they came from.
+// Package trace follows an alert, an account, an address or a fragment of a leaked record through a site's stored
+// events. It finds the sessions involved, their users, and the machines that they came from.
 //
-// What a line says is told apart from what is inferred: a database knows only the application's account, and who was behind it is found by time and amount. What could
-// not be found is named as a [Gap]. A [Trace] keeps the events it rests on, and makes the files of an evidence package of them.
+// Facts from the logs are distinguished from inferences. For example, a database sees only the application's account,
+// so the user behind a statement is inferred from its time and row count. Missing information is reported as a [Gap]. A
+// [Trace] keeps the events that it is based on, and builds the files of an evidence package from them.
 //
-// Rights, audit and masking rules are the node's.
+// The caller is responsible for rights, audit and masking rules.
 //
-// Concurrency: a Tracer holds no state; a Trace belongs to its caller.
+// Concurrency: a Tracer holds no state, and a Trace belongs to its caller.
 package trace

@@ -12,12 +12,13 @@ import (
 )
 
 const (
-	sessionIdleTimeout = 30 * time.Minute // ends a session that has no id
+	sessionIdleTimeout = 30 * time.Minute // ends a session that has no ID
 	machinesMax        = 8
 	stepsMax           = 50
 )
 
-// splitSessions cuts the acts of one actor into sessions: by the system's own id, and where a line has none by address, logins and pauses.
+// splitSessions groups the actions of one actor into sessions. It uses the system's own session ID or, where an event
+// has none, the address, logins and pauses.
 func splitSessions(actions []action) (sessions [][]action) {
 	byID, byAddress := map[string]int{}, map[netip.Addr]int{}
 	for _, d := range actions {
@@ -67,7 +68,7 @@ func (t *traceBuilder) buildSession(ctx context.Context, actions []action) *Sess
 	if s.Account != "" {
 		s.Person, s.Unit = t.Person(t.system.Name, s.Account)
 	}
-	var export *action // the largest
+	var export *action // the largest export
 	for i, d := range actions {
 		s.Role, s.Person = cmp.Or(s.Role, d.Role), cmp.Or(s.Person, d.row["user.full_name"])
 		t.addStep(s, d, false)
@@ -92,7 +93,7 @@ func (t *traceBuilder) buildSession(ctx context.Context, actions []action) *Sess
 	return s
 }
 
-// shortID is enough to find a session in the system, and too little to take it over.
+// shortID truncates a session ID, so that it is enough to find the session in the system but not to hijack it.
 func shortID(id string) string {
 	if runes := []rune(id); len(runes) > 12 {
 		return string(runes[:8]) + "…"
@@ -117,7 +118,8 @@ func (t *traceBuilder) addStep(s *Session, d action, inferred bool) {
 	x.Acts, x.Rows, x.Asked, x.Inferred = x.Acts+1, x.Rows+d.Rows, x.Asked || d.isSeed, inferred
 }
 
-// identifyMachine goes by the last lease before the act: tomorrow the address is another's.
+// identifyMachine identifies the client from the last DHCP lease before the action, because the address may be
+// reassigned later.
 func (t *traceBuilder) identifyMachine(ctx context.Context, d action) *Machine {
 	m := &Machine{Address: d.Address.String(), Host: d.row["fengsui.db.client_host"], Agent: cmp.Or(d.row["user_agent.original"], d.row["fengsui.db.client"])}
 	m.Asset, m.Place = t.Machine(d.Address)

@@ -16,10 +16,10 @@ import (
 	"fengsui/node/infra/terminal"
 )
 
-// Row is a stored event: texts by the names of their fields.
+// Row is a stored event: its values by field name.
 type Row = map[string]string
 
-// Trace is what was found.
+// Trace is the result of tracing.
 type Trace struct {
 	System   string     `json:"system"`
 	Title    string     `json:"title"`
@@ -27,14 +27,14 @@ type Trace struct {
 	Gaps     []Gap      `json:"gaps" enum:"events,cut,person,machine"`
 	Events   int        `json:"events" doc:"how many it rests on"`
 
-	rows       map[string]Row  // by their id
-	sessionIDs map[string]bool // of the sessions, whole
+	rows       map[string]Row  // the supporting events, by ID
+	sessionIDs map[string]bool // the full IDs of the sessions
 }
 
-// Gap is something that a trace could not tell.
+// Gap names information that a trace could not determine.
 type Gap string
 
-// Gaps.
+// Kinds of gaps; gapMessages explains them.
 const (
 	NoEvents  Gap = "events"
 	Cut       Gap = "cut"
@@ -49,7 +49,7 @@ var gapMessages = map[Gap]string{
 	NoMachine: "neither a DHCP lease nor the assets say which machine had an address",
 }
 
-// Session is one stay of one account.
+// Session is one period of activity of one account.
 type Session struct {
 	ID       string     `json:"id,omitempty" doc:"how the system's own begins; without one, acts were joined by address and time"`
 	Account  string     `json:"account,omitempty"`
@@ -66,7 +66,7 @@ type Session struct {
 	Steps    []Step     `json:"steps"`
 }
 
-// Machine is where a session came from.
+// Machine is a client machine that a session came from.
 type Machine struct {
 	Address string    `json:"address"`
 	Host    string    `json:"host,omitempty"`
@@ -77,7 +77,7 @@ type Machine struct {
 	Agent   string    `json:"agent,omitempty"`
 }
 
-// Step is the like acts of a session.
+// Step aggregates the similar actions of a session.
 type Step struct {
 	At       time.Time     `json:"at" doc:"of the first"`
 	Event    string        `json:"event" doc:"its event.id"`
@@ -92,7 +92,8 @@ type Step struct {
 	Rows     int64         `json:"rows"`
 }
 
-// MaskFields changes each text that was taken from an event or the directory, as that of the given field would be.
+// MaskFields replaces each value that came from an event or the directory with the result of mask, which is given the
+// corresponding event field.
 func (t *Trace) MaskFields(mask func(field event.Name, text string) string) {
 	maskField := func(field event.Name, text *string) {
 		if *text != "" {
@@ -114,7 +115,8 @@ func (t *Trace) MaskFields(mask func(field event.Name, text string) string) {
 	}
 }
 
-// Files returns those of an evidence package. mask says what an event reads there, and the keys of sessions are then cut short; nil leaves all in clear.
+// Files returns the files of an evidence package. mask is applied to each event, and session IDs are then truncated. If
+// mask is nil, the events are written unmasked.
 func (t *Trace) Files(mask func(Row) Row) (map[string][]byte, error) {
 	var pairs []string
 	for key := range t.sessionIDs {
@@ -140,15 +142,15 @@ func (t *Trace) Files(mask func(Row) Row) (map[string][]byte, error) {
 	return map[string][]byte{"events.jsonl": events.Bytes(), "trace.json": traceJSON, "report.txt": []byte(t.String())}, err
 }
 
-// String is the trace as a person reads it.
+// String returns the trace as a human-readable report.
 func (t *Trace) String() string { return t.Report(func(text string) string { return text }) }
 
-// Report is String with its own words and formats translated.
+// Report is like String, but translates its labels and formats.
 func (t *Trace) Report(translate func(string) string) string {
 	var b strings.Builder
 	line := func(name string, parts ...string) {
 		text := strings.Join(slices.DeleteFunc(parts, func(p string) bool { return p == "" }), ", ")
-		quoted := fmt.Sprintf("%q", text) // a log must not write lines of the report
+		quoted := fmt.Sprintf("%q", text) // escaped, so that log content cannot inject lines into the report
 		fmt.Fprintf(&b, "%s %s\n", terminal.Pad(translate(name), 9), quoted[1:len(quoted)-1])
 	}
 	when := func(at time.Time) string { return beijing.Format(at, time.DateTime) }

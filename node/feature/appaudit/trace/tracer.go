@@ -15,7 +15,7 @@ import (
 	"fengsui/capture/event"
 )
 
-// The stores of events.
+// Names of the event stores.
 const (
 	logStore     = "logs"
 	trafficStore = "events"
@@ -23,20 +23,21 @@ const (
 
 const (
 	pageRows          = 5000
-	rowsMax           = 50_000 // read for one trace
+	rowsMax           = 50_000 // rows read for one trace
 	sessionsMax       = 20
-	maxAnonymousSeeds = 5 // acts behind which a person is looked for
+	maxAnonymousSeeds = 5 // actions without a user for which one is inferred
 
 	week                   = 7 * 24 * time.Hour
-	sessionSearchWindow    = 12 * time.Hour   // that a session may last before and after
-	requestStatementWindow = 30 * time.Second // between a request and its statement: a log tells of the one when it ends, of the other when it begins
+	sessionSearchWindow    = 12 * time.Hour   // how long a session may extend before and after its seeds
+	requestStatementWindow = 30 * time.Second // between a request and its statement: a request is logged when it ends, a statement when it begins
 	simultaneousWindow     = 2 * time.Second
 )
 
-// ErrNothingToTrace means that a question cannot be followed.
+// ErrNothingToTrace means that a query or alert gives no valid starting point.
 var ErrNothingToTrace = errors.New("nothing to trace")
 
-// Query says where to begin: at an alert, or in a system at all that is given of account, address and clue.
+// Query gives the starting point of a trace: an alert, or the actions in a system that match all given values of
+// account, address and clue.
 type Query struct {
 	Alert   string    `json:"alert,omitempty" maxLength:"32"`
 	System  string    `json:"system,omitempty" maxLength:"48"`
@@ -47,31 +48,31 @@ type Query struct {
 	Until   time.Time `json:"until,omitzero"`
 }
 
-// AlertLead is what an alert says.
+// AlertLead holds the details of an alert from which a trace starts.
 type AlertLead struct {
-	System string // "": the one that has a server at one of the ends
+	System string // if "", the system that has a server at one of the Ends
 	Event  string // its event.id, if any
 	At     time.Time
 	Ends   [2]netip.Addr
 }
 
-// Search asks for the newest events of a store.
+// Search is a request for the newest matching events of a store.
 type Search struct {
 	Store, Expr  string
 	Since, Until time.Time
 	Limit        int
 }
 
-// Tracer knows where to ask.
+// Tracer builds traces from the data sources that its fields provide.
 type Tracer struct {
 	Systems []*business.System
-	// Search returns events in clear, and whether that is all of them.
+	// Search returns decrypted events, and reports whether the result is complete.
 	Search  func(context.Context, Search) (rows []Row, all bool, err error)
 	Person  func(system, account string) (name, unit string)
 	Machine func(netip.Addr) (asset, place string)
 }
 
-// FromAlert traces what an alert is about.
+// FromAlert traces the activity that caused an alert.
 func (t *Tracer) FromAlert(ctx context.Context, l AlertLead) (*Trace, error) {
 	i := slices.IndexFunc(t.Systems, func(s *business.System) bool {
 		return s.Name == l.System || l.System == "" && slices.ContainsFunc(l.Ends[:], s.Serves)
@@ -108,7 +109,7 @@ func (t *Tracer) FromQuery(ctx context.Context, q Query, now time.Time) (*Trace,
 	return w.follow(ctx, w.findMatching(ctx, strings.ToLower(q.Account), address, q.Clue, cmp.Or(q.Since, cmp.Or(q.Until, now).Add(-week)), q.Until))
 }
 
-// traceBuilder is one trace being made. It keeps its first error, and finds nothing after it.
+// traceBuilder builds one trace. It keeps its first error, after which searches return nothing.
 type traceBuilder struct {
 	*Tracer
 	system *business.System
@@ -117,7 +118,7 @@ type traceBuilder struct {
 	err    error
 }
 
-// action is an act with its stored event.
+// action is a business.Act together with its stored event.
 type action struct {
 	business.Act
 	row              Row
@@ -128,11 +129,12 @@ type action struct {
 func idOf(r Row) string { return r["fengsui.node"] + "/" + r["event.sequence"] }
 
 func timeOf(r Row) time.Time {
-	at, _ := time.Parse(time.RFC3339Nano, r["@timestamp"]) // the store has written it
+	at, _ := time.Parse(time.RFC3339Nano, r["@timestamp"]) // the store wrote this timestamp, so it is valid
 	return at
 }
 
-// isProgram tells that no person holds the account. Of a database's accounts only the description can say otherwise.
+// isProgram reports whether the account belongs to a program and not to a person. Database accounts count as programs
+// unless the system's description gives them a role.
 func (a *action) isProgram() bool { return a.Program || a.Database && a.Role == "" }
 
 func (t *Tracer) newBuilder(s *business.System) *traceBuilder {
@@ -154,7 +156,7 @@ func (t *traceBuilder) search(ctx context.Context, s Search) (rows []Row, all bo
 	return rows, all
 }
 
-// find returns the acts of the system in the events that expr chooses.
+// find returns the system's actions in the events that match expr.
 func (t *traceBuilder) find(ctx context.Context, expr string, since, until time.Time) (found []action) {
 	var e event.Event
 	for _, store := range []string{logStore, trafficStore} {
@@ -173,13 +175,13 @@ func (t *traceBuilder) find(ctx context.Context, expr string, since, until time.
 	return found
 }
 
-// findMatching finds the acts that have all that is given.
+// findMatching returns the actions that match all of the given account, address and clue.
 func (t *traceBuilder) findMatching(ctx context.Context, account string, address netip.Addr, clue string, since, until time.Time) []action {
 	var expr string
 	if account != "" {
 		var alternatives []string
 		for _, field := range t.system.AccountFields() {
-			alternatives = append(alternatives, fmt.Sprintf("%q:i(%q) or %[1]q:=%[2]q", field, account)) // what is sealed is found by its exact value alone
+			alternatives = append(alternatives, fmt.Sprintf("%q:i(%q) or %[1]q:=%[2]q", field, account)) // an encrypted value is found only by exact match
 		}
 		expr = "(" + strings.Join(alternatives, " or ") + ")"
 	}
@@ -189,7 +191,7 @@ func (t *traceBuilder) findMatching(ctx context.Context, account string, address
 	})
 }
 
-// systemFilter chooses the events of a system, in LogsQL.
+// systemFilter returns the LogsQL filter that selects the events of a system.
 func systemFilter(s *business.System, store string) string {
 	var alternatives []string
 	for _, server := range s.Servers {
@@ -224,8 +226,9 @@ func eventOf(e *event.Event, row Row) *event.Event {
 	return e
 }
 
-// inferRequests finds the requests of people that may have caused an act without a person: from the same address at that moment; or, for a statement, those of as many
-// rows, else the exports near it, else all of that moment which do the like.
+// inferRequests returns the user requests that may have caused an action that has no user. These are normally the
+// requests from the same address at the same time. For a database statement, they are the first non-empty set of:
+// requests with the same row count, nearby exports, and simultaneous requests of a similar kind.
 func (t *traceBuilder) inferRequests(ctx context.Context, seed action) []action {
 	requests := slices.DeleteFunc(t.find(ctx, `fengsui.db.statement:""`, seed.At.Add(-requestStatementWindow), seed.At.Add(requestStatementWindow)), func(d action) bool { return d.Account == "" })
 	together := func(d action) bool { return d.At.Sub(seed.At).Abs() <= simultaneousWindow }
@@ -248,7 +251,7 @@ func (t *traceBuilder) inferRequests(ctx context.Context, seed action) []action 
 	return found
 }
 
-// follow finds the sessions in which the seeds happened.
+// follow builds the trace from the sessions that contain the seeds, the actions that the query matched.
 func (t *traceBuilder) follow(ctx context.Context, seeds []action) (*Trace, error) {
 	anonymous := slices.DeleteFunc(slices.Clone(seeds), func(d action) bool { return d.Account != "" && (!d.Database || !d.isProgram()) })
 	for _, seed := range anonymous[:min(len(anonymous), maxAnonymousSeeds)] {
@@ -277,7 +280,8 @@ func (t *traceBuilder) follow(ctx context.Context, seeds []action) (*Trace, erro
 	return t.trace, t.err
 }
 
-// addSurrounding adds to the seeds of one actor what else he did, in order. A program's other work is other people's, and stays out.
+// addSurrounding adds an actor's other actions around the seeds, and sorts them by time. A program's other actions are
+// left out, because they are made for other users.
 func (t *traceBuilder) addSurrounding(ctx context.Context, seeds []action) []action {
 	inOrder := func(a, b action) int {
 		if !a.At.Equal(b.At) {
