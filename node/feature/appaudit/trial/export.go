@@ -24,23 +24,23 @@ import (
 // headBytes of a file tell whether it is a table.
 const headBytes = 256 << 10
 
-func namedTable(path string) bool {
+func hasTableExtension(path string) bool {
 	return slices.Contains([]string{".csv", ".tsv", ".xlsx", ".xls"}, strings.ToLower(filepath.Ext(strings.TrimSuffix(path, ".gz"))))
 }
 
-// export plays a file if it is an exported audit log: a table, or an answer in JSON that holds a list of records. All else is left to the reader of logs.
+// playExport plays a file if it is an exported audit log: a table, or an answer in JSON that holds a list of records. All else is left to the reader of logs.
 // headings are those of the table, also if they were not understood.
-func (p *player) export(path string, take func(*event.Event)) (played bool, headings []string, err error) {
+func (p *player) playExport(path string, emit func(*event.Event)) (played bool, headings []string, err error) {
 	data, err := p.readExport(path)
 	if data == nil && err == nil {
 		return false, nil, nil
 	}
 	if err == nil {
-		if records := p.listIn(data); records != nil {
-			p.playList(path, records, take)
+		if records := p.findRecordList(data); records != nil {
+			p.playList(path, records, emit)
 			return true, nil, nil
 		}
-		played, headings, err = p.playTable(path, data, take)
+		played, headings, err = p.playTable(path, data, emit)
 	}
 	if err != nil {
 		return false, nil, fmt.Errorf("read logs: %s: %w", path, err)
@@ -61,8 +61,8 @@ func (p *player) readExport(path string) ([]byte, error) {
 	var magic [4]byte
 	if n, _ := f.ReadAt(magic[:], 0); string(magic[:n]) == "PK\x03\x04" || string(magic[:n]) == "\xd0\xcf\x11\xe0" {
 		data, err := io.ReadAll(io.NewSectionReader(f, 0, table.BytesMax+1))
-		if err != nil || table.IsWorkbook(data) || namedTable(path) {
-			return data, cmp.Or(err, tooLarge(data))
+		if err != nil || table.IsWorkbook(data) || hasTableExtension(path) {
+			return data, cmp.Or(err, checkSize(data))
 		}
 	}
 	text, err := logfile.Unpack(f)
@@ -75,17 +75,17 @@ func (p *player) readExport(path string) ([]byte, error) {
 		lines = head[:bytes.LastIndexAny(head, "\r\n")+1]
 	}
 	object := bytes.HasPrefix(bytes.TrimSpace(head), []byte("{"))
-	if object && bytes.Contains(head, []byte("\n{")) || !object && !namedTable(path) && !p.isTable(lines) {
+	if object && bytes.Contains(head, []byte("\n{")) || !object && !hasTableExtension(path) && !p.isTable(lines) {
 		return nil, nil
 	}
 	data, err := io.ReadAll(io.MultiReader(bytes.NewReader(head), io.LimitReader(text, table.BytesMax)))
-	if err == nil && tooLarge(data) != nil && (object || !p.isTable(lines)) {
+	if err == nil && checkSize(data) != nil && (object || !p.isTable(lines)) {
 		return nil, nil
 	}
-	return data, cmp.Or(err, tooLarge(data))
+	return data, cmp.Or(err, checkSize(data))
 }
 
-func tooLarge(data []byte) error {
+func checkSize(data []byte) error {
 	if len(data) > table.BytesMax {
 		return fmt.Errorf("%w: the file has more than %d MiB; split it", table.ErrTooLarge, table.BytesMax>>20)
 	}
@@ -115,9 +115,9 @@ type skipped struct {
 	first error
 }
 
-func (s *skipped) add(place string, why error) {
+func (s *skipped) add(place string, reason error) {
 	if s.count++; s.first == nil {
-		s.first = fmt.Errorf("%s: %w", place, why)
+		s.first = fmt.Errorf("%s: %w", place, reason)
 	}
 }
 
@@ -127,20 +127,20 @@ func (p *player) noteSkipped(path string, s skipped) {
 	}
 }
 
-// record hands on an event whose fields are set, if it has a time.
-func (p *player) record(e *event.Event, take func(*event.Event)) error {
+// emitRecord hands on an event whose fields are set, if it has a time.
+func (p *player) emitRecord(e *event.Event, emit func(*event.Event)) error {
 	e.Time, e.Class = 0, event.ClassLog
-	if err := p.date(e, false); err != nil {
+	if err := p.setTime(e, false); err != nil {
 		return err
 	}
 	if !p.understands(e) {
 		return errors.New("it has no path, and lacks an account or an action")
 	}
-	take(e)
+	emit(e)
 	return nil
 }
 
-func (p *player) playTable(path string, data []byte, take func(*event.Event)) (played bool, headings []string, err error) {
+func (p *player) playTable(path string, data []byte, emit func(*event.Event)) (played bool, headings []string, err error) {
 	if bytes.HasPrefix(bytes.TrimSpace(data), []byte("{")) {
 		return false, nil, nil
 	}
@@ -149,10 +149,10 @@ func (p *player) playTable(path string, data []byte, take func(*event.Event)) (p
 		return false, nil, err
 	}
 	var e event.Event
-	var left skipped
+	var skippedRows skipped
 	summary, err := source.Scan(table.Scanner{Options: table.Options{RowsMax: sortedMax}, IsHeader: p.areHeadings}, func(r table.Row) error {
 		if r.Fault != "" {
-			left.add(r.Place(), errors.New(r.Fault))
+			skippedRows.add(r.Place(), errors.New(r.Fault))
 			return nil
 		}
 		e.Reset(business.KindRecord, time.Time{})
@@ -161,8 +161,8 @@ func (p *player) playTable(path string, data []byte, take func(*event.Event)) (p
 				e.Str(e.Name(heading), cmp.Or(document.UnescapeFormula(document.Fold(r.Cells[i])), "-"))
 			}
 		}
-		if err := p.record(&e, take); err != nil {
-			left.add(r.Place(), err)
+		if err := p.emitRecord(&e, emit); err != nil {
+			skippedRows.add(r.Place(), err)
 		}
 		return nil
 	})
@@ -181,12 +181,12 @@ func (p *player) playTable(path string, data []byte, take func(*event.Event)) (p
 	for _, note := range summary.Notes() {
 		p.notes = append(p.notes, fmt.Errorf("%s: %w", path, errors.New(note)))
 	}
-	p.noteSkipped(path, left)
+	p.noteSkipped(path, skippedRows)
 	return true, headings, nil
 }
 
-// listIn finds the records in an answer such as {"total":2,"data":{"rows":[…]}}: its longest list of objects. It is nil if data is a record itself.
-func (p *player) listIn(data []byte) (records []*fastjson.Value) {
+// findRecordList finds the records in an answer such as {"total":2,"data":{"rows":[…]}}: its longest list of objects. It is nil if data is a record itself.
+func (p *player) findRecordList(data []byte) (records []*fastjson.Value) {
 	if !bytes.HasPrefix(bytes.TrimSpace(data), []byte("{")) {
 		return nil
 	}
@@ -210,20 +210,20 @@ func (p *player) listIn(data []byte) (records []*fastjson.Value) {
 	return records
 }
 
-func (p *player) playList(path string, records []*fastjson.Value, take func(*event.Event)) {
+func (p *player) playList(path string, records []*fastjson.Value, emit func(*event.Event)) {
 	var e event.Event
-	var left skipped
+	var skippedRows skipped
 	for i, v := range records {
 		e.Reset(business.KindRecord, time.Time{})
 		e.Class = event.ClassLog
-		if e.Bytes(event.EventOriginal, v.MarshalTo(nil)); i < aheadMax {
+		if e.Bytes(event.EventOriginal, v.MarshalTo(nil)); i < lookaheadMax {
 			for name := range business.Members(&e) {
 				p.seen = addName(p.seen, name)
 			}
 		}
-		if err := p.record(&e, take); err != nil {
-			left.add(table.Place("", i+1), err)
+		if err := p.emitRecord(&e, emit); err != nil {
+			skippedRows.add(table.Place("", i+1), err)
 		}
 	}
-	p.noteSkipped(path, left)
+	p.noteSkipped(path, skippedRows)
 }

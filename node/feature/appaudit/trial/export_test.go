@@ -121,7 +121,7 @@ func FuzzExport(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		s := business.NewSystem()
 		p := must(newPlayer([]*business.System{s}, nil))
-		_, _, _ = p.export(file(t, "a.csv", text)[0], func(e *event.Event) {
+		_, _, _ = p.playExport(file(t, "a.csv", text)[0], func(e *event.Event) {
 			if e.Time == 0 && !strings.Contains(text, "1970") || !s.Understands(e) {
 				t.Errorf("a record without a time or an act: %s", e.AppendJSON(nil))
 			}

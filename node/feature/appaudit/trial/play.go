@@ -23,10 +23,10 @@ import (
 )
 
 const (
-	seenMax   = 1000    // names of fields
-	listedMax = 40      // of them in a message
-	aheadMax  = 1000    // events by which a log's order is judged
-	sortedMax = 500_000 // events of a file that must be sorted
+	seenMax      = 1000    // names of fields
+	listedMax    = 40      // of them in a message
+	lookaheadMax = 1000    // events by which a log's order is judged
+	sortedMax    = 500_000 // events of a file that must be sorted
 )
 
 // player reads files into events, each file oldest first.
@@ -34,10 +34,10 @@ type player struct {
 	systems []*business.System
 	columns Columns
 
-	piped bool     // a file cannot be read twice
-	acted bool     // some record was understood
-	seen  []string // names of fields, as the files have them
-	notes []error
+	piped         bool     // a file cannot be read twice
+	anyUnderstood bool     // some record was understood
+	seen          []string // names of fields, as the files have them
+	notes         []error
 }
 
 func newPlayer(systems []*business.System, columns Columns) (*player, error) {
@@ -58,7 +58,7 @@ func (p *player) play(ctx context.Context, paths []string, sink engine.Tap) erro
 	for _, root := range paths {
 		files, err := p.filesIn(root)
 		for i := 0; err == nil && i < len(files); i++ {
-			err = cmp.Or(p.file(ctx, files[i], sink), ctx.Err())
+			err = cmp.Or(p.playFile(ctx, files[i], sink), ctx.Err())
 		}
 		if err != nil {
 			return err
@@ -66,7 +66,7 @@ func (p *player) play(ctx context.Context, paths []string, sink engine.Tap) erro
 	}
 	for _, heading := range slices.Sorted(maps.Keys(p.columns)) {
 		if _, standard := event.Lookup(heading); len(paths) > 0 && !standard && !slices.Contains(p.seen, heading) {
-			return fmt.Errorf("--column names %.60q, but the fields of the files are: %s", heading, list(p.seen))
+			return fmt.Errorf("--column names %.60q, but the fields of the files are: %s", heading, formatNames(p.seen))
 		}
 	}
 	return ctx.Err()
@@ -78,7 +78,7 @@ func (p *player) filesIn(root string) (files []string, err error) {
 		return []string{root}, nil // who opens it says what is wrong
 	}
 	err = filepath.WalkDir(root+string(filepath.Separator), func(path string, d fs.DirEntry, err error) error {
-		if err == nil && d.Type().IsRegular() && (sigma.IsLog(path) || namedTable(path)) {
+		if err == nil && d.Type().IsRegular() && (sigma.IsLog(path) || hasTableExtension(path)) {
 			files = append(files, path)
 		}
 		return err
@@ -86,23 +86,23 @@ func (p *player) filesIn(root string) (files []string, err error) {
 	return files, err
 }
 
-// file plays one, and notes what of it was not understood.
-func (p *player) file(ctx context.Context, path string, sink engine.Tap) error {
+// playFile plays one, and notes what of it was not understood.
+func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) error {
 	var records, acts, undated int
 	var names []string
 	began, order := time.Now().UnixNano(), sorter{sink: sink}
-	take := func(e *event.Event) {
+	emit := func(e *event.Event) {
 		if e.Class != event.ClassLog {
 			sink(e)
 			return
 		}
-		if records++; records <= aheadMax || len(p.columns) > 0 {
+		if records++; records <= lookaheadMax || len(p.columns) > 0 {
 			for name := range business.Members(e) {
 				names = addName(names, name)
 			}
 		}
-		own := e.Time != 0 && (e.Time < began || e.Time > time.Now().UnixNano()) // a line without a time gets that of its reading
-		if dated := e.Kind == business.KindRecord || p.date(e, own) == nil; p.understands(e) {
+		hasOwnTime := e.Time != 0 && (e.Time < began || e.Time > time.Now().UnixNano()) // a line without a time gets that of its reading
+		if dated := e.Kind == business.KindRecord || p.setTime(e, hasOwnTime) == nil; p.understands(e) {
 			if acts++; !dated {
 				undated++
 				return
@@ -110,9 +110,9 @@ func (p *player) file(ctx context.Context, path string, sink engine.Tap) error {
 		}
 		order.add(e)
 	}
-	exported, headings, err := p.export(path, func(e *event.Event) { order.all = true; take(e) })
+	exported, headings, err := p.playExport(path, func(e *event.Event) { order.mustSort = true; emit(e) })
 	if !exported && err == nil {
-		err = behavior.PlayAsNode(ctx, path, engine.Tap(take))
+		err = behavior.PlayAsNode(ctx, path, engine.Tap(emit))
 	}
 	if errors.As(err, new(*sigma.DamageError)) {
 		p.notes, err = append(p.notes, err), nil
@@ -129,7 +129,7 @@ func (p *player) file(ctx context.Context, path string, sink engine.Tap) error {
 	for _, name := range names {
 		p.seen = addName(p.seen, name)
 	}
-	switch p.acted = p.acted || acts > undated; {
+	switch p.anyUnderstood = p.anyUnderstood || acts > undated; {
 	case undated > 0:
 		p.notes = append(p.notes, fmt.Errorf("%s: %d records are left out because their time was not understood", path, undated))
 	case acts == 0 && records > 0:
@@ -145,7 +145,7 @@ func addName(names []string, name string) []string {
 	return names
 }
 
-func list(names []string) string {
+func formatNames(names []string) string {
 	var shown []string
 	for _, name := range names[:min(len(names), listedMax)] {
 		shown = append(shown, fmt.Sprintf("%.40q", name))
@@ -160,11 +160,11 @@ func (p *player) understands(e *event.Event) bool {
 	return slices.ContainsFunc(p.systems, func(s *business.System) bool { return s.Understands(e) })
 }
 
-// date gives a record the time in its own fields, unless it has one and no description names another.
-func (p *player) date(e *event.Event, has bool) (err error) {
+// setTime gives a record the time in its own fields, unless it has one and no description names another.
+func (p *player) setTime(e *event.Event, hasTime bool) (err error) {
 	for _, s := range p.systems {
 		date, clock, named := s.TimeText(e)
-		if has && !named {
+		if hasTime && !named {
 			continue
 		}
 		var at time.Time
@@ -189,7 +189,7 @@ func parseTime(date, clock string) (time.Time, error) {
 		}
 		if err == nil {
 			err = fmt.Errorf("%.40q has no time of day", text)
-		} else if at, _, size := logs.ReadTime([]byte(text), time.Now(), logs.China()); size == len(text) && !numbersFirst(text) {
+		} else if at, _, size := logs.ReadTime([]byte(text), time.Now(), logs.China()); size == len(text) && !isAmbiguousDate(text) {
 			return at, nil
 		}
 		first = cmp.Or(first, err)
@@ -200,62 +200,62 @@ func parseTime(date, clock string) (time.Time, error) {
 	return time.Time{}, first
 }
 
-// numbersFirst tells a date like 01/02/2026, whose month must not be guessed.
-func numbersFirst(text string) bool {
+// isAmbiguousDate tells a date like 01/02/2026, whose month must not be guessed.
+func isAmbiguousDate(text string) bool {
 	i := strings.IndexAny(text, "-/.")
 	return i > 0 && i <= 2 && i+1 < len(text) && text[i+1] >= '0' && text[i+1] <= '9'
 }
 
-// nothingUnderstood adds to err which fields the files have, and how to say what they are.
-func (p *player) nothingUnderstood(err error) error {
-	if p.acted || len(p.seen) == 0 {
+// explainNothingUnderstood adds to err which fields the files have, and how to say what they are.
+func (p *player) explainNothingUnderstood(err error) error {
+	if p.anyUnderstood || len(p.seen) == 0 {
 		return err
 	}
 	return fmt.Errorf("no record was understood: each needs a time, and a path or else an account and an action. The fields of the files are: %s. "+
-		"Name them with --column HEADING=FIELD, or under fields in the description; FIELD is one of %s", list(p.seen), strings.Join(business.FieldKeys(), ", "))
+		"Name them with --column HEADING=FIELD, or under fields in the description; FIELD is one of %s", formatNames(p.seen), strings.Join(business.FieldKeys(), ", "))
 }
 
 // sorter hands events on as they come, unless they come newest first, as in most exports: then it sorts them.
 type sorter struct {
 	sink       engine.Tap
-	all        bool // they are sorted whatever their order
-	held       []*event.Event
-	judged     bool
+	mustSort   bool // they are sorted whatever their order
+	buffered   []*event.Event
+	orderKnown bool
 	overflowed bool
 }
 
 func (s *sorter) add(e *event.Event) {
 	switch {
-	case s.judged && !s.all:
+	case s.orderKnown && !s.mustSort:
 		s.sink(e)
-	case len(s.held) == sortedMax:
+	case len(s.buffered) == sortedMax:
 		s.overflowed = true
 	default:
-		if s.held = append(s.held, e.Clone()); len(s.held) == aheadMax {
-			if s.judge(); !s.all {
+		if s.buffered = append(s.buffered, e.Clone()); len(s.buffered) == lookaheadMax {
+			if s.detectOrder(); !s.mustSort {
 				s.flush()
 			}
 		}
 	}
 }
 
-func (s *sorter) judge() {
+func (s *sorter) detectOrder() {
 	back := 0
-	for i := 1; i < len(s.held); i++ {
-		back += cmp.Compare(s.held[i-1].Time, s.held[i].Time)
+	for i := 1; i < len(s.buffered); i++ {
+		back += cmp.Compare(s.buffered[i-1].Time, s.buffered[i].Time)
 	}
-	s.judged, s.all = true, s.all || back > 0
+	s.orderKnown, s.mustSort = true, s.mustSort || back > 0
 }
 
 func (s *sorter) flush() {
-	if !s.judged {
-		s.judge()
+	if !s.orderKnown {
+		s.detectOrder()
 	}
-	if s.all {
-		slices.SortStableFunc(s.held, func(a, b *event.Event) int { return cmp.Compare(a.Time, b.Time) })
+	if s.mustSort {
+		slices.SortStableFunc(s.buffered, func(a, b *event.Event) int { return cmp.Compare(a.Time, b.Time) })
 	}
-	for _, e := range s.held {
+	for _, e := range s.buffered {
 		s.sink(e)
 	}
-	s.held = nil
+	s.buffered = nil
 }

@@ -31,16 +31,16 @@ func Try(ctx context.Context, list []*business.System, site business.Site, paths
 		return t, err
 	}
 	var memory business.Memory
-	judge := business.NewDetector(list, site, &memory).NewJudge(func(a *alert.Alert) {
+	evaluator := business.NewDetector(list, site, &memory).NewJudge(func(a *alert.Alert) {
 		if len(t.Findings) < findingsMax {
 			t.Findings = append(t.Findings, behavior.FindingOf(a))
 		}
 	})
 	err = in.play(ctx, paths, func(e *event.Event) {
 		if t.Events++; len(list) == 1 && e.Class == event.ClassLog {
-			stamp(e, list[0])
+			addNodeFields(e, list[0])
 		}
-		judge.Event(e)
+		evaluator.Event(e)
 	})
 	for _, d := range memory.TakeDays() {
 		for _, n := range d.Hours {
@@ -48,7 +48,7 @@ func Try(ctx context.Context, list []*business.System, site business.Site, paths
 		}
 	}
 	if t.Notes = in.notes; err == nil && len(paths) > 0 && t.Acts == 0 && len(t.Findings) == 0 {
-		err = in.nothingUnderstood(fmt.Errorf("none of %d events is an act of a described system: compare logs and servers with `fengsui normalize test auto`", t.Events))
+		err = in.explainNothingUnderstood(fmt.Errorf("none of %d events is an act of a described system: compare logs and servers with `fengsui normalize test auto`", t.Events))
 	}
 	if err == nil && len(t.Findings) == findingsMax {
 		err = fmt.Errorf("%d alerts and more: correct the descriptions", findingsMax)
@@ -56,8 +56,8 @@ func Try(ctx context.Context, list []*business.System, site business.Site, paths
 	return t, err
 }
 
-// stamp gives a line the fields that only a node would have given it.
-func stamp(e *event.Event, s *business.System) {
+// addNodeFields gives a line the fields that only a node would have given it.
+func addNodeFields(e *event.Event, s *business.System) {
 	for _, selector := range s.Logs {
 		for _, c := range selector {
 			if name, _ := event.Lookup(c.Field); (name == event.Collector || name == event.Sender || name == event.LogFilePath) && e.Find(name) == nil {
@@ -89,7 +89,7 @@ func Learn(ctx context.Context, name string, paths []string, columns Columns) (p
 	}
 	p.Polls, p.Notes = l.Polls(), in.notes
 	if p.Text, err = l.Propose(name); l.Acts == 0 {
-		err = in.nothingUnderstood(err)
+		err = in.explainNothingUnderstood(err)
 	}
 	return p, err
 }
