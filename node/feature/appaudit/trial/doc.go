@@ -1,2 +1,3 @@
-// Package trial reads logs and captures without a node: to propose the description of a business system, and to show what a description would have raised.
+// Package trial analyses logs and captures without a node. It proposes a description of a business system, and shows
+// which alerts a description would have raised.
 package trial

@@ -21,15 +21,15 @@ import (
 	"fengsui/capture/logs/logfile"
 )
 
-// headBytes of a file tell whether it is a table.
+// headBytes is how much of a file is read to decide whether it is a table.
 const headBytes = 256 << 10
 
 func hasTableExtension(path string) bool {
 	return slices.Contains([]string{".csv", ".tsv", ".xlsx", ".xls"}, strings.ToLower(filepath.Ext(strings.TrimSuffix(path, ".gz"))))
 }
 
-// playExport plays a file if it is an exported audit log: a table, or an answer in JSON that holds a list of records. All else is left to the reader of logs.
-// headings are those of the table, also if they were not understood.
+// playExport replays a file if it is an exported audit log: a table, or a JSON response that holds a list of records.
+// Other files are left to the log reader. headings are the table's headings, even if they were not recognized.
 func (p *player) playExport(path string, emit func(*event.Event)) (played bool, headings []string, err error) {
 	data, err := p.readExport(path)
 	if data == nil && err == nil {
@@ -48,7 +48,7 @@ func (p *player) playExport(path string, emit func(*event.Event)) (played bool, 
 	return played, headings, nil
 }
 
-// readExport returns nil for what cannot be an export, without reading all of it.
+// readExport returns the content of a file, or nil if it cannot be an export. It does not read all of such a file.
 func (p *player) readExport(path string) ([]byte, error) {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 		return nil, nil //nolint:nilerr // the reader of logs says what is wrong
@@ -69,7 +69,7 @@ func (p *player) readExport(path string) ([]byte, error) {
 	if err != nil {
 		return nil, nil //nolint:nilerr // it may be a capture
 	}
-	head, _ := io.ReadAll(io.LimitReader(text, headBytes)) // an error comes again below, or to the reader of logs
+	head, _ := io.ReadAll(io.LimitReader(text, headBytes)) // any error recurs below, or in the log reader
 	lines := head
 	if len(head) == headBytes {
 		lines = head[:bytes.LastIndexAny(head, "\r\n")+1]
@@ -98,7 +98,7 @@ func (p *player) areHeadings(names []string) bool {
 
 func (p *player) isTable(head []byte) bool {
 	source, err := table.Open(head, 0)
-	if err != nil || bytes.HasPrefix(head, []byte("#separator")) { // Zeek's logs have a reader of their own
+	if err != nil || bytes.HasPrefix(head, []byte("#separator")) { // Zeek logs have their own reader
 		return false
 	}
 	found := false
@@ -127,7 +127,8 @@ func (p *player) noteSkipped(path string, s skipped) {
 	}
 }
 
-// emitRecord hands on an event whose fields are set, if it has a time.
+// emitRecord emits an event whose fields are set. It returns an error if the event has no time, or no system recognizes
+// it.
 func (p *player) emitRecord(e *event.Event, emit func(*event.Event)) error {
 	e.Time, e.Class = 0, event.ClassLog
 	if err := p.setTime(e, false); err != nil {
@@ -173,7 +174,7 @@ func (p *player) playTable(path string, data []byte, emit func(*event.Event)) (p
 		if table.IsWorkbook(data) {
 			p.notes = append(p.notes, fmt.Errorf("%s: its headings were not understood", path))
 		}
-		return table.IsWorkbook(data), headings, nil // a database writes its log as CSV without headings
+		return table.IsWorkbook(data), headings, nil // it may be a database log, which is CSV without headings
 	}
 	if err != nil {
 		return false, nil, err
@@ -185,7 +186,8 @@ func (p *player) playTable(path string, data []byte, emit func(*event.Event)) (p
 	return true, headings, nil
 }
 
-// findRecordList finds the records in an answer such as {"total":2,"data":{"rows":[…]}}: its longest list of objects. It is nil if data is a record itself.
+// findRecordList returns the records of a response such as {"total":2,"data":{"rows":[…]}}, which are its longest list
+// of objects. It returns nil if data is itself a record.
 func (p *player) findRecordList(data []byte) (records []*fastjson.Value) {
 	if !bytes.HasPrefix(bytes.TrimSpace(data), []byte("{")) {
 		return nil

@@ -23,20 +23,20 @@ import (
 )
 
 const (
-	seenMax      = 1000    // names of fields
-	listedMax    = 40      // of them in a message
-	lookaheadMax = 1000    // events by which a log's order is judged
-	sortedMax    = 500_000 // events of a file that must be sorted
+	seenMax      = 1000    // field names that are remembered
+	listedMax    = 40      // field names listed in a message
+	lookaheadMax = 1000    // events read to detect a log's order
+	sortedMax    = 500_000 // events of a file that needs sorting
 )
 
-// player reads files into events, each file oldest first.
+// player replays files as events, the events of each file oldest first.
 type player struct {
 	systems []*business.System
 	columns Columns
 
-	piped         bool     // a file cannot be read twice
-	anyUnderstood bool     // some record was understood
-	seen          []string // names of fields, as the files have them
+	piped         bool     // an input is a pipe, and cannot be read twice
+	anyUnderstood bool     // at least one record was understood
+	seen          []string // field names as they appear in the files
 	notes         []error
 }
 
@@ -75,7 +75,7 @@ func (p *player) play(ctx context.Context, paths []string, sink engine.Tap) erro
 func (p *player) filesIn(root string) (files []string, err error) {
 	if info, err := os.Stat(root); err != nil || !info.IsDir() {
 		p.piped = p.piped || err == nil && !info.Mode().IsRegular()
-		return []string{root}, nil // who opens it says what is wrong
+		return []string{root}, nil // the code that opens it reports the error
 	}
 	err = filepath.WalkDir(root+string(filepath.Separator), func(path string, d fs.DirEntry, err error) error {
 		if err == nil && d.Type().IsRegular() && (sigma.IsLog(path) || hasTableExtension(path)) {
@@ -86,7 +86,7 @@ func (p *player) filesIn(root string) (files []string, err error) {
 	return files, err
 }
 
-// playFile plays one, and notes what of it was not understood.
+// playFile replays one file, and adds notes about the records that were not understood.
 func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) error {
 	var records, acts, undated int
 	var names []string
@@ -101,7 +101,7 @@ func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) err
 				names = addName(names, name)
 			}
 		}
-		hasOwnTime := e.Time != 0 && (e.Time < began || e.Time > time.Now().UnixNano()) // a line without a time gets that of its reading
+		hasOwnTime := e.Time != 0 && (e.Time < began || e.Time > time.Now().UnixNano()) // a line without a time gets the time at which it was read
 		if dated := e.Kind == business.KindRecord || p.setTime(e, hasOwnTime) == nil; p.understands(e) {
 			if acts++; !dated {
 				undated++
@@ -160,7 +160,8 @@ func (p *player) understands(e *event.Event) bool {
 	return slices.ContainsFunc(p.systems, func(s *business.System) bool { return s.Understands(e) })
 }
 
-// setTime gives a record the time in its own fields, unless it has one and no description names another.
+// setTime sets a record's time from its own fields, unless it already has a time and no description names another time
+// field.
 func (p *player) setTime(e *event.Event, hasTime bool) (err error) {
 	for _, s := range p.systems {
 		date, clock, named := s.TimeText(e)
@@ -176,7 +177,7 @@ func (p *player) setTime(e *event.Event, hasTime bool) (err error) {
 	return err
 }
 
-// parseTime reads a time that may stand in two columns. Without an offset it is Beijing time.
+// parseTime parses a time that may be split over two columns. Without an offset it is Beijing time.
 func parseTime(date, clock string) (time.Time, error) {
 	var first error
 	for _, text := range []string{clock, date + " " + clock, date} {
@@ -184,7 +185,7 @@ func parseTime(date, clock string) (time.Time, error) {
 			continue
 		}
 		d, err := document.ParseDate(text, logs.China())
-		if err == nil && d.Year() < 2200 && (d.HasClock || !strings.ContainsAny(text, "-/.年") && len(text) == 5) { // a spreadsheet's whole number is midnight
+		if err == nil && d.Year() < 2200 && (d.HasClock || !strings.ContainsAny(text, "-/.年") && len(text) == 5) { // a whole serial number from a spreadsheet means midnight
 			return d.Time, nil
 		}
 		if err == nil {
@@ -200,13 +201,14 @@ func parseTime(date, clock string) (time.Time, error) {
 	return time.Time{}, first
 }
 
-// isAmbiguousDate tells a date like 01/02/2026, whose month must not be guessed.
+// isAmbiguousDate reports whether text is a date like 01/02/2026, in which day and month cannot be told apart.
 func isAmbiguousDate(text string) bool {
 	i := strings.IndexAny(text, "-/.")
 	return i > 0 && i <= 2 && i+1 < len(text) && text[i+1] >= '0' && text[i+1] <= '9'
 }
 
-// explainNothingUnderstood adds to err which fields the files have, and how to say what they are.
+// explainNothingUnderstood returns err or, if no record was understood, an error that lists the files' fields and
+// explains how to map them.
 func (p *player) explainNothingUnderstood(err error) error {
 	if p.anyUnderstood || len(p.seen) == 0 {
 		return err
@@ -215,10 +217,11 @@ func (p *player) explainNothingUnderstood(err error) error {
 		"Name them with --column HEADING=FIELD, or under fields in the description; FIELD is one of %s", formatNames(p.seen), strings.Join(business.FieldKeys(), ", "))
 }
 
-// sorter hands events on as they come, unless they come newest first, as in most exports: then it sorts them.
+// sorter passes events through in their order, unless they arrive newest first, as in most exports; then it buffers and
+// sorts them.
 type sorter struct {
 	sink       engine.Tap
-	mustSort   bool // they are sorted whatever their order
+	mustSort   bool // sort the events regardless of their order
 	buffered   []*event.Event
 	orderKnown bool
 	overflowed bool

@@ -14,17 +14,18 @@ import (
 
 const findingsMax = 100_000
 
-// Result is what descriptions make of files.
+// Result is the outcome of evaluating files against descriptions of business systems.
 type Result struct {
 	Findings     []behavior.Finding
 	Events, Acts int64
-	Notes        []error // what of the files was not read
+	Notes        []error // problems with parts of the files that were not read
 }
 
-// Columns says what the names in a log stand for, as --column does. An empty key leaves the column out.
+// Columns maps the field names in a log to standard fields, as --column does. An empty key leaves the column out.
 type Columns = table.Mapping
 
-// Try plays logs and captures, one after the other. Files do not say which input would have taken them: where there is one system, they are taken for its own.
+// Try replays logs and captures in sequence. Files do not show which input would have received them, so if there is
+// only one system, they are assumed to belong to it.
 func Try(ctx context.Context, list []*business.System, site business.Site, paths []string, columns Columns) (t Result, err error) {
 	in, err := newPlayer(list, columns)
 	if err != nil {
@@ -56,7 +57,7 @@ func Try(ctx context.Context, list []*business.System, site business.Site, paths
 	return t, err
 }
 
-// addNodeFields gives a line the fields that only a node would have given it.
+// addNodeFields adds to an event the fields that only a node would have set.
 func addNodeFields(e *event.Event, s *business.System) {
 	for _, selector := range s.Logs {
 		for _, c := range selector {
@@ -67,11 +68,11 @@ func addNodeFields(e *event.Event, s *business.System) {
 	}
 }
 
-// Proposal is a description, and what its reader should know.
+// Proposal is a proposed description of a business system, with notes for its reviewer.
 type Proposal struct {
 	Text  []byte
 	Polls []learn.Poll
-	Notes []error // what of the files was not read
+	Notes []error // problems with parts of the files that were not read
 }
 
 // Learn proposes a description from logs and captures.
