@@ -10,52 +10,54 @@ import (
 )
 
 // evictAtLimits keeps room for new machines and addresses, however many are forged or pass by.
-func (b *Service) evictAtLimits() {
-	machines := cmp.Or(b.cfg.MachinesMax, asset.MachinesMax)
-	b.own.Evict(machines, b.worthOfMachine)
-	b.filed.Evict(machines, b.worthOfMachine)
-	b.outsiders.Evict(cmp.Or(b.cfg.OutsidersMax, outsidersMax), func(it lwwstore.Item[Acquaintance]) lwwstore.Worth {
-		return worthByTime(it.Value.First, it.Value.Last, outsidersKept)
+func (svc *Service) evictAtLimits() {
+	machines := cmp.Or(svc.cfg.MachinesMax, asset.MachinesMax)
+	svc.own.Evict(machines, svc.worthOfMachine)
+	svc.replicated.Evict(machines, svc.worthOfMachine)
+	svc.externalAddresses.Evict(cmp.Or(svc.cfg.ExternalAddressesMax, externalAddressesMax), func(it lwwstore.Item[Acquaintance]) lwwstore.Worth {
+		return worthByTime(it.Value.First, it.Value.Last, externalAddressRetention)
 	})
 }
 
-func (b *Service) worthOfMachine(it lwwstore.Item[*asset.Machine]) lwwstore.Worth {
+func (svc *Service) worthOfMachine(it lwwstore.Item[*asset.Machine]) lwwstore.Worth {
 	m := it.Value
 	if !m.Sound() {
 		return lwwstore.Transient
 	}
-	if view, err := b.cfg.Directory.View(); err != nil || b.entryOf(m, view) != nil {
+	if view, err := svc.cfg.Directory.View(); err != nil || svc.entryOf(m, view) != nil {
 		return lwwstore.Referenced
 	}
 	if slices.ContainsFunc(m.Sources, func(s string) bool { return s != asset.Traffic }) {
-		return worthByTime(time.Time{}, m.Last, machinesKept)
+		return worthByTime(time.Time{}, m.Last, machineRetention)
 	}
-	return worthByTime(m.First, m.Last, machinesKept)
+	return worthByTime(m.First, m.Last, machineRetention)
 }
 
 // worthByTime prefers what was seen over more than a day, as long as it would be kept anyway.
-func worthByTime(first, last time.Time, kept time.Duration) lwwstore.Worth {
-	if last.Sub(first) > day && time.Since(last) < kept {
+func worthByTime(first, last time.Time, retention time.Duration) lwwstore.Worth {
+	if last.Sub(first) > day && time.Since(last) < retention {
 		return lwwstore.Established
 	}
 	return lwwstore.Transient
 }
 
 // MachinesHeld tells how many machines this site has, and how many this node has evicted.
-func (b *Service) MachinesHeld() (held int64, evicted uint64) { return b.own.Len(), b.own.Evicted() }
-
-// OutsidersHeld tells the same of external addresses.
-func (b *Service) OutsidersHeld() (held int64, evicted uint64) {
-	return b.outsiders.Len(), b.outsiders.Evicted()
+func (svc *Service) MachinesHeld() (held int64, evicted uint64) {
+	return svc.own.Len(), svc.own.Evicted()
 }
 
-func (b *Service) limitSightings() {
-	b.Listener.Limit(b.cfg.SightingsMax)
-	b.sites[b.cfg.Site].LimitUDPOnly(b.cfg.UDPOnlyMax)
+// ExternalAddressesHeld tells the same of external addresses.
+func (svc *Service) ExternalAddressesHeld() (held int64, evicted uint64) {
+	return svc.externalAddresses.Len(), svc.externalAddresses.Evicted()
+}
+
+func (svc *Service) limitSightings() {
+	svc.Listener.Limit(svc.cfg.SightingsMax)
+	svc.sites[svc.cfg.Site].LimitUDPOnly(svc.cfg.UDPOnlyMax)
 }
 
 // UDPOnlyHeld tells how many of this site's machines are known from UDP alone, and how many sightings of further ones were refused.
-func (b *Service) UDPOnlyHeld() (held int64, refused uint64) {
-	b.read(b.cfg.Site, func(x *asset.Index) { held = int64(x.UDPOnly()) })
-	return held, b.refusedUDP.Load()
+func (svc *Service) UDPOnlyHeld() (held int64, refused uint64) {
+	svc.read(svc.cfg.Site, func(x *asset.Index) { held = int64(x.UDPOnly()) })
+	return held, svc.refusedUDP.Load()
 }

@@ -10,15 +10,15 @@ import (
 
 // TakeBack brings the site's own list up to what it had sent to the parent, after the parent has handed that back. Names and marks never leave the site:
 // a machine keeps those that are known here.
-func (b *Service) TakeBack() error {
-	b.writing.Lock()
-	defer b.writing.Unlock()
+func (svc *Service) TakeBack() error {
+	svc.writing.Lock()
+	defer svc.writing.Unlock()
 	known := map[string]lwwstore.Item[*asset.Machine]{}
-	if err := b.own.Each(b.cfg.Site, "", func(it lwwstore.Item[*asset.Machine]) bool { known[it.Key] = it; return true }); err != nil {
+	if err := svc.own.Each(svc.cfg.Site, "", func(it lwwstore.Item[*asset.Machine]) bool { known[it.Key] = it; return true }); err != nil {
 		return err
 	}
 	newer := map[string]*asset.Machine{}
-	if err := b.filed.Each(b.cfg.Site, "", func(it lwwstore.Item[*asset.Machine]) bool {
+	if err := svc.replicated.Each(svc.cfg.Site, "", func(it lwwstore.Item[*asset.Machine]) bool {
 		old, had := known[it.Key]
 		if had {
 			it.Value.Names, it.Value.Marks = old.Value.Names, old.Value.Marks
@@ -35,5 +35,5 @@ func (b *Service) TakeBack() error {
 	for key := range known {
 		forgotten = append(forgotten, key)
 	}
-	return errors.Join(b.own.PutAll(newer), b.own.Delete(forgotten...))
+	return errors.Join(svc.own.PutAll(newer), svc.own.Delete(forgotten...))
 }

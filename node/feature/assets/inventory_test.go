@@ -51,13 +51,13 @@ func newSite(t testing.TB, store *lwwstore.Store) *site {
 	weak := map[netip.Addr]int{addr("10.0.0.3"): 3, addr("10.0.0.4"): 1}
 	s.Service = New(Config{
 		Site: store.Site(), Observations: store, Docs: cards, Directory: directorytest.Empty(cards, store.Site()),
-		Inside: netip.Addr.IsPrivate, Leads: func() bool { return true }, Logger: slog.New(slog.DiscardHandler),
+		Inside: netip.Addr.IsPrivate, IsLeader: func() bool { return true }, Logger: slog.New(slog.DiscardHandler),
 		Raise:  func(a *alert.Alert) { s.alerts = append(s.alerts, fmt.Sprint(a.Msg, a.Metadata["business_system"])) },
 		Record: func(b *event.Batch) bool { s.events += b.Len(); return true },
 		Alerts: func(context.Context, triage.Filter) (triage.Listing, error) {
 			return triage.Listing{Groups: []triage.Group{{Origin: county, Likeness: triage.Likeness{Source: "203.0.113.9", Target: "10.0.0.3"}}}}, nil
 		},
-		Weaknesses: func(_ identity.Site, a netip.Addr) (count, level int) { return min(weak[a], 1), weak[a] },
+		Vulnerabilities: func(_ identity.Site, a netip.Addr) (count, level int) { return min(weak[a], 1), weak[a] },
 	})
 	return s
 }
@@ -200,7 +200,7 @@ func TestFoundAndRegisteredAreOneList(t *testing.T) {
 	lease := func(ip string) asset.Sighting {
 		return asset.Sighting{Addr: addr(ip), Source: asset.Traffic, Mark: "mac:a", Leased: true}
 	}
-	must(0, s.Take(server(addr("10.0.0.1"), asset.Scan), lease("10.0.0.1"), lease("10.0.0.9"),
+	must(0, s.AddSightings(server(addr("10.0.0.1"), asset.Scan), lease("10.0.0.1"), lease("10.0.0.9"),
 		asset.Sighting{Addr: addr("10.0.0.2"), Source: asset.Traffic}, server(addr("10.0.0.3"), asset.Traffic)))
 	s.wantAlerts() // traffic is still being learnt
 	s.wantRows(Filter{}, "10.0.0.3 shadow, 10.0.0.4 unseen, 10.0.0.9 known, 10.0.0.2 unknown")
@@ -228,7 +228,7 @@ func TestAFloodOfShadowsIsOneAlertMore(t *testing.T) {
 	for a := addr("10.1.0.1"); len(flood) < 150; a = a.Next() {
 		flood = append(flood, server(a, asset.Scan))
 	}
-	if must(0, s.Take(flood...)); len(s.alerts) != alertsAnHour+1 || s.events != 2*len(flood) {
+	if must(0, s.AddSightings(flood...)); len(s.alerts) != maxAlertsPerHour+1 || s.events != 2*len(flood) {
 		t.Errorf("%d alerts, %d events", len(s.alerts), s.events)
 	}
 }
@@ -236,8 +236,8 @@ func TestAFloodOfShadowsIsOneAlertMore(t *testing.T) {
 func TestMachinesClimbWithoutTheirNames(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		below, above := newSite(t, lwwstoretest.New(t, county)), newSite(t, lwwstoretest.New(t, "440100"))
-		must(0, below.Take(asset.Sighting{Addr: addr("10.0.0.2"), Source: asset.Traffic, Names: []string{"zhangsan-pc"}}))
-		must(0, below.filed.Put("10.0.0.5", &asset.Machine{}))
+		must(0, below.AddSightings(asset.Sighting{Addr: addr("10.0.0.2"), Source: asset.Traffic, Names: []string{"zhangsan-pc"}}))
+		must(0, below.replicated.Put("10.0.0.5", &asset.Machine{}))
 		lwwstoretest.Join(t, below.cfg.Observations, above.cfg.Observations)
 		<-time.After(time.Minute)
 		above.wantRows(Filter{}, "10.0.0.2 unknown")

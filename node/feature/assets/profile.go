@@ -16,9 +16,9 @@ import (
 )
 
 const (
-	outsidersMax  = 300_000
-	outsidersKept = 180 * day
-	alertsShown   = 20
+	externalAddressesMax     = 300_000
+	externalAddressRetention = 180 * day
+	maxProfileAlerts         = 20
 )
 
 // Acquaintance is how long this site has had to do with an address outside.
@@ -27,27 +27,27 @@ type Acquaintance struct {
 	Last  time.Time `json:"last" doc:"to the day"`
 }
 
-func (b *Service) meet(outsiders map[netip.Addr]time.Time) error {
-	seen := make(map[string]time.Time, len(outsiders))
-	for a, at := range outsiders {
+func (svc *Service) recordExternalAddresses(addrs map[netip.Addr]time.Time) error {
+	seen := make(map[string]time.Time, len(addrs))
+	for a, at := range addrs {
 		seen[a.String()] = at
 	}
-	stored, err := b.outsiders.GetAll(b.cfg.Site, slices.Collect(maps.Keys(seen)))
+	stored, err := svc.externalAddresses.GetAll(svc.cfg.Site, slices.Collect(maps.Keys(seen)))
 	if err != nil {
 		return err
 	}
-	news := map[string]Acquaintance{}
+	updates := map[string]Acquaintance{}
 	for key, at := range seen {
 		switch was, known := stored[key]; {
 		case !known:
-			news[key] = Acquaintance{at, at}
+			updates[key] = Acquaintance{at, at}
 		case at.Before(was.First):
-			news[key] = Acquaintance{at, was.Last}
+			updates[key] = Acquaintance{at, was.Last}
 		case at.Sub(was.Last) > day:
-			news[key] = Acquaintance{was.First, at}
+			updates[key] = Acquaintance{was.First, at}
 		}
 	}
-	return b.outsiders.PutAll(news)
+	return svc.externalAddresses.PutAll(updates)
 }
 
 // Profile is the page of an address (LD/T 04-2022 §5.3 c). Weaknesses and intelligence have their own calls.
@@ -85,41 +85,41 @@ func searchesFor(a netip.Addr, inside bool, scope triage.Scope) Searches {
 }
 
 // Profile tells of an address within a scope. Where several sites have an asset there, it is that of the first.
-func (b *Service) Profile(ctx context.Context, scope triage.Scope, a netip.Addr, threats bool) (Profile, error) {
+func (svc *Service) Profile(ctx context.Context, scope triage.Scope, a netip.Addr, includeThreats bool) (Profile, error) {
 	a = a.Unmap().WithZone("")
 	p := Profile{IP: a, Alerts: []triage.Group{}}
-	views, err := b.views(scope)
+	views, err := svc.views(scope)
 	if err != nil {
 		return p, err
 	}
 	for _, site := range slices.Sorted(maps.Keys(views)) {
-		if r := b.rowAt(site, views[site], a); r != nil && p.Row == nil {
+		if r := svc.rowAt(site, views[site], a); r != nil && p.Row == nil {
 			p.Row, scope = r, triage.Scope(site+"!")
 		} else if r != nil {
 			p.Elsewhere = append(p.Elsewhere, site)
 		}
 	}
-	p.Inside = p.Row != nil || b.cfg.Inside(a)
-	if p.Searches = searchesFor(a, p.Inside, cmp.Or(scope, triage.Scope(b.cfg.Site))); !threats {
+	p.Inside = p.Row != nil || svc.cfg.Inside(a)
+	if p.Searches = searchesFor(a, p.Inside, cmp.Or(scope, triage.Scope(svc.cfg.Site))); !includeThreats {
 		return p, nil
 	}
-	if p.Met, _, err = b.outsiders.Get(b.cfg.Site, a.String()); err != nil {
+	if p.Met, _, err = svc.externalAddresses.Get(svc.cfg.Site, a.String()); err != nil {
 		return p, err
 	}
 	if p.Row != nil {
-		b.judge(p.Row, nil)
+		svc.addThreats(p.Row, nil)
 	}
-	found, err := b.cfg.Alerts(ctx, triage.Filter{Scope: scope, Text: a.String(), Limit: 10_000})
+	found, err := svc.cfg.Alerts(ctx, triage.Filter{Scope: scope, Text: a.String(), Limit: 10_000})
 	groups := slices.DeleteFunc(found.Groups, func(g triage.Group) bool { return g.Source != a.String() && g.Target != a.String() })
 	slices.SortStableFunc(groups, func(x, y triage.Group) int { return cmp.Compare(x.Level, y.Level) })
-	p.Alerts, p.Groups = append(p.Alerts, groups[:min(len(groups), alertsShown)]...), len(groups)
+	p.Alerts, p.Groups = append(p.Alerts, groups[:min(len(groups), maxProfileAlerts)]...), len(groups)
 	return p, err
 }
 
-func (b *Service) rowAt(site identity.Site, v *directory.View, a netip.Addr) *Row {
-	m, entries := b.At(site, a), []*directory.Asset{v.AssetAt(a)}
+func (svc *Service) rowAt(site identity.Site, v *directory.View, a netip.Addr) *Row {
+	m, entries := svc.At(site, a), []*directory.Asset{v.AssetAt(a)}
 	if m != nil {
-		entries = b.entriesOf(site, m, v, nil)
+		entries = svc.entriesOf(site, m, v, nil)
 	} else if entries[0] == nil {
 		return nil
 	}
@@ -131,13 +131,13 @@ func (b *Service) rowAt(site identity.Site, v *directory.View, a netip.Addr) *Ro
 }
 
 // Claim enters a machine that was found at this site into the directory. Name and unit, where the entry has none, are those it was found with.
-func (b *Service) Claim(ctx context.Context, entry directory.Asset) (*directory.Asset, error) {
-	view, err := b.cfg.Directory.View()
+func (svc *Service) Claim(ctx context.Context, entry directory.Asset) (*directory.Asset, error) {
+	view, err := svc.cfg.Directory.View()
 	if err != nil {
 		return nil, err
 	}
 	a, _ := netip.ParseAddr(entry.IP) // nothing stands at a malformed one
-	switch r := b.rowAt(b.cfg.Site, view, a); {
+	switch r := svc.rowAt(svc.cfg.Site, view, a); {
 	case r == nil:
 		return nil, fmt.Errorf("%w: a machine of this site at %.64q", docstore.ErrUnknown, entry.IP)
 	case r.Asset != nil:
@@ -145,5 +145,5 @@ func (b *Service) Claim(ctx context.Context, entry directory.Asset) (*directory.
 	default:
 		entry.Head, entry.Name, entry.Unit = docstore.Head{}, cmp.Or(entry.Name, cmp.Or(r.Machine.Names...), entry.IP), cmp.Or(entry.Unit, r.Unit)
 	}
-	return b.cfg.Directory.Assets.Save(ctx, entry)
+	return svc.cfg.Directory.Assets.Save(ctx, entry)
 }

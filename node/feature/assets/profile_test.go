@@ -36,7 +36,7 @@ func foundBy(search string) (names []string) {
 func TestTheProfileOfAnAddressHasAllItsBlocks(t *testing.T) {
 	s := newSite(t, lwwstoretest.New(t, county))
 	s.register("10.0.0.3")
-	must(0, s.Take(server(addr("10.0.0.3"), asset.Scan)))
+	must(0, s.AddSightings(server(addr("10.0.0.3"), asset.Scan)))
 
 	p := must(s.Profile(t.Context(), "", addr("10.0.0.3"), true))
 	var services []string

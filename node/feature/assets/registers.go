@@ -34,11 +34,11 @@ const (
 // admissions says of addresses and networks whether their record is in force. It is empty at a site that has not begun to keep the register.
 type admissions map[netip.Prefix]bool
 
-func (b *Service) admissions(ctx context.Context) (admissions, error) {
-	if b.cfg.Registers == nil {
+func (svc *Service) admissions(ctx context.Context) (admissions, error) {
+	if svc.cfg.Registers == nil {
 		return nil, nil
 	}
-	records, err := b.cfg.Registers.KeyedRecords(ctx, admissionRegister)
+	records, err := svc.cfg.Registers.KeyedRecords(ctx, admissionRegister)
 	all := admissions{}
 	for _, r := range records {
 		if network, ok := cases.ParseNetwork(r.Fields[addressField]); ok {
@@ -48,12 +48,12 @@ func (b *Service) admissions(ctx context.Context) (admissions, error) {
 	return all, err
 }
 
-// refuse tells a machine none of whose addresses is admitted. The narrowest record decides, so one device can be refused within an admitted network.
-func (all admissions) refuse(m *asset.Machine) bool {
-	return len(all) > 0 && m != nil && !slices.ContainsFunc(m.Addresses, func(a netip.Addr) bool {
+// isUnapproved tells a machine none of whose addresses is admitted. The narrowest record decides, so one device can be refused within an admitted network.
+func (ad admissions) isUnapproved(m *asset.Machine) bool {
+	return len(ad) > 0 && m != nil && !slices.ContainsFunc(m.Addresses, func(a netip.Addr) bool {
 		for bits := a.BitLen(); bits >= 0; bits-- {
 			network, _ := a.Prefix(bits) // bits is within the address
-			if inForce, ok := all[network]; ok {
+			if inForce, ok := ad[network]; ok {
 				return inForce
 			}
 		}
@@ -68,40 +68,40 @@ const (
 )
 
 // runZoneLog logs the zones once: they change only when the node starts.
-func (b *Service) runZoneLog(ctx context.Context) {
-	if b.cfg.Registers == nil {
+func (svc *Service) runZoneLog(ctx context.Context) {
+	if svc.cfg.Registers == nil {
 		return
 	}
 	for wait := zoneLogDelay; ; wait = time.Hour {
 		if !task.Sleep(ctx, wait) {
 			return
 		}
-		err := b.logZones(ctx)
+		err := svc.logZones(ctx)
 		if err == nil || errors.Is(err, cases.ErrUnknown) || ctx.Err() != nil { // unknown: the plan keeps no such register
 			return
 		}
-		b.cfg.Logger.Warn("changes of the zones are not in their register yet", "error", err)
+		svc.cfg.Logger.Warn("changes of the zones are not in their register yet", "error", err)
 	}
 }
 
 // logZones enters each zone of this node that is new, changed or gone.
-func (b *Service) logZones(ctx context.Context) error {
-	records, err := b.cfg.Registers.KeyedRecords(ctx, zoneRegister)
+func (svc *Service) logZones(ctx context.Context) error {
+	records, err := svc.cfg.Registers.KeyedRecords(ctx, zoneRegister)
 	if err != nil {
 		return err
 	}
 	logged, wanted := map[string]map[string]string{}, map[string]map[string]string{}
 	for _, r := range records {
-		if name := r.Fields[zoneField]; r.Fields[nodeField] == b.cfg.Node {
-			logged[name], wanted[name] = r.Fields, map[string]string{zoneField: name, nodeField: b.cfg.Node, kindField: "已删除"}
+		if name := r.Fields[zoneField]; r.Fields[nodeField] == svc.cfg.Node {
+			logged[name], wanted[name] = r.Fields, map[string]string{zoneField: name, nodeField: svc.cfg.Node, kindField: "已删除"}
 		}
 	}
-	for _, z := range b.cfg.Zones {
-		wanted[z.Name] = map[string]string{zoneField: z.Name, nodeField: b.cfg.Node, kindField: z.Kind.String(), membersField: membersOf(z)}
+	for _, z := range svc.cfg.Zones {
+		wanted[z.Name] = map[string]string{zoneField: z.Name, nodeField: svc.cfg.Node, kindField: z.Kind.String(), membersField: membersOf(z)}
 	}
 	changed := slices.DeleteFunc(slices.Sorted(maps.Keys(wanted)), func(name string) bool { return maps.Equal(logged[name], wanted[name]) })
 	for _, name := range changed[:min(len(changed), zonesLoggedMax)] {
-		if _, err := b.cfg.Registers.Record(ctx, cases.Caller{Staff: true}, zoneRegister, cases.Entry{Fields: wanted[name]}); err != nil {
+		if _, err := svc.cfg.Registers.Record(ctx, cases.Caller{Staff: true}, zoneRegister, cases.Entry{Fields: wanted[name]}); err != nil {
 			return err
 		}
 	}

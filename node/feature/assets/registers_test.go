@@ -35,7 +35,7 @@ func TestAMachineWithoutAnApprovedAdmissionIsFlagged(t *testing.T) {
 	s, register := newSite(t, lwwstoretest.New(t, county)), &oneRegister{}
 	s.cfg.Registers = register
 	for _, ip := range []string{"10.0.0.1", "10.0.0.2", "10.0.0.5", "10.1.0.1", "10.1.0.2"} {
-		must(0, s.Take(asset.Sighting{Addr: addr(ip), Source: asset.Scan}))
+		must(0, s.AddSightings(asset.Sighting{Addr: addr(ip), Source: asset.Scan}))
 	}
 	s.register("10.0.0.2") // an entry of the directory is no approval
 	s.register("10.0.0.9") // it is not on the network

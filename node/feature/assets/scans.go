@@ -64,16 +64,16 @@ type Progress struct {
 
 // Scans are the scans of a site.
 type Scans struct {
-	book   *Service
-	drawer *docstore.Collection[*Scan]
-	rounds *lwwstore.Collection[Round]
+	service *Service
+	orders  *docstore.Collection[*Scan]
+	rounds  *lwwstore.Collection[Round]
 
 	mu   sync.Mutex
 	next time.Time // when the next probe may leave this node
 }
 
 func newScans(b *Service) *Scans {
-	return &Scans{book: b, drawer: docstore.Open[*Scan](b.cfg.Docs, "scans", scansMax), rounds: lwwstore.Of[Round](b.cfg.Observations, lwwstore.Kind{Name: "scan rounds"})}
+	return &Scans{service: b, orders: docstore.Open[*Scan](b.cfg.Docs, "scans", scansMax), rounds: lwwstore.Of[Round](b.cfg.Observations, lwwstore.Kind{Name: "scan rounds"})}
 }
 
 // addresses lists the targets' addresses in order, without those that stand for a whole IPv4 network.
@@ -102,14 +102,14 @@ func (s *Scan) addresses() (list []netip.Addr, err error) {
 
 // Save orders a scan, or another round of the one with that ID or those targets and ports. It is refused unless authorisations on file cover every target.
 func (s *Scans) Save(ctx context.Context, scan Scan) (*Scan, error) {
-	scans, err := s.drawer.All()
+	scans, err := s.orders.All()
 	if err != nil {
 		return nil, err
 	}
 	scan.Ports = cmp.Or(scan.Ports, asset.CommonPorts)
-	for _, like := range scans {
-		if scan.ID == "" && like.Ports == scan.Ports && slices.Equal(like.Targets, scan.Targets) {
-			scan.Head, scan.Every = like.Head, cmp.Or(scan.Every, like.Every)
+	for _, existing := range scans {
+		if scan.ID == "" && existing.Ports == scan.Ports && slices.Equal(existing.Targets, scan.Targets) {
+			scan.Head, scan.Every = existing.Head, cmp.Or(scan.Every, existing.Every)
 		}
 	}
 	scan.ID = cmp.Or(scan.ID, docstore.NewID())
@@ -118,22 +118,22 @@ func (s *Scans) Save(ctx context.Context, scan Scan) (*Scan, error) {
 		return nil, docstore.Invalidf("%v", cmp.Or(err, errPorts))
 	}
 	for _, target := range scan.Targets {
-		if _, err := s.book.Permits.Allows(scanpermit.Inventory, target, time.Now()); err != nil && !errors.Is(err, scanpermit.ErrNotNow) {
+		if _, err := s.service.Permits.Allows(scanpermit.Inventory, target, time.Now()); err != nil && !errors.Is(err, scanpermit.ErrNotNow) {
 			return nil, err
 		}
 	}
-	what := fmt.Sprintf("ordered: %.300s, ports %s", strings.Join(scan.Targets, " "), scan.Ports)
-	if err := s.book.cfg.Docs.Commit(ctx, "scan "+scan.ID, what, s.drawer.Put(&scan)); err != nil {
+	description := fmt.Sprintf("ordered: %.300s, ports %s", strings.Join(scan.Targets, " "), scan.Ports)
+	if err := s.service.cfg.Docs.Commit(ctx, "scan "+scan.ID, description, s.orders.Put(&scan)); err != nil {
 		return nil, err
 	}
-	return s.drawer.Get(scan.ID)
+	return s.orders.Get(scan.ID)
 }
 
 // Remove ends a scan, also in the middle of a round. What it has found stays.
 func (s *Scans) Remove(ctx context.Context, id string) error {
-	scan, err := s.drawer.Get(id)
+	scan, err := s.orders.Get(id)
 	if err == nil {
-		err = s.book.cfg.Docs.Commit(ctx, "scan "+id, "removed", s.drawer.Remove(scan))
+		err = s.service.cfg.Docs.Commit(ctx, "scan "+id, "removed", s.orders.Remove(scan))
 	}
 	if err != nil {
 		return err
@@ -143,22 +143,22 @@ func (s *Scans) Remove(ctx context.Context, id string) error {
 
 // List returns all scans, the latest order first.
 func (s *Scans) List() ([]Progress, error) {
-	scans, err := s.drawer.All()
+	scans, err := s.orders.All()
 	list := []Progress{}
 	for _, scan := range scans {
-		r, _, err := s.rounds.Get(s.book.cfg.Site, scan.ID)
+		r, _, err := s.rounds.Get(s.service.cfg.Site, scan.ID)
 		if err != nil {
 			return nil, err
 		}
 		switch {
-		case r.Of == 0 && scan.Every == 0 && s.book.cfg.Docs.Clock.Age(scan.Changed) > day: // backups hold orders and no rounds, and nobody expects old ones to probe again
+		case r.Of == 0 && scan.Every == 0 && s.service.cfg.Docs.Clock.Age(scan.Changed) > day: // backups hold orders and no rounds, and nobody expects old ones to probe again
 			r = Round{Of: scan.Version, State: Failed, Ended: scan.Changed, Why: "nothing is known of its round, as after a restore: order it again if it is still wanted"}
 		case r.Of != scan.Version:
 			r = Round{Of: scan.Version, State: Queued}
 		}
 		p := Progress{Scan: scan, Round: r}
 		if every := time.Duration(scan.Every) * time.Hour; every > 0 && !r.Ended.IsZero() {
-			if s.book.cfg.KeyPeriod != nil && s.book.cfg.KeyPeriod() {
+			if s.service.cfg.KeyPeriod != nil && s.service.cfg.KeyPeriod() {
 				every = max(every/7, time.Hour)
 			}
 			p.Next = r.Began.Add(every)

@@ -70,7 +70,7 @@ type Listing struct {
 }
 
 // entriesOf appends the entries of the directory that are a machine.
-func (b *Service) entriesOf(site identity.Site, m *asset.Machine, v *directory.View, list []*directory.Asset) []*directory.Asset {
+func (svc *Service) entriesOf(site identity.Site, m *asset.Machine, v *directory.View, list []*directory.Asset) []*directory.Asset {
 	for _, a := range m.Addresses {
 		if entry := v.AssetAt(a); entry != nil {
 			list = append(list, entry)
@@ -78,7 +78,7 @@ func (b *Service) entriesOf(site identity.Site, m *asset.Machine, v *directory.V
 	}
 	for i := len(m.History) - 1; i >= 0 && len(list) == 0; i-- {
 		if t := &m.History[i]; t.What == asset.Moved {
-			if left, err := netip.ParseAddr(t.From); err == nil && v.AssetAt(left) != nil && b.At(site, left) == nil {
+			if left, err := netip.ParseAddr(t.From); err == nil && v.AssetAt(left) != nil && svc.At(site, left) == nil {
 				list = append(list, v.AssetAt(left))
 			}
 		}
@@ -101,13 +101,13 @@ func rowOf(site identity.Site, m *asset.Machine, entries []*directory.Asset, v *
 	return r
 }
 
-// rows shows every asset of a site once. The row is yield's only until it returns.
-func (b *Service) rows(site identity.Site, v *directory.View, yield func(*Row)) {
+// eachRow shows every asset of a site once. The row is yield's only until it returns.
+func (svc *Service) eachRow(site identity.Site, v *directory.View, yield func(*Row)) {
 	var row Row
 	var entries []*directory.Asset
 	joined, now := make(map[*directory.Asset]bool, len(v.Assets)), time.Now()
-	for _, m := range b.Machines(site) {
-		entries = b.entriesOf(site, m, v, entries[:0])
+	for _, m := range svc.Machines(site) {
+		entries = svc.entriesOf(site, m, v, entries[:0])
 		for _, e := range entries {
 			joined[e] = true
 		}
@@ -123,28 +123,28 @@ func (b *Service) rows(site identity.Site, v *directory.View, yield func(*Row)) 
 }
 
 // views returns the directory, empty if need be, of each site in a scope of which anything is known.
-func (b *Service) views(scope triage.Scope) (map[identity.Site]*directory.View, error) {
-	views, err := b.cfg.Directory.Views()
-	if err = errors.Join(err, b.load()); err != nil {
+func (svc *Service) views(scope triage.Scope) (map[identity.Site]*directory.View, error) {
+	views, err := svc.cfg.Directory.Views()
+	if err = errors.Join(err, svc.load()); err != nil {
 		return nil, err
 	}
-	b.mu.RLock()
-	for site := range b.sites {
-		if views[site] == nil && b.cfg.Tree.Above(b.cfg.Site, site) {
+	svc.mu.RLock()
+	for site := range svc.sites {
+		if views[site] == nil && svc.cfg.Tree.Above(svc.cfg.Site, site) {
 			views[site] = &directory.View{}
 		}
 	}
-	b.mu.RUnlock()
-	top, alone := scope.Site()
+	svc.mu.RUnlock()
+	top, siteOnly := scope.Site()
 	maps.DeleteFunc(views, func(site identity.Site, _ *directory.View) bool {
-		return top != "" && site != top && (alone || !b.cfg.Tree.Contains(top, site))
+		return top != "" && site != top && (siteOnly || !svc.cfg.Tree.Contains(top, site))
 	})
 	return views, nil
 }
 
-// targets says at which addresses of which sites unsettled alerts are aimed.
-func (b *Service) targets(ctx context.Context, scope triage.Scope) (map[identity.Site]map[netip.Addr]bool, error) {
-	found, err := b.cfg.Alerts(ctx, triage.Filter{Scope: scope, States: []string{"open", "taken", "handed"}, Limit: 10_000})
+// attackedAddresses says at which addresses of which sites unsettled alerts are aimed.
+func (svc *Service) attackedAddresses(ctx context.Context, scope triage.Scope) (map[identity.Site]map[netip.Addr]bool, error) {
+	found, err := svc.cfg.Alerts(ctx, triage.Filter{Scope: scope, States: []string{"open", "taken", "handed"}, Limit: 10_000})
 	all := map[identity.Site]map[netip.Addr]bool{}
 	for _, g := range found.Groups {
 		_, victim := g.Parties()
@@ -158,46 +158,46 @@ func (b *Service) targets(ctx context.Context, scope triage.Scope) (map[identity
 	return all, err
 }
 
-// judge adds to a row what threatens it.
-func (b *Service) judge(r *Row, targets map[netip.Addr]bool) {
+// addThreats adds to a row what threatens it.
+func (svc *Service) addThreats(r *Row, targets map[netip.Addr]bool) {
 	addresses := []netip.Addr{r.IP}
 	if r.Machine != nil {
 		addresses = r.Machine.Addresses
 	}
 	for _, a := range addresses {
 		r.Attacked = r.Attacked || targets[a]
-		if b.cfg.Weaknesses == nil {
+		if svc.cfg.Vulnerabilities == nil {
 			continue
 		}
-		if count, level := b.cfg.Weaknesses(r.Site, a); count > 0 {
+		if count, level := svc.cfg.Vulnerabilities(r.Site, a); count > 0 {
 			r.Weak = Weak{Count: r.Weak.Count + count, Level: min(cmp.Or(r.Weak.Level, level), level)}
 		}
 	}
 }
 
 // Search looks through the assets of this site and of those below. Weaknesses and attacks are told only to who may know of threats.
-func (b *Service) Search(ctx context.Context, f Filter, threats bool) (Listing, error) {
-	views, err := b.views(f.Scope)
+func (svc *Service) Search(ctx context.Context, f Filter, includeThreats bool) (Listing, error) {
+	views, err := svc.views(f.Scope)
 	var targets map[identity.Site]map[netip.Addr]bool
-	if err == nil && threats {
-		targets, err = b.targets(ctx, f.Scope)
+	if err == nil && includeThreats {
+		targets, err = svc.attackedAddresses(ctx, f.Scope)
 	}
 	if err != nil {
 		return Listing{}, err
 	}
-	admitted, err := b.admissions(ctx)
+	admitted, err := svc.admissions(ctx)
 	if err != nil {
 		return Listing{}, err
 	}
-	s := newSieve(f)
+	s := newRowCollector(f)
 	for site, v := range views {
 		attacked := targets[site]
-		b.rows(site, v, func(r *Row) {
-			if threats {
-				b.judge(r, attacked)
+		svc.eachRow(site, v, func(r *Row) {
+			if includeThreats {
+				svc.addThreats(r, attacked)
 			}
-			r.Unapproved = site == b.cfg.Site && admitted.refuse(r.Machine)
-			s.offer(r)
+			r.Unapproved = site == svc.cfg.Site && admitted.isUnapproved(r.Machine)
+			s.add(r)
 		})
 	}
 	out := s.listing()
@@ -215,30 +215,30 @@ var (
 	groupings  = [...]string{"type", "place", "system", "zone", "tag"}
 )
 
-func (r *Row) targeted() bool { return r.Attacked && r.Weak.Count > 0 }
+func (r *Row) isTargeted() bool { return r.Attacked && r.Weak.Count > 0 }
 
-// sieve counts the rows it is offered, and keeps the first of those that its filter chooses without sorting them all.
-type sieve struct {
+// rowCollector counts the rows it is offered, and keeps the first of those that its filter chooses without sorting them all.
+type rowCollector struct {
 	Filter
 	only   int
 	words  []string
 	text   []byte
 	counts [len(selections)]int
 	groups [len(groupings)]map[string]int
-	kept   []Row
+	best   []Row
 	last   *Row // of the page, once it has run over
 }
 
-func newSieve(f Filter) *sieve {
+func newRowCollector(f Filter) *rowCollector {
 	f.Limit = max(f.Limit, 1)
-	s := &sieve{Filter: f, only: max(slices.Index(selections[:], f.Only), 0), words: strings.Fields(strings.ToLower(f.Text))}
+	s := &rowCollector{Filter: f, only: max(slices.Index(selections[:], f.Only), 0), words: strings.Fields(strings.ToLower(f.Text))}
 	for i := range s.groups {
 		s.groups[i] = map[string]int{}
 	}
 	return s
 }
 
-func (s *sieve) offer(r *Row) {
+func (c *rowCollector) add(r *Row) {
 	a, m := r.Asset, r.Machine
 	if a == nil {
 		a = &directory.Asset{Importance: directory.General}
@@ -247,104 +247,104 @@ func (s *sieve) offer(r *Row) {
 		m = &asset.Machine{}
 	}
 	values := [...]string{a.Type, a.Place, a.System, m.Zone}
-	for i, want := range [...]string{s.Type, s.Place, s.System, s.Zone} {
+	for i, want := range [...]string{c.Type, c.Place, c.System, c.Zone} {
 		if want != "" && want != values[i] {
 			return
 		}
 	}
-	if s.Tag != "" && !slices.Contains(a.Tags, s.Tag) || len(s.words) > 0 && !s.finds(r) {
+	if c.Tag != "" && !slices.Contains(a.Tags, c.Tag) || len(c.words) > 0 && !c.matchesWords(r) {
 		return
 	}
-	among := [len(selections)]bool{true, m.Exposed(), r.targeted(), r.Unit == "", r.Standing == Shadow, r.Standing == Unseen, a.Importance != directory.General, a.CII, r.Overdue, r.Unapproved}
+	among := [len(selections)]bool{true, m.Exposed(), r.isTargeted(), r.Unit == "", r.Standing == Shadow, r.Standing == Unseen, a.Importance != directory.General, a.CII, r.Overdue, r.Unapproved}
 	for i, is := range among {
 		if is {
-			s.counts[i]++
+			c.counts[i]++
 		}
 	}
-	if !among[s.only] {
+	if !among[c.only] {
 		return
 	}
 	for i, v := range values {
 		if v != "" {
-			s.groups[i][v]++
+			c.groups[i][v]++
 		}
 	}
 	for _, tag := range a.Tags {
-		s.groups[len(values)][tag]++
+		c.groups[len(values)][tag]++
 	}
-	if s.last == nil || byUrgency(r, s.last) < 0 {
-		s.kept = append(s.kept, *r)
-		if len(s.kept)/2 > paging.End(s.Offset, s.Limit) {
-			s.cut()
+	if c.last == nil || byUrgency(r, c.last) < 0 {
+		c.best = append(c.best, *r)
+		if len(c.best)/2 > paging.End(c.Offset, c.Limit) {
+			c.truncate()
 		}
 	}
 }
 
-func (s *sieve) write(texts ...string) {
+func (c *rowCollector) appendText(texts ...string) {
 	for _, text := range texts {
-		s.text = append(append(s.text, text...), ' ')
+		c.text = append(append(c.text, text...), ' ')
 	}
 }
 
-func (s *sieve) finds(r *Row) bool {
-	s.text = s.text[:0]
+func (c *rowCollector) matchesWords(r *Row) bool {
+	c.text = c.text[:0]
 	if a := r.Asset; a != nil {
-		s.write(a.Name, a.Type, a.IP, a.System, a.Place, a.Owner, r.Unit)
-		s.write(a.Tags...)
+		c.appendText(a.Name, a.Type, a.IP, a.System, a.Place, a.Owner, r.Unit)
+		c.appendText(a.Tags...)
 	}
 	for _, a := range r.Twins {
-		s.write(a.Name, a.System)
+		c.appendText(a.Name, a.System)
 	}
 	if m := r.Machine; m != nil {
-		s.write(m.OS)
-		s.write(m.Names...)
-		s.write(m.Marks...)
+		c.appendText(m.OS)
+		c.appendText(m.Names...)
+		c.appendText(m.Marks...)
 		for _, a := range m.Addresses {
-			s.text = append(a.AppendTo(s.text), ' ')
+			c.text = append(a.AppendTo(c.text), ' ')
 		}
 		for i := range m.Services {
 			p := &m.Services[i]
-			s.text = append(strconv.AppendUint(s.text, uint64(p.Port), 10), '/')
-			s.write(p.Transport, p.Protocol, p.Product, p.Version)
+			c.text = append(strconv.AppendUint(c.text, uint64(p.Port), 10), '/')
+			c.appendText(p.Transport, p.Protocol, p.Product, p.Version)
 		}
 	}
-	text := strings.ToLower(string(s.text))
-	return !slices.ContainsFunc(s.words, func(w string) bool { return !strings.Contains(text, w) })
+	text := strings.ToLower(string(c.text))
+	return !slices.ContainsFunc(c.words, func(w string) bool { return !strings.Contains(text, w) })
 }
 
 func (r *Row) urgency() int {
-	const sound = 5
+	const noVulnerabilities = 5
 	switch {
-	case r.targeted():
-		return r.Weak.Level - sound
+	case r.isTargeted():
+		return r.Weak.Level - noVulnerabilities
 	case r.Weak.Count > 0:
 		return r.Weak.Level
 	case r.Standing == Unknown: // desktops by the thousand
-		return sound + 1
+		return noVulnerabilities + 1
 	}
-	return sound
+	return noVulnerabilities
 }
 
 func byUrgency(a, b *Row) int {
 	return cmp.Or(a.urgency()-b.urgency(), strings.Compare(string(a.Site), string(b.Site)), a.IP.Compare(b.IP))
 }
 
-func (s *sieve) cut() {
-	slices.SortFunc(s.kept, func(a, b Row) int { return byUrgency(&a, &b) })
-	if end := paging.End(s.Offset, s.Limit); len(s.kept) > end {
-		s.kept, s.last = s.kept[:end], new(s.kept[end-1])
+func (c *rowCollector) truncate() {
+	slices.SortFunc(c.best, func(a, b Row) int { return byUrgency(&a, &b) })
+	if end := paging.End(c.Offset, c.Limit); len(c.best) > end {
+		c.best, c.last = c.best[:end], new(c.best[end-1])
 	}
 }
 
-func (s *sieve) listing() Listing {
-	s.cut()
-	page, _ := paging.Slice(s.kept, s.Offset, s.Limit)
-	out := Listing{Rows: append([]Row{}, page...), Total: s.counts[s.only], Counts: map[string]int{}, Groups: map[string][]directory.Group{}}
+func (c *rowCollector) listing() Listing {
+	c.truncate()
+	page, _ := paging.Slice(c.best, c.Offset, c.Limit)
+	out := Listing{Rows: append([]Row{}, page...), Total: c.counts[c.only], Counts: map[string]int{}, Groups: map[string][]directory.Group{}}
 	for i, name := range selections {
-		out.Counts[name] = s.counts[i]
+		out.Counts[name] = c.counts[i]
 	}
 	for i, name := range groupings {
-		out.Groups[name] = directory.Largest(s.groups[i])
+		out.Groups[name] = directory.Largest(c.groups[i])
 	}
 	return out
 }

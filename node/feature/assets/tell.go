@@ -17,8 +17,8 @@ import (
 // Detector names the alerts, and is the dataset of the events, that tell of changes.
 const Detector = "asset"
 
-// alertsAnHour keeps a first scan, or a network that was renumbered, from flooding the duty room. Every change is an event all the same.
-const alertsAnHour = 100
+// maxAlertsPerHour keeps a first scan, or a network that was renumbered, from flooding the duty room. Every change is an event all the same.
+const maxAlertsPerHour = 100
 
 // change is what one sighting has done.
 type change struct {
@@ -32,8 +32,8 @@ const (
 	tooMany      = "too_many"
 )
 
-// wordings has, for what is told, the title and the level of its alert; 0 makes none. Never written.
-var wordings = map[string]struct {
+// changeKinds has, for what is told, the title and the level of its alert; 0 makes none. Never written.
+var changeKinds = map[string]struct {
 	title string
 	level alert.Level
 }{
@@ -53,37 +53,37 @@ var wordings = map[string]struct {
 	asset.BecameExposed:  {"Service now answers the Internet", alert.Medium},
 }
 
-// tell makes events of changes, and alerts of those to registered assets and of new shadow assets.
-func (b *Service) tell(changes []change, learning bool) error {
-	view, err := b.cfg.Directory.View()
+// reportChanges makes events of changes, and alerts of those to registered assets and of new shadow assets.
+func (svc *Service) reportChanges(changes []change, learning bool) error {
+	view, err := svc.cfg.Directory.View()
 	if err != nil {
 		return err
 	}
 	var batch event.Batch
 	for _, c := range changes {
-		overheard, unkept := c.source == asset.Traffic, len(view.Assets) == 0
-		entry := b.entryOf(c.After, view)
-		if entry == nil && overheard && unkept { // where nobody keeps a directory it is no news that a machine is not in it
+		fromTraffic, noDirectory := c.source == asset.Traffic, len(view.Assets) == 0
+		entry := svc.entryOf(c.After, view)
+		if entry == nil && fromTraffic && noDirectory { // where nobody keeps a directory it is no news that a machine is not in it
 			continue
 		}
-		for _, t := range c.told(entry != nil) {
+		for _, t := range c.reportedTurns(entry != nil) {
 			batch.Add(eventOf(c, t, entry))
-			if t.What == Shadow && !unkept && (!overheard || !learning) || entry != nil && wordings[t.What].level != 0 {
-				b.herald.raise(alertOf(c.After.Addr(), t, entry), b.cfg.Raise)
+			if t.What == Shadow && !noDirectory && (!fromTraffic || !learning) || entry != nil && changeKinds[t.What].level != 0 {
+				svc.changeAlerts.raise(alertOf(c.After.Addr(), t, entry), svc.cfg.Raise)
 			}
 		}
 	}
 	if batch.Len() > 0 {
-		b.cfg.Record(&batch)
+		svc.cfg.Record(&batch)
 	}
 	return nil
 }
 
 // entryOf returns what people have written down of a machine: in the directory, or in the description of a business system.
-func (b *Service) entryOf(m *asset.Machine, v *directory.View) *directory.Asset {
-	entry := cmp.Or(b.entriesOf(b.cfg.Site, m, v, nil)...)
-	if b.cfg.System != nil {
-		if name := b.cfg.System(m.Addr()); name != "" {
+func (svc *Service) entryOf(m *asset.Machine, v *directory.View) *directory.Asset {
+	entry := cmp.Or(svc.entriesOf(svc.cfg.Site, m, v, nil)...)
+	if svc.cfg.System != nil {
+		if name := svc.cfg.System(m.Addr()); name != "" {
 			entry = new(*cmp.Or(entry, &directory.Asset{}))
 			entry.System = name // its page finds alerts by this name, whatever the directory calls it
 		}
@@ -91,8 +91,8 @@ func (b *Service) entryOf(m *asset.Machine, v *directory.View) *directory.Asset 
 	return entry
 }
 
-// told returns the turns of a change as they look beside the directory.
-func (c *change) told(registered bool) (turns []asset.Turn) {
+// reportedTurns returns the turns of a change as they look beside the directory.
+func (c *change) reportedTurns(registered bool) (turns []asset.Turn) {
 	for _, t := range c.Turns {
 		if t.What == asset.Found {
 			if t.To = ""; !registered {
@@ -108,13 +108,13 @@ func (c *change) told(registered bool) (turns []asset.Turn) {
 	return turns
 }
 
-// sentence puts the particulars of a turn behind its title.
-func sentence(title, colon string, t asset.Turn) string {
-	what := cmp.Or(t.To, t.From)
+// describeTurn puts the particulars of a turn behind its title.
+func describeTurn(title, colon string, t asset.Turn) string {
+	detail := cmp.Or(t.To, t.From)
 	if t.From != "" && t.To != "" {
-		what = t.From + " → " + t.To
+		detail = t.From + " → " + t.To
 	}
-	return strings.TrimSuffix(title+colon+strings.TrimSpace(t.Port+" "+what), colon)
+	return strings.TrimSuffix(title+colon+strings.TrimSpace(t.Port+" "+detail), colon)
 }
 
 func portOf(t asset.Turn) (port uint16, transport string) {
@@ -130,7 +130,7 @@ func eventOf(c change, t asset.Turn, entry *directory.Asset) *event.Event {
 	e.Str(event.EventCategory, "host")
 	e.Str(event.EventAction, t.What)
 	e.Str(event.EventProvider, c.source)
-	e.Str(event.Message, sentence(wordings[t.What].title, ": ", t))
+	e.Str(event.Message, describeTurn(changeKinds[t.What].title, ": ", t))
 	e.Addr(event.DestinationIP, c.After.Addr())
 	if port, transport := portOf(t); port != 0 {
 		e.Uint(event.DestinationPort, uint64(port))
@@ -144,12 +144,12 @@ func eventOf(c change, t asset.Turn, entry *directory.Asset) *event.Event {
 }
 
 func alertOf(at netip.Addr, t asset.Turn, entry *directory.Asset) *alert.Alert {
-	w := wordings[t.What]
+	w := changeKinds[t.What]
 	zh := i18n.Printer{Language: i18n.Chinese}.T(w.title)
 	port, transport := portOf(t)
 	a := &alert.Alert{
-		Detector: Detector, Rule: t.What, Indicator: t.Port, Msg: sentence(w.title, ": ", t), Class: "Asset change", Grade: w.level, Severity: int(w.level),
-		Proto: strings.ToUpper(transport), Dst: netip.AddrPortFrom(at, port), Metadata: map[string][]string{"title_zh": {sentence(zh, "：", t)}},
+		Detector: Detector, Rule: t.What, Indicator: t.Port, Msg: describeTurn(w.title, ": ", t), Class: "Asset change", Grade: w.level, Severity: int(w.level),
+		Proto: strings.ToUpper(transport), Dst: netip.AddrPortFrom(at, port), Metadata: map[string][]string{"title_zh": {describeTurn(zh, "：", t)}},
 	}
 	if entry != nil {
 		a.Metadata["business_system"] = []string{entry.System}
@@ -157,24 +157,24 @@ func alertOf(at netip.Addr, t asset.Turn, entry *directory.Asset) *alert.Alert {
 	return a
 }
 
-// herald counts the alerts of an hour: those of shadow assets apart, which must not crowd out a port that opens on a business system.
-type herald struct {
-	began            time.Time
+// alertLimiter counts the alerts of an hour: those of shadow assets apart, which must not crowd out a port that opens on a business system.
+type alertLimiter struct {
+	windowStart      time.Time
 	shadows, changes int
 }
 
-func (h *herald) raise(a *alert.Alert, raise func(*alert.Alert)) {
-	if time.Since(h.began) > time.Hour {
-		*h = herald{began: time.Now()}
+func (l *alertLimiter) raise(a *alert.Alert, raise func(*alert.Alert)) {
+	if time.Since(l.windowStart) > time.Hour {
+		*l = alertLimiter{windowStart: time.Now()}
 	}
-	count := &h.changes
+	count := &l.changes
 	if a.Rule == Shadow {
-		count = &h.shadows
+		count = &l.shadows
 	}
 	switch *count++; {
-	case *count <= alertsAnHour:
+	case *count <= maxAlertsPerHour:
 		raise(a)
-	case *count == alertsAnHour+1:
+	case *count == maxAlertsPerHour+1:
 		raise(alertOf(netip.Addr{}, asset.Turn{What: tooMany}, nil))
 	}
 }

@@ -62,7 +62,7 @@ var settable = [Count]Limit{
 		},
 	},
 	ExternalAddresses: {
-		Key: "limits.external_addresses", Value: 300_000, Source: "node/feature/assets.outsidersMax", Min: 100, Max: 300_000,
+		Key: "limits.external_addresses", Value: 300_000, Source: "node/feature/assets.externalAddressesMax", Min: 100, Max: 300_000,
 		What: Text{"external addresses with their first and last contact", "记有首次和最近通信时间的外部地址"},
 		Lost: Text{
 			"The quarter unseen for longest is dropped, first those seen for less than a day. They expire after 180 days.",

@@ -69,18 +69,18 @@ func (m *Module) open(h *module.Host) error {
 		zones = m.enrich.Zones.Own()
 	}
 	m.Service = assets.New(assets.Config{
-		Site: m.Site, Tree: &m.Lineage, Observations: m.Observations, Directory: m.dispatch.Service.Directory, Leads: m.Cluster.IsLeader, Logger: m.Log.With("part", "assets"),
+		Site: m.Site, Tree: &m.Lineage, Observations: m.Observations, Directory: m.dispatch.Service.Directory, IsLeader: m.Cluster.IsLeader, Logger: m.Log.With("part", "assets"),
 		Docs: m.Documents(), Registers: m.cases.Engine, Node: m.Config.Node, Zones: zones,
-		Inside: m.enrich.Inside, MachinesMax: m.Limits.Of(limits.Machines), OutsidersMax: m.Limits.Of(limits.ExternalAddresses),
+		Inside: m.enrich.Inside, MachinesMax: m.Limits.Of(limits.Machines), ExternalAddressesMax: m.Limits.Of(limits.ExternalAddresses),
 		SightingsMax: m.Limits.Of(limits.PendingSightings), UDPOnlyMax: m.Limits.Of(limits.UDPOnlyMachines),
-		Raise: m.sensor.Raise, System: m.SystemAt, Record: m.events.Journal.Offer, Survey: m.Survey, KeyPeriod: m.KeyPeriod, Weaknesses: m.Worst,
+		Raise: m.sensor.Raise, System: m.SystemAt, Record: m.events.Journal.Offer, Survey: m.Survey, KeyPeriod: m.KeyPeriod, Vulnerabilities: m.Worst,
 		Alerts: func(ctx context.Context, f triage.Filter) (triage.Listing, error) {
 			return m.triage.Service.List(ctx, triage.Person{}, f)
 		},
 	})
 	m.detection.Rules.Use("assets", engine.Tap(m.Service.Listener.Event))
 	m.Limits.Watch(limits.Machines, m.Service.MachinesHeld)
-	m.Limits.Watch(limits.ExternalAddresses, m.Service.OutsidersHeld)
+	m.Limits.Watch(limits.ExternalAddresses, m.Service.ExternalAddressesHeld)
 	m.Limits.Watch(limits.PendingSightings, m.Service.Listener.Held)
 	m.Limits.Watch(limits.UDPOnlyMachines, m.Service.UDPOnlyHeld)
 	m.Counter("fengsui_asset_sightings_refused_total", "Sightings of machines that found no room, or came from below and made no sense.", m.Service.Refused)

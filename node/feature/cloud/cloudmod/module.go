@@ -60,7 +60,7 @@ func (m *Module) open(h *module.Host) error {
 		Site: m.Site, Node: m.Config.Node, Tree: &m.Lineage, Observations: m.Observations, Directory: m.dispatch.Service.Directory.View, Zones: m.enrich.Zones,
 		Docs:  m.Documents(),
 		Leads: m.Cluster.IsLeader, Logger: m.Log.With("part", "clouds"),
-		Use: func(d engine.Detector) { m.detection.Rules.Use("clouds", d) }, Found: m.assets.Service.Take, Record: m.recordCloud, Raise: m.sensor.Raise,
+		Use: func(d engine.Detector) { m.detection.Rules.Use("clouds", d) }, Found: m.assets.Service.AddSightings, Record: m.recordCloud, Raise: m.sensor.Raise,
 		Known: func() []*asset.Machine { return m.assets.Service.Machines(m.Site) },
 		Alerts: func(ctx context.Context, since time.Time, take func(cloud.Threat, map[string][]string)) (bool, error) {
 			return sweep.Next(ctx, since, portion, func(a *api.Alert) {

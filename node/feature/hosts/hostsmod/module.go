@@ -57,7 +57,7 @@ func (m *Module) open(h *module.Host) (err error) {
 	log := m.Log.With("part", "hosts")
 	cfg := hosts.Config{
 		Site: m.Site, Docs: m.Documents(), Observations: m.Observations, Blobs: m.tree.Blobs,
-		Authority: m.Cred, Leads: m.Cluster.IsLeader, Raise: m.sensor.Raise, Survey: m.vulns.Survey, Sighted: m.assets.Service.Take, Logger: log,
+		Authority: m.Cred, Leads: m.Cluster.IsLeader, Raise: m.sensor.Raise, Survey: m.vulns.Survey, Sighted: m.assets.Service.AddSightings, Logger: log,
 		Nodes: func() (list []string) {
 			for _, a := range m.mesh.Addrs() {
 				list = append(list, a.GetAddress())
