@@ -1,10 +1,14 @@
-// Package assets is what a site has: the machines that were found (analyze/asset), joined with those that people have registered (directory).
+// Package assets maintains a site's asset inventory: the discovered machines (analyze/asset), joined with the
+// registered ones (directory).
 //
-// A Book takes sightings from traffic, scans, clouds and agents, keeps the machines on a shelf, and sends them up without their names. What changes becomes an
-// event, and an alert where somebody should look. Scans are orders in the ledger that the leading node carries out, under the authorisations of package permit.
+// A [Service] receives sightings from traffic, scans, clouds and agents, keeps the machines in the observation store,
+// and replicates them upward without their names. Every change becomes an event, and also an alert if it needs
+// attention. Scans are ordered through the ledger and run by the leader, under the authorisations of package
+// scanpermit.
 //
-// A machine and an entry of the directory are one row when the entry has one of the machine's addresses, or one that the machine has left and nobody has taken.
-// A machine without an entry is a shadow asset if it serves anything, and else unknown. To claim it is to enter it into the directory.
+// A machine and a directory entry form one row if the entry has one of the machine's addresses, or a former address
+// that no other machine has taken. A machine without an entry is a shadow asset if it offers any service, and otherwise
+// unknown. Claiming a machine registers it in the directory.
 //
-// Concurrency: a Service may be used by any number of goroutines.
+// Concurrency: a Service is safe for concurrent use.
 package assets

@@ -9,7 +9,8 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// evictAtLimits keeps room for new machines and addresses, however many are forged or pass by.
+// evictAtLimits sets up eviction, so that there is space for new machines and addresses however many forged or
+// transient ones appear.
 func (svc *Service) evictAtLimits() {
 	machines := cmp.Or(svc.cfg.MachinesMax, asset.MachinesMax)
 	svc.own.Evict(machines, svc.worthOfMachine)
@@ -33,7 +34,7 @@ func (svc *Service) worthOfMachine(it lwwstore.Item[*asset.Machine]) lwwstore.Wo
 	return worthByTime(m.First, m.Last, machineRetention)
 }
 
-// worthByTime prefers what was seen over more than a day, as long as it would be kept anyway.
+// worthByTime ranks an item higher if it was seen over more than a day and is still within its retention period.
 func worthByTime(first, last time.Time, retention time.Duration) lwwstore.Worth {
 	if last.Sub(first) > day && time.Since(last) < retention {
 		return lwwstore.Established
@@ -41,12 +42,12 @@ func worthByTime(first, last time.Time, retention time.Duration) lwwstore.Worth 
 	return lwwstore.Transient
 }
 
-// MachinesHeld tells how many machines this site has, and how many this node has evicted.
+// MachinesHeld returns the number of this site's machines, and the number that this node has evicted.
 func (svc *Service) MachinesHeld() (held int64, evicted uint64) {
 	return svc.own.Len(), svc.own.Evicted()
 }
 
-// ExternalAddressesHeld tells the same of external addresses.
+// ExternalAddressesHeld is like MachinesHeld for external addresses.
 func (svc *Service) ExternalAddressesHeld() (held int64, evicted uint64) {
 	return svc.externalAddresses.Len(), svc.externalAddresses.Evicted()
 }
@@ -56,7 +57,8 @@ func (svc *Service) limitSightings() {
 	svc.sites[svc.cfg.Site].LimitUDPOnly(svc.cfg.UDPOnlyMax)
 }
 
-// UDPOnlyHeld tells how many of this site's machines are known from UDP alone, and how many sightings of further ones were refused.
+// UDPOnlyHeld returns the number of this site's machines that are known from UDP alone, and the number of sightings of
+// further ones that were refused.
 func (svc *Service) UDPOnlyHeld() (held int64, refused uint64) {
 	svc.read(svc.cfg.Site, func(x *asset.Index) { held = int64(x.UDPOnly()) })
 	return held, svc.refusedUDP.Load()

@@ -6,7 +6,7 @@ import (
 
 const leaseIgnored = "lease_ignored"
 
-// leaseConflict is a lease that was ignored in favour of a server.
+// leaseConflict is a DHCP lease that was ignored because it claims a server's address.
 type leaseConflict struct {
 	server *asset.Machine
 	lease  asset.Sighting
@@ -15,7 +15,8 @@ type leaseConflict struct {
 // LeasesIgnored counts the DHCP leases that would have taken an address from a server.
 func (svc *Service) LeasesIgnored() uint64 { return svc.ignored.Load() }
 
-// alertLeaseConflicts raises an alert for those of registered assets. They have their own hourly limit, so that forged leases crowd out no other change.
+// alertLeaseConflicts raises an alert for each conflict that involves a registered asset. These alerts have their own
+// hourly limit, so that forged leases cannot displace alerts about other changes.
 func (svc *Service) alertLeaseConflicts(conflicts []leaseConflict) error {
 	if len(conflicts) == 0 {
 		return nil

@@ -8,8 +8,8 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// TakeBack brings the site's own list up to what it had sent to the parent, after the parent has handed that back. Names and marks never leave the site:
-// a machine keeps those that are known here.
+// TakeBack updates the site's own machine list from the replicated copy, after the parent has returned that copy. Names
+// and marks never leave the site, so each machine keeps those that are known locally.
 func (svc *Service) TakeBack() error {
 	svc.writing.Lock()
 	defer svc.writing.Unlock()

@@ -21,7 +21,7 @@ const (
 	maxProfileAlerts         = 20
 )
 
-// Acquaintance is how long this site has had to do with an address outside.
+// Acquaintance records when this site first and last saw an external address.
 type Acquaintance struct {
 	First time.Time `json:"first"`
 	Last  time.Time `json:"last" doc:"to the day"`
@@ -50,7 +50,8 @@ func (svc *Service) recordExternalAddresses(addrs map[netip.Addr]time.Time) erro
 	return svc.externalAddresses.PutAll(updates)
 }
 
-// Profile is the page of an address (LD/T 04-2022 §5.3 c). Weaknesses and intelligence have their own calls.
+// Profile holds the details of an address (LD/T 04-2022 §5.3 c). Vulnerabilities and threat intelligence have their own
+// API calls.
 type Profile struct {
 	IP        netip.Addr      `json:"ip"`
 	Inside    bool            `json:"inside"`
@@ -62,7 +63,8 @@ type Profile struct {
 	Searches  Searches        `json:"searches"`
 }
 
-// Searches fill the blocks of a Profile that come from stored events. The reader runs them, so that their rights, masks and audit apply.
+// Searches holds the queries for the parts of a Profile that come from stored events. The client runs them, so that the
+// user's rights, masking and audit apply.
 type Searches struct {
 	Scope   string `json:"scope" doc:"whom to ask"`
 	Traffic string `json:"traffic" doc:"all events that name the address"`
@@ -84,7 +86,8 @@ func searchesFor(a netip.Addr, inside bool, scope triage.Scope) Searches {
 	}
 }
 
-// Profile tells of an address within a scope. Where several sites have an asset there, it is that of the first.
+// Profile returns the details of an address within a scope. If several sites have an asset at that address, it
+// describes that of the first.
 func (svc *Service) Profile(ctx context.Context, scope triage.Scope, a netip.Addr, includeThreats bool) (Profile, error) {
 	a = a.Unmap().WithZone("")
 	p := Profile{IP: a, Alerts: []triage.Group{}}
@@ -130,13 +133,14 @@ func (svc *Service) rowAt(site identity.Site, v *directory.View, a netip.Addr) *
 	return &r
 }
 
-// Claim enters a machine that was found at this site into the directory. Name and unit, where the entry has none, are those it was found with.
+// Claim registers a machine that was discovered at this site in the directory. An empty name or unit in entry defaults
+// to the discovered one.
 func (svc *Service) Claim(ctx context.Context, entry directory.Asset) (*directory.Asset, error) {
 	view, err := svc.cfg.Directory.View()
 	if err != nil {
 		return nil, err
 	}
-	a, _ := netip.ParseAddr(entry.IP) // nothing stands at a malformed one
+	a, _ := netip.ParseAddr(entry.IP) // a malformed address matches no asset
 	switch r := svc.rowAt(svc.cfg.Site, view, a); {
 	case r == nil:
 		return nil, fmt.Errorf("%w: a machine of this site at %.64q", docstore.ErrUnknown, entry.IP)

@@ -17,7 +17,7 @@ import (
 	"fengsui/node/soc/cases"
 )
 
-// RecordStore is what assets need of the plan's registers.
+// RecordStore gives access to the registers of the emergency plan.
 type RecordStore interface {
 	KeyedRecords(ctx context.Context, id string) ([]cases.Record, error)
 	Record(ctx context.Context, who cases.Caller, id string, in cases.Entry) (cases.RecordList, error)
@@ -31,7 +31,8 @@ const (
 	zoneField, nodeField, kindField, membersField = "区域", "节点", "种类", "成员"
 )
 
-// admissions says of addresses and networks whether their record is in force. It is empty at a site that has not begun to keep the register.
+// admissions maps addresses and networks to whether their admission record is in force. It is empty at a site that does
+// not keep the register yet.
 type admissions map[netip.Prefix]bool
 
 func (svc *Service) admissions(ctx context.Context) (admissions, error) {
@@ -48,7 +49,8 @@ func (svc *Service) admissions(ctx context.Context) (admissions, error) {
 	return all, err
 }
 
-// isUnapproved tells a machine none of whose addresses is admitted. The narrowest record decides, so one device can be refused within an admitted network.
+// isUnapproved reports whether none of a machine's addresses is admitted. The most specific record decides, so one
+// device can be refused within an admitted network.
 func (ad admissions) isUnapproved(m *asset.Machine) bool {
 	return len(ad) > 0 && m != nil && !slices.ContainsFunc(m.Addresses, func(a netip.Addr) bool {
 		for bits := a.BitLen(); bits >= 0; bits-- {
@@ -62,12 +64,12 @@ func (ad admissions) isUnapproved(m *asset.Machine) bool {
 }
 
 const (
-	zonesLoggedMax = 200 // changes at one start; the rest follows at the next
+	zonesLoggedMax = 200 // changes logged per start; the rest follow at the next start
 	membersMax     = 3000
 	zoneLogDelay   = time.Minute
 )
 
-// runZoneLog logs the zones once: they change only when the node starts.
+// runZoneLog records the zones in their register once, because they change only when the node starts.
 func (svc *Service) runZoneLog(ctx context.Context) {
 	if svc.cfg.Registers == nil {
 		return
@@ -77,14 +79,14 @@ func (svc *Service) runZoneLog(ctx context.Context) {
 			return
 		}
 		err := svc.logZones(ctx)
-		if err == nil || errors.Is(err, cases.ErrUnknown) || ctx.Err() != nil { // unknown: the plan keeps no such register
+		if err == nil || errors.Is(err, cases.ErrUnknown) || ctx.Err() != nil { // ErrUnknown: the plan has no such register
 			return
 		}
 		svc.cfg.Logger.Warn("changes of the zones are not in their register yet", "error", err)
 	}
 }
 
-// logZones enters each zone of this node that is new, changed or gone.
+// logZones adds a record for each zone of this node that is new, changed or removed.
 func (svc *Service) logZones(ctx context.Context) error {
 	records, err := svc.cfg.Registers.KeyedRecords(ctx, zoneRegister)
 	if err != nil {

@@ -19,16 +19,17 @@ import (
 )
 
 const (
-	maxBatchAddresses    = 64   // addresses that are visited side by side
-	maxBatchProbes       = 8192 // fewer addresses where they have many ports: a stride that is cut short is repeated
-	maxThoroughAddresses = 256  // in a scan of more addresses, unknown ones that do not answer at once are passed over
+	maxBatchAddresses    = 64   // addresses that are probed concurrently
+	maxBatchProbes       = 8192 // keeps batches with many ports small, because an interrupted batch is repeated
+	maxThoroughAddresses = 256  // larger scans skip unknown addresses that do not answer at once
 	scanPollInterval     = 15 * time.Second
 )
 
-// errSuperseded ends a stride that is no longer this node's to make.
+// errSuperseded aborts a batch that this node should no longer scan.
 var errSuperseded = errors.New("the scan was changed, or another node leads")
 
-// run carries out scans while this node leads. They take turns by strides, so that a small one does not wait for a large one.
+// run executes scans while this node is the leader. The scans take turns by batch, so that a small one does not wait
+// for a large one.
 func (s *Scans) run(ctx context.Context) {
 	for ctx.Err() == nil {
 		changed := s.orders.Watch()
@@ -57,11 +58,11 @@ func (s *Scans) run(ctx context.Context) {
 	}
 }
 
-// advance makes one stride of a round, and tells whether the next can follow at once.
+// advance scans one batch of a round, and reports whether the next can follow at once.
 func (s *Scans) advance(ctx context.Context, scan *Scan, r Round) bool {
 	before := r
 	if r.State == Queued {
-		all, _ := scan.addresses() // checked when it was ordered
+		all, _ := scan.addresses() // validated when the scan was ordered
 		r.State, r.Began, r.Total = Running, time.Now(), len(all)
 	} else {
 		switch err := s.scanBatch(ctx, scan, &r); {
@@ -90,7 +91,7 @@ func (s *Scans) advance(ctx context.Context, scan *Scan, r Round) bool {
 	return err == nil && r.State == Running
 }
 
-// alertScanFailed tells of a regular scan that has failed, for nobody is waiting to see that.
+// alertScanFailed raises an alert for a failed recurring scan, whose result no user is waiting for.
 func (s *Scans) alertScanFailed(scan *Scan, cause error) {
 	if scan.Every > 0 {
 		s.service.cfg.Raise(&alert.Alert{
@@ -100,7 +101,7 @@ func (s *Scans) alertScanFailed(scan *Scan, cause error) {
 	}
 }
 
-// scanBatch visits the next addresses of a round. After an error the round is as it was.
+// scanBatch probes the next addresses of a round. On error, r is unchanged.
 func (s *Scans) scanBatch(ctx context.Context, scan *Scan, r *Round) error {
 	all, errTargets := scan.addresses()
 	ports, errPorts := scan.Ports.List()
@@ -117,7 +118,7 @@ func (s *Scans) scanBatch(ctx context.Context, scan *Scan, r *Round) error {
 			continue
 		}
 		if len(addrs) > 0 && (err != nil || a.Is4() != addrs[0].Is4()) {
-			break // the next stride begins with it
+			break // the next batch begins with this address
 		}
 		if err != nil {
 			return err
@@ -153,7 +154,8 @@ func (s *Scans) permitFor(a netip.Addr) (*scanpermit.Permit, error) {
 	return s.service.Permits.Allows(scanpermit.Inventory, a.String(), time.Now())
 }
 
-// runWhileAllowed ends work within a second of its no longer being wanted or allowed.
+// runWhileAllowed runs work, and cancels it within a second if the scan changes, this node stops being the leader, or
+// an address is no longer authorised.
 func (s *Scans) runWhileAllowed(ctx context.Context, scan *Scan, addrs []netip.Addr, work func(context.Context) error) error {
 	ctx, stop := context.WithCancelCause(ctx)
 	var watch task.Group
@@ -177,7 +179,8 @@ func (s *Scans) runWhileAllowed(ctx context.Context, scan *Scan, addrs []netip.A
 	return context.Cause(ctx)
 }
 
-// pace lets one probe go: all scans of the node together keep to the rate, and the authorisation is asked for again after the wait.
+// pace waits until the next probe may be sent. The rate limit applies to all scans of the node together. The
+// authorisation is checked again after the wait.
 func (s *Scans) pace(ctx context.Context, to netip.Addr) error {
 	allowed, err := s.permitFor(to)
 	if err != nil {
@@ -226,8 +229,9 @@ func openPorts(m *asset.Machine) (ports []uint16) {
 	return ports
 }
 
-// Rescan looks at one address now, from this node; without ports, at the common ones and those it is known to serve. It is an error that nothing answers:
-// silence proves nothing mended.
+// Rescan probes one address immediately from this node. If ports is empty, it probes the common ports and those that
+// are known to be open. It returns an error if nothing answers, because silence does not prove that a vulnerability was
+// fixed.
 func (svc *Service) Rescan(ctx context.Context, a netip.Addr, ports asset.Ports) (*asset.Machine, error) {
 	if ports == "" {
 		ports = asset.CommonPorts

@@ -20,10 +20,10 @@ import (
 const (
 	scansMax     = 200
 	addressBits  = 16
-	addressesMax = 1 << addressBits // of one scan
+	addressesMax = 1 << addressBits // per scan
 )
 
-// Scan is an order to look at networks. Every version of it is carried out at once.
+// Scan is an order to scan networks. Each new version of it starts a round at once.
 type Scan struct {
 	docstore.Head
 	Targets []string    `json:"targets" maxItems:"256" doc:"networks and addresses, 65536 addresses in all"`
@@ -36,12 +36,12 @@ type Scan struct {
 const (
 	Queued  = "queued"
 	Running = "running"
-	Waiting = "waiting" // for the hours of its authorisation
+	Waiting = "waiting" // outside the hours that its authorisation allows
 	Done    = "done"
 	Failed  = "failed"
 )
 
-// Round is how far the latest round of a scan has come. Whichever node leads goes on from there.
+// Round is the progress of the latest run of a scan. A new leader resumes from it.
 type Round struct {
 	Of       uint32    `json:"of" doc:"the version of the scan"`
 	State    string    `json:"state" enum:"queued,running,waiting,done,failed"`
@@ -55,28 +55,28 @@ type Round struct {
 	New      int       `json:"new" doc:"machines that were not known"`
 }
 
-// Progress is a scan and how it goes.
+// Progress is a scan with the state of its latest round.
 type Progress struct {
 	Scan  *Scan     `json:"scan"`
 	Round Round     `json:"round"`
 	Next  time.Time `json:"next,omitzero"`
 }
 
-// Scans are the scans of a site.
+// Scans manages and runs the scans of a site.
 type Scans struct {
 	service *Service
 	orders  *docstore.Collection[*Scan]
 	rounds  *lwwstore.Collection[Round]
 
 	mu   sync.Mutex
-	next time.Time // when the next probe may leave this node
+	next time.Time // earliest time at which this node may send the next probe
 }
 
 func newScans(b *Service) *Scans {
 	return &Scans{service: b, orders: docstore.Open[*Scan](b.cfg.Docs, "scans", scansMax), rounds: lwwstore.Of[Round](b.cfg.Observations, lwwstore.Kind{Name: "scan rounds"})}
 }
 
-// addresses lists the targets' addresses in order, without those that stand for a whole IPv4 network.
+// addresses lists the targets' addresses in order, without the network and broadcast addresses of IPv4 networks.
 func (s *Scan) addresses() (list []netip.Addr, err error) {
 	for _, text := range s.Targets {
 		p, err := scanpermit.ParseNetwork(text)
@@ -100,7 +100,8 @@ func (s *Scan) addresses() (list []netip.Addr, err error) {
 	return slices.Compact(list), nil
 }
 
-// Save orders a scan, or another round of the one with that ID or those targets and ports. It is refused unless authorisations on file cover every target.
+// Save orders a scan, or another round of the scan that has the same ID, or the same targets and ports. It is refused
+// unless authorisations on file cover every target.
 func (s *Scans) Save(ctx context.Context, scan Scan) (*Scan, error) {
 	scans, err := s.orders.All()
 	if err != nil {
@@ -129,7 +130,7 @@ func (s *Scans) Save(ctx context.Context, scan Scan) (*Scan, error) {
 	return s.orders.Get(scan.ID)
 }
 
-// Remove ends a scan, also in the middle of a round. What it has found stays.
+// Remove deletes a scan, even in the middle of a round. Its results are kept.
 func (s *Scans) Remove(ctx context.Context, id string) error {
 	scan, err := s.orders.Get(id)
 	if err == nil {
@@ -141,7 +142,7 @@ func (s *Scans) Remove(ctx context.Context, id string) error {
 	return s.rounds.Delete(id)
 }
 
-// List returns all scans, the latest order first.
+// List returns all scans, the most recently ordered first.
 func (s *Scans) List() ([]Progress, error) {
 	scans, err := s.orders.All()
 	list := []Progress{}
@@ -151,7 +152,7 @@ func (s *Scans) List() ([]Progress, error) {
 			return nil, err
 		}
 		switch {
-		case r.Of == 0 && scan.Every == 0 && s.service.cfg.Docs.Clock.Age(scan.Changed) > day: // backups hold orders and no rounds, and nobody expects old ones to probe again
+		case r.Of == 0 && scan.Every == 0 && s.service.cfg.Docs.Clock.Age(scan.Changed) > day: // backups hold orders but not rounds; old one-off scans must not run again after a restore
 			r = Round{Of: scan.Version, State: Failed, Ended: scan.Changed, Why: "nothing is known of its round, as after a restore: order it again if it is still wanted"}
 		case r.Of != scan.Version:
 			r = Round{Of: scan.Version, State: Queued}

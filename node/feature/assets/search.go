@@ -18,15 +18,15 @@ import (
 	"fengsui/node/soc/triage"
 )
 
-// How a row stands between the directory and what was found.
+// Values of Row.Standing, which say whether an asset is registered and whether it was discovered.
 const (
 	Known   = "known"   // registered and found
 	Unseen  = "unseen"  // registered, and not found
-	Shadow  = "shadow"  // not registered, and it serves others
+	Shadow  = "shadow"  // not registered, and offers services
 	Unknown = "unknown" // not registered, and only a client
 )
 
-// Filter chooses rows. What is empty does not filter.
+// Filter selects rows. Empty fields match everything.
 type Filter struct {
 	Scope  triage.Scope `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 	Text   string       `query:"q" maxLength:"256" doc:"words that must all occur: in the entry, addresses, names, ports (22/tcp) or software"`
@@ -40,7 +40,7 @@ type Filter struct {
 	Limit  int          `query:"limit" default:"100" minimum:"1" maximum:"1000"`
 }
 
-// Weak sums up the open vulnerabilities of a machine.
+// Weak summarizes the open vulnerabilities of a machine.
 type Weak struct {
 	Count int `json:"count"`
 	Level int `json:"level" doc:"of the worst: 1 critical to 4 low"`
@@ -61,7 +61,7 @@ type Row struct {
 	Attacked   bool               `json:"attacked,omitempty" doc:"it is the target of alerts of the last day that are not settled"`
 }
 
-// Listing is a page of rows, and figures about all that the filter chooses.
+// Listing is a page of rows, with statistics about all rows that match the filter.
 type Listing struct {
 	Rows   []Row                        `json:"rows" doc:"the weak and attacked first, then by the worst weakness, site and address; unknown clients last"`
 	Total  int                          `json:"total"`
@@ -69,7 +69,7 @@ type Listing struct {
 	Groups map[string][]directory.Group `json:"groups" doc:"by type, place, system, tag and zone, the largest first"`
 }
 
-// entriesOf appends the entries of the directory that are a machine.
+// entriesOf appends to list the directory entries that correspond to machine m.
 func (svc *Service) entriesOf(site identity.Site, m *asset.Machine, v *directory.View, list []*directory.Asset) []*directory.Asset {
 	for _, a := range m.Addresses {
 		if entry := v.AssetAt(a); entry != nil {
@@ -93,7 +93,7 @@ func rowOf(site identity.Site, m *asset.Machine, entries []*directory.Asset, v *
 		r.Unit, r.Overdue = v.UnitName(r.Asset.Unit), r.Asset.Overdue(now)
 	}
 	if m == nil {
-		r.IP, _ = netip.ParseAddr(r.Asset.IP) // checked when it was entered
+		r.IP, _ = netip.ParseAddr(r.Asset.IP) // validated when it was registered
 		r.Standing = Unseen
 	} else if r.IP = m.Addr(); r.Asset == nil && len(m.Services) > 0 {
 		r.Standing = Shadow
@@ -101,7 +101,7 @@ func rowOf(site identity.Site, m *asset.Machine, entries []*directory.Asset, v *
 	return r
 }
 
-// eachRow shows every asset of a site once. The row is yield's only until it returns.
+// eachRow calls yield once for every asset of a site. The row is valid only until yield returns.
 func (svc *Service) eachRow(site identity.Site, v *directory.View, yield func(*Row)) {
 	var row Row
 	var entries []*directory.Asset
@@ -122,7 +122,8 @@ func (svc *Service) eachRow(site identity.Site, v *directory.View, yield func(*R
 	}
 }
 
-// views returns the directory, empty if need be, of each site in a scope of which anything is known.
+// views returns the directory of each known site in a scope. A site that has machines but no directory gets an empty
+// one.
 func (svc *Service) views(scope triage.Scope) (map[identity.Site]*directory.View, error) {
 	views, err := svc.cfg.Directory.Views()
 	if err = errors.Join(err, svc.load()); err != nil {
@@ -142,7 +143,7 @@ func (svc *Service) views(scope triage.Scope) (map[identity.Site]*directory.View
 	return views, nil
 }
 
-// attackedAddresses says at which addresses of which sites unsettled alerts are aimed.
+// attackedAddresses returns, for each site, the addresses that unresolved alerts target.
 func (svc *Service) attackedAddresses(ctx context.Context, scope triage.Scope) (map[identity.Site]map[netip.Addr]bool, error) {
 	found, err := svc.cfg.Alerts(ctx, triage.Filter{Scope: scope, States: []string{"open", "taken", "handed"}, Limit: 10_000})
 	all := map[identity.Site]map[netip.Addr]bool{}
@@ -158,7 +159,7 @@ func (svc *Service) attackedAddresses(ctx context.Context, scope triage.Scope) (
 	return all, err
 }
 
-// addThreats adds to a row what threatens it.
+// addThreats adds an asset's vulnerabilities and attacks to its row.
 func (svc *Service) addThreats(r *Row, targets map[netip.Addr]bool) {
 	addresses := []netip.Addr{r.IP}
 	if r.Machine != nil {
@@ -175,7 +176,8 @@ func (svc *Service) addThreats(r *Row, targets map[netip.Addr]bool) {
 	}
 }
 
-// Search looks through the assets of this site and of those below. Weaknesses and attacks are told only to who may know of threats.
+// Search lists the matching assets of this site and of the sites below. Vulnerabilities and attacks are included only
+// if includeThreats is set, for callers with the right to see them.
 func (svc *Service) Search(ctx context.Context, f Filter, includeThreats bool) (Listing, error) {
 	views, err := svc.views(f.Scope)
 	var targets map[identity.Site]map[netip.Addr]bool
@@ -209,7 +211,7 @@ func (svc *Service) Search(ctx context.Context, f Filter, includeThreats bool) (
 	return out, nil
 }
 
-// Names of what a Listing counts and groups by. Never written.
+// The keys of Listing.Counts and Listing.Groups. They are read-only.
 var (
 	selections = [...]string{"all", "exposed", "targeted", "unclaimed", Shadow, Unseen, "important", "cii", "overdue", "unapproved"}
 	groupings  = [...]string{"type", "place", "system", "zone", "tag"}
@@ -217,7 +219,7 @@ var (
 
 func (r *Row) isTargeted() bool { return r.Attacked && r.Weak.Count > 0 }
 
-// rowCollector counts the rows it is offered, and keeps the first of those that its filter chooses without sorting them all.
+// rowCollector counts rows, and keeps the most urgent ones that match its filter without sorting them all.
 type rowCollector struct {
 	Filter
 	only   int
@@ -226,7 +228,7 @@ type rowCollector struct {
 	counts [len(selections)]int
 	groups [len(groupings)]map[string]int
 	best   []Row
-	last   *Row // of the page, once it has run over
+	last   *Row // last row of the page, once the page has overflowed
 }
 
 func newRowCollector(f Filter) *rowCollector {
@@ -319,7 +321,7 @@ func (r *Row) urgency() int {
 		return r.Weak.Level - noVulnerabilities
 	case r.Weak.Count > 0:
 		return r.Weak.Level
-	case r.Standing == Unknown: // desktops by the thousand
+	case r.Standing == Unknown: // ranked last: there are thousands of desktops
 		return noVulnerabilities + 1
 	}
 	return noVulnerabilities

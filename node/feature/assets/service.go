@@ -31,14 +31,14 @@ import (
 const (
 	day              = 24 * time.Hour
 	machineRetention = 90 * day
-	flushDelay       = 2 * time.Second // of sightings, for one write
+	flushDelay       = 2 * time.Second // time to collect sightings for one write
 )
 
-// Config is what a Service needs.
+// Config holds the dependencies and limits of a Service.
 type Config struct {
 	Site         identity.Site
 	Node         string
-	Zones        []zone.Zone // as this node is configured
+	Zones        []zone.Zone // as configured on this node
 	Tree         *topology.Lineage
 	Observations *lwwstore.Store
 	Docs         *docstore.Store
@@ -47,17 +47,17 @@ type Config struct {
 	IsLeader     func() bool
 	Logger       *slog.Logger
 
-	MachinesMax, ExternalAddressesMax int // 0: the most that a site can have
+	MachinesMax, ExternalAddressesMax int // 0 = the maximum that a site supports
 	SightingsMax, UDPOnlyMax          int // 0: the default
 
 	Raise  func(*alert.Alert)
-	Record func(*event.Batch) bool // counts what it does not take
+	Record func(*event.Batch) bool // stores events; it counts those that it drops
 	Alerts func(context.Context, triage.Filter) (triage.Listing, error)
 
 	// These may be nil.
 	Survey          vuln.Intake
 	KeyPeriod       func() bool
-	System          func(netip.Addr) string // the business system that is watched at an address, registered or not
+	System          func(netip.Addr) string // the monitored business system at an address, registered or not
 	Vulnerabilities func(identity.Site, netip.Addr) (count, level int)
 	Registers       RecordStore
 }
@@ -74,10 +74,10 @@ type Service struct {
 	externalAddresses *lwwstore.Collection[Acquaintance]
 	load              func() error
 	refused           atomic.Uint64
-	refusedUDP        atomic.Uint64 // of those refused
+	refusedUDP        atomic.Uint64 // the part of refused that is UDP-only
 	ignored           atomic.Uint64
 
-	writing      sync.Mutex // held from judging sightings until they are shelved
+	writing      sync.Mutex // held from evaluating sightings until they are stored
 	changeAlerts alertLimiter
 	leaseAlerts  alertLimiter
 
@@ -86,7 +86,7 @@ type Service struct {
 	firstSeen time.Time // when the first machine of this site was seen
 }
 
-// New returns a Service. It reads nothing before it is asked.
+// New returns a Service. It loads its data on first use.
 func New(cfg Config) *Service {
 	b := &Service{
 		cfg: cfg, Listener: asset.NewListener(cfg.Inside), Permits: scanpermit.New(cfg.Docs), sites: map[identity.Site]*asset.Index{cfg.Site: asset.NewIndex()},
@@ -103,7 +103,8 @@ func New(cfg Config) *Service {
 	return b
 }
 
-// indexUpdater follows a shelf: its items of this site, or those of the others.
+// indexUpdater returns a watcher that keeps the in-memory indexes in step with a collection. If own is set it handles
+// this site's items, and otherwise those of other sites.
 func (svc *Service) indexUpdater(own bool) func(lwwstore.Item[*asset.Machine]) {
 	return func(it lwwstore.Item[*asset.Machine]) {
 		if own != (it.Origin == svc.cfg.Site) {
@@ -128,10 +129,10 @@ func (svc *Service) indexUpdater(own bool) func(lwwstore.Item[*asset.Machine]) {
 	}
 }
 
-// Refused counts the sightings that found no room, and the records from below that made no sense.
+// Refused counts the sightings that were dropped at a limit, and the invalid records from sites below.
 func (svc *Service) Refused() uint64 { return svc.refused.Load() + svc.Listener.Shed() }
 
-// Machines lists what was found at a site, in no order.
+// Machines lists the machines discovered at a site, in no particular order.
 func (svc *Service) Machines(site identity.Site) (list []*asset.Machine) {
 	svc.read(site, func(x *asset.Index) { list = slices.Collect(x.All()) })
 	return list
@@ -144,7 +145,7 @@ func (svc *Service) At(site identity.Site, a netip.Addr) (m *asset.Machine) {
 }
 
 func (svc *Service) read(site identity.Site, f func(*asset.Index)) {
-	_ = svc.load() // Take and Search say so; here, what could be read has to do
+	_ = svc.load() // AddSightings and Search report the error; here partial data is enough
 	svc.mu.RLock()
 	defer svc.mu.RUnlock()
 	if x := svc.sites[site]; x != nil {
@@ -152,7 +153,7 @@ func (svc *Service) read(site identity.Site, f func(*asset.Index)) {
 	}
 }
 
-// AddSightings enters sightings, with one write for all. One without a time is of now.
+// AddSightings records sightings in a single write. A sighting without a time gets the current time.
 func (svc *Service) AddSightings(sightings ...asset.Sighting) error {
 	if err := svc.load(); err != nil {
 		return err
@@ -206,7 +207,8 @@ func (svc *Service) store(writes map[netip.Addr]*asset.Machine) error {
 	return errors.Join(svc.own.PutAll(own), svc.replicated.PutAll(replicated), svc.own.Delete(deleted...), svc.replicated.Delete(deleted...))
 }
 
-// matchVulnerabilities has the software of machines matched against known vulnerabilities, when it has changed or a scan has confirmed it.
+// matchVulnerabilities submits the software of machines for matching against known vulnerabilities, if it has changed
+// or a scan has confirmed it.
 func (svc *Service) matchVulnerabilities(changes []change, writes map[netip.Addr]*asset.Machine) error {
 	s := vuln.Survey{Source: "assets"}
 	covered := map[netip.Addr]bool{}
@@ -250,7 +252,7 @@ func (svc *Service) Forget(a netip.Addr) error {
 	return svc.store(map[netip.Addr]*asset.Machine{m.Addr(): nil})
 }
 
-// Run enters what the Listener hears and carries out scans, until ctx ends. While there is neither, it sleeps.
+// Run records the Listener's sightings and executes scans until ctx ends. It sleeps while there is no work.
 func (svc *Service) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	scans := task.Group{Stop: cancel}
@@ -262,7 +264,7 @@ func (svc *Service) Run(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 		case <-svc.Listener.Waiting():
-			task.Sleep(ctx, flushDelay) // at the end, what has gathered is entered too
+			task.Sleep(ctx, flushDelay) // on shutdown, the collected sightings are still recorded
 		}
 		if err := svc.Flush(); err != nil && time.Since(warned) > time.Hour {
 			warned = time.Now()
@@ -272,7 +274,7 @@ func (svc *Service) Run(ctx context.Context) error {
 	return nil
 }
 
-// Flush enters what the Listener has heard so far.
+// Flush records the sightings that the Listener has collected so far.
 func (svc *Service) Flush() error {
 	sightings, external := svc.Listener.Drain()
 	if len(sightings) == 0 {

@@ -14,25 +14,26 @@ import (
 	"fengsui/node/soc/directory"
 )
 
-// Detector names the alerts, and is the dataset of the events, that tell of changes.
+// Detector is the detector name of the alerts, and the dataset of the events, that report changes of assets.
 const Detector = "asset"
 
-// maxAlertsPerHour keeps a first scan, or a network that was renumbered, from flooding the duty room. Every change is an event all the same.
+// maxAlertsPerHour keeps a first scan, or a renumbered network, from flooding the staff on duty. Every change is still
+// recorded as an event.
 const maxAlertsPerHour = 100
 
-// change is what one sighting has done.
+// change is the effect of one sighting.
 type change struct {
 	asset.Effect
 	source string
 }
 
-// What is told besides the turns of a machine.
+// Kinds of change that are reported in addition to those of asset.Turn.
 const (
 	unregistered = "unregistered"
 	tooMany      = "too_many"
 )
 
-// changeKinds has, for what is told, the title and the level of its alert; 0 makes none. Never written.
+// changeKinds gives the title and alert level of each kind of change. Level 0 raises no alert. The map is read-only.
 var changeKinds = map[string]struct {
 	title string
 	level alert.Level
@@ -53,7 +54,8 @@ var changeKinds = map[string]struct {
 	asset.BecameExposed:  {"Service now answers the Internet", alert.Medium},
 }
 
-// reportChanges makes events of changes, and alerts of those to registered assets and of new shadow assets.
+// reportChanges records changes as events, and raises alerts for changes to registered assets and for new shadow
+// assets.
 func (svc *Service) reportChanges(changes []change, learning bool) error {
 	view, err := svc.cfg.Directory.View()
 	if err != nil {
@@ -63,7 +65,7 @@ func (svc *Service) reportChanges(changes []change, learning bool) error {
 	for _, c := range changes {
 		fromTraffic, noDirectory := c.source == asset.Traffic, len(view.Assets) == 0
 		entry := svc.entryOf(c.After, view)
-		if entry == nil && fromTraffic && noDirectory { // where nobody keeps a directory it is no news that a machine is not in it
+		if entry == nil && fromTraffic && noDirectory { // at a site without a directory, an unregistered machine is not worth reporting
 			continue
 		}
 		for _, t := range c.reportedTurns(entry != nil) {
@@ -79,19 +81,19 @@ func (svc *Service) reportChanges(changes []change, learning bool) error {
 	return nil
 }
 
-// entryOf returns what people have written down of a machine: in the directory, or in the description of a business system.
+// entryOf returns a machine's registration, from the directory or from the description of a business system.
 func (svc *Service) entryOf(m *asset.Machine, v *directory.View) *directory.Asset {
 	entry := cmp.Or(svc.entriesOf(svc.cfg.Site, m, v, nil)...)
 	if svc.cfg.System != nil {
 		if name := svc.cfg.System(m.Addr()); name != "" {
 			entry = new(*cmp.Or(entry, &directory.Asset{}))
-			entry.System = name // its page finds alerts by this name, whatever the directory calls it
+			entry.System = name // the system's page finds alerts by this name, even if the directory uses another
 		}
 	}
 	return entry
 }
 
-// reportedTurns returns the turns of a change as they look beside the directory.
+// reportedTurns returns the individual changes (turns) to report, adjusted for whether the machine is registered.
 func (c *change) reportedTurns(registered bool) (turns []asset.Turn) {
 	for _, t := range c.Turns {
 		if t.What == asset.Found {
@@ -108,7 +110,7 @@ func (c *change) reportedTurns(registered bool) (turns []asset.Turn) {
 	return turns
 }
 
-// describeTurn puts the particulars of a turn behind its title.
+// describeTurn returns the title followed by the details of a change.
 func describeTurn(title, colon string, t asset.Turn) string {
 	detail := cmp.Or(t.To, t.From)
 	if t.From != "" && t.To != "" {
@@ -119,7 +121,7 @@ func describeTurn(title, colon string, t asset.Turn) string {
 
 func portOf(t asset.Turn) (port uint16, transport string) {
 	number, transport, _ := strings.Cut(t.Port, "/")
-	n, _ := strconv.ParseUint(number, 10, 16) // 0 for a turn of the whole machine
+	n, _ := strconv.ParseUint(number, 10, 16) // 0 for a change to the whole machine
 	return uint16(n), transport
 }
 
@@ -157,7 +159,8 @@ func alertOf(at netip.Addr, t asset.Turn, entry *directory.Asset) *alert.Alert {
 	return a
 }
 
-// alertLimiter counts the alerts of an hour: those of shadow assets apart, which must not crowd out a port that opens on a business system.
+// alertLimiter limits the alerts per hour. Alerts about shadow assets are counted separately, so that they cannot
+// displace one about a port that opens on a business system.
 type alertLimiter struct {
 	windowStart      time.Time
 	shadows, changes int
