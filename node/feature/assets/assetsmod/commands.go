@@ -161,7 +161,7 @@ another round of the same scan.
 		})
 }
 
-func followScan(ctx context.Context, e command.Env, c *api.Client, id string, toItsEnd bool) (assets.Progress, error) {
+func followScan(ctx context.Context, e command.Env, c *api.Client, id string, wait bool) (assets.Progress, error) {
 	progress := e.Progress()
 	defer progress.Done()
 	for {
@@ -170,7 +170,7 @@ func followScan(ctx context.Context, e command.Env, c *api.Client, id string, to
 		if i < 0 {
 			return assets.Progress{}, cmp.Or(err, fmt.Errorf("somebody has removed the scan %s", id))
 		}
-		if !toItsEnd || !all[i].Round.Ended.IsZero() {
+		if !wait || !all[i].Round.Ended.IsZero() {
 			return all[i], nil
 		}
 		if r := all[i].Round; r.Why != "" {

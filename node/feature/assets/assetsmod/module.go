@@ -41,10 +41,10 @@ type Module struct {
 	Service *assets.Service
 
 	// Set by later modules.
-	Survey    vuln.Intake
-	KeyPeriod func() bool
-	Worst     func(identity.Site, netip.Addr) (count, level int) // of an address's vulnerabilities
-	SystemAt  func(netip.Addr) string
+	Survey          vuln.Intake
+	KeyPeriod       func() bool
+	Vulnerabilities func(identity.Site, netip.Addr) (count, level int) // of an address's vulnerabilities
+	SystemAt        func(netip.Addr) string
 }
 
 // New returns the module, not yet open.
@@ -73,7 +73,7 @@ func (m *Module) open(h *module.Host) error {
 		Docs: m.Documents(), Registers: m.cases.Engine, Node: m.Config.Node, Zones: zones,
 		Inside: m.enrich.Inside, MachinesMax: m.Limits.Of(limits.Machines), ExternalAddressesMax: m.Limits.Of(limits.ExternalAddresses),
 		SightingsMax: m.Limits.Of(limits.PendingSightings), UDPOnlyMax: m.Limits.Of(limits.UDPOnlyMachines),
-		Raise: m.sensor.Raise, System: m.SystemAt, Record: m.events.Journal.Offer, Survey: m.Survey, KeyPeriod: m.KeyPeriod, Vulnerabilities: m.Worst,
+		Raise: m.sensor.Raise, System: m.SystemAt, Record: m.events.Journal.Offer, Survey: m.Survey, KeyPeriod: m.KeyPeriod, Vulnerabilities: m.Vulnerabilities,
 		Alerts: func(ctx context.Context, f triage.Filter) (triage.Listing, error) {
 			return m.triage.Service.List(ctx, triage.Person{}, f)
 		},

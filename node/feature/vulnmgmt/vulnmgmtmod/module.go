@@ -55,7 +55,7 @@ func New(
 ) *Module {
 	m := &Module{policy: policy, enrich: enrich, detection: detection, dispatch: dispatch, triage: triage, cases: cases, intel: intel, assets: assets}
 	m.assets.Survey, m.assets.KeyPeriod = m.Survey, m.KeyPeriod
-	m.assets.Worst = func(site identity.Site, a netip.Addr) (count, level int) { return m.svc.Worst(site, a) }
+	m.assets.Vulnerabilities = func(site identity.Site, a netip.Addr) (count, level int) { return m.svc.Worst(site, a) }
 	return m
 }
 
