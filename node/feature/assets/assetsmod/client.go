@@ -17,12 +17,12 @@ func Inventory(ctx context.Context, c *api.Client, f assets.Filter) (assets.List
 		"system", f.System, "tag", f.Tag, "zone", f.Zone, "offset", strconv.Itoa(f.Offset), "limit", strconv.Itoa(f.Limit)))
 }
 
-// AddressProfile returns what is known of an address.
+// AddressProfile returns the details of an address.
 func AddressProfile(ctx context.Context, c *api.Client, scope, ip string) (assets.Profile, error) {
 	return api.Get[assets.Profile](ctx, c, api.Fill(RouteAddress, ip), api.Values("scope", scope))
 }
 
-// Claim enters a machine that was found into the directory.
+// Claim registers a discovered machine in the directory.
 func Claim(ctx context.Context, c *api.Client, a directory.Asset) (directory.Asset, error) {
 	return api.Post[directory.Asset](ctx, c, RouteInventory, a)
 }
@@ -47,7 +47,7 @@ func RemoveScan(ctx context.Context, c *api.Client, id string) error {
 	return c.Do(ctx, http.MethodDelete, api.Fill(RouteScans+"/{id}", id), nil)
 }
 
-// Authorisations lists those on file.
+// Authorisations lists the scan authorisations on file.
 func Authorisations(ctx context.Context, c *api.Client) ([]scanpermit.Permit, error) {
 	return api.Get[[]scanpermit.Permit](ctx, c, RouteAuthorisations, nil)
 }
@@ -57,7 +57,7 @@ func Authorise(ctx context.Context, c *api.Client, p scanpermit.Permit) (scanper
 	return api.Post[scanpermit.Permit](ctx, c, RouteAuthorisations, p)
 }
 
-// WithdrawAuthorisation removes one.
+// WithdrawAuthorisation withdraws a scan authorisation.
 func WithdrawAuthorisation(ctx context.Context, c *api.Client, id string) error {
 	return c.Do(ctx, http.MethodDelete, api.Fill(RouteAuthorisations+"/{id}", id), nil)
 }

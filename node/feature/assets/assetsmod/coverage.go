@@ -6,7 +6,7 @@ import (
 	"fengsui/node/site/policy/coverage"
 )
 
-// registered lists the assets and the networks of units, of this site and of those below.
+// registered lists the registered assets and the networks of units, for this site and the sites below.
 func (m *Module) registered() (cfg coverage.Config, err error) {
 	views, err := m.dispatch.Service.Directory.Views()
 	for site, v := range views {
@@ -23,7 +23,7 @@ func (m *Module) registered() (cfg coverage.Config, err error) {
 			}
 		}
 	}
-	cfg.Find = func(a netip.Addr) (name, unit string) { // also knows assets_file
+	cfg.Find = func(a netip.Addr) (name, unit string) { // also covers the assets in assets_file
 		found, _ := m.enrich.Assets.Find(a)
 		return found.Name, found.Unit
 	}

@@ -1,4 +1,4 @@
-// Package assetsmod finds machines in traffic and by authorised scans.
+// Package assetsmod is the module that discovers machines in traffic and by authorised scans.
 package assetsmod
 
 import (
@@ -43,7 +43,7 @@ type Module struct {
 	// Set by later modules.
 	Survey          vuln.Intake
 	KeyPeriod       func() bool
-	Vulnerabilities func(identity.Site, netip.Addr) (count, level int) // of an address's vulnerabilities
+	Vulnerabilities func(identity.Site, netip.Addr) (count, level int) // count and worst level of an address's vulnerabilities
 	SystemAt        func(netip.Addr) string
 }
 

@@ -13,7 +13,7 @@ import (
 	"fengsui/node/soc/triage"
 )
 
-// Routes of found assets, of scans and the authorisations for them, and of clouds.
+// Routes of discovered assets, scans and scan authorisations.
 const (
 	RouteInventory      = api.Prefix + "/inventory"
 	RouteAddress        = RouteInventory + "/{ip}"
