@@ -38,8 +38,8 @@ func Table[T any](x Text, items []T, header []string, row func(T) []any) string 
 	return out.String()
 }
 
-// When prints a time.
-func When(t time.Time) string {
+// FormatTime prints a time.
+func FormatTime(t time.Time) string {
 	if t.IsZero() {
 		return "-"
 	}
@@ -50,20 +50,20 @@ func level(n int) command.Word {
 	return [...]command.Word{"", "critical", "high", "medium", "low"}[min(max(n, 0), 4)]
 }
 
-func parts(r *assets.Row) (*directory.Asset, *asset.Machine) {
+func entryAndMachine(r *assets.Row) (*directory.Asset, *asset.Machine) {
 	return cmp.Or(r.Asset, &directory.Asset{}), cmp.Or(r.Machine, &asset.Machine{})
 }
 
 // List is a page of assets with its figures.
-func (x Text) List(l assets.Listing) string {
-	return Table(x, l.Rows, []string{"site", "ip", "state", "name", "unit", "severity", "seen", "services…"}, func(r assets.Row) []any {
-		a, m := parts(&r)
+func (te Text) List(l assets.Listing) string {
+	return Table(te, l.Rows, []string{"site", "ip", "state", "name", "unit", "severity", "seen", "services…"}, func(r assets.Row) []any {
+		a, m := entryAndMachine(&r)
 		var services []string
 		for _, s := range m.Services {
 			services = append(services, strings.TrimSpace(fmt.Sprint(s.Port, " ", s.Software())))
 		}
-		return []any{r.Site, r.IP, command.Word(r.Standing), cmp.Or(a.Name, cmp.Or(m.Names...)), r.Unit, level(r.Weak.Level), When(m.Last), strings.Join(services, ", ")}
-	}) + x.Sprintf("%d of %d; shadow %d, exposed %d, registered and not seen %d\n", len(l.Rows), l.Total, l.Counts[assets.Shadow], l.Counts["exposed"], l.Counts[assets.Unseen])
+		return []any{r.Site, r.IP, command.Word(r.Standing), cmp.Or(a.Name, cmp.Or(m.Names...)), r.Unit, level(r.Weak.Level), FormatTime(m.Last), strings.Join(services, ", ")}
+	}) + te.Sprintf("%d of %d; shadow %d, exposed %d, registered and not seen %d\n", len(l.Rows), l.Total, l.Counts[assets.Shadow], l.Counts["exposed"], l.Counts[assets.Unseen])
 }
 
 // Address is the page of an address with what its searches have found.
@@ -75,17 +75,17 @@ type Address struct {
 }
 
 // Facts prints pairs of names and values.
-func (x Text) Facts(namesAndValues ...string) (out string) {
+func (te Text) Facts(namesAndValues ...string) (out string) {
 	for i := 0; i < len(namesAndValues); i += 2 {
 		if value := strings.TrimSpace(namesAndValues[i+1]); value != "" && value != "-" {
-			out += terminal.Pad(x.T(namesAndValues[i]), 12) + terminal.Clean(value) + "\n"
+			out += terminal.Pad(te.T(namesAndValues[i]), 12) + terminal.Clean(value) + "\n"
 		}
 	}
 	return out
 }
 
-// each translates a list of the program's own words.
-func each[T ~string](x Text, list []T) string {
+// translateAll translates a list of the program's own words.
+func translateAll[T ~string](x Text, list []T) string {
 	var words []string
 	for _, word := range list {
 		words = append(words, x.T(string(word)))
@@ -93,63 +93,63 @@ func each[T ~string](x Text, list []T) string {
 	return strings.Join(words, " ")
 }
 
-func bare(list any) string { return strings.Trim(fmt.Sprint(list), "[]") }
+func formatList(list any) string { return strings.Trim(fmt.Sprint(list), "[]") }
 
 // Address is the page of an address.
-func (x Text) Address(p Address) (out string) {
+func (te Text) Address(p Address) (out string) {
 	switch {
 	case p.Row != nil:
-		out = x.inside(p.Row) + x.Facts("also at", bare(p.Elsewhere))
+		out = te.internalAsset(p.Row) + te.Facts("also at", formatList(p.Elsewhere))
 	case p.Inside:
-		out = x.Sprintf("%s is inside, and neither registered nor found\n", p.IP)
+		out = te.Sprintf("%s is inside, and neither registered nor found\n", p.IP)
 	default:
-		out = x.Sprintf("%s is outside\n", p.IP) + x.Facts("first seen", When(p.Met.First))
+		out = te.Sprintf("%s is outside\n", p.IP) + te.Facts("first seen", FormatTime(p.Met.First))
 	}
-	out += x.Sprintf("\nAlerts of the last day: %d\n", p.Groups) + Table(x, p.Alerts, []string{"last", "level", "count", "source", "target", "message…"}, func(g triage.Group) []any {
-		return []any{When(g.Last), level(g.Level), g.Count, g.Source, g.Target, g.Msg}
+	out += te.Sprintf("\nAlerts of the last day: %d\n", p.Groups) + Table(te, p.Alerts, []string{"last", "level", "count", "source", "target", "message…"}, func(g triage.Group) []any {
+		return []any{FormatTime(g.Last), level(g.Level), g.Count, g.Source, g.Target, g.Msg}
 	})
 	at := func(text string) string {
 		t, _ := time.Parse(time.RFC3339, text) // none is shown as none
-		return When(t)
+		return FormatTime(t)
 	}
-	out += x.T("\nLogins of the last day\n") + Table(x, p.Logins, []string{"time", "by", "user", "from", "to", "outcome"}, func(e api.Event) []any {
+	out += te.T("\nLogins of the last day\n") + Table(te, p.Logins, []string{"time", "by", "user", "from", "to", "outcome"}, func(e api.Event) []any {
 		return []any{at(e["@timestamp"]), e["event.dataset"], cmp.Or(e["user.name"], e["fengsui.db.user"]), e["source.ip"], e["destination.ip"], command.Word(cmp.Or(e["event.outcome"], e["fengsui.db.outcome"]))}
 	})
-	return out + x.T("\nConnections from it in the last day\n") + Table(x, p.Peers, []string{"to", "flows"}, func(v api.ValueCount) []any { return []any{v.Value, v.Count} }) +
-		x.Facts("incomplete", x.Message(p.Missing))
+	return out + te.T("\nConnections from it in the last day\n") + Table(te, p.Peers, []string{"to", "flows"}, func(v api.ValueCount) []any { return []any{v.Value, v.Count} }) +
+		te.Facts("incomplete", te.Message(p.Missing))
 }
 
-func (x Text) inside(r *assets.Row) string {
-	a, m := parts(r)
-	out := x.Sprintf("%s at %s: %s\n", r.IP, r.Site, command.Word(r.Standing)) + x.Facts(
+func (te Text) internalAsset(r *assets.Row) string {
+	a, m := entryAndMachine(r)
+	out := te.Sprintf("%s at %s: %s\n", r.IP, r.Site, command.Word(r.Standing)) + te.Facts(
 		"name", a.Name, "type", a.Type, "system", a.System, "place", a.Place, "owner", a.Owner, "unit", r.Unit, "importance", a.Importance,
-		"addresses", bare(m.Addresses), "called", bare(m.Names), "runs", m.OS, "marks", bare(m.Marks), "prints", bare(m.Prints), "zone", m.Zone,
-		"found by", each(x, m.Sources), "first seen", When(m.First), "last seen", When(m.Last), "scanned", When(m.Scanned),
+		"addresses", formatList(m.Addresses), "called", formatList(m.Names), "runs", m.OS, "marks", formatList(m.Marks), "prints", formatList(m.Prints), "zone", m.Zone,
+		"found by", translateAll(te, m.Sources), "first seen", FormatTime(m.First), "last seen", FormatTime(m.Last), "scanned", FormatTime(m.Scanned),
 	)
 	if r.Weak.Count > 0 {
-		out += x.Facts("weaknesses", x.Sprintf("%d, the worst %s", r.Weak.Count, level(r.Weak.Level)))
+		out += te.Facts("weaknesses", te.Sprintf("%d, the worst %s", r.Weak.Count, level(r.Weak.Level)))
 	}
-	out += x.T("\nServices\n") + Table(x, m.Services, []string{"port", "protocol", "software", "since", "serves…"}, func(s asset.OpenPort) []any {
-		serves := bare(s.Clients)
+	out += te.T("\nServices\n") + Table(te, m.Services, []string{"port", "protocol", "software", "since", "serves…"}, func(s asset.OpenPort) []any {
+		serves := formatList(s.Clients)
 		if !s.Exposed.IsZero() {
-			serves = x.T("the Internet") + " " + serves
+			serves = te.T("the Internet") + " " + serves
 		}
-		return []any{s.Name(), s.Protocol, strings.TrimSpace(s.Product + " " + s.Version), When(s.First), serves}
+		return []any{s.Name(), s.Protocol, strings.TrimSpace(s.Product + " " + s.Version), FormatTime(s.First), serves}
 	})
-	return out + x.T("\nHistory\n") + Table(x, m.History, []string{"time", "what", "port", "from", "to"}, func(t asset.Turn) []any { return []any{When(t.At), command.Word(t.What), t.Port, t.From, t.To} })
+	return out + te.T("\nHistory\n") + Table(te, m.History, []string{"time", "what", "port", "from", "to"}, func(t asset.Turn) []any { return []any{FormatTime(t.At), command.Word(t.What), t.Port, t.From, t.To} })
 }
 
 // Scans lists scans.
-func (x Text) Scans(list []assets.Progress) string {
-	return Table(x, list, []string{"id", "targets", "ports", "state", "addresses", "answered", "new", "excluded", "next", "why…"}, func(p assets.Progress) []any {
+func (te Text) Scans(list []assets.Progress) string {
+	return Table(te, list, []string{"id", "targets", "ports", "state", "addresses", "answered", "new", "excluded", "next", "why…"}, func(p assets.Progress) []any {
 		r := p.Round
-		return []any{p.Scan.ID, bare(p.Scan.Targets), p.Scan.Ports, command.Word(r.State), fmt.Sprint(r.Passed, "/", r.Total), r.Answered, r.New, r.Excluded, When(p.Next), x.Message(r.Why)}
+		return []any{p.Scan.ID, formatList(p.Scan.Targets), p.Scan.Ports, command.Word(r.State), fmt.Sprint(r.Passed, "/", r.Total), r.Answered, r.New, r.Excluded, FormatTime(p.Next), te.Message(r.Why)}
 	})
 }
 
 // Authorisations lists authorisations.
-func (x Text) Authorisations(list []scanpermit.Permit) string {
-	return Table(x, list, []string{"id", "reference", "by", "for", "until", "hours", "rate", "targets", "excluded…"}, func(p scanpermit.Permit) []any {
-		return []any{p.ID, p.Reference, p.GrantedBy, each(x, p.Purposes), When(p.Until), p.Hours, p.Rate, bare(p.Targets), bare(p.Exclude)}
+func (te Text) Authorisations(list []scanpermit.Permit) string {
+	return Table(te, list, []string{"id", "reference", "by", "for", "until", "hours", "rate", "targets", "excluded…"}, func(p scanpermit.Permit) []any {
+		return []any{p.ID, p.Reference, p.GrantedBy, translateAll(te, p.Purposes), FormatTime(p.Until), p.Hours, p.Rate, formatList(p.Targets), formatList(p.Exclude)}
 	})
 }

@@ -78,7 +78,7 @@ func cloudPostureCommand() command.Command {
 func tenantsText(x assettext.Text, list []cloud.Connection) string {
 	return assettext.Table(x, list, []string{"id", "name", "platform", "provider", "read", "logs", "findings", "trouble…"}, func(c cloud.Connection) []any {
 		t, r := c.Tenant, c.Reading
-		return []any{t.ID, t.Name, t.Platform, command.Word(t.Provider), assettext.When(r.At), r.Acts, r.Findings, x.Message(cmp.Or(r.Errors["assets"], r.Errors["logs"], r.Errors["findings"]))}
+		return []any{t.ID, t.Name, t.Platform, command.Word(t.Provider), assettext.FormatTime(r.At), r.Acts, r.Findings, x.Message(cmp.Or(r.Errors["assets"], r.Errors["logs"], r.Errors["findings"]))}
 	})
 }
 
@@ -103,5 +103,5 @@ func postureText(x assettext.Text, p cloud.Posture) string {
 		p.Trouble += x.T(" not everything is counted")
 	}
 	return figures("view", p.Views) + figures("platform", p.Platforms) + figures("tenant", p.Tenants) + figures("vpc", p.VPCs) + x.T("Probes\n") +
-		assettext.Table(x, p.Probes, []string{"node", "last", "flows", "bytes"}, func(p *cloud.Probe) []any { return []any{p.Node, assettext.When(p.Last), p.Flows, p.Bytes} }) + x.Facts("trouble", p.Trouble)
+		assettext.Table(x, p.Probes, []string{"node", "last", "flows", "bytes"}, func(p *cloud.Probe) []any { return []any{p.Node, assettext.FormatTime(p.Last), p.Flows, p.Bytes} }) + x.Facts("trouble", p.Trouble)
 }
