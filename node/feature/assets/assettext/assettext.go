@@ -1,4 +1,5 @@
-// Package assettext words assets, scans and clouds for a terminal. It asks nobody: the commands do.
+// Package assettext formats assets, scans and clouds for a terminal. It makes no API calls; the commands pass it the
+// data.
 package assettext
 
 import (
@@ -24,7 +25,7 @@ type Text struct{ command.Env }
 // For returns the Text of a command.
 func For(f *command.Flags) Text { return Text{f.Env} }
 
-// Table prints items in columns.
+// Table formats items in columns.
 func Table[T any](x Text, items []T, header []string, row func(T) []any) string {
 	if len(items) == 0 {
 		return x.T("none\n")
@@ -34,11 +35,11 @@ func Table[T any](x Text, items []T, header []string, row func(T) []any) string 
 		t.Row(row(item)...)
 	}
 	var out strings.Builder
-	_ = t.Print(x.Translating(&out)) // a Builder takes everything
+	_ = t.Print(x.Translating(&out)) // writes to a Builder cannot fail
 	return out.String()
 }
 
-// FormatTime prints a time.
+// FormatTime formats t in Beijing time, or as "-" if it is zero.
 func FormatTime(t time.Time) string {
 	if t.IsZero() {
 		return "-"
@@ -54,7 +55,7 @@ func entryAndMachine(r *assets.Row) (*directory.Asset, *asset.Machine) {
 	return cmp.Or(r.Asset, &directory.Asset{}), cmp.Or(r.Machine, &asset.Machine{})
 }
 
-// List is a page of assets with its figures.
+// List formats a page of assets with its statistics.
 func (te Text) List(l assets.Listing) string {
 	return Table(te, l.Rows, []string{"site", "ip", "state", "name", "unit", "severity", "seen", "services…"}, func(r assets.Row) []any {
 		a, m := entryAndMachine(&r)
@@ -66,15 +67,15 @@ func (te Text) List(l assets.Listing) string {
 	}) + te.Sprintf("%d of %d; shadow %d, exposed %d, registered and not seen %d\n", len(l.Rows), l.Total, l.Counts[assets.Shadow], l.Counts["exposed"], l.Counts[assets.Unseen])
 }
 
-// Address is the page of an address with what its searches have found.
+// Address is the profile of an address with the results of its searches.
 type Address struct {
 	assets.Profile
 	Logins  []api.Event      `json:"logins"`
 	Peers   []api.ValueCount `json:"peers"`
-	Missing string           `json:"missing,omitempty"` // why those two may be incomplete
+	Missing string           `json:"missing,omitempty"` // why Logins and Peers may be incomplete
 }
 
-// Facts prints pairs of names and values.
+// Facts formats pairs of names and values, one per line, and omits empty values.
 func (te Text) Facts(namesAndValues ...string) (out string) {
 	for i := 0; i < len(namesAndValues); i += 2 {
 		if value := strings.TrimSpace(namesAndValues[i+1]); value != "" && value != "-" {
@@ -84,7 +85,7 @@ func (te Text) Facts(namesAndValues ...string) (out string) {
 	return out
 }
 
-// translateAll translates a list of the program's own words.
+// translateAll translates a list of the program's own words, and joins them with spaces.
 func translateAll[T ~string](x Text, list []T) string {
 	var words []string
 	for _, word := range list {
@@ -95,7 +96,7 @@ func translateAll[T ~string](x Text, list []T) string {
 
 func formatList(list any) string { return strings.Trim(fmt.Sprint(list), "[]") }
 
-// Address is the page of an address.
+// Address formats the details of an address.
 func (te Text) Address(p Address) (out string) {
 	switch {
 	case p.Row != nil:
@@ -109,7 +110,7 @@ func (te Text) Address(p Address) (out string) {
 		return []any{FormatTime(g.Last), level(g.Level), g.Count, g.Source, g.Target, g.Msg}
 	})
 	at := func(text string) string {
-		t, _ := time.Parse(time.RFC3339, text) // none is shown as none
+		t, _ := time.Parse(time.RFC3339, text) // an invalid time is shown as "-"
 		return FormatTime(t)
 	}
 	out += te.T("\nLogins of the last day\n") + Table(te, p.Logins, []string{"time", "by", "user", "from", "to", "outcome"}, func(e api.Event) []any {
