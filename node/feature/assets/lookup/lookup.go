@@ -12,8 +12,8 @@ import (
 	"fengsui/node/soc/directory"
 )
 
-// Found knows the machines that were found.
-type Found interface {
+// MachineIndex knows the machines that were found.
+type MachineIndex interface {
 	Machines(identity.Site) []*asset.Machine
 	At(identity.Site, netip.Addr) *asset.Machine
 }
@@ -23,25 +23,25 @@ type Context struct {
 	Site        identity.Site
 	Tree        *topology.Lineage // nil: sites stand as their codes say
 	Directories func() (map[identity.Site]*directory.View, error)
-	Found       Found // nil: none were
+	Found       MachineIndex // nil: none were
 }
 
 // Covers tells whether a site lies in a scope: a site with all below it, with "!" behind its code that site alone, "" for this one's subtree.
-func (e *Context) Covers(scope string, site identity.Site) bool {
+func (c *Context) Covers(scope string, site identity.Site) bool {
 	code, alone := strings.CutSuffix(scope, "!")
-	return e.Tree.Contains(e.Site, site) && (code == "" || identity.Site(code) == site || !alone && e.Tree.Contains(identity.Site(code), site))
+	return c.Tree.Contains(c.Site, site) && (code == "" || identity.Site(code) == site || !alone && c.Tree.Contains(identity.Site(code), site))
 }
 
 // View is the estate while one question is answered.
 type View struct {
 	directories map[identity.Site]*directory.View
-	found       Found
+	found       MachineIndex
 }
 
 // View reads the directories.
-func (e *Context) View() (View, error) {
-	directories, err := e.Directories()
-	return View{directories, e.Found}, err
+func (c *Context) View() (View, error) {
+	directories, err := c.Directories()
+	return View{directories, c.Found}, err
 }
 
 // Asset is what stands at an address. Either half may be nil.
