@@ -1,3 +1,3 @@
-// Package lookup says what stands at an address and how much it matters: what the directory has registered there, joined with what was found there.
-// Weaknesses are ranked by it, and risks rated. It keeps nothing.
+// Package lookup identifies the asset at an address and its importance, by joining the directory's entry with the
+// discovered machine. The result is used to rank vulnerabilities and to rate risks. The package keeps no state.
 package lookup

@@ -12,27 +12,28 @@ import (
 	"fengsui/node/soc/directory"
 )
 
-// MachineIndex knows the machines that were found.
+// MachineIndex gives access to the discovered machines.
 type MachineIndex interface {
 	Machines(identity.Site) []*asset.Machine
 	At(identity.Site, netip.Addr) *asset.Machine
 }
 
-// Context is the assets of a site and of those below.
+// Context gives access to the assets of a site and of the sites below it.
 type Context struct {
 	Site        identity.Site
-	Tree        *topology.Lineage // nil: sites stand as their codes say
+	Tree        *topology.Lineage // if nil, the hierarchy follows from the site codes
 	Directories func() (map[identity.Site]*directory.View, error)
-	Found       MachineIndex // nil: none were
+	Found       MachineIndex // nil if no machines were discovered
 }
 
-// Covers tells whether a site lies in a scope: a site with all below it, with "!" behind its code that site alone, "" for this one's subtree.
+// Covers reports whether a site is within a scope. A scope is a site code, which includes the sites below it unless it
+// ends in "!". The empty scope is this site's subtree.
 func (c *Context) Covers(scope string, site identity.Site) bool {
 	code, alone := strings.CutSuffix(scope, "!")
 	return c.Tree.Contains(c.Site, site) && (code == "" || identity.Site(code) == site || !alone && c.Tree.Contains(identity.Site(code), site))
 }
 
-// View is the estate while one question is answered.
+// View is a snapshot of the directories, used while answering one query.
 type View struct {
 	directories map[identity.Site]*directory.View
 	found       MachineIndex
@@ -44,9 +45,9 @@ func (c *Context) View() (View, error) {
 	return View{directories, c.Found}, err
 }
 
-// Asset is what stands at an address. Either half may be nil.
+// Asset is the directory entry and the discovered machine at an address. Either may be nil.
 type Asset struct {
-	Addr    netip.Addr // the one that it is listed under
+	Addr    netip.Addr // the address under which it is listed
 	Entry   *directory.Asset
 	Machine *asset.Machine
 
@@ -72,7 +73,8 @@ func (a *Asset) registeredAt(addr netip.Addr) bool {
 	return a.Entry != nil
 }
 
-// All yields each asset of a site once. Machines that nobody has registered count if they serve something: the others are people's desks.
+// All yields each asset of a site once. Unregistered machines are included only if they offer a service; the others are
+// workstations.
 func (v View) All(site identity.Site) iter.Seq[Asset] {
 	return func(yield func(Asset) bool) {
 		if d := v.directories[site]; d != nil {
@@ -93,12 +95,13 @@ func (v View) All(site identity.Site) iter.Seq[Asset] {
 	}
 }
 
-// Important tells that it is graded so, or is critical infrastructure.
+// Important reports whether the asset is graded as important, or is critical infrastructure.
 func (a *Asset) Important() bool {
 	return a.Entry != nil && (a.Entry.CII || a.Entry.Importance == directory.Important || a.Entry.Importance == directory.EspeciallyImportant)
 }
 
-// Exposed tells whether a port, or with 0 any, has served the Internet. Where no probe can see that, a tag in the directory says it of all ports.
+// Exposed reports whether a port, or any port if it is 0, has served the Internet. Where no sensor can observe that, a
+// tag in the directory marks all ports as exposed.
 func (a *Asset) Exposed(port uint16) bool {
 	if a.Entry != nil && (slices.Contains(a.Entry.Tags, "internet") || slices.Contains(a.Entry.Tags, "互联网")) {
 		return true
@@ -113,7 +116,8 @@ func (a *Asset) Exposed(port uint16) bool {
 	return false
 }
 
-// Value grades confidentiality, integrity and availability from 1 to 5: by importance, raised by the data that it holds and by being critical.
+// Value grades confidentiality, integrity and availability from 1 to 5. The grades follow the asset's importance, and
+// are raised by the data that it holds and by its being critical infrastructure.
 func (a *Asset) Value() (confidentiality, integrity, availability int) {
 	if a.Entry == nil {
 		return 2, 2, 2
@@ -129,14 +133,14 @@ func (a *Asset) Value() (confidentiality, integrity, availability int) {
 	return confidentiality, integrity, availability
 }
 
-// Label is what lists say of an asset.
+// Label identifies an asset in lists.
 type Label struct {
 	Name   string `json:"name,omitempty" doc:"absent: it is not registered"`
 	System string `json:"system,omitempty"`
 	Unit   string `json:"unit,omitempty"`
 }
 
-// Label names it.
+// Label returns the asset's label, which is empty if it is not registered.
 func (a *Asset) Label() Label {
 	if a.Entry == nil {
 		return Label{}
