@@ -210,7 +210,7 @@ func (s *Scans) probeAddresses(ctx context.Context, addrs []netip.Addr, ports []
 		v := portscan.Target{Addr: a, Ports: ports, Brief: brief && m == nil && view.AssetAt(a) == nil, Known: openPorts(m)}
 		all.Go(func() error {
 			return task.Catch(func() (err error) {
-				sightings[i], err = prober.Visit(ctx, v)
+				sightings[i], err = prober.Probe(ctx, v)
 				return err
 			})
 		})

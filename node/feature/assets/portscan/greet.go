@@ -16,15 +16,15 @@ import (
 )
 
 const (
-	// agent tells whoever reads a log or a capture who has asked.
-	agent     = "fengsui-inventory"
-	answerMax = 8 << 10
-	// frontPage has no Host line: Redis takes one for an attack, and says so in its log.
-	frontPage = "GET / HTTP/1.0\r\nUser-Agent: " + agent + "\r\n\r\n"
+	// userAgent tells whoever reads a log or a capture who has asked.
+	userAgent        = "fengsui-inventory"
+	maxResponseBytes = 8 << 10
+	// httpProbe has no Host line: Redis takes one for an attack, and says so in its log.
+	httpProbe = "GET / HTTP/1.0\r\nUser-Agent: " + userAgent + "\r\n\r\n"
 )
 
-// question is what is said to a port that does not speak first. Printers print whatever comes and controllers may stumble over it: those are asked nothing.
-func question(port uint16) string {
+// probePayload is what is said to a port that does not speak first. Printers print whatever comes and controllers may stumble over it: those are asked nothing.
+func probePayload(port uint16) string {
 	switch port {
 	case 102, 502, 515, 2404, 9100, 9101, 9102, 20000, 44818:
 		return ""
@@ -41,58 +41,58 @@ func question(port uint16) string {
 	case 11211:
 		return "version\r\n"
 	}
-	return frontPage
+	return httpProbe
 }
 
-// greeting is what an open port has told.
-type greeting struct {
-	service asset.OpenPort
-	system  string
-	names   []string
-	puzzled bool // it said nothing known, or "bad request": it may want TLS
+// banner is what an open port has told.
+type banner struct {
+	service    asset.OpenPort
+	system     string
+	names      []string
+	mayNeedTLS bool // it said nothing known, or "bad request": it may want TLS
 }
 
-// greet makes one connection, and a second with TLS where the first was not understood.
-func (p *Prober) greet(ctx context.Context, to netip.AddrPort) (g greeting, err error) {
-	ask := question(to.Port())
-	if ask == "" {
+// grabBanner makes one connection, and a second with TLS where the first was not understood.
+func (p *Prober) grabBanner(ctx context.Context, to netip.AddrPort) (g banner, err error) {
+	payload := probePayload(to.Port())
+	if payload == "" {
 		return g, nil
 	}
-	if err := p.talk(ctx, to, func(conn net.Conn) { g = converse(conn, ask) }); err != nil || !g.puzzled {
+	if err := p.withConn(ctx, to, func(conn net.Conn) { g = readBanner(conn, payload) }); err != nil || !g.mayNeedTLS {
 		return g, err
 	}
-	err = p.talk(ctx, to, func(conn net.Conn) {
+	err = p.withConn(ctx, to, func(conn net.Conn) {
 		secure := tls.Client(conn, &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS10}) //nolint:gosec // it is looked at, and trusted with nothing
 		if secure.HandshakeContext(ctx) != nil {
 			return
 		}
 		leaf := secure.ConnectionState().PeerCertificates[0]
-		g = converse(secure, ask)
+		g = readBanner(secure, payload)
 		g.service.Protocol, g.service.Print, g.names = "tls", fmt.Sprintf("cert:%x", sha1.Sum(leaf.Raw)), leaf.DNSNames[:min(len(leaf.DNSNames), 4)]
 	})
 	return g, err
 }
 
-// talk lends a connection for a few seconds at most.
-func (p *Prober) talk(ctx context.Context, to netip.AddrPort, use func(net.Conn)) error {
+// withConn lends a connection for a few seconds at most.
+func (p *Prober) withConn(ctx context.Context, to netip.AddrPort, use func(net.Conn)) error {
 	conn, _, err := p.dial(ctx, to)
 	if conn == nil {
 		return err
 	}
-	lent, end := context.WithTimeout(ctx, 3*patience)
-	defer end()
-	context.AfterFunc(lent, func() { _ = conn.Close() })
+	connCtx, cancel := context.WithTimeout(ctx, 3*probeTimeout)
+	defer cancel()
+	context.AfterFunc(connCtx, func() { _ = conn.Close() })
 	use(conn)
 	return ctx.Err()
 }
 
-// converse lets the server speak first, and else asks. Errors only end the answer: what came before them counts.
-func converse(conn net.Conn, ask string) (g greeting) {
-	answer := make([]byte, answerMax)
-	_ = conn.SetReadDeadline(time.Now().Add(patience / 4))
+// readBanner lets the server speak first, and else asks. Errors only end the answer: what came before them counts.
+func readBanner(conn net.Conn, payload string) (g banner) {
+	answer := make([]byte, maxResponseBytes)
+	_ = conn.SetReadDeadline(time.Now().Add(probeTimeout / 4))
 	n, _ := conn.Read(answer)
 	if _ = conn.SetReadDeadline(time.Time{}); n == 0 {
-		_, _ = io.WriteString(conn, ask)
+		_, _ = io.WriteString(conn, payload)
 		n, _ = conn.Read(answer)
 	}
 	if bytes.HasPrefix(answer, []byte("HTTP/")) {
@@ -100,6 +100,6 @@ func converse(conn net.Conn, ask string) (g greeting) {
 		n += more
 	}
 	g.service, g.system = asset.ReadAnswer(answer[:n])
-	g.puzzled = g.service.Protocol == "" || bytes.HasPrefix(answer[len("HTTP/1.1"):], []byte(" 400"))
+	g.mayNeedTLS = g.service.Protocol == "" || bytes.HasPrefix(answer[len("HTTP/1.1"):], []byte(" 400"))
 	return g
 }

@@ -23,12 +23,12 @@ func Nmap(ctx context.Context, addrs []netip.Addr, ports []uint16, rate int) ([]
 	for _, a := range addrs {
 		args = append(args, a.String())
 	}
-	var complaints bytes.Buffer
+	var stderr bytes.Buffer
 	cmd := exec.CommandContext(ctx, "nmap", args...)
-	cmd.Stderr = &complaints
+	cmd.Stderr = &stderr
 	report, err := cmd.Output()
 	if err != nil {
-		return nil, fmt.Errorf("run nmap (install it on every node, or scan without it): %w %.200s", err, complaints.String())
+		return nil, fmt.Errorf("run nmap (install it on every node, or scan without it): %w %.200s", err, stderr.String())
 	}
 	return readNmap(report)
 }
@@ -85,7 +85,7 @@ func readNmap(report []byte) (list []asset.Sighting, err error) {
 		}
 		for _, p := range h.Ports {
 			if h.Others = append(h.Others, p.Is); p.Is.State == "open" {
-				s.Services, s.OS = append(s.Services, p.Service.at(p.Number)), cmp.Or(s.OS, p.Service.OS)
+				s.Services, s.OS = append(s.Services, p.Service.toOpenPort(p.Number)), cmp.Or(s.OS, p.Service.OS)
 			}
 		}
 		for _, is := range h.Others {
@@ -96,8 +96,8 @@ func readNmap(report []byte) (list []asset.Sighting, err error) {
 	return list, nil
 }
 
-// at puts a service into our words, where we have some.
-func (n *nmapService) at(port uint16) (s asset.OpenPort) {
+// toOpenPort puts a service into our words, where we have some.
+func (n *nmapService) toOpenPort(port uint16) (s asset.OpenPort) {
 	if n.Method == "probed" && n.Name != "tcpwrapped" { // else the name is a guess from the number
 		if s = asset.Recognise("", n.Product+" "+n.Version); s.Product == "" {
 			s.Product, s.Version = n.Product, n.Version
@@ -105,8 +105,8 @@ func (n *nmapService) at(port uint16) (s asset.OpenPort) {
 				s.CPE = n.CPEs[0]
 			}
 		}
-		ours := map[string]string{"ssl": "tls", "microsoft-ds": "smb", "ms-wbt-server": "rdp", "ms-sql-s": "mssql", "postgresql": "pgsql", "domain": "dns", "vnc": "rfb"}
-		s.Protocol = cmp.Or(ours[n.Tunnel], ours[n.Name], n.Name)
+		protocolNames := map[string]string{"ssl": "tls", "microsoft-ds": "smb", "ms-wbt-server": "rdp", "ms-sql-s": "mssql", "postgresql": "pgsql", "domain": "dns", "vnc": "rfb"}
+		s.Protocol = cmp.Or(protocolNames[n.Tunnel], protocolNames[n.Name], n.Name)
 	}
 	s.Port, s.Transport, s.Source = port, "tcp", "nmap"
 	return s

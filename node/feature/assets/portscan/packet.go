@@ -17,8 +17,8 @@ import (
 	"fengsui/federation/task"
 )
 
-// raw opens a socket that hears one protocol of one address; nil where the system does not give one.
-func (p *Prober) raw(to netip.Addr, protocol int) *net.IPConn {
+// openRawSocket opens a socket that hears one protocol of one address; nil where the system does not give one.
+func (p *Prober) openRawSocket(to netip.Addr, protocol int) *net.IPConn {
 	if p.Connect {
 		return nil
 	}
@@ -26,8 +26,8 @@ func (p *Prober) raw(to netip.Addr, protocol int) *net.IPConn {
 	return conn
 }
 
-// header stands for the IP header that the kernel will write: checksums cover its addresses.
-func header(conn *net.IPConn, to netip.Addr) gopacket.NetworkLayer {
+// pseudoHeader stands for the IP header that the kernel will write: checksums cover its addresses.
+func pseudoHeader(conn *net.IPConn, to netip.Addr) gopacket.NetworkLayer {
 	from := conn.LocalAddr().(*net.IPAddr).IP
 	if to.Is4() {
 		return &layers.IPv4{SrcIP: from, DstIP: to.AsSlice()}
@@ -50,7 +50,7 @@ func (p *Prober) send(ctx context.Context, conn *net.IPConn, to netip.Addr, pack
 }
 
 // listen shows hear what arrives, until the returned function has closed the socket.
-func listen(conn *net.IPConn, hear func([]byte)) (stop func()) {
+func listen(conn *net.IPConn, handle func([]byte)) (stop func()) {
 	var reader task.Group
 	reader.Go(func() {
 		packet := make([]byte, 256)
@@ -59,7 +59,7 @@ func listen(conn *net.IPConn, hear func([]byte)) (stop func()) {
 			case errors.Is(err, net.ErrClosed):
 				return
 			case err == nil:
-				hear(packet[:n])
+				handle(packet[:n])
 			}
 		}
 	})
@@ -69,13 +69,13 @@ func listen(conn *net.IPConn, hear func([]byte)) (stop func()) {
 	}
 }
 
-// echo tells whether an address answers an echo request.
-func (p *Prober) echo(ctx context.Context, to netip.Addr) (bool, error) {
+// ping tells whether an address answers an echo request.
+func (p *Prober) ping(ctx context.Context, to netip.Addr) (bool, error) {
 	protocol, reply := syscall.IPPROTO_ICMP, byte(layers.ICMPv4TypeEchoReply)
 	if to.Is6() {
 		protocol, reply = syscall.IPPROTO_ICMPV6, layers.ICMPv6TypeEchoReply
 	}
-	conn := p.raw(to, protocol)
+	conn := p.openRawSocket(to, protocol)
 	if conn == nil {
 		return false, nil
 	}
@@ -90,58 +90,58 @@ func (p *Prober) echo(ctx context.Context, to netip.Addr) (bool, error) {
 	request := []gopacket.SerializableLayer{&layers.ICMPv4{TypeCode: layers.CreateICMPv4TypeCode(layers.ICMPv4TypeEchoRequest, 0), Id: id}}
 	if to.Is6() {
 		icmp := &layers.ICMPv6{TypeCode: layers.CreateICMPv6TypeCode(layers.ICMPv6TypeEchoRequest, 0)}
-		if err := icmp.SetNetworkLayerForChecksum(header(conn, to)); err != nil {
+		if err := icmp.SetNetworkLayerForChecksum(pseudoHeader(conn, to)); err != nil {
 			return false, err
 		}
 		request = []gopacket.SerializableLayer{icmp, &layers.ICMPv6Echo{Identifier: id}}
 	}
-	if err := p.send(ctx, conn, to, append(request, gopacket.Payload(agent))...); err != nil {
+	if err := p.send(ctx, conn, to, append(request, gopacket.Payload(userAgent))...); err != nil {
 		return false, err
 	}
 	select {
 	case <-waiting.Done():
 		return true, ctx.Err()
-	case <-time.After(patience):
+	case <-time.After(probeTimeout):
 		return false, nil
 	}
 }
 
-// syn begins a connection to each port, twice where nothing answers. The kernel, which knows nothing of them, resets those that are accepted.
-func (p *Prober) syn(ctx context.Context, conn *net.IPConn, to netip.Addr, ports []uint16) (answers, error) {
+// synScan begins a connection to each port, twice where nothing answers. The kernel, which knows nothing of them, resets those that are accepted.
+func (p *Prober) synScan(ctx context.Context, conn *net.IPConn, to netip.Addr, ports []uint16) (portStates, error) {
 	type reply struct {
 		port uint16
 		open bool
 	}
 	from, sequence := layers.TCPPort(61000+rand.N(4000)), rand.Uint32() // above the ports that Linux gives to clients
-	replies, unheard := make(chan reply, len(ports)), slices.Sorted(slices.Values(ports))
+	replies, pending := make(chan reply, len(ports)), slices.Sorted(slices.Values(ports))
 	defer listen(conn, func(b []byte) {
 		var in layers.TCP
 		if in.DecodeFromBytes(b, gopacket.NilDecodeFeedback) != nil || in.DstPort != from || !in.ACK || in.Ack != sequence+1 {
 			return
 		}
-		if i, asked := slices.BinarySearch(unheard, uint16(in.SrcPort)); asked {
-			unheard = slices.Delete(unheard, i, i+1)
+		if i, asked := slices.BinarySearch(pending, uint16(in.SrcPort)); asked {
+			pending = slices.Delete(pending, i, i+1)
 			replies <- reply{uint16(in.SrcPort), in.SYN}
 		}
 	})()
 	out := layers.TCP{SrcPort: from, Seq: sequence, SYN: true, Window: 64240, Options: []layers.TCPOption{{OptionType: layers.TCPOptionKindMSS, OptionData: []byte{0x05, 0xb4}}}}
-	if err := out.SetNetworkLayerForChecksum(header(conn, to)); err != nil {
+	if err := out.SetNetworkLayerForChecksum(pseudoHeader(conn, to)); err != nil {
 		return nil, err
 	}
-	got := answers{}
+	got := portStates{}
 	for range 2 {
-		for _, port := range got.lacking(ports) {
+		for _, port := range got.unanswered(ports) {
 			out.DstPort = layers.TCPPort(port)
 			if err := p.send(ctx, conn, to, &out); err != nil {
 				return nil, err
 			}
 		}
-		for late := time.After(patience); late != nil && len(got) < len(ports); {
+		for timeout := time.After(probeTimeout); timeout != nil && len(got) < len(ports); {
 			select {
 			case r := <-replies:
 				got[r.port] = r.open
-			case <-late:
-				late = nil
+			case <-timeout:
+				timeout = nil
 			case <-ctx.Done():
 				return nil, ctx.Err()
 			}

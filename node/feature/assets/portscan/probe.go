@@ -19,8 +19,8 @@ import (
 )
 
 const (
-	patience = 2 * time.Second
-	abreast  = 4 // connections to one machine
+	probeTimeout       = 2 * time.Second
+	maxConcurrentConns = 4 // connections to one machine
 )
 
 // Prober sends probes.
@@ -39,27 +39,27 @@ type Target struct {
 	Brief bool     // give up when neither the echo request nor the most usual ports are answered
 }
 
-// answers says of the ports that have answered whether they are open.
-type answers map[uint16]bool
+// portStates says of the ports that have answered whether they are open.
+type portStates map[uint16]bool
 
-// Visit returns what stands at an address. The sighting has neither its time nor its list of ports yet.
-func (p *Prober) Visit(ctx context.Context, v Target) (asset.Sighting, error) {
+// Probe returns what stands at an address. The sighting has neither its time nor its list of ports yet.
+func (p *Prober) Probe(ctx context.Context, v Target) (asset.Sighting, error) {
 	s := asset.Sighting{Addr: v.Addr, Source: asset.Scan, Silent: true}
-	alive, err := p.echo(ctx, v.Addr)
+	alive, err := p.ping(ctx, v.Addr)
 	if err != nil {
 		return s, err
 	}
 	if v.Brief && !alive {
-		if got, err := p.knock(ctx, v.Addr, likeliest(v.Ports)); err != nil || len(got) == 0 {
+		if got, err := p.scanPorts(ctx, v.Addr, likeliestPorts(v.Ports)); err != nil || len(got) == 0 {
 			return s, err
 		}
 	}
-	got, err := p.knock(ctx, v.Addr, v.Ports)
+	got, err := p.scanPorts(ctx, v.Addr, v.Ports)
 	if err != nil {
 		return s, err
 	}
-	doubted := slices.DeleteFunc(got.lacking(v.Known), func(port uint16) bool { return !slices.Contains(v.Ports, port) })
-	more, err := p.connect(ctx, v.Addr, doubted)
+	unconfirmed := slices.DeleteFunc(got.unanswered(v.Known), func(port uint16) bool { return !slices.Contains(v.Ports, port) })
+	more, err := p.connectScan(ctx, v.Addr, unconfirmed)
 	if err != nil {
 		return s, err
 	}
@@ -69,7 +69,7 @@ func (p *Prober) Visit(ctx context.Context, v Target) (asset.Sighting, error) {
 		if !got[port] || len(s.Services) == asset.ServicesMax {
 			continue
 		}
-		g, err := p.greet(ctx, netip.AddrPortFrom(v.Addr, port))
+		g, err := p.grabBanner(ctx, netip.AddrPortFrom(v.Addr, port))
 		if err != nil {
 			return s, err
 		}
@@ -79,12 +79,12 @@ func (p *Prober) Visit(ctx context.Context, v Target) (asset.Sighting, error) {
 	return s, ctx.Err()
 }
 
-func (a answers) lacking(ports []uint16) []uint16 {
-	return slices.DeleteFunc(slices.Clone(ports), func(port uint16) bool { _, has := a[port]; return has })
+func (s portStates) unanswered(ports []uint16) []uint16 {
+	return slices.DeleteFunc(slices.Clone(ports), func(port uint16) bool { _, has := s[port]; return has })
 }
 
-// likeliest chooses the few ports by which a machine is looked for.
-func likeliest(ports []uint16) []uint16 {
+// likeliestPorts chooses the few ports by which a machine is looked for.
+func likeliestPorts(ports []uint16) []uint16 {
 	usual := []uint16{22, 80, 443, 445, 3389, 8080}
 	few := min(len(ports), len(usual))
 	ranked := slices.Clone(ports)
@@ -92,19 +92,19 @@ func likeliest(ports []uint16) []uint16 {
 	return ranked[:few]
 }
 
-func (p *Prober) knock(ctx context.Context, to netip.Addr, ports []uint16) (answers, error) {
-	conn := p.raw(to, syscall.IPPROTO_TCP)
+func (p *Prober) scanPorts(ctx context.Context, to netip.Addr, ports []uint16) (portStates, error) {
+	conn := p.openRawSocket(to, syscall.IPPROTO_TCP)
 	if conn == nil {
-		return p.connect(ctx, to, ports)
+		return p.connectScan(ctx, to, ports)
 	}
-	return p.syn(ctx, conn, to, ports)
+	return p.synScan(ctx, conn, to, ports)
 }
 
-func (p *Prober) connect(ctx context.Context, to netip.Addr, ports []uint16) (answers, error) {
+func (p *Prober) connectScan(ctx context.Context, to netip.Addr, ports []uint16) (portStates, error) {
 	var mu sync.Mutex
-	got := answers{}
+	got := portStates{}
 	all, running := errgroup.WithContext(ctx)
-	all.SetLimit(abreast)
+	all.SetLimit(maxConcurrentConns)
 	for _, port := range ports {
 		if running.Err() != nil {
 			break
@@ -130,7 +130,7 @@ func (p *Prober) dial(ctx context.Context, to netip.AddrPort) (conn net.Conn, re
 	if err := p.Pace(ctx, to.Addr()); err != nil {
 		return nil, false, err
 	}
-	conn, err = (&net.Dialer{Timeout: patience}).DialContext(ctx, "tcp", to.String())
+	conn, err = (&net.Dialer{Timeout: probeTimeout}).DialContext(ctx, "tcp", to.String())
 	refused = errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, syscall.ECONNRESET)
 	if refused || os.IsTimeout(err) || errors.Is(err, syscall.EHOSTUNREACH) || errors.Is(err, syscall.ENETUNREACH) || errors.Is(err, syscall.EACCES) {
 		err = ctx.Err()

@@ -34,7 +34,7 @@ func TestPacketsAndConnectionsFindTheSame(t *testing.T) {
 			}
 			t.Parallel()
 			p, at := Prober{Pace: unpaced, Connect: connect}, portscantest.Network().Addr().Next()
-			if alive, err := p.echo(t.Context(), at); !connect && !alive {
+			if alive, err := p.ping(t.Context(), at); !connect && !alive {
 				t.Skip("no raw sockets here", err)
 			}
 			portscantest.Greet(t, at, 2201, "SSH-2.0-OpenSSH_8.0\r\n")
@@ -49,13 +49,13 @@ func TestPacketsAndConnectionsFindTheSame(t *testing.T) {
 			}}
 			web.StartTLS()
 			defer web.Close()
-			s, err := p.Visit(t.Context(), Target{Addr: at, Ports: []uint16{2201, 2202, 2203, 9102}, Brief: true})
+			s, err := p.Probe(t.Context(), Target{Addr: at, Ports: []uint16{2201, 2202, 2203, 9102}, Brief: true})
 			if got, want := services(s), "2201 ssh OpenSSH 8.0 ;2203 tls nginx 1.20.1 cert;9102   ;"; err != nil || got != want {
 				t.Errorf("%q, %v; want %q", got, err, want)
 			}
 
 			p.Pace = func(context.Context, netip.Addr) error { return io.ErrClosedPipe }
-			if s, err := p.Visit(t.Context(), Target{Addr: at, Ports: []uint16{2201}}); !errors.Is(err, io.ErrClosedPipe) || !s.Silent {
+			if s, err := p.Probe(t.Context(), Target{Addr: at, Ports: []uint16{2201}}); !errors.Is(err, io.ErrClosedPipe) || !s.Silent {
 				t.Errorf("without leave: %v, %v", s, err)
 			}
 		})
