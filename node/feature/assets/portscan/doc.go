@@ -1,9 +1,10 @@
-// Package portscan asks one machine, gently, what it serves: an echo request, a SYN to each port, and to each open port one harmless question. It never logs in,
-// guesses nothing and tries no vulnerability.
+// Package portscan performs a non-intrusive service scan of one machine: an echo request, a SYN to each port, and one
+// harmless request to each open port. It never logs in, guesses credentials or tests for vulnerabilities.
 //
-// With the right to open raw sockets the probes are packets of our own; without it, ordinary connections. Nmap does the same through that program.
+// With the right to open raw sockets it builds its own packets; otherwise it uses ordinary connections. [Nmap] performs
+// the same scan with the nmap program.
 //
-// Whether, when and how fast an address may be probed is the caller's to say, before every single probe.
+// The caller decides whether, when and how fast an address may be probed, before every single probe.
 //
-// Concurrency: a Prober may be used by any number of goroutines.
+// Concurrency: a Prober is safe for concurrent use.
 package portscan

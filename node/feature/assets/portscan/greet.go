@@ -16,14 +16,15 @@ import (
 )
 
 const (
-	// userAgent tells whoever reads a log or a capture who has asked.
+	// userAgent identifies the scanner in logs and captures.
 	userAgent        = "fengsui-inventory"
 	maxResponseBytes = 8 << 10
-	// httpProbe has no Host line: Redis takes one for an attack, and says so in its log.
+	// httpProbe has no Host line, because Redis treats one as an attack and logs it.
 	httpProbe = "GET / HTTP/1.0\r\nUser-Agent: " + userAgent + "\r\n\r\n"
 )
 
-// probePayload is what is said to a port that does not speak first. Printers print whatever comes and controllers may stumble over it: those are asked nothing.
+// probePayload returns the request to send to a port whose server does not speak first. It returns "" for printers,
+// which print any input, and for industrial controllers, which may malfunction.
 func probePayload(port uint16) string {
 	switch port {
 	case 102, 502, 515, 2404, 9100, 9101, 9102, 20000, 44818:
@@ -44,15 +45,16 @@ func probePayload(port uint16) string {
 	return httpProbe
 }
 
-// banner is what an open port has told.
+// banner is the information obtained from an open port.
 type banner struct {
 	service    asset.OpenPort
 	system     string
 	names      []string
-	mayNeedTLS bool // it said nothing known, or "bad request": it may want TLS
+	mayNeedTLS bool // the response was unrecognized or "bad request"
 }
 
-// grabBanner makes one connection, and a second with TLS where the first was not understood.
+// grabBanner identifies the service on a port with one connection, and a second one with TLS if the first response was
+// not recognized.
 func (p *Prober) grabBanner(ctx context.Context, to netip.AddrPort) (g banner, err error) {
 	payload := probePayload(to.Port())
 	if payload == "" {
@@ -73,7 +75,7 @@ func (p *Prober) grabBanner(ctx context.Context, to netip.AddrPort) (g banner, e
 	return g, err
 }
 
-// withConn lends a connection for a few seconds at most.
+// withConn connects and calls use. The connection is closed after a few seconds at most.
 func (p *Prober) withConn(ctx context.Context, to netip.AddrPort, use func(net.Conn)) error {
 	conn, _, err := p.dial(ctx, to)
 	if conn == nil {
@@ -86,7 +88,8 @@ func (p *Prober) withConn(ctx context.Context, to netip.AddrPort, use func(net.C
 	return ctx.Err()
 }
 
-// readBanner lets the server speak first, and else asks. Errors only end the answer: what came before them counts.
+// readBanner waits for the server to speak first, and otherwise sends payload. An error only ends the response; the
+// data read before it is still used.
 func readBanner(conn net.Conn, payload string) (g banner) {
 	answer := make([]byte, maxResponseBytes)
 	_ = conn.SetReadDeadline(time.Now().Add(probeTimeout / 4))

@@ -14,7 +14,8 @@ import (
 	"fengsui/analyze/asset"
 )
 
-// Nmap has that program visit addresses of one family, with at most so many probes a second and its lightest questions. The ports are in order.
+// Nmap scans addresses of one IP family with the nmap program, using its lightest version detection and at most rate
+// probes per second. ports must be sorted.
 func Nmap(ctx context.Context, addrs []netip.Addr, ports []uint16, rate int) ([]asset.Sighting, error) {
 	args := []string{"-oX", "-", "-n", "-Pn", "-sT", "-sV", "--version-light", "--max-retries", "1", "--max-rate", strconv.Itoa(rate), "-p", portRanges(ports)}
 	if addrs[0].Is6() {
@@ -96,9 +97,9 @@ func readNmap(report []byte) (list []asset.Sighting, err error) {
 	return list, nil
 }
 
-// toOpenPort puts a service into our words, where we have some.
+// toOpenPort converts an nmap service, using our own protocol and product names where they exist.
 func (n *nmapService) toOpenPort(port uint16) (s asset.OpenPort) {
-	if n.Method == "probed" && n.Name != "tcpwrapped" { // else the name is a guess from the number
+	if n.Method == "probed" && n.Name != "tcpwrapped" { // otherwise nmap guessed the name from the port number
 		if s = asset.Recognise("", n.Product+" "+n.Version); s.Product == "" {
 			s.Product, s.Version = n.Product, n.Version
 			if len(n.CPEs) > 0 {

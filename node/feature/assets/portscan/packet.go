@@ -17,16 +17,17 @@ import (
 	"fengsui/federation/task"
 )
 
-// openRawSocket opens a socket that hears one protocol of one address; nil where the system does not give one.
+// openRawSocket opens a raw socket for one protocol and remote address. It returns nil if raw sockets are disabled or
+// not permitted.
 func (p *Prober) openRawSocket(to netip.Addr, protocol int) *net.IPConn {
 	if p.Connect {
 		return nil
 	}
-	conn, _ := net.DialIP(fmt.Sprint("ip:", protocol), nil, &net.IPAddr{IP: to.AsSlice()}) // connections will do instead
+	conn, _ := net.DialIP(fmt.Sprint("ip:", protocol), nil, &net.IPAddr{IP: to.AsSlice()}) // on error, the caller falls back to ordinary connections
 	return conn
 }
 
-// pseudoHeader stands for the IP header that the kernel will write: checksums cover its addresses.
+// pseudoHeader returns the addresses of the IP header that the kernel will write, which checksums must cover.
 func pseudoHeader(conn *net.IPConn, to netip.Addr) gopacket.NetworkLayer {
 	from := conn.LocalAddr().(*net.IPAddr).IP
 	if to.Is4() {
@@ -43,13 +44,13 @@ func (p *Prober) send(ctx context.Context, conn *net.IPConn, to netip.Addr, pack
 	if err := gopacket.SerializeLayers(out, gopacket.SerializeOptions{FixLengths: true, ComputeChecksums: true}, packet...); err != nil {
 		return fmt.Errorf("build a probe: %w", err)
 	}
-	if _, err := conn.Write(out.Bytes()); errors.Is(err, syscall.EPERM) { // other errors are the network's answers to earlier probes
+	if _, err := conn.Write(out.Bytes()); errors.Is(err, syscall.EPERM) { // other errors are the network's responses to earlier probes
 		return fmt.Errorf("this machine's firewall holds probes back: %w", err)
 	}
 	return nil
 }
 
-// listen shows hear what arrives, until the returned function has closed the socket.
+// listen calls handle for each received packet until stop is called, which closes the socket.
 func listen(conn *net.IPConn, handle func([]byte)) (stop func()) {
 	var reader task.Group
 	reader.Go(func() {
@@ -69,7 +70,7 @@ func listen(conn *net.IPConn, handle func([]byte)) (stop func()) {
 	}
 }
 
-// ping tells whether an address answers an echo request.
+// ping reports whether an address answers an echo request.
 func (p *Prober) ping(ctx context.Context, to netip.Addr) (bool, error) {
 	protocol, reply := syscall.IPPROTO_ICMP, byte(layers.ICMPv4TypeEchoReply)
 	if to.Is6() {
@@ -106,7 +107,8 @@ func (p *Prober) ping(ctx context.Context, to netip.Addr) (bool, error) {
 	}
 }
 
-// synScan begins a connection to each port, twice where nothing answers. The kernel, which knows nothing of them, resets those that are accepted.
+// synScan sends a SYN to each port, and a second one if there is no answer. The kernel does not know these connections,
+// and resets those that are accepted.
 func (p *Prober) synScan(ctx context.Context, conn *net.IPConn, to netip.Addr, ports []uint16) (portStates, error) {
 	type reply struct {
 		port uint16

@@ -20,29 +20,29 @@ import (
 
 const (
 	probeTimeout       = 2 * time.Second
-	maxConcurrentConns = 4 // connections to one machine
+	maxConcurrentConns = 4 // per machine
 )
 
 // Prober sends probes.
 type Prober struct {
-	// Pace returns when the next probe may go to an address. Its error ends the visit.
+	// Pace blocks until the next probe may be sent to an address. An error aborts the scan of that address.
 	Pace func(context.Context, netip.Addr) error
-	// Connect uses ordinary connections though raw sockets could be had.
+	// Connect forces ordinary connections even if raw sockets are available.
 	Connect bool
 }
 
-// Target is what to ask of one address.
+// Target describes the scan of one address.
 type Target struct {
 	Addr  netip.Addr
 	Ports []uint16
-	Known []uint16 // were open before: a lost packet must not close them
-	Brief bool     // give up when neither the echo request nor the most usual ports are answered
+	Known []uint16 // ports that were open before; retried, so that a lost packet does not mark them closed
+	Brief bool     // give up if neither the echo request nor the most common ports get an answer
 }
 
-// portStates says of the ports that have answered whether they are open.
+// portStates maps each port that has answered to whether it is open.
 type portStates map[uint16]bool
 
-// Probe returns what stands at an address. The sighting has neither its time nor its list of ports yet.
+// Probe scans one address. The caller must still set the sighting's time and its list of probed ports.
 func (p *Prober) Probe(ctx context.Context, v Target) (asset.Sighting, error) {
 	s := asset.Sighting{Addr: v.Addr, Source: asset.Scan, Silent: true}
 	alive, err := p.ping(ctx, v.Addr)
@@ -83,7 +83,7 @@ func (s portStates) unanswered(ports []uint16) []uint16 {
 	return slices.DeleteFunc(slices.Clone(ports), func(port uint16) bool { _, has := s[port]; return has })
 }
 
-// likeliestPorts chooses the few ports by which a machine is looked for.
+// likeliestPorts returns the few ports that are used to test whether a machine is up.
 func likeliestPorts(ports []uint16) []uint16 {
 	usual := []uint16{22, 80, 443, 445, 3389, 8080}
 	few := min(len(ports), len(usual))
@@ -125,7 +125,8 @@ func (p *Prober) connectScan(ctx context.Context, to netip.Addr, ports []uint16)
 	return got, cmp.Or(all.Wait(), ctx.Err())
 }
 
-// dial returns no connection where none is to be had. Its error is trouble at this end, which must not be taken for a closed port.
+// dial returns a nil connection and a nil error if the port is closed or unreachable. An error means a local failure,
+// which must not be mistaken for a closed port.
 func (p *Prober) dial(ctx context.Context, to netip.AddrPort) (conn net.Conn, refused bool, err error) {
 	if err := p.Pace(ctx, to.Addr()); err != nil {
 		return nil, false, err
