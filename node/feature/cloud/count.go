@@ -16,15 +16,15 @@ import (
 )
 
 const (
-	waysMax   = 5_000  // of one node in one hour
-	cellsMax  = 20_000 // of alerts in a day
-	valuesMax = 32     // sources, or targets, of one cell
-	latestMax = 10
-	keepEvery = time.Minute
+	zonePairsMax         = 5_000  // of one node in one hour
+	alertBucketsMax      = 20_000 // of alerts in a day
+	valuesMax            = 32     // sources, or targets, of one cell
+	latestMax            = 10
+	trafficFlushInterval = time.Minute
 )
 
-// way is from which zone to which something went. At least one of them is a VPC's.
-type way struct {
+// zonePair is from which zone to which something went. At least one of them is a VPC's.
+type zonePair struct {
 	From string `json:"from,omitempty"`
 	To   string `json:"to,omitempty"`
 	View string `json:"view"`
@@ -38,25 +38,25 @@ type Volume struct {
 
 func (v *Volume) add(more Volume) { v.Flows, v.Bytes = v.Flows+more.Flows, v.Bytes+more.Bytes }
 
-// traffic is what one node has seen in one hour.
-type traffic struct {
-	Node  string    `json:"node"`
-	Last  time.Time `json:"last"`
-	Ways  []carried `json:"ways"`
-	Rough bool      `json:"rough,omitempty"` // there were more
+// hourlyTraffic is what one node has seen in one hour.
+type hourlyTraffic struct {
+	Node      string       `json:"node"`
+	Last      time.Time    `json:"last"`
+	Pairs     []pairVolume `json:"ways"`
+	Truncated bool         `json:"rough,omitempty"` // there were more
 }
 
-type carried struct {
-	way
+type pairVolume struct {
+	zonePair
 	Volume
 }
 
 // meter adds up flows until they are written down.
 type meter struct {
-	mu    sync.Mutex
-	ways  map[way]*Volume
-	rough bool
-	wake  chan struct{}
+	mu        sync.Mutex
+	volumes   map[zonePair]*Volume
+	truncated bool
+	wake      chan struct{}
 }
 
 func (m *meter) count(e *event.Event) {
@@ -82,57 +82,57 @@ func (m *meter) count(e *event.Event) {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	switch sum := m.ways[way{string(from), string(to), string(view)}]; {
+	switch sum := m.volumes[zonePair{string(from), string(to), string(view)}]; {
 	case sum != nil:
 		sum.add(flow)
-	case len(m.ways) == waysMax:
-		m.rough = true
+	case len(m.volumes) == zonePairsMax:
+		m.truncated = true
 	default:
-		m.ways[way{string(from), string(to), string(view)}] = new(flow)
-		nudge(m.wake)
+		m.volumes[zonePair{string(from), string(to), string(view)}] = new(flow)
+		notify(m.wake)
 	}
 }
 
-// keepTraffic writes down the first flows after a quiet time soon, and then once a minute.
-func (b *Service) keepTraffic(ctx context.Context) {
+// runTrafficWriter writes down the first flows after a quiet time soon, and then once a minute.
+func (svc *Service) runTrafficWriter(ctx context.Context) {
 	for last := (time.Time{}); ctx.Err() == nil; last = time.Now() {
 		select {
 		case <-ctx.Done():
-		case <-b.meter.wake:
+		case <-svc.meter.wake:
 		}
 		select {
 		case <-ctx.Done():
-		case <-time.After(max(time.Until(last.Add(keepEvery)), time.Second)):
+		case <-time.After(max(time.Until(last.Add(trafficFlushInterval)), time.Second)):
 		}
-		if err := b.writeTraffic(time.Now()); err != nil {
-			b.cfg.Logger.Warn("a minute's traffic of clouds is missing from their figures", "error", err)
+		if err := svc.writeTraffic(time.Now()); err != nil {
+			svc.cfg.Logger.Warn("a minute's traffic of clouds is missing from their figures", "error", err)
 		}
 	}
 }
 
-func (b *Service) writeTraffic(now time.Time) error {
-	b.meter.mu.Lock()
-	ways, rough := b.meter.ways, b.meter.rough
-	b.meter.ways, b.meter.rough = map[way]*Volume{}, false
-	b.meter.mu.Unlock()
-	if len(ways) == 0 {
+func (svc *Service) writeTraffic(now time.Time) error {
+	svc.meter.mu.Lock()
+	volumes, truncated := svc.meter.volumes, svc.meter.truncated
+	svc.meter.volumes, svc.meter.truncated = map[zonePair]*Volume{}, false
+	svc.meter.mu.Unlock()
+	if len(volumes) == 0 {
 		return nil
 	}
-	key := fmt.Sprint(b.cfg.Node, "/", now.Unix()/3600)
-	t, _, err := b.traffic.Get(b.cfg.Site, key)
+	key := fmt.Sprint(svc.cfg.Node, "/", now.Unix()/3600)
+	t, _, err := svc.traffic.Get(svc.cfg.Site, key)
 	if err != nil {
 		return err
 	}
-	for i, c := range t.Ways {
-		if more := ways[c.way]; more != nil {
-			t.Ways[i].add(*more)
-			delete(ways, c.way)
+	for i, c := range t.Pairs {
+		if more := volumes[c.zonePair]; more != nil {
+			t.Pairs[i].add(*more)
+			delete(volumes, c.zonePair)
 		}
 	}
-	for w, v := range ways {
-		t.Ways = append(t.Ways, carried{w, *v})
+	for w, v := range volumes {
+		t.Pairs = append(t.Pairs, pairVolume{w, *v})
 	}
-	return b.traffic.Put(key, traffic{Node: b.cfg.Node, Last: now, Ways: t.Ways[:min(len(t.Ways), waysMax)], Rough: t.Rough || rough || len(t.Ways) > waysMax})
+	return svc.traffic.Put(key, hourlyTraffic{Node: svc.cfg.Node, Last: now, Pairs: t.Pairs[:min(len(t.Pairs), zonePairsMax)], Truncated: t.Truncated || truncated || len(t.Pairs) > zonePairsMax})
 }
 
 // Threat is an alert, as far as a tenant may know of it.
@@ -147,44 +147,44 @@ type Threat struct {
 	Target  string        `json:"target,omitempty"`
 }
 
-type cellKey struct {
-	way
+type alertBucketKey struct {
+	zonePair
 	origin identity.Site
 	hour   int64
 }
 
-// cell is the alerts of one way in one hour.
-type cell struct {
+// alertBucket is the alerts of one way in one hour.
+type alertBucket struct {
 	levels           [4]int
 	sources, targets map[string]int
 	latest           []Threat
 }
 
-// threats counts the alerts of the last day that concern clouds. They are read from the ledger when somebody asks, each once.
-type threats struct {
-	mu    sync.Mutex
-	cells map[cellKey]*cell
-	rough time.Time // when something last found no room
+// threatCounter counts the alerts of the last day that concern clouds. They are read from the ledger when somebody asks, each once.
+type threatCounter struct {
+	mu           sync.Mutex
+	buckets      map[alertBucketKey]*alertBucket
+	lastOverflow time.Time // when something last found no room
 }
 
-func (s *threats) forget(before time.Time) {
-	maps.DeleteFunc(s.cells, func(k cellKey, _ *cell) bool { return k.hour < before.Unix()/3600 })
+func (tc *threatCounter) dropBefore(before time.Time) {
+	maps.DeleteFunc(tc.buckets, func(k alertBucketKey, _ *alertBucket) bool { return k.hour < before.Unix()/3600 })
 }
 
-func (s *threats) count(t Threat, labels map[string][]string) {
+func (tc *threatCounter) count(t Threat, labels map[string][]string) {
 	label := func(name string) string { return strings.Join(labels[name], " ") }
-	k := cellKey{way{label(zone.LabelSource), label(zone.LabelDestination), label(zone.LabelClass)}, t.Origin, t.At.Unix() / 3600}
+	k := alertBucketKey{zonePair{label(zone.LabelSource), label(zone.LabelDestination), label(zone.LabelClass)}, t.Origin, t.At.Unix() / 3600}
 	if !strings.Contains(k.From+k.To, "/") || len(k.From+k.To+k.View) > 256 {
 		return
 	}
-	c := s.cells[k]
+	c := tc.buckets[k]
 	if c == nil {
-		if len(s.cells) == cellsMax {
-			s.rough = time.Now()
+		if len(tc.buckets) == alertBucketsMax {
+			tc.lastOverflow = time.Now()
 			return
 		}
-		c = &cell{sources: map[string]int{}, targets: map[string]int{}}
-		s.cells[k] = c
+		c = &alertBucket{sources: map[string]int{}, targets: map[string]int{}}
+		tc.buckets[k] = c
 	}
 	t.Level, t.Msg, t.TitleZH = min(max(t.Level, 1), 4), fmt.Sprintf("%.120s", t.Msg), fmt.Sprintf("%.60s", label("title_zh"))
 	c.levels[t.Level-1]++

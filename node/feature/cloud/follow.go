@@ -16,8 +16,8 @@ const (
 	seenMax     = 25_000
 )
 
-// trail is how far a list of a cloud has been taken.
-type trail struct {
+// feedCursor is how far a list of a cloud has been taken.
+type feedCursor struct {
 	Until time.Time       `json:"until"`
 	Seen  map[uint64]bool `json:"seen"` // in the last window, with which the next overlaps
 	// After an interrupted reading: the window ends at End, and its part after Rest has been taken.
@@ -27,30 +27,30 @@ type trail struct {
 
 // feed is a list of a cloud that is read in overlapping windows of time.
 type feed[T any] struct {
-	name string
-	lag  time.Duration
-	list func(ctx context.Context, from, to time.Time) ([]T, error)
-	id   func(T) string
-	at   func(T) time.Time // the time that the window selects by; nil if that is not known
-	take func([]T) error
+	name   string
+	lag    time.Duration
+	list   func(ctx context.Context, from, to time.Time) ([]T, error)
+	id     func(T) string
+	at     func(T) time.Time // the time that the window selects by; nil if that is not known
+	handle func([]T) error
 }
 
-// follow gives take what is new in a list, also if only some pages could be read. It moves past a window only when all of it has been taken.
-func (f feed[T]) follow(ctx context.Context, r *reader) error {
+// poll gives take what is new in a list, also if only some pages could be read. It moves past a window only when all of it has been taken.
+func (f feed[T]) poll(ctx context.Context, r *reader) error {
 	key := r.tenant.ID + "/" + f.name
-	last, _, err := r.trails.Get(r.cfg.Site, key)
+	last, _, err := r.cursors.Get(r.cfg.Site, key)
 	if err != nil {
 		return err
 	}
 	from := cmp.Or(last.Until, r.now)
-	end := cmp.Or(last.End, from.Add(min(r.now.Sub(from), catchUp)))
+	end := cmp.Or(last.End, from.Add(min(r.now.Sub(from), maxCatchUpWindow)))
 	to := cmp.Or(last.Rest, end)
 	limited, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
-	items, cut := f.list(limited, from.Add(-f.lag), to)
-	tooMany := errors.Is(cut, provider.ErrTooMany)
-	if cut != nil && !tooMany && len(items) == 0 {
-		return cut
+	items, listErr := f.list(limited, from.Add(-f.lag), to)
+	tooMany := errors.Is(listErr, provider.ErrTooMany)
+	if listErr != nil && !tooMany && len(items) == 0 {
+		return listErr
 	}
 	seen := map[uint64]bool{}
 	var fresh []T
@@ -62,35 +62,35 @@ func (f feed[T]) follow(ctx context.Context, r *reader) error {
 		seen[h] = true
 	}
 	if len(fresh) > 0 {
-		if err := f.take(fresh); err != nil {
+		if err := f.handle(fresh); err != nil {
 			return err
 		}
 	}
 
-	next := trail{Until: end, Seen: seen}
-	switch rest := f.rest(items, from.Add(-f.lag), to); {
-	case cut == nil, tooMany && !rest.After(from): // reading again would bring the same, or only the overlap
+	next := feedCursor{Until: end, Seen: seen}
+	switch rest := f.unreadEnd(items, from.Add(-f.lag), to); {
+	case listErr == nil, tooMany && !rest.After(from): // reading again would bring the same, or only the overlap
 	case rest.IsZero():
-		next = trail{Until: from, Seen: seen, Rest: last.Rest, End: last.End}
+		next = feedCursor{Until: from, Seen: seen, Rest: last.Rest, End: last.End}
 	default:
-		next = trail{Until: from, Seen: seen, Rest: rest, End: end}
+		next = feedCursor{Until: from, Seen: seen, Rest: rest, End: end}
 		for _, item := range items {
 			if at := f.at(item); at.After(rest.Add(time.Second)) && at.Before(end.Add(-f.lag-time.Second)) { // in no later window
 				delete(seen, f.hash(item))
 			}
 		}
 		if tooMany {
-			cut = nil // nothing is left out
+			listErr = nil // nothing is left out
 		}
 	}
-	if unfinished := cut != nil && !tooMany || !next.Rest.IsZero(); unfinished || !last.Rest.IsZero() {
+	if unfinished := listErr != nil && !tooMany || !next.Rest.IsZero(); unfinished || !last.Rest.IsZero() {
 		for h := range last.Seen {
 			if len(seen) < seenMax { // beyond it a log may be stored twice
 				seen[h] = true
 			}
 		}
 	}
-	return errors.Join(cut, r.trails.Put(key, next))
+	return errors.Join(listErr, r.cursors.Put(key, next))
 }
 
 func (f feed[T]) hash(item T) uint64 {
@@ -99,8 +99,8 @@ func (f feed[T]) hash(item T) uint64 {
 	return h.Sum64()
 }
 
-// rest returns where the unread part of a window ends, if the items show that the list runs from the newest to the oldest.
-func (f feed[T]) rest(items []T, from, to time.Time) time.Time {
+// unreadEnd returns where the unread part of a window ends, if the items show that the list runs from the newest to the oldest.
+func (f feed[T]) unreadEnd(items []T, from, to time.Time) time.Time {
 	if f.at == nil || len(items) == 0 || !slices.IsSortedFunc(items, func(a, b T) int { return f.at(b).Compare(f.at(a)) }) {
 		return time.Time{}
 	}

@@ -142,8 +142,8 @@ func TestInterruptedListsLoseAndRepeatNothing(t *testing.T) {
 		random, r := rand.New(rand.NewPCG(seed, 0)), &reader{Service: s.Service, tenant: &Tenant{}, now: s.now.Truncate(time.Second)}
 		newestFirst, calm, taken := seed%4 != 0, true, map[string]int{}
 		var all []provider.Act
-		f := feed[provider.Act]{name: fmt.Sprint(seed), lag: actsLag, id: func(a provider.Act) string { return a.ID }, at: func(a provider.Act) time.Time { return a.At }}
-		f.take = func(acts []provider.Act) error {
+		f := feed[provider.Act]{name: fmt.Sprint(seed), lag: auditLag, id: func(a provider.Act) string { return a.ID }, at: func(a provider.Act) time.Time { return a.At }}
+		f.handle = func(acts []provider.Act) error {
 			for _, a := range acts {
 				taken[a.ID]++
 			}
@@ -160,8 +160,8 @@ func TestInterruptedListsLoseAndRepeatNothing(t *testing.T) {
 			return acts, nil
 		}
 		for poll := range 30 {
-			_ = f.follow(t.Context(), r) // the counts tell
-			r.now, calm = r.now.Add(readEvery*time.Duration(1+random.IntN(9))), poll >= 22
+			_ = f.poll(t.Context(), r) // the counts tell
+			r.now, calm = r.now.Add(syncInterval*time.Duration(1+random.IntN(9))), poll >= 22
 			for i := 0; i < 40 && !calm; i++ {
 				all = append(all, provider.Act{ID: fmt.Sprint(len(all)), At: r.now.Add(-time.Duration(random.IntN(60)) * 10 * time.Second)})
 			}
@@ -177,10 +177,10 @@ func TestInterruptedListsLoseAndRepeatNothing(t *testing.T) {
 func TestMoreThanAPollHoldsIsReadInTheNext(t *testing.T) {
 	s, taken := newSite(t), 0
 	r := &reader{Service: s.Service, tenant: &Tenant{}, now: s.now}
-	all := writes("alibaba", 15_000, s.now.Add(catchUp))
+	all := writes("alibaba", 15_000, s.now.Add(maxCatchUpWindow))
 	f := feed[provider.Act]{
-		lag: actsLag, id: func(a provider.Act) string { return a.ID }, at: func(a provider.Act) time.Time { return a.At },
-		take: func(acts []provider.Act) error { taken += len(acts); return nil },
+		lag: auditLag, id: func(a provider.Act) string { return a.ID }, at: func(a provider.Act) time.Time { return a.At },
+		handle: func(acts []provider.Act) error { taken += len(acts); return nil },
 		list: func(_ context.Context, from, to time.Time) ([]provider.Act, error) {
 			acts := slices.DeleteFunc(slices.Clone(all), func(a provider.Act) bool { return a.At.Before(from) || a.At.After(to) })
 			if len(acts) > 10_000 {
@@ -190,9 +190,9 @@ func TestMoreThanAPollHoldsIsReadInTheNext(t *testing.T) {
 		},
 	}
 	for _, want := range []int{0, 10_000, 15_000, 15_000} {
-		if err := f.follow(t.Context(), r); err != nil || taken != want {
+		if err := f.poll(t.Context(), r); err != nil || taken != want {
 			t.Fatalf("%d taken, want %d: %v", taken, want, err)
 		}
-		r.now = s.now.Add(catchUp)
+		r.now = s.now.Add(maxCatchUpWindow)
 	}
 }

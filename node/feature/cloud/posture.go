@@ -18,29 +18,29 @@ import (
 )
 
 const (
-	hours          = 24
+	postureHours   = 24
 	instancesShown = 200
-	ranked         = 5
+	topCount       = 5
 )
 
-// outline is what the sites above know of a tenant.
-type outline struct {
-	Name     string    `json:"name"`
-	Platform string    `json:"platform"`
-	Unread   bool      `json:"unread,omitempty"`
-	VPCs     []counted `json:"vpcs"`
+// tenantSummary is what the sites above know of a tenant.
+type tenantSummary struct {
+	Name     string       `json:"name"`
+	Platform string       `json:"platform"`
+	Unread   bool         `json:"unread,omitempty"`
+	VPCs     []vpcSummary `json:"vpcs"`
 }
 
-type counted struct {
+type vpcSummary struct {
 	VPC
 	Instances int `json:"instances"`
 	Public    int `json:"public"`
 }
 
-func (r *reader) outline() outline {
-	o := outline{Name: r.tenant.Name, Platform: r.tenant.Platform, Unread: r.reading.Failures > 0}
-	for _, v := range r.vpcs(r.tenant) {
-		c := counted{VPC: v}
+func (r *reader) summarizeTenant() tenantSummary {
+	o := tenantSummary{Name: r.tenant.Name, Platform: r.tenant.Platform, Unread: r.reading.Failures > 0}
+	for _, v := range r.mergeVPCs(r.tenant) {
+		c := vpcSummary{VPC: v}
 		for _, in := range r.Instances {
 			if in.VPC == v.ID {
 				c.Instances, c.Public = c.Instances+1, c.Public+min(len(in.Public), 1)
@@ -51,12 +51,12 @@ func (r *reader) outline() outline {
 	if r.tenant.Provider != "" {
 		return o
 	}
-	for _, m := range r.cfg.Known() { // without an API, its machines are those that traffic has shown
+	for _, m := range r.cfg.KnownMachines() { // without an API, its machines are those that traffic has shown
 		tenant, vpc, _ := strings.Cut(m.Zone, "/")
 		if tenant != r.tenant.ID {
 			continue
 		}
-		if i := slices.IndexFunc(o.VPCs, func(c counted) bool { return c.ID == vpc }); i >= 0 {
+		if i := slices.IndexFunc(o.VPCs, func(c vpcSummary) bool { return c.ID == vpc }); i >= 0 {
 			if o.VPCs[i].Instances++; m.Exposed() {
 				o.VPCs[i].Public++
 			}
@@ -93,79 +93,79 @@ type Probe struct {
 
 // Posture is how clouds have fared in the last 24 hours.
 type Posture struct {
-	Views     []*Figures          `json:"views"`
-	Platforms []*Figures          `json:"platforms" doc:"the worst first, as tenants and VPCs"`
-	Tenants   []*Figures          `json:"tenants"`
-	VPCs      []*Figures          `json:"vpcs"`
-	Hours     []triage.Bar        `json:"hours"`
-	Sources   []directory.Group   `json:"sources" doc:"of most alerts; among very many, the counts are lower bounds"`
-	Targets   []directory.Group   `json:"targets"`
-	Latest    []Threat            `json:"latest"`
-	Instances []provider.Instance `json:"instances" doc:"the first 200 of this site's own tenants"`
-	Probes    []*Probe            `json:"probes" doc:"not for tenants"`
-	Rough     bool                `json:"rough,omitempty" doc:"not everything is counted, or not yet"`
-	Trouble   string              `json:"trouble,omitempty" doc:"why VPCs are not told apart as they should be"`
+	Views      []*Figures          `json:"views"`
+	Platforms  []*Figures          `json:"platforms" doc:"the worst first, as tenants and VPCs"`
+	Tenants    []*Figures          `json:"tenants"`
+	VPCs       []*Figures          `json:"vpcs"`
+	Hours      []triage.Bar        `json:"hours"`
+	Sources    []directory.Group   `json:"sources" doc:"of most alerts; among very many, the counts are lower bounds"`
+	Targets    []directory.Group   `json:"targets"`
+	Latest     []Threat            `json:"latest"`
+	Instances  []provider.Instance `json:"instances" doc:"the first 200 of this site's own tenants"`
+	Probes     []*Probe            `json:"probes" doc:"not for tenants"`
+	Incomplete bool                `json:"rough,omitempty" doc:"not everything is counted, or not yet"`
+	ZoneError  string              `json:"trouble,omitempty" doc:"why VPCs are not told apart as they should be"`
 }
 
 // Posture sums up all tenants.
-func (b *Service) Posture(ctx context.Context, f Filter) (Posture, error) {
-	p, err := b.posture(ctx, f, func(identity.Site, *Tenant) bool { return true })
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if b.clash != nil {
-		p.Trouble = b.clash.Error()
+func (svc *Service) Posture(ctx context.Context, f Filter) (Posture, error) {
+	p, err := svc.posture(ctx, f, func(identity.Site, *Tenant) bool { return true })
+	svc.mu.Lock()
+	defer svc.mu.Unlock()
+	if svc.zoneErr != nil {
+		p.ZoneError = svc.zoneErr.Error()
 	}
 	return p, err
 }
 
 // PostureOf sums up the tenants of some units of this site, and tells nothing of any other.
-func (b *Service) PostureOf(ctx context.Context, f Filter, units []string) (Posture, error) {
-	p, err := b.posture(ctx, f, func(site identity.Site, t *Tenant) bool {
-		return site == b.cfg.Site && t.Unit != "" && slices.Contains(units, t.Unit)
+func (svc *Service) PostureOf(ctx context.Context, f Filter, units []string) (Posture, error) {
+	p, err := svc.posture(ctx, f, func(site identity.Site, t *Tenant) bool {
+		return site == svc.cfg.Site && t.Unit != "" && slices.Contains(units, t.Unit)
 	})
 	p.Probes = []*Probe{}
 	return p, err
 }
 
-// sum makes a Posture.
-type sum struct {
+// postureBuilder makes a Posture.
+type postureBuilder struct {
 	Posture
 	Filter
-	book    *Service
-	since   time.Time
-	homes   map[string][]identity.Site // of each tenant's ID, chosen or not
-	rows    map[string][]*Figures      // by site/zone: its platform, its tenant, and if it is one its VPC
-	between map[*Figures]bool          // VPCs that have to do with others
+	service     *Service
+	since       time.Time
+	tenantSites map[string][]identity.Site // of each tenant's ID, chosen or not
+	rows        map[string][]*Figures      // by site/zone: its platform, its tenant, and if it is one its VPC
+	interVPC    map[*Figures]bool          // VPCs that have to do with others
 }
 
-func (b *Service) posture(ctx context.Context, f Filter, may func(identity.Site, *Tenant) bool) (Posture, error) {
-	s := &sum{
+func (svc *Service) posture(ctx context.Context, f Filter, include func(identity.Site, *Tenant) bool) (Posture, error) {
+	s := &postureBuilder{
 		Posture: Posture{Platforms: []*Figures{}, Tenants: []*Figures{}, VPCs: []*Figures{}, Latest: []Threat{}, Instances: []provider.Instance{}, Probes: []*Probe{}},
-		Filter:  f, book: b, since: time.Now().UTC().Truncate(time.Hour).Add(-(hours - 1) * time.Hour),
-		homes: map[string][]identity.Site{}, rows: map[string][]*Figures{}, between: map[*Figures]bool{},
+		Filter:  f, service: svc, since: time.Now().UTC().Truncate(time.Hour).Add(-(postureHours - 1) * time.Hour),
+		tenantSites: map[string][]identity.Site{}, rows: map[string][]*Figures{}, interVPC: map[*Figures]bool{},
 	}
 	for _, k := range []zone.Kind{zone.Boundary, zone.InVPC, zone.InterVPC, zone.Management} {
 		s.Views = append(s.Views, &Figures{Key: k.String()})
 	}
-	for i := range time.Duration(hours) {
+	for i := range time.Duration(postureHours) {
 		s.Hours = append(s.Hours, triage.Bar{At: s.since.Add(i * time.Hour)})
 	}
-	own, err := b.tenants.All()
+	own, err := svc.tenants.All()
 	top, alone := f.Scope.Site()
-	top = cmp.Or(top, b.cfg.Site)
-	err = errors.Join(err, b.outlines.Each("", "", func(it lwwstore.Item[outline]) bool {
-		s.homes[it.Key] = append(s.homes[it.Key], it.Origin)
-		removed := it.Origin == b.cfg.Site && own[it.Key] == nil
-		if !removed && (it.Origin == top || !alone && b.cfg.Tree.Contains(top, it.Origin)) && may(it.Origin, own[it.Key]) {
+	top = cmp.Or(top, svc.cfg.Site)
+	err = errors.Join(err, svc.summaries.Each("", "", func(it lwwstore.Item[tenantSummary]) bool {
+		s.tenantSites[it.Key] = append(s.tenantSites[it.Key], it.Origin)
+		removed := it.Origin == svc.cfg.Site && own[it.Key] == nil
+		if !removed && (it.Origin == top || !alone && svc.cfg.Tree.Contains(top, it.Origin)) && include(it.Origin, own[it.Key]) {
 			s.addTenant(it.Origin.String()+"/"+it.Key, it.Value)
 		}
 		return true
 	}))
-	if err = errors.Join(err, s.addInstances(slices.Sorted(maps.Keys(own))), b.traffic.Each("", "", s.addTraffic), s.addAlerts(ctx)); err != nil {
+	if err = errors.Join(err, s.addInstances(slices.Sorted(maps.Keys(own))), svc.traffic.Each("", "", s.addTraffic), s.addAlerts(ctx)); err != nil {
 		return Posture{}, err
 	}
-	for vpc := range s.between {
-		s.view(zone.InterVPC.String()).hold(vpc.Instances, vpc.Public)
+	for vpc := range s.interVPC {
+		s.view(zone.InterVPC.String()).addInstanceCounts(vpc.Instances, vpc.Public)
 	}
 	for _, list := range [][]*Figures{s.Platforms, s.Tenants, s.VPCs} {
 		slices.SortFunc(list, func(a, b *Figures) int {
@@ -175,62 +175,62 @@ func (b *Service) posture(ctx context.Context, f Filter, may func(identity.Site,
 	return s.Posture, nil
 }
 
-func (f *Figures) hold(instances, public int) {
+func (f *Figures) addInstanceCounts(instances, public int) {
 	f.Instances, f.Public = f.Instances+instances, f.Public+public
 }
 
-func find(list []*Figures, key string) *Figures {
+func findByKey(list []*Figures, key string) *Figures {
 	if i := slices.IndexFunc(list, func(f *Figures) bool { return f.Key == key }); i >= 0 {
 		return list[i]
 	}
 	return nil
 }
 
-func (s *sum) view(name string) *Figures { return find(s.Views, name) }
+func (b *postureBuilder) view(name string) *Figures { return findByKey(b.Views, name) }
 
-func (s *sum) addTenant(key string, o outline) {
-	whole := s.Within == "" || s.Within == o.Platform || s.Within == key
-	if !whole && !strings.HasPrefix(s.Within, key+"/") {
+func (b *postureBuilder) addTenant(key string, o tenantSummary) {
+	wholeTenant := b.Within == "" || b.Within == o.Platform || b.Within == key
+	if !wholeTenant && !strings.HasPrefix(b.Within, key+"/") {
 		return
 	}
-	platform, tenant := find(s.Platforms, o.Platform), &Figures{Key: key, Name: o.Name, Note: o.Platform, Unread: o.Unread}
+	platform, tenant := findByKey(b.Platforms, o.Platform), &Figures{Key: key, Name: o.Name, Note: o.Platform, Unread: o.Unread}
 	if platform == nil {
 		platform = &Figures{Key: o.Platform, Name: o.Platform}
-		s.Platforms = append(s.Platforms, platform)
+		b.Platforms = append(b.Platforms, platform)
 	}
-	if s.Tenants, platform.Unread = append(s.Tenants, tenant), platform.Unread || o.Unread; whole {
-		s.rows[key+"/"] = []*Figures{platform, tenant}
+	if b.Tenants, platform.Unread = append(b.Tenants, tenant), platform.Unread || o.Unread; wholeTenant {
+		b.rows[key+"/"] = []*Figures{platform, tenant}
 	}
 	for _, v := range o.VPCs[:min(len(o.VPCs), 2*vpcsMax)] {
 		vpc := &Figures{Key: key + "/" + v.ID, Name: cmp.Or(v.Name, v.ID), Note: strings.Join(append([]string{o.Name}, v.Networks...), " "), Unread: o.Unread}
-		if !whole && s.Within != vpc.Key {
+		if !wholeTenant && b.Within != vpc.Key {
 			continue
 		}
-		s.VPCs, s.rows[vpc.Key] = append(s.VPCs, vpc), []*Figures{platform, tenant, vpc}
+		b.VPCs, b.rows[vpc.Key] = append(b.VPCs, vpc), []*Figures{platform, tenant, vpc}
 		kind := zone.InVPC
 		if v.Management {
 			kind = zone.Management
 		}
-		for _, row := range []*Figures{platform, tenant, vpc, s.view(kind.String())} {
-			row.hold(v.Instances, v.Public)
+		for _, row := range []*Figures{platform, tenant, vpc, b.view(kind.String())} {
+			row.addInstanceCounts(v.Instances, v.Public)
 		}
-		s.view(zone.Boundary.String()).hold(v.Public, v.Public)
+		b.view(zone.Boundary.String()).addInstanceCounts(v.Public, v.Public)
 	}
 }
 
-func (s *sum) addInstances(tenants []string) error {
+func (b *postureBuilder) addInstances(tenants []string) error {
 	for _, id := range tenants {
-		key := s.book.cfg.Site.String() + "/" + id
-		if len(s.Instances) == instancesShown || find(s.Tenants, key) == nil {
+		key := b.service.cfg.Site.String() + "/" + id
+		if len(b.Instances) == instancesShown || findByKey(b.Tenants, key) == nil {
 			continue
 		}
-		h, _, err := s.book.holdings.Get(s.book.cfg.Site, id)
+		h, _, err := b.service.resources.Get(b.service.cfg.Site, id)
 		if err != nil {
 			return err
 		}
 		for _, in := range h.Instances {
-			if s.rows[key+"/"+in.VPC] != nil && len(s.Instances) < instancesShown && (s.View != zone.Boundary.String() || len(in.Public) > 0) {
-				s.Instances = append(s.Instances, in)
+			if b.rows[key+"/"+in.VPC] != nil && len(b.Instances) < instancesShown && (b.View != zone.Boundary.String() || len(in.Public) > 0) {
+				b.Instances = append(b.Instances, in)
 			}
 		}
 	}
@@ -238,33 +238,33 @@ func (s *sum) addInstances(tenants []string) error {
 }
 
 // rowsOf returns the rows of a zone as some site names it: its tenant is that site's, or else that of the nearest above.
-func (s *sum) rowsOf(origin identity.Site, name string) []*Figures {
+func (b *postureBuilder) rowsOf(origin identity.Site, name string) []*Figures {
 	tenant, _, isVPC := strings.Cut(name, "/")
 	var home identity.Site
-	for _, site := range s.homes[tenant] {
-		if tree := s.book.cfg.Tree; isVPC && tree.Contains(site, origin) && (home == "" || tree.Above(home, site)) {
+	for _, site := range b.tenantSites[tenant] {
+		if tree := b.service.cfg.Tree; isVPC && tree.Contains(site, origin) && (home == "" || tree.Above(home, site)) {
 			home = site
 		}
 	}
-	if rows := s.rows[home.String()+"/"+name]; rows != nil {
+	if rows := b.rows[home.String()+"/"+name]; rows != nil {
 		return rows
 	}
-	return s.rows[home.String()+"/"+tenant+"/"]
+	return b.rows[home.String()+"/"+tenant+"/"]
 }
 
 // add counts something once in each row that its way touches, and tells whether the filter chooses it.
-func (s *sum) add(origin identity.Site, w way, count func(*Figures)) bool {
-	view, from, to := s.view(w.View), s.rowsOf(origin, w.From), s.rowsOf(origin, w.To)
+func (b *postureBuilder) add(origin identity.Site, w zonePair, count func(*Figures)) bool {
+	view, from, to := b.view(w.View), b.rowsOf(origin, w.From), b.rowsOf(origin, w.To)
 	if view == nil || len(from)+len(to) == 0 {
 		return false
 	}
 	count(view)
 	for _, rows := range [][]*Figures{from, to} {
 		if w.View == zone.InterVPC.String() && len(rows) == 3 {
-			s.between[rows[2]] = true
+			b.interVPC[rows[2]] = true
 		}
 	}
-	if s.View != "" && s.View != w.View {
+	if b.View != "" && b.View != w.View {
 		return false
 	}
 	for i, row := range slices.Concat(from, to) {
@@ -275,24 +275,24 @@ func (s *sum) add(origin identity.Site, w way, count func(*Figures)) bool {
 	return true
 }
 
-func (s *sum) addTraffic(it lwwstore.Item[traffic]) bool {
-	if it.Value.Last.Before(s.since) {
+func (b *postureBuilder) addTraffic(it lwwstore.Item[hourlyTraffic]) bool {
+	if it.Value.Last.Before(b.since) {
 		return true
 	}
 	probe := &Probe{Node: it.Origin.String() + "/" + it.Value.Node, Last: it.Value.Last}
-	for _, c := range it.Value.Ways {
-		if s.add(it.Origin, c.way, func(f *Figures) { f.add(c.Volume) }) {
+	for _, c := range it.Value.Pairs {
+		if b.add(it.Origin, c.zonePair, func(f *Figures) { f.add(c.Volume) }) {
 			probe.add(c.Volume)
 		}
 	}
 	if probe.Flows == 0 {
 		return true
 	}
-	if last := len(s.Probes) - 1; last >= 0 && s.Probes[last].Node == probe.Node { // the hours of a node come in order
-		probe.add(s.Probes[last].Volume)
-		s.Probes = s.Probes[:last]
+	if last := len(b.Probes) - 1; last >= 0 && b.Probes[last].Node == probe.Node { // the hours of a node come in order
+		probe.add(b.Probes[last].Volume)
+		b.Probes = b.Probes[:last]
 	}
-	s.Probes, s.Rough = append(s.Probes, probe), s.Rough || it.Value.Rough
+	b.Probes, b.Incomplete = append(b.Probes, probe), b.Incomplete || it.Value.Truncated
 	return true
 }
 
@@ -302,25 +302,25 @@ func addLevels(to *[4]int, more [4]int) {
 	}
 }
 
-func (s *sum) addAlerts(ctx context.Context) error {
-	t := &s.book.threats
+func (b *postureBuilder) addAlerts(ctx context.Context) error {
+	t := &b.service.threats
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.forget(s.since); len(s.Tenants) > 0 {
-		whole, err := s.book.cfg.Alerts(ctx, s.since, t.count)
+	if t.dropBefore(b.since); len(b.Tenants) > 0 {
+		complete, err := b.service.cfg.Alerts(ctx, b.since, t.count)
 		if err != nil {
 			return err
 		}
-		s.Rough = s.Rough || !whole || t.rough.After(s.since)
+		b.Incomplete = b.Incomplete || !complete || t.lastOverflow.After(b.since)
 	}
 	sources, targets := map[string]int{}, map[string]int{}
-	for k, c := range t.cells {
-		hour := min(k.hour-s.since.Unix()/3600, hours-1)
-		if hour < 0 || !s.add(k.origin, k.way, func(f *Figures) { addLevels(&f.Alerts, c.levels) }) {
+	for k, c := range t.buckets {
+		hour := min(k.hour-b.since.Unix()/3600, postureHours-1)
+		if hour < 0 || !b.add(k.origin, k.zonePair, func(f *Figures) { addLevels(&f.Alerts, c.levels) }) {
 			continue
 		}
-		addLevels(&s.Hours[hour].Levels, c.levels)
-		s.Latest = newest(append(s.Latest, c.latest...))
+		addLevels(&b.Hours[hour].Levels, c.levels)
+		b.Latest = newest(append(b.Latest, c.latest...))
 		for a, n := range c.sources {
 			sources[a] += n
 		}
@@ -328,6 +328,6 @@ func (s *sum) addAlerts(ctx context.Context) error {
 			targets[a] += n
 		}
 	}
-	s.Sources, s.Targets = directory.Largest(sources)[:min(len(sources), ranked)], directory.Largest(targets)[:min(len(targets), ranked)]
+	b.Sources, b.Targets = directory.Largest(sources)[:min(len(sources), topCount)], directory.Largest(targets)[:min(len(targets), topCount)]
 	return nil
 }

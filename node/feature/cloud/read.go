@@ -25,14 +25,14 @@ import (
 const Detector = "cloud"
 
 const (
-	readEvery    = 5 * time.Minute
-	lookEvery    = 15 * time.Second
-	abreast      = 8 // tenants
-	failuresTold = 3
-	catchUp      = 6 * time.Hour // of a trail in one reading, after a cut
-	raisedMax    = 500           // findings of a tenant in one reading; all are logs
+	syncInterval         = 5 * time.Minute
+	pollInterval         = 15 * time.Second
+	maxConcurrentTenants = 8 // tenants
+	failuresBeforeAlert  = 3
+	maxCatchUpWindow     = 6 * time.Hour // of a trail in one reading, after a cut
+	findingAlertsMax     = 500           // findings of a tenant in one reading; all are logs
 	// How late clouds list what has happened.
-	actsLag     = 30 * time.Minute
+	auditLag    = 30 * time.Minute
 	findingsLag = day
 )
 
@@ -46,21 +46,21 @@ type Reading struct {
 	Failures int               `json:"failures,omitempty" doc:"readings in a row that had any"`
 }
 
-func (b *Service) readAll(ctx context.Context) {
+func (svc *Service) readAll(ctx context.Context) {
 	for ctx.Err() == nil {
-		changed := b.tenants.Watch()
-		tenants, err := b.tenants.All()
+		changed := svc.tenants.Watch()
+		tenants, err := svc.tenants.All()
 		var all errgroup.Group
-		all.SetLimit(abreast)
+		all.SetLimit(maxConcurrentTenants)
 		for _, t := range tenants {
-			all.Go(func() error { return task.Catch(func() error { return b.read(ctx, t, b.cfg.Docs.Clock.Now()) }) })
+			all.Go(func() error { return task.Catch(func() error { return svc.read(ctx, t, svc.cfg.Docs.Clock.Now()) }) })
 		}
 		if err := all.Wait(); err != nil && ctx.Err() == nil {
-			b.cfg.Logger.Error("what a cloud has said cannot be kept", "error", err)
+			svc.cfg.Logger.Error("what a cloud has said cannot be kept", "error", err)
 		}
 		var later <-chan time.Time
 		if len(tenants) > 0 || err != nil {
-			later = time.After(lookEvery)
+			later = time.After(pollInterval)
 		}
 		select {
 		case <-ctx.Done():
@@ -73,7 +73,7 @@ func (b *Service) readAll(ctx context.Context) {
 // reader reads one tenant's cloud once.
 type reader struct {
 	*Service
-	holding
+	tenantResources
 	tenant  *Tenant
 	cloud   provider.Cloud
 	now     time.Time
@@ -81,12 +81,12 @@ type reader struct {
 }
 
 // read reads a tenant's cloud if that is due. A part that fails does not keep the others from being read.
-func (b *Service) read(ctx context.Context, t *Tenant, now time.Time) (err error) {
-	r := reader{Service: b, tenant: t, now: now}
-	if r.reading, _, err = b.readings.Get(b.cfg.Site, t.ID); err != nil || !b.cfg.Leads() || r.reading.Of == t.Version && now.Sub(r.reading.At) < readEvery {
+func (svc *Service) read(ctx context.Context, t *Tenant, now time.Time) (err error) {
+	r := reader{Service: svc, tenant: t, now: now}
+	if r.reading, _, err = svc.readings.Get(svc.cfg.Site, t.ID); err != nil || !svc.cfg.IsLeader() || r.reading.Of == t.Version && now.Sub(r.reading.At) < syncInterval {
 		return err
 	}
-	if r.holding, _, err = b.holdings.Get(b.cfg.Site, t.ID); err != nil {
+	if r.tenantResources, _, err = svc.resources.Get(svc.cfg.Site, t.ID); err != nil {
 		return err
 	}
 	failed := map[string]string{}
@@ -94,29 +94,29 @@ func (b *Service) read(ctx context.Context, t *Tenant, now time.Time) (err error
 		if r.cloud, err = provider.Open(t.Access); err != nil {
 			return err
 		}
-		for part, err := range map[string]error{"assets": r.assets(ctx), "logs": r.logs(ctx), "findings": r.findings(ctx)} {
+		for part, err := range map[string]error{"assets": r.syncAssets(ctx), "logs": r.syncAuditLogs(ctx), "findings": r.syncFindings(ctx)} {
 			if err != nil {
 				failed[part] = strings.ReplaceAll(err.Error(), "\n", "; ")
 			}
 		}
 	}
-	if still, _ := b.tenants.Get(t.ID); still == nil || ctx.Err() != nil {
+	if still, _ := svc.tenants.Get(t.ID); still == nil || ctx.Err() != nil {
 		return ctx.Err()
 	}
 	r.reading.Of, r.reading.At, r.reading.Errors = t.Version, now, failed
 	if r.reading.Failures++; len(failed) == 0 {
 		r.reading.Failures = 0
-	} else if r.reading.Failures == failuresTold {
-		why := cmp.Or(failed["assets"], failed["logs"], failed["findings"])
-		r.raise(&alert.Alert{Rule: "unread", Msg: "A cloud cannot be read: " + why, Class: "Log source silent", Grade: alert.Medium}, "云平台读不到了："+t.Name, "", zone.None)
+	} else if r.reading.Failures == failuresBeforeAlert {
+		reason := cmp.Or(failed["assets"], failed["logs"], failed["findings"])
+		r.raise(&alert.Alert{Rule: "unread", Msg: "A cloud cannot be read: " + reason, Class: "Log source silent", Grade: alert.Medium}, "云平台读不到了："+t.Name, "", zone.None)
 	}
-	return errors.Join(b.outlines.Put(t.ID, r.outline()), b.readings.Put(t.ID, r.reading))
+	return errors.Join(svc.summaries.Put(t.ID, r.summarizeTenant()), svc.readings.Put(t.ID, r.reading))
 }
 
-func (r *reader) assets(ctx context.Context) (err error) {
+func (r *reader) syncAssets(ctx context.Context) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
-	var h holding
+	var h tenantResources
 	if h.Networks, err = r.cloud.Networks(ctx); err != nil {
 		return err
 	}
@@ -126,11 +126,11 @@ func (r *reader) assets(ctx context.Context) (err error) {
 	if h.Instances, err = r.cloud.Instances(ctx); err != nil {
 		return err
 	}
-	if !reflect.DeepEqual(h, r.holding) {
-		if err := r.holdings.Put(r.tenant.ID, h); err != nil {
+	if !reflect.DeepEqual(h, r.tenantResources) {
+		if err := r.resources.Put(r.tenant.ID, h); err != nil {
 			return err
 		}
-		r.holding, err = h, r.chart()
+		r.tenantResources, err = h, r.updateZones()
 	}
 	// The inventory has one machine an address, so it is told only of addresses that are this VPC's alone.
 	var sightings []asset.Sighting
@@ -141,18 +141,18 @@ func (r *reader) assets(ctx context.Context) (err error) {
 			}
 		}
 	}
-	return errors.Join(err, r.cfg.Found(sightings...))
+	return errors.Join(err, r.cfg.AddSightings(sightings...))
 }
 
-// believed is when something happened, or now where the cloud's word for it cannot be right.
-func (r *reader) believed(at time.Time) time.Time {
+// plausibleTime is when something happened, or now where the cloud's word for it cannot be right.
+func (r *reader) plausibleTime(at time.Time) time.Time {
 	if at.After(r.now) || r.now.Sub(at) > 90*day {
 		return r.now
 	}
 	return at
 }
 
-func record[T any](ctx context.Context, r *reader, items []T, fill func(*event.Event, T) time.Time) error {
+func recordEvents[T any](ctx context.Context, r *reader, items []T, fill func(*event.Event, T) time.Time) error {
 	var e event.Event
 	for chunk := range slices.Chunk(items, 500) {
 		var batch event.Batch
@@ -164,7 +164,7 @@ func record[T any](ctx context.Context, r *reader, items []T, fill func(*event.E
 			e.Str(event.OrganizationName, r.tenant.Name)
 			e.Str(event.Sender, r.tenant.ID)
 			at := fill(&e, item)
-			if e.Time = r.believed(at).UnixNano(); !r.believed(at).Equal(at) {
+			if e.Time = r.plausibleTime(at).UnixNano(); !r.plausibleTime(at).Equal(at) {
 				e.Str(event.TimeClaimed, at.Format(time.RFC3339))
 			}
 			batch.Add(&e)
@@ -176,20 +176,20 @@ func record[T any](ctx context.Context, r *reader, items []T, fill func(*event.E
 	return nil
 }
 
-func (r *reader) logs(ctx context.Context) error {
+func (r *reader) syncAuditLogs(ctx context.Context) error {
 	regional := feed[provider.Act]{
-		name: "acts", lag: actsLag, list: r.cloud.Acts,
+		name: "acts", lag: auditLag, list: r.cloud.Acts,
 		id: func(a provider.Act) string { return fmt.Sprint(a.ID, a.At, a.Name) }, at: func(a provider.Act) time.Time { return a.At },
 	}
-	regional.take = func(acts []provider.Act) error {
-		if err := record(ctx, r, acts, actEvent); err != nil {
+	regional.handle = func(acts []provider.Act) error {
+		if err := recordEvents(ctx, r, acts, actEvent); err != nil {
 			return err
 		}
 		r.reading.Acts += len(acts)
 		for _, a := range acts {
 			if !a.Failed && a.StopsTrail {
 				r.raise(&alert.Alert{
-					Time: r.believed(a.At), Rule: "audit-stopped", Msg: "The cloud's audit trail was stopped: " + a.Name, Class: "Cloud management", Grade: alert.High,
+					Time: r.plausibleTime(a.At), Rule: "audit-stopped", Msg: "The cloud's audit trail was stopped: " + a.Name, Class: "Cloud management", Grade: alert.High,
 					Src: netip.AddrPortFrom(a.From, 0),
 				}, "云审计被关闭："+a.Name, "", zone.Management)
 			}
@@ -198,16 +198,16 @@ func (r *reader) logs(ctx context.Context) error {
 	}
 	global := regional
 	global.name, global.list = "global acts", r.cloud.GlobalActs
-	return errors.Join(regional.follow(ctx, r), global.follow(ctx, r))
+	return errors.Join(regional.poll(ctx, r), global.poll(ctx, r))
 }
 
-// logins are the names of acts that are attempts to log in.
-var logins = strings.Fields(`consolesignin consolelogin login loginfailed scanqrcodelogin scanqrcodeloginfailed oidcloginsuccess oidcloginfailed
+// loginActions are the names of acts that are attempts to log in.
+var loginActions = strings.Fields(`consolesignin consolelogin login loginfailed scanqrcodelogin scanqrcodeloginfailed oidcloginsuccess oidcloginfailed
 	iamuserssologinsuccess iamuserssologinfailed`)
 
 func actEvent(e *event.Event, a provider.Act) time.Time {
 	category, outcome := "configuration", "success"
-	if slices.Contains(logins, strings.ToLower(a.Name)) {
+	if slices.Contains(loginActions, strings.ToLower(a.Name)) {
 		category = "authentication"
 	}
 	if a.Failed {
@@ -225,29 +225,29 @@ func actEvent(e *event.Event, a provider.Act) time.Time {
 	return a.At
 }
 
-func (r *reader) findings(ctx context.Context) error {
+func (r *reader) syncFindings(ctx context.Context) error {
 	findings := feed[provider.Finding]{name: "findings", lag: findingsLag, list: r.cloud.Findings, id: func(f provider.Finding) string { return fmt.Sprint(f.ID, f.Kind, f.Host) }}
-	findings.take = func(all []provider.Finding) error {
-		if err := record(ctx, r, all, findingEvent); err != nil {
+	findings.handle = func(all []provider.Finding) error {
+		if err := recordEvents(ctx, r, all, findingEvent); err != nil {
 			return err
 		}
 		r.reading.Findings += len(all)
 		level := func(f provider.Finding) alert.Level { return cmp.Or(f.Level, alert.Medium) }
 		open := slices.DeleteFunc(all, func(f provider.Finding) bool { return f.Settled })
 		slices.SortStableFunc(open, func(a, b provider.Finding) int { return cmp.Compare(level(a), level(b)) })
-		for _, f := range open[:min(len(open), raisedMax)] {
-			vpc, class := r.place(f)
+		for _, f := range open[:min(len(open), findingAlertsMax)] {
+			vpc, class := r.locate(f)
 			r.raise(&alert.Alert{
-				Time: r.believed(f.At), Rule: f.Kind, Msg: cmp.Or(f.Title, f.Kind), Class: "Cloud security finding", Grade: level(f), Indicator: f.Instance,
+				Time: r.plausibleTime(f.At), Rule: f.Kind, Msg: cmp.Or(f.Title, f.Kind), Class: "Cloud security finding", Grade: level(f), Indicator: f.Instance,
 				Src: netip.AddrPortFrom(f.Source, 0), Dst: netip.AddrPortFrom(f.Host, 0),
 			}, f.Title, vpc, class)
 		}
-		if more := len(open) - raisedMax; more > 0 {
+		if more := len(open) - findingAlertsMax; more > 0 {
 			r.raise(&alert.Alert{Rule: "too-many", Msg: fmt.Sprint(more, " further findings are logs only"), Grade: alert.Medium}, fmt.Sprint("另有 ", more, " 条云安全告警只记为日志"), "", zone.None)
 		}
 		return nil
 	}
-	return findings.follow(ctx, r)
+	return findings.poll(ctx, r)
 }
 
 func findingEvent(e *event.Event, f provider.Finding) time.Time {
@@ -261,9 +261,9 @@ func findingEvent(e *event.Event, f provider.Finding) time.Time {
 	return f.At
 }
 
-// place says in which VPC a finding is, if that is known, and to which view it belongs.
-func (h *holding) place(f provider.Finding) (vpc string, class zone.Kind) {
-	for _, in := range h.Instances {
+// locate says in which VPC a finding is, if that is known, and to which view it belongs.
+func (r *tenantResources) locate(f provider.Finding) (vpc string, class zone.Kind) {
+	for _, in := range r.Instances {
 		if in.ID == f.Instance || vpc == "" && slices.Contains(in.Private, f.Host) {
 			vpc = in.VPC
 		}
@@ -272,7 +272,7 @@ func (h *holding) place(f provider.Finding) (vpc string, class zone.Kind) {
 		return n.ID == vpc && slices.ContainsFunc(n.Prefixes, func(p netip.Prefix) bool { return p.Contains(f.Source) })
 	}
 	switch {
-	case !f.Source.IsValid() || slices.ContainsFunc(h.Networks, within):
+	case !f.Source.IsValid() || slices.ContainsFunc(r.Networks, within):
 		return vpc, zone.InVPC
 	case f.Source.IsPrivate():
 		return vpc, zone.InterVPC

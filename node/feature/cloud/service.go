@@ -61,46 +61,46 @@ type Config struct {
 	Observations *lwwstore.Store
 	Directory    func() (*directory.View, error)
 	Zones        *zone.Table // of the configuration; VPCs are added to it
-	Leads        func() bool
+	IsLeader     func() bool
 	Logger       *slog.Logger
 
-	Use    func(engine.Detector) // shows it all events; nil ends that
-	Found  func(...asset.Sighting) error
-	Known  func() []*asset.Machine                   // of this site
-	Record func(context.Context, *event.Batch) error // returns when they are on disk
-	Raise  func(*alert.Alert)
+	SetDetector   func(engine.Detector) // shows it all events; nil ends that
+	AddSightings  func(...asset.Sighting) error
+	KnownMachines func() []*asset.Machine                   // of this site
+	Record        func(context.Context, *event.Batch) error // returns when they are on disk
+	Raise         func(*alert.Alert)
 	// Alerts hands over a portion of the alerts since a time that it has not handed over before, and says whether that was all.
 	Alerts func(ctx context.Context, since time.Time, take func(t Threat, labels map[string][]string)) (whole bool, err error)
 }
 
 // Service is the clouds of a site and of those below it.
 type Service struct {
-	cfg      Config
-	tenants  *docstore.Collection[*Tenant]
-	readings *lwwstore.Collection[Reading]
-	holdings *lwwstore.Collection[holding]
-	trails   *lwwstore.Collection[trail]
-	outlines *lwwstore.Collection[outline]
-	traffic  *lwwstore.Collection[traffic]
-	meter    meter
-	threats  threats
+	cfg       Config
+	tenants   *docstore.Collection[*Tenant]
+	readings  *lwwstore.Collection[Reading]
+	resources *lwwstore.Collection[tenantResources]
+	cursors   *lwwstore.Collection[feedCursor]
+	summaries *lwwstore.Collection[tenantSummary]
+	traffic   *lwwstore.Collection[hourlyTraffic]
+	meter     meter
+	threats   threatCounter
 
-	mu     sync.Mutex
-	owners claims
-	tapped bool
-	clash  error // why the VPCs are not among the zones
+	mu      sync.Mutex
+	owners  prefixOwners
+	tapped  bool
+	zoneErr error // why the VPCs are not among the zones
 }
 
 // New returns a Service. It reads nothing before it is asked.
 func New(cfg Config) *Service {
 	return &Service{
 		cfg: cfg, tenants: docstore.Open[*Tenant](cfg.Docs, "cloud tenants", tenantsMax),
-		meter: meter{ways: map[way]*Volume{}, wake: make(chan struct{}, 1)}, threats: threats{cells: map[cellKey]*cell{}},
-		readings: lwwstore.Of[Reading](cfg.Observations, lwwstore.Kind{Name: "cloud readings"}),
-		holdings: lwwstore.Of[holding](cfg.Observations, lwwstore.Kind{Name: "cloud holdings"}),
-		trails:   lwwstore.Of[trail](cfg.Observations, lwwstore.Kind{Name: "cloud trails", Keep: 90 * day}),
-		outlines: lwwstore.Of[outline](cfg.Observations, lwwstore.Kind{Name: "cloud tenants", Climbs: true, Most: tenantsMax, Keep: 30 * day}),
-		traffic:  lwwstore.Of[traffic](cfg.Observations, lwwstore.Kind{Name: "cloud traffic", Climbs: true, Most: 1000, Keep: 2 * day}),
+		meter: meter{volumes: map[zonePair]*Volume{}, wake: make(chan struct{}, 1)}, threats: threatCounter{buckets: map[alertBucketKey]*alertBucket{}},
+		readings:  lwwstore.Of[Reading](cfg.Observations, lwwstore.Kind{Name: "cloud readings"}),
+		resources: lwwstore.Of[tenantResources](cfg.Observations, lwwstore.Kind{Name: "cloud holdings"}),
+		cursors:   lwwstore.Of[feedCursor](cfg.Observations, lwwstore.Kind{Name: "cloud trails", Keep: 90 * day}),
+		summaries: lwwstore.Of[tenantSummary](cfg.Observations, lwwstore.Kind{Name: "cloud tenants", Climbs: true, Most: tenantsMax, Keep: 30 * day}),
+		traffic:   lwwstore.Of[hourlyTraffic](cfg.Observations, lwwstore.Kind{Name: "cloud traffic", Climbs: true, Most: 1000, Keep: 2 * day}),
 	}
 }
 
@@ -138,9 +138,9 @@ func (t *Tenant) check() error {
 }
 
 // Save enters a tenant or a new version of one. Its cloud is read at once.
-func (b *Service) Save(ctx context.Context, t Tenant) error {
-	view, errView := b.cfg.Directory()
-	all, err := b.tenants.All()
+func (svc *Service) Save(ctx context.Context, t Tenant) error {
+	view, errView := svc.cfg.Directory()
+	all, err := svc.tenants.All()
 	if err = errors.Join(errView, err); err != nil {
 		return err
 	}
@@ -158,26 +158,26 @@ func (b *Service) Save(ctx context.Context, t Tenant) error {
 	next := map[string]*Tenant{}
 	maps.Copy(next, all)
 	next[t.ID] = &t
-	zones, _, err := b.zones(next)
+	zones, _, err := svc.buildZones(next)
 	if err != nil {
 		return err
 	}
-	if _, err := zone.New(append(b.cfg.Zones.Own(), zones...)); err != nil {
+	if _, err := zone.New(append(svc.cfg.Zones.Own(), zones...)); err != nil {
 		return docstore.Invalidf("%v", err)
 	}
-	return b.cfg.Docs.Commit(ctx, "cloud tenant "+t.ID, "saved; unit: "+cmp.Or(t.Unit, "none"), b.tenants.Put(&t))
+	return svc.cfg.Docs.Commit(ctx, "cloud tenant "+t.ID, "saved; unit: "+cmp.Or(t.Unit, "none"), svc.tenants.Put(&t))
 }
 
 // Remove forgets a tenant and its key. Its logs and alerts stay.
-func (b *Service) Remove(ctx context.Context, id string) error {
-	t, err := b.tenants.Get(id)
+func (svc *Service) Remove(ctx context.Context, id string) error {
+	t, err := svc.tenants.Get(id)
 	if err == nil {
-		err = b.cfg.Docs.Commit(ctx, "cloud tenant "+id, "removed", b.tenants.Remove(t))
+		err = svc.cfg.Docs.Commit(ctx, "cloud tenant "+id, "removed", svc.tenants.Remove(t))
 	}
 	if err != nil {
 		return err
 	}
-	return errors.Join(b.readings.Delete(id), b.holdings.Delete(id), b.outlines.Delete(id))
+	return errors.Join(svc.readings.Delete(id), svc.resources.Delete(id), svc.summaries.Delete(id))
 }
 
 // Connection is a tenant without its secret, and how its cloud was last read.
@@ -187,12 +187,12 @@ type Connection struct {
 }
 
 // Connections lists this site's tenants by ID.
-func (b *Service) Connections() ([]Connection, error) {
-	all, err := b.tenants.All()
+func (svc *Service) Connections() ([]Connection, error) {
+	all, err := svc.tenants.All()
 	list := []Connection{}
 	for _, id := range slices.Sorted(maps.Keys(all)) {
 		c := Connection{Tenant: *all[id]}
-		if c.Reading, _, err = b.readings.Get(b.cfg.Site, id); err != nil {
+		if c.Reading, _, err = svc.readings.Get(svc.cfg.Site, id); err != nil {
 			return nil, err
 		}
 		c.Tenant.Secret = ""

@@ -48,10 +48,10 @@ func newSite(t *testing.T) *site {
 	s, cards, swept := &site{t: t, now: time.Now(), found: asset.NewIndex()}, docstoretest.New(t), 0
 	s.Service = New(Config{
 		Site: county, Node: "n1", Docs: cards, Observations: lwwstoretest.New(t, county), Directory: directorytest.County(t, cards).View, Zones: must(zone.New(nil)),
-		Leads: func() bool { return true }, Logger: slog.New(slog.DiscardHandler), Use: func(engine.Detector) {},
-		Raise: func(a *alert.Alert) { s.alerts = append(s.alerts, a) },
-		Known: func() []*asset.Machine { return slices.Collect(s.found.All()) },
-		Found: func(all ...asset.Sighting) error {
+		IsLeader: func() bool { return true }, Logger: slog.New(slog.DiscardHandler), SetDetector: func(engine.Detector) {},
+		Raise:         func(a *alert.Alert) { s.alerts = append(s.alerts, a) },
+		KnownMachines: func() []*asset.Machine { return slices.Collect(s.found.All()) },
+		AddSightings: func(all ...asset.Sighting) error {
 			for _, one := range all {
 				s.found.See(one)
 			}
@@ -80,12 +80,12 @@ func newSite(t *testing.T) *site {
 func (s *site) enter(id string, t Tenant) {
 	t.ID, t.Name, t.Platform = id, id, "政务云"
 	must(0, s.Save(s.t.Context(), t))
-	must(0, s.chart())
+	must(0, s.updateZones())
 	s.again(id)
 }
 
 func (s *site) again(id string) {
-	s.now = s.now.Add(readEvery)
+	s.now = s.now.Add(syncInterval)
 	must(0, s.read(s.t.Context(), must(s.tenants.Get(id)), s.now))
 }
 

@@ -18,16 +18,16 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// holding is what a tenant's cloud has said it has.
-type holding struct {
+// tenantResources is what a tenant's cloud has said it has.
+type tenantResources struct {
 	Networks  []provider.Network  `json:"networks"`
 	Instances []provider.Instance `json:"instances"`
 }
 
-// vpcs joins what people and the cloud say of a tenant's VPCs. Those of people come first, in their order.
-func (h *holding) vpcs(t *Tenant) []VPC {
+// mergeVPCs joins what people and the cloud say of a tenant's VPCs. Those of people come first, in their order.
+func (r *tenantResources) mergeVPCs(t *Tenant) []VPC {
 	list := slices.Clone(t.VPCs)
-	for _, n := range h.Networks {
+	for _, n := range r.Networks {
 		i := slices.IndexFunc(list, func(v VPC) bool { return v.ID == n.ID })
 		if i < 0 {
 			i, list = len(list), append(list, VPC{ID: n.ID})
@@ -41,7 +41,7 @@ func (h *holding) vpcs(t *Tenant) []VPC {
 	return list
 }
 
-func prefixes(texts []string) (list []netip.Prefix) {
+func parsePrefixes(texts []string) (list []netip.Prefix) {
 	for _, text := range texts {
 		p, _ := scanpermit.ParseNetwork(text) // checked when it was entered
 		list = append(list, p)
@@ -49,49 +49,49 @@ func prefixes(texts []string) (list []netip.Prefix) {
 	return list
 }
 
-// claims says which VPC has a network or an address; "" where several have.
-type claims map[netip.Prefix]string
+// prefixOwners says which VPC has a network or an address; "" where several have.
+type prefixOwners map[netip.Prefix]string
 
-func (c claims) add(name string, networks ...netip.Prefix) {
+func (o prefixOwners) add(name string, networks ...netip.Prefix) {
 	for _, p := range networks {
-		if owner, taken := c[p]; !taken {
-			c[p] = name
+		if owner, taken := o[p]; !taken {
+			o[p] = name
 		} else if owner != name {
-			c[p] = ""
+			o[p] = ""
 		}
 	}
 }
 
-func single(a netip.Addr) netip.Prefix { return netip.PrefixFrom(a, a.BitLen()) }
+func hostPrefix(a netip.Addr) netip.Prefix { return netip.PrefixFrom(a, a.BitLen()) }
 
-// zones makes a zone of each VPC. Outside its tunnels it has the networks that people have given it, and its public addresses. Private ones that only its
+// buildZones makes a zone of each VPC. Outside its tunnels it has the networks that people have given it, and its public addresses. Private ones that only its
 // cloud names are the tenant's own choice: by them it could have its neighbour's alerts shown to itself.
-func (b *Service) zones(tenants map[string]*Tenant) (list []zone.Zone, owners claims, err error) {
-	owners = claims{}
+func (svc *Service) buildZones(tenants map[string]*Tenant) (list []zone.Zone, owners prefixOwners, err error) {
+	owners = prefixOwners{}
 	for _, id := range slices.Sorted(maps.Keys(tenants)) {
-		h, _, err := b.holdings.Get(b.cfg.Site, id)
+		h, _, err := svc.resources.Get(svc.cfg.Site, id)
 		if err != nil {
 			return nil, nil, err
 		}
 		anywhere := map[string][]netip.Prefix{}
 		for _, v := range tenants[id].VPCs {
-			anywhere[v.ID] = prefixes(v.Networks)
+			anywhere[v.ID] = parsePrefixes(v.Networks)
 		}
 		for _, in := range h.Instances {
 			for _, a := range in.Private {
-				owners.add(id+"/"+in.VPC, single(a))
+				owners.add(id+"/"+in.VPC, hostPrefix(a))
 			}
 			for _, a := range in.Public {
-				anywhere[in.VPC] = append(anywhere[in.VPC], single(a))
+				anywhere[in.VPC] = append(anywhere[in.VPC], hostPrefix(a))
 			}
 		}
-		for _, v := range h.vpcs(tenants[id]) {
+		for _, v := range h.mergeVPCs(tenants[id]) {
 			z := zone.Zone{Name: id + "/" + v.ID, Kind: zone.InVPC, Anywhere: anywhere[v.ID]}
 			if v.Management {
 				z.Kind = zone.Management
 			}
 			if v.VNI != 0 {
-				z.VNIs, z.Networks = []uint32{v.VNI}, prefixes(v.Networks)
+				z.VNIs, z.Networks = []uint32{v.VNI}, parsePrefixes(v.Networks)
 			}
 			owners.add(z.Name, z.Anywhere...)
 			list = append(list, z)
@@ -104,63 +104,63 @@ func (b *Service) zones(tenants map[string]*Tenant) (list []zone.Zone, owners cl
 }
 
 // owns tells whether an address is one VPC's alone.
-func (b *Service) owns(vpc string, a netip.Addr) bool {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	around := b.cfg.Zones.Find(a, 0, 0)
-	return b.owners[single(a)] == vpc && (around == nil || around.Name == vpc || !strings.Contains(around.Name, "/"))
+func (svc *Service) owns(vpc string, a netip.Addr) bool {
+	svc.mu.Lock()
+	defer svc.mu.Unlock()
+	enclosing := svc.cfg.Zones.Find(a, 0, 0)
+	return svc.owners[hostPrefix(a)] == vpc && (enclosing == nil || enclosing.Name == vpc || !strings.Contains(enclosing.Name, "/"))
 }
 
-// chart puts the VPCs among the zones, and has their traffic counted if there are any.
-func (b *Service) chart() error {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	tenants, errTenants := b.tenants.All()
-	zones, owners, err := b.zones(tenants)
-	if b.clash = errors.Join(errTenants, err); b.clash == nil {
-		b.owners, b.clash = owners, b.cfg.Zones.Extend(zones)
+// updateZones puts the VPCs among the zones, and has their traffic counted if there are any.
+func (svc *Service) updateZones() error {
+	svc.mu.Lock()
+	defer svc.mu.Unlock()
+	tenants, errTenants := svc.tenants.All()
+	zones, owners, err := svc.buildZones(tenants)
+	if svc.zoneErr = errors.Join(errTenants, err); svc.zoneErr == nil {
+		svc.owners, svc.zoneErr = owners, svc.cfg.Zones.Extend(zones)
 	}
-	wanted := len(zones) > 0 || slices.ContainsFunc(b.cfg.Zones.Own(), func(z zone.Zone) bool { return strings.Contains(z.Name, "/") })
+	wanted := len(zones) > 0 || slices.ContainsFunc(svc.cfg.Zones.Own(), func(z zone.Zone) bool { return strings.Contains(z.Name, "/") })
 	switch {
-	case wanted && !b.tapped:
-		b.cfg.Use(engine.Tap(b.meter.count))
-	case !wanted && b.tapped:
-		b.cfg.Use(nil)
+	case wanted && !svc.tapped:
+		svc.cfg.SetDetector(engine.Tap(svc.meter.count))
+	case !wanted && svc.tapped:
+		svc.cfg.SetDetector(nil)
 	}
-	b.tapped = wanted
-	return b.clash
+	svc.tapped = wanted
+	return svc.zoneErr
 }
 
 // Run keeps the zones current, writes down their traffic, and reads the clouds while this node leads, until ctx ends. Without clouds it sleeps.
-func (b *Service) Run(ctx context.Context) error {
-	moved := make(chan struct{}, 1)
-	if err := b.holdings.Watch(func(lwwstore.Item[holding]) { nudge(moved) }); err != nil {
+func (svc *Service) Run(ctx context.Context) error {
+	resourcesChanged := make(chan struct{}, 1)
+	if err := svc.resources.Watch(func(lwwstore.Item[tenantResources]) { notify(resourcesChanged) }); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	all := task.Group{Stop: cancel}
 	defer all.Wait()
 	defer cancel()
-	all.Go(func() { b.readAll(ctx) })
-	all.Go(func() { b.keepTraffic(ctx) })
+	all.Go(func() { svc.readAll(ctx) })
+	all.Go(func() { svc.runTrafficWriter(ctx) })
 	for ctx.Err() == nil {
-		changed := b.tenants.Watch()
-		var again <-chan time.Time
-		if err := b.chart(); err != nil {
-			b.cfg.Logger.Warn("traffic of clouds is told apart as it was before", "error", err)
-			again = time.After(time.Minute)
+		changed := svc.tenants.Watch()
+		var retry <-chan time.Time
+		if err := svc.updateZones(); err != nil {
+			svc.cfg.Logger.Warn("traffic of clouds is told apart as it was before", "error", err)
+			retry = time.After(time.Minute)
 		}
 		select {
 		case <-ctx.Done():
 		case <-changed:
-		case <-moved:
-		case <-again:
+		case <-resourcesChanged:
+		case <-retry:
 		}
 	}
 	return nil
 }
 
-func nudge(c chan<- struct{}) {
+func notify(c chan<- struct{}) {
 	select {
 	case c <- struct{}{}:
 	default:

@@ -99,9 +99,9 @@ func postureText(x assettext.Text, p cloud.Posture) string {
 			return []any{key, f.Instances, f.Public, f.Flows, f.Bytes, f.Alerts[0], f.Alerts[1], f.Alerts[2], f.Alerts[3]}
 		}) + "\n"
 	}
-	if p.Trouble = x.Message(p.Trouble); p.Rough {
-		p.Trouble += x.T(" not everything is counted")
+	if p.ZoneError = x.Message(p.ZoneError); p.Incomplete {
+		p.ZoneError += x.T(" not everything is counted")
 	}
 	return figures("view", p.Views) + figures("platform", p.Platforms) + figures("tenant", p.Tenants) + figures("vpc", p.VPCs) + x.T("Probes\n") +
-		assettext.Table(x, p.Probes, []string{"node", "last", "flows", "bytes"}, func(p *cloud.Probe) []any { return []any{p.Node, assettext.FormatTime(p.Last), p.Flows, p.Bytes} }) + x.Facts("trouble", p.Trouble)
+		assettext.Table(x, p.Probes, []string{"node", "last", "flows", "bytes"}, func(p *cloud.Probe) []any { return []any{p.Node, assettext.FormatTime(p.Last), p.Flows, p.Bytes} }) + x.Facts("trouble", p.ZoneError)
 }

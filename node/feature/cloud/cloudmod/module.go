@@ -58,10 +58,10 @@ func (m *Module) open(h *module.Host) error {
 	sweep := m.records.Reader.Sweep()
 	m.svc = cloud.New(cloud.Config{
 		Site: m.Site, Node: m.Config.Node, Tree: &m.Lineage, Observations: m.Observations, Directory: m.dispatch.Service.Directory.View, Zones: m.enrich.Zones,
-		Docs:  m.Documents(),
-		Leads: m.Cluster.IsLeader, Logger: m.Log.With("part", "clouds"),
-		Use: func(d engine.Detector) { m.detection.Rules.Use("clouds", d) }, Found: m.assets.Service.AddSightings, Record: m.recordCloud, Raise: m.sensor.Raise,
-		Known: func() []*asset.Machine { return m.assets.Service.Machines(m.Site) },
+		Docs:     m.Documents(),
+		IsLeader: m.Cluster.IsLeader, Logger: m.Log.With("part", "clouds"),
+		SetDetector: func(d engine.Detector) { m.detection.Rules.Use("clouds", d) }, AddSightings: m.assets.Service.AddSightings, Record: m.recordCloud, Raise: m.sensor.Raise,
+		KnownMachines: func() []*asset.Machine { return m.assets.Service.Machines(m.Site) },
 		Alerts: func(ctx context.Context, since time.Time, take func(cloud.Threat, map[string][]string)) (bool, error) {
 			return sweep.Next(ctx, since, portion, func(a *api.Alert) {
 				from, to := a.Ends(a.SrcIP, a.DestIP)
