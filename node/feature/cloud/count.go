@@ -16,14 +16,14 @@ import (
 )
 
 const (
-	zonePairsMax         = 5_000  // of one node in one hour
-	alertBucketsMax      = 20_000 // of alerts in a day
-	valuesMax            = 32     // sources, or targets, of one cell
+	zonePairsMax         = 5_000  // per node and hour
+	alertBucketsMax      = 20_000 // for the alerts of one day
+	valuesMax            = 32     // sources, or targets, per bucket
 	latestMax            = 10
 	trafficFlushInterval = time.Minute
 )
 
-// zonePair is from which zone to which something went. At least one of them is a VPC's.
+// zonePair is the source and destination zone of a flow or an alert. At least one of them is a VPC.
 type zonePair struct {
 	From string `json:"from,omitempty"`
 	To   string `json:"to,omitempty"`
@@ -38,12 +38,12 @@ type Volume struct {
 
 func (v *Volume) add(more Volume) { v.Flows, v.Bytes = v.Flows+more.Flows, v.Bytes+more.Bytes }
 
-// hourlyTraffic is what one node has seen in one hour.
+// hourlyTraffic is the traffic that one node saw in one hour.
 type hourlyTraffic struct {
 	Node      string       `json:"node"`
 	Last      time.Time    `json:"last"`
 	Pairs     []pairVolume `json:"ways"`
-	Truncated bool         `json:"rough,omitempty"` // there were more
+	Truncated bool         `json:"rough,omitempty"` // there were more pairs than zonePairsMax
 }
 
 type pairVolume struct {
@@ -51,7 +51,7 @@ type pairVolume struct {
 	Volume
 }
 
-// meter adds up flows until they are written down.
+// meter sums flows in memory until they are stored.
 type meter struct {
 	mu        sync.Mutex
 	volumes   map[zonePair]*Volume
@@ -93,7 +93,7 @@ func (m *meter) count(e *event.Event) {
 	}
 }
 
-// runTrafficWriter writes down the first flows after a quiet time soon, and then once a minute.
+// runTrafficWriter stores the first flows after an idle period promptly, and then once a minute.
 func (svc *Service) runTrafficWriter(ctx context.Context) {
 	for last := (time.Time{}); ctx.Err() == nil; last = time.Now() {
 		select {
@@ -135,7 +135,7 @@ func (svc *Service) writeTraffic(now time.Time) error {
 	return svc.traffic.Put(key, hourlyTraffic{Node: svc.cfg.Node, Last: now, Pairs: t.Pairs[:min(len(t.Pairs), zonePairsMax)], Truncated: t.Truncated || truncated || len(t.Pairs) > zonePairsMax})
 }
 
-// Threat is an alert, as far as a tenant may know of it.
+// Threat is the part of an alert that a tenant may see.
 type Threat struct {
 	ID      string        `json:"id"`
 	Origin  identity.Site `json:"origin"`
@@ -153,18 +153,19 @@ type alertBucketKey struct {
 	hour   int64
 }
 
-// alertBucket is the alerts of one way in one hour.
+// alertBucket holds the alerts of one zone pair in one hour.
 type alertBucket struct {
 	levels           [4]int
 	sources, targets map[string]int
 	latest           []Threat
 }
 
-// threatCounter counts the alerts of the last day that concern clouds. They are read from the ledger when somebody asks, each once.
+// threatCounter counts the last day's alerts that concern clouds. Alerts are read from the ledger on demand, each only
+// once.
 type threatCounter struct {
 	mu           sync.Mutex
 	buckets      map[alertBucketKey]*alertBucket
-	lastOverflow time.Time // when something last found no room
+	lastOverflow time.Time // when an alert was last dropped because the buckets were full
 }
 
 func (tc *threatCounter) dropBefore(before time.Time) {
@@ -193,7 +194,8 @@ func (tc *threatCounter) count(t Threat, labels map[string][]string) {
 	tally(c.targets, t.Target)
 }
 
-// tally counts a value. When there is no room all others lose one instead, which keeps the frequent ones whenever they begin (Misra and Gries).
+// tally counts a value with the Misra-Gries algorithm. If counts is full, all other values are decremented instead,
+// which keeps the frequent values no matter when they first appear.
 func tally(counts map[string]int, value string) {
 	switch {
 	case value == "":

@@ -1,11 +1,12 @@
-// Package cloud is what a site has in clouds: platforms, their tenants, and the tenants' VPCs and machines.
+// Package cloud monitors a site's cloud resources: platforms, their tenants, and the tenants' VPCs and instances.
 //
-// People enter tenants. The leading node reads each one's cloud (package provider): machines go to the inventory, the audit trail becomes logs, findings
-// become alerts. Every VPC is a zone called tenant/vpc, so that sensors tag its traffic and alerts; a probe that is a site of its own does the same by giving
-// such names to the zones of its configuration. From those tags comes the Posture, at this site and above.
+// Users register tenants. The leader polls each tenant's cloud (package provider): instances go to the asset inventory,
+// the audit trail becomes logs, and findings become alerts. Every VPC is a zone named tenant/vpc, so that sensors tag
+// its traffic and alerts. A probe that is a separate site does the same by giving such names to the zones in its
+// configuration. The Posture is computed from those tags, at this site and above.
 //
-// Tenants use the same private addresses. A packet belongs to a VPC by its tunnel's VNI, by a public address, or by a network that people have given
-// to that VPC alone; else to nobody.
+// Tenants reuse the same private addresses. A packet is attributed to a VPC by its tunnel's VNI, by a public address,
+// or by a network that users have assigned to that VPC alone. Otherwise it is not attributed.
 //
-// Concurrency: a Service may be used by any number of goroutines.
+// A Service is safe for concurrent use.
 package cloud

@@ -12,30 +12,31 @@ import (
 )
 
 const (
-	listTimeout = 3 * time.Minute // the longest list takes 100 s of pauses
+	listTimeout = 3 * time.Minute // the longest list needs 100 s of pauses
 	seenMax     = 25_000
 )
 
-// feedCursor is how far a list of a cloud has been taken.
+// feedCursor records how far a feed has been processed.
 type feedCursor struct {
 	Until time.Time       `json:"until"`
-	Seen  map[uint64]bool `json:"seen"` // in the last window, with which the next overlaps
-	// After an interrupted reading: the window ends at End, and its part after Rest has been taken.
+	Seen  map[uint64]bool `json:"seen"` // hashes of the items in the last window, which the next window overlaps
+	// After an interrupted read, the window ends at End, and the part after Rest has been processed.
 	Rest time.Time `json:"rest,omitzero"`
 	End  time.Time `json:"end,omitzero"`
 }
 
-// feed is a list of a cloud that is read in overlapping windows of time.
+// feed is a list from a cloud's API that is read in overlapping time windows.
 type feed[T any] struct {
 	name   string
 	lag    time.Duration
 	list   func(ctx context.Context, from, to time.Time) ([]T, error)
 	id     func(T) string
-	at     func(T) time.Time // the time that the window selects by; nil if that is not known
+	at     func(T) time.Time // the time that the window filters on; nil if unknown
 	handle func([]T) error
 }
 
-// poll gives take what is new in a list, also if only some pages could be read. It moves past a window only when all of it has been taken.
+// poll passes the feed's new items to handle, even if only some pages could be read. It advances past a window only
+// when the whole window has been handled.
 func (f feed[T]) poll(ctx context.Context, r *reader) error {
 	key := r.tenant.ID + "/" + f.name
 	last, _, err := r.cursors.Get(r.cfg.Site, key)
@@ -69,23 +70,23 @@ func (f feed[T]) poll(ctx context.Context, r *reader) error {
 
 	next := feedCursor{Until: end, Seen: seen}
 	switch rest := f.unreadEnd(items, from.Add(-f.lag), to); {
-	case listErr == nil, tooMany && !rest.After(from): // reading again would bring the same, or only the overlap
+	case listErr == nil, tooMany && !rest.After(from): // another read would return the same items, or only the overlap
 	case rest.IsZero():
 		next = feedCursor{Until: from, Seen: seen, Rest: last.Rest, End: last.End}
 	default:
 		next = feedCursor{Until: from, Seen: seen, Rest: rest, End: end}
 		for _, item := range items {
-			if at := f.at(item); at.After(rest.Add(time.Second)) && at.Before(end.Add(-f.lag-time.Second)) { // in no later window
+			if at := f.at(item); at.After(rest.Add(time.Second)) && at.Before(end.Add(-f.lag-time.Second)) { // cannot appear in a later window
 				delete(seen, f.hash(item))
 			}
 		}
 		if tooMany {
-			listErr = nil // nothing is left out
+			listErr = nil // nothing is lost: the rest is read next time
 		}
 	}
 	if unfinished := listErr != nil && !tooMany || !next.Rest.IsZero(); unfinished || !last.Rest.IsZero() {
 		for h := range last.Seen {
-			if len(seen) < seenMax { // beyond it a log may be stored twice
+			if len(seen) < seenMax { // beyond this limit a log may be stored twice
 				seen[h] = true
 			}
 		}
@@ -95,17 +96,18 @@ func (f feed[T]) poll(ctx context.Context, r *reader) error {
 
 func (f feed[T]) hash(item T) uint64 {
 	h := fnv.New64a()
-	_, _ = h.Write([]byte(f.id(item))) // a hash takes everything
+	_, _ = h.Write([]byte(f.id(item))) // writing to a hash never fails
 	return h.Sum64()
 }
 
-// unreadEnd returns where the unread part of a window ends, if the items show that the list runs from the newest to the oldest.
+// unreadEnd returns the end of the unread part of a window, if the items show that the list is ordered newest first.
+// Otherwise it returns the zero time.
 func (f feed[T]) unreadEnd(items []T, from, to time.Time) time.Time {
 	if f.at == nil || len(items) == 0 || !slices.IsSortedFunc(items, func(a, b T) int { return f.at(b).Compare(f.at(a)) }) {
 		return time.Time{}
 	}
 	newest, oldest := f.at(items[0]), f.at(items[len(items)-1])
-	rest := oldest.Add(time.Second) // the next page may have more of the same second
+	rest := oldest.Add(time.Second) // the next page may have more items from the same second
 	if !newest.After(oldest) || !rest.After(from) || !rest.Before(to) {
 		return time.Time{}
 	}

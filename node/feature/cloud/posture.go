@@ -23,7 +23,7 @@ const (
 	topCount       = 5
 )
 
-// tenantSummary is what the sites above know of a tenant.
+// tenantSummary is the data about a tenant that is replicated to the sites above.
 type tenantSummary struct {
 	Name     string       `json:"name"`
 	Platform string       `json:"platform"`
@@ -51,7 +51,7 @@ func (r *reader) summarizeTenant() tenantSummary {
 	if r.tenant.Provider != "" {
 		return o
 	}
-	for _, m := range r.cfg.KnownMachines() { // without an API, its machines are those that traffic has shown
+	for _, m := range r.cfg.KnownMachines() { // without an API, the tenant's machines are those seen in traffic
 		tenant, vpc, _ := strings.Cut(m.Zone, "/")
 		if tenant != r.tenant.ID {
 			continue
@@ -65,14 +65,15 @@ func (r *reader) summarizeTenant() tenantSummary {
 	return o
 }
 
-// Filter chooses what a Posture is about. What is empty does not filter.
+// Filter selects the subject of a Posture. Empty fields do not filter.
 type Filter struct {
 	Scope  triage.Scope `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 	Within string       `query:"within" maxLength:"256" doc:"the key of a platform, a tenant or a VPC"`
 	View   string       `query:"view" enum:"boundary,in-vpc,inter-vpc,management" doc:"narrows everything but the four views themselves"`
 }
 
-// Figures are those of the last 24 hours for a view, a platform, a tenant or a VPC. What passes between two counts for both, and once for what holds both.
+// Figures holds the last 24 hours' statistics of a view, a platform, a tenant or a VPC. Traffic between two of them
+// counts for both, and once for a row that contains both.
 type Figures struct {
 	Key       string `json:"key"`
 	Name      string `json:"name,omitempty"`
@@ -91,7 +92,7 @@ type Probe struct {
 	Volume
 }
 
-// Posture is how clouds have fared in the last 24 hours.
+// Posture summarizes the traffic and alerts of clouds over the last 24 hours.
 type Posture struct {
 	Views      []*Figures          `json:"views"`
 	Platforms  []*Figures          `json:"platforms" doc:"the worst first, as tenants and VPCs"`
@@ -107,7 +108,7 @@ type Posture struct {
 	ZoneError  string              `json:"trouble,omitempty" doc:"why VPCs are not told apart as they should be"`
 }
 
-// Posture sums up all tenants.
+// Posture summarizes all tenants.
 func (svc *Service) Posture(ctx context.Context, f Filter) (Posture, error) {
 	p, err := svc.posture(ctx, f, func(identity.Site, *Tenant) bool { return true })
 	svc.mu.Lock()
@@ -118,7 +119,7 @@ func (svc *Service) Posture(ctx context.Context, f Filter) (Posture, error) {
 	return p, err
 }
 
-// PostureOf sums up the tenants of some units of this site, and tells nothing of any other.
+// PostureOf summarizes the tenants of the given units of this site, and reveals nothing about other tenants.
 func (svc *Service) PostureOf(ctx context.Context, f Filter, units []string) (Posture, error) {
 	p, err := svc.posture(ctx, f, func(site identity.Site, t *Tenant) bool {
 		return site == svc.cfg.Site && t.Unit != "" && slices.Contains(units, t.Unit)
@@ -127,15 +128,15 @@ func (svc *Service) PostureOf(ctx context.Context, f Filter, units []string) (Po
 	return p, err
 }
 
-// postureBuilder makes a Posture.
+// postureBuilder builds a Posture.
 type postureBuilder struct {
 	Posture
 	Filter
 	service     *Service
 	since       time.Time
-	tenantSites map[string][]identity.Site // of each tenant's ID, chosen or not
-	rows        map[string][]*Figures      // by site/zone: its platform, its tenant, and if it is one its VPC
-	interVPC    map[*Figures]bool          // VPCs that have to do with others
+	tenantSites map[string][]identity.Site // by tenant ID: the sites that have such a tenant, selected or not
+	rows        map[string][]*Figures      // by site/zone: the rows of its platform, its tenant and, for a VPC, the VPC
+	interVPC    map[*Figures]bool          // VPCs with traffic or alerts to or from other VPCs
 }
 
 func (svc *Service) posture(ctx context.Context, f Filter, include func(identity.Site, *Tenant) bool) (Posture, error) {
@@ -237,7 +238,8 @@ func (b *postureBuilder) addInstances(tenants []string) error {
 	return nil
 }
 
-// rowsOf returns the rows of a zone as some site names it: its tenant is that site's, or else that of the nearest above.
+// rowsOf returns the rows of a zone as named by the origin site. The zone's tenant is the origin's own, or else that of
+// the nearest site above.
 func (b *postureBuilder) rowsOf(origin identity.Site, name string) []*Figures {
 	tenant, _, isVPC := strings.Cut(name, "/")
 	var home identity.Site
@@ -252,7 +254,7 @@ func (b *postureBuilder) rowsOf(origin identity.Site, name string) []*Figures {
 	return b.rows[home.String()+"/"+tenant+"/"]
 }
 
-// add counts something once in each row that its way touches, and tells whether the filter chooses it.
+// add calls count once for each row that the zone pair touches, and reports whether the filter selects the pair.
 func (b *postureBuilder) add(origin identity.Site, w zonePair, count func(*Figures)) bool {
 	view, from, to := b.view(w.View), b.rowsOf(origin, w.From), b.rowsOf(origin, w.To)
 	if view == nil || len(from)+len(to) == 0 {
@@ -288,7 +290,7 @@ func (b *postureBuilder) addTraffic(it lwwstore.Item[hourlyTraffic]) bool {
 	if probe.Flows == 0 {
 		return true
 	}
-	if last := len(b.Probes) - 1; last >= 0 && b.Probes[last].Node == probe.Node { // the hours of a node come in order
+	if last := len(b.Probes) - 1; last >= 0 && b.Probes[last].Node == probe.Node { // a node's hours arrive in order
 		probe.add(b.Probes[last].Volume)
 		b.Probes = b.Probes[:last]
 	}

@@ -21,22 +21,22 @@ import (
 	"fengsui/node/feature/cloud/provider"
 )
 
-// Detector names the alerts, and is the dataset of the logs, that come from clouds.
+// Detector is the detector name of alerts from clouds, and the dataset of their logs.
 const Detector = "cloud"
 
 const (
 	syncInterval         = 5 * time.Minute
 	pollInterval         = 15 * time.Second
-	maxConcurrentTenants = 8 // tenants
+	maxConcurrentTenants = 8
 	failuresBeforeAlert  = 3
-	maxCatchUpWindow     = 6 * time.Hour // of a trail in one reading, after a cut
-	findingAlertsMax     = 500           // findings of a tenant in one reading; all are logs
-	// How late clouds list what has happened.
+	maxCatchUpWindow     = 6 * time.Hour // of a feed in one sync, after an outage
+	findingAlertsMax     = 500           // per tenant and sync; all findings are also stored as logs
+	// The maximum delays with which clouds list audit events and findings.
 	auditLag    = 30 * time.Minute
 	findingsLag = day
 )
 
-// Reading is how a tenant's cloud was last read.
+// Reading is the result of the last sync with a tenant's cloud.
 type Reading struct {
 	Of       uint32            `json:"of" doc:"the version of the tenant"`
 	At       time.Time         `json:"at,omitzero"`
@@ -80,7 +80,7 @@ type reader struct {
 	reading Reading
 }
 
-// read reads a tenant's cloud if that is due. A part that fails does not keep the others from being read.
+// read syncs a tenant's cloud if that is due. A failure in one part does not stop the other parts.
 func (svc *Service) read(ctx context.Context, t *Tenant, now time.Time) (err error) {
 	r := reader{Service: svc, tenant: t, now: now}
 	if r.reading, _, err = svc.readings.Get(svc.cfg.Site, t.ID); err != nil || !svc.cfg.IsLeader() || r.reading.Of == t.Version && now.Sub(r.reading.At) < syncInterval {
@@ -132,7 +132,7 @@ func (r *reader) syncAssets(ctx context.Context) (err error) {
 		}
 		r.tenantResources, err = h, r.updateZones()
 	}
-	// The inventory has one machine an address, so it is told only of addresses that are this VPC's alone.
+	// The inventory has one machine per address, so it gets only addresses that belong to this VPC alone.
 	var sightings []asset.Sighting
 	for _, in := range h.Instances {
 		for _, a := range slices.Concat(in.Private, in.Public) {
@@ -144,7 +144,7 @@ func (r *reader) syncAssets(ctx context.Context) (err error) {
 	return errors.Join(err, r.cfg.AddSightings(sightings...))
 }
 
-// plausibleTime is when something happened, or now where the cloud's word for it cannot be right.
+// plausibleTime returns at, or the current time if the cloud's timestamp is in the future or more than 90 days old.
 func (r *reader) plausibleTime(at time.Time) time.Time {
 	if at.After(r.now) || r.now.Sub(at) > 90*day {
 		return r.now
@@ -201,7 +201,7 @@ func (r *reader) syncAuditLogs(ctx context.Context) error {
 	return errors.Join(regional.poll(ctx, r), global.poll(ctx, r))
 }
 
-// loginActions are the names of acts that are attempts to log in.
+// loginActions are the names of audit events that are login attempts.
 var loginActions = strings.Fields(`consolesignin consolelogin login loginfailed scanqrcodelogin scanqrcodeloginfailed oidcloginsuccess oidcloginfailed
 	iamuserssologinsuccess iamuserssologinfailed`)
 
@@ -261,7 +261,7 @@ func findingEvent(e *event.Event, f provider.Finding) time.Time {
 	return f.At
 }
 
-// locate says in which VPC a finding is, if that is known, and to which view it belongs.
+// locate returns the VPC of a finding, if known, and the view that it belongs to.
 func (r *tenantResources) locate(f provider.Finding) (vpc string, class zone.Kind) {
 	for _, in := range r.Instances {
 		if in.ID == f.Instance || vpc == "" && slices.Contains(in.Private, f.Host) {
@@ -280,7 +280,7 @@ func (r *tenantResources) locate(f provider.Finding) (vpc string, class zone.Kin
 	return vpc, zone.Boundary
 }
 
-// raise labels an alert as a sensor would have. Without a VPC it is about the tenant as a whole.
+// raise labels an alert as a sensor would, and raises it. An alert without a VPC concerns the whole tenant.
 func (r *reader) raise(a *alert.Alert, chinese, vpc string, class zone.Kind) {
 	a.Detector, a.Entity, a.Severity, a.Metadata = Detector, "cloud:"+r.tenant.ID, int(a.Grade), map[string][]string{"title_zh": {chinese}}
 	path := zone.Path{Dst: &zone.Zone{Name: r.tenant.ID + "/" + vpc}, Class: class}

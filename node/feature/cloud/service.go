@@ -29,7 +29,7 @@ import (
 
 const (
 	tenantsMax = 500
-	vpcsMax    = 100 // of a tenant
+	vpcsMax    = 100 // per tenant
 	day        = 24 * time.Hour
 )
 
@@ -52,7 +52,7 @@ type VPC struct {
 	Management bool     `json:"management,omitempty" doc:"the cloud is run from it"`
 }
 
-// Config is what a Service needs.
+// Config configures a Service.
 type Config struct {
 	Site         identity.Site
 	Node         string
@@ -60,20 +60,21 @@ type Config struct {
 	Docs         *docstore.Store
 	Observations *lwwstore.Store
 	Directory    func() (*directory.View, error)
-	Zones        *zone.Table // of the configuration; VPCs are added to it
+	Zones        *zone.Table // the configured zones; VPCs are added to them
 	IsLeader     func() bool
 	Logger       *slog.Logger
 
-	SetDetector   func(engine.Detector) // shows it all events; nil ends that
+	SetDetector   func(engine.Detector) // installs a detector that sees all events; nil removes it
 	AddSightings  func(...asset.Sighting) error
-	KnownMachines func() []*asset.Machine                   // of this site
-	Record        func(context.Context, *event.Batch) error // returns when they are on disk
+	KnownMachines func() []*asset.Machine                   // the machines of this site
+	Record        func(context.Context, *event.Batch) error // returns when the events are on disk
 	Raise         func(*alert.Alert)
-	// Alerts hands over a portion of the alerts since a time that it has not handed over before, and says whether that was all.
+	// Alerts passes the next batch of alerts since the given time to take, each alert only once. It reports whether no
+	// more alerts remain.
 	Alerts func(ctx context.Context, since time.Time, take func(t Threat, labels map[string][]string)) (whole bool, err error)
 }
 
-// Service is the clouds of a site and of those below it.
+// Service monitors the clouds of a site and of the sites below it.
 type Service struct {
 	cfg       Config
 	tenants   *docstore.Collection[*Tenant]
@@ -88,10 +89,10 @@ type Service struct {
 	mu      sync.Mutex
 	owners  prefixOwners
 	tapped  bool
-	zoneErr error // why the VPCs are not among the zones
+	zoneErr error // why the VPCs could not be added to the zones
 }
 
-// New returns a Service. It reads nothing before it is asked.
+// New returns a Service. It reads nothing until it is used.
 func New(cfg Config) *Service {
 	return &Service{
 		cfg: cfg, tenants: docstore.Open[*Tenant](cfg.Docs, "cloud tenants", tenantsMax),
@@ -104,7 +105,7 @@ func New(cfg Config) *Service {
 	}
 }
 
-// Together they make the name of a zone, which has 64 bytes.
+// A tenant ID and a VPC ID together form a zone name, which is limited to 64 bytes.
 var (
 	tenantID = regexp.MustCompile(`^[a-z0-9][a-z0-9-]{0,23}$`)
 	vpcID    = regexp.MustCompile(`^[\w-]{1,39}$`)
@@ -137,14 +138,14 @@ func (t *Tenant) check() error {
 	return err
 }
 
-// Save enters a tenant or a new version of one. Its cloud is read at once.
+// Save stores a new tenant or a new version of one. Its cloud is synced at once.
 func (svc *Service) Save(ctx context.Context, t Tenant) error {
 	view, errView := svc.cfg.Directory()
 	all, err := svc.tenants.All()
 	if err = errors.Join(errView, err); err != nil {
 		return err
 	}
-	if old := all[t.ID]; old != nil && old.Endpoint == t.Endpoint && old.KeyID == t.KeyID { // who lacks the secret must not have signed requests sent elsewhere
+	if old := all[t.ID]; old != nil && old.Endpoint == t.Endpoint && old.KeyID == t.KeyID { // a user who lacks the secret must not be able to redirect signed requests
 		t.Secret = cmp.Or(t.Secret, old.Secret)
 	}
 	if err := t.check(); err != nil {
@@ -168,7 +169,7 @@ func (svc *Service) Save(ctx context.Context, t Tenant) error {
 	return svc.cfg.Docs.Commit(ctx, "cloud tenant "+t.ID, "saved; unit: "+cmp.Or(t.Unit, "none"), svc.tenants.Put(&t))
 }
 
-// Remove forgets a tenant and its key. Its logs and alerts stay.
+// Remove deletes a tenant and its key. Its logs and alerts are kept.
 func (svc *Service) Remove(ctx context.Context, id string) error {
 	t, err := svc.tenants.Get(id)
 	if err == nil {
@@ -180,7 +181,7 @@ func (svc *Service) Remove(ctx context.Context, id string) error {
 	return errors.Join(svc.readings.Delete(id), svc.resources.Delete(id), svc.summaries.Delete(id))
 }
 
-// Connection is a tenant without its secret, and how its cloud was last read.
+// Connection is a tenant without its secret, and the result of its last sync.
 type Connection struct {
 	Tenant  Tenant  `json:"tenant"`
 	Reading Reading `json:"reading"`

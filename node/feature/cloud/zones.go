@@ -18,13 +18,14 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// tenantResources is what a tenant's cloud has said it has.
+// tenantResources holds the networks and instances that a tenant's cloud reported.
 type tenantResources struct {
 	Networks  []provider.Network  `json:"networks"`
 	Instances []provider.Instance `json:"instances"`
 }
 
-// mergeVPCs joins what people and the cloud say of a tenant's VPCs. Those of people come first, in their order.
+// mergeVPCs merges the VPCs that users entered with those that the cloud reported. The entered ones come first, in
+// their original order.
 func (r *tenantResources) mergeVPCs(t *Tenant) []VPC {
 	list := slices.Clone(t.VPCs)
 	for _, n := range r.Networks {
@@ -43,13 +44,13 @@ func (r *tenantResources) mergeVPCs(t *Tenant) []VPC {
 
 func parsePrefixes(texts []string) (list []netip.Prefix) {
 	for _, text := range texts {
-		p, _ := scanpermit.ParseNetwork(text) // checked when it was entered
+		p, _ := scanpermit.ParseNetwork(text) // validated when it was entered
 		list = append(list, p)
 	}
 	return list
 }
 
-// prefixOwners says which VPC has a network or an address; "" where several have.
+// prefixOwners maps a network or an address to the VPC that has it, or to "" if several VPCs do.
 type prefixOwners map[netip.Prefix]string
 
 func (o prefixOwners) add(name string, networks ...netip.Prefix) {
@@ -64,8 +65,9 @@ func (o prefixOwners) add(name string, networks ...netip.Prefix) {
 
 func hostPrefix(a netip.Addr) netip.Prefix { return netip.PrefixFrom(a, a.BitLen()) }
 
-// buildZones makes a zone of each VPC. Outside its tunnels it has the networks that people have given it, and its public addresses. Private ones that only its
-// cloud names are the tenant's own choice: by them it could have its neighbour's alerts shown to itself.
+// buildZones makes a zone for each VPC. Outside its tunnels, a zone matches only the networks that users have assigned
+// to it, and its public addresses. Private addresses that only the cloud reports are left out: the tenant chooses them,
+// and could use them to see another tenant's alerts.
 func (svc *Service) buildZones(tenants map[string]*Tenant) (list []zone.Zone, owners prefixOwners, err error) {
 	owners = prefixOwners{}
 	for _, id := range slices.Sorted(maps.Keys(tenants)) {
@@ -103,7 +105,7 @@ func (svc *Service) buildZones(tenants map[string]*Tenant) (list []zone.Zone, ow
 	return slices.DeleteFunc(list, func(z zone.Zone) bool { return len(z.VNIs)+len(z.Anywhere) == 0 }), owners, nil
 }
 
-// owns tells whether an address is one VPC's alone.
+// owns reports whether an address belongs to the given VPC alone.
 func (svc *Service) owns(vpc string, a netip.Addr) bool {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
@@ -111,7 +113,7 @@ func (svc *Service) owns(vpc string, a netip.Addr) bool {
 	return svc.owners[hostPrefix(a)] == vpc && (enclosing == nil || enclosing.Name == vpc || !strings.Contains(enclosing.Name, "/"))
 }
 
-// updateZones puts the VPCs among the zones, and has their traffic counted if there are any.
+// updateZones adds the VPCs to the zone table, and turns traffic counting on if there are any.
 func (svc *Service) updateZones() error {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
@@ -131,7 +133,8 @@ func (svc *Service) updateZones() error {
 	return svc.zoneErr
 }
 
-// Run keeps the zones current, writes down their traffic, and reads the clouds while this node leads, until ctx ends. Without clouds it sleeps.
+// Run keeps the zones current, stores their traffic, and syncs the clouds while this node is the leader, until ctx
+// ends. It is idle while there are no clouds.
 func (svc *Service) Run(ctx context.Context) error {
 	resourcesChanged := make(chan struct{}, 1)
 	if err := svc.resources.Watch(func(lwwstore.Item[tenantResources]) { notify(resourcesChanged) }); err != nil {
