@@ -87,10 +87,10 @@ func postureText(x assettext.Text, p cloud.Posture) string {
 	if len(p.Tenants) == 0 {
 		return x.T("no tenant is known here; enter one with: fengsui cloud set\n")
 	}
-	figures := func(of string, rows []*cloud.Figures) string {
-		return assettext.Table(x, rows, []string{of, "machines", "public", "flows", "bytes", "critical", "high", "medium", "low"}, func(f *cloud.Figures) []any {
+	statsTable := func(heading string, rows []*cloud.Figures) string {
+		return assettext.Table(x, rows, []string{heading, "machines", "public", "flows", "bytes", "critical", "high", "medium", "low"}, func(f *cloud.Figures) []any {
 			key := f.Key
-			if of == "view" {
+			if heading == "view" {
 				key = x.T(key)
 			}
 			if f.Unread {
@@ -102,6 +102,6 @@ func postureText(x assettext.Text, p cloud.Posture) string {
 	if p.ZoneError = x.Message(p.ZoneError); p.Incomplete {
 		p.ZoneError += x.T(" not everything is counted")
 	}
-	return figures("view", p.Views) + figures("platform", p.Platforms) + figures("tenant", p.Tenants) + figures("vpc", p.VPCs) + x.T("Probes\n") +
+	return statsTable("view", p.Views) + statsTable("platform", p.Platforms) + statsTable("tenant", p.Tenants) + statsTable("vpc", p.VPCs) + x.T("Probes\n") +
 		assettext.Table(x, p.Probes, []string{"node", "last", "flows", "bytes"}, func(p *cloud.Probe) []any { return []any{p.Node, assettext.FormatTime(p.Last), p.Flows, p.Bytes} }) + x.Facts("trouble", p.ZoneError)
 }

@@ -54,7 +54,7 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
-	const portion = 100_000 // alerts that one caller waits for
+	const alertBatchSize = 100_000 // alerts that one caller waits for
 	sweep := m.records.Reader.Sweep()
 	m.svc = cloud.New(cloud.Config{
 		Site: m.Site, Node: m.Config.Node, Tree: &m.Lineage, Observations: m.Observations, Directory: m.dispatch.Service.Directory.View, Zones: m.enrich.Zones,
@@ -63,7 +63,7 @@ func (m *Module) open(h *module.Host) error {
 		SetDetector: func(d engine.Detector) { m.detection.Rules.Use("clouds", d) }, AddSightings: m.assets.Service.AddSightings, Record: m.recordCloud, Raise: m.sensor.Raise,
 		KnownMachines: func() []*asset.Machine { return m.assets.Service.Machines(m.Site) },
 		Alerts: func(ctx context.Context, since time.Time, take func(cloud.Threat, map[string][]string)) (bool, error) {
-			return sweep.Next(ctx, since, portion, func(a *api.Alert) {
+			return sweep.Next(ctx, since, alertBatchSize, func(a *api.Alert) {
 				from, to := a.Ends(a.SrcIP, a.DestIP)
 				take(cloud.Threat{ID: a.ID, Origin: identity.Site(a.Origin), At: a.Detected, Level: a.Level, Msg: a.Msg, Source: from, Target: to}, a.Metadata)
 			})
@@ -85,10 +85,10 @@ func (m *Module) recordCloud(ctx context.Context, b *event.Batch) error {
 		return err
 	}
 	var e event.Event
-	judge := m.collector.JudgeLogs()
+	evaluator := m.collector.JudgeLogs()
 	for i := range b.Len() {
 		b.Event(i, &e)
-		judge.Event(&e)
+		evaluator.Event(&e)
 	}
 	return m.events.Logs().Commit(ctx)
 }
