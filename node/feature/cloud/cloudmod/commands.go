@@ -74,7 +74,7 @@ func cloudPostureCommand() command.Command {
 		})
 }
 
-// tenantsText lists tenants of clouds.
+// tenantsText formats a list of cloud tenants.
 func tenantsText(x assettext.Text, list []cloud.Connection) string {
 	return assettext.Table(x, list, []string{"id", "name", "platform", "provider", "read", "logs", "findings", "trouble…"}, func(c cloud.Connection) []any {
 		t, r := c.Tenant, c.Reading
@@ -82,7 +82,7 @@ func tenantsText(x assettext.Text, list []cloud.Connection) string {
 	})
 }
 
-// postureText is the figures of clouds.
+// postureText formats the statistics of clouds.
 func postureText(x assettext.Text, p cloud.Posture) string {
 	if len(p.Tenants) == 0 {
 		return x.T("no tenant is known here; enter one with: fengsui cloud set\n")

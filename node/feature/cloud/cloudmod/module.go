@@ -54,7 +54,7 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
-	const alertBatchSize = 100_000 // alerts that one caller waits for
+	const alertBatchSize = 100_000 // alerts read per call, while the caller waits
 	sweep := m.records.Reader.Sweep()
 	m.svc = cloud.New(cloud.Config{
 		Site: m.Site, Node: m.Config.Node, Tree: &m.Lineage, Observations: m.Observations, Directory: m.dispatch.Service.Directory.View, Zones: m.enrich.Zones,
@@ -79,7 +79,7 @@ func commands() []command.Command {
 	return command.At(310, cloudSetCommand(), cloudListCommand(), cloudRemoveCommand(), cloudPostureCommand())
 }
 
-// recordCloud keeps a cloud's logs, and shows them to the rules like any others.
+// recordCloud stores a cloud's logs, and evaluates the detection rules on them as on any other logs.
 func (m *Module) recordCloud(ctx context.Context, b *event.Batch) error {
 	if err := m.events.Journal.Append(ctx, b); err != nil {
 		return err
