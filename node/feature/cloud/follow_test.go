@@ -29,9 +29,9 @@ func kindOf(b *event.Batch, i int) string {
 }
 
 // writes are n acts a second apart, the newest of which stops the trail.
-func writes(cloud string, n int, end time.Time) (acts []provider.Act) {
+func writes(cloud string, n int, end time.Time) (acts []provider.AuditEvent) {
 	for i := range n {
-		acts = append(acts, provider.Act{ID: fmt.Sprint("w", i), Name: "RebootInstance", At: end.Add(-time.Duration(i) * time.Second)})
+		acts = append(acts, provider.AuditEvent{ID: fmt.Sprint("w", i), Name: "RebootInstance", At: end.Add(-time.Duration(i) * time.Second)})
 	}
 	acts[0].Name = map[string]string{"alibaba": "StopLogging", "huawei": "deleteTracker", "tencent": "DeleteAudit"}[cloud]
 	return acts
@@ -104,7 +104,7 @@ func TestPagesBeforeAFailureAreKeptAndTheRestFollows(t *testing.T) {
 		}
 		s.wantActs(260, "")
 		cloud.Throttle(nil)
-		cloud.Record(provider.Act{ID: "later", Name: "RebootInstance", At: s.now})
+		cloud.Record(provider.AuditEvent{ID: "later", Name: "RebootInstance", At: s.now})
 		s.again("portal")
 		s.wantActs(261, "")
 	})
@@ -116,8 +116,8 @@ func TestHuaweisLoginsComeFromTheCentralRegion(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			s, access := newSite(t), cloud.Access
 			cloud.Record(
-				provider.Act{ID: "1", Service: "ECS", Name: "rebootServer", At: s.now}, provider.Act{ID: "2", Service: "IAM", Name: "loginFailed", At: s.now},
-				provider.Act{ID: "3", Service: "IAM", Name: "login", At: s.now}, provider.Act{ID: "4", Service: "IAM", Name: "createCredential", At: s.now},
+				provider.AuditEvent{ID: "1", Service: "ECS", Name: "rebootServer", At: s.now}, provider.AuditEvent{ID: "2", Service: "IAM", Name: "loginFailed", At: s.now},
+				provider.AuditEvent{ID: "3", Service: "IAM", Name: "login", At: s.now}, provider.AuditEvent{ID: "4", Service: "IAM", Name: "createCredential", At: s.now},
 			)
 			access.CentralProject = "mistyped"
 			s.enter("portal", Tenant{Access: access})
@@ -141,17 +141,17 @@ func TestInterruptedListsLoseAndRepeatNothing(t *testing.T) {
 	for seed := range uint64(20) {
 		random, r := rand.New(rand.NewPCG(seed, 0)), &reader{Service: s.Service, tenant: &Tenant{}, now: s.now.Truncate(time.Second)}
 		newestFirst, calm, taken := seed%4 != 0, true, map[string]int{}
-		var all []provider.Act
-		f := feed[provider.Act]{name: fmt.Sprint(seed), lag: auditLag, id: func(a provider.Act) string { return a.ID }, at: func(a provider.Act) time.Time { return a.At }}
-		f.handle = func(acts []provider.Act) error {
+		var all []provider.AuditEvent
+		f := feed[provider.AuditEvent]{name: fmt.Sprint(seed), lag: auditLag, id: func(a provider.AuditEvent) string { return a.ID }, at: func(a provider.AuditEvent) time.Time { return a.At }}
+		f.handle = func(acts []provider.AuditEvent) error {
 			for _, a := range acts {
 				taken[a.ID]++
 			}
 			return nil
 		}
-		f.list = func(_ context.Context, from, to time.Time) ([]provider.Act, error) {
-			acts := slices.DeleteFunc(slices.Clone(all), func(a provider.Act) bool { return a.At.Before(from) || a.At.After(to) })
-			if slices.SortFunc(acts, func(a, b provider.Act) int { return a.At.Compare(b.At) }); newestFirst {
+		f.list = func(_ context.Context, from, to time.Time) ([]provider.AuditEvent, error) {
+			acts := slices.DeleteFunc(slices.Clone(all), func(a provider.AuditEvent) bool { return a.At.Before(from) || a.At.After(to) })
+			if slices.SortFunc(acts, func(a, b provider.AuditEvent) int { return a.At.Compare(b.At) }); newestFirst {
 				slices.Reverse(acts)
 			}
 			if n := random.IntN(200); !calm && n < len(acts) {
@@ -163,7 +163,7 @@ func TestInterruptedListsLoseAndRepeatNothing(t *testing.T) {
 			_ = f.poll(t.Context(), r) // the counts tell
 			r.now, calm = r.now.Add(syncInterval*time.Duration(1+random.IntN(9))), poll >= 22
 			for i := 0; i < 40 && !calm; i++ {
-				all = append(all, provider.Act{ID: fmt.Sprint(len(all)), At: r.now.Add(-time.Duration(random.IntN(60)) * 10 * time.Second)})
+				all = append(all, provider.AuditEvent{ID: fmt.Sprint(len(all)), At: r.now.Add(-time.Duration(random.IntN(60)) * 10 * time.Second)})
 			}
 		}
 		for _, a := range all {
@@ -178,11 +178,11 @@ func TestMoreThanAPollHoldsIsReadInTheNext(t *testing.T) {
 	s, taken := newSite(t), 0
 	r := &reader{Service: s.Service, tenant: &Tenant{}, now: s.now}
 	all := writes("alibaba", 15_000, s.now.Add(maxCatchUpWindow))
-	f := feed[provider.Act]{
-		lag: auditLag, id: func(a provider.Act) string { return a.ID }, at: func(a provider.Act) time.Time { return a.At },
-		handle: func(acts []provider.Act) error { taken += len(acts); return nil },
-		list: func(_ context.Context, from, to time.Time) ([]provider.Act, error) {
-			acts := slices.DeleteFunc(slices.Clone(all), func(a provider.Act) bool { return a.At.Before(from) || a.At.After(to) })
+	f := feed[provider.AuditEvent]{
+		lag: auditLag, id: func(a provider.AuditEvent) string { return a.ID }, at: func(a provider.AuditEvent) time.Time { return a.At },
+		handle: func(acts []provider.AuditEvent) error { taken += len(acts); return nil },
+		list: func(_ context.Context, from, to time.Time) ([]provider.AuditEvent, error) {
+			acts := slices.DeleteFunc(slices.Clone(all), func(a provider.AuditEvent) bool { return a.At.Before(from) || a.At.After(to) })
 			if len(acts) > 10_000 {
 				return acts[:10_000], provider.ErrTooMany
 			}

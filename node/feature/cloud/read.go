@@ -177,11 +177,11 @@ func recordEvents[T any](ctx context.Context, r *reader, items []T, fill func(*e
 }
 
 func (r *reader) syncAuditLogs(ctx context.Context) error {
-	regional := feed[provider.Act]{
-		name: "acts", lag: auditLag, list: r.cloud.Acts,
-		id: func(a provider.Act) string { return fmt.Sprint(a.ID, a.At, a.Name) }, at: func(a provider.Act) time.Time { return a.At },
+	regional := feed[provider.AuditEvent]{
+		name: "acts", lag: auditLag, list: r.cloud.AuditEvents,
+		id: func(a provider.AuditEvent) string { return fmt.Sprint(a.ID, a.At, a.Name) }, at: func(a provider.AuditEvent) time.Time { return a.At },
 	}
-	regional.handle = func(acts []provider.Act) error {
+	regional.handle = func(acts []provider.AuditEvent) error {
 		if err := recordEvents(ctx, r, acts, actEvent); err != nil {
 			return err
 		}
@@ -197,7 +197,7 @@ func (r *reader) syncAuditLogs(ctx context.Context) error {
 		return nil
 	}
 	global := regional
-	global.name, global.list = "global acts", r.cloud.GlobalActs
+	global.name, global.list = "global acts", r.cloud.GlobalAuditEvents
 	return errors.Join(regional.poll(ctx, r), global.poll(ctx, r))
 }
 
@@ -205,7 +205,7 @@ func (r *reader) syncAuditLogs(ctx context.Context) error {
 var loginActions = strings.Fields(`consolesignin consolelogin login loginfailed scanqrcodelogin scanqrcodeloginfailed oidcloginsuccess oidcloginfailed
 	iamuserssologinsuccess iamuserssologinfailed`)
 
-func actEvent(e *event.Event, a provider.Act) time.Time {
+func actEvent(e *event.Event, a provider.AuditEvent) time.Time {
 	category, outcome := "configuration", "success"
 	if slices.Contains(loginActions, strings.ToLower(a.Name)) {
 		category = "authentication"

@@ -25,50 +25,50 @@ var (
 	trailInTokyo = []string{"ap-northeast-2-pop", "eu-west-1-oxs", "rus-west-1-pop"}
 )
 
-// public is a service's address on the public cloud.
-func (c alibaba) public(service string) string {
+// publicURL is a service's address on the public cloud.
+func (a alibaba) publicURL(service string) string {
 	switch {
 	case service == "tds", // Security Center has one host for all of the mainland
-		(service == "vpc" || service == "ecs") && strings.Contains(c.Region, "-gov-"),
-		service == "actiontrail" && slices.Contains(trailAtCentre, c.Region):
+		(service == "vpc" || service == "ecs") && strings.Contains(a.Region, "-gov-"),
+		service == "actiontrail" && slices.Contains(trailAtCentre, a.Region):
 		return "https://{service}.aliyuncs.com"
-	case service == "actiontrail" && slices.Contains(trailInTokyo, c.Region):
+	case service == "actiontrail" && slices.Contains(trailInTokyo, a.Region):
 		return "https://{service}.ap-northeast-1.aliyuncs.com"
 	}
 	return "https://{service}.{region}.aliyuncs.com"
 }
 
 // pages lists what an action has at a path. counter names the parameter that numbers its pages; without one they go by token.
-func (c alibaba) pages(ctx context.Context, service, version, action, path, counter string, query url.Values) pager {
+func (a alibaba) pages(ctx context.Context, service, version, action, path, pageParam string, query url.Values) pager {
 	return func(number int, token string) ([]value, string, error) {
-		if counter != "" {
-			query.Set(counter, strconv.Itoa(number+1))
+		if pageParam != "" {
+			query.Set(pageParam, strconv.Itoa(number+1))
 			query.Set("PageSize", strconv.Itoa(pageSize))
 		} else if query.Set("MaxResults", strconv.Itoa(pageSize)); token != "" {
 			query.Set("NextToken", token)
 		}
 		member, _, _ := strings.Cut(path, ".")
-		answer, err := c.do(ctx, action, member, func() (*http.Request, error) {
-			r, err := http.NewRequestWithContext(ctx, http.MethodPost, c.origin(service, c.public(service))+"/?"+strings.ReplaceAll(query.Encode(), "+", "%20"), nil)
+		answer, err := a.do(ctx, action, member, func() (*http.Request, error) {
+			r, err := http.NewRequestWithContext(ctx, http.MethodPost, a.baseURL(service, a.publicURL(service))+"/?"+strings.ReplaceAll(query.Encode(), "+", "%20"), nil)
 			if err != nil {
 				return nil, err
 			}
 			r.Header.Set("Accept", "application/json")
 			r.Header.Set("X-Acs-Action", action)
 			r.Header.Set("X-Acs-Version", version)
-			cloudsign.Alibaba(r, nil, c.key(), time.Now())
+			cloudsign.Alibaba(r, nil, a.key(), time.Now())
 			return r, nil
 		})
 		items := answer.list(path)
-		if counter != "" {
-			return items, whileFull(items), err
+		if pageParam != "" {
+			return items, nextIfFull(items), err
 		}
 		return items, answer.raw("NextToken"), err
 	}
 }
 
-func (c alibaba) Networks(ctx context.Context) ([]Network, error) {
-	return collect(c.pages(ctx, "vpc", "2016-04-28", "DescribeVpcs", "Vpcs.Vpc", "PageNumber", url.Values{"RegionId": {c.Region}}), func(v value) Network {
+func (a alibaba) Networks(ctx context.Context) ([]Network, error) {
+	return collect(a.pages(ctx, "vpc", "2016-04-28", "DescribeVpcs", "Vpcs.Vpc", "PageNumber", url.Values{"RegionId": {a.Region}}), func(v value) Network {
 		return Network{
 			ID: v.text("VpcId"), Name: v.text("VpcName"),
 			Prefixes: v.prefixes("CidrBlock", "Ipv6CidrBlock", "SecondaryCidrBlocks.SecondaryCidrBlock", "Ipv6CidrBlocks.Ipv6CidrBlock/Ipv6CidrBlock"),
@@ -76,40 +76,42 @@ func (c alibaba) Networks(ctx context.Context) ([]Network, error) {
 	})
 }
 
-func (c alibaba) Instances(ctx context.Context) ([]Instance, error) {
-	const cards = "NetworkInterfaces.NetworkInterface/"
-	return collect(c.pages(ctx, "ecs", "2014-05-26", "DescribeInstances", "Instances.Instance", "", url.Values{"RegionId": {c.Region}}), func(v value) Instance {
+func (a alibaba) Instances(ctx context.Context) ([]Instance, error) {
+	const interfaces = "NetworkInterfaces.NetworkInterface/"
+	return collect(a.pages(ctx, "ecs", "2014-05-26", "DescribeInstances", "Instances.Instance", "", url.Values{"RegionId": {a.Region}}), func(v value) Instance {
 		return Instance{
 			ID: v.text("InstanceId"), Name: v.text("InstanceName"), VPC: v.text("VpcAttributes.VpcId"), OS: v.text("OSNameEn", "OSName"), Running: v.text("Status") == "Running",
-			Private: v.addrs("VpcAttributes.PrivateIpAddress.IpAddress", "InnerIpAddress.IpAddress", cards+"PrimaryIpAddress", cards+"PrivateIpSets.PrivateIpSet/PrivateIpAddress"),
+			Private: v.addrs("VpcAttributes.PrivateIpAddress.IpAddress", "InnerIpAddress.IpAddress", interfaces+"PrimaryIpAddress", interfaces+"PrivateIpSets.PrivateIpSet/PrivateIpAddress"),
 			Public:  v.addrs("PublicIpAddress.IpAddress", "EipAddress.IpAddress"),
 		}
 	})
 }
 
-func (c alibaba) Acts(ctx context.Context, from, to time.Time) ([]Act, error) {
+func (a alibaba) AuditEvents(ctx context.Context, from, to time.Time) ([]AuditEvent, error) {
 	query := url.Values{
 		"StartTime": {from.UTC().Format(time.RFC3339)}, "EndTime": {to.UTC().Format(time.RFC3339)}, "LookupAttribute.1.Key": {"EventRW"}, "LookupAttribute.1.Value": {"Write"},
 	}
-	return collect(c.pages(ctx, "actiontrail", "2020-07-06", "LookupEvents", "Events", "", query), func(v value) Act {
-		return Act{
+	return collect(a.pages(ctx, "actiontrail", "2020-07-06", "LookupEvents", "Events", "", query), func(v value) AuditEvent {
+		return AuditEvent{
 			ID: v.text("eventId"), At: v.time("eventTime"), Name: v.text("eventName"), Service: v.text("serviceName"), Resource: v.text("resourceName"),
 			User: v.text("userIdentity.userName", "userIdentity.principalId"), From: v.addr("sourceIpAddress"), Failed: v.text("errorCode") != "",
-			StopsTrail: v.is("eventName", "StopLogging", "DeleteTrail"),
+			StopsTrail: v.equalsAny("eventName", "StopLogging", "DeleteTrail"),
 		}
 	})
 }
 
-func (alibaba) GlobalActs(context.Context, time.Time, time.Time) ([]Act, error) { return nil, nil }
+func (alibaba) GlobalAuditEvents(context.Context, time.Time, time.Time) ([]AuditEvent, error) {
+	return nil, nil
+}
 
-func (c alibaba) Findings(ctx context.Context, from, to time.Time) ([]Finding, error) {
+func (a alibaba) Findings(ctx context.Context, from, to time.Time) ([]Finding, error) {
 	const pending, confirmed, handling, blocking = "1", "4", "16", "512"
 	levels := map[string]alert.Level{"serious": alert.High, "suspicious": alert.Medium, "remind": alert.Low}
-	query := url.Values{"From": {"sas"}, "TimeStart": {local(from)}, "TimeEnd": {local(to)}}
-	return collect(c.pages(ctx, "tds", "2018-12-03", "DescribeSuspEvents", "SuspEvents", "CurrentPage", query), func(v value) Finding {
+	query := url.Values{"From": {"sas"}, "TimeStart": {formatChinaTime(from)}, "TimeEnd": {formatChinaTime(to)}}
+	return collect(a.pages(ctx, "tds", "2018-12-03", "DescribeSuspEvents", "SuspEvents", "CurrentPage", query), func(v value) Finding {
 		return Finding{
 			ID: v.text("Id", "UniqueInfo"), At: v.time("LastTimeStamp", "LastTime"), Kind: v.text("AlarmEventName", "AlarmEventType"), Title: v.text("AlarmEventNameDisplay", "Name"),
-			Level: levels[v.text("Level")], Instance: v.text("InstanceId"), Host: v.addr("IntranetIp"), Settled: !v.is("EventStatus", "", pending, confirmed, handling, blocking),
+			Level: levels[v.text("Level")], Instance: v.text("InstanceId"), Host: v.addr("IntranetIp"), Settled: !v.equalsAny("EventStatus", "", pending, confirmed, handling, blocking),
 		}
 	})
 }

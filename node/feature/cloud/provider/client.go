@@ -20,10 +20,10 @@ import (
 )
 
 const (
-	pageSize  = 50 // the most that all calls take
-	itemsMax  = 10_000
-	answerMax = 8 << 20
-	textMax   = 128
+	pageSize         = 50 // the most that all calls take
+	itemsMax         = 10_000
+	responseBytesMax = 8 << 20
+	textMax          = 128
 )
 
 // ErrTooMany comes with the first items of a list that does not end.
@@ -52,22 +52,22 @@ func newHTTP(provider string, roots *x509.CertPool) *http.Client {
 
 func (c *client) key() cloudsign.Key { return cloudsign.Key{ID: c.KeyID, Secret: c.Secret} }
 
-// in returns the client for another region of the same account.
-func (c *client) in(region string) *client {
+// withRegion returns the client for another region of the same account.
+func (c *client) withRegion(region string) *client {
 	other := *c
 	other.Region = region
 	return &other
 }
 
-func (c *client) origin(service, public string) string {
+func (c *client) baseURL(service, public string) string {
 	return strings.NewReplacer("{service}", service, "{region}", c.Region).Replace(strings.TrimSuffix(cmp.Or(c.Endpoint, public), "/"))
 }
 
 // pager fetches a page by its number, from 0, or by the token of the one before. No next ends the list.
 type pager func(number int, token string) (items []value, next string, err error)
 
-// whileFull is the next of pages that go by number.
-func whileFull(items []value) string {
+// nextIfFull is the next of pages that go by number.
+func nextIfFull(items []value) string {
 	if len(items) < pageSize {
 		return ""
 	}
@@ -141,13 +141,13 @@ func (v value) raw(path string) string {
 	return ""
 }
 
-// is says whether one of some texts stands at a path, in either case.
-func (v value) is(path string, texts ...string) bool {
+// equalsAny says whether one of some texts stands at a path, in either case.
+func (v value) equalsAny(path string, texts ...string) bool {
 	return slices.ContainsFunc(texts, func(text string) bool { return strings.EqualFold(v.raw(path), text) })
 }
 
-// quoted reads JSON that stands in a text, as the details of an audited call do.
-func (v value) quoted(path string) value {
+// embeddedJSON reads JSON that stands in a text, as the details of an audited call do.
+func (v value) embeddedJSON(path string) value {
 	inner := v.at(path)
 	in := json.NewDecoder(strings.NewReader(inner.raw("")))
 	in.UseNumber()
@@ -168,9 +168,9 @@ func (v value) text(paths ...string) string {
 func (v value) addr(path string) netip.Addr { return cmp.Or(v.addrs(path)...) }
 
 func (v value) addrs(paths ...string) (list []netip.Addr) {
-	const most = 16
+	const limit = 16
 	for _, item := range v.list(paths...) {
-		if a, err := netip.ParseAddr(item.raw("")); err == nil && a.Zone() == "" && len(list) < most && !slices.Contains(list, a.Unmap()) {
+		if a, err := netip.ParseAddr(item.raw("")); err == nil && a.Zone() == "" && len(list) < limit && !slices.Contains(list, a.Unmap()) {
 			list = append(list, a.Unmap())
 		}
 	}
@@ -178,9 +178,9 @@ func (v value) addrs(paths ...string) (list []netip.Addr) {
 }
 
 func (v value) prefixes(paths ...string) (list []netip.Prefix) {
-	const most = 16
+	const limit = 16
 	for _, item := range v.list(paths...) {
-		if p, err := netip.ParsePrefix(item.raw("")); err == nil && len(list) < most && !slices.Contains(list, p.Masked()) {
+		if p, err := netip.ParsePrefix(item.raw("")); err == nil && len(list) < limit && !slices.Contains(list, p.Masked()) {
 			list = append(list, p.Masked())
 		}
 	}
@@ -202,4 +202,4 @@ func (v value) time(paths ...string) time.Time {
 	return t.UTC()
 }
 
-func local(t time.Time) string { return t.In(chinatime.Zone()).Format(time.DateTime) }
+func formatChinaTime(t time.Time) string { return t.In(chinatime.Zone()).Format(time.DateTime) }

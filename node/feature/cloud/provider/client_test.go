@@ -42,8 +42,8 @@ func FuzzAnswers(f *testing.F) {
 		c, at := always(answer).client(), time.Time{}
 		for _, cloud := range []Cloud{alibaba{c}, huawei{c}, tencent{c}} {
 			_, _ = cloud.Networks(t.Context())
-			_, _ = cloud.Acts(t.Context(), at, at)
-			_, _ = cloud.GlobalActs(t.Context(), at, at)
+			_, _ = cloud.AuditEvents(t.Context(), at, at)
+			_, _ = cloud.GlobalAuditEvents(t.Context(), at, at)
 			_, _ = cloud.Findings(t.Context(), at, at)
 			instances, _ := cloud.Instances(t.Context())
 			for _, in := range instances {

@@ -19,9 +19,9 @@ import (
 type Cloud interface {
 	Networks(ctx context.Context) ([]Network, error)
 	Instances(ctx context.Context) ([]Instance, error)
-	Acts(ctx context.Context, from, to time.Time) ([]Act, error)
-	// GlobalActs are the logins and changes of rights that the cloud records in its central region only.
-	GlobalActs(ctx context.Context, from, to time.Time) ([]Act, error)
+	AuditEvents(ctx context.Context, from, to time.Time) ([]AuditEvent, error)
+	// GlobalAuditEvents are the logins and changes of rights that the cloud records in its central region only.
+	GlobalAuditEvents(ctx context.Context, from, to time.Time) ([]AuditEvent, error)
 	Findings(ctx context.Context, from, to time.Time) ([]Finding, error)
 }
 
@@ -42,8 +42,8 @@ type Instance struct {
 	Public  []netip.Addr `json:"public,omitempty"`
 }
 
-// Act is a line of the audit trail: a call to the cloud's management.
-type Act struct {
+// AuditEvent is a line of the audit trail: a call to the cloud's management.
+type AuditEvent struct {
 	ID                            string
 	At                            time.Time
 	Name, Service, User, Resource string
@@ -77,22 +77,22 @@ type Access struct {
 	CentralProject string `json:"central_project,omitempty" maxLength:"64" doc:"the project ID in that region; default: IAM is asked for it"`
 }
 
-var label = regexp.MustCompile(`^[A-Za-z0-9-]+$`)
+var labelPattern = regexp.MustCompile(`^[A-Za-z0-9-]+$`)
 
 // Open says what is wrong with an Access, or returns its Cloud. It calls nobody.
 func Open(a Access) (Cloud, error) {
 	c := &client{Access: a, pace: &pacer{sleep: task.Sleep}}
-	u, err := url.Parse(c.origin("ecs", "https://public"))
+	u, err := url.Parse(c.baseURL("ecs", "https://public"))
 	switch {
-	case !label.MatchString(a.Region):
+	case !labelPattern.MatchString(a.Region):
 		return nil, fmt.Errorf("%.64q is no region: write such as cn-south-1", a.Region)
 	case a.KeyID == "" || a.Secret == "":
 		return nil, errors.New("give the ID and the secret of an access key that may read, and no more")
 	case err != nil || u.Scheme != "https" || u.Host == "" || u.User != nil || strings.ContainsAny(a.Endpoint, "?#"):
 		return nil, errors.New("the endpoint is a URL that begins with https://, without user and query")
-	case a.Provider == "huawei" && !label.MatchString(a.Project):
+	case a.Provider == "huawei" && !labelPattern.MatchString(a.Project):
 		return nil, errors.New("give the project's ID: it stands under My Credentials (我的凭证)")
-	case a.CentralRegion+a.CentralProject != "" && !label.MatchString(a.CentralRegion+a.CentralProject):
+	case a.CentralRegion+a.CentralProject != "" && !labelPattern.MatchString(a.CentralRegion+a.CentralProject):
 		return nil, errors.New("central_region is a region such as cn-north-4, or none, and central_project is a project's ID")
 	}
 	var roots *x509.CertPool

@@ -51,7 +51,7 @@ func TestACallThatWasAllowedCanFail(t *testing.T) {
 	c := always(`{"ListOver": true, "Events": [{"ErrorCode": 0, "CloudAuditEvent": "{\"apiErrorCode\": \"ResourceNotFound\"}"}],
 		"traces": [{"trace_rating": "incident", "code": "500"}]}`).client()
 	for _, cloud := range []Cloud{huawei{c}, tencent{c}} {
-		if got, err := cloud.Acts(t.Context(), time.Time{}, time.Time{}); len(got) != 1 || !got[0].Failed {
+		if got, err := cloud.AuditEvents(t.Context(), time.Time{}, time.Time{}); len(got) != 1 || !got[0].Failed {
 			t.Errorf("%T: %v, %v", cloud, got, err)
 		}
 	}
@@ -89,8 +89,8 @@ func TestAuditTrailsAreAskedAtTheHostsOfTheSDKs(t *testing.T) {
 	} {
 		var heard overheard
 		c := clientOver(&heard, Access{Region: region})
-		_, _ = alibaba{c}.Acts(t.Context(), time.Time{}, time.Time{})
-		_, _ = tencent{c}.Acts(t.Context(), time.Time{}, time.Time{})
+		_, _ = alibaba{c}.AuditEvents(t.Context(), time.Time{}, time.Time{})
+		_, _ = tencent{c}.AuditEvents(t.Context(), time.Time{}, time.Time{})
 		if !strings.Contains(heard.String(), "\n"+want+" ") {
 			t.Errorf("%s: no %s in%s", region, want, &heard)
 		}
@@ -107,7 +107,7 @@ func TestHuaweisCentralRegionIsAskedOnlyWhereItIsAnother(t *testing.T) {
 		{Region: "r", CentralRegion: "ap-southeast-1", CentralProject: "c"}: "cts.ap-southeast-1.myhuaweicloud.com",
 	} {
 		var heard overheard
-		_, err := huawei{clientOver(&heard, access)}.GlobalActs(t.Context(), time.Time{}, time.Time{})
+		_, err := huawei{clientOver(&heard, access)}.GlobalAuditEvents(t.Context(), time.Time{}, time.Time{})
 		if got := strings.TrimSpace(heard.String()); got != want || (err == nil) != (want == "") {
 			t.Errorf("%+v: asked %q, want %q: %v", access, got, want, err)
 		}

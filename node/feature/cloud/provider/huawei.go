@@ -21,37 +21,37 @@ import (
 type huawei struct{ *client }
 
 // get leaves out parameters without a value.
-func (c huawei) get(ctx context.Context, service, version, path, member string, query map[string]string) (value, error) {
+func (h huawei) get(ctx context.Context, service, version, path, member string, query map[string]string) (value, error) {
 	values := url.Values{"limit": {strconv.Itoa(pageSize)}}
 	for name, v := range query {
 		if v != "" {
 			values.Set(name, v)
 		}
 	}
-	return c.call(ctx, c.origin(service, "https://{service}.{region}.myhuaweicloud.com")+"/"+version+"/"+c.Project+"/"+path+"?"+values.Encode(), path, member)
+	return h.call(ctx, h.baseURL(service, "https://{service}.{region}.myhuaweicloud.com")+"/"+version+"/"+h.Project+"/"+path+"?"+values.Encode(), path, member)
 }
 
-func (c huawei) call(ctx context.Context, address, what, member string) (value, error) {
-	return c.do(ctx, what, member, func() (*http.Request, error) {
+func (h huawei) call(ctx context.Context, address, action, member string) (value, error) {
+	return h.do(ctx, action, member, func() (*http.Request, error) {
 		r, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 		if err != nil {
 			return nil, err
 		}
 		r.Header.Set("Content-Type", "application/json")
-		if c.Project != "" {
-			r.Header.Set("X-Project-Id", c.Project)
+		if h.Project != "" {
+			r.Header.Set("X-Project-Id", h.Project)
 		}
-		r.Header.Set("Region", c.Region)
-		cloudsign.Huawei(r, nil, c.key(), time.Now())
+		r.Header.Set("Region", h.Region)
+		cloudsign.Huawei(r, nil, h.key(), time.Now())
 		return r, nil
 	})
 }
 
 func millis(t time.Time) string { return strconv.FormatInt(t.UnixMilli(), 10) }
 
-func (c huawei) Networks(ctx context.Context) ([]Network, error) {
+func (h huawei) Networks(ctx context.Context) ([]Network, error) {
 	return collect(func(_ int, last string) ([]value, string, error) {
-		answer, err := c.get(ctx, "vpc", "v1", "vpcs", "vpcs", map[string]string{"marker": last})
+		answer, err := h.get(ctx, "vpc", "v1", "vpcs", "vpcs", map[string]string{"marker": last})
 		items := answer.list("vpcs")
 		if len(items) < pageSize {
 			return items, "", err
@@ -62,11 +62,11 @@ func (c huawei) Networks(ctx context.Context) ([]Network, error) {
 	})
 }
 
-func (c huawei) Instances(ctx context.Context) ([]Instance, error) {
+func (h huawei) Instances(ctx context.Context) ([]Instance, error) {
 	return collect(func(number int, _ string) ([]value, string, error) {
-		answer, err := c.get(ctx, "ecs", "v1", "cloudservers/detail", "servers", map[string]string{"offset": strconv.Itoa(number + 1)}) // which counts pages
+		answer, err := h.get(ctx, "ecs", "v1", "cloudservers/detail", "servers", map[string]string{"offset": strconv.Itoa(number + 1)}) // which counts pages
 		items := answer.list("servers")
-		return items, whileFull(items), err
+		return items, nextIfFull(items), err
 	}, func(v value) Instance {
 		in := Instance{ID: v.text("id"), Name: v.text("name"), VPC: v.text("metadata.vpc_id"), OS: v.text("metadata.image_name", "metadata.os_type"), Running: v.text("status") == "ACTIVE"}
 		byVPC := v.at("addresses")
@@ -81,17 +81,17 @@ func (c huawei) Instances(ctx context.Context) ([]Instance, error) {
 	})
 }
 
-func (c huawei) Acts(ctx context.Context, from, to time.Time) ([]Act, error) {
-	return c.traces(ctx, "", from, to)
+func (h huawei) AuditEvents(ctx context.Context, from, to time.Time) ([]AuditEvent, error) {
+	return h.traces(ctx, "", from, to)
 }
 
-func (c huawei) GlobalActs(ctx context.Context, from, to time.Time) (acts []Act, err error) {
-	region := cmp.Or(c.CentralRegion, "cn-north-4")
-	if region == "none" || region == c.Region || c.Endpoint != "" && c.CentralRegion+c.CentralProject == "" {
+func (h huawei) GlobalAuditEvents(ctx context.Context, from, to time.Time) (acts []AuditEvent, err error) {
+	region := cmp.Or(h.CentralRegion, "cn-north-4")
+	if region == "none" || region == h.Region || h.Endpoint != "" && h.CentralRegion+h.CentralProject == "" {
 		return nil, nil
 	}
-	central := huawei{c.in(region)}
-	if central.Project = c.CentralProject; central.Project == "" {
+	central := huawei{h.withRegion(region)}
+	if central.Project = h.CentralProject; central.Project == "" {
 		if central.Project, err = central.findProject(ctx); err != nil {
 			return nil, fmt.Errorf("logins and changes of rights are not read: give central_project, the project's ID in %s: %w", region, err)
 		}
@@ -103,10 +103,10 @@ func (c huawei) GlobalActs(ctx context.Context, from, to time.Time) (acts []Act,
 }
 
 // findProject asks IAM for the region's default project, which has the region's name.
-func (c huawei) findProject(ctx context.Context) (string, error) {
-	answer, err := c.call(ctx, c.origin("iam", "https://iam.myhuaweicloud.com")+"/v3/projects?name="+c.Region, "projects", "projects")
+func (h huawei) findProject(ctx context.Context) (string, error) {
+	answer, err := h.call(ctx, h.baseURL("iam", "https://iam.myhuaweicloud.com")+"/v3/projects?name="+h.Region, "projects", "projects")
 	for _, project := range answer.list("projects") {
-		if project.raw("name") == c.Region && label.MatchString(project.raw("id")) {
+		if project.raw("name") == h.Region && labelPattern.MatchString(project.raw("id")) {
 			return project.raw("id"), nil
 		}
 	}
@@ -114,29 +114,29 @@ func (c huawei) findProject(ctx context.Context) (string, error) {
 }
 
 // traces lists those of one service, or of all.
-func (c huawei) traces(ctx context.Context, service string, from, to time.Time) ([]Act, error) {
+func (h huawei) traces(ctx context.Context, service string, from, to time.Time) ([]AuditEvent, error) {
 	return collect(func(_ int, token string) ([]value, string, error) {
-		answer, err := c.get(ctx, "cts", "v3", "traces", "traces", map[string]string{"trace_type": "system", "service_type": service, "from": millis(from), "to": millis(to), "next": token})
+		answer, err := h.get(ctx, "cts", "v3", "traces", "traces", map[string]string{"trace_type": "system", "service_type": service, "from": millis(from), "to": millis(to), "next": token})
 		return answer.list("traces"), answer.raw("meta_data.marker"), err
-	}, func(v value) Act {
+	}, func(v value) AuditEvent {
 		status, _ := strconv.Atoi(v.raw("code")) // the rating "incident" does not say whether the call went through
-		return Act{
+		return AuditEvent{
 			ID: v.text("trace_id"), At: v.time("time"), Name: v.text("trace_name"), Service: v.text("service_type"), Resource: v.text("resource_name", "resource_id"),
 			User: v.text("user.name"), From: v.addr("source_ip"), Failed: v.text("trace_rating") == "warning" || status >= http.StatusBadRequest ||
 				strings.HasSuffix(strings.ToLower(v.raw("trace_name")), "loginfailed"),
-			StopsTrail: v.is("trace_name", "deleteTracker") || v.is("trace_name", "updateTracker") && v.quoted("request").is("status", "disabled"),
+			StopsTrail: v.equalsAny("trace_name", "deleteTracker") || v.equalsAny("trace_name", "updateTracker") && v.embeddedJSON("request").equalsAny("status", "disabled"),
 		}
 	})
 }
 
-func (c huawei) Findings(ctx context.Context, from, to time.Time) ([]Finding, error) {
+func (h huawei) Findings(ctx context.Context, from, to time.Time) ([]Finding, error) {
 	levels := map[string]alert.Level{"Critical": alert.Critical, "High": alert.High, "Medium": alert.Medium, "Low": alert.Low}
 	return collect(func(number int, _ string) ([]value, string, error) {
-		answer, err := c.get(ctx, "hss", "v5", "event/events", "total_num", map[string]string{
+		answer, err := h.get(ctx, "hss", "v5", "event/events", "total_num", map[string]string{
 			"category": "host", "enterprise_project_id": "all_granted_eps", "begin_time": millis(from), "end_time": millis(to), "offset": strconv.Itoa(number * pageSize),
 		})
 		items := answer.list("data_list")
-		return items, whileFull(items), err
+		return items, nextIfFull(items), err
 	}, func(v value) Finding {
 		return Finding{
 			ID: v.text("event_id"), At: v.time("occur_time"), Kind: v.text("event_class_id"), Title: v.text("event_name"), Level: levels[v.text("severity")],

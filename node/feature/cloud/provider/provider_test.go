@@ -27,7 +27,7 @@ a2 1772352000 ops 198.51.100.7 false
 		}
 		networks, errNetworks := c.Networks(ctx)
 		instances, errInstances := c.Instances(ctx)
-		acts, errActs := c.Acts(ctx, now, now)
+		acts, errActs := c.AuditEvents(ctx, now, now)
 		findings, errFindings := c.Findings(ctx, now, now)
 		got := fmt.Sprintln(networks) + fmt.Sprintln(instances)
 		for _, a := range acts {

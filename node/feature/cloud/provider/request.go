@@ -21,7 +21,7 @@ const (
 	callPause   = 100 * time.Millisecond
 	lookupPause = 500 * time.Millisecond // ActionTrail allows two calls a second
 	triesMax    = 6
-	retryFirst  = time.Second
+	retryMin    = time.Second
 	retryMax    = 30 * time.Second
 )
 
@@ -35,33 +35,33 @@ type pacer struct {
 
 // cloudError is an answer without what was asked for.
 type cloudError struct {
-	what, code, text string
-	status           int
-	retryAfter       time.Duration
+	action, code, text string
+	status             int
+	retryAfter         time.Duration
 }
 
 func (e *cloudError) Error() string {
-	return fmt.Sprintf("ask for %s: status %d: %s", e.what, e.status, strings.TrimSpace(e.code+" "+e.text))
+	return fmt.Sprintf("ask for %s: status %d: %s", e.action, e.status, strings.TrimSpace(e.code+" "+e.text))
 }
 
 // do makes a call, and repeats it while the cloud throttles. sign makes the request anew for each try, because Alibaba accepts a nonce only once.
-func (c *client) do(ctx context.Context, what, member string, sign func() (*http.Request, error)) (value, error) {
+func (c *client) do(ctx context.Context, action, member string, sign func() (*http.Request, error)) (value, error) {
 	c.pace.mu.Lock()
 	defer c.pace.mu.Unlock()
-	pause, retry := callPause, task.Backoff{First: retryFirst, Max: retryMax, Jitter: true}
-	if what == "LookupEvents" {
+	pause, retry := callPause, task.Backoff{First: retryMin, Max: retryMax, Jitter: true}
+	if action == "LookupEvents" {
 		pause = lookupPause
 	}
 	var throttled error
 	for range triesMax {
 		if !c.pace.sleep(ctx, time.Until(c.pace.last.Add(pause))) {
-			return value{}, cmp.Or(throttled, fmt.Errorf("ask for %s: %w", what, ctx.Err()))
+			return value{}, cmp.Or(throttled, fmt.Errorf("ask for %s: %w", action, ctx.Err()))
 		}
 		r, err := sign()
 		if err != nil {
 			return value{}, err
 		}
-		answer, err := c.send(r, what, member)
+		answer, err := c.send(r, action, member)
 		c.pace.last = time.Now()
 		failed, ok := errors.AsType[*cloudError](err)
 		if !ok || !throttle.Temporary(failed.status, failed.code) {
@@ -73,18 +73,18 @@ func (c *client) do(ctx context.Context, what, member string, sign func() (*http
 }
 
 // send makes one request. An answer without a member of that name is an error: to take it for an empty list would make a tenant's machines vanish.
-func (c *client) send(r *http.Request, what, member string) (answer value, err error) {
+func (c *client) send(r *http.Request, action, member string) (answer value, err error) {
 	response, err := c.http.Do(r)
 	if err != nil {
-		return answer, fmt.Errorf("ask %s for %s: %w", r.URL.Host, what, cmp.Or(errors.Unwrap(err), err))
+		return answer, fmt.Errorf("ask %s for %s: %w", r.URL.Host, action, cmp.Or(errors.Unwrap(err), err))
 	}
 	defer func() { _ = response.Body.Close() }()
 	seconds, _ := strconv.ParseUint(response.Header.Get("Retry-After"), 10, 16) // else the usual pause applies
-	failed := &cloudError{what: what, status: response.StatusCode, retryAfter: min(time.Duration(seconds)*time.Second, retryMax)}
-	in := json.NewDecoder(io.LimitReader(response.Body, answerMax))
+	failed := &cloudError{action: action, status: response.StatusCode, retryAfter: min(time.Duration(seconds)*time.Second, retryMax)}
+	in := json.NewDecoder(io.LimitReader(response.Body, responseBytesMax))
 	in.UseNumber()
 	if err := in.Decode(&answer.v); err != nil {
-		failed.text = fmt.Sprintf("no JSON of at most %d MiB: %v", answerMax>>20, err)
+		failed.text = fmt.Sprintf("no JSON of at most %d MiB: %v", responseBytesMax>>20, err)
 		return value{}, failed
 	}
 	if inner := answer.at("Response"); inner.v != nil {

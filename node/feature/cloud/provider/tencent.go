@@ -20,49 +20,49 @@ type tencent struct{ *client }
 
 type object = map[string]any
 
-func (c tencent) call(ctx context.Context, service, version, action, member string, parameters object) (value, error) {
+func (t tencent) call(ctx context.Context, service, version, action, member string, parameters object) (value, error) {
 	body, err := json.Marshal(parameters)
 	if err != nil {
 		return value{}, err
 	}
 	public := "https://{service}.tencentcloudapi.com"
-	if strings.HasSuffix(c.Region, "-fsi") && service != "cwp" { // the finance regions are reached only by their own hosts
+	if strings.HasSuffix(t.Region, "-fsi") && service != "cwp" { // the finance regions are reached only by their own hosts
 		public = "https://{service}.{region}.tencentcloudapi.com"
 	}
-	return c.do(ctx, action, member, func() (*http.Request, error) {
-		r, err := http.NewRequestWithContext(ctx, http.MethodPost, c.origin(service, public)+"/", bytes.NewReader(body))
+	return t.do(ctx, action, member, func() (*http.Request, error) {
+		r, err := http.NewRequestWithContext(ctx, http.MethodPost, t.baseURL(service, public)+"/", bytes.NewReader(body))
 		if err != nil {
 			return nil, err
 		}
 		r.Header.Set("Content-Type", "application/json; charset=utf-8")
 		r.Header.Set("X-TC-Action", action)
 		r.Header.Set("X-TC-Version", version)
-		r.Header.Set("X-TC-Region", c.Region)
-		cloudsign.Tencent(r, body, c.key(), service, time.Now())
+		r.Header.Set("X-TC-Region", t.Region)
+		cloudsign.Tencent(r, body, t.key(), service, time.Now())
 		return r, nil
 	})
 }
 
-func (c tencent) pages(ctx context.Context, service, version, action, member string, parameters object) pager {
+func (t tencent) pages(ctx context.Context, service, version, action, member string, parameters object) pager {
 	return func(number int, _ string) ([]value, string, error) {
 		parameters["Offset"], parameters["Limit"] = number*pageSize, pageSize
 		if service == "vpc" { // which alone wants them as texts
 			parameters["Offset"], parameters["Limit"] = strconv.Itoa(number*pageSize), strconv.Itoa(pageSize)
 		}
-		answer, err := c.call(ctx, service, version, action, member, parameters)
+		answer, err := t.call(ctx, service, version, action, member, parameters)
 		items := answer.list(member)
-		return items, whileFull(items), err
+		return items, nextIfFull(items), err
 	}
 }
 
-func (c tencent) Networks(ctx context.Context) ([]Network, error) {
-	return collect(c.pages(ctx, "vpc", "2017-03-12", "DescribeVpcs", "VpcSet", object{}), func(v value) Network {
+func (t tencent) Networks(ctx context.Context) ([]Network, error) {
+	return collect(t.pages(ctx, "vpc", "2017-03-12", "DescribeVpcs", "VpcSet", object{}), func(v value) Network {
 		return Network{ID: v.text("VpcId"), Name: v.text("VpcName"), Prefixes: v.prefixes("CidrBlock", "Ipv6CidrBlock", "AssistantCidrSet/CidrBlock")}
 	})
 }
 
-func (c tencent) Instances(ctx context.Context) ([]Instance, error) {
-	return collect(c.pages(ctx, "cvm", "2017-03-12", "DescribeInstances", "InstanceSet", object{}), func(v value) Instance {
+func (t tencent) Instances(ctx context.Context) ([]Instance, error) {
+	return collect(t.pages(ctx, "cvm", "2017-03-12", "DescribeInstances", "InstanceSet", object{}), func(v value) Instance {
 		return Instance{
 			ID: v.text("InstanceId"), Name: v.text("InstanceName"), VPC: v.text("VirtualPrivateCloud.VpcId"), OS: v.text("OsName"), Running: v.text("InstanceState") == "RUNNING",
 			Private: v.addrs("PrivateIpAddresses", "IPv6Addresses"), Public: v.addrs("PublicIpAddresses"),
@@ -70,48 +70,50 @@ func (c tencent) Instances(ctx context.Context) ([]Instance, error) {
 	})
 }
 
-// Acts turns to Guangzhou where CloudAudit does not serve the tenant's region.
-func (c tencent) Acts(ctx context.Context, from, to time.Time) ([]Act, error) {
+// AuditEvents turns to Guangzhou where CloudAudit does not serve the tenant's region.
+func (t tencent) AuditEvents(ctx context.Context, from, to time.Time) ([]AuditEvent, error) {
 	const fallback = "ap-guangzhou"
-	acts, err := c.events(ctx, from, to)
-	if failed, ok := errors.AsType[*cloudError](err); ok && failed.code == "UnsupportedRegion" && c.Region != fallback {
-		return tencent{c.in(fallback)}.events(ctx, from, to)
+	acts, err := t.events(ctx, from, to)
+	if failed, ok := errors.AsType[*cloudError](err); ok && failed.code == "UnsupportedRegion" && t.Region != fallback {
+		return tencent{t.withRegion(fallback)}.events(ctx, from, to)
 	}
 	return acts, err
 }
 
-func (tencent) GlobalActs(context.Context, time.Time, time.Time) ([]Act, error) { return nil, nil }
+func (tencent) GlobalAuditEvents(context.Context, time.Time, time.Time) ([]AuditEvent, error) {
+	return nil, nil
+}
 
-func (c tencent) events(ctx context.Context, from, to time.Time) ([]Act, error) {
+func (t tencent) events(ctx context.Context, from, to time.Time) ([]AuditEvent, error) {
 	parameters := object{"StartTime": from.Unix(), "EndTime": to.Unix(), "MaxResults": pageSize, "LookupAttributes": []object{{"AttributeKey": "ActionType", "AttributeValue": "Write"}}}
 	return collect(func(_ int, token string) ([]value, string, error) {
 		if token != "" {
 			parameters["NextToken"] = json.Number(token)
 		}
-		answer, err := c.call(ctx, "cloudaudit", "2019-03-19", "DescribeEvents", "ListOver", parameters)
+		answer, err := t.call(ctx, "cloudaudit", "2019-03-19", "DescribeEvents", "ListOver", parameters)
 		if answer.raw("ListOver") == "true" {
 			return answer.list("Events"), "", err
 		}
 		return answer.list("Events"), answer.raw("NextToken"), err
-	}, func(v value) Act {
-		details := v.quoted("CloudAuditEvent")
-		switchedOff := v.is("EventName", "ModifyAuditTrack") && details.quoted("requestParameters").is("Status", "0")
-		return Act{
+	}, func(v value) AuditEvent {
+		details := v.embeddedJSON("CloudAuditEvent")
+		switchedOff := v.equalsAny("EventName", "ModifyAuditTrack") && details.embeddedJSON("requestParameters").equalsAny("Status", "0")
+		return AuditEvent{
 			ID: v.text("EventId", "RequestID"), At: v.time("EventTime"), Name: v.text("EventName"), Service: v.text("Resources.ResourceType"), Resource: v.text("Resources.ResourceName"),
 			User: v.text("Username"), From: v.addr("SourceIPAddress"),
-			Failed:     !v.is("ErrorCode", "", "0") || !details.is("apiErrorCode", "", "0"), // the first tells only of permission
-			StopsTrail: switchedOff || v.is("EventName", "StopLogging", "DeleteAudit", "DeleteAuditTrack"),
+			Failed:     !v.equalsAny("ErrorCode", "", "0") || !details.equalsAny("apiErrorCode", "", "0"), // the first tells only of permission
+			StopsTrail: switchedOff || v.equalsAny("EventName", "StopLogging", "DeleteAudit", "DeleteAuditTrack"),
 		}
 	})
 }
 
-func (c tencent) Findings(ctx context.Context, from, to time.Time) ([]Finding, error) {
+func (t tencent) Findings(ctx context.Context, from, to time.Time) ([]Finding, error) {
 	const version, pending = "2018-02-28", "4"
 	levels := map[string]alert.Level{"1": alert.Low, "2": alert.Medium, "3": alert.High, "4": alert.Critical}
 	during := func(which string, end time.Time) object {
-		return object{"Filters": []object{{"Name": which + "BeginTime", "Values": []string{local(from)}}, {"Name": which + "EndTime", "Values": []string{local(end)}}}}
+		return object{"Filters": []object{{"Name": which + "BeginTime", "Values": []string{formatChinaTime(from)}}, {"Name": which + "EndTime", "Values": []string{formatChinaTime(end)}}}}
 	}
-	malware, err := collect(c.pages(ctx, "cwp", version, "DescribeMalWareList", "MalWareList", during("Create", to)), func(v value) Finding {
+	malware, err := collect(t.pages(ctx, "cwp", version, "DescribeMalWareList", "MalWareList", during("Create", to)), func(v value) Finding {
 		return Finding{
 			ID: v.text("Id"), At: v.time("CreateTime"), Kind: "malware", Title: "恶意文件 " + v.text("VirusName"), Level: cmp.Or(levels[v.text("Level")], alert.High),
 			Instance: v.text("MachineExtraInfo.InstanceID"), Host: v.addr("HostIp"), Settled: cmp.Or(v.text("Status"), pending) != pending,
@@ -121,7 +123,7 @@ func (c tencent) Findings(ctx context.Context, from, to time.Time) ([]Finding, e
 		return malware, err
 	}
 	// By the last attempt, for a guess may succeed days after the first. That of a running attack moves on while we ask.
-	guessing, err := collect(c.pages(ctx, "cwp", version, "DescribeBruteAttackList", "BruteAttackList", during("Modify", to.Add(time.Hour))), func(v value) Finding {
+	guessing, err := collect(t.pages(ctx, "cwp", version, "DescribeBruteAttackList", "BruteAttackList", during("Modify", to.Add(time.Hour))), func(v value) Finding {
 		f := Finding{
 			ID: v.text("Id"), At: v.time("ModifyTime", "CreateTime"), Kind: "password-guessing", Title: "密码破解 " + v.text("Protocol"), Level: alert.Low,
 			Instance: v.text("InstanceId"), Source: v.addr("SrcIp"), Host: v.addr("MachineIp"), Settled: cmp.Or(v.text("DataStatus"), "0") != "0",

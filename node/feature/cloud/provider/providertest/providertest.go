@@ -33,7 +33,7 @@ type Server struct {
 	answers map[string]json.RawMessage // by service and action, and for further pages the token
 
 	mu      sync.Mutex
-	acts    []provider.Act
+	acts    []provider.AuditEvent
 	busy    func(action string) bool
 	calls   map[string]int // by action and second, and by nonce
 	tooFast int

@@ -18,11 +18,11 @@ const (
 type object = map[string]any
 
 // Record adds to the audit trail. From then on the trail is served by time and page, newest first, instead of the fixed one.
-func (s *Server) Record(acts ...provider.Act) {
+func (s *Server) Record(acts ...provider.AuditEvent) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.acts = append(s.acts, acts...)
-	slices.SortStableFunc(s.acts, func(a, b provider.Act) int { return b.At.Compare(a.At) })
+	slices.SortStableFunc(s.acts, func(a, b provider.AuditEvent) int { return b.At.Compare(a.At) })
 }
 
 func (s *Server) moment(text string) time.Time {
@@ -33,7 +33,7 @@ func (s *Server) moment(text string) time.Time {
 
 func (s *Server) trail(c call) object {
 	from, to := s.moment(c.get("StartTime", "from")), s.moment(c.get("EndTime", "to"))
-	acts := slices.DeleteFunc(slices.Clone(s.acts), func(a provider.Act) bool {
+	acts := slices.DeleteFunc(slices.Clone(s.acts), func(a provider.AuditEvent) bool {
 		elsewhere := s.Provider == "huawei" && (a.Service == "IAM") != (c.Header.Get("Region") == CentralRegion)
 		return elsewhere || a.At.Before(from) || a.At.After(to)
 	})
