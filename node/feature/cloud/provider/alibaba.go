@@ -25,7 +25,7 @@ var (
 	trailInTokyo = []string{"ap-northeast-2-pop", "eu-west-1-oxs", "rus-west-1-pop"}
 )
 
-// publicURL is a service's address on the public cloud.
+// publicURL returns the URL template of a service on the public cloud.
 func (a alibaba) publicURL(service string) string {
 	switch {
 	case service == "tds", // Security Center has one host for all of the mainland
@@ -38,7 +38,8 @@ func (a alibaba) publicURL(service string) string {
 	return "https://{service}.{region}.aliyuncs.com"
 }
 
-// pages lists what an action has at a path. counter names the parameter that numbers its pages; without one they go by token.
+// pages returns a pager over the items at path in an action's response. pageParam names the parameter that numbers the
+// pages; if it is empty, pages are fetched by token.
 func (a alibaba) pages(ctx context.Context, service, version, action, path, pageParam string, query url.Values) pager {
 	return func(number int, token string) ([]value, string, error) {
 		if pageParam != "" {

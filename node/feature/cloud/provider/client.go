@@ -20,13 +20,13 @@ import (
 )
 
 const (
-	pageSize         = 50 // the most that all calls take
+	pageSize         = 50 // the largest that every call accepts
 	itemsMax         = 10_000
 	responseBytesMax = 8 << 20
 	textMax          = 128
 )
 
-// ErrTooMany comes with the first items of a list that does not end.
+// ErrTooMany is returned, with the first items, for a list that exceeds the limit.
 var ErrTooMany = fmt.Errorf("there are more than %d, and the rest is left out", itemsMax)
 
 type client struct {
@@ -35,12 +35,12 @@ type client struct {
 	pace *pacer
 }
 
-// tencentAPI is where Tencent's API hosts lie for a machine inside that cloud.
+// tencentAPI is the range of Tencent's API hosts as seen from a machine inside that cloud.
 var tencentAPI = netip.MustParsePrefix("169.254.0.0/24")
 
 func newHTTP(provider string, roots *x509.CertPool) *http.Client {
 	guard := func(a netip.Addr) error {
-		if provider == "tencent" && tencentAPI.Contains(a) { // egress still refuses the metadata service in it
+		if provider == "tencent" && tencentAPI.Contains(a) { // egress still refuses the metadata service in this range
 			return nil
 		}
 		return egress.Service(a)
@@ -52,7 +52,7 @@ func newHTTP(provider string, roots *x509.CertPool) *http.Client {
 
 func (c *client) key() cloudsign.Key { return cloudsign.Key{ID: c.KeyID, Secret: c.Secret} }
 
-// withRegion returns the client for another region of the same account.
+// withRegion returns a client for another region of the same account.
 func (c *client) withRegion(region string) *client {
 	other := *c
 	other.Region = region
@@ -63,10 +63,11 @@ func (c *client) baseURL(service, public string) string {
 	return strings.NewReplacer("{service}", service, "{region}", c.Region).Replace(strings.TrimSuffix(cmp.Or(c.Endpoint, public), "/"))
 }
 
-// pager fetches a page by its number, from 0, or by the token of the one before. No next ends the list.
+// pager fetches a page by its number, counted from 0, or by the token from the previous page. An empty next ends the
+// list.
 type pager func(number int, token string) (items []value, next string, err error)
 
-// nextIfFull is the next of pages that go by number.
+// nextIfFull returns the next token for numbered pages: non-empty if the page is full.
 func nextIfFull(items []value) string {
 	if len(items) < pageSize {
 		return ""
@@ -94,7 +95,7 @@ func collect[T any](page pager, read func(value) T) (all []T, err error) {
 	return all, ErrTooMany
 }
 
-// value is a piece of an answer. What it lacks reads as nothing.
+// value is part of a JSON response. Missing members read as zero values.
 type value struct{ v any }
 
 func (v value) members() map[string]any {
@@ -102,7 +103,7 @@ func (v value) members() map[string]any {
 	return m
 }
 
-// at follows names with dots between them.
+// at returns the value at a dot-separated path.
 func (v value) at(path string) value {
 	for name := range strings.FieldsFuncSeq(path, func(r rune) bool { return r == '.' }) {
 		v = value{v.members()[name]}
@@ -132,7 +133,7 @@ func (v value) list(paths ...string) (items []value) {
 	return items
 }
 
-// raw returns a text, number or truth as it stands.
+// raw returns the string, number or boolean at path as unmodified text.
 func (v value) raw(path string) string {
 	switch at := v.at(path).v.(type) {
 	case string, json.Number, bool:
@@ -141,21 +142,21 @@ func (v value) raw(path string) string {
 	return ""
 }
 
-// equalsAny says whether one of some texts stands at a path, in either case.
+// equalsAny reports whether the value at path equals one of texts, ignoring case.
 func (v value) equalsAny(path string, texts ...string) bool {
 	return slices.ContainsFunc(texts, func(text string) bool { return strings.EqualFold(v.raw(path), text) })
 }
 
-// embeddedJSON reads JSON that stands in a text, as the details of an audited call do.
+// embeddedJSON parses the JSON in the string at path, such as the details of an audited call.
 func (v value) embeddedJSON(path string) value {
 	inner := v.at(path)
 	in := json.NewDecoder(strings.NewReader(inner.raw("")))
 	in.UseNumber()
-	_ = in.Decode(&inner.v) // what is no such text stays as it is
+	_ = in.Decode(&inner.v) // any other value is returned unchanged
 	return inner
 }
 
-// text returns the first that is there, fit to be shown.
+// text returns the first non-empty value at paths, truncated and sanitized for display.
 func (v value) text(paths ...string) string {
 	for _, path := range paths {
 		if s := v.raw(path); s != "" {
@@ -198,7 +199,7 @@ func (v value) time(paths ...string) time.Time {
 	if t, err := time.ParseInLocation(time.DateTime, text, chinatime.Zone()); err == nil {
 		return t.UTC()
 	}
-	t, _ := time.Parse(time.RFC3339, text) // else there is none
+	t, _ := time.Parse(time.RFC3339, text) // an invalid value gives the zero time
 	return t.UTC()
 }
 

@@ -15,12 +15,12 @@ import (
 	"fengsui/federation/task"
 )
 
-// Cloud is one account in one region. With an error comes what was read before it.
+// Cloud is one account in one region. On error, each method also returns the items that it read before the error.
 type Cloud interface {
 	Networks(ctx context.Context) ([]Network, error)
 	Instances(ctx context.Context) ([]Instance, error)
 	AuditEvents(ctx context.Context, from, to time.Time) ([]AuditEvent, error)
-	// GlobalAuditEvents are the logins and changes of rights that the cloud records in its central region only.
+	// GlobalAuditEvents returns the logins and permission changes that the cloud records only in its central region.
 	GlobalAuditEvents(ctx context.Context, from, to time.Time) ([]AuditEvent, error)
 	Findings(ctx context.Context, from, to time.Time) ([]Finding, error)
 }
@@ -42,17 +42,17 @@ type Instance struct {
 	Public  []netip.Addr `json:"public,omitempty"`
 }
 
-// AuditEvent is a line of the audit trail: a call to the cloud's management.
+// AuditEvent is an entry of the audit trail: a call to the cloud's management API.
 type AuditEvent struct {
 	ID                            string
 	At                            time.Time
 	Name, Service, User, Resource string
 	From                          netip.Addr
 	Failed                        bool
-	StopsTrail                    bool // it switches an audit trail off, or deletes one
+	StopsTrail                    bool // the call disables or deletes an audit trail
 }
 
-// Finding is what the cloud's own security service has found.
+// Finding is a detection by the cloud's own security service.
 type Finding struct {
 	ID           string
 	At           time.Time
@@ -60,10 +60,10 @@ type Finding struct {
 	Level        alert.Level
 	Instance     string
 	Source, Host netip.Addr
-	Settled      bool // somebody has dealt with it there
+	Settled      bool // already handled in the cloud's console
 }
 
-// Access says how an account is reached.
+// Access holds the settings and credentials for reaching an account.
 type Access struct {
 	Provider string `json:"provider,omitempty" enum:",alibaba,huawei,tencent" doc:"none: it is described by hand"`
 	Region   string `json:"region,omitempty" maxLength:"64"`
@@ -79,7 +79,7 @@ type Access struct {
 
 var labelPattern = regexp.MustCompile(`^[A-Za-z0-9-]+$`)
 
-// Open says what is wrong with an Access, or returns its Cloud. It calls nobody.
+// Open validates an Access and returns its Cloud. It makes no network call.
 func Open(a Access) (Cloud, error) {
 	c := &client{Access: a, pace: &pacer{sleep: task.Sleep}}
 	u, err := url.Parse(c.baseURL("ecs", "https://public"))

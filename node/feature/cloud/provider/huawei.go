@@ -17,10 +17,10 @@ import (
 	"fengsui/node/infra/cloudsign"
 )
 
-// huawei reads VPC, ECS, Cloud Trace Service and Host Security Service. Each turns its pages in another way.
+// huawei reads VPC, ECS, Cloud Trace Service and Host Security Service. Each of them paginates differently.
 type huawei struct{ *client }
 
-// get leaves out parameters without a value.
+// get makes a GET request, omitting query parameters that are empty.
 func (h huawei) get(ctx context.Context, service, version, path, member string, query map[string]string) (value, error) {
 	values := url.Values{"limit": {strconv.Itoa(pageSize)}}
 	for name, v := range query {
@@ -64,7 +64,7 @@ func (h huawei) Networks(ctx context.Context) ([]Network, error) {
 
 func (h huawei) Instances(ctx context.Context) ([]Instance, error) {
 	return collect(func(number int, _ string) ([]value, string, error) {
-		answer, err := h.get(ctx, "ecs", "v1", "cloudservers/detail", "servers", map[string]string{"offset": strconv.Itoa(number + 1)}) // which counts pages
+		answer, err := h.get(ctx, "ecs", "v1", "cloudservers/detail", "servers", map[string]string{"offset": strconv.Itoa(number + 1)}) // offset counts pages, not items
 		items := answer.list("servers")
 		return items, nextIfFull(items), err
 	}, func(v value) Instance {
@@ -113,13 +113,13 @@ func (h huawei) findProject(ctx context.Context) (string, error) {
 	return "", cmp.Or(err, errors.New("IAM lists no such project"))
 }
 
-// traces lists those of one service, or of all.
+// traces lists the audit events of one service, or of all if service is empty.
 func (h huawei) traces(ctx context.Context, service string, from, to time.Time) ([]AuditEvent, error) {
 	return collect(func(_ int, token string) ([]value, string, error) {
 		answer, err := h.get(ctx, "cts", "v3", "traces", "traces", map[string]string{"trace_type": "system", "service_type": service, "from": millis(from), "to": millis(to), "next": token})
 		return answer.list("traces"), answer.raw("meta_data.marker"), err
 	}, func(v value) AuditEvent {
-		status, _ := strconv.Atoi(v.raw("code")) // the rating "incident" does not say whether the call went through
+		status, _ := strconv.Atoi(v.raw("code")) // the rating "incident" does not show whether the call succeeded
 		return AuditEvent{
 			ID: v.text("trace_id"), At: v.time("time"), Name: v.text("trace_name"), Service: v.text("service_type"), Resource: v.text("resource_name", "resource_id"),
 			User: v.text("user.name"), From: v.addr("source_ip"), Failed: v.text("trace_rating") == "warning" || status >= http.StatusBadRequest ||

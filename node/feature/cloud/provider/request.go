@@ -30,10 +30,10 @@ type pacer struct {
 	sleep func(context.Context, time.Duration) bool
 
 	mu   sync.Mutex
-	last time.Time // of an answer: requests that leave evenly may arrive together
+	last time.Time // time of the last response: evenly sent requests may still arrive together
 }
 
-// cloudError is an answer without what was asked for.
+// cloudError is a response that lacks the requested data.
 type cloudError struct {
 	action, code, text string
 	status             int
@@ -44,7 +44,8 @@ func (e *cloudError) Error() string {
 	return fmt.Sprintf("ask for %s: status %d: %s", e.action, e.status, strings.TrimSpace(e.code+" "+e.text))
 }
 
-// do makes a call, and repeats it while the cloud throttles. sign makes the request anew for each try, because Alibaba accepts a nonce only once.
+// do makes a call, and retries while the cloud throttles. sign builds a new request for each attempt, because Alibaba
+// accepts a nonce only once.
 func (c *client) do(ctx context.Context, action, member string, sign func() (*http.Request, error)) (value, error) {
 	c.pace.mu.Lock()
 	defer c.pace.mu.Unlock()
@@ -72,14 +73,15 @@ func (c *client) do(ctx context.Context, action, member string, sign func() (*ht
 	return value{}, fmt.Errorf("%w (tried %d times)", throttled, triesMax)
 }
 
-// send makes one request. An answer without a member of that name is an error: to take it for an empty list would make a tenant's machines vanish.
+// send makes one request. A response without the given member is an error, because treating it as an empty list would
+// make a tenant's instances vanish.
 func (c *client) send(r *http.Request, action, member string) (answer value, err error) {
 	response, err := c.http.Do(r)
 	if err != nil {
 		return answer, fmt.Errorf("ask %s for %s: %w", r.URL.Host, action, cmp.Or(errors.Unwrap(err), err))
 	}
 	defer func() { _ = response.Body.Close() }()
-	seconds, _ := strconv.ParseUint(response.Header.Get("Retry-After"), 10, 16) // else the usual pause applies
+	seconds, _ := strconv.ParseUint(response.Header.Get("Retry-After"), 10, 16) // without a valid value, the usual pause applies
 	failed := &cloudError{action: action, status: response.StatusCode, retryAfter: min(time.Duration(seconds)*time.Second, retryMax)}
 	in := json.NewDecoder(io.LimitReader(response.Body, responseBytesMax))
 	in.UseNumber()

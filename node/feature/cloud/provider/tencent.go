@@ -15,7 +15,7 @@ import (
 	"fengsui/node/infra/cloudsign"
 )
 
-// tencent reads VPC, CVM, CloudAudit, and of Cloud Workload Protection the malware and the guessing of passwords.
+// tencent reads VPC, CVM, CloudAudit, and the malware and brute-force findings of Cloud Workload Protection.
 type tencent struct{ *client }
 
 type object = map[string]any
@@ -46,7 +46,7 @@ func (t tencent) call(ctx context.Context, service, version, action, member stri
 func (t tencent) pages(ctx context.Context, service, version, action, member string, parameters object) pager {
 	return func(number int, _ string) ([]value, string, error) {
 		parameters["Offset"], parameters["Limit"] = number*pageSize, pageSize
-		if service == "vpc" { // which alone wants them as texts
+		if service == "vpc" { // only this service wants them as strings
 			parameters["Offset"], parameters["Limit"] = strconv.Itoa(number*pageSize), strconv.Itoa(pageSize)
 		}
 		answer, err := t.call(ctx, service, version, action, member, parameters)
@@ -70,7 +70,7 @@ func (t tencent) Instances(ctx context.Context) ([]Instance, error) {
 	})
 }
 
-// AuditEvents turns to Guangzhou where CloudAudit does not serve the tenant's region.
+// AuditEvents falls back to Guangzhou if CloudAudit does not serve the tenant's region.
 func (t tencent) AuditEvents(ctx context.Context, from, to time.Time) ([]AuditEvent, error) {
 	const fallback = "ap-guangzhou"
 	acts, err := t.events(ctx, from, to)
@@ -101,7 +101,7 @@ func (t tencent) events(ctx context.Context, from, to time.Time) ([]AuditEvent, 
 		return AuditEvent{
 			ID: v.text("EventId", "RequestID"), At: v.time("EventTime"), Name: v.text("EventName"), Service: v.text("Resources.ResourceType"), Resource: v.text("Resources.ResourceName"),
 			User: v.text("Username"), From: v.addr("SourceIPAddress"),
-			Failed:     !v.equalsAny("ErrorCode", "", "0") || !details.equalsAny("apiErrorCode", "", "0"), // the first tells only of permission
+			Failed:     !v.equalsAny("ErrorCode", "", "0") || !details.equalsAny("apiErrorCode", "", "0"), // ErrorCode covers only permission errors
 			StopsTrail: switchedOff || v.equalsAny("EventName", "StopLogging", "DeleteAudit", "DeleteAuditTrack"),
 		}
 	})
@@ -122,7 +122,8 @@ func (t tencent) Findings(ctx context.Context, from, to time.Time) ([]Finding, e
 	if err != nil {
 		return malware, err
 	}
-	// By the last attempt, for a guess may succeed days after the first. That of a running attack moves on while we ask.
+	// Attacks are selected by their last attempt, because a guess may succeed days after the first. The last attempt of
+	// a running attack advances during the query, so the window ends an hour later.
 	guessing, err := collect(t.pages(ctx, "cwp", version, "DescribeBruteAttackList", "BruteAttackList", during("Modify", to.Add(time.Hour))), func(v value) Finding {
 		f := Finding{
 			ID: v.text("Id"), At: v.time("ModifyTime", "CreateTime"), Kind: "password-guessing", Title: "密码破解 " + v.text("Protocol"), Level: alert.Low,
