@@ -31,8 +31,8 @@ func (s *Server) TooFast() int {
 	return s.tooFast
 }
 
-// refuse returns the status and the code of a call that breaks a limit. Rates go by the signed time, so that they hold under a test's own clock too.
-func (s *Server) refuse(c call) (status int, code string) {
+// checkLimits returns the status and the code of a call that breaks a limit. Rates go by the signed time, so that they hold under a test's own clock too.
+func (s *Server) checkLimits(c call) (status int, code string) {
 	second := fmt.Sprint(c.action, c.signed.Unix())
 	s.calls[second]++
 	tooFast := s.calls[second] > cmp.Or(callsPerSecond[c.action], 20)

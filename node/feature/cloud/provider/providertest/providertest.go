@@ -91,13 +91,13 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 		_, _ = w.Write(s.answers["refusal"])
 		return
 	}
-	switch status, code := s.refuse(c); {
+	switch status, code := s.checkLimits(c); {
 	case code != "":
 		s.fail(w, status, code)
 	case c.action == "projects":
 		_ = json.NewEncoder(w).Encode(object{"projects": []object{{"id": CentralProject, "name": CentralRegion}}})
 	case s.acts != nil && slices.Contains([]string{"actiontrail", "cts", "cloudaudit"}, service):
-		_ = json.NewEncoder(w).Encode(s.trail(c))
+		_ = json.NewEncoder(w).Encode(s.trailPage(c))
 	default:
 		_, _ = w.Write(s.answers[strings.TrimSpace(service+" "+c.action+" "+c.get("NextToken", "next"))])
 	}

@@ -25,14 +25,14 @@ func (s *Server) Record(acts ...provider.AuditEvent) {
 	slices.SortStableFunc(s.acts, func(a, b provider.AuditEvent) int { return b.At.Compare(a.At) })
 }
 
-func (s *Server) moment(text string) time.Time {
+func (s *Server) parseTime(text string) time.Time {
 	n, _ := strconv.ParseInt(text, 10, 64) // a wrong time selects nothing
 	at, _ := time.Parse(time.RFC3339, text)
 	return map[string]time.Time{"alibaba": at, "huawei": time.UnixMilli(n), "tencent": time.Unix(n, 0)}[s.Provider]
 }
 
-func (s *Server) trail(c call) object {
-	from, to := s.moment(c.get("StartTime", "from")), s.moment(c.get("EndTime", "to"))
+func (s *Server) trailPage(c call) object {
+	from, to := s.parseTime(c.get("StartTime", "from")), s.parseTime(c.get("EndTime", "to"))
 	acts := slices.DeleteFunc(slices.Clone(s.acts), func(a provider.AuditEvent) bool {
 		elsewhere := s.Provider == "huawei" && (a.Service == "IAM") != (c.Header.Get("Region") == CentralRegion)
 		return elsewhere || a.At.Before(from) || a.At.After(to)
