@@ -17,7 +17,7 @@ var (
 	auditRegions = []string{"ap-guangzhou", "ap-hongkong", "ap-seoul", "ap-singapore", "ap-tokyo", "eu-frankfurt"}
 )
 
-// Throttle has the calls throttled for which busy returns true, whatever their rate. nil ends that.
+// Throttle throttles the calls for which busy returns true, regardless of their rate. nil turns that off.
 func (s *Server) Throttle(busy func(action string) bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -31,7 +31,8 @@ func (s *Server) TooFast() int {
 	return s.tooFast
 }
 
-// checkLimits returns the status and the code of a call that breaks a limit. Rates go by the signed time, so that they hold under a test's own clock too.
+// checkLimits returns the status and the error code for a call that exceeds a limit. Rates are measured by the signed
+// time, so that they also hold under a test's fake clock.
 func (s *Server) checkLimits(c call) (status int, code string) {
 	second := fmt.Sprint(c.action, c.signed.Unix())
 	s.calls[second]++
@@ -60,14 +61,14 @@ func (s *Server) checkLimits(c call) (status int, code string) {
 }
 
 func (c call) size() int {
-	n, _ := strconv.Atoi(c.get("MaxResults", "PageSize", "Limit", "limit")) // none is the default
+	n, _ := strconv.Atoi(c.get("MaxResults", "PageSize", "Limit", "limit")) // 0 means the default
 	return n
 }
 
 // fail writes an error in the provider's form.
 func (s *Server) fail(w http.ResponseWriter, status int, code string) {
 	form := `{"Response": {"Error": {"Code": %q, "Message": "refused"}}}`
-	if s.Provider != "tencent" { // which always answers 200
+	if s.Provider != "tencent" { // Tencent always responds with 200
 		form = map[string]string{"alibaba": `{"Code": %q, "Message": "refused"}`, "huawei": `{"error_code": %q, "error_msg": "refused"}`}[s.Provider]
 		w.WriteHeader(status)
 	}

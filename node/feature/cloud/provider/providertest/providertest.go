@@ -1,5 +1,6 @@
-// Package providertest plays the three clouds on loopback. The answers have the forms of the providers' API references, with values of our own; each tells
-// of one VPC, a running and a stopped machine, a harmless and a harmful act, an open and a settled finding.
+// Package providertest emulates the three clouds on loopback. The responses have the forms of the providers' API
+// references, with made-up values. Each cloud has one VPC, a running and a stopped instance, a harmless and a harmful
+// audit event, and an open and a resolved finding.
 package providertest
 
 import (
@@ -27,10 +28,11 @@ var files embed.FS
 
 var key = cloudsign.Key{ID: "reader", Secret: "a secret for a test"}
 
-// Server is a cloud. It answers only requests whose signature fits what has arrived, and that keep the documented limits.
+// Server is an emulated cloud. It accepts only requests that are correctly signed and stay within the documented
+// limits.
 type Server struct {
 	provider.Access
-	answers map[string]json.RawMessage // by service and action, and for further pages the token
+	answers map[string]json.RawMessage // by service, action and, for later pages, token
 
 	mu      sync.Mutex
 	acts    []provider.AuditEvent
@@ -39,13 +41,14 @@ type Server struct {
 	tooFast int
 }
 
-// Serve plays a cloud until the test ends.
+// Serve emulates a cloud until the test ends.
 func Serve(t testing.TB, name string) provider.Access {
 	t.Helper()
 	return Start(t, name).Access
 }
 
-// Start is Serve for a test that changes the cloud. Call it outside a synctest bubble; the client may be inside one.
+// Start is like Serve, for a test that changes the cloud. Call it outside a synctest bubble; the client may be inside
+// one.
 func Start(t testing.TB, name string) *Server {
 	t.Helper()
 	s := &Server{calls: map[string]int{}}
@@ -69,7 +72,7 @@ type call struct {
 	body   map[string]json.RawMessage // only Tencent has one
 }
 
-// get returns the first of some parameters that is given.
+// get returns the first of the named parameters that is set.
 func (c call) get(names ...string) (text string) {
 	for _, name := range names {
 		text = cmp.Or(text, c.URL.Query().Get(name), strings.Trim(string(c.body[name]), `"`))
@@ -80,7 +83,7 @@ func (c call) get(names ...string) (text string) {
 func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	body, _ := io.ReadAll(r.Body) // a part of it does not fit the signature
+	body, _ := io.ReadAll(r.Body) // a partial body fails the signature check
 	c := call{Request: r, action: cmp.Or(r.Header.Get("X-Acs-Action"), r.Header.Get("X-TC-Action"), path.Base(r.URL.Path))}
 	_ = json.Unmarshal(body, &c.body)
 	service, want := strings.Split(r.URL.Path, "/")[1], ""
@@ -103,7 +106,8 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// signature signs a request again, for the time it claims. One that claims none gets another signature.
+// signature recomputes a request's signature for the time that it claims. A request without a time gets a signature
+// that does not match.
 func signature(name, service string, r *http.Request, body []byte) (authorization string, at time.Time) {
 	switch name {
 	case "alibaba":

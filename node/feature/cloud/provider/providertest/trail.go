@@ -9,7 +9,7 @@ import (
 	"fengsui/node/feature/cloud/provider"
 )
 
-// Huawei keeps the acts of the service IAM in this region and project.
+// Huawei stores the audit events of the IAM service in this region and project.
 const (
 	CentralRegion  = "cn-north-4"
 	CentralProject = "c3d4"
@@ -17,7 +17,8 @@ const (
 
 type object = map[string]any
 
-// Record adds to the audit trail. From then on the trail is served by time and page, newest first, instead of the fixed one.
+// Record adds events to the audit trail. From then on, the server pages through the recorded events by time, newest
+// first, instead of serving the fixed response.
 func (s *Server) Record(acts ...provider.AuditEvent) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -26,7 +27,7 @@ func (s *Server) Record(acts ...provider.AuditEvent) {
 }
 
 func (s *Server) parseTime(text string) time.Time {
-	n, _ := strconv.ParseInt(text, 10, 64) // a wrong time selects nothing
+	n, _ := strconv.ParseInt(text, 10, 64) // an invalid time selects nothing
 	at, _ := time.Parse(time.RFC3339, text)
 	return map[string]time.Time{"alibaba": at, "huawei": time.UnixMilli(n), "tencent": time.Unix(n, 0)}[s.Provider]
 }
@@ -37,7 +38,7 @@ func (s *Server) trailPage(c call) object {
 		elsewhere := s.Provider == "huawei" && (a.Service == "IAM") != (c.Header.Get("Region") == CentralRegion)
 		return elsewhere || a.At.Before(from) || a.At.After(to)
 	})
-	first, _ := strconv.Atoi(c.get("NextToken", "next")) // none is the first page
+	first, _ := strconv.Atoi(c.get("NextToken", "next")) // no token means the first page
 	end, next := min(first+cmp.Or(c.size(), 10), len(acts)), ""
 	if end < len(acts) {
 		next = strconv.Itoa(end)
