@@ -24,58 +24,58 @@ const (
 	Misplaced = "misplaced"
 )
 
-const leakCritical = 100 // people in one response to somebody without a login
+const criticalLeakPeople = 100 // people in one response to somebody without a login
 
-type words struct{ en, zh string }
+type bilingual struct{ en, zh string }
 
-// troubles says of each type how bad it is and what to do. Never written.
-var troubles = map[string]struct {
+// alertTypes says of each type how bad it is and what to do. Never written.
+var alertTypes = map[string]struct {
 	level         alert.Level
 	cwe           string
-	title, advice words
+	title, advice bilingual
 }{
 	apiwatch.Enumerable: {
 		alert.High, "CWE-639",
-		words{"A parameter of an API can be enumerated", "接口参数可遍历"},
-		words{"Check for each record that the caller may see it, and use identifiers that cannot be guessed.", "逐条校验调用者是否有权查看，并改用不可猜测的标识。"},
+		bilingual{"A parameter of an API can be enumerated", "接口参数可遍历"},
+		bilingual{"Check for each record that the caller may see it, and use identifiers that cannot be guessed.", "逐条校验调用者是否有权查看，并改用不可猜测的标识。"},
 	},
 	apiwatch.NoLogin: {
 		alert.High, "CWE-306",
-		words{"An API serves callers without a login", "接口未鉴权"},
-		words{"Answer 401 to calls without a valid session or token.", "对没有有效会话或令牌的调用返回 401。"},
+		bilingual{"An API serves callers without a login", "接口未鉴权"},
+		bilingual{"Answer 401 to calls without a valid session or token.", "对没有有效会话或令牌的调用返回 401。"},
 	},
 	apiwatch.WeakPassword: {
 		alert.High, "CWE-521",
-		words{"An API accepted a weak password", "接口登录弱口令"},
-		words{"Change the password, and refuse short and common ones.", "更换该口令，并拒绝过短或常见的口令。"},
+		bilingual{"An API accepted a weak password", "接口登录弱口令"},
+		bilingual{"Change the password, and refuse short and common ones.", "更换该口令，并拒绝过短或常见的口令。"},
 	},
 	apiwatch.PlainPassword: {
 		alert.Medium, "CWE-319",
-		words{"An API carries passwords in clear", "接口口令明文传输"},
-		words{"Use TLS or TLCP, and put no password into a URL or a response.", "改用 TLS 或 TLCP，口令不要出现在网址和响应中。"},
+		bilingual{"An API carries passwords in clear", "接口口令明文传输"},
+		bilingual{"Use TLS or TLCP, and put no password into a URL or a response.", "改用 TLS 或 TLCP，口令不要出现在网址和响应中。"},
 	},
 	apiwatch.Unmasked: {
 		alert.Low, "CWE-359",
-		words{"An API lists people's numbers unmasked", "接口返回的个人信息未脱敏"},
-		words{"Mask the numbers in lists on the server.", "在服务端对列表中的号码脱敏。"},
+		bilingual{"An API lists people's numbers unmasked", "接口返回的个人信息未脱敏"},
+		bilingual{"Mask the numbers in lists on the server.", "在服务端对列表中的号码脱敏。"},
 	},
 	Leak: {
 		alert.High, "",
-		words{"Personal data leaks in a response", "响应中泄露个人信息"},
-		words{"Find out who the client is and what else it has fetched.", "查明访问者是谁、还取走了什么。"},
+		bilingual{"Personal data leaks in a response", "响应中泄露个人信息"},
+		bilingual{"Find out who the client is and what else it has fetched.", "查明访问者是谁、还取走了什么。"},
 	},
 	Misplaced: {
 		alert.Medium, "",
-		words{"Data lies where its grade may not", "数据存放位置超出允许级别"},
-		words{"Move or mask the data, or correct its grade.", "迁走或脱敏这些数据，或者更正其级别。"},
+		bilingual{"Data lies where its grade may not", "数据存放位置超出允许级别"},
+		bilingual{"Move or mask the data, or correct its grade.", "迁走或脱敏这些数据，或者更正其级别。"},
 	},
 }
 
 // raise completes an alert that has its type.
-func (c *Catalog) raise(a alert.Alert, asset string, grade int, why words) {
-	t := troubles[a.Rule]
+func (c *Catalog) raise(a alert.Alert, asset string, grade int, reason bilingual) {
+	t := alertTypes[a.Rule]
 	a.Detector, a.Msg, a.Grade = Detector, t.title.en, cmp.Or(a.Grade, t.level)
-	a.Metadata = map[string][]string{"title_zh": {t.title.zh}, scenario.LabelWhy: {why.en, t.advice.en}, scenario.LabelWhyZH: {why.zh, t.advice.zh}}
+	a.Metadata = map[string][]string{"title_zh": {t.title.zh}, scenario.LabelWhy: {reason.en, t.advice.en}, scenario.LabelWhyZH: {reason.zh, t.advice.zh}}
 	if err := dataalert.Stamp(&a, asset, grade); err != nil {
 		c.cfg.Logger.Error("an alert was not raised", "error", err)
 		return
@@ -83,8 +83,8 @@ func (c *Catalog) raise(a alert.Alert, asset string, grade int, why words) {
 	c.cfg.Raise(&a)
 }
 
-// alarm tells of every leak, and of a vulnerability when it is new.
-func (c *Catalog) alarm(call *apiwatch.Call, v apiwatch.Verdict, before, after *Asset) {
+// raiseCallAlerts tells of every leak, and of a vulnerability when it is new.
+func (c *Catalog) raiseCallAlerts(call *apiwatch.Call, v apiwatch.Verdict, before, after *Asset) {
 	if len(v.Flaws) == 0 && v.Leaked == nil {
 		return
 	}
@@ -94,10 +94,10 @@ func (c *Catalog) alarm(call *apiwatch.Call, v apiwatch.Verdict, before, after *
 	}
 	graded := g.grade(*after)
 	a := alert.Alert{Time: call.Time, Proto: "TCP", AppProto: "http", Src: call.Client, Dst: call.Server, FlowID: call.FlowID}
-	for _, f := range after.Flaws {
-		if a.Rule = f.Type; before.flaw(f.Type) == nil && troubles[f.Type].level < alert.Low {
+	for _, f := range after.Vulnerabilities {
+		if a.Rule = f.Type; before.findVulnerability(f.Type) == nil && alertTypes[f.Type].level < alert.Low {
 			where := strings.TrimSuffix(after.Name+", "+f.Parameter, ", ")
-			c.raise(a, after.Title(), graded.Grade, words{"Seen at " + where, "见于 " + where})
+			c.raise(a, after.Title(), graded.Grade, bilingual{"Seen at " + where, "见于 " + where})
 		}
 	}
 	if v.Leaked == nil || graded.Correction != nil && graded.Grade == dataclass.Public {
@@ -108,21 +108,21 @@ func (c *Catalog) alarm(call *apiwatch.Call, v apiwatch.Verdict, before, after *
 		class := g.scheme.Class(l.Class)
 		en, zh = append(en, fmt.Sprintf("%s × %d", class.Name, l.Matched)), append(zh, fmt.Sprintf("%s %d 个", class.NameZH, l.Matched))
 	}
-	whom := words{"with a login", "已登录"}
+	loginState := bilingual{"with a login", "已登录"}
 	if a.Rule = Leak; v.Anonymous {
-		if whom = (words{"without a login", "未登录"}); v.Leaked.People() >= leakCritical {
+		if loginState = (bilingual{"without a login", "未登录"}); v.Leaked.People() >= criticalLeakPeople {
 			a.Grade = alert.Critical
 		}
 	}
-	c.raise(a, after.Title(), graded.Grade, words{
-		fmt.Sprintf("%s gave a caller %s: %s", after.Name, whom.en, strings.Join(en, ", ")),
-		fmt.Sprintf("%s 向%s的访问者返回了%s", after.Name, whom.zh, strings.Join(zh, "、")),
+	c.raise(a, after.Title(), graded.Grade, bilingual{
+		fmt.Sprintf("%s gave a caller %s: %s", after.Name, loginState.en, strings.Join(en, ", ")),
+		fmt.Sprintf("%s 向%s的访问者返回了%s", after.Name, loginState.zh, strings.Join(zh, "、")),
 	})
 }
 
-// judgeCeiling raises one alert for all that is graded higher than a source may hold. It names no file: alerts climb.
-func (c *Catalog) judgeCeiling(s *Source) error {
-	v, err := c.view()
+// checkGradeCeiling raises one alert for all that is graded higher than a source may hold. It names no file: alerts climb.
+func (c *Catalog) checkGradeCeiling(s *Source) error {
+	v, err := c.currentView()
 	if err != nil || s.Ceiling == 0 {
 		return err
 	}
@@ -139,20 +139,20 @@ func (c *Catalog) judgeCeiling(s *Source) error {
 	if a.Dst, _ = netip.ParseAddrPort(s.Address); grade == dataclass.HighlySensitive { // a name or a folder has no address
 		a.Grade = alert.High
 	}
-	c.raise(a, s.ID, grade, words{
+	c.raise(a, s.ID, grade, bilingual{
 		fmt.Sprintf("%s may hold grade %d; assets above that: %d, up to grade %d", s.ID, s.Ceiling, count, grade),
 		fmt.Sprintf("%s 最高允许存放 %d 级数据，有 %d 项超出，最高 %d 级", s.ID, s.Ceiling, count, grade),
 	})
 	return nil
 }
 
-// findings says which vulnerabilities an endpoint has, and which it has no longer.
-func findings(before, after *Asset) (list []vuln.Finding) {
+// vulnFindings says which vulnerabilities an endpoint has, and which it has no longer.
+func vulnFindings(before, after *Asset) (list []vuln.Finding) {
 	server, _ := netip.ParseAddrPort(before.Server) // written by us
 	method, _, _ := strings.Cut(before.Name, " ")
 	where := method + " " + before.path()
-	add := func(f Flaw, status vuln.Status) {
-		t := troubles[f.Type]
+	add := func(f Vulnerability, status vuln.Status) {
+		t := alertTypes[f.Type]
 		list = append(list, vuln.Finding{
 			Tool: "apis", Check: f.Type, Title: t.title.en + ": " + where, TitleZH: t.title.zh + "：" + where,
 			Severity: vuln.Critical - vuln.Severity(t.level-alert.Critical), Status: status,
@@ -160,12 +160,12 @@ func findings(before, after *Asset) (list []vuln.Finding) {
 			CWEs: []string{t.cwe}, Solution: t.advice.zh + "\n" + t.advice.en, FirstSeen: f.Since,
 		})
 	}
-	for _, f := range before.Flaws {
-		if after.flaw(f.Type) == nil {
+	for _, f := range before.Vulnerabilities {
+		if after.findVulnerability(f.Type) == nil {
 			add(f, vuln.Fixed)
 		}
 	}
-	for _, f := range after.Flaws {
+	for _, f := range after.Vulnerabilities {
 		if f.Seen.Equal(after.Seen) {
 			add(f, vuln.Open)
 		}
@@ -173,7 +173,7 @@ func findings(before, after *Asset) (list []vuln.Finding) {
 	return list
 }
 
-func (c *Catalog) survey(ctx context.Context, found []vuln.Finding) error {
+func (c *Catalog) submitFindings(ctx context.Context, found []vuln.Finding) error {
 	if len(found) == 0 {
 		return nil
 	}

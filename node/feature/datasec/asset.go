@@ -22,16 +22,16 @@ const (
 
 // Asset is a table, a file or an endpoint of an API.
 type Asset struct {
-	ID     string    `json:"id"`
-	Source string    `json:"source"`
-	Kind   string    `json:"kind" enum:"table,file,endpoint"`
-	Name   string    `json:"name"`
-	Server string    `json:"server,omitempty" doc:"address and port of an endpoint"`
-	Rows   int64     `json:"rows,omitempty" doc:"of a table, estimated beyond 500; of a file, the people in it"`
-	Unread string    `json:"unread,omitempty" enum:"locked,denied,unlike,encrypted,too-large,format,no-tool,damaged,illegible" doc:"why it was not read, or only in part"`
-	Seen   time.Time `json:"seen"`
-	Fields []Element `json:"fields,omitempty" doc:"not in lists"`
-	Flaws  []Flaw    `json:"flaws,omitempty"`
+	ID              string          `json:"id"`
+	Source          string          `json:"source"`
+	Kind            string          `json:"kind" enum:"table,file,endpoint"`
+	Name            string          `json:"name"`
+	Server          string          `json:"server,omitempty" doc:"address and port of an endpoint"`
+	Rows            int64           `json:"rows,omitempty" doc:"of a table, estimated beyond 500; of a file, the people in it"`
+	Unread          string          `json:"unread,omitempty" enum:"locked,denied,unlike,encrypted,too-large,format,no-tool,damaged,illegible" doc:"why it was not read, or only in part"`
+	Seen            time.Time       `json:"seen"`
+	Fields          []Element       `json:"fields,omitempty" doc:"not in lists"`
+	Vulnerabilities []Vulnerability `json:"flaws,omitempty"`
 
 	// What follows is worked out, not stored.
 	Grade      int         `json:"grade" doc:"1 public, 2 internal, 3 sensitive, 4 highly sensitive; 0: nothing was recognised"`
@@ -47,8 +47,8 @@ type Element struct {
 	Correction *Correction `json:"correction,omitempty"`
 }
 
-// Flaw is a vulnerability of an endpoint.
-type Flaw struct {
+// Vulnerability is a vulnerability of an endpoint.
+type Vulnerability struct {
 	Type      string    `json:"type" enum:"enumerable,no-login,weak-password,plain-password,unmasked"`
 	Parameter string    `json:"parameter,omitempty"`
 	Level     int       `json:"level" doc:"1 critical to 4 low"`
@@ -62,28 +62,28 @@ func (a *Asset) Title() string { return a.Source + "/" + a.Name }
 // path is that of an endpoint.
 func (a *Asset) path() string { return a.Name[max(0, strings.IndexByte(a.Name, '/')):] }
 
-// idOf hides names, for keys lie in clear.
-func idOf(names ...string) string {
+// hashID hides names, for keys lie in clear.
+func hashID(names ...string) string {
 	sum := gmcrypto.SM3(fmt.Appendf(nil, "%q", names))
 	return fmt.Sprintf("%x", sum[:8])
 }
 
-// view is the catalogue graded. It never changes.
-type view struct {
-	from    inputs
+// gradedView is the catalogue graded. It never changes.
+type gradedView struct {
+	from    viewInputs
 	grader  grader
 	assets  []*Asset            // without their fields; the weak first, then by grade
 	tables  map[string][]*Asset // by their names in small letters, with and without schema
 	sources map[string]*Source
 }
 
-type inputs struct {
+type viewInputs struct {
 	sources, corrections, assets uint64
 	scheme                       *dataclass.Scheme
 }
 
-// view returns the present one.
-func (c *Catalog) view() (*view, error) {
+// currentView returns the present one.
+func (c *Catalog) currentView() (*gradedView, error) {
 	sources, sourcesChange, err := c.sources.Read()
 	if err != nil {
 		return nil, err
@@ -93,19 +93,19 @@ func (c *Catalog) view() (*view, error) {
 		return nil, err
 	}
 	c.mu.Lock()
-	from := inputs{sourcesChange, correctionsChange, c.changes, c.Scheme()}
+	from := viewInputs{sourcesChange, correctionsChange, c.changes, c.Scheme()}
 	c.mu.Unlock()
 	if v := c.latest.Load(); v != nil && v.from == from {
 		return v, nil
 	}
-	v := &view{from: from, grader: newGrader(from.scheme, corrections), tables: map[string][]*Asset{}, sources: sources}
+	v := &gradedView{from: from, grader: newGrader(from.scheme, corrections), tables: map[string][]*Asset{}, sources: sources}
 	for _, found := range c.storedWhere(func(a *Asset) bool { return sources[a.Source] != nil }) {
 		a := v.grader.grade(*found)
 		a.Fields = nil
 		v.assets = append(v.assets, &a)
 	}
 	slices.SortFunc(v.assets, func(a, b *Asset) int {
-		return cmp.Or(len(b.Flaws)-len(a.Flaws), b.Grade-a.Grade, cmp.Compare(b.Rows, a.Rows), cmp.Compare(a.Source, b.Source), cmp.Compare(a.Name, b.Name))
+		return cmp.Or(len(b.Vulnerabilities)-len(a.Vulnerabilities), b.Grade-a.Grade, cmp.Compare(b.Rows, a.Rows), cmp.Compare(a.Source, b.Source), cmp.Compare(a.Name, b.Name))
 	})
 	for _, a := range v.assets {
 		if a.Kind == Table {
@@ -141,8 +141,8 @@ type Filter struct {
 	Limit  int    `query:"limit" default:"100" minimum:"1" maximum:"50000"`
 }
 
-func (f *Filter) takes(a *Asset) bool {
-	return (f.Only == "" || f.Only == a.Kind || f.Only == "weak" && len(a.Flaws) > 0 || f.Only == "unread" && a.Unread != "" || f.Only == "ungraded" && a.Grade == 0) &&
+func (f *Filter) matches(a *Asset) bool {
+	return (f.Only == "" || f.Only == a.Kind || f.Only == "weak" && len(a.Vulnerabilities) > 0 || f.Only == "unread" && a.Unread != "" || f.Only == "ungraded" && a.Grade == 0) &&
 		(f.Source == "" || f.Source == a.Source) && (f.Grade == 0 || f.Grade == a.Grade) && (f.Class == "" || slices.Contains(a.Classes, f.Class)) &&
 		(f.Text == "" || strings.Contains(strings.ToLower(a.Title()), strings.ToLower(f.Text)))
 }
@@ -156,12 +156,12 @@ type Listing struct {
 // Assets lists those of this site.
 func (c *Catalog) Assets(f Filter) (Listing, error) {
 	out := Listing{Assets: []Asset{}}
-	v, err := c.view()
+	v, err := c.currentView()
 	if err != nil {
 		return out, err
 	}
 	for _, a := range v.assets {
-		if !f.takes(a) {
+		if !f.matches(a) {
 			continue
 		}
 		if paging.Contains(out.Total, f.Offset, f.Limit) {
@@ -174,7 +174,7 @@ func (c *Catalog) Assets(f Filter) (Listing, error) {
 
 // Asset returns one with its fields.
 func (c *Catalog) Asset(id string) (Asset, error) {
-	v, err := c.view()
+	v, err := c.currentView()
 	if err != nil {
 		return Asset{}, err
 	}

@@ -27,7 +27,7 @@ const (
 	sourcesMax     = 500
 	assetsMax      = 50_000
 	correctionsMax = 20_000
-	lookEvery      = 15 * time.Second // whether something is due, or this node has come to lead
+	pollInterval   = 15 * time.Second // whether something is due, or this node has come to lead
 )
 
 // Config is what a catalogue needs.
@@ -36,8 +36,8 @@ type Config struct {
 	Observations *lwwstore.Store
 	Tree         *topology.Lineage
 	Mounts       []string // folders of this machine may be searched below these
-	Leads        func() bool
-	Use          func(engine.Detector) // puts the tap into the engine; nil takes it out
+	IsLeader     func() bool
+	SetDetector  func(engine.Detector) // puts the tap into the engine; nil takes it out
 	Raise        func(*alert.Alert)
 	Survey       vuln.Intake
 	EndpointsMax int // of APIs; 0: the default
@@ -60,9 +60,9 @@ type Catalog struct {
 
 	endpoints atomic.Int64 // stored or pending; written by the listener
 
-	issued  atomic.Pointer[dataclass.Scheme]
-	latest  atomic.Pointer[view]
-	changed chan struct{} // something that is summed up
+	issuedScheme atomic.Pointer[dataclass.Scheme]
+	latest       atomic.Pointer[gradedView]
+	changed      chan struct{} // something that is summed up
 
 	mu      sync.Mutex
 	found   map[string]*Asset // the shelf's, by ID
@@ -89,11 +89,11 @@ func New(cfg Config) (*Catalog, error) {
 			delete(c.found, it.Key)
 		}
 		c.changes++
-		c.touch()
+		c.notifyChanged()
 	})
 }
 
-func (c *Catalog) touch() {
+func (c *Catalog) notifyChanged() {
 	select {
 	case c.changed <- struct{}{}:
 	default:
@@ -122,19 +122,19 @@ func (c *Catalog) storedWhere(wanted func(*Asset) bool) (list []*Asset) {
 // drop takes assets out of the catalogue, and their vulnerabilities back.
 func (c *Catalog) drop(ctx context.Context, unwanted func(*Asset) bool) error {
 	var ids []string
-	var mended []vuln.Finding
+	var fixed []vuln.Finding
 	for _, a := range c.storedWhere(unwanted) {
-		ids, mended = append(ids, a.ID), append(mended, findings(a, &Asset{})...)
+		ids, fixed = append(ids, a.ID), append(fixed, vulnFindings(a, &Asset{})...)
 	}
 	if len(ids) == 0 {
 		return nil
 	}
-	return errors.Join(c.assets.Delete(ids...), c.survey(ctx, mended))
+	return errors.Join(c.assets.Delete(ids...), c.submitFindings(ctx, fixed))
 }
 
 // Scheme returns the classes in force.
 func (c *Catalog) Scheme() *dataclass.Scheme {
-	if s := c.issued.Load(); s != nil {
+	if s := c.issuedScheme.Load(); s != nil {
 		return s
 	}
 	return dataclass.Builtin()
@@ -144,7 +144,9 @@ func (c *Catalog) Scheme() *dataclass.Scheme {
 func (c *Catalog) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var scheme *dataclass.Scheme
 	refused, size := map[policy.Key]string{}, 0
-	for _, d := range slices.SortedFunc(slices.Values(docs), func(a, b policy.Document) int { return cmp.Or(c.rank(a.Issuer, b.Issuer), cmp.Compare(a.Name, b.Name)) }) {
+	for _, d := range slices.SortedFunc(slices.Values(docs), func(a, b policy.Document) int {
+		return cmp.Or(c.compareIssuers(a.Issuer, b.Issuer), cmp.Compare(a.Name, b.Name))
+	}) {
 		if next, err := cmp.Or(scheme, dataclass.Builtin()).With(d.Body); err != nil {
 			refused[d.Key] = err.Error()
 		} else {
@@ -152,14 +154,14 @@ func (c *Catalog) Build(docs []policy.Document) (func(context.Context) (int, err
 		}
 	}
 	return func(context.Context) (int, error) {
-		c.issued.Store(scheme)
-		c.touch()
+		c.issuedScheme.Store(scheme)
+		c.notifyChanged()
 		return size, nil
 	}, refused
 }
 
-// rank orders issuers from below upwards.
-func (c *Catalog) rank(a, b string) int {
+// compareIssuers orders issuers from below upwards.
+func (c *Catalog) compareIssuers(a, b string) int {
 	switch {
 	case a == b:
 		return 0
@@ -185,30 +187,30 @@ func (c *Catalog) Run(ctx context.Context) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	parts := task.Group{Stop: stop}
-	parts.Go(func() { c.repeat(ctx, "search the sources", nil, (&searcher{Catalog: c}).searchDue) })
-	parts.Go(func() { c.repeat(ctx, "sum up the sources", c.changed, c.sumUp) })
+	parts.Go(func() { c.runPeriodically(ctx, "search the sources", nil, (&searcher{Catalog: c}).searchDue) })
+	parts.Go(func() { c.runPeriodically(ctx, "sum up the sources", c.changed, c.updateSummaries) })
 	parts.Go(func() { (&listener{Catalog: c}).run(ctx) })
 	parts.Wait()
 	return nil
 }
 
-// repeat does work now and then, and whenever people have changed something or wake says so.
-func (c *Catalog) repeat(ctx context.Context, what string, wake <-chan struct{}, work func(context.Context) error) {
+// runPeriodically does work now and then, and whenever people have changed something or wake says so.
+func (c *Catalog) runPeriodically(ctx context.Context, action string, wake <-chan struct{}, work func(context.Context) error) {
 	for ctx.Err() == nil {
 		sources, corrections := c.sources.Watch(), c.corrections.Watch()
-		c.report(ctx, what, work(ctx))
+		c.logFailure(ctx, action, work(ctx))
 		select {
 		case <-sources:
 		case <-corrections:
 		case <-wake:
-		case <-time.After(lookEvery):
+		case <-time.After(pollInterval):
 		case <-ctx.Done():
 		}
 	}
 }
 
-func (c *Catalog) report(ctx context.Context, what string, err error) {
+func (c *Catalog) logFailure(ctx context.Context, action string, err error) {
 	if err != nil && ctx.Err() == nil {
-		c.cfg.Logger.Warn("could not "+what, "error", err)
+		c.cfg.Logger.Warn("could not "+action, "error", err)
 	}
 }

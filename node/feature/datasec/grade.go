@@ -42,11 +42,11 @@ func (c *Catalog) Correct(ctx context.Context, fix Correction) error {
 		}
 	}
 	return docstore.Retry(func() error {
-		fix.Head = docstore.Head{ID: idOf(fix.Asset, fix.Field)}
+		fix.Head = docstore.Head{ID: hashID(fix.Asset, fix.Field)}
 		if old, err := c.corrections.Get(fix.ID); err == nil {
 			fix.Head = old.Head
 		}
-		return c.cfg.Docs.Commit(ctx, fix.object(), fmt.Sprintf("corrected: class %q, grade %d", fix.Class, fix.Grade), c.corrections.Put(&fix))
+		return c.cfg.Docs.Commit(ctx, fix.auditObject(), fmt.Sprintf("corrected: class %q, grade %d", fix.Class, fix.Grade), c.corrections.Put(&fix))
 	})
 }
 
@@ -56,25 +56,25 @@ func (c *Catalog) Withdraw(ctx context.Context, id string) error {
 	if err != nil {
 		return err
 	}
-	return c.cfg.Docs.Commit(ctx, fix.object(), "correction withdrawn", c.corrections.Remove(fix))
+	return c.cfg.Docs.Commit(ctx, fix.auditObject(), "correction withdrawn", c.corrections.Remove(fix))
 }
 
-func (fix *Correction) object() string {
-	return strings.TrimSpace(fmt.Sprintf("data asset %s %.40s", cmp.Or(fix.Asset, "*"), fix.Field))
+func (c *Correction) auditObject() string {
+	return strings.TrimSpace(fmt.Sprintf("data asset %s %.40s", cmp.Or(c.Asset, "*"), c.Field))
 }
 
-type place struct{ asset, field string }
+type fieldKey struct{ asset, field string }
 
 // grader joins what was found with what is known and what people have said.
 type grader struct {
 	scheme      *dataclass.Scheme
-	corrections map[place]*Correction
+	corrections map[fieldKey]*Correction
 }
 
 func newGrader(scheme *dataclass.Scheme, corrections map[string]*Correction) grader {
-	g := grader{scheme, make(map[place]*Correction, len(corrections))}
+	g := grader{scheme, make(map[fieldKey]*Correction, len(corrections))}
 	for _, fix := range corrections {
-		g.corrections[place{fix.Asset, fix.Field}] = fix
+		g.corrections[fieldKey{fix.Asset, fix.Field}] = fix
 	}
 	return g
 }
@@ -85,8 +85,8 @@ func (g grader) grade(a Asset) Asset {
 	personal := 0
 	for i := range a.Fields {
 		f := &a.Fields[i]
-		if f.Correction = g.corrections[place{a.ID, f.Name}]; f.Correction == nil && a.Kind != File {
-			f.Correction = g.corrections[place{"", strings.ToLower(f.Name)}]
+		if f.Correction = g.corrections[fieldKey{a.ID, f.Name}]; f.Correction == nil && a.Kind != File {
+			f.Correction = g.corrections[fieldKey{"", strings.ToLower(f.Name)}]
 		}
 		if f.Correction != nil {
 			f.Class, f.Grade = f.Correction.Class, f.Correction.Grade
@@ -103,7 +103,7 @@ func (g grader) grade(a Asset) Asset {
 		return cmp.Or(g.scheme.Class(y).Grade-g.scheme.Class(x).Grade, cmp.Compare(x, y))
 	})
 	a.Classes = slices.Compact(a.Classes)
-	if a.Correction = g.corrections[place{a.ID, ""}]; a.Correction != nil {
+	if a.Correction = g.corrections[fieldKey{a.ID, ""}]; a.Correction != nil {
 		a.Grade = a.Correction.Grade
 	} else if a.Rows >= g.scheme.Bulk && personal == a.Grade && personal > dataclass.Public && personal < dataclass.HighlySensitive {
 		a.Grade, a.Bulk = a.Grade+1, true

@@ -15,35 +15,35 @@ import (
 const (
 	endpointsMax      = 5000 // by default; and as many again that are weak or classed
 	endpointFieldsMax = 100
-	seenEvery         = time.Hour // an endpoint of which nothing is new is written so often
-	flawKeep          = 30 * day  // a vulnerability that an endpoint in use has not shown for so long is mended
-	endpointKeep      = 90 * day
+	refreshInterval   = time.Hour // an endpoint of which nothing is new is written so often
+	vulnerabilityTTL  = 30 * day  // a vulnerability that an endpoint in use has not shown for so long is mended
+	endpointTTL       = 90 * day
 )
 
 // listener turns the calls that this node sees into endpoints, vulnerabilities and alerts.
 type listener struct {
 	*Catalog
-	judge   apiwatch.Evaluator
-	tap     *apiwatch.Tap
-	targets []apiwatch.Target
-	watched map[string]*Source
+	evaluator apiwatch.Evaluator
+	tap       *apiwatch.Tap
+	targets   []apiwatch.Target
+	watched   map[string]*Source
 
 	pending  map[string]Asset
 	findings []vuln.Finding
 }
 
 func (l *listener) run(ctx context.Context) {
-	defer l.cfg.Use(nil)
+	defer l.cfg.SetDetector(nil)
 	l.pending = map[string]Asset{}
 	var flush <-chan time.Time
-	for changed := l.aim(ctx); ; {
+	for changed := l.updateTap(ctx); ; {
 		select {
 		case call := <-l.tap.Calls():
-			l.take(call)
+			l.handleCall(call)
 		case <-changed:
-			changed = l.aim(ctx)
+			changed = l.updateTap(ctx)
 		case <-flush:
-			l.report(ctx, "keep the endpoints of APIs", l.flush(ctx))
+			l.logFailure(ctx, "keep the endpoints of APIs", l.flush(ctx))
 			flush = nil
 		case <-ctx.Done():
 			return
@@ -54,12 +54,12 @@ func (l *listener) run(ctx context.Context) {
 	}
 }
 
-// aim puts a tap for the present sources into the engine, and returns what tells of their next change.
-func (l *listener) aim(ctx context.Context) <-chan struct{} {
+// updateTap puts a tap for the present sources into the engine, and returns what tells of their next change.
+func (l *listener) updateTap(ctx context.Context) <-chan struct{} {
 	changed := l.sources.Watch()
 	sources, err := l.sources.All()
-	l.report(ctx, "read the sources", err)
-	l.count()
+	l.logFailure(ctx, "read the sources", err)
+	l.recountEndpoints()
 	var targets []apiwatch.Target
 	for _, name := range slices.Sorted(maps.Keys(sources)) {
 		if t, err := apiwatch.ParseTarget(name, sources[name].Address); err == nil && sources[name].Kind == API {
@@ -72,12 +72,12 @@ func (l *listener) aim(ctx context.Context) <-chan struct{} {
 	var tap *apiwatch.Tap
 	if len(targets) > 0 {
 		tap = apiwatch.NewTap(targets, &l.Missed)
-		l.cfg.Use(tap)
+		l.cfg.SetDetector(tap)
 	} else {
-		l.cfg.Use(nil)
+		l.cfg.SetDetector(nil)
 	}
 	for range len(l.tap.Calls()) {
-		l.take(<-l.tap.Calls())
+		l.handleCall(<-l.tap.Calls())
 	}
 	l.tap, l.targets = tap, targets
 	return changed
@@ -88,25 +88,25 @@ func (c *Catalog) Endpoints() (listed int64, unlisted uint64) {
 	return c.endpoints.Load(), c.Unlisted.Load()
 }
 
-func (l *listener) count() {
+func (l *listener) recountEndpoints() {
 	l.endpoints.Store(int64(len(l.storedWhere(func(a *Asset) bool { return a.Kind == Endpoint }))))
 }
 
 func (l *listener) flush(ctx context.Context) error {
-	err := errors.Join(l.assets.PutAll(l.pending), l.survey(ctx, l.findings))
+	err := errors.Join(l.assets.PutAll(l.pending), l.submitFindings(ctx, l.findings))
 	l.pending, l.findings = map[string]Asset{}, nil
-	l.count()
+	l.recountEndpoints()
 	return err
 }
 
-func (l *listener) take(call *apiwatch.Call) {
+func (l *listener) handleCall(call *apiwatch.Call) {
 	defer l.Judged.Add(1)
 	defer l.tap.Done(call)
-	v, source := l.judge.Call(l.Scheme(), call), l.watched[call.Source]
+	v, source := l.evaluator.Call(l.Scheme(), call), l.watched[call.Source]
 	if source == nil || source.excludes(v.Path) {
 		return
 	}
-	id, notable := idOf(source.ID, v.Endpoint), len(v.Flaws) > 0 || len(v.Labels) > 0
+	id, notable := hashID(source.ID, v.Endpoint), len(v.Flaws) > 0 || len(v.Labels) > 0
 	before, known := l.pending[id]
 	if old := l.stored(id); !known && old != nil {
 		before, known = *old, true
@@ -117,37 +117,39 @@ func (l *listener) take(call *apiwatch.Call) {
 		}
 		before = Asset{ID: id, Source: source.ID, Kind: Endpoint, Name: v.Endpoint, Server: call.Server.String()}
 	}
-	after, changed := before.learn(v, l.cfg.Docs.Clock.Now())
-	l.alarm(call, v, &before, &after)
+	after, changed := before.applyVerdict(v, l.cfg.Docs.Clock.Now())
+	l.raiseCallAlerts(call, v, &before, &after)
 	if !known {
-		if n, most := int(l.endpoints.Load()), cmp.Or(l.cfg.EndpointsMax, endpointsMax); n >= 2*most || n >= most && !notable {
+		if n, limit := int(l.endpoints.Load()), cmp.Or(l.cfg.EndpointsMax, endpointsMax); n >= 2*limit || n >= limit && !notable {
 			l.Unlisted.Add(1)
 			return
 		}
 		l.endpoints.Add(1)
 	}
 	if changed {
-		l.pending[id], l.findings = after, append(l.findings, findings(&before, &after)...)
+		l.pending[id], l.findings = after, append(l.findings, vulnFindings(&before, &after)...)
 	}
 }
 
-func (a *Asset) flaw(kind string) *Flaw {
-	if i := slices.IndexFunc(a.Flaws, func(f Flaw) bool { return f.Type == kind }); i >= 0 {
-		return &a.Flaws[i]
+func (a *Asset) findVulnerability(kind string) *Vulnerability {
+	if i := slices.IndexFunc(a.Vulnerabilities, func(f Vulnerability) bool { return f.Type == kind }); i >= 0 {
+		return &a.Vulnerabilities[i]
 	}
 	return nil
 }
 
-// learn returns an endpoint as it is after one more call, and whether that is worth writing down.
-func (a *Asset) learn(v apiwatch.Verdict, now time.Time) (after Asset, changed bool) {
+// applyVerdict returns an endpoint as it is after one more call, and whether that is worth writing down.
+func (a *Asset) applyVerdict(v apiwatch.Verdict, now time.Time) (after Asset, changed bool) {
 	after = *a
 	after.Seen, after.Fields = now, slices.Clip(a.Fields)
-	after.Flaws = slices.DeleteFunc(slices.Clone(a.Flaws), func(f Flaw) bool { return now.Sub(f.Seen) > flawKeep || f.Type == apiwatch.NoLogin && v.Guarded })
-	changed = now.Sub(a.Seen) > seenEvery || len(after.Flaws) < len(a.Flaws)
+	after.Vulnerabilities = slices.DeleteFunc(slices.Clone(a.Vulnerabilities), func(f Vulnerability) bool {
+		return now.Sub(f.Seen) > vulnerabilityTTL || f.Type == apiwatch.NoLogin && v.Guarded
+	})
+	changed = now.Sub(a.Seen) > refreshInterval || len(after.Vulnerabilities) < len(a.Vulnerabilities)
 	for _, kind := range slices.Sorted(maps.Keys(v.Flaws)) {
-		if f := after.flaw(kind); f == nil {
-			after.Flaws, changed = append(after.Flaws, Flaw{Type: kind, Parameter: v.Flaws[kind], Level: int(troubles[kind].level), Since: now, Seen: now}), true
-		} else if now.Sub(f.Seen) > seenEvery {
+		if f := after.findVulnerability(kind); f == nil {
+			after.Vulnerabilities, changed = append(after.Vulnerabilities, Vulnerability{Type: kind, Parameter: v.Flaws[kind], Level: int(alertTypes[kind].level), Since: now, Seen: now}), true
+		} else if now.Sub(f.Seen) > refreshInterval {
 			f.Seen, changed = now, true
 		}
 	}

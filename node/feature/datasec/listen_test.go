@@ -176,7 +176,7 @@ func TestWeaknessesAndLeaksOfAnAPIAreSeenInItsTraffic(t *testing.T) {
 		return told
 	})
 	same(t, s.listed(t, "/open/person"), "GET 10.1.2.3:80/open/person/{id} 3 [identity phone name]")
-	same(t, fmt.Sprint(s.posture(t).Flaws), "map[enumerable:2 no-login:6 plain-password:5 unmasked:1 weak-password:3]")
+	same(t, fmt.Sprint(s.posture(t).Vulnerabilities), "map[enumerable:2 no-login:6 plain-password:5 unmasked:1 weak-password:3]")
 }
 
 func TestEndpointsBeyondTheLimitAreCountedAndNotListed(t *testing.T) {

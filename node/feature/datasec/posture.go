@@ -22,22 +22,22 @@ const (
 
 // Counts are of assets.
 type Counts struct {
-	Assets  int            `json:"assets"`
-	Unread  int            `json:"unread"`
-	Grades  [5]int         `json:"grades" doc:"from 0, ungraded, to 4"`
-	Classes map[string]int `json:"classes,omitempty"`
-	Flaws   map[string]int `json:"flaws,omitempty"`
+	Assets          int            `json:"assets"`
+	Unread          int            `json:"unread"`
+	Grades          [5]int         `json:"grades" doc:"from 0, ungraded, to 4"`
+	Classes         map[string]int `json:"classes,omitempty"`
+	Vulnerabilities map[string]int `json:"flaws,omitempty"`
 }
 
-// plus adds no more than a site can have: counts come from below.
-func plus(sum, n int) int { return sum + min(max(n, 0), assetsMax) }
+// addClamped adds no more than a site can have: counts come from below.
+func addClamped(sum, n int) int { return sum + min(max(n, 0), assetsMax) }
 
 func countName(counts *map[string]int, name string, n int) {
 	if *counts == nil {
 		*counts = map[string]int{}
 	}
 	if sum, known := (*counts)[name]; known || len(*counts) < namesMax && len(name) <= 40 {
-		(*counts)[name] = plus(sum, n)
+		(*counts)[name] = addClamped(sum, n)
 	}
 }
 
@@ -49,21 +49,21 @@ func (c *Counts) count(a *Asset) {
 	for _, class := range a.Classes {
 		countName(&c.Classes, class, 1)
 	}
-	for _, f := range a.Flaws {
-		countName(&c.Flaws, f.Type, 1)
+	for _, f := range a.Vulnerabilities {
+		countName(&c.Vulnerabilities, f.Type, 1)
 	}
 }
 
 func (c *Counts) add(more Counts) {
-	c.Assets, c.Unread = plus(c.Assets, more.Assets), plus(c.Unread, more.Unread)
+	c.Assets, c.Unread = addClamped(c.Assets, more.Assets), addClamped(c.Unread, more.Unread)
 	for grade, n := range more.Grades {
-		c.Grades[grade] = plus(c.Grades[grade], n)
+		c.Grades[grade] = addClamped(c.Grades[grade], n)
 	}
 	for class, n := range more.Classes {
 		countName(&c.Classes, class, n)
 	}
-	for flaw, n := range more.Flaws {
-		countName(&c.Flaws, flaw, n)
+	for vulnType, n := range more.Vulnerabilities {
+		countName(&c.Vulnerabilities, vulnType, n)
 	}
 }
 
@@ -85,11 +85,11 @@ func (c *Catalog) summarise() (map[string]*Summary, error) {
 	all := map[string]*Summary{}
 	for name, s := range sources { // before the assets, so that a round which has ended is counted whole
 		all[name] = &Summary{Site: c.cfg.Observations.Site(), Name: name, Kind: s.Kind}
-		if all[name].Round, err = c.round(s); err != nil {
+		if all[name].Round, err = c.lastRound(s); err != nil {
 			return nil, err
 		}
 	}
-	v, err := c.view()
+	v, err := c.currentView()
 	if err != nil {
 		return nil, err
 	}
@@ -101,11 +101,11 @@ func (c *Catalog) summarise() (map[string]*Summary, error) {
 	return all, nil
 }
 
-// sumUp keeps the view fresh. The leader also sends up what has changed, and clears away what belongs to nothing any more.
-func (c *Catalog) sumUp(ctx context.Context) error {
+// updateSummaries keeps the view fresh. The leader also sends up what has changed, and clears away what belongs to nothing any more.
+func (c *Catalog) updateSummaries(ctx context.Context) error {
 	began := time.Now()
 	all, err := c.summarise()
-	if err != nil || !c.cfg.Leads() {
+	if err != nil || !c.cfg.IsLeader() {
 		return err
 	}
 	changed := map[string]Summary{}
@@ -113,31 +113,31 @@ func (c *Catalog) sumUp(ctx context.Context) error {
 		s.Error = ""
 		changed[name] = *s
 	}
-	var gone []string
+	var deleted []string
 	err = c.summaries.Each(c.cfg.Observations.Site(), "", func(it lwwstore.Item[Summary]) bool {
 		if now, ok := changed[it.Key]; !ok {
-			gone = append(gone, it.Key)
+			deleted = append(deleted, it.Key)
 		} else if reflect.DeepEqual(now, it.Value) {
 			delete(changed, it.Key)
 		}
 		return true
 	})
-	if len(gone) > 0 {
-		err = errors.Join(err, c.rounds.Delete(gone...), c.summaries.Delete(gone...))
+	if len(deleted) > 0 {
+		err = errors.Join(err, c.rounds.Delete(deleted...), c.summaries.Delete(deleted...))
 	}
 	if len(changed) > 0 {
 		err = errors.Join(err, c.summaries.PutAll(changed))
 	}
-	sources, unread := c.sources.All()
-	if err != nil || unread != nil {
-		return errors.Join(err, unread)
+	sources, readErr := c.sources.All()
+	if err != nil || readErr != nil {
+		return errors.Join(err, readErr)
 	}
 	return c.drop(ctx, func(a *Asset) bool {
 		s := sources[a.Source]
 		if s == nil || (s.Kind == API) != (a.Kind == Endpoint) {
 			return a.Seen.Before(began) // else its source may be newer than our list
 		}
-		return a.Kind == Endpoint && (s.excludes(a.path()) || began.Sub(a.Seen) > endpointKeep)
+		return a.Kind == Endpoint && (s.excludes(a.path()) || began.Sub(a.Seen) > endpointTTL)
 	})
 }
 
@@ -166,8 +166,8 @@ type Posture struct {
 	Missed  uint64    `json:"missed,omitempty" doc:"calls to APIs that this node had no time to judge, or no room to list, since it started"`
 }
 
-// Threats chooses the alerts of a posture.
-func Threats(scope triage.Scope, days int) triage.Filter {
+// ThreatFilter chooses the alerts of a posture.
+func ThreatFilter(scope triage.Scope, days int) triage.Filter {
 	return triage.Filter{
 		Scope: scope, From: time.Now().AddDate(0, 0, -days), Kinds: []string{dataalert.Category}, States: []string{"open", "taken", "handed"}, Limit: alertsShown,
 	}

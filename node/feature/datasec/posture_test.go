@@ -14,7 +14,7 @@ func TestALeakShowsInThePostureWithTypeLevelAndAsset(t *testing.T) {
 	s := start(t, "440106")
 	leak := alert.Alert{Rule: "personal-leak", Grade: alert.High}
 	check(t, dataalert.Stamp(&leak, "social/insured", 3))
-	if f := Threats("", 7); !slices.Equal(f.Kinds, []string{leak.Class}) || slices.Contains(f.States, "done") {
+	if f := ThreatFilter("", 7); !slices.Equal(f.Kinds, []string{leak.Class}) || slices.Contains(f.States, "done") {
 		t.Fatalf("the threats are chosen by %+v", f)
 	}
 	if p := s.posture(t); p.Threats != 0 || len(p.Alerts) != 0 {

@@ -32,9 +32,9 @@ const (
 )
 
 const (
-	day        = 24 * time.Hour
-	retryAfter = time.Hour // more often, a wrong password would lock the account
-	flushEvery = 5 * time.Second
+	day           = 24 * time.Hour
+	retryAfter    = time.Hour // more often, a wrong password would lock the account
+	flushInterval = 5 * time.Second
 )
 
 // Round is the latest search of a source.
@@ -47,19 +47,19 @@ type Round struct {
 	Basis   string    `json:"basis,omitempty" doc:"changes with the source and with the classes"`
 }
 
-// round returns the latest of a source. One that was made with other settings or classes does not count.
-func (c *Catalog) round(s *Source) (Round, error) {
+// lastRound returns the latest of a source. One that was made with other settings or classes does not count.
+func (c *Catalog) lastRound(s *Source) (Round, error) {
 	if s.Kind == API {
 		return Round{State: Listening}, nil
 	}
 	r, _, err := c.rounds.Get(c.cfg.Observations.Site(), s.ID)
-	if basis := idOf(fmt.Sprint(s.Version, s.Changed.UnixNano()), c.Scheme().Digest); r.Basis != basis {
+	if basis := hashID(fmt.Sprint(s.Version, s.Changed.UnixNano()), c.Scheme().Digest); r.Basis != basis {
 		r = Round{State: Waiting, Ended: r.Ended, Basis: basis}
 	}
 	return r, err
 }
 
-func (r Round) due(s *Source) bool {
+func (r Round) isDue(s *Source) bool {
 	// Abs keeps a round at a clock that was ahead from holding up the next one.
 	age := time.Since(r.Ended).Abs()
 	switch r.State {
@@ -73,8 +73,8 @@ func (r Round) due(s *Source) bool {
 	return true
 }
 
-// authorised returns the pause between two tables or files. A folder is authorised by whoever has mounted it.
-func (c *Catalog) authorised(s *Source) (time.Duration, error) {
+// checkAuthorised returns the pause between two tables or files. A folder is authorised by whoever has mounted it.
+func (c *Catalog) checkAuthorised(s *Source) (time.Duration, error) {
 	if s.Kind == Folder {
 		return 0, nil
 	}
@@ -88,27 +88,27 @@ func (c *Catalog) authorised(s *Source) (time.Duration, error) {
 // searcher does the rounds, one after the other.
 type searcher struct {
 	*Catalog
-	read map[string]readFiles // by source
+	fileCaches map[string]fileCache // by source
 }
 
-// readFiles is what files held, by a digest of their name, size and time, and of the classes. It spares reading them again, so that a search which has only the
+// fileCache is what files held, by a digest of their name, size and time, and of the classes. It spares reading them again, so that a search which has only the
 // nights gets to its end.
-type readFiles map[string][]dataclass.Label
+type fileCache map[string][]dataclass.Label
 
 var errOutdated = errors.New("the source has changed, or another node leads")
 
 func (s *searcher) searchDue(ctx context.Context) error {
 	sources, err := s.sources.All()
-	if s.read == nil {
-		s.read = map[string]readFiles{}
+	if s.fileCaches == nil {
+		s.fileCaches = map[string]fileCache{}
 	}
-	maps.DeleteFunc(s.read, func(name string, _ readFiles) bool { return sources[name] == nil })
+	maps.DeleteFunc(s.fileCaches, func(name string, _ fileCache) bool { return sources[name] == nil })
 	for _, name := range slices.Sorted(maps.Keys(sources)) {
-		round, failed := s.round(sources[name])
-		if failed == nil && round.due(sources[name]) && s.cfg.Leads() {
-			failed = (&search{searcher: s, source: sources[name], scheme: s.Scheme(), progress: round}).run(ctx)
+		round, scanErr := s.lastRound(sources[name])
+		if scanErr == nil && round.isDue(sources[name]) && s.cfg.IsLeader() {
+			scanErr = (&search{searcher: s, source: sources[name], scheme: s.Scheme(), progress: round}).run(ctx)
 		}
-		err = errors.Join(err, failed)
+		err = errors.Join(err, scanErr)
 	}
 	return err
 }
@@ -116,23 +116,23 @@ func (s *searcher) searchDue(ctx context.Context) error {
 // search is one round.
 type search struct {
 	*searcher
-	source   *Source
-	scheme   *dataclass.Scheme
-	progress Round
-	pending  map[string]Asset
-	met      map[string]bool
-	closed   []string // folders that could not be listed: what lay in them stays in the catalogue
-	flushed  time.Time
+	source       *Source
+	scheme       *dataclass.Scheme
+	progress     Round
+	pending      map[string]Asset
+	seen         map[string]bool
+	unlistedDirs []string // folders that could not be listed: what lay in them stays in the catalogue
+	flushed      time.Time
 }
 
 func (s *search) run(ctx context.Context) error {
-	_, err := s.authorised(s.source)
+	_, err := s.checkAuthorised(s.source)
 	if err != nil && s.progress.Error == err.Error() {
 		return nil
 	}
 	if err == nil {
-		s.progress, s.pending, s.met = Round{State: Searching, Ended: s.progress.Ended, Basis: s.progress.Basis}, map[string]Asset{}, map[string]bool{}
-		err = errors.Join(task.Catch(func() error { return s.all(ctx) }), s.flush(), s.judgeCeiling(s.source)) // drivers read what a foreign server sends
+		s.progress, s.pending, s.seen = Round{State: Searching, Ended: s.progress.Ended, Basis: s.progress.Basis}, map[string]Asset{}, map[string]bool{}
+		err = errors.Join(task.Catch(func() error { return s.scanSource(ctx) }), s.flush(), s.checkGradeCeiling(s.source)) // drivers read what a foreign server sends
 	}
 	switch {
 	case ctx.Err() != nil || errors.Is(err, errOutdated):
@@ -147,18 +147,18 @@ func (s *search) run(ctx context.Context) error {
 	return s.flush()
 }
 
-func (s *search) all(ctx context.Context) error {
-	walk := s.tables
+func (s *search) scanSource(ctx context.Context) error {
+	walk := s.scanTables
 	if s.source.Kind == SMB || s.source.Kind == Folder {
-		walk = s.files
+		walk = s.scanFiles
 	}
-	for _, step := range []func(context.Context) error{s.checkAddresses, s.proceed, walk} {
+	for _, step := range []func(context.Context) error{s.checkAddresses, s.beforeItem, walk} {
 		if err := step(ctx); err != nil {
 			return err
 		}
 	}
 	return s.drop(ctx, func(a *Asset) bool {
-		return a.Source == s.source.ID && !s.met[a.ID] && !slices.ContainsFunc(s.closed, func(dir string) bool { return strings.HasPrefix(a.Name, dir) })
+		return a.Source == s.source.ID && !s.seen[a.ID] && !slices.ContainsFunc(s.unlistedDirs, func(dir string) bool { return strings.HasPrefix(a.Name, dir) })
 	})
 }
 
@@ -176,13 +176,13 @@ func (s *search) checkAddresses(ctx context.Context) error {
 	return err
 }
 
-// proceed is asked before each table or file.
-func (s *search) proceed(ctx context.Context) error {
-	if now, err := s.sources.Get(s.source.ID); err != nil || now.Head != s.source.Head || !s.cfg.Leads() {
+// beforeItem is asked before each table or file.
+func (s *search) beforeItem(ctx context.Context) error {
+	if now, err := s.sources.Get(s.source.ID); err != nil || now.Head != s.source.Head || !s.cfg.IsLeader() {
 		return errOutdated
 	}
-	pause, err := s.authorised(s.source)
-	if err == nil && time.Since(s.flushed) >= flushEvery {
+	pause, err := s.checkAuthorised(s.source)
+	if err == nil && time.Since(s.flushed) >= flushInterval {
 		err = s.flush()
 	}
 	select {
@@ -194,7 +194,7 @@ func (s *search) proceed(ctx context.Context) error {
 }
 
 func (s *search) flush() (err error) {
-	defer s.touch()
+	defer s.notifyChanged()
 	if s.flushed = time.Now(); len(s.pending) > 0 {
 		err = s.assets.PutAll(s.pending)
 		clear(s.pending)
@@ -202,10 +202,10 @@ func (s *search) flush() (err error) {
 	return errors.Join(err, s.rounds.Put(s.source.ID, s.progress))
 }
 
-// keep notes an asset. One that cannot be read now is still what it was found to be before.
-func (s *search) keep(a Asset, labels []dataclass.Label) {
-	a.ID, a.Source, a.Seen = idOf(s.source.ID, a.Name), s.source.ID, time.Now()
-	a.Name = shownName(a.Name)
+// recordAsset notes an asset. One that cannot be read now is still what it was found to be before.
+func (s *search) recordAsset(a Asset, labels []dataclass.Label) {
+	a.ID, a.Source, a.Seen = hashID(s.source.ID, a.Name), s.source.ID, time.Now()
+	a.Name = displayName(a.Name)
 	for _, l := range labels {
 		a.Fields = append(a.Fields, Element{Label: l})
 	}
@@ -215,17 +215,17 @@ func (s *search) keep(a Asset, labels []dataclass.Label) {
 			a.Fields, a.Rows = old.Fields, old.Rows
 		}
 	}
-	s.pending[a.ID], s.met[a.ID] = a, true
+	s.pending[a.ID], s.seen[a.ID] = a, true
 }
 
-// shownName decodes the name of a file, and masks the number that it is often called by.
-func shownName(name string) string {
+// displayName decodes the name of a file, and masks the number that it is often called by.
+func displayName(name string) string {
 	decoded, _ := personal.Encoding([]byte(name)).NewDecoder().String(name) // decoders replace what they cannot read
 	return personal.Redact(decoded)
 }
 
-// unreadBecause has a word for each error that leaves the next table or file readable.
-func unreadBecause(err error) string {
+// unreadReason has a word for each error that leaves the next table or file readable.
+func unreadReason(err error) string {
 	for _, known := range []struct {
 		err  error
 		word string
@@ -248,15 +248,15 @@ func unreadBecause(err error) string {
 	return ""
 }
 
-func (s *search) tables(ctx context.Context) error {
+func (s *search) scanTables(ctx context.Context) error {
 	from := s.source
 	db, err := database.Open(database.Login{Kind: from.Kind, Address: from.Address, Database: from.Database, User: from.User, Password: from.Password, TLS: from.TLS})
 	if err != nil {
 		return err
 	}
 	defer func() { _ = db.Close() }() // only read
-	tables, unlisted := db.Tables(ctx)
-	if len(tables) == 0 && unlisted == nil {
+	tables, listErr := db.Tables(ctx)
+	if len(tables) == 0 && listErr == nil {
 		return fmt.Errorf("%s sees no table: grant it SELECT", from.User)
 	}
 	for _, t := range tables {
@@ -264,52 +264,52 @@ func (s *search) tables(ctx context.Context) error {
 		if from.excludes(name) || from.excludes(t.Name) {
 			continue
 		}
-		if err := s.proceed(ctx); err != nil {
+		if err := s.beforeItem(ctx); err != nil {
 			return err
 		}
 		columns, rows, err := db.Sample(ctx, t)
 		if err == nil {
 			s.progress.Read++
-		} else if unreadBecause(err) == "" {
+		} else if unreadReason(err) == "" {
 			return err
 		}
 		labels := make([]dataclass.Label, len(columns))
 		for i, column := range columns {
 			labels[i] = s.scheme.Classify(column)
 		}
-		s.keep(Asset{Kind: Table, Name: name, Rows: rows, Unread: unreadBecause(err)}, labels)
+		s.recordAsset(Asset{Kind: Table, Name: name, Rows: rows, Unread: unreadReason(err)}, labels)
 	}
-	return unlisted
+	return listErr
 }
 
 func (s *search) openShare(ctx context.Context) (*fileshare.Share, error) {
 	if s.source.Kind == SMB {
 		return fileshare.SMB(ctx, s.source.Address, s.source.Database, s.source.User, s.source.Password)
 	}
-	mount, dir, err := s.source.mount(s.cfg.Mounts)
+	mount, dir, err := s.source.splitMount(s.cfg.Mounts)
 	if err != nil {
 		return nil, err
 	}
 	return fileshare.Folder(mount, dir)
 }
 
-// files keeps those that hold something, and those that cannot be read.
-func (s *search) files(ctx context.Context) error {
+// scanFiles keeps those that hold something, and those that cannot be read.
+func (s *search) scanFiles(ctx context.Context) error {
 	share, err := s.openShare(ctx)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = share.Close() }() // only read
-	before, now := s.read[s.source.ID], readFiles{}
+	before, now := s.fileCaches[s.source.ID], fileCache{}
 	err = share.Walk(s.source.excludes, func(name string, info fs.FileInfo, err error) error {
 		if err != nil {
-			s.closed = append(s.closed, shownName(name)+"/")
-			return s.keepFile(share, name, nil, err)
+			s.unlistedDirs = append(s.unlistedDirs, displayName(name)+"/")
+			return s.recordFile(share, name, nil, err)
 		}
-		key := idOf(name, fmt.Sprint(info.Size(), info.ModTime().UnixNano()), s.scheme.Digest)
+		key := hashID(name, fmt.Sprint(info.Size(), info.ModTime().UnixNano()), s.scheme.Digest)
 		labels, known := before[key]
 		if !known {
-			if err := s.proceed(ctx); err != nil {
+			if err := s.beforeItem(ctx); err != nil {
 				return err
 			}
 			labels, err = Examine(ctx, s.scheme, share.Open, name)
@@ -317,20 +317,20 @@ func (s *search) files(ctx context.Context) error {
 		if err == nil {
 			now[key] = labels
 		}
-		return cmp.Or(ctx.Err(), s.keepFile(share, name, labels, err))
+		return cmp.Or(ctx.Err(), s.recordFile(share, name, labels, err))
 	})
 	if err == nil || len(now) > len(before) {
-		s.read[s.source.ID] = now
+		s.fileCaches[s.source.ID] = now
 	}
 	return err
 }
 
-func (s *search) keepFile(share fs.FS, name string, labels []dataclass.Label, unread error) error {
-	a := Asset{Kind: File, Name: name, Unread: unreadBecause(unread)}
+func (s *search) recordFile(share fs.FS, name string, labels []dataclass.Label, readErr error) error {
+	a := Asset{Kind: File, Name: name, Unread: unreadReason(readErr)}
 	switch {
-	case unread == nil:
+	case readErr == nil:
 		s.progress.Read++
-	case errors.Is(unread, textextract.ErrNoText), errors.Is(unread, fs.ErrNotExist), errors.Is(unread, context.Canceled):
+	case errors.Is(readErr, textextract.ErrNoText), errors.Is(readErr, fs.ErrNotExist), errors.Is(readErr, context.Canceled):
 		s.progress.Skipped++
 	case a.Unread == "":
 		if _, err := fs.Stat(share, "."); err != nil {
@@ -342,7 +342,7 @@ func (s *search) keepFile(share fs.FS, name string, labels []dataclass.Label, un
 		a.Rows = max(a.Rows, int64(l.Matched))
 	}
 	if len(labels) > 0 || a.Unread != "" {
-		s.keep(a, labels)
+		s.recordAsset(a, labels)
 	}
 	return nil
 }

@@ -52,7 +52,7 @@ func TestPostgreSQLIsSearchedAndGraded(t *testing.T) {
 	fill(t, db)
 	db.Exec(t, "CREATE USER reader IN ROLE pg_read_all_data")
 	check(t, s.Save(t.Context(), Source{Head: docstore.Head{ID: "social"}, Kind: "postgresql", Address: db.Address, Database: db.Database, User: "reader", Ceiling: 3}))
-	insured := idOf("social", "public.insured")
+	insured := hashID("social", "public.insured")
 
 	t.Run("not without an authorisation", func(t *testing.T) {
 		s.await(t, Unauthorised)
@@ -97,7 +97,7 @@ odd.x"; DROP TABLE insured; -- 3 [identity]`)
 		s.again(t, "social")
 		same(t, s.listed(t, ""), "public.insured 3 [identity name]\npublic.later 4 [health]\npublic.lottery 0 []")
 		same(t, s.raised(), "misplaced high")
-		check(t, s.Withdraw(t.Context(), idOf(insured, "c3")))
+		check(t, s.Withdraw(t.Context(), hashID(insured, "c3")))
 		same(t, s.listed(t, "insured"), "public.insured 3 [identity phone name]")
 	})
 	t.Run("classes come from above", func(t *testing.T) {
@@ -157,11 +157,11 @@ func TestAFolderIsSearchedAndOnlyCountsClimb(t *testing.T) {
 	county.again(t, "public")
 	same(t, county.listed(t, ""), rest)
 	until(t, "the city to count them", func() bool { return city.posture(t).Grades == [5]int{1, 0, 0, 1, 1} })
-	if _, climbed, err := city.assets.Get("440106", idOf("public", "cut.docx")); climbed || err != nil {
+	if _, climbed, err := city.assets.Get("440106", hashID("public", "cut.docx")); climbed || err != nil {
 		t.Errorf("the name of a file has climbed (%v)", err)
 	}
 	check(t, county.Remove(t.Context(), "public"))
 	until(t, "both to forget it", func() bool {
-		return len(city.posture(t).Sources) == 0 && county.stored(idOf("public", "cut.docx")) == nil
+		return len(city.posture(t).Sources) == 0 && county.stored(hashID("public", "cut.docx")) == nil
 	})
 }

@@ -26,8 +26,8 @@ const (
 	API    = "api"
 )
 
-// usualPorts are those of the kinds that are connected to. Never written.
-var usualPorts = map[string]string{sqltable.PostgreSQL: "5432", sqltable.MySQL: "3306", sqltable.SQLServer: "1433", database.Oracle: "1521", SMB: "445"}
+// defaultPorts are those of the kinds that are connected to. Never written.
+var defaultPorts = map[string]string{sqltable.PostgreSQL: "5432", sqltable.MySQL: "3306", sqltable.SQLServer: "1433", database.Oracle: "1521", SMB: "445"}
 
 // Source is a place where data lies. Its ID is the name that people gave it.
 type Source struct {
@@ -43,8 +43,8 @@ type Source struct {
 	Exclude  []string `json:"exclude,omitempty" maxItems:"100" doc:"tables, files and paths that are left alone, with * and ?"`
 }
 
-// tidy puts the values into their stored form, or says what is wrong with them.
-func (s *Source) tidy(mounts []string) error {
+// normalize puts the values into their stored form, or says what is wrong with them.
+func (s *Source) normalize(mounts []string) error {
 	s.Address, s.Days = strings.TrimSpace(s.Address), cmp.Or(s.Days, 7)
 	if s.ID == "" || len(s.ID) > 64 || strings.ContainsFunc(s.ID, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '-' && r != '_' }) {
 		return errors.New("a source's name is letters, digits, - and _, in up to 64 bytes")
@@ -54,12 +54,12 @@ func (s *Source) tidy(mounts []string) error {
 			return fmt.Errorf("%.60q is no pattern, or one that leaves out everything", pattern)
 		}
 	}
-	switch port := usualPorts[s.Kind]; {
+	switch port := defaultPorts[s.Kind]; {
 	case s.Kind == API:
 		_, err := apiwatch.ParseTarget(s.ID, s.Address)
 		return err
 	case s.Kind == Folder:
-		_, _, err := s.mount(mounts)
+		_, _, err := s.splitMount(mounts)
 		return err
 	case port == "":
 		return fmt.Errorf("%.40q is no kind of source", s.Kind)
@@ -80,8 +80,8 @@ func (s *Source) host() string {
 	return host
 }
 
-// mount splits the path of a folder. Who may name sources may not for that have the node's own files searched.
-func (s *Source) mount(mounts []string) (mount, dir string, err error) {
+// splitMount splits the path of a folder. Who may name sources may not for that have the node's own files searched.
+func (s *Source) splitMount(mounts []string) (mount, dir string, err error) {
 	for _, mount := range mounts {
 		if dir, ok := strings.CutPrefix(path.Clean(s.Address), mount+"/"); ok {
 			return mount, dir, nil
@@ -94,8 +94,8 @@ func (s *Source) mount(mounts []string) (mount, dir string, err error) {
 func (s *Source) excludes(name string) bool {
 	for ; name != "." && name != "/"; name = path.Dir(name) {
 		for _, pattern := range s.Exclude {
-			whole, _ := path.Match(pattern, name) // tidy has checked it
-			if last, _ := path.Match(pattern, path.Base(name)); whole || last {
+			matchesPath, _ := path.Match(pattern, name) // tidy has checked it
+			if matchesBase, _ := path.Match(pattern, path.Base(name)); matchesPath || matchesBase {
 				return true
 			}
 		}
@@ -116,7 +116,7 @@ func (c *Catalog) Sources() ([]Source, error) {
 
 // Save adds a source or changes the version of it that s names. It is searched as soon as that is authorised.
 func (c *Catalog) Save(ctx context.Context, s Source) error {
-	if err := s.tidy(c.cfg.Mounts); err != nil {
+	if err := s.normalize(c.cfg.Mounts); err != nil {
 		return docstore.Invalidf("%v", err)
 	}
 	switch old, err := c.sources.Get(s.ID); {
@@ -143,7 +143,7 @@ func (c *Catalog) Search(ctx context.Context, name string) error {
 	if s.Kind == API {
 		return docstore.Invalidf("an API is never asked: its endpoints are learnt from traffic")
 	}
-	if _, err := c.authorised(s); err != nil {
+	if _, err := c.checkAuthorised(s); err != nil {
 		return err
 	}
 	return c.cfg.Docs.Commit(ctx, "data source "+name, "search asked for", c.sources.Put(s)) // a new version is due, whoever leads

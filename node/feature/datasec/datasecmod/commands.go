@@ -101,7 +101,7 @@ func dataSearchCommand() command.Command {
 func printDataSources(f *command.Flags, sources []datasec.Summary) error {
 	return command.PrintAll(f, sources, []string{"site", "source", "type", "state", "searched", "assets", "grade 3", "grade 4", "unread", "vulnerabilities", "error…"}, func(s datasec.Summary) []any {
 		flaws := 0
-		for _, n := range s.Flaws {
+		for _, n := range s.Vulnerabilities {
 			flaws += n
 		}
 		return []any{s.Site, s.Name, command.Word(s.Kind), command.Word(s.State), command.When(s.Ended), s.Assets, s.Grades[dataclass.Sensitive], s.Grades[dataclass.HighlySensitive], s.Unread, flaws, f.Env.Message(s.Error)}
@@ -169,7 +169,7 @@ func dataListCommand() command.Command {
 func printDataAssets(f *command.Flags, assets ...datasec.Asset) error {
 	return command.PrintAll(f, assets, []string{"id", "grade", "rows", "classes", "trouble", "asset…"}, func(a datasec.Asset) []any {
 		trouble := strings.Fields(a.Unread)
-		for _, flaw := range a.Flaws {
+		for _, flaw := range a.Vulnerabilities {
 			trouble = append(trouble, flaw.Type)
 		}
 		for i, word := range trouble {

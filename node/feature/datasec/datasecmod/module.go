@@ -49,8 +49,8 @@ func (m *Module) open(h *module.Host) (err error) {
 	m.Host = h
 	m.Catalog, err = datasec.New(datasec.Config{
 		Docs:         m.Documents(),
-		Observations: m.Observations, Tree: &m.Lineage, Mounts: []string{"/mnt", "/media"}, Leads: m.Cluster.IsLeader, Logger: m.Log.With("part", "data"),
-		Use: func(tap engine.Detector) { m.detection.Rules.Use(datasec.Detector, tap) }, Raise: m.sensor.Raise, Survey: m.vulns.Survey,
+		Observations: m.Observations, Tree: &m.Lineage, Mounts: []string{"/mnt", "/media"}, IsLeader: m.Cluster.IsLeader, Logger: m.Log.With("part", "data"),
+		SetDetector: func(tap engine.Detector) { m.detection.Rules.Use(datasec.Detector, tap) }, Raise: m.sensor.Raise, Survey: m.vulns.Survey,
 		EndpointsMax: m.Limits.Of(limits.APIEndpoints),
 	})
 	if err != nil {
