@@ -18,17 +18,17 @@ import (
 // Detector is this package's name in alerts.
 const Detector = "data"
 
-// Types of alerts that are no vulnerability of an API.
+// Alert types other than API vulnerabilities.
 const (
 	Leak      = "personal-leak"
 	Misplaced = "misplaced"
 )
 
-const criticalLeakPeople = 100 // people in one response to somebody without a login
+const criticalLeakPeople = 100 // people in one response to an unauthenticated client
 
 type bilingual struct{ en, zh string }
 
-// alertTypes says of each type how bad it is and what to do. Never written.
+// alertTypes gives the severity, title and advice for each alert type. It is read-only.
 var alertTypes = map[string]struct {
 	level         alert.Level
 	cwe           string
@@ -71,7 +71,7 @@ var alertTypes = map[string]struct {
 	},
 }
 
-// raise completes an alert that has its type.
+// raise fills in and raises an alert whose Rule is already set to its type.
 func (c *Catalog) raise(a alert.Alert, asset string, grade int, reason bilingual) {
 	t := alertTypes[a.Rule]
 	a.Detector, a.Msg, a.Grade = Detector, t.title.en, cmp.Or(a.Grade, t.level)
@@ -83,7 +83,7 @@ func (c *Catalog) raise(a alert.Alert, asset string, grade int, reason bilingual
 	c.cfg.Raise(&a)
 }
 
-// raiseCallAlerts tells of every leak, and of a vulnerability when it is new.
+// raiseCallAlerts raises an alert for every leak, and for a vulnerability when it is first seen.
 func (c *Catalog) raiseCallAlerts(call *apiwatch.Call, v apiwatch.Verdict, before, after *Asset) {
 	if len(v.Flaws) == 0 && v.Leaked == nil {
 		return
@@ -120,7 +120,8 @@ func (c *Catalog) raiseCallAlerts(call *apiwatch.Call, v apiwatch.Verdict, befor
 	})
 }
 
-// checkGradeCeiling raises one alert for all that is graded higher than a source may hold. It names no file: alerts climb.
+// checkGradeCeiling raises one alert for all assets whose grade exceeds the source's ceiling. The alert names no file,
+// because alerts are forwarded to the sites above.
 func (c *Catalog) checkGradeCeiling(s *Source) error {
 	v, err := c.currentView()
 	if err != nil || s.Ceiling == 0 {
@@ -136,7 +137,7 @@ func (c *Catalog) checkGradeCeiling(s *Source) error {
 		return nil
 	}
 	a := alert.Alert{Rule: Misplaced}
-	if a.Dst, _ = netip.ParseAddrPort(s.Address); grade == dataclass.HighlySensitive { // a name or a folder has no address
+	if a.Dst, _ = netip.ParseAddrPort(s.Address); grade == dataclass.HighlySensitive { // a host name or a folder leaves the address empty
 		a.Grade = alert.High
 	}
 	c.raise(a, s.ID, grade, bilingual{
@@ -146,9 +147,9 @@ func (c *Catalog) checkGradeCeiling(s *Source) error {
 	return nil
 }
 
-// vulnFindings says which vulnerabilities an endpoint has, and which it has no longer.
+// vulnFindings returns an endpoint's open vulnerabilities, and those that it no longer has as fixed.
 func vulnFindings(before, after *Asset) (list []vuln.Finding) {
-	server, _ := netip.ParseAddrPort(before.Server) // written by us
+	server, _ := netip.ParseAddrPort(before.Server) // written by this package, so it is valid
 	method, _, _ := strings.Cut(before.Name, " ")
 	where := method + " " + before.path()
 	add := func(f Vulnerability, status vuln.Status) {

@@ -33,14 +33,14 @@ type Asset struct {
 	Fields          []Element       `json:"fields,omitempty" doc:"not in lists"`
 	Vulnerabilities []Vulnerability `json:"flaws,omitempty"`
 
-	// What follows is worked out, not stored.
+	// The fields below are computed, not stored.
 	Grade      int         `json:"grade" doc:"1 public, 2 internal, 3 sensitive, 4 highly sensitive; 0: nothing was recognised"`
 	Bulk       bool        `json:"bulk,omitempty" doc:"it is a grade higher for the number of people in it"`
 	Classes    []string    `json:"classes,omitempty" doc:"the highest grade first"`
 	Correction *Correction `json:"correction,omitempty"`
 }
 
-// Element is a column, a member of an endpoint's answers, or a class of things in a file.
+// Element is a table column, a member of an endpoint's responses, or a class of data in a file.
 type Element struct {
 	dataclass.Label
 	Grade      int         `json:"grade,omitempty"`
@@ -56,24 +56,24 @@ type Vulnerability struct {
 	Seen      time.Time `json:"seen"`
 }
 
-// Title is how alerts name the asset.
+// Title returns the asset's name as used in alerts.
 func (a *Asset) Title() string { return a.Source + "/" + a.Name }
 
-// path is that of an endpoint.
+// path returns the URL path of an endpoint.
 func (a *Asset) path() string { return a.Name[max(0, strings.IndexByte(a.Name, '/')):] }
 
-// hashID hides names, for keys lie in clear.
+// hashID derives an ID from names by hashing, because store keys are not encrypted.
 func hashID(names ...string) string {
 	sum := gmcrypto.SM3(fmt.Appendf(nil, "%q", names))
 	return fmt.Sprintf("%x", sum[:8])
 }
 
-// gradedView is the catalogue graded. It never changes.
+// gradedView is an immutable snapshot of the catalogue with grades applied.
 type gradedView struct {
 	from    viewInputs
 	grader  grader
-	assets  []*Asset            // without their fields; the weak first, then by grade
-	tables  map[string][]*Asset // by their names in small letters, with and without schema
+	assets  []*Asset            // without their fields; vulnerable ones first, then by grade
+	tables  map[string][]*Asset // by lower-case name, with and without schema
 	sources map[string]*Source
 }
 
@@ -82,7 +82,7 @@ type viewInputs struct {
 	scheme                       *dataclass.Scheme
 }
 
-// currentView returns the present one.
+// currentView returns the current view, rebuilding it if its inputs have changed.
 func (c *Catalog) currentView() (*gradedView, error) {
 	sources, sourcesChange, err := c.sources.Read()
 	if err != nil {
@@ -118,7 +118,8 @@ func (c *Catalog) currentView() (*gradedView, error) {
 	return v, nil
 }
 
-// Table tells of one that a statement names, from memory: of several that fit, of the one with the highest grade. The database may be "".
+// Table looks up a table that an SQL statement names, using only the cached view. If several tables match, it returns
+// the one with the highest grade. database may be "".
 func (c *Catalog) Table(database, table string) (asset string, grade int, classes []string) {
 	if v := c.latest.Load(); v != nil {
 		for _, a := range v.tables[strings.ToLower(table)] {
@@ -130,7 +131,7 @@ func (c *Catalog) Table(database, table string) (asset string, grade int, classe
 	return "", 0, nil
 }
 
-// Filter chooses assets. What is empty does not filter.
+// Filter selects assets. Empty fields do not filter.
 type Filter struct {
 	Text   string `query:"q" maxLength:"512" doc:"a part of source/name"`
 	Source string `query:"source" maxLength:"64"`
@@ -153,7 +154,7 @@ type Listing struct {
 	Assets []Asset `json:"assets" doc:"the weak first, then by grade and size"`
 }
 
-// Assets lists those of this site.
+// Assets lists this site's assets.
 func (c *Catalog) Assets(f Filter) (Listing, error) {
 	out := Listing{Assets: []Asset{}}
 	v, err := c.currentView()
@@ -172,7 +173,7 @@ func (c *Catalog) Assets(f Filter) (Listing, error) {
 	return out, nil
 }
 
-// Asset returns one with its fields.
+// Asset returns one asset with its fields.
 func (c *Catalog) Asset(id string) (Asset, error) {
 	v, err := c.currentView()
 	if err != nil {

@@ -27,28 +27,28 @@ const (
 	sourcesMax     = 500
 	assetsMax      = 50_000
 	correctionsMax = 20_000
-	pollInterval   = 15 * time.Second // whether something is due, or this node has come to lead
+	pollInterval   = 15 * time.Second // between checks for due work or new leadership
 )
 
-// Config is what a catalogue needs.
+// Config configures a Catalog.
 type Config struct {
 	Docs         *docstore.Store
 	Observations *lwwstore.Store
 	Tree         *topology.Lineage
-	Mounts       []string // folders of this machine may be searched below these
+	Mounts       []string // only local folders below these may be scanned
 	IsLeader     func() bool
-	SetDetector  func(engine.Detector) // puts the tap into the engine; nil takes it out
+	SetDetector  func(engine.Detector) // installs the API tap in the detection engine; nil removes it
 	Raise        func(*alert.Alert)
 	Survey       vuln.Intake
-	EndpointsMax int // of APIs; 0: the default
+	EndpointsMax int // limit of API endpoints; 0: the default
 	Logger       *slog.Logger
 }
 
-// Catalog is the data assets of a site.
+// Catalog holds the data assets of a site.
 type Catalog struct {
-	Judged, Missed atomic.Uint64 // calls to APIs
-	Unlisted       atomic.Uint64 // calls to endpoints for which there was no room
-	Unread         atomic.Uint64 // tables and files
+	Judged, Missed atomic.Uint64 // API calls that were evaluated, and that were missed
+	Unlisted       atomic.Uint64 // calls to endpoints that exceeded the endpoint limit
+	Unread         atomic.Uint64 // unreadable tables and files
 
 	cfg         Config
 	permits     *scanpermit.Service
@@ -62,10 +62,10 @@ type Catalog struct {
 
 	issuedScheme atomic.Pointer[dataclass.Scheme]
 	latest       atomic.Pointer[gradedView]
-	changed      chan struct{} // something that is summed up
+	changed      chan struct{} // signals that the summaries need an update
 
 	mu      sync.Mutex
-	found   map[string]*Asset // the shelf's, by ID
+	found   map[string]*Asset // this site's assets from the observation store, by ID
 	changes uint64
 }
 
@@ -100,14 +100,14 @@ func (c *Catalog) notifyChanged() {
 	}
 }
 
-// stored returns an asset as it was found, or nil.
+// stored returns an asset as it was scanned, without grades, or nil.
 func (c *Catalog) stored(id string) *Asset {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.found[id]
 }
 
-// storedWhere lists the assets, as they were found, of which something is true.
+// storedWhere returns the stored assets for which wanted returns true.
 func (c *Catalog) storedWhere(wanted func(*Asset) bool) (list []*Asset) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -119,7 +119,7 @@ func (c *Catalog) storedWhere(wanted func(*Asset) bool) (list []*Asset) {
 	return list
 }
 
-// drop takes assets out of the catalogue, and their vulnerabilities back.
+// drop removes assets from the catalogue, and reports their vulnerabilities as fixed.
 func (c *Catalog) drop(ctx context.Context, unwanted func(*Asset) bool) error {
 	var ids []string
 	var fixed []vuln.Finding
@@ -132,7 +132,7 @@ func (c *Catalog) drop(ctx context.Context, unwanted func(*Asset) bool) error {
 	return errors.Join(c.assets.Delete(ids...), c.submitFindings(ctx, fixed))
 }
 
-// Scheme returns the classes in force.
+// Scheme returns the classification scheme in force.
 func (c *Catalog) Scheme() *dataclass.Scheme {
 	if s := c.issuedScheme.Load(); s != nil {
 		return s
@@ -140,7 +140,7 @@ func (c *Catalog) Scheme() *dataclass.Scheme {
 	return dataclass.Builtin()
 }
 
-// Build implements policy.Builder. Where two documents have a class of one ID, that of the higher site counts.
+// Build implements policy.Builder. If two policies define a class with the same ID, the higher site's definition wins.
 func (c *Catalog) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var scheme *dataclass.Scheme
 	refused, size := map[policy.Key]string{}, 0
@@ -160,7 +160,7 @@ func (c *Catalog) Build(docs []policy.Document) (func(context.Context) (int, err
 	}, refused
 }
 
-// compareIssuers orders issuers from below upwards.
+// compareIssuers orders issuers from the lowest site to the highest.
 func (c *Catalog) compareIssuers(a, b string) int {
 	switch {
 	case a == b:
@@ -171,7 +171,8 @@ func (c *Catalog) compareIssuers(a, b string) int {
 	return -1
 }
 
-// Run searches, listens and sums up until ctx ends. Where no source was ever named it only waits for the first.
+// Run scans sources, watches API traffic and updates the summaries until ctx ends. If no source has ever been
+// configured, it only waits for the first.
 func (c *Catalog) Run(ctx context.Context) error {
 	for {
 		changed := c.sources.Watch()
@@ -194,7 +195,7 @@ func (c *Catalog) Run(ctx context.Context) error {
 	return nil
 }
 
-// runPeriodically does work now and then, and whenever people have changed something or wake says so.
+// runPeriodically calls work every pollInterval, and also when sources or corrections change or wake fires.
 func (c *Catalog) runPeriodically(ctx context.Context, action string, wake <-chan struct{}, work func(context.Context) error) {
 	for ctx.Err() == nil {
 		sources, corrections := c.sources.Watch(), c.corrections.Watch()

@@ -1,11 +1,13 @@
-// Package datasec keeps the catalogue of a site's data assets: the tables, files and API endpoints of the sources that people have named, each with its classes and grade.
+// Package datasec maintains the catalogue of a site's data assets: the tables, files and API endpoints of the
+// configured sources, each with its data classes and sensitivity grade.
 //
-// The leader searches databases (database) and shares (fileshare, doctext), one at a time and only under an authorisation on file. Every node judges the calls to
-// APIs that its own sensor sees (analyze/apiwatch). What is found lies on a shelf and what people correct in the document store; a grade is worked out from both when it
-// is asked for, so that no search can undo a correction.
+// The leader scans databases (package database) and file shares (fileshare, textextract), one at a time and only under
+// a recorded authorisation. Every node evaluates the API calls that its own sensor sees (analyze/apiwatch). Scan
+// results are kept in the observation store, and users' corrections in the document store. Grades are computed from
+// both on demand, so a scan cannot undo a correction.
 //
-// No value is ever kept. Even so the catalogue stays at its site, because it tells where the valuable things are and files are named after people. What climbs is
-// one Summary a source, and alerts.
+// No data value is ever stored. The catalogue still stays at its site, because it shows where the valuable data is, and
+// files are often named after people. Only one Summary per source, and alerts, are replicated upward.
 //
-// Concurrency: a Catalog serves any number of goroutines.
+// A Catalog is safe for concurrent use.
 package datasec

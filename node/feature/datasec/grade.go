@@ -11,7 +11,8 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Correction is what a person knows better: of one field, of a whole asset, or of all columns of one name, also those that are found later.
+// Correction is a user's override of the classification. It applies to one field, to a whole asset, or to all columns
+// of one name, including those found later.
 type Correction struct {
 	docstore.Head
 	Asset  string `json:"asset,omitempty" maxLength:"64" doc:"its ID; none: wherever there is such a column"`
@@ -21,7 +22,7 @@ type Correction struct {
 	Reason string `json:"reason" maxLength:"500"`
 }
 
-// Correct keeps a correction, in the place of an earlier one of the same thing.
+// Correct stores a correction, replacing any earlier one for the same target.
 func (c *Catalog) Correct(ctx context.Context, fix Correction) error {
 	switch {
 	case strings.TrimSpace(fix.Reason) == "":
@@ -50,7 +51,7 @@ func (c *Catalog) Correct(ctx context.Context, fix Correction) error {
 	})
 }
 
-// Withdraw takes a correction back.
+// Withdraw deletes a correction.
 func (c *Catalog) Withdraw(ctx context.Context, id string) error {
 	fix, err := c.corrections.Get(id)
 	if err != nil {
@@ -65,7 +66,7 @@ func (c *Correction) auditObject() string {
 
 type fieldKey struct{ asset, field string }
 
-// grader joins what was found with what is known and what people have said.
+// grader combines scan results with the classification scheme and users' corrections.
 type grader struct {
 	scheme      *dataclass.Scheme
 	corrections map[fieldKey]*Correction

@@ -13,10 +13,10 @@ import (
 )
 
 const (
-	endpointsMax      = 5000 // by default; and as many again that are weak or classed
+	endpointsMax      = 5000 // default limit; as many again are allowed if they are vulnerable or classified
 	endpointFieldsMax = 100
-	refreshInterval   = time.Hour // an endpoint of which nothing is new is written so often
-	vulnerabilityTTL  = 30 * day  // a vulnerability that an endpoint in use has not shown for so long is mended
+	refreshInterval   = time.Hour // an unchanged endpoint is written at this interval
+	vulnerabilityTTL  = 30 * day  // a vulnerability that an active endpoint has not shown for this long counts as fixed
 	endpointTTL       = 90 * day
 )
 
@@ -54,7 +54,8 @@ func (l *listener) run(ctx context.Context) {
 	}
 }
 
-// updateTap puts a tap for the present sources into the engine, and returns what tells of their next change.
+// updateTap installs a tap for the current sources in the detection engine. It returns a channel that signals their
+// next change.
 func (l *listener) updateTap(ctx context.Context) <-chan struct{} {
 	changed := l.sources.Watch()
 	sources, err := l.sources.All()
@@ -83,7 +84,7 @@ func (l *listener) updateTap(ctx context.Context) <-chan struct{} {
 	return changed
 }
 
-// Endpoints tells how many are listed, and how many calls went to those that found no room.
+// Endpoints returns the number of listed endpoints, and the number of calls to endpoints that exceeded the limit.
 func (c *Catalog) Endpoints() (listed int64, unlisted uint64) {
 	return c.endpoints.Load(), c.Unlisted.Load()
 }
@@ -138,7 +139,7 @@ func (a *Asset) findVulnerability(kind string) *Vulnerability {
 	return nil
 }
 
-// applyVerdict returns an endpoint as it is after one more call, and whether that is worth writing down.
+// applyVerdict returns an endpoint's state after one more call, and whether the change is worth storing.
 func (a *Asset) applyVerdict(v apiwatch.Verdict, now time.Time) (after Asset, changed bool) {
 	after = *a
 	after.Seen, after.Fields = now, slices.Clip(a.Fields)

@@ -17,10 +17,10 @@ import (
 
 const (
 	alertsShown = 200
-	namesMax    = 1000 // classes or vulnerabilities that are counted apart
+	namesMax    = 1000 // distinct classes or vulnerability types that are counted
 )
 
-// Counts are of assets.
+// Counts holds numbers of assets.
 type Counts struct {
 	Assets          int            `json:"assets"`
 	Unread          int            `json:"unread"`
@@ -29,7 +29,8 @@ type Counts struct {
 	Vulnerabilities map[string]int `json:"flaws,omitempty"`
 }
 
-// addClamped adds no more than a site can have: counts come from below.
+// addClamped adds n, clamped to the number of assets that a site can have, because counts from the sites below are
+// untrusted.
 func addClamped(sum, n int) int { return sum + min(max(n, 0), assetsMax) }
 
 func countName(counts *map[string]int, name string, n int) {
@@ -67,7 +68,8 @@ func (c *Counts) add(more Counts) {
 	}
 }
 
-// Summary is what the sites above learn of a source. Its error they do not: that may name an account.
+// Summary is the data about a source that is replicated to the sites above. Its error is left out, because that may
+// name an account.
 type Summary struct {
 	Site identity.Site `json:"site"`
 	Name string        `json:"name"`
@@ -83,7 +85,7 @@ func (c *Catalog) summarise() (map[string]*Summary, error) {
 		return nil, err
 	}
 	all := map[string]*Summary{}
-	for name, s := range sources { // before the assets, so that a round which has ended is counted whole
+	for name, s := range sources { // read before the assets, so that a finished scan is counted completely
 		all[name] = &Summary{Site: c.cfg.Observations.Site(), Name: name, Kind: s.Kind}
 		if all[name].Round, err = c.lastRound(s); err != nil {
 			return nil, err
@@ -101,7 +103,8 @@ func (c *Catalog) summarise() (map[string]*Summary, error) {
 	return all, nil
 }
 
-// updateSummaries keeps the view fresh. The leader also sends up what has changed, and clears away what belongs to nothing any more.
+// updateSummaries refreshes the view. The leader also stores the changed summaries for replication, and deletes
+// orphaned data.
 func (c *Catalog) updateSummaries(ctx context.Context) error {
 	began := time.Now()
 	all, err := c.summarise()
@@ -135,13 +138,13 @@ func (c *Catalog) updateSummaries(ctx context.Context) error {
 	return c.drop(ctx, func(a *Asset) bool {
 		s := sources[a.Source]
 		if s == nil || (s.Kind == API) != (a.Kind == Endpoint) {
-			return a.Seen.Before(began) // else its source may be newer than our list
+			return a.Seen.Before(began) // a newer asset may belong to a source that was added after the list was read
 		}
 		return a.Kind == Endpoint && (s.excludes(a.path()) || began.Sub(a.Seen) > endpointTTL)
 	})
 }
 
-// Alert is a group of like alerts about data, of whichever detector.
+// Alert is a group of similar data security alerts, from any detector.
 type Alert struct {
 	Group   triage.ID     `json:"group"`
 	Site    identity.Site `json:"site"`
@@ -155,7 +158,7 @@ type Alert struct {
 	Last    time.Time     `json:"last"`
 }
 
-// Posture is how the data of some sites stands: assets, vulnerabilities and threats.
+// Posture summarizes the data security of a set of sites: assets, vulnerabilities and threats.
 type Posture struct {
 	Counts
 	Sources []Summary `json:"sources"`
@@ -166,18 +169,18 @@ type Posture struct {
 	Missed  uint64    `json:"missed,omitempty" doc:"calls to APIs that this node had no time to judge, or no room to list, since it started"`
 }
 
-// ThreatFilter chooses the alerts of a posture.
+// ThreatFilter returns the filter that selects the alerts of a posture.
 func ThreatFilter(scope triage.Scope, days int) triage.Filter {
 	return triage.Filter{
 		Scope: scope, From: time.Now().AddDate(0, 0, -days), Kinds: []string{dataalert.Category}, States: []string{"open", "taken", "handed"}, Limit: alertsShown,
 	}
 }
 
-// Posture sums up the sites of a scope, with the alerts that Threats has chosen.
+// Posture summarizes the sites of a scope, with the alerts that ThreatFilter selected.
 func (c *Catalog) Posture(scope triage.Scope, threats triage.Listing) (Posture, error) {
 	p := Posture{Sources: []Summary{}, Alerts: []Alert{}, Threats: threats.Total, Partial: !threats.Partial.IsZero(), Missed: c.Missed.Load() + c.Unlisted.Load()}
 	for _, g := range threats.Groups {
-		if g.Rule != "" && g.Indicator != "" { // anybody's rule may name the category
+		if g.Rule != "" && g.Indicator != "" { // any rule may use this category
 			p.Alerts = append(p.Alerts, Alert{g.ID, g.Origin, g.Rule, g.Level, g.Indicator, g.Msg, g.TitleZH, cmp.Or(g.Entity, g.Source), g.Count, g.Last})
 		}
 	}

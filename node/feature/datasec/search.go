@@ -33,11 +33,11 @@ const (
 
 const (
 	day           = 24 * time.Hour
-	retryAfter    = time.Hour // more often, a wrong password would lock the account
+	retryAfter    = time.Hour // with more frequent retries, a wrong password would lock the account
 	flushInterval = 5 * time.Second
 )
 
-// Round is the latest search of a source.
+// Round is the state of the latest scan of a source.
 type Round struct {
 	State   string    `json:"state" enum:"waiting,unauthorised,searching,searched,failed,listening"`
 	Error   string    `json:"error,omitempty"`
@@ -47,7 +47,7 @@ type Round struct {
 	Basis   string    `json:"basis,omitempty" doc:"changes with the source and with the classes"`
 }
 
-// lastRound returns the latest of a source. One that was made with other settings or classes does not count.
+// lastRound returns the latest scan of a source. A scan that was made with other settings or classes does not count.
 func (c *Catalog) lastRound(s *Source) (Round, error) {
 	if s.Kind == API {
 		return Round{State: Listening}, nil
@@ -60,7 +60,7 @@ func (c *Catalog) lastRound(s *Source) (Round, error) {
 }
 
 func (r Round) isDue(s *Source) bool {
-	// Abs keeps a round at a clock that was ahead from holding up the next one.
+	// Abs keeps a scan that was stamped by a clock running ahead from delaying the next one.
 	age := time.Since(r.Ended).Abs()
 	switch r.State {
 	case Listening:
@@ -73,7 +73,8 @@ func (r Round) isDue(s *Source) bool {
 	return true
 }
 
-// checkAuthorised returns the pause between two tables or files. A folder is authorised by whoever has mounted it.
+// checkAuthorised checks that a source may be scanned, and returns the pause between two tables or files. A local
+// folder is authorised by being mounted.
 func (c *Catalog) checkAuthorised(s *Source) (time.Duration, error) {
 	if s.Kind == Folder {
 		return 0, nil
@@ -85,14 +86,14 @@ func (c *Catalog) checkAuthorised(s *Source) (time.Duration, error) {
 	return time.Second / time.Duration(p.Rate), nil
 }
 
-// searcher does the rounds, one after the other.
+// searcher runs the scans, one after another.
 type searcher struct {
 	*Catalog
 	fileCaches map[string]fileCache // by source
 }
 
-// fileCache is what files held, by a digest of their name, size and time, and of the classes. It spares reading them again, so that a search which has only the
-// nights gets to its end.
+// fileCache holds the labels of files, keyed by a digest of their name, size, modification time and the scheme. It
+// avoids reading files again, so that a scan that may run only at night still finishes.
 type fileCache map[string][]dataclass.Label
 
 var errOutdated = errors.New("the source has changed, or another node leads")
@@ -113,7 +114,7 @@ func (s *searcher) searchDue(ctx context.Context) error {
 	return err
 }
 
-// search is one round.
+// search is one scan of one source.
 type search struct {
 	*searcher
 	source       *Source
@@ -121,7 +122,7 @@ type search struct {
 	progress     Round
 	pending      map[string]Asset
 	seen         map[string]bool
-	unlistedDirs []string // folders that could not be listed: what lay in them stays in the catalogue
+	unlistedDirs []string // folders that could not be listed; their known files stay in the catalogue
 	flushed      time.Time
 }
 
@@ -132,7 +133,7 @@ func (s *search) run(ctx context.Context) error {
 	}
 	if err == nil {
 		s.progress, s.pending, s.seen = Round{State: Searching, Ended: s.progress.Ended, Basis: s.progress.Basis}, map[string]Asset{}, map[string]bool{}
-		err = errors.Join(task.Catch(func() error { return s.scanSource(ctx) }), s.flush(), s.checkGradeCeiling(s.source)) // drivers read what a foreign server sends
+		err = errors.Join(task.Catch(func() error { return s.scanSource(ctx) }), s.flush(), s.checkGradeCeiling(s.source)) // catches panics, because drivers parse data from an untrusted server
 	}
 	switch {
 	case ctx.Err() != nil || errors.Is(err, errOutdated):
@@ -162,7 +163,7 @@ func (s *search) scanSource(ctx context.Context) error {
 	})
 }
 
-// checkAddresses stops at a name that is authorised and leads to an address that is excluded.
+// checkAddresses refuses an authorised host name that resolves to an excluded address.
 func (s *search) checkAddresses(ctx context.Context) error {
 	if s.source.Kind == Folder {
 		return nil
@@ -176,7 +177,7 @@ func (s *search) checkAddresses(ctx context.Context) error {
 	return err
 }
 
-// beforeItem is asked before each table or file.
+// beforeItem is called before each table or file. It checks that the scan may continue, and applies the rate limit.
 func (s *search) beforeItem(ctx context.Context) error {
 	if now, err := s.sources.Get(s.source.ID); err != nil || now.Head != s.source.Head || !s.cfg.IsLeader() {
 		return errOutdated
@@ -202,7 +203,7 @@ func (s *search) flush() (err error) {
 	return errors.Join(err, s.rounds.Put(s.source.ID, s.progress))
 }
 
-// recordAsset notes an asset. One that cannot be read now is still what it was found to be before.
+// recordAsset queues an asset for storage. An asset that cannot be read keeps its earlier fields.
 func (s *search) recordAsset(a Asset, labels []dataclass.Label) {
 	a.ID, a.Source, a.Seen = hashID(s.source.ID, a.Name), s.source.ID, time.Now()
 	a.Name = displayName(a.Name)
@@ -218,13 +219,13 @@ func (s *search) recordAsset(a Asset, labels []dataclass.Label) {
 	s.pending[a.ID], s.seen[a.ID] = a, true
 }
 
-// displayName decodes the name of a file, and masks the number that it is often called by.
+// displayName decodes a file name and masks personal numbers, which file names often contain.
 func displayName(name string) string {
-	decoded, _ := personal.Encoding([]byte(name)).NewDecoder().String(name) // decoders replace what they cannot read
+	decoded, _ := personal.Encoding([]byte(name)).NewDecoder().String(name) // decoders replace invalid bytes instead of failing
 	return personal.Redact(decoded)
 }
 
-// unreadReason has a word for each error that leaves the next table or file readable.
+// unreadReason returns a short reason for an error that affects only one table or file, and "" for any other error.
 func unreadReason(err error) string {
 	for _, known := range []struct {
 		err  error
@@ -254,7 +255,7 @@ func (s *search) scanTables(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = db.Close() }() // only read
+	defer func() { _ = db.Close() }() // only read from
 	tables, listErr := db.Tables(ctx)
 	if len(tables) == 0 && listErr == nil {
 		return fmt.Errorf("%s sees no table: grant it SELECT", from.User)
@@ -293,13 +294,13 @@ func (s *search) openShare(ctx context.Context) (*fileshare.Share, error) {
 	return fileshare.Folder(mount, dir)
 }
 
-// scanFiles keeps those that hold something, and those that cannot be read.
+// scanFiles records the files that contain classified data, and those that cannot be read.
 func (s *search) scanFiles(ctx context.Context) error {
 	share, err := s.openShare(ctx)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = share.Close() }() // only read
+	defer func() { _ = share.Close() }() // only read from
 	before, now := s.fileCaches[s.source.ID], fileCache{}
 	err = share.Walk(s.source.excludes, func(name string, info fs.FileInfo, err error) error {
 		if err != nil {
@@ -347,13 +348,14 @@ func (s *search) recordFile(share fs.FS, name string, labels []dataclass.Label, 
 	return nil
 }
 
-// Examine says what a file holds: with an error of textextract, what the part holds that could be read.
+// Examine returns the data classes found in a file. With an error from textextract, it returns those of the part that
+// could be read.
 func Examine(ctx context.Context, scheme *dataclass.Scheme, open func(string) (fs.File, error), name string) ([]dataclass.Label, error) {
 	f, err := open(name)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = f.Close() }() // only read
+	defer func() { _ = f.Close() }() // only read from
 	text := scheme.NewText()
 	err = textextract.Extract(ctx, text, name, f, textextract.Limits{})
 	return text.Labels(), err

@@ -19,17 +19,17 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Kinds of sources that are no database.
+// Kinds of sources other than databases.
 const (
 	SMB    = "smb"
 	Folder = "folder"
 	API    = "api"
 )
 
-// defaultPorts are those of the kinds that are connected to. Never written.
+// defaultPorts holds the default port of each kind of network source. It is read-only.
 var defaultPorts = map[string]string{sqltable.PostgreSQL: "5432", sqltable.MySQL: "3306", sqltable.SQLServer: "1433", database.Oracle: "1521", SMB: "445"}
 
-// Source is a place where data lies. Its ID is the name that people gave it.
+// Source is a database, share, folder or API that holds data. Its ID is the name that a user gave it.
 type Source struct {
 	docstore.Head
 	Kind     string   `json:"kind" enum:"postgresql,mysql,sqlserver,oracle,smb,folder,api"`
@@ -43,7 +43,7 @@ type Source struct {
 	Exclude  []string `json:"exclude,omitempty" maxItems:"100" doc:"tables, files and paths that are left alone, with * and ?"`
 }
 
-// normalize puts the values into their stored form, or says what is wrong with them.
+// normalize validates the source and converts its values to their stored form.
 func (s *Source) normalize(mounts []string) error {
 	s.Address, s.Days = strings.TrimSpace(s.Address), cmp.Or(s.Days, 7)
 	if s.ID == "" || len(s.ID) > 64 || strings.ContainsFunc(s.ID, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '-' && r != '_' }) {
@@ -68,7 +68,8 @@ func (s *Source) normalize(mounts []string) error {
 	case s.host() == "":
 		s.Address = net.JoinHostPort(s.Address, port)
 	}
-	// Drivers read a list of hosts, or a socket's path, into an address: the authorisation would be for something else.
+	// Drivers would interpret some addresses as a list of hosts or a socket path, and then connect to a target that was
+	// not authorised.
 	if logs.CheckReach(s.Address) != "" || s.host() == "" || strings.ContainsAny(s.Address, `,/\@()% `) {
 		return fmt.Errorf("%.80q is no address: write host or host:port", s.Address)
 	}
@@ -80,7 +81,8 @@ func (s *Source) host() string {
 	return host
 }
 
-// splitMount splits the path of a folder. Who may name sources may not for that have the node's own files searched.
+// splitMount splits a folder's path into an allowed mount point and the rest. The right to configure sources must not
+// allow scanning the node's own files.
 func (s *Source) splitMount(mounts []string) (mount, dir string, err error) {
 	for _, mount := range mounts {
 		if dir, ok := strings.CutPrefix(path.Clean(s.Address), mount+"/"); ok {
@@ -90,11 +92,11 @@ func (s *Source) splitMount(mounts []string) (mount, dir string, err error) {
 	return "", "", fmt.Errorf("a folder must be mounted below %s", strings.Join(mounts, " or "))
 }
 
-// excludes tells whether a pattern matches a name, its last part, or a folder above it.
+// excludes reports whether an exclusion pattern matches a name, its last element, or a folder above it.
 func (s *Source) excludes(name string) bool {
 	for ; name != "." && name != "/"; name = path.Dir(name) {
 		for _, pattern := range s.Exclude {
-			matchesPath, _ := path.Match(pattern, name) // tidy has checked it
+			matchesPath, _ := path.Match(pattern, name) // normalize has validated the pattern
 			if matchesBase, _ := path.Match(pattern, path.Base(name)); matchesPath || matchesBase {
 				return true
 			}
@@ -103,7 +105,7 @@ func (s *Source) excludes(name string) bool {
 	return false
 }
 
-// Sources lists those of this site, without their passwords.
+// Sources lists this site's sources, without their passwords.
 func (c *Catalog) Sources() ([]Source, error) {
 	all, err := c.sources.All()
 	list := make([]Source, len(all))
@@ -114,7 +116,7 @@ func (c *Catalog) Sources() ([]Source, error) {
 	return list, err
 }
 
-// Save adds a source or changes the version of it that s names. It is searched as soon as that is authorised.
+// Save adds a source, or updates the version of it that s names. The source is scanned as soon as that is authorised.
 func (c *Catalog) Save(ctx context.Context, s Source) error {
 	if err := s.normalize(c.cfg.Mounts); err != nil {
 		return docstore.Invalidf("%v", err)
@@ -134,7 +136,7 @@ func (c *Catalog) Save(ctx context.Context, s Source) error {
 	return c.cfg.Docs.Commit(ctx, "data source "+s.ID, "saved: "+s.Kind+" "+s.Address, c.sources.Put(&s))
 }
 
-// Search has a source searched now, or says why it may not be.
+// Search starts a scan of the named source, or returns the reason why it may not be scanned.
 func (c *Catalog) Search(ctx context.Context, name string) error {
 	s, err := c.sources.Get(name)
 	if err != nil {
@@ -146,10 +148,10 @@ func (c *Catalog) Search(ctx context.Context, name string) error {
 	if _, err := c.checkAuthorised(s); err != nil {
 		return err
 	}
-	return c.cfg.Docs.Commit(ctx, "data source "+name, "search asked for", c.sources.Put(s)) // a new version is due, whoever leads
+	return c.cfg.Docs.Commit(ctx, "data source "+name, "search asked for", c.sources.Put(s)) // a new version is due for a scan by whichever node is the leader
 }
 
-// Remove forgets a source and what was found in it. Corrections wait for a source of the same name.
+// Remove deletes a source and its assets. Its corrections are kept for a later source of the same name.
 func (c *Catalog) Remove(ctx context.Context, name string) error {
 	s, err := c.sources.Get(name)
 	if err != nil {
