@@ -233,7 +233,7 @@ func unreadReason(err error) string {
 	}{
 		{database.ErrLocked, "locked"},
 		{database.ErrDenied, "denied"},
-		{database.ErrUnlike, "unlike"},
+		{database.ErrSchemaMismatch, "unlike"},
 		{fs.ErrPermission, "denied"},
 		{fileshare.ErrDeep, "too-large"},
 		{textextract.ErrEncrypted, "encrypted"},

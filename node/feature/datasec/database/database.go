@@ -26,9 +26,9 @@ import (
 
 // Why a table was not read. What the server says is not passed on: it may quote a value.
 var (
-	ErrLocked = errors.New("the table is locked, or too slow")
-	ErrDenied = errors.New("the account may not read all of the table")
-	ErrUnlike = errors.New("the table is not what the catalogue says")
+	ErrLocked         = errors.New("the table is locked, or too slow")
+	ErrDenied         = errors.New("the account may not read all of the table")
+	ErrSchemaMismatch = errors.New("the table is not what the catalogue says")
 )
 
 const (
@@ -38,7 +38,7 @@ const (
 	nameMax         = 400
 	tableColumnsMax = 1600
 	columnsMax      = 300_000
-	patience        = 30 * time.Second
+	queryTimeout    = 30 * time.Second
 )
 
 // Login says which database is read, and as whom.
@@ -88,9 +88,9 @@ func (db *DB) Close() error { return db.pool.Close() }
 
 var errEnough = errors.New("enough rows")
 
-// each asks within a time. The session is set up every time, because the last question may have cost the connection.
-func (db *DB) each(ctx context.Context, query string, row func(*sql.Rows) error) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+// forEachRow asks within a time. The session is set up every time, because the last question may have cost the connection.
+func (db *DB) forEachRow(ctx context.Context, query string, row func(*sql.Rows) error) error {
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
 	conn, err := db.pool.Conn(ctx)
 	if err != nil {
@@ -119,7 +119,7 @@ func (db *DB) each(ctx context.Context, query string, row func(*sql.Rows) error)
 // Tables lists all but the server's own. With an error it returns those that it has got.
 func (db *DB) Tables(ctx context.Context) (tables []Table, err error) {
 	columns := 0
-	err = db.each(ctx, db.dialect.catalogue, func(rows *sql.Rows) error {
+	err = db.forEachRow(ctx, db.dialect.catalogueQuery, func(rows *sql.Rows) error {
 		var t Table
 		var c Column
 		var estimate sql.NullFloat64
@@ -169,21 +169,21 @@ func (db *DB) Sample(ctx context.Context, t Table) (columns []dataclass.Column, 
 		}
 		return err
 	}
-	if err = db.each(ctx, db.dialect.sample(t, false), row); err == nil && count < rowsSampled {
+	if err = db.forEachRow(ctx, db.dialect.sampleQuery(t, false), row); err == nil && count < rowsSampled {
 		return columns, count, nil
 	}
 	// The first rows are the oldest, and lack what was added since.
-	if err == nil && db.dialect.spread != "" && t.Rows > 2*rowsSampled {
-		err = db.each(ctx, db.dialect.sample(t, true), row)
+	if err == nil && db.dialect.sampleClause != "" && t.Rows > 2*rowsSampled {
+		err = db.forEachRow(ctx, db.dialect.sampleQuery(t, true), row)
 	}
 	if err == nil || errors.Is(err, errEnough) {
 		return columns, max(count, t.Rows), nil
 	}
-	return columns, t.Rows, db.explain(ctx, err)
+	return columns, t.Rows, db.classifyError(ctx, err)
 }
 
-func (db *DB) explain(ctx context.Context, err error) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+func (db *DB) classifyError(ctx context.Context, err error) error {
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
 	if err := db.pool.PingContext(ctx); err != nil {
 		return fmt.Errorf("the database has stopped answering: %w", err)
@@ -204,5 +204,5 @@ func (db *DB) explain(ctx context.Context, err error) error {
 	case "42501", "mysql 1142", "mysql 1143", "sqlserver 229", "sqlserver 230":
 		return ErrDenied
 	}
-	return ErrUnlike
+	return ErrSchemaMismatch
 }

@@ -13,12 +13,12 @@ const Oracle = "oracle"
 
 // dialect is how one kind of database is asked.
 type dialect struct {
-	session   []string
-	catalogue string            // schema, table, rows, column, type, comment; a table's columns together
-	quotes    string            // the opening and the closing one
-	text      map[string]string // the beginning of column $ as text, by its type; "" for any other
-	limited   string            // of columns, table, rows
-	spread    string            // behind a table: so many in a hundred of its pages
+	session        []string
+	catalogueQuery string            // schema, table, rows, column, type, comment; a table's columns together
+	quotes         string            // the opening and the closing one
+	textExpr       map[string]string // the beginning of column $ as text, by its type; "" for any other
+	selectFormat   string            // of columns, table, rows
+	sampleClause   string            // behind a table: so many in a hundred of its pages
 }
 
 // dialects by kind. Never written.
@@ -27,40 +27,40 @@ var dialects = map[string]dialect{
 		// Without row_security a table that would hide rows is refused, and does not pass for empty.
 		session: []string{`SET default_transaction_read_only = on; SET lock_timeout = '1s'; SET statement_timeout = '25s'; SET search_path = pg_catalog;
 			SET row_security = off; SET application_name = 'fengsui data'`},
-		catalogue: `SELECT n.nspname, c.relname, c.reltuples::float8, a.attname, format_type(a.atttypid, NULL), col_description(c.oid, a.attnum)
+		catalogueQuery: `SELECT n.nspname, c.relname, c.reltuples::float8, a.attname, format_type(a.atttypid, NULL), col_description(c.oid, a.attnum)
 			FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace JOIN pg_attribute a ON a.attrelid = c.oid
 			WHERE c.relkind IN ('r', 'p', 'm') AND NOT c.relispartition AND a.attnum > 0 AND NOT a.attisdropped AND n.nspname !~ '^(pg_|information_schema$)'
 			ORDER BY 1, 2, a.attnum`,
-		quotes: `""`, text: map[string]string{"": "left(concat($), 500)", "bytea": "substr($, 1, 500)"}, // a cast could be the owner's own function
-		limited: "SELECT %s FROM %s LIMIT %d", spread: " TABLESAMPLE SYSTEM (%f)",
+		quotes: `""`, textExpr: map[string]string{"": "left(concat($), 500)", "bytea": "substr($, 1, 500)"}, // a cast could be the owner's own function
+		selectFormat: "SELECT %s FROM %s LIMIT %d", sampleClause: " TABLESAMPLE SYSTEM (%f)",
 	},
 	sqltable.MySQL: {
 		session: []string{"SET SESSION TRANSACTION READ ONLY", "SET SESSION lock_wait_timeout = 1, innodb_lock_wait_timeout = 1"},
-		catalogue: `SELECT t.table_schema, t.table_name, t.table_rows, c.column_name, c.data_type, c.column_comment
+		catalogueQuery: `SELECT t.table_schema, t.table_name, t.table_rows, c.column_name, c.data_type, c.column_comment
 			FROM information_schema.tables t JOIN information_schema.columns c ON c.table_schema = t.table_schema AND c.table_name = t.table_name
 			WHERE t.table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') AND t.engine NOT IN ('FEDERATED', 'CONNECT', 'SPIDER')
 			AND t.table_schema = COALESCE(DATABASE(), t.table_schema) AND t.table_schema NOT IN ('mysql', 'sys', 'performance_schema')
 			ORDER BY 1, 2, c.ordinal_position`,
-		quotes: "``", text: map[string]string{"": "LEFT($, 500)"},
-		limited: "SELECT %s FROM %s LIMIT %d",
+		quotes: "``", textExpr: map[string]string{"": "LEFT($, 500)"},
+		selectFormat: "SELECT %s FROM %s LIMIT %d",
 	},
 	sqltable.SQLServer: {
 		session: []string{"SET LOCK_TIMEOUT 1000; SET DEADLOCK_PRIORITY LOW; SET TRANSACTION ISOLATION LEVEL READ UNCOMMITTED"},
-		catalogue: `SELECT SCHEMA_NAME(t.schema_id), t.name, (SELECT SUM(p.rows) FROM sys.partitions p WHERE p.object_id = t.object_id AND p.index_id < 2),
+		catalogueQuery: `SELECT SCHEMA_NAME(t.schema_id), t.name, (SELECT SUM(p.rows) FROM sys.partitions p WHERE p.object_id = t.object_id AND p.index_id < 2),
 			c.name, COALESCE(TYPE_NAME(c.system_type_id), ''), CAST(e.value AS nvarchar(400))
 			FROM sys.tables t JOIN sys.columns c ON c.object_id = t.object_id
 			LEFT JOIN sys.extended_properties e ON e.class = 1 AND e.major_id = c.object_id AND e.minor_id = c.column_id AND e.name = 'MS_Description'
 			WHERE t.is_ms_shipped = 0 ORDER BY 1, 2, c.column_id`,
-		quotes: "[]", text: map[string]string{"": "LEFT(CAST($ AS nvarchar(max)), 500)", "image": "SUBSTRING($, 1, 500)", "varbinary": "SUBSTRING($, 1, 500)", "timestamp": "NULL"},
-		limited: "SELECT TOP (%[3]d) %[1]s FROM %[2]s", spread: " TABLESAMPLE (%f PERCENT)",
+		quotes: "[]", textExpr: map[string]string{"": "LEFT(CAST($ AS nvarchar(max)), 500)", "image": "SUBSTRING($, 1, 500)", "varbinary": "SUBSTRING($, 1, 500)", "timestamp": "NULL"},
+		selectFormat: "SELECT TOP (%[3]d) %[1]s FROM %[2]s", sampleClause: " TABLESAMPLE (%f PERCENT)",
 	},
 	Oracle: { // its readers wait for no lock
-		catalogue: `SELECT t.owner, t.table_name, t.num_rows, c.column_name, NVL2(c.data_type_owner, 'OBJECT', c.data_type), m.comments
+		catalogueQuery: `SELECT t.owner, t.table_name, t.num_rows, c.column_name, NVL2(c.data_type_owner, 'OBJECT', c.data_type), m.comments
 			FROM all_tables t JOIN all_users u ON u.username = t.owner JOIN all_tab_columns c ON c.owner = t.owner AND c.table_name = t.table_name
 			LEFT JOIN all_col_comments m ON m.owner = c.owner AND m.table_name = c.table_name AND m.column_name = c.column_name
 			WHERE u.oracle_maintained = 'N' AND t.temporary = 'N' AND t.nested = 'NO' ORDER BY 1, 2, c.column_id`,
-		quotes: `""`, text: map[string]string{"": "TO_CHAR(SUBSTR($, 1, 500))", "BLOB": "DBMS_LOB.SUBSTR($, 500)", "BFILE": "NULL", "LONG": "NULL", "LONG RAW": "NULL", "OBJECT": "NULL"},
-		limited: "SELECT %s FROM %s WHERE ROWNUM <= %d", spread: " SAMPLE BLOCK (%f)",
+		quotes: `""`, textExpr: map[string]string{"": "TO_CHAR(SUBSTR($, 1, 500))", "BLOB": "DBMS_LOB.SUBSTR($, 500)", "BFILE": "NULL", "LONG": "NULL", "LONG RAW": "NULL", "OBJECT": "NULL"},
+		selectFormat: "SELECT %s FROM %s WHERE ROWNUM <= %d", sampleClause: " SAMPLE BLOCK (%f)",
 	},
 }
 
@@ -69,15 +69,15 @@ func (d dialect) quote(name string) string {
 	return d.quotes[:1] + strings.ReplaceAll(name, closing, closing+closing) + closing
 }
 
-// sample asks for the first rows of a table, or for some from all over it.
-func (d dialect) sample(t Table, spread bool) string {
+// sampleQuery asks for the first rows of a table, or for some from all over it.
+func (d dialect) sampleQuery(t Table, spread bool) string {
 	columns := make([]string, len(t.Columns))
 	for i, c := range t.Columns {
-		columns[i] = strings.Replace(cmp.Or(d.text[c.Type], d.text[""]), "$", d.quote(c.Name), 1)
+		columns[i] = strings.Replace(cmp.Or(d.textExpr[c.Type], d.textExpr[""]), "$", d.quote(c.Name), 1)
 	}
 	from := d.quote(t.Schema) + "." + d.quote(t.Name)
 	if spread {
-		from += fmt.Sprintf(d.spread, max(100*rowsSampled/float64(t.Rows), 0.000001))
+		from += fmt.Sprintf(d.sampleClause, max(100*rowsSampled/float64(t.Rows), 0.000001))
 	}
-	return fmt.Sprintf(d.limited, strings.Join(columns, ", "), from, rowsSampled)
+	return fmt.Sprintf(d.selectFormat, strings.Join(columns, ", "), from, rowsSampled)
 }
