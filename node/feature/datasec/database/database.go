@@ -1,10 +1,11 @@
-// Package database lists the tables of a database and samples their columns, gently: one connection that only reads, a few hundred rows a table, values cut
-// short by the server, and no waiting for locks.
+// Package database lists the tables of a database and samples their columns with little load: one read-only connection,
+// a few hundred rows per table, values truncated by the server, and no waiting for locks.
 //
-// The catalogue is not believed. Names are quoted whatever they hold, every column is read as text whatever its type, and a table that is not what was listed
-// is reported and passed over. Views and foreign tables are not read, because reading them runs somebody's code.
+// The database's catalogue is not trusted. Names are always quoted, every column is read as text regardless of its
+// type, and a table that differs from its listing is reported and skipped. Views and foreign tables are not read,
+// because reading them runs user-defined code.
 //
-// What the values mean is for analyze/dataclass to say.
+// Package analyze/dataclass classifies the values.
 package database
 
 import (
@@ -24,7 +25,7 @@ import (
 	"fengsui/capture/logs/sqltable"
 )
 
-// Why a table was not read. What the server says is not passed on: it may quote a value.
+// Reasons why a table was not read. The server's message is not passed on, because it may quote a value.
 var (
 	ErrLocked         = errors.New("the table is locked, or too slow")
 	ErrDenied         = errors.New("the account may not read all of the table")
@@ -34,27 +35,27 @@ var (
 const (
 	rowsSampled     = 500
 	sampleBytesMax  = 16 << 20
-	valueMax        = 2048 // bytes, of the 500 characters that are asked for
+	valueMax        = 2048 // bytes, for the 500 characters that are requested
 	nameMax         = 400
 	tableColumnsMax = 1600
 	columnsMax      = 300_000
 	queryTimeout    = 30 * time.Second
 )
 
-// Login says which database is read, and as whom.
+// Login identifies the database and the account to read it with.
 type Login struct {
 	Kind, Address, Database, User, Password string
 	TLS                                     bool
 }
 
-// Table is one as the catalogue has it.
+// Table is a table as listed in the database's catalogue.
 type Table struct {
 	Schema, Name string
 	Rows         int64 // an estimate
 	Columns      []Column
 }
 
-// Column is one of a Table.
+// Column is a column of a Table.
 type Column struct{ Name, Type, Comment string }
 
 // DB is an open database.
@@ -63,7 +64,7 @@ type DB struct {
 	dialect dialect
 }
 
-// Open connects when the database is first asked.
+// Open returns a DB. It connects at the first query.
 func Open(l Login) (*DB, error) {
 	d, known := dialects[l.Kind]
 	var pool *sql.DB
@@ -88,7 +89,8 @@ func (db *DB) Close() error { return db.pool.Close() }
 
 var errEnough = errors.New("enough rows")
 
-// forEachRow asks within a time. The session is set up every time, because the last question may have cost the connection.
+// forEachRow runs a query with a timeout and calls row for each row. The session is set up every time, because the
+// previous query may have broken the connection.
 func (db *DB) forEachRow(ctx context.Context, query string, row func(*sql.Rows) error) error {
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
@@ -96,7 +98,7 @@ func (db *DB) forEachRow(ctx context.Context, query string, row func(*sql.Rows) 
 	if err != nil {
 		return err
 	}
-	defer func() { _ = conn.Close() }() // back into the pool
+	defer func() { _ = conn.Close() }() // returns it to the pool
 	for _, setting := range db.dialect.session {
 		if _, err := conn.ExecContext(ctx, setting); err != nil {
 			return err
@@ -106,17 +108,17 @@ func (db *DB) forEachRow(ctx context.Context, query string, row func(*sql.Rows) 
 	if err != nil {
 		return err
 	}
-	defer func() { _ = rows.Close() }() // only read
+	defer func() { _ = rows.Close() }() // only read from
 	for rows.Next() {
 		if err := row(rows); err != nil {
-			cancel() // or Close would read on
+			cancel() // otherwise Close would read the remaining rows
 			return err
 		}
 	}
 	return rows.Err()
 }
 
-// Tables lists all but the server's own. With an error it returns those that it has got.
+// Tables lists all tables except the server's own. On error, it also returns those that it has read.
 func (db *DB) Tables(ctx context.Context) (tables []Table, err error) {
 	columns := 0
 	err = db.forEachRow(ctx, db.dialect.catalogueQuery, func(rows *sql.Rows) error {
@@ -148,8 +150,9 @@ func (db *DB) Tables(ctx context.Context) (tables []Table, err error) {
 	return tables, err
 }
 
-// Sample returns the columns of a table, and how many rows it has: exactly if they are few. With one of this package's errors the columns lack values, and the
-// next table may be asked for; after any other the database is gone.
+// Sample returns sample values for a table's columns, and its row count, which is exact for a small table. After one of
+// this package's errors the columns lack values, and the next table may be sampled. Any other error means that the
+// database is unreachable.
 func (db *DB) Sample(ctx context.Context, t Table) (columns []dataclass.Column, count int64, err error) {
 	cells, into := make([]sql.RawBytes, len(t.Columns)), make([]any, len(t.Columns))
 	for i, c := range t.Columns {
@@ -172,7 +175,8 @@ func (db *DB) Sample(ctx context.Context, t Table) (columns []dataclass.Column, 
 	if err = db.forEachRow(ctx, db.dialect.sampleQuery(t, false), row); err == nil && count < rowsSampled {
 		return columns, count, nil
 	}
-	// The first rows are the oldest, and lack what was added since.
+	// The first rows are the oldest and may lack data that was added later, so a large table is also sampled
+	// throughout.
 	if err == nil && db.dialect.sampleClause != "" && t.Rows > 2*rowsSampled {
 		err = db.forEachRow(ctx, db.dialect.sampleQuery(t, true), row)
 	}

@@ -8,30 +8,30 @@ import (
 	"fengsui/capture/logs/sqltable"
 )
 
-// Oracle is the kind of database that sqltable has no name for.
+// Oracle is the kind name for Oracle databases, which package sqltable does not define.
 const Oracle = "oracle"
 
-// dialect is how one kind of database is asked.
+// dialect holds the SQL for one kind of database.
 type dialect struct {
 	session        []string
-	catalogueQuery string            // schema, table, rows, column, type, comment; a table's columns together
-	quotes         string            // the opening and the closing one
-	textExpr       map[string]string // the beginning of column $ as text, by its type; "" for any other
-	selectFormat   string            // of columns, table, rows
-	sampleClause   string            // behind a table: so many in a hundred of its pages
+	catalogueQuery string            // returns schema, table, rows, column, type, comment; a table's columns are adjacent
+	quotes         string            // the opening and the closing identifier quote
+	textExpr       map[string]string // by column type: an expression for the start of column $ as text; "" is the default
+	selectFormat   string            // takes the columns, the table and the row limit
+	sampleClause   string            // follows the table name; takes a percentage of its pages
 }
 
-// dialects by kind. Never written.
+// dialects holds the dialect of each kind. It is read-only.
 var dialects = map[string]dialect{
 	sqltable.PostgreSQL: {
-		// Without row_security a table that would hide rows is refused, and does not pass for empty.
+		// With row_security off, a table that would hide rows is refused instead of appearing empty.
 		session: []string{`SET default_transaction_read_only = on; SET lock_timeout = '1s'; SET statement_timeout = '25s'; SET search_path = pg_catalog;
 			SET row_security = off; SET application_name = 'fengsui data'`},
 		catalogueQuery: `SELECT n.nspname, c.relname, c.reltuples::float8, a.attname, format_type(a.atttypid, NULL), col_description(c.oid, a.attnum)
 			FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace JOIN pg_attribute a ON a.attrelid = c.oid
 			WHERE c.relkind IN ('r', 'p', 'm') AND NOT c.relispartition AND a.attnum > 0 AND NOT a.attisdropped AND n.nspname !~ '^(pg_|information_schema$)'
 			ORDER BY 1, 2, a.attnum`,
-		quotes: `""`, textExpr: map[string]string{"": "left(concat($), 500)", "bytea": "substr($, 1, 500)"}, // a cast could be the owner's own function
+		quotes: `""`, textExpr: map[string]string{"": "left(concat($), 500)", "bytea": "substr($, 1, 500)"}, // a cast could call a function that the table's owner defined
 		selectFormat: "SELECT %s FROM %s LIMIT %d", sampleClause: " TABLESAMPLE SYSTEM (%f)",
 	},
 	sqltable.MySQL: {
@@ -54,7 +54,7 @@ var dialects = map[string]dialect{
 		quotes: "[]", textExpr: map[string]string{"": "LEFT(CAST($ AS nvarchar(max)), 500)", "image": "SUBSTRING($, 1, 500)", "varbinary": "SUBSTRING($, 1, 500)", "timestamp": "NULL"},
 		selectFormat: "SELECT TOP (%[3]d) %[1]s FROM %[2]s", sampleClause: " TABLESAMPLE (%f PERCENT)",
 	},
-	Oracle: { // its readers wait for no lock
+	Oracle: { // Oracle's readers never wait for locks
 		catalogueQuery: `SELECT t.owner, t.table_name, t.num_rows, c.column_name, NVL2(c.data_type_owner, 'OBJECT', c.data_type), m.comments
 			FROM all_tables t JOIN all_users u ON u.username = t.owner JOIN all_tab_columns c ON c.owner = t.owner AND c.table_name = t.table_name
 			LEFT JOIN all_col_comments m ON m.owner = c.owner AND m.table_name = c.table_name AND m.column_name = c.column_name
@@ -69,7 +69,7 @@ func (d dialect) quote(name string) string {
 	return d.quotes[:1] + strings.ReplaceAll(name, closing, closing+closing) + closing
 }
 
-// sampleQuery asks for the first rows of a table, or for some from all over it.
+// sampleQuery returns the query for the first rows of a table or, with spread, for rows from all over it.
 func (d dialect) sampleQuery(t Table, spread bool) string {
 	columns := make([]string, len(t.Columns))
 	for i, c := range t.Columns {
