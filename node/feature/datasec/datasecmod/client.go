@@ -37,8 +37,8 @@ func RemoveDataSource(ctx context.Context, c *api.Client, name string) error {
 	return err
 }
 
-// SearchDataSource has one searched now.
-func SearchDataSource(ctx context.Context, c *api.Client, name string) error {
+// ScanDataSource has one searched now.
+func ScanDataSource(ctx context.Context, c *api.Client, name string) error {
 	_, err := api.Call[struct{}](ctx, c, http.MethodPost, api.Fill(RouteDataSearch, name), nil, nil)
 	return err
 }
@@ -55,8 +55,8 @@ func DataAsset(ctx context.Context, c *api.Client, id string) (datasec.Asset, er
 }
 
 // CorrectData corrects a class or a grade.
-func CorrectData(ctx context.Context, c *api.Client, fix datasec.Correction) error {
-	_, err := api.Post[struct{}](ctx, c, RouteDataCorrections, fix)
+func CorrectData(ctx context.Context, c *api.Client, correction datasec.Correction) error {
+	_, err := api.Post[struct{}](ctx, c, RouteDataCorrections, correction)
 	return err
 }
 

@@ -72,7 +72,7 @@ func dataSearchCommand() command.Command {
 		return func(ctx context.Context, c *api.Client) error {
 			status, err := c.Status(ctx)
 			if err == nil {
-				err = SearchDataSource(ctx, c, f.Args[0])
+				err = ScanDataSource(ctx, c, f.Args[0])
 			}
 			progress, began := f.Env.Progress(), time.Now()
 			defer progress.Done()
@@ -100,11 +100,11 @@ func dataSearchCommand() command.Command {
 
 func printDataSources(f *command.Flags, sources []datasec.Summary) error {
 	return command.PrintAll(f, sources, []string{"site", "source", "type", "state", "searched", "assets", "grade 3", "grade 4", "unread", "vulnerabilities", "error…"}, func(s datasec.Summary) []any {
-		flaws := 0
+		vulnerabilities := 0
 		for _, n := range s.Vulnerabilities {
-			flaws += n
+			vulnerabilities += n
 		}
-		return []any{s.Site, s.Name, command.Word(s.Kind), command.Word(s.State), command.When(s.Ended), s.Assets, s.Grades[dataclass.Sensitive], s.Grades[dataclass.HighlySensitive], s.Unread, flaws, f.Env.Message(s.Error)}
+		return []any{s.Site, s.Name, command.Word(s.Kind), command.Word(s.State), command.When(s.Ended), s.Assets, s.Grades[dataclass.Sensitive], s.Grades[dataclass.HighlySensitive], s.Unread, vulnerabilities, f.Env.Message(s.Error)}
 	})
 }
 
@@ -168,19 +168,19 @@ func dataListCommand() command.Command {
 
 func printDataAssets(f *command.Flags, assets ...datasec.Asset) error {
 	return command.PrintAll(f, assets, []string{"id", "grade", "rows", "classes", "trouble", "asset…"}, func(a datasec.Asset) []any {
-		trouble := strings.Fields(a.Unread)
-		for _, flaw := range a.Vulnerabilities {
-			trouble = append(trouble, flaw.Type)
+		problems := strings.Fields(a.Unread)
+		for _, vulnerability := range a.Vulnerabilities {
+			problems = append(problems, vulnerability.Type)
 		}
-		for i, word := range trouble {
-			trouble[i] = f.T(word)
+		for i, word := range problems {
+			problems[i] = f.T(word)
 		}
-		return []any{a.ID, a.Grade, a.Rows, strings.Join(a.Classes, ","), strings.Join(trouble, ","), a.Title()}
+		return []any{a.ID, a.Grade, a.Rows, strings.Join(a.Classes, ","), strings.Join(problems, ","), a.Title()}
 	})
 }
 
-// dataAsset finds one by its ID or as SOURCE/NAME.
-func dataAsset(ctx context.Context, c *api.Client, name string) (datasec.Asset, error) {
+// findDataAsset finds one by its ID or as SOURCE/NAME.
+func findDataAsset(ctx context.Context, c *api.Client, name string) (datasec.Asset, error) {
 	if !strings.Contains(name, "/") {
 		return DataAsset(ctx, c, name)
 	}
@@ -196,7 +196,7 @@ func dataShowCommand() command.Command {
 
     fengsui data show social/public.insured`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
-			a, err := dataAsset(ctx, c, f.Args[0])
+			a, err := findDataAsset(ctx, c, f.Args[0])
 			if err == nil && *f.JSON {
 				return command.PrintJSON(f.Env.Stdout, a)
 			}
@@ -227,7 +227,7 @@ func dataCorrectCommand() command.Command {
 			class, grade, reason := f.String("class", "", "or none"), f.Int("grade", 0, "instead of that of the class"), f.String("reason", "", "why")
 			everywhere, undo := f.Bool("everywhere", false, "for all columns of that name"), f.Bool("undo", false, "undo the correction")
 			return func(ctx context.Context, c *api.Client) error {
-				a, err := dataAsset(ctx, c, f.Args[0])
+				a, err := findDataAsset(ctx, c, f.Args[0])
 				if err != nil {
 					return err
 				}
@@ -239,19 +239,19 @@ func dataCorrectCommand() command.Command {
 					}
 					field = a.Fields[i]
 				}
-				fix := datasec.Correction{Asset: a.ID, Field: field.Name, Class: cmp.Or(*class, field.Class), Grade: *grade, Reason: *reason}
+				correction := datasec.Correction{Asset: a.ID, Field: field.Name, Class: cmp.Or(*class, field.Class), Grade: *grade, Reason: *reason}
 				switch {
 				case *undo && field.Correction == nil:
 					return errors.New("nobody has corrected that")
 				case *undo:
 					return WithdrawDataCorrection(ctx, c, field.Correction.ID)
 				case *everywhere:
-					fix.Asset = ""
+					correction.Asset = ""
 				}
 				if *class == "none" {
-					fix.Class = ""
+					correction.Class = ""
 				}
-				return CorrectData(ctx, c, fix)
+				return CorrectData(ctx, c, correction)
 			}
 		})
 }

@@ -26,8 +26,8 @@ const (
 	RouteDataCorrection  = RouteDataCorrections + "/{id}"
 )
 
-// dataCall is a call whose errors are those of a document store, or the lack of an authorisation.
-func dataCall[I, O any](s *api.Router, o api.Operation, f func(context.Context, *I) (O, error)) {
+// handleDataRoute is a call whose errors are those of a document store, or the lack of an authorisation.
+func handleDataRoute[I, O any](s *api.Router, o api.Operation, f func(context.Context, *I) (O, error)) {
 	api.Handle(s, "data", o, func(ctx context.Context, in *I) (O, error) {
 		out, err := f(ctx, in)
 		if errors.Is(err, scanpermit.ErrRefused) {
@@ -37,12 +37,12 @@ func dataCall[I, O any](s *api.Router, o api.Operation, f func(context.Context, 
 	})
 }
 
-func dataOrder[I any](s *api.Router, o api.Operation, f func(context.Context, *I) error) {
-	dataCall(s, o, func(ctx context.Context, in *I) (struct{}, error) { return struct{}{}, f(ctx, in) })
+func handleDataAction[I any](s *api.Router, o api.Operation, f func(context.Context, *I) error) {
+	handleDataRoute(s, o, func(ctx context.Context, in *I) (struct{}, error) { return struct{}{}, f(ctx, in) })
 }
 
 func dataRoutes(s *api.Router, catalog *datasec.Catalog, groups *triagemod.Adapter) {
-	catalog, desk := catalog, groups
+	catalog, triageService := catalog, groups
 	type (
 		which struct {
 			ID string `path:"id" maxLength:"64"`
@@ -52,32 +52,32 @@ func dataRoutes(s *api.Router, catalog *datasec.Catalog, groups *triagemod.Adapt
 			Days  int          `query:"days" default:"7" minimum:"1" maximum:"180" doc:"how far back alerts count"`
 		}
 	)
-	dataCall(s, api.Operation{Method: "GET", Path: RouteDataPosture, ID: "data-posture", Need: user.RightAlerts, Summary: "Data assets, weaknesses of APIs and alerts about data, here and below"},
+	handleDataRoute(s, api.Operation{Method: "GET", Path: RouteDataPosture, ID: "data-posture", Need: user.RightAlerts, Summary: "Data assets, weaknesses of APIs and alerts about data, here and below"},
 		func(ctx context.Context, in *period) (datasec.Posture, error) {
-			threats, err := triagemod.Triaged(desk.List(ctx, desk.Me(ctx), datasec.ThreatFilter(in.Scope, in.Days)))
+			threats, err := triagemod.Triaged(triageService.List(ctx, triageService.Me(ctx), datasec.ThreatFilter(in.Scope, in.Days)))
 			if err != nil {
 				return datasec.Posture{}, err
 			}
 			return catalog.Posture(in.Scope, threats)
 		})
-	dataCall(s, api.Operation{Method: "GET", Path: RouteDataClasses, ID: "data-classes", Need: user.RightAlerts, Summary: "The classes of data that are in force"},
+	handleDataRoute(s, api.Operation{Method: "GET", Path: RouteDataClasses, ID: "data-classes", Need: user.RightAlerts, Summary: "The classes of data that are in force"},
 		func(context.Context, *api.NoInput) ([]dataclass.Class, error) { return catalog.Scheme().Classes, nil })
-	dataCall(s, api.Operation{Method: "GET", Path: RouteDataSources, ID: "data-sources", Need: user.RightAlerts, Summary: "Databases, shares and APIs of this site"},
+	handleDataRoute(s, api.Operation{Method: "GET", Path: RouteDataSources, ID: "data-sources", Need: user.RightAlerts, Summary: "Databases, shares and APIs of this site"},
 		func(context.Context, *api.NoInput) ([]datasec.Source, error) { return catalog.Sources() })
-	dataOrder(s, api.Operation{Method: "POST", Path: RouteDataSources, ID: "save-data-source", Need: user.RightTriage, Summary: "Add a source of data, or change one"},
+	handleDataAction(s, api.Operation{Method: "POST", Path: RouteDataSources, ID: "save-data-source", Need: user.RightTriage, Summary: "Add a source of data, or change one"},
 		func(ctx context.Context, in *api.Body[datasec.Source]) error { return catalog.Save(ctx, in.Body) })
-	dataOrder(s, api.Operation{Method: "DELETE", Path: RouteDataSource, ID: "remove-data-source", Need: user.RightTriage, Summary: "Forget a source and what was found in it"},
+	handleDataAction(s, api.Operation{Method: "DELETE", Path: RouteDataSource, ID: "remove-data-source", Need: user.RightTriage, Summary: "Forget a source and what was found in it"},
 		func(ctx context.Context, in *which) error { return catalog.Remove(ctx, in.ID) })
-	dataOrder(s, api.Operation{Method: "POST", Path: RouteDataSearch, ID: "search-data-source", Need: user.RightTriage, Summary: "Have a source searched now"},
+	handleDataAction(s, api.Operation{Method: "POST", Path: RouteDataSearch, ID: "search-data-source", Need: user.RightTriage, Summary: "Have a source searched now"},
 		func(ctx context.Context, in *which) error { return catalog.Search(ctx, in.ID) })
-	dataCall(s, api.Operation{Method: "GET", Path: RouteDataAssets, ID: "data-assets", Need: user.RightAlerts, Summary: "Tables, files and endpoints of this site, with class and grade"},
+	handleDataRoute(s, api.Operation{Method: "GET", Path: RouteDataAssets, ID: "data-assets", Need: user.RightAlerts, Summary: "Tables, files and endpoints of this site, with class and grade"},
 		func(_ context.Context, f *datasec.Filter) (datasec.Listing, error) { return catalog.Assets(*f) })
-	dataCall(s, api.Operation{Method: "GET", Path: RouteDataAsset, ID: "data-asset", Need: user.RightAlerts, Summary: "One data asset with its fields"},
+	handleDataRoute(s, api.Operation{Method: "GET", Path: RouteDataAsset, ID: "data-asset", Need: user.RightAlerts, Summary: "One data asset with its fields"},
 		func(_ context.Context, in *which) (datasec.Asset, error) { return catalog.Asset(in.ID) })
-	dataOrder(s, api.Operation{Method: "POST", Path: RouteDataCorrections, ID: "correct-data", Need: user.RightTriage, Summary: "Correct a class or a grade"},
+	handleDataAction(s, api.Operation{Method: "POST", Path: RouteDataCorrections, ID: "correct-data", Need: user.RightTriage, Summary: "Correct a class or a grade"},
 		func(ctx context.Context, in *api.Body[datasec.Correction]) error {
 			return catalog.Correct(ctx, in.Body)
 		})
-	dataOrder(s, api.Operation{Method: "DELETE", Path: RouteDataCorrection, ID: "withdraw-data-correction", Need: user.RightTriage, Summary: "Take a correction back"},
+	handleDataAction(s, api.Operation{Method: "DELETE", Path: RouteDataCorrection, ID: "withdraw-data-correction", Need: user.RightTriage, Summary: "Take a correction back"},
 		func(ctx context.Context, in *which) error { return catalog.Withdraw(ctx, in.ID) })
 }
