@@ -10,57 +10,57 @@ import (
 	"fengsui/node/feature/datasec"
 )
 
-// DataPosture sums up the data of a scope, with the alerts of so many days.
+// DataPosture returns the data security summary of a scope, with the alerts of the given number of days.
 func DataPosture(ctx context.Context, c *api.Client, scope string, days int) (datasec.Posture, error) {
 	return api.Get[datasec.Posture](ctx, c, RouteDataPosture, api.Values("scope", scope, "days", strconv.Itoa(days)))
 }
 
-// DataClasses lists the classes in force.
+// DataClasses lists the data classes in force.
 func DataClasses(ctx context.Context, c *api.Client) ([]dataclass.Class, error) {
 	return api.Get[[]dataclass.Class](ctx, c, RouteDataClasses, nil)
 }
 
-// DataSources lists those of the site.
+// DataSources lists the site's data sources.
 func DataSources(ctx context.Context, c *api.Client) ([]datasec.Source, error) {
 	return api.Get[[]datasec.Source](ctx, c, RouteDataSources, nil)
 }
 
-// SaveDataSource adds or changes one.
+// SaveDataSource adds or updates a data source.
 func SaveDataSource(ctx context.Context, c *api.Client, s datasec.Source) error {
 	_, err := api.Post[struct{}](ctx, c, RouteDataSources, s)
 	return err
 }
 
-// RemoveDataSource forgets one.
+// RemoveDataSource removes a data source and its findings.
 func RemoveDataSource(ctx context.Context, c *api.Client, name string) error {
 	_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.Fill(RouteDataSource, name), nil, nil)
 	return err
 }
 
-// ScanDataSource has one searched now.
+// ScanDataSource starts a scan of the named data source.
 func ScanDataSource(ctx context.Context, c *api.Client, name string) error {
 	_, err := api.Call[struct{}](ctx, c, http.MethodPost, api.Fill(RouteDataSearch, name), nil, nil)
 	return err
 }
 
-// DataAssets lists those of the site.
+// DataAssets lists the site's data assets that match f.
 func DataAssets(ctx context.Context, c *api.Client, f datasec.Filter) (datasec.Listing, error) {
 	return api.Get[datasec.Listing](ctx, c, RouteDataAssets, api.Values("q", f.Text, "source", f.Source, "class", f.Class, "grade", strconv.Itoa(f.Grade), "only", f.Only,
 		"offset", strconv.Itoa(f.Offset), "limit", strconv.Itoa(f.Limit)))
 }
 
-// DataAsset returns one with its fields.
+// DataAsset returns a data asset with its fields.
 func DataAsset(ctx context.Context, c *api.Client, id string) (datasec.Asset, error) {
 	return api.Get[datasec.Asset](ctx, c, api.Fill(RouteDataAsset, id), nil)
 }
 
-// CorrectData corrects a class or a grade.
+// CorrectData corrects the class or grade of a data asset or field.
 func CorrectData(ctx context.Context, c *api.Client, correction datasec.Correction) error {
 	_, err := api.Post[struct{}](ctx, c, RouteDataCorrections, correction)
 	return err
 }
 
-// WithdrawDataCorrection takes one back.
+// WithdrawDataCorrection deletes a correction.
 func WithdrawDataCorrection(ctx context.Context, c *api.Client, id string) error {
 	_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.Fill(RouteDataCorrection, id), nil, nil)
 	return err

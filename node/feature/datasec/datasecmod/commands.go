@@ -179,7 +179,7 @@ func printDataAssets(f *command.Flags, assets ...datasec.Asset) error {
 	})
 }
 
-// findDataAsset finds one by its ID or as SOURCE/NAME.
+// findDataAsset looks up a data asset by its ID or as SOURCE/NAME.
 func findDataAsset(ctx context.Context, c *api.Client, name string) (datasec.Asset, error) {
 	if !strings.Contains(name, "/") {
 		return DataAsset(ctx, c, name)
@@ -272,7 +272,7 @@ func dataClassesCommand() command.Command {
 	})
 }
 
-// examinedFile is a line of `data find`.
+// examinedFile is one row of the output of `data find`.
 type examinedFile struct {
 	File   string            `json:"file"`
 	Holds  []dataclass.Label `json:"holds,omitempty"`

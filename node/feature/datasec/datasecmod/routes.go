@@ -13,7 +13,7 @@ import (
 	"fengsui/node/soc/triage/triagemod"
 )
 
-// Routes of government data.
+// Routes of data security.
 const (
 	RouteDataPosture     = api.Prefix + "/data/posture"
 	RouteDataClasses     = api.Prefix + "/data/classes"
@@ -26,7 +26,8 @@ const (
 	RouteDataCorrection  = RouteDataCorrections + "/{id}"
 )
 
-// handleDataRoute is a call whose errors are those of a document store, or the lack of an authorisation.
+// handleDataRoute registers a route, and converts errors of the document store and a missing scan authorization into
+// API problems.
 func handleDataRoute[I, O any](s *api.Router, o api.Operation, f func(context.Context, *I) (O, error)) {
 	api.Handle(s, "data", o, func(ctx context.Context, in *I) (O, error) {
 		out, err := f(ctx, in)
