@@ -235,7 +235,7 @@ func unreadReason(err error) string {
 		{database.ErrDenied, "denied"},
 		{database.ErrSchemaMismatch, "unlike"},
 		{fs.ErrPermission, "denied"},
-		{fileshare.ErrDeep, "too-large"},
+		{fileshare.ErrTooDeep, "too-large"},
 		{textextract.ErrEncrypted, "encrypted"},
 		{textextract.ErrTooLarge, "too-large"},
 		{textextract.ErrFormat, "format"},
@@ -285,13 +285,13 @@ func (s *search) scanTables(ctx context.Context) error {
 
 func (s *search) openShare(ctx context.Context) (*fileshare.Share, error) {
 	if s.source.Kind == SMB {
-		return fileshare.SMB(ctx, s.source.Address, s.source.Database, s.source.User, s.source.Password)
+		return fileshare.OpenSMB(ctx, s.source.Address, s.source.Database, s.source.User, s.source.Password)
 	}
 	mount, dir, err := s.source.splitMount(s.cfg.Mounts)
 	if err != nil {
 		return nil, err
 	}
-	return fileshare.Folder(mount, dir)
+	return fileshare.OpenFolder(mount, dir)
 }
 
 // scanFiles records the files that contain classified data, and those that cannot be read.

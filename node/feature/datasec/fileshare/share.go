@@ -1,4 +1,4 @@
-// Package fileshare walks the files of an SMB share or of a mounted folder, within bounds. It follows no link and opens nothing but regular files.
+// Package fileshare walks the files of an OpenSMB share or of a mounted folder, within bounds. It follows no link and opens nothing but regular files.
 package fileshare
 
 import (
@@ -19,13 +19,13 @@ import (
 )
 
 const (
-	entriesMax = 500_000
-	depthMax   = 32
-	patience   = time.Minute
+	entriesMax  = 500_000
+	depthMax    = 32
+	dialTimeout = time.Minute
 )
 
-// ErrDeep is said of a folder that is not entered. A server that resolves links itself shows a loop as folders without end.
-var ErrDeep = fmt.Errorf("it lies more than %d folders deep", depthMax)
+// ErrTooDeep is said of a folder that is not entered. A server that resolves links itself shows a loop as folders without end.
+var ErrTooDeep = fmt.Errorf("it lies more than %d folders deep", depthMax)
 
 // Share is an open one.
 type Share struct {
@@ -33,8 +33,8 @@ type Share struct {
 	io.Closer
 }
 
-// Folder opens dir, which is relative to mount and cannot lead out of it.
-func Folder(mount, dir string) (*Share, error) {
+// OpenFolder opens dir, which is relative to mount and cannot lead out of it.
+func OpenFolder(mount, dir string) (*Share, error) {
 	outer, err := os.OpenRoot(mount)
 	if err != nil {
 		return nil, err
@@ -54,9 +54,9 @@ func (f folder) Open(name string) (fs.File, error) {
 	return f.root.OpenFile(name, os.O_RDONLY|syscall.O_NONBLOCK, 0)
 }
 
-// SMB opens a share, or a folder in it ("docs/2024"), for as long as ctx lasts. The user may be DOMAIN\name; none is a guest.
-func SMB(ctx context.Context, address, name, user, password string) (*Share, error) {
-	conn, err := (&net.Dialer{Timeout: patience}).DialContext(ctx, "tcp", address)
+// OpenSMB opens a share, or a folder in it ("docs/2024"), for as long as ctx lasts. The user may be DOMAIN\name; none is a guest.
+func OpenSMB(ctx context.Context, address, name, user, password string) (*Share, error) {
+	conn, err := (&net.Dialer{Timeout: dialTimeout}).DialContext(ctx, "tcp", address)
 	if err != nil {
 		return nil, err
 	}
@@ -64,7 +64,7 @@ func SMB(ctx context.Context, address, name, user, password string) (*Share, err
 	if domain, user, ok := strings.Cut(user, `\`); ok {
 		login.Domain, login.User = domain, user
 	}
-	session, err := (&smb2.Dialer{Initiator: login}).DialConn(ctx, impatient{conn}, address)
+	session, err := (&smb2.Dialer{Initiator: login}).DialConn(ctx, deadlineConn{conn}, address)
 	if err != nil {
 		_ = conn.Close()
 		return nil, fmt.Errorf("log in at %s: %w", address, err)
@@ -78,11 +78,11 @@ func SMB(ctx context.Context, address, name, user, password string) (*Share, err
 	return &Share{share.WithContext(ctx).DirFS(dir), conn}, nil
 }
 
-// impatient gives up on a server that has been silent for longer after a request than the reading of any one file keeps us from sending the next.
-type impatient struct{ net.Conn }
+// deadlineConn gives up on a server that has been silent for longer after a request than the reading of any one file keeps us from sending the next.
+type deadlineConn struct{ net.Conn }
 
-func (c impatient) Write(p []byte) (int, error) {
-	if err := c.SetDeadline(time.Now().Add(10 * patience)); err != nil {
+func (c deadlineConn) Write(p []byte) (int, error) {
+	if err := c.SetDeadline(time.Now().Add(10 * dialTimeout)); err != nil {
 		return 0, err
 	}
 	return c.Conn.Write(p)
@@ -120,9 +120,9 @@ func (s *Share) Walk(skip func(name string) bool, visit func(name string, info f
 }
 
 // list reads a folder until it has more than so many entries.
-func (s *Share) list(dir string, most int) (list []fs.DirEntry, err error) {
+func (s *Share) list(dir string, limit int) (list []fs.DirEntry, err error) {
 	if strings.Count(dir, "/") >= depthMax {
-		return nil, ErrDeep
+		return nil, ErrTooDeep
 	}
 	f, err := s.Open(dir)
 	if err != nil {
@@ -130,7 +130,7 @@ func (s *Share) list(dir string, most int) (list []fs.DirEntry, err error) {
 	}
 	defer func() { _ = f.Close() }() // only read
 	entries, ok := f.(fs.ReadDirFile)
-	for ok && len(list) <= most {
+	for ok && len(list) <= limit {
 		more, err := entries.ReadDir(1000)
 		if err != nil && !errors.Is(err, io.EOF) {
 			return list, err

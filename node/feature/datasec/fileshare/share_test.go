@@ -43,16 +43,16 @@ func walk(t *testing.T, s *Share, err error) {
 		got = append(got, name+" "+string(text))
 		return err
 	}))
-	if !slices.Equal(got, []string{"低保/名单.txt 张伟", ErrDeep.Error()}) {
+	if !slices.Equal(got, []string{"低保/名单.txt 张伟", ErrTooDeep.Error()}) {
 		t.Errorf("%q", got)
 	}
 }
 
 func TestAFolderIsNotLeft(t *testing.T) {
 	dir := tree(t)
-	s, err := Folder(dir, "docs")
+	s, err := OpenFolder(dir, "docs")
 	walk(t, s, err)
-	if _, err := Folder(dir, "docs/out"); err == nil {
+	if _, err := OpenFolder(dir, "docs/out"); err == nil {
 		t.Error("a link has led out of the mount")
 	}
 }
@@ -97,9 +97,9 @@ func TestAShareOfSamba(t *testing.T) {
 		t.Fatalf("smbpasswd: %v: %s", err, out)
 	}
 
-	s, err := SMB(t.Context(), samba(t, server, config), "office/docs", "root", "tide-48")
+	s, err := OpenSMB(t.Context(), samba(t, server, config), "office/docs", "root", "tide-48")
 	walk(t, s, err)
-	if _, err := SMB(t.Context(), samba(t, server, config), "office", "root", "wrong"); err == nil {
+	if _, err := OpenSMB(t.Context(), samba(t, server, config), "office", "root", "wrong"); err == nil {
 		t.Error("a wrong password was good enough")
 	}
 }
