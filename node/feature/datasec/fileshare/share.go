@@ -1,4 +1,5 @@
-// Package fileshare walks the files of an OpenSMB share or of a mounted folder, within bounds. It follows no link and opens nothing but regular files.
+// Package fileshare walks the files of an OpenSMB share or a mounted folder, with limits on depth and number. It
+// follows no links and opens only regular files.
 package fileshare
 
 import (
@@ -24,16 +25,17 @@ const (
 	dialTimeout = time.Minute
 )
 
-// ErrTooDeep is said of a folder that is not entered. A server that resolves links itself shows a loop as folders without end.
+// ErrTooDeep is reported for a folder that is nested too deeply to be entered. If a server resolves links itself, a
+// loop appears as endlessly nested folders.
 var ErrTooDeep = fmt.Errorf("it lies more than %d folders deep", depthMax)
 
-// Share is an open one.
+// Share is an open OpenSMB share or mounted folder.
 type Share struct {
 	fs.FS
 	io.Closer
 }
 
-// OpenFolder opens dir, which is relative to mount and cannot lead out of it.
+// OpenFolder opens dir, which is relative to mount and cannot escape it.
 func OpenFolder(mount, dir string) (*Share, error) {
 	outer, err := os.OpenRoot(mount)
 	if err != nil {
@@ -47,14 +49,16 @@ func OpenFolder(mount, dir string) (*Share, error) {
 	return &Share{folder{root}, root}, nil
 }
 
-// folder differs from Root.FS in that it opens names in GB 18030, and does not wait at a pipe that has taken a file's place.
+// folder is like os.Root.FS, but it opens names encoded in GB 18030, and does not block on a named pipe that has
+// replaced a file.
 type folder struct{ root *os.Root }
 
 func (f folder) Open(name string) (fs.File, error) {
 	return f.root.OpenFile(name, os.O_RDONLY|syscall.O_NONBLOCK, 0)
 }
 
-// OpenSMB opens a share, or a folder in it ("docs/2024"), for as long as ctx lasts. The user may be DOMAIN\name; none is a guest.
+// OpenSMB opens a share, or a folder in it ("docs/2024"), until ctx ends. user may be DOMAIN\name; if it is empty, the
+// guest account is used.
 func OpenSMB(ctx context.Context, address, name, user, password string) (*Share, error) {
 	conn, err := (&net.Dialer{Timeout: dialTimeout}).DialContext(ctx, "tcp", address)
 	if err != nil {
@@ -78,7 +82,8 @@ func OpenSMB(ctx context.Context, address, name, user, password string) (*Share,
 	return &Share{share.WithContext(ctx).DirFS(dir), conn}, nil
 }
 
-// deadlineConn gives up on a server that has been silent for longer after a request than the reading of any one file keeps us from sending the next.
+// deadlineConn extends its deadline on each request, so that a silent server times out. The timeout is longer than the
+// time that processing any one file can delay the next request.
 type deadlineConn struct{ net.Conn }
 
 func (c deadlineConn) Write(p []byte) (int, error) {
@@ -88,7 +93,8 @@ func (c deadlineConn) Write(p []byte) (int, error) {
 	return c.Conn.Write(p)
 }
 
-// Walk calls visit for each file, and with an error for each folder that cannot be read, unless skip says so. It ends at the first error of visit.
+// Walk calls visit for each file, and with an error for each unreadable folder. It omits the names for which skip
+// returns true, and stops at the first error from visit.
 func (s *Share) Walk(skip func(name string) bool, visit func(name string, info fs.FileInfo, err error) error) error {
 	entries := 0
 	for folders := []string{"."}; len(folders) > 0; folders = folders[1:] {
@@ -119,7 +125,7 @@ func (s *Share) Walk(skip func(name string) bool, visit func(name string, info f
 	return nil
 }
 
-// list reads a folder until it has more than so many entries.
+// list reads a folder's entries, and stops once it has more than limit.
 func (s *Share) list(dir string, limit int) (list []fs.DirEntry, err error) {
 	if strings.Count(dir, "/") >= depthMax {
 		return nil, ErrTooDeep
