@@ -81,18 +81,18 @@ func (s *sampleLoader) honeypots(ctx context.Context) error {
 		{"运维管理平台", "web", fmt.Sprintf("POST /login HTTP/1.0\r\nContent-Length: %d\r\n\r\n%s", len(login), login)},
 		{"缓存服务器", "redis", "ping\r\nconfig get dir\r\nconfig set dir /var/spool/cron\r\nsave\r\n"},
 	} {
-		d := decoy.Decoy{Service: h.service, Listen: "127.0.0.1:0"}
+		d := decoy.Honeypot{Service: h.service, Listen: "127.0.0.1:0"}
 		d.ID = h.name
 		if err := decoymod.SetDecoy(ctx, s.top.Client(), d); err != nil {
 			return err
 		}
 		if err := poll(ctx, func() (bool, error) {
 			all, err := decoymod.Decoys(ctx, s.top.Client())
-			if i := slices.IndexFunc(all, func(d decoy.Decoy) bool { return d.ID == h.name }); i >= 0 {
+			if i := slices.IndexFunc(all, func(d decoy.Honeypot) bool { return d.ID == h.name }); i >= 0 {
 				d = all[i]
 			}
-			if d.State.Trouble != "" {
-				return false, errors.New(d.State.Trouble)
+			if d.State.Problem != "" {
+				return false, errors.New(d.State.Problem)
 			}
 			return d.State.Address != "", err
 		}); err != nil {

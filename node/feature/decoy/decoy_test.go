@@ -54,11 +54,11 @@ type site struct {
 }
 
 // newSite sets decoys out, and runs them.
-func newSite(t *testing.T, decoys ...Decoy) *site {
+func newSite(t *testing.T, decoys ...Honeypot) *site {
 	s := &site{notices: make(chan notify.Message, 10)}
 	s.Service = New(Config{
 		Site: "440106", Name: "天河区", Node: "n1", Docs: docstoretest.New(t), Observations: lwwstoretest.New(t, "440106"), Logger: slog.New(slog.DiscardHandler),
-		Leads: func() bool { return true }, Whose: func(a netip.Addr) (string, bool) { return "", a.IsPrivate() },
+		IsLeader: func() bool { return true }, LookupAsset: func(a netip.Addr) (string, bool) { return "", a.IsPrivate() },
 		Nodes:  func() map[string]bool { return map[string]bool{"n1": true, "n2": true} },
 		Raise:  func(a *alert.Alert) { s.mu.Lock(); defer s.mu.Unlock(); s.alerts = append(s.alerts, a) },
 		Notify: func(_ context.Context, m ...notify.Message) error { s.notices <- m[0]; return nil },
@@ -72,8 +72,8 @@ func newSite(t *testing.T, decoys ...Decoy) *site {
 	return s
 }
 
-func playing(service string) Decoy {
-	return Decoy{Head: docstore.Head{ID: service}, Service: service, Listen: "127.0.0.1:0"}
+func playing(service string) Honeypot {
+	return Honeypot{Head: docstore.Head{ID: service}, Service: service, Listen: "127.0.0.1:0"}
 }
 
 func (s *site) raised() []*alert.Alert {
@@ -86,15 +86,15 @@ func (s *site) until(t *testing.T, what string, holds func() bool) {
 	t.Helper()
 	for end := time.Now().Add(time.Minute); !holds(); <-time.After(20 * time.Millisecond) {
 		if time.Now().After(end) {
-			t.Fatalf("no %s: %+v, %+v", what, must(s.Decoys()), must(s.Touches(Filter{})))
+			t.Fatalf("no %s: %+v, %+v", what, must(s.Honeypots()), must(s.Connections(Filter{})))
 		}
 	}
 }
 
 func (s *site) state(t *testing.T, name string) (state State) {
 	s.until(t, "word of "+name, func() bool {
-		all := must(s.Decoys())
-		state = all[slices.IndexFunc(all, func(d Decoy) bool { return d.ID == name })].State
+		all := must(s.Honeypots())
+		state = all[slices.IndexFunc(all, func(d Honeypot) bool { return d.ID == name })].State
 		return !state.For.IsZero()
 	})
 	return state
@@ -105,7 +105,7 @@ func (s *site) alarms(t *testing.T, rule string, texts ...string) {
 	t.Helper()
 	s.until(t, fmt.Sprint(rule, texts), func() bool {
 		return slices.ContainsFunc(s.raised(), func(a *alert.Alert) bool {
-			said := fmt.Sprint(must(s.Touch(a.Metadata["touch"][0])).Lines)
+			said := fmt.Sprint(must(s.Connection(a.Metadata["touch"][0])).Lines)
 			if strings.Contains(said+a.Line, stolen) {
 				t.Fatalf("a password is kept: %s", said)
 			}
@@ -122,10 +122,10 @@ func TestADecoyIsAsDeadAsItsNode(t *testing.T) {
 	}
 	d.Node = "n2"
 	must(0, f.Set(t.Context(), d))
-	f.say(must(f.decoys.Get(d.ID)), State{Address: "10.0.0.99:80"})
+	f.publishState(must(f.honeypots.Get(d.ID)), State{Address: "10.0.0.99:80"})
 	stands := func(address, trouble string) {
 		t.Helper()
-		if s := must(f.Decoys())[0].State; s.Address != address || !strings.Contains(s.Trouble, trouble) {
+		if s := must(f.Honeypots())[0].State; s.Address != address || !strings.Contains(s.Problem, trouble) {
 			t.Errorf("among %v: %+v", nodes, s)
 		}
 	}
@@ -247,10 +247,10 @@ func TestWhatIsIgnoredOrOffRaisesNothing(t *testing.T) {
 	talk(t, s.state(t, "mysql").Address, "", "")
 	talk(t, s.state(t, "redis").Address, "", "")
 	s.alarms(t, "redis.connect")
-	if _, said, _ := s.states.Get(s.cfg.Site, "ssh"); said || len(must(s.Touches(Filter{}))) != 1 {
-		t.Errorf("%+v: %+v", must(s.Decoys()), must(s.Touches(Filter{})))
+	if _, said, _ := s.states.Get(s.cfg.Site, "ssh"); said || len(must(s.Connections(Filter{}))) != 1 {
+		t.Errorf("%+v: %+v", must(s.Honeypots()), must(s.Connections(Filter{})))
 	}
-	if trouble := s.state(t, "web").Trouble; !strings.Contains(trouble, "choose a free port") {
+	if trouble := s.state(t, "web").Problem; !strings.Contains(trouble, "choose a free port") {
 		t.Errorf("of a port in use it says %q", trouble)
 	}
 }
@@ -267,7 +267,7 @@ func TestOneSourceCannotTakeAllRoom(t *testing.T) {
 	}
 	const flood = transcriptsMax + 20
 	for i := range flood {
-		if answered(2) != (i < sourceVisitsMax) {
+		if answered(2) != (i < sessionsPerSourceMax) {
 			t.Fatalf("connection %d", i)
 		}
 	}
@@ -275,8 +275,8 @@ func TestOneSourceCannotTakeAllRoom(t *testing.T) {
 		t.Error("another source is turned away")
 	}
 	s.until(t, "alert for each", func() bool { return len(s.raised()) == flood+1 })
-	if r := must(s.Report(Current)); r.Touches != flood+1 || s.Shed.Load() == 0 {
-		t.Errorf("%d are counted, %d shed", r.Touches, s.Shed.Load())
+	if r := must(s.Report(Current)); r.Connections != flood+1 || s.Shed.Load() == 0 {
+		t.Errorf("%d are counted, %d shed", r.Connections, s.Shed.Load())
 	}
 }
 
@@ -288,10 +288,10 @@ func TestTheReportWritesItselfAfterTheSeventhDay(t *testing.T) {
 		touch := func(after time.Duration, source string, times int, l emulator.Line) {
 			<-time.After(after)
 			synctest.Wait()
-			b := &book{Service: s.Service}
+			b := &recorder{Service: s.Service}
 			for range times {
 				<-time.After(time.Microsecond)
-				v := newVisit(&card{Decoy: d}, netip.MustParseAddrPort(source+":4000"), netip.AddrPort{})
+				v := newSession(&storedHoneypot{Honeypot: d}, netip.MustParseAddrPort(source+":4000"), netip.AddrPort{})
 				b.add(v, l)
 				b.end(v)
 			}
@@ -300,7 +300,7 @@ func TestTheReportWritesItselfAfterTheSeventhDay(t *testing.T) {
 		touch(0, "203.0.113.9", 150, emulator.Line{Deed: emulator.Login, Text: "root / 123456"})
 		touch(0, "203.0.113.9", 1, emulator.Line{Deed: emulator.Bridge, Text: "wget x"})
 		touch(6*day+15*time.Hour, "10.0.0.8", 2, emulator.Line{Deed: emulator.Connect})
-		if kept := len(must(s.Touches(Filter{Limit: 1000}))); len(s.notices) > 0 || kept != transcriptsMax+3 {
+		if kept := len(must(s.Connections(Filter{Limit: 1000}))); len(s.notices) > 0 || kept != transcriptsMax+3 {
 			t.Fatalf("an hour before the end there are %d reports and %d transcripts", len(s.notices), kept)
 		}
 		touch(61*time.Minute, "198.51.100.1", 1, emulator.Line{Deed: emulator.Connect})
@@ -308,7 +308,7 @@ func TestTheReportWritesItselfAfterTheSeventhDay(t *testing.T) {
 		if notice.Body.EN != "153 touches from 2 addresses, 1 of them inside." || !slices.Equal(r.Days, []int{151, 0, 0, 0, 0, 0, 2}) || time.Since(r.To) > time.Hour {
 			t.Errorf("%s: %+v", notice.Body.EN, r)
 		}
-		document := s.Paper(r)
+		document := s.ReportDocument(r)
 		must(document.Print(printdoc.PDF))
 		const want = "[[10.0.0.8 内部 2 01-07 23:00 连接探测] [203.0.113.9 外部 151 01-01 08:00 试图外连]] [[203.0.113.9 wget x root / 123456]]"
 		if got := fmt.Sprint(document.Blocks[5].Table.Rows, document.Blocks[6].Table.Rows); got != want {
@@ -318,7 +318,7 @@ func TestTheReportWritesItselfAfterTheSeventhDay(t *testing.T) {
 		d.Off, d.Version = true, 1
 		must(0, s.Set(t.Context(), d))
 		<-time.After(15 * day)
-		if all := must(s.Reports()); len(all) != 2 || all[0].Touches != 1 {
+		if all := must(s.Reports()); len(all) != 2 || all[0].Connections != 1 {
 			t.Errorf("want one more report, and none of a week without decoys: %+v", all)
 		}
 	})

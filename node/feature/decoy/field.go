@@ -24,11 +24,11 @@ import (
 )
 
 const (
-	decoysMax  = 64
-	touchesMax = 10_000
-	talliesMax = 100_000
-	reportsMax = 156 // three years
-	day        = 24 * time.Hour
+	honeypotsMax         = 64
+	storedConnectionsMax = 10_000
+	talliesMax           = 100_000
+	reportsMax           = 156 // three years
+	day                  = 24 * time.Hour
 )
 
 // Config is what a Service needs.
@@ -38,9 +38,9 @@ type Config struct {
 	Docs         *docstore.Store
 	Observations *lwwstore.Store
 	Memory       int64 // of the child; 0: any
-	Leads        func() bool
+	IsLeader     func() bool
 	Nodes        func() map[string]bool // of the site, and whether each is alive
-	Whose        func(netip.Addr) (asset string, inside bool)
+	LookupAsset  func(netip.Addr) (asset string, inside bool)
 	Raise        func(*alert.Alert)
 	Notify       func(context.Context, ...notify.Message) error
 	Logger       *slog.Logger
@@ -48,29 +48,29 @@ type Config struct {
 
 // Service is the decoys of a site, at one of its nodes.
 type Service struct {
-	Touched atomic.Uint64
-	Shed    atomic.Uint64 // touches that were not played, or of which transcript or tally found no room
+	ConnectionCount atomic.Uint64
+	Shed            atomic.Uint64 // touches that were not played, or of which transcript or tally found no room
 
-	cfg     Config
-	decoys  *docstore.Collection[*card]
-	reports *docstore.Collection[*Report]
-	states  *lwwstore.Collection[State]
-	touches *lwwstore.Collection[Touch]
-	tallies *lwwstore.Collection[Source]
+	cfg         Config
+	honeypots   *docstore.Collection[*storedHoneypot]
+	reports     *docstore.Collection[*Report]
+	states      *lwwstore.Collection[State]
+	connections *lwwstore.Collection[Connection]
+	tallies     *lwwstore.Collection[Source]
 }
 
 // New returns a Service. Nothing listens before Run.
 func New(cfg Config) *Service {
 	return &Service{
-		cfg: cfg, decoys: docstore.Open[*card](cfg.Docs, "decoys", decoysMax), reports: docstore.Open[*Report](cfg.Docs, "decoy reports", reportsMax+1),
-		states:  lwwstore.Of[State](cfg.Observations, lwwstore.Kind{Name: "decoy-states"}),
-		touches: lwwstore.Of[Touch](cfg.Observations, lwwstore.Kind{Name: "decoy-touches", Most: touchesMax, Keep: 190 * day}),
-		tallies: lwwstore.Of[Source](cfg.Observations, lwwstore.Kind{Name: "decoy-tallies", Most: talliesMax, Keep: 30 * day}),
+		cfg: cfg, honeypots: docstore.Open[*storedHoneypot](cfg.Docs, "decoys", honeypotsMax), reports: docstore.Open[*Report](cfg.Docs, "decoy reports", reportsMax+1),
+		states:      lwwstore.Of[State](cfg.Observations, lwwstore.Kind{Name: "decoy-states"}),
+		connections: lwwstore.Of[Connection](cfg.Observations, lwwstore.Kind{Name: "decoy-touches", Most: storedConnectionsMax, Keep: 190 * day}),
+		tallies:     lwwstore.Of[Source](cfg.Observations, lwwstore.Kind{Name: "decoy-tallies", Most: talliesMax, Keep: 30 * day}),
 	}
 }
 
-// Decoy is one service. Its ID is its name.
-type Decoy struct {
+// Honeypot is one service. Its ID is its name.
+type Honeypot struct {
 	docstore.Head
 	Service string    `json:"service" enum:"ssh,web,smb,redis,mysql"`
 	Listen  string    `json:"listen" maxLength:"64" doc:"an address of the node with a port, such as 10.0.0.99:22"`
@@ -82,8 +82,8 @@ type Decoy struct {
 	State   State     `json:"state,omitzero" readOnly:"true" doc:"absent until its node has answered"`
 }
 
-type card struct {
-	Decoy
+type storedHoneypot struct {
+	Honeypot
 	Seed []byte `json:"seed"`
 }
 
@@ -92,32 +92,32 @@ type State struct {
 	For        time.Time `json:"for" doc:"the change of the decoy that it answers"`
 	Address    string    `json:"address,omitempty" doc:"where it listens"`
 	Namespaces bool      `json:"namespaces,omitempty" doc:"its process has them, besides the filter of system calls"`
-	Trouble    string    `json:"trouble,omitempty"`
+	Problem    string    `json:"trouble,omitempty"`
 }
 
 var (
-	decoyName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\d][\pL\d_.-]{0,31}$`) }) // a megabyte, which an agent must not pay
-	hostName  = regexp.MustCompile(`^[\w.-]{1,32}$`)
+	honeypotNamePattern = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\d][\pL\d_.-]{0,31}$`) }) // a megabyte, which an agent must not pay
+	hostNamePattern     = regexp.MustCompile(`^[\w.-]{1,32}$`)
 )
 
-func (d *Decoy) check() error {
-	switch _, err := netip.ParseAddrPort(d.Listen); {
-	case !decoyName().MatchString(d.ID) || !hostName.MatchString(d.Host):
+func (h *Honeypot) check() error {
+	switch _, err := netip.ParseAddrPort(h.Listen); {
+	case !honeypotNamePattern().MatchString(h.ID) || !hostNamePattern.MatchString(h.Host):
 		return docstore.Invalidf("the names of a decoy and of its host have up to 32 letters, digits and _.-")
-	case !slices.Contains(emulator.Services(), d.Service):
+	case !slices.Contains(emulator.Services(), h.Service):
 		return docstore.Invalidf("the services are %s", strings.Join(emulator.Services(), ", "))
 	case err != nil:
-		return docstore.Invalidf("%q is no address with a port, such as 10.0.0.99:22 or 0.0.0.0:6379", d.Listen)
+		return docstore.Invalidf("%q is no address with a port, such as 10.0.0.99:22 or 0.0.0.0:6379", h.Listen)
 	}
-	for _, text := range d.Ignore {
-		if !network(text).IsValid() {
+	for _, text := range h.Ignore {
+		if !parseNetwork(text).IsValid() {
 			return docstore.Invalidf("%.64q is neither an address nor a network", text)
 		}
 	}
 	return nil
 }
 
-func network(text string) netip.Prefix {
+func parseNetwork(text string) netip.Prefix {
 	if a, err := netip.ParseAddr(text); err == nil {
 		return netip.PrefixFrom(a, a.BitLen())
 	}
@@ -126,55 +126,55 @@ func network(text string) netip.Prefix {
 }
 
 // Set adds or changes a decoy.
-func (f *Service) Set(ctx context.Context, d Decoy) error {
-	d.Node, d.Host, d.State, d.Since = cmp.Or(d.Node, f.cfg.Node), cmp.Or(d.Host, "app-02"), State{}, time.Now()
-	all, err := f.decoys.All()
+func (svc *Service) Set(ctx context.Context, d Honeypot) error {
+	d.Node, d.Host, d.State, d.Since = cmp.Or(d.Node, svc.cfg.Node), cmp.Or(d.Host, "app-02"), State{}, time.Now()
+	all, err := svc.honeypots.All()
 	if err = errors.Join(err, d.check()); err != nil {
 		return err
 	}
-	if _, member := f.cfg.Nodes()[d.Node]; !member && !d.Off {
-		return docstore.Invalidf("the site has no node %q: choose one of %s", d.Node, strings.Join(slices.Sorted(maps.Keys(f.cfg.Nodes())), ", "))
+	if _, member := svc.cfg.Nodes()[d.Node]; !member && !d.Off {
+		return docstore.Invalidf("the site has no node %q: choose one of %s", d.Node, strings.Join(slices.Sorted(maps.Keys(svc.cfg.Nodes())), ", "))
 	}
-	c, what := &card{d, []byte(rand.Text())}, "set "+d.Service+" at "+d.Listen
+	c, auditText := &storedHoneypot{d, []byte(rand.Text())}, "set "+d.Service+" at "+d.Listen
 	if old := all[d.ID]; old != nil {
 		if c.Seed = old.Seed; !old.Off {
 			c.Since = old.Since
 		}
 	}
 	if d.Off {
-		what = "switched off"
+		auditText = "switched off"
 	}
-	return f.cfg.Docs.Commit(ctx, "decoy "+d.ID, what, f.decoys.Put(c))
+	return svc.cfg.Docs.Commit(ctx, "decoy "+d.ID, auditText, svc.honeypots.Put(c))
 }
 
 // Remove takes a decoy in. Its touches stay.
-func (f *Service) Remove(ctx context.Context, name string) error {
-	c, err := f.decoys.Get(name)
+func (svc *Service) Remove(ctx context.Context, name string) error {
+	c, err := svc.honeypots.Get(name)
 	if err != nil {
 		return err
 	}
-	if err := f.cfg.Docs.Commit(ctx, "decoy "+name, "removed", f.decoys.Remove(c)); err != nil {
+	if err := svc.cfg.Docs.Commit(ctx, "decoy "+name, "removed", svc.honeypots.Remove(c)); err != nil {
 		return err
 	}
-	return f.states.Delete(name)
+	return svc.states.Delete(name)
 }
 
-// Decoys lists them by name.
-func (f *Service) Decoys() ([]Decoy, error) {
-	all, err := f.decoys.All()
-	list, nodes := []Decoy{}, f.cfg.Nodes()
+// Honeypots lists them by name.
+func (svc *Service) Honeypots() ([]Honeypot, error) {
+	all, err := svc.honeypots.All()
+	list, nodes := []Honeypot{}, svc.cfg.Nodes()
 	for _, name := range slices.Sorted(maps.Keys(all)) {
-		d := all[name].Decoy
-		state, _, wrong := f.states.Get(f.cfg.Site, name)
-		if err = errors.Join(err, wrong); state.For.Equal(d.Changed) {
+		d := all[name].Honeypot
+		state, _, getErr := svc.states.Get(svc.cfg.Site, name)
+		if err = errors.Join(err, getErr); state.For.Equal(d.Changed) {
 			d.State = state
 		}
 		switch alive, member := nodes[d.Node]; { // a node that dies does not take back what it has said
 		case alive || d.Off:
 		case member:
-			d.State = State{For: d.Changed, Trouble: "the node " + d.Node + " does not answer"}
+			d.State = State{For: d.Changed, Problem: "the node " + d.Node + " does not answer"}
 		default:
-			d.State = State{For: d.Changed, Trouble: "the node " + d.Node + " has left the site: set the decoy out on another"}
+			d.State = State{For: d.Changed, Problem: "the node " + d.Node + " has left the site: set the decoy out on another"}
 		}
 		list = append(list, d)
 	}

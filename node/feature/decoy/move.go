@@ -3,13 +3,13 @@ package decoy
 import "context"
 
 // Move gives the honeypots of one node to another: the restored node listens where the lost one did.
-func (f *Service) Move(ctx context.Context, from, to string) error {
-	all, err := f.decoys.All()
+func (svc *Service) Move(ctx context.Context, from, to string) error {
+	all, err := svc.honeypots.All()
 	for _, c := range all {
 		if err == nil && c.Node == from {
 			moved := *c
 			moved.Node = to
-			err = f.cfg.Docs.Commit(ctx, "decoy "+c.ID, "moved to "+to, f.decoys.Put(&moved))
+			err = svc.cfg.Docs.Commit(ctx, "decoy "+c.ID, "moved to "+to, svc.honeypots.Put(&moved))
 		}
 	}
 	return err

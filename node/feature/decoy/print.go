@@ -9,10 +9,10 @@ import (
 )
 
 func (r *Report) summary() string {
-	if r.Touches == 0 {
+	if r.Connections == 0 {
 		return "蜜罐没有被触碰。"
 	}
-	return fmt.Sprintf("蜜罐被触碰 %s 次，来自 %d 个地址，其中内部地址 %d 个。", printdoc.Count(int64(r.Touches)), r.Addresses, r.Inside)
+	return fmt.Sprintf("蜜罐被触碰 %s 次，来自 %d 个地址，其中内部地址 %d 个。", printdoc.Count(int64(r.Connections)), r.Addresses, r.Inside)
 }
 
 func (r *Report) advice() string {
@@ -23,19 +23,19 @@ func (r *Report) advice() string {
 	if r.Addresses > r.Inside {
 		lines = append(lines, "请检索上述外部地址同期对真实系统的访问，在边界封禁，并核对它们能够到达蜜罐所在网段的原因。")
 	}
-	if r.Touches == 0 {
+	if r.Connections == 0 {
 		lines = append(lines, "没有触碰不等于没有入侵。请从业务网段验证蜜罐可以到达，并考虑更换布设位置。")
 	}
 	return strings.Join(lines, "\n")
 }
 
-// Paper words a report. The Current one is a draft.
-func (f *Service) Paper(r *Report) *printdoc.Document {
+// ReportDocument words a report. The Current one is a draft.
+func (svc *Service) ReportDocument(r *Report) *printdoc.Document {
 	from := r.From.In(duty.Zone)
-	last := printdoc.Date(from.AddDate(0, 0, huntDays-1))
-	chart := &printdoc.Chart{Caption: "每日触碰次数"}
+	last := printdoc.Date(from.AddDate(0, 0, reportDays-1))
+	barChart := &printdoc.Chart{Caption: "每日触碰次数"}
 	for i, n := range r.Days {
-		chart.Bars = append(chart.Bars, printdoc.Bar{Label: from.AddDate(0, 0, i).Format("01-02"), Value: int64(n)})
+		barChart.Bars = append(barChart.Bars, printdoc.Bar{Label: from.AddDate(0, 0, i).Format("01-02"), Value: int64(n)})
 	}
 	sources := &printdoc.Table{Caption: fmt.Sprintf("来源（共 %d 个，列出 %d 个）", r.Addresses, len(r.Sources)), Columns: []string{"地址", "位置", "次数", "首次", "最深行为"}}
 	methods := &printdoc.Table{Caption: "手法", Columns: []string{"地址", "典型操作", "尝试的账号"}}
@@ -44,17 +44,17 @@ func (f *Service) Paper(r *Report) *printdoc.Document {
 		if s.Inside {
 			where = strings.TrimSpace("内部 " + s.Asset)
 		}
-		sources.Rows = append(sources.Rows, []string{s.Address, where, printdoc.Count(int64(s.Touches)), s.First.In(duty.Zone).Format("01-02 15:04"), meaningOf(s.Deed).zh})
-		if s.Deed.Rank() > 0 {
-			methods.Rows = append(methods.Rows, []string{s.Address, s.Gist, strings.Join(s.Logins, "；")})
+		sources.Rows = append(sources.Rows, []string{s.Address, where, printdoc.Count(int64(s.Connections)), s.First.In(duty.Zone).Format("01-02 15:04"), infoForAction(s.Action).zh})
+		if s.Action.Rank() > 0 {
+			methods.Rows = append(methods.Rows, []string{s.Address, s.Summary, strings.Join(s.Logins, "；")})
 		}
 	}
 	blocks := []printdoc.Block{
 		{Heading: "一、布设情况"},
-		{Text: fmt.Sprintf("%s至 %s，布设蜜罐 %d 个。\n%s", printdoc.Date(from), last, len(r.Decoys), strings.Join(r.Decoys, "、"))},
+		{Text: fmt.Sprintf("%s至 %s，布设蜜罐 %d 个。\n%s", printdoc.Date(from), last, len(r.Honeypots), strings.Join(r.Honeypots, "、"))},
 		{Heading: "二、诱捕结果"},
 		{Text: r.summary()},
-		{Chart: chart},
+		{Chart: barChart},
 	}
 	for _, table := range []*printdoc.Table{sources, methods} {
 		if len(table.Rows) > 0 {
@@ -62,5 +62,5 @@ func (f *Service) Paper(r *Report) *printdoc.Document {
 		}
 	}
 	blocks = append(blocks, printdoc.Block{Heading: "三、处置建议"}, printdoc.Block{Text: r.advice()})
-	return &printdoc.Document{Marking: "内部资料", Title: "蜜罐诱捕七日报告", Issuer: f.cfg.Name, Date: last, Blocks: blocks, Draft: r.ID == Current}
+	return &printdoc.Document{Marking: "内部资料", Title: "蜜罐诱捕七日报告", Issuer: svc.cfg.Name, Date: last, Blocks: blocks, Draft: r.ID == Current}
 }

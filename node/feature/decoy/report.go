@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	huntDays   = 7
+	reportDays = 7
 	sourcesMax = 150 // that a report names; with the longest texts they still fit a document
 )
 
@@ -27,21 +27,21 @@ const Current = "current"
 // Report is what seven days have brought. Its ID is its first day.
 type Report struct {
 	docstore.Head
-	From      time.Time `json:"from"`
-	To        time.Time `json:"to" doc:"the end of the seventh day"`
-	Decoys    []string  `json:"decoys,omitempty"`
-	Days      []int     `json:"days" doc:"touches of each"`
-	Touches   int       `json:"touches"`
-	Addresses int       `json:"addresses"`
-	Inside    int       `json:"inside" doc:"addresses that are the site's own"`
-	Sources   []Source  `json:"sources,omitempty" doc:"the site's own first, then by how far they went"`
+	From        time.Time `json:"from"`
+	To          time.Time `json:"to" doc:"the end of the seventh day"`
+	Honeypots   []string  `json:"decoys,omitempty"`
+	Days        []int     `json:"days" doc:"touches of each"`
+	Connections int       `json:"touches"`
+	Addresses   int       `json:"addresses"`
+	Inside      int       `json:"inside" doc:"addresses that are the site's own"`
+	Sources     []Source  `json:"sources,omitempty" doc:"the site's own first, then by how far they went"`
 }
 
 func dateOf(t time.Time) string { return t.In(duty.Zone).Format(time.DateOnly) }
 
 // Reports lists those that are written, the newest first, without their sources.
-func (f *Service) Reports() ([]Report, error) {
-	all, err := f.reports.All()
+func (svc *Service) Reports() ([]Report, error) {
+	all, err := svc.reports.All()
 	list := []Report{}
 	for _, id := range slices.Backward(slices.Sorted(maps.Keys(all))) {
 		r := *all[id]
@@ -52,31 +52,31 @@ func (f *Service) Reports() ([]Report, error) {
 }
 
 // Report returns one that is written, or the Current one.
-func (f *Service) Report(id string) (*Report, error) {
+func (svc *Service) Report(id string) (*Report, error) {
 	if id != Current {
-		return f.reports.Get(id)
+		return svc.reports.Get(id)
 	}
-	r, _, err := f.hunt()
+	r, _, err := svc.nextReport()
 	if err != nil {
 		return nil, err
 	}
-	return r, f.count(r)
+	return r, svc.fillReport(r)
 }
 
-// hunt returns the first seven days that have no report and in which a decoy was on, not yet counted.
-func (f *Service) hunt() (r *Report, written []Report, err error) {
-	decoys, errDecoys := f.Decoys()
-	written, err = f.Reports()
+// nextReport returns the first seven days that have no report and in which a decoy was on, not yet counted.
+func (svc *Service) nextReport() (r *Report, written []Report, err error) {
+	honeypots, honeypotsErr := svc.Honeypots()
+	written, err = svc.Reports()
 	var reported time.Time
 	if len(written) > 0 {
 		reported = written[0].To
 	}
 	r, first := &Report{Head: docstore.Head{ID: Current}}, time.Now()
-	for _, d := range decoys {
+	for _, d := range honeypots {
 		if d.Off && d.Changed.Before(reported) {
 			continue
 		}
-		if r.Decoys = append(r.Decoys, fmt.Sprintf("%s (%s, %s)", d.ID, d.Service, cmp.Or(d.State.Address, d.Listen))); d.Since.Before(first) {
+		if r.Honeypots = append(r.Honeypots, fmt.Sprintf("%s (%s, %s)", d.ID, d.Service, cmp.Or(d.State.Address, d.Listen))); d.Since.Before(first) {
 			first = d.Since
 		}
 	}
@@ -84,30 +84,30 @@ func (f *Service) hunt() (r *Report, written []Report, err error) {
 	if r.From = time.Date(year, month, date, 0, 0, 0, 0, duty.Zone); r.From.Before(reported) {
 		r.From = reported
 	}
-	r.To = r.From.Add(huntDays * day)
-	return r, written, errors.Join(err, errDecoys)
+	r.To = r.From.Add(reportDays * day)
+	return r, written, errors.Join(err, honeypotsErr)
 }
 
-func (f *Service) count(r *Report) error {
+func (svc *Service) fillReport(r *Report) error {
 	sources := map[string]Source{}
-	r.Days = make([]int, huntDays)
+	r.Days = make([]int, reportDays)
 	for i := range r.Days {
-		if err := f.tallies.Each(f.cfg.Site, dateOf(r.From.AddDate(0, 0, i)), func(it lwwstore.Item[Source]) bool {
+		if err := svc.tallies.Each(svc.cfg.Site, dateOf(r.From.AddDate(0, 0, i)), func(it lwwstore.Item[Source]) bool {
 			s := sources[it.Value.Address]
-			s.join(it.Value)
+			s.merge(it.Value)
 			sources[s.Address] = s
-			r.Days[i] += it.Value.Touches
+			r.Days[i] += it.Value.Connections
 			return true
 		}); err != nil {
 			return err
 		}
-		r.Touches += r.Days[i]
+		r.Connections += r.Days[i]
 	}
 	var inside, outside []Source
 	for _, s := range slices.SortedFunc(maps.Values(sources), func(a, b Source) int {
-		return cmp.Or(b.Deed.Rank()-a.Deed.Rank(), b.Touches-a.Touches, cmp.Compare(a.Address, b.Address))
+		return cmp.Or(b.Action.Rank()-a.Action.Rank(), b.Connections-a.Connections, cmp.Compare(a.Address, b.Address))
 	}) {
-		if s.Asset, s.Inside = f.cfg.Whose(network(s.Address).Addr()); s.Inside {
+		if s.Asset, s.Inside = svc.cfg.LookupAsset(parseNetwork(s.Address).Addr()); s.Inside {
 			inside = append(inside, s)
 		} else {
 			outside = append(outside, s)
@@ -117,36 +117,36 @@ func (f *Service) count(r *Report) error {
 	return nil
 }
 
-func (f *Service) writeReports(ctx context.Context) {
-	for task.Sleep(ctx, visitMost) {
-		if !f.cfg.Leads() {
+func (svc *Service) writeReports(ctx context.Context) {
+	for task.Sleep(ctx, maxSessionDuration) {
+		if !svc.cfg.IsLeader() {
 			continue
 		}
-		if err := f.writeReport(ctx); err != nil && ctx.Err() == nil {
-			f.cfg.Logger.Warn("the decoys' report is held up, and will be tried again", "error", err)
+		if err := svc.writeReport(ctx); err != nil && ctx.Err() == nil {
+			svc.cfg.Logger.Warn("the decoys' report is held up, and will be tried again", "error", err)
 		}
 	}
 }
 
-func (f *Service) writeReport(ctx context.Context) error {
-	r, written, err := f.hunt()
-	if err != nil || f.cfg.Docs.Clock.Age(r.To) < visitMost { // the last visitor may still be there
+func (svc *Service) writeReport(ctx context.Context) error {
+	r, written, err := svc.nextReport()
+	if err != nil || svc.cfg.Docs.Clock.Age(r.To) < maxSessionDuration { // the last visitor may still be there
 		return err
 	}
-	if err := f.count(r); err != nil {
+	if err := svc.fillReport(r); err != nil {
 		return err
 	}
 	r.ID = dateOf(r.From)
-	changes := []docstore.Change{f.reports.Put(r)}
+	changes := []docstore.Change{svc.reports.Put(r)}
 	if len(written) >= reportsMax {
-		changes = append(changes, f.reports.Remove(&written[len(written)-1]))
+		changes = append(changes, svc.reports.Remove(&written[len(written)-1]))
 	}
-	if err := f.cfg.Docs.Commit(ctx, "decoy report "+r.ID, "written", changes...); err != nil {
+	if err := svc.cfg.Docs.Commit(ctx, "decoy report "+r.ID, "written", changes...); err != nil {
 		return err
 	}
-	return f.cfg.Notify(ctx, notify.Message{
+	return svc.cfg.Notify(ctx, notify.Message{
 		Key: "decoy/" + r.ID, Kind: notify.KindDuty, To: []notify.Address{{Post: duty.Officer}}, Link: "/watch/decoys?report=" + r.ID,
 		Title: notify.Text{ZH: "蜜罐七日报告已生成", EN: "The decoys' report of seven days is ready"},
-		Body:  notify.Text{ZH: r.summary(), EN: fmt.Sprintf("%d touches from %d addresses, %d of them inside.", r.Touches, r.Addresses, r.Inside)},
+		Body:  notify.Text{ZH: r.summary(), EN: fmt.Sprintf("%d touches from %d addresses, %d of them inside.", r.Connections, r.Addresses, r.Inside)},
 	})
 }

@@ -15,48 +15,48 @@ import (
 )
 
 const (
-	visitsMax       = 128 // at once, on one node
-	sourceVisitsMax = 16
-	visitMost       = 10 * time.Minute
-	silenceMost     = 2 * time.Minute
-	tryAgain        = 5 * time.Second
+	sessionsMax          = 128 // at once, on one node
+	sessionsPerSourceMax = 16
+	maxSessionDuration   = 10 * time.Minute
+	idleTimeout          = 2 * time.Minute
+	retryDelay           = 5 * time.Second
 )
 
 // Run listens for this node's decoys, and writes reports while it leads, until ctx ends. Any change of the decoys ends the visits under way.
-func (f *Service) Run(ctx context.Context) error {
+func (svc *Service) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
-		f.untilChanged(ctx)
+		svc.runUntilChanged(ctx)
 	}
 	return nil
 }
 
-func (f *Service) untilChanged(ctx context.Context) {
+func (svc *Service) runUntilChanged(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	all := task.Group{Stop: cancel}
 	defer all.Wait()
 	defer cancel()
-	changed := f.decoys.Watch()
-	cards, err := f.decoys.All()
+	changed := svc.honeypots.Watch()
+	honeypots, err := svc.honeypots.All()
 	if err != nil {
-		task.Sleep(ctx, tryAgain)
+		task.Sleep(ctx, retryDelay)
 		return
 	}
-	var here []*card
-	for _, c := range cards {
-		if !c.Off && c.Node == f.cfg.Node {
-			here = append(here, c)
+	var local []*storedHoneypot
+	for _, c := range honeypots {
+		if !c.Off && c.Node == svc.cfg.Node {
+			local = append(local, c)
 		}
 	}
-	if len(cards) > 0 {
-		all.Go(func() { f.writeReports(ctx) })
+	if len(honeypots) > 0 {
+		all.Go(func() { svc.writeReports(ctx) })
 	}
-	if len(here) > 0 {
+	if len(local) > 0 {
 		all.Go(func() {
-			for err := f.stand(ctx, here); ctx.Err() == nil; err = f.stand(ctx, here) {
-				for _, c := range here {
-					f.say(c, State{Trouble: err.Error()})
+			for err := svc.runProcess(ctx, local); ctx.Err() == nil; err = svc.runProcess(ctx, local) {
+				for _, c := range local {
+					svc.publishState(c, State{Problem: err.Error()})
 				}
-				task.Sleep(ctx, tryAgain)
+				task.Sleep(ctx, retryDelay)
 			}
 		})
 	}
@@ -66,47 +66,47 @@ func (f *Service) untilChanged(ctx context.Context) {
 	}
 }
 
-// say tells the site how a decoy stands, when that is news.
-func (f *Service) say(c *card, s State) {
-	was, _, _ := f.states.Get(f.cfg.Site, c.ID) // in doubt it is news
+// publishState tells the site how a decoy stands, when that is news.
+func (svc *Service) publishState(c *storedHoneypot, s State) {
+	was, _, _ := svc.states.Get(svc.cfg.Site, c.ID) // in doubt it is news
 	if s.For = was.For; s == was && was.For.Equal(c.Changed) {
 		return
 	}
 	s.For = c.Changed
-	if err := f.states.Put(c.ID, s); err != nil || s.Trouble != "" {
-		f.cfg.Logger.Warn("a decoy is not well", "decoy", c.ID, "trouble", s.Trouble, "error", err)
+	if err := svc.states.Put(c.ID, s); err != nil || s.Problem != "" {
+		svc.cfg.Logger.Warn("a decoy is not well", "decoy", c.ID, "trouble", s.Problem, "error", err)
 	}
 }
 
-// post is a cell with its listeners and visits.
-type post struct {
-	*book
-	cell *child.Process
-	all  task.Group
+// server is a cell with its listeners and visits.
+type server struct {
+	*recorder
+	process *child.Process
+	all     task.Group
 
-	mu       sync.Mutex
-	visitors []netip.Addr
+	mu      sync.Mutex
+	clients []netip.Addr
 }
 
-// stand serves decoys for as long as their process lives.
-func (f *Service) stand(ctx context.Context, cards []*card) error {
+// runProcess serves decoys for as long as their process lives.
+func (svc *Service) runProcess(ctx context.Context, honeypots []*storedHoneypot) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	c, err := child.Start(ctx, f.cfg.Memory)
+	c, err := child.Start(ctx, svc.cfg.Memory)
 	if err != nil {
 		return err
 	}
-	p := &post{book: &book{Service: f}, cell: c, all: task.Group{Stop: cancel}}
-	for _, decoy := range cards {
+	p := &server{recorder: &recorder{Service: svc}, process: c, all: task.Group{Stop: cancel}}
+	for _, honeypot := range honeypots {
 		p.all.Go(func() {
-			for err := p.listen(ctx, decoy); ctx.Err() == nil; err = p.listen(ctx, decoy) {
-				f.say(decoy, State{Trouble: err.Error()})
-				task.Sleep(ctx, tryAgain)
+			for err := p.listen(ctx, honeypot); ctx.Err() == nil; err = p.listen(ctx, honeypot) {
+				svc.publishState(honeypot, State{Problem: err.Error()})
+				task.Sleep(ctx, retryDelay)
 			}
 		})
 	}
 	p.all.Go(func() {
-		for task.Sleep(ctx, flushEvery) {
+		for task.Sleep(ctx, flushInterval) {
 			p.flush()
 		}
 	})
@@ -117,7 +117,7 @@ func (f *Service) stand(ctx context.Context, cards []*card) error {
 	return fmt.Errorf("the honeypot process has ended (%w), and is started again", err)
 }
 
-func (p *post) listen(ctx context.Context, c *card) error {
+func (s *server) listen(ctx context.Context, c *storedHoneypot) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
@@ -128,66 +128,66 @@ func (p *post) listen(ctx context.Context, c *card) error {
 	}
 	defer func() { _ = listener.Close() }()
 	defer context.AfterFunc(ctx, func() { _ = listener.SetDeadline(time.Now()) })()
-	p.say(c, State{Address: listener.Addr().String(), Namespaces: p.cell.Namespaces})
+	s.publishState(c, State{Address: listener.Addr().String(), Namespaces: s.process.Namespaces})
 	for {
 		conn, err := listener.AcceptTCP()
 		if err != nil {
 			return err
 		}
-		switch v := newVisit(c, endOf(conn.RemoteAddr()), endOf(conn.LocalAddr())); {
-		case slices.ContainsFunc(c.Ignore, func(text string) bool { return network(text).Contains(v.from.Addr()) }):
+		switch v := newSession(c, addrPortOf(conn.RemoteAddr()), addrPortOf(conn.LocalAddr())); {
+		case slices.ContainsFunc(c.Ignore, func(text string) bool { return parseNetwork(text).Contains(v.from.Addr()) }):
 			_ = conn.Close()
-		case p.admit(v.from.Addr()):
-			p.all.Go(func() { p.receive(ctx, conn, c, v) })
+		case s.admit(v.from.Addr()):
+			s.all.Go(func() { s.serveConn(ctx, conn, c, v) })
 		default:
-			p.Shed.Add(1)
-			p.end(v)
+			s.Shed.Add(1)
+			s.end(v)
 			_ = conn.Close()
 		}
 	}
 }
 
-func endOf(a net.Addr) netip.AddrPort {
+func addrPortOf(a net.Addr) netip.AddrPort {
 	end := a.(*net.TCPAddr).AddrPort()
 	return netip.AddrPortFrom(end.Addr().Unmap().WithZone(""), end.Port())
 }
 
-func (p *post) admit(from netip.Addr) bool {
-	p.mu.Lock()
-	defer p.mu.Unlock()
+func (s *server) admit(from netip.Addr) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	same := 0
-	for _, visitor := range p.visitors {
-		if visitor == from {
+	for _, client := range s.clients {
+		if client == from {
 			same++
 		}
 	}
-	if len(p.visitors) == visitsMax || same == sourceVisitsMax {
+	if len(s.clients) == sessionsMax || same == sessionsPerSourceMax {
 		return false
 	}
-	p.visitors = append(p.visitors, from)
+	s.clients = append(s.clients, from)
 	return true
 }
 
-func (p *post) leave(from netip.Addr) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	i := slices.Index(p.visitors, from)
-	p.visitors = slices.Delete(p.visitors, i, i+1)
+func (s *server) release(from netip.Addr) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	i := slices.Index(s.clients, from)
+	s.clients = slices.Delete(s.clients, i, i+1)
 }
 
-func (p *post) receive(ctx context.Context, conn *net.TCPConn, c *card, v *visit) {
+func (s *server) serveConn(ctx context.Context, conn *net.TCPConn, c *storedHoneypot, v *session) {
 	defer func() { _ = conn.Close() }()
-	defer p.leave(v.from.Addr())
-	ctx, cancel := context.WithTimeout(ctx, visitMost)
+	defer s.release(v.from.Addr())
+	ctx, cancel := context.WithTimeout(ctx, maxSessionDuration)
 	defer cancel()
-	silence := time.AfterFunc(silenceMost, cancel)
-	defer silence.Stop()
-	p.begin(v)
-	defer p.end(v)
-	if err := p.cell.Play(ctx, conn, emulator.Role{Service: c.Service, Host: c.Host, Seed: c.Seed}, func(l emulator.Line) {
-		silence.Reset(silenceMost)
-		p.add(v, l)
+	idle := time.AfterFunc(idleTimeout, cancel)
+	defer idle.Stop()
+	s.begin(v)
+	defer s.end(v)
+	if err := s.process.Play(ctx, conn, emulator.Role{Service: c.Service, Host: c.Host, Seed: c.Seed}, func(l emulator.Line) {
+		idle.Reset(idleTimeout)
+		s.add(v, l)
 	}); err != nil {
-		p.Shed.Add(1)
+		s.Shed.Add(1)
 	}
 }

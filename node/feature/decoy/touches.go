@@ -12,140 +12,140 @@ import (
 )
 
 const (
-	flushEvery     = 500 * time.Millisecond
+	flushInterval  = 500 * time.Millisecond
 	pendingMax     = 2000
 	transcriptsMax = 100 // of one source on one day, unless it goes further than before: a flood must not push the others out
 )
 
-// book gathers what happens on visits, and writes it in batches.
-type book struct {
+// recorder gathers what happens on visits, and writes it in batches.
+type recorder struct {
 	*Service
 	failing bool
 
 	mu      sync.Mutex
-	pending map[*visit]bool
+	pending map[*session]bool
 }
 
-func (b *book) begin(v *visit) { b.change(v, func() {}) }
+func (r *recorder) begin(v *session) { r.change(v, func() {}) }
 
-func (b *book) add(v *visit, l emulator.Line) { b.change(v, func() { v.add(l) }) }
+func (r *recorder) add(v *session, l emulator.Line) { r.change(v, func() { v.add(l) }) }
 
-func (b *book) end(v *visit) {
-	b.Touched.Add(1)
-	b.change(v, func() { v.Ended = time.Now() })
+func (r *recorder) end(v *session) {
+	r.ConnectionCount.Add(1)
+	r.change(v, func() { v.Ended = time.Now() })
 }
 
-func (b *book) change(v *visit, change func()) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if change(); b.pending == nil {
-		b.pending = map[*visit]bool{}
+func (r *recorder) change(v *session, change func()) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if change(); r.pending == nil {
+		r.pending = map[*session]bool{}
 	}
-	if len(b.pending) < pendingMax || v.counted || b.pending[v] {
-		b.pending[v] = true
+	if len(r.pending) < pendingMax || v.counted || r.pending[v] {
+		r.pending[v] = true
 	} else if !v.Ended.IsZero() {
-		b.Shed.Add(1)
-		b.cfg.Raise(v.alert())
+		r.Shed.Add(1)
+		r.cfg.Raise(v.alert())
 	}
 }
 
 // flush raises an alert for each new visit, and for each that has gone further, once its transcript can be read. Nobody waits for a visitor to leave.
-func (b *book) flush() {
-	touches, tallies, alerts := b.gather()
+func (r *recorder) flush() {
+	connections, tallies, alerts := r.takePending()
 	if len(tallies) == 0 {
 		return
 	}
-	err := b.touches.PutAll(touches)
+	err := r.connections.PutAll(connections)
 	if errors.Is(err, lwwstore.ErrFull) {
-		err = errors.Join(b.makeRoom(), b.touches.PutAll(touches))
+		err = errors.Join(r.evictOldest(), r.connections.PutAll(connections))
 	}
-	if err = errors.Join(err, b.tallies.PutAll(tallies)); err != nil {
-		if b.Shed.Add(uint64(len(alerts))); !b.failing {
-			b.cfg.Logger.Warn("touches of decoys raise their alerts, but are not all kept", "error", err)
+	if err = errors.Join(err, r.tallies.PutAll(tallies)); err != nil {
+		if r.Shed.Add(uint64(len(alerts))); !r.failing {
+			r.cfg.Logger.Warn("touches of decoys raise their alerts, but are not all kept", "error", err)
 		}
 	}
-	b.failing = err != nil
+	r.failing = err != nil
 	for _, a := range alerts {
-		b.cfg.Raise(a)
+		r.cfg.Raise(a)
 	}
 }
 
-func (b *book) gather() (touches map[string]Touch, tallies map[string]Source, alerts []*alert.Alert) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	touches, tallies = map[string]Touch{}, map[string]Source{}
-	for v := range b.pending {
-		key := dateOf(v.Began) + "/" + b.cfg.Node + "/" + v.Source // one node writes it
+func (r *recorder) takePending() (connections map[string]Connection, tallies map[string]Source, alerts []*alert.Alert) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	connections, tallies = map[string]Connection{}, map[string]Source{}
+	for v := range r.pending {
+		key := dateOf(v.Began) + "/" + r.cfg.Node + "/" + v.Source // one node writes it
 		tally, known := tallies[key]
 		if !known {
-			tally, _, _ = b.tallies.Get(b.cfg.Site, key) // writing will tell of a store that fails
+			tally, _, _ = r.tallies.Get(r.cfg.Site, key) // writing will tell of a store that fails
 		}
-		if v.shelved = v.shelved || tally.Touches < transcriptsMax || v.Deed.Rank() > tally.Deed.Rank(); v.shelved {
-			touches[v.ID] = v.Touch
+		if v.stored = v.stored || tally.Connections < transcriptsMax || v.Action.Rank() > tally.Action.Rank(); v.stored {
+			connections[v.ID] = v.Connection
 		} else if !v.counted {
-			b.Shed.Add(1)
+			r.Shed.Add(1)
 		}
-		tally.join(v.tally())
-		if tallies[key], v.counted = tally, true; v.alerted != v.Deed {
-			alerts, v.alerted = append(alerts, v.alert()), v.Deed
+		tally.merge(v.tally())
+		if tallies[key], v.counted = tally, true; v.alerted != v.Action {
+			alerts, v.alerted = append(alerts, v.alert()), v.Action
 		}
 	}
-	clear(b.pending)
-	return touches, tallies, alerts
+	clear(r.pending)
+	return connections, tallies, alerts
 }
 
-func (v *visit) tally() Source {
-	s := Source{Address: v.Source, First: v.Began, Last: v.Began, Deed: v.Deed, Gist: v.Gist, Decoys: []string{v.Decoy}}
-	if !v.counted {
-		s.Touches = 1
+func (se *session) tally() Source {
+	s := Source{Address: se.Source, First: se.Began, Last: se.Began, Action: se.Action, Summary: se.Summary, Honeypots: []string{se.Honeypot}}
+	if !se.counted {
+		s.Connections = 1
 	}
-	for _, l := range v.Lines {
+	for _, l := range se.Lines {
 		if l.Deed == emulator.Login {
-			s.Logins = append(s.Logins, gist(l.Text))
+			s.Logins = append(s.Logins, summarize(l.Text))
 		}
 	}
 	return s
 }
 
-// makeRoom lets the oldest quarter of the transcripts go.
-func (b *book) makeRoom() error {
+// evictOldest lets the oldest quarter of the transcripts go.
+func (r *recorder) evictOldest() error {
 	var keys []string
-	err := b.touches.Each(b.cfg.Site, "", func(it lwwstore.Item[Touch]) bool {
+	err := r.connections.Each(r.cfg.Site, "", func(it lwwstore.Item[Connection]) bool {
 		keys = append(keys, it.Key)
 		return true
 	})
-	return errors.Join(err, b.touches.Delete(keys[len(keys)*3/4:]...))
+	return errors.Join(err, r.connections.Delete(keys[len(keys)*3/4:]...))
 }
 
 // Source is what one address has done.
 type Source struct {
-	Address string        `json:"address"`
-	Asset   string        `json:"asset,omitempty"`
-	Inside  bool          `json:"inside,omitempty" doc:"one of the site's own: it may have been taken over"`
-	Touches int           `json:"touches"`
-	First   time.Time     `json:"first"`
-	Last    time.Time     `json:"last"`
-	Deed    emulator.Deed `json:"deed" enum:"connect,login,command,exploit,bridge"`
-	Gist    string        `json:"gist,omitempty"`
-	Decoys  []string      `json:"decoys"`
-	Logins  []string      `json:"logins,omitempty" doc:"some that it has tried"`
+	Address     string        `json:"address"`
+	Asset       string        `json:"asset,omitempty"`
+	Inside      bool          `json:"inside,omitempty" doc:"one of the site's own: it may have been taken over"`
+	Connections int           `json:"touches"`
+	First       time.Time     `json:"first"`
+	Last        time.Time     `json:"last"`
+	Action      emulator.Deed `json:"deed" enum:"connect,login,command,exploit,bridge"`
+	Summary     string        `json:"gist,omitempty"`
+	Honeypots   []string      `json:"decoys"`
+	Logins      []string      `json:"logins,omitempty" doc:"some that it has tried"`
 }
 
-func (s *Source) join(o Source) {
-	if s.Touches == 0 || o.First.Before(s.First) {
+func (s *Source) merge(o Source) {
+	if s.Connections == 0 || o.First.Before(s.First) {
 		s.Address, s.First = o.Address, o.First
 	}
 	if o.Last.After(s.Last) {
 		s.Last = o.Last
 	}
-	if o.Deed.Rank() > s.Deed.Rank() || o.Deed == s.Deed && s.Gist == "" {
-		s.Deed, s.Gist = o.Deed, o.Gist
+	if o.Action.Rank() > s.Action.Rank() || o.Action == s.Action && s.Summary == "" {
+		s.Action, s.Summary = o.Action, o.Summary
 	}
-	s.Touches, s.Decoys, s.Logins = s.Touches+o.Touches, some(s.Decoys, o.Decoys), some(s.Logins, o.Logins)
+	s.Connections, s.Honeypots, s.Logins = s.Connections+o.Connections, mergeSamples(s.Honeypots, o.Honeypots), mergeSamples(s.Logins, o.Logins)
 }
 
-func some(a, b []string) []string {
-	const most = 5
+func mergeSamples(a, b []string) []string {
+	const limit = 5
 	all := slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
-	return all[:min(len(all), most)]
+	return all[:min(len(all), limit)]
 }

@@ -10,12 +10,12 @@ import (
 )
 
 // Decoys lists the site's.
-func Decoys(ctx context.Context, c *api.Client) ([]decoy.Decoy, error) {
-	return api.Get[[]decoy.Decoy](ctx, c, RouteDecoys, nil)
+func Decoys(ctx context.Context, c *api.Client) ([]decoy.Honeypot, error) {
+	return api.Get[[]decoy.Honeypot](ctx, c, RouteDecoys, nil)
 }
 
 // SetDecoy adds or changes one.
-func SetDecoy(ctx context.Context, c *api.Client, d decoy.Decoy) error {
+func SetDecoy(ctx context.Context, c *api.Client, d decoy.Honeypot) error {
 	_, err := api.Post[struct{}](ctx, c, RouteDecoys, d)
 	return err
 }
@@ -27,13 +27,13 @@ func RemoveDecoy(ctx context.Context, c *api.Client, name string) error {
 }
 
 // DecoyTouches lists the newest.
-func DecoyTouches(ctx context.Context, c *api.Client, f decoy.Filter) ([]decoy.Touch, error) {
-	return api.Get[[]decoy.Touch](ctx, c, RouteDecoyTouches, api.Values("q", f.Text, "limit", strconv.Itoa(f.Limit)))
+func DecoyTouches(ctx context.Context, c *api.Client, f decoy.Filter) ([]decoy.Connection, error) {
+	return api.Get[[]decoy.Connection](ctx, c, RouteDecoyTouches, api.Values("q", f.Text, "limit", strconv.Itoa(f.Limit)))
 }
 
 // DecoyTouch returns one with its transcript.
-func DecoyTouch(ctx context.Context, c *api.Client, id string) (decoy.Touch, error) {
-	return api.Get[decoy.Touch](ctx, c, api.Fill(RouteDecoyTouch, id), nil)
+func DecoyTouch(ctx context.Context, c *api.Client, id string) (decoy.Connection, error) {
+	return api.Get[decoy.Connection](ctx, c, api.Fill(RouteDecoyTouch, id), nil)
 }
 
 // DecoyReports lists those that are written.

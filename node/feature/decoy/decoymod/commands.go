@@ -43,25 +43,25 @@ func decoySetCommand() command.Command {
 				if err == nil && !d.Off && d.State.Address == "" {
 					err = fmt.Errorf("%s is set, but %s", d.ID, decoyState(f, d))
 				}
-				return command.Present(f, d, err, func(d decoy.Decoy) string { return d.ID + " " + decoyState(f, d) + "\n" })
+				return command.Present(f, d, err, func(d decoy.Honeypot) string { return d.ID + " " + decoyState(f, d) + "\n" })
 			}
 		})
 }
 
-func decoyNamed(ctx context.Context, c *api.Client, name string) (d decoy.Decoy, err error) {
+func decoyNamed(ctx context.Context, c *api.Client, name string) (d decoy.Honeypot, err error) {
 	all, err := Decoys(ctx, c)
-	if i := slices.IndexFunc(all, func(d decoy.Decoy) bool { return d.ID == name }); i >= 0 {
+	if i := slices.IndexFunc(all, func(d decoy.Honeypot) bool { return d.ID == name }); i >= 0 {
 		d = all[i]
 	}
 	return d, err
 }
 
-func decoyState(f *command.Flags, d decoy.Decoy) string {
+func decoyState(f *command.Flags, d decoy.Honeypot) string {
 	switch s := d.State; {
 	case d.Off:
 		return f.T("is off")
 	case s.Address == "":
-		return f.Sprintf("does not listen: %s", cmp.Or(f.Env.Message(s.Trouble), f.Sprintf("no word from the node %s", d.Node)))
+		return f.Sprintf("does not listen: %s", cmp.Or(f.Env.Message(s.Problem), f.Sprintf("no word from the node %s", d.Node)))
 	case s.Namespaces:
 		return f.Sprintf("listens at %s, confined by namespaces and seccomp", s.Address)
 	}
@@ -86,7 +86,7 @@ func decoyListCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			return command.PrintAll(f, all, []string{"decoy", "service", "node", "state…"}, func(d decoy.Decoy) []any { return []any{d.ID, d.Service, d.Node, decoyState(f, d)} })
+			return command.PrintAll(f, all, []string{"decoy", "service", "node", "state…"}, func(d decoy.Honeypot) []any { return []any{d.ID, d.Service, d.Node, decoyState(f, d)} })
 		}
 	})
 }
@@ -115,8 +115,8 @@ func decoyTouchesCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			return command.PrintAll(f, all, []string{"touch", "began", "source", "decoy", "deed", "gist…"}, func(t decoy.Touch) []any {
-				return []any{t.ID, command.When(t.Began), t.Source, t.Decoy, command.Word(t.Deed), t.Gist}
+			return command.PrintAll(f, all, []string{"touch", "began", "source", "decoy", "deed", "gist…"}, func(t decoy.Connection) []any {
+				return []any{t.ID, command.When(t.Began), t.Source, t.Honeypot, command.Word(t.Action), t.Summary}
 			})
 		}
 	})
@@ -128,13 +128,13 @@ func decoyShowCommand() command.Command {
     fengsui honeypot show 670b5d2c9e41a7ffk3f7`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
 			t, err := DecoyTouch(ctx, c, f.Args[0])
-			return command.Present(f, t, err, func(t decoy.Touch) string {
-				s := f.Sprintf("%s at %s (%s), %s\n", t.Source, t.Decoy, t.Service, command.When(t.Began))
+			return command.Present(f, t, err, func(t decoy.Connection) string {
+				s := f.Sprintf("%s at %s (%s), %s\n", t.Source, t.Honeypot, t.Service, command.When(t.Began))
 				for _, l := range t.Lines {
 					s += command.Labelled(f.T(string(l.Deed)), l.Text) + command.Labelled("  ←", l.Answer)
 				}
-				if t.More > 0 {
-					s += f.Sprintf("and %d lines that were not kept\n", t.More)
+				if t.OmittedLines > 0 {
+					s += f.Sprintf("and %d lines that were not kept\n", t.OmittedLines)
 				}
 				return s
 			})
@@ -162,16 +162,16 @@ func decoyReportCommand() command.Command {
 					if err != nil {
 						return err
 					}
-					return command.PrintAll(f, all, []string{"first day", "touches", "addresses", "inside"}, func(r decoy.Report) []any { return []any{r.ID, r.Touches, r.Addresses, r.Inside} })
+					return command.PrintAll(f, all, []string{"first day", "touches", "addresses", "inside"}, func(r decoy.Report) []any { return []any{r.ID, r.Connections, r.Addresses, r.Inside} })
 				}
 				r, err := DecoyReport(ctx, c, id)
 				if err = command.Present(f, r, err, func(r decoy.Report) string {
-					return f.Sprintf("seven days from %s: touches %d, addresses %d, inside %d\n", beijing.Format(r.From, time.DateOnly), r.Touches, r.Addresses, r.Inside)
+					return f.Sprintf("seven days from %s: touches %d, addresses %d, inside %d\n", beijing.Format(r.From, time.DateOnly), r.Connections, r.Addresses, r.Inside)
 				}); err != nil || *f.JSON {
 					return err
 				}
 				return command.PrintAll(f, r.Sources, []string{"source", "inside", "touches", "last", "deed", "gist…"}, func(s decoy.Source) []any {
-					return []any{s.Address, s.Inside, s.Touches, command.When(s.Last), command.Word(s.Deed), s.Gist}
+					return []any{s.Address, s.Inside, s.Connections, command.When(s.Last), command.Word(s.Action), s.Summary}
 				})
 			}
 		})

@@ -40,8 +40,8 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.svc = decoy.New(decoy.Config{
-		Site: m.Site, Name: m.SiteName(), Node: m.Config.Node, Docs: m.Documents(), Observations: m.Observations, Memory: decoyMemory, Leads: m.Cluster.IsLeader,
-		Whose: m.dispatch.Whose, Raise: m.sensor.Raise, Notify: m.dispatch.Service.Notifier.Send, Logger: m.Log.With("part", "decoys"),
+		Site: m.Site, Name: m.SiteName(), Node: m.Config.Node, Docs: m.Documents(), Observations: m.Observations, Memory: decoyMemory, IsLeader: m.Cluster.IsLeader,
+		LookupAsset: m.dispatch.Whose, Raise: m.sensor.Raise, Notify: m.dispatch.Service.Notifier.Send, Logger: m.Log.With("part", "decoys"),
 		Nodes: func() map[string]bool {
 			alive := map[string]bool{}
 			for _, s := range m.Cluster.Servers() {
@@ -51,7 +51,7 @@ func (m *Module) open(h *module.Host) error {
 			return alive
 		},
 	})
-	m.Counter("fengsui_decoy_touches_total", "Connections to decoys.", m.svc.Touched.Load)
+	m.Counter("fengsui_decoy_touches_total", "Connections to decoys.", m.svc.ConnectionCount.Load)
 	m.Counter("fengsui_decoy_shed_total", "Touches that were not played, or whose transcript was not kept.", m.svc.Shed.Load)
 	m.TakeOver = append(m.TakeOver, m.svc.Move)
 	m.Lifecycle.Add(lifecycle.Service{Name: "decoys", Order: 410, Budget: 3 * time.Second, Run: m.svc.Run, Restart: true, Why: "the alerts of the last connections still go out"})

@@ -29,9 +29,9 @@ func decoyRoutes(s *api.Router, decoys *decoy.Service, engine casesmod.CasesPort
 		Format string `query:"format" enum:"pdf,docx" default:"pdf"`
 	}
 	casesmod.HandleAsMember(s, engine, tag, api.Operation{Method: "GET", Path: RouteDecoys, ID: "decoys", Need: user.RightAlerts, Summary: "The site's decoys"},
-		func(context.Context, cases.Caller, *api.NoInput) ([]decoy.Decoy, error) { return decoys.Decoys() })
+		func(context.Context, cases.Caller, *api.NoInput) ([]decoy.Honeypot, error) { return decoys.Honeypots() })
 	casesmod.HandleAsMember(s, engine, tag, api.Operation{Method: "POST", Path: RouteDecoys, ID: "set-decoy", Need: user.RightIssue, Recent: true, Summary: "Set a decoy out, or change it"},
-		func(ctx context.Context, _ cases.Caller, in *api.Body[decoy.Decoy]) (struct{}, error) {
+		func(ctx context.Context, _ cases.Caller, in *api.Body[decoy.Honeypot]) (struct{}, error) {
 			return struct{}{}, decoys.Set(ctx, in.Body)
 		})
 	casesmod.HandleAsMember(s, engine, tag, api.Operation{Method: "DELETE", Path: RouteDecoy, ID: "remove-decoy", Need: user.RightIssue, Summary: "Take a decoy in"},
@@ -39,12 +39,12 @@ func decoyRoutes(s *api.Router, decoys *decoy.Service, engine casesmod.CasesPort
 			return struct{}{}, decoys.Remove(ctx, in.ID)
 		})
 	casesmod.HandleAsMember(s, engine, tag, api.Operation{Method: "GET", Path: RouteDecoyTouches, ID: "decoy-touches", Need: user.RightAlerts, Summary: "Who has touched a decoy, the newest first"},
-		func(_ context.Context, _ cases.Caller, in *decoy.Filter) ([]decoy.Touch, error) {
-			return decoys.Touches(*in)
+		func(_ context.Context, _ cases.Caller, in *decoy.Filter) ([]decoy.Connection, error) {
+			return decoys.Connections(*in)
 		})
 	casesmod.HandleAsMember(s, engine, tag, api.Operation{Method: "GET", Path: RouteDecoyTouch, ID: "decoy-touch", Need: user.RightAlerts, Summary: "A touch with its transcript"},
-		func(_ context.Context, _ cases.Caller, in *api.PathName) (decoy.Touch, error) {
-			return decoys.Touch(in.ID)
+		func(_ context.Context, _ cases.Caller, in *api.PathName) (decoy.Connection, error) {
+			return decoys.Connection(in.ID)
 		})
 	casesmod.HandleAsMember(s, engine, tag, api.Operation{Method: "GET", Path: RouteDecoyReports, ID: "decoy-reports", Need: user.RightAlerts, Summary: "The reports of seven days"},
 		func(context.Context, cases.Caller, *api.NoInput) ([]decoy.Report, error) { return decoys.Reports() })
@@ -60,7 +60,7 @@ func decoyRoutes(s *api.Router, decoys *decoy.Service, engine casesmod.CasesPort
 			} else if err != nil {
 				return "", nil, err
 			}
-			file, err := decoys.Paper(r).Print(in.Format)
+			file, err := decoys.ReportDocument(r).Print(in.Format)
 			return "decoys-" + r.ID + "." + in.Format, file, err
 		})
 }
