@@ -1,9 +1,11 @@
-// Package decoy sets out services that nobody has a reason to use, so that whoever touches one is worth an alert.
+// Package decoy runs honeypots: emulated services that have no legitimate users, so that every connection deserves an
+// alert.
 //
-// A Decoy is a card in the ledger, and the node that it names listens for it. Every connection becomes a Connection with its transcript, an alert, and a mark
-// in its source's tally of the day. After each seventh day the site's leader writes a Report from the tallies. Without a decoy nothing runs or listens.
+// Each honeypot is a document in the ledger, and names the node that listens for it. Every connection is recorded with
+// its transcript, raises an alert, and is added to the daily tally of its source address. Every seven days the site's
+// leader writes a Report from the tallies. If there are no honeypots, nothing runs or listens.
 //
-// What is said to visitors is package mimic, in the process of package cell.
+// Package emulator implements the protocols, and runs in the sandboxed process of package child.
 //
-// Concurrency: a Service may be used by any number of goroutines.
+// A Service is safe for concurrent use.
 package decoy

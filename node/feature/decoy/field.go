@@ -31,25 +31,25 @@ const (
 	day                  = 24 * time.Hour
 )
 
-// Config is what a Service needs.
+// Config configures a Service.
 type Config struct {
 	Site         identity.Site
-	Name, Node   string // what people call the site; this node
+	Name, Node   string // the site's display name; this node's name
 	Docs         *docstore.Store
 	Observations *lwwstore.Store
-	Memory       int64 // of the child; 0: any
+	Memory       int64 // memory limit of the child process in bytes; 0: no limit
 	IsLeader     func() bool
-	Nodes        func() map[string]bool // of the site, and whether each is alive
+	Nodes        func() map[string]bool // the site's nodes, and whether each is alive
 	LookupAsset  func(netip.Addr) (asset string, inside bool)
 	Raise        func(*alert.Alert)
 	Notify       func(context.Context, ...notify.Message) error
 	Logger       *slog.Logger
 }
 
-// Service is the decoys of a site, at one of its nodes.
+// Service manages a site's honeypots on one of its nodes.
 type Service struct {
 	ConnectionCount atomic.Uint64
-	Shed            atomic.Uint64 // touches that were not played, or of which transcript or tally found no room
+	Shed            atomic.Uint64 // connections that were not served, or whose transcript or tally could not be stored
 
 	cfg         Config
 	honeypots   *docstore.Collection[*storedHoneypot]
@@ -69,7 +69,7 @@ func New(cfg Config) *Service {
 	}
 }
 
-// Honeypot is one service. Its ID is its name.
+// Honeypot is the configuration of one emulated service. Its ID is its name.
 type Honeypot struct {
 	docstore.Head
 	Service string    `json:"service" enum:"ssh,web,smb,redis,mysql"`
@@ -87,7 +87,7 @@ type storedHoneypot struct {
 	Seed []byte `json:"seed"`
 }
 
-// State is what its node last said of a decoy.
+// State is the status of a honeypot, as last reported by its node.
 type State struct {
 	For        time.Time `json:"for" doc:"the change of the decoy that it answers"`
 	Address    string    `json:"address,omitempty" doc:"where it listens"`
@@ -96,7 +96,7 @@ type State struct {
 }
 
 var (
-	honeypotNamePattern = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\d][\pL\d_.-]{0,31}$`) }) // a megabyte, which an agent must not pay
+	honeypotNamePattern = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\d][\pL\d_.-]{0,31}$`) }) // compiled lazily: it takes a megabyte, which the host agent must not spend
 	hostNamePattern     = regexp.MustCompile(`^[\w.-]{1,32}$`)
 )
 
@@ -121,11 +121,11 @@ func parseNetwork(text string) netip.Prefix {
 	if a, err := netip.ParseAddr(text); err == nil {
 		return netip.PrefixFrom(a, a.BitLen())
 	}
-	p, _ := netip.ParsePrefix(text) // what is none is not valid
+	p, _ := netip.ParsePrefix(text) // the caller checks IsValid
 	return p
 }
 
-// Set adds or changes a decoy.
+// Set adds or updates a honeypot.
 func (svc *Service) Set(ctx context.Context, d Honeypot) error {
 	d.Node, d.Host, d.State, d.Since = cmp.Or(d.Node, svc.cfg.Node), cmp.Or(d.Host, "app-02"), State{}, time.Now()
 	all, err := svc.honeypots.All()
@@ -147,7 +147,7 @@ func (svc *Service) Set(ctx context.Context, d Honeypot) error {
 	return svc.cfg.Docs.Commit(ctx, "decoy "+d.ID, auditText, svc.honeypots.Put(c))
 }
 
-// Remove takes a decoy in. Its touches stay.
+// Remove deletes a honeypot. Its recorded connections are kept.
 func (svc *Service) Remove(ctx context.Context, name string) error {
 	c, err := svc.honeypots.Get(name)
 	if err != nil {
@@ -159,7 +159,7 @@ func (svc *Service) Remove(ctx context.Context, name string) error {
 	return svc.states.Delete(name)
 }
 
-// Honeypots lists them by name.
+// Honeypots lists the honeypots with their states, sorted by name.
 func (svc *Service) Honeypots() ([]Honeypot, error) {
 	all, err := svc.honeypots.All()
 	list, nodes := []Honeypot{}, svc.cfg.Nodes()
@@ -169,7 +169,7 @@ func (svc *Service) Honeypots() ([]Honeypot, error) {
 		if err = errors.Join(err, getErr); state.For.Equal(d.Changed) {
 			d.State = state
 		}
-		switch alive, member := nodes[d.Node]; { // a node that dies does not take back what it has said
+		switch alive, member := nodes[d.Node]; { // a dead node cannot update its last reported state
 		case alive || d.Off:
 		case member:
 			d.State = State{For: d.Changed, Problem: "the node " + d.Node + " does not answer"}

@@ -2,7 +2,7 @@ package decoy
 
 import "context"
 
-// Move gives the honeypots of one node to another: the restored node listens where the lost one did.
+// Move reassigns the honeypots of one node to another, so that a restored node listens where the lost one did.
 func (svc *Service) Move(ctx context.Context, from, to string) error {
 	all, err := svc.honeypots.All()
 	for _, c := range all {

@@ -29,7 +29,7 @@ func (r *Report) advice() string {
 	return strings.Join(lines, "\n")
 }
 
-// ReportDocument words a report. The Current one is a draft.
+// ReportDocument lays out a report for printing. The Current report is marked as a draft.
 func (svc *Service) ReportDocument(r *Report) *printdoc.Document {
 	from := r.From.In(duty.Zone)
 	last := printdoc.Date(from.AddDate(0, 0, reportDays-1))

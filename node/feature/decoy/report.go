@@ -18,13 +18,13 @@ import (
 
 const (
 	reportDays = 7
-	sourcesMax = 150 // that a report names; with the longest texts they still fit a document
+	sourcesMax = 150 // sources listed in a report; even with the longest texts they fit in one document
 )
 
-// Current is the ID of the report of the seven days under way.
+// Current is the ID of the report for the seven-day period in progress.
 const Current = "current"
 
-// Report is what seven days have brought. Its ID is its first day.
+// Report summarizes the honeypot connections of seven days. Its ID is the date of its first day.
 type Report struct {
 	docstore.Head
 	From        time.Time `json:"from"`
@@ -39,7 +39,7 @@ type Report struct {
 
 func dateOf(t time.Time) string { return t.In(duty.Zone).Format(time.DateOnly) }
 
-// Reports lists those that are written, the newest first, without their sources.
+// Reports lists the finished reports, newest first, without their sources.
 func (svc *Service) Reports() ([]Report, error) {
 	all, err := svc.reports.All()
 	list := []Report{}
@@ -51,7 +51,7 @@ func (svc *Service) Reports() ([]Report, error) {
 	return list, err
 }
 
-// Report returns one that is written, or the Current one.
+// Report returns a finished report, or the Current one.
 func (svc *Service) Report(id string) (*Report, error) {
 	if id != Current {
 		return svc.reports.Get(id)
@@ -63,7 +63,8 @@ func (svc *Service) Report(id string) (*Report, error) {
 	return r, svc.fillReport(r)
 }
 
-// nextReport returns the first seven days that have no report and in which a decoy was on, not yet counted.
+// nextReport returns an empty report for the first unreported seven days in which a honeypot was enabled, and the list
+// of finished reports.
 func (svc *Service) nextReport() (r *Report, written []Report, err error) {
 	honeypots, honeypotsErr := svc.Honeypots()
 	written, err = svc.Reports()
@@ -130,7 +131,7 @@ func (svc *Service) writeReports(ctx context.Context) {
 
 func (svc *Service) writeReport(ctx context.Context) error {
 	r, written, err := svc.nextReport()
-	if err != nil || svc.cfg.Docs.Clock.Age(r.To) < maxSessionDuration { // the last visitor may still be there
+	if err != nil || svc.cfg.Docs.Clock.Age(r.To) < maxSessionDuration { // the period's last connection may still be open
 		return err
 	}
 	if err := svc.fillReport(r); err != nil {

@@ -15,14 +15,15 @@ import (
 )
 
 const (
-	sessionsMax          = 128 // at once, on one node
+	sessionsMax          = 128 // concurrent connections on one node
 	sessionsPerSourceMax = 16
 	maxSessionDuration   = 10 * time.Minute
 	idleTimeout          = 2 * time.Minute
 	retryDelay           = 5 * time.Second
 )
 
-// Run listens for this node's decoys, and writes reports while it leads, until ctx ends. Any change of the decoys ends the visits under way.
+// Run serves this node's honeypots, and writes reports while the node is the leader, until ctx ends. Any change to the
+// honeypots closes the open connections.
 func (svc *Service) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
 		svc.runUntilChanged(ctx)
@@ -66,9 +67,9 @@ func (svc *Service) runUntilChanged(ctx context.Context) {
 	}
 }
 
-// publishState tells the site how a decoy stands, when that is news.
+// publishState stores a honeypot's state for the site, if it has changed.
 func (svc *Service) publishState(c *storedHoneypot, s State) {
-	was, _, _ := svc.states.Get(svc.cfg.Site, c.ID) // in doubt it is news
+	was, _, _ := svc.states.Get(svc.cfg.Site, c.ID) // on an error, treat the state as changed
 	if s.For = was.For; s == was && was.For.Equal(c.Changed) {
 		return
 	}
@@ -78,7 +79,7 @@ func (svc *Service) publishState(c *storedHoneypot, s State) {
 	}
 }
 
-// server is a cell with its listeners and visits.
+// server is a honeypot process with its listeners and open connections.
 type server struct {
 	*recorder
 	process *child.Process
@@ -88,7 +89,7 @@ type server struct {
 	clients []netip.Addr
 }
 
-// runProcess serves decoys for as long as their process lives.
+// runProcess starts the honeypot process and serves the honeypots until it exits.
 func (svc *Service) runProcess(ctx context.Context, honeypots []*storedHoneypot) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -121,7 +122,7 @@ func (s *server) listen(ctx context.Context, c *storedHoneypot) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	at, _ := netip.ParseAddrPort(c.Listen) // Set has checked it
+	at, _ := netip.ParseAddrPort(c.Listen) // validated by Set
 	listener, err := net.ListenTCP("tcp", net.TCPAddrFromAddrPort(at))
 	if err != nil {
 		return fmt.Errorf("%w: choose a free port, on an address that %s has", err, c.Node)

@@ -15,10 +15,10 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// Detector names the alerts of this package.
+// Detector is the detector name in this package's alerts.
 const Detector = "decoy"
 
-// Connection is one connection to a decoy.
+// Connection is the record of one connection to a honeypot.
 type Connection struct {
 	ID           string          `json:"id"`
 	Honeypot     string          `json:"decoy"`
@@ -32,7 +32,7 @@ type Connection struct {
 	OmittedLines int             `json:"more,omitempty" doc:"lines that found no room"`
 }
 
-// session is a touch while it is written.
+// session is a Connection that is still being recorded.
 type session struct {
 	Connection
 	from, to netip.AddrPort
@@ -44,13 +44,14 @@ type session struct {
 
 func newSession(c *storedHoneypot, from, to netip.AddrPort) *session {
 	now := time.Now()
-	id := fmt.Sprintf("%016x%s", math.MaxInt64-now.UnixNano(), docstore.NewID()[:4]) // the newest is first on the shelf
+	id := fmt.Sprintf("%016x%s", math.MaxInt64-now.UnixNano(), docstore.NewID()[:4]) // inverted time, so that the newest sorts first in the store
 	return &session{Connection: Connection{ID: id, Honeypot: c.ID, Service: c.Service, Source: from.Addr().String(), Began: now, Action: emulator.Connect}, from: from, to: to}
 }
 
 const transcriptBytesMax = 16 << 10
 
-// add always has room for a line that goes further than all before: chatter must not hide it.
+// add appends a line to the transcript. A line with a more severe action than all earlier ones is kept even if the
+// transcript is full, so that noise cannot hide it.
 func (se *session) add(l emulator.Line) {
 	const overhead = 40
 	escalates := l.Deed.Rank() > se.Action.Rank()
@@ -89,7 +90,8 @@ func infoForAction(d emulator.Deed) actionInfo {
 	return actionInfo{alert.Medium, correlate.Reconnaissance, "连接探测", "somebody has connected"}
 }
 
-// alert carries the beginning of the transcript up the tree, and the ID by which this site has all of it.
+// alert returns the session's alert. It carries the start of the transcript to the sites above, and the ID under which
+// this site stores the full transcript.
 func (se *session) alert() *alert.Alert {
 	m, service := infoForAction(se.Action), strings.ToUpper(se.Service)
 	var lines []string
@@ -103,13 +105,13 @@ func (se *session) alert() *alert.Alert {
 	}
 }
 
-// Filter chooses touches.
+// Filter selects connections.
 type Filter struct {
 	Text  string `query:"q" maxLength:"200" doc:"in source, decoy, service, deed or gist"`
 	Limit int    `query:"limit" minimum:"0" maximum:"10000" doc:"default 100"`
 }
 
-// Connections lists the newest that fit, without their lines.
+// Connections lists the newest connections that match the filter, without their transcripts.
 func (svc *Service) Connections(filter Filter) ([]Connection, error) {
 	list := []Connection{}
 	err := svc.connections.Each(svc.cfg.Site, "", func(it lwwstore.Item[Connection]) bool {
@@ -122,7 +124,7 @@ func (svc *Service) Connections(filter Filter) ([]Connection, error) {
 	return list, err
 }
 
-// Connection returns one with its transcript.
+// Connection returns one connection with its transcript.
 func (svc *Service) Connection(id string) (Connection, error) {
 	t, found, err := svc.connections.Get(svc.cfg.Site, id)
 	if err == nil && !found {

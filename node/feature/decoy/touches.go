@@ -14,10 +14,10 @@ import (
 const (
 	flushInterval  = 500 * time.Millisecond
 	pendingMax     = 2000
-	transcriptsMax = 100 // of one source on one day, unless it goes further than before: a flood must not push the others out
+	transcriptsMax = 100 // per source and day, except for more severe actions, so that a flood cannot evict other sources
 )
 
-// recorder gathers what happens on visits, and writes it in batches.
+// recorder collects updates of sessions and writes them in batches.
 type recorder struct {
 	*Service
 	failing bool
@@ -49,7 +49,8 @@ func (r *recorder) change(v *session, change func()) {
 	}
 }
 
-// flush raises an alert for each new visit, and for each that has gone further, once its transcript can be read. Nobody waits for a visitor to leave.
+// flush stores the pending transcripts and tallies. It then raises an alert for each session that is new or has reached
+// a more severe action, without waiting for the session to end.
 func (r *recorder) flush() {
 	connections, tallies, alerts := r.takePending()
 	if len(tallies) == 0 {
@@ -75,10 +76,10 @@ func (r *recorder) takePending() (connections map[string]Connection, tallies map
 	defer r.mu.Unlock()
 	connections, tallies = map[string]Connection{}, map[string]Source{}
 	for v := range r.pending {
-		key := dateOf(v.Began) + "/" + r.cfg.Node + "/" + v.Source // one node writes it
+		key := dateOf(v.Began) + "/" + r.cfg.Node + "/" + v.Source // includes the node, so that each key has one writer
 		tally, known := tallies[key]
 		if !known {
-			tally, _, _ = r.tallies.Get(r.cfg.Site, key) // writing will tell of a store that fails
+			tally, _, _ = r.tallies.Get(r.cfg.Site, key) // a failing store is reported by the write
 		}
 		if v.stored = v.stored || tally.Connections < transcriptsMax || v.Action.Rank() > tally.Action.Rank(); v.stored {
 			connections[v.ID] = v.Connection
@@ -107,7 +108,7 @@ func (se *session) tally() Source {
 	return s
 }
 
-// evictOldest lets the oldest quarter of the transcripts go.
+// evictOldest deletes the oldest quarter of the transcripts.
 func (r *recorder) evictOldest() error {
 	var keys []string
 	err := r.connections.Each(r.cfg.Site, "", func(it lwwstore.Item[Connection]) bool {
@@ -117,7 +118,7 @@ func (r *recorder) evictOldest() error {
 	return errors.Join(err, r.connections.Delete(keys[len(keys)*3/4:]...))
 }
 
-// Source is what one address has done.
+// Source is the tally of one source address's activity.
 type Source struct {
 	Address     string        `json:"address"`
 	Asset       string        `json:"asset,omitempty"`
