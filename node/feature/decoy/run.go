@@ -185,7 +185,7 @@ func (s *server) serveConn(ctx context.Context, conn *net.TCPConn, c *storedHone
 	defer idle.Stop()
 	s.begin(v)
 	defer s.end(v)
-	if err := s.process.Play(ctx, conn, emulator.Role{Service: c.Service, Host: c.Host, Seed: c.Seed}, func(l emulator.Line) {
+	if err := s.process.Serve(ctx, conn, emulator.Role{Service: c.Service, Host: c.Host, Seed: c.Seed}, func(l emulator.Line) {
 		idle.Reset(idleTimeout)
 		s.add(v, l)
 	}); err != nil {

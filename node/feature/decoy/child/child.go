@@ -15,19 +15,19 @@ import (
 
 // Enter does not return in a process that Start has started. In any other it does nothing.
 func Enter() {
-	if len(os.Args) != 3 || os.Args[1] != word {
+	if len(os.Args) != 3 || os.Args[1] != childArg {
 		return
 	}
 	memory, err := strconv.ParseInt(os.Args[2], 10, 64)
-	if err = errors.Join(err, sandbox.Self(sandbox.Limits{Memory: memory}), lockedIn()); err == nil {
+	if err = errors.Join(err, sandbox.Self(sandbox.Limits{Memory: memory}), verifyConfinement()); err == nil {
 		err = serve()
 	}
 	_, _ = os.Stdin.WriteString(err.Error()) // it is the line to the node
 	unix.Exit(1)
 }
 
-// lockedIn tries the doors.
-func lockedIn() error {
+// verifyConfinement tries the doors.
+func verifyConfinement() error {
 	socket, errSocket := unix.Socket(unix.AF_INET, unix.SOCK_DGRAM, 0)
 	root, errOpen := unix.Open("/", unix.O_RDONLY, 0)
 	_, _ = unix.Close(socket), unix.Close(root)
@@ -40,7 +40,7 @@ func lockedIn() error {
 
 // serve returns when the node has gone.
 func serve() error {
-	if _, err := os.Stdin.WriteString(ready); err != nil {
+	if _, err := os.Stdin.WriteString(readyMessage); err != nil {
 		return err
 	}
 	message, rights := make([]byte, roleBytesMax), make([]byte, unix.CmsgSpace(2*4))
@@ -57,25 +57,25 @@ func serve() error {
 			return errors.New("the node sends no more visitors")
 		}
 		if fds, _ := unix.ParseUnixRights(&attached[0]); len(fds) == 2 {
-			go play(role, fds[0], fds[1]) // the node waits for it, at the other end of the report
+			go serveClient(role, fds[0], fds[1]) // the node waits for it, at the other end of the report
 		}
 	}
 }
 
-func play(role emulator.Role, visitorFD, reportFD int) {
-	report, err := adopt(reportFD)
+func serveClient(role emulator.Role, clientFD, reportFD int) {
+	report, err := connFromFD(reportFD)
 	if err != nil {
-		_ = unix.Close(visitorFD)
+		_ = unix.Close(clientFD)
 		return
 	}
 	defer func() { _ = report.Close() }()
-	visitor, err := adopt(visitorFD)
+	client, err := connFromFD(clientFD)
 	if err != nil {
 		return
 	}
-	defer func() { _ = visitor.Close() }()
-	tell := func(l emulator.Line) { _ = json.NewEncoder(report).Encode(l) } // the node has heard enough
-	if err := task.Catch(func() error { emulator.Play(visitor, role, tell); return nil }); err != nil {
-		tell(emulator.Line{Deed: emulator.Exploit, Text: "the decoy has crashed", Answer: err.Error()}.Clean())
+	defer func() { _ = client.Close() }()
+	emit := func(l emulator.Line) { _ = json.NewEncoder(report).Encode(l) } // the node has heard enough
+	if err := task.Catch(func() error { emulator.Play(client, role, emit); return nil }); err != nil {
+		emit(emulator.Line{Deed: emulator.Exploit, Text: "the decoy has crashed", Answer: err.Error()}.Clean())
 	}
 }

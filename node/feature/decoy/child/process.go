@@ -20,12 +20,12 @@ import (
 )
 
 const (
-	word         = "-decoy-cell"
-	ready        = "ready"
-	startMost    = 30 * time.Second
-	handOverMost = 10 * time.Second
-	roleBytesMax = 4096
-	toldBytesMax = 1 << 20 // of one visit
+	childArg        = "-decoy-cell"
+	readyMessage    = "ready"
+	startTimeout    = 30 * time.Second
+	handOverTimeout = 10 * time.Second
+	roleBytesMax    = 4096
+	reportBytesMax  = 1 << 20 // of one visit
 )
 
 // Process is a running child.
@@ -38,7 +38,7 @@ type Process struct {
 
 // Start starts a child with so many bytes of memory, 0 for any. It is this program, whose main must begin with sandbox.Enter and Enter.
 func Start(ctx context.Context, memory int64) (*Process, error) {
-	args := []string{word, strconv.FormatInt(memory, 10)}
+	args := []string{childArg, strconv.FormatInt(memory, 10)}
 	self, _ := os.Executable() // Command finds fault with ""
 	if child, err := sandbox.Command(ctx, sandbox.Limits{}, self, args...); err == nil {
 		if c, err := start(child); err == nil {
@@ -50,7 +50,7 @@ func Start(ctx context.Context, memory int64) (*Process, error) {
 }
 
 func start(child *exec.Cmd) (*Process, error) {
-	ours, theirs, err := pair(unix.SOCK_SEQPACKET)
+	ours, theirs, err := socketPair(unix.SOCK_SEQPACKET)
 	if err != nil {
 		return nil, err
 	}
@@ -59,9 +59,9 @@ func start(child *exec.Cmd) (*Process, error) {
 		return nil, errors.Join(fmt.Errorf("start the honeypot process: %w", err), ours.Close())
 	}
 	c, answer := &Process{child: child, control: ours}, make([]byte, 512)
-	_ = ours.SetReadDeadline(time.Now().Add(startMost))
+	_ = ours.SetReadDeadline(time.Now().Add(startTimeout))
 	n, err := ours.Read(answer)
-	if err == nil && string(answer[:n]) != ready {
+	if err == nil && string(answer[:n]) != readyMessage {
 		err = errors.New(string(answer[:n]))
 	}
 	if err != nil {
@@ -72,56 +72,56 @@ func start(child *exec.Cmd) (*Process, error) {
 }
 
 // Wait returns when the child has ended, as it does with its context.
-func (c *Process) Wait() error { return errors.Join(c.child.Wait(), c.control.Close()) }
+func (p *Process) Wait() error { return errors.Join(p.child.Wait(), p.control.Close()) }
 
-// Play has the child play a role on a connection, and returns when it is through or ctx ends. The caller closes conn.
-func (c *Process) Play(ctx context.Context, conn *net.TCPConn, role emulator.Role, tell func(emulator.Line)) error {
-	ours, theirs, err := pair(unix.SOCK_STREAM)
+// Serve has the child play a role on a connection, and returns when it is through or ctx ends. The caller closes conn.
+func (p *Process) Serve(ctx context.Context, conn *net.TCPConn, role emulator.Role, emit func(emulator.Line)) error {
+	ours, theirs, err := socketPair(unix.SOCK_STREAM)
 	if err != nil {
 		return err
 	}
 	hangUp := func() { _, _, _ = conn.CloseRead(), conn.CloseWrite(), ours.Close() } // shutting down reaches the child's copy too
 	defer hangUp()
 	defer context.AfterFunc(ctx, hangUp)()
-	if err := errors.Join(c.handOver(role, conn, theirs), theirs.Close()); err != nil {
+	if err := errors.Join(p.handOver(role, conn, theirs), theirs.Close()); err != nil {
 		return fmt.Errorf("pass a connection to the honeypot process: %w", err)
 	}
-	for lines := bufio.NewScanner(io.LimitReader(ours, toldBytesMax)); lines.Scan(); {
+	for lines := bufio.NewScanner(io.LimitReader(ours, reportBytesMax)); lines.Scan(); {
 		var l emulator.Line
 		if err := json.Unmarshal(lines.Bytes(), &l); err != nil {
 			return fmt.Errorf("read from the honeypot process: %w", err)
 		}
-		tell(l.Clean())
+		emit(l.Clean())
 	}
 	return nil
 }
 
-func (c *Process) handOver(role emulator.Role, conn *net.TCPConn, report *os.File) error {
+func (p *Process) handOver(role emulator.Role, conn *net.TCPConn, report *os.File) error {
 	message, errRole := json.Marshal(role)
 	raw, err := conn.SyscallConn()
-	if err = errors.Join(err, errRole, c.control.SetWriteDeadline(time.Now().Add(handOverMost))); err != nil {
+	if err = errors.Join(err, errRole, p.control.SetWriteDeadline(time.Now().Add(handOverTimeout))); err != nil {
 		return err
 	}
 	errControl := raw.Control(func(fd uintptr) {
-		_, _, err = c.control.WriteMsgUnix(message, unix.UnixRights(int(fd), int(report.Fd())), nil)
+		_, _, err = p.control.WriteMsgUnix(message, unix.UnixRights(int(fd), int(report.Fd())), nil)
 	})
 	return errors.Join(err, errControl)
 }
 
-func pair(kind int) (ours *net.UnixConn, theirs *os.File, err error) {
+func socketPair(kind int) (ours *net.UnixConn, theirs *os.File, err error) {
 	fds, err := unix.Socketpair(unix.AF_UNIX, kind|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
 		return nil, nil, fmt.Errorf("connect to the honeypot process: %w", err)
 	}
-	conn, err := adopt(fds[0])
+	conn, err := connFromFD(fds[0])
 	if err != nil {
 		return nil, nil, errors.Join(err, unix.Close(fds[1]))
 	}
 	return conn.(*net.UnixConn), os.NewFile(uintptr(fds[1]), "cell"), nil
 }
 
-// adopt turns a descriptor into a connection.
-func adopt(fd int) (net.Conn, error) {
+// connFromFD turns a descriptor into a connection.
+func connFromFD(fd int) (net.Conn, error) {
 	file := os.NewFile(uintptr(fd), "socket")
 	defer func() { _ = file.Close() }()
 	return net.FileConn(file)

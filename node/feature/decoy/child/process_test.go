@@ -26,13 +26,13 @@ func must[T any](v T, err error) T {
 }
 
 func TestAFreeProcessFailsTheProof(t *testing.T) {
-	if lockedIn() == nil {
+	if verifyConfinement() == nil {
 		t.Error("this process passes for confined")
 	}
 }
 
 func TestWithoutNamespacesItPlaysUntilTheNodeHangsUp(t *testing.T) {
-	c := must(start(sandbox.Again(t.Context(), word, "0")))
+	c := must(start(sandbox.Again(t.Context(), childArg, "0")))
 	listener := must(net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}))
 	visitor, conn := must(net.Dial("tcp", listener.Addr().String())), must(listener.AcceptTCP())
 	t.Cleanup(func() { _, _, _, _ = c.Wait(), listener.Close(), visitor.Close(), conn.Close() })
@@ -41,7 +41,7 @@ func TestWithoutNamespacesItPlaysUntilTheNodeHangsUp(t *testing.T) {
 	told := make(chan emulator.Line, 1)
 	var playing sync.WaitGroup
 	playing.Go(func() {
-		must(0, c.Play(ctx, conn, emulator.Role{Service: "redis"}, func(l emulator.Line) { told <- l }))
+		must(0, c.Serve(ctx, conn, emulator.Role{Service: "redis"}, func(l emulator.Line) { told <- l }))
 	})
 	must(io.WriteString(visitor, "ping\r\n"))
 	if answer, l := must(bufio.NewReader(visitor).ReadString('\n')), <-told; answer != "+PONG\r\n" || l.Text != "ping" {
