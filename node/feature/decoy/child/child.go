@@ -13,7 +13,7 @@ import (
 	"fengsui/node/infra/sandbox"
 )
 
-// Enter does not return in a process that Start has started. In any other it does nothing.
+// Enter runs the honeypot child and never returns, if this process was started by Start. Otherwise it does nothing.
 func Enter() {
 	if len(os.Args) != 3 || os.Args[1] != childArg {
 		return
@@ -22,23 +22,23 @@ func Enter() {
 	if err = errors.Join(err, sandbox.Self(sandbox.Limits{Memory: memory}), verifyConfinement()); err == nil {
 		err = serve()
 	}
-	_, _ = os.Stdin.WriteString(err.Error()) // it is the line to the node
+	_, _ = os.Stdin.WriteString(err.Error()) // stdin is the control socket to the node
 	unix.Exit(1)
 }
 
-// verifyConfinement tries the doors.
+// verifyConfinement checks that the sandbox blocks socket, open and connect.
 func verifyConfinement() error {
 	socket, errSocket := unix.Socket(unix.AF_INET, unix.SOCK_DGRAM, 0)
 	root, errOpen := unix.Open("/", unix.O_RDONLY, 0)
 	_, _ = unix.Close(socket), unix.Close(root)
-	// A visitor's socket belongs to the node's network, and connect could turn it elsewhere.
+	// A client's socket belongs to the node's network namespace, and connect could redirect it to another host.
 	if errConnect := unix.Connect(-1, &unix.SockaddrInet4{}); errSocket == nil || errOpen == nil || errors.Is(errConnect, unix.EBADF) {
 		return errors.New("it can still open files or connections")
 	}
 	return nil
 }
 
-// serve returns when the node has gone.
+// serve receives connections from the node until the node closes the control socket.
 func serve() error {
 	if _, err := os.Stdin.WriteString(readyMessage); err != nil {
 		return err
@@ -57,7 +57,7 @@ func serve() error {
 			return errors.New("the node sends no more visitors")
 		}
 		if fds, _ := unix.ParseUnixRights(&attached[0]); len(fds) == 2 {
-			go serveClient(role, fds[0], fds[1]) // the node waits for it, at the other end of the report
+			go serveClient(role, fds[0], fds[1]) // the node waits for it by reading the report socket
 		}
 	}
 }
@@ -74,7 +74,7 @@ func serveClient(role emulator.Role, clientFD, reportFD int) {
 		return
 	}
 	defer func() { _ = client.Close() }()
-	emit := func(l emulator.Line) { _ = json.NewEncoder(report).Encode(l) } // the node has heard enough
+	emit := func(l emulator.Line) { _ = json.NewEncoder(report).Encode(l) } // fails only once the node has stopped reading
 	if err := task.Catch(func() error { emulator.Play(client, role, emit); return nil }); err != nil {
 		emit(emulator.Line{Deed: emulator.Exploit, Text: "the decoy has crashed", Answer: err.Error()}.Clean())
 	}

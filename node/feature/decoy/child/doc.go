@@ -1,8 +1,9 @@
-// Package child is the process in which decoys are played, and the node's side of it.
+// Package child implements the sandboxed process that runs the honeypot emulators, and the node's interface to it.
 //
-// The node accepts a connection and hands it over; it never reads a visitor's bytes. The child has given up the system calls that open, start or connect
-// to anything, and proves so before it gets its first visitor. Where the machine allows, it also sits in namespaces without a network and without the
-// node's files. What it tells is foreign input: who has come, and when, the node knows by itself.
+// The node accepts a connection and passes it to the child; it never reads a client's bytes. The child gives up the
+// system calls that open files, start programs or make connections, and verifies that before it receives its first
+// client. Where the machine allows, it also runs in namespaces without a network or the node's files. Its output is
+// untrusted input, so the node records the source and time of each connection itself.
 //
-// Concurrency: a Process may be used by any number of goroutines.
+// A Process is safe for concurrent use.
 package child

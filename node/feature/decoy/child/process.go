@@ -25,21 +25,22 @@ const (
 	startTimeout    = 30 * time.Second
 	handOverTimeout = 10 * time.Second
 	roleBytesMax    = 4096
-	reportBytesMax  = 1 << 20 // of one visit
+	reportBytesMax  = 1 << 20 // per connection
 )
 
-// Process is a running child.
+// Process is a running honeypot process.
 type Process struct {
-	Namespaces bool // it has them besides its filter
+	Namespaces bool // it is confined by namespaces as well as its seccomp filter
 
 	child   *exec.Cmd
 	control *net.UnixConn
 }
 
-// Start starts a child with so many bytes of memory, 0 for any. It is this program, whose main must begin with sandbox.Enter and Enter.
+// Start starts a honeypot process with a memory limit in bytes, or no limit if memory is 0. It re-executes this
+// program, whose main must begin by calling sandbox.Enter and Enter.
 func Start(ctx context.Context, memory int64) (*Process, error) {
 	args := []string{childArg, strconv.FormatInt(memory, 10)}
-	self, _ := os.Executable() // Command finds fault with ""
+	self, _ := os.Executable() // on an error self is "", which sandbox.Command rejects
 	if child, err := sandbox.Command(ctx, sandbox.Limits{}, self, args...); err == nil {
 		if c, err := start(child); err == nil {
 			c.Namespaces = true
@@ -71,16 +72,17 @@ func start(child *exec.Cmd) (*Process, error) {
 	return c, nil
 }
 
-// Wait returns when the child has ended, as it does with its context.
+// Wait waits for the child to exit. The child is killed when its context ends.
 func (p *Process) Wait() error { return errors.Join(p.child.Wait(), p.control.Close()) }
 
-// Serve has the child play a role on a connection, and returns when it is through or ctx ends. The caller closes conn.
+// Serve passes a connection to the child, which emulates role on it. It calls emit for each transcript line, and
+// returns when the emulation or ctx ends. The caller closes conn.
 func (p *Process) Serve(ctx context.Context, conn *net.TCPConn, role emulator.Role, emit func(emulator.Line)) error {
 	ours, theirs, err := socketPair(unix.SOCK_STREAM)
 	if err != nil {
 		return err
 	}
-	hangUp := func() { _, _, _ = conn.CloseRead(), conn.CloseWrite(), ours.Close() } // shutting down reaches the child's copy too
+	hangUp := func() { _, _, _ = conn.CloseRead(), conn.CloseWrite(), ours.Close() } // shutdown also affects the child's copy of the socket
 	defer hangUp()
 	defer context.AfterFunc(ctx, hangUp)()
 	if err := errors.Join(p.handOver(role, conn, theirs), theirs.Close()); err != nil {
@@ -120,7 +122,7 @@ func socketPair(kind int) (ours *net.UnixConn, theirs *os.File, err error) {
 	return conn.(*net.UnixConn), os.NewFile(uintptr(fds[1]), "cell"), nil
 }
 
-// connFromFD turns a descriptor into a connection.
+// connFromFD converts a file descriptor into a connection and closes the original.
 func connFromFD(fd int) (net.Conn, error) {
 	file := os.NewFile(uintptr(fd), "socket")
 	defer func() { _ = file.Close() }()
