@@ -83,11 +83,11 @@ func (s *sampleLoader) honeypots(ctx context.Context) error {
 	} {
 		d := decoy.Honeypot{Service: h.service, Listen: "127.0.0.1:0"}
 		d.ID = h.name
-		if err := decoymod.SetDecoy(ctx, s.top.Client(), d); err != nil {
+		if err := decoymod.SetHoneypot(ctx, s.top.Client(), d); err != nil {
 			return err
 		}
 		if err := poll(ctx, func() (bool, error) {
-			all, err := decoymod.Decoys(ctx, s.top.Client())
+			all, err := decoymod.Honeypots(ctx, s.top.Client())
 			if i := slices.IndexFunc(all, func(d decoy.Honeypot) bool { return d.ID == h.name }); i >= 0 {
 				d = all[i]
 			}

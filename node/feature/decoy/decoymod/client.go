@@ -9,44 +9,44 @@ import (
 	"fengsui/node/feature/decoy"
 )
 
-// Decoys lists the site's.
-func Decoys(ctx context.Context, c *api.Client) ([]decoy.Honeypot, error) {
-	return api.Get[[]decoy.Honeypot](ctx, c, RouteDecoys, nil)
+// Honeypots lists the site's.
+func Honeypots(ctx context.Context, c *api.Client) ([]decoy.Honeypot, error) {
+	return api.Get[[]decoy.Honeypot](ctx, c, RouteHoneypots, nil)
 }
 
-// SetDecoy adds or changes one.
-func SetDecoy(ctx context.Context, c *api.Client, d decoy.Honeypot) error {
-	_, err := api.Post[struct{}](ctx, c, RouteDecoys, d)
+// SetHoneypot adds or changes one.
+func SetHoneypot(ctx context.Context, c *api.Client, d decoy.Honeypot) error {
+	_, err := api.Post[struct{}](ctx, c, RouteHoneypots, d)
 	return err
 }
 
-// RemoveDecoy takes one in.
-func RemoveDecoy(ctx context.Context, c *api.Client, name string) error {
-	_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.Fill(RouteDecoy, name), nil, nil)
+// RemoveHoneypot takes one in.
+func RemoveHoneypot(ctx context.Context, c *api.Client, name string) error {
+	_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.Fill(RouteHoneypot, name), nil, nil)
 	return err
 }
 
-// DecoyTouches lists the newest.
-func DecoyTouches(ctx context.Context, c *api.Client, f decoy.Filter) ([]decoy.Connection, error) {
-	return api.Get[[]decoy.Connection](ctx, c, RouteDecoyTouches, api.Values("q", f.Text, "limit", strconv.Itoa(f.Limit)))
+// HoneypotConnections lists the newest.
+func HoneypotConnections(ctx context.Context, c *api.Client, f decoy.Filter) ([]decoy.Connection, error) {
+	return api.Get[[]decoy.Connection](ctx, c, RouteHoneypotConnections, api.Values("q", f.Text, "limit", strconv.Itoa(f.Limit)))
 }
 
-// DecoyTouch returns one with its transcript.
-func DecoyTouch(ctx context.Context, c *api.Client, id string) (decoy.Connection, error) {
-	return api.Get[decoy.Connection](ctx, c, api.Fill(RouteDecoyTouch, id), nil)
+// HoneypotConnection returns one with its transcript.
+func HoneypotConnection(ctx context.Context, c *api.Client, id string) (decoy.Connection, error) {
+	return api.Get[decoy.Connection](ctx, c, api.Fill(RouteHoneypotConnection, id), nil)
 }
 
-// DecoyReports lists those that are written.
-func DecoyReports(ctx context.Context, c *api.Client) ([]decoy.Report, error) {
-	return api.Get[[]decoy.Report](ctx, c, RouteDecoyReports, nil)
+// HoneypotReports lists those that are written.
+func HoneypotReports(ctx context.Context, c *api.Client) ([]decoy.Report, error) {
+	return api.Get[[]decoy.Report](ctx, c, RouteHoneypotReports, nil)
 }
 
-// DecoyReport returns one.
-func DecoyReport(ctx context.Context, c *api.Client, id string) (decoy.Report, error) {
-	return api.Get[decoy.Report](ctx, c, api.Fill(RouteDecoyReport, id), nil)
+// HoneypotReport returns one.
+func HoneypotReport(ctx context.Context, c *api.Client, id string) (decoy.Report, error) {
+	return api.Get[decoy.Report](ctx, c, api.Fill(RouteHoneypotReport, id), nil)
 }
 
-// PrintDecoyReport returns it as pdf or docx.
-func PrintDecoyReport(ctx context.Context, c *api.Client, id, format string) ([]byte, error) {
-	return c.File(ctx, api.Fill(RouteDecoyReport, id)+"/print", api.Values("format", format))
+// PrintHoneypotReport returns it as pdf or docx.
+func PrintHoneypotReport(ctx context.Context, c *api.Client, id, format string) ([]byte, error) {
+	return c.File(ctx, api.Fill(RouteHoneypotReport, id)+"/print", api.Values("format", format))
 }

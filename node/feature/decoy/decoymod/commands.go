@@ -16,7 +16,7 @@ import (
 	"fengsui/node/module/command"
 )
 
-func decoySetCommand() command.Command {
+func honeypotSetCommand() command.Command {
 	return command.ForNode("decoy set", "NAME [--service ssh|web|smb|redis|mysql] [--listen ADDRESS:PORT] [--on NODE] [--host NAME] [--ignore LIST] [--off]", 1, 1,
 		"add or change a honeypot",
 		`Omitted settings are kept. --host is the host name it presents, and --ignore lists your own scanners. --off closes its port, --off=false opens it again.
@@ -27,7 +27,7 @@ func decoySetCommand() command.Command {
 			}
 			f.Bool("off", false, "close its port")
 			return func(ctx context.Context, c *api.Client) error {
-				d, err := decoyNamed(ctx, c, f.Args[0])
+				d, err := findHoneypot(ctx, c, f.Args[0])
 				if err != nil {
 					return err
 				}
@@ -35,28 +35,28 @@ func decoySetCommand() command.Command {
 				if d.ID, d.State = f.Args[0], (decoy.State{}); d.Service == "" || d.Listen == "" {
 					return command.Usagef("a new decoy wants --service and --listen")
 				}
-				err = SetDecoy(ctx, c, d)
+				err = SetHoneypot(ctx, c, d)
 				for end := time.Now().Add(30 * time.Second); err == nil && !d.Off && d.State.For.IsZero() && time.Now().Before(end); {
 					<-time.After(100 * time.Millisecond)
-					d, err = decoyNamed(ctx, c, f.Args[0])
+					d, err = findHoneypot(ctx, c, f.Args[0])
 				}
 				if err == nil && !d.Off && d.State.Address == "" {
-					err = fmt.Errorf("%s is set, but %s", d.ID, decoyState(f, d))
+					err = fmt.Errorf("%s is set, but %s", d.ID, describeState(f, d))
 				}
-				return command.Present(f, d, err, func(d decoy.Honeypot) string { return d.ID + " " + decoyState(f, d) + "\n" })
+				return command.Present(f, d, err, func(d decoy.Honeypot) string { return d.ID + " " + describeState(f, d) + "\n" })
 			}
 		})
 }
 
-func decoyNamed(ctx context.Context, c *api.Client, name string) (d decoy.Honeypot, err error) {
-	all, err := Decoys(ctx, c)
+func findHoneypot(ctx context.Context, c *api.Client, name string) (d decoy.Honeypot, err error) {
+	all, err := Honeypots(ctx, c)
 	if i := slices.IndexFunc(all, func(d decoy.Honeypot) bool { return d.ID == name }); i >= 0 {
 		d = all[i]
 	}
 	return d, err
 }
 
-func decoyState(f *command.Flags, d decoy.Honeypot) string {
+func describeState(f *command.Flags, d decoy.Honeypot) string {
 	switch s := d.State; {
 	case d.Off:
 		return f.T("is off")
@@ -70,28 +70,28 @@ func decoyState(f *command.Flags, d decoy.Honeypot) string {
 
 // honeypotNames completes the name of a honeypot.
 func honeypotNames(ctx context.Context, c *api.Client, _ []string) (names []string, err error) {
-	all, err := Decoys(ctx, c)
+	all, err := Honeypots(ctx, c)
 	for _, d := range all {
 		names = append(names, d.ID)
 	}
 	return names, err
 }
 
-func decoyListCommand() command.Command {
+func honeypotListCommand() command.Command {
 	return command.ForNode("decoy list", "", 0, 0, "list the site's honeypots", `A site has no honeypots until you add one.
 
     fengsui honeypot list`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
-			all, err := Decoys(ctx, c)
+			all, err := Honeypots(ctx, c)
 			if err != nil {
 				return err
 			}
-			return command.PrintAll(f, all, []string{"decoy", "service", "node", "state…"}, func(d decoy.Honeypot) []any { return []any{d.ID, d.Service, d.Node, decoyState(f, d)} })
+			return command.PrintAll(f, all, []string{"decoy", "service", "node", "state…"}, func(d decoy.Honeypot) []any { return []any{d.ID, d.Service, d.Node, describeState(f, d)} })
 		}
 	})
 }
 
-func decoyRemoveCommand() command.Command {
+func honeypotRemoveCommand() command.Command {
 	return command.ForNode("decoy remove", "NAME [--yes]", 1, 1, "remove a honeypot", `Its recorded connections are kept.
 
     fengsui honeypot remove cache`, func(f *command.Flags) command.Action {
@@ -100,18 +100,18 @@ func decoyRemoveCommand() command.Command {
 			if err := f.Confirm("The honeypot %s will close its port and be removed. Its recorded connections are kept.", f.Args[0]); err != nil {
 				return err
 			}
-			return RemoveDecoy(ctx, c, f.Args[0])
+			return RemoveHoneypot(ctx, c, f.Args[0])
 		}
 	})
 }
 
-func decoyTouchesCommand() command.Command {
+func honeypotConnectionsCommand() command.Command {
 	return command.ForNode("decoy touches", "[WORD] [--limit N]", 0, 1, "list connections to honeypots", `The word is searched for in source, honeypot, service, action and summary.
 
     fengsui honeypot connections exploit`, func(f *command.Flags) command.Action {
 		limit := f.Int("limit", 50, "how many")
 		return func(ctx context.Context, c *api.Client) error {
-			all, err := DecoyTouches(ctx, c, decoy.Filter{Text: cmp.Or(f.Args...), Limit: *limit})
+			all, err := HoneypotConnections(ctx, c, decoy.Filter{Text: cmp.Or(f.Args...), Limit: *limit})
 			if err != nil {
 				return err
 			}
@@ -122,12 +122,12 @@ func decoyTouchesCommand() command.Command {
 	})
 }
 
-func decoyShowCommand() command.Command {
+func honeypotShowCommand() command.Command {
 	return command.ForNode("decoy show", "TOUCH", 1, 1, "show the transcript of a honeypot connection", `An alert's metadata names its connection.
 
     fengsui honeypot show 670b5d2c9e41a7ffk3f7`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
-			t, err := DecoyTouch(ctx, c, f.Args[0])
+			t, err := HoneypotConnection(ctx, c, f.Args[0])
 			return command.Present(f, t, err, func(t decoy.Connection) string {
 				s := f.Sprintf("%s at %s (%s), %s\n", t.Source, t.Honeypot, t.Service, command.When(t.Began))
 				for _, l := range t.Lines {
@@ -142,7 +142,7 @@ func decoyShowCommand() command.Command {
 	})
 }
 
-func decoyReportCommand() command.Command {
+func honeypotReportCommand() command.Command {
 	return command.ForNode("decoy report", "[current|FIRST-DAY] [--out FILE]", 0, 1, "show or print the seven-day honeypot reports",
 		`Without an argument it lists the finished reports; current is the running seven-day period. FILE ends in .pdf or .docx.
 
@@ -151,20 +151,20 @@ func decoyReportCommand() command.Command {
 			return func(ctx context.Context, c *api.Client) error {
 				id := cmp.Or(f.Args...)
 				if *out != "" {
-					file, err := PrintDecoyReport(ctx, c, cmp.Or(id, decoy.Current), strings.TrimPrefix(filepath.Ext(*out), "."))
+					file, err := PrintHoneypotReport(ctx, c, cmp.Or(id, decoy.Current), strings.TrimPrefix(filepath.Ext(*out), "."))
 					if err != nil {
 						return err
 					}
 					return os.WriteFile(*out, file, 0o600)
 				}
 				if id == "" {
-					all, err := DecoyReports(ctx, c)
+					all, err := HoneypotReports(ctx, c)
 					if err != nil {
 						return err
 					}
 					return command.PrintAll(f, all, []string{"first day", "touches", "addresses", "inside"}, func(r decoy.Report) []any { return []any{r.ID, r.Connections, r.Addresses, r.Inside} })
 				}
-				r, err := DecoyReport(ctx, c, id)
+				r, err := HoneypotReport(ctx, c, id)
 				if err = command.Present(f, r, err, func(r decoy.Report) string {
 					return f.Sprintf("seven days from %s: touches %d, addresses %d, inside %d\n", beijing.Format(r.From, time.DateOnly), r.Connections, r.Addresses, r.Inside)
 				}); err != nil || *f.JSON {

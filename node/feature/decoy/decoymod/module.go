@@ -40,7 +40,7 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.svc = decoy.New(decoy.Config{
-		Site: m.Site, Name: m.SiteName(), Node: m.Config.Node, Docs: m.Documents(), Observations: m.Observations, Memory: decoyMemory, IsLeader: m.Cluster.IsLeader,
+		Site: m.Site, Name: m.SiteName(), Node: m.Config.Node, Docs: m.Documents(), Observations: m.Observations, Memory: childMemoryBytes, IsLeader: m.Cluster.IsLeader,
 		LookupAsset: m.dispatch.Whose, Raise: m.sensor.Raise, Notify: m.dispatch.Service.Notifier.Send, Logger: m.Log.With("part", "decoys"),
 		Nodes: func() map[string]bool {
 			alive := map[string]bool{}
@@ -58,10 +58,10 @@ func (m *Module) open(h *module.Host) error {
 	return nil
 }
 
-func (m *Module) routes(r *api.Router) { decoyRoutes(r, m.svc, m.cases.Port()) }
+func (m *Module) routes(r *api.Router) { honeypotRoutes(r, m.svc, m.cases.Port()) }
 
 func commands() []command.Command {
-	return command.At(440, decoySetCommand(), decoyListCommand(), decoyRemoveCommand(), decoyTouchesCommand(), decoyShowCommand(), decoyReportCommand())
+	return command.At(440, honeypotSetCommand(), honeypotListCommand(), honeypotRemoveCommand(), honeypotConnectionsCommand(), honeypotShowCommand(), honeypotReportCommand())
 }
 
-const decoyMemory = 512 << 20
+const childMemoryBytes = 512 << 20
