@@ -68,7 +68,7 @@ func describeState(f *command.Flags, d decoy.Honeypot) string {
 	return f.Sprintf("listens at %s, confined by seccomp", d.State.Address)
 }
 
-// honeypotNames completes the name of a honeypot.
+// honeypotNames returns the honeypots' names for shell completion.
 func honeypotNames(ctx context.Context, c *api.Client, _ []string) (names []string, err error) {
 	all, err := Honeypots(ctx, c)
 	for _, d := range all {

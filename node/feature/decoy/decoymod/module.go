@@ -1,4 +1,4 @@
-// Package decoymod runs honeypots, each in a sandboxed child process.
+// Package decoymod is the module that runs a node's honeypots in a sandboxed child process.
 package decoymod
 
 import (
