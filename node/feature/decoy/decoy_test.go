@@ -297,13 +297,13 @@ func TestTheReportWritesItselfAfterTheSeventhDay(t *testing.T) {
 			}
 			b.flush()
 		}
-		touch(0, "203.0.113.9", 150, emulator.Line{Deed: emulator.Login, Text: "root / 123456"})
-		touch(0, "203.0.113.9", 1, emulator.Line{Deed: emulator.Bridge, Text: "wget x"})
-		touch(6*day+15*time.Hour, "10.0.0.8", 2, emulator.Line{Deed: emulator.Connect})
+		touch(0, "203.0.113.9", 150, emulator.Line{Action: emulator.Login, Text: "root / 123456"})
+		touch(0, "203.0.113.9", 1, emulator.Line{Action: emulator.Bridge, Text: "wget x"})
+		touch(6*day+15*time.Hour, "10.0.0.8", 2, emulator.Line{Action: emulator.Connect})
 		if kept := len(must(s.Connections(Filter{Limit: 1000}))); len(s.notices) > 0 || kept != transcriptsMax+3 {
 			t.Fatalf("an hour before the end there are %d reports and %d transcripts", len(s.notices), kept)
 		}
-		touch(61*time.Minute, "198.51.100.1", 1, emulator.Line{Deed: emulator.Connect})
+		touch(61*time.Minute, "198.51.100.1", 1, emulator.Line{Action: emulator.Connect})
 		notice, r := <-s.notices, must(s.Report("2000-01-01"))
 		if notice.Body.EN != "153 touches from 2 addresses, 1 of them inside." || !slices.Equal(r.Days, []int{151, 0, 0, 0, 0, 0, 2}) || time.Since(r.To) > time.Hour {
 			t.Errorf("%s: %+v", notice.Body.EN, r)

@@ -26,7 +26,7 @@ type Connection struct {
 	Source       string          `json:"source"`
 	Began        time.Time       `json:"began"`
 	Ended        time.Time       `json:"ended,omitzero"`
-	Action       emulator.Deed   `json:"deed" enum:"connect,login,command,exploit,bridge" doc:"the weightiest"`
+	Action       emulator.Action `json:"deed" enum:"connect,login,command,exploit,bridge" doc:"the weightiest"`
 	Summary      string          `json:"gist,omitempty" doc:"how the first line of that weight begins"`
 	Lines        []emulator.Line `json:"lines,omitempty"`
 	OmittedLines int             `json:"more,omitempty" doc:"lines that found no room"`
@@ -37,7 +37,7 @@ type session struct {
 	Connection
 	from, to netip.AddrPort
 	bytes    int
-	alerted  emulator.Deed
+	alerted  emulator.Action
 	counted  bool
 	stored   bool
 }
@@ -54,9 +54,9 @@ const transcriptBytesMax = 16 << 10
 // transcript is full, so that noise cannot hide it.
 func (se *session) add(l emulator.Line) {
 	const overhead = 40
-	escalates := l.Deed.Rank() > se.Action.Rank()
+	escalates := l.Action.Rank() > se.Action.Rank()
 	if escalates || len(se.Lines) == 0 {
-		se.Action, se.Summary = l.Deed, summarize(l.Text)
+		se.Action, se.Summary = l.Action, summarize(l.Text)
 	}
 	if se.bytes += len(l.Text) + len(l.Answer) + overhead; se.bytes > transcriptBytesMax && !escalates {
 		se.OmittedLines++
@@ -76,7 +76,7 @@ type actionInfo struct {
 	zh, en string
 }
 
-func infoForAction(d emulator.Deed) actionInfo {
+func infoForAction(d emulator.Action) actionInfo {
 	switch d {
 	case emulator.Login:
 		return actionInfo{alert.High, correlate.Access, "尝试登录", "a login was tried"}
@@ -96,7 +96,7 @@ func (se *session) alert() *alert.Alert {
 	m, service := infoForAction(se.Action), strings.ToUpper(se.Service)
 	var lines []string
 	for _, l := range se.Lines {
-		lines = append(lines, string(l.Deed)+": "+l.Text)
+		lines = append(lines, string(l.Action)+": "+l.Text)
 	}
 	return &alert.Alert{
 		Detector: Detector, Rule: se.Service + "." + string(se.Action), Msg: service + " decoy: " + m.en, Grade: m.level, Severity: int(m.level),

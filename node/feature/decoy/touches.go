@@ -101,7 +101,7 @@ func (se *session) tally() Source {
 		s.Connections = 1
 	}
 	for _, l := range se.Lines {
-		if l.Deed == emulator.Login {
+		if l.Action == emulator.Login {
 			s.Logins = append(s.Logins, summarize(l.Text))
 		}
 	}
@@ -120,16 +120,16 @@ func (r *recorder) evictOldest() error {
 
 // Source is the tally of one source address's activity.
 type Source struct {
-	Address     string        `json:"address"`
-	Asset       string        `json:"asset,omitempty"`
-	Inside      bool          `json:"inside,omitempty" doc:"one of the site's own: it may have been taken over"`
-	Connections int           `json:"touches"`
-	First       time.Time     `json:"first"`
-	Last        time.Time     `json:"last"`
-	Action      emulator.Deed `json:"deed" enum:"connect,login,command,exploit,bridge"`
-	Summary     string        `json:"gist,omitempty"`
-	Honeypots   []string      `json:"decoys"`
-	Logins      []string      `json:"logins,omitempty" doc:"some that it has tried"`
+	Address     string          `json:"address"`
+	Asset       string          `json:"asset,omitempty"`
+	Inside      bool            `json:"inside,omitempty" doc:"one of the site's own: it may have been taken over"`
+	Connections int             `json:"touches"`
+	First       time.Time       `json:"first"`
+	Last        time.Time       `json:"last"`
+	Action      emulator.Action `json:"deed" enum:"connect,login,command,exploit,bridge"`
+	Summary     string          `json:"gist,omitempty"`
+	Honeypots   []string        `json:"decoys"`
+	Logins      []string        `json:"logins,omitempty" doc:"some that it has tried"`
 }
 
 func (s *Source) merge(o Source) {

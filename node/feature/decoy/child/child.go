@@ -75,7 +75,7 @@ func serveClient(role emulator.Role, clientFD, reportFD int) {
 	}
 	defer func() { _ = client.Close() }()
 	emit := func(l emulator.Line) { _ = json.NewEncoder(report).Encode(l) } // fails only once the node has stopped reading
-	if err := task.Catch(func() error { emulator.Play(client, role, emit); return nil }); err != nil {
-		emit(emulator.Line{Deed: emulator.Exploit, Text: "the decoy has crashed", Answer: err.Error()}.Clean())
+	if err := task.Catch(func() error { emulator.Serve(client, role, emit); return nil }); err != nil {
+		emit(emulator.Line{Action: emulator.Exploit, Text: "the decoy has crashed", Answer: err.Error()}.Clean())
 	}
 }

@@ -131,7 +131,7 @@ func honeypotShowCommand() command.Command {
 			return command.Present(f, t, err, func(t decoy.Connection) string {
 				s := f.Sprintf("%s at %s (%s), %s\n", t.Source, t.Honeypot, t.Service, command.When(t.Began))
 				for _, l := range t.Lines {
-					s += command.Labelled(f.T(string(l.Deed)), l.Text) + command.Labelled("  ←", l.Answer)
+					s += command.Labelled(f.T(string(l.Action)), l.Text) + command.Labelled("  ←", l.Answer)
 				}
 				if t.OmittedLines > 0 {
 					s += f.Sprintf("and %d lines that were not kept\n", t.OmittedLines)

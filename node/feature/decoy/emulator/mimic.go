@@ -19,39 +19,41 @@ type Role struct {
 	Seed    []byte // of its keys
 }
 
-// Deed is how far a line goes.
-type Deed string
+// Action is how far a line goes.
+type Action string
 
 // Deeds.
 const (
-	Connect Deed = "connect"
-	Login   Deed = "login"
-	Command Deed = "command"
-	Exploit Deed = "exploit"
-	Bridge  Deed = "bridge" // the decoy was to reach something else
+	Connect Action = "connect"
+	Login   Action = "login"
+	Command Action = "command"
+	Exploit Action = "exploit"
+	Bridge  Action = "bridge" // the decoy was to reach something else
 )
 
 // Rank orders deeds by their weight, from 0; -1 is none.
-func (d Deed) Rank() int { return slices.Index([]Deed{Connect, Login, Command, Exploit, Bridge}, d) }
+func (a Action) Rank() int {
+	return slices.Index([]Action{Connect, Login, Command, Exploit, Bridge}, a)
+}
 
 // Line is something that the visitor has done, with the answer.
 type Line struct {
-	Deed   Deed   `json:"deed" enum:"connect,login,command,exploit,bridge"`
+	Action Action `json:"deed" enum:"connect,login,command,exploit,bridge"`
 	Text   string `json:"text"`
 	Answer string `json:"answer,omitempty"`
 }
 
 // Clean returns the line bounded, and harmless to a terminal.
 func (l Line) Clean() Line {
-	if l.Deed.Rank() < 0 {
-		l.Deed = Connect
+	if l.Action.Rank() < 0 {
+		l.Action = Connect
 	}
-	return Line{l.Deed, printable(l.Text, 1024), printable(l.Answer, 200)}
+	return Line{l.Action, printable(l.Text, 1024), printable(l.Answer, 200)}
 }
 
-func printable(text string, most int) string {
-	if text = strings.TrimSpace(strings.ReplaceAll(text, "\r\n", "\n")); len(text) > most {
-		text = text[:most] + "…"
+func printable(text string, maxBytes int) string {
+	if text = strings.TrimSpace(strings.ReplaceAll(text, "\r\n", "\n")); len(text) > maxBytes {
+		text = text[:maxBytes] + "…"
 	}
 	return strings.Map(func(r rune) rune {
 		if r == '\n' || unicode.IsPrint(r) && r != unicode.ReplacementChar {
@@ -65,79 +67,79 @@ func printable(text string, most int) string {
 func Services() []string { return []string{"ssh", "web", "smb", "redis", "mysql"} }
 
 const (
-	visitBytesMax   = 256 << 10
+	sessionBytesMax = 256 << 10
 	messageBytesMax = 64 << 10
-	openingBytes    = 200
+	firstBytesMax   = 200
 )
 
-// visit is one connection.
-type visit struct {
+// session is one connection.
+type session struct {
 	net.Conn
 	Role
 	in *bufio.Reader
 
-	mu      sync.Mutex
-	tell    func(Line)
-	told    bool
-	read    int
-	opening []byte
+	mu         sync.Mutex
+	emit       func(Line)
+	emitted    bool
+	bytesRead  int
+	firstBytes []byte
 }
 
-// Play returns when the visitor has gone, has sent too much, or speaks another language. tell is not called twice at once.
-func Play(conn net.Conn, role Role, tell func(Line)) {
-	v := &visit{Conn: conn, Role: role, tell: tell}
+// Serve returns when the visitor has gone, has sent too much, or speaks another language. tell is not called twice at once.
+func Serve(conn net.Conn, role Role, emit func(Line)) {
+	v := &session{Conn: conn, Role: role, emit: emit}
 	v.in = bufio.NewReader(v)
-	if play := map[string]func(*visit){"ssh": playSSH, "web": playWeb, "smb": playSMB, "redis": playRedis, "mysql": playMySQL}[role.Service]; play != nil {
-		play(v)
+	if serve := map[string]func(*session){"ssh": serveSSH, "web": serveWeb, "smb": serveSMB, "redis": serveRedis, "mysql": serveMySQL}[role.Service]; serve != nil {
+		serve(v)
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	if !v.told && len(v.opening) > 0 {
-		tell(Line{Deed: Connect, Text: fmt.Sprintf("%q", withoutSecrets(string(v.opening)))}.Clean())
+	if !v.emitted && len(v.firstBytes) > 0 {
+		emit(Line{Action: Connect, Text: fmt.Sprintf("%q", withoutSecrets(string(v.firstBytes)))}.Clean())
 	}
 }
 
-func (v *visit) Read(b []byte) (int, error) {
-	n, err := v.Conn.Read(b)
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	v.opening = append(v.opening, b[:min(n, openingBytes-len(v.opening))]...)
-	if v.read += n; v.read > visitBytesMax {
+func (s *session) Read(b []byte) (int, error) {
+	n, err := s.Conn.Read(b)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.firstBytes = append(s.firstBytes, b[:min(n, firstBytesMax-len(s.firstBytes))]...)
+	if s.bytesRead += n; s.bytesRead > sessionBytesMax {
 		return 0, io.EOF
 	}
 	return n, err
 }
 
-// note comes before the answer is sent: a visitor who does not read must not go untold.
-func (v *visit) note(deed Deed, text, answer string) {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	v.told = true
-	v.tell(Line{deed, text, answer}.Clean())
+// record comes before the answer is sent: a visitor who does not read must not go untold.
+func (s *session) record(action Action, text, answer string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.emitted = true
+	s.emit(Line{action, text, answer}.Clean())
 }
 
-// say leaves it to the next read to find that the visitor has gone.
-func (v *visit) say(b []byte) { _, _ = v.Write(b) }
+// respond leaves it to the next read to find that the visitor has gone.
+func (s *session) respond(b []byte) { _, _ = s.Write(b) }
 
-// take reads so many bytes, or returns nil.
-func (v *visit) take(n int) []byte {
+// readN reads so many bytes, or returns nil.
+func (s *session) readN(n int) []byte {
 	if n < 0 || n > messageBytesMax {
 		return nil
 	}
 	b := make([]byte, n)
-	if _, err := io.ReadFull(v.in, b); err != nil {
+	if _, err := io.ReadFull(s.in, b); err != nil {
 		return nil
 	}
 	return b
 }
 
 var (
-	commonplace = regexp.MustCompile(`(?i)^(root|toor|admin|test|user|guest|redis|mysql|oracle|foobared|p[a@]ssw[o0]rd|qwerty|abc|1qaz[2@]wsx)?@?(123|1234|12345|123456|12345678|111111|888888)?$`)
-	secretField = regexp.MustCompile(`(?i)((?:pass|pwd|token|secret)\w*(?:"?\s*[=:]\s*"?|"\r\n\r\n))([^&"\s]+)`)
+	commonPassword = regexp.MustCompile(`(?i)^(root|toor|admin|test|user|guest|redis|mysql|oracle|foobared|p[a@]ssw[o0]rd|qwerty|abc|1qaz[2@]wsx)?@?(123|1234|12345|123456|12345678|111111|888888)?$`)
+	secretField    = regexp.MustCompile(`(?i)((?:pass|pwd|token|secret)\w*(?:"?\s*[=:]\s*"?|"\r\n\r\n))([^&"\s]+)`)
 )
 
-func masked(password string) string {
-	if commonplace.MatchString(password) {
+func maskPassword(password string) string {
+	if commonPassword.MatchString(password) {
 		return password
 	}
 	return fmt.Sprintf("***(%d)", len(password))
@@ -146,6 +148,6 @@ func masked(password string) string {
 func withoutSecrets(text string) string {
 	return secretField.ReplaceAllStringFunc(text, func(field string) string {
 		m := secretField.FindStringSubmatch(field)
-		return m[1] + masked(m[2])
+		return m[1] + maskPassword(m[2])
 	})
 }

@@ -8,10 +8,10 @@ import (
 )
 
 const (
-	mysqlVersion = "5.7.36-log"
-	mysqlOK      = "\x00\x00\x00\x02\x00\x00\x00" // no rows, autocommit, no warnings
-	mysqlEOF     = "\xfe\x00\x00\x02\x00"
-	mysqlUserAt  = 32 // in the answer to the greeting
+	mysqlVersion    = "5.7.36-log"
+	mysqlOK         = "\x00\x00\x00\x02\x00\x00\x00" // no rows, autocommit, no warnings
+	mysqlEOF        = "\xfe\x00\x00\x02\x00"
+	mysqlUserOffset = 32 // in the answer to the greeting
 
 	mysqlQuit, mysqlUse, mysqlQuery, mysqlPing = 1, 2, 3, 14
 )
@@ -22,21 +22,21 @@ var (
 )
 
 type mysql struct {
-	*visit
+	*session
 	sequence byte
 }
 
-func playMySQL(v *visit) {
-	m, salt := &mysql{visit: v}, rand.Text()
+func serveMySQL(v *session) {
+	m, salt := &mysql{session: v}, rand.Text()
 	// Protocol 10, a connection's number, the abilities of 4.1 without TLS and compression, utf8, and a salt in two parts.
 	m.send("\x0a" + mysqlVersion + "\x00" + salt[20:22] + "\x00\x00" + salt[:8] + "\x00" + "\x0f\xa2\x21\x02\x00\x08\x00\x15" + strings.Repeat("\x00", 10) +
 		salt[8:20] + "\x00mysql_native_password\x00")
 	login := m.receive()
-	if len(login) <= mysqlUserAt {
+	if len(login) <= mysqlUserOffset {
 		return
 	}
-	user, _, _ := bytes.Cut(login[mysqlUserAt:], []byte{0})
-	v.note(Login, string(user), "accepted")
+	user, _, _ := bytes.Cut(login[mysqlUserOffset:], []byte{0})
+	v.record(Login, string(user), "accepted")
 	m.send(mysqlOK)
 	for p := m.receive(); len(p) > 0 && p[0] != mysqlQuit; p = m.receive() {
 		switch text := string(p[1:]); p[0] {
@@ -47,19 +47,19 @@ func playMySQL(v *visit) {
 		case mysqlPing:
 			m.send(mysqlOK)
 		default:
-			v.note(Command, text, "Unknown command")
+			v.record(Command, text, "Unknown command")
 			m.send("\xff\x17\x04#08S01Unknown command")
 		}
 	}
 }
 
 func (m *mysql) receive() []byte {
-	head := m.take(4)
+	head := m.readN(4)
 	if head == nil {
 		return nil
 	}
 	m.sequence = head[3] + 1
-	return m.take(int(le.Uint32(head) & 0xffffff))
+	return m.readN(int(le.Uint32(head) & 0xffffff))
 }
 
 func (m *mysql) send(packets ...string) {
@@ -68,18 +68,18 @@ func (m *mysql) send(packets ...string) {
 		b = append(le.AppendUint32(b, uint32(len(p))|uint32(m.sequence)<<24), p...)
 		m.sequence++
 	}
-	m.say(b)
+	m.respond(b)
 }
 
 func (m *mysql) query(text string) {
-	deed := Command
+	action := Command
 	if sqlBridge.MatchString(text) {
-		deed = Bridge
+		action = Bridge
 	} else if sqlExploit.MatchString(text) {
-		deed = Exploit
+		action = Exploit
 	}
 	column, rows := m.result(strings.ToLower(text))
-	if m.note(deed, text, strings.Join(rows, ", ")); column == "" {
+	if m.record(action, text, strings.Join(rows, ", ")); column == "" {
 		m.send(mysqlOK)
 		return
 	}

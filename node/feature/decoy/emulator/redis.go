@@ -12,27 +12,27 @@ const redisInfo = "# Server\r\nredis_version:5.0.7\r\nredis_mode:standalone\r\no
 // redis remembers what a visitor sets for as long as the visit lasts: tools read it back.
 type redis struct{ keys, settings map[string]string }
 
-func playRedis(v *visit) {
+func serveRedis(v *session) {
 	r := redis{map[string]string{"app:version": "3.2.1"}, map[string]string{"dir": "/var/lib/redis", "dbfilename": "dump.rdb"}}
-	for words := v.redisCommand(); words != nil; words = v.redisCommand() {
+	for words := v.readRedisCommand(); words != nil; words = v.readRedisCommand() {
 		if len(words) == 0 {
 			continue
 		}
 		name := strings.ToLower(words[0])
-		deed, answer := r.answer(name, append(words[1:len(words):len(words)], "", "", ""))
+		action, answer := r.answer(name, append(words[1:len(words):len(words)], "", "", ""))
 		for i := 1; i < len(words) && (name == "auth" || name == "hello"); i++ {
-			words[i] = masked(words[i])
+			words[i] = maskPassword(words[i])
 		}
-		v.note(deed, strings.Join(words, " "), answer)
-		if v.say([]byte(answer + "\r\n")); name == "quit" || name == "host:" { // like Redis, it hangs up on a browser
+		v.record(action, strings.Join(words, " "), answer)
+		if v.respond([]byte(answer + "\r\n")); name == "quit" || name == "host:" { // like Redis, it hangs up on a browser
 			return
 		}
 	}
 }
 
-// redisCommand reads an array of strings, or a line of words; nil is the end.
-func (v *visit) redisCommand() []string {
-	line, err := v.in.ReadString('\n')
+// readRedisCommand reads an array of strings, or a line of words; nil is the end.
+func (s *session) readRedisCommand() []string {
+	line, err := s.in.ReadString('\n')
 	if err != nil {
 		return nil
 	}
@@ -42,10 +42,10 @@ func (v *visit) redisCommand() []string {
 	count, _ := strconv.Atoi(strings.TrimSpace(line[1:]))
 	var words []string
 	for range count {
-		line, _ = v.in.ReadString('\n')
+		line, _ = s.in.ReadString('\n')
 		length, err := strconv.Atoi(strings.Trim(line, "$\r\n"))
-		word := v.take(length)
-		if err != nil || word == nil || v.take(len("\r\n")) == nil {
+		word := s.readN(length)
+		if err != nil || word == nil || s.readN(len("\r\n")) == nil {
 			return nil
 		}
 		words = append(words, string(word))
@@ -54,7 +54,7 @@ func (v *visit) redisCommand() []string {
 }
 
 // answer is given at least three arguments.
-func (r redis) answer(name string, arguments []string) (Deed, string) {
+func (r redis) answer(name string, arguments []string) (Action, string) {
 	const ok = "+OK"
 	switch name {
 	case "ping":

@@ -9,15 +9,15 @@ import (
 
 // shell answers what people and worms type in their first minute.
 type shell struct {
-	*visit
-	user string
-	left bool
+	*session
+	user   string
+	exited bool
 }
 
 var (
-	separator   = regexp.MustCompile(`;|&&|\|\||\n`)
-	reachingOut = regexp.MustCompile("(^|[;&|(`\"'\n]|sudo|nohup|busybox|bin/)\\s*(wget|curl|ssh|scp|nc|ncat|telnet|t?ftp|ping|nmap|socat)\\s|/dev/(tcp|udp)/")
-	settlingIn  = regexp.MustCompile(`authorized_keys|crontab|/etc/(cron|shadow|rc\.local)|useradd|chpasswd|chmod \S*[x7]|history -c|base64 -d`)
+	separator          = regexp.MustCompile(`;|&&|\|\||\n`)
+	outboundPattern    = regexp.MustCompile("(^|[;&|(`\"'\n]|sudo|nohup|busybox|bin/)\\s*(wget|curl|ssh|scp|nc|ncat|telnet|t?ftp|ping|nmap|socat)\\s|/dev/(tcp|udp)/")
+	persistencePattern = regexp.MustCompile(`authorized_keys|crontab|/etc/(cron|shadow|rc\.local)|useradd|chpasswd|chmod \S*[x7]|history -c|base64 -d`)
 )
 
 func (s *shell) run(line string) string {
@@ -31,14 +31,14 @@ func (s *shell) run(line string) string {
 			}
 		}
 	}
-	deed := Command
-	if reachingOut.MatchString(line) {
-		deed = Bridge
-	} else if settlingIn.MatchString(line) {
-		deed = Exploit
+	action := Command
+	if outboundPattern.MatchString(line) {
+		action = Bridge
+	} else if persistencePattern.MatchString(line) {
+		action = Exploit
 	}
 	if strings.TrimSpace(line) != "" {
-		s.note(deed, line, out.String())
+		s.record(action, line, out.String())
 	}
 	return out.String()
 }
@@ -47,7 +47,7 @@ func (s *shell) answer(program, arguments string) string {
 	const kernel = "3.10.0-1160.el7.x86_64"
 	switch program {
 	case "exit", "logout":
-		s.left = true
+		s.exited = true
 	case "cd", "export", "unset", "mkdir", "rm", "cp", "mv", "touch", "chmod", "chattr", "kill", "history", "crontab", "useradd", "sh", "bash":
 	case "whoami":
 		return s.user
@@ -74,7 +74,7 @@ func (s *shell) answer(program, arguments string) string {
 			"deploy.sh":           "#!/bin/sh\ncp backup/app.war /opt/tomcat/webapps/",
 		}[arguments], program+": "+arguments+": No such file or directory")
 	default:
-		if reachingOut.MatchString(program + " ") {
+		if outboundPattern.MatchString(program + " ") {
 			return program + ": connect: No route to host"
 		}
 		return "-bash: " + program + ": command not found"

@@ -20,8 +20,8 @@ const (
 
 	statusMore, statusDenied, statusLogonFailure = 0xc0000016, 0xc0000022, 0xc000006d
 
-	smbError = "\x09\x00\x00\x00\x00\x00\x00\x00\x00"
-	ntlmMark = "NTLMSSP\x00"
+	smbError      = "\x09\x00\x00\x00\x00\x00\x00\x00\x00"
+	ntlmSignature = "NTLMSSP\x00"
 
 	oidSPNEGO = "\x06\x06\x2b\x06\x01\x05\x05\x02"
 	oidNTLM   = "\x06\x0a\x2b\x06\x01\x04\x01\x82\x37\x02\x02\x0a"
@@ -29,13 +29,13 @@ const (
 
 var le = binary.LittleEndian
 
-// playSMB is a server of SMB 2.0.2 that takes everybody for a guest and shows no share: by then it knows account, machine and what was looked for.
-func playSMB(v *visit) {
-	for head := v.take(4); head != nil; head = v.take(4) {
-		request := v.take(int(binary.BigEndian.Uint32(head)))
+// serveSMB is a server of SMB 2.0.2 that takes everybody for a guest and shows no share: by then it knows account, machine and what was looked for.
+func serveSMB(v *session) {
+	for head := v.readN(4); head != nil; head = v.readN(4) {
+		request := v.readN(int(binary.BigEndian.Uint32(head)))
 		if bytes.HasPrefix(request, []byte("\xffSMB")) {
 			if !bytes.Contains(request, []byte("SMB 2.")) {
-				v.note(Connect, "negotiate SMB1 alone", "closed")
+				v.record(Connect, "negotiate SMB1 alone", "closed")
 				return
 			}
 			request = append([]byte("\xfeSMB\x40"), make([]byte, smbHeader-5)...) // it is answered as message 0 of SMB2
@@ -51,41 +51,41 @@ func playSMB(v *visit) {
 		if clear(header[40:]); le.Uint16(header[12:]) != smbNegotiate {
 			le.PutUint64(header[40:], 0x4000000005) // the session
 		}
-		v.say(slices.Concat(binary.BigEndian.AppendUint32(nil, uint32(smbHeader+len(body))), header, body))
+		v.respond(slices.Concat(binary.BigEndian.AppendUint32(nil, uint32(smbHeader+len(body))), header, body))
 	}
 }
 
-func (v *visit) smbAnswer(request []byte) (status uint32, body []byte) {
+func (s *session) smbAnswer(request []byte) (status uint32, body []byte) {
 	switch le.Uint16(request[12:]) {
 	case smbNegotiate:
-		v.note(Connect, "negotiate SMB2", "2.0.2")
+		s.record(Connect, "negotiate SMB2", "2.0.2")
 		const maySign, dialect, since1601 = 1, 0x0202, 11644473600
-		guid := sha256.Sum256([]byte(v.Host))
+		guid := sha256.Sum256([]byte(s.Host))
 		offer := der(0x60, []byte(oidSPNEGO), der(0xa0, der(0x30, der(0xa0, der(0x30, []byte(oidNTLM))))))
 		return 0, pack([]uint16{65, maySign, dialect, 0}, guid[:16], []uint32{0, messageBytesMax, messageBytesMax, messageBytesMax},
 			[]int64{(time.Now().Unix() + since1601) * 1e7, 0}, []uint16{2 * smbHeader, uint16(len(offer)), 0, 0}, offer)
 	case smbSessionSetup:
-		return v.smbLogin(request)
+		return s.smbLogin(request)
 	case smbTreeConnect:
-		v.note(Command, "open "+narrow(request[min(smbHeader+8, len(request)):]), "denied")
+		s.record(Command, "open "+decodeUTF16(request[min(smbHeader+8, len(request)):]), "denied")
 	}
 	return statusDenied, []byte(smbError)
 }
 
-func (v *visit) smbLogin(request []byte) (status uint32, body []byte) {
+func (s *session) smbLogin(request []byte) (status uint32, body []byte) {
 	const bareAt, guest, accepted, incomplete = smbHeader + 24, 1, 0, 1
-	at := bytes.Index(request, []byte(ntlmMark))
+	at := bytes.Index(request, []byte(ntlmSignature))
 	if at < 0 {
-		v.note(Login, "Kerberos or another mechanism", "denied")
+		s.record(Login, "Kerberos or another mechanism", "denied")
 		return statusLogonFailure, []byte(smbError)
 	}
 	var flags uint16
 	var token, wrapped []byte
-	if message := request[at:]; bytes.HasPrefix(message, []byte(ntlmMark+"\x03")) { // its hashes are not kept: they can be cracked
-		v.note(Login, ntlmField(message, 28)+`\`+ntlmField(message, 36)+" at "+ntlmField(message, 44), "guest")
+	if message := request[at:]; bytes.HasPrefix(message, []byte(ntlmSignature+"\x03")) { // its hashes are not kept: they can be cracked
+		s.record(Login, ntlmField(message, 28)+`\`+ntlmField(message, 36)+" at "+ntlmField(message, 44), "guest")
 		flags, wrapped = guest, der(0xa0, der(0x0a, []byte{accepted}))
 	} else {
-		status, token = statusMore, ntlmChallenge(v.Host)
+		status, token = statusMore, ntlmChallenge(s.Host)
 		wrapped = slices.Concat(der(0xa0, der(0x0a, []byte{incomplete})), der(0xa1, []byte(oidNTLM)), der(0xa2, der(0x04, token)))
 	}
 	if at != bareAt {
@@ -95,7 +95,7 @@ func (v *visit) smbLogin(request []byte) (status uint32, body []byte) {
 }
 
 func ntlmChallenge(host string) []byte {
-	const fixed, abilities, windows2008R2 = 56, 0xe28a8215, "\x06\x01\xb1\x1d\x00\x00\x00\x0f"
+	const fixed, negotiateFlags, windows2008R2 = 56, 0xe28a8215, "\x06\x01\xb1\x1d\x00\x00\x00\x0f"
 	name := pack(utf16.Encode([]rune(strings.ToUpper(host))))
 	length := uint16(len(name))
 	var names []byte
@@ -103,7 +103,7 @@ func ntlmChallenge(host string) []byte {
 		names = pack(names, kind, length, name)
 	}
 	names = pack(names, uint32(0))
-	return pack([]byte(ntlmMark), uint32(2), length, length, []uint32{fixed, abilities}, []byte(rand.Text()[:8]), uint64(0),
+	return pack([]byte(ntlmSignature), uint32(2), length, length, []uint32{fixed, negotiateFlags}, []byte(rand.Text()[:8]), uint64(0),
 		uint16(len(names)), uint16(len(names)), uint32(fixed+length), []byte(windows2008R2), name, names)
 }
 
@@ -113,10 +113,10 @@ func ntlmField(message []byte, at int) string {
 		return ""
 	}
 	text := message[min(le.Uint32(message[at+4:]), uint32(len(message))):]
-	return narrow(text[:min(int(le.Uint16(message[at:])), len(text))])
+	return decodeUTF16(text[:min(int(le.Uint16(message[at:])), len(text))])
 }
 
-func narrow(wide []byte) string {
+func decodeUTF16(wide []byte) string {
 	units := make([]uint16, len(wide)/2)
 	for i := range units {
 		units[i] = le.Uint16(wide[2*i:])

@@ -15,11 +15,11 @@ import (
 	"fengsui/federation/task"
 )
 
-const sessionsMax = 32
+const sshChannelsMax = 32
 
 var errDenied = errors.New("denied")
 
-func playSSH(v *visit) {
+func serveSSH(v *session) {
 	seed := sha256.Sum256(v.Seed)
 	key, err := ssh.NewSignerFromKey(ed25519.NewKeyFromSeed(seed[:]))
 	if err != nil {
@@ -28,19 +28,19 @@ func playSSH(v *visit) {
 	tries := 0
 	config := &ssh.ServerConfig{
 		ServerVersion:       "SSH-2.0-OpenSSH_7.4",
-		PreAuthConnCallback: func(c ssh.ServerPreAuthConn) { v.note(Connect, string(c.ClientVersion()), "") },
+		PreAuthConnCallback: func(c ssh.ServerPreAuthConn) { v.record(Connect, string(c.ClientVersion()), "") },
 		PublicKeyCallback: func(c ssh.ConnMetadata, key ssh.PublicKey) (*ssh.Permissions, error) {
-			v.note(Login, c.User()+" / "+ssh.FingerprintSHA256(key), "denied")
+			v.record(Login, c.User()+" / "+ssh.FingerprintSHA256(key), "denied")
 			return nil, errDenied
 		},
 		// A server that takes any password at once gives itself away.
 		PasswordCallback: func(c ssh.ConnMetadata, password []byte) (*ssh.Permissions, error) {
-			login := c.User() + " / " + masked(string(password))
-			if tries++; tries < 3 && !commonplace.Match(password) {
-				v.note(Login, login, "denied")
+			login := c.User() + " / " + maskPassword(string(password))
+			if tries++; tries < 3 && !commonPassword.Match(password) {
+				v.record(Login, login, "denied")
 				return nil, errDenied
 			}
-			v.note(Login, login, "accepted")
+			v.record(Login, login, "accepted")
 			return &ssh.Permissions{}, nil
 		},
 	}
@@ -54,7 +54,7 @@ func playSSH(v *visit) {
 	all.Go(func() {
 		for r := range requests {
 			if r.Type == "tcpip-forward" {
-				v.note(Bridge, "listen on "+endpoint(r.Payload), "refused")
+				v.record(Bridge, "listen on "+endpoint(r.Payload), "refused")
 			}
 			_ = r.Reply(false, nil)
 		}
@@ -62,12 +62,12 @@ func playSSH(v *visit) {
 	sessions := 0
 	for c := range channels {
 		if c.ChannelType() == "direct-tcpip" {
-			v.note(Bridge, "forward to "+endpoint(c.ExtraData()), "refused")
+			v.record(Bridge, "forward to "+endpoint(c.ExtraData()), "refused")
 		}
-		if sessions++; c.ChannelType() != "session" || sessions > sessionsMax {
+		if sessions++; c.ChannelType() != "session" || sessions > sshChannelsMax {
 			_ = c.Reject(ssh.ConnectionFailed, "No route to host")
 		} else if channel, requests, err := c.Accept(); err == nil {
-			all.Go(func() { (&shell{visit: v, user: printable(conn.User(), 32)}).serve(&all, channel, requests) })
+			all.Go(func() { (&shell{session: v, user: printable(conn.User(), 32)}).serve(&all, channel, requests) })
 		}
 	}
 }
@@ -92,13 +92,13 @@ func (s *shell) serve(all *task.Group, channel ssh.Channel, requests <-chan *ssh
 		case "pty-req":
 			terminal = true
 		case "subsystem":
-			s.note(Command, "subsystem "+argument.Text, "refused")
+			s.record(Command, "subsystem "+argument.Text, "refused")
 		case "exec", "shell":
 			all.Go(func() { ssh.DiscardRequests(requests) })
 			if r.Type == "exec" {
 				_, _ = io.WriteString(channel, s.run(argument.Text))
 			} else {
-				s.converse(channel, terminal)
+				s.runInteractive(channel, terminal)
 			}
 			_, _ = channel.SendRequest("exit-status", false, make([]byte, 4))
 			_ = channel.Close()
@@ -107,14 +107,14 @@ func (s *shell) serve(all *task.Group, channel ssh.Channel, requests <-chan *ssh
 	}
 }
 
-func (s *shell) converse(channel io.ReadWriter, terminal bool) {
+func (s *shell) runInteractive(channel io.ReadWriter, terminal bool) {
 	if !terminal {
-		for lines := bufio.NewScanner(channel); !s.left && lines.Scan(); {
+		for lines := bufio.NewScanner(channel); !s.exited && lines.Scan(); {
 			_, _ = io.WriteString(channel, s.run(lines.Text()))
 		}
 		return
 	}
-	for t := term.NewTerminal(channel, "["+s.user+"@"+s.Host+" ~]# "); !s.left; {
+	for t := term.NewTerminal(channel, "["+s.user+"@"+s.Host+" ~]# "); !s.exited; {
 		line, err := t.ReadLine()
 		if err != nil {
 			return

@@ -18,30 +18,30 @@ const loginPage = `<!doctype html><html lang="zh-CN"><meta charset="utf-8"><titl
 
 var webExploit = regexp.MustCompile(`(?i)\.\.[/\\;]|\$\{|%\{|<\?php|<script|<!entity|union\s+(all\s+)?select|'\s*(or|and)\s|(eval|exec|system|sleep)\(|/etc/passwd|"@type"|invokefunction`)
 
-func playWeb(v *visit) {
+func serveWeb(v *session) {
 	for {
 		r, err := http.ReadRequest(v.in)
 		if err != nil {
 			return
 		}
 		body, err := io.ReadAll(r.Body)
-		deed, status, page := route(r, html.EscapeString(v.Host))
+		action, status, page := route(r, html.EscapeString(v.Host))
 		text := requestText(r, string(body))
-		if plain, _ := url.QueryUnescape(text); deed != Bridge && webExploit.MatchString(text+plain) {
-			deed = Exploit
+		if plain, _ := url.QueryUnescape(text); action != Bridge && webExploit.MatchString(text+plain) {
+			action = Exploit
 		}
 		answer := fmt.Sprint(status, " ", http.StatusText(status))
 		if user, password, ok := credentials(r, string(body)); ok {
-			v.note(Login, user+" / "+masked(password), "denied")
+			v.record(Login, user+" / "+maskPassword(password), "denied")
 		}
-		v.note(deed, withoutSecrets(text), answer)
+		v.record(action, withoutSecrets(text), answer)
 		if page == "" {
 			page = "<html><head><title>" + answer + "</title></head><body><center><h1>" + answer + "</h1></center><hr><center>nginx</center></body></html>\n"
 		}
-		v.say(fmt.Appendf(nil, "HTTP/1.1 %s\r\nServer: nginx\r\nDate: %s\r\nContent-Type: text/html\r\nContent-Length: %d\r\n\r\n",
+		v.respond(fmt.Appendf(nil, "HTTP/1.1 %s\r\nServer: nginx\r\nDate: %s\r\nContent-Type: text/html\r\nContent-Length: %d\r\n\r\n",
 			answer, time.Now().UTC().Format(http.TimeFormat), len(page)))
 		if r.Method != http.MethodHead {
-			v.say([]byte(page))
+			v.respond([]byte(page))
 		}
 		if err != nil || r.Close {
 			return
@@ -49,7 +49,7 @@ func playWeb(v *visit) {
 	}
 }
 
-func route(r *http.Request, host string) (deed Deed, status int, page string) {
+func route(r *http.Request, host string) (action Action, status int, page string) {
 	switch front := r.URL.Path == "/" || r.URL.Path == "/login"; {
 	case r.Method == http.MethodConnect || r.URL.IsAbs():
 		return Bridge, http.StatusBadRequest, ""
