@@ -1,8 +1,9 @@
-// Package emulator plays services for whoever connects: SSH, a web login, SMB, Redis and MySQL. It says enough for real clients and scanners to go on, and
-// tells what they do, line by line.
+// Package emulator emulates services for a honeypot: SSH, a web login, SMB, Redis and MySQL. It implements enough of
+// each protocol for real clients and scanners to continue, and reports their actions as transcript lines.
 //
-// Nothing is carried out: no command runs, no file is kept, no connection is made. Passwords that are not commonplace are told by their length alone, for
-// they may be stolen ones, or those of somebody who has mistyped an address.
+// Nothing is really executed: it runs no commands, stores no files and makes no connections. Passwords other than
+// well-known ones are reported only by their length, because they may be stolen, or belong to a user who mistyped an
+// address.
 //
-// It runs inside package cell, which also bounds its time.
+// It runs in the sandboxed process of package child, which also limits how long a connection lasts.
 package emulator

@@ -12,38 +12,38 @@ import (
 	"unicode"
 )
 
-// Role is what is played.
+// Role describes the service to emulate.
 type Role struct {
 	Service string
-	Host    string // the name that it gives itself
-	Seed    []byte // of its keys
+	Host    string // the host name that it presents
+	Seed    []byte // seed for its host keys
 }
 
-// Action is how far a line goes.
+// Action classifies a transcript line by what the client attempted.
 type Action string
 
-// Deeds.
+// The actions, from least to most severe.
 const (
 	Connect Action = "connect"
 	Login   Action = "login"
 	Command Action = "command"
 	Exploit Action = "exploit"
-	Bridge  Action = "bridge" // the decoy was to reach something else
+	Bridge  Action = "bridge" // an attempt to reach another machine through the honeypot
 )
 
-// Rank orders deeds by their weight, from 0; -1 is none.
+// Rank returns the action's severity, starting at 0, or -1 for an unknown action.
 func (a Action) Rank() int {
 	return slices.Index([]Action{Connect, Login, Command, Exploit, Bridge}, a)
 }
 
-// Line is something that the visitor has done, with the answer.
+// Line is one entry of a transcript: a client's action and the honeypot's response.
 type Line struct {
 	Action Action `json:"deed" enum:"connect,login,command,exploit,bridge"`
 	Text   string `json:"text"`
 	Answer string `json:"answer,omitempty"`
 }
 
-// Clean returns the line bounded, and harmless to a terminal.
+// Clean returns the line truncated, and with characters that could affect a terminal replaced.
 func (l Line) Clean() Line {
 	if l.Action.Rank() < 0 {
 		l.Action = Connect
@@ -63,7 +63,7 @@ func printable(text string, maxBytes int) string {
 	}, text)
 }
 
-// Services lists what can be played.
+// Services lists the services that can be emulated.
 func Services() []string { return []string{"ssh", "web", "smb", "redis", "mysql"} }
 
 const (
@@ -72,7 +72,7 @@ const (
 	firstBytesMax   = 200
 )
 
-// session is one connection.
+// session is one client connection.
 type session struct {
 	net.Conn
 	Role
@@ -85,7 +85,8 @@ type session struct {
 	firstBytes []byte
 }
 
-// Serve returns when the visitor has gone, has sent too much, or speaks another language. tell is not called twice at once.
+// Serve emulates role on conn. It returns when the client disconnects, sends too much, or uses a different protocol. It
+// never calls emit concurrently.
 func Serve(conn net.Conn, role Role, emit func(Line)) {
 	v := &session{Conn: conn, Role: role, emit: emit}
 	v.in = bufio.NewReader(v)
@@ -110,7 +111,8 @@ func (s *session) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// record comes before the answer is sent: a visitor who does not read must not go untold.
+// record emits a transcript line. Call it before sending the response, so that a client that never reads is still
+// recorded.
 func (s *session) record(action Action, text, answer string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -118,10 +120,10 @@ func (s *session) record(action Action, text, answer string) {
 	s.emit(Line{action, text, answer}.Clean())
 }
 
-// respond leaves it to the next read to find that the visitor has gone.
+// respond writes b and ignores errors, because the next read detects a closed connection.
 func (s *session) respond(b []byte) { _, _ = s.Write(b) }
 
-// readN reads so many bytes, or returns nil.
+// readN reads exactly n bytes, or returns nil.
 func (s *session) readN(n int) []byte {
 	if n < 0 || n > messageBytesMax {
 		return nil

@@ -11,7 +11,7 @@ const (
 	mysqlVersion    = "5.7.36-log"
 	mysqlOK         = "\x00\x00\x00\x02\x00\x00\x00" // no rows, autocommit, no warnings
 	mysqlEOF        = "\xfe\x00\x00\x02\x00"
-	mysqlUserOffset = 32 // in the answer to the greeting
+	mysqlUserOffset = 32 // offset in the client's handshake response
 
 	mysqlQuit, mysqlUse, mysqlQuery, mysqlPing = 1, 2, 3, 14
 )
@@ -28,7 +28,8 @@ type mysql struct {
 
 func serveMySQL(v *session) {
 	m, salt := &mysql{session: v}, rand.Text()
-	// Protocol 10, a connection's number, the abilities of 4.1 without TLS and compression, utf8, and a salt in two parts.
+	// The greeting has protocol version 10, a connection ID, the capabilities of 4.1 without TLS and compression, utf8,
+	// and a salt in two parts.
 	m.send("\x0a" + mysqlVersion + "\x00" + salt[20:22] + "\x00\x00" + salt[:8] + "\x00" + "\x0f\xa2\x21\x02\x00\x08\x00\x15" + strings.Repeat("\x00", 10) +
 		salt[8:20] + "\x00mysql_native_password\x00")
 	login := m.receive()
@@ -91,7 +92,7 @@ func (m *mysql) query(text string) {
 	m.send(append(packets, mysqlEOF)...)
 }
 
-// result is one column, or none for a statement.
+// result returns a canned result with one column. The column is "" for a statement without a result set.
 func (m *mysql) result(query string) (column string, rows []string) {
 	for _, known := range [][]string{
 		{"version_comment", "@@version_comment", "MySQL Community Server (GPL)"},

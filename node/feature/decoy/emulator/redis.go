@@ -9,7 +9,7 @@ import (
 const redisInfo = "# Server\r\nredis_version:5.0.7\r\nredis_mode:standalone\r\nos:Linux 3.10.0-1160.el7.x86_64 x86_64\r\narch_bits:64\r\ntcp_port:6379\r\n" +
 	"\r\n# Replication\r\nrole:master\r\nconnected_slaves:0\r\n"
 
-// redis remembers what a visitor sets for as long as the visit lasts: tools read it back.
+// redis holds the keys and settings of one session, because attack tools read back the values that they set.
 type redis struct{ keys, settings map[string]string }
 
 func serveRedis(v *session) {
@@ -24,13 +24,13 @@ func serveRedis(v *session) {
 			words[i] = maskPassword(words[i])
 		}
 		v.record(action, strings.Join(words, " "), answer)
-		if v.respond([]byte(answer + "\r\n")); name == "quit" || name == "host:" { // like Redis, it hangs up on a browser
+		if v.respond([]byte(answer + "\r\n")); name == "quit" || name == "host:" { // like Redis, close the connection on an HTTP request
 			return
 		}
 	}
 }
 
-// readRedisCommand reads an array of strings, or a line of words; nil is the end.
+// readRedisCommand reads an array of strings or an inline command. It returns nil at the end of the input.
 func (s *session) readRedisCommand() []string {
 	line, err := s.in.ReadString('\n')
 	if err != nil {
@@ -53,7 +53,7 @@ func (s *session) readRedisCommand() []string {
 	return words
 }
 
-// answer is given at least three arguments.
+// answer returns the action and the reply for a command. arguments must have at least three elements.
 func (r redis) answer(name string, arguments []string) (Action, string) {
 	const ok = "+OK"
 	switch name {

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// shell answers what people and worms type in their first minute.
+// shell emulates the commands that attackers and worms typically run right after logging in.
 type shell struct {
 	*session
 	user   string

@@ -12,7 +12,7 @@ import (
 	"unicode/utf16"
 )
 
-// The numbers of [MS-SMB2] and [MS-NLMP].
+// Constants from [MS-SMB2] and [MS-NLMP].
 const (
 	smbHeader = 64
 
@@ -29,7 +29,8 @@ const (
 
 var le = binary.LittleEndian
 
-// serveSMB is a server of SMB 2.0.2 that takes everybody for a guest and shows no share: by then it knows account, machine and what was looked for.
+// serveSMB emulates an SMB 2.0.2 server that accepts every login as a guest and denies every share. By then it has
+// recorded the account, the machine and the requested share.
 func serveSMB(v *session) {
 	for head := v.readN(4); head != nil; head = v.readN(4) {
 		request := v.readN(int(binary.BigEndian.Uint32(head)))
@@ -38,7 +39,7 @@ func serveSMB(v *session) {
 				v.record(Connect, "negotiate SMB1 alone", "closed")
 				return
 			}
-			request = append([]byte("\xfeSMB\x40"), make([]byte, smbHeader-5)...) // it is answered as message 0 of SMB2
+			request = append([]byte("\xfeSMB\x40"), make([]byte, smbHeader-5)...) // answer the SMB1 request as SMB2 message 0
 		}
 		if len(request) < smbHeader || !bytes.HasPrefix(request, []byte("\xfeSMB")) {
 			return
@@ -46,10 +47,10 @@ func serveSMB(v *session) {
 		status, body := v.smbAnswer(request)
 		header := request[:smbHeader]
 		le.PutUint32(header[8:], status)
-		le.PutUint16(header[14:], 1) // a credit
-		le.PutUint64(header[16:], 1) // a response, and the last of its chain
+		le.PutUint16(header[14:], 1) // grant one credit
+		le.PutUint64(header[16:], 1) // flags: response; no further command in the chain
 		if clear(header[40:]); le.Uint16(header[12:]) != smbNegotiate {
-			le.PutUint64(header[40:], 0x4000000005) // the session
+			le.PutUint64(header[40:], 0x4000000005) // session ID
 		}
 		v.respond(slices.Concat(binary.BigEndian.AppendUint32(nil, uint32(smbHeader+len(body))), header, body))
 	}
@@ -81,7 +82,7 @@ func (s *session) smbLogin(request []byte) (status uint32, body []byte) {
 	}
 	var flags uint16
 	var token, wrapped []byte
-	if message := request[at:]; bytes.HasPrefix(message, []byte(ntlmSignature+"\x03")) { // its hashes are not kept: they can be cracked
+	if message := request[at:]; bytes.HasPrefix(message, []byte(ntlmSignature+"\x03")) { // the hashes are not recorded, because they could be cracked
 		s.record(Login, ntlmField(message, 28)+`\`+ntlmField(message, 36)+" at "+ntlmField(message, 44), "guest")
 		flags, wrapped = guest, der(0xa0, der(0x0a, []byte{accepted}))
 	} else {
@@ -107,7 +108,7 @@ func ntlmChallenge(host string) []byte {
 		uint16(len(names)), uint16(len(names)), uint32(fixed+length), []byte(windows2008R2), name, names)
 }
 
-// ntlmField reads the text whose length and offset stand at a place of the message.
+// ntlmField returns the string whose length and offset are stored at position at of the message.
 func ntlmField(message []byte, at int) string {
 	if len(message) < at+8 {
 		return ""
@@ -132,7 +133,7 @@ func pack(fields ...any) (b []byte) {
 }
 
 func der(tag byte, content ...[]byte) []byte {
-	b, _ := asn1.Marshal(slices.Concat(content...)) // bytes always fit
+	b, _ := asn1.Marshal(slices.Concat(content...)) // marshalling a byte slice cannot fail
 	b[0] = tag
 	return b
 }

@@ -33,7 +33,7 @@ func serveSSH(v *session) {
 			v.record(Login, c.User()+" / "+ssh.FingerprintSHA256(key), "denied")
 			return nil, errDenied
 		},
-		// A server that takes any password at once gives itself away.
+		// Accepting any password on the first try would reveal the honeypot.
 		PasswordCallback: func(c ssh.ConnMetadata, password []byte) (*ssh.Permissions, error) {
 			login := c.User() + " / " + maskPassword(string(password))
 			if tries++; tries < 3 && !commonPassword.Match(password) {
@@ -78,7 +78,7 @@ func endpoint(payload []byte) string {
 		Port uint32
 		Rest []byte `ssh:"rest"`
 	}
-	_ = ssh.Unmarshal(payload, &to) // the attempt is told all the same
+	_ = ssh.Unmarshal(payload, &to) // the attempt is recorded even if the payload is malformed
 	return net.JoinHostPort(to.Host, fmt.Sprint(to.Port))
 }
 
@@ -86,7 +86,7 @@ func (s *shell) serve(all *task.Group, channel ssh.Channel, requests <-chan *ssh
 	terminal := false
 	for r := range requests {
 		var argument struct{ Text string }
-		_ = ssh.Unmarshal(r.Payload, &argument) // only exec and subsystem have one
+		_ = ssh.Unmarshal(r.Payload, &argument) // only exec and subsystem have an argument
 		_ = r.Reply(r.Type != "subsystem", nil)
 		switch r.Type {
 		case "pty-req":

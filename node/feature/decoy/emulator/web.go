@@ -70,7 +70,8 @@ func credentials(r *http.Request, body string) (user, password string, ok bool) 
 	return r.BasicAuth()
 }
 
-// requestText leaves cookies out: a browser sends those of the console to every port of the node.
+// requestText formats a request for the transcript. It omits cookies, because a browser sends the console's cookies to
+// every port of the node.
 func requestText(r *http.Request, body string) string {
 	var text strings.Builder
 	text.WriteString(r.Method + " " + r.RequestURI + "\n")
