@@ -8,37 +8,37 @@ import (
 	"fengsui/node/feature/doctor/blindspot"
 )
 
-// sight turns the node's blind spots into findings: one for each subject, or as many as it has blind spots.
-func (f *facts) sight() (list []api.Finding) {
+// blindSpotFindings turns the node's blind spots into findings: one for each subject, or as many as it has blind spots.
+func (f *facts) blindSpotFindings() (list []api.Finding) {
 	d := f.Status.Detection
 	subjects := map[string]string{
 		blindspot.NoSource: "sources", blindspot.NoRules: "rules", blindspot.NoTraffic: "traffic", blindspot.NoNotification: "notification", blindspot.NobodyOnDuty: "duty",
 		blindspot.SenderClock: "traffic", blindspot.PacketDrops: "traffic", blindspot.TrafficMemory: "traffic",
 	}
-	for _, well := range []finding{
-		about("sources", "流量和日志来源", "Sources").holds(true, "%d 个流量来源，%d 个日志输入", "capture sources: %d; log inputs: %d", len(f.Status.Capture), len(f.Status.Inputs)),
-		about("rules", "检测规则", "Rules").holds(true, "%d 条特征规则，%d 条 Sigma 规则，%d 个行为场景", "%d signatures, %d Sigma rules, %d scenarios", d.Signatures, d.Sigma, d.Scenarios),
-		about("traffic", "流量和日志", "Traffic and logs").holds(true, "未发现中断的来源", "no source was found silent"),
-		about("mirror", "镜像质量", "Mirror port").holds(true, "未发现镜像故障", "no fault was found in captured traffic"),
-		about("notification", "告警通知", "Notification").holds(true, "已配置告警通知通道", "alerts go out on a channel"),
-		about("duty", "值班", "Duty").holds(true, "当前有人值班", "somebody is on duty"),
+	for _, healthy := range []finding{
+		newFinding("sources", "流量和日志来源", "Sources").metIf(true, "%d 个流量来源，%d 个日志输入", "capture sources: %d; log inputs: %d", len(f.Status.Capture), len(f.Status.Inputs)),
+		newFinding("rules", "检测规则", "Rules").metIf(true, "%d 条特征规则，%d 条 Sigma 规则，%d 个行为场景", "%d signatures, %d Sigma rules, %d scenarios", d.Signatures, d.Sigma, d.Scenarios),
+		newFinding("traffic", "流量和日志", "Traffic and logs").metIf(true, "未发现中断的来源", "no source was found silent"),
+		newFinding("mirror", "镜像质量", "Mirror port").metIf(true, "未发现镜像故障", "no fault was found in captured traffic"),
+		newFinding("notification", "告警通知", "Notification").metIf(true, "已配置告警通知通道", "alerts go out on a channel"),
+		newFinding("duty", "值班", "Duty").metIf(true, "当前有人值班", "somebody is on duty"),
 	} {
 		before := len(list)
 		for _, s := range f.Status.BlindSpots {
-			if cmp.Or(subjects[s.ID], "mirror") == well.ID {
-				list = append(list, f.find(func(*facts) finding { return well.instead(s) })...)
+			if cmp.Or(subjects[s.ID], "mirror") == healthy.ID {
+				list = append(list, f.runChecks(func(*facts) finding { return healthy.withBlindSpot(s) })...)
 			}
 		}
-		nothingToJudge := well.ID == "traffic" && !blindspot.Watches(f.Status.Capture, f.Status.Inputs) || well.ID == "mirror" && len(f.Status.Capture) == 0 ||
-			f.config.Probe && slices.Contains([]string{"notification", "duty"}, well.ID)
-		if len(list) == before && !nothingToJudge {
-			list = append(list, f.find(func(*facts) finding { return well })...)
+		notApplicable := healthy.ID == "traffic" && !blindspot.Watches(f.Status.Capture, f.Status.Inputs) || healthy.ID == "mirror" && len(f.Status.Capture) == 0 ||
+			f.config.Probe && slices.Contains([]string{"notification", "duty"}, healthy.ID)
+		if len(list) == before && !notApplicable {
+			list = append(list, f.runChecks(func(*facts) finding { return healthy })...)
 		}
 	}
 	return list
 }
 
-func (f finding) instead(s api.BlindSpot) finding {
+func (f finding) withBlindSpot(s api.BlindSpot) finding {
 	f.State = map[string]string{api.SeverityBlind: api.Missing, api.SeverityWarning: api.Unknown, api.SeverityNote: api.Met}[s.Severity]
 	f.Evidence = api.Wording{ZH: s.Title.ZH + "：" + s.Detail.ZH, EN: s.Title.EN + ": " + s.Detail.EN}
 	if f.State != api.Met {

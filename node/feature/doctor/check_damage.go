@@ -7,8 +7,8 @@ import (
 	"fengsui/node/api"
 )
 
-// damage has a finding for each kind of file that is lost, and one for all that were refilled.
-func (f *facts) damage() []api.Finding {
+// damageFindings has a finding for each kind of file that is lost, and one for all that were refilled.
+func (f *facts) damageFindings() []api.Finding {
 	var kinds []string
 	groups := map[string][]api.FileLoss{}
 	for _, l := range f.Status.Damage {
@@ -22,12 +22,12 @@ func (f *facts) damage() []api.Finding {
 	}
 	var checks []check
 	for _, kind := range kinds {
-		checks = append(checks, func(*facts) finding { return damaged(kind, groups[kind]) })
+		checks = append(checks, func(*facts) finding { return damageFinding(kind, groups[kind]) })
 	}
-	return f.find(checks...)
+	return f.runChecks(checks...)
 }
 
-func damaged(kind string, list []api.FileLoss) finding {
+func damageFinding(kind string, list []api.FileLoss) finding {
 	const namedMax = 5
 	var files []string
 	for _, l := range list[:min(len(list), namedMax)] {
@@ -36,10 +36,10 @@ func damaged(kind string, list []api.FileLoss) finding {
 	if len(list) > namedMax {
 		files = append(files, "…")
 	}
-	c, l, names := about("damage-"+kind, "文件损坏", "Damaged files"), list[0], strings.Join(files, ", ")
+	c, l, names := newFinding("damage-"+kind, "文件损坏", "Damaged files"), list[0], strings.Join(files, ", ")
 	if !l.Refilled.IsZero() {
-		return c.unseen("%s 曾损坏，已恢复", "damaged and recovered: %s", names).otherwise("检查磁盘", "check the disk")
+		return c.unknown("%s 曾损坏，已恢复", "damaged and recovered: %s", names).withAdvice("检查磁盘", "check the disk")
 	}
-	return c.lacks("%[1]s 已损坏，丢失：%[2]s", "%[1]s damaged; lost: %[3]s", names, l.Lost.ZH, l.Lost.EN).
-		otherwise("%[1]s；确认接受损失：fengsui node acknowledge", "%[2]s; to accept the loss: fengsui node acknowledge", l.Remedy.ZH, l.Remedy.EN)
+	return c.missing("%[1]s 已损坏，丢失：%[2]s", "%[1]s damaged; lost: %[3]s", names, l.Lost.ZH, l.Lost.EN).
+		withAdvice("%[1]s；确认接受损失：fengsui node acknowledge", "%[2]s; to accept the loss: fengsui node acknowledge", l.Remedy.ZH, l.Remedy.EN)
 }

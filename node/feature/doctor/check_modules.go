@@ -11,8 +11,8 @@ import (
 	"fengsui/node/site/sitehealth"
 )
 
-// modules are the seven of T/DSAG 003 §5.1.
-func modules() []check {
+// moduleChecks are the seven of T/DSAG 003 §5.1.
+func moduleChecks() []check {
 	return []check{collectionModule, storageModule, busModule, analysisModule, displayModule, intelModule, managementModule}
 }
 
@@ -33,65 +33,65 @@ func moduleOf(id string) string {
 	return "management"
 }
 
-// judged lets the faults of a module overrule the finding that it works.
-func (f *facts) judged(module string, c finding) finding {
+// withModuleProblems lets the faults of a module overrule the finding that it works.
+func (f *facts) withModuleProblems(module string, c finding) finding {
 	c.ID = "module-" + module
-	if unhealthy, some := f.unhealthy(c, func(name string) bool { return moduleOf(name) == module }); some {
+	if unhealthy, found := f.unhealthy(c, func(name string) bool { return moduleOf(name) == module }); found {
 		return unhealthy
 	}
 	for _, s := range f.Status.BlindSpots {
-		of := moduleOf(s.ID)
-		if of == "management" { // the faults of a mirror port
-			of = "collection"
+		spotModule := moduleOf(s.ID)
+		if spotModule == "management" { // the faults of a mirror port
+			spotModule = "collection"
 		}
-		if s.Severity == api.SeverityBlind && of == module {
-			return c.instead(s)
+		if s.Severity == api.SeverityBlind && spotModule == module {
+			return c.withBlindSpot(s)
 		}
 	}
 	return c
 }
 
 func collectionModule(f *facts) finding {
-	return f.judged("collection", about("", "数据采集与预处理", "Collection").
-		holds(true, "%d 个流量来源，%d 个日志输入，%d 个下级", "capture sources: %d; log inputs: %d; children: %d", len(f.Status.Capture), len(f.Status.Inputs), len(f.Tree.Children)))
+	return f.withModuleProblems("collection", newFinding("", "数据采集与预处理", "Collection").
+		metIf(true, "%d 个流量来源，%d 个日志输入，%d 个下级", "capture sources: %d; log inputs: %d; children: %d", len(f.Status.Capture), len(f.Status.Inputs), len(f.Tree.Children)))
 }
 
 func storageModule(f *facts) finding {
-	return f.judged("storage", about("", "数据存储", "Storage").
-		holds(true, "记录库分布在 %d 个节点，事件库有 %d 个类别", "nodes with the ledger: %d; classes in the event store: %d", len(f.Status.Cluster.Nodes), len(f.Status.Events.Classes)))
+	return f.withModuleProblems("storage", newFinding("", "数据存储", "Storage").
+		metIf(true, "记录库分布在 %d 个节点，事件库有 %d 个类别", "nodes with the ledger: %d; classes in the event store: %d", len(f.Status.Cluster.Nodes), len(f.Status.Events.Classes)))
 }
 
 func busModule(f *facts) finding {
-	return f.judged("bus", about("", "数据总线", "Data bus").
-		holds(true, "%d 条记录流，%d 个转发目标", "streams of records: %d; forwarding targets: %d", len(f.Books.Streams), len(f.Status.Share)))
+	return f.withModuleProblems("bus", newFinding("", "数据总线", "Data bus").
+		metIf(true, "%d 条记录流，%d 个转发目标", "streams of records: %d; forwarding targets: %d", len(f.Reconciliation.Streams), len(f.Status.Share)))
 }
 
 func analysisModule(f *facts) finding {
-	return f.judged("analysis", about("", "数据分析", "Analysis").holds(true, "%d 条规则和场景生效", "rules and scenarios in force: %d", blindspot.Rules(f.Status.Detection)))
+	return f.withModuleProblems("analysis", newFinding("", "数据分析", "Analysis").metIf(true, "%d 条规则和场景生效", "rules and scenarios in force: %d", blindspot.Rules(f.Status.Detection)))
 }
 
 func displayModule(f *facts) finding {
-	c, open := f.door("", "展示与应用", "Display and application")
+	c, open := f.consoleFinding("", "展示与应用", "Display and application")
 	if open {
-		c = c.holds(true, "控制台开放于 %s", "the console listens on %s", cmp.Or(f.Status.Console, f.config.Console.Listen))
+		c = c.metIf(true, "控制台开放于 %s", "the console listens on %s", cmp.Or(f.Status.Console, f.config.Console.Listen))
 	}
-	return f.judged("display", c)
+	return f.withModuleProblems("display", c)
 }
 
 func intelModule(f *facts) finding {
-	c := about("module-intel", "威胁情报", "Threat intelligence")
+	c := newFinding("module-intel", "威胁情报", "Threat intelligence")
 	if failing := f.IntelFailing; len(failing) > 0 {
-		return c.lacks("%d 个情报源出错或停止更新：%s", "sources that fail or are no longer updated: %d (%s)", len(failing), strings.Join(failing[:min(len(failing), 3)], ", ")).
-			otherwise("在控制台“情报 → 来源”中查看原因", "see why under Intel → Sources in the console")
+		return c.missing("%d 个情报源出错或停止更新：%s", "sources that fail or are no longer updated: %d (%s)", len(failing), strings.Join(failing[:min(len(failing), 3)], ", ")).
+			withAdvice("在控制台“情报 → 来源”中查看原因", "see why under Intel → Sources in the console")
 	}
 	n := f.Status.Detection.Indicators
-	return c.holds(n+f.IntelSources > 0, "%d 个情报源，%d 条指标生效", "sources: %d; indicators in force: %d", f.IntelSources, n).
-		otherwise("添加情报源，或导入指标（fengsui intel import）", "add a source, or import indicators (fengsui intel import)")
+	return c.metIf(n+f.IntelSources > 0, "%d 个情报源，%d 条指标生效", "sources: %d; indicators in force: %d", f.IntelSources, n).
+		withAdvice("添加情报源，或导入指标（fengsui intel import）", "add a source, or import indicators (fengsui intel import)")
 }
 
 func managementModule(f *facts) finding {
-	return f.judged("management", about("", "安全管理", "Security management").
-		holds(true, "%d 个账号，%d 项自检在运行", "accounts: %d; health checks that run: %d", len(f.active()), len(f.Health.Checks)))
+	return f.withModuleProblems("management", newFinding("", "安全管理", "Security management").
+		metIf(true, "%d 个账号，%d 项自检在运行", "accounts: %d; health checks that run: %d", len(f.activeAccounts()), len(f.Health.Checks)))
 }
 
 func (f *facts) coverage() coverage.ProbeCoverage { return coverage.Judge(f.Tree, f.nodes, f.Areas) }
@@ -101,7 +101,7 @@ func deploymentClause(site string) string {
 	return [...]string{coverage.Province: "5.3.2", coverage.City: "5.3.3", coverage.County: "5.3.4"}[coverage.TierOf(site)]
 }
 
-func areas(f *facts) finding {
+func checkProbeAreas(f *facts) finding {
 	names := map[string]api.Wording{
 		coverage.WAN:   {ZH: "下级广域网接入区", EN: "the lines of the tier below"},
 		coverage.MAN:   {ZH: "城域网接入区", EN: "the metropolitan network"},
@@ -114,12 +114,12 @@ func areas(f *facts) finding {
 			zh, en = append(zh, names[a.Area].ZH), append(en, names[a.Area].EN)
 		}
 	}
-	c := about("areas", "探针覆盖范围", "Coverage by probes").holds(true, "%d 个区域均有探针在采集", "each of %d areas has a probe that captures", len(own))
+	c := newFinding("areas", "探针覆盖范围", "Coverage by probes").metIf(true, "%d 个区域均有探针在采集", "each of %d areas has a probe that captures", len(own))
 	if len(zh) > 0 {
-		c = c.lacks("未发现正在采集的探针：%[1]s", "no probe is known to capture in: %[2]s", strings.Join(zh, "、"), strings.Join(en, ", "))
+		c = c.missing("未发现正在采集的探针：%[1]s", "no probe is known to capture in: %[2]s", strings.Join(zh, "、"), strings.Join(en, ", "))
 		if !slices.ContainsFunc(own, func(a coverage.AreaCoverage) bool { return a.State == api.Missing }) {
 			c.State = api.Unknown
 		}
 	}
-	return c.otherwise("部署探针，并在控制台“采集 → 覆盖范围”中登记其区域", "place a probe there, and enter its area under Sensors → Coverage in the console")
+	return c.withAdvice("部署探针，并在控制台“采集 → 覆盖范围”中登记其区域", "place a probe there, and enter its area under Sensors → Coverage in the console")
 }

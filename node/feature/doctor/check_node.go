@@ -14,40 +14,40 @@ import (
 
 // Where a finding turns.
 const (
-	diskPercentMax = 90
-	diskFreeMin    = 2 << 30
-	bufferMin      = 4_000_000
-	offsetMax      = time.Second // the audit tells time to the second
-	certificateMin = 14 * day    // those that renew themselves have done so long before
-	backupAgeMax   = 7 * day
+	diskPercentMax         = 90
+	diskFreeMin            = 2 << 30
+	bufferMin              = 4_000_000
+	maxClockOffset         = time.Second // the audit tells time to the second
+	minCertificateValidity = 14 * day    // those that renew themselves have done so long before
+	backupAgeMax           = 7 * day
 )
 
-func disk(f *facts) finding {
-	c, full := about("disk", "磁盘空间", "Disk space"), percent(f.used, f.used+f.free)
+func checkDisk(f *facts) finding {
+	c, full := newFinding("disk", "磁盘空间", "Disk space"), percent(f.used, f.used+f.free)
 	if f.used+f.free == 0 {
-		return c.unseen("无法读取 %s 所在的卷", "the volume of %s cannot be read", f.dir).otherwise("用 df 查看", "look with df")
+		return c.unknown("无法读取 %s 所在的卷", "the volume of %s cannot be read", f.dir).withAdvice("用 df 查看", "look with df")
 	}
-	return c.holds(full < diskPercentMax && f.free >= diskFreeMin, "已用 %.0f%%，剩余 %.1f GB", "%.0f%% used, %.1f GB free", full, float64(f.free)/(1<<30)).
-		otherwise("扩容，或调低 store.quota、history.quota、evidence.bytes", "enlarge the volume, or lower store.quota, history.quota and evidence.bytes")
+	return c.metIf(full < diskPercentMax && f.free >= diskFreeMin, "已用 %.0f%%，剩余 %.1f GB", "%.0f%% used, %.1f GB free", full, float64(f.free)/(1<<30)).
+		withAdvice("扩容，或调低 store.quota、history.quota、evidence.bytes", "enlarge the volume, or lower store.quota, history.quota and evidence.bytes")
 }
 
-func ntp(f *facts) finding {
-	c := about("ntp", "对时服务", "Time service")
+func checkNTP(f *facts) finding {
+	c := newFinding("ntp", "对时服务", "Time service")
 	switch {
 	case !f.ntpKnown:
-		c = c.unseen("无法从内核获知对时状态", "the kernel does not tell whether its clock is kept")
+		c = c.unknown("无法从内核获知对时状态", "the kernel does not tell whether its clock is kept")
 	case f.synced:
-		c = c.holds(true, "内核时钟已同步，误差不超过 %v", "the kernel's clock is kept, to within %v", f.clockError.Round(time.Millisecond))
+		c = c.metIf(true, "内核时钟已同步，误差不超过 %v", "the kernel's clock is kept, to within %v", f.clockError.Round(time.Millisecond))
 	default:
-		c = c.lacks("未运行对时服务", "no service keeps the kernel's clock")
+		c = c.missing("未运行对时服务", "no service keeps the kernel's clock")
 	}
-	return c.otherwise("将 chrony 指向政务网授时服务器，用 chronyc tracking 核对", "point chrony at the network's time server; check with: chronyc tracking")
+	return c.withAdvice("将 chrony 指向政务网授时服务器，用 chronyc tracking 核对", "point chrony at the network's time server; check with: chronyc tracking")
 }
 
-func clock(f *facts) finding {
-	c := about("clock", "时钟偏差", "Clock offset")
-	if jumped, some := f.unhealthy(c, func(name string) bool { return name == "clock jump" }); some {
-		return jumped.otherwise("校正时钟；如果时钟无误，运行 fengsui clock confirm", "correct the clock; if it is right, run fengsui clock confirm")
+func checkClockOffset(f *facts) finding {
+	c := newFinding("clock", "时钟偏差", "Clock offset")
+	if jumped, found := f.unhealthy(c, func(name string) bool { return name == "clock jump" }); found {
+		return jumped.withAdvice("校正时钟；如果时钟无误，运行 fengsui clock confirm", "correct the clock; if it is right, run fengsui clock confirm")
 	}
 	var offsets []time.Duration
 	for _, n := range f.nodes[1:] {
@@ -57,22 +57,22 @@ func clock(f *facts) finding {
 		offsets = append(offsets, f.ParentOffset.Abs())
 	}
 	if len(offsets) == 0 {
-		return c.unseen("无上级或其他节点可供比对", "there is no parent or other node to compare with").otherwise("与授时服务器比对", "compare it with the time server")
+		return c.unknown("无上级或其他节点可供比对", "there is no parent or other node to compare with").withAdvice("与授时服务器比对", "compare it with the time server")
 	}
 	worst := slices.Max(offsets)
-	return c.holds(worst <= offsetMax, "已比对 %d 个时钟，最大偏差 %v", "clocks compared: %d; at most %v apart", len(offsets), worst.Round(time.Millisecond)).
-		otherwise("各节点与上级使用同一授时源", "give all nodes and the parent the same source of time")
+	return c.metIf(worst <= maxClockOffset, "已比对 %d 个时钟，最大偏差 %v", "clocks compared: %d; at most %v apart", len(offsets), worst.Round(time.Millisecond)).
+		withAdvice("各节点与上级使用同一授时源", "give all nodes and the parent the same source of time")
 }
 
-func buffers(f *facts) finding {
-	c := about("buffers", "UDP 缓冲区", "UDP buffers").holds(min(f.rmem, f.wmem) >= bufferMin, "接收 %d kB，发送 %d kB", "%d kB to receive, %d kB to send", f.rmem/1000, f.wmem/1000)
+func checkUDPBuffers(f *facts) finding {
+	c := newFinding("buffers", "UDP 缓冲区", "UDP buffers").metIf(min(f.rmem, f.wmem) >= bufferMin, "接收 %d kB，发送 %d kB", "%d kB to receive, %d kB to send", f.rmem/1000, f.wmem/1000)
 	if f.rmem == 0 {
-		c = c.unseen("无法读取内核的上限", "the kernel's limits cannot be read from here")
+		c = c.unknown("无法读取内核的上限", "the kernel's limits cannot be read from here")
 	}
-	return c.otherwise("在宿主机上执行 %s", "on the host: %s", "sysctl -w net.core.rmem_max=8388608 net.core.wmem_max=8388608")
+	return c.withAdvice("在宿主机上执行 %s", "on the host: %s", "sysctl -w net.core.rmem_max=8388608 net.core.wmem_max=8388608")
 }
 
-func rights(f *facts) finding {
+func checkPrivileges(f *facts) finding {
 	var lacking []string
 	captures := slices.ContainsFunc(f.config.Capture, func(c config.Capture) bool { return c.Interface != "" }) ||
 		slices.ContainsFunc(f.Status.Capture, func(c api.CaptureStatus) bool { return c.Kind == "interface" && c.Error != "" }) // added since
@@ -82,127 +82,127 @@ func rights(f *facts) finding {
 	if f.capabilities&capNetAdmin == 0 && f.config.Enforce.Mode != config.EnforceOff {
 		lacking = append(lacking, "CAP_NET_ADMIN")
 	}
-	c := about("rights", "进程权限", "Process privileges")
+	c := newFinding("rights", "进程权限", "Process privileges")
 	switch names := strings.Join(lacking, " "); {
 	case names != "":
-		return c.lacks("进程缺少配置所需的 %s", "the configuration needs %s, which the process lacks", names).
-			otherwise("在 systemd 单元中添加 AmbientCapabilities=%s", "add to the systemd unit: AmbientCapabilities=%s", names)
+		return c.missing("进程缺少配置所需的 %s", "the configuration needs %s, which the process lacks", names).
+			withAdvice("在 systemd 单元中添加 AmbientCapabilities=%s", "add to the systemd unit: AmbientCapabilities=%s", names)
 	case f.root:
-		return c.lacks("以 root 运行", "it runs as root").
-			otherwise("改用专用账号；抓包需 CAP_NET_RAW，封禁需 CAP_NET_ADMIN", "give it a user of its own, with CAP_NET_RAW to capture and CAP_NET_ADMIN to block")
+		return c.missing("以 root 运行", "it runs as root").
+			withAdvice("改用专用账号；抓包需 CAP_NET_RAW，封禁需 CAP_NET_ADMIN", "give it a user of its own, with CAP_NET_RAW to capture and CAP_NET_ADMIN to block")
 	}
-	return c.holds(true, "非 root 运行，具备配置所需的权限", "not root, and has what the configuration needs")
+	return c.metIf(true, "非 root 运行，具备配置所需的权限", "not root, and has what the configuration needs")
 }
 
-func files(f *facts) finding {
-	c := about("files", "文件权限", "File modes")
-	if f.exposed != "" {
-		return c.lacks("其他账号可访问 %s", "other users have access to %s", f.exposed).otherwise("执行 chmod go= %s", "chmod go= %s", f.exposed)
+func checkFileModes(f *facts) finding {
+	c := newFinding("files", "文件权限", "File modes")
+	if f.exposedPath != "" {
+		return c.missing("其他账号可访问 %s", "other users have access to %s", f.exposedPath).withAdvice("执行 chmod go= %s", "chmod go= %s", f.exposedPath)
 	}
-	return c.holds(true, "数据目录和密钥仅属主可读", "only their owner reads the data directory and the keys")
+	return c.metIf(true, "数据目录和密钥仅属主可读", "only their owner reads the data directory and the keys")
 }
 
-func volume(f *facts) finding {
-	c := about("volume", "卷加密", "Volume encryption")
+func checkVolumeEncryption(f *facts) finding {
+	c := newFinding("volume", "卷加密", "Volume encryption")
 	switch {
 	case f.encrypted:
-		return c.holds(true, "%s 在 dm-crypt 之上", "%s lies on dm-crypt", f.volume)
+		return c.metIf(true, "%s 在 dm-crypt 之上", "%s lies on dm-crypt", f.volume)
 	case f.volume == "":
-		c = c.unseen("未找到数据目录所在的块设备", "no block device is to be seen below the data directory")
+		c = c.unknown("未找到数据目录所在的块设备", "no block device is to be seen below the data directory")
 	default:
-		c = c.lacks("%s 不在 dm-crypt 之上，事件库中未加密的字段为明文", "%s is not on dm-crypt: unencrypted fields of the event store are in clear text", f.volume)
+		c = c.missing("%s 不在 dm-crypt 之上，事件库中未加密的字段为明文", "%s is not on dm-crypt: unencrypted fields of the event store are in clear text", f.volume)
 	}
-	return c.otherwise("将数据目录置于 LUKS 卷（sm4-xts-plain64），或出示存储层加密的证明",
+	return c.withAdvice("将数据目录置于 LUKS 卷（sm4-xts-plain64），或出示存储层加密的证明",
 		"put the data directory on LUKS (sm4-xts-plain64), or show that the storage below encrypts")
 }
 
-func certificates(f *facts) finding {
+func checkCertificates(f *facts) finding {
 	first := slices.MinFunc(f.Certificates, func(a, b api.Expiry) int { return a.Until.Compare(b.Until) })
 	left := first.Until.Sub(f.now)
 	zh := map[string]string{"node": "节点", "site": "站点", "root": "根", "console": "登录网站"}[first.Kind]
-	c := about("certificates", "证书", "Certificates").
-		holds(left >= certificateMin, "%[1]s证书最先到期，剩余 %[3]d 天", "the %[2]s certificate ends first, in %[3]d days", zh, first.Kind, int(left/day))
+	c := newFinding("certificates", "证书", "Certificates").
+		metIf(left >= minCertificateValidity, "%[1]s证书最先到期，剩余 %[3]d 天", "the %[2]s certificate ends first, in %[3]d days", zh, first.Kind, int(left/day))
 	switch first.Kind {
 	case "console":
-		return c.otherwise("更换 console.certificate 指向的文件", "replace the file that console.certificate names")
+		return c.withAdvice("更换 console.certificate 指向的文件", "replace the file that console.certificate names")
 	case "root":
-		return c.otherwise("在最上级站点执行 fengsui site renew-root", "at the topmost site: fengsui site renew-root")
+		return c.withAdvice("在最上级站点执行 fengsui site renew-root", "at the topmost site: fengsui site renew-root")
 	}
-	return c.otherwise("自动续期未完成：检查时钟、上联链路和节点日志", "it should have renewed itself: look at the clock, the link to the parent and the node's log")
+	return c.withAdvice("自动续期未完成：检查时钟、上联链路和节点日志", "it should have renewed itself: look at the clock, the link to the parent and the node's log")
 }
 
-func links(f *facts) finding {
-	c := about("links", "级联链路", "Links")
+func checkLinks(f *facts) finding {
+	c := newFinding("links", "级联链路", "Links")
 	if p := f.Status.Parent; p != nil && p.Advice != nil {
-		return c.lacks("与上级 %s 的链路未建立：%s", "no link to the parent %s: %s", p.Site, errors.New(p.Error)).otherwise("%[1]s", "%[2]s", p.Advice.ZH, p.Advice.EN)
+		return c.missing("与上级 %s 的链路未建立：%s", "no link to the parent %s: %s", p.Site, errors.New(p.Error)).withAdvice("%[1]s", "%[2]s", p.Advice.ZH, p.Advice.EN)
 	}
 	if p := f.Status.Parent; p != nil && p.Holder == f.Status.Node && !p.Connected {
-		return c.lacks("无法连接上级 %s：%s", "the parent %s is not reached: %s", p.Site, errors.New(cmp.Or(p.Error, "–"))).
-			otherwise("放行到 %s 的 UDP，路径 MTU 不小于 1280；复联前记录留在本地", "let UDP out to %s, with a path MTU of 1280 or more; records wait here meanwhile", strings.Join(p.Addrs, ", "))
+		return c.missing("无法连接上级 %s：%s", "the parent %s is not reached: %s", p.Site, errors.New(cmp.Or(p.Error, "–"))).
+			withAdvice("放行到 %s 的 UDP，路径 MTU 不小于 1280；复联前记录留在本地", "let UDP out to %s, with a path MTU of 1280 or more; records wait here meanwhile", strings.Join(p.Addrs, ", "))
 	}
-	var away []string
+	var offline []string
 	for _, child := range f.Tree.Children {
 		if child.Link != "online" {
-			away = append(away, child.Site)
+			offline = append(offline, child.Site)
 		}
 	}
-	if len(away) > 0 {
-		return c.lacks("下级失联：%s", "children offline: %s", strings.Join(away, ", ")).otherwise("在该站点执行 fengsui node doctor", "run fengsui node doctor there")
+	if len(offline) > 0 {
+		return c.missing("下级失联：%s", "children offline: %s", strings.Join(offline, ", ")).withAdvice("在该站点执行 fengsui node doctor", "run fengsui node doctor there")
 	}
 	if p := f.Status.Parent; p != nil && !p.Connected {
-		return c.unseen("上联链路由主节点保持", "the site's leader holds the link to the parent").otherwise("请在主节点上复查", "run the doctor on the leader too")
+		return c.unknown("上联链路由主节点保持", "the site's leader holds the link to the parent").withAdvice("请在主节点上复查", "run the doctor on the leader too")
 	}
-	return c.holds(true, "链路均正常，%d 个下级在线", "no link is down; children online: %d", len(f.Tree.Children))
+	return c.metIf(true, "链路均正常，%d 个下级在线", "no link is down; children online: %d", len(f.Tree.Children))
 }
 
-func quorum(f *facts) finding {
+func checkQuorum(f *facts) finding {
 	all := f.Status.Cluster.Nodes
 	alive := count(all, func(n api.NodeStatus) bool { return n.Alive })
-	c := about("nodes", "站点节点", "Nodes of the site").holds(alive == len(all), "%d / %d 个节点在线", "%d of %d are online", alive, len(all))
+	c := newFinding("nodes", "站点节点", "Nodes of the site").metIf(alive == len(all), "%d / %d 个节点在线", "%d of %d are online", alive, len(all))
 	if 2*count(all, func(n api.NodeStatus) bool { return n.Voter && n.Alive }) <= count(all, func(n api.NodeStatus) bool { return n.Voter }) {
-		return c.otherwise("已不足多数：启动缺少的节点；如果它们已无法恢复，停止本节点并执行 fengsui node recover", "that is no majority: "+api.QuorumAdvice)
+		return c.withAdvice("已不足多数：启动缺少的节点；如果它们已无法恢复，停止本节点并执行 fengsui node recover", "that is no majority: "+api.QuorumAdvice)
 	}
-	return c.otherwise("启动离线节点；无法恢复的用 fengsui node replace 替换", "start those that are missing; for one that is lost: fengsui node replace")
+	return c.withAdvice("启动离线节点；无法恢复的用 fengsui node replace 替换", "start those that are missing; for one that is lost: fengsui node replace")
 }
 
 // unhealthy makes c name every chosen health check that is not ok, so that one fault does not hide another.
-func (f *facts) unhealthy(c finding, chosen func(name string) bool) (_ finding, some bool) {
+func (f *facts) unhealthy(c finding, chosen func(name string) bool) (_ finding, found bool) {
 	var zh, en []string
 	for _, h := range f.Health.Checks {
 		if h.Status != "ok" && chosen(h.Name) {
-			fault := say("%[1]s：%[3]s", "%[2]s: %[3]s", sitehealth.Title(h.Name).ZH, h.Name, errors.New(h.Detail))
+			fault := wordingf("%[1]s：%[3]s", "%[2]s: %[3]s", sitehealth.Title(h.Name).ZH, h.Name, errors.New(h.Detail))
 			zh, en = append(zh, fault.ZH), append(en, fault.EN)
 		}
 	}
 	c.State, c.Evidence = api.Missing, api.Wording{ZH: strings.Join(zh, "；"), EN: strings.Join(en, "; ")}
-	return c.otherwise("查看 fengsui node status 和节点日志", "see fengsui node status and the node's log"), len(en) > 0
+	return c.withAdvice("查看 fengsui node status 和节点日志", "see fengsui node status and the node's log"), len(en) > 0
 }
 
-func parts(f *facts) finding {
-	c := about("parts", "运行自检", "Self-monitoring")
+func checkHealth(f *facts) finding {
+	c := newFinding("parts", "运行自检", "Self-monitoring")
 	ownFindings := []string{"parent", "disk", "clock", "clock jump", "certificate", "sites", "damage"}
-	if unhealthy, some := f.unhealthy(c, func(name string) bool { return !slices.Contains(ownFindings, name) }); some {
+	if unhealthy, found := f.unhealthy(c, func(name string) bool { return !slices.Contains(ownFindings, name) }); found {
 		return unhealthy
 	}
-	return c.holds(true, "%d 项自检在运行；处理器 %.0f%%，内存 %.0f%%", "%d checks run; processors %.0f%%, memory %.0f%%", len(f.Health.Checks), f.nodes[0].CPU, f.nodes[0].Memory)
+	return c.metIf(true, "%d 项自检在运行；处理器 %.0f%%，内存 %.0f%%", "%d checks run; processors %.0f%%, memory %.0f%%", len(f.Health.Checks), f.nodes[0].CPU, f.nodes[0].Memory)
 }
 
-func backups(f *facts) finding {
+func checkBackups(f *facts) finding {
 	last := slices.MaxFunc(f.nodes, func(a, b api.Vitals) int { return a.Backup.Compare(b.Backup) })
-	c := about("backup", "备份", "Backup").holds(f.now.Sub(last.Backup) <= backupAgeMax, "上次 %s，由 %s 备份", "the last was at %s, by %s", minute(last.Backup), last.Node)
+	c := newFinding("backup", "备份", "Backup").metIf(f.now.Sub(last.Backup) <= backupAgeMax, "上次 %s，由 %s 备份", "the last was at %s, by %s", formatMinute(last.Backup), last.Node)
 	if last.Backup.IsZero() {
-		c = c.lacks("尚未备份", "none has been made yet")
+		c = c.missing("尚未备份", "none has been made yet")
 	}
-	return c.otherwise("将 backup.dir 设在另一块磁盘或另一台服务器，再运行 fengsui node backup", "set backup.dir to another disk or machine, and run fengsui node backup")
+	return c.withAdvice("将 backup.dir 设在另一块磁盘或另一台服务器，再运行 fengsui node backup", "set backup.dir to another disk or machine, and run fengsui node backup")
 }
 
-func redundancy(f *facts) finding {
+func checkRedundancy(f *facts) finding {
 	voters := count(f.Status.Cluster.Nodes, func(n api.NodeStatus) bool { return n.Voter })
 	alive := count(f.Status.Cluster.Nodes, func(n api.NodeStatus) bool { return n.Voter && n.Alive })
-	c, spare := about("redundancy", "热冗余", "Hot redundancy"), alive-(voters/2+1)
+	c, spare := newFinding("redundancy", "热冗余", "Hot redundancy"), alive-(voters/2+1)
 	if spare > 0 {
-		return c.holds(true, "%d 个节点在线，可容忍 %d 个故障", "%d nodes are online, and %d may fail", alive, spare)
+		return c.metIf(true, "%d 个节点在线，可容忍 %d 个故障", "%d nodes are online, and %d may fail", alive, spare)
 	}
-	return c.lacks("仅 %d 个节点在线，无法容忍节点故障", "nodes online: %d, and none may fail", alive).
-		otherwise("用 fengsui node invite 增加到三个节点", "bring the site to three nodes: fengsui node invite")
+	return c.missing("仅 %d 个节点在线，无法容忍节点故障", "nodes online: %d, and none may fail", alive).
+		withAdvice("用 fengsui node invite 增加到三个节点", "bring the site to three nodes: fengsui node invite")
 }

@@ -8,136 +8,136 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// active lists the accounts that are not stopped. Visitors from above are inspected at home.
-func (f *facts) active() []user.Account {
+// activeAccounts lists the accounts that are not stopped. Visitors from above are inspected at home.
+func (f *facts) activeAccounts() []user.Account {
 	return slices.DeleteFunc(slices.Clone(f.Accounts), func(a user.Account) bool {
 		return a.Stopped != "" || a.Source == user.SourceAbove || !a.Until.IsZero() && a.Until.Before(f.now)
 	})
 }
 
-func accounts(f *facts) finding {
-	n := len(f.active())
-	return about("accounts", "一人一号，按角色授权", "Accounts with roles").
-		holds(n > 0, "%d 个账号，按角色分配 %d 项权限；无内置账号", "accounts: %d, whose roles give them some of %d rights; none is built in", n, len(user.Rights())).
-		otherwise("用 fengsui user add 为每人开设账号", "give everybody an account: fengsui user add")
+func checkAccounts(f *facts) finding {
+	n := len(f.activeAccounts())
+	return newFinding("accounts", "一人一号，按角色授权", "Accounts with roles").
+		metIf(n > 0, "%d 个账号，按角色分配 %d 项权限；无内置账号", "accounts: %d, whose roles give them some of %d rights; none is built in", n, len(user.Rights())).
+		withAdvice("用 fengsui user add 为每人开设账号", "give everybody an account: fengsui user add")
 }
 
-func passwords(f *facts) finding {
+func checkPasswordRules(f *facts) finding {
 	r := f.Rules
-	return about("passwords", "口令规则", "Password rules").
-		holds(r.Length >= 8 && r.Classes >= 3 && r.PasswordDays > 0 && r.PasswordDays <= 90, "至少 %d 位、%d 类字符，有效期 %d 天", "at least %d letters of %d classes, valid for %d days", r.Length, r.Classes, r.PasswordDays).
-		otherwise("在登录规则中设为至少 8 位、3 类字符，有效期 1 到 90 天", "set the login rules to 8 letters of 3 classes or more, valid for 1 to 90 days")
+	return newFinding("passwords", "口令规则", "Password rules").
+		metIf(r.Length >= 8 && r.Classes >= 3 && r.PasswordDays > 0 && r.PasswordDays <= 90, "至少 %d 位、%d 类字符，有效期 %d 天", "at least %d letters of %d classes, valid for %d days", r.Length, r.Classes, r.PasswordDays).
+		withAdvice("在登录规则中设为至少 8 位、3 类字符，有效期 1 到 90 天", "set the login rules to 8 letters of 3 classes or more, valid for 1 to 90 days")
 }
 
-func lockout(f *facts) finding {
+func checkLockout(f *facts) finding {
 	r := f.Rules
-	return about("lockout", "失败锁定和空闲锁屏", "Lock after failures and idleness").
-		holds(r.Failures > 0 && r.Failures <= 5 && r.LockoutMinutes >= 10 && r.IdleMinutes > 0 && r.IdleMinutes <= 10,
+	return newFinding("lockout", "失败锁定和空闲锁屏", "Lock after failures and idleness").
+		metIf(r.Failures > 0 && r.Failures <= 5 && r.LockoutMinutes >= 10 && r.IdleMinutes > 0 && r.IdleMinutes <= 10,
 			"失败 %d 次锁定 %d 分钟，空闲 %d 分钟锁屏", "%d failures lock for %d minutes; a session locks after %d idle minutes", r.Failures, r.LockoutMinutes, r.IdleMinutes).
-		otherwise("在登录规则中设为最多 5 次、至少锁定 10 分钟、最多空闲 10 分钟", "set the login rules to 5 failures, 10 minutes locked and 10 idle, or stricter")
+		withAdvice("在登录规则中设为最多 5 次、至少锁定 10 分钟、最多空闲 10 分钟", "set the login rules to 5 failures, 10 minutes locked and 10 idle, or stricter")
 }
 
-func factors(f *facts) finding {
-	all := f.active()
+func checkTwoFactor(f *facts) finding {
+	all := f.activeAccounts()
 	bound := count(all, func(a user.Account) bool { return len(a.Factors) > 0 })
-	return about("factors", "双因素认证", "Two-factor authentication").holds(bound > 0 && bound == len(all), "%d / %d 人已启用双因素认证", "%d of %d people have a second factor", bound, len(all)).
-		otherwise("请其余人员完成首次登录，或停用其账号", "have the others finish their first login, or stop their accounts")
+	return newFinding("factors", "双因素认证", "Two-factor authentication").metIf(bound > 0 && bound == len(all), "%d / %d 人已启用双因素认证", "%d of %d people have a second factor", bound, len(all)).
+		withAdvice("请其余人员完成首次登录，或停用其账号", "have the others finish their first login, or stop their accounts")
 }
 
-func nationalFactors(f *facts) finding {
-	all := f.active()
-	foreign := func(x user.Factor) bool { return x.Kind != user.FactorSM3 && x.Kind != "certificate" }
-	national := count(all, func(a user.Account) bool { return len(a.Factors) > 0 && !slices.ContainsFunc(a.Factors, foreign) })
-	return about("national-factors", "鉴别使用国密算法", "Factors use SM algorithms").
-		holds(national > 0 && national == len(all), "%d / %d 人仅使用 SM3 动态口令或 SM2 证书", "%d of %d people use SM3 codes or SM2 certificates only", national, len(all)).
-		otherwise("改绑国密动态口令或 SM2 证书，并解绑其他因素", "bind an SM3 code or an SM2 certificate, and remove the other factors")
+func checkSMFactors(f *facts) finding {
+	all := f.activeAccounts()
+	isNonSM := func(x user.Factor) bool { return x.Kind != user.FactorSM3 && x.Kind != "certificate" }
+	national := count(all, func(a user.Account) bool { return len(a.Factors) > 0 && !slices.ContainsFunc(a.Factors, isNonSM) })
+	return newFinding("national-factors", "鉴别使用国密算法", "Factors use SM algorithms").
+		metIf(national > 0 && national == len(all), "%d / %d 人仅使用 SM3 动态口令或 SM2 证书", "%d of %d people use SM3 codes or SM2 certificates only", national, len(all)).
+		withAdvice("改绑国密动态口令或 SM2 证书，并解绑其他因素", "bind an SM3 code or an SM2 certificate, and remove the other factors")
 }
 
-func unused(f *facts) finding {
-	stale := count(f.active(), func(a user.Account) bool {
+func checkUnusedAccounts(f *facts) finding {
+	stale := count(f.activeAccounts(), func(a user.Account) bool {
 		return !a.Unused && f.now.Sub(a.Seen) > 90*day && f.now.Sub(a.Made) > 90*day
 	})
-	return about("unused", "多余账号", "Unused accounts").holds(stale == 0, "%d 个账号超过 90 天未使用且未锁定", "open accounts unused for over 90 days: %d", stale).
-		otherwise("用 fengsui user stop 停用这些账号", "stop them: fengsui user stop")
+	return newFinding("unused", "多余账号", "Unused accounts").metIf(stale == 0, "%d 个账号超过 90 天未使用且未锁定", "open accounts unused for over 90 days: %d", stale).
+		withAdvice("用 fengsui user stop 停用这些账号", "stop them: fengsui user stop")
 }
 
-func office(role user.Role, zh, en string) check {
+func checkRoleAssigned(role user.Role, zh, en string) check {
 	return func(f *facts) finding {
-		c := about(string(role), zh, en)
-		if n := count(f.active(), func(a user.Account) bool { return slices.Contains(a.Roles, role) }); n > 0 {
-			return c.holds(true, "%[1]s %[3]d 人", "%[2]s: %[3]d", zh, strings.ToLower(en), n)
+		c := newFinding(string(role), zh, en)
+		if n := count(f.activeAccounts(), func(a user.Account) bool { return slices.Contains(a.Roles, role) }); n > 0 {
+			return c.metIf(true, "%[1]s %[3]d 人", "%[2]s: %[3]d", zh, strings.ToLower(en), n)
 		}
-		return c.lacks("尚未设置%[1]s", "there is no %[2]s yet", zh, strings.ToLower(en)).otherwise("为一名用户授予 %s 角色", "give somebody the role %s", role)
+		return c.missing("尚未设置%[1]s", "there is no %[2]s yet", zh, strings.ToLower(en)).withAdvice("为一名用户授予 %s 角色", "give somebody the role %s", role)
 	}
 }
 
-// door begins a finding about the console, and is done with it at a node that has none.
-func (f *facts) door(id, zh, en string) (c finding, open bool) {
-	c = about(id, zh, en)
+// consoleFinding begins a finding about the console, and is done with it at a node that has none.
+func (f *facts) consoleFinding(id, zh, en string) (c finding, open bool) {
+	c = newFinding(id, zh, en)
 	if f.config.Console.Listen == "" {
-		return c.unseen("本节点不开放控制台", "this node has no console").otherwise("请在开放控制台的节点上复查", "run the doctor where people log in"), false
+		return c.unknown("本节点不开放控制台", "this node has no console").withAdvice("请在开放控制台的节点上复查", "run the doctor where people log in"), false
 	}
 	return c, true
 }
 
-func consoleEncrypted(f *facts) finding {
-	c, open := f.door("console", "管理通道加密", "Encrypted console")
+func checkConsoleEncryption(f *facts) finding {
+	c, open := f.consoleFinding("console", "管理通道加密", "Encrypted console")
 	switch {
 	case !open:
 		return c
 	case f.config.Console.Plain:
-		return c.lacks("控制台在本机回环地址上用明文 HTTP", "the console speaks plain HTTP on loopback").
-			otherwise("去掉 console.plain，或出示前置网关的加密配置", "remove console.plain, or show how the gateway in front encrypts")
+		return c.missing("控制台在本机回环地址上用明文 HTTP", "the console speaks plain HTTP on loopback").
+			withAdvice("去掉 console.plain，或出示前置网关的加密配置", "remove console.plain, or show how the gateway in front encrypts")
 	}
-	return c.holds(true, "控制台只接受 TLS 1.3 和 TLCP", "the console takes TLS 1.3 and TLCP only")
+	return c.metIf(true, "控制台只接受 TLS 1.3 和 TLCP", "the console takes TLS 1.3 and TLCP only")
 }
 
-func nationalBrowsers(f *facts) finding {
-	c := consoleEncrypted(f)
+func checkConsoleTLCP(f *facts) finding {
+	c := checkConsoleEncryption(f)
 	if c.State != api.Met {
 		return c
 	}
-	return about("tlcp", "管理通道使用国密算法", "Console uses SM algorithms").
-		unseen("提供 TLCP，但同一端口也接受不用国密算法的 TLS 1.3", "TLCP is offered, but so is TLS 1.3, which uses no SM algorithm").
-		otherwise("出示管理终端使用国密浏览器的抓包", "show by a capture that people's browsers use TLCP")
+	return newFinding("tlcp", "管理通道使用国密算法", "Console uses SM algorithms").
+		unknown("提供 TLCP，但同一端口也接受不用国密算法的 TLS 1.3", "TLCP is offered, but so is TLS 1.3, which uses no SM algorithm").
+		withAdvice("出示管理终端使用国密浏览器的抓包", "show by a capture that people's browsers use TLCP")
 }
 
-func clients(f *facts) finding {
-	c, open := f.door("clients", "管理地址范围", "Allowed client ranges")
+func checkConsoleClients(f *facts) finding {
+	c, open := f.consoleFinding("clients", "管理地址范围", "Allowed client ranges")
 	switch list := f.config.Console.Clients; {
 	case !open:
 		return c
 	case len(list) > 0 && !slices.ContainsFunc(list, func(p string) bool { return strings.HasSuffix(p, "/0") }):
-		return c.holds(true, "只接受 %d 个地址范围", "ranges that may connect: %d", len(list))
+		return c.metIf(true, "只接受 %d 个地址范围", "ranges that may connect: %d", len(list))
 	}
-	return c.lacks("未限定可访问控制台的地址", "who may connect to the console is not limited").otherwise("在 console.clients 中列出管理网段", "list the management networks in console.clients")
+	return c.missing("未限定可访问控制台的地址", "who may connect to the console is not limited").withAdvice("在 console.clients 中列出管理网段", "list the management networks in console.clients")
 }
 
-func audited(f *facts) finding {
+func checkAudit(f *facts) finding {
 	var lines uint64
-	for _, l := range f.Books.Streams {
+	for _, l := range f.Reconciliation.Streams {
 		if l.Origin == f.Status.Site && l.Class == "audit" {
 			lines += l.Produced
 		}
 	}
-	return about("audit", "审计随操作一同入库", "Audit is written with each command").
-		holds(lines > 0, "%d 条，均含时间、用户、类型、结果；不可关闭", "%d lines with time, person, kind and result; it cannot be switched off", lines).
-		otherwise("尚无操作记录，请在开设账号后复查", "nobody has done anything yet: look again when there are accounts")
+	return newFinding("audit", "审计随操作一同入库", "Audit is written with each command").
+		metIf(lines > 0, "%d 条，均含时间、用户、类型、结果；不可关闭", "%d lines with time, person, kind and result; it cannot be switched off", lines).
+		withAdvice("尚无操作记录，请在开设账号后复查", "nobody has done anything yet: look again when there are accounts")
 }
 
-func auditChain(f *facts) finding {
-	c := about("audit-chain", "审计记录逐条校验", "Audit verified line by line")
-	if c.At = f.proven; !f.audit.Valid {
-		return c.lacks("校验未通过：%s", "verification failed: %s", f.audit.Mismatch).otherwise("保留现场，执行 fengsui audit verify", "change nothing, and run: fengsui audit verify")
+func checkAuditChain(f *facts) finding {
+	c := newFinding("audit-chain", "审计记录逐条校验", "Audit verified line by line")
+	if c.At = f.verifiedAt; !f.audit.Valid {
+		return c.missing("校验未通过：%s", "verification failed: %s", f.audit.Mismatch).withAdvice("保留现场，执行 fengsui audit verify", "change nothing, and run: fengsui audit verify")
 	}
-	return c.holds(true, "%d 条构成 SM3 链，已逐条校验", "%d lines form an SM3 chain, each verified", f.audit.Lines)
+	return c.metIf(true, "%d 条构成 SM3 链，已逐条校验", "%d lines form an SM3 chain, each verified", f.audit.Lines)
 }
 
-func auditAnchored(f *facts) finding {
-	c := about("audit-receipt", "上级签收审计", "Audit anchored above")
+func checkAuditReceipt(f *facts) finding {
+	c := newFinding("audit-receipt", "上级签收审计", "Audit anchored above")
 	if f.Status.Parent == nil {
-		return c.unseen("最上级站点，无上级签收审计", "the topmost site has nobody to sign for its audit").
-			otherwise("定期导出审计，交另一部门保管", "export the audit regularly, and have another office keep it")
+		return c.unknown("最上级站点，无上级签收审计", "the topmost site has nobody to sign for its audit").
+			withAdvice("定期导出审计，交另一部门保管", "export the audit regularly, and have another office keep it")
 	}
 	var last api.Receipt
 	for _, r := range f.Receipts {
@@ -146,7 +146,7 @@ func auditAnchored(f *facts) finding {
 		}
 	}
 	if last.By == "" {
-		return c.lacks("上级尚未签收", "the parent has signed for none of it").otherwise("恢复上联链路", "restore the link to the parent")
+		return c.missing("上级尚未签收", "the parent has signed for none of it").withAdvice("恢复上联链路", "restore the link to the parent")
 	}
-	return c.holds(true, "%s 用 SM2 签收到第 %d 条", "%s has signed with SM2 up to line %d", last.By, last.Through)
+	return c.metIf(true, "%s 用 SM2 签收到第 %d 条", "%s has signed with SM2 up to line %d", last.By, last.Through)
 }

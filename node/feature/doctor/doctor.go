@@ -18,28 +18,28 @@ import (
 )
 
 const (
-	peerTimeout = 2 * time.Second
-	sizesEvery  = time.Minute
-	proofsEvery = 10 * time.Minute // the whole audit is read for them
+	peerTimeout          = 2 * time.Second
+	sizesCacheTTL        = time.Minute
+	verificationCacheTTL = 10 * time.Minute // the whole audit is read for them
 )
 
 // Node is what a running node tells its doctor.
 type Node struct {
-	Status       api.Status
-	Health       api.Health
-	Tree         api.TopologySite
-	Books        api.Balances
-	Receipts     []api.Receipt
-	Policies     []api.Policy
-	Accounts     []user.Account
-	Rules        user.Rules
-	Certificates []api.Expiry
-	ParentOffset *time.Duration // of the parent's clock; nil: not measured here
-	Module       string         // that holds the site's key; "": software
-	Learning     int            // scenarios in force that learn baselines
-	Assets       int            // in the site's directory
-	Incomplete   int            // of those: assets that lack one of the six attributes
-	AssetsError  error          // why the directory cannot be read
+	Status         api.Status
+	Health         api.Health
+	Tree           api.TopologySite
+	Reconciliation api.Balances
+	Receipts       []api.Receipt
+	Policies       []api.Policy
+	Accounts       []user.Account
+	Rules          user.Rules
+	Certificates   []api.Expiry
+	ParentOffset   *time.Duration // of the parent's clock; nil: not measured here
+	Module         string         // that holds the site's key; "": software
+	Learning       int            // scenarios in force that learn baselines
+	Assets         int            // in the site's directory
+	Incomplete     int            // of those: assets that lack one of the six attributes
+	AssetsError    error          // why the directory cannot be read
 
 	Areas        map[string][]string // that each probe watches
 	IntelSources int
@@ -58,7 +58,7 @@ type facts struct {
 
 // proofs take too long to be made for every look.
 type proofs struct {
-	proven     time.Time
+	verifiedAt time.Time
 	audit      api.AuditProof
 	algorithms []crosscheck.Result
 }
@@ -83,32 +83,32 @@ type Doctor struct {
 	VerifyAudit func(context.Context) (api.AuditProof, error)
 	AddSensor   func(*api.Vitals)
 
-	sizes  recent[[]api.Stored]
-	proofs recent[proofs]
+	sizes  cached[[]api.Stored]
+	proofs cached[proofs]
 
 	mu          sync.Mutex
 	busy, ticks uint64 // of the processors at the last look
 	cpu         float64
 }
 
-// recent keeps a value for a while, and lets one caller at a time make the next.
-type recent[T any] struct {
+// cached keeps a value for a while, and lets one caller at a time make the next.
+type cached[T any] struct {
 	mu    sync.Mutex
 	at    time.Time
 	value T
 }
 
-func (r *recent[T]) get(age time.Duration, fresh func() (T, error)) (T, error) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if time.Since(r.at) > age {
-		v, err := fresh()
+func (c *cached[T]) get(ttl time.Duration, compute func() (T, error)) (T, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if time.Since(c.at) > ttl {
+		v, err := compute()
 		if err != nil {
 			return v, err
 		}
-		r.at, r.value = time.Now(), v
+		c.at, c.value = time.Now(), v
 	}
-	return r.value, nil
+	return c.value, nil
 }
 
 // Vitals tells of this node's machine. The processors' share is that since the last look; at the first, since the machine's start.
@@ -131,34 +131,34 @@ func (d *Doctor) Vitals() api.Vitals {
 	return v
 }
 
-// peers asks the other nodes at once, and leaves out those that do not answer.
-func (d *Doctor) peers(ctx context.Context, nodes []api.NodeStatus) []api.Vitals {
+// peerVitals asks the other nodes at once, and leaves out those that do not answer.
+func (d *Doctor) peerVitals(ctx context.Context, nodes []api.NodeStatus) []api.Vitals {
 	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
 	defer cancel()
 	list := make([]api.Vitals, len(nodes))
-	var asking task.Group
+	var group task.Group
 	for i, n := range nodes {
 		if n.Name == d.Config.Node || !n.Alive {
 			continue
 		}
-		asking.Go(func() {
-			asked := time.Now()
+		group.Go(func() {
+			sentAt := time.Now()
 			if v, err := d.Peer(ctx, n.Name); err == nil {
-				v.Node, v.Offset = n.Name, min(v.Clock.Sub(asked), 0)+max(time.Until(v.Clock), 0) // what the way there and back cannot explain
+				v.Node, v.Offset = n.Name, min(v.Clock.Sub(sentAt), 0)+max(time.Until(v.Clock), 0) // what the way there and back cannot explain
 				list[i] = v
 			}
 		})
 	}
-	asking.Wait()
+	group.Wait()
 	return slices.DeleteFunc(list, func(v api.Vitals) bool { return v.Node == "" })
 }
 
 // Nodes returns the vitals of this node, and of those others that answer.
 func (d *Doctor) Nodes(ctx context.Context, all []api.NodeStatus) []api.Vitals {
-	return append([]api.Vitals{d.Vitals()}, d.peers(ctx, all)...)
+	return append([]api.Vitals{d.Vitals()}, d.peerVitals(ctx, all)...)
 }
 
-func (d *Doctor) gather(ctx context.Context) (*facts, error) {
+func (d *Doctor) gatherFacts(ctx context.Context) (*facts, error) {
 	n, err := d.Node(ctx)
 	if err != nil {
 		return nil, err
@@ -166,27 +166,27 @@ func (d *Doctor) gather(ctx context.Context) (*facts, error) {
 	return &facts{Node: n, machine: readMachine(d.Config.Data), now: time.Now(), config: d.Config, nodes: d.Nodes(ctx, n.Status.Cluster.Nodes)}, nil
 }
 
-// Machine is what can be said of a data directory whose node does not run.
-func Machine(dir string) []api.Finding {
-	return (&facts{machine: readMachine(dir), now: time.Now()}).find(disk, ntp, buffers, files, volume)
+// DiagnoseMachine is what can be said of a data directory whose node does not run.
+func DiagnoseMachine(dir string) []api.Finding {
+	return (&facts{machine: readMachine(dir), now: time.Now()}).runChecks(checkDisk, checkNTP, checkUDPBuffers, checkFileModes, checkVolumeEncryption)
 }
 
 // Diagnose looks at what an operator must keep in order.
 func (d *Doctor) Diagnose(ctx context.Context) (api.Diagnosis, error) {
-	f, err := d.gather(ctx)
+	f, err := d.gatherFacts(ctx)
 	if err != nil {
 		return api.Diagnosis{}, err
 	}
 	out := api.Diagnosis{
-		Findings: slices.Concat(f.find(parts, quorum, links, disk, certificates, clock, ntp, buffers, rights, files, volume, backups), f.sight(), f.sitesBelow()),
-		Nodes:    f.nodes, Certificates: f.Certificates, Backups: backup.Made(d.Config.Data), Modules: f.find(modules()...),
+		Findings: slices.Concat(f.runChecks(checkHealth, checkQuorum, checkLinks, checkDisk, checkCertificates, checkClockOffset, checkNTP, checkUDPBuffers, checkPrivileges, checkFileModes, checkVolumeEncryption, checkBackups), f.blindSpotFindings(), f.childSiteFindings()),
+		Nodes:    f.nodes, Certificates: f.Certificates, Backups: backup.Made(d.Config.Data), Modules: f.runChecks(moduleChecks()...),
 	}
-	out.Findings = append(out.Findings, f.damage()...)
-	out.Storage, err = d.sizes.get(sizesEvery, func() (list []api.Stored, _ error) {
+	out.Findings = append(out.Findings, f.damageFindings()...)
+	out.Storage, err = d.sizes.get(sizesCacheTTL, func() (list []api.Stored, _ error) {
 		for _, s := range d.Shelves {
 			stored := api.Stored{Kind: s.Kind, Days: s.Days}
 			for _, dir := range s.Dirs {
-				stored.Bytes += sizeOf(dir)
+				stored.Bytes += dirSize(dir)
 			}
 			list = append(list, stored)
 		}
@@ -197,11 +197,11 @@ func (d *Doctor) Diagnose(ctx context.Context) (api.Diagnosis, error) {
 
 // Compliance judges every clause.
 func (d *Doctor) Compliance(ctx context.Context) (api.Compliance, error) {
-	f, err := d.gather(ctx)
+	f, err := d.gatherFacts(ctx)
 	if err != nil {
 		return api.Compliance{}, err
 	}
-	f.proofs, err = d.proofs.get(proofsEvery, func() (proofs, error) {
+	f.proofs, err = d.proofs.get(verificationCacheTTL, func() (proofs, error) {
 		audit, err := d.VerifyAudit(ctx)
 		if err != nil {
 			audit = api.AuditProof{Mismatch: err.Error()}

@@ -35,13 +35,13 @@ func sound() *facts {
 	f.Learning, f.Assets, f.IntelSources = 1, 1, 1
 	f.nodes[0].Node, f.nodes[0].Captures = "n1", []api.CaptureLink{{Name: "eth1", State: api.LinkUp}}
 	f.Areas = map[string][]string{"n1/eth1": {"wan", "man", "cloud"}}
-	f.Books.Streams = []api.Balance{{Class: "audit", Produced: 1}, {Class: "alarm", Produced: 1}}
+	f.Reconciliation.Streams = []api.Balance{{Class: "audit", Produced: 1}, {Class: "alarm", Produced: 1}}
 	f.Receipts, f.Policies = []api.Receipt{{Class: "audit", By: "440000", At: now}}, []api.Policy{{Kind: "ruleset", Name: "base", Created: now}}
 	return f
 }
 
 func findings(t *testing.T, f *facts) map[string]string {
-	all := f.find(buffers)
+	all := f.runChecks(checkUDPBuffers)
 	for _, s := range f.compliance().Standards {
 		for _, c := range s.Clauses {
 			for _, x := range c.Findings {
@@ -70,7 +70,7 @@ func TestEveryFindingFollowsItsFacts(t *testing.T) {
 		"clock":            func(f *facts) { f.nodes[1].Offset = -2 * time.Second },
 		"buffers":          func(f *facts) { f.wmem = 212992 },
 		"rights":           func(f *facts) { f.config.Capture = []config.Capture{{Interface: "eth1"}} },
-		"files":            func(f *facts) { f.exposed = "node.key" },
+		"files":            func(f *facts) { f.exposedPath = "node.key" },
 		"volume":           func(f *facts) { f.encrypted = false },
 		"certificates":     func(f *facts) { f.Certificates = append(f.Certificates, api.Expiry{Kind: "console", Until: f.now}) },
 		"links":            func(f *facts) { f.Status.Parent.Connected = false },
@@ -90,7 +90,7 @@ func TestEveryFindingFollowsItsFacts(t *testing.T) {
 		"auditor":          func(f *facts) { f.Accounts[2].Roles = nil },
 		"console":          func(f *facts) { f.config.Console.Plain = true },
 		"clients":          func(f *facts) { f.config.Console.Clients = []string{"0.0.0.0/0"} },
-		"audit":            func(f *facts) { f.Books.Streams[0].Origin = "440106" },
+		"audit":            func(f *facts) { f.Reconciliation.Streams[0].Origin = "440106" },
 		"audit-chain":      func(f *facts) { f.audit.Valid = false },
 		"audit-receipt":    func(f *facts) { f.Receipts = nil },
 		"algorithms":       func(f *facts) { f.algorithms[0].Err = errors.New("differs") },
@@ -103,7 +103,7 @@ func TestEveryFindingFollowsItsFacts(t *testing.T) {
 		"baselines":        func(f *facts) { f.Learning = 0 },
 		"assets":           func(f *facts) { f.Assets = 0 },
 		"asset-attributes": func(f *facts) { f.Incomplete = 1 },
-		"alerts":           func(f *facts) { f.Books.Streams = nil },
+		"alerts":           func(f *facts) { f.Reconciliation.Streams = nil },
 		"collection":       func(f *facts) { f.Status.Inputs = nil },
 		"policies":         func(f *facts) { f.Policies[0].States = map[string]int{"refused": 1} },
 		"fresh-rules":      func(f *facts) { f.now = f.now.Add(32 * day) },
@@ -135,7 +135,7 @@ func TestOneUnhealthyCheckHidesNoOther(t *testing.T) {
 		{Name: "evidence", Status: "degraded", Detail: "full"},
 	}
 	for want, found := range map[string]finding{
-		"shelves: nearly full; capture: no carrier; evidence: full": parts(f),
+		"shelves: nearly full; capture: no carrier; evidence: full": checkHealth(f),
 		"shelves: nearly full; evidence: full":                      storageModule(f),
 	} {
 		if found.State != api.Missing || found.Evidence.EN != want {

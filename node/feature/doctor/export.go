@@ -20,7 +20,7 @@ import (
 )
 
 //go:embed report.html
-var page string
+var reportTemplate string
 
 // report is a file for the inspector, in one language.
 type report struct {
@@ -36,7 +36,7 @@ type section struct {
 
 // Verdict is the word for a state.
 func Verdict(state string) api.Wording {
-	return map[string]api.Wording{api.Met: say("有证据", "met"), api.Unknown: say("需现场核查", "unknown"), api.Missing: say("缺失", "MISSING")}[state]
+	return map[string]api.Wording{api.Met: wordingf("有证据", "met"), api.Unknown: wordingf("需现场核查", "unknown"), api.Missing: wordingf("缺失", "MISSING")}[state]
 }
 
 // Sum counts the clauses of a standard, and names those that keys in software cannot meet.
@@ -48,21 +48,21 @@ func Sum(s api.Standard) api.Wording {
 			hardware = append(hardware, c.Number)
 		}
 	}
-	sum := say("%d 条：%d 条有证据，%d 条缺失，%d 条需现场核查。", "%d clauses: %d met, %d missing, %d to be seen on site.",
+	sum := wordingf("%d 条：%d 条有证据，%d 条缺失，%d 条需现场核查。", "%d clauses: %d met, %d missing, %d to be seen on site.",
 		len(s.Clauses), states[api.Met], states[api.Missing], states[api.Unknown])
 	if len(hardware) == 0 {
 		return sum
 	}
-	return say("%[1]s软件密钥无法满足：%[3]s。", "%[2]s Keys in software do not meet: %[3]s.", sum.ZH, sum.EN, strings.Join(hardware, "; "))
+	return wordingf("%[1]s软件密钥无法满足：%[3]s。", "%[2]s Keys in software do not meet: %[3]s.", sum.ZH, sum.EN, strings.Join(hardware, "; "))
 }
 
 func reportOf(c api.Compliance, standard, language string) report {
 	r := report{
 		Language: language,
-		Title:    say("合规自查：%s（%s）", "Self-inspection of %s (%s)", c.Name, c.Site).In(language),
-		Note: say("节点 %s，版本 %s，北京时间 %s。这是系统的自查，不是测评结论；要求为摘要，以标准原文为准。",
-			"Node %s, version %s, %s Beijing time. This is the system's own view, not an assessment; demands are given in short.", c.Node, c.Version, minute(c.At)).In(language),
-		Header: strings.Split(say("条款,要求,结论,证据,整改建议,核对时间", "Clause,Requirement,State,Evidence,Remediation,Checked").In(language), ","),
+		Title:    wordingf("合规自查：%s（%s）", "Self-inspection of %s (%s)", c.Name, c.Site).In(language),
+		Note: wordingf("节点 %s，版本 %s，北京时间 %s。这是系统的自查，不是测评结论；要求为摘要，以标准原文为准。",
+			"Node %s, version %s, %s Beijing time. This is the system's own view, not an assessment; demands are given in short.", c.Node, c.Version, formatMinute(c.At)).In(language),
+		Header: strings.Split(wordingf("条款,要求,结论,证据,整改建议,核对时间", "Clause,Requirement,State,Evidence,Remediation,Checked").In(language), ","),
 	}
 	for _, s := range c.Standards {
 		if standard != "" && s.ID != standard {
@@ -76,7 +76,7 @@ func reportOf(c api.Compliance, standard, language string) report {
 				advice += f.Advice.In(language) + "\n"
 			}
 			part.Rows = append(part.Rows, []string{
-				c.Number, c.Demand.In(language), Verdict(c.State).In(language), strings.TrimSpace(evidence), strings.TrimSpace(advice), minute(c.Findings[0].At),
+				c.Number, c.Demand.In(language), Verdict(c.State).In(language), strings.TrimSpace(evidence), strings.TrimSpace(advice), formatMinute(c.Findings[0].At),
 			})
 		}
 		r.Sections = append(r.Sections, part)
@@ -86,7 +86,7 @@ func reportOf(c api.Compliance, standard, language string) report {
 
 func (r report) write(to *bytes.Buffer, format string) error {
 	if format == "html" {
-		t, err := template.New("report").Parse(page)
+		t, err := template.New("report").Parse(reportTemplate)
 		if err != nil {
 			return err
 		}
@@ -110,31 +110,33 @@ func (d *Doctor) Export(ctx context.Context, r api.ComplianceRequest) (api.Compl
 		return api.ComplianceFile{}, fmt.Errorf("write the report: %w", err)
 	}
 	text, err := sign(file.String(), c.At, d.Signer)
-	return api.ComplianceFile{Name: fmt.Sprintf("compliance-%s-%.10s.%s", c.Site, minute(c.At), r.Format), Text: text}, err
+	return api.ComplianceFile{Name: fmt.Sprintf("compliance-%s-%.10s.%s", c.Site, formatMinute(c.At), r.Format), Text: text}, err
 }
 
 // The signature is the last line of the very file that people read: a comment in HTML, a cell in a table.
 const (
-	label     = gmcrypto.Label("fengsui compliance report v1")
-	sealStart = "<!-- fengsui SM2 signature "
-	sealEnd   = " -->\n"
+	label           = gmcrypto.Label("fengsui compliance report v1")
+	signaturePrefix = "<!-- fengsui SM2 signature "
+	signatureSuffix = " -->\n"
 )
 
-type seal struct {
+type signatureBlock struct {
 	At        int64    `json:"at"`
 	Chain     [][]byte `json:"chain"`
 	Signature []byte   `json:"signature"`
 }
 
-func (s seal) covers(text string) []byte { return fmt.Appendf(nil, "%d\n%s", s.At, text) }
+func (s signatureBlock) signedBytes(text string) []byte {
+	return fmt.Appendf(nil, "%d\n%s", s.At, text)
+}
 
-func sign(text string, at time.Time, by journal.Signer) (_ string, err error) {
-	s := seal{At: at.Unix(), Chain: by.Chain()}
-	if s.Signature, err = by.Sign(label, s.covers(text)); err != nil {
+func sign(text string, at time.Time, signer journal.Signer) (_ string, err error) {
+	s := signatureBlock{At: at.Unix(), Chain: signer.Chain()}
+	if s.Signature, err = signer.Sign(label, s.signedBytes(text)); err != nil {
 		return "", fmt.Errorf("sign the report: %w", err)
 	}
 	b, err := json.Marshal(s)
-	return text + sealStart + base64.StdEncoding.EncodeToString(b) + sealEnd, err
+	return text + signaturePrefix + base64.StdEncoding.EncodeToString(b) + signatureSuffix, err
 }
 
 // Signature says who has signed a report. It is worth what the root is: compare that with the one the province tells.
@@ -146,12 +148,12 @@ type Signature struct {
 
 // Verify checks an exported report. It needs no node.
 func Verify(file string) (Signature, error) {
-	at := strings.LastIndex(file, sealStart)
+	at := strings.LastIndex(file, signaturePrefix)
 	if at < 0 {
 		return Signature{}, errors.New("the file has no signature")
 	}
-	var s seal
-	b, err := base64.StdEncoding.DecodeString(strings.TrimSuffix(file[at+len(sealStart):], sealEnd))
+	var s signatureBlock
+	b, err := base64.StdEncoding.DecodeString(strings.TrimSuffix(file[at+len(signaturePrefix):], signatureSuffix))
 	if err != nil || json.Unmarshal(b, &s) != nil || len(s.Chain) == 0 {
 		return Signature{}, errors.New("the signature is damaged, or something follows it")
 	}
@@ -166,7 +168,7 @@ func Verify(file string) (Signature, error) {
 	if err != nil {
 		return Signature{}, fmt.Errorf("the signer's certificates: %w", err)
 	}
-	if peer.Role != identity.RoleSite || peer.Key.Verify(label, s.covers(file[:at]), s.Signature) != nil {
+	if peer.Role != identity.RoleSite || peer.Key.Verify(label, s.signedBytes(file[:at]), s.Signature) != nil {
 		return Signature{}, fmt.Errorf("the file is not what %s has signed", peer.Site)
 	}
 	return Signature{peer.Site, signed, root.Fingerprint()}, nil

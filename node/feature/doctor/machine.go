@@ -17,7 +17,7 @@ type machine struct {
 	used, free   uint64 // of the volume of dir
 	volume       string // its block device; "": none is to be seen
 	encrypted    bool
-	exposed      string // what of dir others may read
+	exposedPath  string // what of dir others may read
 	keyEncrypted bool
 
 	ntpKnown, synced bool
@@ -36,12 +36,12 @@ const (
 
 func readMachine(dir string) machine {
 	system := os.DirFS("/")
-	m := machine{dir: dir, root: os.Geteuid() == 0, exposed: exposed(dir)}
-	m.rmem, m.wmem = number(content(system, "proc/sys/net/core/rmem_max"), 10), number(content(system, "proc/sys/net/core/wmem_max"), 10)
-	m.capabilities = number(field(content(system, "proc/self/status"), "CapEff:"), 16)
-	m.keyEncrypted = strings.Contains(content(os.DirFS(dir), "node.key"), "ENCRYPTED PRIVATE KEY")
+	m := machine{dir: dir, root: os.Geteuid() == 0, exposedPath: exposed(dir)}
+	m.rmem, m.wmem = parseUint(readTrimmed(system, "proc/sys/net/core/rmem_max"), 10), parseUint(readTrimmed(system, "proc/sys/net/core/wmem_max"), 10)
+	m.capabilities = parseUint(wordAfter(readTrimmed(system, "proc/self/status"), "CapEff:"), 16)
+	m.keyEncrypted = strings.Contains(readTrimmed(os.DirFS(dir), "node.key"), "ENCRYPTED PRIVATE KEY")
 	if device := m.askKernel(); device != "" {
-		m.volume = field(content(system, device+"/uevent"), "DEVNAME=")
+		m.volume = wordAfter(readTrimmed(system, device+"/uevent"), "DEVNAME=")
 		m.encrypted = encrypted(system, device)
 	}
 	return m
@@ -49,7 +49,7 @@ func readMachine(dir string) machine {
 
 // encrypted tells whether a block device is dm-crypt, or lies on nothing else, as a logical volume on LUKS does.
 func encrypted(system fs.FS, device string) bool {
-	if uuid := content(system, device+"/dm/uuid"); strings.HasPrefix(uuid, "CRYPT-LUKS") || strings.HasPrefix(uuid, "CRYPT-PLAIN") {
+	if uuid := readTrimmed(system, device+"/dm/uuid"); strings.HasPrefix(uuid, "CRYPT-LUKS") || strings.HasPrefix(uuid, "CRYPT-PLAIN") {
 		return true
 	}
 	below, _ := fs.ReadDir(system, device+"/slaves") // a disk has none
@@ -69,28 +69,28 @@ func exposed(dir string) string {
 // processorTicks reads the first line of /proc/stat.
 func processorTicks(system fs.FS) (busy, all uint64) {
 	const idle, iowait, steal = 4, 5, 8
-	first, _, _ := strings.Cut(content(system, "proc/stat"), "\n")
+	first, _, _ := strings.Cut(readTrimmed(system, "proc/stat"), "\n")
 	columns := strings.Fields(first)
 	for i := 1; i < min(len(columns), steal+1); i++ {
-		if all += number(columns[i], 10); i != idle && i != iowait {
-			busy += number(columns[i], 10)
+		if all += parseUint(columns[i], 10); i != idle && i != iowait {
+			busy += parseUint(columns[i], 10)
 		}
 	}
 	return busy, all
 }
 
 func memoryInUse(system fs.FS) float64 {
-	info := content(system, "proc/meminfo")
-	total := number(field(info, "MemTotal:"), 10)
-	return percent(total-min(total, number(field(info, "MemAvailable:"), 10)), total)
+	info := readTrimmed(system, "proc/meminfo")
+	total := parseUint(wordAfter(info, "MemTotal:"), 10)
+	return percent(total-min(total, parseUint(wordAfter(info, "MemAvailable:"), 10)), total)
 }
 
-// sizeOf passes over what vanishes or cannot be read meanwhile.
-func sizeOf(dir string) (size uint64) {
+// dirSize passes over what vanishes or cannot be read meanwhile.
+func dirSize(dir string) (size uint64) {
 	entries, _ := os.ReadDir(dir)
 	for _, e := range entries {
 		if e.IsDir() {
-			size += sizeOf(filepath.Join(dir, e.Name()))
+			size += dirSize(filepath.Join(dir, e.Name()))
 		} else if info, err := e.Info(); err == nil {
 			size += allocated(info)
 		}
@@ -98,13 +98,13 @@ func sizeOf(dir string) (size uint64) {
 	return size
 }
 
-func content(system fs.FS, name string) string {
+func readTrimmed(system fs.FS, name string) string {
 	b, _ := fs.ReadFile(system, name) // containers and other systems lack some
 	return strings.TrimSpace(string(b))
 }
 
-// field is the word behind a label.
-func field(text, label string) string {
+// wordAfter is the word behind a label.
+func wordAfter(text, label string) string {
 	_, rest, _ := strings.Cut(text, label)
 	if words := strings.Fields(rest); len(words) > 0 {
 		return words[0]
@@ -112,7 +112,7 @@ func field(text, label string) string {
 	return ""
 }
 
-func number(text string, base int) uint64 {
+func parseUint(text string, base int) uint64 {
 	n, _ := strconv.ParseUint(text, base, 64) // 0 says "not known"
 	return n
 }

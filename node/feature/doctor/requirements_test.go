@@ -34,7 +34,7 @@ func TestTheCompliancePageAgreesWithTheRequirements(t *testing.T) {
 	clauses, onPage := shownClauses(t), map[string]bool{}
 	for _, site := range []string{"440000", "440100", "440106"} {
 		f := sound()
-		f.Status.Site, f.Tree.Site, f.Books.Streams[0].Origin, f.Receipts[0].Origin = site, site, site, site
+		f.Status.Site, f.Tree.Site, f.Reconciliation.Streams[0].Origin, f.Receipts[0].Origin = site, site, site, site
 		for _, c := range f.compliance().Standards[2].Clauses {
 			id := "D-" + strings.ReplaceAll(c.Number, " ", "-")
 			if id == "D-5.1" {
@@ -75,7 +75,7 @@ func TestEachOfSevenModulesHasItsOwnState(t *testing.T) {
 		for i, change := range changes {
 			f := sound()
 			change(f)
-			found := f.find(modules()...)
+			found := f.runChecks(moduleChecks()...)
 			for _, m := range found {
 				if faults[m.ID] == nil || (m.State == api.Missing) != (m.ID == id) || len(found) != len(faults) {
 					t.Errorf("fault %d of %s: %s is %s, among %d modules", i, id, m.ID, m.State, len(found))
@@ -89,14 +89,14 @@ func TestDetectionCountsTheProbesOfTheWholeSite(t *testing.T) {
 	f := sound()
 	f.nodes[0].Captures = nil
 	f.Tree.Children = []api.TopologySite{{Site: "44010001", Probe: true, Link: "online", Health: api.SiteHealth{Reported: true, Captures: 1}}}
-	if got := detection(f); got.State != api.Met {
+	if got := checkDetection(f); got.State != api.Met {
 		t.Errorf("a site whose probe captures: %+v", got)
 	}
 }
 
 func TestAWithdrawnRuleSetIsNoRenewal(t *testing.T) {
 	f := sound()
-	if f.Policies[0].Withdrawn = true; freshRules(f).State != api.Missing {
-		t.Errorf("%+v", freshRules(f))
+	if f.Policies[0].Withdrawn = true; checkRuleFreshness(f).State != api.Missing {
+		t.Errorf("%+v", checkRuleFreshness(f))
 	}
 }

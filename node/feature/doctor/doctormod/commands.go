@@ -79,7 +79,7 @@ func (v visit) diagnose(ctx context.Context, c *api.Client, modules bool) error 
 		if err := format.Check(dir); err != nil {
 			return err
 		}
-		d.Findings = doctor.Machine(dir)
+		d.Findings = doctor.DiagnoseMachine(dir)
 	}
 	if modules {
 		if d.Findings = d.Modules; len(d.Modules) == 0 {
