@@ -9,10 +9,10 @@ import (
 
 const day = 24 * time.Hour
 
-// check judges one thing.
+// check evaluates one requirement against the facts.
 type check func(*facts) finding
 
-// finding is an api.Finding in the making: about(…), then holds(…) or unseen(…), then otherwise(…).
+// finding builds an api.Finding: call newFinding, then metIf, missing or unknown, and then withAdvice.
 type finding api.Finding
 
 func (f *facts) runChecks(checks ...check) (list []api.Finding) {
@@ -32,7 +32,7 @@ func newFinding(id, zh, en string) finding {
 	return finding{ID: id, Title: api.Wording{ZH: zh, EN: en}}
 }
 
-// metIf gives the verdict with its evidence.
+// metIf sets the state to met or missing, and sets the evidence.
 func (f finding) metIf(met bool, zh, en string, args ...any) finding {
 	f.State, f.Evidence = api.Missing, wordingf(zh, en, args...)
 	if met {
@@ -43,13 +43,13 @@ func (f finding) metIf(met bool, zh, en string, args ...any) finding {
 
 func (f finding) missing(zh, en string, args ...any) finding { return f.metIf(false, zh, en, args...) }
 
-// unknown says that a person must look.
+// unknown sets the state to unknown, which means that a person must check, and sets the evidence.
 func (f finding) unknown(zh, en string, args ...any) finding {
 	f.State, f.Evidence = api.Unknown, wordingf(zh, en, args...)
 	return f
 }
 
-// withAdvice adds what to do, unless all is well.
+// withAdvice adds advice, unless the state is met.
 func (f finding) withAdvice(zh, en string, args ...any) finding {
 	if f.State != api.Met {
 		f.Advice = wordingf(zh, en, args...)
@@ -66,5 +66,5 @@ func count[T any](list []T, match func(T) bool) (n int) {
 	return n
 }
 
-// formatMinute writes Beijing time, as the console does.
+// formatMinute formats t to the minute in Beijing time, as the console does.
 func formatMinute(t time.Time) string { return beijing.Format(t, "2006-01-02 15:04") }

@@ -8,7 +8,8 @@ import (
 	"fengsui/node/feature/doctor/blindspot"
 )
 
-// blindSpotFindings turns the node's blind spots into findings: one for each subject, or as many as it has blind spots.
+// blindSpotFindings turns the node's blind spots into findings. Each subject gets one finding for each of its blind
+// spots, or one met finding if it has none.
 func (f *facts) blindSpotFindings() (list []api.Finding) {
 	d := f.Status.Detection
 	subjects := map[string]string{

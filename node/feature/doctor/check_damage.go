@@ -7,7 +7,7 @@ import (
 	"fengsui/node/api"
 )
 
-// damageFindings has a finding for each kind of file that is lost, and one for all that were refilled.
+// damageFindings returns one finding for each kind of lost file, and one for all files that were recovered.
 func (f *facts) damageFindings() []api.Finding {
 	var kinds []string
 	groups := map[string][]api.FileLoss{}

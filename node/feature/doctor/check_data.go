@@ -26,7 +26,8 @@ func checkAlgorithms(f *facts) finding {
 	return c.metIf(true, "%s 在本机（%s）与 tjfoc/gmsm 一致", "%s agree with tjfoc/gmsm here (%s)", strings.Join(cases, ", "), runtime.GOARCH)
 }
 
-// cryptoModuleID marks the clauses that keys in software cannot meet.
+// cryptoModuleID is the ID of the finding about a certified cryptographic module. Software keys cannot meet the clauses
+// that include it.
 const cryptoModuleID = "module"
 
 func checkCryptoModule(f *facts) finding {
@@ -174,7 +175,7 @@ func checkRuleFreshness(f *facts) finding {
 	return c.withAdvice("启用更新源（fengsui updates enable），或导入离线更新包（fengsui updates import）", "turn a source on (fengsui updates enable), or import an offline package (fengsui updates import)")
 }
 
-// onSite is what lies outside the program; the words say what to show.
+// onSite returns a check for a requirement that must be inspected on site. zh and en name the evidence to show.
 func onSite(zh, en string) check {
 	return func(*facts) finding {
 		return newFinding("on-site", "现场核查", "On-site check").unknown("系统无法自查：%[1]s", "not visible from here: %[2]s", zh, en).
@@ -182,7 +183,7 @@ func onSite(zh, en string) check {
 	}
 }
 
-// notImplemented is what this version does not do.
+// notImplemented returns a check that fails because this version lacks the feature that zh and en name.
 func notImplemented(zh, en string) check {
 	return func(*facts) finding {
 		return newFinding("absent", "产品功能", "Part of the product").missing("本版本未提供%[1]s", "this version has no %[2]s", zh, en).

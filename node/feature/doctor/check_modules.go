@@ -11,12 +11,13 @@ import (
 	"fengsui/node/site/sitehealth"
 )
 
-// moduleChecks are the seven of T/DSAG 003 §5.1.
+// moduleChecks returns the checks for the seven functional modules of T/DSAG 003 §5.1.
 func moduleChecks() []check {
 	return []check{collectionModule, storageModule, busModule, analysisModule, displayModule, intelModule, managementModule}
 }
 
-// moduleOf names the module of a health check or a blind spot. Watching the system itself is part of security management, so that has all others.
+// moduleOf returns the functional module of a health check or a blind spot. The default is security management, which
+// includes monitoring the system itself.
 func moduleOf(id string) string {
 	switch id {
 	case "capture", "inputs", blindspot.NoSource, blindspot.NoTraffic:
@@ -33,7 +34,7 @@ func moduleOf(id string) string {
 	return "management"
 }
 
-// withModuleProblems lets the faults of a module overrule the finding that it works.
+// withModuleProblems returns c, unless a failed health check or a blind spot of the module overrides it.
 func (f *facts) withModuleProblems(module string, c finding) finding {
 	c.ID = "module-" + module
 	if unhealthy, found := f.unhealthy(c, func(name string) bool { return moduleOf(name) == module }); found {
@@ -41,7 +42,7 @@ func (f *facts) withModuleProblems(module string, c finding) finding {
 	}
 	for _, s := range f.Status.BlindSpots {
 		spotModule := moduleOf(s.ID)
-		if spotModule == "management" { // the faults of a mirror port
+		if spotModule == "management" { // the remaining blind spots are mirror port faults
 			spotModule = "collection"
 		}
 		if s.Severity == api.SeverityBlind && spotModule == module {
@@ -96,7 +97,7 @@ func managementModule(f *facts) finding {
 
 func (f *facts) coverage() coverage.ProbeCoverage { return coverage.Judge(f.Tree, f.nodes, f.Areas) }
 
-// deploymentClause is the one that says where a site's tier places its probes.
+// deploymentClause returns the number of the clause on probe placement for the site's tier.
 func deploymentClause(site string) string {
 	return [...]string{coverage.Province: "5.3.2", coverage.City: "5.3.3", coverage.County: "5.3.4"}[coverage.TierOf(site)]
 }

@@ -12,13 +12,13 @@ import (
 	"fengsui/node/site/sitehealth"
 )
 
-// Where a finding turns.
+// Thresholds of the checks.
 const (
 	diskPercentMax         = 90
 	diskFreeMin            = 2 << 30
 	bufferMin              = 4_000_000
-	maxClockOffset         = time.Second // the audit tells time to the second
-	minCertificateValidity = 14 * day    // those that renew themselves have done so long before
+	maxClockOffset         = time.Second // audit timestamps are precise to the second
+	minCertificateValidity = 14 * day    // certificates that renew automatically do so much earlier
 	backupAgeMax           = 7 * day
 )
 
@@ -75,7 +75,7 @@ func checkUDPBuffers(f *facts) finding {
 func checkPrivileges(f *facts) finding {
 	var lacking []string
 	captures := slices.ContainsFunc(f.config.Capture, func(c config.Capture) bool { return c.Interface != "" }) ||
-		slices.ContainsFunc(f.Status.Capture, func(c api.CaptureStatus) bool { return c.Kind == "interface" && c.Error != "" }) // added since
+		slices.ContainsFunc(f.Status.Capture, func(c api.CaptureStatus) bool { return c.Kind == "interface" && c.Error != "" }) // an interface added since the configuration was loaded
 	if f.capabilities&capNetRaw == 0 && captures {
 		lacking = append(lacking, "CAP_NET_RAW")
 	}
@@ -165,7 +165,8 @@ func checkQuorum(f *facts) finding {
 	return c.withAdvice("启动离线节点；无法恢复的用 fengsui node replace 替换", "start those that are missing; for one that is lost: fengsui node replace")
 }
 
-// unhealthy makes c name every chosen health check that is not ok, so that one fault does not hide another.
+// unhealthy marks c as missing and lists every chosen health check that is not ok, so that one problem does not hide
+// another. found reports whether there is any.
 func (f *facts) unhealthy(c finding, chosen func(name string) bool) (_ finding, found bool) {
 	var zh, en []string
 	for _, h := range f.Health.Checks {

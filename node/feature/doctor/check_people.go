@@ -8,7 +8,8 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// activeAccounts lists the accounts that are not stopped. Visitors from above are inspected at home.
+// activeAccounts lists the accounts that are neither disabled nor expired. It omits visitors from a site above, whose
+// own site inspects them.
 func (f *facts) activeAccounts() []user.Account {
 	return slices.DeleteFunc(slices.Clone(f.Accounts), func(a user.Account) bool {
 		return a.Stopped != "" || a.Source == user.SourceAbove || !a.Until.IsZero() && a.Until.Before(f.now)
@@ -71,7 +72,8 @@ func checkRoleAssigned(role user.Role, zh, en string) check {
 	}
 }
 
-// consoleFinding begins a finding about the console, and is done with it at a node that has none.
+// consoleFinding begins a finding about the console. If the node has no console, open is false and the finding is
+// already complete.
 func (f *facts) consoleFinding(id, zh, en string) (c finding, open bool) {
 	c = newFinding(id, zh, en)
 	if f.config.Console.Listen == "" {

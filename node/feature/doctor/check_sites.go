@@ -5,7 +5,7 @@ import (
 	"fengsui/node/site/sitehealth"
 )
 
-// childSiteFindings judges what the sites below report. A site without any has no such findings.
+// childSiteFindings evaluates the health reports of the sites below. It returns nil if there are no such sites.
 func (f *facts) childSiteFindings() []api.Finding {
 	below := sitehealth.Survey(f.Tree)
 	if below.Count == 0 {

@@ -25,7 +25,7 @@ func (f *facts) clause(number, zh, en string, checks ...check) api.Clause {
 	return api.Clause{Number: number, Demand: api.Wording{ZH: zh, EN: en}, State: found[0].State, Hardware: hardware, Findings: found}
 }
 
-// Checks that several clauses share. Never written.
+// Checks that several clauses share. These variables are read-only.
 var (
 	checkSystemAdmin    = checkRoleAssigned(user.RoleSystem, "系统管理员", "System administrator")
 	checkSecurityAdmin  = checkRoleAssigned(user.RoleSecurity, "安全管理员", "Security administrator")
@@ -33,7 +33,8 @@ var (
 	checkSecurityLabels = notImplemented("安全标记", "security labels")
 )
 
-// mlpsClauses is the computing environment (8.1.4) and the management centre (8.1.5) whole, and of networks and borders what a monitoring system answers for.
+// mlpsClauses evaluates GB/T 22239-2019: all clauses on the computing environment (8.1.4) and the management centre
+// (8.1.5), and those on networks and borders that apply to a monitoring system.
 func (f *facts) mlpsClauses() []api.Clause {
 	return []api.Clause{
 		f.clause("8.1.2.1 e", "关键设备有硬件冗余", "Key equipment is redundant", checkRedundancy),

@@ -20,10 +20,10 @@ import (
 const (
 	peerTimeout          = 2 * time.Second
 	sizesCacheTTL        = time.Minute
-	verificationCacheTTL = 10 * time.Minute // the whole audit is read for them
+	verificationCacheTTL = 10 * time.Minute // verification reads the entire audit trail
 )
 
-// Node is what a running node tells its doctor.
+// Node holds the facts that a running node supplies to the doctor.
 type Node struct {
 	Status         api.Status
 	Health         api.Health
@@ -34,19 +34,19 @@ type Node struct {
 	Accounts       []user.Account
 	Rules          user.Rules
 	Certificates   []api.Expiry
-	ParentOffset   *time.Duration // of the parent's clock; nil: not measured here
-	Module         string         // that holds the site's key; "": software
+	ParentOffset   *time.Duration // offset of the parent's clock; nil = not measured on this node
+	Module         string         // cryptographic module that holds the site's key; "" = software
 	Learning       int            // scenarios in force that learn baselines
-	Assets         int            // in the site's directory
-	Incomplete     int            // of those: assets that lack one of the six attributes
+	Assets         int            // assets in the site's directory
+	Incomplete     int            // assets that lack one of the six required attributes
 	AssetsError    error          // why the directory cannot be read
 
-	Areas        map[string][]string // that each probe watches
+	Areas        map[string][]string // areas that each probe watches
 	IntelSources int
-	IntelFailing []string // names of those that fail or are silent
+	IntelFailing []string // names of the intelligence sources that fail or no longer update
 }
 
-// facts is all that checks look at.
+// facts is the input of all checks.
 type facts struct {
 	Node
 	machine
@@ -56,14 +56,14 @@ type facts struct {
 	nodes  []api.Vitals
 }
 
-// proofs take too long to be made for every look.
+// proofs holds verification results that are too slow to compute for every request.
 type proofs struct {
 	verifiedAt time.Time
 	audit      api.AuditProof
 	algorithms []crosscheck.Result
 }
 
-// DataLocation is where one kind of data lies.
+// DataLocation names the directories and retention of one kind of data.
 type DataLocation struct {
 	Kind string
 	Days int
@@ -77,7 +77,7 @@ type Doctor struct {
 	Version     string
 	Shelves     []DataLocation
 	Signer      journal.Signer
-	Expires     func() time.Time // the node's certificate
+	Expires     func() time.Time // expiry of the node's certificate
 	Node        func(context.Context) (Node, error)
 	Peer        func(ctx context.Context, node string) (api.Vitals, error)
 	VerifyAudit func(context.Context) (api.AuditProof, error)
@@ -87,11 +87,11 @@ type Doctor struct {
 	proofs cached[proofs]
 
 	mu          sync.Mutex
-	busy, ticks uint64 // of the processors at the last look
+	busy, ticks uint64 // CPU counters at the last sample
 	cpu         float64
 }
 
-// cached keeps a value for a while, and lets one caller at a time make the next.
+// cached holds a value with a TTL. Only one caller at a time recomputes it.
 type cached[T any] struct {
 	mu    sync.Mutex
 	at    time.Time
@@ -111,9 +111,10 @@ func (c *cached[T]) get(ttl time.Duration, compute func() (T, error)) (T, error)
 	return c.value, nil
 }
 
-// Vitals tells of this node's machine. The processors' share is that since the last look; at the first, since the machine's start.
+// Vitals returns the state of this node's machine. CPU use is averaged since the previous sample or, on the first call,
+// since boot.
 func (d *Doctor) Vitals() api.Vitals {
-	const ticksMin = 100 // fewer say nothing
+	const ticksMin = 100 // fewer ticks are too imprecise
 	system, m := os.DirFS("/"), machine{dir: d.Config.Data}
 	m.askKernel()
 	v := api.Vitals{Node: d.Config.Node, Version: d.Version, Memory: memoryInUse(system), DiskUsed: m.used, DiskFree: m.free, Certificate: d.Expires()}
@@ -131,7 +132,7 @@ func (d *Doctor) Vitals() api.Vitals {
 	return v
 }
 
-// peerVitals asks the other nodes at once, and leaves out those that do not answer.
+// peerVitals queries the other nodes concurrently, and omits those that do not answer.
 func (d *Doctor) peerVitals(ctx context.Context, nodes []api.NodeStatus) []api.Vitals {
 	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
 	defer cancel()
@@ -144,7 +145,7 @@ func (d *Doctor) peerVitals(ctx context.Context, nodes []api.NodeStatus) []api.V
 		group.Go(func() {
 			sentAt := time.Now()
 			if v, err := d.Peer(ctx, n.Name); err == nil {
-				v.Node, v.Offset = n.Name, min(v.Clock.Sub(sentAt), 0)+max(time.Until(v.Clock), 0) // what the way there and back cannot explain
+				v.Node, v.Offset = n.Name, min(v.Clock.Sub(sentAt), 0)+max(time.Until(v.Clock), 0) // the part of the offset that the round trip cannot explain
 				list[i] = v
 			}
 		})
@@ -153,7 +154,7 @@ func (d *Doctor) peerVitals(ctx context.Context, nodes []api.NodeStatus) []api.V
 	return slices.DeleteFunc(list, func(v api.Vitals) bool { return v.Node == "" })
 }
 
-// Nodes returns the vitals of this node, and of those others that answer.
+// Nodes returns the vitals of this node, followed by those of the other nodes that answer.
 func (d *Doctor) Nodes(ctx context.Context, all []api.NodeStatus) []api.Vitals {
 	return append([]api.Vitals{d.Vitals()}, d.peerVitals(ctx, all)...)
 }
@@ -166,12 +167,12 @@ func (d *Doctor) gatherFacts(ctx context.Context) (*facts, error) {
 	return &facts{Node: n, machine: readMachine(d.Config.Data), now: time.Now(), config: d.Config, nodes: d.Nodes(ctx, n.Status.Cluster.Nodes)}, nil
 }
 
-// DiagnoseMachine is what can be said of a data directory whose node does not run.
+// DiagnoseMachine runs the checks that need only a data directory, for a node that is not running.
 func DiagnoseMachine(dir string) []api.Finding {
 	return (&facts{machine: readMachine(dir), now: time.Now()}).runChecks(checkDisk, checkNTP, checkUDPBuffers, checkFileModes, checkVolumeEncryption)
 }
 
-// Diagnose looks at what an operator must keep in order.
+// Diagnose runs the operator's checks.
 func (d *Doctor) Diagnose(ctx context.Context) (api.Diagnosis, error) {
 	f, err := d.gatherFacts(ctx)
 	if err != nil {
@@ -195,7 +196,7 @@ func (d *Doctor) Diagnose(ctx context.Context) (api.Diagnosis, error) {
 	return out, err
 }
 
-// Compliance judges every clause.
+// Compliance evaluates every clause.
 func (d *Doctor) Compliance(ctx context.Context) (api.Compliance, error) {
 	f, err := d.gatherFacts(ctx)
 	if err != nil {

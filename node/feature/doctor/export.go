@@ -22,7 +22,7 @@ import (
 //go:embed report.html
 var reportTemplate string
 
-// report is a file for the inspector, in one language.
+// report is a compliance report for the inspector, in one language.
 type report struct {
 	Language, Title, Note string
 	Header                []string
@@ -34,12 +34,12 @@ type section struct {
 	Rows       [][]string
 }
 
-// Verdict is the word for a state.
+// Verdict returns the display text for a state.
 func Verdict(state string) api.Wording {
 	return map[string]api.Wording{api.Met: wordingf("有证据", "met"), api.Unknown: wordingf("需现场核查", "unknown"), api.Missing: wordingf("缺失", "MISSING")}[state]
 }
 
-// Sum counts the clauses of a standard, and names those that keys in software cannot meet.
+// Sum counts the clauses of a standard by state, and names those that software keys cannot meet.
 func Sum(s api.Standard) api.Wording {
 	states := map[string]int{}
 	var hardware []string
@@ -113,7 +113,7 @@ func (d *Doctor) Export(ctx context.Context, r api.ComplianceRequest) (api.Compl
 	return api.ComplianceFile{Name: fmt.Sprintf("compliance-%s-%.10s.%s", c.Site, formatMinute(c.At), r.Format), Text: text}, err
 }
 
-// The signature is the last line of the very file that people read: a comment in HTML, a cell in a table.
+// The signature is the last line of the report file itself: a comment in HTML, or a cell in CSV.
 const (
 	label           = gmcrypto.Label("fengsui compliance report v1")
 	signaturePrefix = "<!-- fengsui SM2 signature "
@@ -139,7 +139,8 @@ func sign(text string, at time.Time, signer journal.Signer) (_ string, err error
 	return text + signaturePrefix + base64.StdEncoding.EncodeToString(b) + signatureSuffix, err
 }
 
-// Signature says who has signed a report. It is worth what the root is: compare that with the one the province tells.
+// Signature identifies the signer of a report. It is trustworthy only if Root matches the root fingerprint that the
+// province publishes.
 type Signature struct {
 	Site identity.Site        `json:"site"`
 	At   time.Time            `json:"at"`

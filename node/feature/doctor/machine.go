@@ -11,17 +11,17 @@ import (
 	"time"
 )
 
-// machine is what the operating system tells. What it does not stays zero.
+// machine holds facts from the operating system. Those that are unavailable stay zero.
 type machine struct {
 	dir          string
-	used, free   uint64 // of the volume of dir
-	volume       string // its block device; "": none is to be seen
+	used, free   uint64 // bytes on the volume of dir
+	volume       string // its block device; "" = none found
 	encrypted    bool
-	exposedPath  string // what of dir others may read
+	exposedPath  string // dir, or a key file in it, that other users can access
 	keyEncrypted bool
 
 	ntpKnown, synced bool
-	clockError       time.Duration // at most, by the kernel's estimate
+	clockError       time.Duration // upper bound, by the kernel's estimate
 
 	rmem, wmem   uint64
 	root         bool
@@ -47,17 +47,18 @@ func readMachine(dir string) machine {
 	return m
 }
 
-// encrypted tells whether a block device is dm-crypt, or lies on nothing else, as a logical volume on LUKS does.
+// encrypted reports whether a block device is dm-crypt or is backed only by dm-crypt devices, like a logical volume on
+// LUKS.
 func encrypted(system fs.FS, device string) bool {
 	if uuid := readTrimmed(system, device+"/dm/uuid"); strings.HasPrefix(uuid, "CRYPT-LUKS") || strings.HasPrefix(uuid, "CRYPT-PLAIN") {
 		return true
 	}
-	below, _ := fs.ReadDir(system, device+"/slaves") // a disk has none
+	below, _ := fs.ReadDir(system, device+"/slaves") // a physical disk has none
 	return len(below) > 0 && !slices.ContainsFunc(below, func(d fs.DirEntry) bool { return !encrypted(system, path.Join(device, "slaves", d.Name())) })
 }
 
 func exposed(dir string) string {
-	keys, _ := filepath.Glob(filepath.Join(dir, "*.key")) // the directory's own mode is the one that counts
+	keys, _ := filepath.Glob(filepath.Join(dir, "*.key")) // errors are ignored, because the directory's own mode matters most
 	for _, name := range append([]string{dir}, keys...) {
 		if info, err := os.Stat(name); err == nil && info.Mode().Perm()&0o077 != 0 {
 			return name
@@ -85,7 +86,7 @@ func memoryInUse(system fs.FS) float64 {
 	return percent(total-min(total, parseUint(wordAfter(info, "MemAvailable:"), 10)), total)
 }
 
-// dirSize passes over what vanishes or cannot be read meanwhile.
+// dirSize returns the bytes allocated under dir. It skips files that vanish or cannot be read.
 func dirSize(dir string) (size uint64) {
 	entries, _ := os.ReadDir(dir)
 	for _, e := range entries {
@@ -99,11 +100,11 @@ func dirSize(dir string) (size uint64) {
 }
 
 func readTrimmed(system fs.FS, name string) string {
-	b, _ := fs.ReadFile(system, name) // containers and other systems lack some
+	b, _ := fs.ReadFile(system, name) // containers and other systems lack some of these files
 	return strings.TrimSpace(string(b))
 }
 
-// wordAfter is the word behind a label.
+// wordAfter returns the word that follows label in text.
 func wordAfter(text, label string) string {
 	_, rest, _ := strings.Cut(text, label)
 	if words := strings.Fields(rest); len(words) > 0 {
@@ -113,7 +114,7 @@ func wordAfter(text, label string) string {
 }
 
 func parseUint(text string, base int) uint64 {
-	n, _ := strconv.ParseUint(text, base, 64) // 0 says "not known"
+	n, _ := strconv.ParseUint(text, base, 64) // 0 means unknown
 	return n
 }
 

@@ -9,15 +9,16 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// askKernel fills in the volume's size and the clock's state, and returns where sysfs describes the volume.
+// askKernel fills in the volume's size and the clock's state, and returns the volume's path in sysfs.
 func (m *machine) askKernel() (device string) {
 	var volume unix.Statfs_t
 	if unix.Statfs(m.dir, &volume) == nil {
 		m.used, m.free = (volume.Blocks-volume.Bfree)*uint64(volume.Bsize), volume.Bavail*uint64(volume.Bsize)
 	}
-	var clock unix.Timex // without modes it only reads
+	var clock unix.Timex // with no modes set, Adjtimex only reads
 	if _, err := unix.Adjtimex(&clock); err == nil {
-		// The estimate grows by itself, and stops at 16 s when no daemon has set it for nine hours. Not every daemon clears STA_UNSYNC.
+		// Use the error estimate, because not every daemon clears STA_UNSYNC. The estimate grows over time, and stops
+		// at 16 s when no daemon has set it for nine hours.
 		m.ntpKnown, m.clockError = true, time.Duration(clock.Maxerror)*time.Microsecond
 		m.synced = m.clockError < 16*time.Second
 	}
@@ -28,7 +29,7 @@ func (m *machine) askKernel() (device string) {
 	return fmt.Sprintf("sys/dev/block/%d:%d", unix.Major(dir.Dev), unix.Minor(dir.Dev))
 }
 
-// allocated is what a file takes of its volume: the ledger's are sparse.
+// allocated returns the disk space that a file uses, which for the ledger's sparse files is less than their size.
 func allocated(info fs.FileInfo) uint64 {
 	if st, ok := info.Sys().(*syscall.Stat_t); ok {
 		return uint64(st.Blocks) * 512
