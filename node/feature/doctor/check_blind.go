@@ -30,7 +30,7 @@ func (f *facts) blindSpotFindings() (list []api.Finding) {
 				list = append(list, f.runChecks(func(*facts) finding { return healthy.withBlindSpot(s) })...)
 			}
 		}
-		notApplicable := healthy.ID == "traffic" && !blindspot.Watches(f.Status.Capture, f.Status.Inputs) || healthy.ID == "mirror" && len(f.Status.Capture) == 0 ||
+		notApplicable := healthy.ID == "traffic" && !blindspot.HasSource(f.Status.Capture, f.Status.Inputs) || healthy.ID == "mirror" && len(f.Status.Capture) == 0 ||
 			f.config.Probe && slices.Contains([]string{"notification", "duty"}, healthy.ID)
 		if len(list) == before && !notApplicable {
 			list = append(list, f.runChecks(func(*facts) finding { return healthy })...)

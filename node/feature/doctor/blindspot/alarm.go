@@ -17,61 +17,61 @@ const (
 // Alarm raises an alert when a source has no traffic or keeps dropping packets, another if a warning turns blind, and a last one when that is over. It belongs
 // to one goroutine.
 type Alarm struct {
-	Node   string
-	faults []*fault // at most two for each source
+	Node    string
+	outages []*outage // at most two for each source
 }
 
-type fault struct {
-	spot        api.BlindSpot
-	first, last time.Time
-	lasted      time.Duration // without the pauses
-	present     bool          // at the last look
-	raised      string        // the severity; "" before the alert
+type outage struct {
+	spot           api.BlindSpot
+	first, last    time.Time
+	lasted         time.Duration // without the pauses
+	present        bool          // at the last look
+	raisedSeverity string        // the severity; "" before the alert
 }
 
 // Look returns the alerts that are due. It is called every few seconds.
 func (a *Alarm) Look(f Facts) (due []*alert.Alert) {
-	var present []*fault
+	var present []*outage
 	for _, s := range OfCapture(f) {
-		if !f.alarming(s) {
+		if !f.warrantsAlert(s) {
 			continue
 		}
-		t := a.note(s, f.Now)
-		if present = append(present, t); t.lasted >= alarmAfter && t.raised != s.Severity && t.raised != api.SeverityBlind {
-			t.raised, due = s.Severity, append(due, a.impaired(t))
+		t := a.recordOutage(s, f.Now)
+		if present = append(present, t); t.lasted >= alarmAfter && t.raisedSeverity != s.Severity && t.raisedSeverity != api.SeverityBlind {
+			t.raisedSeverity, due = s.Severity, append(due, a.impairedAlert(t))
 		}
 	}
-	a.faults = slices.DeleteFunc(a.faults, func(t *fault) bool {
+	a.outages = slices.DeleteFunc(a.outages, func(t *outage) bool {
 		t.present = slices.Contains(present, t)
 		over := f.Now.Sub(t.last) >= clearAfter
-		if over && t.raised != "" && slices.ContainsFunc(f.Capture, func(c api.CaptureStatus) bool { return c.Name == t.spot.Source }) {
-			due = append(due, a.restored(t))
+		if over && t.raisedSeverity != "" && slices.ContainsFunc(f.Capture, func(c api.CaptureStatus) bool { return c.Name == t.spot.Source }) {
+			due = append(due, a.restoredAlert(t))
 		}
 		return over
 	})
 	return due
 }
 
-// alarming leaves out what health alone shows: a full memory, a single burst, and a quiet link in the first minutes of capture.
-func (f *Facts) alarming(s api.BlindSpot) bool {
+// warrantsAlert leaves out what health alone shows: a full memory, a single burst, and a quiet link in the first minutes of capture.
+func (f *Facts) warrantsAlert(s api.BlindSpot) bool {
 	h := f.Health[s.Source]
 	switch s.ID {
 	case PacketDrops:
 		return h.LastTenMinutes.DropSteps >= dropStepsMin
 	case NoTraffic:
 		return f.Now.Sub(h.Since) > silentAfter || slices.ContainsFunc(f.Capture, func(c api.CaptureStatus) bool {
-			return c.Name == s.Source && (c.Error != "" || f.unplugged(c))
+			return c.Name == s.Source && (c.Error != "" || f.isUnplugged(c))
 		})
 	}
 	return false
 }
 
-func (a *Alarm) note(s api.BlindSpot, now time.Time) *fault {
-	i := slices.IndexFunc(a.faults, func(t *fault) bool { return t.spot.ID == s.ID && t.spot.Source == s.Source })
+func (a *Alarm) recordOutage(s api.BlindSpot, now time.Time) *outage {
+	i := slices.IndexFunc(a.outages, func(t *outage) bool { return t.spot.ID == s.ID && t.spot.Source == s.Source })
 	if i < 0 {
-		i, a.faults = len(a.faults), append(a.faults, &fault{first: now})
+		i, a.outages = len(a.outages), append(a.outages, &outage{first: now})
 	}
-	t := a.faults[i]
+	t := a.outages[i]
 	if t.present {
 		t.lasted += now.Sub(t.last)
 	}
@@ -79,24 +79,24 @@ func (a *Alarm) note(s api.BlindSpot, now time.Time) *fault {
 	return t
 }
 
-func (a *Alarm) impaired(t *fault) *alert.Alert {
+func (a *Alarm) impairedAlert(t *outage) *alert.Alert {
 	s := t.spot
 	level, rule := alert.Medium, map[string]string{NoTraffic: "capture-no-tcp", PacketDrops: "capture-drops"}[s.ID]
 	if s.Severity == api.SeverityBlind { // a rule of its own, or it might be folded into the warning
 		level, rule = alert.High, map[string]string{NoTraffic: "capture-no-traffic", PacketDrops: "capture-heavy-drops"}[s.ID]
 	}
-	return a.alert(t, rule, "Capture impaired", level, say("节点 %[1]s：%[2]s，%[4]s", "node %[1]s: %[3]s: %[5]s", a.Node, s.Title.ZH, s.Title.EN, s.Detail.ZH, s.Detail.EN))
+	return a.newAlert(t, rule, "Capture impaired", level, wordingf("节点 %[1]s：%[2]s，%[4]s", "node %[1]s: %[3]s: %[5]s", a.Node, s.Title.ZH, s.Title.EN, s.Detail.ZH, s.Detail.EN))
 }
 
-func (a *Alarm) restored(t *fault) *alert.Alert {
-	text := say("节点 %s：%s 已恢复流量", "node %s: %s has traffic again", a.Node, t.spot.Source)
+func (a *Alarm) restoredAlert(t *outage) *alert.Alert {
+	text := wordingf("节点 %s：%s 已恢复流量", "node %s: %s has traffic again", a.Node, t.spot.Source)
 	if t.spot.ID == PacketDrops {
-		text = say("节点 %s：%s 已不再丢包", "node %s: %s no longer drops packets", a.Node, t.spot.Source)
+		text = wordingf("节点 %s：%s 已不再丢包", "node %s: %s no longer drops packets", a.Node, t.spot.Source)
 	}
-	return a.alert(t, "capture-restored", "Capture restored", alert.Low, text)
+	return a.newAlert(t, "capture-restored", "Capture restored", alert.Low, text)
 }
 
-func (a *Alarm) alert(t *fault, rule, class string, level alert.Level, text api.Wording) *alert.Alert {
+func (a *Alarm) newAlert(t *outage, rule, class string, level alert.Level, text api.Wording) *alert.Alert {
 	return &alert.Alert{
 		Detector: alert.Collection, Rule: rule, Class: class, Grade: level, Severity: int(level), Entity: "capture:" + a.Node + "/" + t.spot.Source,
 		Msg: text.EN, Metadata: map[string][]string{"title_zh": {text.ZH}}, First: t.first, Last: t.last,

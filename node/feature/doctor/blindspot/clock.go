@@ -5,23 +5,23 @@ import "fengsui/node/api"
 // SenderClock is the kind of an input with senders whose times are off by whole hours.
 const SenderClock = "sender_clock"
 
-// clocks names, for each such input, the sender that sent most.
-func (f *Facts) clocks() (list []api.BlindSpot) {
+// senderClockSpots names, for each such input, the sender that sent most.
+func (f *Facts) senderClockSpots() (list []api.BlindSpot) {
 	for _, in := range f.Inputs {
 		if len(in.ClockOffsets) == 0 {
 			continue
 		}
 		o := in.ClockOffsets[0]
 		s := api.BlindSpot{
-			ID: SenderClock, Severity: api.SeverityWarning, Source: in.Name, Title: say("%s 的日志时间相差整小时", "Log times on %s are off by whole hours", in.Name),
-			Detail: say("%s 的日志时间快 %d 小时（此类发送方共 %d 个）", "%s is %d h ahead (senders that are off: %d)", o.Sender, o.Hours, len(in.ClockOffsets)),
-			Advice: say("校正发送方的时钟和时区", "correct the sender's clock and time zone"),
+			ID: SenderClock, Severity: api.SeverityWarning, Source: in.Name, Title: wordingf("%s 的日志时间相差整小时", "Log times on %s are off by whole hours", in.Name),
+			Detail: wordingf("%s 的日志时间快 %d 小时（此类发送方共 %d 个）", "%s is %d h ahead (senders that are off: %d)", o.Sender, o.Hours, len(in.ClockOffsets)),
+			Advice: wordingf("校正发送方的时钟和时区", "correct the sender's clock and time zone"),
 		}
 		if o.Hours < 0 {
-			s.Detail = say("%s 的日志时间慢 %d 小时（此类发送方共 %d 个）", "%s is %d h behind (senders that are off: %d)", o.Sender, -o.Hours, len(in.ClockOffsets))
+			s.Detail = wordingf("%s 的日志时间慢 %d 小时（此类发送方共 %d 个）", "%s is %d h behind (senders that are off: %d)", o.Sender, -o.Hours, len(in.ClockOffsets))
 		}
 		if o.TimeZone != "" {
-			s.Advice = say("让发送方使用带时区的时间，或为它单设一路输入并设置 time_zone: %q", "make the sender name its zone, or give it an input with time_zone: %q", o.TimeZone)
+			s.Advice = wordingf("让发送方使用带时区的时间，或为它单设一路输入并设置 time_zone: %q", "make the sender name its zone, or give it an input with time_zone: %q", o.TimeZone)
 		}
 		list = append(list, s)
 	}

@@ -24,8 +24,8 @@ const (
 )
 
 const (
-	firstPacketWithin = 5 * time.Second
-	silentAfter       = 5 * time.Minute
+	firstPacketTimeout = 5 * time.Second
+	silentAfter        = 5 * time.Minute
 )
 
 // Facts is what is known of a node.
@@ -41,8 +41,8 @@ type Facts struct {
 	Reach        *notify.Reach // nil: nobody is notified here, as at a probe
 }
 
-// Watches tells whether a node has a source of packets or logs that has not come to its end.
-func Watches(capture []api.CaptureStatus, inputs []api.InputStatus) bool {
+// HasSource tells whether a node has a source of packets or logs that has not come to its end.
+func HasSource(capture []api.CaptureStatus, inputs []api.InputStatus) bool {
 	return readsPackets(capture) || readsLogs(inputs)
 }
 
@@ -56,42 +56,44 @@ func readsLogs(list []api.InputStatus) bool {
 
 // Find lists the blind spots, the worst first.
 func Find(f Facts) []api.BlindSpot {
-	list := append([]api.BlindSpot{}, f.source()...)
-	list = append(list, f.rules()...)
-	list = append(list, f.traffic()...)
-	list = append(list, f.clocks()...)
+	list := append([]api.BlindSpot{}, f.sourceSpots()...)
+	list = append(list, f.ruleSpots()...)
+	list = append(list, f.trafficSpots()...)
+	list = append(list, f.senderClockSpots()...)
 	for _, c := range f.Capture {
-		list = append(list, f.losses(c)...)
-		list = append(list, ofSource(c.Name, f.Health[c.Name].Recent)...)
+		list = append(list, f.lossSpots(c)...)
+		list = append(list, mirrorSpots(c.Name, f.Health[c.Name].Recent)...)
 	}
-	return sorted(append(list, f.people()...))
+	return sortBySeverity(append(list, f.notificationSpots()...))
 }
 
-func sorted(list []api.BlindSpot) []api.BlindSpot {
+func sortBySeverity(list []api.BlindSpot) []api.BlindSpot {
 	order := []string{api.SeverityBlind, api.SeverityWarning, api.SeverityNote}
 	slices.SortStableFunc(list, func(a, b api.BlindSpot) int { return slices.Index(order, a.Severity) - slices.Index(order, b.Severity) })
 	return list
 }
 
-func say(zh, en string, args ...any) api.Wording { return api.Wordingf(zh, en, args...) }
+func wordingf(zh, en string, args ...any) api.Wording { return api.Wordingf(zh, en, args...) }
 
-// relays tells that the node rightly has no source.
-func (f *Facts) relays() bool { return !Watches(f.Capture, f.Inputs) && (f.Children || f.Siblings) }
+// needsNoSource tells that the node rightly has no source.
+func (f *Facts) needsNoSource() bool {
+	return !HasSource(f.Capture, f.Inputs) && (f.Children || f.Siblings)
+}
 
-func (f *Facts) source() []api.BlindSpot {
-	if Watches(f.Capture, f.Inputs) {
+func (f *Facts) sourceSpots() []api.BlindSpot {
+	if HasSource(f.Capture, f.Inputs) {
 		return nil
 	}
 	s := api.BlindSpot{
-		ID: NoSource, Severity: api.SeverityBlind, Title: say("未接入流量或日志", "No traffic or log source"),
-		Detail: say("未配置监听网口和日志输入，无法检测攻击", "no interface is captured and no logs are received, so no attack can be detected"),
-		Advice: say("在控制台的初始设置中添加镜像网口或日志输入（或用 fengsui capture add、input add）", "add a mirror interface or a log input under Setup in the console, or by fengsui capture add or input add"),
+		ID: NoSource, Severity: api.SeverityBlind, Title: wordingf("未接入流量或日志", "No traffic or log source"),
+		Detail: wordingf("未配置监听网口和日志输入，无法检测攻击", "no interface is captured and no logs are received, so no attack can be detected"),
+		Advice: wordingf("在控制台的初始设置中添加镜像网口或日志输入（或用 fengsui capture add、input add）", "add a mirror interface or a log input under Setup in the console, or by fengsui capture add or input add"),
 	}
 	switch {
 	case f.Siblings:
-		s.Severity, s.Detail = api.SeverityNote, say("本节点不采集，由本站点的其他节点采集", "this node has none; other nodes of the site do")
+		s.Severity, s.Detail = api.SeverityNote, wordingf("本节点不采集，由本站点的其他节点采集", "this node has none; other nodes of the site do")
 	case f.Children:
-		s.Severity, s.Detail = api.SeverityNote, say("本节点不采集，只接收下级的告警", "this node has none; it receives the alerts of the sites below")
+		s.Severity, s.Detail = api.SeverityNote, wordingf("本节点不采集，只接收下级的告警", "this node has none; it receives the alerts of the sites below")
 	}
 	return []api.BlindSpot{s}
 }
@@ -107,35 +109,35 @@ func Rules(d api.Detection) int {
 
 func noRules(d api.Detection) api.BlindSpot {
 	return api.BlindSpot{
-		ID: NoRules, Severity: api.SeverityBlind, Title: say("无生效的检测规则", "No detection rules in force"),
-		Detail: say("特征规则、Sigma 规则、行为场景和 Web 攻击检测均未生效", "no signature, Sigma rule or scenario is in force, and the web attack detector is off"),
+		ID: NoRules, Severity: api.SeverityBlind, Title: wordingf("无生效的检测规则", "No detection rules in force"),
+		Detail: wordingf("特征规则、Sigma 规则、行为场景和 Web 攻击检测均未生效", "no signature, Sigma rule or scenario is in force, and the web attack detector is off"),
 		Advice: map[bool]api.Wording{
-			false: say("启用内置检测（fengsui builtin on），或下发规则集", "switch on built-in detection (fengsui builtin on), or issue a rule set"),
-			true:  say("内置检测的相应部分已关闭：用 fengsui builtin list 查看，或下发规则集", "built-in detection for it is switched off: see fengsui builtin list, or issue a rule set"),
+			false: wordingf("启用内置检测（fengsui builtin on），或下发规则集", "switch on built-in detection (fengsui builtin on), or issue a rule set"),
+			true:  wordingf("内置检测的相应部分已关闭：用 fengsui builtin list 查看，或下发规则集", "built-in detection for it is switched off: see fengsui builtin list, or issue a rule set"),
 		}[d.Builtin == api.BuiltinOn],
 	}
 }
 
-func (f *Facts) rules() []api.BlindSpot {
+func (f *Facts) ruleSpots() []api.BlindSpot {
 	d, s := f.Detection, noRules(f.Detection)
 	switch {
-	case Rules(d) == 0 && f.relays() && !f.Siblings:
+	case Rules(d) == 0 && f.needsNoSource() && !f.Siblings:
 		s.Severity = api.SeverityNote
 	case Rules(d) == 0:
 	case readsPackets(f.Capture) && d.Signatures == 0 && !d.Web:
-		s.Severity, s.Title = api.SeverityWarning, say("缺少流量内容检测规则", "No rules for the content of traffic")
-		s.Detail = say("正在采集流量，但无特征规则，且未开启 Web 攻击检测", "traffic is captured, but no signature is in force and the web attack detector is off")
+		s.Severity, s.Title = api.SeverityWarning, wordingf("缺少流量内容检测规则", "No rules for the content of traffic")
+		s.Detail = wordingf("正在采集流量，但无特征规则，且未开启 Web 攻击检测", "traffic is captured, but no signature is in force and the web attack detector is off")
 	case readsLogs(f.Inputs) && d.Sigma+d.Scenarios == 0 && !d.Web:
-		s.Severity, s.Title = api.SeverityWarning, say("缺少日志检测规则", "No rules for logs")
-		s.Detail = say("正在接收日志，但无 Sigma 规则或行为场景", "logs are received, but no Sigma rule or scenario is in force")
+		s.Severity, s.Title = api.SeverityWarning, wordingf("缺少日志检测规则", "No rules for logs")
+		s.Detail = wordingf("正在接收日志，但无 Sigma 规则或行为场景", "logs are received, but no Sigma rule or scenario is in force")
 	default:
 		return nil
 	}
 	return []api.BlindSpot{s}
 }
 
-// traffic finds sources that deliver nothing. An input without logs makes a node blind only if nothing else delivers.
-func (f *Facts) traffic() (list []api.BlindSpot) {
+// trafficSpots finds sources that deliver nothing. An input without logs makes a node blind only if nothing else delivers.
+func (f *Facts) trafficSpots() (list []api.BlindSpot) {
 	var quiet []api.BlindSpot
 	delivering := false
 	for _, c := range f.Capture {
@@ -161,8 +163,8 @@ func (f *Facts) traffic() (list []api.BlindSpot) {
 	return list
 }
 
-// unplugged is known at once, while silence takes minutes to be sure of.
-func (f *Facts) unplugged(c api.CaptureStatus) bool {
+// isUnplugged is known at once, while silence takes minutes to be sure of.
+func (f *Facts) isUnplugged(c api.CaptureStatus) bool {
 	return slices.ContainsFunc(f.Interfaces, func(i net.Interface) bool {
 		return i.Name == c.Interface && i.Flags&(net.FlagUp|net.FlagRunning) == net.FlagUp
 	})
@@ -175,7 +177,7 @@ func Links(f Facts) (list []api.CaptureLink) {
 		switch s, silent := f.silentSource(c); {
 		case c.Kind != "interface":
 			continue
-		case f.unplugged(c):
+		case f.isUnplugged(c):
 			link.State = api.LinkUnplugged
 		case c.Error != "":
 			link.State = api.LinkFailed
@@ -190,26 +192,26 @@ func Links(f Facts) (list []api.CaptureLink) {
 func (f *Facts) silentSource(c api.CaptureStatus) (s api.BlindSpot, silent bool) {
 	h := f.Health[c.Name]
 	s = api.BlindSpot{
-		ID: NoTraffic, Severity: api.SeverityBlind, Source: c.Name, Title: say("%s 无流量", "No traffic on %s", c.Name),
-		Advice: say("检查网线、交换机的镜像配置和该网口的过滤条件", "check the cable, the switch's mirror session and this source's filter"),
+		ID: NoTraffic, Severity: api.SeverityBlind, Source: c.Name, Title: wordingf("%s 无流量", "No traffic on %s", c.Name),
+		Advice: wordingf("检查网线、交换机的镜像配置和该网口的过滤条件", "check the cable, the switch's mirror session and this source's filter"),
 	}
 	switch {
 	case c.Kind != "interface":
 		return s, false
-	case f.unplugged(c):
-		s.Detail = say("网口 %s 无载波：网线已拔出，或交换机端口已关闭", "%s has no carrier: the cable is pulled, or the switch's port is down", c.Interface)
+	case f.isUnplugged(c):
+		s.Detail = wordingf("网口 %s 无载波：网线已拔出，或交换机端口已关闭", "%s has no carrier: the cable is pulled, or the switch's port is down", c.Interface)
 	case c.Error != "":
-		s.Detail = say("无法打开网口：%s", "the interface cannot be captured: %s", errors.New(c.Error))
-		s.Advice = say("检查网口名称、链路状态和抓包权限（CAP_NET_RAW）", "check the interface's name, its link, and the right to capture (CAP_NET_RAW)")
-	case f.Now.Sub(h.Since) < firstPacketWithin:
+		s.Detail = wordingf("无法打开网口：%s", "the interface cannot be captured: %s", errors.New(c.Error))
+		s.Advice = wordingf("检查网口名称、链路状态和抓包权限（CAP_NET_RAW）", "check the interface's name, its link, and the right to capture (CAP_NET_RAW)")
+	case f.Now.Sub(h.Since) < firstPacketTimeout:
 		return s, false
 	case c.Packets == 0:
-		s.Detail = say("开始监听以来未收到报文", "no packet has arrived since capture began")
+		s.Detail = wordingf("开始监听以来未收到报文", "no packet has arrived since capture began")
 	case f.Now.Sub(cmp.Or(h.LastPacket, h.Since)) > silentAfter:
-		s.Detail = say("已有 %d 分钟未收到报文", "no packet has arrived for %d minutes", int(f.Now.Sub(cmp.Or(h.LastPacket, h.Since)).Minutes()))
+		s.Detail = wordingf("已有 %d 分钟未收到报文", "no packet has arrived for %d minutes", int(f.Now.Sub(cmp.Or(h.LastPacket, h.Since)).Minutes()))
 	case f.Now.Sub(cmp.Or(h.LastTCP, h.Since)) > silentAfter:
-		s.Severity, s.Title = api.SeverityWarning, say("%s 无 TCP 流量", "No TCP traffic on %s", c.Name)
-		s.Detail = say("有报文，但已有 %d 分钟无 TCP 流量：未配置镜像的端口只能收到广播", "packets arrive, but no TCP for %d minutes: a port that mirrors nothing receives only broadcasts",
+		s.Severity, s.Title = api.SeverityWarning, wordingf("%s 无 TCP 流量", "No TCP traffic on %s", c.Name)
+		s.Detail = wordingf("有报文，但已有 %d 分钟无 TCP 流量：未配置镜像的端口只能收到广播", "packets arrive, but no TCP for %d minutes: a port that mirrors nothing receives only broadcasts",
 			int(f.Now.Sub(cmp.Or(h.LastTCP, h.Since)).Minutes()))
 	default:
 		return s, false
@@ -219,26 +221,26 @@ func (f *Facts) silentSource(c api.CaptureStatus) (s api.BlindSpot, silent bool)
 
 func (f *Facts) silentInput(in api.InputStatus) (s api.BlindSpot, silent bool) {
 	s = api.BlindSpot{
-		ID: NoTraffic, Severity: api.SeverityBlind, Source: in.Name, Title: say("%s 无日志", "No logs on %s", in.Name),
-		Advice: say("检查发送方的目的地址、端口和中间的防火墙", "check the senders' destination address and port, and firewalls on the way"),
+		ID: NoTraffic, Severity: api.SeverityBlind, Source: in.Name, Title: wordingf("%s 无日志", "No logs on %s", in.Name),
+		Advice: wordingf("检查发送方的目的地址、端口和中间的防火墙", "check the senders' destination address and port, and firewalls on the way"),
 	}
 	switch {
 	case in.State == "failed":
-		s.Detail = say("输入未运行：%s", "the input does not run: %s", errors.New(in.Error))
-		s.Advice = say("检查该输入的地址、端口或路径", "check this input's address, port or path")
-	case in.State == "done" || in.State == "standby" || f.Now.Sub(f.Started) < firstPacketWithin:
+		s.Detail = wordingf("输入未运行：%s", "the input does not run: %s", errors.New(in.Error))
+		s.Advice = wordingf("检查该输入的地址、端口或路径", "check this input's address, port or path")
+	case in.State == "done" || in.State == "standby" || f.Now.Sub(f.Started) < firstPacketTimeout:
 		return s, false
 	case in.Lines == 0:
-		s.Detail = say("启动以来未收到日志", "no line has arrived since it started")
+		s.Detail = wordingf("启动以来未收到日志", "no line has arrived since it started")
 	case in.Count > 0 && len(in.Silent) >= in.Count:
-		s.Detail = say("所有发送方（%d 个）都已停止发送", "all senders (%d) have stopped sending", in.Count)
+		s.Detail = wordingf("所有发送方（%d 个）都已停止发送", "all senders (%d) have stopped sending", in.Count)
 	default:
 		return s, false
 	}
 	return s, true
 }
 
-func (f *Facts) people() (list []api.BlindSpot) {
+func (f *Facts) notificationSpots() (list []api.BlindSpot) {
 	r := f.Reach
 	if r == nil {
 		return nil
@@ -248,9 +250,9 @@ func (f *Facts) people() (list []api.BlindSpot) {
 	}
 	if !r.OnDuty {
 		s := api.BlindSpot{
-			ID: NobodyOnDuty, Severity: api.SeverityBlind, Title: say("当前无人值班", "Nobody is on duty"),
-			Detail: say("高危告警无指定人员认领", "high and critical alerts are addressed to nobody"),
-			Advice: say("登记人员并排班（控制台“值班”，或 fengsui duty roster）", "enter persons and a roster (Duty in the console, or fengsui duty roster)"),
+			ID: NobodyOnDuty, Severity: api.SeverityBlind, Title: wordingf("当前无人值班", "Nobody is on duty"),
+			Detail: wordingf("高危告警无指定人员认领", "high and critical alerts are addressed to nobody"),
+			Advice: wordingf("登记人员并排班（控制台“值班”，或 fengsui duty roster）", "enter persons and a roster (Duty in the console, or fengsui duty roster)"),
 		}
 		if r.Deliveries > 0 { // a robot or webhook still gets them
 			s.Severity = api.SeverityWarning
@@ -263,13 +265,13 @@ func (f *Facts) people() (list []api.BlindSpot) {
 // NotNotified says why an alert would go out on no channel.
 func NotNotified(r notify.Reach) api.BlindSpot {
 	s := api.BlindSpot{
-		ID: NoNotification, Severity: api.SeverityBlind, Title: say("告警无法通知到人", "Nobody is notified of alerts"),
-		Detail: say("未配置告警通知通道，告警仅在控制台可见", "no notification channel is on for alerts, so they are seen only in the console"),
-		Advice: say("添加短信、邮件或群机器人通道（控制台“管理 → 通知”，或 fengsui channel set）", "add a channel for SMS, mail or a chat robot (Admin → Notification in the console, or fengsui channel set)"),
+		ID: NoNotification, Severity: api.SeverityBlind, Title: wordingf("告警无法通知到人", "Nobody is notified of alerts"),
+		Detail: wordingf("未配置告警通知通道，告警仅在控制台可见", "no notification channel is on for alerts, so they are seen only in the console"),
+		Advice: wordingf("添加短信、邮件或群机器人通道（控制台“管理 → 通知”，或 fengsui channel set）", "add a channel for SMS, mail or a chat robot (Admin → Notification in the console, or fengsui channel set)"),
 	}
 	if r.Channels > 0 {
-		s.Detail = say("仅有短信或邮件通道，且当前值班人员均未登记手机号或邮箱", "the only channels are SMS or mail, and nobody on duty has a number or address for them")
-		s.Advice = say("排班，并在通讯录中填写值班人员的手机号或邮箱", "enter a roster, and the phone number or mail address of those on it")
+		s.Detail = wordingf("仅有短信或邮件通道，且当前值班人员均未登记手机号或邮箱", "the only channels are SMS or mail, and nobody on duty has a number or address for them")
+		s.Advice = wordingf("排班，并在通讯录中填写值班人员的手机号或邮箱", "enter a roster, and the phone number or mail address of those on it")
 	}
 	return s
 }

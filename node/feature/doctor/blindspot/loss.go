@@ -14,32 +14,32 @@ func OfCapture(f Facts) (list []api.BlindSpot) {
 		if s, silent := f.silentSource(c); silent {
 			list = append(list, s)
 		}
-		list = append(list, f.losses(c)...)
+		list = append(list, f.lossSpots(c)...)
 	}
-	return sorted(list)
+	return sortBySeverity(list)
 }
 
-func dropShare(l sensor.Loss) float64 {
+func dropRatio(l sensor.Loss) float64 {
 	if l.Dropped < dropsMin {
 		return 0
 	}
 	return float64(l.Dropped) / float64(l.Read+l.Dropped)
 }
 
-func (f *Facts) losses(c api.CaptureStatus) (list []api.BlindSpot) {
+func (f *Facts) lossSpots(c api.CaptureStatus) (list []api.BlindSpot) {
 	h := f.Health[c.Name]
 	// The minute shows a fresh overload at once; the ten keep bursts that come again from being reported on and off.
-	loss, period := h.LastTenMinutes, say("最近 10 分钟", "in the last ten minutes")
-	if dropShare(h.LastMinute) >= dropShare(loss) {
-		loss, period = h.LastMinute, say("最近 1 分钟", "in the last minute")
+	loss, period := h.LastTenMinutes, wordingf("最近 10 分钟", "in the last ten minutes")
+	if dropRatio(h.LastMinute) >= dropRatio(loss) {
+		loss, period = h.LastMinute, wordingf("最近 1 分钟", "in the last minute")
 	}
-	if share := dropShare(loss); share >= 0.01 {
+	if share := dropRatio(loss); share >= 0.01 {
 		s := api.BlindSpot{
 			ID: PacketDrops, Severity: api.SeverityWarning, Source: c.Name, Count: loss.Dropped, Of: loss.Read + loss.Dropped,
-			Title:  say("%s 丢包", "Packets are dropped on %s", c.Name),
-			Advice: say("增加该网口的 workers 或 ring，收窄过滤条件，或为节点增加处理器", "give this source more workers, a larger ring or a narrower filter, or the node more processors"),
+			Title:  wordingf("%s 丢包", "Packets are dropped on %s", c.Name),
+			Advice: wordingf("增加该网口的 workers 或 ring，收窄过滤条件，或为节点增加处理器", "give this source more workers, a larger ring or a narrower filter, or the node more processors"),
 		}
-		s.Detail = say("%[1]s丢弃 %[3]d 个报文（共 %[4]d，%.0[5]f%%），均未检测", "%[3]d of %[4]d packets (%.0[5]f %%) were dropped uninspected %[2]s",
+		s.Detail = wordingf("%[1]s丢弃 %[3]d 个报文（共 %[4]d，%.0[5]f%%），均未检测", "%[3]d of %[4]d packets (%.0[5]f %%) were dropped uninspected %[2]s",
 			period.ZH, period.EN, s.Count, s.Of, 100*share)
 		if share >= 0.5 {
 			s.Severity = api.SeverityBlind
@@ -48,9 +48,9 @@ func (f *Facts) losses(c api.CaptureStatus) (list []api.BlindSpot) {
 	}
 	if n := h.LastTenMinutes.GaveWay; n > 0 {
 		list = append(list, api.BlindSpot{
-			ID: TrafficMemory, Severity: api.SeverityWarning, Source: c.Name, Title: say("%s 的流量检测内存已满", "The memory for traffic is full on %s", c.Name),
-			Detail: say("最近 10 分钟内有 %d 次被迫释放占用最多的会话，其后续内容可能未检测", "the largest flows gave way %d times in the last ten minutes: the rest of their content may not be inspected", n),
-			Advice: say("调大 limits.traffic_memory，然后重启节点", "raise limits.traffic_memory and restart the node"),
+			ID: TrafficMemory, Severity: api.SeverityWarning, Source: c.Name, Title: wordingf("%s 的流量检测内存已满", "The memory for traffic is full on %s", c.Name),
+			Detail: wordingf("最近 10 分钟内有 %d 次被迫释放占用最多的会话，其后续内容可能未检测", "the largest flows gave way %d times in the last ten minutes: the rest of their content may not be inspected", n),
+			Advice: wordingf("调大 limits.traffic_memory，然后重启节点", "raise limits.traffic_memory and restart the node"),
 		})
 	}
 	return list

@@ -10,11 +10,11 @@ import (
 // A fault of a live source is reported when it meets half of all segments or sessions, or one in twenty and at least faultsMin.
 const faultsMin = 20
 
-func ofSource(name string, faults []pipeline.Fault) (list []api.BlindSpot) {
+func mirrorSpots(name string, faults []pipeline.Fault) (list []api.BlindSpot) {
 	for _, f := range faults {
 		// Few segments have length 0, but those are the large ones.
 		if f.Count > 0 && (2*f.Count >= f.Of || f.Count >= faultsMin && (20*f.Count >= f.Of || f.Kind == pipeline.FaultZeroLength)) {
-			s := ofFault(f)
+			s := spotForFault(f)
 			s.Source, s.Title = name, api.Wording{ZH: name + "：" + s.Title.ZH, EN: name + ": " + s.Title.EN}
 			list = append(list, s)
 		}
@@ -29,50 +29,50 @@ func OfReplay(faults []pipeline.Fault, d api.Detection) (list []api.BlindSpot) {
 	}
 	for _, f := range faults {
 		if f.Count > 0 {
-			list = append(list, ofFault(f))
+			list = append(list, spotForFault(f))
 		}
 	}
-	return sorted(list)
+	return sortBySeverity(list)
 }
 
-func ofFault(f pipeline.Fault) api.BlindSpot {
+func spotForFault(f pipeline.Fault) api.BlindSpot {
 	s := api.BlindSpot{ID: string(f.Kind), Severity: api.SeverityNote, Count: f.Count, Of: max(f.Of, f.Count)}
-	unit, setting := say("个 TCP 会话", "TCP sessions"), ""
+	unit, setting := wordingf("个 TCP 会话", "TCP sessions"), ""
 	switch f.Kind {
 	case pipeline.FaultBadChecksum:
-		s.Title, unit = say("校验和错误", "Wrong checksums"), say("个 TCP 报文段", "TCP segments")
-		s.Advice = say("在发送主机上抓包时，把 capture.checksum_validation 设为 auto（仍有错误则设为 false）；否则检查网线和网卡",
+		s.Title, unit = wordingf("校验和错误", "Wrong checksums"), wordingf("个 TCP 报文段", "TCP segments")
+		s.Advice = wordingf("在发送主机上抓包时，把 capture.checksum_validation 设为 auto（仍有错误则设为 false）；否则检查网线和网卡",
 			"if packets are captured on the sending host, set capture.checksum_validation to auto, or to false if that is not enough; else check cable and network card")
 	case pipeline.FaultOffload:
-		s.Title, unit = say("校验和由网卡计算（卸载）", "Checksums left to the network card (offload)"), say("个 TCP 报文段", "TCP segments")
+		s.Title, unit = wordingf("校验和由网卡计算（卸载）", "Checksums left to the network card (offload)"), wordingf("个 TCP 报文段", "TCP segments")
 	case pipeline.FaultZeroLength:
-		s.Title, unit, setting = say("IP 长度为 0（分段卸载）", "IP length 0 (segmentation offload)"), say("个 TCP 报文段", "TCP segments"), "capture.zero_length: true"
+		s.Title, unit, setting = wordingf("IP 长度为 0（分段卸载）", "IP length 0 (segmentation offload)"), wordingf("个 TCP 报文段", "TCP segments"), "capture.zero_length: true"
 	case pipeline.FaultVLAN:
-		s.Title, unit, setting = say("两个方向的 VLAN 标签不同", "VLAN tags differ by direction"), say("条流", "flows"), "capture.vlan_tracking: auto"
+		s.Title, unit, setting = wordingf("两个方向的 VLAN 标签不同", "VLAN tags differ by direction"), wordingf("条流", "flows"), "capture.vlan_tracking: auto"
 	case pipeline.FaultSynAckFirst:
-		s.Title, setting = say("SYN/ACK 先于 SYN 到达", "SYN/ACK captured before SYN"), "capture.synack_first: true"
+		s.Title, setting = wordingf("SYN/ACK 先于 SYN 到达", "SYN/ACK captured before SYN"), "capture.synack_first: true"
 	case pipeline.FaultMidstream:
-		s.Title, setting = say("会话缺少握手", "Sessions without a handshake"), "capture.midstream: true"
+		s.Title, setting = wordingf("会话缺少握手", "Sessions without a handshake"), "capture.midstream: true"
 	case pipeline.FaultOneSided:
-		s.Title, setting = say("只有一个方向的流量", "Only one direction is captured"), "capture.async_oneside: true"
+		s.Title, setting = wordingf("只有一个方向的流量", "Only one direction is captured"), "capture.async_oneside: true"
 	}
-	result := say("未检测", "were not inspected")
+	result := wordingf("未检测", "were not inspected")
 	switch {
 	case f.Handled && f.Kind == pipeline.FaultOneSided:
-		result = say("仅检测了该方向", "were inspected in that direction only")
-		s.Advice = say("在交换机上同时镜像收发两个方向（both）；有非对称路由时，把两条路径接到同一个网口",
+		result = wordingf("仅检测了该方向", "were inspected in that direction only")
+		s.Advice = wordingf("在交换机上同时镜像收发两个方向（both）；有非对称路由时，把两条路径接到同一个网口",
 			"mirror both directions (rx and tx) on the switch; with asymmetric routing, bring both paths to one interface")
 		if 20*f.Count >= f.Of {
 			s.Severity = api.SeverityWarning
 		}
 	case f.Handled:
-		result, s.Advice = say("已照常检测", "were inspected all the same"), say("无需处理", "nothing to do")
+		result, s.Advice = wordingf("已照常检测", "were inspected all the same"), wordingf("无需处理", "nothing to do")
 	default:
 		if s.Severity = api.SeverityWarning; 2*f.Count >= f.Of {
 			s.Severity = api.SeverityBlind
 		}
 		if setting != "" {
-			s.Advice = say("在配置文件中设置 %s，然后重启节点", "set %s in the configuration and restart the node", setting)
+			s.Advice = wordingf("在配置文件中设置 %s，然后重启节点", "set %s in the configuration and restart the node", setting)
 		}
 		if f.Kind == pipeline.FaultOneSided {
 			s.Advice = api.Wording{ZH: "在交换机上同时镜像收发两个方向，或" + s.Advice.ZH, EN: "mirror both directions on the switch, or " + s.Advice.EN}

@@ -19,7 +19,7 @@ import (
 const roleIdle = "idle"
 
 func (m *Module) role() string {
-	if blindspot.Watches(m.sensor.Service.Sources(), m.collector.InputsStatus()) {
+	if blindspot.HasSource(m.sensor.Service.Sources(), m.collector.InputsStatus()) {
 		return "voter"
 	}
 	return roleIdle
