@@ -9,13 +9,13 @@ import (
 )
 
 const (
-	alarmAfter   = 30 * time.Second // a switch that renegotiates its link is no outage
-	clearAfter   = 5 * time.Minute  // so a link that comes and goes is one outage
-	dropStepsMin = 3                // one burst may span two steps
+	alarmAfter   = 30 * time.Second // a switch that renegotiates its link is not an outage
+	clearAfter   = 5 * time.Minute  // so that a flapping link counts as one outage
+	dropStepsMin = 3                // one burst may span two sampling steps
 )
 
-// Alarm raises an alert when a source has no traffic or keeps dropping packets, another if a warning turns blind, and a last one when that is over. It belongs
-// to one goroutine.
+// Alarm raises an alert when a source has no traffic or keeps dropping packets, another if the severity rises from
+// warning to blind, and a last one when the outage ends. It is not safe for concurrent use.
 type Alarm struct {
 	Node    string
 	outages []*outage // at most two for each source
@@ -24,12 +24,12 @@ type Alarm struct {
 type outage struct {
 	spot           api.BlindSpot
 	first, last    time.Time
-	lasted         time.Duration // without the pauses
-	present        bool          // at the last look
-	raisedSeverity string        // the severity; "" before the alert
+	lasted         time.Duration // total duration, excluding gaps
+	present        bool          // seen in the last check
+	raisedSeverity string        // severity of the last alert; "" before the first
 }
 
-// Look returns the alerts that are due. It is called every few seconds.
+// Look updates the outages from f and returns the alerts that are due. Call it every few seconds.
 func (a *Alarm) Look(f Facts) (due []*alert.Alert) {
 	var present []*outage
 	for _, s := range OfCapture(f) {
@@ -52,7 +52,8 @@ func (a *Alarm) Look(f Facts) (due []*alert.Alert) {
 	return due
 }
 
-// warrantsAlert leaves out what health alone shows: a full memory, a single burst, and a quiet link in the first minutes of capture.
+// warrantsAlert reports whether s should raise an alert. Full traffic memory, a single burst of drops, and a quiet link
+// in the first minutes of capture appear only in the health check.
 func (f *Facts) warrantsAlert(s api.BlindSpot) bool {
 	h := f.Health[s.Source]
 	switch s.ID {
@@ -82,7 +83,7 @@ func (a *Alarm) recordOutage(s api.BlindSpot, now time.Time) *outage {
 func (a *Alarm) impairedAlert(t *outage) *alert.Alert {
 	s := t.spot
 	level, rule := alert.Medium, map[string]string{NoTraffic: "capture-no-tcp", PacketDrops: "capture-drops"}[s.ID]
-	if s.Severity == api.SeverityBlind { // a rule of its own, or it might be folded into the warning
+	if s.Severity == api.SeverityBlind { // a separate rule, so that the alert is not aggregated with the warning
 		level, rule = alert.High, map[string]string{NoTraffic: "capture-no-traffic", PacketDrops: "capture-heavy-drops"}[s.ID]
 	}
 	return a.newAlert(t, rule, "Capture impaired", level, wordingf("节点 %[1]s：%[2]s，%[4]s", "node %[1]s: %[3]s: %[5]s", a.Node, s.Title.ZH, s.Title.EN, s.Detail.ZH, s.Detail.EN))

@@ -2,10 +2,11 @@ package blindspot
 
 import "fengsui/node/api"
 
-// SenderClock is the kind of an input with senders whose times are off by whole hours.
+// SenderClock is the kind of blind spot of an input whose senders' times are off by whole hours.
 const SenderClock = "sender_clock"
 
-// senderClockSpots names, for each such input, the sender that sent most.
+// senderClockSpots returns a SenderClock blind spot for each affected input, naming the busiest of its affected
+// senders.
 func (f *Facts) senderClockSpots() (list []api.BlindSpot) {
 	for _, in := range f.Inputs {
 		if len(in.ClockOffsets) == 0 {

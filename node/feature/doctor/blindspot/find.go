@@ -28,20 +28,20 @@ const (
 	silentAfter        = 5 * time.Minute
 )
 
-// Facts is what is known of a node.
+// Facts is the state of a node from which blind spots are derived.
 type Facts struct {
 	Now, Started time.Time
 	Capture      []api.CaptureStatus
-	Health       map[string]sensor.Health // of Capture, by name
-	Interfaces   []net.Interface          // of the machine; nil: not known
+	Health       map[string]sensor.Health // health of each source in Capture, by name
+	Interfaces   []net.Interface          // the machine's interfaces; nil = unknown
 	Inputs       []api.InputStatus
 	Detection    api.Detection
 	Children     bool          // sites below report to this one
 	Siblings     bool          // another node of the site has a source
-	Reach        *notify.Reach // nil: nobody is notified here, as at a probe
+	Reach        *notify.Reach // nil = this node sends no notifications, as at a probe
 }
 
-// HasSource tells whether a node has a source of packets or logs that has not come to its end.
+// HasSource reports whether a node has a source of packets or logs that has not finished.
 func HasSource(capture []api.CaptureStatus, inputs []api.InputStatus) bool {
 	return readsPackets(capture) || readsLogs(inputs)
 }
@@ -75,7 +75,8 @@ func sortBySeverity(list []api.BlindSpot) []api.BlindSpot {
 
 func wordingf(zh, en string, args ...any) api.Wording { return api.Wordingf(zh, en, args...) }
 
-// needsNoSource tells that the node rightly has no source.
+// needsNoSource reports whether the node has no source and needs none, because child sites or other nodes of its site
+// have one.
 func (f *Facts) needsNoSource() bool {
 	return !HasSource(f.Capture, f.Inputs) && (f.Children || f.Siblings)
 }
@@ -98,7 +99,7 @@ func (f *Facts) sourceSpots() []api.BlindSpot {
 	return []api.BlindSpot{s}
 }
 
-// Rules counts what judges traffic and logs. Indicators do not count: they find only what is known already.
+// Rules counts the rules that evaluate traffic and logs. Indicators do not count, because they find only known threats.
 func Rules(d api.Detection) int {
 	n := d.Signatures + d.Sigma + d.Scenarios
 	if d.Web {
@@ -136,7 +137,8 @@ func (f *Facts) ruleSpots() []api.BlindSpot {
 	return []api.BlindSpot{s}
 }
 
-// trafficSpots finds sources that deliver nothing. An input without logs makes a node blind only if nothing else delivers.
+// trafficSpots finds sources that deliver nothing. An input without logs makes a node blind only if no other source
+// delivers.
 func (f *Facts) trafficSpots() (list []api.BlindSpot) {
 	var quiet []api.BlindSpot
 	delivering := false
@@ -163,14 +165,15 @@ func (f *Facts) trafficSpots() (list []api.BlindSpot) {
 	return list
 }
 
-// isUnplugged is known at once, while silence takes minutes to be sure of.
+// isUnplugged reports whether the interface has no carrier. That is known at once, while silence takes minutes to
+// confirm.
 func (f *Facts) isUnplugged(c api.CaptureStatus) bool {
 	return slices.ContainsFunc(f.Interfaces, func(i net.Interface) bool {
 		return i.Name == c.Interface && i.Flags&(net.FlagUp|net.FlagRunning) == net.FlagUp
 	})
 }
 
-// Links tells how each captured interface is connected.
+// Links returns the link state of each captured interface.
 func Links(f Facts) (list []api.CaptureLink) {
 	for _, c := range f.Capture {
 		link := api.CaptureLink{Name: c.Name, State: api.LinkUp}
@@ -254,7 +257,7 @@ func (f *Facts) notificationSpots() (list []api.BlindSpot) {
 			Detail: wordingf("高危告警无指定人员认领", "high and critical alerts are addressed to nobody"),
 			Advice: wordingf("登记人员并排班（控制台“值班”，或 fengsui duty roster）", "enter persons and a roster (Duty in the console, or fengsui duty roster)"),
 		}
-		if r.Deliveries > 0 { // a robot or webhook still gets them
+		if r.Deliveries > 0 { // a chat bot or webhook still receives the alerts
 			s.Severity = api.SeverityWarning
 		}
 		list = append(list, s)
@@ -262,7 +265,7 @@ func (f *Facts) notificationSpots() (list []api.BlindSpot) {
 	return list
 }
 
-// NotNotified says why an alert would go out on no channel.
+// NotNotified returns the blind spot that explains why no channel would deliver an alert.
 func NotNotified(r notify.Reach) api.BlindSpot {
 	s := api.BlindSpot{
 		ID: NoNotification, Severity: api.SeverityBlind, Title: wordingf("告警无法通知到人", "Nobody is notified of alerts"),

@@ -5,7 +5,7 @@ import (
 	"fengsui/node/siem/sensor"
 )
 
-// Drops are reported from one packet in a hundred on, and at least dropsMin.
+// Drops are reported if they reach 1% of packets and at least dropsMin packets.
 const dropsMin = 100
 
 // OfCapture lists the blind spots in which a source misses packets, the worst first. It needs only Now, Capture, Health and Interfaces.
@@ -28,7 +28,8 @@ func dropRatio(l sensor.Loss) float64 {
 
 func (f *Facts) lossSpots(c api.CaptureStatus) (list []api.BlindSpot) {
 	h := f.Health[c.Name]
-	// The minute shows a fresh overload at once; the ten keep bursts that come again from being reported on and off.
+	// The one-minute window shows a new overload at once. The ten-minute window keeps recurring bursts from making the
+	// report flap.
 	loss, period := h.LastTenMinutes, wordingf("最近 10 分钟", "in the last ten minutes")
 	if dropRatio(h.LastMinute) >= dropRatio(loss) {
 		loss, period = h.LastMinute, wordingf("最近 1 分钟", "in the last minute")

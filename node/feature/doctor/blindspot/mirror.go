@@ -7,7 +7,8 @@ import (
 	"fengsui/node/api"
 )
 
-// A fault of a live source is reported when it meets half of all segments or sessions, or one in twenty and at least faultsMin.
+// A fault of a live source is reported if it affects half of all segments or sessions, or one in twenty and at least
+// faultsMin.
 const faultsMin = 20
 
 func mirrorSpots(name string, faults []pipeline.Fault) (list []api.BlindSpot) {
@@ -22,7 +23,7 @@ func mirrorSpots(name string, faults []pipeline.Fault) (list []api.BlindSpot) {
 	return list
 }
 
-// OfReplay lists what may have hidden attacks in a replayed capture.
+// OfReplay lists the blind spots that may have hidden attacks in a replayed capture.
 func OfReplay(faults []pipeline.Fault, d api.Detection) (list []api.BlindSpot) {
 	if Rules(d) == 0 {
 		list = append(list, noRules(d))
