@@ -95,7 +95,7 @@ func managementModule(f *facts) finding {
 		metIf(true, "%d 个账号，%d 项自检在运行", "accounts: %d; health checks that run: %d", len(f.activeAccounts()), len(f.Health.Checks)))
 }
 
-func (f *facts) coverage() coverage.ProbeCoverage { return coverage.Judge(f.Tree, f.nodes, f.Areas) }
+func (f *facts) coverage() coverage.ProbeCoverage { return coverage.Evaluate(f.Tree, f.nodes, f.Areas) }
 
 // deploymentClause returns the number of the clause on probe placement for the site's tier.
 func deploymentClause(site string) string {

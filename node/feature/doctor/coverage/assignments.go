@@ -19,7 +19,7 @@ type ProbeAreas struct {
 	Areas []string `json:"areas" maxItems:"3" enum:"wan,man,cloud" doc:"none: forget it"`
 }
 
-type stored struct {
+type assignmentDoc struct {
 	docstore.Head
 	ProbeAreas
 }
@@ -27,12 +27,12 @@ type stored struct {
 // Assignments keeps them in the site's ledger.
 type Assignments struct {
 	store  *docstore.Store
-	probes *docstore.Collection[*stored]
+	probes *docstore.Collection[*assignmentDoc]
 }
 
 // OpenAssignments reads nothing yet.
 func OpenAssignments(store *docstore.Store) *Assignments {
-	return &Assignments{store, docstore.Open[*stored](store, "probe-areas", probesMax)}
+	return &Assignments{store, docstore.Open[*assignmentDoc](store, "probe-areas", probesMax)}
 }
 
 // All returns the areas by probe.
@@ -46,13 +46,13 @@ func (a *Assignments) All() (map[string][]string, error) {
 }
 
 // Set replaces the areas of one of a report's probes.
-func (a *Assignments) Set(ctx context.Context, now ProbeCoverage, in ProbeAreas) error {
-	i := slices.IndexFunc(now.Probes, func(p ProbeState) bool { return p.ID == in.Probe })
+func (a *Assignments) Set(ctx context.Context, current ProbeCoverage, in ProbeAreas) error {
+	i := slices.IndexFunc(current.Probes, func(p ProbeState) bool { return p.ID == in.Probe })
 	if i < 0 {
 		return fmt.Errorf("%w: this site has no probe %q", docstore.ErrUnknown, in.Probe)
 	}
 	for _, area := range in.Areas {
-		if region := now.Probes[i].Region; !slices.Contains(areasOf(region), area) {
+		if region := current.Probes[i].Region; !slices.Contains(areasOf(region), area) {
 			return docstore.Invalidf("%s has no area %q", region, area)
 		}
 	}
@@ -60,7 +60,7 @@ func (a *Assignments) Set(ctx context.Context, now ProbeCoverage, in ProbeAreas)
 	sum := gmcrypto.SM3([]byte(in.Probe))
 	id := hex.EncodeToString(sum[:16])
 	return docstore.Retry(func() error {
-		next := &stored{docstore.Head{ID: id}, in}
+		next := &assignmentDoc{docstore.Head{ID: id}, in}
 		before, err := a.probes.Get(id)
 		switch {
 		case err == nil:

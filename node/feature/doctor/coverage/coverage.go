@@ -85,8 +85,8 @@ func areasOf(region string) []string {
 	return []string{WAN, MAN, Cloud}
 }
 
-// Judge makes the report of the tree's own site, from the nodes that have answered and the areas by probe.
-func Judge(tree api.TopologySite, nodes []api.Vitals, assigned map[string][]string) ProbeCoverage {
+// Evaluate makes the report of the tree's own site, from the nodes that have answered and the areas by probe.
+func Evaluate(tree api.TopologySite, nodes []api.Vitals, assigned map[string][]string) ProbeCoverage {
 	own, probes := regionOf(tree.Site), map[string]ProbeState{}
 	for id := range assigned { // replaced below if it is still there
 		p := ProbeState{ID: id, Name: id, Region: regionOf(id), State: Offline}
@@ -117,7 +117,7 @@ func Judge(tree api.TopologySite, nodes []api.Vitals, assigned map[string][]stri
 	for _, region := range regions {
 		r := RegionCoverage{Region: region}
 		for _, area := range areasOf(region) {
-			r.Areas = append(r.Areas, out.area(region, area))
+			r.Areas = append(r.Areas, out.areaCoverage(region, area))
 		}
 		out.Regions = append(out.Regions, r)
 	}
@@ -139,9 +139,9 @@ func stateOf(s api.TopologySite) string {
 	return api.LinkUp
 }
 
-func (r *ProbeCoverage) area(region, area string) AreaCoverage {
+func (c *ProbeCoverage) areaCoverage(region, area string) AreaCoverage {
 	out := AreaCoverage{Area: area, State: api.Missing, Probes: []string{}}
-	for _, p := range r.Probes {
+	for _, p := range c.Probes {
 		if p.Region != region || !slices.Contains(p.Areas, area) {
 			continue
 		}

@@ -58,7 +58,7 @@ func TestProvinceAndCityNeedALiveProbeInEachOfThreeAreas(t *testing.T) {
 				map[string][]string{"n1/eth1": {WAN}, "n2/eth1": {MAN}, code + "01": {Cloud}},
 			}
 			c.change(&s)
-			if r := Judge(s.tree, s.nodes, s.assigned); areasIn(r) != code+" "+c.want || len(r.Probes) != 3 {
+			if r := Evaluate(s.tree, s.nodes, s.assigned); areasIn(r) != code+" "+c.want || len(r.Probes) != 3 {
 				t.Errorf("%s: %s with %d probes, want %s", name, areasIn(r), len(r.Probes), c.want)
 			}
 		}
@@ -67,7 +67,7 @@ func TestProvinceAndCityNeedALiveProbeInEachOfThreeAreas(t *testing.T) {
 
 func TestACountyWithOnlyProbesIsJudgedAtItsCity(t *testing.T) {
 	city := api.TopologySite{Site: "440100", Children: []api.TopologySite{probeSite("440106"), probeSite("44010601"), probeSite("440111")}}
-	r := Judge(city, nil, map[string][]string{"440106": {MAN}, "44010601": {Cloud}, "440111": {MAN}})
+	r := Evaluate(city, nil, map[string][]string{"440106": {MAN}, "44010601": {Cloud}, "440111": {MAN}})
 	if want := "440100 wan:missing man:missing cloud:missing 440106 man:met cloud:met 440111 man:met cloud:missing"; areasIn(r) != want {
 		t.Errorf("got %s, want %s", areasIn(r), want)
 	}

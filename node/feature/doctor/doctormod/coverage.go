@@ -39,5 +39,5 @@ func (m *Module) coverage(ctx context.Context) (coverage.ProbeCoverage, error) {
 	}
 	assigned, err := m.areas.All()
 	nodes, _ := m.Nodes(ctx)
-	return coverage.Judge(tree, nodes, assigned), err
+	return coverage.Evaluate(tree, nodes, assigned), err
 }
