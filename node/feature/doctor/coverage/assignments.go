@@ -13,7 +13,7 @@ import (
 
 const probesMax = 1000
 
-// ProbeAreas says which areas a probe watches.
+// ProbeAreas lists the areas that a probe watches.
 type ProbeAreas struct {
 	Probe string   `json:"probe" minLength:"1" maxLength:"200" doc:"its id"`
 	Areas []string `json:"areas" maxItems:"3" enum:"wan,man,cloud" doc:"none: forget it"`
@@ -24,13 +24,13 @@ type assignmentDoc struct {
 	ProbeAreas
 }
 
-// Assignments keeps them in the site's ledger.
+// Assignments stores the areas of each probe in the site's ledger.
 type Assignments struct {
 	store  *docstore.Store
 	probes *docstore.Collection[*assignmentDoc]
 }
 
-// OpenAssignments reads nothing yet.
+// OpenAssignments returns the assignments in store. It reads nothing yet.
 func OpenAssignments(store *docstore.Store) *Assignments {
 	return &Assignments{store, docstore.Open[*assignmentDoc](store, "probe-areas", probesMax)}
 }
@@ -45,7 +45,7 @@ func (a *Assignments) All() (map[string][]string, error) {
 	return all, err
 }
 
-// Set replaces the areas of one of a report's probes.
+// Set replaces the areas of a probe, which must be listed in current.
 func (a *Assignments) Set(ctx context.Context, current ProbeCoverage, in ProbeAreas) error {
 	i := slices.IndexFunc(current.Probes, func(p ProbeState) bool { return p.ID == in.Probe })
 	if i < 0 {

@@ -1,7 +1,7 @@
-// Package coverage tells whether each area that a tier must watch has a working probe (T/DSAG 003 §5.3.2 to §5.3.4).
+// Package coverage reports whether each area that a tier must watch has a working probe (T/DSAG 003 §5.3.2 to §5.3.4).
 //
-// A probe is a captured interface of one of the site's nodes, or a child site that runs as a probe. People say which areas it watches, because that
-// depends on the switch that it is plugged into.
+// A probe is a captured interface of one of the site's nodes, or a child site that runs as a probe. Operators assign
+// its areas, because they depend on the switch that it is connected to.
 package coverage
 
 import (
@@ -14,10 +14,10 @@ import (
 	"fengsui/node/feature/doctor/blindspot"
 )
 
-// Areas.
+// Network areas that probes watch.
 const (
-	WAN   = "wan"   // where the lines of the tier below come in
-	MAN   = "man"   // where the tier's own units come in
+	WAN   = "wan"   // access area for the links of the tier below
+	MAN   = "man"   // access area for the tier's own units
 	Cloud = "cloud" // the tier's government cloud
 )
 
@@ -28,26 +28,26 @@ const (
 	Unknown = "unknown" // a probe site of a release that reports no health
 )
 
-// ProbeCoverage is the probes of a site, and the areas of each region that it watches with them.
+// ProbeCoverage lists a site's probes, and the coverage of each region that they watch.
 type ProbeCoverage struct {
 	Regions []RegionCoverage `json:"regions" doc:"this site's own, then those below that have only probes"`
 	Probes  []ProbeState     `json:"probes"`
 }
 
-// RegionCoverage is the areas of a province, city or county.
+// RegionCoverage is the coverage of the areas of a province, city or county.
 type RegionCoverage struct {
 	Region string         `json:"region" doc:"its code of six digits"`
 	Areas  []AreaCoverage `json:"areas"`
 }
 
-// AreaCoverage is met while one of its probes is up.
+// AreaCoverage is the coverage of one area. Its state is met while one of its probes is up.
 type AreaCoverage struct {
 	Area   string   `json:"area" enum:"wan,man,cloud"`
 	State  string   `json:"state" enum:"met,unknown,missing"`
 	Probes []string `json:"probes" doc:"their ids"`
 }
 
-// ProbeState is one place where packets are captured.
+// ProbeState describes one probe and its state.
 type ProbeState struct {
 	ID     string   `json:"id" doc:"NODE/SOURCE, or the code of a probe site"`
 	Name   string   `json:"name"`
@@ -77,7 +77,7 @@ func TierOf(site string) int {
 	return County
 }
 
-// areasOf lists what a region must watch. A county has no tier below it.
+// areasOf lists the areas that a region must watch. A county has no WAN area, because it has no tier below it.
 func areasOf(region string) []string {
 	if TierOf(region) == County {
 		return []string{MAN, Cloud}
@@ -85,10 +85,11 @@ func areasOf(region string) []string {
 	return []string{WAN, MAN, Cloud}
 }
 
-// Evaluate makes the report of the tree's own site, from the nodes that have answered and the areas by probe.
+// Evaluate computes the coverage of the site at the root of tree, from the vitals of the nodes that answered and the
+// areas assigned to each probe.
 func Evaluate(tree api.TopologySite, nodes []api.Vitals, assigned map[string][]string) ProbeCoverage {
 	own, probes := regionOf(tree.Site), map[string]ProbeState{}
-	for id := range assigned { // replaced below if it is still there
+	for id := range assigned { // replaced below if the probe still exists
 		p := ProbeState{ID: id, Name: id, Region: regionOf(id), State: Offline}
 		if node, source, local := strings.Cut(id, "/"); local {
 			p.Node, p.Name, p.Region = node, source, own
