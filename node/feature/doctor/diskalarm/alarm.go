@@ -12,7 +12,7 @@ import (
 	"fengsui/node/soc/notify"
 )
 
-const lookEvery = time.Minute
+const pollInterval = time.Minute
 
 // Alarm sends one message a day for each volume above its threshold.
 type Alarm struct {
@@ -23,7 +23,7 @@ type Alarm struct {
 
 // Run looks until ctx ends.
 func (a *Alarm) Run(ctx context.Context) error {
-	for task.Sleep(ctx, lookEvery) {
+	for task.Sleep(ctx, pollInterval) {
 		for name, used := range a.Full() {
 			if err := a.Send(ctx, message(name, used, time.Now())); err != nil && ctx.Err() == nil {
 				a.Logger.Warn("nobody could be told of a volume that is filling up", "volume", name, "error", err)
