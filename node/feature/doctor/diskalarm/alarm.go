@@ -1,4 +1,4 @@
-// Package diskalarm tells the duty officer of a volume that is filling up.
+// Package diskalarm notifies the duty officer when a volume is filling up.
 package diskalarm
 
 import (
@@ -16,12 +16,12 @@ const pollInterval = time.Minute
 
 // Alarm sends one message a day for each volume above its threshold.
 type Alarm struct {
-	Full   func() map[string]float64 // the share in use, by node or storage node
+	Full   func() map[string]float64 // used fraction of each volume above its threshold, by node or storage node
 	Send   func(context.Context, ...notify.Message) error
 	Logger *slog.Logger
 }
 
-// Run looks until ctx ends.
+// Run checks the volumes until ctx ends.
 func (a *Alarm) Run(ctx context.Context) error {
 	for task.Sleep(ctx, pollInterval) {
 		for name, used := range a.Full() {
@@ -33,7 +33,7 @@ func (a *Alarm) Run(ctx context.Context) error {
 	return nil
 }
 
-// message has the day in its key, and the notifier takes a key once.
+// message builds the notification. Its key includes the date, and the notifier sends each key only once.
 func message(name string, used float64, now time.Time) notify.Message {
 	return notify.Message{
 		Key: "disk/" + name + now.In(duty.Zone).Format("/20060102"), Kind: notify.KindDuty, To: []notify.Address{{Post: duty.Officer}}, Link: "/situation",
