@@ -33,12 +33,12 @@ func (m *Module) captureFacts() blindspot.Facts {
 	return f
 }
 
-const alarmEvery = 5 * time.Second
+const alarmInterval = 5 * time.Second
 
-// alarmCapture raises the alerts of sources that miss packets.
-func (m *Module) alarmCapture(ctx context.Context) error {
+// runCaptureAlarm raises the alerts of sources that miss packets.
+func (m *Module) runCaptureAlarm(ctx context.Context) error {
 	alarm := blindspot.Alarm{Node: m.Config.Node}
-	for task.Sleep(ctx, alarmEvery) {
+	for task.Sleep(ctx, alarmInterval) {
 		for _, a := range alarm.Look(m.captureFacts()) {
 			m.Log.Warn("the state of capture has changed", "part", "capture", "alert", a.Msg)
 			m.sensor.Raise(a)
@@ -50,11 +50,11 @@ func (m *Module) alarmCapture(ctx context.Context) error {
 // linksMax keeps a node's vitals within one frame.
 const linksMax = 32
 
-func (m *Module) addSensor(v *api.Vitals) {
+func (m *Module) addSensorVitals(v *api.Vitals) {
 	v.Captures = blindspot.Links(m.captureFacts())
 	v.Captures = v.Captures[:min(len(v.Captures), linksMax)]
-	if kept := m.sensor.EvidenceStatus(); kept != nil {
-		v.EvidenceFiles = kept.Files
+	if evidence := m.sensor.EvidenceStatus(); evidence != nil {
+		v.EvidenceFiles = evidence.Files
 	}
 }
 
@@ -77,8 +77,8 @@ func (m *Module) replayHints(faults []pipeline.Fault) []api.BlindSpot {
 	return blindspot.OfReplay(faults, m.detection.Status())
 }
 
-// watchBlindSpots publishes them beside the health checks, whose status only those of capture change: an empty roster is no fault of the node.
-func (m *Module) watchBlindSpots() {
+// publishBlindSpots publishes them beside the health checks, whose status only those of capture change: an empty roster is no fault of the node.
+func (m *Module) publishBlindSpots() {
 	m.Health.SetBlindSpots(func(ctx context.Context) any { return m.BlindSpots(ctx) })
 	m.AddFamily(telemetry.Family{
 		Name: "fengsui_blind_spots", Help: "Reasons why this node may miss attacks, by severity.", Kind: telemetry.Gauge, Labels: []string{"severity"},

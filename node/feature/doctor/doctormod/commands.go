@@ -44,7 +44,7 @@ as FILE.html or FILE.csv with the site's signature; --verify checks such a file,
 			if *lang = cmp.Or(*lang, e.Lang()); *lang != "zh" && *lang != "en" {
 				return command.Usagef("--lang %s: want zh or en", *lang)
 			}
-			v := visit{e, f, *lang}
+			v := doctorRun{e, f, *lang}
 			if *verify != "" {
 				return v.verify(*verify)
 			}
@@ -62,18 +62,18 @@ as FILE.html or FILE.csv with the site's signature; --verify checks such a file,
 	}
 }
 
-// visit is one run of the doctor.
-type visit struct {
+// doctorRun is one run of the doctor.
+type doctorRun struct {
 	command.Env
 	flags *command.Flags
 	lang  string
 }
 
-func (v visit) diagnose(ctx context.Context, c *api.Client, modules bool) error {
+func (r doctorRun) diagnose(ctx context.Context, c *api.Client, modules bool) error {
 	d, err := Diagnose(ctx, c)
 	if err != nil {
-		dir, _ := v.flags.DataDir() // none for a node elsewhere
-		if _, gone := os.Stat(dir); modules || gone != nil || api.CodeOf(err) != api.CodeNotRunning {
+		dir, _ := r.flags.DataDir() // none for a node elsewhere
+		if _, statErr := os.Stat(dir); modules || statErr != nil || api.CodeOf(err) != api.CodeNotRunning {
 			return err
 		}
 		if err := format.Check(dir); err != nil {
@@ -86,15 +86,15 @@ func (v visit) diagnose(ctx context.Context, c *api.Client, modules bool) error 
 			return errors.New("this node's release does not report modules")
 		}
 	}
-	if *v.flags.JSON {
-		v.flags.Rows("findings")
-		if err := command.PrintJSON(v.Stdout, d); err != nil {
+	if *r.flags.JSON {
+		r.flags.Rows("findings")
+		if err := command.PrintJSON(r.Stdout, d); err != nil {
 			return err
 		}
 	} else {
 		for _, f := range d.Findings {
-			v.line(f.State, f.ID, f.Evidence)
-			v.advice(f)
+			r.printLine(f.State, f.ID, f.Evidence)
+			r.printAdvice(f)
 		}
 	}
 	if err == nil && slices.ContainsFunc(d.Findings, func(f api.Finding) bool { return f.State == api.Missing }) {
@@ -103,69 +103,69 @@ func (v visit) diagnose(ctx context.Context, c *api.Client, modules bool) error 
 	return err
 }
 
-func (v visit) compliance(ctx context.Context, c *api.Client) error {
+func (r doctorRun) compliance(ctx context.Context, c *api.Client) error {
 	all, err := Compliance(ctx, c)
 	if err != nil {
 		return err
 	}
-	v.flags.Rows("")
+	r.flags.Rows("")
 	var missing error
 	for _, s := range all.Standards {
 		if slices.ContainsFunc(s.Clauses, func(c api.Clause) bool { return c.State == api.Missing }) {
 			missing = command.Exit(1)
 		}
-		if *v.flags.JSON {
-			if err := command.PrintJSON(v.Stdout, s); err != nil {
+		if *r.flags.JSON {
+			if err := command.PrintJSON(r.Stdout, s); err != nil {
 				return err
 			}
 			continue
 		}
-		fmt.Fprintf(v.Stdout, "%s (%s)\n", s.Title.In(v.lang), s.Number)
+		fmt.Fprintf(r.Stdout, "%s (%s)\n", s.Title.In(r.lang), s.Number)
 		for _, clause := range s.Clauses {
-			v.line(clause.State, clause.Number, clause.Demand)
+			r.printLine(clause.State, clause.Number, clause.Demand)
 			for _, f := range clause.Findings {
-				v.line("", "", f.Evidence)
-				v.advice(f)
+				r.printLine("", "", f.Evidence)
+				r.printAdvice(f)
 			}
 		}
-		fmt.Fprintf(v.Stdout, "%s\n\n", doctor.Sum(s).In(v.lang))
+		fmt.Fprintf(r.Stdout, "%s\n\n", doctor.Sum(s).In(r.lang))
 	}
 	return missing
 }
 
-func (v visit) line(state, name string, w api.Wording) {
-	verdict := terminal.Pad(doctor.Verdict(state).In(v.lang), max(8, terminal.Width(doctor.Verdict(api.Unknown).In(v.lang))))
-	out := v.Stdout
+func (r doctorRun) printLine(state, name string, w api.Wording) {
+	verdict := terminal.Pad(doctor.Verdict(state).In(r.lang), max(8, terminal.Width(doctor.Verdict(api.Unknown).In(r.lang))))
+	out := r.Stdout
 	if state == api.Missing {
-		verdict = terminal.NewStyle(out, v.Getenv).Bad(verdict)
+		verdict = terminal.NewStyle(out, r.Getenv).Bad(verdict)
 		out = terminal.Unwrap(out)
 	}
-	fmt.Fprintln(out, verdict, terminal.Pad(terminal.Clean(name), 13), terminal.Clean(w.In(v.lang)))
+	fmt.Fprintln(out, verdict, terminal.Pad(terminal.Clean(name), 13), terminal.Clean(w.In(r.lang)))
 }
 
-func (v visit) advice(f api.Finding) {
+func (r doctorRun) printAdvice(f api.Finding) {
 	if f.State != api.Met {
-		v.line("", "", api.Wording{ZH: "→ " + f.Advice.ZH, EN: "→ " + f.Advice.EN})
+		r.printLine("", "", api.Wording{ZH: "→ " + f.Advice.ZH, EN: "→ " + f.Advice.EN})
 	}
 }
 
-func (v visit) export(ctx context.Context, c *api.Client, name string) error {
+func (r doctorRun) export(ctx context.Context, c *api.Client, name string) error {
 	format := strings.TrimPrefix(filepath.Ext(name), ".")
 	if format != "html" && format != "csv" {
 		return command.Usagef("--export %s: want a name that ends in .html or .csv", name)
 	}
-	file, err := ExportCompliance(ctx, c, api.ComplianceRequest{Format: format, Language: v.lang})
+	file, err := ExportCompliance(ctx, c, api.ComplianceRequest{Format: format, Language: r.lang})
 	if err != nil {
 		return err
 	}
 	if err := os.WriteFile(name, []byte(file.Text), 0o600); err != nil {
 		return err
 	}
-	return v.verify(name)
+	return r.verify(name)
 }
 
-func (v visit) verify(name string) error {
-	file, err := command.ReadInput(v.Env, name, reportBytesMax)
+func (r doctorRun) verify(name string) error {
+	file, err := command.ReadInput(r.Env, name, reportBytesMax)
 	if err != nil {
 		return err
 	}
@@ -173,9 +173,9 @@ func (v visit) verify(name string) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
-	if *v.flags.JSON {
-		return command.PrintJSON(v.Stdout, s)
+	if *r.flags.JSON {
+		return command.PrintJSON(r.Stdout, s)
 	}
-	v.Printf("%s was signed by %s at %s, under the root %s\n", name, s.Site, command.When(s.At), s.Root)
+	r.Printf("%s was signed by %s at %s, under the root %s\n", name, s.Site, command.When(s.At), s.Root)
 	return nil
 }

@@ -40,20 +40,20 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 	add := func(id, level, detail string) {
 		h.Problems = append(h.Problems, sitehealth.Problem(id, level, m.Config.Node, detail))
 	}
-	ro := m.storage.Refusal()
+	refusal := m.storage.Refusal()
 	switch {
-	case ro == nil:
-	case errors.Is(ro.Err, cluster.ErrLowSpace):
+	case refusal == nil:
+	case errors.Is(refusal.Err, cluster.ErrLowSpace):
 		add(sitehealth.Ledger, api.SiteStuck, "disk full")
-	case errors.Is(ro.Err, cluster.ErrNoLeader):
+	case errors.Is(refusal.Err, cluster.ErrNoLeader):
 		add(sitehealth.Ledger, api.SiteStuck, "no quorum")
 	default:
-		add(sitehealth.Ledger, api.SiteStuck, ro.Why)
+		add(sitehealth.Ledger, api.SiteStuck, refusal.Why)
 	}
 	for _, f := range m.Health.Report(ctx).Findings {
-		seenAbove := slices.Contains([]string{"parent", "topology", "sites", "clock"}, f.Name) // the summary has links, clocks and the sites below
-		toldBelow := f.Name == "capture" && f.State == telemetry.Degraded                      // as a blind spot
-		if f.State == telemetry.OK || seenAbove || toldBelow || ro != nil && (f.Name == sitehealth.Ledger || f.Name == "intake") {
+		inSummary := slices.Contains([]string{"parent", "topology", "sites", "clock"}, f.Name) // the summary has links, clocks and the sites below
+		reportedAsBlindSpot := f.Name == "capture" && f.State == telemetry.Degraded            // as a blind spot
+		if f.State == telemetry.OK || inSummary || reportedAsBlindSpot || refusal != nil && (f.Name == sitehealth.Ledger || f.Name == "intake") {
 			continue
 		}
 		if add(f.Name, api.SiteDegraded, f.Detail); f.Name == sitehealth.Firewall {

@@ -86,7 +86,7 @@ func (m *Module) open(h *module.Host) error {
 	c := m.Config
 	in := func(dir string) string { return filepath.Join(c.Data, dir) }
 	m.Service = &doctor.Doctor{
-		Config: c, Version: m.Version, Signer: m.Signer(), Node: m.tellDoctor, Peer: m.askVitals, VerifyAudit: m.records.VerifyAudit, AddSensor: m.addSensor,
+		Config: c, Version: m.Version, Signer: m.Signer(), Node: m.collectNodeFacts, Peer: m.fetchVitals, VerifyAudit: m.records.VerifyAudit, AddSensor: m.addSensorVitals,
 		Clock:   m.Clock,
 		Expires: func() time.Time { return m.Cred.Certificate().NotAfter() },
 		Shelves: []doctor.DataLocation{
@@ -110,9 +110,9 @@ func (m *Module) open(h *module.Host) error {
 		return err
 	}
 	m.tester, m.areas = m.selfTester(), coverage.OpenAssignments(m.Documents())
-	m.watchBlindSpots()
+	m.publishBlindSpots()
 	m.Lifecycle.Add(lifecycle.Service{Name: "feeds", Order: 500, Budget: time.Second, Run: m.feeds.Run, Restart: true, Why: "it reads the counters of capture and logs"})
-	m.Lifecycle.Add(lifecycle.Service{Name: "capture alarm", Order: 502, Budget: time.Second, Run: m.alarmCapture, Restart: true, Why: "it raises alerts, and capture that is stopping is no outage"})
+	m.Lifecycle.Add(lifecycle.Service{Name: "capture alarm", Order: 502, Budget: time.Second, Run: m.runCaptureAlarm, Restart: true, Why: "it raises alerts, and capture that is stopping is no outage"})
 	alarm := &diskalarm.Alarm{Full: m.events.FullVolumes, Send: m.dispatch.Service.Notifier.Send, Logger: m.Log.With("part", "disk alarm")}
 	m.Lifecycle.Add(lifecycle.Service{Name: "disk alarm", Order: 501, Budget: time.Second, Run: alarm.Run, Restart: true, Why: "it proposes"})
 	return nil
@@ -131,7 +131,7 @@ func commands() []command.Command {
 	)
 }
 
-func (m *Module) tellDoctor(ctx context.Context) (doctor.Node, error) {
+func (m *Module) collectNodeFacts(ctx context.Context) (doctor.Node, error) {
 	out := doctor.Node{Rules: m.People.Rules(), Module: m.Cred.SiteKey().Holder().Module(), Certificates: []api.Expiry{
 		{Kind: "node", Until: m.Cred.Certificate().NotAfter()}, {Kind: "site", Until: m.Cred.SiteCertificate().NotAfter()}, {Kind: "root", Until: m.Cred.Root().NotAfter()},
 	}}
@@ -175,7 +175,7 @@ func (m *Module) tellDoctor(ctx context.Context) (doctor.Node, error) {
 	return out, errors.Join(errs[:]...)
 }
 
-func (m *Module) askVitals(ctx context.Context, node string) (api.Vitals, error) {
+func (m *Module) fetchVitals(ctx context.Context, node string) (api.Vitals, error) {
 	conn, err := m.mesh.OpenNode(ctx, node, link.KindMember)
 	if err != nil {
 		return api.Vitals{}, err
