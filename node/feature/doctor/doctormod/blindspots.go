@@ -15,7 +15,8 @@ import (
 	"fengsui/node/infra/telemetry"
 )
 
-// roleIdle is what a node without a source tells the others of its site. Older releases tell nothing, and are taken to have one.
+// roleIdle is the role that a node without a source gossips to the other nodes of its site. Older releases announce no
+// such role, and are assumed to have a source.
 const roleIdle = "idle"
 
 func (m *Module) role() string {
@@ -28,14 +29,14 @@ func (m *Module) role() string {
 func (m *Module) captureFacts() blindspot.Facts {
 	f := blindspot.Facts{Started: m.Started, Capture: m.sensor.Service.Sources(), Health: m.sensor.Service.Health(), Now: time.Now()}
 	if slices.ContainsFunc(f.Capture, func(c api.CaptureStatus) bool { return c.Interface != "" }) {
-		f.Interfaces, _ = net.Interfaces() // without them a pulled cable shows as silence
+		f.Interfaces, _ = net.Interfaces() // on error, a pulled cable is reported as silence
 	}
 	return f
 }
 
 const alarmInterval = 5 * time.Second
 
-// runCaptureAlarm raises the alerts of sources that miss packets.
+// runCaptureAlarm raises alerts for sources that miss packets, until ctx ends.
 func (m *Module) runCaptureAlarm(ctx context.Context) error {
 	alarm := blindspot.Alarm{Node: m.Config.Node}
 	for task.Sleep(ctx, alarmInterval) {
@@ -58,14 +59,14 @@ func (m *Module) addSensorVitals(v *api.Vitals) {
 	}
 }
 
-// BlindSpots says why this node may miss attacks.
+// BlindSpots returns the reasons why this node may miss attacks.
 func (m *Module) BlindSpots(ctx context.Context) []api.BlindSpot {
 	f := m.captureFacts()
 	f.Inputs, f.Detection = m.collector.InputsStatus(), m.detection.Status()
 	f.Siblings = slices.ContainsFunc(m.mesh.Gossip.Members(), func(member gossip.Member) bool {
 		return member.Name != m.Config.Node && member.Meta.Role != roleIdle && m.mesh.Alive(member.Name)
 	})
-	children, _ := m.tree.Sites(ctx) // a ledger that cannot be read fails a health check of its own
+	children, _ := m.tree.Sites(ctx) // an unreadable ledger fails its own health check
 	f.Children = slices.ContainsFunc(children, func(s api.Site) bool { return s.State == "approved" })
 	if reach, err := m.dispatch.Service.Notifier.Reach(); err == nil && !m.Config.Probe {
 		f.Reach = &reach
@@ -77,7 +78,8 @@ func (m *Module) replayHints(faults []pipeline.Fault) []api.BlindSpot {
 	return blindspot.OfReplay(faults, m.detection.Status())
 }
 
-// publishBlindSpots publishes them beside the health checks, whose status only those of capture change: an empty roster is no fault of the node.
+// publishBlindSpots adds the blind spots to the health report and the metrics. Only those of capture change the health
+// status, because a problem such as an empty roster is not a failure of the node.
 func (m *Module) publishBlindSpots() {
 	m.Health.SetBlindSpots(func(ctx context.Context) any { return m.BlindSpots(ctx) })
 	m.AddFamily(telemetry.Family{

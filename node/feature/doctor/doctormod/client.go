@@ -6,12 +6,12 @@ import (
 	"fengsui/node/api"
 )
 
-// SelfTest passes a harmless test event along the way of an alert.
+// SelfTest sends a harmless test event through the alert pipeline.
 func SelfTest(ctx context.Context, c *api.Client, r api.SelfTestRequest) (api.SelfTest, error) {
 	return api.Post[api.SelfTest](ctx, c, RouteSelfTest, r)
 }
 
-// Diagnose has the node inspect itself.
+// Diagnose asks the node to diagnose itself.
 func Diagnose(ctx context.Context, c *api.Client) (api.Diagnosis, error) {
 	return api.Get[api.Diagnosis](ctx, c, RouteDoctor, nil)
 }
@@ -21,7 +21,7 @@ func Compliance(ctx context.Context, c *api.Client) (api.Compliance, error) {
 	return api.Get[api.Compliance](ctx, c, RouteCompliance, nil)
 }
 
-// ExportCompliance returns them as a signed file.
+// ExportCompliance returns the compliance report as a signed file.
 func ExportCompliance(ctx context.Context, c *api.Client, r api.ComplianceRequest) (api.ComplianceFile, error) {
 	return api.Post[api.ComplianceFile](ctx, c, RouteComplianceExport, r)
 }

@@ -62,7 +62,7 @@ as FILE.html or FILE.csv with the site's signature; --verify checks such a file,
 	}
 }
 
-// doctorRun is one run of the doctor.
+// doctorRun is one invocation of the doctor command.
 type doctorRun struct {
 	command.Env
 	flags *command.Flags
@@ -72,7 +72,7 @@ type doctorRun struct {
 func (r doctorRun) diagnose(ctx context.Context, c *api.Client, modules bool) error {
 	d, err := Diagnose(ctx, c)
 	if err != nil {
-		dir, _ := r.flags.DataDir() // none for a node elsewhere
+		dir, _ := r.flags.DataDir() // a remote node has no local directory
 		if _, statErr := os.Stat(dir); modules || statErr != nil || api.CodeOf(err) != api.CodeNotRunning {
 			return err
 		}

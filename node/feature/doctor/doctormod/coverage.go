@@ -25,7 +25,7 @@ func (m *Module) coverageRoutes(r *api.Router) {
 		})
 }
 
-// Nodes returns the vitals of the site's nodes that answer, this one first, and whether all have.
+// Nodes returns the vitals of the site's nodes that answer, this one first, and reports whether all answered.
 func (m *Module) Nodes(ctx context.Context) (list []api.Vitals, all bool) {
 	nodes := m.mesh.Status().Nodes
 	list = m.Service.Nodes(ctx, nodes)

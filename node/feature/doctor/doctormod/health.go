@@ -14,14 +14,14 @@ import (
 	"fengsui/node/site/sitehealth"
 )
 
-// nodeHealth is this node's part of what the site reports upward.
+// nodeHealth returns this node's part of the health report that the site sends to its parent.
 func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 	d, in := m.detection.Status(), m.Intake.Stats()
 	h := &wire.SiteHealth{
 		Waiting: in.Spooled + m.storage.OldSpool.Waiting(), Rules: uint32(d.Signatures + d.Sigma + d.Scenarios), Indicators: uint32(d.Indicators), Blocked: uint32(d.Blocked),
 		Enforcement: sitehealth.EnforcementOn,
 	}
-	if in.Waiting { // else they are only on their way
+	if in.Waiting { // otherwise the queued records are merely in transit
 		h.Waiting += uint64(in.Queued)
 	}
 	if m.Config.Enforce.Mode == config.EnforceOff {
@@ -51,8 +51,8 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 		add(sitehealth.Ledger, api.SiteStuck, refusal.Why)
 	}
 	for _, f := range m.Health.Report(ctx).Findings {
-		inSummary := slices.Contains([]string{"parent", "topology", "sites", "clock"}, f.Name) // the summary has links, clocks and the sites below
-		reportedAsBlindSpot := f.Name == "capture" && f.State == telemetry.Degraded            // as a blind spot
+		inSummary := slices.Contains([]string{"parent", "topology", "sites", "clock"}, f.Name) // the site's summary already covers links, clocks and the sites below
+		reportedAsBlindSpot := f.Name == "capture" && f.State == telemetry.Degraded            // added in the next loop
 		if f.State == telemetry.OK || inSummary || reportedAsBlindSpot || refusal != nil && (f.Name == sitehealth.Ledger || f.Name == "intake") {
 			continue
 		}

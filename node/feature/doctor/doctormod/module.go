@@ -136,7 +136,7 @@ func (m *Module) collectNodeFacts(ctx context.Context) (doctor.Node, error) {
 		{Kind: "node", Until: m.Cred.Certificate().NotAfter()}, {Kind: "site", Until: m.Cred.SiteCertificate().NotAfter()}, {Kind: "root", Until: m.Cred.Root().NotAfter()},
 	}}
 	if c := m.Config.Console; c.Listen != "" && !c.Plain {
-		if until, err := m.CA.Expires(); err == nil { // else the node's health says why
+		if until, err := m.CA.Expires(); err == nil { // on error, the node's health check reports the cause
 			out.Certificates = append(out.Certificates, api.Expiry{Kind: "console", Until: until})
 		}
 	}
@@ -152,9 +152,9 @@ func (m *Module) collectNodeFacts(ctx context.Context) (doctor.Node, error) {
 			}
 		}
 	} else {
-		out.AssetsError = err // the other checks are needed most when something is broken
+		out.AssetsError = err // not fatal, because the other checks matter most when something is broken
 	}
-	out.Areas, _ = m.areas.All() // likewise: then no area counts as covered
+	out.Areas, _ = m.areas.All() // also not fatal; no area then counts as covered
 	sources, err := m.intel.Service.Sources()
 	if out.IntelSources = len(sources); err != nil {
 		out.IntelFailing = []string{err.Error()}

@@ -8,7 +8,7 @@ import (
 	"fengsui/node/feature/doctor"
 )
 
-// Routes by which a node inspects itself.
+// Routes for a node's self-inspection.
 const (
 	RouteDoctor           = api.Prefix + "/doctor"
 	RouteCompliance       = api.Prefix + "/compliance"
