@@ -24,7 +24,7 @@ const RecordType = "selftest"
 
 const (
 	timeoutDefault = 20 * time.Second
-	pollEvery      = 50 * time.Millisecond
+	pollInterval   = 50 * time.Millisecond
 )
 
 // Tester tests one node. Notifier is nil at a probe; all other fields are required.
@@ -47,9 +47,9 @@ type outcome struct {
 	detail, advice api.Wording
 }
 
-func say(zh, en string, args ...any) api.Wording { return api.Wordingf(zh, en, args...) }
+func wordingf(zh, en string, args ...any) api.Wording { return api.Wordingf(zh, en, args...) }
 
-func run(stage *api.SelfTestStep, f func() outcome) (goOn bool) {
+func runStage(stage *api.SelfTestStep, f func() outcome) (ok bool) {
 	began := time.Now()
 	o := f()
 	stage.State, stage.Detail, stage.Advice, stage.Took = o.state, o.detail, o.advice, time.Since(began)
@@ -68,25 +68,25 @@ func (t *Tester) Run(ctx context.Context, r api.SelfTestRequest) (api.SelfTest, 
 	}
 	ctx, cancel := context.WithTimeout(ctx, cmp.Or(r.Timeout, timeoutDefault))
 	defer cancel()
-	id, skipped := t.Intake.NewID(), say("前序环节未通过，未执行", "the test stopped before")
+	id, skipped := t.Intake.NewID(), wordingf("前序环节未通过，未执行", "the test stopped before")
 	stages := []api.SelfTestStep{
-		{ID: "detection", Title: say("检测", "Detection")},
-		{ID: "ledger", Title: say("入库", "Ledger")},
-		{ID: "notification", Title: say("通知", "Notification")},
-		{ID: "parent", Title: say("上报", "Parent site")},
+		{ID: "detection", Title: wordingf("检测", "Detection")},
+		{ID: "ledger", Title: wordingf("入库", "Ledger")},
+		{ID: "notification", Title: wordingf("通知", "Notification")},
+		{ID: "parent", Title: wordingf("上报", "Parent site")},
 	}
 	for i := range stages {
 		stages[i].State, stages[i].Detail = api.StageSkipped, skipped
 	}
 	var record *journal.Record
-	run(&stages[0], func() (o outcome) {
+	runStage(&stages[0], func() (o outcome) {
 		record, o = t.detect(id, &status)
 		return o
 	})
-	if record != nil && run(&stages[1], func() outcome { return t.commit(ctx, record) }) {
+	if record != nil && runStage(&stages[1], func() outcome { return t.commit(ctx, record) }) {
 		var both sync.WaitGroup
-		both.Go(func() { run(&stages[2], func() outcome { return t.notify(ctx, id.String()) }) })
-		both.Go(func() { run(&stages[3], func() outcome { return t.forward(ctx, status.Parent) }) })
+		both.Go(func() { runStage(&stages[2], func() outcome { return t.notify(ctx, id.String()) }) })
+		both.Go(func() { runStage(&stages[3], func() outcome { return t.forward(ctx, status.Parent) }) })
 		both.Wait()
 	}
 	out := api.SelfTest{ID: id.String(), Passed: true, Stages: stages, BlindSpots: status.BlindSpots}
@@ -96,13 +96,13 @@ func (t *Tester) Run(ctx context.Context, r api.SelfTestRequest) (api.SelfTest, 
 	return out, nil
 }
 
-// until asks again and again, and tells whether done said yes before ctx ended.
-func until(ctx context.Context, done func() bool) bool {
+// pollUntil asks again and again, and tells whether done said yes before ctx ended.
+func pollUntil(ctx context.Context, done func() bool) bool {
 	for !done() {
 		select {
 		case <-ctx.Done():
 			return false
-		case <-time.After(pollEvery):
+		case <-time.After(pollInterval):
 		}
 	}
 	return true

@@ -29,31 +29,31 @@ const rule = `alert http any any -> any any (msg:"[TEST] Fengsui self-test: no a
 	`priority:1; sid:1; rev:1;)`
 
 const (
-	keyPrefix = "test/self/" // listed with other test messages
-	testsMax  = 20           // notifications in ten minutes
-	cutLong   = 30 * time.Second
+	keyPrefix            = "test/self/" // listed with other test messages
+	maxTestNotifications = 20           // notifications in ten minutes
+	maxLinkDownTime      = 30 * time.Second
 )
 
-func bug(err error) outcome {
-	return outcome{api.StageFailed, say("%v", "%v", err), say("查看节点日志；若再次出现，请连同日志一起报告", "see the node's log; if it happens again, report it with the log")}
+func internalFailure(err error) outcome {
+	return outcome{api.StageFailed, wordingf("%v", "%v", err), wordingf("查看节点日志；若再次出现，请连同日志一起报告", "see the node's log; if it happens again, report it with the log")}
 }
 
 // detect returns the record of the test alert, nil when there is none. A node without rules fails, but the test goes on.
 func (t *Tester) detect(id journal.ID, status *api.Status) (*journal.Record, outcome) {
 	a, err := t.raise(id)
 	if err != nil {
-		return nil, bug(err)
+		return nil, internalFailure(err)
 	}
 	_, r, err := alertcodec.AlertRecord(a, t.Site, t.Node, a.Time)
 	if err != nil {
-		return nil, bug(err)
+		return nil, internalFailure(err)
 	}
 	r.Type, r.Level = RecordType, 0
 	if i := slices.IndexFunc(status.BlindSpots, func(s api.BlindSpot) bool { return s.ID == blindspot.NoRules && s.Severity == api.SeverityBlind }); i >= 0 {
 		s := status.BlindSpots[i]
 		return &r, outcome{api.StageFailed, api.Wording{ZH: "测试规则命中，但" + s.Detail.ZH, EN: "the test rule matched, but " + s.Detail.EN}, s.Advice}
 	}
-	return &r, outcome{state: api.StagePassed, detail: say("测试请求已解析并命中测试规则；另有 %d 条规则生效", "the test request was parsed and matched the test rule; rules in force: %d", blindspot.Rules(status.Detection))}
+	return &r, outcome{state: api.StagePassed, detail: wordingf("测试请求已解析并命中测试规则；另有 %d 条规则生效", "the test request was parsed and matched the test rule; rules in force: %d", blindspot.Rules(status.Detection))}
 }
 
 // raise plays the test session, between addresses that are reserved for documentation.
@@ -87,27 +87,27 @@ func (t *Tester) commit(ctx context.Context, r *journal.Record) outcome {
 	}
 	if _, committed := job.Counts(); committed == 1 {
 		t.Settle(ctx)
-		return outcome{state: api.StagePassed, detail: say("测试记录已写入本站点的记录库", "the site's ledger has the test record")}
+		return outcome{state: api.StagePassed, detail: wordingf("测试记录已写入本站点的记录库", "the site's ledger has the test record")}
 	}
-	why := "no answer in time"
+	reason := "no answer in time"
 	if s, err := t.Status(context.WithoutCancel(ctx)); err == nil && s.ReadOnly != "" {
-		why = s.ReadOnly
+		reason = s.ReadOnly
 	} else if err == nil && !s.Cluster.Quorum {
-		why = "the site has no leader"
+		reason = "the site has no leader"
 	}
 	return outcome{
-		api.StageFailed, say("记录库未接受测试记录：%s", "the ledger did not take the test record: %s", errors.New(why)),
-		say("用 fengsui node status 检查本站点过半节点是否在线、磁盘是否有空间", "check with fengsui node status that most nodes of the site run and have room on their disks"),
+		api.StageFailed, wordingf("记录库未接受测试记录：%s", "the ledger did not take the test record: %s", errors.New(reason)),
+		wordingf("用 fengsui node status 检查本站点过半节点是否在线、磁盘是否有空间", "check with fengsui node status that most nodes of the site run and have room on their disks"),
 	}
 }
 
 func (t *Tester) notify(ctx context.Context, id string) outcome {
 	if t.Notifier == nil {
-		return outcome{state: api.StageNotSetUp, detail: say("本节点是探针，由上级站点通知", "this node is a probe: its parent notifies people")}
+		return outcome{state: api.StageNotSetUp, detail: wordingf("本节点是探针，由上级站点通知", "this node is a probe: its parent notifies people")}
 	}
 	reach, err := t.Notifier.Reach()
 	if err != nil {
-		return bug(err)
+		return internalFailure(err)
 	}
 	if s := blindspot.NotNotified(reach); reach.Channels == 0 {
 		return outcome{api.StageNotSetUp, s.Detail, s.Advice}
@@ -117,8 +117,8 @@ func (t *Tester) notify(ctx context.Context, id string) outcome {
 	recent, err := t.Notifier.Notices(func(n *notify.Notice) bool {
 		return strings.HasPrefix(n.Key, keyPrefix) && time.Since(n.At) < 10*time.Minute
 	})
-	if len(recent) >= testsMax {
-		return outcome{api.StageFailed, say("十分钟内已发出 %d 条自测通知，本次未发送", "nothing was sent: %d self-tests have notified within ten minutes", testsMax), say("十分钟后再试", "try again in ten minutes")}
+	if len(recent) >= maxTestNotifications {
+		return outcome{api.StageFailed, wordingf("十分钟内已发出 %d 条自测通知，本次未发送", "nothing was sent: %d self-tests have notified within ten minutes", maxTestNotifications), wordingf("十分钟后再试", "try again in ten minutes")}
 	}
 	m := notify.AlertMessage()
 	m.Key = keyPrefix + id
@@ -128,25 +128,25 @@ func (t *Tester) notify(ctx context.Context, id string) outcome {
 		err = t.Notifier.Send(ctx, m)
 	}
 	var notices []*notify.Notice
-	until(ctx, func() bool {
+	pollUntil(ctx, func() bool {
 		if err == nil {
 			notices, err = t.Notifier.Notices(func(n *notify.Notice) bool { return n.Key == m.Key })
 		}
 		return err != nil || len(notices) > 0 && !slices.ContainsFunc(notices, (*notify.Notice).Untried)
 	})
 	if err != nil {
-		return bug(err)
+		return internalFailure(err)
 	}
-	return delivered(notices)
+	return deliveryOutcome(notices)
 }
 
-func delivered(notices []*notify.Notice) outcome {
-	var took, failed []string
+func deliveryOutcome(notices []*notify.Notice) outcome {
+	var accepted, failed []string
 	for _, n := range notices {
 		for _, d := range n.Rounds[0].Deliveries {
 			switch {
 			case d.State == notify.Accepted:
-				took = append(took, d.Channel)
+				accepted = append(accepted, d.Channel)
 			case d.State == notify.Unchecked:
 				failed = append(failed, d.Channel+": "+gateway.ErrUnchecked.Error())
 			case d.Error != "":
@@ -156,29 +156,29 @@ func delivered(notices []*notify.Notice) outcome {
 			}
 		}
 	}
-	if len(failed) > 0 || len(took) == 0 {
+	if len(failed) > 0 || len(accepted) == 0 {
 		return outcome{
-			api.StageFailed, say("测试通知未发出：%s", "the test notification was not delivered: %s", errors.New(strings.Join(failed, "; "))),
-			say("检查通道的地址和密钥，以及本节点到网关的网络（fengsui channel list）", "check the channel's address and secret, and the network to its gateway (fengsui channel list)"),
+			api.StageFailed, wordingf("测试通知未发出：%s", "the test notification was not delivered: %s", errors.New(strings.Join(failed, "; "))),
+			wordingf("检查通道的地址和密钥，以及本节点到网关的网络（fengsui channel list）", "check the channel's address and secret, and the network to its gateway (fengsui channel list)"),
 		}
 	}
-	return outcome{state: api.StagePassed, detail: say("测试通知已提交至通道：%s", "the test notification was accepted by: %s", strings.Join(slices.Compact(took), ", "))}
+	return outcome{state: api.StagePassed, detail: wordingf("测试通知已提交至通道：%s", "the test notification was accepted by: %s", strings.Join(slices.Compact(accepted), ", "))}
 }
 
 // forward waits until the parent has acknowledged all that this site's lanes of urgent alerts hold now, the test record among it.
 func (t *Tester) forward(ctx context.Context, parent *api.ParentStatus) outcome {
 	if parent == nil {
-		return outcome{state: api.StageNotSetUp, detail: say("本站点无上级", "this site has no parent")}
+		return outcome{state: api.StageNotSetUp, detail: wordingf("本站点无上级", "this site has no parent")}
 	}
 	wanted := map[uint32]uint64{}
 	var err error
-	arrived := until(ctx, func() bool {
-		var books api.Balances
-		if books, err = t.Balance(ctx); err != nil {
+	arrived := pollUntil(ctx, func() bool {
+		var balances api.Balances
+		if balances, err = t.Balance(ctx); err != nil {
 			return true
 		}
 		all := true
-		for _, l := range books.Streams {
+		for _, l := range balances.Streams {
 			if l.Origin == t.Site.String() && l.Class == wire.ClassAlarm.Word() {
 				if _, ok := wanted[l.Epoch]; !ok {
 					wanted[l.Epoch] = l.Produced
@@ -186,30 +186,30 @@ func (t *Tester) forward(ctx context.Context, parent *api.ParentStatus) outcome 
 				all = all && l.Produced-l.Pending >= wanted[l.Epoch]
 			}
 		}
-		if !all && !parent.DisconnectedSince.IsZero() && time.Since(parent.DisconnectedSince) > cutLong {
-			err = errCut
+		if !all && !parent.DisconnectedSince.IsZero() && time.Since(parent.DisconnectedSince) > maxLinkDownTime {
+			err = errLinkDown
 		}
 		return err != nil || all && len(wanted) > 0
 	})
-	if err != nil && !errors.Is(err, errCut) {
-		return bug(err)
+	if err != nil && !errors.Is(err, errLinkDown) {
+		return internalFailure(err)
 	}
 	if arrived && err == nil {
-		return outcome{state: api.StagePassed, detail: say("上级 %s 已确认收到测试记录", "the parent %s has acknowledged the test record", parent.Site)}
+		return outcome{state: api.StagePassed, detail: wordingf("上级 %s 已确认收到测试记录", "the parent %s has acknowledged the test record", parent.Site)}
 	}
 	if s, err := t.Status(context.WithoutCancel(ctx)); err == nil && s.Parent != nil {
 		parent = s.Parent
 	}
 	if parent.DisconnectedSince.IsZero() {
 		return outcome{
-			api.StageFailed, say("与上级 %s 的链路正常，但上级未及时确认 %s", "the link to the parent %s is up, but it has not acknowledged in time %s", parent.Site, errors.New(strings.Join(parent.Waits, "; "))),
-			say("可能有积压：在两端查看 fengsui node status，或加大 --timeout", "there may be a backlog: see fengsui node status at both ends, or give a longer --timeout"),
+			api.StageFailed, wordingf("与上级 %s 的链路正常，但上级未及时确认 %s", "the link to the parent %s is up, but it has not acknowledged in time %s", parent.Site, errors.New(strings.Join(parent.Waits, "; "))),
+			wordingf("可能有积压：在两端查看 fengsui node status，或加大 --timeout", "there may be a backlog: see fengsui node status at both ends, or give a longer --timeout"),
 		}
 	}
 	return outcome{
-		api.StageFailed, say("无法连接上级 %s，测试记录在本地等待 %s", "there is no link to the parent %s; the test record waits here %s", parent.Site, "("+strings.TrimSpace(strings.Join(parent.Addrs, " ")+" "+parent.Error)+")"),
-		say("检查上级节点是否在运行，以及防火墙是否放行发往上级的 UDP", "check that the parent runs, and that firewalls let UDP through to it"),
+		api.StageFailed, wordingf("无法连接上级 %s，测试记录在本地等待 %s", "there is no link to the parent %s; the test record waits here %s", parent.Site, "("+strings.TrimSpace(strings.Join(parent.Addrs, " ")+" "+parent.Error)+")"),
+		wordingf("检查上级节点是否在运行，以及防火墙是否放行发往上级的 UDP", "check that the parent runs, and that firewalls let UDP through to it"),
 	}
 }
 
-var errCut = errors.New("the link has been down for long")
+var errLinkDown = errors.New("the link has been down for long")
