@@ -1,8 +1,9 @@
-// Package selftest passes a harmless test event along the way of an alert, and says where it stopped.
+// Package selftest sends a harmless test event through the alert pipeline, and reports the stage at which it stopped.
 //
-// A made-up HTTP session goes through a pipeline with the node's settings and meets a test signature. The alert becomes a record in the lane of urgent
-// alerts, which is forwarded to the parent like any other. The record has a type of its own, which every reader of alerts passes over, in older releases too: so it
-// is in no list or count, and cannot cause a block or an incident. A notification that says it is a test goes to whoever would get an alert.
+// A synthetic HTTP session passes through a pipeline with the node's settings and matches a test signature. The alert
+// becomes a record in the stream of urgent alerts, and is forwarded to the parent like any other. The record has its
+// own type, which every reader of alerts skips, also in older releases. So it appears in no list or count, and cannot
+// cause a block or an incident. A notification marked as a test goes to the recipients of real alerts.
 package selftest
 
 import (
@@ -36,12 +37,12 @@ type Tester struct {
 	Notifier *notify.Notifier
 	Status   func(context.Context) (api.Status, error)
 	Balance  func(context.Context) (api.Balances, error)
-	Settle   func(context.Context) // returns when this node's state holds what was committed
+	Settle   func(context.Context) // waits until this node has applied all committed entries
 
 	running sync.Mutex
 }
 
-// outcome is how a stage ended.
+// outcome is the result of a stage.
 type outcome struct {
 	state          string
 	detail, advice api.Wording
@@ -56,7 +57,7 @@ func runStage(stage *api.SelfTestStep, f func() outcome) (ok bool) {
 	return o.state != api.StageFailed
 }
 
-// Run makes one test. A stage that fails is a result, not an error.
+// Run runs one test. A failed stage is reported in the result, not as an error.
 func (t *Tester) Run(ctx context.Context, r api.SelfTestRequest) (api.SelfTest, error) {
 	if !t.running.TryLock() {
 		return api.SelfTest{}, api.Problemf(api.CodeBusy, "wait for it to end", "a self-test is running")
@@ -96,7 +97,7 @@ func (t *Tester) Run(ctx context.Context, r api.SelfTestRequest) (api.SelfTest, 
 	return out, nil
 }
 
-// pollUntil asks again and again, and tells whether done said yes before ctx ended.
+// pollUntil calls done repeatedly, and reports whether it returned true before ctx ended.
 func pollUntil(ctx context.Context, done func() bool) bool {
 	for !done() {
 		select {

@@ -30,7 +30,7 @@ const rule = `alert http any any -> any any (msg:"[TEST] Fengsui self-test: no a
 
 const (
 	keyPrefix            = "test/self/" // listed with other test messages
-	maxTestNotifications = 20           // notifications in ten minutes
+	maxTestNotifications = 20           // within ten minutes
 	maxLinkDownTime      = 30 * time.Second
 )
 
@@ -38,7 +38,8 @@ func internalFailure(err error) outcome {
 	return outcome{api.StageFailed, wordingf("%v", "%v", err), wordingf("查看节点日志；若再次出现，请连同日志一起报告", "see the node's log; if it happens again, report it with the log")}
 }
 
-// detect returns the record of the test alert, nil when there is none. A node without rules fails, but the test goes on.
+// detect returns the record of the test alert, or nil if none was raised. For a node without rules the stage fails, but
+// the test continues.
 func (t *Tester) detect(id journal.ID, status *api.Status) (*journal.Record, outcome) {
 	a, err := t.raise(id)
 	if err != nil {
@@ -56,7 +57,8 @@ func (t *Tester) detect(id journal.ID, status *api.Status) (*journal.Record, out
 	return &r, outcome{state: api.StagePassed, detail: wordingf("测试请求已解析并命中测试规则；另有 %d 条规则生效", "the test request was parsed and matched the test rule; rules in force: %d", blindspot.Rules(status.Detection))}
 }
 
-// raise plays the test session, between addresses that are reserved for documentation.
+// raise runs the test session through a pipeline and returns its alert. The session uses addresses reserved for
+// documentation.
 func (t *Tester) raise(id journal.ID) (found *alert.Alert, err error) {
 	set, refused := signature.Compile([]signature.Source{{Name: "selftest", Text: rule}}, signature.Options{})
 	if len(refused) > 0 {
@@ -83,7 +85,7 @@ func (t *Tester) raise(id journal.ID) (found *alert.Alert, err error) {
 func (t *Tester) commit(ctx context.Context, r *journal.Record) outcome {
 	var job ingest.Job
 	if err := t.Intake.Put(ctx, ingest.Record{Class: wire.ClassAlarm, Record: *r}, &job); err == nil {
-		_ = job.Wait(ctx) // the count tells
+		_ = job.Wait(ctx) // the committed count below shows a failure
 	}
 	if _, committed := job.Counts(); committed == 1 {
 		t.Settle(ctx)
@@ -165,7 +167,8 @@ func deliveryOutcome(notices []*notify.Notice) outcome {
 	return outcome{state: api.StagePassed, detail: wordingf("测试通知已提交至通道：%s", "the test notification was accepted by: %s", strings.Join(slices.Compact(accepted), ", "))}
 }
 
-// forward waits until the parent has acknowledged all that this site's lanes of urgent alerts hold now, the test record among it.
+// forward waits until the parent has acknowledged all records currently in this site's streams of urgent alerts,
+// including the test record.
 func (t *Tester) forward(ctx context.Context, parent *api.ParentStatus) outcome {
 	if parent == nil {
 		return outcome{state: api.StageNotSetUp, detail: wordingf("本站点无上级", "this site has no parent")}
