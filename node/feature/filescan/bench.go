@@ -65,29 +65,29 @@ type Config struct {
 type Service struct {
 	Judged, Missed atomic.Uint64 // Missed: no room in the queue, or no judge
 
-	cfg       Config
-	site      identity.Site
-	files     *lwwstore.Collection[File]
-	documents atomic.Pointer[[]string]
-	queue     chan *Sample
-	queued    atomic.Int64  // bytes
-	turn      chan struct{} // held while a file is judged and its report kept
+	cfg           Config
+	site          identity.Site
+	files         *lwwstore.Collection[File]
+	traitPolicies atomic.Pointer[[]string]
+	queue         chan *Sample
+	queuedBytes   atomic.Int64  // bytes
+	analysisSlot  chan struct{} // held while a file is judged and its report kept
 
-	mu      sync.Mutex
-	index   map[string]Summary
-	waiting map[string]int // files in the queue, by host
+	mu           sync.Mutex
+	index        map[string]Summary
+	queuedByHost map[string]int // files in the queue, by host
 }
 
 // New opens the bench.
 func New(cfg Config) (*Service, error) {
-	b := &Service{cfg: cfg, site: cfg.Observations.Site(), queue: make(chan *Sample, queueMax), turn: make(chan struct{}, 1), index: map[string]Summary{}, waiting: map[string]int{}}
+	b := &Service{cfg: cfg, site: cfg.Observations.Site(), queue: make(chan *Sample, queueMax), analysisSlot: make(chan struct{}, 1), index: map[string]Summary{}, queuedByHost: map[string]int{}}
 	b.files = lwwstore.Of[File](cfg.Observations, lwwstore.Kind{Name: "specimens", Keep: 180 * 24 * time.Hour})
-	b.documents.Store(new([]string))
-	return b, b.files.Watch(b.note)
+	b.traitPolicies.Store(new([]string))
+	return b, b.files.Watch(b.updateIndex)
 }
 
 // Build implements policy.Builder for documents of traits. Those of lower sites come later, and so have the last word.
-func (b *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
+func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var texts []string
 	size, refused := 0, map[policy.Key]string{}
 	for _, d := range slices.SortedFunc(slices.Values(docs), func(a, b policy.Document) int { return cmp.Compare(a.Key.String(), b.Key.String()) }) {
@@ -97,49 +97,49 @@ func (b *Service) Build(docs []policy.Document) (func(context.Context) (int, err
 			texts, size = append(texts, string(d.Body)), k.Size()
 		}
 	}
-	return func(context.Context) (int, error) { b.documents.Store(&texts); return size, nil }, refused
+	return func(context.Context) (int, error) { svc.traitPolicies.Store(&texts); return size, nil }, refused
 }
 
 // Offer queues a file and says whether there was room. It never waits.
-func (b *Service) Offer(s Sample) bool {
-	if b.count(&s, 1) {
+func (svc *Service) Offer(s Sample) bool {
+	if svc.adjustQueueCounts(&s, 1) {
 		select {
-		case b.queue <- &s:
+		case svc.queue <- &s:
 			return true
 		default:
 		}
 	}
-	b.count(&s, -1)
-	b.Missed.Add(1)
+	svc.adjustQueueCounts(&s, -1)
+	svc.Missed.Add(1)
 	return false
 }
 
-// count notes that a file joins the queue (1) or leaves it (-1), and tells whether the bounds hold.
-func (b *Service) count(s *Sample, n int) bool {
-	fits := b.queued.Add(int64(n*len(s.Data))) <= queueBytesMax
+// adjustQueueCounts notes that a file joins the queue (1) or leaves it (-1), and tells whether the bounds hold.
+func (svc *Service) adjustQueueCounts(s *Sample, n int) bool {
+	fits := svc.queuedBytes.Add(int64(n*len(s.Data))) <= queueBytesMax
 	if s.From != FromHost {
 		return fits
 	}
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if b.waiting[s.Where] += n; b.waiting[s.Where] == 0 {
-		delete(b.waiting, s.Where)
+	svc.mu.Lock()
+	defer svc.mu.Unlock()
+	if svc.queuedByHost[s.Where] += n; svc.queuedByHost[s.Where] == 0 {
+		delete(svc.queuedByHost, s.Where)
 	}
-	return fits && b.waiting[s.Where] <= hostQueueMax
+	return fits && svc.queuedByHost[s.Where] <= hostQueueMax
 }
 
 // Run judges what is offered until ctx ends.
-func (b *Service) Run(ctx context.Context) error {
+func (svc *Service) Run(ctx context.Context) error {
 	for failing := false; ; {
 		select {
 		case <-ctx.Done():
 			return nil
-		case s := <-b.queue:
-			b.count(s, -1)
-			_, err := b.Judge(ctx, *s)
+		case s := <-svc.queue:
+			svc.adjustQueueCounts(s, -1)
+			_, err := svc.Analyze(ctx, *s)
 			if err != nil && ctx.Err() == nil {
-				if b.Missed.Add(1); !failing {
-					b.cfg.Logger.Error("a file was not judged", "from", s.From, "error", err)
+				if svc.Missed.Add(1); !failing {
+					svc.cfg.Logger.Error("a file was not judged", "from", s.From, "error", err)
 				}
 			}
 			failing = err != nil
@@ -147,39 +147,39 @@ func (b *Service) Run(ctx context.Context) error {
 	}
 }
 
-// Judge waits for its turn, judges a file and keeps the report. One that was judged today by the same knowledge is not read again, unless a person asks.
-func (b *Service) Judge(ctx context.Context, s Sample) (File, error) {
+// Analyze waits for its turn, judges a file and keeps the report. One that was judged today by the same knowledge is not read again, unless a person asks.
+func (svc *Service) Analyze(ctx context.Context, s Sample) (File, error) {
 	select {
-	case b.turn <- struct{}{}:
-		defer func() { <-b.turn }()
+	case svc.analysisSlot <- struct{}{}:
+		defer func() { <-svc.analysisSlot }()
 	case <-ctx.Done():
 		return File{}, ctx.Err()
 	}
 	if err := s.load(); err != nil {
 		return File{}, err
 	}
-	now, documents, part := time.Now(), *b.documents.Load(), specimen.Describe(s.Name, s.Data)
-	f, _, err := b.files.Get(b.site, part.SHA256)
+	now, traits, part := time.Now(), *svc.traitPolicies.Load(), specimen.Describe(s.Name, s.Data)
+	f, _, err := svc.files.Get(svc.site, part.SHA256)
 	if err != nil {
 		return f, err
 	}
-	knowledge := specimen.Describe("", fmt.Append(nil, documents)).SHA256[:16]
+	knowledge := specimen.Describe("", fmt.Append(nil, traits)).SHA256[:16]
 	report := f.Report
-	if s.From == FromPerson || f.Knowledge != knowledge || now.Sub(f.Judged) > 24*time.Hour || path.Base(report.Parts[0].Name) != path.Base(part.Name) {
-		if report, err = Judge(ctx, s.Name, s.Data, documents); err != nil {
+	if s.From == FromPerson || f.Knowledge != knowledge || now.Sub(f.AnalyzedAt) > 24*time.Hour || path.Base(report.Parts[0].Name) != path.Base(part.Name) {
+		if report, err = AnalyzeInSandbox(ctx, s.Name, s.Data, traits); err != nil {
 			return f, err
 		}
-		b.Judged.Add(1)
+		svc.Judged.Add(1)
 		if f.Knowledge != knowledge || report.Score >= f.Report.Score { // a harmless name does not take back what a false one has shown
-			f.Report, f.Judged, f.Knowledge = report, now, knowledge
+			f.Report, f.AnalyzedAt, f.Knowledge = report, now, knowledge
 		}
 	}
 	f.SHA256, f.First, f.Seen = part.SHA256, cmp.Or(f.First, now), f.Seen+1
 	f.Sightings = append([]Sighting{s.sighting(now, part.Name)}, f.Sightings[:min(len(f.Sightings), sightingsMax-1)]...)
 	if s.From != FromPerson && (report.Verdict == specimen.Malicious || report.Verdict == specimen.Suspicious) {
-		b.cfg.Raise(s.alert(f.SHA256, &report))
+		svc.cfg.Raise(s.alert(f.SHA256, &report))
 	}
-	return f, errors.Join(b.files.Delete(b.surplus()...), b.files.Put(f.SHA256, f))
+	return f, errors.Join(svc.files.Delete(svc.keysToEvict()...), svc.files.Put(f.SHA256, f))
 }
 
 func (s *Sample) load() error {
@@ -203,13 +203,13 @@ func (s *Sample) sighting(at time.Time, name string) Sighting {
 }
 
 func (s *Sample) alert(digest string, r *specimen.Report) *alert.Alert {
-	why, en, zh, severity := r.Gravest(), "Suspicious file: ", "可疑文件：", 3
+	mainReason, en, zh, severity := r.Gravest(), "Suspicious file: ", "可疑文件：", 3
 	if r.Verdict == specimen.Malicious {
 		en, zh, severity = "Malicious file: ", "恶意文件：", 1
 	}
 	a := &alert.Alert{
-		Detector: "file", Rule: why.Trait, Indicator: digest, Msg: en + why.EN, Class: "Executable code was detected", Severity: severity, Src: s.Src, Dst: s.Dst,
-		Metadata: map[string][]string{"title_zh": {zh + why.ZH}},
+		Detector: "file", Rule: mainReason.Trait, Indicator: digest, Msg: en + mainReason.EN, Class: "Executable code was detected", Severity: severity, Src: s.Src, Dst: s.Dst,
+		Metadata: map[string][]string{"title_zh": {zh + mainReason.ZH}},
 	}
 	if s.From == FromHost {
 		a.Entity = "host:" + s.Where

@@ -14,7 +14,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	if len(os.Args) > 1 && os.Args[1] == Word {
+	if len(os.Args) > 1 && os.Args[1] == ChildCommand {
 		fmt.Fprintln(os.Stderr, Serve(os.Stdin, os.Stdout))
 		return
 	}
@@ -29,7 +29,7 @@ func TestAFileIsJudgedOnceAndAgainByNewKnowledge(t *testing.T) {
 	}
 	comes := func(verdict string, judged uint64, raised int) {
 		t.Helper()
-		f, err := b.Judge(t.Context(), Sample{Name: "a.sh", From: FromHost, Where: "web1", Data: []byte("echo grey fox")})
+		f, err := b.Analyze(t.Context(), Sample{Name: "a.sh", From: FromHost, Where: "web1", Data: []byte("echo grey fox")})
 		if err != nil || f.Report.Verdict != verdict || b.Judged.Load() != judged || len(alerts) != raised {
 			t.Fatalf("%+v, %v; judged %d, raised %d", f, err, b.Judged.Load(), len(alerts))
 		}
@@ -60,7 +60,7 @@ func TestAFileThatAsksForGigabytesEndsItsChildAlone(t *testing.T) {
 		return string(binary.LittleEndian.AppendUint32([]byte(s), crc32.ChecksumIEEE([]byte(s))))
 	}
 	xz := "\xfd7zXZ\x00" + summed("\x00\x01") + summed("\x02\x00\x21\x01\x27\x00\x00\x00") + "\x01\x00\x00a\x00" // with a dictionary of 3 GiB
-	if r, err := Judge(t.Context(), "a.xz", []byte(xz), nil); err != nil || r.Gravest().Trait != "limits" {
+	if r, err := AnalyzeInSandbox(t.Context(), "a.xz", []byte(xz), nil); err != nil || r.Gravest().Trait != "limits" {
 		t.Errorf("%+v, %v", r, err)
 	}
 }

@@ -15,22 +15,22 @@ import (
 )
 
 // Word, as the first argument, makes this program the child that judges one file.
-const Word = "-judge-of-a-file"
+const ChildCommand = "-judge-of-a-file"
 
 // What one file may cost.
 const (
-	BytesMax  = dissect.BytesMax
-	memoryMax = 480 << 20
-	cpuMax    = 20 * time.Second
-	deadline  = time.Minute
-	answerMax = 1 << 20
+	BytesMax        = dissect.BytesMax
+	memoryMax       = 480 << 20
+	cpuMax          = 20 * time.Second
+	analysisTimeout = time.Minute
+	maxOutputBytes  = 1 << 20
 )
 
 // ErrSize refuses a file that is empty or too large.
 var ErrSize = errors.New("a file to be judged has 1 byte to 32 MiB")
 
-// order precedes the file on the child's input.
-type order struct {
+// childRequest precedes the file on the child's input.
+type childRequest struct {
 	Name      string
 	Size      int
 	Documents []string
@@ -38,7 +38,7 @@ type order struct {
 
 // Serve is the child. Its first byte says that it is confined and ready: whatever ends it after that is the file's doing.
 func Serve(in io.Reader, out io.Writer) error {
-	var o order
+	var o childRequest
 	d := json.NewDecoder(in)
 	if err := errors.Join(sandbox.Self(sandbox.Limits{Memory: memoryMax, CPU: cpuMax}), d.Decode(&o)); err != nil {
 		return err
@@ -61,27 +61,27 @@ func Serve(in io.Reader, out io.Writer) error {
 	return err
 }
 
-// Judge has a child judge a file by the shipped knowledge and the documents. A file that exhausts the child is suspicious for that.
-func Judge(ctx context.Context, name string, data []byte, documents []string) (specimen.Report, error) {
+// AnalyzeInSandbox has a child judge a file by the shipped knowledge and the documents. A file that exhausts the child is suspicious for that.
+func AnalyzeInSandbox(ctx context.Context, name string, data []byte, traits []string) (specimen.Report, error) {
 	if len(data) == 0 || len(data) > BytesMax {
 		return specimen.Report{}, ErrSize
 	}
-	head, err := json.Marshal(order{name, len(data), documents})
+	head, err := json.Marshal(childRequest{name, len(data), traits})
 	if err != nil {
 		return specimen.Report{}, err
 	}
-	limited, cancel := context.WithTimeout(ctx, deadline)
+	limited, cancel := context.WithTimeout(ctx, analysisTimeout)
 	defer cancel()
-	var out, complaint bounded
-	child := sandbox.Again(limited, Word)
-	child.Stdin, child.Stdout, child.Stderr = io.MultiReader(bytes.NewReader(head), bytes.NewReader(data)), &out, &complaint
+	var out, stderr boundedBuffer
+	child := sandbox.Again(limited, ChildCommand)
+	child.Stdin, child.Stdout, child.Stderr = io.MultiReader(bytes.NewReader(head), bytes.NewReader(data)), &out, &stderr
 	err = child.Run()
 	var r specimen.Report
 	switch {
 	case ctx.Err() != nil:
 		return r, ctx.Err()
 	case len(out) == 0:
-		return r, fmt.Errorf("start the judge of files: %w: %.300s", err, []byte(complaint))
+		return r, fmt.Errorf("start the judge of files: %w: %.300s", err, []byte(stderr))
 	case json.Unmarshal(out[bytes.LastIndexByte(out, '\n')+1:], &r) == nil && len(r.Parts) > 0:
 		return r, nil
 	}
@@ -91,11 +91,11 @@ func Judge(ctx context.Context, name string, data []byte, documents []string) (s
 	return specimen.Report{Verdict: specimen.Suspicious, Score: part.Reasons[0].Weight, Parts: []specimen.Part{part}, Count: 1}, nil
 }
 
-// bounded keeps the beginning of what a child says.
-type bounded []byte
+// boundedBuffer keeps the beginning of what a child says.
+type boundedBuffer []byte
 
 // Write implements io.Writer.
-func (b *bounded) Write(p []byte) (int, error) {
-	*b = append(*b, p[:min(len(p), answerMax-len(*b))]...)
+func (b *boundedBuffer) Write(p []byte) (int, error) {
+	*b = append(*b, p[:min(len(p), maxOutputBytes-len(*b))]...)
 	return len(p), nil
 }

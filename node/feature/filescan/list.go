@@ -18,14 +18,14 @@ var ErrUnknown = errors.New("no file of that SHA-256 was judged at this site")
 
 // File is what a site knows of one file.
 type File struct {
-	SHA256    string          `json:"sha256"`
-	Report    specimen.Report `json:"report"`
-	Judged    time.Time       `json:"judged"`
-	Knowledge string          `json:"knowledge" doc:"a digest of the documents by which it was judged"`
-	First     time.Time       `json:"first"`
-	Seen      int             `json:"seen"`
-	Sightings []Sighting      `json:"sightings" doc:"the last ten, the newest first"`
-	Akin      []Summary       `json:"akin,omitempty" doc:"files of this site that resemble it"`
+	SHA256     string          `json:"sha256"`
+	Report     specimen.Report `json:"report"`
+	AnalyzedAt time.Time       `json:"judged"`
+	Knowledge  string          `json:"knowledge" doc:"a digest of the documents by which it was judged"`
+	First      time.Time       `json:"first"`
+	Seen       int             `json:"seen"`
+	Sightings  []Sighting      `json:"sightings" doc:"the last ten, the newest first"`
+	Similar    []Summary       `json:"akin,omitempty" doc:"files of this site that resemble it"`
 }
 
 // Sighting is one time that a file came by.
@@ -67,39 +67,39 @@ type Page struct {
 	Missed   uint64         `json:"missed" doc:"files that this node could not judge since its start"`
 }
 
-func (b *Service) note(it lwwstore.Item[File]) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
+func (svc *Service) updateIndex(it lwwstore.Item[File]) {
+	svc.mu.Lock()
+	defer svc.mu.Unlock()
 	f, r := it.Value, &it.Value.Report
 	if len(f.Sightings) == 0 || len(r.Parts) == 0 {
-		delete(b.index, it.Key)
+		delete(svc.index, it.Key)
 		return
 	}
 	s := Summary{SHA256: it.Key, Verdict: r.Verdict, Score: r.Score, Family: r.Family, Why: r.Gravest(), Size: r.Parts[0].Size, Seen: f.Seen, Last: f.Sightings[0]}
 	for _, p := range r.Parts {
 		s.fuzzy = cmp.Or(s.fuzzy, p.TLSH)
 	}
-	b.index[it.Key] = s
+	svc.index[it.Key] = s
 }
 
-// surplus names a twentieth of the reports when there are too many: the lightest, and of those the oldest.
-func (b *Service) surplus() (keys []string) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if len(b.index) < filesMax {
+// keysToEvict names a twentieth of the reports when there are too many: the lightest, and of those the oldest.
+func (svc *Service) keysToEvict() (keys []string) {
+	svc.mu.Lock()
+	defer svc.mu.Unlock()
+	if len(svc.index) < filesMax {
 		return nil
 	}
-	for _, s := range slices.SortedFunc(maps.Values(b.index), func(a, b Summary) int { return cmp.Or(a.Score-b.Score, a.Last.At.Compare(b.Last.At)) })[:filesMax/20] {
+	for _, s := range slices.SortedFunc(maps.Values(svc.index), func(a, b Summary) int { return cmp.Or(a.Score-b.Score, a.Last.At.Compare(b.Last.At)) })[:filesMax/20] {
 		keys = append(keys, s.SHA256)
 	}
 	return keys
 }
 
-func (b *Service) choose(keep func(*Summary) bool) []Summary {
-	b.mu.Lock()
-	defer b.mu.Unlock()
+func (svc *Service) filterSummaries(keep func(*Summary) bool) []Summary {
+	svc.mu.Lock()
+	defer svc.mu.Unlock()
 	list := []Summary{}
-	for _, s := range b.index {
+	for _, s := range svc.index {
 		if keep(&s) {
 			list = append(list, s)
 		}
@@ -109,9 +109,9 @@ func (b *Service) choose(keep func(*Summary) bool) []Summary {
 }
 
 // List returns the files that a filter chooses.
-func (b *Service) List(f Filter) Page {
-	page, text := Page{Verdicts: map[string]int{}, Traffic: b.cfg.Traffic, Missed: b.Missed.Load()}, strings.ToLower(f.Text)
-	list := b.choose(func(s *Summary) bool {
+func (svc *Service) List(f Filter) Page {
+	page, text := Page{Verdicts: map[string]int{}, Traffic: svc.cfg.Traffic, Missed: svc.Missed.Load()}, strings.ToLower(f.Text)
+	list := svc.filterSummaries(func(s *Summary) bool {
 		page.Verdicts[s.Verdict]++
 		return cmp.Or(f.Verdict, s.Verdict) == s.Verdict && (text == "" || strings.Contains(strings.ToLower(s.Last.Name+" "+s.Last.Where+" "+s.Family+" "+s.SHA256), text))
 	})
@@ -120,15 +120,15 @@ func (b *Service) List(f Filter) Page {
 }
 
 // File returns the report whose digest begins so, with the files that resemble it.
-func (b *Service) File(digest string) (File, error) {
-	found := b.choose(func(s *Summary) bool { return strings.HasPrefix(s.SHA256, strings.ToLower(digest)) })
+func (svc *Service) File(digest string) (File, error) {
+	found := svc.filterSummaries(func(s *Summary) bool { return strings.HasPrefix(s.SHA256, strings.ToLower(digest)) })
 	if len(found) != 1 {
 		return File{}, ErrUnknown
 	}
-	f, _, err := b.files.Get(b.site, found[0].SHA256)
-	akin := b.choose(func(s *Summary) bool {
+	f, _, err := svc.files.Get(svc.site, found[0].SHA256)
+	similar := svc.filterSummaries(func(s *Summary) bool {
 		return s.SHA256 != f.SHA256 && specimen.Distance(s.fuzzy, found[0].fuzzy) <= specimen.Akin
 	})
-	f.Akin = akin[:min(len(akin), 20)]
+	f.Similar = similar[:min(len(similar), 20)]
 	return f, err
 }

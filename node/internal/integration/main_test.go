@@ -22,7 +22,7 @@ func TestMain(m *testing.M) {
 		}
 		os.Exit(0)
 	}
-	if len(os.Args) > 1 && os.Args[1] == filescan.Word {
+	if len(os.Args) > 1 && os.Args[1] == filescan.ChildCommand {
 		fmt.Fprintln(os.Stderr, filescan.Serve(os.Stdin, os.Stdout))
 		os.Exit(0)
 	}

@@ -87,7 +87,7 @@ func fileJudge(ctx context.Context, e command.Env, f *command.Flags, traits stri
 		}
 	}
 	return func(name string, data []byte) (specimen.Report, error) {
-		return filescan.Judge(ctx, name, data, []string{string(text)})
+		return filescan.AnalyzeInSandbox(ctx, name, data, []string{string(text)})
 	}, nil
 }
 
@@ -161,7 +161,7 @@ func fileShowCommand() command.Command {
 			for _, s := range file.Sightings {
 				lines = append(lines, "seen", strings.Join([]string{command.When(s.At), e.T(s.From), s.Where, s.Name}, " "))
 			}
-			for _, s := range file.Akin {
+			for _, s := range file.Similar {
 				lines = append(lines, "akin", strings.Join([]string{s.SHA256[:12], e.T(s.Verdict), s.Last.Name}, " "))
 			}
 			if err := printSpecimen(e, &file.Report); err != nil {

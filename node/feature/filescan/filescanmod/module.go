@@ -60,7 +60,7 @@ func (m *Module) routes(r *api.Router) { specimenRoutes(r, m.Service) }
 func commands() []command.Command {
 	return slices.Concat(
 		command.At(180, fileJudgeCommand(), fileListCommand(), fileShowCommand()),
-		[]command.Command{{Name: filescan.Word, Hidden: true, Run: func(_ context.Context, e command.Env, _ []string) error { return filescan.Serve(e.Stdin, e.Stdout) }}},
+		[]command.Command{{Name: filescan.ChildCommand, Hidden: true, Run: func(_ context.Context, e command.Env, _ []string) error { return filescan.Serve(e.Stdin, e.Stdout) }}},
 	)
 }
 

@@ -38,7 +38,7 @@ func specimenRoutes(s *api.Router, scanner *filescan.Service) {
 		Method: "POST", Path: RouteSpecimens, ID: "judge-specimen", Need: user.RightTriage, Audited: true, Waits: true, BodyMax: filescan.BytesMax * 3 / 2, AnyNames: true,
 		Summary: "Have a file judged",
 	}, func(ctx context.Context, in *api.Body[SampleUpload]) (filescan.File, error) {
-		return specimenProblem(scanner.Judge(ctx, filescan.Sample{Name: in.Body.Name, From: filescan.FromPerson, Data: in.Body.Content}))
+		return specimenProblem(scanner.Analyze(ctx, filescan.Sample{Name: in.Body.Name, From: filescan.FromPerson, Data: in.Body.Content}))
 	})
 }
 
