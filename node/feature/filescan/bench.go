@@ -1,7 +1,10 @@
-// Package filescan has a site's files judged: those that traffic, mail and hosts bring, and those that people hand in. Each is read by analyze/specimen in
-// a confined child, one at a time. Reports lie on a shelf and stay at the site; what climbs is an alert, which names a file by its digest alone.
+// Package filescan analyses a site's files for malware: those from traffic, mail and hosts, and those that users
+// submit. Package analyze/specimen reads each file in a sandboxed child process, one at a time. Reports are kept in the
+// observation store and stay at the site. Only alerts are forwarded to the parent, and they identify a file by its
+// digest alone.
 //
-// Nobody waits for it but the person who asked. What finds no room in its queue is counted.
+// Only a user who submits a file waits for its analysis. Other files are queued, and those that do not fit into the
+// queue are counted.
 package filescan
 
 import (
@@ -38,47 +41,47 @@ const (
 const (
 	queueMax      = 256
 	queueBytesMax = 64 << 20
-	hostQueueMax  = 16 // or one host that is taken over would keep all other files out
+	hostQueueMax  = 16 // per host, so that one compromised host cannot fill the queue
 	filesMax      = 20_000
 	sightingsMax  = 10
 )
 
-// Sample is a file on its way to be judged.
+// Sample is a file waiting to be analysed.
 type Sample struct {
 	Name     string
 	From     string
 	Where    string // the host's name, or the protocol
 	Src, Dst netip.AddrPort
 	Data     []byte
-	Open     func() (io.ReadCloser, error) // instead of Data, for a file that lies on disk
+	Open     func() (io.ReadCloser, error) // used instead of Data for a file on disk
 }
 
-// Config is what a bench needs.
+// Config configures a Service.
 type Config struct {
 	Observations *lwwstore.Store
 	Raise        func(*alert.Alert)
-	Traffic      bool // files of traffic and mail are offered
+	Traffic      bool // files from traffic and mail are analysed
 	Logger       *slog.Logger
 }
 
-// Service judges files and keeps the reports.
+// Service analyses files and stores the reports.
 type Service struct {
-	Judged, Missed atomic.Uint64 // Missed: no room in the queue, or no judge
+	Judged, Missed atomic.Uint64 // counts of files analysed, and of files missed because the queue was full or the analysis failed
 
 	cfg           Config
 	site          identity.Site
 	files         *lwwstore.Collection[File]
 	traitPolicies atomic.Pointer[[]string]
 	queue         chan *Sample
-	queuedBytes   atomic.Int64  // bytes
-	analysisSlot  chan struct{} // held while a file is judged and its report kept
+	queuedBytes   atomic.Int64
+	analysisSlot  chan struct{} // semaphore, held while a file is analysed and its report stored
 
 	mu           sync.Mutex
 	index        map[string]Summary
 	queuedByHost map[string]int // files in the queue, by host
 }
 
-// New opens the bench.
+// New returns a Service and indexes the stored reports.
 func New(cfg Config) (*Service, error) {
 	b := &Service{cfg: cfg, site: cfg.Observations.Site(), queue: make(chan *Sample, queueMax), analysisSlot: make(chan struct{}, 1), index: map[string]Summary{}, queuedByHost: map[string]int{}}
 	b.files = lwwstore.Of[File](cfg.Observations, lwwstore.Kind{Name: "specimens", Keep: 180 * 24 * time.Hour})
@@ -86,7 +89,8 @@ func New(cfg Config) (*Service, error) {
 	return b, b.files.Watch(b.updateIndex)
 }
 
-// Build implements policy.Builder for documents of traits. Those of lower sites come later, and so have the last word.
+// Build implements policy.Builder for policies of file traits. The policies of lower sites come later, and so take
+// precedence.
 func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var texts []string
 	size, refused := 0, map[policy.Key]string{}
@@ -100,7 +104,7 @@ func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, e
 	return func(context.Context) (int, error) { svc.traitPolicies.Store(&texts); return size, nil }, refused
 }
 
-// Offer queues a file and says whether there was room. It never waits.
+// Offer queues a file and reports whether it fit into the queue. It never blocks.
 func (svc *Service) Offer(s Sample) bool {
 	if svc.adjustQueueCounts(&s, 1) {
 		select {
@@ -114,7 +118,8 @@ func (svc *Service) Offer(s Sample) bool {
 	return false
 }
 
-// adjustQueueCounts notes that a file joins the queue (1) or leaves it (-1), and tells whether the bounds hold.
+// adjustQueueCounts records that a file joins the queue (n = 1) or leaves it (n = -1), and reports whether the queue is
+// within its limits.
 func (svc *Service) adjustQueueCounts(s *Sample, n int) bool {
 	fits := svc.queuedBytes.Add(int64(n*len(s.Data))) <= queueBytesMax
 	if s.From != FromHost {
@@ -128,7 +133,7 @@ func (svc *Service) adjustQueueCounts(s *Sample, n int) bool {
 	return fits && svc.queuedByHost[s.Where] <= hostQueueMax
 }
 
-// Run judges what is offered until ctx ends.
+// Run analyses queued files until ctx ends.
 func (svc *Service) Run(ctx context.Context) error {
 	for failing := false; ; {
 		select {
@@ -147,7 +152,8 @@ func (svc *Service) Run(ctx context.Context) error {
 	}
 }
 
-// Analyze waits for its turn, judges a file and keeps the report. One that was judged today by the same knowledge is not read again, unless a person asks.
+// Analyze waits for the running analysis to finish, analyses a file and stores the report. A file that was analysed in
+// the last 24 hours under the same name and traits is not analysed again, unless a user submits it.
 func (svc *Service) Analyze(ctx context.Context, s Sample) (File, error) {
 	select {
 	case svc.analysisSlot <- struct{}{}:
@@ -170,7 +176,7 @@ func (svc *Service) Analyze(ctx context.Context, s Sample) (File, error) {
 			return f, err
 		}
 		svc.Judged.Add(1)
-		if f.Knowledge != knowledge || report.Score >= f.Report.Score { // a harmless name does not take back what a false one has shown
+		if f.Knowledge != knowledge || report.Score >= f.Report.Score { // keep the higher score: a harmless file name must not clear a file seen under a deceptive one
 			f.Report, f.AnalyzedAt, f.Knowledge = report, now, knowledge
 		}
 	}

@@ -14,10 +14,10 @@ import (
 	"fengsui/node/infra/sandbox"
 )
 
-// Word, as the first argument, makes this program the child that judges one file.
+// ChildCommand, as the first argument, makes this program run as the child process that analyses one file.
 const ChildCommand = "-judge-of-a-file"
 
-// What one file may cost.
+// Resource limits for the analysis of one file.
 const (
 	BytesMax        = dissect.BytesMax
 	memoryMax       = 480 << 20
@@ -26,17 +26,18 @@ const (
 	maxOutputBytes  = 1 << 20
 )
 
-// ErrSize refuses a file that is empty or too large.
+// ErrSize is returned for a file that is empty or too large.
 var ErrSize = errors.New("a file to be judged has 1 byte to 32 MiB")
 
-// childRequest precedes the file on the child's input.
+// childRequest precedes the file's content on the child's standard input.
 type childRequest struct {
 	Name      string
 	Size      int
 	Documents []string
 }
 
-// Serve is the child. Its first byte says that it is confined and ready: whatever ends it after that is the file's doing.
+// Serve runs the child process. The first byte of its output signals that it is sandboxed and ready, so any later crash
+// is attributed to the file.
 func Serve(in io.Reader, out io.Writer) error {
 	var o childRequest
 	d := json.NewDecoder(in)
@@ -56,12 +57,13 @@ func Serve(in io.Reader, out io.Writer) error {
 	}
 	report, err := json.Marshal(k.Analyze(o.Name, data))
 	if err == nil {
-		_, err = fmt.Fprintf(out, "\n%s", report) // a line of its own: a library may have printed
+		_, err = fmt.Fprintf(out, "\n%s", report) // on its own line, because a library may have printed output
 	}
 	return err
 }
 
-// AnalyzeInSandbox has a child judge a file by the shipped knowledge and the documents. A file that exhausts the child is suspicious for that.
+// AnalyzeInSandbox analyses a file in a child process, with the built-in traits and the given ones. A file that
+// exhausts the child's limits is reported as suspicious.
 func AnalyzeInSandbox(ctx context.Context, name string, data []byte, traits []string) (specimen.Report, error) {
 	if len(data) == 0 || len(data) > BytesMax {
 		return specimen.Report{}, ErrSize
@@ -91,7 +93,7 @@ func AnalyzeInSandbox(ctx context.Context, name string, data []byte, traits []st
 	return specimen.Report{Verdict: specimen.Suspicious, Score: part.Reasons[0].Weight, Parts: []specimen.Part{part}, Count: 1}, nil
 }
 
-// boundedBuffer keeps the beginning of what a child says.
+// boundedBuffer keeps the first maxOutputBytes written to it.
 type boundedBuffer []byte
 
 // Write implements io.Writer.

@@ -13,10 +13,10 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// ErrUnknown says that no report is kept of a file.
+// ErrUnknown means that no report is stored for a file.
 var ErrUnknown = errors.New("no file of that SHA-256 was judged at this site")
 
-// File is what a site knows of one file.
+// File is a site's stored report and sightings for one file.
 type File struct {
 	SHA256     string          `json:"sha256"`
 	Report     specimen.Report `json:"report"`
@@ -28,7 +28,7 @@ type File struct {
 	Similar    []Summary       `json:"akin,omitempty" doc:"files of this site that resemble it"`
 }
 
-// Sighting is one time that a file came by.
+// Sighting is one occurrence of a file.
 type Sighting struct {
 	At    time.Time `json:"at"`
 	Name  string    `json:"name"`
@@ -36,7 +36,7 @@ type Sighting struct {
 	Where string    `json:"where,omitempty"`
 }
 
-// Summary is a file's line in a list.
+// Summary is a file's entry in a list.
 type Summary struct {
 	SHA256  string          `json:"sha256"`
 	Verdict string          `json:"verdict"`
@@ -47,10 +47,10 @@ type Summary struct {
 	Seen    int             `json:"seen"`
 	Last    Sighting        `json:"last"`
 
-	fuzzy string // of the outermost part that has one
+	fuzzy string // TLSH hash of the outermost part that has one
 }
 
-// Filter chooses files.
+// Filter selects files.
 type Filter struct {
 	Verdict string `query:"verdict" enum:",malicious,suspicious,unknown,clean"`
 	Text    string `query:"text" maxLength:"200" doc:"a part of its name, family, digest or whereabouts"`
@@ -58,7 +58,7 @@ type Filter struct {
 	Limit   int    `query:"limit" minimum:"0" maximum:"1000" doc:"0: 100"`
 }
 
-// Page is some files, the one seen last first.
+// Page is one page of files, most recently seen first.
 type Page struct {
 	Files    []Summary      `json:"files"`
 	Total    int            `json:"total"`
@@ -82,7 +82,8 @@ func (svc *Service) updateIndex(it lwwstore.Item[File]) {
 	svc.index[it.Key] = s
 }
 
-// keysToEvict names a twentieth of the reports when there are too many: the lightest, and of those the oldest.
+// keysToEvict returns the keys of a twentieth of the reports if there are too many: those with the lowest scores,
+// oldest first.
 func (svc *Service) keysToEvict() (keys []string) {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
@@ -108,7 +109,7 @@ func (svc *Service) filterSummaries(keep func(*Summary) bool) []Summary {
 	return list
 }
 
-// List returns the files that a filter chooses.
+// List returns the files that match f.
 func (svc *Service) List(f Filter) Page {
 	page, text := Page{Verdicts: map[string]int{}, Traffic: svc.cfg.Traffic, Missed: svc.Missed.Load()}, strings.ToLower(f.Text)
 	list := svc.filterSummaries(func(s *Summary) bool {
@@ -119,7 +120,7 @@ func (svc *Service) List(f Filter) Page {
 	return page
 }
 
-// File returns the report whose digest begins so, with the files that resemble it.
+// File returns the report whose digest has the given prefix, with a list of similar files.
 func (svc *Service) File(digest string) (File, error) {
 	found := svc.filterSummaries(func(s *Summary) bool { return strings.HasPrefix(s.SHA256, strings.ToLower(digest)) })
 	if len(found) != 1 {
