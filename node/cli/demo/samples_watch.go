@@ -172,8 +172,8 @@ func (s *sampleLoader) files(ctx context.Context) error {
 	}
 	c := s.top.Client()
 	return errors.Join(
-		errorOnly(filescanmod.JudgeSpecimen(ctx, c, filescanmod.SampleUpload{Name: "网站备份.sh", Content: []byte("#!/bin/sh\ntar czf /srv/backup.tgz /srv/www\n")})),
-		errorOnly(filescanmod.JudgeSpecimen(ctx, c, filescanmod.SampleUpload{Name: "年终补贴通知.pdf.bat.gz", Content: packed.Bytes()})),
+		errorOnly(filescanmod.AnalyzeSample(ctx, c, filescanmod.SampleUpload{Name: "网站备份.sh", Content: []byte("#!/bin/sh\ntar czf /srv/backup.tgz /srv/www\n")})),
+		errorOnly(filescanmod.AnalyzeSample(ctx, c, filescanmod.SampleUpload{Name: "年终补贴通知.pdf.bat.gz", Content: packed.Bytes()})),
 	)
 }
 

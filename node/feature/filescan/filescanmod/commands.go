@@ -15,7 +15,7 @@ import (
 	"fengsui/node/module/command"
 )
 
-func fileJudgeCommand() command.Command {
+func fileAnalyzeCommand() command.Command {
 	return command.Command{
 		Name: "file judge", Args: "FILE… [--traits FILE | --submit] [--json]", Summary: "analyse files for malware, and explain the verdict",
 		Help: `Each file is parsed in a sandbox that can open nothing, and is never run. No node is needed; --traits adds your own traits to the built-in ones. With
@@ -28,7 +28,7 @@ func fileJudgeCommand() command.Command {
 			if err := f.ParseArgs(args, 1, -1, "files"); err != nil {
 				return err
 			}
-			judge, err := fileJudge(ctx, e, f, *traits, *submit)
+			analyze, err := newFileAnalyzer(ctx, e, f, *traits, *submit)
 			if err != nil {
 				return err
 			}
@@ -40,7 +40,7 @@ func fileJudgeCommand() command.Command {
 				data, err := command.ReadInput(e, name, filescan.BytesMax)
 				if err == nil {
 					progress.Show("analysing %s (%d of %d) …", name, i+1, len(f.Args))
-					r, err = judge(filepath.Base(name), data)
+					r, err = analyze(filepath.Base(name), data)
 					progress.Done()
 				}
 				if r.Verdict != specimen.Clean {
@@ -55,7 +55,7 @@ func fileJudgeCommand() command.Command {
 				case *f.JSON:
 					err = command.PrintJSON(e.Stdout, r)
 				default:
-					err = printSpecimen(e, &r)
+					err = printReport(e, &r)
 				}
 				if err != nil {
 					return err
@@ -66,8 +66,8 @@ func fileJudgeCommand() command.Command {
 	}
 }
 
-// fileJudge is the node, or a child of this process.
-func fileJudge(ctx context.Context, e command.Env, f *command.Flags, traits string, submit bool) (judge func(string, []byte) (specimen.Report, error), err error) {
+// newFileAnalyzer is the node, or a child of this process.
+func newFileAnalyzer(ctx context.Context, e command.Env, f *command.Flags, traits string, submit bool) (analyze func(string, []byte) (specimen.Report, error), err error) {
 	var text []byte
 	switch {
 	case submit && traits != "":
@@ -75,7 +75,7 @@ func fileJudge(ctx context.Context, e command.Env, f *command.Flags, traits stri
 	case submit:
 		c, err := f.Client()
 		return func(name string, data []byte) (specimen.Report, error) {
-			file, err := JudgeSpecimen(ctx, c, SampleUpload{Name: name, Content: data})
+			file, err := AnalyzeSample(ctx, c, SampleUpload{Name: name, Content: data})
 			return file.Report, err
 		}, err
 	case traits != "":
@@ -91,7 +91,7 @@ func fileJudge(ctx context.Context, e command.Env, f *command.Flags, traits stri
 	}, nil
 }
 
-func printSpecimen(e command.Env, r *specimen.Report) error {
+func printReport(e command.Env, r *specimen.Report) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s (%d)  %s\n", e.T(r.Verdict), r.Score, r.Parts[0].SHA256)
 	for _, p := range r.Parts {
@@ -100,8 +100,8 @@ func printSpecimen(e command.Env, r *specimen.Report) error {
 		if p.Unread != "" {
 			b.WriteString(e.Sprintf("%s  not read to its end: %s\n", indent, e.Message(p.Unread)))
 		}
-		for _, why := range p.Reasons {
-			fmt.Fprintf(&b, "%s  +%d %s\n", indent, why.Weight, strings.Join(append([]string{api.Wording{ZH: cmp.Or(why.ZH, why.EN), EN: why.EN}.In(e.Lang())}, why.Words...), " · "))
+		for _, reason := range p.Reasons {
+			fmt.Fprintf(&b, "%s  +%d %s\n", indent, reason.Weight, strings.Join(append([]string{api.Wording{ZH: cmp.Or(reason.ZH, reason.EN), EN: reason.EN}.In(e.Lang())}, reason.Words...), " · "))
 		}
 		if p.TLSH != "" && (p.Depth == 0 || len(p.Reasons) > 0) {
 			fmt.Fprintf(&b, "%s  %s\n", indent, p.TLSH)
@@ -127,7 +127,7 @@ func fileListCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			page, err := Specimens(ctx, c, filescan.Filter{Verdict: *verdict, Text: strings.Join(f.Args, ""), Limit: *limit})
+			page, err := ListSamples(ctx, c, filescan.Filter{Verdict: *verdict, Text: strings.Join(f.Args, ""), Limit: *limit})
 			if err != nil {
 				return err
 			}
@@ -150,7 +150,7 @@ func fileShowCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			file, err := Specimen(ctx, c, f.Args[0])
+			file, err := GetSample(ctx, c, f.Args[0])
 			if err != nil {
 				return err
 			}
@@ -164,7 +164,7 @@ func fileShowCommand() command.Command {
 			for _, s := range file.Similar {
 				lines = append(lines, "akin", strings.Join([]string{s.SHA256[:12], e.T(s.Verdict), s.Last.Name}, " "))
 			}
-			if err := printSpecimen(e, &file.Report); err != nil {
+			if err := printReport(e, &file.Report); err != nil {
 				return err
 			}
 			return command.Pairs(e.Stdout, lines...)

@@ -32,7 +32,7 @@ type Module struct {
 func New(policy *policymod.Module, sensor *sensormod.Module) *Module {
 	m := &Module{policy: policy, sensor: sensor}
 	m.sensor.ScanFiles = func(c *file.Config, keep *file.StoreConfig) {
-		c.Wanted, keep.Kept, keep.FileBytesMax = dissect.Worth, m.offerKept, filescan.BytesMax
+		c.Wanted, keep.Kept, keep.FileBytesMax = dissect.Worth, m.offerStoredFile, filescan.BytesMax
 	}
 	return m
 }
@@ -55,17 +55,17 @@ func (m *Module) open(h *module.Host) (err error) {
 	return nil
 }
 
-func (m *Module) routes(r *api.Router) { specimenRoutes(r, m.Service) }
+func (m *Module) routes(r *api.Router) { sampleRoutes(r, m.Service) }
 
 func commands() []command.Command {
 	return slices.Concat(
-		command.At(180, fileJudgeCommand(), fileListCommand(), fileShowCommand()),
+		command.At(180, fileAnalyzeCommand(), fileListCommand(), fileShowCommand()),
 		[]command.Command{{Name: filescan.ChildCommand, Hidden: true, Run: func(_ context.Context, e command.Env, _ []string) error { return filescan.Serve(e.Stdin, e.Stdout) }}},
 	)
 }
 
-// offerKept has a file of the traffic judged. It waits on disk.
-func (m *Module) offerKept(s file.Sighting) {
+// offerStoredFile has a file of the traffic judged. It waits on disk.
+func (m *Module) offerStoredFile(s file.Sighting) {
 	from := filescan.FromTraffic
 	if s.Protocol == "smtp" || s.Protocol == "imap" || s.Protocol == "pop3" {
 		from = filescan.FromMail

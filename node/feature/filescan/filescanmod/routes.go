@@ -11,8 +11,8 @@ import (
 
 // Routes of judged files.
 const (
-	RouteSpecimens = api.Prefix + "/specimens"
-	RouteSpecimen  = RouteSpecimens + "/{sha256}"
+	RouteSamples = api.Prefix + "/specimens"
+	RouteSample  = RouteSamples + "/{sha256}"
 )
 
 // SampleUpload is a file that a person hands in. Its report is kept, the file is not.
@@ -21,28 +21,28 @@ type SampleUpload struct {
 	Content []byte `json:"content" doc:"at most 32 MiB"`
 }
 
-func specimenRoutes(s *api.Router, scanner *filescan.Service) {
+func sampleRoutes(s *api.Router, scanner *filescan.Service) {
 	const tag = "Files"
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteSpecimens, ID: "specimens", Need: user.RightAlerts, Summary: "Files that were judged at this site"},
+	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteSamples, ID: "specimens", Need: user.RightAlerts, Summary: "Files that were judged at this site"},
 		func(_ context.Context, in *filescan.Filter) (filescan.Page, error) {
 			return scanner.List(*in), nil
 		})
 	type which struct {
 		Digest string `path:"sha256" maxLength:"64" doc:"or a beginning that only one has"`
 	}
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteSpecimen, ID: "specimen", Need: user.RightAlerts, Summary: "A file's verdict, its reasons, and where it was seen"},
+	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteSample, ID: "specimen", Need: user.RightAlerts, Summary: "A file's verdict, its reasons, and where it was seen"},
 		func(_ context.Context, in *which) (filescan.File, error) {
-			return specimenProblem(scanner.File(in.Digest))
+			return toAPIProblem(scanner.File(in.Digest))
 		})
 	api.Handle(s, tag, api.Operation{
-		Method: "POST", Path: RouteSpecimens, ID: "judge-specimen", Need: user.RightTriage, Audited: true, Waits: true, BodyMax: filescan.BytesMax * 3 / 2, AnyNames: true,
+		Method: "POST", Path: RouteSamples, ID: "judge-specimen", Need: user.RightTriage, Audited: true, Waits: true, BodyMax: filescan.BytesMax * 3 / 2, AnyNames: true,
 		Summary: "Have a file judged",
 	}, func(ctx context.Context, in *api.Body[SampleUpload]) (filescan.File, error) {
-		return specimenProblem(scanner.Analyze(ctx, filescan.Sample{Name: in.Body.Name, From: filescan.FromPerson, Data: in.Body.Content}))
+		return toAPIProblem(scanner.Analyze(ctx, filescan.Sample{Name: in.Body.Name, From: filescan.FromPerson, Data: in.Body.Content}))
 	})
 }
 
-func specimenProblem(f filescan.File, err error) (filescan.File, error) {
+func toAPIProblem(f filescan.File, err error) (filescan.File, error) {
 	switch {
 	case errors.Is(err, filescan.ErrUnknown):
 		err = api.Problemf(api.CodeNotFound, "", "%v", err)
