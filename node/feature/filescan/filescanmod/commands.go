@@ -48,7 +48,7 @@ func fileAnalyzeCommand() command.Command {
 				}
 				switch {
 				case ctx.Err() != nil:
-				case err != nil && (e.Format() == command.FormatJSON || e.Format() == command.FormatJSONL): // these end with one error object
+				case err != nil && (e.Format() == command.FormatJSON || e.Format() == command.FormatJSONL): // these formats end with a single error object
 					unread, err = errors.Join(unread, fmt.Errorf("%s: %s", name, command.ErrorText(err))), nil
 				case err != nil:
 					_, err = fmt.Fprintf(e.Stderr, "fengsui: file analyse: %s: %s\n", name, command.OneLine(e.Message(command.ErrorText(err))))
@@ -66,7 +66,8 @@ func fileAnalyzeCommand() command.Command {
 	}
 }
 
-// newFileAnalyzer is the node, or a child of this process.
+// newFileAnalyzer returns a function that analyses a file, on the node if submit is set, and otherwise in a local child
+// process.
 func newFileAnalyzer(ctx context.Context, e command.Env, f *command.Flags, traits string, submit bool) (analyze func(string, []byte) (specimen.Report, error), err error) {
 	var text []byte
 	switch {

@@ -64,7 +64,7 @@ func commands() []command.Command {
 	)
 }
 
-// offerStoredFile has a file of the traffic judged. It waits on disk.
+// offerStoredFile queues a file from the traffic for analysis. Its content stays on disk while it waits.
 func (m *Module) offerStoredFile(s file.Sighting) {
 	from := filescan.FromTraffic
 	if s.Protocol == "smtp" || s.Protocol == "imap" || s.Protocol == "pop3" {

@@ -9,13 +9,13 @@ import (
 	"fengsui/node/feature/filescan"
 )
 
-// Routes of judged files.
+// Routes for analysed files.
 const (
 	RouteSamples = api.Prefix + "/specimens"
 	RouteSample  = RouteSamples + "/{sha256}"
 )
 
-// SampleUpload is a file that a person hands in. Its report is kept, the file is not.
+// SampleUpload is a file that a user submits. Its report is stored, but the file is not.
 type SampleUpload struct {
 	Name    string `json:"name" minLength:"1" maxLength:"1024"`
 	Content []byte `json:"content" doc:"at most 32 MiB"`
