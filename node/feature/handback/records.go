@@ -46,12 +46,12 @@ type (
 )
 
 const (
-	lineBytesMax = 2 << 20
-	framesMax    = 500_000
-	keptBytesMax = 128 << 20
+	lineBytesMax     = 2 << 20
+	framesMax        = 500_000
+	maxRetainedBytes = 128 << 20
 )
 
-var errTooMuch = errors.New("it has sent more than a site takes back")
+var errTooMuchData = errors.New("it has sent more than a site takes back")
 
 // Ledger is the records of a site.
 type Ledger struct {
@@ -73,9 +73,9 @@ func readLine(lines *bufio.Scanner, v any) error {
 	return json.Unmarshal(lines.Bytes(), v)
 }
 
-func alertsByEpoch(lanes []*journal.LaneState) map[uint32]uint64 {
+func alertsByEpoch(streams []*journal.LaneState) map[uint32]uint64 {
 	counts := map[uint32]uint64{}
-	for _, l := range lanes {
+	for _, l := range streams {
 		if held := l.Ends.Records(); l.Class == wire.ClassAlert || l.Class == wire.ClassAlarm {
 			counts[l.Epoch] += held - min(l.Shed, held)
 		}
@@ -89,12 +89,12 @@ func (l Ledger) Serve(ctx context.Context, conn io.ReadWriter, child identity.Si
 	if err := readLine(readLines(conn), &r); err != nil {
 		return err
 	}
-	lanes, heads, err := l.Reader.LanesOf(child)
+	streams, heads, err := l.Reader.LanesOf(child)
 	if err != nil {
 		return err
 	}
 	buffered := bufio.NewWriter(conn)
-	out, last := json.NewEncoder(buffered), &end{Alerts: alertsByEpoch(lanes)}
+	out, last := json.NewEncoder(buffered), &end{Alerts: alertsByEpoch(streams)}
 	for _, h := range heads {
 		if h.Class == wire.ClassAudit || h.Class == wire.ClassAsset {
 			if err := out.Encode(frame{Head: (&journal.Signed{Statement: h.Statement, Signature: h.Signature, Chain: h.Chain[:min(len(h.Chain), 1)]}).Encode()}); err != nil {
@@ -123,46 +123,46 @@ func (l Ledger) Serve(ctx context.Context, conn io.ReadWriter, child identity.Si
 	return buffered.Flush()
 }
 
-// record is one of the site's own that it has lost.
-type record struct {
+// lostRecord is one of the site's own that it has lost.
+type lostRecord struct {
 	journal.Record
 	seq    uint64
 	after  journal.Hash // head behind its batch
 	signed bool         // a head that the site has signed covers it
 }
 
-// lost is what the parent has and this site does not.
-type lost struct {
-	records []record // the oldest first
+// lostData is what the parent has and this site does not.
+type lostData struct {
+	records []lostRecord // the oldest first
 	alerts  uint64
 	gaps    int
 }
 
-// ownKey vouches for a signature by one of the site's own keys. Certificates do not count here: the parent issues them.
-type ownKey struct {
+// ownKeyVerifier vouches for a signature by one of the site's own keys. Certificates do not count here: the parent issues them.
+type ownKeyVerifier struct {
 	site identity.Site
 	key  *gmcrypto.PublicKey
 }
 
 // Verify implements journal.Verifier.
-func (k ownKey) Verify([]*identity.Certificate, time.Time) (identity.Peer, error) {
+func (k ownKeyVerifier) Verify([]*identity.Certificate, time.Time) (identity.Peer, error) {
 	return identity.Peer{Role: identity.RoleSite, Site: k.site, Key: k.key}, nil
 }
 
 // collector checks the frames of a parent against what this site holds.
 type collector struct {
-	site  identity.Site
-	codec *journal.Codec
-	keys  []*gmcrypto.PublicKey
-	held  []*journal.LaneState
-	have  map[journal.Hash]bool // heads behind the batches held since then; not sequences, for the restore has written its own lines under those of lost ones
-	since time.Time
-	until time.Time // records from then on are those of the restored site
+	site         identity.Site
+	codec        *journal.Codec
+	keys         []*gmcrypto.PublicKey
+	localStreams []*journal.LaneState
+	localBatches map[journal.Hash]bool // heads behind the batches held since then; not sequences, for the restore has written its own lines under those of lost ones
+	since        time.Time
+	until        time.Time // records from then on are those of the restored site
 
 	heads  []journal.Hash
 	before map[journal.Hash]journal.Hash // by the head after
 	bytes  int
-	lost
+	lostData
 }
 
 func (c *collector) read(r io.Reader) error {
@@ -175,9 +175,9 @@ func (c *collector) read(r io.Reader) error {
 		case err != nil:
 			return err
 		case f.Head != nil:
-			c.takeHead(f.Head)
+			c.addHead(f.Head)
 		case f.Batch != nil:
-			if err := c.takeBatch(f.Batch); err != nil {
+			if err := c.addBatch(f.Batch); err != nil {
 				return err
 			}
 		case f.End != nil:
@@ -185,29 +185,29 @@ func (c *collector) read(r io.Reader) error {
 			return nil
 		}
 	}
-	return errTooMuch
+	return errTooMuchData
 }
 
-func (c *collector) takeHead(encoded []byte) {
+func (c *collector) addHead(encoded []byte) {
 	h, err := journal.DecodeSigned(encoded)
-	if err == nil && h.Kind == journal.Headed && slices.ContainsFunc(c.keys, func(k *gmcrypto.PublicKey) bool { return h.Verify(ownKey{c.site, k}) == nil }) {
+	if err == nil && h.Kind == journal.Headed && slices.ContainsFunc(c.keys, func(k *gmcrypto.PublicKey) bool { return h.Verify(ownKeyVerifier{c.site, k}) == nil }) {
 		c.heads = append(c.heads, h.Head)
 	}
 }
 
-func (c *collector) takeBatch(b *batch) error {
+func (c *collector) addBatch(b *batch) error {
 	list, err := c.codec.Unpack(b.Packed)
 	if err != nil || len(b.Before) != len(journal.Hash{}) {
 		return fmt.Errorf("the batch at sequence %d cannot be read: %w", b.First, cmp.Or(err, io.ErrUnexpectedEOF))
 	}
 	link := journal.Link{First: b.First, Before: journal.Hash(b.Before), Last: b.First + uint64(len(list)) - 1}
 	link.After = journal.Next(link.Before, b.First, len(list), b.Ingest, journal.RootOf(journal.Leaves(list)))
-	if _, twice := c.before[link.After]; twice {
+	if _, duplicate := c.before[link.After]; duplicate {
 		return nil
 	}
 	c.before[link.After] = link.Before
 	ingest := time.Unix(0, b.Ingest) // the hash covers it, so old batches cannot be passed off as lost ones
-	if ingest.Before(c.since) || !ingest.Before(c.until) || c.have[link.After] {
+	if ingest.Before(c.since) || !ingest.Before(c.until) || c.localBatches[link.After] {
 		return nil
 	}
 	for i, r := range list {
@@ -215,11 +215,11 @@ func (c *collector) takeBatch(b *batch) error {
 			continue
 		}
 		r.Parts = []journal.Part{{Tag: journal.What, Data: slices.Clone(r.Parts[0].Data)}}
-		if c.bytes += 256 + len(r.Parts[0].Data); c.bytes > keptBytesMax {
-			return errTooMuch
+		if c.bytes += 256 + len(r.Parts[0].Data); c.bytes > maxRetainedBytes {
+			return errTooMuchData
 		}
 		r.At = b.Ingest
-		c.records = append(c.records, record{Record: r, seq: b.First + uint64(i), after: link.After})
+		c.records = append(c.records, lostRecord{Record: r, seq: b.First + uint64(i), after: link.After})
 	}
 	return nil
 }
@@ -235,8 +235,8 @@ func (c *collector) finish(e *end) {
 	for i := range c.records {
 		c.records[i].signed = signed[c.records[i].after]
 	}
-	slices.SortFunc(c.records, func(a, b record) int { return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.seq, b.seq)) })
-	held := alertsByEpoch(c.held)
+	slices.SortFunc(c.records, func(a, b lostRecord) int { return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.seq, b.seq)) })
+	held := alertsByEpoch(c.localStreams)
 	for epoch, n := range e.Alerts {
 		if int64(epoch) < c.until.Unix() { // an epoch is the second in which it began
 			c.alerts += n - min(held[epoch], n)

@@ -19,35 +19,35 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Revoke shuts out again who was revoked after the backup, and tells whether that changed something.
-type Revoke func(ctx context.Context, name, reason string, restored time.Time) (bool, error)
+// RevokeFunc shuts out again who was revoked after the backup, and tells whether that changed something.
+type RevokeFunc func(ctx context.Context, name, reason string, restored time.Time) (bool, error)
 
 // outcome is what people are told.
-type outcome struct{ returned, byHand []string }
+type outcome struct{ returned, needsReview []string }
 
-// account is what the lost lines say of one account in the end.
-type account struct {
+// accountState is what the lost lines say of one account in the end.
+type accountState struct {
 	user.Change
 	unsigned bool // the stop is
 }
 
-// repeater does again what the lost lines say, as far as that takes rights away. What gave rights is only told: the line that took them away again may
+// replayer does again what the lost lines say, as far as that takes rights away. What gave rights is only told: the line that took them away again may
 // never have reached the parent.
-type repeater struct {
+type replayer struct {
 	*Service
 	restored time.Time
-	accounts map[uint32]*account
+	accounts map[uint32]*accountState
 	others   []string // changes that are not repeated
 	outcome
 }
 
 const (
-	againReason = "repeated after the restore"
-	namedMax    = 10
+	replayReason     = "repeated after the restore"
+	maxListedChanges = 10
 )
 
-func (s *Service) repeat(ctx context.Context, l lost, restored time.Time) (outcome, error) {
-	r := &repeater{Service: s, restored: restored, accounts: map[uint32]*account{}}
+func (s *Service) replay(ctx context.Context, l lostData, restored time.Time) (outcome, error) {
+	r := &replayer{Service: s, restored: restored, accounts: map[uint32]*accountState{}}
 	var filings [][]byte
 	unsigned := 0
 	for _, rec := range l.records {
@@ -56,7 +56,7 @@ func (s *Service) repeat(ctx context.Context, l lost, restored time.Time) (outco
 		} else if rec.Type == directory.RecordType {
 			unsigned++
 		} else if line, err := audit.Decode(rec.Payload()); err == nil && !line.Refused() {
-			if err := r.line(ctx, line, rec.signed); err != nil {
+			if err := r.replayEntry(ctx, line, rec.signed); err != nil {
 				return outcome{}, err
 			}
 		}
@@ -77,17 +77,17 @@ func (s *Service) repeat(ctx context.Context, l lost, restored time.Time) (outco
 	}
 	count(&r.returned, taken.Changed, "entries of the directory")
 	count(&r.returned, int(l.alerts), "alerts that stay at the sites above")
-	count(&r.byHand, taken.Masked, "assets whose owner came back masked")
-	count(&r.byHand, taken.Unfit+unsigned, "entries of the directory that are not signed or no longer fit")
-	count(&r.byHand, l.gaps, "audit lines and filings that were given up on the way")
+	count(&r.needsReview, taken.Masked, "assets whose owner came back masked")
+	count(&r.needsReview, taken.Unfit+unsigned, "entries of the directory that are not signed or no longer fit")
+	count(&r.needsReview, l.gaps, "audit lines and filings that were given up on the way")
 	if n := len(r.others); n > 0 {
-		r.byHand = append(r.byHand, fmt.Sprintf("changes that are not repeated: %d (%s)", n, strings.Join(r.others[:min(n, namedMax)], "; ")))
+		r.needsReview = append(r.needsReview, fmt.Sprintf("changes that are not repeated: %d (%s)", n, strings.Join(r.others[:min(n, maxListedChanges)], "; ")))
 	}
 	return r.outcome, nil
 }
 
-func (r *repeater) line(ctx context.Context, l audit.Line, signed bool) error {
-	var revoke Revoke
+func (r *replayer) replayEntry(ctx context.Context, l audit.Line, signed bool) error {
+	var revoke RevokeFunc
 	word, name, _ := strings.Cut(l.Object, " ")
 	switch {
 	case l.Kind == user.KindAccount && user.NumberOf(l.Object) != 0:
@@ -106,19 +106,19 @@ func (r *repeater) line(ctx context.Context, l audit.Line, signed bool) error {
 		return nil
 	}
 	if !signed {
-		r.byHand = append(r.byHand, fmt.Sprintf("%.60s was revoked, says a line that this site had not signed yet", word+" "+name))
-		r.byHand = r.byHand[:min(len(r.byHand), 10*namedMax)]
+		r.needsReview = append(r.needsReview, fmt.Sprintf("%.60s was revoked, says a line that this site had not signed yet", word+" "+name))
+		r.needsReview = r.needsReview[:min(len(r.needsReview), 10*maxListedChanges)]
 		return nil
 	}
-	did, err := revoke(ctx, name, againReason, r.restored)
-	if did && err == nil {
+	changed, err := revoke(ctx, name, replayReason, r.restored)
+	if changed && err == nil {
 		r.returned = append(r.returned, word+" "+name+" is revoked")
 	}
 	return err
 }
 
 // noteOther lists what a person has changed and does not come back in another way.
-func (r *repeater) noteOther(l audit.Line) {
+func (r *replayer) noteOther(l audit.Line) {
 	word, _, _ := strings.Cut(l.Object, " ")
 	switch {
 	case l.Actor != ledger.ActorUser && l.Actor != ledger.ActorOperator, !slices.Contains(l.Topics(), audit.TopicNotable):
@@ -126,7 +126,7 @@ func (r *repeater) noteOther(l audit.Line) {
 	case l.Kind == docstore.KindChange && slices.Contains([]string{"unit", "units", "asset", "assets"}, word):
 	default:
 		object := l.Object
-		if a, err := r.People.Account(user.NumberOf(object)); err == nil {
+		if a, err := r.Users.Account(user.NumberOf(object)); err == nil {
 			object = "account " + a.Name
 		}
 		r.others = append(r.others, fmt.Sprintf("%.60s: %.60s", object, l.What))
@@ -134,34 +134,34 @@ func (r *repeater) noteOther(l audit.Line) {
 }
 
 // noteAccount believes an unsigned line only about a stop: a site signs within seconds, the machine may be lost in those, and a stop is easily undone.
-func (r *repeater) noteAccount(l audit.Line, signed bool) {
-	number, said := user.NumberOf(l.Object), user.ParseChange(l.What)
-	if known, err := r.People.Account(number); err != nil || known.Made.After(r.restored) {
+func (r *replayer) noteAccount(l audit.Line, signed bool) {
+	number, change := user.NumberOf(l.Object), user.ParseChange(l.What)
+	if known, err := r.Users.Account(number); err != nil || known.Made.After(r.restored) {
 		r.noteOther(l) // made after the backup
 		return
 	}
 	a := r.accounts[number]
 	if a == nil {
-		a = &account{}
+		a = &accountState{}
 		r.accounts[number] = a
 	}
-	stop := said.Stopped != nil && *said.Stopped != ""
-	if stop || signed && said.Stopped != nil {
-		a.Stopped, a.unsigned = said.Stopped, !signed
+	stop := change.Stopped != nil && *change.Stopped != ""
+	if stop || signed && change.Stopped != nil {
+		a.Stopped, a.unsigned = change.Stopped, !signed
 	}
-	if signed && said.Roles != nil {
-		a.Roles = said.Roles
+	if signed && change.Roles != nil {
+		a.Roles = change.Roles
 	}
-	if signed && said.Groups != nil {
-		a.Groups = said.Groups
+	if signed && change.Groups != nil {
+		a.Groups = change.Groups
 	}
 	if !stop {
 		r.noteOther(l)
 	}
 }
 
-// narrowed returns those of have that are in want; nil if that is all of them.
-func narrowed[T comparable](have, want []T) []T {
+// intersect returns those of have that are in want; nil if that is all of them.
+func intersect[T comparable](have, want []T) []T {
 	kept := slices.DeleteFunc(append([]T{}, have...), func(one T) bool { return !slices.Contains(want, one) })
 	if want == nil || len(kept) == len(have) {
 		return nil
@@ -169,15 +169,15 @@ func narrowed[T comparable](have, want []T) []T {
 	return kept
 }
 
-func (r *repeater) restrict(ctx context.Context, number uint32, a *account) error {
-	old, err := r.People.Account(number)
+func (r *replayer) restrict(ctx context.Context, number uint32, a *accountState) error {
+	old, err := r.Users.Account(number)
 	if err != nil {
 		return err
 	}
 	var change user.Change
 	what := "account " + old.Name + " has lost roles or groups"
 	if old.Source == "" {
-		change.Roles, change.Groups = narrowed(old.Own, a.Roles), narrowed(old.Groups, a.Groups)
+		change.Roles, change.Groups = intersect(old.Own, a.Roles), intersect(old.Groups, a.Groups)
 	}
 	if a.Stopped != nil && *a.Stopped != "" && old.Stopped == "" {
 		change.Stopped, what = new(fmt.Sprintf("%.200s", *a.Stopped)), "account "+old.Name+" is stopped"
@@ -185,24 +185,24 @@ func (r *repeater) restrict(ctx context.Context, number uint32, a *account) erro
 	if change.Roles == nil && change.Groups == nil && change.Stopped == nil {
 		return nil
 	}
-	_, err = r.People.Update(ctx, number, change)
+	_, err = r.Users.Update(ctx, number, change)
 	switch _, refused := errors.AsType[*ledger.Refusal](err); {
 	case refused:
-		r.byHand = append(r.byHand, fmt.Sprintf("account %s was stopped or restricted after the backup, which cannot be repeated: %v", old.Name, err))
+		r.needsReview = append(r.needsReview, fmt.Sprintf("account %s was stopped or restricted after the backup, which cannot be repeated: %v", old.Name, err))
 	case err != nil:
 		return err
 	case a.unsigned && change.Stopped != nil:
-		r.byHand = append(r.byHand, what+" by a line that this site had not signed yet: check that")
+		r.needsReview = append(r.needsReview, what+" by a line that this site had not signed yet: check that")
 	default:
 		r.returned = append(r.returned, what)
 	}
 	return nil
 }
 
-func (r *repeater) endAdmission(ctx context.Context, id, _ string, _ time.Time) (bool, error) {
-	all, err := r.People.Admissions()
+func (r *replayer) endAdmission(ctx context.Context, id, _ string, _ time.Time) (bool, error) {
+	all, err := r.Users.Admissions()
 	if err != nil || !slices.ContainsFunc(all, func(a user.Admission) bool { return a.ID == id }) {
 		return false, err
 	}
-	return true, r.People.EndAdmission(ctx, id)
+	return true, r.Users.EndAdmission(ctx, id)
 }

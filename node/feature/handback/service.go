@@ -43,8 +43,8 @@ const (
 )
 
 const (
-	lookEvery = time.Minute
-	toldFor   = 24 * time.Hour // that health is degraded for what a person has to look at
+	pollInterval = time.Minute
+	reviewPeriod = 24 * time.Hour // that health is degraded for what a person has to look at
 )
 
 // Service is the child's side. All fields are required.
@@ -55,35 +55,35 @@ type Service struct {
 	Docs         *docstore.Store
 	Restores     restores.Log
 	Observations *lwwstore.Store
-	People       *user.Service
+	Users        *user.Service
 	Logger       *slog.Logger
 
-	Observed                               func() error // is told when observations have come back
+	OnObservations                         func() error // is told when observations have come back
 	Directory                              func(ctx context.Context, filings [][]byte, restored time.Time) (directory.TakenBack, error)
-	RevokeSite, RevokePlatform, RevokeHost Revoke
+	RevokeSite, RevokePlatform, RevokeHost RevokeFunc
 }
 
-type dial = func(context.Context) (net.Conn, error)
+type dialFunc = func(context.Context) (net.Conn, error)
 
 // Uplink asks the parent for what is lost, until ctx ends.
-func (s *Service) Uplink(ctx context.Context, parent identity.Site, open dial) error {
+func (s *Service) Uplink(ctx context.Context, parent identity.Site, open dialFunc) error {
 	if parent.String() != s.Parent() { // a backup parent has seen too little
 		return nil
 	}
 	s.Docs.Settle(ctx)
 	retry := task.Backoff{First: 200 * time.Millisecond, Max: 10 * time.Second}
 	for asked, pause := false, time.Duration(0); task.Sleep(ctx, pause); {
-		err := s.records(ctx, open)
+		err := s.fetchRecords(ctx, open)
 		if empty := s.Observations.Empty(); empty && !asked || !empty && !s.Observations.HandedBack() {
-			failed := s.observations(ctx, open)
-			if errors.Is(failed, backup.ErrNotOffered) && err == nil {
+			fetchErr := s.fetchObservations(ctx, open)
+			if errors.Is(fetchErr, backup.ErrNotOffered) && err == nil {
 				return nil
 			}
-			asked, err = failed == nil && s.Observations.Empty(), errors.Join(err, failed)
+			asked, err = fetchErr == nil && s.Observations.Empty(), errors.Join(err, fetchErr)
 		} else {
 			asked = asked && empty
 		}
-		if pause = lookEvery; err != nil {
+		if pause = pollInterval; err != nil {
 			pause = retry.Next()
 			s.Logger.Debug("the parent has handed nothing back yet", "error", err)
 		}
@@ -91,7 +91,7 @@ func (s *Service) Uplink(ctx context.Context, parent identity.Site, open dial) e
 	return nil
 }
 
-func ask(ctx context.Context, open dial, what string, talk func(io.ReadWriter) error) error {
+func askParent(ctx context.Context, open dialFunc, what string, talk func(io.ReadWriter) error) error {
 	conn, err := open(ctx)
 	if err != nil {
 		return err
@@ -99,19 +99,19 @@ func ask(ctx context.Context, open dial, what string, talk func(io.ReadWriter) e
 	return backup.Ask(ctx, conn, what, talk)
 }
 
-func (s *Service) observations(ctx context.Context, open dial) error {
-	return ask(ctx, open, AskObservations, func(conn io.ReadWriter) error {
+func (s *Service) fetchObservations(ctx context.Context, open dialFunc) error {
+	return askParent(ctx, open, AskObservations, func(conn io.ReadWriter) error {
 		n, err := s.Observations.FetchOwn(ctx, conn, identity.Site(s.Parent()))
 		if n == 0 {
 			return err
 		}
 		s.Logger.Info("the parent has handed observations back", "items", n)
-		return errors.Join(err, s.Observed())
+		return errors.Join(err, s.OnObservations())
 	})
 }
 
-// waiting returns the restores after which the parent has not answered yet.
-func (s *Service) waiting() (list []*restores.Record, _ error) {
+// pendingRestores returns the restores after which the parent has not answered yet.
+func (s *Service) pendingRestores() (list []*restores.Record, _ error) {
 	all, err := s.Restores.List()
 	for _, r := range all {
 		if r.Asked.IsZero() {
@@ -121,8 +121,8 @@ func (s *Service) waiting() (list []*restores.Record, _ error) {
 	return list, err
 }
 
-func (s *Service) records(ctx context.Context, open dial) error {
-	waiting, err := s.waiting()
+func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
+	waiting, err := s.pendingRestores()
 	if len(waiting) == 0 {
 		return err
 	}
@@ -134,46 +134,46 @@ func (s *Service) records(ctx context.Context, open dial) error {
 			}
 		}
 	}
-	if c.held, _, err = s.Ledger.Reader.LanesOf(s.Site); err != nil {
+	if c.localStreams, _, err = s.Ledger.Reader.LanesOf(s.Site); err != nil {
 		return err
 	}
-	c.have = map[journal.Hash]bool{}
+	c.localBatches = map[journal.Hash]bool{}
 	for _, class := range []wire.Class{wire.ClassAudit, wire.ClassAsset} {
-		if err := s.Ledger.Reader.BatchesOf(ctx, s.Site, class, c.since, func(e *journal.Entry) error { c.have[e.After()] = true; return nil }); err != nil {
+		if err := s.Ledger.Reader.BatchesOf(ctx, s.Site, class, c.since, func(e *journal.Entry) error { c.localBatches[e.After()] = true; return nil }); err != nil {
 			return err
 		}
 	}
 	var out outcome
-	switch err := ask(ctx, open, AskRecords, func(conn io.ReadWriter) error {
+	switch err := askParent(ctx, open, AskRecords, func(conn io.ReadWriter) error {
 		if err := json.NewEncoder(conn).Encode(request{c.since}); err != nil {
 			return err
 		}
 		return c.read(conn)
 	}); {
-	case errors.Is(err, backup.ErrNotOffered), errors.Is(err, errTooMuch):
-		out.byHand = []string{fmt.Sprintf("accounts stopped and sites revoked after the backup are let in again, since %s: %v", s.Parent(), err)}
+	case errors.Is(err, backup.ErrNotOffered), errors.Is(err, errTooMuchData):
+		out.needsReview = []string{fmt.Sprintf("accounts stopped and sites revoked after the backup are let in again, since %s: %v", s.Parent(), err)}
 	case err != nil:
 		return err
 	default:
-		if out, err = s.repeat(ctx, c.lost, c.until); err != nil {
+		if out, err = s.replay(ctx, c.lostData, c.until); err != nil {
 			return err
 		}
 	}
-	s.Logger.Warn("the parent has answered for the time after the backup", "back", strings.Join(out.returned, "; "), "by_hand", strings.Join(out.byHand, "; "))
+	s.Logger.Warn("the parent has answered for the time after the backup", "back", strings.Join(out.returned, "; "), "by_hand", strings.Join(out.needsReview, "; "))
 	return docstore.Retry(func() error {
-		waiting, err := s.waiting()
+		waiting, err := s.pendingRestores()
 		var changes []docstore.Change
 		for _, r := range waiting {
 			done := *r
-			done.Asked, done.Returned, done.ByHand = time.Now(), out.returned, out.byHand
+			done.Asked, done.Returned, done.ByHand = time.Now(), out.returned, out.needsReview
 			changes = append(changes, s.Restores.Put(&done))
 		}
 		return errors.Join(err, s.Docs.Commit(ctx, "site", "has its parent's answer after a restore", changes...))
 	})
 }
 
-// Move hands the work of the lost node to the restored one, once.
-func (s *Service) Move(ctx context.Context, move func(ctx context.Context, from, to string) error) error {
+// TakeOver hands the work of the lost node to the restored one, once.
+func (s *Service) TakeOver(ctx context.Context, move func(ctx context.Context, from, to string) error) error {
 	all, err := s.Restores.List()
 	for _, r := range all {
 		if done := *r; err == nil && r.From != "" {
@@ -195,7 +195,7 @@ func (s *Service) Check(context.Context) (telemetry.State, string) {
 	switch {
 	case last.Asked.IsZero():
 		return telemetry.Degraded, fmt.Sprintf("accounts stopped and sites revoked since %s are let in until %s is reached", beijing.Stamp(last.Through), s.Parent())
-	case len(last.ByHand) > 0 && time.Since(last.Asked) < toldFor:
+	case len(last.ByHand) > 0 && time.Since(last.Asked) < reviewPeriod:
 		return telemetry.Degraded, fmt.Sprintf("after the restore: %s; at %s see: fengsui audit list --site %s --since %s",
 			strings.Join(append(last.ByHand[:len(last.ByHand):len(last.ByHand)], last.Returned...), "; "), s.Parent(), s.Site, beijing.Stamp(last.Through))
 	}

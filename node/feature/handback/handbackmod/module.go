@@ -54,8 +54,8 @@ func (m *Module) open(h *module.Host) error {
 	m.svc = &handback.Service{
 		Site: m.Site, Parent: func() string { return m.Parent().GetSite() }, Docs: m.Documents(), Restores: restores.Open(m.Documents()),
 		Ledger:       handback.Ledger{Reader: m.records.Reader, Codec: m.Codec, Sealer: m.Cred.Sealer},
-		Observations: m.Observations, People: m.People, Logger: m.Log.With("part", "hand-back"),
-		Observed: m.assets.Service.TakeBack, Directory: m.dispatch.Service.TakeBack,
+		Observations: m.Observations, Users: m.People, Logger: m.Log.With("part", "hand-back"),
+		OnObservations: m.assets.Service.TakeBack, Directory: m.dispatch.Service.TakeBack,
 		RevokeSite: m.revokeSite, RevokePlatform: m.revokePlatform, RevokeHost: m.revokeHost,
 	}
 	m.backups.Uplink = m.svc.Uplink
@@ -74,7 +74,7 @@ func (m *Module) open(h *module.Host) error {
 }
 
 func (m *Module) takeOver(ctx context.Context) error {
-	for retry := (task.Backoff{First: 200 * time.Millisecond, Max: 10 * time.Second}); m.svc.Move(ctx, m.move) != nil && ctx.Err() == nil; {
+	for retry := (task.Backoff{First: 200 * time.Millisecond, Max: 10 * time.Second}); m.svc.TakeOver(ctx, m.move) != nil && ctx.Err() == nil; {
 		retry.Wait(ctx)
 	}
 	<-ctx.Done()
