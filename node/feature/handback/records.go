@@ -20,8 +20,9 @@ import (
 	"fengsui/node/soc/directory"
 )
 
-// The child sends a request, and the parent frames, each a line of JSON: the heads that the child has signed, its batches of audit lines and filings,
-// and an end. Fields are only ever added.
+// In a hand-back of records, the child sends a request and the parent replies with frames, each a line of JSON: the
+// chain heads that the child has signed, its batches of audit entries and directory filings, and an end frame. Fields
+// may only be added.
 type (
 	request struct {
 		Since time.Time `json:"since"`
@@ -40,8 +41,8 @@ type (
 		Packed []byte     `json:"packed"`
 	}
 	end struct {
-		Alerts map[uint32]uint64 `json:"alerts"`         // that the parent holds, by epoch
-		Gaps   int               `json:"gaps,omitempty"` // records that were given up
+		Alerts map[uint32]uint64 `json:"alerts"`         // number of alerts that the parent holds, by epoch
+		Gaps   int               `json:"gaps,omitempty"` // number of records that were dropped
 	}
 )
 
@@ -53,7 +54,7 @@ const (
 
 var errTooMuchData = errors.New("it has sent more than a site takes back")
 
-// Ledger is the records of a site.
+// Ledger gives read access to the records of a site.
 type Ledger struct {
 	Reader *records.Reader
 	Codec  *journal.Codec
@@ -83,7 +84,7 @@ func alertsByEpoch(streams []*journal.LaneState) map[uint32]uint64 {
 	return counts
 }
 
-// Serve sends a child its own audit lines and filings.
+// Serve sends a child its own audit entries and directory filings.
 func (l Ledger) Serve(ctx context.Context, conn io.ReadWriter, child identity.Site) error {
 	var r request
 	if err := readLine(readLines(conn), &r); err != nil {
@@ -123,22 +124,23 @@ func (l Ledger) Serve(ctx context.Context, conn io.ReadWriter, child identity.Si
 	return buffered.Flush()
 }
 
-// lostRecord is one of the site's own that it has lost.
+// lostRecord is one of the site's own records that the site no longer has.
 type lostRecord struct {
 	journal.Record
 	seq    uint64
-	after  journal.Hash // head behind its batch
-	signed bool         // a head that the site has signed covers it
+	after  journal.Hash // chain head after its batch
+	signed bool         // covered by a chain head that the site has signed
 }
 
-// lostData is what the parent has and this site does not.
+// lostData is the data that the parent has and this site does not.
 type lostData struct {
-	records []lostRecord // the oldest first
+	records []lostRecord // oldest first
 	alerts  uint64
 	gaps    int
 }
 
-// ownKeyVerifier vouches for a signature by one of the site's own keys. Certificates do not count here: the parent issues them.
+// ownKeyVerifier verifies signatures against one of the site's own keys. It ignores certificates, because the parent
+// issues them.
 type ownKeyVerifier struct {
 	site identity.Site
 	key  *gmcrypto.PublicKey
@@ -149,18 +151,18 @@ func (k ownKeyVerifier) Verify([]*identity.Certificate, time.Time) (identity.Pee
 	return identity.Peer{Role: identity.RoleSite, Site: k.site, Key: k.key}, nil
 }
 
-// collector checks the frames of a parent against what this site holds.
+// collector compares the parent's frames with this site's ledger, and collects the lost data.
 type collector struct {
 	site         identity.Site
 	codec        *journal.Codec
 	keys         []*gmcrypto.PublicKey
 	localStreams []*journal.LaneState
-	localBatches map[journal.Hash]bool // heads behind the batches held since then; not sequences, for the restore has written its own lines under those of lost ones
+	localBatches map[journal.Hash]bool // chain heads of the local batches from since on; keyed by hash, because the restore reused sequence numbers
 	since        time.Time
-	until        time.Time // records from then on are those of the restored site
+	until        time.Time // later records belong to the restored site
 
 	heads  []journal.Hash
-	before map[journal.Hash]journal.Hash // by the head after
+	before map[journal.Hash]journal.Hash // chain head after a batch → head before it
 	bytes  int
 	lostData
 }
@@ -206,7 +208,7 @@ func (c *collector) addBatch(b *batch) error {
 		return nil
 	}
 	c.before[link.After] = link.Before
-	ingest := time.Unix(0, b.Ingest) // the hash covers it, so old batches cannot be passed off as lost ones
+	ingest := time.Unix(0, b.Ingest) // covered by the hash, so old batches cannot be passed off as lost ones
 	if ingest.Before(c.since) || !ingest.Before(c.until) || c.localBatches[link.After] {
 		return nil
 	}
@@ -224,7 +226,8 @@ func (c *collector) addBatch(b *batch) error {
 	return nil
 }
 
-// finish follows the chains back from the signed heads.
+// finish marks the records that are covered by a signed head, by following the hash chains backwards. It also counts
+// the lost alerts.
 func (c *collector) finish(e *end) {
 	signed := map[journal.Hash]bool{}
 	for _, head := range c.heads {
@@ -238,7 +241,7 @@ func (c *collector) finish(e *end) {
 	slices.SortFunc(c.records, func(a, b lostRecord) int { return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.seq, b.seq)) })
 	held := alertsByEpoch(c.localStreams)
 	for epoch, n := range e.Alerts {
-		if int64(epoch) < c.until.Unix() { // an epoch is the second in which it began
+		if int64(epoch) < c.until.Unix() { // an epoch's number is the Unix time of its start
 			c.alerts += n - min(held[epoch], n)
 		}
 	}

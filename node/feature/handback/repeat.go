@@ -19,25 +19,26 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// RevokeFunc shuts out again who was revoked after the backup, and tells whether that changed something.
+// RevokeFunc repeats a revocation that was made after the backup, and reports whether that changed anything.
 type RevokeFunc func(ctx context.Context, name, reason string, restored time.Time) (bool, error)
 
-// outcome is what people are told.
+// outcome is the result of a hand-back as shown to operators: the changes that were recovered, and those that need a
+// manual check.
 type outcome struct{ returned, needsReview []string }
 
-// accountState is what the lost lines say of one account in the end.
+// accountState is the final state of one account according to the lost audit entries.
 type accountState struct {
 	user.Change
-	unsigned bool // the stop is
+	unsigned bool // the entry that disabled the account is unsigned
 }
 
-// replayer does again what the lost lines say, as far as that takes rights away. What gave rights is only told: the line that took them away again may
-// never have reached the parent.
+// replayer replays the lost audit entries that remove rights. Entries that grant rights are only reported, because a
+// later entry that removed those rights may never have reached the parent.
 type replayer struct {
 	*Service
 	restored time.Time
 	accounts map[uint32]*accountState
-	others   []string // changes that are not repeated
+	others   []string // changes that are not replayed
 	outcome
 }
 
@@ -117,7 +118,7 @@ func (r *replayer) replayEntry(ctx context.Context, l audit.Line, signed bool) e
 	return err
 }
 
-// noteOther lists what a person has changed and does not come back in another way.
+// noteOther lists a change made by a user, unless that change is recovered in another way.
 func (r *replayer) noteOther(l audit.Line) {
 	word, _, _ := strings.Cut(l.Object, " ")
 	switch {
@@ -133,11 +134,12 @@ func (r *replayer) noteOther(l audit.Line) {
 	}
 }
 
-// noteAccount believes an unsigned line only about a stop: a site signs within seconds, the machine may be lost in those, and a stop is easily undone.
+// noteAccount records a change of an account. An unsigned entry is trusted only if it disables the account: a site
+// signs within seconds, but the machine may be lost in that time, and disabling is easy to undo.
 func (r *replayer) noteAccount(l audit.Line, signed bool) {
 	number, change := user.NumberOf(l.Object), user.ParseChange(l.What)
 	if known, err := r.Users.Account(number); err != nil || known.Made.After(r.restored) {
-		r.noteOther(l) // made after the backup
+		r.noteOther(l) // the account was created after the backup
 		return
 	}
 	a := r.accounts[number]
@@ -160,7 +162,8 @@ func (r *replayer) noteAccount(l audit.Line, signed bool) {
 	}
 }
 
-// intersect returns those of have that are in want; nil if that is all of them.
+// intersect returns the elements of have that are also in want. It returns nil, meaning no change, if want is nil or
+// contains all of them.
 func intersect[T comparable](have, want []T) []T {
 	kept := slices.DeleteFunc(append([]T{}, have...), func(one T) bool { return !slices.Contains(want, one) })
 	if want == nil || len(kept) == len(have) {

@@ -1,13 +1,14 @@
-// Package handback gets back from the parent what a site has sent up and then lost.
+// Package handback recovers from the parent the data that a site has sent upward and then lost.
 //
-// After a restore that is the site's audit lines and directory filings since its backup. They are believed as far as a head covers them that the site
-// has signed with a key it still knows. From the lines it stops accounts and revokes sites, platforms, hosts and visitors again, and lists the other
-// changes. Whenever the observation store's file is new, it is the site's own observations.
+// After a restore, it fetches the site's audit entries and directory filings since the backup. They are trusted only if
+// they are covered by a chain head that the site has signed with a key that it still knows. From the audit entries it
+// disables accounts and revokes sites, platforms, hosts and visitors again, and it lists the other changes. Whenever
+// the observation store's file is new, it fetches the site's own observations.
 //
-// Alerts stay above: a ledger takes no records of its own origin from outside, and under new numbers the parent would hold them twice. Cases and triage
-// decisions come back by themselves (cascade/acts).
+// Alerts stay at the sites above: a ledger accepts no records of its own origin from outside, and under new numbers the
+// parent would store them twice. Cases and triage decisions are recovered by cascade/acts.
 //
-// Concurrency: Uplink runs on the leader; Check may be called from any goroutine.
+// Uplink runs on the leader. Check may be called from any goroutine.
 package handback
 
 import (
@@ -36,7 +37,7 @@ import (
 	"fengsui/node/storage/restores"
 )
 
-// What a child asks its parent for.
+// These are the kinds of data that a child can request from its parent.
 const (
 	AskRecords      = "records"
 	AskObservations = "observations"
@@ -44,13 +45,13 @@ const (
 
 const (
 	pollInterval = time.Minute
-	reviewPeriod = 24 * time.Hour // that health is degraded for what a person has to look at
+	reviewPeriod = 24 * time.Hour // how long health stays degraded while items need a manual check
 )
 
-// Service is the child's side. All fields are required.
+// Service is the child's side of a hand-back. All fields are required.
 type Service struct {
 	Site         identity.Site
-	Parent       func() string // "": none
+	Parent       func() string // returns "" at the top site
 	Ledger       Ledger
 	Docs         *docstore.Store
 	Restores     restores.Log
@@ -58,16 +59,16 @@ type Service struct {
 	Users        *user.Service
 	Logger       *slog.Logger
 
-	OnObservations                         func() error // is told when observations have come back
+	OnObservations                         func() error // called after observations have been recovered
 	Directory                              func(ctx context.Context, filings [][]byte, restored time.Time) (directory.TakenBack, error)
 	RevokeSite, RevokePlatform, RevokeHost RevokeFunc
 }
 
 type dialFunc = func(context.Context) (net.Conn, error)
 
-// Uplink asks the parent for what is lost, until ctx ends.
+// Uplink requests lost data from the parent until ctx ends.
 func (s *Service) Uplink(ctx context.Context, parent identity.Site, open dialFunc) error {
-	if parent.String() != s.Parent() { // a backup parent has seen too little
+	if parent.String() != s.Parent() { // a backup parent has too little of the data
 		return nil
 	}
 	s.Docs.Settle(ctx)
@@ -110,7 +111,7 @@ func (s *Service) fetchObservations(ctx context.Context, open dialFunc) error {
 	})
 }
 
-// pendingRestores returns the restores after which the parent has not answered yet.
+// pendingRestores returns the restores for which the parent has not answered yet.
 func (s *Service) pendingRestores() (list []*restores.Record, _ error) {
 	all, err := s.Restores.List()
 	for _, r := range all {
@@ -172,7 +173,7 @@ func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 	})
 }
 
-// TakeOver hands the work of the lost node to the restored one, once.
+// TakeOver reassigns the work of the lost node to the restored one, once for each restore.
 func (s *Service) TakeOver(ctx context.Context, move func(ctx context.Context, from, to string) error) error {
 	all, err := s.Restores.List()
 	for _, r := range all {
@@ -185,9 +186,9 @@ func (s *Service) TakeOver(ctx context.Context, move func(ctx context.Context, f
 	return err
 }
 
-// Check is the health of the last restore.
+// Check is the health check for the last restore.
 func (s *Service) Check(context.Context) (telemetry.State, string) {
-	all, _ := s.Restores.List() // a ledger that cannot be read is told of elsewhere
+	all, _ := s.Restores.List() // an unreadable ledger is reported elsewhere
 	if len(all) == 0 || s.Parent() == "" {
 		return telemetry.OK, ""
 	}
