@@ -1,4 +1,5 @@
-// Package handbackmod gets back from the parent what this site has lost, and does the same for its children.
+// Package handbackmod is the module that recovers this site's lost data from its parent, and serves the same requests
+// from its children.
 package handbackmod
 
 import (
@@ -66,7 +67,7 @@ func (m *Module) open(h *module.Host) error {
 	m.backups.Answer(handback.AskObservations, func(ctx context.Context, conn io.ReadWriter, child identity.Site) error {
 		return m.Observations.ServeOwn(ctx, conn, child)
 	})
-	if last, _ := m.svc.Restores.Last(); !last.IsZero() { // a ledger that cannot be read is told of elsewhere
+	if last, _ := m.svc.Restores.Last(); !last.IsZero() { // an unreadable ledger is reported elsewhere
 		m.Health.Add("restore", m.svc.Check)
 		m.Lifecycle.Add(lifecycle.Service{Name: "restore", Order: 415, Budget: time.Second, Run: m.takeOver, Restart: true, Why: "it proposes"})
 	}
@@ -88,7 +89,7 @@ func (m *Module) move(ctx context.Context, from, to string) (err error) {
 	return err
 }
 
-// revokeSite spares a site that has enrolled anew since the restore.
+// revokeSite revokes a site again, unless it has re-enrolled since the restore.
 func (m *Module) revokeSite(ctx context.Context, code, reason string, restored time.Time) (bool, error) {
 	sites, err := m.tree.Sites(ctx)
 	if err != nil || !slices.ContainsFunc(sites, func(s api.Site) bool {
@@ -112,7 +113,7 @@ func (m *Module) revokePlatform(ctx context.Context, code, _ string, _ time.Time
 
 func (m *Module) revokeHost(ctx context.Context, name, reason string, _ time.Time) (bool, error) {
 	err := m.hosts.Service.Revoke(ctx, name, reason)
-	if errors.Is(err, docstore.ErrUnknown) || errors.Is(err, docstore.ErrInvalid) { // enrolled after the backup, or revoked already
+	if errors.Is(err, docstore.ErrUnknown) || errors.Is(err, docstore.ErrInvalid) { // enrolled after the backup, or already revoked
 		return false, nil
 	}
 	return true, err
