@@ -22,44 +22,44 @@ type OwnChecks struct {
 }
 
 // SetBaseline replaces the version of the site's own checks that own names. Hosts get them at their next visit.
-func (f *Service) SetBaseline(ctx context.Context, own OwnChecks) error {
+func (svc *Service) SetBaseline(ctx context.Context, own OwnChecks) error {
 	if _, err := baseline.Compile(own.Text); err != nil {
 		return docstore.Invalidf("%v", err)
 	}
 	own.ID = ownChecksID
-	return f.cfg.Docs.Commit(ctx, "baseline of hosts", "change", f.baselines.Put(&own))
+	return svc.cfg.Docs.Commit(ctx, "baseline of hosts", "change", svc.baselines.Put(&own))
 }
 
 // decisions is what people have decided, at one moment.
 type decisions struct {
-	clock   *clockguard.Guard
-	members map[string]*Member
-	updates map[string]*Update
-	own     *OwnChecks
-	checks  []baseline.Check
-	stamp   string // changes with everything that hosts are held against
+	clock    *clockguard.Guard
+	members  map[string]*Member
+	updates  map[string]*Update
+	own      *OwnChecks
+	checks   []baseline.Check
+	revision string // changes with everything that hosts are held against
 }
 
-func (f *Service) decisions() (*decisions, error) {
-	members, errMembers := f.members.All()
-	updates, change, errUpdates := f.updates.Read()
-	own, errOwn := f.baselines.All()
+func (svc *Service) decisions() (*decisions, error) {
+	members, errMembers := svc.members.All()
+	updates, change, errUpdates := svc.updates.Read()
+	own, errOwn := svc.baselines.All()
 	if err := errors.Join(errMembers, errUpdates, errOwn); err != nil {
 		return nil, err
 	}
 	d := &decisions{members: members, updates: updates, own: cmp.Or(own[ownChecksID], &OwnChecks{})}
-	d.stamp = fmt.Sprint(change, d.own.Version)
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if f.compiled == nil || f.compiles != d.own.Text {
+	d.revision = fmt.Sprint(change, d.own.Version)
+	svc.mu.Lock()
+	defer svc.mu.Unlock()
+	if svc.compiled == nil || svc.compiledText != d.own.Text {
 		checks, err := baseline.Compile(d.own.Text)
 		if err != nil {
 			return nil, fmt.Errorf("read the site's baseline of hosts: %w", err)
 		}
-		f.compiled, f.compiles = checks, d.own.Text
+		svc.compiled, svc.compiledText = checks, d.own.Text
 	}
-	d.checks = f.compiled
-	d.clock = f.cfg.Docs.Clock
+	d.checks = svc.compiled
+	d.clock = svc.cfg.Docs.Clock
 	return d, nil
 }
 
@@ -67,28 +67,28 @@ func (f *Service) decisions() (*decisions, error) {
 func (d *decisions) orderFor(m *Member, s *Status) *protocol.Order {
 	switch i := m.Isolation; stateOf(m, s) {
 	case Isolating:
-		return &protocol.Order{ID: i.order(), Do: protocol.DoIsolate, Decided: i.Since, For: time.Until(i.Until), Allow: i.Allow}
+		return &protocol.Order{ID: i.orderID(), Do: protocol.DoIsolate, Decided: i.Since, For: time.Until(i.Until), Allow: i.Allow}
 	case Releasing:
 		if !d.clock.HasPassed(i.Since, i.Until) {
 			// Only a jump of this node's clock has ended the isolation.
 			return nil
 		}
-		return &protocol.Order{ID: i.order(), Do: protocol.DoRelease, Decided: i.Since}
+		return &protocol.Order{ID: i.orderID(), Do: protocol.DoRelease, Decided: i.Since}
 	}
 	for _, gap := range s.Gaps {
-		if u := d.updates[gap.Update]; u != nil && u.openTo(m.ID) && u.standing(s) == pending {
-			return &protocol.Order{ID: u.order(), Do: u.Kind, Name: u.Name, Version: u.To, File: u.File}
+		if u := d.updates[gap.Update]; u != nil && u.isReleasedTo(m.ID) && u.stateOn(s) == pending {
+			return &protocol.Order{ID: u.orderID(), Do: u.Kind, Name: u.Name, Version: u.To, File: u.File}
 		}
 	}
 	return nil
 }
 
-// gives tells whether an order is one that the site gives to that host, or would if it were not halted.
-func (d *decisions) gives(m *Member, order string) bool {
+// isCurrentOrder tells whether an order is one that the site gives to that host, or would if it were not halted.
+func (d *decisions) isCurrentOrder(m *Member, order string) bool {
 	for _, u := range d.updates {
-		if u.State != Announced && u.order() == order {
+		if u.State != Announced && u.orderID() == order {
 			return true
 		}
 	}
-	return m.Isolation != nil && m.Isolation.order() == order
+	return m.Isolation != nil && m.Isolation.orderID() == order
 }

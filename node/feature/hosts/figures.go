@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	figuresKey   = "figures"
-	silencesTold = 10 // at once; the last stands for the others
+	statsKey         = "figures"
+	maxSilenceAlerts = 10 // at once; the last stands for the others
 )
 
 // Tally counts the hosts of a site that are not revoked.
@@ -42,14 +42,14 @@ type Overview struct {
 }
 
 // Overview counts now.
-func (f *Service) Overview() (o Overview, err error) {
-	if o.Here, _, err = f.figuresNow(); err != nil {
+func (svc *Service) Overview() (o Overview, err error) {
+	if o.Here, _, err = svc.currentStats(); err != nil {
 		return o, err
 	}
-	o.Pace, o.Events = Pace(o.Here.Hosts), f.takesEvents()
-	err = f.figures.Each("", figuresKey, func(it lwwstore.Item[Figures]) bool {
-		if v := it.Value; it.Origin != f.cfg.Site && v.Hosts > 0 {
-			v.Site, v.At, v.Trend = it.Origin.String(), it.At, v.Trend[max(0, len(v.Trend)-trendDays-recentKept):]
+	o.Pace, o.Events = CheckInInterval(o.Here.Hosts), svc.acceptsEvents()
+	err = svc.stats.Each("", statsKey, func(it lwwstore.Item[Figures]) bool {
+		if v := it.Value; it.Origin != svc.cfg.Site && v.Hosts > 0 {
+			v.Site, v.At, v.Trend = it.Origin.String(), it.At, v.Trend[max(0, len(v.Trend)-trendDays-maxPointsToday):]
 			o.Below = append(o.Below, v)
 		}
 		return true
@@ -57,41 +57,41 @@ func (f *Service) Overview() (o Overview, err error) {
 	return o, err
 }
 
-func (f *Service) figuresNow() (now, kept Figures, err error) {
-	members, err := f.members.All()
+func (svc *Service) currentStats() (current, stored Figures, err error) {
+	members, err := svc.members.All()
 	if err != nil {
-		return now, kept, err
+		return current, stored, err
 	}
-	kept, _, err = f.figures.Get(f.cfg.Site, figuresKey)
-	now = Figures{Site: f.cfg.Site.String(), At: time.Now(), Trend: kept.Trend}
+	stored, _, err = svc.stats.Get(svc.cfg.Site, statsKey)
+	current = Figures{Site: svc.cfg.Site.String(), At: time.Now(), Trend: stored.Trend}
 	var scores []int
 	for _, m := range members {
-		r := rowOf(m, f.statusOf(m))
+		r := rowOf(m, svc.statusOf(m))
 		switch r.State {
 		case Revoked:
 			continue
 		case Silent:
-			now.Silent++
+			current.Silent++
 		case Isolated:
-			now.Isolated++
+			current.Isolated++
 		}
-		now.Hosts, now.InUse = now.Hosts+1, now.InUse+min(r.InUse, 1)
+		current.Hosts, current.InUse = current.Hosts+1, current.InUse+min(r.InUse, 1)
 		if r.Scored {
 			scores = append(scores, r.Score)
 		}
 	}
 	if len(scores) > 0 {
-		now.weigh(scores)
-		now.Trend = extend(now.Trend, now.At, now.Score)
+		current.setScores(scores)
+		current.Trend = extendTrend(current.Trend, current.At, current.Score)
 	}
-	return now, kept, err
+	return current, stored, err
 }
 
-// weigh scores the fleet. An attacker chooses among the worst hosts, which a plain mean would hide.
-func (t *Tally) weigh(scores []int) {
+// setScores scores the fleet. An attacker chooses among the worst hosts, which a plain mean would hide.
+func (t *Tally) setScores(scores []int) {
 	slices.Sort(scores)
-	poor, _ := slices.BinarySearch(scores, poorBelow)
-	unsound, _ := slices.BinarySearch(scores, soundFrom)
+	poor, _ := slices.BinarySearch(scores, minFairScore)
+	unsound, _ := slices.BinarySearch(scores, minSoundScore)
 	t.Poor, t.Fair, t.Sound = poor, unsound-poor, len(scores)-unsound
 	t.Score = (mean(scores) + mean(scores[:(len(scores)+9)/10])) / 2
 }
@@ -103,56 +103,56 @@ func mean(list []int) (sum int) {
 	return sum / len(list)
 }
 
-// watcher is the leader's look at the whole.
-type watcher struct {
+// leaderMonitor is the leader's look at the whole.
+type leaderMonitor struct {
 	*Service
 	started time.Time
-	missed  map[string]bool
+	alerted map[string]bool
 }
 
-func (w *watcher) round() error {
-	now, kept, err := w.figuresNow()
+func (l *leaderMonitor) runOnce() error {
+	current, stored, err := l.currentStats()
 	if err != nil {
 		return err
 	}
 	// After the site itself was down, hosts are given time to come back.
-	if now.Silent > kept.Silent && time.Since(w.started) < silentAfter {
+	if current.Silent > stored.Silent && time.Since(l.started) < silentAfter {
 		return nil
 	}
 	// In a large fleet something changes all the time, and figures cross slow lines.
-	if age := now.At.Sub(kept.At).Abs(); now.Tally != kept.Tally && age >= Pace(now.Hosts)-Pace(0) || now.Hosts > 0 && age > time.Hour {
-		if err := w.figures.Put(figuresKey, now); err != nil {
+	if age := current.At.Sub(stored.At).Abs(); current.Tally != stored.Tally && age >= CheckInInterval(current.Hosts)-CheckInInterval(0) || current.Hosts > 0 && age > time.Hour {
+		if err := l.stats.Put(statsKey, current); err != nil {
 			return err
 		}
 	}
-	return w.miss()
+	return l.alertSilentHosts()
 }
 
-// miss tells of hosts that have fallen silent, once for each silence and start of the node.
-func (w *watcher) miss() error {
-	members, err := w.members.All()
+// alertSilentHosts tells of hosts that have fallen silent, once for each silence and start of the node.
+func (l *leaderMonitor) alertSilentHosts() error {
+	members, err := l.members.All()
 	if err != nil {
 		return err
 	}
-	var fresh []*Member
-	missed := map[string]bool{}
+	var newlySilent []*Member
+	silent := map[string]bool{}
 	for _, m := range members {
-		if stateOf(m, w.statusOf(m)) == Silent {
-			if missed[m.ID] = true; !w.missed[m.ID] {
-				fresh = append(fresh, m)
+		if stateOf(m, l.statusOf(m)) == Silent {
+			if silent[m.ID] = true; !l.alerted[m.ID] {
+				newlySilent = append(newlySilent, m)
 			}
 		}
 	}
-	w.missed = missed
-	for i, m := range fresh[:min(len(fresh), silencesTold)] {
-		s := w.statusOf(m)
+	l.alerted = silent
+	for i, m := range newlySilent[:min(len(newlySilent), maxSilenceAlerts)] {
+		s := l.statusOf(m)
 		minutes := int(time.Since(s.Seen).Minutes())
 		text, chinese := fmt.Sprintf("its agent has not reported for %d minutes", minutes), fmt.Sprintf("代理已有 %d 分钟没有上报", minutes)
-		if i == silencesTold-1 && len(fresh) > silencesTold {
-			text += fmt.Sprintf("; %d more hosts are silent", len(fresh)-silencesTold)
-			chinese += fmt.Sprintf("；另有 %d 台主机失联", len(fresh)-silencesTold)
+		if i == maxSilenceAlerts-1 && len(newlySilent) > maxSilenceAlerts {
+			text += fmt.Sprintf("; %d more hosts are silent", len(newlySilent)-maxSilenceAlerts)
+			chinese += fmt.Sprintf("；另有 %d 台主机失联", len(newlySilent)-maxSilenceAlerts)
 		}
-		w.raise(m.ID, s, "agent-silent", "", 3, text, chinese)
+		l.raise(m.ID, s, "agent-silent", "", 3, text, chinese)
 	}
 	return nil
 }

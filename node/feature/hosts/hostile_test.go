@@ -20,10 +20,10 @@ func TestAHostCannotSwellItsStatusUntilNobodysIsWritten(t *testing.T) {
 			must(s.Announce(t.Context(), Notice{Kind: protocol.DoPatch, Name: "portal", To: fmt.Sprint("2.", i), Severity: "low"}, nil))
 		}
 		swollen := serving()
-		swollen.Ports = slices.Repeat([]inventory.Port{{Transport: strings.Repeat("<", 512)}}, portsKept) // six bytes each in JSON
+		swollen.Ports = slices.Repeat([]inventory.Port{{Transport: strings.Repeat("<", 512)}}, maxPorts) // six bytes each in JSON
 		s.puppet("liar").say(protocol.Report{Findings: portal("1.0", swollen)})
 		s.puppet("honest").say(protocol.Report{})
-		pass(3 * gathering)
+		pass(3 * batchDelay)
 		if _, written, err := s.statuses.Get(s.cfg.Site, "honest"); !written {
 			t.Errorf("the honest host's status is not written: %v", err)
 		}
@@ -75,15 +75,15 @@ func TestLinkageEndsOnlyItsOwnIsolation(t *testing.T) {
 			t.Helper()
 			s.ok(err)
 			pass(10 * time.Second)
-			if s.is("web", state); must(s.Held("web")) != held {
+			if s.is("web", state); must(s.IsHeld("web")) != held {
 				t.Fatalf("%s, and held is %v", state, !held)
 			}
 		}
 		then(s.Hold(ctx, "web", i), Isolated, true)
-		then(s.LetGo(ctx, "web"), Online, false)
+		then(s.ReleaseHold(ctx, "web"), Online, false)
 		then(errors.Join(s.Hold(ctx, "web", i), s.Isolate(ctx, "web", i)), Isolated, true)
-		then(s.LetGo(ctx, "web"), Isolated, false)
+		then(s.ReleaseHold(ctx, "web"), Isolated, false)
 		then(s.Hold(ctx, "web", Isolation{Until: time.Now().Add(time.Second), Reason: "to cut it short"}), Isolated, true)
-		then(s.LetGo(ctx, "web"), Isolated, false)
+		then(s.ReleaseHold(ctx, "web"), Isolated, false)
 	})
 }

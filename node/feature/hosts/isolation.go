@@ -11,7 +11,7 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-const allowedMax = 16
+const maxAllowedNetworks = 16
 
 // Isolation cuts a host off everything but its site's nodes.
 type Isolation struct {
@@ -21,36 +21,36 @@ type Isolation struct {
 	Allow  []netip.Prefix `json:"allow,omitempty" doc:"networks that it may still speak with"`
 }
 
-func (i *Isolation) stands() bool  { return i != nil && time.Now().Before(i.Until) }
-func (i *Isolation) order() string { return "isolation/" + i.Since.UTC().Format(time.RFC3339Nano) }
+func (i *Isolation) isActive() bool  { return i != nil && time.Now().Before(i.Until) }
+func (i *Isolation) orderID() string { return "isolation/" + i.Since.UTC().Format(time.RFC3339Nano) }
 
 // Isolate has a host isolated at its next visit, in place of any isolation before.
-func (f *Service) Isolate(ctx context.Context, host string, i Isolation) error {
-	return f.isolate(ctx, host, i, func(m *Member, i *Isolation) {
-		if m.Hold != unheld && m.Isolation.stands() {
-			m.Hold = shared
+func (svc *Service) Isolate(ctx context.Context, host string, i Isolation) error {
+	return svc.isolate(ctx, host, i, func(m *Member, i *Isolation) {
+		if m.Hold != holdNone && m.Isolation.isActive() {
+			m.Hold = holdShared
 		} else {
-			m.Hold = unheld
+			m.Hold = holdNone
 		}
 		m.Isolation = i
 	})
 }
 
-func (f *Service) isolate(ctx context.Context, host string, i Isolation, set func(*Member, *Isolation)) error {
+func (svc *Service) isolate(ctx context.Context, host string, i Isolation, set func(*Member, *Isolation)) error {
 	i.Since = time.Now()
 	switch {
-	case !i.stands() || i.Until.Sub(i.Since) > protocol.IsolationMax:
+	case !i.isActive() || i.Until.Sub(i.Since) > protocol.IsolationMax:
 		return docstore.Invalidf("an isolation ends within the next 7 days")
 	case strings.TrimSpace(i.Reason) == "":
 		return docstore.Invalidf("say why the host is isolated")
-	case len(i.Allow) > allowedMax || slices.ContainsFunc(i.Allow, func(p netip.Prefix) bool { return p.Bits() < 8 }):
-		return docstore.Invalidf("an isolation leaves at most %d networks open, none larger than a /8", allowedMax)
+	case len(i.Allow) > maxAllowedNetworks || slices.ContainsFunc(i.Allow, func(p netip.Prefix) bool { return p.Bits() < 8 }):
+		return docstore.Invalidf("an isolation leaves at most %d networks open, none larger than a /8", maxAllowedNetworks)
 	}
-	return f.change(ctx, host, "isolate until "+i.Until.UTC().Format(time.RFC3339), func(m *Member) error {
+	return svc.updateMember(ctx, host, "isolate until "+i.Until.UTC().Format(time.RFC3339), func(m *Member) error {
 		if m.Revoked != "" {
 			return docstore.Invalidf("%s is revoked and takes no orders", m.ID)
 		}
-		if !slices.Contains(f.statusOf(m).Condition.Allows, protocol.DoIsolate) {
+		if !slices.Contains(svc.statusOf(m).Condition.Allows, protocol.DoIsolate) {
 			return docstore.Invalidf("the owner of %s does not allow that: its agent would have to run with --allow isolate", m.ID)
 		}
 		set(m, &i)
@@ -59,86 +59,86 @@ func (f *Service) isolate(ctx context.Context, host string, i Isolation, set fun
 }
 
 // Release lets a host back at its next visit.
-func (f *Service) Release(ctx context.Context, host string) error {
-	return f.change(ctx, host, "let back", func(m *Member) error {
+func (svc *Service) Release(ctx context.Context, host string) error {
+	return svc.updateMember(ctx, host, "let back", func(m *Member) error {
 		m.release()
 		return nil
 	})
 }
 
 func (m *Member) release() {
-	if m.Isolation.stands() {
+	if m.Isolation.isActive() {
 		ended := *m.Isolation
 		ended.Until, m.Isolation = ended.Since, &ended // in the past by every node's clock
 	}
 }
 
-// hold is the part that linkage has in a host's isolation. Its orders take a lesser right than Isolate, so they neither replace nor end what that has decided.
-type hold string
+// responseHold is the part that linkage has in a host's isolation. Its orders take a lesser right than Isolate, so they neither replace nor end what that has decided.
+type responseHold string
 
 const (
-	unheld hold = ""
-	alone  hold = "alone"
-	shared hold = "shared"
+	holdNone      responseHold = ""
+	holdExclusive responseHold = "alone"
+	holdShared    responseHold = "shared"
 )
 
 // Hold is Isolate for linkage.
-func (f *Service) Hold(ctx context.Context, host string, i Isolation) error {
-	return f.isolate(ctx, host, i, func(m *Member, i *Isolation) {
-		if m.Hold != alone && m.Isolation.stands() {
-			m.Hold = shared
+func (svc *Service) Hold(ctx context.Context, host string, i Isolation) error {
+	return svc.isolate(ctx, host, i, func(m *Member, i *Isolation) {
+		if m.Hold != holdExclusive && m.Isolation.isActive() {
+			m.Hold = holdShared
 		} else {
-			m.Hold, m.Isolation = alone, i
+			m.Hold, m.Isolation = holdExclusive, i
 		}
 	})
 }
 
-// LetGo takes back what Hold has done, and no more.
-func (f *Service) LetGo(ctx context.Context, host string) error {
-	return f.change(ctx, host, "let go by linkage", func(m *Member) error {
-		if m.Hold == alone {
+// ReleaseHold takes back what Hold has done, and no more.
+func (svc *Service) ReleaseHold(ctx context.Context, host string) error {
+	return svc.updateMember(ctx, host, "let go by linkage", func(m *Member) error {
+		if m.Hold == holdExclusive {
 			m.release()
 		}
-		m.Hold = unheld
+		m.Hold = holdNone
 		return nil
 	})
 }
 
-// Held tells whether the host's kernel was isolated at its last visit, and not for somebody else alone.
-func (f *Service) Held(host string) (bool, error) {
-	m, err := f.find(host)
+// IsHeld tells whether the host's kernel was isolated at its last visit, and not for somebody else alone.
+func (svc *Service) IsHeld(host string) (bool, error) {
+	m, err := svc.findMember(host)
 	if err != nil {
 		return false, err
 	}
-	return f.statusOf(m).Condition.Isolated && (m.Hold != unheld || !m.Isolation.stands()), nil
+	return svc.statusOf(m).Condition.Isolated && (m.Hold != holdNone || !m.Isolation.isActive()), nil
 }
 
 // States of a host.
 const (
-	Waiting   = "waiting" // for its first report
-	Online    = "online"
-	Silent    = "silent"
-	Isolating = "isolating"
-	Isolated  = "isolated"
-	Releasing = "releasing"
-	Loose     = "loose" // it should be isolated and is not: that has failed, or was ended at the host
-	Revoked   = "revoked"
+	Waiting       = "waiting" // for its first report
+	Online        = "online"
+	Silent        = "silent"
+	Isolating     = "isolating"
+	Isolated      = "isolated"
+	Releasing     = "releasing"
+	IsolationLost = "loose" // it should be isolated and is not: that has failed, or was ended at the host
+	Revoked       = "revoked"
 )
 
 func stateOf(m *Member, s *Status) string {
-	switch wanted := m.Isolation.stands(); {
+	switch wanted := m.Isolation.isActive(); {
 	case m.Revoked != "":
 		return Revoked
 	case s.Seen.IsZero():
 		return Waiting
-	case s.silent():
+	case s.isSilent():
 		return Silent
-	case wanted && s.outcome(m.Isolation.order()) == nil:
+	case wanted && s.outcome(m.Isolation.orderID()) == nil:
 		return Isolating
 	case wanted && s.Condition.Isolated:
 		return Isolated
 	case wanted:
-		return Loose
+		return IsolationLost
 	case s.Condition.Isolated && m.Isolation != nil:
 		return Releasing
 	}

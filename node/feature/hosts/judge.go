@@ -18,21 +18,21 @@ import (
 )
 
 const (
-	portsKept    = 64
-	programsKept = 4     // of one gap
-	productsMax  = 500   // that one host passes on
-	drawnPorts   = 32768 // from here on a port is another after each start
+	maxPorts           = 64
+	maxGapPrograms     = 4     // of one gap
+	productsMax        = 500   // that one host passes on
+	firstEphemeralPort = 32768 // from here on a port is another after each start
 )
 
 // verdict is what a host's findings come to.
 type verdict struct {
-	OS     string   `json:"os,omitempty"`
-	Claims string   `json:"claims,omitempty"` // its first address, by its own word
-	Ports  []uint16 `json:"ports,omitempty"`
-	Gaps   []Gap    `json:"gaps,omitempty"`
-	Failed []string `json:"failed,omitempty"`  // checks
-	NotRun []string `json:"not_run,omitempty"` // checks that do not apply, or whose files cannot be read
-	Costs  Costs    `json:"costs"`
+	OS             string   `json:"os,omitempty"`
+	ClaimedAddress string   `json:"claims,omitempty"` // its first address, by its own word
+	Ports          []uint16 `json:"ports,omitempty"`
+	Gaps           []Gap    `json:"gaps,omitempty"`
+	Failed         []string `json:"failed,omitempty"`  // checks
+	NotRun         []string `json:"not_run,omitempty"` // checks that do not apply, or whose files cannot be read
+	Costs          Costs    `json:"costs"`
 }
 
 // Gap is an update that a host lacks.
@@ -44,20 +44,20 @@ type Gap struct {
 	Restart  bool             `json:"restart,omitempty" doc:"the patch is on disk, and the programs have not been started anew"`
 }
 
-func severity(word string) (s vuln.Severity) {
+func parseSeverity(word string) (s vuln.Severity) {
 	_ = s.UnmarshalText([]byte(word)) // stays unrated
 	return s
 }
 
-func (d *decisions) judge(found *protocol.Findings, allows []string) verdict {
+func (d *decisions) evaluate(found *protocol.Findings, allows []string) verdict {
 	inv := &found.Inventory
 	v := verdict{OS: inv.OS}
 	if len(inv.Addresses) > 0 {
-		v.Claims = inv.Addresses[0]
+		v.ClaimedAddress = inv.Addresses[0]
 	}
 	for _, p := range inv.Programs {
 		for _, port := range p.Ports {
-			if port.Number < drawnPorts && len(v.Ports) < portsKept && !slices.Contains(v.Ports, port.Number) {
+			if port.Number < firstEphemeralPort && len(v.Ports) < maxPorts && !slices.Contains(v.Ports, port.Number) {
 				v.Ports = append(v.Ports, port.Number)
 			}
 		}
@@ -66,7 +66,7 @@ func (d *decisions) judge(found *protocol.Findings, allows []string) verdict {
 		switch resultOf(found, c.ID).State {
 		case baseline.Failed:
 			v.Failed = append(v.Failed, c.ID)
-			v.Costs.Baseline += weight(c.Severity)
+			v.Costs.Baseline += severityWeight(c.Severity)
 		case baseline.Absent, baseline.Unreadable:
 			v.NotRun = append(v.NotRun, c.ID)
 		}
@@ -74,7 +74,7 @@ func (d *decisions) judge(found *protocol.Findings, allows []string) verdict {
 	for _, u := range d.updatesInOrder() {
 		if gap := u.gapIn(found, allows); gap != nil {
 			v.Gaps = append(v.Gaps, *gap)
-			v.Costs.Updates += weight(u.Severity) * gap.reach()
+			v.Costs.Updates += severityWeight(u.Severity) * gap.exposure()
 		}
 	}
 	return v
@@ -116,43 +116,43 @@ func (u *Update) gapIn(found *protocol.Findings, allows []string) *Gap {
 			gap.Has = p.Version
 		}
 	}
-	age := inv.Format.Compare(gap.Has, u.To)
-	if gap.Has == "" || age > 0 {
+	order := inv.Format.Compare(gap.Has, u.To)
+	if gap.Has == "" || order > 0 {
 		return nil
 	}
 	for _, p := range inv.Programs {
-		if age < 0 && slices.Contains(p.Packages, u.Name) || slices.Contains(p.Stale, u.Name) {
-			if len(gap.Programs) < programsKept {
+		if order < 0 && slices.Contains(p.Packages, u.Name) || slices.Contains(p.Stale, u.Name) {
+			if len(gap.Programs) < maxGapPrograms {
 				gap.Programs = append(gap.Programs, fmt.Sprintf("%.160s", p.Path))
 			}
-			for _, port := range p.Ports[:min(len(p.Ports), portsKept-len(gap.Ports))] {
+			for _, port := range p.Ports[:min(len(p.Ports), maxPorts-len(gap.Ports))] {
 				gap.Ports = append(gap.Ports, inventory.Port{Number: port.Number, Transport: fmt.Sprintf("%.3s", port.Transport)})
 			}
 		}
 	}
-	if gap.Restart = age == 0; gap.Restart && len(gap.Programs) == 0 {
+	if gap.Restart = order == 0; gap.Restart && len(gap.Programs) == 0 {
 		return nil
 	}
 	return gap
 }
 
-// survey words a host's findings for the site's list of vulnerabilities. It names an address only if the host has proved it, and its scope is the host's own:
+// buildSurvey words a host's findings for the site's list of vulnerabilities. It names an address only if the host has proved it, and its scope is the host's own:
 // no host can add to another's vulnerabilities, or mend them. Of the packages it has those that listening programs use.
-func (d *decisions) survey(name string, s *Status, found *protocol.Findings) vuln.Survey {
+func (d *decisions) buildSurvey(name string, s *Status, found *protocol.Findings) vuln.Survey {
 	host := vuln.Host{Address: s.Address, Name: name, OS: s.OS}
 	out := vuln.Survey{Source: "agent", Scope: name, Covered: []vuln.Host{host}}
 	for _, c := range d.checks {
 		if r := resultOf(found, c.ID); r.State == baseline.Failed {
 			out.Findings = append(out.Findings, vuln.Finding{
 				Tool: out.Source, Check: c.ID, Title: "Baseline not met: " + c.Title.EN, TitleZH: "基线不符：" + c.Title.ZH,
-				Severity: severity(c.Severity), Status: vuln.Open, Host: host, Solution: c.Mend, Evidence: r.Found, Tags: []string{vuln.TagConfiguration},
+				Severity: parseSeverity(c.Severity), Status: vuln.Open, Host: host, Solution: c.Mend, Evidence: r.Found, Tags: []string{vuln.TagConfiguration},
 			})
 		}
 	}
 	for _, gap := range s.Gaps {
 		if u := d.updates[gap.Update]; u.Kind == protocol.DoPatch {
 			finding := vuln.Finding{
-				Tool: out.Source, Check: u.ID, Title: u.Name + " < " + u.To, Severity: severity(u.Severity), Status: vuln.Open, Host: host,
+				Tool: out.Source, Check: u.ID, Title: u.Name + " < " + u.To, Severity: parseSeverity(u.Severity), Status: vuln.Open, Host: host,
 				Component: u.Name, Version: gap.Has, FixedIn: u.To, IDs: slices.Clone(u.Fixes), Description: u.Note, Evidence: strings.Join(gap.Programs, " "),
 			}
 			if len(gap.Ports) > 0 {
@@ -175,12 +175,12 @@ func (d *decisions) survey(name string, s *Status, found *protocol.Findings) vul
 	return out
 }
 
-// sighting words a host for the site's list of machines.
-func sighting(name string, at netip.Addr, inv *inventory.Inventory) asset.Sighting {
+// buildSighting words a host for the site's list of machines.
+func buildSighting(name string, at netip.Addr, inv *inventory.Inventory) asset.Sighting {
 	s := asset.Sighting{Addr: at, At: time.Now(), Source: asset.Agent, Mark: "agent:" + name, Names: []string{name}, OS: inv.OS}
 	for _, p := range inv.Programs {
 		for _, port := range p.Ports {
-			if len(s.Services) < portsKept && (port.Transport == "tcp" || port.Transport == "udp") {
+			if len(s.Services) < maxPorts && (port.Transport == "tcp" || port.Transport == "udp") {
 				s.Services = append(s.Services, asset.OpenPort{Port: port.Number, Transport: port.Transport})
 			}
 		}

@@ -34,7 +34,7 @@ type Row struct {
 
 func rowOf(m *Member, s *Status) Row {
 	r := Row{
-		Name: m.ID, Group: m.Group, State: stateOf(m, s), Address: cmp.Or(s.Address, s.Claims, s.From), OS: s.OS, Seen: s.Seen, Costs: s.costs(m),
+		Name: m.ID, Group: m.Group, State: stateOf(m, s), Address: cmp.Or(s.Address, s.ClaimedAddress, s.From), OS: s.OS, Seen: s.Seen, Costs: s.costs(m),
 		Scored: len(s.Trend) > 0 && m.Revoked == "", Lacks: len(s.Gaps), Failed: len(s.Failed), Changed: s.unreviewed(m), Trend: s.Trend,
 	}
 	for _, gap := range s.Gaps {
@@ -42,7 +42,7 @@ func rowOf(m *Member, s *Status) Row {
 	}
 	if r.State == Silent {
 		r.Costs.Silence = silenceCost
-		r.Trend = extend(r.Trend, s.Seen.Add(silentAfter), r.Costs.score())
+		r.Trend = extendTrend(r.Trend, s.Seen.Add(silentAfter), r.Costs.score())
 	}
 	if r.Scored {
 		r.Score = r.Costs.score()
@@ -67,11 +67,11 @@ type Page struct {
 }
 
 // Hosts lists hosts, the worst first.
-func (f *Service) Hosts(q Filter) (Page, error) {
-	members, err := f.members.All()
+func (svc *Service) Hosts(q Filter) (Page, error) {
+	members, err := svc.members.All()
 	rows := []Row{}
 	for _, m := range members {
-		s := f.statusOf(m)
+		s := svc.statusOf(m)
 		r := rowOf(m, s)
 		if (q.State == "" || q.State == r.State) && (q.Lacks == "" || s.gap(q.Lacks) != nil) && (q.Fails == "" || slices.Contains(s.Failed, q.Fails)) &&
 			strings.Contains(strings.ToLower(r.Name+" "+r.Group+" "+r.Address+" "+r.OS), strings.ToLower(q.Text)) {
@@ -92,32 +92,32 @@ func (f *Service) Hosts(q Filter) (Page, error) {
 // Host is all that is known of one.
 type Host struct {
 	Row
-	From      string                   `json:"from,omitempty" doc:"the address that the site sees"`
-	Enrolled  time.Time                `json:"enrolled"`
-	Key       string                   `json:"key"`
-	KeyUntil  time.Time                `json:"key_until"`
-	Revoked   string                   `json:"revoked,omitempty" doc:"why"`
-	Isolation *Isolation               `json:"isolation,omitempty" doc:"while one is ordered"`
-	Trouble   string                   `json:"trouble,omitempty" doc:"why it could not be isolated"`
-	Agent     protocol.Condition       `json:"agent"`
-	Inventory *inventory.Inventory     `json:"inventory,omitempty"`
-	Libraries []protocol.SignatureFile `json:"libraries,omitempty"`
-	Missing   []Missing                `json:"missing,omitempty"`
-	Checks    []Checked                `json:"checks,omitempty"`
-	Changes   []integrity.Change       `json:"changes,omitempty" doc:"the newest first"`
-	Counted   int                      `json:"counted" doc:"changes ever: who accepts them sends this back"`
+	From           string                   `json:"from,omitempty" doc:"the address that the site sees"`
+	Enrolled       time.Time                `json:"enrolled"`
+	Key            string                   `json:"key"`
+	KeyUntil       time.Time                `json:"key_until"`
+	Revoked        string                   `json:"revoked,omitempty" doc:"why"`
+	Isolation      *Isolation               `json:"isolation,omitempty" doc:"while one is ordered"`
+	IsolationError string                   `json:"trouble,omitempty" doc:"why it could not be isolated"`
+	Agent          protocol.Condition       `json:"agent"`
+	Inventory      *inventory.Inventory     `json:"inventory,omitempty"`
+	Libraries      []protocol.SignatureFile `json:"libraries,omitempty"`
+	Missing        []Missing                `json:"missing,omitempty"`
+	Checks         []Checked                `json:"checks,omitempty"`
+	Changes        []integrity.Change       `json:"changes,omitempty" doc:"the newest first"`
+	Counted        int                      `json:"counted" doc:"changes ever: who accepts them sends this back"`
 }
 
 // SplitChanges returns the changes that nobody has accepted, and those that somebody has or that a package explains. Both are newest first.
-func (h *Host) SplitChanges() (open, settled []integrity.Change) {
+func (h *Host) SplitChanges() (open, accepted []integrity.Change) {
 	for _, c := range h.Changes {
 		if c.Package == "" && len(open) < h.Changed { // accepting always covers the oldest
 			open = append(open, c)
 		} else {
-			settled = append(settled, c)
+			accepted = append(accepted, c)
 		}
 	}
-	return open, settled
+	return open, accepted
 }
 
 // Missing is a gap beside its update.
@@ -134,25 +134,25 @@ type Checked struct {
 }
 
 // Host shows one, by name or address.
-func (f *Service) Host(host string) (*Host, error) {
-	m, err := f.find(host)
+func (svc *Service) Host(host string) (*Host, error) {
+	m, err := svc.findMember(host)
 	if err != nil {
 		return nil, err
 	}
-	d, errDecisions := f.decisions()
-	found, _, errFindings := f.findings.Get(f.cfg.Site, m.ID)
-	changes, _, errChanges := f.changes.Get(f.cfg.Site, m.ID)
+	d, errDecisions := svc.decisions()
+	found, _, errFindings := svc.findings.Get(svc.cfg.Site, m.ID)
+	changes, _, errChanges := svc.changes.Get(svc.cfg.Site, m.ID)
 	if err := errors.Join(errDecisions, errFindings, errChanges); err != nil {
 		return nil, err
 	}
 	slices.Reverse(changes)
-	s := f.statusOf(m)
+	s := svc.statusOf(m)
 	h := &Host{
-		Row: rowOf(m, s), From: s.From, Enrolled: m.Enrolled, Key: m.Key.String(), KeyUntil: m.KeySince.Add(lapseAfter), Revoked: m.Revoked,
+		Row: rowOf(m, s), From: s.From, Enrolled: m.Enrolled, Key: m.Key.String(), KeyUntil: m.KeySince.Add(keyExpiryAge), Revoked: m.Revoked,
 		Agent: s.Condition, Changes: changes, Counted: s.Changes,
 	}
-	if m.Isolation.stands() {
-		h.Isolation, h.Trouble = m.Isolation, cmp.Or(s.outcome(m.Isolation.order()), &protocol.Outcome{}).Error
+	if m.Isolation.isActive() {
+		h.Isolation, h.IsolationError = m.Isolation, cmp.Or(s.outcome(m.Isolation.orderID()), &protocol.Outcome{}).Error
 	}
 	for _, gap := range s.Gaps {
 		if u := d.updates[gap.Update]; u != nil {
@@ -186,35 +186,35 @@ type Failure struct {
 }
 
 // Updates lists them, the newest first.
-func (f *Service) Updates() ([]*Progress, error) {
-	d, err := f.decisions()
+func (svc *Service) Updates() ([]*Progress, error) {
+	d, err := svc.decisions()
 	if err != nil {
 		return nil, err
 	}
-	list, counted := []*Progress{}, f.count(d.members, d.updates)
+	list, counted := []*Progress{}, svc.progressByUpdate(d.members, d.updates)
 	for _, u := range slices.Backward(d.updatesInOrder()) {
 		list = append(list, counted[u.ID])
 	}
 	return list, nil
 }
 
-func (f *Service) count(members map[string]*Member, updates map[string]*Update) map[string]*Progress {
+func (svc *Service) progressByUpdate(members map[string]*Member, updates map[string]*Update) map[string]*Progress {
 	counted := map[string]*Progress{}
 	for id, u := range updates {
 		counted[id] = &Progress{Update: *u}
 	}
 	for _, m := range members {
-		s := f.statusOf(m)
+		s := svc.statusOf(m)
 		for _, p := range counted {
-			switch standing := p.standing(s); {
+			switch state := p.stateOn(s); {
 			case m.Revoked != "":
-			case standing == pending:
+			case state == pending:
 				p.Pending++
-			case standing == declines:
+			case state == declined:
 				p.Declines++
-			case standing == done:
+			case state == done:
 				p.Done++
-			case standing == failed:
+			case state == failed:
 				p.Failed, p.Failures = p.Failed+1, append(p.Failures, Failure{m.ID, p.failure(s)})
 			}
 		}
@@ -235,8 +235,8 @@ type Baseline struct {
 }
 
 // Baseline shows the checks, and how many hosts fail each.
-func (f *Service) Baseline() (*Baseline, error) {
-	d, err := f.decisions()
+func (svc *Service) Baseline() (*Baseline, error) {
+	d, err := svc.decisions()
 	if err != nil {
 		return nil, err
 	}
@@ -245,7 +245,7 @@ func (f *Service) Baseline() (*Baseline, error) {
 		if m.Revoked != "" {
 			continue
 		}
-		s := f.statusOf(m)
+		s := svc.statusOf(m)
 		for _, id := range s.Failed {
 			b.Failing[id]++
 		}

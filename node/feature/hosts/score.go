@@ -9,11 +9,11 @@ import (
 )
 
 const (
-	trendDays   = 90
-	recentKept  = 24 // points of today
-	poorBelow   = 60
-	soundFrom   = 85
-	silenceCost = 20
+	trendDays      = 90
+	maxPointsToday = 24 // points of today
+	minFairScore   = 60
+	minSoundScore  = 85
+	silenceCost    = 20
 )
 
 // Costs are the points that a host loses of 100, by cause.
@@ -33,12 +33,12 @@ func (s *Status) costs(m *Member) Costs {
 
 func (s *Status) unreviewed(m *Member) int { return max(0, s.Changes-m.Reviewed) }
 
-func weight(word string) int {
-	return [...]int{vuln.Low: 1, vuln.Medium: 2, vuln.High: 7, vuln.Critical: 15}[severity(word)]
+func severityWeight(word string) int {
+	return [...]int{vuln.Low: 1, vuln.Medium: 2, vuln.High: 7, vuln.Critical: 15}[parseSeverity(word)]
 }
 
-// reach multiplies the weight of an update: the old code lies on disk, runs, or listens.
-func (g *Gap) reach() int { return 1 + min(len(g.Programs), 1) + min(len(g.Ports), 1) }
+// exposure multiplies the weight of an update: the old code lies on disk, runs, or listens.
+func (g *Gap) exposure() int { return 1 + min(len(g.Programs), 1) + min(len(g.Ports), 1) }
 
 // Point is a score, and since when it holds.
 type Point struct {
@@ -46,8 +46,8 @@ type Point struct {
 	Score int       `json:"score"`
 }
 
-// extend returns the trend with a score, if that is news. Of each past day it keeps the last point, and of those before the window the one that leads into it.
-func extend(trend []Point, now time.Time, score int) []Point {
+// extendTrend returns the trend with a score, if that is news. Of each past day it keeps the last point, and of those before the window the one that leads into it.
+func extendTrend(trend []Point, now time.Time, score int) []Point {
 	if n := len(trend); n > 0 && trend[n-1].Score == score {
 		return trend
 	}
@@ -56,7 +56,7 @@ func extend(trend []Point, now time.Time, score int) []Point {
 	var kept []Point
 	for i, p := range trend {
 		next := all[i+1].At
-		if date(p.At) == date(now) && len(all)-i <= recentKept || date(p.At) != date(next) && now.Sub(next) < trendDays*day {
+		if date(p.At) == date(now) && len(all)-i <= maxPointsToday || date(p.At) != date(next) && now.Sub(next) < trendDays*day {
 			kept = append(kept, p)
 		}
 	}

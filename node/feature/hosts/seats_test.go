@@ -25,7 +25,7 @@ func TestSlowHostsGiveWay(t *testing.T) {
 		quick := s.puppet("quick")
 		var slow []puppet
 		var conns []net.Conn
-		for i := range seatsMax {
+		for i := range maxCheckIns {
 			slow = append(slow, s.puppet(fmt.Sprint("slow", i)))
 			conn, _ := slow[i].stall()
 			conns = append(conns, conn)
@@ -33,14 +33,14 @@ func TestSlowHostsGiveWay(t *testing.T) {
 		visit := func(within time.Duration, ended uint64) {
 			t.Helper()
 			began := time.Now()
-			if a, err := quick.visit(protocol.Hello{Host: quick.name}, protocol.Report{}); !a.Taken || time.Since(began) > within || s.Ended() != ended {
-				t.Fatalf("%+v, %v after %v; %d visits were ended", a, err, time.Since(began), s.Ended())
+			if a, err := quick.visit(protocol.Hello{Host: quick.name}, protocol.Report{}); !a.Taken || time.Since(began) > within || s.Preempted() != ended {
+				t.Fatalf("%+v, %v after %v; %d visits were ended", a, err, time.Since(began), s.Preempted())
 			}
 		}
-		visit(slowAfter, 1)
+		visit(slowThreshold, 1)
 
 		// The host that was cut off takes the free seat again, and now loses it at once.
-		if _, w := slow[seatsMax-1].stall(); w.Refusal != "" {
+		if _, w := slow[maxCheckIns-1].stall(); w.Refusal != "" {
 			t.Fatal(w.Refusal)
 		}
 		pass(time.Millisecond)
@@ -48,17 +48,17 @@ func TestSlowHostsGiveWay(t *testing.T) {
 
 		// It pushes out nobody itself.
 		s.puppet("another").stall()
-		if _, w := slow[seatsMax-1].stall(); w.Refusal != errBusy.Error() || s.Ended() != 2 {
-			t.Errorf("%+v; %d visits were ended", w, s.Ended())
+		if _, w := slow[maxCheckIns-1].stall(); w.Refusal != errBusy.Error() || s.Preempted() != 2 {
+			t.Errorf("%+v; %d visits were ended", w, s.Preempted())
 		}
 
 		// However many come, the oldest visits may finish.
-		for i := range seatsMax - seatsKept + 1 {
+		for i := range maxCheckIns - protectedSlots + 1 {
 			pass(time.Second / 2)
 			s.puppet(fmt.Sprint("later", i)).stall()
 		}
 		var a protocol.Answer
-		oldest := conns[seatsKept-1]
+		oldest := conns[protectedSlots-1]
 		if err := errors.Join(protocol.Write(oldest, protocol.Report{}), protocol.Read(oldest, protocol.FrameMax, &a)); !a.Taken {
 			t.Errorf("a host on a slow link: %v", err)
 		}

@@ -16,10 +16,10 @@ import (
 )
 
 const (
-	seatsMax     = 48 // visits at once: fewer than the link keeps guests, so that hosts push out no node that enrols
-	downloadsMax = 8
-	visitTimeout = time.Minute
-	visitsBurst  = 60 // of one host; beyond them it gets one a second
+	maxCheckIns    = 48 // visits at once: fewer than the link keeps guests, so that hosts push out no node that enrols
+	downloadsMax   = 8
+	checkInTimeout = time.Minute
+	checkInBurst   = 60 // of one host; beyond them it gets one a second
 )
 
 // refusal is an error that the host is told.
@@ -29,107 +29,107 @@ func (r refusal) Error() string { return string(r) }
 
 const errBusy = refusal("the node is busy")
 
-// Guest is who has opened a stream, as far as the link has proved it.
-type Guest struct {
-	Key   gmcrypto.Fingerprint
-	From  netip.Addr
-	Vouch func() // tells the link that it is no stranger
+// Client is who has opened a stream, as far as the link has proved it.
+type Client struct {
+	Key               gmcrypto.Fingerprint
+	From              netip.Addr
+	MarkAuthenticated func() // tells the link that it is no stranger
 }
 
-// visitor keeps one host from taking more than its share.
-type visitor struct {
-	turn chan struct{}
-	paid time.Time // each visit moves it on by a second
+// hostLimiter keeps one host from taking more than its share.
+type hostLimiter struct {
+	active    chan struct{}
+	paidUntil time.Time // each visit moves it on by a second
 
-	slowUntil atomic.Int64 // Unix nanoseconds; see slowFor
+	slowUntil atomic.Int64 // Unix nanoseconds; see slowPenalty
 }
 
 // Serve is one visit.
-func (f *Service) Serve(ctx context.Context, conn net.Conn, g Guest) error {
-	ctx, cancel := context.WithTimeout(ctx, visitTimeout)
+func (svc *Service) Serve(ctx context.Context, conn net.Conn, g Client) error {
+	ctx, cancel := context.WithTimeout(ctx, checkInTimeout)
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })()
-	err := f.serve(ctx, conn, g)
+	err := svc.serve(ctx, conn, g)
 	if errors.Is(err, docstore.ErrFull) {
 		err = refusal(err.Error())
 	}
-	why, told := errors.AsType[refusal](err)
-	if told || errors.Is(err, protocol.ErrMalformed) {
-		f.refused.Add(1)
+	reason, isRefusal := errors.AsType[refusal](err)
+	if isRefusal || errors.Is(err, protocol.ErrMalformed) {
+		svc.refused.Add(1)
 	}
-	if told {
-		return errors.Join(err, protocol.Write(conn, protocol.Welcome{Refusal: string(why)}))
+	if isRefusal {
+		return errors.Join(err, protocol.Write(conn, protocol.Welcome{Refusal: string(reason)}))
 	}
 	return err
 }
 
-func (f *Service) serve(ctx context.Context, conn net.Conn, g Guest) error {
+func (svc *Service) serve(ctx context.Context, conn net.Conn, g Client) error {
 	var hello protocol.Hello
 	if err := protocol.Read(conn, protocol.HelloMax, &hello); err != nil {
 		return err
 	}
 	if hello.Invitation != "" {
-		if in, err := f.invitations.Get(invitationID(hello.Invitation)); err == nil && !in.spent() {
-			g.Vouch()
+		if in, err := svc.invitations.Get(invitationID(hello.Invitation)); err == nil && !in.isUsedUp() {
+			g.MarkAuthenticated()
 		}
-		if err := f.enrol(ctx, hello, g.Key); err != nil {
+		if err := svc.enrol(ctx, hello, g.Key); err != nil {
 			return err
 		}
 		return protocol.Write(conn, protocol.Welcome{})
 	}
-	m, err := f.recognise(ctx, hello.Host, g.Key)
+	m, err := svc.authenticate(ctx, hello.Host, g.Key)
 	if err != nil {
 		return err
 	}
-	v, ok := f.admit(m.ID)
+	v, ok := svc.admit(m.ID)
 	if !ok {
 		return refusal("this host comes too often")
 	}
-	return occupy(v.turn, func() error {
-		return f.seats.occupy(conn, v, func(conn net.Conn) error {
-			g.Vouch()
+	return withSlot(v.active, func() error {
+		return svc.slots.run(conn, v, func(conn net.Conn) error {
+			g.MarkAuthenticated()
 			if hello.Fetch != "" {
-				return occupy(f.downloads, func() error { return f.sendFile(ctx, conn, m, hello) })
+				return withSlot(svc.downloads, func() error { return svc.sendFile(ctx, conn, m, hello) })
 			}
-			return f.talk(ctx, conn, m, g.From)
+			return svc.exchange(ctx, conn, m, g.From)
 		})
 	})
 }
 
-// occupy does something in one of few places, for which it waits a moment.
-func occupy(places chan struct{}, do func() error) error {
+// withSlot does something in one of few places, for which it waits a moment.
+func withSlot(semaphore chan struct{}, do func() error) error {
 	select {
-	case places <- struct{}{}:
-		defer func() { <-places }()
+	case semaphore <- struct{}{}:
+		defer func() { <-semaphore }()
 		return do()
 	case <-time.After(time.Second):
 		return errBusy
 	}
 }
 
-func (f *Service) admit(host string) (v *visitor, ok bool) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	v = f.visitors[host]
+func (svc *Service) admit(host string) (v *hostLimiter, ok bool) {
+	svc.mu.Lock()
+	defer svc.mu.Unlock()
+	v = svc.limiters[host]
 	if v == nil {
-		v = &visitor{turn: make(chan struct{}, 1)}
-		f.visitors[host] = v
+		v = &hostLimiter{active: make(chan struct{}, 1)}
+		svc.limiters[host] = v
 	}
-	owes := max(time.Until(v.paid), 0)
-	if ok = owes < visitsBurst*time.Second; ok {
-		v.paid = time.Now().Add(owes + time.Second)
+	debt := max(time.Until(v.paidUntil), 0)
+	if ok = debt < checkInBurst*time.Second; ok {
+		v.paidUntil = time.Now().Add(debt + time.Second)
 	}
 	return v, ok
 }
 
-// Pace is the time between two visits of a host. It grows with the root of their number: 2 s for 5 hosts, 8 s for 100, a minute for 5 000.
-func Pace(hosts int) time.Duration {
+// CheckInInterval is the time between two visits of a host. It grows with the root of their number: 2 s for 5 hosts, 8 s for 100, a minute for 5 000.
+func CheckInInterval(hosts int) time.Duration {
 	return max(2*time.Second, time.Duration(math.Sqrt(float64(hosts)/5000)*float64(time.Minute)))
 }
 
-func (f *Service) talk(ctx context.Context, conn net.Conn, m *Member, from netip.Addr) error {
-	due := f.cfg.Docs.Clock.Age(m.KeySince) > renewAfter
-	if err := protocol.Write(conn, protocol.Welcome{Findings: f.statusOf(m).Findings, Renew: due, Events: f.takesEvents()}); err != nil {
+func (svc *Service) exchange(ctx context.Context, conn net.Conn, m *Member, from netip.Addr) error {
+	renewalDue := svc.cfg.Docs.Clock.Age(m.KeySince) > keyRenewalAge
+	if err := protocol.Write(conn, protocol.Welcome{Findings: svc.statusOf(m).Findings, Renew: renewalDue, Events: svc.acceptsEvents()}); err != nil {
 		return err
 	}
 	var r protocol.Report
@@ -137,21 +137,21 @@ func (f *Service) talk(ctx context.Context, conn net.Conn, m *Member, from netip
 		return err
 	}
 	r.Sanitize()
-	d, err := f.decisions()
+	d, err := svc.decisions()
 	if err != nil {
 		return err
 	}
 	if m = d.members[m.ID]; m == nil || m.Revoked != "" {
 		return errors.New("the host was revoked while it spoke")
 	}
-	answer := protocol.Answer{Taken: f.cfg.Docs.Clock.Age(m.KeySince) <= lapseAfter, Next: Pace(len(d.members)), Root: f.cfg.Authority.Root().Fingerprint(), Nodes: f.cfg.Nodes()}
-	if due && r.NextKey != (gmcrypto.Fingerprint{}) && r.NextKey != m.Key {
-		answer.Renewed = f.expectKey(ctx, *m, r.NextKey)
+	answer := protocol.Answer{Taken: svc.cfg.Docs.Clock.Age(m.KeySince) <= keyExpiryAge, Next: CheckInInterval(len(d.members)), Root: svc.cfg.Authority.Root().Fingerprint(), Nodes: svc.cfg.Nodes()}
+	if renewalDue && r.NextKey != (gmcrypto.Fingerprint{}) && r.NextKey != m.Key {
+		answer.Renewed = svc.setNextKey(ctx, *m, r.NextKey)
 	}
 	if !answer.Taken {
 		return protocol.Write(conn, answer)
 	}
-	s, err := f.take(ctx, d, m, &r, from)
+	s, err := svc.processReport(ctx, d, m, &r, from)
 	if err != nil {
 		return err
 	}
@@ -160,34 +160,34 @@ func (f *Service) talk(ctx context.Context, conn net.Conn, m *Member, from netip
 	}
 	if o := d.orderFor(m, s); o != nil {
 		o.Host, o.Nonce = m.ID, r.Nonce
-		if answer.Order, err = o.Sign(f.cfg.Authority.SiteKey(), f.cfg.Authority.SiteChain()); err != nil {
+		if answer.Order, err = o.Sign(svc.cfg.Authority.SiteKey(), svc.cfg.Authority.SiteChain()); err != nil {
 			return err
 		}
 	}
-	f.visits.Add(1)
-	if err := protocol.Write(conn, answer); err != nil || !f.takesEvents() || answer.Order != nil {
+	svc.checkIns.Add(1)
+	if err := protocol.Write(conn, answer); err != nil || !svc.acceptsEvents() || answer.Order != nil {
 		return err
 	}
-	return f.takeEvents(ctx, conn, m.ID)
+	return svc.receiveEvents(ctx, conn, m.ID)
 }
 
-// expectKey notes a host's next key. What fails is tried at the next visit; a host that keeps changing its mind does not keep the ledger busy.
-func (f *Service) expectKey(ctx context.Context, m Member, next gmcrypto.Fingerprint) bool {
+// setNextKey notes a host's next key. What fails is tried at the next visit; a host that keeps changing its mind does not keep the ledger busy.
+func (svc *Service) setNextKey(ctx context.Context, m Member, next gmcrypto.Fingerprint) bool {
 	if m.NextKey == next || m.NextKey != (gmcrypto.Fingerprint{}) && time.Since(m.Changed) < time.Hour {
 		return m.NextKey == next
 	}
 	m.NextKey = next
-	return f.cfg.Docs.Commit(ctx, "host "+m.ID, "name its next key", f.members.Put(&m)) == nil
+	return svc.cfg.Docs.Commit(ctx, "host "+m.ID, "name its next key", svc.members.Put(&m)) == nil
 }
 
-func (f *Service) takeEvents(ctx context.Context, conn net.Conn, host string) error {
+func (svc *Service) receiveEvents(ctx context.Context, conn net.Conn, host string) error {
 	for {
 		batches, err := protocol.ReadFrame(conn, protocol.FrameMax)
 		if errors.Is(err, io.EOF) || errors.Is(err, net.ErrClosed) {
 			return nil
 		}
 		if err == nil {
-			err = f.cfg.Events(ctx, host, batches)
+			err = svc.cfg.Events(ctx, host, batches)
 		}
 		if err == nil {
 			_, err = conn.Write([]byte{1})
@@ -199,19 +199,19 @@ func (f *Service) takeEvents(ctx context.Context, conn net.Conn, host string) er
 }
 
 // sendFile gives a host the file of the order that it has now, and no other blob.
-func (f *Service) sendFile(ctx context.Context, conn net.Conn, m *Member, hello protocol.Hello) error {
-	d, err := f.decisions()
+func (svc *Service) sendFile(ctx context.Context, conn net.Conn, m *Member, hello protocol.Hello) error {
+	d, err := svc.decisions()
 	if err != nil {
 		return err
 	}
-	o := d.orderFor(m, f.statusOf(m))
+	o := d.orderFor(m, svc.statusOf(m))
 	if o == nil || o.ID != hello.Fetch || o.File.Size == 0 || hello.Offset < 0 {
 		return refusal("this host has no such order")
 	}
-	if err := f.cfg.Blobs.Fetch(ctx, o.File); err != nil {
+	if err := svc.cfg.Blobs.Fetch(ctx, o.File); err != nil {
 		return errors.Join(refusal("no node of the site has the file now: if that lasts, announce the update again"), err)
 	}
-	file, err := f.cfg.Blobs.Open(o.File)
+	file, err := svc.cfg.Blobs.Open(o.File)
 	if err != nil {
 		return err
 	}

@@ -38,16 +38,16 @@ type Config struct {
 	Blobs        *blob.Store
 	Authority    Authority
 	Nodes        func() []string // where hosts reach the site
-	Leads        func() bool
+	IsLeader     func() bool
 	Raise        func(*alert.Alert)
 	Logger       *slog.Logger
 
 	// Those who are told what hosts report. Each may be nil.
-	Events  func(ctx context.Context, host string, batches []byte) error
-	Takes   func() bool // whether Events takes any now; nil: always
-	Survey  vuln.Intake
-	Sighted func(...asset.Sighting) error
-	Sample  func(host string, s *protocol.Sample)
+	Events        func(ctx context.Context, host string, batches []byte) error
+	AcceptsEvents func() bool // whether Events takes any now; nil: always
+	Survey        vuln.Intake
+	Sighted       func(...asset.Sighting) error
+	Sample        func(host string, s *protocol.Sample)
 }
 
 // Detector names the fleet in alerts.
@@ -57,9 +57,9 @@ const (
 	hostsMax = 20_000
 	day      = 24 * time.Hour
 
-	silentAfter = 15 * time.Minute
-	seenEvery   = 5 * time.Minute // a visit without news is written so rarely
-	gathering   = time.Second     // news of many hosts share one flush of the disk
+	silentAfter       = 15 * time.Minute
+	idleWriteInterval = 5 * time.Minute // a visit without news is written so rarely
+	batchDelay        = time.Second     // news of many hosts share one flush of the disk
 )
 
 // Service is the hosts of one site, as one node serves them.
@@ -73,20 +73,20 @@ type Service struct {
 	statuses    *lwwstore.Collection[*Status]
 	findings    *lwwstore.Collection[*protocol.Findings]
 	changes     *lwwstore.Collection[[]integrity.Change]
-	figures     *lwwstore.Collection[Figures]
+	stats       *lwwstore.Collection[Figures]
 
-	seats           seats
-	downloads       chan struct{}
-	news            chan struct{}
-	enrolling       sync.Mutex // or hosts with one token would keep overtaking each other
-	visits, refused atomic.Uint64
+	slots             slotPool
+	downloads         chan struct{}
+	wakeup            chan struct{}
+	enrolMu           sync.Mutex // or hosts with one token would keep overtaking each other
+	checkIns, refused atomic.Uint64
 
-	mu       sync.Mutex
-	status   map[string]*Status // never changed, only replaced
-	unsaved  map[string]*Status
-	visitors map[string]*visitor
-	compiled []baseline.Check
-	compiles string // the text that those come from
+	mu           sync.Mutex
+	status       map[string]*Status // never changed, only replaced
+	unsaved      map[string]*Status
+	limiters     map[string]*hostLimiter
+	compiled     []baseline.Check
+	compiledText string // the text that those come from
 }
 
 // Open reads what is known of the hosts.
@@ -100,9 +100,9 @@ func Open(cfg Config) (*Service, error) {
 		statuses:    lwwstore.Of[*Status](cfg.Observations, lwwstore.Kind{Name: "hosts", Most: hostsMax}),
 		findings:    lwwstore.Of[*protocol.Findings](cfg.Observations, lwwstore.Kind{Name: "host-findings", Most: hostsMax}),
 		changes:     lwwstore.Of[[]integrity.Change](cfg.Observations, lwwstore.Kind{Name: "host-changes", Most: hostsMax}),
-		figures:     lwwstore.Of[Figures](cfg.Observations, lwwstore.Kind{Name: "fleets", Climbs: true, Most: 1, Keep: trendDays * day}),
-		seats:       seats{places: make(chan struct{}, seatsMax)}, downloads: make(chan struct{}, downloadsMax), news: make(chan struct{}, 1),
-		status: map[string]*Status{}, unsaved: map[string]*Status{}, visitors: map[string]*visitor{},
+		stats:       lwwstore.Of[Figures](cfg.Observations, lwwstore.Kind{Name: "fleets", Climbs: true, Most: 1, Keep: trendDays * day}),
+		slots:       slotPool{semaphore: make(chan struct{}, maxCheckIns)}, downloads: make(chan struct{}, downloadsMax), wakeup: make(chan struct{}, 1),
+		status: map[string]*Status{}, unsaved: map[string]*Status{}, limiters: map[string]*hostLimiter{},
 	}
 	return f, f.statuses.Watch(func(it lwwstore.Item[*Status]) {
 		f.mu.Lock()
@@ -118,88 +118,88 @@ func Open(cfg Config) (*Service, error) {
 	})
 }
 
-// Visits counts those that this node has served.
-func (f *Service) Visits() uint64 { return f.visits.Load() }
+// CheckIns counts those that this node has served.
+func (svc *Service) CheckIns() uint64 { return svc.checkIns.Load() }
 
 // Refused counts those that it has turned away or could not read.
-func (f *Service) Refused() uint64 { return f.refused.Load() }
+func (svc *Service) Refused() uint64 { return svc.refused.Load() }
 
-// Ended counts those that it has ended early, because they were slow and another host waited.
-func (f *Service) Ended() uint64 { return f.seats.ended.Load() }
+// Preempted counts those that it has ended early, because they were slow and another host waited.
+func (svc *Service) Preempted() uint64 { return svc.slots.preempted.Load() }
 
-func (f *Service) wake() {
+func (svc *Service) wake() {
 	select {
-	case f.news <- struct{}{}:
+	case svc.wakeup <- struct{}{}:
 	default:
 	}
 }
 
 // statusOf is the last that was heard of a host; empty before its first visit.
-func (f *Service) statusOf(m *Member) *Status {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if s := f.status[m.ID]; s != nil && s.Enrolled.Equal(m.Enrolled) { // else it is of an earlier host of that name
+func (svc *Service) statusOf(m *Member) *Status {
+	svc.mu.Lock()
+	defer svc.mu.Unlock()
+	if s := svc.status[m.ID]; s != nil && s.Enrolled.Equal(m.Enrolled) { // else it is of an earlier host of that name
 		return s
 	}
 	return &Status{Enrolled: m.Enrolled}
 }
 
 // Run writes down what hosts have said and, on the leader, moves updates on, misses silent hosts and keeps the figures. It sleeps while there is no host.
-func (f *Service) Run(ctx context.Context) error {
-	watch := watcher{Service: f, started: time.Now()}
+func (svc *Service) Run(ctx context.Context) error {
+	monitor := leaderMonitor{Service: svc, started: time.Now()}
 	for {
-		changed := f.members.Watch()
+		changed := svc.members.Watch()
 		var later <-chan time.Time
-		if all, _ := f.members.All(); len(all) > 0 { // a ledger that cannot be read changes when it is back
+		if all, _ := svc.members.All(); len(all) > 0 { // a ledger that cannot be read changes when it is back
 			later = time.After(time.Minute)
 		}
 		select {
 		case <-ctx.Done():
 		case <-changed:
-		case <-f.news:
+		case <-svc.wakeup:
 		case <-later:
 		}
 		select {
 		case <-ctx.Done():
-			return f.save()
-		case <-time.After(gathering):
+			return svc.save()
+		case <-time.After(batchDelay):
 		}
-		err := f.save()
-		if f.cfg.Leads() {
-			err = errors.Join(err, f.advance(ctx), watch.round())
+		err := svc.save()
+		if svc.cfg.IsLeader() {
+			err = errors.Join(err, svc.advanceRollouts(ctx), monitor.runOnce())
 		}
 		if err != nil && ctx.Err() == nil {
-			f.cfg.Logger.Warn("the hosts' books could not be kept, which will be tried again", "error", err)
+			svc.cfg.Logger.Warn("the hosts' books could not be kept, which will be tried again", "error", err)
 		}
 	}
 }
 
-func (f *Service) save() error {
-	f.mu.Lock()
-	batch := maps.Clone(f.unsaved)
-	f.mu.Unlock()
+func (svc *Service) save() error {
+	svc.mu.Lock()
+	batch := maps.Clone(svc.unsaved)
+	svc.mu.Unlock()
 	if len(batch) == 0 {
 		return nil
 	}
-	if err := f.statuses.PutAll(batch); err != nil {
+	if err := svc.statuses.PutAll(batch); err != nil {
 		return err
 	}
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	maps.DeleteFunc(f.unsaved, func(host string, s *Status) bool { return batch[host] == s })
+	svc.mu.Lock()
+	defer svc.mu.Unlock()
+	maps.DeleteFunc(svc.unsaved, func(host string, s *Status) bool { return batch[host] == s })
 	return nil
 }
 
 // raise tells of one host. Alerts fold by rule, host and subject.
-func (f *Service) raise(host string, s *Status, rule, subject string, severity int, text, chinese string) {
+func (svc *Service) raise(host string, s *Status, rule, subject string, severity int, text, chinese string) {
 	at, _ := netip.ParseAddr(s.Address) // a host behind a translator has none
-	f.cfg.Raise(&alert.Alert{
+	svc.cfg.Raise(&alert.Alert{
 		Detector: Detector, Rule: rule, Indicator: subject, Class: "Host security", Severity: severity, Entity: "host:" + host, Dst: netip.AddrPortFrom(at, 0),
 		Msg: host + ": " + text, Metadata: map[string][]string{"title_zh": {host + "：" + chinese}},
 	})
 }
 
-// takesEvents tells whether hosts are to send their processes, connections and logs.
-func (f *Service) takesEvents() bool {
-	return f.cfg.Events != nil && (f.cfg.Takes == nil || f.cfg.Takes())
+// acceptsEvents tells whether hosts are to send their processes, connections and logs.
+func (svc *Service) acceptsEvents() bool {
+	return svc.cfg.Events != nil && (svc.cfg.AcceptsEvents == nil || svc.cfg.AcceptsEvents())
 }

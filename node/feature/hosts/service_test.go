@@ -156,12 +156,12 @@ func TestATrendIsBounded(t *testing.T) {
 	now := time.Unix(1e9, 0)
 	for i := range 1000 {
 		now = now.Add(5 * time.Hour)
-		trend = extend(trend, now, i%2)
+		trend = extendTrend(trend, now, i%2)
 	}
 	for i := range 100 {
-		trend = extend(trend, now, i)
+		trend = extendTrend(trend, now, i)
 	}
-	if len(trend) < trendDays || len(trend) > trendDays+recentKept+1 || now.Sub(trend[0].At) < trendDays*day {
+	if len(trend) < trendDays || len(trend) > trendDays+maxPointsToday+1 || now.Sub(trend[0].At) < trendDays*day {
 		t.Errorf("%d points, the first %v old", len(trend), now.Sub(trend[0].At))
 	}
 }
@@ -180,7 +180,7 @@ func TestAChangedFileAlarmsAndATouchedOneDoesNot(t *testing.T) {
 		if h := s.is("web", Online); h.Score != before-10 || !slices.Equal(s.samples, []string{"/usr/sbin/miner"}) {
 			t.Errorf("score %d from %d, samples %q", h.Score, before, s.samples)
 		}
-		if s.ok(s.Review(t.Context(), "web", 1)); s.is("web", Online).Changed != 1 {
+		if s.ok(s.AcceptChanges(t.Context(), "web", 1)); s.is("web", Online).Changed != 1 {
 			t.Error("a change is accepted that nobody has seen")
 		}
 	})
@@ -241,16 +241,16 @@ func TestIsolationAndTheWaysBack(t *testing.T) {
 		s.alarmed()
 
 		then(order(), Isolated, true)
-		then(agent.Release(m.Data, m.Firewall), Loose, false)
+		then(agent.Release(m.Data, m.Firewall), IsolationLost, false)
 		s.alarmed("isolation-lost host:web")
 
 		m.stop()
 		s.ok(order()) // the site still believes that it may
 		m.Allow = nil
 		s.restart(m)
-		then(nil, Loose, false)
-		if h := s.is("web", Loose); !strings.Contains(h.Trouble, "does not allow") || !errors.Is(order(), docstore.ErrInvalid) {
-			t.Errorf("against the owner's will: %q", h.Trouble)
+		then(nil, IsolationLost, false)
+		if h := s.is("web", IsolationLost); !strings.Contains(h.IsolationError, "does not allow") || !errors.Is(order(), docstore.ErrInvalid) {
+			t.Errorf("against the owner's will: %q", h.IsolationError)
 		}
 	})
 }
@@ -298,7 +298,7 @@ func TestKeysAreRenewedAndRevoked(t *testing.T) {
 		for _, dark := range []time.Duration{61 * day, 365 * day} {
 			thief := puppet{s, "web", must(gmcrypto.LoadKey(filepath.Join(m.Data, "key"), nil))}
 			m.stop()
-			if pass(dark); thief.say(protocol.Report{}).Taken != (dark < lapseAfter) {
+			if pass(dark); thief.say(protocol.Report{}).Taken != (dark < keyExpiryAge) {
 				t.Errorf("after %v the key is good for the wrong things", dark)
 			}
 			s.restart(m)
@@ -349,7 +349,7 @@ func TestAHostSpeaksOnlyForItself(t *testing.T) {
 		if _, err := s.Host("10.0.0.9"); err == nil || s.surveys["liar"].Covered[0].Address != "" {
 			t.Error("an address is believed that the host does not come from")
 		}
-		for range visitsBurst - 1 {
+		for range checkInBurst - 1 {
 			liar.say(protocol.Report{})
 		}
 		refused("a flood", protocol.Hello{Host: "liar"}, nil)

@@ -70,7 +70,7 @@ func play(t *testing.T, story func(*testing.T, *site)) {
 		s.root = must(identity.NewRoot(s.key, "440106", "", time.Now().Add(-day), 3650*day))
 		cards, quiet, leads := docstoretest.New(t), slog.New(slog.DiscardHandler), func() bool { return true }
 		s.Service = must(Open(Config{
-			Site: "440106", Docs: cards, Observations: lwwstoretest.New(t, "440106"), Authority: s, Leads: leads, Logger: quiet, Nodes: func() []string { return []string{"192.0.2.1:7400"} },
+			Site: "440106", Docs: cards, Observations: lwwstoretest.New(t, "440106"), Authority: s, IsLeader: leads, Logger: quiet, Nodes: func() []string { return []string{"192.0.2.1:7400"} },
 			Blobs:  must(blob.NewStore(blob.Config{Site: "440106", Dir: t.TempDir(), Sealer: cards.Sealer, Leads: leads, Sources: func() []blob.Source { return nil }, Logger: quiet})),
 			Raise:  func(a *alert.Alert) { s.locked(func() { s.alerts = append(s.alerts, a.Rule+" "+a.Entity) }) },
 			Sample: func(_ string, v *protocol.Sample) { s.locked(func() { s.samples = append(s.samples, v.Path) }) },
@@ -125,7 +125,7 @@ func (s *site) dial(_ context.Context, _ agent.Home, key *gmcrypto.PrivateKey, _
 	near, far := net.Pipe()
 	go func() {
 		defer far.Close()
-		_ = s.Serve(s.t.Context(), far, Guest{Key: key.Public().Fingerprint(), From: netip.MustParseAddr("198.51.100.7"), Vouch: func() {}})
+		_ = s.Serve(s.t.Context(), far, Client{Key: key.Public().Fingerprint(), From: netip.MustParseAddr("198.51.100.7"), MarkAuthenticated: func() {}})
 	}()
 	return near, nil
 }

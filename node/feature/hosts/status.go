@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	changesKept  = 300             // of one host
-	answerWithin = 3 * time.Minute // of an order to isolate
+	maxStoredChanges       = 300             // of one host
+	isolationAnswerTimeout = 3 * time.Minute // of an order to isolate
 )
 
 // Status is what the site knows of a host in short. Its times are the site's own.
@@ -32,15 +32,17 @@ type Status struct {
 	Changes   int                `json:"changes,omitempty"` // of files, ever, that no package explains
 	Trend     []Point            `json:"trend,omitempty"`
 
-	Findings string `json:"findings,omitempty"` // their digest
-	Judged   string `json:"judged,omitempty"`   // the stamp of the decisions that they were held against
-	Surveyed string `json:"surveyed,omitempty"` // the digest of what others were last told
+	Findings          string `json:"findings,omitempty"` // their digest
+	EvaluatedRevision string `json:"judged,omitempty"`   // the stamp of the decisions that they were held against
+	Surveyed          string `json:"surveyed,omitempty"` // the digest of what others were last told
 	verdict
 }
 
-func (s *Status) silent() bool { return time.Since(s.Seen) > silentAfter }
+func (s *Status) isSilent() bool { return time.Since(s.Seen) > silentAfter }
 
-func (s *Status) defies() bool { return !s.Ordered.IsZero() && s.Seen.Sub(s.Ordered) > answerWithin }
+func (s *Status) ignoresIsolation() bool {
+	return !s.Ordered.IsZero() && s.Seen.Sub(s.Ordered) > isolationAnswerTimeout
+}
 
 func (s *Status) outcome(order string) *protocol.Outcome {
 	if i := slices.IndexFunc(s.Outcomes, func(o protocol.Outcome) bool { return o.Order == order }); i >= 0 {
@@ -56,69 +58,69 @@ func (s *Status) gap(update string) *Gap {
 	return nil
 }
 
-// take files a report, and returns the host's new status.
-func (f *Service) take(ctx context.Context, d *decisions, m *Member, r *protocol.Report, from netip.Addr) (*Status, error) {
-	old, now := f.statusOf(m), time.Now()
+// processReport files a report, and returns the host's new status.
+func (svc *Service) processReport(ctx context.Context, d *decisions, m *Member, r *protocol.Report, from netip.Addr) (*Status, error) {
+	old, now := svc.statusOf(m), time.Now()
 	s := new(*old)
 	s.From, s.Condition = from.String(), r.Condition
 	if o := r.Outcome; o != nil && s.outcome(o.Order) == nil {
 		s.Outcomes = slices.Concat(s.Outcomes, []protocol.Outcome{{Order: o.Order, Error: o.Error, At: now}})
-		s.Outcomes = slices.DeleteFunc(s.Outcomes, func(o protocol.Outcome) bool { return !d.gives(m, o.Order) })
+		s.Outcomes = slices.DeleteFunc(s.Outcomes, func(o protocol.Outcome) bool { return !d.isCurrentOrder(m, o.Order) })
 	}
-	if r.Findings != nil || s.Judged != d.stamp || s.From != old.From || !slices.Equal(s.Condition.Allows, old.Condition.Allows) {
-		if err := f.takeFindings(ctx, d, m, s, r, from); err != nil {
+	if r.Findings != nil || s.EvaluatedRevision != d.revision || s.From != old.From || !slices.Equal(s.Condition.Allows, old.Condition.Allows) {
+		if err := svc.processFindings(ctx, d, m, s, r, from); err != nil {
 			return nil, err
 		}
 	}
-	if err := f.takeChanges(m, s, r, now); err != nil {
+	if err := svc.processChanges(m, s, r, now); err != nil {
 		return nil, err
 	}
-	if r.Sample != nil && f.cfg.Sample != nil && len(r.Sample.Content) <= protocol.SampleMax {
-		f.cfg.Sample(m.ID, r.Sample)
+	if r.Sample != nil && svc.cfg.Sample != nil && len(r.Sample.Content) <= protocol.SampleMax {
+		svc.cfg.Sample(m.ID, r.Sample)
 	}
 	if s.Findings != "" {
-		s.Trend = extend(s.Trend, now, s.costs(m).score())
+		s.Trend = extendTrend(s.Trend, now, s.costs(m).score())
 	}
-	if s.Ordered = (time.Time{}); m.Isolation.stands() && s.outcome(m.Isolation.order()) == nil {
+	if s.Ordered = (time.Time{}); m.Isolation.isActive() && s.outcome(m.Isolation.orderID()) == nil {
 		s.Ordered = cmp.Or(old.Ordered, now)
 	}
 	// The leader, which may be another node, waits for every word of a host that goes first.
-	news := !reflect.DeepEqual(s, old) || now.Sub(s.Written) >= seenEvery || d.goesFirst(m.ID)
+	needsSave := !reflect.DeepEqual(s, old) || now.Sub(s.Written) >= idleWriteInterval || d.isTrialHost(m.ID)
 	s.Seen = now
-	f.alarm(d, m, old, s)
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if f.status[m.ID] = s; news {
-		s.Written, f.unsaved[m.ID] = now, s
-		f.wake()
+	svc.raiseAlerts(d, m, old, s)
+	svc.mu.Lock()
+	defer svc.mu.Unlock()
+	if svc.status[m.ID] = s; needsSave {
+		s.Written, svc.unsaved[m.ID] = now, s
+		svc.wake()
 	}
 	return s, nil
 }
 
-// alarm tells of what has become worse between two visits.
-func (f *Service) alarm(d *decisions, m *Member, old, s *Status) {
-	if stateOf(m, s) == Loose && stateOf(m, old) != Loose {
-		f.raise(m.ID, s, "isolation-lost", "", 1, "should be isolated and is not: "+cmp.Or(s.outcome(m.Isolation.order()).Error, "the isolation was ended at the host"), "应被隔离，但隔离未生效或已在本机解除")
+// raiseAlerts tells of what has become worse between two visits.
+func (svc *Service) raiseAlerts(d *decisions, m *Member, old, s *Status) {
+	if stateOf(m, s) == IsolationLost && stateOf(m, old) != IsolationLost {
+		svc.raise(m.ID, s, "isolation-lost", "", 1, "should be isolated and is not: "+cmp.Or(s.outcome(m.Isolation.orderID()).Error, "the isolation was ended at the host"), "应被隔离，但隔离未生效或已在本机解除")
 	}
-	if s.defies() && !old.defies() {
-		f.raise(m.ID, s, "isolation-lost", "", 1, "should be isolated, and keeps reporting without an answer to that order", "应被隔离，但持续上报却不回应隔离指令")
+	if s.ignoresIsolation() && !old.ignoresIsolation() {
+		svc.raise(m.ID, s, "isolation-lost", "", 1, "should be isolated, and keeps reporting without an answer to that order", "应被隔离，但持续上报却不回应隔离指令")
 	}
 	for _, gap := range s.Gaps {
 		u, before := d.updates[gap.Update], old.gap(gap.Update)
-		if u != nil && len(gap.Ports) > 0 && severity(u.Severity) >= vuln.High && (before == nil || len(before.Ports) == 0) {
-			f.raise(m.ID, s, "weakness-in-use", u.Name, 2, fmt.Sprintf("%s older than %s serves port %d", u.Name, u.To, gap.Ports[0].Number),
+		if u != nil && len(gap.Ports) > 0 && parseSeverity(u.Severity) >= vuln.High && (before == nil || len(before.Ports) == 0) {
+			svc.raise(m.ID, s, "weakness-in-use", u.Name, 2, fmt.Sprintf("%s older than %s serves port %d", u.Name, u.To, gap.Ports[0].Number),
 				fmt.Sprintf("低于 %s 的 %s 正在端口 %d 上提供服务", u.To, u.Name, gap.Ports[0].Number))
 		}
 	}
 }
 
-// takeFindings judges the findings that have come, or those on the shelf anew.
-func (f *Service) takeFindings(ctx context.Context, d *decisions, m *Member, s *Status, r *protocol.Report, from netip.Addr) (err error) {
+// processFindings judges the findings that have come, or those on the shelf anew.
+func (svc *Service) processFindings(ctx context.Context, d *decisions, m *Member, s *Status, r *protocol.Report, from netip.Addr) (err error) {
 	found := r.Findings
 	if found != nil {
-		s.Findings, err = r.Digest, f.findings.Put(m.ID, found)
+		s.Findings, err = r.Digest, svc.findings.Put(m.ID, found)
 	} else if s.Findings != "" {
-		found, _, err = f.findings.Get(f.cfg.Site, m.ID)
+		found, _, err = svc.findings.Get(svc.cfg.Site, m.ID)
 	}
 	if err != nil || found == nil {
 		s.Findings = "" // the host brings them next time
@@ -127,32 +129,32 @@ func (f *Service) takeFindings(ctx context.Context, d *decisions, m *Member, s *
 	if s.Address = ""; slices.Contains(found.Inventory.Addresses, s.From) {
 		s.Address = s.From
 	}
-	s.Judged, s.verdict = d.stamp, d.judge(found, s.Condition.Allows)
+	s.EvaluatedRevision, s.verdict = d.revision, d.evaluate(found, s.Condition.Allows)
 
-	survey := d.survey(m.ID, s, found)
+	survey := d.buildSurvey(m.ID, s, found)
 	digest := protocol.Digest([]any{survey, s.Ports})
 	if digest == s.Surveyed {
 		return nil
 	}
-	if f.cfg.Survey != nil {
-		err = f.cfg.Survey(ctx, survey)
+	if svc.cfg.Survey != nil {
+		err = svc.cfg.Survey(ctx, survey)
 	}
-	if err == nil && f.cfg.Sighted != nil && s.Address != "" {
-		err = f.cfg.Sighted(sighting(m.ID, from, &found.Inventory))
+	if err == nil && svc.cfg.Sighted != nil && s.Address != "" {
+		err = svc.cfg.Sighted(buildSighting(m.ID, from, &found.Inventory))
 	}
 	if err != nil { // the host must get its orders all the same
-		f.cfg.Logger.Warn("a host's findings were not passed on, which is tried again when they change", "host", m.ID, "error", err)
+		svc.cfg.Logger.Warn("a host's findings were not passed on, which is tried again when they change", "host", m.ID, "error", err)
 	} else {
 		s.Surveyed = digest
 	}
 	return nil
 }
 
-func (f *Service) takeChanges(m *Member, s *Status, r *protocol.Report, now time.Time) error {
+func (svc *Service) processChanges(m *Member, s *Status, r *protocol.Report, now time.Time) error {
 	if len(r.Changes) == 0 {
 		return nil
 	}
-	kept, _, err := f.changes.Get(f.cfg.Site, m.ID)
+	stored, _, err := svc.changes.Get(svc.cfg.Site, m.ID)
 	if err != nil {
 		return err
 	}
@@ -161,18 +163,18 @@ func (f *Service) takeChanges(m *Member, s *Status, r *protocol.Report, now time
 		if c.At = c.At.UTC(); c.At.After(now.Add(day)) || c.At.Before(m.Enrolled.Add(-day)) {
 			c.At = now.UTC()
 		}
-		if slices.Contains(kept, c) { // the host has not heard that it was taken
+		if slices.Contains(stored, c) { // the host has not heard that it was taken
 			continue
 		}
-		if kept = append(kept, c); c.Package == "" {
+		if stored = append(stored, c); c.Package == "" {
 			unexplained = append(unexplained, c)
 		}
 	}
-	for len(kept) > changesKept { // a large upgrade must not wash out what nobody has explained
-		i := max(0, slices.IndexFunc(kept, func(c integrity.Change) bool { return c.Package != "" }))
-		kept = slices.Delete(kept, i, i+1)
+	for len(stored) > maxStoredChanges { // a large upgrade must not wash out what nobody has explained
+		i := max(0, slices.IndexFunc(stored, func(c integrity.Change) bool { return c.Package != "" }))
+		stored = slices.Delete(stored, i, i+1)
 	}
-	if err := f.changes.Put(m.ID, kept); err != nil || len(unexplained) == 0 {
+	if err := svc.changes.Put(m.ID, stored); err != nil || len(unexplained) == 0 {
 		return err
 	}
 	count, text := len(unexplained)+int(r.Untold), fmt.Sprintf("%s has changed (%s)", unexplained[0].Path, unexplained[0].What)
@@ -180,6 +182,6 @@ func (f *Service) takeChanges(m *Member, s *Status, r *protocol.Report, now time
 		text += fmt.Sprintf(", and %d more", count-1)
 	}
 	s.Changes = max(s.Changes, m.Reviewed) + count
-	f.raise(m.ID, s, "file-changed", "", 2, text, fmt.Sprintf("%d 处文件改动，如 %s", count, unexplained[0].Path))
+	svc.raise(m.ID, s, "file-changed", "", 2, text, fmt.Sprintf("%d 处文件改动，如 %s", count, unexplained[0].Path))
 	return nil
 }

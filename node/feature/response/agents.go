@@ -16,8 +16,8 @@ import (
 // Hosts is what linkage needs of the site's own agents.
 type Hosts interface {
 	Hold(ctx context.Context, host string, i hosts.Isolation) error
-	LetGo(ctx context.Context, host string) error
-	Held(host string) (bool, error)
+	ReleaseHold(ctx context.Context, host string) error
+	IsHeld(host string) (bool, error)
 }
 
 // Agents makes them one more device, which knows the words of the profile "agent".
@@ -37,9 +37,9 @@ func tellHosts(ctx context.Context, agents Hosts, words []string) (string, error
 		lasts, _ := time.ParseDuration(words[2]) // no time is refused
 		return "", agents.Hold(ctx, words[1], hosts.Isolation{Until: time.Now().Add(min(lasts, protocol.IsolationMax)), Reason: "联动处置"})
 	case len(words) == 2 && words[0] == "release":
-		return "", agents.LetGo(ctx, words[1])
+		return "", agents.ReleaseHold(ctx, words[1])
 	case len(words) == 2 && words[0] == "isolated":
-		is, err := agents.Held(words[1])
+		is, err := agents.IsHeld(words[1])
 		return strconv.FormatBool(is), err
 	}
 	return "", docstore.Invalidf("agents know isolate, release and isolated")

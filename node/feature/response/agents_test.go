@@ -23,12 +23,12 @@ func (h *slowHost) Hold(_ context.Context, _ string, i hosts.Isolation) error {
 	return nil
 }
 
-func (h *slowHost) LetGo(context.Context, string) error {
+func (h *slowHost) ReleaseHold(context.Context, string) error {
 	h.until = time.Now()
 	return nil
 }
 
-func (h *slowHost) Held(host string) (bool, error) {
+func (h *slowHost) IsHeld(host string) (bool, error) {
 	if host != server {
 		return false, docstore.ErrUnknown
 	}

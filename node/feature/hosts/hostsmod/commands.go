@@ -162,7 +162,7 @@ func showHost(f *command.Flags) hostWork {
 		if *f.JSON {
 			return command.PrintJSON(f.Env.Stdout, h)
 		}
-		lines := []any{"host", h.Name, "address", h.Address, "system", h.OS, "state", strings.TrimSpace(f.T(h.State) + " " + h.Revoked + f.Env.Message(h.Trouble)), "seen", command.When(h.Seen), "allows", strings.Join(h.Agent.Allows, ", "), "hears", h.Agent.Hears}
+		lines := []any{"host", h.Name, "address", h.Address, "system", h.OS, "state", strings.TrimSpace(f.T(h.State) + " " + h.Revoked + f.Env.Message(h.IsolationError)), "seen", command.When(h.Seen), "allows", strings.Join(h.Agent.Allows, ", "), "hears", h.Agent.Hears}
 		say := func(name, format string, args ...any) { lines = append(lines, name, f.Sprintf(format, args...)) }
 		if h.Scored {
 			say("score", "%d: updates cost %d, baseline %d, files %d, silence %d", h.Score, h.Costs.Updates, h.Costs.Baseline, h.Costs.Files, h.Costs.Silence)

@@ -57,7 +57,7 @@ func (m *Module) open(h *module.Host) (err error) {
 	log := m.Log.With("part", "hosts")
 	cfg := hosts.Config{
 		Site: m.Site, Docs: m.Documents(), Observations: m.Observations, Blobs: m.tree.Blobs,
-		Authority: m.Cred, Leads: m.Cluster.IsLeader, Raise: m.sensor.Raise, Survey: m.vulns.Survey, Sighted: m.assets.Service.AddSightings, Logger: log,
+		Authority: m.Cred, IsLeader: m.Cluster.IsLeader, Raise: m.sensor.Raise, Survey: m.vulns.Survey, Sighted: m.assets.Service.AddSightings, Logger: log,
 		Nodes: func() (list []string) {
 			for _, a := range m.mesh.Addrs() {
 				list = append(list, a.GetAddress())
@@ -69,7 +69,7 @@ func (m *Module) open(h *module.Host) (err error) {
 			m.files.Service.Offer(filescan.Sample{Name: s.Path, From: "host", Where: host, Data: s.Content})
 		},
 	}
-	cfg.Takes = func() bool { return m.collector.AgentInput() != nil }
+	cfg.AcceptsEvents = func() bool { return m.collector.AgentInput() != nil }
 	cfg.Events = func(ctx context.Context, host string, batches []byte) error {
 		if a := m.collector.AgentInput(); a != nil {
 			return a.Take(ctx, host, batches)
@@ -82,14 +82,14 @@ func (m *Module) open(h *module.Host) (err error) {
 	m.BackupFiles = append(m.BackupFiles, m.backupFiles)
 	m.mesh.Link.Handle(link.KindHost, func(ctx context.Context, s *link.Stream) {
 		from, _ := netip.ParseAddrPort(s.RemoteAddr().String()) // a guest's is where its packets come from
-		if err := m.Service.Serve(ctx, s, hosts.Guest{Key: s.Peer().Key.Fingerprint(), From: from.Addr().Unmap(), Vouch: s.MarkInvitationVerified}); err != nil {
+		if err := m.Service.Serve(ctx, s, hosts.Client{Key: s.Peer().Key.Fingerprint(), From: from.Addr().Unmap(), MarkAuthenticated: s.MarkInvitationVerified}); err != nil {
 			log.Debug("a host was not served to its end", "error", err) // anybody can cause that: it is counted, and the host logs it
 		}
 	})
 	m.AddFamily(telemetry.Family{Name: "fengsui_host_visits_total", Help: "Visits of hosts' agents.", Kind: telemetry.Counter, Labels: []string{"outcome"}, Read: func(emit func(float64, ...string)) {
-		emit(float64(m.Service.Visits()), "served")
+		emit(float64(m.Service.CheckIns()), "served")
 		emit(float64(m.Service.Refused()), "refused")
-		emit(float64(m.Service.Ended()), "slow")
+		emit(float64(m.Service.Preempted()), "slow")
 	}})
 	m.Lifecycle.Add(lifecycle.Service{Name: "hosts", Order: 340, Budget: 3 * time.Second, Run: m.Service.Run, Restart: true, Why: "it proposes, and raises alerts"})
 	return nil

@@ -106,7 +106,7 @@ func hostRoutes(s *api.Router, svc *hosts.Service) {
 		func(ctx context.Context, in *namedHost) error { return f.Release(ctx, in.Host) })
 	hostOrder(s, api.Operation{Method: "POST", Path: routeHost + "/accept", ID: "accept-host-changes", Need: user.RightTriage, Summary: "Accept the changes of a host's files"},
 		func(ctx context.Context, in *toHost[HostAccept]) error {
-			return f.Review(ctx, in.Host, in.Body.Counted)
+			return f.AcceptChanges(ctx, in.Host, in.Body.Counted)
 		})
 	hostOrder(s, api.Operation{Method: "POST", Path: routeHost + "/revoke", ID: "revoke-host", Need: user.RightIssue, Summary: "Shut a host out"},
 		func(ctx context.Context, in *toHost[HostRevoke]) error { return f.Revoke(ctx, in.Host, in.Body.Reason) })
@@ -120,7 +120,7 @@ func hostRoutes(s *api.Router, svc *hosts.Service) {
 	api.HandleStored(s, "hosts", api.Operation{Method: "GET", Path: routeHostInvitations, ID: "host-invitations", Need: user.RightIssue, Summary: "Tokens that hosts can still use"},
 		func(context.Context, *api.NoInput) ([]*hosts.Invitation, error) { return f.Invitations() })
 	hostOrder(s, api.Operation{Method: "DELETE", Path: routeHostInvitations + "/{id}", ID: "uninvite-hosts", Need: user.RightIssue, Summary: "Take a token for hosts back"},
-		func(ctx context.Context, in *fleetCard) error { return f.Uninvite(ctx, in.ID) })
+		func(ctx context.Context, in *fleetCard) error { return f.RevokeInvitation(ctx, in.ID) })
 
 	api.HandleStored(s, "hosts", api.Operation{Method: "GET", Path: routeHostBaseline, ID: "host-baseline", Need: user.RightAlerts, Summary: "The checks that hosts are held against"},
 		func(context.Context, *api.NoInput) (*hosts.Baseline, error) { return f.Baseline() })
