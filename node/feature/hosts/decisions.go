@@ -15,13 +15,14 @@ import (
 
 const ownChecksID = "site"
 
-// OwnChecks is what a site changes of the shipped baseline.
+// OwnChecks holds a site's changes to the shipped baseline.
 type OwnChecks struct {
 	docstore.Head
 	Text string `json:"text" maxLength:"65536" doc:"YAML with skip and checks"`
 }
 
-// SetBaseline replaces the version of the site's own checks that own names. Hosts get them at their next visit.
+// SetBaseline replaces the site's own checks, provided that their stored version is the one in own. Hosts receive them
+// at their next check-in.
 func (svc *Service) SetBaseline(ctx context.Context, own OwnChecks) error {
 	if _, err := baseline.Compile(own.Text); err != nil {
 		return docstore.Invalidf("%v", err)
@@ -30,14 +31,14 @@ func (svc *Service) SetBaseline(ctx context.Context, own OwnChecks) error {
 	return svc.cfg.Docs.Commit(ctx, "baseline of hosts", "change", svc.baselines.Put(&own))
 }
 
-// decisions is what people have decided, at one moment.
+// decisions is a snapshot of the desired state that users have set.
 type decisions struct {
 	clock    *clockguard.Guard
 	members  map[string]*Member
 	updates  map[string]*Update
 	own      *OwnChecks
 	checks   []baseline.Check
-	revision string // changes with everything that hosts are held against
+	revision string // changes whenever the updates or checks that hosts are evaluated against change
 }
 
 func (svc *Service) decisions() (*decisions, error) {
@@ -63,14 +64,14 @@ func (svc *Service) decisions() (*decisions, error) {
 	return d, nil
 }
 
-// orderFor is what a host is to do next, or nil.
+// orderFor returns the next order for a host, or nil if there is none.
 func (d *decisions) orderFor(m *Member, s *Status) *protocol.Order {
 	switch i := m.Isolation; stateOf(m, s) {
 	case Isolating:
 		return &protocol.Order{ID: i.orderID(), Do: protocol.DoIsolate, Decided: i.Since, For: time.Until(i.Until), Allow: i.Allow}
 	case Releasing:
 		if !d.clock.HasPassed(i.Since, i.Until) {
-			// Only a jump of this node's clock has ended the isolation.
+			// The isolation appears to have ended only because this node's clock jumped.
 			return nil
 		}
 		return &protocol.Order{ID: i.orderID(), Do: protocol.DoRelease, Decided: i.Since}
@@ -83,7 +84,8 @@ func (d *decisions) orderFor(m *Member, s *Status) *protocol.Order {
 	return nil
 }
 
-// isCurrentOrder tells whether an order is one that the site gives to that host, or would if it were not halted.
+// isCurrentOrder reports whether the site currently gives this order to the host, or would if its update were not
+// halted.
 func (d *decisions) isCurrentOrder(m *Member, order string) bool {
 	for _, u := range d.updates {
 		if u.State != Announced && u.orderID() == order {

@@ -1,8 +1,11 @@
-// Package hosts is a site's end of its hosts' agents: it enrols, renews and revokes them, takes their reports, scores them, and gives them orders.
+// Package hosts is the server side of the host agents. It enrols, renews and revokes hosts, receives their reports,
+// scores them, and sends them orders.
 //
-// What people decide (who belongs, isolations, updates, the baseline) lies in the document store. What hosts say lies on shelves, under the name that their key has
-// proved and under no other; of that only the fleet's figures climb. An order is not queued but follows, at each visit, from the difference between the two.
-// So any node can serve any host, and a host that was away for a month is told what holds now.
+// Decisions by users (membership, isolations, updates and the baseline) are kept in the document store. Reports from
+// hosts are kept in the observation store, only under the name that the host's key has authenticated. Of those, only
+// the site's aggregate statistics are replicated upward. Orders are not queued: at each check-in, they are derived from
+// the difference between the desired and the reported state. Any node can therefore serve any host, and a host that was
+// offline for a month gets only the orders that currently apply.
 //
-// All methods may be called from any goroutine.
+// All methods are safe for concurrent use.
 package hosts

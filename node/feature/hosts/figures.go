@@ -10,7 +10,7 @@ import (
 
 const (
 	statsKey         = "figures"
-	maxSilenceAlerts = 10 // at once; the last stands for the others
+	maxSilenceAlerts = 10 // per round; the last alert also counts the remaining hosts
 )
 
 // Tally counts the hosts of a site that are not revoked.
@@ -25,7 +25,7 @@ type Tally struct {
 	Score    int `json:"score" doc:"half the mean of all, half the mean of the worst tenth"`
 }
 
-// Figures are how one site's fleet is. They name no host, and climb.
+// Figures holds the statistics of one site's hosts. It names no host, and is replicated to the sites above.
 type Figures struct {
 	Site string `json:"site"`
 	Tally
@@ -33,7 +33,7 @@ type Figures struct {
 	Trend []Point   `json:"trend,omitempty"`
 }
 
-// Overview is the fleet of this site and those below.
+// Overview holds the host statistics of this site and of the sites below.
 type Overview struct {
 	Here   Figures       `json:"here"`
 	Below  []Figures     `json:"below,omitempty"`
@@ -41,7 +41,7 @@ type Overview struct {
 	Events bool          `json:"events" doc:"this node has an input of type agent, and takes processes, connections and logs"`
 }
 
-// Overview counts now.
+// Overview computes this site's current statistics, and adds the stored ones of the sites below.
 func (svc *Service) Overview() (o Overview, err error) {
 	if o.Here, _, err = svc.currentStats(); err != nil {
 		return o, err
@@ -87,7 +87,8 @@ func (svc *Service) currentStats() (current, stored Figures, err error) {
 	return current, stored, err
 }
 
-// setScores scores the fleet. An attacker chooses among the worst hosts, which a plain mean would hide.
+// setScores computes the site's score from those of its hosts. It gives extra weight to the worst tenth, because an
+// attacker picks the worst hosts, which a plain mean would hide.
 func (t *Tally) setScores(scores []int) {
 	slices.Sort(scores)
 	poor, _ := slices.BinarySearch(scores, minFairScore)
@@ -103,7 +104,7 @@ func mean(list []int) (sum int) {
 	return sum / len(list)
 }
 
-// leaderMonitor is the leader's look at the whole.
+// leaderMonitor runs on the leader. It stores the site's statistics and raises alerts for silent hosts.
 type leaderMonitor struct {
 	*Service
 	started time.Time
@@ -115,11 +116,12 @@ func (l *leaderMonitor) runOnce() error {
 	if err != nil {
 		return err
 	}
-	// After the site itself was down, hosts are given time to come back.
+	// After the site itself was down, hosts get time to reconnect.
 	if current.Silent > stored.Silent && time.Since(l.started) < silentAfter {
 		return nil
 	}
-	// In a large fleet something changes all the time, and figures cross slow lines.
+	// Limit the rate of writes, because with many hosts the statistics change constantly, and they are replicated over
+	// slow links.
 	if age := current.At.Sub(stored.At).Abs(); current.Tally != stored.Tally && age >= CheckInInterval(current.Hosts)-CheckInInterval(0) || current.Hosts > 0 && age > time.Hour {
 		if err := l.stats.Put(statsKey, current); err != nil {
 			return err
@@ -128,7 +130,7 @@ func (l *leaderMonitor) runOnce() error {
 	return l.alertSilentHosts()
 }
 
-// alertSilentHosts tells of hosts that have fallen silent, once for each silence and start of the node.
+// alertSilentHosts raises alerts for hosts that have stopped reporting, once per outage and per start of the node.
 func (l *leaderMonitor) alertSilentHosts() error {
 	members, err := l.members.All()
 	if err != nil {

@@ -13,9 +13,9 @@ import (
 
 const maxAllowedNetworks = 16
 
-// Isolation cuts a host off everything but its site's nodes.
+// Isolation disconnects a host from everything except its site's nodes and the networks in Allow.
 type Isolation struct {
-	Since  time.Time      `json:"since"` // the fleet sets it
+	Since  time.Time      `json:"since"` // set by the Service
 	Until  time.Time      `json:"until"`
 	Reason string         `json:"reason"`
 	Allow  []netip.Prefix `json:"allow,omitempty" doc:"networks that it may still speak with"`
@@ -24,7 +24,7 @@ type Isolation struct {
 func (i *Isolation) isActive() bool  { return i != nil && time.Now().Before(i.Until) }
 func (i *Isolation) orderID() string { return "isolation/" + i.Since.UTC().Format(time.RFC3339Nano) }
 
-// Isolate has a host isolated at its next visit, in place of any isolation before.
+// Isolate orders a host to be isolated at its next check-in. It replaces any earlier isolation.
 func (svc *Service) Isolate(ctx context.Context, host string, i Isolation) error {
 	return svc.isolate(ctx, host, i, func(m *Member, i *Isolation) {
 		if m.Hold != holdNone && m.Isolation.isActive() {
@@ -58,7 +58,7 @@ func (svc *Service) isolate(ctx context.Context, host string, i Isolation, set f
 	})
 }
 
-// Release lets a host back at its next visit.
+// Release ends a host's isolation at its next check-in.
 func (svc *Service) Release(ctx context.Context, host string) error {
 	return svc.updateMember(ctx, host, "let back", func(m *Member) error {
 		m.release()
@@ -73,7 +73,9 @@ func (m *Member) release() {
 	}
 }
 
-// responseHold is the part that linkage has in a host's isolation. Its orders take a lesser right than Isolate, so they neither replace nor end what that has decided.
+// responseHold records whether a response action has requested a host's isolation, either exclusively or in addition to
+// a user's call of Isolate. Response actions need a lesser right than Isolate, so they neither replace nor end an
+// isolation that Isolate ordered.
 type responseHold string
 
 const (
@@ -82,7 +84,7 @@ const (
 	holdShared    responseHold = "shared"
 )
 
-// Hold is Isolate for linkage.
+// Hold is like Isolate, but on behalf of a response action.
 func (svc *Service) Hold(ctx context.Context, host string, i Isolation) error {
 	return svc.isolate(ctx, host, i, func(m *Member, i *Isolation) {
 		if m.Hold != holdExclusive && m.Isolation.isActive() {
@@ -93,7 +95,7 @@ func (svc *Service) Hold(ctx context.Context, host string, i Isolation) error {
 	})
 }
 
-// ReleaseHold takes back what Hold has done, and no more.
+// ReleaseHold undoes Hold. An isolation ordered with Isolate stays in place.
 func (svc *Service) ReleaseHold(ctx context.Context, host string) error {
 	return svc.updateMember(ctx, host, "let go by linkage", func(m *Member) error {
 		if m.Hold == holdExclusive {
@@ -104,7 +106,8 @@ func (svc *Service) ReleaseHold(ctx context.Context, host string) error {
 	})
 }
 
-// IsHeld tells whether the host's kernel was isolated at its last visit, and not for somebody else alone.
+// IsHeld reports whether the host was isolated at its last check-in, unless that isolation was ordered with Isolate
+// only.
 func (svc *Service) IsHeld(host string) (bool, error) {
 	m, err := svc.findMember(host)
 	if err != nil {
@@ -115,13 +118,13 @@ func (svc *Service) IsHeld(host string) (bool, error) {
 
 // States of a host.
 const (
-	Waiting       = "waiting" // for its first report
+	Waiting       = "waiting" // enrolled, but no report yet
 	Online        = "online"
 	Silent        = "silent"
 	Isolating     = "isolating"
 	Isolated      = "isolated"
 	Releasing     = "releasing"
-	IsolationLost = "loose" // it should be isolated and is not: that has failed, or was ended at the host
+	IsolationLost = "loose" // should be isolated, but isolation failed or was ended on the host
 	Revoked       = "revoked"
 )
 

@@ -19,23 +19,23 @@ import (
 
 const (
 	maxPorts           = 64
-	maxGapPrograms     = 4     // of one gap
-	productsMax        = 500   // that one host passes on
-	firstEphemeralPort = 32768 // from here on a port is another after each start
+	maxGapPrograms     = 4
+	productsMax        = 500   // products that one host may add to a survey
+	firstEphemeralPort = 32768 // ports from here on change with each start
 )
 
-// verdict is what a host's findings come to.
+// verdict is the result of evaluating a host's findings.
 type verdict struct {
 	OS             string   `json:"os,omitempty"`
-	ClaimedAddress string   `json:"claims,omitempty"` // its first address, by its own word
+	ClaimedAddress string   `json:"claims,omitempty"` // the host's first address, as it reports it
 	Ports          []uint16 `json:"ports,omitempty"`
 	Gaps           []Gap    `json:"gaps,omitempty"`
-	Failed         []string `json:"failed,omitempty"`  // checks
+	Failed         []string `json:"failed,omitempty"`  // IDs of failed checks
 	NotRun         []string `json:"not_run,omitempty"` // checks that do not apply, or whose files cannot be read
 	Costs          Costs    `json:"costs"`
 }
 
-// Gap is an update that a host lacks.
+// Gap is an update that a host is missing.
 type Gap struct {
 	Update   string           `json:"update"`
 	Has      string           `json:"has,omitempty" doc:"the version on its disk"`
@@ -45,7 +45,7 @@ type Gap struct {
 }
 
 func parseSeverity(word string) (s vuln.Severity) {
-	_ = s.UnmarshalText([]byte(word)) // stays unrated
+	_ = s.UnmarshalText([]byte(word)) // an unknown value stays unrated
 	return s
 }
 
@@ -80,12 +80,12 @@ func (d *decisions) evaluate(found *protocol.Findings, allows []string) verdict 
 	return v
 }
 
-// updatesInOrder is the order in which they were announced, and are installed.
+// updatesInOrder returns the updates in the order of announcement, which is also the order of installation.
 func (d *decisions) updatesInOrder() []*Update {
 	return slices.SortedFunc(maps.Values(d.updates), func(a, b *Update) int { return cmp.Or(a.Announced.Compare(b.Announced), cmp.Compare(a.ID, b.ID)) })
 }
 
-// resultOf is the host's word on a check. One that it has not run counts as one that does not apply.
+// resultOf returns the host's result for a check. A check that the host has not run counts as not applicable.
 func resultOf(found *protocol.Findings, check string) baseline.Result {
 	for _, r := range found.Results {
 		if r.Check == check && slices.Contains([]string{baseline.Passed, baseline.Failed, baseline.Unreadable}, r.State) {
@@ -95,8 +95,8 @@ func resultOf(found *protocol.Findings, check string) baseline.Result {
 	return baseline.Result{Check: check, State: baseline.Absent}
 }
 
-// gapIn says what a host lacks of the update; nil when nothing. It cuts the host's words short: statuses are written together, and one that is too large
-// for the shelf would keep all the others off it.
+// gapIn returns the host's Gap for this update, or nil if the host does not need it. It truncates strings from the
+// host, because statuses are written in one batch, and one that is too large for the store would block all the others.
 func (u *Update) gapIn(found *protocol.Findings, allows []string) *Gap {
 	inv, gap := &found.Inventory, &Gap{Update: u.ID}
 	if u.System != "" && inv.System != u.System && !strings.HasPrefix(inv.System, u.System+" ") && !strings.HasPrefix(inv.System, u.System+".") {
@@ -136,8 +136,9 @@ func (u *Update) gapIn(found *protocol.Findings, allows []string) *Gap {
 	return gap
 }
 
-// buildSurvey words a host's findings for the site's list of vulnerabilities. It names an address only if the host has proved it, and its scope is the host's own:
-// no host can add to another's vulnerabilities, or mend them. Of the packages it has those that listening programs use.
+// buildSurvey converts a host's findings for the site's list of vulnerabilities. It includes an address only if it is
+// verified, and its scope is this host alone, so no host can add to another's vulnerabilities or mark them fixed. Of
+// the packages, it includes those that listening programs use.
 func (d *decisions) buildSurvey(name string, s *Status, found *protocol.Findings) vuln.Survey {
 	host := vuln.Host{Address: s.Address, Name: name, OS: s.OS}
 	out := vuln.Survey{Source: "agent", Scope: name, Covered: []vuln.Host{host}}
@@ -175,7 +176,7 @@ func (d *decisions) buildSurvey(name string, s *Status, found *protocol.Findings
 	return out
 }
 
-// buildSighting words a host for the site's list of machines.
+// buildSighting converts a host's inventory for the site's list of assets.
 func buildSighting(name string, at netip.Addr, inv *inventory.Inventory) asset.Sighting {
 	s := asset.Sighting{Addr: at, At: time.Now(), Source: asset.Agent, Mark: "agent:" + name, Names: []string{name}, OS: inv.OS}
 	for _, p := range inv.Programs {

@@ -14,7 +14,7 @@ import (
 	"fengsui/node/infra/paging"
 )
 
-// Row is a host in a list.
+// Row is the summary of a host in a list.
 type Row struct {
 	Name    string    `json:"name"`
 	Group   string    `json:"group,omitempty"`
@@ -50,7 +50,7 @@ func rowOf(m *Member, s *Status) Row {
 	return r
 }
 
-// Filter chooses hosts.
+// Filter selects hosts.
 type Filter struct {
 	Text   string `query:"q" maxLength:"100" doc:"part of the name, group, address or system"`
 	State  string `query:"state" enum:",waiting,online,silent,isolating,isolated,releasing,loose,revoked"`
@@ -60,7 +60,7 @@ type Filter struct {
 	Limit  int    `query:"limit" minimum:"0" maximum:"20000" doc:"0: 100"`
 }
 
-// Page is some of the hosts that a filter finds.
+// Page is one page of the hosts that match a filter.
 type Page struct {
 	Total int   `json:"total"`
 	Rows  []Row `json:"rows"`
@@ -89,7 +89,7 @@ func (svc *Service) Hosts(q Filter) (Page, error) {
 	return Page{total, page}, err
 }
 
-// Host is all that is known of one.
+// Host holds all details of one host.
 type Host struct {
 	Row
 	From           string                   `json:"from,omitempty" doc:"the address that the site sees"`
@@ -108,10 +108,11 @@ type Host struct {
 	Counted        int                      `json:"counted" doc:"changes ever: who accepts them sends this back"`
 }
 
-// SplitChanges returns the changes that nobody has accepted, and those that somebody has or that a package explains. Both are newest first.
+// SplitChanges separates the file changes that are still open from those that were accepted or are explained by a
+// package. Both lists are newest first.
 func (h *Host) SplitChanges() (open, accepted []integrity.Change) {
 	for _, c := range h.Changes {
-		if c.Package == "" && len(open) < h.Changed { // accepting always covers the oldest
+		if c.Package == "" && len(open) < h.Changed { // accepted changes are always the oldest
 			open = append(open, c)
 		} else {
 			accepted = append(accepted, c)
@@ -120,20 +121,20 @@ func (h *Host) SplitChanges() (open, accepted []integrity.Change) {
 	return open, accepted
 }
 
-// Missing is a gap beside its update.
+// Missing is a Gap together with the description of its update.
 type Missing struct {
 	Gap
 	Notice
 }
 
-// Checked is a check beside what it came to.
+// Checked is a baseline check together with its result on a host.
 type Checked struct {
 	baseline.Check
 	State string `json:"state" enum:"passed,failed,absent,unreadable"`
 	Found string `json:"found,omitempty"`
 }
 
-// Host shows one, by name or address.
+// Host returns the details of the host with the given name or address.
 func (svc *Service) Host(host string) (*Host, error) {
 	m, err := svc.findMember(host)
 	if err != nil {
@@ -169,7 +170,7 @@ func (svc *Service) Host(host string) (*Host, error) {
 	return h, nil
 }
 
-// Progress is an update, and how far the hosts are with it.
+// Progress is an update together with its roll-out counts.
 type Progress struct {
 	Update
 	Pending  int       `json:"pending" doc:"hosts that lack it and would take it"`
@@ -179,13 +180,13 @@ type Progress struct {
 	Failures []Failure `json:"failures,omitempty" doc:"the first 20"`
 }
 
-// Failure is what went wrong on one host.
+// Failure describes why an update failed on one host.
 type Failure struct {
 	Host  string `json:"host"`
 	Error string `json:"error"`
 }
 
-// Updates lists them, the newest first.
+// Updates lists the updates with their progress, newest first.
 func (svc *Service) Updates() ([]*Progress, error) {
 	d, err := svc.decisions()
 	if err != nil {
@@ -226,7 +227,7 @@ func (svc *Service) progressByUpdate(members map[string]*Member, updates map[str
 	return counted
 }
 
-// Baseline is the checks in force.
+// Baseline holds the current checks and their results over all hosts.
 type Baseline struct {
 	Own     OwnChecks        `json:"own"`
 	Checks  []baseline.Check `json:"checks"`
@@ -234,7 +235,7 @@ type Baseline struct {
 	Checked map[string]int   `json:"checked" doc:"hosts on which a check passed or failed, by check"`
 }
 
-// Baseline shows the checks, and how many hosts fail each.
+// Baseline returns the checks, and how many hosts fail each.
 func (svc *Service) Baseline() (*Baseline, error) {
 	d, err := svc.decisions()
 	if err != nil {

@@ -16,28 +16,28 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// The life of a host's key.
+// These ages mark the stages in the lifetime of a host's key.
 const (
 	keyRenewalAge = 60 * day
-	keyExpiryAge  = 90 * day  // from here on it is good for renewal only
-	maxKeyAge     = 455 * day // and a year later for nothing
+	keyExpiryAge  = 90 * day  // an older key is valid only for renewal
+	maxKeyAge     = 455 * day // a year later, the key is not accepted at all
 )
 
-// Member is a host that the site has taken in. Its ID is its name.
+// Member is an enrolled host. Its ID is its name.
 type Member struct {
 	docstore.Head
 	Group     string               `json:"group,omitempty"`
 	Enrolled  time.Time            `json:"enrolled"`
 	Key       gmcrypto.Fingerprint `json:"key"`
 	KeySince  time.Time            `json:"key_since"`
-	NextKey   gmcrypto.Fingerprint `json:"next_key,omitzero"` // takes the place of Key when it is first used
-	Revoked   string               `json:"revoked,omitempty"` // why
+	NextKey   gmcrypto.Fingerprint `json:"next_key,omitzero"` // replaces Key when it is first used
+	Revoked   string               `json:"revoked,omitempty"` // the reason for revocation; "": not revoked
 	Isolation *Isolation           `json:"isolation,omitempty"`
 	Hold      responseHold         `json:"hold,omitempty"`
-	Reviewed  int                  `json:"reviewed,omitempty"` // of Status.Changes
+	Reviewed  int                  `json:"reviewed,omitempty"` // how many of Status.Changes have been accepted
 }
 
-// Invitation lets hosts enrol. Its ID is the digest of its secret, which is kept nowhere.
+// Invitation allows hosts to enrol. Its ID is the digest of its secret, which is not stored.
 type Invitation struct {
 	docstore.Head
 	Group string    `json:"group,omitempty"`
@@ -48,7 +48,7 @@ type Invitation struct {
 
 func invitationID(secret string) string { return fmt.Sprintf("%.16x", gmcrypto.SM3([]byte(secret))) }
 
-// Invite makes a token for so many hosts.
+// Invite creates an enrolment token for the given number of hosts.
 func (svc *Service) Invite(ctx context.Context, group string, hosts int, valid time.Duration) (*Invitation, error) {
 	if hosts < 1 || hosts > hostsMax || valid <= 0 || valid > 30*day {
 		return nil, docstore.Invalidf("an invitation is for 1 to %d hosts and at most 30 days", hostsMax)
@@ -74,7 +74,7 @@ func (svc *Service) Invite(ctx context.Context, group string, hosts int, valid t
 
 func (in *Invitation) isUsedUp() bool { return in.Left <= 0 || time.Now().After(in.Until) }
 
-// Invitations lists those that can still be used.
+// Invitations lists the invitations that can still be used.
 func (svc *Service) Invitations() ([]*Invitation, error) {
 	all, err := svc.invitations.All()
 	list := slices.DeleteFunc(slices.AppendSeq([]*Invitation{}, maps.Values(all)), (*Invitation).isUsedUp)
@@ -82,7 +82,7 @@ func (svc *Service) Invitations() ([]*Invitation, error) {
 	return list, err
 }
 
-// RevokeInvitation takes an invitation back. Hosts that have used it stay.
+// RevokeInvitation deletes an invitation. Hosts that have used it stay enrolled.
 func (svc *Service) RevokeInvitation(ctx context.Context, id string) error {
 	return docstore.Retry(func() error {
 		in, err := svc.invitations.Get(id)
@@ -93,13 +93,13 @@ func (svc *Service) RevokeInvitation(ctx context.Context, id string) error {
 	})
 }
 
-// isSimpleName tells a text of letters, digits and, after the first, some signs.
+// isSimpleName reports whether s has 1 to 64 ASCII letters, digits or, after the first, characters from punctuation.
 func isSimpleName(s, punctuation string) bool {
 	const alphanumeric = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
 	return s != "" && len(s) <= 64 && strings.Contains(alphanumeric, s[:1]) && strings.Trim(s, alphanumeric+punctuation) == ""
 }
 
-// enrol takes a host in. Asked again with the same key, it has nothing to do.
+// enrol adds a host to the site. It is idempotent for the same key.
 func (svc *Service) enrol(ctx context.Context, hello protocol.Hello, key gmcrypto.Fingerprint) error {
 	if _, err := netip.ParseAddr(hello.Host); err == nil || !isSimpleName(hello.Host, ".-_") || hello.Host != strings.ToLower(hello.Host) {
 		return refusal("a host's name is up to 64 small letters, digits, dots, dashes and underscores, and no address: choose one with --name")
@@ -127,7 +127,7 @@ func (svc *Service) enrol(ctx context.Context, hello protocol.Hello, key gmcrypt
 	})
 }
 
-// authenticate returns the member whose key that is.
+// authenticate returns the named member if key belongs to it. The first use of NextKey makes that the current key.
 func (svc *Service) authenticate(ctx context.Context, host string, key gmcrypto.Fingerprint) (*Member, error) {
 	m, err := svc.members.Get(host)
 	switch {
@@ -147,7 +147,7 @@ func (svc *Service) authenticate(ctx context.Context, host string, key gmcrypto.
 	return &renewed, svc.cfg.Docs.Commit(ctx, "host "+host, "renew its key", svc.members.Put(&renewed))
 }
 
-// findMember takes a name, or the address that exactly one host has and comes from.
+// findMember finds a host by name, or by address if exactly one host both has that address and connects from it.
 func (svc *Service) findMember(host string) (*Member, error) {
 	addr, parseErr := netip.ParseAddr(host)
 	if parseErr != nil {
@@ -169,7 +169,7 @@ func (svc *Service) findMember(host string) (*Member, error) {
 	return matches[0], nil
 }
 
-// updateMember edits a copy of a member and commits it.
+// updateMember applies edit to a copy of a member and commits it.
 func (svc *Service) updateMember(ctx context.Context, host, auditText string, edit func(*Member) error) error {
 	return docstore.Retry(func() error {
 		old, err := svc.findMember(host)
@@ -184,7 +184,7 @@ func (svc *Service) updateMember(ctx context.Context, host, auditText string, ed
 	})
 }
 
-// Revoke shuts a host out. What it has reported stays, and so does its name.
+// Revoke denies a host further access. Its reports are kept, and its name stays reserved.
 func (svc *Service) Revoke(ctx context.Context, host, reason string) error {
 	if strings.TrimSpace(reason) == "" {
 		return docstore.Invalidf("say why the host is revoked")
@@ -195,7 +195,7 @@ func (svc *Service) Revoke(ctx context.Context, host, reason string) error {
 	})
 }
 
-// Remove forgets a revoked host, and frees its name.
+// Remove deletes a revoked host, and frees its name.
 func (svc *Service) Remove(ctx context.Context, host string) error {
 	m, err := svc.members.Get(host)
 	if err != nil {
@@ -214,7 +214,8 @@ func (svc *Service) Remove(ctx context.Context, host string) error {
 	return errors.Join(svc.statuses.Delete(host), svc.findings.Delete(host), svc.changes.Delete(host))
 }
 
-// AcceptChanges says that somebody has looked at the first so many changes of a host's files: they no longer weigh on its score.
+// AcceptChanges marks the given number of a host's oldest file changes as reviewed, so that they no longer lower its
+// score.
 func (svc *Service) AcceptChanges(ctx context.Context, host string, changes int) error {
 	return svc.updateMember(ctx, host, "accept changes of files", func(m *Member) error {
 		m.Reviewed = max(m.Reviewed, min(changes, svc.statusOf(m).Changes))

@@ -10,13 +10,13 @@ import (
 
 const (
 	trendDays      = 90
-	maxPointsToday = 24 // points of today
+	maxPointsToday = 24 // trend points kept for the current day
 	minFairScore   = 60
 	minSoundScore  = 85
 	silenceCost    = 20
 )
 
-// Costs are the points that a host loses of 100, by cause.
+// Costs are the points deducted from a host's score of 100, by cause.
 type Costs struct {
 	Updates  int `json:"updates" doc:"at most 60"`
 	Baseline int `json:"baseline" doc:"at most 45"`
@@ -26,7 +26,7 @@ type Costs struct {
 
 func (c Costs) score() int { return max(0, 100-c.Updates-c.Baseline-c.Files-c.Silence) }
 
-// costs bounds each cause, so that many small things of one kind do not hide the others.
+// costs caps each cause, so that many small problems of one kind do not hide the others.
 func (s *Status) costs(m *Member) Costs {
 	return Costs{Updates: min(s.Costs.Updates, 60), Baseline: min(s.Costs.Baseline, 45), Files: min(5*s.unreviewed(m), 15)}
 }
@@ -37,16 +37,18 @@ func severityWeight(word string) int {
 	return [...]int{vuln.Low: 1, vuln.Medium: 2, vuln.High: 7, vuln.Critical: 15}[parseSeverity(word)]
 }
 
-// exposure multiplies the weight of an update: the old code lies on disk, runs, or listens.
+// exposure returns the multiplier for an update's weight: 1 if the old code is on disk, 2 if it is running, and 3 if it
+// is listening.
 func (g *Gap) exposure() int { return 1 + min(len(g.Programs), 1) + min(len(g.Ports), 1) }
 
-// Point is a score, and since when it holds.
+// Point is a score and the time from which it applies.
 type Point struct {
 	At    time.Time `json:"at"`
 	Score int       `json:"score"`
 }
 
-// extendTrend returns the trend with a score, if that is news. Of each past day it keeps the last point, and of those before the window the one that leads into it.
+// extendTrend appends score to the trend if it has changed. It keeps the last point of each past day within the window,
+// and the last point before the window.
 func extendTrend(trend []Point, now time.Time, score int) []Point {
 	if n := len(trend); n > 0 && trend[n-1].Score == score {
 		return trend

@@ -9,29 +9,31 @@ import (
 )
 
 const (
-	protectedSlots = maxCheckIns / 3 // the oldest visits, which are never ended early: a host on a slow link must get through
-	slowThreshold  = 2 * time.Second // of waiting for a host, in all of one visit
-	slowPenalty    = time.Minute     // after its visit was ended early, a host gets only seats that nobody waits for
+	protectedSlots = maxCheckIns / 3 // the oldest check-ins are never preempted, so that a host on a slow link can finish
+	slowThreshold  = 2 * time.Second // total time spent waiting for a host in one check-in
+	slowPenalty    = time.Minute     // after being preempted, a host gets a slot only if one is free
 )
 
-// slotPool bounds the visits at once. When all are taken, a slow host gives its seat to one that waits.
+// slotPool limits the number of concurrent check-ins. When all slots are in use, a slow host is preempted in favour of
+// a waiting one.
 type slotPool struct {
 	semaphore chan struct{}
-	preempted atomic.Uint64 // visits that were ended early
+	preempted atomic.Uint64 // number of preempted check-ins
 
 	mu     sync.Mutex
-	active []*slotConn // the oldest first
+	active []*slotConn // oldest first
 }
 
-// slotConn is the connection of a visit. It measures the time spent waiting for the host, which leaves out the node's own work.
+// slotConn is the connection of a check-in that holds a slot. It measures the time spent waiting for the host, which
+// excludes the node's own work.
 type slotConn struct {
 	net.Conn
 	limiter *hostLimiter
-	slow    bool // it was when it came
+	slow    bool // the host was marked slow when it connected
 
 	mu           sync.Mutex
 	waited       time.Duration
-	waitingSince time.Time // since when a read or write is under way; zero: none is
+	waitingSince time.Time // start of the read or write in progress; zero if there is none
 	preempted    bool
 }
 
@@ -56,7 +58,8 @@ func (s *slotConn) trackWait() (done func()) {
 	}
 }
 
-// preemptIfSlow breaks off the visit if it waits for its host now, and has done so for too long.
+// preemptIfSlow aborts the check-in if it is currently waiting for its host and has waited too long. It reports whether
+// it did so.
 func (s *slotConn) preemptIfSlow() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -65,11 +68,11 @@ func (s *slotConn) preemptIfSlow() bool {
 	}
 	s.preempted = true
 	s.limiter.slowUntil.Store(time.Now().Add(slowPenalty).UnixNano())
-	_ = s.SetDeadline(time.Unix(1, 0)) // a connection that takes none is closed already
+	_ = s.SetDeadline(time.Unix(1, 0)) // fails only if the connection is already closed
 	return true
 }
 
-// run makes a visit in a seat, over the connection that it is given.
+// run acquires a slot and calls checkIn with the wrapped connection.
 func (p *slotPool) run(conn net.Conn, v *hostLimiter, checkIn func(net.Conn) error) error {
 	s := &slotConn{Conn: conn, limiter: v, slow: time.Now().UnixNano() < v.slowUntil.Load()}
 	if !p.acquire(s.slow) {
@@ -97,7 +100,7 @@ func (p *slotPool) acquire(slow bool) bool {
 		}
 	}
 	p.preemptOneSlow()
-	defer time.AfterFunc(slowThreshold, p.preemptOneSlow).Stop() // by then, those who had only just come have had their time
+	defer time.AfterFunc(slowThreshold, p.preemptOneSlow).Stop() // try again once recent check-ins could have become slow
 	select {
 	case p.semaphore <- struct{}{}:
 		return true

@@ -16,35 +16,35 @@ import (
 )
 
 const (
-	maxCheckIns    = 48 // visits at once: fewer than the link keeps guests, so that hosts push out no node that enrols
+	maxCheckIns    = 48 // concurrent; below the link's limit on non-node peers, so that hosts cannot displace an enrolling node
 	downloadsMax   = 8
 	checkInTimeout = time.Minute
-	checkInBurst   = 60 // of one host; beyond them it gets one a second
+	checkInBurst   = 60 // per host; after that, one check-in per second
 )
 
-// refusal is an error that the host is told.
+// refusal is an error whose text is sent to the host.
 type refusal string
 
 func (r refusal) Error() string { return string(r) }
 
 const errBusy = refusal("the node is busy")
 
-// Client is who has opened a stream, as far as the link has proved it.
+// Client is the peer that opened a stream, as far as the link has verified it.
 type Client struct {
 	Key               gmcrypto.Fingerprint
 	From              netip.Addr
-	MarkAuthenticated func() // tells the link that it is no stranger
+	MarkAuthenticated func() // informs the link that the client is authenticated
 }
 
-// hostLimiter keeps one host from taking more than its share.
+// hostLimiter limits the rate and concurrency of one host's check-ins.
 type hostLimiter struct {
 	active    chan struct{}
-	paidUntil time.Time // each visit moves it on by a second
+	paidUntil time.Time // leaky bucket: each check-in advances it by one second
 
 	slowUntil atomic.Int64 // Unix nanoseconds; see slowPenalty
 }
 
-// Serve is one visit.
+// Serve handles one check-in of a host.
 func (svc *Service) Serve(ctx context.Context, conn net.Conn, g Client) error {
 	ctx, cancel := context.WithTimeout(ctx, checkInTimeout)
 	defer cancel()
@@ -96,7 +96,7 @@ func (svc *Service) serve(ctx context.Context, conn net.Conn, g Client) error {
 	})
 }
 
-// withSlot does something in one of few places, for which it waits a moment.
+// withSlot calls do while holding a slot of the semaphore. It returns errBusy if none becomes free within a second.
 func withSlot(semaphore chan struct{}, do func() error) error {
 	select {
 	case semaphore <- struct{}{}:
@@ -122,7 +122,8 @@ func (svc *Service) admit(host string) (v *hostLimiter, ok bool) {
 	return v, ok
 }
 
-// CheckInInterval is the time between two visits of a host. It grows with the root of their number: 2 s for 5 hosts, 8 s for 100, a minute for 5 000.
+// CheckInInterval returns the time between two check-ins of a host. It grows with the square root of the number of
+// hosts: 2 s for 5 hosts, 8 s for 100, and a minute for 5000.
 func CheckInInterval(hosts int) time.Duration {
 	return max(2*time.Second, time.Duration(math.Sqrt(float64(hosts)/5000)*float64(time.Minute)))
 }
@@ -171,7 +172,8 @@ func (svc *Service) exchange(ctx context.Context, conn net.Conn, m *Member, from
 	return svc.receiveEvents(ctx, conn, m.ID)
 }
 
-// setNextKey notes a host's next key. What fails is tried at the next visit; a host that keeps changing its mind does not keep the ledger busy.
+// setNextKey stores a host's next key, and reports whether it is stored. A failure is retried at the next check-in. A
+// pending key is replaced at most once an hour, so that a host cannot flood the ledger.
 func (svc *Service) setNextKey(ctx context.Context, m Member, next gmcrypto.Fingerprint) bool {
 	if m.NextKey == next || m.NextKey != (gmcrypto.Fingerprint{}) && time.Since(m.Changed) < time.Hour {
 		return m.NextKey == next
@@ -198,7 +200,7 @@ func (svc *Service) receiveEvents(ctx context.Context, conn net.Conn, host strin
 	}
 }
 
-// sendFile gives a host the file of the order that it has now, and no other blob.
+// sendFile sends a host the file of its current order. No other blob can be fetched.
 func (svc *Service) sendFile(ctx context.Context, conn net.Conn, m *Member, hello protocol.Hello) error {
 	d, err := svc.decisions()
 	if err != nil {

@@ -23,34 +23,34 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// Authority is how the site proves itself.
+// Authority provides the site's signing key and certificates.
 type Authority interface {
 	SiteKey() *gmcrypto.PrivateKey
 	SiteChain() []*identity.Certificate
 	Root() *identity.Certificate
 }
 
-// Config joins a fleet to its node.
+// Config configures a Service.
 type Config struct {
 	Site         identity.Site
 	Docs         *docstore.Store
 	Observations *lwwstore.Store
 	Blobs        *blob.Store
 	Authority    Authority
-	Nodes        func() []string // where hosts reach the site
+	Nodes        func() []string // addresses at which hosts reach the site
 	IsLeader     func() bool
 	Raise        func(*alert.Alert)
 	Logger       *slog.Logger
 
-	// Those who are told what hosts report. Each may be nil.
+	// These callbacks receive the data that hosts report. Each may be nil.
 	Events        func(ctx context.Context, host string, batches []byte) error
-	AcceptsEvents func() bool // whether Events takes any now; nil: always
+	AcceptsEvents func() bool // reports whether Events currently accepts data; nil: always
 	Survey        vuln.Intake
 	Sighted       func(...asset.Sighting) error
 	Sample        func(host string, s *protocol.Sample)
 }
 
-// Detector names the fleet in alerts.
+// Detector is the detector name in this package's alerts.
 const Detector = "host"
 
 const (
@@ -58,11 +58,11 @@ const (
 	day      = 24 * time.Hour
 
 	silentAfter       = 15 * time.Minute
-	idleWriteInterval = 5 * time.Minute // a visit without news is written so rarely
-	batchDelay        = time.Second     // news of many hosts share one flush of the disk
+	idleWriteInterval = 5 * time.Minute // a check-in without changes is stored only this often
+	batchDelay        = time.Second     // lets the changes of many hosts share one disk sync
 )
 
-// Service is the hosts of one site, as one node serves them.
+// Service serves the hosts of a site on one node.
 type Service struct {
 	cfg Config
 
@@ -78,18 +78,18 @@ type Service struct {
 	slots             slotPool
 	downloads         chan struct{}
 	wakeup            chan struct{}
-	enrolMu           sync.Mutex // or hosts with one token would keep overtaking each other
+	enrolMu           sync.Mutex // avoids repeated write conflicts between hosts that share a token
 	checkIns, refused atomic.Uint64
 
 	mu           sync.Mutex
-	status       map[string]*Status // never changed, only replaced
+	status       map[string]*Status // values are immutable, and are replaced on change
 	unsaved      map[string]*Status
 	limiters     map[string]*hostLimiter
 	compiled     []baseline.Check
-	compiledText string // the text that those come from
+	compiledText string // the source text of compiled
 }
 
-// Open reads what is known of the hosts.
+// Open returns a Service, and loads the stored statuses of the hosts.
 func Open(cfg Config) (*Service, error) {
 	f := &Service{
 		cfg:         cfg,
@@ -118,13 +118,13 @@ func Open(cfg Config) (*Service, error) {
 	})
 }
 
-// CheckIns counts those that this node has served.
+// CheckIns returns the number of check-ins that this node has served.
 func (svc *Service) CheckIns() uint64 { return svc.checkIns.Load() }
 
-// Refused counts those that it has turned away or could not read.
+// Refused returns the number of check-ins that were refused or malformed.
 func (svc *Service) Refused() uint64 { return svc.refused.Load() }
 
-// Preempted counts those that it has ended early, because they were slow and another host waited.
+// Preempted returns the number of check-ins that were aborted because they were slow while another host was waiting.
 func (svc *Service) Preempted() uint64 { return svc.slots.preempted.Load() }
 
 func (svc *Service) wake() {
@@ -134,23 +134,24 @@ func (svc *Service) wake() {
 	}
 }
 
-// statusOf is the last that was heard of a host; empty before its first visit.
+// statusOf returns the latest status of a host. It is empty before the host's first check-in.
 func (svc *Service) statusOf(m *Member) *Status {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
-	if s := svc.status[m.ID]; s != nil && s.Enrolled.Equal(m.Enrolled) { // else it is of an earlier host of that name
+	if s := svc.status[m.ID]; s != nil && s.Enrolled.Equal(m.Enrolled) { // otherwise it belongs to an earlier host of that name
 		return s
 	}
 	return &Status{Enrolled: m.Enrolled}
 }
 
-// Run writes down what hosts have said and, on the leader, moves updates on, misses silent hosts and keeps the figures. It sleeps while there is no host.
+// Run stores the statuses of hosts until ctx ends. On the leader, it also advances update roll-outs, raises alerts for
+// silent hosts and updates the statistics. It is idle while there are no hosts.
 func (svc *Service) Run(ctx context.Context) error {
 	monitor := leaderMonitor{Service: svc, started: time.Now()}
 	for {
 		changed := svc.members.Watch()
 		var later <-chan time.Time
-		if all, _ := svc.members.All(); len(all) > 0 { // a ledger that cannot be read changes when it is back
+		if all, _ := svc.members.All(); len(all) > 0 { // an unreadable ledger signals a change when it recovers
 			later = time.After(time.Minute)
 		}
 		select {
@@ -190,16 +191,16 @@ func (svc *Service) save() error {
 	return nil
 }
 
-// raise tells of one host. Alerts fold by rule, host and subject.
+// raise raises an alert about one host. Alerts are aggregated by rule, host and subject.
 func (svc *Service) raise(host string, s *Status, rule, subject string, severity int, text, chinese string) {
-	at, _ := netip.ParseAddr(s.Address) // a host behind a translator has none
+	at, _ := netip.ParseAddr(s.Address) // a host behind NAT has no verified address
 	svc.cfg.Raise(&alert.Alert{
 		Detector: Detector, Rule: rule, Indicator: subject, Class: "Host security", Severity: severity, Entity: "host:" + host, Dst: netip.AddrPortFrom(at, 0),
 		Msg: host + ": " + text, Metadata: map[string][]string{"title_zh": {host + "：" + chinese}},
 	})
 }
 
-// acceptsEvents tells whether hosts are to send their processes, connections and logs.
+// acceptsEvents reports whether hosts should send their processes, connections and logs.
 func (svc *Service) acceptsEvents() bool {
 	return svc.cfg.Events != nil && (svc.cfg.AcceptsEvents == nil || svc.cfg.AcceptsEvents())
 }

@@ -15,26 +15,26 @@ import (
 )
 
 const (
-	maxStoredChanges       = 300             // of one host
-	isolationAnswerTimeout = 3 * time.Minute // of an order to isolate
+	maxStoredChanges       = 300 // per host
+	isolationAnswerTimeout = 3 * time.Minute
 )
 
-// Status is what the site knows of a host in short. Its times are the site's own.
+// Status is the summary of a host's state. Its times are by the site's clock.
 type Status struct {
 	Enrolled  time.Time          `json:"enrolled"`
 	Seen      time.Time          `json:"seen"`
 	Written   time.Time          `json:"written"`
 	From      string             `json:"from"`
-	Address   string             `json:"address,omitempty"` // From, if the host has that address itself
+	Address   string             `json:"address,omitempty"` // equals From if the host reports that address as its own
 	Condition protocol.Condition `json:"condition"`
 	Outcomes  []protocol.Outcome `json:"outcomes,omitempty"`
-	Ordered   time.Time          `json:"ordered,omitzero"`  // since when it is given orders to isolate itself, and does not answer
-	Changes   int                `json:"changes,omitempty"` // of files, ever, that no package explains
+	Ordered   time.Time          `json:"ordered,omitzero"`  // since when an isolation order has gone unanswered
+	Changes   int                `json:"changes,omitempty"` // total file changes that no package explains
 	Trend     []Point            `json:"trend,omitempty"`
 
-	Findings          string `json:"findings,omitempty"` // their digest
-	EvaluatedRevision string `json:"judged,omitempty"`   // the stamp of the decisions that they were held against
-	Surveyed          string `json:"surveyed,omitempty"` // the digest of what others were last told
+	Findings          string `json:"findings,omitempty"` // digest of the findings
+	EvaluatedRevision string `json:"judged,omitempty"`   // revision of the decisions that the findings were evaluated against
+	Surveyed          string `json:"surveyed,omitempty"` // digest of the data last passed to Config.Survey and Config.Sighted
 	verdict
 }
 
@@ -58,7 +58,7 @@ func (s *Status) gap(update string) *Gap {
 	return nil
 }
 
-// processReport files a report, and returns the host's new status.
+// processReport applies a host's report, and returns the host's new status.
 func (svc *Service) processReport(ctx context.Context, d *decisions, m *Member, r *protocol.Report, from netip.Addr) (*Status, error) {
 	old, now := svc.statusOf(m), time.Now()
 	s := new(*old)
@@ -84,7 +84,7 @@ func (svc *Service) processReport(ctx context.Context, d *decisions, m *Member, 
 	if s.Ordered = (time.Time{}); m.Isolation.isActive() && s.outcome(m.Isolation.orderID()) == nil {
 		s.Ordered = cmp.Or(old.Ordered, now)
 	}
-	// The leader, which may be another node, waits for every word of a host that goes first.
+	// Every check-in of a trial host is stored, because the leader, which may be another node, is waiting for it.
 	needsSave := !reflect.DeepEqual(s, old) || now.Sub(s.Written) >= idleWriteInterval || d.isTrialHost(m.ID)
 	s.Seen = now
 	svc.raiseAlerts(d, m, old, s)
@@ -97,7 +97,7 @@ func (svc *Service) processReport(ctx context.Context, d *decisions, m *Member, 
 	return s, nil
 }
 
-// raiseAlerts tells of what has become worse between two visits.
+// raiseAlerts raises alerts for conditions that have worsened since the previous check-in.
 func (svc *Service) raiseAlerts(d *decisions, m *Member, old, s *Status) {
 	if stateOf(m, s) == IsolationLost && stateOf(m, old) != IsolationLost {
 		svc.raise(m.ID, s, "isolation-lost", "", 1, "should be isolated and is not: "+cmp.Or(s.outcome(m.Isolation.orderID()).Error, "the isolation was ended at the host"), "应被隔离，但隔离未生效或已在本机解除")
@@ -114,7 +114,7 @@ func (svc *Service) raiseAlerts(d *decisions, m *Member, old, s *Status) {
 	}
 }
 
-// processFindings judges the findings that have come, or those on the shelf anew.
+// processFindings evaluates the findings in the report or, if it has none, re-evaluates the stored ones.
 func (svc *Service) processFindings(ctx context.Context, d *decisions, m *Member, s *Status, r *protocol.Report, from netip.Addr) (err error) {
 	found := r.Findings
 	if found != nil {
@@ -123,7 +123,7 @@ func (svc *Service) processFindings(ctx context.Context, d *decisions, m *Member
 		found, _, err = svc.findings.Get(svc.cfg.Site, m.ID)
 	}
 	if err != nil || found == nil {
-		s.Findings = "" // the host brings them next time
+		s.Findings = "" // the host will resend them at its next check-in
 		return err
 	}
 	if s.Address = ""; slices.Contains(found.Inventory.Addresses, s.From) {
@@ -142,7 +142,7 @@ func (svc *Service) processFindings(ctx context.Context, d *decisions, m *Member
 	if err == nil && svc.cfg.Sighted != nil && s.Address != "" {
 		err = svc.cfg.Sighted(buildSighting(m.ID, from, &found.Inventory))
 	}
-	if err != nil { // the host must get its orders all the same
+	if err != nil { // the host must still get its orders
 		svc.cfg.Logger.Warn("a host's findings were not passed on, which is tried again when they change", "host", m.ID, "error", err)
 	} else {
 		s.Surveyed = digest
@@ -163,14 +163,14 @@ func (svc *Service) processChanges(m *Member, s *Status, r *protocol.Report, now
 		if c.At = c.At.UTC(); c.At.After(now.Add(day)) || c.At.Before(m.Enrolled.Add(-day)) {
 			c.At = now.UTC()
 		}
-		if slices.Contains(stored, c) { // the host has not heard that it was taken
+		if slices.Contains(stored, c) { // resent because the host missed the acknowledgement
 			continue
 		}
 		if stored = append(stored, c); c.Package == "" {
 			unexplained = append(unexplained, c)
 		}
 	}
-	for len(stored) > maxStoredChanges { // a large upgrade must not wash out what nobody has explained
+	for len(stored) > maxStoredChanges { // drop explained changes first, so that a large upgrade cannot displace unexplained ones
 		i := max(0, slices.IndexFunc(stored, func(c integrity.Change) bool { return c.Package != "" }))
 		stored = slices.Delete(stored, i, i+1)
 	}

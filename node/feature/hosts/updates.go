@@ -22,18 +22,18 @@ import (
 
 // States of an update.
 const (
-	Announced = "announced" // hosts are held against it, and none is sent it
-	Trial     = "trial"     // it goes to the first hosts
-	General   = "general"   // and then to all
+	Announced = "announced" // hosts are evaluated against it, but it is not sent
+	Trial     = "trial"     // sent to the trial hosts (Update.First)
+	General   = "general"   // sent to all hosts
 	Halted    = "halted"
 )
 
 const (
 	trialHostCount    = 2
-	minFailuresToHalt = 3 // and a tenth of all answers halt a general update: one host that lies cannot
+	minFailuresToHalt = 3 // halting also needs a tenth of all results, so one lying host cannot do it
 )
 
-// Notice is what people say of an update.
+// Notice is the description of an update that a user enters.
 type Notice struct {
 	Kind     string   `json:"kind" enum:"patch,library"`
 	Name     string   `json:"name" maxLength:"64" doc:"of the package, or of the library's file"`
@@ -45,7 +45,7 @@ type Notice struct {
 	Note     string   `json:"note,omitempty" maxLength:"500"`
 }
 
-// Update is a patch or a library that the site has announced.
+// Update is a patch or a signature library that the site has announced.
 type Update struct {
 	docstore.Head
 	Notice
@@ -76,7 +76,7 @@ func (d *decisions) isTrialHost(host string) bool {
 	return false
 }
 
-// updateState is where one host is with one update.
+// updateState is the state of one update on one host.
 type updateState int
 
 const (
@@ -87,7 +87,8 @@ const (
 	failed
 )
 
-// stateOn believes the inventory before the outcome: a host that says "done" and has the old version has failed.
+// stateOn returns the update's state on a host. It trusts the inventory over the reported outcome: a host that reports
+// success but still has the old version has failed.
 func (u *Update) stateOn(s *Status) updateState {
 	gap, outcome := s.gap(u.ID), s.outcome(u.orderID())
 	switch lacks := gap != nil && !gap.Restart; {
@@ -107,7 +108,8 @@ func (u *Update) failure(s *Status) string {
 	return cmp.Or(s.outcome(u.orderID()).Error, "it has answered that all went well, and does not have the new version")
 }
 
-// Announce makes an update known. file may be nil: hosts are then only held against it. A library takes the place of its older versions.
+// Announce registers an update. If file is nil, hosts are only evaluated against it. A library replaces its older
+// versions.
 func (svc *Service) Announce(ctx context.Context, n Notice, file io.Reader) (*Update, error) {
 	switch {
 	case n.Kind != protocol.DoPatch && n.Kind != protocol.DoLibrary || parseSeverity(n.Severity) < vuln.Low:
@@ -148,7 +150,8 @@ func (svc *Service) Announce(ctx context.Context, n Notice, file io.Reader) (*Up
 	return u, svc.cfg.Docs.Commit(ctx, u.auditObject(), "announce as "+u.ID, append(changes, svc.updates.Put(u))...)
 }
 
-// Push sends an update to two hosts first, and to all once those have been well with it for the time of soak. Hosts that are not named it chooses.
+// Push starts a canary roll-out. It sends an update to the trial hosts first, and to all hosts once those have stayed
+// healthy for the soak time. If first names fewer than two trial hosts, Push chooses the rest.
 func (svc *Service) Push(ctx context.Context, id string, first []string, soak time.Duration) error {
 	old, err := svc.updates.Get(id)
 	if err != nil {
@@ -182,7 +185,8 @@ func (svc *Service) Push(ctx context.Context, id string, first []string, soak ti
 	return svc.cfg.Docs.Commit(ctx, u.auditObject(), "push "+u.File.String(), svc.updates.Put(&u))
 }
 
-// canBeTrialHost looks at the findings themselves: the host may not have come since the update was announced.
+// canBeTrialHost reports whether a host is online, allows the update and needs it. It checks the stored findings rather
+// than the status, because the host may not have checked in since the announcement.
 func (svc *Service) canBeTrialHost(u *Update, m *Member) bool {
 	s := svc.statusOf(m)
 	if m.Revoked != "" || s.isSilent() || !slices.Contains(s.Condition.Allows, u.Kind) {
@@ -196,7 +200,7 @@ func (svc *Service) canBeTrialHost(u *Update, m *Member) bool {
 	return gap != nil && !gap.Restart
 }
 
-// Halt sends an update to no further host. Push begins anew.
+// Halt stops sending an update to hosts. Push restarts the roll-out.
 func (svc *Service) Halt(ctx context.Context, id string) error {
 	return docstore.Retry(func() error {
 		u, err := svc.updates.Get(id)
@@ -207,7 +211,7 @@ func (svc *Service) Halt(ctx context.Context, id string) error {
 	})
 }
 
-// Withdraw takes an announcement back. Hosts keep what they have installed.
+// Withdraw removes an announced update. Hosts that have installed it keep it.
 func (svc *Service) Withdraw(ctx context.Context, id string) error {
 	u, err := svc.updates.Get(id)
 	if err != nil {
@@ -221,7 +225,7 @@ func (svc *Service) setUpdateState(ctx context.Context, u Update, state, reason 
 	return svc.cfg.Docs.Commit(ctx, u.auditObject(), "make "+state, svc.updates.Put(&u))
 }
 
-// advanceRollouts opens updates whose trial has gone well, and halts those that do harm.
+// advanceRollouts releases updates whose trial has passed to all hosts, and halts updates that are failing.
 func (svc *Service) advanceRollouts(ctx context.Context) error {
 	updates, err := svc.updates.All()
 	if len(updates) == 0 {
@@ -251,7 +255,8 @@ func (svc *Service) advanceRollouts(ctx context.Context) error {
 	return err
 }
 
-// checkTrial says whether all first hosts have the update and, the time of soak later, still report and serve what they served.
+// checkTrial reports whether all trial hosts have installed the update and, after the soak time, still check in and
+// serve the same ports. It returns a failure if the trial has failed.
 func (svc *Service) checkTrial(u *Update, members map[string]*Member) (passed bool, failure *Failure) {
 	passed = true
 	for host, ports := range u.First {
