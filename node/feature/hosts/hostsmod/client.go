@@ -9,14 +9,14 @@ import (
 	"fengsui/node/feature/hosts"
 )
 
-func tellFleet(ctx context.Context, c *api.Client, method, path string, body any) error {
+func callNoResult(ctx context.Context, c *api.Client, method, path string, body any) error {
 	_, err := api.Call[struct{}](ctx, c, method, path, nil, body)
 	return err
 }
 
-// Fleet returns the figures of this site's hosts and of those below.
-func Fleet(ctx context.Context, c *api.Client) (hosts.Overview, error) {
-	return api.Get[hosts.Overview](ctx, c, routeFleet, nil)
+// HostOverview returns the figures of this site's hosts and of those below.
+func HostOverview(ctx context.Context, c *api.Client) (hosts.Overview, error) {
+	return api.Get[hosts.Overview](ctx, c, routeHostOverview, nil)
 }
 
 // Hosts lists hosts, the worst first.
@@ -31,12 +31,12 @@ func Host(ctx context.Context, c *api.Client, host string) (hosts.Host, error) {
 
 // IsolateHost cuts a host off its network.
 func IsolateHost(ctx context.Context, c *api.Client, host string, r HostIsolate) error {
-	return tellFleet(ctx, c, http.MethodPost, api.Fill(routeHost, host)+"/isolation", r)
+	return callNoResult(ctx, c, http.MethodPost, api.Fill(routeHost, host)+"/isolation", r)
 }
 
 // ReleaseHost lets it back.
 func ReleaseHost(ctx context.Context, c *api.Client, host string) error {
-	return tellFleet(ctx, c, http.MethodDelete, api.Fill(routeHost, host)+"/isolation", nil)
+	return callNoResult(ctx, c, http.MethodDelete, api.Fill(routeHost, host)+"/isolation", nil)
 }
 
 // AcceptHostChanges accepts all changes of a host's files that are known now.
@@ -45,17 +45,17 @@ func AcceptHostChanges(ctx context.Context, c *api.Client, host string) error {
 	if err != nil {
 		return err
 	}
-	return tellFleet(ctx, c, http.MethodPost, api.Fill(routeHost, host)+"/accept", HostAccept{h.Counted})
+	return callNoResult(ctx, c, http.MethodPost, api.Fill(routeHost, host)+"/accept", HostAccept{h.Counted})
 }
 
 // RevokeHost shuts a host out.
 func RevokeHost(ctx context.Context, c *api.Client, host, reason string) error {
-	return tellFleet(ctx, c, http.MethodPost, api.Fill(routeHost, host)+"/revoke", HostRevoke{reason})
+	return callNoResult(ctx, c, http.MethodPost, api.Fill(routeHost, host)+"/revoke", HostRevoke{reason})
 }
 
 // RemoveHost forgets a revoked host.
 func RemoveHost(ctx context.Context, c *api.Client, host string) error {
-	return tellFleet(ctx, c, http.MethodDelete, api.Fill(routeHost, host), nil)
+	return callNoResult(ctx, c, http.MethodDelete, api.Fill(routeHost, host), nil)
 }
 
 // InviteHosts makes a token.
@@ -70,7 +70,7 @@ func HostInvitations(ctx context.Context, c *api.Client) ([]hosts.Invitation, er
 
 // UninviteHosts takes a token back.
 func UninviteHosts(ctx context.Context, c *api.Client, id string) error {
-	return tellFleet(ctx, c, http.MethodDelete, api.Fill(routeHostInvitations+"/{id}", id), nil)
+	return callNoResult(ctx, c, http.MethodDelete, api.Fill(routeHostInvitations+"/{id}", id), nil)
 }
 
 // HostBaseline returns the checks in force.
@@ -80,7 +80,7 @@ func HostBaseline(ctx context.Context, c *api.Client) (hosts.Baseline, error) {
 
 // SetHostBaseline replaces the site's own checks.
 func SetHostBaseline(ctx context.Context, c *api.Client, own hosts.OwnChecks) error {
-	return tellFleet(ctx, c, http.MethodPut, routeHostBaseline, own)
+	return callNoResult(ctx, c, http.MethodPut, routeHostBaseline, own)
 }
 
 // HostUpdates lists patches and libraries.
@@ -95,15 +95,15 @@ func AnnounceHostUpdate(ctx context.Context, c *api.Client, r HostAnnounce) (hos
 
 // PushHostUpdate sends one to hosts.
 func PushHostUpdate(ctx context.Context, c *api.Client, id string, r HostPush) error {
-	return tellFleet(ctx, c, http.MethodPost, api.Fill(routeHostUpdate, id)+"/push", r)
+	return callNoResult(ctx, c, http.MethodPost, api.Fill(routeHostUpdate, id)+"/push", r)
 }
 
 // HaltHostUpdate sends it to no further host.
 func HaltHostUpdate(ctx context.Context, c *api.Client, id string) error {
-	return tellFleet(ctx, c, http.MethodDelete, api.Fill(routeHostUpdate, id)+"/push", nil)
+	return callNoResult(ctx, c, http.MethodDelete, api.Fill(routeHostUpdate, id)+"/push", nil)
 }
 
 // WithdrawHostUpdate takes its announcement back.
 func WithdrawHostUpdate(ctx context.Context, c *api.Client, id string) error {
-	return tellFleet(ctx, c, http.MethodDelete, api.Fill(routeHostUpdate, id), nil)
+	return callNoResult(ctx, c, http.MethodDelete, api.Fill(routeHostUpdate, id), nil)
 }

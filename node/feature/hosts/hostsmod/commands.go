@@ -16,10 +16,10 @@ import (
 	"fengsui/node/module/command"
 )
 
-type hostWork = func(context.Context, *api.Client) error
+type hostAction = func(context.Context, *api.Client) error
 
 // hostCommand is one that asks a node. It wants the words of args that stand before the first flag; declare names the flags and returns the work.
-func hostCommand(name, args, summary, help string, declare func(*command.Flags) hostWork) command.Command {
+func hostCommand(name, args, summary, help string, declare func(*command.Flags) hostAction) command.Command {
 	want, _, _ := strings.Cut(strings.ReplaceAll(args, "--", "["), "[")
 	return command.Command{Name: "host " + name, Args: args, Summary: summary, Help: help + command.NodeFlagsHelp, Run: func(ctx context.Context, e command.Env, given []string) error {
 		f, words := command.NewFlags(e).ForNode(), len(strings.Fields(want))
@@ -32,16 +32,16 @@ func hostCommand(name, args, summary, help string, declare func(*command.Flags) 
 	}}
 }
 
-// withWord is the work of a command that has one word and no flag.
-func withWord(do func(context.Context, *api.Client, string) error) func(*command.Flags) hostWork {
-	return func(f *command.Flags) hostWork {
+// withArg is the work of a command that has one word and no flag.
+func withArg(do func(context.Context, *api.Client, string) error) func(*command.Flags) hostAction {
+	return func(f *command.Flags) hostAction {
 		return func(ctx context.Context, c *api.Client) error { return do(ctx, c, f.Args[0]) }
 	}
 }
 
-// confirmed is withWord that asks first. The word is the argument of the format.
-func confirmed(format string, do func(context.Context, *api.Client, string) error) func(*command.Flags) hostWork {
-	return func(f *command.Flags) hostWork {
+// withConfirmedArg is withArg that asks first. The word is the argument of the format.
+func withConfirmedArg(format string, do func(context.Context, *api.Client, string) error) func(*command.Flags) hostAction {
+	return func(f *command.Flags) hostAction {
 		return func(ctx context.Context, c *api.Client) error {
 			if err := f.Confirm(format, f.Args[0]); err != nil {
 				return err
@@ -57,20 +57,20 @@ func hostCommands() []command.Command {
 			"It is shown once. On each host: fengsui agent enrol.\n\n    fengsui host invite --hosts 40 --group 财政局 > token", inviteHosts),
 		hostCommand("invites", "[--json]", "list the valid enrolment tokens", "The tokens themselves are not stored.\n\n    fengsui host invites", listHostInvitations),
 		hostCommand("uninvite", "ID [--yes]", "revoke an enrolment token", "Hosts that have used it stay enrolled.\n\n    fengsui host uninvite 5d41402abc4b2a76b9719d911017c592",
-			confirmed("Enrolment token %s will be revoked. No more hosts can enrol with it.", UninviteHosts)),
+			withConfirmedArg("Enrolment token %s will be revoked. No more hosts can enrol with it.", UninviteHosts)),
 		hostCommand("score", "[--json]", "score the hosts of this site and of those below", "100 is best; --json has the trend.\n\n    fengsui host score", scoreHosts),
 		hostCommand("list", "[--find TEXT] [--state STATE] [--lacks UPDATE] [--fails CHECK] [--json]", "list hosts, the worst first",
 			"States are waiting, online, silent, isolating, isolated, releasing, loose and revoked.\n\n    fengsui host list --fails ssh-root", listHosts),
 		hostCommand("show", "HOST [--json]", "show a host's problems", "HOST is a name or an address. --json has its packages and programs too.\n\n    fengsui host show web01", showHost),
 		hostCommand("accept", "HOST [--yes]", "accept the file changes on a host", "They stop lowering its score.\n\n    fengsui host accept web01",
-			confirmed("All file changes on host %s will be accepted as harmless.", AcceptHostChanges)),
+			withConfirmedArg("All file changes on host %s will be accepted as harmless.", AcceptHostChanges)),
 		hostCommand("isolate", "HOST --reason TEXT [--duration 4h] [--allow NETWORK,…] [--yes]", "isolate a host from the network for a time",
 			"From its next check-in it can reach only this site's nodes and the allowed networks. Its kernel ends the isolation on time, after 7 days at most.\n\n"+
 				"    fengsui host isolate web01 --reason 'web shell' --allow 10.20.0.5", isolateHost),
-		hostCommand("release", "HOST", "end a host's isolation", "Without a link to the site, run on the host itself: fengsui agent release.\n\n    fengsui host release web01", withWord(ReleaseHost)),
+		hostCommand("release", "HOST", "end a host's isolation", "Without a link to the site, run on the host itself: fengsui agent release.\n\n    fengsui host release web01", withArg(ReleaseHost)),
 		hostCommand("revoke", "HOST --reason TEXT [--yes]", "revoke a host's enrolment", "Its key becomes invalid, and it gets no more orders.\n\n    fengsui host revoke web01 --reason 'taken over'", revokeHost),
 		hostCommand("remove", "HOST [--yes]", "remove a revoked host", "Its name can be used again.\n\n    fengsui host remove web01",
-			confirmed("Host %s will be removed with all that it has reported.", RemoveHost)),
+			withConfirmedArg("Host %s will be removed with all that it has reported.", RemoveHost)),
 		hostCommand("baseline", "[--set FILE] [--yes] [--json]", "list or change the baseline checks for hosts", "FILE is YAML that skips shipped checks and adds the site's own: docs/en/hosts.md.\n\n    fengsui host baseline --set ours.yaml", hostBaseline),
 		hostCommand("announce", "patch|library NAME VERSION [--file FILE] [--severity high] [--fixes ID,…] [--system NAME] [--arch ARCH] [--note TEXT] [--json]", "announce a patch or a library",
 			"Hosts with an older version are listed as lacking it. NAME is a package, or a library's file. It prints the ID; nothing is sent before host push.\n"+
@@ -78,22 +78,22 @@ func hostCommands() []command.Command {
 		hostCommand("updates", "[--json]", "list patches and libraries, and their progress on hosts", "A host declines when its owner does not allow that kind of update.\n\n    fengsui host updates", listUpdates),
 		hostCommand("push", "ID [--first HOST,…] [--soak 30m] [--yes]", "send an update to two hosts, and then to all",
 			"The others follow when the first have the new version and, --soak later, still report and serve their ports. Otherwise the roll-out halts.\n\n    fengsui host push k3vq7mzt2xwa --first test01,test02", pushUpdate),
-		hostCommand("halt", "ID", "stop sending an update to hosts", "host push starts it again.\n\n    fengsui host halt k3vq7mzt2xwa", withWord(HaltHostUpdate)),
+		hostCommand("halt", "ID", "stop sending an update to hosts", "host push starts it again.\n\n    fengsui host halt k3vq7mzt2xwa", withArg(HaltHostUpdate)),
 		hostCommand("withdraw", "ID [--yes]", "withdraw an announced update", "Hosts keep what they have installed.\n\n    fengsui host withdraw k3vq7mzt2xwa",
-			confirmed("Update %s will be withdrawn. Hosts that lack it will not be listed or get it.", WithdrawHostUpdate)),
+			withConfirmedArg("Update %s will be withdrawn. Hosts that lack it will not be listed or get it.", WithdrawHostUpdate)),
 	}
 }
 
-// printMade prints the one word that a script needs of something new, or all of it as JSON.
-func printMade(f *command.Flags, all any, word string) error {
+// printCreated prints the one word that a script needs of something new, or all of it as JSON.
+func printCreated(f *command.Flags, value any, id string) error {
 	if *f.JSON {
-		return command.PrintJSON(f.Env.Stdout, all)
+		return command.PrintJSON(f.Env.Stdout, value)
 	}
-	_, err := fmt.Fprintln(f.Env.Stdout, word)
+	_, err := fmt.Fprintln(f.Env.Stdout, id)
 	return err
 }
 
-func inviteHosts(f *command.Flags) hostWork {
+func inviteHosts(f *command.Flags) hostAction {
 	hosts, valid, group := f.Int("hosts", 1, ""), f.Duration("valid", 24*time.Hour, ""), f.String("group", "", "")
 	f.Alias("duration", "valid")
 	return func(ctx context.Context, c *api.Client) error {
@@ -101,11 +101,11 @@ func inviteHosts(f *command.Flags) hostWork {
 		if err != nil {
 			return err
 		}
-		return printMade(f, in, in.Token)
+		return printCreated(f, in, in.Token)
 	}
 }
 
-func listHostInvitations(f *command.Flags) hostWork {
+func listHostInvitations(f *command.Flags) hostAction {
 	return func(ctx context.Context, c *api.Client) error {
 		all, err := HostInvitations(ctx, c)
 		if err != nil {
@@ -115,27 +115,27 @@ func listHostInvitations(f *command.Flags) hostWork {
 	}
 }
 
-// shownScore is empty where there is none yet.
-func shownScore(score int, scored bool) any {
+// scoreCell is empty where there is none yet.
+func scoreCell(score int, scored bool) any {
 	if !scored {
 		return ""
 	}
 	return score
 }
 
-func scoreHosts(f *command.Flags) hostWork {
+func scoreHosts(f *command.Flags) hostAction {
 	return func(ctx context.Context, c *api.Client) error {
-		o, err := Fleet(ctx, c)
+		o, err := HostOverview(ctx, c)
 		if err != nil {
 			return err
 		}
 		return command.PrintAll(f, append([]hosts.Figures{o.Here}, o.Below...), []string{"site", "score", "hosts", "poor", "in use", "silent", "isolated", "as of"}, func(s hosts.Figures) []any {
-			return []any{s.Site, shownScore(s.Score, s.Sound+s.Fair+s.Poor > 0), s.Hosts, s.Poor, s.InUse, s.Silent, s.Isolated, command.When(s.At)}
+			return []any{s.Site, scoreCell(s.Score, s.Sound+s.Fair+s.Poor > 0), s.Hosts, s.Poor, s.InUse, s.Silent, s.Isolated, command.When(s.At)}
 		})
 	}
 }
 
-func listHosts(f *command.Flags) hostWork {
+func listHosts(f *command.Flags) hostAction {
 	text, state, lacks, fails := f.String("find", "", ""), f.String("state", "", ""), f.String("lacks", "", ""), f.String("fails", "", "")
 	return func(ctx context.Context, c *api.Client) error {
 		var rows []hosts.Row
@@ -148,12 +148,12 @@ func listHosts(f *command.Flags) hostWork {
 			more = len(rows) < page.Total
 		}
 		return command.PrintAll(f, rows, []string{"host", "address", "state", "score", "lacks", "in use", "fails", "changed", "system…"}, func(r hosts.Row) []any {
-			return []any{r.Name, r.Address, command.Word(r.State), shownScore(r.Score, r.Scored), r.Lacks, r.InUse, r.Failed, r.Changed, r.OS}
+			return []any{r.Name, r.Address, command.Word(r.State), scoreCell(r.Score, r.Scored), r.Lacks, r.InUse, r.Failed, r.Changed, r.OS}
 		})
 	}
 }
 
-func showHost(f *command.Flags) hostWork {
+func showHost(f *command.Flags) hostAction {
 	return func(ctx context.Context, c *api.Client) error {
 		h, err := Host(ctx, c, f.Args[0])
 		if err != nil {
@@ -163,62 +163,62 @@ func showHost(f *command.Flags) hostWork {
 			return command.PrintJSON(f.Env.Stdout, h)
 		}
 		lines := []any{"host", h.Name, "address", h.Address, "system", h.OS, "state", strings.TrimSpace(f.T(h.State) + " " + h.Revoked + f.Env.Message(h.IsolationError)), "seen", command.When(h.Seen), "allows", strings.Join(h.Agent.Allows, ", "), "hears", h.Agent.Hears}
-		say := func(name, format string, args ...any) { lines = append(lines, name, f.Sprintf(format, args...)) }
+		addLine := func(name, format string, args ...any) { lines = append(lines, name, f.Sprintf(format, args...)) }
 		if h.Scored {
-			say("score", "%d: updates cost %d, baseline %d, files %d, silence %d", h.Score, h.Costs.Updates, h.Costs.Baseline, h.Costs.Files, h.Costs.Silence)
+			addLine("score", "%d: updates cost %d, baseline %d, files %d, silence %d", h.Score, h.Costs.Updates, h.Costs.Baseline, h.Costs.Files, h.Costs.Silence)
 		}
 		if i := h.Isolation; i != nil {
-			say("isolation", "until %s: %s", command.When(i.Until), i.Reason)
+			addLine("isolation", "until %s: %s", command.When(i.Until), i.Reason)
 		}
 		for _, fault := range h.Agent.Faults {
-			say("cannot", "%s", f.Env.Message(fault))
+			addLine("cannot", "%s", f.Env.Message(fault))
 		}
 		for _, l := range h.Libraries {
-			say("library", "%s %s", l.Name, l.Version)
+			addLine("library", "%s %s", l.Name, l.Version)
 		}
 		for _, m := range h.Missing {
 			switch programs := strings.Join(m.Programs, ", "); {
 			case m.Restart:
-				say("restart", "%s, for %s %s", programs, m.Name, m.To)
+				addLine("restart", "%s, for %s %s", programs, m.Name, m.To)
 			case programs != "":
-				say("lacks", "%s %s (%s); %s is in use by %s", m.Name, m.To, command.Word(m.Severity), m.Has, programs)
+				addLine("lacks", "%s %s (%s); %s is in use by %s", m.Name, m.To, command.Word(m.Severity), m.Has, programs)
 			default:
-				say("lacks", "%s %s (%s)", m.Name, m.To, command.Word(m.Severity))
+				addLine("lacks", "%s %s (%s)", m.Name, m.To, command.Word(m.Severity))
 			}
 		}
 		for _, check := range h.Checks {
 			switch found := strings.TrimSpace(check.ID + " (" + f.T(check.Severity) + ") " + f.Env.Message(check.Found)); check.State {
 			case baseline.Failed:
-				say("fails", "%s", found)
+				addLine("fails", "%s", found)
 			case baseline.Unreadable:
-				say("not checked", "%s", found)
+				addLine("not checked", "%s", found)
 			}
 		}
 		return command.Pairs(f.Env.Stdout, append(lines, changeLines(f.Env, &h)...)...)
 	}
 }
 
-const changesShown = 10
+const maxChangesShown = 10
 
 // changeLines begins with the changes that wait for somebody.
 func changeLines(e command.Env, h *hosts.Host) (lines []any) {
 	open, settled := h.SplitChanges()
 	all := slices.Concat(open, settled)
-	for i, c := range all[:min(len(all), changesShown)] {
+	for i, c := range all[:min(len(all), maxChangesShown)] {
 		what := strings.TrimSpace(e.T(c.What) + " " + c.Package)
 		if i >= len(open) && c.Package == "" {
 			what = e.Sprintf("%s (accepted)", what)
 		}
 		lines = append(lines, "file", e.Sprintf("%s %s: %s", command.When(c.At), c.Path, what))
 	}
-	waiting := h.Changed - min(len(open), changesShown) // also those that the site no longer keeps
-	if more := max(0, len(all)-changesShown) + h.Changed - len(open); more > 0 {
+	waiting := h.Changed - min(len(open), maxChangesShown) // also those that the site no longer keeps
+	if more := max(0, len(all)-maxChangesShown) + h.Changed - len(open); more > 0 {
 		lines = append(lines, "file", e.Sprintf("%d more changes, %d of them not accepted; --json lists the latest %d", more, waiting, len(all)))
 	}
 	return lines
 }
 
-func isolateHost(f *command.Flags) hostWork {
+func isolateHost(f *command.Flags) hostAction {
 	var r HostIsolate
 	f.DurationVar(&r.For, "for", 4*time.Hour, "")
 	f.Alias("duration", "for")
@@ -232,7 +232,7 @@ func isolateHost(f *command.Flags) hostWork {
 	}
 }
 
-func revokeHost(f *command.Flags) hostWork {
+func revokeHost(f *command.Flags) hostAction {
 	reason := f.String("reason", "", "")
 	return func(ctx context.Context, c *api.Client) error {
 		if err := f.Confirm("Host %s will be revoked. It will stop reporting and take no more orders until it enrols again.", f.Args[0]); err != nil {
@@ -242,7 +242,7 @@ func revokeHost(f *command.Flags) hostWork {
 	}
 }
 
-func hostBaseline(f *command.Flags) hostWork {
+func hostBaseline(f *command.Flags) hostAction {
 	file := f.String("set", "", "")
 	return func(ctx context.Context, c *api.Client) error {
 		b, err := HostBaseline(ctx, c)
@@ -251,7 +251,7 @@ func hostBaseline(f *command.Flags) hostWork {
 		}
 		if *file == "" {
 			return command.PrintAll(f, b.Checks, []string{"check", "clause", "severity", "failing", "checked", "what must hold…"}, func(c baseline.Check) []any {
-				failing := shownScore(b.Failing[c.ID], b.Checked[c.ID]+b.Failing[c.ID] > 0)
+				failing := scoreCell(b.Failing[c.ID], b.Checked[c.ID]+b.Failing[c.ID] > 0)
 				return []any{c.ID, c.Clause, command.Word(c.Severity), failing, b.Checked[c.ID], api.Wording{ZH: cmp.Or(c.Title.ZH, c.Title.EN), EN: c.Title.EN}.In(f.Env.Lang())}
 			})
 		}
@@ -269,7 +269,7 @@ func hostBaseline(f *command.Flags) hostWork {
 	}
 }
 
-func announceUpdate(f *command.Flags) hostWork {
+func announceUpdate(f *command.Flags) hostAction {
 	var r HostAnnounce
 	file := f.String("file", "", "")
 	f.StringVar(&r.Severity, "severity", "high", "")
@@ -291,11 +291,11 @@ func announceUpdate(f *command.Flags) hostWork {
 		if err != nil {
 			return err
 		}
-		return printMade(f, u, u.ID)
+		return printCreated(f, u, u.ID)
 	}
 }
 
-func listUpdates(f *command.Flags) hostWork {
+func listUpdates(f *command.Flags) hostAction {
 	return func(ctx context.Context, c *api.Client) error {
 		all, err := HostUpdates(ctx, c)
 		if err != nil {
@@ -307,7 +307,7 @@ func listUpdates(f *command.Flags) hostWork {
 	}
 }
 
-func pushUpdate(f *command.Flags) hostWork {
+func pushUpdate(f *command.Flags) hostAction {
 	var r HostPush
 	f.Var((*command.List)(&r.First), "first", "")
 	f.DurationVar(&r.Soak, "soak", 30*time.Minute, "")
