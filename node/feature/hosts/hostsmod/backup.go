@@ -2,7 +2,8 @@ package hostsmod
 
 import "path/filepath"
 
-// backupFiles names the files of announced updates: the cache of blobs has their only copy.
+// backupFiles returns the files of announced updates. Backups must include them, because their only copy is in the blob
+// cache.
 func (m *Module) backupFiles() (paths []string, _ error) {
 	updates, err := m.Service.Updates()
 	for _, u := range updates {

@@ -14,7 +14,7 @@ func callNoResult(ctx context.Context, c *api.Client, method, path string, body 
 	return err
 }
 
-// HostOverview returns the figures of this site's hosts and of those below.
+// HostOverview returns the host statistics of this site and of the sites below.
 func HostOverview(ctx context.Context, c *api.Client) (hosts.Overview, error) {
 	return api.Get[hosts.Overview](ctx, c, routeHostOverview, nil)
 }
@@ -24,22 +24,22 @@ func Hosts(ctx context.Context, c *api.Client, q hosts.Filter) (hosts.Page, erro
 	return api.Get[hosts.Page](ctx, c, routeHosts, api.Values("q", q.Text, "state", q.State, "lacks", q.Lacks, "fails", q.Fails, "offset", strconv.Itoa(q.Offset), "limit", strconv.Itoa(q.Limit)))
 }
 
-// Host returns all that is known of one.
+// Host returns the details of one host.
 func Host(ctx context.Context, c *api.Client, host string) (hosts.Host, error) {
 	return api.Get[hosts.Host](ctx, c, api.Fill(routeHost, host), nil)
 }
 
-// IsolateHost cuts a host off its network.
+// IsolateHost isolates a host from its network.
 func IsolateHost(ctx context.Context, c *api.Client, host string, r HostIsolate) error {
 	return callNoResult(ctx, c, http.MethodPost, api.Fill(routeHost, host)+"/isolation", r)
 }
 
-// ReleaseHost lets it back.
+// ReleaseHost ends a host's isolation.
 func ReleaseHost(ctx context.Context, c *api.Client, host string) error {
 	return callNoResult(ctx, c, http.MethodDelete, api.Fill(routeHost, host)+"/isolation", nil)
 }
 
-// AcceptHostChanges accepts all changes of a host's files that are known now.
+// AcceptHostChanges accepts all currently known file changes of a host.
 func AcceptHostChanges(ctx context.Context, c *api.Client, host string) error {
 	h, err := Host(ctx, c, host)
 	if err != nil {
@@ -48,17 +48,17 @@ func AcceptHostChanges(ctx context.Context, c *api.Client, host string) error {
 	return callNoResult(ctx, c, http.MethodPost, api.Fill(routeHost, host)+"/accept", HostAccept{h.Counted})
 }
 
-// RevokeHost shuts a host out.
+// RevokeHost revokes a host's enrolment.
 func RevokeHost(ctx context.Context, c *api.Client, host, reason string) error {
 	return callNoResult(ctx, c, http.MethodPost, api.Fill(routeHost, host)+"/revoke", HostRevoke{reason})
 }
 
-// RemoveHost forgets a revoked host.
+// RemoveHost deletes a revoked host.
 func RemoveHost(ctx context.Context, c *api.Client, host string) error {
 	return callNoResult(ctx, c, http.MethodDelete, api.Fill(routeHost, host), nil)
 }
 
-// InviteHosts makes a token.
+// InviteHosts creates an enrolment token.
 func InviteHosts(ctx context.Context, c *api.Client, r HostInvite) (hosts.Invitation, error) {
 	return api.Post[hosts.Invitation](ctx, c, routeHostInvitations, r)
 }
@@ -68,12 +68,12 @@ func HostInvitations(ctx context.Context, c *api.Client) ([]hosts.Invitation, er
 	return api.Get[[]hosts.Invitation](ctx, c, routeHostInvitations, nil)
 }
 
-// UninviteHosts takes a token back.
+// UninviteHosts revokes an enrolment token.
 func UninviteHosts(ctx context.Context, c *api.Client, id string) error {
 	return callNoResult(ctx, c, http.MethodDelete, api.Fill(routeHostInvitations+"/{id}", id), nil)
 }
 
-// HostBaseline returns the checks in force.
+// HostBaseline returns the current baseline checks.
 func HostBaseline(ctx context.Context, c *api.Client) (hosts.Baseline, error) {
 	return api.Get[hosts.Baseline](ctx, c, routeHostBaseline, nil)
 }
@@ -88,22 +88,22 @@ func HostUpdates(ctx context.Context, c *api.Client) ([]hosts.Progress, error) {
 	return api.Get[[]hosts.Progress](ctx, c, routeHostUpdates, nil)
 }
 
-// AnnounceHostUpdate makes one known.
+// AnnounceHostUpdate announces an update.
 func AnnounceHostUpdate(ctx context.Context, c *api.Client, r HostAnnounce) (hosts.Update, error) {
 	return api.Post[hosts.Update](ctx, c, routeHostUpdates, r)
 }
 
-// PushHostUpdate sends one to hosts.
+// PushHostUpdate starts the roll-out of an update.
 func PushHostUpdate(ctx context.Context, c *api.Client, id string, r HostPush) error {
 	return callNoResult(ctx, c, http.MethodPost, api.Fill(routeHostUpdate, id)+"/push", r)
 }
 
-// HaltHostUpdate sends it to no further host.
+// HaltHostUpdate stops the roll-out of an update.
 func HaltHostUpdate(ctx context.Context, c *api.Client, id string) error {
 	return callNoResult(ctx, c, http.MethodDelete, api.Fill(routeHostUpdate, id)+"/push", nil)
 }
 
-// WithdrawHostUpdate takes its announcement back.
+// WithdrawHostUpdate removes an announced update.
 func WithdrawHostUpdate(ctx context.Context, c *api.Client, id string) error {
 	return callNoResult(ctx, c, http.MethodDelete, api.Fill(routeHostUpdate, id), nil)
 }

@@ -18,7 +18,8 @@ import (
 
 type hostAction = func(context.Context, *api.Client) error
 
-// hostCommand is one that asks a node. It wants the words of args that stand before the first flag; declare names the flags and returns the work.
+// hostCommand returns a "host" subcommand that calls a node. The words of args before the first flag are its required
+// arguments. declare adds the flags and returns the action.
 func hostCommand(name, args, summary, help string, declare func(*command.Flags) hostAction) command.Command {
 	want, _, _ := strings.Cut(strings.ReplaceAll(args, "--", "["), "[")
 	return command.Command{Name: "host " + name, Args: args, Summary: summary, Help: help + command.NodeFlagsHelp, Run: func(ctx context.Context, e command.Env, given []string) error {
@@ -32,14 +33,14 @@ func hostCommand(name, args, summary, help string, declare func(*command.Flags) 
 	}}
 }
 
-// withArg is the work of a command that has one word and no flag.
+// withArg adapts do for a command with one argument and no flags.
 func withArg(do func(context.Context, *api.Client, string) error) func(*command.Flags) hostAction {
 	return func(f *command.Flags) hostAction {
 		return func(ctx context.Context, c *api.Client) error { return do(ctx, c, f.Args[0]) }
 	}
 }
 
-// withConfirmedArg is withArg that asks first. The word is the argument of the format.
+// withConfirmedArg is like withArg, but asks for confirmation first. The prompt is format applied to the argument.
 func withConfirmedArg(format string, do func(context.Context, *api.Client, string) error) func(*command.Flags) hostAction {
 	return func(f *command.Flags) hostAction {
 		return func(ctx context.Context, c *api.Client) error {
@@ -84,7 +85,7 @@ func hostCommands() []command.Command {
 	}
 }
 
-// printCreated prints the one word that a script needs of something new, or all of it as JSON.
+// printCreated prints the ID or token of a new object, for scripts, or the whole value with --json.
 func printCreated(f *command.Flags, value any, id string) error {
 	if *f.JSON {
 		return command.PrintJSON(f.Env.Stdout, value)
@@ -115,7 +116,7 @@ func listHostInvitations(f *command.Flags) hostAction {
 	}
 }
 
-// scoreCell is empty where there is none yet.
+// scoreCell returns the table cell for a score, which is empty if there is no score yet.
 func scoreCell(score int, scored bool) any {
 	if !scored {
 		return ""
@@ -200,7 +201,7 @@ func showHost(f *command.Flags) hostAction {
 
 const maxChangesShown = 10
 
-// changeLines begins with the changes that wait for somebody.
+// changeLines returns name-value pairs for a host's file changes, with the unaccepted ones first.
 func changeLines(e command.Env, h *hosts.Host) (lines []any) {
 	open, settled := h.SplitChanges()
 	all := slices.Concat(open, settled)
@@ -211,7 +212,7 @@ func changeLines(e command.Env, h *hosts.Host) (lines []any) {
 		}
 		lines = append(lines, "file", e.Sprintf("%s %s: %s", command.When(c.At), c.Path, what))
 	}
-	waiting := h.Changed - min(len(open), maxChangesShown) // also those that the site no longer keeps
+	waiting := h.Changed - min(len(open), maxChangesShown) // includes changes that the site no longer stores
 	if more := max(0, len(all)-maxChangesShown) + h.Changed - len(open); more > 0 {
 		lines = append(lines, "file", e.Sprintf("%d more changes, %d of them not accepted; --json lists the latest %d", more, waiting, len(all)))
 	}

@@ -1,4 +1,4 @@
-// Package hostsmod enrols host agents and takes what they report.
+// Package hostsmod is the module that enrols host agents and receives their reports.
 package hostsmod
 
 import (
@@ -62,7 +62,7 @@ func (m *Module) open(h *module.Host) (err error) {
 			for _, a := range m.mesh.Addrs() {
 				list = append(list, a.GetAddress())
 			}
-			slices.Sort(list) // the same from every node
+			slices.Sort(list) // so that every node returns the same list
 			return list
 		},
 		Sample: func(host string, s *protocol.Sample) {
@@ -81,9 +81,9 @@ func (m *Module) open(h *module.Host) (err error) {
 	}
 	m.BackupFiles = append(m.BackupFiles, m.backupFiles)
 	m.mesh.Link.Handle(link.KindHost, func(ctx context.Context, s *link.Stream) {
-		from, _ := netip.ParseAddrPort(s.RemoteAddr().String()) // a guest's is where its packets come from
+		from, _ := netip.ParseAddrPort(s.RemoteAddr().String()) // for an agent, this is the source address of its packets
 		if err := m.Service.Serve(ctx, s, hosts.Client{Key: s.Peer().Key.Fingerprint(), From: from.Addr().Unmap(), MarkAuthenticated: s.MarkInvitationVerified}); err != nil {
-			log.Debug("a host was not served to its end", "error", err) // anybody can cause that: it is counted, and the host logs it
+			log.Debug("a host was not served to its end", "error", err) // debug only, because any client can cause it; it is counted, and the host logs it
 		}
 	})
 	m.AddFamily(telemetry.Family{Name: "fengsui_host_visits_total", Help: "Visits of hosts' agents.", Kind: telemetry.Counter, Labels: []string{"outcome"}, Read: func(emit func(float64, ...string)) {

@@ -22,41 +22,41 @@ const (
 	routeHostBaseline    = routeHostOverview + "/baseline"
 )
 
-// HostUpdateBytesMax bounds a file that comes within a call.
+// HostUpdateBytesMax is the maximum size of an update file sent in a request body.
 const HostUpdateBytesMax = 32 << 20
 
-// HostInvite asks for a token.
+// HostInvite is a request for an enrolment token.
 type HostInvite struct {
 	Group string        `json:"group,omitempty" maxLength:"64" doc:"that its hosts are listed under"`
 	Hosts int           `json:"hosts"`
 	Valid time.Duration `json:"valid_ns"`
 }
 
-// HostIsolate asks for an isolation.
+// HostIsolate is a request to isolate a host.
 type HostIsolate struct {
 	For    time.Duration `json:"for_ns" doc:"at most 7 days"`
 	Reason string        `json:"reason" maxLength:"500"`
 	Allow  []string      `json:"allow,omitempty" doc:"addresses and networks that it may still speak with"`
 }
 
-// HostRevoke says why.
+// HostRevoke is a request to revoke a host.
 type HostRevoke struct {
 	Reason string `json:"reason" maxLength:"500"`
 }
 
-// HostAccept names the changes of files that somebody has looked at.
+// HostAccept is a request to accept the file changes that a user has reviewed.
 type HostAccept struct {
 	Counted int `json:"counted" doc:"as it was read"`
 }
 
-// HostAnnounce is an update with its file, if it has one.
+// HostAnnounce is a request to announce an update, with its file if it has one.
 type HostAnnounce struct {
 	hosts.Notice
 	Content []byte `json:"content,omitempty" doc:"at most 32 MiB"`
 	Path    string `json:"path,omitempty" doc:"of a larger file, on the node's machine"`
 }
 
-// HostPush starts an update.
+// HostPush is a request to start the roll-out of an update.
 type HostPush struct {
 	First []string      `json:"first,omitempty" maxItems:"16" doc:"hosts that go first; the site makes them two"`
 	Soak  time.Duration `json:"soak_ns" doc:"how long those must be well before the others follow"`
@@ -75,7 +75,7 @@ type idInput struct {
 	ID string `path:"id" maxLength:"64"`
 }
 
-// handleNoResult declares a route that answers nothing.
+// handleNoResult registers a route whose handler returns only an error.
 func handleNoResult[I any](s *api.Router, o api.Operation, f func(context.Context, *I) error) {
 	api.HandleStored(s, "hosts", o, func(ctx context.Context, in *I) (struct{}, error) { return struct{}{}, f(ctx, in) })
 }
