@@ -23,7 +23,7 @@ type Hosts interface {
 // Agents makes them one more device, which knows the words of the profile "agent".
 func Agents(hosts Hosts) driver.Agents {
 	return func(ctx context.Context, words []string) (string, error) {
-		answer, err := tellHosts(ctx, hosts, words)
+		answer, err := runAgentCommand(ctx, hosts, words)
 		if errors.Is(err, docstore.ErrUnknown) || errors.Is(err, docstore.ErrInvalid) {
 			return "", fmt.Errorf("%w: %w", driver.ErrRefused, err)
 		}
@@ -31,16 +31,16 @@ func Agents(hosts Hosts) driver.Agents {
 	}
 }
 
-func tellHosts(ctx context.Context, agents Hosts, words []string) (string, error) {
+func runAgentCommand(ctx context.Context, agents Hosts, words []string) (string, error) {
 	switch {
 	case len(words) == 3 && words[0] == "isolate":
-		lasts, _ := time.ParseDuration(words[2]) // no time is refused
-		return "", agents.Hold(ctx, words[1], hosts.Isolation{Until: time.Now().Add(min(lasts, protocol.IsolationMax)), Reason: "联动处置"})
+		duration, _ := time.ParseDuration(words[2]) // no time is refused
+		return "", agents.Hold(ctx, words[1], hosts.Isolation{Until: time.Now().Add(min(duration, protocol.IsolationMax)), Reason: "联动处置"})
 	case len(words) == 2 && words[0] == "release":
 		return "", agents.ReleaseHold(ctx, words[1])
 	case len(words) == 2 && words[0] == "isolated":
-		is, err := agents.IsHeld(words[1])
-		return strconv.FormatBool(is), err
+		isolated, err := agents.IsHeld(words[1])
+		return strconv.FormatBool(isolated), err
 	}
 	return "", docstore.Invalidf("agents know isolate, release and isolated")
 }

@@ -17,20 +17,20 @@ const (
 	unitField                       = "单位"
 )
 
-// unauthorised returns the name of a customer whose address or device an order concerns, and who has not authorised its kind of act; "" when there is none.
-func (d *Service) unauthorised(ctx context.Context, o *Order) (string, error) {
+// unauthorisedCustomer returns the name of a customer whose address or device an order concerns, and who has not authorised its kind of act; "" when there is none.
+func (s *Service) unauthorisedCustomer(ctx context.Context, o *Order) (string, error) {
 	if o.Dry {
 		return "", nil
 	}
-	customers, err := d.cfg.Records(ctx, customerRegister)
+	customers, err := s.cfg.Records(ctx, customerRegister)
 	if err != nil || len(customers) == 0 {
 		return "", err
 	}
-	given, err := d.cfg.Records(ctx, authorisationRegister)
+	given, err := s.cfg.Records(ctx, authorisationRegister)
 	if err != nil {
 		return "", err
 	}
-	owner, act := d.cfg.UnitAt(o.Target), map[string]string{plan.Block: "封禁", plan.Isolate: "隔离"}[o.Act]
+	owner, act := s.cfg.UnitAt(o.Target), map[string]string{plan.Block: "封禁", plan.Isolate: "隔离"}[o.Act]
 	for _, c := range customers {
 		devices := strings.FieldsFunc(c.Fields[devicesField], func(r rune) bool { return strings.ContainsRune(",，、;； \u3000\t\r\n", r) })
 		if (owner == "" || c.Unit != owner) && !slices.Contains(devices, o.Device) {
@@ -44,8 +44,8 @@ func (d *Service) unauthorised(ctx context.Context, o *Order) (string, error) {
 }
 
 // checkAuthorised wraps refusal where a customer's authorisation is missing.
-func (d *Service) checkAuthorised(ctx context.Context, o *Order, refusal error) error {
-	customer, err := d.unauthorised(ctx, o)
+func (s *Service) checkAuthorised(ctx context.Context, o *Order, refusal error) error {
+	customer, err := s.unauthorisedCustomer(ctx, o)
 	if customer != "" {
 		return fmt.Errorf("%w: the customer %s has no authorisation in force for this act: enter one in the register, and have it approved", refusal, customer)
 	}

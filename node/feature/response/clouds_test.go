@@ -26,12 +26,12 @@ func TestACloudIsolatesAHostUnattended(t *testing.T) {
 		s.start(s.cfg)
 		s.lift(id)
 		s.reaches(id, Ended)
-		if orders := must(s.Board(Filter{})).Orders; len(orders) != 1 {
+		if orders := must(s.Overview(Filter{})).Orders; len(orders) != 1 {
 			t.Errorf("the orders: %v", orders)
 		}
 		for _, address := range []string{"10.0.0.3", shared, elsewhere} {
-			if o := s.reaches(s.ask(plan.Isolate, address, time.Hour), Failed); o.Kept != nil {
-				t.Errorf("%s was found: %v", address, o.Kept)
+			if o := s.reaches(s.ask(plan.Isolate, address, time.Hour), Failed); o.SavedValues != nil {
+				t.Errorf("%s was found: %v", address, o.SavedValues)
 			}
 		}
 		c.expect(t, "sg-a sg-b")
@@ -90,7 +90,7 @@ func TestAQuarantineGroupThatLeaksIsRefused(t *testing.T) {
 					c.expect(t, "sg-q")
 					return
 				}
-				refused(t, errors.New(s.reaches(id, Failed).Trouble), g.leak)
+				refused(t, errors.New(s.reaches(id, Failed).LastError), g.leak)
 				c.expect(t, "sg-a sg-b")
 				another := c.device()
 				another.ID = "another"
@@ -107,8 +107,8 @@ func TestAGroupThatIsOpenedLaterAlarmsAndTheOrderCanBeLifted(t *testing.T) {
 		c.set(func() {
 			c.rules = []string{map[string]string{"alibaba": aliDNS, "huawei": huaweiOut, "tencent": tencentOut}[c.name]}
 		})
-		wait(checkEvery + time.Minute)
-		refused(t, errors.New(s.reaches(id, Active).Trouble), "does not isolate")
+		wait(checkInterval + time.Minute)
+		refused(t, errors.New(s.reaches(id, Active).LastError), "does not isolate")
 		s.wasTold(1, "alarm not-done")
 		c.expect(t, "sg-q")
 
@@ -127,9 +127,9 @@ func TestAKeyThatMayNotReadGroupsIsolatesWithAWarning(t *testing.T) {
 		id := s.ask(plan.Isolate, server, time.Hour)
 		refused(t, errors.New(s.reaches(id, Active).Warning), "the rules of sg-q cannot be read")
 		c.expect(t, "sg-q")
-		wait(checkEvery + time.Minute)
+		wait(checkInterval + time.Minute)
 		c.set(func() { c.forbidden = false })
-		wait(checkEvery)
+		wait(checkInterval)
 		if s.wasTold(1, "alarm not-verified"); s.reaches(id, Active).Warning != "" {
 			t.Error("the warning stays")
 		}
@@ -150,8 +150,8 @@ func TestThrottlingDelaysAnOrderAndDoesNotEndIt(t *testing.T) {
 					})
 					id := order()
 					wait(40 * time.Second)
-					if o := must(s.Order(id)); !o.open() || !strings.Contains(o.Trouble, "throttling") {
-						t.Fatal(account(o, o.Said))
+					if o := must(s.Order(id)); !o.isOpen() || !strings.Contains(o.LastError, "throttling") {
+						t.Fatal(auditText(o, o.Exchanges))
 					}
 					c.set(func() { c.busy = nil })
 					return s.reaches(id, state).ID
@@ -181,7 +181,7 @@ func TestAHuaweiPortWithoutPortSecurityIsNotShownAsIsolated(t *testing.T) {
 	withCloud(t, "huawei", func(t *testing.T, s *site, c *cloud) {
 		c.set(func() { c.unguarded = true })
 		s.add(c.name, c.device())
-		refused(t, errors.New(s.reaches(s.ask(plan.Isolate, server, time.Hour), Failed).Trouble), "port security is off")
+		refused(t, errors.New(s.reaches(s.ask(plan.Isolate, server, time.Hour), Failed).LastError), "port security is off")
 	})
 }
 
@@ -193,7 +193,7 @@ func TestAStoredHuaweiDeviceWithoutAVPCWorksAndCanBeGivenOne(t *testing.T) {
 		v.Acts = []string{plan.Isolate}
 		must(0, s.cfg.Docs.Commit(t.Context(), "device huawei", "set", s.devices.Put(&v)))
 
-		dry := must(s.Ask(t.Context(), officer, Request{Act: plan.Isolate, Target: elsewhere, For: time.Hour, Reason: "a test", Dry: true}))[0].ID
+		dry := must(s.Submit(t.Context(), officer, Request{Act: plan.Isolate, Target: elsewhere, For: time.Hour, Reason: "a test", Dry: true}))[0].ID
 		refused(t, errors.New(s.reaches(dry, Tried).Warning), "names no VPC")
 		c.set(func() { c.oneVPC = true })
 		id := s.reaches(s.ask(plan.Isolate, server, time.Hour), Active).ID

@@ -31,9 +31,9 @@ type Device struct {
 	Since    time.Time `json:"since,omitzero" readOnly:"true" doc:"the plan orders nothing for what happened before"`
 }
 
-func (v Device) shown() Device {
-	v.Secret = ""
-	return v
+func (d Device) withoutSecret() Device {
+	d.Secret = ""
+	return d
 }
 
 // Profile is a kind of device that the program knows.
@@ -60,31 +60,31 @@ func Profiles() (list []Profile, err error) {
 	return list, nil
 }
 
-func (d *Service) driverOf(v *Device) (*driver.Device, error) {
+func (s *Service) driverOf(v *Device) (*driver.Device, error) {
 	p, err := driver.Read([]byte(v.Text))
 	if err != nil {
 		return nil, fmt.Errorf("the profile of %s: %w", v.ID, err)
 	}
-	driver := &driver.Device{Access: v.Access, Profile: p, Agents: d.cfg.Agents}
+	driver := &driver.Device{Access: v.Access, Profile: p, Agents: s.cfg.Agents}
 	return driver, driver.Check()
 }
 
-var deviceName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\d][\pL\d_.-]{0,31}$`) }) // a megabyte, which an agent must not pay
+var deviceNamePattern = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\d][\pL\d_.-]{0,31}$`) }) // a megabyte, which an agent must not pay
 
 // SetDevice adds or changes a device. owner tells that the caller owns the node's machine.
-func (d *Service) SetDevice(ctx context.Context, v Device, owner bool) (Device, error) {
-	if !deviceName().MatchString(v.ID) {
+func (s *Service) SetDevice(ctx context.Context, v Device, owner bool) (Device, error) {
+	if !deviceNamePattern().MatchString(v.ID) {
 		return Device{}, docstore.Invalidf("a device's name has up to 32 letters, digits and _.-")
 	}
 	for _, text := range slices.Concat(v.Networks, v.Spare) {
-		if !network(text).IsValid() {
+		if !parsePrefix(text).IsValid() {
 			return Device{}, docstore.Invalidf("%.64q is neither an address nor a network", text)
 		}
 	}
-	if err := d.inherit(&v); err != nil {
+	if err := s.fillDefaults(&v); err != nil {
 		return Device{}, err
 	}
-	driver, err := d.driverOf(&v)
+	driver, err := s.driverOf(&v)
 	if err != nil {
 		return Device{}, docstore.Invalidf("%v", err)
 	}
@@ -94,29 +94,29 @@ func (d *Service) SetDevice(ctx context.Context, v Device, owner bool) (Device, 
 	if driver.SpeaksToAgents() && v.Profile == "" && !owner { // a dry run, which needs no approval, would send whatever it calls a check
 		return Device{}, fmt.Errorf("%w: take the profile agent; another description of agents is set up at the node's command line", ErrNotAllowed)
 	}
-	if err := d.verifyNew(ctx, &v, driver); err != nil {
+	if err := s.verifyNew(ctx, &v, driver); err != nil {
 		return Device{}, err
 	}
 	v.Acts = slices.Sorted(maps.Keys(driver.Profile.Acts))
 	v.Leased = !slices.ContainsFunc(v.Acts, func(act string) bool { return driver.Profile.Acts[act].Lease == 0 })
-	if err := d.cfg.Docs.Commit(ctx, "device "+v.ID, strings.TrimSpace("set "+v.Profile+" "+v.Address), d.devices.Put(&v)); err != nil {
+	if err := s.cfg.Docs.Commit(ctx, "device "+v.ID, strings.TrimSpace("set "+v.Profile+" "+v.Address), s.devices.Put(&v)); err != nil {
 		return Device{}, err
 	}
-	kept, err := d.devices.Get(v.ID)
+	stored, err := s.devices.Get(v.ID)
 	if err != nil {
 		return Device{}, err
 	}
-	return kept.shown(), nil
+	return stored.withoutSecret(), nil
 }
 
-// inherit completes a device from its profile, and from what it was before.
-func (d *Service) inherit(v *Device) error {
-	all, err := d.devices.All()
+// fillDefaults completes a device from its profile, and from what it was before.
+func (s *Service) fillDefaults(v *Device) error {
+	all, err := s.devices.All()
 	if err != nil {
 		return err
 	}
 	old := all[v.ID]
-	if v.Profile != "" && (old == nil || old.Profile != v.Profile || old.Text != v.Text || outgrown(v)) {
+	if v.Profile != "" && (old == nil || old.Profile != v.Profile || old.Text != v.Text || hasUnknownSetting(v)) {
 		v.Text = driver.Shipped()[v.Profile]
 	}
 	if v.Text == "" {
@@ -136,13 +136,13 @@ func (d *Service) inherit(v *Device) error {
 		v.Secret = old.Secret
 	}
 	if !sameSteps {
-		return d.idle(v.ID)
+		return s.checkNoOpenOrders(v.ID)
 	}
 	return nil
 }
 
-// outgrown reports whether a device is given a setting that its copy of the profile lacks.
-func outgrown(v *Device) bool {
+// hasUnknownSetting reports whether a device is given a setting that its copy of the profile lacks.
+func hasUnknownSetting(v *Device) bool {
 	p, err := driver.Read([]byte(v.Text))
 	return err == nil && slices.ContainsFunc(slices.Collect(maps.Keys(v.Settings)), func(name string) bool {
 		_, has := p.Settings[name]
@@ -150,9 +150,9 @@ func outgrown(v *Device) bool {
 	})
 }
 
-// idle refuses to lose the way back from what a device still does.
-func (d *Service) idle(device string) error {
-	open, err := d.openOrders(func(o *Order) bool { return o.Device == device })
+// checkNoOpenOrders refuses to lose the way back from what a device still does.
+func (s *Service) checkNoOpenOrders(device string) error {
+	open, err := s.openOrders(func(o *Order) bool { return o.Device == device })
 	if len(open) > 0 {
 		return docstore.Invalidf("%s has %d open orders: lift them first", device, len(open))
 	}
@@ -160,16 +160,16 @@ func (d *Service) idle(device string) error {
 }
 
 // RemoveDevice forgets a device without open orders.
-func (d *Service) RemoveDevice(ctx context.Context, name string) error {
-	v, err := d.devices.Get(name)
-	if err = errors.Join(err, d.idle(name)); err != nil {
+func (s *Service) RemoveDevice(ctx context.Context, name string) error {
+	v, err := s.devices.Get(name)
+	if err = errors.Join(err, s.checkNoOpenOrders(name)); err != nil {
 		return err
 	}
-	return d.cfg.Docs.Commit(ctx, "device "+name, "removed", d.devices.Remove(v))
+	return s.cfg.Docs.Commit(ctx, "device "+name, "removed", s.devices.Remove(v))
 }
 
-// network reads a prefix or an address. What is neither contains nothing.
-func network(text string) netip.Prefix {
+// parsePrefix reads a prefix or an address. What is neither contains nothing.
+func parsePrefix(text string) netip.Prefix {
 	if a, err := netip.ParseAddr(text); err == nil {
 		return netip.PrefixFrom(a.Unmap(), a.Unmap().BitLen())
 	}
@@ -177,6 +177,6 @@ func network(text string) netip.Prefix {
 	return p
 }
 
-func among(networks []string, a netip.Addr) bool {
-	return slices.ContainsFunc(networks, func(text string) bool { return network(text).Contains(a) })
+func containsAddr(networks []string, a netip.Addr) bool {
+	return slices.ContainsFunc(networks, func(text string) bool { return parsePrefix(text).Contains(a) })
 }

@@ -77,13 +77,13 @@ func TestARealFirewallAndARealRouterBlockAndLetGo(t *testing.T) {
 			v := Device{Profile: profile, Access: b.Access, Dry: true}
 			v.Fingerprint = ""
 			v = s.add(kind, v)
-			if o := s.reaches(s.ask(plan.Block, attacker, time.Hour), Failed); !strings.Contains(o.Trouble, b.Fingerprint) {
-				t.Errorf("an unknown host key: %s", o.Trouble)
+			if o := s.reaches(s.ask(plan.Block, attacker, time.Hour), Failed); !strings.Contains(o.LastError, b.Fingerprint) {
+				t.Errorf("an unknown host key: %s", o.LastError)
 			}
 			v.Fingerprint = b.Fingerprint
 			v = s.add(kind, v)
-			if o := s.reaches(s.ask(plan.Block, attacker, time.Hour), Tried); !slices.ContainsFunc(o.Said, func(e driver.Exchange) bool { return e.Dry }) {
-				t.Errorf("a dry order shows %v", o.Said)
+			if o := s.reaches(s.ask(plan.Block, attacker, time.Hour), Tried); !slices.ContainsFunc(o.Exchanges, func(e driver.Exchange) bool { return e.Dry }) {
+				t.Errorf("a dry order shows %v", o.Exchanges)
 			}
 			b.expect(t, attacker, true)
 
@@ -114,7 +114,7 @@ func TestAScriptActs(t *testing.T) {
 	s, dir := newSite(t), t.TempDir()
 	s.add("own", Device{Profile: "script", Access: driver.Access{Address: must(filepath.Abs("testdata/script.sh")), User: dir, Secret: "hush"}})
 	o := s.reaches(s.ask(plan.Block, attacker, time.Hour), Active)
-	if said := fmt.Sprint(o.Said); len(must(os.ReadDir(dir))) != 1 || !strings.Contains(said, "logged in with ***") {
+	if said := fmt.Sprint(o.Exchanges); len(must(os.ReadDir(dir))) != 1 || !strings.Contains(said, "logged in with ***") {
 		t.Errorf("it has said %s", said)
 	}
 	s.lift(o.ID)

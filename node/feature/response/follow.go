@@ -16,20 +16,20 @@ import (
 )
 
 const (
-	alertsFresh = 10 * time.Minute // older ones order nothing
+	maxAlertAge = 10 * time.Minute // older ones order nothing
 	groupsMax   = 10_000
 )
 
-// follower gives the orders that the plan demands. What it has given it learns from the ledger, so any leader may take over.
-type follower struct {
+// planFollower gives the orders that the plan demands. What it has given it learns from the ledger, so any leader may take over.
+type planFollower struct {
 	*Service
-	lastAlert string
-	rested    time.Time            // alerts are not listed again before
-	changed   map[string]time.Time // open incidents, as they were last followed
-	alarmed   map[string]time.Time // by rule
+	lastAlert  string
+	nextListAt time.Time            // alerts are not listed again before
+	changed    map[string]time.Time // open incidents, as they were last followed
+	alarmed    map[string]time.Time // by rule
 }
 
-func program() cases.Caller { return cases.Caller{Staff: true} }
+func systemCaller() cases.Caller { return cases.Caller{Staff: true} }
 
 // cause is why a rule fires.
 type cause struct {
@@ -38,19 +38,19 @@ type cause struct {
 	group *triage.Group // nil for a step
 }
 
-func (f *follower) alerts(ctx context.Context) error {
+func (f *planFollower) followAlerts(ctx context.Context) error {
 	rules := slices.DeleteFunc(slices.Clone(f.cfg.Plan().Linkage), func(a plan.Act) bool { return a.Alert == nil })
 	last, err := f.cfg.LastAlert()
-	if err != nil || len(rules) == 0 || last == f.lastAlert || time.Now().Before(f.rested) {
+	if err != nil || len(rules) == 0 || last == f.lastAlert || time.Now().Before(f.nextListAt) {
 		return err
 	}
-	f.rested = time.Now().Add(beat)
-	list, err := f.cfg.Alerts.List(ctx, triage.Person{}, triage.Filter{Scope: triage.Scope(f.cfg.Site + "!"), From: time.Now().Add(-alertsFresh), Limit: groupsMax})
+	f.nextListAt = time.Now().Add(pollInterval)
+	list, err := f.cfg.Alerts.List(ctx, triage.Person{}, triage.Filter{Scope: triage.Scope(f.cfg.Site + "!"), From: time.Now().Add(-maxAlertAge), Limit: groupsMax})
 	for _, a := range rules {
 		var causes []cause
 		for _, g := range slices.Backward(list.Groups) {
-			target := aimOf(a, &g)
-			if target != "" && g.State != triage.StateFalse && g.State != triage.StateDone && a.Alert.Fits(g.Level, g.Count, g.Detector, g.Rule, g.Category) && f.meant(a, target) {
+			target := targetOf(a, &g)
+			if target != "" && g.State != triage.StateFalse && g.State != triage.StateDone && a.Alert.Fits(g.Level, g.Count, g.Detector, g.Rule, g.Category) && f.isAllowedTarget(a, target) {
 				causes = append(causes, cause{Order{Target: target, Group: string(g.ID), Reason: cmp.Or(g.TitleZH, g.Msg)}, cmp.Or(g.Received, g.Last), &g})
 			}
 		}
@@ -62,9 +62,9 @@ func (f *follower) alerts(ctx context.Context) error {
 	return err
 }
 
-// aimOf is the address that a rule means: a block is for the attacker and an isolation for the victim. A rule that says the opposite, such as "isolate the
+// targetOf is the address that a rule means: a block is for the attacker and an isolation for the victim. A rule that says the opposite, such as "isolate the
 // source", means that end of the packets. No block is for the victim.
-func aimOf(a plan.Act, g *triage.Group) string {
+func targetOf(a plan.Act, g *triage.Group) string {
 	attacker, victim := g.Parties()
 	switch {
 	case a.Do == plan.Isolate && a.Whom == plan.Target:
@@ -79,30 +79,30 @@ func aimOf(a plan.Act, g *triage.Group) string {
 	return g.Target
 }
 
-// meant keeps a block off the site's own addresses unless the rule allows them, and an isolation off all others.
-func (f *follower) meant(a plan.Act, target string) bool {
-	inside := f.cfg.Inside(network(target).Addr())
+// isAllowedTarget keeps a block off the site's own addresses unless the rule allows them, and an isolation off all others.
+func (f *planFollower) isAllowedTarget(a plan.Act, target string) bool {
+	inside := f.cfg.Inside(parsePrefix(target).Addr())
 	if a.Do == plan.Isolate {
 		return inside
 	}
 	return !inside || a.Inside
 }
 
-func (f *follower) incidents(ctx context.Context) error {
+func (f *planFollower) followIncidents(ctx context.Context) error {
 	open := map[string]time.Time{}
-	if err := f.cfg.Incidents.Each(ctx, program(), cases.Filter{Kind: cases.KindIncident, State: "open", Scope: string(f.cfg.Site) + "!"}, func(r *cases.Row) bool {
+	if err := f.cfg.Incidents.Each(ctx, systemCaller(), cases.Filter{Kind: cases.KindIncident, State: "open", Scope: string(f.cfg.Site) + "!"}, func(r *cases.Row) bool {
 		open[r.Number] = r.Changed
 		return true
 	}); err != nil {
 		return err
 	}
-	err := f.liftAll(ctx, "事件已结束", func(o *Order) bool { _, goesOn := open[o.Case]; return o.Case != "" && !goesOn })
+	err := f.liftAll(ctx, "事件已结束", func(o *Order) bool { _, isOpen := open[o.Case]; return o.Case != "" && !isOpen })
 	for number, changed := range open {
 		if f.changed[number].Equal(changed) {
 			continue
 		}
-		if wrong := f.incident(ctx, number); wrong != nil {
-			err = errors.Join(err, wrong)
+		if orderErr := f.followIncident(ctx, number); orderErr != nil {
+			err = errors.Join(err, orderErr)
 			delete(open, number)
 		}
 	}
@@ -110,9 +110,9 @@ func (f *follower) incidents(ctx context.Context) error {
 	return err
 }
 
-// incident follows the steps that are ticked off. Who may tick which, and when, the case has judged.
-func (f *follower) incident(ctx context.Context, number string) error {
-	v, err := f.cfg.Incidents.View(ctx, program(), number)
+// followIncident follows the steps that are ticked off. Who may tick which, and when, the case has judged.
+func (f *planFollower) followIncident(ctx context.Context, number string) error {
+	v, err := f.cfg.Incidents.View(ctx, systemCaller(), number)
 	for _, step := range v.Tasks {
 		a := step.Linkage
 		switch {
@@ -130,30 +130,30 @@ func (f *follower) incident(ctx context.Context, number string) error {
 	return err
 }
 
-func (f *follower) targets(a plan.Act, v *cases.View) (list []string) {
+func (f *planFollower) targets(a plan.Act, v *cases.View) (list []string) {
 	if a.Whom == plan.Target {
 		return []string{v.Address}
 	}
 	for _, hop := range v.Path {
-		if hop.Source != v.Address && f.meant(a, hop.Source) {
+		if hop.Source != v.Address && f.isAllowedTarget(a, hop.Source) {
 			list = append(list, hop.Source)
 		}
 	}
 	return list
 }
 
-func (f *follower) liftAll(ctx context.Context, reason string, fits func(*Order) bool) error {
+func (f *planFollower) liftAll(ctx context.Context, reason string, fits func(*Order) bool) error {
 	open, err := f.openOrders(func(o *Order) bool { return !f.isDue(o) && fits(o) })
 	for _, o := range open {
-		_, wrong := f.Lift(ctx, o.ID, Lifting{Reason: reason})
-		err = errors.Join(err, wrong)
+		_, orderErr := f.Lift(ctx, o.ID, Lifting{Reason: reason})
+		err = errors.Join(err, orderErr)
 	}
 	return err
 }
 
 // fire gives a rule's orders. A step acts once about an address. An alert acts again when it comes after the whole time of the last order, so that what a
 // person has lifted or declined is not back with the next packet.
-func (f *follower) fire(ctx context.Context, a plan.Act, causes []cause) error {
+func (f *planFollower) fire(ctx context.Context, a plan.Act, causes []cause) error {
 	all, err := f.orders.All()
 	if err != nil {
 		return err
@@ -167,11 +167,11 @@ func (f *follower) fire(ctx context.Context, a plan.Act, causes []cause) error {
 		}
 	}
 	for _, c := range causes {
-		target := network(c.Target).Addr().String()
-		if f.answered(ctx, a, c, given[target]) {
+		target := parsePrefix(c.Target).Addr().String()
+		if f.hasOrder(ctx, a, c, given[target]) {
 			continue
 		}
-		orders, err := f.draft(ctx, a, c.Order, c.at)
+		orders, err := f.draftOrders(ctx, a, c.Order, c.at)
 		switch {
 		case errors.Is(err, docstore.ErrInvalid): // spared, or no device is for it
 			continue
@@ -179,11 +179,11 @@ func (f *follower) fire(ctx context.Context, a plan.Act, causes []cause) error {
 			err = fmt.Errorf("%w: the rule has acted on %d addresses within an hour", docstore.ErrFull, a.Most)
 		case err == nil:
 			if err = f.restrict(ctx, a, c, orders); err == nil {
-				err = f.file(ctx, orders)
+				err = f.commitOrders(ctx, orders)
 			}
 		}
 		if errors.Is(err, docstore.ErrFull) {
-			f.heldBack(a, err)
+			f.alarmLimitReached(a, err)
 			return nil
 		} else if err != nil {
 			return err
@@ -193,13 +193,13 @@ func (f *follower) fire(ctx context.Context, a plan.Act, causes []cause) error {
 	return nil
 }
 
-func (c *cause) answeredBy(o *Order) bool {
-	return o.Case == c.Case && (c.Case != "" || o.open() || !c.at.After(o.Ended) || c.at.Before(o.Asked.Add(o.For)))
+func (c *cause) isCoveredBy(o *Order) bool {
+	return o.Case == c.Case && (c.Case != "" || o.isOpen() || !c.at.After(o.Ended) || c.at.Before(o.Asked.Add(o.For)))
 }
 
-func (f *follower) heldBack(a plan.Act, why error) {
+func (f *planFollower) alarmLimitReached(a plan.Act, reason error) {
 	if time.Since(f.alarmed[a.ID]) >= time.Hour {
 		f.alarmed[a.ID] = time.Now()
-		f.alarm("held-back", "rule:"+a.ID, notify.Text{ZH: "联动规则达到上限，暂不处置新的地址：" + a.ID, EN: "A rule of linkage has reached its limit: " + a.ID}, why.Error())
+		f.raiseAlert("held-back", "rule:"+a.ID, notify.Text{ZH: "联动规则达到上限，暂不处置新的地址：" + a.ID, EN: "A rule of linkage has reached its limit: " + a.ID}, reason.Error())
 	}
 }

@@ -107,7 +107,7 @@ func TestAnAgentDeviceNeedsTwoPersonsWhereTheSiteDoes(t *testing.T) {
 		s.after(2*time.Second, "")
 		s.reaches("", Waiting)
 
-		must(s.Ask(ctx, cases.Caller{Person: cases.Person{Name: operator}}, Request{Act: plan.Isolate, Target: server, For: time.Hour}))
+		must(s.Submit(ctx, cases.Caller{Person: cases.Person{Name: operator}}, Request{Act: plan.Isolate, Target: server, For: time.Hour}))
 		s.after(time.Second, isolated)
 
 		// A dry run needs no approval, and would send whatever a description calls a check.
@@ -137,10 +137,10 @@ func TestADeviceEnteredByNameIsNotBlocked(t *testing.T) {
 		id := s.ask(plan.Block, attacker, time.Hour)
 		resolves(netip.MustParseAddr("::ffff:" + attacker))
 		must(s.Approve(ctx, leader, id))
-		refused(t, errors.New(s.reaches(id, Failed).Trouble), "within reach")
+		refused(t, errors.New(s.reaches(id, Failed).LastError), "within reach")
 
 		for range 2 { // also while the name does not resolve
-			refused(t, second(s.Ask(ctx, officer, Request{Act: plan.Block, Target: attacker, For: time.Hour})), "within reach")
+			refused(t, second(s.Submit(ctx, officer, Request{Act: plan.Block, Target: attacker, For: time.Hour})), "within reach")
 			resolves()
 			s.after(2*resolveEvery, "")
 		}

@@ -104,8 +104,8 @@ func TestAnOrderWaitsForWhomThePlanNames(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, ctx := newSite(t), t.Context()
 		s.add("core", Device{Text: twoSteps})
-		refused(t, second(s.Ask(ctx, officer, Request{Act: plan.Block, Target: attacker, For: 2 * time.Hour})), "allows 1h")
-		own := must(s.Ask(ctx, leader, Request{Act: plan.Block, Target: attacker, For: time.Hour}))[0].ID
+		refused(t, second(s.Submit(ctx, officer, Request{Act: plan.Block, Target: attacker, For: 2 * time.Hour})), "allows 1h")
+		own := must(s.Submit(ctx, leader, Request{Act: plan.Block, Target: attacker, For: time.Hour}))[0].ID
 		refused(t, second(s.Approve(ctx, leader, own)), "neither asked")
 		refused(t, second(s.Approve(ctx, officer, own)), "市信息办")
 		declined, agreed := s.ask(plan.Block, attacker, time.Minute), s.ask(plan.Block, attacker, time.Minute)
@@ -141,7 +141,7 @@ func TestUndoingIsTriedUntilTheDeviceShowsIt(t *testing.T) {
 		s.wasTold(1, "alarm not-undone")
 		refused(t, s.RemoveDevice(t.Context(), "border"), "1 open orders")
 		s.mend()
-		s.after(retryMost+beat, "")
+		s.after(maxRetryDelay+pollInterval, "")
 		s.reaches(id, Ended)
 	})
 }
@@ -156,7 +156,7 @@ func TestALeaseRunsOutWhenTheLineIsLost(t *testing.T) {
 		s.after(time.Minute, "")
 		s.wasTold(1, "alarm")
 		s.mend()
-		s.after(retryMost+beat, isolated)
+		s.after(maxRetryDelay+pollInterval, isolated)
 	})
 }
 
@@ -205,13 +205,13 @@ func TestWhatIsRefusedBeforeADeviceHearsOfIt(t *testing.T) {
 	withFirewall(t, func(t *testing.T, s *site) {
 		ctx := t.Context()
 		gate := s.add("gate", Device{Profile: "ios", Access: driver.Access{Address: "10.0.0.1:22", User: "u", Secret: "hush"}})
-		if shown := fmt.Sprint(gate, must(s.Board(Filter{}))); strings.Contains(shown, "hush") {
+		if shown := fmt.Sprint(gate, must(s.Overview(Filter{}))); strings.Contains(shown, "hush") {
 			t.Error("the secret is shown")
 		}
 		for target, why := range map[string]string{
 			"0.0.0.0/0": "one host", "2001:db8::1%$(id)": "one host", "127.0.0.1": "one host", "::ffff:" + parent: "parent", "10.0.0.1": "within reach", "198.51.100.7": "spare",
 		} {
-			refused(t, second(s.Ask(ctx, officer, Request{Act: plan.Isolate, Target: target, For: time.Hour})), why)
+			refused(t, second(s.Submit(ctx, officer, Request{Act: plan.Isolate, Target: target, For: time.Hour})), why)
 		}
 		gate.Address = "203.0.113.66:22"
 		refused(t, second(s.SetDevice(ctx, gate, false)), "secret anew")

@@ -59,11 +59,11 @@ type Order struct {
 	Until   time.Time `json:"until" doc:"of one that waits: when it lapses"`
 	Ended   time.Time `json:"ended,omitzero"`
 
-	Trouble string            `json:"trouble,omitempty"`
-	Warning string            `json:"warning,omitempty" doc:"why the act may not do all that it should"`
-	Theirs  bool              `json:"theirs,omitempty" doc:"the device did it already, for somebody else: it is left as it is"`
-	Kept    driver.Values     `json:"kept,omitempty" doc:"what undoing needs to know"`
-	Said    []driver.Exchange `json:"said,omitempty"`
+	LastError   string            `json:"trouble,omitempty"`
+	Warning     string            `json:"warning,omitempty" doc:"why the act may not do all that it should"`
+	Preexisting bool              `json:"theirs,omitempty" doc:"the device did it already, for somebody else: it is left as it is"`
+	SavedValues driver.Values     `json:"kept,omitempty" doc:"what undoing needs to know"`
+	Exchanges   []driver.Exchange `json:"said,omitempty"`
 }
 
 // Approval is a role's yes, given or awaited.
@@ -80,10 +80,10 @@ type Lifting struct {
 	Who    cases.Person `json:"who,omitzero" readOnly:"true"`
 }
 
-func (o *Order) open() bool { return o.Ended.IsZero() }
+func (o *Order) isOpen() bool { return o.Ended.IsZero() }
 
 // isDue reports whether an order has run out or was lifted. A jump of the clock does not end an earlier order.
-func (d *Service) isDue(o *Order) bool {
+func (s *Service) isDue(o *Order) bool {
 	if o.Lifted != nil {
 		return true
 	}
@@ -91,31 +91,31 @@ func (d *Service) isDue(o *Order) bool {
 	if begun.IsZero() {
 		begun = o.Asked
 	}
-	return d.cfg.Docs.Clock.HasPassed(begun, o.Until)
+	return s.cfg.Docs.Clock.HasPassed(begun, o.Until)
 }
 
 func (o *Order) end(s State) { o.State, o.Ended = s, time.Now() }
 
 func (o *Order) String() string { return fmt.Sprintf("%s %s on %s", o.Act, o.Target, o.Device) }
 
-func (o *Order) chinese() string {
+func (o *Order) stringZH() string {
 	return fmt.Sprintf("在 %s 上%s %s", o.Device, map[string]string{plan.Block: "封禁", plan.Isolate: "隔离"}[o.Act], o.Target)
 }
 
-// awaited returns the next approval, nil when all are given.
-func (o *Order) awaited() *Approval {
+// nextApproval returns the next approval, nil when all are given.
+func (o *Order) nextApproval() *Approval {
 	if i := slices.IndexFunc(o.Approvals, func(a Approval) bool { return a.At.IsZero() }); i >= 0 {
 		return &o.Approvals[i]
 	}
 	return nil
 }
 
-// waitMost is how long an approval is waited for.
-const waitMost = 24 * time.Hour
+// approvalTimeout is how long an approval is waited for.
+const approvalTimeout = 24 * time.Hour
 
 // advance starts the order's time once nobody is left to agree.
 func (o *Order) advance() {
-	if o.State, o.Until = Waiting, o.Asked.Add(waitMost); o.awaited() == nil {
+	if o.State, o.Until = Waiting, o.Asked.Add(approvalTimeout); o.nextApproval() == nil {
 		o.State, o.Decided = Ordered, time.Now()
 		o.Until = o.Decided.Add(o.For)
 	}
@@ -131,35 +131,35 @@ type Request struct {
 	Dry     bool          `json:"dry,omitempty" doc:"ask the devices, show what would be sent, change nothing"`
 }
 
-// Ask gives an order to each device concerned, under the plan's rules for what is done by hand.
-func (d *Service) Ask(ctx context.Context, who cases.Caller, r Request) ([]*Order, error) {
+// Submit gives an order to each device concerned, under the plan's rules for what is done by hand.
+func (s *Service) Submit(ctx context.Context, who cases.Caller, r Request) ([]*Order, error) {
 	if r.For < time.Second || r.For > plan.ActMost {
 		return nil, docstore.Invalidf("an act lasts from a second to %v", plan.ActMost)
 	}
 	for _, name := range r.Devices {
-		if _, err := d.devices.Get(name); err != nil {
+		if _, err := s.devices.Get(name); err != nil {
 			return nil, err
 		}
 	}
-	orders, err := d.draft(ctx, plan.Act{Do: r.Act, For: r.For, On: r.Devices}, Order{Target: r.Target, Reason: r.Reason, By: who.Person, Dry: r.Dry}, time.Now())
+	orders, err := s.draftOrders(ctx, plan.Act{Do: r.Act, For: r.For, On: r.Devices}, Order{Target: r.Target, Reason: r.Reason, By: who.Person, Dry: r.Dry}, time.Now())
 	if err != nil {
 		return nil, err
 	}
 	for _, o := range orders {
-		if rule := d.manualRule(o); rule != nil {
-			if o.under(*rule); o.For > rule.For {
+		if rule := s.manualRule(o); rule != nil {
+			if o.applyRule(*rule); o.For > rule.For {
 				return nil, docstore.Invalidf("the plan's rule %s allows %v at most", o.Rule, rule.For)
 			}
 		}
-		if err := cmp.Or(d.checkAuthorised(ctx, o, docstore.ErrInvalid), d.requireSecondApprover(o)); err != nil {
+		if err := cmp.Or(s.checkAuthorised(ctx, o, docstore.ErrInvalid), s.requireSecondApprover(o)); err != nil {
 			return nil, err
 		}
 	}
-	return orders, d.file(ctx, orders)
+	return orders, s.commitOrders(ctx, orders)
 }
 
-// under puts a new order under a rule of the plan. What changes nothing takes no approval.
-func (o *Order) under(a plan.Act) {
+// applyRule puts a new order under a rule of the plan. What changes nothing takes no approval.
+func (o *Order) applyRule(a plan.Act) {
 	if o.Rule, o.Dry = a.ID, o.Dry || a.Dry; !o.Dry {
 		for _, role := range a.Approve {
 			o.Approvals = append(o.Approvals, Approval{Role: cases.Word(role)})
@@ -168,29 +168,29 @@ func (o *Order) under(a plan.Act) {
 	o.advance()
 }
 
-// draft completes an order for each device that can carry it out, and was there when its cause arose.
-func (d *Service) draft(ctx context.Context, a plan.Act, model Order, arose time.Time) (orders []*Order, err error) {
-	target, err := netip.ParseAddr(model.Target)
+// draftOrders completes an order for each device that can carry it out, and was there when its cause arose.
+func (s *Service) draftOrders(ctx context.Context, a plan.Act, template Order, causedAt time.Time) (orders []*Order, err error) {
+	target, err := netip.ParseAddr(template.Target)
 	if target = target.Unmap(); err != nil || target.Zone() != "" || !target.IsGlobalUnicast() {
-		return nil, docstore.Invalidf("%.64q is not the address of one host", model.Target)
+		return nil, docstore.Invalidf("%.64q is not the address of one host", template.Target)
 	}
-	if err := d.cfg.Blockable(target); err != nil {
+	if err := s.cfg.Blockable(target); err != nil {
 		return nil, docstore.Invalidf("%v", err)
 	}
-	devices, err := d.devices.All()
+	devices, err := s.devices.All()
 	if err != nil {
 		return nil, err
 	}
-	if name := d.deviceAt(ctx, devices, target, ""); name != "" {
+	if name := s.deviceAt(ctx, devices, target, ""); name != "" {
 		return nil, docstore.Invalidf("%s is the device %s, which must stay within reach", target, name)
 	}
 	for _, name := range slices.Sorted(maps.Keys(devices)) {
 		switch v := devices[name]; {
-		case !a.Concerns(name) || !slices.Contains(v.Acts, a.Do) || arose.Before(v.Since) || among(v.Spare, target):
-		case a.Do == plan.Block || len(v.Networks) == 0 || among(v.Networks, target):
-			o := model
+		case !a.Concerns(name) || !slices.Contains(v.Acts, a.Do) || causedAt.Before(v.Since) || containsAddr(v.Spare, target):
+		case a.Do == plan.Block || len(v.Networks) == 0 || containsAddr(v.Networks, target):
+			o := template
 			o.ID, o.Act, o.Target, o.Device, o.For, o.Dry, o.Asked = docstore.NewID(), a.Do, target.String(), name, a.For, o.Dry || v.Dry, time.Now()
-			o.under(a)
+			o.applyRule(a)
 			orders = append(orders, &o)
 		}
 	}
@@ -200,9 +200,9 @@ func (d *Service) draft(ctx context.Context, a plan.Act, model Order, arose time
 	return orders, nil
 }
 
-// file commits the orders of one draft.
-func (d *Service) file(ctx context.Context, orders []*Order) error {
-	open, err := d.openOrders(func(*Order) bool { return true })
+// commitOrders commits the orders of one draft.
+func (s *Service) commitOrders(ctx context.Context, orders []*Order) error {
+	open, err := s.openOrders(func(*Order) bool { return true })
 	if err != nil {
 		return err
 	}
@@ -212,67 +212,67 @@ func (d *Service) file(ctx context.Context, orders []*Order) error {
 	var changes []docstore.Change
 	var lines []string
 	for _, o := range orders {
-		changes, lines = append(changes, d.orders.Put(o)), append(lines, fmt.Sprintf("%s for %v", o, o.For))
+		changes, lines = append(changes, s.orders.Put(o)), append(lines, fmt.Sprintf("%s for %v", o, o.For))
 	}
-	if err := d.cfg.Docs.Commit(ctx, "linkage "+orders[0].Target, "asked to "+strings.Join(lines, ", "), changes...); err != nil {
+	if err := s.cfg.Docs.Commit(ctx, "linkage "+orders[0].Target, "asked to "+strings.Join(lines, ", "), changes...); err != nil {
 		return err
 	}
-	d.countHeld(orders)
+	s.countHeld(orders)
 	for _, o := range orders {
-		d.callApprover(ctx, o)
+		s.notifyApprover(ctx, o)
 	}
 	return nil
 }
 
-func (d *Service) callApprover(ctx context.Context, o *Order) {
-	next := o.awaited()
+func (s *Service) notifyApprover(ctx context.Context, o *Order) {
+	next := o.nextApproval()
 	if next == nil {
 		return
 	}
 	to := notify.Address{Role: next.Role.EN}
-	if !d.cfg.Held(to.Role) {
+	if !s.cfg.HasHolder(to.Role) {
 		to = notify.Address{Post: duty.Leader}
 	}
-	if err := d.cfg.Notify(ctx, notify.Message{
+	if err := s.cfg.Notify(ctx, notify.Message{
 		Key: "linkage/" + o.ID + "/" + next.Role.EN, Kind: notify.KindDuty, To: []notify.Address{to}, Urgent: true, Link: "/incidents/linkage?order=" + o.ID,
-		Title: notify.Text{ZH: "请审批：" + o.chinese(), EN: "Please approve: " + o.String()}, Body: notify.Text{ZH: o.Reason},
+		Title: notify.Text{ZH: "请审批：" + o.stringZH(), EN: "Please approve: " + o.String()}, Body: notify.Text{ZH: o.Reason},
 	}); err != nil {
-		d.cfg.Logger.Warn("an order waits, and its approver could not be told", "order", o.ID, "error", err)
+		s.cfg.Logger.Warn("an order waits, and its approver could not be told", "order", o.ID, "error", err)
 	}
 }
 
 // Order returns one with all that was said.
-func (d *Service) Order(id string) (*Order, error) { return d.orders.Get(id) }
+func (s *Service) Order(id string) (*Order, error) { return s.orders.Get(id) }
 
-// errOver refuses any change to an order that has ended.
-var errOver = docstore.Invalidf("the order is over")
+// errOrderEnded refuses any change to an order that has ended.
+var errOrderEnded = docstore.Invalidf("the order is over")
 
 // amend changes the newest version of an open order.
-func (d *Service) amend(ctx context.Context, id, what string, change func(*Order) error) (*Order, error) {
+func (s *Service) amend(ctx context.Context, id, action string, change func(*Order) error) (*Order, error) {
 	var o Order
 	err := docstore.Retry(func() error {
-		old, err := d.orders.Get(id)
+		old, err := s.orders.Get(id)
 		if err != nil {
 			return err
 		}
-		if o = *old; !o.open() {
-			return errOver
+		if o = *old; !o.isOpen() {
+			return errOrderEnded
 		}
 		o.Approvals = slices.Clone(o.Approvals)
 		if err := change(&o); err != nil {
 			return err
 		}
-		return d.cfg.Docs.Commit(ctx, "linkage "+o.Target, what+": "+o.String(), d.orders.Put(&o))
+		return s.cfg.Docs.Commit(ctx, "linkage "+o.Target, action+": "+o.String(), s.orders.Put(&o))
 	})
 	return &o, err
 }
 
-// decides refuses whoever is not next to agree. As in cases, any of the staff stands in for a role that nobody holds.
-func (d *Service) decides(who cases.Caller, o *Order) error {
-	if o.State != Waiting || d.isDue(o) {
+// checkApprover refuses whoever is not next to agree. As in cases, any of the staff stands in for a role that nobody holds.
+func (s *Service) checkApprover(who cases.Caller, o *Order) error {
+	if o.State != Waiting || s.isDue(o) {
 		return docstore.Invalidf("the order waits for nobody")
 	}
-	if role := o.awaited().Role; !slices.Contains(who.Roles, role.EN) && (d.cfg.Held(role.EN) || !who.Staff) {
+	if role := o.nextApproval().Role; !slices.Contains(who.Roles, role.EN) && (s.cfg.HasHolder(role.EN) || !who.Staff) {
 		return fmt.Errorf("%w: the plan leaves this to %s (%s)", ErrNotAllowed, role.ZH, role.EN)
 	}
 	if who.Name == o.By.Name || slices.ContainsFunc(o.Approvals, func(a Approval) bool { return a.Who.Name == who.Name }) {
@@ -282,26 +282,26 @@ func (d *Service) decides(who cases.Caller, o *Order) error {
 }
 
 // Approve gives the approval that an order waits for.
-func (d *Service) Approve(ctx context.Context, who cases.Caller, id string) (*Order, error) {
-	o, err := d.amend(ctx, id, "approved", func(o *Order) error {
-		if err := d.decides(who, o); err != nil {
+func (s *Service) Approve(ctx context.Context, who cases.Caller, id string) (*Order, error) {
+	o, err := s.amend(ctx, id, "approved", func(o *Order) error {
+		if err := s.checkApprover(who, o); err != nil {
 			return err
 		}
-		next := o.awaited()
+		next := o.nextApproval()
 		next.Who, next.At = who.Person, time.Now()
 		o.advance()
 		return nil
 	})
 	if err == nil {
-		d.callApprover(ctx, o)
+		s.notifyApprover(ctx, o)
 	}
 	return o, err
 }
 
 // Decline refuses it.
-func (d *Service) Decline(ctx context.Context, who cases.Caller, id, reason string) (*Order, error) {
-	return d.amend(ctx, id, "declined", func(o *Order) error {
-		err := d.decides(who, o)
+func (s *Service) Decline(ctx context.Context, who cases.Caller, id, reason string) (*Order, error) {
+	return s.amend(ctx, id, "declined", func(o *Order) error {
+		err := s.checkApprover(who, o)
 		o.Lifted = &Lifting{Reason: reason, Who: who.Person}
 		o.end(Declined)
 		return err
@@ -309,14 +309,14 @@ func (d *Service) Decline(ctx context.Context, who cases.Caller, id, reason stri
 }
 
 // Lift ends an order now. The way back takes no approval.
-func (d *Service) Lift(ctx context.Context, id string, l Lifting) (*Order, error) {
+func (s *Service) Lift(ctx context.Context, id string, l Lifting) (*Order, error) {
 	what := "lifted"
 	if l.Forget {
 		what = "left on the device"
 	}
-	return d.amend(ctx, id, what, func(o *Order) error {
+	return s.amend(ctx, id, what, func(o *Order) error {
 		switch o.Lifted = &l; {
-		case l.Forget && (o.State != Undoing || o.Trouble == ""):
+		case l.Forget && (o.State != Undoing || o.LastError == ""):
 			return docstore.Invalidf("only an undoing that has failed can be given up: lift the order first")
 		case l.Forget:
 			o.end(Failed)
@@ -330,17 +330,17 @@ func (d *Service) Lift(ctx context.Context, id string, l Lifting) (*Order, error
 }
 
 // prune forgets the oldest orders, but none that still keeps its rule from firing again.
-func (d *Service) prune(ctx context.Context) error {
-	const atOnce = 100
-	all, err := d.orders.All()
-	if len(all) <= ordersKept {
+func (s *Service) prune(ctx context.Context) error {
+	const batchSize = 100
+	all, err := s.orders.All()
+	if len(all) <= ordersRetained {
 		return err
 	}
-	var gone []docstore.Change
-	for _, o := range byAge(all) {
-		if !o.open() && len(gone) < atOnce && (cmp.Or(o.Case, o.Group) == "" || d.cfg.Docs.Clock.Age(o.Asked) > o.For+time.Hour) {
-			gone = append(gone, d.orders.Remove(o))
+	var removals []docstore.Change
+	for _, o := range sortedByAge(all) {
+		if !o.isOpen() && len(removals) < batchSize && (cmp.Or(o.Case, o.Group) == "" || s.cfg.Docs.Clock.Age(o.Asked) > o.For+time.Hour) {
+			removals = append(removals, s.orders.Remove(o))
 		}
 	}
-	return errors.Join(err, d.cfg.Docs.Commit(ctx, "linkage", "old orders forgotten", gone...))
+	return errors.Join(err, s.cfg.Docs.Commit(ctx, "linkage", "old orders forgotten", removals...))
 }

@@ -30,10 +30,10 @@ type resolved struct {
 }
 
 // deviceAt returns the name of the device that has an address, or "". The host fresh is resolved even if it is cached.
-func (d *Service) deviceAt(ctx context.Context, devices map[string]*Device, target netip.Addr, fresh string) string {
-	known := d.resolveHosts(ctx, devices, fresh)
+func (s *Service) deviceAt(ctx context.Context, devices map[string]*Device, target netip.Addr, fresh string) string {
+	known := s.resolveHosts(ctx, devices, fresh)
 	for _, name := range slices.Sorted(maps.Keys(devices)) {
-		if host := devices[name].Host(); network(host).Contains(target) || slices.Contains(known[host].addrs, target) {
+		if host := devices[name].Host(); parsePrefix(host).Contains(target) || slices.Contains(known[host].addrs, target) {
 			return name
 		}
 	}
@@ -41,14 +41,14 @@ func (d *Service) deviceAt(ctx context.Context, devices map[string]*Device, targ
 }
 
 // resolveHosts asks for all names at once. One that does not resolve keeps its last addresses.
-func (d *Service) resolveHosts(ctx context.Context, devices map[string]*Device, fresh string) map[string]resolved {
-	d.addresses.mu.Lock()
-	cached := d.addresses.hosts // replaced, never changed
-	d.addresses.mu.Unlock()
+func (s *Service) resolveHosts(ctx context.Context, devices map[string]*Device, fresh string) map[string]resolved {
+	s.addresses.mu.Lock()
+	cached := s.addresses.hosts // replaced, never changed
+	s.addresses.mu.Unlock()
 
 	var hosts []string
 	for _, v := range devices {
-		if host := v.Host(); host != "" && !network(host).IsValid() && !slices.Contains(hosts, host) {
+		if host := v.Host(); host != "" && !parsePrefix(host).IsValid() && !slices.Contains(hosts, host) {
 			hosts = append(hosts, host)
 		}
 	}
@@ -61,7 +61,7 @@ func (d *Service) resolveHosts(ctx context.Context, devices map[string]*Device, 
 			continue
 		}
 		lookups.Go(func() {
-			if addrs, err := d.cfg.Resolve(ctx, host); err == nil {
+			if addrs, err := s.cfg.Resolve(ctx, host); err == nil {
 				results[i].addrs = nil
 				for _, a := range addrs {
 					results[i].addrs = append(results[i].addrs, a.Unmap().WithZone(""))
@@ -76,9 +76,9 @@ func (d *Service) resolveHosts(ctx context.Context, devices map[string]*Device, 
 	for i, host := range hosts {
 		known[host] = results[i]
 	}
-	d.addresses.mu.Lock()
-	defer d.addresses.mu.Unlock()
-	d.addresses.hosts = known
+	s.addresses.mu.Lock()
+	defer s.addresses.mu.Unlock()
+	s.addresses.hosts = known
 	return known
 }
 
@@ -91,7 +91,7 @@ func (w *worker) connectFor(ctx context.Context, target netip.Addr) error {
 	if err != nil {
 		return err
 	}
-	if name := w.deviceAt(ctx, devices, target, w.card.Host()); name != "" {
+	if name := w.deviceAt(ctx, devices, target, w.device.Host()); name != "" {
 		return fmt.Errorf("%w: %s is the device %s, which must stay within reach", driver.ErrRefused, target, name)
 	}
 	return nil

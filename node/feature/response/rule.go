@@ -33,7 +33,7 @@ func rulesOf(p *plan.Plan) []Rule {
 		rules = append(rules, r)
 	}
 	for _, a := range p.Linkage {
-		add(a, occasion(a.Alert))
+		add(a, describeTrigger(a.Alert))
 	}
 	for _, procedure := range p.Procedures {
 		for i, step := range procedure.Steps {
@@ -45,7 +45,7 @@ func rulesOf(p *plan.Plan) []Rule {
 	return rules
 }
 
-func occasion(a *plan.Alerts) cases.Word {
+func describeTrigger(a *plan.Alerts) cases.Word {
 	if a == nil {
 		return cases.Word{ZH: "手动下达", EN: "by hand"}
 	}
@@ -53,6 +53,6 @@ func occasion(a *plan.Alerts) cases.Word {
 	if a.Count > 1 {
 		which = append(which, fmt.Sprintf("≥ %d×", a.Count))
 	}
-	say := func(level string) string { return strings.Join(append([]string{level}, which...), " · ") }
-	return cases.Word{ZH: say([]string{"危急", "高危及以上", "中危及以上", "任何"}[a.Level-1] + "告警"), EN: say("alert, at least " + alert.Level(a.Level).String())}
+	describe := func(level string) string { return strings.Join(append([]string{level}, which...), " · ") }
+	return cases.Word{ZH: describe([]string{"危急", "高危及以上", "中危及以上", "任何"}[a.Level-1] + "告警"), EN: describe("alert, at least " + alert.Level(a.Level).String())}
 }

@@ -9,16 +9,16 @@ import (
 	"fengsui/federation/task"
 )
 
-const beat = 500 * time.Millisecond
+const pollInterval = 500 * time.Millisecond
 
 // Run follows the plan and carries out orders while the node leads its site, until ctx ends. Without devices it sleeps.
-func (d *Service) Run(ctx context.Context) error {
+func (s *Service) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
-		changed := d.devices.Watch()
+		changed := s.devices.Watch()
 		var later <-chan time.Time
-		if d.wanted() {
-			if later = time.After(beat); d.cfg.Leads() {
-				d.lead(ctx)
+		if s.hasDevices() {
+			if later = time.After(pollInterval); s.cfg.IsLeader() {
+				s.runAsLeader(ctx)
 			}
 		}
 		select {
@@ -30,25 +30,25 @@ func (d *Service) Run(ctx context.Context) error {
 	return nil
 }
 
-func (d *Service) wanted() bool {
-	devices, err := d.devices.All()
+func (s *Service) hasDevices() bool {
+	devices, err := s.devices.All()
 	return err != nil || len(devices) > 0
 }
 
-func (d *Service) lead(ctx context.Context) {
+func (s *Service) runAsLeader(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	all := task.Group{Stop: cancel}
 	defer all.Wait()
 	defer cancel()
-	d.cfg.Docs.Settle(ctx) // what the last leader has begun
+	s.cfg.Docs.Settle(ctx) // what the last leader has begun
 
-	plan := &follower{Service: d, alarmed: map[string]time.Time{}}
+	plan := &planFollower{Service: s, alarmed: map[string]time.Time{}}
 	all.Go(func() {
-		d.repeat(ctx, "follow the plan", func() error { return errors.Join(plan.alerts(ctx), plan.incidents(ctx), d.prune(ctx)) })
+		s.repeat(ctx, "follow the plan", func() error { return errors.Join(plan.followAlerts(ctx), plan.followIncidents(ctx), s.prune(ctx)) })
 	})
 	workers := map[string]*worker{}
-	d.repeat(ctx, "read the orders", func() error {
-		open, err := d.openOrders(func(*Order) bool { return true })
+	s.repeat(ctx, "read the orders", func() error {
+		open, err := s.openOrders(func(*Order) bool { return true })
 		needed := map[string]bool{}
 		for _, o := range open {
 			needed[o.Device] = true
@@ -56,13 +56,13 @@ func (d *Service) lead(ctx context.Context) {
 		maps.DeleteFunc(workers, func(name string, w *worker) bool { return !needed[name] && !w.busy.Load() })
 		for name := range needed {
 			if workers[name] == nil {
-				workers[name] = &worker{Service: d, name: name, turns: map[string]turn{}}
+				workers[name] = &worker{Service: s, name: name, schedules: map[string]schedule{}}
 			}
 			if w := workers[name]; w.busy.CompareAndSwap(false, true) {
 				all.Go(func() { w.work(ctx) })
 			}
 		}
-		if !d.cfg.Leads() || !d.wanted() {
+		if !s.cfg.IsLeader() || !s.hasDevices() {
 			cancel()
 		}
 		return err
@@ -70,18 +70,18 @@ func (d *Service) lead(ctx context.Context) {
 }
 
 // repeat does a chore at every beat and every change of an order, and says when it begins to fail.
-func (d *Service) repeat(ctx context.Context, what string, chore func() error) {
+func (s *Service) repeat(ctx context.Context, description string, fn func() error) {
 	for failing := false; ctx.Err() == nil; {
-		changed := d.orders.Watch()
-		err := chore()
+		changed := s.orders.Watch()
+		err := fn()
 		if err != nil && !failing && ctx.Err() == nil {
-			d.cfg.Logger.Warn("cannot "+what+" now, and will go on trying", "error", err)
+			s.cfg.Logger.Warn("cannot "+description+" now, and will go on trying", "error", err)
 		}
 		failing = err != nil
 		select {
 		case <-ctx.Done():
 		case <-changed:
-		case <-time.After(beat):
+		case <-time.After(pollInterval):
 		}
 	}
 }

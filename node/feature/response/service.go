@@ -25,10 +25,10 @@ import (
 var ErrNotAllowed = errors.New("not allowed")
 
 const (
-	devicesMax = 64
-	openMax    = 1000 // orders that are not over
-	ordersKept = 2000 // beyond these the oldest are forgotten; the audit has them
-	ordersMax  = 5000
+	devicesMax     = 64
+	openMax        = 1000 // orders that are not over
+	ordersRetained = 2000 // beyond these the oldest are forgotten; the audit has them
+	ordersMax      = 5000
 )
 
 // Incidents is what a Service needs of a site's cases.
@@ -45,18 +45,18 @@ type Alerts interface {
 
 // Config is what a Service needs; all of it is required.
 type Config struct {
-	Site   identity.Site
-	Docs   *docstore.Store
-	Leads  func() bool
-	Logger *slog.Logger
-	Agents driver.Agents
+	Site     identity.Site
+	Docs     *docstore.Store
+	IsLeader func() bool
+	Logger   *slog.Logger
+	Agents   driver.Agents
 
 	Plan      func() *plan.Plan
 	Incidents Incidents
 	Alerts    Alerts
 	LastAlert func() (string, error) // changes with every alert
 
-	Held      func(role string) bool
+	HasHolder func(role string) bool
 	Inside    func(netip.Addr) bool  // it belongs to those whom the site looks after
 	Blockable func(netip.Addr) error // refuses what the site cannot do without
 
@@ -74,7 +74,7 @@ type Config struct {
 
 // Service is the devices and orders of a site, at one of its nodes.
 type Service struct {
-	Done, Troubles, Held atomic.Uint64
+	Done, Failures, Held atomic.Uint64
 
 	cfg     Config
 	devices *docstore.Collection[*Device]
@@ -103,56 +103,56 @@ type Overview struct {
 	Troubled int           `json:"troubled" doc:"open orders that a device does not follow"`
 }
 
-// Board returns devices, rules, and the orders that fit.
-func (d *Service) Board(f Filter) (Overview, error) {
-	b := Overview{Devices: []Device{}, Rules: rulesOf(d.cfg.Plan()), Orders: []Order{}, States: map[State]int{}}
-	devices, errDevices := d.devices.All()
-	orders, err := d.orders.All()
+// Overview returns devices, rules, and the orders that fit.
+func (s *Service) Overview(f Filter) (Overview, error) {
+	b := Overview{Devices: []Device{}, Rules: rulesOf(s.cfg.Plan()), Orders: []Order{}, States: map[State]int{}}
+	devices, errDevices := s.devices.All()
+	orders, err := s.orders.All()
 	for _, name := range slices.Sorted(maps.Keys(devices)) {
-		b.Devices = append(b.Devices, devices[name].shown())
+		b.Devices = append(b.Devices, devices[name].withoutSecret())
 	}
-	var over []Order
-	for _, o := range slices.Backward(byAge(orders)) {
-		if b.States[o.State]++; o.open() && o.Trouble != "" {
+	var ended []Order
+	for _, o := range slices.Backward(sortedByAge(orders)) {
+		if b.States[o.State]++; o.isOpen() && o.LastError != "" {
 			b.Troubled++
 		}
 		row := *o
-		switch row.Said = nil; {
+		switch row.Exchanges = nil; {
 		case !strings.Contains(strings.Join([]string{o.Target, o.Device, o.Rule, o.Case, o.Reason}, " "), f.Text):
-		case o.open():
+		case o.isOpen():
 			b.Orders = append(b.Orders, row)
 		default:
-			over = append(over, row)
+			ended = append(ended, row)
 		}
 	}
-	b.Orders = append(b.Orders, over...)
+	b.Orders = append(b.Orders, ended...)
 	b.Orders = b.Orders[:min(len(b.Orders), cmp.Or(f.Limit, 200))]
 	return b, errors.Join(errDevices, err)
 }
 
-func byAge(orders map[string]*Order) []*Order {
+func sortedByAge(orders map[string]*Order) []*Order {
 	return slices.SortedFunc(maps.Values(orders), func(a, b *Order) int { return cmp.Or(a.Asked.Compare(b.Asked), cmp.Compare(a.ID, b.ID)) })
 }
 
 // openOrders returns those that are not over and fit, the oldest first.
-func (d *Service) openOrders(fits func(*Order) bool) ([]*Order, error) {
-	all, err := d.orders.All()
+func (s *Service) openOrders(fits func(*Order) bool) ([]*Order, error) {
+	all, err := s.orders.All()
 	found := map[string]*Order{}
 	for id, o := range all {
-		if o.open() && fits(o) {
+		if o.isOpen() && fits(o) {
 			found[id] = o
 		}
 	}
-	return byAge(found), err
+	return sortedByAge(found), err
 }
 
 // Detector names the alerts of this package.
 const Detector = "linkage"
 
-// alarm is high, so that it calls the duty room.
-func (d *Service) alarm(rule, entity string, title notify.Text, detail string) {
-	d.Troubles.Add(1)
-	d.cfg.Raise(&alert.Alert{
+// raiseAlert is high, so that it calls the duty room.
+func (s *Service) raiseAlert(rule, entity string, title notify.Text, detail string) {
+	s.Failures.Add(1)
+	s.cfg.Raise(&alert.Alert{
 		Detector: Detector, Rule: rule, Entity: entity, Grade: alert.High, Severity: int(alert.High), Msg: title.EN, Line: detail,
 		Metadata: map[string][]string{"title_zh": {title.ZH}},
 	})

@@ -111,7 +111,7 @@ func newSite(t testing.TB) *site {
 	})
 	tell := func(line string) { defer s.locked()(); s.told = append(s.told, line) }
 	s.start(Config{
-		Site: county, Docs: cards, Leads: leads, Logger: quiet, Agents: s.firewall, Incidents: s.cases, Alerts: s, Held: s.Held, Inside: netip.Addr.IsPrivate,
+		Site: county, Docs: cards, IsLeader: leads, Logger: quiet, Agents: s.firewall, Incidents: s.cases, Alerts: s, HasHolder: s.Held, Inside: netip.Addr.IsPrivate,
 		Plan:      func() *plan.Plan { return library().InForce().Plan },
 		LastAlert: func() (string, error) { defer s.locked()(); return fmt.Sprint(len(s.groups)), nil },
 		Blockable: func(a netip.Addr) error { return map[string]error{parent: errors.New("it is the parent")}[a.String()] },
@@ -216,7 +216,7 @@ func (s *site) wasTold(times int, text string) {
 }
 
 func (s *site) ask(act, target string, d time.Duration) string {
-	return must(s.Ask(s.t.Context(), officer, Request{Act: act, Target: target, For: d, Reason: "a test"}))[0].ID
+	return must(s.Submit(s.t.Context(), officer, Request{Act: act, Target: target, For: d, Reason: "a test"}))[0].ID
 }
 
 func (s *site) lift(id string) { must(s.Lift(s.t.Context(), id, Lifting{Reason: "enough"})) }
@@ -232,7 +232,7 @@ func (s *site) reaches(id string, want State) *Order {
 	o := &Order{}
 	for patience := time.After(time.Minute); ; {
 		changed := s.orders.Watch()
-		if all := must(s.Board(Filter{})).Orders; id == "" && len(all) > 0 {
+		if all := must(s.Overview(Filter{})).Orders; id == "" && len(all) > 0 {
 			id = all[0].ID
 		}
 		if id != "" {
@@ -240,13 +240,13 @@ func (s *site) reaches(id string, want State) *Order {
 		}
 		if o.State == want {
 			return o
-		} else if !o.open() {
-			s.t.Fatalf("want %s: %s", want, account(o, o.Said))
+		} else if !o.isOpen() {
+			s.t.Fatalf("want %s: %s", want, auditText(o, o.Exchanges))
 		}
 		select {
 		case <-changed:
 		case <-patience:
-			s.t.Fatalf("not yet %s: %s", want, account(o, o.Said))
+			s.t.Fatalf("not yet %s: %s", want, auditText(o, o.Exchanges))
 		}
 	}
 }

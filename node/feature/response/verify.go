@@ -15,8 +15,8 @@ const verifyTimeout = 5 * time.Second
 
 // verifyNew refuses to set up a cloud whose quarantine group leaks. One that does not answer is accepted: every order checks again. Other changes are not
 // checked, so that a key can always be replaced.
-func (d *Service) verifyNew(ctx context.Context, v *Device, device *driver.Device) error {
-	old, _ := d.devices.Get(v.ID) // none if it is new
+func (s *Service) verifyNew(ctx context.Context, v *Device, device *driver.Device) error {
+	old, _ := s.devices.Get(v.ID) // none if it is new
 	if !device.Profile.Quarantines(plan.Isolate) || old != nil && old.Text == v.Text && maps.Equal(old.Settings, v.Settings) {
 		return nil
 	}

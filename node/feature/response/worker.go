@@ -17,10 +17,10 @@ import (
 )
 
 const (
-	retryFirst = time.Second
-	retryMost  = time.Minute
-	checkEvery = 5 * time.Minute // whether an act is still in force
-	saidMax    = 24              // exchanges that an order keeps, the first and the last; the audit has those between
+	minRetryDelay = time.Second
+	maxRetryDelay = time.Minute
+	checkInterval = 5 * time.Minute // whether an act is still in force
+	exchangesMax  = 24              // exchanges that an order keeps, the first and the last; the audit has those between
 )
 
 // worker brings one device in line with its orders, one at a time.
@@ -29,51 +29,51 @@ type worker struct {
 	name string
 	busy atomic.Bool
 
-	card    *Device
-	driver  *driver.Device
-	session *driver.Session
-	down    error // why the last login failed
-	redial  turn  // devices lock an account that is tried too often
-	turns   map[string]turn
-	said    []driver.Exchange // since the order in hand was last saved
+	device    *Device
+	driver    *driver.Device
+	session   *driver.Session
+	loginErr  error    // why the last login failed
+	redial    schedule // devices lock an account that is tried too often
+	schedules map[string]schedule
+	exchanges []driver.Exchange // since the order in hand was last saved
 }
 
-// turn says when something is looked at again.
-type turn struct {
+// schedule says when something is looked at again.
+type schedule struct {
 	next  time.Time
 	retry task.Backoff
 	due   bool // the order's time was over at the last one
 }
 
-func (v turn) failed() turn {
-	v.retry.First, v.retry.Max = retryFirst, retryMost // turns start as zero values
-	v.next = time.Now().Add(v.retry.Next())
-	return v
+func (s schedule) afterFailure() schedule {
+	s.retry.First, s.retry.Max = minRetryDelay, maxRetryDelay // turns start as zero values
+	s.next = time.Now().Add(s.retry.Next())
+	return s
 }
 
 // work returns when there is nothing to do for now.
 func (w *worker) work(ctx context.Context) {
 	defer w.busy.Store(false)
-	defer w.hangUp(ctx)
+	defer w.disconnect(ctx)
 	for ctx.Err() == nil {
-		if card, _ := w.devices.Get(w.name); card != w.card { // somebody may have mended it; if it is gone, connect says so
-			w.hangUp(ctx)
-			w.card, w.driver, w.redial = card, nil, turn{}
-			clear(w.turns)
+		if device, _ := w.devices.Get(w.name); device != w.device { // somebody may have mended it; if it is gone, connect says so
+			w.disconnect(ctx)
+			w.device, w.driver, w.redial = device, nil, schedule{}
+			clear(w.schedules)
 		}
 		o := w.mostUrgent()
 		if o == nil {
 			return
 		}
-		v := w.turns[o.ID]
-		v.due, w.said = w.isDue(o), nil
+		v := w.schedules[o.ID]
+		v.due, w.exchanges = w.isDue(o), nil
 		switch err := w.serve(ctx, o); {
 		case err != nil:
-			w.hangUp(ctx)
-			w.turns[o.ID] = v.failed()
-			w.complain(ctx, o.ID, err)
+			w.disconnect(ctx)
+			w.schedules[o.ID] = v.afterFailure()
+			w.recordFailure(ctx, o.ID, err)
 		case w.driver != nil:
-			w.turns[o.ID] = turn{next: time.Now().Add(min(cmp.Or(w.act(o).Lease/3, checkEvery), checkEvery))}
+			w.schedules[o.ID] = schedule{next: time.Now().Add(min(cmp.Or(w.act(o).Lease/3, checkInterval), checkInterval))}
 		}
 	}
 }
@@ -82,10 +82,10 @@ func (w *worker) work(ctx context.Context) {
 func (w *worker) mostUrgent() *Order {
 	open, _ := w.openOrders(func(o *Order) bool { return o.Device == w.name }) // lead tells of a ledger that cannot be read
 	var ending, beginning, routine *Order
-	turns := make(map[string]turn, len(open))
+	schedules := make(map[string]schedule, len(open))
 	for _, o := range open {
-		v := w.turns[o.ID]
-		switch turns[o.ID] = v; {
+		v := w.schedules[o.ID]
+		switch schedules[o.ID] = v; {
 		case v.due == w.isDue(o) && time.Now().Before(v.next):
 		case w.isDue(o) || o.State == Undoing:
 			ending = cmp.Or(ending, o)
@@ -95,20 +95,20 @@ func (w *worker) mostUrgent() *Order {
 			beginning = cmp.Or(beginning, o)
 		}
 	}
-	w.turns = turns
+	w.schedules = schedules
 	return cmp.Or(ending, beginning, routine)
 }
 
 func (w *worker) serve(ctx context.Context, o *Order) error {
 	switch {
 	case w.isDue(o) && o.State == Ordered && o.Lifted == nil:
-		return w.fail(ctx, o, errors.New(cmp.Or(o.Trouble, "its time was over before it could be carried out")))
+		return w.fail(ctx, o, errors.New(cmp.Or(o.LastError, "its time was over before it could be carried out")))
 	case w.isDue(o) && (o.State == Waiting || o.State == Ordered):
 		return w.save(ctx, o, func(o *Order) { o.end(Declined) })
 	case w.isDue(o) || o.State == Undoing:
 		return w.undo(ctx, o)
 	case o.State == Active:
-		return w.keepUp(ctx, o)
+		return w.maintain(ctx, o)
 	case o.State == Doing:
 		return w.resume(ctx, o)
 	}
@@ -118,7 +118,7 @@ func (w *worker) serve(ctx context.Context, o *Order) error {
 // begin looks at the device, and writes the way back down before it changes anything.
 func (w *worker) begin(ctx context.Context, o *Order) error {
 	job, other := w.job(o)
-	theirs, warning := false, ""
+	preexisting, warning := false, ""
 	err := w.checkAuthorised(ctx, o, driver.ErrRefused) // here too: the plan gives orders, and an authorisation may end while one waits
 	if err == nil {
 		err = w.connectFor(ctx, job.Target)
@@ -126,10 +126,10 @@ func (w *worker) begin(ctx context.Context, o *Order) error {
 	switch {
 	case err != nil:
 	case other != nil && !o.Dry: // the device would tell of our own work
-		job.Kept, theirs = other.Kept, other.Theirs
+		job.Kept, preexisting = other.SavedValues, other.Preexisting
 	default:
 		if job.Kept, err = w.session.Find(ctx, job); err == nil {
-			theirs, err = w.session.Holds(ctx, job)
+			preexisting, err = w.session.Holds(ctx, job)
 		}
 	}
 	if err == nil {
@@ -144,10 +144,12 @@ func (w *worker) begin(ctx context.Context, o *Order) error {
 		w.session.Pretend(job)
 		return w.save(ctx, o, func(o *Order) { o.Warning = warning; o.end(Tried) })
 	}
-	if err := w.save(ctx, o, func(o *Order) { o.State, o.Kept, o.Theirs, o.Trouble, o.Warning = Doing, job.Kept, theirs, "", warning }); err != nil {
+	if err := w.save(ctx, o, func(o *Order) {
+		o.State, o.SavedValues, o.Preexisting, o.LastError, o.Warning = Doing, job.Kept, preexisting, "", warning
+	}); err != nil {
 		return err
 	}
-	if !theirs && (other == nil || other.State != Active || w.act(o).Timed()) {
+	if !preexisting && (other == nil || other.State != Active || w.act(o).Timed()) {
 		err = w.session.Do(ctx, job)
 	}
 	return w.confirm(ctx, o, job, err)
@@ -156,11 +158,11 @@ func (w *worker) begin(ctx context.Context, o *Order) error {
 // resume goes on with an act in the middle of which a node has stopped. It begins from a clean device: a step may be refused the second time.
 func (w *worker) resume(ctx context.Context, o *Order) error {
 	job, _ := w.job(o)
-	holds, err := w.holds(ctx, job)
+	holds, err := w.isInForce(ctx, job)
 	if err != nil {
 		return err
 	}
-	if !holds && !o.Theirs {
+	if !holds && !o.Preexisting {
 		if err = w.session.Undo(ctx, job); err == nil {
 			err = w.session.Do(ctx, job)
 		}
@@ -179,12 +181,12 @@ func (w *worker) confirm(ctx context.Context, o *Order, job driver.Job, err erro
 	}
 	if err == nil {
 		w.Done.Add(1)
-		return w.save(ctx, o, func(o *Order) { o.State, o.Began, o.Trouble = Active, time.Now(), "" })
+		return w.save(ctx, o, func(o *Order) { o.State, o.Began, o.LastError = Active, time.Now(), "" })
 	}
 	if errors.Is(err, driver.ErrBusy) { // resume goes on with it
 		return err
 	}
-	if err := w.save(ctx, o, func(o *Order) { o.State, o.Trouble = Undoing, err.Error() }); err != nil {
+	if err := w.save(ctx, o, func(o *Order) { o.State, o.LastError = Undoing, err.Error() }); err != nil {
 		return err
 	}
 	if o, err = w.orders.Get(o.ID); err != nil {
@@ -193,19 +195,19 @@ func (w *worker) confirm(ctx context.Context, o *Order, job driver.Job, err erro
 	return w.undo(ctx, o)
 }
 
-// keepUp renews a lease, does again what a device has forgotten, and notices a quarantine group that has been opened.
-func (w *worker) keepUp(ctx context.Context, o *Order) error {
+// maintain renews a lease, does again what a device has forgotten, and notices a quarantine group that has been opened.
+func (w *worker) maintain(ctx context.Context, o *Order) error {
 	job, _ := w.job(o)
-	holds, err := w.holds(ctx, job)
+	holds, err := w.isInForce(ctx, job)
 	if err != nil {
 		return err
 	}
-	if !holds && o.Theirs { // they have taken theirs back
+	if !holds && o.Preexisting { // they have taken theirs back
 		if job.Kept, err = w.session.Find(ctx, job); err == nil {
-			err = w.save(ctx, o, func(o *Order) { o.Kept, o.Theirs = job.Kept, false })
+			err = w.save(ctx, o, func(o *Order) { o.SavedValues, o.Preexisting = job.Kept, false })
 		}
 	}
-	if err == nil && (!holds || !o.Theirs && w.act(o).Lease > 0) {
+	if err == nil && (!holds || !o.Preexisting && w.act(o).Lease > 0) {
 		err = w.session.Do(ctx, job)
 	}
 	if err == nil && !holds {
@@ -215,15 +217,15 @@ func (w *worker) keepUp(ctx context.Context, o *Order) error {
 		return err
 	}
 	warning, err := w.session.Verify(ctx, job)
-	if err != nil || holds && o.Trouble == "" && (warning == "") == (o.Warning == "") { // a warning's text has request IDs
+	if err != nil || holds && o.LastError == "" && (warning == "") == (o.Warning == "") { // a warning's text has request IDs
 		return err
 	}
-	return w.save(ctx, o, func(o *Order) { o.Trouble, o.Warning = "", warning })
+	return w.save(ctx, o, func(o *Order) { o.LastError, o.Warning = "", warning })
 }
 
 func (w *worker) undo(ctx context.Context, o *Order) error {
 	job, other := w.job(o)
-	if !o.Theirs && (other == nil || other.Theirs) { // the last one undoes it
+	if !o.Preexisting && (other == nil || other.Preexisting) { // the last one undoes it
 		if err := w.connect(ctx); err != nil {
 			return err
 		}
@@ -236,19 +238,19 @@ func (w *worker) undo(ctx context.Context, o *Order) error {
 	}
 	return w.save(ctx, o, func(o *Order) {
 		if o.end(Failed); !o.Began.IsZero() {
-			o.State, o.Trouble = Ended, ""
+			o.State, o.LastError = Ended, ""
 		}
 	})
 }
 
 // job also returns another order for which the device does the same. The job lasts as long as any of them.
 func (w *worker) job(o *Order) (job driver.Job, other *Order) {
-	job = driver.Job{Act: o.Act, Target: network(o.Target).Addr(), Until: o.Until, Kept: o.Kept}
-	alike, _ := w.openOrders(func(p *Order) bool {
+	job = driver.Job{Act: o.Act, Target: parsePrefix(o.Target).Addr(), Until: o.Until, Kept: o.SavedValues}
+	equivalent, _ := w.openOrders(func(p *Order) bool {
 		return p.ID != o.ID && p.Device == o.Device && p.Act == o.Act && p.Target == o.Target && p.State != Waiting && p.State != Ordered
 	})
-	for _, p := range alike {
-		if other == nil || other.Theirs {
+	for _, p := range equivalent {
+		if other == nil || other.Preexisting {
 			other = p
 		}
 		if p.Until.After(job.Until) {
@@ -260,7 +262,7 @@ func (w *worker) job(o *Order) (job driver.Job, other *Order) {
 
 func (w *worker) act(o *Order) driver.Act { return w.driver.Profile.Acts[o.Act] }
 
-func (w *worker) holds(ctx context.Context, job driver.Job) (bool, error) {
+func (w *worker) isInForce(ctx context.Context, job driver.Job) (bool, error) {
 	if err := w.connect(ctx); err != nil {
 		return false, err
 	}
@@ -271,21 +273,21 @@ func (w *worker) connect(ctx context.Context) (err error) {
 	switch {
 	case w.session != nil:
 		return nil
-	case w.card == nil:
+	case w.device == nil:
 		return fmt.Errorf("%w: there is no device %s any more", driver.ErrRefused, w.name)
 	case time.Now().Before(w.redial.next):
-		return w.down
+		return w.loginErr
 	}
-	if w.driver, err = w.driverOf(w.card); err == nil {
+	if w.driver, err = w.driverOf(w.device); err == nil {
 		w.session, err = w.driver.Open(ctx, w.record)
 	}
-	if w.down, w.redial = err, w.redial.failed(); err == nil {
-		w.redial = turn{}
+	if w.loginErr, w.redial = err, w.redial.afterFailure(); err == nil {
+		w.redial = schedule{}
 	}
 	return err
 }
 
-func (w *worker) hangUp(ctx context.Context) {
+func (w *worker) disconnect(ctx context.Context) {
 	if w.session != nil {
 		w.session.Close(ctx)
 		w.session = nil
@@ -293,31 +295,31 @@ func (w *worker) hangUp(ctx context.Context) {
 }
 
 func (w *worker) record(e driver.Exchange) {
-	if n := len(w.said); n > 0 && w.said[n-1].Phase == e.Phase && w.said[n-1].Sent == e.Sent { // of a question asked until the answer fits, the last
-		w.said = w.said[:n-1]
+	if n := len(w.exchanges); n > 0 && w.exchanges[n-1].Phase == e.Phase && w.exchanges[n-1].Sent == e.Sent { // of a question asked until the answer fits, the last
+		w.exchanges = w.exchanges[:n-1]
 	}
-	w.said = append(w.said, e)
+	w.exchanges = append(w.exchanges, e)
 }
 
-func (w *worker) fail(ctx context.Context, o *Order, why error) error {
-	return w.save(ctx, o, func(o *Order) { o.Trouble = why.Error(); o.end(Failed) })
+func (w *worker) fail(ctx context.Context, o *Order, cause error) error {
+	return w.save(ctx, o, func(o *Order) { o.LastError = cause.Error(); o.end(Failed) })
 }
 
-// complain writes down that an order is stuck: once, and once more when it should have ended.
-func (w *worker) complain(ctx context.Context, id string, why error) {
+// recordFailure writes down that an order is stuck: once, and once more when it should have ended.
+func (w *worker) recordFailure(ctx context.Context, id string, cause error) {
 	o, err := w.orders.Get(id)
-	if err != nil || !o.open() || ctx.Err() != nil {
+	if err != nil || !o.isOpen() || ctx.Err() != nil {
 		return
 	}
 	state := o.State
 	if w.isDue(o) && (state == Doing || state == Active) {
 		state = Undoing
 	}
-	if o.Trouble != "" && state == o.State {
+	if o.LastError != "" && state == o.State {
 		return
 	}
-	if err := w.save(ctx, o, func(o *Order) { o.State, o.Trouble = state, why.Error() }); err != nil {
-		w.cfg.Logger.Warn("an order is stuck, and the ledger does not take the news", "order", id, "trouble", why, "error", err)
+	if err := w.save(ctx, o, func(o *Order) { o.State, o.LastError = state, cause.Error() }); err != nil {
+		w.cfg.Logger.Warn("an order is stuck, and the ledger does not take the news", "order", id, "trouble", cause, "error", err)
 	}
 }
 
@@ -330,42 +332,42 @@ func (w *worker) save(ctx context.Context, o *Order, change func(*Order)) error 
 	o, err := w.amend(ctx, o.ID, "carried on", func(o *Order) error {
 		was = *o
 		change(o)
-		if o.Said = slices.Concat(o.Said, w.said); len(o.Said) > saidMax {
-			o.Said = slices.Delete(o.Said, saidMax/2, len(o.Said)-saidMax/2)
+		if o.Exchanges = slices.Concat(o.Exchanges, w.exchanges); len(o.Exchanges) > exchangesMax {
+			o.Exchanges = slices.Delete(o.Exchanges, exchangesMax/2, len(o.Exchanges)-exchangesMax/2)
 		}
 		return nil
 	})
-	w.cfg.Audit(ctx, "linkage "+o.Target, account(o, w.said)) // the device has said it, whatever the ledger says
-	if w.said = nil; err != nil {
+	w.cfg.Audit(ctx, "linkage "+o.Target, auditText(o, w.exchanges)) // the device has said it, whatever the ledger says
+	if w.exchanges = nil; err != nil {
 		return err
 	}
-	if o.Trouble != "" && !o.Dry && (was.Trouble == "" || o.State == Undoing && was.State != Undoing) {
-		rule, title := "not-done", notify.Text{ZH: "联动未生效：" + o.chinese(), EN: "Not carried out: " + o.String()}
+	if o.LastError != "" && !o.Dry && (was.LastError == "" || o.State == Undoing && was.State != Undoing) {
+		rule, title := "not-done", notify.Text{ZH: "联动未生效：" + o.stringZH(), EN: "Not carried out: " + o.String()}
 		if o.State == Undoing && w.isDue(o) {
-			rule, title = "not-undone", notify.Text{ZH: "联动撤销失败：" + o.chinese(), EN: "Not undone: " + o.String()}
+			rule, title = "not-undone", notify.Text{ZH: "联动撤销失败：" + o.stringZH(), EN: "Not undone: " + o.String()}
 		}
-		w.alarm(rule, "device:"+o.Device, title, o.Trouble)
+		w.raiseAlert(rule, "device:"+o.Device, title, o.LastError)
 	}
 	if o.State == Active && o.Warning != "" && (was.State != Active || was.Warning == "") {
-		w.alarm("not-verified", "device:"+o.Device, notify.Text{ZH: "联动效果未能核实：" + o.chinese(), EN: "Not verified: " + o.String()}, o.Warning)
+		w.raiseAlert("not-verified", "device:"+o.Device, notify.Text{ZH: "联动效果未能核实：" + o.stringZH(), EN: "Not verified: " + o.String()}, o.Warning)
 	}
-	news := map[State]string{Active: "已生效", Ended: "已解除", Failed: "失败", Tried: "已试运行"}[o.State]
-	if o.Case != "" && news != "" && o.State != was.State {
-		_, _ = w.cfg.Incidents.Enter(ctx, program(), o.Case, cases.Entry{What: cases.Noted, Text: "联动" + news + "：" + o.chinese()}) // a closed case takes no more
+	stateText := map[State]string{Active: "已生效", Ended: "已解除", Failed: "失败", Tried: "已试运行"}[o.State]
+	if o.Case != "" && stateText != "" && o.State != was.State {
+		_, _ = w.cfg.Incidents.Enter(ctx, systemCaller(), o.Case, cases.Entry{What: cases.Noted, Text: "联动" + stateText + "：" + o.stringZH()}) // a closed case takes no more
 	}
 	return nil
 }
 
-// account is a line of the audit.
-func account(o *Order, said []driver.Exchange) string {
+// auditText is a line of the audit.
+func auditText(o *Order, exchanges []driver.Exchange) string {
 	parts := []string{fmt.Sprintf("%s: %s (order %s, %s)", o, o.State, o.ID, cmp.Or(o.Rule, "by hand"))}
-	if o.Trouble != "" {
-		parts = append(parts, o.Trouble)
+	if o.LastError != "" {
+		parts = append(parts, o.LastError)
 	}
 	if o.Warning != "" {
 		parts = append(parts, o.Warning)
 	}
-	for _, e := range said {
+	for _, e := range exchanges {
 		if !e.Dry {
 			parts = append(parts, fmt.Sprintf("%s %q → %q", e.Phase, e.Sent, cmp.Or(e.Answer, e.Error)))
 		}

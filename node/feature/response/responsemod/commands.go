@@ -177,7 +177,7 @@ func actsText(e command.Env, acts []string) string {
 // followOrders prints orders once their devices have answered.
 func followOrders(ctx context.Context, f *command.Flags, c *api.Client, err error, orders ...response.Order) error {
 	underWay := func(o response.Order) bool {
-		return o.Ended.IsZero() && o.Trouble == "" && o.State != response.Waiting && (o.State != response.Active || o.Lifted != nil)
+		return o.Ended.IsZero() && o.LastError == "" && o.State != response.Waiting && (o.State != response.Active || o.Lifted != nil)
 	}
 	var printed []string
 	end := time.Now().Add(3 * time.Minute)
@@ -192,7 +192,7 @@ func followOrders(ctx context.Context, f *command.Flags, c *api.Client, err erro
 	}
 	progress.Done()
 	err = command.Present(f, orders, err, func([]response.Order) string { return strings.Join(printed, "\n") })
-	if err == nil && slices.ContainsFunc(orders, func(o response.Order) bool { return o.Trouble != "" || underWay(o) }) {
+	if err == nil && slices.ContainsFunc(orders, func(o response.Order) bool { return o.LastError != "" || underWay(o) }) {
 		return command.Exit(command.ExitFailed)
 	}
 	return err
@@ -203,12 +203,12 @@ func orderText(f *command.Flags, o response.Order) string {
 	if o.Ended.IsZero() {
 		s += f.Sprintf(", until %s", command.When(o.Until))
 	}
-	s += "\n" + command.Labelled(f.T("reason"), o.Reason) + command.Labelled(f.T("rule"), o.Rule) + command.Labelled(f.T("trouble"), f.Env.Message(o.Trouble))
+	s += "\n" + command.Labelled(f.T("reason"), o.Reason) + command.Labelled(f.T("rule"), o.Rule) + command.Labelled(f.T("trouble"), f.Env.Message(o.LastError))
 	s += command.Labelled(f.T("warning"), f.Env.Message(o.Warning))
 	for _, a := range o.Approvals {
 		s += command.Labelled(f.T("approval"), api.Wording{ZH: a.Role.ZH, EN: a.Role.EN}.In(f.Env.Lang())+": "+cmp.Or(a.Who.Name, f.T("awaited")))
 	}
-	for _, e := range o.Said {
+	for _, e := range o.Exchanges {
 		if e.Dry {
 			e.Phase = "would " + e.Phase
 		}
@@ -229,7 +229,7 @@ func linkageListCommand() command.Command {
 					return err
 				}
 				return command.PrintAll(f, board.Orders, []string{"order", "act", "address", "device", "state", "until", "by", "why…"}, func(o response.Order) []any {
-					return []any{o.ID, command.Word(o.Act), o.Target, o.Device, command.Word(o.State), command.When(cmp.Or(o.Ended, o.Until)), cmp.Or(o.By.Name, o.Rule), cmp.Or(f.Env.Message(o.Trouble), o.Reason)}
+					return []any{o.ID, command.Word(o.Act), o.Target, o.Device, command.Word(o.State), command.When(cmp.Or(o.Ended, o.Until)), cmp.Or(o.By.Name, o.Rule), cmp.Or(f.Env.Message(o.LastError), o.Reason)}
 				})
 			}
 		})

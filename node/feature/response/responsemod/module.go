@@ -65,7 +65,7 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.svc = response.New(response.Config{
-		Site: m.Site, Docs: m.Documents(), Leads: m.Cluster.IsLeader, Logger: m.Log.With("part", "linkage"), Agents: response.Agents(m.hosts.Service),
+		Site: m.Site, Docs: m.Documents(), IsLeader: m.Cluster.IsLeader, Logger: m.Log.With("part", "linkage"), Agents: response.Agents(m.hosts.Service),
 		Plan: func() *plan.Plan { return m.cases.Engine.Plans.InForce().Plan }, Incidents: m.cases.Engine, Alerts: m.triage.Service.Service, LastAlert: m.records.Reader.End,
 		Inside:     func(a netip.Addr) bool { _, inside := m.dispatch.Whose(a); return inside },
 		Blockable:  func(a netip.Addr) error { return policy.Blockable(a.String(), m.tree.Protected()) },
@@ -74,10 +74,10 @@ func (m *Module) open(h *module.Host) error {
 			return net.DefaultResolver.LookupNetIP(ctx, "ip", host)
 		},
 		Records: m.cases.Engine.KeyedRecords, UnitAt: func(address string) string { return m.dispatch.Service.Asset(m.Site, address).Unit },
-		Held: m.dispatch.Service.Held, Audit: m.auditAct, Raise: m.sensor.Raise, Notify: m.dispatch.Service.Notifier.Send,
+		HasHolder: m.dispatch.Service.Held, Audit: m.auditAct, Raise: m.sensor.Raise, Notify: m.dispatch.Service.Notifier.Send,
 	})
 	m.Counter("fengsui_linkage_acts_total", "Acts that a device has shown to be in force.", m.svc.Done.Load)
-	m.Counter("fengsui_linkage_troubles_total", "Acts that failed, could not be undone, or were held back.", m.svc.Troubles.Load)
+	m.Counter("fengsui_linkage_troubles_total", "Acts that failed, could not be undone, or were held back.", m.svc.Failures.Load)
 	m.Counter("fengsui_linkage_orders_held_total", "Orders that had to wait because their alert came from logs, or for two-person approval.", m.svc.Held.Load)
 	m.Lifecycle.Add(lifecycle.Service{Name: "linkage", Order: 240, Budget: 3 * time.Second, Run: m.svc.Run, Restart: true, Why: "it proposes, and writes into cases"})
 	return nil

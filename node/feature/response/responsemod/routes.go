@@ -42,7 +42,7 @@ func linkageRoutes(s *api.Router, engine casesmod.CasesPort, linked *response.Se
 	}
 	linkageCall(s, engine, tag, api.Operation{Method: "GET", Path: RouteLinkage, ID: "linkage", Need: user.RightAlerts, Summary: "Devices that act, the plan's rules for them, and their orders"},
 		func(_ context.Context, _ cases.Caller, in *response.Filter) (response.Overview, error) {
-			return linked.Board(*in)
+			return linked.Overview(*in)
 		})
 	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteLinkageProfiles, ID: "linkage-profiles", Need: user.RightAlerts, Summary: "Kinds of devices that the program knows"},
 		func(context.Context, *api.NoInput) ([]response.Profile, error) { return response.Profiles() })
@@ -57,11 +57,11 @@ func linkageRoutes(s *api.Router, engine casesmod.CasesPort, linked *response.Se
 	linkageCall(s, engine, tag, api.Operation{Method: "POST", Path: RouteLinkageDevice + "/trials", ID: "try-linkage-device", Need: user.RightIssue, Summary: "Give one device a dry order"},
 		func(ctx context.Context, who cases.Caller, in *linkageTrial) ([]*response.Order, error) {
 			in.Body.Dry, in.Body.Devices = true, []string{in.ID}
-			return linked.Ask(ctx, who, in.Body)
+			return linked.Submit(ctx, who, in.Body)
 		})
 	linkageCall(s, engine, tag, api.Operation{Method: "POST", Path: RouteLinkageOrders, ID: "give-linkage-order", Need: user.RightTriage, Summary: "Have devices block or isolate an address"},
 		func(ctx context.Context, who cases.Caller, in *api.Body[response.Request]) ([]*response.Order, error) {
-			return linked.Ask(ctx, who, in.Body)
+			return linked.Submit(ctx, who, in.Body)
 		})
 	linkageCall(s, engine, tag, api.Operation{Method: "GET", Path: RouteLinkageOrder, ID: "linkage-order", Need: user.RightAlerts, Summary: "An order, with what the device answered"},
 		func(_ context.Context, _ cases.Caller, in *api.PathName) (*response.Order, error) {
