@@ -13,14 +13,14 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Hosts is what linkage needs of the site's own agents.
+// Hosts isolates and releases hosts through the site's own agents.
 type Hosts interface {
 	Hold(ctx context.Context, host string, i hosts.Isolation) error
 	ReleaseHold(ctx context.Context, host string) error
 	IsHeld(host string) (bool, error)
 }
 
-// Agents makes them one more device, which knows the words of the profile "agent".
+// Agents makes the site's agents act as a device that accepts the commands of the "agent" profile.
 func Agents(hosts Hosts) driver.Agents {
 	return func(ctx context.Context, words []string) (string, error) {
 		answer, err := runAgentCommand(ctx, hosts, words)
@@ -34,7 +34,7 @@ func Agents(hosts Hosts) driver.Agents {
 func runAgentCommand(ctx context.Context, agents Hosts, words []string) (string, error) {
 	switch {
 	case len(words) == 3 && words[0] == "isolate":
-		duration, _ := time.ParseDuration(words[2]) // no time is refused
+		duration, _ := time.ParseDuration(words[2]) // an invalid duration gives zero, which is refused
 		return "", agents.Hold(ctx, words[1], hosts.Isolation{Until: time.Now().Add(min(duration, protocol.IsolationMax)), Reason: "联动处置"})
 	case len(words) == 2 && words[0] == "release":
 		return "", agents.ReleaseHold(ctx, words[1])

@@ -10,14 +10,15 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// The registers of a provider, and their fields.
+// These are the names of a service provider's registers and of their fields.
 const (
 	customerRegister, devicesField  = "customer", "联动设备"
 	authorisationRegister, actField = "authorisation", "操作"
 	unitField                       = "单位"
 )
 
-// unauthorisedCustomer returns the name of a customer whose address or device an order concerns, and who has not authorised its kind of act; "" when there is none.
+// unauthorisedCustomer returns the name of a customer whose address or device an order affects and who has not
+// authorised that kind of action, or "" if there is none.
 func (s *Service) unauthorisedCustomer(ctx context.Context, o *Order) (string, error) {
 	if o.Dry {
 		return "", nil
@@ -43,7 +44,7 @@ func (s *Service) unauthorisedCustomer(ctx context.Context, o *Order) (string, e
 	return "", nil
 }
 
-// checkAuthorised wraps refusal where a customer's authorisation is missing.
+// checkAuthorised returns an error that wraps refusal if a customer's authorisation is missing.
 func (s *Service) checkAuthorised(ctx context.Context, o *Order, refusal error) error {
 	customer, err := s.unauthorisedCustomer(ctx, o)
 	if customer != "" {

@@ -17,7 +17,7 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Device is something that acts for the site. Its ID is its name.
+// Device is a firewall, switch or cloud that carries out orders. Its ID is its name.
 type Device struct {
 	docstore.Head
 	driver.Access
@@ -36,7 +36,7 @@ func (d Device) withoutSecret() Device {
 	return d
 }
 
-// Profile is a kind of device that the program knows.
+// Profile describes a supported kind of device.
 type Profile struct {
 	Name     string            `json:"name"`
 	Title    notify.Text       `json:"title"`
@@ -46,7 +46,7 @@ type Profile struct {
 	Text     string            `json:"text"`
 }
 
-// Profiles lists those that are shipped.
+// Profiles lists the built-in profiles.
 func Profiles() (list []Profile, err error) {
 	texts := driver.Shipped()
 	for _, name := range slices.Sorted(maps.Keys(texts)) {
@@ -69,9 +69,9 @@ func (s *Service) driverOf(v *Device) (*driver.Device, error) {
 	return driver, driver.Check()
 }
 
-var deviceNamePattern = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\d][\pL\d_.-]{0,31}$`) }) // a megabyte, which an agent must not pay
+var deviceNamePattern = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\d][\pL\d_.-]{0,31}$`) }) // compiled lazily: it takes a megabyte, which an agent must not spend
 
-// SetDevice adds or changes a device. owner tells that the caller owns the node's machine.
+// SetDevice adds or changes a device. owner is true if the caller owns the node's machine.
 func (s *Service) SetDevice(ctx context.Context, v Device, owner bool) (Device, error) {
 	if !deviceNamePattern().MatchString(v.ID) {
 		return Device{}, docstore.Invalidf("a device's name has up to 32 letters, digits and _.-")
@@ -91,7 +91,7 @@ func (s *Service) SetDevice(ctx context.Context, v Device, owner bool) (Device, 
 	if driver.Privileged() && !owner {
 		return Device{}, fmt.Errorf("%w: scripts and plain HTTP are set up at the node's command line", ErrNotAllowed)
 	}
-	if driver.SpeaksToAgents() && v.Profile == "" && !owner { // a dry run, which needs no approval, would send whatever it calls a check
+	if driver.SpeaksToAgents() && v.Profile == "" && !owner { // a dry run needs no approval, and would send any command that the profile calls a check
 		return Device{}, fmt.Errorf("%w: take the profile agent; another description of agents is set up at the node's command line", ErrNotAllowed)
 	}
 	if err := s.verifyNew(ctx, &v, driver); err != nil {
@@ -109,7 +109,7 @@ func (s *Service) SetDevice(ctx context.Context, v Device, owner bool) (Device, 
 	return stored.withoutSecret(), nil
 }
 
-// fillDefaults completes a device from its profile, and from what it was before.
+// fillDefaults completes a device from its profile and from its stored version.
 func (s *Service) fillDefaults(v *Device) error {
 	all, err := s.devices.All()
 	if err != nil {
@@ -130,7 +130,7 @@ func (s *Service) fillDefaults(v *Device) error {
 	}
 	sameSteps := v.Text == old.Text && maps.Equal(v.Settings, old.Settings)
 	if v.Secret == "" && old.Secret != "" {
-		if !sameSteps || v.Address != old.Address || old.Fingerprint != "" && v.Fingerprint != old.Fingerprint { // or the secret could be sent anywhere
+		if !sameSteps || v.Address != old.Address || old.Fingerprint != "" && v.Fingerprint != old.Fingerprint { // otherwise the secret could be sent anywhere
 			return docstore.Invalidf("another address, fingerprint, profile or setting wants the secret anew")
 		}
 		v.Secret = old.Secret
@@ -141,7 +141,7 @@ func (s *Service) fillDefaults(v *Device) error {
 	return nil
 }
 
-// hasUnknownSetting reports whether a device is given a setting that its copy of the profile lacks.
+// hasUnknownSetting reports whether a device has a setting that its copy of the profile lacks.
 func hasUnknownSetting(v *Device) bool {
 	p, err := driver.Read([]byte(v.Text))
 	return err == nil && slices.ContainsFunc(slices.Collect(maps.Keys(v.Settings)), func(name string) bool {
@@ -150,7 +150,7 @@ func hasUnknownSetting(v *Device) bool {
 	})
 }
 
-// checkNoOpenOrders refuses to lose the way back from what a device still does.
+// checkNoOpenOrders fails if a device has open orders, which must remain possible to undo.
 func (s *Service) checkNoOpenOrders(device string) error {
 	open, err := s.openOrders(func(o *Order) bool { return o.Device == device })
 	if len(open) > 0 {
@@ -159,7 +159,7 @@ func (s *Service) checkNoOpenOrders(device string) error {
 	return err
 }
 
-// RemoveDevice forgets a device without open orders.
+// RemoveDevice deletes a device that has no open orders.
 func (s *Service) RemoveDevice(ctx context.Context, name string) error {
 	v, err := s.devices.Get(name)
 	if err = errors.Join(err, s.checkNoOpenOrders(name)); err != nil {
@@ -168,7 +168,7 @@ func (s *Service) RemoveDevice(ctx context.Context, name string) error {
 	return s.cfg.Docs.Commit(ctx, "device "+name, "removed", s.devices.Remove(v))
 }
 
-// parsePrefix reads a prefix or an address. What is neither contains nothing.
+// parsePrefix parses a prefix or an address. Any other text yields an invalid prefix, which contains no address.
 func parsePrefix(text string) netip.Prefix {
 	if a, err := netip.ParseAddr(text); err == nil {
 		return netip.PrefixFrom(a.Unmap(), a.Unmap().BitLen())

@@ -1,16 +1,20 @@
-// Package response has other makers' devices block attackers and isolate hosts: firewalls, switches, clouds.
+// Package response blocks attackers and isolates hosts through third-party devices: firewalls, switches and clouds.
 //
-// An Order is one act on one device about one address, for a time. A person gives it, or the emergency plan does, for an alert or for a step of an incident;
-// the plan also says who must agree. Orders lie in the ledger, and the site's leader brings the devices in line with them. So a restart, or another leader,
-// forgets nothing that has to be undone.
+// An [Order] is one action on one device for one address, for a limited time. A person gives it, or the emergency plan
+// does for an alert or a step of an incident. The plan also defines who must approve it. Orders are stored in the
+// ledger, and the site's leader reconciles the devices with them, so a restart or a change of leader loses nothing that
+// must be undone.
 //
-// What holds:
-//   - The ledger knows how to undo an act before the device hears of it.
-//   - A device is believed when it is asked again over a new connection, not when it says "ok".
-//   - What fails half-way, or cuts our own line, is taken back. Undoing is tried until it works, and somebody is told that it does not.
-//   - What was on the device before us, or is wanted by another order, stays.
+// # Invariants
 //
-// How a device is spoken to is package drive; the node's own firewall is node/siem/enforce.
+//   - The data needed to undo an action is in the ledger before the device is changed.
+//   - An action counts as done only after a check over a new connection, not when the device replies "ok".
+//   - An action that fails halfway, or cuts off our own connection, is rolled back. Undoing is retried until it succeeds, and a failure raises an alert.
+//   - A rule that was on the device before, or that another order needs, is not removed.
 //
-// Concurrency: a Service may be used by any number of goroutines. Each device has one of its own while there is work for it.
+// Package driver talks to the devices. The node's own firewall is in node/siem/enforce.
+//
+// # Concurrency
+//
+// A Service is safe for concurrent use. Each device has its own goroutine while it has work.
 package response

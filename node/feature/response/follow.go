@@ -16,22 +16,23 @@ import (
 )
 
 const (
-	maxAlertAge = 10 * time.Minute // older ones order nothing
+	maxAlertAge = 10 * time.Minute // older alerts trigger no orders
 	groupsMax   = 10_000
 )
 
-// planFollower gives the orders that the plan demands. What it has given it learns from the ledger, so any leader may take over.
+// planFollower gives the orders that the plan requires. It reads its earlier orders from the ledger, so any leader can
+// take over.
 type planFollower struct {
 	*Service
 	lastAlert  string
-	nextListAt time.Time            // alerts are not listed again before
-	changed    map[string]time.Time // open incidents, as they were last followed
-	alarmed    map[string]time.Time // by rule
+	nextListAt time.Time            // alerts are not listed again before this time
+	changed    map[string]time.Time // last change of each open incident when it was last followed
+	alarmed    map[string]time.Time // time of the last limit alert, by rule
 }
 
 func systemCaller() cases.Caller { return cases.Caller{Staff: true} }
 
-// cause is why a rule fires.
+// cause is the alert or step that triggers a rule.
 type cause struct {
 	Order
 	at    time.Time
@@ -62,8 +63,9 @@ func (f *planFollower) followAlerts(ctx context.Context) error {
 	return err
 }
 
-// targetOf is the address that a rule means: a block is for the attacker and an isolation for the victim. A rule that says the opposite, such as "isolate the
-// source", means that end of the packets. No block is for the victim.
+// targetOf returns the address that a rule applies to: the attacker for a block, and the victim for an isolation. A
+// rule that names the opposite side, such as "isolate the source", means that end of the packets. The site's own victim
+// is never blocked.
 func targetOf(a plan.Act, g *triage.Group) string {
 	attacker, victim := g.Parties()
 	switch {
@@ -79,7 +81,8 @@ func targetOf(a plan.Act, g *triage.Group) string {
 	return g.Target
 }
 
-// isAllowedTarget keeps a block off the site's own addresses unless the rule allows them, and an isolation off all others.
+// isAllowedTarget reports whether a rule may act on an address. A block applies to the site's own addresses only if the
+// rule allows it, and an isolation applies only to them.
 func (f *planFollower) isAllowedTarget(a plan.Act, target string) bool {
 	inside := f.cfg.Inside(parsePrefix(target).Addr())
 	if a.Do == plan.Isolate {
@@ -110,14 +113,15 @@ func (f *planFollower) followIncidents(ctx context.Context) error {
 	return err
 }
 
-// followIncident follows the steps that are ticked off. Who may tick which, and when, the case has judged.
+// followIncident acts on the completed steps of an incident. The case has already checked who may complete which step,
+// and when.
 func (f *planFollower) followIncident(ctx context.Context, number string) error {
 	v, err := f.cfg.Incidents.View(ctx, systemCaller(), number)
 	for _, step := range v.Tasks {
 		a := step.Linkage
 		switch {
 		case a == nil || step.Done.IsZero():
-		case a.Until > 0 && !v.Tasks[a.Until-1].Done.IsZero(): // steps are the first tasks
+		case a.Until > 0 && !v.Tasks[a.Until-1].Done.IsZero(): // steps come first among the tasks
 			err = errors.Join(err, f.liftAll(ctx, v.Tasks[a.Until-1].Do.ZH, func(o *Order) bool { return o.Case == number && o.Rule == a.ID }))
 		case time.Since(step.Done) < a.For:
 			var causes []cause
@@ -151,8 +155,8 @@ func (f *planFollower) liftAll(ctx context.Context, reason string, fits func(*Or
 	return err
 }
 
-// fire gives a rule's orders. A step acts once about an address. An alert acts again when it comes after the whole time of the last order, so that what a
-// person has lifted or declined is not back with the next packet.
+// fire gives a rule's orders. A step acts only once per address. An alert acts again only after the full duration of
+// the last order, so that an order that a person lifted or declined does not return with the next packet.
 func (f *planFollower) fire(ctx context.Context, a plan.Act, causes []cause) error {
 	all, err := f.orders.All()
 	if err != nil {
@@ -173,7 +177,7 @@ func (f *planFollower) fire(ctx context.Context, a plan.Act, causes []cause) err
 		}
 		orders, err := f.draftOrders(ctx, a, c.Order, c.at)
 		switch {
-		case errors.Is(err, docstore.ErrInvalid): // spared, or no device is for it
+		case errors.Is(err, docstore.ErrInvalid): // the address is exempt, or no device applies
 			continue
 		case err == nil && len(thisHour) >= a.Most && !thisHour[target]:
 			err = fmt.Errorf("%w: the rule has acted on %d addresses within an hour", docstore.ErrFull, a.Most)

@@ -19,23 +19,23 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// State is how far an order has come.
+// State is the progress of an order.
 type State string
 
-// States. The last four are final.
+// These are the states of an order. The last four are final.
 const (
-	Waiting  State = "waiting" // for somebody to agree
+	Waiting  State = "waiting" // for an approval
 	Ordered  State = "ordered"
 	Doing    State = "doing" // from here on the device may have changed
 	Active   State = "active"
 	Undoing  State = "undoing"
 	Ended    State = "ended"
 	Failed   State = "failed"
-	Declined State = "declined" // refused, withdrawn, or not agreed to in time
+	Declined State = "declined" // refused, withdrawn, or not approved in time
 	Tried    State = "tried"
 )
 
-// Order is one act on one device.
+// Order is one action on one device.
 type Order struct {
 	docstore.Head
 	Act    string        `json:"act" enum:"block,isolate"`
@@ -66,14 +66,14 @@ type Order struct {
 	Exchanges   []driver.Exchange `json:"said,omitempty"`
 }
 
-// Approval is a role's yes, given or awaited.
+// Approval is the approval of one role, given or pending.
 type Approval struct {
 	Role cases.Word   `json:"role"`
 	Who  cases.Person `json:"who,omitzero"`
 	At   time.Time    `json:"at,omitzero"`
 }
 
-// Lifting ends an order before its time.
+// Lifting is a request to end an order early.
 type Lifting struct {
 	Reason string       `json:"reason" minLength:"1" maxLength:"500"`
 	Forget bool         `json:"forget,omitempty" doc:"give up an undoing that keeps failing: somebody sees to the device"`
@@ -82,7 +82,7 @@ type Lifting struct {
 
 func (o *Order) isOpen() bool { return o.Ended.IsZero() }
 
-// isDue reports whether an order has run out or was lifted. A jump of the clock does not end an earlier order.
+// isDue reports whether an order has expired or was lifted. A jump of the system clock does not end an earlier order.
 func (s *Service) isDue(o *Order) bool {
 	if o.Lifted != nil {
 		return true
@@ -102,7 +102,7 @@ func (o *Order) stringZH() string {
 	return fmt.Sprintf("在 %s 上%s %s", o.Device, map[string]string{plan.Block: "封禁", plan.Isolate: "隔离"}[o.Act], o.Target)
 }
 
-// nextApproval returns the next approval, nil when all are given.
+// nextApproval returns the first pending approval, or nil if all are given.
 func (o *Order) nextApproval() *Approval {
 	if i := slices.IndexFunc(o.Approvals, func(a Approval) bool { return a.At.IsZero() }); i >= 0 {
 		return &o.Approvals[i]
@@ -110,10 +110,10 @@ func (o *Order) nextApproval() *Approval {
 	return nil
 }
 
-// approvalTimeout is how long an approval is waited for.
+// approvalTimeout is how long an order waits for its approvals.
 const approvalTimeout = 24 * time.Hour
 
-// advance starts the order's time once nobody is left to agree.
+// advance updates the order's state, and starts its duration once all approvals are given.
 func (o *Order) advance() {
 	if o.State, o.Until = Waiting, o.Asked.Add(approvalTimeout); o.nextApproval() == nil {
 		o.State, o.Decided = Ordered, time.Now()
@@ -121,7 +121,7 @@ func (o *Order) advance() {
 	}
 }
 
-// Request is what a person asks for.
+// Request is a person's request to block or isolate an address.
 type Request struct {
 	Act     string        `json:"act" enum:"block,isolate"`
 	Target  string        `json:"target" maxLength:"64" doc:"one address"`
@@ -131,7 +131,7 @@ type Request struct {
 	Dry     bool          `json:"dry,omitempty" doc:"ask the devices, show what would be sent, change nothing"`
 }
 
-// Submit gives an order to each device concerned, under the plan's rules for what is done by hand.
+// Submit gives an order to each applicable device, under the plan's rules for manual orders.
 func (s *Service) Submit(ctx context.Context, who cases.Caller, r Request) ([]*Order, error) {
 	if r.For < time.Second || r.For > plan.ActMost {
 		return nil, docstore.Invalidf("an act lasts from a second to %v", plan.ActMost)
@@ -158,7 +158,7 @@ func (s *Service) Submit(ctx context.Context, who cases.Caller, r Request) ([]*O
 	return orders, s.commitOrders(ctx, orders)
 }
 
-// applyRule puts a new order under a rule of the plan. What changes nothing takes no approval.
+// applyRule puts a new order under a rule of the plan. A dry run needs no approval.
 func (o *Order) applyRule(a plan.Act) {
 	if o.Rule, o.Dry = a.ID, o.Dry || a.Dry; !o.Dry {
 		for _, role := range a.Approve {
@@ -168,7 +168,7 @@ func (o *Order) applyRule(a plan.Act) {
 	o.advance()
 }
 
-// draftOrders completes an order for each device that can carry it out, and was there when its cause arose.
+// draftOrders returns an order for each device that can carry it out and already existed at causedAt.
 func (s *Service) draftOrders(ctx context.Context, a plan.Act, template Order, causedAt time.Time) (orders []*Order, err error) {
 	target, err := netip.ParseAddr(template.Target)
 	if target = target.Unmap(); err != nil || target.Zone() != "" || !target.IsGlobalUnicast() {
@@ -200,7 +200,7 @@ func (s *Service) draftOrders(ctx context.Context, a plan.Act, template Order, c
 	return orders, nil
 }
 
-// commitOrders commits the orders of one draft.
+// commitOrders stores the orders from one call of draftOrders, and notifies their approvers.
 func (s *Service) commitOrders(ctx context.Context, orders []*Order) error {
 	open, err := s.openOrders(func(*Order) bool { return true })
 	if err != nil {
@@ -241,7 +241,7 @@ func (s *Service) notifyApprover(ctx context.Context, o *Order) {
 	}
 }
 
-// Order returns one with all that was said.
+// Order returns an order with its exchanges with the device.
 func (s *Service) Order(id string) (*Order, error) { return s.orders.Get(id) }
 
 // errOrderEnded refuses any change to an order that has ended.
@@ -267,7 +267,8 @@ func (s *Service) amend(ctx context.Context, id, action string, change func(*Ord
 	return &o, err
 }
 
-// checkApprover refuses whoever is not next to agree. As in cases, any of the staff stands in for a role that nobody holds.
+// checkApprover fails unless the caller may give the next approval. As in package cases, any staff member may act for a
+// role that has no holder.
 func (s *Service) checkApprover(who cases.Caller, o *Order) error {
 	if o.State != Waiting || s.isDue(o) {
 		return docstore.Invalidf("the order waits for nobody")
@@ -281,7 +282,7 @@ func (s *Service) checkApprover(who cases.Caller, o *Order) error {
 	return nil
 }
 
-// Approve gives the approval that an order waits for.
+// Approve gives the approval that an order is waiting for.
 func (s *Service) Approve(ctx context.Context, who cases.Caller, id string) (*Order, error) {
 	o, err := s.amend(ctx, id, "approved", func(o *Order) error {
 		if err := s.checkApprover(who, o); err != nil {
@@ -298,7 +299,7 @@ func (s *Service) Approve(ctx context.Context, who cases.Caller, id string) (*Or
 	return o, err
 }
 
-// Decline refuses it.
+// Decline refuses an order that is waiting for approval.
 func (s *Service) Decline(ctx context.Context, who cases.Caller, id, reason string) (*Order, error) {
 	return s.amend(ctx, id, "declined", func(o *Order) error {
 		err := s.checkApprover(who, o)
@@ -308,7 +309,7 @@ func (s *Service) Decline(ctx context.Context, who cases.Caller, id, reason stri
 	})
 }
 
-// Lift ends an order now. The way back takes no approval.
+// Lift ends an order now. Undoing needs no approval.
 func (s *Service) Lift(ctx context.Context, id string, l Lifting) (*Order, error) {
 	what := "lifted"
 	if l.Forget {
@@ -329,7 +330,7 @@ func (s *Service) Lift(ctx context.Context, id string, l Lifting) (*Order, error
 	})
 }
 
-// prune forgets the oldest orders, but none that still keeps its rule from firing again.
+// prune deletes the oldest orders, except those that still keep their rule from firing again.
 func (s *Service) prune(ctx context.Context) error {
 	const batchSize = 100
 	all, err := s.orders.All()

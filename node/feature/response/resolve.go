@@ -29,7 +29,8 @@ type resolved struct {
 	at    time.Time
 }
 
-// deviceAt returns the name of the device that has an address, or "". The host fresh is resolved even if it is cached.
+// deviceAt returns the name of the device that has an address, or "". The host name in fresh is resolved even if it is
+// cached.
 func (s *Service) deviceAt(ctx context.Context, devices map[string]*Device, target netip.Addr, fresh string) string {
 	known := s.resolveHosts(ctx, devices, fresh)
 	for _, name := range slices.Sorted(maps.Keys(devices)) {
@@ -40,10 +41,10 @@ func (s *Service) deviceAt(ctx context.Context, devices map[string]*Device, targ
 	return ""
 }
 
-// resolveHosts asks for all names at once. One that does not resolve keeps its last addresses.
+// resolveHosts resolves all device names concurrently. A name that fails to resolve keeps its last addresses.
 func (s *Service) resolveHosts(ctx context.Context, devices map[string]*Device, fresh string) map[string]resolved {
 	s.addresses.mu.Lock()
-	cached := s.addresses.hosts // replaced, never changed
+	cached := s.addresses.hosts // the map is replaced, never modified
 	s.addresses.mu.Unlock()
 
 	var hosts []string
@@ -82,7 +83,8 @@ func (s *Service) resolveHosts(ctx context.Context, devices map[string]*Device, 
 	return known
 }
 
-// connectFor connects, and checks the order's target again: a name may have got its address, or a device been added, while the order waited.
+// connectFor connects, and checks the order's target again. While the order waited, a device's name may have resolved
+// to the target, or a device may have been added.
 func (w *worker) connectFor(ctx context.Context, target netip.Addr) error {
 	if err := w.connect(ctx); err != nil {
 		return err

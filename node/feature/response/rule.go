@@ -11,7 +11,7 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Rule is an act of the plan, as people read it.
+// Rule is a response rule of the plan, in readable form.
 type Rule struct {
 	ID      string        `json:"id"`
 	When    cases.Word    `json:"when"`

@@ -40,7 +40,7 @@ func (s *Service) runAsLeader(ctx context.Context) {
 	all := task.Group{Stop: cancel}
 	defer all.Wait()
 	defer cancel()
-	s.cfg.Docs.Settle(ctx) // what the last leader has begun
+	s.cfg.Docs.Settle(ctx) // see the orders that the previous leader started
 
 	plan := &planFollower{Service: s, alarmed: map[string]time.Time{}}
 	all.Go(func() {
@@ -69,7 +69,7 @@ func (s *Service) runAsLeader(ctx context.Context) {
 	})
 }
 
-// repeat does a chore at every beat and every change of an order, and says when it begins to fail.
+// repeat calls fn every pollInterval and whenever an order changes. It logs when fn begins to fail.
 func (s *Service) repeat(ctx context.Context, description string, fn func() error) {
 	for failing := false; ctx.Err() == nil; {
 		changed := s.orders.Watch()

@@ -21,29 +21,30 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// ErrNotAllowed says that something is for somebody else to do. All other refusals are those of package docstore.
+// ErrNotAllowed means that the caller is not the one who may take an action. All other refusals are errors of package
+// docstore.
 var ErrNotAllowed = errors.New("not allowed")
 
 const (
 	devicesMax     = 64
-	openMax        = 1000 // orders that are not over
-	ordersRetained = 2000 // beyond these the oldest are forgotten; the audit has them
+	openMax        = 1000 // orders that have not ended
+	ordersRetained = 2000 // beyond this the oldest are deleted; the audit trail keeps them
 	ordersMax      = 5000
 )
 
-// Incidents is what a Service needs of a site's cases.
+// Incidents gives a Service access to the site's cases.
 type Incidents interface {
 	Each(context.Context, cases.Caller, cases.Filter, func(*cases.Row) bool) error
 	View(ctx context.Context, who cases.Caller, number string) (cases.View, error)
 	Enter(ctx context.Context, who cases.Caller, number string, in cases.Entry) (cases.View, error)
 }
 
-// Alerts is what a Service needs of triage.
+// Alerts gives a Service access to the alert groups of triage.
 type Alerts interface {
 	List(context.Context, triage.Person, triage.Filter) (triage.Listing, error)
 }
 
-// Config is what a Service needs; all of it is required.
+// Config configures a Service. All fields are required.
 type Config struct {
 	Site     identity.Site
 	Docs     *docstore.Store
@@ -54,25 +55,25 @@ type Config struct {
 	Plan      func() *plan.Plan
 	Incidents Incidents
 	Alerts    Alerts
-	LastAlert func() (string, error) // changes with every alert
+	LastAlert func() (string, error) // returns a value that changes with every alert
 
 	HasHolder func(role string) bool
-	Inside    func(netip.Addr) bool  // it belongs to those whom the site looks after
-	Blockable func(netip.Addr) error // refuses what the site cannot do without
+	Inside    func(netip.Addr) bool  // reports whether the address belongs to a network that the site protects
+	Blockable func(netip.Addr) error // refuses addresses that the site depends on
 
 	Records func(ctx context.Context, register string) ([]cases.Record, error)
-	UnitAt  func(address string) string // the ID of the unit whose it is
+	UnitAt  func(address string) string // returns the ID of the unit that owns the address
 
-	TwoPersons func() bool                                                  // the site asks two people to isolate a host
-	FromLogs   func(context.Context, *triage.Group) bool                    // its newest alert may rest on a log line
-	Resolve    func(ctx context.Context, host string) ([]netip.Addr, error) // of a device
+	TwoPersons func() bool                                                  // reports whether isolating a host needs two people
+	FromLogs   func(context.Context, *triage.Group) bool                    // reports whether the group's newest alert may come from a log line
+	Resolve    func(ctx context.Context, host string) ([]netip.Addr, error) // resolves a device's host name
 
 	Audit  func(ctx context.Context, object, what string)
 	Raise  func(*alert.Alert)
 	Notify func(context.Context, ...notify.Message) error
 }
 
-// Service is the devices and orders of a site, at one of its nodes.
+// Service manages the devices and orders of a site on one of its nodes.
 type Service struct {
 	Done, Failures, Held atomic.Uint64
 
@@ -88,13 +89,13 @@ func New(cfg Config) *Service {
 	return &Service{cfg: cfg, devices: docstore.Open[*Device](cfg.Docs, "devices", devicesMax), orders: docstore.Open[*Order](cfg.Docs, "linkage orders", ordersMax)}
 }
 
-// Filter chooses orders.
+// Filter selects orders.
 type Filter struct {
 	Text  string `query:"q" maxLength:"200" doc:"in address, device, rule, case or reason"`
 	Limit int    `query:"limit" minimum:"0" maximum:"5000" doc:"default 200"`
 }
 
-// Overview is how things stand.
+// Overview lists the devices, rules and orders.
 type Overview struct {
 	Devices  []Device      `json:"devices"`
 	Rules    []Rule        `json:"rules" doc:"of the plan in force"`
@@ -103,7 +104,7 @@ type Overview struct {
 	Troubled int           `json:"troubled" doc:"open orders that a device does not follow"`
 }
 
-// Overview returns devices, rules, and the orders that fit.
+// Overview returns the devices, the rules, and the orders that match f.
 func (s *Service) Overview(f Filter) (Overview, error) {
 	b := Overview{Devices: []Device{}, Rules: rulesOf(s.cfg.Plan()), Orders: []Order{}, States: map[State]int{}}
 	devices, errDevices := s.devices.All()
@@ -134,7 +135,7 @@ func sortedByAge(orders map[string]*Order) []*Order {
 	return slices.SortedFunc(maps.Values(orders), func(a, b *Order) int { return cmp.Or(a.Asked.Compare(b.Asked), cmp.Compare(a.ID, b.ID)) })
 }
 
-// openOrders returns those that are not over and fit, the oldest first.
+// openOrders returns the matching orders that have not ended, the oldest first.
 func (s *Service) openOrders(fits func(*Order) bool) ([]*Order, error) {
 	all, err := s.orders.All()
 	found := map[string]*Order{}
@@ -146,10 +147,10 @@ func (s *Service) openOrders(fits func(*Order) bool) ([]*Order, error) {
 	return sortedByAge(found), err
 }
 
-// Detector names the alerts of this package.
+// Detector is the detector name in the alerts of this package.
 const Detector = "linkage"
 
-// raiseAlert is high, so that it calls the duty room.
+// raiseAlert raises an alert of high severity, so that the staff on duty are called.
 func (s *Service) raiseAlert(rule, entity string, title notify.Text, detail string) {
 	s.Failures.Add(1)
 	s.cfg.Raise(&alert.Alert{

@@ -19,11 +19,11 @@ import (
 const (
 	minRetryDelay = time.Second
 	maxRetryDelay = time.Minute
-	checkInterval = 5 * time.Minute // whether an act is still in force
-	exchangesMax  = 24              // exchanges that an order keeps, the first and the last; the audit has those between
+	checkInterval = 5 * time.Minute // how often to check that an action is still in force
+	exchangesMax  = 24              // exchanges stored per order, the first and the last; the audit trail has the rest
 )
 
-// worker brings one device in line with its orders, one at a time.
+// worker reconciles one device with its orders, one order at a time.
 type worker struct {
 	*Service
 	name string
@@ -32,31 +32,31 @@ type worker struct {
 	device    *Device
 	driver    *driver.Device
 	session   *driver.Session
-	loginErr  error    // why the last login failed
-	redial    schedule // devices lock an account that is tried too often
+	loginErr  error    // error of the last failed login
+	redial    schedule // login backoff, because devices lock an account after too many attempts
 	schedules map[string]schedule
-	exchanges []driver.Exchange // since the order in hand was last saved
+	exchanges []driver.Exchange // since the current order was last saved
 }
 
-// schedule says when something is looked at again.
+// schedule holds the time of the next attempt, and the backoff state.
 type schedule struct {
 	next  time.Time
 	retry task.Backoff
-	due   bool // the order's time was over at the last one
+	due   bool // the order had expired at the last attempt
 }
 
 func (s schedule) afterFailure() schedule {
-	s.retry.First, s.retry.Max = minRetryDelay, maxRetryDelay // turns start as zero values
+	s.retry.First, s.retry.Max = minRetryDelay, maxRetryDelay // schedules start as zero values
 	s.next = time.Now().Add(s.retry.Next())
 	return s
 }
 
-// work returns when there is nothing to do for now.
+// work serves the device's orders until none is ready.
 func (w *worker) work(ctx context.Context) {
 	defer w.busy.Store(false)
 	defer w.disconnect(ctx)
 	for ctx.Err() == nil {
-		if device, _ := w.devices.Get(w.name); device != w.device { // somebody may have mended it; if it is gone, connect says so
+		if device, _ := w.devices.Get(w.name); device != w.device { // its settings may have been fixed; if it was removed, connect reports that
 			w.disconnect(ctx)
 			w.device, w.driver, w.redial = device, nil, schedule{}
 			clear(w.schedules)
@@ -78,9 +78,10 @@ func (w *worker) work(ctx context.Context) {
 	}
 }
 
-// mostUrgent lets nothing wait for routine checks.
+// mostUrgent returns the next order to serve, or nil. Orders that end come first, then those that begin, and routine
+// checks last.
 func (w *worker) mostUrgent() *Order {
-	open, _ := w.openOrders(func(o *Order) bool { return o.Device == w.name }) // lead tells of a ledger that cannot be read
+	open, _ := w.openOrders(func(o *Order) bool { return o.Device == w.name }) // runAsLeader reports an unreadable ledger
 	var ending, beginning, routine *Order
 	schedules := make(map[string]schedule, len(open))
 	for _, o := range open {
@@ -115,17 +116,17 @@ func (w *worker) serve(ctx context.Context, o *Order) error {
 	return w.begin(ctx, o)
 }
 
-// begin looks at the device, and writes the way back down before it changes anything.
+// begin inspects the device, and stores the data needed for undoing before it changes anything.
 func (w *worker) begin(ctx context.Context, o *Order) error {
 	job, other := w.job(o)
 	preexisting, warning := false, ""
-	err := w.checkAuthorised(ctx, o, driver.ErrRefused) // here too: the plan gives orders, and an authorisation may end while one waits
+	err := w.checkAuthorised(ctx, o, driver.ErrRefused) // checked again, because the plan also gives orders and an authorisation may end while one waits
 	if err == nil {
 		err = w.connectFor(ctx, job.Target)
 	}
 	switch {
 	case err != nil:
-	case other != nil && !o.Dry: // the device would tell of our own work
+	case other != nil && !o.Dry: // the device would show our own earlier change
 		job.Kept, preexisting = other.SavedValues, other.Preexisting
 	default:
 		if job.Kept, err = w.session.Find(ctx, job); err == nil {
@@ -155,7 +156,8 @@ func (w *worker) begin(ctx context.Context, o *Order) error {
 	return w.confirm(ctx, o, job, err)
 }
 
-// resume goes on with an act in the middle of which a node has stopped. It begins from a clean device: a step may be refused the second time.
+// resume continues an action that was interrupted when a node stopped. It undoes the partial action first, because the
+// device may refuse a repeated step.
 func (w *worker) resume(ctx context.Context, o *Order) error {
 	job, _ := w.job(o)
 	holds, err := w.isInForce(ctx, job)
@@ -170,7 +172,8 @@ func (w *worker) resume(ctx context.Context, o *Order) error {
 	return w.confirm(ctx, o, job, err)
 }
 
-// confirm asks over a second connection. If the act has locked us out, the first is still there to take it back.
+// confirm checks the action over a second connection. If the action has locked us out, the first connection is still
+// open to undo it.
 func (w *worker) confirm(ctx context.Context, o *Order, job driver.Job, err error) error {
 	if err == nil {
 		var second *driver.Session
@@ -183,7 +186,7 @@ func (w *worker) confirm(ctx context.Context, o *Order, job driver.Job, err erro
 		w.Done.Add(1)
 		return w.save(ctx, o, func(o *Order) { o.State, o.Began, o.LastError = Active, time.Now(), "" })
 	}
-	if errors.Is(err, driver.ErrBusy) { // resume goes on with it
+	if errors.Is(err, driver.ErrBusy) { // resume continues the action
 		return err
 	}
 	if err := w.save(ctx, o, func(o *Order) { o.State, o.LastError = Undoing, err.Error() }); err != nil {
@@ -195,14 +198,15 @@ func (w *worker) confirm(ctx context.Context, o *Order, job driver.Job, err erro
 	return w.undo(ctx, o)
 }
 
-// maintain renews a lease, does again what a device has forgotten, and notices a quarantine group that has been opened.
+// maintain renews a lease, repeats an action that the device has lost, and detects a quarantine group that has been
+// opened up.
 func (w *worker) maintain(ctx context.Context, o *Order) error {
 	job, _ := w.job(o)
 	holds, err := w.isInForce(ctx, job)
 	if err != nil {
 		return err
 	}
-	if !holds && o.Preexisting { // they have taken theirs back
+	if !holds && o.Preexisting { // the preexisting rule has been removed
 		if job.Kept, err = w.session.Find(ctx, job); err == nil {
 			err = w.save(ctx, o, func(o *Order) { o.SavedValues, o.Preexisting = job.Kept, false })
 		}
@@ -217,7 +221,7 @@ func (w *worker) maintain(ctx context.Context, o *Order) error {
 		return err
 	}
 	warning, err := w.session.Verify(ctx, job)
-	if err != nil || holds && o.LastError == "" && (warning == "") == (o.Warning == "") { // a warning's text has request IDs
+	if err != nil || holds && o.LastError == "" && (warning == "") == (o.Warning == "") { // only presence is compared, because a warning's text has request IDs
 		return err
 	}
 	return w.save(ctx, o, func(o *Order) { o.LastError, o.Warning = "", warning })
@@ -225,7 +229,7 @@ func (w *worker) maintain(ctx context.Context, o *Order) error {
 
 func (w *worker) undo(ctx context.Context, o *Order) error {
 	job, other := w.job(o)
-	if !o.Preexisting && (other == nil || other.Preexisting) { // the last one undoes it
+	if !o.Preexisting && (other == nil || other.Preexisting) { // the last of several equivalent orders undoes the action
 		if err := w.connect(ctx); err != nil {
 			return err
 		}
@@ -243,7 +247,8 @@ func (w *worker) undo(ctx context.Context, o *Order) error {
 	})
 }
 
-// job also returns another order for which the device does the same. The job lasts as long as any of them.
+// job returns the driver job for an order, and another order with the same effect on the device, if any. The job lasts
+// as long as the longest of these orders.
 func (w *worker) job(o *Order) (job driver.Job, other *Order) {
 	job = driver.Job{Act: o.Act, Target: parsePrefix(o.Target).Addr(), Until: o.Until, Kept: o.SavedValues}
 	equivalent, _ := w.openOrders(func(p *Order) bool {
@@ -295,7 +300,7 @@ func (w *worker) disconnect(ctx context.Context) {
 }
 
 func (w *worker) record(e driver.Exchange) {
-	if n := len(w.exchanges); n > 0 && w.exchanges[n-1].Phase == e.Phase && w.exchanges[n-1].Sent == e.Sent { // of a question asked until the answer fits, the last
+	if n := len(w.exchanges); n > 0 && w.exchanges[n-1].Phase == e.Phase && w.exchanges[n-1].Sent == e.Sent { // keep only the last of repeated polls
 		w.exchanges = w.exchanges[:n-1]
 	}
 	w.exchanges = append(w.exchanges, e)
@@ -305,7 +310,7 @@ func (w *worker) fail(ctx context.Context, o *Order, cause error) error {
 	return w.save(ctx, o, func(o *Order) { o.LastError = cause.Error(); o.end(Failed) })
 }
 
-// recordFailure writes down that an order is stuck: once, and once more when it should have ended.
+// recordFailure records that an order is stuck. It does so once, and once more when the order should have ended.
 func (w *worker) recordFailure(ctx context.Context, id string, cause error) {
 	o, err := w.orders.Get(id)
 	if err != nil || !o.isOpen() || ctx.Err() != nil {
@@ -323,9 +328,10 @@ func (w *worker) recordFailure(ctx context.Context, id string, cause error) {
 	}
 }
 
-// save commits a change with what was said, and tells the audit, the duty room and the incident.
+// save commits a change to an order along with the new exchanges. It then writes the audit trail, raises any alerts,
+// and adds a note to the incident.
 func (w *worker) save(ctx context.Context, o *Order, change func(*Order)) error {
-	if err := ctx.Err(); err != nil { // a node that stops is no fault of the device
+	if err := ctx.Err(); err != nil { // a node that is stopping is not a device failure
 		return err
 	}
 	var was Order
@@ -337,7 +343,7 @@ func (w *worker) save(ctx context.Context, o *Order, change func(*Order)) error 
 		}
 		return nil
 	})
-	w.cfg.Audit(ctx, "linkage "+o.Target, auditText(o, w.exchanges)) // the device has said it, whatever the ledger says
+	w.cfg.Audit(ctx, "linkage "+o.Target, auditText(o, w.exchanges)) // audit the exchanges even if the commit failed
 	if w.exchanges = nil; err != nil {
 		return err
 	}
@@ -353,12 +359,12 @@ func (w *worker) save(ctx context.Context, o *Order, change func(*Order)) error 
 	}
 	stateText := map[State]string{Active: "已生效", Ended: "已解除", Failed: "失败", Tried: "已试运行"}[o.State]
 	if o.Case != "" && stateText != "" && o.State != was.State {
-		_, _ = w.cfg.Incidents.Enter(ctx, systemCaller(), o.Case, cases.Entry{What: cases.Noted, Text: "联动" + stateText + "：" + o.stringZH()}) // a closed case takes no more
+		_, _ = w.cfg.Incidents.Enter(ctx, systemCaller(), o.Case, cases.Entry{What: cases.Noted, Text: "联动" + stateText + "：" + o.stringZH()}) // fails if the case is closed
 	}
 	return nil
 }
 
-// auditText is a line of the audit.
+// auditText returns the audit entry for an order and its exchanges.
 func auditText(o *Order, exchanges []driver.Exchange) string {
 	parts := []string{fmt.Sprintf("%s: %s (order %s, %s)", o, o.State, o.ID, cmp.Or(o.Rule, "by hand"))}
 	if o.LastError != "" {
