@@ -49,7 +49,7 @@ func (s *Service) requireSecondApprover(o *Order) error {
 	if err != nil {
 		return err
 	}
-	if device.SpeaksToAgents() {
+	if device.UsesAgents() {
 		o.requireApproval(secondApprover)
 	}
 	return nil

@@ -91,7 +91,7 @@ func (s *Service) SetDevice(ctx context.Context, v Device, owner bool) (Device, 
 	if driver.Privileged() && !owner {
 		return Device{}, fmt.Errorf("%w: scripts and plain HTTP are set up at the node's command line", ErrNotAllowed)
 	}
-	if driver.SpeaksToAgents() && v.Profile == "" && !owner { // a dry run needs no approval, and would send any command that the profile calls a check
+	if driver.UsesAgents() && v.Profile == "" && !owner { // a dry run needs no approval, and would send any command that the profile calls a check
 		return Device{}, fmt.Errorf("%w: take the profile agent; another description of agents is set up at the node's command line", ErrNotAllowed)
 	}
 	if err := s.verifyNew(ctx, &v, driver); err != nil {

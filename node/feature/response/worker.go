@@ -127,10 +127,10 @@ func (w *worker) begin(ctx context.Context, o *Order) error {
 	switch {
 	case err != nil:
 	case other != nil && !o.Dry: // the device would show our own earlier change
-		job.Kept, preexisting = other.SavedValues, other.Preexisting
+		job.SavedValues, preexisting = other.SavedValues, other.Preexisting
 	default:
-		if job.Kept, err = w.session.Find(ctx, job); err == nil {
-			preexisting, err = w.session.Holds(ctx, job)
+		if job.SavedValues, err = w.session.Find(ctx, job); err == nil {
+			preexisting, err = w.session.IsInForce(ctx, job)
 		}
 	}
 	if err == nil {
@@ -142,11 +142,11 @@ func (w *worker) begin(ctx context.Context, o *Order) error {
 	case err != nil:
 		return err
 	case o.Dry:
-		w.session.Pretend(job)
+		w.session.DryRun(job)
 		return w.save(ctx, o, func(o *Order) { o.Warning = warning; o.end(Tried) })
 	}
 	if err := w.save(ctx, o, func(o *Order) {
-		o.State, o.SavedValues, o.Preexisting, o.LastError, o.Warning = Doing, job.Kept, preexisting, "", warning
+		o.State, o.SavedValues, o.Preexisting, o.LastError, o.Warning = Doing, job.SavedValues, preexisting, "", warning
 	}); err != nil {
 		return err
 	}
@@ -207,8 +207,8 @@ func (w *worker) maintain(ctx context.Context, o *Order) error {
 		return err
 	}
 	if !holds && o.Preexisting { // the preexisting rule has been removed
-		if job.Kept, err = w.session.Find(ctx, job); err == nil {
-			err = w.save(ctx, o, func(o *Order) { o.SavedValues, o.Preexisting = job.Kept, false })
+		if job.SavedValues, err = w.session.Find(ctx, job); err == nil {
+			err = w.save(ctx, o, func(o *Order) { o.SavedValues, o.Preexisting = job.SavedValues, false })
 		}
 	}
 	if err == nil && (!holds || !o.Preexisting && w.act(o).Lease > 0) {
@@ -250,7 +250,7 @@ func (w *worker) undo(ctx context.Context, o *Order) error {
 // job returns the driver job for an order, and another order with the same effect on the device, if any. The job lasts
 // as long as the longest of these orders.
 func (w *worker) job(o *Order) (job driver.Job, other *Order) {
-	job = driver.Job{Act: o.Act, Target: parsePrefix(o.Target).Addr(), Until: o.Until, Kept: o.SavedValues}
+	job = driver.Job{Act: o.Act, Target: parsePrefix(o.Target).Addr(), Until: o.Until, SavedValues: o.SavedValues}
 	equivalent, _ := w.openOrders(func(p *Order) bool {
 		return p.ID != o.ID && p.Device == o.Device && p.Act == o.Act && p.Target == o.Target && p.State != Waiting && p.State != Ordered
 	})
@@ -271,7 +271,7 @@ func (w *worker) isInForce(ctx context.Context, job driver.Job) (bool, error) {
 	if err := w.connect(ctx); err != nil {
 		return false, err
 	}
-	return w.session.Holds(ctx, job)
+	return w.session.IsInForce(ctx, job)
 }
 
 func (w *worker) connect(ctx context.Context) (err error) {

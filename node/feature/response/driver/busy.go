@@ -16,18 +16,18 @@ import (
 var ErrBusy = errors.New("the device is throttling or busy")
 
 const (
-	busyTries  = 4 // of one step; after them other orders get their turn
-	busyFirst  = 500 * time.Millisecond
-	busyMax    = 2 * time.Second
-	cloudPause = 100 * time.Millisecond // between two calls to a cloud
+	maxBusyAttempts = 4 // of one step; after them other orders get their turn
+	minBusyDelay    = 500 * time.Millisecond
+	maxBusyDelay    = 2 * time.Second
+	cloudPause      = 100 * time.Millisecond // between two calls to a cloud
 )
 
 // exchange sends a step, and repeats it while the device is busy.
 func (s *Session) exchange(ctx context.Context, e *Exchange, step Step, v Values) (answer string, err error) {
-	retry := task.Backoff{First: busyFirst, Max: busyMax}
+	retry := task.Backoff{First: minBusyDelay, Max: maxBusyDelay}
 	for try := 1; ; try++ {
 		e.Error = ""
-		if answer, err = s.exchangeOnce(ctx, e, step, v); !errors.Is(err, ErrBusy) || try == busyTries || !retry.Wait(ctx) {
+		if answer, err = s.exchangeOnce(ctx, e, step, v); !errors.Is(err, ErrBusy) || try == maxBusyAttempts || !retry.Wait(ctx) {
 			return answer, err
 		}
 	}

@@ -11,7 +11,7 @@ import (
 func TestAProfileNamesTheAnswersThatAreRepeated(t *testing.T) {
 	p := must(Read([]byte(appliance + "error: ^Error\nbusy: locked by another\n")))
 	p.Via, p.Open = ViaAgent, nil
-	for busyFor, want := range map[int]error{busyTries - 1: nil, busyTries: ErrBusy} {
+	for busyFor, want := range map[int]error{maxBusyAttempts - 1: nil, maxBusyAttempts: ErrBusy} {
 		synctest.Test(t, func(t *testing.T) {
 			calls := 0
 			d := &Device{Profile: p, Agents: func(context.Context, []string) (string, error) {
@@ -51,7 +51,7 @@ func TestACloudsAnswersAreToldApart(t *testing.T) {
 
 func TestTencentsRulesAreAskedAtTheHostOfVPC(t *testing.T) {
 	for _, address := range []string{"https://cvm.tencentcloudapi.com", "https://cvm.ap-shenzhen-fsi.tencentcloudapi.com", "https://api.cloud.test"} {
-		r := rest{device: &Device{Access: Access{Address: address}, Profile: &Profile{Sign: "tencent/cvm"}}}
+		r := restTransport{device: &Device{Access: Access{Address: address}, Profile: &Profile{Sign: "tencent/cvm"}}}
 		if got := r.origin(Step{service: "vpc"}); got != strings.Replace(address, "cvm", "vpc", 1) || r.origin(Step{}) != address {
 			t.Errorf("%s: %s", address, got)
 		}
@@ -63,10 +63,10 @@ func FuzzSecurityGroups(f *testing.F) {
 		"security_group": {"security_group_rules": [{"action": "allow"}]}, "Response": {"SecurityGroupPolicySet": {"Egress": [{"Action": "ACCEPT"}]}}}`)
 	f.Add(`null`)
 	f.Fuzz(func(t *testing.T, answer string) {
-		for name := range memberships {
+		for name := range securityGroupPaths {
 			d := &Device{Profile: must(Read([]byte(Shipped()[name]))), Access: Access{Settings: map[string]string{"vpc": "v", "quarantine": "q"}}}
 			line := Agents(func(context.Context, []string) (string, error) { return answer, nil })
-			s, j := &Session{profile: d.Profile, line: line, values: d.values(), record: func(Exchange) {}}, Job{Act: "isolate", Target: job.Target}
+			s, j := &Session{profile: d.Profile, transport: line, values: d.values(), record: func(Exchange) {}}, Job{Act: "isolate", Target: job.Target}
 			_, _ = s.Find(t.Context(), j)
 			if warning, err := s.Verify(t.Context(), j); warning == "" && err == nil && !strings.Contains(answer, "{") {
 				t.Errorf("%s: %q passes for a closed group", name, answer)

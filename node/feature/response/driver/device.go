@@ -27,7 +27,7 @@ type Device struct {
 	Profile *Profile
 	Agents  Agents
 
-	called time.Time // a cloud, last
+	lastCloudCall time.Time // a cloud, last
 }
 
 // Check says what is wrong with a device, without calling it.
@@ -37,8 +37,8 @@ func (d *Device) Check() error {
 			return fmt.Errorf("the profile has no setting %q", name)
 		}
 	}
-	for name, usual := range d.Profile.Settings {
-		if value := cmp.Or(d.Settings[name], usual); !harmless.MatchString(value) || len(value) > keptBytesMax {
+	for name, defaultValue := range d.Profile.Settings {
+		if value := cmp.Or(d.Settings[name], defaultValue); !safeWord.MatchString(value) || len(value) > keptBytesMax {
 			return fmt.Errorf("the setting %s wants one word of letters, digits and _.:/+=@-", name)
 		}
 	}
@@ -66,8 +66,8 @@ func (d *Device) Privileged() bool {
 	return d.Profile.Via == ViaScript || d.Profile.Via == ViaHTTP && !strings.HasPrefix(d.Address, "https://")
 }
 
-// SpeaksToAgents tells a device that stands for the site's own hosts.
-func (d *Device) SpeaksToAgents() bool { return d.Profile.Via == ViaAgent }
+// UsesAgents tells a device that stands for the site's own hosts.
+func (d *Device) UsesAgents() bool { return d.Profile.Via == ViaAgent }
 
 // Host is the name or address of the device itself.
 func (a *Access) Host() string {
@@ -80,27 +80,27 @@ func (a *Access) Host() string {
 
 func (d *Device) values() Values {
 	v := Values{"user": {d.User}, "secret": {d.Secret}}
-	for name, usual := range d.Profile.Settings {
-		v[name] = []string{cmp.Or(d.Settings[name], usual)}
+	for name, defaultValue := range d.Profile.Settings {
+		v[name] = []string{cmp.Or(d.Settings[name], defaultValue)}
 	}
 	return v
 }
 
-// recognise refuses whoever shows another key than the one on file, before any secret is sent.
-func (d *Device) recognise(fingerprint string) error {
+// checkFingerprint refuses whoever shows another key than the one on file, before any secret is sent.
+func (d *Device) checkFingerprint(fingerprint string) error {
 	if fingerprint != d.Fingerprint {
 		return fmt.Errorf("the device shows the key %s, which is not on file: compare it at the device, then enter it as its fingerprint", fingerprint)
 	}
 	return nil
 }
 
-// line carries steps to a device. An error that is not ErrRefused leaves open what the device has done.
-type line interface {
+// transport carries steps to a device. An error that is not ErrRefused leaves open what the device has done.
+type transport interface {
 	send(context.Context, Step) (answer string, err error)
 	close()
 }
 
-func (d *Device) dial(ctx context.Context) (line, error) {
+func (d *Device) dial(ctx context.Context) (transport, error) {
 	switch d.Profile.Via {
 	case ViaSSH:
 		return dialSSH(ctx, d)
@@ -109,7 +109,7 @@ func (d *Device) dial(ctx context.Context) (line, error) {
 	case ViaHTTP:
 		return newREST(d), nil
 	case ViaScript:
-		return script{d}, nil
+		return scriptTransport{d}, nil
 	}
 	return d.Agents, nil
 }

@@ -82,7 +82,7 @@ func TestAnApplianceIsKnownByItsCertificateAndSecretsStayOffTheRecord(t *testing
 	d.Secret = `hu"sh`
 	s := must(d.Open(t.Context(), func(e Exchange) { said += e.Answer }))
 	defer s.Close(t.Context())
-	if holds := must(s.Holds(t.Context(), job)); holds || said != `*** of "***": 203.0.113.99` {
+	if holds := must(s.IsInForce(t.Context(), job)); holds || said != `*** of "***": 203.0.113.99` {
 		t.Errorf("holds: %v, by %s", holds, said)
 	}
 }
@@ -122,20 +122,20 @@ func FuzzProfile(f *testing.F) {
 		d := &Device{Profile: p, Agents: func(context.Context, []string) (string, error) { return answer, nil }}
 		s, j := must(d.Open(t.Context(), func(Exchange) {})), job
 		for j.Act = range p.Acts {
-			j.Kept, _ = s.Find(t.Context(), j)
-			for _, kept := range j.Kept {
+			j.SavedValues, _ = s.Find(t.Context(), j)
+			for _, kept := range j.SavedValues {
 				if strings.ContainsAny(fmt.Sprint(kept), ";'\"`$\n") {
 					t.Errorf("kept %q", kept)
 				}
 			}
-			_, _ = s.Holds(t.Context(), j)
+			_, _ = s.IsInForce(t.Context(), j)
 		}
 	})
 }
 
 func TestAnAddressIsNotFoundInALongerOne(t *testing.T) {
 	for answer, want := range map[string]bool{"deny 2001:db8::1:5": false, "deny 2400:2001:db8::1": false, "2001:db8::1:5, 2001:db8::1/128": true, "2001:db8::1: denied": true} {
-		if got, err := (Check{Present: "${address}"}).judge(Values{"address": {"2001:db8::1"}}, answer, nil); err != nil || got != want {
+		if got, err := (Check{Present: "${address}"}).evaluate(Values{"address": {"2001:db8::1"}}, answer, nil); err != nil || got != want {
 			t.Errorf("%q: %v, %v", answer, got, err)
 		}
 	}

@@ -23,7 +23,7 @@ func (s *Session) alibabaGroup(ctx context.Context, v Values) (g securityGroup, 
 		}
 	}
 	step := Step{Send: "POST /?RegionId=${region}&SecurityGroupIds=%5B%22${quarantine}%22%5D", Headers: map[string]string{"x-acs-action": "DescribeSecurityGroups"}}
-	if err := s.ask(ctx, step, v, &list); err != nil || list.SecurityGroups == nil {
+	if err := s.queryJSON(ctx, step, v, &list); err != nil || list.SecurityGroups == nil {
 		return g, cmp.Or(err, errNoRules)
 	}
 	found := list.SecurityGroups.SecurityGroup
@@ -38,7 +38,7 @@ func (s *Session) alibabaGroup(ctx context.Context, v Values) (g securityGroup, 
 			InnerAccessPolicy, NextToken string
 			Permissions                  *struct{ Permission []alibabaRule }
 		}
-		if err := s.ask(ctx, step, v, &page); err != nil || page.Permissions == nil {
+		if err := s.queryJSON(ctx, step, v, &page); err != nil || page.Permissions == nil {
 			return g, cmp.Or(err, errNoRules)
 		}
 		if g.openOutbound && !strings.EqualFold(page.InnerAccessPolicy, "drop") { // which goes before all rules
@@ -72,14 +72,14 @@ type alibabaRule struct {
 }
 
 func (a alibabaRule) rule() rule {
-	r := rule{outbound: a.Direction == "egress", allow: !strings.EqualFold(a.Policy, "drop"), protocol: unless(a.Protocol, "all")}
+	r := rule{outbound: a.Direction == "egress", allow: !strings.EqualFold(a.Policy, "drop"), protocol: emptyIfAny(a.Protocol, "all")}
 	r.priority, _ = strconv.Atoi(a.Priority.String()) // none is the highest
 	peer, own := cmp.Or(a.Source, a.Source6, a.SourceGroup, a.SourceList), cmp.Or(a.Dest, a.Dest6, a.DestGroup, a.DestList)
 	if r.outbound {
 		peer, own = own, peer
 	}
 	// A rule that names the machine's own side does not hold for all traffic.
-	r.peer, r.ports = peer, cmp.Or(unless(a.PortRange, "-1/-1"), a.PortList, unless(a.SourcePortRange, "-1/-1"), unless(own, ipv4, ipv6))
+	r.peer, r.ports = peer, cmp.Or(emptyIfAny(a.PortRange, "-1/-1"), a.PortList, emptyIfAny(a.SourcePortRange, "-1/-1"), emptyIfAny(own, ipv4, ipv6))
 	return r
 }
 
@@ -96,14 +96,14 @@ func (s *Session) tencentGroup(ctx context.Context, v Values) (g securityGroup, 
 		}
 	}
 	step := Step{Send: "POST /", Headers: map[string]string{"x-tc-action": "DescribeSecurityGroupPolicies"}, Body: `{"SecurityGroupId": ${quarantine|json}}`, service: "vpc"}
-	if err := s.ask(ctx, step, v, &answer); err != nil || answer.Response.SecurityGroupPolicySet == nil {
+	if err := s.queryJSON(ctx, step, v, &answer); err != nil || answer.Response.SecurityGroupPolicySet == nil {
 		return g, cmp.Or(err, errNoRules)
 	}
 	set := answer.Response.SecurityGroupPolicySet
 	for i, p := range append(set.Ingress, set.Egress...) {
 		g.rules = append(g.rules, rule{
-			outbound: i >= len(set.Ingress), allow: !strings.EqualFold(p.Action, "drop"), priority: p.PolicyIndex, protocol: unless(p.Protocol, "all"),
-			ports: cmp.Or(unless(p.Port, "all"), p.ServiceTemplate["ServiceId"], p.ServiceTemplate["ServiceGroupId"]),
+			outbound: i >= len(set.Ingress), allow: !strings.EqualFold(p.Action, "drop"), priority: p.PolicyIndex, protocol: emptyIfAny(p.Protocol, "all"),
+			ports: cmp.Or(emptyIfAny(p.Port, "all"), p.ServiceTemplate["ServiceId"], p.ServiceTemplate["ServiceGroupId"]),
 			peer:  cmp.Or(p.CidrBlock, p.Ipv6CidrBlock, p.Group, p.AddressTemplate["AddressId"], p.AddressTemplate["AddressGroupId"]),
 		})
 	}
@@ -127,7 +127,7 @@ func (s *Session) huaweiGroup(ctx context.Context, v Values) (g securityGroup, e
 			} `json:"security_group_rules"`
 		} `json:"security_group"`
 	}
-	if err := s.ask(ctx, Step{Send: "GET /v3/${project}/vpc/security-groups/${quarantine}"}, v, &answer); err != nil || answer.Group == nil {
+	if err := s.queryJSON(ctx, Step{Send: "GET /v3/${project}/vpc/security-groups/${quarantine}"}, v, &answer); err != nil || answer.Group == nil {
 		return g, cmp.Or(err, errNoRules)
 	}
 	for _, r := range answer.Group.Rules {

@@ -27,12 +27,12 @@ type subnet struct {
 // subnets lists those of the device's VPC, or of the project if it names none.
 func (s *Session) subnets(ctx context.Context, v Values) (all []subnet, err error) {
 	first := fmt.Sprint("GET /v1/${project}/subnets?limit=", subnetsPageSize)
-	if unless(v.one("vpc"), anyVPC) != "" {
+	if emptyIfAny(v.one("vpc"), anyVPC) != "" {
 		first += "&vpc_id=${vpc}"
 	}
 	for step, n := (Step{Send: first}), 0; n < pagesMax; n++ {
 		var page struct{ Subnets []subnet }
-		if err := s.ask(ctx, step, v, &page); err != nil {
+		if err := s.queryJSON(ctx, step, v, &page); err != nil {
 			return nil, err
 		}
 		if all = append(all, page.Subnets...); len(page.Subnets) < subnetsPageSize {
@@ -47,7 +47,7 @@ func (s *Session) subnets(ctx context.Context, v Values) (all []subnet, err erro
 func (s *Session) findSteps(ctx context.Context, j Job, v Values) ([]Step, error) {
 	steps := slices.Clone(s.profile.Acts[j.Act].Find)
 	search := slices.IndexFunc(steps, func(step Step) bool { return strings.Contains(step.Send, "/ports?fixed_ips=") })
-	if s.profile.cloud() != "huawei" || !s.profile.Quarantines(j.Act) || search < 0 || unless(v.one("vpc"), anyVPC) == "" {
+	if s.profile.cloud() != "huawei" || !s.profile.Quarantines(j.Act) || search < 0 || emptyIfAny(v.one("vpc"), anyVPC) == "" {
 		return steps, nil
 	}
 	subnets, err := s.subnets(ctx, v)
@@ -77,13 +77,13 @@ func (s *Session) huaweiPort(ctx context.Context, v Values) (warning string, err
 			Filtered *bool `json:"port_security_enabled"`
 		}
 	}
-	if err := s.ask(ctx, Step{Send: "GET /v1/${project}/ports?id=${port}"}, v, &answer); err != nil {
+	if err := s.queryJSON(ctx, Step{Send: "GET /v1/${project}/ports?id=${port}"}, v, &answer); err != nil {
 		return "", err
 	}
 	if len(answer.Ports) == 1 && answer.Ports[0].Filtered != nil && !*answer.Ports[0].Filtered {
 		return "", fmt.Errorf("%w: port security is off for the port %s, so no group applies to it", ErrLeaks, v.one("port"))
 	}
-	if unless(v.one("vpc"), anyVPC) != "" {
+	if emptyIfAny(v.one("vpc"), anyVPC) != "" {
 		return "", nil
 	}
 	subnets, err := s.subnets(ctx, v)

@@ -79,8 +79,8 @@ type Check struct {
 
 const (
 	profileBytesMax = 32 << 10
-	leaseLeast      = 30 * time.Second
-	settleMost      = 2 * time.Minute
+	minLease        = 30 * time.Second
+	maxSettle       = 2 * time.Minute
 )
 
 //go:embed profiles
@@ -102,9 +102,9 @@ func Read(text []byte) (*Profile, error) {
 	if len(text) > profileBytesMax {
 		return nil, fmt.Errorf("a profile has at most %d bytes", profileBytesMax)
 	}
-	file, wrong := yamltext.Parse(bytes.TrimPrefix(text, []byte("\ufeff")))
-	if wrong != nil {
-		return nil, wrong
+	file, parseErr := yamltext.Parse(bytes.TrimPrefix(text, []byte("\ufeff")))
+	if parseErr != nil {
+		return nil, parseErr
 	}
 	if len(file.Docs) != 1 || file.Docs[0].Body == nil || len(ast.FilterFile(ast.AnchorType, file))+len(ast.FilterFile(ast.TagType, file)) > 0 {
 		return nil, errors.New("a profile is one YAML document, without anchors and tags")
@@ -137,7 +137,7 @@ func (p *Profile) check() (err error) {
 		return fmt.Errorf("busy: %w", err)
 	}
 	known := (&Device{Profile: p}).values()
-	if err := rehearse(known, slices.Concat(p.Open, []Step{{Send: "headers", Headers: p.Headers}}, p.Close), len(p.Open)); err != nil {
+	if err := validateSteps(known, slices.Concat(p.Open, []Step{{Send: "headers", Headers: p.Headers}}, p.Close), len(p.Open)); err != nil {
 		return err
 	}
 	for _, name := range slices.Sorted(maps.Keys(p.Acts)) {
@@ -156,32 +156,32 @@ func (a Act) check(name string, known Values) error {
 		return errors.New("an act wants do, undo, and a check with present")
 	case a.Lease != 0 && !a.Timed():
 		return errors.New("a lease wants ${seconds} in a step of do")
-	case a.Lease != 0 && a.Lease < leaseLeast || a.Settle > settleMost:
-		return fmt.Errorf("lease is at least %v, settle at most %v", leaseLeast, settleMost)
+	case a.Lease != 0 && a.Lease < minLease || a.Settle > maxSettle:
+		return fmt.Errorf("lease is at least %v, settle at most %v", minLease, maxSettle)
 	}
-	known = known.with(Job{Target: netip.IPv4Unspecified()}, 0)
-	err := rehearse(known, slices.Concat(a.Find, a.Do, a.Undo, []Step{a.Check.Step}), len(a.Find))
+	known = known.withJob(Job{Target: netip.IPv4Unspecified()}, 0)
+	err := validateSteps(known, slices.Concat(a.Find, a.Do, a.Undo, []Step{a.Check.Step}), len(a.Find))
 	for _, pattern := range []string{a.Check.Present, a.Check.Absent} {
-		_, wrong := known.pattern(pattern)
-		err = errors.Join(err, wrong)
+		_, patternErr := known.pattern(pattern)
+		err = errors.Join(err, patternErr)
 	}
 	if err == nil && a.Check.At != "" {
-		_, err = known.pick(a.Check.At, "{}")
+		_, err = known.extract(a.Check.At, "{}")
 	}
 	return err
 }
 
-// rehearse fills steps in, and adds to known what the first few keep.
-func rehearse(known Values, steps []Step, keeping int) error {
+// validateSteps fills steps in, and adds to known what the first few keep.
+func validateSteps(known Values, steps []Step, numKeeping int) error {
 	for i, step := range steps {
-		if strings.TrimSpace(step.Send) == "" || i >= keeping && len(step.Keep) > 0 {
+		if strings.TrimSpace(step.Send) == "" || i >= numKeeping && len(step.Keep) > 0 {
 			return errors.New("each step wants send, and only those of open and find may keep")
 		}
-		if _, err := known.step(step); err != nil {
+		if _, err := known.fillStep(step); err != nil {
 			return err
 		}
 		for name, where := range step.Keep {
-			if _, err := known.pick(where, "{}"); err != nil {
+			if _, err := known.extract(where, "{}"); err != nil {
 				return fmt.Errorf("keep %s: %w", name, err)
 			}
 			known[name] = []string{name}

@@ -13,8 +13,8 @@ import (
 // ErrLeaks says that a cloud's quarantine group would not isolate a host. It is a refusal.
 var ErrLeaks = fmt.Errorf("%w: the quarantine group does not isolate", ErrRefused)
 
-// memberships are where the profile of each cloud finds a machine's security groups.
-var memberships = map[string]string{
+// securityGroupPaths are where the profile of each cloud finds a machine's security groups.
+var securityGroupPaths = map[string]string{
 	"alibaba": "$.Instances.Instance.SecurityGroupIds.SecurityGroupId",
 	"huawei":  "$.ports.security_groups",
 	"tencent": "$.Response.InstanceSet.SecurityGroupIds",
@@ -22,7 +22,7 @@ var memberships = map[string]string{
 
 // cloud names the cloud that a profile signs for, if any.
 func (p *Profile) cloud() string {
-	if name, _, _ := strings.Cut(p.Sign, "/"); p.Via == ViaHTTP && memberships[name] != "" {
+	if name, _, _ := strings.Cut(p.Sign, "/"); p.Via == ViaHTTP && securityGroupPaths[name] != "" {
 		return name
 	}
 	return ""
@@ -32,7 +32,7 @@ func (p *Profile) cloud() string {
 // copy that they were set up with, and nodes of earlier releases refuse keys that they do not know.
 func (p *Profile) Quarantines(act string) bool {
 	_, has := p.Settings["quarantine"]
-	return has && p.cloud() != "" && p.Acts[act].Check.At == memberships[p.cloud()]
+	return has && p.cloud() != "" && p.Acts[act].Check.At == securityGroupPaths[p.cloud()]
 }
 
 // Verify reads the quarantine group, and returns ErrLeaks if it lets traffic pass. What could not be read is a warning, because a key without that right
@@ -41,7 +41,7 @@ func (s *Session) Verify(ctx context.Context, j Job) (warning string, err error)
 	if !s.profile.Quarantines(j.Act) {
 		return "", nil
 	}
-	_, v := s.about(j)
+	_, v := s.actAndValues(j)
 	read := map[string]func(context.Context, Values) (securityGroup, error){"alibaba": s.alibabaGroup, "huawei": s.huaweiGroup, "tencent": s.tencentGroup}
 	g, err := read[s.profile.cloud()](ctx, v)
 	switch {
@@ -50,17 +50,17 @@ func (s *Session) Verify(ctx context.Context, j Job) (warning string, err error)
 	case err != nil:
 		return fmt.Sprintf("the rules of %s cannot be read, so it may let traffic pass: %v", v.one("quarantine"), err), nil
 	}
-	if leak := g.leak(); leak != "" {
+	if leak := g.findLeak(); leak != "" {
 		return "", fmt.Errorf("%w: %s %s", ErrLeaks, v.one("quarantine"), leak)
 	}
-	if g.openOutbound && !g.denies(rule{outbound: true, priority: lowest}, ipv6) {
+	if g.openOutbound && !g.denies(rule{outbound: true, priority: defaultPriority}, ipv6) {
 		g.warning = v.one("quarantine") + " allows outbound IPv6, if the VPC has it: add a rule that drops all traffic to ::/0"
 	}
 	return g.warning, nil
 }
 
-// ask sends a step that only reads, and decodes its answer.
-func (s *Session) ask(ctx context.Context, step Step, v Values, into any) error {
+// queryJSON sends a step that only reads, and decodes its answer.
+func (s *Session) queryJSON(ctx context.Context, step Step, v Values, into any) error {
 	answer, err := s.send(ctx, "find", step, v)
 	if err != nil {
 		return err
@@ -72,9 +72,9 @@ func (s *Session) ask(ctx context.Context, step Step, v Values, into any) error 
 }
 
 const (
-	ipv4, ipv6 = "0.0.0.0/0", "::/0"
-	lowest     = 1 << 30 // the priority of what a group does without a rule
-	pagesMax   = 20
+	ipv4, ipv6      = "0.0.0.0/0", "::/0"
+	defaultPriority = 1 << 30 // the priority of what a group does without a rule
+	pagesMax        = 20
 )
 
 // securityGroup is what the three clouds' groups have in common.
@@ -91,7 +91,7 @@ type rule struct {
 	peer            string // a network, or the name of a group or list
 }
 
-func (g securityGroup) leak() string {
+func (g securityGroup) findLeak() string {
 	for _, r := range g.rules {
 		families := []string{ipv4, ipv6}
 		if strings.Contains(r.peer, ":") {
@@ -104,7 +104,7 @@ func (g securityGroup) leak() string {
 			return fmt.Sprintf("allows %s %.100q: remove that rule", way, strings.Join(strings.Fields(r.peer+" "+r.protocol+" "+r.ports), " "))
 		}
 	}
-	if g.openOutbound && !g.denies(rule{outbound: true, priority: lowest}, ipv4) {
+	if g.openOutbound && !g.denies(rule{outbound: true, priority: defaultPriority}, ipv4) {
 		return "is a basic group, which allows outbound traffic: use an enterprise group, or drop all traffic to 0.0.0.0/0 and ::/0"
 	}
 	return ""
@@ -117,8 +117,8 @@ func (g securityGroup) denies(r rule, all string) bool {
 	})
 }
 
-// unless returns a text, or nothing if it is one of the ways to say "all".
-func unless(text string, all ...string) string {
+// emptyIfAny returns a text, or nothing if it is one of the ways to say "all".
+func emptyIfAny(text string, all ...string) string {
 	if slices.ContainsFunc(all, func(a string) bool { return strings.EqualFold(a, text) }) {
 		return ""
 	}

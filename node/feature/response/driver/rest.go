@@ -21,20 +21,20 @@ import (
 	"fengsui/node/infra/egress"
 )
 
-// rest makes a request for each step. It follows no redirection, so that secrets go to the device alone.
-type rest struct {
+// restTransport makes a request for each step. It follows no redirection, so that secrets go to the device alone.
+type restTransport struct {
 	device *Device
 	client *http.Client
 }
 
-func newREST(d *Device) rest {
+func newREST(d *Device) restTransport {
 	trust := &tls.Config{MinVersion: tls.VersionTLS12}
 	if d.Fingerprint != "" { // appliances sign their own certificates
 		trust.InsecureSkipVerify = true
-		trust.VerifyConnection = func(s tls.ConnectionState) error { return d.recognise(fingerprint(s.PeerCertificates[0])) }
+		trust.VerifyConnection = func(s tls.ConnectionState) error { return d.checkFingerprint(fingerprint(s.PeerCertificates[0])) }
 	}
 	jar, _ := cookiejar.New(nil) // never fails
-	return rest{d, egress.NewClient(egress.Options{Guard: egress.Service, TLS: trust, Jar: jar, HandshakeTimeout: patience, KeepAlive: true})}
+	return restTransport{d, egress.NewClient(egress.Options{Guard: egress.Service, TLS: trust, Jar: jar, HandshakeTimeout: stepTimeout, KeepAlive: true})}
 }
 
 func fingerprint(c *x509.Certificate) string {
@@ -42,14 +42,14 @@ func fingerprint(c *x509.Certificate) string {
 	return "SHA256:" + base64.RawStdEncoding.EncodeToString(sum[:])
 }
 
-func (r rest) close() { r.client.CloseIdleConnections() }
+func (r restTransport) close() { r.client.CloseIdleConnections() }
 
-func (r rest) send(ctx context.Context, s Step) (string, error) {
+func (r restTransport) send(ctx context.Context, s Step) (string, error) {
 	if r.device.Profile.cloud() != "" {
-		if !task.Sleep(ctx, time.Until(r.device.called.Add(cloudPause))) {
+		if !task.Sleep(ctx, time.Until(r.device.lastCloudCall.Add(cloudPause))) {
 			return "", ctx.Err()
 		}
-		r.device.called = time.Now()
+		r.device.lastCloudCall = time.Now()
 	}
 	method, path, _ := strings.Cut(s.Send, " ")
 	request, err := http.NewRequestWithContext(ctx, method, r.origin(s)+"/"+strings.TrimPrefix(path, "/"), strings.NewReader(s.Body))
@@ -65,7 +65,7 @@ func (r rest) send(ctx context.Context, s Step) (string, error) {
 	r.sign(request, []byte(s.Body), s.service)
 	response, err := r.client.Do(request)
 	if err != nil {
-		return "", r.explain(err)
+		return "", r.sanitizeError(err)
 	}
 	defer func() { _ = response.Body.Close() }()
 	body, err := io.ReadAll(io.LimitReader(response.Body, answerBytesMax+1))
@@ -73,7 +73,7 @@ func (r rest) send(ctx context.Context, s Step) (string, error) {
 }
 
 // origin is the device's address. Another service of Tencent Cloud has its own name in the place of the profile's.
-func (r rest) origin(s Step) string {
+func (r restTransport) origin(s Step) string {
 	address := strings.TrimSuffix(r.device.Address, "/")
 	if _, own, _ := strings.Cut(r.device.Profile.Sign, "/"); s.service != "" {
 		return strings.Replace(address, "://"+own+".", "://"+s.service+".", 1)
@@ -81,9 +81,9 @@ func (r rest) origin(s Step) string {
 	return address
 }
 
-func (r rest) explain(err error) error {
+func (r restTransport) sanitizeError(err error) error {
 	if unknown, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
-		return r.device.recognise(fingerprint(unknown.UnverifiedCertificates[0]))
+		return r.device.checkFingerprint(fingerprint(unknown.UnverifiedCertificates[0]))
 	}
 	if failed, ok := errors.AsType[*url.Error](err); ok { // its URL may hold a secret
 		return failed.Err
@@ -91,7 +91,7 @@ func (r rest) explain(err error) error {
 	return err
 }
 
-func (r rest) sign(request *http.Request, body []byte, otherService string) {
+func (r restTransport) sign(request *http.Request, body []byte, otherService string) {
 	key := cloudsign.Key{ID: r.device.User, Secret: r.device.Secret}
 	switch scheme, service, _ := strings.Cut(r.device.Profile.Sign, "/"); scheme {
 	case "basic":

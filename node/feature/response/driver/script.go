@@ -10,15 +10,15 @@ import (
 	"time"
 )
 
-// script runs a program for each step, without a shell and without the node's environment.
-type script struct{ device *Device }
+// scriptTransport runs a program for each step, without a shell and without the node's environment.
+type scriptTransport struct{ device *Device }
 
-func (script) close() {}
+func (scriptTransport) close() {}
 
-func (p script) send(ctx context.Context, s Step) (string, error) {
-	var out output
-	cmd := exec.CommandContext(ctx, p.device.Address, strings.Fields(s.Send)...)
-	cmd.Env = []string{"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LANG=C.UTF-8", "DEVICE_USER=" + p.device.User, "DEVICE_SECRET=" + p.device.Secret}
+func (t scriptTransport) send(ctx context.Context, s Step) (string, error) {
+	var out limitedBuffer
+	cmd := exec.CommandContext(ctx, t.device.Address, strings.Fields(s.Send)...)
+	cmd.Env = []string{"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LANG=C.UTF-8", "DEVICE_USER=" + t.device.User, "DEVICE_SECRET=" + t.device.Secret}
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(s.Body), &out, &out
 	cmd.SysProcAttr, cmd.WaitDelay = &syscall.SysProcAttr{Setpgid: true}, time.Second
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) } // or its children would act after the undoing
@@ -29,10 +29,10 @@ func (p script) send(ctx context.Context, s Step) (string, error) {
 	return string(out), err
 }
 
-// output keeps one byte more than an answer may have.
-type output []byte
+// limitedBuffer keeps one byte more than an answer may have.
+type limitedBuffer []byte
 
-func (o *output) Write(b []byte) (int, error) {
-	*o = append(*o, b[:min(len(b), answerBytesMax+1-len(*o))]...)
+func (l *limitedBuffer) Write(b []byte) (int, error) {
+	*l = append(*l, b[:min(len(b), answerBytesMax+1-len(*l))]...)
 	return len(b), nil
 }

@@ -16,19 +16,19 @@ import (
 var ErrRefused = errors.New("refused")
 
 const (
-	patience       = 10 * time.Second // with one step
-	askAgain       = 500 * time.Millisecond
-	answerBytesMax = 1 << 20
-	quotedBytesMax = 1000
-	keptBytesMax   = 4096
+	stepTimeout      = 10 * time.Second // with one step
+	pollInterval     = 500 * time.Millisecond
+	answerBytesMax   = 1 << 20
+	recordedBytesMax = 1000
+	keptBytesMax     = 4096
 )
 
 // Job is an act of a profile about one address.
 type Job struct {
-	Act    string
-	Target netip.Addr
-	Until  time.Time
-	Kept   Values // by Find
+	Act         string
+	Target      netip.Addr
+	Until       time.Time
+	SavedValues Values // by Find
 }
 
 // Exchange is a step and its answer, shortened and without secrets.
@@ -44,25 +44,25 @@ type Exchange struct {
 
 // Session is an open line to a device.
 type Session struct {
-	profile *Profile
-	line    line
-	values  Values
-	secrets []string
-	record  func(Exchange)
+	profile   *Profile
+	transport transport
+	values    Values
+	secrets   []string
+	record    func(Exchange)
 }
 
 // Open connects and logs in. record is given all that is said from then on.
 func (d *Device) Open(ctx context.Context, record func(Exchange)) (*Session, error) {
-	dialing, cancel := context.WithTimeout(ctx, patience)
+	dialing, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
-	line, err := d.dial(dialing)
+	conn, err := d.dial(dialing)
 	if err != nil {
 		return nil, fmt.Errorf("reach %s: %w", d.Address, err)
 	}
-	s := &Session{profile: d.Profile, line: line, values: d.values(), secrets: []string{d.Secret}, record: func(Exchange) {}}
-	tokens, err := s.play(ctx, "open", d.Profile.Open, s.values)
+	s := &Session{profile: d.Profile, transport: conn, values: d.values(), secrets: []string{d.Secret}, record: func(Exchange) {}}
+	tokens, err := s.runSteps(ctx, "open", d.Profile.Open, s.values)
 	if err != nil {
-		line.close()
+		conn.close()
 		return nil, fmt.Errorf("log in to %s: %w", d.Address, err)
 	}
 	for _, list := range tokens {
@@ -75,38 +75,38 @@ func (d *Device) Open(ctx context.Context, record func(Exchange)) (*Session, err
 // Close logs out and hangs up.
 func (s *Session) Close(ctx context.Context) {
 	s.record = func(Exchange) {}
-	_, _ = s.play(ctx, "close", s.profile.Close, s.values) // the device will tire of the session
-	s.line.close()
+	_, _ = s.runSteps(ctx, "close", s.profile.Close, s.values) // the device will tire of the session
+	s.transport.close()
 }
 
-func (s *Session) about(j Job) (Act, Values) {
+func (s *Session) actAndValues(j Job) (Act, Values) {
 	act := s.profile.Acts[j.Act]
-	return act, s.values.with(j, act.Lease)
+	return act, s.values.withJob(j, act.Lease)
 }
 
 // Find asks for what doing and undoing need to know. It changes nothing.
 func (s *Session) Find(ctx context.Context, j Job) (Values, error) {
-	act, v := s.about(j)
+	act, v := s.actAndValues(j)
 	steps, err := s.findSteps(ctx, j, v)
 	if err != nil {
 		return nil, err
 	}
-	kept, err := s.play(ctx, "find", steps, v)
+	kept, err := s.runSteps(ctx, "find", steps, v)
 	if err != nil {
 		return nil, err
 	}
-	if err := rehearse(v, slices.Concat(act.Do, act.Undo), 0); err != nil {
+	if err := validateSteps(v, slices.Concat(act.Do, act.Undo), 0); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrRefused, err)
 	}
 	return kept, nil
 }
 
-// Pretend records what Do and Undo would send after Find.
-func (s *Session) Pretend(j Job) {
-	act, v := s.about(j)
+// DryRun records what Do and Undo would send after Find.
+func (s *Session) DryRun(j Job) {
+	act, v := s.actAndValues(j)
 	for i, step := range slices.Concat(act.Do, act.Undo) {
-		step, _ = v.step(step) // Find has tried
-		e := Exchange{At: time.Now(), Phase: "do", Sent: s.quote(step.String()), Dry: true}
+		step, _ = v.fillStep(step) // Find has tried
+		e := Exchange{At: time.Now(), Phase: "do", Sent: s.redact(step.String()), Dry: true}
 		if i >= len(act.Do) {
 			e.Phase = "undo"
 		}
@@ -116,14 +116,14 @@ func (s *Session) Pretend(j Job) {
 
 // Do stops at the first step that fails.
 func (s *Session) Do(ctx context.Context, j Job) error {
-	act, v := s.about(j)
-	_, err := s.play(ctx, "do", act.Do, v)
+	act, v := s.actAndValues(j)
+	_, err := s.runSteps(ctx, "do", act.Do, v)
 	return err
 }
 
 // Undo goes on where a step is refused: after half an act, half of its undoing has nothing to undo. Await tells whether it has worked.
 func (s *Session) Undo(ctx context.Context, j Job) error {
-	act, v := s.about(j)
+	act, v := s.actAndValues(j)
 	for _, step := range act.Undo {
 		if _, err := s.send(ctx, "undo", step, v); err != nil && !errors.Is(err, ErrRefused) {
 			return err
@@ -132,12 +132,12 @@ func (s *Session) Undo(ctx context.Context, j Job) error {
 	return nil
 }
 
-// Holds asks whether the act is in force.
-func (s *Session) Holds(ctx context.Context, j Job) (bool, error) {
-	act, v := s.about(j)
+// IsInForce asks whether the act is in force.
+func (s *Session) IsInForce(ctx context.Context, j Job) (bool, error) {
+	act, v := s.actAndValues(j)
 	e := Exchange{Phase: "check"}
 	answer, err := s.exchange(ctx, &e, act.Check.Step, v)
-	holds, err := act.Check.judge(v, answer, err)
+	holds, err := act.Check.evaluate(v, answer, err)
 	if err == nil {
 		e.Error, e.Shows = "", map[bool]string{true: "present", false: "absent"}[holds]
 	}
@@ -145,8 +145,8 @@ func (s *Session) Holds(ctx context.Context, j Job) (bool, error) {
 	return holds, err
 }
 
-func (c Check) judge(v Values, answer string, err error) (bool, error) {
-	answer = v.withoutLonger(answer)
+func (c Check) evaluate(v Values, answer string, err error) (bool, error) {
+	answer = v.maskLongerIPv6(answer)
 	present, errPresent := v.pattern(c.Present)
 	absent, errAbsent := v.pattern(c.Absent)
 	if err := errors.Join(errPresent, errAbsent); err != nil {
@@ -157,7 +157,7 @@ func (c Check) judge(v Values, answer string, err error) (bool, error) {
 	}
 	if err == nil && c.At != "" {
 		var found []string
-		found, err = v.pick(c.At, answer)
+		found, err = v.extract(c.At, answer)
 		answer = strings.Join(found, ",")
 	}
 	if err == nil && c.Absent != "" && !present.MatchString(answer) {
@@ -169,7 +169,7 @@ func (c Check) judge(v Values, answer string, err error) (bool, error) {
 // Await asks until the device shows what is wanted, for as long as the profile gives it.
 func (s *Session) Await(ctx context.Context, j Job, want bool) error {
 	for end := time.Now().Add(s.profile.Acts[j.Act].Settle); ; {
-		if holds, err := s.Holds(ctx, j); err != nil || holds == want {
+		if holds, err := s.IsInForce(ctx, j); err != nil || holds == want {
 			return err
 		}
 		if !time.Now().Before(end) {
@@ -178,13 +178,13 @@ func (s *Session) Await(ctx context.Context, j Job, want bool) error {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-time.After(askAgain):
+		case <-time.After(pollInterval):
 		}
 	}
 }
 
-// play sends steps, and returns what they keep, which it also adds to v.
-func (s *Session) play(ctx context.Context, phase string, steps []Step, v Values) (Values, error) {
+// runSteps sends steps, and returns what they keep, which it also adds to v.
+func (s *Session) runSteps(ctx context.Context, phase string, steps []Step, v Values) (Values, error) {
 	kept := Values{}
 	for _, step := range steps {
 		answer, err := s.send(ctx, phase, step, v)
@@ -192,13 +192,13 @@ func (s *Session) play(ctx context.Context, phase string, steps []Step, v Values
 			return nil, err
 		}
 		for name, where := range step.Keep {
-			found, err := v.pick(where, answer)
+			found, err := v.extract(where, answer)
 			switch all := strings.Join(found, ":"); {
 			case err != nil:
 				return nil, fmt.Errorf("%w: %w", ErrRefused, err)
 			case all == "":
 				return nil, fmt.Errorf("%w: the answer names no %s", ErrRefused, name)
-			case len(all) > keptBytesMax || !harmless.MatchString(all):
+			case len(all) > keptBytesMax || !safeWord.MatchString(all):
 				return nil, fmt.Errorf("%w: the %s in the answer is not fit to be put into a command", ErrRefused, name)
 			}
 			kept[name], v[name] = found, found
@@ -215,18 +215,18 @@ func (s *Session) send(ctx context.Context, phase string, step Step, v Values) (
 }
 
 func (s *Session) exchangeOnce(ctx context.Context, e *Exchange, step Step, v Values) (string, error) {
-	step, err := v.step(step)
-	if e.At, e.Sent = time.Now(), s.quote(step.String()); err != nil {
+	step, err := v.fillStep(step)
+	if e.At, e.Sent = time.Now(), s.redact(step.String()); err != nil {
 		e.Error = err.Error()
 		return "", err
 	}
-	common, _ := v.step(Step{Headers: s.profile.Headers}) // a token is missing while it is asked for
+	common, _ := v.fillStep(Step{Headers: s.profile.Headers}) // a token is missing while it is asked for
 	maps.Copy(common.Headers, step.Headers)
 	step.Headers = common.Headers
 
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
-	answer, err := s.line.send(ctx, step)
+	answer, err := s.transport.send(ctx, step)
 	switch {
 	case len(answer) > answerBytesMax:
 		err = fmt.Errorf("the answer is longer than %d bytes", answerBytesMax)
@@ -237,8 +237,8 @@ func (s *Session) exchangeOnce(ctx context.Context, e *Exchange, step Step, v Va
 	case err == nil && s.profile.Error != "" && s.profile.refusal.MatchString(answer):
 		err = ErrRefused
 	}
-	if e.Answer = s.quote(answer); err != nil {
-		e.Error = s.quote(err.Error())
+	if e.Answer = s.redact(answer); err != nil {
+		e.Error = s.redact(err.Error())
 		if first, _, _ := strings.Cut(e.Answer, "\n"); first != "" {
 			err = fmt.Errorf("%w: %.200s", err, first)
 		}
@@ -246,15 +246,15 @@ func (s *Session) exchangeOnce(ctx context.Context, e *Exchange, step Step, v Va
 	return answer, err
 }
 
-// quote makes a text fit for the record.
-func (s *Session) quote(text string) string {
+// redact makes a text fit for the record.
+func (s *Session) redact(text string) string {
 	for _, secret := range s.secrets {
 		if inJSON, _ := format([]string{secret}, "json", ""); secret != "" {
 			text = strings.NewReplacer(secret, "***", url.QueryEscape(secret), "***", inJSON, `"***"`).Replace(text)
 		}
 	}
-	if text = strings.TrimSpace(text); len(text) > quotedBytesMax {
-		text = text[:quotedBytesMax] + "…"
+	if text = strings.TrimSpace(text); len(text) > recordedBytesMax {
+		text = text[:recordedBytesMax] + "…"
 	}
 	return strings.Clone(strings.ToValidUTF8(text, "?"))
 }

@@ -17,13 +17,13 @@ import (
 type Values map[string][]string
 
 var (
-	placeholder = regexp.MustCompile(`\$\{(\w+)(?:\|(\w+) ?([\w.]*))?\}`)
-	groups      = regexp.MustCompile(`\b[[:xdigit:]]+:[[:xdigit:]:]+[[:xdigit:]]\b`)
-	harmless    = regexp.MustCompile(`^[\w.:/+=@-]+$`)
+	placeholder   = regexp.MustCompile(`\$\{(\w+)(?:\|(\w+) ?([\w.]*))?\}`)
+	ipv6Candidate = regexp.MustCompile(`\b[[:xdigit:]]+:[[:xdigit:]:]+[[:xdigit:]]\b`)
+	safeWord      = regexp.MustCompile(`^[\w.:/+=@-]+$`)
 )
 
-// with returns a copy that also knows a job.
-func (v Values) with(j Job, lease time.Duration) Values {
+// withJob returns a copy that also knows a job.
+func (v Values) withJob(j Job, lease time.Duration) Values {
 	left, family := max(time.Until(j.Until), 0)+time.Second, "6"
 	if lease > 0 {
 		left = min(left, lease)
@@ -32,7 +32,7 @@ func (v Values) with(j Job, lease time.Duration) Values {
 		family = "4"
 	}
 	all := maps.Clone(v)
-	maps.Copy(all, j.Kept)
+	maps.Copy(all, j.SavedValues)
 	maps.Copy(all, Values{
 		"address": {j.Target.WithZone("").String()}, "family": {family}, "bits": {strconv.Itoa(j.Target.BitLen())}, "seconds": {strconv.Itoa(int(left.Seconds()))},
 	})
@@ -45,9 +45,9 @@ func (v Values) one(name string) string { return strings.Join(v[name], "") }
 func (v Values) fill(text string, escape func(string) string) (_ string, err error) {
 	text = placeholder.ReplaceAllStringFunc(text, func(found string) string {
 		m := placeholder.FindStringSubmatch(found)
-		value, wrong := format(v[m[1]], m[2], m[3])
-		if wrong != nil {
-			err = fmt.Errorf("%s: %w", found, wrong)
+		value, formatErr := format(v[m[1]], m[2], m[3])
+		if formatErr != nil {
+			err = fmt.Errorf("%s: %w", found, formatErr)
 		}
 		return escape(value)
 	})
@@ -80,10 +80,10 @@ func format(list []string, how, argument string) (string, error) {
 	return "", errors.New("the formats are json, query, list and numbered NAME")
 }
 
-func (v Values) step(s Step) (_ Step, err error) {
+func (v Values) fillStep(s Step) (_ Step, err error) {
 	fill := func(text string) string {
-		text, wrong := v.fill(text, func(value string) string { return value })
-		err = errors.Join(err, wrong)
+		text, formatErr := v.fill(text, func(value string) string { return value })
+		err = errors.Join(err, formatErr)
 		return strings.TrimSpace(text)
 	}
 	filled := Step{Send: fill(s.Send), Body: fill(s.Body), Headers: map[string]string{}, service: s.service}
@@ -107,13 +107,13 @@ func (v Values) pattern(text string) (*regexp.Regexp, error) {
 	return regexp.Compile("(?m)" + text)
 }
 
-// withoutLonger takes IPv6 addresses out of an answer that have the job's inside them: to a pattern, a word ends at each colon.
-func (v Values) withoutLonger(answer string) string {
+// maskLongerIPv6 takes IPv6 addresses out of an answer that have the job's inside them: to a pattern, a word ends at each colon.
+func (v Values) maskLongerIPv6(answer string) string {
 	address := v.one("address")
 	if !strings.Contains(address, ":") {
 		return answer
 	}
-	return groups.ReplaceAllStringFunc(answer, func(word string) string {
+	return ipv6Candidate.ReplaceAllStringFunc(answer, func(word string) string {
 		if _, err := netip.ParseAddr(word); err == nil && word != address && strings.Contains(word, address) {
 			return "another"
 		}
@@ -121,8 +121,8 @@ func (v Values) withoutLonger(answer string) string {
 	})
 }
 
-// pick returns what stands at a path of a JSON answer, or what the group of a pattern matches.
-func (v Values) pick(where, answer string) (found []string, err error) {
+// extract returns what stands at a path of a JSON answer, or what the group of a pattern matches.
+func (v Values) extract(where, answer string) (found []string, err error) {
 	if path, ok := strings.CutPrefix(where, "$."); ok {
 		var root any
 		decoder := json.NewDecoder(strings.NewReader(answer))
@@ -139,7 +139,7 @@ func (v Values) pick(where, answer string) (found []string, err error) {
 	if pattern.NumSubexp() != 1 {
 		return nil, fmt.Errorf("%q is neither a path that begins with $. nor a pattern with one group", where)
 	}
-	for _, m := range pattern.FindAllStringSubmatch(v.withoutLonger(answer), -1) {
+	for _, m := range pattern.FindAllStringSubmatch(v.maskLongerIPv6(answer), -1) {
 		found = append(found, m[1])
 	}
 	return found, nil
