@@ -12,11 +12,11 @@ import (
 	"fengsui/node/feature/cloud/throttle"
 )
 
-// ErrBusy says that the device wants the step repeated later. It is no refusal.
+// ErrBusy means that the device asks for the step to be repeated later. It is not a refusal.
 var ErrBusy = errors.New("the device is throttling or busy")
 
 const (
-	maxBusyAttempts = 4 // of one step; after them other orders get their turn
+	maxBusyAttempts = 4 // per step; then other orders get their turn
 	minBusyDelay    = 500 * time.Millisecond
 	maxBusyDelay    = 2 * time.Second
 	cloudPause      = 100 * time.Millisecond // between two calls to a cloud
@@ -33,7 +33,8 @@ func (s *Session) exchange(ctx context.Context, e *Exchange, step Step, v Values
 	}
 }
 
-// statusError says what an HTTP answer means. A cloud's throttling is known by the way of signing, so that it holds for stored profiles too.
+// statusError converts an HTTP response to an error, or nil. A cloud's throttling is recognised by the profile's
+// signing scheme, so that it also works for stored profiles.
 func (p *Profile) statusError(status int, body []byte) error {
 	switch {
 	case status == http.StatusTooManyRequests, p.cloud() != "" && throttle.Temporary(status, cloudCode(body)):
@@ -52,6 +53,6 @@ func cloudCode(body []byte) string {
 		ErrorCode string `json:"error_code"`
 		Response  struct{ Error struct{ Code string } }
 	}
-	_ = json.Unmarshal(body, &answer) // then there is no code
+	_ = json.Unmarshal(body, &answer) // on error there is no code
 	return answer.Code + answer.ErrorCode + answer.Response.Error.Code
 }

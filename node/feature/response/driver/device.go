@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// Access is how one device is reached.
+// Access holds the address, credentials and settings of one device.
 type Access struct {
 	Address     string            `json:"address,omitempty" maxLength:"300" doc:"host:port for SSH, a URL for HTTP, the path of a script"`
 	User        string            `json:"user,omitempty" maxLength:"200" doc:"an account, or the ID of an access key"`
@@ -21,16 +21,16 @@ type Access struct {
 	Settings    map[string]string `json:"settings,omitempty" maxProperties:"32" doc:"those that the profile names"`
 }
 
-// Device is one of a profile's kind.
+// Device is a device with its profile.
 type Device struct {
 	Access
 	Profile *Profile
 	Agents  Agents
 
-	lastCloudCall time.Time // a cloud, last
+	lastCloudCall time.Time // for rate limiting
 }
 
-// Check says what is wrong with a device, without calling it.
+// Check validates a device's configuration without contacting it.
 func (d *Device) Check() error {
 	for name := range d.Settings {
 		if _, ok := d.Profile.Settings[name]; !ok {
@@ -61,15 +61,16 @@ func (d *Device) Check() error {
 	return nil
 }
 
-// Privileged tells a device that only the machine's owner may set up: a script runs as the node, and plain HTTP reaches what trusts the node's address.
+// Privileged reports whether only the machine's owner may set up the device. A script runs as the node, and plain HTTP
+// can reach services that trust the node's address.
 func (d *Device) Privileged() bool {
 	return d.Profile.Via == ViaScript || d.Profile.Via == ViaHTTP && !strings.HasPrefix(d.Address, "https://")
 }
 
-// UsesAgents tells a device that stands for the site's own hosts.
+// UsesAgents reports whether the device represents the agents on the site's own hosts.
 func (d *Device) UsesAgents() bool { return d.Profile.Via == ViaAgent }
 
-// Host is the name or address of the device itself.
+// Host returns the name or address of the device itself.
 func (a *Access) Host() string {
 	if u, err := url.Parse(a.Address); err == nil && u.Host != "" {
 		return u.Hostname()
@@ -86,7 +87,7 @@ func (d *Device) values() Values {
 	return v
 }
 
-// checkFingerprint refuses whoever shows another key than the one on file, before any secret is sent.
+// checkFingerprint refuses a peer whose key is not the pinned one, before any secret is sent.
 func (d *Device) checkFingerprint(fingerprint string) error {
 	if fingerprint != d.Fingerprint {
 		return fmt.Errorf("the device shows the key %s, which is not on file: compare it at the device, then enter it as its fingerprint", fingerprint)
@@ -94,7 +95,7 @@ func (d *Device) checkFingerprint(fingerprint string) error {
 	return nil
 }
 
-// transport carries steps to a device. An error that is not ErrRefused leaves open what the device has done.
+// transport sends steps to a device. After an error other than ErrRefused, the device's state is unknown.
 type transport interface {
 	send(context.Context, Step) (answer string, err error)
 	close()
@@ -114,7 +115,7 @@ func (d *Device) dial(ctx context.Context) (transport, error) {
 	return d.Agents, nil
 }
 
-// Agents carries out the words of a step on the site's own hosts.
+// Agents executes a step's command, split into words, on the site's own hosts.
 type Agents func(ctx context.Context, words []string) (answer string, err error)
 
 func (a Agents) send(ctx context.Context, s Step) (string, error) {

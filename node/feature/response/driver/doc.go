@@ -1,9 +1,13 @@
-// Package driver talks to other makers' devices. A Profile says, as data, what a kind of device is told so that it blocks or isolates an address, how it is
-// asked whether it does, and how that is taken back. A Session plays this over SSH, a switch's shell, HTTP or a script, and writes down both sides.
+// Package driver controls third-party devices. A [Profile] describes, as data, the commands that make a kind of device
+// block or isolate an address, check that state, and undo it. A [Session] runs these commands over SSH, a switch's
+// shell, HTTP or a script, and records both requests and responses.
 //
-// Nothing from the network becomes part of a command but a parsed address, and words of a device's own answers that hold no character a shell cares for.
+// The only network input that becomes part of a command is a parsed address, and words from the device's own responses
+// that contain no shell metacharacters.
 //
-// When to act, and what follows from a failure, is package linkage.
+// Package response decides when to act and how to handle failures.
 //
-// Concurrency: a Profile is read-only; a Device and its Sessions belong to one goroutine.
+// # Concurrency
+//
+// A Profile is read-only. A Device and its Sessions must be used by one goroutine.
 package driver

@@ -12,7 +12,8 @@ import (
 
 var errNoRules = errors.New("the answer has no list of rules")
 
-// alibabaGroup makes two calls: the type stands in the list of groups, and the rules in a group's attributes.
+// alibabaGroup reads the quarantine group in two calls, because its type is in the list of groups and its rules are in
+// its attributes.
 func (s *Session) alibabaGroup(ctx context.Context, v Values) (g securityGroup, err error) {
 	var list struct {
 		SecurityGroups *struct {
@@ -41,7 +42,7 @@ func (s *Session) alibabaGroup(ctx context.Context, v Values) (g securityGroup, 
 		if err := s.queryJSON(ctx, step, v, &page); err != nil || page.Permissions == nil {
 			return g, cmp.Or(err, errNoRules)
 		}
-		if g.openOutbound && !strings.EqualFold(page.InnerAccessPolicy, "drop") { // which goes before all rules
+		if g.openOutbound && !strings.EqualFold(page.InnerAccessPolicy, "drop") { // this policy takes precedence over all rules
 			return g, fmt.Errorf("%w: %s is a basic group whose members reach each other: use an enterprise group, or set its inner access policy to Drop "+
 				"and drop all outbound traffic", ErrLeaks, v.one("quarantine"))
 		}
@@ -73,12 +74,12 @@ type alibabaRule struct {
 
 func (a alibabaRule) rule() rule {
 	r := rule{outbound: a.Direction == "egress", allow: !strings.EqualFold(a.Policy, "drop"), protocol: emptyIfAny(a.Protocol, "all")}
-	r.priority, _ = strconv.Atoi(a.Priority.String()) // none is the highest
+	r.priority, _ = strconv.Atoi(a.Priority.String()) // a missing priority counts as the highest
 	peer, own := cmp.Or(a.Source, a.Source6, a.SourceGroup, a.SourceList), cmp.Or(a.Dest, a.Dest6, a.DestGroup, a.DestList)
 	if r.outbound {
 		peer, own = own, peer
 	}
-	// A rule that names the machine's own side does not hold for all traffic.
+	// A rule that restricts the machine's own side does not apply to all traffic.
 	r.peer, r.ports = peer, cmp.Or(emptyIfAny(a.PortRange, "-1/-1"), a.PortList, emptyIfAny(a.SourcePortRange, "-1/-1"), emptyIfAny(own, ipv4, ipv6))
 	return r
 }
@@ -110,7 +111,7 @@ func (s *Session) tencentGroup(ctx context.Context, v Values) (g securityGroup, 
 	return g, nil
 }
 
-// huaweiGroup asks version 3 of the API, whose rules have an action and a priority.
+// huaweiGroup reads the quarantine group through version 3 of the API, whose rules have an action and a priority.
 func (s *Session) huaweiGroup(ctx context.Context, v Values) (g securityGroup, err error) {
 	if g.warning, err = s.huaweiPort(ctx, v); err != nil {
 		return g, err

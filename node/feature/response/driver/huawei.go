@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// Huawei lists ports by subnet, not by VPC. A profile cannot say how to go from one to the other.
+// Huawei lists ports by subnet, not by VPC. A profile cannot express that lookup, so this file implements it.
 
 const (
 	anyVPC          = "any"
@@ -24,7 +24,7 @@ type subnet struct {
 	VPC     string `json:"vpc_id"`
 }
 
-// subnets lists those of the device's VPC, or of the project if it names none.
+// subnets lists the subnets of the device's VPC, or of the whole project if the device names no VPC.
 func (s *Session) subnets(ctx context.Context, v Values) (all []subnet, err error) {
 	first := fmt.Sprint("GET /v1/${project}/subnets?limit=", subnetsPageSize)
 	if emptyIfAny(v.one("vpc"), anyVPC) != "" {
@@ -43,7 +43,8 @@ func (s *Session) subnets(ctx context.Context, v Values) (all []subnet, err erro
 	return nil, fmt.Errorf("%w: the list of subnets does not end", ErrRefused)
 }
 
-// findSteps returns an act's steps of find. At Huawei, the search for a port is narrowed to the subnet of the device's VPC that has the address.
+// findSteps returns an action's Find steps. For Huawei, the search for a port is narrowed to the subnet of the device's
+// VPC that contains the address.
 func (s *Session) findSteps(ctx context.Context, j Job, v Values) ([]Step, error) {
 	steps := slices.Clone(s.profile.Acts[j.Act].Find)
 	search := slices.IndexFunc(steps, func(step Step) bool { return strings.Contains(step.Send, "/ports?fixed_ips=") })
@@ -67,7 +68,8 @@ func (s *Session) findSteps(ctx context.Context, j Job, v Values) ([]Step, error
 	return steps, nil
 }
 
-// huaweiPort checks that security groups apply to the port that was found, and warns if it may be another VPC's.
+// huaweiPort checks that security groups apply to the port that was found, and warns if the port may belong to another
+// VPC.
 func (s *Session) huaweiPort(ctx context.Context, v Values) (warning string, err error) {
 	if v.one("port") == "" {
 		return "", nil

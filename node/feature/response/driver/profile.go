@@ -18,12 +18,12 @@ import (
 	"fengsui/capture/yamltext"
 )
 
-// Ways to a device.
+// These are the values of Profile.Via.
 const (
-	ViaSSH    = "ssh"    // a command at a time, each with its exit status
+	ViaSSH    = "ssh"    // one command per step, each with an exit status
 	ViaShell  = "shell"  // SSH with a terminal and a prompt
-	ViaHTTP   = "http"   // send is a method and a path
-	ViaScript = "script" // send is the arguments of a program on the node
+	ViaHTTP   = "http"   // Send is a method and a path
+	ViaScript = "script" // Send holds the arguments of a program on the node
 	ViaAgent  = "agent"  // the site's own agents
 )
 
@@ -31,50 +31,50 @@ const (
 type Profile struct {
 	Title    string            `yaml:"title"`
 	Via      string            `yaml:"via"`
-	Settings map[string]string `yaml:"settings"` // with their defaults; one without must be given
-	Prompt   string            `yaml:"prompt"`   // what the last line is when a shell waits
-	Error    string            `yaml:"error"`    // an answer with this in it is a refusal
-	Busy     string            `yaml:"busy"`     // an answer with this in it asks for the step again later
+	Settings map[string]string `yaml:"settings"` // with their defaults; a setting without a default is required
+	Prompt   string            `yaml:"prompt"`   // pattern of the last line while a shell waits for input
+	Error    string            `yaml:"error"`    // pattern that marks a response as a refusal
+	Busy     string            `yaml:"busy"`     // pattern that marks a response as "try again later"
 	Sign     string            `yaml:"sign"`     // basic, alibaba, huawei, or tencent/SERVICE
 	Headers  map[string]string `yaml:"headers"`
-	Open     []Step            `yaml:"open"`  // logging in, switching the pager off
-	Close    []Step            `yaml:"close"` // logging out
+	Open     []Step            `yaml:"open"`  // steps that log in and turn off paging
+	Close    []Step            `yaml:"close"` // steps that log out
 	Acts     map[string]Act    `yaml:"acts"`
 
 	prompt, refusal, busy *regexp.Regexp
 }
 
-// Act is one thing that a device can do about an address.
+// Act describes one action that a device can take on an address.
 type Act struct {
-	Find   []Step        `yaml:"find"` // changes nothing; what it keeps is there for all other steps, also after a restart
+	Find   []Step        `yaml:"find"` // read-only steps; the values that they keep are available to all other steps, even after a restart
 	Do     []Step        `yaml:"do"`
 	Check  Check         `yaml:"check"`
 	Undo   []Step        `yaml:"undo"`
-	Lease  time.Duration `yaml:"lease"`  // the most that ${seconds} is: Do is repeated before it runs out
-	Settle time.Duration `yaml:"settle"` // how long a change may take to show
+	Lease  time.Duration `yaml:"lease"`  // upper bound of ${seconds}; Do is repeated before the lease expires
+	Settle time.Duration `yaml:"settle"` // how long a change may take to become visible
 }
 
-// Timed tells that the device is given the time, and must hear of a new one.
+// Timed reports whether the device is given the action's duration, and so must be updated when it changes.
 func (a Act) Timed() bool {
 	return slices.ContainsFunc(a.Do, func(s Step) bool { return strings.Contains(s.String(), "${seconds") })
 }
 
-// Step is one thing sent.
+// Step is one command or request to a device.
 type Step struct {
 	Send    string            `yaml:"send"`
 	Headers map[string]string `yaml:"headers"`
 	Body    string            `yaml:"body"`
-	Keep    map[string]string `yaml:"keep"` // by name: a path into JSON such as $.ports.id, or a pattern with one group
+	Keep    map[string]string `yaml:"keep"` // values to extract, by name: a JSON path such as $.ports.id, or a pattern with one group
 
-	service string // of Tencent Cloud, if it is not the profile's
+	service string // the Tencent Cloud service, if it differs from the profile's
 }
 
-// Check asks a device whether an act is in force.
+// Check is the step that tests whether an action is in force.
 type Check struct {
 	Step    `yaml:",inline"`
-	At      string `yaml:"at"` // Present is matched against what this picks, joined by commas
+	At      string `yaml:"at"` // selects the values that Present is matched against, joined by commas
 	Present string `yaml:"present"`
-	Absent  string `yaml:"absent"` // may be found in a refusal; without it, every answer that is not Present
+	Absent  string `yaml:"absent"` // may also match a refusal; if empty, every response that does not match Present
 }
 
 const (
@@ -86,10 +86,10 @@ const (
 //go:embed profiles
 var shipped embed.FS
 
-// Shipped returns the texts of the profiles that come with the program, by name.
+// Shipped returns the texts of the built-in profiles, by name.
 func Shipped() map[string]string {
 	texts := map[string]string{}
-	files, _ := shipped.ReadDir("profiles") // it is embedded
+	files, _ := shipped.ReadDir("profiles") // cannot fail: the files are embedded
 	for _, f := range files {
 		text, _ := shipped.ReadFile("profiles/" + f.Name())
 		texts[strings.TrimSuffix(f.Name(), ".yaml")] = string(text)
@@ -97,7 +97,7 @@ func Shipped() map[string]string {
 	return texts
 }
 
-// Read reads a profile and checks it whole, so that no mistake in it waits for the undoing.
+// Read parses a profile and validates all of it, so that no mistake first shows when an action must be undone.
 func Read(text []byte) (*Profile, error) {
 	if len(text) > profileBytesMax {
 		return nil, fmt.Errorf("a profile has at most %d bytes", profileBytesMax)
@@ -171,7 +171,8 @@ func (a Act) check(name string, known Values) error {
 	return err
 }
 
-// validateSteps fills steps in, and adds to known what the first few keep.
+// validateSteps checks that the steps' placeholders can be filled. Only the first numKeeping steps may keep values, and
+// their names are added to known.
 func validateSteps(known Values, steps []Step, numKeeping int) error {
 	for i, step := range steps {
 		if strings.TrimSpace(step.Send) == "" || i >= numKeeping && len(step.Keep) > 0 {

@@ -10,17 +10,17 @@ import (
 	"strings"
 )
 
-// ErrLeaks says that a cloud's quarantine group would not isolate a host. It is a refusal.
+// ErrLeaks means that a cloud's quarantine group would not isolate a host. It wraps ErrRefused.
 var ErrLeaks = fmt.Errorf("%w: the quarantine group does not isolate", ErrRefused)
 
-// securityGroupPaths are where the profile of each cloud finds a machine's security groups.
+// securityGroupPaths holds the JSON path at which each cloud's profile finds a machine's security groups.
 var securityGroupPaths = map[string]string{
 	"alibaba": "$.Instances.Instance.SecurityGroupIds.SecurityGroupId",
 	"huawei":  "$.ports.security_groups",
 	"tencent": "$.Response.InstanceSet.SecurityGroupIds",
 }
 
-// cloud names the cloud that a profile signs for, if any.
+// cloud returns the name of the cloud that a profile signs requests for, or "".
 func (p *Profile) cloud() string {
 	if name, _, _ := strings.Cut(p.Sign, "/"); p.Via == ViaHTTP && securityGroupPaths[name] != "" {
 		return name
@@ -28,15 +28,17 @@ func (p *Profile) cloud() string {
 	return ""
 }
 
-// Quarantines reports whether an act moves a machine into a cloud's security group. Such a profile is recognised, and not marked by a key: devices keep the
-// copy that they were set up with, and nodes of earlier releases refuse keys that they do not know.
+// Quarantines reports whether an action moves a machine into a cloud's security group. Such a profile is recognised by
+// its content instead of a key, because devices keep the copy that they were set up with, and nodes of earlier releases
+// refuse unknown keys.
 func (p *Profile) Quarantines(act string) bool {
 	_, has := p.Settings["quarantine"]
 	return has && p.cloud() != "" && p.Acts[act].Check.At == securityGroupPaths[p.cloud()]
 }
 
-// Verify reads the quarantine group, and returns ErrLeaks if it lets traffic pass. What could not be read is a warning, because a key without that right
-// must still isolate. It changes nothing, and has nothing to say of other acts.
+// Verify reads the quarantine group, and returns ErrLeaks if it lets traffic pass. A failure to read the group is only
+// a warning, because a key without that permission must still be able to isolate. Verify changes nothing, and returns
+// no result for other actions.
 func (s *Session) Verify(ctx context.Context, j Job) (warning string, err error) {
 	if !s.profile.Quarantines(j.Act) {
 		return "", nil
@@ -59,7 +61,7 @@ func (s *Session) Verify(ctx context.Context, j Job) (warning string, err error)
 	return g.warning, nil
 }
 
-// queryJSON sends a step that only reads, and decodes its answer.
+// queryJSON sends a read-only step, and decodes its response.
 func (s *Session) queryJSON(ctx context.Context, step Step, v Values, into any) error {
 	answer, err := s.send(ctx, "find", step, v)
 	if err != nil {
@@ -73,21 +75,21 @@ func (s *Session) queryJSON(ctx context.Context, step Step, v Values, into any) 
 
 const (
 	ipv4, ipv6      = "0.0.0.0/0", "::/0"
-	defaultPriority = 1 << 30 // the priority of what a group does without a rule
+	defaultPriority = 1 << 30 // priority of a group's behaviour when no rule matches
 	pagesMax        = 20
 )
 
-// securityGroup is what the three clouds' groups have in common.
+// securityGroup is the common form of the three clouds' security groups.
 type securityGroup struct {
 	rules        []rule
-	openOutbound bool // what no rule drops may leave
+	openOutbound bool // outbound traffic is allowed unless a rule drops it
 	warning      string
 }
 
 type rule struct {
 	outbound, allow bool
-	priority        int    // the lowest number decides; between equals, a denial
-	protocol, ports string // "" is all
+	priority        int    // the lowest number wins; in a tie, the denial wins
+	protocol, ports string // "" means all
 	peer            string // a network, or the name of a group or list
 }
 
@@ -110,14 +112,14 @@ func (g securityGroup) findLeak() string {
 	return ""
 }
 
-// denies reports whether a rule that comes before r drops everything of an address family in r's direction.
+// denies reports whether a rule that takes precedence over r drops all traffic of an address family in r's direction.
 func (g securityGroup) denies(r rule, all string) bool {
 	return slices.ContainsFunc(g.rules, func(d rule) bool {
 		return !d.allow && d.outbound == r.outbound && d.priority <= r.priority && d.protocol == "" && d.ports == "" && d.peer == all
 	})
 }
 
-// emptyIfAny returns a text, or nothing if it is one of the ways to say "all".
+// emptyIfAny returns text, or "" if it equals one of the given spellings of "any".
 func emptyIfAny(text string, all ...string) string {
 	if slices.ContainsFunc(all, func(a string) bool { return strings.EqualFold(a, text) }) {
 		return ""

@@ -21,7 +21,7 @@ import (
 	"fengsui/node/infra/egress"
 )
 
-// restTransport makes a request for each step. It follows no redirection, so that secrets go to the device alone.
+// restTransport makes an HTTP request for each step. It follows no redirects, so that secrets go only to the device.
 type restTransport struct {
 	device *Device
 	client *http.Client
@@ -29,7 +29,7 @@ type restTransport struct {
 
 func newREST(d *Device) restTransport {
 	trust := &tls.Config{MinVersion: tls.VersionTLS12}
-	if d.Fingerprint != "" { // appliances sign their own certificates
+	if d.Fingerprint != "" { // appliances use self-signed certificates
 		trust.InsecureSkipVerify = true
 		trust.VerifyConnection = func(s tls.ConnectionState) error { return d.checkFingerprint(fingerprint(s.PeerCertificates[0])) }
 	}
@@ -72,7 +72,8 @@ func (r restTransport) send(ctx context.Context, s Step) (string, error) {
 	return string(body), cmp.Or(r.device.Profile.statusError(response.StatusCode, body), err)
 }
 
-// origin is the device's address. Another service of Tencent Cloud has its own name in the place of the profile's.
+// origin returns the device's base URL. For another service of Tencent Cloud, that service's name replaces the
+// profile's.
 func (r restTransport) origin(s Step) string {
 	address := strings.TrimSuffix(r.device.Address, "/")
 	if _, own, _ := strings.Cut(r.device.Profile.Sign, "/"); s.service != "" {

@@ -21,7 +21,7 @@ func (t scriptTransport) send(ctx context.Context, s Step) (string, error) {
 	cmd.Env = []string{"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LANG=C.UTF-8", "DEVICE_USER=" + t.device.User, "DEVICE_SECRET=" + t.device.Secret}
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(s.Body), &out, &out
 	cmd.SysProcAttr, cmd.WaitDelay = &syscall.SysProcAttr{Setpgid: true}, time.Second
-	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) } // or its children would act after the undoing
+	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) } // kill the group, or the script's children could act after the undo
 	err := cmd.Run()
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.Exited() {
 		err = fmt.Errorf("%w with exit status %d", ErrRefused, exit.ExitCode())
@@ -29,7 +29,7 @@ func (t scriptTransport) send(ctx context.Context, s Step) (string, error) {
 	return string(out), err
 }
 
-// limitedBuffer keeps one byte more than an answer may have.
+// limitedBuffer keeps at most answerBytesMax+1 bytes, so that an oversized response can be detected.
 type limitedBuffer []byte
 
 func (l *limitedBuffer) Write(b []byte) (int, error) {

@@ -12,26 +12,26 @@ import (
 	"time"
 )
 
-// ErrRefused says that the device was reached, and did not do what it was told.
+// ErrRefused means that the device was reached but did not carry out the step.
 var ErrRefused = errors.New("refused")
 
 const (
-	stepTimeout      = 10 * time.Second // with one step
+	stepTimeout      = 10 * time.Second
 	pollInterval     = 500 * time.Millisecond
 	answerBytesMax   = 1 << 20
 	recordedBytesMax = 1000
 	keptBytesMax     = 4096
 )
 
-// Job is an act of a profile about one address.
+// Job is an action of a profile, applied to one address.
 type Job struct {
 	Act         string
 	Target      netip.Addr
 	Until       time.Time
-	SavedValues Values // by Find
+	SavedValues Values // the result of Find
 }
 
-// Exchange is a step and its answer, shortened and without secrets.
+// Exchange is a step and its response, truncated and without secrets.
 type Exchange struct {
 	At     time.Time `json:"at"`
 	Phase  string    `json:"phase" enum:"open,find,do,check,undo"`
@@ -42,7 +42,7 @@ type Exchange struct {
 	Dry    bool      `json:"dry,omitempty" doc:"it would have been sent"`
 }
 
-// Session is an open line to a device.
+// Session is an open connection to a device.
 type Session struct {
 	profile   *Profile
 	transport transport
@@ -51,7 +51,7 @@ type Session struct {
 	record    func(Exchange)
 }
 
-// Open connects and logs in. record is given all that is said from then on.
+// Open connects and logs in. record is called with every exchange after the login.
 func (d *Device) Open(ctx context.Context, record func(Exchange)) (*Session, error) {
 	dialing, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
@@ -72,10 +72,10 @@ func (d *Device) Open(ctx context.Context, record func(Exchange)) (*Session, err
 	return s, nil
 }
 
-// Close logs out and hangs up.
+// Close logs out and disconnects.
 func (s *Session) Close(ctx context.Context) {
 	s.record = func(Exchange) {}
-	_, _ = s.runSteps(ctx, "close", s.profile.Close, s.values) // the device will tire of the session
+	_, _ = s.runSteps(ctx, "close", s.profile.Close, s.values) // on error the session times out on the device
 	s.transport.close()
 }
 
@@ -84,7 +84,7 @@ func (s *Session) actAndValues(j Job) (Act, Values) {
 	return act, s.values.withJob(j, act.Lease)
 }
 
-// Find asks for what doing and undoing need to know. It changes nothing.
+// Find queries the values that Do and Undo need. It changes nothing.
 func (s *Session) Find(ctx context.Context, j Job) (Values, error) {
 	act, v := s.actAndValues(j)
 	steps, err := s.findSteps(ctx, j, v)
@@ -101,11 +101,11 @@ func (s *Session) Find(ctx context.Context, j Job) (Values, error) {
 	return kept, nil
 }
 
-// DryRun records what Do and Undo would send after Find.
+// DryRun records the steps that Do and Undo would send after Find.
 func (s *Session) DryRun(j Job) {
 	act, v := s.actAndValues(j)
 	for i, step := range slices.Concat(act.Do, act.Undo) {
-		step, _ = v.fillStep(step) // Find has tried
+		step, _ = v.fillStep(step) // Find has already validated it
 		e := Exchange{At: time.Now(), Phase: "do", Sent: s.redact(step.String()), Dry: true}
 		if i >= len(act.Do) {
 			e.Phase = "undo"
@@ -114,14 +114,15 @@ func (s *Session) DryRun(j Job) {
 	}
 }
 
-// Do stops at the first step that fails.
+// Do performs the action, and stops at the first step that fails.
 func (s *Session) Do(ctx context.Context, j Job) error {
 	act, v := s.actAndValues(j)
 	_, err := s.runSteps(ctx, "do", act.Do, v)
 	return err
 }
 
-// Undo goes on where a step is refused: after half an act, half of its undoing has nothing to undo. Await tells whether it has worked.
+// Undo reverts the action. It continues after a refused step, because after a partial action some steps have nothing to
+// undo. Use Await to check the result.
 func (s *Session) Undo(ctx context.Context, j Job) error {
 	act, v := s.actAndValues(j)
 	for _, step := range act.Undo {
@@ -132,7 +133,7 @@ func (s *Session) Undo(ctx context.Context, j Job) error {
 	return nil
 }
 
-// IsInForce asks whether the act is in force.
+// IsInForce asks the device whether the action is in force.
 func (s *Session) IsInForce(ctx context.Context, j Job) (bool, error) {
 	act, v := s.actAndValues(j)
 	e := Exchange{Phase: "check"}
@@ -166,7 +167,7 @@ func (c Check) evaluate(v Values, answer string, err error) (bool, error) {
 	return err == nil && present.MatchString(answer), err
 }
 
-// Await asks until the device shows what is wanted, for as long as the profile gives it.
+// Await polls until the device shows the wanted state, for at most the action's Settle time.
 func (s *Session) Await(ctx context.Context, j Job, want bool) error {
 	for end := time.Now().Add(s.profile.Acts[j.Act].Settle); ; {
 		if holds, err := s.IsInForce(ctx, j); err != nil || holds == want {
@@ -183,7 +184,7 @@ func (s *Session) Await(ctx context.Context, j Job, want bool) error {
 	}
 }
 
-// runSteps sends steps, and returns what they keep, which it also adds to v.
+// runSteps sends steps and returns the values that they keep, which it also adds to v.
 func (s *Session) runSteps(ctx context.Context, phase string, steps []Step, v Values) (Values, error) {
 	kept := Values{}
 	for _, step := range steps {
@@ -220,7 +221,7 @@ func (s *Session) exchangeOnce(ctx context.Context, e *Exchange, step Step, v Va
 		e.Error = err.Error()
 		return "", err
 	}
-	common, _ := v.fillStep(Step{Headers: s.profile.Headers}) // a token is missing while it is asked for
+	common, _ := v.fillStep(Step{Headers: s.profile.Headers}) // the token is still missing during login
 	maps.Copy(common.Headers, step.Headers)
 	step.Headers = common.Headers
 
@@ -246,7 +247,7 @@ func (s *Session) exchangeOnce(ctx context.Context, e *Exchange, step Step, v Va
 	return answer, err
 }
 
-// redact makes a text fit for the record.
+// redact removes secrets from a text and truncates it for an Exchange.
 func (s *Session) redact(text string) string {
 	for _, secret := range s.secrets {
 		if inJSON, _ := format([]string{secret}, "json", ""); secret != "" {
@@ -259,7 +260,7 @@ func (s *Session) redact(text string) string {
 	return strings.Clone(strings.ToValidUTF8(text, "?"))
 }
 
-// String is the step as people read it.
+// String returns the step in readable form.
 func (s Step) String() string {
 	lines := []string{s.Send}
 	for _, name := range slices.Sorted(maps.Keys(s.Headers)) {

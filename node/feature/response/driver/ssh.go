@@ -29,7 +29,7 @@ func (d *Device) credentials() ([]ssh.AuthMethod, error) {
 	})}, nil
 }
 
-// sshTransport runs each step as a command of its own.
+// sshTransport runs each step as a separate SSH command.
 type sshTransport struct{ client *ssh.Client }
 
 func dialSSH(ctx context.Context, d *Device) (sshTransport, error) {
@@ -75,7 +75,7 @@ func (t sshTransport) send(ctx context.Context, s Step) (string, error) {
 	return string(stderr) + string(out), err
 }
 
-// shellTransport types each step at a prompt.
+// shellTransport types each step at an interactive prompt.
 type shellTransport struct {
 	sshTransport
 	stdin  io.Writer
@@ -83,10 +83,10 @@ type shellTransport struct {
 	prompt *regexp.Regexp
 }
 
-// terminalControls is what a terminal does not print.
+// terminalControls matches escape sequences and control characters.
 var terminalControls = regexp.MustCompile(`\x1b\[[0-9;?]*[A-Za-z]|[\r\x00\x07\x08]`)
 
-const terminalColumns = 512 // no command is wrapped
+const terminalColumns = 512 // wide enough that no command wraps
 
 func dialShell(ctx context.Context, d *Device) (*shellTransport, error) {
 	c, err := dialSSH(ctx, d)
@@ -128,11 +128,12 @@ func (s *shellTransport) send(ctx context.Context, step Step) (string, error) {
 		return "", err
 	}
 	text, err := s.read(1)
-	// The echo names the address, and must not pass for the device's word that it is blocked.
+	// The echoed command contains the address, and must not be mistaken for the device's confirmation that it is
+	// blocked.
 	return strings.TrimPrefix(strings.TrimSpace(text), step.Send), err
 }
 
-// read returns what stands before the next prompt, which is at least so many bytes.
+// read returns the output before the next prompt that follows at least minBytes bytes.
 func (s *shellTransport) read(minBytes int) (string, error) {
 	var text []byte
 	for piece := make([]byte, 4096); len(text) <= answerBytesMax; {

@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// Values are what stands for ${name} in a profile.
+// Values holds the substitutions for ${name} in a profile.
 type Values map[string][]string
 
 var (
@@ -22,7 +22,7 @@ var (
 	safeWord      = regexp.MustCompile(`^[\w.:/+=@-]+$`)
 )
 
-// withJob returns a copy that also knows a job.
+// withJob returns a copy of v that also has the job's values.
 func (v Values) withJob(j Job, lease time.Duration) Values {
 	left, family := max(time.Until(j.Until), 0)+time.Second, "6"
 	if lease > 0 {
@@ -39,7 +39,7 @@ func (v Values) withJob(j Job, lease time.Duration) Values {
 	return all
 }
 
-// one returns a setting, or a kept value that is no list.
+// one returns a setting, or a kept value that is not a list.
 func (v Values) one(name string) string { return strings.Join(v[name], "") }
 
 func (v Values) fill(text string, escape func(string) string) (_ string, err error) {
@@ -93,10 +93,11 @@ func (v Values) fillStep(s Step) (_ Step, err error) {
 	return filled, err
 }
 
-// pattern compiles a regular expression in which values stand for themselves, as whole words: 10.0.0.1 is not found in 10.0.0.12.
+// pattern compiles a regular expression in which values match literally and as whole words, so 10.0.0.1 is not found in
+// 10.0.0.12.
 func (v Values) pattern(text string) (*regexp.Regexp, error) {
 	text, err := v.fill(text, func(value string) string {
-		if strings.HasSuffix(value, ":") { // 2001:db8::
+		if strings.HasSuffix(value, ":") { // as in 2001:db8::
 			return `\b` + regexp.QuoteMeta(value) + `\B`
 		}
 		return `\b` + regexp.QuoteMeta(value) + `\b`
@@ -107,7 +108,8 @@ func (v Values) pattern(text string) (*regexp.Regexp, error) {
 	return regexp.Compile("(?m)" + text)
 }
 
-// maskLongerIPv6 takes IPv6 addresses out of an answer that have the job's inside them: to a pattern, a word ends at each colon.
+// maskLongerIPv6 replaces the IPv6 addresses in a response that contain the job's address as a substring. A pattern
+// would match them, because each colon is a word boundary.
 func (v Values) maskLongerIPv6(answer string) string {
 	address := v.one("address")
 	if !strings.Contains(address, ":") {
@@ -121,7 +123,7 @@ func (v Values) maskLongerIPv6(answer string) string {
 	})
 }
 
-// extract returns what stands at a path of a JSON answer, or what the group of a pattern matches.
+// extract returns the values at a path of a JSON response, or the matches of a pattern's group.
 func (v Values) extract(where, answer string) (found []string, err error) {
 	if path, ok := strings.CutPrefix(where, "$."); ok {
 		var root any
@@ -145,7 +147,7 @@ func (v Values) extract(where, answer string) (found []string, err error) {
 	return found, nil
 }
 
-// descend goes through every element of the arrays on its way.
+// descend returns the values at path, visiting every element of the arrays along it.
 func descend(node any, path []string) (found []string) {
 	switch node := node.(type) {
 	case nil:
