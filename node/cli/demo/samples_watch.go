@@ -149,12 +149,12 @@ func (s *sampleLoader) response(ctx context.Context) error {
 	}
 	c, d := s.top.Client(), response.Device{Text: firewallProfile}
 	d.ID, d.Address = "边界防火墙", "http://"+at
-	if _, err := responsemod.SetLinkageDevice(ctx, c, d); err != nil {
+	if _, err := responsemod.SetDevice(ctx, c, d); err != nil {
 		return err
 	}
 	return errors.Join(
-		errorOnly(responsemod.AskLinkage(ctx, c, response.Request{Act: "block", Target: "198.51.100.88", For: 24 * time.Hour, Reason: "批量利用政务网站漏洞，按橙色预警封禁"})),
-		errorOnly(responsemod.AskLinkage(ctx, c, response.Request{Act: "block", Target: "198.51.100.230", For: 8 * time.Hour, Reason: "多次尝试通过 Redis 写入 SSH 公钥"})),
+		errorOnly(responsemod.SubmitOrders(ctx, c, response.Request{Act: "block", Target: "198.51.100.88", For: 24 * time.Hour, Reason: "批量利用政务网站漏洞，按橙色预警封禁"})),
+		errorOnly(responsemod.SubmitOrders(ctx, c, response.Request{Act: "block", Target: "198.51.100.230", For: 8 * time.Hour, Reason: "多次尝试通过 Redis 写入 SSH 公钥"})),
 	)
 }
 

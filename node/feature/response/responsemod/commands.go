@@ -14,7 +14,7 @@ import (
 	"fengsui/node/module/command"
 )
 
-func linkageProfilesCommand() command.Command {
+func profilesCommand() command.Command {
 	return command.Command{
 		Name: "linkage profiles", Args: "[NAME] [--json]", Summary: "list the supported kinds of response devices",
 		Help: `With a name it prints that profile, as a template for a device of your own.
@@ -43,7 +43,7 @@ func linkageProfilesCommand() command.Command {
 	}
 }
 
-func linkageSetCommand() command.Command {
+func setCommand() command.Command {
 	return command.ForNode("linkage set",
 		"NAME [SETTING=VALUE…] [--profile NAME | --described FILE] [--at ADDRESS] [--login USER] [--secret FILE] [--fingerprint SHA256:…] [--networks LIST] [--spare LIST] [--dry] [--json]",
 		1, -1, "add or change a firewall, switch or cloud",
@@ -58,13 +58,13 @@ fingerprint to compare.
 			f.Bool("dry", false, "on trial")
 			described, secret := f.String("described", "", "a profile of your own"), f.String("secret", "", "a file")
 			return func(ctx context.Context, c *api.Client) error {
-				board, err := Linkage(ctx, c, response.Filter{Limit: 1})
+				overview, err := GetOverview(ctx, c, response.Filter{Limit: 1})
 				if err != nil {
 					return err
 				}
 				var d response.Device
-				if i := slices.IndexFunc(board.Devices, func(d response.Device) bool { return d.ID == f.Args[0] }); i >= 0 {
-					d = board.Devices[i]
+				if i := slices.IndexFunc(overview.Devices, func(d response.Device) bool { return d.ID == f.Args[0] }); i >= 0 {
+					d = overview.Devices[i]
 				}
 				command.Overlay(f, map[string]any{
 					"profile": &d.Profile, "at": &d.Address, "login": &d.User, "fingerprint": &d.Fingerprint, "networks": &d.Networks, "spare": &d.Spare, "dry": &d.Dry,
@@ -91,7 +91,7 @@ fingerprint to compare.
 					}
 					*field = strings.TrimRight(string(content), "\r\n")
 				}
-				d, err = SetLinkageDevice(ctx, c, d)
+				d, err = SetDevice(ctx, c, d)
 				return command.Present(f, d, err, func(d response.Device) string {
 					return f.Sprintf("%s is set; try it with: fengsui response %s ADDRESS --on %[1]s --dry\n", d.ID, d.Acts[0])
 				})
@@ -99,24 +99,24 @@ fingerprint to compare.
 		})
 }
 
-func linkageDevicesCommand() command.Command {
+func devicesCommand() command.Command {
 	return command.ForNode("linkage devices", "[--json]", 0, 0, "list this site's response devices",
 		`A device with a lease undoes its actions by itself when the connection to it is lost.
 
     fengsui response devices`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				board, err := Linkage(ctx, c, response.Filter{Limit: 1})
+				overview, err := GetOverview(ctx, c, response.Filter{Limit: 1})
 				if err != nil {
 					return err
 				}
-				return command.PrintAll(f, board.Devices, []string{"device", "profile", "at", "acts", "lease", "dry"}, func(d response.Device) []any {
+				return command.PrintAll(f, overview.Devices, []string{"device", "profile", "at", "acts", "lease", "dry"}, func(d response.Device) []any {
 					return []any{d.ID, cmp.Or(d.Profile, f.T("(own)")), d.Address, actsText(f.Env, d.Acts), command.Word(strconv.FormatBool(d.Leased)), command.Word(strconv.FormatBool(d.Dry))}
 				})
 			}
 		})
 }
 
-func linkageRemoveCommand() command.Command {
+func removeCommand() command.Command {
 	return command.ForNode("linkage remove", "NAME [--yes]", 1, 1, "remove a response device", `End its open orders first, with fengsui response lift.
 
     fengsui response remove border`, func(f *command.Flags) command.Action {
@@ -124,12 +124,12 @@ func linkageRemoveCommand() command.Command {
 			if err := f.Confirm("Device %s and its credentials will be removed. It will not block or isolate any more.", f.Args[0]); err != nil {
 				return err
 			}
-			return RemoveLinkageDevice(ctx, c, f.Args[0])
+			return RemoveDevice(ctx, c, f.Args[0])
 		}
 	})
 }
 
-func linkageActCommand(act, summary string) command.Command {
+func actCommand(act, summary string) command.Command {
 	return command.ForNode("linkage "+act, "ADDRESS [--reason TEXT] [--duration 1h] [--on DEVICE]… [--dry] [--yes] [--json]", 1, 1, summary,
 		`It waits for the devices to answer, and fails if one does not comply. --dry logs in, queries the device, and shows what would be sent; anything else needs a reason.
 
@@ -148,7 +148,7 @@ func linkageActCommand(act, summary string) command.Command {
 				if err := confirmAct(f, r); err != nil {
 					return err
 				}
-				orders, err := AskLinkage(ctx, c, r)
+				orders, err := SubmitOrders(ctx, c, r)
 				return followOrders(ctx, f, c, err, orders...)
 			}
 		})
@@ -186,7 +186,7 @@ func followOrders(ctx context.Context, f *command.Flags, c *api.Client, err erro
 		for err == nil && underWay(orders[i]) && time.Now().Before(end) {
 			progress.Count("devices that have answered", int64(i), int64(len(orders)))
 			<-time.After(100 * time.Millisecond)
-			orders[i], err = LinkageOrder(ctx, c, orders[i].ID)
+			orders[i], err = GetOrder(ctx, c, orders[i].ID)
 		}
 		printed = append(printed, orderText(f, orders[i]))
 	}
@@ -217,42 +217,42 @@ func orderText(f *command.Flags, o response.Order) string {
 	return s
 }
 
-func linkageListCommand() command.Command {
+func listCommand() command.Command {
 	return command.ForNode("linkage list", "[WORD] [--limit N] [--json]", 0, 1, "list the orders sent to response devices",
 		`Open orders come first. The word is searched for in address, device, rule, case and reason.
 
     fengsui response list 203.0.113.9`, func(f *command.Flags) command.Action {
 			limit := f.Int("limit", 50, "how many")
 			return func(ctx context.Context, c *api.Client) error {
-				board, err := Linkage(ctx, c, response.Filter{Text: cmp.Or(f.Args...), Limit: *limit})
+				overview, err := GetOverview(ctx, c, response.Filter{Text: cmp.Or(f.Args...), Limit: *limit})
 				if err != nil {
 					return err
 				}
-				return command.PrintAll(f, board.Orders, []string{"order", "act", "address", "device", "state", "until", "by", "why…"}, func(o response.Order) []any {
+				return command.PrintAll(f, overview.Orders, []string{"order", "act", "address", "device", "state", "until", "by", "why…"}, func(o response.Order) []any {
 					return []any{o.ID, command.Word(o.Act), o.Target, o.Device, command.Word(o.State), command.When(cmp.Or(o.Ended, o.Until)), cmp.Or(o.By.Name, o.Rule), cmp.Or(f.Env.Message(o.LastError), o.Reason)}
 				})
 			}
 		})
 }
 
-func linkageShowCommand() command.Command {
+func showCommand() command.Command {
 	return command.ForNode("linkage show", "ORDER [--json]", 1, 1, "show an order and the device's response", `Secrets are left out.
 
     fengsui response show k3f7q2m5xw4a`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
-			o, err := LinkageOrder(ctx, c, f.Args[0])
+			o, err := GetOrder(ctx, c, f.Args[0])
 			return command.Present(f, o, err, func(o response.Order) string { return orderText(f, o) })
 		}
 	})
 }
 
-func linkageApproveCommand() command.Command {
+func approveCommand() command.Command {
 	return command.ForNode("linkage approve", "ORDER [--yes] [--json]", 1, 1, "approve a pending order", `The emergency plan says who may approve. Nobody can approve their own order.
 
     fengsui response approve k3f7q2m5xw4a`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
 			if f.Asks() {
-				o, err := LinkageOrder(ctx, c, f.Args[0])
+				o, err := GetOrder(ctx, c, f.Args[0])
 				if err == nil {
 					err = confirmAct(f, response.Request{Act: o.Act, Target: o.Target, Devices: []string{o.Device}, For: o.For, Dry: o.Dry})
 				}
@@ -260,13 +260,13 @@ func linkageApproveCommand() command.Command {
 					return err
 				}
 			}
-			o, err := ApproveLinkageOrder(ctx, c, f.Args[0])
+			o, err := ApproveOrder(ctx, c, f.Args[0])
 			return followOrders(ctx, f, c, err, o)
 		}
 	})
 }
 
-func linkageLiftCommand() command.Command {
+func liftCommand() command.Command {
 	return command.ForNode("linkage lift", "ORDER REASON [--forget] [--yes] [--json]", 2, 2, "end an order early",
 		`--forget abandons an undo that keeps failing; you must then clean up the device yourself.
 
@@ -278,7 +278,7 @@ func linkageLiftCommand() command.Command {
 						return err
 					}
 				}
-				o, err := LiftLinkageOrder(ctx, c, f.Args[0], response.Lifting{Reason: f.Args[1], Forget: *forget})
+				o, err := LiftOrder(ctx, c, f.Args[0], response.Lifting{Reason: f.Args[1], Forget: *forget})
 				if *forget {
 					return command.Present(f, o, err, func(o response.Order) string { return orderText(f, o) })
 				}

@@ -93,14 +93,14 @@ func (m *Module) fromLogs(ctx context.Context, g *triage.Group) bool {
 }
 
 func (m *Module) routes(r *api.Router) {
-	linkageRoutes(r, m.cases.Port(), m.svc)
+	registerRoutes(r, m.cases.Port(), m.svc)
 	coverageRoute(r, m.policy.Coverage)
 }
 
 func commands() []command.Command {
-	return command.At(430, linkageProfilesCommand(), linkageSetCommand(), linkageDevicesCommand(), linkageRemoveCommand(),
-		linkageActCommand("block", "have devices block an attacker"), linkageActCommand("isolate", "have devices cut a host off"),
-		linkageListCommand(), linkageShowCommand(), linkageApproveCommand(), linkageLiftCommand())
+	return command.At(430, profilesCommand(), setCommand(), devicesCommand(), removeCommand(),
+		actCommand("block", "have devices block an attacker"), actCommand("isolate", "have devices cut a host off"),
+		listCommand(), showCommand(), approveCommand(), liftCommand())
 }
 
 // auditAct goes round the recorder, which folds a crowd of lines, unless the ledger takes nothing.
