@@ -154,7 +154,7 @@ func actCommand(act, summary string) command.Command {
 		})
 }
 
-// confirmAct asks before a block or an isolation that is not a dry run.
+// confirmAct asks the user to confirm a block or an isolation that is not a dry run.
 func confirmAct(f *command.Flags, r response.Request) error {
 	devices := cmp.Or(strings.Join(r.Devices, ", "), f.T("every device that can do so"))
 	switch {

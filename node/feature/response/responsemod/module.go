@@ -1,4 +1,5 @@
-// Package responsemod has firewalls and agents block attackers and isolate hosts.
+// Package responsemod connects package response, which blocks attackers and isolates hosts through devices and agents,
+// to the node.
 package responsemod
 
 import (
@@ -83,7 +84,8 @@ func (m *Module) open(h *module.Host) error {
 	return nil
 }
 
-// fromLogs knows the detectors that read events. Their alert names a flow only where they have inspected its packets.
+// fromLogs reports whether a group's newest alert may come from a log line. That applies to the detectors that read
+// events, whose alerts name a flow only if they inspected its packets.
 func (m *Module) fromLogs(ctx context.Context, g *triage.Group) bool {
 	if !slices.Contains([]string{alert.Sigma, alert.Intel, scenario.Name, webattack.Name, business.Name}, g.Detector) {
 		return false
@@ -103,7 +105,8 @@ func commands() []command.Command {
 		listCommand(), showCommand(), approveCommand(), liftCommand())
 }
 
-// auditAct goes round the recorder, which folds a crowd of lines, unless the ledger takes nothing.
+// auditAct writes an audit entry directly to the ledger, bypassing the recorder, which aggregates bursts of entries. It
+// falls back to the recorder if the ledger refuses the entry.
 func (m *Module) auditAct(ctx context.Context, object, what string) {
 	body, err := audit.Event{Object: object, What: what}.Encode()
 	if err == nil {

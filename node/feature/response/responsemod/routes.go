@@ -13,7 +13,7 @@ import (
 	"fengsui/node/soc/cases/casesmod"
 )
 
-// Routes of devices that act.
+// These are the routes for response devices and their orders.
 const (
 	RouteResponse = api.Prefix + "/linkage"
 	RouteProfiles = RouteResponse + "/profiles"
@@ -82,7 +82,7 @@ func registerRoutes(s *api.Router, engine casesmod.CasesPort, svc *response.Serv
 		})
 }
 
-// TargetCoverage is what an order would cut off.
+// TargetCoverage lists the assets and home networks that an order would cut off.
 type TargetCoverage struct {
 	Covers *api.Coverage `json:"covers,omitempty" doc:"absent: the address is not known as the site's own"`
 }
