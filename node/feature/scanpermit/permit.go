@@ -19,9 +19,9 @@ import (
 
 // Purposes for which probes are sent.
 const (
-	Inventory  = "inventory"  // which machines and services there are
-	Weaknesses = "weaknesses" // checks and retests of machines and websites
-	Data       = "data"       // what databases and file shares hold
+	Inventory       = "inventory"  // which machines and services there are
+	Vulnerabilities = "weaknesses" // checks and retests of machines and websites
+	Data            = "data"       // what databases and file shares hold
 )
 
 // Bounds of one authorisation.
@@ -29,7 +29,7 @@ const (
 	targetsMax  = 1024
 	rateDefault = 50
 	rateMax     = 5000
-	termMax     = 3 * 366 * 24 * time.Hour
+	validityMax = 3 * 366 * 24 * time.Hour
 )
 
 // Permit is one authorisation.
@@ -46,17 +46,17 @@ type Permit struct {
 	Rate      int       `json:"rate,omitempty" doc:"probes a second at most; 50 without it"`
 }
 
-// tidy puts the values into their stored form, or says what is wrong with them.
-func (p *Permit) tidy(now time.Time) (err error) {
+// normalize puts the values into their stored form, or says what is wrong with them.
+func (p *Permit) normalize(now time.Time) (err error) {
 	p.Reference, p.GrantedBy, p.Rate = strings.TrimSpace(p.Reference), strings.TrimSpace(p.GrantedBy), cmp.Or(p.Rate, rateDefault)
 	switch {
 	case p.Reference == "" || p.GrantedBy == "":
 		return docstore.Invalidf("name the written authorisation and who has signed it")
 	case len(p.Targets) == 0 || len(p.Targets)+len(p.Exclude) > targetsMax:
 		return docstore.Invalidf("want 1 to %d targets and exclusions", targetsMax)
-	case len(p.Purposes) == 0 || slices.ContainsFunc(p.Purposes, func(s string) bool { return s != Inventory && s != Weaknesses && s != Data }):
+	case len(p.Purposes) == 0 || slices.ContainsFunc(p.Purposes, func(s string) bool { return s != Inventory && s != Vulnerabilities && s != Data }):
 		return docstore.Invalidf("want one or more of the purposes inventory, weaknesses and data")
-	case !p.Until.After(now) || !p.Until.After(p.From) || p.Until.Sub(now) > termMax:
+	case !p.Until.After(now) || !p.Until.After(p.From) || p.Until.Sub(now) > validityMax:
 		return docstore.Invalidf("an authorisation ends after it has begun, and within the next three years")
 	case p.Rate < 1 || p.Rate > rateMax:
 		return docstore.Invalidf("want a rate of 1 to %d probes a second", rateMax)
@@ -65,19 +65,19 @@ func (p *Permit) tidy(now time.Time) (err error) {
 		return docstore.Invalidf("hours %.20q: write such as 22:00-06:00", p.Hours)
 	}
 	p.Purposes = slices.Compact(slices.Sorted(slices.Values(p.Purposes)))
-	if p.Exclude, err = tidyTargets(p.Exclude, false); err == nil {
-		p.Targets, err = tidyTargets(p.Targets, true)
+	if p.Exclude, err = normalizeTargets(p.Exclude, false); err == nil {
+		p.Targets, err = normalizeTargets(p.Targets, true)
 	}
 	return err
 }
 
-func tidyTargets(list []string, granted bool) (out []string, err error) {
+func normalizeTargets(list []string, granted bool) (out []string, err error) {
 	for _, text := range list {
 		t, err := parseTarget(text)
 		if err != nil {
 			return nil, docstore.Invalidf("%v", err)
 		}
-		if granted && t.tooWide() {
+		if granted && t.isTooWide() {
 			return nil, docstore.Invalidf("%s has no one owner who could authorise it: name the networks or hosts themselves", t)
 		}
 		if !slices.Contains(out, t.String()) {
@@ -95,14 +95,14 @@ func (p *Permit) window() (from, to int, ok bool) {
 	first, second, _ := strings.Cut(p.Hours, "-")
 	a, errFirst := time.Parse("15:04", first)
 	b, errSecond := time.Parse("15:04", strings.Replace(second, "24:00", "00:00", 1))
-	return minute(a), minute(b), errFirst == nil && errSecond == nil && first != second
+	return minuteOfDay(a), minuteOfDay(b), errFirst == nil && errSecond == nil && first != second
 }
 
-func minute(t time.Time) int { return t.Hour()*60 + t.Minute() }
+func minuteOfDay(t time.Time) int { return t.Hour()*60 + t.Minute() }
 
 func (p *Permit) inHours(at time.Time) bool {
 	from, to, _ := p.window()
-	now := minute(at.In(chinatime.Zone()))
+	now := minuteOfDay(at.In(chinatime.Zone()))
 	if from < to {
 		return from <= now && now < to
 	}
@@ -115,9 +115,9 @@ type target struct {
 	name    string
 }
 
-// hostName wants a letter at the head of the last label, for resolvers read names such as 0x7f.1 as addresses.
+// hostNamePattern wants a letter at the head of the last label, for resolvers read names such as 0x7f.1 as addresses.
 // It is large once compiled, and most nodes never need it.
-var hostName = sync.OnceValue(func() *regexp.Regexp {
+var hostNamePattern = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^([a-z0-9_][a-z0-9_-]{0,62}\.){0,16}[a-z][a-z0-9-]{0,62}$`)
 })
 
@@ -138,12 +138,12 @@ func parseTarget(text string) (target, error) {
 	if p, err := ParseNetwork(text); err == nil {
 		return target{network: p}, nil
 	}
-	name, below := strings.CutPrefix(strings.ToLower(strings.TrimSuffix(text, ".")), "*.")
+	name, wildcard := strings.CutPrefix(strings.ToLower(strings.TrimSuffix(text, ".")), "*.")
 	name, err := idna.ToASCII(name)
-	if err != nil || !hostName().MatchString(name) {
+	if err != nil || !hostNamePattern().MatchString(name) {
 		return target{}, fmt.Errorf("%.80q is no network, address or host name", text)
 	}
-	if below {
+	if wildcard {
 		name = "*." + name
 	}
 	return target{name: name}, nil
@@ -159,11 +159,11 @@ func (t target) String() string {
 	return t.network.String()
 }
 
-func (t target) tooWide() bool {
+func (t target) isTooWide() bool {
 	if t.name != "" {
-		domain, below := strings.CutPrefix(t.name, "*.")
+		domain, wildcard := strings.CutPrefix(t.name, "*.")
 		suffix, _ := publicsuffix.PublicSuffix(domain)
-		return below && suffix == domain
+		return wildcard && suffix == domain
 	}
 	switch a := t.network.Addr(); {
 	case a.IsUnspecified() || a.IsMulticast():

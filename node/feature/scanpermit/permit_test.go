@@ -38,7 +38,7 @@ func TestOnlyWhatIsOnFileIsAllowed(t *testing.T) {
 		{Inventory, "198.51.100.1", 0, ErrRefused},
 		{Inventory, "evilthnet.gov.cn", 0, ErrRefused},
 		{Inventory, "10.6.1.1", 40 * 24 * time.Hour, ErrRefused},
-		{Weaknesses, "10.6.1.1", 0, ErrRefused},
+		{Vulnerabilities, "10.6.1.1", 0, ErrRefused},
 		{Inventory, "::ffff:10.6.9.1", 0, ErrExcluded},
 		{Inventory, "plc.thnet.gov.cn", 0, ErrExcluded},
 	} {

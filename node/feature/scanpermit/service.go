@@ -25,12 +25,12 @@ const permitsMax = 1000
 
 // Service is a site's authorisations.
 type Service struct {
-	cabinet *docstore.Store
-	drawer  *docstore.Collection[*Permit]
+	store   *docstore.Store
+	permits *docstore.Collection[*Permit]
 
-	mu     sync.Mutex
-	grants []grant
-	change uint64
+	mu         sync.Mutex
+	grants     []grant
+	lastChange uint64
 }
 
 // grant is an authorisation with its targets parsed.
@@ -41,34 +41,34 @@ type grant struct {
 
 // New returns a Service. It reads nothing before it is asked; any number may stand on one document store.
 func New(c *docstore.Store) *Service {
-	return &Service{cabinet: c, drawer: docstore.Open[*Permit](c, "authorisations", permitsMax)}
+	return &Service{store: c, permits: docstore.Open[*Permit](c, "authorisations", permitsMax)}
 }
 
 // Save files an authorisation or a new version of one, and returns it as stored.
-func (b *Service) Save(ctx context.Context, p Permit) (*Permit, error) {
-	if err := p.tidy(time.Now()); err != nil {
+func (s *Service) Save(ctx context.Context, p Permit) (*Permit, error) {
+	if err := p.normalize(time.Now()); err != nil {
 		return nil, err
 	}
 	p.ID = cmp.Or(p.ID, docstore.NewID())
 	what := fmt.Sprintf("filed for %s until %s: %.300s", strings.Join(p.Purposes, ", "), beijing.Format(p.Until, time.DateOnly), strings.Join(p.Targets, " "))
-	if err := b.cabinet.Commit(ctx, "authorisation "+p.ID, what, b.drawer.Put(&p)); err != nil {
+	if err := s.store.Commit(ctx, "authorisation "+p.ID, what, s.permits.Put(&p)); err != nil {
 		return nil, err
 	}
-	return b.drawer.Get(p.ID)
+	return s.permits.Get(p.ID)
 }
 
 // Withdraw removes an authorisation, with its exclusions.
-func (b *Service) Withdraw(ctx context.Context, id string) error {
-	p, err := b.drawer.Get(id)
+func (s *Service) Withdraw(ctx context.Context, id string) error {
+	p, err := s.permits.Get(id)
 	if err != nil {
 		return err
 	}
-	return b.cabinet.Commit(ctx, "authorisation "+id, "withdrawn", b.drawer.Remove(p))
+	return s.store.Commit(ctx, "authorisation "+id, "withdrawn", s.permits.Remove(p))
 }
 
 // List returns all authorisations, the one that ends last first.
-func (b *Service) List() ([]*Permit, error) {
-	grants, err := b.read()
+func (s *Service) List() ([]*Permit, error) {
+	grants, err := s.read()
 	list := make([]*Permit, len(grants))
 	for i, g := range grants {
 		list[i] = g.Permit
@@ -76,22 +76,22 @@ func (b *Service) List() ([]*Permit, error) {
 	return list, err
 }
 
-func (b *Service) read() ([]grant, error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	cards, change, err := b.drawer.Read()
-	if err != nil || change == b.change {
-		return b.grants, err
+func (s *Service) read() ([]grant, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	docs, change, err := s.permits.Read()
+	if err != nil || change == s.lastChange {
+		return s.grants, err
 	}
-	b.grants, b.change = nil, change
-	for _, p := range cards {
-		b.grants = append(b.grants, grant{p, parsed(p.Targets), parsed(p.Exclude)})
+	s.grants, s.lastChange = nil, change
+	for _, p := range docs {
+		s.grants = append(s.grants, grant{p, parseTargets(p.Targets), parseTargets(p.Exclude)})
 	}
-	slices.SortFunc(b.grants, func(a, b grant) int { return cmp.Or(b.Until.Compare(a.Until), cmp.Compare(a.ID, b.ID)) })
-	return b.grants, nil
+	slices.SortFunc(s.grants, func(a, b grant) int { return cmp.Or(b.Until.Compare(a.Until), cmp.Compare(a.ID, b.ID)) })
+	return s.grants, nil
 }
 
-func parsed(list []string) []target {
+func parseTargets(list []string) []target {
 	out := make([]target, len(list))
 	for i, text := range list {
 		out[i], _ = parseTarget(text) // checked when it was filed
@@ -101,12 +101,12 @@ func parsed(list []string) []target {
 
 // Allows returns the authorisation under which an address, a whole network or a host name (without a port) may be probed at a moment: of several, the slowest.
 // A network is allowed though parts of it are excluded, so ask for each address too. Who resolves a name asks for the address as well, and stops at ErrExcluded.
-func (b *Service) Allows(purpose, what string, at time.Time) (*Permit, error) {
-	t, err := parseTarget(what)
+func (s *Service) Allows(purpose, targetText string, at time.Time) (*Permit, error) {
+	t, err := parseTarget(targetText)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrRefused, err)
 	}
-	grants, err := b.read()
+	grants, err := s.read()
 	if err != nil {
 		return nil, err
 	}

@@ -308,9 +308,9 @@ func (p *post) checkup(ctx context.Context) error {
 		return nil
 	}
 	client := p.looker().Client
-	allowed, err := p.w.Allows(scanpermit.Weaknesses, client.Site.Hostname(), now)
+	allowed, err := p.w.Allows(scanpermit.Vulnerabilities, client.Site.Hostname(), now)
 	if at, wrong := netip.ParseAddrPort(p.Address); err == nil && wrong == nil {
-		if _, byAddress := p.w.Allows(scanpermit.Weaknesses, at.Addr().String(), now); errors.Is(byAddress, scanpermit.ErrExcluded) {
+		if _, byAddress := p.w.Allows(scanpermit.Vulnerabilities, at.Addr().String(), now); errors.Is(byAddress, scanpermit.ErrExcluded) {
 			err = byAddress
 		}
 	}

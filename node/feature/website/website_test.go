@@ -192,7 +192,7 @@ func TestCheckups(t *testing.T) {
 	}
 	quiet("without an authorisation")
 	_, err := permits.Save(t.Context(), scanpermit.Permit{
-		Reference: "青政数函 7 号", GrantedBy: "区政数局", Targets: []string{portalName}, Purposes: []string{scanpermit.Weaknesses}, Until: time.Now().Add(day), Rate: 500,
+		Reference: "青政数函 7 号", GrantedBy: "区政数局", Targets: []string{portalName}, Purposes: []string{scanpermit.Vulnerabilities}, Until: time.Now().Add(day), Rate: 500,
 	})
 	check(t, err)
 	s.expect("a sound site", "", (*post).checkup)
