@@ -1,7 +1,11 @@
-// Package scanpermit keeps the authorisations on file: who has allowed this site to probe which networks and hosts, for what, when and how fast.
+// Package scanpermit stores scan authorisations: who has allowed this site to probe which networks and hosts, for which
+// purposes, when and at what rate.
 //
-// Whatever sends a probe asks Book.Allows first, and again while it runs: an authorisation may end or be withdrawn at any moment. What no authorisation
-// names is refused, and an exclusion outweighs every authorisation. The package resolves no names and sends nothing.
+// Code that sends probes must call [Service.Allows] first, and again while it runs, because an authorisation may end or
+// be withdrawn at any time. Targets are denied by default, and an exclusion overrides every authorisation. The package
+// resolves no names and sends nothing.
 //
-// Concurrency: a Service may be used by any number of goroutines.
+// # Concurrency
+//
+// A Service is safe for concurrent use.
 package scanpermit

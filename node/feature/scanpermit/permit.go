@@ -19,12 +19,12 @@ import (
 
 // Purposes for which probes are sent.
 const (
-	Inventory       = "inventory"  // which machines and services there are
+	Inventory       = "inventory"  // discovering machines and services
 	Vulnerabilities = "weaknesses" // checks and retests of machines and websites
-	Data            = "data"       // what databases and file shares hold
+	Data            = "data"       // inspecting the content of databases and file shares
 )
 
-// Bounds of one authorisation.
+// Limits of one authorisation.
 const (
 	targetsMax  = 1024
 	rateDefault = 50
@@ -46,7 +46,7 @@ type Permit struct {
 	Rate      int       `json:"rate,omitempty" doc:"probes a second at most; 50 without it"`
 }
 
-// normalize puts the values into their stored form, or says what is wrong with them.
+// normalize validates the permit and converts its values to their stored form.
 func (p *Permit) normalize(now time.Time) (err error) {
 	p.Reference, p.GrantedBy, p.Rate = strings.TrimSpace(p.Reference), strings.TrimSpace(p.GrantedBy), cmp.Or(p.Rate, rateDefault)
 	switch {
@@ -87,7 +87,7 @@ func normalizeTargets(list []string, granted bool) (out []string, err error) {
 	return out, nil
 }
 
-// window returns the hours as minutes of the day; equal ones stand for the whole day.
+// window returns Hours as minutes of the day. Equal values mean the whole day.
 func (p *Permit) window() (from, to int, ok bool) {
 	if p.Hours == "" {
 		return 0, 0, true
@@ -115,8 +115,8 @@ type target struct {
 	name    string
 }
 
-// hostNamePattern wants a letter at the head of the last label, for resolvers read names such as 0x7f.1 as addresses.
-// It is large once compiled, and most nodes never need it.
+// hostNamePattern requires a letter at the start of the last label, because resolvers read names such as 0x7f.1 as
+// addresses. It is compiled lazily, because it is large and most nodes never need it.
 var hostNamePattern = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^([a-z0-9_][a-z0-9_-]{0,62}\.){0,16}[a-z][a-z0-9-]{0,62}$`)
 })
@@ -176,7 +176,7 @@ func (t target) isTooWide() bool {
 	return t.network.Bits() < 12
 }
 
-// covers tells whether all of another target lies within this one.
+// covers reports whether t contains all of other.
 func (t target) covers(other target) bool {
 	if t.name == "" {
 		return t.network.Contains(other.network.Addr()) && t.network.Bits() <= other.network.Bits()

@@ -14,16 +14,16 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// ErrRefused is wrapped by every refusal, also by the two that follow.
+// ErrRefused is wrapped by every refusal, including ErrExcluded and ErrNotNow.
 var (
 	ErrRefused  = errors.New("not authorised")
 	ErrExcluded = fmt.Errorf("%w: excluded", ErrRefused)
-	ErrNotNow   = fmt.Errorf("%w at this time", ErrRefused) // it will be: wait
+	ErrNotNow   = fmt.Errorf("%w at this time", ErrRefused) // allowed later, so the caller should wait
 )
 
 const permitsMax = 1000
 
-// Service is a site's authorisations.
+// Service manages a site's authorisations.
 type Service struct {
 	store   *docstore.Store
 	permits *docstore.Collection[*Permit]
@@ -39,12 +39,12 @@ type grant struct {
 	targets, exclude []target
 }
 
-// New returns a Service. It reads nothing before it is asked; any number may stand on one document store.
+// New returns a Service, which reads the store lazily. Any number of Services may share one document store.
 func New(c *docstore.Store) *Service {
 	return &Service{store: c, permits: docstore.Open[*Permit](c, "authorisations", permitsMax)}
 }
 
-// Save files an authorisation or a new version of one, and returns it as stored.
+// Save stores an authorisation or a new version of one, and returns it as stored.
 func (s *Service) Save(ctx context.Context, p Permit) (*Permit, error) {
 	if err := p.normalize(time.Now()); err != nil {
 		return nil, err
@@ -66,7 +66,7 @@ func (s *Service) Withdraw(ctx context.Context, id string) error {
 	return s.store.Commit(ctx, "authorisation "+id, "withdrawn", s.permits.Remove(p))
 }
 
-// List returns all authorisations, the one that ends last first.
+// List returns all authorisations, ordered by latest end first.
 func (s *Service) List() ([]*Permit, error) {
 	grants, err := s.read()
 	list := make([]*Permit, len(grants))
@@ -94,13 +94,15 @@ func (s *Service) read() ([]grant, error) {
 func parseTargets(list []string) []target {
 	out := make([]target, len(list))
 	for i, text := range list {
-		out[i], _ = parseTarget(text) // checked when it was filed
+		out[i], _ = parseTarget(text) // validated when it was saved
 	}
 	return out
 }
 
-// Allows returns the authorisation under which an address, a whole network or a host name (without a port) may be probed at a moment: of several, the slowest.
-// A network is allowed though parts of it are excluded, so ask for each address too. Who resolves a name asks for the address as well, and stops at ErrExcluded.
+// Allows returns the authorisation under which an address, a whole network or a host name (without a port) may be
+// probed at the given time. If several apply, it returns the one with the lowest rate. A network is allowed even if
+// parts of it are excluded, so callers must also check each address. A caller that resolves a name must check the
+// address too, and stop at ErrExcluded.
 func (s *Service) Allows(purpose, targetText string, at time.Time) (*Permit, error) {
 	t, err := parseTarget(targetText)
 	if err != nil {
@@ -114,7 +116,7 @@ func (s *Service) Allows(purpose, targetText string, at time.Time) (*Permit, err
 	var allowed, later, ended *Permit
 	for _, g := range grants {
 		switch {
-		case slices.ContainsFunc(g.exclude, covers): // also of one that has ended: a fragile device stays fragile
+		case slices.ContainsFunc(g.exclude, covers): // even if the authorisation has ended, because a fragile device stays fragile
 			return nil, fmt.Errorf("%w: %s, by %s", ErrExcluded, t, g.Reference)
 		case !slices.Contains(g.Purposes, purpose) || !slices.ContainsFunc(g.targets, covers):
 		case !at.Before(g.Until):
