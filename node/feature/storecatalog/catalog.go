@@ -13,8 +13,8 @@ import (
 	"fengsui/node/config"
 )
 
-// window is how far back events are counted. Counting half a year of them would take minutes at a province.
-const window = 24 * time.Hour
+// countWindow is how far back events are counted. Counting half a year of them would take minutes at a province.
+const countWindow = 24 * time.Hour
 
 var errNodeSilent = errors.New("a node of the site does not answer")
 
@@ -65,14 +65,14 @@ func (c *Catalog) List(ctx context.Context) []StoredClass {
 	replicated := func(d StoredClass, count Counter) StoredClass {
 		n, err := count(ctx)
 		d.Placement, d.Count, d.Nodes = "replicated", uint64(n), []NodeCount{{c.Config.Node, uint64(n)}}
-		return d.failed(err)
+		return d.withError(err)
 	}
 	s := c.Config.Store
 	return []StoredClass{
-		c.events(ctx, StoredClass{Class: "traffic", Store: "events", Days: s.EventDays, Query: "*"}),
-		c.events(ctx, StoredClass{Class: "logs", Store: "logs", Days: s.LogDays, Query: "NOT " + telemetry + " NOT " + deviceAlerts}),
-		c.events(ctx, StoredClass{Class: "telemetry", Store: "logs", Days: s.LogDays, Query: telemetry}),
-		c.events(ctx, StoredClass{Class: "device_alerts", Store: "logs", Days: s.LogDays, Query: deviceAlerts}),
+		c.countEvents(ctx, StoredClass{Class: "traffic", Store: "events", Days: s.EventDays, Query: "*"}),
+		c.countEvents(ctx, StoredClass{Class: "logs", Store: "logs", Days: s.LogDays, Query: "NOT " + telemetry + " NOT " + deviceAlerts}),
+		c.countEvents(ctx, StoredClass{Class: "telemetry", Store: "logs", Days: s.LogDays, Query: telemetry}),
+		c.countEvents(ctx, StoredClass{Class: "device_alerts", Store: "logs", Days: s.LogDays, Query: deviceAlerts}),
 		packets,
 		replicated(StoredClass{Class: "alerts", Store: "ledger", Days: c.Config.History.Days, Counted: "all"}, c.Alerts),
 		replicated(StoredClass{Class: "incidents", Store: "ledger", Counted: "open"}, c.Incidents),
@@ -83,11 +83,11 @@ func (c *Catalog) List(ctx context.Context) []StoredClass {
 	}
 }
 
-func (c *Catalog) events(ctx context.Context, d StoredClass) StoredClass {
+func (c *Catalog) countEvents(ctx context.Context, d StoredClass) StoredClass {
 	if d.Placement, d.Counted, d.Nodes = "sharded", "day", []NodeCount{}; c.Config.Store.IsExternal() {
 		d.Placement = "cluster"
 	}
-	r, err := c.Events(ctx, d.Store, d.Query, time.Now().Add(-window))
+	r, err := c.Events(ctx, d.Store, d.Query, time.Now().Add(-countWindow))
 	for _, v := range r.Top {
 		d.Nodes, d.Count = append(d.Nodes, NodeCount{path.Base(v.Value), v.Count}), d.Count+v.Count
 	}
@@ -95,14 +95,14 @@ func (c *Catalog) events(ctx context.Context, d StoredClass) StoredClass {
 	if d.Partial = !r.Complete; d.Partial && len(r.Sites) > 0 {
 		d.Error = r.Sites[0].Reason
 	}
-	return d.failed(err)
+	return d.withError(err)
 }
 
-func (d StoredClass) failed(err error) StoredClass {
+func (c StoredClass) withError(err error) StoredClass {
 	if err != nil {
-		d.Partial, d.Error = true, err.Error()
+		c.Partial, c.Error = true, err.Error()
 	}
-	return d
+	return c
 }
 
 func sortNodes(list []NodeCount) {
