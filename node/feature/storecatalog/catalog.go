@@ -1,4 +1,5 @@
-// Package storecatalog lists the classes of data that a site holds: where each lies, how long it is kept, and how much each node has.
+// Package storecatalog lists the classes of data that a site holds: where each is stored, how long it is kept, and how
+// much of it each node has.
 package storecatalog
 
 import (
@@ -32,7 +33,7 @@ type StoredClass struct {
 	Error     string      `json:"error,omitempty"`
 }
 
-// NodeCount is a node's share. In a cluster it is what the node has written there.
+// NodeCount is the count at one node. In a cluster it counts the records that the node has written there.
 type NodeCount struct {
 	Node  string `json:"node"`
 	Count uint64 `json:"count"`
@@ -41,7 +42,7 @@ type NodeCount struct {
 // Counter counts one class.
 type Counter func(context.Context) (int, error)
 
-// Catalog asks the stores. All fields are required.
+// Catalog queries the stores. All fields are required.
 type Catalog struct {
 	Config *config.Config
 	Nodes  func(context.Context) (answered []api.Vitals, all bool)
@@ -50,7 +51,7 @@ type Catalog struct {
 	Alerts, Incidents, Knowledge, Intel, Assets, Vulnerabilities Counter
 }
 
-// List returns all classes. A store that fails costs only its own.
+// List returns all classes. A failing store affects only its own classes.
 func (c *Catalog) List(ctx context.Context) []StoredClass {
 	const telemetry, deviceAlerts = "event.dataset:=metric", "event.kind:=alert"
 	nodes, all := c.Nodes(ctx)
