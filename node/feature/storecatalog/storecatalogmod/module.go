@@ -40,8 +40,8 @@ func New(
 	return &Module{storecatalog.Catalog{
 		Nodes: doctor.Nodes, Events: search.CountByNode,
 		Alerts: func(ctx context.Context) (n int, err error) {
-			books, err := records.Balance(ctx)
-			for _, l := range books.Streams {
+			balance, err := records.Balance(ctx)
+			for _, l := range balance.Streams {
 				if l.Class == "alert" || l.Class == "alarm" {
 					n += int(l.Produced)
 				}
