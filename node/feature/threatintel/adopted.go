@@ -66,27 +66,27 @@ type Candidate struct {
 	Sightings   []Sighting `json:"sightings,omitempty"`
 }
 
-func (l *Service) adopted() ([]Adopted, uint64, error) {
-	if l.cfg.Adoptions == nil {
+func (svc *Service) adopted() ([]Adopted, uint64, error) {
+	if svc.cfg.Adoptions == nil {
 		return nil, 0, nil
 	}
-	return l.cfg.Adoptions.Indicators()
+	return svc.cfg.Adoptions.Indicators()
 }
 
-func (l *Service) watchAdopted() <-chan struct{} {
-	if l.cfg.Adoptions == nil {
+func (svc *Service) watchAdopted() <-chan struct{} {
+	if svc.cfg.Adoptions == nil {
 		return nil
 	}
-	return l.cfg.Adoptions.Watch()
+	return svc.cfg.Adoptions.Watch()
 }
 
-// adoptedStocks are of the kind whose claims travel in the catalogue itself. Unlike manual entries, they pass all guards.
-func adoptedStocks(adopted []Adopted) (list []stock) {
+// adoptedCatalogueSources are of the kind whose claims travel in the catalogue itself. Unlike manual entries, they pass all guards.
+func adoptedCatalogueSources(adopted []Adopted) (list []catalogueSource) {
 	for _, name := range []string{SourceAdopted, SourceUnconfirmed} {
-		s := stock{Name: name, Kind: claim.ManualSource, Trust: 100}
+		s := catalogueSource{Name: name, Kind: claim.ManualSource, Trust: 100}
 		for _, a := range adopted {
 			if a.AlertOnly == (name == SourceUnconfirmed) {
-				s.Notes = append(s.Notes, dated{a.Claim, a.Added})
+				s.Notes = append(s.Notes, datedClaim{a.Claim, a.Added})
 			}
 		}
 		if s.Notes != nil {
@@ -114,21 +114,23 @@ func (e *Entry) weighUnconfirmed(now time.Time) {
 }
 
 // Guards returns a function that says why a value must not be shared or adopted; "" lets it pass.
-func (l *Service) Guards() func(*claim.Claim) string {
-	v, own := l.view.Load(), sync.OnceValue(l.own)
+func (svc *Service) Guards() func(*claim.Claim) string {
+	v, ownGuard := svc.view.Load(), sync.OnceValue(svc.ownAssetsGuard)
 	return func(c *claim.Claim) string {
-		if e := v.byKey(c.Key(), l.cfg.Docs.Clock.Now()); e != nil && e.State == claim.Dismissed {
+		if e := v.byKey(c.Key(), svc.cfg.Docs.Clock.Now()); e != nil && e.State == claim.Dismissed {
 			return "dismissed as harmless"
 		}
-		return cmp.Or(objection(&v.guard, c), objection(own(), c))
+		return cmp.Or(guardReason(&v.guard, c), guardReason(ownGuard(), c))
 	}
 }
 
 // Sightings lists the sites that have met a value, in the order in which they first did.
-func (l *Service) Sightings(key string) []Sighting { return l.sightings.of(key, l.within("")) }
+func (svc *Service) Sightings(key string) []Sighting {
+	return svc.sightings.bySite(key, svc.scopeFilter(""))
+}
 
 // Changed returns a channel that is closed when the library changes.
-func (l *Service) Changed() <-chan struct{} { return l.view.Load().replaced }
+func (svc *Service) Changed() <-chan struct{} { return svc.view.Load().replaced }
 
 // ParseValue reads a value or a key.
-func ParseValue(text string) (claim.Claim, error) { return parse("", text) }
+func ParseValue(text string) (claim.Claim, error) { return parseValueOrKey("", text) }

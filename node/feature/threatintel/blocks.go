@@ -23,14 +23,14 @@ type blockLines map[netip.Prefix][]Block
 
 const blockLinesMax = 100_000
 
-// blocks remembers the lists until they change.
-type blocks struct {
-	mu    sync.Mutex
-	mark  string
-	lines blockLines
+// blockCache remembers the lists until they change.
+type blockCache struct {
+	mu      sync.Mutex
+	version string
+	lines   blockLines
 }
 
-func network(text string) netip.Prefix {
+func parseNetwork(text string) netip.Prefix {
 	if a, err := netip.ParseAddr(text); err == nil {
 		return netip.PrefixFrom(a, a.BitLen())
 	}
@@ -38,39 +38,39 @@ func network(text string) netip.Prefix {
 	return p.Masked()
 }
 
-func (l *Service) blocked() (blockLines, error) {
-	l.blocks.mu.Lock()
-	defer l.blocks.mu.Unlock()
-	lists, err := l.standings(policy.KindBlocklist)
-	if err != nil || markOf(lists) == l.blocks.mark {
-		return l.blocks.lines, err
+func (svc *Service) loadBlockLines() (blockLines, error) {
+	svc.blocks.mu.Lock()
+	defer svc.blocks.mu.Unlock()
+	lists, err := svc.policyStates(policy.KindBlocklist)
+	if err != nil || versionKeyOf(lists) == svc.blocks.version {
+		return svc.blocks.lines, err
 	}
 	lines := blockLines{}
 	for _, list := range lists {
-		if list, err = l.hereOrBelow(list); err != nil { // most blocks are for one county
+		if list, err = svc.includeVersionsForBelow(list); err != nil { // most blocks are for one county
 			return nil, err
 		}
 		if len(list.Versions) == 0 {
 			continue
 		}
-		text, _ := l.text(list.Versions[0]) // what cannot be read blocks nothing
+		text, _ := svc.policyText(list.Versions[0]) // what cannot be read blocks nothing
 		head := list.Versions[0].GetHeader()
 		for line := range strings.Lines(text) {
 			line, _, _ = strings.Cut(line, "#")
 			words := append(strings.Fields(line), "", "", "") // ADDRESS [at SITE]
-			if p := network(words[0]); p.IsValid() && len(lines) < blockLinesMax {
+			if p := parseNetwork(words[0]); p.IsValid() && len(lines) < blockLinesMax {
 				lines[p] = append(lines[p], Block{head.GetIssuer(), head.GetName(), head.GetVersion(), time.Unix(0, head.GetCreated()), words[0], words[2]})
 			}
 		}
 	}
-	l.blocks.mark, l.blocks.lines = markOf(lists), lines
+	svc.blocks.version, svc.blocks.lines = versionKeyOf(lists), lines
 	return lines, nil
 }
 
-func (b blockLines) of(e *Entry) (found []Block) {
-	p := network(e.Value)
+func (b blockLines) matching(e *Entry) (found []Block) {
+	p := parseNetwork(e.Value)
 	if socket, err := netip.ParseAddrPort(e.Value); err == nil {
-		p = network(socket.Addr().String())
+		p = parseNetwork(socket.Addr().String())
 	}
 	for bits := p.Bits(); bits > 0 && len(b) > 0; bits-- {
 		found = append(found, b[netip.PrefixFrom(p.Addr(), bits).Masked()]...)

@@ -13,40 +13,40 @@ import (
 )
 
 const (
-	newsFor     = 3 * claim.Day
-	productsMax = 100 // that units are told of at one time
+	recentClaimWindow = 3 * claim.Day
+	productsMax       = 100 // that units are told of at one time
 )
 
-// systems are too common to say whom something concerns.
-var systems = strings.Fields("windows linux macos android ios unix all any network")
+// genericPlatforms are too common to say whom something concerns.
+var genericPlatforms = strings.Fields("windows linux macos android ios unix all any network")
 
-// tell lets the units know that run a product which new intelligence says is affected, and no others: once for each product and day.
-func (l *Service) tell(ctx context.Context, v *view) (time.Duration, error) {
-	products := v.affected()
-	if len(products) == 0 || !l.cfg.Leads() {
+// notifyAffectedUnits lets the units know that run a product which new intelligence says is affected, and no others: once for each product and day.
+func (svc *Service) notifyAffectedUnits(ctx context.Context, v *view) (time.Duration, error) {
+	products := v.affectedProducts()
+	if len(products) == 0 || !svc.cfg.IsLeader() {
 		return 0, nil
 	}
-	book, err := l.cfg.Directory()
+	dir, err := svc.cfg.Directory()
 	if err != nil {
 		return 0, err
 	}
 	type concern struct{ unit, product string }
 	assets := map[concern][]string{}
-	for _, a := range book.Assets {
-		runs := strings.ToLower(strings.Join(append([]string{a.Name, a.Type, a.System}, a.Tags...), "\n"))
+	for _, a := range dir.Assets {
+		assetText := strings.ToLower(strings.Join(append([]string{a.Name, a.Type, a.System}, a.Tags...), "\n"))
 		for product := range products {
-			if c := (concern{a.Unit, product}); a.Unit != "" && strings.Contains(runs, product) {
+			if c := (concern{a.Unit, product}); a.Unit != "" && strings.Contains(assetText, product) {
 				assets[c] = append(assets[c], a.Name)
 			}
 		}
 	}
 	for c, names := range assets {
 		slices.Sort(names)
-		some := fmt.Sprintf("%.500s", strings.Join(names, ", "))
-		if err := l.cfg.Tell(ctx, notify.Message{
-			Key: "intel " + idOf(c.unit+c.product+products[c.product].Format(time.DateOnly)), Kind: notify.KindDuty, To: []notify.Address{{Unit: c.unit}},
+		assetList := fmt.Sprintf("%.500s", strings.Join(names, ", "))
+		if err := svc.cfg.Notify(ctx, notify.Message{
+			Key: "intel " + hashKey(c.unit+c.product+products[c.product].Format(time.DateOnly)), Kind: notify.KindDuty, To: []notify.Address{{Unit: c.unit}},
 			Title: notify.Text{ZH: "新情报涉及 " + c.product, EN: "New intelligence concerns " + c.product},
-			Body:  notify.Text{ZH: "本单位使用该产品的资产：" + some, EN: "Assets of your unit that run it: " + some},
+			Body:  notify.Text{ZH: "本单位使用该产品的资产：" + assetList, EN: "Assets of your unit that run it: " + assetList},
 		}); err != nil {
 			return 0, err
 		}
@@ -54,22 +54,22 @@ func (l *Service) tell(ctx context.Context, v *view) (time.Duration, error) {
 	return 0, nil
 }
 
-// affected gives the products that recent claims name, in lower case, with when they last did.
-func (v *view) affected() map[string]time.Time {
+// affectedProducts gives the products that recent claims name, in lower case, with when they last did.
+func (v *view) affectedProducts() map[string]time.Time {
 	products := map[string]time.Time{}
-	name := func(platform string, at time.Time) {
+	addProducts := func(platform string, at time.Time) {
 		for product := range strings.FieldsFuncSeq(strings.ToLower(platform), func(r rune) bool { return strings.ContainsRune(",，、;", r) }) {
-			if product = strings.TrimSpace(product); len(product) >= 3 && !slices.Contains(systems, product) && time.Since(at) < newsFor && at.After(products[product]) {
+			if product = strings.TrimSpace(product); len(product) >= 3 && !slices.Contains(genericPlatforms, product) && time.Since(at) < recentClaimWindow && at.After(products[product]) {
 				products[product] = at
 			}
 		}
 	}
 	for _, s := range v.sources {
 		for _, d := range s.Notes {
-			name(d.Platform, d.Seen)
+			addProducts(d.Platform, d.Seen)
 		}
 		for i, t := range s.tables {
-			name(strings.Join(t.Platforms, ","), s.Parts[i].Added)
+			addProducts(strings.Join(t.Platforms, ","), s.Parts[i].Added)
 		}
 	}
 	newest := slices.SortedFunc(maps.Keys(products), func(a, b string) int { return products[b].Compare(products[a]) })

@@ -19,22 +19,22 @@ func (detector) Name() string { return alert.Intel }
 
 // NewInspector implements engine.TrafficDetector.
 func (d detector) NewInspector(emit func(*alert.Alert)) engine.Inspector {
-	return match.NewDetector(d.finder()).NewInspector(d.sighted(emit))
+	return match.NewDetector(d.finder()).NewInspector(d.recordingSightings(emit))
 }
 
 // NewJudge implements engine.EventDetector.
 func (d detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
-	return match.NewEventEvaluator(d.finder(), func() *match.Patterns { return d.l.view.Load().patterns }, d.sighted(emit))
+	return match.NewEventEvaluator(d.finder(), func() *match.Patterns { return d.l.view.Load().patterns }, d.recordingSightings(emit))
 }
 
 func (d detector) finder() finder { return finder{d.l.view.Load, (*Entry).indicator} }
 
-// sighted counts every hit, and passes on those that are worth an alert.
-func (d detector) sighted(emit func(*alert.Alert)) func(*alert.Alert) {
+// recordingSightings counts every hit, and passes on those that are worth an alert.
+func (d detector) recordingSightings(emit func(*alert.Alert)) func(*alert.Alert) {
 	return func(a *alert.Alert) {
 		if e := d.l.view.Load().byKey(a.Indicator, d.l.cfg.Docs.Clock.Now()); e != nil {
 			if d.l.sightings.hit(e, a.Time); e.State == claim.Active {
-				emit(e.explain(a))
+				emit(e.annotateAlert(a))
 			}
 		}
 	}
@@ -52,13 +52,13 @@ func (e *Entry) indicator() *match.Indicator {
 	}
 }
 
-// explain says in an alert who is behind it. Alerts climb, so of what must stay at the site they tell only that it was met.
-func (e *Entry) explain(a *alert.Alert) *alert.Alert {
+// annotateAlert says in an alert who is behind it. Alerts climb, so of what must stay at the site they tell only that it was met.
+func (e *Entry) annotateAlert(a *alert.Alert) *alert.Alert {
 	if e.AlertOnly {
 		a.Rule = plan.RuleAlertOnly
 	}
-	if e.private() {
-		a.Msg, a.Indicator, a.Metadata = "Indicator that stays at its site", e.Kind+":#"+idOf(e.Key)[:8], map[string][]string{"title_zh": {"命中仅限本站的情报"}}
+	if e.isPrivate() {
+		a.Msg, a.Indicator, a.Metadata = "Indicator that stays at its site", e.Kind+":#"+hashKey(e.Key)[:8], map[string][]string{"title_zh": {"命中仅限本站的情报"}}
 		return a
 	}
 	a.Metadata["title_zh"] = []string{"命中情报 " + cmp.Or(e.Name, e.Family, e.Value)}
@@ -70,4 +70,4 @@ func (e *Entry) explain(a *alert.Alert) *alert.Alert {
 	return a
 }
 
-func (e *Entry) private() bool { return e.TLP == claim.Red }
+func (e *Entry) isPrivate() bool { return e.TLP == claim.Red }

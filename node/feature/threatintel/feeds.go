@@ -20,96 +20,96 @@ import (
 )
 
 const (
-	pullTime    = 10 * time.Minute
-	pullObjects = 200_000          // the next pull goes on from there
-	pullAgain   = 15 * time.Minute // after a failure
-	month       = 31 * claim.Day
+	pullTimeout       = 10 * time.Minute
+	maxObjectsPerPull = 200_000          // the next pull goes on from there
+	pullRetryDelay    = 15 * time.Minute // after a failure
+	month             = 31 * claim.Day
 )
 
 // ErrFeed is the error of a feed that has not delivered.
 var ErrFeed = errors.New("the feed has not delivered")
 
-// silent tells a feed that has not delivered for a day (T/DSAG 003 §6.6.2), and a file that nobody has renewed for a month (LD/T 04 §10).
-func (c *sourceCard) silent(clock *clockguard.Guard) bool {
-	quiet := clock.Age(cmp.Or(c.Heard, c.Since))
-	return quiet >= claim.Day && (c.pulled() || slices.Contains([]string{KindURL, KindTAXII, KindMISP}, c.Kind)) || quiet >= month && c.Kind == KindFile
+// isSilent tells a feed that has not delivered for a day (T/DSAG 003 §6.6.2), and a file that nobody has renewed for a month (LD/T 04 §10).
+func (d *sourceDoc) isSilent(clock *clockguard.Guard) bool {
+	quiet := clock.Age(cmp.Or(d.LastUpdate, d.Since))
+	return quiet >= claim.Day && (d.isPulled() || slices.Contains([]string{KindURL, KindTAXII, KindMISP}, d.Kind)) || quiet >= month && d.Kind == KindFile
 }
 
-// pullDue pulls the feeds whose time has come, and raises the alarms of the silent: of a feed daily, of a file once.
-func (l *Service) pullDue(ctx context.Context, _ *view) (time.Duration, error) {
-	cards, failed := l.sources.All()
-	if len(cards) == 0 || !l.cfg.Leads() {
-		return 0, failed
+// pullDueFeeds pulls the feeds whose time has come, and raises the alarms of the silent: of a feed daily, of a file once.
+func (svc *Service) pullDueFeeds(ctx context.Context, _ *view) (time.Duration, error) {
+	sources, errs := svc.sources.All()
+	if len(sources) == 0 || !svc.cfg.IsLeader() {
+		return 0, errs
 	}
-	for name, c := range cards {
+	for name, c := range sources {
 		pause := time.Duration(c.Hours) * time.Hour
-		_, held := l.view.Load().source(l.cfg.Site, name)
-		lost := held.waiting && time.Since(c.Heard) >= pullAgain // another node would have brought the parts by now
-		if c.Error != "" || c.More || lost {
-			pause = pullAgain
+		_, loaded := svc.view.Load().source(svc.cfg.Site, name)
+		partsLost := loaded.waiting && time.Since(c.LastUpdate) >= pullRetryDelay // another node would have brought the parts by now
+		if c.Error != "" || c.More || partsLost {
+			pause = pullRetryDelay
 		}
 		// Abs keeps an attempt at a clock that was ahead from holding up the next one.
 		switch {
-		case c.pulled() && time.Since(c.Tried).Abs() >= pause:
-			if _, err := l.Pull(ctx, name); !errors.Is(err, ErrFeed) {
-				failed = errors.Join(failed, err)
+		case c.isPulled() && time.Since(c.LastAttempt).Abs() >= pause:
+			if _, err := svc.Pull(ctx, name); !errors.Is(err, ErrFeed) {
+				errs = errors.Join(errs, err)
 			}
-		case (c.silent(l.cfg.Docs.Clock) || lost && !c.pulled()) && (!c.Alarmed.After(c.Heard) || c.pulled() && time.Since(c.Alarmed).Abs() >= claim.Day):
-			failed = errors.Join(failed, l.alarm(ctx, *c, lost))
+		case (c.isSilent(svc.cfg.Docs.Clock) || partsLost && !c.isPulled()) && (!c.LastAlert.After(c.LastUpdate) || c.isPulled() && time.Since(c.LastAlert).Abs() >= claim.Day):
+			errs = errors.Join(errs, svc.raiseSilentAlert(ctx, *c, partsLost))
 		}
 	}
-	return time.Minute, failed
+	return time.Minute, errs
 }
 
-func (l *Service) alarm(ctx context.Context, c sourceCard, lost bool) error {
-	c.Alarmed = time.Now()
-	if err := l.commit(ctx, "intelligence source "+c.Name, "is silent", l.sources.Put(&c)); err != nil {
+func (svc *Service) raiseSilentAlert(ctx context.Context, c sourceDoc, partsLost bool) error {
+	c.LastAlert = time.Now()
+	if err := svc.commit(ctx, "intelligence source "+c.Name, "is silent", svc.sources.Put(&c)); err != nil {
 		return err
 	}
 	a := &alert.Alert{Detector: alert.Collection, Rule: "intel-source-silent", Class: "Intelligence source silent", Severity: 3, Entity: "source:" + c.Name}
-	a.Msg = fmt.Sprintf("no intelligence from %s for %.0f hours", c.Name, time.Since(cmp.Or(c.Heard, c.Since)).Hours())
+	a.Msg = fmt.Sprintf("no intelligence from %s for %.0f hours", c.Name, time.Since(cmp.Or(c.LastUpdate, c.Since)).Hours())
 	a.Metadata = map[string][]string{"title_zh": {"情报来源 " + c.Name + " 停止更新"}}
-	if c.pulled() {
+	if c.isPulled() {
 		a.Severity, a.Metadata["error"] = 2, []string{c.Error}
-	} else if lost {
+	} else if partsLost {
 		a.Severity, a.Msg = 2, fmt.Sprintf("intelligence from %s is missing, as after a restore: import its file again with --replace", c.Name)
 		a.Metadata["title_zh"] = []string{"情报来源 " + c.Name + " 的内容已丢失，请重新导入"}
 	}
-	l.cfg.Raise(a)
+	svc.cfg.Raise(a)
 	return nil
 }
 
 // Pull asks a feed now. One that fails keeps what it has said before.
-func (l *Service) Pull(ctx context.Context, name string) (u Update, err error) {
-	l.pulling.Lock()
-	defer l.pulling.Unlock()
-	old, err := l.sources.Get(name)
+func (svc *Service) Pull(ctx context.Context, name string) (u Update, err error) {
+	svc.pullMu.Lock()
+	defer svc.pullMu.Unlock()
+	old, err := svc.sources.Get(name)
 	if err != nil {
 		return u, err
 	}
-	if !old.pulled() {
+	if !old.isPulled() {
 		return u, docstore.Invalidf("%s is no feed", name)
 	}
 	c := *old
-	if _, s := l.view.Load().source(l.cfg.Site, name); s.waiting { // as after a restore: the feed has it all
+	if _, s := svc.view.Load().source(svc.cfg.Site, name); s.waiting { // as after a restore: the feed has it all
 		c.Cursor = ""
 	}
-	d := &delivery{format: c.Kind, whole: c.Kind == KindURL || c.Cursor == "" && len(c.Parts) > 0}
+	d := &delivery{format: c.Kind, complete: c.Kind == KindURL || c.Cursor == "" && len(c.Parts) > 0}
 	if err = d.pull(ctx, &c); err == nil {
-		l.writing.Lock()
-		defer l.writing.Unlock()
-		if u, err = l.update(ctx, c, d); !errors.Is(err, docstore.ErrInvalid) && !errors.Is(err, docstore.ErrFull) {
+		svc.writeMu.Lock()
+		defer svc.writeMu.Unlock()
+		if u, err = svc.update(ctx, c, d); !errors.Is(err, docstore.ErrInvalid) && !errors.Is(err, docstore.ErrFull) {
 			return u, err
 		}
 	}
 	c = *old
-	c.Tried, c.Error = time.Now(), fmt.Sprintf("%.300s", err)
-	return u, cmp.Or(l.commit(ctx, "intelligence source "+name, "has not delivered", l.sources.Put(&c)), fmt.Errorf("%w: %s", ErrFeed, c.Error))
+	c.LastAttempt, c.Error = time.Now(), fmt.Sprintf("%.300s", err)
+	return u, cmp.Or(svc.commit(ctx, "intelligence source "+name, "has not delivered", svc.sources.Put(&c)), fmt.Errorf("%w: %s", ErrFeed, c.Error))
 }
 
 // pull fills the delivery and moves the document's cursor.
-func (d *delivery) pull(ctx context.Context, c *sourceCard) (err error) {
-	ctx, cancel := context.WithTimeout(ctx, pullTime)
+func (d *delivery) pull(ctx context.Context, c *sourceDoc) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, pullTimeout)
 	defer cancel()
 	client := c.Open(document.Foreign().Bytes)
 	defer client.Close()
@@ -118,26 +118,26 @@ func (d *delivery) pull(ctx context.Context, c *sourceCard) (err error) {
 		return err
 	}
 	c.More = false
-	return d.read(func(all *threat.Collection) (whole feed.Reading, err error) {
-		take := func(body []byte) (enough bool, err error) {
+	return d.read(func(all *threat.Collection) (summary feed.Reading, err error) {
+		handle := func(body []byte) (enough bool, err error) {
 			reading, err := feed.Read(bytes.NewReader(body), all)
 			d.losses.Merge(reading.Losses)
-			whole.Format = reading.Format
-			c.More = c.Kind != KindURL && (len(all.Objects) >= pullObjects || client.HalfSpent(ctx))
+			summary.Format = reading.Format
+			c.More = c.Kind != KindURL && (len(all.Objects) >= maxObjectsPerPull || client.HalfSpent(ctx))
 			return c.More, err
 		}
 		var body []byte
 		switch c.Kind {
 		case KindTAXII:
-			c.Cursor, err = taxii.Poll(ctx, client, c.URL, c.Cursor, take)
+			c.Cursor, err = taxii.Poll(ctx, client, c.URL, c.Cursor, handle)
 		case KindMISP:
-			err = d.pollMISP(ctx, client, c, take)
+			err = d.pollMISP(ctx, client, c, handle)
 		default:
 			if body, _, err = client.Get(ctx, c.URL, ""); err == nil {
-				_, err = take(body)
+				_, err = handle(body)
 			}
 		}
-		whole.Format = cmp.Or(whole.Format, c.Kind)
-		return whole, err
+		summary.Format = cmp.Or(summary.Format, c.Kind)
+		return summary, err
 	})
 }

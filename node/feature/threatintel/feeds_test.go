@@ -108,7 +108,7 @@ func TestAFeedSilentForADayRaisesAnAlarm(t *testing.T) {
 			t.Helper()
 			<-time.After(later)
 			for range 3 {
-				must(s.pullDue(t.Context(), nil))
+				must(s.pullDueFeeds(t.Context(), nil))
 			}
 			if len(s.alerts) != want {
 				t.Fatalf("%d alarms, want %d", len(s.alerts), want)
@@ -147,7 +147,7 @@ func TestCloudServicesAnswerInOneFormOrSayWhyNot(t *testing.T) {
 	s.feed("virustotal", server.URL)
 	f := func(value string, wants ...string) {
 		t.Helper()
-		got := fmt.Sprint(s.Ask(t.Context(), value))
+		got := fmt.Sprint(s.QueryCloud(t.Context(), value))
 		for _, want := range wants {
 			if !strings.Contains(got, want) || strings.Contains(got, "s3cret") {
 				t.Errorf("%s: %s, want %s", value, got, want)

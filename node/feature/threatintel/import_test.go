@@ -71,7 +71,7 @@ func TestMarkedValuesDoNotLeave(t *testing.T) {
 	s.decide(Add, "hand.secret.example", claim.Profile{Tags: []string{"TLP：RED"}})
 
 	stored := claim.Claim{Value: "old.secret.example", Profile: claim.Profile{Kind: "domain", Confidence: 75, Tags: []string{"tlp:tlp：red"}}}
-	must(s.update(t.Context(), must(s.card("cert")), &delivery{claims: []claim.Claim{stored}})) // as the first release read that mark
+	must(s.update(t.Context(), must(s.sourceDocOrNew("cert")), &delivery{claims: []claim.Claim{stored}})) // as the first release read that mark
 	check(s.refresh())
 
 	if x := must(s.Export(t.Context(), Export{Format: "csv"})); x.Indicators != 1 || strings.Contains(string(x.Content), "secret") {

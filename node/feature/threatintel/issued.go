@@ -38,9 +38,9 @@ type IssuedPage struct {
 
 // issuedLists remembers the texts until they change.
 type issuedLists struct {
-	mu    sync.Mutex
-	mark  string
-	lists []issuedList
+	mu      sync.Mutex
+	version string
+	lists   []issuedList
 }
 
 type issuedList struct {
@@ -55,10 +55,10 @@ func isEntry(line string) bool {
 	return line != "" && line[0] != '#'
 }
 
-// hereOrBelow gives a document that is only for sites below its versions all the same.
-func (l *Service) hereOrBelow(list issue.Standing) (issue.Standing, error) {
-	if terms := issue.TermsOf(list.Newest); !issue.AppliesTo(l.cfg.Tree, list.Newest, l.cfg.Site) && !terms.Withdrawn && (terms.NotAfter == 0 || !list.Next.IsZero()) {
-		below, err := l.cfg.Documents.DocumentInfo(list.Key)
+// includeVersionsForBelow gives a document that is only for sites below its versions all the same.
+func (svc *Service) includeVersionsForBelow(list issue.Standing) (issue.Standing, error) {
+	if terms := issue.TermsOf(list.Newest); !issue.AppliesTo(svc.cfg.Tree, list.Newest, svc.cfg.Site) && !terms.Withdrawn && (terms.NotAfter == 0 || !list.Next.IsZero()) {
+		below, err := svc.cfg.Documents.DocumentInfo(list.Key)
 		if err != nil {
 			return list, err
 		}
@@ -67,23 +67,23 @@ func (l *Service) hereOrBelow(list issue.Standing) (issue.Standing, error) {
 	return list, nil
 }
 
-func (l *Service) issuedLists() ([]issuedList, error) {
-	l.issued.mu.Lock()
-	defer l.issued.mu.Unlock()
-	all, err := l.standings(policy.KindIndicators)
-	if err != nil || markOf(all) == l.issued.mark {
-		return l.issued.lists, err
+func (svc *Service) issuedLists() ([]issuedList, error) {
+	svc.issued.mu.Lock()
+	defer svc.issued.mu.Unlock()
+	all, err := svc.policyStates(policy.KindIndicators)
+	if err != nil || versionKeyOf(all) == svc.issued.version {
+		return svc.issued.lists, err
 	}
 	var lists []issuedList
 	for _, s := range all {
-		if s, err = l.hereOrBelow(s); err != nil {
+		if s, err = svc.includeVersionsForBelow(s); err != nil {
 			return nil, err
 		}
 		if len(s.Versions) == 0 {
 			continue
 		}
 		list := issuedList{issuer: s.Issuer.String(), name: s.Name}
-		list.text, _ = l.text(s.Versions[0]) // what cannot be read matches nothing
+		list.text, _ = svc.policyText(s.Versions[0]) // what cannot be read matches nothing
 		for line := range strings.Lines(list.text) {
 			if isEntry(line) {
 				list.total++
@@ -91,13 +91,13 @@ func (l *Service) issuedLists() ([]issuedList, error) {
 		}
 		lists = append(lists, list)
 	}
-	l.issued.mark, l.issued.lists = markOf(all), lists
+	svc.issued.version, svc.issued.lists = versionKeyOf(all), lists
 	return lists, nil
 }
 
 // Issued lists the indicators that policies have put into force.
-func (l *Service) Issued(ctx context.Context, f IssuedFilter) (IssuedPage, error) {
-	lists, err := l.issuedLists()
+func (svc *Service) Issued(ctx context.Context, f IssuedFilter) (IssuedPage, error) {
+	lists, err := svc.issuedLists()
 	if err != nil {
 		return IssuedPage{}, err
 	}

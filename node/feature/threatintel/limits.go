@@ -21,18 +21,18 @@ const (
 	coverBits4, coverBits6 = 4, 16 // the networks of one source are together at most as large as one network of this length
 	wideBits4, wideBits6   = 20, 32
 
-	patternsChecked = 5 * match.PatternsMax // of one update
+	maxPatternsChecked = 5 * match.PatternsMax // of one update
 
-	valuesLeast   = 100 // a source with fewer may well lie on a warning list whole
-	valuesSampled = 1000
+	minValuesForRatio = 100 // a source with fewer may well lie on a warning list whole
+	sampleSize        = 1000
 )
 
-// holdBlanket drops the new networks with which a source would list the internet in pieces, in one update or over many: the wide ones, and all if that
+// dropExcessNetworks drops the new networks with which a source would list the internet in pieces, in one update or over many: the wide ones, and all if that
 // is not enough.
-func (w *writer) holdBlanket(latest map[string]*claim.Claim) {
+func (w *writer) dropExcessNetworks(latest map[string]*claim.Claim) {
 	var fresh []*claim.Claim
 	for i := range w.claims {
-		if c := &w.claims[i]; accusesNetwork(c) && latest[c.Key()] == c {
+		if c := &w.claims[i]; isMaliciousNetwork(c) && latest[c.Key()] == c {
 			fresh = append(fresh, c)
 		}
 	}
@@ -42,34 +42,36 @@ func (w *writer) holdBlanket(latest map[string]*claim.Claim) {
 	listed := w.listedNetworks(latest)
 	cover := map[bool]float64{} // by whether it is IPv4, as a share of the limit
 	for p := range listed {
-		cover[p.Addr().Is4()] += coverOf(p)
+		cover[p.Addr().Is4()] += coverageShare(p)
 	}
 	added := map[*claim.Claim]netip.Prefix{}
 	for _, c := range fresh {
-		if p := network(c.Value); !listed[p] {
+		if p := parseNetwork(c.Value); !listed[p] {
 			added[c] = p
-			cover[p.Addr().Is4()] += coverOf(p)
+			cover[p.Addr().Is4()] += coverageShare(p)
 		}
 	}
 	for _, wideOnly := range []bool{true, false} {
 		over := map[bool]bool{true: cover[true] > 1, false: cover[false] > 1}
 		for _, c := range fresh {
-			p, is := added[c]
+			p, isAdded := added[c]
 			v4 := p.Addr().Is4()
-			if !is || !over[v4] || wideOnly && (v4 && p.Bits() > wideBits4 || p.Bits() > wideBits6) {
+			if !isAdded || !over[v4] || wideOnly && (v4 && p.Bits() > wideBits4 || p.Bits() > wideBits6) {
 				continue
 			}
 			w.losses.Add(c.Kind, "held back: the source's networks would cover more than a sixteenth of IPv4, or a /16 of IPv6", c.Value)
-			cover[v4] -= coverOf(p)
+			cover[v4] -= coverageShare(p)
 			delete(latest, c.Key())
 			delete(added, c)
 		}
 	}
 }
 
-func accusesNetwork(c *claim.Claim) bool { return c.Kind == threat.Network && !c.Benign && !c.Revoked }
+func isMaliciousNetwork(c *claim.Claim) bool {
+	return c.Kind == threat.Network && !c.Benign && !c.Revoked
+}
 
-func coverOf(p netip.Prefix) float64 {
+func coverageShare(p netip.Prefix) float64 {
 	if p.Addr().Is4() {
 		return math.Ldexp(1, coverBits4-p.Bits())
 	}
@@ -79,34 +81,34 @@ func coverOf(p netip.Prefix) float64 {
 // listedNetworks are those that the source has listed before and goes on listing. A part that cannot be read leaves its error in the reader.
 func (w *writer) listedNetworks(latest map[string]*claim.Claim) map[netip.Prefix]bool {
 	listed := map[netip.Prefix]bool{}
-	if w.whole {
+	if w.complete {
 		return listed
 	}
 	for p, t := range w.old.tables {
 		for row := range t.Len() {
-			at, c := index.Place{Source: w.at, Part: p, Row: row}, t.Claim(row)
-			if !accusesNetwork(&c) || w.index.Overruled(at) || w.sureness(c) == 0 {
+			at, c := index.Place{Source: w.sourceIndex, Part: p, Row: row}, t.Claim(row)
+			if !isMaliciousNetwork(&c) || w.index.Overruled(at) || w.effectiveConfidence(c) == 0 {
 				continue
 			}
 			c.Value = w.value(at)
-			if now := latest[c.Key()]; c.Value != "" && (now == nil || accusesNetwork(now)) {
-				listed[network(c.Value)] = true
+			if now := latest[c.Key()]; c.Value != "" && (now == nil || isMaliciousNetwork(now)) {
+				listed[parseNetwork(c.Value)] = true
 			}
 		}
 	}
 	return listed
 }
 
-// holdBroadPatterns drops the patterns that ordinary events fulfil.
-func (w *writer) holdBroadPatterns(latest map[string]*claim.Claim) {
+// dropBroadPatterns drops the patterns that ordinary events fulfil.
+func (w *writer) dropBroadPatterns(latest map[string]*claim.Claim) {
 	checked := 0
 	for i := range w.claims {
 		c := &w.claims[i]
 		if c.Kind != claim.KindPattern || c.Benign || c.Revoked || latest[c.Key()] != c {
 			continue
 		}
-		if checked++; checked > patternsChecked {
-			w.losses.Add(c.Kind, fmt.Sprintf("held back: it comes after %d patterns of one update", patternsChecked), c.Value)
+		if checked++; checked > maxPatternsChecked {
+			w.losses.Add(c.Kind, fmt.Sprintf("held back: it comes after %d patterns of one update", maxPatternsChecked), c.Value)
 		} else if e, _ := pattern.Parse(c.Value); guard.Broad(e) { // it was read before
 			w.losses.Add(c.Kind, "held back: ordinary events match it", c.Value)
 		} else {
@@ -116,8 +118,8 @@ func (w *writer) holdBroadPatterns(latest map[string]*claim.Claim) {
 	}
 }
 
-// checkList refuses a new or changed warning list that is too broad, or has more than half of what a source lists.
-func (w *writer) checkList(g *guard.Guard) error {
+// checkWarningList refuses a new or changed warning list that is too broad, or has more than half of what a source lists.
+func (w *writer) checkWarningList(g *guard.Guard) error {
 	if len(w.old.Parts) == 1 && w.old.Parts[0].Ref == refOf(w.list) {
 		return nil
 	}
@@ -129,7 +131,7 @@ func (w *writer) checkList(g *guard.Guard) error {
 		if w.err != nil {
 			return w.err
 		}
-		if sampled >= valuesLeast && held > sampled/2 {
+		if sampled >= minValuesForRatio && held > sampled/2 {
 			return docstore.Invalidf("the warning list would hold back about %d%% of the source %s: if that source is wrong, remove it first", 100*held/sampled, s.id())
 		}
 	}
@@ -146,9 +148,9 @@ func (w *writer) sample(source int, g *guard.Guard) (sampled, held int) {
 		rows += t.Len()
 	}
 	for p, t := range s.tables {
-		for row := 0; row < t.Len(); row += 1 + rows/valuesSampled {
+		for row := 0; row < t.Len(); row += 1 + rows/sampleSize {
 			at, c := index.Place{Source: source, Part: p, Row: row}, t.Claim(row)
-			if c.Benign || w.index.Overruled(at) || w.sureness(c) == 0 {
+			if c.Benign || w.index.Overruled(at) || w.effectiveConfidence(c) == 0 {
 				continue
 			}
 			c.Value = w.value(at)
@@ -160,10 +162,10 @@ func (w *writer) sample(source int, g *guard.Guard) (sampled, held int) {
 	return sampled, held
 }
 
-// alarmSuppressed raises an alert when warning lists hold back most of an update. That finds what checkList cannot: several lists together, a list that
+// alertIfSuppressed raises an alert when warning lists hold back most of an update. That finds what checkWarningList cannot: several lists together, a list that
 // grows in steps, and one that was there before the source.
-func (w *writer) alarmSuppressed(source string) {
-	if w.trial || len(w.claims) < valuesLeast || w.suppressed <= len(w.claims)/2 {
+func (w *writer) alertIfSuppressed(source string) {
+	if w.dryRun || len(w.claims) < minValuesForRatio || w.suppressed <= len(w.claims)/2 {
 		return
 	}
 	w.l.cfg.Raise(&alert.Alert{
@@ -173,11 +175,11 @@ func (w *writer) alarmSuppressed(source string) {
 	})
 }
 
-// ownedBelow guards what the sites below call theirs. Nobody has checked that, so it only keeps a value from being sent to a cloud service: if it held
+// ownedBelowGuard guards what the sites below call theirs. Nobody has checked that, so it only keeps a value from being sent to a cloud service: if it held
 // back indicators, a county could exempt any host for the whole tree.
-func (l *Service) ownedBelow() *guard.Guard {
-	if l.cfg.Below == nil {
+func (svc *Service) ownedBelowGuard() *guard.Guard {
+	if svc.cfg.Below == nil {
 		return guardOf(nil)
 	}
-	return guardOf(l.cfg.Below())
+	return guardOf(svc.cfg.Below())
 }

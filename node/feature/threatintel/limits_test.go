@@ -89,7 +89,7 @@ func TestASiteBelowExemptsNoHost(t *testing.T) {
 	s.take("cert", "bad.example\n203.0.113.7", false)
 	s.is("bad.example", claim.Active)
 	s.is("203.0.113.7", claim.Active)
-	if _, err := s.Ask(t.Context(), "bad.example"); err == nil || !strings.Contains(err.Error(), "nobody outside is asked") {
+	if _, err := s.QueryCloud(t.Context(), "bad.example"); err == nil || !strings.Contains(err.Error(), "nobody outside is asked") {
 		t.Errorf("a cloud service would be asked about it: %v", err)
 	}
 }

@@ -14,11 +14,11 @@ import (
 )
 
 const (
-	soon       = 7 * claim.Day
-	censusGood = 10 * time.Minute
-	large      = 500_000 // claims, which take too long to count while somebody waits
-	searchTime = 5 * time.Second
-	metMax     = 20_000 // the latest
+	expiringWindow   = 7 * claim.Day
+	countsTTL        = 10 * time.Minute
+	largeStoreClaims = 500_000 // claims, which take too long to count while somebody waits
+	searchTimeout    = 5 * time.Second
+	maxSightedRows   = 20_000 // the latest
 )
 
 // Census counts values. It does not read them, so those that a guard has held since their import count as in force.
@@ -40,45 +40,45 @@ type TypeCount struct {
 	Sources []string `json:"sources,omitempty"`
 }
 
-func expiring(s claim.Standing, now time.Time) bool {
-	return s.InForce() && !s.Expires.IsZero() && s.Expires.Sub(now) < soon
+func isExpiring(s claim.Standing, now time.Time) bool {
+	return s.InForce() && !s.Expires.IsZero() && s.Expires.Sub(now) < expiringWindow
 }
 
-// count gives for a large library the last counts there are.
-func (l *Service) count(v *view) *Census {
-	c := l.census.Load()
-	if c == nil || v.rows < large {
-		c = v.count()
-		l.census.Store(c)
+// cachedCounts gives for a large library the last counts there are.
+func (svc *Service) cachedCounts(v *view) *Census {
+	c := svc.census.Load()
+	if c == nil || v.rows < largeStoreClaims {
+		c = v.computeCounts()
+		svc.census.Store(c)
 	}
 	return c
 }
 
 // recount keeps those current, once somebody has asked.
-func (l *Service) recount(_ context.Context, v *view) (time.Duration, error) {
-	if v.rows >= large && l.census.Load() != nil {
-		l.census.Store(v.count())
+func (svc *Service) recount(_ context.Context, v *view) (time.Duration, error) {
+	if v.rows >= largeStoreClaims && svc.census.Load() != nil {
+		svc.census.Store(v.computeCounts())
 	}
 	return time.Hour, nil
 }
 
-func (v *view) count() *Census {
-	v.counting.Lock()
-	defer v.counting.Unlock()
+func (v *view) computeCounts() *Census {
+	v.countMu.Lock()
+	defer v.countMu.Unlock()
 	now := v.clock.Now()
-	if v.census != nil && now.Sub(v.census.at).Abs() < censusGood {
+	if v.census != nil && now.Sub(v.census.at).Abs() < countsTTL {
 		return v.census
 	}
 	c, types := &Census{at: now, Unevaluated: v.unevaluated, bySource: map[string]int{}}, claim.Types()
-	living := make([]int, len(v.sources))
+	unexpired := make([]int, len(v.sources))
 	for _, name := range types {
 		c.Types = append(c.Types, TypeCount{Type: name})
 	}
 	var voices []claim.Voice
 	for places := range v.index.All() {
 		for _, at := range places {
-			if said := v.sources[at.Source].claim(at); said.Freshness(c.at) > 0 {
-				living[at.Source]++
+			if stored := v.sources[at.Source].claim(at); stored.Freshness(c.at) > 0 {
+				unexpired[at.Source]++
 			}
 		}
 		voices = v.voices(voices[:0], places)
@@ -86,7 +86,7 @@ func (v *view) count() *Census {
 		if standing.Disputed {
 			c.Disputed++
 		}
-		if expiring(standing, c.at) {
+		if isExpiring(standing, c.at) {
 			c.Expiring++
 		}
 		if !standing.InForce() {
@@ -101,7 +101,7 @@ func (v *view) count() *Census {
 		}
 	}
 	for i, s := range v.sources {
-		c.bySource[s.id()] = living[i]
+		c.bySource[s.id()] = unexpired[i]
 	}
 	v.census = c
 	return c
@@ -139,11 +139,11 @@ type Page struct {
 	matched int // rows that passed the filter so far
 }
 
-// met lists what the sites of a scope have met, the surest first.
-func (l *Service) met(v *view, scope string) (rows []Row) {
-	sums, now := l.sightings.sums(l.within(scope)), l.cfg.Docs.Clock.Now()
+// sightedRows lists what the sites of a scope have met, the surest first.
+func (svc *Service) sightedRows(v *view, scope string) (rows []Row) {
+	sums, now := svc.sightings.totals(svc.scopeFilter(scope)), svc.cfg.Docs.Clock.Now()
 	keys := slices.SortedFunc(maps.Keys(sums), func(a, b string) int { return sums[b].Last.Compare(sums[a].Last) })
-	for _, key := range keys[:min(len(keys), metMax)] {
+	for _, key := range keys[:min(len(keys), maxSightedRows)] {
 		if e := v.byKey(key, now); e != nil {
 			rows = append(rows, Row{Entry: *e, Seen: new(sums[key])})
 		}
@@ -153,29 +153,29 @@ func (l *Service) met(v *view, scope string) (rows []Row) {
 }
 
 // List returns a page: first what was met or is blocked, then the rest by source, the newest first.
-func (l *Service) List(ctx context.Context, f Filter) (Page, error) {
-	blocked, err := l.blocked()
+func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
+	blocked, err := svc.loadBlockLines()
 	if err != nil {
 		return Page{}, err
 	}
-	v, now := l.view.Load(), l.cfg.Docs.Clock.Now()
-	p, known, listed := Page{Census: *l.count(v), Rows: []Row{}}, l.met(v, f.Scope), map[string]bool{}
+	v, now := svc.view.Load(), svc.cfg.Docs.Clock.Now()
+	p, known, listed := Page{Census: *svc.cachedCounts(v), Rows: []Row{}}, svc.sightedRows(v, f.Scope), map[string]bool{}
 	p.Met = len(known)
 	for _, n := range slices.SortedFunc(maps.Keys(blocked), netip.Prefix.Compare) {
 		if e := cmp.Or(v.byKey("cidr:"+n.String(), now), v.byKey("ip:"+n.Addr().String(), now)); e != nil {
 			known = append(known, Row{Entry: *e})
 		}
 	}
-	around := map[string]bool{} // the value that is asked for
-	for _, e := range l.Lookup(f.Text) {
-		known, around[e.Key] = append(known, Row{Entry: e}), true
+	lookupKeys := map[string]bool{} // the value that is asked for
+	for _, e := range svc.Lookup(f.Text) {
+		known, lookupKeys[e.Key] = append(known, Row{Entry: e}), true
 	}
 	f.Text = strings.ToLower(strings.TrimSpace(f.Text))
 	for _, r := range known {
 		if listed[r.Key] {
 			continue
 		}
-		listed[r.Key], r.Blocked = true, blocked.of(&r.Entry) != nil
+		listed[r.Key], r.Blocked = true, blocked.matching(&r.Entry) != nil
 		today := r.Seen != nil && r.Seen.Today > 0
 		if today {
 			p.Today++
@@ -184,27 +184,27 @@ func (l *Service) List(ctx context.Context, f Filter) (Page, error) {
 			p.Blocked++
 		}
 		inView := (f.View != "today" || today) && (f.View != "met" || r.Seen != nil) && (f.View != "blocked" || r.Blocked)
-		if inView && f.admits(r.Voices, now) && (around[r.Key] || f.finds(r.Value, r.Voices)) {
+		if inView && f.matchesMetadata(r.Voices, now) && (lookupKeys[r.Key] || f.matchesText(r.Value, r.Voices)) {
 			p.add(&f, r)
 		}
 	}
-	if slices.Contains([]string{"today", "met", "blocked"}, f.View) || len(around) > 0 {
+	if slices.Contains([]string{"today", "met", "blocked"}, f.View) || len(lookupKeys) > 0 {
 		return p, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, searchTime)
+	ctx, cancel := context.WithTimeout(ctx, searchTimeout)
 	defer cancel()
-	r := l.reader(v)
+	r := svc.reader(v)
 	var voices []claim.Voice
 	for places := range v.index.All() {
 		if p.Cut = ctx.Err() != nil; p.Cut || p.More || r.err != nil {
 			break
 		}
-		if voices = v.voices(voices[:0], places); !f.admits(voices, now) {
+		if voices = v.voices(voices[:0], places); !f.matchesMetadata(voices, now) {
 			continue
 		}
-		if c := (claim.Claim{Value: r.value(places[0]), Profile: voices[0].Profile}); f.finds(c.Value, voices) && !listed[c.Key()] {
+		if c := (claim.Claim{Value: r.value(places[0]), Profile: voices[0].Profile}); f.matchesText(c.Value, voices) && !listed[c.Key()] {
 			e := v.entry(c.Key(), places, now)
-			p.add(&f, Row{Entry: *e, Blocked: blocked.of(e) != nil})
+			p.add(&f, Row{Entry: *e, Blocked: blocked.matching(e) != nil})
 		}
 	}
 	return p, r.err
@@ -219,15 +219,15 @@ func (p *Page) add(f *Filter, r Row) {
 	p.matched++
 }
 
-// admits judges what can be judged without the value.
-func (f *Filter) admits(voices []claim.Voice, now time.Time) bool {
+// matchesMetadata judges what can be judged without the value.
+func (f *Filter) matchesMetadata(voices []claim.Voice, now time.Time) bool {
 	_, s := claim.Weigh(voices, now)
-	return (f.View != "expiring" || expiring(s, now)) && (f.View != "disputed" || s.Disputed) && (f.Type == "" || claim.TypeOf(voices) == f.Type) &&
+	return (f.View != "expiring" || isExpiring(s, now)) && (f.View != "disputed" || s.Disputed) && (f.Type == "" || claim.TypeOf(voices) == f.Type) &&
 		slices.ContainsFunc(voices, func(v claim.Voice) bool { return f.Source == "" || v.Source == f.Source }) &&
 		slices.ContainsFunc(voices, func(v claim.Voice) bool { return f.Tag == "" || slices.Contains(v.Tags, f.Tag) })
 }
 
-func (f *Filter) finds(value string, voices []claim.Voice) bool {
+func (f *Filter) matchesText(value string, voices []claim.Voice) bool {
 	has := func(text string) bool { return strings.Contains(strings.ToLower(text), f.Text) }
 	return has(value) || slices.ContainsFunc(voices, func(v claim.Voice) bool {
 		return has(v.Name) || has(v.Family) || has(v.Actor) || has(v.Description) || slices.ContainsFunc(v.Tags, has)

@@ -31,34 +31,34 @@ type Finding struct {
 }
 
 // Lookup finds what the library says of a value, whatever its state. It reads only memory.
-func (l *Service) Lookup(value string) []Entry { return l.LookupAll([]string{value})[0].Entries }
+func (svc *Service) Lookup(value string) []Entry { return svc.LookupAll([]string{value})[0].Entries }
 
 // LookupAll answers in the order of the values.
-func (l *Service) LookupAll(values []string) []Finding {
+func (svc *Service) LookupAll(values []string) []Finding {
 	findings := make([]Finding, len(values))
 	var f *Finding
-	seek := l.view.Load().everything(func(e *Entry) { f.Entries = append(f.Entries, *e) })
+	seeker := svc.view.Load().seekerForAll(func(e *Entry) { f.Entries = append(f.Entries, *e) })
 	for i, value := range values {
 		f = &findings[i]
 		f.Value, f.Entries = value, []Entry{}
-		if c, err := parse("", value); err != nil {
+		if c, err := parseValueOrKey("", value); err != nil {
 			f.Error = err.Error()
 		} else {
-			lookFor(seek, &c)
+			lookFor(seeker, &c)
 		}
 	}
 	return findings
 }
 
-// alike are the kinds that cannot be told from another by their looks.
-var alike = map[match.Kind][]match.Kind{match.MD5: {match.JA3, match.HASSH}, match.SHA256: {match.SM3}}
+// sameFormatKinds are the kinds that cannot be told from another by their looks.
+var sameFormatKinds = map[match.Kind][]match.Kind{match.MD5: {match.JA3, match.HASSH}, match.SHA256: {match.SM3}}
 
-func lookFor(seek *match.Seeker, c *claim.Claim) {
+func lookFor(seeker *match.Seeker, c *claim.Claim) {
 	kind, _ := match.KindOf(c.Kind)
 	host := c.Observable().Host()
 	if host == "" || kind == match.CIDR {
-		for _, k := range append([]match.Kind{kind}, alike[kind]...) {
-			seek.In.Find(k, []byte(c.Value))
+		for _, k := range append([]match.Kind{kind}, sameFormatKinds[kind]...) {
+			seeker.In.Find(k, []byte(c.Value))
 		}
 		return
 	}
@@ -69,12 +69,12 @@ func lookFor(seek *match.Seeker, c *claim.Claim) {
 	}
 	number, _ := strconv.ParseUint(port, 10, 16)
 	if kind == match.URL && err == nil {
-		seek.Request([]byte(host), uint16(number), []byte(u.RequestURI()))
+		seeker.Request([]byte(host), uint16(number), []byte(u.RequestURI()))
 	} else {
-		seek.Name([]byte(host), uint16(number))
+		seeker.Name([]byte(host), uint16(number))
 	}
 	if a, err := netip.ParseAddr(host); err == nil {
-		seek.Addr(a, uint16(number))
+		seeker.Addr(a, uint16(number))
 	}
 }
 
@@ -88,71 +88,71 @@ type Details struct {
 	Kin       []string   `json:"kin,omitempty" doc:"keys of others that the tree has met: of its family, its actor or its /24"`
 }
 
-const kinMax = 12
+const maxRelated = 12
 
-// Dossier returns that of a key or a value, with the sightings of a scope.
-func (l *Service) Dossier(key, scope string) (d Details, err error) {
-	about, err := parse("", key)
+// Details returns that of a key or a value, with the sightings of a scope.
+func (svc *Service) Details(key, scope string) (d Details, err error) {
+	parsed, err := parseValueOrKey("", key)
 	if err != nil {
 		return d, docstore.Invalidf("%v", err)
 	}
-	v, now, within := l.view.Load(), l.cfg.Docs.Clock.Now(), l.within(scope)
-	e := v.byKey(about.Key(), now)
+	v, now, within := svc.view.Load(), svc.cfg.Docs.Clock.Now(), svc.scopeFilter(scope)
+	e := v.byKey(parsed.Key(), now)
 	if e == nil {
-		return d, fmt.Errorf("%w: the library does not have %.200s", docstore.ErrUnknown, about.Key())
+		return d, fmt.Errorf("%w: the library does not have %.200s", docstore.ErrUnknown, parsed.Key())
 	}
-	blocked, err := l.blocked()
+	blocked, err := svc.loadBlockLines()
 	if err != nil {
 		return d, err
 	}
-	d = Details{Entry: *e, Sightings: l.sightings.of(e.Key, within), Blocks: blocked.of(e), Search: hunt.Query(about)}
+	d = Details{Entry: *e, Sightings: svc.sightings.bySite(e.Key, within), Blocks: blocked.matching(e), Search: hunt.Query(parsed)}
 	address, _ := netip.ParseAddr(e.Value)
-	for _, other := range l.met(v, scope) {
+	for _, other := range svc.sightedRows(v, scope) {
 		neighbour, _ := netip.ParseAddr(other.Value)
-		kin := e.Family != "" && other.Family == e.Family || e.Actor != "" && other.Actor == e.Actor || address.Is4() && netip.PrefixFrom(address, 24).Contains(neighbour)
-		if kin && other.Key != e.Key && len(d.Kin) < kinMax {
+		related := e.Family != "" && other.Family == e.Family || e.Actor != "" && other.Actor == e.Actor || address.Is4() && netip.PrefixFrom(address, 24).Contains(neighbour)
+		if related && other.Key != e.Key && len(d.Kin) < maxRelated {
 			d.Kin = append(d.Kin, other.Key)
 		}
 	}
-	d.Hunted, err = l.hunted(v, &about, within)
+	d.Hunted, err = svc.huntedSites(v, &parsed, within)
 	return d, err
 }
 
-// Ask puts a value to the cloud services among the sources. That tells them what the site looks at, so what is its own is not asked.
-func (l *Service) Ask(ctx context.Context, value string) ([]reputation.Answer, error) {
-	about, err := parse("", value)
+// QueryCloud puts a value to the cloud services among the sources. That tells them what the site looks at, so what is its own is not asked.
+func (svc *Service) QueryCloud(ctx context.Context, value string) ([]reputation.Answer, error) {
+	parsed, err := parseValueOrKey("", value)
 	if err != nil {
 		return nil, docstore.Invalidf("%v", err)
 	}
-	x, v := about.Observable(), l.view.Load()
+	x, v := parsed.Observable(), svc.view.Load()
 	if host := x.Host(); host != "" {
 		x, _ = threat.ParseObservable("", host)
 	}
-	why := cmp.Or(l.own().Check(x), l.ownedBelow().Check(x), v.handGuard.Check(x), new(guard.Guard).Check(x))
-	if slices.ContainsFunc(l.Lookup(value), func(e Entry) bool { return e.TLP == claim.Red || e.TLP == claim.Strict }) {
-		why = "marked as not to be passed on"
+	reason := cmp.Or(svc.ownAssetsGuard().Check(x), svc.ownedBelowGuard().Check(x), v.manualGuard.Check(x), new(guard.Guard).Check(x))
+	if slices.ContainsFunc(svc.Lookup(value), func(e Entry) bool { return e.TLP == claim.Red || e.TLP == claim.Strict }) {
+		reason = "marked as not to be passed on"
 	}
-	if why != "" {
-		return nil, docstore.Invalidf("%.200s is %s: nobody outside is asked about it", x.Value, why)
+	if reason != "" {
+		return nil, docstore.Invalidf("%.200s is %s: nobody outside is asked about it", x.Value, reason)
 	}
-	cards, err := l.sources.All()
-	names := slices.DeleteFunc(slices.Sorted(maps.Keys(cards)), func(name string) bool { return !cards[name].isCloud() })
+	sources, err := svc.sources.All()
+	names := slices.DeleteFunc(slices.Sorted(maps.Keys(sources)), func(name string) bool { return !sources[name].isCloud() })
 	answers := make([]reputation.Answer, len(names))
 	var asking task.Group
 	for i, name := range names {
-		asking.Go(func() { answers[i] = reputation.Ask(ctx, name, cards[name].Kind, cards[name].Endpoint, x) })
+		asking.Go(func() { answers[i] = reputation.Ask(ctx, name, sources[name].Kind, sources[name].Endpoint, x) })
 	}
 	asking.Wait()
 	return answers, err
 }
 
-// own guards what the site is known to have, though nobody has listed it.
-func (l *Service) own() *guard.Guard { return guardOf(l.cfg.Own()) }
+// ownAssetsGuard guards what the site is known to have, though nobody has listed it.
+func (svc *Service) ownAssetsGuard() *guard.Guard { return guardOf(svc.cfg.Own()) }
 
 func guardOf(hosts []string) *guard.Guard {
 	g := &guard.Guard{Private: true}
 	for _, value := range hosts {
-		if !network(value).Addr().IsPrivate() { // most are, and are held back anyway
+		if !parseNetwork(value).Addr().IsPrivate() { // most are, and are held back anyway
 			g.OwnHost(value)
 		}
 	}

@@ -43,101 +43,101 @@ func Shareable(c *claim.Claim) error {
 	return nil
 }
 
-// follow sets the mark of a note after a decision. Editing keeps it, as long as the note may be shared.
-func (n *note) follow(d Decision) error {
-	switch err := Shareable(&n.Said.Claim); {
+// updateSharing sets the mark of a note after a decision. Editing keeps it, as long as the note may be shared.
+func (e *manualEntry) updateSharing(d Decision) error {
+	switch err := Shareable(&e.Statement.Claim); {
 	case err != nil && d.Share:
 		return docstore.Invalidf("%v", err)
 	case err != nil:
-		n.Shared = time.Time{}
+		e.Shared = time.Time{}
 	case d.Share:
-		n.Shared = d.Seen
+		e.Shared = d.Seen
 	}
 	return nil
 }
 
-// share marks a source that brings so many claims.
-func (c *sourceCard) share(claims int) error {
+// markShared marks a source that brings so many claims.
+func (d *sourceDoc) markShared(claims int) error {
 	switch {
-	case c.Kind != KindFile:
-		return docstore.Invalidf("%s is a source of the kind %s: only imported indicators are shared", c.Name, c.Kind)
-	case c.Private:
-		return docstore.Invalidf("%s is a private source, and stays at this site", c.Name)
+	case d.Kind != KindFile:
+		return docstore.Invalidf("%s is a source of the kind %s: only imported indicators are shared", d.Name, d.Kind)
+	case d.Private:
+		return docstore.Invalidf("%s is a private source, and stays at this site", d.Name)
 	case claims > MarkedMax:
-		return fmt.Errorf("%w: a site shares %d manual and imported indicators, and %s has %d", docstore.ErrFull, MarkedMax, c.Name, claims)
+		return fmt.Errorf("%w: a site shares %d manual and imported indicators, and %s has %d", docstore.ErrFull, MarkedMax, d.Name, claims)
 	}
-	c.Shared = true
+	d.Shared = true
 	return nil
 }
 
 // Mark marks a manual entry for the sites above, or takes the mark away. The error wraps docstore.ErrUnknown when there is no such entry or mark.
-func (l *Service) Mark(ctx context.Context, key string, shared bool) error {
+func (svc *Service) Mark(ctx context.Context, key string, shared bool) error {
 	return docstore.Retry(func() error {
-		notes, err := l.notes.All()
+		notes, err := svc.manualEntries.All()
 		if err != nil {
 			return err
 		}
-		old := notes[idOf(key)]
-		if old == nil || old.Said.Freshness(time.Now()) == 0 || !shared && old.Shared.IsZero() {
+		old := notes[hashKey(key)]
+		if old == nil || old.Statement.Freshness(time.Now()) == 0 || !shared && old.Shared.IsZero() {
 			return fmt.Errorf("%w: nobody at this site has entered %.200s", docstore.ErrUnknown, key)
 		}
 		n, what := *old, "no longer shared"
 		if n.Shared = (time.Time{}); shared {
-			what, err = "shared", n.follow(Decision{Share: true, Claim: claim.Claim{Seen: time.Now().UTC()}})
+			what, err = "shared", n.updateSharing(Decision{Share: true, Claim: claim.Claim{Seen: time.Now().UTC()}})
 		}
 		if err != nil {
 			return err
 		}
-		return l.commit(ctx, fmt.Sprintf("indicator %.200s", key), what, l.notes.Put(&n))
+		return svc.commit(ctx, fmt.Sprintf("indicator %.200s", key), what, svc.manualEntries.Put(&n))
 	})
 }
 
 // MarkSource is Mark for all indicators of an imported source, present and future.
-func (l *Service) MarkSource(ctx context.Context, name string, shared bool) error {
+func (svc *Service) MarkSource(ctx context.Context, name string, shared bool) error {
 	return docstore.Retry(func() error {
-		old, err := l.sources.Get(name)
+		old, err := svc.sources.Get(name)
 		if err != nil {
 			return err
 		}
 		c, what := *old, "no longer shared"
 		if c.Shared = false; shared {
-			what, err = "shared", c.share(l.count(l.view.Load()).bySource[l.cfg.Site.String()+"/"+name])
+			what, err = "shared", c.markShared(svc.cachedCounts(svc.view.Load()).bySource[svc.cfg.Site.String()+"/"+name])
 		}
 		if err != nil {
 			return err
 		}
-		return l.commit(ctx, "intelligence source "+name, what, l.sources.Put(&c))
+		return svc.commit(ctx, "intelligence source "+name, what, svc.sources.Put(&c))
 	})
 }
 
 // Marked lists what is marked and may go up, manual entries first. It stops after MarkedMax+1. unread names the marked sources that this node cannot read now.
-func (l *Service) Marked() (list []Marked, unread []string, err error) {
-	err = l.refresh()
-	notes, badNotes := l.notes.All()
-	sources, badSources := l.sources.All()
-	if err = errors.Join(err, badNotes, badSources); err != nil {
+func (svc *Service) Marked() (list []Marked, unread []string, err error) {
+	err = svc.refresh()
+	notes, entriesErr := svc.manualEntries.All()
+	sources, sourcesErr := svc.sources.All()
+	if err = errors.Join(err, entriesErr, sourcesErr); err != nil {
 		return nil, nil, err
 	}
-	v, now, listed := l.view.Load(), l.cfg.Docs.Clock.Now(), map[string]bool{}
+	v, now, listed := svc.view.Load(), svc.cfg.Docs.Clock.Now(), map[string]bool{}
 	add := func(m Marked) bool {
 		if key := m.Key(); len(list) <= MarkedMax && !listed[key] && Shareable(&m.Claim) == nil && m.Freshness(now) > 0 {
 			listed[key], list = true, append(list, m)
 		}
 		return len(list) <= MarkedMax
 	}
-	marked := slices.DeleteFunc(slices.Collect(maps.Values(notes)), func(n *note) bool { return n.Shared.IsZero() })
-	slices.SortFunc(marked, func(a, b *note) int { return cmp.Or(a.Shared.Compare(b.Shared), cmp.Compare(a.ID, b.ID)) })
+	marked := slices.DeleteFunc(slices.Collect(maps.Values(notes)), func(n *manualEntry) bool { return n.Shared.IsZero() })
+	slices.SortFunc(marked, func(a, b *manualEntry) int { return cmp.Or(a.Shared.Compare(b.Shared), cmp.Compare(a.ID, b.ID)) })
 	for _, n := range marked {
-		add(Marked{n.Said.Claim, claim.ManualSource, n.Shared})
+		add(Marked{n.Statement.Claim, claim.ManualSource, n.Shared})
 	}
 	for _, name := range slices.Sorted(maps.Keys(sources)) {
 		c := sources[name]
 		if !c.Shared || c.Private {
 			continue
 		}
-		i, s := v.source(l.cfg.Site, name)
-		if !sameParts(s.Parts, c.Parts) || l.reader(v).since(i, time.Time{}, func(d dated) bool {
-			if e := v.byKey(d.Key(), now); !e.inForce() || l.stays(v, e) {
+		i, s := v.source(svc.cfg.Site, name)
+		if !sameParts(s.Parts, c.Parts) || svc.reader(v).eachClaimSince(i, time.Time{}, func(d datedClaim) bool {
+			if e := v.byKey(d.Key(), now); !e.inForce() || svc.isPrivateEntry(v, e) {
 				return true
 			}
 			d.Seen, d.Confidence = cmp.Or(d.Seen, s.Heard).Truncate(claim.Day), d.Confidence*s.Trust/100
@@ -149,15 +149,15 @@ func (l *Service) Marked() (list []Marked, unread []string, err error) {
 	return list, unread, nil
 }
 
-// Stays tells whether a value is TLP:RED here, or is listed by a private source.
-func (l *Service) Stays(key string) bool {
-	v := l.view.Load()
-	return l.stays(v, v.byKey(key, l.cfg.Docs.Clock.Now()))
+// IsPrivate tells whether a value is TLP:RED here, or is listed by a private source.
+func (svc *Service) IsPrivate(key string) bool {
+	v := svc.view.Load()
+	return svc.isPrivateEntry(v, v.byKey(key, svc.cfg.Docs.Clock.Now()))
 }
 
-func (l *Service) stays(v *view, e *Entry) bool {
-	return e != nil && (e.private() || slices.ContainsFunc(e.Voices, func(voice claim.Voice) bool {
-		_, s := v.source(l.cfg.Site, voice.Source)
-		return s.private && voice.Site == l.cfg.Site.String()
+func (svc *Service) isPrivateEntry(v *view, e *Entry) bool {
+	return e != nil && (e.isPrivate() || slices.ContainsFunc(e.Voices, func(voice claim.Voice) bool {
+		_, s := v.source(svc.cfg.Site, voice.Source)
+		return s.private && voice.Site == svc.cfg.Site.String()
 	}))
 }

@@ -29,13 +29,13 @@ type mispEvents struct {
 
 // mispEvent is an entry of a manifest.
 type mispEvent struct {
-	id    string
-	place string // sorts by time; a cursor is one
-	read  bool
+	id      string
+	sortKey string // sorts by time; a cursor is one
+	read    bool
 }
 
 func (e *mispEvent) digest() string {
-	sum := gmcrypto.SM3([]byte(e.place))
+	sum := gmcrypto.SM3([]byte(e.sortKey))
 	return string(sum[:mispDigestBytes])
 }
 
@@ -47,9 +47,9 @@ func parseManifest(body []byte) ([]*mispEvent, error) {
 	}
 	events := make([]*mispEvent, 0, len(manifest))
 	for id, e := range manifest {
-		events = append(events, &mispEvent{id: id, place: fmt.Sprintf("%012.12s %.64s", e.Timestamp, id)})
+		events = append(events, &mispEvent{id: id, sortKey: fmt.Sprintf("%012.12s %.64s", e.Timestamp, id)})
 	}
-	slices.SortFunc(events, func(a, b *mispEvent) int { return cmp.Compare(a.place, b.place) })
+	slices.SortFunc(events, func(a, b *mispEvent) int { return cmp.Compare(a.sortKey, b.sortKey) })
 	return events, nil
 }
 
@@ -60,21 +60,21 @@ func (m mispEvents) unread(events []*mispEvent) (list []*mispEvent) {
 		known[string(digest)] = true
 	}
 	for _, e := range events {
-		if e.read = e.place <= m.Floor || known[e.digest()]; !e.read {
+		if e.read = e.sortKey <= m.Floor || known[e.digest()]; !e.read {
 			list = append(list, e)
 		}
 	}
 	return list
 }
 
-// after is the state once the marked events are read. Those that have left the manifest are forgotten.
-func (m mispEvents) after(events []*mispEvent) mispEvents {
+// updated is the state once the marked events are read. Those that have left the manifest are forgotten.
+func (m mispEvents) updated(events []*mispEvent) mispEvents {
 	next := mispEvents{Floor: m.Floor}
 	for _, e := range slices.Backward(events) {
 		switch {
-		case !e.read || e.place <= next.Floor:
+		case !e.read || e.sortKey <= next.Floor:
 		case len(next.Digests) == mispEventsMax*mispDigestBytes:
-			next.Floor = e.place
+			next.Floor = e.sortKey
 		default:
 			next.Digests = append(next.Digests, e.digest()...)
 		}
@@ -83,7 +83,7 @@ func (m mispEvents) after(events []*mispEvent) mispEvents {
 }
 
 // pollMISP takes the events that are new or changed. One that is missing or broken does not stop the others, and is asked for again at the next pull.
-func (d *delivery) pollMISP(ctx context.Context, from *client.Client, c *sourceCard, take func([]byte) (bool, error)) error {
+func (d *delivery) pollMISP(ctx context.Context, from *client.Client, c *sourceDoc, handle func([]byte) (bool, error)) error {
 	folder := strings.TrimSuffix(strings.TrimSuffix(c.URL, "manifest.json"), "/") + "/"
 	body, _, err := from.Get(ctx, folder+"manifest.json", "")
 	events, errManifest := parseManifest(body)
@@ -95,7 +95,7 @@ func (d *delivery) pollMISP(ctx context.Context, from *client.Client, c *sourceC
 	}
 	unread, cursor, now := c.Events.unread(events), c.Cursor, fmt.Sprintf("%012d~", time.Now().Unix())
 	// Those past the cursor come first, so that broken ones cannot use up every pull.
-	late, _ := slices.BinarySearchFunc(unread, cursor, func(e *mispEvent, cursor string) int { return cmp.Compare(e.place, cursor+"\x00") })
+	late, _ := slices.BinarySearchFunc(unread, cursor, func(e *mispEvent, cursor string) int { return cmp.Compare(e.sortKey, cursor+"\x00") })
 	if c.Events.Digests == nil { // an earlier release kept only the cursor: all is read again, in order, which brings what it has missed
 		late = 0
 	}
@@ -103,20 +103,20 @@ func (d *delivery) pollMISP(ctx context.Context, from *client.Client, c *sourceC
 		body, _, err := from.Get(ctx, folder+url.PathEscape(e.id)+".json", "")
 		enough := false
 		if err == nil {
-			enough, err = take(body)
+			enough, err = handle(body)
 		} else if !errors.Is(err, client.ErrNotFound) {
 			return err
 		}
 		if e.read = err == nil; !e.read {
 			d.losses.Add("event", "is in the manifest and cannot be read", e.id+": "+err.Error())
 		}
-		if d.late = d.late || e.read && e.place <= cursor; e.place < now { // to an earlier release, one event from the future would hide all before it
-			c.Cursor = max(c.Cursor, e.place)
+		if d.late = d.late || e.read && e.sortKey <= cursor; e.sortKey < now { // to an earlier release, one event from the future would hide all before it
+			c.Cursor = max(c.Cursor, e.sortKey)
 		}
 		if enough {
 			break
 		}
 	}
-	c.Events = c.Events.after(events)
+	c.Events = c.Events.updated(events)
 	return nil
 }

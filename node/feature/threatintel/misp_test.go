@@ -126,7 +126,7 @@ func TestWhatIsRememberedOfAMISPFeedIsBounded(t *testing.T) {
 	for _, e := range list {
 		e.read = true
 	}
-	m := mispEvents{}.after(all)
+	m := mispEvents{}.updated(all)
 	manifest["late"] = map[string]int{"timestamp": 1e9 + 600}
 	if _, list = unread(m); len(list) != 1 || list[0].id != "late" || len(must(json.Marshal(m))) > 210<<10 {
 		t.Errorf("%d unread, %d bytes", len(list), len(must(json.Marshal(m))))
@@ -142,7 +142,7 @@ func FuzzManifest(f *testing.F) {
 		for _, e := range (mispEvents{}).unread(events) {
 			e.read = true
 		}
-		if left := (mispEvents{}).after(events).unread(events); left != nil {
+		if left := (mispEvents{}).updated(events).unread(events); left != nil {
 			t.Errorf("%d events would be fetched again", len(left))
 		}
 	})

@@ -16,15 +16,15 @@ import (
 )
 
 const (
-	notesMax = 5000
-	handSure = 90 // the confidence of who gives none
+	maxManualEntries        = 5000
+	defaultManualConfidence = 90 // the confidence of who gives none
 )
 
-// note is what the people of a site say of one value. One that is withdrawn stays until its room is needed: those who read by TAXII must learn of it.
-type note struct {
+// manualEntry is what the people of a site say of one value. One that is withdrawn stays until its room is needed: those who read by TAXII must learn of it.
+type manualEntry struct {
 	docstore.Head
-	Said   dated     `json:"said"`
-	Shared time.Time `json:"shared,omitzero"` // when it was marked for the sites above
+	Statement datedClaim `json:"said"`
+	Shared    time.Time  `json:"shared,omitzero"` // when it was marked for the sites above
 }
 
 // What a person can decide.
@@ -42,10 +42,10 @@ type Decision struct {
 	Share bool `json:"share,omitempty" doc:"add: also report it to the sites above"`
 }
 
-// idOf stands for a key where names lie in clear.
-func idOf(key string) string { return fmt.Sprintf("%.16x", gmcrypto.SM3([]byte(key))) }
+// hashKey stands for a key where names lie in clear.
+func hashKey(key string) string { return fmt.Sprintf("%.16x", gmcrypto.SM3([]byte(key))) }
 
-func packNotes(notes []dated) (body []byte, whole bool) {
+func packNotes(notes []datedClaim) (body []byte, complete bool) {
 	claims := make([]claim.Claim, len(notes))
 	for i := range notes {
 		claims[i] = notes[i].Claim
@@ -55,58 +55,58 @@ func packNotes(notes []dated) (body []byte, whole bool) {
 }
 
 // Decide keeps a decision, and returns the key of its entry.
-func (l *Service) Decide(ctx context.Context, d Decision) (string, error) {
-	about, err := parse(d.Kind, d.Value)
+func (svc *Service) Decide(ctx context.Context, d Decision) (string, error) {
+	parsed, err := parseValueOrKey(d.Kind, d.Value)
 	if err != nil {
 		return "", docstore.Invalidf("%v", err)
 	}
-	d.Kind, d.Value, d.Revoked, d.Benign, d.Seen = about.Kind, about.Value, false, d.Act == Dismiss, time.Now().UTC().Truncate(time.Microsecond)
+	d.Kind, d.Value, d.Revoked, d.Benign, d.Seen = parsed.Kind, parsed.Value, false, d.Act == Dismiss, time.Now().UTC().Truncate(time.Microsecond)
 	return d.Key(), docstore.Retry(func() error {
-		notes, err := l.notes.All()
+		notes, err := svc.manualEntries.All()
 		if err != nil {
 			return err
 		}
-		n := *cmp.Or(notes[idOf(d.Key())], &note{Head: docstore.Head{ID: idOf(d.Key())}})
-		if n.Said.Claim, err = l.decided(d, n.Said.Claim); err != nil {
+		n := *cmp.Or(notes[hashKey(d.Key())], &manualEntry{Head: docstore.Head{ID: hashKey(d.Key())}})
+		if n.Statement.Claim, err = svc.applyDecision(d, n.Statement.Claim); err != nil {
 			return err
 		}
-		if err := n.follow(d); err != nil {
+		if err := n.updateSharing(d); err != nil {
 			return err
 		}
-		n.Said.Added = d.Seen
-		var spent *note
+		n.Statement.Added = d.Seen
+		var oldestExpired *manualEntry
 		for _, other := range notes {
-			if !other.Said.Added.Before(n.Said.Added) {
-				n.Said.Added = other.Said.Added.Add(time.Microsecond)
+			if !other.Statement.Added.Before(n.Statement.Added) {
+				n.Statement.Added = other.Statement.Added.Add(time.Microsecond)
 			}
-			if other.Said.Freshness(l.cfg.Docs.Clock.Now()) == 0 && (spent == nil || other.Said.Added.Before(spent.Said.Added)) {
-				spent = other
+			if other.Statement.Freshness(svc.cfg.Docs.Clock.Now()) == 0 && (oldestExpired == nil || other.Statement.Added.Before(oldestExpired.Statement.Added)) {
+				oldestExpired = other
 			}
 		}
 		var changes []docstore.Change
-		if len(notes) == notesMax && n.Version == 0 && spent != nil {
-			changes = append(changes, l.notes.Remove(spent))
+		if len(notes) == maxManualEntries && n.Version == 0 && oldestExpired != nil {
+			changes = append(changes, svc.manualEntries.Remove(oldestExpired))
 		}
 		object := fmt.Sprintf("indicator %.200s", d.Key())
-		if n.Said.EffectiveTLP() == claim.Red || d.Kind == "email" { // the audit is in clear, and climbs
+		if n.Statement.EffectiveTLP() == claim.Red || d.Kind == "email" { // the audit is in clear, and climbs
 			object = "indicator #" + n.ID[:8]
 		}
 		what := map[string]string{Add: "added", Tag: "tagged", Dismiss: "dismissed as harmless", Withdraw: "withdrawn"}[d.Act]
 		if d.Share {
 			what = "added and shared"
 		}
-		return l.commit(ctx, object, what, append(changes, l.notes.Put(&n))...)
+		return svc.commit(ctx, object, what, append(changes, svc.manualEntries.Put(&n))...)
 	})
 }
 
-// decided is what the site says after a decision.
-func (l *Service) decided(d Decision, before claim.Claim) (none claim.Claim, err error) {
-	v, said := l.view.Load(), before.Value != "" && !before.Revoked
-	_, hand := v.source(l.cfg.Site, claim.ManualSource)
-	_, fits := packNotes(append(slices.Clip(hand.Notes), dated{Claim: d.Claim}, dated{}))
+// applyDecision is what the site says after a decision.
+func (svc *Service) applyDecision(d Decision, before claim.Claim) (none claim.Claim, err error) {
+	v, exists := svc.view.Load(), before.Value != "" && !before.Revoked
+	_, manual := v.source(svc.cfg.Site, claim.ManualSource)
+	_, fits := packNotes(append(slices.Clip(manual.Notes), datedClaim{Claim: d.Claim}, datedClaim{}))
 	d.TLP = cmp.Or(d.TLP, before.TLP)
-	switch why := v.handGuard.Check(d.Observable()); {
-	case d.Act == Withdraw && said:
+	switch reason := v.manualGuard.Check(d.Observable()); {
+	case d.Act == Withdraw && exists:
 		return claim.Claim{Value: d.Value, Profile: claim.Profile{Kind: d.Kind, TLP: threat.Stricter(d.TLP, before.EffectiveTLP()), Revoked: true}, Seen: before.Seen}, nil
 	case d.Act == Withdraw:
 		return none, fmt.Errorf("%w: nobody at this site has entered %.200s; what a source says can be dismissed", docstore.ErrUnknown, d.Key())
@@ -116,7 +116,7 @@ func (l *Service) decided(d Decision, before claim.Claim) (none claim.Claim, err
 		return none, docstore.Invalidf("there are up to 16 tags, of 1 to 100 bytes each")
 	case !d.Until.IsZero() && !d.Until.After(d.Seen):
 		return none, docstore.Invalidf("it would have expired already")
-	case d.Act == Tag && said:
+	case d.Act == Tag && exists:
 		before.Tags = d.Tags
 		return before, nil
 	case d.Act == Tag && v.byKey(d.Key(), d.Seen) == nil:
@@ -127,16 +127,16 @@ func (l *Service) decided(d Decision, before claim.Claim) (none claim.Claim, err
 		return none, docstore.Invalidf("say why it is harmless")
 	case d.Act == Dismiss:
 		d.Confidence = 100
-	case why != "":
-		return none, docstore.Invalidf("%.200s is %s", d.Value, why)
+	case reason != "":
+		return none, docstore.Invalidf("%.200s is %s", d.Value, reason)
 	default:
-		d.Confidence, d.Type = cmp.Or(d.Confidence, handSure), cmp.Or(d.Type, claim.Classify(d.Family, strings.Join(d.Tags, " "), d.Name))
+		d.Confidence, d.Type = cmp.Or(d.Confidence, defaultManualConfidence), cmp.Or(d.Type, claim.Classify(d.Family, strings.Join(d.Tags, " "), d.Name))
 	}
 	return d.Claim, nil
 }
 
-// parse also takes a key.
-func parse(kind, value string) (claim.Claim, error) {
+// parseValueOrKey also takes a key.
+func parseValueOrKey(kind, value string) (claim.Claim, error) {
 	if keyed := claim.OfKey(value); kind == "" && keyed.Kind != "" && keyed.Value != "" {
 		if c, err := claim.Parse(keyed.Kind, keyed.Value); err == nil {
 			return c, nil

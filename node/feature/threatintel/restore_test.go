@@ -19,7 +19,7 @@ func TestAfterARestoreFeedsArePulledAndFilesAskedFor(t *testing.T) {
 	s.take("notice", "203.0.113.8\n", false)
 	for name, card := range must(s.sources.All()) {
 		c, backup := *card, time.Now().Add(-time.Hour)
-		if c.Heard, c.Tried = backup, backup; name == "feed" {
+		if c.LastUpdate, c.LastAttempt = backup, backup; name == "feed" {
 			c.Kind, c.URL, c.Local, c.Hours = KindURL, server.URL, true, 6
 		}
 		check(s.commit(t.Context(), name, "aged", s.sources.Put(&c)))
@@ -30,7 +30,7 @@ func TestAfterARestoreFeedsArePulledAndFilesAskedFor(t *testing.T) {
 	check(s.refresh())
 	s.is("203.0.113.7", "")
 	for range 2 {
-		must(s.pullDue(t.Context(), nil))
+		must(s.pullDueFeeds(t.Context(), nil))
 	}
 	s.is("203.0.113.7", claim.Active)
 	if len(s.alerts) != 1 || !strings.Contains(s.alerts[0].Msg, "notice is missing") {

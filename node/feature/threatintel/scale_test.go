@@ -59,8 +59,8 @@ func heapMB() uint64 {
 func BenchmarkTenMillion(b *testing.B) {
 	const size, asked = 10_000_000, 2_000_000
 	s := newSite(b)
-	card := must(s.card("big"))
-	card.Kind, card.Heard = KindFile, time.Now()
+	card := must(s.sourceDocOrNew("big"))
+	card.Kind, card.LastUpdate = KindFile, time.Now()
 	var claims []claim.Claim
 	for i := range size {
 		if claims = append(claims, made(i)); len(claims) == index.PartClaims || i == size-1 {

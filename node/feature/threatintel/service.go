@@ -39,47 +39,47 @@ type Config struct {
 	BytesMax     int        // of all claims in memory; 0: 800 MiB, which is also the most
 	Logger       *slog.Logger
 
-	Leads       func() bool
-	LeadChanged func() <-chan struct{}
-	Issue       func(context.Context, issue.Draft) (*wire.Document, error)
-	Report      func(context.Context, ...issue.Report) error
-	Fetch       func(context.Context, blob.Ref) ([]byte, error)
-	Use         func(engine.Detector) // nil takes it out again
-	Raise       func(*alert.Alert)
-	Own         func() []string // addresses and names that the site is known to have
-	Below       func() []string // those that the sites below call theirs; may be nil
-	Directory   func() (*directory.View, error)
-	Tell        func(context.Context, ...notify.Message) error
+	IsLeader      func() bool
+	LeaderChanged func() <-chan struct{}
+	Issue         func(context.Context, issue.Draft) (*wire.Document, error)
+	Report        func(context.Context, ...issue.Report) error
+	Fetch         func(context.Context, blob.Ref) ([]byte, error)
+	Use           func(engine.Detector) // nil takes it out again
+	Raise         func(*alert.Alert)
+	Own           func() []string // addresses and names that the site is known to have
+	Below         func() []string // those that the sites below call theirs; may be nil
+	Directory     func() (*directory.View, error)
+	Notify        func(context.Context, ...notify.Message) error
 }
 
 // Service is that of one node.
 type Service struct {
-	cfg       Config
-	sources   *docstore.Collection[*sourceCard]
-	notes     *docstore.Collection[*note]
-	parts     folder
-	sightings *sightings
-	hunts     *lwwstore.Collection[progress]
-	blocks    blocks
-	issued    issuedLists
-	seed      maphash.Seed
+	cfg           Config
+	sources       *docstore.Collection[*sourceDoc]
+	manualEntries *docstore.Collection[*manualEntry]
+	parts         partStore
+	sightings     *sightings
+	hunts         *lwwstore.Collection[huntProgress]
+	blocks        blockCache
+	issued        issuedLists
+	seed          maphash.Seed
 
-	view    atomic.Pointer[view]
-	census  atomic.Pointer[Census]
-	unfit   atomic.Uint64 // updates and sources that found no room
-	loading sync.Mutex    // of the next view
-	writing sync.Mutex    // one import at a time: each may take a gigabyte
-	pulling sync.Mutex    // likewise; taken before writing
+	view      atomic.Pointer[view]
+	census    atomic.Pointer[Census]
+	overLimit atomic.Uint64 // updates and sources that found no room
+	loadMu    sync.Mutex    // of the next view
+	writeMu   sync.Mutex    // one import at a time: each may take a gigabyte
+	pullMu    sync.Mutex    // likewise; taken before writing
 }
 
 // Open puts into force what this node has, so that the first packet meets it.
 func Open(cfg Config) (l *Service, err error) {
 	cfg.BytesMax = min(cmp.Or(cfg.BytesMax, bytesMax), bytesMax)
 	l = &Service{
-		cfg: cfg, seed: maphash.MakeSeed(), parts: folder{cfg.Dir, cfg.Docs.Sealer},
-		sources: docstore.Open[*sourceCard](cfg.Docs, "sources of intelligence", sourcesMax),
-		notes:   docstore.Open[*note](cfg.Docs, "indicators entered by hand", notesMax),
-		hunts:   lwwstore.Of[progress](cfg.Observations, lwwstore.Kind{Name: "intel-hunts", Climbs: true, Most: 128}),
+		cfg: cfg, seed: maphash.MakeSeed(), parts: partStore{cfg.Dir, cfg.Docs.Sealer},
+		sources:       docstore.Open[*sourceDoc](cfg.Docs, "sources of intelligence", sourcesMax),
+		manualEntries: docstore.Open[*manualEntry](cfg.Docs, "indicators entered by hand", maxManualEntries),
+		hunts:         lwwstore.Of[huntProgress](cfg.Observations, lwwstore.Kind{Name: "intel-hunts", Climbs: true, Most: 128}),
 	}
 	l.view.Store(&view{index: index.New(l.seed, nil), replaced: make(chan struct{})})
 	if l.sightings, err = openSightings(cfg); err != nil {
@@ -92,30 +92,30 @@ func Open(cfg Config) (l *Service, err error) {
 }
 
 // Run works until ctx ends. At a site without intelligence it only waits for some.
-func (l *Service) Run(ctx context.Context) error {
+func (svc *Service) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	workers := task.Group{Stop: cancel}
 	defer workers.Wait()
 	defer cancel()
-	begin := sync.OnceFunc(func() {
-		for name, work := range map[string]chore{
-			"fetch parts": l.fetch, "sign the catalogue": l.publish, "report": l.reporter(), "pull feeds": l.pullDue, "tell who is concerned": l.tell,
-			"hunt for entries": l.hunter(true), "hunt for parts": l.hunter(false), "count": l.recount,
+	startWorkers := sync.OnceFunc(func() {
+		for name, work := range map[string]backgroundTask{
+			"fetch parts": svc.fetchMissingParts, "sign the catalogue": svc.publishCatalogue, "report": svc.newReportTask(), "pull feeds": svc.pullDueFeeds, "tell who is concerned": svc.notifyAffectedUnits,
+			"hunt for entries": svc.newHuntTask(true), "hunt for parts": svc.newHuntTask(false), "count": svc.recount,
 		} {
-			workers.Go(func() { l.keep(ctx, name, work) })
+			workers.Go(func() { svc.runTask(ctx, name, work) })
 		}
-		workers.Go(func() { l.sightings.run(ctx) })
+		workers.Go(func() { svc.sightings.run(ctx) })
 	})
 	for ctx.Err() == nil {
-		sources, notes, documents, moved := l.sources.Watch(), l.notes.Watch(), l.cfg.Documents.Ledger.WatchTopic(issue.TopicDocuments), l.cfg.Tree.Changed()
-		adopted := l.watchAdopted()
+		sources, notes, documents, moved := svc.sources.Watch(), svc.manualEntries.Watch(), svc.cfg.Documents.Ledger.WatchTopic(issue.TopicDocuments), svc.cfg.Tree.Changed()
+		adopted := svc.watchAdopted()
 		var later <-chan time.Time
-		if err := l.refresh(); err != nil {
-			l.cfg.Logger.Warn("the library stays as it is", "error", err)
-			later = time.After(pauseMax)
+		if err := svc.refresh(); err != nil {
+			svc.cfg.Logger.Warn("the library stays as it is", "error", err)
+			later = time.After(maxRetryDelay)
 		}
-		if v := l.view.Load(); len(v.sources)+len(v.reports) > 0 {
-			begin()
+		if v := svc.view.Load(); len(v.sources)+len(v.reports) > 0 {
+			startWorkers()
 		}
 		select {
 		case <-ctx.Done():
@@ -130,18 +130,18 @@ func (l *Service) Run(ctx context.Context) error {
 	return nil
 }
 
-// chore is done for each view and each leader, and again after the time that it names, if any.
-type chore func(context.Context, *view) (again time.Duration, err error)
+// backgroundTask is done for each view and each leader, and again after the time that it names, if any.
+type backgroundTask func(context.Context, *view) (again time.Duration, err error)
 
-const pauseMax = time.Minute
+const maxRetryDelay = time.Minute
 
-func (l *Service) keep(ctx context.Context, name string, work chore) {
-	retry := task.Backoff{First: 2 * time.Second, Max: pauseMax + time.Second} // less a second each: 1, 3, 7 s and so on
+func (svc *Service) runTask(ctx context.Context, name string, work backgroundTask) {
+	retry := task.Backoff{First: 2 * time.Second, Max: maxRetryDelay + time.Second} // less a second each: 1, 3, 7 s and so on
 	for failing := false; ctx.Err() == nil; {
-		v, lead := l.view.Load(), l.cfg.LeadChanged()
+		v, leaderChanged := svc.view.Load(), svc.cfg.LeaderChanged()
 		again, err := work(ctx, v)
 		if err != nil && !failing && ctx.Err() == nil {
-			l.cfg.Logger.Warn("a chore of the library has failed, and is tried again", "chore", name, "error", err)
+			svc.cfg.Logger.Warn("a chore of the library has failed, and is tried again", "chore", name, "error", err)
 		}
 		if failing = err != nil; failing {
 			again = retry.Next() - time.Second
@@ -155,31 +155,33 @@ func (l *Service) keep(ctx context.Context, name string, work chore) {
 		select {
 		case <-ctx.Done():
 		case <-v.replaced:
-		case <-lead:
+		case <-leaderChanged:
 		case <-later:
 		}
 	}
 }
 
 // commit returns when the change is in force on this node.
-func (l *Service) commit(ctx context.Context, object, what string, changes ...docstore.Change) error {
-	if err := l.cfg.Docs.Commit(ctx, object, what, changes...); err != nil {
+func (svc *Service) commit(ctx context.Context, object, what string, changes ...docstore.Change) error {
+	if err := svc.cfg.Docs.Commit(ctx, object, what, changes...); err != nil {
 		return err
 	}
-	return l.refresh()
+	return svc.refresh()
 }
 
 // Bytes is about how much memory the claims take.
-func (l *Service) Bytes() uint64 { return uint64(l.view.Load().bytes) }
+func (svc *Service) Bytes() uint64 { return uint64(svc.view.Load().bytes) }
 
 // Memory tells how many bytes the claims take, and how many updates and sources did not fit.
-func (l *Service) Memory() (used int64, unfit uint64) { return int64(l.Bytes()), l.unfit.Load() }
+func (svc *Service) Memory() (used int64, overLimit uint64) {
+	return int64(svc.Bytes()), svc.overLimit.Load()
+}
 
 // Claims is how many are in memory, in force or not.
-func (l *Service) Claims() uint64 { return uint64(l.view.Load().rows) }
+func (svc *Service) Claims() uint64 { return uint64(svc.view.Load().rows) }
 
 // Unrecorded counts the sightings that found no room.
-func (l *Service) Unrecorded() uint64 { return l.sightings.lost.Load() }
+func (svc *Service) Unrecorded() uint64 { return svc.sightings.lost.Load() }
 
 // Skipped counts how often a costly pattern has sat an event out.
-func (l *Service) Skipped() uint64 { return l.view.Load().patterns.Skipped() }
+func (svc *Service) Skipped() uint64 { return svc.view.Load().patterns.Skipped() }

@@ -70,7 +70,7 @@ func TestLogsAndSequencesMatch(t *testing.T) {
 		t.Errorf("TLP:RED climbs in %+v", a)
 	}
 	s.sightings.flush()
-	if d := must(s.Dossier("203.0.113.8", "")); len(d.Sightings) != 1 || d.Sightings[0].Hits != 1 || len(d.Kin) != 1 {
+	if d := must(s.Details("203.0.113.8", "")); len(d.Sightings) != 1 || d.Sightings[0].Hits != 1 || len(d.Kin) != 1 {
 		t.Errorf("what is only watched: %+v", d)
 	}
 }
@@ -155,15 +155,15 @@ func TestOnlyDifferencesAreWrittenAndTheyDoNotPileUp(t *testing.T) {
 	check(s.Undo(t.Context(), "a"))
 	s.is("n1.example", claim.Active)
 	s.is("n1002.example", "")
-	for day := range smallMax + 5 {
+	for day := range maxSmallParts + 5 {
 		s.take("a", names(day, day+3), true)
 	}
 	if state := must(s.Sources())[0]; state.Claims != 3 || state.Parts > 10 || s.Claims() > 100 {
 		t.Errorf("%+v, %d rows", state, s.Claims())
 	}
 	s.Service = must(Open(s.cfg))
-	s.is(fmt.Sprintf("n%d.example", smallMax+4), claim.Active)
-	s.is(fmt.Sprintf("n%d.example", smallMax+3), "")
+	s.is(fmt.Sprintf("n%d.example", maxSmallParts+4), claim.Active)
+	s.is(fmt.Sprintf("n%d.example", maxSmallParts+3), "")
 
 	check(os.WriteFile(s.parts.path(s.view.Load().sources[0].Parts[0].Ref), []byte("rot"), 0o600))
 	s.Service = must(Open(s.cfg))
@@ -203,12 +203,12 @@ func TestNoLookUpFailsWhileTheLibraryIsReplaced(t *testing.T) {
 func TestOnlyWhoRunsTheProductIsTold(t *testing.T) {
 	s := newSite(t)
 	var told []notify.Message
-	s.cfg.Tell = func(_ context.Context, m ...notify.Message) error { told = append(told, m...); return nil }
+	s.cfg.Notify = func(_ context.Context, m ...notify.Message) error { told = append(told, m...); return nil }
 	s.cfg.Directory = func() (*directory.View, error) {
 		return &directory.View{Assets: []*directory.Asset{{Name: "OA", Unit: "schools", Tags: []string{"WebLogic 12"}}, {Unit: "health", Tags: []string{"Linux", "Tomcat"}}}}, nil
 	}
 	s.decide(Add, "bad.example", claim.Profile{Platform: "Linux, WebLogic"})
-	if must(s.tell(t.Context(), s.view.Load())); len(told) != 1 || told[0].To[0].Unit != "schools" {
+	if must(s.notifyAffectedUnits(t.Context(), s.view.Load())); len(told) != 1 || told[0].To[0].Unit != "schools" {
 		t.Errorf("%+v", told)
 	}
 }

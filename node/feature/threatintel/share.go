@@ -17,33 +17,33 @@ import (
 
 const exportMax = 100_000
 
-func (s *source) collection() string { return threat.UUID(threat.ID("collection", s.id())) }
+func (s *source) collectionID() string { return threat.UUID(threat.ID("collection", s.id())) }
 
 // Collections implements taxii.Store: each source with claims is one.
-func (l *Service) Collections() (list []taxii.Collection) {
-	for _, s := range l.view.Load().sources {
+func (svc *Service) Collections() (list []taxii.Collection) {
+	for _, s := range svc.view.Load().sources {
 		if !s.private && len(s.tables) > 0 && s.Name != SourceUnconfirmed {
-			list = append(list, taxii.Collection{ID: s.collection(), Title: s.id()})
+			list = append(list, taxii.Collection{ID: s.collectionID(), Title: s.id()})
 		}
 	}
 	return list
 }
 
 // Objects implements taxii.Store. It leaves out what must stay in the tree, and what the site itself holds back or has dismissed.
-func (l *Service) Objects(ctx context.Context, collection string, after time.Time, show func(o threat.Object, added time.Time) bool) error {
-	v, now := l.view.Load(), l.cfg.Docs.Clock.Now()
-	i := slices.IndexFunc(v.sources, func(s *source) bool { return s.collection() == collection })
-	return cmp.Or(l.reader(v).since(i, after, func(d dated) bool {
+func (svc *Service) Objects(ctx context.Context, collection string, after time.Time, yield func(o threat.Object, added time.Time) bool) error {
+	v, now := svc.view.Load(), svc.cfg.Docs.Clock.Now()
+	i := slices.IndexFunc(v.sources, func(s *source) bool { return s.collectionID() == collection })
+	return cmp.Or(svc.reader(v).eachClaimSince(i, after, func(d datedClaim) bool {
 		e := v.byKey(d.Key(), now)
-		light := d.EffectiveTLP()
+		tlp := d.EffectiveTLP()
 		if e != nil && !d.Revoked { // a mark that a person or another source has given the value holds too
-			light = threat.Stricter(light, e.TLP)
+			tlp = threat.Stricter(tlp, e.TLP)
 		}
-		if v.sources[i].Name == SourceUnconfirmed || light == claim.Red || light == claim.Strict || e != nil && !d.Benign && !d.Revoked && (e.State == claim.Held || e.State == claim.Dismissed) {
+		if v.sources[i].Name == SourceUnconfirmed || tlp == claim.Red || tlp == claim.Strict || e != nil && !d.Benign && !d.Revoked && (e.State == claim.Held || e.State == claim.Dismissed) {
 			return ctx.Err() == nil
 		}
 		d.Seen = cmp.Or(d.Seen, v.sources[i].Heard)
-		return ctx.Err() == nil && show(d.Object(v.sources[i].id(), d.Added), d.Added)
+		return ctx.Err() == nil && yield(d.Object(v.sources[i].id(), d.Added), d.Added)
 	}), ctx.Err())
 }
 
@@ -61,12 +61,12 @@ type Exported struct {
 }
 
 // Export writes what TAXII would serve, but for what was taken back.
-func (l *Service) Export(ctx context.Context, x Export) (out Exported, err error) {
+func (svc *Service) Export(ctx context.Context, x Export) (out Exported, err error) {
 	all, known := threat.NewCollection(time.Now()), x.Source == ""
 	var losses document.Losses
-	for _, s := range l.view.Load().sources {
+	for _, s := range svc.view.Load().sources {
 		if s.Name == x.Source || x.Source == "" && !s.private {
-			known, err = true, cmp.Or(err, l.Objects(ctx, s.collection(), time.Time{}, func(o threat.Object, _ time.Time) bool {
+			known, err = true, cmp.Or(err, svc.Objects(ctx, s.collectionID(), time.Time{}, func(o threat.Object, _ time.Time) bool {
 				if !o.Bool("revoked") {
 					all.Add(o, &losses)
 				}

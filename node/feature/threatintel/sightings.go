@@ -17,8 +17,8 @@ import (
 )
 
 const (
-	sightingsMax = 20_000 // of a site
-	flushEvery   = 2 * time.Second
+	sightingsMax  = 20_000 // of a site
+	flushInterval = 2 * time.Second
 )
 
 // Sighting is what one site has seen of a value.
@@ -41,8 +41,8 @@ func (s *Sighting) add(o Sighting) {
 	s.Hits, s.Today, s.Stored = s.Hits+o.Hits, s.Today+o.Today, s.Stored+o.Stored
 }
 
-// tally is the sighting of one node. It says nothing of who has met the value.
-type tally struct {
+// nodeSighting is the sighting of one node. It says nothing of who has met the value.
+type nodeSighting struct {
 	Sighting
 	Key string `json:"key"`
 	Day int64  `json:"day"` // that Today is of
@@ -52,14 +52,14 @@ type tally struct {
 
 func today() int64 { return time.Now().Add(chinatime.Offset).Unix() / int64(claim.Day.Seconds()) }
 
-func (t tally) now() Sighting {
-	if t.Day != today() {
-		t.Today = 0
+func (s nodeSighting) current() Sighting {
+	if s.Day != today() {
+		s.Today = 0
 	}
-	return t.Sighting
+	return s.Sighting
 }
 
-type item struct {
+type sightingKey struct {
 	origin  identity.Site
 	name    string
 	private bool
@@ -67,34 +67,34 @@ type item struct {
 
 // sightings gathers hits in memory, shelves them, and knows those of the sites below.
 type sightings struct {
-	cfg      Config
-	shelves  map[bool]*lwwstore.Collection[tally] // by private
-	lost     atomic.Uint64
-	wake     chan struct{}
-	flushing sync.Mutex
+	cfg         Config
+	collections map[bool]*lwwstore.Collection[nodeSighting] // by private
+	lost        atomic.Uint64
+	wake        chan struct{}
+	flushMu     sync.Mutex
 
-	gathering sync.Mutex // packets wait for this one, so nobody who reads takes it
-	pending   map[string]tally
+	pendingMu sync.Mutex // packets wait for this one, so nobody who reads takes it
+	pending   map[string]nodeSighting
 
 	mu    sync.Mutex
-	byKey map[string]map[item]tally
-	keys  map[item]string
+	byKey map[string]map[sightingKey]nodeSighting
+	keys  map[sightingKey]string
 }
 
 func openSightings(cfg Config) (s *sightings, err error) {
 	s = &sightings{
-		cfg: cfg, shelves: map[bool]*lwwstore.Collection[tally]{}, wake: make(chan struct{}, 1), pending: map[string]tally{},
-		byKey: map[string]map[item]tally{}, keys: map[item]string{},
+		cfg: cfg, collections: map[bool]*lwwstore.Collection[nodeSighting]{}, wake: make(chan struct{}, 1), pending: map[string]nodeSighting{},
+		byKey: map[string]map[sightingKey]nodeSighting{}, keys: map[sightingKey]string{},
 	}
 	for private, name := range map[bool]string{false: "intel-sightings", true: "intel-private-sightings"} {
-		s.shelves[private] = lwwstore.Of[tally](cfg.Observations, lwwstore.Kind{Name: name, Climbs: !private, Most: sightingsMax, Keep: 180 * claim.Day})
-		err = errors.Join(err, s.shelves[private].Watch(func(it lwwstore.Item[tally]) { s.learn(item{it.Origin, it.Key, private}, it.Value) }))
+		s.collections[private] = lwwstore.Of[nodeSighting](cfg.Observations, lwwstore.Kind{Name: name, Climbs: !private, Most: sightingsMax, Keep: 180 * claim.Day})
+		err = errors.Join(err, s.collections[private].Watch(func(it lwwstore.Item[nodeSighting]) { s.updateIndex(sightingKey{it.Origin, it.Key, private}, it.Value) }))
 	}
 	return s, err
 }
 
-// learn takes an empty tally for one that is gone.
-func (s *sightings) learn(at item, t tally) {
+// updateIndex takes an empty tally for one that is gone.
+func (s *sightings) updateIndex(at sightingKey, t nodeSighting) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if delete(s.byKey[s.keys[at]], at); len(s.byKey[s.keys[at]]) == 0 {
@@ -104,26 +104,26 @@ func (s *sightings) learn(at item, t tally) {
 		return
 	}
 	if s.byKey[t.Key] == nil {
-		s.byKey[t.Key] = map[item]tally{}
+		s.byKey[t.Key] = map[sightingKey]nodeSighting{}
 	}
 	t.Site = at.origin.String()
 	s.byKey[t.Key][at], s.keys[at] = t, t.Key
 }
 
 func (s *sightings) hit(e *Entry, at time.Time) {
-	s.note(e, Sighting{First: at, Last: at, Hits: 1, Today: 1})
+	s.record(e, Sighting{First: at, Last: at, Hits: 1, Today: 1})
 }
 
-func (s *sightings) note(e *Entry, seen Sighting) {
-	s.gathering.Lock()
-	defer s.gathering.Unlock()
+func (s *sightings) record(e *Entry, seen Sighting) {
+	s.pendingMu.Lock()
+	defer s.pendingMu.Unlock()
 	t, known := s.pending[e.Key]
 	if !known && len(s.pending) == sightingsMax {
 		s.lost.Add(1)
 		return
 	}
 	t.add(seen)
-	t.Key, t.private = e.Key, e.private() || e.Kind == "email"
+	t.Key, t.private = e.Key, e.isPrivate() || e.Kind == "email"
 	s.pending[e.Key] = t
 	select {
 	case s.wake <- struct{}{}:
@@ -141,36 +141,36 @@ func (s *sightings) run(ctx context.Context) {
 		}
 		select {
 		case <-ctx.Done():
-		case <-time.After(flushEvery):
+		case <-time.After(flushInterval):
 		}
 	}
 }
 
 func (s *sightings) flush() {
-	s.flushing.Lock()
-	defer s.flushing.Unlock()
-	s.gathering.Lock()
+	s.flushMu.Lock()
+	defer s.flushMu.Unlock()
+	s.pendingMu.Lock()
 	pending := s.pending
-	s.pending = map[string]tally{}
-	s.gathering.Unlock()
-	batches := map[bool]map[string]tally{false: {}, true: {}}
+	s.pending = map[string]nodeSighting{}
+	s.pendingMu.Unlock()
+	batches := map[bool]map[string]nodeSighting{false: {}, true: {}}
 	s.mu.Lock()
 	for key, t := range pending {
-		name := idOf(key) + "/" + s.cfg.Node
-		sum := s.byKey[key][item{s.cfg.Site, name, t.private}].now()
+		name := hashKey(key) + "/" + s.cfg.Node
+		sum := s.byKey[key][sightingKey{s.cfg.Site, name, t.private}].current()
 		stored := max(sum.Stored, t.Stored) // a second hunt finds the same events
 		sum.add(t.Sighting)
 		sum.Stored = stored
-		batches[t.private][name] = tally{Sighting: sum, Key: key, Day: today()}
+		batches[t.private][name] = nodeSighting{Sighting: sum, Key: key, Day: today()}
 	}
 	s.mu.Unlock()
 	for private, batch := range batches {
 		if len(batch) == 0 {
 			continue
 		}
-		err := s.shelves[private].PutAll(batch)
+		err := s.collections[private].PutAll(batch)
 		if errors.Is(err, lwwstore.ErrFull) {
-			err = cmp.Or(s.shelves[private].Delete(s.oldest(private, len(batch)+sightingsMax/20)...), s.shelves[private].PutAll(batch))
+			err = cmp.Or(s.collections[private].Delete(s.oldest(private, len(batch)+sightingsMax/20)...), s.collections[private].PutAll(batch))
 		}
 		if err != nil && s.lost.Add(uint64(len(batch))) == uint64(len(batch)) {
 			s.cfg.Logger.Warn("sightings are not recorded; further ones are only counted", "error", err)
@@ -179,7 +179,7 @@ func (s *sightings) flush() {
 }
 
 // oldest names the site's tallies that have been quiet for longest: scanners from the internet would fill any shelf.
-func (s *sightings) oldest(private bool, most int) (names []string) {
+func (s *sightings) oldest(private bool, limit int) (names []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	last := map[string]time.Time{}
@@ -188,31 +188,31 @@ func (s *sightings) oldest(private bool, most int) (names []string) {
 			last[at.name] = s.byKey[key][at].Last
 		}
 	}
-	return slices.SortedFunc(maps.Keys(last), func(a, b string) int { return last[a].Compare(last[b]) })[:min(most, len(last))]
+	return slices.SortedFunc(maps.Keys(last), func(a, b string) int { return last[a].Compare(last[b]) })[:min(limit, len(last))]
 }
 
-// of lists the sites that have seen a value, in the order in which they first did.
-func (s *sightings) of(key string, within func(identity.Site) bool) []Sighting {
+// bySite lists the sites that have seen a value, in the order in which they first did.
+func (s *sightings) bySite(key string, within func(identity.Site) bool) []Sighting {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	sites := map[identity.Site]Sighting{}
 	for at, t := range s.byKey[key] {
 		if sum := sites[at.origin]; within(at.origin) {
-			sum.add(t.now())
+			sum.add(t.current())
 			sites[at.origin] = sum
 		}
 	}
 	return slices.SortedFunc(maps.Values(sites), func(a, b Sighting) int { return cmp.Or(a.First.Compare(b.First), cmp.Compare(a.Site, b.Site)) })
 }
 
-// sums gives for each value what all sites together have seen; Site is the last of them.
-func (s *sightings) sums(within func(identity.Site) bool) map[string]Sighting {
+// totals gives for each value what all sites together have seen; Site is the last of them.
+func (s *sightings) totals(within func(identity.Site) bool) map[string]Sighting {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	sums := map[string]Sighting{}
 	for at, key := range s.keys {
 		if sum := sums[key]; within(at.origin) {
-			sum.add(s.byKey[key][at].now())
+			sum.add(s.byKey[key][at].current())
 			sums[key] = sum
 		}
 	}

@@ -17,9 +17,9 @@ import (
 )
 
 const (
-	sourcesMax = 200
-	trustUsual = 90
-	hoursUsual = 6
+	sourcesMax       = 200
+	defaultTrust     = 90
+	defaultPullHours = 6
 )
 
 // Kinds of sources, beside the services of package cloud.
@@ -45,49 +45,49 @@ type Source struct {
 
 func (s *Source) isCloud() bool { return reputation.Home(s.Kind) != "" }
 
-func (s *Source) pulled() bool { return s.URL != "" && !s.isCloud() }
+func (s *Source) isPulled() bool { return s.URL != "" && !s.isCloud() }
 
-type sourceCard struct {
+type sourceDoc struct {
 	docstore.Head
 	Source
-	Since   time.Time  `json:"since"` // it is there
-	Heard   time.Time  `json:"heard,omitzero"`
-	Tried   time.Time  `json:"tried,omitzero"`
-	Alarmed time.Time  `json:"alarmed,omitzero"`
-	Error   string     `json:"error,omitempty"`
-	Cursor  string     `json:"cursor,omitempty"` // how far the feed was read
-	More    bool       `json:"more,omitempty"`   // … and that this was not its end
-	Events  mispEvents `json:"events,omitzero"`  // which of a MISP feed were read; void without a cursor
-	Parts   []part     `json:"parts,omitempty"`
-	Before  []part     `json:"before,omitempty"` // the last update that changed anything
-	Last    *Update    `json:"last,omitempty"`
-	Shared  bool       `json:"shared,omitempty"` // with the sites above
+	Since         time.Time  `json:"since"` // it is there
+	LastUpdate    time.Time  `json:"heard,omitzero"`
+	LastAttempt   time.Time  `json:"tried,omitzero"`
+	LastAlert     time.Time  `json:"alarmed,omitzero"`
+	Error         string     `json:"error,omitempty"`
+	Cursor        string     `json:"cursor,omitempty"` // how far the feed was read
+	More          bool       `json:"more,omitempty"`   // … and that this was not its end
+	Events        mispEvents `json:"events,omitzero"`  // which of a MISP feed were read; void without a cursor
+	Parts         []part     `json:"parts,omitempty"`
+	PreviousParts []part     `json:"before,omitempty"` // the last update that changed anything
+	Last          *Update    `json:"last,omitempty"`
+	Shared        bool       `json:"shared,omitempty"` // with the sites above
 }
 
 var sourceName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\pN][\pL\pN._-]{0,47}$`) }) // a megabyte, which an agent must not pay
 
-// card returns a copy of a source's document, or a new one without a kind.
-func (l *Service) card(name string) (sourceCard, error) {
+// sourceDocOrNew returns a copy of a source's document, or a new one without a kind.
+func (svc *Service) sourceDocOrNew(name string) (sourceDoc, error) {
 	if !sourceName().MatchString(name) || len(name) > 96 || name == claim.ManualSource {
-		return sourceCard{}, docstore.Invalidf("a source cannot be called %.60q: take up to 48 letters, digits, dots and dashes, and not %q", name, claim.ManualSource)
+		return sourceDoc{}, docstore.Invalidf("a source cannot be called %.60q: take up to 48 letters, digits, dots and dashes, and not %q", name, claim.ManualSource)
 	}
-	all, err := l.sources.All()
-	return *cmp.Or(all[name], &sourceCard{Head: docstore.Head{ID: name}, Source: Source{Name: name, Trust: trustUsual}, Since: time.Now()}), err
+	all, err := svc.sources.All()
+	return *cmp.Or(all[name], &sourceDoc{Head: docstore.Head{ID: name}, Source: Source{Name: name, Trust: defaultTrust}, Since: time.Now()}), err
 }
 
 // SetSource enters a source, or changes one; without a URL its endpoint stays. A secret is never sent to another place than the one that it was given for.
 // Only the operator may point a source at the node's own machine.
-func (l *Service) SetSource(ctx context.Context, s Source, operator bool) error {
+func (svc *Service) SetSource(ctx context.Context, s Source, operator bool) error {
 	if s.Local && !operator {
 		return docstore.Invalidf("only the node's operator may point a source at the node's own machine")
 	}
 	return docstore.Retry(func() error {
-		c, err := l.card(s.Name)
+		c, err := svc.sourceDocOrNew(s.Name)
 		if err != nil {
 			return err
 		}
 		s := s
-		s.Kind, s.Trust, s.Hours = cmp.Or(s.Kind, c.Kind), cmp.Or(s.Trust, c.Trust), cmp.Or(s.Hours, c.Hours, hoursUsual)
+		s.Kind, s.Trust, s.Hours = cmp.Or(s.Kind, c.Kind), cmp.Or(s.Trust, c.Trust), cmp.Or(s.Hours, c.Hours, defaultPullHours)
 		if s.URL == "" && c.URL != "" {
 			c.Secret = cmp.Or(s.Secret, c.Secret)
 			s.Endpoint = c.Endpoint
@@ -101,8 +101,8 @@ func (l *Service) SetSource(ctx context.Context, s Source, operator bool) error 
 		if err := s.check(); err != nil {
 			return docstore.Invalidf("%v", err)
 		}
-		c.Source, c.Tried = s, time.Time{}
-		return l.commit(ctx, "intelligence source "+s.Name, fmt.Sprintf("set: %s, trust %d", s.Kind, s.Trust), l.sources.Put(&c))
+		c.Source, c.LastAttempt = s, time.Time{}
+		return svc.commit(ctx, "intelligence source "+s.Name, fmt.Sprintf("set: %s, trust %d", s.Kind, s.Trust), svc.sources.Put(&c))
 	})
 }
 
@@ -124,23 +124,23 @@ func (s *Source) check() error {
 }
 
 // RemoveSource forgets a source with all that it has said.
-func (l *Service) RemoveSource(ctx context.Context, name string) error {
-	c, err := l.sources.Get(name)
+func (svc *Service) RemoveSource(ctx context.Context, name string) error {
+	c, err := svc.sources.Get(name)
 	if err != nil {
 		return err
 	}
-	return l.commit(ctx, "intelligence source "+name, "removed", l.sources.Remove(c))
+	return svc.commit(ctx, "intelligence source "+name, "removed", svc.sources.Remove(c))
 }
 
 // Undo takes back the last update of a source. A second Undo brings it again.
-func (l *Service) Undo(ctx context.Context, name string) error {
-	old, err := l.sources.Get(name)
+func (svc *Service) Undo(ctx context.Context, name string) error {
+	old, err := svc.sources.Get(name)
 	if err != nil {
 		return err
 	}
 	c := *old
-	c.Parts, c.Before, c.Last = c.Before, c.Parts, nil
-	return l.commit(ctx, "intelligence source "+name, "last update taken back", l.sources.Put(&c))
+	c.Parts, c.PreviousParts, c.Last = c.PreviousParts, c.Parts, nil
+	return svc.commit(ctx, "intelligence source "+name, "last update taken back", svc.sources.Put(&c))
 }
 
 // SourceState is a source without its secrets, and how it fares.
@@ -159,17 +159,17 @@ type SourceState struct {
 }
 
 // Sources lists those of this site, then those from above.
-func (l *Service) Sources() ([]SourceState, error) {
-	cards, err := l.sources.All()
-	v, list := l.view.Load(), []SourceState{}
+func (svc *Service) Sources() ([]SourceState, error) {
+	docs, err := svc.sources.All()
+	v, list := svc.view.Load(), []SourceState{}
 	for _, s := range v.sources {
-		c := &sourceCard{Source: Source{Name: s.Name, Kind: s.Kind, Trust: s.Trust, Own: s.Own}, Heard: s.Heard, Since: time.Now()}
-		if s.site == l.cfg.Site {
-			c = cmp.Or(cards[s.Name], c)
+		c := &sourceDoc{Source: Source{Name: s.Name, Kind: s.Kind, Trust: s.Trust, Own: s.Own}, LastUpdate: s.Heard, Since: time.Now()}
+		if s.site == svc.cfg.Site {
+			c = cmp.Or(docs[s.Name], c)
 		}
 		state := SourceState{
-			Source: c.Source, Site: s.site.String(), Mine: s.site == l.cfg.Site, Claims: l.count(v).bySource[s.id()], Parts: len(s.wanted),
-			Heard: cmp.Or(c.Heard, s.newest()), Silent: c.silent(l.cfg.Docs.Clock), Error: cmp.Or(s.fault, c.Error), Last: c.Last, Shared: c.Shared && !c.Private,
+			Source: c.Source, Site: s.site.String(), Mine: s.site == svc.cfg.Site, Claims: svc.cachedCounts(v).bySource[s.id()], Parts: len(s.wanted),
+			Heard: cmp.Or(c.LastUpdate, s.newest()), Silent: c.isSilent(svc.cfg.Docs.Clock), Error: cmp.Or(s.loadError, c.Error), Last: c.Last, Shared: c.Shared && !c.Private,
 		}
 		state.Endpoint = c.Shown()
 		for _, p := range s.wanted {

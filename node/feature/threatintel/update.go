@@ -21,13 +21,13 @@ import (
 )
 
 const (
-	partsMax   = 1024 // of one source
-	smallMax   = 64   // small parts at its end, before they become one
-	lossesKept = 20   // on its document
+	partsMax        = 1024 // of one source
+	maxSmallParts   = 64   // small parts at its end, before they become one
+	maxStoredLosses = 20   // on its document
 )
 
-func (l *Service) noRoom() error {
-	return fmt.Errorf("%w: a library has %d MiB of memory, and a source %d parts; remove a source", docstore.ErrFull, l.cfg.BytesMax>>20, partsMax)
+func (svc *Service) storeFullError() error {
+	return fmt.Errorf("%w: a library has %d MiB of memory, and a source %d parts; remove a source", docstore.ErrFull, svc.cfg.BytesMax>>20, partsMax)
 }
 
 // Import is a file for a source, which is made if it is not there.
@@ -62,13 +62,13 @@ type Update struct {
 
 // delivery is what a source has brought.
 type delivery struct {
-	format string
-	claims []claim.Claim
-	list   []byte // instead, of a warning list
-	whole  bool   // the source says no more than this
-	late   bool   // it brings events that are older than some which were read before
-	trial  bool
-	losses document.Losses
+	format   string
+	claims   []claim.Claim
+	list     []byte // instead, of a warning list
+	complete bool   // the source says no more than this
+	late     bool   // it brings events that are older than some which were read before
+	dryRun   bool
+	losses   document.Losses
 
 	reading    feed.Reading
 	incomplete bool          // so what it lacks may still stand in the source
@@ -76,14 +76,14 @@ type delivery struct {
 }
 
 // Import takes a file. Who imports it stands for it today, so its claims age from now on, whatever their dates.
-func (l *Service) Import(ctx context.Context, in Import) (Update, error) {
-	l.writing.Lock()
-	defer l.writing.Unlock()
-	c, err := l.card(in.Source)
+func (svc *Service) Import(ctx context.Context, in Import) (Update, error) {
+	svc.writeMu.Lock()
+	defer svc.writeMu.Unlock()
+	c, err := svc.sourceDocOrNew(in.Source)
 	if err != nil {
 		return Update{}, err
 	}
-	d, kind := &delivery{format: in.As, whole: in.Replace, trial: in.Trial}, KindFile
+	d, kind := &delivery{format: in.As, complete: in.Replace, dryRun: in.Trial}, KindFile
 	switch in.As {
 	case KindWarnings:
 		d.list, kind = in.Content, KindWarnings
@@ -98,7 +98,7 @@ func (l *Service) Import(ctx context.Context, in Import) (Update, error) {
 		d.claims = claim.Extract(in.File, in.Content, &d.losses)
 	}
 	if err != nil && in.Trial && d.reading.Table != nil { // a preview shows the columns, so that they can be mapped
-		u := d.account()
+		u := d.newUpdate()
 		u.Losses, u.Refusal = d.losses.List(), err.Error()
 		return u, nil
 	}
@@ -109,14 +109,14 @@ func (l *Service) Import(ctx context.Context, in Import) (Update, error) {
 		return Update{}, docstore.Invalidf("%s is a source of the kind %s: choose another name", c.Name, c.Kind)
 	}
 	if in.Share {
-		if err := c.share(len(d.claims)); err != nil {
+		if err := c.markShared(len(d.claims)); err != nil {
 			return Update{}, err
 		}
 	}
 	for i := range d.claims {
 		d.claims[i].Seen = time.Time{}
 	}
-	return l.update(ctx, c, d)
+	return svc.update(ctx, c, d)
 }
 
 func (d *delivery) read(into func(*threat.Collection) (feed.Reading, error)) error {
@@ -130,59 +130,59 @@ func (d *delivery) read(into func(*threat.Collection) (feed.Reading, error)) err
 	return err
 }
 
-func (d *delivery) account() Update {
+func (d *delivery) newUpdate() Update {
 	return Update{Format: d.format, Account: d.reading.Account, Incomplete: d.incomplete, Table: d.reading.Table}
 }
 
 // update writes what a delivery changes as new parts, and commits the document that names them.
-func (l *Service) update(ctx context.Context, c sourceCard, d *delivery) (Update, error) {
-	if err := l.refresh(); err != nil {
+func (svc *Service) update(ctx context.Context, c sourceDoc, d *delivery) (Update, error) {
+	if err := svc.refresh(); err != nil {
 		return Update{}, err
 	}
 	d.incomplete = d.incomplete || c.More // the rest comes with the next pull
-	w := &writer{l: l, reader: l.reader(l.view.Load()), delivery: d, update: d.account(), now: time.Now().UTC().Truncate(time.Microsecond)}
-	w.at, w.old = w.source(l.cfg.Site, c.Name)
-	w.room, w.next = l.cfg.BytesMax-w.bytes, slices.MaxFunc([]time.Time{w.now, w.old.newest().Add(time.Microsecond)}, time.Time.Compare)
+	w := &writer{l: svc, reader: svc.reader(svc.view.Load()), delivery: d, update: d.newUpdate(), now: time.Now().UTC().Truncate(time.Microsecond)}
+	w.sourceIndex, w.old = w.source(svc.cfg.Site, c.Name)
+	w.freeBytes, w.nextAdded = svc.cfg.BytesMax-w.bytes, slices.MaxFunc([]time.Time{w.now, w.old.newest().Add(time.Microsecond)}, time.Time.Compare)
 	var err error
 	switch {
 	case c.Kind == KindWarnings:
 		err = w.writeList(c.Name)
 	case sameParts(w.old.Parts, c.Parts):
 		err = w.writeClaims()
-	case d.whole:
-		w.at, w.old = -1, &source{}
+	case d.complete:
+		w.sourceIndex, w.old = -1, &source{}
 		err = w.writeClaims()
 	default:
-		err = fmt.Errorf("%w: this node does not have all of %s (%s); wait, or replace it whole", docstore.ErrChanged, c.Name, w.old.fault)
+		err = fmt.Errorf("%w: this node does not have all of %s (%s); wait, or replace it whole", docstore.ErrChanged, c.Name, w.old.loadError)
 	}
-	w.alarmSuppressed(c.Name)
+	w.alertIfSuppressed(c.Name)
 	u := w.update
-	if u.Losses = d.losses.List(); err != nil || d.trial {
+	if u.Losses = d.losses.List(); err != nil || d.dryRun {
 		return u, err
 	}
 	if !sameParts(c.Parts, w.written) {
-		c.Parts, c.Before = w.written, c.Parts
+		c.Parts, c.PreviousParts = w.written, c.Parts
 	}
 	brief := u
 	brief.Faults, brief.Table = nil, nil
-	brief.Losses = u.Losses[:min(len(u.Losses), lossesKept)]
-	c.Heard, c.Tried, c.Error, c.Last = w.now, w.now, "", &brief
-	return u, l.commit(ctx, "intelligence source "+c.Name, fmt.Sprintf("%d new, %d changed, %d removed", u.New, u.Changed, u.Removed), l.sources.Put(&c))
+	brief.Losses = u.Losses[:min(len(u.Losses), maxStoredLosses)]
+	c.LastUpdate, c.LastAttempt, c.Error, c.Last = w.now, w.now, "", &brief
+	return u, svc.commit(ctx, "intelligence source "+c.Name, fmt.Sprintf("%d new, %d changed, %d removed", u.New, u.Changed, u.Removed), svc.sources.Put(&c))
 }
 
 // writer makes the next parts of one source.
 type writer struct {
 	*reader
 	*delivery
-	l   *Service
-	old *source
-	at  int // of old in the view
-	now time.Time
+	l           *Service
+	old         *source
+	sourceIndex int // of old in the view
+	now         time.Time
 
-	next    time.Time // for the next claim
-	room    int
-	written []part
-	update  Update
+	nextAdded time.Time // for the next claim
+	freeBytes int
+	written   []part
+	update    Update
 
 	suppressed      int    // claims that warning lists have held back
 	suppressingList string // one of those lists
@@ -196,28 +196,28 @@ func (w *writer) writeList(name string) error {
 	if err := g.Read(name, bytes.NewReader(w.list)); err != nil {
 		return docstore.Invalidf("%v", err)
 	}
-	if err := w.checkList(&g); err != nil {
+	if err := w.checkWarningList(&g); err != nil {
 		return err
 	}
 	return w.put(w.list)
 }
 
 func (w *writer) writeClaims() error {
-	latest := w.screen()
+	latest := w.filterClaims()
 	if w.err != nil {
 		return w.err
 	}
-	if w.whole && len(latest) == 0 {
+	if w.complete && len(latest) == 0 {
 		return docstore.Invalidf("it has no indicator that could be used, and would empty the source")
 	}
-	difference := w.withdrawMarked(latest)
+	difference := w.withdrawRed(latest)
 	for i := range w.claims {
-		if c := &w.claims[i]; latest[c.Key()] == c && w.differs(c) {
+		if c := &w.claims[i]; latest[c.Key()] == c && w.recordChange(c) {
 			difference = append(difference, *c)
 		}
 	}
-	if w.whole {
-		if err := w.since(w.at, time.Time{}, func(d dated) bool {
+	if w.complete {
+		if err := w.eachClaimSince(w.sourceIndex, time.Time{}, func(d datedClaim) bool {
 			switch {
 			case d.Revoked || latest[d.Key()] != nil:
 			case w.incomplete:
@@ -238,20 +238,20 @@ func (w *writer) writeClaims() error {
 	if w.written = slices.Clone(w.old.Parts); len(difference) == 0 {
 		return nil
 	}
-	if err := w.tidy(); err != nil {
+	if err := w.compact(); err != nil {
 		return err
 	}
-	return w.pack(difference)
+	return w.writeParts(difference)
 }
 
-// withdrawMarked keeps out the values that the delivery marks TLP:RED anywhere, and takes back those that the source has given without the mark.
-func (w *writer) withdrawMarked(latest map[string]*claim.Claim) (revoked []claim.Claim) {
+// withdrawRed keeps out the values that the delivery marks TLP:RED anywhere, and takes back those that the source has given without the mark.
+func (w *writer) withdrawRed(latest map[string]*claim.Claim) (revoked []claim.Claim) {
 	for i := range w.withheld {
 		c := &w.withheld[i]
 		if other := latest[c.Key()]; other != nil && other.Revoked {
 			continue
 		}
-		if latest[c.Key()] = c; !w.said(c).Revoked {
+		if latest[c.Key()] = c; !w.previousClaim(c).Revoked {
 			w.update.Removed++
 			revoked = append(revoked, *c)
 		}
@@ -259,26 +259,26 @@ func (w *writer) withdrawMarked(latest map[string]*claim.Claim) (revoked []claim
 	return revoked
 }
 
-// said is the source's last word on the value of a claim; revoked if there is none.
-func (w *writer) said(c *claim.Claim) claim.Claim {
+// previousClaim is the source's last word on the value of a claim; revoked if there is none.
+func (w *writer) previousClaim(c *claim.Claim) claim.Claim {
 	before := claim.Claim{Profile: claim.Profile{Revoked: true}}
 	for _, at := range w.places(c) {
-		if at.Source == w.at {
+		if at.Source == w.sourceIndex {
 			before = w.old.tables[at.Part].Claim(at.Row)
 		}
 	}
 	return before
 }
 
-// screen gives, by key, the claims that the guards let pass. Of two on one value, the surer stays.
-func (w *writer) screen() map[string]*claim.Claim {
-	own := w.l.own()
+// filterClaims gives, by key, the claims that the guards let pass. Of two on one value, the surer stays.
+func (w *writer) filterClaims() map[string]*claim.Claim {
+	own := w.l.ownAssetsGuard()
 	latest := make(map[string]*claim.Claim, len(w.claims))
 	for i := range w.claims {
 		c := &w.claims[i]
-		if why := cmp.Or(objection(own, c), objection(&w.guard, c)); why != "" && !c.Benign && !c.Revoked {
-			w.losses.Add(c.Kind, "held back: "+why, c.Value)
-			if list, ok := w.guard.FindList(why); ok {
+		if reason := cmp.Or(guardReason(own, c), guardReason(&w.guard, c)); reason != "" && !c.Benign && !c.Revoked {
+			w.losses.Add(c.Kind, "held back: "+reason, c.Value)
+			if list, ok := w.guard.FindList(reason); ok {
 				w.suppressed++
 				w.suppressingList = cmp.Or(w.suppressingList, list)
 			}
@@ -288,16 +288,16 @@ func (w *writer) screen() map[string]*claim.Claim {
 		if other != nil {
 			w.losses.Add(c.Kind, "stands more than once; the surest is kept", c.Value)
 		}
-		if other == nil || w.sureness(*c) > w.sureness(*other) {
+		if other == nil || w.effectiveConfidence(*c) > w.effectiveConfidence(*other) {
 			latest[c.Key()] = c
 		}
 	}
-	w.holdBlanket(latest)
-	w.holdBroadPatterns(latest)
+	w.dropExcessNetworks(latest)
+	w.dropBroadPatterns(latest)
 	return latest
 }
 
-func objection(g *guard.Guard, c *claim.Claim) string {
+func guardReason(g *guard.Guard, c *claim.Claim) string {
 	if c.Kind != claim.KindPattern {
 		return g.Check(c.Observable())
 	}
@@ -305,21 +305,21 @@ func objection(g *guard.Guard, c *claim.Claim) string {
 	return cmp.Or(g.Check(c.Observable()), g.CheckPattern(e))
 }
 
-func (w *writer) sureness(c claim.Claim) float64 {
+func (w *writer) effectiveConfidence(c claim.Claim) float64 {
 	c.Seen = cmp.Or(c.Seen, w.now)
 	return float64(c.Confidence+1) * c.Freshness(w.l.cfg.Docs.Clock.Now())
 }
 
-// differs counts a claim, and tells whether it has to be written. It gives a time to one that needs it.
-func (w *writer) differs(c *claim.Claim) bool {
-	before := w.said(c)
-	if c.Seen.IsZero() && !w.whole {
+// recordChange counts a claim, and tells whether it has to be written. It gives a time to one that needs it.
+func (w *writer) recordChange(c *claim.Claim) bool {
+	before := w.previousClaim(c)
+	if c.Seen.IsZero() && !w.complete {
 		if c.Seen = before.Seen; w.now.Sub(c.Seen) > claim.Day {
 			c.Seen = w.now
 		}
 	}
 	switch {
-	case before.Revoked && w.sureness(*c) == 0:
+	case before.Revoked && w.effectiveConfidence(*c) == 0:
 		w.losses.Add("indicator", "expired or revoked", c.Value)
 		return false
 	case w.late && !c.Seen.IsZero() && c.Seen.Before(before.Seen):
@@ -338,67 +338,67 @@ func (w *writer) differs(c *claim.Claim) bool {
 	return true
 }
 
-// tidy writes a source anew when most of it is dead, and its end when that has crumbled into many differences.
-func (w *writer) tidy() error {
+// compact writes a source anew when most of it is dead, and its end when that has crumbled into many differences.
+func (w *writer) compact() error {
 	dead, rows, keep := 0, 0, 0
 	for p, t := range w.old.tables {
 		if rows += t.Len(); t.Len() > index.PartClaims/4 {
 			keep = p + 1
 		}
 		for row := range t.Len() {
-			if at := (index.Place{Source: w.at, Part: p, Row: row}); w.index.Overruled(at) || w.sureness(t.Claim(row)) == 0 {
+			if at := (index.Place{Source: w.sourceIndex, Part: p, Row: row}); w.index.Overruled(at) || w.effectiveConfidence(t.Claim(row)) == 0 {
 				dead++
 			}
 		}
 	}
-	anew := dead > 1000 && dead > rows/2
-	if anew {
+	rewriteAll := dead > 1000 && dead > rows/2
+	if rewriteAll {
 		keep = 0
-	} else if len(w.written)-keep < smallMax {
+	} else if len(w.written)-keep < maxSmallParts {
 		return nil
 	}
 	for _, t := range w.old.tables[keep:] {
-		w.room += t.Bytes
+		w.freeBytes += t.Bytes
 	}
 	w.written = w.written[:keep]
-	var living []claim.Claim
-	var failed error
-	err := w.since(w.at, w.old.Parts[keep].Added.Add(-time.Microsecond), func(d dated) bool {
-		if !anew || w.sureness(d.Claim) > 0 {
-			living = append(living, d.Claim)
+	var live []claim.Claim
+	var packErr error
+	err := w.eachClaimSince(w.sourceIndex, w.old.Parts[keep].Added.Add(-time.Microsecond), func(d datedClaim) bool {
+		if !rewriteAll || w.effectiveConfidence(d.Claim) > 0 {
+			live = append(live, d.Claim)
 		}
-		if len(living) == index.PartClaims {
-			living, failed = living[:0], w.pack(living)
+		if len(live) == index.PartClaims {
+			live, packErr = live[:0], w.writeParts(live)
 		}
-		return failed == nil
+		return packErr == nil
 	})
-	return cmp.Or(err, failed, w.pack(living))
+	return cmp.Or(err, packErr, w.writeParts(live))
 }
 
-func (w *writer) pack(claims []claim.Claim) error {
+func (w *writer) writeParts(claims []claim.Claim) error {
 	for len(claims) > 0 {
 		body, taken := index.Pack(claims)
 		t, err := index.Load(w.l.seed, body)
 		if err != nil {
 			return err
 		}
-		if w.room -= t.Bytes; w.room < 0 || len(w.written) == partsMax {
-			if w.room < 0 {
-				w.l.unfit.Add(1)
+		if w.freeBytes -= t.Bytes; w.freeBytes < 0 || len(w.written) == partsMax {
+			if w.freeBytes < 0 {
+				w.l.overLimit.Add(1)
 			}
-			return w.l.noRoom()
+			return w.l.storeFullError()
 		}
 		if err := w.put(body); err != nil {
 			return err
 		}
-		claims, w.next = claims[taken:], w.next.Add(time.Duration(taken)*time.Microsecond)
+		claims, w.nextAdded = claims[taken:], w.nextAdded.Add(time.Duration(taken)*time.Microsecond)
 	}
 	return nil
 }
 
 func (w *writer) put(body []byte) (err error) {
-	p := part{Added: w.next}
-	if !w.trial {
+	p := part{Added: w.nextAdded}
+	if !w.dryRun {
 		p.Ref, err = w.parts.put(body)
 	}
 	w.written, w.update.Bytes = append(w.written, p), w.update.Bytes+int64(len(body))

@@ -32,34 +32,34 @@ func (e *Entry) inForce() bool { return e != nil && e.InForce() }
 
 // view is the library at one moment.
 type view struct {
-	clock    *clockguard.Guard
-	mark     string        // of what it was made from
-	replaced chan struct{} // closed when there is a newer one
-	sources  []*source     // the site's own first
-	spare    []part        // that an undo would need
-	reports  []issue.Report
+	clock      *clockguard.Guard
+	versionKey string        // of what it was made from
+	replaced   chan struct{} // closed when there is a newer one
+	sources    []*source     // the site's own first
+	undoParts  []part        // that an undo would need
+	reports    []issue.Report
 
 	index       *index.Index
 	rows, bytes int
 	patterns    *match.Patterns
 	unevaluated int
 	guard       guard.Guard
-	handGuard   guard.Guard // a person may name a private address, or what a warning list has
+	manualGuard guard.Guard // a person may name a private address, or what a warning list has
 
-	counting sync.Mutex
-	census   *Census
+	countMu sync.Mutex
+	census  *Census
 }
 
 // source is a stock in memory.
 type source struct {
-	stock
+	catalogueSource
 	site   identity.Site
 	tables []*index.Table // one for each of Parts
 	list   *guard.Guard
 
-	wanted  []part // differs from Parts while there is a fault
-	fault   string
-	waiting bool // for parts
+	wanted    []part // differs from Parts while there is a fault
+	loadError string
+	waiting   bool // for parts
 }
 
 func (s *source) id() string { return s.site.String() + "/" + s.Name }
@@ -115,8 +115,8 @@ func (v *view) places(c *claim.Claim) []index.Place {
 
 // byKey is nil for a value of which nobody says anything.
 func (v *view) byKey(key string, now time.Time) *Entry {
-	about := claim.OfKey(key)
-	return v.entry(key, v.places(&about), now)
+	parsed := claim.OfKey(key)
+	return v.entry(key, v.places(&parsed), now)
 }
 
 func (v *view) entry(key string, places []index.Place, now time.Time) *Entry {
@@ -124,16 +124,16 @@ func (v *view) entry(key string, places []index.Place, now time.Time) *Entry {
 	if voices == nil {
 		return nil
 	}
-	about := claim.OfKey(key)
+	parsed := claim.OfKey(key)
 	confidence, standing := claim.Weigh(voices, now)
-	e := &Entry{Key: key, Value: about.LookupValue(), Profile: claim.Join(voices), Standing: standing, Voices: voices}
+	e := &Entry{Key: key, Value: parsed.LookupValue(), Profile: claim.Join(voices), Standing: standing, Voices: voices}
 	e.Confidence = confidence
 	e.weighUnconfirmed(now)
 	g := &v.guard
 	if slices.ContainsFunc(voices, func(c claim.Voice) bool { return c.Source == claim.ManualSource && c.Weight > 0 }) {
-		g = &v.handGuard
+		g = &v.manualGuard
 	}
-	if e.Why = g.Check(about.Observable()); e.Why != "" && e.InForce() {
+	if e.Why = g.Check(parsed.Observable()); e.Why != "" && e.InForce() {
 		e.State = claim.Held
 	}
 	return e
@@ -178,15 +178,15 @@ func (f finder) FindAddr(a netip.Addr) *match.Indicator {
 	return x
 }
 
-// everything is a seeker that shows each entry that it comes by, whatever its state.
-func (v *view) everything(show func(*Entry)) *match.Seeker {
-	return &match.Seeker{In: finder{func() *view { return v }, func(e *Entry) *match.Indicator { show(e); return nil }}}
+// seekerForAll is a seeker that shows each entry that it comes by, whatever its state.
+func (v *view) seekerForAll(yield func(*Entry)) *match.Seeker {
+	return &match.Seeker{In: finder{func() *view { return v }, func(e *Entry) *match.Indicator { yield(e); return nil }}}
 }
 
 // reader gives claims their values, which lie on disk. It keeps the part that it has read last.
 type reader struct {
 	*view
-	parts folder
+	parts partStore
 
 	table  *index.Table
 	values []string
@@ -211,8 +211,8 @@ func (r *reader) value(at index.Place) string {
 	return r.values[at.Row]
 }
 
-// since shows the last words of a source that were added after a moment, the oldest first and as they are kept, until show says false.
-func (r *reader) since(source int, after time.Time, show func(dated) bool) error {
+// eachClaimSince shows the last words of a source that were added after a moment, the oldest first and as they are kept, until show says false.
+func (r *reader) eachClaimSince(source int, after time.Time, yield func(datedClaim) bool) error {
 	if source < 0 {
 		return nil
 	}
@@ -223,8 +223,8 @@ func (r *reader) since(source int, after time.Time, show func(dated) bool) error
 		}
 		for row := range t.Len() {
 			if at := (index.Place{Source: source, Part: p, Row: row}); s.added(at).After(after) && !r.index.Overruled(at) {
-				d := dated{t.Claim(row), s.added(at)}
-				if d.Value = r.value(at); r.err != nil || !show(d) {
+				d := datedClaim{t.Claim(row), s.added(at)}
+				if d.Value = r.value(at); r.err != nil || !yield(d) {
 					return r.err
 				}
 			}
@@ -233,4 +233,4 @@ func (r *reader) since(source int, after time.Time, show func(dated) bool) error
 	return nil
 }
 
-func (l *Service) reader(v *view) *reader { return &reader{view: v, parts: l.parts} }
+func (svc *Service) reader(v *view) *reader { return &reader{view: v, parts: svc.parts} }

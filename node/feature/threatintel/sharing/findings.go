@@ -55,7 +55,7 @@ func (s *Service) outgoing(f *Finding, basis string, guard func(*claim.Claim) st
 	if err != nil {
 		return o, docstore.Invalidf("%v", err)
 	}
-	if s.cfg.Intel.Stays(c.Key()) {
+	if s.cfg.Intel.IsPrivate(c.Key()) {
 		return o, docstore.Invalidf("it is TLP:RED or in a private source, and stays at this site")
 	}
 	if why := guard(&c); why != "" {

@@ -139,7 +139,7 @@ func (e *edit) withdrawUnmarked(marked []threatintel.Marked, unread []string) {
 		switch {
 		case c == nil || !o.Item.live(e.now) || wanted[c.Key()]:
 		case basis == BasisImport && slices.Contains(unread, o.Item.Evidence.Source):
-		case basis == BasisHand || basis == BasisImport || e.s.cfg.Intel.Stays(c.Key()) || guard(c) != "":
+		case basis == BasisHand || basis == BasisImport || e.s.cfg.Intel.IsPrivate(c.Key()) || guard(c) != "":
 			e.withdraw(id, false)
 		}
 	}

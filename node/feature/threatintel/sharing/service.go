@@ -27,7 +27,7 @@ import (
 type Intel interface {
 	Marked() (list []threatintel.Marked, unread []string, err error)
 	Mark(ctx context.Context, key string, shared bool) error
-	Stays(key string) bool
+	IsPrivate(key string) bool
 	Guards() func(*claim.Claim) string
 	Sightings(key string) []threatintel.Sighting
 	Changed() <-chan struct{}

@@ -71,12 +71,12 @@ func (m *Module) open(h *module.Host) (err error) {
 	cfg := threatintel.Config{
 		Site: m.Site, Node: m.Config.Node, Tree: &m.Lineage, Dir: filepath.Join(m.Config.Data, "intel"), Observations: m.Observations, Documents: m.PolicyStore(),
 		Docs: m.Documents(), Adoptions: decisions, BytesMax: m.Limits.Of(limits.IntelMemory), Logger: m.Log.With("part", "intel"),
-		Leads: m.Cluster.IsLeader, LeadChanged: m.Cluster.LeaderWatch, Report: m.policy.Reporter.Report, Fetch: m.takeBlob,
+		IsLeader: m.Cluster.IsLeader, LeaderChanged: m.Cluster.LeaderWatch, Report: m.policy.Reporter.Report, Fetch: m.takeBlob,
 		Issue: func(ctx context.Context, d issue.Draft) (*wire.Document, error) {
 			return m.tree.Publisher.Issue(ctx, d)
 		},
 		Use:   func(d engine.Detector) { rules.Use("library", d) },
-		Raise: m.sensor.Raise, Own: m.ownValues, Directory: m.dispatch.Service.Directory.View, Tell: m.dispatch.Service.Notifier.Send,
+		Raise: m.sensor.Raise, Own: m.ownValues, Directory: m.dispatch.Service.Directory.View, Notify: m.dispatch.Service.Notifier.Send,
 	}
 	cfg.Below = func() []string { return m.entered(true) }
 	if m.events.Store != nil {

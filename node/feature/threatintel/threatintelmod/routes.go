@@ -62,7 +62,7 @@ func intelRoutes(s *api.Router, library *threatintel.Service, shared *sharing.Se
 		})
 	intelCall(s, library, api.Operation{Method: "GET", Path: RouteIntel + "/entry", ID: "intel-entry", Need: user.RightAlerts, Summary: "An indicator: who says so, and where it was seen"},
 		func(_ context.Context, l *threatintel.Service, in *which) (threatintel.Details, error) {
-			return l.Dossier(in.Key, in.Scope)
+			return l.Details(in.Key, in.Scope)
 		})
 	intelCall(s, library, api.Operation{Method: "POST", Path: RouteIntel + "/lookup", ID: "intel-lookup", Reads: true, Need: user.RightAlerts, BodyMax: 4 << 20, Summary: "Look values up"},
 		func(_ context.Context, l *threatintel.Service, in *api.Body[IntelValues]) ([]threatintel.Finding, error) {
@@ -71,7 +71,7 @@ func intelRoutes(s *api.Router, library *threatintel.Service, shared *sharing.Se
 		})
 	intelCall(s, library, api.Operation{Method: "POST", Path: RouteIntel + "/cloud", ID: "intel-cloud", Reads: true, Audited: true, Need: user.RightTriage, Summary: "Ask the cloud services"},
 		func(ctx context.Context, l *threatintel.Service, in *api.Body[IntelKey]) ([]reputation.Answer, error) {
-			return l.Ask(ctx, in.Body.Key)
+			return l.QueryCloud(ctx, in.Body.Key)
 		})
 	intelCall(s, library, api.Operation{Method: "POST", Path: RouteIntel, ID: "intel-decide", Need: user.RightTriage, Approval: user.ApprovePolicies, Summary: "Add, tag, dismiss or withdraw an indicator"},
 		func(ctx context.Context, l *threatintel.Service, in *api.Body[threatintel.Decision]) (IntelKey, error) {
