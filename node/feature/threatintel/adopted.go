@@ -10,13 +10,13 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The sources that hold what a site has adopted from below. No source that people enter can have these names.
+// These sources hold the indicators that a site has adopted from below. User-defined sources cannot have these names.
 const (
-	SourceAdopted     = "@adopted"     // by an analyst, or reported by independent sites
+	SourceAdopted     = "@adopted"     // adopted by an analyst, or reported by independent sites
 	SourceUnconfirmed = "@unconfirmed" // reported by one trusted site
 )
 
-// Adopted is an indicator that this site has taken over from the sites below.
+// Adopted is an indicator that this site has accepted from the sites below.
 type Adopted struct {
 	claim.Claim
 	Added     time.Time
@@ -25,12 +25,12 @@ type Adopted struct {
 
 // Adoptions supplies the adopted indicators.
 type Adoptions interface {
-	// Indicators lists them, the oldest first, with a number that changes when they do.
+	// Indicators lists the adopted indicators, oldest first, with a version number that changes when they do.
 	Indicators() ([]Adopted, uint64, error)
 	Watch() <-chan struct{}
 }
 
-// Evidence says how a site has come by an indicator.
+// Evidence describes how a site obtained an indicator.
 type Evidence struct {
 	Basis   string    `json:"basis" enum:"hand,import,alert,honeypot,file"`
 	Source  string    `json:"source,omitempty" doc:"import: the name of the source"`
@@ -41,7 +41,7 @@ type Evidence struct {
 	Last    time.Time `json:"last,omitzero"`
 }
 
-// Report is what one site has said of a candidate.
+// Report is one site's report of a Candidate.
 type Report struct {
 	Origin      identity.Site `json:"origin" doc:"its signature was verified at this site"`
 	Via         identity.Site `json:"via" doc:"the direct child that answers for the origin, or this site"`
@@ -80,7 +80,8 @@ func (svc *Service) watchAdopted() <-chan struct{} {
 	return svc.cfg.Adoptions.Watch()
 }
 
-// adoptedCatalogueSources are of the kind whose claims travel in the catalogue itself. Unlike manual entries, they pass all guards.
+// adoptedCatalogueSources returns the adopted indicators as sources of kind claim.ManualSource, whose claims are stored
+// in the catalogue itself. Unlike manual entries, they are subject to all guards.
 func adoptedCatalogueSources(adopted []Adopted) (list []catalogueSource) {
 	for _, name := range []string{SourceAdopted, SourceUnconfirmed} {
 		s := catalogueSource{Name: name, Kind: claim.ManualSource, Trust: 100}
@@ -96,7 +97,9 @@ func adoptedCatalogueSources(adopted []Adopted) (list []catalogueSource) {
 	return list
 }
 
-// weighUnconfirmed keeps the report of a single site from triggering a response: it neither makes an entry active for one, nor raises its severity.
+// weighUnconfirmed prevents the report of a single site from triggering a response. If such a report is all that makes
+// the entry active, the entry is marked AlertOnly. Otherwise the report does not affect the entry's confidence or
+// severity.
 func (e *Entry) weighUnconfirmed(now time.Time) {
 	unconfirmed := func(v claim.Voice) bool { return v.Source == SourceUnconfirmed }
 	if !slices.ContainsFunc(e.Voices, unconfirmed) {
@@ -113,7 +116,7 @@ func (e *Entry) weighUnconfirmed(now time.Time) {
 	e.Voices = append(others, slices.DeleteFunc(e.Voices, func(v claim.Voice) bool { return !unconfirmed(v) })...)
 }
 
-// Guards returns a function that says why a value must not be shared or adopted; "" lets it pass.
+// Guards returns a function that gives the reason why a value must not be shared or adopted, or "" if it may be.
 func (svc *Service) Guards() func(*claim.Claim) string {
 	v, ownGuard := svc.view.Load(), sync.OnceValue(svc.ownAssetsGuard)
 	return func(c *claim.Claim) string {
@@ -124,13 +127,13 @@ func (svc *Service) Guards() func(*claim.Claim) string {
 	}
 }
 
-// Sightings lists the sites that have met a value, in the order in which they first did.
+// Sightings lists the sites that have seen a value, ordered by first sighting.
 func (svc *Service) Sightings(key string) []Sighting {
 	return svc.sightings.bySite(key, svc.scopeFilter(""))
 }
 
-// Changed returns a channel that is closed when the library changes.
+// Changed returns a channel that is closed when the intelligence store changes.
 func (svc *Service) Changed() <-chan struct{} { return svc.view.Load().replaced }
 
-// ParseValue reads a value or a key.
+// ParseValue parses an indicator's value, or its key in the form kind:value.
 func ParseValue(text string) (claim.Claim, error) { return parseValueOrKey("", text) }

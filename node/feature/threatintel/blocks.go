@@ -9,7 +9,7 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// Block is a line of a block list that stops an indicator. The library blocks nothing by itself.
+// Block is a line of a block list that covers an indicator. This package blocks nothing itself.
 type Block struct {
 	Issuer  string    `json:"issuer"`
 	List    string    `json:"list"`
@@ -23,7 +23,7 @@ type blockLines map[netip.Prefix][]Block
 
 const blockLinesMax = 100_000
 
-// blockCache remembers the lists until they change.
+// blockCache caches the parsed block lists until they change.
 type blockCache struct {
 	mu      sync.Mutex
 	version string
@@ -47,13 +47,13 @@ func (svc *Service) loadBlockLines() (blockLines, error) {
 	}
 	lines := blockLines{}
 	for _, list := range lists {
-		if list, err = svc.includeVersionsForBelow(list); err != nil { // most blocks are for one county
+		if list, err = svc.includeVersionsForBelow(list); err != nil { // most blocks apply to a single county below
 			return nil, err
 		}
 		if len(list.Versions) == 0 {
 			continue
 		}
-		text, _ := svc.policyText(list.Versions[0]) // what cannot be read blocks nothing
+		text, _ := svc.policyText(list.Versions[0]) // an unreadable list blocks nothing
 		head := list.Versions[0].GetHeader()
 		for line := range strings.Lines(text) {
 			line, _, _ = strings.Cut(line, "#")

@@ -17,13 +17,15 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// The document in which a site tells those below what its library holds.
+// These are the kind and name of the catalogue, the policy in which a site describes its intelligence to the sites
+// below.
 const (
 	DocumentKind = "library"
 	DocumentName = "intel"
 )
 
-// catalogueSource is a source as it descends: no address, no secret. A catalogue is a list of them as JSON, packed with gzip.
+// catalogueSource is a source as it is distributed to the sites below, without its URL and credentials. A catalogue is
+// a gzipped JSON list of these. Heard is the time of the source's last update.
 type catalogueSource struct {
 	Name  string       `json:"name"`
 	Kind  string       `json:"kind"`
@@ -31,21 +33,22 @@ type catalogueSource struct {
 	Heard time.Time    `json:"heard,omitzero"`
 	Parts []part       `json:"parts,omitempty"`
 	Own   []string     `json:"own,omitempty"`
-	Notes []datedClaim `json:"notes,omitempty"` // the oldest first
+	Notes []datedClaim `json:"notes,omitempty"` // claims stored inline, such as manual entries; oldest first
 
-	// AlertOnly carries the Notes of SourceUnconfirmed. Releases that would let them trigger a block do not read it.
+	// AlertOnly carries the Notes of SourceUnconfirmed. Older releases, which would let those claims trigger a block,
+	// do not read this field.
 	AlertOnly []datedClaim `json:"alert_only,omitempty"`
 
 	private bool
 }
 
-// datedClaim is a claim with when it came into its library.
+// datedClaim is a claim with the time at which it was added to its site's store.
 type datedClaim struct {
 	claim.Claim
 	Added time.Time `json:"added"`
 }
 
-// ownCatalogueSources are the site's own sources.
+// ownCatalogueSources returns the site's own sources, starting with the manual entries.
 func ownCatalogueSources(sources map[string]*sourceDoc, notes map[string]*manualEntry) (list []catalogueSource) {
 	if len(notes) > 0 {
 		manual := catalogueSource{Name: claim.ManualSource, Kind: claim.ManualSource, Trust: 100}
@@ -94,7 +97,7 @@ func (svc *Service) parseCatalogue(d *wire.StoredDocument) (list []catalogueSour
 	return list, nil
 }
 
-// publishCatalogue signs the catalogue when it is not what was signed last.
+// publishCatalogue signs the catalogue if this node is the leader and the catalogue has changed.
 func (svc *Service) publishCatalogue(ctx context.Context, _ *view) (time.Duration, error) {
 	if !svc.cfg.IsLeader() {
 		return 0, nil
@@ -113,9 +116,9 @@ func (svc *Service) signCatalogue(ctx context.Context, force bool) error {
 	draft, before := issue.Draft{Kind: DocumentKind, Name: DocumentName, First: len(signed.Versions) == 0}, "[]"
 	if !draft.First {
 		draft.Replaces = signed.Newest().GetVersion()
-		before, _ = svc.policyText(signed.Versions[0]) // one that cannot be read is replaced
+		before, _ = svc.policyText(signed.Versions[0]) // an unreadable catalogue is replaced
 	}
-	sources, sourcesErr := svc.sources.All() // after the document, or older cards could replace a newer one
+	sources, sourcesErr := svc.sources.All() // read after the catalogue, or stale sources could replace a newer catalogue
 	notes, entriesErr := svc.manualEntries.All()
 	adopted, _, adoptedErr := svc.adopted()
 	shared := []catalogueSource{}
@@ -141,7 +144,7 @@ func (svc *Service) signCatalogue(ctx context.Context, force bool) error {
 	return err
 }
 
-// newReportTask tells the issuers what has become of their catalogues on this node.
+// newReportTask returns a task that reports to the issuers the state of their catalogues on this node.
 func (svc *Service) newReportTask() backgroundTask {
 	reported := map[issue.Key]issue.Report{}
 	return func(ctx context.Context, v *view) (time.Duration, error) {

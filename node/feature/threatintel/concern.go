@@ -14,13 +14,13 @@ import (
 
 const (
 	recentClaimWindow = 3 * claim.Day
-	productsMax       = 100 // that units are told of at one time
+	productsMax       = 100 // per round of notifications
 )
 
-// genericPlatforms are too common to say whom something concerns.
+// genericPlatforms are too common to identify the affected units.
 var genericPlatforms = strings.Fields("windows linux macos android ios unix all any network")
 
-// notifyAffectedUnits lets the units know that run a product which new intelligence says is affected, and no others: once for each product and day.
+// notifyAffectedUnits notifies only the units that run a product named in new intelligence, once per product and day.
 func (svc *Service) notifyAffectedUnits(ctx context.Context, v *view) (time.Duration, error) {
 	products := v.affectedProducts()
 	if len(products) == 0 || !svc.cfg.IsLeader() {
@@ -54,7 +54,8 @@ func (svc *Service) notifyAffectedUnits(ctx context.Context, v *view) (time.Dura
 	return 0, nil
 }
 
-// affectedProducts gives the products that recent claims name, in lower case, with when they last did.
+// affectedProducts returns the products named in recent claims, in lower case, each with the time of the latest such
+// claim.
 func (v *view) affectedProducts() map[string]time.Time {
 	products := map[string]time.Time{}
 	addProducts := func(platform string, at time.Time) {

@@ -11,7 +11,8 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// detector stays in the engine while views come and go.
+// detector matches traffic and events against the current view. It stays installed in the engine when the view is
+// replaced.
 type detector struct{ l *Service }
 
 // Name implements engine.Detector.
@@ -22,14 +23,15 @@ func (d detector) NewInspector(emit func(*alert.Alert)) engine.Inspector {
 	return match.NewDetector(d.finder()).NewInspector(d.recordingSightings(emit))
 }
 
-// NewJudge implements engine.EventDetector.
+// NewJudge implements engine.EventDetector. It returns the evaluator for log events.
 func (d detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
 	return match.NewEventEvaluator(d.finder(), func() *match.Patterns { return d.l.view.Load().patterns }, d.recordingSightings(emit))
 }
 
 func (d detector) finder() finder { return finder{d.l.view.Load, (*Entry).indicator} }
 
-// recordingSightings counts every hit, and passes on those that are worth an alert.
+// recordingSightings wraps emit. The wrapper records every hit as a sighting, and emits only the alerts of active
+// entries.
 func (d detector) recordingSightings(emit func(*alert.Alert)) func(*alert.Alert) {
 	return func(a *alert.Alert) {
 		if e := d.l.view.Load().byKey(a.Indicator, d.l.cfg.Docs.Clock.Now()); e != nil {
@@ -40,7 +42,7 @@ func (d detector) recordingSightings(emit func(*alert.Alert)) func(*alert.Alert)
 	}
 }
 
-// indicator is nil for what is not looked for.
+// indicator converts the entry for matching. It returns nil if the entry is not in force.
 func (e *Entry) indicator() *match.Indicator {
 	if !e.InForce() {
 		return nil
@@ -52,7 +54,8 @@ func (e *Entry) indicator() *match.Indicator {
 	}
 }
 
-// annotateAlert says in an alert who is behind it. Alerts climb, so of what must stay at the site they tell only that it was met.
+// annotateAlert adds the entry's threat details to an alert. Alerts are replicated upward, so the alert of a private
+// entry reveals only that there was a match.
 func (e *Entry) annotateAlert(a *alert.Alert) *alert.Alert {
 	if e.AlertOnly {
 		a.Rule = plan.RuleAlertOnly

@@ -1,17 +1,25 @@
-// Package threatintel is a site's library of threat intelligence: what its own sources say, and those of the sites above.
+// Package threatintel is a site's threat intelligence store. It holds the indicators from the site's own sources and
+// from those of the sites above.
 //
-// # Where things lie
+// A claim is one source's statement about one value, such as an address. An [Entry] combines all claims about a value.
+// Guards (warning lists and the site's own assets) hold back likely false positives.
 //
-// Sources and what people have entered by hand are cards in the document store. The claims of a source are parts (analyze/intel/index) in a sealed folder of each
-// node; its card names them by digest, and an update adds one part with the difference. The leader signs a catalogue of all that, which descends like any
-// document; nodes fetch the parts that they lack as blobs. Sightings are stored as observations, and go up. Package sharing reports marked indicators to the
-// sites above, and supplies what this site has adopted from below.
+// # Storage and distribution
 //
-// # What follows from it
+// Sources and manual entries are documents in the document store. A source's claims are stored in parts (files in the
+// format of analyze/intel/index) in an encrypted directory on each node. The source's document lists its parts by
+// digest, and an update adds one part with the difference.
 //
-// Each node makes an immutable view of cards and catalogues, and swaps it in with one pointer. A source whose new parts have not all come stays as it
-// was. Confidence, expiry and guards are judged at the moment of a hit, so nothing is rebuilt because time passes. Each node looks for what is new in
-// its own stored events: a county that was cut off does so when it is back.
+// The leader signs a catalogue of the sources and manual entries, which is distributed down the tree like any policy.
+// Nodes fetch missing parts as blobs. Sightings are stored as observations, and are replicated upward. Package sharing
+// reports marked indicators to the sites above, and supplies the indicators that this site has adopted from below.
 //
-// All methods may be called from any goroutine. Errors that are the caller's wrap those of the document store.
+// # Matching
+//
+// Each node builds an immutable view from the documents and catalogues, and swaps it in atomically. A source keeps its
+// previous content until all its new parts have arrived. Confidence, expiry and guards are evaluated at the time of a
+// hit, so the passing of time needs no rebuild. Each node searches its own stored events for new indicators
+// (retro-hunting). A site that was disconnected does so when it reconnects.
+//
+// All methods are safe for concurrent use. Errors caused by the caller wrap those of the document store.
 package threatintel

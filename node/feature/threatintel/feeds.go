@@ -21,21 +21,23 @@ import (
 
 const (
 	pullTimeout       = 10 * time.Minute
-	maxObjectsPerPull = 200_000          // the next pull goes on from there
+	maxObjectsPerPull = 200_000          // the next pull continues from there
 	pullRetryDelay    = 15 * time.Minute // after a failure
 	month             = 31 * claim.Day
 )
 
-// ErrFeed is the error of a feed that has not delivered.
+// ErrFeed means that pulling a feed failed.
 var ErrFeed = errors.New("the feed has not delivered")
 
-// isSilent tells a feed that has not delivered for a day (T/DSAG 003 §6.6.2), and a file that nobody has renewed for a month (LD/T 04 §10).
+// isSilent reports whether a feed has delivered nothing for a day (T/DSAG 003 §6.6.2), or a file source has not been
+// updated for a month (LD/T 04 §10).
 func (d *sourceDoc) isSilent(clock *clockguard.Guard) bool {
 	quiet := clock.Age(cmp.Or(d.LastUpdate, d.Since))
 	return quiet >= claim.Day && (d.isPulled() || slices.Contains([]string{KindURL, KindTAXII, KindMISP}, d.Kind)) || quiet >= month && d.Kind == KindFile
 }
 
-// pullDueFeeds pulls the feeds whose time has come, and raises the alarms of the silent: of a feed daily, of a file once.
+// pullDueFeeds pulls the feeds that are due, and raises alerts for silent sources: daily for a feed, and once for a
+// file.
 func (svc *Service) pullDueFeeds(ctx context.Context, _ *view) (time.Duration, error) {
 	sources, errs := svc.sources.All()
 	if len(sources) == 0 || !svc.cfg.IsLeader() {
@@ -44,11 +46,11 @@ func (svc *Service) pullDueFeeds(ctx context.Context, _ *view) (time.Duration, e
 	for name, c := range sources {
 		pause := time.Duration(c.Hours) * time.Hour
 		_, loaded := svc.view.Load().source(svc.cfg.Site, name)
-		partsLost := loaded.waiting && time.Since(c.LastUpdate) >= pullRetryDelay // another node would have brought the parts by now
+		partsLost := loaded.waiting && time.Since(c.LastUpdate) >= pullRetryDelay // by now, the parts would have arrived if another node had them
 		if c.Error != "" || c.More || partsLost {
 			pause = pullRetryDelay
 		}
-		// Abs keeps an attempt at a clock that was ahead from holding up the next one.
+		// With Abs, a timestamp from a clock that ran ahead does not delay the next attempt.
 		switch {
 		case c.isPulled() && time.Since(c.LastAttempt).Abs() >= pause:
 			if _, err := svc.Pull(ctx, name); !errors.Is(err, ErrFeed) {
@@ -79,7 +81,7 @@ func (svc *Service) raiseSilentAlert(ctx context.Context, c sourceDoc, partsLost
 	return nil
 }
 
-// Pull asks a feed now. One that fails keeps what it has said before.
+// Pull fetches a feed now. If that fails, the feed's earlier claims are kept.
 func (svc *Service) Pull(ctx context.Context, name string) (u Update, err error) {
 	svc.pullMu.Lock()
 	defer svc.pullMu.Unlock()
@@ -91,7 +93,7 @@ func (svc *Service) Pull(ctx context.Context, name string) (u Update, err error)
 		return u, docstore.Invalidf("%s is no feed", name)
 	}
 	c := *old
-	if _, s := svc.view.Load().source(svc.cfg.Site, name); s.waiting { // as after a restore: the feed has it all
+	if _, s := svc.view.Load().source(svc.cfg.Site, name); s.waiting { // parts are missing, as after a restore, so pull everything again
 		c.Cursor = ""
 	}
 	d := &delivery{format: c.Kind, complete: c.Kind == KindURL || c.Cursor == "" && len(c.Parts) > 0}
@@ -107,7 +109,7 @@ func (svc *Service) Pull(ctx context.Context, name string) (u Update, err error)
 	return u, cmp.Or(svc.commit(ctx, "intelligence source "+name, "has not delivered", svc.sources.Put(&c)), fmt.Errorf("%w: %s", ErrFeed, c.Error))
 }
 
-// pull fills the delivery and moves the document's cursor.
+// pull fetches the feed into d, and advances the cursor in c.
 func (d *delivery) pull(ctx context.Context, c *sourceDoc) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, pullTimeout)
 	defer cancel()

@@ -17,15 +17,16 @@ import (
 )
 
 const (
-	minFullScanInterval = time.Hour        // at most: it reads all that is stored
-	recheckDelay        = 15 * time.Second // for the events that were on their way into the store
+	minFullScanInterval = time.Hour        // a full scan reads all stored events
+	recheckDelay        = 15 * time.Second // catches events that were still on their way into the store
 	maxAlertsPerHunt    = 100
 )
 
-// huntProgress says for each source when the newest claim was added that a node has hunted for.
+// huntProgress holds, for each source, the time of the newest claim that a node has searched its stored events for.
 type huntProgress map[string]time.Time
 
-// newHuntTask looks in stored events for what is new: in what people have entered, or in parts. The two go apart, so that no person waits for a sweep.
+// newHuntTask returns a task that searches stored events for new claims: for manual entries if manual is set, and
+// otherwise for those in parts. The two are separate tasks, so that a manual entry never waits for a full scan.
 func (svc *Service) newHuntTask(manual bool) backgroundTask {
 	name := svc.cfg.Node + map[bool]string{true: "/hand", false: "/parts"}[manual]
 	var lastFullScan time.Time
@@ -61,8 +62,8 @@ func (svc *Service) newHuntTask(manual bool) backgroundTask {
 }
 
 type huntTargets struct {
-	claims  []claim.Claim // more than hunt.Few stand for all there are
-	knownAt time.Time     // later events have met them as they came
+	claims  []claim.Claim // more than hunt.MaxFilterValues claims mean a full scan for all claims
+	knownAt time.Time     // later events were matched against the claims on arrival
 	through huntProgress
 }
 
@@ -85,7 +86,8 @@ func (svc *Service) newHuntTargets(v *view, manual bool, done huntProgress) (hun
 	return q, nil
 }
 
-// hunt records what it finds, and raises an alert for each value that the site has met without knowing.
+// hunt searches stored events for the targets and records the sightings. It raises an alert for each value that the
+// site saw before it was known as an indicator.
 func (svc *Service) hunt(ctx context.Context, v *view, q huntTargets) error {
 	entries, sums := map[string]*Entry{}, map[string]Sighting{}
 	var matched []*Entry
@@ -107,7 +109,7 @@ func (svc *Service) hunt(ctx context.Context, v *view, q huntTargets) error {
 		sum, before := sums[e.Key], svc.sightings.bySite(e.Key, svc.scopeFilter(svc.cfg.Site.String()+"!"))
 		isNew := len(before) == 0 || before[0].First.Sub(sum.First) > time.Minute
 		if isNew || before[0].Hits == 0 {
-			svc.sightings.record(e, sum) // else it was known, and these events were counted as hits
+			svc.sightings.record(e, sum) // otherwise the value was already known, and these events were counted as hits
 		}
 		if isNew && e.State == claim.Active && raised < maxAlertsPerHunt {
 			a := e.annotateAlert(e.indicator().Alert(time.Now(), ""))
@@ -122,7 +124,7 @@ func (svc *Service) hunt(ctx context.Context, v *view, q huntTargets) error {
 	return nil
 }
 
-// huntedSites lists the sites of which a node has looked for a value in its stored events.
+// huntedSites lists the sites at which a node has searched its stored events for a value.
 func (svc *Service) huntedSites(v *view, about *claim.Claim, within func(identity.Site) bool) (sites []string, err error) {
 	places := v.places(about)
 	err = svc.hunts.Each("", "", func(it lwwstore.Item[huntProgress]) bool {
@@ -136,7 +138,8 @@ func (svc *Service) huntedSites(v *view, about *claim.Claim, within func(identit
 	return slices.Compact(sites), err
 }
 
-// scopeFilter reads a scope: a site with all below it, with "!" behind it alone, and without one everything.
+// scopeFilter returns a predicate for the sites in a scope. "CODE" selects a site and all sites below it, "CODE!" only
+// that site, and "" every site.
 func (svc *Service) scopeFilter(scope string) func(identity.Site) bool {
 	top, alone := strings.CutSuffix(scope, "!")
 	return func(s identity.Site) bool {

@@ -12,14 +12,15 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// IssuedFilter chooses among the indicators of policies.
+// IssuedFilter selects among the indicators of policies.
 type IssuedFilter struct {
 	Text  string `query:"q" maxLength:"4096" doc:"a piece of the line"`
 	Skip  int    `query:"skip" minimum:"0" maximum:"100000"`
 	Limit int    `query:"limit" minimum:"0" maximum:"1000" doc:"none: 100"`
 }
 
-// IssuedIndicator is a line of a policy of kind indicators. It raises alerts, and is no part of the library.
+// IssuedIndicator is a line of a policy of kind "indicators". It raises alerts, but is not part of the intelligence
+// store.
 type IssuedIndicator struct {
 	Issuer string `json:"issuer"`
 	Policy string `json:"policy"`
@@ -29,14 +30,14 @@ type IssuedIndicator struct {
 	Name   string `json:"name,omitempty"`
 }
 
-// IssuedPage is some of them.
+// IssuedPage is a page of IssuedIndicator rows.
 type IssuedPage struct {
 	Total   int               `json:"total" doc:"in all policies that are in force here or at a site below"`
 	Matched int               `json:"matched"`
 	Rows    []IssuedIndicator `json:"rows"`
 }
 
-// issuedLists remembers the texts until they change.
+// issuedLists caches the texts of the indicator policies until they change.
 type issuedLists struct {
 	mu      sync.Mutex
 	version string
@@ -55,7 +56,8 @@ func isEntry(line string) bool {
 	return line != "" && line[0] != '#'
 }
 
-// includeVersionsForBelow gives a document that is only for sites below its versions all the same.
+// includeVersionsForBelow fills in the versions of a policy that targets only sites below this one, and so has none in
+// force here.
 func (svc *Service) includeVersionsForBelow(list issue.Standing) (issue.Standing, error) {
 	if terms := issue.TermsOf(list.Newest); !issue.AppliesTo(svc.cfg.Tree, list.Newest, svc.cfg.Site) && !terms.Withdrawn && (terms.NotAfter == 0 || !list.Next.IsZero()) {
 		below, err := svc.cfg.Documents.DocumentInfo(list.Key)
@@ -83,7 +85,7 @@ func (svc *Service) issuedLists() ([]issuedList, error) {
 			continue
 		}
 		list := issuedList{issuer: s.Issuer.String(), name: s.Name}
-		list.text, _ = svc.policyText(s.Versions[0]) // what cannot be read matches nothing
+		list.text, _ = svc.policyText(s.Versions[0]) // an unreadable policy matches nothing
 		for line := range strings.Lines(list.text) {
 			if isEntry(line) {
 				list.total++

@@ -16,19 +16,20 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// What a hostile feed or warning list may do.
+// These constants limit the harm that a hostile feed or warning list can do.
 const (
-	coverBits4, coverBits6 = 4, 16 // the networks of one source are together at most as large as one network of this length
+	coverBits4, coverBits6 = 4, 16 // all networks of one source may cover at most one prefix of this length
 	wideBits4, wideBits6   = 20, 32
 
-	maxPatternsChecked = 5 * match.PatternsMax // of one update
+	maxPatternsChecked = 5 * match.PatternsMax // per update
 
-	minValuesForRatio = 100 // a source with fewer may well lie on a warning list whole
+	minValuesForRatio = 100 // a smaller source may legitimately be entirely on a warning list
 	sampleSize        = 1000
 )
 
-// dropExcessNetworks drops the new networks with which a source would list the internet in pieces, in one update or over many: the wide ones, and all if that
-// is not enough.
+// dropExcessNetworks prevents a source from listing large parts of the internet piece by piece, in one update or over
+// many. If the source's networks exceed the coverage limit, it drops the new wide networks, and then all new ones if
+// that is not enough.
 func (w *writer) dropExcessNetworks(latest map[string]*claim.Claim) {
 	var fresh []*claim.Claim
 	for i := range w.claims {
@@ -40,7 +41,7 @@ func (w *writer) dropExcessNetworks(latest map[string]*claim.Claim) {
 		return
 	}
 	listed := w.listedNetworks(latest)
-	cover := map[bool]float64{} // by whether it is IPv4, as a share of the limit
+	cover := map[bool]float64{} // share of the limit used; the key is true for IPv4
 	for p := range listed {
 		cover[p.Addr().Is4()] += coverageShare(p)
 	}
@@ -78,7 +79,8 @@ func coverageShare(p netip.Prefix) float64 {
 	return math.Ldexp(1, coverBits6-p.Bits())
 }
 
-// listedNetworks are those that the source has listed before and goes on listing. A part that cannot be read leaves its error in the reader.
+// listedNetworks returns the networks that the source listed before and still lists. An error reading a part is left in
+// w.err.
 func (w *writer) listedNetworks(latest map[string]*claim.Claim) map[netip.Prefix]bool {
 	listed := map[netip.Prefix]bool{}
 	if w.complete {
@@ -99,7 +101,7 @@ func (w *writer) listedNetworks(latest map[string]*claim.Claim) map[netip.Prefix
 	return listed
 }
 
-// dropBroadPatterns drops the patterns that ordinary events fulfil.
+// dropBroadPatterns drops the patterns that ordinary events would match.
 func (w *writer) dropBroadPatterns(latest map[string]*claim.Claim) {
 	checked := 0
 	for i := range w.claims {
@@ -109,7 +111,7 @@ func (w *writer) dropBroadPatterns(latest map[string]*claim.Claim) {
 		}
 		if checked++; checked > maxPatternsChecked {
 			w.losses.Add(c.Kind, fmt.Sprintf("held back: it comes after %d patterns of one update", maxPatternsChecked), c.Value)
-		} else if e, _ := pattern.Parse(c.Value); guard.Broad(e) { // it was read before
+		} else if e, _ := pattern.Parse(c.Value); guard.Broad(e) { // it has been parsed successfully before
 			w.losses.Add(c.Kind, "held back: ordinary events match it", c.Value)
 		} else {
 			continue
@@ -118,7 +120,8 @@ func (w *writer) dropBroadPatterns(latest map[string]*claim.Claim) {
 	}
 }
 
-// checkWarningList refuses a new or changed warning list that is too broad, or has more than half of what a source lists.
+// checkWarningList refuses a new or changed warning list that is too broad, or that covers more than half of a source's
+// indicators.
 func (w *writer) checkWarningList(g *guard.Guard) error {
 	if len(w.old.Parts) == 1 && w.old.Parts[0].Ref == refOf(w.list) {
 		return nil
@@ -138,10 +141,11 @@ func (w *writer) checkWarningList(g *guard.Guard) error {
 	return nil
 }
 
-// sample counts some of a source's indicators, evenly spaced, and those of them that a guard's warning lists have.
+// sample takes an evenly spaced sample of a source's indicators. It returns the sample's size, and how many of them are
+// on g's warning lists.
 func (w *writer) sample(source int, g *guard.Guard) (sampled, held int) {
 	s, rows := w.sources[source], 0
-	if s.Kind == claim.ManualSource { // warning lists do not apply
+	if s.Kind == claim.ManualSource { // warning lists do not apply to manual entries
 		return 0, 0
 	}
 	for _, t := range s.tables {
@@ -162,8 +166,9 @@ func (w *writer) sample(source int, g *guard.Guard) (sampled, held int) {
 	return sampled, held
 }
 
-// alertIfSuppressed raises an alert when warning lists hold back most of an update. That finds what checkWarningList cannot: several lists together, a list that
-// grows in steps, and one that was there before the source.
+// alertIfSuppressed raises an alert when warning lists hold back most of an update. It detects the cases that
+// checkWarningList cannot: several lists combined, a list that grows in steps, and a list that existed before the
+// source.
 func (w *writer) alertIfSuppressed(source string) {
 	if w.dryRun || len(w.claims) < minValuesForRatio || w.suppressed <= len(w.claims)/2 {
 		return
@@ -175,8 +180,9 @@ func (w *writer) alertIfSuppressed(source string) {
 	})
 }
 
-// ownedBelowGuard guards what the sites below call theirs. Nobody has checked that, so it only keeps a value from being sent to a cloud service: if it held
-// back indicators, a county could exempt any host for the whole tree.
+// ownedBelowGuard returns a guard for the hosts that the sites below claim as their own. These claims are unverified,
+// so the guard only prevents lookups at cloud services. If it also held back indicators, a county could exempt any host
+// for the whole tree.
 func (svc *Service) ownedBelowGuard() *guard.Guard {
 	if svc.cfg.Below == nil {
 		return guardOf(nil)

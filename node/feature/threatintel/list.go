@@ -16,12 +16,13 @@ import (
 const (
 	expiringWindow   = 7 * claim.Day
 	countsTTL        = 10 * time.Minute
-	largeStoreClaims = 500_000 // claims, which take too long to count while somebody waits
+	largeStoreClaims = 500_000 // from this size, counting is too slow to do during a request
 	searchTimeout    = 5 * time.Second
-	maxSightedRows   = 20_000 // the latest
+	maxSightedRows   = 20_000 // the most recently seen are listed
 )
 
-// Census counts values. It does not read them, so those that a guard has held since their import count as in force.
+// Census holds counts of the entries. Counting does not read the values, so entries that a guard has held back since
+// their import count as in force.
 type Census struct {
 	InForce     int         `json:"in_force"`
 	Expiring    int         `json:"expiring" doc:"within seven days"`
@@ -33,7 +34,7 @@ type Census struct {
 	bySource map[string]int
 }
 
-// TypeCount is one of the nine libraries.
+// TypeCount is the number of entries of one of the nine threat types.
 type TypeCount struct {
 	Type    string   `json:"type"`
 	Count   int      `json:"count"`
@@ -44,7 +45,7 @@ func isExpiring(s claim.Standing, now time.Time) bool {
 	return s.InForce() && !s.Expires.IsZero() && s.Expires.Sub(now) < expiringWindow
 }
 
-// cachedCounts gives for a large library the last counts there are.
+// cachedCounts returns the counts of v. For a large store it returns the most recently computed counts.
 func (svc *Service) cachedCounts(v *view) *Census {
 	c := svc.census.Load()
 	if c == nil || v.rows < largeStoreClaims {
@@ -54,7 +55,7 @@ func (svc *Service) cachedCounts(v *view) *Census {
 	return c
 }
 
-// recount keeps those current, once somebody has asked.
+// recount keeps the cached counts of a large store current, once they have been requested.
 func (svc *Service) recount(_ context.Context, v *view) (time.Duration, error) {
 	if v.rows >= largeStoreClaims && svc.census.Load() != nil {
 		svc.census.Store(v.computeCounts())
@@ -92,7 +93,7 @@ func (v *view) computeCounts() *Census {
 		if !standing.InForce() {
 			continue
 		}
-		t := &c.Types[(slices.Index(types, claim.TypeOf(voices))+len(types))%len(types)] // an unknown one counts as the last
+		t := &c.Types[(slices.Index(types, claim.TypeOf(voices))+len(types))%len(types)] // an unknown type counts as the last type
 		c.InForce, t.Count = c.InForce+1, t.Count+1
 		for i := range voices {
 			if !slices.Contains(t.Sources, voices[i].Source) {
@@ -107,7 +108,7 @@ func (v *view) computeCounts() *Census {
 	return c
 }
 
-// Filter chooses entries.
+// Filter selects entries.
 type Filter struct {
 	View   string `query:"view" enum:",all,today,met,blocked,expiring,disputed" doc:"today and met: by sightings"`
 	Text   string `query:"q" maxLength:"4096" doc:"a value, or a piece of a value, name, family, actor, description or tag"`
@@ -126,7 +127,7 @@ type Row struct {
 	Blocked bool      `json:"blocked,omitempty"`
 }
 
-// Page is some rows, and the counts of the whole library.
+// Page is a page of rows, with the counts of the whole store.
 type Page struct {
 	Census
 	Today   int   `json:"today" doc:"values met today"`
@@ -139,7 +140,7 @@ type Page struct {
 	matched int // rows that passed the filter so far
 }
 
-// sightedRows lists what the sites of a scope have met, the surest first.
+// sightedRows lists the entries that the sites of a scope have seen, highest confidence first.
 func (svc *Service) sightedRows(v *view, scope string) (rows []Row) {
 	sums, now := svc.sightings.totals(svc.scopeFilter(scope)), svc.cfg.Docs.Clock.Now()
 	keys := slices.SortedFunc(maps.Keys(sums), func(a, b string) int { return sums[b].Last.Compare(sums[a].Last) })
@@ -152,7 +153,7 @@ func (svc *Service) sightedRows(v *view, scope string) (rows []Row) {
 	return rows
 }
 
-// List returns a page: first what was met or is blocked, then the rest by source, the newest first.
+// List returns a page of entries. Sighted and blocked entries come first, then the rest by source, newest first.
 func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 	blocked, err := svc.loadBlockLines()
 	if err != nil {
@@ -166,7 +167,7 @@ func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 			known = append(known, Row{Entry: *e})
 		}
 	}
-	lookupKeys := map[string]bool{} // the value that is asked for
+	lookupKeys := map[string]bool{} // entries that match f.Text as a value
 	for _, e := range svc.Lookup(f.Text) {
 		known, lookupKeys[e.Key] = append(known, Row{Entry: e}), true
 	}
@@ -219,7 +220,7 @@ func (p *Page) add(f *Filter, r Row) {
 	p.matched++
 }
 
-// matchesMetadata judges what can be judged without the value.
+// matchesMetadata applies the parts of the filter that do not need the entry's value.
 func (f *Filter) matchesMetadata(voices []claim.Voice, now time.Time) bool {
 	_, s := claim.Weigh(voices, now)
 	return (f.View != "expiring" || isExpiring(s, now)) && (f.View != "disputed" || s.Disputed) && (f.Type == "" || claim.TypeOf(voices) == f.Type) &&

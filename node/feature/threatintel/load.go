@@ -18,10 +18,11 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// bytesMax is the default and the largest bound of the memory of all claims. At 27 bytes a claim or more, that also keeps them within index.ClaimsMax.
+// bytesMax is the default and the maximum memory limit for all claims. A claim takes at least 27 bytes, so this also
+// keeps their number within index.ClaimsMax.
 const bytesMax = 800 << 20
 
-// refresh makes the next view, if cards, catalogues or parts have changed.
+// refresh builds a new view if sources, manual entries, catalogues or parts have changed.
 func (svc *Service) refresh() error {
 	svc.loadMu.Lock()
 	defer svc.loadMu.Unlock()
@@ -69,7 +70,7 @@ func (svc *Service) refresh() error {
 	return nil
 }
 
-// versionKeyOf changes when the documents do.
+// versionKeyOf returns a string that changes whenever the policies do.
 func versionKeyOf(documents []issue.Standing) (key string) {
 	for _, d := range documents {
 		key += fmt.Sprintln(d.Key, d.Newest.GetVersion(), d.State, d.Reason, len(d.Versions))
@@ -86,7 +87,7 @@ func (svc *Service) loadCatalogue(old, v *view, d issue.Standing) issue.Report {
 			continue
 		}
 		for _, s := range list {
-			if d.Issuer != svc.cfg.Site { // the cards say the same, and sooner
+			if d.Issuer != svc.cfg.Site { // this site's own documents have the same content, and have it sooner
 				v.add(svc.loadSource(old, v, d.Issuer, s))
 			}
 		}
@@ -103,7 +104,7 @@ func (svc *Service) loadCatalogue(old, v *view, d issue.Standing) issue.Report {
 	return r
 }
 
-// loadSource brings a source into memory. Where it cannot, what it held before stays.
+// loadSource loads a source into memory. If that fails, the source keeps its previous content.
 func (svc *Service) loadSource(old, v *view, site identity.Site, next catalogueSource) *source {
 	s := &source{catalogueSource: next, site: site, wanted: next.Parts}
 	_, before := old.source(site, next.Name)
@@ -111,7 +112,7 @@ func (svc *Service) loadSource(old, v *view, site identity.Site, next catalogueS
 	if err == nil {
 		return s
 	}
-	if errors.Is(err, docstore.ErrFull) && before.loadError != err.Error() { // once, not with every view
+	if errors.Is(err, docstore.ErrFull) && before.loadError != err.Error() { // count it once, not for every view
 		svc.overLimit.Add(1)
 	}
 	if s.loadError, s.waiting = err.Error(), slices.ContainsFunc(s.wanted, svc.parts.isMissing); s.waiting {
@@ -124,7 +125,7 @@ func (svc *Service) loadSource(old, v *view, site identity.Site, next catalogueS
 	return s
 }
 
-// loadTables takes from before what is in memory already.
+// loadTables loads the parts of s, reusing those that before already has in memory.
 func (svc *Service) loadTables(s, before *source, freeBytes int) error {
 	s.tables, s.list = nil, nil
 	if slices.ContainsFunc(s.Parts, svc.parts.isMissing) && !sameParts(s.Parts, before.Parts) {
@@ -182,14 +183,14 @@ func (v *view) add(s *source) {
 		v.rows, v.bytes = v.rows+t.Len(), v.bytes+t.Bytes
 	}
 	for _, value := range s.Own {
-		_, _ = v.guard.Own(value), v.manualGuard.Own(value) // they were checked where they were entered
+		_, _ = v.guard.Own(value), v.manualGuard.Own(value) // they were validated when they were entered
 	}
 	if s.list != nil {
 		v.guard.Join(s.list)
 	}
 }
 
-// patternsInForce lists what people have entered first, and of the rest the newest.
+// patternsInForce lists the active patterns: manual entries first, then the others, newest first.
 func (v *view) patternsInForce() (texts []string) {
 	listed, now := map[string]bool{}, v.clock.Now()
 	for _, manual := range []bool{true, false} {

@@ -30,10 +30,10 @@ type Finding struct {
 	Candidates []Candidate `json:"candidates,omitempty" doc:"what sites below have reported of it"`
 }
 
-// Lookup finds what the library says of a value, whatever its state. It reads only memory.
+// Lookup returns the entries that match a value, in any state. It does not read from disk.
 func (svc *Service) Lookup(value string) []Entry { return svc.LookupAll([]string{value})[0].Entries }
 
-// LookupAll answers in the order of the values.
+// LookupAll looks up several values, and returns the results in the same order.
 func (svc *Service) LookupAll(values []string) []Finding {
 	findings := make([]Finding, len(values))
 	var f *Finding
@@ -50,7 +50,7 @@ func (svc *Service) LookupAll(values []string) []Finding {
 	return findings
 }
 
-// sameFormatKinds are the kinds that cannot be told from another by their looks.
+// sameFormatKinds lists the kinds whose values cannot be distinguished from another kind by their format.
 var sameFormatKinds = map[match.Kind][]match.Kind{match.MD5: {match.JA3, match.HASSH}, match.SHA256: {match.SM3}}
 
 func lookFor(seeker *match.Seeker, c *claim.Claim) {
@@ -62,7 +62,7 @@ func lookFor(seeker *match.Seeker, c *claim.Claim) {
 		}
 		return
 	}
-	_, port, _ := net.SplitHostPort(c.Value) // most kinds have none
+	_, port, _ := net.SplitHostPort(c.Value) // most kinds have no port
 	u, err := url.Parse(c.Value)
 	if kind == match.URL && err == nil {
 		port = cmp.Or(u.Port(), map[string]string{"http": "80", "https": "443"}[u.Scheme])
@@ -78,7 +78,7 @@ func lookFor(seeker *match.Seeker, c *claim.Claim) {
 	}
 }
 
-// Details is an entry with all that the tree knows of it.
+// Details is an entry with its sightings, blocks and related entries.
 type Details struct {
 	Entry
 	Sightings []Sighting `json:"sightings,omitempty" doc:"by site, the first first"`
@@ -90,7 +90,7 @@ type Details struct {
 
 const maxRelated = 12
 
-// Details returns that of a key or a value, with the sightings of a scope.
+// Details returns the details of the entry for a key or a value, with the sightings in a scope.
 func (svc *Service) Details(key, scope string) (d Details, err error) {
 	parsed, err := parseValueOrKey("", key)
 	if err != nil {
@@ -118,7 +118,8 @@ func (svc *Service) Details(key, scope string) (d Details, err error) {
 	return d, err
 }
 
-// QueryCloud puts a value to the cloud services among the sources. That tells them what the site looks at, so what is its own is not asked.
+// QueryCloud looks up a value at the cloud services among the sources. This reveals what the site is investigating, so
+// the site's own assets are never sent.
 func (svc *Service) QueryCloud(ctx context.Context, value string) ([]reputation.Answer, error) {
 	parsed, err := parseValueOrKey("", value)
 	if err != nil {
@@ -146,13 +147,13 @@ func (svc *Service) QueryCloud(ctx context.Context, value string) ([]reputation.
 	return answers, err
 }
 
-// ownAssetsGuard guards what the site is known to have, though nobody has listed it.
+// ownAssetsGuard returns a guard for the hosts that the site is known to have, even if no source lists them.
 func (svc *Service) ownAssetsGuard() *guard.Guard { return guardOf(svc.cfg.Own()) }
 
 func guardOf(hosts []string) *guard.Guard {
 	g := &guard.Guard{Private: true}
 	for _, value := range hosts {
-		if !parseNetwork(value).Addr().IsPrivate() { // most are, and are held back anyway
+		if !parseNetwork(value).Addr().IsPrivate() { // private addresses, the majority, are held back anyway
 			g.OwnHost(value)
 		}
 	}

@@ -14,19 +14,19 @@ import (
 )
 
 const (
-	// MarkedMax is how many manual and imported indicators a site shares.
+	// MarkedMax is the maximum number of manual and imported indicators that a site shares.
 	MarkedMax      = 3000
-	sharedBytesMax = 1024 // of a value
+	sharedBytesMax = 1024 // maximum length of a shared value
 )
 
-// Marked is an indicator of this site that is marked for the sites above.
+// Marked is an indicator of this site that is marked for sharing with the sites above.
 type Marked struct {
 	claim.Claim
 	Source string    // claim.ManualSource, or the name of an imported source
 	Since  time.Time // when a manual entry was marked
 }
 
-// Shareable says why an indicator never goes up.
+// Shareable returns an error if an indicator must never be shared with the sites above.
 func Shareable(c *claim.Claim) error {
 	switch {
 	case c.EffectiveTLP() == claim.Red:
@@ -43,7 +43,8 @@ func Shareable(c *claim.Claim) error {
 	return nil
 }
 
-// updateSharing sets the mark of a note after a decision. Editing keeps it, as long as the note may be shared.
+// updateSharing updates the sharing mark of a manual entry after a decision. An edit keeps the mark, as long as the
+// entry is still shareable.
 func (e *manualEntry) updateSharing(d Decision) error {
 	switch err := Shareable(&e.Statement.Claim); {
 	case err != nil && d.Share:
@@ -56,7 +57,7 @@ func (e *manualEntry) updateSharing(d Decision) error {
 	return nil
 }
 
-// markShared marks a source that brings so many claims.
+// markShared marks a source with the given number of claims as shared, if that is allowed.
 func (d *sourceDoc) markShared(claims int) error {
 	switch {
 	case d.Kind != KindFile:
@@ -70,7 +71,8 @@ func (d *sourceDoc) markShared(claims int) error {
 	return nil
 }
 
-// Mark marks a manual entry for the sites above, or takes the mark away. The error wraps docstore.ErrUnknown when there is no such entry or mark.
+// Mark marks or unmarks a manual entry for sharing with the sites above. The error wraps docstore.ErrUnknown if there
+// is no such entry or mark.
 func (svc *Service) Mark(ctx context.Context, key string, shared bool) error {
 	return docstore.Retry(func() error {
 		notes, err := svc.manualEntries.All()
@@ -92,7 +94,7 @@ func (svc *Service) Mark(ctx context.Context, key string, shared bool) error {
 	})
 }
 
-// MarkSource is Mark for all indicators of an imported source, present and future.
+// MarkSource is like Mark, for all present and future indicators of an imported source.
 func (svc *Service) MarkSource(ctx context.Context, name string, shared bool) error {
 	return docstore.Retry(func() error {
 		old, err := svc.sources.Get(name)
@@ -110,7 +112,8 @@ func (svc *Service) MarkSource(ctx context.Context, name string, shared bool) er
 	})
 }
 
-// Marked lists what is marked and may go up, manual entries first. It stops after MarkedMax+1. unread names the marked sources that this node cannot read now.
+// Marked lists the indicators that are marked and shareable, manual entries first. It stops after MarkedMax+1. unread
+// lists the marked sources that this node cannot currently read.
 func (svc *Service) Marked() (list []Marked, unread []string, err error) {
 	err = svc.refresh()
 	notes, entriesErr := svc.manualEntries.All()
@@ -149,7 +152,8 @@ func (svc *Service) Marked() (list []Marked, unread []string, err error) {
 	return list, unread, nil
 }
 
-// IsPrivate tells whether a value is TLP:RED here, or is listed by a private source.
+// IsPrivate reports whether a value must stay at this site, because it is TLP:RED here or is listed by a private
+// source.
 func (svc *Service) IsPrivate(key string) bool {
 	v := svc.view.Load()
 	return svc.isPrivateEntry(v, v.byKey(key, svc.cfg.Docs.Clock.Now()))

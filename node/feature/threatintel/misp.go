@@ -17,20 +17,21 @@ import (
 )
 
 const (
-	mispEventsMax   = 20_000 // remembered one by one: 210 KiB of the source's document
+	mispEventsMax   = 20_000 // tracked individually; takes 210 KiB of the source's document
 	mispDigestBytes = 8
 )
 
-// mispEvents says which events of a MISP feed were read. A high-water mark cannot: publishing an event leaves its timestamp as it was.
+// mispEvents records which events of a MISP feed have been read. A high-water mark is not enough, because publishing an
+// event does not change its timestamp.
 type mispEvents struct {
-	Digests []byte `json:"digests,omitempty"` // of the UUID and timestamp of each
-	Floor   string `json:"floor,omitempty"`   // in a feed of more than mispEventsMax, all up to this place count as read
+	Digests []byte `json:"digests,omitempty"` // concatenated digests of each event's UUID and timestamp
+	Floor   string `json:"floor,omitempty"`   // in a feed of more than mispEventsMax events, all up to this sortKey count as read
 }
 
 // mispEvent is an entry of a manifest.
 type mispEvent struct {
 	id      string
-	sortKey string // sorts by time; a cursor is one
+	sortKey string // timestamp and id; the source's cursor is such a key
 	read    bool
 }
 
@@ -42,7 +43,7 @@ func (e *mispEvent) digest() string {
 // parseManifest returns the events, the oldest first.
 func parseManifest(body []byte) ([]*mispEvent, error) {
 	var manifest map[string]struct{ Timestamp json.Number }
-	if err := json.Unmarshal(body, &manifest); err != nil && string(bytes.TrimSpace(body)) != "[]" { // how PHP writes an empty one
+	if err := json.Unmarshal(body, &manifest); err != nil && string(bytes.TrimSpace(body)) != "[]" { // PHP encodes an empty manifest as []
 		return nil, err
 	}
 	events := make([]*mispEvent, 0, len(manifest))
@@ -53,7 +54,7 @@ func parseManifest(body []byte) ([]*mispEvent, error) {
 	return events, nil
 }
 
-// unread marks the events that were read, and returns the others.
+// unread sets the read flag of each event, and returns the unread ones.
 func (m mispEvents) unread(events []*mispEvent) (list []*mispEvent) {
 	known := map[string]bool{}
 	for digest := range slices.Chunk(m.Digests, mispDigestBytes) {
@@ -67,7 +68,7 @@ func (m mispEvents) unread(events []*mispEvent) (list []*mispEvent) {
 	return list
 }
 
-// updated is the state once the marked events are read. Those that have left the manifest are forgotten.
+// updated returns the new state, given the events' read flags. Events that have left the manifest are dropped.
 func (m mispEvents) updated(events []*mispEvent) mispEvents {
 	next := mispEvents{Floor: m.Floor}
 	for _, e := range slices.Backward(events) {
@@ -82,7 +83,8 @@ func (m mispEvents) updated(events []*mispEvent) mispEvents {
 	return next
 }
 
-// pollMISP takes the events that are new or changed. One that is missing or broken does not stop the others, and is asked for again at the next pull.
+// pollMISP fetches the events that are new or changed. A missing or broken event does not stop the others, and is
+// retried at the next pull.
 func (d *delivery) pollMISP(ctx context.Context, from *client.Client, c *sourceDoc, handle func([]byte) (bool, error)) error {
 	folder := strings.TrimSuffix(strings.TrimSuffix(c.URL, "manifest.json"), "/") + "/"
 	body, _, err := from.Get(ctx, folder+"manifest.json", "")
@@ -94,9 +96,9 @@ func (d *delivery) pollMISP(ctx context.Context, from *client.Client, c *sourceD
 		c.Events = mispEvents{}
 	}
 	unread, cursor, now := c.Events.unread(events), c.Cursor, fmt.Sprintf("%012d~", time.Now().Unix())
-	// Those past the cursor come first, so that broken ones cannot use up every pull.
+	// Events after the cursor come first, so that broken ones cannot use up every pull.
 	late, _ := slices.BinarySearchFunc(unread, cursor, func(e *mispEvent, cursor string) int { return cmp.Compare(e.sortKey, cursor+"\x00") })
-	if c.Events.Digests == nil { // an earlier release kept only the cursor: all is read again, in order, which brings what it has missed
+	if c.Events.Digests == nil { // an older release stored only the cursor; reread everything in order, to get the events that it missed
 		late = 0
 	}
 	for _, e := range slices.Concat(unread[late:], unread[:late]) {
@@ -110,7 +112,7 @@ func (d *delivery) pollMISP(ctx context.Context, from *client.Client, c *sourceD
 		if e.read = err == nil; !e.read {
 			d.losses.Add("event", "is in the manifest and cannot be read", e.id+": "+err.Error())
 		}
-		if d.late = d.late || e.read && e.sortKey <= cursor; e.sortKey < now { // to an earlier release, one event from the future would hide all before it
+		if d.late = d.late || e.read && e.sortKey <= cursor; e.sortKey < now { // in an older release, a cursor in the future would hide all earlier events
 			c.Cursor = max(c.Cursor, e.sortKey)
 		}
 		if enough {

@@ -17,32 +17,33 @@ import (
 
 const (
 	maxManualEntries        = 5000
-	defaultManualConfidence = 90 // the confidence of who gives none
+	defaultManualConfidence = 90 // used when the user gives none
 )
 
-// manualEntry is what the people of a site say of one value. One that is withdrawn stays until its room is needed: those who read by TAXII must learn of it.
+// manualEntry is the site's own claim about one value, entered by a user. A withdrawn entry stays as a tombstone until
+// its slot is needed, so that TAXII clients learn of the withdrawal.
 type manualEntry struct {
 	docstore.Head
 	Statement datedClaim `json:"said"`
-	Shared    time.Time  `json:"shared,omitzero"` // when it was marked for the sites above
+	Shared    time.Time  `json:"shared,omitzero"` // when it was marked for sharing with the sites above
 }
 
-// What a person can decide.
+// These are the actions of a Decision.
 const (
 	Add      = "add"
-	Tag      = "tag"      // replaces the site's own tags, and leaves the rest
-	Dismiss  = "dismiss"  // as harmless, whatever sources say
-	Withdraw = "withdraw" // whatever was decided at this site
+	Tag      = "tag"      // replaces the site's own tags, and changes nothing else
+	Dismiss  = "dismiss"  // marks the value as harmless, overriding all sources
+	Withdraw = "withdraw" // undoes any earlier decision of this site
 )
 
-// Decision is about one value, for this site and those below.
+// Decision is a user's decision about one value. It applies to this site and the sites below.
 type Decision struct {
 	Act string `json:"act" enum:"add,tag,dismiss,withdraw"`
 	claim.Claim
 	Share bool `json:"share,omitempty" doc:"add: also report it to the sites above"`
 }
 
-// hashKey stands for a key where names lie in clear.
+// hashKey returns a hash of an indicator's key, for use where names are stored unencrypted.
 func hashKey(key string) string { return fmt.Sprintf("%.16x", gmcrypto.SM3([]byte(key))) }
 
 func packNotes(notes []datedClaim) (body []byte, complete bool) {
@@ -54,7 +55,7 @@ func packNotes(notes []datedClaim) (body []byte, complete bool) {
 	return body, taken == len(notes)
 }
 
-// Decide keeps a decision, and returns the key of its entry.
+// Decide stores a decision, and returns the key of its entry.
 func (svc *Service) Decide(ctx context.Context, d Decision) (string, error) {
 	parsed, err := parseValueOrKey(d.Kind, d.Value)
 	if err != nil {
@@ -88,7 +89,7 @@ func (svc *Service) Decide(ctx context.Context, d Decision) (string, error) {
 			changes = append(changes, svc.manualEntries.Remove(oldestExpired))
 		}
 		object := fmt.Sprintf("indicator %.200s", d.Key())
-		if n.Statement.EffectiveTLP() == claim.Red || d.Kind == "email" { // the audit is in clear, and climbs
+		if n.Statement.EffectiveTLP() == claim.Red || d.Kind == "email" { // the audit log is unencrypted, and is replicated upward
 			object = "indicator #" + n.ID[:8]
 		}
 		what := map[string]string{Add: "added", Tag: "tagged", Dismiss: "dismissed as harmless", Withdraw: "withdrawn"}[d.Act]
@@ -99,7 +100,7 @@ func (svc *Service) Decide(ctx context.Context, d Decision) (string, error) {
 	})
 }
 
-// applyDecision is what the site says after a decision.
+// applyDecision validates a decision, and returns the site's resulting claim.
 func (svc *Service) applyDecision(d Decision, before claim.Claim) (none claim.Claim, err error) {
 	v, exists := svc.view.Load(), before.Value != "" && !before.Revoked
 	_, manual := v.source(svc.cfg.Site, claim.ManualSource)
@@ -135,7 +136,7 @@ func (svc *Service) applyDecision(d Decision, before claim.Claim) (none claim.Cl
 	return d.Claim, nil
 }
 
-// parseValueOrKey also takes a key.
+// parseValueOrKey parses an indicator's value. If kind is empty, it also accepts a key in the form kind:value.
 func parseValueOrKey(kind, value string) (claim.Claim, error) {
 	if keyed := claim.OfKey(value); kind == "" && keyed.Kind != "" && keyed.Value != "" {
 		if c, err := claim.Parse(keyed.Kind, keyed.Value); err == nil {

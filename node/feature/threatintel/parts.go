@@ -18,7 +18,7 @@ import (
 // part is one file of a source.
 type part struct {
 	Ref   blob.Ref  `json:"ref"`
-	Added time.Time `json:"added"` // of its first claim; each further one counts as a microsecond later, so that a time says how far somebody has read
+	Added time.Time `json:"added"` // when the first claim was added; each further claim counts as 1 µs later, so a time can serve as a read cursor
 }
 
 func refOf(body []byte) blob.Ref { return blob.Ref{Digest: gmcrypto.SM3(body), Size: int64(len(body))} }
@@ -27,7 +27,7 @@ func sameParts(a, b []part) bool {
 	return slices.EqualFunc(a, b, func(x, y part) bool { return x.Ref == y.Ref })
 }
 
-// partStore keeps parts. The store of blobs is a cache, and could drop the only copy.
+// partStore is the directory of parts. The blob store is not used, because it is a cache and could drop the only copy.
 type partStore struct {
 	dir    string
 	sealer *gmcrypto.Sealer
@@ -48,7 +48,7 @@ func (s partStore) put(body []byte) (blob.Ref, error) {
 	return ref, durable.WriteFile(s.path(ref), s.sealer.Seal(nil, body, ref.Digest[:]), 0o600)
 }
 
-// get removes a part that the disk has damaged, so that it is fetched again.
+// get reads and decrypts a part. It removes a damaged part, so that the part is fetched again.
 func (s partStore) get(ref blob.Ref) ([]byte, error) {
 	sealed, err := os.ReadFile(s.path(ref))
 	if err != nil {
@@ -61,9 +61,10 @@ func (s partStore) get(ref blob.Ref) ([]byte, error) {
 	return body, nil
 }
 
-// sweep spares young files: an import writes its parts before a card names them.
+// sweep deletes the parts that are not wanted. It keeps recent files, because an import writes its parts before the
+// source's document refers to them.
 func (s partStore) sweep(wanted []part) (err error) {
-	files, _ := os.ReadDir(s.dir) // there may be no folder yet
+	files, _ := os.ReadDir(s.dir) // the directory may not exist yet
 	for _, file := range files {
 		ref, _ := blob.ParseRef(file.Name())
 		if info, infoErr := file.Info(); infoErr == nil && time.Since(info.ModTime()) > time.Hour && !slices.ContainsFunc(wanted, func(p part) bool { return p.Ref == ref }) {
@@ -73,13 +74,13 @@ func (s partStore) sweep(wanted []part) (err error) {
 	return err
 }
 
-// Part returns one for another node, nil when it is not here.
+// Part returns the content of a part for another node, or nil if this node does not have it.
 func (svc *Service) Part(ref blob.Ref) []byte {
-	body, _ := svc.parts.get(ref) // then it is asked for elsewhere
+	body, _ := svc.parts.get(ref) // on failure, the requester tries another node
 	return body
 }
 
-// fetchMissingParts brings the parts that this node lacks, and drops those that nobody names any more.
+// fetchMissingParts fetches the parts that this node lacks, and deletes those that are no longer referenced.
 func (svc *Service) fetchMissingParts(ctx context.Context, v *view) (_ time.Duration, errs error) {
 	wanted := slices.Clone(v.undoParts)
 	for _, s := range v.sources {

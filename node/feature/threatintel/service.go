@@ -25,18 +25,18 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// Config is what a Service needs. Of its functions only Use is called before Run.
+// Config configures a Service. Of its functions, only Use is called before Run.
 type Config struct {
 	Site         identity.Site
 	Node         string
 	Tree         *topology.Lineage
-	Dir          string // of the parts; made when the first comes
+	Dir          string // directory of the parts; created for the first one
 	Docs         *docstore.Store
 	Observations *lwwstore.Store
 	Documents    issue.Store
-	Events       hunt.Store // nil: this node keeps none
-	Adoptions    Adoptions  // nil: there are none
-	BytesMax     int        // of all claims in memory; 0: 800 MiB, which is also the most
+	Events       hunt.Store // nil if this node stores no events
+	Adoptions    Adoptions  // may be nil
+	BytesMax     int        // memory limit for all claims; 0 means the maximum, 800 MiB
 	Logger       *slog.Logger
 
 	IsLeader      func() bool
@@ -44,15 +44,15 @@ type Config struct {
 	Issue         func(context.Context, issue.Draft) (*wire.Document, error)
 	Report        func(context.Context, ...issue.Report) error
 	Fetch         func(context.Context, blob.Ref) ([]byte, error)
-	Use           func(engine.Detector) // nil takes it out again
+	Use           func(engine.Detector) // installs the detector; nil removes it
 	Raise         func(*alert.Alert)
 	Own           func() []string // addresses and names that the site is known to have
-	Below         func() []string // those that the sites below call theirs; may be nil
+	Below         func() []string // addresses and names that the sites below claim as theirs; may be nil
 	Directory     func() (*directory.View, error)
 	Notify        func(context.Context, ...notify.Message) error
 }
 
-// Service is that of one node.
+// Service is the threat intelligence store of one node.
 type Service struct {
 	cfg           Config
 	sources       *docstore.Collection[*sourceDoc]
@@ -66,13 +66,13 @@ type Service struct {
 
 	view      atomic.Pointer[view]
 	census    atomic.Pointer[Census]
-	overLimit atomic.Uint64 // updates and sources that found no room
-	loadMu    sync.Mutex    // of the next view
+	overLimit atomic.Uint64 // updates and sources that exceeded the memory limit
+	loadMu    sync.Mutex    // held while the next view is built
 	writeMu   sync.Mutex    // one import at a time: each may take a gigabyte
-	pullMu    sync.Mutex    // likewise; taken before writing
+	pullMu    sync.Mutex    // one pull at a time, for the same reason; locked before writeMu
 }
 
-// Open puts into force what this node has, so that the first packet meets it.
+// Open loads and activates the intelligence that this node already has, so that it applies from the first packet.
 func Open(cfg Config) (l *Service, err error) {
 	cfg.BytesMax = min(cmp.Or(cfg.BytesMax, bytesMax), bytesMax)
 	l = &Service{
@@ -91,7 +91,7 @@ func Open(cfg Config) (l *Service, err error) {
 	return l, nil
 }
 
-// Run works until ctx ends. At a site without intelligence it only waits for some.
+// Run runs the background tasks until ctx ends. It starts them only once the site has some intelligence.
 func (svc *Service) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	workers := task.Group{Stop: cancel}
@@ -130,13 +130,14 @@ func (svc *Service) Run(ctx context.Context) error {
 	return nil
 }
 
-// backgroundTask is done for each view and each leader, and again after the time that it names, if any.
+// backgroundTask runs for each new view and each change of leader. It also runs again after the delay that it returns,
+// if that is positive.
 type backgroundTask func(context.Context, *view) (again time.Duration, err error)
 
 const maxRetryDelay = time.Minute
 
 func (svc *Service) runTask(ctx context.Context, name string, work backgroundTask) {
-	retry := task.Backoff{First: 2 * time.Second, Max: maxRetryDelay + time.Second} // less a second each: 1, 3, 7 s and so on
+	retry := task.Backoff{First: 2 * time.Second, Max: maxRetryDelay + time.Second} // a second is subtracted from each delay: 1, 3, 7 s and so on
 	for failing := false; ctx.Err() == nil; {
 		v, leaderChanged := svc.view.Load(), svc.cfg.LeaderChanged()
 		again, err := work(ctx, v)
@@ -169,19 +170,19 @@ func (svc *Service) commit(ctx context.Context, object, what string, changes ...
 	return svc.refresh()
 }
 
-// Bytes is about how much memory the claims take.
+// Bytes estimates the memory that the claims use.
 func (svc *Service) Bytes() uint64 { return uint64(svc.view.Load().bytes) }
 
-// Memory tells how many bytes the claims take, and how many updates and sources did not fit.
+// Memory returns the bytes that the claims use, and how many updates and sources exceeded the memory limit.
 func (svc *Service) Memory() (used int64, overLimit uint64) {
 	return int64(svc.Bytes()), svc.overLimit.Load()
 }
 
-// Claims is how many are in memory, in force or not.
+// Claims returns the number of claims in memory, whether in force or not.
 func (svc *Service) Claims() uint64 { return uint64(svc.view.Load().rows) }
 
-// Unrecorded counts the sightings that found no room.
+// Unrecorded returns the number of sightings that could not be stored.
 func (svc *Service) Unrecorded() uint64 { return svc.sightings.lost.Load() }
 
-// Skipped counts how often a costly pattern has sat an event out.
+// Skipped returns how often an expensive pattern was skipped for an event.
 func (svc *Service) Skipped() uint64 { return svc.view.Load().patterns.Skipped() }

@@ -19,7 +19,7 @@ const exportMax = 100_000
 
 func (s *source) collectionID() string { return threat.UUID(threat.ID("collection", s.id())) }
 
-// Collections implements taxii.Store: each source with claims is one.
+// Collections implements taxii.Store. Each source with claims is one collection.
 func (svc *Service) Collections() (list []taxii.Collection) {
 	for _, s := range svc.view.Load().sources {
 		if !s.private && len(s.tables) > 0 && s.Name != SourceUnconfirmed {
@@ -29,14 +29,15 @@ func (svc *Service) Collections() (list []taxii.Collection) {
 	return list
 }
 
-// Objects implements taxii.Store. It leaves out what must stay in the tree, and what the site itself holds back or has dismissed.
+// Objects implements taxii.Store. It omits the claims whose TLP marking forbids sharing outside the tree, and those
+// that the site holds back or has dismissed.
 func (svc *Service) Objects(ctx context.Context, collection string, after time.Time, yield func(o threat.Object, added time.Time) bool) error {
 	v, now := svc.view.Load(), svc.cfg.Docs.Clock.Now()
 	i := slices.IndexFunc(v.sources, func(s *source) bool { return s.collectionID() == collection })
 	return cmp.Or(svc.reader(v).eachClaimSince(i, after, func(d datedClaim) bool {
 		e := v.byKey(d.Key(), now)
 		tlp := d.EffectiveTLP()
-		if e != nil && !d.Revoked { // a mark that a person or another source has given the value holds too
+		if e != nil && !d.Revoked { // a stricter marking from a user or another source also applies
 			tlp = threat.Stricter(tlp, e.TLP)
 		}
 		if v.sources[i].Name == SourceUnconfirmed || tlp == claim.Red || tlp == claim.Strict || e != nil && !d.Benign && !d.Revoked && (e.State == claim.Held || e.State == claim.Dismissed) {
@@ -47,20 +48,20 @@ func (svc *Service) Objects(ctx context.Context, collection string, after time.T
 	}), ctx.Err())
 }
 
-// Export asks for a file.
+// Export is a request for an export file.
 type Export struct {
 	Format string `json:"format" enum:"stix,gbt36643,misp,csv"`
 	Source string `json:"source,omitempty" maxLength:"48" doc:"none: all that are not private"`
 }
 
-// Exported is such a file.
+// Exported is the result of an export.
 type Exported struct {
 	Content    []byte          `json:"content"`
 	Indicators int             `json:"indicators"`
 	Losses     []document.Loss `json:"losses,omitempty"`
 }
 
-// Export writes what TAXII would serve, but for what was taken back.
+// Export writes a file with the objects that TAXII would serve, except revoked ones.
 func (svc *Service) Export(ctx context.Context, x Export) (out Exported, err error) {
 	all, known := threat.NewCollection(time.Now()), x.Source == ""
 	var losses document.Losses

@@ -17,11 +17,11 @@ import (
 )
 
 const (
-	sightingsMax  = 20_000 // of a site
+	sightingsMax  = 20_000 // per site
 	flushInterval = 2 * time.Second
 )
 
-// Sighting is what one site has seen of a value.
+// Sighting summarises the occurrences of a value at one site.
 type Sighting struct {
 	Site   string    `json:"site,omitempty"`
 	First  time.Time `json:"first"`
@@ -41,11 +41,11 @@ func (s *Sighting) add(o Sighting) {
 	s.Hits, s.Today, s.Stored = s.Hits+o.Hits, s.Today+o.Today, s.Stored+o.Stored
 }
 
-// nodeSighting is the sighting of one node. It says nothing of who has met the value.
+// nodeSighting is the stored sighting of one node. It does not record which hosts or users were involved.
 type nodeSighting struct {
 	Sighting
 	Key string `json:"key"`
-	Day int64  `json:"day"` // that Today is of
+	Day int64  `json:"day"` // the day to which Today refers
 
 	private bool
 }
@@ -65,15 +65,16 @@ type sightingKey struct {
 	private bool
 }
 
-// sightings gathers hits in memory, shelves them, and knows those of the sites below.
+// sightings buffers hits in memory and writes them to the observation store. It also indexes the sightings of the sites
+// below.
 type sightings struct {
 	cfg         Config
-	collections map[bool]*lwwstore.Collection[nodeSighting] // by private
+	collections map[bool]*lwwstore.Collection[nodeSighting] // the key is true for private sightings
 	lost        atomic.Uint64
 	wake        chan struct{}
 	flushMu     sync.Mutex
 
-	pendingMu sync.Mutex // packets wait for this one, so nobody who reads takes it
+	pendingMu sync.Mutex // taken on the packet path, so readers never hold it
 	pending   map[string]nodeSighting
 
 	mu    sync.Mutex
@@ -93,7 +94,7 @@ func openSightings(cfg Config) (s *sightings, err error) {
 	return s, err
 }
 
-// updateIndex takes an empty tally for one that is gone.
+// updateIndex applies a change from the observation store. An empty t means that the item was deleted.
 func (s *sightings) updateIndex(at sightingKey, t nodeSighting) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -158,7 +159,7 @@ func (s *sightings) flush() {
 	for key, t := range pending {
 		name := hashKey(key) + "/" + s.cfg.Node
 		sum := s.byKey[key][sightingKey{s.cfg.Site, name, t.private}].current()
-		stored := max(sum.Stored, t.Stored) // a second hunt finds the same events
+		stored := max(sum.Stored, t.Stored) // a second hunt finds the same events, so do not add them
 		sum.add(t.Sighting)
 		sum.Stored = stored
 		batches[t.private][name] = nodeSighting{Sighting: sum, Key: key, Day: today()}
@@ -178,7 +179,8 @@ func (s *sightings) flush() {
 	}
 }
 
-// oldest names the site's tallies that have been quiet for longest: scanners from the internet would fill any shelf.
+// oldest returns the names of up to limit of this site's least recently seen sightings, for eviction. Internet scanners
+// would otherwise fill any collection.
 func (s *sightings) oldest(private bool, limit int) (names []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -191,7 +193,7 @@ func (s *sightings) oldest(private bool, limit int) (names []string) {
 	return slices.SortedFunc(maps.Keys(last), func(a, b string) int { return last[a].Compare(last[b]) })[:min(limit, len(last))]
 }
 
-// bySite lists the sites that have seen a value, in the order in which they first did.
+// bySite lists the sites that have seen a value, ordered by first sighting.
 func (s *sightings) bySite(key string, within func(identity.Site) bool) []Sighting {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -205,7 +207,7 @@ func (s *sightings) bySite(key string, within func(identity.Site) bool) []Sighti
 	return slices.SortedFunc(maps.Values(sites), func(a, b Sighting) int { return cmp.Or(a.First.Compare(b.First), cmp.Compare(a.Site, b.Site)) })
 }
 
-// totals gives for each value what all sites together have seen; Site is the last of them.
+// totals returns, for each value, the sum of the sightings of all sites. Its Site is the site that saw the value last.
 func (s *sightings) totals(within func(identity.Site) bool) map[string]Sighting {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -22,17 +22,17 @@ const (
 	defaultPullHours = 6
 )
 
-// Kinds of sources, beside the services of package cloud.
+// These are the kinds of sources, besides the cloud services of package reputation.
 const (
-	KindFile     = "file"        // people import it
-	KindURL      = "url"         // one file that lists all there is
-	KindTAXII    = "taxii"       // a collection
+	KindFile     = "file"        // imported by users
+	KindURL      = "url"         // one file with the complete list
+	KindTAXII    = "taxii"       // a TAXII collection
 	KindMISP     = "misp-feed"   // a manifest and its events
 	KindWarnings = "warninglist" // imported, or at a URL
 	KindOwn      = "own"         // names and networks that are never indicators
 )
 
-// Source is where intelligence comes from.
+// Source is the configuration of an intelligence source.
 type Source struct {
 	Name    string   `json:"name" maxLength:"48"`
 	Kind    string   `json:"kind,omitempty" enum:",file,url,taxii,misp-feed,warninglist,own,threatbook,virustotal,hand"`
@@ -50,21 +50,21 @@ func (s *Source) isPulled() bool { return s.URL != "" && !s.isCloud() }
 type sourceDoc struct {
 	docstore.Head
 	Source
-	Since         time.Time  `json:"since"` // it is there
+	Since         time.Time  `json:"since"` // when the source was created
 	LastUpdate    time.Time  `json:"heard,omitzero"`
 	LastAttempt   time.Time  `json:"tried,omitzero"`
 	LastAlert     time.Time  `json:"alarmed,omitzero"`
 	Error         string     `json:"error,omitempty"`
 	Cursor        string     `json:"cursor,omitempty"` // how far the feed was read
-	More          bool       `json:"more,omitempty"`   // … and that this was not its end
-	Events        mispEvents `json:"events,omitzero"`  // which of a MISP feed were read; void without a cursor
+	More          bool       `json:"more,omitempty"`   // the feed has more after Cursor
+	Events        mispEvents `json:"events,omitzero"`  // events of a MISP feed that were read; ignored if Cursor is empty
 	Parts         []part     `json:"parts,omitempty"`
-	PreviousParts []part     `json:"before,omitempty"` // the last update that changed anything
+	PreviousParts []part     `json:"before,omitempty"` // Parts before the last update that changed anything
 	Last          *Update    `json:"last,omitempty"`
-	Shared        bool       `json:"shared,omitempty"` // with the sites above
+	Shared        bool       `json:"shared,omitempty"` // shared with the sites above
 }
 
-var sourceName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\pN][\pL\pN._-]{0,47}$`) }) // a megabyte, which an agent must not pay
+var sourceName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\pN][\pL\pN._-]{0,47}$`) }) // compiled lazily, so that an agent does not spend a megabyte on it
 
 // sourceDocOrNew returns a copy of a source's document, or a new one without a kind.
 func (svc *Service) sourceDocOrNew(name string) (sourceDoc, error) {
@@ -75,8 +75,8 @@ func (svc *Service) sourceDocOrNew(name string) (sourceDoc, error) {
 	return *cmp.Or(all[name], &sourceDoc{Head: docstore.Head{ID: name}, Source: Source{Name: name, Trust: defaultTrust}, Since: time.Now()}), err
 }
 
-// SetSource enters a source, or changes one; without a URL its endpoint stays. A secret is never sent to another place than the one that it was given for.
-// Only the operator may point a source at the node's own machine.
+// SetSource creates or changes a source. Without a URL, the endpoint stays unchanged. A secret is only ever sent to the
+// endpoint that it was given for. Only the operator may point a source at the node's own machine.
 func (svc *Service) SetSource(ctx context.Context, s Source, operator bool) error {
 	if s.Local && !operator {
 		return docstore.Invalidf("only the node's operator may point a source at the node's own machine")
@@ -123,7 +123,7 @@ func (s *Source) check() error {
 	return fmt.Errorf("the kind is %q: want url, taxii, misp-feed, warninglist, threatbook or virustotal; without a URL also file or own", s.Kind)
 }
 
-// RemoveSource forgets a source with all that it has said.
+// RemoveSource removes a source and all its claims.
 func (svc *Service) RemoveSource(ctx context.Context, name string) error {
 	c, err := svc.sources.Get(name)
 	if err != nil {
@@ -132,7 +132,7 @@ func (svc *Service) RemoveSource(ctx context.Context, name string) error {
 	return svc.commit(ctx, "intelligence source "+name, "removed", svc.sources.Remove(c))
 }
 
-// Undo takes back the last update of a source. A second Undo brings it again.
+// Undo reverts the last update of a source. A second Undo restores the update.
 func (svc *Service) Undo(ctx context.Context, name string) error {
 	old, err := svc.sources.Get(name)
 	if err != nil {
@@ -143,7 +143,7 @@ func (svc *Service) Undo(ctx context.Context, name string) error {
 	return svc.commit(ctx, "intelligence source "+name, "last update taken back", svc.sources.Put(&c))
 }
 
-// SourceState is a source without its secrets, and how it fares.
+// SourceState is a source without its secrets, and with its status.
 type SourceState struct {
 	Source
 	Site   string    `json:"site"`
@@ -158,7 +158,7 @@ type SourceState struct {
 	Shared bool      `json:"shared,omitempty" doc:"its indicators are reported to the sites above"`
 }
 
-// Sources lists those of this site, then those from above.
+// Sources lists the sources of this site, followed by those of the sites above.
 func (svc *Service) Sources() ([]SourceState, error) {
 	docs, err := svc.sources.All()
 	v, list := svc.view.Load(), []SourceState{}

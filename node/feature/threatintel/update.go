@@ -21,16 +21,16 @@ import (
 )
 
 const (
-	partsMax        = 1024 // of one source
-	maxSmallParts   = 64   // small parts at its end, before they become one
-	maxStoredLosses = 20   // on its document
+	partsMax        = 1024 // per source
+	maxSmallParts   = 64   // small parts at the end of a source before they are merged
+	maxStoredLosses = 20   // in the source's document
 )
 
 func (svc *Service) storeFullError() error {
 	return fmt.Errorf("%w: a library has %d MiB of memory, and a source %d parts; remove a source", docstore.ErrFull, svc.cfg.BytesMax>>20, partsMax)
 }
 
-// Import is a file for a source, which is made if it is not there.
+// Import is a file to import into a source. The source is created if it does not exist.
 type Import struct {
 	Source  string `json:"source" maxLength:"48"`
 	File    string `json:"file,omitempty" maxLength:"255" doc:"its name"`
@@ -41,11 +41,12 @@ type Import struct {
 	Share   bool   `json:"share,omitempty" doc:"from now on, report the source's indicators to the sites above"`
 
 	Columns table.Mapping `json:"columns,omitempty" doc:"of a table: the field for a heading; an empty field leaves the column out"`
-	// Feed is for a file that nobody here can correct: where it is not read completely, Replace removes nothing instead of refusing it.
+	// Feed marks a file that users here cannot correct. If it cannot be read completely, Replace removes nothing
+	// instead of failing.
 	Feed bool `json:"-"`
 }
 
-// Update is what became of an import or a pull.
+// Update is the result of an import or a pull.
 type Update struct {
 	Format    string          `json:"format"`
 	New       int             `json:"new"`
@@ -60,22 +61,23 @@ type Update struct {
 	Refusal    string         `json:"refusal,omitempty" doc:"of a trial with a table: why the import would be refused"`
 }
 
-// delivery is what a source has brought.
+// delivery is the content of one import or pull.
 type delivery struct {
 	format   string
 	claims   []claim.Claim
-	list     []byte // instead, of a warning list
-	complete bool   // the source says no more than this
-	late     bool   // it brings events that are older than some which were read before
+	list     []byte // the content of a warning list, instead of claims
+	complete bool   // the source's full content, which replaces its earlier claims
+	late     bool   // contains events older than some that were read before
 	dryRun   bool
 	losses   document.Losses
 
 	reading    feed.Reading
-	incomplete bool          // so what it lacks may still stand in the source
+	incomplete bool          // not read completely, so missing claims may still be valid
 	withheld   []claim.Claim // values that are marked TLP:RED, as revoked claims
 }
 
-// Import takes a file. Who imports it stands for it today, so its claims age from now on, whatever their dates.
+// Import imports a file. Importing confirms its content as of today, so its claims age from now, regardless of their
+// own dates.
 func (svc *Service) Import(ctx context.Context, in Import) (Update, error) {
 	svc.writeMu.Lock()
 	defer svc.writeMu.Unlock()
@@ -125,7 +127,7 @@ func (d *delivery) read(into func(*threat.Collection) (feed.Reading, error)) err
 	d.losses.Merge(reading.Losses)
 	if d.reading = reading; err == nil {
 		d.format, d.claims, d.withheld = reading.Format, append(d.claims, claim.Read(all, &d.losses)...), claim.Withheld(all)
-		d.incomplete = all.Unread() > 0 || slices.ContainsFunc(d.losses.List(), func(l document.Loss) bool { return l.What == "event" }) // of a MISP feed
+		d.incomplete = all.Unread() > 0 || slices.ContainsFunc(d.losses.List(), func(l document.Loss) bool { return l.What == "event" }) // an unreadable event of a MISP feed
 	}
 	return err
 }
@@ -134,7 +136,7 @@ func (d *delivery) newUpdate() Update {
 	return Update{Format: d.format, Account: d.reading.Account, Incomplete: d.incomplete, Table: d.reading.Table}
 }
 
-// update writes what a delivery changes as new parts, and commits the document that names them.
+// update writes the changes in a delivery as new parts, and commits the source's document that lists them.
 func (svc *Service) update(ctx context.Context, c sourceDoc, d *delivery) (Update, error) {
 	if err := svc.refresh(); err != nil {
 		return Update{}, err
@@ -170,16 +172,16 @@ func (svc *Service) update(ctx context.Context, c sourceDoc, d *delivery) (Updat
 	return u, svc.commit(ctx, "intelligence source "+c.Name, fmt.Sprintf("%d new, %d changed, %d removed", u.New, u.Changed, u.Removed), svc.sources.Put(&c))
 }
 
-// writer makes the next parts of one source.
+// writer writes the next parts of one source.
 type writer struct {
 	*reader
 	*delivery
 	l           *Service
 	old         *source
-	sourceIndex int // of old in the view
+	sourceIndex int // index of old in the view's sources
 	now         time.Time
 
-	nextAdded time.Time // for the next claim
+	nextAdded time.Time // the time at which the next claim counts as added
 	freeBytes int
 	written   []part
 	update    Update
@@ -222,7 +224,7 @@ func (w *writer) writeClaims() error {
 			case d.Revoked || latest[d.Key()] != nil:
 			case w.incomplete:
 				w.losses.Add("indicator", "is missing, and kept because the reading was incomplete", d.Value)
-				if d.Seen.IsZero() { // or it would stay fresh for as long as the feed has one bad line
+				if d.Seen.IsZero() { // otherwise it would stay fresh as long as the feed has one bad line
 					d.Seen = cmp.Or(w.old.Heard, w.now)
 					difference = append(difference, d.Claim)
 				}
@@ -244,7 +246,8 @@ func (w *writer) writeClaims() error {
 	return w.writeParts(difference)
 }
 
-// withdrawRed keeps out the values that the delivery marks TLP:RED anywhere, and takes back those that the source has given without the mark.
+// withdrawRed excludes the values that the delivery marks TLP:RED anywhere. It returns revocations for those that the
+// source had supplied earlier without the marking.
 func (w *writer) withdrawRed(latest map[string]*claim.Claim) (revoked []claim.Claim) {
 	for i := range w.withheld {
 		c := &w.withheld[i]
@@ -259,7 +262,7 @@ func (w *writer) withdrawRed(latest map[string]*claim.Claim) (revoked []claim.Cl
 	return revoked
 }
 
-// previousClaim is the source's last word on the value of a claim; revoked if there is none.
+// previousClaim returns the source's latest stored claim about the value of c, or a revoked claim if there is none.
 func (w *writer) previousClaim(c *claim.Claim) claim.Claim {
 	before := claim.Claim{Profile: claim.Profile{Revoked: true}}
 	for _, at := range w.places(c) {
@@ -270,7 +273,8 @@ func (w *writer) previousClaim(c *claim.Claim) claim.Claim {
 	return before
 }
 
-// filterClaims gives, by key, the claims that the guards let pass. Of two on one value, the surer stays.
+// filterClaims returns, by key, the claims that pass the guards. Of two claims about one value, the one with the higher
+// effective confidence is kept.
 func (w *writer) filterClaims() map[string]*claim.Claim {
 	own := w.l.ownAssetsGuard()
 	latest := make(map[string]*claim.Claim, len(w.claims))
@@ -301,7 +305,7 @@ func guardReason(g *guard.Guard, c *claim.Claim) string {
 	if c.Kind != claim.KindPattern {
 		return g.Check(c.Observable())
 	}
-	e, _ := pattern.Parse(c.Value) // it was read before
+	e, _ := pattern.Parse(c.Value) // it has been parsed successfully before
 	return cmp.Or(g.Check(c.Observable()), g.CheckPattern(e))
 }
 
@@ -310,7 +314,8 @@ func (w *writer) effectiveConfidence(c claim.Claim) float64 {
 	return float64(c.Confidence+1) * c.Freshness(w.l.cfg.Docs.Clock.Now())
 }
 
-// recordChange counts a claim, and tells whether it has to be written. It gives a time to one that needs it.
+// recordChange counts a claim as new, changed, removed or unchanged, and reports whether it must be written. It also
+// sets Seen on a claim that needs it.
 func (w *writer) recordChange(c *claim.Claim) bool {
 	before := w.previousClaim(c)
 	if c.Seen.IsZero() && !w.complete {
@@ -338,7 +343,8 @@ func (w *writer) recordChange(c *claim.Claim) bool {
 	return true
 }
 
-// compact writes a source anew when most of it is dead, and its end when that has crumbled into many differences.
+// compact rewrites a source when most of its claims are superseded or expired. Otherwise it merges the source's last
+// parts if there are too many small ones.
 func (w *writer) compact() error {
 	dead, rows, keep := 0, 0, 0
 	for p, t := range w.old.tables {

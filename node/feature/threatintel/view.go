@@ -16,7 +16,7 @@ import (
 	"fengsui/node/infra/clockguard"
 )
 
-// Entry is all that the library says of one value.
+// Entry combines all claims about one value. Voices holds the claim of each source.
 type Entry struct {
 	Key   string `json:"key" doc:"as alerts name it"`
 	Value string `json:"value"`
@@ -30,13 +30,13 @@ type Entry struct {
 
 func (e *Entry) inForce() bool { return e != nil && e.InForce() }
 
-// view is the library at one moment.
+// view is an immutable snapshot of the intelligence store.
 type view struct {
 	clock      *clockguard.Guard
-	versionKey string        // of what it was made from
+	versionKey string        // identifies the inputs from which the view was built
 	replaced   chan struct{} // closed when there is a newer one
-	sources    []*source     // the site's own first
-	undoParts  []part        // that an undo would need
+	sources    []*source     // the site's own sources come first
+	undoParts  []part        // parts that Undo would need
 	reports    []issue.Report
 
 	index       *index.Index
@@ -44,27 +44,28 @@ type view struct {
 	patterns    *match.Patterns
 	unevaluated int
 	guard       guard.Guard
-	manualGuard guard.Guard // a person may name a private address, or what a warning list has
+	manualGuard guard.Guard // for manual entries, which may name a private address or a value on a warning list
 
 	countMu sync.Mutex
 	census  *Census
 }
 
-// source is a stock in memory.
+// source is a catalogueSource that is loaded in memory.
 type source struct {
 	catalogueSource
 	site   identity.Site
 	tables []*index.Table // one for each of Parts
 	list   *guard.Guard
 
-	wanted    []part // differs from Parts while there is a fault
+	wanted    []part // the parts that the source should have; differs from Parts after a loadError
 	loadError string
-	waiting   bool // for parts
+	waiting   bool // some wanted parts have not arrived
 }
 
 func (s *source) id() string { return s.site.String() + "/" + s.Name }
 
-// claim has no value. One without a time holds for as long as its source keeps listing it.
+// claim returns a claim without its Value, which is on disk. A claim without a time stays fresh as long as its source
+// keeps listing it.
 func (s *source) claim(at index.Place) claim.Claim {
 	c := s.tables[at.Part].Claim(at.Row)
 	c.Seen = cmp.Or(c.Seen, s.Heard)
@@ -78,7 +79,7 @@ func (s *source) added(at index.Place) time.Time {
 	return s.Parts[at.Part].Added.Add(time.Duration(at.Row) * time.Microsecond)
 }
 
-// newest is when the last claim was added.
+// newest returns the time when the last claim was added.
 func (s *source) newest() time.Time {
 	if last := len(s.tables) - 1; last >= 0 && s.tables[last].Len() > 0 {
 		return s.added(index.Place{Part: last, Row: s.tables[last].Len() - 1})
@@ -86,7 +87,7 @@ func (s *source) newest() time.Time {
 	return time.Time{}
 }
 
-// source returns an empty one, at -1, where there is none.
+// source returns a source and its index, or -1 and an empty source if there is none.
 func (v *view) source(site identity.Site, name string) (int, *source) {
 	i := slices.IndexFunc(v.sources, func(s *source) bool { return s.site == site && s.Name == name })
 	if i < 0 {
@@ -113,7 +114,7 @@ func (v *view) places(c *claim.Claim) []index.Place {
 	return v.index.Find(nil, kind, []byte(c.LookupValue()))
 }
 
-// byKey is nil for a value of which nobody says anything.
+// byKey returns the entry for a key, or nil if no source has a claim about it.
 func (v *view) byKey(key string, now time.Time) *Entry {
 	parsed := claim.OfKey(key)
 	return v.entry(key, v.places(&parsed), now)
@@ -139,7 +140,7 @@ func (v *view) entry(key string, places []index.Place, now time.Time) *Entry {
 	return e
 }
 
-// finder is a match.Finder. It allocates nothing for a value that is not there.
+// finder implements match.Finder. It does not allocate for a value that is not found.
 type finder struct {
 	view  func() *view
 	found func(*Entry) *match.Indicator
@@ -178,12 +179,12 @@ func (f finder) FindAddr(a netip.Addr) *match.Indicator {
 	return x
 }
 
-// seekerForAll is a seeker that shows each entry that it comes by, whatever its state.
+// seekerForAll returns a seeker that calls yield for every matching entry, in any state.
 func (v *view) seekerForAll(yield func(*Entry)) *match.Seeker {
 	return &match.Seeker{In: finder{func() *view { return v }, func(e *Entry) *match.Indicator { yield(e); return nil }}}
 }
 
-// reader gives claims their values, which lie on disk. It keeps the part that it has read last.
+// reader reads the values of claims from the parts on disk. It caches the part that it read last.
 type reader struct {
 	*view
 	parts partStore
@@ -211,7 +212,8 @@ func (r *reader) value(at index.Place) string {
 	return r.values[at.Row]
 }
 
-// eachClaimSince shows the last words of a source that were added after a moment, the oldest first and as they are kept, until show says false.
+// eachClaimSince calls yield for each claim of a source that was added after the given time and is not superseded.
+// Claims come oldest first and exactly as stored. It stops when yield returns false.
 func (r *reader) eachClaimSince(source int, after time.Time, yield func(datedClaim) bool) error {
 	if source < 0 {
 		return nil
