@@ -171,7 +171,7 @@ func (svc *Service) Sources() ([]SourceState, error) {
 			Source: c.Source, Site: s.site.String(), Mine: s.site == svc.cfg.Site, Claims: svc.cachedCounts(v).bySource[s.id()], Parts: len(s.wanted),
 			Heard: cmp.Or(c.LastUpdate, s.newest()), Silent: c.isSilent(svc.cfg.Docs.Clock), Error: cmp.Or(s.loadError, c.Error), Last: c.Last, Shared: c.Shared && !c.Private,
 		}
-		state.Endpoint = c.Shown()
+		state.Endpoint = c.Redacted()
 		for _, p := range s.wanted {
 			state.Bytes += p.Ref.Size
 		}

@@ -135,7 +135,7 @@ func (s *Service) List() (out Updates, err error) {
 	for _, name := range names {
 		k := known(name)
 		c := cmp.Or(all[name], &source{Head: docstore.Head{ID: name}, Kind: k.Kind})
-		shown := c.Endpoint.Shown()
+		shown := c.Endpoint.Redacted()
 		row := UpdateSource{
 			Name: name, Kind: c.Kind, Title: k.Title, Licence: k.Licence, Custom: k.Name == "", URL: cmp.Or(shown.URL, k.URL), OwnURL: shown.URL != "", Proxy: shown.Proxy,
 			Enabled: c.Enabled, Hours: c.hours(), AtOnce: c.AtOnce, Rollout: c.Rollout, Entries: c.Entries, Updated: c.Updated, Last: c.Last,
@@ -182,7 +182,7 @@ func (s *Service) Set(ctx context.Context, name string, to UpdateSettings, opera
 		if c.Endpoint != before.Endpoint || !before.Enabled {
 			c.Tried = time.Time{}
 		}
-		what := fmt.Sprintf("set: enabled %t, every %d hours, from %s", c.Enabled, c.hours(), c.endpoint().Shown().URL)
+		what := fmt.Sprintf("set: enabled %t, every %d hours, from %s", c.Enabled, c.hours(), c.endpoint().Redacted().URL)
 		return s.cfg.Docs.Commit(ctx, "update source "+name, what, s.sources.Put(&c))
 	})
 }

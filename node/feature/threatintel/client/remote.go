@@ -56,17 +56,17 @@ func origin(address string) string {
 	return u.Scheme + "://" + u.Host
 }
 
-// Shown is what anybody may read of it. Providers put keys into paths as well as into queries.
-func (e Endpoint) Shown() Endpoint {
+// Redacted is what anybody may read of it. Providers put keys into paths as well as into queries.
+func (e Endpoint) Redacted() Endpoint {
 	return Endpoint{URL: origin(e.URL), Proxy: origin(e.Proxy), Local: e.Local}
 }
 
 // Client is one visit to an endpoint. It belongs to one goroutine.
 type Client struct {
-	to           Endpoint
-	http         *http.Client
-	began        time.Time
-	budget, left int64
+	endpoint          Endpoint
+	http              *http.Client
+	began             time.Time
+	budget, remaining int64
 }
 
 // Open begins a visit that reads at most so many bytes.
@@ -82,7 +82,7 @@ func (e Endpoint) Open(budget int64) *Client {
 	if e.Proxy != "" {
 		o.Proxy = func(*http.Request) (*url.URL, error) { return url.Parse(e.Proxy) }
 	}
-	return &Client{to: e, began: time.Now(), budget: budget, left: budget, http: egress.NewClient(o)}
+	return &Client{endpoint: e, began: time.Now(), budget: budget, remaining: budget, http: egress.NewClient(o)}
 }
 
 func (e Endpoint) redirect(r *http.Request, before []*http.Request) error {
@@ -101,7 +101,7 @@ func (c *Client) Close() { c.http.CloseIdleConnections() }
 // HalfSpent tells that half the bytes or half the time are gone: who can stop and go on later should.
 func (c *Client) HalfSpent(ctx context.Context) bool {
 	end, limited := ctx.Deadline()
-	return c.left < c.budget/2 || limited && time.Until(end) < time.Since(c.began)
+	return c.remaining < c.budget/2 || limited && time.Until(end) < time.Since(c.began)
 }
 
 // Get reads one answer whole.
@@ -114,12 +114,12 @@ func (c *Client) Get(ctx context.Context, address, accept string) ([]byte, http.
 		r.Header.Set("Accept", accept)
 	}
 	switch {
-	case c.to.User != "":
-		r.SetBasicAuth(c.to.User, c.to.Secret)
-	case c.to.Header != "":
-		r.Header.Set(c.to.Header, c.to.Secret)
-	case c.to.Secret != "":
-		r.Header.Set("Authorization", "Bearer "+c.to.Secret)
+	case c.endpoint.User != "":
+		r.SetBasicAuth(c.endpoint.User, c.endpoint.Secret)
+	case c.endpoint.Header != "":
+		r.Header.Set(c.endpoint.Header, c.endpoint.Secret)
+	case c.endpoint.Secret != "":
+		r.Header.Set("Authorization", "Bearer "+c.endpoint.Secret)
 	}
 	answer, err := c.http.Do(r)
 	if err != nil {
@@ -131,8 +131,8 @@ func (c *Client) Get(ctx context.Context, address, accept string) ([]byte, http.
 	} else if answer.StatusCode != http.StatusOK {
 		return nil, nil, fmt.Errorf("%s answers %d %s", r.URL.Host, answer.StatusCode, http.StatusText(answer.StatusCode))
 	}
-	body, err := io.ReadAll(io.LimitReader(answer.Body, c.left+1))
-	if c.left -= int64(len(body)); c.left < 0 {
+	body, err := io.ReadAll(io.LimitReader(answer.Body, c.remaining+1))
+	if c.remaining -= int64(len(body)); c.remaining < 0 {
 		return nil, nil, fmt.Errorf("%s sends more than %d MiB", r.URL.Host, c.budget>>20)
 	} else if err != nil {
 		return nil, nil, fmt.Errorf("%s %w to the end: %w", r.URL.Host, ErrOffline, err)
