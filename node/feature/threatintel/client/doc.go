@@ -1,3 +1,3 @@
-// Package client reads from the servers of those who provide intelligence: within a budget of bytes, never from the node's own machine unless its operator
-// says so, and without giving a secret to another host or into an error.
+// Package client fetches data from threat intelligence providers. It limits the bytes read, and never connects to the
+// node's own machine unless the operator allows it. Secrets are never sent to another host or included in errors.
 package client

@@ -16,7 +16,8 @@ import (
 	"fengsui/node/infra/egress"
 )
 
-// Endpoint is a server, and how one is let in. The secret is the password of User, else the value of Header, else a bearer token.
+// Endpoint is a server and its credentials. Secret is the password if User is set, else the value of Header if that is
+// set, else a bearer token.
 type Endpoint struct {
 	URL    string `json:"url,omitempty" maxLength:"2000"`
 	User   string `json:"user,omitempty" maxLength:"200"`
@@ -27,13 +28,13 @@ type Endpoint struct {
 	Local  bool   `json:"local,omitempty" doc:"it may be the node's own machine"`
 }
 
-// Errors of Get.
+// These errors are returned by Get.
 var (
 	ErrOffline  = errors.New("cannot be reached")
 	ErrNotFound = errors.New("answers 404 Not Found")
 )
 
-// Check says what is wrong with an endpoint.
+// Check validates the endpoint.
 func (e Endpoint) Check() error {
 	switch {
 	case origin(e.URL) == "":
@@ -56,12 +57,13 @@ func origin(address string) string {
 	return u.Scheme + "://" + u.Host
 }
 
-// Redacted is what anybody may read of it. Providers put keys into paths as well as into queries.
+// Redacted returns a copy that is safe to display. URLs are reduced to their origin, because providers put keys in
+// paths as well as in queries.
 func (e Endpoint) Redacted() Endpoint {
 	return Endpoint{URL: origin(e.URL), Proxy: origin(e.Proxy), Local: e.Local}
 }
 
-// Client is one visit to an endpoint. It belongs to one goroutine.
+// Client is one session with an endpoint. It is not safe for concurrent use.
 type Client struct {
 	endpoint          Endpoint
 	http              *http.Client
@@ -69,7 +71,7 @@ type Client struct {
 	budget, remaining int64
 }
 
-// Open begins a visit that reads at most so many bytes.
+// Open starts a session that reads at most budget bytes.
 func (e Endpoint) Open(budget int64) *Client {
 	o := egress.Options{
 		Guard: egress.Remote(e.Local), TLS: &tls.Config{MinVersion: tls.VersionTLS12}, Redirect: e.redirect, KeepAlive: true,
@@ -95,16 +97,17 @@ func (e Endpoint) redirect(r *http.Request, before []*http.Request) error {
 	return nil
 }
 
-// Close ends the visit.
+// Close ends the session.
 func (c *Client) Close() { c.http.CloseIdleConnections() }
 
-// HalfSpent tells that half the bytes or half the time are gone: who can stop and go on later should.
+// HalfSpent reports whether half of the byte budget or half of the time until ctx's deadline is used up. A caller that
+// can resume later should then stop.
 func (c *Client) HalfSpent(ctx context.Context) bool {
 	end, limited := ctx.Deadline()
 	return c.remaining < c.budget/2 || limited && time.Until(end) < time.Since(c.began)
 }
 
-// Get reads one answer whole.
+// Get fetches a URL and returns the complete response body.
 func (c *Client) Get(ctx context.Context, address, accept string) ([]byte, http.Header, error) {
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {
@@ -123,9 +126,9 @@ func (c *Client) Get(ctx context.Context, address, accept string) ([]byte, http.
 	}
 	answer, err := c.http.Do(r)
 	if err != nil {
-		return nil, nil, fmt.Errorf("%s %w: %w", r.URL.Host, ErrOffline, errors.Unwrap(err)) // its wrapper quotes the URL
+		return nil, nil, fmt.Errorf("%s %w: %w", r.URL.Host, ErrOffline, errors.Unwrap(err)) // unwrapped, because url.Error quotes the URL
 	}
-	defer func() { _ = answer.Body.Close() }() // only read
+	defer func() { _ = answer.Body.Close() }() // nothing was written, so the error does not matter
 	if answer.StatusCode == http.StatusNotFound {
 		return nil, nil, fmt.Errorf("%s %w", r.URL.Host, ErrNotFound)
 	} else if answer.StatusCode != http.StatusOK {
