@@ -46,12 +46,12 @@ func (svc *Service) newHuntTask(manual bool) backgroundTask {
 			}
 			q, last = last, huntTargets{}
 			return 0, svc.hunt(ctx, v, q)
-		case len(q.claims) <= hunt.Few:
-			last = huntTargets{claims: append(last.claims[max(0, len(last.claims)+len(q.claims)-hunt.Few):], q.claims...), knownAt: q.knownAt}
+		case len(q.claims) <= hunt.MaxFilterValues:
+			last = huntTargets{claims: append(last.claims[max(0, len(last.claims)+len(q.claims)-hunt.MaxFilterValues):], q.claims...), knownAt: q.knownAt}
 		case time.Since(lastFullScan) < minFullScanInterval:
 			return minFullScanInterval - time.Since(lastFullScan), nil
 		}
-		if err = svc.hunt(ctx, v, q); len(q.claims) > hunt.Few && !errors.Is(err, victorialogs.ErrDown) {
+		if err = svc.hunt(ctx, v, q); len(q.claims) > hunt.MaxFilterValues && !errors.Is(err, victorialogs.ErrDown) {
 			lastFullScan = time.Now()
 		}
 		if err != nil {
@@ -75,10 +75,10 @@ func (svc *Service) newHuntTargets(v *view, manual bool, done huntProgress) (hun
 		}
 		q.through[s.id()] = s.newest()
 		if err := svc.reader(v).eachClaimSince(i, done[s.id()], func(d datedClaim) bool {
-			if !d.Revoked && !d.Benign && d.Confidence > 0 && hunt.Can(d.Kind) {
+			if !d.Revoked && !d.Benign && d.Confidence > 0 && hunt.IsSearchable(d.Kind) {
 				q.claims = append(q.claims, d.Claim)
 			}
-			return len(q.claims) <= hunt.Few
+			return len(q.claims) <= hunt.MaxFilterValues
 		}); err != nil {
 			return q, err
 		}
@@ -129,7 +129,7 @@ func (svc *Service) huntedSites(v *view, about *claim.Claim, within func(identit
 	places := v.places(about)
 	err = svc.hunts.Each("", "", func(it lwwstore.Item[huntProgress]) bool {
 		for _, at := range places {
-			if s := v.sources[at.Source]; within(it.Origin) && hunt.Can(about.Kind) && !it.Value[s.id()].Before(s.added(at)) {
+			if s := v.sources[at.Source]; within(it.Origin) && hunt.IsSearchable(about.Kind) && !it.Value[s.id()].Before(s.added(at)) {
 				sites = append(sites, it.Origin.String())
 			}
 		}

@@ -76,7 +76,7 @@ func TestIndicatorsDescendAreHuntedAndTheirSightingsClimb(t *testing.T) {
 		seen(value, false)
 	}
 
-	names := make([]string, hunt.Few+1)
+	names := make([]string, hunt.MaxFilterValues+1)
 	for i := range names {
 		names[i] = fmt.Sprintf("n%d.example", i)
 	}

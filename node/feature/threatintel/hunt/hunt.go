@@ -17,8 +17,8 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// Few is how many values the store is told of.
-const Few = 2000
+// MaxFilterValues is how many values the store is told of.
+const MaxFilterValues = 2000
 
 const (
 	week           = 7 * claim.Day
@@ -40,11 +40,13 @@ type Group struct {
 	First, Last time.Time
 }
 
-// Can tells whether values of a kind are found in stored events. Mail addresses lie sealed, and a pattern needs whole events in their order.
-func Can(kind string) bool { return kind != claim.KindPattern && kind != "email" && kind != "sha512" }
+// IsSearchable tells whether values of a kind are found in stored events. Mail addresses lie sealed, and a pattern needs whole events in their order.
+func IsSearchable(kind string) bool {
+	return kind != claim.KindPattern && kind != "email" && kind != "sha512"
+}
 
 // Search shows the groups of a node's events before a moment in which the claims may stand. The group is used again.
-func Search(ctx context.Context, store Store, node string, claims []claim.Claim, before time.Time, show func(*Group)) error {
+func Search(ctx context.Context, store Store, node string, claims []claim.Claim, before time.Time, yield func(*Group)) error {
 	if len(claims) == 0 {
 		return nil
 	}
@@ -55,12 +57,12 @@ func Search(ctx context.Context, store Store, node string, claims []claim.Claim,
 		for _, p := range intel.Places() {
 			q, span := victorialogs.Query{Query: filter(p, claims), End: before, Only: []string{fmt.Sprintf("{%s=%q}", event.Node, node)}}, store.Kept(class)+week
 			oldest := before.Add(-span)
-			if len(claims) > Few || len(q.Query) > filterBytesMax {
+			if len(claims) > MaxFilterValues || len(q.Query) > filterBytesMax {
 				q.Query, span = p.Field.String()+":*", week
 			}
 			for ; q.Query != "" && q.End.After(oldest); q.End = q.Start {
 				q.Start = q.End.Add(-span)
-				if err := groups(ctx, store, class, q, p, show); err != nil {
+				if err := queryGroups(ctx, store, class, q, p, yield); err != nil {
 					return err
 				}
 			}
@@ -69,7 +71,7 @@ func Search(ctx context.Context, store Store, node string, claims []claim.Claim,
 	return nil
 }
 
-func groups(ctx context.Context, store Store, class event.Class, q victorialogs.Query, p intel.Place, show func(*Group)) error {
+func queryGroups(ctx context.Context, store Store, class event.Class, q victorialogs.Query, p intel.Place, yield func(*Group)) error {
 	by := []string{p.Field.String()}
 	if p.Port {
 		by = append(by, event.DestinationPort.String())
@@ -81,9 +83,9 @@ func groups(ctx context.Context, store Store, class event.Class, q victorialogs.
 	g := Group{Place: p}
 	return store.Query(ctx, class, q, func(r victorialogs.Row) error {
 		count, err := strconv.ParseUint(r.Get("events"), 10, 64)
-		first, badFirst := time.Parse(time.RFC3339Nano, r.Get("earliest"))
-		last, badLast := time.Parse(time.RFC3339Nano, r.Get("latest"))
-		if err = errors.Join(err, badFirst, badLast); err != nil {
+		first, firstErr := time.Parse(time.RFC3339Nano, r.Get("earliest"))
+		last, lastErr := time.Parse(time.RFC3339Nano, r.Get("latest"))
+		if err = errors.Join(err, firstErr, lastErr); err != nil {
 			return fmt.Errorf("read what the store has counted: %w", err)
 		}
 		g.Count, g.First, g.Last = uint32(min(count, math.MaxUint32)), first, last
@@ -91,7 +93,7 @@ func groups(ctx context.Context, store Store, class event.Class, q victorialogs.
 		for _, name := range by {
 			g.Event.Str(g.Event.Name(name), r.Get(name))
 		}
-		show(&g)
+		yield(&g)
 		return nil
 	})
 }
