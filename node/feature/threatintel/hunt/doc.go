@@ -1,6 +1,7 @@
-// Package hunt asks a node's event store what it holds at the places where indicators can stand.
+// Package hunt searches a node's event store for past occurrences of indicators (retro-hunting).
 //
-// The store groups like events and counts them; the caller judges each group as it would an event that has just come, so that the past and the present
-// are matched by the same code. For a few values the store is told what to look for, and answers from its indexes. For many it gives every group, a
-// week at a time: that costs the same for ten thousand indicators as for ten million.
+// The store groups and counts events by the fields in which indicators can occur. The caller evaluates each group as it
+// would a live event, so that past and present events are matched by the same code. For a few values, the query names
+// them and the store uses its indexes. For many values, the store returns every group, a week at a time, which costs
+// the same for ten thousand indicators as for ten million.
 package hunt

@@ -17,7 +17,7 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// MaxFilterValues is how many values the store is told of.
+// MaxFilterValues is the largest number of values that are named in a query. With more, Search scans all groups.
 const MaxFilterValues = 2000
 
 const (
@@ -25,27 +25,29 @@ const (
 	filterBytesMax = 12 << 10 // the engine refuses long queries
 )
 
-// Store keeps events; *engine.Store is one.
+// Store is an event store.
 type Store interface {
 	Flush(context.Context, event.Class) error
 	Query(context.Context, event.Class, victorialogs.Query, func(victorialogs.Row) error) error
 	Kept(event.Class) time.Duration
 }
 
-// Group is events that agree at one place.
+// Group is a set of events that have the same value in one indicator field.
 type Group struct {
 	Place       intel.Place
-	Event       event.Event // what they agree in
+	Event       event.Event // holds the fields that the events share
 	Count       uint32
 	First, Last time.Time
 }
 
-// IsSearchable tells whether values of a kind are found in stored events. Mail addresses lie sealed, and a pattern needs whole events in their order.
+// IsSearchable reports whether values of a kind can be found in stored events. Mail addresses are stored encrypted, and
+// a pattern needs complete events in order.
 func IsSearchable(kind string) bool {
 	return kind != claim.KindPattern && kind != "email" && kind != "sha512"
 }
 
-// Search shows the groups of a node's events before a moment in which the claims may stand. The group is used again.
+// Search calls yield for each group of a node's events, before the given time, that may match the claims. The Group is
+// reused between calls.
 func Search(ctx context.Context, store Store, node string, claims []claim.Claim, before time.Time, yield func(*Group)) error {
 	if len(claims) == 0 {
 		return nil
@@ -98,7 +100,8 @@ func queryGroups(ctx context.Context, store Store, class event.Class, q victoria
 	})
 }
 
-// filter lets pass the events that have one of the claims at a place, and maybe more. It is empty where none of them can stand.
+// filter returns a LogsQL filter that matches at least the events that have one of the claims in p's field. It returns
+// "" if none of the claims can occur there.
 func filter(p intel.Place, claims []claim.Claim) string {
 	var terms []string
 	for _, c := range claims {
@@ -123,7 +126,7 @@ func filter(p intel.Place, claims []claim.Claim) string {
 	return p.Field.String() + ":(" + strings.Join(terms, " or ") + ")"
 }
 
-// Query is the search by which a person finds the events around a claim; empty for a kind that has none.
+// Query returns a search with which a user can find the events that match a claim, or "" if there is none for its kind.
 func Query(c claim.Claim) string {
 	var terms []string
 	for _, p := range intel.Places() {
