@@ -14,20 +14,20 @@ func evidence(e threatintel.Evidence, name string) string {
 	return strings.Join(strings.Fields(cmp.Or(e.Title, name)+" "+e.Source+" "+e.Alert), " ")
 }
 
-func (x Text) more(shown, total int) string {
+func (te Text) truncationNote(shown, total int) string {
 	if shown == total {
 		return ""
 	}
-	return x.Line("… %d of %d: ask more narrowly, or with a higher --limit", shown, total)
+	return te.Line("… %d of %d: ask more narrowly, or with a higher --limit", shown, total)
 }
 
 // reports has a line for each report on each candidate.
-func (x Text) reports(list []threatintel.Candidate) string {
+func (te Text) reports(list []threatintel.Candidate) string {
 	var rows [][]any
 	for _, c := range list {
-		state := x.T(c.State)
+		state := te.T(c.State)
 		if c.AlertOnly && c.State == sharing.StateAdopted {
-			state += x.T(" (alert only)")
+			state += te.T(" (alert only)")
 		}
 		for _, r := range c.Reports {
 			var hits uint32
@@ -38,77 +38,77 @@ func (x Text) reports(list []threatintel.Candidate) string {
 			}
 			note := evidence(r.Evidence, cmp.Or(r.Description, c.Name))
 			if c.Why != "" {
-				note = x.Message(c.Why) + "; " + note
+				note = te.Message(c.Why) + "; " + note
 			}
-			rows = append(rows, []any{c.Key, state, c.Independent, r.Origin.String(), command.Word(r.Basis), r.Confidence, hits, x.when(r.Last, time.DateTime), note})
+			rows = append(rows, []any{c.Key, state, c.Independent, r.Origin.String(), command.Word(r.Basis), r.Confidence, hits, te.formatTime(r.Last, time.DateTime), note})
 		}
 	}
-	return table(x, rows, []string{"candidate", "state", "independent", "origin", "basis", "confidence", "sightings", "last", "evidence…"}, func(row []any) []any { return row })
+	return table(te, rows, []string{"candidate", "state", "independent", "origin", "basis", "confidence", "sightings", "last", "evidence…"}, func(row []any) []any { return row })
 }
 
 // Candidates lists what sites below have reported, and what was refused.
-func (x Text) Candidates(p sharing.CandidatePage) string {
-	out := x.reports(p.Rows) + x.more(len(p.Rows), p.Total) +
-		x.Line("%d new, %d adopted, %d rejected, %d held by a safeguard", p.States[sharing.StateNew], p.States[sharing.StateAdopted], p.States[sharing.StateRejected], p.States[sharing.StateHeld])
+func (te Text) Candidates(p sharing.CandidatePage) string {
+	out := te.reports(p.Rows) + te.truncationNote(len(p.Rows), p.Total) +
+		te.Line("%d new, %d adopted, %d rejected, %d held by a safeguard", p.States[sharing.StateNew], p.States[sharing.StateAdopted], p.States[sharing.StateRejected], p.States[sharing.StateHeld])
 	for _, r := range p.Refused {
-		out += x.Line("refused from %s: %d forged or altered, %d invalid, %d over the limit", r.Child, r.Forged, r.Invalid, r.Full)
+		out += te.Line("refused from %s: %d forged or altered, %d invalid, %d over the limit", r.Child, r.Forged, r.Invalid, r.Full)
 	}
 	return out
 }
 
 // Shared lists what a site reports.
-func (x Text) Shared(p sharing.SharedPage) string {
-	out := table(x, p.Rows, []string{"indicator", "basis", "confidence", "last", "evidence…"}, func(r sharing.SharedIndicator) []any {
-		return []any{r.Key, command.Word(r.Evidence.Basis), r.Confidence, x.when(r.Evidence.Last, time.DateTime), evidence(r.Evidence, r.Name)}
-	}) + x.more(len(p.Rows), p.Total)
+func (te Text) Shared(p sharing.SharedPage) string {
+	out := table(te, p.Rows, []string{"indicator", "basis", "confidence", "last", "evidence…"}, func(r sharing.SharedIndicator) []any {
+		return []any{r.Key, command.Word(r.Evidence.Basis), r.Confidence, te.formatTime(r.Evidence.Last, time.DateTime), evidence(r.Evidence, r.Name)}
+	}) + te.truncationNote(len(p.Rows), p.Total)
 	if p.LeftOut > 0 {
-		out += x.Line("at least %d are marked and not shared: over the limit of %d, or a URL with personal data", p.LeftOut, threatintel.MarkedMax)
+		out += te.Line("at least %d are marked and not shared: over the limit of %d, or a URL with personal data", p.LeftOut, threatintel.MarkedMax)
 	}
 	if p.Parent == "" {
-		return out + x.Line("%d to share; this site has no parent", p.Total)
+		return out + te.Line("%d to share; this site has no parent", p.Total)
 	}
-	return out + x.Line("%d shared with %s and the sites above it", p.Total, p.Parent)
+	return out + te.Line("%d shared with %s and the sites above it", p.Total, p.Parent)
 }
 
 // Rules says what is shared and adopted automatically.
-func (x Text) Rules(r sharing.SharingRules) string {
-	sites := x.T("off")
+func (te Text) Rules(r sharing.SharingRules) string {
+	sites := te.T("off")
 	if r.Sites > 0 {
-		sites = x.Sprintf("adopt what %d independent sites report", r.Sites)
+		sites = te.Sprintf("adopt what %d independent sites report", r.Sites)
 	}
-	return x.pair(9, "sites", sites) + x.pair(9, "trusted", cmp.Or(strings.Join(r.Trusted, ", "), x.T("none"))) +
-		x.pair(9, "withheld", cmp.Or(strings.Join(r.Withhold, ", "), x.T("none")))
+	return te.pair(9, "sites", sites) + te.pair(9, "trusted", cmp.Or(strings.Join(r.Trusted, ", "), te.T("none"))) +
+		te.pair(9, "withheld", cmp.Or(strings.Join(r.Withhold, ", "), te.T("none")))
 }
 
-func (x Text) lessonState(l sharing.LessonEntry) string {
+func (te Text) lessonState(l sharing.LessonEntry) string {
 	if l.Revised {
-		return x.T(l.State) + x.T(" (revised since)")
+		return te.T(l.State) + te.T(" (revised since)")
 	}
-	return x.T(l.State)
+	return te.T(l.State)
 }
 
 // Lessons lists some.
-func (x Text) Lessons(p sharing.LessonPage) string {
-	return cmp.Or(table(x, p.Rows, []string{"incident", "origin", "state", "added", "class", "title…"}, func(l sharing.LessonEntry) []any {
-		return []any{l.Case, l.Origin.String(), x.lessonState(l), x.when(l.Added, time.DateOnly), l.Class, l.Title}
-	})+x.more(len(p.Rows), p.Total), x.T("no lesson found\n"))
+func (te Text) Lessons(p sharing.LessonPage) string {
+	return cmp.Or(table(te, p.Rows, []string{"incident", "origin", "state", "added", "class", "title…"}, func(l sharing.LessonEntry) []any {
+		return []any{l.Case, l.Origin.String(), te.lessonState(l), te.formatTime(l.Added, time.DateOnly), l.Class, l.Title}
+	})+te.truncationNote(len(p.Rows), p.Total), te.T("no lesson found\n"))
 }
 
 // Lesson shows one.
-func (x Text) Lesson(l sharing.LessonEntry) (out string) {
+func (te Text) Lesson(l sharing.LessonEntry) (out string) {
 	for _, field := range [][2]string{
 		{"incident", l.Case},
 		{"title", l.Title},
 		{"class", l.Class},
 		{"origin", l.Origin.String()},
-		{"state", x.lessonState(l)},
+		{"state", te.lessonState(l)},
 		{"summary", l.Summary},
 		{"cause", l.Cause},
 		{"handling", l.Handling},
 		{"advice", l.Advice},
 	} {
 		for line := range strings.SplitSeq(cmp.Or(field[1], "-"), "\n") {
-			out, field[0] = out+x.pair(9, field[0], line), ""
+			out, field[0] = out+te.pair(9, field[0], line), ""
 		}
 	}
 	return out

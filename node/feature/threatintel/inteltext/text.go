@@ -21,13 +21,13 @@ type Text struct{ command.Env }
 func For(f *command.Flags) Text { return Text{f.Env} }
 
 // Line is one line.
-func (x Text) Line(format string, args ...any) string {
-	return terminal.Clean(x.Sprintf(format, args...)) + "\n"
+func (te Text) Line(format string, args ...any) string {
+	return terminal.Clean(te.Sprintf(format, args...)) + "\n"
 }
 
 // pair is a line of a name and its value.
-func (x Text) pair(width int, name, value string) string {
-	return x.Line("%s %s", terminal.Pad(x.T(name), width), value)
+func (te Text) pair(width int, name, value string) string {
+	return te.Line("%s %s", terminal.Pad(te.T(name), width), value)
 }
 
 func table[T any](x Text, items []T, header []string, row func(T) []any) string {
@@ -43,46 +43,46 @@ func table[T any](x Text, items []T, header []string, row func(T) []any) string 
 	return b.String()
 }
 
-func (x Text) when(t time.Time, layout string) string {
+func (te Text) formatTime(t time.Time, layout string) string {
 	if t.IsZero() {
-		return x.T("never")
+		return te.T("never")
 	}
 	return beijing.Format(t, layout)
 }
 
 // Update says what an import or a pull has changed.
-func (x Text) Update(source string, u threatintel.Update, trial bool) string {
-	what := x.Sprintf("%d new, %d changed, %d as they were, %d removed; ", u.New, u.Changed, u.Unchanged, u.Removed)
+func (te Text) Update(source string, u threatintel.Update, trial bool) string {
+	summary := te.Sprintf("%d new, %d changed, %d as they were, %d removed; ", u.New, u.Changed, u.Unchanged, u.Removed)
 	if u.Format == threatintel.KindWarnings {
-		what = ""
+		summary = ""
 	}
 	if trial {
-		what += x.T("nothing was stored")
+		summary += te.T("nothing was stored")
 	} else {
-		what += x.Sprintf("%d bytes stored", u.Bytes)
+		summary += te.Sprintf("%d bytes stored", u.Bytes)
 	}
-	return x.Line("%s: %s, %s", source, u.Format, what)
+	return te.Line("%s: %s, %s", source, u.Format, summary)
 }
 
 // Page lists entries and counts the library.
-func (x Text) Page(p threatintel.Page) string {
-	out := table(x, p.Rows, []string{"indicator", "type", "confidence", "state", "today", "expires", "name…"}, func(r threatintel.Row) []any {
-		return []any{r.Key, command.Word(r.Type), r.Confidence, command.Word(r.State), cmp.Or(r.Seen, &threatintel.Sighting{}).Today, x.when(r.Expires, time.DateOnly), cmp.Or(r.Name, r.Family)}
+func (te Text) Page(p threatintel.Page) string {
+	out := table(te, p.Rows, []string{"indicator", "type", "confidence", "state", "today", "expires", "name…"}, func(r threatintel.Row) []any {
+		return []any{r.Key, command.Word(r.Type), r.Confidence, command.Word(r.State), cmp.Or(r.Seen, &threatintel.Sighting{}).Today, te.formatTime(r.Expires, time.DateOnly), cmp.Or(r.Name, r.Family)}
 	})
 	if p.More || p.Cut {
-		out += x.T("… and maybe more: ask more narrowly, or with a higher --limit\n")
+		out += te.T("… and maybe more: ask more narrowly, or with a higher --limit\n")
 	}
-	out += "\n" + x.Line("%d in force, %d met today, %d blocked, %d expiring, %d disputed", p.InForce, p.Today, p.Blocked, p.Expiring, p.Disputed)
+	out += "\n" + te.Line("%d in force, %d met today, %d blocked, %d expiring, %d disputed", p.InForce, p.Today, p.Blocked, p.Expiring, p.Disputed)
 	if p.Unevaluated > 0 {
-		out += x.Line("%d patterns are not evaluated: there are too many", p.Unevaluated)
+		out += te.Line("%d patterns are not evaluated: there are too many", p.Unevaluated)
 	}
-	return out + table(x, p.Types, []string{"type", "count", "sources…"}, func(t threatintel.TypeCount) []any {
+	return out + table(te, p.Types, []string{"type", "count", "sources…"}, func(t threatintel.TypeCount) []any {
 		return []any{command.Word(t.Type), t.Count, strings.Join(t.Sources, ", ")}
 	})
 }
 
 // Findings has the nine fields of each entry that was found.
-func (x Text) Findings(all []threatintel.Finding, took time.Duration) (out string) {
+func (te Text) Findings(all []threatintel.Finding, took time.Duration) (out string) {
 	var rows [][]any
 	var candidates []threatintel.Candidate
 	known := 0
@@ -93,80 +93,80 @@ func (x Text) Findings(all []threatintel.Finding, took time.Duration) (out strin
 		}
 		candidates = append(candidates, f.Candidates...)
 		if f.Error != "" {
-			rows = append(rows, []any{f.Value, "", "", "", "", "", "", "", command.Word("invalid"), x.Message(f.Error)})
+			rows = append(rows, []any{f.Value, "", "", "", "", "", "", "", command.Word("invalid"), te.Message(f.Error)})
 		}
 	}
-	return table(x, rows, []string{"asked", "indicator", "stage", "confidence", "type", "family", "actor", "platform", "state", "description…"}, func(row []any) []any { return row }) +
-		x.reports(candidates) +
-		x.Line("%d of %d known, in %v", known, len(all), took.Round(100*time.Microsecond))
+	return table(te, rows, []string{"asked", "indicator", "stage", "confidence", "type", "family", "actor", "platform", "state", "description…"}, func(row []any) []any { return row }) +
+		te.reports(candidates) +
+		te.Line("%d of %d known, in %v", known, len(all), took.Round(100*time.Microsecond))
 }
 
-// Dossier shows one entry.
-func (x Text) Dossier(d threatintel.Details) (out string) {
+// Details shows one entry.
+func (te Text) Details(d threatintel.Details) (out string) {
 	for _, field := range [][2]string{
 		{"indicator", d.Key},
 		{"name", d.Name},
-		{"state", strings.TrimSuffix(x.T(d.State)+": "+x.Message(d.Why), ": ")},
-		{"confidence", fmt.Sprintf("%d, %s", d.Confidence, x.T(fmt.Sprint(d.Grade)))},
-		{"type", x.T(d.Type)},
+		{"state", strings.TrimSuffix(te.T(d.State)+": "+te.Message(d.Why), ": ")},
+		{"confidence", fmt.Sprintf("%d, %s", d.Confidence, te.T(fmt.Sprint(d.Grade)))},
+		{"type", te.T(d.Type)},
 		{"stage", d.Stage},
 		{"family", d.Family},
 		{"actor", d.Actor},
 		{"platform", d.Platform},
 		{"description", d.Description},
 		{"tags", strings.TrimSpace(strings.Join(d.Tags, ", ") + " " + d.TLP)},
-		{"expires", x.when(d.Expires, time.DateOnly)},
+		{"expires", te.formatTime(d.Expires, time.DateOnly)},
 		{"kin", strings.Join(d.Kin, " ")},
 	} {
-		out += x.pair(12, field[0], cmp.Or(field[1], "-"))
+		out += te.pair(12, field[0], cmp.Or(field[1], "-"))
 	}
 	if d.AlertOnly {
-		out += x.pair(12, "response", x.T("none automatically: only one other site has reported it"))
+		out += te.pair(12, "response", te.T("none automatically: only one other site has reported it"))
 	}
 	for _, b := range d.Blocks {
-		out += x.pair(12, "blocked", x.Sprintf("%s by %s/%s at %s", b.Network, b.Issuer, b.List, cmp.Or(b.Site, x.T("its targets"))))
+		out += te.pair(12, "blocked", te.Sprintf("%s by %s/%s at %s", b.Network, b.Issuer, b.List, cmp.Or(b.Site, te.T("its targets"))))
 	}
-	out += "\n" + table(x, d.Voices, []string{"source", "says", "trust", "weight", "since"}, func(v claim.Voice) []any {
-		says := fmt.Sprint(v.Confidence)
+	out += "\n" + table(te, d.Voices, []string{"source", "says", "trust", "weight", "since"}, func(v claim.Voice) []any {
+		verdict := fmt.Sprint(v.Confidence)
 		if v.Benign {
-			says += x.T(" harmless")
+			verdict += te.T(" harmless")
 		}
-		return []any{v.Site + "/" + v.Source, says, v.Trust, v.Weight, x.when(v.Seen, time.DateTime)}
+		return []any{v.Site + "/" + v.Source, verdict, v.Trust, v.Weight, te.formatTime(v.Seen, time.DateTime)}
 	})
-	first := x.T("not seen")
+	first := te.T("not seen")
 	if len(d.Sightings) > 0 {
-		first = x.Sprintf("first seen %d days ago", time.Since(d.Sightings[0].First)/claim.Day)
+		first = te.Sprintf("first seen %d days ago", time.Since(d.Sightings[0].First)/claim.Day)
 	}
-	return out + "\n" + x.Line("%s; stored events were searched at: %s", first, cmp.Or(strings.Join(d.Hunted, " "), x.T("no site"))) +
-		table(x, d.Sightings, []string{"site", "first", "last", "stored", "hits", "today"}, func(s threatintel.Sighting) []any {
-			return []any{s.Site, x.when(s.First, time.DateTime), x.when(s.Last, time.DateTime), s.Stored, s.Hits, s.Today}
+	return out + "\n" + te.Line("%s; stored events were searched at: %s", first, cmp.Or(strings.Join(d.Hunted, " "), te.T("no site"))) +
+		table(te, d.Sightings, []string{"site", "first", "last", "stored", "hits", "today"}, func(s threatintel.Sighting) []any {
+			return []any{s.Site, te.formatTime(s.First, time.DateTime), te.formatTime(s.Last, time.DateTime), s.Stored, s.Hits, s.Today}
 		})
 }
 
 // Cloud shows what the services have answered.
-func (x Text) Cloud(answers []reputation.Answer) (out string) {
+func (te Text) Cloud(answers []reputation.Answer) (out string) {
 	for _, a := range answers {
-		out += x.Line("%s: %s", a.Source, strings.TrimSuffix(x.T(a.State)+": "+x.Message(a.Why), ": "))
+		out += te.Line("%s: %s", a.Source, strings.TrimSuffix(te.T(a.State)+": "+te.Message(a.Why), ": "))
 		for _, f := range a.Facts {
-			out += "  " + x.pair(13, f.Topic, strings.Join(f.Values, ", "))
+			out += "  " + te.pair(13, f.Topic, strings.Join(f.Values, ", "))
 		}
 	}
-	return cmp.Or(out, x.T("no cloud service is among the sources: fengsui intel source set NAME threatbook --secret -\n"))
+	return cmp.Or(out, te.T("no cloud service is among the sources: fengsui intel source set NAME threatbook --secret -\n"))
 }
 
 // Sources lists them.
-func (x Text) Sources(list []threatintel.SourceState) string {
-	return cmp.Or(table(x, list, []string{"source", "kind", "trust", "entries", "parts", "bytes", "updated", "note…"}, func(s threatintel.SourceState) []any {
-		note := cmp.Or(x.Message(s.Error), s.URL, strings.Join(s.Own, " "))
+func (te Text) Sources(list []threatintel.SourceState) string {
+	return cmp.Or(table(te, list, []string{"source", "kind", "trust", "entries", "parts", "bytes", "updated", "note…"}, func(s threatintel.SourceState) []any {
+		note := cmp.Or(te.Message(s.Error), s.URL, strings.Join(s.Own, " "))
 		if s.Private {
-			note = x.T("private ") + note
+			note = te.T("private ") + note
 		}
 		if s.Shared {
-			note = x.T("shared ") + note
+			note = te.T("shared ") + note
 		}
 		if s.Silent {
-			note = x.T("SILENT ") + note
+			note = te.T("SILENT ") + note
 		}
-		return []any{s.Site + "/" + s.Name, command.Word(s.Kind), s.Trust, s.Claims, s.Parts, s.Bytes, x.when(s.Heard, time.DateTime), note}
-	}), x.T("no source yet: fengsui intel import FILE, or fengsui intel source set\n"))
+		return []any{s.Site + "/" + s.Name, command.Word(s.Kind), s.Trust, s.Claims, s.Parts, s.Bytes, te.formatTime(s.Heard, time.DateTime), note}
+	}), te.T("no source yet: fengsui intel import FILE, or fengsui intel source set\n"))
 }

@@ -218,7 +218,7 @@ func intelShowCommand() command.Command {
 					return command.Present(f, answers, err, inteltext.For(f).Cloud)
 				}
 				d, err := IntelEntry(ctx, c, f.Args[0])
-				return command.Present(f, d, err, inteltext.For(f).Dossier)
+				return command.Present(f, d, err, inteltext.For(f).Details)
 			}
 		})
 }
