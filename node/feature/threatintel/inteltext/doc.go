@@ -1,2 +1,3 @@
-// Package inteltext words what the library of threat intelligence answers, for a terminal. All of it was written by others, and is cleaned.
+// Package inteltext formats the results of package threatintel for a terminal. The content comes from third parties, so
+// it is sanitized.
 package inteltext

@@ -21,7 +21,7 @@ func (te Text) truncationNote(shown, total int) string {
 	return te.Line("… %d of %d: ask more narrowly, or with a higher --limit", shown, total)
 }
 
-// reports has a line for each report on each candidate.
+// reports formats one line for each report on each candidate.
 func (te Text) reports(list []threatintel.Candidate) string {
 	var rows [][]any
 	for _, c := range list {
@@ -46,7 +46,7 @@ func (te Text) reports(list []threatintel.Candidate) string {
 	return table(te, rows, []string{"candidate", "state", "independent", "origin", "basis", "confidence", "sightings", "last", "evidence…"}, func(row []any) []any { return row })
 }
 
-// Candidates lists what sites below have reported, and what was refused.
+// Candidates formats the indicators that sites below have reported, and the counts of refused reports.
 func (te Text) Candidates(p sharing.CandidatePage) string {
 	out := te.reports(p.Rows) + te.truncationNote(len(p.Rows), p.Total) +
 		te.Line("%d new, %d adopted, %d rejected, %d held by a safeguard", p.States[sharing.StateNew], p.States[sharing.StateAdopted], p.States[sharing.StateRejected], p.States[sharing.StateHeld])
@@ -56,7 +56,7 @@ func (te Text) Candidates(p sharing.CandidatePage) string {
 	return out
 }
 
-// Shared lists what a site reports.
+// Shared formats the indicators that a site shares.
 func (te Text) Shared(p sharing.SharedPage) string {
 	out := table(te, p.Rows, []string{"indicator", "basis", "confidence", "last", "evidence…"}, func(r sharing.SharedIndicator) []any {
 		return []any{r.Key, command.Word(r.Evidence.Basis), r.Confidence, te.formatTime(r.Evidence.Last, time.DateTime), evidence(r.Evidence, r.Name)}
@@ -70,7 +70,7 @@ func (te Text) Shared(p sharing.SharedPage) string {
 	return out + te.Line("%d shared with %s and the sites above it", p.Total, p.Parent)
 }
 
-// Rules says what is shared and adopted automatically.
+// Rules formats the rules for automatic sharing and adoption.
 func (te Text) Rules(r sharing.SharingRules) string {
 	sites := te.T("off")
 	if r.Sites > 0 {
@@ -87,14 +87,14 @@ func (te Text) lessonState(l sharing.LessonEntry) string {
 	return te.T(l.State)
 }
 
-// Lessons lists some.
+// Lessons formats a page of lessons.
 func (te Text) Lessons(p sharing.LessonPage) string {
 	return cmp.Or(table(te, p.Rows, []string{"incident", "origin", "state", "added", "class", "title…"}, func(l sharing.LessonEntry) []any {
 		return []any{l.Case, l.Origin.String(), te.lessonState(l), te.formatTime(l.Added, time.DateOnly), l.Class, l.Title}
 	})+te.truncationNote(len(p.Rows), p.Total), te.T("no lesson found\n"))
 }
 
-// Lesson shows one.
+// Lesson formats one lesson.
 func (te Text) Lesson(l sharing.LessonEntry) (out string) {
 	for _, field := range [][2]string{
 		{"incident", l.Case},

@@ -14,18 +14,18 @@ import (
 	"fengsui/node/module/command"
 )
 
-// Text writes in the language of a command's user.
+// Text formats output in the language of a command's user.
 type Text struct{ command.Env }
 
 // For returns the Text of a command.
 func For(f *command.Flags) Text { return Text{f.Env} }
 
-// Line is one line.
+// Line formats one translated and sanitized line.
 func (te Text) Line(format string, args ...any) string {
 	return terminal.Clean(te.Sprintf(format, args...)) + "\n"
 }
 
-// pair is a line of a name and its value.
+// pair formats a line with a name and its value.
 func (te Text) pair(width int, name, value string) string {
 	return te.Line("%s %s", terminal.Pad(te.T(name), width), value)
 }
@@ -39,7 +39,7 @@ func table[T any](x Text, items []T, header []string, row func(T) []any) string 
 	for _, item := range items {
 		t.Row(row(item)...)
 	}
-	_ = t.Print(x.Translating(&b)) // a builder takes everything
+	_ = t.Print(x.Translating(&b)) // writing to a strings.Builder never fails
 	return b.String()
 }
 
@@ -50,7 +50,7 @@ func (te Text) formatTime(t time.Time, layout string) string {
 	return beijing.Format(t, layout)
 }
 
-// Update says what an import or a pull has changed.
+// Update formats the result of an import or a pull.
 func (te Text) Update(source string, u threatintel.Update, trial bool) string {
 	summary := te.Sprintf("%d new, %d changed, %d as they were, %d removed; ", u.New, u.Changed, u.Unchanged, u.Removed)
 	if u.Format == threatintel.KindWarnings {
@@ -64,7 +64,7 @@ func (te Text) Update(source string, u threatintel.Update, trial bool) string {
 	return te.Line("%s: %s, %s", source, u.Format, summary)
 }
 
-// Page lists entries and counts the library.
+// Page formats a page of entries and the counts of the whole store.
 func (te Text) Page(p threatintel.Page) string {
 	out := table(te, p.Rows, []string{"indicator", "type", "confidence", "state", "today", "expires", "name…"}, func(r threatintel.Row) []any {
 		return []any{r.Key, command.Word(r.Type), r.Confidence, command.Word(r.State), cmp.Or(r.Seen, &threatintel.Sighting{}).Today, te.formatTime(r.Expires, time.DateOnly), cmp.Or(r.Name, r.Family)}
@@ -81,7 +81,7 @@ func (te Text) Page(p threatintel.Page) string {
 	})
 }
 
-// Findings has the nine fields of each entry that was found.
+// Findings formats the results of a look-up, with nine fields for each entry that was found.
 func (te Text) Findings(all []threatintel.Finding, took time.Duration) (out string) {
 	var rows [][]any
 	var candidates []threatintel.Candidate
@@ -101,7 +101,7 @@ func (te Text) Findings(all []threatintel.Finding, took time.Duration) (out stri
 		te.Line("%d of %d known, in %v", known, len(all), took.Round(100*time.Microsecond))
 }
 
-// Details shows one entry.
+// Details formats the details of one entry.
 func (te Text) Details(d threatintel.Details) (out string) {
 	for _, field := range [][2]string{
 		{"indicator", d.Key},
@@ -143,7 +143,7 @@ func (te Text) Details(d threatintel.Details) (out string) {
 		})
 }
 
-// Cloud shows what the services have answered.
+// Cloud formats the answers of the cloud services.
 func (te Text) Cloud(answers []reputation.Answer) (out string) {
 	for _, a := range answers {
 		out += te.Line("%s: %s", a.Source, strings.TrimSuffix(te.T(a.State)+": "+te.Message(a.Why), ": "))
@@ -154,7 +154,7 @@ func (te Text) Cloud(answers []reputation.Answer) (out string) {
 	return cmp.Or(out, te.T("no cloud service is among the sources: fengsui intel source set NAME threatbook --secret -\n"))
 }
 
-// Sources lists them.
+// Sources formats the list of sources.
 func (te Text) Sources(list []threatintel.SourceState) string {
 	return cmp.Or(table(te, list, []string{"source", "kind", "trust", "entries", "parts", "bytes", "updated", "note…"}, func(s threatintel.SourceState) []any {
 		note := cmp.Or(te.Message(s.Error), s.URL, strings.Join(s.Own, " "))
