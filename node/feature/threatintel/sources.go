@@ -43,7 +43,7 @@ type Source struct {
 	client.Endpoint
 }
 
-func (s *Source) isCloud() bool { return reputation.Home(s.Kind) != "" }
+func (s *Source) isCloud() bool { return reputation.DefaultURL(s.Kind) != "" }
 
 func (s *Source) isPulled() bool { return s.URL != "" && !s.isCloud() }
 
@@ -92,7 +92,7 @@ func (svc *Service) SetSource(ctx context.Context, s Source, operator bool) erro
 			c.Secret = cmp.Or(s.Secret, c.Secret)
 			s.Endpoint = c.Endpoint
 		}
-		if s.URL = cmp.Or(s.URL, reputation.Home(s.Kind)); s.URL != c.URL {
+		if s.URL = cmp.Or(s.URL, reputation.DefaultURL(s.Kind)); s.URL != c.URL {
 			c.Cursor = ""
 		}
 		if c.Kind != "" && c.Kind != s.Kind {

@@ -7,21 +7,21 @@ var topics = []string{
 
 // call is one request. Its places say, for each topic, the paths in the answer below root; "*" is every member.
 type call struct {
-	path   string // {} stands for the value
-	root   string
-	places map[string]string
+	path       string // {} stands for the value
+	root       string
+	topicPaths map[string]string
 }
 
 type adapter struct {
-	home              string
-	header, parameter string            // one of them carries the key
-	status, complaint string            // paths, where an answer of 200 can be a refusal: a negative status says so
-	noData            []string          // statuses for a value that the service does not know; any other above 0 is an incomplete answer
-	calls             map[string][]call // for "ip", "domain" and "file"; the first must succeed
+	baseURL                 string
+	header, parameter       string            // one of them carries the key
+	statusPath, messagePath string            // paths, where an answer of 200 can be a refusal: a negative status says so
+	noData                  []string          // statuses for a value that the service does not know; any other above 0 is an incomplete answer
+	calls                   map[string][]call // for "ip", "domain" and "file"; the first must succeed
 }
 
 var adapters = map[string]adapter{
-	"threatbook": {home: "https://api.threatbook.cn", parameter: "apikey", status: "response_code", complaint: "verbose_msg", noData: []string{"2", "4", "5"}, calls: map[string][]call{
+	"threatbook": {baseURL: "https://api.threatbook.cn", parameter: "apikey", statusPath: "response_code", messagePath: "verbose_msg", noData: []string{"2", "4", "5"}, calls: map[string][]call{
 		"domain": {
 			{"/v3/domain/query?resource={}", "data.*", map[string]string{
 				"type": "judgments.* tags_classes.*.tags.*", "popularity": "rank.*.global_rank", "created": "cur_whois.cdate", "updated": "cur_whois.udate",
@@ -43,7 +43,7 @@ var adapters = map[string]adapter{
 			"pivots": "network.hosts.*", "domains": "network.domains.*.domain",
 		}}},
 	}},
-	"virustotal": {home: "https://www.virustotal.com", header: "x-apikey", calls: map[string][]call{
+	"virustotal": {baseURL: "https://www.virustotal.com", header: "x-apikey", calls: map[string][]call{
 		"domain": {
 			{"/api/v3/domains/{}", "data.attributes", map[string]string{
 				"type": "categories.*", "detections": "last_analysis_stats.malicious", "popularity": "popularity_ranks.*.rank", "created": "creation_date",

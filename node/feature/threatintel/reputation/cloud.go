@@ -19,9 +19,9 @@ import (
 )
 
 const (
-	askTime   = 20 * time.Second
-	askBytes  = 8 << 20
-	valuesMax = 20 // of a topic
+	queryTimeout     = 20 * time.Second
+	maxResponseBytes = 8 << 20
+	valuesMax        = 20 // of a topic
 )
 
 // errIncomplete is an answer whose facts count, though the service has left some out or is still analysing.
@@ -41,8 +41,8 @@ type Fact struct {
 	Values []string `json:"values"`
 }
 
-// Home is where a service is, unless a site says otherwise; empty for what is no service.
-func Home(service string) string { return adapters[service].home }
+// DefaultURL is where a service is, unless a site says otherwise; empty for what is no service.
+func DefaultURL(service string) string { return adapters[service].baseURL }
 
 // Ask asks one service.
 func Ask(ctx context.Context, source, service string, at client.Endpoint, x threat.Observable) Answer {
@@ -57,15 +57,15 @@ func Ask(ctx context.Context, source, service string, at client.Endpoint, x thre
 	if at.Header = a.header; a.parameter != "" {
 		key, at.Secret = "&"+a.parameter+"="+url.QueryEscape(at.Secret), ""
 	}
-	ctx, cancel := context.WithTimeout(ctx, askTime)
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
-	conn := at.Open(askBytes)
+	conn := at.Open(maxResponseBytes)
 	defer conn.Close()
-	answer, said := Answer{Source: source, State: "answered"}, map[string][]string{}
+	answer, facts := Answer{Source: source, State: "answered"}, map[string][]string{}
 	for i, c := range calls {
 		body, _, err := conn.Get(ctx, strings.TrimSuffix(at.URL, "/")+strings.Replace(c.path, "{}", url.QueryEscape(x.Value), 1)+key, "application/json")
 		if err == nil {
-			err = a.read(c, body, said)
+			err = a.read(c, body, facts)
 		}
 		switch {
 		case err == nil:
@@ -80,8 +80,8 @@ func Ask(ctx context.Context, source, service string, at client.Endpoint, x thre
 		}
 	}
 	for _, topic := range topics {
-		if said[topic] != nil {
-			answer.Facts = append(answer.Facts, Fact{topic, said[topic]})
+		if facts[topic] != nil {
+			answer.Facts = append(answer.Facts, Fact{topic, facts[topic]})
 		}
 	}
 	if answer.Facts == nil && answer.Why == "" {
@@ -90,38 +90,38 @@ func Ask(ctx context.Context, source, service string, at client.Endpoint, x thre
 	return answer
 }
 
-func (a adapter) read(c call, body []byte, said map[string][]string) error {
+func (a adapter) read(c call, body []byte, facts map[string][]string) error {
 	var tree any
 	if err := json.Unmarshal(body, &tree); err != nil {
 		return errors.New("the answer is not JSON")
 	}
-	status := strings.Join(leaves(tree, a.status), "")
-	words := fmt.Sprintf("the service says %s: %s", status, strings.Join(leaves(tree, a.complaint), ""))
+	status := strings.Join(valuesAtPath(tree, a.statusPath), "")
+	message := fmt.Sprintf("the service says %s: %s", status, strings.Join(valuesAtPath(tree, a.messagePath), ""))
 	if object, _ := tree.(map[string]any); object == nil || status == "" && object["data"] == nil {
 		return errors.New("the answer is not that of this service")
 	} else if strings.HasPrefix(status, "-") {
-		return errors.New(words)
+		return errors.New(message)
 	}
-	for topic, paths := range c.places {
+	for topic, paths := range c.topicPaths {
 		for path := range strings.FieldsSeq(paths) {
-			for _, text := range leaves(tree, c.root+"."+path) {
+			for _, text := range valuesAtPath(tree, c.root+"."+path) {
 				if seconds, err := strconv.ParseInt(text, 10, 64); err == nil && strings.HasSuffix(path, "_date") {
 					text = beijing.Format(time.Unix(seconds, 0), time.DateOnly)
 				}
-				if text != "" && text != "-1" && len(said[topic]) < valuesMax && !slices.Contains(said[topic], text) { // -1: it has no rank
-					said[topic] = append(said[topic], text)
+				if text != "" && text != "-1" && len(facts[topic]) < valuesMax && !slices.Contains(facts[topic], text) { // -1: it has no rank
+					facts[topic] = append(facts[topic], text)
 				}
 			}
 		}
 	}
 	if status != "" && status != "0" && !slices.Contains(a.noData, status) {
-		return fmt.Errorf("%w: %s", errIncomplete, words)
+		return fmt.Errorf("%w: %s", errIncomplete, message)
 	}
 	return nil
 }
 
-// leaves are the texts and numbers at a path.
-func leaves(tree any, path string) (found []string) {
+// valuesAtPath are the texts and numbers at a path.
+func valuesAtPath(tree any, path string) (found []string) {
 	step, rest, _ := strings.Cut(path, ".")
 	var members []any
 	switch t := tree.(type) {
@@ -145,7 +145,7 @@ func leaves(tree any, path string) (found []string) {
 	}
 	found = nil
 	for _, member := range members {
-		found = append(found, leaves(member, rest)...)
+		found = append(found, valuesAtPath(member, rest)...)
 	}
 	return found
 }
