@@ -1,22 +1,23 @@
 package reputation
 
-// Topics, in the order in which they are shown.
+// topics lists the topics in display order.
 var topics = []string{
 	"type", "detections", "popularity", "created", "updated", "expires", "osint", "samples", "pivots", "addresses", "registration", "domains", "certificate",
 }
 
-// call is one request. Its places say, for each topic, the paths in the answer below root; "*" is every member.
+// call is one API request. topicPaths gives, for each topic, the JSON paths in the response relative to root. "*"
+// matches every member.
 type call struct {
-	path       string // {} stands for the value
+	path       string // {} is replaced by the value
 	root       string
 	topicPaths map[string]string
 }
 
 type adapter struct {
 	baseURL                 string
-	header, parameter       string            // one of them carries the key
-	statusPath, messagePath string            // paths, where an answer of 200 can be a refusal: a negative status says so
-	noData                  []string          // statuses for a value that the service does not know; any other above 0 is an incomplete answer
+	header, parameter       string            // one of them carries the API key
+	statusPath, messagePath string            // for services that report errors with HTTP 200; a negative status is a refusal
+	noData                  []string          // statuses for an unknown value; any other positive status means an incomplete answer
 	calls                   map[string][]call // for "ip", "domain" and "file"; the first must succeed
 }
 

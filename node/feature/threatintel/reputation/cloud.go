@@ -21,13 +21,13 @@ import (
 const (
 	queryTimeout     = 20 * time.Second
 	maxResponseBytes = 8 << 20
-	valuesMax        = 20 // of a topic
+	valuesMax        = 20 // per topic
 )
 
-// errIncomplete is an answer whose facts count, though the service has left some out or is still analysing.
+// errIncomplete marks an answer whose facts are valid, although the service has omitted some or is still analysing.
 var errIncomplete = errors.New("incomplete")
 
-// Answer is that of one service.
+// Answer is the result from one service.
 type Answer struct {
 	Source string `json:"source"`
 	State  string `json:"state" enum:"answered,partial,unknown,refused,offline"`
@@ -35,16 +35,16 @@ type Answer struct {
 	Facts  []Fact `json:"facts,omitempty"`
 }
 
-// Fact is what a service says on one topic.
+// Fact holds a service's values for one topic.
 type Fact struct {
 	Topic  string   `json:"topic" enum:"type,detections,popularity,created,updated,expires,osint,samples,pivots,addresses,registration,domains,certificate"`
 	Values []string `json:"values"`
 }
 
-// DefaultURL is where a service is, unless a site says otherwise; empty for what is no service.
+// DefaultURL returns a service's default base URL, or "" if the service is unknown.
 func DefaultURL(service string) string { return adapters[service].baseURL }
 
-// Ask asks one service.
+// Ask queries one service about x.
 func Ask(ctx context.Context, source, service string, at client.Endpoint, x threat.Observable) Answer {
 	a, key := adapters[service], ""
 	calls := a.calls[x.Kind]
@@ -108,7 +108,7 @@ func (a adapter) read(c call, body []byte, facts map[string][]string) error {
 				if seconds, err := strconv.ParseInt(text, 10, 64); err == nil && strings.HasSuffix(path, "_date") {
 					text = beijing.Format(time.Unix(seconds, 0), time.DateOnly)
 				}
-				if text != "" && text != "-1" && len(facts[topic]) < valuesMax && !slices.Contains(facts[topic], text) { // -1: it has no rank
+				if text != "" && text != "-1" && len(facts[topic]) < valuesMax && !slices.Contains(facts[topic], text) { // -1 means that the domain has no rank
 					facts[topic] = append(facts[topic], text)
 				}
 			}
@@ -120,7 +120,7 @@ func (a adapter) read(c call, body []byte, facts map[string][]string) error {
 	return nil
 }
 
-// valuesAtPath are the texts and numbers at a path.
+// valuesAtPath returns the strings and numbers at a path in a decoded JSON value.
 func valuesAtPath(tree any, path string) (found []string) {
 	step, rest, _ := strings.Cut(path, ".")
 	var members []any
