@@ -133,13 +133,13 @@ func oldestFirst(a, b *decision) int {
 	return cmp.Or(a.Added.Compare(b.Added), cmp.Compare(a.ID, b.ID))
 }
 
-// agreed makes one claim of some reports. Each figure is the rank-th best among the independent sites: with 2, no single one can raise it.
-func (v *survey) agreed(list []*report, rank int) *claim.Claim {
-	ranked := func(figure func(*claim.Claim) int64) int64 {
+// mergeReports makes one claim of some reports. Each figure is the rank-th best among the independent sites: with 2, no single one can raise it.
+func (s *snapshot) mergeReports(list []*report, rank int) *claim.Claim {
+	ranked := func(metric func(*claim.Claim) int64) int64 {
 		best := map[identity.Site]int64{}
 		for _, r := range list {
-			if old, known := best[v.branch(r.Origin)]; !known || figure(r.Item.Indicator) > old {
-				best[v.branch(r.Origin)] = figure(r.Item.Indicator)
+			if old, known := best[s.branch(r.Origin)]; !known || metric(r.Item.Indicator) > old {
+				best[s.branch(r.Origin)] = metric(r.Item.Indicator)
 			}
 		}
 		return slices.Sorted(maps.Values(best))[len(best)-rank]
@@ -168,28 +168,28 @@ func (v *survey) agreed(list []*report, rank int) *claim.Claim {
 	return &c
 }
 
-// wide tells a network that no rule adopts.
-func wide(c *claim.Claim) bool {
+// isWideNetwork tells a network that no rule adopts.
+func isWideNetwork(c *claim.Claim) bool {
 	p, err := netip.ParsePrefix(c.Value)
 	return err == nil && (p.Bits() < 24 || p.Addr().Is6() && p.Bits() < 48)
 }
 
-// byRules is the adoption that the rules call for; nil for none.
-func (v *survey) byRules(rules SharingRules, list []*report) *decision {
+// decideByRules is the adoption that the rules call for; nil for none.
+func (s *snapshot) decideByRules(rules SharingRules, list []*report) *decision {
 	list = slices.DeleteFunc(list, func(r *report) bool { return r.Item.Indicator != nil && r.Item.Indicator.Confidence < claim.Medium })
 	trusted := slices.IndexFunc(list, func(r *report) bool { return slices.Contains(rules.Trusted, r.Origin.String()) })
 	var d *decision
 	switch {
-	case rules.Sites >= 2 && v.independent(list) >= rules.Sites && list[0].Item.Indicator != nil:
-		d = &decision{Rule: RuleSites, Indicator: v.agreed(list, 2)}
+	case rules.Sites >= 2 && s.countIndependent(list) >= rules.Sites && list[0].Item.Indicator != nil:
+		d = &decision{Rule: RuleSites, Indicator: s.mergeReports(list, 2)}
 	case trusted < 0:
 		return nil
 	case list[trusted].Item.Lesson != nil:
-		return &decision{Rule: RuleTrusted, Via: v.branch(list[trusted].Origin), Origin: list[trusted].Origin, Lesson: list[trusted].Item.Lesson}
+		return &decision{Rule: RuleTrusted, Via: s.branch(list[trusted].Origin), Origin: list[trusted].Origin, Lesson: list[trusted].Item.Lesson}
 	default:
-		d = &decision{Rule: RuleTrusted, Via: v.branch(list[trusted].Origin), Indicator: v.agreed(list[trusted:trusted+1], 1)}
+		d = &decision{Rule: RuleTrusted, Via: s.branch(list[trusted].Origin), Indicator: s.mergeReports(list[trusted:trusted+1], 1)}
 	}
-	if wide(d.Indicator) || v.guard(d.Indicator) != "" {
+	if isWideNetwork(d.Indicator) || s.guard(d.Indicator) != "" {
 		return nil
 	}
 	d.Indicator.Platform = "" // it would notify every unit that runs the product
@@ -202,9 +202,9 @@ type quota struct {
 	newest time.Time
 }
 
-func (v *survey) quota() *quota {
-	q := &quota{used: map[string]int{}, newest: v.now.Truncate(time.Microsecond)}
-	for _, d := range v.decisions {
+func (s *snapshot) quota() *quota {
+	q := &quota{used: map[string]int{}, newest: s.now.Truncate(time.Microsecond)}
+	for _, d := range s.decisions {
 		q.count(d, 1)
 		if d.Added.After(q.newest) {
 			q.newest = d.Added
@@ -227,7 +227,7 @@ func (q *quota) count(d *decision, n int) {
 func (q *quota) replace(k kind, old, d *decision) bool {
 	q.count(old, -1)
 	all, byRules, byOneChild := k.adoptionLimits()
-	if !d.Rejected && (q.used[k.letter] >= all || d.Rule != "" && q.used[k.letter+" rules"] >= byRules || d.Via != "" && q.used[k.letter+" via "+d.Via.String()] >= byOneChild) {
+	if !d.Rejected && (q.used[k.idPrefix] >= all || d.Rule != "" && q.used[k.idPrefix+" rules"] >= byRules || d.Via != "" && q.used[k.idPrefix+" via "+d.Via.String()] >= byOneChild) {
 		q.count(old, 1)
 		return false
 	}
@@ -244,22 +244,22 @@ func (l *leader) applyRules(ctx context.Context) error {
 		return err
 	}
 	changed := l.cfg.Intel.Changed()
-	v, err := l.survey()
+	v, err := l.takeSnapshot()
 	if err != nil || len(v.byID)+len(v.decisions) == 0 {
 		return err
 	}
-	return l.unless("rules", [...]any{v.changes, v.decided, changed, l.cfg.Tree.Document(), fmt.Sprint(rules, v.children), period()}, func() error {
-		return l.commit(ctx, "candidates", "decided by rule", v.ruled(rules))
+	return l.runIfChanged("rules", [...]any{v.changes, v.decisionsChange, changed, l.cfg.Tree.Document(), fmt.Sprint(rules, v.children), currentPeriod()}, func() error {
+		return l.commit(ctx, "candidates", "decided by rule", v.ruleChanges(rules))
 	})
 }
 
-func (v *survey) ruled(rules SharingRules) (changes []docstore.Change) {
-	q, store := v.quota(), v.s.decisions
+func (s *snapshot) ruleChanges(rules SharingRules) (changes []docstore.Change) {
+	q, store := s.quota(), s.s.decisions
 	var rejected []*decision
-	for id, old := range v.decisions {
+	for id, old := range s.decisions {
 		if old.Rejected {
 			rejected = append(rejected, old)
-		} else if list := v.standing(id); list == nil || old.Rule != "" && v.byRules(rules, list) == nil {
+		} else if list := s.activeReports(id); list == nil || old.Rule != "" && s.decideByRules(rules, list) == nil {
 			q.count(old, -1)
 			changes = append(changes, store.Remove(old))
 		}
@@ -271,9 +271,9 @@ func (v *survey) ruled(rules SharingRules) (changes []docstore.Change) {
 	if rules.Sites == 0 && len(rules.Trusted) == 0 {
 		return changes
 	}
-	for _, id := range slices.Sorted(maps.Keys(v.byID)) {
-		old, k := v.decisions[id], indicators
-		d := v.byRules(rules, v.standing(id))
+	for _, id := range slices.Sorted(maps.Keys(s.byID)) {
+		old, k := s.decisions[id], indicators
+		d := s.decideByRules(rules, s.activeReports(id))
 		if d == nil || old != nil && old.Rule == "" {
 			continue
 		}
@@ -304,14 +304,14 @@ func (s *Service) Decide(ctx context.Context, value string, adopt bool, by strin
 	return c.Key(), s.decide(ctx, indicators, "indicator", c.Key(), adopt, by)
 }
 
-func (s *Service) decide(ctx context.Context, k kind, word, key string, adopt bool, by string) error {
+func (s *Service) decide(ctx context.Context, k kind, noun, key string, adopt bool, by string) error {
 	return docstore.Retry(func() error {
-		v, err := s.survey()
+		v, err := s.takeSnapshot()
 		if err != nil {
 			return err
 		}
-		id, what := k.id(key), "rejected"
-		list, old, d := v.standing(id), v.decisions[id], &decision{Head: docstore.Head{ID: id}, By: by, Rejected: !adopt}
+		id, action := k.id(key), "rejected"
+		list, old, d := v.activeReports(id), v.decisions[id], &decision{Head: docstore.Head{ID: id}, By: by, Rejected: !adopt}
 		if list == nil {
 			return fmt.Errorf("%w: no site below reports %.200s", docstore.ErrUnknown, key)
 		}
@@ -321,18 +321,18 @@ func (s *Service) decide(ctx context.Context, k kind, word, key string, adopt bo
 		switch {
 		case !adopt:
 		case k == lessons:
-			what, d.Origin, d.Lesson = "adopted", list[0].Origin, list[0].Item.Lesson
+			action, d.Origin, d.Lesson = "adopted", list[0].Origin, list[0].Item.Lesson
 		default:
-			what, d.Indicator = "adopted", v.agreed(list, 1)
+			action, d.Indicator = "adopted", v.mergeReports(list, 1)
 			d.Indicator.Confidence, d.Indicator.Seen = max(d.Indicator.Confidence, claim.High), v.now
-			if why := v.guard(d.Indicator); why != "" {
-				return docstore.Invalidf("%.200s is %s", d.Indicator.Value, why)
+			if reason := v.guard(d.Indicator); reason != "" {
+				return docstore.Invalidf("%.200s is %s", d.Indicator.Value, reason)
 			}
 		}
 		if !v.quota().replace(k, old, d) {
 			all, _, _ := k.adoptionLimits()
 			return fmt.Errorf("%w: a site adopts at most %d of these; reject some", docstore.ErrFull, all)
 		}
-		return s.cfg.Docs.Commit(ctx, fmt.Sprintf("%s %.200s", word, key), what, s.decisions.Put(d))
+		return s.cfg.Docs.Commit(ctx, fmt.Sprintf("%s %.200s", noun, key), action, s.decisions.Put(d))
 	})
 }

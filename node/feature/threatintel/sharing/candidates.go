@@ -28,17 +28,17 @@ const (
 
 // index is the reports by the ID of their item, the first first. The site's own follow those from below.
 type index struct {
-	changes [2]uint64 // of the reports and of the outbox
-	byID    map[string][]*report
-	bits    []int // the lengths of reported networks
+	changes       [2]uint64 // of the reports and of the outbox
+	byID          map[string][]*report
+	prefixLengths []int // the lengths of reported networks
 }
 
 func (s *Service) currentIndex() (*index, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	reports, a, badReports := s.reports.Read()
-	own, b, badOutbox := s.outbox.Read()
-	if err := errors.Join(badReports, badOutbox); err != nil {
+	reports, a, reportsErr := s.reports.Read()
+	own, b, outboxErr := s.outbox.Read()
+	if err := errors.Join(reportsErr, outboxErr); err != nil {
 		return nil, err
 	}
 	if s.index != nil && s.index.changes == [2]uint64{a, b} {
@@ -51,8 +51,8 @@ func (s *Service) currentIndex() (*index, error) {
 		}
 		x.byID[r.Item.ID] = append(x.byID[r.Item.ID], r)
 		if c := r.Item.Indicator; c != nil && c.Kind == threat.Network {
-			if p, _ := netip.ParsePrefix(c.Value); !slices.Contains(x.bits, p.Bits()) {
-				x.bits = append(x.bits, p.Bits())
+			if p, _ := netip.ParsePrefix(c.Value); !slices.Contains(x.prefixLengths, p.Bits()) {
+				x.prefixLengths = append(x.prefixLengths, p.Bits())
 			}
 		}
 	}
@@ -66,21 +66,21 @@ func (s *Service) currentIndex() (*index, error) {
 	return x, nil
 }
 
-// survey is all that is known of the candidates at one moment. It belongs to one goroutine.
-type survey struct {
+// snapshot is all that is known of the candidates at one moment. It belongs to one goroutine.
+type snapshot struct {
 	*index
-	s         *Service
-	now       time.Time
-	decisions map[string]*decision
-	decided   uint64 // their change
-	children  []identity.Site
-	branch    func(identity.Site) identity.Site
-	guard     func(*claim.Claim) string
+	s               *Service
+	now             time.Time
+	decisions       map[string]*decision
+	decisionsChange uint64 // their change
+	children        []identity.Site
+	branch          func(identity.Site) identity.Site
+	guard           func(*claim.Claim) string
 }
 
-func (s *Service) survey() (v *survey, err error) {
-	v = &survey{s: s, now: s.cfg.Docs.Clock.Now().UTC(), guard: s.cfg.Intel.Guards()}
-	if v.decisions, v.decided, err = s.decisions.Read(); err != nil { // before the reports, or a fresh adoption would seem to have none
+func (s *Service) takeSnapshot() (v *snapshot, err error) {
+	v = &snapshot{s: s, now: s.cfg.Docs.Clock.Now().UTC(), guard: s.cfg.Intel.Guards()}
+	if v.decisions, v.decisionsChange, err = s.decisions.Read(); err != nil { // before the reports, or a fresh adoption would seem to have none
 		return nil, err
 	}
 	if v.index, err = s.currentIndex(); err == nil && len(v.byID) > 0 {
@@ -89,38 +89,38 @@ func (s *Service) survey() (v *survey, err error) {
 	return v, err
 }
 
-// standing lists the reports on an item that count now; none, unless one is from below.
-func (v *survey) standing(id string) []*report {
-	list := slices.DeleteFunc(slices.Clone(v.byID[id]), func(r *report) bool { return !r.Item.live(v.now) || v.branch(r.Origin) == "" })
-	if len(list) == 0 || list[0].Origin == v.s.cfg.Site {
+// activeReports lists the reports on an item that count now; none, unless one is from below.
+func (s *snapshot) activeReports(id string) []*report {
+	list := slices.DeleteFunc(slices.Clone(s.byID[id]), func(r *report) bool { return !r.Item.isLive(s.now) || s.branch(r.Origin) == "" })
+	if len(list) == 0 || list[0].Origin == s.s.cfg.Site {
 		return nil
 	}
 	return list
 }
 
-func (v *survey) independent(list []*report) int {
+func (s *snapshot) countIndependent(list []*report) int {
 	branches := map[identity.Site]bool{}
 	for _, r := range list {
-		branches[v.branch(r.Origin)] = true
+		branches[s.branch(r.Origin)] = true
 	}
 	return len(branches)
 }
 
-func (v *survey) candidate(list []*report) threatintel.Candidate {
+func (s *snapshot) candidate(list []*report) threatintel.Candidate {
 	first := list[0].Item.Indicator
-	c := threatintel.Candidate{Key: first.Key(), Value: first.Value, Profile: first.Profile, State: StateNew, Independent: v.independent(list)}
+	c := threatintel.Candidate{Key: first.Key(), Value: first.Value, Profile: first.Profile, State: StateNew, Independent: s.countIndependent(list)}
 	for _, r := range list {
-		said := r.Item.Indicator
-		c.Confidence = max(c.Confidence, said.Confidence)
+		reported := r.Item.Indicator
+		c.Confidence = max(c.Confidence, reported.Confidence)
 		c.Reports = append(c.Reports, threatintel.Report{
-			Origin: r.Origin, Via: v.branch(r.Origin), Confidence: said.Confidence, Description: said.Description, Received: r.Received, Evidence: r.Item.Evidence,
+			Origin: r.Origin, Via: s.branch(r.Origin), Confidence: reported.Confidence, Description: reported.Description, Received: r.Received, Evidence: r.Item.Evidence,
 		})
 	}
-	if d := v.decisions[list[0].Item.ID]; d != nil {
+	if d := s.decisions[list[0].Item.ID]; d != nil {
 		c.State, c.By, c.Rule, c.AlertOnly = d.state(), d.By, d.Rule, d.Rule == RuleTrusted
 	}
 	if c.State != StateRejected {
-		if c.Why = v.guard(first); c.Why != "" {
+		if c.Why = s.guard(first); c.Why != "" {
 			c.State = StateHeld
 		}
 	}
@@ -154,12 +154,12 @@ type CandidatePage struct {
 // Candidates lists what the sites below have reported.
 func (s *Service) Candidates(f CandidateFilter) (CandidatePage, error) {
 	p := CandidatePage{Rows: []threatintel.Candidate{}, States: map[string]int{}}
-	v, err := s.survey()
+	v, err := s.takeSnapshot()
 	if err != nil {
 		return p, err
 	}
 	for id := range v.byID {
-		list := v.standing(id)
+		list := v.activeReports(id)
 		if list == nil || !indicators.has(id) {
 			continue
 		}
@@ -202,7 +202,7 @@ func sortFairly(list []threatintel.Candidate) {
 }
 
 func (s *Service) refusals() ([]RefusedReports, error) {
-	marks, err := s.marks.All()
+	marks, err := s.bookmarks.All()
 	sums := map[identity.Site]RefusedReports{}
 	for _, mark := range marks {
 		for _, r := range mark.Refused {
@@ -215,13 +215,13 @@ func (s *Service) refusals() ([]RefusedReports, error) {
 
 // AddCandidates adds to each finding the candidates for its value, and for the host, domains and networks around it.
 func (s *Service) AddCandidates(findings []threatintel.Finding) error {
-	v, err := s.survey()
+	v, err := s.takeSnapshot()
 	if err != nil || len(v.byID) == 0 {
 		return err
 	}
 	for i := range findings {
-		for _, key := range v.around(findings[i].Value) {
-			if list := v.standing(indicators.id(key)); list != nil {
+		for _, key := range v.relatedKeys(findings[i].Value) {
+			if list := v.activeReports(indicators.id(key)); list != nil {
 				c := v.candidate(list)
 				c.Sightings = s.cfg.Intel.Sightings(key)
 				findings[i].Candidates = append(findings[i].Candidates, c)
@@ -231,19 +231,19 @@ func (s *Service) AddCandidates(findings []threatintel.Finding) error {
 	return nil
 }
 
-func (x *index) around(value string) (keys []string) {
+func (i *index) relatedKeys(value string) (keys []string) {
 	c, err := threatintel.ParseValue(value)
 	if err != nil {
 		return nil
 	}
 	keys = []string{c.Key()}
-	for _, alike := range map[string][]string{"md5": {"ja3", "hassh"}, "sha256": {"sm3"}}[c.Kind] {
-		keys = append(keys, alike+":"+c.Value)
+	for _, otherKind := range map[string][]string{"md5": {"ja3", "hassh"}, "sha256": {"sm3"}}[c.Kind] {
+		keys = append(keys, otherKind+":"+c.Value)
 	}
 	host := c.Observable().Host()
 	if a, err := netip.ParseAddr(host); err == nil {
 		keys = append(keys, threat.IP+":"+host)
-		for _, bits := range x.bits {
+		for _, bits := range i.prefixLengths {
 			if p, err := a.Prefix(bits); err == nil {
 				keys = append(keys, threat.Network+":"+p.String())
 			}

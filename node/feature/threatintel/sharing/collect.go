@@ -19,7 +19,7 @@ import (
 // RuleForged is the rule of the alert on a record whose signature is not its origin's.
 const RuleForged = "intel-report-forged"
 
-const collectRecords = 16 // at a time
+const collectBatchSize = 16 // at a time
 
 // report is the newest version of an item of a site below. Its ID is origin/item.
 type report struct {
@@ -72,7 +72,7 @@ func (l *leader) collect(ctx context.Context, k kind) error {
 		}
 		var records []record
 		from := max(mark.Position, l.positions[name], 1)
-		next, err := l.cfg.Ledger.Read(ctx, k.class, from, collectRecords, func(origin identity.Site, body []byte) {
+		next, err := l.cfg.Ledger.Read(ctx, k.class, from, collectBatchSize, func(origin identity.Site, body []byte) {
 			if origin != l.cfg.Site {
 				records = append(records, record{origin, slices.Clone(body)})
 			}
@@ -81,16 +81,16 @@ func (l *leader) collect(ctx context.Context, k kind) error {
 			return err
 		}
 		if len(records) > 0 {
-			in, err := l.intake(k, mark.Refused)
+			in, err := l.newIntake(k, mark.Refused)
 			if err != nil {
 				return err
 			}
 			for _, r := range records {
-				in.record(r.origin, r.body)
+				in.addRecord(r.origin, r.body)
 			}
 			mark.Position, mark.Refused = next, in.refused
-			in.alarm() // before the commit: better twice than never
-			if err := l.commit(ctx, "reports from below", "collected", append(in.changes(), l.marks.Put(&mark))); err != nil {
+			in.raiseForgeryAlerts() // before the commit: better twice than never
+			if err := l.commit(ctx, "reports from below", "collected", append(in.changes(), l.bookmarks.Put(&mark))); err != nil {
 				return err
 			}
 		}
@@ -100,35 +100,35 @@ func (l *leader) collect(ctx context.Context, k kind) error {
 
 // intake is some records on their way into the collection.
 type intake struct {
-	s             *Service
-	k             kind
-	now           time.Time
-	branch        func(identity.Site) identity.Site
-	present, next map[string]*report // in next, nil is removed
-	used          map[account]int
-	dead          map[account][]*report // withdrawn or expired, the oldest first
-	refused       []RefusedReports
-	forged        map[identity.Site]string // by child
+	s            *Service
+	k            kind
+	now          time.Time
+	branch       func(identity.Site) identity.Site
+	stored, next map[string]*report // in next, nil is removed
+	used         map[quotaKey]int
+	dead         map[quotaKey][]*report // withdrawn or expired, the oldest first
+	refused      []RefusedReports
+	forged       map[identity.Site]string // by child
 }
 
-// account is a child, or one county of it.
-type account struct{ child, county identity.Site }
+// quotaKey is a child, or one county of it.
+type quotaKey struct{ child, county identity.Site }
 
-func (s *Service) intake(k kind, refused []RefusedReports) (*intake, error) {
+func (s *Service) newIntake(k kind, refused []RefusedReports) (*intake, error) {
 	in := &intake{s: s, k: k, now: time.Now().UTC(), next: map[string]*report{}, refused: slices.Clone(refused), forged: map[identity.Site]string{}}
-	var badTree, badReports error
-	in.branch, _, badTree = s.branches()
-	in.present, badReports = s.reports.All()
-	return in, errors.Join(badTree, badReports)
+	var treeErr, reportsErr error
+	in.branch, _, treeErr = s.branches()
+	in.stored, reportsErr = s.reports.All()
+	return in, errors.Join(treeErr, reportsErr)
 }
 
-func (in *intake) accounts(origin identity.Site) (county, child account) {
-	child = account{child: cmp.Or(in.branch(origin), origin[:min(len(origin), 4)]+"00")} // one that only passes through pays as its city
-	return account{child.child, triage.County(origin)}, child
+func (in *intake) quotaKeys(origin identity.Site) (county, child quotaKey) {
+	child = quotaKey{child: cmp.Or(in.branch(origin), origin[:min(len(origin), 4)]+"00")} // one that only passes through pays as its city
+	return quotaKey{child.child, triage.County(origin)}, child
 }
 
-func (in *intake) tally(origin identity.Site) *RefusedReports {
-	_, a := in.accounts(origin)
+func (in *intake) refusalsFor(origin identity.Site) *RefusedReports {
+	_, a := in.quotaKeys(origin)
 	i := slices.IndexFunc(in.refused, func(r RefusedReports) bool { return r.Child == a.child })
 	if i < 0 {
 		i, in.refused = len(in.refused), append(in.refused, RefusedReports{Child: a.child})
@@ -136,10 +136,10 @@ func (in *intake) tally(origin identity.Site) *RefusedReports {
 	return &in.refused[i]
 }
 
-func (in *intake) record(origin identity.Site, record []byte) {
+func (in *intake) addRecord(origin identity.Site, record []byte) {
 	items, err := unpack(origin, in.s.cfg.Trust, record)
 	if err != nil {
-		t := in.tally(origin)
+		t := in.refusalsFor(origin)
 		t.Forged++
 		in.s.Forged.Add(1)
 		in.forged[t.Child] = fmt.Sprintf("a report in the name of %s was refused: %.300s", origin, err)
@@ -149,31 +149,31 @@ func (in *intake) record(origin identity.Site, record []byte) {
 		var it item
 		switch {
 		case json.Unmarshal(text, &it) != nil || it.check(in.k, origin) != nil:
-			in.tally(origin).Invalid++
+			in.refusalsFor(origin).Invalid++
 			in.s.Refused.Add(1)
-		case !in.take(origin, it):
-			in.tally(origin).Full++
+		case !in.addItem(origin, it):
+			in.refusalsFor(origin).Full++
 			in.s.Refused.Add(1)
 		}
 	}
 }
 
-// take keeps an item if it is the newest of its origin; false when there is no room.
-func (in *intake) take(origin identity.Site, it item) bool {
+// addItem keeps an item if it is the newest of its origin; false when there is no room.
+func (in *intake) addItem(origin identity.Site, it item) bool {
 	r := &report{Head: docstore.Head{ID: origin.String() + "/" + it.ID}, Origin: origin, Item: it, Received: in.now}
 	old, changed := in.next[r.ID]
 	if !changed {
-		old = in.present[r.ID]
+		old = in.stored[r.ID]
 	}
 	switch {
 	case old != nil && old.Item.Version >= it.Version:
 		return true
-	case old == nil && !in.room(origin):
+	case old == nil && !in.reserveSlot(origin):
 		return false
 	case old != nil && !old.Item.Withdrawn:
 		r.Received = old.Received
 	}
-	if stored := in.present[r.ID]; stored != nil {
+	if stored := in.stored[r.ID]; stored != nil {
 		r.Head = stored.Head
 	}
 	if c := it.Indicator; c != nil && c.Seen.After(in.now) { // it would never age
@@ -183,12 +183,12 @@ func (in *intake) take(origin identity.Site, it item) bool {
 	return true
 }
 
-// room takes one place of a county and of its child. What is withdrawn or expired gives way.
-func (in *intake) room(origin identity.Site) bool {
+// reserveSlot takes one place of a county and of its child. What is withdrawn or expired gives way.
+func (in *intake) reserveSlot(origin identity.Site) bool {
 	if in.used == nil {
-		in.survey()
+		in.countUsage()
 	}
-	county, child := in.accounts(origin)
+	county, child := in.quotaKeys(origin)
 	if in.used[county] >= in.k.perCounty && !in.evict(county) || in.used[child] >= in.k.perChild && !in.evict(child) {
 		return false
 	}
@@ -197,16 +197,16 @@ func (in *intake) room(origin identity.Site) bool {
 	return true
 }
 
-func (in *intake) survey() {
-	in.used, in.dead = map[account]int{}, map[account][]*report{}
-	for _, r := range in.present {
+func (in *intake) countUsage() {
+	in.used, in.dead = map[quotaKey]int{}, map[quotaKey][]*report{}
+	for _, r := range in.stored {
 		if !in.k.has(r.Item.ID) {
 			continue
 		}
-		county, child := in.accounts(r.Origin)
+		county, child := in.quotaKeys(r.Origin)
 		in.used[county]++
 		in.used[child]++
-		if !r.Item.live(in.s.cfg.Docs.Clock.Now()) {
+		if !r.Item.isLive(in.s.cfg.Docs.Clock.Now()) {
 			in.dead[county], in.dead[child] = append(in.dead[county], r), append(in.dead[child], r)
 		}
 	}
@@ -215,12 +215,12 @@ func (in *intake) survey() {
 	}
 }
 
-func (in *intake) evict(a account) bool {
+func (in *intake) evict(a quotaKey) bool {
 	for len(in.dead[a]) > 0 {
 		r := in.dead[a][0]
 		in.dead[a] = in.dead[a][1:]
 		if _, changed := in.next[r.ID]; !changed {
-			county, child := in.accounts(r.Origin)
+			county, child := in.quotaKeys(r.Origin)
 			in.next[r.ID] = nil
 			in.used[county]--
 			in.used[child]--
@@ -235,19 +235,19 @@ func (in *intake) changes() (list []docstore.Change) {
 		if r := in.next[id]; r != nil {
 			list = append(list, in.s.reports.Put(r))
 		} else {
-			list = append(list, in.s.reports.Remove(in.present[id]))
+			list = append(list, in.s.reports.Remove(in.stored[id]))
 		}
 	}
 	return list
 }
 
-func (in *intake) alarm() {
-	for child, why := range in.forged {
-		in.s.cfg.Logger.Warn("shared intelligence is forged or altered", "child", child, "reason", why)
+func (in *intake) raiseForgeryAlerts() {
+	for child, reason := range in.forged {
+		in.s.cfg.Logger.Warn("shared intelligence is forged or altered", "child", child, "reason", reason)
 		in.s.cfg.Raise(&alert.Alert{
 			Detector: alert.Collection, Rule: RuleForged, Class: "Intelligence report forged", Severity: 1, Entity: "site:" + child.String(),
 			Msg:      "forged or altered intelligence has come through " + child.String(),
-			Metadata: map[string][]string{"title_zh": {"经 " + child.String() + " 上报的情报被伪造或篡改"}, "error": {why}},
+			Metadata: map[string][]string{"title_zh": {"经 " + child.String() + " 上报的情报被伪造或篡改"}, "error": {reason}},
 		})
 	}
 }

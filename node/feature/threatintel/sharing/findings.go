@@ -17,11 +17,11 @@ import (
 )
 
 const (
-	findingsMax  = 1500           // of honeypots and file analysis, so that scanners leave room for what people confirm
-	findingAge   = 7 * claim.Day  // older alerts and acts share nothing
-	addressLife  = 30 * claim.Day // after an attacker was last seen
-	refreshAfter = time.Hour      // a finding that goes on is reported again
-	rereadMax    = 5000           // alerts or acts that a new leader reads again
+	findingsMax     = 1500           // of honeypots and file analysis, so that scanners leave room for what people confirm
+	maxFindingAge   = 7 * claim.Day  // older alerts and acts share nothing
+	addressTTL      = 30 * claim.Day // after an attacker was last seen
+	refreshInterval = time.Hour      // a finding that goes on is reported again
+	rereadMax       = 5000           // alerts or acts that a new leader reads again
 )
 
 // Finding is an alert of a honeypot or of file analysis, as a group of one.
@@ -49,8 +49,8 @@ func (f *Finding) indicator() (claim.Claim, error) {
 	return claim.Parse(threat.IP, address)
 }
 
-// outgoing makes an item of a finding, if it may leave the site.
-func (s *Service) outgoing(f *Finding, basis string, guard func(*claim.Claim) string) (o outgoing, err error) {
+// outgoingFromFinding makes an item of a finding, if it may leave the site.
+func (s *Service) outgoingFromFinding(f *Finding, basis string, guard func(*claim.Claim) string) (o outgoing, err error) {
 	c, err := f.indicator()
 	if err != nil {
 		return o, docstore.Invalidf("%v", err)
@@ -58,31 +58,31 @@ func (s *Service) outgoing(f *Finding, basis string, guard func(*claim.Claim) st
 	if s.cfg.Intel.IsPrivate(c.Key()) {
 		return o, docstore.Invalidf("it is TLP:RED or in a private source, and stays at this site")
 	}
-	if why := guard(&c); why != "" {
-		return o, docstore.Invalidf("%s is %s", c.Value, why)
+	if reason := guard(&c); reason != "" {
+		return o, docstore.Invalidf("%s is %s", c.Value, reason)
 	}
 	c.Name, c.Family, c.Severity, c.Seen = cmp.Or(f.TitleZH, f.Msg), f.Family, min(max(f.Level, 2), 4), f.Last
 	c.Confidence = map[string]int{BasisHoneypot: 80, BasisFile: 85, BasisAlert: 90}[basis]
 	if c.Kind == threat.IP {
-		c.Until = f.Last.Add(addressLife)
+		c.Until = f.Last.Add(addressTTL)
 	}
 	evidence := threatintel.Evidence{Basis: basis, Alert: string(f.ID), Title: f.Msg, TitleZH: f.TitleZH, First: f.First, Last: f.Last}
 	return outgoing{Item: item{Indicator: &c, Evidence: evidence}, Since: f.Last}, nil
 }
 
-// found adds an automatic finding. It never replaces what people have said.
-func (e *edit) found(o outgoing) {
+// addFinding adds an automatic finding. It never replaces what people have said.
+func (e *outboxEdit) addFinding(o outgoing) {
 	old, basis := e.get(indicators.id(o.Item.key())), o.Item.Evidence.Basis
-	was, live := old.Item.Evidence, old.Item.live(e.now)
+	was, live := old.Item.Evidence, old.Item.isLive(e.now)
 	switch {
 	case old.Person && (live || old.Item.Withdrawn), live && (was.Basis == BasisHand || was.Basis == BasisImport || was.Basis == BasisAlert):
 		return
 	case basis == BasisAlert:
-	case live && o.Since.Sub(was.Last) < refreshAfter, old.Item.Withdrawn && o.Since.UnixNano() <= old.Item.Version:
+	case live && o.Since.Sub(was.Last) < refreshInterval, old.Item.Withdrawn && o.Since.UnixNano() <= old.Item.Version:
 		return
 	case live:
 		o.Since, o.Item.Evidence.First = old.Since, was.First
-	case e.live[BasisHoneypot]+e.live[BasisFile] >= findingsMax:
+	case e.liveCounts[BasisHoneypot]+e.liveCounts[BasisFile] >= findingsMax:
 		e.s.Unshared.Add(1)
 		return
 	}
@@ -91,16 +91,16 @@ func (e *edit) found(o outgoing) {
 	}
 }
 
-// follow lets read go on from a bookmark, and commits its changes with the new position.
-func (l *leader) follow(ctx context.Context, name string, read func(from uint64, e func() (*edit, error)) (uint64, error)) error {
+// advanceBookmark lets read go on from a bookmark, and commits its changes with the new position.
+func (l *leader) advanceBookmark(ctx context.Context, name string, read func(from uint64, e func() (*outboxEdit, error)) (uint64, error)) error {
 	mark, err := l.bookmark(name)
 	if err != nil {
 		return err
 	}
-	var e *edit
-	next, err := read(max(mark.Position, l.positions[name]), func() (_ *edit, err error) {
+	var e *outboxEdit
+	next, err := read(max(mark.Position, l.positions[name]), func() (_ *outboxEdit, err error) {
 		if e == nil {
-			e, err = l.edit()
+			e, err = l.beginEdit()
 		}
 		return e, err
 	})
@@ -113,7 +113,7 @@ func (l *leader) follow(ctx context.Context, name string, read func(from uint64,
 	}
 	if len(changes) > 0 || next > mark.Position+rereadMax/2 {
 		mark.Position = next
-		err = l.commit(ctx, "shared intelligence", "updated", append(changes, l.marks.Put(&mark)))
+		err = l.commit(ctx, "shared intelligence", "updated", append(changes, l.bookmarks.Put(&mark)))
 	}
 	if err == nil {
 		l.positions[name] = next
@@ -127,25 +127,25 @@ func (l *leader) gatherFindings(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return l.follow(ctx, "findings", func(from uint64, outbox func() (*edit, error)) (uint64, error) {
-		var failed error
-		guard, most := l.cfg.Intel.Guards(), uint64(0)
+	return l.advanceBookmark(ctx, "findings", func(from uint64, outbox func() (*outboxEdit, error)) (uint64, error) {
+		var editErr error
+		guard, limit := l.cfg.Intel.Guards(), uint64(0)
 		if from == 0 { // a site that has just been upgraded does not read its whole history
-			most = rereadMax
+			limit = rereadMax
 		}
-		next, err := l.cfg.Ledger.Findings(ctx, from, most, func(f Finding) {
+		next, err := l.cfg.Ledger.Findings(ctx, from, limit, func(f Finding) {
 			basis := BasisOf(f.Detector)
-			if failed != nil || slices.Contains(rules.Withhold, basis) || l.cfg.Docs.Clock.Age(f.Last) > findingAge {
+			if editErr != nil || slices.Contains(rules.Withhold, basis) || l.cfg.Docs.Clock.Age(f.Last) > maxFindingAge {
 				return
 			}
-			if o, stays := l.outgoing(&f, basis, guard); stays == nil {
-				var e *edit
-				if e, failed = outbox(); failed == nil {
-					e.found(o)
+			if o, notShareable := l.outgoingFromFinding(&f, basis, guard); notShareable == nil {
+				var e *outboxEdit
+				if e, editErr = outbox(); editErr == nil {
+					e.addFinding(o)
 				}
 			}
 		})
-		return next, errors.Join(err, failed)
+		return next, errors.Join(err, editErr)
 	})
 }
 
@@ -155,9 +155,9 @@ func (l *leader) gatherVerdicts(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return l.follow(ctx, "verdicts", func(from uint64, outbox func() (*edit, error)) (uint64, error) {
+	return l.advanceBookmark(ctx, "verdicts", func(from uint64, outbox func() (*outboxEdit, error)) (uint64, error) {
 		verdicts, next, err := l.cfg.Triage.Verdicts(from)
-		verdicts = slices.DeleteFunc(verdicts, func(v triage.Verdict) bool { return l.cfg.Docs.Clock.Age(v.At) > findingAge })
+		verdicts = slices.DeleteFunc(verdicts, func(v triage.Verdict) bool { return l.cfg.Docs.Clock.Age(v.At) > maxFindingAge })
 		if err != nil || len(verdicts) == 0 {
 			return next, err
 		}
@@ -166,37 +166,37 @@ func (l *leader) gatherVerdicts(ctx context.Context) error {
 			return next, err
 		}
 		byAlert, guard := map[triage.ID]*outgoing{}, l.cfg.Intel.Guards()
-		for _, o := range e.present {
+		for _, o := range e.stored {
 			byAlert[triage.ID(o.Item.Evidence.Alert)] = o
 		}
 		for _, v := range verdicts {
 			if o := byAlert[v.Group]; o != nil && (v.False && !v.At.Before(o.Since) || v.Blocked == "" && o.Item.Evidence.Basis == BasisAlert && !o.Person) {
 				e.withdraw(o.ID, v.False)
-			} else if v.False && e.live[BasisHoneypot]+e.live[BasisFile] > 0 || !v.False && v.Blocked != "" && !slices.Contains(rules.Withhold, BasisAlert) {
-				err = errors.Join(err, e.judged(ctx, v, guard))
+			} else if v.False && e.liveCounts[BasisHoneypot]+e.liveCounts[BasisFile] > 0 || !v.False && v.Blocked != "" && !slices.Contains(rules.Withhold, BasisAlert) {
+				err = errors.Join(err, e.applyVerdict(ctx, v, guard))
 			}
 		}
 		return next, err
 	})
 }
 
-func (e *edit) judged(ctx context.Context, v triage.Verdict, guard func(*claim.Claim) string) error {
+func (e *outboxEdit) applyVerdict(ctx context.Context, v triage.Verdict, guard func(*claim.Claim) string) error {
 	g, _, err := e.s.cfg.Triage.Group(ctx, v.Group)
 	if errors.Is(err, triage.ErrUnknown) {
 		return nil
 	} else if err != nil {
 		return err
 	}
-	o, stays := e.s.outgoing(&Finding{Group: g}, BasisAlert, guard)
+	o, notShareable := e.s.outgoingFromFinding(&Finding{Group: g}, BasisAlert, guard)
 	switch {
-	case stays != nil:
+	case notShareable != nil:
 	case v.False: // another group of a finding that goes on
-		if old := e.get(indicators.id(o.Item.key())); g.Origin == e.s.cfg.Site && old.Item.live(e.now) && old.Item.Evidence.Basis == BasisOf(g.Detector) {
+		if old := e.get(indicators.id(o.Item.key())); g.Origin == e.s.cfg.Site && old.Item.isLive(e.now) && old.Item.Evidence.Basis == BasisOf(g.Detector) {
 			e.withdraw(old.ID, true)
 		}
 	case g.Detector != alert.Intel && o.Item.Indicator.Value == v.Blocked: // a hit on an indicator is no second witness for it
 		o.Since = v.At
-		e.found(o)
+		e.addFinding(o)
 	}
 	return nil
 }
@@ -214,16 +214,16 @@ func (s *Service) Confirm(ctx context.Context, id triage.ID) (string, error) {
 	case g.Detector == alert.Intel:
 		return "", docstore.Invalidf("these alerts are hits on a known indicator, and the sites above see them as sightings")
 	}
-	o, err := s.outgoing(&Finding{Group: g}, BasisAlert, s.cfg.Intel.Guards())
+	o, err := s.outgoingFromFinding(&Finding{Group: g}, BasisAlert, s.cfg.Intel.Guards())
 	if err != nil {
 		return "", err
 	}
-	if !o.Item.live(time.Now()) {
+	if !o.Item.isLive(time.Now()) {
 		return "", docstore.Invalidf("the attacker was last seen more than 30 days ago")
 	}
 	o.Since, o.Person = time.Now().UTC(), true
 	return o.Item.key(), docstore.Retry(func() error {
-		e, err := s.edit()
+		e, err := s.beginEdit()
 		if err == nil {
 			err = e.put(indicators, o)
 		}

@@ -48,24 +48,24 @@ type item struct {
 
 // kind is indicators or lessons, with the limits of a site above. A county pays for all sites below its code, and a child for all that it answers for.
 type kind struct {
-	letter              string
+	idPrefix            string
 	class               wire.Class
-	own                 int // that a site shares at one time
+	maxOwn              int // that a site shares at one time
 	perCounty, perChild int
 }
 
 var (
-	indicators = kind{letter: "i", class: wire.ClassIntel, own: 5000, perCounty: 6000, perChild: 60_000}
-	lessons    = kind{letter: "l", class: wire.ClassKnowledge, own: 200, perCounty: 250, perChild: 2500}
+	indicators = kind{idPrefix: "i", class: wire.ClassIntel, maxOwn: 5000, perCounty: 6000, perChild: 60_000}
+	lessons    = kind{idPrefix: "l", class: wire.ClassKnowledge, maxOwn: 200, perCounty: 250, perChild: 2500}
 )
 
 const idLength = 1 + 32
 
 func (k kind) id(key string) string {
-	return fmt.Sprintf("%s%.16x", k.letter, gmcrypto.SM3([]byte(key)))
+	return fmt.Sprintf("%s%.16x", k.idPrefix, gmcrypto.SM3([]byte(key)))
 }
 
-func (k kind) has(id string) bool { return strings.HasPrefix(id, k.letter) }
+func (k kind) has(id string) bool { return strings.HasPrefix(id, k.idPrefix) }
 
 // key is "" for a withdrawal.
 func (it *item) key() string {
@@ -78,7 +78,7 @@ func (it *item) key() string {
 	return ""
 }
 
-func (it *item) live(now time.Time) bool {
+func (it *item) isLive(now time.Time) bool {
 	return it.Lesson != nil || it.Indicator != nil && it.Indicator.Freshness(now) > 0
 }
 
@@ -89,12 +89,12 @@ func sameJSON(a, b any) bool {
 	return errA == nil && errB == nil && bytes.Equal(x, y)
 }
 
-// rewrite passes each text through f, and cuts it to its limit. The item gets its own copies first.
-func (it *item) rewrite(f func(string) string) {
-	limit := func(most int, texts ...*string) {
+// rewriteTexts passes each text through f, and cuts it to its limit. The item gets its own copies first.
+func (it *item) rewriteTexts(f func(string) string) {
+	limit := func(maxBytes int, texts ...*string) {
 		for _, text := range texts {
 			s := strings.TrimSpace(f(*text))
-			*text = strings.ToValidUTF8(s[:min(len(s), most)], "")
+			*text = strings.ToValidUTF8(s[:min(len(s), maxBytes)], "")
 		}
 	}
 	if it.Indicator != nil {
@@ -126,11 +126,11 @@ func (it *item) check(k kind, origin identity.Site) (err error) {
 		return nil
 	case k == indicators && it.Indicator != nil:
 		it.Lesson = nil
-		it.rewrite(strings.Clone)
+		it.rewriteTexts(strings.Clone)
 		err = it.checkIndicator()
 	case k == lessons && it.Lesson != nil:
 		it.Indicator, it.Evidence = nil, threatintel.Evidence{}
-		if it.rewrite(strings.Clone); !strings.HasPrefix(it.Lesson.Case, origin.String()+"-") || len(it.Lesson.Case) > 100 {
+		if it.rewriteTexts(strings.Clone); !strings.HasPrefix(it.Lesson.Case, origin.String()+"-") || len(it.Lesson.Case) > 100 {
 			err = fmt.Errorf("%.100q is no incident of %s", it.Lesson.Case, origin)
 		} else if it.Lesson.Advice == "" {
 			err = errors.New("a lesson needs advice")

@@ -27,8 +27,8 @@ const (
 	DocumentName = "adopted"
 )
 
-// published is a lesson in that document, which is a list of them as JSON, packed with gzip.
-type published struct {
+// publishedLesson is a lesson in that document, which is a list of them as JSON, packed with gzip.
+type publishedLesson struct {
 	Lesson
 	Origin identity.Site `json:"origin"`
 	Added  time.Time     `json:"added"`
@@ -37,7 +37,7 @@ type published struct {
 // lessonDocument is one from above, as it was read.
 type lessonDocument struct {
 	report  issue.Report
-	lessons []published
+	lessons []publishedLesson
 }
 
 // LessonEntry is a lesson as this site has it.
@@ -60,7 +60,7 @@ type LessonPage struct {
 // AddLesson keeps or replaces the lesson of an incident that the caller has found closed. It is masked, and goes up and down.
 func (s *Service) AddLesson(ctx context.Context, lesson Lesson) error {
 	return docstore.Retry(func() error {
-		e, err := s.edit()
+		e, err := s.beginEdit()
 		if err == nil {
 			err = e.put(lessons, outgoing{Item: item{Lesson: &lesson}, Since: e.now, Person: true})
 		}
@@ -106,10 +106,10 @@ func (s *Service) Lesson(number string) (LessonEntry, error) {
 }
 
 func (s *Service) allLessons() (map[string]LessonEntry, error) {
-	above, badDocuments := s.fromAbove()
-	own, badOutbox := s.outbox.All()
-	v, err := s.survey()
-	if err = errors.Join(err, badDocuments, badOutbox); err != nil {
+	above, documentsErr := s.receivedDocuments()
+	own, outboxErr := s.outbox.All()
+	v, err := s.takeSnapshot()
+	if err = errors.Join(err, documentsErr, outboxErr); err != nil {
 		return nil, err
 	}
 	all := map[string]LessonEntry{}
@@ -119,10 +119,10 @@ func (s *Service) allLessons() (map[string]LessonEntry, error) {
 		}
 	}
 	for id := range v.byID {
-		if !lessons.has(id) || v.standing(id) == nil {
+		if !lessons.has(id) || v.activeReports(id) == nil {
 			continue
 		}
-		r := v.standing(id)[0]
+		r := v.activeReports(id)[0]
 		l := LessonEntry{Lesson: *r.Item.Lesson, Origin: r.Origin, State: StateNew, From: all[r.Item.key()].From, Added: r.Received}
 		if d := v.decisions[id]; d != nil {
 			l.State, l.By, l.Revised = d.state(), d.By, d.Lesson != nil && *d.Lesson != l.Lesson
@@ -139,8 +139,8 @@ func (s *Service) allLessons() (map[string]LessonEntry, error) {
 	return all, nil
 }
 
-// fromAbove reads the documents that are meant for this site, its own among them, the nearest issuer last.
-func (s *Service) fromAbove() (list []*lessonDocument, err error) {
+// receivedDocuments reads the documents that are meant for this site, its own among them, the nearest issuer last.
+func (s *Service) receivedDocuments() (list []*lessonDocument, err error) {
 	here := issue.Place{Site: s.cfg.Site, Tree: s.cfg.Tree, Now: s.cfg.Docs.Clock.Now(), Runs: func(issue.Key) uint64 { return 0 }}
 	standings, err := s.cfg.Documents.Standings(here, func(kind string) bool { return kind == DocumentKind })
 	if err != nil {
@@ -170,7 +170,7 @@ func (s *Service) fromAbove() (list []*lessonDocument, err error) {
 	return list, nil
 }
 
-func (s *Service) text(d *wire.StoredDocument) (string, error) {
+func (s *Service) documentText(d *wire.StoredDocument) (string, error) {
 	body, err := s.cfg.Documents.Body(d)
 	if err != nil {
 		return "", err
@@ -178,21 +178,21 @@ func (s *Service) text(d *wire.StoredDocument) (string, error) {
 	return policy.Text(body)
 }
 
-func (s *Service) readLessons(d *wire.StoredDocument) (list []published, err error) {
-	text, err := s.text(d)
+func (s *Service) readLessons(d *wire.StoredDocument) (list []publishedLesson, err error) {
+	text, err := s.documentText(d)
 	if err == nil {
 		err = json.Unmarshal([]byte(text), &list)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read the lessons: %w", err)
 	}
-	if adopted, _, _ := lessons.adoptionLimits(); len(list) > lessons.own+adopted {
-		return nil, fmt.Errorf("it has %d lessons, at most %d", len(list), lessons.own+adopted)
+	if adopted, _, _ := lessons.adoptionLimits(); len(list) > lessons.maxOwn+adopted {
+		return nil, fmt.Errorf("it has %d lessons, at most %d", len(list), lessons.maxOwn+adopted)
 	}
 	for i, l := range list {
 		it := item{ID: lessons.id(l.Case), Version: 1, Lesson: &l.Lesson}
-		_, unwritable := l.Added.MarshalJSON()
-		if err := errors.Join(it.check(lessons, l.Origin), unwritable); err != nil {
+		_, marshalErr := l.Added.MarshalJSON()
+		if err := errors.Join(it.check(lessons, l.Origin), marshalErr); err != nil {
 			return nil, fmt.Errorf("lesson %d: %w", i+1, err)
 		}
 		list[i].Lesson = *it.Lesson
@@ -201,15 +201,15 @@ func (s *Service) readLessons(d *wire.StoredDocument) (list []published, err err
 }
 
 // acknowledge tells the issuers what has become of their documents on this node.
-func (s *Service) acknowledge(ctx context.Context, told map[issue.Key]issue.Report) error {
-	list, err := s.fromAbove()
+func (s *Service) acknowledge(ctx context.Context, reported map[issue.Key]issue.Report) error {
+	list, err := s.receivedDocuments()
 	for _, d := range list {
-		if r := d.report; told[r.Key] != r {
+		if r := d.report; reported[r.Key] != r {
 			r.At = time.Now()
 			if err := s.cfg.Report(ctx, r); err != nil {
 				return err
 			}
-			told[r.Key] = d.report
+			reported[r.Key] = d.report
 		}
 	}
 	return err
@@ -219,27 +219,27 @@ func (s *Service) acknowledge(ctx context.Context, told map[issue.Key]issue.Repo
 // adoptions that have ended since: then both are issued again.
 func (l *leader) publish(ctx context.Context) error {
 	states := l.cfg.Documents.Ledger.Watch()
-	reports, _, badReports := l.reports.Read()
-	_, decided, badDecisions := l.decisions.Read()
-	_, shared, badOutbox := l.outbox.Read()
-	if err := errors.Join(badReports, badDecisions, badOutbox); err != nil || len(reports) == 0 && shared == 0 {
+	reports, _, reportsErr := l.reports.Read()
+	_, decided, decisionsErr := l.decisions.Read()
+	_, shared, outboxErr := l.outbox.Read()
+	if err := errors.Join(reportsErr, decisionsErr, outboxErr); err != nil || len(reports) == 0 && shared == 0 {
 		return err
 	}
-	return l.unless("publish", [...]any{states, decided, shared, len(reports) > 0}, func() error {
-		behind, err := l.behind(issue.Key{Issuer: l.cfg.Site, Kind: threatintel.DocumentKind, Name: threatintel.DocumentName})
+	return l.runIfChanged("publish", [...]any{states, decided, shared, len(reports) > 0}, func() error {
+		behind, err := l.isBehind(issue.Key{Issuer: l.cfg.Site, Kind: threatintel.DocumentKind, Name: threatintel.DocumentName})
 		if behind && len(reports) > 0 {
 			err = l.cfg.Intel.Republish(ctx)
 		}
 		key := issue.Key{Issuer: l.cfg.Site, Kind: DocumentKind, Name: DocumentName}
-		behind, failed := l.behind(key)
+		behind, failed := l.isBehind(key)
 		if behind {
 			return errors.Join(err, l.publishLessons(ctx, key, true))
 		}
-		return errors.Join(err, failed, l.unless("lessons", [...]uint64{decided, shared}, func() error { return l.publishLessons(ctx, key, false) }))
+		return errors.Join(err, failed, l.runIfChanged("lessons", [...]uint64{decided, shared}, func() error { return l.publishLessons(ctx, key, false) }))
 	})
 }
 
-func (s *Service) publishLessons(ctx context.Context, key issue.Key, always bool) error {
+func (s *Service) publishLessons(ctx context.Context, key issue.Key, force bool) error {
 	signed, err := s.cfg.Documents.DocumentInfo(key)
 	if err != nil {
 		return err
@@ -247,29 +247,29 @@ func (s *Service) publishLessons(ctx context.Context, key issue.Key, always bool
 	draft, before := issue.Draft{Kind: key.Kind, Name: key.Name, First: len(signed.Versions) == 0}, "[]"
 	if !draft.First {
 		draft.Replaces = signed.Newest().GetVersion()
-		before, _ = s.text(signed.Versions[0]) // one that cannot be read is replaced
+		before, _ = s.documentText(signed.Versions[0]) // one that cannot be read is replaced
 	}
-	own, badOutbox := s.outbox.All() // after the document, or an older list could replace a newer one
-	decisions, badDecisions := s.decisions.All()
-	all := map[string]published{}
+	own, outboxErr := s.outbox.All() // after the document, or an older list could replace a newer one
+	decisions, decisionsErr := s.decisions.All()
+	all := map[string]publishedLesson{}
 	for _, d := range decisions {
 		if d.Lesson != nil {
-			all[d.ID] = published{*d.Lesson, d.Origin, d.Added}
+			all[d.ID] = publishedLesson{*d.Lesson, d.Origin, d.Added}
 		}
 	}
 	for _, o := range own {
 		if o.Item.Lesson != nil {
-			all[o.ID] = published{*o.Item.Lesson, s.cfg.Site, o.Since}
+			all[o.ID] = publishedLesson{*o.Item.Lesson, s.cfg.Site, o.Since}
 		}
 	}
-	list := slices.AppendSeq([]published{}, maps.Values(all))
-	slices.SortFunc(list, func(a, b published) int { return cmp.Compare(a.Case, b.Case) })
+	list := slices.AppendSeq([]publishedLesson{}, maps.Values(all))
+	slices.SortFunc(list, func(a, b publishedLesson) int { return cmp.Compare(a.Case, b.Case) })
 	var text, packed bytes.Buffer
 	enc := json.NewEncoder(&text)
 	enc.SetEscapeHTML(false)
-	err = errors.Join(enc.Encode(list), badOutbox, badDecisions)
+	err = errors.Join(enc.Encode(list), outboxErr, decisionsErr)
 	body := bytes.TrimSpace(text.Bytes())
-	if err != nil || string(body) == before && !always {
+	if err != nil || string(body) == before && !force {
 		return err
 	}
 	z := gzip.NewWriter(&packed)

@@ -18,8 +18,8 @@ import (
 )
 
 const (
-	withdrawnMax = 5000           // withdrawn and expired items that a site remembers
-	resendEvery  = 30 * claim.Day // all is sent again, which repairs what a full or damaged archive has lost on the way
+	withdrawnMax   = 5000           // withdrawn and expired items that a site remembers
+	resendInterval = 30 * claim.Day // all is sent again, which repairs what a full or damaged archive has lost on the way
 )
 
 // outgoing is an item of this site.
@@ -30,36 +30,36 @@ type outgoing struct {
 	Person bool      `json:"person,omitempty"` // a person has shared or withdrawn it: nothing automatic undoes that
 }
 
-// edit is changes to the outbox.
-type edit struct {
-	s             *Service
-	now           time.Time
-	present, next map[string]*outgoing
-	live          map[string]int // by the letter of a kind, and by basis
+// outboxEdit is changes to the outbox.
+type outboxEdit struct {
+	s            *Service
+	now          time.Time
+	stored, next map[string]*outgoing
+	liveCounts   map[string]int // by the letter of a kind, and by basis
 }
 
-func (s *Service) edit() (*edit, error) {
-	present, err := s.outbox.All()
-	e := &edit{s: s, now: s.cfg.Docs.Clock.Now().UTC(), present: present, next: map[string]*outgoing{}, live: map[string]int{}}
-	for _, o := range present {
+func (s *Service) beginEdit() (*outboxEdit, error) {
+	stored, err := s.outbox.All()
+	e := &outboxEdit{s: s, now: s.cfg.Docs.Clock.Now().UTC(), stored: stored, next: map[string]*outgoing{}, liveCounts: map[string]int{}}
+	for _, o := range stored {
 		e.count(o, 1)
 	}
 	return e, err
 }
 
-func (e *edit) count(o *outgoing, n int) {
-	if o.Item.live(e.now) {
-		e.live[o.ID[:1]] += n
-		e.live[o.Item.Evidence.Basis] += n
+func (e *outboxEdit) count(o *outgoing, n int) {
+	if o.Item.isLive(e.now) {
+		e.liveCounts[o.ID[:1]] += n
+		e.liveCounts[o.Item.Evidence.Basis] += n
 	}
 }
 
 // get returns an empty item where there is none.
-func (e *edit) get(id string) *outgoing {
-	return cmp.Or(e.next[id], e.present[id], &outgoing{Head: docstore.Head{ID: id}})
+func (e *outboxEdit) get(id string) *outgoing {
+	return cmp.Or(e.next[id], e.stored[id], &outgoing{Head: docstore.Head{ID: id}})
 }
 
-func (e *edit) set(old *outgoing, o outgoing) {
+func (e *outboxEdit) set(old *outgoing, o outgoing) {
 	o.Head, o.Item.ID, o.Item.Version = old.Head, old.ID, max(e.now.UnixNano(), old.Item.Version+1)
 	e.next[o.ID] = &o
 	e.count(old, -1)
@@ -67,18 +67,18 @@ func (e *edit) set(old *outgoing, o outgoing) {
 }
 
 // put masks an item and makes it the next version, unless nothing has changed.
-func (e *edit) put(k kind, o outgoing) error {
+func (e *outboxEdit) put(k kind, o outgoing) error {
 	old := e.get(k.id(o.Item.key()))
 	o.Item.ID, o.Item.Version = old.ID, max(old.Item.Version, 1)
 	if c := o.Item.Indicator; c != nil && c.Kind == threat.URL && e.s.cfg.Mask(c.Value) != c.Value {
 		return docstore.Invalidf("the URL holds personal data or a secret, and stays at this site")
 	}
-	o.Item.rewrite(e.s.cfg.Mask)
+	o.Item.rewriteTexts(e.s.cfg.Mask)
 	if err := o.Item.check(k, e.s.cfg.Site); err != nil {
 		return docstore.Invalidf("%v", err)
 	}
-	if !old.Item.live(e.now) && e.live[k.letter] >= k.own {
-		return fmt.Errorf("%w: a site shares at most %d of these; withdraw some", docstore.ErrFull, k.own)
+	if !old.Item.isLive(e.now) && e.liveCounts[k.idPrefix] >= k.maxOwn {
+		return fmt.Errorf("%w: a site shares at most %d of these; withdraw some", docstore.ErrFull, k.maxOwn)
 	}
 	if o.Person != old.Person || !sameJSON(o.Item, old.Item) {
 		e.set(old, o)
@@ -86,11 +86,11 @@ func (e *edit) put(k kind, o outgoing) error {
 	return nil
 }
 
-func (e *edit) withdraw(id string, person bool) {
+func (e *outboxEdit) withdraw(id string, person bool) {
 	e.set(e.get(id), outgoing{Item: item{Withdrawn: true}, Person: person})
 }
 
-func (e *edit) changes() (list []docstore.Change) {
+func (e *outboxEdit) changes() (list []docstore.Change) {
 	for _, id := range slices.Sorted(maps.Keys(e.next)) {
 		list = append(list, e.s.outbox.Put(e.next[id]))
 	}
@@ -103,10 +103,10 @@ func (l *leader) gatherMarked(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return l.unless("marked", [...]any{change, l.cfg.Intel.Changed(), period() / 60}, func() error {
-		e, err := l.edit() // before the library: whoever changes both changes the library first
-		marked, unread, failed := l.cfg.Intel.Marked()
-		if err = errors.Join(err, failed); err != nil {
+	return l.runIfChanged("marked", [...]any{change, l.cfg.Intel.Changed(), currentPeriod() / 60}, func() error {
+		e, err := l.beginEdit() // before the library: whoever changes both changes the library first
+		marked, unread, readErr := l.cfg.Intel.Marked()
+		if err = errors.Join(err, readErr); err != nil {
 			return err
 		}
 		marked = marked[:min(len(marked), threatintel.MarkedMax)]
@@ -116,7 +116,7 @@ func (l *leader) gatherMarked(ctx context.Context) error {
 				_ = e.put(indicators, o) // Shared lists it as left out
 			}
 		}
-		return l.commit(ctx, "shared intelligence", "updated", append(e.surplus(), e.changes()...))
+		return l.commit(ctx, "shared intelligence", "updated", append(e.pruneDead(), e.changes()...))
 	})
 }
 
@@ -128,16 +128,16 @@ func outgoingOf(m threatintel.Marked) outgoing {
 	return outgoing{Item: item{Indicator: &m.Claim, Evidence: evidence}, Since: evidence.Last}
 }
 
-func (e *edit) withdrawUnmarked(marked []threatintel.Marked, unread []string) {
+func (e *outboxEdit) withdrawUnmarked(marked []threatintel.Marked, unread []string) {
 	wanted := map[string]bool{}
 	for _, m := range marked {
 		wanted[m.Key()] = true
 	}
 	guard := e.s.cfg.Intel.Guards()
-	for id, o := range e.present {
+	for id, o := range e.stored {
 		c, basis := o.Item.Indicator, o.Item.Evidence.Basis
 		switch {
-		case c == nil || !o.Item.live(e.now) || wanted[c.Key()]:
+		case c == nil || !o.Item.isLive(e.now) || wanted[c.Key()]:
 		case basis == BasisImport && slices.Contains(unread, o.Item.Evidence.Source):
 		case basis == BasisHand || basis == BasisImport || e.s.cfg.Intel.IsPrivate(c.Key()) || guard(c) != "":
 			e.withdraw(id, false)
@@ -145,12 +145,12 @@ func (e *edit) withdrawUnmarked(marked []threatintel.Marked, unread []string) {
 	}
 }
 
-// surplus removes the oldest of what is withdrawn or expired.
-func (e *edit) surplus() (list []docstore.Change) {
-	if len(e.present) <= withdrawnMax {
+// pruneDead removes the oldest of what is withdrawn or expired.
+func (e *outboxEdit) pruneDead() (list []docstore.Change) {
+	if len(e.stored) <= withdrawnMax {
 		return nil
 	}
-	dead := slices.DeleteFunc(slices.Collect(maps.Values(e.present)), func(o *outgoing) bool { return o.Item.live(e.now) || e.next[o.ID] != nil })
+	dead := slices.DeleteFunc(slices.Collect(maps.Values(e.stored)), func(o *outgoing) bool { return o.Item.isLive(e.now) || e.next[o.ID] != nil })
 	slices.SortFunc(dead, func(a, b *outgoing) int { return cmp.Compare(a.Item.Version, b.Item.Version) })
 	for _, o := range dead[:max(0, len(dead)-withdrawnMax)] {
 		list = append(list, e.s.outbox.Remove(o))
@@ -161,8 +161,8 @@ func (e *edit) surplus() (list []docstore.Change) {
 // send appends what has changed in the outbox to the ledger; for a new parent or a new key, everything.
 func (l *leader) send(ctx context.Context) error {
 	mark, err := l.bookmark("sent")
-	_, change, failed := l.outbox.Read()
-	if err = errors.Join(err, failed); err != nil || change == 0 {
+	_, change, readErr := l.outbox.Read()
+	if err = errors.Join(err, readErr); err != nil || change == 0 {
 		return err
 	}
 	parent := l.cfg.Parent()
@@ -170,7 +170,7 @@ func (l *leader) send(ctx context.Context) error {
 		return nil
 	}
 	route := fmt.Sprintf("%s %.8x", parent, gmcrypto.SM3(l.cfg.Signer.Chain()...))
-	if route != mark.Route || time.Since(mark.Began).Abs() > resendEvery {
+	if route != mark.Route || time.Since(mark.Began).Abs() > resendInterval {
 		mark.Position, mark.Route, mark.Began = 0, route, time.Now()
 	}
 	if change == mark.Position {
@@ -198,7 +198,7 @@ func (l *leader) send(ctx context.Context) error {
 		}
 	}
 	mark.Position = diff.Change
-	return l.cfg.Docs.Commit(ctx, "shared intelligence", "sent", l.marks.Put(&mark))
+	return l.cfg.Docs.Commit(ctx, "shared intelligence", "sent", l.bookmarks.Put(&mark))
 }
 
 // Share marks a manual entry for the sites above, and returns its key.
@@ -227,17 +227,17 @@ func (s *Service) Unshare(ctx context.Context, value string) (string, error) {
 }
 
 // withdraw does so for a person; anyway, also if the outbox does not have the item.
-func (s *Service) withdraw(ctx context.Context, k kind, key, word string, anyway bool) error {
+func (s *Service) withdraw(ctx context.Context, k kind, key, noun string, force bool) error {
 	return docstore.Retry(func() error {
-		e, err := s.edit()
+		e, err := s.beginEdit()
 		if err != nil {
 			return err
 		}
-		if !anyway && !e.get(k.id(key)).Item.live(e.now) {
+		if !force && !e.get(k.id(key)).Item.isLive(e.now) {
 			return fmt.Errorf("%w: this site does not share %.200s", docstore.ErrUnknown, key)
 		}
 		e.withdraw(k.id(key), true)
-		return s.commit(ctx, fmt.Sprintf("%s %.200s", word, key), "withdrawn from the sites above", e.changes())
+		return s.commit(ctx, fmt.Sprintf("%s %.200s", noun, key), "withdrawn from the sites above", e.changes())
 	})
 }
 
@@ -258,16 +258,16 @@ type SharedPage struct {
 
 // Shared lists what this site shares, as it goes up.
 func (s *Service) Shared(f CandidateFilter) (SharedPage, error) {
-	e, err := s.edit()
-	marked, _, failed := s.cfg.Intel.Marked()
+	e, err := s.beginEdit()
+	marked, _, readErr := s.cfg.Intel.Marked()
 	p := SharedPage{Rows: []SharedIndicator{}, Parent: s.cfg.Parent()}
 	for _, m := range marked {
-		if o := e.get(indicators.id(m.Key())); !o.Item.live(e.now) && !o.Person {
+		if o := e.get(indicators.id(m.Key())); !o.Item.isLive(e.now) && !o.Person {
 			p.LeftOut++
 		}
 	}
-	for _, o := range e.present {
-		if c := o.Item.Indicator; c != nil && o.Item.live(e.now) && matches(f.Text, c.Key(), c.Name, c.Family, c.Description) {
+	for _, o := range e.stored {
+		if c := o.Item.Indicator; c != nil && o.Item.isLive(e.now) && matches(f.Text, c.Key(), c.Name, c.Family, c.Description) {
 			p.Rows = append(p.Rows, SharedIndicator{c.Key(), *c, o.Item.Evidence})
 		}
 	}
@@ -275,5 +275,5 @@ func (s *Service) Shared(f CandidateFilter) (SharedPage, error) {
 		return cmp.Or(b.Evidence.Last.Compare(a.Evidence.Last), cmp.Compare(a.Key, b.Key))
 	})
 	p.Rows, p.Total = paging.Slice(p.Rows, f.Skip, cmp.Or(f.Limit, paging.DefaultLimit))
-	return p, errors.Join(err, failed)
+	return p, errors.Join(err, readErr)
 }

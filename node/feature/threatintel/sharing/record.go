@@ -17,9 +17,9 @@ import (
 const RecordType = "shared"
 
 const (
-	label          gmcrypto.Label = "fengsui shared intelligence v1"
+	signatureLabel gmcrypto.Label = "fengsui shared intelligence v1"
 	recordItemsMax                = 100
-	bodyBytesMost                 = 48 << 10 // a record is closed before an item would take it beyond this
+	bodyBytesMax                  = 48 << 10 // a record is closed before an item would take it beyond this
 )
 
 // statement is what an origin signs.
@@ -37,7 +37,7 @@ type envelope struct {
 }
 
 // pack signs items, in as many records as they need.
-func pack(origin identity.Site, by journal.Signer, items []item) (records [][]byte, err error) {
+func pack(origin identity.Site, signer journal.Signer, items []item) (records [][]byte, err error) {
 	var statements []statement
 	size := 0
 	for _, it := range items {
@@ -45,14 +45,14 @@ func pack(origin identity.Site, by journal.Signer, items []item) (records [][]by
 		if err != nil {
 			return nil, fmt.Errorf("encode %s: %w", it.ID, err)
 		}
-		if size += len(text); len(statements) == 0 || size > bodyBytesMost || len(statements[len(statements)-1].Items) == recordItemsMax {
+		if size += len(text); len(statements) == 0 || size > bodyBytesMax || len(statements[len(statements)-1].Items) == recordItemsMax {
 			statements, size = append(statements, statement{Origin: origin, At: time.Now().UTC()}), len(text)
 		}
 		last := &statements[len(statements)-1]
 		last.Items = append(last.Items, text)
 	}
 	for _, s := range statements {
-		record, err := s.sign(by)
+		record, err := s.sign(signer)
 		if err != nil {
 			return nil, fmt.Errorf("sign shared intelligence: %w", err)
 		}
@@ -61,12 +61,12 @@ func pack(origin identity.Site, by journal.Signer, items []item) (records [][]by
 	return records, nil
 }
 
-func (s *statement) sign(by journal.Signer) ([]byte, error) {
+func (s *statement) sign(signer journal.Signer) ([]byte, error) {
 	body, err := json.Marshal(s)
 	sum := gmcrypto.SM3(body)
 	for err == nil {
-		e := envelope{Body: body, Chain: by.Chain()}
-		if e.Signature, err = by.Sign(label, sum[:]); err == nil && slices.EqualFunc(e.Chain, by.Chain(), bytes.Equal) { // else the key has just changed
+		e := envelope{Body: body, Chain: signer.Chain()}
+		if e.Signature, err = signer.Sign(signatureLabel, sum[:]); err == nil && slices.EqualFunc(e.Chain, signer.Chain(), bytes.Equal) { // else the key has just changed
 			return json.Marshal(e)
 		}
 	}
@@ -104,7 +104,7 @@ func unpack(origin identity.Site, trust journal.Verifier, record []byte) ([]json
 		return nil, fmt.Errorf("it is signed by %s, in the name of %.20s", peer, s.Origin)
 	}
 	sum := gmcrypto.SM3(e.Body)
-	if err := peer.Key.Verify(label, sum[:], e.Signature); err != nil {
+	if err := peer.Key.Verify(signatureLabel, sum[:], e.Signature); err != nil {
 		return nil, fmt.Errorf("its signature: %w", err)
 	}
 	return s.Items, nil

@@ -39,9 +39,9 @@ type Ledger interface {
 	// Append returns when the records are committed.
 	Append(ctx context.Context, class wire.Class, records [][]byte) error
 	// Read shows at most so many records of RecordType from a position on, and returns where to go on.
-	Read(ctx context.Context, class wire.Class, from uint64, most int, show func(origin identity.Site, record []byte)) (uint64, error)
+	Read(ctx context.Context, class wire.Class, from uint64, limit int, visit func(origin identity.Site, record []byte)) (uint64, error)
 	// Findings shows what the site's honeypots and file analysis have raised from a position on, among the latest most alerts unless that is 0.
-	Findings(ctx context.Context, from, most uint64, show func(Finding)) (uint64, error)
+	Findings(ctx context.Context, from, limit uint64, visit func(Finding)) (uint64, error)
 	Watch() <-chan struct{}
 }
 
@@ -66,14 +66,14 @@ type Config struct {
 	Trust     journal.Verifier
 	Logger    *slog.Logger
 
-	Leads       func() bool
-	LeadChanged func() <-chan struct{}
-	Parent      func() string                   // "" at the top
-	Children    func() ([]identity.Site, error) // direct and approved
-	Mask        func(string) string             // hides personal data in a text that leaves the site
-	Raise       func(*alert.Alert)
-	Issue       func(context.Context, issue.Draft) (*wire.Document, error)
-	Report      func(context.Context, ...issue.Report) error
+	IsLeader      func() bool
+	LeaderChanged func() <-chan struct{}
+	Parent        func() string                   // "" at the top
+	Children      func() ([]identity.Site, error) // direct and approved
+	Mask          func(string) string             // hides personal data in a text that leaves the site
+	Raise         func(*alert.Alert)
+	Issue         func(context.Context, issue.Draft) (*wire.Document, error)
+	Report        func(context.Context, ...issue.Report) error
 }
 
 // Service is that of one node.
@@ -86,7 +86,7 @@ type Service struct {
 	reports   *docstore.Collection[*report]
 	decisions *docstore.Collection[*decision]
 	rules     *docstore.Collection[*storedRules]
-	marks     *docstore.Collection[*bookmark]
+	bookmarks *docstore.Collection[*bookmark]
 
 	mu       sync.Mutex
 	index    *index
@@ -97,10 +97,10 @@ type Service struct {
 func New(cfg Config) *Service {
 	return &Service{
 		cfg: cfg, decisions: cfg.Decisions.all,
-		outbox:  docstore.Open[*outgoing](cfg.Docs, "shared items", 20_000),
-		reports: docstore.Open[*report](cfg.Docs, "reports from below", 3_000_000),
-		rules:   docstore.Open[*storedRules](cfg.Docs, "rules of sharing", 1),
-		marks:   docstore.Open[*bookmark](cfg.Docs, "bookmarks of sharing", 16),
+		outbox:    docstore.Open[*outgoing](cfg.Docs, "shared items", 20_000),
+		reports:   docstore.Open[*report](cfg.Docs, "reports from below", 3_000_000),
+		rules:     docstore.Open[*storedRules](cfg.Docs, "rules of sharing", 1),
+		bookmarks: docstore.Open[*bookmark](cfg.Docs, "bookmarks of sharing", 16),
 	}
 }
 
@@ -114,7 +114,7 @@ type bookmark struct {
 }
 
 func (s *Service) bookmark(id string) (bookmark, error) {
-	all, err := s.marks.All()
+	all, err := s.bookmarks.All()
 	return *cmp.Or(all[id], &bookmark{Head: docstore.Head{ID: id}}), err
 }
 
@@ -131,18 +131,18 @@ func (s *Service) commit(ctx context.Context, object, what string, changes []doc
 // leader does the site's work. What it remembers only saves time: any node can take over from the bookmarks.
 type leader struct {
 	*Service
-	positions map[string]uint64 // by bookmark: read further than committed, and nothing was there
-	done      map[string]any    // by step: the inputs of its last success
+	positions  map[string]uint64 // by bookmark: read further than committed, and nothing was there
+	lastInputs map[string]any    // by step: the inputs of its last success
 }
 
-// unless runs a step if its inputs have changed.
-func (l *leader) unless(step string, inputs any, run func() error) error {
-	if l.done[step] == inputs {
+// runIfChanged runs a step if its inputs have changed.
+func (l *leader) runIfChanged(step string, inputs any, run func() error) error {
+	if l.lastInputs[step] == inputs {
 		return nil
 	}
 	err := run()
 	if err == nil {
-		l.done[step] = inputs
+		l.lastInputs[step] = inputs
 	}
 	return err
 }
@@ -155,29 +155,29 @@ func (l *leader) work(ctx context.Context) error {
 }
 
 const (
-	restTime = 100 * time.Millisecond // between two rounds, however busy the ledger is
-	lookTime = time.Minute            // how soon it is noticed that something has expired
+	minRoundInterval    = 100 * time.Millisecond // between two rounds, however busy the ledger is
+	expiryCheckInterval = time.Minute            // how soon it is noticed that something has expired
 )
 
-func period() int64 { return time.Now().UnixNano() / int64(lookTime) }
+func currentPeriod() int64 { return time.Now().UnixNano() / int64(expiryCheckInterval) }
 
 // Run works until ctx ends.
 func (s *Service) Run(ctx context.Context) {
-	l := &leader{Service: s, positions: map[string]uint64{}, done: map[string]any{}}
-	retry, told := task.Backoff{First: 200 * time.Millisecond, Max: lookTime}, map[issue.Key]issue.Report{}
-	for failing := false; ctx.Err() == nil; task.Sleep(ctx, restTime) {
-		lead, issued := s.cfg.LeadChanged(), s.cfg.Documents.Ledger.WatchTopic(issue.TopicDocuments)
-		var records, docs, library, acts, moved, states <-chan struct{}
-		err := l.unless("acknowledge", issued, func() error { return s.acknowledge(ctx, told) })
-		if s.cfg.Leads() {
-			records, docs, library = s.cfg.Ledger.Watch(), s.cfg.Docs.Ledger.Watch(), s.cfg.Intel.Changed()
+	l := &leader{Service: s, positions: map[string]uint64{}, lastInputs: map[string]any{}}
+	retry, reported := task.Backoff{First: 200 * time.Millisecond, Max: expiryCheckInterval}, map[issue.Key]issue.Report{}
+	for failing := false; ctx.Err() == nil; task.Sleep(ctx, minRoundInterval) {
+		lead, issued := s.cfg.LeaderChanged(), s.cfg.Documents.Ledger.WatchTopic(issue.TopicDocuments)
+		var records, docs, intel, acts, moved, states <-chan struct{}
+		err := l.runIfChanged("acknowledge", issued, func() error { return s.acknowledge(ctx, reported) })
+		if s.cfg.IsLeader() {
+			records, docs, intel = s.cfg.Ledger.Watch(), s.cfg.Docs.Ledger.Watch(), s.cfg.Intel.Changed()
 			acts, moved, states = s.cfg.Triage.Changed(), s.cfg.Tree.Changed(), s.cfg.Documents.Ledger.Watch()
 			err = errors.Join(err, l.work(ctx))
 		}
 		if err != nil && !failing && ctx.Err() == nil && !errors.Is(err, docstore.ErrChanged) {
 			s.cfg.Logger.Warn("sharing of intelligence has failed, and is tried again", "error", err)
 		}
-		pause := lookTime
+		pause := expiryCheckInterval
 		if failing = err != nil; failing {
 			pause = retry.Next()
 		} else {
@@ -189,7 +189,7 @@ func (s *Service) Run(ctx context.Context) {
 		case <-issued:
 		case <-records:
 		case <-docs:
-		case <-library:
+		case <-intel:
 		case <-acts:
 		case <-moved:
 		case <-states:

@@ -79,7 +79,7 @@ func (p *province) Read(_ context.Context, _ wire.Class, from uint64, _ int, sho
 func newProvince(t testing.TB) *province {
 	key, docs := must(gmcrypto.GenerateKey()), docstoretest.New(t)
 	p := &province{t: t, root: signer{key, []*identity.Certificate{must(identity.NewRoot(key, "440000", "top", time.Now().Add(-time.Hour), 365*claim.Day))}}}
-	p.leader = &leader{positions: map[string]uint64{}, done: map[string]any{}, Service: New(Config{
+	p.leader = &leader{positions: map[string]uint64{}, lastInputs: map[string]any{}, Service: New(Config{
 		Site: "440000", Tree: &topology.Lineage{}, Docs: docs, Decisions: OpenDecisions(docs), Intel: p, Ledger: p, Trust: identity.NewTrust(p.root.chain[0]),
 		Logger: slog.New(slog.DiscardHandler), Raise: func(*alert.Alert) { p.alerts++ },
 		Children: func() ([]identity.Site, error) { return []identity.Site{"440100", "440300"}, nil },
@@ -154,10 +154,10 @@ func TestAFloodCostsOnlyTheFlooder(t *testing.T) {
 	small := indicators
 	small.perCounty, small.perChild = 3, 8
 	p := newProvince(t)
-	in, n := must(p.intake(small, nil)), 0
+	in, n := must(p.newIntake(small, nil)), 0
 	send := func(origin identity.Site, count int) (taken int) {
 		for range count {
-			if n++; in.take(origin, address(n, 1)) {
+			if n++; in.addItem(origin, address(n, 1)) {
 				taken++
 			}
 		}
@@ -167,9 +167,9 @@ func TestAFloodCostsOnlyTheFlooder(t *testing.T) {
 	if got != "3 0 2 3 0 3" {
 		t.Errorf("taken of a county, a site below it, its sister, two invented ones and a county of another city: %s", got)
 	}
-	in.take("440106", item{ID: address(1, 0).ID, Version: 2, Withdrawn: true})
+	in.addItem("440106", item{ID: address(1, 0).ID, Version: 2, Withdrawn: true})
 	must(0, p.commit(t.Context(), "", "", in.changes()))
-	if in = must(p.intake(small, nil)); send("440106", 2) != 1 {
+	if in = must(p.newIntake(small, nil)); send("440106", 2) != 1 {
 		t.Error("a withdrawal makes room for one")
 	}
 }

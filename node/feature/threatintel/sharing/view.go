@@ -6,8 +6,8 @@ import (
 	"fengsui/cascade/issue"
 )
 
-// behind tells whether a site below holds a later version of a document than this site, its issuer.
-func (s *Service) behind(key issue.Key) (behind bool, err error) {
+// isBehind tells whether a site below holds a later version of a document than this site, its issuer.
+func (s *Service) isBehind(key issue.Key) (behind bool, err error) {
 	err = s.cfg.Documents.Ledger.View(func(b *bbolt.Bucket) error {
 		highest, err := issue.Highest(b, key)
 		if err != nil || highest == 0 {

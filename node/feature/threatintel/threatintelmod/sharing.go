@@ -23,7 +23,7 @@ func (m *Module) openSharing(library threatintel.Config, decisions *sharing.Deci
 	m.Sharing = sharing.New(sharing.Config{
 		Site: m.Site, Tree: &m.Lineage, Docs: library.Docs, Decisions: decisions, Documents: library.Documents, Logger: library.Logger,
 		Intel: m.Service, Ledger: sharingLedger{m}, Triage: m.triage.Service.Service, Signer: m.Signer(), Trust: m.Cred.Trust,
-		Leads: library.IsLeader, LeadChanged: library.LeaderChanged, Raise: library.Raise, Issue: library.Issue, Report: library.Report,
+		IsLeader: library.IsLeader, LeaderChanged: library.LeaderChanged, Raise: library.Raise, Issue: library.Issue, Report: library.Report,
 		Parent: func() string { return m.Parent().GetSite() }, Children: m.children,
 		Mask: func(text string) string {
 			return string(privacy.NewMasker(m.masking.Answers()).Text(nil, 0, []byte(text)))
