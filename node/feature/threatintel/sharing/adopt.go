@@ -17,15 +17,16 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// The rules that adopt.
+// Rules by which a candidate is adopted automatically: enough independent sites report it, or a trusted site does.
 const (
 	RuleSites   = "sites"
 	RuleTrusted = "trusted"
 )
 
-const rejectedMax = 10_000 // the oldest are forgotten
+const rejectedMax = 10_000 // beyond this, the oldest rejections are forgotten
 
-// adoptionLimits says how many of a kind a site adopts in all, by rules, and on the word of the trusted sites of one child.
+// adoptionLimits returns how many items of a kind a site may adopt in total, by rules, and from the trusted sites of
+// one child.
 func (k kind) adoptionLimits() (all, byRules, byOneChild int) {
 	if k == lessons {
 		return 500, 400, 100
@@ -33,7 +34,7 @@ func (k kind) adoptionLimits() (all, byRules, byOneChild int) {
 	return 5000, 4000, 1000
 }
 
-// SharingRules says what a site shares and adopts without a person.
+// SharingRules configures automatic sharing and adoption at a site.
 type SharingRules struct {
 	Sites    int      `json:"sites" minimum:"0" maximum:"100" doc:"adopt what so many independent sites report: at least 2, or 0 for never"`
 	Trusted  []string `json:"trusted,omitempty" maxItems:"200" doc:"adopt what one of these sites reports; its alerts trigger no automatic response"`
@@ -45,13 +46,13 @@ type storedRules struct {
 	SharingRules
 }
 
-// Rules returns those in force.
+// Rules returns the sharing rules in force.
 func (s *Service) Rules() (SharingRules, error) {
 	all, err := s.rules.All()
 	return cmp.Or(all["rules"], &storedRules{}).SharingRules, err
 }
 
-// SetRules replaces them. What the old rules have adopted and the new ones would not is withdrawn.
+// SetRules replaces the sharing rules. Adoptions that the old rules made and the new ones would not are withdrawn.
 func (s *Service) SetRules(ctx context.Context, r SharingRules) error {
 	if r.Sites == 1 || r.Sites < 0 {
 		return docstore.Invalidf("independent sites are at least 2; to adopt what one site reports, name it as trusted")
@@ -76,17 +77,17 @@ func (s *Service) SetRules(ctx context.Context, r SharingRules) error {
 	})
 }
 
-// decision is the adoption or rejection of a candidate, under the ID of its item.
+// decision is the adoption or rejection of a candidate. It is stored under the ID of the candidate's item.
 type decision struct {
 	docstore.Head
 	Rejected  bool          `json:"rejected,omitempty"`
 	By        string        `json:"by,omitempty"`
 	Rule      string        `json:"rule,omitempty"`
 	Via       identity.Site `json:"via,omitempty"`    // the child whose trusted site has reported it
-	Origin    identity.Site `json:"origin,omitempty"` // of a lesson
+	Origin    identity.Site `json:"origin,omitempty"` // set for a lesson
 	Indicator *claim.Claim  `json:"indicator,omitempty"`
 	Lesson    *Lesson       `json:"lesson,omitempty"`
-	Added     time.Time     `json:"added"` // later than all before: nodes search their stored events for what is newer than they know
+	Added     time.Time     `json:"added"` // strictly increasing: nodes search their stored events only for indicators newer than those that they know
 }
 
 func (d *decision) state() string {
@@ -96,7 +97,7 @@ func (d *decision) state() string {
 	return StateAdopted
 }
 
-// Decisions is what a site has adopted and rejected. It opens before the intelligence service, which reads it.
+// Decisions holds a site's adoptions and rejections. It is opened before the intelligence service, which reads it.
 type Decisions struct {
 	all *docstore.Collection[*decision]
 
@@ -105,7 +106,7 @@ type Decisions struct {
 	adopted []threatintel.Adopted
 }
 
-// OpenDecisions returns those of a site.
+// OpenDecisions opens the decisions of a site.
 func OpenDecisions(docs *docstore.Store) *Decisions {
 	return &Decisions{all: docstore.Open[*decision](docs, "decisions on candidates", 2*rejectedMax)}
 }
@@ -133,7 +134,8 @@ func oldestFirst(a, b *decision) int {
 	return cmp.Or(a.Added.Compare(b.Added), cmp.Compare(a.ID, b.ID))
 }
 
-// mergeReports makes one claim of some reports. Each figure is the rank-th best among the independent sites: with 2, no single one can raise it.
+// mergeReports merges reports into one claim. Each value is the rank-th best among the independent sites, so with rank
+// 2 no single site can raise it.
 func (s *snapshot) mergeReports(list []*report, rank int) *claim.Claim {
 	ranked := func(metric func(*claim.Claim) int64) int64 {
 		best := map[identity.Site]int64{}
@@ -147,7 +149,7 @@ func (s *snapshot) mergeReports(list []*report, rank int) *claim.Claim {
 	c := *list[0].Item.Indicator
 	c.Confidence = int(ranked(func(c *claim.Claim) int64 { return int64(c.Confidence) }))
 	c.Severity = int(-ranked(func(c *claim.Claim) int64 { return -int64(cmp.Or(c.Severity, 2)) }))
-	// Whole days, so that a finding that goes on does not change the catalogue every hour.
+	// Round to whole days, so that an ongoing finding does not change the catalogue every hour.
 	c.Seen, c.Until = time.Unix(ranked(func(c *claim.Claim) int64 { return c.Seen.Unix() }), 0).UTC().Truncate(claim.Day), time.Time{}
 	if end := ranked(func(c *claim.Claim) int64 {
 		if c.Expires().IsZero() {
@@ -168,13 +170,13 @@ func (s *snapshot) mergeReports(list []*report, rank int) *claim.Claim {
 	return &c
 }
 
-// isWideNetwork tells a network that no rule adopts.
+// isWideNetwork reports whether c is a network that is too large for a rule to adopt.
 func isWideNetwork(c *claim.Claim) bool {
 	p, err := netip.ParsePrefix(c.Value)
 	return err == nil && (p.Bits() < 24 || p.Addr().Is6() && p.Bits() < 48)
 }
 
-// decideByRules is the adoption that the rules call for; nil for none.
+// decideByRules returns the adoption that the rules call for, or nil.
 func (s *snapshot) decideByRules(rules SharingRules, list []*report) *decision {
 	list = slices.DeleteFunc(list, func(r *report) bool { return r.Item.Indicator != nil && r.Item.Indicator.Confidence < claim.Medium })
 	trusted := slices.IndexFunc(list, func(r *report) bool { return slices.Contains(rules.Trusted, r.Origin.String()) })
@@ -196,7 +198,7 @@ func (s *snapshot) decideByRules(rules SharingRules, list []*report) *decision {
 	return d
 }
 
-// quota counts adoptions.
+// quota counts adoptions against their limits.
 type quota struct {
 	used   map[string]int
 	newest time.Time
@@ -223,7 +225,7 @@ func (q *quota) count(d *decision, n int) {
 	}
 }
 
-// replace dates a decision and counts it instead of old, which may be nil; false when there is no room.
+// replace timestamps d and counts it instead of old, which may be nil. It returns false if that would exceed a limit.
 func (q *quota) replace(k kind, old, d *decision) bool {
 	q.count(old, -1)
 	all, byRules, byOneChild := k.adoptionLimits()
@@ -237,7 +239,7 @@ func (q *quota) replace(k kind, old, d *decision) bool {
 	return true
 }
 
-// applyRules adopts what the rules call for, and ends the adoptions that have lost their reports.
+// applyRules makes the adoptions that the rules call for, and ends those that no longer have reports.
 func (l *leader) applyRules(ctx context.Context) error {
 	rules, err := l.Rules()
 	if err != nil {
@@ -287,7 +289,7 @@ func (s *snapshot) ruleChanges(rules SharingRules) (changes []docstore.Change) {
 		case old != nil && sameJSON(d, old):
 		case old != nil && old.Rule == d.Rule && old.Via == d.Via, q.replace(k, old, d):
 			changes = append(changes, store.Put(d))
-		case old != nil: // it no longer has the rule by which it was adopted, and has no room under the other
+		case old != nil: // its original rule no longer applies, and the other rule's quota is full
 			q.count(old, -1)
 			changes = append(changes, store.Remove(old))
 		}
@@ -295,7 +297,8 @@ func (s *snapshot) ruleChanges(rules SharingRules) (changes []docstore.Change) {
 	return changes
 }
 
-// Decide adopts or rejects a candidate for a person, and returns its key. No rule overrides that. An adoption ends when all its reports do.
+// Decide records a user's adoption or rejection of a candidate, and returns its key. No rule overrides it. An adoption
+// ends when all its reports do.
 func (s *Service) Decide(ctx context.Context, value string, adopt bool, by string) (string, error) {
 	c, err := threatintel.ParseValue(value)
 	if err != nil {

@@ -21,16 +21,16 @@ const (
 	StateNew      = "new"
 	StateAdopted  = "adopted"
 	StateRejected = "rejected"
-	StateHeld     = "held"     // by a guard
+	StateHeld     = "held"     // held back by a guard
 	StateOwn      = "own"      // a lesson of this site
 	StateReceived = "received" // a lesson from above
 )
 
-// index is the reports by the ID of their item, the first first. The site's own follow those from below.
+// index groups the reports by the ID of their item, oldest first. The site's own report follows those from below.
 type index struct {
-	changes       [2]uint64 // of the reports and of the outbox
+	changes       [2]uint64 // change numbers of the reports and of the outbox
 	byID          map[string][]*report
-	prefixLengths []int // the lengths of reported networks
+	prefixLengths []int // prefix lengths of the reported networks
 }
 
 func (s *Service) currentIndex() (*index, error) {
@@ -66,13 +66,13 @@ func (s *Service) currentIndex() (*index, error) {
 	return x, nil
 }
 
-// snapshot is all that is known of the candidates at one moment. It belongs to one goroutine.
+// snapshot holds the candidates and decisions at one point in time. It is not safe for concurrent use.
 type snapshot struct {
 	*index
 	s               *Service
 	now             time.Time
 	decisions       map[string]*decision
-	decisionsChange uint64 // their change
+	decisionsChange uint64 // change number of the decisions
 	children        []identity.Site
 	branch          func(identity.Site) identity.Site
 	guard           func(*claim.Claim) string
@@ -80,7 +80,7 @@ type snapshot struct {
 
 func (s *Service) takeSnapshot() (v *snapshot, err error) {
 	v = &snapshot{s: s, now: s.cfg.Docs.Clock.Now().UTC(), guard: s.cfg.Intel.Guards()}
-	if v.decisions, v.decisionsChange, err = s.decisions.Read(); err != nil { // before the reports, or a fresh adoption would seem to have none
+	if v.decisions, v.decisionsChange, err = s.decisions.Read(); err != nil { // read before the reports, or a fresh adoption would seem to have none
 		return nil, err
 	}
 	if v.index, err = s.currentIndex(); err == nil && len(v.byID) > 0 {
@@ -89,7 +89,7 @@ func (s *Service) takeSnapshot() (v *snapshot, err error) {
 	return v, err
 }
 
-// activeReports lists the reports on an item that count now; none, unless one is from below.
+// activeReports returns the currently valid reports on an item, or nil if none of them is from a site below.
 func (s *snapshot) activeReports(id string) []*report {
 	list := slices.DeleteFunc(slices.Clone(s.byID[id]), func(r *report) bool { return !r.Item.isLive(s.now) || s.branch(r.Origin) == "" })
 	if len(list) == 0 || list[0].Origin == s.s.cfg.Site {
@@ -127,7 +127,7 @@ func (s *snapshot) candidate(list []*report) threatintel.Candidate {
 	return c
 }
 
-// CandidateFilter chooses candidates, shared indicators or lessons.
+// CandidateFilter selects candidates, shared indicators or lessons.
 type CandidateFilter struct {
 	Text  string `query:"q" maxLength:"1100" doc:"words, all of which must occur"`
 	State string `query:"state" enum:",new,adopted,rejected,held,own,received"`
@@ -143,7 +143,8 @@ func matches(query string, texts ...string) bool {
 	return !slices.ContainsFunc(strings.Fields(strings.ToLower(query)), func(word string) bool { return !strings.Contains(all, word) })
 }
 
-// CandidatePage is some candidates: those with the most independent reports first, then the newest of each origin by turns.
+// CandidatePage is a page of candidates. Those with the most independent reports come first; after that the origins
+// take turns, newest first.
 type CandidatePage struct {
 	Rows    []threatintel.Candidate `json:"rows"`
 	Total   int                     `json:"total" doc:"that fit the filter"`
@@ -151,7 +152,7 @@ type CandidatePage struct {
 	Refused []RefusedReports        `json:"refused,omitempty"`
 }
 
-// Candidates lists what the sites below have reported.
+// Candidates lists the indicators that the sites below have reported.
 func (s *Service) Candidates(f CandidateFilter) (CandidatePage, error) {
 	p := CandidatePage{Rows: []threatintel.Candidate{}, States: map[string]int{}}
 	v, err := s.takeSnapshot()
@@ -181,7 +182,7 @@ func (s *Service) Candidates(f CandidateFilter) (CandidatePage, error) {
 	return p, err
 }
 
-// sortFairly gives the children turns, so that the flood of one does not bury the reports of the others.
+// sortFairly interleaves the children's candidates, so that a flood from one does not hide the reports of the others.
 func sortFairly(list []threatintel.Candidate) {
 	slices.SortFunc(list, func(a, b threatintel.Candidate) int {
 		return cmp.Or(b.Reports[0].Received.Compare(a.Reports[0].Received), cmp.Compare(a.Key, b.Key))
@@ -213,7 +214,8 @@ func (s *Service) refusals() ([]RefusedReports, error) {
 	return slices.SortedFunc(maps.Values(sums), func(a, b RefusedReports) int { return cmp.Compare(a.Child, b.Child) }), err
 }
 
-// AddCandidates adds to each finding the candidates for its value, and for the host, domains and networks around it.
+// AddCandidates adds to each finding the candidates for its value, and for the host, domains and networks that contain
+// it.
 func (s *Service) AddCandidates(findings []threatintel.Finding) error {
 	v, err := s.takeSnapshot()
 	if err != nil || len(v.byID) == 0 {

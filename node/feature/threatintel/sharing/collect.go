@@ -16,20 +16,20 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// RuleForged is the rule of the alert on a record whose signature is not its origin's.
+// RuleForged is the rule of the alert about a record that its origin has not signed.
 const RuleForged = "intel-report-forged"
 
-const collectBatchSize = 16 // at a time
+const collectBatchSize = 16 // records read at a time
 
-// report is the newest version of an item of a site below. Its ID is origin/item.
+// report is the newest version of an item from a site below. Its ID is origin/item.
 type report struct {
 	docstore.Head
 	Origin   identity.Site `json:"origin"`
 	Item     item          `json:"item"`
-	Received time.Time     `json:"received"` // its first version since the last withdrawal
+	Received time.Time     `json:"received"` // arrival of its first version since the last withdrawal
 }
 
-// RefusedReports counts what was not accepted from one direct child and the sites below it.
+// RefusedReports counts the refused records and items from one direct child and the sites below it.
 type RefusedReports struct {
 	Child   identity.Site `json:"child"`
 	Forged  int           `json:"forged" doc:"records that their origin has not signed"`
@@ -37,8 +37,9 @@ type RefusedReports struct {
 	Full    int           `json:"full" doc:"items over the limit"`
 }
 
-// branches returns what names the direct child that answers for a site; "" for a site that is not below this one. That is the child which could certify the
-// site, by its code, even if the site has moved to another since.
+// branches returns the direct children, and a function that maps a site to the child that is responsible for it, or to
+// "" if the site is not below this one. The responsible child is the one whose code allows it to certify the site, even
+// if the site has since moved to another child.
 func (s *Service) branches() (func(identity.Site) identity.Site, []identity.Site, error) {
 	children, err := s.cfg.Children()
 	slices.SortFunc(children, func(a, b identity.Site) int { return cmp.Or(len(a.Prefix())-len(b.Prefix()), cmp.Compare(a, b)) })
@@ -59,7 +60,7 @@ func (s *Service) branches() (func(identity.Site) identity.Site, []identity.Site
 	}, children, err
 }
 
-// collect takes in the records of the sites below, until there are no more.
+// collect stores the reports in all new records from the sites below.
 func (l *leader) collect(ctx context.Context, k kind) error {
 	for name := "read " + k.class.Word(); ; {
 		mark, err := l.bookmark(name)
@@ -89,7 +90,7 @@ func (l *leader) collect(ctx context.Context, k kind) error {
 				in.addRecord(r.origin, r.body)
 			}
 			mark.Position, mark.Refused = next, in.refused
-			in.raiseForgeryAlerts() // before the commit: better twice than never
+			in.raiseForgeryAlerts() // before the commit: a duplicate alert is better than a lost one
 			if err := l.commit(ctx, "reports from below", "collected", append(in.changes(), l.bookmarks.Put(&mark))); err != nil {
 				return err
 			}
@@ -98,20 +99,20 @@ func (l *leader) collect(ctx context.Context, k kind) error {
 	}
 }
 
-// intake is some records on their way into the collection.
+// intake accumulates the changes that a batch of records makes to the reports.
 type intake struct {
 	s            *Service
 	k            kind
 	now          time.Time
 	branch       func(identity.Site) identity.Site
-	stored, next map[string]*report // in next, nil is removed
+	stored, next map[string]*report // in next, nil means removed
 	used         map[quotaKey]int
 	dead         map[quotaKey][]*report // withdrawn or expired, the oldest first
 	refused      []RefusedReports
-	forged       map[identity.Site]string // by child
+	forged       map[identity.Site]string // reason of the last forgery, by child
 }
 
-// quotaKey is a child, or one county of it.
+// quotaKey identifies the quota of a child, or of one of its counties.
 type quotaKey struct{ child, county identity.Site }
 
 func (s *Service) newIntake(k kind, refused []RefusedReports) (*intake, error) {
@@ -123,7 +124,7 @@ func (s *Service) newIntake(k kind, refused []RefusedReports) (*intake, error) {
 }
 
 func (in *intake) quotaKeys(origin identity.Site) (county, child quotaKey) {
-	child = quotaKey{child: cmp.Or(in.branch(origin), origin[:min(len(origin), 4)]+"00")} // one that only passes through pays as its city
+	child = quotaKey{child: cmp.Or(in.branch(origin), origin[:min(len(origin), 4)]+"00")} // a site that only relays through this one is counted under its city
 	return quotaKey{child.child, triage.County(origin)}, child
 }
 
@@ -158,7 +159,7 @@ func (in *intake) addRecord(origin identity.Site, record []byte) {
 	}
 }
 
-// addItem keeps an item if it is the newest of its origin; false when there is no room.
+// addItem keeps an item if it is the newest version from its origin. It returns false if the quota is full.
 func (in *intake) addItem(origin identity.Site, it item) bool {
 	r := &report{Head: docstore.Head{ID: origin.String() + "/" + it.ID}, Origin: origin, Item: it, Received: in.now}
 	old, changed := in.next[r.ID]
@@ -176,14 +177,15 @@ func (in *intake) addItem(origin identity.Site, it item) bool {
 	if stored := in.stored[r.ID]; stored != nil {
 		r.Head = stored.Head
 	}
-	if c := it.Indicator; c != nil && c.Seen.After(in.now) { // it would never age
+	if c := it.Indicator; c != nil && c.Seen.After(in.now) { // a time in the future would never age
 		c.Seen = in.now
 	}
 	in.next[r.ID] = r
 	return true
 }
 
-// reserveSlot takes one place of a county and of its child. What is withdrawn or expired gives way.
+// reserveSlot takes one slot from the quotas of a county and of its child. It evicts a withdrawn or expired report if
+// necessary.
 func (in *intake) reserveSlot(origin identity.Site) bool {
 	if in.used == nil {
 		in.countUsage()

@@ -17,25 +17,26 @@ import (
 )
 
 const (
-	findingsMax     = 1500           // of honeypots and file analysis, so that scanners leave room for what people confirm
-	maxFindingAge   = 7 * claim.Day  // older alerts and acts share nothing
-	addressTTL      = 30 * claim.Day // after an attacker was last seen
-	refreshInterval = time.Hour      // a finding that goes on is reported again
-	rereadMax       = 5000           // alerts or acts that a new leader reads again
+	findingsMax     = 1500           // for honeypots and file analysis, so that scanners leave space for findings that users confirm
+	maxFindingAge   = 7 * claim.Day  // older alerts and triage actions are not shared
+	addressTTL      = 30 * claim.Day // counted from when an attacker was last seen
+	refreshInterval = time.Hour      // an ongoing finding is reported again after this
+	rereadMax       = 5000           // alerts or triage actions that a new leader reads again
 )
 
-// Finding is an alert of a honeypot or of file analysis, as a group of one.
+// Finding is an alert from a honeypot or from file analysis, represented as a group of one alert.
 type Finding struct {
 	triage.Group
 	Family string
 }
 
-// BasisOf says which findings a detector makes; "" for none. Detectors are known by name, so that a build may leave either out.
+// BasisOf returns the basis of a detector's findings, or "" if they are not shared. Detectors are identified by name,
+// so that a build may leave out either one.
 func BasisOf(detector string) string {
 	return map[string]string{"decoy": BasisHoneypot, "file": BasisFile}[detector]
 }
 
-// indicator is what a group shows to be malicious: a file's digest, or the attacker's address.
+// indicator returns the malicious value that a group identifies: a file's digest, or the attacker's address.
 func (f *Finding) indicator() (claim.Claim, error) {
 	address, _ := f.Parties()
 	switch {
@@ -49,7 +50,7 @@ func (f *Finding) indicator() (claim.Claim, error) {
 	return claim.Parse(threat.IP, address)
 }
 
-// outgoingFromFinding makes an item of a finding, if it may leave the site.
+// outgoingFromFinding converts a finding to an outbox item. It returns an error if the finding must not leave the site.
 func (s *Service) outgoingFromFinding(f *Finding, basis string, guard func(*claim.Claim) string) (o outgoing, err error) {
 	c, err := f.indicator()
 	if err != nil {
@@ -70,7 +71,7 @@ func (s *Service) outgoingFromFinding(f *Finding, basis string, guard func(*clai
 	return outgoing{Item: item{Indicator: &c, Evidence: evidence}, Since: f.Last}, nil
 }
 
-// addFinding adds an automatic finding. It never replaces what people have said.
+// addFinding adds an automatic finding. It never overrides a user's decision.
 func (e *outboxEdit) addFinding(o outgoing) {
 	old, basis := e.get(indicators.id(o.Item.key())), o.Item.Evidence.Basis
 	was, live := old.Item.Evidence, old.Item.isLive(e.now)
@@ -91,7 +92,8 @@ func (e *outboxEdit) addFinding(o outgoing) {
 	}
 }
 
-// advanceBookmark lets read go on from a bookmark, and commits its changes with the new position.
+// advanceBookmark calls read with the position of a bookmark, and commits the changes of read together with the new
+// position.
 func (l *leader) advanceBookmark(ctx context.Context, name string, read func(from uint64, e func() (*outboxEdit, error)) (uint64, error)) error {
 	mark, err := l.bookmark(name)
 	if err != nil {
@@ -149,7 +151,8 @@ func (l *leader) gatherFindings(ctx context.Context) error {
 	})
 }
 
-// gatherVerdicts shares the attackers that people have blocked, and withdraws what they have undone or marked false.
+// gatherVerdicts shares the attackers that users have blocked, and withdraws those that they have unblocked or marked
+// as false positives.
 func (l *leader) gatherVerdicts(ctx context.Context) error {
 	rules, err := l.Rules()
 	if err != nil {
@@ -190,18 +193,18 @@ func (e *outboxEdit) applyVerdict(ctx context.Context, v triage.Verdict, guard f
 	o, notShareable := e.s.outgoingFromFinding(&Finding{Group: g}, BasisAlert, guard)
 	switch {
 	case notShareable != nil:
-	case v.False: // another group of a finding that goes on
+	case v.False: // another group of the same ongoing finding
 		if old := e.get(indicators.id(o.Item.key())); g.Origin == e.s.cfg.Site && old.Item.isLive(e.now) && old.Item.Evidence.Basis == BasisOf(g.Detector) {
 			e.withdraw(old.ID, true)
 		}
-	case g.Detector != alert.Intel && o.Item.Indicator.Value == v.Blocked: // a hit on an indicator is no second witness for it
+	case g.Detector != alert.Intel && o.Item.Indicator.Value == v.Blocked: // a hit on an indicator is not independent evidence for it
 		o.Since = v.At
 		e.addFinding(o)
 	}
 	return nil
 }
 
-// Confirm shares the attacker or the file of a group of alerts, on a person's word, and returns its key.
+// Confirm shares the attacker or the file of a group of alerts at a user's request, and returns its key.
 func (s *Service) Confirm(ctx context.Context, id triage.ID) (string, error) {
 	g, _, err := s.cfg.Triage.Group(ctx, id)
 	switch {

@@ -16,7 +16,7 @@ import (
 	"fengsui/node/feature/threatintel"
 )
 
-// How a site has come by an indicator.
+// Bases of an indicator, which say how a site obtained it.
 const (
 	BasisHand     = "hand"
 	BasisImport   = "import"
@@ -25,7 +25,7 @@ const (
 	BasisFile     = "file"
 )
 
-// Lesson is what a closed incident has taught (知识案例).
+// Lesson records the lessons learned from a closed incident (知识案例).
 type Lesson struct {
 	Case     string `json:"case" maxLength:"100" doc:"the number of the incident"`
 	Title    string `json:"title,omitempty" maxLength:"130" doc:"none: that of the incident"`
@@ -36,21 +36,22 @@ type Lesson struct {
 	Advice   string `json:"advice" minLength:"1" maxLength:"2000" doc:"what others should do"`
 }
 
-// item is one version of an indicator or a lesson, as it travels. Fields are only ever added.
+// item is the wire format of one version of an indicator or a lesson. Fields may only be added.
 type item struct {
-	ID        string               `json:"id"`      // its kind's letter and a digest of its key: a withdrawal does not repeat the value
-	Version   int64                `json:"version"` // the origin's clock in ns, and higher than the one before
+	ID        string               `json:"id"`      // its kind's prefix and a digest of its key, so that a withdrawal does not repeat the value
+	Version   int64                `json:"version"` // the origin's clock in ns; always higher than the previous version
 	Withdrawn bool                 `json:"withdrawn,omitempty"`
 	Indicator *claim.Claim         `json:"indicator,omitempty"`
 	Evidence  threatintel.Evidence `json:"evidence,omitzero"`
 	Lesson    *Lesson              `json:"lesson,omitempty"`
 }
 
-// kind is indicators or lessons, with the limits of a site above. A county pays for all sites below its code, and a child for all that it answers for.
+// kind describes indicators or lessons, with the quotas that a site above applies. A county's quota covers all sites
+// below its code, and a child's covers its whole branch.
 type kind struct {
 	idPrefix            string
 	class               wire.Class
-	maxOwn              int // that a site shares at one time
+	maxOwn              int // items that a site may share at one time
 	perCounty, perChild int
 }
 
@@ -67,7 +68,7 @@ func (k kind) id(key string) string {
 
 func (k kind) has(id string) bool { return strings.HasPrefix(id, k.idPrefix) }
 
-// key is "" for a withdrawal.
+// key returns the indicator's key or the lesson's case number, or "" for a withdrawal.
 func (it *item) key() string {
 	switch {
 	case it.Indicator != nil:
@@ -82,14 +83,15 @@ func (it *item) isLive(now time.Time) bool {
 	return it.Lesson != nil || it.Indicator != nil && it.Indicator.Freshness(now) > 0
 }
 
-// sameJSON compares values that hold times.
+// sameJSON compares values by their JSON encoding, which suits values that contain times.
 func sameJSON(a, b any) bool {
 	x, errA := json.Marshal(a)
 	y, errB := json.Marshal(b)
 	return errA == nil && errB == nil && bytes.Equal(x, y)
 }
 
-// rewriteTexts passes each text through f, and cuts it to its limit. The item gets its own copies first.
+// rewriteTexts passes each text through f, and truncates it to its limit. It first copies the indicator or lesson,
+// which may be shared.
 func (it *item) rewriteTexts(f func(string) string) {
 	limit := func(maxBytes int, texts ...*string) {
 		for _, text := range texts {
@@ -115,7 +117,7 @@ func (it *item) rewriteTexts(f func(string) string) {
 	}
 }
 
-// check brings an item into its stored form, or says why it has none. Sender and receiver both use it.
+// check validates an item and normalizes it for storage. Both sender and receiver use it.
 func (it *item) check(k kind, origin identity.Site) (err error) {
 	if len(it.ID) != idLength || !k.has(it.ID) || strings.Trim(it.ID[1:], "0123456789abcdef") != "" || it.Version <= 0 {
 		return errors.New("it has no valid ID and version")
@@ -142,7 +144,7 @@ func (it *item) check(k kind, origin identity.Site) (err error) {
 		err = errors.New("its ID is that of another value")
 	}
 	if err == nil {
-		_, err = json.Marshal(it) // some times can be read and not written
+		_, err = json.Marshal(it) // some times can be parsed but not marshaled
 	}
 	return err
 }

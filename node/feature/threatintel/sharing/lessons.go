@@ -21,26 +21,26 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// The document in which a site passes its own and its adopted lessons to the sites below.
+// Kind and name of the policy in which a site passes its own and its adopted lessons to the sites below.
 const (
 	DocumentKind = "lessons"
 	DocumentName = "adopted"
 )
 
-// publishedLesson is a lesson in that document, which is a list of them as JSON, packed with gzip.
+// publishedLesson is a lesson in that policy, whose body is a gzipped JSON list of them.
 type publishedLesson struct {
 	Lesson
 	Origin identity.Site `json:"origin"`
 	Added  time.Time     `json:"added"`
 }
 
-// lessonDocument is one from above, as it was read.
+// lessonDocument is a parsed lessons policy from a site above.
 type lessonDocument struct {
 	report  issue.Report
 	lessons []publishedLesson
 }
 
-// LessonEntry is a lesson as this site has it.
+// LessonEntry is a lesson with its state at this site.
 type LessonEntry struct {
 	Lesson
 	Origin  identity.Site `json:"origin"`
@@ -51,13 +51,14 @@ type LessonEntry struct {
 	Added   time.Time     `json:"added"`
 }
 
-// LessonPage is some lessons, the newest first.
+// LessonPage is a page of lessons, newest first.
 type LessonPage struct {
 	Rows  []LessonEntry `json:"rows"`
 	Total int           `json:"total"`
 }
 
-// AddLesson keeps or replaces the lesson of an incident that the caller has found closed. It is masked, and goes up and down.
+// AddLesson stores or replaces the lesson of an incident; the caller must have checked that the incident is closed. The
+// lesson is masked, and sent to the sites above and below.
 func (s *Service) AddLesson(ctx context.Context, lesson Lesson) error {
 	return docstore.Retry(func() error {
 		e, err := s.beginEdit()
@@ -71,17 +72,17 @@ func (s *Service) AddLesson(ctx context.Context, lesson Lesson) error {
 	})
 }
 
-// RemoveLesson withdraws one of this site, above and below.
+// RemoveLesson withdraws one of this site's lessons from the sites above and below.
 func (s *Service) RemoveLesson(ctx context.Context, number string) error {
 	return s.withdraw(ctx, lessons, number, "lesson", false)
 }
 
-// DecideLesson adopts or rejects one from below.
+// DecideLesson adopts or rejects a lesson from a site below.
 func (s *Service) DecideLesson(ctx context.Context, number string, adopt bool, by string) error {
 	return s.decide(ctx, lessons, "lesson", number, adopt, by)
 }
 
-// Lessons searches those of this site, from below and from above.
+// Lessons searches the lessons of this site and those from below and above.
 func (s *Service) Lessons(f CandidateFilter) (LessonPage, error) {
 	p := LessonPage{Rows: []LessonEntry{}}
 	all, err := s.allLessons()
@@ -95,7 +96,7 @@ func (s *Service) Lessons(f CandidateFilter) (LessonPage, error) {
 	return p, err
 }
 
-// Lesson returns that of an incident.
+// Lesson returns the lesson of an incident.
 func (s *Service) Lesson(number string) (LessonEntry, error) {
 	all, err := s.allLessons()
 	l, ok := all[number]
@@ -139,7 +140,8 @@ func (s *Service) allLessons() (map[string]LessonEntry, error) {
 	return all, nil
 }
 
-// receivedDocuments reads the documents that are meant for this site, its own among them, the nearest issuer last.
+// receivedDocuments returns the lessons policies that apply to this site, including its own, with the nearest issuer
+// last.
 func (s *Service) receivedDocuments() (list []*lessonDocument, err error) {
 	here := issue.Place{Site: s.cfg.Site, Tree: s.cfg.Tree, Now: s.cfg.Docs.Clock.Now(), Runs: func(issue.Key) uint64 { return 0 }}
 	standings, err := s.cfg.Documents.Standings(here, func(kind string) bool { return kind == DocumentKind })
@@ -159,7 +161,7 @@ func (s *Service) receivedDocuments() (list []*lessonDocument, err error) {
 			if d.lessons, err = s.readLessons(st.Versions[0]); err != nil {
 				d.report.State, d.report.InForce, d.report.Reason = wire.StateRefused, 0, fmt.Sprintf("%.300s", err)
 			}
-			if st.Issuer == s.cfg.Site { // the documents of the store say the same, and sooner
+			if st.Issuer == s.cfg.Site { // the document store has the same lessons, and has them sooner
 				d.lessons = nil
 			}
 		}
@@ -200,7 +202,7 @@ func (s *Service) readLessons(d *wire.StoredDocument) (list []publishedLesson, e
 	return list, nil
 }
 
-// acknowledge tells the issuers what has become of their documents on this node.
+// acknowledge reports to the issuers whether this node has applied their policies.
 func (s *Service) acknowledge(ctx context.Context, reported map[issue.Key]issue.Report) error {
 	list, err := s.receivedDocuments()
 	for _, d := range list {
@@ -215,8 +217,8 @@ func (s *Service) acknowledge(ctx context.Context, reported map[issue.Key]issue.
 	return err
 }
 
-// publish issues the lessons when they have changed. After a restore, sites below may hold later versions of the lessons and of the catalogue, with
-// adoptions that have ended since: then both are issued again.
+// publish issues the lessons when they have changed. After a restore, sites below may hold later versions of the
+// lessons and of the catalogue, with adoptions that have since ended. In that case both are issued again.
 func (l *leader) publish(ctx context.Context) error {
 	states := l.cfg.Documents.Ledger.Watch()
 	reports, _, reportsErr := l.reports.Read()
@@ -247,9 +249,9 @@ func (s *Service) publishLessons(ctx context.Context, key issue.Key, force bool)
 	draft, before := issue.Draft{Kind: key.Kind, Name: key.Name, First: len(signed.Versions) == 0}, "[]"
 	if !draft.First {
 		draft.Replaces = signed.Newest().GetVersion()
-		before, _ = s.documentText(signed.Versions[0]) // one that cannot be read is replaced
+		before, _ = s.documentText(signed.Versions[0]) // an unreadable version is replaced
 	}
-	own, outboxErr := s.outbox.All() // after the document, or an older list could replace a newer one
+	own, outboxErr := s.outbox.All() // read after the policy, or an older list could replace a newer one
 	decisions, decisionsErr := s.decisions.All()
 	all := map[string]publishedLesson{}
 	for _, d := range decisions {

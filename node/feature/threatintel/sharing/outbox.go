@@ -19,23 +19,23 @@ import (
 
 const (
 	withdrawnMax   = 5000           // withdrawn and expired items that a site remembers
-	resendInterval = 30 * claim.Day // all is sent again, which repairs what a full or damaged archive has lost on the way
+	resendInterval = 30 * claim.Day // everything is resent, to replace records that a full or damaged archive lost in transit
 )
 
-// outgoing is an item of this site.
+// outgoing is an item in this site's outbox.
 type outgoing struct {
 	docstore.Head
 	Item   item      `json:"item"`
-	Since  time.Time `json:"since"`            // it is shared
-	Person bool      `json:"person,omitempty"` // a person has shared or withdrawn it: nothing automatic undoes that
+	Since  time.Time `json:"since"`            // when it was first shared
+	Person bool      `json:"person,omitempty"` // a user shared or withdrew it, so no automatic step may undo that
 }
 
-// outboxEdit is changes to the outbox.
+// outboxEdit is a set of pending changes to the outbox.
 type outboxEdit struct {
 	s            *Service
 	now          time.Time
 	stored, next map[string]*outgoing
-	liveCounts   map[string]int // by the letter of a kind, and by basis
+	liveCounts   map[string]int // live items, by ID prefix of the kind and by basis
 }
 
 func (s *Service) beginEdit() (*outboxEdit, error) {
@@ -54,7 +54,7 @@ func (e *outboxEdit) count(o *outgoing, n int) {
 	}
 }
 
-// get returns an empty item where there is none.
+// get returns the current version of an item, or an empty item if there is none.
 func (e *outboxEdit) get(id string) *outgoing {
 	return cmp.Or(e.next[id], e.stored[id], &outgoing{Head: docstore.Head{ID: id}})
 }
@@ -66,7 +66,7 @@ func (e *outboxEdit) set(old *outgoing, o outgoing) {
 	e.count(&o, 1)
 }
 
-// put masks an item and makes it the next version, unless nothing has changed.
+// put masks an item and stores it as the next version, unless nothing has changed.
 func (e *outboxEdit) put(k kind, o outgoing) error {
 	old := e.get(k.id(o.Item.key()))
 	o.Item.ID, o.Item.Version = old.ID, max(old.Item.Version, 1)
@@ -97,14 +97,14 @@ func (e *outboxEdit) changes() (list []docstore.Change) {
 	return list
 }
 
-// gatherMarked makes the outbox agree with what is marked in the library.
+// gatherMarked synchronizes the outbox with the indicators that are marked for sharing in the intelligence store.
 func (l *leader) gatherMarked(ctx context.Context) error {
 	_, change, err := l.outbox.Read()
 	if err != nil {
 		return err
 	}
 	return l.runIfChanged("marked", [...]any{change, l.cfg.Intel.Changed(), currentPeriod() / 60}, func() error {
-		e, err := l.beginEdit() // before the library: whoever changes both changes the library first
+		e, err := l.beginEdit() // read before the intelligence store, because writers change that store first
 		marked, unread, readErr := l.cfg.Intel.Marked()
 		if err = errors.Join(err, readErr); err != nil {
 			return err
@@ -113,7 +113,7 @@ func (l *leader) gatherMarked(ctx context.Context) error {
 		e.withdrawUnmarked(marked, unread)
 		for _, m := range marked {
 			if o := outgoingOf(m); m.Source == claim.ManualSource || !e.get(indicators.id(m.Key())).Person {
-				_ = e.put(indicators, o) // Shared lists it as left out
+				_ = e.put(indicators, o) // on error, Shared counts it as left out
 			}
 		}
 		return l.commit(ctx, "shared intelligence", "updated", append(e.pruneDead(), e.changes()...))
@@ -145,7 +145,7 @@ func (e *outboxEdit) withdrawUnmarked(marked []threatintel.Marked, unread []stri
 	}
 }
 
-// pruneDead removes the oldest of what is withdrawn or expired.
+// pruneDead returns the changes that remove the oldest withdrawn or expired items beyond withdrawnMax.
 func (e *outboxEdit) pruneDead() (list []docstore.Change) {
 	if len(e.stored) <= withdrawnMax {
 		return nil
@@ -158,7 +158,7 @@ func (e *outboxEdit) pruneDead() (list []docstore.Change) {
 	return list
 }
 
-// send appends what has changed in the outbox to the ledger; for a new parent or a new key, everything.
+// send appends the outbox's changes to the ledger. After a change of parent or key, it sends the whole outbox.
 func (l *leader) send(ctx context.Context) error {
 	mark, err := l.bookmark("sent")
 	_, change, readErr := l.outbox.Read()
@@ -181,7 +181,7 @@ func (l *leader) send(ctx context.Context) error {
 		return err
 	}
 	for _, k := range []kind{indicators, lessons} {
-		var withdrawn, live []item // withdrawals go first: they make room above
+		var withdrawn, live []item // withdrawals go first, because they free quota at the sites above
 		for _, o := range diff.Put {
 			if k.has(o.ID) && o.Item.Withdrawn {
 				withdrawn = append(withdrawn, o.Item)
@@ -201,7 +201,7 @@ func (l *leader) send(ctx context.Context) error {
 	return l.cfg.Docs.Commit(ctx, "shared intelligence", "sent", l.bookmarks.Put(&mark))
 }
 
-// Share marks a manual entry for the sites above, and returns its key.
+// Share marks a manually added entry for sharing with the sites above, and returns its key.
 func (s *Service) Share(ctx context.Context, value string) (string, error) {
 	c, err := threatintel.ParseValue(value)
 	if err != nil {
@@ -226,7 +226,7 @@ func (s *Service) Unshare(ctx context.Context, value string) (string, error) {
 	return c.Key(), s.withdraw(ctx, indicators, c.Key(), "indicator", err == nil)
 }
 
-// withdraw does so for a person; anyway, also if the outbox does not have the item.
+// withdraw withdraws an item on behalf of a user. With force, it does so even if the outbox does not have the item.
 func (s *Service) withdraw(ctx context.Context, k kind, key, noun string, force bool) error {
 	return docstore.Retry(func() error {
 		e, err := s.beginEdit()
@@ -241,14 +241,14 @@ func (s *Service) withdraw(ctx context.Context, k kind, key, noun string, force 
 	})
 }
 
-// SharedIndicator is one that this site reports to the sites above.
+// SharedIndicator is an indicator that this site reports to the sites above.
 type SharedIndicator struct {
 	Key string `json:"key"`
 	claim.Claim
 	Evidence threatintel.Evidence `json:"evidence"`
 }
 
-// SharedPage lists them, the newest first.
+// SharedPage is a page of shared indicators, newest first.
 type SharedPage struct {
 	Rows    []SharedIndicator `json:"rows"`
 	Total   int               `json:"total"`
@@ -256,7 +256,7 @@ type SharedPage struct {
 	LeftOut int               `json:"left_out,omitempty" doc:"at least so many are marked and not shared: over the limit, a URL with personal data, or not processed yet"`
 }
 
-// Shared lists what this site shares, as it goes up.
+// Shared lists the indicators that this site shares, in the form in which they are sent.
 func (s *Service) Shared(f CandidateFilter) (SharedPage, error) {
 	e, err := s.beginEdit()
 	marked, _, readErr := s.cfg.Intel.Marked()

@@ -19,10 +19,10 @@ const RecordType = "shared"
 const (
 	signatureLabel gmcrypto.Label = "fengsui shared intelligence v1"
 	recordItemsMax                = 100
-	bodyBytesMax                  = 48 << 10 // a record is closed before an item would take it beyond this
+	bodyBytesMax                  = 48 << 10 // a new record is started before an item would exceed this
 )
 
-// statement is what an origin signs.
+// statement is the content that an origin signs.
 type statement struct {
 	Origin identity.Site     `json:"origin"`
 	At     time.Time         `json:"at"`
@@ -31,7 +31,7 @@ type statement struct {
 
 // envelope is the payload of a record.
 type envelope struct {
-	Body      []byte   `json:"body"` // a statement, as it was signed
+	Body      []byte   `json:"body"` // the exact bytes of the signed statement
 	Signature []byte   `json:"signature"`
 	Chain     [][]byte `json:"chain"`
 }
@@ -66,14 +66,14 @@ func (s *statement) sign(signer journal.Signer) ([]byte, error) {
 	sum := gmcrypto.SM3(body)
 	for err == nil {
 		e := envelope{Body: body, Chain: signer.Chain()}
-		if e.Signature, err = signer.Sign(signatureLabel, sum[:]); err == nil && slices.EqualFunc(e.Chain, signer.Chain(), bytes.Equal) { // else the key has just changed
+		if e.Signature, err = signer.Sign(signatureLabel, sum[:]); err == nil && slices.EqualFunc(e.Chain, signer.Chain(), bytes.Equal) { // otherwise the key has just changed, so retry
 			return json.Marshal(e)
 		}
 	}
 	return nil, err
 }
 
-// unpack returns the items of a record, unread, if the site in whose name it came has signed it.
+// unpack verifies that origin has signed a record, and returns its items without decoding them.
 func unpack(origin identity.Site, trust journal.Verifier, record []byte) ([]json.RawMessage, error) {
 	var e envelope
 	var s statement

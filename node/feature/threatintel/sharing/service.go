@@ -23,7 +23,7 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Intel is the site's threat intelligence.
+// Intel gives access to the site's threat intelligence.
 type Intel interface {
 	Marked() (list []threatintel.Marked, unread []string, err error)
 	Mark(ctx context.Context, key string, shared bool) error
@@ -34,25 +34,27 @@ type Intel interface {
 	Republish(context.Context) error
 }
 
-// Ledger is the site's records.
+// Ledger gives access to the site's records.
 type Ledger interface {
-	// Append returns when the records are committed.
+	// Append commits the records, and returns when they are committed.
 	Append(ctx context.Context, class wire.Class, records [][]byte) error
-	// Read shows at most so many records of RecordType from a position on, and returns where to go on.
+	// Read calls visit for up to limit records of RecordType from a position on, and returns the position at which to
+	// continue.
 	Read(ctx context.Context, class wire.Class, from uint64, limit int, visit func(origin identity.Site, record []byte)) (uint64, error)
-	// Findings shows what the site's honeypots and file analysis have raised from a position on, among the latest most alerts unless that is 0.
+	// Findings calls visit for the alerts of the site's honeypots and file analysis from a position on. If limit is not
+	// 0, it considers only that many of the latest alerts.
 	Findings(ctx context.Context, from, limit uint64, visit func(Finding)) (uint64, error)
 	Watch() <-chan struct{}
 }
 
-// Triage is what people decide about alerts.
+// Triage gives access to users' decisions about alerts.
 type Triage interface {
 	Verdicts(after uint64) ([]triage.Verdict, uint64, error)
 	Group(context.Context, triage.ID) (triage.Group, []triage.Act, error)
 	Changed() <-chan struct{}
 }
 
-// Config is what a Service needs.
+// Config holds the dependencies of a Service.
 type Config struct {
 	Site      identity.Site
 	Tree      *topology.Lineage
@@ -68,17 +70,18 @@ type Config struct {
 
 	IsLeader      func() bool
 	LeaderChanged func() <-chan struct{}
-	Parent        func() string                   // "" at the top
-	Children      func() ([]identity.Site, error) // direct and approved
+	Parent        func() string                   // "" at the top site
+	Children      func() ([]identity.Site, error) // the approved direct children
 	Mask          func(string) string             // hides personal data in a text that leaves the site
 	Raise         func(*alert.Alert)
 	Issue         func(context.Context, issue.Draft) (*wire.Document, error)
 	Report        func(context.Context, ...issue.Report) error
 }
 
-// Service is that of one node.
+// Service implements sharing on one node.
 type Service struct {
-	// Since this node started: records with a false signature, signed items that are invalid or found no room, and own findings that found no room.
+	// Counters since this node started: records with an invalid signature, signed items that were invalid or over
+	// quota, and this site's findings that were over quota.
 	Forged, Refused, Unshared atomic.Uint64
 
 	cfg       Config
@@ -93,7 +96,7 @@ type Service struct {
 	received map[issue.Key]*lessonDocument
 }
 
-// New returns a Service. It reads nothing before it is asked.
+// New returns a Service. It loads its data on first use.
 func New(cfg Config) *Service {
 	return &Service{
 		cfg: cfg, decisions: cfg.Decisions.all,
@@ -104,12 +107,12 @@ func New(cfg Config) *Service {
 	}
 }
 
-// bookmark is how far the site has sent or read.
+// bookmark records how far the site has sent or read.
 type bookmark struct {
 	docstore.Head
 	Position uint64           `json:"position,omitempty"`
-	Route    string           `json:"route,omitempty"` // the parent and the certificate with which all was last sent
-	Began    time.Time        `json:"began,omitzero"`  // … and when
+	Route    string           `json:"route,omitempty"` // the parent and the certificate of the last full send
+	Began    time.Time        `json:"began,omitzero"`  // the time of the last full send
 	Refused  []RefusedReports `json:"refused,omitempty"`
 }
 
@@ -118,7 +121,8 @@ func (s *Service) bookmark(id string) (bookmark, error) {
 	return *cmp.Or(all[id], &bookmark{Head: docstore.Head{ID: id}}), err
 }
 
-// commit makes changes in order, a few at a time, so that alerts do not wait behind them. Each may be repeated.
+// commit applies changes in order and in small batches, so that alerts do not wait behind them. Each change must be
+// safe to repeat.
 func (s *Service) commit(ctx context.Context, object, what string, changes []docstore.Change) error {
 	for batch := range slices.Chunk(changes, 40) {
 		if err := s.cfg.Docs.Commit(ctx, object, what, batch...); err != nil {
@@ -128,14 +132,15 @@ func (s *Service) commit(ctx context.Context, object, what string, changes []doc
 	return nil
 }
 
-// leader does the site's work. What it remembers only saves time: any node can take over from the bookmarks.
+// leader performs the site's sharing work on the Raft leader. Its fields are only caches, so any node can take over
+// from the bookmarks.
 type leader struct {
 	*Service
-	positions  map[string]uint64 // by bookmark: read further than committed, and nothing was there
-	lastInputs map[string]any    // by step: the inputs of its last success
+	positions  map[string]uint64 // by bookmark: position reached without finding anything to commit
+	lastInputs map[string]any    // by step: the inputs of its last successful run
 }
 
-// runIfChanged runs a step if its inputs have changed.
+// runIfChanged runs a step if its inputs have changed since it last succeeded.
 func (l *leader) runIfChanged(step string, inputs any, run func() error) error {
 	if l.lastInputs[step] == inputs {
 		return nil
@@ -155,13 +160,13 @@ func (l *leader) work(ctx context.Context) error {
 }
 
 const (
-	minRoundInterval    = 100 * time.Millisecond // between two rounds, however busy the ledger is
-	expiryCheckInterval = time.Minute            // how soon it is noticed that something has expired
+	minRoundInterval    = 100 * time.Millisecond // pause between rounds, however busy the ledger is
+	expiryCheckInterval = time.Minute            // how soon expired items are noticed
 )
 
 func currentPeriod() int64 { return time.Now().UnixNano() / int64(expiryCheckInterval) }
 
-// Run works until ctx ends.
+// Run performs the sharing work until ctx ends.
 func (s *Service) Run(ctx context.Context) {
 	l := &leader{Service: s, positions: map[string]uint64{}, lastInputs: map[string]any{}}
 	retry, reported := task.Backoff{First: 200 * time.Millisecond, Max: expiryCheckInterval}, map[issue.Key]issue.Report{}

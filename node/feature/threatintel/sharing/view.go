@@ -6,7 +6,7 @@ import (
 	"fengsui/cascade/issue"
 )
 
-// isBehind tells whether a site below holds a later version of a document than this site, its issuer.
+// isBehind reports whether a site below holds a later version of a policy than this site, its issuer.
 func (s *Service) isBehind(key issue.Key) (behind bool, err error) {
 	err = s.cfg.Documents.Ledger.View(func(b *bbolt.Bucket) error {
 		highest, err := issue.Highest(b, key)
