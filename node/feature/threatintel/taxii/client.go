@@ -15,23 +15,23 @@ import (
 
 // Poll hands take the objects that were added to a collection after the cursor, page by page and each as a bundle, until there are no more or take has
 // enough. It returns the cursor to go on from.
-func Poll(ctx context.Context, client *client.Client, collection, cursor string, take func(bundle []byte) (enough bool, err error)) (string, error) {
+func Poll(ctx context.Context, client *client.Client, collection, cursor string, handle func(bundle []byte) (enough bool, err error)) (string, error) {
 	u, err := url.Parse(collection)
 	if err != nil || !strings.Contains(u.Path, "/collections/") {
 		return "", errors.New("the URL is not that of a collection: want …/collections/ID/")
 	}
 	u.Path = strings.TrimSuffix(strings.TrimSuffix(u.Path, "/"), "/objects") + "/objects/"
-	query, asked := u.Query(), map[string]bool{}
+	query, requested := u.Query(), map[string]bool{}
 	for next := ""; ; {
 		if query.Del("next"); next != "" { // it counts only with the filters that it was given for
 			query.Set("next", next)
 		} else if cursor != "" {
 			query.Set("added_after", cursor)
 		}
-		if u.RawQuery = query.Encode(); asked[u.RawQuery] {
+		if u.RawQuery = query.Encode(); requested[u.RawQuery] {
 			return "", errors.New("the server says that there is more, and gives the same page again")
 		}
-		asked[u.RawQuery] = true
+		requested[u.RawQuery] = true
 		body, header, err := client.Get(ctx, u.String(), mediaType)
 		if err != nil {
 			return "", err
@@ -44,13 +44,13 @@ func Poll(ctx context.Context, client *client.Client, collection, cursor string,
 		if err := json.Unmarshal(body, &page); err != nil {
 			return "", fmt.Errorf("the answer is no envelope of TAXII 2.1: %w", err)
 		}
-		enough, err := take(fmt.Appendf(nil, `{"type":"bundle","objects":%s}`, cmp.Or(string(page.Objects), "[]")))
-		last, undated := time.Parse(time.RFC3339Nano, header.Get(addedLast))
-		if enough = enough && undated == nil && page.More; enough { // the next page may have more of that moment
+		enough, err := handle(fmt.Appendf(nil, `{"type":"bundle","objects":%s}`, cmp.Or(string(page.Objects), "[]")))
+		last, dateErr := time.Parse(time.RFC3339Nano, header.Get(addedLast))
+		if enough = enough && dateErr == nil && page.More; enough { // the next page may have more of that moment
 			last = last.Add(-time.Microsecond)
 		}
-		if undated == nil {
-			cursor = stamp(last)
+		if dateErr == nil {
+			cursor = formatTimestamp(last)
 		}
 		if next = page.Next; err != nil || enough || !page.More {
 			return cursor, err

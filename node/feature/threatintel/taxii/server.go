@@ -20,13 +20,13 @@ import (
 const Discovery = "/taxii2/"
 
 const (
-	root       = Discovery + "intel/"
-	mediaType  = "application/taxii+json;version=2.1"
-	stixType   = "application/stix+json;version=2.1"
-	addedFirst = "X-TAXII-Date-Added-First"
-	addedLast  = "X-TAXII-Date-Added-Last"
-	pageMax    = 1000
-	pageTime   = 30 * time.Second
+	root        = Discovery + "intel/"
+	mediaType   = "application/taxii+json;version=2.1"
+	stixType    = "application/stix+json;version=2.1"
+	addedFirst  = "X-TAXII-Date-Added-First"
+	addedLast   = "X-TAXII-Date-Added-Last"
+	pageMax     = 1000
+	pageTimeout = 30 * time.Second
 )
 
 // Collection names one.
@@ -36,25 +36,25 @@ type Collection struct{ ID, Title string }
 type Store interface {
 	Collections() []Collection
 	// Objects shows those added after a moment, in that order, until show says false. No two were added in the same microsecond.
-	Objects(ctx context.Context, collection string, after time.Time, show func(o threat.Object, added time.Time) bool) error
+	Objects(ctx context.Context, collection string, after time.Time, visit func(o threat.Object, added time.Time) bool) error
 }
 
 type resource = map[string]any
 
-func stamp(t time.Time) string { return t.UTC().Format("2006-01-02T15:04:05.000000Z") }
+func formatTimestamp(t time.Time) string { return t.UTC().Format("2006-01-02T15:04:05.000000Z") }
 
-func answer(w http.ResponseWriter, status int, body resource) {
+func writeJSON(w http.ResponseWriter, status int, body resource) {
 	w.Header().Set("Content-Type", mediaType)
 	w.WriteHeader(status)
 	_ = json.NewEncoder(w).Encode(body) // the caller has gone: nobody to tell
 }
 
 // Refuse answers with an error message of TAXII.
-func Refuse(w http.ResponseWriter, status int, why string) {
+func Refuse(w http.ResponseWriter, status int, reason string) {
 	if status == http.StatusUnauthorized {
 		w.Header().Set("WWW-Authenticate", `Basic realm="TAXII", Bearer realm="TAXII"`)
 	}
-	answer(w, status, resource{"title": http.StatusText(status), "description": why, "http_status": strconv.Itoa(status)})
+	writeJSON(w, status, resource{"title": http.StatusText(status), "description": reason, "http_status": strconv.Itoa(status)})
 }
 
 // Handler serves everything below Discovery.
@@ -62,22 +62,22 @@ func Handler(store Store, title string) http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("/", func(w http.ResponseWriter, _ *http.Request) { Refuse(w, http.StatusNotFound, "begin at "+Discovery) })
 	mux.HandleFunc(Discovery+"{$}", func(w http.ResponseWriter, _ *http.Request) {
-		answer(w, http.StatusOK, resource{"title": title, "default": root, "api_roots": []string{root}})
+		writeJSON(w, http.StatusOK, resource{"title": title, "default": root, "api_roots": []string{root}})
 	})
 	mux.HandleFunc(root+"{$}", func(w http.ResponseWriter, _ *http.Request) {
-		answer(w, http.StatusOK, resource{"title": title, "versions": []string{mediaType}, "max_content_length": 1})
+		writeJSON(w, http.StatusOK, resource{"title": title, "versions": []string{mediaType}, "max_content_length": 1})
 	})
 	mux.HandleFunc(root+"collections/{$}", func(w http.ResponseWriter, _ *http.Request) {
 		var list []any
 		for _, c := range slices.SortedFunc(slices.Values(store.Collections()), func(a, b Collection) int { return cmp.Compare(a.ID, b.ID) }) {
 			list = append(list, c.resource())
 		}
-		answer(w, http.StatusOK, holding("collections", list))
+		writeJSON(w, http.StatusOK, listResource("collections", list))
 	})
 	objects := listing{store, "objects", func(o threat.Object, _ time.Time) any { return o }}
 	for path, serve := range map[string]func(http.ResponseWriter, *http.Request, Collection){
-		"":                           func(w http.ResponseWriter, _ *http.Request, c Collection) { answer(w, http.StatusOK, c.resource()) },
-		"manifest/":                  listing{store, "objects", record}.serve,
+		"":                           func(w http.ResponseWriter, _ *http.Request, c Collection) { writeJSON(w, http.StatusOK, c.resource()) },
+		"manifest/":                  listing{store, "objects", manifestRecord}.serve,
 		"objects/":                   objects.serve,
 		"objects/{object}/":          objects.serve,
 		"objects/{object}/versions/": listing{store, "versions", func(o threat.Object, _ time.Time) any { return o["modified"] }}.serve,
@@ -95,7 +95,7 @@ func Handler(store Store, title string) http.Handler {
 		switch {
 		case r.Method != http.MethodGet && r.Method != http.MethodHead:
 			Refuse(w, http.StatusForbidden, "the collections can only be read")
-		case !slices.ContainsFunc(strings.Split(cmp.Or(r.Header.Get("Accept"), "*/*"), ","), acceptable):
+		case !slices.ContainsFunc(strings.Split(cmp.Or(r.Header.Get("Accept"), "*/*"), ","), isAcceptable):
 			Refuse(w, http.StatusNotAcceptable, "the server speaks "+mediaType)
 		default:
 			mux.ServeHTTP(w, r)
@@ -103,8 +103,8 @@ func Handler(store Store, title string) http.Handler {
 	})
 }
 
-func acceptable(wish string) bool {
-	kind, parameters, _ := mime.ParseMediaType(wish) // a malformed one has no kind
+func isAcceptable(mediaRange string) bool {
+	kind, parameters, _ := mime.ParseMediaType(mediaRange) // a malformed one has no kind
 	return kind == "*/*" || kind == "application/*" || kind == "application/taxii+json" && cmp.Or(parameters["version"], "2.1") == "2.1"
 }
 
@@ -112,12 +112,12 @@ func (c Collection) resource() resource {
 	return resource{"id": c.ID, "title": c.Title, "can_read": true, "can_write": false, "media_types": []string{stixType}}
 }
 
-func record(o threat.Object, added time.Time) any {
-	return resource{"id": o.ID(), "date_added": stamp(added), "version": o["modified"], "media_type": stixType}
+func manifestRecord(o threat.Object, added time.Time) any {
+	return resource{"id": o.ID(), "date_added": formatTimestamp(added), "version": o["modified"], "media_type": stixType}
 }
 
-// holding leaves an empty list out, as the standard wants.
-func holding(name string, list []any) resource {
+// listResource leaves an empty list out, as the standard wants.
+func listResource(name string, list []any) resource {
 	if len(list) == 0 {
 		return resource{}
 	}
@@ -137,33 +137,33 @@ func (l listing) serve(w http.ResponseWriter, r *http.Request, c Collection) {
 		Refuse(w, http.StatusBadRequest, err.Error())
 		return
 	}
-	ctx, cancel := context.WithTimeout(r.Context(), pageTime)
+	ctx, cancel := context.WithTimeout(r.Context(), pageTimeout)
 	defer cancel()
 	var list []any
-	only, more := r.PathValue("object"), false
+	objectID, more := r.PathValue("object"), false
 	err = l.store.Objects(ctx, c.ID, f.after, func(o threat.Object, added time.Time) bool {
-		if only != "" && o.ID() != only || !f.admits(o) {
+		if objectID != "" && o.ID() != objectID || !f.matches(o) {
 			return true
 		}
 		if more = len(list) == f.limit; more {
 			return false
 		}
 		if list = append(list, l.each(o, added)); len(list) == 1 {
-			w.Header().Set(addedFirst, stamp(added))
+			w.Header().Set(addedFirst, formatTimestamp(added))
 		}
-		w.Header().Set(addedLast, stamp(added))
-		return only == ""
+		w.Header().Set(addedLast, formatTimestamp(added))
+		return objectID == ""
 	})
-	switch page := holding(l.name, list); {
+	switch page := listResource(l.name, list); {
 	case err != nil:
 		Refuse(w, http.StatusServiceUnavailable, "the collection could not be read through: try again, with added_after if you can")
-	case only != "" && list == nil:
+	case objectID != "" && list == nil:
 		Refuse(w, http.StatusNotFound, "there is no such object")
 	default:
 		if more {
 			page["more"], page["next"] = true, w.Header().Get(addedLast)
 		}
-		answer(w, http.StatusOK, page)
+		writeJSON(w, http.StatusOK, page)
 	}
 }
 
@@ -194,7 +194,7 @@ func parseFilter(query string) (f filter, err error) {
 	return f, nil
 }
 
-func (f filter) admits(o threat.Object) bool {
+func (f filter) matches(o threat.Object) bool {
 	for _, field := range []string{"id", "type", "spec_version"} {
 		if wanted := f.Get("match[" + field + "]"); wanted != "" && !slices.Contains(strings.Split(wanted, ","), o.Text(field)) {
 			return false
