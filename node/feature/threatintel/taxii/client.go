@@ -13,8 +13,8 @@ import (
 	"fengsui/node/feature/threatintel/client"
 )
 
-// Poll hands take the objects that were added to a collection after the cursor, page by page and each as a bundle, until there are no more or take has
-// enough. It returns the cursor to go on from.
+// Poll fetches the objects that were added to a collection after the cursor. It passes each page to handle as a bundle,
+// until there are no more pages or handle reports that it has enough. It returns the cursor from which to continue.
 func Poll(ctx context.Context, client *client.Client, collection, cursor string, handle func(bundle []byte) (enough bool, err error)) (string, error) {
 	u, err := url.Parse(collection)
 	if err != nil || !strings.Contains(u.Path, "/collections/") {
@@ -23,7 +23,7 @@ func Poll(ctx context.Context, client *client.Client, collection, cursor string,
 	u.Path = strings.TrimSuffix(strings.TrimSuffix(u.Path, "/"), "/objects") + "/objects/"
 	query, requested := u.Query(), map[string]bool{}
 	for next := ""; ; {
-		if query.Del("next"); next != "" { // it counts only with the filters that it was given for
+		if query.Del("next"); next != "" { // next is valid only with the filters that it was issued for
 			query.Set("next", next)
 		} else if cursor != "" {
 			query.Set("added_after", cursor)
@@ -46,7 +46,7 @@ func Poll(ctx context.Context, client *client.Client, collection, cursor string,
 		}
 		enough, err := handle(fmt.Appendf(nil, `{"type":"bundle","objects":%s}`, cmp.Or(string(page.Objects), "[]")))
 		last, dateErr := time.Parse(time.RFC3339Nano, header.Get(addedLast))
-		if enough = enough && dateErr == nil && page.More; enough { // the next page may have more of that moment
+		if enough = enough && dateErr == nil && page.More; enough { // the next page may have more objects with the same timestamp
 			last = last.Add(-time.Microsecond)
 		}
 		if dateErr == nil {

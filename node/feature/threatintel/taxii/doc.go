@@ -1,4 +1,6 @@
-// Package taxii speaks TAXII 2.1: Poll reads a collection of somebody else, Handler serves ours.
+// Package taxii implements TAXII 2.1. [Poll] reads a collection from another server, and [Handler] serves our own
+// collections.
 //
-// The server has one API root, and collections that can be read but not written, with one version of each object. It does not ask who calls.
+// The server has one API root and read-only collections, with one version of each object. It does not authenticate
+// callers.
 package taxii

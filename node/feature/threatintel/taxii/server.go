@@ -16,7 +16,7 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// Discovery is where the standard has every server begin.
+// Discovery is the path of the discovery endpoint, which the standard fixes.
 const Discovery = "/taxii2/"
 
 const (
@@ -29,13 +29,14 @@ const (
 	pageTimeout = 30 * time.Second
 )
 
-// Collection names one.
+// Collection identifies a TAXII collection.
 type Collection struct{ ID, Title string }
 
-// Store is what is served.
+// Store provides the collections and objects that are served.
 type Store interface {
 	Collections() []Collection
-	// Objects shows those added after a moment, in that order, until show says false. No two were added in the same microsecond.
+	// Objects calls visit for the objects added after the given time, in the order in which they were added, until
+	// visit returns false. No two objects have been added in the same microsecond.
 	Objects(ctx context.Context, collection string, after time.Time, visit func(o threat.Object, added time.Time) bool) error
 }
 
@@ -46,10 +47,10 @@ func formatTimestamp(t time.Time) string { return t.UTC().Format("2006-01-02T15:
 func writeJSON(w http.ResponseWriter, status int, body resource) {
 	w.Header().Set("Content-Type", mediaType)
 	w.WriteHeader(status)
-	_ = json.NewEncoder(w).Encode(body) // the caller has gone: nobody to tell
+	_ = json.NewEncoder(w).Encode(body) // the client has disconnected, so the error cannot be reported
 }
 
-// Refuse answers with an error message of TAXII.
+// Refuse responds with a TAXII error message.
 func Refuse(w http.ResponseWriter, status int, reason string) {
 	if status == http.StatusUnauthorized {
 		w.Header().Set("WWW-Authenticate", `Basic realm="TAXII", Bearer realm="TAXII"`)
@@ -57,7 +58,7 @@ func Refuse(w http.ResponseWriter, status int, reason string) {
 	writeJSON(w, status, resource{"title": http.StatusText(status), "description": reason, "http_status": strconv.Itoa(status)})
 }
 
-// Handler serves everything below Discovery.
+// Handler serves all paths below Discovery.
 func Handler(store Store, title string) http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("/", func(w http.ResponseWriter, _ *http.Request) { Refuse(w, http.StatusNotFound, "begin at "+Discovery) })
@@ -104,7 +105,7 @@ func Handler(store Store, title string) http.Handler {
 }
 
 func isAcceptable(mediaRange string) bool {
-	kind, parameters, _ := mime.ParseMediaType(mediaRange) // a malformed one has no kind
+	kind, parameters, _ := mime.ParseMediaType(mediaRange) // a malformed value yields an empty kind
 	return kind == "*/*" || kind == "application/*" || kind == "application/taxii+json" && cmp.Or(parameters["version"], "2.1") == "2.1"
 }
 
@@ -116,7 +117,7 @@ func manifestRecord(o threat.Object, added time.Time) any {
 	return resource{"id": o.ID(), "date_added": formatTimestamp(added), "version": o["modified"], "media_type": stixType}
 }
 
-// listResource leaves an empty list out, as the standard wants.
+// listResource returns a resource that holds the named list. It omits an empty list, as the standard requires.
 func listResource(name string, list []any) resource {
 	if len(list) == 0 {
 		return resource{}
@@ -124,7 +125,7 @@ func listResource(name string, list []any) resource {
 	return resource{name: list}
 }
 
-// listing is an endpoint that gives something for each object of a page.
+// listing is a paged endpoint that returns one value for each object.
 type listing struct {
 	store Store
 	name  string
@@ -201,7 +202,7 @@ func (f filter) matches(o threat.Object) bool {
 		}
 	}
 	return slices.ContainsFunc(strings.Split(f.Get("match[version]"), ","), func(version string) bool {
-		at, _ := time.Parse(time.RFC3339Nano, version) // or one of the words
+		at, _ := time.Parse(time.RFC3339Nano, version) // fails for the keywords below
 		return slices.Contains([]string{"", "first", "last", "all"}, version) || at.Equal(o.Time("modified"))
 	})
 }
