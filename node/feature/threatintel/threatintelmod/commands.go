@@ -353,8 +353,8 @@ func setIntelSource(ctx context.Context, c *api.Client, f *command.Flags, s thre
 	if err != nil {
 		return err
 	}
-	said := false // a private source must not go down because somebody has changed its trust
-	f.Visit(func(given *flag.Flag) { said = said || given.Name == "private" })
-	s.Private = s.Private || !said && slices.ContainsFunc(known, func(k threatintel.SourceState) bool { return k.Mine && k.Name == s.Name && k.Private })
+	privateGiven := false // a private source must not go down because somebody has changed its trust
+	f.Visit(func(given *flag.Flag) { privateGiven = privateGiven || given.Name == "private" })
+	s.Private = s.Private || !privateGiven && slices.ContainsFunc(known, func(k threatintel.SourceState) bool { return k.Mine && k.Name == s.Name && k.Private })
 	return SetIntelSource(ctx, c, s)
 }

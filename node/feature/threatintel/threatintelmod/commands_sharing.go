@@ -19,8 +19,8 @@ func SetSharingRules(ctx context.Context, c *api.Client, r sharing.SharingRules)
 	return api.Call[sharing.SharingRules](ctx, c, http.MethodPut, RouteIntelSharing, nil, r)
 }
 
-// listing is the action that searches a list for the command's arguments.
-func listing[T any](f *command.Flags, route string, states bool, text func(T) string) command.Action {
+// listAction is the action that searches a list for the command's arguments.
+func listAction[T any](f *command.Flags, route string, states bool, text func(T) string) command.Action {
 	state, limit := new(string), f.Int("limit", 50, "")
 	if states {
 		f.StringVar(state, "state", "", "")
@@ -99,7 +99,7 @@ func intelSharedCommand() command.Command {
 		`It covers what users have marked, attackers that they have blocked, attackers of honeypots, and malicious files.
 
     fengsui intel shared`, func(f *command.Flags) command.Action {
-			return listing(f, RouteIntelShared, false, inteltext.For(f).Shared)
+			return listAction(f, RouteIntelShared, false, inteltext.For(f).Shared)
 		})
 }
 
@@ -108,7 +108,7 @@ func intelCandidatesCommand() command.Command {
 		`Each report has a row, with its origin and evidence. The column "independent" counts this site and its direct children: a city and all its counties are one.
 
     fengsui intel candidates --state new`, func(f *command.Flags) command.Action {
-			return listing(f, RouteIntelCandidates, true, inteltext.For(f).Candidates)
+			return listAction(f, RouteIntelCandidates, true, inteltext.For(f).Candidates)
 		})
 }
 
@@ -136,7 +136,7 @@ no automatic response. --withhold names the findings that this site does not sha
 			sites := f.Int("sites", 0, "")
 			f.Var(&trusted, "trust", "")
 			f.Var(&withheld, "withhold", "")
-			some := func(list []string) []string {
+			withoutNone := func(list []string) []string {
 				return slices.DeleteFunc(list, func(s string) bool { return s == "none" })
 			}
 			return func(ctx context.Context, c *api.Client) error {
@@ -147,9 +147,9 @@ no automatic response. --withhold names the findings that this site does not sha
 					case "sites":
 						rules.Sites, changed = *sites, true
 					case "trust":
-						rules.Trusted, changed = some(trusted), true
+						rules.Trusted, changed = withoutNone(trusted), true
 					case "withhold":
-						rules.Withhold, changed = some(withheld), true
+						rules.Withhold, changed = withoutNone(withheld), true
 					}
 				})
 				if err == nil && changed {
@@ -164,7 +164,9 @@ func lessonListCommand() command.Command {
 	return command.ForNode("lesson list", "[TEXT…] [--state own|new|adopted|rejected|received] [--limit N] [--json]", 0, -1, "search the lessons from closed incidents",
 		`Lists this site's own, the candidates from below (new), and those received from above. Every word of TEXT must occur.
 
-    fengsui lesson list 勒索 备份`, func(f *command.Flags) command.Action { return listing(f, RouteLessons, true, inteltext.For(f).Lessons) })
+    fengsui lesson list 勒索 备份`, func(f *command.Flags) command.Action {
+			return listAction(f, RouteLessons, true, inteltext.For(f).Lessons)
+		})
 }
 
 func lessonShowCommand() command.Command {

@@ -71,14 +71,14 @@ func (m *Module) open(h *module.Host) (err error) {
 	cfg := threatintel.Config{
 		Site: m.Site, Node: m.Config.Node, Tree: &m.Lineage, Dir: filepath.Join(m.Config.Data, "intel"), Observations: m.Observations, Documents: m.PolicyStore(),
 		Docs: m.Documents(), Adoptions: decisions, BytesMax: m.Limits.Of(limits.IntelMemory), Logger: m.Log.With("part", "intel"),
-		IsLeader: m.Cluster.IsLeader, LeaderChanged: m.Cluster.LeaderWatch, Report: m.policy.Reporter.Report, Fetch: m.takeBlob,
+		IsLeader: m.Cluster.IsLeader, LeaderChanged: m.Cluster.LeaderWatch, Report: m.policy.Reporter.Report, Fetch: m.fetchBlob,
 		Issue: func(ctx context.Context, d issue.Draft) (*wire.Document, error) {
 			return m.tree.Publisher.Issue(ctx, d)
 		},
 		Use:   func(d engine.Detector) { rules.Use("library", d) },
 		Raise: m.sensor.Raise, Own: m.ownValues, Directory: m.dispatch.Service.Directory.View, Notify: m.dispatch.Service.Notifier.Send,
 	}
-	cfg.Below = func() []string { return m.entered(true) }
+	cfg.Below = func() []string { return m.registeredValues(true) }
 	if m.events.Store != nil {
 		cfg.Events = m.events.Store
 	}
@@ -109,8 +109,8 @@ func commands() []command.Command {
 		lessonListCommand(), lessonShowCommand(), lessonAddCommand(), lessonRemoveCommand(), lessonAdoptCommand(), lessonRejectCommand())
 }
 
-// takeBlob fetches a part of the library.
-func (m *Module) takeBlob(ctx context.Context, ref blob.Ref) ([]byte, error) {
+// fetchBlob fetches a part of the library.
+func (m *Module) fetchBlob(ctx context.Context, ref blob.Ref) ([]byte, error) {
 	return m.tree.Blobs.Bytes(ctx, ref)
 }
 
@@ -119,11 +119,11 @@ func (m *Module) ownValues() (values []string) {
 	for _, a := range m.tree.Protected() {
 		values = append(values, a.String())
 	}
-	return append(values, m.entered(false)...)
+	return append(values, m.registeredValues(false)...)
 }
 
-// entered lists the websites and assets that the sites below have entered, or the others.
-func (m *Module) entered(below bool) (values []string) {
+// registeredValues lists the websites and assets that the sites below have entered, or the others.
+func (m *Module) registeredValues(below bool) (values []string) {
 	for _, more := range m.Own {
 		values = append(values, more(below)...)
 	}

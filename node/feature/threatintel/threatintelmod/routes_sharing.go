@@ -88,7 +88,7 @@ func (m *Module) share(ctx context.Context, s IntelShare) (string, error) {
 }
 
 func lessonRoutes(r *api.Router, m *Module) {
-	type which struct {
+	type lessonInput struct {
 		Case string `path:"case" maxLength:"100"`
 	}
 	api.HandleStored(r, "intel", readOperation(RouteLessons, "lessons", "Lessons from closed incidents: own, from below and from above"),
@@ -96,13 +96,15 @@ func lessonRoutes(r *api.Router, m *Module) {
 			return m.Sharing.Lessons(*f)
 		})
 	api.HandleStored(r, "intel", readOperation(RouteLesson, "lesson", "One lesson"),
-		func(_ context.Context, in *which) (sharing.LessonEntry, error) { return m.Sharing.Lesson(in.Case) })
+		func(_ context.Context, in *lessonInput) (sharing.LessonEntry, error) {
+			return m.Sharing.Lesson(in.Case)
+		})
 	api.HandleStored(r, "intel", changeOperation("POST", RouteLessons, "add-lesson", user.RightTriage, "Write and share the lesson of a closed incident"),
 		func(ctx context.Context, in *api.Body[sharing.Lesson]) (sharing.LessonEntry, error) {
 			return m.addLesson(ctx, in.Body)
 		})
 	api.HandleStored(r, "intel", changeOperation("DELETE", RouteLesson, "remove-lesson", user.RightTriage, "Withdraw a lesson of this site"),
-		func(ctx context.Context, in *which) (struct{}, error) {
+		func(ctx context.Context, in *lessonInput) (struct{}, error) {
 			return struct{}{}, m.Sharing.RemoveLesson(ctx, in.Case)
 		})
 	api.HandleStored(r, "intel", changeOperation("POST", RouteLessons+"/decisions", "decide-lesson", user.RightTriage, "Adopt or reject a lesson from below"),

@@ -19,11 +19,11 @@ import (
 	"fengsui/node/storage/ingest"
 )
 
-func (m *Module) openSharing(library threatintel.Config, decisions *sharing.Decisions) {
+func (m *Module) openSharing(intelCfg threatintel.Config, decisions *sharing.Decisions) {
 	m.Sharing = sharing.New(sharing.Config{
-		Site: m.Site, Tree: &m.Lineage, Docs: library.Docs, Decisions: decisions, Documents: library.Documents, Logger: library.Logger,
+		Site: m.Site, Tree: &m.Lineage, Docs: intelCfg.Docs, Decisions: decisions, Documents: intelCfg.Documents, Logger: intelCfg.Logger,
 		Intel: m.Service, Ledger: sharingLedger{m}, Triage: m.triage.Service.Service, Signer: m.Signer(), Trust: m.Cred.Trust,
-		IsLeader: library.IsLeader, LeaderChanged: library.LeaderChanged, Raise: library.Raise, Issue: library.Issue, Report: library.Report,
+		IsLeader: intelCfg.IsLeader, LeaderChanged: intelCfg.LeaderChanged, Raise: intelCfg.Raise, Issue: intelCfg.Issue, Report: intelCfg.Report,
 		Parent: func() string { return m.Parent().GetSite() }, Children: m.children,
 		Mask: func(text string) string {
 			return string(privacy.NewMasker(m.masking.Answers()).Text(nil, 0, []byte(text)))
@@ -49,8 +49,8 @@ type sharingLedger struct{ m *Module }
 
 func (l sharingLedger) Watch() <-chan struct{} { return l.m.records.Reader.Watch() }
 
-func (l sharingLedger) Read(ctx context.Context, class wire.Class, from uint64, most int, show func(identity.Site, []byte)) (uint64, error) {
-	return l.m.records.Reader.OfType(class, sharing.RecordType)(ctx, from, most, show)
+func (l sharingLedger) Read(ctx context.Context, class wire.Class, from uint64, limit int, visit func(identity.Site, []byte)) (uint64, error) {
+	return l.m.records.Reader.OfType(class, sharing.RecordType)(ctx, from, limit, visit)
 }
 
 func (l sharingLedger) Append(ctx context.Context, class wire.Class, bodies [][]byte) error {
@@ -69,11 +69,11 @@ func (l sharingLedger) Append(ctx context.Context, class wire.Class, bodies [][]
 }
 
 // Findings reads only high and critical alerts, so a mere connection to a honeypot is none.
-func (l sharingLedger) Findings(ctx context.Context, from, most uint64, show func(sharing.Finding)) (uint64, error) {
+func (l sharingLedger) Findings(ctx context.Context, from, limit uint64, visit func(sharing.Finding)) (uint64, error) {
 	reader := l.m.records.Reader
 	end := reader.Alarms()
-	if from = max(from, 1); most > 0 && end > from+most {
-		from = end - most
+	if from = max(from, 1); limit > 0 && end > from+limit {
+		from = end - limit
 	}
 	if from >= end {
 		return from, nil
@@ -85,7 +85,7 @@ func (l sharingLedger) Findings(ctx context.Context, from, most uint64, show fun
 			if basis != sharing.BasisFile || a.Severity == 1 { // malicious, not just suspicious
 				f := sharing.Finding{Group: *feed.Part(&a), Family: append(a.Metadata["malware_family"], "")[0]}
 				f.ID = f.Identify()
-				show(f)
+				visit(f)
 			}
 		}
 		return position < end // a flood must not keep the other work waiting
