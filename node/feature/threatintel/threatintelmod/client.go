@@ -10,23 +10,23 @@ import (
 	"fengsui/node/feature/threatintel/reputation"
 )
 
-// Intel lists entries of the library.
+// Intel lists entries of the intelligence store.
 func Intel(ctx context.Context, c *api.Client, f threatintel.Filter) (threatintel.Page, error) {
 	return api.Get[threatintel.Page](ctx, c, RouteIntel, api.Values("view", f.View, "q", f.Text, "type", f.Type, "tag", f.Tag, "source", f.Source, "scope", f.Scope,
 		"skip", strconv.Itoa(f.Skip), "limit", strconv.Itoa(f.Limit)))
 }
 
-// IntelEntry returns one with its sightings.
+// IntelEntry returns an entry with its sightings.
 func IntelEntry(ctx context.Context, c *api.Client, key string) (threatintel.Details, error) {
 	return api.Get[threatintel.Details](ctx, c, RouteIntel+"/entry", api.Values("key", key))
 }
 
-// LookUp asks the library about up to IntelValuesMax values.
+// LookUp looks up at most IntelValuesMax values in the intelligence store.
 func LookUp(ctx context.Context, c *api.Client, values []string) ([]threatintel.Finding, error) {
 	return api.Post[[]threatintel.Finding](ctx, c, RouteIntel+"/lookup", IntelValues{values})
 }
 
-// AskCloud asks the cloud services about one.
+// AskCloud queries the cloud reputation services about one value.
 func AskCloud(ctx context.Context, c *api.Client, value string) ([]reputation.Answer, error) {
 	return api.Post[[]reputation.Answer](ctx, c, RouteIntel+"/cloud", IntelKey{value})
 }
@@ -36,12 +36,12 @@ func DecideIntel(ctx context.Context, c *api.Client, d threatintel.Decision) (In
 	return api.Post[IntelKey](ctx, c, RouteIntel, d)
 }
 
-// ImportIntel takes a file into the library.
+// ImportIntel imports a file into the intelligence store.
 func ImportIntel(ctx context.Context, c *api.Client, in threatintel.Import) (threatintel.Update, error) {
 	return api.Post[threatintel.Update](ctx, c, RouteIntel+"/import", in)
 }
 
-// ExportIntel returns the library as a file.
+// ExportIntel returns the intelligence store as a file.
 func ExportIntel(ctx context.Context, c *api.Client, x threatintel.Export) (threatintel.Exported, error) {
 	return api.Post[threatintel.Exported](ctx, c, RouteIntel+"/export", x)
 }
@@ -51,25 +51,25 @@ func IntelSources(ctx context.Context, c *api.Client) ([]threatintel.SourceState
 	return api.Get[[]threatintel.SourceState](ctx, c, RouteIntelSources, nil)
 }
 
-// SetIntelSource enters or changes one.
+// SetIntelSource adds or changes a source.
 func SetIntelSource(ctx context.Context, c *api.Client, s threatintel.Source) error {
 	_, err := api.Post[struct{}](ctx, c, RouteIntelSources, s)
 	return err
 }
 
-// RemoveIntelSource removes one.
+// RemoveIntelSource removes a source.
 func RemoveIntelSource(ctx context.Context, c *api.Client, name string) error {
 	_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.Fill(RouteIntelSource, name), nil, nil)
 	return err
 }
 
-// UndoIntelSource takes back its last update.
+// UndoIntelSource reverts the last update of a source.
 func UndoIntelSource(ctx context.Context, c *api.Client, name string) error {
 	_, err := api.Post[struct{}](ctx, c, api.Fill(RouteIntelSource, name)+"/undo", nil)
 	return err
 }
 
-// PullIntelSource asks a feed now.
+// PullIntelSource fetches a feed immediately.
 func PullIntelSource(ctx context.Context, c *api.Client, name string) (threatintel.Update, error) {
 	return api.Post[threatintel.Update](ctx, c, api.Fill(RouteIntelSource, name)+"/pull", nil)
 }

@@ -24,7 +24,8 @@ import (
 	"fengsui/node/module/command"
 )
 
-// importIntoNode sends each file to the library, as the source of its own name unless one is given.
+// importIntoNode sends each file to the node's intelligence store. Unless a source is given, each file goes to a source
+// named after it.
 func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) error {
 	switch {
 	case len(f.own)+len(f.lists) > 0 || f.guard.Private:
@@ -75,7 +76,8 @@ func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) 
 	return nil
 }
 
-// intelContent makes one file of a folder, and packs one that is too large to be sent.
+// intelContent reads a file, or converts a folder into one file. If pack is set, it compresses content that is too
+// large to send.
 func intelContent(e command.Env, name string, pack bool) (content []byte, reading feed.Reading, err error) {
 	if command.IsFolder(name) {
 		all := threat.NewCollection(time.Now())
@@ -98,7 +100,7 @@ func intelContent(e command.Env, name string, pack bool) (content []byte, readin
 	return content, reading, err
 }
 
-// decideIntel is the errand that decides the same about each of some values.
+// decideIntel returns the action that applies the same decision to each of the values.
 func decideIntel(f *command.Flags, d *threatintel.Decision, done string, values func() []string) command.Action {
 	return func(ctx context.Context, c *api.Client) error {
 		f.Rows("")
@@ -353,7 +355,7 @@ func setIntelSource(ctx context.Context, c *api.Client, f *command.Flags, s thre
 	if err != nil {
 		return err
 	}
-	privateGiven := false // a private source must not go down because somebody has changed its trust
+	privateGiven := false // changing another setting, such as trust, must not send a private source to the sites below
 	f.Visit(func(given *flag.Flag) { privateGiven = privateGiven || given.Name == "private" })
 	s.Private = s.Private || !privateGiven && slices.ContainsFunc(known, func(k threatintel.SourceState) bool { return k.Mine && k.Name == s.Name && k.Private })
 	return SetIntelSource(ctx, c, s)

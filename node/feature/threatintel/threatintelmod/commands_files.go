@@ -36,7 +36,7 @@ Sensors do not get networks as wide as 0.0.0.0/0, reserved and private addresses
 --warninglist PATH      a MISP warning list, a text file with one value per line, or a folder of *.json; may be repeated
 --private               allows private addresses`
 
-// intelFlags are those of the commands that read intelligence.
+// intelFlags holds the flags of the commands that read intelligence files.
 type intelFlags struct {
 	*command.Flags
 	own, lists command.List
@@ -206,7 +206,7 @@ func (f *intelFlags) write(c *threat.Collection, format, out string) ([]document
 		if err == nil {
 			err = os.MkdirAll(out, 0o750)
 		}
-		for _, name := range slices.Sorted(maps.Keys(files)) { // the manifest sorts behind the events that it lists
+		for _, name := range slices.Sorted(maps.Keys(files)) { // the manifest sorts after the events that it lists
 			if err == nil {
 				err = os.WriteFile(filepath.Join(out, name), files[name], 0o640)
 			}
@@ -232,7 +232,7 @@ func readingLines(e command.Env, readings []feed.Reading) string {
 	return b.String()
 }
 
-// accountLines says how many rows were read, from which columns, and which were skipped.
+// accountLines reports how many rows were read, from which columns, and which were skipped.
 func accountLines(e command.Env, a flat.Account, summary *table.Summary) string {
 	if a.Rows == 0 {
 		return ""
@@ -272,7 +272,7 @@ func LossLines(e command.Env, losses []document.Loss) string {
 	return command.LossLines(losses)
 }
 
-// CountsByName prints counts in the order of their names.
+// CountsByName formats counts, sorted by name.
 func CountsByName(e command.Env, counts map[string]int) string {
 	var parts []string
 	for _, name := range slices.Sorted(maps.Keys(counts)) {

@@ -14,12 +14,12 @@ import (
 	"fengsui/node/module/command"
 )
 
-// SetSharingRules says what a site shares and adopts automatically.
+// SetSharingRules sets the rules for automatic sharing and adoption.
 func SetSharingRules(ctx context.Context, c *api.Client, r sharing.SharingRules) (sharing.SharingRules, error) {
 	return api.Call[sharing.SharingRules](ctx, c, http.MethodPut, RouteIntelSharing, nil, r)
 }
 
-// listAction is the action that searches a list for the command's arguments.
+// listAction returns the action that searches a list for the command's arguments.
 func listAction[T any](f *command.Flags, route string, states bool, text func(T) string) command.Action {
 	state, limit := new(string), f.Int("limit", 50, "")
 	if states {
@@ -32,7 +32,7 @@ func listAction[T any](f *command.Flags, route string, states bool, text func(T)
 	}
 }
 
-// postEach sends one request after the other, and says of each what was done.
+// postEach sends the requests in sequence, and prints the result of each.
 func postEach[T any](ctx context.Context, c *api.Client, f *command.Flags, route, done string, requests []T) error {
 	f.Rows("")
 	for _, r := range requests {

@@ -1,4 +1,5 @@
-// Package threatintelmod keeps indicators and their sources, matches them, shares them between sites, and serves them over TAXII.
+// Package threatintelmod is the module that stores indicators and their sources, matches them, shares them between
+// sites, and serves them over TAXII.
 package threatintelmod
 
 import (
@@ -45,7 +46,7 @@ type Module struct {
 
 	Service *threatintel.Service
 	Sharing *sharing.Service
-	Own     []func(below bool) []string // see entered; later modules add theirs
+	Own     []func(below bool) []string // see registeredValues; later modules add their own
 }
 
 // New returns the module, not yet open.
@@ -109,12 +110,13 @@ func commands() []command.Command {
 		lessonListCommand(), lessonShowCommand(), lessonAddCommand(), lessonRemoveCommand(), lessonAdoptCommand(), lessonRejectCommand())
 }
 
-// fetchBlob fetches a part of the library.
+// fetchBlob fetches a part of the intelligence store.
 func (m *Module) fetchBlob(ctx context.Context, ref blob.Ref) ([]byte, error) {
 	return m.tree.Blobs.Bytes(ctx, ref)
 }
 
-// ownValues lists what no feed may accuse: the nodes around this one, and the websites and assets that were not entered by a site below.
+// ownValues lists the values that no feed may mark as malicious: the neighbouring nodes, and the websites and assets
+// that were not registered by a site below.
 func (m *Module) ownValues() (values []string) {
 	for _, a := range m.tree.Protected() {
 		values = append(values, a.String())
@@ -122,12 +124,13 @@ func (m *Module) ownValues() (values []string) {
 	return append(values, m.registeredValues(false)...)
 }
 
-// registeredValues lists the websites and assets that the sites below have entered, or the others.
+// registeredValues lists the websites and assets that the sites below have registered or, if below is false, all the
+// others.
 func (m *Module) registeredValues(below bool) (values []string) {
 	for _, more := range m.Own {
 		values = append(values, more(below)...)
 	}
-	views, _ := m.dispatch.Service.Directory.Views() // a ledger that cannot be read fails the import itself
+	views, _ := m.dispatch.Service.Directory.Views() // if the ledger is unreadable, the import itself fails
 	for site, v := range views {
 		if below == (site != m.Site) {
 			for _, a := range v.Assets {

@@ -13,20 +13,20 @@ import (
 	"fengsui/node/feature/threatintel/taxii"
 )
 
-// Routes of threat intelligence. TAXII has its own place and its own words, and is not in the OpenAPI document.
+// Routes of threat intelligence. TAXII has its own path and conventions, and is not in the OpenAPI document.
 const (
 	RouteIntel        = api.Prefix + "/intel"
 	RouteIntelSources = RouteIntel + "/sources"
 	RouteIntelSource  = RouteIntelSources + "/{name}"
 )
 
-// Bounds of one call.
+// Limits of one call.
 const (
 	IntelFileBytesMax = 32 << 20
 	IntelValuesMax    = 10_000
 )
 
-// IntelValues are looked up together.
+// IntelValues is a batch of values to look up.
 type IntelValues struct {
 	Values []string `json:"values" maxItems:"10000" doc:"addresses, names, URLs, digests, or keys"`
 }
@@ -36,7 +36,7 @@ type IntelKey struct {
 	Key string `json:"key" maxLength:"4200" doc:"or a bare value"`
 }
 
-// handleIntel is api.HandleStored for the service.
+// handleIntel is like api.HandleStored, but passes the service to f and converts feed errors.
 func handleIntel[I, O any](s *api.Router, svc *threatintel.Service, o api.Operation, f func(context.Context, *threatintel.Service, *I) (O, error)) {
 	api.HandleStored(s, "intel", o, func(ctx context.Context, in *I) (O, error) {
 		out, err := f(ctx, svc, in)
@@ -121,7 +121,8 @@ func intelSourceRoutes(s *api.Router, svc *threatintel.Service) {
 		})
 }
 
-// taxiiHandler takes the right to read policies, so that a token made for a partner opens no alert.
+// taxiiHandler serves TAXII. It requires the right to read policies, so that a token made for a partner gives no access
+// to alerts.
 func taxiiHandler(s *api.Router, svc *threatintel.Service) http.Handler {
 	server := taxii.Handler(svc, "Fengsui "+s.Core.Site)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

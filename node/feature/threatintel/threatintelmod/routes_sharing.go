@@ -22,7 +22,8 @@ const (
 	RouteLesson          = RouteLessons + "/{case}"
 )
 
-// IntelShare shares something with the sites above, or withdraws it. It names one of key, source and alert.
+// IntelShare is a request to share indicators with the sites above, or to withdraw them. Exactly one of Key, Source and
+// Alert must be set.
 type IntelShare struct {
 	Key      string `json:"key,omitempty" maxLength:"4200" doc:"or a bare value: a manual entry; to withdraw, any shared indicator"`
 	Source   string `json:"source,omitempty" maxLength:"48" doc:"an imported source"`
@@ -30,7 +31,7 @@ type IntelShare struct {
 	Withdraw bool   `json:"withdraw,omitempty"`
 }
 
-// CandidateDecision adopts or rejects what sites below have reported.
+// CandidateDecision is a request to adopt or reject an item that sites below have reported.
 type CandidateDecision struct {
 	Key string `json:"key" maxLength:"4200" doc:"or a bare value; of a lesson, the number of its incident"`
 	Act string `json:"act" enum:"adopt,reject"`

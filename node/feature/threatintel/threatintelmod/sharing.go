@@ -34,7 +34,7 @@ func (m *Module) openSharing(intelCfg threatintel.Config, decisions *sharing.Dec
 	m.Counter("fengsui_intel_findings_unshared_total", "Findings of this site that were over the limit, and were not shared.", m.Sharing.Unshared.Load)
 }
 
-// run works the library and its sharing until ctx ends.
+// run runs the intelligence service and the sharing service until ctx ends.
 func (m *Module) run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	workers := task.Group{Stop: cancel}
@@ -68,7 +68,7 @@ func (l sharingLedger) Append(ctx context.Context, class wire.Class, bodies [][]
 	return err
 }
 
-// Findings reads only high and critical alerts, so a mere connection to a honeypot is none.
+// Findings reads only high and critical alerts, so a mere connection to a honeypot is not a finding.
 func (l sharingLedger) Findings(ctx context.Context, from, limit uint64, visit func(sharing.Finding)) (uint64, error) {
 	reader := l.m.records.Reader
 	end := reader.Alarms()
