@@ -36,37 +36,37 @@ func failf(kind, format string, args ...any) error { return failure{kind, fmt.Er
 type update struct {
 	source
 	content                    []byte
-	made                       time.Time // when it was downloaded, here or for a package
+	fetchedAt                  time.Time // when it was downloaded, here or for a package
 	offline, scheduled, shrink bool
 	result                     UpdateResult
 }
 
-// read makes the body of a policy, or a list of indicators, of what a source has published.
-func read(kind, name string, content []byte) (body []byte, entries int, err error) {
+// parseContent makes the body of a policy, or a list of indicators, of what a source has published.
+func parseContent(kind, name string, content []byte) (body []byte, entries int, err error) {
 	start := bytes.ToLower(bytes.TrimSpace(content[:min(len(content), 100)]))
 	switch {
 	case len(bytes.TrimSpace(content)) == 0:
-		return nil, 0, failf(empty, "the file is empty")
+		return nil, 0, failf(failEmpty, "the file is empty")
 	case bytes.HasPrefix(start, []byte("<!doctype html")), bytes.HasPrefix(start, []byte("<html")):
-		return nil, 0, failf(damaged, "the file is a web page: a proxy or a login may stand in the way")
+		return nil, 0, failf(failDamaged, "the file is a web page: a proxy or a login may stand in the way")
 	}
 	body, err = rulefile.Join(kind, []rulefile.Input{{File: rulefile.File{Name: name, Content: content}}})
 	if errors.Is(err, rulefile.ErrEmpty) || err == nil && policy.Empty(body) {
-		return nil, 0, failure{empty, cmp.Or(err, errors.New("the file holds nothing but comments"))}
+		return nil, 0, failure{failEmpty, cmp.Or(err, errors.New("the file holds nothing but comments"))}
 	}
 	if err == nil {
-		entries, err = count(kind, body)
+		entries, err = countEntries(kind, body)
 	}
 	switch {
 	case err != nil:
-		return nil, 0, failure{damaged, err}
+		return nil, 0, failure{failDamaged, err}
 	case entries == 0:
-		return nil, 0, failf(empty, "the file holds no entry of the kind %s", kind)
+		return nil, 0, failf(failEmpty, "the file holds no entry of the kind %s", kind)
 	}
 	return body, entries, nil
 }
 
-func count(kind string, body []byte) (n int, err error) {
+func countEntries(kind string, body []byte) (n int, err error) {
 	switch kind {
 	case policy.KindIndicators:
 		reading, err := feed.Read(bytes.NewReader(body), threat.NewCollection(time.Now()))
@@ -88,7 +88,7 @@ func count(kind string, body []byte) (n int, err error) {
 }
 
 func (s *Service) apply(ctx context.Context, u *update) error {
-	body, entries, err := read(u.Kind, u.ID, u.content)
+	body, entries, err := parseContent(u.Kind, u.ID, u.content)
 	if err != nil {
 		return err
 	}
@@ -101,31 +101,31 @@ func (s *Service) apply(ctx context.Context, u *update) error {
 			return err
 		}
 		if u.result.Entries = edit.Entries(u.Kind, body); u.result.Skipped != nil && 2*u.result.Entries < entries {
-			return failf(refused, "more than half of its %d rules are refused, such as %s", entries, u.result.Skipped.Reasons[0])
+			return failf(failRefused, "more than half of its %d rules are refused, such as %s", entries, u.result.Skipped.Reasons[0])
 		}
 	}
-	if err := u.guardSize(); err != nil {
+	if err := u.checkSize(); err != nil {
 		return err
 	}
 	return s.issue(ctx, u, body)
 }
 
-// guardSize refuses an update that has lost a quarter of its entries. Lists of indicators come and go, so they may lose half, and short ones any number.
-func (u *update) guardSize() error {
-	least := u.Entries - u.Entries/4
+// checkSize refuses an update that has lost a quarter of its entries. Lists of indicators come and go, so they may lose half, and short ones any number.
+func (u *update) checkSize() error {
+	minEntries := u.Entries - u.Entries/4
 	if u.Kind == policy.KindIndicators {
-		if least = u.Entries / 2; u.Entries < 20 {
-			least = 1
+		if minEntries = u.Entries / 2; u.Entries < 20 {
+			minEntries = 1
 		}
 	}
-	if u.result.Entries < least && !u.shrink {
-		return failf(shrunk, "it has %d entries, and had %d; if that is right, take it with --shrink", u.result.Entries, u.Entries)
+	if u.result.Entries < minEntries && !u.shrink {
+		return failf(failShrunk, "it has %d entries, and had %d; if that is right, take it with --shrink", u.result.Entries, u.Entries)
 	}
 	return nil
 }
 
 func (s *Service) importIndicators(ctx context.Context, u *update, body []byte) error {
-	if err := u.guardSize(); err != nil {
+	if err := u.checkSize(); err != nil {
 		return err
 	}
 	done, err := s.cfg.Import(ctx, threatintel.Import{Source: u.ID, File: u.ID, Content: body, Replace: true, Feed: true})
@@ -158,12 +158,12 @@ func (s *Service) issue(ctx context.Context, u *update, body []byte) error {
 	}
 	switch {
 	case state == "paused":
-		return failf(paused, "the roll-out of version %d is paused: resume it or roll it back", newest.Version)
+		return failf(failPaused, "the roll-out of version %d is paused: resume it or roll it back", newest.Version)
 	case digest == newest.Digest, digest == u.Digest && u.scheduled: // the schedule does not bring again what was rolled back
 		u.result.State, u.Digest = stateUnchanged, digest
 		return nil
 	case newest.Withdrawn && u.scheduled && newest.Rollout == nil:
-		return failf(refused, "the policy %s %s was withdrawn: turn the source off, or update it by hand to bring it back", u.Kind, u.ID)
+		return failf(failRefused, "the policy %s %s was withdrawn: turn the source off, or update it by hand to bring it back", u.Kind, u.ID)
 	case state == "running" && u.scheduled:
 		u.result.State = stateWaiting
 		return nil
@@ -181,7 +181,7 @@ func (s *Service) issue(ctx context.Context, u *update, body []byte) error {
 	}
 	issued, err := s.cfg.Policies.Issue(ctx, r)
 	if api.CodeOf(err) == api.CodeShrinks {
-		return failure{shrunk, err}
+		return failure{failShrunk, err}
 	}
 	if err == nil {
 		u.result.State, u.result.Version, u.result.Staged, u.Digest = stateUpdated, issued.Version, r.Rollout != nil, digest

@@ -19,21 +19,21 @@ import (
 )
 
 const (
-	keysMax  = 16
-	aheadMax = 24 * time.Hour // a package from the future would make every honest one look old
+	keysMax       = 16
+	maxFutureSkew = 24 * time.Hour // a package from the future would make every honest one look old
 )
 
-// packageCard is whose packages count, and the last that did.
-type packageCard struct {
+// packageState is whose packages count, and the last that did.
+type packageState struct {
 	docstore.Head
 	Keys    []UpdateKey `json:"keys,omitempty"`
 	Created time.Time   `json:"created,omitzero"`
 }
 
-func (s *Service) packages() (packageCard, error) {
+func (s *Service) loadPackageState() (packageState, error) {
 	const id = "site"
 	all, err := s.signers.All()
-	return *cmp.Or(all[id], &packageCard{Head: docstore.Head{ID: id}}), err
+	return *cmp.Or(all[id], &packageState{Head: docstore.Head{ID: id}}), err
 }
 
 // Trust lets a key sign packages, or ends that.
@@ -44,40 +44,40 @@ func (s *Service) Trust(ctx context.Context, k UpdateKey, trusted bool) error {
 	}
 	k.Fingerprint = fingerprint.String()
 	return docstore.Retry(func() error {
-		p, err := s.packages()
+		p, err := s.loadPackageState()
 		if err != nil {
 			return err
 		}
-		keys, what := slices.DeleteFunc(slices.Clone(p.Keys), func(other UpdateKey) bool { return other.Fingerprint == k.Fingerprint }), "no longer trusted"
+		keys, auditText := slices.DeleteFunc(slices.Clone(p.Keys), func(other UpdateKey) bool { return other.Fingerprint == k.Fingerprint }), "no longer trusted"
 		switch {
 		case trusted && len(keys) >= keysMax:
 			return fmt.Errorf("%w: a site trusts %d keys", docstore.ErrFull, keysMax)
 		case trusted:
-			keys, what = append(keys, k), "trusted"
+			keys, auditText = append(keys, k), "trusted"
 		case len(keys) == len(p.Keys):
 			return fmt.Errorf("%w: the key %s", docstore.ErrUnknown, k.Fingerprint)
 		}
 		p.Keys = keys
-		return s.cfg.Docs.Commit(ctx, "update key "+k.Fingerprint, what, s.signers.Put(&p))
+		return s.cfg.Docs.Commit(ctx, "update key "+k.Fingerprint, auditText, s.signers.Put(&p))
 	})
 }
 
 // Import applies an offline package, source by source: one that fails does not stop the others. Its sources need not be turned on, and are not by it.
 func (s *Service) Import(ctx context.Context, in UpdatePackage) (results []UpdateResult, err error) {
-	done, err := s.wait(ctx)
+	unlock, err := s.lock(ctx)
 	if err != nil {
 		return nil, err
 	}
-	defer done()
-	opened, updates, err := s.open(in)
+	defer unlock()
+	opened, updates, err := s.openPackage(in)
 	if err != nil {
 		return nil, err
 	}
 	for _, u := range updates {
 		s.running.Store(u.ID, true)
 		var outcome error
-		if u.Updated.After(u.made) {
-			outcome = failf(older, "what is in force was fetched at %s, after the package was made", beijing.Stamp(u.Updated))
+		if u.Updated.After(u.fetchedAt) {
+			outcome = failf(failOlder, "what is in force was fetched at %s, after the package was made", beijing.Stamp(u.Updated))
 		} else {
 			outcome = s.apply(ctx, u)
 		}
@@ -91,7 +91,7 @@ func (s *Service) Import(ctx context.Context, in UpdatePackage) (results []Updat
 		return results, nil
 	}
 	return results, docstore.Retry(func() error {
-		p, err := s.packages()
+		p, err := s.loadPackageState()
 		if err != nil || !opened.Created.After(p.Created) {
 			return err
 		}
@@ -100,9 +100,9 @@ func (s *Service) Import(ctx context.Context, in UpdatePackage) (results []Updat
 	})
 }
 
-// open checks a package as a whole.
-func (s *Service) open(in UpdatePackage) (opened *bundle.Update, updates []*update, err error) {
-	p, err := s.packages()
+// openPackage checks a package as a whole.
+func (s *Service) openPackage(in UpdatePackage) (opened *bundle.Update, updates []*update, err error) {
+	p, err := s.loadPackageState()
 	if err != nil {
 		return nil, nil, err
 	}
@@ -118,22 +118,22 @@ func (s *Service) open(in UpdatePackage) (opened *bundle.Update, updates []*upda
 	case opened.Created.Before(p.Created):
 		return nil, nil, api.Problemf(api.CodeConflict, "to go back: fengsui policy rollback", "the package is older than the one applied: made at %s, that one at %s",
 			beijing.Stamp(opened.Created), beijing.Stamp(p.Created))
-	case time.Until(opened.Created) > aheadMax:
+	case time.Until(opened.Created) > maxFutureSkew:
 		return nil, nil, api.Problemf(api.CodeRefused, "set the clock of the machine that made it", "the package is dated in the future: %s", beijing.Stamp(opened.Created))
 	}
 	for _, f := range opened.Files {
 		kind, name, _ := strings.Cut(f.Name, "/")
-		c, err := s.card(name)
+		c, err := s.loadSource(name)
 		if err != nil {
 			return nil, nil, err
 		}
 		if c.Kind = cmp.Or(c.Kind, kind); c.Kind != kind {
 			return nil, nil, docstore.Invalidf("the package has %s as %.40s, this site as %s", name, kind, c.Kind)
 		}
-		if err := check(name, kind); err != nil {
+		if err := checkNameAndKind(name, kind); err != nil {
 			return nil, nil, docstore.Invalidf("%v", err)
 		}
-		updates = append(updates, &update{source: c, content: f.Content, made: opened.Created, offline: true, shrink: in.Shrink})
+		updates = append(updates, &update{source: c, content: f.Content, fetchedAt: opened.Created, offline: true, shrink: in.Shrink})
 	}
 	return opened, updates, nil
 }
@@ -148,40 +148,40 @@ type Packed struct {
 
 // Pack makes an offline package, and needs no node. Each source is NAME, NAME=WHERE or KIND:NAME=WHERE, where WHERE is a URL or a file. via says how
 // URLs are reached; done is told of each source. If one cannot be read, no package is made.
-func Pack(ctx context.Context, sources []string, via client.Endpoint, key *gmcrypto.PrivateKey, done func(Packed)) ([]byte, error) {
+func Pack(ctx context.Context, sources []string, via client.Endpoint, key *gmcrypto.PrivateKey, onPacked func(Packed)) ([]byte, error) {
 	var files []bundle.UpdateFile
-	var places []string
+	var locations []string
 	for _, arg := range sources {
-		name, where, _ := strings.Cut(arg, "=")
-		kind := known(name).Kind
+		name, location, _ := strings.Cut(arg, "=")
+		kind := lookupKnown(name).Kind
 		if k, n, given := strings.Cut(name, ":"); given {
 			kind, name = k, n
 		}
-		if err := check(name, kind); err != nil {
+		if err := checkNameAndKind(name, kind); err != nil {
 			return nil, err
 		}
-		if where = cmp.Or(where, known(name).URL); where == "" {
+		if location = cmp.Or(location, lookupKnown(name).URL); location == "" {
 			return nil, fmt.Errorf("%s: want %s:%[1]s=URL, or a file in place of the URL", name, kind)
 		}
 		if slices.ContainsFunc(files, func(f bundle.UpdateFile) bool { return strings.HasSuffix(f.Name, "/"+name) }) {
 			return nil, fmt.Errorf("%s is named twice", name)
 		}
-		files, places = append(files, bundle.UpdateFile{Name: kind + "/" + name}), append(places, where)
+		files, locations = append(files, bundle.UpdateFile{Name: kind + "/" + name}), append(locations, location)
 	}
 	created := time.Now()
 	for i := range files {
 		kind, name, _ := strings.Cut(files[i].Name, "/")
-		via.URL = places[i]
+		via.URL = locations[i]
 		content, err := download(ctx, via)
 		entries := 0
 		if err == nil {
-			_, entries, err = read(kind, name, content)
+			_, entries, err = parseContent(kind, name, content)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", name, err)
 		}
 		files[i].Content = content
-		done(Packed{Name: name, Kind: kind, Entries: entries, Bytes: len(content)})
+		onPacked(Packed{Name: name, Kind: kind, Entries: entries, Bytes: len(content)})
 	}
 	data, err := bundle.MakeUpdate(files, created, key)
 	if len(data) > UpdatePackageBytesMax {

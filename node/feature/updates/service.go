@@ -18,11 +18,11 @@ import (
 )
 
 const (
-	fetchTime     = 20 * time.Minute
-	fetchBytesMax = 128 << 20
-	retryAfter    = time.Hour
-	alertEvery    = 24 * time.Hour // while a source goes on failing in the same way
-	lookEvery     = time.Minute
+	fetchTimeout        = 20 * time.Minute
+	fetchBytesMax       = 128 << 20
+	retryAfter          = time.Hour
+	alertRepeatInterval = 24 * time.Hour // while a source goes on failing in the same way
+	pollInterval        = time.Minute
 )
 
 // States of a result, and why an update has failed.
@@ -32,13 +32,13 @@ const (
 	stateWaiting   = "waiting"
 	stateFailed    = "failed"
 
-	unreachable = "unreachable"
-	empty       = "empty"
-	damaged     = "damaged"
-	shrunk      = "shrunk"
-	refused     = "refused"
-	paused      = "paused"
-	older       = "older"
+	failUnreachable = "unreachable"
+	failEmpty       = "empty"
+	failDamaged     = "damaged"
+	failShrunk      = "shrunk"
+	failRefused     = "refused"
+	failPaused      = "paused"
+	failOlder       = "older"
 )
 
 // Policies is the site's own policies.
@@ -56,25 +56,25 @@ type Config struct {
 	Docs     *docstore.Store
 	Policies Policies
 	Import   func(context.Context, threatintel.Import) (threatintel.Update, error)
-	Leads    func() bool
+	IsLeader func() bool
 	Raise    func(*alert.Alert)
 	Logger   *slog.Logger
 }
 
 // Service updates the sources of one site.
 type Service struct {
-	cfg     Config
-	sources *docstore.Collection[*source]
-	signers *docstore.Collection[*packageCard]
-	turn    chan struct{} // held during an update
-	running sync.Map      // by the name of a source
+	cfg        Config
+	sources    *docstore.Collection[*source]
+	signers    *docstore.Collection[*packageState]
+	updateLock chan struct{} // held during an update
+	running    sync.Map      // by the name of a source
 }
 
 // New starts nothing.
 func New(cfg Config) *Service {
 	return &Service{
-		cfg: cfg, turn: make(chan struct{}, 1),
-		sources: docstore.Open[*source](cfg.Docs, "update sources", sourcesMax), signers: docstore.Open[*packageCard](cfg.Docs, "update packages", 1),
+		cfg: cfg, updateLock: make(chan struct{}, 1),
+		sources: docstore.Open[*source](cfg.Docs, "update sources", sourcesMax), signers: docstore.Open[*packageState](cfg.Docs, "update packages", 1),
 	}
 }
 
@@ -83,44 +83,44 @@ func (s *Service) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
 		changed := s.sources.Watch()
 		all, err := s.sources.All()
-		var later <-chan time.Time
+		var timer <-chan time.Time
 		for _, name := range slices.Sorted(maps.Keys(all)) {
 			if all[name].Enabled {
-				later = time.After(lookEvery)
+				timer = time.After(pollInterval)
 				err = errors.Join(err, s.pullIfDue(ctx, name))
 			}
 		}
 		if err != nil && ctx.Err() == nil {
 			s.cfg.Logger.Warn("rule updates wait for the ledger", "error", err)
-			changed, later = nil, time.After(retryAfter/4)
+			changed, timer = nil, time.After(retryAfter/4)
 		}
 		select {
 		case <-ctx.Done():
 		case <-changed:
-		case <-later:
+		case <-timer:
 		}
 	}
 	return nil
 }
 
-// wait takes the turn to update; done gives it back.
-func (s *Service) wait(ctx context.Context) (done func(), err error) {
+// lock takes the turn to update; done gives it back.
+func (s *Service) lock(ctx context.Context) (unlock func(), err error) {
 	select {
-	case s.turn <- struct{}{}:
-		return func() { <-s.turn }, nil
+	case s.updateLock <- struct{}{}:
+		return func() { <-s.updateLock }, nil
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
 }
 
 func (s *Service) pullIfDue(ctx context.Context, name string) error {
-	done, err := s.wait(ctx)
+	unlock, err := s.lock(ctx)
 	if err != nil {
 		return err
 	}
-	defer done()
-	c, err := s.card(name)
-	if err == nil && c.Enabled && s.cfg.Leads() && !c.next().After(time.Now()) {
+	defer unlock()
+	c, err := s.loadSource(name)
+	if err == nil && c.Enabled && s.cfg.IsLeader() && !c.nextFetch().After(time.Now()) {
 		_, err = s.pull(ctx, &update{source: c, scheduled: true})
 	}
 	return err
@@ -128,16 +128,16 @@ func (s *Service) pullIfDue(ctx context.Context, name string) error {
 
 // Pull updates a source now. A failure of the source is in the result; the error is the site's own.
 func (s *Service) Pull(ctx context.Context, name string, shrink bool) (none UpdateResult, err error) {
-	done, err := s.wait(ctx)
+	unlock, err := s.lock(ctx)
 	if err != nil {
 		return none, err
 	}
-	defer done()
-	c, err := s.card(name)
+	defer unlock()
+	c, err := s.loadSource(name)
 	if err != nil {
 		return none, err
 	}
-	if err := check(name, c.Kind); err != nil {
+	if err := checkNameAndKind(name, c.Kind); err != nil {
 		return none, api.Problemf(api.CodeNotFound, "", "%v", err)
 	}
 	if !c.Enabled {
@@ -150,16 +150,16 @@ func (s *Service) pull(ctx context.Context, u *update) (UpdateResult, error) {
 	s.running.Store(u.ID, true)
 	defer s.running.Delete(u.ID)
 	var err error
-	u.made = time.Now()
+	u.fetchedAt = time.Now()
 	if u.content, err = Fetch(ctx, u.endpoint()); err != nil {
-		return s.record(ctx, u, failure{unreachable, err})
+		return s.record(ctx, u, failure{failUnreachable, err})
 	}
 	return s.record(ctx, u, s.apply(ctx, u))
 }
 
 // Fetch downloads the file of a source.
 func Fetch(ctx context.Context, from client.Endpoint) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, fetchTime)
+	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
 	defer cancel()
 	client := from.Open(fetchBytesMax)
 	defer client.Close()
@@ -175,17 +175,17 @@ func (s *Service) record(ctx context.Context, u *update, outcome error) (UpdateR
 	}
 	r.Source, r.At, r.Offline = u.ID, time.Now(), u.offline
 	if outcome != nil {
-		f := failure{refused, outcome}
+		f := failure{failRefused, outcome}
 		errors.As(outcome, &f)
 		r.State, r.Failure, r.Error = stateFailed, f.kind, fmt.Sprintf("%.900s", f.err)
 	}
 	var raise bool
 	err := docstore.Retry(func() error {
-		c, err := s.card(u.ID)
+		c, err := s.loadSource(u.ID)
 		if err != nil || c.Version == 0 && u.Version != 0 { // it was removed meanwhile
 			return err
 		}
-		raise = outcome != nil && (c.Last == nil || c.Last.Failure != r.Failure || time.Since(c.Alerted) >= alertEvery)
+		raise = outcome != nil && (c.Last == nil || c.Last.Failure != r.Failure || time.Since(c.Alerted) >= alertRepeatInterval)
 		if c.Kind, c.Last = u.Kind, &r; raise {
 			c.Alerted = r.At
 		}
@@ -193,13 +193,13 @@ func (s *Service) record(ctx context.Context, u *update, outcome error) (UpdateR
 			c.Tried = r.At
 		}
 		if r.State == stateUpdated || r.State == stateUnchanged {
-			c.Updated, c.Entries, c.Digest = u.made, r.Entries, u.Digest
+			c.Updated, c.Entries, c.Digest = u.fetchedAt, r.Entries, u.Digest
 		}
-		what := fmt.Sprintf("%s, %d entries", r.State, r.Entries)
+		auditText := fmt.Sprintf("%s, %d entries", r.State, r.Entries)
 		if outcome != nil {
-			what = "failed: " + r.Failure
+			auditText = "failed: " + r.Failure
 		}
-		return s.cfg.Docs.Commit(ctx, "update source "+u.ID, what, s.sources.Put(&c))
+		return s.cfg.Docs.Commit(ctx, "update source "+u.ID, auditText, s.sources.Put(&c))
 	})
 	if raise && err == nil {
 		s.cfg.Raise(alertOf(r))
@@ -209,13 +209,13 @@ func (s *Service) record(ctx context.Context, u *update, outcome error) (UpdateR
 
 func alertOf(r UpdateResult) *alert.Alert {
 	words := map[string][2]string{
-		unreachable: {"it cannot be downloaded", "无法下载"},
-		empty:       {"it is empty", "内容为空"},
-		damaged:     {"it is cut off or damaged", "文件不完整或已损坏"},
-		shrunk:      {"it is much smaller than before", "条目数量明显减少"},
-		refused:     {"it did not pass the checks", "未通过校验"},
-		paused:      {"the roll-out of the last update is paused", "上一次更新的下发已暂停"},
-		older:       {"the package is older than what is in force", "离线包旧于现行版本"},
+		failUnreachable: {"it cannot be downloaded", "无法下载"},
+		failEmpty:       {"it is empty", "内容为空"},
+		failDamaged:     {"it is cut off or damaged", "文件不完整或已损坏"},
+		failShrunk:      {"it is much smaller than before", "条目数量明显减少"},
+		failRefused:     {"it did not pass the checks", "未通过校验"},
+		failPaused:      {"the roll-out of the last update is paused", "上一次更新的下发已暂停"},
+		failOlder:       {"the package is older than what is in force", "离线包旧于现行版本"},
 	}[r.Failure]
 	return &alert.Alert{
 		Detector: alert.Collection, Rule: "update-failed", Class: "Rule update failed", Severity: 2, Entity: "source:" + r.Source,

@@ -21,16 +21,16 @@ const (
 	hoursDefault = 24
 )
 
-// Known is a source that the program knows by its name.
-type Known struct {
+// KnownSource is a source that the program knows by its name.
+type KnownSource struct {
 	Name, Kind, Title, Licence, URL string
 	Hours                           int
 }
 
 // KnownSources lists them.
-func KnownSources() []Known {
+func KnownSources() []KnownSource {
 	const abuse = "abuse.ch terms of use (not for profit; may need an Auth-Key)"
-	return []Known{
+	return []KnownSource{
 		{"et-open", policy.KindRuleset, "Emerging Threats Open", "BSD, GPL-2.0", "https://rules.emergingthreats.net/open/suricata-7.0.3/emerging.rules.tar.gz", 24},
 		{"sigmahq", policy.KindSigma, "SigmaHQ core rules", "DRL-1.1", "https://github.com/SigmaHQ/sigma/releases/latest/download/sigma_core.zip", 168},
 		{"cisa-kev", policy.KindCatalog, "CISA Known Exploited Vulnerabilities", "CC0-1.0", "https://www.cisa.gov/sites/default/files/feeds/known_exploited_vulnerabilities.json", 24},
@@ -42,22 +42,22 @@ func KnownSources() []Known {
 	}
 }
 
-// known is zero for any other name.
-func known(name string) Known {
+// lookupKnown is zero for any other name.
+func lookupKnown(name string) KnownSource {
 	for _, k := range KnownSources() {
 		if k.Name == name {
 			return k
 		}
 	}
-	return Known{}
+	return KnownSource{}
 }
 
-var nameForm = regexp.MustCompile(`^[a-z0-9][a-z0-9._-]*$`)
+var namePattern = regexp.MustCompile(`^[a-z0-9][a-z0-9._-]*$`)
 
-// check refuses a name or a kind that no source can have.
-func check(name, kind string) error {
-	switch k := known(name); {
-	case len(name) > 48 || !nameForm.MatchString(name):
+// checkNameAndKind refuses a name or a kind that no source can have.
+func checkNameAndKind(name, kind string) error {
+	switch k := lookupKnown(name); {
+	case len(name) > 48 || !namePattern.MatchString(name):
 		return fmt.Errorf("a source cannot be called %.60q: take up to 48 small letters, digits, dots and dashes", name)
 	case k.Kind != "" && kind != k.Kind:
 		return fmt.Errorf("%s is of the kind %s", name, k.Kind)
@@ -91,30 +91,30 @@ type source struct {
 	Alerted time.Time     `json:"alerted,omitzero"`
 }
 
-func (c *source) endpoint() client.Endpoint {
-	e := c.Endpoint
-	e.URL = cmp.Or(e.URL, known(c.ID).URL)
+func (s *source) endpoint() client.Endpoint {
+	e := s.Endpoint
+	e.URL = cmp.Or(e.URL, lookupKnown(s.ID).URL)
 	return e
 }
 
-func (c *source) hours() int { return cmp.Or(c.Hours, known(c.ID).Hours, hoursDefault) }
+func (s *source) hours() int { return cmp.Or(s.Hours, lookupKnown(s.ID).Hours, hoursDefault) }
 
-// next is when the source is fetched again.
-func (c *source) next() time.Time {
-	pause := time.Duration(c.hours()) * time.Hour
+// nextFetch is when the source is fetched again.
+func (s *source) nextFetch() time.Time {
+	pause := time.Duration(s.hours()) * time.Hour
 	switch {
-	case c.Tried.IsZero() || c.Tried.After(time.Now()): // the clock was set back
+	case s.Tried.IsZero() || s.Tried.After(time.Now()): // the clock was set back
 		return time.Now()
-	case c.Last != nil && (c.Last.State == stateFailed || c.Last.State == stateWaiting):
+	case s.Last != nil && (s.Last.State == stateFailed || s.Last.State == stateWaiting):
 		pause = min(pause, retryAfter)
 	}
-	return c.Tried.Add(pause)
+	return s.Tried.Add(pause)
 }
 
-// card returns a copy of a source's document, or a new one.
-func (s *Service) card(name string) (source, error) {
+// loadSource returns a copy of a source's document, or a new one.
+func (s *Service) loadSource(name string) (source, error) {
 	all, err := s.sources.All()
-	return *cmp.Or(all[name], &source{Head: docstore.Head{ID: name}, Kind: known(name).Kind}), err
+	return *cmp.Or(all[name], &source{Head: docstore.Head{ID: name}, Kind: lookupKnown(name).Kind}), err
 }
 
 // List tells the known sources, then those that the site has added.
@@ -128,12 +128,12 @@ func (s *Service) List() (out Updates, err error) {
 		names = append(names, k.Name)
 	}
 	for _, name := range slices.Sorted(maps.Keys(all)) {
-		if known(name).Name == "" {
+		if lookupKnown(name).Name == "" {
 			names = append(names, name)
 		}
 	}
 	for _, name := range names {
-		k := known(name)
+		k := lookupKnown(name)
 		c := cmp.Or(all[name], &source{Head: docstore.Head{ID: name}, Kind: k.Kind})
 		shown := c.Endpoint.Redacted()
 		row := UpdateSource{
@@ -141,11 +141,11 @@ func (s *Service) List() (out Updates, err error) {
 			Enabled: c.Enabled, Hours: c.hours(), AtOnce: c.AtOnce, Rollout: c.Rollout, Entries: c.Entries, Updated: c.Updated, Last: c.Last,
 		}
 		if _, row.Running = s.running.Load(name); c.Enabled {
-			row.Next = c.next()
+			row.Next = c.nextFetch()
 		}
 		out.Sources = append(out.Sources, row)
 	}
-	p, err := s.packages()
+	p, err := s.loadPackageState()
 	out.Keys, out.Package = append([]UpdateKey{}, p.Keys...), p.Created
 	return out, err
 }
@@ -157,14 +157,14 @@ func (s *Service) Set(ctx context.Context, name string, to UpdateSettings, opera
 		return docstore.Invalidf("only the node's operator may point a source at the node's own machine")
 	}
 	return docstore.Retry(func() error {
-		c, err := s.card(name)
+		c, err := s.loadSource(name)
 		if err != nil {
 			return err
 		}
 		if c.Kind = cmp.Or(c.Kind, to.Kind); to.Kind != "" && to.Kind != c.Kind {
 			return docstore.Invalidf("%s is of the kind %s", name, c.Kind)
 		}
-		if err := check(name, c.Kind); err != nil {
+		if err := checkNameAndKind(name, c.Kind); err != nil {
 			return docstore.Invalidf("%v", err)
 		}
 		before := c
@@ -182,30 +182,30 @@ func (s *Service) Set(ctx context.Context, name string, to UpdateSettings, opera
 		if c.Endpoint != before.Endpoint || !before.Enabled {
 			c.Tried = time.Time{}
 		}
-		what := fmt.Sprintf("set: enabled %t, every %d hours, from %s", c.Enabled, c.hours(), c.endpoint().Redacted().URL)
-		return s.cfg.Docs.Commit(ctx, "update source "+name, what, s.sources.Put(&c))
+		auditText := fmt.Sprintf("set: enabled %t, every %d hours, from %s", c.Enabled, c.hours(), c.endpoint().Redacted().URL)
+		return s.cfg.Docs.Commit(ctx, "update source "+name, auditText, s.sources.Put(&c))
 	})
 }
 
-func (c *source) apply(to UpdateSettings) {
-	c.Hours = cmp.Or(to.Hours, c.Hours)
+func (s *source) apply(to UpdateSettings) {
+	s.Hours = cmp.Or(to.Hours, s.Hours)
 	if to.Enabled != nil {
-		c.Enabled = *to.Enabled
+		s.Enabled = *to.Enabled
 	}
 	if to.AtOnce != nil {
-		c.AtOnce = *to.AtOnce
+		s.AtOnce = *to.AtOnce
 	}
 	if to.Rollout != nil {
-		c.Rollout, c.AtOnce = to.Rollout, false
+		s.Rollout, s.AtOnce = to.Rollout, false
 	}
-	old := c.Endpoint
+	old := s.Endpoint
 	if to.DefaultURL {
 		old = client.Endpoint{}
 	}
 	if to.URL != "" || to.Proxy != "" && to.Proxy != old.Proxy || to.Roots != "" { // who may read the request changes
 		old = client.Endpoint{URL: old.URL, Proxy: old.Proxy, Roots: old.Roots}
 	}
-	c.Endpoint = client.Endpoint{
+	s.Endpoint = client.Endpoint{
 		URL: cmp.Or(to.URL, old.URL), Proxy: cmp.Or(to.Proxy, old.Proxy), Roots: cmp.Or(to.Roots, old.Roots), Local: to.Local || old.Local,
 		User: cmp.Or(to.User, old.User), Header: cmp.Or(to.Header, old.Header), Secret: cmp.Or(to.Secret, old.Secret),
 	}

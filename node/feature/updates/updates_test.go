@@ -64,7 +64,7 @@ func newSite(t *testing.T) *site {
 	}))
 	t.Cleanup(s.mirror.Close)
 	s.Service = New(Config{
-		Docs: docstoretest.New(t), Policies: s, Leads: func() bool { return s.leads }, Raise: func(a *alert.Alert) { s.alerts = append(s.alerts, a) }, Logger: slog.New(slog.DiscardHandler),
+		Docs: docstoretest.New(t), Policies: s, IsLeader: func() bool { return s.leads }, Raise: func(a *alert.Alert) { s.alerts = append(s.alerts, a) }, Logger: slog.New(slog.DiscardHandler),
 		Import: func(_ context.Context, in threatintel.Import) (threatintel.Update, error) {
 			s.imported = append(s.imported, in)
 			return threatintel.Update{New: 1}, nil
@@ -109,7 +109,7 @@ func (s *site) pulled(name string, shrink bool) UpdateResult {
 // schedule lets the time of a source's next fetch come, if due, and runs the schedule once.
 func (s *site) schedule(name string, due bool) *UpdateResult {
 	s.t.Helper()
-	c, err := s.card(name)
+	c, err := s.loadSource(name)
 	if err == nil && due {
 		c.Tried = c.Tried.Add(-25 * time.Hour)
 		err = s.cfg.Docs.Commit(s.t.Context(), "", "", s.sources.Put(&c))
@@ -118,7 +118,7 @@ func (s *site) schedule(name string, due bool) *UpdateResult {
 		err = s.pullIfDue(s.t.Context(), name)
 	}
 	if err == nil {
-		c, err = s.card(name)
+		c, err = s.loadSource(name)
 	}
 	if err != nil {
 		s.t.Fatal(err)
@@ -169,18 +169,18 @@ func TestABadUpdateChangesNothingAndRaisesOneAlert(t *testing.T) {
 		serve   http.HandlerFunc
 		failure string
 	}{
-		"not found": {http.NotFound, unreachable},
+		"not found": {http.NotFound, failUnreachable},
 		"a broken connection": {func(w http.ResponseWriter, r *http.Request) {
 			w.Header().Set("Content-Length", "100000")
 			text(rules(9))(w, r)
-		}, unreachable},
-		"no byte":          {text(""), empty},
-		"only comments":    {text("# moved\n"), empty},
-		"no rule":          {text("rate limit exceeded\n"), empty},
-		"a login page":     {text("<!DOCTYPE html><title>login</title>"), damaged},
-		"half of the gzip": {text(packed.String()[:packed.Len()-9]), damaged},
-		"half of a line":   {text(rules(9) + "alert tcp any"), damaged},
-		"much smaller":     {text(rules(5)), shrunk},
+		}, failUnreachable},
+		"no byte":          {text(""), failEmpty},
+		"only comments":    {text("# moved\n"), failEmpty},
+		"no rule":          {text("rate limit exceeded\n"), failEmpty},
+		"a login page":     {text("<!DOCTYPE html><title>login</title>"), failDamaged},
+		"half of the gzip": {text(packed.String()[:packed.Len()-9]), failDamaged},
+		"half of a line":   {text(rules(9) + "alert tcp any"), failDamaged},
+		"much smaller":     {text(rules(5)), failShrunk},
 	} {
 		s := newSite(t)
 		s.answer(text(rules(8)))
@@ -193,7 +193,7 @@ func TestABadUpdateChangesNothingAndRaisesOneAlert(t *testing.T) {
 		} else if title := s.alerts[0].Metadata["title_zh"][0]; !strings.Contains(title, "et-open 更新失败") {
 			t.Errorf("%s: %q", what, title)
 		}
-		if r := s.pulled("et-open", true); (r.State == stateUpdated) != (c.failure == shrunk) {
+		if r := s.pulled("et-open", true); (r.State == stateUpdated) != (c.failure == failShrunk) {
 			t.Errorf("%s with shrink: %+v", what, r)
 		}
 	}
@@ -229,7 +229,7 @@ func TestASecretStaysWithItsAddress(t *testing.T) {
 	}
 	for i, step := range []UpdateSettings{to, {Hours: 2}, {Endpoint: client.Endpoint{URL: s.mirror.URL + "/other"}}} {
 		err := s.Set(t.Context(), "cert", step, i == 0)
-		if c, _ := s.card("cert"); err != nil || (c.Endpoint.Secret == "s") != (i < 2) || c.Endpoint.Local != (i < 2) {
+		if c, _ := s.loadSource("cert"); err != nil || (c.Endpoint.Secret == "s") != (i < 2) || c.Endpoint.Local != (i < 2) {
 			t.Errorf("step %d: %+v, %v", i, c.Endpoint, err)
 		}
 	}
@@ -286,7 +286,7 @@ func TestOfflinePackages(t *testing.T) {
 	s.set("et-open", true)
 	s.answer(text(rules(9)))
 	s.pulled("et-open", false)
-	if results, err = s.Import(ctx, UpdatePackage{Content: good}); err != nil || results[0].Failure != older {
+	if results, err = s.Import(ctx, UpdatePackage{Content: good}); err != nil || results[0].Failure != failOlder {
 		t.Errorf("a package from before the last fetch: %+v, %v", results, err)
 	}
 }

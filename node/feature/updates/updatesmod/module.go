@@ -40,7 +40,7 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.Service = updates.New(updates.Config{
-		Docs: m.Documents(), Policies: updatedPolicies{m}, Import: m.intel.Service.Import, Leads: m.Cluster.IsLeader, Raise: m.sensor.Raise,
+		Docs: m.Documents(), Policies: updatedPolicies{m}, Import: m.intel.Service.Import, IsLeader: m.Cluster.IsLeader, Raise: m.sensor.Raise,
 		Logger: m.Log.With("part", "updates"),
 	})
 	m.Lifecycle.Add(lifecycle.Service{Name: "updates", Order: 310, Budget: 10 * time.Second, Run: m.Service.Run, Restart: true, Why: "it issues policies, and imports indicators"})
