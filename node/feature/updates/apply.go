@@ -22,7 +22,7 @@ import (
 	"fengsui/node/site/policy/rulefile"
 )
 
-// failure is why an update changes nothing.
+// failure is the error of an update that changed nothing, with its kind.
 type failure struct {
 	kind string
 	err  error
@@ -32,7 +32,7 @@ func (f failure) Error() string { return f.err.Error() }
 
 func failf(kind, format string, args ...any) error { return failure{kind, fmt.Errorf(format, args...)} }
 
-// update is one file on its way into force.
+// update is one file of a source while it is being applied.
 type update struct {
 	source
 	content                    []byte
@@ -41,7 +41,7 @@ type update struct {
 	result                     UpdateResult
 }
 
-// parseContent makes the body of a policy, or a list of indicators, of what a source has published.
+// parseContent converts a source's published file into a policy body or a list of indicators, and counts its entries.
 func parseContent(kind, name string, content []byte) (body []byte, entries int, err error) {
 	start := bytes.ToLower(bytes.TrimSpace(content[:min(len(content), 100)]))
 	switch {
@@ -110,7 +110,8 @@ func (s *Service) apply(ctx context.Context, u *update) error {
 	return s.issue(ctx, u, body)
 }
 
-// checkSize refuses an update that has lost a quarter of its entries. Lists of indicators come and go, so they may lose half, and short ones any number.
+// checkSize rejects an update that has lost more than a quarter of its entries. Indicator lists are more volatile, so
+// they may lose half, and short ones all but one.
 func (u *update) checkSize() error {
 	minEntries := u.Entries - u.Entries/4
 	if u.Kind == policy.KindIndicators {
@@ -144,7 +145,7 @@ func (s *Service) importIndicators(ctx context.Context, u *update, body []byte) 
 	return err
 }
 
-// issue makes the body the next version of the source's policy, for the sites and on the terms of the version before.
+// issue issues body as the next version of the source's policy, with the targets and terms of the previous version.
 func (s *Service) issue(ctx context.Context, u *update, body []byte) error {
 	newest, err := s.cfg.Policies.Newest(ctx, u.Kind, u.ID)
 	if err != nil {
@@ -159,7 +160,7 @@ func (s *Service) issue(ctx context.Context, u *update, body []byte) error {
 	switch {
 	case state == "paused":
 		return failf(failPaused, "the roll-out of version %d is paused: resume it or roll it back", newest.Version)
-	case digest == newest.Digest, digest == u.Digest && u.scheduled: // the schedule does not bring again what was rolled back
+	case digest == newest.Digest, digest == u.Digest && u.scheduled: // a scheduled update does not reissue content that was rolled back
 		u.result.State, u.Digest = stateUnchanged, digest
 		return nil
 	case newest.Withdrawn && u.scheduled && newest.Rollout == nil:

@@ -1,10 +1,12 @@
-// Package updates keeps a site's rules and data current from named sources: signatures, Sigma rules, vulnerability catalogues and indicators.
+// Package updates keeps a site's rules and data current from named sources: signatures, Sigma rules, vulnerability
+// catalogues and indicators.
 //
-// A source is fetched by the site's leader on a schedule once a person has turned it on, or comes in a signed offline package. Rules and catalogues become
-// the next version of the policy that has the source's name, and go out in waves; indicators go into the library of intelligence.
+// The site's leader fetches each enabled source on a schedule. Sources can also arrive in a signed offline package.
+// Rules and catalogues become the next version of the policy with the source's name, and are rolled out in waves.
+// Indicators are imported into the threat intelligence store.
 //
-// An update that cannot be fetched, is empty, cut off or much smaller than the last changes nothing and raises an alert. Single rules that the engine
-// refuses are left out and counted.
+// An update that cannot be fetched, or is empty, truncated or much smaller than the last one, changes nothing and
+// raises an alert. Individual rules that the engine rejects are skipped and counted.
 //
-// Concurrency: everything may be called from any goroutine; a node applies one update at a time.
+// Everything here is safe for concurrent use. A node applies one update at a time.
 package updates

@@ -10,7 +10,7 @@ import (
 // UpdatePackageBytesMax bounds an offline package.
 const UpdatePackageBytesMax = 64 << 20
 
-// Updates is where a site's rules and data come from.
+// Updates lists a site's update sources and the keys trusted for offline packages.
 type Updates struct {
 	Sources []UpdateSource `json:"sources"`
 	Keys    []UpdateKey    `json:"keys" doc:"that may sign offline packages"`
@@ -40,7 +40,7 @@ type UpdateSource struct {
 	Last    *UpdateResult `json:"last,omitempty"`
 }
 
-// UpdateResult is what came of one attempt to update a source.
+// UpdateResult is the result of one attempt to update a source.
 type UpdateResult struct {
 	Source  string            `json:"source"`
 	At      time.Time         `json:"at"`
@@ -54,7 +54,7 @@ type UpdateResult struct {
 	Skipped *api.SkippedRules `json:"skipped,omitempty"`
 }
 
-// UpdateSettings changes a source, or adds one. What is absent stays.
+// UpdateSettings changes or adds a source. Omitted fields keep their values.
 type UpdateSettings struct {
 	Enabled    *bool            `json:"enabled,omitempty"`
 	Kind       string           `json:"kind,omitempty" enum:",ruleset,sigma,catalog,indicators" doc:"of a source that is added"`
@@ -65,7 +65,7 @@ type UpdateSettings struct {
 	client.Endpoint
 }
 
-// UpdatePull fetches a source now.
+// UpdatePull is a request to fetch a source immediately.
 type UpdatePull struct {
 	Shrink bool `json:"shrink,omitempty" doc:"take it though it is much smaller than before"`
 }

@@ -20,10 +20,10 @@ import (
 
 const (
 	keysMax       = 16
-	maxFutureSkew = 24 * time.Hour // a package from the future would make every honest one look old
+	maxFutureSkew = 24 * time.Hour // a future-dated package would make every later genuine one look old
 )
 
-// packageState is whose packages count, and the last that did.
+// packageState stores the keys trusted to sign packages, and the creation time of the last package applied.
 type packageState struct {
 	docstore.Head
 	Keys    []UpdateKey `json:"keys,omitempty"`
@@ -36,7 +36,7 @@ func (s *Service) loadPackageState() (packageState, error) {
 	return *cmp.Or(all[id], &packageState{Head: docstore.Head{ID: id}}), err
 }
 
-// Trust lets a key sign packages, or ends that.
+// Trust adds a key to those trusted to sign packages, or removes it if trusted is false.
 func (s *Service) Trust(ctx context.Context, k UpdateKey, trusted bool) error {
 	fingerprint, err := gmcrypto.ParseFingerprint(strings.ToLower(strings.TrimSpace(k.Fingerprint)))
 	if err != nil {
@@ -62,7 +62,8 @@ func (s *Service) Trust(ctx context.Context, k UpdateKey, trusted bool) error {
 	})
 }
 
-// Import applies an offline package, source by source: one that fails does not stop the others. Its sources need not be turned on, and are not by it.
+// Import applies an offline package one source at a time; a failed source does not stop the others. The sources need
+// not be enabled, and Import does not enable them.
 func (s *Service) Import(ctx context.Context, in UpdatePackage) (results []UpdateResult, err error) {
 	unlock, err := s.lock(ctx)
 	if err != nil {
@@ -100,7 +101,7 @@ func (s *Service) Import(ctx context.Context, in UpdatePackage) (results []Updat
 	})
 }
 
-// openPackage checks a package as a whole.
+// openPackage verifies a package's signature, date and source names, and returns its updates.
 func (s *Service) openPackage(in UpdatePackage) (opened *bundle.Update, updates []*update, err error) {
 	p, err := s.loadPackageState()
 	if err != nil {
@@ -146,8 +147,9 @@ type Packed struct {
 	Bytes   int    `json:"bytes"`
 }
 
-// Pack makes an offline package, and needs no node. Each source is NAME, NAME=WHERE or KIND:NAME=WHERE, where WHERE is a URL or a file. via says how
-// URLs are reached; done is told of each source. If one cannot be read, no package is made.
+// Pack builds an offline package; it needs no running node. Each source is NAME, NAME=WHERE or KIND:NAME=WHERE, where
+// WHERE is a URL or a file. via configures access to URLs, and onPacked is called for each source. If any source cannot
+// be read, Pack fails.
 func Pack(ctx context.Context, sources []string, via client.Endpoint, key *gmcrypto.PrivateKey, onPacked func(Packed)) ([]byte, error) {
 	var files []bundle.UpdateFile
 	var locations []string

@@ -21,11 +21,11 @@ const (
 	fetchTimeout        = 20 * time.Minute
 	fetchBytesMax       = 128 << 20
 	retryAfter          = time.Hour
-	alertRepeatInterval = 24 * time.Hour // while a source goes on failing in the same way
+	alertRepeatInterval = 24 * time.Hour // while a source keeps failing in the same way
 	pollInterval        = time.Minute
 )
 
-// States of a result, and why an update has failed.
+// The states of a result, and the kinds of failure.
 const (
 	stateUpdated   = "updated"
 	stateUnchanged = "unchanged"
@@ -41,9 +41,9 @@ const (
 	failOlder       = "older"
 )
 
-// Policies is the site's own policies.
+// Policies gives access to the policies that this site issues.
 type Policies interface {
-	// Newest has version 0 if there is none.
+	// Newest returns the newest version of a policy, with Version 0 if there is none.
 	Newest(ctx context.Context, kind, name string) (api.Policy, error)
 	SkipRefused(ctx context.Context, kind, name string, body []byte) ([]byte, *api.SkippedRules, error)
 	CheckPlan(ctx context.Context, kind, name string, plan *api.RolloutPlan) error
@@ -51,7 +51,7 @@ type Policies interface {
 	Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, error)
 }
 
-// Config is what a Service needs. All fields are required.
+// Config configures a Service. All fields are required.
 type Config struct {
 	Docs     *docstore.Store
 	Policies Policies
@@ -67,10 +67,10 @@ type Service struct {
 	sources    *docstore.Collection[*source]
 	signers    *docstore.Collection[*packageState]
 	updateLock chan struct{} // held during an update
-	running    sync.Map      // by the name of a source
+	running    sync.Map      // names of the sources being updated
 }
 
-// New starts nothing.
+// New returns a Service. Nothing is fetched on a schedule before Run.
 func New(cfg Config) *Service {
 	return &Service{
 		cfg: cfg, updateLock: make(chan struct{}, 1),
@@ -78,7 +78,7 @@ func New(cfg Config) *Service {
 	}
 }
 
-// Run fetches the sources that are turned on and due while this node leads, until ctx ends.
+// Run fetches enabled sources when they are due and this node is the leader, until ctx ends.
 func (s *Service) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
 		changed := s.sources.Watch()
@@ -103,7 +103,7 @@ func (s *Service) Run(ctx context.Context) error {
 	return nil
 }
 
-// lock takes the turn to update; done gives it back.
+// lock waits until no other update is running, and returns the function that releases the lock.
 func (s *Service) lock(ctx context.Context) (unlock func(), err error) {
 	select {
 	case s.updateLock <- struct{}{}:
@@ -126,7 +126,8 @@ func (s *Service) pullIfDue(ctx context.Context, name string) error {
 	return err
 }
 
-// Pull updates a source now. A failure of the source is in the result; the error is the site's own.
+// Pull updates a source immediately. A failure of the source is reported in the result, and the error is for failures
+// of the site itself.
 func (s *Service) Pull(ctx context.Context, name string, shrink bool) (none UpdateResult, err error) {
 	unlock, err := s.lock(ctx)
 	if err != nil {
@@ -167,7 +168,7 @@ func Fetch(ctx context.Context, from client.Endpoint) ([]byte, error) {
 	return content, err
 }
 
-// record keeps the result of an update on the source's document, and raises the alert of one that has failed.
+// record stores an update's result in the source's document, and raises an alert if the update failed.
 func (s *Service) record(ctx context.Context, u *update, outcome error) (UpdateResult, error) {
 	r := u.result
 	if ctx.Err() != nil {

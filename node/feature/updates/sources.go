@@ -21,13 +21,13 @@ const (
 	hoursDefault = 24
 )
 
-// KnownSource is a source that the program knows by its name.
+// KnownSource is a built-in source.
 type KnownSource struct {
 	Name, Kind, Title, Licence, URL string
 	Hours                           int
 }
 
-// KnownSources lists them.
+// KnownSources lists the built-in sources.
 func KnownSources() []KnownSource {
 	const abuse = "abuse.ch terms of use (not for profit; may need an Auth-Key)"
 	return []KnownSource{
@@ -42,7 +42,7 @@ func KnownSources() []KnownSource {
 	}
 }
 
-// lookupKnown is zero for any other name.
+// lookupKnown returns the built-in source with the given name, or the zero value.
 func lookupKnown(name string) KnownSource {
 	for _, k := range KnownSources() {
 		if k.Name == name {
@@ -54,7 +54,7 @@ func lookupKnown(name string) KnownSource {
 
 var namePattern = regexp.MustCompile(`^[a-z0-9][a-z0-9._-]*$`)
 
-// checkNameAndKind refuses a name or a kind that no source can have.
+// checkNameAndKind validates a source's name and kind.
 func checkNameAndKind(name, kind string) error {
 	switch k := lookupKnown(name); {
 	case len(name) > 48 || !namePattern.MatchString(name):
@@ -73,21 +73,21 @@ func checkNameAndKind(name, kind string) error {
 	return nil
 }
 
-// source is the document of one source. Its ID is the name.
+// source is the stored document of one source. Its ID is the source's name.
 type source struct {
 	docstore.Head
 	Kind     string           `json:"kind"`
 	Enabled  bool             `json:"enabled,omitempty"`
 	Hours    int              `json:"hours,omitempty"`
-	Endpoint client.Endpoint  `json:"endpoint"` // without a URL: the publisher's
+	Endpoint client.Endpoint  `json:"endpoint"` // an empty URL means the publisher's
 	AtOnce   bool             `json:"at_once,omitempty"`
 	Rollout  *api.RolloutPlan `json:"rollout,omitempty"`
 
-	Tried   time.Time     `json:"tried,omitzero"` // the last fetch; zero: one is due
+	Tried   time.Time     `json:"tried,omitzero"` // time of the last fetch; zero: a fetch is due
 	Last    *UpdateResult `json:"last,omitempty"`
 	Updated time.Time     `json:"updated,omitzero"`
 	Entries int           `json:"entries,omitempty"`
-	Digest  string        `json:"digest,omitempty"` // of the policy that was last issued
+	Digest  string        `json:"digest,omitempty"` // digest of the policy last issued
 	Alerted time.Time     `json:"alerted,omitzero"`
 }
 
@@ -99,7 +99,7 @@ func (s *source) endpoint() client.Endpoint {
 
 func (s *source) hours() int { return cmp.Or(s.Hours, lookupKnown(s.ID).Hours, hoursDefault) }
 
-// nextFetch is when the source is fetched again.
+// nextFetch returns when the source is next due.
 func (s *source) nextFetch() time.Time {
 	pause := time.Duration(s.hours()) * time.Hour
 	switch {
@@ -111,13 +111,13 @@ func (s *source) nextFetch() time.Time {
 	return s.Tried.Add(pause)
 }
 
-// loadSource returns a copy of a source's document, or a new one.
+// loadSource returns a copy of a source's document, or a new one if there is none.
 func (s *Service) loadSource(name string) (source, error) {
 	all, err := s.sources.All()
 	return *cmp.Or(all[name], &source{Head: docstore.Head{ID: name}, Kind: lookupKnown(name).Kind}), err
 }
 
-// List tells the known sources, then those that the site has added.
+// List returns the built-in sources, followed by those that the site has added.
 func (s *Service) List() (out Updates, err error) {
 	all, err := s.sources.All()
 	if err != nil {
@@ -150,8 +150,8 @@ func (s *Service) List() (out Updates, err error) {
 	return out, err
 }
 
-// Set changes a source, or adds one. Only the operator may point a source at the node's own machine, and a secret is never sent to another address than
-// the one that it was given for.
+// Set changes or adds a source. Only the operator may point a source at the node's own machine. A secret is never sent
+// to an address other than the one that it was entered for.
 func (s *Service) Set(ctx context.Context, name string, to UpdateSettings, operator bool) error {
 	if to.Local && !operator {
 		return docstore.Invalidf("only the node's operator may point a source at the node's own machine")
@@ -202,7 +202,7 @@ func (s *source) apply(to UpdateSettings) {
 	if to.DefaultURL {
 		old = client.Endpoint{}
 	}
-	if to.URL != "" || to.Proxy != "" && to.Proxy != old.Proxy || to.Roots != "" { // who may read the request changes
+	if to.URL != "" || to.Proxy != "" && to.Proxy != old.Proxy || to.Roots != "" { // a different party could read the request, so drop the credentials
 		old = client.Endpoint{URL: old.URL, Proxy: old.Proxy, Roots: old.Roots}
 	}
 	s.Endpoint = client.Endpoint{
@@ -211,7 +211,7 @@ func (s *source) apply(to UpdateSettings) {
 	}
 }
 
-// Remove forgets the settings and results of a source. What it has brought stays in force.
+// Remove deletes a source's settings and results. Content already applied stays in force.
 func (s *Service) Remove(ctx context.Context, name string) error {
 	c, err := s.sources.Get(name)
 	if err != nil {
