@@ -73,10 +73,10 @@ func updateText(f *command.Flags, r updates.UpdateResult) string {
 // endpointFlags are how a server is reached.
 func endpointFlags(f *command.Flags, e *client.Endpoint) {
 	f.StringVar(&e.Proxy, "proxy", "", "URL of an HTTP proxy")
-	f.Func("roots", "file of certificates to trust instead of the system's", fileInto(f, &e.Roots))
+	f.Func("roots", "file of certificates to trust instead of the system's", readFileInto(f, &e.Roots))
 }
 
-func fileInto(f *command.Flags, to *string) func(string) error {
+func readFileInto(f *command.Flags, to *string) func(string) error {
 	return func(file string) error {
 		content, err := command.ReadText(f.Env, file, 1<<16)
 		*to = strings.TrimSpace(string(content))
@@ -100,7 +100,7 @@ set other waves, as in "policy issue"; --at-once uses none. Omitted settings are
 			for name, to := range map[string]*string{"url": &s.URL, "kind": &s.Kind, "user": &s.User, "header": &s.Header} {
 				f.StringVar(to, name, "", "")
 			}
-			f.Func("secret", "", fileInto(f, &s.Secret))
+			f.Func("secret", "", readFileInto(f, &s.Secret))
 			f.IntVar(&s.Hours, "hours", 0, "")
 			f.BoolVar(&s.Local, "local", false, "")
 			f.BoolVar(&s.DefaultURL, "default-url", false, "")
@@ -126,11 +126,11 @@ func setUpdateSource(ctx context.Context, c *api.Client, f *command.Flags, s upd
 		return err
 	}
 	all, err := Updates(ctx, c)
-	var now updates.UpdateSource
+	var current updates.UpdateSource
 	if i := slices.IndexFunc(all.Sources, func(s updates.UpdateSource) bool { return s.Name == f.Args[0] }); i >= 0 {
-		now = all.Sources[i]
+		current = all.Sources[i]
 	}
-	return command.Present(f, now, err, func(s updates.UpdateSource) string {
+	return command.Present(f, current, err, func(s updates.UpdateSource) string {
 		if !s.Enabled {
 			return f.Sprintf("%s is off; what it has brought stays in force\n", s.Name)
 		}

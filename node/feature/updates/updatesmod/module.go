@@ -40,7 +40,7 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.Service = updates.New(updates.Config{
-		Docs: m.Documents(), Policies: updatedPolicies{m}, Import: m.intel.Service.Import, IsLeader: m.Cluster.IsLeader, Raise: m.sensor.Raise,
+		Docs: m.Documents(), Policies: policyAdapter{m}, Import: m.intel.Service.Import, IsLeader: m.Cluster.IsLeader, Raise: m.sensor.Raise,
 		Logger: m.Log.With("part", "updates"),
 	})
 	m.Lifecycle.Add(lifecycle.Service{Name: "updates", Order: 310, Budget: 10 * time.Second, Run: m.Service.Run, Restart: true, Why: "it issues policies, and imports indicators"})
@@ -54,16 +54,16 @@ func commands() []command.Command {
 		updatesPackCommand(), updatesTrustCommand(), updatesImportCommand())
 }
 
-// updatedPolicies implements updates.Policies.
-type updatedPolicies struct{ m *Module }
+// policyAdapter implements updates.Policies.
+type policyAdapter struct{ m *Module }
 
 // Issue signs and commits a policy.
-func (p updatedPolicies) Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, error) {
+func (p policyAdapter) Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, error) {
 	return p.m.policy.Issue(ctx, r)
 }
 
 // Newest returns the newest version of an own policy, with its roll-out.
-func (p updatedPolicies) Newest(ctx context.Context, kind, name string) (api.Policy, error) {
+func (p policyAdapter) Newest(ctx context.Context, kind, name string) (api.Policy, error) {
 	all, err := p.m.policy.Policies(ctx)
 	for _, one := range all {
 		if one.Issuer == p.m.Site.String() && one.Kind == kind && one.Name == name {
@@ -74,18 +74,18 @@ func (p updatedPolicies) Newest(ctx context.Context, kind, name string) (api.Pol
 }
 
 // SkipRefused leaves out the rules that this node refuses.
-func (p updatedPolicies) SkipRefused(ctx context.Context, kind, name string, body []byte) ([]byte, *api.SkippedRules, error) {
+func (p policyAdapter) SkipRefused(ctx context.Context, kind, name string, body []byte) ([]byte, *api.SkippedRules, error) {
 	return p.m.policy.Editor.SkipRefused(ctx, kind, name, body)
 }
 
 // CheckPlan refuses waves that could not be planned now.
-func (p updatedPolicies) CheckPlan(ctx context.Context, kind, name string, plan *api.RolloutPlan) error {
+func (p policyAdapter) CheckPlan(ctx context.Context, kind, name string, plan *api.RolloutPlan) error {
 	_, err := p.m.policy.Rollouts().Leaves(ctx, api.PolicyRequest{Kind: kind, Name: name, Rollout: plan})
 	return err
 }
 
 // HasSitesBelow tells whether there is anybody to make waves of.
-func (p updatedPolicies) HasSitesBelow(ctx context.Context) (bool, error) {
+func (p policyAdapter) HasSitesBelow(ctx context.Context) (bool, error) {
 	top, err := p.m.tree.Topology(ctx)
 	return len(top.Children) > 0, err
 }
