@@ -19,7 +19,7 @@ func SetUpdateSource(ctx context.Context, c *api.Client, name string, s updates.
 	return err
 }
 
-// RemoveUpdateSource forgets the settings of a source.
+// RemoveUpdateSource deletes the settings of a source.
 func RemoveUpdateSource(ctx context.Context, c *api.Client, name string) error {
 	_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.Fill(RouteUpdateSource, name), nil, nil)
 	return err
@@ -36,7 +36,7 @@ func TrustUpdateKey(ctx context.Context, c *api.Client, k updates.UpdateKey) err
 	return err
 }
 
-// DistrustUpdateKey ends that.
+// DistrustUpdateKey stops trusting a key to sign offline packages.
 func DistrustUpdateKey(ctx context.Context, c *api.Client, fingerprint string) error {
 	_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.Fill(RouteUpdateKeys+"/{fingerprint}", fingerprint), nil, nil)
 	return err

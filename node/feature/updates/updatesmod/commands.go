@@ -55,7 +55,7 @@ func updateText(f *command.Flags, r updates.UpdateResult) string {
 		return f.T("waiting for the roll-out of the last update")
 	}
 	out := f.Sprintf("%s, %d entries", command.Word(r.State), r.Entries)
-	if r.State == "updated" { // the word alone is a heading
+	if r.State == "updated" { // the bare word is translated as a column heading
 		out = f.Sprintf("updated, %d entries", r.Entries)
 	}
 	if r.Skipped != nil {
@@ -70,7 +70,7 @@ func updateText(f *command.Flags, r updates.UpdateResult) string {
 	return out
 }
 
-// endpointFlags are how a server is reached.
+// endpointFlags defines the flags for reaching a source's server.
 func endpointFlags(f *command.Flags, e *client.Endpoint) {
 	f.StringVar(&e.Proxy, "proxy", "", "URL of an HTTP proxy")
 	f.Func("roots", "file of certificates to trust instead of the system's", readFileInto(f, &e.Roots))
@@ -186,7 +186,7 @@ func updatesPullCommand() command.Command {
 		})
 }
 
-// printUpdates fails if one of the updates has.
+// printUpdates prints the results, and returns an error if any update failed.
 func printUpdates(f *command.Flags, results []updates.UpdateResult) error {
 	f.Rows("")
 	var failed []string
@@ -216,7 +216,7 @@ KIND:NAME=FILE adds one of your own. If one cannot be read, no package is made.
     fengsui updates pack et-open sigmahq cisa-kev epss --key updates.key --out updates.tar.zst`,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e)
-			via := client.Endpoint{Local: true} // the machine is the caller's own
+			via := client.Endpoint{Local: true} // the command runs on the caller's own machine
 			endpointFlags(f, &via)
 			keyFile, passphrase, out := f.String("key", "", "signing key"), command.PassphraseFlag(f), f.String("out", "", "file to write")
 			if err := f.ParseArgs(args, 1, -1, "at least one source"); err != nil {

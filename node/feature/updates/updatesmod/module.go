@@ -62,7 +62,7 @@ func (p policyAdapter) Issue(ctx context.Context, r api.PolicyRequest) (api.Poli
 	return p.m.policy.Issue(ctx, r)
 }
 
-// Newest returns the newest version of an own policy, with its roll-out.
+// Newest returns the newest version of a policy issued by this site, with its roll-out.
 func (p policyAdapter) Newest(ctx context.Context, kind, name string) (api.Policy, error) {
 	all, err := p.m.policy.Policies(ctx)
 	for _, one := range all {
@@ -73,18 +73,18 @@ func (p policyAdapter) Newest(ctx context.Context, kind, name string) (api.Polic
 	return api.Policy{}, err
 }
 
-// SkipRefused leaves out the rules that this node refuses.
+// SkipRefused removes the rules that this node rejects.
 func (p policyAdapter) SkipRefused(ctx context.Context, kind, name string, body []byte) ([]byte, *api.SkippedRules, error) {
 	return p.m.policy.Editor.SkipRefused(ctx, kind, name, body)
 }
 
-// CheckPlan refuses waves that could not be planned now.
+// CheckPlan returns an error if the roll-out's waves cannot currently be planned.
 func (p policyAdapter) CheckPlan(ctx context.Context, kind, name string, plan *api.RolloutPlan) error {
 	_, err := p.m.policy.Rollouts().Leaves(ctx, api.PolicyRequest{Kind: kind, Name: name, Rollout: plan})
 	return err
 }
 
-// HasSitesBelow tells whether there is anybody to make waves of.
+// HasSitesBelow reports whether this site has children to roll out to.
 func (p policyAdapter) HasSitesBelow(ctx context.Context) (bool, error) {
 	top, err := p.m.tree.Topology(ctx)
 	return len(top.Children) > 0, err
