@@ -84,7 +84,7 @@ func remediate(ctx context.Context, c *api.Client) error {
 	}
 	errs := []error{errorOnly(vulnmgmtmod.TicketWeaknesses(ctx, c, portal))}
 	for _, id := range others[max(0, len(others)-2):] {
-		errs = append(errs, errorOnly(vulnmgmtmod.DecideWeakness(ctx, c, id, vulnmgmt.Verdict{State: vulnmgmt.Mended, Reason: "已按建议整改，人工复测通过"})))
+		errs = append(errs, errorOnly(vulnmgmtmod.DecideWeakness(ctx, c, id, vulnmgmt.Verdict{State: vulnmgmt.Fixed, Reason: "已按建议整改，人工复测通过"})))
 	}
 	return errors.Join(errs...)
 }

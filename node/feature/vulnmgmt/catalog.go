@@ -9,12 +9,12 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// knowledge is the documents of the kind "catalog" that are in force.
-type knowledge struct {
+// activeCatalog is the documents of the kind "catalog" that are in force.
+type activeCatalog struct {
 	*catalog.Catalog
-	edition  uint64 // 0 until the node has applied its documents
-	flaws    int
-	packages []Package
+	edition    uint64 // 0 until the node has applied its documents
+	entryCount int
+	packages   []Package
 }
 
 // Package is that of a warning, with the document in which it came.
@@ -25,11 +25,11 @@ type Package struct {
 }
 
 // Packages lists those in force.
-func (r *Service) Packages() []Package { return r.known.Load().packages }
+func (svc *Service) Packages() []Package { return svc.catalog.Load().packages }
 
 // Build implements policy.Builder. Where documents disagree, that of the higher site stands.
-func (r *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
-	k, refused := &knowledge{Catalog: catalog.New()}, map[policy.Key]string{}
+func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
+	k, refused := &activeCatalog{Catalog: catalog.New()}, map[policy.Key]string{}
 	for _, d := range slices.Backward(docs) {
 		if policy.Empty(d.Body) {
 			continue
@@ -42,9 +42,9 @@ func (r *Service) Build(docs []policy.Document) (func(context.Context) (int, err
 		}
 	}
 	return func(context.Context) (int, error) {
-		k.edition, k.flaws = k.Edition(), k.Len()
-		r.known.Store(k)
-		r.rouse()
-		return k.flaws, nil
+		k.edition, k.entryCount = k.Edition(), k.Len()
+		svc.catalog.Store(k)
+		svc.wakeRun()
+		return k.entryCount, nil
 	}, refused
 }

@@ -23,31 +23,31 @@ type Decision struct {
 }
 
 // apply marks a vulnerability; a nil Decision unmarks it.
-func (d *Decision) apply(c *course) {
-	c.False, c.Accepted = d != nil && d.State == False, 0
+func (d *Decision) apply(c *tracking) {
+	c.FalsePositive, c.Accepted = d != nil && d.State == FalsePositive, 0
 	switch {
 	case d == nil:
 	case d.State == Accepted:
 		c.Accepted = d.Until.UnixMilli()
-	case d.State == Mended:
-		c.mend(d.Changed)
+	case d.State == Fixed:
+		c.markFixed(d.Changed)
 	}
 }
 
-// mend takes a person's word, unless the vulnerability has been seen since.
-func (c *course) mend(at time.Time) {
-	if c.Mended == 0 && c.Seen <= at.UnixMilli() {
-		c.Mended = at.UnixMilli()
+// markFixed takes a person's word, unless the vulnerability has been seen since.
+func (t *tracking) markFixed(at time.Time) {
+	if t.Fixed == 0 && t.Seen <= at.UnixMilli() {
+		t.Fixed = at.UnixMilli()
 	}
 }
 
 // Decide files a verdict on a vulnerability of this site.
-func (r *Service) Decide(ctx context.Context, who, id string, v Verdict) (Row, error) {
-	row, err := r.find(id)
+func (svc *Service) Decide(ctx context.Context, who, id string, v Verdict) (Row, error) {
+	row, err := svc.find(id)
 	switch now := time.Now(); {
 	case err != nil:
 		return row, err
-	case row.Site != r.cfg.Site:
+	case row.Site != svc.cfg.Site:
 		return row, docstore.Invalidf("the weakness is that of %s, which alone decides about it; a ticket can be sent from here", row.Site)
 	case v.State != Open && strings.TrimSpace(v.Reason) == "":
 		return row, docstore.Invalidf("a decision wants its reason")
@@ -55,7 +55,7 @@ func (r *Service) Decide(ctx context.Context, who, id string, v Verdict) (Row, e
 		return row, docstore.Invalidf("a weakness is accepted until a day within the next year")
 	}
 	if err := docstore.Retry(func() error {
-		all, err := r.decisions.All()
+		all, err := svc.decisions.All()
 		if err != nil || all[id] == nil && v.State == Open {
 			return err
 		}
@@ -63,20 +63,20 @@ func (r *Service) Decide(ctx context.Context, who, id string, v Verdict) (Row, e
 		if old := all[id]; old != nil {
 			d.Head = old.Head
 		}
-		change := r.decisions.Put(d)
+		change := svc.decisions.Put(d)
 		if v.State == Open {
-			change = r.decisions.Remove(d)
+			change = svc.decisions.Remove(d)
 		}
-		return r.cfg.Docs.Commit(ctx, "weakness "+id, string(v.State), change)
+		return svc.cfg.Docs.Commit(ctx, "weakness "+id, string(v.State), change)
 	}); err != nil {
 		return row, err
 	}
-	if err := r.revise(func(c *course) {
-		if c.ID == id && v.State != Mended && c.Mended != 0 && c.Seen != 0 { // a source still names it
-			c.Mended, c.Ticket = 0, ""
+	if err := svc.rebuild(func(c *tracking) {
+		if c.ID == id && v.State != Fixed && c.Fixed != 0 && c.Seen != 0 { // a source still names it
+			c.Fixed, c.Ticket = 0, ""
 		}
 	}, row.Host); err != nil {
 		return row, err
 	}
-	return r.find(id)
+	return svc.find(id)
 }

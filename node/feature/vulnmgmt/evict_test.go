@@ -23,10 +23,10 @@ func TestTheSoftwareOfVanishedMachinesGivesWay(t *testing.T) {
 		for _, host := range hosts {
 			s.Products = append(s.Products, vuln.Product{Host: vuln.Host{Address: host}, Port: 80, Name: "nginx", Version: "1.0"})
 		}
-		vulnmgmttest.Must(r.Take(t.Context(), s))
+		vulnmgmttest.Must(r.Ingest(t.Context(), s))
 	}
-	vulnmgmttest.Must(r.Take(t.Context(), vulnmgmttest.Scan("scanner", "10.8.0.1", "CVE-2020-0001")))
-	vulnmgmttest.Must(r.Take(t.Context(), vulnmgmttest.Scan("scanner", "10.8.0.2")))
+	vulnmgmttest.Must(r.Ingest(t.Context(), vulnmgmttest.Scan("scanner", "10.8.0.1", "CVE-2020-0001")))
+	vulnmgmttest.Must(r.Ingest(t.Context(), vulnmgmttest.Scan("scanner", "10.8.0.2")))
 	discover(vulnmgmttest.Portal, "10.8.0.3")
 	for round := range 10 {
 		var hosts []string
@@ -63,15 +63,15 @@ func TestVulnerabilitiesOfPassingAddressesDoNotFillTheStore(t *testing.T) {
 	rows := func() []vulnmgmt.Row {
 		return vulnmgmttest.Must(r.List(vulnmgmt.Filter{State: "all", Limit: 1000})).Rows
 	}
-	vulnmgmttest.Must(r.Take(t.Context(), noticed("10.8.0.1")))
-	vulnmgmttest.Must(r.Decide(t.Context(), "huang", rows()[0].ID, vulnmgmt.Verdict{State: vulnmgmt.False, Reason: "a test port"}))
-	vulnmgmttest.Must(r.Take(t.Context(), noticed(vulnmgmttest.Portal, "10.8.0.2")))
+	vulnmgmttest.Must(r.Ingest(t.Context(), noticed("10.8.0.1")))
+	vulnmgmttest.Must(r.Decide(t.Context(), "huang", rows()[0].ID, vulnmgmt.Verdict{State: vulnmgmt.FalsePositive, Reason: "a test port"}))
+	vulnmgmttest.Must(r.Ingest(t.Context(), noticed(vulnmgmttest.Portal, "10.8.0.2")))
 	for round := range 30 {
 		var hosts []string
 		for i := range 20 {
 			hosts = append(hosts, fmt.Sprintf("10.9.%d.%d", round, i))
 		}
-		vulnmgmttest.Must(r.Take(t.Context(), noticed(hosts...)))
+		vulnmgmttest.Must(r.Ingest(t.Context(), noticed(hosts...)))
 		if used, refused := cfg.Observations.Own(); used > 600_000/2 || refused > 0 {
 			t.Fatalf("after round %d the store holds %d bytes and has refused %d items", round, used, refused)
 		}
@@ -85,7 +85,7 @@ func TestVulnerabilitiesOfPassingAddressesDoNotFillTheStore(t *testing.T) {
 	// Statements are larger than sheets and go first. What is left of such a host has not been mended.
 	for host := range listed {
 		s := vuln.Survey{Source: "assets", Products: []vuln.Product{{Host: vuln.Host{Address: host}, Port: 80, Name: "nginx", Version: "1.0"}}}
-		if out := vulnmgmttest.Must(r.Take(t.Context(), s)); out.Mended != 0 {
+		if out := vulnmgmttest.Must(r.Ingest(t.Context(), s)); out.Fixed != 0 {
 			t.Errorf("the vulnerability of %s counts as mended", host)
 		}
 	}

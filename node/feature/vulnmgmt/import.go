@@ -36,7 +36,7 @@ type Imported struct {
 }
 
 // Import reads a report and keeps it. A retest is refused as a whole unless all of the report was read.
-func (r *Service) Import(ctx context.Context, u Upload) (Imported, error) {
+func (svc *Service) Import(ctx context.Context, u Upload) (Imported, error) {
 	report, err := scan.ReadWith(bytes.NewReader(u.Content), scan.Options{Columns: u.Columns, Tool: u.Tool})
 	if err != nil {
 		return Imported{}, docstore.Invalidf("%v", err)
@@ -48,16 +48,16 @@ func (r *Service) Import(ctx context.Context, u Upload) (Imported, error) {
 		if err != nil {
 			done.Refusal = err.Error()
 		}
-		if err := r.load(); err != nil {
+		if err := svc.load(); err != nil {
 			return Imported{}, err
 		}
-		hosts := len(r.sortOut(s, hosts, &done.Outcome))
+		hosts := len(svc.splitSurvey(s, hosts, &done.Outcome))
 		done.Hosts, done.Findings = hosts, len(s.Findings)
 		return done, nil
 	case err != nil:
 		return Imported{}, docstore.Invalidf("%v", err)
 	}
-	done.Outcome, err = r.take(ctx, s, hosts)
+	done.Outcome, err = svc.ingest(ctx, s, hosts)
 	return done, err
 }
 

@@ -32,7 +32,7 @@ func TestARetestThatIsNotReadWholeChangesNothing(t *testing.T) {
 		}
 		_, err := s.Import(t.Context(), vulnmgmt.Upload{Content: []byte(header), Retest: true, Hosts: []string{"10.1.0.0/24"}})
 		vulnmgmttest.Is(t, "true", errors.Is(err, docstore.ErrInvalid))
-		vulnmgmttest.Is(t, "1", vulnmgmttest.Must(s.Import(t.Context(), vulnmgmt.Upload{Content: []byte(header + first), Retest: true})).Mended)
+		vulnmgmttest.Is(t, "1", vulnmgmttest.Must(s.Import(t.Context(), vulnmgmt.Upload{Content: []byte(header + first), Retest: true})).Fixed)
 	})
 }
 

@@ -26,12 +26,12 @@ type Host struct {
 	items []item
 }
 
-// Blank tells that nobody has looked, and nothing was noticed.
-func (h *Host) Blank() bool { return len(h.items) == 0 && h.Surveyed.IsZero() }
+// IsBlank tells that nobody has looked, and nothing was noticed.
+func (h *Host) IsBlank() bool { return len(h.items) == 0 && h.Surveyed.IsZero() }
 
 type item struct {
-	flaw unique.Handle[Flaw]
-	course
+	definition unique.Handle[Definition]
+	tracking
 }
 
 // State says where a vulnerability stands.
@@ -39,49 +39,49 @@ type State string
 
 // The states.
 const (
-	Open     State = "open"
-	Ticketed State = "ticketed"
-	Accepted State = "accepted" // for a time
-	False    State = "false"
-	Mended   State = "mended"
+	Open          State = "open"
+	Ticketed      State = "ticketed"
+	Accepted      State = "accepted" // for a time
+	FalsePositive State = "false"
+	Fixed         State = "mended"
 )
 
-// Waits tells that somebody has to mend it.
-func (s State) Waits() bool { return s == Open || s == Ticketed }
+// NeedsFix tells that somebody has to mend it.
+func (s State) NeedsFix() bool { return s == Open || s == Ticketed }
 
 // Exists tells that an attacker can use it: to accept a vulnerability does not take it away.
-func (s State) Exists() bool { return s != False && s != Mended }
+func (s State) Exists() bool { return s != FalsePositive && s != Fixed }
 
-func (c *course) state(now int64) State {
+func (t *tracking) state(now int64) State {
 	switch {
-	case c.False:
-		return False
-	case c.Mended != 0:
-		return Mended
-	case c.Accepted > now:
+	case t.FalsePositive:
+		return FalsePositive
+	case t.Fixed != 0:
+		return Fixed
+	case t.Accepted > now:
 		return Accepted
-	case c.Ticket != "":
+	case t.Ticket != "":
 		return Ticketed
 	}
 	return Open
 }
 
-func moment(milliseconds int64) time.Time {
+func timeFromMillis(milliseconds int64) time.Time {
 	if milliseconds == 0 {
 		return time.Time{}
 	}
 	return time.UnixMilli(milliseconds).UTC()
 }
 
-// credible tells that a time can be printed.
-func credible(milliseconds ...int64) bool {
+// areValidTimes tells that a time can be printed.
+func areValidTimes(milliseconds ...int64) bool {
 	return slices.Min(milliseconds) >= 0 && slices.Max(milliseconds) < 1<<47
 }
 
-// sound tells whether a line is one that we could have written.
-func (l *line) sound() bool {
-	texts := len(l.Number) + len(l.Title) + len(l.TitleZH) + len(l.Protocol) + len(l.Component) + len(l.FixedIn) + len(l.Tools) + len(l.Ticket)
-	return len(l.ID) == flawLetters+portLetters && texts <= 1200 && slices.Contains(kinds, l.Kind) && credible(l.First, l.Seen, l.Mended, l.Accepted)
+// isValid tells whether a line is one that we could have written.
+func (e *entry) isValid() bool {
+	texts := len(e.Number) + len(e.Title) + len(e.TitleZH) + len(e.Protocol) + len(e.Component) + len(e.FixedIn) + len(e.Tools) + len(e.Ticket)
+	return len(e.ID) == idPrefixLetters+portLetters && texts <= 1200 && slices.Contains(kinds, e.Kind) && areValidTimes(e.First, e.Seen, e.Fixed, e.Accepted)
 }
 
 type index struct {
@@ -93,90 +93,92 @@ type index struct {
 	bySite     map[identity.Site]int
 }
 
-func (x *index) search(site identity.Site, host string) (int, bool) {
-	return slices.BinarySearchFunc(x.hosts, host, func(h *Host, host string) int {
+func (i *index) search(site identity.Site, host string) (int, bool) {
+	return slices.BinarySearchFunc(i.hosts, host, func(h *Host, host string) int {
 		return cmp.Or(cmp.Compare(h.Site, site), strings.Compare(h.Host, host))
 	})
 }
 
 // put follows the shelf, and returns how many lines it has left out.
-func (x *index) put(it lwwstore.Item[sheet]) (dropped int) {
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	count := &x.below
-	if it.Origin == x.site {
-		count = &x.own
+func (i *index) put(it lwwstore.Item[hostRecord]) (dropped int) {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	count := &i.below
+	if it.Origin == i.site {
+		count = &i.own
 	}
-	at, had := x.search(it.Origin, it.Key)
+	at, had := i.search(it.Origin, it.Key)
 	if had {
-		*count -= len(x.hosts[at].items)
-		x.bySite[it.Origin] -= len(x.hosts[at].items)
+		*count -= len(i.hosts[at].items)
+		i.bySite[it.Origin] -= len(i.hosts[at].items)
 	}
 	s := it.Value
-	if it.Gone || !isName(it.Key) || !credible(s.Surveyed) {
+	if it.Gone || !isValidName(it.Key) || !areValidTimes(s.Surveyed) {
 		if had {
-			x.hosts = slices.Delete(x.hosts, at, at+1)
+			i.hosts = slices.Delete(i.hosts, at, at+1)
 		}
-		return len(s.Lines)
+		return len(s.Entries)
 	}
-	room := min(len(s.Lines), perHostMax, weaknessesMax-*count)
-	if it.Origin != x.site { // no site below takes more than it leaves
-		room = max(0, min(room, (weaknessesMax-x.below-x.bySite[it.Origin])/2))
+	limit := min(len(s.Entries), perHostMax, vulnerabilitiesMax-*count)
+	if it.Origin != i.site { // no site below takes more than it leaves
+		limit = max(0, min(limit, (vulnerabilitiesMax-i.below-i.bySite[it.Origin])/2))
 	}
-	h := &Host{Site: it.Origin, Host: it.Key, Zone: cut(s.Zone, 200), Surveyed: moment(s.Surveyed), name: cut(s.Name, 255), items: make([]item, 0, room)}
+	h := &Host{Site: it.Origin, Host: it.Key, Zone: truncate(s.Zone, 200), Surveyed: timeFromMillis(s.Surveyed), name: truncate(s.Name, 255), items: make([]item, 0, limit)}
 	h.Addr, _ = netip.ParseAddr(it.Key) // a name has none
-	for _, l := range s.Lines[:room] {
-		if l.sound() {
-			h.items = append(h.items, item{unique.Make(l.Flaw), l.course})
+	for _, l := range s.Entries[:limit] {
+		if l.isValid() {
+			h.items = append(h.items, item{unique.Make(l.Definition), l.tracking})
 		}
 	}
-	x.bySite[it.Origin] += len(h.items)
+	i.bySite[it.Origin] += len(h.items)
 	if *count += len(h.items); had {
-		x.hosts[at] = h
+		i.hosts[at] = h
 	} else {
-		x.hosts = slices.Insert(x.hosts, at, h)
+		i.hosts = slices.Insert(i.hosts, at, h)
 	}
-	return len(s.Lines) - len(h.items)
+	return len(s.Entries) - len(h.items)
 }
 
-func (x *index) full() bool {
-	x.mu.RLock()
-	defer x.mu.RUnlock()
-	return x.own >= weaknessesMax
+func (i *index) full() bool {
+	i.mu.RLock()
+	defer i.mu.RUnlock()
+	return i.own >= vulnerabilitiesMax
 }
 
 // get returns nil for a host without a sheet.
-func (x *index) get(site identity.Site, host string) *Host {
-	x.mu.RLock()
-	defer x.mu.RUnlock()
-	if at, ok := x.search(site, host); ok {
-		return x.hosts[at]
+func (i *index) get(site identity.Site, host string) *Host {
+	i.mu.RLock()
+	defer i.mu.RUnlock()
+	if at, ok := i.search(site, host); ok {
+		return i.hosts[at]
 	}
 	return nil
 }
 
-// of lists the hosts of the sites that are wanted.
-func (x *index) of(wanted func(identity.Site) bool) (hosts []*Host) {
-	x.mu.RLock()
-	defer x.mu.RUnlock()
-	for from := 0; from < len(x.hosts); {
-		site := x.hosts[from].Site
-		to, _ := x.search(site+"\x00", "")
+// hostsOf lists the hosts of the sites that are wanted.
+func (i *index) hostsOf(wanted func(identity.Site) bool) (hosts []*Host) {
+	i.mu.RLock()
+	defer i.mu.RUnlock()
+	for from := 0; from < len(i.hosts); {
+		site := i.hosts[from].Site
+		to, _ := i.search(site+"\x00", "")
 		if wanted(site) {
-			hosts = append(hosts, x.hosts[from:to]...)
+			hosts = append(hosts, i.hosts[from:to]...)
 		}
 		from = to
 	}
 	return hosts
 }
 
-func (x *index) ours() []*Host { return x.of(func(s identity.Site) bool { return s == x.site }) }
+func (i *index) localHosts() []*Host {
+	return i.hostsOf(func(s identity.Site) bool { return s == i.site })
+}
 
 // resolver says on whose sheet a name belongs: its own if it has one, else that of the one address that has been given this name.
-func (x *index) resolver() func(string) string {
+func (i *index) resolver() func(string) string {
 	addresses := sync.OnceValue(func() map[string][]string {
 		byName := map[string][]string{}
-		for _, h := range x.ours() {
+		for _, h := range i.localHosts() {
 			if h.name != "" {
 				byName[h.name] = append(byName[h.name], h.Host)
 			}
@@ -184,7 +186,7 @@ func (x *index) resolver() func(string) string {
 		return byName
 	})
 	return func(host string) string {
-		if _, err := netip.ParseAddr(host); err != nil && x.get(x.site, host) == nil && len(addresses()[host]) == 1 {
+		if _, err := netip.ParseAddr(host); err != nil && i.get(i.site, host) == nil && len(addresses()[host]) == 1 {
 			return addresses()[host][0]
 		}
 		return host
@@ -195,14 +197,14 @@ func (x *index) resolver() func(string) string {
 func Level(s vuln.Severity) int { return 1 + int(vuln.Critical-max(s, vuln.Low)) }
 
 // Worst counts the vulnerabilities that wait at an address, and gives the level of the gravest; 0 when there is none.
-func (r *Service) Worst(site identity.Site, addr netip.Addr) (count, level int) {
-	h, now := r.index.get(site, addr.Unmap().String()), time.Now().UnixMilli()
+func (svc *Service) Worst(site identity.Site, addr netip.Addr) (count, level int) {
+	h, now := svc.index.get(site, addr.Unmap().String()), time.Now().UnixMilli()
 	if h == nil {
 		return 0, 0
 	}
 	for i := range h.items {
-		if it := &h.items[i]; it.state(now).Waits() {
-			count, level = count+1, min(cmp.Or(level, 4), Level(it.flaw.Value().Severity))
+		if it := &h.items[i]; it.state(now).NeedsFix() {
+			count, level = count+1, min(cmp.Or(level, 4), Level(it.definition.Value().Severity))
 		}
 	}
 	return count, level

@@ -51,42 +51,42 @@ type Group struct {
 const groupsMax = 200
 
 var (
-	kinds = []string{KindFlaw, KindConfiguration, KindPassword}
+	kinds = []string{KindSoftware, KindConfiguration, KindPassword}
 	// facets are the values of state and only, in the order of their bits.
 	facets = slices.Concat([]string{"open", "ticketed", "accepted", "false", "mended", "critical", "high", "medium", "low", "exploited", "exposed", "important"}, kinds)
 )
 
 const (
-	states   = 5 // the first of the facets
-	anyState = 1<<states - 1
-	waiting  = 0b11
+	stateFacetCount = 5 // the first of the facets
+	anyState        = 1<<stateFacetCount - 1
+	needsFixMask    = 0b11
 )
 
-// facet is the bit of a name; 0 for one that is none.
-func facet(name string) uint16 {
+// facetBit is the bit of a name; 0 for one that is none.
+func facetBit(name string) uint16 {
 	if i := slices.Index(facets, name); i >= 0 {
 		return 1 << i
 	}
 	return 0
 }
 
-var facetOpen, facetExposed, facetImportant = facet("open"), facet("exposed"), facet("important")
+var facetOpen, facetExposed, facetImportant = facetBit("open"), facetBit("exposed"), facetBit("important")
 
-// traits has a bit for each facet that is true of a vulnerability.
-func (w *Ranked) traits() uint16 {
+// facetMask has a bit for each facet that is true of a vulnerability.
+func (r *Ranked) facetMask() uint16 {
 	state := facetOpen
-	if w.State != Open {
-		state = facet(string(w.State))
+	if r.State != Open {
+		state = facetBit(string(r.State))
 	}
-	return state | w.facets | facetExposed*bit(w.Exposed) | facetImportant*bit(w.important)
+	return state | r.facets | facetExposed*bit(r.Exposed) | facetImportant*bit(r.important)
 }
 
-// words has a bit for each word of a search. A vulnerability fits when no word is lacking in both its flaw and its host.
-type words uint32
+// wordMask has a bit for each word of a search. A vulnerability fits when no word is lacking in both its flaw and its host.
+type wordMask uint32
 
 const (
-	wordsMax         = 16
-	unsearched words = 1 << wordsMax
+	wordsMax            = 16
+	unsearched wordMask = 1 << wordsMax
 )
 
 // search is a Filter, ready to be held against a million.
@@ -98,8 +98,8 @@ type search struct {
 }
 
 func newSearch(f Filter) *search {
-	s := &search{Filter: f, words: strings.Fields(strings.ToLower(f.Text)), state: cmp.Or(facet(f.State), waiting), only: cmp.Or(facet(f.Only), anyState)}
-	s.words, s.Host = s.words[:min(len(s.words), wordsMax)], hostName(f.Host)
+	s := &search{Filter: f, words: strings.Fields(strings.ToLower(f.Text)), state: cmp.Or(facetBit(f.State), needsFixMask), only: cmp.Or(facetBit(f.Only), anyState)}
+	s.words, s.Host = s.words[:min(len(s.words), wordsMax)], normalizeHost(f.Host)
 	s.network, _ = netip.ParsePrefix(f.Host) // what is no network contains nothing
 	if f.State == "all" {
 		s.state = anyState
@@ -107,7 +107,7 @@ func newSearch(f Filter) *search {
 	return s
 }
 
-func (s *search) lacking(texts ...string) (bits words) {
+func (s *search) missingWords(texts ...string) (bits wordMask) {
 	for i, word := range s.words {
 		if !slices.ContainsFunc(texts, func(text string) bool { return len(text) >= len(word) && strings.Contains(strings.ToLower(text), word) }) {
 			bits |= 1 << i
@@ -117,58 +117,58 @@ func (s *search) lacking(texts ...string) (bits words) {
 }
 
 // List returns a page. It looks at every vulnerability once, and sorts none.
-func (r *Service) List(f Filter) (Listing, error) {
-	g, err := r.Ranking(f.Scope)
+func (svc *Service) List(f Filter) (Listing, error) {
+	g, err := svc.Ranking(f.Scope)
 	if err != nil {
 		return Listing{}, err
 	}
-	out := Listing{Rows: []Row{}, Catalog: g.known.flaws > 0}
-	s, first, byTraits, groups := newSearch(f), foremost{want: paging.End(f.Offset, f.Limit)}, make([]int, 1<<len(facets)), pivot{by: f.By, named: map[string]int{}}
+	out := Listing{Rows: []Row{}, Catalog: g.catalog.entryCount > 0}
+	s, top, byFacetMask, groups := newSearch(f), topRanked{want: paging.End(f.Offset, f.Limit)}, make([]int, 1<<len(facets)), grouper{by: f.By, named: map[string]int{}}
 	var a lookup.Asset
 	for _, h := range g.Hosts {
 		if len(h.items) == 0 || s.Host != "" && s.Host != h.Host && s.Host != h.name && !s.network.Contains(h.Addr) {
 			continue
 		}
-		a = g.Estate.At(h.Site, h.Addr)
+		a = g.Assets.At(h.Site, h.Addr)
 		label := a.Label()
 		zone, system := cmp.Or(zoneOf(h, &a), None), cmp.Or(label.System, None)
 		if cmp.Or(f.Zone, zone) != zone || cmp.Or(f.System, system) != system {
 			continue
 		}
-		lacks, mine := s.lacking(h.Host, h.name, label.Name, label.System, label.Unit), Group{Value: h.Host, Site: h.Site, Name: label.Name}
+		hostMissing, hostGroup := s.missingWords(h.Host, h.name, label.Name, label.System, label.Unit), Group{Value: h.Host, Site: h.Site, Name: label.Name}
 		for w := range g.Of(h, &a) {
-			if w.lacks == unsearched {
-				w.lacks = s.lacking(w.Number, w.Alias, w.Title, w.TitleZH, w.Component, w.Tools)
+			if w.missingWords == unsearched {
+				w.missingWords = s.missingWords(w.Number, w.Alias, w.Title, w.TitleZH, w.Component, w.Tools)
 			}
-			if w.lacks&lacks != 0 {
+			if w.missingWords&hostMissing != 0 {
 				continue
 			}
-			traits := w.traits()
-			if byTraits[traits]++; traits&s.state != 0 && traits&s.only != 0 {
-				out.Total, mine.Hosts = out.Total+1, 1
-				mine.Levels[w.level-1]++
-				first.offer(&w)
+			mask := w.facetMask()
+			if byFacetMask[mask]++; mask&s.state != 0 && mask&s.only != 0 {
+				out.Total, hostGroup.Hosts = out.Total+1, 1
+				hostGroup.Levels[w.level-1]++
+				top.offer(&w)
 			}
 		}
-		out.Hosts += mine.Hosts
-		groups.add(mine, zone, system)
+		out.Hosts += hostGroup.Hosts
+		groups.add(hostGroup, zone, system)
 	}
-	for _, w := range first.page(f.Offset, f.Limit) {
+	for _, w := range top.page(f.Offset, f.Limit) {
 		out.Rows = append(out.Rows, g.Row(w))
 	}
-	out.Counts, out.Groups = s.count(byTraits), groups.gravest()
+	out.Counts, out.Groups = s.count(byFacetMask), groups.mostSevere()
 	return out, nil
 }
 
-func (s *search) count(byTraits []int) map[string]int {
+func (s *search) count(byFacetMask []int) map[string]int {
 	counts := map[string]int{}
 	for i, name := range facets {
 		others, sum := s.state, 0
-		if i < states {
+		if i < stateFacetCount {
 			others = s.only
 		}
-		for traits, n := range byTraits {
-			if traits&(1<<i) != 0 && uint16(traits)&others != 0 {
+		for mask, n := range byFacetMask {
+			if mask&(1<<i) != 0 && uint16(mask)&others != 0 {
 				sum += n
 			}
 		}
@@ -177,26 +177,26 @@ func (s *search) count(byTraits []int) map[string]int {
 	return counts
 }
 
-// foremost keeps the most urgent of what it is offered, in the order of the offers where priorities are equal.
-type foremost struct {
+// topRanked keeps the most urgent of what it is offered, in the order of the offers where priorities are equal.
+type topRanked struct {
 	want, held, floor int
 	byPriority        [vuln.PriorityMax + 1][]Ranked
 }
 
-func (f *foremost) offer(w *Ranked) {
+func (r *topRanked) offer(w *Ranked) {
 	priority := w.Priority
-	if f.held >= f.want && priority <= f.floor {
+	if r.held >= r.want && priority <= r.floor {
 		return
 	}
-	f.byPriority[priority], f.held = append(f.byPriority[priority], *w), f.held+1
-	for ; f.floor < vuln.PriorityMax && f.held-len(f.byPriority[f.floor]) >= f.want; f.floor++ {
-		f.held, f.byPriority[f.floor] = f.held-len(f.byPriority[f.floor]), nil
+	r.byPriority[priority], r.held = append(r.byPriority[priority], *w), r.held+1
+	for ; r.floor < vuln.PriorityMax && r.held-len(r.byPriority[r.floor]) >= r.want; r.floor++ {
+		r.held, r.byPriority[r.floor] = r.held-len(r.byPriority[r.floor]), nil
 	}
 }
 
-func (f *foremost) page(offset, limit int) (page []Ranked) {
+func (r *topRanked) page(offset, limit int) (page []Ranked) {
 	place := 0
-	for _, equals := range slices.Backward(f.byPriority[:]) {
+	for _, equals := range slices.Backward(r.byPriority[:]) {
 		for i := range equals {
 			if paging.Contains(place, offset, limit) {
 				page = append(page, equals[i])
@@ -207,33 +207,33 @@ func (f *foremost) page(offset, limit int) (page []Ranked) {
 	return page
 }
 
-type pivot struct {
+type grouper struct {
 	by     string
 	groups []Group
 	rest   Group
 	named  map[string]int
 }
 
-func (p *pivot) add(host Group, zone, system string) {
+func (g *grouper) add(host Group, zone, system string) {
 	name := zone
 	switch {
-	case p.by == "" || host.Hosts == 0:
+	case g.by == "" || host.Hosts == 0:
 		return
-	case p.by == "asset" && p.rest.Hosts > 0 && slices.Compare(host.Levels[:], p.groups[groupsMax-1].Levels[:]) <= 0:
-		p.rest.add(&host)
+	case g.by == "asset" && g.rest.Hosts > 0 && slices.Compare(host.Levels[:], g.groups[groupsMax-1].Levels[:]) <= 0:
+		g.rest.add(&host)
 		return
-	case p.by == "asset":
-		if p.groups = append(p.groups, host); len(p.groups) == 2*groupsMax {
-			p.fold()
+	case g.by == "asset":
+		if g.groups = append(g.groups, host); len(g.groups) == 2*groupsMax {
+			g.trim()
 		}
 		return
-	case p.by == "system":
+	case g.by == "system":
 		name = system
 	}
-	if _, ok := p.named[name]; !ok {
-		p.named[name], p.groups = len(p.groups), append(p.groups, Group{Value: name})
+	if _, ok := g.named[name]; !ok {
+		g.named[name], g.groups = len(g.groups), append(g.groups, Group{Value: name})
 	}
-	p.groups[p.named[name]].add(&host)
+	g.groups[g.named[name]].add(&host)
 }
 
 func (g *Group) add(more *Group) {
@@ -243,17 +243,17 @@ func (g *Group) add(more *Group) {
 	}
 }
 
-// fold adds all but the gravest groups to the rest.
-func (p *pivot) fold() {
-	slices.SortStableFunc(p.groups, func(a, b Group) int { return slices.Compare(b.Levels[:], a.Levels[:]) })
-	for ; len(p.groups) > groupsMax; p.groups = p.groups[:len(p.groups)-1] {
-		p.rest.add(&p.groups[len(p.groups)-1])
+// trim adds all but the gravest groups to the rest.
+func (g *grouper) trim() {
+	slices.SortStableFunc(g.groups, func(a, b Group) int { return slices.Compare(b.Levels[:], a.Levels[:]) })
+	for ; len(g.groups) > groupsMax; g.groups = g.groups[:len(g.groups)-1] {
+		g.rest.add(&g.groups[len(g.groups)-1])
 	}
 }
 
-func (p *pivot) gravest() []Group {
-	if p.fold(); p.rest.Hosts > 0 {
-		return append(p.groups, p.rest)
+func (g *grouper) mostSevere() []Group {
+	if g.trim(); g.rest.Hosts > 0 {
+		return append(g.groups, g.rest)
 	}
-	return p.groups
+	return g.groups
 }

@@ -3,8 +3,8 @@ package vulnmgmt
 import "fengsui/gmcrypto/identity"
 
 // EachOpen yields every vulnerability that is open or ticketed, here and below: its site, the name of its unit, and its level from 1 (critical).
-func (r *Service) EachOpen(each func(site identity.Site, unit string, level int)) error {
-	g, err := r.Ranking("")
+func (svc *Service) EachOpen(each func(site identity.Site, unit string, level int)) error {
+	g, err := svc.Ranking("")
 	if err != nil {
 		return err
 	}
@@ -12,10 +12,10 @@ func (r *Service) EachOpen(each func(site identity.Site, unit string, level int)
 		if len(h.items) == 0 {
 			continue
 		}
-		a := g.Estate.At(h.Site, h.Addr)
+		a := g.Assets.At(h.Site, h.Addr)
 		unit := a.Label().Unit
 		for w := range g.Of(h, &a) {
-			if w.traits()&waiting != 0 {
+			if w.facetMask()&needsFixMask != 0 {
 				each(h.Site, unit, int(w.level))
 			}
 		}

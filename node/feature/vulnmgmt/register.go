@@ -19,12 +19,12 @@ import (
 
 // Bounds.
 const (
-	hostsMax      = 200_000   // of one site
-	weaknessesMax = 2_000_000 // of this site; those below have as many again together
-	statementsMax = 5 * hostsMax
-	perHostMax    = 5000
-	decisionsMax  = 50_000
-	mendedFor     = 90 * 24 * time.Hour // how long what was mended is still listed
+	hostsMax           = 200_000   // of one site
+	vulnerabilitiesMax = 2_000_000 // of this site; those below have as many again together
+	sourceReportsMax   = 5 * hostsMax
+	perHostMax         = 5000
+	decisionsMax       = 50_000
+	fixedRetention     = 90 * 24 * time.Hour // how long what was mended is still listed
 )
 
 // Config is what a Service needs.
@@ -37,7 +37,7 @@ type Config struct {
 	Zone         func(netip.Addr) string
 	Mask         func(string) string                                              // takes personal data out of what climbs
 	Rescan       func(ctx context.Context, addr netip.Addr, ports []uint16) error // returns when its survey is taken; nil: nothing scans
-	Leads        func() bool
+	IsLeader     func() bool
 	Logger       *slog.Logger
 }
 
@@ -45,17 +45,17 @@ type Config struct {
 type Service struct {
 	Traffic *traffic.Watch // to be shown every event
 
-	cfg        Config
-	statements *lwwstore.Collection[statement]
-	sheets     *lwwstore.Collection[sheet]
-	reviews    *lwwstore.Collection[review]
-	decisions  *docstore.Collection[*Decision]
-	index      index
-	load       func() error
-	known      atomic.Pointer[knowledge]
-	blind      atomic.Bool // a sheet was written before the catalogue was in force
-	dropped    atomic.Uint64
-	wake       chan struct{}
+	cfg                   Config
+	sourceReports         *lwwstore.Collection[sourceReport]
+	hostRecords           *lwwstore.Collection[hostRecord]
+	reviews               *lwwstore.Collection[review]
+	decisions             *docstore.Collection[*Decision]
+	index                 index
+	load                  func() error
+	catalog               atomic.Pointer[activeCatalog]
+	writtenWithoutCatalog atomic.Bool // a sheet was written before the catalogue was in force
+	dropped               atomic.Uint64
+	wake                  chan struct{}
 
 	writing   sync.Mutex // from reading a sheet to writing it
 	ticketing sync.Mutex // from seeing that a vulnerability has no ticket to noting that it has
@@ -65,18 +65,18 @@ type Service struct {
 func New(cfg Config) *Service {
 	r := &Service{
 		cfg: cfg, wake: make(chan struct{}, 1), index: index{site: cfg.Site, bySite: map[identity.Site]int{}},
-		statements: lwwstore.Of[statement](cfg.Observations, lwwstore.Kind{Name: "surveys", Most: statementsMax}),
-		sheets:     lwwstore.Of[sheet](cfg.Observations, lwwstore.Kind{Name: "weaknesses", Climbs: true, Most: hostsMax}),
-		reviews:    lwwstore.Of[review](cfg.Observations, lwwstore.Kind{Name: "weakness-review", Most: 1}),
-		decisions:  docstore.Open[*Decision](cfg.Docs, "decisions on weaknesses", decisionsMax),
+		sourceReports: lwwstore.Of[sourceReport](cfg.Observations, lwwstore.Kind{Name: "surveys", Most: sourceReportsMax}),
+		hostRecords:   lwwstore.Of[hostRecord](cfg.Observations, lwwstore.Kind{Name: "weaknesses", Climbs: true, Most: hostsMax}),
+		reviews:       lwwstore.Of[review](cfg.Observations, lwwstore.Kind{Name: "weakness-review", Most: 1}),
+		decisions:     docstore.Open[*Decision](cfg.Docs, "decisions on weaknesses", decisionsMax),
 	}
-	r.evictVanished()
-	r.Traffic = traffic.New(cfg.Inside, r.rouse)
-	r.known.Store(&knowledge{Catalog: catalog.New()})
+	r.enableEviction()
+	r.Traffic = traffic.New(cfg.Inside, r.wakeRun)
+	r.catalog.Store(&activeCatalog{Catalog: catalog.New()})
 	r.load = sync.OnceValue(func() error {
-		return r.sheets.Watch(func(it lwwstore.Item[sheet]) {
+		return r.hostRecords.Watch(func(it lwwstore.Item[hostRecord]) {
 			if r.dropped.Add(uint64(r.index.put(it))); it.Origin == cfg.Site {
-				r.rouse()
+				r.wakeRun()
 			}
 		})
 	})
@@ -84,11 +84,11 @@ func New(cfg Config) *Service {
 }
 
 // Dropped counts the findings and vulnerabilities for which there was no room, or which a site below sent in a shape that none has.
-func (r *Service) Dropped() uint64 { return r.dropped.Load() + r.Traffic.Missed.Load() }
+func (svc *Service) Dropped() uint64 { return svc.dropped.Load() + svc.Traffic.Missed.Load() }
 
-func (r *Service) rouse() {
+func (svc *Service) wakeRun() {
 	select {
-	case r.wake <- struct{}{}:
+	case svc.wake <- struct{}{}:
 	default:
 	}
 }

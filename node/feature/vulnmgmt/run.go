@@ -10,12 +10,12 @@ import (
 )
 
 const (
-	// breath lets changes gather.
-	breath = 500 * time.Millisecond
-	// leaderPoll is how soon a node with vulnerabilities notices that it has come to lead.
-	leaderPoll = time.Minute
-	// expireEvery is how often the leader looks for vulnerabilities that have expired.
-	expireEvery = 6 * time.Hour
+	// debounceDelay lets changes gather.
+	debounceDelay = 500 * time.Millisecond
+	// leaderPollInterval is how soon a node with vulnerabilities notices that it has come to lead.
+	leaderPollInterval = time.Minute
+	// expireInterval is how often the leader looks for vulnerabilities that have expired.
+	expireInterval = 6 * time.Hour
 )
 
 // Cycle says how often sheets are reviewed and the posture is written down.
@@ -26,9 +26,9 @@ type Cycle struct {
 }
 
 // Cycle is a day, and an hour in a key period.
-func (r *Service) Cycle(ctx context.Context) (Cycle, error) {
+func (svc *Service) Cycle(ctx context.Context) (Cycle, error) {
 	c := Cycle{Every: 24 * time.Hour}
-	err := r.cfg.Cases.Each(ctx, program, cases.Filter{Kind: cases.KindPeriod, State: "open", Scope: r.cfg.Site.String() + "!"}, func(row *cases.Row) bool {
+	err := svc.cfg.Cases.Each(ctx, systemCaller, cases.Filter{Kind: cases.KindPeriod, State: "open", Scope: svc.cfg.Site.String() + "!"}, func(row *cases.Row) bool {
 		if row.Active {
 			c = Cycle{time.Hour, row.Number, row.Title}
 		}
@@ -38,42 +38,42 @@ func (r *Service) Cycle(ctx context.Context) (Cycle, error) {
 }
 
 // Run keeps what traffic shows and, while the node leads its site, follows catalogue and tickets, until ctx ends. Without hosts it sleeps.
-func (r *Service) Run(ctx context.Context) error {
-	if err := r.load(); err != nil {
-		r.cfg.Logger.Error("the vulnerabilities of this node cannot be read", "error", err)
+func (svc *Service) Run(ctx context.Context) error {
+	if err := svc.load(); err != nil {
+		svc.cfg.Logger.Error("the vulnerabilities of this node cannot be read", "error", err)
 	}
-	tickets := map[string]*followed{}
-	expired := time.Now() // not at once: the machines may not have been read yet
+	tickets := map[string]*ticketState{}
+	lastExpiry := time.Now() // not at once: the machines may not have been read yet
 	for {
-		var faults []error
-		if s := r.Traffic.Collect(); len(s.Findings) > 0 {
-			_, err := r.Take(ctx, s)
-			faults = append(faults, err)
+		var errs []error
+		if s := svc.Traffic.Collect(); len(s.Findings) > 0 {
+			_, err := svc.Ingest(ctx, s)
+			errs = append(errs, err)
 		}
 		var changed <-chan struct{}
 		var poll <-chan time.Time
-		if len(r.index.ours()) > 0 {
-			changed, poll = r.cfg.Cases.Log.Ledger.Watch(), time.After(leaderPoll)
-			if faults = append(faults, r.review(ctx)); r.cfg.Leads() {
-				faults = append(faults, r.followTickets(ctx, tickets))
-				if now := time.Now(); now.Sub(expired) > expireEvery {
-					expired, faults = now, append(faults, r.expireVanished(r.cfg.Docs.Clock.Now()))
+		if len(svc.index.localHosts()) > 0 {
+			changed, poll = svc.cfg.Cases.Log.Ledger.Watch(), time.After(leaderPollInterval)
+			if errs = append(errs, svc.review(ctx)); svc.cfg.IsLeader() {
+				errs = append(errs, svc.syncTickets(ctx, tickets))
+				if now := time.Now(); now.Sub(lastExpiry) > expireInterval {
+					lastExpiry, errs = now, append(errs, svc.expireVanished(svc.cfg.Docs.Clock.Now()))
 				}
 			}
 		}
-		if err := errors.Join(faults...); err != nil && ctx.Err() == nil {
-			r.cfg.Logger.Warn("vulnerabilities or their tickets are not up to date", "error", err)
+		if err := errors.Join(errs...); err != nil && ctx.Err() == nil {
+			svc.cfg.Logger.Warn("vulnerabilities or their tickets are not up to date", "error", err)
 		}
 		select {
 		case <-ctx.Done():
-		case <-r.wake:
+		case <-svc.wake:
 		case <-changed:
 		case <-poll:
 		}
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-time.After(breath):
+		case <-time.After(debounceDelay):
 		}
 	}
 }
@@ -85,28 +85,28 @@ type review struct {
 }
 
 // review makes all sheets anew when the catalogue has changed, and once a cycle: two nodes that wrote one sheet at once may each have missed a statement.
-func (r *Service) review(ctx context.Context) error {
+func (svc *Service) review(ctx context.Context) error {
 	const key = "last"
-	now := review{time.Now(), r.known.Load().edition}
-	if now.Edition == 0 || !r.cfg.Leads() && !r.blind.Load() {
+	now := review{time.Now(), svc.catalog.Load().edition}
+	if now.Edition == 0 || !svc.cfg.IsLeader() && !svc.writtenWithoutCatalog.Load() {
 		return nil
 	}
-	cycle, errCycle := r.Cycle(ctx)
-	last, _, err := r.reviews.Get(r.cfg.Site, key)
+	cycle, errCycle := svc.Cycle(ctx)
+	last, _, err := svc.reviews.Get(svc.cfg.Site, key)
 	if err := errors.Join(errCycle, err); err != nil {
 		return err
 	}
-	if !r.blind.Swap(false) && last.Edition == now.Edition && now.At.Sub(last.At).Abs() < cycle.Every {
+	if !svc.writtenWithoutCatalog.Swap(false) && last.Edition == now.Edition && now.At.Sub(last.At).Abs() < cycle.Every {
 		return nil
 	}
-	for hosts := range slices.Chunk(r.index.ours(), hostsAtOnce) {
+	for hosts := range slices.Chunk(svc.index.localHosts(), hostsPerBatch) {
 		names := make([]string, len(hosts))
 		for i, h := range hosts {
 			names[i] = h.Host
 		}
-		if err := errors.Join(r.revise(nil, names...), ctx.Err()); err != nil {
+		if err := errors.Join(svc.rebuild(nil, names...), ctx.Err()); err != nil {
 			return err
 		}
 	}
-	return r.reviews.Put(key, now)
+	return svc.reviews.Put(key, now)
 }

@@ -15,29 +15,29 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// sheet is the vulnerabilities of one host.
-type sheet struct {
-	Name     string `json:"name,omitempty"`
-	Zone     string `json:"zone,omitempty"`
-	Surveyed int64  `json:"surveyed,omitempty"`
-	Lines    []line `json:"lines,omitempty"`
+// hostRecord is the vulnerabilities of one host.
+type hostRecord struct {
+	Name     string  `json:"name,omitempty"`
+	Zone     string  `json:"zone,omitempty"`
+	Surveyed int64   `json:"surveyed,omitempty"`
+	Entries  []entry `json:"lines,omitempty"`
 }
 
-type line struct {
-	Flaw
-	course
+type entry struct {
+	Definition
+	tracking
 	Basis string `json:"basis,omitempty"` // digest of the product and version from which alone it was concluded
 }
 
 // Kinds of flaws.
 const (
-	KindFlaw          = "flaw"
+	KindSoftware      = "flaw"
 	KindConfiguration = vuln.TagConfiguration
 	KindPassword      = vuln.TagPassword
 )
 
-// Flaw is the part of a vulnerability that many hosts have alike.
-type Flaw struct {
+// Definition is the part of a vulnerability that many hosts have alike.
+type Definition struct {
 	Number    string        `json:"number,omitempty" doc:"CVE, CNVD or CNNVD"`
 	Title     string        `json:"title"`
 	TitleZH   string        `json:"title_zh,omitempty"`
@@ -53,24 +53,24 @@ type Flaw struct {
 	Local     bool          `json:"local,omitempty" doc:"it gives no foothold over the network"`
 }
 
-// course is the part that is one host's own. Times are milliseconds since 1970.
-type course struct {
-	ID       string `json:"id"`
-	First    int64  `json:"first"`
-	Seen     int64  `json:"seen"` // 0: no source names it any more, and any that does brings it back
-	Mended   int64  `json:"mended,omitempty"`
-	Accepted int64  `json:"accepted,omitempty"` // until when
-	False    bool   `json:"false,omitempty"`
-	Ticket   string `json:"ticket,omitempty"`
+// tracking is the part that is one host's own. Times are milliseconds since 1970.
+type tracking struct {
+	ID            string `json:"id"`
+	First         int64  `json:"first"`
+	Seen          int64  `json:"seen"` // 0: no source names it any more, and any that does brings it back
+	Fixed         int64  `json:"mended,omitempty"`
+	Accepted      int64  `json:"accepted,omitempty"` // until when
+	FalsePositive bool   `json:"false,omitempty"`
+	Ticket        string `json:"ticket,omitempty"`
 }
 
 // An ID is so many letters for site, host and flaw, and so many for the port. It has no digits, which masking might take for a person's number.
 const (
-	flawLetters = 12
-	portLetters = 4
+	idPrefixLetters = 12
+	portLetters     = 4
 )
 
-func letters(n int, of ...string) string {
+func hashLetters(n int, of ...string) string {
 	sum := gmcrypto.SM3([]byte(strings.Join(of, "\x00")))
 	for i := range n {
 		sum[i] = 'a' + sum[i]%26
@@ -86,31 +86,31 @@ func portPart(port uint16, protocol string) string {
 // sourceAssets is the survey of banners. Like traffic it notices vulnerabilities, but has not looked for them.
 const sourceAssets = "assets"
 
-// reading is all statements about a host, held against the catalogue.
-type reading struct {
-	sheet    // as if nothing had been known before
-	findings []vuln.Finding
-	members  [][]int // the findings of each line
-	products []vuln.Product
-	sources  map[string]bool
+// mergedReports is all statements about a host, held against the catalogue.
+type mergedReports struct {
+	hostRecord // as if nothing had been known before
+	findings   []vuln.Finding
+	members    [][]int // the findings of each line
+	products   []vuln.Product
+	sources    map[string]bool
 }
 
 func basisOf(p vuln.Product) string {
-	return letters(8, strconv.Itoa(int(p.Port)), p.Name, p.Version, p.CPE)
+	return hashLetters(8, strconv.Itoa(int(p.Port)), p.Name, p.Version, p.CPE)
 }
 
-func (r *Service) read(host string, k *knowledge) (*reading, error) {
-	statements, err := r.statementsOf(host)
-	if err != nil || len(statements) == 0 {
+func (svc *Service) mergeReports(host string, k *activeCatalog) (*mergedReports, error) {
+	reports, err := svc.reportsOf(host)
+	if err != nil || len(reports) == 0 {
 		return nil, err
 	}
-	all := &reading{sources: map[string]bool{}}
+	all := &mergedReports{sources: map[string]bool{}}
 	if addr, err := netip.ParseAddr(host); err == nil {
-		all.Zone = r.cfg.Zone(addr)
+		all.Zone = svc.cfg.Zone(addr)
 	}
-	for _, it := range statements {
+	for _, it := range reports {
 		st := it.Value
-		if all.sources[st.Source] = true; !passive(st.Source) {
+		if all.sources[st.Source] = true; !isPassive(st.Source) {
 			all.Surveyed = max(all.Surveyed, st.At.UnixMilli())
 		}
 		all.Name, all.findings, all.products = cmp.Or(all.Name, st.Name), append(all.findings, st.Findings...), append(all.products, st.Products...)
@@ -120,7 +120,7 @@ func (r *Service) read(host string, k *knowledge) (*reading, error) {
 				all.findings = append(all.findings, f)
 			}
 			if len(all.findings) > 10*perHostMax {
-				r.dropped.Add(1)
+				svc.dropped.Add(1)
 				break
 			}
 		}
@@ -131,26 +131,26 @@ func (r *Service) read(host string, k *knowledge) (*reading, error) {
 		}
 	}
 	for _, w := range vuln.Merge(all.findings) {
-		l := lineOf(w, all.findings)
-		l.ID = letters(flawLetters, r.cfg.Site.String(), host, w.ID, w.Subject) + portPart(w.Port, w.Protocol)
+		l := entryOf(w, all.findings)
+		l.ID = hashLetters(idPrefixLetters, svc.cfg.Site.String(), host, w.ID, w.Subject) + portPart(w.Port, w.Protocol)
 		if l.Number == "" { // the others are titled after a public flaw
-			l.Title, l.TitleZH, l.Component = r.cfg.Mask(l.Title), r.cfg.Mask(l.TitleZH), r.cfg.Mask(l.Component)
+			l.Title, l.TitleZH, l.Component = svc.cfg.Mask(l.Title), svc.cfg.Mask(l.TitleZH), svc.cfg.Mask(l.Component)
 		}
-		all.Lines, all.members = append(all.Lines, l), append(all.members, w.Findings)
+		all.Entries, all.members = append(all.Entries, l), append(all.members, w.Findings)
 	}
 	return all, nil
 }
 
-func lineOf(w vuln.Vulnerability, findings []vuln.Finding) line {
-	l := line{Flaw: Flaw{
-		Number: cut(w.ID, 40), Title: cut(w.Title, 200), Kind: KindFlaw, Severity: w.Severity, Port: w.Port, Protocol: w.Protocol,
-		Tools: cut(strings.Join(w.Tools, " "), 200), Potential: w.Status == vuln.Potential, Exploit: w.Exploit,
+func entryOf(w vuln.Vulnerability, findings []vuln.Finding) entry {
+	l := entry{Definition: Definition{
+		Number: truncate(w.ID, 40), Title: truncate(w.Title, 200), Kind: KindSoftware, Severity: w.Severity, Port: w.Port, Protocol: w.Protocol,
+		Tools: truncate(strings.Join(w.Tools, " "), 200), Potential: w.Status == vuln.Potential, Exploit: w.Exploit,
 	}}
 	for _, i := range w.Findings {
 		f := &findings[i]
-		l.TitleZH, l.FixedIn = cmp.Or(l.TitleZH, cut(f.TitleZH, 200)), cmp.Or(l.FixedIn, cut(f.FixedIn, 100))
-		l.Component, l.Local = cmp.Or(l.Component, cut(strings.TrimSpace(f.Component+" "+f.Version), 100)), l.Local || givesNoFoothold(f.Vector)
-		first := notAfter(f.FirstSeen, f.Seen).UnixMilli()
+		l.TitleZH, l.FixedIn = cmp.Or(l.TitleZH, truncate(f.TitleZH, 200)), cmp.Or(l.FixedIn, truncate(f.FixedIn, 100))
+		l.Component, l.Local = cmp.Or(l.Component, truncate(strings.TrimSpace(f.Component+" "+f.Version), 100)), l.Local || givesNoFoothold(f.Vector)
+		first := clampTime(f.FirstSeen, f.Seen).UnixMilli()
 		l.First, l.Seen = min(cmp.Or(l.First, first), first), max(l.Seen, f.Seen.UnixMilli())
 		for _, kind := range []string{KindConfiguration, KindPassword} {
 			if slices.Contains(f.Tags, kind) {
@@ -169,122 +169,122 @@ func givesNoFoothold(vector string) bool {
 	return strings.Contains(vector, "AV:L") || strings.Contains(vector, "AV:P") || strings.Contains(vector, "/C:N/I:N") || strings.Contains(vector, "/VC:N/VI:N")
 }
 
-// pair gives each line that goes on an old one that one's ID, and returns the old ones by ID. A flaw stays the same vulnerability when a second tool says
+// reuseIDs gives each line that goes on an old one that one's ID, and returns the old ones by ID. A flaw stays the same vulnerability when a second tool says
 // on which port it is.
-func (all *reading) pair(old []line) map[string]line {
-	byID, orphans, present := make(map[string]line, len(old)), map[string]line{}, make(map[string]bool, len(all.Lines))
-	for _, l := range all.Lines {
+func (r *mergedReports) reuseIDs(old []entry) map[string]entry {
+	byID, orphans, present := make(map[string]entry, len(old)), map[string]entry{}, make(map[string]bool, len(r.Entries))
+	for _, l := range r.Entries {
 		present[l.ID] = true
 	}
 	for _, l := range old {
 		if byID[l.ID] = l; !present[l.ID] {
-			orphans[l.ID[:flawLetters]] = l
+			orphans[l.ID[:idPrefixLetters]] = l
 		}
 	}
-	for i, l := range all.Lines {
-		if o, ok := orphans[l.ID[:flawLetters]]; ok && byID[l.ID].ID == "" && (o.Port == 0 || l.Port == 0 || o.Port == l.Port) {
-			all.Lines[i].ID = o.ID
-			delete(orphans, l.ID[:flawLetters])
+	for i, l := range r.Entries {
+		if o, ok := orphans[l.ID[:idPrefixLetters]]; ok && byID[l.ID].ID == "" && (o.Port == 0 || l.Port == 0 || o.Port == l.Port) {
+			r.Entries[i].ID = o.ID
+			delete(orphans, l.ID[:idPrefixLetters])
 		}
 	}
 	return byID
 }
 
-// continues carries over what was known, and says what has become of the lines that nobody names any more.
-func (all *reading) continues(old []line, k *knowledge, now time.Time, out *Outcome) {
-	rest := all.pair(old)
-	for i := range all.Lines {
-		l := &all.Lines[i]
+// carryOver carries over what was known, and says what has become of the lines that nobody names any more.
+func (r *mergedReports) carryOver(old []entry, k *activeCatalog, now time.Time, out *Outcome) {
+	rest := r.reuseIDs(old)
+	for i := range r.Entries {
+		l := &r.Entries[i]
 		o, known := rest[l.ID]
-		if delete(rest, l.ID); known && (o.Mended == 0 || l.Seen <= o.Mended && o.Seen != 0) {
-			l.First, l.Mended, l.Ticket = min(o.First, l.First), o.Mended, o.Ticket
+		if delete(rest, l.ID); known && (o.Fixed == 0 || l.Seen <= o.Fixed && o.Seen != 0) {
+			l.First, l.Fixed, l.Ticket = min(o.First, l.First), o.Fixed, o.Ticket
 		} else {
 			out.New++
 		}
 	}
-	var runs map[string]bool
+	var installed map[string]bool
 	for _, o := range old {
-		if _, gone := rest[o.ID]; !gone {
+		if _, missing := rest[o.ID]; !missing {
 			continue
 		}
-		if o.Basis != "" && runs == nil {
-			runs = map[string]bool{}
-			for _, p := range all.products {
-				runs[basisOf(p)] = true
+		if o.Basis != "" && installed == nil {
+			installed = map[string]bool{}
+			for _, p := range r.products {
+				installed[basisOf(p)] = true
 			}
 		}
 		switch {
-		case o.Mended != 0 && now.Sub(time.UnixMilli(o.Mended)) > mendedFor:
+		case o.Fixed != 0 && now.Sub(time.UnixMilli(o.Fixed)) > fixedRetention:
 			continue
-		case o.Mended != 0:
+		case o.Fixed != 0:
 			o.Seen = 0
-		case all.evicted(o):
+		case r.wasEvicted(o):
 			continue
-		case k.edition == 0 && runs[o.Basis]:
-		case runs[o.Basis], k.Canonical(o.Number) != o.Number: // the catalogue has changed its mind, or its name for it: nobody has mended anything
+		case k.edition == 0 && installed[o.Basis]:
+		case installed[o.Basis], k.Canonical(o.Number) != o.Number: // the catalogue has changed its mind, or its name for it: nobody has mended anything
 			continue
 		default:
-			o.Mended, o.Seen = now.UnixMilli(), 0
-			out.Mended++
+			o.Fixed, o.Seen = now.UnixMilli(), 0
+			out.Fixed++
 		}
-		all.Lines = append(all.Lines, o)
+		r.Entries = append(r.Entries, o)
 	}
 }
 
-// rewrite makes the sheets of some hosts anew, lets edit change their lines, and writes those that differ. The caller holds r.writing.
-func (r *Service) rewrite(hosts []string, edit func(*course), out *Outcome) error {
-	decisions, err := r.decisions.All()
+// rebuildLocked makes the sheets of some hosts anew, lets edit change their lines, and writes those that differ. The caller holds r.writing.
+func (svc *Service) rebuildLocked(hosts []string, edit func(*tracking), out *Outcome) error {
+	decisions, err := svc.decisions.All()
 	if err != nil {
 		return err
 	}
-	k, now, changed := r.known.Load(), time.Now(), map[string]sheet{}
+	k, now, changed := svc.catalog.Load(), time.Now(), map[string]hostRecord{}
 	for _, host := range hosts {
-		old, had, errOld := r.sheets.Get(r.cfg.Site, host)
-		all, err := r.read(host, k)
+		old, had, errOld := svc.hostRecords.Get(svc.cfg.Site, host)
+		all, err := svc.mergeReports(host, k)
 		if err := cmp.Or(errOld, err); err != nil {
 			return fmt.Errorf("read what is known of %s: %w", host, err)
 		}
 		if all == nil {
 			continue
 		}
-		all.continues(old.Lines, k, now, out)
-		for i := range all.Lines {
-			c := &all.Lines[i].course
+		all.carryOver(old.Entries, k, now, out)
+		for i := range all.Entries {
+			c := &all.Entries[i].tracking
 			if decisions[c.ID].apply(c); edit != nil {
 				edit(c)
 			}
 		}
-		out.Dropped += all.fit()
-		if !had || all.Name != old.Name || all.Zone != old.Zone || all.Surveyed != old.Surveyed || !slices.Equal(all.Lines, old.Lines) {
-			changed[host] = all.sheet
+		out.Dropped += all.trimToFit()
+		if !had || all.Name != old.Name || all.Zone != old.Zone || all.Surveyed != old.Surveyed || !slices.Equal(all.Entries, old.Entries) {
+			changed[host] = all.hostRecord
 		}
 	}
 	if k.edition == 0 {
-		r.blind.Store(true)
+		svc.writtenWithoutCatalog.Store(true)
 	}
 	if len(changed) == 0 {
 		return nil
 	}
-	return r.sheets.PutAll(changed)
+	return svc.hostRecords.PutAll(changed)
 }
 
-// revise is rewrite for those who have nothing to file.
-func (r *Service) revise(edit func(*course), hosts ...string) error {
-	r.writing.Lock()
-	defer r.writing.Unlock()
-	return r.rewrite(hosts, edit, &Outcome{})
+// rebuild is rewrite for those who have nothing to file.
+func (svc *Service) rebuild(edit func(*tracking), hosts ...string) error {
+	svc.writing.Lock()
+	defer svc.writing.Unlock()
+	return svc.rebuildLocked(hosts, edit, &Outcome{})
 }
 
-// fit puts the gravest that stand first, and cuts off those for which there is no room.
-func (s *sheet) fit() (dropped int) {
-	slices.SortFunc(s.Lines, func(a, b line) int {
-		return cmp.Or(cmp.Compare(min(a.Mended, 1), min(b.Mended, 1)), cmp.Compare(b.Severity, a.Severity), cmp.Compare(a.ID, b.ID))
+// trimToFit puts the gravest that stand first, and cuts off those for which there is no room.
+func (r *hostRecord) trimToFit() (dropped int) {
+	slices.SortFunc(r.Entries, func(a, b entry) int {
+		return cmp.Or(cmp.Compare(min(a.Fixed, 1), min(b.Fixed, 1)), cmp.Compare(b.Severity, a.Severity), cmp.Compare(a.ID, b.ID))
 	})
 	const surelyFit = 300
-	if len(s.Lines) <= surelyFit {
+	if len(r.Entries) <= surelyFit {
 		return 0
 	}
-	dropped = max(0, len(s.Lines)-perHostMax)
-	s.Lines = s.Lines[:len(s.Lines)-dropped]
-	return dropped + shrink(&s.Lines, lwwstore.ValueMax*7/8)
+	dropped = max(0, len(r.Entries)-perHostMax)
+	r.Entries = r.Entries[:len(r.Entries)-dropped]
+	return dropped + shrink(&r.Entries, lwwstore.ValueMax*7/8)
 }

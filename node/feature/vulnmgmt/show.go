@@ -28,9 +28,9 @@ type Detail struct {
 }
 
 // find looks at this site's first, so that no site below can put one of its own in their place.
-func (r *Service) find(id string) (Row, error) {
-	for _, scope := range []string{r.cfg.Site.String() + "!", ""} {
-		g, err := r.Ranking(scope)
+func (svc *Service) find(id string) (Row, error) {
+	for _, scope := range []string{svc.cfg.Site.String() + "!", ""} {
+		g, err := svc.Ranking(scope)
 		if err != nil {
 			return Row{}, err
 		}
@@ -38,7 +38,7 @@ func (r *Service) find(id string) (Row, error) {
 			if !slices.ContainsFunc(h.items, func(it item) bool { return it.ID == id }) {
 				continue
 			}
-			for w := range g.Of(h, new(g.Estate.At(h.Site, h.Addr))) {
+			for w := range g.Of(h, new(g.Assets.At(h.Site, h.Addr))) {
 				if w.ID() == id {
 					return g.Row(w), nil
 				}
@@ -49,27 +49,27 @@ func (r *Service) find(id string) (Row, error) {
 }
 
 // Show returns one. What a scanner quotes of a machine's answers may hold passwords, and is left out unless raw is set.
-func (r *Service) Show(id string, raw bool) (Detail, error) {
-	row, err := r.find(id)
-	k := r.known.Load()
+func (svc *Service) Show(id string, raw bool) (Detail, error) {
+	row, err := svc.find(id)
+	k := svc.catalog.Load()
 	e := k.Entry(row.Number)
-	d := Detail{Row: row, Here: row.Site == r.cfg.Site, Description: e.Description, DescriptionZH: e.DescriptionZH, Solution: e.Solution}
+	d := Detail{Row: row, Here: row.Site == svc.cfg.Site, Description: e.Description, DescriptionZH: e.DescriptionZH, Solution: e.Solution}
 	if err != nil || !d.Here {
 		return d, err
 	}
-	decisions, errDecisions := r.decisions.All()
-	all, err := r.read(row.Host, k)
+	decisions, errDecisions := svc.decisions.All()
+	all, err := svc.mergeReports(row.Host, k)
 	if err := cmp.Or(errDecisions, err); err != nil || all == nil {
 		return d, err
 	}
 	d.Decision = decisions[id]
-	for i, l := range all.Lines {
-		if l.ID[:flawLetters] != id[:flawLetters] || l.Port != row.Port {
+	for i, l := range all.Entries {
+		if l.ID[:idPrefixLetters] != id[:idPrefixLetters] || l.Port != row.Port {
 			continue
 		}
 		for _, member := range all.members[i][:min(len(all.members[i]), 20)] {
 			f := all.findings[member]
-			if f.Evidence = r.cfg.Mask(f.Evidence); !raw && f.Tool != catalog.Tool && f.Tool != traffic.Source {
+			if f.Evidence = svc.cfg.Mask(f.Evidence); !raw && f.Tool != catalog.Tool && f.Tool != traffic.Source {
 				f.Evidence = ""
 			}
 			d.Findings, d.Description, d.Solution = append(d.Findings, f), cmp.Or(d.Description, f.Description), cmp.Or(d.Solution, f.Solution)
@@ -83,18 +83,18 @@ const exportMax = 100_000
 
 var (
 	severitiesZH = [...]string{"未定级", "信息", "低危", "中危", "高危", "危急"}
-	statesZH     = map[State]string{Open: "待处理", Ticketed: "已派单", Accepted: "已接受", False: "误报", Mended: "已修复"}
+	statesZH     = map[State]string{Open: "待处理", Ticketed: "已派单", Accepted: "已接受", FalsePositive: "误报", Fixed: "已修复"}
 )
 
 // Table is the list of vulnerabilities that is handed over (漏洞清单).
-func (r *Service) Table(f Filter) (spreadsheet.Table, error) {
+func (svc *Service) Table(f Filter) (spreadsheet.Table, error) {
 	f.Offset, f.Limit, f.By = 0, exportMax, ""
-	list, err := r.List(f)
+	list, err := svc.List(f)
 	t := spreadsheet.Table{Name: "漏洞清单", Columns: strings.Fields("优先级 站点 主机 端口 资产 业务系统 单位 编号 名称 等级 组件 修复建议 发现者 状态 工单 首次发现")}
 	if list.Total > exportMax {
 		return t, docstore.Invalidf("a file has %d rows at most, and these are %d: narrow the filter", exportMax, list.Total)
 	}
-	k := r.known.Load()
+	k := svc.catalog.Load()
 	for _, w := range list.Rows {
 		t.Rows = append(t.Rows, []string{
 			strconv.Itoa(w.Priority), w.Site.String(), w.Host, strconv.Itoa(int(w.Port)), w.Asset.Name, w.Asset.System, w.Asset.Unit, w.Number,
@@ -106,9 +106,9 @@ func (r *Service) Table(f Filter) (spreadsheet.Table, error) {
 }
 
 // Advice says in a line what to do, given what a tool or the catalogue advises.
-func (f *Flaw) Advice(solution string) string {
-	if solution == "" && f.FixedIn != "" {
-		return "升级到 " + f.FixedIn + " 或更高版本"
+func (d *Definition) Advice(solution string) string {
+	if solution == "" && d.FixedIn != "" {
+		return "升级到 " + d.FixedIn + " 或更高版本"
 	}
-	return cut(strings.Join(strings.Fields(solution), " "), 200)
+	return truncate(strings.Join(strings.Fields(solution), " "), 200)
 }

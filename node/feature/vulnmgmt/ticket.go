@@ -33,18 +33,18 @@ const (
 )
 
 // A ticket names each of its vulnerabilities at the end of a task. So the tie is in the ledger with the ticket, and reaches a county from a city.
-var namesWeakness = regexp.MustCompile(`\[([a-z]{16})\]$`)
+var taskVulnIDPattern = regexp.MustCompile(`\[([a-z]{16})\]$`)
 
-// program is the caller of what nobody has asked for.
-var program = cases.Caller{Staff: true}
+// systemCaller is the caller of what nobody has asked for.
+var systemCaller = cases.Caller{Staff: true}
 
 // Ticket sends vulnerabilities to the unit that owns their host, at this site or below.
-func (r *Service) Ticket(ctx context.Context, who cases.Caller, o Order) (cases.Row, error) {
-	r.ticketing.Lock()
-	defer r.ticketing.Unlock()
+func (svc *Service) Ticket(ctx context.Context, caller cases.Caller, o Order) (cases.Row, error) {
+	svc.ticketing.Lock()
+	defer svc.ticketing.Unlock()
 	var list []Detail
 	for _, id := range slices.Compact(slices.Sorted(slices.Values(o.IDs))) {
-		d, err := r.Show(id, false)
+		d, err := svc.Show(id, false)
 		switch list = append(list, d); {
 		case err != nil:
 			return cases.Row{}, err
@@ -57,19 +57,19 @@ func (r *Service) Ticket(ctx context.Context, who cases.Caller, o Order) (cases.
 	if len(list) == 0 {
 		return cases.Row{}, docstore.Invalidf("a ticket wants a weakness")
 	}
-	in := r.opening(list)
-	if in.Unit = cmp.Or(o.Unit, r.cfg.Cases.Directory.Asset(in.Site, in.Address).Unit); in.Unit == "" {
+	in := svc.draftTicket(list)
+	if in.Unit = cmp.Or(o.Unit, svc.cfg.Cases.Directory.Asset(in.Site, in.Address).Unit); in.Unit == "" {
 		return cases.Row{}, docstore.Invalidf("no unit owns %s: enter it in the directory, or name a unit", in.Address)
 	}
-	v, err := r.cfg.Cases.Open(ctx, who, in)
+	v, err := svc.cfg.Cases.Open(ctx, caller, in)
 	if err == nil && list[0].Here {
-		err = r.tie(v.Number, in.Address, o.IDs)
+		err = svc.linkTicket(v.Number, in.Address, o.IDs)
 	}
 	return v.Row, err
 }
 
-// opening words a ticket. Papers are Chinese.
-func (r *Service) opening(list []Detail) cases.Opening {
+// draftTicket words a ticket. Papers are Chinese.
+func (svc *Service) draftTicket(list []Detail) cases.Opening {
 	slices.SortStableFunc(list, func(a, b Detail) int { return b.Priority - a.Priority })
 	worst := list[0]
 	in := cases.Opening{Kind: cases.KindTicket, Source: ticketSource, Site: worst.Site, Address: worst.Host, Severity: Level(worst.Severity)}
@@ -78,7 +78,7 @@ func (r *Service) opening(list []Detail) cases.Opening {
 	}
 	var lines []string
 	for _, d := range list {
-		name, where := cmp.Or(d.Number, cut(cmp.Or(d.TitleZH, d.Title), 90)), d.Host
+		name, where := cmp.Or(d.Number, truncate(cmp.Or(d.TitleZH, d.Title), 90)), d.Host
 		if d.Port != 0 {
 			where += fmt.Sprintf(" 的 %d 端口", d.Port)
 		}
@@ -89,7 +89,7 @@ func (r *Service) opening(list []Detail) cases.Opening {
 	in.Text = strings.Join(lines, "\n")
 
 	// A site's own plan may have neither this class nor this field. Then the ticket waits for a person to complete it.
-	plan := r.cfg.Cases.Plans.InForce()
+	plan := svc.cfg.Cases.Plans.InForce()
 	if _, ok := plan.Class(ticketClass); ok {
 		in.Class = ticketClass
 	}
@@ -117,8 +117,8 @@ func impact(w Row) string {
 	return text
 }
 
-func (r *Service) tie(number, host string, ids []string) error {
-	return r.revise(func(c *course) {
+func (svc *Service) linkTicket(number, host string, ids []string) error {
+	return svc.rebuild(func(c *tracking) {
 		if slices.Contains(ids, c.ID) {
 			c.Ticket = cmp.Or(c.Ticket, number)
 		}
@@ -126,30 +126,30 @@ func (r *Service) tie(number, host string, ids []string) error {
 }
 
 // Retest scans the port of a vulnerability again. That settles only what was concluded from a banner: the rest is retested by the tool that found it.
-func (r *Service) Retest(ctx context.Context, id string) (Row, error) {
-	row, err := r.find(id)
+func (svc *Service) Retest(ctx context.Context, id string) (Row, error) {
+	row, err := svc.find(id)
 	if err != nil {
 		return row, err
 	}
-	h := r.index.get(r.cfg.Site, row.Host)
-	if row.Site != r.cfg.Site || !r.rescans(h, row.Flaw) {
+	h := svc.index.get(svc.cfg.Site, row.Host)
+	if row.Site != svc.cfg.Site || !svc.canRescan(h, row.Definition) {
 		return row, &cases.Refusal{Say: cases.Word{
 			ZH: "节点只能复测本站服务的版本；把 " + row.Tools + " 的新报告作为复测导入，或记录人工复测",
 			EN: "a node retests only the versions of its site's services; import a new report of " + row.Tools + " as a retest, or enter one made by hand",
 		}}
 	}
-	if err := r.cfg.Rescan(ctx, h.Addr, []uint16{row.Port}); err != nil {
+	if err := svc.cfg.Rescan(ctx, h.Addr, []uint16{row.Port}); err != nil {
 		return row, &cases.Refusal{Say: cases.Word{ZH: "无法扫描 " + row.Host, EN: fmt.Sprintf("scan %s: %v", row.Host, err)}}
 	}
-	return r.find(id)
+	return svc.find(id)
 }
 
-func (r *Service) rescans(h *Host, f Flaw) bool {
-	return r.cfg.Rescan != nil && h != nil && h.Addr.IsValid() && f.Tools == catalog.Tool && f.Protocol == "tcp"
+func (svc *Service) canRescan(h *Host, f Definition) bool {
+	return svc.cfg.Rescan != nil && h != nil && h.Addr.IsValid() && f.Tools == catalog.Tool && f.Protocol == "tcp"
 }
 
-// followed is what the leader has read of an open ticket.
-type followed struct {
+// ticketState is what the leader has read of an open ticket.
+type ticketState struct {
 	row     cases.Row
 	ids     []string
 	asked   time.Time // for a retest that has no result yet
@@ -157,11 +157,11 @@ type followed struct {
 	scanned bool
 }
 
-func follow(v cases.View) *followed {
-	t := &followed{row: v.Row}
+func newTicketState(v cases.View) *ticketState {
+	t := &ticketState{row: v.Row}
 	for _, task := range v.Tasks {
 		if n, err := strconv.Atoi(task.ID); err == nil && n <= len(v.Tasks) { // not those that somebody has added
-			if m := namesWeakness.FindStringSubmatch(task.Do.ZH); m != nil {
+			if m := taskVulnIDPattern.FindStringSubmatch(task.Do.ZH); m != nil {
 				t.ids = append(t.ids, m[1])
 			}
 		}
@@ -177,10 +177,10 @@ func follow(v cases.View) *followed {
 	return t
 }
 
-// followTickets brings tickets and vulnerabilities into agreement. tickets remembers from one call to the next.
-func (r *Service) followTickets(ctx context.Context, tickets map[string]*followed) error {
+// syncTickets brings tickets and vulnerabilities into agreement. tickets remembers from one call to the next.
+func (svc *Service) syncTickets(ctx context.Context, tickets map[string]*ticketState) error {
 	open := map[string]cases.Row{}
-	if err := r.cfg.Cases.Each(ctx, program, cases.Filter{Kind: cases.KindTicket, State: "open", Scope: r.cfg.Site.String() + "!"}, func(row *cases.Row) bool {
+	if err := svc.cfg.Cases.Each(ctx, systemCaller, cases.Filter{Kind: cases.KindTicket, State: "open", Scope: svc.cfg.Site.String() + "!"}, func(row *cases.Row) bool {
 		if row.Source == ticketSource {
 			open[row.Number] = *row
 		}
@@ -188,56 +188,56 @@ func (r *Service) followTickets(ctx context.Context, tickets map[string]*followe
 	}); err != nil {
 		return err
 	}
-	maps.DeleteFunc(tickets, func(number string, t *followed) bool {
+	maps.DeleteFunc(tickets, func(number string, t *ticketState) bool {
 		return !open[number].Changed.Equal(t.row.Changed) || open[number].Stage != t.row.Stage
 	})
-	var faults []error
+	var errs []error
 	for number := range open {
 		if tickets[number] == nil {
-			v, err := r.cfg.Cases.View(ctx, program, number)
-			if faults = append(faults, err); err != nil {
+			v, err := svc.cfg.Cases.View(ctx, systemCaller, number)
+			if errs = append(errs, err); err != nil {
 				continue
 			}
-			tickets[number] = follow(v)
+			tickets[number] = newTicketState(v)
 		}
-		faults = append(faults, r.judge(ctx, tickets[number]))
+		errs = append(errs, svc.updateTicket(ctx, tickets[number]))
 	}
 	ended := map[string]string{}
-	for _, h := range r.index.ours() {
+	for _, h := range svc.index.localHosts() {
 		for i := range h.items {
-			if it := &h.items[i]; it.Ticket != "" && it.Mended == 0 && open[it.Ticket].Number == "" {
+			if it := &h.items[i]; it.Ticket != "" && it.Fixed == 0 && open[it.Ticket].Number == "" {
 				ended[it.Ticket] = h.Host
 			}
 		}
 	}
 	for number, host := range ended {
-		faults = append(faults, r.release(ctx, number, host))
+		errs = append(errs, svc.unlinkTicket(ctx, number, host))
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
-// judge enters a passed retest and closes a ticket when all its vulnerabilities are mended, and a failed one when one was seen after the unit had asked.
-func (r *Service) judge(ctx context.Context, t *followed) error {
-	h := r.index.get(r.cfg.Site, t.row.Address)
+// updateTicket enters a passed retest and closes a ticket when all its vulnerabilities are mended, and a failed one when one was seen after the unit had asked.
+func (svc *Service) updateTicket(ctx context.Context, t *ticketState) error {
+	h := svc.index.get(svc.cfg.Site, t.row.Address)
 	if h == nil || len(t.ids) == 0 {
 		return nil
 	}
-	var mended, still []string
+	var fixed, unfixed []string
 	var ports []uint16
 	for _, it := range h.items {
 		if !slices.Contains(t.ids, it.ID) {
 			continue
 		}
-		f := it.flaw.Value()
-		switch name := cmp.Or(f.Number, cut(cmp.Or(f.TitleZH, f.Title), 90)); {
+		f := it.definition.Value()
+		switch name := cmp.Or(f.Number, truncate(cmp.Or(f.TitleZH, f.Title), 90)); {
 		case it.Ticket == "":
-			return r.tie(t.row.Number, h.Host, t.ids)
-		case it.Mended != 0:
-			mended = append(mended, name)
-		case t.asked.IsZero() || !it.state(time.Now().UnixMilli()).Waits():
+			return svc.linkTicket(t.row.Number, h.Host, t.ids)
+		case it.Fixed != 0:
+			fixed = append(fixed, name)
+		case t.asked.IsZero() || !it.state(time.Now().UnixMilli()).NeedsFix():
 		case it.Seen > t.asked.UnixMilli():
-			still = append(still, name)
-		case r.rescans(h, f):
+			unfixed = append(unfixed, name)
+		case svc.canRescan(h, f):
 			ports = append(ports, f.Port)
 		}
 	}
@@ -245,45 +245,45 @@ func (r *Service) judge(ctx context.Context, t *followed) error {
 		return cases.Entry{What: retested, Said: map[string]string{"result": word}, Text: text + strings.Join(names, "、")}
 	}
 	switch {
-	case len(mended) == len(t.ids) && t.passed:
-		return r.enter(ctx, t, cases.Entry{What: "closed"})
-	case len(mended) == len(t.ids):
-		return r.enter(ctx, t, result("passed", "复测未再发现：", mended))
-	case len(still) > 0:
-		return r.enter(ctx, t, result("failed", "复测仍然发现：", still))
+	case len(fixed) == len(t.ids) && t.passed:
+		return svc.addEntry(ctx, t, cases.Entry{What: "closed"})
+	case len(fixed) == len(t.ids):
+		return svc.addEntry(ctx, t, result("passed", "复测未再发现：", fixed))
+	case len(unfixed) > 0:
+		return svc.addEntry(ctx, t, result("failed", "复测仍然发现：", unfixed))
 	case len(ports) > 0 && !t.scanned:
 		t.scanned = true
-		if err := r.cfg.Rescan(ctx, h.Addr, ports); err != nil {
-			r.cfg.Logger.Info("a retest is left to a person, for the host was not scanned", "ticket", t.row.Number, "error", err)
+		if err := svc.cfg.Rescan(ctx, h.Addr, ports); err != nil {
+			svc.cfg.Logger.Info("a retest is left to a person, for the host was not scanned", "ticket", t.row.Number, "error", err)
 		}
 	}
 	return nil
 }
 
-func (r *Service) enter(ctx context.Context, t *followed, e cases.Entry) error {
-	v, err := r.cfg.Cases.Enter(ctx, program, t.row.Number, e)
+func (svc *Service) addEntry(ctx context.Context, t *ticketState, e cases.Entry) error {
+	v, err := svc.cfg.Cases.Enter(ctx, systemCaller, t.row.Number, e)
 	if _, refused := errors.AsType[*cases.Refusal](err); refused {
 		t.ids = nil // the plan leaves it to a person: nothing more is tried until the ticket changes
 	}
 	if err != nil {
 		return fmt.Errorf("enter %q into ticket %s: %w", e.What, t.row.Number, err)
 	}
-	*t = *follow(v)
+	*t = *newTicketState(v)
 	return nil
 }
 
-// release ends the tie to a ticket that a person has closed. Their passed retest mends its vulnerabilities; without one these are open again.
-func (r *Service) release(ctx context.Context, number, host string) error {
-	v, err := r.cfg.Cases.View(ctx, program, number)
+// unlinkTicket ends the tie to a ticket that a person has closed. Their passed retest mends its vulnerabilities; without one these are open again.
+func (svc *Service) unlinkTicket(ctx context.Context, number, host string) error {
+	v, err := svc.cfg.Cases.View(ctx, systemCaller, number)
 	if !errors.Is(err, cases.ErrUnknown) && (err != nil || v.Closed.IsZero()) {
 		return err
 	}
-	passed := v.Outcome == "" && follow(v).passed
-	return r.revise(func(c *course) {
+	passed := v.Outcome == "" && newTicketState(v).passed
+	return svc.rebuild(func(c *tracking) {
 		if c.Ticket == number && passed {
-			c.mend(v.Closed)
+			c.markFixed(v.Closed)
 		}
-		if c.Ticket == number && c.Mended == 0 {
+		if c.Ticket == number && c.Fixed == 0 {
 			c.Ticket = ""
 		}
 	}, host)

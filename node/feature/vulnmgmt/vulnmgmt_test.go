@@ -38,7 +38,7 @@ func atCounty(t *testing.T, test func(*testing.T, *site)) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &site{t: t, cfg: vulnmgmttest.Config(t, county), versions: make(chan string, 1)}
 		s.cfg.Rescan = func(ctx context.Context, addr netip.Addr, _ []uint16) error {
-			_, err := s.Take(ctx, vulnmgmttest.Log4j(addr.String(), <-s.versions))
+			_, err := s.Ingest(ctx, vulnmgmttest.Log4j(addr.String(), <-s.versions))
 			return err
 		}
 		s.Service = vulnmgmt.New(s.cfg)
@@ -50,7 +50,7 @@ func atCounty(t *testing.T, test func(*testing.T, *site)) {
 
 func (s *site) take(survey vuln.Survey) vulnmgmt.Outcome {
 	defer vulnmgmttest.Pass(moment)
-	return vulnmgmttest.Must(s.Take(s.t.Context(), survey))
+	return vulnmgmttest.Must(s.Ingest(s.t.Context(), survey))
 }
 
 func (s *site) rows() []vulnmgmt.Row {
@@ -88,7 +88,7 @@ func TestAWeaknessIsMendedWhenEveryToolThatFoundItHasLookedAgain(t *testing.T) {
 		s.stand("CVE-2021-44228 open nessus openvas")
 		s.take(vulnmgmttest.Scan("nessus", vulnmgmttest.Portal))
 		s.stand("CVE-2021-44228 open openvas")
-		vulnmgmttest.Is(t, "1 1", s.take(vulnmgmttest.Scan("openvas", vulnmgmttest.Portal)).Mended, s.take(old).Stale)
+		vulnmgmttest.Is(t, "1 1", s.take(vulnmgmttest.Scan("openvas", vulnmgmttest.Portal)).Fixed, s.take(old).Stale)
 		s.stand("CVE-2021-44228 mended openvas")
 		vulnmgmttest.Is(t, "1 open "+id, s.take(vulnmgmttest.Scan("openvas", vulnmgmttest.Portal, "CVE-2021-44228")).New, s.rows()[0].State, s.rows()[0].ID)
 		vulnmgmttest.Is(t, "<nil> 0", s.Forget(vulnmgmttest.Portal), len(s.rows()))
@@ -165,7 +165,7 @@ func TestACatalogueThatIsGoneMendsNothing(t *testing.T) {
 	atCounty(t, func(t *testing.T, s *site) {
 		s.take(vulnmgmttest.Log4j(vulnmgmttest.Portal, "2.14.1"))
 		number := s.ticket()
-		vulnmgmttest.Must(vulnmgmt.New(s.cfg).Take(t.Context(), vulnmgmttest.Log4j(vulnmgmttest.Portal, "2.14.1"))) // a node that has only just started
+		vulnmgmttest.Must(vulnmgmt.New(s.cfg).Ingest(t.Context(), vulnmgmttest.Log4j(vulnmgmttest.Portal, "2.14.1"))) // a node that has only just started
 		s.stand("CVE-2021-44228 ticketed cpe")
 		vulnmgmttest.Know(t, s.Service)
 		vulnmgmttest.Pass(moment)
@@ -189,7 +189,7 @@ func TestWeaknessesClimbAndEvidenceStays(t *testing.T) {
 		above := vulnmgmttest.Must(city.Show(id, true))
 		vulnmgmttest.Is(t, "www.example.cn leaks 138****5678 0 2", above.Host, above.Title, len(above.Findings), city.Dropped())
 		vulnmgmttest.Is(t, "secret", vulnmgmttest.Must(s.Show(id, true)).Findings[0].Evidence, vulnmgmttest.Must(s.Show(id, false)).Findings[0].Evidence)
-		_, err := city.Decide(t.Context(), "huang", id, vulnmgmt.Verdict{State: vulnmgmt.False, Reason: "-"})
+		_, err := city.Decide(t.Context(), "huang", id, vulnmgmt.Verdict{State: vulnmgmt.FalsePositive, Reason: "-"})
 		vulnmgmttest.Is(t, "true", errors.Is(err, docstore.ErrInvalid))
 	})
 }
@@ -236,7 +236,7 @@ func TestAssetsBeyondTheGravestAreOneGroup(t *testing.T) {
 	for i := range 450 {
 		s.Findings = append(s.Findings, vuln.Finding{Host: vuln.Host{Name: fmt.Sprint("h", 100+i)}, Title: "x", Severity: vuln.High + vuln.Severity(i/449)})
 	}
-	vulnmgmttest.Must(r.Take(t.Context(), s))
+	vulnmgmttest.Must(r.Ingest(t.Context(), s))
 	groups := vulnmgmttest.Must(r.List(vulnmgmt.Filter{By: "asset"})).Groups
 	vulnmgmttest.Is(t, "201 h549 h100 [0 250 0 0]", len(groups), groups[0].Value, groups[1].Value, groups[200].Levels)
 }
@@ -249,7 +249,7 @@ func TestAHostWithTooManyKeepsTheGravest(t *testing.T) {
 	}
 	s := vulnmgmttest.Scan("trivy", vulnmgmttest.Portal, numbers...)
 	s.Findings[5009].Severity = vuln.Critical
-	out := vulnmgmttest.Must(r.Take(t.Context(), s))
+	out := vulnmgmttest.Must(r.Ingest(t.Context(), s))
 	count, level := r.Worst(county, netip.MustParseAddr(vulnmgmttest.Portal))
 	vulnmgmttest.Is(t, "10 10 5000 1", out.Dropped, r.Dropped(), count, level)
 }

@@ -141,7 +141,7 @@ func replicated() []Limit {
 			"拒绝新增。对已不在主机列表中的主机，仅从流量和服务标识得到的记录在达到一半起或 90 天后删除。扫描器和主机代理的结果，以及有工单或处理决定的漏洞始终保留。",
 		},
 	}, {
-		Value: 2_000_000, Source: "node/feature/vulnmgmt.weaknessesMax", Metric: "fengsui_weaknesses_dropped_total",
+		Value: 2_000_000, Source: "node/feature/vulnmgmt.vulnerabilitiesMax", Metric: "fengsui_weaknesses_dropped_total",
 		What: Text{"vulnerabilities", "漏洞"}, Lost: refused,
 	}, {
 		Value: 50_000, Source: "node/feature/datasec.assetsMax", Metric: rows,

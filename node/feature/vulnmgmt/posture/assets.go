@@ -93,7 +93,7 @@ func (s *standing) says(text string) bool {
 
 func (p *picture) asset(s *standing) Asset {
 	a := Asset{Who: s.who(), Rating: s.rating, Levels: s.levels, Alerts: len(s.alerts)}
-	if s.worst.Known != nil {
+	if s.worst.EnrichedDefinition != nil {
 		a.Worst = new(p.ranking.Row(s.worst))
 	}
 	if s.Machine != nil {

@@ -120,7 +120,7 @@ func (d *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 	}
 	var fates []Fate
 	began, bearing := p.at.Add(-day), map[*standing]bool{}
-	for h := range p.ranking.Bearing(func(k *vulnmgmt.Known) bool { return among(about.numbers, k.Number, k.Alias) }) {
+	for h := range p.ranking.HostsWith(func(k *vulnmgmt.EnrichedDefinition) bool { return among(about.numbers, k.Number, k.Alias) }) {
 		bearing[p.find(h.Site, h.Host)] = true
 	}
 	for _, s := range p.assets {
@@ -133,7 +133,7 @@ func (d *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 		}
 		if fates, began = append(fates, fate), earlier(began, earlier(fate.Weak, fate.Attacked)); len(fates) <= exposedMax {
 			e := Exposed{Who: s.who(), Fate: fate}
-			if w.Known != nil {
+			if w.EnrichedDefinition != nil {
 				e.Weakness = new(p.ranking.Row(w))
 			}
 			out.Assets = append(out.Assets, e)
@@ -150,18 +150,18 @@ func (d *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 // fate also returns the vulnerability that matters most. No moment of it is later than the picture, whatever the clock of a site below says.
 func (p *picture) fate(s *standing, about subject) (f Fate, worst vulnmgmt.Ranked) {
 	for w := range p.weaknesses(s) {
-		if w.State == vulnmgmt.False || !among(about.numbers, w.Number, w.Alias) {
+		if w.State == vulnmgmt.FalsePositive || !among(about.numbers, w.Number, w.Alias) {
 			continue
 		}
 		first, mended := w.Span()
 		if f.Weak = earlier(f.Weak, earlier(first, p.at)); mended.After(f.Mended) {
 			f.Mended = earlier(mended, p.at)
 		}
-		if worst.Known == nil || w.State.Exists() && (!worst.State.Exists() || w.Priority > worst.Priority) {
+		if worst.EnrichedDefinition == nil || w.State.Exists() && (!worst.State.Exists() || w.Priority > worst.Priority) {
 			worst = w
 		}
 	}
-	if worst.State != vulnmgmt.Mended {
+	if worst.State != vulnmgmt.Fixed {
 		f.Mended = time.Time{}
 	}
 	for _, g := range s.alerts {

@@ -102,13 +102,13 @@ func (d *Service) draw(ctx context.Context, scope string) (*picture, error) {
 	p := &picture{scope: scope, at: time.Now().UTC(), ranking: g, byPlace: make(map[place]*standing, len(g.Hosts)), censuses: censuses{}}
 	for _, site := range tree.Sites {
 		if d.cfg.Covers(scope, site) {
-			for a := range g.Estate.All(site) {
+			for a := range g.Assets.All(site) {
 				p.enter(place{site: site, addr: a.Addr}, a)
 			}
 		}
 	}
 	for _, h := range g.Hosts {
-		if !h.Blank() {
+		if !h.IsBlank() {
 			p.addWeaknesses(h)
 		}
 	}
@@ -157,13 +157,13 @@ func (p *picture) enter(at place, a lookup.Asset) *standing {
 // find returns the asset at an address or name; nil when there is none.
 func (p *picture) find(site identity.Site, host string) *standing {
 	if addr, err := netip.ParseAddr(host); err == nil {
-		return p.byPlace[place{site: site, addr: p.ranking.Estate.At(site, addr).Addr}]
+		return p.byPlace[place{site: site, addr: p.ranking.Assets.At(site, addr).Addr}]
 	}
 	return p.byPlace[place{site: site, name: host}]
 }
 
 func (p *picture) addWeaknesses(h *vulnmgmt.Host) {
-	a := p.ranking.Estate.At(h.Site, h.Addr)
+	a := p.ranking.Assets.At(h.Site, h.Addr)
 	at := place{site: h.Site, addr: a.Addr}
 	if !h.Addr.IsValid() {
 		at.name = h.Host
@@ -177,14 +177,14 @@ func (p *picture) addWeaknesses(h *vulnmgmt.Host) {
 		}
 		s.levels[vulnmgmt.Level(w.Severity)-1]++
 		first, _ := w.Span()
-		s.marks.Set(risk.Weak, w.Grave())
+		s.marks.Set(risk.Weak, w.IsSevere())
 		s.marks.Set(risk.Exploitable, w.Exploited)
-		s.marks.Set(risk.Untended, w.Grave() && w.State == vulnmgmt.Open && p.at.Sub(first) > untendedAfter)
+		s.marks.Set(risk.Untended, w.IsSevere() && w.State == vulnmgmt.Open && p.at.Sub(first) > untendedAfter)
 		where := len(s.openings)
-		if s.worst.Known == nil || w.Priority > s.worst.Priority {
+		if s.worst.EnrichedDefinition == nil || w.Priority > s.worst.Priority {
 			s.worst, where = w, 0
 		}
-		if w.Opens() {
+		if w.GivesRemoteAccess() {
 			s.openings = slices.Insert(s.openings, where, risk.Opening{ID: w.ID(), Port: w.Port, Exposed: w.Exposed})
 		}
 	}
@@ -246,7 +246,7 @@ func (p *picture) judge(assets []*standing) {
 		for _, open := range s.Machine.Services {
 			service := risk.Service{Port: open.Port}
 			for _, client := range open.Clients {
-				service.Clients = append(service.Clients, p.ranking.Estate.At(s.site, client).Addr)
+				service.Clients = append(service.Clients, p.ranking.Assets.At(s.site, client).Addr)
 			}
 			machines[i].Services = append(machines[i].Services, service)
 		}

@@ -48,7 +48,7 @@ func newSite(t testing.TB, code identity.Site) *site {
 	s, cfg := &site{t: t, found: found{}}, vulnmgmttest.Config(t, code)
 	cfg.Found = s.found
 	s.Service = New(Config{
-		Context: cfg.Context, Name: "天河区", Weaknesses: vulnmgmt.New(cfg), Cases: cfg.Cases, Observations: cfg.Observations, Docs: cfg.Docs, Leads: cfg.Leads, Logger: cfg.Logger,
+		Context: cfg.Context, Name: "天河区", Weaknesses: vulnmgmt.New(cfg), Cases: cfg.Cases, Observations: cfg.Observations, Docs: cfg.Docs, Leads: cfg.IsLeader, Logger: cfg.Logger,
 		Listed: func(host string) (string, bool) { return "botnet", host == vulnmgmttest.Printer },
 		Alerts: func(context.Context, triage.Filter) (triage.Listing, error) {
 			return triage.Listing{Groups: s.alerts}, nil
@@ -59,7 +59,7 @@ func newSite(t testing.TB, code identity.Site) *site {
 }
 
 func (s *site) take(survey vuln.Survey) {
-	vulnmgmttest.Must(s.cfg.Weaknesses.Take(s.t.Context(), survey))
+	vulnmgmttest.Must(s.cfg.Weaknesses.Ingest(s.t.Context(), survey))
 }
 
 func (s *site) alert(rule, source, target string, stage correlate.Stage) {

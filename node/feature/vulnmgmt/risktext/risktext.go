@@ -113,7 +113,7 @@ func (x Text) Weakness(d vulnmgmt.Detail) string {
 	line(x.T("what"), title(&d.Row), d.Alias)
 	line(x.T("where"), d.Site.String(), where(d.Host, d.Port), d.Asset.Name, d.Asset.Unit)
 	line(x.T("priority"), strconv.Itoa(d.Priority), "=", x.Reasons(d.Points.Reasons(d.Severity, d.EPSS)))
-	line(x.T("state"), x.T(string(d.State)), d.Ticket, minute(cmp.Or(d.Mended, d.Until)))
+	line(x.T("state"), x.T(string(d.State)), d.Ticket, minute(cmp.Or(d.Fixed, d.Until)))
 	if d.Decision != nil {
 		line(x.T("decided"), x.Sprintf("%s by %s: %s", command.Word(d.Decision.State), d.Decision.Who, d.Decision.Reason))
 	}

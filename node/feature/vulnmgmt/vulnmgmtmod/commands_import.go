@@ -239,7 +239,7 @@ func keepReports(ctx context.Context, f *command.Flags, u vulnmgmt.Upload, all b
 			}
 			return command.Present(f, done, err, func(d vulnmgmt.Imported) string {
 				return f.Sprintf("%s: %s, hosts: %d, findings: %d (%d information, %d older than the last retest, %d dropped)\n%sweaknesses: %d new, %d mended\n",
-					terminal.Clean(name), d.Tool, d.Hosts, d.Findings, d.Information, d.Stale, d.Dropped, tableLines(f.Env, d.Table)+scanLosses(f.Env, d.Losses, all), d.New, d.Mended)
+					terminal.Clean(name), d.Tool, d.Hosts, d.Findings, d.Information, d.Stale, d.Dropped, tableLines(f.Env, d.Table)+scanLosses(f.Env, d.Losses, all), d.New, d.Fixed)
 			})
 		}))
 	}

@@ -70,7 +70,7 @@ func (m *Module) open(h *module.Host) error {
 	cards, log := m.Documents(), m.Log.With("part", "risk")
 	weaknesses := vulnmgmt.New(vulnmgmt.Config{
 		Context: assets, Observations: m.Observations, Docs: cards, Cases: m.cases.Engine, Mask: m.cases.Engine.Mask, Rescan: m.rescan,
-		Leads: m.Cluster.IsLeader, Logger: log, Inside: m.enrich.Inside,
+		IsLeader: m.Cluster.IsLeader, Logger: log, Inside: m.enrich.Inside,
 		Zone: func(a netip.Addr) string {
 			name, _ := m.enrich.Zones.Path(a, a, 0, 0).Names()
 			return name
@@ -128,7 +128,7 @@ func (m *Module) listedByIntel(host string) (name string, listed bool) {
 
 // Survey is the vuln.Intake of all who find vulnerabilities.
 func (m *Module) Survey(ctx context.Context, s vuln.Survey) error {
-	_, err := m.svc.Take(ctx, s)
+	_, err := m.svc.Ingest(ctx, s)
 	return err
 }
 

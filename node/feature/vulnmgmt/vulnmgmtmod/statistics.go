@@ -10,7 +10,7 @@ import (
 // Findings counts the vulnerabilities that the list of a scope shows by default, and those that are fixed.
 func (m *Module) Findings(scope string) (open, fixed int, err error) {
 	list, err := m.svc.List(vulnmgmt.Filter{Scope: scope, Limit: 1})
-	return list.Total, list.Counts[string(vulnmgmt.Mended)], err
+	return list.Total, list.Counts[string(vulnmgmt.Fixed)], err
 }
 
 // Score is that of a scope's posture; nil without assets.

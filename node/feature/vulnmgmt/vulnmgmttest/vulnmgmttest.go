@@ -76,7 +76,7 @@ func Config(t testing.TB, site identity.Site) vulnmgmt.Config {
 	t.Cleanup(func() { _ = engine.Vault.Close() })
 	return vulnmgmt.Config{
 		Context: &lookup.Context{Site: site, Directories: book.Views}, Observations: lwwstoretest.New(t, site), Docs: cards, Cases: engine, Inside: netip.Addr.IsPrivate,
-		Zone: func(a netip.Addr) string { return map[string]string{Portal: "dmz"}[a.String()] }, Mask: mask, Leads: leads, Logger: log,
+		Zone: func(a netip.Addr) string { return map[string]string{Portal: "dmz"}[a.String()] }, Mask: mask, IsLeader: leads, Logger: log,
 	}
 }
 
