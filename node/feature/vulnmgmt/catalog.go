@@ -9,25 +9,25 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// activeCatalog is the documents of the kind "catalog" that are in force.
+// activeCatalog merges the policies of kind "catalog" that are in force.
 type activeCatalog struct {
 	*catalog.Catalog
-	edition    uint64 // 0 until the node has applied its documents
+	edition    uint64 // 0 until the node has applied its policies
 	entryCount int
 	packages   []Package
 }
 
-// Package is that of a warning, with the document in which it came.
+// Package is a warning's catalogue package, with the issuer and name of the policy that carried it.
 type Package struct {
 	Issuer string `json:"issuer"`
 	Name   string `json:"name"`
 	catalog.Package
 }
 
-// Packages lists those in force.
+// Packages lists the packages in force.
 func (svc *Service) Packages() []Package { return svc.catalog.Load().packages }
 
-// Build implements policy.Builder. Where documents disagree, that of the higher site stands.
+// Build implements policy.Builder. Where policies disagree, that of the higher site wins.
 func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	k, refused := &activeCatalog{Catalog: catalog.New()}, map[policy.Key]string{}
 	for _, d := range slices.Backward(docs) {

@@ -8,21 +8,22 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Verdict is what a person says about a vulnerability.
+// Verdict is a user's judgement of a vulnerability.
 type Verdict struct {
 	State  State     `json:"state" enum:"open,accepted,false,mended" doc:"open takes a decision back; mended is a retest by hand, and holds until it is seen again"`
 	Reason string    `json:"reason,omitempty" maxLength:"500"`
 	Until  time.Time `json:"until,omitzero" doc:"of accepted: within a year"`
 }
 
-// Decision is a verdict on file. Its ID is that of the vulnerability.
+// Decision is a stored verdict. Its ID is that of the vulnerability.
 type Decision struct {
 	docstore.Head
 	Verdict
 	Who string `json:"who"`
 }
 
-// apply marks a vulnerability; a nil Decision unmarks it.
+// apply records the decision in a vulnerability's tracking state. A nil Decision clears the false-positive and accepted
+// marks.
 func (d *Decision) apply(c *tracking) {
 	c.FalsePositive, c.Accepted = d != nil && d.State == FalsePositive, 0
 	switch {
@@ -34,14 +35,15 @@ func (d *Decision) apply(c *tracking) {
 	}
 }
 
-// markFixed takes a person's word, unless the vulnerability has been seen since.
+// markFixed records a user's statement that the vulnerability was fixed at the given time, unless it has been seen
+// since.
 func (t *tracking) markFixed(at time.Time) {
 	if t.Fixed == 0 && t.Seen <= at.UnixMilli() {
 		t.Fixed = at.UnixMilli()
 	}
 }
 
-// Decide files a verdict on a vulnerability of this site.
+// Decide stores a verdict on a vulnerability of this site.
 func (svc *Service) Decide(ctx context.Context, who, id string, v Verdict) (Row, error) {
 	row, err := svc.find(id)
 	switch now := time.Now(); {
@@ -72,7 +74,7 @@ func (svc *Service) Decide(ctx context.Context, who, id string, v Verdict) (Row,
 		return row, err
 	}
 	if err := svc.rebuild(func(c *tracking) {
-		if c.ID == id && v.State != Fixed && c.Fixed != 0 && c.Seen != 0 { // a source still names it
+		if c.ID == id && v.State != Fixed && c.Fixed != 0 && c.Seen != 0 { // a source still reports it
 			c.Fixed, c.Ticket = 0, ""
 		}
 	}, row.Host); err != nil {

@@ -1,14 +1,16 @@
-// Package vulnmgmt keeps the vulnerabilities of a site, and sees those of the sites below.
+// Package vulnmgmt manages the vulnerabilities of a site, and shows those of the sites below.
 //
-// What one source has last said of one host is a statement; it stays at the site, for evidence holds whatever a machine answered. All statements
-// about a host, matched with the catalogue, merged, and marked with what people have decided, are its sheet, which climbs. Every node holds all
-// sheets in memory, and ranks when it is asked: a new day of EPSS or a change in the directory rewrites nothing.
+// A survey is a set of findings from one source, such as a scanner. A source report holds one source's latest findings
+// for one host. It stays at the site, because its evidence may contain anything that a machine answered. A host record
+// merges all source reports for a host, matched against the catalogue and annotated with users' decisions. Host records
+// are replicated upward. Every node holds all of them in memory and ranks them per query, so new EPSS scores or a
+// change in the directory rewrite nothing.
 //
-//	take.go, sheet.go      surveys into statements, statements into sheets
-//	index.go, ranking.go   sheets in memory, and in their circumstances
-//	list.go, show.go       questions
-//	decide.go, ticket.go   what people say; tickets, and the retests that close them
-//	catalog.go, run.go     documents from above; what the leader does by itself
+//	survey.go, hostrecord.go   surveys to source reports, source reports to host records
+//	index.go, ranking.go       host records in memory, and their ranking by asset context
+//	list.go, show.go           queries
+//	decide.go, ticket.go       users' decisions; tickets, and the retests that close them
+//	catalog.go, run.go         catalogue policies; the leader's background work
 //
-// Concurrency: a Service may be used by any number of goroutines. A Host never changes.
+// A Service is safe for concurrent use. A Host is immutable.
 package vulnmgmt

@@ -12,13 +12,15 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// passiveRetention is how long the vulnerabilities of a dropped machine stay, if only traffic and banners have shown them.
+// passiveRetention is how long a dropped machine's vulnerabilities are kept, if only traffic and banners have shown
+// them.
 const passiveRetention = 90 * 24 * time.Hour
 
-// isPassive sources notice vulnerabilities without looking for them, on any address that traffic brings.
+// isPassive reports whether a source notices vulnerabilities without scanning, on any address seen in traffic.
 func isPassive(source string) bool { return source == sourceAssets || source == traffic.Source }
 
-// enableEviction lets the store drop what passive sources said of machines that asset discovery has dropped. What a scanner, an agent or a person said stays.
+// enableEviction lets the store evict the reports of passive sources about machines that asset discovery has dropped.
+// Data from a scanner, an agent or a user is never evicted.
 func (svc *Service) enableEviction() {
 	svc.sourceReports.Evict(sourceReportsMax/2, func(it lwwstore.Item[sourceReport]) lwwstore.Worth {
 		host, _, _ := strings.Cut(it.Key, "\n")
@@ -26,7 +28,7 @@ func (svc *Service) enableEviction() {
 		if err != nil || !isPassive(it.Value.Source) {
 			return lwwstore.Referenced
 		}
-		if len(it.Value.Findings) > 0 { // its sheet may not be written yet
+		if len(it.Value.Findings) > 0 { // its host record may not be written yet
 			return max(svc.worthOf(host, s), lwwstore.Established)
 		}
 		return svc.worthOf(host, s)
@@ -49,7 +51,7 @@ func (svc *Service) worthOf(host string, s hostRecord) lwwstore.Worth {
 	return lwwstore.Transient
 }
 
-// expireVanished forgets the hosts that could be evicted and of which nothing has been said for passiveRetention.
+// expireVanished removes the evictable hosts that no source has reported for passiveRetention.
 func (svc *Service) expireVanished(now time.Time) error {
 	for _, h := range svc.index.localHosts() {
 		if !h.Surveyed.IsZero() {
@@ -76,7 +78,8 @@ func (svc *Service) expireVanished(now time.Time) error {
 	return nil
 }
 
-// wasEvicted tells that a vulnerability is missing only because the report of its source was evicted, so it must not count as fixed.
+// wasEvicted reports whether a vulnerability is missing only because its source report was evicted, in which case it
+// must not count as fixed.
 func (r *mergedReports) wasEvicted(l entry) bool {
 	if l.Basis != "" {
 		return r.Surveyed == 0 && !r.sources[sourceAssets]

@@ -25,7 +25,7 @@ type Upload struct {
 	Trial   bool          `json:"trial,omitempty" doc:"read the file and store nothing; new, mended and stale are not counted"`
 }
 
-// Imported is what became of it.
+// Imported is the result of importing an Upload.
 type Imported struct {
 	Tool string `json:"tool"`
 	Outcome
@@ -35,7 +35,7 @@ type Imported struct {
 	Refusal string          `json:"refusal,omitempty" doc:"of a trial: why the import would be refused"`
 }
 
-// Import reads a report and keeps it. A retest is refused as a whole unless all of the report was read.
+// Import parses a report and stores its findings. A retest is rejected entirely unless the whole report could be read.
 func (svc *Service) Import(ctx context.Context, u Upload) (Imported, error) {
 	report, err := scan.ReadWith(bytes.NewReader(u.Content), scan.Options{Columns: u.Columns, Tool: u.Tool})
 	if err != nil {
@@ -61,7 +61,8 @@ func (svc *Service) Import(ctx context.Context, u Upload) (Imported, error) {
 	return done, err
 }
 
-// survey is what a report says, and the hosts that were scanned. The error tells why it must not be kept.
+// survey converts a report to a survey and the list of scanned hosts. An error means that the report must not be
+// stored.
 func (u *Upload) survey(report *scan.Report) (s vuln.Survey, hosts []vuln.Host, err error) {
 	s, hosts = vuln.Survey{Source: cmp.Or(report.Tool, strings.ToLower(u.Tool)), Scope: "report", Findings: report.Findings}, report.Hosts
 	for i := range s.Findings {
@@ -91,5 +92,5 @@ func (u *Upload) survey(report *scan.Report) (s vuln.Survey, hosts []vuln.Host, 
 	return s, hosts, err
 }
 
-// namedHostsMax bounds the hosts of an Upload, with their ranges written out.
+// namedHostsMax bounds the hosts of an Upload, after their ranges are expanded.
 const namedHostsMax = 65_536

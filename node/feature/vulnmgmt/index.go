@@ -14,19 +14,19 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// Host is a sheet in memory.
+// Host is the in-memory form of a host record.
 type Host struct {
 	Site     identity.Site
 	Host     string
-	Addr     netip.Addr // none for what is known by name alone
+	Addr     netip.Addr // invalid if the host is known only by name
 	Zone     string
-	Surveyed time.Time // when somebody last looked for vulnerabilities
+	Surveyed time.Time // when the host was last scanned for vulnerabilities
 
 	name  string
 	items []item
 }
 
-// IsBlank tells that nobody has looked, and nothing was noticed.
+// IsBlank reports whether the host has no vulnerabilities and has never been scanned.
 func (h *Host) IsBlank() bool { return len(h.items) == 0 && h.Surveyed.IsZero() }
 
 type item struct {
@@ -34,22 +34,22 @@ type item struct {
 	tracking
 }
 
-// State says where a vulnerability stands.
+// State is the handling state of a vulnerability.
 type State string
 
-// The states.
+// The states of a vulnerability.
 const (
 	Open          State = "open"
 	Ticketed      State = "ticketed"
-	Accepted      State = "accepted" // for a time
+	Accepted      State = "accepted" // the risk is accepted for a limited time
 	FalsePositive State = "false"
 	Fixed         State = "mended"
 )
 
-// NeedsFix tells that somebody has to mend it.
+// NeedsFix reports whether the vulnerability is waiting to be fixed.
 func (s State) NeedsFix() bool { return s == Open || s == Ticketed }
 
-// Exists tells that an attacker can use it: to accept a vulnerability does not take it away.
+// Exists reports whether an attacker can still use the vulnerability, which includes an accepted one.
 func (s State) Exists() bool { return s != FalsePositive && s != Fixed }
 
 func (t *tracking) state(now int64) State {
@@ -73,12 +73,12 @@ func timeFromMillis(milliseconds int64) time.Time {
 	return time.UnixMilli(milliseconds).UTC()
 }
 
-// areValidTimes tells that a time can be printed.
+// areValidTimes reports whether all timestamps are in the range that can be formatted.
 func areValidTimes(milliseconds ...int64) bool {
 	return slices.Min(milliseconds) >= 0 && slices.Max(milliseconds) < 1<<47
 }
 
-// isValid tells whether a line is one that we could have written.
+// isValid reports whether the entry is within the bounds of those that this program writes.
 func (e *entry) isValid() bool {
 	texts := len(e.Number) + len(e.Title) + len(e.TitleZH) + len(e.Protocol) + len(e.Component) + len(e.FixedIn) + len(e.Tools) + len(e.Ticket)
 	return len(e.ID) == idPrefixLetters+portLetters && texts <= 1200 && slices.Contains(kinds, e.Kind) && areValidTimes(e.First, e.Seen, e.Fixed, e.Accepted)
@@ -88,8 +88,8 @@ type index struct {
 	site identity.Site
 
 	mu         sync.RWMutex
-	hosts      []*Host // by site and host
-	own, below int     // weaknesses
+	hosts      []*Host // sorted by site and host
+	own, below int     // vulnerability counts of this site and of the sites below
 	bySite     map[identity.Site]int
 }
 
@@ -99,7 +99,7 @@ func (i *index) search(site identity.Site, host string) (int, bool) {
 	})
 }
 
-// put follows the shelf, and returns how many lines it has left out.
+// put applies a change in the observation store to the index, and returns the number of entries dropped.
 func (i *index) put(it lwwstore.Item[hostRecord]) (dropped int) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
@@ -120,11 +120,11 @@ func (i *index) put(it lwwstore.Item[hostRecord]) (dropped int) {
 		return len(s.Entries)
 	}
 	limit := min(len(s.Entries), perHostMax, vulnerabilitiesMax-*count)
-	if it.Origin != i.site { // no site below takes more than it leaves
+	if it.Origin != i.site { // a site below may use no more capacity than it leaves free
 		limit = max(0, min(limit, (vulnerabilitiesMax-i.below-i.bySite[it.Origin])/2))
 	}
 	h := &Host{Site: it.Origin, Host: it.Key, Zone: truncate(s.Zone, 200), Surveyed: timeFromMillis(s.Surveyed), name: truncate(s.Name, 255), items: make([]item, 0, limit)}
-	h.Addr, _ = netip.ParseAddr(it.Key) // a name has none
+	h.Addr, _ = netip.ParseAddr(it.Key) // fails for a host name, leaving Addr invalid
 	for _, l := range s.Entries[:limit] {
 		if l.isValid() {
 			h.items = append(h.items, item{unique.Make(l.Definition), l.tracking})
@@ -145,7 +145,7 @@ func (i *index) full() bool {
 	return i.own >= vulnerabilitiesMax
 }
 
-// get returns nil for a host without a sheet.
+// get returns a host, or nil if it has no host record.
 func (i *index) get(site identity.Site, host string) *Host {
 	i.mu.RLock()
 	defer i.mu.RUnlock()
@@ -155,7 +155,7 @@ func (i *index) get(site identity.Site, host string) *Host {
 	return nil
 }
 
-// hostsOf lists the hosts of the sites that are wanted.
+// hostsOf lists the hosts of the wanted sites.
 func (i *index) hostsOf(wanted func(identity.Site) bool) (hosts []*Host) {
 	i.mu.RLock()
 	defer i.mu.RUnlock()
@@ -174,7 +174,8 @@ func (i *index) localHosts() []*Host {
 	return i.hostsOf(func(s identity.Site) bool { return s == i.site })
 }
 
-// resolver says on whose sheet a name belongs: its own if it has one, else that of the one address that has been given this name.
+// resolver returns a function that maps a host name to the key of its host record. That is the name itself, unless it
+// has no record and exactly one address has that name.
 func (i *index) resolver() func(string) string {
 	addresses := sync.OnceValue(func() map[string][]string {
 		byName := map[string][]string{}
@@ -193,10 +194,11 @@ func (i *index) resolver() func(string) string {
 	}
 }
 
-// Level is a severity as alerts and tickets count: 1 critical to 4 low.
+// Level converts a severity to the scale of alerts and tickets, from 1 (critical) to 4 (low).
 func Level(s vuln.Severity) int { return 1 + int(vuln.Critical-max(s, vuln.Low)) }
 
-// Worst counts the vulnerabilities that wait at an address, and gives the level of the gravest; 0 when there is none.
+// Worst returns the number of vulnerabilities that need a fix at an address, and the level of the most severe, or 0 if
+// there is none.
 func (svc *Service) Worst(site identity.Site, addr netip.Addr) (count, level int) {
 	h, now := svc.index.get(site, addr.Unmap().String()), time.Now().UnixMilli()
 	if h == nil {

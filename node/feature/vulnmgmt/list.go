@@ -12,10 +12,10 @@ import (
 	"fengsui/node/infra/paging"
 )
 
-// None stands for the zone or system of hosts that have none.
+// None is the zone or system of hosts that have none.
 const None = "-"
 
-// Filter chooses vulnerabilities. What is empty does not filter.
+// Filter selects vulnerabilities. Empty fields do not filter.
 type Filter struct {
 	Scope  string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 	Text   string `query:"q" maxLength:"256" doc:"words that must all occur in number, title, component, tool, host, asset, system or unit"`
@@ -29,7 +29,7 @@ type Filter struct {
 	Limit  int    `query:"limit" default:"100" minimum:"1" maximum:"1000"`
 }
 
-// Listing is a page of vulnerabilities, and figures about all that the filter chooses.
+// Listing is a page of vulnerabilities, with statistics for all that match the filter.
 type Listing struct {
 	Rows    []Row          `json:"rows" doc:"the most urgent first"`
 	Total   int            `json:"total"`
@@ -39,7 +39,7 @@ type Listing struct {
 	Catalog bool           `json:"catalog" doc:"one is in force; without it nothing is known to be exploited, and no version is matched"`
 }
 
-// Group is the vulnerabilities of an asset, a zone or a system.
+// Group counts the vulnerabilities of an asset, a zone or a system.
 type Group struct {
 	Value  string        `json:"value" doc:"empty: all beyond the first 200 groups"`
 	Site   identity.Site `json:"site,omitempty" doc:"of an asset"`
@@ -52,17 +52,17 @@ const groupsMax = 200
 
 var (
 	kinds = []string{KindSoftware, KindConfiguration, KindPassword}
-	// facets are the values of state and only, in the order of their bits.
+	// facets are the values of Filter.State and Filter.Only, in the order of their bits.
 	facets = slices.Concat([]string{"open", "ticketed", "accepted", "false", "mended", "critical", "high", "medium", "low", "exploited", "exposed", "important"}, kinds)
 )
 
 const (
-	stateFacetCount = 5 // the first of the facets
+	stateFacetCount = 5 // the states are the first facets
 	anyState        = 1<<stateFacetCount - 1
 	needsFixMask    = 0b11
 )
 
-// facetBit is the bit of a name; 0 for one that is none.
+// facetBit returns the bit of a facet, or 0 for an unknown name.
 func facetBit(name string) uint16 {
 	if i := slices.Index(facets, name); i >= 0 {
 		return 1 << i
@@ -72,7 +72,7 @@ func facetBit(name string) uint16 {
 
 var facetOpen, facetExposed, facetImportant = facetBit("open"), facetBit("exposed"), facetBit("important")
 
-// facetMask has a bit for each facet that is true of a vulnerability.
+// facetMask returns the bits of all facets that apply to the vulnerability.
 func (r *Ranked) facetMask() uint16 {
 	state := facetOpen
 	if r.State != Open {
@@ -81,7 +81,8 @@ func (r *Ranked) facetMask() uint16 {
 	return state | r.facets | facetExposed*bit(r.Exposed) | facetImportant*bit(r.important)
 }
 
-// wordMask has a bit for each word of a search. A vulnerability fits when no word is lacking in both its flaw and its host.
+// wordMask has a bit for each word of a search. A vulnerability matches if no word is missing from both its definition
+// and its host.
 type wordMask uint32
 
 const (
@@ -89,7 +90,7 @@ const (
 	unsearched wordMask = 1 << wordsMax
 )
 
-// search is a Filter, ready to be held against a million.
+// search is a Filter, precompiled for matching against a million vulnerabilities.
 type search struct {
 	Filter
 	words       []string
@@ -100,7 +101,7 @@ type search struct {
 func newSearch(f Filter) *search {
 	s := &search{Filter: f, words: strings.Fields(strings.ToLower(f.Text)), state: cmp.Or(facetBit(f.State), needsFixMask), only: cmp.Or(facetBit(f.Only), anyState)}
 	s.words, s.Host = s.words[:min(len(s.words), wordsMax)], normalizeHost(f.Host)
-	s.network, _ = netip.ParsePrefix(f.Host) // what is no network contains nothing
+	s.network, _ = netip.ParsePrefix(f.Host) // an invalid prefix contains no address
 	if f.State == "all" {
 		s.state = anyState
 	}
@@ -116,7 +117,7 @@ func (s *search) missingWords(texts ...string) (bits wordMask) {
 	return bits
 }
 
-// List returns a page. It looks at every vulnerability once, and sorts none.
+// List returns a page of vulnerabilities. It makes a single pass over them and does not sort them.
 func (svc *Service) List(f Filter) (Listing, error) {
 	g, err := svc.Ranking(f.Scope)
 	if err != nil {
@@ -177,7 +178,7 @@ func (s *search) count(byFacetMask []int) map[string]int {
 	return counts
 }
 
-// topRanked keeps the most urgent of what it is offered, in the order of the offers where priorities are equal.
+// topRanked keeps the most urgent of the vulnerabilities offered to it. Equal priorities stay in the order offered.
 type topRanked struct {
 	want, held, floor int
 	byPriority        [vuln.PriorityMax + 1][]Ranked
@@ -243,7 +244,7 @@ func (g *Group) add(more *Group) {
 	}
 }
 
-// trim adds all but the gravest groups to the rest.
+// trim merges all but the groupsMax most severe groups into p.rest.
 func (g *grouper) trim() {
 	slices.SortStableFunc(g.groups, func(a, b Group) int { return slices.Compare(b.Levels[:], a.Levels[:]) })
 	for ; len(g.groups) > groupsMax; g.groups = g.groups[:len(g.groups)-1] {

@@ -2,7 +2,8 @@ package vulnmgmt
 
 import "fengsui/gmcrypto/identity"
 
-// EachOpen yields every vulnerability that is open or ticketed, here and below: its site, the name of its unit, and its level from 1 (critical).
+// EachOpen calls each for every open or ticketed vulnerability at this site and below, with its site, the name of its
+// unit, and its level from 1 (critical).
 func (svc *Service) EachOpen(each func(site identity.Site, unit string, level int)) error {
 	g, err := svc.Ranking("")
 	if err != nil {

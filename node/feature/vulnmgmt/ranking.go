@@ -11,9 +11,9 @@ import (
 	"fengsui/node/feature/assets/lookup"
 )
 
-// Ranking is the vulnerabilities of a scope at one moment, for one goroutine.
+// Ranking is a snapshot of the vulnerabilities of a scope. It is not safe for concurrent use.
 type Ranking struct {
-	Hosts  []*Host // by site
+	Hosts  []*Host // sorted by site
 	Assets lookup.View
 
 	catalog  *activeCatalog
@@ -21,7 +21,7 @@ type Ranking struct {
 	enriched map[unique.Handle[Definition]]*EnrichedDefinition
 }
 
-// Ranking begins a question about a scope.
+// Ranking returns a snapshot for querying a scope.
 func (svc *Service) Ranking(scope string) (*Ranking, error) {
 	view, err := svc.cfg.View()
 	if err := cmp.Or(err, svc.load()); err != nil {
@@ -33,17 +33,17 @@ func (svc *Service) Ranking(scope string) (*Ranking, error) {
 	}, nil
 }
 
-// EnrichedDefinition is a flaw with what the catalogue says of it.
+// EnrichedDefinition is a Definition with additional data from the catalogue.
 type EnrichedDefinition struct {
 	Definition
 	Alias     string  `json:"alias,omitempty" doc:"the national number of a CVE"`
 	Exploited bool    `json:"exploited,omitempty" doc:"attacks on it have been seen in the world"`
 	EPSS      float64 `json:"epss,omitempty"`
 
-	priorities   [2][2]uint8 // by whether it is exposed, and on an important asset
+	priorities   [2][2]uint8 // indexed by [exposed][on an important asset]
 	level        uint8
 	facets       uint16
-	missingWords wordMask // of a search
+	missingWords wordMask // search words that the definition does not contain
 }
 
 func (d *EnrichedDefinition) points(exposed, important bool) vuln.Points {
@@ -54,10 +54,11 @@ func (d *EnrichedDefinition) points(exposed, important bool) vuln.Points {
 	return w.Points(vuln.Circumstances{Exploited: d.Exploited, EPSS: d.EPSS, Exposed: exposed, Important: important})
 }
 
-// IsSevere tells that it is high or critical.
+// IsSevere reports whether the severity is high or critical.
 func (d *EnrichedDefinition) IsSevere() bool { return d.Severity >= vuln.High }
 
-// GivesRemoteAccess tells that a machine can be taken by it over the network. Of a package that is not known to listen this is believed only when it has been done.
+// GivesRemoteAccess reports whether the vulnerability lets an attacker take over a machine over the network. For a
+// package not known to listen on a port, that is assumed only if it has been exploited in the wild.
 func (d *EnrichedDefinition) GivesRemoteAccess() bool {
 	return !d.Local && (d.Exploited || d.IsSevere() && d.Port != 0)
 }
@@ -82,7 +83,8 @@ func (r *Ranking) enrich(handle unique.Handle[Definition]) *EnrichedDefinition {
 	return k
 }
 
-// Ranked is one vulnerability in its circumstances. A list makes a million, so it is small and stays off the heap.
+// Ranked is one vulnerability with its priority in the context of its asset. A listing creates a million of them, so it
+// is small and stays off the heap.
 type Ranked struct {
 	*EnrichedDefinition
 	State              State
@@ -93,15 +95,15 @@ type Ranked struct {
 	tracking *tracking
 }
 
-// ID names it at every site.
+// ID returns the vulnerability's ID, which is the same at every site.
 func (r *Ranked) ID() string { return r.tracking.ID }
 
-// Span says when it was first seen, and when mended.
+// Span returns when the vulnerability was first seen, and when it was fixed.
 func (r *Ranked) Span() (first, fixed time.Time) {
 	return timeFromMillis(r.tracking.First), timeFromMillis(r.tracking.Fixed)
 }
 
-// Of yields the vulnerabilities of a host, which is that asset.
+// Of yields the vulnerabilities of host h, ranked in the context of its asset a.
 func (r *Ranking) Of(h *Host, a *lookup.Asset) iter.Seq[Ranked] {
 	return func(yield func(Ranked) bool) {
 		important, exposed := a.Important(), a.Exposed(0)
@@ -123,7 +125,7 @@ func bit(set bool) uint16 {
 	return 0
 }
 
-// HostsWith returns the hosts that have a certain flaw, mended or not.
+// HostsWith returns the hosts that have a wanted vulnerability, whether or not it is fixed.
 func (r *Ranking) HostsWith(wanted func(*EnrichedDefinition) bool) map[*Host]bool {
 	hosts, verdicts := map[*Host]bool{}, map[unique.Handle[Definition]]bool{}
 	for _, h := range r.Hosts {
@@ -160,7 +162,7 @@ type Row struct {
 	Until    time.Time   `json:"until,omitzero" doc:"it is accepted"`
 }
 
-// Row spells a vulnerability out.
+// Row expands a Ranked into a Row.
 func (r *Ranking) Row(w Ranked) Row {
 	a, c := r.Assets.At(w.host.Site, w.host.Addr), w.tracking
 	return Row{

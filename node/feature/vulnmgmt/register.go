@@ -17,17 +17,17 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// Bounds.
+// Limits.
 const (
-	hostsMax           = 200_000   // of one site
-	vulnerabilitiesMax = 2_000_000 // of this site; those below have as many again together
+	hostsMax           = 200_000   // per site
+	vulnerabilitiesMax = 2_000_000 // for this site; the sites below share a second limit of this size
 	sourceReportsMax   = 5 * hostsMax
 	perHostMax         = 5000
 	decisionsMax       = 50_000
-	fixedRetention     = 90 * 24 * time.Hour // how long what was mended is still listed
+	fixedRetention     = 90 * 24 * time.Hour // how long fixed vulnerabilities stay listed
 )
 
-// Config is what a Service needs.
+// Config configures a Service.
 type Config struct {
 	*lookup.Context
 	Observations *lwwstore.Store
@@ -35,15 +35,15 @@ type Config struct {
 	Cases        *cases.Engine
 	Inside       func(netip.Addr) bool
 	Zone         func(netip.Addr) string
-	Mask         func(string) string                                              // takes personal data out of what climbs
-	Rescan       func(ctx context.Context, addr netip.Addr, ports []uint16) error // returns when its survey is taken; nil: nothing scans
+	Mask         func(string) string                                              // masks personal data in text that is replicated upward
+	Rescan       func(ctx context.Context, addr netip.Addr, ports []uint16) error // returns once its survey is stored; nil: no scanner
 	IsLeader     func() bool
 	Logger       *slog.Logger
 }
 
-// Service is the vulnerabilities that a node knows.
+// Service manages the vulnerabilities known to a node.
 type Service struct {
-	Traffic *traffic.Watch // to be shown every event
+	Traffic *traffic.Watch // must be given every event
 
 	cfg                   Config
 	sourceReports         *lwwstore.Collection[sourceReport]
@@ -53,15 +53,15 @@ type Service struct {
 	index                 index
 	load                  func() error
 	catalog               atomic.Pointer[activeCatalog]
-	writtenWithoutCatalog atomic.Bool // a sheet was written before the catalogue was in force
+	writtenWithoutCatalog atomic.Bool // a host record was written before the catalogue was in force
 	dropped               atomic.Uint64
 	wake                  chan struct{}
 
-	writing   sync.Mutex // from reading a sheet to writing it
-	ticketing sync.Mutex // from seeing that a vulnerability has no ticket to noting that it has
+	writing   sync.Mutex // held from reading a host record to writing it
+	ticketing sync.Mutex // held from checking that a vulnerability has no ticket to recording its new one
 }
 
-// New returns a Service. It reads nothing before it runs or is asked.
+// New returns a Service. It loads no data until Run or the first query.
 func New(cfg Config) *Service {
 	r := &Service{
 		cfg: cfg, wake: make(chan struct{}, 1), index: index{site: cfg.Site, bySite: map[identity.Site]int{}},
@@ -83,7 +83,8 @@ func New(cfg Config) *Service {
 	return r
 }
 
-// Dropped counts the findings and vulnerabilities for which there was no room, or which a site below sent in a shape that none has.
+// Dropped returns the number of findings and vulnerabilities dropped because of a limit, or because a site below sent
+// them malformed.
 func (svc *Service) Dropped() uint64 { return svc.dropped.Load() + svc.Traffic.Missed.Load() }
 
 func (svc *Service) wakeRun() {

@@ -10,22 +10,22 @@ import (
 )
 
 const (
-	// debounceDelay lets changes gather.
+	// debounceDelay lets changes accumulate between passes of Run.
 	debounceDelay = 500 * time.Millisecond
-	// leaderPollInterval is how soon a node with vulnerabilities notices that it has come to lead.
+	// leaderPollInterval is how soon a node with vulnerabilities notices that it has become the leader.
 	leaderPollInterval = time.Minute
-	// expireInterval is how often the leader looks for vulnerabilities that have expired.
+	// expireInterval is how often the leader looks for expired vulnerabilities.
 	expireInterval = 6 * time.Hour
 )
 
-// Cycle says how often sheets are reviewed and the posture is written down.
+// Cycle is the interval at which host records are rebuilt and the posture is recorded.
 type Cycle struct {
 	Every  time.Duration `json:"every_ns"`
 	Period string        `json:"period,omitempty" doc:"the number of the key period (重保) or exercise that is in force"`
 	Title  string        `json:"title,omitempty"`
 }
 
-// Cycle is a day, and an hour in a key period.
+// Cycle returns the current cycle: a day, or an hour during a key period.
 func (svc *Service) Cycle(ctx context.Context) (Cycle, error) {
 	c := Cycle{Every: 24 * time.Hour}
 	err := svc.cfg.Cases.Each(ctx, systemCaller, cases.Filter{Kind: cases.KindPeriod, State: "open", Scope: svc.cfg.Site.String() + "!"}, func(row *cases.Row) bool {
@@ -37,13 +37,14 @@ func (svc *Service) Cycle(ctx context.Context) (Cycle, error) {
 	return c, err
 }
 
-// Run keeps what traffic shows and, while the node leads its site, follows catalogue and tickets, until ctx ends. Without hosts it sleeps.
+// Run stores the findings from traffic until ctx ends. On the leader it also follows changes to the catalogue and to
+// tickets. It sleeps while the site has no hosts.
 func (svc *Service) Run(ctx context.Context) error {
 	if err := svc.load(); err != nil {
 		svc.cfg.Logger.Error("the vulnerabilities of this node cannot be read", "error", err)
 	}
 	tickets := map[string]*ticketState{}
-	lastExpiry := time.Now() // not at once: the machines may not have been read yet
+	lastExpiry := time.Now() // delay the first expiry, because the machines may not be loaded yet
 	for {
 		var errs []error
 		if s := svc.Traffic.Collect(); len(s.Findings) > 0 {
@@ -78,13 +79,14 @@ func (svc *Service) Run(ctx context.Context) error {
 	}
 }
 
-// review says when all sheets were last made anew, and by which catalogue.
+// review records when all host records were last rebuilt, and with which catalogue edition.
 type review struct {
 	At      time.Time `json:"at"`
 	Edition uint64    `json:"edition"`
 }
 
-// review makes all sheets anew when the catalogue has changed, and once a cycle: two nodes that wrote one sheet at once may each have missed a statement.
+// review rebuilds all host records when the catalogue has changed. It also does so once per cycle, because two nodes
+// that wrote the same record concurrently may each have missed a source report.
 func (svc *Service) review(ctx context.Context) error {
 	const key = "last"
 	now := review{time.Now(), svc.catalog.Load().edition}

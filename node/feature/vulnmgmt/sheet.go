@@ -15,7 +15,7 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// hostRecord is the vulnerabilities of one host.
+// hostRecord holds the merged vulnerabilities of one host.
 type hostRecord struct {
 	Name     string  `json:"name,omitempty"`
 	Zone     string  `json:"zone,omitempty"`
@@ -26,17 +26,17 @@ type hostRecord struct {
 type entry struct {
 	Definition
 	tracking
-	Basis string `json:"basis,omitempty"` // digest of the product and version from which alone it was concluded
+	Basis string `json:"basis,omitempty"` // if it was inferred only from a product version: a digest of that product and version
 }
 
-// Kinds of flaws.
+// Kinds of vulnerabilities.
 const (
 	KindSoftware      = "flaw"
 	KindConfiguration = vuln.TagConfiguration
 	KindPassword      = vuln.TagPassword
 )
 
-// Definition is the part of a vulnerability that many hosts have alike.
+// Definition is the part of a vulnerability that is shared by all hosts that have it.
 type Definition struct {
 	Number    string        `json:"number,omitempty" doc:"CVE, CNVD or CNNVD"`
 	Title     string        `json:"title"`
@@ -53,18 +53,19 @@ type Definition struct {
 	Local     bool          `json:"local,omitempty" doc:"it gives no foothold over the network"`
 }
 
-// tracking is the part that is one host's own. Times are milliseconds since 1970.
+// tracking is the per-host state of a vulnerability. Times are Unix milliseconds.
 type tracking struct {
 	ID            string `json:"id"`
 	First         int64  `json:"first"`
-	Seen          int64  `json:"seen"` // 0: no source names it any more, and any that does brings it back
+	Seen          int64  `json:"seen"` // 0: no source reports it any more; any new report reopens it
 	Fixed         int64  `json:"mended,omitempty"`
-	Accepted      int64  `json:"accepted,omitempty"` // until when
+	Accepted      int64  `json:"accepted,omitempty"` // accepted until this time
 	FalsePositive bool   `json:"false,omitempty"`
 	Ticket        string `json:"ticket,omitempty"`
 }
 
-// An ID is so many letters for site, host and flaw, and so many for the port. It has no digits, which masking might take for a person's number.
+// An ID has idPrefixLetters letters for the site, host and definition, and portLetters for the port. It has no digits,
+// which masking might mistake for personal data.
 const (
 	idPrefixLetters = 12
 	portLetters     = 4
@@ -83,14 +84,14 @@ func portPart(port uint16, protocol string) string {
 	return string([]byte{'a' + byte(n%26), 'a' + byte(n/26%26), 'a' + byte(n/26/26%26), 'a' + byte(n/26/26/26)})
 }
 
-// sourceAssets is the survey of banners. Like traffic it notices vulnerabilities, but has not looked for them.
+// sourceAssets is the source of findings from service banners. Like traffic, it is passive.
 const sourceAssets = "assets"
 
-// mergedReports is all statements about a host, held against the catalogue.
+// mergedReports is all source reports about a host, matched against the catalogue.
 type mergedReports struct {
-	hostRecord // as if nothing had been known before
+	hostRecord // built without regard to the previous record
 	findings   []vuln.Finding
-	members    [][]int // the findings of each line
+	members    [][]int // indexes of each entry's findings
 	products   []vuln.Product
 	sources    map[string]bool
 }
@@ -133,7 +134,7 @@ func (svc *Service) mergeReports(host string, k *activeCatalog) (*mergedReports,
 	for _, w := range vuln.Merge(all.findings) {
 		l := entryOf(w, all.findings)
 		l.ID = hashLetters(idPrefixLetters, svc.cfg.Site.String(), host, w.ID, w.Subject) + portPart(w.Port, w.Protocol)
-		if l.Number == "" { // the others are titled after a public flaw
+		if l.Number == "" { // numbered vulnerabilities have public titles and need no masking
 			l.Title, l.TitleZH, l.Component = svc.cfg.Mask(l.Title), svc.cfg.Mask(l.TitleZH), svc.cfg.Mask(l.Component)
 		}
 		all.Entries, all.members = append(all.Entries, l), append(all.members, w.Findings)
@@ -164,13 +165,13 @@ func entryOf(w vuln.Vulnerability, findings []vuln.Finding) entry {
 	return l
 }
 
-// givesNoFoothold reads a CVSS vector: the flaw takes a seat at the machine, or only stops it.
+// givesNoFoothold reports whether a CVSS vector requires local or physical access, or affects only availability.
 func givesNoFoothold(vector string) bool {
 	return strings.Contains(vector, "AV:L") || strings.Contains(vector, "AV:P") || strings.Contains(vector, "/C:N/I:N") || strings.Contains(vector, "/VC:N/VI:N")
 }
 
-// reuseIDs gives each line that goes on an old one that one's ID, and returns the old ones by ID. A flaw stays the same vulnerability when a second tool says
-// on which port it is.
+// reuseIDs gives each entry that continues an old entry the old ID, and returns the old entries by ID. A vulnerability
+// thus keeps its identity when a second tool adds its port.
 func (r *mergedReports) reuseIDs(old []entry) map[string]entry {
 	byID, orphans, present := make(map[string]entry, len(old)), map[string]entry{}, make(map[string]bool, len(r.Entries))
 	for _, l := range r.Entries {
@@ -190,7 +191,8 @@ func (r *mergedReports) reuseIDs(old []entry) map[string]entry {
 	return byID
 }
 
-// carryOver carries over what was known, and says what has become of the lines that nobody names any more.
+// carryOver copies the tracking state from the old entries, and decides the outcome of those that no source reports any
+// more.
 func (r *mergedReports) carryOver(old []entry, k *activeCatalog, now time.Time, out *Outcome) {
 	rest := r.reuseIDs(old)
 	for i := range r.Entries {
@@ -221,7 +223,7 @@ func (r *mergedReports) carryOver(old []entry, k *activeCatalog, now time.Time, 
 		case r.wasEvicted(o):
 			continue
 		case k.edition == 0 && installed[o.Basis]:
-		case installed[o.Basis], k.Canonical(o.Number) != o.Number: // the catalogue has changed its mind, or its name for it: nobody has mended anything
+		case installed[o.Basis], k.Canonical(o.Number) != o.Number: // the catalogue has dropped or renumbered it, so it does not count as fixed
 			continue
 		default:
 			o.Fixed, o.Seen = now.UnixMilli(), 0
@@ -231,7 +233,8 @@ func (r *mergedReports) carryOver(old []entry, k *activeCatalog, now time.Time, 
 	}
 }
 
-// rebuildLocked makes the sheets of some hosts anew, lets edit change their lines, and writes those that differ. The caller holds r.writing.
+// rebuildLocked rebuilds the records of hosts, calls edit on each entry if edit is not nil, and writes the records that
+// changed. The caller holds the writing mutex.
 func (svc *Service) rebuildLocked(hosts []string, edit func(*tracking), out *Outcome) error {
 	decisions, err := svc.decisions.All()
 	if err != nil {
@@ -268,14 +271,14 @@ func (svc *Service) rebuildLocked(hosts []string, edit func(*tracking), out *Out
 	return svc.hostRecords.PutAll(changed)
 }
 
-// rebuild is rewrite for those who have nothing to file.
+// rebuild takes the writing mutex and calls rebuildLocked, for callers that store no source reports.
 func (svc *Service) rebuild(edit func(*tracking), hosts ...string) error {
 	svc.writing.Lock()
 	defer svc.writing.Unlock()
 	return svc.rebuildLocked(hosts, edit, &Outcome{})
 }
 
-// trimToFit puts the gravest that stand first, and cuts off those for which there is no room.
+// trimToFit sorts the entries, unfixed and most severe first, and drops those beyond the count and size limits.
 func (r *hostRecord) trimToFit() (dropped int) {
 	slices.SortFunc(r.Entries, func(a, b entry) int {
 		return cmp.Or(cmp.Compare(min(a.Fixed, 1), min(b.Fixed, 1)), cmp.Compare(b.Severity, a.Severity), cmp.Compare(a.ID, b.ID))

@@ -16,7 +16,7 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Detail is all about one vulnerability.
+// Detail holds everything known about one vulnerability.
 type Detail struct {
 	Row
 	Here          bool           `json:"here" doc:"it is this site's, which alone has its findings and decides about it"`
@@ -27,7 +27,7 @@ type Detail struct {
 	Decision      *Decision      `json:"decision,omitempty"`
 }
 
-// find looks at this site's first, so that no site below can put one of its own in their place.
+// find looks up a vulnerability by ID. It searches this site first, so that a site below cannot shadow a local one.
 func (svc *Service) find(id string) (Row, error) {
 	for _, scope := range []string{svc.cfg.Site.String() + "!", ""} {
 		g, err := svc.Ranking(scope)
@@ -48,7 +48,8 @@ func (svc *Service) find(id string) (Row, error) {
 	return Row{}, fmt.Errorf("%w: no vulnerability %.40q", docstore.ErrUnknown, id)
 }
 
-// Show returns one. What a scanner quotes of a machine's answers may hold passwords, and is left out unless raw is set.
+// Show returns the details of a vulnerability. A scanner's evidence quotes a machine's responses and may hold
+// passwords, so it is omitted unless raw is set.
 func (svc *Service) Show(id string, raw bool) (Detail, error) {
 	row, err := svc.find(id)
 	k := svc.catalog.Load()
@@ -78,7 +79,7 @@ func (svc *Service) Show(id string, raw bool) (Detail, error) {
 	return d, nil
 }
 
-// exportMax is how many rows a file has.
+// exportMax bounds the rows of an exported file.
 const exportMax = 100_000
 
 var (
@@ -86,7 +87,7 @@ var (
 	statesZH     = map[State]string{Open: "待处理", Ticketed: "已派单", Accepted: "已接受", FalsePositive: "误报", Fixed: "已修复"}
 )
 
-// Table is the list of vulnerabilities that is handed over (漏洞清单).
+// Table returns the vulnerability list (漏洞清单) for export.
 func (svc *Service) Table(f Filter) (spreadsheet.Table, error) {
 	f.Offset, f.Limit, f.By = 0, exportMax, ""
 	list, err := svc.List(f)
@@ -105,7 +106,7 @@ func (svc *Service) Table(f Filter) (spreadsheet.Table, error) {
 	return t, err
 }
 
-// Advice says in a line what to do, given what a tool or the catalogue advises.
+// Advice returns one line of remediation advice, based on the solution from a tool or the catalogue.
 func (d *Definition) Advice(solution string) string {
 	if solution == "" && d.FixedIn != "" {
 		return "升级到 " + d.FixedIn + " 或更高版本"

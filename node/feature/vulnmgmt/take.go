@@ -17,17 +17,17 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// sourceReport is what one source says of one host. Its key is host, source and scope, a line each.
+// sourceReport holds one source's findings for one host. Its key is the host, source and scope, separated by newlines.
 type sourceReport struct {
 	Source   string         `json:"source"`
-	Name     string         `json:"name,omitempty"` // of the host
+	Name     string         `json:"name,omitempty"` // the host's name
 	At       time.Time      `json:"at"`
-	Covered  time.Time      `json:"covered,omitzero"` // when it last saw the host in full
+	Covered  time.Time      `json:"covered,omitzero"` // when the source last scanned the host completely
 	Findings []vuln.Finding `json:"findings,omitempty"`
 	Products []vuln.Product `json:"products,omitempty"`
 }
 
-// Outcome is what a survey has changed.
+// Outcome counts the changes made by a survey.
 type Outcome struct {
 	Hosts       int `json:"hosts"`
 	Findings    int `json:"findings"`
@@ -38,15 +38,15 @@ type Outcome struct {
 	Dropped     int `json:"dropped" doc:"findings without a host, or beyond what one host may have"`
 }
 
-// hostsPerBatch are written with one flush of the disk.
+// hostsPerBatch is how many hosts are written with one disk flush.
 const hostsPerBatch = 500
 
-// Ingest keeps a survey. After an error a part of it may be kept; taking it again does no harm.
+// Ingest stores a survey. After an error it may be partly stored, and it is safe to retry.
 func (svc *Service) Ingest(ctx context.Context, s vuln.Survey) (Outcome, error) {
 	return svc.ingest(ctx, s, nil)
 }
 
-// ingest is Ingest; beside lists hosts that were looked at, though not in full.
+// ingest is like Ingest. partlyScanned lists further hosts that were scanned, but not completely.
 func (svc *Service) ingest(ctx context.Context, s vuln.Survey, partlyScanned []vuln.Host) (out Outcome, err error) {
 	if !isValidName(s.Source) {
 		return out, docstore.Invalidf("a survey wants the name of its source")
@@ -72,7 +72,7 @@ func isValidName(s string) bool {
 	return s != "" && len(s) <= 255 && !strings.ContainsFunc(s, unicode.IsControl)
 }
 
-// normalizeHost spells a host as sheets are called.
+// normalizeHost returns the form of a host that is used as the key of host records.
 func normalizeHost(s string) string {
 	if addr, err := netip.ParseAddr(s); err == nil {
 		return addr.Unmap().String()
@@ -80,7 +80,7 @@ func normalizeHost(s string) string {
 	return strings.ToLower(s)
 }
 
-// splitSurvey divides a survey into statements, by host and key.
+// splitSurvey splits a survey into source reports, indexed by host and key.
 func (svc *Service) splitSurvey(s vuln.Survey, partlyScanned []vuln.Host, out *Outcome) map[string]map[string]*sourceReport {
 	reports, at, resolve := map[string]map[string]*sourceReport{}, clampTime(s.At, time.Now()), svc.index.resolver()
 	reportFor := func(h vuln.Host) *sourceReport {
@@ -90,7 +90,7 @@ func (svc *Service) splitSurvey(s vuln.Survey, partlyScanned []vuln.Host, out *O
 			return &sourceReport{}
 		}
 		host := resolve(name)
-		key := host + "\n" + s.Source + "\n" + hashLetters(12, s.Scope, name) // two websites of one machine do not speak for each other
+		key := host + "\n" + s.Source + "\n" + hashLetters(12, s.Scope, name) // two websites on one machine get separate reports
 		if reports[host] == nil {
 			reports[host] = map[string]*sourceReport{}
 		}
@@ -125,7 +125,7 @@ func (svc *Service) splitSurvey(s vuln.Survey, partlyScanned []vuln.Host, out *O
 	return reports
 }
 
-// clampTime is t, unless that is missing or beyond a limit.
+// clampTime returns t in UTC, or limit if t is unset or later than limit.
 func clampTime(t, limit time.Time) time.Time {
 	if t.Unix() <= 0 || t.After(limit) {
 		t = limit
@@ -154,7 +154,7 @@ func trimFinding(f vuln.Finding) vuln.Finding {
 	return f
 }
 
-// storeReports writes the statements about some hosts, and then their sheets.
+// storeReports writes the source reports of hosts, and then rebuilds their host records.
 func (svc *Service) storeReports(hosts []string, reports map[string]map[string]*sourceReport, out *Outcome) error {
 	svc.writing.Lock()
 	defer svc.writing.Unlock()
@@ -179,9 +179,10 @@ func (svc *Service) storeReports(hosts []string, reports map[string]map[string]*
 	return svc.rebuildLocked(hosts, nil, out)
 }
 
-// merge adds what the source says now. Reports may come in any order: an older one neither mends nor brings back.
+// merge merges a new report from the same source. Reports may arrive in any order, and an older one neither fixes nor
+// reopens a vulnerability.
 func (st *sourceReport) merge(update *sourceReport, out *Outcome) {
-	if time.Until(st.At) > 0 { // written by a clock that was ahead, which must not shut out all that comes after
+	if time.Until(st.At) > 0 { // written with a clock that was ahead, which must not block all later reports
 		st.At, st.Covered = update.At, time.Time{}
 		for i := range st.Findings {
 			st.Findings[i].Seen = clampTime(st.Findings[i].Seen, update.At)
@@ -222,13 +223,14 @@ func findingKey(f *vuln.Finding) string {
 	return fmt.Sprintln(f.Port, f.Protocol, f.Check, f.Title, f.IDs, f.Path, f.URLs[:min(len(f.URLs), 1)], f.Component)
 }
 
-// productKey leaves the version out.
+// productKey identifies a product regardless of its version.
 func productKey(p vuln.Product) string {
 	fields := strings.Split(strings.Replace(p.CPE, ":2.3:", ":/", 1), ":")
 	return fmt.Sprint(p.Port, p.Protocol, p.Name, fields[:min(len(fields), 4)])
 }
 
-// trimToFit makes a statement small enough for its shelf: first prose goes, then the mildest findings. It returns how many entries have gone.
+// trimToFit shrinks a report to the store's size limit, first by dropping descriptive text and then the least severe
+// findings. It returns the number of findings and products dropped.
 func (st *sourceReport) trimToFit() (dropped int) {
 	if fits(st, lwwstore.ValueMax) {
 		return 0
@@ -246,7 +248,7 @@ func fits(v any, bytes int) bool {
 	return err == nil && len(text) <= bytes
 }
 
-// shrink cuts the end off a list until it fits.
+// shrink truncates a list until its JSON fits in the given size.
 func shrink[T any](list *[]T, bytes int) (dropped int) {
 	before := len(*list)
 	for !fits(*list, bytes) {
@@ -262,7 +264,7 @@ func later(a, b time.Time) time.Time {
 	return a
 }
 
-// Forget removes all that is kept about a host of this site, for one that has been taken out of service.
+// Forget removes all data about a host of this site, such as one that was decommissioned.
 func (svc *Service) Forget(host string) error {
 	svc.writing.Lock()
 	defer svc.writing.Unlock()

@@ -17,13 +17,13 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Order asks for a ticket.
+// Order is a request to create a ticket.
 type Order struct {
 	IDs  []string `json:"ids" minItems:"1" maxItems:"20" doc:"weaknesses of one host"`
 	Unit string   `json:"unit,omitempty" maxLength:"100" doc:"default: the owner of the address"`
 }
 
-// Words of the plan.
+// Terms that must match those of the emergency plan.
 const (
 	ticketSource = "weakness"
 	ticketClass  = "网络漏洞事件"
@@ -32,13 +32,14 @@ const (
 	retested     = "retested"
 )
 
-// A ticket names each of its vulnerabilities at the end of a task. So the tie is in the ledger with the ticket, and reaches a county from a city.
+// A ticket names each of its vulnerabilities at the end of a task. The link is thus stored in the ledger with the
+// ticket, and reaches a county when a city creates the ticket.
 var taskVulnIDPattern = regexp.MustCompile(`\[([a-z]{16})\]$`)
 
-// systemCaller is the caller of what nobody has asked for.
+// systemCaller is the caller for actions that the program takes on its own.
 var systemCaller = cases.Caller{Staff: true}
 
-// Ticket sends vulnerabilities to the unit that owns their host, at this site or below.
+// Ticket creates a ticket for vulnerabilities, addressed to the unit that owns their host, at this site or below.
 func (svc *Service) Ticket(ctx context.Context, caller cases.Caller, o Order) (cases.Row, error) {
 	svc.ticketing.Lock()
 	defer svc.ticketing.Unlock()
@@ -68,7 +69,7 @@ func (svc *Service) Ticket(ctx context.Context, caller cases.Caller, o Order) (c
 	return v.Row, err
 }
 
-// draftTicket words a ticket. Papers are Chinese.
+// draftTicket composes a ticket's text. Official documents are in Chinese.
 func (svc *Service) draftTicket(list []Detail) cases.Opening {
 	slices.SortStableFunc(list, func(a, b Detail) int { return b.Priority - a.Priority })
 	worst := list[0]
@@ -88,7 +89,7 @@ func (svc *Service) draftTicket(list []Detail) cases.Opening {
 	}
 	in.Text = strings.Join(lines, "\n")
 
-	// A site's own plan may have neither this class nor this field. Then the ticket waits for a person to complete it.
+	// A site's own plan may lack this class and this field. The ticket then waits for a user to complete it.
 	plan := svc.cfg.Cases.Plans.InForce()
 	if _, ok := plan.Class(ticketClass); ok {
 		in.Class = ticketClass
@@ -125,7 +126,8 @@ func (svc *Service) linkTicket(number, host string, ids []string) error {
 	}, host)
 }
 
-// Retest scans the port of a vulnerability again. That settles only what was concluded from a banner: the rest is retested by the tool that found it.
+// Retest scans a vulnerability's port again. That works only for vulnerabilities inferred from a banner; others must be
+// retested by the tool that found them.
 func (svc *Service) Retest(ctx context.Context, id string) (Row, error) {
 	row, err := svc.find(id)
 	if err != nil {
@@ -148,11 +150,11 @@ func (svc *Service) canRescan(h *Host, f Definition) bool {
 	return svc.cfg.Rescan != nil && h != nil && h.Addr.IsValid() && f.Tools == catalog.Tool && f.Protocol == "tcp"
 }
 
-// ticketState is what the leader has read of an open ticket.
+// ticketState is the leader's cached view of an open ticket.
 type ticketState struct {
 	row     cases.Row
 	ids     []string
-	asked   time.Time // for a retest that has no result yet
+	asked   time.Time // when the pending retest was requested; zero if there is none
 	passed  bool
 	scanned bool
 }
@@ -160,7 +162,7 @@ type ticketState struct {
 func newTicketState(v cases.View) *ticketState {
 	t := &ticketState{row: v.Row}
 	for _, task := range v.Tasks {
-		if n, err := strconv.Atoi(task.ID); err == nil && n <= len(v.Tasks) { // not those that somebody has added
+		if n, err := strconv.Atoi(task.ID); err == nil && n <= len(v.Tasks) { // skip tasks that a user added later
 			if m := taskVulnIDPattern.FindStringSubmatch(task.Do.ZH); m != nil {
 				t.ids = append(t.ids, m[1])
 			}
@@ -177,7 +179,8 @@ func newTicketState(v cases.View) *ticketState {
 	return t
 }
 
-// syncTickets brings tickets and vulnerabilities into agreement. tickets remembers from one call to the next.
+// syncTickets reconciles tickets with the state of their vulnerabilities. tickets is a cache that persists between
+// calls.
 func (svc *Service) syncTickets(ctx context.Context, tickets map[string]*ticketState) error {
 	open := map[string]cases.Row{}
 	if err := svc.cfg.Cases.Each(ctx, systemCaller, cases.Filter{Kind: cases.KindTicket, State: "open", Scope: svc.cfg.Site.String() + "!"}, func(row *cases.Row) bool {
@@ -216,7 +219,8 @@ func (svc *Service) syncTickets(ctx context.Context, tickets map[string]*ticketS
 	return errors.Join(errs...)
 }
 
-// updateTicket enters a passed retest and closes a ticket when all its vulnerabilities are mended, and a failed one when one was seen after the unit had asked.
+// updateTicket records a passed retest and closes the ticket once all its vulnerabilities are fixed. It records a
+// failed retest if one was seen after the unit requested the retest.
 func (svc *Service) updateTicket(ctx context.Context, t *ticketState) error {
 	h := svc.index.get(svc.cfg.Site, t.row.Address)
 	if h == nil || len(t.ids) == 0 {
@@ -263,7 +267,7 @@ func (svc *Service) updateTicket(ctx context.Context, t *ticketState) error {
 func (svc *Service) addEntry(ctx context.Context, t *ticketState, e cases.Entry) error {
 	v, err := svc.cfg.Cases.Enter(ctx, systemCaller, t.row.Number, e)
 	if _, refused := errors.AsType[*cases.Refusal](err); refused {
-		t.ids = nil // the plan leaves it to a person: nothing more is tried until the ticket changes
+		t.ids = nil // the plan requires a user to do this; do not retry until the ticket changes
 	}
 	if err != nil {
 		return fmt.Errorf("enter %q into ticket %s: %w", e.What, t.row.Number, err)
@@ -272,7 +276,8 @@ func (svc *Service) addEntry(ctx context.Context, t *ticketState, e cases.Entry)
 	return nil
 }
 
-// unlinkTicket ends the tie to a ticket that a person has closed. Their passed retest mends its vulnerabilities; without one these are open again.
+// unlinkTicket handles a ticket that a user has closed. If its retest passed, its vulnerabilities are marked as fixed.
+// Otherwise they are reopened.
 func (svc *Service) unlinkTicket(ctx context.Context, number, host string) error {
 	v, err := svc.cfg.Cases.View(ctx, systemCaller, number)
 	if !errors.Is(err, cases.ErrUnknown) && (err != nil || v.Closed.IsZero()) {
