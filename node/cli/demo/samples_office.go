@@ -125,12 +125,12 @@ func (s *sampleLoader) risks(ctx context.Context) error {
 	c := s.top.Client()
 	return errors.Join(
 		errorOnly(vulnmgmtmod.SaveRisk(ctx, c, posture.Entry{
-			Asset: "省社保查询系统", Threat: "people", Kind: "managerial", Weakness: "外包运维人员共用管理员账号", Controls: "运维操作经跳板机审计",
+			Asset: "省社保查询系统", Threat: "people", Kind: "managerial", Vulnerability: "外包运维人员共用管理员账号", Controls: "运维操作经跳板机审计",
 			Factors:   risk.Factors{Confidentiality: 5, Integrity: 4, Availability: 4, Threat: 3, Weakness: 4, Controls: 1},
 			Treatment: "reduce", Plan: "一人一账号，并启用双因素认证", Owner: "邹倩",
 		})),
 		errorOnly(vulnmgmtmod.SaveRisk(ctx, c, posture.Entry{
-			Asset: "省档案馆文件服务器", Threat: "environment", Kind: "technical", Weakness: "机房仅有单路供电", Controls: "不间断电源可供电 30 分钟",
+			Asset: "省档案馆文件服务器", Threat: "environment", Kind: "technical", Vulnerability: "机房仅有单路供电", Controls: "不间断电源可供电 30 分钟",
 			Factors:   risk.Factors{Confidentiality: 3, Integrity: 3, Availability: 3, Threat: 2, Weakness: 3, Controls: 1},
 			Treatment: "transfer", Plan: "迁入省政务云", Owner: "李敏",
 		})),

@@ -18,24 +18,24 @@ import (
 
 const (
 	entriesMax = 2000
-	// rateEvery is how long a rating is believed (M-6.2.2).
-	rateEvery = 7 * day
-	// reported is how many assets a report lists.
-	reported = 50
+	// ratingValidity is how long a rating is believed (M-6.2.2).
+	ratingValidity = 7 * day
+	// reportAssetsMax is how many assets a report lists.
+	reportAssetsMax = 50
 )
 
 // Entry is a risk that an assessor has found: a cellar that floods, a backup that nobody has tried.
 type Entry struct {
 	docstore.Head
-	Asset     string       `json:"asset" minLength:"1" maxLength:"100"`
-	Threat    string       `json:"threat" enum:"people,system,environment,nature"`
-	Kind      string       `json:"kind" enum:"technical,operational,managerial" doc:"of the weakness"`
-	Weakness  string       `json:"weakness" minLength:"1" maxLength:"300"`
-	Controls  string       `json:"controls,omitempty" maxLength:"300" doc:"what is in place"`
-	Factors   risk.Factors `json:"factors"`
-	Treatment string       `json:"treatment" enum:"reduce,avoid,transfer,accept"`
-	Plan      string       `json:"plan,omitempty" maxLength:"500"`
-	Owner     string       `json:"owner,omitempty" maxLength:"100"`
+	Asset         string       `json:"asset" minLength:"1" maxLength:"100"`
+	Threat        string       `json:"threat" enum:"people,system,environment,nature"`
+	Kind          string       `json:"kind" enum:"technical,operational,managerial" doc:"of the weakness"`
+	Vulnerability string       `json:"weakness" minLength:"1" maxLength:"300"`
+	Controls      string       `json:"controls,omitempty" maxLength:"300" doc:"what is in place"`
+	Factors       risk.Factors `json:"factors"`
+	Treatment     string       `json:"treatment" enum:"reduce,avoid,transfer,accept"`
+	Plan          string       `json:"plan,omitempty" maxLength:"500"`
+	Owner         string       `json:"owner,omitempty" maxLength:"100"`
 }
 
 // Rated is an entry with its risk.
@@ -45,11 +45,13 @@ type Rated struct {
 	Stale  bool        `json:"stale,omitempty" doc:"nobody has rated it anew for 7 days"`
 }
 
-func (e *Entry) rated() Rated { return Rated{e, e.Factors.Rate(), time.Since(e.Changed) > rateEvery} }
+func (e *Entry) rated() Rated {
+	return Rated{e, e.Factors.Rate(), time.Since(e.Changed) > ratingValidity}
+}
 
 // Entries lists those of this site, the greatest risk first.
-func (d *Service) Entries() ([]Rated, error) {
-	all, err := d.entries.All()
+func (svc *Service) Entries() ([]Rated, error) {
+	all, err := svc.entries.All()
 	list := []Rated{}
 	for _, e := range all {
 		list = append(list, e.rated())
@@ -61,19 +63,19 @@ func (d *Service) Entries() ([]Rated, error) {
 }
 
 // Save enters a risk or, with its ID and version, rates it anew.
-func (d *Service) Save(ctx context.Context, e Entry) (Rated, error) {
+func (svc *Service) Save(ctx context.Context, e Entry) (Rated, error) {
 	if e.Factors.Controls > 0 && strings.TrimSpace(e.Controls) == "" {
 		return Rated{}, docstore.Invalidf("controls that lessen a weakness are to be named")
 	}
 	if e.Version == 0 {
 		e.ID = docstore.NewID()
-	} else if _, err := d.entries.Get(e.ID); err != nil {
+	} else if _, err := svc.entries.Get(e.ID); err != nil {
 		return Rated{}, err
 	}
-	if err := d.cfg.Docs.Commit(ctx, "risk "+e.ID, "rated", d.entries.Put(&e)); err != nil {
+	if err := svc.cfg.Docs.Commit(ctx, "risk "+e.ID, "rated", svc.entries.Put(&e)); err != nil {
 		return Rated{}, err
 	}
-	saved, err := d.entries.Get(e.ID)
+	saved, err := svc.entries.Get(e.ID)
 	if err != nil {
 		return Rated{}, err
 	}
@@ -81,12 +83,12 @@ func (d *Service) Save(ctx context.Context, e Entry) (Rated, error) {
 }
 
 // Remove takes an entry off the list.
-func (d *Service) Remove(ctx context.Context, id string) error {
-	e, err := d.entries.Get(id)
+func (svc *Service) Remove(ctx context.Context, id string) error {
+	e, err := svc.entries.Get(id)
 	if err != nil {
 		return err
 	}
-	return d.cfg.Docs.Commit(ctx, "risk "+id, "removed", d.entries.Remove(e))
+	return svc.cfg.Docs.Commit(ctx, "risk "+id, "removed", svc.entries.Remove(e))
 }
 
 var (
@@ -98,10 +100,10 @@ var (
 )
 
 // Report words the risk assessment (信息安全风险评估报告) of the assets that a filter chooses. Entries are in it if this site is, and they name its text.
-func (d *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, error) {
-	f.Offset, f.Limit = 0, reported
-	entries, errEntries := d.Entries()
-	assets, err := d.Assets(ctx, f)
+func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, error) {
+	f.Offset, f.Limit = 0, reportAssetsMax
+	entries, errEntries := svc.Entries()
+	assets, err := svc.Assets(ctx, f)
 	if err := errors.Join(errEntries, err); err != nil {
 		return nil, err
 	}
@@ -122,9 +124,9 @@ func (d *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, err
 	}
 	computed := len(risks.Rows)
 	for _, r := range entries {
-		if e := r.Entry; d.cfg.Covers(f.Scope, d.cfg.Site) && strings.Contains(e.Asset, f.Text) {
+		if e := r.Entry; svc.cfg.Covers(f.Scope, svc.cfg.Site) && strings.Contains(e.Asset, f.Text) {
 			assets.Grades[r.Rating.Risk.Grade-1]++
-			what := fmt.Sprintf("%s：%s（%s威胁；已有措施：%s）", wordsZH[e.Kind], e.Weakness, wordsZH[e.Threat], cmp.Or(e.Controls, "无"))
+			what := fmt.Sprintf("%s：%s（%s威胁；已有措施：%s）", wordsZH[e.Kind], e.Vulnerability, wordsZH[e.Threat], cmp.Or(e.Controls, "无"))
 			add(e.Asset, what, r.Rating, e.Treatment, e.Plan, e.Owner)
 		}
 	}
@@ -132,8 +134,8 @@ func (d *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, err
 	for i, n := range slices.Backward(assets.Grades[:]) {
 		grades = append(grades, fmt.Sprintf("%s %d 项", gradesZH[i], n))
 	}
-	scope := strings.Join(strings.Fields(cmp.Or(strings.Replace(f.Scope, "!", " 本级", 1), d.cfg.Name)+" "+f.Text+" "+f.Only), "，")
-	return &printdoc.Document{Marking: "内部资料", Issuer: d.cfg.Name, Date: printdoc.Date(assets.At), Title: "信息安全风险评估报告", Blocks: []printdoc.Block{
+	scope := strings.Join(strings.Fields(cmp.Or(strings.Replace(f.Scope, "!", " 本级", 1), svc.cfg.Name)+" "+f.Text+" "+f.Only), "，")
+	return &printdoc.Document{Marking: "内部资料", Issuer: svc.cfg.Name, Date: printdoc.Date(assets.At), Title: "信息安全风险评估报告", Blocks: []printdoc.Block{
 		{Heading: "一、评估范围"},
 		{Text: fmt.Sprintf("%s：资产 %d 项，另有评估人员登记的风险 %d 项。", scope, assets.Total, len(risks.Rows)-computed)},
 		{Heading: "二、评估方法"},

@@ -24,19 +24,19 @@ type Filter struct {
 	Limit  int    `query:"limit" default:"100" minimum:"1" maximum:"1000"`
 }
 
-// Who names an asset.
-type Who struct {
+// AssetRef names an asset.
+type AssetRef struct {
 	Site identity.Site `json:"site"`
 	Host string        `json:"host"`
 	lookup.Label
 	Marks []string `json:"marks"`
 }
 
-func (s *standing) who() Who { return Who{s.site, s.host(), s.Label(), s.marks.Names()} }
+func (s *assetState) ref() AssetRef { return AssetRef{s.site, s.host(), s.Label(), s.marks.Names()} }
 
 // Asset is one with its risk and its attack surface.
 type Asset struct {
-	Who
+	AssetRef
 	Rating   risk.Rating      `json:"rating,omitzero" doc:"absent: nothing is known against it"`
 	Levels   [4]int           `json:"levels" doc:"its weaknesses, critical first"`
 	Worst    *vulnmgmt.Row    `json:"worst,omitempty" doc:"the most urgent of them"`
@@ -61,18 +61,18 @@ type Assets struct {
 }
 
 // Assets ranks them by risk.
-func (d *Service) Assets(ctx context.Context, f Filter) (Assets, error) {
+func (svc *Service) Assets(ctx context.Context, f Filter) (Assets, error) {
 	chosen, known := risk.Chooser(f.Only)
 	if !known {
 		return Assets{}, docstore.Invalidf("%q is neither an input of the posture nor one of %s", f.Only, strings.Join((^risk.Marks(0)).Names(), ", "))
 	}
-	p, err := d.picture(ctx, f.Scope)
+	p, err := svc.getSnapshot(ctx, f.Scope)
 	if err != nil {
 		return Assets{}, err
 	}
 	out, text := Assets{Rows: []Asset{}, At: p.at, Method: risk.Matrices()}, strings.ToLower(strings.TrimSpace(f.Text))
 	for _, s := range p.assets {
-		if !chosen(s.marks) || text != "" && !s.says(text) {
+		if !chosen(s.marks) || text != "" && !s.matches(text) {
 			continue
 		}
 		if grade := s.rating.Risk.Grade; grade > 0 {
@@ -86,15 +86,15 @@ func (d *Service) Assets(ctx context.Context, f Filter) (Assets, error) {
 	return out, nil
 }
 
-func (s *standing) says(text string) bool {
+func (s *assetState) matches(text string) bool {
 	l := s.Label()
 	return strings.Contains(strings.ToLower(s.host()+" "+l.Name+" "+l.System+" "+l.Unit), text)
 }
 
-func (p *picture) asset(s *standing) Asset {
-	a := Asset{Who: s.who(), Rating: s.rating, Levels: s.levels, Alerts: len(s.alerts)}
+func (sn *snapshot) asset(s *assetState) Asset {
+	a := Asset{AssetRef: s.ref(), Rating: s.rating, Levels: s.levels, Alerts: len(s.alerts)}
 	if s.worst.EnrichedDefinition != nil {
-		a.Worst = new(p.ranking.Row(s.worst))
+		a.Worst = new(sn.ranking.Row(s.worst))
 	}
 	if s.Machine != nil {
 		for _, open := range s.Machine.Services {
@@ -106,12 +106,12 @@ func (p *picture) asset(s *standing) Asset {
 
 // Step is a machine on an attack path, and how the attacker gets there.
 type Step struct {
-	Who
-	How      string        `json:"how" enum:"outside,fallen,client,neighbour,access"`
-	Port     uint16        `json:"port,omitempty"`
-	Weakness *vulnmgmt.Row `json:"weakness,omitempty"`
-	Others   int           `json:"others,omitempty" doc:"further weaknesses by which the machine can be taken"`
-	Paths    int           `json:"paths" doc:"how many go through it"`
+	AssetRef
+	How           string        `json:"how" enum:"outside,fallen,client,neighbour,access"`
+	Port          uint16        `json:"port,omitempty"`
+	Vulnerability *vulnmgmt.Row `json:"weakness,omitempty"`
+	Others        int           `json:"others,omitempty" doc:"further weaknesses by which the machine can be taken"`
+	Paths         int           `json:"paths" doc:"how many go through it"`
 }
 
 // Graph is the ways to important assets.
@@ -126,28 +126,28 @@ type Graph struct {
 const pathsMax = 100
 
 // Paths lists the attack paths of a scope.
-func (d *Service) Paths(ctx context.Context, scope string) (Graph, error) {
-	p, err := d.picture(ctx, scope)
+func (svc *Service) Paths(ctx context.Context, scope string) (Graph, error) {
+	p, err := svc.getSnapshot(ctx, scope)
 	if err != nil {
 		return Graph{}, err
 	}
 	g := Graph{Paths: [][]Step{}, Total: len(p.paths), Important: p.count(risk.Important), Unsurveyed: len(p.assets) - p.count(risk.Surveyed), At: p.at}
-	through := map[*standing]int{}
+	through := map[*assetState]int{}
 	for _, path := range p.paths {
 		for _, h := range path {
-			through[h.standing]++
+			through[h.assetState]++
 		}
 	}
 	paths := slices.SortedFunc(slices.Values(p.paths), func(a, b []hop) int {
-		return slices.CompareFunc(a, b, func(x, y hop) int { return cmp.Or(through[y.standing]-through[x.standing], x.compare(y.place)) })
+		return slices.CompareFunc(a, b, func(x, y hop) int { return cmp.Or(through[y.assetState]-through[x.assetState], x.compare(y.assetKey)) })
 	})
 	for _, path := range paths[:min(len(paths), pathsMax)] {
 		steps := make([]Step, len(path))
 		for i, h := range path {
-			steps[i] = Step{Who: h.who(), How: h.How, Port: h.Port, Paths: through[h.standing]}
-			for w := range p.weaknesses(h.standing) {
+			steps[i] = Step{AssetRef: h.ref(), How: h.How, Port: h.Port, Paths: through[h.assetState]}
+			for w := range p.vulnerabilities(h.assetState) {
 				if w.ID() == h.Opening {
-					steps[i].Weakness, steps[i].Others = new(p.ranking.Row(w)), len(h.openings)-1
+					steps[i].Vulnerability, steps[i].Others = new(p.ranking.Row(w)), len(h.openings)-1
 				}
 			}
 		}
@@ -156,8 +156,8 @@ func (d *Service) Paths(ctx context.Context, scope string) (Graph, error) {
 	return g, nil
 }
 
-func (p *picture) count(marks risk.Marks) (n int) {
-	for _, c := range p.censuses {
+func (sn *snapshot) count(marks risk.Marks) (n int) {
+	for _, c := range sn.censuses {
 		n += c.Count(marks)
 	}
 	return n

@@ -35,26 +35,26 @@ type Exposure struct {
 
 // Exposed is an asset that has one of the flaws, or was attacked for it.
 type Exposed struct {
-	Who
-	Weakness *vulnmgmt.Row `json:"weakness,omitempty"`
-	Fate
+	AssetRef
+	Vulnerability *vulnmgmt.Row `json:"weakness,omitempty"`
+	Timeline
 }
 
-// Fate says since when each thing is so.
-type Fate struct {
-	Weak     time.Time `json:"weak,omitzero"`
-	Attacked time.Time `json:"attacked,omitzero"`
-	Fell     time.Time `json:"fell,omitzero"`
-	Mended   time.Time `json:"mended,omitzero" doc:"the last of the flaws"`
+// Timeline says since when each thing is so.
+type Timeline struct {
+	Vulnerable  time.Time `json:"weak,omitzero"`
+	Attacked    time.Time `json:"attacked,omitzero"`
+	Compromised time.Time `json:"fell,omitzero"`
+	Fixed       time.Time `json:"mended,omitzero" doc:"the last of the flaws"`
 }
 
 // Hour counts assets by how they stood at its end.
 type Hour struct {
-	At       time.Time `json:"at"`
-	Weak     int       `json:"weak" doc:"and not yet mended"`
-	Attacked int       `json:"attacked"`
-	Fallen   int       `json:"fallen"`
-	Mended   int       `json:"mended"`
+	At          time.Time `json:"at"`
+	Vulnerable  int       `json:"weak" doc:"and not yet mended"`
+	Attacked    int       `json:"attacked"`
+	Compromised int       `json:"fallen"`
+	Fixed       int       `json:"mended"`
 }
 
 const exposedMax = 500
@@ -62,12 +62,12 @@ const exposedMax = 500
 var publicNumber = regexp.MustCompile(`(CVE|CNVD|CNNVD)-\d{4,6}-\d{3,8}`)
 
 // subject is the numbers of flaws, and the rules and indicators by which attacks on them are known.
-type subject struct{ numbers, signs []string }
+type subject struct{ numbers, signatures []string }
 
-func (d *Service) subjectOf(ctx context.Context, q Query) (s subject, err error) {
+func (svc *Service) subjectOf(ctx context.Context, q Query) (s subject, err error) {
 	texts, found := []string{q.Text}, q.Package == ""
 	if q.Warning != "" {
-		v, err := d.cfg.Cases.View(ctx, staff, q.Warning)
+		v, err := svc.cfg.Cases.View(ctx, staffCaller, q.Warning)
 		if err != nil {
 			return s, err
 		}
@@ -79,9 +79,9 @@ func (d *Service) subjectOf(ctx context.Context, q Query) (s subject, err error)
 		}
 	}
 	s.numbers = append([]string{}, publicNumber.FindAllString(strings.ToUpper(strings.Join(texts, " ")), 1000)...)
-	for _, p := range d.cfg.Weaknesses.Packages() {
+	for _, p := range svc.cfg.Vulnerabilities.Packages() {
 		if p.Name == q.Package || q.Warning != "" && p.Warning == q.Warning {
-			found, s.signs = true, slices.Concat(s.signs, p.Rules, p.Indicators)
+			found, s.signatures = true, slices.Concat(s.signatures, p.Rules, p.Indicators)
 			for _, f := range p.Flaws {
 				s.numbers = append(s.numbers, f.ID)
 			}
@@ -91,87 +91,87 @@ func (d *Service) subjectOf(ctx context.Context, q Query) (s subject, err error)
 		return s, fmt.Errorf("%w: no package %q is in force here", docstore.ErrUnknown, q.Package)
 	}
 	slices.Sort(s.numbers)
-	slices.Sort(s.signs)
+	slices.Sort(s.signatures)
 	s.numbers = slices.Compact(s.numbers)
 	return s, nil
 }
 
-func among(sorted []string, texts ...string) bool {
+func containsAny(sorted []string, texts ...string) bool {
 	return slices.ContainsFunc(texts, func(text string) bool {
 		_, found := slices.BinarySearch(sorted, text)
 		return found && text != ""
 	})
 }
 
-func (s subject) shownBy(g *triage.Group) bool {
-	return among(s.signs, g.Rule, g.Indicator, g.Source, g.Target) || among(s.numbers, publicNumber.FindAllString(g.Msg, 8)...)
+func (s subject) matchesAlert(g *triage.Group) bool {
+	return containsAny(s.signatures, g.Rule, g.Indicator, g.Source, g.Target) || containsAny(s.numbers, publicNumber.FindAllString(g.Msg, 8)...)
 }
 
 // Exposure holds flaws against the assets of a scope.
-func (d *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
-	about, err := d.subjectOf(ctx, q)
-	out := Exposure{Numbers: about.numbers, Assets: []Exposed{}, Hours: []Hour{}}
-	if err != nil || len(about.numbers) == 0 {
+func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
+	target, err := svc.subjectOf(ctx, q)
+	out := Exposure{Numbers: target.numbers, Assets: []Exposed{}, Hours: []Hour{}}
+	if err != nil || len(target.numbers) == 0 {
 		return out, err
 	}
-	p, err := d.picture(ctx, q.Scope)
+	p, err := svc.getSnapshot(ctx, q.Scope)
 	if err != nil {
 		return out, err
 	}
-	var fates []Fate
-	began, bearing := p.at.Add(-day), map[*standing]bool{}
-	for h := range p.ranking.HostsWith(func(k *vulnmgmt.EnrichedDefinition) bool { return among(about.numbers, k.Number, k.Alias) }) {
-		bearing[p.find(h.Site, h.Host)] = true
+	var timelines []Timeline
+	began, affected := p.at.Add(-day), map[*assetState]bool{}
+	for h := range p.ranking.HostsWith(func(k *vulnmgmt.EnrichedDefinition) bool { return containsAny(target.numbers, k.Number, k.Alias) }) {
+		affected[p.find(h.Site, h.Host)] = true
 	}
 	for _, s := range p.assets {
-		if !bearing[s] && len(s.alerts) == 0 {
+		if !affected[s] && len(s.alerts) == 0 {
 			continue
 		}
-		fate, w := p.fate(s, about)
-		if fate == (Fate{}) {
+		timeline, w := p.timeline(s, target)
+		if timeline == (Timeline{}) {
 			continue
 		}
-		if fates, began = append(fates, fate), earlier(began, earlier(fate.Weak, fate.Attacked)); len(fates) <= exposedMax {
-			e := Exposed{Who: s.who(), Fate: fate}
+		if timelines, began = append(timelines, timeline), earlier(began, earlier(timeline.Vulnerable, timeline.Attacked)); len(timelines) <= exposedMax {
+			e := Exposed{AssetRef: s.ref(), Timeline: timeline}
 			if w.EnrichedDefinition != nil {
-				e.Weakness = new(p.ranking.Row(w))
+				e.Vulnerability = new(p.ranking.Row(w))
 			}
 			out.Assets = append(out.Assets, e)
 		}
 	}
-	for at := p.at.Add(-min(p.at.Sub(began), alertsOf)).Truncate(time.Hour); at.Before(p.at) && len(fates) > 0; at = at.Add(time.Hour) {
-		out.Hours = append(out.Hours, tally(fates, at))
+	for at := p.at.Add(-min(p.at.Sub(began), alertWindow)).Truncate(time.Hour); at.Before(p.at) && len(timelines) > 0; at = at.Add(time.Hour) {
+		out.Hours = append(out.Hours, countAt(timelines, at))
 	}
-	out.Total, out.Now, out.Unsurveyed, out.Partial = len(fates), tally(fates, p.at), len(p.assets)-p.count(risk.Surveyed), p.partial
+	out.Total, out.Now, out.Unsurveyed, out.Partial = len(timelines), countAt(timelines, p.at), len(p.assets)-p.count(risk.Surveyed), p.partial
 	out.Hours = append(out.Hours, out.Now)
 	return out, nil
 }
 
-// fate also returns the vulnerability that matters most. No moment of it is later than the picture, whatever the clock of a site below says.
-func (p *picture) fate(s *standing, about subject) (f Fate, worst vulnmgmt.Ranked) {
-	for w := range p.weaknesses(s) {
-		if w.State == vulnmgmt.FalsePositive || !among(about.numbers, w.Number, w.Alias) {
+// timeline also returns the vulnerability that matters most. No moment of it is later than the picture, whatever the clock of a site below says.
+func (sn *snapshot) timeline(s *assetState, target subject) (f Timeline, worst vulnmgmt.Ranked) {
+	for w := range sn.vulnerabilities(s) {
+		if w.State == vulnmgmt.FalsePositive || !containsAny(target.numbers, w.Number, w.Alias) {
 			continue
 		}
-		first, mended := w.Span()
-		if f.Weak = earlier(f.Weak, earlier(first, p.at)); mended.After(f.Mended) {
-			f.Mended = earlier(mended, p.at)
+		first, fixed := w.Span()
+		if f.Vulnerable = earlier(f.Vulnerable, earlier(first, sn.at)); fixed.After(f.Fixed) {
+			f.Fixed = earlier(fixed, sn.at)
 		}
 		if worst.EnrichedDefinition == nil || w.State.Exists() && (!worst.State.Exists() || w.Priority > worst.Priority) {
 			worst = w
 		}
 	}
 	if worst.State != vulnmgmt.Fixed {
-		f.Mended = time.Time{}
+		f.Fixed = time.Time{}
 	}
 	for _, g := range s.alerts {
-		if about.shownBy(g) {
-			f.Attacked = earlier(f.Attacked, earlier(g.First, p.at))
+		if target.matchesAlert(g) {
+			f.Attacked = earlier(f.Attacked, earlier(g.First, sn.at))
 		}
 	}
 	for _, g := range s.alerts {
-		if !f.Attacked.IsZero() && !g.First.Before(f.Attacked) && breach(g, p.find(g.Origin, g.Source) == s) {
-			f.Fell = earlier(f.Fell, earlier(g.First, p.at))
+		if !f.Attacked.IsZero() && !g.First.Before(f.Attacked) && indicatesBreach(g, sn.find(g.Origin, g.Source) == s) {
+			f.Compromised = earlier(f.Compromised, earlier(g.First, sn.at))
 		}
 	}
 	return f, worst
@@ -185,17 +185,17 @@ func earlier(a, b time.Time) time.Time {
 	return a
 }
 
-func tally(fates []Fate, at time.Time) Hour {
+func countAt(timelines []Timeline, at time.Time) Hour {
 	h := Hour{At: at}
-	by := func(t time.Time) int {
+	happened := func(t time.Time) int {
 		if t.IsZero() || t.After(at) {
 			return 0
 		}
 		return 1
 	}
-	for _, f := range fates {
-		h.Weak, h.Mended = h.Weak+max(0, by(f.Weak)-by(f.Mended)), h.Mended+by(f.Mended)
-		h.Attacked, h.Fallen = h.Attacked+by(f.Attacked), h.Fallen+by(f.Fell)
+	for _, f := range timelines {
+		h.Vulnerable, h.Fixed = h.Vulnerable+max(0, happened(f.Vulnerable)-happened(f.Fixed)), h.Fixed+happened(f.Fixed)
+		h.Attacked, h.Compromised = h.Attacked+happened(f.Attacked), h.Compromised+happened(f.Compromised)
 	}
 	return h
 }

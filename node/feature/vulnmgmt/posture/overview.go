@@ -27,12 +27,12 @@ type Overview struct {
 
 // Point is the score at a moment, and how many assets stood how.
 type Point struct {
-	At       time.Time `json:"at"`
-	Score    int       `json:"score"`
-	Weak     int       `json:"weak"`
-	Attacked int       `json:"attacked"`
-	Fallen   int       `json:"fallen"`
-	Ticketed int       `json:"ticketed"`
+	At          time.Time `json:"at"`
+	Score       int       `json:"score"`
+	Vulnerable  int       `json:"weak"`
+	Attacked    int       `json:"attacked"`
+	Compromised int       `json:"fallen"`
+	Ticketed    int       `json:"ticketed"`
 }
 
 // Site is the posture of one.
@@ -42,16 +42,16 @@ type Site struct {
 }
 
 // Overview scores a scope.
-func (d *Service) Overview(ctx context.Context, scope string) (Overview, error) {
-	cycle, errCycle := d.cfg.Weaknesses.Cycle(ctx)
-	p, err := d.picture(ctx, scope)
+func (svc *Service) Overview(ctx context.Context, scope string) (Overview, error) {
+	cycle, errCycle := svc.cfg.Vulnerabilities.Cycle(ctx)
+	p, err := svc.getSnapshot(ctx, scope)
 	if err := errors.Join(errCycle, err); err != nil {
 		return Overview{}, err
 	}
 	sum := func(all censuses) risk.Census {
 		total := risk.Census{}
 		for site, c := range all {
-			if d.cfg.Covers(scope, site) {
+			if svc.cfg.Covers(scope, site) {
 				total.Add(c)
 			}
 		}
@@ -63,25 +63,25 @@ func (d *Service) Overview(ctx context.Context, scope string) (Overview, error) 
 	}
 	slices.SortFunc(o.Sites, func(a, b Site) int { return cmp.Or(*a.Score-*b.Score, cmp.Compare(a.Site, b.Site)) })
 
-	before, known, err := d.days.Get(d.cfg.Site, dayOf(p.at.Add(-day)))
+	before, known, err := svc.days.Get(svc.cfg.Site, dayOf(p.at.Add(-day)))
 	if known {
 		o.Yesterday = new(sum(before).Posture())
 	}
-	past := d.days
+	past := svc.days
 	if cycle.Period != "" {
-		past = d.hours
+		past = svc.hours
 	}
-	err = errors.Join(err, past.Each(d.cfg.Site, "", func(it lwwstore.Item[censuses]) bool {
+	err = errors.Join(err, past.Each(svc.cfg.Site, "", func(it lwwstore.Item[censuses]) bool {
 		if it.Key != dayOf(p.at) {
-			o.plot(it.At.UTC(), sum(it.Value))
+			o.addPoint(it.At.UTC(), sum(it.Value))
 		}
 		return true
 	}))
-	o.plot(p.at, sum(p.censuses))
+	o.addPoint(p.at, sum(p.censuses))
 	return o, err
 }
 
-func (o *Overview) plot(at time.Time, c risk.Census) {
+func (o *Overview) addPoint(at time.Time, c risk.Census) {
 	if score := c.Posture().Score; score != nil {
 		o.Trend = append(o.Trend, Point{at, *score, c.Count(risk.Weak), c.Count(risk.Attacked), c.Count(risk.Fallen), c.Count(risk.Ticketed)})
 	}

@@ -21,157 +21,157 @@ import (
 
 // What marks mean. They are the same in a key period, or scores could not be compared.
 const (
-	alertsOf      = 7 * day
-	surveyedFor   = 30 * day
-	untendedAfter = 7 * day
+	alertWindow    = 7 * day
+	surveyValidity = 30 * day
+	untendedAfter  = 7 * day
 )
 
 const groupsMax = 50_000
 
-// staff reads cases for who may read vulnerabilities.
-var staff = cases.Caller{Staff: true}
+// staffCaller reads cases for who may read vulnerabilities.
+var staffCaller = cases.Caller{Staff: true}
 
-// standing is one asset with all that is known against it.
-type standing struct {
+// assetState is one asset with all that is known against it.
+type assetState struct {
 	lookup.Asset
-	place
+	assetKey
 	marks    risk.Marks
 	levels   [4]int // of its vulnerabilities, critical first
 	worst    vulnmgmt.Ranked
 	openings []risk.Opening
-	sheets   []*vulnmgmt.Host
+	hosts    []*vulnmgmt.Host
 	alerts   []*triage.Group
 	rating   risk.Rating // zero when nothing is known against it
 }
 
-// place is where an asset is listed: at an address, or without one under a name.
-type place struct {
+// assetKey is where an asset is listed: at an address, or without one under a name.
+type assetKey struct {
 	site identity.Site
 	addr netip.Addr
 	name string
 }
 
-func (p place) host() string {
-	if p.addr.IsValid() {
-		return p.addr.String()
+func (k assetKey) host() string {
+	if k.addr.IsValid() {
+		return k.addr.String()
 	}
-	return p.name
+	return k.name
 }
 
 type hop struct {
-	*standing
+	*assetState
 	risk.Step
 }
 
-type picture struct {
-	scope     string
-	at, until time.Time
-	partial   bool              // alerts are missing
-	ranking   *vulnmgmt.Ranking // has met every flaw, and so is only read
-	assets    []*standing       // the greatest risk first
-	byPlace   map[place]*standing
-	paths     [][]hop
-	censuses  censuses
+type snapshot struct {
+	scope           string
+	at, cachedUntil time.Time
+	partial         bool              // alerts are missing
+	ranking         *vulnmgmt.Ranking // has met every flaw, and so is only read
+	assets          []*assetState     // the greatest risk first
+	byPlace         map[assetKey]*assetState
+	paths           [][]hop
+	censuses        censuses
 }
 
 // A picture of so many assets takes long enough to be shown again for a while.
 const (
-	large    = 10_000
-	largeFor = 30 * time.Second
+	cacheMinAssets = 10_000
+	cacheTTL       = 30 * time.Second
 )
 
-func (d *Service) picture(ctx context.Context, scope string) (*picture, error) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if p := d.last; p != nil && p.scope == scope && time.Now().Before(p.until) {
+func (svc *Service) getSnapshot(ctx context.Context, scope string) (*snapshot, error) {
+	svc.mu.Lock()
+	defer svc.mu.Unlock()
+	if p := svc.last; p != nil && p.scope == scope && time.Now().Before(p.cachedUntil) {
 		return p, nil
 	}
-	p, err := d.draw(ctx, scope)
-	if err == nil && len(p.assets) >= large {
-		p.until, d.last = time.Now().Add(largeFor), p
+	p, err := svc.buildSnapshot(ctx, scope)
+	if err == nil && len(p.assets) >= cacheMinAssets {
+		p.cachedUntil, svc.last = time.Now().Add(cacheTTL), p
 	}
 	return p, err
 }
 
-func (d *Service) draw(ctx context.Context, scope string) (*picture, error) {
-	tree, errTree := d.cfg.Cases.Tree()
-	g, err := d.cfg.Weaknesses.Ranking(scope)
+func (svc *Service) buildSnapshot(ctx context.Context, scope string) (*snapshot, error) {
+	tree, errTree := svc.cfg.Cases.Tree()
+	g, err := svc.cfg.Vulnerabilities.Ranking(scope)
 	if err := errors.Join(errTree, err); err != nil {
 		return nil, err
 	}
-	p := &picture{scope: scope, at: time.Now().UTC(), ranking: g, byPlace: make(map[place]*standing, len(g.Hosts)), censuses: censuses{}}
+	p := &snapshot{scope: scope, at: time.Now().UTC(), ranking: g, byPlace: make(map[assetKey]*assetState, len(g.Hosts)), censuses: censuses{}}
 	for _, site := range tree.Sites {
-		if d.cfg.Covers(scope, site) {
+		if svc.cfg.Covers(scope, site) {
 			for a := range g.Assets.All(site) {
-				p.enter(place{site: site, addr: a.Addr}, a)
+				p.addAsset(assetKey{site: site, addr: a.Addr}, a)
 			}
 		}
 	}
 	for _, h := range g.Hosts {
 		if !h.IsBlank() {
-			p.addWeaknesses(h)
+			p.addVulnerabilities(h)
 		}
 	}
 	if len(p.assets) == 0 {
 		return p, nil
 	}
-	if err := errors.Join(d.addAlerts(ctx, p), d.addTickets(ctx, p)); err != nil {
+	if err := errors.Join(svc.addAlerts(ctx, p), svc.addTickets(ctx, p)); err != nil {
 		return nil, err
 	}
-	slices.SortFunc(p.assets, func(a, b *standing) int { return a.compare(b.place) })
+	slices.SortFunc(p.assets, func(a, b *assetState) int { return a.compare(b.assetKey) })
 	for rest := p.assets; len(rest) > 0; {
-		n := slices.IndexFunc(rest, func(s *standing) bool { return s.site != rest[0].site })
+		n := slices.IndexFunc(rest, func(s *assetState) bool { return s.site != rest[0].site })
 		if n < 0 {
 			n = len(rest)
 		}
-		p.judge(rest[:n])
+		p.evaluateSite(rest[:n])
 		rest = rest[n:]
 	}
-	slices.SortFunc(p.assets, func(a, b *standing) int {
+	slices.SortFunc(p.assets, func(a, b *assetState) int {
 		if order := cmp.Or(b.rating.Risk.Value-a.rating.Risk.Value, b.worst.Priority-a.worst.Priority); order != 0 {
 			return order
 		}
-		return a.compare(b.place)
+		return a.compare(b.assetKey)
 	})
 	return p, nil
 }
 
-func (p place) compare(q place) int {
-	return cmp.Or(cmp.Compare(p.site, q.site), p.addr.Compare(q.addr), cmp.Compare(p.name, q.name))
+func (k assetKey) compare(q assetKey) int {
+	return cmp.Or(cmp.Compare(k.site, q.site), k.addr.Compare(q.addr), cmp.Compare(k.name, q.name))
 }
 
-func (p *picture) enter(at place, a lookup.Asset) *standing {
-	if s := p.byPlace[at]; s != nil {
+func (sn *snapshot) addAsset(at assetKey, a lookup.Asset) *assetState {
+	if s := sn.byPlace[at]; s != nil {
 		return s
 	}
-	s := &standing{Asset: a, place: at}
+	s := &assetState{Asset: a, assetKey: at}
 	s.marks.Set(risk.Important, a.Important())
 	s.marks.Set(risk.Exposed, a.Exposed(0))
 	s.marks.Set(risk.Unregistered, a.Entry == nil && at.addr.IsValid()) // the directory takes no names
 	s.marks.Set(risk.Unowned, a.Entry != nil && a.Entry.Unit == "")
 	s.marks.Set(risk.HoldsData, a.Entry != nil && len(a.Entry.Data) > 0)
-	p.byPlace[at], p.assets = s, append(p.assets, s)
+	sn.byPlace[at], sn.assets = s, append(sn.assets, s)
 	return s
 }
 
 // find returns the asset at an address or name; nil when there is none.
-func (p *picture) find(site identity.Site, host string) *standing {
+func (sn *snapshot) find(site identity.Site, host string) *assetState {
 	if addr, err := netip.ParseAddr(host); err == nil {
-		return p.byPlace[place{site: site, addr: p.ranking.Assets.At(site, addr).Addr}]
+		return sn.byPlace[assetKey{site: site, addr: sn.ranking.Assets.At(site, addr).Addr}]
 	}
-	return p.byPlace[place{site: site, name: host}]
+	return sn.byPlace[assetKey{site: site, name: host}]
 }
 
-func (p *picture) addWeaknesses(h *vulnmgmt.Host) {
-	a := p.ranking.Assets.At(h.Site, h.Addr)
-	at := place{site: h.Site, addr: a.Addr}
+func (sn *snapshot) addVulnerabilities(h *vulnmgmt.Host) {
+	a := sn.ranking.Assets.At(h.Site, h.Addr)
+	at := assetKey{site: h.Site, addr: a.Addr}
 	if !h.Addr.IsValid() {
 		at.name = h.Host
 	}
-	s := p.enter(at, a)
-	s.sheets = append(s.sheets, h)
-	s.marks.Set(risk.Surveyed, p.at.Sub(h.Surveyed) < surveyedFor)
-	for w := range p.ranking.Of(h, &s.Asset) {
+	s := sn.addAsset(at, a)
+	s.hosts = append(s.hosts, h)
+	s.marks.Set(risk.Surveyed, sn.at.Sub(h.Surveyed) < surveyValidity)
+	for w := range sn.ranking.Of(h, &s.Asset) {
 		if !w.State.Exists() {
 			continue
 		}
@@ -179,7 +179,7 @@ func (p *picture) addWeaknesses(h *vulnmgmt.Host) {
 		first, _ := w.Span()
 		s.marks.Set(risk.Weak, w.IsSevere())
 		s.marks.Set(risk.Exploitable, w.Exploited)
-		s.marks.Set(risk.Untended, w.IsSevere() && w.State == vulnmgmt.Open && p.at.Sub(first) > untendedAfter)
+		s.marks.Set(risk.Untended, w.IsSevere() && w.State == vulnmgmt.Open && sn.at.Sub(first) > untendedAfter)
 		where := len(s.openings)
 		if s.worst.EnrichedDefinition == nil || w.Priority > s.worst.Priority {
 			s.worst, where = w, 0
@@ -190,43 +190,43 @@ func (p *picture) addWeaknesses(h *vulnmgmt.Host) {
 	}
 }
 
-func (d *Service) addAlerts(ctx context.Context, p *picture) error {
-	list, err := d.cfg.Alerts(ctx, triage.Filter{
-		Scope: triage.Scope(p.scope), From: p.at.Add(-alertsOf), Levels: []string{"1", "2", "3"}, States: []string{"open", "taken", "handed", "done"}, Limit: groupsMax,
+func (svc *Service) addAlerts(ctx context.Context, p *snapshot) error {
+	list, err := svc.cfg.Alerts(ctx, triage.Filter{
+		Scope: triage.Scope(p.scope), From: p.at.Add(-alertWindow), Levels: []string{"1", "2", "3"}, States: []string{"open", "taken", "handed", "done"}, Limit: groupsMax,
 	})
 	p.partial = list.Next != "" || !list.Partial.IsZero()
 	for i := range list.Groups {
 		g := &list.Groups[i]
 		from, to := g.Parties()
 		s, source := p.find(g.Origin, to), p.find(g.Origin, g.Source)
-		if attacker := p.find(g.Origin, from); s == nil || attacker != nil && attacker == source && actsItself(g) {
+		if attacker := p.find(g.Origin, from); s == nil || attacker != nil && attacker == source && sourceIsCompromised(g) {
 			s = attacker
 		}
-		if s == nil || g.Stage == "" && !slices.Contains(seeAttacks, g.Detector) {
+		if s == nil || g.Stage == "" && !slices.Contains(attackDetectors, g.Detector) {
 			continue
 		}
 		s.alerts, s.marks = append(s.alerts, g), s.marks|risk.Attacked
 		s.marks.Set(risk.Unanswered, g.State == triage.StateOpen && g.Level <= 2)
-		s.marks.Set(risk.Fallen, breach(g, s == source) && g.State != triage.StateDone)
+		s.marks.Set(risk.Fallen, indicatesBreach(g, s == source) && g.State != triage.StateDone)
 	}
 	return err
 }
 
-// seeAttacks are the detectors whose alerts are attacks though they name no stage. Others tell of a new port, or of a site that is down.
-var seeAttacks = []string{alert.Signature, alert.Intel, alert.Sigma, alert.YARA}
+// attackDetectors are the detectors whose alerts are attacks though they name no stage. Others tell of a new port, or of a site that is down.
+var attackDetectors = []string{alert.Signature, alert.Intel, alert.Sigma, alert.YARA}
 
-// actsItself tells that the machine in the attacker's hands is the alert's source.
-func actsItself(g *triage.Group) bool {
+// sourceIsCompromised tells that the machine in the attacker's hands is the alert's source.
+func sourceIsCompromised(g *triage.Group) bool {
 	return g.Stage == correlate.Control || g.Stage == correlate.Movement || g.Stage == correlate.Exfiltration
 }
 
-// breach tells that an alert shows the attacker inside one of its ends. A resolver that is asked for a bad name has not fallen.
-func breach(g *triage.Group, source bool) bool {
-	return g.Level <= 2 && (g.Stage == correlate.Execution || g.Stage == correlate.Foothold || actsItself(g) && source)
+// indicatesBreach tells that an alert shows the attacker inside one of its ends. A resolver that is asked for a bad name has not fallen.
+func indicatesBreach(g *triage.Group, source bool) bool {
+	return g.Level <= 2 && (g.Stage == correlate.Execution || g.Stage == correlate.Foothold || sourceIsCompromised(g) && source)
 }
 
-func (d *Service) addTickets(ctx context.Context, p *picture) error {
-	return d.cfg.Cases.Each(ctx, staff, cases.Filter{Kind: cases.KindTicket, State: "open", Scope: p.scope}, func(r *cases.Row) bool {
+func (svc *Service) addTickets(ctx context.Context, p *snapshot) error {
+	return svc.cfg.Cases.Each(ctx, staffCaller, cases.Filter{Kind: cases.KindTicket, State: "open", Scope: p.scope}, func(r *cases.Row) bool {
 		if s := p.find(r.Site, r.Address); s != nil {
 			s.marks |= risk.Ticketed
 			s.marks.Set(risk.Overdue, r.Urgent != nil && r.Urgent.State == cases.Overdue)
@@ -235,8 +235,8 @@ func (d *Service) addTickets(ctx context.Context, p *picture) error {
 	})
 }
 
-// judge finds the paths among the assets of one site, and then rates and counts them.
-func (p *picture) judge(assets []*standing) {
+// evaluateSite finds the paths among the assets of one site, and then rates and counts them.
+func (sn *snapshot) evaluateSite(assets []*assetState) {
 	machines := make([]risk.Machine, len(assets))
 	for i, s := range assets {
 		machines[i] = risk.Machine{Address: s.addr, Marks: s.marks, Openings: s.openings}
@@ -246,7 +246,7 @@ func (p *picture) judge(assets []*standing) {
 		for _, open := range s.Machine.Services {
 			service := risk.Service{Port: open.Port}
 			for _, client := range open.Clients {
-				service.Clients = append(service.Clients, p.ranking.Assets.At(s.site, client).Addr)
+				service.Clients = append(service.Clients, sn.ranking.Assets.At(s.site, client).Addr)
 			}
 			machines[i].Services = append(machines[i].Services, service)
 		}
@@ -257,7 +257,7 @@ func (p *picture) judge(assets []*standing) {
 			path[i] = hop{assets[step.Machine], step}
 			path[i].marks |= risk.Reachable
 		}
-		p.paths = append(p.paths, path)
+		sn.paths = append(sn.paths, path)
 	}
 	census := risk.Census{}
 	for _, s := range assets {
@@ -266,11 +266,11 @@ func (p *picture) judge(assets []*standing) {
 			s.rating = f.Rate()
 		}
 	}
-	p.censuses[assets[0].site] = census
+	sn.censuses[assets[0].site] = census
 }
 
 // factors grades a vulnerability from 2 (low) to 5 (critical). A machine that has fallen has the worst, known or not; one on a path at least a medium one.
-func (s *standing) factors() risk.Factors {
+func (s *assetState) factors() risk.Factors {
 	f := risk.Factors{Threat: s.marks.Threat()}
 	f.Confidentiality, f.Integrity, f.Availability = s.Value()
 	if level := slices.IndexFunc(s.levels[:], func(n int) bool { return n > 0 }); level >= 0 {
@@ -284,11 +284,11 @@ func (s *standing) factors() risk.Factors {
 	return f
 }
 
-// weaknesses yields all of an asset's, on whichever of its addresses.
-func (p *picture) weaknesses(s *standing) iter.Seq[vulnmgmt.Ranked] {
+// vulnerabilities yields all of an asset's, on whichever of its addresses.
+func (sn *snapshot) vulnerabilities(s *assetState) iter.Seq[vulnmgmt.Ranked] {
 	return func(yield func(vulnmgmt.Ranked) bool) {
-		for _, h := range s.sheets {
-			for w := range p.ranking.Of(h, &s.Asset) {
+		for _, h := range s.hosts {
+			for w := range sn.ranking.Of(h, &s.Asset) {
 				if !yield(w) {
 					return
 				}

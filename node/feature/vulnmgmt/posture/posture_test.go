@@ -48,18 +48,18 @@ func newSite(t testing.TB, code identity.Site) *site {
 	s, cfg := &site{t: t, found: found{}}, vulnmgmttest.Config(t, code)
 	cfg.Found = s.found
 	s.Service = New(Config{
-		Context: cfg.Context, Name: "天河区", Weaknesses: vulnmgmt.New(cfg), Cases: cfg.Cases, Observations: cfg.Observations, Docs: cfg.Docs, Leads: cfg.IsLeader, Logger: cfg.Logger,
+		Context: cfg.Context, Name: "天河区", Vulnerabilities: vulnmgmt.New(cfg), Cases: cfg.Cases, Observations: cfg.Observations, Docs: cfg.Docs, IsLeader: cfg.IsLeader, Logger: cfg.Logger,
 		Listed: func(host string) (string, bool) { return "botnet", host == vulnmgmttest.Printer },
 		Alerts: func(context.Context, triage.Filter) (triage.Listing, error) {
 			return triage.Listing{Groups: s.alerts}, nil
 		},
 	})
-	vulnmgmttest.Know(t, s.cfg.Weaknesses, vulnmgmttest.Log4Shell)
+	vulnmgmttest.Know(t, s.cfg.Vulnerabilities, vulnmgmttest.Log4Shell)
 	return s
 }
 
 func (s *site) take(survey vuln.Survey) {
-	vulnmgmttest.Must(s.cfg.Weaknesses.Ingest(s.t.Context(), survey))
+	vulnmgmttest.Must(s.cfg.Vulnerabilities.Ingest(s.t.Context(), survey))
 }
 
 func (s *site) alert(rule, source, target string, stage correlate.Stage) {
@@ -74,8 +74,8 @@ func TestAPathIsGoneWhenItsWeaknessIsMendedNotWhenAccepted(t *testing.T) {
 	s.found.add(vulnmgmttest.Database, asset.OpenPort{Port: 3306, Clients: []netip.Addr{netip.MustParseAddr(vulnmgmttest.Portal)}})
 	s.take(vulnmgmttest.Log4j(vulnmgmttest.Portal, "2.14.1"))
 	path := vulnmgmttest.Must(s.Paths(t.Context(), "")).Paths[0]
-	vulnmgmttest.Is(t, "outside 门户 CVE-2021-44228 access 学籍库", path[0].How, path[0].Name, path[0].Weakness.Number, path[1].How, path[1].Name)
-	vulnmgmttest.Must(s.cfg.Weaknesses.Decide(t.Context(), "huang", path[0].Weakness.ID, vulnmgmt.Verdict{State: vulnmgmt.Accepted, Reason: "-", Until: time.Now().Add(day)}))
+	vulnmgmttest.Is(t, "outside 门户 CVE-2021-44228 access 学籍库", path[0].How, path[0].Name, path[0].Vulnerability.Number, path[1].How, path[1].Name)
+	vulnmgmttest.Must(s.cfg.Vulnerabilities.Decide(t.Context(), "huang", path[0].Vulnerability.ID, vulnmgmt.Verdict{State: vulnmgmt.Accepted, Reason: "-", Until: time.Now().Add(day)}))
 	vulnmgmttest.Is(t, "1", vulnmgmttest.Must(s.Paths(t.Context(), "")).Total)
 	s.take(vulnmgmttest.Log4j(vulnmgmttest.Portal, "2.17.1"))
 	vulnmgmttest.Is(t, "0", vulnmgmttest.Must(s.Paths(t.Context(), "")).Total)
@@ -117,15 +117,15 @@ func TestTheCityGivesACountyTheScoreThatItGivesItself(t *testing.T) {
 func TestAPackageShowsWhoIsExposedAndWhoFellWhen(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSite(t, county)
-		vulnmgmttest.Know(t, s.cfg.Weaknesses)
-		vulnmgmttest.Run(t, s.cfg.Weaknesses.Run)
+		vulnmgmttest.Know(t, s.cfg.Vulnerabilities)
+		vulnmgmttest.Run(t, s.cfg.Vulnerabilities.Run)
 		for host, version := range map[string]string{vulnmgmttest.Portal: "2.14.1", vulnmgmttest.Database: "2.3", vulnmgmttest.Printer: "1.2"} {
 			s.take(vulnmgmttest.Log4j(host, version))
 		}
 		vulnmgmttest.Pass(time.Minute)
-		vulnmgmttest.Know(t, s.cfg.Weaknesses, vulnmgmttest.Log4Shell)
+		vulnmgmttest.Know(t, s.cfg.Vulnerabilities, vulnmgmttest.Log4Shell)
 		vulnmgmttest.Pass(time.Second)
-		vulnmgmttest.Is(t, "2", vulnmgmttest.Must(s.Exposure(t.Context(), Query{Package: "0"})).Now.Weak)
+		vulnmgmttest.Is(t, "2", vulnmgmttest.Must(s.Exposure(t.Context(), Query{Package: "0"})).Now.Vulnerable)
 		s.alert("9001", "203.0.113.9", vulnmgmttest.Portal, correlate.Access)
 		s.alert("7", "203.0.113.9", vulnmgmttest.Printer, correlate.Execution) // another story
 		vulnmgmttest.Pass(time.Hour)
@@ -134,10 +134,10 @@ func TestAPackageShowsWhoIsExposedAndWhoFellWhen(t *testing.T) {
 		s.take(vulnmgmttest.Log4j(vulnmgmttest.Database, "2.17.1"))
 		var hours []string
 		for _, h := range vulnmgmttest.Must(s.Exposure(t.Context(), Query{Package: "0"})).Hours {
-			hours = append(hours, fmt.Sprint(h.Weak, h.Attacked, h.Fallen, h.Mended))
+			hours = append(hours, fmt.Sprint(h.Vulnerable, h.Attacked, h.Compromised, h.Fixed))
 		}
 		vulnmgmttest.Is(t, "0 0 0 0, 2 0 0 0, 2 1 0 0, 2 1 1 0, 1 1 1 1", strings.Join(slices.Compact(hours), ", "))
-		warning := vulnmgmttest.Must(s.cfg.Cases.Open(t.Context(), staff, cases.Opening{Kind: cases.KindWarning, Colour: "yellow", Title: "关于CNNVD-202112-799的预警"}))
+		warning := vulnmgmttest.Must(s.cfg.Cases.Open(t.Context(), staffCaller, cases.Opening{Kind: cases.KindWarning, Colour: "yellow", Title: "关于CNNVD-202112-799的预警"}))
 		vulnmgmttest.Is(t, "2", vulnmgmttest.Must(s.Exposure(t.Context(), Query{Warning: warning.Number})).Total)
 	})
 }
@@ -163,7 +163,7 @@ func TestAKeyPeriodShortensTheCycle(t *testing.T) {
 		vulnmgmttest.Pass(day)
 		o := vulnmgmttest.Must(s.Overview(t.Context(), ""))
 		vulnmgmttest.Is(t, "24h0m0s 2 3", o.Cycle.Every, len(o.Trend), o.Yesterday.Assets)
-		vulnmgmttest.Must(s.cfg.Cases.Open(t.Context(), staff, cases.Opening{Kind: cases.KindPeriod, Title: "两会", Until: time.Now().Add(day)}))
+		vulnmgmttest.Must(s.cfg.Cases.Open(t.Context(), staffCaller, cases.Opening{Kind: cases.KindPeriod, Title: "两会", Until: time.Now().Add(day)}))
 		vulnmgmttest.Pass(5 * time.Hour)
 		o = vulnmgmttest.Must(s.Overview(t.Context(), ""))
 		vulnmgmttest.Is(t, "1h0m0s 6 两会", o.Cycle.Every, len(o.Trend), o.Cycle.Title)
@@ -175,7 +175,7 @@ func TestTheReportHasRisksAndTheirTreatment(t *testing.T) {
 		s := newSite(t, county)
 		s.take(vulnmgmttest.Log4j(vulnmgmttest.Portal, "2.14.1"))
 		saved := vulnmgmttest.Must(s.Save(t.Context(), Entry{
-			Asset: "机房", Threat: "nature", Kind: "operational", Weakness: "位于地下", Treatment: "avoid", Plan: "迁入政务云", Owner: "信息中心",
+			Asset: "机房", Threat: "nature", Kind: "operational", Vulnerability: "位于地下", Treatment: "avoid", Plan: "迁入政务云", Owner: "信息中心",
 			Factors: risk.Factors{Availability: 5, Threat: 1, Weakness: 4},
 		}))
 		vulnmgmttest.Pass(8 * day)
@@ -211,7 +211,10 @@ func BenchmarkAMillion(b *testing.B) {
 	var memory runtime.MemStats
 	runtime.GC()
 	runtime.ReadMemStats(&memory)
-	list := func(f vulnmgmt.Filter) int { f.Limit = 100; return vulnmgmttest.Must(s.cfg.Weaknesses.List(f)).Total }
+	list := func(f vulnmgmt.Filter) int {
+		f.Limit = 100
+		return vulnmgmttest.Must(s.cfg.Vulnerabilities.List(f)).Total
+	}
 	b.Logf("%d weaknesses taken in with %v of CPU; heap %d MB", list(vulnmgmt.Filter{}), cpu()-began, memory.HeapAlloc>>20)
 	measure := func(name string, ask func()) {
 		b.Run(name, func(b *testing.B) {
@@ -227,7 +230,7 @@ func BenchmarkAMillion(b *testing.B) {
 	measure("page 100", func() { list(vulnmgmt.Filter{Offset: 10_000}) })
 	measure("words", func() { list(vulnmgmt.Filter{Text: "remote 10.1."}) })
 	measure("by asset", func() { list(vulnmgmt.Filter{By: "asset"}) })
-	measure("risk anew", func() { vulnmgmttest.Must(s.draw(ctx, "")) })
+	measure("risk anew", func() { vulnmgmttest.Must(s.buildSnapshot(ctx, "")) })
 	measure("assets", func() { vulnmgmttest.Must(s.Assets(ctx, Filter{Text: "10.1.", Limit: 100})) })
 	measure("exposure", func() { vulnmgmttest.Must(s.Exposure(ctx, Query{Text: "CVE-2024-4711"})) })
 }

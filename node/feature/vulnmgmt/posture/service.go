@@ -22,15 +22,15 @@ const day = 24 * time.Hour
 // Config is what a Service needs.
 type Config struct {
 	*lookup.Context
-	Name         string // of the site
-	Weaknesses   *vulnmgmt.Service
-	Cases        *cases.Engine
-	Alerts       func(context.Context, triage.Filter) (triage.Listing, error)
-	Listed       func(host string) (name string, listed bool) // asks intelligence
-	Observations *lwwstore.Store
-	Docs         *docstore.Store
-	Leads        func() bool
-	Logger       *slog.Logger
+	Name            string // of the site
+	Vulnerabilities *vulnmgmt.Service
+	Cases           *cases.Engine
+	Alerts          func(context.Context, triage.Filter) (triage.Listing, error)
+	Listed          func(host string) (name string, listed bool) // asks intelligence
+	Observations    *lwwstore.Store
+	Docs            *docstore.Store
+	IsLeader        func() bool
+	Logger          *slog.Logger
 }
 
 // Service answers questions about risk.
@@ -40,7 +40,7 @@ type Service struct {
 	entries     *docstore.Collection[*Entry]
 
 	mu   sync.Mutex
-	last *picture
+	last *snapshot
 }
 
 type censuses map[identity.Site]risk.Census
@@ -55,42 +55,42 @@ func New(cfg Config) *Service {
 }
 
 // Run writes down the census of each cycle while the node leads its site, until ctx ends.
-func (d *Service) Run(ctx context.Context) error {
+func (svc *Service) Run(ctx context.Context) error {
 	for hourly := time.Tick(time.Hour); ; {
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-hourly:
 		}
-		if !d.cfg.Leads() {
+		if !svc.cfg.IsLeader() {
 			continue
 		}
-		if err := d.record(ctx); err != nil && ctx.Err() == nil {
-			d.cfg.Logger.Warn("the posture was not written down, and will be tried again in an hour", "error", err)
+		if err := svc.record(ctx); err != nil && ctx.Err() == nil {
+			svc.cfg.Logger.Warn("the posture was not written down, and will be tried again in an hour", "error", err)
 		}
 	}
 }
 
-func (d *Service) record(ctx context.Context) error {
-	cycle, err := d.cfg.Weaknesses.Cycle(ctx)
+func (svc *Service) record(ctx context.Context) error {
+	cycle, err := svc.cfg.Vulnerabilities.Cycle(ctx)
 	if err != nil {
 		return err
 	}
 	now := time.Now()
-	_, done, err := d.days.Get(d.cfg.Site, dayOf(now))
+	_, done, err := svc.days.Get(svc.cfg.Site, dayOf(now))
 	if err != nil || done && cycle.Period == "" {
 		return err
 	}
-	p, err := d.picture(ctx, "")
+	p, err := svc.getSnapshot(ctx, "")
 	if err != nil || len(p.assets) == 0 {
 		return err
 	}
 	if cycle.Period != "" {
-		if err := d.hours.Put(now.UTC().Format(time.RFC3339), p.censuses); err != nil {
+		if err := svc.hours.Put(now.UTC().Format(time.RFC3339), p.censuses); err != nil {
 			return err
 		}
 	}
-	return d.days.Put(dayOf(now), p.censuses)
+	return svc.days.Put(dayOf(now), p.censuses)
 }
 
 func dayOf(t time.Time) string { return beijing.Format(t, time.DateOnly) }

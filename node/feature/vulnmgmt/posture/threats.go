@@ -24,7 +24,7 @@ type Threat struct {
 	Assets    int    `json:"assets"`
 	Important int    `json:"important"`
 
-	last *standing
+	last *assetState
 }
 
 const threatsMax = 20
@@ -32,20 +32,20 @@ const threatsMax = 20
 type threats map[string]*Threat
 
 // add counts an asset once, for assets come one after the other.
-func (all threats) add(s *standing, t Threat) {
-	if all[t.Value] == nil {
-		all[t.Value] = new(t)
+func (th threats) add(s *assetState, t Threat) {
+	if th[t.Value] == nil {
+		th[t.Value] = new(t)
 	}
-	if known := all[t.Value]; known.last != s {
+	if known := th[t.Value]; known.last != s {
 		if known.last, known.Assets = s, known.Assets+1; s.marks.Has(risk.Important) {
 			known.Important++
 		}
 	}
 }
 
-func (all threats) widest() []Threat {
+func (th threats) top() []Threat {
 	list := []Threat{}
-	for _, t := range all {
+	for _, t := range th {
 		list = append(list, *t)
 	}
 	slices.SortFunc(list, func(a, b Threat) int {
@@ -55,15 +55,15 @@ func (all threats) widest() []Threat {
 }
 
 // Threats holds alerts, catalogue and intelligence against the assets.
-func (d *Service) Threats(ctx context.Context, scope string) (Threats, error) {
-	p, err := d.picture(ctx, scope)
+func (svc *Service) Threats(ctx context.Context, scope string) (Threats, error) {
+	p, err := svc.getSnapshot(ctx, scope)
 	if err != nil {
 		return Threats{}, err
 	}
-	signs := map[string][]string{}
-	for _, pack := range d.cfg.Weaknesses.Packages() {
+	signatures := map[string][]string{}
+	for _, pack := range svc.cfg.Vulnerabilities.Packages() {
 		for _, f := range pack.Flaws {
-			signs[f.ID] = slices.Sorted(slices.Values(slices.Concat(signs[f.ID], pack.Rules, pack.Indicators)))
+			signatures[f.ID] = slices.Sorted(slices.Values(slices.Concat(signatures[f.ID], pack.Rules, pack.Indicators)))
 		}
 	}
 	suffered, looming := threats{}, threats{}
@@ -71,21 +71,21 @@ func (d *Service) Threats(ctx context.Context, scope string) (Threats, error) {
 		for _, g := range s.alerts {
 			suffered.add(s, Threat{Kind: "category", Value: g.Category})
 		}
-		if name, listed := d.cfg.Listed(s.host()); listed {
+		if name, listed := svc.cfg.Listed(s.host()); listed {
 			looming.add(s, Threat{Kind: "indicator", Value: s.host(), Title: name})
 		}
 		if !s.marks.Has(risk.Exploitable) {
 			continue
 		}
-		for w := range p.weaknesses(s) {
-			if looms(w, s, signs[w.Number]) {
+		for w := range p.vulnerabilities(s) {
+			if isLooming(w, s, signatures[w.Number]) {
 				looming.add(s, Threat{Kind: "flaw", Value: w.Number, Title: w.Title, TitleZH: w.TitleZH})
 			}
 		}
 	}
-	return Threats{suffered.widest(), looming.widest()}, nil
+	return Threats{suffered.top(), looming.top()}, nil
 }
 
-func looms(w vulnmgmt.Ranked, s *standing, signs []string) bool {
-	return w.Exploited && w.State.Exists() && !slices.ContainsFunc(s.alerts, subject{[]string{w.Number}, signs}.shownBy)
+func isLooming(w vulnmgmt.Ranked, s *assetState, signatures []string) bool {
+	return w.Exploited && w.State.Exists() && !slices.ContainsFunc(s.alerts, subject{[]string{w.Number}, signatures}.matchesAlert)
 }

@@ -201,7 +201,7 @@ func (x Text) Paths(g posture.Graph) string {
 	t := terminal.NewTable("path>", "site", "how", "machine…", "by…", "id")
 	for i, path := range g.Paths {
 		for _, s := range path {
-			t.Row(i+1, s.Site, command.Word(s.How), words(where(s.Host, s.Port), s.Name), title(s.Weakness), cmp.Or(s.Weakness, &vulnmgmt.Row{}).ID)
+			t.Row(i+1, s.Site, command.Word(s.How), words(where(s.Host, s.Port), s.Name), title(s.Vulnerability), cmp.Or(s.Vulnerability, &vulnmgmt.Row{}).ID)
 		}
 	}
 	return x.written(t) + x.Sprintf("%d of %d important assets can be reached; assets not surveyed: %d\n", g.Total, g.Important, g.Unsurveyed)
@@ -214,10 +214,10 @@ func (x Text) Exposure(e posture.Exposure) string {
 	}
 	t := terminal.NewTable("site", "asset…", "unit…", "vulnerability found", "attacked", "compromised", "fixed")
 	for _, a := range e.Assets {
-		t.Row(a.Site, words(a.Host, a.Name), a.Unit, minute(a.Weak), minute(a.Attacked), minute(a.Fell), minute(a.Mended))
+		t.Row(a.Site, words(a.Host, a.Name), a.Unit, minute(a.Vulnerable), minute(a.Attacked), minute(a.Compromised), minute(a.Fixed))
 	}
 	return x.written(t) + x.Sprintf("%s: %d exposed, %d attacked, %d fallen, %d mended; assets not surveyed: %d\n",
-		terminal.Cut(words(e.Numbers...), 70), e.Now.Weak, e.Now.Attacked, e.Now.Fallen, e.Now.Mended, e.Unsurveyed)
+		terminal.Cut(words(e.Numbers...), 70), e.Now.Vulnerable, e.Now.Attacked, e.Now.Compromised, e.Now.Fixed, e.Unsurveyed)
 }
 
 // Entries lists the risks that were entered.
@@ -228,7 +228,7 @@ func (x Text) Entries(list []posture.Rated) string {
 		if r.Stale {
 			rated += x.T(", due again")
 		}
-		t.Row(e.ID, x.graded(r.Rating.Risk), e.Asset, e.Weakness, command.Word(e.Treatment), e.Owner, rated)
+		t.Row(e.ID, x.graded(r.Rating.Risk), e.Asset, e.Vulnerability, command.Word(e.Treatment), e.Owner, rated)
 	}
 	return cmp.Or(x.written(t), x.T("No risk has been entered.\n"))
 }

@@ -77,7 +77,7 @@ func (m *Module) open(h *module.Host) error {
 		},
 	})
 	m.svc, m.posture = weaknesses, posture.New(posture.Config{
-		Context: assets, Name: m.SiteName(), Weaknesses: weaknesses, Cases: m.cases.Engine, Observations: m.Observations, Docs: cards, Leads: m.Cluster.IsLeader, Logger: log,
+		Context: assets, Name: m.SiteName(), Vulnerabilities: weaknesses, Cases: m.cases.Engine, Observations: m.Observations, Docs: cards, IsLeader: m.Cluster.IsLeader, Logger: log,
 		Listed: m.listedByIntel,
 		Alerts: func(ctx context.Context, f triage.Filter) (triage.Listing, error) {
 			return m.triage.Service.List(ctx, triage.Person{}, f)
