@@ -18,13 +18,13 @@ import (
 
 const (
 	entriesMax = 2000
-	// ratingValidity is how long a rating is believed (M-6.2.2).
+	// ratingValidity is how long a rating stays current (M-6.2.2).
 	ratingValidity = 7 * day
 	// reportAssetsMax is how many assets a report lists.
 	reportAssetsMax = 50
 )
 
-// Entry is a risk that an assessor has found: a cellar that floods, a backup that nobody has tried.
+// Entry is a risk entered by an assessor, such as a basement that floods or an untested backup.
 type Entry struct {
 	docstore.Head
 	Asset         string       `json:"asset" minLength:"1" maxLength:"100"`
@@ -38,7 +38,7 @@ type Entry struct {
 	Owner         string       `json:"owner,omitempty" maxLength:"100"`
 }
 
-// Rated is an entry with its risk.
+// Rated is an entry with its risk rating.
 type Rated struct {
 	Entry  *Entry      `json:"entry"`
 	Rating risk.Rating `json:"rating"`
@@ -49,7 +49,7 @@ func (e *Entry) rated() Rated {
 	return Rated{e, e.Factors.Rate(), time.Since(e.Changed) > ratingValidity}
 }
 
-// Entries lists those of this site, the greatest risk first.
+// Entries lists this site's entries, highest risk first.
 func (svc *Service) Entries() ([]Rated, error) {
 	all, err := svc.entries.All()
 	list := []Rated{}
@@ -62,7 +62,7 @@ func (svc *Service) Entries() ([]Rated, error) {
 	return list, err
 }
 
-// Save enters a risk or, with its ID and version, rates it anew.
+// Save adds a risk, or re-rates an existing one if e has its ID and version.
 func (svc *Service) Save(ctx context.Context, e Entry) (Rated, error) {
 	if e.Factors.Controls > 0 && strings.TrimSpace(e.Controls) == "" {
 		return Rated{}, docstore.Invalidf("controls that lessen a weakness are to be named")
@@ -82,7 +82,7 @@ func (svc *Service) Save(ctx context.Context, e Entry) (Rated, error) {
 	return saved.rated(), nil
 }
 
-// Remove takes an entry off the list.
+// Remove deletes an entry.
 func (svc *Service) Remove(ctx context.Context, id string) error {
 	e, err := svc.entries.Get(id)
 	if err != nil {
@@ -99,7 +99,8 @@ var (
 	}
 )
 
-// Report words the risk assessment (信息安全风险评估报告) of the assets that a filter chooses. Entries are in it if this site is, and they name its text.
+// Report builds the risk assessment report (信息安全风险评估报告) for the assets that match f. It includes the entries whose
+// asset contains f.Text, if the scope covers this site.
 func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, error) {
 	f.Offset, f.Limit = 0, reportAssetsMax
 	entries, errEntries := svc.Entries()

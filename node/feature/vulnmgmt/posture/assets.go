@@ -15,7 +15,7 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Filter chooses assets.
+// Filter selects assets.
 type Filter struct {
 	Scope  string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 	Text   string `query:"q" maxLength:"256" doc:"in address, name, system or unit"`
@@ -24,7 +24,7 @@ type Filter struct {
 	Limit  int    `query:"limit" default:"100" minimum:"1" maximum:"1000"`
 }
 
-// AssetRef names an asset.
+// AssetRef identifies an asset, with its label and risk marks.
 type AssetRef struct {
 	Site identity.Site `json:"site"`
 	Host string        `json:"host"`
@@ -34,7 +34,7 @@ type AssetRef struct {
 
 func (s *assetState) ref() AssetRef { return AssetRef{s.site, s.host(), s.Label(), s.marks.Names()} }
 
-// Asset is one with its risk and its attack surface.
+// Asset is an asset with its risk and its attack surface.
 type Asset struct {
 	AssetRef
 	Rating   risk.Rating      `json:"rating,omitzero" doc:"absent: nothing is known against it"`
@@ -51,7 +51,7 @@ type ExposedService struct {
 	Exposed  bool   `json:"exposed,omitempty"`
 }
 
-// Assets is a page of them.
+// Assets is a page of assets.
 type Assets struct {
 	Rows   []Asset     `json:"rows" doc:"the greatest risk first"`
 	Total  int         `json:"total"`
@@ -60,7 +60,7 @@ type Assets struct {
 	Method risk.Method `json:"method"`
 }
 
-// Assets ranks them by risk.
+// Assets returns a page of assets, ranked by risk.
 func (svc *Service) Assets(ctx context.Context, f Filter) (Assets, error) {
 	chosen, known := risk.Chooser(f.Only)
 	if !known {
@@ -114,7 +114,7 @@ type Step struct {
 	Paths         int           `json:"paths" doc:"how many go through it"`
 }
 
-// Graph is the ways to important assets.
+// Graph holds the attack paths to important assets.
 type Graph struct {
 	Paths      [][]Step  `json:"paths" doc:"to each a shortest; the first 100, by how many paths their first machine opens"`
 	Total      int       `json:"total"`

@@ -1,12 +1,13 @@
-// Package posture answers how a site stands: it gathers assets, vulnerabilities, alerts and tickets into one picture, and has analyze/risk do the sums.
+// Package posture computes a site's security posture. It combines assets, vulnerabilities, alerts and tickets into one
+// snapshot, and scores it with analyze/risk.
 //
-// A site scores those below from what has climbed, by its own arithmetic: none reports a score. Kept are only a census of each cycle, for the trend,
-// and the risks that people have entered.
+// A site scores the sites below from their replicated data; no site reports its own score. The only stored data are a
+// census per cycle, for the trend, and the risks that users have entered.
 //
-//	picture.go               every asset with its marks
+//	snapshot.go              every asset with its risk marks
 //	overview.go, assets.go   the score, its trend and its sites; assets by risk, and attack paths
-//	exposure.go, threats.go  whom a warning concerns; what was suffered, and what not yet
-//	assessment.go            risks that no tool sees, and the report
+//	exposure.go, threats.go  assets affected by a warning; past and potential threats
+//	assessment.go            manually entered risks, and the report
 //
-// Concurrency: a Service may be used by any number of goroutines. A picture never changes once it is drawn.
+// A Service is safe for concurrent use. A snapshot is immutable once built.
 package posture

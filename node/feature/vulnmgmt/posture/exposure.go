@@ -14,7 +14,7 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Query asks who is exposed. What its parts name is taken together.
+// Query selects the vulnerabilities for an exposure report. Those named by its fields are combined.
 type Query struct {
 	Scope   string `query:"scope" pattern:"^[0-9]{6,12}!?$"`
 	Package string `query:"package" maxLength:"100" doc:"the name of a warning's package that is in force"`
@@ -22,7 +22,7 @@ type Query struct {
 	Text    string `query:"q" maxLength:"2000" doc:"any text with numbers of CVE, CNVD or CNNVD"`
 }
 
-// Exposure is whom some flaws concern, and how that has gone.
+// Exposure lists the assets affected by some vulnerabilities, and the history of their states.
 type Exposure struct {
 	Numbers    []string  `json:"numbers"`
 	Assets     []Exposed `json:"assets" doc:"the first 500, the greatest risk first"`
@@ -33,14 +33,14 @@ type Exposure struct {
 	Partial    bool      `json:"partial,omitempty" doc:"some of the week's alerts could not be counted"`
 }
 
-// Exposed is an asset that has one of the flaws, or was attacked for it.
+// Exposed is an asset that has one of the vulnerabilities, or was attacked through one.
 type Exposed struct {
 	AssetRef
 	Vulnerability *vulnmgmt.Row `json:"weakness,omitempty"`
 	Timeline
 }
 
-// Timeline says since when each thing is so.
+// Timeline records when an asset entered each state. A zero time means never.
 type Timeline struct {
 	Vulnerable  time.Time `json:"weak,omitzero"`
 	Attacked    time.Time `json:"attacked,omitzero"`
@@ -48,7 +48,7 @@ type Timeline struct {
 	Fixed       time.Time `json:"mended,omitzero" doc:"the last of the flaws"`
 }
 
-// Hour counts assets by how they stood at its end.
+// Hour counts assets by their state at the end of an hour.
 type Hour struct {
 	At          time.Time `json:"at"`
 	Vulnerable  int       `json:"weak" doc:"and not yet mended"`
@@ -61,7 +61,7 @@ const exposedMax = 500
 
 var publicNumber = regexp.MustCompile(`(CVE|CNVD|CNNVD)-\d{4,6}-\d{3,8}`)
 
-// subject is the numbers of flaws, and the rules and indicators by which attacks on them are known.
+// subject holds vulnerability numbers, and the rules and indicators that detect attacks on them.
 type subject struct{ numbers, signatures []string }
 
 func (svc *Service) subjectOf(ctx context.Context, q Query) (s subject, err error) {
@@ -107,7 +107,7 @@ func (s subject) matchesAlert(g *triage.Group) bool {
 	return containsAny(s.signatures, g.Rule, g.Indicator, g.Source, g.Target) || containsAny(s.numbers, publicNumber.FindAllString(g.Msg, 8)...)
 }
 
-// Exposure holds flaws against the assets of a scope.
+// Exposure matches vulnerabilities against the assets of a scope.
 func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 	target, err := svc.subjectOf(ctx, q)
 	out := Exposure{Numbers: target.numbers, Assets: []Exposed{}, Hours: []Hour{}}
@@ -147,7 +147,8 @@ func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 	return out, nil
 }
 
-// timeline also returns the vulnerability that matters most. No moment of it is later than the picture, whatever the clock of a site below says.
+// timeline returns an asset's Timeline and its most urgent matching vulnerability. Times are capped at the snapshot's
+// time, in case the clock of a site below is ahead.
 func (sn *snapshot) timeline(s *assetState, target subject) (f Timeline, worst vulnmgmt.Ranked) {
 	for w := range sn.vulnerabilities(s) {
 		if w.State == vulnmgmt.FalsePositive || !containsAny(target.numbers, w.Number, w.Alias) {
@@ -177,7 +178,7 @@ func (sn *snapshot) timeline(s *assetState, target subject) (f Timeline, worst v
 	return f, worst
 }
 
-// earlier takes a missing moment for never.
+// earlier returns the earlier of two times, treating a zero time as never.
 func earlier(a, b time.Time) time.Time {
 	if a.IsZero() || !b.IsZero() && b.Before(a) {
 		return b

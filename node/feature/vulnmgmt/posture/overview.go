@@ -25,7 +25,7 @@ type Overview struct {
 	Cycle     vulnmgmt.Cycle `json:"cycle"`
 }
 
-// Point is the score at a moment, and how many assets stood how.
+// Point is the score at one time, with the number of assets in each state.
 type Point struct {
 	At          time.Time `json:"at"`
 	Score       int       `json:"score"`
@@ -35,7 +35,7 @@ type Point struct {
 	Ticketed    int       `json:"ticketed"`
 }
 
-// Site is the posture of one.
+// Site is the posture of one site.
 type Site struct {
 	Site identity.Site `json:"site"`
 	risk.Posture

@@ -19,7 +19,7 @@ import (
 	"fengsui/node/soc/triage"
 )
 
-// What marks mean. They are the same in a key period, or scores could not be compared.
+// The time windows that define the risk marks. They are the same in a key period, so that scores stay comparable.
 const (
 	alertWindow    = 7 * day
 	surveyValidity = 30 * day
@@ -28,23 +28,23 @@ const (
 
 const groupsMax = 50_000
 
-// staffCaller reads cases for who may read vulnerabilities.
+// staffCaller reads cases on behalf of any user who may read vulnerabilities.
 var staffCaller = cases.Caller{Staff: true}
 
-// assetState is one asset with all that is known against it.
+// assetState is one asset with its vulnerabilities, alerts and risk.
 type assetState struct {
 	lookup.Asset
 	assetKey
 	marks    risk.Marks
-	levels   [4]int // of its vulnerabilities, critical first
+	levels   [4]int // vulnerability counts by level, critical first
 	worst    vulnmgmt.Ranked
 	openings []risk.Opening
 	hosts    []*vulnmgmt.Host
 	alerts   []*triage.Group
-	rating   risk.Rating // zero when nothing is known against it
+	rating   risk.Rating // zero if no risk is known
 }
 
-// assetKey is where an asset is listed: at an address, or without one under a name.
+// assetKey identifies an asset by its address, or by its name if it has no address.
 type assetKey struct {
 	site identity.Site
 	addr netip.Addr
@@ -67,14 +67,14 @@ type snapshot struct {
 	scope           string
 	at, cachedUntil time.Time
 	partial         bool              // alerts are missing
-	ranking         *vulnmgmt.Ranking // has met every flaw, and so is only read
-	assets          []*assetState     // the greatest risk first
+	ranking         *vulnmgmt.Ranking // its cache already holds every definition, so it is only read
+	assets          []*assetState     // highest risk first
 	byPlace         map[assetKey]*assetState
 	paths           [][]hop
 	censuses        censuses
 }
 
-// A picture of so many assets takes long enough to be shown again for a while.
+// A snapshot of at least cacheMinAssets assets is slow to build, so it is cached for cacheTTL.
 const (
 	cacheMinAssets = 10_000
 	cacheTTL       = 30 * time.Second
@@ -147,7 +147,7 @@ func (sn *snapshot) addAsset(at assetKey, a lookup.Asset) *assetState {
 	s := &assetState{Asset: a, assetKey: at}
 	s.marks.Set(risk.Important, a.Important())
 	s.marks.Set(risk.Exposed, a.Exposed(0))
-	s.marks.Set(risk.Unregistered, a.Entry == nil && at.addr.IsValid()) // the directory takes no names
+	s.marks.Set(risk.Unregistered, a.Entry == nil && at.addr.IsValid()) // the directory lists only addresses, not names
 	s.marks.Set(risk.Unowned, a.Entry != nil && a.Entry.Unit == "")
 	s.marks.Set(risk.HoldsData, a.Entry != nil && len(a.Entry.Data) > 0)
 	sn.byPlace[at], sn.assets = s, append(sn.assets, s)
@@ -212,15 +212,17 @@ func (svc *Service) addAlerts(ctx context.Context, p *snapshot) error {
 	return err
 }
 
-// attackDetectors are the detectors whose alerts are attacks though they name no stage. Others tell of a new port, or of a site that is down.
+// attackDetectors are the detectors whose alerts count as attacks even without an attack stage. Other detectors report
+// things such as a new port or a site that is down.
 var attackDetectors = []string{alert.Signature, alert.Intel, alert.Sigma, alert.YARA}
 
-// sourceIsCompromised tells that the machine in the attacker's hands is the alert's source.
+// sourceIsCompromised reports whether the alert's stage implies that the attacker controls its source machine.
 func sourceIsCompromised(g *triage.Group) bool {
 	return g.Stage == correlate.Control || g.Stage == correlate.Movement || g.Stage == correlate.Exfiltration
 }
 
-// indicatesBreach tells that an alert shows the attacker inside one of its ends. A resolver that is asked for a bad name has not fallen.
+// indicatesBreach reports whether an alert shows that one of its endpoints is compromised. source is true if that
+// endpoint is the alert's source. A resolver that is asked for a malicious name is not compromised.
 func indicatesBreach(g *triage.Group, source bool) bool {
 	return g.Level <= 2 && (g.Stage == correlate.Execution || g.Stage == correlate.Foothold || sourceIsCompromised(g) && source)
 }
@@ -235,7 +237,7 @@ func (svc *Service) addTickets(ctx context.Context, p *snapshot) error {
 	})
 }
 
-// evaluateSite finds the paths among the assets of one site, and then rates and counts them.
+// evaluateSite finds the attack paths among the assets of one site, and then rates and counts the assets.
 func (sn *snapshot) evaluateSite(assets []*assetState) {
 	machines := make([]risk.Machine, len(assets))
 	for i, s := range assets {
@@ -269,7 +271,8 @@ func (sn *snapshot) evaluateSite(assets []*assetState) {
 	sn.censuses[assets[0].site] = census
 }
 
-// factors grades a vulnerability from 2 (low) to 5 (critical). A machine that has fallen has the worst, known or not; one on a path at least a medium one.
+// factors returns an asset's risk factors, grading its vulnerability from 2 (low) to 5 (critical). A compromised
+// machine gets 5 even without a known vulnerability, and one on an attack path at least 3.
 func (s *assetState) factors() risk.Factors {
 	f := risk.Factors{Threat: s.marks.Threat()}
 	f.Confidentiality, f.Integrity, f.Availability = s.Value()
@@ -284,7 +287,7 @@ func (s *assetState) factors() risk.Factors {
 	return f
 }
 
-// vulnerabilities yields all of an asset's, on whichever of its addresses.
+// vulnerabilities yields the vulnerabilities on all of an asset's addresses.
 func (sn *snapshot) vulnerabilities(s *assetState) iter.Seq[vulnmgmt.Ranked] {
 	return func(yield func(vulnmgmt.Ranked) bool) {
 		for _, h := range s.hosts {

@@ -19,21 +19,21 @@ import (
 
 const day = 24 * time.Hour
 
-// Config is what a Service needs.
+// Config configures a Service.
 type Config struct {
 	*lookup.Context
-	Name            string // of the site
+	Name            string // the site's display name
 	Vulnerabilities *vulnmgmt.Service
 	Cases           *cases.Engine
 	Alerts          func(context.Context, triage.Filter) (triage.Listing, error)
-	Listed          func(host string) (name string, listed bool) // asks intelligence
+	Listed          func(host string) (name string, listed bool) // looks a host up in threat intelligence
 	Observations    *lwwstore.Store
 	Docs            *docstore.Store
 	IsLeader        func() bool
 	Logger          *slog.Logger
 }
 
-// Service answers questions about risk.
+// Service answers queries about risk.
 type Service struct {
 	cfg         Config
 	days, hours *lwwstore.Collection[censuses]
@@ -45,7 +45,7 @@ type Service struct {
 
 type censuses map[identity.Site]risk.Census
 
-// New returns a Service. It reads nothing before it is asked.
+// New returns a Service. It loads no data until the first query.
 func New(cfg Config) *Service {
 	return &Service{
 		cfg: cfg, entries: docstore.Open[*Entry](cfg.Docs, "risks", entriesMax),
@@ -54,7 +54,7 @@ func New(cfg Config) *Service {
 	}
 }
 
-// Run writes down the census of each cycle while the node leads its site, until ctx ends.
+// Run records the census of each cycle while the node is its site's leader, until ctx ends.
 func (svc *Service) Run(ctx context.Context) error {
 	for hourly := time.Tick(time.Hour); ; {
 		select {

@@ -9,13 +9,14 @@ import (
 	"fengsui/node/feature/vulnmgmt"
 )
 
-// Threats is what the assets of a scope have suffered in the last 7 days, and what they have not yet (LD/T 04-2022 §5.3 b).
+// Threats lists the threats that hit a scope's assets in the last 7 days, and potential ones that have not yet (LD/T
+// 04-2022 §5.3 b).
 type Threats struct {
 	Suffered []Threat `json:"suffered" doc:"by the category of the alerts"`
 	Looming  []Threat `json:"looming" doc:"flaws under attack elsewhere on assets where no alert names them, and indicators that name an asset"`
 }
 
-// Threat is one of the 20 that concern the most assets.
+// Threat is one of the 20 threats that affect the most assets.
 type Threat struct {
 	Kind      string `json:"kind" enum:"category,flaw,indicator"`
 	Value     string `json:"value"`
@@ -31,7 +32,7 @@ const threatsMax = 20
 
 type threats map[string]*Threat
 
-// add counts an asset once, for assets come one after the other.
+// add counts an asset for a threat, at most once. It relies on all calls for one asset being consecutive.
 func (th threats) add(s *assetState, t Threat) {
 	if th[t.Value] == nil {
 		th[t.Value] = new(t)
@@ -54,7 +55,7 @@ func (th threats) top() []Threat {
 	return list[:min(len(list), threatsMax)]
 }
 
-// Threats holds alerts, catalogue and intelligence against the assets.
+// Threats matches alerts, the catalogue and threat intelligence against the assets of a scope.
 func (svc *Service) Threats(ctx context.Context, scope string) (Threats, error) {
 	p, err := svc.getSnapshot(ctx, scope)
 	if err != nil {
