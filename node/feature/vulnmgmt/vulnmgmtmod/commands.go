@@ -38,7 +38,7 @@ func weaknessListCommand() command.Command {
 					f.Rows("groups")
 				}
 				list, err := Weaknesses(ctx, c, q)
-				return command.Present(f, list, err, risktext.For(f).Weaknesses)
+				return command.Present(f, list, err, risktext.For(f).Vulnerabilities)
 			}
 		})
 }
@@ -50,7 +50,7 @@ func weaknessShowCommand() command.Command {
     fengsui vulnerability show kqzmwhtrbdxaplte`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
 				d, err := Weakness(ctx, c, f.Args[0])
-				return command.Present(f, d, err, risktext.For(f).Weakness)
+				return command.Present(f, d, err, risktext.For(f).Vulnerability)
 			}
 		})
 }
