@@ -1,4 +1,4 @@
-// Package risktext writes vulnerabilities, posture and risks for a terminal. It asks no node.
+// Package risktext formats vulnerabilities, posture and risks for a terminal. It makes no API calls.
 package risktext
 
 import (
@@ -17,7 +17,7 @@ import (
 	"fengsui/node/module/command"
 )
 
-// Text writes in the language of a command's user.
+// Text formats output in the language of a command's user.
 type Text struct{ command.Env }
 
 // For returns the Text of a command.
@@ -26,7 +26,7 @@ func For(f *command.Flags) Text { return Text{f.Env} }
 func (te Text) render(t *terminal.Table) string {
 	var b strings.Builder
 	if t.Len() > 0 {
-		_ = t.Print(te.Translating(&b)) // a Builder takes everything
+		_ = t.Print(te.Translating(&b)) // writing to a Builder never fails
 	}
 	return b.String()
 }
@@ -49,7 +49,7 @@ func joinWords(list ...string) string {
 	return terminal.Clean(strings.Join(strings.Fields(strings.Join(list, " ")), " "))
 }
 
-// translateAll translates a list of the program's own words.
+// translateAll translates and joins a list of the program's own terms.
 func (te Text) translateAll(list []string) string {
 	var all []string
 	for _, word := range list {
@@ -78,7 +78,7 @@ func title(w *vulnmgmt.Row) string {
 	return terminal.Cut(joinWords(w.Number, w.Title), 70)
 }
 
-// Vulnerabilities is a list, or its groups if it has some.
+// Vulnerabilities formats a listing, or its groups if it has any.
 func (te Text) Vulnerabilities(l vulnmgmt.Listing) string {
 	t := terminal.NewTable("priority>", "id", "site", "where…", "asset…", "what…", "tools", "state")
 	for _, w := range l.Rows {
@@ -97,12 +97,12 @@ func (te Text) Vulnerabilities(l vulnmgmt.Listing) string {
 	return out
 }
 
-// State says where a vulnerability stands now.
+// State formats the current state of a vulnerability.
 func (te Text) State(w vulnmgmt.Row) string {
 	return joinWords(te.Sprintf("%s on %s is %s", title(&w), hostPort(w.Host, w.Port), command.Word(w.State))) + "\n"
 }
 
-// Vulnerability is all about one.
+// Vulnerability formats the details of one vulnerability.
 func (te Text) Vulnerability(d vulnmgmt.Detail) string {
 	var b strings.Builder
 	line := func(name string, values ...string) {
@@ -139,7 +139,7 @@ func formatScore(n *int) string {
 	return strconv.Itoa(*n)
 }
 
-// Posture is the score with its inputs, and that of each site.
+// Posture formats the overall score with its inputs, and each site's score.
 func (te Text) Posture(o posture.Overview) string {
 	if o.Score == nil {
 		return te.T("No asset is known, so there is no score: fengsui directory import assets FILE\n")
@@ -175,7 +175,7 @@ func (te Text) formatRisk(c risk.Cell) string {
 	return fmt.Sprint(c.Value, " ", te.T([]string{"very low", "low", "medium", "high", "very high"}[c.Grade-1]))
 }
 
-// Assets lists them by risk.
+// Assets formats the assets ranked by risk.
 func (te Text) Assets(l posture.Assets) string {
 	t := terminal.NewTable("risk", "value>", "threat>", "vulnerability>", "site", "asset…", "marks")
 	for _, a := range l.Rows {
@@ -184,7 +184,7 @@ func (te Text) Assets(l posture.Assets) string {
 	return te.render(t) + te.Sprintf("%d of %d shown\n", len(l.Rows), l.Total)
 }
 
-// Threats has both lists in one table.
+// Threats formats observed and potential threats in one table.
 func (te Text) Threats(all posture.Threats) string {
 	t := terminal.NewTable("observed", "threat…", "assets>", "important>")
 	for _, threat := range all.Suffered {
@@ -196,7 +196,7 @@ func (te Text) Threats(all posture.Threats) string {
 	return cmp.Or(te.render(t), te.T("No threat to an asset is known.\n"))
 }
 
-// Paths has a line for each step.
+// Paths formats attack paths, one line per step.
 func (te Text) Paths(g posture.Graph) string {
 	t := terminal.NewTable("path>", "site", "how", "machine…", "by…", "id")
 	for i, path := range g.Paths {
@@ -207,7 +207,7 @@ func (te Text) Paths(g posture.Graph) string {
 	return te.render(t) + te.Sprintf("%d of %d important assets can be reached; assets not surveyed: %d\n", g.Total, g.Important, g.Unsurveyed)
 }
 
-// Exposure lists whom a warning concerns.
+// Exposure formats the assets that a warning affects.
 func (te Text) Exposure(e posture.Exposure) string {
 	if len(e.Numbers) == 0 {
 		return te.T("That names no vulnerability by a CVE, CNVD or CNNVD ID.\n")
@@ -220,7 +220,7 @@ func (te Text) Exposure(e posture.Exposure) string {
 		terminal.Cut(joinWords(e.Numbers...), 70), e.Now.Vulnerable, e.Now.Attacked, e.Now.Compromised, e.Now.Fixed, e.Unsurveyed)
 }
 
-// Entries lists the risks that were entered.
+// Entries formats the manually recorded risks.
 func (te Text) Entries(list []posture.Rated) string {
 	t := terminal.NewTable("id", "risk", "asset…", "vulnerability…", "treatment", "owner", "rated")
 	for _, r := range list {
