@@ -48,13 +48,13 @@ func (s *sampleLoader) province(ctx context.Context) error {
 		errorOnly(dispatchmod.ImportEntries(ctx, c, "assets", dispatchmod.TableImport{Content: []byte(site.Inventory())})),
 		cloudmod.SaveTenant(ctx, c, tenant),
 		errorOnly(api.Post[any](ctx, c, collectormod.RouteSettings+"/inputs", input)),
-		errorOnly(vulnmgmtmod.ImportWeaknesses(ctx, c, vulnmgmt.Upload{Content: site.Scan()})),
+		errorOnly(vulnmgmtmod.ImportVulnerabilities(ctx, c, vulnmgmt.Upload{Content: site.Scan()})),
 		s.top.awaitPolicy(ctx, dayRules),
 	); err != nil {
 		return err
 	}
 	if err := poll(ctx, func() (bool, error) { // traffic is attributed to a tenant only once its VPCs have become zones
-		list, err := vulnmgmtmod.Weaknesses(ctx, c, vulnmgmt.Filter{Scope: province + "!", Zone: tenant.ID + "/portal", Limit: 1})
+		list, err := vulnmgmtmod.Vulnerabilities(ctx, c, vulnmgmt.Filter{Scope: province + "!", Zone: tenant.ID + "/portal", Limit: 1})
 		return list.Total > 0, err
 	}); err != nil {
 		return err
@@ -69,7 +69,7 @@ func remediate(ctx context.Context, c *api.Client) error {
 	if err != nil {
 		return err
 	}
-	list, err := vulnmgmtmod.Weaknesses(ctx, c, vulnmgmt.Filter{Scope: st.Site + "!", Text: "nessus", Limit: 100})
+	list, err := vulnmgmtmod.Vulnerabilities(ctx, c, vulnmgmt.Filter{Scope: st.Site + "!", Text: "nessus", Limit: 100})
 	if err != nil {
 		return err
 	}
@@ -82,9 +82,9 @@ func remediate(ctx context.Context, c *api.Client) error {
 			others = append(others, w.ID)
 		}
 	}
-	errs := []error{errorOnly(vulnmgmtmod.TicketWeaknesses(ctx, c, portal))}
+	errs := []error{errorOnly(vulnmgmtmod.TicketVulnerabilities(ctx, c, portal))}
 	for _, id := range others[max(0, len(others)-2):] {
-		errs = append(errs, errorOnly(vulnmgmtmod.DecideWeakness(ctx, c, id, vulnmgmt.Verdict{State: vulnmgmt.Fixed, Reason: "已按建议整改，人工复测通过"})))
+		errs = append(errs, errorOnly(vulnmgmtmod.DecideVulnerability(ctx, c, id, vulnmgmt.Verdict{State: vulnmgmt.Fixed, Reason: "已按建议整改，人工复测通过"})))
 	}
 	return errors.Join(errs...)
 }

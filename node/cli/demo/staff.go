@@ -73,7 +73,7 @@ func (s *scenario) setUpStaff(ctx context.Context) error {
 			err = enterRoster(ctx, c)
 		}
 		if err == nil && (code == county || code == sibling) {
-			_, err = vulnmgmtmod.ImportWeaknesses(ctx, c, vulnmgmt.Upload{Content: day.New(code, siteName(code), 0).Scan()})
+			_, err = vulnmgmtmod.ImportVulnerabilities(ctx, c, vulnmgmt.Upload{Content: day.New(code, siteName(code), 0).Scan()})
 		}
 		if drop := filepath.Join(s.lab.Dir, "notices", code); err == nil {
 			channel := notify.Channel{Gateway: gateway.Gateway{Kind: gateway.File, Address: drop}}

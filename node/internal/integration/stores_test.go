@@ -64,7 +64,7 @@ func (n *testNode) fillStores() {
 	n.replay()
 	n.sendReading("oa")
 	n.send("/", "application/json", `{"message":"backup of the portal is done"}`+"\n"+`{"event":{"kind":"alert"},"rule":{"name":"SQL injection"}}`)
-	sure(vulnmgmtmod.ImportWeaknesses(ctx, n.Client, vulnmgmt.Upload{Content: []byte(scanReport)}))
+	sure(vulnmgmtmod.ImportVulnerabilities(ctx, n.Client, vulnmgmt.Upload{Content: []byte(scanReport)}))
 	sure(threatintelmod.DecideIntel(ctx, n.Client, threatintel.Decision{Act: threatintel.Add, Claim: claim.Claim{Value: "c2.bad-mirror.example"}}))
 	sure(casesmod.OpenCase(ctx, n.Client, cases.Opening{Kind: cases.KindIncident, Title: "worm"}))
 	closed := sure(casesmod.OpenCase(ctx, n.Client, cases.Opening{Kind: cases.KindIncident, Title: "web shell"})).Number
@@ -120,7 +120,7 @@ func TestEveryClassOfDataIsCountedByStoreAndNodeAndFound(t *testing.T) {
 			return sameText(append(r.Events, nil)[0][q.field], q.want, err)
 		})
 	}
-	if l := sure(vulnmgmtmod.Weaknesses(ctx, n1.Client, vulnmgmt.Filter{Text: "CVE-2021-44228", Limit: 10})); l.Total != 1 {
+	if l := sure(vulnmgmtmod.Vulnerabilities(ctx, n1.Client, vulnmgmt.Filter{Text: "CVE-2021-44228", Limit: 10})); l.Total != 1 {
 		t.Errorf("the vulnerability: %+v", l)
 	}
 	threat := sure(triagemod.AlertGroups(ctx, n1.Client, triage.Filter{Limit: 1})).Groups[0]

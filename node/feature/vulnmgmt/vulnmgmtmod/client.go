@@ -11,44 +11,44 @@ import (
 	"fengsui/node/soc/cases"
 )
 
-// Weaknesses returns a page of them.
-func Weaknesses(ctx context.Context, c *api.Client, f vulnmgmt.Filter) (vulnmgmt.Listing, error) {
-	return api.Get[vulnmgmt.Listing](ctx, c, RouteWeaknesses, weaknessValues(f, ""))
+// Vulnerabilities returns a page of them.
+func Vulnerabilities(ctx context.Context, c *api.Client, f vulnmgmt.Filter) (vulnmgmt.Listing, error) {
+	return api.Get[vulnmgmt.Listing](ctx, c, RouteVulnerabilities, filterValues(f, ""))
 }
 
-// WeaknessTable returns all that a filter chooses, as CSV or XLSX.
-func WeaknessTable(ctx context.Context, c *api.Client, f vulnmgmt.Filter, format string) ([]byte, error) {
-	return c.File(ctx, RouteWeaknesses+"/table", weaknessValues(f, format))
+// VulnerabilityTable returns all that a filter chooses, as CSV or XLSX.
+func VulnerabilityTable(ctx context.Context, c *api.Client, f vulnmgmt.Filter, format string) ([]byte, error) {
+	return c.File(ctx, RouteVulnerabilities+"/table", filterValues(f, format))
 }
 
-// Weakness returns one.
-func Weakness(ctx context.Context, c *api.Client, id string) (vulnmgmt.Detail, error) {
-	return api.Get[vulnmgmt.Detail](ctx, c, api.Fill(RouteWeakness, id), nil)
+// Vulnerability returns one.
+func Vulnerability(ctx context.Context, c *api.Client, id string) (vulnmgmt.Detail, error) {
+	return api.Get[vulnmgmt.Detail](ctx, c, api.Fill(RouteVulnerability, id), nil)
 }
 
-// ImportWeaknesses has a scanner's report kept.
-func ImportWeaknesses(ctx context.Context, c *api.Client, u vulnmgmt.Upload) (vulnmgmt.Imported, error) {
-	return api.Post[vulnmgmt.Imported](ctx, c, RouteWeaknesses+"/import", u)
+// ImportVulnerabilities has a scanner's report kept.
+func ImportVulnerabilities(ctx context.Context, c *api.Client, u vulnmgmt.Upload) (vulnmgmt.Imported, error) {
+	return api.Post[vulnmgmt.Imported](ctx, c, RouteVulnerabilities+"/import", u)
 }
 
-// ForgetWeaknesses forgets those of a host.
-func ForgetWeaknesses(ctx context.Context, c *api.Client, host string) error {
-	return c.Do(ctx, http.MethodPost, RouteWeaknesses+"/forget", ForgottenHost{host})
+// ForgetVulnerabilities forgets those of a host.
+func ForgetVulnerabilities(ctx context.Context, c *api.Client, host string) error {
+	return c.Do(ctx, http.MethodPost, RouteVulnerabilities+"/forget", ForgottenHost{host})
 }
 
-// TicketWeaknesses sends them to their owner.
-func TicketWeaknesses(ctx context.Context, c *api.Client, o vulnmgmt.Order) (cases.Row, error) {
-	return api.Post[cases.Row](ctx, c, RouteWeaknesses+"/ticket", o)
+// TicketVulnerabilities sends them to their owner.
+func TicketVulnerabilities(ctx context.Context, c *api.Client, o vulnmgmt.Order) (cases.Row, error) {
+	return api.Post[cases.Row](ctx, c, RouteVulnerabilities+"/ticket", o)
 }
 
-// DecideWeakness files a verdict.
-func DecideWeakness(ctx context.Context, c *api.Client, id string, v vulnmgmt.Verdict) (vulnmgmt.Row, error) {
-	return api.Post[vulnmgmt.Row](ctx, c, api.Fill(RouteWeakness+"/decision", id), v)
+// DecideVulnerability files a verdict.
+func DecideVulnerability(ctx context.Context, c *api.Client, id string, v vulnmgmt.Verdict) (vulnmgmt.Row, error) {
+	return api.Post[vulnmgmt.Row](ctx, c, api.Fill(RouteVulnerability+"/decision", id), v)
 }
 
-// RetestWeakness has its port scanned again.
-func RetestWeakness(ctx context.Context, c *api.Client, id string) (vulnmgmt.Row, error) {
-	return api.Post[vulnmgmt.Row](ctx, c, api.Fill(RouteWeakness+"/retest", id), nil)
+// RetestVulnerability has its port scanned again.
+func RetestVulnerability(ctx context.Context, c *api.Client, id string) (vulnmgmt.Row, error) {
+	return api.Post[vulnmgmt.Row](ctx, c, api.Fill(RouteVulnerability+"/retest", id), nil)
 }
 
 // Posture scores a scope.

@@ -13,7 +13,7 @@ import (
 	"fengsui/node/soc/cases"
 )
 
-func weaknessListCommand() command.Command {
+func vulnListCommand() command.Command {
 	return command.ForNode("weakness list", "[WORD…] [--site SITE] [--host HOST] [--zone ZONE] [--system NAME] [--state STATE] [--only WHICH] [--by WHAT] [--limit N] [--offset N] [--out FILE] [--json]",
 		0, -1, "list vulnerabilities, the most urgent first", `--host    an address, a network or a name
 --state   open, ticketed, accepted, false, "mended" (fixed) or all; default: open and ticketed
@@ -32,37 +32,37 @@ func weaknessListCommand() command.Command {
 			out := f.String("out", "", "")
 			return func(ctx context.Context, c *api.Client) error {
 				if q.Text = strings.Join(f.Args, " "); *out != "" {
-					return fetchAs(*out, func(format string) ([]byte, error) { return WeaknessTable(ctx, c, q, format) })
+					return fetchAs(*out, func(format string) ([]byte, error) { return VulnerabilityTable(ctx, c, q, format) })
 				}
 				if f.Rows("rows"); q.By != "" {
 					f.Rows("groups")
 				}
-				list, err := Weaknesses(ctx, c, q)
+				list, err := Vulnerabilities(ctx, c, q)
 				return command.Present(f, list, err, risktext.For(f).Vulnerabilities)
 			}
 		})
 }
 
-func weaknessShowCommand() command.Command {
+func vulnShowCommand() command.Command {
 	return command.ForNode("weakness show", "ID [--json]", 1, 1, "show a vulnerability's urgency, source and remedy",
 		`The scanners' output is shown only at the site that has the vulnerability.
 
     fengsui vulnerability show kqzmwhtrbdxaplte`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				d, err := Weakness(ctx, c, f.Args[0])
+				d, err := Vulnerability(ctx, c, f.Args[0])
 				return command.Present(f, d, err, risktext.For(f).Vulnerability)
 			}
 		})
 }
 
-func weaknessTicketCommand() command.Command {
+func vulnTicketCommand() command.Command {
 	return command.ForNode("weakness ticket", "ID… [--unit UNIT] [--json]", 1, -1, "open a ticket for the owner of a host with vulnerabilities",
 		`The ticket closes by itself when a retest finds none of them.
 
     fengsui vulnerability ticket kqzmwhtrbdxaplte`, func(f *command.Flags) command.Action {
 			unit := f.String("unit", "", "")
 			return func(ctx context.Context, c *api.Client) error {
-				ticket, err := TicketWeaknesses(ctx, c, vulnmgmt.Order{IDs: f.Args, Unit: *unit})
+				ticket, err := TicketVulnerabilities(ctx, c, vulnmgmt.Order{IDs: f.Args, Unit: *unit})
 				return command.Present(f, ticket, err, func(t cases.Row) string {
 					if t.Sent.IsZero() {
 						return f.Sprintf("ticket %s is opened; the plan requires further steps before it is sent\n", t.Number)
@@ -73,19 +73,19 @@ func weaknessTicketCommand() command.Command {
 		})
 }
 
-func weaknessRetestCommand() command.Command {
+func vulnRetestCommand() command.Command {
 	return command.ForNode("weakness retest", "ID [--json]", 1, 1, "rescan the port of a vulnerability",
 		`This verifies a finding that was inferred from a service's version, and needs an authorisation on file. For a scanner's findings, use fengsui vulnerability import --retest.
 
     fengsui vulnerability retest kqzmwhtrbdxaplte`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				w, err := RetestWeakness(ctx, c, f.Args[0])
+				w, err := RetestVulnerability(ctx, c, f.Args[0])
 				return command.Present(f, w, err, risktext.For(f).State)
 			}
 		})
 }
 
-func weaknessDecideCommand() command.Command {
+func vulnDecideCommand() command.Command {
 	return command.ForNode("weakness decide", "ID accepted|false|mended|open [--reason TEXT] [--duration 720h] [--json]", 2, 2, "mark a vulnerability as accepted, false positive or fixed",
 		`"accepted" lasts for --duration (30 days), "false" (a false positive) for good, and "mended" (fixed) until the vulnerability is seen again; "open" undoes a decision.
 
@@ -100,13 +100,13 @@ func weaknessDecideCommand() command.Command {
 						v.Until = time.Now().Add(*duration)
 					}
 				}
-				w, err := DecideWeakness(ctx, c, f.Args[0], v)
+				w, err := DecideVulnerability(ctx, c, f.Args[0], v)
 				return command.Present(f, w, err, risktext.For(f).State)
 			}
 		})
 }
 
-func weaknessForgetCommand() command.Command {
+func vulnForgetCommand() command.Command {
 	return command.ForNode("weakness forget", "HOST [--yes] [--json]", 1, 1, "remove the vulnerabilities of a decommissioned host",
 		`They are removed here and at the sites above. Tickets are not changed.
 
@@ -115,7 +115,7 @@ func weaknessForgetCommand() command.Command {
 				if err := f.Confirm("All vulnerabilities of %s will be removed, here and at the sites above.", f.Args[0]); err != nil {
 					return err
 				}
-				err := ForgetWeaknesses(ctx, c, f.Args[0])
+				err := ForgetVulnerabilities(ctx, c, f.Args[0])
 				return command.Present(f, ForgottenHost{Host: f.Args[0]}, err, func(h ForgottenHost) string { return f.Sprintf("the vulnerabilities of %s are removed\n", h.Host) })
 			}
 		})

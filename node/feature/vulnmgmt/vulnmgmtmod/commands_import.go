@@ -24,7 +24,7 @@ import (
 	"fengsui/node/site/policy/policymod"
 )
 
-func weaknessImportCommand() command.Command {
+func vulnImportCommand() command.Command {
 	return command.Command{
 		Name: "weakness import", Args: "FILE… [--retest] [--tool NAME] [--host HOST…] [--column HEADING=FIELD…] [--dry-run] [--catalog FILE] [--exposed HOST…] [--important HOST…] [--all] [--json]",
 		Summary: "import vulnerability scanner reports, or preview them",
@@ -44,7 +44,7 @@ content, and plain tables of vulnerabilities (CSV, XLSX). A file that cannot be 
 --all                every vulnerability, not the first 20, and the name of every field that was not read; --json always has all
 
     fengsui vulnerability import --dry-run office.nessus openvas.xml --catalog kev.json --exposed 203.0.113.0/24` + command.NodeFlagsHelp,
-		Run: runWeaknessImport,
+		Run: runVulnImport,
 	}
 }
 
@@ -56,7 +56,7 @@ type scanFile struct {
 	*scan.Report
 }
 
-func runWeaknessImport(ctx context.Context, e command.Env, args []string) error {
+func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
 	dry, all := f.Bool("dry-run", false, ""), f.Bool("all", false, "")
 	retest, tool := f.Bool("retest", false, ""), f.String("tool", "", "")
@@ -74,14 +74,14 @@ func runWeaknessImport(ctx context.Context, e command.Env, args []string) error 
 		return command.Usagef("--catalog, --exposed and --important go with --dry-run: a node knows these by itself")
 	}
 	if !*dry {
-		return keepReports(ctx, f, vulnmgmt.Upload{Retest: *retest, Tool: *tool, Hosts: hosts, Columns: columns}, *all)
+		return uploadReports(ctx, f, vulnmgmt.Upload{Retest: *retest, Tool: *tool, Hosts: hosts, Columns: columns}, *all)
 	}
 	known, err := policymod.ReadCatalogs(ctx, e, catalogs)
 	if err != nil {
 		return err
 	}
 	files, findings := make([]scanFile, len(f.Args)), []vuln.Finding{}
-	var unread []error
+	var readErrs []error
 	progress := e.Progress()
 	for i, name := range f.Args {
 		progress.Show("reading %s (%d of %d) …", name, i+1, len(f.Args))
@@ -104,7 +104,7 @@ func runWeaknessImport(ctx context.Context, e command.Env, args []string) error 
 		case ctx.Err() != nil:
 			return ctx.Err()
 		case err != nil:
-			file.Error, unread = err.Error(), append(unread, err)
+			file.Error, readErrs = err.Error(), append(readErrs, err)
 		}
 	}
 	matches, err := known.Match(findings)
@@ -112,18 +112,18 @@ func runWeaknessImport(ctx context.Context, e command.Env, args []string) error 
 		return err
 	}
 	findings = append(findings, matches...)
-	weaknesses := vuln.Merge(findings)
+	vulns := vuln.Merge(findings)
 	isExposed, isImportant := vuln.Among(exposed, findings), vuln.Among(important, findings)
-	vuln.Rank(weaknesses, func(w vuln.Vulnerability) vuln.Circumstances {
+	vuln.Rank(vulns, func(w vuln.Vulnerability) vuln.Circumstances {
 		entry := known.Entry(w.ID)
 		return vuln.Circumstances{Exploited: entry.Exploited, EPSS: entry.EPSS, Exposed: isExposed[w.Host], Important: isImportant[w.Host]}
 	})
 	if *f.JSON {
-		err = command.PrintJSON(e.Stdout, map[string]any{"files": files, "findings": findings, "weaknesses": weaknesses, "stored": false})
-	} else if len(unread) < len(files) || len(findings) > 0 {
-		err = printWeaknesses(e, files, findings, weaknesses, *all)
+		err = command.PrintJSON(e.Stdout, map[string]any{"files": files, "findings": findings, "weaknesses": vulns, "stored": false})
+	} else if len(readErrs) < len(files) || len(findings) > 0 {
+		err = printVulnerabilities(e, files, findings, vulns, *all)
 	}
-	return errors.Join(append(unread, err)...)
+	return errors.Join(append(readErrs, err)...)
 }
 
 func scanLosses(e command.Env, list []document.Loss, all bool) string {
@@ -165,7 +165,7 @@ func (f scanFile) lines(e command.Env, all bool) string {
 		terminal.Clean(f.File), cmp.Or(f.Tool, e.T("empty")), f.Syntax, f.Encoding, len(f.Hosts), f.Count, tableLines(e, f.Table)+scanLosses(e, f.Losses, all))
 }
 
-func printWeaknesses(e command.Env, files []scanFile, findings []vuln.Finding, weaknesses []vuln.Vulnerability, all bool) error {
+func printVulnerabilities(e command.Env, files []scanFile, findings []vuln.Finding, vulns []vuln.Vulnerability, all bool) error {
 	for _, f := range files {
 		if f.Report != nil {
 			e.Printf("%s", f.lines(e, all))
@@ -176,7 +176,7 @@ func printWeaknesses(e command.Env, files []scanFile, findings []vuln.Finding, w
 		statuses[string(f.Status)]++
 	}
 	t := terminal.NewTable("priority>", "where…", "id", "title…", "tools", "why")
-	for i, w := range weaknesses {
+	for i, w := range vulns {
 		severities[w.Severity.String()]++
 		if all || i < 20 {
 			t.Row(w.Priority, command.Endpoint(w.Host, w.Port), w.ID, terminal.Cut(terminal.Clean(w.Title), 80), strings.Join(w.Tools, ","), risktext.Text{Env: e}.Reasons(w.Reasons))
@@ -186,12 +186,12 @@ func printWeaknesses(e command.Env, files []scanFile, findings []vuln.Finding, w
 	if err := t.Print(e.Stdout); err != nil {
 		return err
 	}
-	e.Printf("%d of %d shown. Nothing was stored.\n", t.Len(), len(weaknesses))
+	e.Printf("%d of %d shown. Nothing was stored.\n", t.Len(), len(vulns))
 	return nil
 }
 
-// compressed is a file as it is sent. It is not decoded here, so that the node sees all that is wrong with it.
-func compressed(r io.Reader) ([]byte, error) {
+// compressReport is a file as it is sent. It is not decoded here, so that the node sees all that is wrong with it.
+func compressReport(r io.Reader) ([]byte, error) {
 	in, limit := bufio.NewReader(r), document.Foreign().Bytes
 	var sent bytes.Buffer
 	var to io.Writer = &sent
@@ -216,23 +216,23 @@ func compressed(r io.Reader) ([]byte, error) {
 	return nil, fmt.Errorf("more than %d MiB, or %d MiB when compressed: export it in parts", limit>>20, ScanBytesMax>>20)
 }
 
-// keepReports sends each file to the node. One that is refused does not hold back the others.
-func keepReports(ctx context.Context, f *command.Flags, u vulnmgmt.Upload, all bool) error {
+// uploadReports sends each file to the node. One that is refused does not hold back the others.
+func uploadReports(ctx context.Context, f *command.Flags, u vulnmgmt.Upload, all bool) error {
 	c, err := f.Client()
 	if err != nil {
 		return err
 	}
-	var faults []error
+	var errs []error
 	f.Rows("")
 	progress := f.Env.Progress()
 	for i, name := range f.Args {
-		faults = append(faults, command.WithInput(ctx, f.Env, name, func(r io.Reader) error {
+		errs = append(errs, command.WithInput(ctx, f.Env, name, func(r io.Reader) error {
 			progress.Show("importing %s (%d of %d) …", name, i+1, len(f.Args))
 			defer progress.Done()
-			if u.Content, err = compressed(r); err != nil {
+			if u.Content, err = compressReport(r); err != nil {
 				return err
 			}
-			done, err := ImportWeaknesses(ctx, c, u)
+			done, err := ImportVulnerabilities(ctx, c, u)
 			progress.Done()
 			if api.CodeOf(err) == api.CodeBadRequest {
 				return errors.New(err.Error()) // a Problem would be printed alone, without the name of its file
@@ -243,5 +243,5 @@ func keepReports(ctx context.Context, f *command.Flags, u vulnmgmt.Upload, all b
 			})
 		}))
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }

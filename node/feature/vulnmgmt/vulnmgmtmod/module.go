@@ -67,23 +67,23 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	assets := &lookup.Context{Site: m.Site, Tree: &m.Lineage, Directories: m.dispatch.Service.Directory.Views, Found: m.assets.Service}
-	cards, log := m.Documents(), m.Log.With("part", "risk")
-	weaknesses := vulnmgmt.New(vulnmgmt.Config{
-		Context: assets, Observations: m.Observations, Docs: cards, Cases: m.cases.Engine, Mask: m.cases.Engine.Mask, Rescan: m.rescan,
+	docs, log := m.Documents(), m.Log.With("part", "risk")
+	vulns := vulnmgmt.New(vulnmgmt.Config{
+		Context: assets, Observations: m.Observations, Docs: docs, Cases: m.cases.Engine, Mask: m.cases.Engine.Mask, Rescan: m.rescan,
 		IsLeader: m.Cluster.IsLeader, Logger: log, Inside: m.enrich.Inside,
 		Zone: func(a netip.Addr) string {
 			name, _ := m.enrich.Zones.Path(a, a, 0, 0).Names()
 			return name
 		},
 	})
-	m.svc, m.posture = weaknesses, posture.New(posture.Config{
-		Context: assets, Name: m.SiteName(), Vulnerabilities: weaknesses, Cases: m.cases.Engine, Observations: m.Observations, Docs: cards, IsLeader: m.Cluster.IsLeader, Logger: log,
+	m.svc, m.posture = vulns, posture.New(posture.Config{
+		Context: assets, Name: m.SiteName(), Vulnerabilities: vulns, Cases: m.cases.Engine, Observations: m.Observations, Docs: docs, IsLeader: m.Cluster.IsLeader, Logger: log,
 		Listed: m.listedByIntel,
 		Alerts: func(ctx context.Context, f triage.Filter) (triage.Listing, error) {
 			return m.triage.Service.List(ctx, triage.Person{}, f)
 		},
 	})
-	m.Counter("fengsui_weaknesses_dropped_total", "Findings and weaknesses that found no room, or came from below and made no sense.", weaknesses.Dropped)
+	m.Counter("fengsui_weaknesses_dropped_total", "Findings and weaknesses that found no room, or came from below and made no sense.", vulns.Dropped)
 	m.policy.Handle(policy.KindCatalog, m.svc)
 	m.svc.Traffic.Limit(m.Limits.Of(limits.TrafficVulnerabilities))
 	m.Limits.Watch(limits.TrafficVulnerabilities, m.svc.Traffic.Held)
@@ -96,14 +96,14 @@ func (m *Module) open(h *module.Host) error {
 }
 
 func (m *Module) routes(r *api.Router) {
-	risk := RiskPort{Weaknesses: m.svc, Posture: m.posture}
-	weaknessRoutes(r, m.cases.Port(), risk)
+	risk := RiskPort{Vulnerabilities: m.svc, Posture: m.posture}
+	vulnerabilityRoutes(r, m.cases.Port(), risk)
 	riskRoutes(r, m.cases.Port(), risk)
 }
 
 func commands() []command.Command {
-	return command.At(190, weaknessImportCommand(), weaknessListCommand(), weaknessShowCommand(), weaknessTicketCommand(), weaknessRetestCommand(),
-		weaknessDecideCommand(), weaknessForgetCommand(), riskPostureCommand(), riskAssetsCommand(), riskThreatsCommand(), riskPathsCommand(),
+	return command.At(190, vulnImportCommand(), vulnListCommand(), vulnShowCommand(), vulnTicketCommand(), vulnRetestCommand(),
+		vulnDecideCommand(), vulnForgetCommand(), riskPostureCommand(), riskAssetsCommand(), riskThreatsCommand(), riskPathsCommand(),
 		riskExposureCommand(), riskEntriesCommand())
 }
 

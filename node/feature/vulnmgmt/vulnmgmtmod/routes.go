@@ -21,9 +21,9 @@ import (
 
 // Routes of vulnerabilities and of risk.
 const (
-	RouteWeaknesses = api.Prefix + "/weaknesses"
-	RouteWeakness   = RouteWeaknesses + "/{id}"
-	RouteRisk       = api.Prefix + "/risk"
+	RouteVulnerabilities = api.Prefix + "/weaknesses"
+	RouteVulnerability   = RouteVulnerabilities + "/{id}"
+	RouteRisk            = api.Prefix + "/risk"
 )
 
 // ScanBytesMax is the largest report that an import takes, as it is sent.
@@ -31,8 +31,8 @@ const ScanBytesMax = 32 << 20
 
 // RiskPort is the vulnerabilities of a node, and what follows from them.
 type RiskPort struct {
-	Weaknesses *vulnmgmt.Service
-	Posture    *posture.Service
+	Vulnerabilities *vulnmgmt.Service
+	Posture         *posture.Service
 }
 
 // ForgottenHost names a host that is out of service.
@@ -40,8 +40,8 @@ type ForgottenHost struct {
 	Host string `json:"host" minLength:"1" maxLength:"255"`
 }
 
-// riskCall is answers, with the errors of cards and cases in the API's words. Who reads alerts reads vulnerabilities; who decides about those decides about these.
-func riskCall[I, O any](s *api.Router, o api.Operation, f func(context.Context, *I) (O, error)) {
+// handleRisk is answers, with the errors of cards and cases in the API's words. Who reads alerts reads vulnerabilities; who decides about those decides about these.
+func handleRisk[I, O any](s *api.Router, o api.Operation, f func(context.Context, *I) (O, error)) {
 	if o.Method != http.MethodGet {
 		o.Need = user.RightTriage
 	}
@@ -52,16 +52,16 @@ func riskCall[I, O any](s *api.Router, o api.Operation, f func(context.Context, 
 	})
 }
 
-func weaknessRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort) {
-	r := risk.Weaknesses
-	riskCall(s, api.Operation{Method: "GET", Path: RouteWeaknesses, ID: "weaknesses", Summary: "Vulnerabilities of this site and of those below, the most urgent first"},
+func vulnerabilityRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort) {
+	r := risk.Vulnerabilities
+	handleRisk(s, api.Operation{Method: "GET", Path: RouteVulnerabilities, ID: "weaknesses", Summary: "Vulnerabilities of this site and of those below, the most urgent first"},
 		func(_ context.Context, in *vulnmgmt.Filter) (vulnmgmt.Listing, error) { return r.List(*in) })
-	riskCall(s, api.Operation{Method: "GET", Path: RouteWeakness, ID: "weakness", Summary: "A vulnerability, and what each tool says of it"},
+	handleRisk(s, api.Operation{Method: "GET", Path: RouteVulnerability, ID: "weakness", Summary: "A vulnerability, and what each tool says of it"},
 		func(ctx context.Context, in *api.PathID) (vulnmgmt.Detail, error) {
 			return r.Show(in.ID, api.CallerOf(ctx).May(user.RightRaw))
 		})
-	riskCall(s, api.Operation{
-		Method: "POST", Path: RouteWeaknesses + "/import", ID: "import-weaknesses", Audited: true, Waits: true, BodyMax: ScanBytesMax*4/3 + 1<<20, Summary: "Keep what a scanner's report says",
+	handleRisk(s, api.Operation{
+		Method: "POST", Path: RouteVulnerabilities + "/import", ID: "import-weaknesses", Audited: true, Waits: true, BodyMax: ScanBytesMax*4/3 + 1<<20, Summary: "Keep what a scanner's report says",
 	}, func(ctx context.Context, in *api.Body[vulnmgmt.Upload]) (vulnmgmt.Imported, error) {
 		return r.Import(ctx, in.Body)
 	})
@@ -69,7 +69,7 @@ func weaknessRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort) {
 		Format   string `query:"format" enum:"csv,xlsx" default:"xlsx"`
 		Language string `query:"language" enum:"zh,en" default:"zh"`
 	}
-	casesmod.HandleFile(s, engine, api.Operation{Path: RouteWeaknesses + "/template", ID: "weakness-template", Need: user.RightAlerts, Summary: "An example table of vulnerabilities to fill in and import"},
+	casesmod.HandleFile(s, engine, api.Operation{Path: RouteVulnerabilities + "/template", ID: "weakness-template", Need: user.RightAlerts, Summary: "An example table of vulnerabilities to fill in and import"},
 		func(_ context.Context, _ cases.Caller, in *template) (string, []byte, error) {
 			rows := table.Template(scan.TableFields(), in.Language == "zh")
 			t := spreadsheet.Table{Name: map[string]string{"zh": "漏洞导入模板", "en": "vulnerabilities"}[in.Language], Columns: rows[0], Rows: rows[1:]}
@@ -77,11 +77,11 @@ func weaknessRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort) {
 			err := spreadsheet.Write(&file, in.Format, t)
 			return t.Name + "." + in.Format, file.Bytes(), err
 		})
-	riskCall(s, api.Operation{Method: "POST", Path: RouteWeaknesses + "/forget", ID: "forget-weaknesses", Audited: true, Summary: "Forget all vulnerabilities of a host"},
+	handleRisk(s, api.Operation{Method: "POST", Path: RouteVulnerabilities + "/forget", ID: "forget-weaknesses", Audited: true, Summary: "Forget all vulnerabilities of a host"},
 		func(_ context.Context, in *api.Body[ForgottenHost]) (struct{}, error) {
 			return struct{}{}, r.Forget(in.Body.Host)
 		})
-	riskCall(s, api.Operation{Method: "POST", Path: RouteWeaknesses + "/ticket", ID: "ticket-weaknesses", Summary: "Send vulnerabilities to the unit that owns their host"},
+	handleRisk(s, api.Operation{Method: "POST", Path: RouteVulnerabilities + "/ticket", ID: "ticket-weaknesses", Summary: "Send vulnerabilities to the unit that owns their host"},
 		func(ctx context.Context, in *api.Body[vulnmgmt.Order]) (cases.Row, error) {
 			who, err := engine.Caller(ctx)
 			if err != nil {
@@ -93,7 +93,7 @@ func weaknessRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort) {
 		ID   string `path:"id" maxLength:"64"`
 		Body vulnmgmt.Verdict
 	}
-	riskCall(s, api.Operation{Method: "POST", Path: RouteWeakness + "/decision", ID: "decide-weakness", Summary: "Accept a vulnerability, call it false or fixed, or take that back"},
+	handleRisk(s, api.Operation{Method: "POST", Path: RouteVulnerability + "/decision", ID: "decide-weakness", Summary: "Accept a vulnerability, call it false or fixed, or take that back"},
 		func(ctx context.Context, in *verdict) (vulnmgmt.Row, error) {
 			who, err := engine.Caller(ctx)
 			if err != nil {
@@ -101,13 +101,13 @@ func weaknessRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort) {
 			}
 			return r.Decide(ctx, cmp.Or(who.Full, who.Name), in.ID, in.Body)
 		})
-	riskCall(s, api.Operation{Method: "POST", Path: RouteWeakness + "/retest", ID: "retest-weakness", Audited: true, Summary: "Scan the port of a vulnerability again, under an authorisation on file"},
+	handleRisk(s, api.Operation{Method: "POST", Path: RouteVulnerability + "/retest", ID: "retest-weakness", Audited: true, Summary: "Scan the port of a vulnerability again, under an authorisation on file"},
 		func(ctx context.Context, in *api.PathID) (vulnmgmt.Row, error) { return r.Retest(ctx, in.ID) })
 	type export struct {
 		vulnmgmt.Filter
 		Format string `query:"format" enum:"csv,xlsx" default:"xlsx"`
 	}
-	casesmod.HandleFile(s, engine, api.Operation{Path: RouteWeaknesses + "/table", ID: "export-weaknesses", Need: user.RightAlerts, Summary: "All vulnerabilities that a filter chooses, as a table"},
+	casesmod.HandleFile(s, engine, api.Operation{Path: RouteVulnerabilities + "/table", ID: "export-weaknesses", Need: user.RightAlerts, Summary: "All vulnerabilities that a filter chooses, as a table"},
 		func(_ context.Context, _ cases.Caller, in *export) (string, []byte, error) {
 			var file bytes.Buffer
 			t, err := r.Table(in.Filter)
@@ -116,7 +116,7 @@ func weaknessRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort) {
 			}
 			return t.Name + "." + in.Format, file.Bytes(), api.StoreProblem(err)
 		})
-	riskCall(s, api.Operation{Method: "GET", Path: RouteRisk + "/packages", ID: "warning-packages", Summary: "The packages of warnings that are in force"},
+	handleRisk(s, api.Operation{Method: "GET", Path: RouteRisk + "/packages", ID: "warning-packages", Summary: "The packages of warnings that are in force"},
 		func(context.Context, *api.NoInput) ([]vulnmgmt.Package, error) {
 			return append([]vulnmgmt.Package{}, r.Packages()...), nil
 		})
@@ -127,23 +127,23 @@ func riskRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort) {
 	type scoped struct {
 		Scope string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 	}
-	riskCall(s, api.Operation{Method: "GET", Path: RouteRisk + "/posture", ID: "posture", Need: user.RightLook, Summary: "The posture in five parts, its inputs, its trend, and that of each site"},
+	handleRisk(s, api.Operation{Method: "GET", Path: RouteRisk + "/posture", ID: "posture", Need: user.RightLook, Summary: "The posture in five parts, its inputs, its trend, and that of each site"},
 		func(ctx context.Context, in *scoped) (posture.Overview, error) { return d.Overview(ctx, in.Scope) })
-	riskCall(s, api.Operation{Method: "GET", Path: RouteRisk + "/assets", ID: "risk-assets", Summary: "Assets by risk, with their attack surface"},
+	handleRisk(s, api.Operation{Method: "GET", Path: RouteRisk + "/assets", ID: "risk-assets", Summary: "Assets by risk, with their attack surface"},
 		func(ctx context.Context, in *posture.Filter) (posture.Assets, error) { return d.Assets(ctx, *in) })
-	riskCall(s, api.Operation{Method: "GET", Path: RouteRisk + "/threats", ID: "risk-threats", Summary: "Threats that assets have suffered, and those that they have not yet"},
+	handleRisk(s, api.Operation{Method: "GET", Path: RouteRisk + "/threats", ID: "risk-threats", Summary: "Threats that assets have suffered, and those that they have not yet"},
 		func(ctx context.Context, in *scoped) (posture.Threats, error) { return d.Threats(ctx, in.Scope) })
-	riskCall(s, api.Operation{Method: "GET", Path: RouteRisk + "/paths", ID: "attack-paths", Summary: "Possible paths of attack to important assets"},
+	handleRisk(s, api.Operation{Method: "GET", Path: RouteRisk + "/paths", ID: "attack-paths", Summary: "Possible paths of attack to important assets"},
 		func(ctx context.Context, in *scoped) (posture.Graph, error) { return d.Paths(ctx, in.Scope) })
-	riskCall(s, api.Operation{Method: "GET", Path: RouteRisk + "/exposure", ID: "exposure", Summary: "Who has the flaws of a warning, who was attacked and who fell, hour by hour"},
+	handleRisk(s, api.Operation{Method: "GET", Path: RouteRisk + "/exposure", ID: "exposure", Summary: "Who has the flaws of a warning, who was attacked and who fell, hour by hour"},
 		func(ctx context.Context, in *posture.Query) (posture.Exposure, error) { return d.Exposure(ctx, *in) })
-	riskCall(s, api.Operation{Method: "GET", Path: RouteRisk + "/entries", ID: "risks", Summary: "The risks that assessors have entered"},
+	handleRisk(s, api.Operation{Method: "GET", Path: RouteRisk + "/entries", ID: "risks", Summary: "The risks that assessors have entered"},
 		func(context.Context, *api.NoInput) ([]posture.Rated, error) { return d.Entries() })
-	riskCall(s, api.Operation{Method: "POST", Path: RouteRisk + "/entries", ID: "save-risk", Summary: "Enter a risk, or with its id and version rate it anew"},
+	handleRisk(s, api.Operation{Method: "POST", Path: RouteRisk + "/entries", ID: "save-risk", Summary: "Enter a risk, or with its id and version rate it anew"},
 		func(ctx context.Context, in *api.Body[posture.Entry]) (posture.Rated, error) {
 			return d.Save(ctx, in.Body)
 		})
-	riskCall(s, api.Operation{Method: "DELETE", Path: RouteRisk + "/entries/{id}", ID: "remove-risk", Summary: "Remove a risk that was entered"},
+	handleRisk(s, api.Operation{Method: "DELETE", Path: RouteRisk + "/entries/{id}", ID: "remove-risk", Summary: "Remove a risk that was entered"},
 		func(ctx context.Context, in *api.PathID) (struct{}, error) { return struct{}{}, d.Remove(ctx, in.ID) })
 	type printed struct {
 		posture.Filter
@@ -160,7 +160,7 @@ func riskRoutes(s *api.Router, engine casesmod.CasesPort, risk RiskPort) {
 		})
 }
 
-func weaknessValues(f vulnmgmt.Filter, format string) url.Values {
+func filterValues(f vulnmgmt.Filter, format string) url.Values {
 	return api.Values("scope", f.Scope, "q", f.Text, "host", f.Host, "zone", f.Zone, "system", f.System, "state", f.State, "only", f.Only, "by", f.By,
 		"offset", strconv.Itoa(f.Offset), "limit", strconv.Itoa(f.Limit), "format", format)
 }
