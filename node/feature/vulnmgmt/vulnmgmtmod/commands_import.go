@@ -48,7 +48,7 @@ content, and plain tables of vulnerabilities (CSV, XLSX). A file that cannot be 
 	}
 }
 
-// scanFile is what became of one report.
+// scanFile is the result of reading one report.
 type scanFile struct {
 	File  string `json:"file"`
 	Error string `json:"error,omitempty"`
@@ -145,13 +145,13 @@ func fieldNames() string {
 	return strings.Join(names, ", ")
 }
 
-// tableLines tells how a table was read, if the file was one.
+// tableLines describes how the file was read as a table. It returns "" for other files.
 func tableLines(e command.Env, s *table.Summary) string {
 	if s == nil {
 		return ""
 	}
 	lines := e.Sprintf("%7d  rows read\n", s.Rows)
-	if ignored := s.Ignored(); len(s.Fields) > 0 && ignored != nil { // a scanner's own columns are among the losses
+	if ignored := s.Ignored(); len(s.Fields) > 0 && ignored != nil { // a scanner's own columns are already listed as losses
 		lines += e.Sprintf("         columns left out (see --column): %s\n", terminal.Clean(strings.Join(ignored, ", ")))
 	}
 	for _, note := range s.Notes() {
@@ -190,13 +190,14 @@ func printVulnerabilities(e command.Env, files []scanFile, findings []vuln.Findi
 	return nil
 }
 
-// compressReport is a file as it is sent. It is not decoded here, so that the node sees all that is wrong with it.
+// compressReport returns a file gzipped for upload. The file is not parsed here, so that the node sees all of its
+// errors.
 func compressReport(r io.Reader) ([]byte, error) {
 	in, limit := bufio.NewReader(r), document.Foreign().Bytes
 	var sent bytes.Buffer
 	var to io.Writer = &sent
 	z := gzip.NewWriter(&sent)
-	if magic, _ := in.Peek(2); string(magic) != "\x1f\x8b" { // an error comes again below
+	if magic, _ := in.Peek(2); string(magic) != "\x1f\x8b" { // a read error recurs below
 		to = z
 	}
 	for read := int64(0); read <= limit && sent.Len() <= ScanBytesMax; {
@@ -216,7 +217,7 @@ func compressReport(r io.Reader) ([]byte, error) {
 	return nil, fmt.Errorf("more than %d MiB, or %d MiB when compressed: export it in parts", limit>>20, ScanBytesMax>>20)
 }
 
-// uploadReports sends each file to the node. One that is refused does not hold back the others.
+// uploadReports sends each file to the node. A refused file does not stop the others.
 func uploadReports(ctx context.Context, f *command.Flags, u vulnmgmt.Upload, all bool) error {
 	c, err := f.Client()
 	if err != nil {
@@ -235,7 +236,7 @@ func uploadReports(ctx context.Context, f *command.Flags, u vulnmgmt.Upload, all
 			done, err := ImportVulnerabilities(ctx, c, u)
 			progress.Done()
 			if api.CodeOf(err) == api.CodeBadRequest {
-				return errors.New(err.Error()) // a Problem would be printed alone, without the name of its file
+				return errors.New(err.Error()) // a Problem would be printed without the file's name
 			}
 			return command.Present(f, done, err, func(d vulnmgmt.Imported) string {
 				return f.Sprintf("%s: %s, hosts: %d, findings: %d (%d information, %d older than the last retest, %d dropped)\n%sweaknesses: %d new, %d mended\n",

@@ -49,7 +49,7 @@ important, exposed or unregistered, or an input of the posture. --out FILE.pdf o
 		})
 }
 
-// fetchAs writes a file in the format that its name says.
+// fetchAs downloads and writes a file in the format given by its extension.
 func fetchAs(name string, fetch func(format string) ([]byte, error)) error {
 	content, err := fetch(strings.TrimPrefix(filepath.Ext(name), "."))
 	if err != nil {

@@ -1,4 +1,4 @@
-// Package vulnmgmtmod keeps vulnerabilities, and rates the risk of assets and sites.
+// Package vulnmgmtmod is the module for vulnerability management and for the risk rating of assets and sites.
 package vulnmgmtmod
 
 import (
@@ -116,7 +116,8 @@ func (m *Module) rescan(ctx context.Context, a netip.Addr, ports []uint16) error
 	return err
 }
 
-// listedByIntel counts an indicator that is held back too: that is what becomes of one that names the site's own.
+// listedByIntel reports whether threat intelligence lists host. A suppressed indicator counts too, because indicators
+// that name the site's own assets are suppressed.
 func (m *Module) listedByIntel(host string) (name string, listed bool) {
 	for _, e := range m.intel.Service.Lookup(host) {
 		if e.Value == host && (e.InForce() || e.Why != "") {
@@ -126,13 +127,13 @@ func (m *Module) listedByIntel(host string) (name string, listed bool) {
 	return "", false
 }
 
-// Survey is the vuln.Intake of all who find vulnerabilities.
+// Survey is the vuln.Intake for every module that finds vulnerabilities.
 func (m *Module) Survey(ctx context.Context, s vuln.Survey) error {
 	_, err := m.svc.Ingest(ctx, s)
 	return err
 }
 
-// KeyPeriod tells whether one is in force. In doubt cycles stay as they are.
+// KeyPeriod reports whether a key period is in force. On error it returns false, so that the usual scan cycles apply.
 func (m *Module) KeyPeriod() bool {
 	cycle, err := m.svc.Cycle(context.Background())
 	return err == nil && cycle.Period != ""

@@ -26,10 +26,10 @@ const (
 	RouteRisk            = api.Prefix + "/risk"
 )
 
-// ScanBytesMax is the largest report that an import takes, as it is sent.
+// ScanBytesMax is the size limit of an imported report, as uploaded.
 const ScanBytesMax = 32 << 20
 
-// RiskPort is the vulnerabilities of a node, and what follows from them.
+// RiskPort holds a node's vulnerability service and the posture service built on it.
 type RiskPort struct {
 	Vulnerabilities *vulnmgmt.Service
 	Posture         *posture.Service
@@ -40,7 +40,8 @@ type ForgottenHost struct {
 	Host string `json:"host" minLength:"1" maxLength:"255"`
 }
 
-// handleRisk is answers, with the errors of cards and cases in the API's words. Who reads alerts reads vulnerabilities; who decides about those decides about these.
+// handleRisk registers a route, and converts errors from the document store and from cases into problems. By default,
+// reading needs the right to read alerts. Changes need the triage right.
 func handleRisk[I, O any](s *api.Router, o api.Operation, f func(context.Context, *I) (O, error)) {
 	if o.Method != http.MethodGet {
 		o.Need = user.RightTriage

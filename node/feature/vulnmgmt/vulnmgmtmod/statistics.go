@@ -13,7 +13,7 @@ func (m *Module) Findings(scope string) (open, fixed int, err error) {
 	return list.Total, list.Counts[string(vulnmgmt.Fixed)], err
 }
 
-// Score is that of a scope's posture; nil without assets.
+// Score returns the posture score of a scope, or nil if it has no assets.
 func (m *Module) Score(ctx context.Context, scope string) (*int, error) {
 	o, err := m.posture.Overview(ctx, scope)
 	return o.Score, err
