@@ -105,9 +105,9 @@ func TestVulnerabilitiesOfVanishedMachinesExpire(t *testing.T) {
 		s.take(old)
 		s.take(scan)
 		s.take(noticed("10.8.0.2"))
-		vulnmgmttest.Pass(12 * time.Hour)
+		vulnmgmttest.AdvanceTime(12 * time.Hour)
 		vulnmgmttest.Is(t, "[10.1.0.1 10.8.0.1 10.8.0.2 10.8.0.3]", hosts())
-		vulnmgmttest.Pass(24 * time.Hour)
+		vulnmgmttest.AdvanceTime(24 * time.Hour)
 		vulnmgmttest.Is(t, "[10.1.0.1 10.8.0.2 10.8.0.3]", hosts())
 	})
 }

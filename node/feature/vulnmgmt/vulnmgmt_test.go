@@ -42,14 +42,14 @@ func atCounty(t *testing.T, test func(*testing.T, *site)) {
 			return err
 		}
 		s.Service = vulnmgmt.New(s.cfg)
-		vulnmgmttest.Know(t, s.Service, vulnmgmttest.Log4Shell)
+		vulnmgmttest.InstallCatalogs(t, s.Service, vulnmgmttest.Log4Shell)
 		vulnmgmttest.Run(t, s.Run)
 		test(t, s)
 	})
 }
 
 func (s *site) take(survey vuln.Survey) vulnmgmt.Outcome {
-	defer vulnmgmttest.Pass(moment)
+	defer vulnmgmttest.AdvanceTime(moment)
 	return vulnmgmttest.Must(s.Ingest(s.t.Context(), survey))
 }
 
@@ -72,7 +72,7 @@ func (s *site) ticket() string {
 
 func (s *site) enter(who cases.Caller, number, what string, said map[string]string) cases.View {
 	vulnmgmttest.Must(s.cfg.Cases.Enter(s.t.Context(), who, number, cases.Entry{What: what, Said: said}))
-	vulnmgmttest.Pass(moment)
+	vulnmgmttest.AdvanceTime(moment)
 	return vulnmgmttest.Must(s.cfg.Cases.View(s.t.Context(), who, number))
 }
 
@@ -152,10 +152,10 @@ func TestWhatPeopleDecideHoldsAsLongAsItShould(t *testing.T) {
 			{"open", "open", "open"}, {"mended", "open", "open"}, {"false", "false", "false"}, {"accepted", "accepted", "open"},
 		} {
 			w := vulnmgmttest.Must(s.Decide(t.Context(), "huang", s.rows()[0].ID, vulnmgmt.Verdict{State: c.said, Reason: "-", Until: time.Now().Add(time.Hour)}))
-			vulnmgmttest.Pass(moment)
+			vulnmgmttest.AdvanceTime(moment)
 			s.take(seen)
 			sighted := s.rows()[0].State
-			vulnmgmttest.Pass(time.Hour)
+			vulnmgmttest.AdvanceTime(time.Hour)
 			vulnmgmttest.Is(t, fmt.Sprint(c), fmt.Sprintf("{%s %s %s}", w.State, sighted, s.rows()[0].State))
 		}
 	})
@@ -167,11 +167,11 @@ func TestACatalogueThatIsGoneMendsNothing(t *testing.T) {
 		number := s.ticket()
 		vulnmgmttest.Must(vulnmgmt.New(s.cfg).Ingest(t.Context(), vulnmgmttest.Log4j(vulnmgmttest.Portal, "2.14.1"))) // a node that has only just started
 		s.stand("CVE-2021-44228 ticketed cpe")
-		vulnmgmttest.Know(t, s.Service)
-		vulnmgmttest.Pass(moment)
+		vulnmgmttest.InstallCatalogs(t, s.Service)
+		vulnmgmttest.AdvanceTime(moment)
 		s.stand("")
-		vulnmgmttest.Know(t, s.Service, vulnmgmttest.Log4Shell)
-		vulnmgmttest.Pass(moment)
+		vulnmgmttest.InstallCatalogs(t, s.Service, vulnmgmttest.Log4Shell)
+		vulnmgmttest.AdvanceTime(moment)
 		s.stand("CVE-2021-44228 ticketed cpe")
 		vulnmgmttest.Is(t, number, s.rows()[0].Ticket)
 	})
@@ -204,7 +204,7 @@ func TestARestoredSiteCanTakeBackWhatOnlyItsCityHas(t *testing.T) {
 		city.stand("CVE-2021-44228 open nessus")
 		lwwstoretest.Join(t, restored.Observations, above.Observations)
 		vulnmgmttest.Is(t, "true", errors.Is(vulnmgmt.New(restored).Forget(vulnmgmttest.Portal), docstore.ErrUnknown))
-		vulnmgmttest.Pass(moment)
+		vulnmgmttest.AdvanceTime(moment)
 		city.stand("")
 	})
 }

@@ -54,7 +54,7 @@ func newSite(t testing.TB, code identity.Site) *site {
 			return triage.Listing{Groups: s.alerts}, nil
 		},
 	})
-	vulnmgmttest.Know(t, s.cfg.Vulnerabilities, vulnmgmttest.Log4Shell)
+	vulnmgmttest.InstallCatalogs(t, s.cfg.Vulnerabilities, vulnmgmttest.Log4Shell)
 	return s
 }
 
@@ -109,7 +109,7 @@ func TestTheCityGivesACountyTheScoreThatItGivesItself(t *testing.T) {
 		city.cfg.Directories, city.cfg.Cases.Tree = home.cfg.Directories, home.cfg.Cases.Tree
 		lwwstoretest.Join(t, home.cfg.Observations, city.cfg.Observations)
 		home.take(vulnmgmttest.Log4j(vulnmgmttest.Portal, "2.14.1"))
-		vulnmgmttest.Pass(time.Minute)
+		vulnmgmttest.AdvanceTime(time.Minute)
 		vulnmgmttest.Is(t, "81 81", *vulnmgmttest.Must(home.Overview(t.Context(), "")).Score, *vulnmgmttest.Must(city.Overview(t.Context(), "")).Sites[0].Score)
 	})
 }
@@ -117,20 +117,20 @@ func TestTheCityGivesACountyTheScoreThatItGivesItself(t *testing.T) {
 func TestAPackageShowsWhoIsExposedAndWhoFellWhen(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSite(t, county)
-		vulnmgmttest.Know(t, s.cfg.Vulnerabilities)
+		vulnmgmttest.InstallCatalogs(t, s.cfg.Vulnerabilities)
 		vulnmgmttest.Run(t, s.cfg.Vulnerabilities.Run)
 		for host, version := range map[string]string{vulnmgmttest.Portal: "2.14.1", vulnmgmttest.Database: "2.3", vulnmgmttest.Printer: "1.2"} {
 			s.take(vulnmgmttest.Log4j(host, version))
 		}
-		vulnmgmttest.Pass(time.Minute)
-		vulnmgmttest.Know(t, s.cfg.Vulnerabilities, vulnmgmttest.Log4Shell)
-		vulnmgmttest.Pass(time.Second)
+		vulnmgmttest.AdvanceTime(time.Minute)
+		vulnmgmttest.InstallCatalogs(t, s.cfg.Vulnerabilities, vulnmgmttest.Log4Shell)
+		vulnmgmttest.AdvanceTime(time.Second)
 		vulnmgmttest.Is(t, "2", vulnmgmttest.Must(s.Exposure(t.Context(), Query{Package: "0"})).Now.Vulnerable)
 		s.alert("9001", "203.0.113.9", vulnmgmttest.Portal, correlate.Access)
 		s.alert("7", "203.0.113.9", vulnmgmttest.Printer, correlate.Execution) // another story
-		vulnmgmttest.Pass(time.Hour)
+		vulnmgmttest.AdvanceTime(time.Hour)
 		s.alert("8", vulnmgmttest.Portal, "203.0.113.9", correlate.Control)
-		vulnmgmttest.Pass(time.Hour)
+		vulnmgmttest.AdvanceTime(time.Hour)
 		s.take(vulnmgmttest.Log4j(vulnmgmttest.Database, "2.17.1"))
 		var hours []string
 		for _, h := range vulnmgmttest.Must(s.Exposure(t.Context(), Query{Package: "0"})).Hours {
@@ -160,11 +160,11 @@ func TestAKeyPeriodShortensTheCycle(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSite(t, county)
 		vulnmgmttest.Run(t, s.Run)
-		vulnmgmttest.Pass(day)
+		vulnmgmttest.AdvanceTime(day)
 		o := vulnmgmttest.Must(s.Overview(t.Context(), ""))
 		vulnmgmttest.Is(t, "24h0m0s 2 3", o.Cycle.Every, len(o.Trend), o.Yesterday.Assets)
 		vulnmgmttest.Must(s.cfg.Cases.Open(t.Context(), staffCaller, cases.Opening{Kind: cases.KindPeriod, Title: "两会", Until: time.Now().Add(day)}))
-		vulnmgmttest.Pass(5 * time.Hour)
+		vulnmgmttest.AdvanceTime(5 * time.Hour)
 		o = vulnmgmttest.Must(s.Overview(t.Context(), ""))
 		vulnmgmttest.Is(t, "1h0m0s 6 两会", o.Cycle.Every, len(o.Trend), o.Cycle.Title)
 	})
@@ -178,7 +178,7 @@ func TestTheReportHasRisksAndTheirTreatment(t *testing.T) {
 			Asset: "机房", Threat: "nature", Kind: "operational", Vulnerability: "位于地下", Treatment: "avoid", Plan: "迁入政务云", Owner: "信息中心",
 			Factors: risk.Factors{Availability: 5, Threat: 1, Weakness: 4},
 		}))
-		vulnmgmttest.Pass(8 * day)
+		vulnmgmttest.AdvanceTime(8 * day)
 		vulnmgmttest.Is(t, "true false", vulnmgmttest.Must(s.Entries())[0].Stale, vulnmgmttest.Must(s.Save(t.Context(), *saved.Entry)).Stale)
 		blocks := vulnmgmttest.Must(s.Report(t.Context(), Filter{})).Blocks
 		vulnmgmttest.Is(t, "[[1 门户 10.1.0.1 技术：CVE-2021-44228 2 4 5 23 高] [2 机房 运行：位于地下（自然威胁；已有措施：无） 5 1 4 14 中]]", blocks[6].Table.Rows)

@@ -61,22 +61,22 @@ func Is(t testing.TB, want string, got ...any) {
 
 // Config is that of a site that leads.
 func Config(t testing.TB, site identity.Site) vulnmgmt.Config {
-	cards, log, leads := docstoretest.New(t), slog.New(slog.DiscardHandler), func() bool { return true }
-	book, mask := directorytest.Empty(cards, site), strings.NewReplacer("13812345678", "138****5678").Replace
-	Must(book.Units.Import(t.Context(), directorytest.Rows("id,name", "school,教育局"), false))
-	Must(book.Assets.Import(t.Context(), directorytest.Rows("ip,name,type,system,place,owner,unit,importance,data,tags",
+	docs, log, isLeader := docstoretest.New(t), slog.New(slog.DiscardHandler), func() bool { return true }
+	dir, mask := directorytest.Empty(docs, site), strings.NewReplacer("13812345678", "138****5678").Replace
+	Must(dir.Units.Import(t.Context(), directorytest.Rows("id,name", "school,教育局"), false))
+	Must(dir.Assets.Import(t.Context(), directorytest.Rows("ip,name,type,system,place,owner,unit,importance,data,tags",
 		Portal+",门户,server,学籍,cloud,lin,教育局,,,internet", Database+",学籍库,server,学籍,cloud,lin,教育局,important,sensitive", Printer+",打印机,device,办公,office,lin,教育局"), false))
 	table := fsmtest.OpenTable(t, fsm.Spec{Name: "cases", Kinds: acts.LastingKinds(), Table: acts.NewLastingTable()})
 	engine := cases.New(cases.Config{
-		Log:   &acts.Log{Site: site, Ledger: table.Handle, Sealer: cards.Sealer, Logger: log, Lasting: true},
-		Vault: archive.New(filepath.Join(t.TempDir(), "cases.db"), noArchive{}, cards.Sealer), Plans: Must(defaultPlans()), Directory: &dispatch.Service{Directory: book},
-		Leads: leads, Settle: cards.Settle, Offset: func() time.Duration { return 0 }, Mask: mask,
+		Log:   &acts.Log{Site: site, Ledger: table.Handle, Sealer: docs.Sealer, Logger: log, Lasting: true},
+		Vault: archive.New(filepath.Join(t.TempDir(), "cases.db"), noArchive{}, docs.Sealer), Plans: Must(defaultPlans()), Directory: &dispatch.Service{Directory: dir},
+		Leads: isLeader, Settle: docs.Settle, Offset: func() time.Duration { return 0 }, Mask: mask,
 		Tree: func() (cases.Tree, error) { return cases.Tree{Sites: []identity.Site{site}}, nil },
 	})
 	t.Cleanup(func() { _ = engine.Vault.Close() })
 	return vulnmgmt.Config{
-		Context: &lookup.Context{Site: site, Directories: book.Views}, Observations: lwwstoretest.New(t, site), Docs: cards, Cases: engine, Inside: netip.Addr.IsPrivate,
-		Zone: func(a netip.Addr) string { return map[string]string{Portal: "dmz"}[a.String()] }, Mask: mask, IsLeader: leads, Logger: log,
+		Context: &lookup.Context{Site: site, Directories: dir.Views}, Observations: lwwstoretest.New(t, site), Docs: docs, Cases: engine, Inside: netip.Addr.IsPrivate,
+		Zone: func(a netip.Addr) string { return map[string]string{Portal: "dmz"}[a.String()] }, Mask: mask, IsLeader: isLeader, Logger: log,
 	}
 }
 
@@ -93,14 +93,14 @@ func Run(t testing.TB, run func(context.Context) error) {
 	t.Cleanup(running.Wait)
 }
 
-// Pass lets time go by in a bubble, and all that follows from it happen.
-func Pass(d time.Duration) {
+// AdvanceTime lets time go by in a bubble, and all that follows from it happen.
+func AdvanceTime(d time.Duration) {
 	<-time.After(d)
 	synctest.Wait()
 }
 
-// Know puts documents into force, called 0, 1 and so on.
-func Know(t testing.TB, r *vulnmgmt.Service, bodies ...string) {
+// InstallCatalogs puts documents into force, called 0, 1 and so on.
+func InstallCatalogs(t testing.TB, r *vulnmgmt.Service, bodies ...string) {
 	t.Helper()
 	var docs []policy.Document
 	for i, body := range bodies {
