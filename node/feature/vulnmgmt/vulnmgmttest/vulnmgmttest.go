@@ -43,7 +43,7 @@ const Log4Shell = `{"title":"Log4Shell","rules":["9001"],"flaws":[{"id":"CVE-202
 
 var defaultPlans = sync.OnceValues(func() (*activeplan.Service, error) { return activeplan.Open("") })
 
-// Must returns a value that cannot fail to come.
+// Must returns v, and panics if err is not nil.
 func Must[T any](v T, err error) T {
 	if err != nil {
 		panic(err)
@@ -51,7 +51,7 @@ func Must[T any](v T, err error) T {
 	return v
 }
 
-// Is compares values, as they print with spaces between.
+// Is checks that the values, printed with spaces between them, equal want.
 func Is(t testing.TB, want string, got ...any) {
 	t.Helper()
 	if text := strings.TrimSpace(fmt.Sprintln(got...)); text != want {
@@ -59,7 +59,7 @@ func Is(t testing.TB, want string, got ...any) {
 	}
 }
 
-// Config is that of a site that leads.
+// Config returns the configuration for the leader of a site.
 func Config(t testing.TB, site identity.Site) vulnmgmt.Config {
 	docs, log, isLeader := docstoretest.New(t), slog.New(slog.DiscardHandler), func() bool { return true }
 	dir, mask := directorytest.Empty(docs, site), strings.NewReplacer("13812345678", "138****5678").Replace
@@ -86,20 +86,20 @@ func (noArchive) Read(_ context.Context, from uint64, _ func(uint64, []byte) boo
 	return from, nil
 }
 
-// Run runs a part until the test ends.
+// Run runs a service until the test ends.
 func Run(t testing.TB, run func(context.Context) error) {
 	var running sync.WaitGroup
 	running.Go(func() { _ = run(t.Context()) })
 	t.Cleanup(running.Wait)
 }
 
-// AdvanceTime lets time go by in a bubble, and all that follows from it happen.
+// AdvanceTime advances the clock of a synctest bubble, and waits until its goroutines are idle.
 func AdvanceTime(d time.Duration) {
 	<-time.After(d)
 	synctest.Wait()
 }
 
-// InstallCatalogs puts documents into force, called 0, 1 and so on.
+// InstallCatalogs puts policies into force, named 0, 1 and so on.
 func InstallCatalogs(t testing.TB, r *vulnmgmt.Service, bodies ...string) {
 	t.Helper()
 	var docs []policy.Document
@@ -111,7 +111,7 @@ func InstallCatalogs(t testing.TB, r *vulnmgmt.Service, bodies ...string) {
 	Must(install(t.Context()))
 }
 
-// Scan is a full look at a host that finds high flaws of some numbers on port 443.
+// Scan returns a full scan of a host that finds high-severity vulnerabilities with the given IDs on port 443.
 func Scan(tool, host string, numbers ...string) vuln.Survey {
 	s := vuln.Survey{Source: tool, Covered: []vuln.Host{{Address: host}}}
 	for _, number := range numbers {
@@ -120,7 +120,7 @@ func Scan(tool, host string, numbers ...string) vuln.Survey {
 	return s
 }
 
-// Log4j is a full look at a host that runs a version of it.
+// Log4j returns a full scan of a host that runs the given version of Log4j.
 func Log4j(host, version string) vuln.Survey {
 	s := Scan("agent", host)
 	s.Products = []vuln.Product{{Host: s.Covered[0], Port: 8080, Name: "log4j", Version: version}}
