@@ -56,17 +56,17 @@ func leakIsFoundAndClosed(t *testing.T, page, link, text, contentType, file stri
 	t.Helper()
 	p := newPortal(t)
 	s := watching(t, Entry{URL: p.url})
-	s.expect("at first", "", (*post).around)
+	s.expect("at first", "", (*monitor).checkSurroundings)
 	path, _, _ := strings.Cut(link, "?")
 	p.serve(path, contentType, file)
 	p.show(page, home(`<a href="`+link+`">`+text+`</a>`))
-	s.expect(link, "leak", (*post).around)
+	s.expect(link, "leak", (*monitor).checkSurroundings)
 	p.show(page, home(""))
-	if s.expect("unlinked", "", (*post).around); !s.post.has(webpage.Leak) || s.post.Unreads > 0 {
+	if s.expect("unlinked", "", (*monitor).checkSurroundings); !s.post.has(webpage.Leak) || s.post.UnreadCount > 0 {
 		t.Errorf("%s, while it is still served: %v, unread %v", link, s.post.Findings, s.post.Unread)
 	}
 	p.handle(path, http.NotFound)
-	if s.expect("deleted", "", (*post).around); s.post.has(webpage.Leak) {
+	if s.expect("deleted", "", (*monitor).checkSurroundings); s.post.has(webpage.Leak) {
 		t.Errorf("%s, once it is deleted: %v", link, s.post.Findings)
 	}
 }
@@ -96,7 +96,7 @@ func TestFilesOfViewersAndScripts(t *testing.T) {
 		p := newPortal(t)
 		p.show("/open", home(page))
 		p.show("/u/3.xlsx", roster(t, "xlsx"))
-		watching(t, Entry{URL: p.url}).expect(page, "leak", (*post).around)
+		watching(t, Entry{URL: p.url}).expect(page, "leak", (*monitor).checkSurroundings)
 	}
 }
 
@@ -121,7 +121,7 @@ func TestUnreadAttachmentsAreListed(t *testing.T) {
 	p.show("/clean.csv", "项目,金额\n修路,300\n")
 	s := watching(t, Entry{URL: p.url})
 	for range 2 {
-		s.expect("unread files", "", (*post).around)
+		s.expect("unread files", "", (*monitor).checkSurroundings)
 		if row, err := s.Website(Key{ID: portalID}); err != nil || row.Unread != len(why) {
 			t.Fatalf("%v, %v", s.post.Unread, err)
 		}
@@ -134,7 +134,7 @@ func TestUnreadAttachmentsAreListed(t *testing.T) {
 		}
 	}
 	p.show("/open", home(""))
-	if s.expect("without them", "", (*post).around); s.post.Unreads != 0 {
+	if s.expect("without them", "", (*monitor).checkSurroundings); s.post.UnreadCount != 0 {
 		t.Error(s.post.Unread)
 	}
 }
@@ -148,10 +148,10 @@ func TestAttachmentsBeyondOnePassWaitInSight(t *testing.T) {
 	p.show("/open", home(links))
 	p.show("/29.csv", roster(t, "xlsx"))
 	s := watching(t, Entry{URL: p.url})
-	if s.expect("the first pass", "", (*post).around); s.post.Unreads != 6 {
+	if s.expect("the first pass", "", (*monitor).checkSurroundings); s.post.UnreadCount != 6 {
 		t.Errorf("%v", s.post.Unread)
 	}
-	if s.expect("the second", "leak", (*post).around); s.post.Unreads != 0 {
+	if s.expect("the second", "leak", (*monitor).checkSurroundings); s.post.UnreadCount != 0 {
 		t.Errorf("%v", s.post.Unread)
 	}
 }
@@ -165,20 +165,20 @@ func oldLinkIsReportedOnce(t *testing.T, more string, looks ...job) {
 	s.expect("again", "")
 	seen, err := s.Website(Key{ID: portalID})
 	check(t, err)
-	check(t, s.Accept(t.Context(), portalID, seen.Acceptable()))
+	check(t, s.Accept(t.Context(), portalID, seen.AcceptableFindings()))
 	if s.expect("accepted", "", looks...); s.post.has(webpage.HiddenLink) {
 		t.Error(s.post.Findings)
 	}
 }
 
 func TestAHiddenLinkAtTheFirstLook(t *testing.T) {
-	oldLinkIsReportedOnce(t, `<div style="position:absolute;left:-9999px"><a href="http://www.hbjx.example/">不锈钢水箱厂家</a></div>`, (*post).around)
+	oldLinkIsReportedOnce(t, `<div style="position:absolute;left:-9999px"><a href="http://www.hbjx.example/">不锈钢水箱厂家</a></div>`, (*monitor).checkSurroundings)
 }
 
 func TestAHiddenLinkAtTheFirstLookOfTheBrowser(t *testing.T) {
 	testenv.System(t, "Chromium")
 	testenv.Programs(t, "chromium")
-	oldLinkIsReportedOnce(t, `<p id=k><a href="http://www.hbjx.example/">水箱</a></p><script>k.style.cssText='position:absolute;left:-9999px'</script>`, (*post).render)
+	oldLinkIsReportedOnce(t, `<p id=k><a href="http://www.hbjx.example/">水箱</a></p><script>k.style.cssText='position:absolute;left:-9999px'</script>`, (*monitor).render)
 }
 
 func TestAMaintenancePageIsAnOutage(t *testing.T) {
@@ -187,11 +187,11 @@ func TestAMaintenancePageIsAnOutage(t *testing.T) {
 	s := watching(t, Entry{URL: p.url})
 	for _, when := range []string{"at the first look", "later"} {
 		p.show("/", notice)
-		if s.expect(when, "down", (*post).around); s.kept().Source != notice {
+		if s.expect(when, "down", (*monitor).checkSurroundings); s.kept().Source != notice {
 			t.Errorf("%s, the evidence is %+v", when, s.kept())
 		}
 		p.show("/", home(""))
-		if s.expect("the website is back", "", (*post).around); s.post.has(checks.Down) {
+		if s.expect("the website is back", "", (*monitor).checkSurroundings); s.post.has(checks.Down) {
 			t.Error(s.post.Findings)
 		}
 	}

@@ -163,16 +163,16 @@ func (c *cms) edit(t *testing.T, s *station, edits, every int) (page []string, a
 		c.save(t, append(page, serial)...)
 		var more []job
 		if n%every == 0 || n == edits {
-			more = []job{(*post).around, (*post).render}
+			more = []job{(*monitor).checkSurroundings, (*monitor).render}
 		}
 		if kinds := s.look(more...); kinds != "" {
 			alarms += len(strings.Fields(kinds))
 			t.Logf("false alarm at edit %d: %v", n, s.post.Findings)
 			row, _ := s.Website(s.post.key)
-			check(t, s.Accept(t.Context(), portalID, row.Acceptable()))
+			check(t, s.Accept(t.Context(), portalID, row.AcceptableFindings()))
 			s.look(more...)
 		}
-		if m, _, _ := s.memories.Get(east, s.post.key.String()); !strings.Contains(fmt.Sprint(m.Page.Outline), serial) || m.Browser.Outline == nil && more != nil {
+		if m, _, _ := s.baselineStore.Get(east, s.post.key.String()); !strings.Contains(fmt.Sprint(m.Page.Outline), serial) || m.Browser.Outline == nil && more != nil {
 			t.Fatalf("edit %d has not reached the baselines: %+v", n, m.Page.Outline)
 		}
 	}
@@ -182,7 +182,7 @@ func (c *cms) edit(t *testing.T, s *station, edits, every int) (page []string, a
 // suffer tells whether an attack is found, by the cheapest look that finds it, and then puts site and watcher back as they were.
 func (c *cms) suffer(t *testing.T, s *station, attack string, page []string) bool {
 	was, key := s.post.Sighting, s.post.key.String()
-	m, _, err := s.memories.Get(east, key)
+	m, _, err := s.baselineStore.Get(east, key)
 	check(t, err)
 	s.expect("before "+attack, "")
 	if c.attack.Store(attack); strings.HasPrefix(attack, "editor ") {
@@ -192,10 +192,10 @@ func (c *cms) suffer(t *testing.T, s *station, attack string, page []string) boo
 	defer func() {
 		c.attack.Store("")
 		s.post.Sighting = was
-		check(t, s.memories.Put(key, m))
+		check(t, s.baselineStore.Put(key, m))
 	}()
-	return slices.ContainsFunc([][]job{nil, {(*post).around}, {(*post).render}}, func(more []job) bool {
-		return s.look(more...) != "" && slices.ContainsFunc(s.post.Findings, Finding.ofContent)
+	return slices.ContainsFunc([][]job{nil, {(*monitor).checkSurroundings}, {(*monitor).render}}, func(more []job) bool {
+		return s.look(more...) != "" && slices.ContainsFunc(s.post.Findings, Finding.isAboutContent)
 	})
 }
 
@@ -220,7 +220,7 @@ func BenchmarkThousand(b *testing.B) {
 	}))
 	b.Cleanup(server.Close)
 	s, entries := newStation(b, east), make([]Entry, sites)
-	s.Network.Timeout, s.Network.Roots, s.patience = 0, x509.NewCertPool(), 2*time.Second
+	s.Network.Timeout, s.Network.Roots, s.retryDelay = 0, x509.NewCertPool(), 2*time.Second
 	s.Network.Roots.AddCert(server.Certificate())
 	for i := range entries {
 		entries[i] = Entry{ID: fmt.Sprint(4401060000 + i), URL: fmt.Sprint(server.URL, "/?", i), Name: "青山区人民政府门户网站", Unit: "区政府办公室"}

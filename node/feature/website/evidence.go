@@ -39,15 +39,15 @@ func (w *Watcher) Evidence(from identity.Site, id string) (Evidence, error) {
 	return e, err
 }
 
-// keep shelves evidence and returns its ID, or "".
-func (p *post) keep(signs []webpage.Sign, was *webpage.Outline, v checks.View) string {
-	const sourceMax, daily = 256 << 10, 10
-	p.kept = slices.DeleteFunc(p.kept, func(at time.Time) bool { return time.Since(at) > day })
-	if len(p.kept) >= daily { // a page that flickers must not fill the shelf
-		p.w.fault(p.key, fmt.Errorf("evidence is kept %d times a day", daily))
+// saveEvidence shelves evidence and returns its ID, or "".
+func (mo *monitor) saveEvidence(signs []webpage.Sign, was *webpage.Outline, v checks.View) string {
+	const sourceMax, maxPerDay = 256 << 10, 10
+	mo.evidenceTimes = slices.DeleteFunc(mo.evidenceTimes, func(at time.Time) bool { return time.Since(at) > day })
+	if len(mo.evidenceTimes) >= maxPerDay { // a page that flickers must not fill the shelf
+		mo.w.reportError(mo.key, fmt.Errorf("evidence is kept %d times a day", maxPerDay))
 		return ""
 	}
-	e := Evidence{URL: p.Entry.URL, At: time.Now(), Signs: signs}
+	e := Evidence{URL: mo.Entry.URL, At: time.Now(), Signs: signs}
 	if v.Source != "" {
 		e.SM3 = fmt.Sprintf("%x", gmcrypto.SM3([]byte(v.Source)))
 	}
@@ -59,43 +59,43 @@ func (p *post) keep(signs []webpage.Sign, was *webpage.Outline, v checks.View) s
 		}
 	}
 	var err error
-	e.Before, _, err = p.w.pictures.Get(p.w.Site, p.key.String())
+	e.Before, _, err = mo.w.screenshots.Get(mo.w.Site, mo.key.String())
 	id := docstore.NewID()
-	if err = errors.Join(err, p.w.evidence.Put(id, e)); err != nil {
-		p.w.fault(p.key, err)
+	if err = errors.Join(err, mo.w.evidence.Put(id, e)); err != nil {
+		mo.w.reportError(mo.key, err)
 		return ""
 	}
-	p.kept = append(p.kept, e.At)
+	mo.evidenceTimes = append(mo.evidenceTimes, e.At)
 	return id
 }
 
 // excerpt leaves out whole lines that have somebody's number: name and address stand beside it.
 func excerpt(lines, others []string) (out []string) {
-	const most = 100
+	const maxLines = 100
 	for _, line := range webpage.Missing(lines, others) {
-		if len(out) < most && personal.Redact(line) == line {
+		if len(out) < maxLines && personal.Redact(line) == line {
 			out = append(out, webpage.Clip(line))
 		}
 	}
 	return out
 }
 
-// keepPicture adds the browser's picture to the evidence that lacks one. That of a page which is not defaced is the next "before".
-func (p *post) keepPicture(v checks.View) (err error) {
+// saveScreenshot adds the browser's picture to the evidence that lacks one. That of a page which is not defaced is the next "before".
+func (mo *monitor) saveScreenshot(v checks.View) (err error) {
 	if v.Picture == nil || v.Leaks() {
 		return nil
 	}
-	for _, episode := range p.Episodes {
+	for _, episode := range mo.Episodes {
 		if episode.Evidence == "" || !episode.Until.IsZero() {
 			continue
 		}
-		if e, missing := p.w.Evidence(p.w.Site, episode.Evidence); missing == nil && e.After == nil {
+		if e, lookupErr := mo.w.Evidence(mo.w.Site, episode.Evidence); lookupErr == nil && e.After == nil {
 			e.After, e.Change.Picture = v.Picture, webpage.GridOf(e.Before).Differs(webpage.GridOf(v.Picture))
-			err = errors.Join(err, p.w.evidence.Put(episode.Evidence, e))
+			err = errors.Join(err, mo.w.evidence.Put(episode.Evidence, e))
 		}
 	}
-	if v.Outline != nil && !p.has(webpage.Defaced) {
-		err = errors.Join(err, p.w.pictures.Put(p.key.String(), v.Picture))
+	if v.Outline != nil && !mo.has(webpage.Defaced) {
+		err = errors.Join(err, mo.w.screenshots.Put(mo.key.String(), v.Picture))
 	}
 	return err
 }

@@ -28,11 +28,11 @@ func TestLeaksInFramesAreFound(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			p := newPortal(t)
 			s := watching(t, Entry{URL: p.url})
-			s.expect("at first", "", (*post).around)
+			s.expect("at first", "", (*monitor).checkSurroundings)
 			for path, page := range pages {
 				p.show(path, page)
 			}
-			s.expect(name, "leak", (*post).around)
+			s.expect(name, "leak", (*monitor).checkSurroundings)
 		})
 	}
 }

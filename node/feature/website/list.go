@@ -56,7 +56,7 @@ func (e Entry) interval() time.Duration { return time.Duration(cmp.Or(e.Every, 3
 func (e Entry) networks() (list []netip.Prefix, err error) {
 	for _, text := range e.Addresses {
 		p, err := netip.ParsePrefix(text)
-		if a, wrong := netip.ParseAddr(text); wrong == nil {
+		if a, addrErr := netip.ParseAddr(text); addrErr == nil {
 			p, err = a.Prefix(a.BitLen())
 		}
 		if err != nil || p.Bits() < 8 {
@@ -67,11 +67,11 @@ func (e Entry) networks() (list []netip.Prefix, err error) {
 	return list, nil
 }
 
-var idForm = regexp.MustCompile(`^[A-Za-z0-9][\w.-]{0,63}$`)
+var idPattern = regexp.MustCompile(`^[A-Za-z0-9][\w.-]{0,63}$`)
 
 func (e Entry) check() error {
 	switch texts := e.Name + e.Unit + e.Expect; {
-	case !idForm.MatchString(e.ID):
+	case !idPattern.MatchString(e.ID):
 		return errors.New("an id is up to 64 letters, digits, dots and dashes")
 	case e.Every != 0 && (e.Every < 10 || e.Every > 86400):
 		return errors.New("every is from 10 to 86400 seconds")
@@ -103,9 +103,9 @@ type document struct {
 }
 
 func readDocument(body []byte) (d document, err error) {
-	file, wrong := yamltext.Parse(body)
-	if wrong != nil {
-		return d, wrong
+	file, parseErr := yamltext.Parse(body)
+	if parseErr != nil {
+		return d, parseErr
 	}
 	if len(file.Docs) > 1 {
 		return d, errors.New("write one YAML document, without ---")
@@ -148,51 +148,51 @@ type Key struct {
 
 func (k Key) String() string { return string(k.Owner) + "/" + k.ID }
 
-// knowledge is all documents in force. It is never changed.
-type knowledge struct {
+// policySet is all documents in force. It is never changed.
+type policySet struct {
 	entries   map[Key]*Entry // From is filled in
 	lexicon   func() webpage.Lexicon
 	exposures []vulnscan.Exposure
 	replaced  chan struct{} // closed when other documents are in force
 }
 
-func newKnowledge() *knowledge {
-	return &knowledge{entries: map[Key]*Entry{}, lexicon: webpage.Builtin, replaced: make(chan struct{})}
+func newPolicySet() *policySet {
+	return &policySet{entries: map[Key]*Entry{}, lexicon: webpage.Builtin, replaced: make(chan struct{})}
 }
 
 // Build implements policy.Builder.
 func (w *Watcher) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
-	k, refused := newKnowledge(), map[policy.Key]string{}
+	k, refused := newPolicySet(), map[policy.Key]string{}
 	for _, doc := range docs {
 		if err := k.add(doc); err != nil {
 			refused[doc.Key] = err.Error()
 		}
 	}
 	return func(context.Context) (int, error) {
-		close(w.known.Swap(k).replaced)
+		close(w.policies.Swap(k).replaced)
 		return len(k.entries), nil
 	}, refused
 }
 
-func (k *knowledge) add(doc policy.Document) error {
+func (s *policySet) add(doc policy.Document) error {
 	issuer := identity.Site(doc.Issuer)
 	d, err := readDocument(doc.Body)
 	if err != nil {
 		return err
 	}
-	if len(k.entries)+len(d.Websites) > websitesMax {
+	if len(s.entries)+len(d.Websites) > websitesMax {
 		return fmt.Errorf("a site knows at most %d websites", websitesMax)
 	}
 	for _, e := range d.Websites {
 		key := Key{issuer, e.ID}
-		if k.entries[key] != nil {
+		if s.entries[key] != nil {
 			return fmt.Errorf("%s has entered the website %s twice", issuer, e.ID)
 		}
-		if k.entries[key], e.document = &e, doc.Name; len(e.From) == 0 {
+		if s.entries[key], e.document = &e, doc.Name; len(e.From) == 0 {
 			e.From = []identity.Site{issuer}
 		}
 	}
-	lexicon := k.lexicon().With(d.Lexicon)
-	k.lexicon, k.exposures = func() webpage.Lexicon { return lexicon }, append(k.exposures, d.Exposures...)
+	lexicon := s.lexicon().With(d.Lexicon)
+	s.lexicon, s.exposures = func() webpage.Lexicon { return lexicon }, append(s.exposures, d.Exposures...)
 	return nil
 }

@@ -40,24 +40,24 @@ type ProbeSite struct {
 // Row is a website as all its probe sites see it.
 type Row struct {
 	Entry
-	Owner    identity.Site  `json:"owner" doc:"the site that has entered it"`
-	Reach    Reach          `json:"reach" enum:"up,partly,down,unknown,paused"`
-	Troubles []webpage.Kind `json:"troubles,omitempty" doc:"beside being down; the gravest first"`
-	Unread   int            `json:"unread,omitempty" doc:"attachments that were not read, or only in part"`
-	Level    int            `json:"level,omitempty" doc:"of the gravest thing, 1 to 4"`
-	Took     time.Duration  `json:"took_ns,omitempty" doc:"for the slowest vantage that reaches it"`
-	Until    time.Time      `json:"certificate_until,omitzero"`
-	Hours    Series         `json:"hours"`
-	Rounds   int            `json:"rounds" doc:"in 30 days"`
-	Failed   int            `json:"failed"`
-	Vantages []ProbeSite    `json:"vantages"`
+	Owner      identity.Site  `json:"owner" doc:"the site that has entered it"`
+	Reach      Reach          `json:"reach" enum:"up,partly,down,unknown,paused"`
+	Problems   []webpage.Kind `json:"troubles,omitempty" doc:"beside being down; the gravest first"`
+	Unread     int            `json:"unread,omitempty" doc:"attachments that were not read, or only in part"`
+	Level      int            `json:"level,omitempty" doc:"of the gravest thing, 1 to 4"`
+	Took       time.Duration  `json:"took_ns,omitempty" doc:"for the slowest vantage that reaches it"`
+	Until      time.Time      `json:"certificate_until,omitzero"`
+	Hours      Series         `json:"hours"`
+	Rounds     int            `json:"rounds" doc:"in 30 days"`
+	Failed     int            `json:"failed"`
+	ProbeSites []ProbeSite    `json:"vantages"`
 }
 
-// Acceptable returns the IDs of the findings about its content.
-func (r Row) Acceptable() (ids []string) {
-	for _, v := range r.Vantages {
+// AcceptableFindings returns the IDs of the findings about its content.
+func (r Row) AcceptableFindings() (ids []string) {
+	for _, v := range r.ProbeSites {
 		for _, f := range cmp.Or(v.Sighting, &Sighting{}).Findings {
-			if f.ofContent() && !slices.Contains(ids, f.ID) {
+			if f.isAboutContent() && !slices.Contains(ids, f.ID) {
 				ids = append(ids, f.ID)
 			}
 		}
@@ -85,20 +85,20 @@ type Overview struct {
 	Rows     []Row         `json:"rows"`
 }
 
-// index takes in a sighting from the shelf. One from below is foreign input.
-func (w *Watcher) index(it lwwstore.Item[Sighting]) {
+// indexSighting takes in a sighting from the shelf. One from below is foreign input.
+func (w *Watcher) indexSighting(it lwwstore.Item[Sighting]) {
 	owner, id, _ := strings.Cut(it.Key, "/")
 	key, s := Key{identity.Site(owner), id}, &it.Value
 	if it.Gone {
 		s = nil
 	} else if s.Entry.check() != nil || s.Entry.ID != id || !slices.Contains(s.Entry.From, it.Origin) || len(s.Findings)+len(s.Episodes)+len(s.Unread) > 500 {
-		w.fault(key, fmt.Errorf("%s sent a sighting that makes no sense", it.Origin))
+		w.reportError(key, fmt.Errorf("%s sent a sighting that makes no sense", it.Origin))
 		return
 	}
-	w.show(key, it.Origin, s)
+	w.setSighting(key, it.Origin, s)
 }
 
-func (w *Watcher) show(key Key, from identity.Site, s *Sighting) {
+func (w *Watcher) setSighting(key Key, from identity.Site, s *Sighting) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.seen[key] == nil {
@@ -114,7 +114,7 @@ func (w *Watcher) show(key Key, from identity.Site, s *Sighting) {
 
 // entries are those of the documents, and of the sites below those that their probe sites tell of.
 func (w *Watcher) entries() map[Key]*Entry {
-	all := maps.Clone(w.known.Load().entries)
+	all := maps.Clone(w.policies.Load().entries)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for key, from := range w.seen {
@@ -128,8 +128,8 @@ func (w *Watcher) entries() map[Key]*Entry {
 	return all
 }
 
-// vantages leaves out those beside and above this site, whose sightings never come here.
-func (w *Watcher) vantages(key Key, e *Entry, now time.Time) (list []ProbeSite) {
+// probeSites leaves out those beside and above this site, whose sightings never come here.
+func (w *Watcher) probeSites(key Key, e *Entry, now time.Time) (list []ProbeSite) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, site := range e.From {
@@ -139,7 +139,7 @@ func (w *Watcher) vantages(key Key, e *Entry, now time.Time) (list []ProbeSite) 
 			continue
 		case s == nil || s.Entry.URL != e.URL:
 			v.Sighting = nil
-		case s.Entry.Paused || now.Sub(s.At) > heartbeat+3*e.interval()+5*time.Minute:
+		case s.Entry.Paused || now.Sub(s.At) > republishInterval+3*e.interval()+5*time.Minute:
 		case s.has(checks.Down):
 			v.Reach = Down
 		default:
@@ -151,12 +151,12 @@ func (w *Watcher) vantages(key Key, e *Entry, now time.Time) (list []ProbeSite) 
 }
 
 // reachOf goes by the probe sites that have looked lately. One that has yet to report keeps "down" from being said of all.
-func reachOf(vantages []ProbeSite) Reach {
+func reachOf(probes []ProbeSite) Reach {
 	some := func(r Reach) bool {
-		return slices.ContainsFunc(vantages, func(v ProbeSite) bool { return v.Reach == r })
+		return slices.ContainsFunc(probes, func(v ProbeSite) bool { return v.Reach == r })
 	}
 	switch {
-	case some(Down) && (some(Up) || slices.ContainsFunc(vantages, func(v ProbeSite) bool { return v.Sighting == nil })):
+	case some(Down) && (some(Up) || slices.ContainsFunc(probes, func(v ProbeSite) bool { return v.Sighting == nil })):
 		return Partly
 	case some(Down):
 		return Down
@@ -167,19 +167,19 @@ func reachOf(vantages []ProbeSite) Reach {
 }
 
 func (w *Watcher) row(key Key, e *Entry, now time.Time) Row {
-	r := Row{Entry: *e, Owner: key.Owner, Vantages: w.vantages(key, e, now), Hours: Series{}.at(now, time.Hour, hoursKept)}
+	r := Row{Entry: *e, Owner: key.Owner, ProbeSites: w.probeSites(key, e, now), Hours: Series{}.shiftedTo(now, time.Hour, hoursKept)}
 	found := map[webpage.Kind]bool{}
-	for _, v := range r.Vantages {
+	for _, v := range r.ProbeSites {
 		s := cmp.Or(v.Sighting, &Sighting{})
-		r.Hours.add(s.Hours.at(now, time.Hour, hoursKept))
-		days := s.Days.at(now, day, daysKept)
+		r.Hours.add(s.Hours.shiftedTo(now, time.Hour, hoursKept))
+		days := s.Days.shiftedTo(now, day, daysKept)
 		for i := range daysKept {
 			r.Rounds, r.Failed = r.Rounds+days.Rounds[i], r.Failed+days.Failed[i]
 		}
 		if v.Reach == Up {
 			r.Took = max(r.Took, s.Phases.Total())
 		}
-		r.Unread = max(r.Unread, s.Unreads)
+		r.Unread = max(r.Unread, s.UnreadCount)
 		if s.Certificate != nil {
 			r.Until = s.Certificate.Until
 		}
@@ -187,18 +187,18 @@ func (w *Watcher) row(key Key, e *Entry, now time.Time) Row {
 			found[f.Kind] = true
 		}
 	}
-	if r.Reach = reachOf(r.Vantages); e.Paused {
+	if r.Reach = reachOf(r.ProbeSites); e.Paused {
 		r.Reach = Paused
-	} else if r.Reach == Down && len(r.Vantages) < len(e.From) {
+	} else if r.Reach == Down && len(r.ProbeSites) < len(e.From) {
 		r.Reach = Partly // for all that this site knows
 	}
-	found[checks.Down], found[downHere] = r.Reach == Down, r.Reach == Partly
-	for _, m := range meanings() {
+	found[checks.Down], found[kindDownHere] = r.Reach == Down, r.Reach == Partly
+	for _, m := range alertKinds() {
 		if !found[m.kind] {
 			continue
 		}
-		if r.Level = cmp.Or(r.Level, int(m.level)); m.kind != checks.Down && m.kind != downHere {
-			r.Troubles = append(r.Troubles, m.kind)
+		if r.Level = cmp.Or(r.Level, int(m.level)); m.kind != checks.Down && m.kind != kindDownHere {
+			r.Problems = append(r.Problems, m.kind)
 		}
 	}
 	return r
@@ -215,47 +215,47 @@ func (w *Watcher) Website(key Key) (Row, error) {
 		}
 	}
 	if e := all[key]; e != nil {
-		if r := w.row(key, e, time.Now()); len(r.Vantages) > 0 {
+		if r := w.row(key, e, time.Now()); len(r.ProbeSites) > 0 {
 			return r, nil
 		}
 	}
 	return Row{}, fmt.Errorf("%w: no website %.64q is watched here or below", docstore.ErrUnknown, key.ID)
 }
 
-// Board lists the websites that are watched here or below.
-func (w *Watcher) Board(f Filter) Overview {
+// Overview lists the websites that are watched here or below.
+func (w *Watcher) Overview(f Filter) Overview {
 	b, now, scope := Overview{Reach: map[Reach]int{}, Rows: []Row{}}, time.Now(), cmp.Or(identity.Site(f.Scope), w.Site)
 	for key, e := range w.entries() {
 		r := w.row(key, e, now)
-		if len(r.Vantages) == 0 || key.Owner != scope && !slices.ContainsFunc(e.From, func(s identity.Site) bool { return w.Tree.Contains(scope, s) }) {
+		if len(r.ProbeSites) == 0 || key.Owner != scope && !slices.ContainsFunc(e.From, func(s identity.Site) bool { return w.Tree.Contains(scope, s) }) {
 			continue
 		}
 		b.Reach[r.Reach]++
-		b.All, b.Unsafe, b.Rounds, b.Failed = b.All+1, b.Unsafe+min(len(r.Troubles), 1), b.Rounds+r.Rounds, b.Failed+r.Failed
+		b.All, b.Unsafe, b.Rounds, b.Failed = b.All+1, b.Unsafe+min(len(r.Problems), 1), b.Rounds+r.Rounds, b.Failed+r.Failed
 		if f.matches(r) {
-			for i := range r.Vantages {
-				r.Vantages[i].Sighting = nil
+			for i := range r.ProbeSites {
+				r.ProbeSites[i].Sighting = nil
 			}
 			b.Rows = append(b.Rows, r)
 		}
 	}
-	const well = 5
+	const healthyLevel = 5
 	slices.SortFunc(b.Rows, func(x, y Row) int {
-		return cmp.Or(cmp.Or(x.Level, well)-cmp.Or(y.Level, well), cmp.Compare(x.ID, y.ID), cmp.Compare(x.Owner, y.Owner))
+		return cmp.Or(cmp.Or(x.Level, healthyLevel)-cmp.Or(y.Level, healthyLevel), cmp.Compare(x.ID, y.ID), cmp.Compare(x.Owner, y.Owner))
 	})
 	b.Rows, b.Matching = paging.Slice(b.Rows, f.Offset, cmp.Or(f.Limit, paging.DefaultLimit))
 	return b
 }
 
 func (f Filter) matches(r Row) bool {
-	if f.Only == "unsafe" && len(r.Troubles) == 0 || f.Only == "unreachable" && r.Reach != Down && r.Reach != Partly {
+	if f.Only == "unsafe" && len(r.Problems) == 0 || f.Only == "unreachable" && r.Reach != Down && r.Reach != Partly {
 		return false
 	}
 	return strings.Contains(strings.ToLower(r.ID+" "+r.Name+" "+r.Unit+" "+r.URL), strings.ToLower(f.Text))
 }
 
-// Judge looks at any public URL once, one at a time, and keeps nothing.
-func (w *Watcher) Judge(ctx context.Context, address string) (checks.Judgement, error) {
+// CheckURL looks at any public URL once, one at a time, and keeps nothing.
+func (w *Watcher) CheckURL(ctx context.Context, address string) (checks.Judgement, error) {
 	site, err := fetch.ParseURL(address)
 	if err != nil {
 		return checks.Judgement{}, docstore.Invalidf("%v", err)
@@ -263,11 +263,11 @@ func (w *Watcher) Judge(ctx context.Context, address string) (checks.Judgement, 
 	ctx, cancel := context.WithTimeout(ctx, 4*time.Minute)
 	defer cancel()
 	select {
-	case w.judging <- struct{}{}:
-		defer func() { <-w.judging }()
+	case w.urlCheckSlot <- struct{}{}:
+		defer func() { <-w.urlCheckSlot }()
 	case <-ctx.Done():
 		return checks.Judgement{}, fmt.Errorf("wait for the URLs of others: %w", ctx.Err())
 	}
 	client := fetch.Client{Network: &w.Network, Site: site}
-	return checks.Looker{Client: client, Listed: w.Listed, Lexicon: w.known.Load().lexicon(), Browser: w.Browser(), Parsers: w.Parsers}.Judge(ctx), nil
+	return checks.Looker{Client: client, Listed: w.Listed, Lexicon: w.policies.Load().lexicon(), Browser: w.Browser(), Parsers: w.Parsers}.Judge(ctx), nil
 }

@@ -20,11 +20,11 @@ import (
 	"fengsui/node/feature/website/vulnscan"
 )
 
-// heartbeat is how often a sighting is shelved, and so climbs, while it has no news.
-const heartbeat = 30 * time.Minute
+// republishInterval is how often a sighting is shelved, and so climbs, while it has no news.
+const republishInterval = 30 * time.Minute
 
-// memory is how a website is when nothing is wrong. It stays at the site that looks.
-type memory struct {
+// baselines is how a website is when nothing is wrong. It stays at the site that looks.
+type baselines struct {
 	URL          string              `json:"url"`
 	Page         webpage.Baseline    `json:"page"`
 	Around       webpage.Baseline    `json:"around"`
@@ -33,85 +33,85 @@ type memory struct {
 	Whereabouts  checks.Whereabouts  `json:"whereabouts"`
 }
 
-// post is this node's watch over one website.
-type post struct {
+// monitor is this node's watch over one website.
+type monitor struct {
 	Sighting
-	w      *Watcher
-	key    Key
-	known  *knowledge
-	memory *memory // during a job
+	w         *Watcher
+	key       Key
+	policies  *policySet
+	baselines *baselines // during a job
 
-	digest     uint32        // of the page in the last round; 0: none came
-	urgent     map[Lens]bool // looks that do not wait for their turn
-	considered time.Time     // when it was last asked whether a checkup is due and allowed
-	kept       []time.Time   // when evidence was, in the last day
-	shelved    time.Time     // zero: there is news
+	digest              uint32             // of the page in the last round; 0: none came
+	urgent              map[CheckType]bool // looks that do not wait for their turn
+	checkupConsideredAt time.Time          // when it was last asked whether a checkup is due and allowed
+	evidenceTimes       []time.Time        // when evidence was, in the last day
+	publishedAt         time.Time          // zero: there is news
 }
 
-func (w *Watcher) newPost(key Key) *post {
+func (w *Watcher) newMonitor(key Key) *monitor {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return &post{Sighting: *cmp.Or(w.seen[key][w.Site], &Sighting{}), w: w, key: key, urgent: map[Lens]bool{}}
+	return &monitor{Sighting: *cmp.Or(w.seen[key][w.Site], &Sighting{}), w: w, key: key, urgent: map[CheckType]bool{}}
 }
 
-// instruct takes in the documents in force.
-func (p *post) instruct(k *knowledge) {
-	if p.known == k {
+// applyPolicies takes in the documents in force.
+func (mo *monitor) applyPolicies(k *policySet) {
+	if mo.policies == k {
 		return
 	}
-	e := *k.entries[p.key]
-	if p.known, e.document = k, ""; reflect.DeepEqual(e, p.Entry) {
+	e := *k.entries[mo.key]
+	if mo.policies, e.document = k, ""; reflect.DeepEqual(e, mo.Entry) {
 		return
 	}
-	if e.URL != p.Entry.URL {
-		p.Sighting, p.digest = Sighting{}, 0
-	} else if p.hurry(); e.Asked != p.Entry.Asked {
-		p.Next, p.considered = time.Time{}, time.Time{}
+	if e.URL != mo.Entry.URL {
+		mo.Sighting, mo.digest = Sighting{}, 0
+	} else if mo.markUrgent(); e.Asked != mo.Entry.Asked {
+		mo.NextCheckup, mo.checkupConsideredAt = time.Time{}, time.Time{}
 	}
-	p.Entry, p.urgent[byPage], p.shelved = e, true, time.Time{}
+	mo.Entry, mo.urgent[byPage], mo.publishedAt = e, true, time.Time{}
 }
 
-func (p *post) hurry() { p.urgent[byAround], p.urgent[byBrowser] = true, true }
+func (mo *monitor) markUrgent() { mo.urgent[byAround], mo.urgent[byBrowser] = true, true }
 
-func (p *post) looker() checks.Looker {
-	site, _ := fetch.ParseURL(p.Entry.URL) // the entry has been checked
+func (mo *monitor) looker() checks.Looker {
+	site, _ := fetch.ParseURL(mo.Entry.URL) // the entry has been checked
 	return checks.Looker{
-		Client:  fetch.Client{Network: &p.w.Network, Site: site, Inside: p.Entry.Inside},
-		Lexicon: p.known.lexicon().With(webpage.Lexicon{Trusted: p.Entry.Trusted}),
-		Listed:  p.w.Listed,
-		Parsers: p.w.Parsers,
+		Client:  fetch.Client{Network: &mo.w.Network, Site: site, Inside: mo.Entry.Inside},
+		Lexicon: mo.policies.lexicon().With(webpage.Lexicon{Trusted: mo.Entry.Trusted}),
+		Listed:  mo.w.Listed,
+		Parsers: mo.w.Parsers,
 	}
 }
 
-// work does a job with the memory at hand, and keeps what has changed.
-func (p *post) work(ctx context.Context, job func(*post, context.Context) error) error {
-	m, _, errRead := p.w.memories.Get(p.w.Site, p.key.String())
-	if m.URL != p.Entry.URL {
-		m = memory{URL: p.Entry.URL}
+// runJob does a job with the memory at hand, and keeps what has changed.
+func (mo *monitor) runJob(ctx context.Context, job func(*monitor, context.Context) error) error {
+	m, _, errRead := mo.w.baselineStore.Get(mo.w.Site, mo.key.String())
+	if m.URL != mo.Entry.URL {
+		m = baselines{URL: mo.Entry.URL}
 	}
-	p.memory = &m
-	defer func() { p.memory = nil }()
+	mo.baselines = &m
+	defer func() { mo.baselines = nil }()
 	before, _ := json.Marshal(m) // it has just been JSON
-	p.accept()
-	err := errors.Join(errRead, job(p, ctx))
+	mo.applyAccepted()
+	err := errors.Join(errRead, job(mo, ctx))
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
 	if after, _ := json.Marshal(m); errRead == nil && !slices.Equal(before, after) {
-		err = errors.Join(err, p.w.memories.Put(p.key.String(), m))
+		err = errors.Join(err, mo.w.baselineStore.Put(mo.key.String(), m))
 	}
-	if time.Since(p.shelved) >= heartbeat {
-		p.shelved, err = time.Now(), errors.Join(err, p.w.sightings.Put(p.key.String(), p.Sighting))
+	if time.Since(mo.publishedAt) >= republishInterval {
+		mo.publishedAt, err = time.Now(), errors.Join(err, mo.w.sightings.Put(mo.key.String(), mo.Sighting))
 	}
-	p.w.show(p.key, p.w.Site, new(p.Sighting))
+	mo.w.setSighting(mo.key, mo.w.Site, new(mo.Sighting))
 	return err
 }
 
-// accept teaches every baseline what a person has called harmless.
-func (p *post) accept() {
-	m := p.memory
-	p.Findings = slices.DeleteFunc(slices.Clone(p.Findings), func(f Finding) bool {
-		accepted := f.ofContent() && slices.Contains(p.Entry.Accepted, f.ID)
+// applyAccepted teaches every baseline what a person has called harmless.
+func (mo *monitor) applyAccepted() {
+	m := mo.baselines
+	mo.Findings = slices.DeleteFunc(slices.Clone(mo.Findings), func(f Finding) bool {
+		accepted := f.isAboutContent() && slices.Contains(mo.Entry.Accepted, f.ID)
 		if accepted {
 			for _, b := range []*webpage.Baseline{&m.Page, &m.Around, &m.Browser} {
 				b.Accept(f.Sign)
@@ -121,68 +121,68 @@ func (p *post) accept() {
 	})
 }
 
-func (p *post) roundDue(now time.Time) time.Time {
-	if p.urgent[byPage] || p.At.After(now) { // the clock was set back
-		return atOnce()
+func (mo *monitor) roundDue(now time.Time) time.Time {
+	if mo.urgent[byPage] || mo.At.After(now) { // the clock was set back
+		return dueImmediately()
 	}
-	return p.At.Add(p.Entry.interval())
+	return mo.At.Add(mo.Entry.interval())
 }
 
-// atOnce is a time before all others that are due.
-func atOnce() time.Time { return time.Time{}.Add(1) }
+// dueImmediately is a time before all others that are due.
+func dueImmediately() time.Time { return time.Time{}.Add(1) }
 
 // round is plain HTTP and DNS.
-func (p *post) round(ctx context.Context) error {
-	if !p.shelved.IsZero() && time.Since(p.At) > 2*p.Entry.interval() {
-		p.w.Late.Add(1)
+func (mo *monitor) round(ctx context.Context) error {
+	if !mo.publishedAt.IsZero() && time.Since(mo.At) > 2*mo.Entry.interval() {
+		mo.w.Late.Add(1)
 	}
-	if p.At, p.urgent[byPage], p.digest = time.Now(), false, 0; p.Entry.Paused {
+	if mo.At, mo.urgent[byPage], mo.digest = time.Now(), false, 0; mo.Entry.Paused {
 		return nil
 	}
-	l := p.looker()
+	l := mo.looker()
 	a := l.Get(ctx)
-	if !a.OK() && !p.has(checks.Down) && !p.has(checks.TurnedAway) { // one failure is no outage
+	if !a.OK() && !mo.has(checks.Down) && !mo.has(checks.TurnedAway) { // one failure is no outage
 		select {
 		case <-ctx.Done():
-		case <-time.After(p.w.patience):
+		case <-time.After(mo.w.retryDelay):
 			a = l.Get(ctx)
 		}
 	}
-	v, where := l.Read(ctx, a), &p.memory.Whereabouts
+	v, where := l.Read(ctx, a), &mo.baselines.Whereabouts
 	shown := v
-	notice, closed := p.standIn(l, &p.memory.Page, &v)
-	where.Page = cmp.Or(p.memory.Page.Outline, v.Outline)
-	where.Declared, _ = p.Entry.networks() // the entry has been checked
-	names, signs := l.Names(ctx, p.Entry.Resolvers, where)
+	notice, placeholder := mo.detectPlaceholder(l, &mo.baselines.Page, &v)
+	where.Page = cmp.Or(mo.baselines.Page.Outline, v.Outline)
+	where.Declared, _ = mo.Entry.networks() // the entry has been checked
+	names, signs := l.Names(ctx, mo.Entry.Resolvers, where)
 	if ctx.Err() != nil {
 		return nil
 	}
-	if p.Status, p.Phases, p.Certificate, p.Names = a.Status, a.Phases, a.Certificate, names; a.Address.IsValid() {
-		p.Address = a.Address.String()
+	if mo.Status, mo.Phases, mo.Certificate, mo.Names = a.Status, a.Phases, a.Certificate, names; a.Address.IsValid() {
+		mo.Address = a.Address.String()
 	}
-	var keep func([]webpage.Sign) string
-	if closed {
+	var saveEvidence func([]webpage.Sign) string
+	if placeholder {
 		signs = append(signs, webpage.NewSign(checks.Down, webpage.Sure, "a notice stands in for the website", "网站被维护或停用公告代替", notice))
-		keep = func(signs []webpage.Sign) string { return p.keep(signs, p.memory.Page.Outline, shown) }
-	} else if a.OK() && !strings.Contains(v.Source, p.Entry.Expect) && !strings.Contains(strings.Join(v.Page.Lines, " "), p.Entry.Expect) {
-		signs = append(signs, webpage.NewSign(checks.Down, webpage.Sure, "the page lacks the words", "页面缺少应有内容", p.Entry.Expect))
+		saveEvidence = func(signs []webpage.Sign) string { return mo.saveEvidence(signs, mo.baselines.Page.Outline, shown) }
+	} else if a.OK() && !strings.Contains(v.Source, mo.Entry.Expect) && !strings.Contains(strings.Join(v.Page.Lines, " "), mo.Entry.Expect) {
+		signs = append(signs, webpage.NewSign(checks.Down, webpage.Sure, "the page lacks the words", "页面缺少应有内容", mo.Entry.Expect))
 	}
-	p.settle(byReach, append(signs, checks.Reach(a, p.At)...), keep)
-	p.count(p.has(checks.Down))
-	if p.w.Rounds.Add(1); p.has(checks.Down) {
-		p.w.Failed.Add(1)
+	mo.updateFindings(byReach, append(signs, checks.Reach(a, mo.At)...), saveEvidence)
+	mo.countRound(mo.has(checks.Down))
+	if mo.w.Rounds.Add(1); mo.has(checks.Down) {
+		mo.w.Failed.Add(1)
 	}
-	if a.OK() || p.has(checks.TurnedAway) { // a browser may be let in
-		p.digest = v.Page.Digest() | 1
+	if a.OK() || mo.has(checks.TurnedAway) { // a browser may be let in
+		mo.digest = v.Page.Digest() | 1
 	}
-	if p.judge(byPage, &p.memory.Page, v, a.OK() && !closed) {
-		p.hurry()
+	if mo.evaluate(byPage, &mo.baselines.Page, v, a.OK() && !placeholder) {
+		mo.markUrgent()
 	}
 	return nil
 }
 
-// standIn tells whether a view is a notice in place of the website, and makes it one that is not whole: it is neither a defacement nor a baseline.
-func (p *post) standIn(l checks.Looker, b *webpage.Baseline, v *checks.View) (notice string, ok bool) {
+// detectPlaceholder tells whether a view is a notice in place of the website, and makes it one that is not whole: it is neither a defacement nor a baseline.
+func (mo *monitor) detectPlaceholder(l checks.Looker, b *webpage.Baseline, v *checks.View) (notice string, ok bool) {
 	if v.Outline == nil {
 		return "", false
 	}
@@ -192,152 +192,154 @@ func (p *post) standIn(l checks.Looker, b *webpage.Baseline, v *checks.View) (no
 	return notice, ok
 }
 
-// judge holds a view against its baseline, and tells whether the findings have changed. A view that is not whole closes none and teaches nothing.
-func (p *post) judge(lens Lens, b *webpage.Baseline, v checks.View, whole bool) bool {
-	if !whole {
+// evaluate holds a view against its baseline, and tells whether the findings have changed. A view that is not whole closes none and teaches nothing.
+func (mo *monitor) evaluate(lens CheckType, b *webpage.Baseline, v checks.View, complete bool) bool {
+	if !complete {
 		b = &webpage.Baseline{Seen: b.Seen, Outline: b.Outline, Marks: slices.Clone(b.Marks)}
 		v.Signs = slices.DeleteFunc(v.Signs, func(s webpage.Sign) bool { return s.Kind == webpage.Injected }) // error pages are other people's
 	}
 	was := b.Outline
 	alarms := b.Evaluate(v.Outline, checks.Mask(v.Signs))
-	for _, f := range p.Findings {
-		if !whole && f.Lens == lens {
+	for _, f := range mo.Findings {
+		if !complete && f.Lens == lens {
 			alarms = append(alarms, f.Sign)
 		}
 	}
-	return p.settle(lens, alarms, func(signs []webpage.Sign) string { return p.keep(signs, was, v) })
+	return mo.updateFindings(lens, alarms, func(signs []webpage.Sign) string { return mo.saveEvidence(signs, was, v) })
 }
 
 // passDue says when a costly look is due: after a change, though at most in every third round, and else after its period.
-func (p *post) passDue(lens Lens, last Pass, period time.Duration) time.Time {
+func (mo *monitor) passDue(lens CheckType, last Pass, period time.Duration) time.Time {
 	switch {
-	case p.digest == 0 || p.urgent[byPage]:
+	case mo.digest == 0 || mo.urgent[byPage]:
 		return time.Time{}
-	case p.urgent[lens]:
-		return atOnce()
-	case last.Digest != p.digest || slices.ContainsFunc(p.Findings, func(f Finding) bool { return f.Lens == lens }):
-		period = min(period, 3*p.Entry.interval())
+	case mo.urgent[lens]:
+		return dueImmediately()
+	case last.Digest != mo.digest || slices.ContainsFunc(mo.Findings, func(f Finding) bool { return f.Lens == lens }):
+		period = min(period, 3*mo.Entry.interval())
 	}
 	return last.At.Add(period)
 }
 
-func (p *post) aroundDue(time.Time) time.Time { return p.passDue(byAround, p.Around, time.Hour) }
+func (mo *monitor) surroundingsDue(time.Time) time.Time {
+	return mo.passDue(byAround, mo.Around, time.Hour)
+}
 
-// around looks at what the page shows to others, at its files and at its links.
-func (p *post) around(ctx context.Context) error {
-	p.Around, p.urgent[byAround] = Pass{At: time.Now(), Digest: p.digest}, false
+// checkSurroundings looks at what the page shows to others, at its files and at its links.
+func (mo *monitor) checkSurroundings(ctx context.Context) error {
+	mo.Around, mo.urgent[byAround] = Pass{At: time.Now(), Digest: mo.digest}, false
 	reading, stop := context.WithTimeout(ctx, 5*time.Minute) // which leaves the first attachment all its time
 	defer stop()
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()
-	l, known := p.looker(), &p.memory.Surroundings
+	l, known := mo.looker(), &mo.baselines.Surroundings
 	usual := l.Read(ctx, l.Get(ctx))
-	if p.standIn(l, &p.memory.Page, &usual); usual.Outline == nil {
+	if mo.detectPlaceholder(l, &mo.baselines.Page, &usual); usual.Outline == nil {
 		return nil
 	}
 	v, files := l.Cloaked(ctx, usual), known.Digest
 	v.Signs = slices.Concat(v.Signs, l.Files(ctx, usual.Page, known), l.Links(ctx, usual.Page, known))
-	whole := ctx.Err() == nil
+	complete := ctx.Err() == nil
 	v.Signs = append(v.Signs, l.Attachments(reading, known)...)
-	p.noteUnread(known)
-	if p.memory.Around.Seen && files != known.Digest {
-		p.Browser.Digest = 0
+	mo.noteUnread(known)
+	if mo.baselines.Around.Seen && files != known.Digest {
+		mo.Browser.Digest = 0
 	}
-	if p.judge(byAround, &p.memory.Around, v, whole) {
-		p.urgent[byBrowser] = true
+	if mo.evaluate(byAround, &mo.baselines.Around, v, complete) {
+		mo.urgent[byBrowser] = true
 	}
 	return nil
 }
 
 // noteUnread shows the attachments that were not read. While some wait for their turn, the next pass comes as after a change.
-func (p *post) noteUnread(known *checks.Surroundings) {
+func (mo *monitor) noteUnread(known *checks.Surroundings) {
 	const shown = 20
 	all := known.Unread()
-	if list := all[:min(len(all), shown)]; len(all) != p.Unreads || !slices.Equal(list, p.Unread) {
-		p.Unread, p.Unreads, p.shelved = list, len(all), time.Time{}
+	if list := all[:min(len(all), shown)]; len(all) != mo.UnreadCount || !slices.Equal(list, mo.Unread) {
+		mo.Unread, mo.UnreadCount, mo.publishedAt = list, len(all), time.Time{}
 	}
 	if known.Waiting() {
-		p.Around.Digest = 0
+		mo.Around.Digest = 0
 	}
 }
 
-func (p *post) renderDue(time.Time) time.Time {
-	if p.Browser.Error != "" {
-		return p.passDue(byBrowser, p.Browser, time.Hour)
+func (mo *monitor) renderDue(time.Time) time.Time {
+	if mo.Browser.Error != "" {
+		return mo.passDue(byBrowser, mo.Browser, time.Hour)
 	}
-	return p.passDue(byBrowser, p.Browser, day)
+	return mo.passDue(byBrowser, mo.Browser, day)
 }
 
-func (p *post) render(ctx context.Context) error {
-	if p.Browser.At.IsZero() || p.urgent[byBrowser] {
-		p.shelved = time.Time{}
+func (mo *monitor) render(ctx context.Context) error {
+	if mo.Browser.At.IsZero() || mo.urgent[byBrowser] {
+		mo.publishedAt = time.Time{}
 	}
-	p.Browser, p.urgent[byBrowser] = Pass{At: time.Now(), Digest: p.digest}, false
-	l := p.looker()
-	l.Browser = p.w.Browser()
+	mo.Browser, mo.urgent[byBrowser] = Pass{At: time.Now(), Digest: mo.digest}, false
+	l := mo.looker()
+	l.Browser = mo.w.Browser()
 	v, err := l.Render(ctx)
 	if err != nil {
-		p.Browser.Error = webpage.Clip(err.Error())
+		mo.Browser.Error = webpage.Clip(err.Error())
 	}
 	if l.Browser == "" || ctx.Err() != nil {
 		return nil
 	}
 	// What the rounds hold to be bad must not become the browser's idea of the page.
-	b := p.memory.Browser
-	p.standIn(l, &webpage.Baseline{Outline: cmp.Or(b.Outline, p.memory.Page.Outline), Marks: slices.Concat(b.Marks, p.memory.Page.Marks)}, &v)
-	if p.judge(byBrowser, &b, v, v.Outline != nil); !p.has(webpage.Defaced) {
-		p.memory.Browser = b
+	b := mo.baselines.Browser
+	mo.detectPlaceholder(l, &webpage.Baseline{Outline: cmp.Or(b.Outline, mo.baselines.Page.Outline), Marks: slices.Concat(b.Marks, mo.baselines.Page.Marks)}, &v)
+	if mo.evaluate(byBrowser, &b, v, v.Outline != nil); !mo.has(webpage.Defaced) {
+		mo.baselines.Browser = b
 	}
-	return errors.Join(err, p.keepPicture(v))
+	return errors.Join(err, mo.saveScreenshot(v))
 }
 
-func (p *post) checkupDue(time.Time) time.Time {
-	if p.digest == 0 || p.urgent[byPage] {
+func (mo *monitor) checkupDue(time.Time) time.Time {
+	if mo.digest == 0 || mo.urgent[byPage] {
 		return time.Time{}
 	}
-	return p.considered.Add(p.Entry.interval())
+	return mo.checkupConsideredAt.Add(mo.Entry.interval())
 }
 
 // checkup runs once a week, in a key period once a day, and only as an authorisation on file allows.
-func (p *post) checkup(ctx context.Context) error {
+func (mo *monitor) checkup(ctx context.Context) error {
 	now, period := time.Now(), 7*day
-	if p.w.KeyPeriod() {
+	if mo.w.KeyPeriod() {
 		period = day
 	}
-	if p.considered = now; now.Before(p.Next) && now.Sub(p.Checkups[0].At).Abs() < period {
+	if mo.checkupConsideredAt = now; now.Before(mo.NextCheckup) && now.Sub(mo.Checkups[0].At).Abs() < period {
 		return nil
 	}
-	client := p.looker().Client
-	allowed, err := p.w.Allows(scanpermit.Vulnerabilities, client.Site.Hostname(), now)
-	if at, wrong := netip.ParseAddrPort(p.Address); err == nil && wrong == nil {
-		if _, byAddress := p.w.Allows(scanpermit.Vulnerabilities, at.Addr().String(), now); errors.Is(byAddress, scanpermit.ErrExcluded) {
+	client := mo.looker().Client
+	allowed, err := mo.w.Allows(scanpermit.Vulnerabilities, client.Site.Hostname(), now)
+	if at, parseErr := netip.ParseAddrPort(mo.Address); err == nil && parseErr == nil {
+		if _, byAddress := mo.w.Allows(scanpermit.Vulnerabilities, at.Addr().String(), now); errors.Is(byAddress, scanpermit.ErrExcluded) {
 			err = byAddress
 		}
 	}
-	if err == nil && p.has(checks.DNSHijack) {
+	if err == nil && mo.has(checks.DNSHijack) {
 		err = errors.New("the name leads to somebody else's server")
 	}
 	if err != nil {
-		p.Forbidden = err.Error()
+		mo.Forbidden = err.Error()
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, min(4*time.Minute, allowed.Until.Sub(now)))
 	defer cancel()
-	result, survey := vulnscan.Run(ctx, client, p.known.exposures, max(p.w.patience/4, time.Second/time.Duration(max(allowed.Rate, 1))))
+	result, survey := vulnscan.Run(ctx, client, mo.policies.exposures, max(mo.w.retryDelay/4, time.Second/time.Duration(max(allowed.Rate, 1))))
 	result.Permit = allowed.Reference
-	p.Checkups = append([]vulnscan.Result{result}, p.Checkups[:min(len(p.Checkups), 1)]...)
-	p.Next, p.Forbidden, p.shelved = now.Add(period), "", time.Time{}
-	var grave []webpage.Sign
+	mo.Checkups = append([]vulnscan.Result{result}, mo.Checkups[:min(len(mo.Checkups), 1)]...)
+	mo.NextCheckup, mo.Forbidden, mo.publishedAt = now.Add(period), "", time.Time{}
+	var severe []webpage.Sign
 	for _, w := range result.Weaknesses {
 		if w.Grade() >= vuln.High {
-			grave = append(grave, webpage.NewSign(weak, webpage.Sure, w.Title, w.TitleZH, fmt.Sprint(w.ID, " ", w.Path)))
+			severe = append(severe, webpage.NewSign(kindVulnerability, webpage.Sure, w.Title, w.TitleZH, fmt.Sprint(w.ID, " ", w.Path)))
 		}
 	}
 	if result.Error != "" {
-		if p.Next = now.Add(day); len(grave) == 0 {
+		if mo.NextCheckup = now.Add(day); len(severe) == 0 {
 			return nil
 		}
 	}
-	p.settle(byCheckup, grave, nil)
-	return p.w.Survey(context.WithoutCancel(ctx), survey)
+	mo.updateFindings(byCheckup, severe, nil)
+	return mo.w.Survey(context.WithoutCancel(ctx), survey)
 }

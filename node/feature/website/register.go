@@ -71,7 +71,7 @@ func (w *Watcher) Accept(ctx context.Context, id string, findings []string) erro
 	if err != nil {
 		return err
 	}
-	open := slices.DeleteFunc(row.Acceptable(), func(f string) bool { return !slices.Contains(findings, f) })
+	open := slices.DeleteFunc(row.AcceptableFindings(), func(f string) bool { return !slices.Contains(findings, f) })
 	if len(open) == 0 {
 		return docstore.Invalidf("%s has no such finding about its content: there is nothing to accept", id)
 	}
@@ -83,7 +83,7 @@ func (d document) index(id string) int {
 }
 
 func (w *Watcher) documentOf(id string) string {
-	if e := w.known.Load().entries[Key{w.Site, id}]; e != nil {
+	if e := w.policies.Load().entries[Key{w.Site, id}]; e != nil {
 		return e.document
 	}
 	return Register
@@ -101,7 +101,7 @@ func (w *Watcher) editEntry(ctx context.Context, id string, change func(d *docum
 }
 
 func (w *Watcher) edit(ctx context.Context, name string, change func(*document) error) error {
-	before := w.known.Load()
+	before := w.policies.Load()
 	err := docstore.Retry(func() error {
 		body, version, err := w.Documents.Read(name)
 		if err != nil {
@@ -114,7 +114,7 @@ func (w *Watcher) edit(ctx context.Context, name string, change func(*document) 
 		if err := change(&d); err != nil {
 			return err
 		}
-		body = d.text()
+		body = d.marshal()
 		if _, err := readDocument(body); err != nil {
 			return docstore.Invalidf("%v", err)
 		}
@@ -130,8 +130,8 @@ func (w *Watcher) edit(ctx context.Context, name string, change func(*document) 
 	return err
 }
 
-// text has a line for each website, so that versions can be compared. JSON is YAML.
-func (d document) text() (out []byte) {
+// marshal has a line for each website, so that versions can be compared. JSON is YAML.
+func (d document) marshal() (out []byte) {
 	line := func(lead string, v any) {
 		text, _ := json.Marshal(v) // strings and numbers
 		out = fmt.Appendf(out, "%s %s\n", lead, text)

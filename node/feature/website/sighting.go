@@ -10,28 +10,28 @@ import (
 	"fengsui/node/feature/website/vulnscan"
 )
 
-// Lens is a way of looking. Each opens and closes findings of its own.
-type Lens string
+// CheckType is a way of looking. Each opens and closes findings of its own.
+type CheckType string
 
 // The lenses.
 const (
-	byReach   Lens = "reach"
-	byPage    Lens = "page"
-	byAround  Lens = "around"
-	byBrowser Lens = "browser"
-	byCheckup Lens = "checkup"
+	byReach   CheckType = "reach"
+	byPage    CheckType = "page"
+	byAround  CheckType = "around"
+	byBrowser CheckType = "browser"
+	byCheckup CheckType = "checkup"
 )
 
 // Finding is a sign that is cause for alarm, for as long as it is seen.
 type Finding struct {
 	webpage.Sign
 	ID    string    `json:"id"`
-	Lens  Lens      `json:"lens" enum:"reach,page,around,browser,checkup"`
+	Lens  CheckType `json:"lens" enum:"reach,page,around,browser,checkup"`
 	Since time.Time `json:"since"`
 }
 
-// ofContent tells the findings that have a baseline, and so can be accepted.
-func (f Finding) ofContent() bool { return f.Lens != byReach && f.Lens != byCheckup }
+// isAboutContent tells the findings that have a baseline, and so can be accepted.
+func (f Finding) isAboutContent() bool { return f.Lens != byReach && f.Lens != byCheckup }
 
 // Episode is a time in which there were findings of one kind.
 type Episode struct {
@@ -55,13 +55,13 @@ type Sighting struct {
 	Hours       Series              `json:"hours"`
 	Days        Series              `json:"days"`
 
-	Around    Pass                `json:"around,omitzero" doc:"the last look at files, links and guises"`
-	Unread    []checks.UnreadFile `json:"unread,omitempty" doc:"the first 20 attachments that were not read, or only in part"`
-	Unreads   int                 `json:"unread_count,omitempty" doc:"all of them"`
-	Browser   Pass                `json:"browser,omitzero"`
-	Checkups  []vulnscan.Result   `json:"checkups,omitempty" doc:"the last two, newest first"`
-	Next      time.Time           `json:"next_checkup,omitzero"`
-	Forbidden string              `json:"forbidden,omitempty" doc:"why there is no checkup now"`
+	Around      Pass                `json:"around,omitzero" doc:"the last look at files, links and guises"`
+	Unread      []checks.UnreadFile `json:"unread,omitempty" doc:"the first 20 attachments that were not read, or only in part"`
+	UnreadCount int                 `json:"unread_count,omitempty" doc:"all of them"`
+	Browser     Pass                `json:"browser,omitzero"`
+	Checkups    []vulnscan.Result   `json:"checkups,omitempty" doc:"the last two, newest first"`
+	NextCheckup time.Time           `json:"next_checkup,omitzero"`
+	Forbidden   string              `json:"forbidden,omitempty" doc:"why there is no checkup now"`
 }
 
 // Pass is a look that is not part of every round.
@@ -89,8 +89,8 @@ const (
 	daysKept  = 30
 )
 
-// at returns a copy of so many steps whose first is the present one.
-func (s Series) at(now time.Time, step time.Duration, steps int) Series {
+// shiftedTo returns a copy of so many steps whose first is the present one.
+func (s Series) shiftedTo(now time.Time, step time.Duration, steps int) Series {
 	out := Series{Newest: now.Truncate(step), Rounds: make([]int, steps), Failed: make([]int, steps)}
 	passed := min(max(0, int(out.Newest.Sub(s.Newest)/step)), steps)
 	copy(out.Rounds[passed:], s.Rounds)
@@ -106,8 +106,8 @@ func (s Series) add(other Series) {
 	}
 }
 
-func (s *Sighting) count(failed bool) {
-	s.Hours, s.Days = s.Hours.at(s.At, time.Hour, hoursKept), s.Days.at(s.At, day, daysKept)
+func (s *Sighting) countRound(failed bool) {
+	s.Hours, s.Days = s.Hours.shiftedTo(s.At, time.Hour, hoursKept), s.Days.shiftedTo(s.At, day, daysKept)
 	for _, series := range []Series{s.Hours, s.Days} {
 		if series.Rounds[0]++; failed {
 			series.Failed[0]++

@@ -139,7 +139,7 @@ type station struct {
 	below   []*station
 	body    []byte
 	version uint64
-	post    *post
+	post    *monitor
 	alerts  chan *alert.Alert
 	surveys []vuln.Survey
 }
@@ -149,9 +149,9 @@ func newStation(t testing.TB, site identity.Site, below ...*station) *station {
 	var err error
 	s.Watcher, err = New(Config{
 		Site: site, Tree: &topology.Lineage{}, Documents: s, Observations: lwwstoretest.New(t, site), Logger: slog.New(slog.DiscardHandler),
-		Network: fetch.Network{Resolver: s.dns.address, Loopback: true, Timeout: time.Minute},
-		Sites:   func() ([]identity.Site, error) { return []identity.Site{city, east, west}, nil },
-		Leads:   func() bool { return true }, KeyPeriod: func() bool { return false }, Browser: func() string { return "" },
+		Network:  fetch.Network{Resolver: s.dns.address, Loopback: true, Timeout: time.Minute},
+		Sites:    func() ([]identity.Site, error) { return []identity.Site{city, east, west}, nil },
+		IsLeader: func() bool { return true }, KeyPeriod: func() bool { return false }, Browser: func() string { return "" },
 		Listed: func(url string) bool { return strings.Contains(url, "listed.example") },
 		Allows: func(string, string, time.Time) (*scanpermit.Permit, error) { return nil, scanpermit.ErrRefused },
 		Survey: func(_ context.Context, v vuln.Survey) error { s.surveys = append(s.surveys, v); return nil },
@@ -162,7 +162,7 @@ func newStation(t testing.TB, site identity.Site, below ...*station) *station {
 		},
 	})
 	check(t, err)
-	s.patience = 0
+	s.retryDelay = 0
 	for _, b := range below {
 		lwwstoretest.Join(t, b.Observations, s.Observations)
 	}
@@ -188,18 +188,18 @@ func watching(t testing.TB, e Entry) *station {
 	s := newStation(t, east)
 	e.ID, e.Name = portalID, cmp.Or(e.Name, "区门户")
 	check(t, s.Save(t.Context(), []Entry{e}))
-	s.post = s.newPost(Key{east, portalID})
+	s.post = s.newMonitor(Key{east, portalID})
 	return s
 }
 
-type job = func(*post, context.Context) error
+type job = func(*monitor, context.Context) error
 
 // look does a round and more jobs, and returns the kinds of the alerts that they raise.
 func (s *station) look(more ...job) string {
 	s.t.Helper()
-	s.post.instruct(s.known.Load())
-	for _, j := range append([]job{(*post).round}, more...) {
-		check(s.t, s.post.work(s.t.Context(), j))
+	s.post.applyPolicies(s.policies.Load())
+	for _, j := range append([]job{(*monitor).round}, more...) {
+		check(s.t, s.post.runJob(s.t.Context(), j))
 	}
 	var kinds []string
 	for len(s.alerts) > 0 {

@@ -21,9 +21,9 @@ import (
 )
 
 var (
-	yamlKey  = regexp.MustCompile(`(?m)^[\s"{]*(?:websites|lexicon|exposures)"? *[:：]|^ *- +\{? *"?(?:id|url)"? *:`)
-	hostForm = regexp.MustCompile(`^(?:[\pL\d-]+\.)+\pL[\pL\d-]+$`)
-	notInID  = regexp.MustCompile(`[^\w.-]+`)
+	yamlKey     = regexp.MustCompile(`(?m)^[\s"{]*(?:websites|lexicon|exposures)"? *[:：]|^ *- +\{? *"?(?:id|url)"? *:`)
+	hostPattern = regexp.MustCompile(`^(?:[\pL\d-]+\.)+\pL[\pL\d-]+$`)
+	notInID     = regexp.MustCompile(`[^\w.-]+`)
 )
 
 // Format reads websites from tables, and from lists of URLs.
@@ -61,20 +61,20 @@ func convert(r *listfile.Reading) []byte {
 	im := &importer{Reading: r, places: map[string]string{}}
 	for s := range r.Files {
 		if yamlKey.Match(s.Text) {
-			im.yaml(s.Text)
+			im.importYAML(s.Text)
 		} else if t, lines := r.Table(s); t != nil {
-			im.table(t)
+			im.importTable(t)
 		} else {
-			im.lines(lines)
+			im.importLines(lines)
 		}
 	}
-	if bytes.Equal(im.text(), document{}.text()) { // only headings: an empty policy, which has to be asked for
+	if bytes.Equal(im.marshal(), document{}.marshal()) { // only headings: an empty policy, which has to be asked for
 		return nil
 	}
-	return im.text()
+	return im.marshal()
 }
 
-func (im *importer) yaml(body []byte) {
+func (im *importer) importYAML(body []byte) {
 	d, err := readDocument(body)
 	if err != nil {
 		im.Fault("", "%v", err)
@@ -87,7 +87,7 @@ func (im *importer) yaml(body []byte) {
 	}
 }
 
-func (im *importer) table(t *table.Table) {
+func (im *importer) importTable(t *table.Table) {
 	for row := range im.Use(t) {
 		e, err := entryOf(row)
 		switch {
@@ -96,13 +96,13 @@ func (im *importer) table(t *table.Table) {
 		case e.URL == "":
 			im.Fault(row.Place(), "it has no URL; if the URLs are in a column that was not recognised, name it with --column HEADING=url")
 		default:
-			im.addTyped(row.Place(), e)
+			im.addWithDefaults(row.Place(), e)
 		}
 	}
 }
 
-// lines reads a URL a line, with any words beside it as the name.
-func (im *importer) lines(body []byte) {
+// importLines reads a URL a line, with any words beside it as the name.
+func (im *importer) importLines(body []byte) {
 	for number, line := range listfile.Lines(body) {
 		if line = office.Fold(line); strings.HasPrefix(line, "#") {
 			continue
@@ -111,7 +111,7 @@ func (im *importer) lines(body []byte) {
 			return
 		}
 		var urls, words []string
-		for _, word := range items(line) {
+		for _, word := range splitItems(line) {
 			if before, after, is := strings.Cut(word, ":http"); is {
 				words, word = append(words, before), "http"+after
 			}
@@ -123,7 +123,7 @@ func (im *importer) lines(body []byte) {
 		}
 		switch place := listfile.Line(number); {
 		case len(urls) == 1:
-			im.addTyped(place, Entry{URL: urls[0], Name: strings.Join(words, " ")})
+			im.addWithDefaults(place, Entry{URL: urls[0], Name: strings.Join(words, " ")})
 		case len(urls) == 0 && len(im.Websites) == 0 && !strings.ContainsAny(line, "./"):
 			im.Skip(place, "%.40q has no URL", line)
 		default:
@@ -132,7 +132,7 @@ func (im *importer) lines(body []byte) {
 	}
 }
 
-func items(cell string) []string {
+func splitItems(cell string) []string {
 	return strings.FieldsFunc(cell, func(r rune) bool { return strings.ContainsRune(" \t\n,;、\"", r) })
 }
 
@@ -155,19 +155,19 @@ func entryOf(row table.Row) (e Entry, err error) {
 	if e.Expect = strings.TrimSpace(e.Expect); cell("expect") == "" {
 		e.Expect = ""
 	}
-	e.Addresses, e.Resolvers, e.Trusted = items(cell("addresses")), items(cell("resolvers")), items(cell("trusted"))
-	for _, site := range items(cell("from")) {
+	e.Addresses, e.Resolvers, e.Trusted = splitItems(cell("addresses")), splitItems(cell("resolvers")), splitItems(cell("trusted"))
+	for _, site := range splitItems(cell("from")) {
 		e.From = append(e.From, identity.Site(site))
 	}
 	var errEvery, errInside, errPaused error
-	e.Every, errEvery = seconds(cell("every"))
-	e.Inside, errInside = yes(cell("inside"))
-	e.Paused, errPaused = yes(cell("paused"))
+	e.Every, errEvery = parseSeconds(cell("every"))
+	e.Inside, errInside = parseYesNo(cell("inside"))
+	e.Paused, errPaused = parseYesNo(cell("paused"))
 	return e, cmp.Or(errEvery, errInside, errPaused)
 }
 
-// seconds reads 300, 5m or 5分钟.
-func seconds(cell string) (int, error) {
+// parseSeconds reads 300, 5m or 5分钟.
+func parseSeconds(cell string) (int, error) {
 	if n, err := strconv.Atoi(cmp.Or(cell, "0")); err == nil {
 		return n, nil
 	}
@@ -178,7 +178,7 @@ func seconds(cell string) (int, error) {
 	return int(d.Seconds()), nil
 }
 
-func yes(cell string) (bool, error) {
+func parseYesNo(cell string) (bool, error) {
 	switch strings.ToLower(cell) {
 	case "是", "yes", "y", "true", "1", "√":
 		return true, nil
@@ -198,14 +198,14 @@ func pageURL(s string) (string, error) {
 		return "", err
 	}
 	_, notAddress := netip.ParseAddr(u.Hostname())
-	if strings.ContainsAny(s, " \n、(") || strings.Count(strings.Split(s, "?")[0], "://") > 1 || notAddress != nil && !hostForm.MatchString(u.Hostname()) {
+	if strings.ContainsAny(s, " \n、(") || strings.Count(strings.Split(s, "?")[0], "://") > 1 || notAddress != nil && !hostPattern.MatchString(u.Hostname()) {
 		return "", fmt.Errorf("%.80q is not one URL: write it as https://www.example.gov.cn/, without a remark", s)
 	}
 	return s, nil
 }
 
-// addTyped completes what a person has left out.
-func (im *importer) addTyped(place string, e Entry) {
+// addWithDefaults completes what a person has left out.
+func (im *importer) addWithDefaults(place string, e Entry) {
 	full, err := pageURL(e.URL)
 	if err != nil {
 		im.Fault(place, "%v", err)

@@ -26,7 +26,7 @@ type Config struct {
 	Site         identity.Site
 	Tree         *topology.Lineage
 	Sites        func() ([]identity.Site, error) // this one and all below
-	Leads        func() bool
+	IsLeader     func() bool
 	Documents    Documents
 	Observations *lwwstore.Store
 	Network      fetch.Network
@@ -45,13 +45,13 @@ type Watcher struct {
 	Rounds, Failed, Late, Faults atomic.Uint64
 	Parsers                      *checks.Parsers
 
-	known     atomic.Pointer[knowledge]
-	sightings *lwwstore.Collection[Sighting]
-	memories  *lwwstore.Collection[memory]
-	pictures  *lwwstore.Collection[[]byte]
-	evidence  *lwwstore.Collection[Evidence]
-	judging   chan struct{}
-	patience  time.Duration // before a failure is confirmed, and four times the pause of a checkup
+	policies      atomic.Pointer[policySet]
+	sightings     *lwwstore.Collection[Sighting]
+	baselineStore *lwwstore.Collection[baselines]
+	screenshots   *lwwstore.Collection[[]byte]
+	evidence      *lwwstore.Collection[Evidence]
+	urlCheckSlot  chan struct{}
+	retryDelay    time.Duration // before a failure is confirmed, and four times the pause of a checkup
 
 	mu   sync.Mutex
 	seen map[Key]map[identity.Site]*Sighting
@@ -60,36 +60,36 @@ type Watcher struct {
 // New returns a Watcher that knows what was seen before.
 func New(c Config) (*Watcher, error) {
 	w := &Watcher{
-		Config: c, Parsers: checks.NewParsers(), judging: make(chan struct{}, 1), patience: 2 * time.Second, seen: map[Key]map[identity.Site]*Sighting{},
-		sightings: lwwstore.Of[Sighting](c.Observations, lwwstore.Kind{Name: "websites", Climbs: true, Most: websitesMax, Keep: daysKept * day}),
-		evidence:  lwwstore.Of[Evidence](c.Observations, lwwstore.Kind{Name: "website-evidence", Climbs: true, Most: 5000, Keep: 186 * day}),
-		memories:  lwwstore.Of[memory](c.Observations, lwwstore.Kind{Name: "website-baselines", Most: websitesMax}),
-		pictures:  lwwstore.Of[[]byte](c.Observations, lwwstore.Kind{Name: "website-pictures", Most: websitesMax}),
+		Config: c, Parsers: checks.NewParsers(), urlCheckSlot: make(chan struct{}, 1), retryDelay: 2 * time.Second, seen: map[Key]map[identity.Site]*Sighting{},
+		sightings:     lwwstore.Of[Sighting](c.Observations, lwwstore.Kind{Name: "websites", Climbs: true, Most: websitesMax, Keep: daysKept * day}),
+		evidence:      lwwstore.Of[Evidence](c.Observations, lwwstore.Kind{Name: "website-evidence", Climbs: true, Most: 5000, Keep: 186 * day}),
+		baselineStore: lwwstore.Of[baselines](c.Observations, lwwstore.Kind{Name: "website-baselines", Most: websitesMax}),
+		screenshots:   lwwstore.Of[[]byte](c.Observations, lwwstore.Kind{Name: "website-pictures", Most: websitesMax}),
 	}
-	w.known.Store(newKnowledge())
-	return w, w.sightings.Watch(w.index)
+	w.policies.Store(newPolicySet())
+	return w, w.sightings.Watch(w.indexSighting)
 }
 
-// lane is a kind of job, with workers of its own: a queue before the browser delays no round.
-type lane struct {
+// jobKind is a kind of job, with workers of its own: a queue before the browser delays no round.
+type jobKind struct {
 	workers int
-	due     func(*post, time.Time) time.Time // zero: not
-	do      func(*post, context.Context) error
+	due     func(*monitor, time.Time) time.Time // zero: not
+	do      func(*monitor, context.Context) error
 }
 
-func lanes() []*lane {
-	return []*lane{{64, (*post).roundDue, (*post).round}, {1, (*post).renderDue, (*post).render}, {8, (*post).aroundDue, (*post).around}, {2, (*post).checkupDue, (*post).checkup}}
+func jobKinds() []*jobKind {
+	return []*jobKind{{64, (*monitor).roundDue, (*monitor).round}, {1, (*monitor).renderDue, (*monitor).render}, {8, (*monitor).surroundingsDue, (*monitor).checkSurroundings}, {2, (*monitor).checkupDue, (*monitor).checkup}}
 }
 
 // Run watches until ctx ends. Without websites it only waits for some.
 func (w *Watcher) Run(ctx context.Context) error {
-	s := schedule{Watcher: w, lanes: lanes(), posts: map[Key]*post{}, busy: map[*post]*lane{}, done: make(chan *post), out: map[Key]bool{}}
+	s := schedule{Watcher: w, kinds: jobKinds(), monitors: map[Key]*monitor{}, busy: map[*monitor]*jobKind{}, done: make(chan *monitor), downEverywhere: map[Key]bool{}}
 	defer s.jobs.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var tick <-chan time.Time
-	for k := w.known.Load(); ; {
-		if tick == nil && len(k.entries)+len(s.posts) > 0 {
+	for k := w.policies.Load(); ; {
+		if tick == nil && len(k.entries)+len(s.monitors) > 0 {
 			tick = time.After(time.Second)
 		}
 		select {
@@ -99,7 +99,7 @@ func (w *Watcher) Run(ctx context.Context) error {
 			s.busy[p].workers++
 			delete(s.busy, p)
 		case <-k.replaced:
-			k = w.known.Load()
+			k = w.policies.Load()
 			s.plan(k)
 		case <-tick:
 			tick = nil
@@ -112,45 +112,45 @@ func (w *Watcher) Run(ctx context.Context) error {
 // schedule belongs to Run.
 type schedule struct {
 	*Watcher
-	lanes  []*lane
-	posts  map[Key]*post
-	queues map[*lane][]*post
-	busy   map[*post]*lane
-	done   chan *post
-	jobs   task.Group
-	out    map[Key]bool // down for all, and said so
+	kinds          []*jobKind
+	monitors       map[Key]*monitor
+	queues         map[*jobKind][]*monitor
+	busy           map[*monitor]*jobKind
+	done           chan *monitor
+	jobs           task.Group
+	downEverywhere map[Key]bool // down for all, and said so
 }
 
 // plan makes the posts those that the documents ask of this node, and queues what is due, the longest waiting first.
-func (s *schedule) plan(k *knowledge) {
-	s.queues = map[*lane][]*post{}
-	leads, now := s.Leads(), time.Now()
+func (s *schedule) plan(k *policySet) {
+	s.queues = map[*jobKind][]*monitor{}
+	isLeader, now := s.IsLeader(), time.Now()
 	ours := func(key Key) bool { return k.entries[key] != nil && slices.Contains(k.entries[key].From, s.Site) }
-	maps.DeleteFunc(s.posts, func(key Key, p *post) bool { return s.busy[p] == nil && (!leads || !ours(key)) })
-	if !leads {
+	maps.DeleteFunc(s.monitors, func(key Key, p *monitor) bool { return s.busy[p] == nil && (!isLeader || !ours(key)) })
+	if !isLeader {
 		return
 	}
-	s.forget(ours)
-	s.compare(k, now)
-	var idle []*post
+	s.deleteUnmonitored(ours)
+	s.alertIfDownEverywhere(k, now)
+	var idle []*monitor
 	for key := range k.entries {
-		if ours(key) && s.posts[key] == nil {
-			s.posts[key] = s.newPost(key)
+		if ours(key) && s.monitors[key] == nil {
+			s.monitors[key] = s.newMonitor(key)
 		}
-		if p := s.posts[key]; p != nil && s.busy[p] == nil {
-			p.instruct(k)
+		if p := s.monitors[key]; p != nil && s.busy[p] == nil {
+			p.applyPolicies(k)
 			idle = append(idle, p)
 		}
 	}
-	for _, l := range s.lanes {
-		queue := slices.DeleteFunc(slices.Clone(idle), func(p *post) bool { due := l.due(p, now); return due.IsZero() || due.After(now) })
-		slices.SortFunc(queue, func(a, b *post) int { return l.due(a, now).Compare(l.due(b, now)) })
+	for _, l := range s.kinds {
+		queue := slices.DeleteFunc(slices.Clone(idle), func(p *monitor) bool { due := l.due(p, now); return due.IsZero() || due.After(now) })
+		slices.SortFunc(queue, func(a, b *monitor) int { return l.due(a, now).Compare(l.due(b, now)) })
 		s.queues[l] = queue
 	}
 }
 
 func (s *schedule) dispatch(ctx context.Context) {
-	for _, l := range s.lanes {
+	for _, l := range s.kinds {
 		for ; l.workers > 0 && len(s.queues[l]) > 0; s.queues[l] = s.queues[l][1:] {
 			p := s.queues[l][0]
 			if s.busy[p] != nil {
@@ -160,8 +160,8 @@ func (s *schedule) dispatch(ctx context.Context) {
 			l.workers--
 			s.jobs.Go(func() {
 				// A page that makes us panic must not end the watch over the others.
-				if err := task.Catch(func() error { return p.work(ctx, l.do) }); ctx.Err() == nil {
-					s.fault(p.key, err)
+				if err := task.Catch(func() error { return p.runJob(ctx, l.do) }); ctx.Err() == nil {
+					s.reportError(p.key, err)
 				}
 				select {
 				case s.done <- p:
@@ -172,23 +172,23 @@ func (s *schedule) dispatch(ctx context.Context) {
 	}
 }
 
-// forget clears the observation store of what this site watches no longer.
-func (w *Watcher) forget(ours func(Key) bool) {
-	var gone []string
+// deleteUnmonitored clears the observation store of what this site watches no longer.
+func (w *Watcher) deleteUnmonitored(ours func(Key) bool) {
+	var deleted []string
 	w.mu.Lock()
 	for key, from := range w.seen {
 		if from[w.Site] != nil && !ours(key) {
-			gone = append(gone, key.String())
+			deleted = append(deleted, key.String())
 			delete(from, w.Site)
 		}
 	}
 	w.mu.Unlock()
-	if len(gone) > 0 {
-		w.fault(Key{}, errors.Join(w.memories.Delete(gone...), w.pictures.Delete(gone...), w.sightings.Delete(gone...)))
+	if len(deleted) > 0 {
+		w.reportError(Key{}, errors.Join(w.baselineStore.Delete(deleted...), w.screenshots.Delete(deleted...), w.sightings.Delete(deleted...)))
 	}
 }
 
-func (w *Watcher) fault(key Key, err error) {
+func (w *Watcher) reportError(key Key, err error) {
 	if err != nil {
 		w.Faults.Add(1)
 		w.Logger.Warn("a look at a website was not finished or not kept", "website", key.String(), "error", err)

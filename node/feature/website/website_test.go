@@ -47,9 +47,9 @@ func TestAvailability(t *testing.T) {
 	s.expect("a firewall's challenge", "turned-away")
 	p.handle("/", func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) })
 	s.expect("a stopped site", "down")
-	s.post = s.newPost(s.post.key)
+	s.post = s.newMonitor(s.post.key)
 	s.expect("the same under another leader", "")
-	if b := s.Board(Filter{}); b.Reach[Down] != 1 || b.Rounds != 6 || b.Failed != 3 {
+	if b := s.Overview(Filter{}); b.Reach[Down] != 1 || b.Rounds != 6 || b.Failed != 3 {
 		t.Errorf("the board: %+v", b)
 	}
 }
@@ -136,10 +136,10 @@ func TestWhatLiesAroundThePage(t *testing.T) {
 	p.show("/", page)
 	p.show("/top.png", banner(200))
 	s := watching(t, Entry{URL: p.url})
-	s.expect("at first", "", (*post).around)
+	s.expect("at first", "", (*monitor).checkSurroundings)
 	p.show("/top.png", banner(190))
 	p.show("/site.js", `console.log("see https://docs.example/")`)
-	s.expect("retouched files", "", (*post).around)
+	s.expect("retouched files", "", (*monitor).checkSurroundings)
 	p.show("/top.png", banner(0))
 	p.show("/site.js", `document.write("<scr"+"ipt src=//ads.example/j.js>")`)
 	p.show("/open", `<p><a href="/list.csv">名单</a>`)
@@ -150,7 +150,7 @@ func TestWhatLiesAroundThePage(t *testing.T) {
 		}
 	})
 	s.expect("the page alone", "")
-	s.expect("banner, spiders, attachment, script", "defaced hidden-link leak script", (*post).around)
+	s.expect("banner, spiders, attachment, script", "defaced hidden-link leak script", (*monitor).checkSurroundings)
 }
 
 func TestAcceptingCoversOnlyWhatWasSeen(t *testing.T) {
@@ -164,7 +164,7 @@ func TestAcceptingCoversOnlyWhatWasSeen(t *testing.T) {
 	check(t, err)
 	p.show("/", design+`<a hidden href="//shoes.example">鞋</a>`)
 	s.expect("an intruder meanwhile", "hidden-link")
-	check(t, s.Accept(t.Context(), portalID, seen.Acceptable()))
+	check(t, s.Accept(t.Context(), portalID, seen.AcceptableFindings()))
 	if s.expect("accepted", ""); s.post.has(webpage.Defaced) || s.post.has(webpage.Injected) || !s.post.has(webpage.HiddenLink) {
 		t.Errorf("findings: %v", s.post.Findings)
 	}
@@ -186,7 +186,7 @@ func TestCheckups(t *testing.T) {
 	quiet := func(when string) {
 		t.Helper()
 		before := p.asked.Load()
-		if s.expect(when, "", (*post).checkup); p.asked.Load() != before+1 {
+		if s.expect(when, "", (*monitor).checkup); p.asked.Load() != before+1 {
 			t.Fatalf("%s: %d requests", when, p.asked.Load()-before)
 		}
 	}
@@ -195,13 +195,13 @@ func TestCheckups(t *testing.T) {
 		Reference: "青政数函 7 号", GrantedBy: "区政数局", Targets: []string{portalName}, Purposes: []string{scanpermit.Vulnerabilities}, Until: time.Now().Add(day), Rate: 500,
 	})
 	check(t, err)
-	s.expect("a sound site", "", (*post).checkup)
+	s.expect("a sound site", "", (*monitor).checkup)
 	echo(strings.Clone)
 	p.show("/.git/HEAD", "ref: refs/heads/main\n")
 	s.post.Checkups[0].At = time.Now().Add(-2 * day)
 	quiet("after two days")
 	s.KeyPeriod = func() bool { return true }
-	s.expect("after two days of a key period", "weakness", (*post).checkup)
+	s.expect("after two days of a key period", "weakness", (*monitor).checkup)
 	if len(s.post.Checkups) != 2 || len(s.surveys) != 2 {
 		t.Fatalf("results: %v", s.post.Checkups)
 	}
@@ -223,7 +223,7 @@ func TestDownFromHereAndDownForAll(t *testing.T) {
 		until(t, want, func() bool {
 			r, err := above.Website(Key{ID: portalID})
 			check(t, err)
-			return fmt.Sprintf("%s: %s, %s", r.Reach, r.Vantages[0].Reach, r.Vantages[1].Reach) == want
+			return fmt.Sprintf("%s: %s, %s", r.Reach, r.ProbeSites[0].Reach, r.ProbeSites[1].Reach) == want
 		})
 	}
 	becomes("up: up, up")
@@ -248,7 +248,7 @@ func TestTheBrowserComesAfterAChangeAndOnceADay(t *testing.T) {
 	p := newPortal(t)
 	p.show("/", home("<p>访问量 1041"))
 	s := watching(t, Entry{URL: p.url})
-	s.expect("at first", "", (*post).render)
+	s.expect("at first", "", (*monitor).render)
 	s.post.Browser.Error = ""
 	for more, want := range map[string]time.Duration{"<p>访问量 1042": day, "<p>停水通知": 15 * time.Minute} {
 		p.show("/", home(more))
@@ -283,7 +283,7 @@ func TestJudgeInTheBrowser(t *testing.T) {
 		}
 		getComputedStyle = null
 	</script>`))
-	j, err := s.Judge(egresstest.Context(t.Context(), nil, p.Listener.Addr(), inner.Listener.Addr()), p.url)
+	j, err := s.CheckURL(egresstest.Context(t.Context(), nil, p.Listener.Addr(), inner.Listener.Addr()), p.url)
 	check(t, err)
 	var marks []string
 	for _, sign := range j.Signs {
@@ -344,6 +344,6 @@ func TestKnowledgeDescends(t *testing.T) {
 }
 
 func FuzzDocument(f *testing.F) {
-	f.Add(document{Websites: []Entry{{ID: "a", URL: "http://a.example/", From: []identity.Site{east}}}, Lexicon: webpage.Lexicon{Spam: []string{"casino"}}}.text())
+	f.Add(document{Websites: []Entry{{ID: "a", URL: "http://a.example/", From: []identity.Site{east}}}, Lexicon: webpage.Lexicon{Spam: []string{"casino"}}}.marshal())
 	f.Fuzz(func(_ *testing.T, body []byte) { _, _ = readDocument(body) })
 }

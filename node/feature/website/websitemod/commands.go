@@ -97,7 +97,7 @@ func websiteAcceptCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			return AcceptWebsite(ctx, c, id, append([]string{}, row.Acceptable()...))
+			return AcceptWebsite(ctx, c, id, append([]string{}, row.AcceptableFindings()...))
 		})
 }
 
@@ -120,7 +120,7 @@ func websiteListCommand() command.Command {
 			defer f.Notef("%d of %d websites\n", len(b.Rows), b.All)
 			return command.PrintAll(f, b.Rows, []string{"id", "owner", "reach", "available", "troubles", "url…"}, func(r website.Row) []any {
 				var troubles []string
-				for _, kind := range r.Troubles {
+				for _, kind := range r.Problems {
 					troubles = append(troubles, e.T(string(kind)))
 				}
 				if r.Unread > 0 {
@@ -159,7 +159,7 @@ func websiteShowCommand() command.Command {
 				return command.PrintJSON(e.Stdout, r)
 			}
 			err = command.Pairs(e.Stdout, "website", r.ID+" "+r.Name, "url", r.URL, "reach", command.Word(r.Reach), "available", availability(r))
-			for _, v := range r.Vantages {
+			for _, v := range r.ProbeSites {
 				fmt.Fprintln(e.Stdout)
 				err = errors.Join(err, command.Pairs(e.Stdout, vantageLines(e, v)...))
 			}
@@ -196,7 +196,7 @@ func vantageLines(e command.Env, v website.ProbeSite) (lines []any) {
 	for _, file := range s.Unread {
 		add("unread", "%s: %s", file.URL, e.Message(file.Why))
 	}
-	if more := s.Unreads - len(s.Unread); more > 0 {
+	if more := s.UnreadCount - len(s.Unread); more > 0 {
 		add("unread", "%d more attachments", more)
 	}
 	for _, episode := range s.Episodes {
@@ -210,7 +210,7 @@ func vantageLines(e command.Env, v website.ProbeSite) (lines []any) {
 			add("  "+e.T(w.Grade().String()), "%s %s", w.Title, w.Path)
 		}
 	}
-	add("next checkup", "%s", cmp.Or(e.Message(s.Forbidden), command.When(s.Next)))
+	add("next checkup", "%s", cmp.Or(e.Message(s.Forbidden), command.When(s.NextCheckup)))
 	return lines
 }
 

@@ -65,7 +65,7 @@ func (m *Module) open(h *module.Host) (err error) {
 	network := fetch.Network{Home: m.enrich.Home, Loopback: m.Config.Websites.Loopback}
 	permits := scanpermit.New(m.Documents())
 	m.Service, err = website.New(website.Config{
-		Site: m.Site, Tree: &m.Lineage, Sites: m.subtreeSites, Leads: m.Cluster.IsLeader, Documents: m, Observations: m.Observations, Network: network, Browser: browser.Find,
+		Site: m.Site, Tree: &m.Lineage, Sites: m.subtreeSites, IsLeader: m.Cluster.IsLeader, Documents: m, Observations: m.Observations, Network: network, Browser: browser.Find,
 		Listed: m.listed, Allows: permits.Allows, KeyPeriod: m.vulns.KeyPeriod, Survey: m.vulns.Survey, Raise: m.sensor.Raise, Logger: m.Log.With("part", "websites"),
 	})
 	if err != nil {
@@ -90,7 +90,7 @@ func commands() []command.Command {
 }
 
 func (m *Module) urls(below bool) (list []string) {
-	for _, site := range m.Service.Board(website.Filter{Limit: math.MaxInt}).Rows {
+	for _, site := range m.Service.Overview(website.Filter{Limit: math.MaxInt}).Rows {
 		if below == m.Lineage.Above(m.Site, site.Owner) {
 			list = append(list, site.URL)
 		}

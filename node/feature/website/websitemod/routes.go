@@ -56,7 +56,7 @@ func websiteRoutes(s *api.Router, watcher *website.Watcher) {
 	}
 	websiteCall(s, watcher, api.Operation{Method: "GET", Path: RouteWebsites, ID: "websites", Need: user.RightLook, Summary: "Availability and safety of the websites watched here and below"},
 		func(_ context.Context, w *website.Watcher, in *website.Filter) (website.Overview, error) {
-			return w.Board(*in), nil
+			return w.Overview(*in), nil
 		})
 	websiteCall(s, watcher, api.Operation{Method: "GET", Path: RouteWebsite, ID: "website", Need: user.RightAlerts, Summary: "One website, as each vantage sees it"},
 		func(_ context.Context, w *website.Watcher, in *which) (website.Row, error) {
@@ -85,6 +85,6 @@ func websiteRoutes(s *api.Router, watcher *website.Watcher) {
 	websiteCall(s, watcher, api.Operation{
 		Method: "POST", Path: RouteJudgeURL, ID: "judge-url", Need: user.RightTriage, Reads: true, Waits: true, Audited: true, Summary: "Open a URL in a confined browser and judge it",
 	}, func(ctx context.Context, w *website.Watcher, in *api.Body[URLQuery]) (checks.Judgement, error) {
-		return w.Judge(ctx, in.Body.URL)
+		return w.CheckURL(ctx, in.Body.URL)
 	})
 }
