@@ -16,10 +16,10 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Kinds that no single look gives.
+// Kinds that no single check returns.
 const (
 	kindVulnerability webpage.Kind = "weakness"
-	kindDownHere      webpage.Kind = "down-here" // from one probe site of several
+	kindDownHere      webpage.Kind = "down-here" // down from one of several probe sites
 )
 
 type alertKind struct {
@@ -30,7 +30,7 @@ type alertKind struct {
 	technique string
 }
 
-// alertKinds are in the order of their gravity.
+// alertKinds returns the kinds of alert, most severe first.
 func alertKinds() []alertKind {
 	return []alertKind{
 		{webpage.Defaced, alert.Critical, "Website defaced", "网页被篡改", correlate.Impact, "T1491.002"},
@@ -50,7 +50,8 @@ func alertKinds() []alertKind {
 	}
 }
 
-// updateFindings makes a lens's findings those of the signs, and tells whether that has changed them. keep, if there is one, makes evidence and returns its ID.
+// updateFindings replaces the findings of one check type with the given signs, and reports whether the findings
+// changed. saveEvidence, if not nil, stores evidence and returns its ID.
 func (mo *monitor) updateFindings(lens CheckType, signs []webpage.Sign, saveEvidence func([]webpage.Sign) string) (changed bool) {
 	const maxPerKind = 10
 	signs = webpage.Gravest(checks.Mask(signs), maxPerKind)
@@ -76,7 +77,8 @@ func (mo *monitor) updateFindings(lens CheckType, signs []webpage.Sign, saveEvid
 	return changed
 }
 
-// updateEpisodes begins and ends episodes. Each begins with an alert; more of its kind, such as spam that changes with every request, begins one an hour.
+// updateEpisodes begins and ends episodes. Each episode begins with an alert. Further signs of the same kind, such as
+// spam that changes with every request, begin at most one new episode an hour.
 func (mo *monitor) updateEpisodes(newSigns map[webpage.Kind][]webpage.Sign, evidence func() string) (alerted bool) {
 	const maxEpisodes = 20
 	now := time.Now()
@@ -108,7 +110,7 @@ func alertOf(key Key, s *Sighting, kind webpage.Kind, signs []webpage.Sign, evid
 		Detector: "website", Rule: string(kind), Class: m.en, Grade: m.level, Severity: int(m.level), Entity: "website:" + key.ID,
 		Msg: fmt.Sprintf("%s: %s (%s)", m.en, name, s.Entry.URL), Proto: "TCP", AppProto: "http", Metadata: map[string][]string{},
 	}
-	a.Dst, _ = netip.ParseAddrPort(s.Address) // none, if it has never answered
+	a.Dst, _ = netip.ParseAddrPort(s.Address) // empty if the website has never answered
 	label := func(name, value string) {
 		if value != "" {
 			a.Metadata[name] = append(a.Metadata[name], value)
@@ -127,7 +129,8 @@ func alertOf(key Key, s *Sighting, kind webpage.Kind, signs []webpage.Sign, evid
 	return a
 }
 
-// alertIfDownEverywhere raises the alert that only a website's owner can: none of its several probe sites reaches it.
+// alertIfDownEverywhere raises an alert when none of a website's several probe sites can reach it. Only the site that
+// owns the entry can detect that.
 func (s *schedule) alertIfDownEverywhere(k *policySet, now time.Time) {
 	down := map[Key]bool{}
 	for key, e := range k.entries {

@@ -1,10 +1,13 @@
-// Package website watches websites from several sites of the tree.
+// Package website monitors websites from several sites of the tree.
 //
-// Which websites, and from where, stands in documents of kind "websites", which descend like any policy; the console edits the one called Register. At each
-// site that an entry names, the leading node does the rounds (package look), holds what it sees against baselines, and raises alerts. Its Sighting and its
-// Evidence climb on shelves, so that the sites above can put the probe sites side by side. A site that is cut off goes on watching and alerting.
+// Policies of kind "websites" list the websites and their probe sites, and are distributed like any other policy. The
+// console edits the one named Register. At each probe site, the leader runs the periodic checks (package checks),
+// compares the results with baselines, and raises alerts. Each probe site's Sighting and Evidence are replicated upward
+// through the observation store, so that the sites above can compare the probe sites. A site that is cut off continues
+// to monitor and alert.
 //
 // # Concurrency
 //
-// Run hands out jobs. A website has one at a time, which owns its state meanwhile. All else may be called by any goroutine.
+// Run schedules jobs. A website has at most one job at a time, which owns the website's state while it runs. Everything
+// else is safe for concurrent use.
 package website

@@ -15,8 +15,8 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Evidence is a page as it was when an episode began, beside how it was before. It climbs, so numbers of people are masked, and of a page that leaks them
-// there is only the hash.
+// Evidence is a page as it was when an episode began, together with its earlier state. It is replicated upward, so
+// personal numbers are masked, and only the hash is kept of a page that leaks them.
 type Evidence struct {
 	URL     string         `json:"url"`
 	At      time.Time      `json:"at"`
@@ -30,7 +30,7 @@ type Evidence struct {
 	After   []byte         `json:"after,omitempty" doc:"JPEG, once the browser has been there"`
 }
 
-// Evidence returns what a probe site has kept.
+// Evidence returns evidence that a probe site has stored.
 func (w *Watcher) Evidence(from identity.Site, id string) (Evidence, error) {
 	e, found, err := w.evidence.Get(from, id)
 	if err == nil && !found {
@@ -39,11 +39,11 @@ func (w *Watcher) Evidence(from identity.Site, id string) (Evidence, error) {
 	return e, err
 }
 
-// saveEvidence shelves evidence and returns its ID, or "".
+// saveEvidence stores evidence and returns its ID, or "" on failure.
 func (mo *monitor) saveEvidence(signs []webpage.Sign, was *webpage.Outline, v checks.View) string {
 	const sourceMax, maxPerDay = 256 << 10, 10
 	mo.evidenceTimes = slices.DeleteFunc(mo.evidenceTimes, func(at time.Time) bool { return time.Since(at) > day })
-	if len(mo.evidenceTimes) >= maxPerDay { // a page that flickers must not fill the shelf
+	if len(mo.evidenceTimes) >= maxPerDay { // a flapping page must not fill the store
 		mo.w.reportError(mo.key, fmt.Errorf("evidence is kept %d times a day", maxPerDay))
 		return ""
 	}
@@ -69,7 +69,8 @@ func (mo *monitor) saveEvidence(signs []webpage.Sign, was *webpage.Outline, v ch
 	return id
 }
 
-// excerpt leaves out whole lines that have somebody's number: name and address stand beside it.
+// excerpt returns the lines that are not in others. It drops whole lines that contain a personal number, because a name
+// and an address are usually next to it.
 func excerpt(lines, others []string) (out []string) {
 	const maxLines = 100
 	for _, line := range webpage.Missing(lines, others) {
@@ -80,7 +81,8 @@ func excerpt(lines, others []string) (out []string) {
 	return out
 }
 
-// saveScreenshot adds the browser's picture to the evidence that lacks one. That of a page which is not defaced is the next "before".
+// saveScreenshot adds the browser's screenshot to the evidence of open episodes that lack one. The screenshot of a page
+// that is not defaced becomes the next "before" image.
 func (mo *monitor) saveScreenshot(v checks.View) (err error) {
 	if v.Picture == nil || v.Leaks() {
 		return nil

@@ -23,14 +23,14 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// Bounds of one document, and of the websites of all together.
+// Limits for one policy, and for the websites of all policies together.
 const (
 	entriesMax   = 2000
 	exposuresMax = 100
 	websitesMax  = 10_000
 )
 
-// Entry says what is watched, and how.
+// Entry describes a monitored website and how to check it.
 type Entry struct {
 	ID        string          `json:"id" doc:"the site ID (网站标识码), or any short name"`
 	URL       string          `json:"url"`
@@ -48,7 +48,7 @@ type Entry struct {
 	Asked    int      `json:"asked,omitempty" doc:"counts the calls to look at once"`
 	Accepted []string `json:"accepted,omitempty" doc:"the findings that a person has last called harmless"`
 
-	document string // in which it stands
+	document string // name of the policy that contains the entry
 }
 
 func (e Entry) interval() time.Duration { return time.Duration(cmp.Or(e.Every, 300)) * time.Second }
@@ -140,7 +140,7 @@ func (d document) check() error {
 	return d.Lexicon.Check()
 }
 
-// Key names a website in the whole tree.
+// Key identifies a website in the whole tree.
 type Key struct {
 	Owner identity.Site `json:"owner" doc:"the site that has entered it"`
 	ID    string        `json:"id"`
@@ -148,12 +148,12 @@ type Key struct {
 
 func (k Key) String() string { return string(k.Owner) + "/" + k.ID }
 
-// policySet is all documents in force. It is never changed.
+// policySet is the immutable content of all website policies in force.
 type policySet struct {
-	entries   map[Key]*Entry // From is filled in
+	entries   map[Key]*Entry // From is always set
 	lexicon   func() webpage.Lexicon
 	exposures []vulnscan.Exposure
-	replaced  chan struct{} // closed when other documents are in force
+	replaced  chan struct{} // closed when another set takes effect
 }
 
 func newPolicySet() *policySet {

@@ -18,19 +18,19 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// Reach is whether a website answers.
+// Reach is a website's reachability.
 type Reach string
 
-// The reaches.
+// Values of Reach.
 const (
 	Up      Reach = "up"
-	Partly  Reach = "partly" // for some probe sites
+	Partly  Reach = "partly" // reachable from some probe sites
 	Down    Reach = "down"
-	Unknown Reach = "unknown" // nobody has looked lately
+	Unknown Reach = "unknown" // no recent check
 	Paused  Reach = "paused"
 )
 
-// ProbeSite is a site that looks.
+// ProbeSite is a site that checks a website, with its result.
 type ProbeSite struct {
 	Site     identity.Site `json:"site"`
 	Reach    Reach         `json:"reach" enum:"up,down,unknown"`
@@ -53,7 +53,7 @@ type Row struct {
 	ProbeSites []ProbeSite    `json:"vantages"`
 }
 
-// AcceptableFindings returns the IDs of the findings about its content.
+// AcceptableFindings returns the IDs of the findings about the website's content, which a user can accept.
 func (r Row) AcceptableFindings() (ids []string) {
 	for _, v := range r.ProbeSites {
 		for _, f := range cmp.Or(v.Sighting, &Sighting{}).Findings {
@@ -65,7 +65,7 @@ func (r Row) AcceptableFindings() (ids []string) {
 	return ids
 }
 
-// Filter chooses rows.
+// Filter selects rows.
 type Filter struct {
 	Scope  string `query:"scope" maxLength:"12" doc:"entered or watched by this site or one below it"`
 	Text   string `query:"q" maxLength:"200" doc:"in ID, name, unit or address"`
@@ -74,7 +74,7 @@ type Filter struct {
 	Limit  int    `query:"limit" minimum:"0" maximum:"10000" doc:"100 without it"`
 }
 
-// Overview is the websites of a scope, those in trouble first. Its counts are of the whole scope.
+// Overview lists the websites of a scope, those with problems first. Its counts cover the whole scope.
 type Overview struct {
 	All      int           `json:"all"`
 	Reach    map[Reach]int `json:"reach"`
@@ -85,7 +85,7 @@ type Overview struct {
 	Rows     []Row         `json:"rows"`
 }
 
-// indexSighting takes in a sighting from the shelf. One from below is foreign input.
+// indexSighting caches a sighting from the observation store. A sighting from a site below is untrusted input.
 func (w *Watcher) indexSighting(it lwwstore.Item[Sighting]) {
 	owner, id, _ := strings.Cut(it.Key, "/")
 	key, s := Key{identity.Site(owner), id}, &it.Value
@@ -112,7 +112,8 @@ func (w *Watcher) setSighting(key Key, from identity.Site, s *Sighting) {
 	}
 }
 
-// entries are those of the documents, and of the sites below those that their probe sites tell of.
+// entries returns the entries of the policies in force, plus entries owned by sites below, as reported by their probe
+// sites.
 func (w *Watcher) entries() map[Key]*Entry {
 	all := maps.Clone(w.policies.Load().entries)
 	w.mu.Lock()
@@ -128,7 +129,8 @@ func (w *Watcher) entries() map[Key]*Entry {
 	return all
 }
 
-// probeSites leaves out those beside and above this site, whose sightings never come here.
+// probeSites returns the results of an entry's probe sites. It omits sites beside and above this one, whose sightings
+// are never replicated here.
 func (w *Watcher) probeSites(key Key, e *Entry, now time.Time) (list []ProbeSite) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -150,7 +152,8 @@ func (w *Watcher) probeSites(key Key, e *Entry, now time.Time) (list []ProbeSite
 	return list
 }
 
-// reachOf goes by the probe sites that have looked lately. One that has yet to report keeps "down" from being said of all.
+// reachOf combines the results of the probe sites that have checked recently. A website is not Down while a probe site
+// has yet to report.
 func reachOf(probes []ProbeSite) Reach {
 	some := func(r Reach) bool {
 		return slices.ContainsFunc(probes, func(v ProbeSite) bool { return v.Reach == r })
@@ -190,7 +193,7 @@ func (w *Watcher) row(key Key, e *Entry, now time.Time) Row {
 	if r.Reach = reachOf(r.ProbeSites); e.Paused {
 		r.Reach = Paused
 	} else if r.Reach == Down && len(r.ProbeSites) < len(e.From) {
-		r.Reach = Partly // for all that this site knows
+		r.Reach = Partly // as far as this site knows
 	}
 	found[checks.Down], found[kindDownHere] = r.Reach == Down, r.Reach == Partly
 	for _, m := range alertKinds() {
@@ -204,7 +207,8 @@ func (w *Watcher) row(key Key, e *Entry, now time.Time) Row {
 	return r
 }
 
-// Website returns one with all that its probe sites have seen. Without an owner, it is the one of that ID that was entered here, or else highest up.
+// Website returns one website with the sightings of all its probe sites. If key has no owner, it selects the website of
+// that ID that was entered here, or else at the highest site.
 func (w *Watcher) Website(key Key) (Row, error) {
 	all := w.entries()
 	if key.Owner == "" {
@@ -222,7 +226,7 @@ func (w *Watcher) Website(key Key) (Row, error) {
 	return Row{}, fmt.Errorf("%w: no website %.64q is watched here or below", docstore.ErrUnknown, key.ID)
 }
 
-// Overview lists the websites that are watched here or below.
+// Overview lists the websites that are monitored here or below.
 func (w *Watcher) Overview(f Filter) Overview {
 	b, now, scope := Overview{Reach: map[Reach]int{}, Rows: []Row{}}, time.Now(), cmp.Or(identity.Site(f.Scope), w.Site)
 	for key, e := range w.entries() {
@@ -254,7 +258,7 @@ func (f Filter) matches(r Row) bool {
 	return strings.Contains(strings.ToLower(r.ID+" "+r.Name+" "+r.Unit+" "+r.URL), strings.ToLower(f.Text))
 }
 
-// CheckURL looks at any public URL once, one at a time, and keeps nothing.
+// CheckURL checks any public URL once and stores nothing. Only one such check runs at a time.
 func (w *Watcher) CheckURL(ctx context.Context, address string) (checks.Judgement, error) {
 	site, err := fetch.ParseURL(address)
 	if err != nil {

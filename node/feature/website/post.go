@@ -20,10 +20,10 @@ import (
 	"fengsui/node/feature/website/vulnscan"
 )
 
-// republishInterval is how often a sighting is shelved, and so climbs, while it has no news.
+// republishInterval is how often an unchanged sighting is stored, and thereby replicated upward.
 const republishInterval = 30 * time.Minute
 
-// baselines is how a website is when nothing is wrong. It stays at the site that looks.
+// baselines describes a website in its healthy state. It is not replicated beyond the probe site.
 type baselines struct {
 	URL          string              `json:"url"`
 	Page         webpage.Baseline    `json:"page"`
@@ -33,19 +33,19 @@ type baselines struct {
 	Whereabouts  checks.Whereabouts  `json:"whereabouts"`
 }
 
-// monitor is this node's watch over one website.
+// monitor is this node's monitoring state for one website.
 type monitor struct {
 	Sighting
 	w         *Watcher
 	key       Key
 	policies  *policySet
-	baselines *baselines // during a job
+	baselines *baselines // set only during a job
 
-	digest              uint32             // of the page in the last round; 0: none came
-	urgent              map[CheckType]bool // looks that do not wait for their turn
-	checkupConsideredAt time.Time          // when it was last asked whether a checkup is due and allowed
-	evidenceTimes       []time.Time        // when evidence was, in the last day
-	publishedAt         time.Time          // zero: there is news
+	digest              uint32             // digest of the page in the last round; 0: no page was received
+	urgent              map[CheckType]bool // checks that run without waiting for their interval
+	checkupConsideredAt time.Time          // when it was last decided whether a vulnerability scan is due and allowed
+	evidenceTimes       []time.Time        // when evidence was stored during the last day
+	publishedAt         time.Time          // when the sighting was last stored; zero: it has unstored changes
 }
 
 func (w *Watcher) newMonitor(key Key) *monitor {
@@ -54,7 +54,7 @@ func (w *Watcher) newMonitor(key Key) *monitor {
 	return &monitor{Sighting: *cmp.Or(w.seen[key][w.Site], &Sighting{}), w: w, key: key, urgent: map[CheckType]bool{}}
 }
 
-// applyPolicies takes in the documents in force.
+// applyPolicies updates the monitor's entry from the policies in force.
 func (mo *monitor) applyPolicies(k *policySet) {
 	if mo.policies == k {
 		return
@@ -74,7 +74,7 @@ func (mo *monitor) applyPolicies(k *policySet) {
 func (mo *monitor) markUrgent() { mo.urgent[byAround], mo.urgent[byBrowser] = true, true }
 
 func (mo *monitor) looker() checks.Looker {
-	site, _ := fetch.ParseURL(mo.Entry.URL) // the entry has been checked
+	site, _ := fetch.ParseURL(mo.Entry.URL) // the entry has been validated
 	return checks.Looker{
 		Client:  fetch.Client{Network: &mo.w.Network, Site: site, Inside: mo.Entry.Inside},
 		Lexicon: mo.policies.lexicon().With(webpage.Lexicon{Trusted: mo.Entry.Trusted}),
@@ -83,7 +83,7 @@ func (mo *monitor) looker() checks.Looker {
 	}
 }
 
-// runJob does a job with the memory at hand, and keeps what has changed.
+// runJob loads the baselines, runs a job, and stores any changes.
 func (mo *monitor) runJob(ctx context.Context, job func(*monitor, context.Context) error) error {
 	m, _, errRead := mo.w.baselineStore.Get(mo.w.Site, mo.key.String())
 	if m.URL != mo.Entry.URL {
@@ -91,7 +91,7 @@ func (mo *monitor) runJob(ctx context.Context, job func(*monitor, context.Contex
 	}
 	mo.baselines = &m
 	defer func() { mo.baselines = nil }()
-	before, _ := json.Marshal(m) // it has just been JSON
+	before, _ := json.Marshal(m) // cannot fail: it was just decoded from JSON
 	mo.applyAccepted()
 	err := errors.Join(errRead, job(mo, ctx))
 	if ctx.Err() != nil {
@@ -107,7 +107,7 @@ func (mo *monitor) runJob(ctx context.Context, job func(*monitor, context.Contex
 	return err
 }
 
-// applyAccepted teaches every baseline what a person has called harmless.
+// applyAccepted adds the findings that a user has accepted as harmless to every baseline.
 func (mo *monitor) applyAccepted() {
 	m := mo.baselines
 	mo.Findings = slices.DeleteFunc(slices.Clone(mo.Findings), func(f Finding) bool {
@@ -128,10 +128,10 @@ func (mo *monitor) roundDue(now time.Time) time.Time {
 	return mo.At.Add(mo.Entry.interval())
 }
 
-// dueImmediately is a time before all others that are due.
+// dueImmediately returns a due time that sorts before all others.
 func dueImmediately() time.Time { return time.Time{}.Add(1) }
 
-// round is plain HTTP and DNS.
+// round runs the basic check, which uses plain HTTP and DNS.
 func (mo *monitor) round(ctx context.Context) error {
 	if !mo.publishedAt.IsZero() && time.Since(mo.At) > 2*mo.Entry.interval() {
 		mo.w.Late.Add(1)
@@ -141,7 +141,7 @@ func (mo *monitor) round(ctx context.Context) error {
 	}
 	l := mo.looker()
 	a := l.Get(ctx)
-	if !a.OK() && !mo.has(checks.Down) && !mo.has(checks.TurnedAway) { // one failure is no outage
+	if !a.OK() && !mo.has(checks.Down) && !mo.has(checks.TurnedAway) { // a single failure is not an outage
 		select {
 		case <-ctx.Done():
 		case <-time.After(mo.w.retryDelay):
@@ -152,7 +152,7 @@ func (mo *monitor) round(ctx context.Context) error {
 	shown := v
 	notice, placeholder := mo.detectPlaceholder(l, &mo.baselines.Page, &v)
 	where.Page = cmp.Or(mo.baselines.Page.Outline, v.Outline)
-	where.Declared, _ = mo.Entry.networks() // the entry has been checked
+	where.Declared, _ = mo.Entry.networks() // the entry has been validated
 	names, signs := l.Names(ctx, mo.Entry.Resolvers, where)
 	if ctx.Err() != nil {
 		return nil
@@ -172,7 +172,7 @@ func (mo *monitor) round(ctx context.Context) error {
 	if mo.w.Rounds.Add(1); mo.has(checks.Down) {
 		mo.w.Failed.Add(1)
 	}
-	if a.OK() || mo.has(checks.TurnedAway) { // a browser may be let in
+	if a.OK() || mo.has(checks.TurnedAway) { // a browser may still be admitted
 		mo.digest = v.Page.Digest() | 1
 	}
 	if mo.evaluate(byPage, &mo.baselines.Page, v, a.OK() && !placeholder) {
@@ -181,7 +181,8 @@ func (mo *monitor) round(ctx context.Context) error {
 	return nil
 }
 
-// detectPlaceholder tells whether a view is a notice in place of the website, and makes it one that is not whole: it is neither a defacement nor a baseline.
+// detectPlaceholder reports whether a view shows a maintenance or closure notice instead of the website. If so, it
+// marks the view as incomplete, so that it counts neither as a defacement nor as a baseline.
 func (mo *monitor) detectPlaceholder(l checks.Looker, b *webpage.Baseline, v *checks.View) (notice string, ok bool) {
 	if v.Outline == nil {
 		return "", false
@@ -192,11 +193,12 @@ func (mo *monitor) detectPlaceholder(l checks.Looker, b *webpage.Baseline, v *ch
 	return notice, ok
 }
 
-// evaluate holds a view against its baseline, and tells whether the findings have changed. A view that is not whole closes none and teaches nothing.
+// evaluate compares a view with its baseline, and reports whether the findings changed. An incomplete view closes no
+// findings and does not update the baseline.
 func (mo *monitor) evaluate(lens CheckType, b *webpage.Baseline, v checks.View, complete bool) bool {
 	if !complete {
 		b = &webpage.Baseline{Seen: b.Seen, Outline: b.Outline, Marks: slices.Clone(b.Marks)}
-		v.Signs = slices.DeleteFunc(v.Signs, func(s webpage.Sign) bool { return s.Kind == webpage.Injected }) // error pages are other people's
+		v.Signs = slices.DeleteFunc(v.Signs, func(s webpage.Sign) bool { return s.Kind == webpage.Injected }) // error pages often come from third parties
 	}
 	was := b.Outline
 	alarms := b.Evaluate(v.Outline, checks.Mask(v.Signs))
@@ -208,7 +210,8 @@ func (mo *monitor) evaluate(lens CheckType, b *webpage.Baseline, v checks.View, 
 	return mo.updateFindings(lens, alarms, func(signs []webpage.Sign) string { return mo.saveEvidence(signs, was, v) })
 }
 
-// passDue says when a costly look is due: after a change, though at most in every third round, and else after its period.
+// passDue returns when an expensive check is due: after its period or, if the page changed, sooner but at most every
+// third round.
 func (mo *monitor) passDue(lens CheckType, last Pass, period time.Duration) time.Time {
 	switch {
 	case mo.digest == 0 || mo.urgent[byPage]:
@@ -225,10 +228,10 @@ func (mo *monitor) surroundingsDue(time.Time) time.Time {
 	return mo.passDue(byAround, mo.Around, time.Hour)
 }
 
-// checkSurroundings looks at what the page shows to others, at its files and at its links.
+// checkSurroundings checks the page for cloaking, and checks its files and links.
 func (mo *monitor) checkSurroundings(ctx context.Context) error {
 	mo.Around, mo.urgent[byAround] = Pass{At: time.Now(), Digest: mo.digest}, false
-	reading, stop := context.WithTimeout(ctx, 5*time.Minute) // which leaves the first attachment all its time
+	reading, stop := context.WithTimeout(ctx, 5*time.Minute) // leaves the first attachment its full time limit
 	defer stop()
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()
@@ -251,7 +254,8 @@ func (mo *monitor) checkSurroundings(ctx context.Context) error {
 	return nil
 }
 
-// noteUnread shows the attachments that were not read. While some wait for their turn, the next pass comes as after a change.
+// noteUnread records the unread attachments in the sighting. While some are still queued, the next pass is scheduled as
+// if the page had changed.
 func (mo *monitor) noteUnread(known *checks.Surroundings) {
 	const shown = 20
 	all := known.Unread()
@@ -284,7 +288,7 @@ func (mo *monitor) render(ctx context.Context) error {
 	if l.Browser == "" || ctx.Err() != nil {
 		return nil
 	}
-	// What the rounds hold to be bad must not become the browser's idea of the page.
+	// Content that the basic rounds consider bad must not become the browser's baseline.
 	b := mo.baselines.Browser
 	mo.detectPlaceholder(l, &webpage.Baseline{Outline: cmp.Or(b.Outline, mo.baselines.Page.Outline), Marks: slices.Concat(b.Marks, mo.baselines.Page.Marks)}, &v)
 	if mo.evaluate(byBrowser, &b, v, v.Outline != nil); !mo.has(webpage.Defaced) {
@@ -300,7 +304,8 @@ func (mo *monitor) checkupDue(time.Time) time.Time {
 	return mo.checkupConsideredAt.Add(mo.Entry.interval())
 }
 
-// checkup runs once a week, in a key period once a day, and only as an authorisation on file allows.
+// checkup runs a vulnerability scan once a week, or once a day in a key period, and only under a recorded
+// authorisation.
 func (mo *monitor) checkup(ctx context.Context) error {
 	now, period := time.Now(), 7*day
 	if mo.w.KeyPeriod() {

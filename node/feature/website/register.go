@@ -10,18 +10,18 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Register is the name of the document that new websites are entered in.
+// Register is the name of the policy that new websites are added to.
 const Register = "register"
 
-// Documents are those of kind websites that this site has issued.
+// Documents gives access to the policies of kind websites that this site has issued.
 type Documents interface {
-	// Read returns the newest version; 0 when there is none.
+	// Read returns the newest version of a policy. version is 0 if there is none.
 	Read(name string) (body []byte, version uint64, err error)
-	// Write issues the next one, or returns docstore.ErrChanged.
+	// Write issues the next version, or returns docstore.ErrChanged.
 	Write(ctx context.Context, name string, body []byte, replaces uint64) error
 }
 
-// Save enters websites, all or none. One whose ID is there is replaced.
+// Save adds websites atomically. An entry whose ID already exists replaces the existing one.
 func (w *Watcher) Save(ctx context.Context, entries []Entry) error {
 	if len(entries) == 0 || len(entries) > entriesMax {
 		return docstore.Invalidf("enter from 1 to %d websites", entriesMax)
@@ -55,17 +55,18 @@ func (w *Watcher) Save(ctx context.Context, entries []Entry) error {
 	})
 }
 
-// Remove ends the watch over a website. Its evidence stays.
+// Remove stops monitoring a website. Its evidence is kept.
 func (w *Watcher) Remove(ctx context.Context, id string) error {
 	return w.editEntry(ctx, id, func(d *document, i int) { d.Websites = slices.Delete(d.Websites, i, i+1) })
 }
 
-// Recheck has every probe site look at once, in every way.
+// Recheck makes every probe site run all checks at once.
 func (w *Watcher) Recheck(ctx context.Context, id string) error {
 	return w.editEntry(ctx, id, func(d *document, i int) { d.Websites[i].Asked++ })
 }
 
-// Accept calls findings harmless: from now on the page is expected to be so. They are named, so that nothing is accepted that came after the person looked.
+// Accept marks findings as harmless, so that they become part of the baseline. The findings are named explicitly, so
+// that none that appeared after the user's review is accepted.
 func (w *Watcher) Accept(ctx context.Context, id string, findings []string) error {
 	row, err := w.Website(Key{w.Site, id})
 	if err != nil {
@@ -120,7 +121,7 @@ func (w *Watcher) edit(ctx context.Context, name string, change func(*document) 
 		}
 		return w.Documents.Write(ctx, name, body, version)
 	})
-	if err == nil { // who asks next should see it
+	if err == nil { // wait until the change is in force, so that the next read sees it
 		select {
 		case <-before.replaced:
 		case <-ctx.Done():
@@ -130,10 +131,10 @@ func (w *Watcher) edit(ctx context.Context, name string, change func(*document) 
 	return err
 }
 
-// marshal has a line for each website, so that versions can be compared. JSON is YAML.
+// marshal writes one line per website, so that versions can be compared. JSON is valid YAML.
 func (d document) marshal() (out []byte) {
 	line := func(lead string, v any) {
-		text, _ := json.Marshal(v) // strings and numbers
+		text, _ := json.Marshal(v) // only strings and numbers, so it cannot fail
 		out = fmt.Appendf(out, "%s %s\n", lead, text)
 	}
 	line("lexicon:", d.Lexicon)

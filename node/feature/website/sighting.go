@@ -10,10 +10,10 @@ import (
 	"fengsui/node/feature/website/vulnscan"
 )
 
-// CheckType is a way of looking. Each opens and closes findings of its own.
+// CheckType is a kind of check. Each kind opens and closes its own findings.
 type CheckType string
 
-// The lenses.
+// The check types.
 const (
 	byReach   CheckType = "reach"
 	byPage    CheckType = "page"
@@ -22,7 +22,7 @@ const (
 	byCheckup CheckType = "checkup"
 )
 
-// Finding is a sign that is cause for alarm, for as long as it is seen.
+// Finding is an alarming sign. It stays open for as long as the sign is seen.
 type Finding struct {
 	webpage.Sign
 	ID    string    `json:"id"`
@@ -30,10 +30,10 @@ type Finding struct {
 	Since time.Time `json:"since"`
 }
 
-// isAboutContent tells the findings that have a baseline, and so can be accepted.
+// isAboutContent reports whether the finding has a baseline, and can therefore be accepted.
 func (f Finding) isAboutContent() bool { return f.Lens != byReach && f.Lens != byCheckup }
 
-// Episode is a time in which there were findings of one kind.
+// Episode is a period during which there were findings of one kind.
 type Episode struct {
 	Kind     webpage.Kind `json:"kind"`
 	Since    time.Time    `json:"since"`
@@ -41,7 +41,8 @@ type Episode struct {
 	Evidence string       `json:"evidence,omitempty"`
 }
 
-// Sighting is how one site sees one website. Its lists are shared with readers: they are replaced, never changed.
+// Sighting is one probe site's view of one website. Its slices are shared with readers, so they are replaced and never
+// modified.
 type Sighting struct {
 	Entry       Entry               `json:"entry"`
 	At          time.Time           `json:"at,omitzero" doc:"of the last round"`
@@ -64,7 +65,7 @@ type Sighting struct {
 	Forbidden   string              `json:"forbidden,omitempty" doc:"why there is no checkup now"`
 }
 
-// Pass is a look that is not part of every round.
+// Pass is the last run of a check that is not part of every round.
 type Pass struct {
 	At     time.Time `json:"at"`
 	Digest uint32    `json:"digest" doc:"of the page at that time"`
@@ -75,7 +76,7 @@ func (s *Sighting) has(kind webpage.Kind) bool {
 	return slices.ContainsFunc(s.Findings, func(f Finding) bool { return f.Kind == kind })
 }
 
-// Series counts rounds by step of time, newest first.
+// Series counts rounds per time step, newest first.
 type Series struct {
 	Newest time.Time `json:"newest,omitzero"`
 	Rounds []int     `json:"rounds,omitempty"`
@@ -89,7 +90,7 @@ const (
 	daysKept  = 30
 )
 
-// shiftedTo returns a copy of so many steps whose first is the present one.
+// shiftedTo returns a copy with the given number of steps, whose first step contains now.
 func (s Series) shiftedTo(now time.Time, step time.Duration, steps int) Series {
 	out := Series{Newest: now.Truncate(step), Rounds: make([]int, steps), Failed: make([]int, steps)}
 	passed := min(max(0, int(out.Newest.Sub(s.Newest)/step)), steps)
@@ -98,7 +99,7 @@ func (s Series) shiftedTo(now time.Time, step time.Duration, steps int) Series {
 	return out
 }
 
-// add takes in another of the same steps.
+// add adds another series that has the same steps.
 func (s Series) add(other Series) {
 	for i := range s.Rounds {
 		s.Rounds[i] += other.Rounds[i]

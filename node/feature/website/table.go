@@ -26,7 +26,7 @@ var (
 	notInID     = regexp.MustCompile(`[^\w.-]+`)
 )
 
-// Format reads websites from tables, and from lists of URLs.
+// Format returns the import format that reads websites from tables and from lists of URLs.
 func Format() listfile.Format {
 	return listfile.Format{
 		RowsMax: entriesMax, Template: []string{"id", "url", "name", "unit", "from", "every", "expect"},
@@ -45,7 +45,7 @@ func Format() listfile.Format {
 			{Name: "inside", ZH: "内网", Aliases: []string{"是否内网"}},
 			{Name: "paused", ZH: "暂停", Aliases: []string{"是否暂停", "暂停监测"}},
 		},
-		Canonical: func(body []byte) bool { return yamlKey.Match(body) || policy.Empty(body) }, // the builder says what is wrong with YAML
+		Canonical: func(body []byte) bool { return yamlKey.Match(body) || policy.Empty(body) }, // the builder reports YAML errors
 		Convert:   convert,
 	}
 }
@@ -54,7 +54,7 @@ func Format() listfile.Format {
 type importer struct {
 	*listfile.Reading
 	document
-	places map[string]string // by ID
+	places map[string]string // position in the input, by ID
 }
 
 func convert(r *listfile.Reading) []byte {
@@ -68,7 +68,7 @@ func convert(r *listfile.Reading) []byte {
 			im.importLines(lines)
 		}
 	}
-	if bytes.Equal(im.marshal(), document{}.marshal()) { // only headings: an empty policy, which has to be asked for
+	if bytes.Equal(im.marshal(), document{}.marshal()) { // only headings: an empty policy must be requested explicitly
 		return nil
 	}
 	return im.marshal()
@@ -101,7 +101,7 @@ func (im *importer) importTable(t *table.Table) {
 	}
 }
 
-// importLines reads a URL a line, with any words beside it as the name.
+// importLines reads one URL per line, and takes any other words on the line as the name.
 func (im *importer) importLines(body []byte) {
 	for number, line := range listfile.Lines(body) {
 		if line = office.Fold(line); strings.HasPrefix(line, "#") {
@@ -166,7 +166,7 @@ func entryOf(row table.Row) (e Entry, err error) {
 	return e, cmp.Or(errEvery, errInside, errPaused)
 }
 
-// parseSeconds reads 300, 5m or 5分钟.
+// parseSeconds parses an interval such as 300, 5m or 5分钟.
 func parseSeconds(cell string) (int, error) {
 	if n, err := strconv.Atoi(cmp.Or(cell, "0")); err == nil {
 		return n, nil
@@ -204,7 +204,7 @@ func pageURL(s string) (string, error) {
 	return s, nil
 }
 
-// addWithDefaults completes what a person has left out.
+// addWithDefaults adds an entry, filling in the URL scheme and the ID if they are missing.
 func (im *importer) addWithDefaults(place string, e Entry) {
 	full, err := pageURL(e.URL)
 	if err != nil {
@@ -214,7 +214,7 @@ func (im *importer) addWithDefaults(place string, e Entry) {
 	if !strings.Contains(e.URL, "://") {
 		im.Note(place, "%.60q is taken as %.70s", e.URL, full)
 	}
-	if e.URL = full; e.ID == "" { // not the row's number: it must stay the same when rows are added
+	if e.URL = full; e.ID == "" { // not the row number: the ID must stay the same when rows are added
 		u, _ := fetch.ParseURL(full) // checked above
 		e.ID = fmt.Sprintf("%.64s", strings.Trim(notInID.ReplaceAllString(strings.ToLower(u.Host)+u.Path, "-"), "-"))
 	}

@@ -21,17 +21,17 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// Config is what a Watcher needs of its node. All fields are required.
+// Config configures a Watcher. All fields are required.
 type Config struct {
 	Site         identity.Site
 	Tree         *topology.Lineage
-	Sites        func() ([]identity.Site, error) // this one and all below
+	Sites        func() ([]identity.Site, error) // this site and all below it
 	IsLeader     func() bool
 	Documents    Documents
 	Observations *lwwstore.Store
 	Network      fetch.Network
-	Browser      func() string         // the program, or ""
-	Listed       func(url string) bool // by threat intelligence
+	Browser      func() string         // path of the browser, or ""
+	Listed       func(url string) bool // whether threat intelligence lists the URL
 	Allows       func(purpose, target string, now time.Time) (*scanpermit.Permit, error)
 	KeyPeriod    func() bool
 	Survey       vuln.Intake
@@ -39,7 +39,7 @@ type Config struct {
 	Logger       *slog.Logger
 }
 
-// Watcher does a site's rounds, and knows those of the sites below.
+// Watcher runs a site's website checks, and collects the results of the sites below.
 type Watcher struct {
 	Config
 	Rounds, Failed, Late, Faults atomic.Uint64
@@ -51,13 +51,13 @@ type Watcher struct {
 	screenshots   *lwwstore.Collection[[]byte]
 	evidence      *lwwstore.Collection[Evidence]
 	urlCheckSlot  chan struct{}
-	retryDelay    time.Duration // before a failure is confirmed, and four times the pause of a checkup
+	retryDelay    time.Duration // wait before a failure is confirmed; also four times the pause between a checkup's requests
 
 	mu   sync.Mutex
 	seen map[Key]map[identity.Site]*Sighting
 }
 
-// New returns a Watcher that knows what was seen before.
+// New returns a Watcher, loaded with the stored sightings.
 func New(c Config) (*Watcher, error) {
 	w := &Watcher{
 		Config: c, Parsers: checks.NewParsers(), urlCheckSlot: make(chan struct{}, 1), retryDelay: 2 * time.Second, seen: map[Key]map[identity.Site]*Sighting{},
@@ -70,10 +70,10 @@ func New(c Config) (*Watcher, error) {
 	return w, w.sightings.Watch(w.indexSighting)
 }
 
-// jobKind is a kind of job, with workers of its own: a queue before the browser delays no round.
+// jobKind is a kind of job with its own workers, so that a queue for the browser delays no basic round.
 type jobKind struct {
 	workers int
-	due     func(*monitor, time.Time) time.Time // zero: not
+	due     func(*monitor, time.Time) time.Time // zero: not due
 	do      func(*monitor, context.Context) error
 }
 
@@ -81,7 +81,7 @@ func jobKinds() []*jobKind {
 	return []*jobKind{{64, (*monitor).roundDue, (*monitor).round}, {1, (*monitor).renderDue, (*monitor).render}, {8, (*monitor).surroundingsDue, (*monitor).checkSurroundings}, {2, (*monitor).checkupDue, (*monitor).checkup}}
 }
 
-// Run watches until ctx ends. Without websites it only waits for some.
+// Run monitors websites until ctx ends. Without websites, it only waits for some to be added.
 func (w *Watcher) Run(ctx context.Context) error {
 	s := schedule{Watcher: w, kinds: jobKinds(), monitors: map[Key]*monitor{}, busy: map[*monitor]*jobKind{}, done: make(chan *monitor), downEverywhere: map[Key]bool{}}
 	defer s.jobs.Wait()
@@ -109,7 +109,7 @@ func (w *Watcher) Run(ctx context.Context) error {
 	}
 }
 
-// schedule belongs to Run.
+// schedule is the state of Run, and is used only by its goroutine.
 type schedule struct {
 	*Watcher
 	kinds          []*jobKind
@@ -118,10 +118,11 @@ type schedule struct {
 	busy           map[*monitor]*jobKind
 	done           chan *monitor
 	jobs           task.Group
-	downEverywhere map[Key]bool // down for all, and said so
+	downEverywhere map[Key]bool // down for all probe sites, and already alerted
 }
 
-// plan makes the posts those that the documents ask of this node, and queues what is due, the longest waiting first.
+// plan creates and removes monitors to match the policies for this node. It then queues the due jobs, longest waiting
+// first.
 func (s *schedule) plan(k *policySet) {
 	s.queues = map[*jobKind][]*monitor{}
 	isLeader, now := s.IsLeader(), time.Now()
@@ -159,7 +160,7 @@ func (s *schedule) dispatch(ctx context.Context) {
 			s.busy[p] = l
 			l.workers--
 			s.jobs.Go(func() {
-				// A page that makes us panic must not end the watch over the others.
+				// A page that causes a panic must not stop the monitoring of the others.
 				if err := task.Catch(func() error { return p.runJob(ctx, l.do) }); ctx.Err() == nil {
 					s.reportError(p.key, err)
 				}
@@ -172,7 +173,7 @@ func (s *schedule) dispatch(ctx context.Context) {
 	}
 }
 
-// deleteUnmonitored clears the observation store of what this site watches no longer.
+// deleteUnmonitored deletes the stored data of websites that this site no longer monitors.
 func (w *Watcher) deleteUnmonitored(ours func(Key) bool) {
 	var deleted []string
 	w.mu.Lock()
