@@ -30,13 +30,13 @@ import (
 
 // Bounds of a visit.
 const (
-	visitMax     = 2 * time.Minute
-	loadingMax   = 25 * time.Second // then the page is taken as it is
-	quiet        = time.Second      // without a request, after which it counts as finished
-	requestsMax  = 300
-	bytesMax     = 48 << 20
-	pictureMax   = 512 << 10
-	requestsOpen = 6
+	pageLoadTimeout    = 2 * time.Minute
+	loadingMax         = 25 * time.Second // then the page is taken as it is
+	idleThreshold      = time.Second      // without a request, after which it counts as finished
+	requestsMax        = 300
+	bytesMax           = 48 << 20
+	screenshotBytesMax = 512 << 10
+	concurrentRequests = 6
 )
 
 // Types of steps beside the browser's own, which are such as image and xhr.
@@ -62,18 +62,18 @@ type Step struct {
 
 // PageLoad is what a page did and became.
 type PageLoad struct {
-	HTML    string // for webpage.ParseRendered
-	Picture []byte // JPEG of the first screen
-	Trace   []Step
-	Code    []string // the scripts that it loaded
-	Dialogs []string // what it said in them
+	HTML       string // for webpage.ParseRendered
+	Screenshot []byte // JPEG of the first screen
+	Trace      []Step
+	Code       []string // the scripts that it loaded
+	Dialogs    []string // what it said in them
 }
 
 // Open visits the client's website with a program that Find has found. With an error, the trace is what happened until then.
 func Open(ctx context.Context, program string, client fetch.Client) (PageLoad, error) {
 	ctx, end := context.WithCancelCause(ctx)
 	defer end(nil)
-	defer time.AfterFunc(visitMax, func() { end(errors.New("its time is over")) }).Stop()
+	defer time.AfterFunc(pageLoadTimeout, func() { end(errors.New("its time is over")) }).Stop()
 	p, err := start(ctx, program)
 	if err != nil {
 		return PageLoad{}, err
@@ -85,13 +85,13 @@ func Open(ctx context.Context, program string, client fetch.Client) (PageLoad, e
 	defer shut()
 
 	t := &tab{client: client, events: make(chan any, requestsMax), crashed: func() { end(errors.New("it took too much memory or processor time")) }}
-	if err := chromedp.Listen(window, t.hear); err != nil {
+	if err := chromedp.Listen(window, t.onEvent); err != nil {
 		p.stop()
-		return PageLoad{}, fmt.Errorf("the browser did not start: %w: %s", err, p.complaint)
+		return PageLoad{}, fmt.Errorf("the browser did not start: %w: %s", err, p.stderr)
 	}
 	t.frame = cdp.FrameID(chromedp.FromContext(window).Target.TargetID)
 	var servers task.Group
-	for range requestsOpen {
+	for range concurrentRequests {
 		servers.Go(func() { t.serve(window) })
 	}
 	if err = t.load(window); err == nil {
@@ -102,7 +102,7 @@ func Open(ctx context.Context, program string, client fetch.Client) (PageLoad, e
 	}
 	end(nil)
 	servers.Wait()
-	return t.visit, err
+	return t.result, err
 }
 
 type tab struct {
@@ -111,23 +111,23 @@ type tab struct {
 	events  chan any
 	crashed func()
 
-	heard, served, bytes atomic.Int64
-	loading              atomic.Bool
+	received, served, bytes atomic.Int64
+	loading                 atomic.Bool
 
-	mu    sync.Mutex
-	visit PageLoad
+	mu     sync.Mutex
+	result PageLoad
 }
 
-// hear runs in chromedp's reader, and must not wait. Requests beyond the bound stay unanswered.
-func (t *tab) hear(event any) {
+// onEvent runs in chromedp's reader, and must not wait. Requests beyond the bound stay unanswered.
+func (t *tab) onEvent(event any) {
 	switch event.(type) {
 	case *page.EventLoadEventFired:
 		t.loading.Store(false)
 	case *inspector.EventTargetCrashed:
 		t.crashed()
 	case *intercept.EventRequestPaused, *page.EventJavascriptDialogOpening, *page.EventWindowOpen, *network.EventWebSocketCreated:
-		if t.heard.Load() < requestsMax {
-			t.heard.Add(1)
+		if t.received.Load() < requestsMax {
+			t.received.Add(1)
 			t.events <- event
 		}
 	}
@@ -149,25 +149,25 @@ func (t *tab) serve(ctx context.Context) {
 				}
 			case *page.EventJavascriptDialogOpening:
 				t.mu.Lock()
-				t.visit.Dialogs = append(t.visit.Dialogs, webpage.Clip(e.Message))
+				t.result.Dialogs = append(t.result.Dialogs, webpage.Clip(e.Message))
 				t.mu.Unlock()
 				_, _ = chromedp.Call(ctx, page.HandleJavaScriptDialog, page.HandleJavaScriptDialogParams{Accept: true})
 			case *page.EventWindowOpen:
-				t.note(Step{Type: Navigation, URL: e.URL}, nil)
+				t.recordStep(Step{Type: Navigation, URL: e.URL}, nil)
 			case *network.EventWebSocketCreated:
-				t.note(Step{Type: Socket, URL: e.URL}, nil)
+				t.recordStep(Step{Type: Socket, URL: e.URL}, nil)
 			}
 			t.served.Add(1)
 		}
 	}
 }
 
-func (t *tab) note(s Step, body []byte) {
+func (t *tab) recordStep(s Step, body []byte) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	s.URL, s.Error = webpage.Clip(s.URL), webpage.Clip(s.Error)
-	if t.visit.Trace = append(t.visit.Trace, s); s.Type == "script" || s.Type == "other" && strings.Contains(s.URL, ".js") || bytes.HasPrefix(body, []byte("\x00asm")) {
-		t.visit.Code = append(t.visit.Code, string(body))
+	if t.result.Trace = append(t.result.Trace, s); s.Type == "script" || s.Type == "other" && strings.Contains(s.URL, ".js") || bytes.HasPrefix(body, []byte("\x00asm")) {
+		t.result.Code = append(t.result.Code, string(body))
 	}
 }
 
@@ -200,7 +200,7 @@ func (t *tab) fetch(ctx context.Context, e *intercept.EventRequestPaused) *inter
 	if a.Err != nil {
 		step.Error = a.Err.Error()
 	}
-	if t.note(step, a.Body); a.Err != nil || step.Program {
+	if t.recordStep(step, a.Body); a.Err != nil || step.Program {
 		return nil
 	}
 	answer := &intercept.FulfillRequestParams{RequestID: e.RequestID, ResponseCode: int64(a.Status), ResponsePhrase: "-", Body: a.Body}
@@ -246,8 +246,8 @@ func (t *tab) load(ctx context.Context) error {
 			return context.Cause(ctx)
 		case <-end:
 			return nil
-		case <-time.After(quiet):
-			if !loading && t.heard.Load() == served {
+		case <-time.After(idleThreshold):
+			if !loading && t.received.Load() == served {
 				return nil
 			}
 		}
@@ -259,14 +259,14 @@ func (t *tab) capture(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if len(shot.Data) <= pictureMax {
-		t.visit.Picture = shot.Data
+	if len(shot.Data) <= screenshotBytesMax {
+		t.result.Screenshot = shot.Data
 	}
 	world, err := chromedp.Call(ctx, page.CreateIsolatedWorld, page.CreateIsolatedWorldParams{FrameID: t.frame})
 	if err != nil {
 		return err
 	}
 	call := fmt.Sprintf("(%s)(%q, %d)", appearance, webpage.Attribute, fetch.BodyMax)
-	t.visit.HTML, err = chromedp.Run(ctx, chromedp.Evaluate[string](call, func(p *runtime.EvaluateParams) { p.ContextID = world.ExecutionContextID }))
+	t.result.HTML, err = chromedp.Run(ctx, chromedp.Evaluate[string](call, func(p *runtime.EvaluateParams) { p.ContextID = world.ExecutionContextID }))
 	return err
 }

@@ -35,32 +35,32 @@ const flags = `--headless --remote-debugging-pipe --no-sandbox --no-zygote --use
 
 // process is a running Chromium, and chromedp's way to it.
 type process struct {
-	cmd       *exec.Cmd
-	pipes     *chromedp.PipeConn
-	complaint lastWords
+	cmd    *exec.Cmd
+	pipes  *chromedp.PipeConn
+	stderr lastWrite
 }
 
 func start(ctx context.Context, program string) (*process, error) {
-	const spokenMax = 64 << 20 // chromedp queues whatever it is told
+	const outputBytesMax = 64 << 20 // chromedp queues whatever it is told
 	cmd, err := sandbox.Command(ctx, sandbox.Limits{Memory: 2 << 30, CPU: 30 * time.Second}, program, append(strings.Fields(flags), "--user-agent="+fetch.Agent)...)
 	if err != nil {
 		return nil, err
 	}
-	itsOrders, orders, err := os.Pipe()
+	childIn, toChild, err := os.Pipe()
 	if err != nil {
 		return nil, err
 	}
-	defer itsOrders.Close()
-	answers, itsAnswers, err := os.Pipe()
+	defer childIn.Close()
+	fromChild, childOut, err := os.Pipe()
 	if err != nil {
-		return nil, errors.Join(err, orders.Close())
+		return nil, errors.Join(err, toChild.Close())
 	}
-	defer itsAnswers.Close()
+	defer childOut.Close()
 	p := &process{cmd: cmd, pipes: chromedp.NewPipeConn(struct {
 		io.Reader
 		io.Closer
-	}{io.LimitReader(answers, spokenMax), answers}, orders)}
-	cmd.ExtraFiles, cmd.Stderr = []*os.File{itsOrders, itsAnswers}, &p.complaint
+	}{io.LimitReader(fromChild, outputBytesMax), fromChild}, toChild)}
+	cmd.ExtraFiles, cmd.Stderr = []*os.File{childIn, childOut}, &p.stderr
 	if err := cmd.Start(); err != nil {
 		return nil, errors.Join(fmt.Errorf("start the browser in namespaces of its own (under systemd, see /usr/share/doc/fengsui/cells.conf): %w", err), p.pipes.Close())
 	}
@@ -84,10 +84,10 @@ func (*process) Wait() {}
 // Attaches implements chromedp.Attacher: the process is ours to end.
 func (*process) Attaches() bool { return true }
 
-// lastWords keeps the beginning of the last write.
-type lastWords string
+// lastWrite keeps the beginning of the last write.
+type lastWrite string
 
-func (w *lastWords) Write(b []byte) (int, error) {
-	*w = lastWords(strings.TrimSpace(fmt.Sprintf("%.200s", b)))
+func (w *lastWrite) Write(b []byte) (int, error) {
+	*w = lastWrite(strings.TrimSpace(fmt.Sprintf("%.200s", b)))
 	return len(b), nil
 }

@@ -101,7 +101,7 @@ func (l Looker) Render(ctx context.Context) (View, error) {
 	}
 	visit, err := browser.Open(ctx, l.Browser, l.Client)
 	v.parse(visit.HTML, webpage.ParseRendered)
-	v.Picture, v.Trace = visit.Picture, visit.Trace
+	v.Picture, v.Trace = visit.Screenshot, visit.Trace
 	v.Page.Code, v.Page.Lines = append(v.Page.Code, visit.Code...), append(v.Page.Lines, visit.Dialogs...)
 	status := 0
 	for _, step := range visit.Trace {
