@@ -1,7 +1,8 @@
-// Package browser opens one page in a Chromium that has no network.
+// Package browser opens one page in a Chromium that has no network access.
 //
-// Each visit has a browser of its own, confined (node/infra/sandbox) and spoken to through two pipes. What the page asks for is intercepted and fetched by the node,
-// through the guard of package fetch. What escapes interception (WebSocket, WebRTC, an exploit's own sockets) finds a namespace with nothing in it.
+// Each page load has its own browser process, which is confined (node/infra/sandbox) and controlled through two pipes.
+// The page's requests are intercepted and fetched by the node, through the guard of package fetch. Traffic that escapes
+// interception (WebSocket, WebRTC, an exploit's own sockets) finds only an empty network namespace.
 //
-// A visit is bounded in time, memory, requests and bytes. All it returns is foreign input.
+// A page load is limited in time, memory, requests and bytes. All its results are untrusted input.
 package browser

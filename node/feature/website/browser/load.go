@@ -28,18 +28,18 @@ import (
 	"fengsui/node/feature/website/fetch"
 )
 
-// Bounds of a visit.
+// Limits of a page load.
 const (
 	pageLoadTimeout    = 2 * time.Minute
-	loadingMax         = 25 * time.Second // then the page is taken as it is
-	idleThreshold      = time.Second      // without a request, after which it counts as finished
+	loadingMax         = 25 * time.Second // after this, the page is captured as it is
+	idleThreshold      = time.Second      // without a request, after which loading counts as finished
 	requestsMax        = 300
 	bytesMax           = 48 << 20
 	screenshotBytesMax = 512 << 10
 	concurrentRequests = 6
 )
 
-// Types of steps beside the browser's own, which are such as image and xhr.
+// Step types in addition to the browser's own, such as image and xhr.
 const (
 	Navigation = "navigation"
 	Socket     = "websocket"
@@ -60,16 +60,17 @@ type Step struct {
 	Program bool   `json:"program,omitempty" doc:"what came is executable"`
 }
 
-// PageLoad is what a page did and became.
+// PageLoad is the behaviour and the final content of a page.
 type PageLoad struct {
 	HTML       string // for webpage.ParseRendered
 	Screenshot []byte // JPEG of the first screen
 	Trace      []Step
 	Code       []string // the scripts that it loaded
-	Dialogs    []string // what it said in them
+	Dialogs    []string // the messages of its dialogs
 }
 
-// Open visits the client's website with a program that Find has found. With an error, the trace is what happened until then.
+// Open loads the client's website in a browser that Find returned. On error, the trace covers the events up to the
+// error.
 func Open(ctx context.Context, program string, client fetch.Client) (PageLoad, error) {
 	ctx, end := context.WithCancelCause(ctx)
 	defer end(nil)
@@ -118,7 +119,7 @@ type tab struct {
 	result PageLoad
 }
 
-// onEvent runs in chromedp's reader, and must not wait. Requests beyond the bound stay unanswered.
+// onEvent runs in chromedp's reader goroutine, and must not block. Requests beyond the limit stay unanswered.
 func (t *tab) onEvent(event any) {
 	switch event.(type) {
 	case *page.EventLoadEventFired:
@@ -133,7 +134,8 @@ func (t *tab) onEvent(event any) {
 	}
 }
 
-// serve ignores what the browser says to its answers: it refuses those that the page no longer waits for.
+// serve handles the tab's events. It ignores errors from its replies, because the browser rejects replies to requests
+// that the page no longer waits for.
 func (t *tab) serve(ctx context.Context) {
 	for {
 		select {
@@ -144,7 +146,7 @@ func (t *tab) serve(ctx context.Context) {
 			case *intercept.EventRequestPaused:
 				if answer := t.fetch(ctx, e); answer != nil {
 					_, _ = chromedp.Call(ctx, intercept.FulfillRequest, *answer)
-				} else { // "aborted" leaves the page standing, where any other reason shows the browser's own
+				} else { // "aborted" keeps the page, whereas any other reason shows the browser's error page
 					_, _ = chromedp.Call(ctx, intercept.FailRequest, intercept.FailRequestParams{RequestID: e.RequestID, ErrorReason: network.ErrorReasonAborted})
 				}
 			case *page.EventJavascriptDialogOpening:
@@ -171,7 +173,7 @@ func (t *tab) recordStep(s Step, body []byte) {
 	}
 }
 
-// fetch returns nil for what the browser shall not have.
+// fetch performs an intercepted request. It returns nil if the browser must not get the response.
 func (t *tab) fetch(ctx context.Context, e *intercept.EventRequestPaused) *intercept.FulfillRequestParams {
 	if e.Request == nil || e.ResourceType == network.ResourceTypeMedia || t.bytes.Load() > bytesMax {
 		return nil
@@ -205,7 +207,7 @@ func (t *tab) fetch(ctx context.Context, e *intercept.EventRequestPaused) *inter
 	}
 	answer := &intercept.FulfillRequestParams{RequestID: e.RequestID, ResponseCode: int64(a.Status), ResponsePhrase: "-", Body: a.Body}
 	if len(a.Body) == 0 {
-		answer.Body = []byte{'\n'} // none would mean "ask the network"
+		answer.Body = []byte{'\n'} // an empty body would mean "ask the network"
 	}
 	for name, values := range a.Header {
 		for _, value := range values {
@@ -215,14 +217,14 @@ func (t *tab) fetch(ctx context.Context, e *intercept.EventRequestPaused) *inter
 	return answer
 }
 
-// IsProgram tells an answer that is executable, by its first bytes or the name under which it wants to be saved.
+// IsProgram reports whether a response is an executable, by its first bytes or its download file name.
 func IsProgram(a *fetch.Answer) bool {
-	_, disposition, _ := mime.ParseMediaType(a.Header.Get("Content-Disposition")) // none: no name
+	_, disposition, _ := mime.ParseMediaType(a.Header.Get("Content-Disposition")) // without the header there is no name
 	windows := bytes.HasPrefix(a.Body, []byte("MZ")) && bytes.IndexByte(a.Body, 0) > 0
 	return windows || bytes.HasPrefix(a.Body, []byte("\x7fELF")) || webpage.IsProgram(disposition["filename"])
 }
 
-// load returns when the page has come to rest, or has had its time.
+// load returns when the page has become idle, or after loadingMax.
 func (t *tab) load(ctx context.Context) error {
 	if _, err := chromedp.Call(ctx, intercept.Enable, intercept.EnableParams{}); err != nil {
 		return err

@@ -16,7 +16,7 @@ import (
 	"fengsui/node/infra/sandbox"
 )
 
-// Find returns the Chromium of this machine, or "".
+// Find returns the path of this machine's Chromium, or "".
 func Find() string {
 	for _, name := range []string{"chromium-headless-shell", "chromium", "chromium-browser"} {
 		if path, err := exec.LookPath(name); err == nil {
@@ -26,14 +26,15 @@ func Find() string {
 	return ""
 }
 
-// The cell is the sandbox. One renderer holds all frames, so that one interception sees all requests.
+// Chromium's own sandbox is off, because the whole process is confined. One renderer holds all frames, so that one
+// interception sees all requests.
 const flags = `--headless --remote-debugging-pipe --no-sandbox --no-zygote --user-data-dir=/tmp/profile --no-first-run --no-startup-window --hide-scrollbars --mute-audio
 	--disable-gpu --disable-software-rasterizer --disable-extensions --disable-component-extensions-with-background-pages --disable-background-networking
 	--disable-component-update --disable-sync --disable-breakpad --disable-site-isolation-trials --disable-blink-features=AutomationControlled --lang=zh-CN
 	--disable-features=HttpsUpgrades,IsolateSandboxedIframes,SpareRendererForSitePerProcess,LocalNetworkAccessChecks,WebUIOmniboxPopup,WebUIOmniboxAimPopup,InitialWebUI
 	--js-flags=--max-old-space-size=512`
 
-// process is a running Chromium, and chromedp's way to it.
+// process is a running Chromium, and chromedp's connection to it.
 type process struct {
 	cmd    *exec.Cmd
 	pipes  *chromedp.PipeConn
@@ -41,7 +42,7 @@ type process struct {
 }
 
 func start(ctx context.Context, program string) (*process, error) {
-	const outputBytesMax = 64 << 20 // chromedp queues whatever it is told
+	const outputBytesMax = 64 << 20 // chromedp queues all messages without a limit
 	cmd, err := sandbox.Command(ctx, sandbox.Limits{Memory: 2 << 30, CPU: 30 * time.Second}, program, append(strings.Fields(flags), "--user-agent="+fetch.Agent)...)
 	if err != nil {
 		return nil, err
@@ -67,7 +68,7 @@ func start(ctx context.Context, program string) (*process, error) {
 	return p, nil
 }
 
-// stop kills it, which is all that its errors could say. It may be called twice.
+// stop kills the process. Errors are ignored, because they could only report the kill. It may be called twice.
 func (p *process) stop() {
 	_, _, _ = p.cmd.Process.Kill(), p.cmd.Wait(), p.pipes.Close()
 }
@@ -81,10 +82,10 @@ func (p *process) Allocate(ctx context.Context, options ...chromedp.BrowserOptio
 // Wait implements chromedp.Allocator.
 func (*process) Wait() {}
 
-// Attaches implements chromedp.Attacher: the process is ours to end.
+// Attaches implements chromedp.Attacher. It returns true because this package ends the process itself.
 func (*process) Attaches() bool { return true }
 
-// lastWrite keeps the beginning of the last write.
+// lastWrite is a writer that keeps the beginning of the last write.
 type lastWrite string
 
 func (w *lastWrite) Write(b []byte) (int, error) {
