@@ -84,7 +84,7 @@ func excerpt(lines, others []string) (out []string) {
 // saveScreenshot adds the browser's screenshot to the evidence of open episodes that lack one. The screenshot of a page
 // that is not defaced becomes the next "before" image.
 func (mo *monitor) saveScreenshot(v checks.View) (err error) {
-	if v.Picture == nil || v.Leaks() {
+	if v.Screenshot == nil || v.Leaks() {
 		return nil
 	}
 	for _, episode := range mo.Episodes {
@@ -92,12 +92,12 @@ func (mo *monitor) saveScreenshot(v checks.View) (err error) {
 			continue
 		}
 		if e, lookupErr := mo.w.Evidence(mo.w.Site, episode.Evidence); lookupErr == nil && e.After == nil {
-			e.After, e.Change.Picture = v.Picture, webpage.GridOf(e.Before).Differs(webpage.GridOf(v.Picture))
+			e.After, e.Change.Picture = v.Screenshot, webpage.GridOf(e.Before).Differs(webpage.GridOf(v.Screenshot))
 			err = errors.Join(err, mo.w.evidence.Put(episode.Evidence, e))
 		}
 	}
 	if v.Outline != nil && !mo.has(webpage.Defaced) {
-		err = errors.Join(err, mo.w.screenshots.Put(mo.key.String(), v.Picture))
+		err = errors.Join(err, mo.w.screenshots.Put(mo.key.String(), v.Screenshot))
 	}
 	return err
 }

@@ -259,10 +259,10 @@ func (f Filter) matches(r Row) bool {
 }
 
 // CheckURL checks any public URL once and stores nothing. Only one such check runs at a time.
-func (w *Watcher) CheckURL(ctx context.Context, address string) (checks.Judgement, error) {
+func (w *Watcher) CheckURL(ctx context.Context, address string) (checks.Evaluation, error) {
 	site, err := fetch.ParseURL(address)
 	if err != nil {
-		return checks.Judgement{}, docstore.Invalidf("%v", err)
+		return checks.Evaluation{}, docstore.Invalidf("%v", err)
 	}
 	ctx, cancel := context.WithTimeout(ctx, 4*time.Minute)
 	defer cancel()
@@ -270,8 +270,8 @@ func (w *Watcher) CheckURL(ctx context.Context, address string) (checks.Judgemen
 	case w.urlCheckSlot <- struct{}{}:
 		defer func() { <-w.urlCheckSlot }()
 	case <-ctx.Done():
-		return checks.Judgement{}, fmt.Errorf("wait for the URLs of others: %w", ctx.Err())
+		return checks.Evaluation{}, fmt.Errorf("wait for the URLs of others: %w", ctx.Err())
 	}
 	client := fetch.Client{Network: &w.Network, Site: site}
-	return checks.Looker{Client: client, Listed: w.Listed, Lexicon: w.policies.Load().lexicon(), Browser: w.Browser(), Parsers: w.Parsers}.Judge(ctx), nil
+	return checks.Checker{Client: client, Listed: w.Listed, Lexicon: w.policies.Load().lexicon(), Browser: w.Browser(), Parsers: w.Parsers}.Evaluate(ctx), nil
 }

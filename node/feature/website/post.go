@@ -25,12 +25,12 @@ const republishInterval = 30 * time.Minute
 
 // baselines describes a website in its healthy state. It is not replicated beyond the probe site.
 type baselines struct {
-	URL          string              `json:"url"`
-	Page         webpage.Baseline    `json:"page"`
-	Around       webpage.Baseline    `json:"around"`
-	Browser      webpage.Baseline    `json:"browser"`
-	Surroundings checks.Surroundings `json:"surroundings"`
-	Whereabouts  checks.Whereabouts  `json:"whereabouts"`
+	URL          string                `json:"url"`
+	Page         webpage.Baseline      `json:"page"`
+	Around       webpage.Baseline      `json:"around"`
+	Browser      webpage.Baseline      `json:"browser"`
+	Surroundings checks.Surroundings   `json:"surroundings"`
+	Whereabouts  checks.KnownAddresses `json:"whereabouts"`
 }
 
 // monitor is this node's monitoring state for one website.
@@ -73,9 +73,9 @@ func (mo *monitor) applyPolicies(k *policySet) {
 
 func (mo *monitor) markUrgent() { mo.urgent[byAround], mo.urgent[byBrowser] = true, true }
 
-func (mo *monitor) looker() checks.Looker {
+func (mo *monitor) looker() checks.Checker {
 	site, _ := fetch.ParseURL(mo.Entry.URL) // the entry has been validated
-	return checks.Looker{
+	return checks.Checker{
 		Client:  fetch.Client{Network: &mo.w.Network, Site: site, Inside: mo.Entry.Inside},
 		Lexicon: mo.policies.lexicon().With(webpage.Lexicon{Trusted: mo.Entry.Trusted}),
 		Listed:  mo.w.Listed,
@@ -183,7 +183,7 @@ func (mo *monitor) round(ctx context.Context) error {
 
 // detectPlaceholder reports whether a view shows a maintenance or closure notice instead of the website. If so, it
 // marks the view as incomplete, so that it counts neither as a defacement nor as a baseline.
-func (mo *monitor) detectPlaceholder(l checks.Looker, b *webpage.Baseline, v *checks.View) (notice string, ok bool) {
+func (mo *monitor) detectPlaceholder(l checks.Checker, b *webpage.Baseline, v *checks.View) (notice string, ok bool) {
 	if v.Outline == nil {
 		return "", false
 	}

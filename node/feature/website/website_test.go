@@ -294,8 +294,8 @@ func TestJudgeInTheBrowser(t *testing.T) {
 			t.Errorf("%q is not among %q; %s %v", want, marks, j.Partial, j.Trace)
 		}
 	}
-	if j.Verdict != "harmful" || reached.Load() > 0 || webpage.GridOf(j.Picture) == nil || slices.Contains(marks, "hidden-link honest.example") {
-		t.Errorf("%s by %q, with %d requests inward and a picture of %d bytes", j.Verdict, marks, reached.Load(), len(j.Picture))
+	if j.Verdict != "harmful" || reached.Load() > 0 || webpage.GridOf(j.Screenshot) == nil || slices.Contains(marks, "hidden-link honest.example") {
+		t.Errorf("%s by %q, with %d requests inward and a picture of %d bytes", j.Verdict, marks, reached.Load(), len(j.Screenshot))
 	}
 }
 

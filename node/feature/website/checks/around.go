@@ -15,12 +15,12 @@ import (
 )
 
 // Cloaked asks as a search engine does, and as a phone that comes from one, and returns what only they are shown.
-func (l Looker) Cloaked(ctx context.Context, usual View) (v View) {
+func (c Checker) Cloaked(ctx context.Context, usual View) (v View) {
 	shown := map[string]bool{}
 	for _, s := range usual.Signs {
 		shown[s.Mark()] = true
 	}
-	for _, guise := range []struct {
+	for _, persona := range []struct {
 		who, whoZH string
 		header     http.Header
 	}{
@@ -30,20 +30,20 @@ func (l Looker) Cloaked(ctx context.Context, usual View) (v View) {
 			"Referer":    {"https://www.baidu.com/s?wd=google.com"},
 		}},
 	} {
-		a := l.Client.Get(ctx, l.Client.Site, guise.header)
+		a := c.Client.Get(ctx, c.Client.Site, persona.header)
 		if a.Status >= http.StatusBadRequest && a.URL.Host == usual.Page.URL.Host { // firewalls know a false spider
 			continue
 		}
-		other := l.Read(ctx, a)
+		other := c.Read(ctx, a)
 		if other.Leaks() {
 			other.Source = ""
 		}
-		if more := l.moreLinks(usual.Page, other.Page); len(more) > 1 && guise.header.Get("Referer") == "" { // phones may have a page of their own
+		if more := c.moreLinks(usual.Page, other.Page); len(more) > 1 && persona.header.Get("Referer") == "" { // phones may have a page of their own
 			other.Signs = append(other.Signs, webpage.NewSign(webpage.HiddenLink, webpage.Odd, "there are links to other domains", "多出外链", strings.Join(more, " ")))
 		}
 		for _, s := range other.Signs {
 			if !shown[s.Mark()] {
-				s.Weight, s.Why, s.WhyZH = min(s.Weight+1, webpage.Sure), s.Why+", only for "+guise.who, s.WhyZH+"，仅对"+guise.whoZH+"显示"
+				s.Weight, s.Why, s.WhyZH = min(s.Weight+1, webpage.Sure), s.Why+", only for "+persona.who, s.WhyZH+"，仅对"+persona.whoZH+"显示"
 				v.Signs, v.Source = append(v.Signs, s), other.Source
 			}
 		}
@@ -52,10 +52,10 @@ func (l Looker) Cloaked(ctx context.Context, usual View) (v View) {
 }
 
 // moreLinks returns the foreign hosts that only the other page links to. There are none where links take turns, or where scripts build the usual page.
-func (l Looker) moreLinks(usual, other *webpage.Page) []string {
+func (c Checker) moreLinks(usual, other *webpage.Page) []string {
 	hosts := func(p *webpage.Page) (list []string) {
 		for _, r := range p.Refs {
-			if r.Use == webpage.Link && l.Lexicon.Foreign(l.Client.Site, r.URL) {
+			if r.Use == webpage.Link && c.Lexicon.Foreign(c.Client.Site, r.URL) {
 				list = append(list, r.URL.Host)
 			}
 		}
@@ -85,11 +85,11 @@ type Surroundings struct {
 	Overflow    string       `json:"overflow,omitempty"` // a page whose attachments found no room
 }
 
-// own returns the addresses that a page has on its own server.
-func own(p *webpage.Page, use webpage.Use, most int) (list []*url.URL) {
+// sameHostURLs returns the addresses that a page has on its own server.
+func sameHostURLs(p *webpage.Page, use webpage.Use, limit int) (list []*url.URL) {
 	seen := map[string]bool{p.URL.RequestURI(): true}
 	for _, r := range p.Refs {
-		if at := r.URL.RequestURI(); r.Use == use && r.URL.Host == p.URL.Host && !seen[at] && len(at) < 1000 && len(list) < most {
+		if at := r.URL.RequestURI(); r.Use == use && r.URL.Host == p.URL.Host && !seen[at] && len(at) < 1000 && len(list) < limit {
 			seen[at], list = true, append(list, r.URL)
 		}
 	}
@@ -97,24 +97,24 @@ func own(p *webpage.Page, use webpage.Use, most int) (list []*url.URL) {
 }
 
 // Files reads a page's own scripts, styles and first pictures, which can change while the page does not.
-func (l Looker) Files(ctx context.Context, p *webpage.Page, known *Surroundings) (signs []webpage.Sign) {
+func (c Checker) Files(ctx context.Context, p *webpage.Page, known *Surroundings) (signs []webpage.Sign) {
 	known.Digest = 0
 	get := func(u *url.URL) []byte {
-		a := l.Client.Get(ctx, u, nil)
+		a := c.Client.Get(ctx, u, nil)
 		if !a.OK() {
 			return nil
 		}
 		known.Digest += crc32.ChecksumIEEE(a.Body)
 		return a.Body
 	}
-	for _, u := range own(p, webpage.Style, 4) {
+	for _, u := range sameHostURLs(p, webpage.Style, 4) {
 		get(u)
 	}
-	for _, u := range own(p, webpage.Script, 12) {
-		signs = append(signs, within(u, l.Lexicon.Signs(l.Client.Site, &webpage.Page{Code: []string{string(get(u))}}))...)
+	for _, u := range sameHostURLs(p, webpage.Script, 12) {
+		signs = append(signs, annotateLocation(u, c.Lexicon.Signs(c.Client.Site, &webpage.Page{Code: []string{string(get(u))}}))...)
 	}
 	banners := map[string]Banner{}
-	for _, u := range own(p, webpage.Image, 4) {
+	for _, u := range sameHostURLs(p, webpage.Image, 4) {
 		file, was := get(u), known.Banners[u.RequestURI()]
 		if sum := crc32.ChecksumIEEE(file); file != nil && sum != was.Sum {
 			// Editors upload under a new name; intruders overwrite.
@@ -130,7 +130,7 @@ func (l Looker) Files(ctx context.Context, p *webpage.Page, known *Surroundings)
 	return signs
 }
 
-func within(u *url.URL, signs []webpage.Sign) []webpage.Sign {
+func annotateLocation(u *url.URL, signs []webpage.Sign) []webpage.Sign {
 	for i, s := range signs {
 		if at := webpage.Clip(u.RequestURI()); s.Kind != webpage.Leak {
 			signs[i].Why, signs[i].WhyZH = s.Why+" in "+at, s.WhyZH+"，位于 "+at
@@ -140,26 +140,26 @@ func within(u *url.URL, signs []webpage.Sign) []webpage.Sign {
 }
 
 // Links follows a few of a page's links, new ones first, and returns the sure signs of those pages. It notes the attachments of all, for Attachments.
-func (l Looker) Links(ctx context.Context, p *webpage.Page, known *Surroundings) (signs []webpage.Sign) {
-	const atOnce, remembered = 8, 500
+func (c Checker) Links(ctx context.Context, p *webpage.Page, known *Surroundings) (signs []webpage.Sign) {
+	const linksPerPass, remembered = 8, 500
 	key := func(u *url.URL) uint32 { return crc32.ChecksumIEEE([]byte(u.RequestURI())) }
-	p, signs = l.withFrames(ctx, p)
-	links, pages := own(p, webpage.Link, remembered), map[string]bool{l.Client.Site.String(): true}
+	p, signs = c.withFrames(ctx, p)
+	links, pages := sameHostURLs(p, webpage.Link, remembered), map[string]bool{c.Client.Site.String(): true}
 	for _, u := range links {
 		pages[u.String()] = true
 	}
 	for _, bad := range known.Bad {
 		pages[bad] = true
 	}
-	if known.forget(func(a Attachment) bool { return !pages[a.Page] && a.Unread != errWaiting.Error() }); len(known.Attachments) < attachmentsMax {
+	if known.removeAttachments(func(a Attachment) bool { return !pages[a.Page] && a.Unread != errWaiting.Error() }); len(known.Attachments) < attachmentsMax {
 		known.Overflow = ""
 	}
-	l.discover(l.Client.Site.String(), p, pages, known)
+	c.discoverAttachments(c.Client.Site.String(), p, pages, known)
 	links = slices.DeleteFunc(links, func(u *url.URL) bool {
-		return slices.Contains(known.Bad, u.String()) || !readable(u) || textextract.IsDocumentName(u.Path)
+		return slices.Contains(known.Bad, u.String()) || !isSafeToFetch(u) || textextract.IsDocumentName(u.Path)
 	})
 	slices.SortStableFunc(links, func(a, b *url.URL) int { return slices.Index(known.Read, key(a)) - slices.Index(known.Read, key(b)) })
-	links = links[:min(len(links), atOnce)]
+	links = links[:min(len(links), linksPerPass)]
 	for _, bad := range known.Bad {
 		if u, err := url.Parse(bad); err == nil {
 			links = append(links, u)
@@ -168,34 +168,34 @@ func (l Looker) Links(ctx context.Context, p *webpage.Page, known *Surroundings)
 	known.Bad = nil
 	for _, u := range links {
 		known.Read = append(slices.DeleteFunc(known.Read[max(0, len(known.Read)-remembered):], func(k uint32) bool { return k == key(u) }), key(u))
-		found := sure(l.linked(ctx, u, pages, known))
-		if signs = append(signs, within(u, found)...); len(found) > 0 && len(known.Bad) < atOnce {
+		found := onlySure(c.checkLinkedPage(ctx, u, pages, known))
+		if signs = append(signs, annotateLocation(u, found)...); len(found) > 0 && len(known.Bad) < linksPerPass {
 			known.Bad = append(known.Bad, u.String())
 		}
 	}
 	return signs
 }
 
-// readable leaves out programs, sound and video, and links that may do something.
-func readable(u *url.URL) bool {
+// isSafeToFetch leaves out programs, sound and video, and links that may do something.
+func isSafeToFetch(u *url.URL) bool {
 	return !webpage.MayHaveSideEffects(u) && !webpage.IsProgram(u.Path) && !slices.Contains(strings.Fields(".mp4 .mp3 .flv .avi .wmv .mov"), strings.ToLower(path.Ext(u.Path)))
 }
 
-// linked judges a page and notes its attachments. What turns out to be a file is an attachment itself.
-func (l Looker) linked(ctx context.Context, u *url.URL, front map[string]bool, known *Surroundings) []webpage.Sign {
-	a := l.Client.Get(ctx, u, nil)
+// checkLinkedPage judges a page and notes its attachments. What turns out to be a file is an attachment itself.
+func (c Checker) checkLinkedPage(ctx context.Context, u *url.URL, front map[string]bool, known *Surroundings) []webpage.Sign {
+	a := c.Client.Get(ctx, u, nil)
 	if a.Status/100 == 2 && (!isPage(a) || a.Err != nil) {
-		known.attachment(u.String(), u.String())
+		known.findOrAddAttachment(u.String(), u.String())
 		return nil
 	}
 	if !a.OK() {
 		return nil
 	}
-	v := l.Read(ctx, a)
+	v := c.Read(ctx, a)
 	if v.Outline == nil {
 		return v.Signs
 	}
-	whole, framed := l.withFrames(ctx, v.Page)
-	l.discover(u.String(), whole, front, known)
+	combined, framed := c.withFrames(ctx, v.Page)
+	c.discoverAttachments(u.String(), combined, front, known)
 	return append(v.Signs, framed...)
 }

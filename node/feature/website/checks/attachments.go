@@ -25,7 +25,7 @@ import (
 const (
 	attachmentsMax = 500      // of a website that are remembered
 	fileMax        = 16 << 20 // of one, as it is sent
-	filesAtOnce    = 24       // in one pass
+	filesPerPass   = 24       // in one pass
 	recheckBytes   = 8 << 20  // in one pass, for those that were read before
 )
 
@@ -74,19 +74,19 @@ func (s *Surroundings) Waiting() bool {
 }
 
 var (
-	fileName = regexp.MustCompile(`\.[A-Za-z7][A-Za-z0-9]{1,3}\b`)
-	handler  = regexp.MustCompile(`(?i)down|attach|annex|accessor|upload|fujian|export|file|blob`)
-	roster   = regexp.MustCompile(`公示|名单|名册|明细`)
-	offer    = regexp.MustCompile(`附件|下载|名单|名册|明细|清单|台账|[一-龥]表$`)
+	extensionPattern    = regexp.MustCompile(`\.[A-Za-z7][A-Za-z0-9]{1,3}\b`)
+	downloadURLPattern  = regexp.MustCompile(`(?i)down|attach|annex|accessor|upload|fujian|export|file|blob`)
+	rosterPattern       = regexp.MustCompile(`公示|名单|名册|明细`)
+	downloadTextPattern = regexp.MustCompile(`附件|下载|名单|名册|明细|清单|台账|[一-龥]表$`)
 )
 
-// documentName returns the ending by which a link is called a document, in its path, its query or its text.
-func documentName(r webpage.Ref) string {
-	if namesPage(r.URL) {
+// documentExtension returns the ending by which a link is called a document, in its path, its query or its text.
+func documentExtension(r webpage.Ref) string {
+	if isPageURL(r.URL) {
 		return ""
 	}
 	query, _ := url.QueryUnescape(r.URL.RawQuery) // a broken one names nothing
-	for _, ending := range append([]string{path.Ext(r.URL.Path)}, fileName.FindAllString(query+" "+r.Text, 8)...) {
+	for _, ending := range append([]string{path.Ext(r.URL.Path)}, extensionPattern.FindAllString(query+" "+r.Text, 8)...) {
 		if textextract.IsDocumentName(ending) {
 			return ending
 		}
@@ -94,20 +94,20 @@ func documentName(r webpage.Ref) string {
 	return ""
 }
 
-func namesPage(u *url.URL) bool {
+func isPageURL(u *url.URL) bool {
 	return u.RawQuery == "" && (slices.Contains([]string{".html", ".htm", ".shtml"}, path.Ext(u.Path)) || strings.HasSuffix(u.Path, "/"))
 }
 
 // mayBeFile tells the links that are worth a request. What they are, only their content says.
 func mayBeFile(r webpage.Ref) bool {
-	return documentName(r) != "" || !namesPage(r.URL) && (handler.MatchString(r.URL.RequestURI()) || offer.MatchString(r.Text))
+	return documentExtension(r) != "" || !isPageURL(r.URL) && (downloadURLPattern.MatchString(r.URL.RequestURI()) || downloadTextPattern.MatchString(r.Text))
 }
 
 // quotedFile matches the address of a document in a script, which is how several CMSs write their list of attachments.
 var quotedFile = regexp.MustCompile(`(?i)['"]([^'"\s<>|\\+]{1,300}\.(?:docx?|xlsx?|pdf|ofd|wps|et|csv|zip|rar|7z))\\?['"|]`)
 
-// offers returns the references of a page, with the files that its scripts name and that a viewer is given.
-func offers(p *webpage.Page) []webpage.Ref {
+// collectRefs returns the references of a page, with the files that its scripts name and that a viewer is given.
+func collectRefs(p *webpage.Page) []webpage.Ref {
 	const perScript = 50
 	refs := slices.Clone(p.Refs)
 	for i, r := range refs {
@@ -127,27 +127,27 @@ func offers(p *webpage.Page) []webpage.Ref {
 	return refs
 }
 
-// discover notes the attachments of a page, and forgets those that it has no more. One that leaks stays until the server stops serving it.
+// discoverAttachments notes the attachments of a page, and forgets those that it has no more. One that leaks stays until the server stops serving it.
 // Of a linked page, a few links that do not say what they are and that the front page lacks are noted too, as guesses.
-func (l Looker) discover(address string, p *webpage.Page, front map[string]bool, known *Surroundings) {
+func (c Checker) discoverAttachments(address string, p *webpage.Page, front map[string]bool, known *Surroundings) {
 	const guessesMax = 8
-	linked, inner, guesses := map[string]bool{}, address != l.Client.Site.String(), 0
-	lists := inner && roster.MatchString(p.Title)
-	for _, r := range offers(p) {
-		at, own := r.URL.String(), webpage.SameOwner(l.Client.Site, r.URL)
-		if len(at) >= 1000 || at == address || linked[at] || !readable(r.URL) || !strings.HasPrefix(r.URL.Scheme, "http") {
+	linked, inner, guesses := map[string]bool{}, address != c.Client.Site.String(), 0
+	lists := inner && rosterPattern.MatchString(p.Title)
+	for _, r := range collectRefs(p) {
+		at, own := r.URL.String(), webpage.SameOwner(c.Client.Site, r.URL)
+		if len(at) >= 1000 || at == address || linked[at] || !isSafeToFetch(r.URL) || !strings.HasPrefix(r.URL.Scheme, "http") {
 			continue
 		}
-		scan := r.Use == webpage.Image && own && (lists || roster.MatchString(r.Text)) // OCR of every photograph of the news would cost too much
+		scan := r.Use == webpage.Image && own && (lists || rosterPattern.MatchString(r.Text)) // OCR of every photograph of the news would cost too much
 		guess := !isOfferedFile(r, own) && !scan
-		if guess && (r.Use != webpage.Link || !inner || r.URL.Host != p.URL.Host || namesPage(r.URL) || front[at] || guesses == guessesMax) {
+		if guess && (r.Use != webpage.Link || !inner || r.URL.Host != p.URL.Host || isPageURL(r.URL) || front[at] || guesses == guessesMax) {
 			continue
 		}
 		if linked[at] = true; guess {
 			guesses++
 		}
-		if a := known.attachment(at, address); a != nil && a.Tried.IsZero() && (!guess || a.Page == address) {
-			if a.Name, a.Guess = documentName(r), guess; !own {
+		if a := known.findOrAddAttachment(at, address); a != nil && a.Tried.IsZero() && (!guess || a.Page == address) {
+			if a.Name, a.Guess = documentExtension(r), guess; !own {
 				a.Unread = errElsewhere.Error()
 			}
 		}
@@ -155,21 +155,21 @@ func (l Looker) discover(address string, p *webpage.Page, front map[string]bool,
 			break
 		}
 	}
-	known.forget(func(a Attachment) bool { return a.Page == address && a.URL != address && !linked[a.URL] })
+	known.removeAttachments(func(a Attachment) bool { return a.Page == address && a.URL != address && !linked[a.URL] })
 }
 
 // isOfferedFile reports whether a link or frame seems to lead to a file. At another owner, it must name a document.
 func isOfferedFile(r webpage.Ref, sameOwner bool) bool {
 	isLink := r.Use == webpage.Link || r.Use == webpage.Frame
-	return isLink && mayBeFile(r) && (sameOwner || documentName(r) != "")
+	return isLink && mayBeFile(r) && (sameOwner || documentExtension(r) != "")
 }
 
-func (s *Surroundings) forget(gone func(Attachment) bool) {
-	s.Attachments = slices.DeleteFunc(s.Attachments, func(a Attachment) bool { return a.Holds == "" && gone(a) })
+func (s *Surroundings) removeAttachments(shouldRemove func(Attachment) bool) {
+	s.Attachments = slices.DeleteFunc(s.Attachments, func(a Attachment) bool { return a.Holds == "" && shouldRemove(a) })
 }
 
-// attachment finds or adds one. Where there is no room, one that was read and held nothing gives way; without such a one it returns nil.
-func (s *Surroundings) attachment(address, page string) *Attachment {
+// findOrAddAttachment finds or adds one. Where there is no room, one that was read and held nothing gives way; without such a one it returns nil.
+func (s *Surroundings) findOrAddAttachment(address, page string) *Attachment {
 	if i := slices.IndexFunc(s.Attachments, func(a Attachment) bool { return a.URL == address }); i >= 0 {
 		return &s.Attachments[i]
 	}
@@ -186,14 +186,14 @@ func (s *Surroundings) attachment(address, page string) *Attachment {
 }
 
 // Attachments reads those that Links has found, new ones first, and returns the signs of all that are known to leak.
-func (l Looker) Attachments(ctx context.Context, known *Surroundings) (signs []webpage.Sign) {
+func (c Checker) Attachments(ctx context.Context, known *Surroundings) (signs []webpage.Sign) {
 	var order []*Attachment
 	for i := range known.Attachments {
 		if a := &known.Attachments[i]; a.Unread != errElsewhere.Error() && (!a.Guess || a.Tried.IsZero()) {
 			order = append(order, a)
 		}
 	}
-	turn := func(a *Attachment) int64 { // a leak that was mended should close soon
+	priority := func(a *Attachment) int64 { // a leak that was mended should close soon
 		if a.Holds != "" {
 			return a.Tried.Add(-24 * time.Hour).UnixMilli()
 		}
@@ -202,18 +202,18 @@ func (l Looker) Attachments(ctx context.Context, known *Surroundings) (signs []w
 		}
 		return a.Tried.UnixMilli()
 	}
-	slices.SortStableFunc(order, func(a, b *Attachment) int { return cmp.Compare(turn(a), turn(b)) })
-	again := 0
-	for _, a := range order[:min(len(order), filesAtOnce)] {
+	slices.SortStableFunc(order, func(a, b *Attachment) int { return cmp.Compare(priority(a), priority(b)) })
+	recheckedBytes := 0
+	for _, a := range order[:min(len(order), filesPerPass)] {
 		u, err := url.Parse(a.URL)
-		if err != nil || ctx.Err() != nil || again > recheckBytes && a.Holds == "" {
+		if err != nil || ctx.Err() != nil || recheckedBytes > recheckBytes && a.Holds == "" {
 			continue
 		}
-		answer := l.getFile(ctx, u)
+		answer := c.getFile(ctx, u)
 		if !a.Tried.IsZero() {
-			again += len(answer.Body)
+			recheckedBytes += len(answer.Body)
 		}
-		l.readAttachment(ctx, a, answer)
+		c.readAttachment(ctx, a, answer)
 	}
 	for _, a := range known.Attachments {
 		if u, err := url.Parse(a.URL); err == nil && a.Holds != "" {
@@ -223,13 +223,13 @@ func (l Looker) Attachments(ctx context.Context, known *Surroundings) (signs []w
 	return signs
 }
 
-func (l Looker) getFile(ctx context.Context, u *url.URL) *fetch.Answer {
-	l.Client.BodyMax = fileMax
-	return l.Client.Get(ctx, u, http.Header{"Referer": {l.Client.Site.String()}}) // handlers refuse links from elsewhere
+func (c Checker) getFile(ctx context.Context, u *url.URL) *fetch.Answer {
+	c.Client.BodyMax = fileMax
+	return c.Client.Get(ctx, u, http.Header{"Referer": {c.Client.Site.String()}}) // handlers refuse links from elsewhere
 }
 
 // readAttachment changes nothing if ctx ends meanwhile. What was found stays while the file cannot be fetched.
-func (l Looker) readAttachment(ctx context.Context, a *Attachment, answer *fetch.Answer) {
+func (c Checker) readAttachment(ctx context.Context, a *Attachment, answer *fetch.Answer) {
 	now, sum := *a, sha256.Sum256(answer.Body)
 	var err error
 	now.Guess = a.Guess && (answer.Status/100 != 2 || isPage(answer))
@@ -245,7 +245,7 @@ func (l Looker) readAttachment(ctx context.Context, a *Attachment, answer *fetch
 		now.Sum, err = nil, fetchError(answer.Err)
 	case answer.Err == nil && bytes.Equal(a.Sum, sum[:]):
 	default:
-		now.Holds, err = l.readFile(ctx, a.Name, answer)
+		now.Holds, err = c.readFile(ctx, a.Name, answer)
 		if now.Sum, now.Unread = sum[:], ""; answer.Err != nil || errors.Is(err, textextract.ErrNoTool) {
 			now.Sum, now.Holds = nil, cmp.Or(now.Holds, a.Holds)
 		}
@@ -268,14 +268,14 @@ func fetchError(err error) error {
 var errPageInstead = errors.New("the server answers with a page, such as a login, instead of the file")
 
 // readFile counts the numbers of people in as much of a file as has come.
-func (l Looker) readFile(ctx context.Context, name string, answer *fetch.Answer) (holds string, err error) {
+func (c Checker) readFile(ctx context.Context, name string, answer *fetch.Answer) (holds string, err error) {
 	if textextract.IsMedia(answer.Body) {
 		return "", nil
 	}
-	if !l.Parsers.acquireReader(ctx) {
+	if !c.Parsers.acquireReader(ctx) {
 		return "", ctx.Err()
 	}
-	defer l.Parsers.releaseReader()
+	defer c.Parsers.releaseReader()
 	var numbers personal.Counter
 	// Whatever else is offered for download counts as a document, so that content which nothing reads is reported.
 	err = textextract.Extract(ctx, &numbers, "attachment.doc", bytes.NewReader(answer.Body), textextract.Limits{Unpacked: 128 << 20, Time: 2 * time.Minute})

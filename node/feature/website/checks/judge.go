@@ -11,36 +11,36 @@ import (
 	"fengsui/node/infra/textextract"
 )
 
-// Judgement is what can be said of a URL at first sight.
-type Judgement struct {
-	URL     string         `json:"url" doc:"where the redirects ended"`
-	Verdict string         `json:"verdict" enum:"harmful,suspicious,clean,unknown"`
-	Title   string         `json:"title,omitempty"`
-	Signs   []webpage.Sign `json:"signs,omitempty"`
-	Trace   []browser.Step `json:"trace,omitempty"`
-	Picture []byte         `json:"picture,omitempty" doc:"JPEG"`
-	Partial string         `json:"partial,omitempty" doc:"why no browser has finished the page"`
+// Evaluation is what can be said of a URL at first sight.
+type Evaluation struct {
+	URL        string         `json:"url" doc:"where the redirects ended"`
+	Verdict    string         `json:"verdict" enum:"harmful,suspicious,clean,unknown"`
+	Title      string         `json:"title,omitempty"`
+	Signs      []webpage.Sign `json:"signs,omitempty"`
+	Trace      []browser.Step `json:"trace,omitempty"`
+	Screenshot []byte         `json:"picture,omitempty" doc:"JPEG"`
+	Partial    string         `json:"partial,omitempty" doc:"why no browser has finished the page"`
 }
 
-// Judge looks in every way that needs no memory.
-func (l Looker) Judge(ctx context.Context) Judgement {
-	a := l.Get(ctx)
-	v := l.Read(ctx, a)
-	j := Judgement{URL: webpage.Clip(a.URL.String()), Title: v.Page.Title, Verdict: "clean"}
+// Evaluate looks in every way that needs no memory.
+func (c Checker) Evaluate(ctx context.Context) Evaluation {
+	a := c.Get(ctx)
+	v := c.Read(ctx, a)
+	j := Evaluation{URL: webpage.Clip(a.URL.String()), Title: v.Page.Title, Verdict: "clean"}
 	if a.Status/100 == 2 && !isPage(a) && !textextract.IsText(a.Body) && !textextract.IsMedia(a.Body) {
 		var file Attachment
-		l.readAttachment(ctx, &file, l.getFile(ctx, a.URL))
+		c.readAttachment(ctx, &file, c.getFile(ctx, a.URL))
 		if v.Signs, j.Partial = slices.DeleteFunc(v.Signs, func(s webpage.Sign) bool { return s.Kind == webpage.Leak }), file.Unread; file.Holds != "" {
 			v.Signs = append(v.Signs, leakSign(a.URL, file.Holds))
 		}
 	} else if a.Address.IsValid() {
-		v.Signs = slices.Concat(v.Signs, l.Cloaked(ctx, v).Signs, l.Files(ctx, v.Page, &Surroundings{}))
-		rendered, err := l.Render(ctx)
+		v.Signs = slices.Concat(v.Signs, c.Cloaked(ctx, v).Signs, c.Files(ctx, v.Page, &Surroundings{}))
+		rendered, err := c.Render(ctx)
 		if err != nil {
 			j.Partial = err.Error()
 		}
 		if v.Signs, j.Trace = append(v.Signs, rendered.Signs...), rendered.Trace; !v.Leaks() {
-			j.Picture = rendered.Picture
+			j.Screenshot = rendered.Screenshot
 		}
 	}
 	switch j.Signs = Mask(webpage.Gravest(v.Signs, 10)); {

@@ -14,8 +14,8 @@ import (
 	"fengsui/node/infra/textextract"
 )
 
-// Looker looks at the website of its client.
-type Looker struct {
+// Checker looks at the website of its client.
+type Checker struct {
 	Client  fetch.Client
 	Lexicon webpage.Lexicon
 	Listed  func(url string) bool // by threat intelligence
@@ -25,12 +25,12 @@ type Looker struct {
 
 // View is what one look gave.
 type View struct {
-	Signs   []webpage.Sign
-	Page    *webpage.Page    // never nil
-	Outline *webpage.Outline // nil unless a whole page came
-	Source  string
-	Picture []byte
-	Trace   []browser.Step
+	Signs      []webpage.Sign
+	Page       *webpage.Page    // never nil
+	Outline    *webpage.Outline // nil unless a whole page came
+	Source     string
+	Screenshot []byte
+	Trace      []browser.Step
 }
 
 // Leaks tells whether the page must not be copied.
@@ -39,32 +39,32 @@ func (v View) Leaks() bool {
 }
 
 // Get asks for the page as any visitor does.
-func (l Looker) Get(ctx context.Context) *fetch.Answer { return l.Client.Get(ctx, l.Client.Site, nil) }
+func (c Checker) Get(ctx context.Context) *fetch.Answer { return c.Client.Get(ctx, c.Client.Site, nil) }
 
 // Read judges an answer, also a broken one: an error page can be defaced, and a redirect lead to nowhere. The view is empty if ctx ends while it
 // waits for a parser.
-func (l Looker) Read(ctx context.Context, a *fetch.Answer) View {
+func (c Checker) Read(ctx context.Context, a *fetch.Answer) View {
 	v := View{Page: &webpage.Page{URL: a.URL}}
-	if !l.Parsers.acquire(ctx) {
+	if !c.Parsers.acquire(ctx) {
 		return v
 	}
-	defer l.Parsers.release()
+	defer c.Parsers.release()
 	if browser.IsProgram(a) {
 		v.Signs = append(v.Signs, webpage.Download(a.URL))
 	} else if !errors.Is(a.Err, fetch.ErrTooLarge) {
 		v.parse(webpage.Decode(a.Body, a.Header.Get("Content-Type")), webpage.Parse)
 	}
 	v.Page.Refs = append(v.Page.Refs, webpage.Ref{Use: webpage.Redirect, URL: a.URL})
-	if v.Signs = append(v.Signs, l.signs(v.Page)...); a.OK() {
+	if v.Signs = append(v.Signs, c.signs(v.Page)...); a.OK() {
 		v.Outline = v.Page.Outline()
 	}
 	return v
 }
 
-func (l Looker) signs(p *webpage.Page) []webpage.Sign {
-	signs := l.Lexicon.Signs(l.Client.Site, p)
+func (c Checker) signs(p *webpage.Page) []webpage.Sign {
+	signs := c.Lexicon.Signs(c.Client.Site, p)
 	for _, r := range p.Refs {
-		if (r.Use == webpage.Redirect || r.URL.Host != p.URL.Host) && l.Listed(r.URL.String()) {
+		if (r.Use == webpage.Redirect || r.URL.Host != p.URL.Host) && c.Listed(r.URL.String()) {
 			signs = append(signs, webpage.NewSign(webpage.Trojan, webpage.Sure, "threat intelligence lists the address", "地址命中威胁情报", r.URL.Scheme+"://"+r.URL.Host))
 		}
 	}
@@ -72,7 +72,7 @@ func (l Looker) signs(p *webpage.Page) []webpage.Sign {
 }
 
 func (v *View) parse(source string, parse func(*url.URL, string) (*webpage.Page, error)) {
-	v.Source, v.Signs = source, append(v.Signs, leak(v.Page.URL, textextract.Plain([]byte(source)))...)
+	v.Source, v.Signs = source, append(v.Signs, findLeak(v.Page.URL, textextract.Plain([]byte(source)))...)
 	page, err := parse(v.Page.URL, source)
 	if err != nil {
 		v.Signs = append(v.Signs, webpage.NewSign(webpage.Defaced, webpage.Sure, "the page is built so that it cannot be read", "页面结构异常，无法解析", err.Error()))
@@ -81,7 +81,7 @@ func (v *View) parse(source string, parse func(*url.URL, string) (*webpage.Page,
 	v.Page = page
 }
 
-func leak(at *url.URL, text []byte) []webpage.Sign {
+func findLeak(at *url.URL, text []byte) []webpage.Sign {
 	found := personal.Count(personal.Find(text))
 	if !found.Serious() {
 		return nil
@@ -94,19 +94,19 @@ func leakSign(at *url.URL, holds string) webpage.Sign {
 }
 
 // Render opens the page in the browser. With an error, the view has what the page did until then.
-func (l Looker) Render(ctx context.Context) (View, error) {
-	v := View{Page: &webpage.Page{URL: l.Client.Site}}
-	if l.Browser == "" {
+func (c Checker) Render(ctx context.Context) (View, error) {
+	v := View{Page: &webpage.Page{URL: c.Client.Site}}
+	if c.Browser == "" {
 		return v, errors.New("this node has no browser: install chromium")
 	}
-	visit, err := browser.Open(ctx, l.Browser, l.Client)
-	v.parse(visit.HTML, webpage.ParseRendered)
-	v.Picture, v.Trace = visit.Screenshot, visit.Trace
-	v.Page.Code, v.Page.Lines = append(v.Page.Code, visit.Code...), append(v.Page.Lines, visit.Dialogs...)
+	load, err := browser.Open(ctx, c.Browser, c.Client)
+	v.parse(load.HTML, webpage.ParseRendered)
+	v.Screenshot, v.Trace = load.Screenshot, load.Trace
+	v.Page.Code, v.Page.Lines = append(v.Page.Code, load.Code...), append(v.Page.Lines, load.Dialogs...)
 	status := 0
-	for _, step := range visit.Trace {
-		switch to, wrong := webpage.Resolve(l.Client.Site, step.URL); {
-		case wrong != nil:
+	for _, step := range load.Trace {
+		switch to, resolveErr := webpage.Resolve(c.Client.Site, step.URL); {
+		case resolveErr != nil:
 		case step.Program:
 			v.Signs = append(v.Signs, webpage.Download(to))
 		case step.Type == browser.Navigation:
@@ -117,9 +117,9 @@ func (l Looker) Render(ctx context.Context) (View, error) {
 			v.Page.Refs = append(v.Page.Refs, webpage.Ref{Use: webpage.Script, URL: to})
 		}
 	}
-	if v.Signs = append(v.Signs, l.signs(v.Page)...); err == nil && status/100 == 2 {
+	if v.Signs = append(v.Signs, c.signs(v.Page)...); err == nil && status/100 == 2 {
 		v.Outline = v.Page.Outline()
-		v.Outline.Picture = webpage.GridOf(v.Picture)
+		v.Outline.Picture = webpage.GridOf(v.Screenshot)
 	}
 	return v, err
 }

@@ -27,8 +27,8 @@ const (
 )
 
 const (
-	slow   = 10 * time.Second
-	notice = 14 * 24 * time.Hour // before a certificate ends
+	slowThreshold    = 10 * time.Second
+	certExpiryNotice = 14 * 24 * time.Hour // before a certificate ends
 )
 
 // Reach judges how an answer came.
@@ -36,8 +36,8 @@ func Reach(a *fetch.Answer, now time.Time) (signs []webpage.Sign) {
 	add := func(kind webpage.Kind, why, whyZH string, subject any) {
 		signs = append(signs, webpage.NewSign(kind, webpage.Odd, why, whyZH, fmt.Sprint(subject)))
 	}
-	switch failed, onTheWay := errors.AsType[*net.OpError](a.Err); {
-	case onTheWay:
+	switch failed, isNetErr := errors.AsType[*net.OpError](a.Err); {
+	case isNetErr:
 		add(Down, "the connection fails", "连接失败", failed.Err) // without our port, which is another each time
 	case a.Err != nil:
 		add(Down, "no whole page comes", "取不到完整页面", a.Err)
@@ -45,14 +45,14 @@ func Reach(a *fetch.Answer, now time.Time) (signs []webpage.Sign) {
 		add(TurnedAway, "the probe is refused with status", "探测被拒绝，状态码", a.Status)
 	case !a.OK():
 		add(Down, "the server answers with status", "服务器返回状态码", a.Status)
-	case a.Phases.Total() > slow:
-		add(Slow, "the page takes longer than", "响应时间超过", slow)
+	case a.Phases.Total() > slowThreshold:
+		add(Slow, "the page takes longer than", "响应时间超过", slowThreshold)
 	}
 	switch c := a.Certificate; {
 	case c == nil:
 	case c.Fault != "":
 		add(Certificate, "the certificate is not valid", "证书无效", c.Fault)
-	case c.Until.Sub(now) < notice:
+	case c.Until.Sub(now) < certExpiryNotice:
 		add(Certificate, "the certificate ends soon", "证书即将到期", beijing.Format(c.Until, time.DateOnly))
 	}
 	return signs
@@ -63,28 +63,28 @@ type Resolution struct {
 	Resolver  string   `json:"resolver,omitempty" doc:"none: the node's own"`
 	Addresses []string `json:"addresses,omitempty"`
 	Error     string   `json:"error,omitempty"`
-	Wrong     bool     `json:"wrong,omitempty"`
+	Hijacked  bool     `json:"wrong,omitempty"`
 }
 
-// Whereabouts is where a website may be.
-type Whereabouts struct {
-	Declared []netip.Prefix   `json:"-"` // by its owner: then nothing else is
-	Page     *webpage.Outline `json:"-"` // by which it is recognised at a new address
-	Known    []netip.Addr     `json:"known,omitempty"`
-	Proves   bool             `json:"proves,omitempty"` // it has had a valid certificate
+// KnownAddresses is where a website may be.
+type KnownAddresses struct {
+	Declared     []netip.Prefix   `json:"-"` // by its owner: then nothing else is
+	Page         *webpage.Outline `json:"-"` // by which it is recognised at a new address
+	Known        []netip.Addr     `json:"known,omitempty"`
+	HadValidCert bool             `json:"proves,omitempty"` // it has had a valid certificate
 }
 
 // Names asks the node's resolver and others. Websites move, and content networks answer everybody differently: an unknown address is a hijack only when
 // the website is not there.
-func (l Looker) Names(ctx context.Context, resolvers []string, w *Whereabouts) (all []Resolution, signs []webpage.Sign) {
-	name := l.Client.Site.Hostname()
+func (c Checker) Names(ctx context.Context, resolvers []string, w *KnownAddresses) (all []Resolution, signs []webpage.Sign) {
+	name := c.Client.Site.Hostname()
 	if _, err := netip.ParseAddr(name); err == nil {
 		return nil, nil
 	}
 	for _, resolver := range append([]string{""}, resolvers...) {
-		found, err := l.Client.Resolve(ctx, resolver, name)
+		found, err := c.Client.Resolve(ctx, resolver, name)
 		if err != nil { // one lost datagram is no failure
-			found, err = l.Client.Resolve(ctx, resolver, name)
+			found, err = c.Client.Resolve(ctx, resolver, name)
 		}
 		r, who := Resolution{Resolver: resolver}, cmp.Or(resolver, "local")
 		for _, a := range found {
@@ -93,7 +93,7 @@ func (l Looker) Names(ctx context.Context, resolvers []string, w *Whereabouts) (
 		if err != nil {
 			r.Error = err.Error()
 			signs = append(signs, webpage.NewSign(DNSFailure, webpage.Sure, "the name is not resolved", "域名无法解析", who+": "+r.Error))
-		} else if r.Wrong = !l.leadsHome(ctx, found, w); r.Wrong {
+		} else if r.Hijacked = !c.pointsToWebsite(ctx, found, w); r.Hijacked {
 			signs = append(signs, webpage.NewSign(DNSHijack, webpage.Sure, "the name leads elsewhere", "域名被解析到别处", who+" → "+strings.Join(r.Addresses, " ")))
 		}
 		all = append(all, r)
@@ -101,26 +101,26 @@ func (l Looker) Names(ctx context.Context, resolvers []string, w *Whereabouts) (
 	return all, signs
 }
 
-func (l Looker) leadsHome(ctx context.Context, found []netip.Addr, w *Whereabouts) bool {
+func (c Checker) pointsToWebsite(ctx context.Context, found []netip.Addr, w *KnownAddresses) bool {
 	const knownMax = 256
 	if len(w.Declared) > 0 {
 		return !slices.ContainsFunc(found, func(a netip.Addr) bool {
 			return !slices.ContainsFunc(w.Declared, func(p netip.Prefix) bool { return p.Contains(a) })
 		})
 	}
-	l.Client.At = slices.DeleteFunc(slices.Clone(found), func(a netip.Addr) bool { return slices.Contains(w.Known, a) })
-	if len(l.Client.At) == 0 {
+	c.Client.At = slices.DeleteFunc(slices.Clone(found), func(a netip.Addr) bool { return slices.Contains(w.Known, a) })
+	if len(c.Client.At) == 0 {
 		return true
 	}
-	a := l.Get(ctx)
-	proves := a.Certificate != nil && a.Certificate.Fault == "" && !l.Lexicon.Foreign(l.Client.Site, a.URL)
-	switch page := l.Read(ctx, a).Outline; {
-	case len(w.Known) == 0, proves:
+	a := c.Get(ctx)
+	validCert := a.Certificate != nil && a.Certificate.Fault == "" && !c.Lexicon.Foreign(c.Client.Site, a.URL)
+	switch page := c.Read(ctx, a).Outline; {
+	case len(w.Known) == 0, validCert:
 	case a.Status == 0: // beside a known one it may be of a family, or a network, that this node does not reach
-		return len(l.Client.At) < len(found)
-	case w.Proves, w.Page != nil && (page == nil || webpage.Compare(w.Page, page).Text >= 50):
+		return len(c.Client.At) < len(found)
+	case w.HadValidCert, w.Page != nil && (page == nil || webpage.Compare(w.Page, page).Text >= 50):
 		return false
 	}
-	w.Known, w.Proves = append(w.Known[max(0, len(w.Known)-knownMax):], l.Client.At...), w.Proves || proves
+	w.Known, w.HadValidCert = append(w.Known[max(0, len(w.Known)-knownMax):], c.Client.At...), w.HadValidCert || validCert
 	return true
 }

@@ -51,6 +51,6 @@ func AcceptWebsite(ctx context.Context, c *api.Client, id string, findings []str
 }
 
 // JudgeURL has the node open an address.
-func JudgeURL(ctx context.Context, c *api.Client, address string) (checks.Judgement, error) {
-	return api.Post[checks.Judgement](ctx, c, RouteJudgeURL, URLQuery{address})
+func JudgeURL(ctx context.Context, c *api.Client, address string) (checks.Evaluation, error) {
+	return api.Post[checks.Evaluation](ctx, c, RouteJudgeURL, URLQuery{address})
 }

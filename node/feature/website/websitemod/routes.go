@@ -84,7 +84,7 @@ func websiteRoutes(s *api.Router, watcher *website.Watcher) {
 		})
 	websiteCall(s, watcher, api.Operation{
 		Method: "POST", Path: RouteJudgeURL, ID: "judge-url", Need: user.RightTriage, Reads: true, Waits: true, Audited: true, Summary: "Open a URL in a confined browser and judge it",
-	}, func(ctx context.Context, w *website.Watcher, in *api.Body[URLQuery]) (checks.Judgement, error) {
+	}, func(ctx context.Context, w *website.Watcher, in *api.Body[URLQuery]) (checks.Evaluation, error) {
 		return w.CheckURL(ctx, in.Body.URL)
 	})
 }
