@@ -14,7 +14,8 @@ import (
 	"fengsui/node/infra/textextract"
 )
 
-// Cloaked asks as a search engine does, and as a phone that comes from one, and returns what only they are shown.
+// Cloaked requests the page as a search engine, and as a phone that comes from a search. It returns the signs that only
+// those clients are shown.
 func (c Checker) Cloaked(ctx context.Context, usual View) (v View) {
 	shown := map[string]bool{}
 	for _, s := range usual.Signs {
@@ -31,7 +32,7 @@ func (c Checker) Cloaked(ctx context.Context, usual View) (v View) {
 		}},
 	} {
 		a := c.Client.Get(ctx, c.Client.Site, persona.header)
-		if a.Status >= http.StatusBadRequest && a.URL.Host == usual.Page.URL.Host { // firewalls know a false spider
+		if a.Status >= http.StatusBadRequest && a.URL.Host == usual.Page.URL.Host { // firewalls recognize a fake crawler
 			continue
 		}
 		other := c.Read(ctx, a)
@@ -51,7 +52,8 @@ func (c Checker) Cloaked(ctx context.Context, usual View) (v View) {
 	return v
 }
 
-// moreLinks returns the foreign hosts that only the other page links to. There are none where links take turns, or where scripts build the usual page.
+// moreLinks returns the foreign hosts that only the other page links to. It returns none if the links rotate between
+// requests, or if scripts build the usual page.
 func (c Checker) moreLinks(usual, other *webpage.Page) []string {
 	hosts := func(p *webpage.Page) (list []string) {
 		for _, r := range p.Refs {
@@ -68,24 +70,24 @@ func (c Checker) moreLinks(usual, other *webpage.Page) []string {
 	return webpage.Missing(hosts(other), hosts(usual))
 }
 
-// Banner is a picture of a page as it was first seen.
+// Banner is the fingerprint of a page's image as it was first seen.
 type Banner struct {
 	Sum  uint32       `json:"sum"`
 	Grid webpage.Grid `json:"grid,omitempty"`
 }
 
-// Surroundings is what is remembered of a page's files and links.
+// Surroundings is the stored state of a page's files and links.
 type Surroundings struct {
-	Digest  uint32            `json:"digest"` // of its scripts, styles and pictures
+	Digest  uint32            `json:"digest"` // digest of its scripts, styles and images
 	Banners map[string]Banner `json:"banners,omitempty"`
-	Read    []uint32          `json:"read,omitempty"` // links that were followed, longest ago first
-	Bad     []string          `json:"bad,omitempty"`  // … and are followed each time, until they are mended
+	Read    []uint32          `json:"read,omitempty"` // checksums of followed links, least recent first
+	Bad     []string          `json:"bad,omitempty"`  // links with findings, followed in every pass until they are fixed
 
 	Attachments []Attachment `json:"attachments,omitempty"`
-	Overflow    string       `json:"overflow,omitempty"` // a page whose attachments found no room
+	Overflow    string       `json:"overflow,omitempty"` // a page whose attachments exceeded the limit
 }
 
-// sameHostURLs returns the addresses that a page has on its own server.
+// sameHostURLs returns up to limit URLs of the given use that a page references on its own host.
 func sameHostURLs(p *webpage.Page, use webpage.Use, limit int) (list []*url.URL) {
 	seen := map[string]bool{p.URL.RequestURI(): true}
 	for _, r := range p.Refs {
@@ -96,7 +98,7 @@ func sameHostURLs(p *webpage.Page, use webpage.Use, limit int) (list []*url.URL)
 	return list
 }
 
-// Files reads a page's own scripts, styles and first pictures, which can change while the page does not.
+// Files checks a page's own scripts, styles and first images, which can change while the page does not.
 func (c Checker) Files(ctx context.Context, p *webpage.Page, known *Surroundings) (signs []webpage.Sign) {
 	known.Digest = 0
 	get := func(u *url.URL) []byte {
@@ -139,7 +141,8 @@ func annotateLocation(u *url.URL, signs []webpage.Sign) []webpage.Sign {
 	return signs
 }
 
-// Links follows a few of a page's links, new ones first, and returns the sure signs of those pages. It notes the attachments of all, for Attachments.
+// Links follows a few of a page's links, new ones first, and returns the sure signs of those pages. It records the
+// attachments of all these pages, for Attachments.
 func (c Checker) Links(ctx context.Context, p *webpage.Page, known *Surroundings) (signs []webpage.Sign) {
 	const linksPerPass, remembered = 8, 500
 	key := func(u *url.URL) uint32 { return crc32.ChecksumIEEE([]byte(u.RequestURI())) }
@@ -176,12 +179,14 @@ func (c Checker) Links(ctx context.Context, p *webpage.Page, known *Surroundings
 	return signs
 }
 
-// isSafeToFetch leaves out programs, sound and video, and links that may do something.
+// isSafeToFetch reports whether u may be fetched. It excludes programs, audio, video, and links that may have side
+// effects.
 func isSafeToFetch(u *url.URL) bool {
 	return !webpage.MayHaveSideEffects(u) && !webpage.IsProgram(u.Path) && !slices.Contains(strings.Fields(".mp4 .mp3 .flv .avi .wmv .mov"), strings.ToLower(path.Ext(u.Path)))
 }
 
-// checkLinkedPage judges a page and notes its attachments. What turns out to be a file is an attachment itself.
+// checkLinkedPage evaluates a linked page and records its attachments. A link that turns out to be a file is recorded
+// as an attachment itself.
 func (c Checker) checkLinkedPage(ctx context.Context, u *url.URL, front map[string]bool, known *Surroundings) []webpage.Sign {
 	a := c.Client.Get(ctx, u, nil)
 	if a.Status/100 == 2 && (!isPage(a) || a.Err != nil) {

@@ -21,15 +21,15 @@ import (
 	"fengsui/node/infra/textextract"
 )
 
-// Bounds of attachments.
+// Limits for attachments.
 const (
-	attachmentsMax = 500      // of a website that are remembered
-	fileMax        = 16 << 20 // of one, as it is sent
+	attachmentsMax = 500      // tracked per website
+	fileMax        = 16 << 20 // bytes of one file, as transferred
 	filesPerPass   = 24       // in one pass
-	recheckBytes   = 8 << 20  // in one pass, for those that were read before
+	recheckBytes   = 8 << 20  // per pass, for files that were read before
 )
 
-// Why an attachment is not read, beside the reasons of textextract.
+// Reasons why an attachment is not read, besides those of textextract.
 var (
 	errWaiting   = errors.New("it waits for its turn")
 	errElsewhere = errors.New("it is on another domain")
@@ -41,11 +41,11 @@ var (
 type Attachment struct {
 	URL    string    `json:"url"`
 	Page   string    `json:"page"`
-	Name   string    `json:"name,omitempty"`  // by which it is called a document
-	Guess  bool      `json:"guess,omitempty"` // nothing says so far that it is a file
+	Name   string    `json:"name,omitempty"`  // the extension that marks it as a document
+	Guess  bool      `json:"guess,omitempty"` // not yet known to be a file
 	Tried  time.Time `json:"tried,omitzero"`
-	Sum    []byte    `json:"sum,omitempty"`   // of the content that need not be read again
-	Holds  string    `json:"holds,omitempty"` // numbers of people, counted
+	Sum    []byte    `json:"sum,omitempty"`   // hash of content that need not be read again
+	Holds  string    `json:"holds,omitempty"` // counts of the personal numbers found in it
 	Unread string    `json:"unread,omitempty"`
 }
 
@@ -68,7 +68,7 @@ func (s *Surroundings) Unread() (list []UnreadFile) {
 	return list
 }
 
-// Waiting tells whether an attachment has not had its turn.
+// Waiting reports whether an attachment is still queued to be read.
 func (s *Surroundings) Waiting() bool {
 	return slices.ContainsFunc(s.Attachments, func(a Attachment) bool { return a.Unread == errWaiting.Error() })
 }
@@ -80,12 +80,12 @@ var (
 	downloadTextPattern = regexp.MustCompile(`附件|下载|名单|名册|明细|清单|台账|[一-龥]表$`)
 )
 
-// documentExtension returns the ending by which a link is called a document, in its path, its query or its text.
+// documentExtension returns the extension that marks a link as a document, found in its path, its query or its text.
 func documentExtension(r webpage.Ref) string {
 	if isPageURL(r.URL) {
 		return ""
 	}
-	query, _ := url.QueryUnescape(r.URL.RawQuery) // a broken one names nothing
+	query, _ := url.QueryUnescape(r.URL.RawQuery) // a malformed query yields no name
 	for _, ending := range append([]string{path.Ext(r.URL.Path)}, extensionPattern.FindAllString(query+" "+r.Text, 8)...) {
 		if textextract.IsDocumentName(ending) {
 			return ending
@@ -98,7 +98,7 @@ func isPageURL(u *url.URL) bool {
 	return u.RawQuery == "" && (slices.Contains([]string{".html", ".htm", ".shtml"}, path.Ext(u.Path)) || strings.HasSuffix(u.Path, "/"))
 }
 
-// mayBeFile tells the links that are worth a request. What they are, only their content says.
+// mayBeFile reports whether a link may be a file and is worth a request. Only its content can confirm that.
 func mayBeFile(r webpage.Ref) bool {
 	return documentExtension(r) != "" || !isPageURL(r.URL) && (downloadURLPattern.MatchString(r.URL.RequestURI()) || downloadTextPattern.MatchString(r.Text))
 }
@@ -106,7 +106,7 @@ func mayBeFile(r webpage.Ref) bool {
 // quotedFile matches the address of a document in a script, which is how several CMSs write their list of attachments.
 var quotedFile = regexp.MustCompile(`(?i)['"]([^'"\s<>|\\+]{1,300}\.(?:docx?|xlsx?|pdf|ofd|wps|et|csv|zip|rar|7z))\\?['"|]`)
 
-// collectRefs returns the references of a page, with the files that its scripts name and that a viewer is given.
+// collectRefs returns the references of a page, including files that its scripts name and files passed to a viewer.
 func collectRefs(p *webpage.Page) []webpage.Ref {
 	const perScript = 50
 	refs := slices.Clone(p.Refs)
@@ -127,8 +127,9 @@ func collectRefs(p *webpage.Page) []webpage.Ref {
 	return refs
 }
 
-// discoverAttachments notes the attachments of a page, and forgets those that it has no more. One that leaks stays until the server stops serving it.
-// Of a linked page, a few links that do not say what they are and that the front page lacks are noted too, as guesses.
+// discoverAttachments records the attachments of a page, and removes those that it no longer links to. One that leaks
+// data is kept until the server stops serving it. For a linked page, a few links of unknown type that the front page
+// lacks are recorded too, as guesses.
 func (c Checker) discoverAttachments(address string, p *webpage.Page, front map[string]bool, known *Surroundings) {
 	const guessesMax = 8
 	linked, inner, guesses := map[string]bool{}, address != c.Client.Site.String(), 0
@@ -138,7 +139,7 @@ func (c Checker) discoverAttachments(address string, p *webpage.Page, front map[
 		if len(at) >= 1000 || at == address || linked[at] || !isSafeToFetch(r.URL) || !strings.HasPrefix(r.URL.Scheme, "http") {
 			continue
 		}
-		scan := r.Use == webpage.Image && own && (lists || rosterPattern.MatchString(r.Text)) // OCR of every photograph of the news would cost too much
+		scan := r.Use == webpage.Image && own && (lists || rosterPattern.MatchString(r.Text)) // OCR of every news photograph would cost too much
 		guess := !isOfferedFile(r, own) && !scan
 		if guess && (r.Use != webpage.Link || !inner || r.URL.Host != p.URL.Host || isPageURL(r.URL) || front[at] || guesses == guessesMax) {
 			continue
@@ -151,7 +152,7 @@ func (c Checker) discoverAttachments(address string, p *webpage.Page, front map[
 				a.Unread = errElsewhere.Error()
 			}
 		}
-		if len(linked) > 2*attachmentsMax { // the overflow has been noted
+		if len(linked) > 2*attachmentsMax { // the overflow has been recorded
 			break
 		}
 	}
@@ -168,7 +169,8 @@ func (s *Surroundings) removeAttachments(shouldRemove func(Attachment) bool) {
 	s.Attachments = slices.DeleteFunc(s.Attachments, func(a Attachment) bool { return a.Holds == "" && shouldRemove(a) })
 }
 
-// findOrAddAttachment finds or adds one. Where there is no room, one that was read and held nothing gives way; without such a one it returns nil.
+// findOrAddAttachment finds or adds an attachment. If the list is full, it evicts one that was read and held nothing.
+// If there is none, it returns nil.
 func (s *Surroundings) findOrAddAttachment(address, page string) *Attachment {
 	if i := slices.IndexFunc(s.Attachments, func(a Attachment) bool { return a.URL == address }); i >= 0 {
 		return &s.Attachments[i]
@@ -185,7 +187,8 @@ func (s *Surroundings) findOrAddAttachment(address, page string) *Attachment {
 	return &s.Attachments[len(s.Attachments)-1]
 }
 
-// Attachments reads those that Links has found, new ones first, and returns the signs of all that are known to leak.
+// Attachments reads the attachments that Links has found, new ones first, and returns the signs of all that are known
+// to leak.
 func (c Checker) Attachments(ctx context.Context, known *Surroundings) (signs []webpage.Sign) {
 	var order []*Attachment
 	for i := range known.Attachments {
@@ -193,7 +196,7 @@ func (c Checker) Attachments(ctx context.Context, known *Surroundings) (signs []
 			order = append(order, a)
 		}
 	}
-	priority := func(a *Attachment) int64 { // a leak that was mended should close soon
+	priority := func(a *Attachment) int64 { // leaks come first, so that a fixed one closes soon
 		if a.Holds != "" {
 			return a.Tried.Add(-24 * time.Hour).UnixMilli()
 		}
@@ -225,10 +228,11 @@ func (c Checker) Attachments(ctx context.Context, known *Surroundings) (signs []
 
 func (c Checker) getFile(ctx context.Context, u *url.URL) *fetch.Answer {
 	c.Client.BodyMax = fileMax
-	return c.Client.Get(ctx, u, http.Header{"Referer": {c.Client.Site.String()}}) // handlers refuse links from elsewhere
+	return c.Client.Get(ctx, u, http.Header{"Referer": {c.Client.Site.String()}}) // download handlers refuse other referrers
 }
 
-// readAttachment changes nothing if ctx ends meanwhile. What was found stays while the file cannot be fetched.
+// readAttachment updates a from the response, unless ctx ends meanwhile. Earlier findings are kept while the file
+// cannot be fetched.
 func (c Checker) readAttachment(ctx context.Context, a *Attachment, answer *fetch.Answer) {
 	now, sum := *a, sha256.Sum256(answer.Body)
 	var err error
@@ -267,7 +271,7 @@ func fetchError(err error) error {
 
 var errPageInstead = errors.New("the server answers with a page, such as a login, instead of the file")
 
-// readFile counts the numbers of people in as much of a file as has come.
+// readFile counts the personal numbers in the received part of a file.
 func (c Checker) readFile(ctx context.Context, name string, answer *fetch.Answer) (holds string, err error) {
 	if textextract.IsMedia(answer.Body) {
 		return "", nil
@@ -277,7 +281,7 @@ func (c Checker) readFile(ctx context.Context, name string, answer *fetch.Answer
 	}
 	defer c.Parsers.releaseReader()
 	var numbers personal.Counter
-	// Whatever else is offered for download counts as a document, so that content which nothing reads is reported.
+	// Any other download counts as a document, so that content without a parser is reported.
 	err = textextract.Extract(ctx, &numbers, "attachment.doc", bytes.NewReader(answer.Body), textextract.Limits{Unpacked: 128 << 20, Time: 2 * time.Minute})
 	if tally := numbers.Tally(); tally.Serious() {
 		holds = tally.String()
@@ -291,7 +295,7 @@ func (c Checker) readFile(ctx context.Context, name string, answer *fetch.Answer
 	return holds, err
 }
 
-// isPage tells what a browser shows from what it saves.
+// isPage reports whether a browser would display the response rather than save it.
 func isPage(a *fetch.Answer) bool {
 	if strings.HasPrefix(strings.ToLower(a.Header.Get("Content-Disposition")), "attachment") {
 		return false

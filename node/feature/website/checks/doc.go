@@ -1,5 +1,7 @@
-// Package checks has the ways of looking at a website: whether it answers, where its name leads, what its page holds, what it shows to search engines and
-// phones, what its files and linked pages hold, and what it does in a browser. Each returns signs. Judge applies them to a URL of which nothing is known.
+// Package checks implements the checks of a website: reachability, DNS resolution, page content, cloaking for search
+// engines and phones, files and linked pages, and behaviour in a browser. Each check returns signs. Evaluate runs them
+// on a URL that has no baseline.
 //
-// It keeps nothing and raises nothing: when to look, and which signs are new, is for node/feature/website.
+// The package stores nothing and raises no alerts. Package node/feature/website decides when to check and which signs
+// are new.
 package checks

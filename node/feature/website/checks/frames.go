@@ -7,11 +7,11 @@ import (
 	"fengsui/analyze/webpage"
 )
 
-// framesMax is how many frames and forwardings of a page are read, nested ones included.
+// framesMax is how many frames and redirects of a page are read, including nested ones.
 const framesMax = 6
 
-// withFrames reads the pages of the same host that p shows in frames or forwards to, since a visitor sees them as part of it. It returns p with their
-// references and scripts, and their sure signs.
+// withFrames reads the pages of the same host that p shows in frames or redirects to, since a visitor sees them as part
+// of it. It returns p with their references and scripts added, and their sure signs.
 func (c Checker) withFrames(ctx context.Context, p *webpage.Page) (combined *webpage.Page, signs []webpage.Sign) {
 	combined = new(*p)
 	combined.Refs, combined.Code = slices.Clone(p.Refs), slices.Clone(p.Code)
@@ -22,7 +22,7 @@ func (c Checker) withFrames(ctx context.Context, p *webpage.Page) (combined *web
 		if !shown || r.URL.Host != p.URL.Host || seen[r.URL.RequestURI()] || !isSafeToFetch(r.URL) {
 			continue
 		}
-		offer := webpage.Ref{Use: webpage.Link, URL: r.URL, Text: "附件"} // makes an attachment of it
+		offer := webpage.Ref{Use: webpage.Link, URL: r.URL, Text: "附件"} // this text makes it count as an attachment
 		if documentExtension(r) != "" {
 			combined.Refs = append(combined.Refs, offer)
 			continue

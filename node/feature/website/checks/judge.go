@@ -11,7 +11,7 @@ import (
 	"fengsui/node/infra/textextract"
 )
 
-// Evaluation is what can be said of a URL at first sight.
+// Evaluation is the result of checking a URL once, without a baseline.
 type Evaluation struct {
 	URL        string         `json:"url" doc:"where the redirects ended"`
 	Verdict    string         `json:"verdict" enum:"harmful,suspicious,clean,unknown"`
@@ -22,7 +22,7 @@ type Evaluation struct {
 	Partial    string         `json:"partial,omitempty" doc:"why no browser has finished the page"`
 }
 
-// Evaluate looks in every way that needs no memory.
+// Evaluate runs every check that needs no baseline.
 func (c Checker) Evaluate(ctx context.Context) Evaluation {
 	a := c.Get(ctx)
 	v := c.Read(ctx, a)
@@ -55,7 +55,7 @@ func (c Checker) Evaluate(ctx context.Context) Evaluation {
 	return j
 }
 
-// Mask takes the numbers of people out of signs, in place.
+// Mask redacts personal numbers in signs, in place.
 func Mask(signs []webpage.Sign) []webpage.Sign {
 	for i, s := range signs {
 		signs[i].Why, signs[i].WhyZH, signs[i].Subject = personal.Redact(s.Why), personal.Redact(s.WhyZH), personal.Redact(s.Subject)

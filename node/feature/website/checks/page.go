@@ -14,35 +14,35 @@ import (
 	"fengsui/node/infra/textextract"
 )
 
-// Checker looks at the website of its client.
+// Checker runs checks on the website of its Client.
 type Checker struct {
 	Client  fetch.Client
 	Lexicon webpage.Lexicon
-	Listed  func(url string) bool // by threat intelligence
-	Browser string                // the program; "": there is none
+	Listed  func(url string) bool // whether threat intelligence lists the URL
+	Browser string                // path of the browser; "" if there is none
 	Parsers *Parsers
 }
 
-// View is what one look gave.
+// View is the result of one check.
 type View struct {
 	Signs      []webpage.Sign
 	Page       *webpage.Page    // never nil
-	Outline    *webpage.Outline // nil unless a whole page came
+	Outline    *webpage.Outline // nil unless a complete page was received
 	Source     string
 	Screenshot []byte
 	Trace      []browser.Step
 }
 
-// Leaks tells whether the page must not be copied.
+// Leaks reports whether the page leaks personal data, and so must not be copied.
 func (v View) Leaks() bool {
 	return slices.ContainsFunc(v.Signs, func(s webpage.Sign) bool { return s.Kind == webpage.Leak })
 }
 
-// Get asks for the page as any visitor does.
+// Get requests the page as an ordinary visitor.
 func (c Checker) Get(ctx context.Context) *fetch.Answer { return c.Client.Get(ctx, c.Client.Site, nil) }
 
-// Read judges an answer, also a broken one: an error page can be defaced, and a redirect lead to nowhere. The view is empty if ctx ends while it
-// waits for a parser.
+// Read evaluates a response, even a failed one: an error page can be defaced, and a redirect can lead nowhere. The view
+// is empty if ctx ends while it waits for a parser.
 func (c Checker) Read(ctx context.Context, a *fetch.Answer) View {
 	v := View{Page: &webpage.Page{URL: a.URL}}
 	if !c.Parsers.acquire(ctx) {
@@ -93,7 +93,7 @@ func leakSign(at *url.URL, holds string) webpage.Sign {
 	return webpage.NewSign(webpage.Leak, webpage.Sure, "numbers of people lie open", "个人信息未脱敏", at.RequestURI()+" ("+holds+")")
 }
 
-// Render opens the page in the browser. With an error, the view has what the page did until then.
+// Render opens the page in the browser. On error, the view covers the page's behaviour up to the error.
 func (c Checker) Render(ctx context.Context) (View, error) {
 	v := View{Page: &webpage.Page{URL: c.Client.Site}}
 	if c.Browser == "" {
@@ -111,7 +111,7 @@ func (c Checker) Render(ctx context.Context) (View, error) {
 			v.Signs = append(v.Signs, webpage.Download(to))
 		case step.Type == browser.Navigation:
 			v.Page.Refs, status = append(v.Page.Refs, webpage.Ref{Use: webpage.Redirect, URL: to}), cmp.Or(step.Status, status)
-		case step.Inward && (step.Type != "image" || to.RawQuery != ""): // editors paste pictures from the office's network
+		case step.Inward && (step.Type != "image" || to.RawQuery != ""): // editors paste images from their internal network
 			v.Signs = append(v.Signs, webpage.NewSign(webpage.Trojan, webpage.Odd, "the page reaches for the visitor's inner network", "页面试图访问内网", to.Host))
 		case !step.Framed && slices.Contains([]string{"script", "xhr", "fetch", "ping", browser.Socket}, step.Type):
 			v.Page.Refs = append(v.Page.Refs, webpage.Ref{Use: webpage.Script, URL: to})

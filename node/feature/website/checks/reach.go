@@ -16,7 +16,7 @@ import (
 	"fengsui/node/infra/beijing"
 )
 
-// Kinds of signs beside those of a page.
+// Kinds of signs in addition to those about page content.
 const (
 	Down        webpage.Kind = "down"
 	TurnedAway  webpage.Kind = "turned-away"
@@ -28,20 +28,20 @@ const (
 
 const (
 	slowThreshold    = 10 * time.Second
-	certExpiryNotice = 14 * 24 * time.Hour // before a certificate ends
+	certExpiryNotice = 14 * 24 * time.Hour // before a certificate expires
 )
 
-// Reach judges how an answer came.
+// Reach evaluates a response's connection, status, speed and certificate.
 func Reach(a *fetch.Answer, now time.Time) (signs []webpage.Sign) {
 	add := func(kind webpage.Kind, why, whyZH string, subject any) {
 		signs = append(signs, webpage.NewSign(kind, webpage.Odd, why, whyZH, fmt.Sprint(subject)))
 	}
 	switch failed, isNetErr := errors.AsType[*net.OpError](a.Err); {
 	case isNetErr:
-		add(Down, "the connection fails", "连接失败", failed.Err) // without our port, which is another each time
+		add(Down, "the connection fails", "连接失败", failed.Err) // omits the local port, which differs each time
 	case a.Err != nil:
 		add(Down, "no whole page comes", "取不到完整页面", a.Err)
-	case slices.Contains([]int{401, 403, 412, 429, 521}, a.Status): // the last three are how firewalls challenge robots
+	case slices.Contains([]int{401, 403, 412, 429, 521}, a.Status): // firewalls use the last three to challenge bots
 		add(TurnedAway, "the probe is refused with status", "探测被拒绝，状态码", a.Status)
 	case !a.OK():
 		add(Down, "the server answers with status", "服务器返回状态码", a.Status)
@@ -58,7 +58,7 @@ func Reach(a *fetch.Answer, now time.Time) (signs []webpage.Sign) {
 	return signs
 }
 
-// Resolution is what one resolver says of the website's name.
+// Resolution is one resolver's answer for the website's name.
 type Resolution struct {
 	Resolver  string   `json:"resolver,omitempty" doc:"none: the node's own"`
 	Addresses []string `json:"addresses,omitempty"`
@@ -66,16 +66,16 @@ type Resolution struct {
 	Hijacked  bool     `json:"wrong,omitempty"`
 }
 
-// KnownAddresses is where a website may be.
+// KnownAddresses describes the addresses at which a website is legitimate.
 type KnownAddresses struct {
-	Declared     []netip.Prefix   `json:"-"` // by its owner: then nothing else is
-	Page         *webpage.Outline `json:"-"` // by which it is recognised at a new address
+	Declared     []netip.Prefix   `json:"-"` // declared by its owner; if set, no other address is legitimate
+	Page         *webpage.Outline `json:"-"` // used to recognise it at a new address
 	Known        []netip.Addr     `json:"known,omitempty"`
-	HadValidCert bool             `json:"proves,omitempty"` // it has had a valid certificate
+	HadValidCert bool             `json:"proves,omitempty"`
 }
 
-// Names asks the node's resolver and others. Websites move, and content networks answer everybody differently: an unknown address is a hijack only when
-// the website is not there.
+// Names resolves the website's name with the node's resolver and the given ones. Websites move, and CDNs give each
+// client different answers, so an unknown address is a hijack only if it does not serve the website.
 func (c Checker) Names(ctx context.Context, resolvers []string, w *KnownAddresses) (all []Resolution, signs []webpage.Sign) {
 	name := c.Client.Site.Hostname()
 	if _, err := netip.ParseAddr(name); err == nil {
@@ -83,7 +83,7 @@ func (c Checker) Names(ctx context.Context, resolvers []string, w *KnownAddresse
 	}
 	for _, resolver := range append([]string{""}, resolvers...) {
 		found, err := c.Client.Resolve(ctx, resolver, name)
-		if err != nil { // one lost datagram is no failure
+		if err != nil { // retry: one lost datagram is not a failure
 			found, err = c.Client.Resolve(ctx, resolver, name)
 		}
 		r, who := Resolution{Resolver: resolver}, cmp.Or(resolver, "local")
@@ -116,7 +116,7 @@ func (c Checker) pointsToWebsite(ctx context.Context, found []netip.Addr, w *Kno
 	validCert := a.Certificate != nil && a.Certificate.Fault == "" && !c.Lexicon.Foreign(c.Client.Site, a.URL)
 	switch page := c.Read(ctx, a).Outline; {
 	case len(w.Known) == 0, validCert:
-	case a.Status == 0: // beside a known one it may be of a family, or a network, that this node does not reach
+	case a.Status == 0: // next to a known address, it may be in an address family or network that this node cannot reach
 		return len(c.Client.At) < len(found)
 	case w.HadValidCert, w.Page != nil && (page == nil || webpage.Compare(w.Page, page).Text >= 50):
 		return false
