@@ -194,7 +194,7 @@ func (t *tab) fetch(ctx context.Context, e *intercept.EventRequestPaused) *inter
 	a := t.client.Do(ctx, r)
 	t.bytes.Add(int64(len(a.Body)))
 	step := Step{
-		Type: strings.ToLower(string(e.ResourceType)), URL: to.String(), Status: a.Status, Bytes: len(a.Body), Inward: errors.Is(a.Err, fetch.ErrInward), Program: IsProgram(a),
+		Type: strings.ToLower(string(e.ResourceType)), URL: to.String(), Status: a.Status, Bytes: len(a.Body), Inward: errors.Is(a.Err, fetch.ErrNotPublic), Program: IsProgram(a),
 	}
 	if step.Framed = e.FrameID != t.frame; e.ResourceType == network.ResourceTypeDocument && !step.Framed {
 		step.Type = Navigation

@@ -43,7 +43,7 @@ type process struct {
 
 func start(ctx context.Context, program string) (*process, error) {
 	const outputBytesMax = 64 << 20 // chromedp queues all messages without a limit
-	cmd, err := sandbox.Command(ctx, sandbox.Limits{Memory: 2 << 30, CPU: 30 * time.Second}, program, append(strings.Fields(flags), "--user-agent="+fetch.Agent)...)
+	cmd, err := sandbox.Command(ctx, sandbox.Limits{Memory: 2 << 30, CPU: 30 * time.Second}, program, append(strings.Fields(flags), "--user-agent="+fetch.UserAgent)...)
 	if err != nil {
 		return nil, err
 	}

@@ -108,8 +108,8 @@ func (c Checker) pointsToWebsite(ctx context.Context, found []netip.Addr, w *Kno
 			return !slices.ContainsFunc(w.Declared, func(p netip.Prefix) bool { return p.Contains(a) })
 		})
 	}
-	c.Client.At = slices.DeleteFunc(slices.Clone(found), func(a netip.Addr) bool { return slices.Contains(w.Known, a) })
-	if len(c.Client.At) == 0 {
+	c.Client.Addresses = slices.DeleteFunc(slices.Clone(found), func(a netip.Addr) bool { return slices.Contains(w.Known, a) })
+	if len(c.Client.Addresses) == 0 {
 		return true
 	}
 	a := c.Get(ctx)
@@ -117,10 +117,10 @@ func (c Checker) pointsToWebsite(ctx context.Context, found []netip.Addr, w *Kno
 	switch page := c.Read(ctx, a).Outline; {
 	case len(w.Known) == 0, validCert:
 	case a.Status == 0: // next to a known address, it may be in an address family or network that this node cannot reach
-		return len(c.Client.At) < len(found)
+		return len(c.Client.Addresses) < len(found)
 	case w.HadValidCert, w.Page != nil && (page == nil || webpage.Compare(w.Page, page).Text >= 50):
 		return false
 	}
-	w.Known, w.HadValidCert = append(w.Known[max(0, len(w.Known)-knownMax):], c.Client.At...), w.HadValidCert || validCert
+	w.Known, w.HadValidCert = append(w.Known[max(0, len(w.Known)-knownMax):], c.Client.Addresses...), w.HadValidCert || validCert
 	return true
 }

@@ -30,8 +30,8 @@ const (
 	redirectsMax = 10
 )
 
-// Agent is how every request introduces itself unless it says otherwise: a site that is in other hands shows its good face to robots.
-const Agent = "Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0 Safari/537.36"
+// UserAgent is how every request introduces itself unless it says otherwise: a site that is in other hands shows its good face to robots.
+const UserAgent = "Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0 Safari/537.36"
 
 // What a site can do wrong beside not answering.
 var (
@@ -43,9 +43,9 @@ var (
 // Client asks on behalf of one website.
 type Client struct {
 	*Network
-	Site   *url.URL
-	Inside bool
-	At     []netip.Addr // where the website's name leads; none: it is resolved
+	Site      *url.URL
+	Inside    bool
+	Addresses []netip.Addr // where the website's name leads; none: it is resolved
 
 	BodyMax int // of an answer, if not the usual
 }
@@ -105,18 +105,18 @@ func ParseURL(s string) (*url.URL, error) {
 	return u, nil
 }
 
-func (c Client) limit(ctx context.Context) (context.Context, context.CancelFunc) {
+func (c Client) withTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeoutCause(ctx, cmp.Or(c.Timeout, 20*time.Second), ErrTimeout)
 }
 
 // Get follows redirects, with the cookies that they set.
 func (c Client) Get(ctx context.Context, u *url.URL, header http.Header) *Answer {
-	ctx, cancel := c.limit(ctx)
+	ctx, cancel := c.withTimeout(ctx)
 	defer cancel()
 	jar, _ := cookiejar.New(nil) // never fails
 	a := &Answer{}
 	for range redirectsMax {
-		if c.ask(ctx, Request{URL: u, Header: header}, jar, a); a.Err != nil || a.Status/100 != 3 || a.Header.Get("Location") == "" {
+		if c.roundTrip(ctx, Request{URL: u, Header: header}, jar, a); a.Err != nil || a.Status/100 != 3 || a.Header.Get("Location") == "" {
 			return a
 		}
 		if u, a.Err = u.Parse(a.Header.Get("Location")); a.Err != nil {
@@ -129,14 +129,14 @@ func (c Client) Get(ctx context.Context, u *url.URL, header http.Header) *Answer
 
 // Do makes one request, and follows nothing.
 func (c Client) Do(ctx context.Context, r Request) *Answer {
-	ctx, cancel := c.limit(ctx)
+	ctx, cancel := c.withTimeout(ctx)
 	defer cancel()
 	a := &Answer{}
-	c.ask(ctx, r, nil, a)
+	c.roundTrip(ctx, r, nil, a)
 	return a
 }
 
-func (c Client) ask(ctx context.Context, r Request, jar http.CookieJar, a *Answer) {
+func (c Client) roundTrip(ctx context.Context, r Request, jar http.CookieJar, a *Answer) {
 	a.URL, a.Status, a.Header, a.Body = r.URL, 0, nil, nil
 	conn, err := c.connect(ctx, r, a)
 	if err == nil {
@@ -148,31 +148,31 @@ func (c Client) ask(ctx context.Context, r Request, jar http.CookieJar, a *Answe
 	}
 }
 
-// timed adds to a phase the time until its result is called.
-func timed(phase *time.Duration) func() {
+// startTimer adds to a phase the time until its result is called.
+func startTimer(phase *time.Duration) func() {
 	began := time.Now()
 	return func() { *phase += time.Since(began) }
 }
 
 func (c Client) connect(ctx context.Context, r Request, a *Answer) (conn net.Conn, err error) {
-	usual, known := map[string]string{"http": "80", "https": "443"}[r.URL.Scheme]
+	defaultPort, known := map[string]string{"http": "80", "https": "443"}[r.URL.Scheme]
 	if !known {
 		return nil, fmt.Errorf("%.20q is not the web", r.URL.Scheme)
 	}
-	host, port := r.URL.Hostname(), cmp.Or(r.URL.Port(), usual)
-	own := strings.EqualFold(host, c.Site.Hostname()) && (port == c.Site.Port() || port == usual && c.Site.Port() == "")
-	addresses := c.At
-	if !own || len(addresses) == 0 {
-		done := timed(&a.Phases.DNS)
+	host, port := r.URL.Hostname(), cmp.Or(r.URL.Port(), defaultPort)
+	isOwnSite := strings.EqualFold(host, c.Site.Hostname()) && (port == c.Site.Port() || port == defaultPort && c.Site.Port() == "")
+	addresses := c.Addresses
+	if !isOwnSite || len(addresses) == 0 {
+		done := startTimer(&a.Phases.DNS)
 		addresses, err = c.Resolve(ctx, "", host)
 		if done(); err != nil {
 			return nil, err
 		}
 	}
-	if conn, err = c.dial(ctx, addresses, port, own, a); err != nil || r.URL.Scheme == "http" {
+	if conn, err = c.dial(ctx, addresses, port, isOwnSite, a); err != nil || r.URL.Scheme == "http" {
 		return conn, err
 	}
-	defer timed(&a.Phases.TLS)()
+	defer startTimer(&a.Phases.TLS)()
 	config := &tls.Config{ServerName: host, InsecureSkipVerify: true, MinVersion: tls.VersionTLS10, MaxVersion: r.MaxTLS}
 	for _, suite := range slices.Concat(tls.CipherSuites(), tls.InsecureCipherSuites()) { // an old server is weak, not down
 		config.CipherSuites = append(config.CipherSuites, suite.ID)
@@ -183,19 +183,19 @@ func (c Client) connect(ctx context.Context, r Request, a *Answer) (conn net.Con
 		return nil, fmt.Errorf("TLS handshake: %w", err)
 	}
 	if a.Certificate == nil {
-		a.Certificate = c.verify(host, secure.ConnectionState().PeerCertificates)
+		a.Certificate = c.verifyCertificate(host, secure.ConnectionState().PeerCertificates)
 	}
 	return secure, nil
 }
 
 // dial tries the addresses in turn, and returns the first one's error when none answers.
-func (c Client) dial(ctx context.Context, addresses []netip.Addr, port string, own bool, a *Answer) (_ net.Conn, first error) {
-	defer timed(&a.Phases.Connect)()
-	dialer := egress.Dialer{Guard: func(to netip.Addr) error { return c.admit(to, own, c.Inside) }, Timeout: 6 * time.Second}
+func (c Client) dial(ctx context.Context, addresses []netip.Addr, port string, isOwnSite bool, a *Answer) (_ net.Conn, firstErr error) {
+	defer startTimer(&a.Phases.Connect)()
+	dialer := egress.Dialer{Guard: func(to netip.Addr) error { return c.checkAddress(to, isOwnSite, c.Inside) }, Timeout: 6 * time.Second}
 	for _, address := range addresses {
 		to, err := netip.ParseAddrPort(net.JoinHostPort(address.String(), port))
 		if err = cmp.Or(err, dialer.Guard.Check(address)); err != nil { // a refusal is reported as such, not as a failed dial
-			first = cmp.Or(first, err)
+			firstErr = cmp.Or(firstErr, err)
 			continue
 		}
 		conn, err := dialer.DialContext(ctx, "tcp", to.String())
@@ -203,18 +203,18 @@ func (c Client) dial(ctx context.Context, addresses []netip.Addr, port string, o
 			a.Address = cmp.Or(a.Address, to)
 			return conn, nil
 		}
-		first = cmp.Or(first, err)
+		firstErr = cmp.Or(firstErr, err)
 	}
-	return nil, cmp.Or(first, errors.New("the name has no address"))
+	return nil, cmp.Or(firstErr, errors.New("the name has no address"))
 }
 
-func (c Client) verify(host string, chain []*x509.Certificate) *Certificate {
-	between := x509.NewCertPool()
+func (c Client) verifyCertificate(host string, chain []*x509.Certificate) *Certificate {
+	intermediates := x509.NewCertPool()
 	for _, cert := range chain[1:] {
-		between.AddCert(cert)
+		intermediates.AddCert(cert)
 	}
 	out := &Certificate{Issuer: fmt.Sprintf("%.100s", cmp.Or(chain[0].Issuer.CommonName, chain[0].Issuer.String())), Until: chain[0].NotAfter}
-	_, err := chain[0].Verify(x509.VerifyOptions{DNSName: host, Roots: c.Roots, Intermediates: between})
+	_, err := chain[0].Verify(x509.VerifyOptions{DNSName: host, Roots: c.Roots, Intermediates: intermediates})
 	if invalid, ok := errors.AsType[x509.CertificateInvalidError](err); ok {
 		err = x509.CertificateInvalidError{Reason: invalid.Reason} // without the present time, it is the same fault in every round
 	}
@@ -225,23 +225,23 @@ func (c Client) verify(host string, chain []*x509.Certificate) *Certificate {
 }
 
 // exchange speaks HTTP over a connection that the guard has let through, and can make no other.
-func exchange(ctx context.Context, conn net.Conn, r Request, jar http.CookieJar, most int, a *Answer) error {
+func exchange(ctx context.Context, conn net.Conn, r Request, jar http.CookieJar, maxBodyBytes int, a *Answer) error {
 	request, err := http.NewRequestWithContext(ctx, r.Method, r.URL.String(), bytes.NewReader(r.Body))
 	if err != nil {
 		return err
 	}
-	request.Header = http.Header{"User-Agent": {Agent}, "Accept": {"text/html,application/xhtml+xml,*/*;q=0.8"}, "Accept-Language": {"zh-CN,zh;q=0.9"}}
+	request.Header = http.Header{"User-Agent": {UserAgent}, "Accept": {"text/html,application/xhtml+xml,*/*;q=0.8"}, "Accept-Language": {"zh-CN,zh;q=0.9"}}
 	maps.Copy(request.Header, r.Header)
 	request.Header.Del("Accept-Encoding") // so that the transport unpacks, and the bound is on what that gives
-	done := timed(&a.Phases.Wait)
+	done := startTimer(&a.Phases.Wait)
 	response, err := egress.OverConn(conn, jar, 64<<10).Do(request)
 	if done(); err != nil {
 		return errors.Unwrap(err) // the caller knows the URL
 	}
 	defer response.Body.Close()
-	defer timed(&a.Phases.Transfer)()
+	defer startTimer(&a.Phases.Transfer)()
 	a.Status, a.Header = response.StatusCode, response.Header
-	if a.Body, err = io.ReadAll(io.LimitReader(response.Body, int64(most)+1)); len(a.Body) > most {
+	if a.Body, err = io.ReadAll(io.LimitReader(response.Body, int64(maxBodyBytes)+1)); len(a.Body) > maxBodyBytes {
 		return ErrTooLarge
 	}
 	return err

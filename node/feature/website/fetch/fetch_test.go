@@ -19,8 +19,8 @@ func TestHostileSites(t *testing.T) {
 		want error
 	}{
 		"redirects for ever":       {leads("/again"), ErrRedirects},
-		"leads to another service": {leads("http://127.0.0.1:22/"), ErrInward},
-		"leads to the cloud":       {leads("http://[::ffff:169.254.169.254]/"), ErrInward},
+		"leads to another service": {leads("http://127.0.0.1:22/"), ErrNotPublic},
+		"leads to the cloud":       {leads("http://[::ffff:169.254.169.254]/"), ErrNotPublic},
 		"never ends": {func(w http.ResponseWriter, r *http.Request) {
 			_ = http.NewResponseController(w).Flush()
 			<-r.Context().Done()
@@ -53,7 +53,7 @@ func TestHostileSites(t *testing.T) {
 }
 
 func TestGuard(t *testing.T) {
-	n := Network{Home: netip.MustParsePrefix("59.255.0.0/16").Contains}
+	n := Network{IsInternal: netip.MustParsePrefix("59.255.0.0/16").Contains}
 	public, inner, never := [3]bool{true, true, true}, [3]bool{false, false, true}, [3]bool{}
 	for address, want := range map[string][3]bool{
 		"203.0.113.77": public, "2001:db8::77": public,
@@ -61,7 +61,7 @@ func TestGuard(t *testing.T) {
 		"127.0.0.1": never, "::1": never, "0.0.0.0": never, "169.254.169.254": never, "100.100.100.200": never, "fe80::1%lo": never, "64:ff9b::a00:1": never, "224.0.0.1": never,
 	} {
 		a := netip.MustParseAddr(address)
-		if got := [3]bool{n.admit(a, false, true) == nil, n.admit(a, true, false) == nil, n.admit(a, true, true) == nil}; got != want {
+		if got := [3]bool{n.checkAddress(a, false, true) == nil, n.checkAddress(a, true, false) == nil, n.checkAddress(a, true, true) == nil}; got != want {
 			t.Errorf("%s is open to a page's request, a website, one that is inside: %v, want %v", address, got, want)
 		}
 	}

@@ -14,16 +14,16 @@ import (
 	"fengsui/node/infra/egress"
 )
 
-// ErrInward is the guard's refusal.
-var ErrInward = errors.New("the address is not public")
+// ErrNotPublic is the guard's refusal.
+var ErrNotPublic = errors.New("the address is not public")
 
 // Network is how a node reaches websites.
 type Network struct {
-	Resolver string                // address and port; "": the machine's
-	Home     func(netip.Addr) bool // inner addresses, beside the private ones; may be nil
-	Loopback bool                  // a website may lie on this machine
-	Roots    *x509.CertPool        // nil: the machine's
-	Timeout  time.Duration         // of one request with its redirects; 0: 20 seconds
+	Resolver   string                // address and port; "": the machine's
+	IsInternal func(netip.Addr) bool // inner addresses, beside the private ones; may be nil
+	Loopback   bool                  // a website may lie on this machine
+	Roots      *x509.CertPool        // nil: the machine's
+	Timeout    time.Duration         // of one request with its redirects; 0: 20 seconds
 }
 
 // Resolve asks one resolver for the addresses of a name, IPv4 first. "" is the node's own.
@@ -46,8 +46,8 @@ func (n *Network) Resolve(ctx context.Context, resolver, name string) ([]netip.A
 	ctx, cancel := context.WithTimeout(ctx, 6*time.Second)
 	defer cancel()
 	found, err := r.LookupNetIP(ctx, "ip", name)
-	if failed, ok := errors.AsType[*net.DNSError](err); ok {
-		return nil, &net.DNSError{Name: name, Err: failed.Err, IsTimeout: failed.IsTimeout} // its own text names the machine's resolver, whoever was asked
+	if dnsErr, ok := errors.AsType[*net.DNSError](err); ok {
+		return nil, &net.DNSError{Name: name, Err: dnsErr.Err, IsTimeout: dnsErr.IsTimeout} // its own text names the machine's resolver, whoever was asked
 	}
 	for i := range found {
 		found[i] = found[i].Unmap()
@@ -66,18 +66,18 @@ func ResolverAddress(s string) (netip.AddrPort, error) {
 	return netip.ParseAddrPort(s)
 }
 
-// admit is the guard. own: it is the watched website's name and port; inside: that website is said to lie in an inner network.
-func (n *Network) admit(a netip.Addr, own, inside bool) error {
+// checkAddress is the guard. own: it is the watched website's name and port; inside: that website is said to lie in an inner network.
+func (n *Network) checkAddress(a netip.Addr, isOwnSite, inside bool) error {
 	a = a.Unmap().WithZone("")
 	switch class := egress.Classify(a); {
 	case class == egress.Machine:
-		if !own || !n.Loopback {
-			return fmt.Errorf("%w: %s is the node's own machine (see websites.loopback)", ErrInward, a)
+		if !isOwnSite || !n.Loopback {
+			return fmt.Errorf("%w: %s is the node's own machine (see websites.loopback)", ErrNotPublic, a)
 		}
 	case class != egress.Public && class != egress.Private:
-		return fmt.Errorf("%w: %s", ErrInward, a)
-	case (class == egress.Private || n.Home != nil && n.Home(a)) && (!own || !inside):
-		return fmt.Errorf("%w: %s is reached only for a website that is entered as inside", ErrInward, a)
+		return fmt.Errorf("%w: %s", ErrNotPublic, a)
+	case (class == egress.Private || n.IsInternal != nil && n.IsInternal(a)) && (!isOwnSite || !inside):
+		return fmt.Errorf("%w: %s is reached only for a website that is entered as inside", ErrNotPublic, a)
 	}
 	return nil
 }

@@ -62,7 +62,7 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) (err error) {
 	m.Host = h
-	network := fetch.Network{Home: m.enrich.Home, Loopback: m.Config.Websites.Loopback}
+	network := fetch.Network{IsInternal: m.enrich.Home, Loopback: m.Config.Websites.Loopback}
 	permits := scanpermit.New(m.Documents())
 	m.Service, err = website.New(website.Config{
 		Site: m.Site, Tree: &m.Lineage, Sites: m.subtreeSites, IsLeader: m.Cluster.IsLeader, Documents: m, Observations: m.Observations, Network: network, Browser: browser.Find,
