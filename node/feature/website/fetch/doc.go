@@ -1,7 +1,8 @@
-// Package fetch asks websites and their resolvers, and expects the worst of both.
+// Package fetch makes HTTP requests to websites and DNS queries to their resolvers, and treats both as hostile.
 //
-// An answer is bounded in time, bytes (after unpacking) and redirects. Every connection, whether a person, a redirect or a page in the browser has named
-// its address, passes one guard after its name is resolved: public addresses are open, inner ones to the watched website alone.
+// A response is limited in time, in size (after decompression) and in the number of redirects. Every connection passes
+// one address guard after name resolution, whether its target came from a user, a redirect or a page in the browser.
+// Public addresses are allowed; internal ones are allowed only for the monitored website itself.
 //
-// A bad certificate is reported and the page is read all the same: nothing secret is ever sent.
+// An invalid certificate is reported, but the page is still read, because requests never contain secrets.
 package fetch

@@ -24,33 +24,34 @@ import (
 	"fengsui/node/infra/egress"
 )
 
-// Bounds of an answer.
+// Limits of a response.
 const (
 	BodyMax      = 4 << 20
 	redirectsMax = 10
 )
 
-// UserAgent is how every request introduces itself unless it says otherwise: a site that is in other hands shows its good face to robots.
+// UserAgent is the default User-Agent header. It imitates a browser, because a compromised website may serve clean
+// pages to bots.
 const UserAgent = "Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0 Safari/537.36"
 
-// What a site can do wrong beside not answering.
+// These errors report a website that responds, but exceeds a limit.
 var (
 	ErrTooLarge  = errors.New("the page is larger than 4 MiB")
 	ErrRedirects = errors.New("the redirects do not end")
 	ErrTimeout   = errors.New("the answer did not end in time")
 )
 
-// Client asks on behalf of one website.
+// Client makes requests for the monitoring of one website.
 type Client struct {
 	*Network
 	Site      *url.URL
 	Inside    bool
-	Addresses []netip.Addr // where the website's name leads; none: it is resolved
+	Addresses []netip.Addr // addresses of the website's name; empty: use DNS
 
-	BodyMax int // of an answer, if not the usual
+	BodyMax int // overrides the default BodyMax if not 0
 }
 
-// Request is a GET unless it says otherwise.
+// Request is an HTTP request. The default method is GET.
 type Request struct {
 	Method string
 	URL    *url.URL
@@ -59,7 +60,7 @@ type Request struct {
 	MaxTLS uint16
 }
 
-// Phases is where the time went, over all redirects.
+// Phases holds the time spent in each phase of a request, summed over all redirects.
 type Phases struct {
 	DNS      time.Duration `json:"dns_ns"`
 	Connect  time.Duration `json:"connect_ns"`
@@ -68,32 +69,32 @@ type Phases struct {
 	Transfer time.Duration `json:"transfer_ns"`
 }
 
-// Total is their sum.
+// Total returns the sum of all phases.
 func (p Phases) Total() time.Duration { return p.DNS + p.Connect + p.TLS + p.Wait + p.Transfer }
 
-// Certificate is what a server proved itself with.
+// Certificate describes a server's TLS certificate.
 type Certificate struct {
 	Issuer string    `json:"issuer"`
 	Until  time.Time `json:"until"`
 	Fault  string    `json:"fault,omitempty" doc:"why browsers refuse it"`
 }
 
-// Answer is as much as came, also where Err is set.
+// Answer is the result of a request. If Err is set, it holds the part that was received.
 type Answer struct {
-	URL         *url.URL // the last that was asked
+	URL         *url.URL // the last URL requested
 	Status      int
 	Header      http.Header
 	Body        []byte
 	Address     netip.AddrPort // of the first server
-	Certificate *Certificate   // of the first that had one
+	Certificate *Certificate   // of the first server that had one
 	Phases      Phases
 	Err         error
 }
 
-// OK tells whether a whole page came.
+// OK reports whether a complete response with a 2xx status was received.
 func (a *Answer) OK() bool { return a.Err == nil && a.Status/100 == 2 }
 
-// ParseURL reads the address of a page as a person gives it.
+// ParseURL parses and validates an HTTP or HTTPS URL entered by a user.
 func ParseURL(s string) (*url.URL, error) {
 	u, err := url.Parse(s)
 	if err != nil || len(s) > 2000 || u.Hostname() == "" || u.User != nil || u.Scheme != "http" && u.Scheme != "https" {
@@ -109,7 +110,7 @@ func (c Client) withTimeout(ctx context.Context) (context.Context, context.Cance
 	return context.WithTimeoutCause(ctx, cmp.Or(c.Timeout, 20*time.Second), ErrTimeout)
 }
 
-// Get follows redirects, with the cookies that they set.
+// Get requests u and follows redirects, keeping the cookies that they set.
 func (c Client) Get(ctx context.Context, u *url.URL, header http.Header) *Answer {
 	ctx, cancel := c.withTimeout(ctx)
 	defer cancel()
@@ -127,7 +128,7 @@ func (c Client) Get(ctx context.Context, u *url.URL, header http.Header) *Answer
 	return a
 }
 
-// Do makes one request, and follows nothing.
+// Do makes one request, without following redirects.
 func (c Client) Do(ctx context.Context, r Request) *Answer {
 	ctx, cancel := c.withTimeout(ctx)
 	defer cancel()
@@ -148,7 +149,7 @@ func (c Client) roundTrip(ctx context.Context, r Request, jar http.CookieJar, a 
 	}
 }
 
-// startTimer adds to a phase the time until its result is called.
+// startTimer returns a function that adds the elapsed time to phase.
 func startTimer(phase *time.Duration) func() {
 	began := time.Now()
 	return func() { *phase += time.Since(began) }
@@ -174,7 +175,7 @@ func (c Client) connect(ctx context.Context, r Request, a *Answer) (conn net.Con
 	}
 	defer startTimer(&a.Phases.TLS)()
 	config := &tls.Config{ServerName: host, InsecureSkipVerify: true, MinVersion: tls.VersionTLS10, MaxVersion: r.MaxTLS}
-	for _, suite := range slices.Concat(tls.CipherSuites(), tls.InsecureCipherSuites()) { // an old server is weak, not down
+	for _, suite := range slices.Concat(tls.CipherSuites(), tls.InsecureCipherSuites()) { // a server with old ciphers must not be reported as down
 		config.CipherSuites = append(config.CipherSuites, suite.ID)
 	}
 	secure := tls.Client(conn, config)
@@ -216,7 +217,7 @@ func (c Client) verifyCertificate(host string, chain []*x509.Certificate) *Certi
 	out := &Certificate{Issuer: fmt.Sprintf("%.100s", cmp.Or(chain[0].Issuer.CommonName, chain[0].Issuer.String())), Until: chain[0].NotAfter}
 	_, err := chain[0].Verify(x509.VerifyOptions{DNSName: host, Roots: c.Roots, Intermediates: intermediates})
 	if invalid, ok := errors.AsType[x509.CertificateInvalidError](err); ok {
-		err = x509.CertificateInvalidError{Reason: invalid.Reason} // without the present time, it is the same fault in every round
+		err = x509.CertificateInvalidError{Reason: invalid.Reason} // omit the current time, so that the message is the same in every round
 	}
 	if err != nil {
 		out.Fault = fmt.Sprintf("%.200s", strings.TrimRight(strings.TrimPrefix(err.Error(), "x509: "), ": "))
@@ -224,7 +225,7 @@ func (c Client) verifyCertificate(host string, chain []*x509.Certificate) *Certi
 	return out
 }
 
-// exchange speaks HTTP over a connection that the guard has let through, and can make no other.
+// exchange sends one HTTP request over a connection that the guard has allowed. It cannot open any other connection.
 func exchange(ctx context.Context, conn net.Conn, r Request, jar http.CookieJar, maxBodyBytes int, a *Answer) error {
 	request, err := http.NewRequestWithContext(ctx, r.Method, r.URL.String(), bytes.NewReader(r.Body))
 	if err != nil {
@@ -232,7 +233,7 @@ func exchange(ctx context.Context, conn net.Conn, r Request, jar http.CookieJar,
 	}
 	request.Header = http.Header{"User-Agent": {UserAgent}, "Accept": {"text/html,application/xhtml+xml,*/*;q=0.8"}, "Accept-Language": {"zh-CN,zh;q=0.9"}}
 	maps.Copy(request.Header, r.Header)
-	request.Header.Del("Accept-Encoding") // so that the transport unpacks, and the bound is on what that gives
+	request.Header.Del("Accept-Encoding") // lets the transport decompress, so that the limit applies to the decompressed size
 	done := startTimer(&a.Phases.Wait)
 	response, err := egress.OverConn(conn, jar, 64<<10).Do(request)
 	if done(); err != nil {

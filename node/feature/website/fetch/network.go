@@ -14,19 +14,20 @@ import (
 	"fengsui/node/infra/egress"
 )
 
-// ErrNotPublic is the guard's refusal.
+// ErrNotPublic is returned when the address guard refuses a connection.
 var ErrNotPublic = errors.New("the address is not public")
 
-// Network is how a node reaches websites.
+// Network holds a node's network settings for reaching websites.
 type Network struct {
-	Resolver   string                // address and port; "": the machine's
-	IsInternal func(netip.Addr) bool // inner addresses, beside the private ones; may be nil
-	Loopback   bool                  // a website may lie on this machine
-	Roots      *x509.CertPool        // nil: the machine's
+	Resolver   string                // address and port; "": the system resolver
+	IsInternal func(netip.Addr) bool // identifies internal addresses outside the private ranges; may be nil
+	Loopback   bool                  // allow websites on this machine
+	Roots      *x509.CertPool        // nil: the system roots
 	Timeout    time.Duration         // of one request with its redirects; 0: 20 seconds
 }
 
-// Resolve asks one resolver for the addresses of a name, IPv4 first. "" is the node's own.
+// Resolve queries a resolver for the addresses of a name, and returns IPv4 addresses first. An empty resolver means the
+// node's own.
 func (n *Network) Resolve(ctx context.Context, resolver, name string) ([]netip.Addr, error) {
 	if a, err := netip.ParseAddr(name); err == nil {
 		return []netip.Addr{a.Unmap()}, nil
@@ -47,7 +48,7 @@ func (n *Network) Resolve(ctx context.Context, resolver, name string) ([]netip.A
 	defer cancel()
 	found, err := r.LookupNetIP(ctx, "ip", name)
 	if dnsErr, ok := errors.AsType[*net.DNSError](err); ok {
-		return nil, &net.DNSError{Name: name, Err: dnsErr.Err, IsTimeout: dnsErr.IsTimeout} // its own text names the machine's resolver, whoever was asked
+		return nil, &net.DNSError{Name: name, Err: dnsErr.Err, IsTimeout: dnsErr.IsTimeout} // the original error names the system resolver, even if another was queried
 	}
 	for i := range found {
 		found[i] = found[i].Unmap()
@@ -58,7 +59,7 @@ func (n *Network) Resolve(ctx context.Context, resolver, name string) ([]netip.A
 
 const portDNS = 53
 
-// ResolverAddress reads an address with or without a port.
+// ResolverAddress parses an address with or without a port.
 func ResolverAddress(s string) (netip.AddrPort, error) {
 	if a, err := netip.ParseAddr(s); err == nil {
 		return netip.AddrPortFrom(a, portDNS), nil
@@ -66,7 +67,8 @@ func ResolverAddress(s string) (netip.AddrPort, error) {
 	return netip.ParseAddrPort(s)
 }
 
-// checkAddress is the guard. own: it is the watched website's name and port; inside: that website is said to lie in an inner network.
+// checkAddress is the address guard. isOwnSite means that the target is the monitored website's host and port. inside
+// means that the website is registered as being in an internal network.
 func (n *Network) checkAddress(a netip.Addr, isOwnSite, inside bool) error {
 	a = a.Unmap().WithZone("")
 	switch class := egress.Classify(a); {
