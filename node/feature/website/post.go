@@ -335,7 +335,7 @@ func (mo *monitor) checkup(ctx context.Context) error {
 	mo.Checkups = append([]vulnscan.Result{result}, mo.Checkups[:min(len(mo.Checkups), 1)]...)
 	mo.NextCheckup, mo.Forbidden, mo.publishedAt = now.Add(period), "", time.Time{}
 	var severe []webpage.Sign
-	for _, w := range result.Weaknesses {
+	for _, w := range result.Vulnerabilities {
 		if w.Grade() >= vuln.High {
 			severe = append(severe, webpage.NewSign(kindVulnerability, webpage.Sure, w.Title, w.TitleZH, fmt.Sprint(w.ID, " ", w.Path)))
 		}

@@ -33,14 +33,14 @@ type Vulnerability struct {
 }
 
 // Grade is its severity; Unrated when that is no word for one.
-func (w Vulnerability) Grade() vuln.Severity {
-	return map[string]vuln.Severity{"low": vuln.Low, "medium": vuln.Medium, "high": vuln.High, "critical": vuln.Critical}[w.Severity]
+func (v Vulnerability) Grade() vuln.Severity {
+	return map[string]vuln.Severity{"low": vuln.Low, "medium": vuln.Medium, "high": vuln.High, "critical": vuln.Critical}[v.Severity]
 }
 
 // Exposure is the vulnerability that a path answers.
 type Exposure struct {
 	Vulnerability `json:",inline"`
-	Says          string `json:"says"` // a regular expression
+	Pattern       string `json:"says"` // a regular expression
 }
 
 // Check refuses one that is incomplete, more than a path, or found everywhere.
@@ -48,9 +48,9 @@ func (e Exposure) Check() error {
 	if e.ID == "" || e.Title == "" || e.TitleZH == "" || e.Grade() == vuln.Unrated || !strings.HasPrefix(e.Path, "/") || strings.Contains(e.Path, "?") {
 		return fmt.Errorf("the exposure %q needs id, title, title_zh, a severity from low to critical, and a path without a query", e.ID)
 	}
-	everywhere, err := regexp.MatchString(e.Says, "<html><body>Not found</body></html>")
-	if everywhere {
-		return fmt.Errorf("the exposure %q: %q matches any page", e.ID, e.Says)
+	matchesAnyPage, err := regexp.MatchString(e.Pattern, "<html><body>Not found</body></html>")
+	if matchesAnyPage {
+		return fmt.Errorf("the exposure %q: %q matches any page", e.ID, e.Pattern)
 	}
 	return err
 }
@@ -60,14 +60,14 @@ var builtin string
 
 // Result is of one checkup.
 type Result struct {
-	At         time.Time       `json:"at"`
-	Permit     string          `json:"permit" doc:"the authorisation under which it ran"`
-	Requests   int             `json:"requests"`
-	Weaknesses []Vulnerability `json:"weaknesses,omitempty"`
-	Error      string          `json:"error,omitempty" doc:"why it broke off"`
+	At              time.Time       `json:"at"`
+	Permit          string          `json:"permit" doc:"the authorisation under which it ran"`
+	Requests        int             `json:"requests"`
+	Vulnerabilities []Vulnerability `json:"weaknesses,omitempty"`
+	Error           string          `json:"error,omitempty" doc:"why it broke off"`
 }
 
-type checkup struct {
+type scan struct {
 	Result
 	client fetch.Client
 	pause  time.Duration
@@ -75,8 +75,8 @@ type checkup struct {
 }
 
 // Run checks the client's website with a pause before each request. It breaks off when the server fails to answer or asks for less.
-func Run(ctx context.Context, client fetch.Client, more []Exposure, pause time.Duration) (Result, vuln.Survey) {
-	c := checkup{Result: Result{At: time.Now(), Requests: 1}, client: client, pause: pause}
+func Run(ctx context.Context, client fetch.Client, extra []Exposure, pause time.Duration) (Result, vuln.Survey) {
+	c := scan{Result: Result{At: time.Now(), Requests: 1}, client: client, pause: pause}
 	var exposures []Exposure
 	home := client.Get(ctx, client.Site, nil)
 	if c.err = cmp.Or(home.Err, yaml.Unmarshal([]byte(builtin), &exposures)); c.err == nil && home.URL.Hostname() != client.Site.Hostname() {
@@ -85,70 +85,70 @@ func Run(ctx context.Context, client fetch.Client, more []Exposure, pause time.D
 	if c.err != nil {
 		return Result{At: c.At, Requests: 1, Error: webpage.Clip(c.err.Error())}, vuln.Survey{}
 	}
-	c.protections(ctx, home)
-	for _, e := range append(exposures, more...) {
-		a := c.ask(ctx, fetch.Request{URL: home.URL.ResolveReference(&url.URL{Path: e.Path}), Header: http.Header{"Range": {"bytes=0-16383"}}})
-		if says, _ := regexp.Match(e.Says, a.Body); says && a.Status/100 == 2 { // Check has compiled it
-			c.Weaknesses = append(c.Weaknesses, e.Vulnerability)
+	c.checkProtections(ctx, home)
+	for _, e := range append(exposures, extra...) {
+		a := c.request(ctx, fetch.Request{URL: home.URL.ResolveReference(&url.URL{Path: e.Path}), Header: http.Header{"Range": {"bytes=0-16383"}}})
+		if matched, _ := regexp.Match(e.Pattern, a.Body); matched && a.Status/100 == 2 { // Check has compiled it
+			c.Vulnerabilities = append(c.Vulnerabilities, e.Vulnerability)
 		}
 	}
-	c.parameters(ctx, home)
+	c.checkParameters(ctx, home)
 	if c.err != nil {
 		c.Error = webpage.Clip(c.err.Error())
 	}
-	slices.SortStableFunc(c.Weaknesses, func(a, b Vulnerability) int { return int(b.Grade() - a.Grade()) })
+	slices.SortStableFunc(c.Vulnerabilities, func(a, b Vulnerability) int { return int(b.Grade() - a.Grade()) })
 	return c.Result, c.survey(home)
 }
 
-func (c *checkup) ask(ctx context.Context, r fetch.Request) *fetch.Answer {
-	if c.err != nil {
+func (sc *scan) request(ctx context.Context, r fetch.Request) *fetch.Answer {
+	if sc.err != nil {
 		return &fetch.Answer{}
 	}
 	select {
 	case <-ctx.Done():
-	case <-time.After(c.pause):
+	case <-time.After(sc.pause):
 	}
-	c.Requests++
-	a := c.client.Do(ctx, r)
+	sc.Requests++
+	a := sc.client.Do(ctx, r)
 	// A connection that is merely cut is a firewall's way to say no.
 	if a.Status == http.StatusTooManyRequests || a.Status == http.StatusServiceUnavailable || !a.Address.IsValid() || errors.Is(a.Err, fetch.ErrTimeout) {
-		c.err = cmp.Or(a.Err, fmt.Errorf("the server answers with status %d", a.Status))
+		sc.err = cmp.Or(a.Err, fmt.Errorf("the server answers with status %d", a.Status))
 	}
 	return a
 }
 
-func (c *checkup) note(found bool, w Vulnerability) {
+func (sc *scan) addIf(found bool, w Vulnerability) {
 	if found {
-		c.Weaknesses = append(c.Weaknesses, w)
+		sc.Vulnerabilities = append(sc.Vulnerabilities, w)
 	}
 }
 
-func (c *checkup) protections(ctx context.Context, home *fetch.Answer) {
+func (sc *scan) checkProtections(ctx context.Context, home *fetch.Answer) {
 	secure, h := home.URL.Scheme == "https", home.Header
-	c.note(!secure, Vulnerability{"plain-http", "", "medium", "Pages travel without encryption", "未启用 HTTPS"})
-	c.note(secure && h.Get("Strict-Transport-Security") == "", Vulnerability{"hsts", "", "low", "Browsers are not told to insist on HTTPS", "未设置 HSTS"})
-	c.note(secure && c.ask(ctx, fetch.Request{URL: home.URL, MaxTLS: tls.VersionTLS11}).Status != 0,
+	sc.addIf(!secure, Vulnerability{"plain-http", "", "medium", "Pages travel without encryption", "未启用 HTTPS"})
+	sc.addIf(secure && h.Get("Strict-Transport-Security") == "", Vulnerability{"hsts", "", "low", "Browsers are not told to insist on HTTPS", "未设置 HSTS"})
+	sc.addIf(secure && sc.request(ctx, fetch.Request{URL: home.URL, MaxTLS: tls.VersionTLS11}).Status != 0,
 		Vulnerability{"old-tls", "", "medium", "TLS 1.0 or 1.1 is accepted", "仍支持 TLS 1.0 或 1.1"})
-	c.note(h.Get("X-Frame-Options") == "" && !strings.Contains(h.Get("Content-Security-Policy"), "frame-ancestors"),
+	sc.addIf(h.Get("X-Frame-Options") == "" && !strings.Contains(h.Get("Content-Security-Policy"), "frame-ancestors"),
 		Vulnerability{"framing", "", "low", "Anybody may frame the page", "未防护点击劫持"})
-	c.note(slices.ContainsFunc(h.Values("Set-Cookie"), func(line string) bool {
+	sc.addIf(slices.ContainsFunc(h.Values("Set-Cookie"), func(line string) bool {
 		cookie, err := http.ParseSetCookie(line)
 		return err == nil && strings.Contains(strings.ToLower(cookie.Name), "sess") && (!cookie.HttpOnly || secure && !cookie.Secure)
 	}), Vulnerability{"cookie", "", "low", "The session's cookie lacks HttpOnly or Secure", "会话 Cookie 缺少 HttpOnly 或 Secure"})
-	const stranger = "https://fengsui.invalid"
-	h = c.ask(ctx, fetch.Request{URL: home.URL, Header: http.Header{"Origin": {stranger}}}).Header
-	c.note(h.Get("Access-Control-Allow-Origin") == stranger && h.Get("Access-Control-Allow-Credentials") == "true",
+	const foreignOrigin = "https://fengsui.invalid"
+	h = sc.request(ctx, fetch.Request{URL: home.URL, Header: http.Header{"Origin": {foreignOrigin}}}).Header
+	sc.addIf(h.Get("Access-Control-Allow-Origin") == foreignOrigin && h.Get("Access-Control-Allow-Credentials") == "true",
 		Vulnerability{"cors", "", "high", "Any other site may read in a visitor's name", "跨域配置允许任意来源携带凭据"})
 }
 
 var databaseError = regexp.MustCompile(`error in your SQL syntax|SQLSTATE\[|ORA-\d{5}|nclosed quotation mark|unterminated quoted string|SQLException|unrecognized token`)
 
-// parameters adds a quote and a tag that means nothing to those in the page's own links.
-func (c *checkup) parameters(ctx context.Context, home *fetch.Answer) {
-	const most, tag = 10, "<fengsui>"
+// checkParameters adds a quote and a tag that means nothing to those in the page's own links.
+func (sc *scan) checkParameters(ctx context.Context, home *fetch.Answer) {
+	const maxParameters, tag = 10, "<fengsui>"
 	page, err := webpage.Parse(home.URL, webpage.Decode(home.Body, home.Header.Get("Content-Type")))
 	if err != nil {
-		c.err = err
+		sc.err = err
 		return
 	}
 	tried := map[string]bool{}
@@ -158,16 +158,16 @@ func (c *checkup) parameters(ctx context.Context, home *fetch.Answer) {
 		}
 		for _, name := range slices.Sorted(maps.Keys(ref.URL.Query())) {
 			where := webpage.Clip(ref.URL.Path + "?" + name)
-			if tried[where] || len(tried) == most {
+			if tried[where] || len(tried) == maxParameters {
 				continue
 			}
 			to, query := *ref.URL, ref.URL.Query()
 			query.Set(name, query.Get(name)+"'"+tag)
 			tried[where], to.RawQuery = true, query.Encode()
-			a := c.ask(ctx, fetch.Request{URL: &to})
-			c.note(bytes.Contains(a.Body, []byte(tag)) && strings.Contains(a.Header.Get("Content-Type"), "html"),
+			a := sc.request(ctx, fetch.Request{URL: &to})
+			sc.addIf(bytes.Contains(a.Body, []byte(tag)) && strings.Contains(a.Header.Get("Content-Type"), "html"),
 				Vulnerability{"xss", where, "high", "A parameter is echoed as HTML", "参数未经转义即输出（跨站脚本）"})
-			c.note(databaseError.Match(a.Body) && !databaseError.Match(home.Body), Vulnerability{"sql", where, "high", "A quote reaches the database", "参数可引发数据库报错（SQL 注入）"})
+			sc.addIf(databaseError.Match(a.Body) && !databaseError.Match(home.Body), Vulnerability{"sql", where, "high", "A quote reaches the database", "参数可引发数据库报错（SQL 注入）"})
 		}
 	}
 }
@@ -177,19 +177,19 @@ var (
 	product   = regexp.MustCompile(`([A-Za-z][\w-]{1,30})[/ ](\d{1,4}(?:\.\d{1,4}){1,3}[a-z]?)`)
 )
 
-func (c *checkup) survey(home *fetch.Answer) vuln.Survey {
+func (sc *scan) survey(home *fetch.Answer) vuln.Survey {
 	host, port := vuln.Host{Address: home.Address.Addr().String()}, home.Address.Port()
 	if home.URL.Hostname() != host.Address {
 		host.Name = home.URL.Hostname()
 	}
-	s := vuln.Survey{Source: "websites", Scope: c.client.Site.String(), At: c.At}
-	if c.err == nil {
+	s := vuln.Survey{Source: "websites", Scope: sc.client.Site.String(), At: sc.At}
+	if sc.err == nil {
 		s.Covered = []vuln.Host{host}
 	}
-	for _, w := range c.Weaknesses {
+	for _, w := range sc.Vulnerabilities {
 		s.Findings = append(s.Findings, vuln.Finding{
 			Tool: s.Source, Check: w.ID, Title: w.Title, TitleZH: w.TitleZH, Severity: w.Grade(), Status: vuln.Open, Host: host, Port: port, Protocol: "tcp",
-			Service: home.URL.Scheme, Path: w.Path, URLs: []string{home.URL.Scheme + "://" + home.URL.Host + w.Path}, Seen: c.At,
+			Service: home.URL.Scheme, Path: w.Path, URLs: []string{home.URL.Scheme + "://" + home.URL.Host + w.Path}, Seen: sc.At,
 		})
 	}
 	named := fmt.Sprintf("%s;%s;%s", home.Header.Get("Server"), home.Header.Get("X-Powered-By"), generator.Find(home.Body))

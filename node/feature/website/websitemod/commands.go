@@ -205,8 +205,8 @@ func vantageLines(e command.Env, v website.ProbeSite) (lines []any) {
 		}
 	}
 	for _, c := range s.Checkups {
-		add("checkup", "%s under %s: %d vulnerabilities in %d requests %s", command.When(c.At), c.Permit, len(c.Weaknesses), c.Requests, e.Message(c.Error))
-		for _, w := range c.Weaknesses {
+		add("checkup", "%s under %s: %d vulnerabilities in %d requests %s", command.When(c.At), c.Permit, len(c.Vulnerabilities), c.Requests, e.Message(c.Error))
+		for _, w := range c.Vulnerabilities {
 			add("  "+e.T(w.Grade().String()), "%s %s", w.Title, w.Path)
 		}
 	}
