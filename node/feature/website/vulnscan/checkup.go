@@ -23,7 +23,7 @@ import (
 	"fengsui/node/feature/website/fetch"
 )
 
-// Vulnerability is one that a checkup has found.
+// Vulnerability is a finding of a scan.
 type Vulnerability struct {
 	ID       string `json:"id"`
 	Path     string `json:"path,omitempty"`
@@ -32,18 +32,18 @@ type Vulnerability struct {
 	TitleZH  string `json:"title_zh"`
 }
 
-// Grade is its severity; Unrated when that is no word for one.
+// Grade returns the parsed severity, or vuln.Unrated if Severity is invalid.
 func (v Vulnerability) Grade() vuln.Severity {
 	return map[string]vuln.Severity{"low": vuln.Low, "medium": vuln.Medium, "high": vuln.High, "critical": vuln.Critical}[v.Severity]
 }
 
-// Exposure is the vulnerability that a path answers.
+// Exposure is a vulnerability that is present if a path returns matching content.
 type Exposure struct {
 	Vulnerability `json:",inline"`
-	Pattern       string `json:"says"` // a regular expression
+	Pattern       string `json:"says"` // regular expression that the response body must match
 }
 
-// Check refuses one that is incomplete, more than a path, or found everywhere.
+// Check rejects an exposure that is incomplete, whose Path is not a plain path, or whose pattern matches any page.
 func (e Exposure) Check() error {
 	if e.ID == "" || e.Title == "" || e.TitleZH == "" || e.Grade() == vuln.Unrated || !strings.HasPrefix(e.Path, "/") || strings.Contains(e.Path, "?") {
 		return fmt.Errorf("the exposure %q needs id, title, title_zh, a severity from low to critical, and a path without a query", e.ID)
@@ -58,7 +58,7 @@ func (e Exposure) Check() error {
 //go:embed exposures.yaml
 var builtin string
 
-// Result is of one checkup.
+// Result is the result of one scan.
 type Result struct {
 	At              time.Time       `json:"at"`
 	Permit          string          `json:"permit" doc:"the authorisation under which it ran"`
@@ -74,7 +74,8 @@ type scan struct {
 	err    error
 }
 
-// Run checks the client's website with a pause before each request. It breaks off when the server fails to answer or asks for less.
+// Run scans the client's website, with a pause before each request. It aborts if the server fails to answer or signals
+// overload.
 func Run(ctx context.Context, client fetch.Client, extra []Exposure, pause time.Duration) (Result, vuln.Survey) {
 	c := scan{Result: Result{At: time.Now(), Requests: 1}, client: client, pause: pause}
 	var exposures []Exposure
@@ -88,7 +89,7 @@ func Run(ctx context.Context, client fetch.Client, extra []Exposure, pause time.
 	c.checkProtections(ctx, home)
 	for _, e := range append(exposures, extra...) {
 		a := c.request(ctx, fetch.Request{URL: home.URL.ResolveReference(&url.URL{Path: e.Path}), Header: http.Header{"Range": {"bytes=0-16383"}}})
-		if matched, _ := regexp.Match(e.Pattern, a.Body); matched && a.Status/100 == 2 { // Check has compiled it
+		if matched, _ := regexp.Match(e.Pattern, a.Body); matched && a.Status/100 == 2 { // Check has validated the pattern
 			c.Vulnerabilities = append(c.Vulnerabilities, e.Vulnerability)
 		}
 	}
@@ -110,7 +111,7 @@ func (sc *scan) request(ctx context.Context, r fetch.Request) *fetch.Answer {
 	}
 	sc.Requests++
 	a := sc.client.Do(ctx, r)
-	// A connection that is merely cut is a firewall's way to say no.
+	// A connection that is only reset does not abort the scan, because that is how a firewall blocks a request.
 	if a.Status == http.StatusTooManyRequests || a.Status == http.StatusServiceUnavailable || !a.Address.IsValid() || errors.Is(a.Err, fetch.ErrTimeout) {
 		sc.err = cmp.Or(a.Err, fmt.Errorf("the server answers with status %d", a.Status))
 	}
@@ -143,7 +144,8 @@ func (sc *scan) checkProtections(ctx context.Context, home *fetch.Answer) {
 
 var databaseError = regexp.MustCompile(`error in your SQL syntax|SQLSTATE\[|ORA-\d{5}|nclosed quotation mark|unterminated quoted string|SQLException|unrecognized token`)
 
-// checkParameters adds a quote and a tag that means nothing to those in the page's own links.
+// checkParameters appends a quote and a harmless tag to the query parameters in the page's own links, and looks for
+// reflected HTML and database errors.
 func (sc *scan) checkParameters(ctx context.Context, home *fetch.Answer) {
 	const maxParameters, tag = 10, "<fengsui>"
 	page, err := webpage.Parse(home.URL, webpage.Decode(home.Body, home.Header.Get("Content-Type")))

@@ -1,6 +1,7 @@
-// Package vulnscan looks for the vulnerabilities of a website that can be seen without attacking it: files and consoles left open, errors shown, input echoed, old
-// TLS, missing protections, and the versions that it names.
+// Package vulnscan finds the vulnerabilities of a website that are visible without attacking it: exposed files and
+// consoles, error messages, reflected input, old TLS versions, missing protections, and disclosed software versions.
 //
-// It sends about thirty GETs, one at a time and paced, to the website alone. None guesses a password or carries a payload. Whether it may is asked before.
-// Of what a file holds nothing is kept.
+// It sends about thirty GET requests, one at a time and rate-limited, to the website only. No request guesses a
+// password or carries an exploit. The caller must check beforehand that the scan is authorised. The content of exposed
+// files is not stored.
 package vulnscan
