@@ -50,7 +50,7 @@ func AcceptWebsite(ctx context.Context, c *api.Client, id string, findings []str
 	return err
 }
 
-// JudgeURL has the node open an address.
-func JudgeURL(ctx context.Context, c *api.Client, address string) (checks.Evaluation, error) {
-	return api.Post[checks.Evaluation](ctx, c, RouteJudgeURL, URLQuery{address})
+// EvaluateURL has the node open an address.
+func EvaluateURL(ctx context.Context, c *api.Client, address string) (checks.Evaluation, error) {
+	return api.Post[checks.Evaluation](ctx, c, RouteEvaluateURL, URLQuery{address})
 }

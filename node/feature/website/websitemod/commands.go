@@ -45,20 +45,20 @@ func websiteAddCommand() command.Command {
 			for _, site := range split(from) {
 				entry.From = append(entry.From, identity.Site(site))
 			}
-			return websiteDone(f, "is saved", SaveWebsites(ctx, c, entry))
+			return reportDone(f, "is saved", SaveWebsites(ctx, c, entry))
 		},
 	}
 }
 
-func websiteDone(f *command.Flags, what string, err error) error {
+func reportDone(f *command.Flags, status string, err error) error {
 	if err == nil {
-		f.Notef("%s %s\n", f.Args[0], command.Word(what))
+		f.Notef("%s %s\n", f.Args[0], command.Word(status))
 	}
 	return err
 }
 
-// websiteOrder is a command about one website. With a warning, a format for its ID, it asks first.
-func websiteOrder(verb, summary, help, done, warning string, do func(context.Context, *api.Client, string) error) command.Command {
+// websiteActionCommand is a command about one website. With a warning, a format for its ID, it asks first.
+func websiteActionCommand(verb, summary, help, done, warning string, do func(context.Context, *api.Client, string) error) command.Command {
 	args := "ID"
 	if warning != "" {
 		args += " [--yes]"
@@ -74,23 +74,23 @@ func websiteOrder(verb, summary, help, done, warning string, do func(context.Con
 			if err != nil {
 				return err
 			}
-			return websiteDone(f, done, do(ctx, c, f.Args[0]))
+			return reportDone(f, done, do(ctx, c, f.Args[0]))
 		},
 	}
 }
 
 func websiteRemoveCommand() command.Command {
-	return websiteOrder("remove", "stop monitoring a website", "Its alerts and evidence stay.", "is removed",
+	return websiteActionCommand("remove", "stop monitoring a website", "Its alerts and evidence stay.", "is removed",
 		"Website %s will be removed, and no site will monitor it any more.", RemoveWebsite)
 }
 
 func websiteCheckCommand() command.Command {
-	return websiteOrder("check", "check a website from every probe site now", "If an authorisation is on file, it is also checked for vulnerabilities.",
+	return websiteActionCommand("check", "check a website from every probe site now", "If an authorisation is on file, it is also checked for vulnerabilities.",
 		"is being checked: see fengsui website show", "", CheckWebsite)
 }
 
 func websiteAcceptCommand() command.Command {
-	return websiteOrder("accept", "accept a website's current changes as harmless", "Review them first with `fengsui website show`.", "is accepted as it is now",
+	return websiteActionCommand("accept", "accept a website's current changes as harmless", "Review them first with `fengsui website show`.", "is accepted as it is now",
 		"The current changes of website %s will be accepted as harmless, and will raise no more alerts.",
 		func(ctx context.Context, c *api.Client, id string) error {
 			row, err := Website(ctx, c, "", id)
@@ -119,14 +119,14 @@ func websiteListCommand() command.Command {
 			}
 			defer f.Notef("%d of %d websites\n", len(b.Rows), b.All)
 			return command.PrintAll(f, b.Rows, []string{"id", "owner", "reach", "available", "troubles", "url…"}, func(r website.Row) []any {
-				var troubles []string
+				var problems []string
 				for _, kind := range r.Problems {
-					troubles = append(troubles, e.T(string(kind)))
+					problems = append(problems, e.T(string(kind)))
 				}
 				if r.Unread > 0 {
-					troubles = append(troubles, e.Sprintf("(%d unread)", r.Unread))
+					problems = append(problems, e.Sprintf("(%d unread)", r.Unread))
 				}
-				return []any{r.ID, string(r.Owner), command.Word(r.Reach), availability(r), strings.Join(troubles, " "), r.URL}
+				return []any{r.ID, string(r.Owner), command.Word(r.Reach), availability(r), strings.Join(problems, " "), r.URL}
 			})
 		},
 	}
@@ -161,14 +161,14 @@ func websiteShowCommand() command.Command {
 			err = command.Pairs(e.Stdout, "website", r.ID+" "+r.Name, "url", r.URL, "reach", command.Word(r.Reach), "available", availability(r))
 			for _, v := range r.ProbeSites {
 				fmt.Fprintln(e.Stdout)
-				err = errors.Join(err, command.Pairs(e.Stdout, vantageLines(e, v)...))
+				err = errors.Join(err, command.Pairs(e.Stdout, probeSiteLines(e, v)...))
 			}
 			return err
 		},
 	}
 }
 
-func vantageLines(e command.Env, v website.ProbeSite) (lines []any) {
+func probeSiteLines(e command.Env, v website.ProbeSite) (lines []any) {
 	add := func(name, format string, args ...any) {
 		lines = append(lines, name, strings.TrimSpace(e.Sprintf(format, args...)))
 	}
@@ -232,8 +232,8 @@ func websiteEvidenceCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			kept, err := WebsiteEvidence(ctx, c, f.Args[0], f.Args[1])
-			for name, data := range map[string][]byte{"source.txt": []byte(kept.Source), "before.jpg": kept.Before, "after.jpg": kept.After} {
+			evidence, err := WebsiteEvidence(ctx, c, f.Args[0], f.Args[1])
+			for name, data := range map[string][]byte{"source.txt": []byte(evidence.Source), "before.jpg": evidence.Before, "after.jpg": evidence.After} {
 				if *dir != "" && len(data) > 0 {
 					err = cmp.Or(err, os.MkdirAll(*dir, 0o700), os.WriteFile(filepath.Join(*dir, name), data, 0o600))
 				}
@@ -242,14 +242,14 @@ func websiteEvidenceCommand() command.Command {
 				return err
 			}
 			if *f.JSON {
-				return command.PrintJSON(e.Stdout, kept)
+				return command.PrintJSON(e.Stdout, evidence)
 			}
-			gone := f.Sprintf("structure %d%%, text %d%%, picture %d%%", kept.Change.Structure, kept.Change.Text, kept.Change.Picture)
-			lines := append([]any{"url", kept.URL, "seen", command.When(kept.At), "sm3", kept.SM3, "changed", gone}, signLines(e, kept.Signs)...)
-			for _, line := range kept.Removed {
+			changed := f.Sprintf("structure %d%%, text %d%%, picture %d%%", evidence.Change.Structure, evidence.Change.Text, evidence.Change.Picture)
+			lines := append([]any{"url", evidence.URL, "seen", command.When(evidence.At), "sm3", evidence.SM3, "changed", changed}, signLines(e, evidence.Signs)...)
+			for _, line := range evidence.Removed {
 				lines = append(lines, "-", line)
 			}
-			for _, line := range kept.Added {
+			for _, line := range evidence.Added {
 				lines = append(lines, "+", line)
 			}
 			return command.Pairs(e.Stdout, lines...)
@@ -257,7 +257,7 @@ func websiteEvidenceCommand() command.Command {
 	}
 }
 
-func websiteJudgeCommand() command.Command {
+func websiteEvaluateCommand() command.Command {
 	return command.Command{
 		Name: "website judge", Args: "URL [--json]", Summary: "open any URL in a sandboxed browser and report whether it is harmful",
 		Help: "The verdict comes with its reasons and every request that the page made. Its server sees the node's address.\n\n    fengsui website analyse https://example.com/" + command.NodeFlagsHelp,
@@ -269,7 +269,7 @@ func websiteJudgeCommand() command.Command {
 			}
 			progress := e.Progress()
 			progress.Show("opening %s …", f.Args[0])
-			j, err := JudgeURL(ctx, c, f.Args[0])
+			j, err := EvaluateURL(ctx, c, f.Args[0])
 			progress.Done()
 			if err != nil {
 				return err

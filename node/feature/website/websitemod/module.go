@@ -51,7 +51,7 @@ func New(
 	intel *threatintelmod.Module, vulns *vulnmgmtmod.Module,
 ) *Module {
 	m := &Module{tree: tree, policy: policy, enrich: enrich, sensor: sensor, intel: intel, vulns: vulns}
-	m.intel.Own = append(m.intel.Own, m.urls)
+	m.intel.Own = append(m.intel.Own, m.monitoredURLs)
 	return m
 }
 
@@ -66,7 +66,7 @@ func (m *Module) open(h *module.Host) (err error) {
 	permits := scanpermit.New(m.Documents())
 	m.Service, err = website.New(website.Config{
 		Site: m.Site, Tree: &m.Lineage, Sites: m.subtreeSites, IsLeader: m.Cluster.IsLeader, Documents: m, Observations: m.Observations, Network: network, Browser: browser.Find,
-		Listed: m.listed, Allows: permits.Allows, KeyPeriod: m.vulns.KeyPeriod, Survey: m.vulns.Survey, Raise: m.sensor.Raise, Logger: m.Log.With("part", "websites"),
+		Listed: m.isKnownMalicious, Allows: permits.Allows, KeyPeriod: m.vulns.KeyPeriod, Survey: m.vulns.Survey, Raise: m.sensor.Raise, Logger: m.Log.With("part", "websites"),
 	})
 	if err != nil {
 		return err
@@ -86,10 +86,10 @@ func (m *Module) routes(r *api.Router) { websiteRoutes(r, m.Service) }
 
 func commands() []command.Command {
 	return command.At(230, websiteAddCommand(), websiteListCommand(), websiteShowCommand(), websiteEvidenceCommand(), websiteCheckCommand(),
-		websiteAcceptCommand(), websiteRemoveCommand(), websiteJudgeCommand())
+		websiteAcceptCommand(), websiteRemoveCommand(), websiteEvaluateCommand())
 }
 
-func (m *Module) urls(below bool) (list []string) {
+func (m *Module) monitoredURLs(below bool) (list []string) {
 	for _, site := range m.Service.Overview(website.Filter{Limit: math.MaxInt}).Rows {
 		if below == m.Lineage.Above(m.Site, site.Owner) {
 			list = append(list, site.URL)
@@ -106,17 +106,17 @@ func (m *Module) subtreeSites() (list []identity.Site, err error) {
 	return list, err
 }
 
-func (m *Module) listed(url string) bool {
+func (m *Module) isKnownMalicious(url string) bool {
 	return slices.ContainsFunc(m.intel.Service.Lookup(url), func(e threatintel.Entry) bool { return e.State == claim.Active })
 }
 
-func (m *Module) dossier(name string) (*issue.DocumentInfo, error) {
+func (m *Module) versionHistory(name string) (*issue.DocumentInfo, error) {
 	return m.policy.Rollouts().Shelf.DocumentInfo(issue.Key{Issuer: m.Site, Kind: policy.KindWebsites, Name: name})
 }
 
 // Read implements website.Documents.
 func (m *Module) Read(name string) ([]byte, uint64, error) {
-	d, err := m.dossier(name)
+	d, err := m.versionHistory(name)
 	if err != nil || d.Newest() == nil {
 		return nil, 0, err
 	}
@@ -127,7 +127,7 @@ func (m *Module) Read(name string) ([]byte, uint64, error) {
 
 // Write implements website.Documents.
 func (m *Module) Write(ctx context.Context, name string, body []byte, replaces uint64) error {
-	d, err := m.dossier(name)
+	d, err := m.versionHistory(name)
 	if err != nil {
 		return err
 	}

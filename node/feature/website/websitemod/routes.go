@@ -15,7 +15,7 @@ const (
 	RouteWebsites        = api.Prefix + "/websites"
 	RouteWebsite         = RouteWebsites + "/{id}"
 	RouteWebsiteEvidence = api.Prefix + "/website-evidence/{site}/{id}"
-	RouteJudgeURL        = api.Prefix + "/urls/judge"
+	RouteEvaluateURL     = api.Prefix + "/urls/judge"
 )
 
 // WebsiteList is websites to enter.
@@ -33,8 +33,8 @@ type URLQuery struct {
 	URL string `json:"url" maxLength:"2000"`
 }
 
-// websiteCall is answers, with the watcher at hand and its errors in the API's words.
-func websiteCall[I, O any](s *api.Router, watcher *website.Watcher, o api.Operation, f func(context.Context, *website.Watcher, *I) (O, error)) {
+// handleWithWatcher is answers, with the watcher at hand and its errors in the API's words.
+func handleWithWatcher[I, O any](s *api.Router, watcher *website.Watcher, o api.Operation, f func(context.Context, *website.Watcher, *I) (O, error)) {
 	api.Handle(s, "websites", o, func(ctx context.Context, in *I) (O, error) {
 		out, err := f(ctx, watcher, in)
 		return out, api.StoreProblem(err)
@@ -42,48 +42,48 @@ func websiteCall[I, O any](s *api.Router, watcher *website.Watcher, o api.Operat
 }
 
 func websiteRoutes(s *api.Router, watcher *website.Watcher) {
-	type which struct {
+	type websiteInput struct {
 		ID    string `path:"id" maxLength:"64"`
 		Owner string `query:"owner" maxLength:"12" doc:"the site that has entered it, where several use the ID"`
 	}
-	type acceptance struct {
+	type acceptInput struct {
 		ID   string `path:"id" maxLength:"64"`
 		Body WebsiteAcceptance
 	}
-	type kept struct {
+	type evidenceInput struct {
 		Site string `path:"site" maxLength:"12"`
 		ID   string `path:"id" maxLength:"64"`
 	}
-	websiteCall(s, watcher, api.Operation{Method: "GET", Path: RouteWebsites, ID: "websites", Need: user.RightLook, Summary: "Availability and safety of the websites watched here and below"},
+	handleWithWatcher(s, watcher, api.Operation{Method: "GET", Path: RouteWebsites, ID: "websites", Need: user.RightLook, Summary: "Availability and safety of the websites watched here and below"},
 		func(_ context.Context, w *website.Watcher, in *website.Filter) (website.Overview, error) {
 			return w.Overview(*in), nil
 		})
-	websiteCall(s, watcher, api.Operation{Method: "GET", Path: RouteWebsite, ID: "website", Need: user.RightAlerts, Summary: "One website, as each vantage sees it"},
-		func(_ context.Context, w *website.Watcher, in *which) (website.Row, error) {
+	handleWithWatcher(s, watcher, api.Operation{Method: "GET", Path: RouteWebsite, ID: "website", Need: user.RightAlerts, Summary: "One website, as each vantage sees it"},
+		func(_ context.Context, w *website.Watcher, in *websiteInput) (website.Row, error) {
 			return w.Website(website.Key{Owner: identity.Site(in.Owner), ID: in.ID})
 		})
-	websiteCall(s, watcher, api.Operation{Method: "GET", Path: RouteWebsiteEvidence, ID: "website-evidence", Need: user.RightAlerts, Summary: "A page before and after"},
-		func(_ context.Context, w *website.Watcher, in *kept) (website.Evidence, error) {
+	handleWithWatcher(s, watcher, api.Operation{Method: "GET", Path: RouteWebsiteEvidence, ID: "website-evidence", Need: user.RightAlerts, Summary: "A page before and after"},
+		func(_ context.Context, w *website.Watcher, in *evidenceInput) (website.Evidence, error) {
 			return w.Evidence(identity.Site(in.Site), in.ID)
 		})
-	websiteCall(s, watcher, api.Operation{Method: "POST", Path: RouteWebsites, ID: "save-websites", Need: user.RightTriage, Summary: "Enter websites, or change those of the same ID"},
+	handleWithWatcher(s, watcher, api.Operation{Method: "POST", Path: RouteWebsites, ID: "save-websites", Need: user.RightTriage, Summary: "Enter websites, or change those of the same ID"},
 		func(ctx context.Context, w *website.Watcher, in *api.Body[WebsiteList]) (struct{}, error) {
 			return struct{}{}, w.Save(ctx, in.Body.Websites)
 		})
-	websiteCall(s, watcher, api.Operation{Method: "DELETE", Path: RouteWebsite, ID: "remove-website", Need: user.RightTriage, Summary: "Stop watching a website"},
+	handleWithWatcher(s, watcher, api.Operation{Method: "DELETE", Path: RouteWebsite, ID: "remove-website", Need: user.RightTriage, Summary: "Stop watching a website"},
 		func(ctx context.Context, w *website.Watcher, in *api.PathID) (struct{}, error) {
 			return struct{}{}, w.Remove(ctx, in.ID)
 		})
-	websiteCall(s, watcher, api.Operation{Method: "POST", Path: RouteWebsite + "/check", ID: "check-website", Need: user.RightTriage, Summary: "Have every vantage look at once"},
+	handleWithWatcher(s, watcher, api.Operation{Method: "POST", Path: RouteWebsite + "/check", ID: "check-website", Need: user.RightTriage, Summary: "Have every vantage look at once"},
 		func(ctx context.Context, w *website.Watcher, in *api.PathID) (struct{}, error) {
 			return struct{}{}, w.Recheck(ctx, in.ID)
 		})
-	websiteCall(s, watcher, api.Operation{Method: "POST", Path: RouteWebsite + "/accept", ID: "accept-website", Need: user.RightTriage, Summary: "Call a change of a website harmless"},
-		func(ctx context.Context, w *website.Watcher, in *acceptance) (struct{}, error) {
+	handleWithWatcher(s, watcher, api.Operation{Method: "POST", Path: RouteWebsite + "/accept", ID: "accept-website", Need: user.RightTriage, Summary: "Call a change of a website harmless"},
+		func(ctx context.Context, w *website.Watcher, in *acceptInput) (struct{}, error) {
 			return struct{}{}, w.Accept(ctx, in.ID, in.Body.Findings)
 		})
-	websiteCall(s, watcher, api.Operation{
-		Method: "POST", Path: RouteJudgeURL, ID: "judge-url", Need: user.RightTriage, Reads: true, Waits: true, Audited: true, Summary: "Open a URL in a confined browser and judge it",
+	handleWithWatcher(s, watcher, api.Operation{
+		Method: "POST", Path: RouteEvaluateURL, ID: "judge-url", Need: user.RightTriage, Reads: true, Waits: true, Audited: true, Summary: "Open a URL in a confined browser and judge it",
 	}, func(ctx context.Context, w *website.Watcher, in *api.Body[URLQuery]) (checks.Evaluation, error) {
 		return w.CheckURL(ctx, in.Body.URL)
 	})
