@@ -57,7 +57,8 @@ func reportDone(f *command.Flags, status string, err error) error {
 	return err
 }
 
-// websiteActionCommand is a command about one website. With a warning, a format for its ID, it asks first.
+// websiteActionCommand returns a command that acts on one website. If warning is not empty, it is a format for the
+// website's ID, and the command asks for confirmation with it.
 func websiteActionCommand(verb, summary, help, done, warning string, do func(context.Context, *api.Client, string) error) command.Command {
 	args := "ID"
 	if warning != "" {

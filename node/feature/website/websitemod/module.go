@@ -1,4 +1,4 @@
-// Package websitemod watches websites for outages, defacement and vulnerabilities.
+// Package websitemod is the module that monitors websites for outages, defacement and vulnerabilities.
 package websitemod
 
 import (

@@ -18,22 +18,23 @@ const (
 	RouteEvaluateURL     = api.Prefix + "/urls/judge"
 )
 
-// WebsiteList is websites to enter.
+// WebsiteList is a request to add or update websites.
 type WebsiteList struct {
 	Websites []website.Entry `json:"websites" minItems:"1" maxItems:"2000"`
 }
 
-// WebsiteAcceptance names the findings that a person has seen.
+// WebsiteAcceptance names the findings that a user has reviewed.
 type WebsiteAcceptance struct {
 	Findings []string `json:"findings" maxItems:"2000"`
 }
 
-// URLQuery asks whether an address is harmful.
+// URLQuery is a request to evaluate whether a URL is harmful.
 type URLQuery struct {
 	URL string `json:"url" maxLength:"2000"`
 }
 
-// handleWithWatcher is answers, with the watcher at hand and its errors in the API's words.
+// handleWithWatcher registers a route whose handler receives the watcher. It converts the handler's errors to API
+// errors.
 func handleWithWatcher[I, O any](s *api.Router, watcher *website.Watcher, o api.Operation, f func(context.Context, *website.Watcher, *I) (O, error)) {
 	api.Handle(s, "websites", o, func(ctx context.Context, in *I) (O, error) {
 		out, err := f(ctx, watcher, in)
