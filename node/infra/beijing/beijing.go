@@ -18,8 +18,8 @@ func Format(t time.Time, layout string) string { return t.In(Zone()).Format(layo
 // Stamp writes a time with its offset, for a message that may be read anywhere.
 func Stamp(t time.Time) string { return Format(t, time.RFC3339) }
 
-// Mistakable tells that a clock in the zone of here shows another time, so that its reader must be told the zone.
-func Mistakable(here time.Time) bool {
-	_, own := here.Zone()
-	return own != chinatime.OffsetSeconds
+// DiffersFromZoneOf tells that a clock in the zone of here shows another time, so that its reader must be told the zone.
+func DiffersFromZoneOf(t time.Time) bool {
+	_, offset := t.Zone()
+	return offset != chinatime.OffsetSeconds
 }

@@ -12,8 +12,8 @@ func TestEveryZoneIsShownAlike(t *testing.T) {
 		if got := Format(there, time.DateTime) + " " + Stamp(there); got != "2026-12-23 04:09:00 2026-12-23T04:09:00+08:00" {
 			t.Errorf("UTC%+d: %s", hours, got)
 		}
-		if Mistakable(there) != (hours != 8) {
-			t.Errorf("UTC%+d: mistakable is %v", hours, Mistakable(there))
+		if DiffersFromZoneOf(there) != (hours != 8) {
+			t.Errorf("UTC%+d: mistakable is %v", hours, DiffersFromZoneOf(there))
 		}
 	}
 }

@@ -59,7 +59,7 @@ func (e Env) End(err error) error {
 	if err == nil && s.empty.Load() && !s.wrote.Load() && terminal.IsTerminal(e.Stdout) && terminal.IsTerminal(e.Stderr) {
 		e.Notef("no results\n")
 	}
-	if err == nil && s.showsTime.Load() && !s.ownZone.Load() && (e.Terminal || terminal.IsTerminal(e.Stderr)) && beijing.Mistakable(time.Now()) {
+	if err == nil && s.showsTime.Load() && !s.ownZone.Load() && (e.Terminal || terminal.IsTerminal(e.Stderr)) && beijing.DiffersFromZoneOf(time.Now()) {
 		e.Notef("times are Beijing time (UTC+8), not this machine's\n")
 	}
 	_ = s.stderr.flush() // nobody to tell
