@@ -1,6 +1,7 @@
-// Package beijing writes times for people. They are Beijing time whatever the zone of the machine, as are the console, working hours, deadlines and reports.
+// Package beijing formats times for display. They are shown in Beijing time regardless of the machine's time zone, like
+// the console, working hours, deadlines and reports.
 //
-// Concurrency: every function is safe for concurrent use.
+// All functions are safe for concurrent use.
 package beijing
 
 import (
@@ -9,16 +10,17 @@ import (
 	"fengsui/internal/chinatime"
 )
 
-// Zone is also that of times which people type without one.
+// Zone returns the Beijing time zone. It also applies to times that users enter without a zone.
 func Zone() *time.Location { return chinatime.Zone() }
 
-// Format writes a time for a command's tables and text.
+// Format formats t in Beijing time, for a command's tables and text.
 func Format(t time.Time, layout string) string { return t.In(Zone()).Format(layout) }
 
-// Stamp writes a time with its offset, for a message that may be read anywhere.
+// Stamp formats t in Beijing time with its UTC offset, for a message that may be read anywhere.
 func Stamp(t time.Time) string { return Format(t, time.RFC3339) }
 
-// DiffersFromZoneOf tells that a clock in the zone of here shows another time, so that its reader must be told the zone.
+// DiffersFromZoneOf reports whether Beijing time differs from the time zone of t, in which case output should name its
+// zone.
 func DiffersFromZoneOf(t time.Time) bool {
 	_, offset := t.Zone()
 	return offset != chinatime.OffsetSeconds
