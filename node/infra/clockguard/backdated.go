@@ -20,7 +20,7 @@ func (s *state) noteBackdated(system, expected time.Time, isNew bool) {
 	}
 	s.Backdated[len(s.Backdated)-1].extend(backdatedPeriod{First: system, Last: system, TrueTime: expected})
 	if len(s.Backdated) > maxBackdatedPeriods {
-		// Merging keeps some data longer than needed, and none shorter.
+		// Merging may keep some data longer than needed, but never expires any early.
 		s.Backdated[1].extend(s.Backdated[0])
 		s.Backdated = s.Backdated[1:]
 	}
@@ -40,7 +40,7 @@ func (p *backdatedPeriod) extend(other backdatedPeriod) {
 
 // latestTrueTime returns the latest time at which a timestamp between first and last may really have been written.
 func (s *state) latestTrueTime(first, last time.Time) time.Time {
-	// The margin covers what was written after the last save, if the process was killed.
+	// The margin covers timestamps written after the last save, in case the process was killed.
 	const margin = saveInterval + checkInterval
 	latest := last
 	for _, p := range s.Backdated {

@@ -24,7 +24,7 @@ type ClockStatus struct {
 	Parent   time.Time `json:"parent_time,omitzero" doc:"known only at the site's leader"`
 }
 
-// Problem says in one sentence why the clock is not trusted, or returns "".
+// Problem explains in one sentence why the clock is not trusted, or returns "".
 func (s ClockStatus) Problem() string {
 	system := beijing.Format(s.System, time.DateTime)
 	expected := beijing.Format(s.Expected, time.DateTime)
@@ -64,7 +64,8 @@ func (g *Guard) Status() ClockStatus {
 	return status
 }
 
-// Confirm accepts the system clock on an operator's word. It refuses if the clock no longer shows the time that the operator saw.
+// Confirm accepts the system clock at an operator's request. It fails if the clock no longer shows the time that the
+// operator saw.
 func (g *Guard) Confirm(shown time.Time) error {
 	g.mu.Lock()
 	now := g.observe()
@@ -80,7 +81,7 @@ func (g *Guard) Confirm(shown time.Time) error {
 	return g.Save()
 }
 
-// MismatchError is the error of Confirm for a time that is not the system clock's.
+// MismatchError is returned by Confirm if the given time does not match the system clock.
 type MismatchError struct {
 	System, Given time.Time
 }

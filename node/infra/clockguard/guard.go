@@ -28,7 +28,7 @@ func (r reading) advanceTo(uptime time.Duration) time.Time {
 
 // jump is a step of the system clock that is neither corrected nor confirmed.
 type jump struct {
-	// Found is what the system clock showed when the jump was noticed.
+	// Found is the system time at which the jump was detected.
 	Found  time.Time     `json:"found"`
 	Offset time.Duration `json:"offset"`
 }
@@ -43,10 +43,10 @@ type Guard struct {
 	mu      sync.Mutex
 	state   state
 	unsaved bool
-	parent  reading // the parent site's clock, as last heard; zero if never
+	parent  reading // last reading of the parent site's clock; zero if there is none
 }
 
-// Now returns the time by which deadlines pass: the system clock, unless that has jumped ahead.
+// Now returns the time to compare deadlines with: the system clock, unless that has jumped ahead.
 func (g *Guard) Now() time.Time {
 	if g == nil {
 		return time.Now()
@@ -70,12 +70,12 @@ func (g *Guard) HasPassed(created, deadline time.Time) bool {
 	return !g.deadlineTime(now).Before(deadline)
 }
 
-// Age returns how old something with this timestamp is at least.
+// Age returns a lower bound for the age of data with this timestamp.
 func (g *Guard) Age(stamp time.Time) time.Duration {
 	return g.SpanAge(stamp, stamp)
 }
 
-// SpanAge returns how old everything with a timestamp between first and last is at least.
+// SpanAge returns a lower bound for the age of all data with timestamps between first and last.
 func (g *Guard) SpanAge(first, last time.Time) time.Duration {
 	if g == nil {
 		return time.Since(last)
@@ -85,14 +85,14 @@ func (g *Guard) SpanAge(first, last time.Time) time.Duration {
 	return g.deletionTime(g.observe()).Sub(g.state.latestTrueTime(first, last))
 }
 
-// UnconfirmedSpanAge returns what SpanAge would after a confirmation of the system clock.
+// UnconfirmedSpanAge returns the value that SpanAge would return if the system clock were confirmed.
 func (g *Guard) UnconfirmedSpanAge(first, last time.Time) time.Duration {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.observe().Time.Sub(g.state.latestTrueTime(first, last))
 }
 
-// Trusted reports whether nothing speaks against the system clock.
+// Trusted reports whether there is no evidence that the system clock is wrong.
 func (g *Guard) Trusted() bool {
 	return g == nil || g.Status().Trusted
 }

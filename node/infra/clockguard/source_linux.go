@@ -18,7 +18,7 @@ func newKernelSource() source {
 	bootID, _ := os.ReadFile("/proc/sys/kernel/random/boot_id")
 	return source{bootID: strings.TrimSpace(string(bootID)), read: func() reading {
 		var uptime unix.Timespec
-		_ = unix.ClockGettime(unix.CLOCK_BOOTTIME, &uptime) // it has worked above
+		_ = unix.ClockGettime(unix.CLOCK_BOOTTIME, &uptime) // the same call succeeded above
 		return reading{Time: time.Now().Round(0), Uptime: time.Duration(uptime.Nano())}
 	}}
 }

@@ -25,7 +25,7 @@ const (
 
 // state is the content of the file.
 type state struct {
-	// Anchor is the last time that was trusted. Its uptime counts only during the boot BootID.
+	// Anchor is the last time that was trusted. Its uptime is valid only within the boot BootID.
 	Anchor reading `json:"anchor"`
 	BootID string  `json:"boot_id,omitempty"`
 	// DowntimeUnknown is set from a reboot until the clock is trusted again.
@@ -36,7 +36,7 @@ type state struct {
 	AcceptedParentLead time.Duration `json:"accepted_parent_lead,omitempty"`
 }
 
-// Config says where a guard keeps its state.
+// Config configures a Guard.
 type Config struct {
 	Dir string
 	// DataFiles are glob patterns below Dir. If the guard's file is missing, as after an upgrade, the newest of these files gives the last known time.
@@ -103,7 +103,8 @@ func (g *Guard) Run(ctx context.Context) error {
 	}
 }
 
-// saveOrWarn does not fail: a full disk must not stop the node, and an older state only makes the guard more careful.
+// saveOrWarn saves the state and only logs a failure. A full disk must not stop the node, and an older state only makes
+// the guard more conservative.
 func (g *Guard) saveOrWarn() {
 	if err := g.Save(); err != nil {
 		g.log.Warn("the last known time cannot be saved", "error", err)
