@@ -16,10 +16,11 @@ import (
 	"time"
 )
 
-// Key is an access key. Token comes with temporary keys only.
+// Key is an access key. Token is set only for temporary keys.
 type Key struct{ ID, Secret, Token string }
 
-// Alibaba signs a request that has its X-Acs-Action and X-Acs-Version. It draws a nonce unless the request has one.
+// Alibaba signs a request for Alibaba Cloud. The request must have X-Acs-Action and X-Acs-Version. A nonce is generated
+// unless the request has one.
 func Alibaba(r *http.Request, body []byte, key Key, now time.Time) {
 	const scheme = "ACS3-HMAC-SHA256"
 	r.Header.Set("X-Acs-Date", now.UTC().Format(time.RFC3339))
@@ -32,7 +33,7 @@ func Alibaba(r *http.Request, body []byte, key Key, now time.Time) {
 	r.Header.Set("Authorization", fmt.Sprintf("%s Credential=%s,SignedHeaders=%s,Signature=%x", scheme, key.ID, names, mac([]byte(key.Secret), scheme, sum)))
 }
 
-// Huawei signs a request.
+// Huawei signs a request for Huawei Cloud.
 func Huawei(r *http.Request, body []byte, key Key, now time.Time) {
 	const scheme = "SDK-HMAC-SHA256"
 	date := now.UTC().Format("20060102T150405Z")
@@ -44,7 +45,8 @@ func Huawei(r *http.Request, body []byte, key Key, now time.Time) {
 	r.Header.Set("Authorization", fmt.Sprintf("%s Access=%s, SignedHeaders=%s, Signature=%x", scheme, key.ID, names, mac([]byte(key.Secret), scheme, date, sum)))
 }
 
-// Tencent signs a request to a service such as "cvm". The request has its Content-Type, X-TC-Action, X-TC-Version and X-TC-Region.
+// Tencent signs a request for a Tencent Cloud service such as "cvm". The request must have Content-Type, X-TC-Action,
+// X-TC-Version and X-TC-Region.
 func Tencent(r *http.Request, body []byte, key Key, service string, now time.Time) {
 	const scheme = "TC3-HMAC-SHA256"
 	seconds := strconv.FormatInt(now.Unix(), 10)
@@ -62,8 +64,8 @@ func Tencent(r *http.Request, body []byte, key Key, service string, now time.Tim
 	r.Header.Set("Authorization", fmt.Sprintf("%s Credential=%s/%s, SignedHeaders=%s, Signature=%x", scheme, key.ID, scope, names, mac(derived, scheme, seconds, scope, sum)))
 }
 
-// canonical returns the names of the headers that are covered, and the digest of the request. Covered are Host, Content-Type, and those that begin with
-// prefix, if there is one.
+// canonical returns the names of the signed headers, and the digest of the canonical request. The signed headers are
+// Host, Content-Type and, if prefix is not empty, those that begin with it.
 func canonical(r *http.Request, path, query string, body []byte, prefix string) (names, sum string) {
 	covered := map[string]string{"host": cmp.Or(r.Host, r.URL.Host)}
 	for name, values := range r.Header {
