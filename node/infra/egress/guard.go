@@ -28,16 +28,16 @@ const (
 )
 
 var (
-	borrowed   = within("100.64.0.0/10", "198.18.0.0/15", "240.0.0.0/4", "fec0::/10")
-	metadata   = within("169.254.169.254/32", "169.254.170.2/32", "169.254.0.23/32", "100.100.100.200/32", "fd00:ec2::254/128", "fe80::a9fe:a9fe/128")
-	zeroNet    = within("0.0.0.0/8")
-	transition = within("::/96", "::ffff:0:0:0/96", "64:ff9b::/32", "2002::/16", "2001::/32")
-	localNAT64 = within("64:ff9b:1::/48")
-	sixToFour  = within("2002::/16")
-	teredo     = within("2001::/32")
+	isPrivateByConvention = inNetworks("100.64.0.0/10", "198.18.0.0/15", "240.0.0.0/4", "fec0::/10")
+	isMetadata            = inNetworks("169.254.169.254/32", "169.254.170.2/32", "169.254.0.23/32", "100.100.100.200/32", "fd00:ec2::254/128", "fe80::a9fe:a9fe/128")
+	isZeroNet             = inNetworks("0.0.0.0/8")
+	isTransition          = inNetworks("::/96", "::ffff:0:0:0/96", "64:ff9b::/32", "2002::/16", "2001::/32")
+	isLocalNAT64          = inNetworks("64:ff9b:1::/48")
+	is6to4                = inNetworks("2002::/16")
+	isTeredo              = inNetworks("2001::/32")
 )
 
-func within(networks ...string) func(netip.Addr) bool {
+func inNetworks(networks ...string) func(netip.Addr) bool {
 	var prefixes []netip.Prefix
 	for _, n := range networks {
 		prefixes = append(prefixes, netip.MustParsePrefix(n))
@@ -50,7 +50,7 @@ func within(networks ...string) func(netip.Addr) bool {
 // Classify returns the class of an address. An IPv4-mapped address has the class of its IPv4 address.
 func Classify(a netip.Addr) Class {
 	switch a = a.Unmap().WithZone(""); {
-	case metadata(a): // first: a metadata proxy may put the address on an interface
+	case isMetadata(a): // first: a metadata proxy may put the address on an interface
 		return Metadata
 	case a.IsLoopback() || isMachine(a):
 		return Machine
@@ -58,29 +58,29 @@ func Classify(a netip.Addr) Class {
 		return LinkLocal
 	case a.IsUnspecified():
 		return Unspecified
-	case !a.IsGlobalUnicast() || zeroNet(a):
+	case !a.IsGlobalUnicast() || isZeroNet(a):
 		return Unusable
-	case transition(a):
+	case isTransition(a):
 		return Transition
-	case a.IsPrivate() || borrowed(a):
+	case a.IsPrivate() || isPrivateByConvention(a):
 		return Private
 	}
 	return Public
 }
 
-// embedded returns the IPv4 addresses to which a packet for a Transition address may be sent on.
-func embedded(a netip.Addr) []netip.Addr {
+// embeddedIPv4 returns the IPv4 addresses to which a packet for a Transition address may be sent on.
+func embeddedIPv4(a netip.Addr) []netip.Addr {
 	b := a.As16()
 	at := func(i, j, k, l int) netip.Addr { return netip.AddrFrom4([4]byte{b[i], b[j], b[k], b[l]}) }
 	switch {
-	case sixToFour(a):
+	case is6to4(a):
 		return []netip.Addr{at(2, 3, 4, 5)}
-	case teredo(a): // the server, and the client with its bits inverted
+	case isTeredo(a): // the server, and the client with its bits inverted
 		return []netip.Addr{at(4, 5, 6, 7), netip.AddrFrom4([4]byte{^b[12], ^b[13], ^b[14], ^b[15]})}
-	case localNAT64(a):
+	case isLocalNAT64(a):
 		// The network chooses a prefix of 96, 64, 56 or 48 bits (RFC 6052), so every reading counts that a translator would forward.
-		readings := []netip.Addr{at(12, 13, 14, 15), at(9, 10, 11, 12), at(7, 9, 10, 11), at(6, 7, 9, 10)}
-		return slices.DeleteFunc(readings, func(v4 netip.Addr) bool { return zeroNet(v4) || v4.IsMulticast() })
+		candidates := []netip.Addr{at(12, 13, 14, 15), at(9, 10, 11, 12), at(7, 9, 10, 11), at(6, 7, 9, 10)}
+		return slices.DeleteFunc(candidates, func(v4 netip.Addr) bool { return isZeroNet(v4) || v4.IsMulticast() })
 	}
 	return []netip.Addr{at(12, 13, 14, 15)}
 }
@@ -108,7 +108,7 @@ func (g Guard) Check(a netip.Addr) error {
 	case Unusable:
 		return fmt.Errorf("%w: %s is a multicast or reserved address", ErrRefused, a)
 	case Transition:
-		for _, v4 := range embedded(a) {
+		for _, v4 := range embeddedIPv4(a) {
 			if err := g.Check(v4); err != nil {
 				return fmt.Errorf("%s leads to %s: %w", a, v4, err)
 			}

@@ -87,7 +87,7 @@ func (p *proxyGuard) lookup(ctx context.Context, host string) []netip.Addr {
 		resolver = net.DefaultResolver
 	}
 	found, err := resolver.LookupNetIP(limited, "ip", host)
-	if failed, ok := errors.AsType[*net.DNSError](err); ok && failed.IsTimeout && ctx.Err() == nil {
+	if dnsErr, ok := errors.AsType[*net.DNSError](err); ok && dnsErr.IsTimeout && ctx.Err() == nil {
 		p.slow.Store(&slowHost{host, time.Now().Add(lookupPause)})
 	}
 	return found
