@@ -14,7 +14,7 @@ import (
 type Options struct {
 	Guard    Guard
 	TLS      *tls.Config
-	Proxy    func(*http.Request) (*url.URL, error)               // the guard judges both the proxy and the target
+	Proxy    func(*http.Request) (*url.URL, error)               // the guard checks both the proxy and the target
 	Redirect func(next *http.Request, via []*http.Request) error // nil: the redirect is the response
 	Jar      http.CookieJar
 

@@ -12,14 +12,14 @@ import (
 // Dialer connects to the addresses that its guard allows.
 type Dialer struct {
 	Guard   Guard
-	Timeout time.Duration // 0: the context's
+	Timeout time.Duration // 0: only the context limits the time
 }
 
-// DialContext resolves the name, and asks the guard about each address before a packet is sent to it.
+// DialContext resolves the name, and checks each address with the guard before a packet is sent to it.
 func (d Dialer) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
 	hooks := hooksOf(ctx)
 	dialer := net.Dialer{Timeout: d.Timeout, Resolver: hooks.Resolver, Control: func(_, address string, _ syscall.RawConn) error {
-		if strings.LastIndexByte(address, ':') == 0 { // no host is the unspecified address
+		if strings.LastIndexByte(address, ':') == 0 { // an empty host means the unspecified address
 			address = "0.0.0.0" + address
 		}
 		to, err := netip.ParseAddrPort(address)
@@ -34,9 +34,9 @@ func (d Dialer) DialContext(ctx context.Context, network, address string) (net.C
 	return dialer.DialContext(ctx, network, address)
 }
 
-// Hooks let a test replace DNS and stop connections. They cannot allow what a guard refuses.
+// Hooks let a test replace DNS and block connections. They cannot allow an address that a guard refuses.
 type Hooks struct {
-	Resolver *net.Resolver              // nil: the machine's
+	Resolver *net.Resolver              // nil: the system resolver
 	Connect  func(netip.AddrPort) error // called after the guard; an error stops the connection before its first packet
 }
 

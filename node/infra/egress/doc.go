@@ -1,7 +1,9 @@
-// Package egress makes the node's outbound HTTP clients, and dials other protocols under the same address guard.
+// Package egress creates the node's outbound HTTP clients, and dials other protocols, under an address guard that
+// prevents server-side request forgery (SSRF).
 //
-// The guard judges each address as it is connected to, so after DNS and after every redirect. Callers choose a Guard, time limits, a proxy and a
-// redirect policy; they keep their protocols and the bounds on what they read. The package imports nothing else of node.
+// The guard checks each address at connect time, that is, after DNS resolution and after every redirect. Callers choose
+// a Guard, timeouts, a proxy and a redirect policy. They remain responsible for their protocols and for limiting the
+// size of responses. The package imports no other package of node.
 //
-// Concurrency: everything is safe for concurrent use.
+// Everything is safe for concurrent use.
 package egress

@@ -18,7 +18,7 @@ type Class int
 // The classes.
 const (
 	Public      Class = iota
-	Private           // RFC 1918, unique local, and the ranges that inner networks borrow
+	Private           // RFC 1918, unique local, and reserved ranges that internal networks use
 	Machine           // loopback, or an address of one of this machine's interfaces
 	LinkLocal         // without the metadata services
 	Metadata          // a cloud's metadata service
@@ -50,7 +50,7 @@ func inNetworks(networks ...string) func(netip.Addr) bool {
 // Classify returns the class of an address. An IPv4-mapped address has the class of its IPv4 address.
 func Classify(a netip.Addr) Class {
 	switch a = a.Unmap().WithZone(""); {
-	case isMetadata(a): // first: a metadata proxy may put the address on an interface
+	case isMetadata(a): // checked first, because a metadata proxy may put the address on an interface
 		return Metadata
 	case a.IsLoopback() || isMachine(a):
 		return Machine
@@ -68,7 +68,7 @@ func Classify(a netip.Addr) Class {
 	return Public
 }
 
-// embeddedIPv4 returns the IPv4 addresses to which a packet for a Transition address may be sent on.
+// embeddedIPv4 returns the IPv4 addresses to which a packet for a Transition address may be forwarded.
 func embeddedIPv4(a netip.Addr) []netip.Addr {
 	b := a.As16()
 	at := func(i, j, k, l int) netip.Addr { return netip.AddrFrom4([4]byte{b[i], b[j], b[k], b[l]}) }
@@ -78,7 +78,8 @@ func embeddedIPv4(a netip.Addr) []netip.Addr {
 	case isTeredo(a): // the server, and the client with its bits inverted
 		return []netip.Addr{at(4, 5, 6, 7), netip.AddrFrom4([4]byte{^b[12], ^b[13], ^b[14], ^b[15]})}
 	case isLocalNAT64(a):
-		// The network chooses a prefix of 96, 64, 56 or 48 bits (RFC 6052), so every reading counts that a translator would forward.
+		// The network chooses a prefix of 96, 64, 56 or 48 bits (RFC 6052), so return every interpretation that a
+		// translator would forward.
 		candidates := []netip.Addr{at(12, 13, 14, 15), at(9, 10, 11, 12), at(7, 9, 10, 11), at(6, 7, 9, 10)}
 		return slices.DeleteFunc(candidates, func(v4 netip.Addr) bool { return isZeroNet(v4) || v4.IsMulticast() })
 	}
@@ -86,14 +87,15 @@ func embeddedIPv4(a netip.Addr) []netip.Addr {
 }
 
 func isMachine(a netip.Addr) bool {
-	own, _ := net.InterfaceAddrs() // without them, the other tests remain
+	own, _ := net.InterfaceAddrs() // on error, the other checks still apply
 	return slices.ContainsFunc(own, func(n net.Addr) bool { return strings.HasPrefix(n.String(), a.String()+"/") })
 }
 
-// Guard returns an error for an address that must not be connected to. Nil is Service.
+// Guard returns an error for an address that must not be connected to. A nil Guard is equivalent to Service.
 type Guard func(netip.Addr) error
 
-// Check judges an address, and the IPv4 addresses that it carries. No guard can allow a metadata service or an unusable address.
+// Check applies the guard to an address and to any IPv4 addresses embedded in it. No guard can allow a metadata service
+// or an unusable address.
 func (g Guard) Check(a netip.Addr) error {
 	if g == nil {
 		g = Service
@@ -117,7 +119,8 @@ func (g Guard) Check(a netip.Addr) error {
 	return nil
 }
 
-// Service is the guard for a device, cloud or identity provider that an administrator has entered: public and private networks, and this machine.
+// Service is the guard for a device, cloud or identity provider that an administrator has configured. It allows public
+// and private networks, and this machine.
 func Service(a netip.Addr) error {
 	if c := Classify(a); c == LinkLocal || c == Unspecified {
 		return fmt.Errorf("%w: %s is a link-local or unspecified address", ErrRefused, a)
@@ -125,8 +128,9 @@ func Service(a netip.Addr) error {
 	return nil
 }
 
-// Remote is the guard for an address that a user has entered. It allows public and private networks, where a government's gateways are.
-// Services on the machine and its link trust whoever can reach them, so these need local, which only the node's operator may set.
+// Remote returns the guard for an address that a user has entered. It allows public networks, and private ones because
+// government gateways are located there. Services on this machine and on its link trust any client that can reach them,
+// so they are allowed only if local is true, which only the node's operator may set.
 func Remote(local bool) Guard {
 	return func(a netip.Addr) error {
 		if c := Classify(a); !local && (c == Machine || c == LinkLocal || c == Unspecified) {

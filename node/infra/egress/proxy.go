@@ -21,20 +21,22 @@ const (
 	lookupPause   = time.Minute // after a lookup that timed out
 )
 
-// numericHost matches what some proxies read as an IPv4 address and netip does not, such as 2130706433, 0x7f.1 and 127.1.
+// numericHost matches hosts that some proxies parse as an IPv4 address but netip does not, such as 2130706433, 0x7f.1
+// and 127.1.
 var numericHost = regexp.MustCompile(`(^|\.)(\d+|0x[0-9a-f]*)$`)
 
 // metadataHosts are names that a proxy in a cloud can resolve although the node cannot.
 var metadataHosts = map[string]bool{"metadata.google.internal": true, "metadata.tencentyun.com": true}
 
-// proxyGuard judges the target of each proxied request, since the dialer sees only the proxy.
+// proxyGuard checks the target of each proxied request, because the dialer sees only the proxy.
 type proxyGuard struct {
 	guard  Guard
 	choose func(*http.Request) (*url.URL, error)
 	slow   atomic.Pointer[slowHost]
 }
 
-// slowHost spares each request the wait for a resolver that does not answer for outside names.
+// slowHost is a negative cache entry for a name whose lookup timed out. It saves each request the wait for a resolver
+// that does not answer for external names.
 type slowHost struct {
 	name  string
 	until time.Time
@@ -75,7 +77,8 @@ func (p *proxyGuard) check(ctx context.Context, host string) error {
 	return nil
 }
 
-// lookup returns nothing for a name that does not resolve: in many closed networks only the proxy resolves outside names.
+// lookup returns the addresses of host. A name that does not resolve is not an error, because in many closed networks
+// only the proxy resolves external names.
 func (p *proxyGuard) lookup(ctx context.Context, host string) []netip.Addr {
 	if s := p.slow.Load(); s != nil && s.name == host && time.Now().Before(s.until) {
 		return nil
