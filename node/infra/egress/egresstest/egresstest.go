@@ -20,10 +20,10 @@ import (
 // ErrStopped is the error of a connection that the guard allowed and that leads to none of the test's servers.
 var ErrStopped = errors.New("the guard allowed the address, and the test stopped the connection")
 
-// Hosts gives each name its addresses, separated by spaces. Other names do not exist.
+// Hosts maps each name to its addresses, separated by spaces. Other names do not exist.
 type Hosts map[string]string
 
-// Context returns a context in which egress resolves by hosts and connects to servers only.
+// Context returns a context in which egress resolves names from hosts, and connects only to servers.
 func Context(ctx context.Context, hosts Hosts, servers ...net.Addr) context.Context {
 	return egress.WithHooks(ctx, egress.Hooks{
 		Resolver: &net.Resolver{PreferGo: true, Dial: func(context.Context, string, string) (net.Conn, error) {
@@ -40,7 +40,7 @@ func Context(ctx context.Context, hosts Hosts, servers ...net.Addr) context.Cont
 	})
 }
 
-// answer serves one DNS query in the framing of TCP.
+// answer serves one DNS query with TCP framing.
 func (h Hosts) answer(conn net.Conn) {
 	defer func() { _ = conn.Close() }()
 	var size uint16
