@@ -39,25 +39,25 @@ func Formats() []string { return []string{"csv", "jsonl", "parquet"} }
 func New(format string, w io.Writer) (Writer, error) {
 	switch format {
 	case "csv":
-		return &table{out: &csvRows{csv.NewWriter(w)}}, nil
+		return &tableWriter{out: &csvRows{csv.NewWriter(w)}}, nil
 	case "jsonl":
-		return &lines{w: bufio.NewWriter(w)}, nil
+		return &jsonLinesWriter{w: bufio.NewWriter(w)}, nil
 	case "parquet":
-		return &table{out: &parquetRows{w: w}}, nil
+		return &tableWriter{out: &parquetRows{w: w}}, nil
 	}
 	return nil, fmt.Errorf("there is no format %q: want %s", format, strings.Join(Formats(), ", "))
 }
 
 // NewForExcel returns a writer of CSV for a spreadsheet to open: with a byte order mark, and the events' times in Beijing time.
-func NewForExcel(w io.Writer) Writer { return &table{out: &excelRows{w: w}} }
+func NewForExcel(w io.Writer) Writer { return &tableWriter{out: &excelRows{w: w}} }
 
-// lines is JSON, one a line, with the fields in order.
-type lines struct {
+// jsonLinesWriter is JSON, one a line, with the fields in order.
+type jsonLinesWriter struct {
 	w    *bufio.Writer
 	line []byte
 }
 
-func (l *lines) Write(page []map[string]string) error {
+func (l *jsonLinesWriter) Write(page []map[string]string) error {
 	for _, e := range page {
 		l.line = append(l.line[:0], '{')
 		for i, name := range slices.Sorted(maps.Keys(e)) {
@@ -73,39 +73,39 @@ func (l *lines) Write(page []map[string]string) error {
 	return nil
 }
 
-func (l *lines) Close() error { return l.w.Flush() }
+func (l *jsonLinesWriter) Close() error { return l.w.Flush() }
 
-// rows writes rows of texts under columns.
-type rows interface {
+// rowWriter writes rows of texts under columns.
+type rowWriter interface {
 	begin(columns []string) error
 	row(cells []string) error
 	end() error
 }
 
-// table turns events into rows.
-type table struct {
-	out     rows
-	columns []string
-	place   map[string]int
+// tableWriter turns events into rows.
+type tableWriter struct {
+	out         rowWriter
+	columns     []string
+	columnIndex map[string]int
 }
 
-const other = "other"
+const otherColumn = "other"
 
-func (t *table) Write(page []map[string]string) error {
+func (t *tableWriter) Write(page []map[string]string) error {
 	if len(page) == 0 {
 		return nil
 	}
 	if t.columns == nil {
-		t.place = map[string]int{}
+		t.columnIndex = map[string]int{}
 		for _, e := range page {
 			for name := range e {
-				t.place[name] = 0
+				t.columnIndex[name] = 0
 			}
 		}
-		delete(t.place, other)
-		t.columns = append(slices.Sorted(maps.Keys(t.place)), other)
+		delete(t.columnIndex, otherColumn)
+		t.columns = append(slices.Sorted(maps.Keys(t.columnIndex)), otherColumn)
 		for i, name := range t.columns {
-			t.place[name] = i
+			t.columnIndex[name] = i
 		}
 		if err := t.out.begin(t.columns); err != nil {
 			return fmt.Errorf("begin the table: %w", err)
@@ -115,7 +115,7 @@ func (t *table) Write(page []map[string]string) error {
 		cells := make([]string, len(t.columns))
 		var rest []string
 		for _, name := range slices.Sorted(maps.Keys(e)) {
-			if i, ok := t.place[name]; ok && name != other {
+			if i, ok := t.columnIndex[name]; ok && name != otherColumn {
 				cells[i] = e[name]
 			} else {
 				rest = append(rest, name+"="+e[name])
@@ -129,27 +129,27 @@ func (t *table) Write(page []map[string]string) error {
 	return nil
 }
 
-func (t *table) Close() error {
+func (t *tableWriter) Close() error {
 	if t.columns == nil {
 		return nil // nothing was found: an empty file
 	}
 	return t.out.end()
 }
 
-// timestamp begins like a formula but runs nothing, and programs look for the column by this name.
-const timestamp = "@timestamp"
+// timestampField begins like a formula but runs nothing, and programs look for the column by this name.
+const timestampField = "@timestamp"
 
 type csvRows struct{ w *csv.Writer }
 
 // begin writes the names like any row: senders choose them too.
 func (c *csvRows) begin(columns []string) error { return c.row(slices.Clone(columns)) }
 
-func (c *csvRows) row(cells []string) error { return c.w.Write(Defuse(cells)) }
+func (c *csvRows) row(cells []string) error { return c.w.Write(EscapeCells(cells)) }
 
-// Defuse puts an apostrophe before each cell that a spreadsheet would run as a formula, and escapes control characters.
-func Defuse(cells []string) []string {
+// EscapeCells puts an apostrophe before each cell that a spreadsheet would run as a formula, and escapes control characters.
+func EscapeCells(cells []string) []string {
 	for i, s := range cells {
-		if s != timestamp {
+		if s != timestampField {
 			cells[i] = document.EscapeCell(s)
 		}
 	}
@@ -173,31 +173,31 @@ func isTime(field string) bool {
 			return true
 		}
 	}
-	return field == timestamp || field == "_time"
+	return field == timestampField || field == "_time"
 }
 
-func (x *excelRows) begin(columns []string) (err error) {
+func (r *excelRows) begin(columns []string) (err error) {
 	for i, name := range columns {
 		if isTime(name) {
-			x.times = append(x.times, i)
+			r.times = append(r.times, i)
 		}
 	}
-	if x.out, err = spreadsheet.NewCSVWriter(x.w); err != nil {
+	if r.out, err = spreadsheet.NewCSVWriter(r.w); err != nil {
 		return err
 	}
-	return x.out.Write(columns)
+	return r.out.Write(columns)
 }
 
-func (x *excelRows) row(cells []string) error {
-	for _, i := range x.times {
+func (r *excelRows) row(cells []string) error {
+	for _, i := range r.times {
 		if t, err := time.Parse(time.RFC3339, cells[i]); err == nil {
 			cells[i] = spreadsheet.Timestamp(t)
 		}
 	}
-	return x.out.Write(cells)
+	return r.out.Write(cells)
 }
 
-func (x *excelRows) end() error { return x.out.Flush() }
+func (r *excelRows) end() error { return r.out.Flush() }
 
 // parquetRows has optional texts as columns: what an event has not is null.
 type parquetRows struct {

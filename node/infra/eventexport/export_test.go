@@ -63,7 +63,7 @@ func TestParquetComesBack(t *testing.T) {
 }
 
 func TestDefuse(t *testing.T) {
-	got := Defuse([]string{" =1+1", "\n@SUM(1)", "＝1", "－1", "'=1", "\tx", "a=1", "", "@timestamp"})
+	got := EscapeCells([]string{" =1+1", "\n@SUM(1)", "＝1", "－1", "'=1", "\tx", "a=1", "", "@timestamp"})
 	if want := []string{"' =1+1", "'\n@SUM(1)", "'＝1", "'－1", "''=1", "'\tx", "a=1", "", "@timestamp"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
