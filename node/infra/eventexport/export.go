@@ -1,9 +1,10 @@
-// Package eventexport writes events for other programs: as CSV for tables, as JSON one a line for scripts, as Parquet for analysis.
+// Package eventexport writes events for other programs: as CSV for spreadsheets, as JSON Lines for scripts, and as
+// Parquet for analysis.
 //
-// Events of one kind do not all have the same fields, but tables have columns. Those of the first page become columns; what only later events have is
-// joined in the last one, "other".
+// Events of one kind do not all have the same fields, but tables have fixed columns. The fields of the first page
+// become the columns. Fields that appear only in later events are joined in the last column, "other".
 //
-// Concurrency: a Writer belongs to one goroutine.
+// A Writer is not safe for concurrent use.
 package eventexport
 
 import (
@@ -26,16 +27,16 @@ import (
 	"fengsui/node/infra/spreadsheet"
 )
 
-// Writer takes events page by page. Close ends the file, not what lies below it.
+// Writer writes events page by page. Close finishes the file, but does not close the underlying writer.
 type Writer interface {
 	Write(page []map[string]string) error
 	Close() error
 }
 
-// Formats are the names New understands.
+// Formats returns the format names that New accepts.
 func Formats() []string { return []string{"csv", "jsonl", "parquet"} }
 
-// New returns a writer of a format.
+// New returns a Writer for the named format.
 func New(format string, w io.Writer) (Writer, error) {
 	switch format {
 	case "csv":
@@ -48,10 +49,10 @@ func New(format string, w io.Writer) (Writer, error) {
 	return nil, fmt.Errorf("there is no format %q: want %s", format, strings.Join(Formats(), ", "))
 }
 
-// NewForExcel returns a writer of CSV for a spreadsheet to open: with a byte order mark, and the events' times in Beijing time.
+// NewForExcel returns a Writer of CSV for spreadsheets, with a byte order mark and with event times in Beijing time.
 func NewForExcel(w io.Writer) Writer { return &tableWriter{out: &excelRows{w: w}} }
 
-// jsonLinesWriter is JSON, one a line, with the fields in order.
+// jsonLinesWriter writes one JSON object per line, with sorted fields.
 type jsonLinesWriter struct {
 	w    *bufio.Writer
 	line []byte
@@ -75,14 +76,14 @@ func (l *jsonLinesWriter) Write(page []map[string]string) error {
 
 func (l *jsonLinesWriter) Close() error { return l.w.Flush() }
 
-// rowWriter writes rows of texts under columns.
+// rowWriter writes a header and rows of strings in one tabular format.
 type rowWriter interface {
 	begin(columns []string) error
 	row(cells []string) error
 	end() error
 }
 
-// tableWriter turns events into rows.
+// tableWriter converts events to rows.
 type tableWriter struct {
 	out         rowWriter
 	columns     []string
@@ -131,22 +132,24 @@ func (t *tableWriter) Write(page []map[string]string) error {
 
 func (t *tableWriter) Close() error {
 	if t.columns == nil {
-		return nil // nothing was found: an empty file
+		return nil // no events: leave the file empty
 	}
 	return t.out.end()
 }
 
-// timestampField begins like a formula but runs nothing, and programs look for the column by this name.
+// timestampField is not escaped although it begins like a formula. It is harmless, and programs look for the column by
+// this name.
 const timestampField = "@timestamp"
 
 type csvRows struct{ w *csv.Writer }
 
-// begin writes the names like any row: senders choose them too.
+// begin escapes the column names like any row, because log senders control them too.
 func (c *csvRows) begin(columns []string) error { return c.row(slices.Clone(columns)) }
 
 func (c *csvRows) row(cells []string) error { return c.w.Write(EscapeCells(cells)) }
 
-// EscapeCells puts an apostrophe before each cell that a spreadsheet would run as a formula, and escapes control characters.
+// EscapeCells puts an apostrophe before each cell that a spreadsheet would run as a formula, and escapes control
+// characters.
 func EscapeCells(cells []string) []string {
 	for i, s := range cells {
 		if s != timestampField {
@@ -164,7 +167,7 @@ func (c *csvRows) end() error {
 type excelRows struct {
 	w     io.Writer
 	out   *spreadsheet.CSVWriter
-	times []int // places of the columns that hold times
+	times []int // indexes of the columns that hold times
 }
 
 func isTime(field string) bool {
@@ -199,11 +202,11 @@ func (r *excelRows) row(cells []string) error {
 
 func (r *excelRows) end() error { return r.out.Flush() }
 
-// parquetRows has optional texts as columns: what an event has not is null.
+// parquetRows writes every column as an optional string. A field that an event lacks is null.
 type parquetRows struct {
 	w      io.Writer
 	out    *parquet.GenericWriter[any]
-	leaves []int // places of our columns in the schema, which has an order of its own
+	leaves []int // index of each column in the schema, which has its own order
 }
 
 func (p *parquetRows) begin(columns []string) error {
