@@ -16,11 +16,11 @@ type Pace struct {
 // Adaptive lets as much garbage gather as the process makes in a few seconds, but no less than Quiet and no more than Busy.
 type Adaptive struct{ Quiet, Busy Pace }
 
-// interval is the time between collections that Adaptive aims at.
-const interval = 4 * time.Second
+// targetInterval is the time between collections that Adaptive aims at.
+const targetInterval = 4 * time.Second
 
-// cycle is garbage from the start: its finalizer runs after each collection.
-type cycle struct {
+// gcSentinel is garbage from the start: its finalizer runs after each collection.
+type gcSentinel struct {
 	pace      Adaptive
 	began     time.Time
 	allocated uint64 // by the process until then
@@ -30,27 +30,27 @@ type cycle struct {
 func (p Pace) Keep() { Adaptive{p, p}.Keep() }
 
 // Keep sets the pace of the process.
-func (a Adaptive) Keep() { (&cycle{pace: a}).ended() }
+func (a Adaptive) Keep() { (&gcSentinel{pace: a}).afterCollection() }
 
-// ended sets the per cent for the next collection.
-func (c *cycle) ended() {
+// afterCollection sets the per cent for the next collection.
+func (s *gcSentinel) afterCollection() {
 	heap := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/allocs:bytes"}}
 	metrics.Read(heap)
-	next := &cycle{c.pace, time.Now(), heap[1].Value.Uint64()}
-	debug.SetGCPercent(c.pace.percent(heap[0].Value.Uint64(), next.allocated-c.allocated, next.began.Sub(c.began)))
-	runtime.SetFinalizer(next, (*cycle).ended)
+	next := &gcSentinel{s.pace, time.Now(), heap[1].Value.Uint64()}
+	debug.SetGCPercent(s.pace.percent(heap[0].Value.Uint64(), next.allocated-s.allocated, next.began.Sub(s.began)))
+	runtime.SetFinalizer(next, (*gcSentinel).afterCollection)
 }
 
-// least is what Go takes to live when less does.
-const least = 4 << 20
+// minLiveHeapBytes is what Go takes to live when less does.
+const minLiveHeapBytes = 4 << 20
 
 // percent is the pace in Go's terms when so many bytes live.
 func (p Pace) percent(live uint64) int {
-	return int(max(uint64(p.Percent), p.Bytes*100/max(live, least)))
+	return int(max(uint64(p.Percent), p.Bytes*100/max(live, minLiveHeapBytes)))
 }
 
 // percent is the pace after a cycle that took so long and allocated so many bytes.
 func (a Adaptive) percent(live, allocated uint64, took time.Duration) int {
-	wanted := Pace{Bytes: uint64(float64(allocated) * float64(interval) / float64(max(took, time.Millisecond)))}
+	wanted := Pace{Bytes: uint64(float64(allocated) * float64(targetInterval) / float64(max(took, time.Millisecond)))}
 	return min(max(wanted.percent(live), a.Quiet.percent(live)), a.Busy.percent(live))
 }
