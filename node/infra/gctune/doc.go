@@ -1,7 +1,9 @@
-// Package gctune says how much garbage may gather before it is collected.
+// Package gctune tunes how much garbage may accumulate before the garbage collector runs.
 //
-// Go counts in per cent of what lives. That is too often for a sensor that has just started: it holds little and allocates much, and each collection goes through all its rules. So
-// an amount in bytes holds until the share is more. A node is quiet most of the time, so its pace also follows how fast it allocates.
+// Go sets this as a percentage of the live heap (GOGC). That collects too often in a sensor that has just started: its
+// heap is small, it allocates heavily, and each collection scans all its rules. A minimum in bytes therefore applies
+// until the percentage exceeds it. A node is idle most of the time, so its setting also follows its allocation rate.
 //
-// Concurrency: the pace belongs to the process. It is set once, and looked at again by the runtime's own goroutine for finalizers after each collection.
+// The setting is global to the process. It is installed once, and the runtime's finalizer goroutine recomputes it after
+// each collection.
 package gctune

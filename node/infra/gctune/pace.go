@@ -7,32 +7,33 @@ import (
 	"time"
 )
 
-// Pace is how much garbage may gather: Percent of what lives, but at least Bytes.
+// Pace sets how much garbage may accumulate: Percent of the live heap, but at least Bytes.
 type Pace struct {
 	Percent int
 	Bytes   uint64
 }
 
-// Adaptive lets as much garbage gather as the process makes in a few seconds, but no less than Quiet and no more than Busy.
+// Adaptive lets as much garbage accumulate as the process allocates in a few seconds, but no less than Quiet and no
+// more than Busy.
 type Adaptive struct{ Quiet, Busy Pace }
 
-// targetInterval is the time between collections that Adaptive aims at.
+// targetInterval is the time between collections that Adaptive aims for.
 const targetInterval = 4 * time.Second
 
-// gcSentinel is garbage from the start: its finalizer runs after each collection.
+// gcSentinel is an unreferenced object whose finalizer runs after the next collection.
 type gcSentinel struct {
 	pace      Adaptive
 	began     time.Time
-	allocated uint64 // by the process until then
+	allocated uint64 // total bytes that the process had allocated at began
 }
 
-// Keep sets the pace of the process.
+// Keep applies p to the process's garbage collector from now on.
 func (p Pace) Keep() { Adaptive{p, p}.Keep() }
 
-// Keep sets the pace of the process.
+// Keep applies a to the process's garbage collector from now on.
 func (a Adaptive) Keep() { (&gcSentinel{pace: a}).afterCollection() }
 
-// afterCollection sets the per cent for the next collection.
+// afterCollection sets the GC percentage for the next collection, and creates the next sentinel.
 func (s *gcSentinel) afterCollection() {
 	heap := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/allocs:bytes"}}
 	metrics.Read(heap)
@@ -41,15 +42,15 @@ func (s *gcSentinel) afterCollection() {
 	runtime.SetFinalizer(next, (*gcSentinel).afterCollection)
 }
 
-// minLiveHeapBytes is what Go takes to live when less does.
+// minLiveHeapBytes is the size that Go assumes for a smaller live heap.
 const minLiveHeapBytes = 4 << 20
 
-// percent is the pace in Go's terms when so many bytes live.
+// percent returns the GOGC value for a live heap of the given size.
 func (p Pace) percent(live uint64) int {
 	return int(max(uint64(p.Percent), p.Bytes*100/max(live, minLiveHeapBytes)))
 }
 
-// percent is the pace after a cycle that took so long and allocated so many bytes.
+// percent returns the GOGC value after a cycle with the given duration and allocated bytes.
 func (a Adaptive) percent(live, allocated uint64, took time.Duration) int {
 	wanted := Pace{Bytes: uint64(float64(allocated) * float64(targetInterval) / float64(max(took, time.Millisecond)))}
 	return min(max(wanted.percent(live), a.Quiet.percent(live)), a.Busy.percent(live))
