@@ -146,7 +146,7 @@ func TestBadCatalogueNamesItsLine(t *testing.T) {
 
 // argumentsOf says of each argument whether it is printed as a number, in quotes, or as it is.
 func argumentsOf(format string) map[int]byte {
-	_, verbs := split(format)
+	_, verbs := splitFormat(format)
 	kinds := map[int]byte{}
 	for _, v := range verbs {
 		if kinds[v.arg] = v.letter; strings.IndexByte("svw", v.letter) >= 0 {

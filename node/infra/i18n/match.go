@@ -76,8 +76,8 @@ type verb struct {
 
 var verbPattern = regexp.MustCompile(`%[-+# 0-9.]*(?:\[(\d{1,2})\])?[a-zA-Z%]`)
 
-// split returns a format's verbs and the fixed text around them, which has one more element.
-func split(format string) (fixed []string, verbs []verb) {
+// splitFormat returns a format's verbs and the fixed text around them, which has one more element.
+func splitFormat(format string) (fixed []string, verbs []verb) {
 	fixed = []string{""}
 	end, next := 0, 0
 	for _, m := range verbPattern.FindAllStringSubmatchIndex(format, -1) {
@@ -100,7 +100,7 @@ func split(format string) (fixed []string, verbs []verb) {
 
 // newTemplate returns nil for an entry that cannot be recognised in a finished message.
 func newTemplate(e Entry) *template {
-	fixed, verbs := split(e.ID)
+	fixed, verbs := splitFormat(e.ID)
 	all := strings.Join(fixed, "")
 	letters := 0
 	for _, r := range strings.ToLower(all) {
@@ -114,22 +114,22 @@ func newTemplate(e Entry) *template {
 	t := &template{id: e.ID, text: e.Text, fixed: fixed, size: len(all)}
 	for _, v := range verbs {
 		t.params = append(t.params, v.arg)
-		if verbText[v.letter] != "" {
+		if verbRegexps[v.letter] != "" {
 			t.typed++
 		}
 	}
 	t.pattern = sync.OnceValue(func() *regexp.Regexp {
 		expr := "(?s)^"
 		for i, v := range verbs {
-			expr += regexp.QuoteMeta(fixed[i]) + cmp.Or(verbText[v.letter], "(.*?)")
+			expr += regexp.QuoteMeta(fixed[i]) + cmp.Or(verbRegexps[v.letter], "(.*?)")
 		}
 		return regexp.MustCompile(expr + regexp.QuoteMeta(fixed[len(verbs)]) + "$")
 	})
 	return t
 }
 
-// verbText is what the verbs print that do not print just anything.
-var verbText = map[byte]string{
+// verbRegexps is what the verbs print that do not print just anything.
+var verbRegexps = map[byte]string{
 	'd': `( *[-+]?\d+|\[[-\d ]*\])`,
 	'f': `( *[-+]?[\d.]+)`,
 	'x': `((?:0x)?[0-9a-f ]*?)`,
@@ -137,14 +137,14 @@ var verbText = map[byte]string{
 }
 
 // match returns the template with the most fixed text that fits, and its parameters.
-func (c *index) match(context, text string) (*template, []string) {
+func (in *index) match(context, text string) (*template, []string) {
 	if len(text) > messageBytesMax {
 		return nil, nil
 	}
 	absent := func(fixed string) bool { return !strings.Contains(text, fixed) }
-	var loose *template
-	var looseParams []string
-	for _, t := range c.templates[context] {
+	var fallback *template
+	var fallbackParams []string
+	for _, t := range in.templates[context] {
 		if !strings.HasPrefix(text, t.fixed[0]) || !strings.HasSuffix(text, t.fixed[len(t.fixed)-1]) || slices.ContainsFunc(t.fixed, absent) {
 			continue
 		}
@@ -156,24 +156,24 @@ func (c *index) match(context, text string) (*template, []string) {
 		for i, arg := range t.params {
 			params[arg] = found[i+1]
 		}
-		if !t.wrapped(params) {
+		if !t.spansMessages(params) {
 			return t, params
 		}
-		if loose == nil {
-			loose, looseParams = t, params
+		if fallback == nil {
+			fallback, fallbackParams = t, params
 		}
 	}
-	return loose, looseParams
+	return fallback, fallbackParams
 }
 
-// wrapped tells that a format that begins with a verb has matched behind other messages. Those are translated first.
-func (t *template) wrapped(params []string) bool {
-	return t.fixed[0] == "" && len(joints(params[t.params[0]])) > 0
+// spansMessages tells that a format that begins with a verb has matched behind other messages. Those are translated first.
+func (t *template) spansMessages(params []string) bool {
+	return t.fixed[0] == "" && len(splitPoints(params[t.params[0]])) > 0
 }
 
 // fill writes the translation with the parameters. Those that it writes as %w or %v go through inner, the others stay as they are.
 func (t *template) fill(params []string, inner func(letter byte, param string) string) string {
-	fixed, verbs := split(t.text)
+	fixed, verbs := splitFormat(t.text)
 	var b strings.Builder
 	for i, v := range verbs {
 		b.WriteString(fixed[i])

@@ -41,7 +41,7 @@ func Entries() ([]Entry, error) {
 // parsePO reads msgctxt, msgid and msgstr. Chinese has no plural forms.
 func parsePO(name, text string) ([]Entry, error) {
 	var entries []Entry
-	var open *string // what a line that is only a string continues
+	var current *string // what a line that is only a string continues
 	previous := "msgstr"
 	for i, line := range strings.Split(text, "\n") {
 		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
@@ -55,21 +55,21 @@ func parsePO(name, text string) ([]Entry, error) {
 			}
 			switch e := &entries[len(entries)-1]; previous + " " + keyword {
 			case "msgstr msgctxt":
-				open = &e.Context
+				current = &e.Context
 			case "msgstr msgid", "msgctxt msgid":
-				open = &e.ID
+				current = &e.ID
 			case "msgid msgstr":
-				open = &e.Text
+				current = &e.Text
 			default:
 				return nil, fmt.Errorf("%s: %s cannot follow %s", position, keyword, previous)
 			}
 			previous, line = keyword, rest
 		}
 		part, err := strconv.Unquote(line)
-		if err != nil || open == nil {
+		if err != nil || current == nil {
 			return nil, fmt.Errorf("%s: want a keyword and a string in double quotes", position)
 		}
-		*open += part
+		*current += part
 	}
 	if previous != "msgstr" {
 		return nil, fmt.Errorf("%s: the last entry has no msgstr", name)

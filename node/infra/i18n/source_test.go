@@ -113,7 +113,7 @@ func TestEveryErrorIsTranslated(t *testing.T) {
 			continue
 		}
 		// A format with hardly any words, such as "%s of %s", cannot be recognised.
-		if fixed, verbs := split(format); hasWords.MatchString(strings.Join(fixed, " ")) && (len(verbs) == 0 || newTemplate(Entry{ID: format}) != nil) {
+		if fixed, verbs := splitFormat(format); hasWords.MatchString(strings.Join(fixed, " ")) && (len(verbs) == 0 || newTemplate(Entry{ID: format}) != nil) {
 			t.Errorf("%s: %q has no translation in catalog/zh", position, format)
 		}
 	}
@@ -165,13 +165,13 @@ func TestNoTranslationIsStale(t *testing.T) {
 // sampled fills a format with values that fit the verbs of the entry's id.
 func sampled(e Entry, format string) string {
 	kinds := argumentsOf(e.ID)
-	fixed, verbs := split(format)
+	fixed, verbs := splitFormat(format)
 	text := fixed[0]
 	for i, v := range verbs {
 		value := fmt.Sprint("值", v.arg)
 		if kinds[v.arg] == 'q' {
 			value = strconv.Quote(value)
-		} else if verbText[kinds[v.arg]] != "" {
+		} else if verbRegexps[kinds[v.arg]] != "" {
 			value = strconv.Itoa(10 + v.arg)
 		}
 		text += value + fixed[i+1]

@@ -6,45 +6,45 @@ import (
 	"strings"
 )
 
-const jointsMax = 8 // tried in one message
+const maxSplitPoints = 8 // tried in one message
 
 // translate translates a message, those that it wraps, and those that are joined to it.
-func (c *index) translate(text string, depth int) string {
-	if translated, ok := c.exact[key{id: text}]; ok {
+func (in *index) translate(text string, depth int) string {
+	if translated, ok := in.exact[key{id: text}]; ok {
 		return translated
 	}
 	if depth > depthMax || len(text) > messageBytesMax {
 		return text
 	}
-	t, params := c.match("", text)
+	t, params := in.match("", text)
 	if strings.Contains(text, "\n") && (t == nil || !strings.Contains(t.id, "\n")) { // errors.Join
 		lines := strings.Split(text, "\n")
 		for i, line := range lines {
-			lines[i] = c.translate(line, depth+1)
+			lines[i] = in.translate(line, depth+1)
 		}
 		if joined := strings.Join(lines, "\n"); joined != text {
 			return joined
 		}
 	}
-	if at, ok := c.cut(text, t, params); ok {
-		if translated := c.translateJoined(text, at, depth+1); translated != text {
+	if at, ok := in.findSplit(text, t, params); ok {
+		if translated := in.translateJoined(text, at, depth+1); translated != text {
 			return translated
 		}
 	}
 	if t == nil {
 		return text
 	}
-	return t.fill(params, func(_ byte, param string) string { return c.translate(param, depth+1) })
+	return t.fill(params, func(_ byte, param string) string { return in.translate(param, depth+1) })
 }
 
-// cut finds where text is two messages. t is the template that fits all of it, if there is one.
-func (c *index) cut(text string, t *template, params []string) (at int, ok bool) {
-	all := joints(text)
-	if t != nil && !t.wrapped(params) {
+// findSplit finds where text is two messages. t is the template that fits all of it, if there is one.
+func (in *index) findSplit(text string, t *template, params []string) (at int, ok bool) {
+	all := splitPoints(text)
+	if t != nil && !t.spansMessages(params) {
 		// A parameter may have swallowed the next message of a list. Then the part before the semicolon fits the same template.
 		for _, at := range all {
-			if text[at] == ';' && !c.owns(params, text[at:]) {
-				if first, _ := c.match("", text[:at]); first == t {
+			if text[at] == ';' && !in.isInLastParam(params, text[at:]) {
+				if first, _ := in.match("", text[:at]); first == t {
 					return at, true
 				}
 			}
@@ -52,8 +52,8 @@ func (c *index) cut(text string, t *template, params []string) (at int, ok bool)
 		return 0, false
 	}
 	for _, at := range slices.Backward(all) { // a known message may have colons of its own
-		_, exact := c.exact[key{id: text[:at]}]
-		if first, params := c.match("", text[:at]); exact || first != nil && !first.wrapped(params) {
+		_, exact := in.exact[key{id: text[:at]}]
+		if first, params := in.match("", text[:at]); exact || first != nil && !first.spansMessages(params) {
 			return at, true
 		}
 	}
@@ -63,42 +63,42 @@ func (c *index) cut(text string, t *template, params []string) (at int, ok bool)
 	return all[0], true
 }
 
-// owns tells that the last parameter is a known message whose own words have the semicolon with which tail begins.
-func (c *index) owns(params []string, tail string) bool {
+// isInLastParam tells that the last parameter is a known message whose own words have the semicolon with which tail begins.
+func (in *index) isInLastParam(params []string, tail string) bool {
 	last := params[len(params)-1]
 	if !strings.HasSuffix(last, tail) {
 		return false
 	}
-	if _, ok := c.exact[key{id: last}]; ok {
+	if _, ok := in.exact[key{id: last}]; ok {
 		return true
 	}
-	t, inner := c.match("", last)
+	t, inner := in.match("", last)
 	return t != nil && !slices.ContainsFunc(inner, func(param string) bool { return strings.Contains(param, ";") })
 }
 
 // translateJoined translates both sides of a joint. It returns text where it knows neither.
-func (c *index) translateJoined(text string, at, depth int) string {
-	head, tail, joint, end := text[:at], text[at+2:], "；", ""
+func (in *index) translateJoined(text string, at, depth int) string {
+	head, tail, separator, end := text[:at], text[at+2:], "；", ""
 	switch text[at] {
 	case ':':
-		joint = "："
+		separator = "："
 	case ' ':
-		tail, joint, end = tail[:len(tail)-1], "（", "）"
+		tail, separator, end = tail[:len(tail)-1], "（", "）"
 	}
-	first, rest := head, c.translate(tail, depth)
-	if joint != "：" || strings.Contains(head, " ") || head == "invalid" { // any other single word before a colon names a file, a key or a user
-		first = c.translate(head, depth)
+	first, rest := head, in.translate(tail, depth)
+	if separator != "：" || strings.Contains(head, " ") || head == "invalid" { // any other single word before a colon names a file, a key or a user
+		first = in.translate(head, depth)
 	}
 	if first == head && rest == tail {
 		return text
 	}
-	return first + joint + rest + end
+	return first + separator + rest + end
 }
 
-// joints returns where messages may have been joined: at ": " and "; ", and before a last part in brackets. Quotes and brackets are not entered.
-func joints(text string) (at []int) {
+// splitPoints returns where messages may have been joined: at ": " and "; ", and before a last part in brackets. Quotes and brackets are not entered.
+func splitPoints(text string) (at []int) {
 	quoted, brackets, opened := false, 0, 0
-	for i := 0; i < len(text) && len(at) < jointsMax; i++ {
+	for i := 0; i < len(text) && len(at) < maxSplitPoints; i++ {
 		switch c := text[i]; {
 		case c == '\\' && quoted:
 			i++
@@ -123,25 +123,25 @@ func joints(text string) (at []int) {
 var listSeparator = regexp.MustCompile(`, | and `)
 
 // phrase translates with the entries of one context. There %v is a phrase of that context or a list of them, and %w a message.
-func (c *index) phrase(context, text string, depth int) string {
-	if translated, ok := c.exact[key{context, text}]; ok {
+func (in *index) phrase(context, text string, depth int) string {
+	if translated, ok := in.exact[key{context, text}]; ok {
 		return translated
 	}
-	t, params := c.match(context, text)
+	t, params := in.match(context, text)
 	if t == nil || depth > depthMax {
 		return text
 	}
 	return t.fill(params, func(letter byte, param string) string {
 		if letter == 'w' {
-			return c.translate(param, depth+1)
+			return in.translate(param, depth+1)
 		}
-		if whole := c.phrase(context, param, depth+1); whole != param {
+		if whole := in.phrase(context, param, depth+1); whole != param {
 			return whole
 		}
 		items, known := listSeparator.Split(param, -1), false
 		for i, item := range items {
 			if len(items) > 1 {
-				items[i] = c.phrase(context, item, depth+1)
+				items[i] = in.phrase(context, item, depth+1)
 				known = known || items[i] != item
 			}
 		}
