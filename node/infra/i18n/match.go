@@ -10,15 +10,15 @@ import (
 )
 
 const (
-	messageBytesMax = 4096 // a longer text is left as it is
-	depthMax        = 12   // of messages within messages
+	messageBytesMax = 4096 // longer texts are not translated
+	depthMax        = 12   // nesting of wrapped messages
 	lettersMin      = 3    // a format with less fixed text would match anything
 )
 
-// Parsed is a message taken apart.
+// Parsed is a message split into its format and parameters.
 type Parsed struct {
 	ID     string   // its English format
-	Params []string // what stands for each verb
+	Params []string // the text of each argument
 }
 
 // Match finds the catalogue's format from which a message was made.
@@ -37,20 +37,20 @@ type key struct{ context, id string }
 
 type index struct {
 	exact     map[key]string
-	templates map[string][]*template // by context, the most fixed text first
+	templates map[string][]*template // by context, longest fixed text first
 }
 
 type template struct {
 	id, text string
-	fixed    []string // between the verbs
-	size     int      // of the fixed text
-	typed    int      // verbs that do not print just anything
-	params   []int    // the argument of each verb
+	fixed    []string // the literal text around the verbs
+	size     int      // total length of the fixed text
+	typed    int      // number of verbs with an entry in verbRegexps
+	params   []int    // the argument index of each verb
 	pattern  func() *regexp.Regexp
 }
 
 var chinese = sync.OnceValue(func() *index {
-	entries, _ := Entries() // the files are compiled in, and a test reads them
+	entries, _ := Entries() // cannot fail: the files are embedded, and a test parses them
 	return newIndex(entries)
 })
 
@@ -76,7 +76,7 @@ type verb struct {
 
 var verbPattern = regexp.MustCompile(`%[-+# 0-9.]*(?:\[(\d{1,2})\])?[a-zA-Z%]`)
 
-// splitFormat returns a format's verbs and the fixed text around them, which has one more element.
+// splitFormat returns a format's verbs and the fixed text around them. fixed has one more element than verbs.
 func splitFormat(format string) (fixed []string, verbs []verb) {
 	fixed = []string{""}
 	end, next := 0, 0
@@ -88,7 +88,7 @@ func splitFormat(format string) (fixed []string, verbs []verb) {
 			continue
 		}
 		if m[2] >= 0 {
-			n, _ := strconv.Atoi(format[m[2]:m[3]]) // two digits
+			n, _ := strconv.Atoi(format[m[2]:m[3]]) // at most two digits, so it cannot fail
 			next = max(0, n-1)
 		}
 		fixed, verbs = append(fixed, ""), append(verbs, verb{next, format[end-1]})
@@ -98,7 +98,7 @@ func splitFormat(format string) (fixed []string, verbs []verb) {
 	return fixed, verbs
 }
 
-// newTemplate returns nil for an entry that cannot be recognised in a finished message.
+// newTemplate compiles an entry for matching. It returns nil if the entry cannot be recognised in a formatted message.
 func newTemplate(e Entry) *template {
 	fixed, verbs := splitFormat(e.ID)
 	all := strings.Join(fixed, "")
@@ -128,7 +128,7 @@ func newTemplate(e Entry) *template {
 	return t
 }
 
-// verbRegexps is what the verbs print that do not print just anything.
+// verbRegexps holds the patterns of the verbs whose output is restricted. Other verbs match any text.
 var verbRegexps = map[byte]string{
 	'd': `( *[-+]?\d+|\[[-\d ]*\])`,
 	'f': `( *[-+]?[\d.]+)`,
@@ -136,7 +136,7 @@ var verbRegexps = map[byte]string{
 	'q': `("(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)+'|\[.*?\])`,
 }
 
-// match returns the template with the most fixed text that fits, and its parameters.
+// match returns the matching template with the longest fixed text, and its parameters.
 func (in *index) match(context, text string) (*template, []string) {
 	if len(text) > messageBytesMax {
 		return nil, nil
@@ -166,12 +166,14 @@ func (in *index) match(context, text string) (*template, []string) {
 	return fallback, fallbackParams
 }
 
-// spansMessages tells that a format that begins with a verb has matched behind other messages. Those are translated first.
+// spansMessages reports whether the format begins with a verb whose parameter has absorbed preceding, joined messages.
+// Those must be split off and translated first.
 func (t *template) spansMessages(params []string) bool {
 	return t.fixed[0] == "" && len(splitPoints(params[t.params[0]])) > 0
 }
 
-// fill writes the translation with the parameters. Those that it writes as %w or %v go through inner, the others stay as they are.
+// fill formats the translation with params. Parameters that it prints with %w or %v are passed through inner, and the
+// others are used unchanged.
 func (t *template) fill(params []string, inner func(letter byte, param string) string) string {
 	fixed, verbs := splitFormat(t.text)
 	var b strings.Builder

@@ -41,7 +41,7 @@ func Entries() ([]Entry, error) {
 // parsePO reads msgctxt, msgid and msgstr. Chinese has no plural forms.
 func parsePO(name, text string) ([]Entry, error) {
 	var entries []Entry
-	var current *string // what a line that is only a string continues
+	var current *string // the field that a continuation line appends to
 	previous := "msgstr"
 	for i, line := range strings.Split(text, "\n") {
 		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {

@@ -28,10 +28,10 @@ func Parse(name string) (Language, bool) {
 	return English, false
 }
 
-// Printer translates for one reader. Its zero value leaves everything in English.
+// Printer translates into one user's language. Its zero value leaves everything in English.
 type Printer struct {
 	Language Language
-	Context  string // an entry with this msgctxt goes before one without
+	Context  string // entries with this msgctxt take precedence over those without one
 }
 
 // T translates a fixed text or a format.
@@ -56,7 +56,8 @@ func (p Printer) Sprintf(format string, args ...any) string {
 	return fmt.Sprintf(p.T(format), p.Arguments(args)...)
 }
 
-// Arguments translates those that are errors or durations, for a format that needs no translation. Only an error loads the catalogue.
+// Arguments translates the arguments that are errors or durations, for a format that needs no translation. The
+// catalogue is loaded only if there is an error.
 func (p Printer) Arguments(args []any) []any {
 	if p.Language != Chinese {
 		return args
@@ -90,7 +91,8 @@ func chineseDuration(d time.Duration) string {
 	return strings.Join(parts, " ")
 }
 
-// Message translates a finished English message, such as an error, with the messages that it wraps. Do not give it a user's text.
+// Message translates an already formatted English message, such as an error, including the messages that it wraps. Do
+// not pass it text entered by a user.
 func (p Printer) Message(text string) string {
 	if p.Language != Chinese {
 		return text
@@ -101,8 +103,8 @@ func (p Printer) Message(text string) string {
 	return chinese().translate(text, 0)
 }
 
-// Phrase translates a finished text with the entries of the printer's context alone. Unlike Message it does not take an unknown text apart, so the text
-// may end in a user's words.
+// Phrase translates an already formatted text using only the entries of the printer's context. Unlike Message it does
+// not split an unknown text, so the text may end in user input.
 func (p Printer) Phrase(text string) string {
 	if p.Language != Chinese {
 		return text

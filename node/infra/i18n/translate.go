@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-const maxSplitPoints = 8 // tried in one message
+const maxSplitPoints = 8 // per message
 
 // translate translates a message, those that it wraps, and those that are joined to it.
 func (in *index) translate(text string, depth int) string {
@@ -37,7 +37,8 @@ func (in *index) translate(text string, depth int) string {
 	return t.fill(params, func(_ byte, param string) string { return in.translate(param, depth+1) })
 }
 
-// findSplit finds where text is two messages. t is the template that fits all of it, if there is one.
+// findSplit returns the offset at which text splits into two messages. t is the template that matches the whole text,
+// or nil.
 func (in *index) findSplit(text string, t *template, params []string) (at int, ok bool) {
 	all := splitPoints(text)
 	if t != nil && !t.spansMessages(params) {
@@ -63,7 +64,8 @@ func (in *index) findSplit(text string, t *template, params []string) (at int, o
 	return all[0], true
 }
 
-// isInLastParam tells that the last parameter is a known message whose own words have the semicolon with which tail begins.
+// isInLastParam reports whether the semicolon at the start of tail belongs to the fixed text of a known message that is
+// the last parameter.
 func (in *index) isInLastParam(params []string, tail string) bool {
 	last := params[len(params)-1]
 	if !strings.HasSuffix(last, tail) {
@@ -76,7 +78,8 @@ func (in *index) isInLastParam(params []string, tail string) bool {
 	return t != nil && !slices.ContainsFunc(inner, func(param string) bool { return strings.Contains(param, ";") })
 }
 
-// translateJoined translates both sides of a joint. It returns text where it knows neither.
+// translateJoined translates the two messages on either side of the split point at. It returns text if neither has a
+// translation.
 func (in *index) translateJoined(text string, at, depth int) string {
 	head, tail, separator, end := text[:at], text[at+2:], "；", ""
 	switch text[at] {
@@ -95,7 +98,8 @@ func (in *index) translateJoined(text string, at, depth int) string {
 	return first + separator + rest + end
 }
 
-// splitPoints returns where messages may have been joined: at ": " and "; ", and before a last part in brackets. Quotes and brackets are not entered.
+// splitPoints returns the offsets at which messages may have been joined: at ": " and "; ", and before a final part in
+// brackets. It ignores separators inside quotes and brackets.
 func splitPoints(text string) (at []int) {
 	quoted, brackets, opened := false, 0, 0
 	for i := 0; i < len(text) && len(at) < maxSplitPoints; i++ {
@@ -122,7 +126,8 @@ func splitPoints(text string) (at []int) {
 
 var listSeparator = regexp.MustCompile(`, | and `)
 
-// phrase translates with the entries of one context. There %v is a phrase of that context or a list of them, and %w a message.
+// phrase translates text with the entries of one context. In those entries, %v is a phrase of the same context or a
+// list of such phrases, and %w is a message.
 func (in *index) phrase(context, text string, depth int) string {
 	if translated, ok := in.exact[key{context, text}]; ok {
 		return translated
@@ -145,7 +150,7 @@ func (in *index) phrase(context, text string, depth int) string {
 				known = known || items[i] != item
 			}
 		}
-		if !known { // no list, but a text with commas
+		if !known { // not a list, but a text with commas
 			return param
 		}
 		return strings.Join(items, "、")
