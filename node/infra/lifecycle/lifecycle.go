@@ -34,7 +34,7 @@ type Runner struct {
 
 	log     *slog.Logger
 	added   []Service
-	started []*active
+	started []*runningService
 	closers []func() error
 
 	mu     sync.Mutex
@@ -43,12 +43,12 @@ type Runner struct {
 
 // Restart counts the panics of one service.
 type Restart struct {
-	Times uint64
+	Count uint64
 	Last  time.Time
 	Why   string
 }
 
-type active struct {
+type runningService struct {
 	Service
 	cancel context.CancelFunc
 	done   chan error
@@ -82,7 +82,7 @@ func (r *Runner) StartAll() {
 // Start runs a service in a goroutine that Stop waits for.
 func (r *Runner) Start(s Service) {
 	ctx, cancel := context.WithCancel(context.Background())
-	a := &active{Service: s, cancel: cancel, done: make(chan error, 1)}
+	a := &runningService{Service: s, cancel: cancel, done: make(chan error, 1)}
 	r.started = append(r.started, a)
 	if s.Run == nil {
 		a.done <- nil
@@ -132,7 +132,7 @@ func (r *Runner) Catch(name string, run func() error) error {
 	r.log.Error("a part of the node panicked: this is a bug, please report it", "part", name, "panic", fmt.Sprint(p.Value), "stack", string(p.Stack))
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.panics[name] = Restart{Times: r.panics[name].Times + 1, Last: time.Now(), Why: p.Error()}
+	r.panics[name] = Restart{Count: r.panics[name].Count + 1, Last: time.Now(), Why: p.Error()}
 	return err
 }
 
@@ -145,51 +145,51 @@ func (r *Runner) Restarts() map[string]Restart {
 
 // Stop ends the services, the last started first, frees everything, and returns all that went wrong. A second call does nothing.
 func (r *Runner) Stop() error {
-	var faults []error
+	var errs []error
 	for _, a := range slices.Backward(r.started) {
 		began := time.Now()
-		if err := a.end(); err != nil {
-			faults = append(faults, fmt.Errorf("stop %s: %w", a.Name, err))
+		if err := a.stop(); err != nil {
+			errs = append(errs, fmt.Errorf("stop %s: %w", a.Name, err))
 		}
 		r.log.Debug("stopped", "part", a.Name, "because", a.Why, "took", time.Since(began).Round(time.Millisecond))
 	}
-	if errors.Is(errors.Join(faults...), errOverrun) {
+	if errors.Is(errors.Join(errs...), errStopTimeout) {
 		r.closers = nil // such as the lock of the data directory: the end of the process frees them
 	}
 	for _, s := range slices.Backward(r.added) {
 		if s.Close != nil {
-			faults = append(faults, s.Close())
+			errs = append(errs, s.Close())
 		}
 	}
 	for _, f := range slices.Backward(r.closers) {
-		faults = append(faults, f())
+		errs = append(errs, f())
 	}
 	r.started, r.added, r.closers = nil, nil, nil
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
-var errOverrun = errors.New("did not end")
+var errStopTimeout = errors.New("did not end")
 
-func (a *active) end() error {
-	ctx, cancel := context.WithTimeout(context.Background(), a.Budget)
+func (s *runningService) stop() error {
+	ctx, cancel := context.WithTimeout(context.Background(), s.Budget)
 	defer cancel()
-	var faults []error
-	if a.Drain != nil {
-		if err := a.Drain(ctx); err != nil && !errors.Is(err, context.DeadlineExceeded) {
-			faults = append(faults, err)
+	var errs []error
+	if s.Drain != nil {
+		if err := s.Drain(ctx); err != nil && !errors.Is(err, context.DeadlineExceeded) {
+			errs = append(errs, err)
 		}
 	}
-	a.cancel()
+	s.cancel()
 	select {
-	case err := <-a.done:
+	case err := <-s.done:
 		if err != nil && !errors.Is(err, context.Canceled) {
-			faults = append(faults, err)
+			errs = append(errs, err)
 		}
-	case <-time.After(a.Budget):
-		return errors.Join(append(faults, fmt.Errorf("%w within %v", errOverrun, a.Budget))...) // without Close: Run may still use what that frees
+	case <-time.After(s.Budget):
+		return errors.Join(append(errs, fmt.Errorf("%w within %v", errStopTimeout, s.Budget))...) // without Close: Run may still use what that frees
 	}
-	if a.Close != nil {
-		faults = append(faults, a.Close())
+	if s.Close != nil {
+		errs = append(errs, s.Close())
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }

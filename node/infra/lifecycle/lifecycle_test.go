@@ -102,7 +102,7 @@ func TestAPanicIsItsPartsRestart(t *testing.T) {
 		}})
 		<-time.After(10 * time.Second)
 		synctest.Wait()
-		if p := r.Restarts()["history"]; starts != 3 || p.Times != 2 || !strings.Contains(p.Why, "a strange record") || ended || len(r.Broken) != 0 {
+		if p := r.Restarts()["history"]; starts != 3 || p.Count != 2 || !strings.Contains(p.Why, "a strange record") || ended || len(r.Broken) != 0 {
 			t.Errorf("%d starts, %+v", starts, p)
 		}
 		r.Start(Service{Name: "intake", Budget: time.Second, Run: func(context.Context) error { panic("no way on") }})
@@ -128,7 +128,7 @@ func TestNothingIsClosedUnderAServiceThatStillRuns(t *testing.T) {
 			Service{Name: "other", Order: 1, Budget: time.Second, Close: closer("other")},
 		)
 		r.StartAll()
-		if err := r.Stop(); !errors.Is(err, errOverrun) || !slices.Equal(closed, []string{"other"}) {
+		if err := r.Stop(); !errors.Is(err, errStopTimeout) || !slices.Equal(closed, []string{"other"}) {
 			t.Errorf("closed %v: %v", closed, err)
 		}
 	})
