@@ -15,21 +15,22 @@ import (
 	"fengsui/federation/task"
 )
 
-// Service is a loop of the node, or a resource that must close at a certain point of the stop.
+// Service is a long-running loop of the node, or a resource that must be closed at a certain point of the shutdown.
 type Service struct {
 	Name    string
 	Order   int                             // services start in ascending order and stop in reverse
-	Why     string                          // the reason for that place in the order
-	Budget  time.Duration                   // for Drain, and again for Run to return; then the stop goes on and reports it
+	Why     string                          // the reason for this Order
+	Budget  time.Duration                   // timeout for Drain, and again for Run to return; Stop then reports it and continues
 	Drain   func(ctx context.Context) error // finishes accepted work; optional
 	Run     func(ctx context.Context) error // blocks until ctx ends; optional
 	Restart bool                            // Run may be called again after a panic
-	Close   func() error                    // frees what Run uses, also if the node fails to start; optional
+	Close   func() error                    // frees the resources of Run, even if the node fails to start; optional
 }
 
-// Runner holds the services of one node. Keep, Catch and Restarts are safe for concurrent use; the other methods belong to one goroutine.
+// Runner holds the services of one node. Keep, Catch and Restarts are safe for concurrent use; the other methods must
+// be called from one goroutine.
 type Runner struct {
-	// Broken delivers the first service that ended although nobody asked it to.
+	// Broken receives the error of the first service that ended without being stopped.
 	Broken chan error
 
 	log     *slog.Logger
@@ -68,7 +69,8 @@ func (r *Runner) Add(services ...Service) {
 // Added lists the services that StartAll would start, in that order.
 func (r *Runner) Added() []Service { return slices.Clone(r.added) }
 
-// OnClose registers what Stop frees after the last service, the latest first.
+// OnClose registers a function that Stop calls after the last service has stopped. The functions run in reverse order
+// of registration.
 func (r *Runner) OnClose(f func() error) { r.closers = append(r.closers, f) }
 
 // StartAll starts the added services.
@@ -108,7 +110,8 @@ func (r *Runner) Start(s Service) {
 	}()
 }
 
-// Keep calls run, and calls it again after a pause whenever it panics. It returns when run ends in any other way.
+// Keep supervises run: it calls run, and calls it again after a pause whenever it panics. It returns when run ends in
+// any other way.
 func (r *Runner) Keep(ctx context.Context, name string, run func(context.Context) error) error {
 	retry := task.Backoff{First: time.Second, Max: time.Minute}
 	for {
@@ -136,14 +139,15 @@ func (r *Runner) Catch(name string, run func() error) error {
 	return err
 }
 
-// Restarts tells which services have panicked, by name.
+// Restarts returns the panic counts of the services that have panicked, by name.
 func (r *Runner) Restarts() map[string]Restart {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return maps.Clone(r.panics)
 }
 
-// Stop ends the services, the last started first, frees everything, and returns all that went wrong. A second call does nothing.
+// Stop stops the services in reverse order, frees all resources, and returns the joined errors. A second call does
+// nothing.
 func (r *Runner) Stop() error {
 	var errs []error
 	for _, a := range slices.Backward(r.started) {
@@ -154,7 +158,7 @@ func (r *Runner) Stop() error {
 		r.log.Debug("stopped", "part", a.Name, "because", a.Why, "took", time.Since(began).Round(time.Millisecond))
 	}
 	if errors.Is(errors.Join(errs...), errStopTimeout) {
-		r.closers = nil // such as the lock of the data directory: the end of the process frees them
+		r.closers = nil // leave resources such as the data directory's lock to be freed at process exit
 	}
 	for _, s := range slices.Backward(r.added) {
 		if s.Close != nil {
@@ -186,7 +190,7 @@ func (s *runningService) stop() error {
 			errs = append(errs, err)
 		}
 	case <-time.After(s.Budget):
-		return errors.Join(append(errs, fmt.Errorf("%w within %v", errStopTimeout, s.Budget))...) // without Close: Run may still use what that frees
+		return errors.Join(append(errs, fmt.Errorf("%w within %v", errStopTimeout, s.Budget))...) // skip Close, because Run may still be using the resources
 	}
 	if s.Close != nil {
 		errs = append(errs, s.Close())
