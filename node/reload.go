@@ -125,7 +125,7 @@ func (n *Node) initLimits() error {
 	publish(telemetry.Family{Name: "fengsui_limit_used", Help: "Items or bytes that count toward a key of limits.", Kind: telemetry.Gauge, Labels: []string{"limit"}},
 		func(u limits.Use) float64 { return float64(u.Used) })
 	publish(telemetry.Family{Name: "fengsui_limit_max", Help: "The value of that key in force.", Kind: telemetry.Gauge, Labels: []string{"limit"}},
-		func(u limits.Use) float64 { return float64(u.InForce) })
+		func(u limits.Use) float64 { return float64(u.Effective) })
 	publish(telemetry.Family{Name: "fengsui_limit_lost_total", Help: "Items that were dropped or refused at that limit.", Kind: telemetry.Counter, Labels: []string{"limit"}},
 		func(u limits.Use) float64 { return float64(u.LostItems) })
 	return nil
@@ -133,7 +133,7 @@ func (n *Node) initLimits() error {
 
 func (n *Node) limitsStatus() (list []api.LimitStatus) {
 	for _, u := range n.Limits.Uses() {
-		list = append(list, api.LimitStatus{Key: u.Key, Bytes: u.Bytes, Used: u.Used, Max: u.InForce, Lost: u.LostItems})
+		list = append(list, api.LimitStatus{Key: u.Key, Bytes: u.Bytes, Used: u.Used, Max: u.Effective, Lost: u.LostItems})
 	}
 	return list
 }

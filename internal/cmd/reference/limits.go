@@ -88,10 +88,10 @@ func limitsPage(l language) string {
 			if len(limit.Files) > 0 {
 				what += w.colon + inlineCode(strings.Join(limit.Files, "`"+w.comma+"`"))
 			}
-			if limit.VolumePart > 0 {
-				value = fmt.Sprintf(w.byVolume, limit.VolumePart, formatAmount(limit, limit.Value/limits.VolumeFloor), formatAmount(limit, limit.Value))
+			if limit.VolumeDivisor > 0 {
+				value = fmt.Sprintf(w.byVolume, limit.VolumeDivisor, formatAmount(limit, limit.Value/limits.VolumeFloorDivisor), formatAmount(limit, limit.Value))
 			} else if limit.Max > 0 && !limit.Constant {
-				value = fmt.Sprintf(w.byMemory, formatAmount(limit, limit.Value/limits.MemoryFloor), formatAmount(limit, limit.Value))
+				value = fmt.Sprintf(w.byMemory, formatAmount(limit, limit.Value/limits.MemoryFloorDivisor), formatAmount(limit, limit.Value))
 			} else if value == "" {
 				value = formatAmount(limit, limit.Value)
 			}

@@ -29,10 +29,10 @@ type Limit struct {
 	Shared  bool   // part of replicated state, so the same on all nodes
 
 	// Of settable limits.
-	Min, Max   int64
-	VolumePart int64 // the default is 1/VolumePart of the data directory's volume; 0: it follows the memory
-	Constant   bool  // the default is Value on every machine, because less would cost detections or data
-	Cache      bool  // full by design: neither that nor its evictions are a fault
+	Min, Max      int64
+	VolumeDivisor int64 // the default is 1/VolumeDivisor of the data directory's volume; 0: it follows the memory
+	Constant      bool  // the default is Value on every machine, because less would cost detections or data
+	Cache         bool  // full by design: neither that nor its evictions are a fault
 }
 
 // Name is the value of the metrics' label.
@@ -43,20 +43,20 @@ type Machine struct{ Memory, Volume int64 }
 
 // Defaults shrink with the machine.
 const (
-	FullMemory  = 8 << 30 // from here on tables have their whole default
-	MemoryFloor = 4       // they keep a quarter of it
-	VolumeFloor = 16      // stores keep a sixteenth
+	FullMemory         = 8 << 30 // from here on tables have their whole default
+	MemoryFloorDivisor = 4       // they keep a quarter of it
+	VolumeFloorDivisor = 16      // stores keep a sixteenth
 )
 
 // DefaultFor returns the default of a settable limit on a machine.
 func (l Limit) DefaultFor(m Machine) int64 {
 	switch {
 	case l.Constant:
-	case l.VolumePart > 0 && m.Volume > 0:
-		return min(max(m.Volume/l.VolumePart>>20<<20, l.Value/VolumeFloor), l.Value)
-	case l.VolumePart == 0 && m.Memory > 0:
+	case l.VolumeDivisor > 0 && m.Volume > 0:
+		return min(max(m.Volume/l.VolumeDivisor>>20<<20, l.Value/VolumeFloorDivisor), l.Value)
+	case l.VolumeDivisor == 0 && m.Memory > 0:
 		gib := (m.Memory + 1<<30 - 1) >> 30 // the kernel shows a little less than is installed
-		return min(max(l.Value*gib/(FullMemory>>30), l.Value/MemoryFloor), l.Value)
+		return min(max(l.Value*gib/(FullMemory>>30), l.Value/MemoryFloorDivisor), l.Value)
 	}
 	return l.Value
 }
@@ -82,8 +82,8 @@ func NewSet(given Values, m Machine) *Set {
 	return s
 }
 
-// Of returns a limit.
-func (s *Set) Of(id ID) int { return int(s.values[id]) }
+// Value returns a limit.
+func (s *Set) Value(id ID) int { return int(s.values[id]) }
 
 // Watch publishes the use of a limit.
 func (s *Set) Watch(id ID, read Reader) { s.readers[id].Store(&read) }
@@ -91,13 +91,13 @@ func (s *Set) Watch(id ID, read Reader) { s.readers[id].Store(&read) }
 // Use is the state of a limit.
 type Use struct {
 	Limit
-	Used, InForce int64
-	LostItems     uint64
+	Used, Effective int64
+	LostItems       uint64
 }
 
 // Use reads a limit. Of one that nobody watches nothing is used.
 func (s *Set) Use(id ID) Use {
-	u := Use{Limit: Settable()[id], InForce: s.values[id]}
+	u := Use{Limit: Settable()[id], Effective: s.values[id]}
 	if read := s.readers[id].Load(); read != nil {
 		u.Used, u.LostItems = (*read)()
 	}

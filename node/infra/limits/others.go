@@ -3,9 +3,9 @@ package limits
 import "slices"
 
 // Others returns the limits that have keys of their own, and the constants.
-func Others() []Limit { return slices.Concat(keyed(), fixedFiles(), fixedTables(), replicated()) }
+func Others() []Limit { return slices.Concat(withOwnKeys(), fixedFiles(), fixedTables(), replicated()) }
 
-func keyed() []Limit {
+func withOwnKeys() []Limit {
 	return []Limit{{
 		Key: "limits.free_disk", Bytes: true, Value: 256 << 20, Source: "node.diskFailBytes", Metric: "fengsui_disk_free_bytes",
 		Files: []string{"state", "cases.db"},

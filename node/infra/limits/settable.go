@@ -36,7 +36,7 @@ func Settable() [Count]Limit { return settable }
 
 var settable = [Count]Limit{
 	Observations: {
-		Key: "limits.observations", Bytes: true, Value: 4 << 30, VolumePart: 20, Min: 16 << 20, Max: 4 << 30, Files: []string{"shelves.db"},
+		Key: "limits.observations", Bytes: true, Value: 4 << 30, VolumeDivisor: 20, Min: 16 << 20, Max: 4 << 30, Files: []string{"shelves.db"},
 		What: Text{"disk for this site's observations", "本站点观测数据所用的磁盘空间"},
 		Lost: Text{
 			"Collections of discovered machines, their software and external addresses each drop their oldest at a sixth of it. " +
@@ -45,7 +45,7 @@ var settable = [Count]Limit{
 		},
 	},
 	ObservationsBelow: {
-		Key: "limits.observations_below", Bytes: true, Value: 64 << 30, VolumePart: 5, Min: 16 << 20, Max: 1 << 40, Files: []string{"shelves.db"},
+		Key: "limits.observations_below", Bytes: true, Value: 64 << 30, VolumeDivisor: 5, Min: 16 << 20, Max: 1 << 40, Files: []string{"shelves.db"},
 		What: Text{"disk for the observations of all sites below", "全部下级站点的观测数据所用的磁盘空间"},
 		Lost: Text{
 			"Health warns from 90 %. New ones are refused, and missing here until their site writes them again.",

@@ -48,7 +48,7 @@ func (m *Module) openOldSpool() error {
 func (m *Module) openShelves() (err error) {
 	m.Observations, err = lwwstore.Open(lwwstore.Config{
 		Site: m.Site, Path: filepath.Join(m.Config.Data, "shelves.db"), Sealer: m.Cred.Sealer, Tree: &m.Lineage, Logger: m.Log.With("part", "shelves"),
-		Bytes: int64(m.Limits.Of(limits.Observations)), BytesBelow: int64(m.Limits.Of(limits.ObservationsBelow)),
+		Bytes: int64(m.Limits.Value(limits.Observations)), BytesBelow: int64(m.Limits.Value(limits.ObservationsBelow)),
 		Damaged: func() error { return m.Inventory.PutAside("shelves.db") },
 		Clock:   m.Clock,
 	})
@@ -74,8 +74,8 @@ func (m *Module) openShelves() (err error) {
 
 func (m *Module) checkObservations(context.Context) (telemetry.State, string) {
 	for _, id := range []limits.ID{limits.Observations, limits.ObservationsBelow} {
-		if u := m.Limits.Use(id); limits.NearlyFull(u.Used, u.InForce) {
-			return telemetry.Degraded, fmt.Sprintf("the observation store uses %d of %d MB and refuses new items when it is full: raise %s", u.Used>>20, u.InForce>>20, u.Key)
+		if u := m.Limits.Use(id); limits.NearlyFull(u.Used, u.Effective) {
+			return telemetry.Degraded, fmt.Sprintf("the observation store uses %d of %d MB and refuses new items when it is full: raise %s", u.Used>>20, u.Effective>>20, u.Key)
 		}
 	}
 	if what := m.Observations.Trouble(); what != "" {

@@ -21,7 +21,7 @@ func (t *Tree) keptBlob(ref blob.Ref) []byte {
 func (t *Tree) openBlobs() (err error) {
 	t.Blobs, err = blob.NewStore(blob.Config{
 		Site: t.Site, Dir: filepath.Join(t.Config.Data, "blobs"), Sealer: t.Cred.Sealer, Leads: t.Cluster.IsLeader, Sources: t.blobSources,
-		Kept: t.keptBlob, BytesMax: int64(t.Limits.Of(limits.BlobCache)), Logger: t.Log.With("part", "blobs"),
+		Kept: t.keptBlob, BytesMax: int64(t.Limits.Value(limits.BlobCache)), Logger: t.Log.With("part", "blobs"),
 	})
 	if err == nil {
 		t.Serve(link.KindBlob, t.Blobs.Serve)

@@ -42,7 +42,7 @@ func (m *Module) openBusiness() {
 		Use:     func(d engine.Detector) { m.detection.Rules.Use(business.Name, d) },
 	})
 	memory := &m.svc.Memory
-	memory.ActorsMax = m.Limits.Of(limits.BusinessActors)
+	memory.ActorsMax = m.Limits.Value(limits.BusinessActors)
 	m.Limits.Watch(limits.BusinessActors, func() (int64, uint64) { return int64(memory.Actors()), memory.Crowded.Load() })
 	m.BackupFiles = append(m.BackupFiles, m.svc.BackupFiles)
 	m.Counter("fengsui_business_crowded_total", "Accounts and days of business systems that were forgotten for want of room.", m.svc.Memory.Crowded.Load)

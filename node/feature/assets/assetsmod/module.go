@@ -71,8 +71,8 @@ func (m *Module) open(h *module.Host) error {
 	m.Service = assets.New(assets.Config{
 		Site: m.Site, Tree: &m.Lineage, Observations: m.Observations, Directory: m.dispatch.Service.Directory, IsLeader: m.Cluster.IsLeader, Logger: m.Log.With("part", "assets"),
 		Docs: m.Documents(), Registers: m.cases.Engine, Node: m.Config.Node, Zones: zones,
-		Inside: m.enrich.Inside, MachinesMax: m.Limits.Of(limits.Machines), ExternalAddressesMax: m.Limits.Of(limits.ExternalAddresses),
-		SightingsMax: m.Limits.Of(limits.PendingSightings), UDPOnlyMax: m.Limits.Of(limits.UDPOnlyMachines),
+		Inside: m.enrich.Inside, MachinesMax: m.Limits.Value(limits.Machines), ExternalAddressesMax: m.Limits.Value(limits.ExternalAddresses),
+		SightingsMax: m.Limits.Value(limits.PendingSightings), UDPOnlyMax: m.Limits.Value(limits.UDPOnlyMachines),
 		Raise: m.sensor.Raise, System: m.SystemAt, Record: m.events.Journal.Offer, Survey: m.Survey, KeyPeriod: m.KeyPeriod, Vulnerabilities: m.Vulnerabilities,
 		Alerts: func(ctx context.Context, f triage.Filter) (triage.Listing, error) {
 			return m.triage.Service.List(ctx, triage.Person{}, f)

@@ -51,7 +51,7 @@ func (m *Module) open(h *module.Host) (err error) {
 		Docs:         m.Documents(),
 		Observations: m.Observations, Tree: &m.Lineage, Mounts: []string{"/mnt", "/media"}, IsLeader: m.Cluster.IsLeader, Logger: m.Log.With("part", "data"),
 		SetDetector: func(tap engine.Detector) { m.detection.Rules.Use(datasec.Detector, tap) }, Raise: m.sensor.Raise, Survey: m.vulns.Survey,
-		EndpointsMax: m.Limits.Of(limits.APIEndpoints),
+		EndpointsMax: m.Limits.Value(limits.APIEndpoints),
 	})
 	if err != nil {
 		return err

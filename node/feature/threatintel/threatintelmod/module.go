@@ -71,7 +71,7 @@ func (m *Module) open(h *module.Host) (err error) {
 	rules, decisions := m.detection.Rules, sharing.OpenDecisions(m.Documents())
 	cfg := threatintel.Config{
 		Site: m.Site, Node: m.Config.Node, Tree: &m.Lineage, Dir: filepath.Join(m.Config.Data, "intel"), Observations: m.Observations, Documents: m.PolicyStore(),
-		Docs: m.Documents(), Adoptions: decisions, BytesMax: m.Limits.Of(limits.IntelMemory), Logger: m.Log.With("part", "intel"),
+		Docs: m.Documents(), Adoptions: decisions, BytesMax: m.Limits.Value(limits.IntelMemory), Logger: m.Log.With("part", "intel"),
 		IsLeader: m.Cluster.IsLeader, LeaderChanged: m.Cluster.LeaderWatch, Report: m.policy.Reporter.Report, Fetch: m.fetchBlob,
 		Issue: func(ctx context.Context, d issue.Draft) (*wire.Document, error) {
 			return m.tree.Publisher.Issue(ctx, d)

@@ -85,7 +85,7 @@ func (m *Module) open(h *module.Host) error {
 	})
 	m.Counter("fengsui_weaknesses_dropped_total", "Findings and weaknesses that found no room, or came from below and made no sense.", vulns.Dropped)
 	m.policy.Handle(policy.KindCatalog, m.svc)
-	m.svc.Traffic.Limit(m.Limits.Of(limits.TrafficVulnerabilities))
+	m.svc.Traffic.Limit(m.Limits.Value(limits.TrafficVulnerabilities))
 	m.Limits.Watch(limits.TrafficVulnerabilities, m.svc.Traffic.Held)
 	m.detection.Rules.Use("weaknesses", engine.Tap(m.svc.Traffic.Event))
 	m.Lifecycle.Add(

@@ -43,7 +43,7 @@ func (m *Module) openLogs() error {
 		Clock:   m.Clock,
 		Journal: m.events.Logs(), Packs: m.Packs.Packs, Dir: filepath.Join(m.Config.Data, positionsDir),
 		Kept: time.Duration(m.Config.History.Days) * 24 * time.Hour, Silent: m.senderSilent, Judge: m.JudgeLogs, Logger: m.Log.With("part", "logs"),
-		SendersMax: m.Limits.Of(limits.InputSenders), MultilineMax: m.Limits.Of(limits.MultilineLogs),
+		SendersMax: m.Limits.Value(limits.InputSenders), MultilineMax: m.Limits.Value(limits.MultilineLogs),
 		PositionsKept: time.Duration(min(max(m.Config.History.Days, m.Config.Store.LogDays), positionDaysMax)) * 24 * time.Hour,
 		Configured:    m.settings.Manager.HasInput, RemoveFile: m.Inventory.Remove,
 	}

@@ -29,14 +29,14 @@ func (m *Module) checkBlockLists(context.Context) (telemetry.State, string) {
 
 // applyLimits bounds what detectors remember, before any is built.
 func (m *Module) applyLimits() {
-	m.Watch.Limit(m.Limits.Of(limits.ScenarioKeys))
+	m.Watch.Limit(m.Limits.Value(limits.ScenarioKeys))
 	m.Limits.Watch(limits.ScenarioKeys, m.Watch.Keys)
-	m.Rules.SigmaGroupsMax = m.Limits.Of(limits.SigmaGroups)
+	m.Rules.SigmaGroupsMax = m.Limits.Value(limits.SigmaGroups)
 	m.Limits.Watch(limits.SigmaGroups, m.Rules.SigmaGroups)
-	m.Rules.WebAttacksMax = m.Limits.Of(limits.PendingWebAttacks)
+	m.Rules.WebAttacksMax = m.Limits.Value(limits.PendingWebAttacks)
 	m.Limits.Watch(limits.PendingWebAttacks, m.Rules.WebAttacks)
 	shared := m.Rules.Shared
-	shared.Limit(m.Limits.Of(limits.RuleCounters))
+	shared.Limit(m.Limits.Value(limits.RuleCounters))
 	m.Limits.Watch(limits.RuleCounters, func() (int64, uint64) { return int64(shared.Held()), shared.Lost() })
 }
 

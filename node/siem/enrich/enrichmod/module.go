@@ -27,7 +27,7 @@ func (m *Module) open(h *module.Host) (err error) {
 	if m.Addresses, err = enrich.Open(m.Config, m.Log); err != nil {
 		return err
 	}
-	m.Seen().Limit(m.Limits.Of(limits.FirstSeen))
+	m.Seen().Limit(m.Limits.Value(limits.FirstSeen))
 	m.Limits.Watch(limits.FirstSeen, func() (int64, uint64) {
 		known, full := m.Seen().Stats()
 		return int64(known), full

@@ -69,10 +69,10 @@ func (m *Module) openSensor() error {
 		Alarm: m.overloaded,
 	})
 	cfg := sensor.Config{
-		Site: m.Site, Node: m.Config.Node, Intake: m.Intake, FoldWindow: m.Config.FoldWindow, FoldsMax: m.Limits.Of(limits.FoldedAlerts), Logger: log,
+		Site: m.Site, Node: m.Config.Node, Intake: m.Intake, FoldWindow: m.Config.FoldWindow, FoldsMax: m.Limits.Value(limits.FoldedAlerts), Logger: log,
 		Pipeline: pipeline.Config{
 			IgnoreChecksums: !m.Config.ChecksumValidation, Repairs: repairs(m.Config.Mirror), Files: files, Budget: m.trafficMemory(),
-			Flow:   flow.Config{FlowsMax: m.Limits.Of(limits.Flows)},
+			Flow:   flow.Config{FlowsMax: m.Limits.Value(limits.Flows)},
 			Frames: func(app flow.App) []string { return m.detection.Rules.Engine.Frames(app) },
 		},
 		Inspector: func(emit func(*alert.Alert)) pipeline.Inspector { return m.detection.Worker(emit) },

@@ -52,11 +52,11 @@ func (m *Module) openTriage() error {
 	p.acts = &acts.Log{Site: m.Site, Tree: &m.Lineage, Ledger: m.Table(schema.TableActs), Sealer: m.Cred.Sealer, Logger: m.Log.With("part", "triage")}
 	p.acts.Signatures = m.tree.Signatures
 	alerts := m.AlertFeed()
-	alerts.BacklogMax = m.Limits.Of(limits.TriageBacklog)
+	alerts.BacklogMax = m.Limits.Value(limits.TriageBacklog)
 	m.Limits.Watch(limits.TriageBacklog, alerts.Backlog)
 	p.Service = triage.New(triage.Config{
 		Log: p.acts, Alerts: alerts, Settle: m.Settle, Blockable: p.blockable, Owner: p.owner, People: p.people, Clocks: m.clocks, Systems: m.systemsAt,
-		GroupsMax: m.Limits.Of(limits.AlertGroups),
+		GroupsMax: m.Limits.Value(limits.AlertGroups),
 	})
 	m.Limits.Watch(limits.AlertGroups, p.Service.Held)
 	m.Service = p
