@@ -1,9 +1,11 @@
-// Package limits lists the limits of a node's stores and tables: default, configuration key, metric, and what is lost beyond each.
+// Package limits lists the limits of a node's stores and tables, each with its default, configuration key and metric,
+// and the data that is lost when it is exceeded.
 //
-// Settable has those that one mechanism serves: from a row come its key under limits, its default for the machine, its metrics and its line in the
-// status. Others has limits with keys of their own, and constants. docs/reference/limits.md is generated from both.
+// [Settable] returns the limits that this package manages: each row yields a key under "limits", a default for the
+// machine, metrics and a line in the status. [Others] returns the limits that have their own configuration keys, and
+// the constants. docs/reference/limits.md is generated from both.
 //
-// Concurrency: a Set may be used by any number of goroutines.
+// A Set is safe for concurrent use.
 package limits
 
 import (
@@ -12,40 +14,40 @@ import (
 	"sync/atomic"
 )
 
-// Text is words in both languages.
+// Text is a text in English and Chinese.
 type Text struct{ EN, ZH string }
 
-// Limit is one row of the list.
+// Limit describes one limit.
 type Limit struct {
 	Key        string // in the configuration; "" for a constant
 	What, Lost Text
 	Metric     string   // "" if there is none
 	Files      []string // the files and folders of the data directory that it bounds
 
-	Value   int64  // the default; where that follows the machine, the largest
-	Bytes   bool   // the unit; otherwise it is a count
-	Default Text   // where one number does not say it
-	Source  string // the constant that Value repeats, as folder.name; a test compares them
+	Value   int64  // the default; the largest one if it depends on the machine
+	Bytes   bool   // the unit is bytes rather than a count
+	Default Text   // describes the default if it is not a single number
+	Source  string // the constant that Value duplicates, as folder.name; a test compares them
 	Shared  bool   // part of replicated state, so the same on all nodes
 
-	// Of settable limits.
+	// The remaining fields apply only to settable limits.
 	Min, Max      int64
-	VolumeDivisor int64 // the default is 1/VolumeDivisor of the data directory's volume; 0: it follows the memory
-	Constant      bool  // the default is Value on every machine, because less would cost detections or data
-	Cache         bool  // full by design: neither that nor its evictions are a fault
+	VolumeDivisor int64 // the default is the data directory's volume divided by this; 0: it scales with memory
+	Constant      bool  // the default is Value on every machine, because a lower one would lose detections or data
+	Cache         bool  // normally full; neither that nor its evictions are reported as problems
 }
 
-// Name is the value of the metrics' label.
+// Name returns the limit's label value in metrics.
 func (l Limit) Name() string { return strings.TrimPrefix(l.Key, "limits.") }
 
-// Machine is what defaults follow. 0 is unknown, and gives the largest default.
+// Machine holds the sizes that defaults scale with. 0 means unknown, and gives the largest default.
 type Machine struct{ Memory, Volume int64 }
 
-// Defaults shrink with the machine.
+// These constants control how defaults shrink on smaller machines.
 const (
-	FullMemory         = 8 << 30 // from here on tables have their whole default
-	MemoryFloorDivisor = 4       // they keep a quarter of it
-	VolumeFloorDivisor = 16      // stores keep a sixteenth
+	FullMemory         = 8 << 30 // with this much memory, tables get their full default
+	MemoryFloorDivisor = 4       // tables keep at least a quarter of it
+	VolumeFloorDivisor = 16      // stores keep at least a sixteenth
 )
 
 // DefaultFor returns the default of a settable limit on a machine.
@@ -55,7 +57,7 @@ func (l Limit) DefaultFor(m Machine) int64 {
 	case l.VolumeDivisor > 0 && m.Volume > 0:
 		return min(max(m.Volume/l.VolumeDivisor>>20<<20, l.Value/VolumeFloorDivisor), l.Value)
 	case l.VolumeDivisor == 0 && m.Memory > 0:
-		gib := (m.Memory + 1<<30 - 1) >> 30 // the kernel shows a little less than is installed
+		gib := (m.Memory + 1<<30 - 1) >> 30 // round up, because the kernel reports slightly less than is installed
 		return min(max(l.Value*gib/(FullMemory>>30), l.Value/MemoryFloorDivisor), l.Value)
 	}
 	return l.Value
@@ -64,16 +66,16 @@ func (l Limit) DefaultFor(m Machine) int64 {
 // Values holds a number for each settable limit.
 type Values [Count]int64
 
-// Set is the settable limits of one node.
+// Set holds the settable limits of one node.
 type Set struct {
 	values  Values
 	readers [Count]atomic.Pointer[Reader]
 }
 
-// Reader tells how much of a limit is used, and how many items it has cost since the node started.
+// Reader returns how much of a limit is used, and how many items were lost to it since the node started.
 type Reader func() (used int64, lost uint64)
 
-// NewSet takes the given values, and the machine's defaults for those that are 0.
+// NewSet returns a Set with the given values, and with the machine's defaults for those that are 0.
 func NewSet(given Values, m Machine) *Set {
 	s := &Set{}
 	for id, l := range Settable() {
@@ -82,20 +84,20 @@ func NewSet(given Values, m Machine) *Set {
 	return s
 }
 
-// Value returns a limit.
+// Value returns the effective value of a limit.
 func (s *Set) Value(id ID) int { return int(s.values[id]) }
 
-// Watch publishes the use of a limit.
+// Watch registers the function that reports the usage of a limit.
 func (s *Set) Watch(id ID, read Reader) { s.readers[id].Store(&read) }
 
-// Use is the state of a limit.
+// Use is a limit with its current usage.
 type Use struct {
 	Limit
 	Used, Effective int64
 	LostItems       uint64
 }
 
-// Use reads a limit. Of one that nobody watches nothing is used.
+// Use returns the usage of a limit. It is zero if no Reader is registered.
 func (s *Set) Use(id ID) Use {
 	u := Use{Limit: Settable()[id], Effective: s.values[id]}
 	if read := s.readers[id].Load(); read != nil {
@@ -104,7 +106,7 @@ func (s *Set) Use(id ID) Use {
 	return u
 }
 
-// Uses reads all limits.
+// Uses returns the usage of all settable limits.
 func (s *Set) Uses() (list []Use) {
 	for id := range Count {
 		list = append(list, s.Use(id))
@@ -112,5 +114,5 @@ func (s *Set) Uses() (list []Use) {
 	return list
 }
 
-// NearlyFull tells whether nine tenths of a limit are used.
+// NearlyFull reports whether at least 90% of a limit is used.
 func NearlyFull(used, limit int64) bool { return used*10 >= limit*9 }

@@ -1,6 +1,7 @@
 package limits
 
-// ID names a settable limit. A new one needs its row here, its lines in the two example configurations, and Set.Of and Set.Watch in its module.
+// ID identifies a settable limit. A new one needs a row here, lines in the two example configurations, and calls of
+// Set.Value and Set.Watch in its module.
 type ID int
 
 // The settable limits.
@@ -28,7 +29,7 @@ const (
 	MultilineLogs
 	TriageBacklog
 
-	Count // of all
+	Count // the number of settable limits
 )
 
 // Settable returns the limits that a Set holds, by ID.
