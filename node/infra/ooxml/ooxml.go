@@ -1,5 +1,5 @@
-// Package ooxml writes the container that DOCX and XLSX share (ECMA-376 part 2): a zip of parts, with their types and relations.
-// The same parts give the same bytes. What is in them it leaves to paper and sheet.
+// Package ooxml writes the container that DOCX and XLSX share (ECMA-376 part 2): a zip archive of parts, with their
+// content types and relationships. The output is deterministic. Callers supply the content of the parts.
 package ooxml
 
 import (
@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// Beginnings of the standard's names.
+// Prefixes of the standard's namespace URIs.
 const (
 	Schemas   = "http://schemas.openxmlformats.org/"
 	Relations = Schemas + "officeDocument/2006/relationships"
@@ -19,12 +19,13 @@ const (
 
 // File is a file in the container.
 type File struct {
-	Name    string // also the id by which the main part refers to it
-	Kind    string // the standard's word for it: document.main, styles, footer, worksheet, image (a PNG) …
+	Name    string // also the relationship ID by which the main part refers to it
+	Kind    string // the standard's part type: document.main, styles, footer, worksheet, image (a PNG) …
 	Content string
 }
 
-// Write packs the parts of a language (wordprocessingml, spreadsheetml) into a folder. The first is the main one.
+// Write writes a container with the parts of a markup language (wordprocessingml, spreadsheetml) in the given folder.
+// The first part is the main one.
 func Write(w io.Writer, language, folder string, parts []File) error {
 	const (
 		relations = xml.Header + `<Relationships xmlns="` + Schemas + `package/2006/relationships">%s</Relationships>`
@@ -63,6 +64,6 @@ func Write(w io.Writer, language, folder string, parts []File) error {
 // Text escapes a text for an element or an attribute.
 func Text(s string) string {
 	var b strings.Builder
-	_ = xml.EscapeText(&b, []byte(s)) // a Builder takes everything
+	_ = xml.EscapeText(&b, []byte(s)) // writing to a Builder cannot fail
 	return b.String()
 }
