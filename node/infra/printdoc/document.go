@@ -131,9 +131,9 @@ type style struct {
 	hei, bold     bool
 	align         align
 	indent        float64 // of the first line
-	before        float64 // room above
+	spaceBefore   float64 // room above
 	colour        uint32  // 0xRRGGBB
-	keep          bool    // with what follows
+	keepWithNext  bool    // with what follows
 }
 
 type align uint8
@@ -161,8 +161,8 @@ const (
 	grey = 0x8A9296
 )
 
-// setter is a format. compose tells it what stands on the pages, in order.
-type setter interface {
+// renderer is a format. compose tells it what stands on the pages, in order.
+type renderer interface {
 	paragraph(text string, s style)
 	rule(colour uint32, weight float64)
 	grid(g *grid)
@@ -176,9 +176,9 @@ func (d *Document) title() string {
 	return d.Title
 }
 
-func (d *Document) compose(out setter) {
+func (d *Document) render(out renderer) {
 	write := func(text string, s style) {
-		for line := range strings.Lines(printable(text)) {
+		for line := range strings.Lines(sanitize(text)) {
 			if line = strings.TrimSpace(line); line != "" {
 				out.paragraph(line, s)
 			}
@@ -187,26 +187,26 @@ func (d *Document) compose(out setter) {
 	title := style{size: 22, leading: 34, bold: true, align: centre}
 	write(d.Marking, style{size: textSize, leading: textLine, hei: true})
 	if d.Masthead != "" {
-		size := min(44, float64(int(areaWidth/ems(d.Masthead))))
-		write(d.Masthead, style{size: max(size, 22), leading: 56, bold: true, align: centre, colour: red, before: 12})
+		size := min(44, float64(int(areaWidth/widthInEms(d.Masthead))))
+		write(d.Masthead, style{size: max(size, 22), leading: 56, bold: true, align: centre, colour: red, spaceBefore: 12})
 		write(d.Number, style{size: textSize, leading: textLine, align: centre})
-		out.grid(spread([]string{d.Issuer, d.Date}, textSize))
+		out.grid(spreadGrid([]string{d.Issuer, d.Date}, textSize))
 		out.rule(red, 1.5)
-		title.before = 22
+		title.spaceBefore = 22
 	}
 	write(d.title(), title)
 	if d.Masthead == "" {
 		write(d.Number, style{size: 12, leading: 26, align: centre})
 	}
-	caption := style{size: 11, leading: 24, hei: true, align: centre, keep: true}
+	caption := style{size: 11, leading: 24, hei: true, align: centre, keepWithNext: true}
 	for _, b := range d.Blocks {
-		write(b.Heading, style{size: textSize, leading: textLine, hei: true, indent: 2 * textSize, before: 8, keep: true})
+		write(b.Heading, style{size: textSize, leading: textLine, hei: true, indent: 2 * textSize, spaceBefore: 8, keepWithNext: true})
 		write(b.Text, style{size: textSize, leading: textLine, align: justified, indent: 2 * textSize})
 		switch {
 		case len(b.Line) > 0:
-			out.grid(spread(b.Line, 12))
+			out.grid(spreadGrid(b.Line, 12))
 		case len(b.Fields) > 0:
-			out.grid(form(b.Fields))
+			out.grid(formGrid(b.Fields))
 		case b.Table != nil && len(b.Table.Columns) > 0:
 			write(b.Table.Caption, caption)
 			out.grid(b.Table.grid())
@@ -216,15 +216,15 @@ func (d *Document) compose(out setter) {
 		}
 	}
 	if d.Masthead == "" {
-		write(d.Issuer, style{size: 14, leading: 24, align: right, before: 16, keep: true})
+		write(d.Issuer, style{size: 14, leading: 24, align: right, spaceBefore: 16, keepWithNext: true})
 		write(d.Date, style{size: 14, leading: 24, align: right})
 	}
-	write(strings.Join(d.Signatures, "\n"), style{size: 10.5, leading: 14, before: 6})
-	write("内容摘要 SM3 "+cmp.Or(d.Signed, d.Digest()).String(), style{size: 8, leading: 12, before: 10})
+	write(strings.Join(d.Signatures, "\n"), style{size: 10.5, leading: 14, spaceBefore: 6})
+	write("内容摘要 SM3 "+cmp.Or(d.Signed, d.Digest()).String(), style{size: 8, leading: 12, spaceBefore: 10})
 }
 
-// printable leaves out what could hide or turn round a text on its way to a reader's eye, and what XML cannot hold.
-func printable(text string) string {
+// sanitize leaves out what could hide or turn round a text on its way to a reader's eye, and what XML cannot hold.
+func sanitize(text string) string {
 	return strings.Map(func(r rune) rune {
 		switch {
 		case r == '\n' || r == '　':
@@ -239,13 +239,13 @@ func printable(text string) string {
 }
 
 // peak returns the place of the highest bar, and the value at the top of the chart.
-func (c *Chart) peak() (place int, top float64) {
+func (c *Chart) peak() (index int, top float64) {
 	for i, b := range c.Bars {
-		if b.Value > c.Bars[place].Value {
-			place = i
+		if b.Value > c.Bars[index].Value {
+			index = i
 		}
 	}
-	return place, float64(max(c.Bars[place].Value, 1))
+	return index, float64(max(c.Bars[index].Value, 1))
 }
 
 // ticks returns the places of the bars whose labels are printed.
@@ -254,4 +254,4 @@ func (c *Chart) ticks() []int {
 	return slices.Compact([]int{0, last / 3, 2 * last / 3, last})
 }
 
-func (b Bar) String() string { return printable(b.Label) + "：" + Count(b.Value) }
+func (b Bar) String() string { return sanitize(b.Label) + "：" + Count(b.Value) }

@@ -14,8 +14,8 @@ import (
 	"fengsui/node/infra/ooxml"
 )
 
-// word sets a document in WordprocessingML. The reader's program breaks lines and pages, in the fonts that the standard names.
-type word struct {
+// docxRenderer sets a document in WordprocessingML. The reader's program breaks lines and pages, in the fonts that the standard names.
+type docxRenderer struct {
 	body   strings.Builder
 	images []ooxml.File
 	err    error
@@ -29,8 +29,8 @@ func wordPart(name, kind, element, content string) ooxml.File {
 }
 
 func writeDOCX(d *Document) ([]byte, error) {
-	var w word
-	d.compose(&w)
+	var w docxRenderer
+	d.render(&w)
 	fmt.Fprintf(&w.body, `<w:sectPr><w:headerReference w:type="default" r:id="header1.xml"/><w:headerReference w:type="even" r:id="header2.xml"/>`+
 		`<w:footerReference w:type="default" r:id="footer1.xml"/><w:footerReference w:type="even" r:id="footer2.xml"/><w:pgSz w:w="%d" w:h="%d"/>`+
 		`<w:pgMar w:top="%d" w:right="%d" w:bottom="%d" w:left="%d" w:header="1200" w:footer="1400" w:gutter="0"/></w:sectPr>`,
@@ -48,17 +48,17 @@ func writeDOCX(d *Document) ([]byte, error) {
 	}
 	for i, outside := range []align{right, left} {
 		s := style{size: 14, leading: 18, align: outside}
-		number := s.run("　— ") + `<w:fldSimple w:instr="PAGE">` + s.run("1") + "</w:fldSimple>" + s.run(" —　")
+		number := s.runXML("　— ") + `<w:fldSimple w:instr="PAGE">` + s.runXML("1") + "</w:fldSimple>" + s.runXML(" —　")
 		parts = append(parts,
-			wordPart(fmt.Sprintf("header%d.xml", i+1), "header", "hdr", mark.runs(mark.run(marks))),
-			wordPart(fmt.Sprintf("footer%d.xml", i+1), "footer", "ftr", s.runs(number)))
+			wordPart(fmt.Sprintf("header%d.xml", i+1), "header", "hdr", mark.paragraphXML(mark.runXML(marks))),
+			wordPart(fmt.Sprintf("footer%d.xml", i+1), "footer", "ftr", s.paragraphXML(number)))
 	}
 	var out bytes.Buffer
 	err := errors.Join(w.err, ooxml.Write(&out, "wordprocessingml", "word", append(parts, w.images...)))
 	return out.Bytes(), err
 }
 
-func (s style) run(text string) string {
+func (s style) runXML(text string) string {
 	face := "仿宋"
 	if s.hei {
 		face = "黑体"
@@ -70,13 +70,15 @@ func (s style) run(text string) string {
 		`<w:color w:val="%06X"/><w:sz w:val="%.0f"/><w:lang w:eastAsia="zh-CN"/></w:rPr><w:t xml:space="preserve">%s</w:t></w:r>`, face, s.bold, s.colour, 2*s.size, text)
 }
 
-// runs makes a paragraph of them.
-func (s style) runs(runs string) string {
+// paragraphXML makes a paragraph of them.
+func (s style) paragraphXML(runs string) string {
 	return fmt.Sprintf(`<w:p><w:pPr><w:keepNext w:val="%t"/><w:spacing w:before="%d" w:after="0" w:line="%d" w:lineRule="atLeast"/><w:ind w:firstLine="%d"/>`+
-		`<w:jc w:val="%s"/></w:pPr>%s</w:p>`, s.keep, twips(s.before), int(s.leading*20), twips(s.indent), [...]string{"left", "center", "right", "both"}[s.align], runs)
+		`<w:jc w:val="%s"/></w:pPr>%s</w:p>`, s.keepWithNext, twips(s.spaceBefore), int(s.leading*20), twips(s.indent), [...]string{"left", "center", "right", "both"}[s.align], runs)
 }
 
-func (w *word) paragraph(text string, s style) { w.body.WriteString(s.runs(s.run(text))) }
+func (r *docxRenderer) paragraph(text string, s style) {
+	r.body.WriteString(s.paragraphXML(s.runXML(text)))
+}
 
 func borders(colour uint32, weight float64, sides ...string) (out string) {
 	for _, side := range sides {
@@ -88,52 +90,52 @@ func borders(colour uint32, weight float64, sides ...string) (out string) {
 // thinParagraph takes next to no room.
 const thinParagraph = `<w:p><w:pPr>%s<w:spacing w:after="0" w:line="20" w:lineRule="exact"/></w:pPr></w:p>`
 
-func (w *word) rule(colour uint32, weight float64) {
-	fmt.Fprintf(&w.body, thinParagraph, "<w:pBdr>"+borders(colour, weight, "bottom")+"</w:pBdr>")
+func (r *docxRenderer) rule(colour uint32, weight float64) {
+	fmt.Fprintf(&r.body, thinParagraph, "<w:pBdr>"+borders(colour, weight, "bottom")+"</w:pBdr>")
 }
 
-func (w *word) grid(g *grid) {
+func (r *docxRenderer) grid(g *grid) {
 	frame := ""
 	if g.boxed {
 		frame = borders(0, 0.5, "top", "left", "bottom", "right", "insideH", "insideV")
 	} else if g.head != nil {
 		frame = borders(0, 1, "top", "bottom")
 	}
-	fmt.Fprintf(&w.body, `<w:tbl><w:tblPr><w:tblW w:w="%d" w:type="dxa"/><w:tblBorders>%s</w:tblBorders><w:tblLayout w:type="fixed"/><w:tblCellMar>`, twips(areaWidth), frame)
+	fmt.Fprintf(&r.body, `<w:tbl><w:tblPr><w:tblW w:w="%d" w:type="dxa"/><w:tblBorders>%s</w:tblBorders><w:tblLayout w:type="fixed"/><w:tblCellMar>`, twips(areaWidth), frame)
 	for _, side := range []string{"top", "left", "bottom", "right"} {
-		fmt.Fprintf(&w.body, `<w:%s w:w="%d" w:type="dxa"/>`, side, twips(padding))
+		fmt.Fprintf(&r.body, `<w:%s w:w="%d" w:type="dxa"/>`, side, twips(padding))
 	}
-	w.body.WriteString("</w:tblCellMar></w:tblPr><w:tblGrid>")
+	r.body.WriteString("</w:tblCellMar></w:tblPr><w:tblGrid>")
 	for _, width := range g.widths {
-		fmt.Fprintf(&w.body, `<w:gridCol w:w="%d"/>`, twips(width))
+		fmt.Fprintf(&r.body, `<w:gridCol w:w="%d"/>`, twips(width))
 	}
-	w.body.WriteString("</w:tblGrid>")
+	r.body.WriteString("</w:tblGrid>")
 	if g.head != nil {
-		w.row(g, g.head, true)
+		r.row(g, g.head, true)
 	}
 	for _, row := range g.rows {
-		w.row(g, row, false)
+		r.row(g, row, false)
 	}
-	fmt.Fprintf(&w.body, "</w:tbl>"+thinParagraph, "") // tables that touch become one
+	fmt.Fprintf(&r.body, "</w:tbl>"+thinParagraph, "") // tables that touch become one
 }
 
-func (w *word) row(g *grid, cells []string, head bool) {
-	w.body.WriteString("<w:tr>")
+func (r *docxRenderer) row(g *grid, cells []string, head bool) {
+	r.body.WriteString("<w:tr>")
 	under := ""
 	if head {
-		w.body.WriteString("<w:trPr><w:tblHeader/></w:trPr>")
+		r.body.WriteString("<w:trPr><w:tblHeader/></w:trPr>")
 		under = "<w:tcBorders>" + borders(0, 0.5, "bottom") + "</w:tcBorders>"
 	}
 	for i, text := range cells {
-		fmt.Fprintf(&w.body, `<w:tc><w:tcPr><w:tcW w:w="%d" w:type="dxa"/>%s<w:vAlign w:val="center"/></w:tcPr>`, twips(g.widths[i]), under)
-		w.paragraph(text, g.style(i, head))
-		w.body.WriteString("</w:tc>")
+		fmt.Fprintf(&r.body, `<w:tc><w:tcPr><w:tcW w:w="%d" w:type="dxa"/>%s<w:vAlign w:val="center"/></w:tcPr>`, twips(g.widths[i]), under)
+		r.paragraph(text, g.style(i, head))
+		r.body.WriteString("</w:tc>")
 	}
-	w.body.WriteString("</w:tr>")
+	r.body.WriteString("</w:tr>")
 }
 
 // chart is a picture of the bars with its words as text below: every program shows that alike.
-func (w *word) chart(c *Chart) {
+func (r *docxRenderer) chart(c *Chart) {
 	const drawing = `<w:r><w:drawing><wp:inline xmlns:wp="` + ooxml.Schemas + `drawingml/2006/wordprocessingDrawing"><wp:extent %[1]s/>` +
 		`<wp:docPr id="%[2]d" name="%[3]s" descr="%[4]s"/><a:graphic xmlns:a="` + ooxml.Schemas + `drawingml/2006/main">` +
 		`<a:graphicData uri="%[5]s"><p:pic xmlns:p="%[5]s"><p:nvPicPr><p:cNvPr id="0" name="%[3]s"/><p:cNvPicPr/></p:nvPicPr>` +
@@ -141,17 +143,17 @@ func (w *word) chart(c *Chart) {
 		`<p:spPr><a:xfrm><a:off x="0" y="0"/><a:ext %[1]s/></a:xfrm><a:prstGeom prst="rect"/></p:spPr></p:pic></a:graphicData></a:graphic></wp:inline></w:drawing></w:r>`
 	const emusPerTwip = 635
 	var file strings.Builder
-	w.err = errors.Join(w.err, png.Encode(&file, c.picture()))
-	name := fmt.Sprintf("chart%d.png", len(w.images)+1)
-	w.images = append(w.images, ooxml.File{Name: name, Kind: "image", Content: file.String()})
+	r.err = errors.Join(r.err, png.Encode(&file, c.image()))
+	name := fmt.Sprintf("chart%d.png", len(r.images)+1)
+	r.images = append(r.images, ooxml.File{Name: name, Kind: "image", Content: file.String()})
 	size := fmt.Sprintf(`cx="%d" cy="%d"`, twips(areaWidth)*emusPerTwip, twips(chartHeight)*emusPerTwip)
-	picture := fmt.Sprintf(drawing, size, len(w.images), name, ooxml.Text(printable(c.Caption)), ooxml.Schemas+"drawingml/2006/picture")
-	w.body.WriteString(style{before: 8, keep: true}.runs(picture))
+	drawingXML := fmt.Sprintf(drawing, size, len(r.images), name, ooxml.Text(sanitize(c.Caption)), ooxml.Schemas+"drawingml/2006/picture")
+	r.body.WriteString(style{spaceBefore: 8, keepWithNext: true}.paragraphXML(drawingXML))
 	peak, _ := c.peak()
-	w.grid(spread([]string{c.Bars[0].Label, "最高 " + c.Bars[peak].String(), c.Bars[len(c.Bars)-1].Label}, 9))
+	r.grid(spreadGrid([]string{c.Bars[0].Label, "最高 " + c.Bars[peak].String(), c.Bars[len(c.Bars)-1].Label}, 9))
 }
 
-func (c *Chart) picture() image.Image {
+func (c *Chart) image() image.Image {
 	const width, height = 1326, 3 * chartHeight
 	ink := func(c uint32) color.Color {
 		return color.RGBA{R: uint8(c >> 16), G: uint8(c >> 8), B: uint8(c), A: 0xFF}

@@ -22,29 +22,29 @@ func (g *grid) style(column int, head bool) style {
 	return style{size: g.size, leading: g.size * 1.4, align: g.aligns[column], hei: head}
 }
 
-func spread(parts []string, size float64) *grid {
-	g := &grid{rows: [][]string{cells(parts, len(parts))}, size: size, aligns: slices.Repeat([]align{centre}, len(parts))}
+func spreadGrid(parts []string, size float64) *grid {
+	g := &grid{rows: [][]string{sanitizedCells(parts, len(parts))}, size: size, aligns: slices.Repeat([]align{centre}, len(parts))}
 	g.aligns[len(parts)-1] = right
 	g.aligns[0] = left
-	g.fit()
+	g.fitColumns()
 	return g
 }
 
-func form(fields []FormRow) *grid {
+func formGrid(fields []FormRow) *grid {
 	const names = 118
 	g := &grid{widths: []float64{names, areaWidth - names}, aligns: []align{centre, left}, size: 12, boxed: true}
 	for _, f := range fields {
-		g.rows = append(g.rows, []string{printable(f.Name), printable(f.Value)})
+		g.rows = append(g.rows, []string{sanitize(f.Name), sanitize(f.Value)})
 	}
 	return g
 }
 
 func (t *Table) grid() *grid {
 	n := len(t.Columns)
-	g := &grid{head: cells(t.Columns, n), aligns: slices.Repeat([]align{right}, n), size: 10.5}
+	g := &grid{head: sanitizedCells(t.Columns, n), aligns: slices.Repeat([]align{right}, n), size: 10.5}
 	g.aligns[0] = left
 	for _, row := range t.Rows {
-		row = cells(row, n)
+		row = sanitizedCells(row, n)
 		g.rows = append(g.rows, row)
 		for i, cell := range row {
 			if strings.Trim(cell, "0123456789,.%") != "" {
@@ -52,41 +52,41 @@ func (t *Table) grid() *grid {
 			}
 		}
 	}
-	if !g.fit() {
+	if !g.fitColumns() {
 		g.size = 9
-		g.fit()
+		g.fitColumns()
 	}
 	return g
 }
 
-func cells(row []string, n int) []string {
+func sanitizedCells(row []string, n int) []string {
 	out := make([]string, n)
 	for i := range min(n, len(row)) {
-		out[i] = printable(row[i])
+		out[i] = sanitize(row[i])
 	}
 	return out
 }
 
-// fit shares the page's width among the columns, and tells whether each has what it needs. Where that is too much, the widest give way.
-func (g *grid) fit() bool {
+// fitColumns shares the page's width among the columns, and tells whether each has what it needs. Where that is too much, the widest give way.
+func (g *grid) fitColumns() bool {
 	g.widths = make([]float64, len(g.aligns))
 	for _, row := range append([][]string{g.head}, g.rows...) {
 		for i, cell := range row {
-			g.widths[i] = max(g.widths[i], ems(cell)*g.size+2*padding+1)
+			g.widths[i] = max(g.widths[i], widthInEms(cell)*g.size+2*padding+1)
 		}
 	}
-	room := areaWidth
+	remaining := areaWidth
 	for i, need := range slices.Sorted(slices.Values(g.widths)) {
-		if share := room / float64(len(g.widths)-i); need > share {
+		if share := remaining / float64(len(g.widths)-i); need > share {
 			for j := range g.widths {
 				g.widths[j] = min(g.widths[j], share)
 			}
 			return false
 		}
-		room -= need
+		remaining -= need
 	}
 	for i := range g.widths {
-		g.widths[i] += room / float64(len(g.widths))
+		g.widths[i] += remaining / float64(len(g.widths))
 	}
 	return true
 }

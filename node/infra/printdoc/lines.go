@@ -26,7 +26,7 @@ func advance(r rune, hei bool) float64 {
 	return 1
 }
 
-func ems(text string) float64 { return style{size: 1}.width(text) }
+func widthInEms(text string) float64 { return style{size: 1}.width(text) }
 
 func (s style) width(text string) (sum float64) {
 	for _, r := range text {
@@ -38,9 +38,9 @@ func (s style) width(text string) (sum float64) {
 // wrap breaks a text into lines of a width. A word that is longer than a line is cut.
 func (s style) wrap(text string, width float64) (lines []string) {
 	for part := range strings.SplitSeq(text, "\n") {
-		rest, room := []rune(part), width-s.indent
-		for ; len(rest) > 0; room = width {
-			n := s.fitting(rest, room)
+		rest, available := []rune(part), width-s.indent
+		for ; len(rest) > 0; available = width {
+			n := s.charsOnLine(rest, available)
 			lines = append(lines, strings.TrimSpace(string(rest[:n])))
 			rest = rest[n:]
 		}
@@ -48,14 +48,14 @@ func (s style) wrap(text string, width float64) (lines []string) {
 	return lines
 }
 
-// fitting returns how many letters go on the next line: at least one.
-func (s style) fitting(text []rune, room float64) int {
+// charsOnLine returns how many letters go on the next line: at least one.
+func (s style) charsOnLine(text []rune, available float64) int {
 	used, lastBreak := 0.0, 0
 	for i, r := range text {
-		if i > 0 && breaks(text[i-1], r) {
+		if i > 0 && canBreakBetween(text[i-1], r) {
 			lastBreak = i
 		}
-		if used += advance(r, s.hei); used*s.size > room && r != ' ' {
+		if used += advance(r, s.hei); used*s.size > available && r != ' ' {
 			if lastBreak > 0 {
 				return lastBreak
 			}
@@ -65,8 +65,8 @@ func (s style) fitting(text []rune, room float64) int {
 	return len(text)
 }
 
-// breaks tells whether a line may end between two letters (GB/T 15834-2011 §5.1).
-func breaks(before, after rune) bool {
+// canBreakBetween tells whether a line may end between two letters (GB/T 15834-2011 §5.1).
+func canBreakBetween(before, after rune) bool {
 	if strings.ContainsRune(" ，。、；：？！）》〉】〕」』”’…%,.;:?!)]", after) || strings.ContainsRune("（《〈【〔「『“‘([", before) {
 		return false
 	}

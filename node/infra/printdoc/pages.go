@@ -6,20 +6,20 @@ import (
 	"unicode/utf8"
 )
 
-// pages sets a document for a PDF. Places are points from the top left corner of the type area.
-type pages struct {
+// pdfRenderer sets a document for a PDF. Places are points from the top left corner of the type area.
+type pdfRenderer struct {
 	doc     *Document
 	content []*bytes.Buffer
 	y       float64
-	letters letters
+	fonts   fontSet
 }
 
-func (p *pages) draw(format string, args ...any) {
+func (p *pdfRenderer) draw(format string, args ...any) {
 	fmt.Fprintf(p.content[len(p.content)-1], format+"\n", args...)
 }
 
-// turn begins a page.
-func (p *pages) turn() {
+// newPage begins a page.
+func (p *pdfRenderer) newPage() {
 	p.content, p.y = append(p.content, new(bytes.Buffer)), 0
 	p.draw("1 0 0 1 %.2f %.2f cm", areaLeft, pageHeight-areaTop)
 	if p.doc.Draft {
@@ -37,12 +37,12 @@ func (p *pages) turn() {
 	p.line(fmt.Sprintf("— %d —", len(p.content)), 14, areaHeight+7*mm-7, areaWidth-28, number)
 }
 
-// room is what is left of the page. The hair keeps rounding from costing it its last line.
-func (p *pages) room() float64 { return areaHeight - p.y + 0.01 }
+// remainingHeight is what is left of the page. The hair keeps rounding from costing it its last line.
+func (p *pdfRenderer) remainingHeight() float64 { return areaHeight - p.y + 0.01 }
 
-func (p *pages) need(height float64) {
-	if height > p.room() {
-		p.turn()
+func (p *pdfRenderer) ensureSpace(height float64) {
+	if height > p.remainingHeight() {
+		p.newPage()
 	}
 }
 
@@ -50,12 +50,12 @@ func rgb(colour uint32) string {
 	return fmt.Sprintf("%.2f %.2f %.2f", float64(colour>>16)/255, float64(colour>>8&0xFF)/255, float64(colour&0xFF)/255)
 }
 
-func (p *pages) box(x, y, width, height float64, colour uint32) {
+func (p *pdfRenderer) box(x, y, width, height float64, colour uint32) {
 	p.draw("%s rg %.2f %.2f %.2f %.2f re f", rgb(colour), x, -y-height, width, height)
 }
 
 // line sets a text without breaking it.
-func (p *pages) line(text string, x, y, width float64, s style) {
+func (p *pdfRenderer) line(text string, x, y, width float64, s style) {
 	spare, tracking := width-s.width(text), 0.0
 	switch s.align {
 	case centre:
@@ -72,48 +72,48 @@ func (p *pages) line(text string, x, y, width float64, s style) {
 		weight = fmt.Sprintf("2 Tr 1 j %.2f w %s RG", s.size/32, rgb(s.colour))
 	}
 	baseline := y + s.leading/2 + s.size*0.375
-	p.draw("BT %s rg %s %.3f Tc %.2f %.2f Td %s ET", rgb(s.colour), weight, tracking, x, -baseline, p.letters.show(text, s))
+	p.draw("BT %s rg %s %.3f Tc %.2f %.2f Td %s ET", rgb(s.colour), weight, tracking, x, -baseline, p.fonts.show(text, s))
 }
 
-func (p *pages) paragraph(text string, s style) {
-	p.y += s.before
-	if s.keep {
-		p.need(4 * s.leading)
+func (p *pdfRenderer) paragraph(text string, s style) {
+	p.y += s.spaceBefore
+	if s.keepWithNext {
+		p.ensureSpace(4 * s.leading)
 	}
 	lines := s.wrap(text, areaWidth)
 	for i, line := range lines {
 		if i == len(lines)-1 && s.align == justified {
 			s.align = left
 		}
-		p.need(s.leading)
+		p.ensureSpace(s.leading)
 		p.line(line, s.indent, p.y, areaWidth-s.indent, s)
 		p.y, s.indent = p.y+s.leading, 0
 	}
 }
 
-func (p *pages) rule(colour uint32, weight float64) {
+func (p *pdfRenderer) rule(colour uint32, weight float64) {
 	p.box(0, p.y-weight/2, areaWidth, weight, colour)
 }
 
-func (p *pages) grid(g *grid) {
-	const wholeUpTo = 8 // lines: a longer row goes on over the end of a page
+func (p *pdfRenderer) grid(g *grid) {
+	const maxUnsplitLines = 8 // lines: a longer row goes on over the end of a page
 	leading := g.style(0, false).leading
-	fitting := func() int { return int((p.room() - 2*padding) / leading) }
-	p.head(g)
+	fitting := func() int { return int((p.remainingHeight() - 2*padding) / leading) }
+	p.tableHeader(g)
 	for _, row := range g.rows {
 		cells, count := g.wrap(row, false)
 		for from := 0; from < count; {
-			if fitting() < min(count-from, wholeUpTo) {
-				p.foot(g)
-				p.turn()
-				p.head(g)
+			if fitting() < min(count-from, maxUnsplitLines) {
+				p.tableFooter(g)
+				p.newPage()
+				p.tableHeader(g)
 			}
 			to := min(count, from+max(fitting(), 1))
 			p.row(g, cells, from, to, false)
 			from = to
 		}
 	}
-	p.foot(g)
+	p.tableFooter(g)
 }
 
 // wrap returns the lines of each cell of a row, and how many the longest has.
@@ -125,17 +125,17 @@ func (g *grid) wrap(row []string, head bool) (cells [][]string, count int) {
 	return cells, count
 }
 
-func (p *pages) head(g *grid) {
+func (p *pdfRenderer) tableHeader(g *grid) {
 	if g.head != nil {
 		cells, count := g.wrap(g.head, true)
-		p.need(2 * textLine)
+		p.ensureSpace(2 * textLine)
 		p.rule(0, 1)
 		p.row(g, cells, 0, count, true)
 		p.rule(0, 0.5)
 	}
 }
 
-func (p *pages) foot(g *grid) {
+func (p *pdfRenderer) tableFooter(g *grid) {
 	if g.head != nil {
 		p.rule(0, 1)
 		p.y += padding
@@ -143,7 +143,7 @@ func (p *pages) foot(g *grid) {
 }
 
 // row sets some lines of a row's cells.
-func (p *pages) row(g *grid, cells [][]string, from, to int, head bool) {
+func (p *pdfRenderer) row(g *grid, cells [][]string, from, to int, head bool) {
 	x, height := 0.0, float64(to-from)*g.style(0, head).leading+2*padding
 	for i, lines := range cells {
 		s, lines := g.style(i, head), lines[min(from, len(lines)):min(to, len(lines))]
@@ -163,9 +163,9 @@ func (p *pages) row(g *grid, cells [][]string, from, to int, head bool) {
 // chartHeight is that of the highest bar.
 const chartHeight = 72
 
-func (p *pages) chart(c *Chart) {
+func (p *pdfRenderer) chart(c *Chart) {
 	note := style{size: 9, leading: 16, hei: true}
-	p.need(chartHeight + 2*note.leading + textLine)
+	p.ensureSpace(chartHeight + 2*note.leading + textLine)
 	peak, top := c.peak()
 	step, ground := areaWidth/float64(len(c.Bars)), p.y+note.leading+chartHeight
 	label := func(text string, bar int, y float64) {
@@ -185,7 +185,7 @@ func (p *pages) chart(c *Chart) {
 	}
 	p.box(0, ground, areaWidth, 0.5, 0)
 	for _, i := range c.ticks() {
-		label(printable(c.Bars[i].Label), i, ground)
+		label(sanitize(c.Bars[i].Label), i, ground)
 	}
 	p.y = ground + note.leading
 }

@@ -15,9 +15,9 @@ import (
 
 // pdfFile is the numbered objects of a PDF (ISO 32000-1 §7.5).
 type pdfFile struct {
-	objects []string
-	packer  *zlib.Writer
-	err     error
+	objects    []string
+	compressor *zlib.Writer
+	err        error
 }
 
 // add returns the reference to a new object.
@@ -28,27 +28,27 @@ func (f *pdfFile) add(format string, args ...any) string {
 
 func (f *pdfFile) stream(keys string, content []byte) string {
 	var packed bytes.Buffer
-	f.packer.Reset(&packed)
-	_, err := f.packer.Write(content)
-	f.err = errors.Join(f.err, err, f.packer.Close())
+	f.compressor.Reset(&packed)
+	_, err := f.compressor.Write(content)
+	f.err = errors.Join(f.err, err, f.compressor.Close())
 	return f.add("<<%s/Filter/FlateDecode/Length %d>>\nstream\n%s\nendstream", keys, packed.Len(), packed.Bytes())
 }
 
 func writePDF(d *Document) ([]byte, error) {
-	p := &pages{doc: d}
-	p.turn()
-	d.compose(p)
+	p := &pdfRenderer{doc: d}
+	p.newPage()
+	d.render(p)
 
-	f := &pdfFile{packer: zlib.NewWriter(nil)}
+	f := &pdfFile{compressor: zlib.NewWriter(nil)}
 	tree := f.add("") // pages name it, and it names them
-	resources := f.add("<</Font<<%s>>>>", p.letters.embed(f))
+	resources := f.add("<</Font<<%s>>>>", p.fonts.embed(f))
 	var kids []string
 	for _, content := range p.content {
 		kids = append(kids, f.add("<</Type/Page/Parent %s/Resources %s/Contents %s>>", tree, resources, f.stream("", content.Bytes())))
 	}
 	f.objects[0] = fmt.Sprintf("<</Type/Pages/MediaBox[0 0 %.2f %.2f]/Count %d/Kids[%s]>>", pageWidth, pageHeight, len(kids), strings.Join(kids, " "))
 	root := f.add("<</Type/Catalog/Lang(zh-CN)/Pages %s>>", tree)
-	info := f.add("<</Title<FEFF%s>/Producer(Fengsui)>>", hex16([]rune(printable(d.title()))...))
+	info := f.add("<</Title<FEFF%s>/Producer(Fengsui)>>", hex16([]rune(sanitize(d.title()))...))
 
 	out := []byte("%PDF-1.7\n%\xe7\x83\xbd\xe7\x87\xa7\n")
 	index := fmt.Appendf(nil, "xref\n0 %d\n0000000000 65535 f \n", len(f.objects)+1)
@@ -66,8 +66,8 @@ func hex16(text ...rune) (out []byte) {
 	return out
 }
 
-// letters are the fonts of one document, each with what was taken from it.
-type letters []*subset
+// fontSet are the fonts of one document, each with what was taken from it.
+type fontSet []*subset
 
 type subset struct {
 	face  *font.Face // nil: the reader's own 宋体
@@ -87,17 +87,17 @@ func (s *subset) code(r rune) []byte {
 }
 
 // show returns the operators that print a text.
-func (l *letters) show(text string, s style) (out []byte) {
+func (fs *fontSet) show(text string, s style) (out []byte) {
 	for rest := []rune(text); len(rest) > 0; {
 		face := faceOf(rest[0], s.hei)
-		i := slices.IndexFunc(*l, func(x *subset) bool { return x.face == face })
+		i := slices.IndexFunc(*fs, func(x *subset) bool { return x.face == face })
 		if i < 0 {
-			i = len(*l)
-			*l = append(*l, &subset{face: face, codes: map[rune]int{}})
+			i = len(*fs)
+			*fs = append(*fs, &subset{face: face, codes: map[rune]int{}})
 		}
 		out = fmt.Appendf(out, "/F%d %g Tf<", i, s.size)
 		for ; len(rest) > 0 && faceOf(rest[0], s.hei) == face; rest = rest[1:] {
-			out = append(out, (*l)[i].code(rest[0])...)
+			out = append(out, (*fs)[i].code(rest[0])...)
 		}
 		out = append(out, ">Tj"...)
 	}
@@ -105,8 +105,8 @@ func (l *letters) show(text string, s style) (out []byte) {
 }
 
 // embed adds the fonts to a file and returns the entries that name them.
-func (l *letters) embed(f *pdfFile) (entries string) {
-	for i, s := range *l {
+func (fs *fontSet) embed(f *pdfFile) (entries string) {
+	for i, s := range *fs {
 		entries += fmt.Sprintf("/F%d %s", i, s.embed(f))
 	}
 	return entries
@@ -132,11 +132,11 @@ func (s *subset) embed(f *pdfFile) string {
 	glyphs := f.add("<</Type/Font/Subtype/CIDFontType2/BaseFont/%s/CIDSystemInfo<</Registry(Adobe)/Ordering(Identity)/Supplement 0>>"+
 		"/CIDToGIDMap/Identity/W[1[%s]]/FontDescriptor %s>>",
 		name, widths, f.add(descriptor+"/FontName/%s/FontFile2 %s>>", name, f.stream(fmt.Sprint("/Length1 ", len(file)), file)))
-	return f.add("<</Type/Font/Subtype/Type0/BaseFont/%s/Encoding/Identity-H/DescendantFonts[%s]/ToUnicode %s>>", name, glyphs, f.stream("", s.meanings()))
+	return f.add("<</Type/Font/Subtype/Type0/BaseFont/%s/Encoding/Identity-H/DescendantFonts[%s]/ToUnicode %s>>", name, glyphs, f.stream("", s.toUnicodeCMap()))
 }
 
-// meanings is the table by which a reader searches and copies (§9.10.3).
-func (s *subset) meanings() []byte {
+// toUnicodeCMap is the table by which a reader searches and copies (§9.10.3).
+func (s *subset) toUnicodeCMap() []byte {
 	out := []byte("/CIDInit /ProcSet findresource begin 12 dict begin begincmap /CMapName /Adobe-Identity-UCS def /CMapType 2 def\n" +
 		"1 begincodespacerange <0000> <FFFF> endcodespacerange\n")
 	for part := range slices.Chunk(s.used, 100) {

@@ -124,8 +124,8 @@ func TestLinesBreakAsInPrint(t *testing.T) {
 
 func TestAPageHolds22LinesOf28(t *testing.T) {
 	for letters, want := range map[int]int{22 * 28: 1, 22*28 + 1: 2} {
-		p := &pages{doc: &Document{}}
-		p.turn()
+		p := &pdfRenderer{doc: &Document{}}
+		p.newPage()
 		p.paragraph(strings.Repeat("字", letters), style{size: textSize, leading: textLine})
 		if len(p.content) != want {
 			t.Errorf("%d letters take %d pages, want %d", letters, len(p.content), want)
