@@ -1,11 +1,12 @@
-// Package printdoc prints documents in the manner of GB/T 9704-2012, as PDF and as DOCX, from one description.
+// Package printdoc renders official documents in the layout of GB/T 9704-2012, as PDF or DOCX, from one description.
 //
-// The same Document gives the same bytes: no clock, no randomness and no font of the system is asked. What people sign is its Digest,
-// which is that of the content: it stands on the last page of either format, and outlives any change of the layout.
+// Output is deterministic: it depends on no clock, randomness or system font. People sign a Document's Digest, which
+// covers only the content. The digest is printed on the last page of either format, and stays valid if the layout
+// changes.
 //
-// Texts are only ever texts. Neither format is given a script, a link or a field that comes from them.
+// Text is always rendered as plain text. It never becomes a script, a link or a field in either format.
 //
-// Concurrency: printing only reads a Document.
+// Printing only reads a Document, so concurrent calls are safe.
 package printdoc
 
 import (
@@ -22,27 +23,28 @@ import (
 	"fengsui/node/infra/beijing"
 )
 
-// Document is what is printed. Digest is taken of its JSON, so fields are only ever added, and left out when they are empty.
+// Document is the content to print. Digest hashes its JSON, so fields may only be added, and new fields must be omitted
+// when empty.
 type Document struct {
-	Marking  string  `json:"marking,omitempty"`  // top left: 内部资料
-	Masthead string  `json:"masthead,omitempty"` // in red, with Issuer and Date below it; without one these two close the text
+	Marking  string  `json:"marking,omitempty"`  // handling mark at the top left, such as 内部资料
+	Masthead string  `json:"masthead,omitempty"` // red heading above Issuer and Date; if empty, those two follow the text
 	Number   string  `json:"number,omitempty"`
 	Issuer   string  `json:"issuer,omitempty"`
 	Date     string  `json:"date,omitempty"`
 	Title    string  `json:"title"`
-	Drill    bool    `json:"drill,omitempty"` // 【演练】 before the title and on every page
+	Drill    bool    `json:"drill,omitempty"` // prints 【演练】 before the title and on every page
 	Blocks   []Block `json:"blocks,omitempty"`
 
-	// What signing changes is not part of what is signed.
+	// The following fields change when the document is signed, so Digest does not cover them.
 	Draft      bool                 `json:"-"` // a watermark on every page
-	Signatures []string             `json:"-"` // a line each, on the last page
-	Signed     gmcrypto.Fingerprint `json:"-"` // where they cover only a part, the digest of that: it is printed in the place of Digest
+	Signatures []string             `json:"-"` // one line each, on the last page
+	Signed     gmcrypto.Fingerprint `json:"-"` // if the signatures cover only a part, that part's digest; printed instead of Digest
 }
 
-// Block is one thing on a page: one of its fields is set.
+// Block is one element of a document. Only one of its fields should be set.
 type Block struct {
 	Heading string    `json:"heading,omitempty"`
-	Text    string    `json:"text,omitempty"`   // a paragraph a line
+	Text    string    `json:"text,omitempty"`   // one paragraph per line
 	Line    []string  `json:"line,omitempty"`   // parts spread from the left edge to the right
 	Fields  []FormRow `json:"fields,omitempty"` // a form
 	Table   *Table    `json:"table,omitempty"`
@@ -55,14 +57,15 @@ type FormRow struct {
 	Value string `json:"value"`
 }
 
-// Table has three rules, and its head again on every page. Columns of numbers are set to the right.
+// Table is printed with three horizontal rules, and repeats its header on every page. Numeric columns are
+// right-aligned.
 type Table struct {
 	Caption string     `json:"caption,omitempty"`
 	Columns []string   `json:"columns"`
 	Rows    [][]string `json:"rows,omitempty"`
 }
 
-// Chart is grey bars, of which the highest is red and named.
+// Chart is a bar chart with grey bars. The highest bar is red and labelled.
 type Chart struct {
 	Caption string `json:"caption,omitempty"`
 	Bars    []Bar  `json:"bars"`
@@ -80,7 +83,7 @@ const (
 	DOCX = "docx"
 )
 
-// MediaType returns what HTTP calls a format.
+// MediaType returns the MIME type of a format.
 func MediaType(format string) string {
 	if format == DOCX {
 		return "application/vnd.openxmlformats-officedocument.wordprocessingml.document"
@@ -99,7 +102,7 @@ func (d *Document) Print(format string) ([]byte, error) {
 	return nil, fmt.Errorf("print %q: there is no format %q: want %s or %s", d.Title, format, PDF, DOCX)
 }
 
-// Digest is the SM3 of everything that is printed but watermark and signatures.
+// Digest returns the SM3 hash of all printed content except the watermark and the signatures.
 func (d *Document) Digest() gmcrypto.Fingerprint {
 	content, err := json.Marshal(d)
 	if err != nil {
@@ -108,10 +111,10 @@ func (d *Document) Digest() gmcrypto.Fingerprint {
 	return gmcrypto.SM3([]byte("fengsui paper v1\n"), content)
 }
 
-// Date writes the day in Beijing as documents do.
+// Date formats a date in Beijing time, in the style of official documents.
 func Date(t time.Time) string { return beijing.Format(t, "2006 年 1 月 2 日") }
 
-// Count writes a number with commas between its thousands.
+// Count formats a number with thousands separators.
 func Count(n int64) string {
 	digits := strconv.FormatInt(n, 10)
 	for i := len(digits) - 3; i > 0 && digits[i-1] != '-'; i -= 3 {
@@ -125,15 +128,15 @@ const (
 	draftMark = "草稿"
 )
 
-// style is how a paragraph is set. Lengths are points.
+// style is the formatting of a paragraph. Lengths are in points.
 type style struct {
 	size, leading float64
 	hei, bold     bool
 	align         align
 	indent        float64 // of the first line
-	spaceBefore   float64 // room above
-	colour        uint32  // 0xRRGGBB
-	keepWithNext  bool    // with what follows
+	spaceBefore   float64
+	colour        uint32 // 0xRRGGBB
+	keepWithNext  bool   // stay on the same page as the next paragraph
 }
 
 type align uint8
@@ -145,7 +148,7 @@ const (
 	justified
 )
 
-// The page and the type of GB/T 9704-2012 §5, in points.
+// Page and font dimensions of GB/T 9704-2012 §5, in points.
 const (
 	mm         = 72 / 25.4
 	pageWidth  = 210 * mm
@@ -161,7 +164,7 @@ const (
 	grey = 0x8A9296
 )
 
-// renderer is a format. compose tells it what stands on the pages, in order.
+// renderer is implemented by each output format. Document.render calls it for each element, in order.
 type renderer interface {
 	paragraph(text string, s style)
 	rule(colour uint32, weight float64)
@@ -223,7 +226,7 @@ func (d *Document) render(out renderer) {
 	write("内容摘要 SM3 "+cmp.Or(d.Signed, d.Digest()).String(), style{size: 8, leading: 12, spaceBefore: 10})
 }
 
-// sanitize leaves out what could hide or turn round a text on its way to a reader's eye, and what XML cannot hold.
+// sanitize removes characters that could hide or reorder text, and those that XML does not allow.
 func sanitize(text string) string {
 	return strings.Map(func(r rune) rune {
 		switch {
@@ -231,14 +234,14 @@ func sanitize(text string) string {
 			return r
 		case unicode.IsSpace(r):
 			return ' '
-		case !unicode.IsGraphic(r) && !unicode.Is(unicode.Co, r): // rare letters of names lie in the private area
+		case !unicode.IsGraphic(r) && !unicode.Is(unicode.Co, r): // rare characters in names use the Private Use Area
 			return -1
 		}
 		return r
 	}, text)
 }
 
-// peak returns the place of the highest bar, and the value at the top of the chart.
+// peak returns the index of the highest bar, and the value at the top of the chart.
 func (c *Chart) peak() (index int, top float64) {
 	for i, b := range c.Bars {
 		if b.Value > c.Bars[index].Value {
@@ -248,7 +251,7 @@ func (c *Chart) peak() (index int, top float64) {
 	return index, float64(max(c.Bars[index].Value, 1))
 }
 
-// ticks returns the places of the bars whose labels are printed.
+// ticks returns the indexes of the bars whose labels are printed.
 func (c *Chart) ticks() []int {
 	last := len(c.Bars) - 1
 	return slices.Compact([]int{0, last / 3, 2 * last / 3, last})

@@ -14,7 +14,8 @@ import (
 	"fengsui/node/infra/ooxml"
 )
 
-// docxRenderer sets a document in WordprocessingML. The reader's program breaks lines and pages, in the fonts that the standard names.
+// docxRenderer renders a document as WordprocessingML. The word processor breaks lines and pages, using the fonts that
+// the standard names.
 type docxRenderer struct {
 	body   strings.Builder
 	images []ooxml.File
@@ -70,7 +71,7 @@ func (s style) runXML(text string) string {
 		`<w:color w:val="%06X"/><w:sz w:val="%.0f"/><w:lang w:eastAsia="zh-CN"/></w:rPr><w:t xml:space="preserve">%s</w:t></w:r>`, face, s.bold, s.colour, 2*s.size, text)
 }
 
-// paragraphXML makes a paragraph of them.
+// paragraphXML wraps runs in a paragraph.
 func (s style) paragraphXML(runs string) string {
 	return fmt.Sprintf(`<w:p><w:pPr><w:keepNext w:val="%t"/><w:spacing w:before="%d" w:after="0" w:line="%d" w:lineRule="atLeast"/><w:ind w:firstLine="%d"/>`+
 		`<w:jc w:val="%s"/></w:pPr>%s</w:p>`, s.keepWithNext, twips(s.spaceBefore), int(s.leading*20), twips(s.indent), [...]string{"left", "center", "right", "both"}[s.align], runs)
@@ -87,7 +88,7 @@ func borders(colour uint32, weight float64, sides ...string) (out string) {
 	return out
 }
 
-// thinParagraph takes next to no room.
+// thinParagraph is an empty paragraph of minimal height.
 const thinParagraph = `<w:p><w:pPr>%s<w:spacing w:after="0" w:line="20" w:lineRule="exact"/></w:pPr></w:p>`
 
 func (r *docxRenderer) rule(colour uint32, weight float64) {
@@ -116,7 +117,7 @@ func (r *docxRenderer) grid(g *grid) {
 	for _, row := range g.rows {
 		r.row(g, row, false)
 	}
-	fmt.Fprintf(&r.body, "</w:tbl>"+thinParagraph, "") // tables that touch become one
+	fmt.Fprintf(&r.body, "</w:tbl>"+thinParagraph, "") // without a paragraph between them, adjacent tables would merge
 }
 
 func (r *docxRenderer) row(g *grid, cells []string, head bool) {
@@ -134,7 +135,7 @@ func (r *docxRenderer) row(g *grid, cells []string, head bool) {
 	r.body.WriteString("</w:tr>")
 }
 
-// chart is a picture of the bars with its words as text below: every program shows that alike.
+// chart renders the bars as an image with their labels as text below, which looks the same in every word processor.
 func (r *docxRenderer) chart(c *Chart) {
 	const drawing = `<w:r><w:drawing><wp:inline xmlns:wp="` + ooxml.Schemas + `drawingml/2006/wordprocessingDrawing"><wp:extent %[1]s/>` +
 		`<wp:docPr id="%[2]d" name="%[3]s" descr="%[4]s"/><a:graphic xmlns:a="` + ooxml.Schemas + `drawingml/2006/main">` +

@@ -5,17 +5,17 @@ import (
 	"strings"
 )
 
-// grid is a table, a form or a spread line, with everything decided that both formats share.
+// grid is a table, a form or a spread line, with the layout that both formats share.
 type grid struct {
 	widths []float64
 	aligns []align
-	head   []string // with it the grid has three rules
+	head   []string // if set, the grid has three horizontal rules
 	rows   [][]string
 	size   float64
 	boxed  bool // every cell has a frame
 }
 
-// padding is the room round a cell's text.
+// padding is the space around a cell's text, in points.
 const padding = 4
 
 func (g *grid) style(column int, head bool) style {
@@ -67,7 +67,8 @@ func sanitizedCells(row []string, n int) []string {
 	return out
 }
 
-// fitColumns shares the page's width among the columns, and tells whether each has what it needs. Where that is too much, the widest give way.
+// fitColumns divides the page's width among the columns, and reports whether each got the width that it needs. If not,
+// the widest columns are narrowed.
 func (g *grid) fitColumns() bool {
 	g.widths = make([]float64, len(g.aligns))
 	for _, row := range append([][]string{g.head}, g.rows...) {

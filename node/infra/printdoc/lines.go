@@ -7,7 +7,7 @@ import (
 	"fengsui/node/infra/printdoc/font"
 )
 
-// faceOf returns the face that prints a letter; nil leaves it to the fonts of the reader's machine.
+// faceOf returns the embedded face that has r, or nil if the viewer's own fonts must supply it.
 func faceOf(r rune, hei bool) *font.Face {
 	if hei && font.Hei().Has(r) {
 		return font.Hei()
@@ -18,7 +18,7 @@ func faceOf(r rune, hei bool) *font.Face {
 	return nil
 }
 
-// advance is the width of a letter, in ems.
+// advance returns the width of a character, in ems.
 func advance(r rune, hei bool) float64 {
 	if f := faceOf(r, hei); f != nil {
 		return f.Advance(r)
@@ -35,7 +35,7 @@ func (s style) width(text string) (sum float64) {
 	return sum * s.size
 }
 
-// wrap breaks a text into lines of a width. A word that is longer than a line is cut.
+// wrap breaks text into lines of the given width. A word that is longer than a line is split.
 func (s style) wrap(text string, width float64) (lines []string) {
 	for part := range strings.SplitSeq(text, "\n") {
 		rest, available := []rune(part), width-s.indent
@@ -48,7 +48,7 @@ func (s style) wrap(text string, width float64) (lines []string) {
 	return lines
 }
 
-// charsOnLine returns how many letters go on the next line: at least one.
+// charsOnLine returns how many characters, at least one, go on the next line.
 func (s style) charsOnLine(text []rune, available float64) int {
 	used, lastBreak := 0.0, 0
 	for i, r := range text {
@@ -65,7 +65,7 @@ func (s style) charsOnLine(text []rune, available float64) int {
 	return len(text)
 }
 
-// canBreakBetween tells whether a line may end between two letters (GB/T 15834-2011 §5.1).
+// canBreakBetween reports whether a line may break between two characters (GB/T 15834-2011 §5.1).
 func canBreakBetween(before, after rune) bool {
 	if strings.ContainsRune(" ，。、；：？！）》〉】〕」』”’…%,.;:?!)]", after) || strings.ContainsRune("（《〈【〔「『“‘([", before) {
 		return false

@@ -6,7 +6,7 @@ import (
 	"unicode/utf8"
 )
 
-// pdfRenderer sets a document for a PDF. Places are points from the top left corner of the type area.
+// pdfRenderer lays out a document for a PDF. Coordinates are in points from the top left corner of the type area.
 type pdfRenderer struct {
 	doc     *Document
 	content []*bytes.Buffer
@@ -37,7 +37,8 @@ func (p *pdfRenderer) newPage() {
 	p.line(fmt.Sprintf("— %d —", len(p.content)), 14, areaHeight+7*mm-7, areaWidth-28, number)
 }
 
-// remainingHeight is what is left of the page. The hair keeps rounding from costing it its last line.
+// remainingHeight returns the height left on the page. The small tolerance keeps a rounding error from moving the last
+// line to the next page.
 func (p *pdfRenderer) remainingHeight() float64 { return areaHeight - p.y + 0.01 }
 
 func (p *pdfRenderer) ensureSpace(height float64) {
@@ -54,7 +55,7 @@ func (p *pdfRenderer) box(x, y, width, height float64, colour uint32) {
 	p.draw("%s rg %.2f %.2f %.2f %.2f re f", rgb(colour), x, -y-height, width, height)
 }
 
-// line sets a text without breaking it.
+// line draws text on one line, without wrapping.
 func (p *pdfRenderer) line(text string, x, y, width float64, s style) {
 	spare, tracking := width-s.width(text), 0.0
 	switch s.align {
@@ -63,7 +64,7 @@ func (p *pdfRenderer) line(text string, x, y, width float64, s style) {
 	case right:
 		x += spare
 	case justified:
-		if spare < 5*s.size { // a line before a long address stays short
+		if spare < 5*s.size { // do not stretch a line that is short because a long URL follows
 			tracking = spare / float64(max(utf8.RuneCountInString(text)-1, 1))
 		}
 	}
@@ -96,7 +97,7 @@ func (p *pdfRenderer) rule(colour uint32, weight float64) {
 }
 
 func (p *pdfRenderer) grid(g *grid) {
-	const maxUnsplitLines = 8 // lines: a longer row goes on over the end of a page
+	const maxUnsplitLines = 8 // a row with more lines may be split across pages
 	leading := g.style(0, false).leading
 	fitting := func() int { return int((p.remainingHeight() - 2*padding) / leading) }
 	p.tableHeader(g)
@@ -142,7 +143,7 @@ func (p *pdfRenderer) tableFooter(g *grid) {
 	}
 }
 
-// row sets some lines of a row's cells.
+// row draws the lines in the range [from, to) of a row's cells.
 func (p *pdfRenderer) row(g *grid, cells [][]string, from, to int, head bool) {
 	x, height := 0.0, float64(to-from)*g.style(0, head).leading+2*padding
 	for i, lines := range cells {
@@ -160,7 +161,7 @@ func (p *pdfRenderer) row(g *grid, cells [][]string, from, to int, head bool) {
 	p.y += height
 }
 
-// chartHeight is that of the highest bar.
+// chartHeight is the height of the highest bar, in points.
 const chartHeight = 72
 
 func (p *pdfRenderer) chart(c *Chart) {

@@ -13,14 +13,14 @@ import (
 	"fengsui/node/infra/printdoc/font"
 )
 
-// pdfFile is the numbered objects of a PDF (ISO 32000-1 §7.5).
+// pdfFile holds the numbered objects of a PDF (ISO 32000-1 §7.5).
 type pdfFile struct {
 	objects    []string
 	compressor *zlib.Writer
 	err        error
 }
 
-// add returns the reference to a new object.
+// add adds an object and returns a reference to it.
 func (f *pdfFile) add(format string, args ...any) string {
 	f.objects = append(f.objects, fmt.Sprintf(format, args...))
 	return fmt.Sprintf("%d 0 R", len(f.objects))
@@ -40,7 +40,7 @@ func writePDF(d *Document) ([]byte, error) {
 	d.render(p)
 
 	f := &pdfFile{compressor: zlib.NewWriter(nil)}
-	tree := f.add("") // pages name it, and it names them
+	tree := f.add("") // filled in below, because the page tree and its pages refer to each other
 	resources := f.add("<</Font<<%s>>>>", p.fonts.embed(f))
 	var kids []string
 	for _, content := range p.content {
@@ -66,13 +66,13 @@ func hex16(text ...rune) (out []byte) {
 	return out
 }
 
-// fontSet are the fonts of one document, each with what was taken from it.
+// fontSet holds the fonts of one document, each with the characters used from it.
 type fontSet []*subset
 
 type subset struct {
-	face  *font.Face // nil: the reader's own 宋体
+	face  *font.Face // nil = the viewer's own 宋体 (Song) font
 	used  []rune
-	codes map[rune]int // place in used, from 1
+	codes map[rune]int // 1-based index into used
 }
 
 func (s *subset) code(r rune) []byte {
@@ -120,7 +120,7 @@ func (s *subset) embed(f *pdfFile) string {
 		return f.add("<</Type/Font/Subtype/Type0/BaseFont/STSong-Light/Encoding/UniGB-UTF16-H/DescendantFonts[%s]>>", glyphs)
 	}
 	file := s.face.Subset(s.used)
-	tag := gmcrypto.SM3(file) // subsets that differ have names that differ (§9.6.4), or documents that are merged mix up their letters
+	tag := gmcrypto.SM3(file) // different subsets need different names (§9.6.4), or merged documents mix up their glyphs
 	for i := range tag {
 		tag[i] = 'A' + tag[i]%26
 	}
@@ -135,7 +135,7 @@ func (s *subset) embed(f *pdfFile) string {
 	return f.add("<</Type/Font/Subtype/Type0/BaseFont/%s/Encoding/Identity-H/DescendantFonts[%s]/ToUnicode %s>>", name, glyphs, f.stream("", s.toUnicodeCMap()))
 }
 
-// toUnicodeCMap is the table by which a reader searches and copies (§9.10.3).
+// toUnicodeCMap returns the ToUnicode CMap, which lets a viewer search and copy text (§9.10.3).
 func (s *subset) toUnicodeCMap() []byte {
 	out := []byte("/CIDInit /ProcSet findresource begin 12 dict begin begincmap /CMapName /Adobe-Identity-UCS def /CMapType 2 def\n" +
 		"1 begincodespacerange <0000> <FFFF> endcodespacerange\n")
