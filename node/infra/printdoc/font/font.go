@@ -91,10 +91,10 @@ func (f *Face) Has(r rune) bool {
 func (f *Face) Advance(r rune) float64 { return float64(f.glyphs[r].advance) / f.em }
 
 // Subset returns a font for a PDF in which letters[i] is glyph i+1.
-func (f *Face) Subset(letters []rune) []byte {
+func (f *Face) Subset(chars []rune) []byte {
 	be := binary.BigEndian
 	glyf, loca, hmtx := []byte{}, make([]byte, 8), make([]byte, 4) // glyph 0 is blank
-	for _, r := range letters {
+	for _, r := range chars {
 		g := f.glyphs[r]
 		glyf = padded(append(glyf, g.outline...))
 		loca = be.AppendUint32(loca, uint32(len(glyf)))
@@ -105,8 +105,8 @@ func (f *Face) Subset(letters []rune) []byte {
 		tables[tag] = slices.Clone(f.tables[tag])
 	}
 	be.PutUint32(tables["head"][headAdjustment:], 0)
-	be.PutUint16(tables["hhea"][hheaMetrics:], uint16(len(letters)+1))
-	be.PutUint16(tables["maxp"][maxpGlyphs:], uint16(len(letters)+1))
+	be.PutUint16(tables["hhea"][hheaMetrics:], uint16(len(chars)+1))
+	be.PutUint16(tables["maxp"][maxpGlyphs:], uint16(len(chars)+1))
 
 	index, body := []byte{0, 1, 0, 0, 0, 7, 0, 64, 0, 2, 0, 48}, []byte{} // version 1.0; seven tables, and how to search among seven
 	for _, tag := range slices.Sorted(maps.Keys(tables)) {
