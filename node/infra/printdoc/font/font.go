@@ -1,8 +1,10 @@
-// Package font carries the two typefaces of printed documents, so that Chinese shows on a machine that has none, and cuts from them what one document uses.
+// Package font embeds the two typefaces of printed documents, so that Chinese text displays on a machine without
+// Chinese fonts, and builds the subset that one document uses.
 //
-// They are made from Noto CJK by make.py (licence: OFL.txt). Song has all of GB 2312, Hei its 3755 common characters. It reads no other font.
+// make.py derives them from Noto CJK (licence: OFL.txt). Song covers all of GB 2312, and Hei its 3755 common
+// characters. The package reads no other font.
 //
-// Concurrency: a Face is unpacked when it is first asked for, and never changes.
+// A Face is decompressed on first use and is immutable, so it is safe for concurrent use.
 package font
 
 import (
@@ -28,10 +30,10 @@ var (
 	hei  = sync.OnceValue(func() *Face { return unpack("FengsuiHei", heiFile) })
 )
 
-// Song is for texts and titles (宋体).
+// Song returns the face for body text and titles (宋体).
 func Song() *Face { return song() }
 
-// Hei is for headings (黑体).
+// Hei returns the face for headings (黑体).
 func Hei() *Face { return hei() }
 
 // Face is a TrueType font.
@@ -47,7 +49,7 @@ type glyph struct {
 	outline          []byte
 }
 
-// Places of fields in the tables of a font.
+// Offsets of fields in TrueType tables.
 const (
 	headAdjustment = 8
 	headEm         = 18
@@ -81,16 +83,16 @@ func unpack(name, packed string) *Face {
 	return f
 }
 
-// Has tells whether the face can print a letter.
+// Has reports whether the face has a glyph for r.
 func (f *Face) Has(r rune) bool {
 	_, ok := f.glyphs[r]
 	return ok
 }
 
-// Advance is the width of a letter, in ems.
+// Advance returns the width of a character, in ems.
 func (f *Face) Advance(r rune) float64 { return float64(f.glyphs[r].advance) / f.em }
 
-// Subset returns a font for a PDF in which letters[i] is glyph i+1.
+// Subset returns a font for a PDF in which chars[i] is glyph i+1.
 func (f *Face) Subset(chars []rune) []byte {
 	be := binary.BigEndian
 	glyf, loca, hmtx := []byte{}, make([]byte, 8), make([]byte, 4) // glyph 0 is blank
@@ -108,7 +110,7 @@ func (f *Face) Subset(chars []rune) []byte {
 	be.PutUint16(tables["hhea"][hheaMetrics:], uint16(len(chars)+1))
 	be.PutUint16(tables["maxp"][maxpGlyphs:], uint16(len(chars)+1))
 
-	index, body := []byte{0, 1, 0, 0, 0, 7, 0, 64, 0, 2, 0, 48}, []byte{} // version 1.0; seven tables, and how to search among seven
+	index, body := []byte{0, 1, 0, 0, 0, 7, 0, 64, 0, 2, 0, 48}, []byte{} // version 1.0, seven tables, and the binary search parameters for seven
 	for _, tag := range slices.Sorted(maps.Keys(tables)) {
 		table, sum := padded(tables[tag]), uint32(0)
 		for word := range slices.Chunk(table, 4) {
