@@ -9,14 +9,14 @@ import (
 	"fengsui/analyze/personal"
 )
 
-// found is a secret in a text.
-type found struct {
+// match is a secret in a text.
+type match struct {
 	kind     Kind
 	from, to int
 }
 
-// marks are the bytes at which something can be: digits, and what stands before or behind a secret. Never written.
-var marks = func() (m [256]byte) {
+// byteClasses are the bytes at which something can be: digits, and what stands before or behind a secret. Never written.
+var byteClasses = func() (m [256]byte) {
 	for c := '0'; c <= '9'; c++ {
 		m[c] = '0'
 	}
@@ -27,27 +27,27 @@ var marks = func() (m [256]byte) {
 
 const wideColon = "："
 
-const numberMin = 11 // digits of the shortest number that is looked at
+const minNumberDigits = 11 // digits of the shortest number that is looked at
 
-// find appends what a text holds by its form, in order.
-func find(list []found, text []byte) []found {
-	for i := nextMark(text, 0); i < len(text); i = nextMark(text, i) {
-		switch marks[text[i]] {
+// findMatches appends what a text holds by its form, in order.
+func findMatches(list []match, text []byte) []match {
+	for i := nextCandidate(text, 0); i < len(text); i = nextCandidate(text, i) {
+		switch byteClasses[text[i]] {
 		case '0':
 			from := i
-			for i += numberMin; i < len(text) && marks[text[i]] == '0'; i++ {
+			for i += minNumberDigits; i < len(text) && byteClasses[text[i]] == '0'; i++ {
 			}
-			list = number(list, text, from, i)
+			list = matchNumber(list, text, from, i)
 		case '@':
-			list = mail(list, text, i)
+			list = matchAtSign(list, text, i)
 			i++
 		case '=':
 			var end int
-			list, end = assigned(list, text, i)
+			list, end = matchAssignment(list, text, i)
 			i = max(i+1, end)
 		case '<':
-			if bytes.HasPrefix(text[i:], []byte(opening)) { // somebody writes what looks sealed: sealed, it comes back as it was
-				list = append(list, found{None, i, i + len(opening)}) // see Ways.forged
+			if bytes.HasPrefix(text[i:], []byte(sealedPrefix)) { // somebody writes what looks sealed: sealed, it comes back as it was
+				list = append(list, match{None, i, i + len(sealedPrefix)}) // see Transforms.forged
 			}
 			i++
 		}
@@ -55,71 +55,71 @@ func find(list []found, text []byte) []found {
 	return list
 }
 
-// nextMark returns where the next sign or run of numberMin digits begins, or the length of text. Digits are counted without a branch, which would be
+// nextCandidate returns where the next sign or run of minNumberDigits digits begins, or the length of text. Digits are counted without a branch, which would be
 // mispredicted all through a hash or an address.
-func nextMark(text []byte, i int) int {
+func nextCandidate(text []byte, i int) int {
 	for digits := 0; i < len(text); i++ {
-		mark := marks[text[i]]
+		mark := byteClasses[text[i]]
 		if digits++; mark != '0' {
 			digits = 0
 		}
 		if mark > '0' {
 			return i
 		}
-		if digits == numberMin {
-			return i + 1 - numberMin
+		if digits == minNumberDigits {
+			return i + 1 - minNumberDigits
 		}
 	}
 	return len(text)
 }
 
-func digit(c byte) bool  { return c >= '0' && c <= '9' }
-func letter(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' }
+func isDigit(c byte) bool  { return c >= '0' && c <= '9' }
+func isLetter(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' }
 
-// number judges a run of digits that stands for itself.
-func number(list []found, text []byte, from, to int) []found {
-	if from > 0 && (letter(text[from-1]) || text[from-1] == '_' || text[from-1] == '.' && from > 1 && digit(text[from-2])) {
+// matchNumber judges a run of digits that stands for itself.
+func matchNumber(list []match, text []byte, from, to int) []match {
+	if from > 0 && (isLetter(text[from-1]) || text[from-1] == '_' || text[from-1] == '.' && from > 1 && isDigit(text[from-2])) {
 		return list
 	}
 	end := to
 	if end < len(text) && text[end]|0x20 == 'x' {
 		end++
 	}
-	if end < len(text) && (letter(text[end]) || digit(text[end]) || text[end] == '_') || to+1 < len(text) && text[to] == '.' && digit(text[to+1]) {
+	if end < len(text) && (isLetter(text[end]) || isDigit(text[end]) || text[end] == '_') || to+1 < len(text) && text[to] == '.' && isDigit(text[to+1]) {
 		return list
 	}
 	switch n := text[from:to]; {
 	case personal.IsIdentity(text[from:end]):
-		return append(list, found{Identity, from, end})
+		return append(list, match{Identity, from, end})
 	case end != to:
 	case personal.IsPhone(n):
-		return append(list, found{Phone, from, to})
+		return append(list, match{Phone, from, to})
 	case len(n) == 13 && bytes.HasPrefix(n, []byte("86")) && personal.IsPhone(n[2:]), len(n) == 15 && bytes.HasPrefix(n, []byte("0086")) && personal.IsPhone(n[4:]):
-		return append(list, found{Phone, to - 11, to})
+		return append(list, match{Phone, to - 11, to})
 	case personal.IsCard(n):
-		return append(list, found{Card, from, to})
+		return append(list, match{Card, from, to})
 	}
 	return list
 }
 
-const localMax = 64 // of a mail address, before the @
+const maxLocalPartBytes = 64 // of a mail address, before the @
 
-// mail looks at both sides of an @: for an address, and for a password in a URL.
-func mail(list []found, text []byte, at int) []found {
+// matchAtSign looks at both sides of an @: for an address, and for a password in a URL.
+func matchAtSign(list []match, text []byte, at int) []match {
 	from := at
-	for from > 0 && at-from < localMax && (letter(text[from-1]) || digit(text[from-1]) || strings.IndexByte("._%+-", text[from-1]) >= 0) {
+	for from > 0 && at-from < maxLocalPartBytes && (isLetter(text[from-1]) || isDigit(text[from-1]) || strings.IndexByte("._%+-", text[from-1]) >= 0) {
 		from--
 	}
 	if from > 0 && text[from-1] == ':' {
-		if slashes := bytes.LastIndex(text[max(0, from-localMax):from], []byte("://")); slashes >= 0 && !bytes.ContainsAny(text[max(0, from-localMax)+slashes+3:from], " /") {
+		if slashes := bytes.LastIndex(text[max(0, from-maxLocalPartBytes):from], []byte("://")); slashes >= 0 && !bytes.ContainsAny(text[max(0, from-maxLocalPartBytes)+slashes+3:from], " /") {
 			if from == at {
 				return list
 			}
-			return append(list, found{Credential, from, at})
+			return append(list, match{Credential, from, at})
 		}
 	}
 	to, dot := at+1, 0
-	for to < len(text) && (letter(text[to]) || digit(text[to]) || text[to] == '-' || text[to] == '.' && text[to-1] != '.') {
+	for to < len(text) && (isLetter(text[to]) || isDigit(text[to]) || text[to] == '-' || text[to] == '.' && text[to-1] != '.') {
 		if text[to] == '.' {
 			dot = to
 		}
@@ -129,14 +129,14 @@ func mail(list []found, text []byte, at int) []found {
 		to--
 		dot = at + bytes.LastIndexByte(text[at:to], '.')
 	}
-	if from == at || dot <= at+1 || to-dot < 3 || bytes.ContainsAny(text[dot+1:to], "0123456789-") || systemd(string(text[dot+1:to])) {
+	if from == at || dot <= at+1 || to-dot < 3 || bytes.ContainsAny(text[dot+1:to], "0123456789-") || isSystemdUnitSuffix(string(text[dot+1:to])) {
 		return list
 	}
-	return append(list, found{Email, from, at})
+	return append(list, match{Email, from, at})
 }
 
-// systemd tells that name@instance.end is a unit of systemd, of which logs are full.
-func systemd(end string) bool {
+// isSystemdUnitSuffix tells that name@instance.end is a unit of systemd, of which logs are full.
+func isSystemdUnitSuffix(end string) bool {
 	switch end {
 	case "service", "socket", "timer", "slice", "scope", "mount", "target", "device", "path", "swap":
 		return true
@@ -149,8 +149,8 @@ const (
 	secretMax = 512 // bytes of what is taken for a password
 )
 
-// assigned looks for a password behind its name: password=…, "token": "…". It returns where that ends.
-func assigned(list []found, text []byte, at int) ([]found, int) {
+// matchAssignment looks for a password behind its name: password=…, "token": "…". It returns where that ends.
+func matchAssignment(list []match, text []byte, at int) ([]match, int) {
 	sign := 1
 	if text[at] == wideColon[0] {
 		if sign = len(wideColon); !bytes.HasPrefix(text[at:], []byte(wideColon)) {
@@ -161,15 +161,15 @@ func assigned(list []found, text []byte, at int) ([]found, int) {
 	for end > 0 && at-end < 3 && strings.IndexByte("\"' \\", text[end-1]) >= 0 {
 		end--
 	}
-	if end == 0 || !keyEnds(text[end-1]) {
+	if end == 0 || !canEndSecretKey(text[end-1]) {
 		return list, 0
 	}
 	from := end
-	for from > 0 && end-from < keyMax && (letter(text[from-1]) || text[from-1] == '_' || text[from-1] == '-' || text[from-1] >= utf8.RuneSelf) {
+	for from > 0 && end-from < keyMax && (isLetter(text[from-1]) || text[from-1] == '_' || text[from-1] == '-' || text[from-1] >= utf8.RuneSelf) {
 		from--
 	}
 	key := strings.ToLower(string(text[from:end]))
-	if quoted := end < at && text[end] != ' '; !secretKey(key, text[at] != '=') && !strings.HasSuffix(key, "authorization") && !(quoted && secretField(key)) {
+	if quoted := end < at && text[end] != ' '; !isSecretKey(key, text[at] != '=') && !strings.HasSuffix(key, "authorization") && !(quoted && isSecretField(key)) {
 		return list, 0
 	}
 	from = at + sign
@@ -181,7 +181,7 @@ func assigned(list []found, text []byte, at int) ([]found, int) {
 
 // appendSecretValue appends the value of key that starts at from, if it may be a secret. It returns the end of the
 // value, or 0.
-func appendSecretValue(list []found, text []byte, from int, key string) ([]found, int) {
+func appendSecretValue(list []match, text []byte, from int, key string) ([]match, int) {
 	ends := " \t\r\n&;,\"'<>)]}|"
 	switch {
 	case bytes.HasPrefix(text[from:], []byte(`\"`)): // JSON within JSON
@@ -205,7 +205,7 @@ func appendSecretValue(list []found, text []byte, from int, key string) ([]found
 	if !mayBeSecret(text[from:to]) {
 		return list, 0
 	}
-	return append(list, found{Credential, from, to}), to
+	return append(list, match{Credential, from, to}), to
 }
 
 // mayBeSecret is false for nothing, what is masked already, a directory (PWD=/root), and what only says whether there is one.
@@ -213,17 +213,17 @@ func mayBeSecret(v []byte) bool {
 	return len(v) > 0 && v[0] != '*' && v[0] != '/' && string(v) != "true" && string(v) != "false" && string(v) != "null"
 }
 
-// secretField tells whether a member of a structured log is called like a password. Windows' ElevatedToken is none.
-func secretField(name string) bool {
-	if name == "" || !keyEnds(name[len(name)-1]) {
+// isSecretField tells whether a member of a structured log is called like a password. Windows' ElevatedToken is none.
+func isSecretField(name string) bool {
+	if name == "" || !canEndSecretKey(name[len(name)-1]) {
 		return false
 	}
 	key := strings.ToLower(name[strings.LastIndexByte(name, '.')+1:])
-	return key == "token" || key == "pwd" || strings.HasSuffix(key, "_token") || secretKey(key, true)
+	return key == "token" || key == "pwd" || strings.HasSuffix(key, "_token") || isSecretKey(key, true)
 }
 
-// keyEnds are the last bytes of the names below: most names end here.
-func keyEnds(c byte) bool {
+// canEndSecretKey are the last bytes of the names below: most names end here.
+func canEndSecretKey(c byte) bool {
 	switch c | 0x20 {
 	case 'd', 't', 'n', 'y', 'e':
 		return true
@@ -231,7 +231,7 @@ func keyEnds(c byte) bool {
 	return c >= utf8.RuneSelf
 }
 
-func secretKey(key string, colon bool) bool {
+func isSecretKey(key string, colon bool) bool {
 	for _, word := range []string{"password", "passwd", "passphrase", "secret", "密码", "口令"} {
 		if strings.HasSuffix(key, word) {
 			return true

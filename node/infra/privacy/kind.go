@@ -20,14 +20,14 @@ const (
 	Identity        // an identity card, GB 11643
 	Card            // a bank card
 	Email           // what stands before the @ of an address
-	kinds
+	numKinds
 )
 
 // kindNames are the words of rules, by Kind. Never written.
-var kindNames = [kinds]string{"", "credential", "person", "account", "excerpt", "phone", "identity", "card", "email"}
+var kindNames = [numKinds]string{"", "credential", "person", "account", "excerpt", "phone", "identity", "card", "email"}
 
 // String returns the word of a kind.
-func (k Kind) String() string { return kindNames[min(k, kinds-1)] }
+func (k Kind) String() string { return kindNames[min(k, numKinds-1)] }
 
 // ParseKind finds a kind by its word.
 func ParseKind(s string) (Kind, bool) {
@@ -41,13 +41,13 @@ func Kinds() []string { return slices.Clone(kindNames[1:]) }
 // kindOf is what a field tells.
 func kindOf(n event.Name) Kind { return Kind(n.Secret()) }
 
-// raw tells that a kind is for those alone who may see raw data.
-func (k Kind) raw() bool { return k == Credential || k == Excerpt }
+// isRaw tells that a kind is for those alone who may see raw data.
+func (k Kind) isRaw() bool { return k == Credential || k == Excerpt }
 
 // RawFields lists the fields that are for those alone who may see raw data: credentials and excerpts of what was transferred.
 func RawFields() (list []string) {
 	for n := event.Name(1); int(n) < event.Names(); n++ {
-		if kindOf(n).raw() {
+		if kindOf(n).isRaw() {
 			list = append(list, n.String())
 		}
 	}

@@ -8,37 +8,37 @@ import (
 	"fengsui/capture/jsontext"
 )
 
-// covered stands for what is not said.
-const covered = "***"
+// placeholder stands for what is not said.
+const placeholder = "***"
 
-func hide(dst, _ []byte) []byte { return append(dst, covered...) }
+func hide(dst, _ []byte) []byte { return append(dst, placeholder...) }
 
-// masked returns the way a kind is masked: enough is left to tell a few people apart, too little to find them.
-func masked(k Kind) Way {
+// maskFor returns the way a kind is masked: enough is left to tell a few people apart, too little to find them.
+func maskFor(k Kind) Transform {
 	switch k {
 	case Phone:
-		return ends(3, 4)
+		return keepEnds(3, 4)
 	case Identity:
-		return ends(3, 4)
+		return keepEnds(3, 4)
 	case Card:
-		return ends(0, 4)
+		return keepEnds(0, 4)
 	case Credential, Excerpt:
 		return hide
 	}
-	return first
+	return keepFirstChar
 }
 
-// first leaves the first letter.
-func first(dst, value []byte) []byte {
+// keepFirstChar leaves the first letter.
+func keepFirstChar(dst, value []byte) []byte {
 	_, n := utf8.DecodeRune(value)
-	return append(append(dst, value[:n]...), covered...)
+	return append(append(dst, value[:n]...), placeholder...)
 }
 
-// ends leaves some letters at both ends, if as many remain between them.
-func ends(before, after int) Way {
+// keepEnds leaves some letters at both ends, if as many remain between them.
+func keepEnds(before, after int) Transform {
 	return func(dst, value []byte) []byte {
 		if len(value) < 2*(before+after)-3 {
-			return first(dst, value)
+			return keepFirstChar(dst, value)
 		}
 		dst = append(dst, value[:before]...)
 		for range len(value) - before - after {
@@ -48,15 +48,15 @@ func ends(before, after int) Way {
 	}
 }
 
-// items reads a list as rows have it.
-func items(text string) (list []string, ok bool) {
+// parseList reads a list as rows have it.
+func parseList(text string) (list []string, ok bool) {
 	if !strings.HasPrefix(text, `["`) || !strings.HasSuffix(text, `"]`) {
 		return nil, false
 	}
 	return list, json.Unmarshal([]byte(text), &list) == nil
 }
 
-func joinItems(list []string) string {
+func formatList(list []string) string {
 	b := []byte{'['}
 	for i, s := range list {
 		if i > 0 {

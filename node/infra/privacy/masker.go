@@ -9,41 +9,41 @@ import (
 	"fengsui/capture/event"
 )
 
-// Way is what becomes of a value: it appends what stands in its place.
-type Way func(dst, value []byte) []byte
+// Transform is what becomes of a value: it appends what stands in its place.
+type Transform func(dst, value []byte) []byte
 
-// Ways are what becomes of each kind. A nil Way leaves it as it is.
-type Ways struct {
-	kinds  [kinds]Way
-	fields map[event.Name]Way  // go before their kinds
-	drop   map[event.Name]bool // fields that are left out
-	all    [kinds]bool         // kinds whose fields are left out
-	any    bool
-	forged Way // of text that only looks sealed
+// Transforms are what becomes of each kind. A nil Transform leaves it as it is.
+type Transforms struct {
+	kinds     [numKinds]Transform
+	fields    map[event.Name]Transform // go before their kinds
+	drop      map[event.Name]bool      // fields that are left out
+	dropKinds [numKinds]bool           // kinds whose fields are left out
+	active    bool
+	forged    Transform // of text that only looks sealed
 }
 
-// of returns what becomes of a whole field.
-func (w *Ways) of(n event.Name) Way {
-	if len(w.fields) > 0 {
-		if way, named := w.fields[n]; named {
-			return way
+// forField returns what becomes of a whole field.
+func (t *Transforms) forField(n event.Name) Transform {
+	if len(t.fields) > 0 {
+		if transform, named := t.fields[n]; named {
+			return transform
 		}
 	}
-	return w.kinds[kindOf(n)]
+	return t.kinds[kindOf(n)]
 }
 
 // Drops tells whether a field is left out.
-func (w *Ways) Drops(n event.Name) bool {
-	if drop, named := w.drop[n]; named {
+func (t *Transforms) Drops(n event.Name) bool {
+	if drop, named := t.drop[n]; named {
 		return drop
 	}
-	return w.all[kindOf(n)]
+	return t.dropKinds[kindOf(n)]
 }
 
 // DropsAny tells whether one of the fields whose names begin so is left out.
-func (w *Ways) DropsAny(begin string) bool {
+func (t *Transforms) DropsAny(prefix string) bool {
 	for n := event.Name(1); int(n) < event.Names(); n++ {
-		if strings.HasPrefix(n.String(), begin) && w.Drops(n) {
+		if strings.HasPrefix(n.String(), prefix) && t.Drops(n) {
 			return true
 		}
 	}
@@ -51,9 +51,9 @@ func (w *Ways) DropsAny(begin string) bool {
 }
 
 // DropsPlain tells whether rules of the site leave out a field that the store has in clear, and with it the line that the field was read from.
-func (w *Ways) DropsPlain(s *Seals) bool {
+func (t *Transforms) DropsPlain(s *Seals) bool {
 	for n := event.Name(1); int(n) < event.Names(); n++ {
-		if w.Drops(n) && !kindOf(n).raw() && (s == nil || !s.Sealed(n)) {
+		if t.Drops(n) && !kindOf(n).isRaw() && (s == nil || !s.Sealed(n)) {
 			return true
 		}
 	}
@@ -61,9 +61,9 @@ func (w *Ways) DropsPlain(s *Seals) bool {
 }
 
 // Hidden lists the kinds of which nothing is said.
-func (w *Ways) Hidden() (list []Kind) {
-	for k := Credential; k < kinds; k++ {
-		if w.all[k] {
+func (t *Transforms) Hidden() (list []Kind) {
+	for k := Credential; k < numKinds; k++ {
+		if t.dropKinds[k] {
 			list = append(list, k)
 		}
 	}
@@ -71,171 +71,171 @@ func (w *Ways) Hidden() (list []Kind) {
 }
 
 // Changes tells whether a whole field reads otherwise, or is left out.
-func (w *Ways) Changes(n event.Name) bool { return w != nil && w.any && w.of(n) != nil }
+func (t *Transforms) Changes(n event.Name) bool { return t != nil && t.active && t.forField(n) != nil }
 
 // known is what a field of this event says, and what stands in its place.
 type known struct{ from, to, end int }
 
-// valueMin is how many letters a value must have to be looked for in other texts.
-const valueMin = 2
+// minValueChars is how many letters a value must have to be looked for in other texts.
+const minValueChars = 2
 
-// Each known value is sought in each text. Of an event that has more than knownMax, texts longer than floodTextMin are covered whole instead.
+// Each known value is sought in each text. Of an event that has more than knownMax, texts longer than overflowTextMin are covered whole instead.
 const (
-	knownMax     = 128
-	floodTextMin = 64
+	knownMax        = 128
+	overflowTextMin = 64
 )
 
 // Masker changes the texts of one event after another.
 type Masker struct {
-	ways  *Ways
-	text  []byte  // values, each with what stands in its place
-	known []known // in text, the longest value first
-	flood Way     // of a value that found no room among them
-	value []byte
-	found []found
-	spans []span
+	transforms *Transforms
+	text       []byte    // values, each with what stands in its place
+	known      []known   // in text, the longest value first
+	overflow   Transform // of a value that found no room among them
+	value      []byte
+	matches    []match
+	spans      []span
 }
 
 // span is a piece of a text and its replacement, or the way to one.
 type span struct {
-	from, to int
-	as       []byte
-	way      Way
+	from, to    int
+	replacement []byte
+	transform   Transform
 }
 
 // NewMasker returns a Masker for the ways there are.
-func NewMasker(w *Ways) *Masker { return &Masker{ways: w} }
+func NewMasker(w *Transforms) *Masker { return &Masker{transforms: w} }
 
-// begin begins with another event.
-func (c *Masker) begin() { c.text, c.known, c.flood = c.text[:0], c.known[:0], nil }
+// reset begins with another event.
+func (m *Masker) reset() { m.text, m.known, m.overflow = m.text[:0], m.known[:0], nil }
 
 // Start looks at an event whose texts come next.
-func (c *Masker) Start(e *event.Event) {
-	c.begin()
+func (m *Masker) Start(e *event.Event) {
+	m.reset()
 	fields := e.Fields()
 	for i := range fields {
 		f := &fields[i]
-		way := c.ways.of(f.Name())
+		transform := m.transforms.forField(f.Name())
 		if !f.Name().Known() {
-			way = c.wayOf(f.Name(), e.NameOf(f))
+			transform = m.transformFor(f.Name(), e.NameOf(f))
 		}
-		if way != nil {
-			c.value = e.AppendValue(c.value[:0], f)
-			c.field(f.Name(), c.value, way)
+		if transform != nil {
+			m.value = e.AppendValue(m.value[:0], f)
+			m.addField(f.Name(), m.value, transform)
 		}
 	}
 }
 
-// wayOf is what becomes of what a field says. One that the dictionary does not know holds a password when it is called so.
-func (c *Masker) wayOf(n event.Name, name string) Way {
-	if !n.Known() && secretField(name) {
-		return c.ways.kinds[Credential]
+// transformFor is what becomes of what a field says. One that the dictionary does not know holds a password when it is called so.
+func (m *Masker) transformFor(n event.Name, name string) Transform {
+	if !n.Known() && isSecretField(name) {
+		return m.transforms.kinds[Credential]
 	}
-	return c.ways.of(n)
+	return m.transforms.forField(n)
 }
 
-// field takes what a field of the event says. Every field comes here before the first text is written.
-func (c *Masker) field(n event.Name, value []byte, way Way) {
+// addField takes what a field of the event says. Every field comes here before the first text is written.
+func (m *Masker) addField(n event.Name, value []byte, transform Transform) {
 	if len(value) == 0 || !n.Known() && !mayBeSecret(value) {
 		return
 	}
-	c.learn(value, way)
+	m.addKnownValue(value, transform)
 	if bytes.ContainsAny(value, "\"\\") { // as the raw line has it, where that is JSON
-		c.learn(bytes.ReplaceAll(bytes.ReplaceAll(value, []byte(`\`), []byte(`\\`)), []byte(`"`), []byte(`\"`)), way)
+		m.addKnownValue(bytes.ReplaceAll(bytes.ReplaceAll(value, []byte(`\`), []byte(`\\`)), []byte(`"`), []byte(`\"`)), transform)
 	}
 }
 
-func (c *Masker) learn(value []byte, way Way) {
-	for _, k := range c.known {
-		if bytes.Equal(c.text[k.from:k.to], value) {
+func (m *Masker) addKnownValue(value []byte, transform Transform) {
+	for _, k := range m.known {
+		if bytes.Equal(m.text[k.from:k.to], value) {
 			return
 		}
 	}
-	if len(c.known) == knownMax {
-		c.flood = way
+	if len(m.known) == knownMax {
+		m.overflow = transform
 		return
 	}
-	k := known{from: len(c.text)}
-	c.text = append(c.text, value...)
-	k.to = len(c.text)
-	c.text = way(c.text, value)
-	k.end = len(c.text)
-	at, _ := slices.BinarySearchFunc(c.known, k, func(a, b known) int { return (b.to - b.from) - (a.to - a.from) })
-	c.known = slices.Insert(c.known, at, k)
+	k := known{from: len(m.text)}
+	m.text = append(m.text, value...)
+	k.to = len(m.text)
+	m.text = transform(m.text, value)
+	k.end = len(m.text)
+	at, _ := slices.BinarySearchFunc(m.known, k, func(a, b known) int { return (b.to - b.from) - (a.to - a.from) })
+	m.known = slices.Insert(m.known, at, k)
 }
 
 // Text appends what a field reads from now on.
-func (c *Masker) Text(dst []byte, n event.Name, value []byte) []byte {
-	if way := c.ways.of(n); way != nil && len(value) > 0 {
-		return way(dst, value)
+func (m *Masker) Text(dst []byte, n event.Name, value []byte) []byte {
+	if transform := m.transforms.forField(n); transform != nil && len(value) > 0 {
+		return transform(dst, value)
 	}
-	if c.flood != nil && len(value) > floodTextMin {
-		return c.flood(dst, value)
+	if m.overflow != nil && len(value) > overflowTextMin {
+		return m.overflow(dst, value)
 	}
-	c.spans = c.spans[:0]
-	for _, k := range c.known {
-		if utf8.RuneCount(c.text[k.from:k.to]) >= valueMin {
-			c.seek(value, c.text[k.from:k.to], c.text[k.to:k.end])
+	m.spans = m.spans[:0]
+	for _, k := range m.known {
+		if utf8.RuneCount(m.text[k.from:k.to]) >= minValueChars {
+			m.findValue(value, m.text[k.from:k.to], m.text[k.to:k.end])
 		}
 	}
-	c.found = find(c.found[:0], value)
-	for _, f := range c.found {
-		way := c.ways.kinds[f.kind]
+	m.matches = findMatches(m.matches[:0], value)
+	for _, f := range m.matches {
+		transform := m.transforms.kinds[f.kind]
 		if f.kind == None {
-			way = c.ways.forged
+			transform = m.transforms.forged
 		}
-		if way != nil {
-			c.place(span{f.from, f.to, nil, way})
+		if transform != nil {
+			m.addSpan(span{f.from, f.to, nil, transform})
 		}
 	}
 	at := 0
-	for _, s := range c.spans {
+	for _, s := range m.spans {
 		dst = append(dst, value[at:s.from]...)
-		if s.way != nil {
-			dst = s.way(dst, value[s.from:s.to])
+		if s.transform != nil {
+			dst = s.transform(dst, value[s.from:s.to])
 		} else {
-			dst = append(dst, s.as...)
+			dst = append(dst, s.replacement...)
 		}
 		at = s.to
 	}
 	return append(dst, value[at:]...)
 }
 
-// place adds a span, in order, unless what was found before lies there.
-func (c *Masker) place(s span) {
-	at, _ := slices.BinarySearchFunc(c.spans, s.from, func(a span, from int) int { return a.from - from })
-	if at > 0 && c.spans[at-1].to > s.from || at < len(c.spans) && c.spans[at].from < s.to {
+// addSpan adds a span, in order, unless what was found before lies there.
+func (m *Masker) addSpan(s span) {
+	at, _ := slices.BinarySearchFunc(m.spans, s.from, func(a span, from int) int { return a.from - from })
+	if at > 0 && m.spans[at-1].to > s.from || at < len(m.spans) && m.spans[at].from < s.to {
 		return
 	}
-	c.spans = slices.Insert(c.spans, at, s)
+	m.spans = slices.Insert(m.spans, at, s)
 }
 
-// seek finds a value where it stands for itself: "root" is not in "rootkit". Between letters that need no spaces, such as Chinese, it always does.
-func (c *Masker) seek(text, value, as []byte) {
+// findValue finds a value where it stands for itself: "root" is not in "rootkit". Between letters that need no spaces, such as Chinese, it always does.
+func (m *Masker) findValue(text, value, replacement []byte) {
 	for from := 0; ; {
 		i := bytes.Index(text[from:], value)
 		if i < 0 {
 			return
 		}
 		begin, end := from+i, from+i+len(value)
-		if begin > 0 && joined(text[begin-1], value[0]) || end < len(text) && joined(value[len(value)-1], text[end]) {
+		if begin > 0 && isSameWord(text[begin-1], value[0]) || end < len(text) && isSameWord(value[len(value)-1], text[end]) {
 			from = begin + 1
 			continue
 		}
-		c.place(span{begin, end, as, nil})
+		m.addSpan(span{begin, end, replacement, nil})
 		from = end
 	}
 }
 
-// joined tells whether two bytes belong to one word.
-func joined(a, b byte) bool { return (letter(a) || digit(a)) && (letter(b) || digit(b)) }
+// isSameWord tells whether two bytes belong to one word.
+func isSameWord(a, b byte) bool { return (isLetter(a) || isDigit(a)) && (isLetter(b) || isDigit(b)) }
 
 // Event changes an event. What it holds is the caller's own.
-func (c *Masker) Event(e *event.Event) {
-	if !c.ways.any {
+func (m *Masker) Event(e *event.Event) {
+	if !m.transforms.active {
 		return
 	}
-	c.Start(e)
+	m.Start(e)
 	fields := e.Fields()
 	type change struct {
 		name   event.Name
@@ -247,17 +247,17 @@ func (c *Masker) Event(e *event.Event) {
 		one, same := change{name: name}, true
 		for j := i; j < end; j++ {
 			old := e.Raw(&fields[j])
-			if old == nil && (c.ways.of(name) != nil || !name.Known()) {
+			if old == nil && (m.transforms.forField(name) != nil || !name.Known()) {
 				old = e.AppendValue(nil, &fields[j])
 			}
 			if old == nil { // a number nobody asked to change
 				break
 			}
-			now := c.Text(nil, name, old)
-			same = same && bytes.Equal(old, now)
-			one.values = append(one.values, string(now))
+			replaced := m.Text(nil, name, old)
+			same = same && bytes.Equal(old, replaced)
+			one.values = append(one.values, string(replaced))
 		}
-		if !same || c.ways.Drops(name) {
+		if !same || m.transforms.Drops(name) {
 			changes = append(changes, one)
 		}
 		i = end
@@ -265,7 +265,7 @@ func (c *Masker) Event(e *event.Event) {
 	for _, ch := range changes {
 		e.Remove(ch.name)
 		switch {
-		case c.ways.Drops(ch.name):
+		case m.transforms.Drops(ch.name):
 		case len(ch.values) == 1:
 			e.Str(ch.name, ch.values[0])
 		default:

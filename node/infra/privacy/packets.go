@@ -3,28 +3,28 @@ package privacy
 import "bytes"
 
 // MasksPackets tells whether Overwrite can follow these rules. It cannot where they name single fields or accounts, which have no form to find them by.
-func (w *Ways) MasksPackets() bool {
-	for _, way := range w.fields {
+func (t *Transforms) MasksPackets() bool {
+	for _, way := range t.fields {
 		if way != nil {
 			return false
 		}
 	}
-	return w.kinds[Account] == nil
+	return t.kinds[Account] == nil
 }
 
 // Overwrite puts asterisks over the personal data and passwords that a packet's payload holds in clear. Its length stays, as TCP needs.
-func (w *Ways) Overwrite(payload []byte) {
+func (t *Transforms) Overwrite(payload []byte) {
 	blank := func(b []byte) {
 		for i := range b {
 			b[i] = '*'
 		}
 	}
-	for _, f := range find(nil, payload) {
-		if w.kinds[f.kind] != nil {
+	for _, f := range findMatches(nil, payload) {
+		if t.kinds[f.kind] != nil {
 			blank(payload[f.from:f.to])
 		}
 	}
-	if w.kinds[Credential] == nil {
+	if t.kinds[Credential] == nil {
 		return
 	}
 	for line := range bytes.Lines(payload) {

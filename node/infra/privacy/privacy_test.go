@@ -59,7 +59,7 @@ func TestWhatIsFoundByItsForm(t *testing.T) {
 			expected = append(expected, kind+" "+value)
 		}
 		var got []string
-		for _, f := range find(nil, []byte(text.String())) {
+		for _, f := range findMatches(nil, []byte(text.String())) {
 			got = append(got, f.kind.String()+" "+text.String()[f.from:f.to])
 		}
 		if !slices.Equal(got, expected) {
@@ -112,7 +112,7 @@ func TestWhatIsSealedComesBackToTheByte(t *testing.T) {
 	if got := s.Open(line); got != e.Text(event.EventOriginal) {
 		t.Errorf("%q came back as %q", e.Text(event.EventOriginal), got)
 	}
-	if other := seals(t); other.Open(strings.Replace(line, opening+"a", opening+"b", 1)) == e.Text(event.EventOriginal) {
+	if other := seals(t); other.Open(strings.Replace(line, sealedPrefix+"a", sealedPrefix+"b", 1)) == e.Text(event.EventOriginal) {
 		t.Error("a changed seal was opened")
 	}
 }
@@ -127,29 +127,29 @@ func TestFormsAreWhatTheStoreHas(t *testing.T) {
 		{"", "13812345678 <zhang@example.cn>", "event.original"},
 		{"email.to.address", "li@example.cn", "email.to.address"},
 	} {
-		forms := Asker{Seals: s}.Forms(c.name, c.text)
+		forms := SearchExpander{Seals: s}.Forms(c.name, c.text)
 		if !slices.ContainsFunc(forms, func(f string) bool { return strings.Contains(row[c.in], f) }) {
 			t.Errorf("%s:%s is sought as %q, but %s", c.name, c.text, forms, row[c.in])
 		}
 	}
-	if forms := (Asker{Seals: s, Never: []Kind{Account}}).Forms("user.name", "zhang"); len(forms) > 0 {
+	if forms := (SearchExpander{Seals: s, ForbiddenKinds: []Kind{Account}}).Forms("user.name", "zhang"); len(forms) > 0 {
 		t.Errorf("who may not know accounts may guess them: %q", forms)
 	}
-	if forms := (Asker{Seals: s}).Forms("source.port", "22"); len(forms) > 0 {
+	if forms := (SearchExpander{Seals: s}).Forms("source.port", "22"); len(forms) > 0 {
 		t.Errorf("a port is sought as %q", forms)
 	}
 }
 
 func TestAPasswordIsNeitherOpenedNorGuessedLikeAName(t *testing.T) {
 	s := seals(t)
-	line := string(s.Quote([]byte("tel 13812345678 password=hunter2")))
+	line := string(s.SealText([]byte("tel 13812345678 password=hunter2")))
 	if got := s.WithoutRaw().Open(strings.Replace(line, "password=", "", 1)); got != "tel 13812345678 ***" {
 		t.Errorf("out of its surroundings it opens as %q", got)
 	}
-	finds := func(a Asker) bool {
+	finds := func(a SearchExpander) bool {
 		return slices.ContainsFunc(a.Forms("", "hunter2"), func(form string) bool { return strings.Contains(line, form) })
 	}
-	if with, without := finds(Asker{Seals: s}), finds(Asker{Seals: s, Never: KindsOf(RawFields())}); !with || without {
+	if with, without := finds(SearchExpander{Seals: s}), finds(SearchExpander{Seals: s, ForbiddenKinds: KindsOf(RawFields())}); !with || without {
 		t.Errorf("found with the right: %v, without it: %v", with, without)
 	}
 }
@@ -159,7 +159,7 @@ func TestMembersOfStructuredLogs(t *testing.T) {
 	e.Str(e.Name("form.Password"), "hunter2")
 	e.Str(e.Name("token"), "tok99")
 	e.Uint(e.Name("mobile"), 13912345678)
-	ways := rules(t, "").Ways(Exports, nil)
+	ways := rules(t, "").Transforms(Exports, nil)
 	stored, exported := sealed(seals(t).Sealing(), e), ways.Map(map[string]string{"form.Password": "hunter2", "token": "tok99"})
 	NewMasker(ways).Event(e)
 	all := fmt.Sprint(stored, exported, string(e.AppendJSON(nil)))
@@ -189,8 +189,8 @@ func TestTheNearerSiteHasTheLastWord(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := rules(t, "person keep\nuser.full_name keep").Then(nearer)
-	if answers, exports := r.Ways(Answers, nil).Drops(event.UserFullName), r.Ways(Exports, nil).Changes(event.UserFullName); !answers || exports {
+	r := rules(t, "person keep\nuser.full_name keep").OverriddenBy(nearer)
+	if answers, exports := r.Transforms(Answers, nil).Drops(event.UserFullName), r.Transforms(Exports, nil).Changes(event.UserFullName); !answers || exports {
 		t.Errorf("hidden in answers: %v; changed in exports: %v", answers, exports)
 	}
 }
@@ -213,7 +213,7 @@ func TestMasks(t *testing.T) {
 	e.Str(event.HTTPRequestBodyContent, "a=1&b=2")
 	e.Str(event.URLOriginal, "/x?a=1&b=2")
 	r := rules(t, "account mask sharing\nemail.to.address hide sharing\n")
-	NewMasker(r.Ways(Sharing, nil)).Event(e)
+	NewMasker(r.Transforms(Sharing, nil)).Event(e)
 	for name, want := range map[event.Name]string{
 		event.EventOriginal: `张*** (z***) 138****5678 <z***@example.cn> logged in with "***", not zhangsan; <sealed_zz>`,
 		event.UserName:      "z***", event.UserFullName: "张***", event.SNMPCommunity: "", event.EmailToAddress: "", event.HTTPRequestBodyContent: "", event.URLOriginal: "/x?***",
@@ -224,7 +224,7 @@ func TestMasks(t *testing.T) {
 		}
 	}
 	e = login(t)
-	NewMasker(r.Ways(Answers, nil)).Event(e)
+	NewMasker(r.Transforms(Answers, nil)).Event(e)
 	if e.Text(event.UserName) != "zhang" || e.Text(event.EmailToAddress) != "l***@example.cn,w***@example.cn" {
 		t.Errorf("answers say %s", e.AppendJSON(nil))
 	}
@@ -242,7 +242,7 @@ func TestAFieldIsCoveredInEveryText(t *testing.T) {
 		e.Str(event.UserName, "root")
 		e.Addr(event.SourceIP, netip.MustParseAddr("203.0.113.9"))
 		e.Str(e.Name("sender.own"), "root and 203.0.113.9")
-		NewMasker(rules(t, c.rules).Ways(Sharing, nil)).Event(&e)
+		NewMasker(rules(t, c.rules).Transforms(Sharing, nil)).Event(&e)
 		if e.Text(event.UserName) != c.user || e.Text(event.SourceIP) != c.ip || e.Text(event.EventOriginal) != c.original {
 			t.Errorf("%s: %s", c.rules, e.AppendJSON(nil))
 		}
@@ -280,7 +280,7 @@ func FuzzSealing(f *testing.F) {
 		if got := s.Open(row["event.original"]); got != e.Text(event.EventOriginal) {
 			t.Errorf("%q came back as %q", line, got)
 		}
-		NewMasker(rules(t, "").Ways(Answers, s)).Event(&e)
+		NewMasker(rules(t, "").Transforms(Answers, s)).Event(&e)
 		if _, err := Parse("f", line); err != nil && !strings.HasPrefix(err.Error(), "f:") {
 			t.Error(err)
 		}

@@ -10,46 +10,46 @@ type Row interface {
 }
 
 // Row returns what a row reads from now on; ok is false for what is left out.
-func (c *Masker) Row(row Row) func(i int) (text string, ok bool) {
-	c.begin()
+func (m *Masker) Row(row Row) func(i int) (text string, ok bool) {
+	m.reset()
 	names := make([]event.Name, row.Len())
 	for i := range names {
 		n, _ := event.Lookup(row.Name(i))
-		way := c.wayOf(n, row.Name(i))
-		if names[i] = n; way == nil {
+		transform := m.transformFor(n, row.Name(i))
+		if names[i] = n; transform == nil {
 			continue
 		}
-		if list, many := items(row.Text(i)); many {
+		if list, isList := parseList(row.Text(i)); isList {
 			for _, s := range list {
-				c.field(n, []byte(s), way)
+				m.addField(n, []byte(s), transform)
 			}
 		} else {
-			c.field(n, []byte(row.Text(i)), way)
+			m.addField(n, []byte(row.Text(i)), transform)
 		}
 	}
 	return func(i int) (string, bool) {
-		if c.ways.Drops(names[i]) {
+		if m.transforms.Drops(names[i]) {
 			return "", false
 		}
-		if list, many := items(row.Text(i)); many {
+		if list, isList := parseList(row.Text(i)); isList {
 			for j, s := range list {
-				list[j] = string(c.Text(nil, names[i], []byte(s)))
+				list[j] = string(m.Text(nil, names[i], []byte(s)))
 			}
-			return joinItems(list), true
+			return formatList(list), true
 		}
-		return string(c.Text(nil, names[i], []byte(row.Text(i)))), true
+		return string(m.Text(nil, names[i], []byte(row.Text(i)))), true
 	}
 }
 
 // Map returns what an event reads on its way out, by the names of its fields.
-func (w *Ways) Map(e map[string]string) map[string]string {
+func (t *Transforms) Map(e map[string]string) map[string]string {
 	row := make(pairs, 0, len(e))
 	for name, text := range e {
 		row = append(row, [2]string{name, text})
 	}
-	covered, out := NewMasker(w).Row(row), make(map[string]string, len(e))
+	maskedText, out := NewMasker(t).Row(row), make(map[string]string, len(e))
 	for i := range row {
-		if text, ok := covered(i); ok {
+		if text, ok := maskedText(i); ok {
 			out[row[i][0]] = text
 		}
 	}

@@ -17,14 +17,14 @@ const (
 	Answers Where = iota // to questions of sites above
 	Sharing              // with other systems
 	Exports              // into files
-	wheres
+	numDestinations
 )
 
 // whereNames are their words. Never written.
-var whereNames = [wheres]string{"answers", "sharing", "exports"}
+var whereNames = [numDestinations]string{"answers", "sharing", "exports"}
 
 // String returns the word of a way out.
-func (w Where) String() string { return whereNames[min(w, wheres-1)] }
+func (w Where) String() string { return whereNames[min(w, numDestinations-1)] }
 
 // ParseWhere finds a way out by its word.
 func ParseWhere(s string) (Where, bool) {
@@ -51,7 +51,7 @@ type Rule struct {
 	Kind  Kind // None: a field
 	Field event.Name
 	How   How
-	Where [wheres]bool
+	Where [numDestinations]bool
 }
 
 // Rules are lines in order: of several that concern the same thing, the last counts. A field goes before its kind.
@@ -75,54 +75,54 @@ const rulesMax = 10_000
 // Parse reads rules, a line each: what, how, and where if not everywhere. The error names file, line and column.
 func Parse(file, text string) (Rules, error) {
 	var out Rules
-	number := 0
+	lineNumber := 0
 	for line := range strings.Lines(text) {
-		number++
-		said, _, _ := strings.Cut(strings.TrimRight(line, "\r\n"), "#")
-		words := strings.Fields(said)
+		lineNumber++
+		content, _, _ := strings.Cut(strings.TrimRight(line, "\r\n"), "#")
+		words := strings.Fields(content)
 		if len(words) == 0 {
 			continue
 		}
-		wrong := func(word, format string, args ...any) error {
-			at := strings.Index(said, word)
-			return fmt.Errorf("%s:%d:%d: %s", file, number, utf8.RuneCountInString(said[:max(at, 0)])+1, fmt.Sprintf(format, args...))
+		errorAt := func(word, format string, args ...any) error {
+			at := strings.Index(content, word)
+			return fmt.Errorf("%s:%d:%d: %s", file, lineNumber, utf8.RuneCountInString(content[:max(at, 0)])+1, fmt.Sprintf(format, args...))
 		}
 		var r Rule
 		var ok bool
 		if r.Kind, ok = ParseKind(words[0]); !ok {
 			r.Kind = None
 			if r.Field, ok = event.Lookup(words[0]); !ok {
-				return nil, wrong(words[0], "%q is neither a field (docs/fields.md lists them) nor one of %s", words[0], strings.Join(Kinds(), ", "))
+				return nil, errorAt(words[0], "%q is neither a field (docs/fields.md lists them) nor one of %s", words[0], strings.Join(Kinds(), ", "))
 			}
 		}
 		if len(words) == 1 {
-			return nil, wrong(words[0], "say what becomes of %s: %s", words[0], strings.Join(howNames[:], ", "))
+			return nil, errorAt(words[0], "say what becomes of %s: %s", words[0], strings.Join(howNames[:], ", "))
 		}
 		how := slices.Index(howNames[:], words[1])
 		if how < 0 {
-			return nil, wrong(words[1], "%q: want %s", words[1], strings.Join(howNames[:], ", "))
+			return nil, errorAt(words[1], "%q: want %s", words[1], strings.Join(howNames[:], ", "))
 		}
 		r.How = How(how)
 		for _, word := range words[2:] {
 			w, ok := ParseWhere(word)
 			if !ok {
-				return nil, wrong(word, "%q: want %s, or nothing for all of them", word, strings.Join(whereNames[:], ", "))
+				return nil, errorAt(word, "%q: want %s, or nothing for all of them", word, strings.Join(whereNames[:], ", "))
 			}
 			r.Where[w] = true
 		}
 		if len(words) == 2 {
-			r.Where = [wheres]bool{true, true, true}
+			r.Where = [numDestinations]bool{true, true, true}
 		}
 		if out = append(out, r); len(out) > rulesMax {
-			return nil, fmt.Errorf("%s:%d: more than %d rules", file, number, rulesMax)
+			return nil, fmt.Errorf("%s:%d: more than %d rules", file, lineNumber, rulesMax)
 		}
 	}
 	return out, nil
 }
 
-// Then returns the rules followed by those of a nearer site. Where that one covers a kind, no rule from farther away lays a field of it open.
-func (r Rules) Then(nearer Rules) Rules {
-	var covers [kinds][wheres]How
+// OverriddenBy returns the rules followed by those of a nearer site. Where that one covers a kind, no rule from farther away lays a field of it open.
+func (r Rules) OverriddenBy(nearer Rules) Rules {
+	var covers [numKinds][numDestinations]How
 	for _, n := range nearer {
 		for w, there := range n.Where {
 			if there && n.Kind != None {
@@ -132,7 +132,7 @@ func (r Rules) Then(nearer Rules) Rules {
 	}
 	all := slices.Concat(r, nearer)
 	for i, far := range r {
-		for w := range wheres {
+		for w := range numDestinations {
 			if far.Kind == None && far.How != Hide && covers[kindOf(far.Field)][w] != Keep {
 				all[i].Where[w] = false
 			}
@@ -141,44 +141,44 @@ func (r Rules) Then(nearer Rules) Rules {
 	return all
 }
 
-// Ways returns what the rules make of things on one way out. seals are the site's own.
-func (r Rules) Ways(where Where, seals *Seals) *Ways {
-	w := &Ways{fields: map[event.Name]Way{}, drop: map[event.Name]bool{}}
-	way := func(h How, k Kind) Way {
+// Transforms returns what the rules make of things on one way out. seals are the site's own.
+func (r Rules) Transforms(where Where, seals *Seals) *Transforms {
+	w := &Transforms{fields: map[event.Name]Transform{}, drop: map[event.Name]bool{}}
+	transformFor := func(h How, k Kind) Transform {
 		switch h {
 		case Mask:
-			return masked(k)
+			return maskFor(k)
 		case Hide:
 			return hide
 		case Seal:
 			if seals == nil {
 				return hide
 			}
-			return seals.by(0)(k)
+			return seals.transformForKey(0)(k)
 		}
 		return nil
 	}
-	for _, one := range r {
+	for _, rule := range r {
 		switch {
-		case !one.Where[where]:
-		case one.Kind != None:
-			w.kinds[one.Kind], w.all[one.Kind] = way(one.How, one.Kind), one.How == Hide
+		case !rule.Where[where]:
+		case rule.Kind != None:
+			w.kinds[rule.Kind], w.dropKinds[rule.Kind] = transformFor(rule.How, rule.Kind), rule.How == Hide
 		default:
-			w.fields[one.Field], w.drop[one.Field] = way(one.How, kindOf(one.Field)), one.How == Hide
+			w.fields[rule.Field], w.drop[rule.Field] = transformFor(rule.How, kindOf(rule.Field)), rule.How == Hide
 		}
 	}
 	for _, end := range [...]event.Name{event.SourceIP, event.DestinationIP} { // an alert's attacker and victim repeat them
 		for _, role := range [...]event.Name{event.AlertAttacker, event.AlertVictim} {
-			if way := w.fields[end]; way != nil && !w.drop[role] {
-				w.fields[role], w.drop[role] = way, w.drop[end]
+			if transformFor := w.fields[end]; transformFor != nil && !w.drop[role] {
+				w.fields[role], w.drop[role] = transformFor, w.drop[end]
 			}
 		}
 	}
 	for _, f := range w.fields {
-		w.any = w.any || f != nil
+		w.active = w.active || f != nil
 	}
 	for _, f := range w.kinds {
-		w.any = w.any || f != nil
+		w.active = w.active || f != nil
 	}
 	return w
 }

@@ -48,8 +48,8 @@ type Config struct {
 	Sources []Source
 	Open    func() Wire // connects when something is sent
 	Form    Form
-	Filter  *logsql.Filter       // nil: everything
-	Ways    func() *privacy.Ways // what events read outside; nil: the same
+	Filter  *logsql.Filter             // nil: everything
+	Ways    func() *privacy.Transforms // what events read outside; nil: the same
 	Logger  *slog.Logger
 }
 

@@ -21,7 +21,7 @@ import (
 )
 
 // Covered is what a field reads on a way out.
-func Covered(w *privacy.Ways, field event.Name, text string) string {
+func Covered(w *privacy.Transforms, field event.Name, text string) string {
 	return w.Map(map[string]string{field.String(): text})[field.String()]
 }
 
@@ -34,7 +34,7 @@ type Service struct {
 	own     privacy.Rules // of the configuration
 	rules   atomic.Pointer[privacy.Rules]
 
-	Answers, Exports func() *privacy.Ways
+	Answers, Exports func() *privacy.Transforms
 }
 
 // Open reads the rules of this node alone. One that is wrong keeps the node from starting: it would say what it must not.
@@ -52,7 +52,7 @@ func Open(cfg *config.Config, sealer *gmcrypto.Sealer) (*Service, error) {
 	if b.own, err = ReadMasking(cfg.Masking); err != nil {
 		return nil, err
 	}
-	b.rules.Store(new(b.Builtin.Then(b.own)))
+	b.rules.Store(new(b.Builtin.OverriddenBy(b.own)))
 	b.Answers, b.Exports = b.Ways(privacy.Answers), b.Ways(privacy.Exports)
 	return b, nil
 }
@@ -81,10 +81,10 @@ func (b *Service) Build(docs []policy.Document) (func(context.Context) (int, err
 		if d.Issuer == b.site {
 			own = slices.Concat(own, more)
 		} else {
-			above = above.Then(more)
+			above = above.OverriddenBy(more)
 		}
 	}
-	all := above.Then(own)
+	all := above.OverriddenBy(own)
 	return func(context.Context) (int, error) {
 		b.rules.Store(&all)
 		return len(all) - len(b.Builtin) - len(b.own), nil
@@ -92,18 +92,18 @@ func (b *Service) Build(docs []policy.Document) (func(context.Context) (int, err
 }
 
 // Ways returns what becomes of events on a way out; more rules are those of one target. What it returns follows the rules as they change.
-func (b *Service) Ways(where privacy.Where, more ...privacy.Rule) func() *privacy.Ways {
+func (b *Service) Ways(where privacy.Where, more ...privacy.Rule) func() *privacy.Transforms {
 	type made struct {
 		of   *privacy.Rules
-		ways *privacy.Ways
+		ways *privacy.Transforms
 	}
 	var last atomic.Pointer[made]
-	return func() *privacy.Ways {
+	return func() *privacy.Transforms {
 		rules := b.rules.Load()
 		if m := last.Load(); m != nil && m.of == rules {
 			return m.ways
 		}
-		m := &made{rules, append((*rules)[:len(*rules):len(*rules)], more...).Ways(where, b.Seals)}
+		m := &made{rules, append((*rules)[:len(*rules):len(*rules)], more...).Transforms(where, b.Seals)}
 		last.Store(m)
 		return m.ways
 	}
@@ -131,5 +131,5 @@ func (b *Service) Sealing() func() victorialogs.Sealing {
 
 // Quote is a query as the audit keeps it: personal data in it can be read at this site alone.
 func (b *Service) Quote(expr string) string {
-	return "“" + string(b.Seals.Quote([]byte(strings.TrimSpace(expr)))) + "”"
+	return "“" + string(b.Seals.SealText([]byte(strings.TrimSpace(expr)))) + "”"
 }

@@ -19,7 +19,7 @@ func TestADryRunSeesMaskedPackets(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got := (&Service{Answers: func() *privacy.Ways { return rules.Ways(privacy.Answers, nil) }}).Traffic(sample)
+		got := (&Service{Answers: func() *privacy.Transforms { return rules.Transforms(privacy.Answers, nil) }}).Traffic(sample)
 		if got.Kept != want || want > 0 && !bytes.HasSuffix(got.Runs[0][0].Data, []byte(masked)) || !bytes.HasSuffix(data, []byte(clear)) {
 			t.Errorf("with %q: %+v", more, got)
 		}

@@ -83,7 +83,7 @@ type asked struct {
 	q        *wire.Query
 	question victorialogs.Query
 	found    func(*wire.Row) bool
-	ways     *privacy.Ways // what rows read for somebody outside; nil: as they are
+	ways     *privacy.Transforms // what rows read for somebody outside; nil: as they are
 }
 
 // piped is a query that computes something itself. What it gives cannot be merged, so it is for one site.

@@ -13,7 +13,7 @@ import (
 )
 
 // leaving returns what becomes of events that are asked for from outside; nil for this site's own questions.
-func (s *Site) leaving(q *wire.Query) *privacy.Ways {
+func (s *Site) leaving(q *wire.Query) *privacy.Transforms {
 	if s.Leaving == nil || q.GetAsker() == "" || q.GetAsker() == s.Records.Site().String() {
 		return nil
 	}
@@ -21,7 +21,7 @@ func (s *Site) leaving(q *wire.Query) *privacy.Ways {
 }
 
 // sealed says as what the store has the values that are asked for; nil: as they are. Who may not read a value may not guess it either.
-func (s *Site) sealed(q *wire.Query, ways *privacy.Ways) logsql.Sealed {
+func (s *Site) sealed(q *wire.Query, ways *privacy.Transforms) logsql.Sealed {
 	if s.Seals == nil {
 		return nil
 	}
@@ -29,7 +29,7 @@ func (s *Site) sealed(q *wire.Query, ways *privacy.Ways) logsql.Sealed {
 	if ways != nil {
 		never = append(never, ways.Hidden()...)
 	}
-	return privacy.Asker{Seals: s.Seals, Never: never}
+	return privacy.SearchExpander{Seals: s.Seals, ForbiddenKinds: never}
 }
 
 // inSeals tells that a question about alerts is better put to the ledger: in the store, a part of a sealed value is not found.
@@ -42,7 +42,7 @@ func (s *Site) inSeals(q *wire.Query) bool {
 }
 
 // mayAsk refuses questions from outside about fields that do not leave the site: a count tells as much as a row.
-func (s *Site) mayAsk(q *wire.Query, parsed *logsql.Query, ways *privacy.Ways) error {
+func (s *Site) mayAsk(q *wire.Query, parsed *logsql.Query, ways *privacy.Transforms) error {
 	if ways == nil {
 		return nil
 	}

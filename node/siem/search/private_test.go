@@ -37,7 +37,7 @@ func TestWhatMayBeAskedFromAbove(t *testing.T) {
 			t.Fatal(err)
 		}
 		q := &wire.Query{Hidden: privacy.RawFields(), Figure: &wire.Figure{Field: c.top}}
-		if err := new(Site).mayAsk(q, parsed, rules.Ways(privacy.Answers, nil)); (err == nil) != c.may {
+		if err := new(Site).mayAsk(q, parsed, rules.Transforms(privacy.Answers, nil)); (err == nil) != c.may {
 			t.Errorf("%+v: %v", c, err)
 		}
 	}

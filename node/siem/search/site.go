@@ -30,13 +30,13 @@ const (
 // Site answers for one node of a site.
 type Site struct {
 	Records *records.Reader
-	Store   *victorialogs.Store      // nil: this node keeps no events
-	Mirror  Mirror                   // nil: the store has no alerts of the ledger
-	Node    string                   // site/node, as the store names this one
-	Seals   *privacy.Seals           // of values in the store; nil: there are none
-	Leaving func() *privacy.Ways     // what events read for those who ask from outside; nil: the same
-	Stuck   func(event.Class) uint64 // events that the store should have and does not take; nil: none
-	Missing func() string            // why logs that exist as copies are not searched; nil or "": none are
+	Store   *victorialogs.Store        // nil: this node keeps no events
+	Mirror  Mirror                     // nil: the store has no alerts of the ledger
+	Node    string                     // site/node, as the store names this one
+	Seals   *privacy.Seals             // of values in the store; nil: there are none
+	Leaving func() *privacy.Transforms // what events read for those who ask from outside; nil: the same
+	Stuck   func(event.Class) uint64   // events that the store should have and does not take; nil: none
+	Missing func() string              // why logs that exist as copies are not searched; nil or "": none are
 }
 
 // Mirror knows whether the store has all alerts of the ledger.

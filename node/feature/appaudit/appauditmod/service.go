@@ -52,7 +52,7 @@ func (m *Module) openBusiness() {
 // displayMasker returns a function that prepares a field's value for this site's users. It applies the same masking as
 // a search, and also masks names.
 func (m *Module) displayMasker() func(event.Name, string) string {
-	masks, sealing := m.masking.Builtin.Ways(privacy.Answers, m.masking.Seals), m.masking.Seals.Sealing()
+	masks, sealing := m.masking.Builtin.Transforms(privacy.Answers, m.masking.Seals), m.masking.Seals.Sealing()
 	return func(field event.Name, text string) string {
 		if field == event.UserName && text != "" && m.masking.Seals.Sealed(field) {
 			return string(sealing.Text(nil, field, []byte(text)))

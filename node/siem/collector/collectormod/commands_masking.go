@@ -59,7 +59,7 @@ func runMaskingTest(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	reader, cover := normalize.NewReader(normalize.NewPacks(set)), privacy.NewMasker(rules.Ways(where, nil))
+	reader, cover := normalize.NewReader(normalize.NewPacks(set)), privacy.NewMasker(rules.Transforms(where, nil))
 	in := bufio.NewScanner(e.Stdin)
 	in.Buffer(nil, logs.FrameMax)
 	for in.Scan() && ctx.Err() == nil {
