@@ -1,19 +1,21 @@
-// Package privacy knows what events tell of people, and changes it: sealed before it is stored, masked before it leaves the site.
+// Package privacy finds personal data and secrets in events. It encrypts them before they are stored, and masks them
+// before they leave the site.
 //
-// What is looked for has a Kind. Some kinds are whole fields, as the dictionary says: passwords, names, excerpts of what was transferred. Others are found
-// in any text by their form: telephone numbers, identity cards, bank cards, mail addresses, and what stands behind "password=". What a field says is changed
-// in every other text of the event as well, or the raw line would tell it all the same.
+// Each sensitive value has a Kind. Some kinds are whole fields, marked in the event dictionary: passwords, names, and
+// excerpts of transferred content. Others are found in any text by pattern: phone numbers, identity card numbers, bank
+// card numbers, mail addresses, and the value after "password=". The value of a sensitive field is also replaced in
+// every other text of the event, because the raw log line would otherwise reveal it.
 //
-// Rules say what becomes of each kind on each way out. They are lines of text:
+// Rules specify the action for each kind at each destination outside the site. They are lines of text:
 //
 //	phone       mask
 //	user.name   mask   answers
 //	account     keep   sharing exports
 //
-// Seals change values so that equal ones stay equal: they can be searched for without being opened, and whoever may not see them can still follow one of
-// them through the logs.
+// To seal a value means to encrypt it deterministically, so that equal values have equal ciphertexts. Sealed values can
+// be searched without decryption, and a user who may not see them can still follow one through the logs.
 //
-// The package does not decide who may see what, and writes no audit: node does.
+// The package does not decide who may see which data, and writes no audit records; its callers do.
 //
-// Concurrency: Rules, Ways and Seals serve any number of goroutines; a Masker belongs to one.
+// Rules, Transforms and Seals are safe for concurrent use. A Masker is not.
 package privacy

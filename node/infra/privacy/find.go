@@ -9,13 +9,14 @@ import (
 	"fengsui/analyze/personal"
 )
 
-// match is a secret in a text.
+// match is a sensitive value found in a text.
 type match struct {
 	kind     Kind
 	from, to int
 }
 
-// byteClasses are the bytes at which something can be: digits, and what stands before or behind a secret. Never written.
+// byteClasses classifies the bytes at which a match may be detected: digits, and the characters before or after a
+// secret. It is read-only.
 var byteClasses = func() (m [256]byte) {
 	for c := '0'; c <= '9'; c++ {
 		m[c] = '0'
@@ -27,9 +28,9 @@ var byteClasses = func() (m [256]byte) {
 
 const wideColon = "："
 
-const minNumberDigits = 11 // digits of the shortest number that is looked at
+const minNumberDigits = 11 // length of the shortest number that is checked
 
-// findMatches appends what a text holds by its form, in order.
+// findMatches appends, in order, the sensitive values that it finds in text by pattern.
 func findMatches(list []match, text []byte) []match {
 	for i := nextCandidate(text, 0); i < len(text); i = nextCandidate(text, i) {
 		switch byteClasses[text[i]] {
@@ -46,7 +47,7 @@ func findMatches(list []match, text []byte) []match {
 			list, end = matchAssignment(list, text, i)
 			i = max(i+1, end)
 		case '<':
-			if bytes.HasPrefix(text[i:], []byte(sealedPrefix)) { // somebody writes what looks sealed: sealed, it comes back as it was
+			if bytes.HasPrefix(text[i:], []byte(sealedPrefix)) { // input that imitates a sealed value is itself sealed, so that it decrypts to the original
 				list = append(list, match{None, i, i + len(sealedPrefix)}) // see Transforms.forged
 			}
 			i++
@@ -55,8 +56,8 @@ func findMatches(list []match, text []byte) []match {
 	return list
 }
 
-// nextCandidate returns where the next sign or run of minNumberDigits digits begins, or the length of text. Digits are counted without a branch, which would be
-// mispredicted all through a hash or an address.
+// nextCandidate returns the index of the next marker character or run of minNumberDigits digits, or len(text). It
+// counts digits without a branch, which would be mispredicted throughout a hash or an address.
 func nextCandidate(text []byte, i int) int {
 	for digits := 0; i < len(text); i++ {
 		mark := byteClasses[text[i]]
@@ -76,7 +77,7 @@ func nextCandidate(text []byte, i int) int {
 func isDigit(c byte) bool  { return c >= '0' && c <= '9' }
 func isLetter(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' }
 
-// matchNumber judges a run of digits that stands for itself.
+// matchNumber classifies the digits text[from:to], unless they are part of a longer word or number.
 func matchNumber(list []match, text []byte, from, to int) []match {
 	if from > 0 && (isLetter(text[from-1]) || text[from-1] == '_' || text[from-1] == '.' && from > 1 && isDigit(text[from-2])) {
 		return list
@@ -102,9 +103,9 @@ func matchNumber(list []match, text []byte, from, to int) []match {
 	return list
 }
 
-const maxLocalPartBytes = 64 // of a mail address, before the @
+const maxLocalPartBytes = 64 // the part of a mail address before the @
 
-// matchAtSign looks at both sides of an @: for an address, and for a password in a URL.
+// matchAtSign checks both sides of an @ for a mail address or for a password in a URL.
 func matchAtSign(list []match, text []byte, at int) []match {
 	from := at
 	for from > 0 && at-from < maxLocalPartBytes && (isLetter(text[from-1]) || isDigit(text[from-1]) || strings.IndexByte("._%+-", text[from-1]) >= 0) {
@@ -125,7 +126,7 @@ func matchAtSign(list []match, text []byte, at int) []match {
 		}
 		to++
 	}
-	if dot == to-1 && dot > 0 { // the end of a sentence
+	if dot == to-1 && dot > 0 { // a full stop that ends a sentence
 		to--
 		dot = at + bytes.LastIndexByte(text[at:to], '.')
 	}
@@ -135,7 +136,8 @@ func matchAtSign(list []match, text []byte, at int) []match {
 	return append(list, match{Email, from, at})
 }
 
-// isSystemdUnitSuffix tells that name@instance.end is a unit of systemd, of which logs are full.
+// isSystemdUnitSuffix reports whether name@instance.end is a systemd unit. Those are common in logs and look like mail
+// addresses.
 func isSystemdUnitSuffix(end string) bool {
 	switch end {
 	case "service", "socket", "timer", "slice", "scope", "mount", "target", "device", "path", "swap":
@@ -146,10 +148,11 @@ func isSystemdUnitSuffix(end string) bool {
 
 const (
 	keyMax    = 24  // bytes of a name before =
-	secretMax = 512 // bytes of what is taken for a password
+	secretMax = 512 // maximum length of a value treated as a password
 )
 
-// matchAssignment looks for a password behind its name: password=…, "token": "…". It returns where that ends.
+// matchAssignment looks for a secret after its name, as in password=… or "token": "…". It also returns the end of the
+// match, or 0.
 func matchAssignment(list []match, text []byte, at int) ([]match, int) {
 	sign := 1
 	if text[at] == wideColon[0] {
@@ -191,7 +194,7 @@ func appendSecretValue(list []match, text []byte, from int, key string) ([]match
 		ends = string(text[from : from+1])
 		from++
 	}
-	if strings.HasSuffix(key, "authorization") { // only as HTTP has it: "authorization: denied" is no secret
+	if strings.HasSuffix(key, "authorization") { // match only HTTP schemes; "authorization: denied" is not a secret
 		scheme, _, more := bytes.Cut(text[from:min(len(text), from+keyMax)], []byte(" "))
 		if !more || !slices.Contains([]string{"basic", "bearer", "negotiate", "ntlm"}, strings.ToLower(string(scheme))) {
 			return list, 0
@@ -208,12 +211,14 @@ func appendSecretValue(list []match, text []byte, from int, key string) ([]match
 	return append(list, match{Credential, from, to}), to
 }
 
-// mayBeSecret is false for nothing, what is masked already, a directory (PWD=/root), and what only says whether there is one.
+// mayBeSecret reports whether v could be a secret. It excludes empty and already masked values, paths (PWD=/root), and
+// true, false and null.
 func mayBeSecret(v []byte) bool {
 	return len(v) > 0 && v[0] != '*' && v[0] != '/' && string(v) != "true" && string(v) != "false" && string(v) != "null"
 }
 
-// isSecretField tells whether a member of a structured log is called like a password. Windows' ElevatedToken is none.
+// isSecretField reports whether a field of a structured log is named like a password. Windows' ElevatedToken does not
+// count.
 func isSecretField(name string) bool {
 	if name == "" || !canEndSecretKey(name[len(name)-1]) {
 		return false
@@ -222,7 +227,8 @@ func isSecretField(name string) bool {
 	return key == "token" || key == "pwd" || strings.HasSuffix(key, "_token") || isSecretKey(key, true)
 }
 
-// canEndSecretKey are the last bytes of the names below: most names end here.
+// canEndSecretKey reports whether c can be the last byte of a name that isSecretKey accepts. It rejects most names
+// cheaply.
 func canEndSecretKey(c byte) bool {
 	switch c | 0x20 {
 	case 'd', 't', 'n', 'y', 'e':
@@ -237,7 +243,7 @@ func isSecretKey(key string, colon bool) bool {
 			return true
 		}
 	}
-	if colon { // "invalid token: unexpected end"
+	if colon { // stricter, to skip text such as "invalid token: unexpected end"
 		return key == "access_token" || key == "refresh_token" || key == "api_key" || key == "apikey"
 	}
 	return key == "pwd" || strings.HasSuffix(key, "token") || strings.HasSuffix(key, "api_key") || key == "apikey"

@@ -6,45 +6,45 @@ import (
 	"fengsui/capture/event"
 )
 
-// Kind is what something tells.
+// Kind is a category of sensitive data.
 type Kind uint8
 
-// Kinds. The first four are event.Secret.
+// The kinds. The first four after None have the same values as in event.Secret.
 const (
 	None       Kind = iota
-	Credential      // by which somebody proves who they are
+	Credential      // a password, token or other secret
 	Person          // the name of a person
-	Account         // the name somebody logs in with
-	Excerpt         // a piece of what was transferred
-	Phone           // a mobile number of the mainland
-	Identity        // an identity card, GB 11643
-	Card            // a bank card
-	Email           // what stands before the @ of an address
+	Account         // a login name
+	Excerpt         // an excerpt of transferred content
+	Phone           // a mainland China mobile number
+	Identity        // an identity card number, GB 11643
+	Card            // a bank card number
+	Email           // the part of a mail address before the @
 	numKinds
 )
 
-// kindNames are the words of rules, by Kind. Never written.
+// kindNames holds the name of each Kind in rules. It is read-only.
 var kindNames = [numKinds]string{"", "credential", "person", "account", "excerpt", "phone", "identity", "card", "email"}
 
-// String returns the word of a kind.
+// String returns the kind's name.
 func (k Kind) String() string { return kindNames[min(k, numKinds-1)] }
 
-// ParseKind finds a kind by its word.
+// ParseKind returns the kind with the given name.
 func ParseKind(s string) (Kind, bool) {
 	i := slices.Index(kindNames[1:], s)
 	return Kind(i + 1), i >= 0
 }
 
-// Kinds lists their words.
+// Kinds lists the names of all kinds.
 func Kinds() []string { return slices.Clone(kindNames[1:]) }
 
-// kindOf is what a field tells.
+// kindOf returns the kind of data that a field holds.
 func kindOf(n event.Name) Kind { return Kind(n.Secret()) }
 
-// isRaw tells that a kind is for those alone who may see raw data.
+// isRaw reports whether seeing this kind requires the right to see raw data.
 func (k Kind) isRaw() bool { return k == Credential || k == Excerpt }
 
-// RawFields lists the fields that are for those alone who may see raw data: credentials and excerpts of what was transferred.
+// RawFields lists the fields that require the right to see raw data: credentials and excerpts of transferred content.
 func RawFields() (list []string) {
 	for n := event.Name(1); int(n) < event.Names(); n++ {
 		if kindOf(n).isRaw() {
@@ -54,7 +54,7 @@ func RawFields() (list []string) {
 	return list
 }
 
-// KindsOf returns what fields tell, each kind once.
+// KindsOf returns the kinds of the given fields, without duplicates.
 func KindsOf(fields []string) (list []Kind) {
 	for _, name := range fields {
 		if n, ok := event.Lookup(name); ok && kindOf(n) != None && !slices.Contains(list, kindOf(n)) {

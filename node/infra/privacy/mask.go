@@ -8,12 +8,13 @@ import (
 	"fengsui/capture/jsontext"
 )
 
-// placeholder stands for what is not said.
+// placeholder replaces hidden text.
 const placeholder = "***"
 
 func hide(dst, _ []byte) []byte { return append(dst, placeholder...) }
 
-// maskFor returns the way a kind is masked: enough is left to tell a few people apart, too little to find them.
+// maskFor returns the transform that masks a kind. It leaves enough to distinguish a few people, but too little to
+// identify them.
 func maskFor(k Kind) Transform {
 	switch k {
 	case Phone:
@@ -28,13 +29,13 @@ func maskFor(k Kind) Transform {
 	return keepFirstChar
 }
 
-// keepFirstChar leaves the first letter.
+// keepFirstChar masks all but the first character.
 func keepFirstChar(dst, value []byte) []byte {
 	_, n := utf8.DecodeRune(value)
 	return append(append(dst, value[:n]...), placeholder...)
 }
 
-// keepEnds leaves some letters at both ends, if as many remain between them.
+// keepEnds masks all but some bytes at each end. If too few would be masked, it falls back to keepFirstChar.
 func keepEnds(before, after int) Transform {
 	return func(dst, value []byte) []byte {
 		if len(value) < 2*(before+after)-3 {
@@ -48,7 +49,7 @@ func keepEnds(before, after int) Transform {
 	}
 }
 
-// parseList reads a list as rows have it.
+// parseList parses a list in the form that rows use, a JSON array of strings.
 func parseList(text string) (list []string, ok bool) {
 	if !strings.HasPrefix(text, `["`) || !strings.HasSuffix(text, `"]`) {
 		return nil, false

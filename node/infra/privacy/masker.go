@@ -9,20 +9,20 @@ import (
 	"fengsui/capture/event"
 )
 
-// Transform is what becomes of a value: it appends what stands in its place.
+// Transform appends to dst the replacement for a sensitive value.
 type Transform func(dst, value []byte) []byte
 
-// Transforms are what becomes of each kind. A nil Transform leaves it as it is.
+// Transforms holds the Transform for each kind and field. A nil Transform leaves a value unchanged.
 type Transforms struct {
 	kinds     [numKinds]Transform
-	fields    map[event.Name]Transform // go before their kinds
-	drop      map[event.Name]bool      // fields that are left out
-	dropKinds [numKinds]bool           // kinds whose fields are left out
+	fields    map[event.Name]Transform // take precedence over kinds
+	drop      map[event.Name]bool      // fields that are omitted
+	dropKinds [numKinds]bool           // kinds whose fields are omitted
 	active    bool
-	forged    Transform // of text that only looks sealed
+	forged    Transform // for input that imitates a sealed value
 }
 
-// forField returns what becomes of a whole field.
+// forField returns the transform for a whole field.
 func (t *Transforms) forField(n event.Name) Transform {
 	if len(t.fields) > 0 {
 		if transform, named := t.fields[n]; named {
@@ -32,7 +32,7 @@ func (t *Transforms) forField(n event.Name) Transform {
 	return t.kinds[kindOf(n)]
 }
 
-// Drops tells whether a field is left out.
+// Drops reports whether a field is omitted.
 func (t *Transforms) Drops(n event.Name) bool {
 	if drop, named := t.drop[n]; named {
 		return drop
@@ -40,7 +40,7 @@ func (t *Transforms) Drops(n event.Name) bool {
 	return t.dropKinds[kindOf(n)]
 }
 
-// DropsAny tells whether one of the fields whose names begin so is left out.
+// DropsAny reports whether any field whose name has the given prefix is omitted.
 func (t *Transforms) DropsAny(prefix string) bool {
 	for n := event.Name(1); int(n) < event.Names(); n++ {
 		if strings.HasPrefix(n.String(), prefix) && t.Drops(n) {
@@ -50,7 +50,8 @@ func (t *Transforms) DropsAny(prefix string) bool {
 	return false
 }
 
-// DropsPlain tells whether rules of the site leave out a field that the store has in clear, and with it the line that the field was read from.
+// DropsPlain reports whether the site's rules omit a field that the store holds unencrypted. The log line from which
+// that field was parsed must then be omitted too.
 func (t *Transforms) DropsPlain(s *Seals) bool {
 	for n := event.Name(1); int(n) < event.Names(); n++ {
 		if t.Drops(n) && !kindOf(n).isRaw() && (s == nil || !s.Sealed(n)) {
@@ -60,7 +61,7 @@ func (t *Transforms) DropsPlain(s *Seals) bool {
 	return false
 }
 
-// Hidden lists the kinds of which nothing is said.
+// Hidden lists the kinds that are omitted entirely.
 func (t *Transforms) Hidden() (list []Kind) {
 	for k := Credential; k < numKinds; k++ {
 		if t.dropKinds[k] {
@@ -70,46 +71,48 @@ func (t *Transforms) Hidden() (list []Kind) {
 	return list
 }
 
-// Changes tells whether a whole field reads otherwise, or is left out.
+// Changes reports whether a whole field is changed or omitted.
 func (t *Transforms) Changes(n event.Name) bool { return t != nil && t.active && t.forField(n) != nil }
 
-// known is what a field of this event says, and what stands in its place.
+// known locates, in Masker.text, a sensitive field's value (from:to) and its replacement (to:end).
 type known struct{ from, to, end int }
 
-// minValueChars is how many letters a value must have to be looked for in other texts.
+// minValueChars is how many characters a value must have to be replaced in other texts.
 const minValueChars = 2
 
-// Each known value is sought in each text. Of an event that has more than knownMax, texts longer than overflowTextMin are covered whole instead.
+// Each known value is searched for in each text. If an event has more than knownMax values, its texts longer than
+// overflowTextMin are replaced entirely instead.
 const (
 	knownMax        = 128
 	overflowTextMin = 64
 )
 
-// Masker changes the texts of one event after another.
+// Masker applies Transforms to the texts of one event at a time.
 type Masker struct {
 	transforms *Transforms
-	text       []byte    // values, each with what stands in its place
-	known      []known   // in text, the longest value first
-	overflow   Transform // of a value that found no room among them
+	text       []byte    // the known values, each followed by its replacement
+	known      []known   // positions in text, longest value first
+	overflow   Transform // transform of a value that did not fit into known
 	value      []byte
 	matches    []match
 	spans      []span
 }
 
-// span is a piece of a text and its replacement, or the way to one.
+// span is a range of a text, with its replacement or the transform that computes it.
 type span struct {
 	from, to    int
 	replacement []byte
 	transform   Transform
 }
 
-// NewMasker returns a Masker for the ways there are.
+// NewMasker returns a Masker that applies w.
 func NewMasker(w *Transforms) *Masker { return &Masker{transforms: w} }
 
-// reset begins with another event.
+// reset forgets the values of the previous event.
 func (m *Masker) reset() { m.text, m.known, m.overflow = m.text[:0], m.known[:0], nil }
 
-// Start looks at an event whose texts come next.
+// Start begins an event by collecting the values of its sensitive fields. Call it before passing the event's values to
+// Text.
 func (m *Masker) Start(e *event.Event) {
 	m.reset()
 	fields := e.Fields()
@@ -126,7 +129,8 @@ func (m *Masker) Start(e *event.Event) {
 	}
 }
 
-// transformFor is what becomes of what a field says. One that the dictionary does not know holds a password when it is called so.
+// transformFor returns the transform for a field's value. A field that is not in the event dictionary counts as a
+// credential if it is named like one.
 func (m *Masker) transformFor(n event.Name, name string) Transform {
 	if !n.Known() && isSecretField(name) {
 		return m.transforms.kinds[Credential]
@@ -134,13 +138,13 @@ func (m *Masker) transformFor(n event.Name, name string) Transform {
 	return m.transforms.forField(n)
 }
 
-// addField takes what a field of the event says. Every field comes here before the first text is written.
+// addField records a sensitive field's value. All fields must be added before the first call of Text.
 func (m *Masker) addField(n event.Name, value []byte, transform Transform) {
 	if len(value) == 0 || !n.Known() && !mayBeSecret(value) {
 		return
 	}
 	m.addKnownValue(value, transform)
-	if bytes.ContainsAny(value, "\"\\") { // as the raw line has it, where that is JSON
+	if bytes.ContainsAny(value, "\"\\") { // also the escaped form, as it appears in a raw JSON line
 		m.addKnownValue(bytes.ReplaceAll(bytes.ReplaceAll(value, []byte(`\`), []byte(`\\`)), []byte(`"`), []byte(`\"`)), transform)
 	}
 }
@@ -164,7 +168,7 @@ func (m *Masker) addKnownValue(value []byte, transform Transform) {
 	m.known = slices.Insert(m.known, at, k)
 }
 
-// Text appends what a field reads from now on.
+// Text appends to dst a field's value with its sensitive parts replaced.
 func (m *Masker) Text(dst []byte, n event.Name, value []byte) []byte {
 	if transform := m.transforms.forField(n); transform != nil && len(value) > 0 {
 		return transform(dst, value)
@@ -201,7 +205,7 @@ func (m *Masker) Text(dst []byte, n event.Name, value []byte) []byte {
 	return append(dst, value[at:]...)
 }
 
-// addSpan adds a span, in order, unless what was found before lies there.
+// addSpan inserts a span in order, unless it overlaps an earlier one.
 func (m *Masker) addSpan(s span) {
 	at, _ := slices.BinarySearchFunc(m.spans, s.from, func(a span, from int) int { return a.from - from })
 	if at > 0 && m.spans[at-1].to > s.from || at < len(m.spans) && m.spans[at].from < s.to {
@@ -210,7 +214,8 @@ func (m *Masker) addSpan(s span) {
 	m.spans = slices.Insert(m.spans, at, s)
 }
 
-// findValue finds a value where it stands for itself: "root" is not in "rootkit". Between letters that need no spaces, such as Chinese, it always does.
+// findValue adds a span for each occurrence of value as a whole word, so "root" does not match in "rootkit". In scripts
+// without spaces, such as Chinese, every occurrence matches.
 func (m *Masker) findValue(text, value, replacement []byte) {
 	for from := 0; ; {
 		i := bytes.Index(text[from:], value)
@@ -227,10 +232,10 @@ func (m *Masker) findValue(text, value, replacement []byte) {
 	}
 }
 
-// isSameWord tells whether two bytes belong to one word.
+// isSameWord reports whether two adjacent bytes belong to one word.
 func isSameWord(a, b byte) bool { return (isLetter(a) || isDigit(a)) && (isLetter(b) || isDigit(b)) }
 
-// Event changes an event. What it holds is the caller's own.
+// Event masks e in place. The caller must own the event's data.
 func (m *Masker) Event(e *event.Event) {
 	if !m.transforms.active {
 		return
@@ -250,7 +255,7 @@ func (m *Masker) Event(e *event.Event) {
 			if old == nil && (m.transforms.forField(name) != nil || !name.Known()) {
 				old = e.AppendValue(nil, &fields[j])
 			}
-			if old == nil { // a number nobody asked to change
+			if old == nil { // a non-text value without a transform
 				break
 			}
 			replaced := m.Text(nil, name, old)

@@ -2,7 +2,8 @@ package privacy
 
 import "bytes"
 
-// MasksPackets tells whether Overwrite can follow these rules. It cannot where they name single fields or accounts, which have no form to find them by.
+// MasksPackets reports whether Overwrite can apply these rules. It cannot if they cover single fields or account names,
+// which have no pattern to match.
 func (t *Transforms) MasksPackets() bool {
 	for _, way := range t.fields {
 		if way != nil {
@@ -12,7 +13,8 @@ func (t *Transforms) MasksPackets() bool {
 	return t.kinds[Account] == nil
 }
 
-// Overwrite puts asterisks over the personal data and passwords that a packet's payload holds in clear. Its length stays, as TCP needs.
+// Overwrite replaces the plaintext personal data and passwords in a packet's payload with asterisks. It keeps the
+// length, as TCP requires.
 func (t *Transforms) Overwrite(payload []byte) {
 	blank := func(b []byte) {
 		for i := range b {

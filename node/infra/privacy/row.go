@@ -2,14 +2,14 @@ package privacy
 
 import "fengsui/capture/event"
 
-// Row is a row of the store: names and texts, lists as JSON.
+// Row is a row of the event store: field names and text values, with lists as JSON.
 type Row interface {
 	Len() int
 	Name(i int) string
 	Text(i int) string
 }
 
-// Row returns what a row reads from now on; ok is false for what is left out.
+// Row returns a function that gives the masked text of the row's column i. ok is false for an omitted column.
 func (m *Masker) Row(row Row) func(i int) (text string, ok bool) {
 	m.reset()
 	names := make([]event.Name, row.Len())
@@ -41,7 +41,7 @@ func (m *Masker) Row(row Row) func(i int) (text string, ok bool) {
 	}
 }
 
-// Map returns what an event reads on its way out, by the names of its fields.
+// Map returns a masked copy of an event that is given as a map from field names to values.
 func (t *Transforms) Map(e map[string]string) map[string]string {
 	row := make(pairs, 0, len(e))
 	for name, text := range e {

@@ -9,56 +9,57 @@ import (
 	"fengsui/capture/event"
 )
 
-// Where is a way out of the site.
+// Where is a destination of data that leaves the site.
 type Where uint8
 
-// Ways out.
+// The destinations.
 const (
-	Answers Where = iota // to questions of sites above
-	Sharing              // with other systems
-	Exports              // into files
+	Answers Where = iota // answers to queries from sites above
+	Sharing              // sharing with other systems
+	Exports              // exported files
 	numDestinations
 )
 
-// whereNames are their words. Never written.
+// whereNames holds the name of each destination in rules. It is read-only.
 var whereNames = [numDestinations]string{"answers", "sharing", "exports"}
 
-// String returns the word of a way out.
+// String returns the destination's name.
 func (w Where) String() string { return whereNames[min(w, numDestinations-1)] }
 
-// ParseWhere finds a way out by its word.
+// ParseWhere returns the destination with the given name.
 func ParseWhere(s string) (Where, bool) {
 	i := slices.Index(whereNames[:], s)
 	return Where(max(i, 0)), i >= 0
 }
 
-// How says what becomes of something.
+// How is the action that a rule applies to a value.
 type How uint8
 
-// What can become of it.
+// The actions.
 const (
-	Keep How = iota // nothing
-	Mask            // a little of it stays, as usual for its kind: 138****5678
-	Hide            // nothing of it is said
-	Seal            // it cannot be read, and equal ones stay equal
+	Keep How = iota // leave unchanged
+	Mask            // keep a small part, as usual for its kind: 138****5678
+	Hide            // remove entirely
+	Seal            // encrypt deterministically, so equal values stay equal
 )
 
-// howNames are their words. Never written.
+// howNames holds the name of each action in rules. It is read-only.
 var howNames = [...]string{"keep", "mask", "hide", "seal"}
 
-// Rule is a line.
+// Rule is one line of the rules.
 type Rule struct {
-	Kind  Kind // None: a field
+	Kind  Kind // None = the rule applies to Field
 	Field event.Name
 	How   How
 	Where [numDestinations]bool
 }
 
-// Rules are lines in order: of several that concern the same thing, the last counts. A field goes before its kind.
+// Rules is an ordered list of rules. Of several rules for the same kind or field, the last wins. A rule for a field
+// takes precedence over one for its kind.
 type Rules []Rule
 
-// Builtin are the rules that hold where a site has said nothing else: no telephone number, identity card, bank card, mail address, name of a person,
-// password or excerpt leaves it in clear. Names to log in with do.
+// Builtin holds the default rules: no phone number, identity card number, bank card number, mail address, person's
+// name, password or excerpt leaves the site in plain text. Login names do.
 const Builtin = `credential hide
 excerpt    hide
 person     mask
@@ -72,7 +73,8 @@ account    keep
 // rulesMax bounds the rules of a site.
 const rulesMax = 10_000
 
-// Parse reads rules, a line each: what, how, and where if not everywhere. The error names file, line and column.
+// Parse reads rules, one per line: a kind or field, an action, and optional destinations (all by default). An error
+// names the file, line and column.
 func Parse(file, text string) (Rules, error) {
 	var out Rules
 	lineNumber := 0
@@ -120,7 +122,8 @@ func Parse(file, text string) (Rules, error) {
 	return out, nil
 }
 
-// OverriddenBy returns the rules followed by those of a nearer site. Where that one covers a kind, no rule from farther away lays a field of it open.
+// OverriddenBy returns r followed by the rules of a nearer site. If the nearer site protects a kind, no rule in r can
+// expose a field of that kind.
 func (r Rules) OverriddenBy(nearer Rules) Rules {
 	var covers [numKinds][numDestinations]How
 	for _, n := range nearer {
@@ -141,7 +144,7 @@ func (r Rules) OverriddenBy(nearer Rules) Rules {
 	return all
 }
 
-// Transforms returns what the rules make of things on one way out. seals are the site's own.
+// Transforms compiles the rules for one destination. seals are the site's own.
 func (r Rules) Transforms(where Where, seals *Seals) *Transforms {
 	w := &Transforms{fields: map[event.Name]Transform{}, drop: map[event.Name]bool{}}
 	transformFor := func(h How, k Kind) Transform {
@@ -167,7 +170,7 @@ func (r Rules) Transforms(where Where, seals *Seals) *Transforms {
 			w.fields[rule.Field], w.drop[rule.Field] = transformFor(rule.How, kindOf(rule.Field)), rule.How == Hide
 		}
 	}
-	for _, end := range [...]event.Name{event.SourceIP, event.DestinationIP} { // an alert's attacker and victim repeat them
+	for _, end := range [...]event.Name{event.SourceIP, event.DestinationIP} { // an alert's attacker and victim fields repeat these addresses
 		for _, role := range [...]event.Name{event.AlertAttacker, event.AlertVictim} {
 			if transformFor := w.fields[end]; transformFor != nil && !w.drop[role] {
 				w.fields[role], w.drop[role] = transformFor, w.drop[end]

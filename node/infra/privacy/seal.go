@@ -9,18 +9,19 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// What is sealed reads <sealed_…>: one word for a search, and found again in any text.
+// A sealed (encrypted) value has the form <sealed_…>, which is a single word for searches and is recognizable in any
+// text.
 const (
 	sealedPrefix = "<sealed_"
 	sealedSuffix = ">"
 )
 
-// lowerBase32 are those of RFC 4648, small: a search that ignores case finds them too.
+// lowerBase32 returns the base32 encoding of RFC 4648 in lower case, so that case-insensitive searches also match it.
 func lowerBase32() *base32.Encoding {
 	return base32.NewEncoding("abcdefghijklmnopqrstuvwxyz234567").WithPadding(base32.NoPadding)
 }
 
-// Seals change values so that equal ones stay equal.
+// Seals encrypts values deterministically, so that equal values have equal ciphertexts.
 type Seals struct {
 	sealer   *gmcrypto.Sealer
 	kinds    [numKinds]bool
@@ -28,7 +29,7 @@ type Seals struct {
 	noRaw    bool // see WithoutRaw
 }
 
-// NewSeals returns seals under a site's data key, for the kinds that are to be sealed.
+// NewSeals returns Seals that encrypt the given kinds with a site's data key.
 func NewSeals(s *gmcrypto.Sealer, which []Kind) *Seals {
 	out := &Seals{sealer: s, encoding: lowerBase32()}
 	for _, k := range which {
@@ -37,10 +38,11 @@ func NewSeals(s *gmcrypto.Sealer, which []Kind) *Seals {
 	return out
 }
 
-// Sealed tells whether the store has a field sealed as a whole.
+// Sealed reports whether the store encrypts a field as a whole.
 func (s *Seals) Sealed(n event.Name) bool { return s.kinds[kindOf(n)] }
 
-// The first byte in a seal says who may have what follows. So a password is neither opened nor guessed as if it were a name, wherever it stands.
+// The first byte of the encrypted plaintext is the value's access class. So a password cannot be decrypted or guessed
+// as if it were a name, whichever field it appears in.
 const (
 	classPersonal byte = iota
 	classRaw
@@ -53,7 +55,8 @@ func accessClass(k Kind) byte {
 	return classPersonal
 }
 
-// transformForKey returns how each kind is sealed by one of the site's keys, 0 being the newest.
+// transformForKey returns, for each kind, the transform that encrypts with one of the site's keys. Key number 0 means
+// the newest.
 func (s *Seals) transformForKey(keyNumber int) func(Kind) Transform {
 	return func(k Kind) Transform {
 		return func(dst, value []byte) []byte {
@@ -68,7 +71,7 @@ func (s *Seals) transformForKey(keyNumber int) func(Kind) Transform {
 	}
 }
 
-// transforms seals every kind that is sealed.
+// transforms returns Transforms that apply seal to every encrypted kind.
 func (s *Seals) transforms(seal func(Kind) Transform) *Transforms {
 	w := &Transforms{active: true, forged: seal(None)}
 	for k, sealed := range s.kinds {
@@ -79,33 +82,35 @@ func (s *Seals) transforms(seal func(Kind) Transform) *Transforms {
 	return w
 }
 
-// SealText seals what a text holds by its form, so that it can be kept where others may read it.
+// SealText encrypts the sensitive values that it finds in text by pattern, so that the text can be stored where others
+// may read it.
 func (s *Seals) SealText(text []byte) []byte {
 	return NewMasker(s.transforms(s.transformForKey(0))).Text(nil, 0, text)
 }
 
-// Limits of what a Sealing remembers: an office has some thousand names.
+// Limits of a Sealing's cache. An organisation has a few thousand names.
 const (
 	maxCacheEntries     = 4096
 	maxCachedValueBytes = 64
 )
 
-// Sealing seals events for the store. It belongs to one goroutine.
+// Sealing encrypts the sensitive values of events for the store. It is not safe for concurrent use.
 type Sealing struct {
 	*Masker
 	seals *Seals
 	cache [classRaw + 1]map[string][]byte
-	keys  int // the ring had when they were made
+	keys  int // size of the key ring when the cache was filled
 }
 
-// Sealing returns one more.
+// Sealing returns a new Sealing.
 func (s *Seals) Sealing() *Sealing {
 	out := &Sealing{seals: s, cache: [...]map[string][]byte{{}, {}}}
 	out.Masker = NewMasker(s.transforms(out.cachedTransform))
 	return out
 }
 
-// cachedTransform seals short values once: the same few thousand come again and again.
+// cachedTransform returns the encrypting transform for k with a cache of short values, because the same few thousand
+// recur.
 func (s *Sealing) cachedTransform(k Kind) Transform {
 	seal, cache := s.seals.transformForKey(0)(k), s.cache[accessClass(k)]
 	return func(dst, value []byte) []byte {
@@ -124,7 +129,7 @@ func (s *Sealing) cachedTransform(k Kind) Transform {
 	}
 }
 
-// Start looks at an event whose texts come next.
+// Start begins an event, like Masker.Start. It clears the cache if the keys have changed.
 func (s *Sealing) Start(e *event.Event) {
 	if keys := s.seals.sealer.Keys(); keys != s.keys {
 		s.keys = keys
@@ -135,14 +140,15 @@ func (s *Sealing) Start(e *event.Event) {
 	s.Masker.Start(e)
 }
 
-// WithoutRaw returns the seals as they open for somebody who may not see raw data: passwords and excerpts come out hidden.
+// WithoutRaw returns Seals for a user who may not see raw data. Its Open hides passwords and excerpts.
 func (s *Seals) WithoutRaw() *Seals {
 	out := *s
 	out.noRaw = true
 	return &out
 }
 
-// Open gives back what a text of the store said before. What only looks sealed, or was sealed by another site, stays.
+// Open decrypts the sealed values in a text from the store. It leaves unchanged any value that only looks sealed or
+// that another site sealed.
 func (s *Seals) Open(text string) string {
 	at := strings.Index(text, sealedPrefix)
 	if at < 0 {
@@ -177,7 +183,7 @@ func (s *Seals) Open(text string) string {
 	return out.String()
 }
 
-// OpenValue is Open for a value of a row, where lists are JSON: what comes out is JSON again.
+// OpenValue is like Open for a value of a row, in which lists are JSON. The result for a list is valid JSON again.
 func (s *Seals) OpenValue(text string) string {
 	if !strings.Contains(text, sealedPrefix) {
 		return text
@@ -191,14 +197,15 @@ func (s *Seals) OpenValue(text string) string {
 	return s.Open(text)
 }
 
-// SearchExpander says in which forms the store may have a text that somebody asks for. Kinds of ForbiddenKinds are not among them: who may not know a value may not guess
-// it either.
+// SearchExpander expands a search term into the encrypted forms that the store may hold. It skips ForbiddenKinds, so
+// that a user who may not see a value cannot confirm a guess of it either.
 type SearchExpander struct {
 	Seals          *Seals
 	ForbiddenKinds []Kind
 }
 
-// Forms returns what the store may have in the place of a text, besides the text itself. name is "" where any field is asked for.
+// Forms returns the encrypted forms in which the store may hold text, not including text itself. name is the field
+// searched, or "" for any field.
 func (e SearchExpander) Forms(name, text string) (list []string) {
 	if e.Seals == nil || text == "" {
 		return nil
@@ -212,7 +219,7 @@ func (e SearchExpander) Forms(name, text string) (list []string) {
 		return nil
 	}
 	fieldKinds := []Kind{kindOf(n)}
-	if kindOf(n) == None { // a text that may hold what another field says
+	if kindOf(n) == None { // free text may repeat the value of another field
 		fieldKinds = []Kind{Credential, Person, Account}
 	}
 	add := func(form []byte) {
