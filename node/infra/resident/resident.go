@@ -1,4 +1,4 @@
-// Package resident measures and reduces the memory of this process that is in RAM.
+// Package resident measures and reduces the resident memory (RSS) of this process.
 package resident
 
 import (
@@ -11,7 +11,7 @@ import (
 	"fengsui/federation/task"
 )
 
-// memoryBytes reads a size from the kernel's status of this process; 0 where there is none.
+// memoryBytes reads a size field of /proc/self/status. It returns 0 if the field is missing.
 func memoryBytes(field string) int64 {
 	status, _ := os.ReadFile("/proc/self/status")
 	_, rest, _ := strings.Cut(string(status), "\n"+field+":")
@@ -20,11 +20,11 @@ func memoryBytes(field string) int64 {
 	return kilobytes << 10
 }
 
-// Bytes is the memory of this process that is in RAM, mapped files included.
+// Bytes returns the resident memory of this process, including mapped files.
 func Bytes() int64 { return memoryBytes("VmRSS") }
 
-// Peak runs work and returns the most memory that was resident meanwhile. The kernel's own peak is exact, but may be from earlier work;
-// so there are samples too.
+// Peak runs work and returns the peak resident memory during it. The kernel's high-water mark is exact but may come
+// from earlier work, so Peak also takes samples.
 func Peak(work func() error) (int64, error) {
 	earlier, sampled := memoryBytes("VmHWM"), make(chan int64)
 	ctx, stop := context.WithCancel(context.Background())
