@@ -1,6 +1,6 @@
-// Package sampledata is the traffic the demo replays and what its province answers with: a capture made from real stacks
-// (make-sample.sh, traffic.py), rules written for it, an indicator list and a block list. All of it is ours and invented:
-// documentation addresses, reserved names, attacks that hit nothing. Nothing here changes at run time.
+// Package sampledata holds the demo's data: a capture recorded from real network stacks (make-sample.sh, traffic.py),
+// rules written for it, an indicator list and a block list. All of it is original and fictitious, with documentation
+// addresses, reserved names, and attacks on no real target. Nothing here changes at run time.
 package sampledata
 
 import _ "embed"
@@ -26,7 +26,7 @@ func Capture() []byte { return capture }
 // Rules is the rule set, as Suricata rules. Callers must not change it.
 func Rules() []byte { return rules }
 
-// Sigma is the rule over logs. Callers must not change it.
+// Sigma returns the Sigma rule for logs. Callers must not change it.
 func Sigma() []byte { return sigma }
 
 // Indicators is the indicator list. Callers must not change it.
