@@ -75,7 +75,7 @@ func AnalyzeInSandbox(ctx context.Context, name string, data []byte, traits []st
 	limited, cancel := context.WithTimeout(ctx, analysisTimeout)
 	defer cancel()
 	var out, stderr boundedBuffer
-	child := sandbox.Again(limited, ChildCommand)
+	child := sandbox.SelfCommand(limited, ChildCommand)
 	child.Stdin, child.Stdout, child.Stderr = io.MultiReader(bytes.NewReader(head), bytes.NewReader(data)), &out, &stderr
 	err = child.Run()
 	var r specimen.Report

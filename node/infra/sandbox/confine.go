@@ -36,10 +36,10 @@ type Limits struct {
 const tasksMax = 1024
 
 // word, as the first argument, makes this program build the cell and become the child.
-const word = "-confine"
+const confineArg = "-confine"
 
-// nobody is who the children of root are.
-const nobody = 65534
+// nobodyID is who the children of root are.
+const nobodyID = 65534
 
 // Command prepares a child. It goes through this program, whose main must begin with Enter. All its processes end with it, with ctx, and with the node.
 func Command(ctx context.Context, l Limits, program string, args ...string) (*exec.Cmd, error) {
@@ -54,7 +54,7 @@ func Command(ctx context.Context, l Limits, program string, args ...string) (*ex
 	if err != nil {
 		return nil, err
 	}
-	cmd := Again(ctx, append([]string{word, string(limits), program}, args...)...)
+	cmd := SelfCommand(ctx, append([]string{confineArg, string(limits), program}, args...)...)
 	attr := cmd.SysProcAttr
 	attr.Cloneflags = unix.CLONE_NEWNS | unix.CLONE_NEWPID | unix.CLONE_NEWIPC
 	if !l.Network {
@@ -62,15 +62,15 @@ func Command(ctx context.Context, l Limits, program string, args ...string) (*ex
 	}
 	if os.Geteuid() != 0 {
 		attr.Cloneflags |= unix.CLONE_NEWUSER
-		attr.UidMappings = []syscall.SysProcIDMap{{ContainerID: nobody, HostID: os.Geteuid(), Size: 1}}
-		attr.GidMappings = []syscall.SysProcIDMap{{ContainerID: nobody, HostID: os.Getegid(), Size: 1}}
+		attr.UidMappings = []syscall.SysProcIDMap{{ContainerID: nobodyID, HostID: os.Geteuid(), Size: 1}}
+		attr.GidMappings = []syscall.SysProcIDMap{{ContainerID: nobodyID, HostID: os.Getegid(), Size: 1}}
 		attr.AmbientCaps = []uintptr{unix.CAP_SYS_ADMIN, unix.CAP_NET_ADMIN}
 	}
 	return cmd, nil
 }
 
-// Again prepares this very program as a child that knows nothing of the node's environment. The child calls Self.
-func Again(ctx context.Context, args ...string) *exec.Cmd {
+// SelfCommand prepares this very program as a child that knows nothing of the node's environment. The child calls Self.
+func SelfCommand(ctx context.Context, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, "/proc/self/exe", args...)
 	cmd.Args[0] = os.Args[0]
 	cmd.Env = []string{"PATH=/usr/bin:/bin", "HOME=/tmp", "LANG=C.UTF-8", "MALLOC_ARENA_MAX=1", "GOMAXPROCS=2"}
@@ -81,14 +81,14 @@ func Again(ctx context.Context, args ...string) *exec.Cmd {
 
 // Enter does not return in a process that Command has started. In any other it does nothing.
 func Enter() {
-	if len(os.Args) < 4 || os.Args[1] != word {
+	if len(os.Args) < 4 || os.Args[1] != confineArg {
 		return
 	}
-	fmt.Fprintf(os.Stderr, "confine %s: %v\n", os.Args[3], become(os.Args[2], os.Args[3:]))
+	fmt.Fprintf(os.Stderr, "confine %s: %v\n", os.Args[3], confineAndExec(os.Args[2], os.Args[3:]))
 	unix.Exit(1)
 }
 
-func become(limits string, argv []string) error {
+func confineAndExec(limits string, argv []string) error {
 	runtime.LockOSThread() // capabilities belong to a thread
 	var l Limits
 	if err := json.Unmarshal([]byte(limits), &l); err != nil {
@@ -106,7 +106,7 @@ func become(limits string, argv []string) error {
 			return fmt.Errorf("raise loopback: %w", err)
 		}
 	}
-	if err := errors.Join(dropRights(), install(cellFilter()), limit(unix.RLIMIT_CPU, seconds(l.CPU)), limit(unix.RLIMIT_DATA, l.Memory)); err != nil {
+	if err := errors.Join(dropPrivileges(), installFilter(denyListFilter()), setRlimit(unix.RLIMIT_CPU, ceilSeconds(l.CPU)), setRlimit(unix.RLIMIT_DATA, l.Memory)); err != nil {
 		return fmt.Errorf("give up rights: %w", err)
 	}
 	if err := limitTasks(cmp.Or(l.Tasks, tasksMax)); err != nil {
@@ -115,9 +115,9 @@ func become(limits string, argv []string) error {
 	return unix.Exec(argv[0], argv, os.Environ())
 }
 
-func dropRights() error {
+func dropPrivileges() error {
 	if os.Geteuid() == 0 {
-		if err := errors.Join(syscall.Setgroups(nil), syscall.Setgid(nobody), syscall.Setuid(nobody)); err != nil {
+		if err := errors.Join(syscall.Setgroups(nil), syscall.Setgid(nobodyID), syscall.Setuid(nobodyID)); err != nil {
 			return err
 		}
 	}
@@ -128,22 +128,22 @@ func dropRights() error {
 	)
 }
 
-func seconds(d time.Duration) int64 { return int64((d + time.Second - 1) / time.Second) }
+func ceilSeconds(d time.Duration) int64 { return int64((d + time.Second - 1) / time.Second) }
 
-func limit(resource int, most int64) error {
-	if most <= 0 {
+func setRlimit(resource int, maxValue int64) error {
+	if maxValue <= 0 {
 		return nil
 	}
-	return unix.Setrlimit(resource, &unix.Rlimit{Cur: uint64(most), Max: uint64(most)})
+	return unix.Setrlimit(resource, &unix.Rlimit{Cur: uint64(maxValue), Max: uint64(maxValue)})
 }
 
 // limitTasks keeps a lower limit that the node has itself, which it could not raise.
-func limitTasks(most int64) error {
-	var has unix.Rlimit
-	if err := unix.Getrlimit(unix.RLIMIT_NPROC, &has); err != nil {
+func limitTasks(maxTasks int64) error {
+	var current unix.Rlimit
+	if err := unix.Getrlimit(unix.RLIMIT_NPROC, &current); err != nil {
 		return err
 	}
-	return limit(unix.RLIMIT_NPROC, int64(min(uint64(most), has.Cur)))
+	return setRlimit(unix.RLIMIT_NPROC, int64(min(uint64(maxTasks), current.Cur)))
 }
 
 func raiseLoopback() error {

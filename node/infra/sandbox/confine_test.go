@@ -63,21 +63,21 @@ func TestAChildReachesNothing(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	user := Again(t.Context(), "user")
+	user := SelfCommand(t.Context(), "user")
 	if os.Geteuid() == 0 {
 		user.SysProcAttr.Credential = &syscall.Credential{Uid: 4242, Gid: 4242}
 	}
 	for want, cmd := range map[string]*exec.Cmd{
-		"read true, dial true, signal true, start true":     Again(t.Context(), "try", addr, pid),
+		"read true, dial true, signal true, start true":     SelfCommand(t.Context(), "try", addr, pid),
 		"read false, dial false, signal false, start true":  cell,
-		"read false, dial false, signal false, start false": Again(t.Context(), "self", addr, pid),
+		"read false, dial false, signal false, start false": SelfCommand(t.Context(), "self", addr, pid),
 		"CapEff:\t0000000000000000\nhidden\n<nil>":          user,
 	} {
 		if out, err := cmd.CombinedOutput(); string(out) != want {
 			t.Errorf("%v: %q, %v; want %q", cmd.Args[1:], out, err, want)
 		}
 	}
-	if out, err := Again(t.Context(), "glutton", addr, pid).CombinedOutput(); err == nil || strings.HasPrefix(string(out), "read") {
+	if out, err := SelfCommand(t.Context(), "glutton", addr, pid).CombinedOutput(); err == nil || strings.HasPrefix(string(out), "read") {
 		t.Errorf("a child got a gigabyte: %s", out)
 	}
 }

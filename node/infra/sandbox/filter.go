@@ -9,27 +9,27 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-const call, architecture, firstArgument = 0, 4, 16 // offsets in seccomp_data; all our machines are little-endian
+const offsetSyscall, offsetArch, offsetArg0 = 0, 4, 16 // offsets in seccomp_data; all our machines are little-endian
 
 func load(offset uint32) unix.SockFilter {
 	return unix.SockFilter{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, K: offset}
 }
 
-func test(how uint16, k uint32, skipIf, skipElse uint8) unix.SockFilter {
+func jumpIf(how uint16, k uint32, skipIf, skipElse uint8) unix.SockFilter {
 	return unix.SockFilter{Code: unix.BPF_JMP | how, K: k, Jt: skipIf, Jf: skipElse}
 }
 
-// begin returns the start of a seccomp program, which has loaded the number of a native call, and its verdicts. deny answers as if there were no such call.
-func begin() (code []unix.SockFilter, allow, deny unix.SockFilter) {
+// filterPrologue returns the start of a seccomp program, which has loaded the number of a native call, and its verdicts. deny answers as if there were no such call.
+func filterPrologue() (code []unix.SockFilter, allow, deny unix.SockFilter) {
 	allow = unix.SockFilter{Code: unix.BPF_RET, K: unix.SECCOMP_RET_ALLOW}
 	deny = unix.SockFilter{Code: unix.BPF_RET, K: unix.SECCOMP_RET_ERRNO | uint32(unix.ENOSYS)}
 	native := map[string]uint32{
 		"amd64": unix.AUDIT_ARCH_X86_64, "arm64": unix.AUDIT_ARCH_AARCH64, "loong64": unix.AUDIT_ARCH_LOONGARCH64, "riscv64": unix.AUDIT_ARCH_RISCV64,
 	}[runtime.GOARCH]
-	return []unix.SockFilter{load(architecture), test(unix.BPF_JEQ, native, 1, 0), deny, load(call)}, allow, deny
+	return []unix.SockFilter{load(offsetArch), jumpIf(unix.BPF_JEQ, native, 1, 0), deny, load(offsetSyscall)}, allow, deny
 }
 
-func install(code []unix.SockFilter) error {
+func installFilter(code []unix.SockFilter) error {
 	program := unix.SockFprog{Len: uint16(len(code)), Filter: &code[0]}
 	if thread, _, errno := unix.Syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, unix.SECCOMP_FILTER_FLAG_TSYNC, uintptr(unsafe.Pointer(&program))); thread != 0 {
 		return fmt.Errorf("give up system calls: %w", errno)
@@ -37,29 +37,29 @@ func install(code []unix.SockFilter) error {
 	return nil
 }
 
-// cellFilter is for programs whose needs we do not know. It takes away the usual ways into the kernel, and what no namespace covers.
-func cellFilter() []unix.SockFilter {
+// denyListFilter is for programs whose needs we do not know. It takes away the usual ways into the kernel, and what no namespace covers.
+func denyListFilter() []unix.SockFilter {
 	const x32 = 1 << 30 // the same calls under other numbers
-	code, allow, deny := begin()
+	code, allow, deny := filterPrologue()
 	for _, n := range []uint32{
 		unix.SYS_UNSHARE, unix.SYS_SETNS, unix.SYS_CLONE3, // whose flags a filter cannot read; libraries fall back on clone
 		unix.SYS_KEYCTL, unix.SYS_ADD_KEY, unix.SYS_REQUEST_KEY, unix.SYS_SYSLOG,
 		unix.SYS_BPF, unix.SYS_PERF_EVENT_OPEN, unix.SYS_USERFAULTFD, unix.SYS_IO_URING_SETUP,
 	} {
-		code = append(code, test(unix.BPF_JEQ, n, 0, 1), deny)
+		code = append(code, jumpIf(unix.BPF_JEQ, n, 0, 1), deny)
 	}
 	return append(code,
-		test(unix.BPF_JSET, x32, 0, 1), deny,
-		test(unix.BPF_JEQ, unix.SYS_CLONE, 0, 4), load(firstArgument), test(unix.BPF_JSET, unix.CLONE_NEWUSER, 0, 1), deny, allow,
-		test(unix.BPF_JEQ, unix.SYS_SOCKET, 0, 6), load(firstArgument), // AF_VSOCK, for one, leads to the hypervisor from any namespace
-		test(unix.BPF_JEQ, unix.AF_UNIX, 4, 0), test(unix.BPF_JEQ, unix.AF_INET, 3, 0), test(unix.BPF_JEQ, unix.AF_INET6, 2, 0), test(unix.BPF_JEQ, unix.AF_NETLINK, 1, 0), deny,
+		jumpIf(unix.BPF_JSET, x32, 0, 1), deny,
+		jumpIf(unix.BPF_JEQ, unix.SYS_CLONE, 0, 4), load(offsetArg0), jumpIf(unix.BPF_JSET, unix.CLONE_NEWUSER, 0, 1), deny, allow,
+		jumpIf(unix.BPF_JEQ, unix.SYS_SOCKET, 0, 6), load(offsetArg0), // AF_VSOCK, for one, leads to the hypervisor from any namespace
+		jumpIf(unix.BPF_JEQ, unix.AF_UNIX, 4, 0), jumpIf(unix.BPF_JEQ, unix.AF_INET, 3, 0), jumpIf(unix.BPF_JEQ, unix.AF_INET6, 2, 0), jumpIf(unix.BPF_JEQ, unix.AF_NETLINK, 1, 0), deny,
 		allow,
 	)
 }
 
-// selfFilter denies what it does not name.
-func selfFilter() []unix.SockFilter {
-	code, allow, deny := begin()
+// allowListFilter denies what it does not name.
+func allowListFilter() []unix.SockFilter {
+	code, allow, deny := filterPrologue()
 	for _, n := range []uint32{
 		unix.SYS_READ, unix.SYS_PREAD64, unix.SYS_WRITE, unix.SYS_WRITEV, unix.SYS_CLOSE, unix.SYS_FSTAT, unix.SYS_LSEEK,
 		unix.SYS_ACCEPT4, unix.SYS_RECVMSG, unix.SYS_SHUTDOWN, unix.SYS_GETSOCKNAME, unix.SYS_GETPEERNAME, unix.SYS_GETSOCKOPT,
@@ -69,13 +69,13 @@ func selfFilter() []unix.SockFilter {
 		unix.SYS_RT_SIGACTION, unix.SYS_RT_SIGPROCMASK, unix.SYS_RT_SIGRETURN, unix.SYS_SIGALTSTACK, unix.SYS_RESTART_SYSCALL,
 		unix.SYS_NANOSLEEP, unix.SYS_CLOCK_NANOSLEEP, unix.SYS_CLOCK_GETTIME, unix.SYS_GETRANDOM, unix.SYS_EXIT, unix.SYS_EXIT_GROUP,
 	} {
-		code = append(code, test(unix.BPF_JEQ, n, 0, 1), allow)
+		code = append(code, jumpIf(unix.BPF_JEQ, n, 0, 1), allow)
 	}
 	return append(code,
-		test(unix.BPF_JEQ, unix.SYS_CLONE, 0, 4), load(firstArgument), test(unix.BPF_JSET, unix.CLONE_THREAD, 0, 1), allow, deny, // threads, no processes
-		test(unix.BPF_JEQ, unix.SYS_TGKILL, 0, 4), load(firstArgument), test(unix.BPF_JEQ, uint32(os.Getpid()), 0, 1), allow, deny, // its own
-		test(unix.BPF_JEQ, unix.SYS_FCNTL, 0, 4), load(firstArgument+8), // flags and copies; F_SETOWN would signal others
-		test(unix.BPF_JEQ, unix.F_DUPFD_CLOEXEC, 1, 0), test(unix.BPF_JGT, unix.F_SETFL, 1, 0), allow,
+		jumpIf(unix.BPF_JEQ, unix.SYS_CLONE, 0, 4), load(offsetArg0), jumpIf(unix.BPF_JSET, unix.CLONE_THREAD, 0, 1), allow, deny, // threads, no processes
+		jumpIf(unix.BPF_JEQ, unix.SYS_TGKILL, 0, 4), load(offsetArg0), jumpIf(unix.BPF_JEQ, uint32(os.Getpid()), 0, 1), allow, deny, // its own
+		jumpIf(unix.BPF_JEQ, unix.SYS_FCNTL, 0, 4), load(offsetArg0+8), // flags and copies; F_SETOWN would signal others
+		jumpIf(unix.BPF_JEQ, unix.F_DUPFD_CLOEXEC, 1, 0), jumpIf(unix.BPF_JGT, unix.F_SETFL, 1, 0), allow,
 		deny,
 	)
 }

@@ -12,10 +12,10 @@ import (
 
 // What every child sees, where the machine has it. Not all of /usr: people keep programs with their data and keys in /usr/local.
 const (
-	system = "/usr/bin /usr/lib /usr/lib64 /usr/libexec /usr/share /usr/local/bin /usr/local/lib /usr/local/lib64 /usr/local/share " +
+	systemPaths = "/usr/bin /usr/lib /usr/lib64 /usr/libexec /usr/share /usr/local/bin /usr/local/lib /usr/local/lib64 /usr/local/share " +
 		"/bin /lib /lib64 /etc/alternatives /etc/ld.so.cache /etc/localtime /etc/fonts /var/cache/fontconfig /etc/chromium.d /etc/ssl/certs"
-	devices = "/dev/null /dev/zero /dev/random /dev/urandom"
-	scratch = "size=256m" // for all that it writes
+	devicePaths  = "/dev/null /dev/zero /dev/random /dev/urandom"
+	tmpfsOptions = "size=256m" // for all that it writes
 )
 
 // buildRoot makes a root in memory with the given paths in it, and leaves the machine's.
@@ -25,7 +25,7 @@ func buildRoot(read, write []string) error {
 	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, ""); err != nil {
 		return err
 	}
-	if err := unix.Mount("cell", root, "tmpfs", unix.MS_NOSUID, scratch); err != nil {
+	if err := unix.Mount("cell", root, "tmpfs", unix.MS_NOSUID, tmpfsOptions); err != nil {
 		return err
 	}
 	for _, dir := range []string{"/tmp", "/dev/shm", "/proc"} {
@@ -33,12 +33,12 @@ func buildRoot(read, write []string) error {
 			return err
 		}
 	}
-	for _, path := range strings.Fields(system) {
+	for _, path := range strings.Fields(systemPaths) {
 		if err := bind(root, path, false); err != nil && !errors.Is(err, os.ErrNotExist) {
 			return err
 		}
 	}
-	for _, path := range append(strings.Fields(devices), write...) {
+	for _, path := range append(strings.Fields(devicePaths), write...) {
 		if err := bind(root, path, true); err != nil {
 			return err
 		}

@@ -15,23 +15,23 @@ import (
 func Self(l Limits) error {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
-	err := limit(unix.RLIMIT_CPU, seconds(l.CPU))
+	err := setRlimit(unix.RLIMIT_CPU, ceilSeconds(l.CPU))
 	if l.Memory > 0 {
 		debug.SetMemoryLimit(l.Memory / 2)
-		err = errors.Join(err, limitAddresses(l.Memory))
+		err = errors.Join(err, limitAddressSpace(l.Memory))
 	}
 	if err = errors.Join(err, unix.Prctl(unix.PR_SET_DUMPABLE, 0, 0, 0, 0), unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0)); err != nil {
 		return fmt.Errorf("limit this process: %w", err)
 	}
-	return install(selfFilter())
+	return installFilter(allowListFilter())
 }
 
-// limitAddresses bounds the address space: Go reserves before it uses, which a limit of data notices one allocation too late.
-func limitAddresses(more int64) error {
+// limitAddressSpace bounds the address space: Go reserves before it uses, which a limit of data notices one allocation too late.
+func limitAddressSpace(extraBytes int64) error {
 	var pages int64
 	text, _ := os.ReadFile("/proc/self/statm")
 	if _, err := fmt.Sscan(string(text), &pages); err != nil { // a cell without /proc
-		return limit(unix.RLIMIT_DATA, more)
+		return setRlimit(unix.RLIMIT_DATA, extraBytes)
 	}
-	return limit(unix.RLIMIT_AS, pages*int64(os.Getpagesize())+more)
+	return setRlimit(unix.RLIMIT_AS, pages*int64(os.Getpagesize())+extraBytes)
 }

@@ -71,7 +71,7 @@ func faultOf(err error) string {
 func inChild(ctx context.Context, job string, data []byte, each func(piece) error) error {
 	running, stop := context.WithCancel(ctx)
 	defer stop()
-	cmd := sandbox.Again(running, childWord, job)
+	cmd := sandbox.SelfCommand(running, childWord, job)
 	cmd.Stdin = bytes.NewReader(data)
 	out, err := cmd.StdoutPipe()
 	if err == nil {

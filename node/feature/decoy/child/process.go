@@ -47,7 +47,7 @@ func Start(ctx context.Context, memory int64) (*Process, error) {
 			return c, nil
 		}
 	}
-	return start(sandbox.Again(ctx, args...))
+	return start(sandbox.SelfCommand(ctx, args...))
 }
 
 func start(child *exec.Cmd) (*Process, error) {

@@ -32,7 +32,7 @@ func TestAFreeProcessFailsTheProof(t *testing.T) {
 }
 
 func TestWithoutNamespacesItPlaysUntilTheNodeHangsUp(t *testing.T) {
-	c := must(start(sandbox.Again(t.Context(), childArg, "0")))
+	c := must(start(sandbox.SelfCommand(t.Context(), childArg, "0")))
 	listener := must(net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}))
 	visitor, conn := must(net.Dial("tcp", listener.Addr().String())), must(listener.AcceptTCP())
 	t.Cleanup(func() { _, _, _, _ = c.Wait(), listener.Close(), visitor.Close(), conn.Close() })
