@@ -1,10 +1,11 @@
-// Package sandbox limits children that read what an attacker wrote: a browser, a parser of files, a decoy.
+// Package sandbox confines child processes that read untrusted input, such as a browser, a file parser or a honeypot.
 //
-// Command puts any program into namespaces of its own: it sees the system's libraries and none of the node's files, no other process, and a network that is
-// loopback alone. Self is for a child that is this program: it gives up nearly all system calls, and keeps the descriptors it has. That needs no rights, so
-// it works where the service may make no namespaces. One child may have both.
+// Command runs any program in its own namespaces. The program sees the system's libraries but none of the node's files,
+// no other process, and only a loopback network. Self is for a child that is this program: it gives up nearly all
+// system calls and keeps its open descriptors. Self needs no privileges, so it works where the service may not create
+// namespaces. One child may use both.
 //
-// Neither falls back: where the kernel refuses, the child does not run.
+// Neither has a fallback: if the kernel refuses, the child does not run.
 package sandbox
 
 import (
@@ -23,25 +24,27 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Limits say what a child may have. Zero is no limit, except for Tasks.
+// Limits are a child's resource limits and permissions. Zero means no limit, except for Tasks.
 type Limits struct {
-	Memory      int64         // bytes of data, in each process
-	CPU         time.Duration // of each process
-	Tasks       int64         // processes and threads, in a child of Command; zero is tasksMax
-	Network     bool          // it shares the node's network
-	Read, Write []string      // absolute paths that it sees besides the system's
+	Memory      int64         // bytes of data, per process
+	CPU         time.Duration // per process
+	Tasks       int64         // processes and threads in a child of Command; 0 = tasksMax
+	Network     bool          // share the node's network
+	Read, Write []string      // absolute paths visible in addition to the system's
 }
 
-// tasksMax leaves room for several browsers: the kernel counts by user, which for the children of root, and before Linux 5.14, is more than one sandbox.
+// tasksMax is enough for several browsers. The kernel counts tasks per user, so sandboxes share the limit if they are
+// children of root, or before Linux 5.14.
 const tasksMax = 1024
 
-// word, as the first argument, makes this program build the cell and become the child.
+// confineArg, as the first argument, makes this program set up the sandbox and then exec the child.
 const confineArg = "-confine"
 
-// nobodyID is who the children of root are.
+// nobodyID is the user and group ID under which children of root run.
 const nobodyID = 65534
 
-// Command prepares a child. It goes through this program, whose main must begin with Enter. All its processes end with it, with ctx, and with the node.
+// Command prepares a sandboxed child. The child starts through this program, whose main must call Enter first. All
+// processes in the sandbox end when the child exits, ctx ends or the node exits.
 func Command(ctx context.Context, l Limits, program string, args ...string) (*exec.Cmd, error) {
 	program, err := exec.LookPath(program)
 	if err == nil {
@@ -69,7 +72,7 @@ func Command(ctx context.Context, l Limits, program string, args ...string) (*ex
 	return cmd, nil
 }
 
-// SelfCommand prepares this very program as a child that knows nothing of the node's environment. The child calls Self.
+// SelfCommand prepares this program as a child, without the node's environment. The child must call Self.
 func SelfCommand(ctx context.Context, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, "/proc/self/exe", args...)
 	cmd.Args[0] = os.Args[0]
@@ -79,7 +82,8 @@ func SelfCommand(ctx context.Context, args ...string) *exec.Cmd {
 	return cmd
 }
 
-// Enter does not return in a process that Command has started. In any other it does nothing.
+// Enter sets up the sandbox and executes the child in a process that Command started, and never returns there. In any
+// other process it does nothing.
 func Enter() {
 	if len(os.Args) < 4 || os.Args[1] != confineArg {
 		return
@@ -89,7 +93,7 @@ func Enter() {
 }
 
 func confineAndExec(limits string, argv []string) error {
-	runtime.LockOSThread() // capabilities belong to a thread
+	runtime.LockOSThread() // capabilities are per thread
 	var l Limits
 	if err := json.Unmarshal([]byte(limits), &l); err != nil {
 		return err
@@ -97,7 +101,7 @@ func confineAndExec(limits string, argv []string) error {
 	if os.Getpid() != 1 {
 		return errors.New("this is not the first process of new namespaces")
 	}
-	_ = os.WriteFile("/proc/self/oom_score_adj", []byte("1000"), 0) // when memory runs out the child goes, not the node; where that is refused, the larger
+	_ = os.WriteFile("/proc/self/oom_score_adj", []byte("1000"), 0) // make the OOM killer choose the child; if this fails, it chooses the larger process
 	if err := buildRoot(append(l.Read, argv[0]), l.Write); err != nil {
 		return fmt.Errorf("build its root: %w", err)
 	}
@@ -124,7 +128,7 @@ func dropPrivileges() error {
 	return errors.Join(
 		unix.Prctl(unix.PR_CAP_AMBIENT, unix.PR_CAP_AMBIENT_CLEAR_ALL, 0, 0, 0),
 		unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0),
-		unix.Prctl(unix.PR_SET_PDEATHSIG, uintptr(unix.SIGKILL), 0, 0, 0), // another user forgets it
+		unix.Prctl(unix.PR_SET_PDEATHSIG, uintptr(unix.SIGKILL), 0, 0, 0), // changing the user clears this setting
 	)
 }
 
@@ -137,7 +141,7 @@ func setRlimit(resource int, maxValue int64) error {
 	return unix.Setrlimit(resource, &unix.Rlimit{Cur: uint64(maxValue), Max: uint64(maxValue)})
 }
 
-// limitTasks keeps a lower limit that the node has itself, which it could not raise.
+// limitTasks sets RLIMIT_NPROC. It keeps the node's own limit if that is lower, because it could not be raised.
 func limitTasks(maxTasks int64) error {
 	var current unix.Rlimit
 	if err := unix.Getrlimit(unix.RLIMIT_NPROC, &current); err != nil {

@@ -9,7 +9,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-const offsetSyscall, offsetArch, offsetArg0 = 0, 4, 16 // offsets in seccomp_data; all our machines are little-endian
+const offsetSyscall, offsetArch, offsetArg0 = 0, 4, 16 // offsets in seccomp_data; all supported architectures are little-endian
 
 func load(offset uint32) unix.SockFilter {
 	return unix.SockFilter{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, K: offset}
@@ -19,7 +19,8 @@ func jumpIf(how uint16, k uint32, skipIf, skipElse uint8) unix.SockFilter {
 	return unix.SockFilter{Code: unix.BPF_JMP | how, K: k, Jt: skipIf, Jf: skipElse}
 }
 
-// filterPrologue returns the start of a seccomp program, which has loaded the number of a native call, and its verdicts. deny answers as if there were no such call.
+// filterPrologue returns the start of a seccomp program, which checks the architecture and loads the system call
+// number, and the allow and deny instructions. deny fails the call with ENOSYS.
 func filterPrologue() (code []unix.SockFilter, allow, deny unix.SockFilter) {
 	allow = unix.SockFilter{Code: unix.BPF_RET, K: unix.SECCOMP_RET_ALLOW}
 	deny = unix.SockFilter{Code: unix.BPF_RET, K: unix.SECCOMP_RET_ERRNO | uint32(unix.ENOSYS)}
@@ -37,12 +38,13 @@ func installFilter(code []unix.SockFilter) error {
 	return nil
 }
 
-// denyListFilter is for programs whose needs we do not know. It takes away the usual ways into the kernel, and what no namespace covers.
+// denyListFilter is the seccomp filter of Command, for programs with unknown needs. It denies the usual attack surface
+// of the kernel, and the calls that no namespace isolates.
 func denyListFilter() []unix.SockFilter {
-	const x32 = 1 << 30 // the same calls under other numbers
+	const x32 = 1 << 30 // the x32 ABI has the same calls under other numbers
 	code, allow, deny := filterPrologue()
 	for _, n := range []uint32{
-		unix.SYS_UNSHARE, unix.SYS_SETNS, unix.SYS_CLONE3, // whose flags a filter cannot read; libraries fall back on clone
+		unix.SYS_UNSHARE, unix.SYS_SETNS, unix.SYS_CLONE3, // a filter cannot read clone3's flags; libraries fall back on clone
 		unix.SYS_KEYCTL, unix.SYS_ADD_KEY, unix.SYS_REQUEST_KEY, unix.SYS_SYSLOG,
 		unix.SYS_BPF, unix.SYS_PERF_EVENT_OPEN, unix.SYS_USERFAULTFD, unix.SYS_IO_URING_SETUP,
 	} {
@@ -51,13 +53,13 @@ func denyListFilter() []unix.SockFilter {
 	return append(code,
 		jumpIf(unix.BPF_JSET, x32, 0, 1), deny,
 		jumpIf(unix.BPF_JEQ, unix.SYS_CLONE, 0, 4), load(offsetArg0), jumpIf(unix.BPF_JSET, unix.CLONE_NEWUSER, 0, 1), deny, allow,
-		jumpIf(unix.BPF_JEQ, unix.SYS_SOCKET, 0, 6), load(offsetArg0), // AF_VSOCK, for one, leads to the hypervisor from any namespace
+		jumpIf(unix.BPF_JEQ, unix.SYS_SOCKET, 0, 6), load(offsetArg0), // AF_VSOCK, for example, reaches the hypervisor from any namespace
 		jumpIf(unix.BPF_JEQ, unix.AF_UNIX, 4, 0), jumpIf(unix.BPF_JEQ, unix.AF_INET, 3, 0), jumpIf(unix.BPF_JEQ, unix.AF_INET6, 2, 0), jumpIf(unix.BPF_JEQ, unix.AF_NETLINK, 1, 0), deny,
 		allow,
 	)
 }
 
-// allowListFilter denies what it does not name.
+// allowListFilter is the seccomp filter of Self. It denies every call that it does not list.
 func allowListFilter() []unix.SockFilter {
 	code, allow, deny := filterPrologue()
 	for _, n := range []uint32{
@@ -73,8 +75,8 @@ func allowListFilter() []unix.SockFilter {
 	}
 	return append(code,
 		jumpIf(unix.BPF_JEQ, unix.SYS_CLONE, 0, 4), load(offsetArg0), jumpIf(unix.BPF_JSET, unix.CLONE_THREAD, 0, 1), allow, deny, // threads, no processes
-		jumpIf(unix.BPF_JEQ, unix.SYS_TGKILL, 0, 4), load(offsetArg0), jumpIf(unix.BPF_JEQ, uint32(os.Getpid()), 0, 1), allow, deny, // its own
-		jumpIf(unix.BPF_JEQ, unix.SYS_FCNTL, 0, 4), load(offsetArg0+8), // flags and copies; F_SETOWN would signal others
+		jumpIf(unix.BPF_JEQ, unix.SYS_TGKILL, 0, 4), load(offsetArg0), jumpIf(unix.BPF_JEQ, uint32(os.Getpid()), 0, 1), allow, deny, // only its own threads
+		jumpIf(unix.BPF_JEQ, unix.SYS_FCNTL, 0, 4), load(offsetArg0+8), // flags and duplicates only; F_SETOWN could signal other processes
 		jumpIf(unix.BPF_JEQ, unix.F_DUPFD_CLOEXEC, 1, 0), jumpIf(unix.BPF_JGT, unix.F_SETFL, 1, 0), allow,
 		deny,
 	)

@@ -10,17 +10,18 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// What every child sees, where the machine has it. Not all of /usr: people keep programs with their data and keys in /usr/local.
+// These paths are visible in every sandbox, if they exist. Not all of /usr is included, because /usr/local may hold
+// programs with their data and keys.
 const (
 	systemPaths = "/usr/bin /usr/lib /usr/lib64 /usr/libexec /usr/share /usr/local/bin /usr/local/lib /usr/local/lib64 /usr/local/share " +
 		"/bin /lib /lib64 /etc/alternatives /etc/ld.so.cache /etc/localtime /etc/fonts /var/cache/fontconfig /etc/chromium.d /etc/ssl/certs"
 	devicePaths  = "/dev/null /dev/zero /dev/random /dev/urandom"
-	tmpfsOptions = "size=256m" // for all that it writes
+	tmpfsOptions = "size=256m" // limits everything that the child writes
 )
 
-// buildRoot makes a root in memory with the given paths in it, and leaves the machine's.
+// buildRoot creates a root file system in memory with the given paths mounted in it, and pivots to it.
 func buildRoot(read, write []string) error {
-	const root = "/sys" // any directory that every machine has, and from which nothing is taken
+	const root = "/sys" // any directory that always exists and is not mounted into the sandbox
 	defer unix.Umask(unix.Umask(0))
 	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, ""); err != nil {
 		return err
@@ -48,14 +49,14 @@ func buildRoot(read, write []string) error {
 			return err
 		}
 	}
-	_ = unix.Mount("proc", root+"/proc", "proc", unix.MS_NOSUID|unix.MS_NODEV|unix.MS_NOEXEC, "") // refused where the node's own is masked; few need it
+	_ = unix.Mount("proc", root+"/proc", "proc", unix.MS_NOSUID|unix.MS_NODEV|unix.MS_NOEXEC, "") // fails if the node's own /proc is masked; few programs need it
 	if err := unix.PivotRoot(root, root+"/dev/shm"); err != nil {
 		return err
 	}
 	return errors.Join(unix.Chdir("/tmp"), unix.Unmount("/dev/shm", unix.MNT_DETACH))
 }
 
-// bind shows a path of the machine at the same place below root, unless it is there already.
+// bind mounts a path of the host at the same path under root, unless it is already there.
 func bind(root, path string, writable bool) error {
 	info, err := os.Stat(path)
 	if err != nil {
@@ -72,7 +73,7 @@ func bind(root, path string, writable bool) error {
 	}
 	var fs unix.Statfs_t
 	if err = errors.Join(err, unix.Mount(path, target, "", unix.MS_BIND|unix.MS_REC, ""), unix.Statfs(target, &fs)); err == nil && !writable {
-		locked := uintptr(fs.Flags) & (unix.MS_NODEV | unix.MS_NOEXEC) // a user's namespace may not lift them
+		locked := uintptr(fs.Flags) & (unix.MS_NODEV | unix.MS_NOEXEC) // a user namespace may not clear these flags
 		err = unix.Mount("", target, "", unix.MS_REMOUNT|unix.MS_BIND|unix.MS_RDONLY|unix.MS_NOSUID|locked, "")
 	}
 	if err != nil {

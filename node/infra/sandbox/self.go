@@ -10,8 +10,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Self confines the calling process for good. It can still compute, and use and receive descriptors; it can open, start, connect to and signal nothing.
-// Of the limits Memory and CPU count; Memory is what it may take beyond what it has.
+// Self confines the calling process permanently. The process can still compute, and use and receive descriptors, but
+// cannot open files, start processes, connect or send signals. Only the limits Memory and CPU apply. Memory is in
+// addition to the process's current size.
 func Self(l Limits) error {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
@@ -26,11 +27,12 @@ func Self(l Limits) error {
 	return installFilter(allowListFilter())
 }
 
-// limitAddressSpace bounds the address space: Go reserves before it uses, which a limit of data notices one allocation too late.
+// limitAddressSpace limits the growth of the address space. Go reserves memory before it uses it, so a data limit would
+// take effect one allocation too late.
 func limitAddressSpace(extraBytes int64) error {
 	var pages int64
 	text, _ := os.ReadFile("/proc/self/statm")
-	if _, err := fmt.Sscan(string(text), &pages); err != nil { // a cell without /proc
+	if _, err := fmt.Sscan(string(text), &pages); err != nil { // a sandbox without /proc
 		return setRlimit(unix.RLIMIT_DATA, extraBytes)
 	}
 	return setRlimit(unix.RLIMIT_AS, pages*int64(os.Getpagesize())+extraBytes)
