@@ -16,19 +16,19 @@ import (
 
 // Bounds of a workbook's parts.
 const (
-	bytesMax      = 32 << 20 // unpacked
-	columnsMax    = 128
-	depthMax      = 32
-	tokenBytesMax = 256 << 10
-	listMax       = 1 << 20 // shared texts
+	bytesMax         = 32 << 20 // unpacked
+	columnsMax       = 128
+	depthMax         = 32
+	tokenBytesMax    = 256 << 10
+	maxSharedStrings = 1 << 20 // shared texts
 )
 
 var errFormat = errors.New("this is no XLSX workbook, or it has a password")
 
 // workbook is what the cells of a sheet refer to.
 type workbook struct {
-	files *zip.Reader
-	texts []string
+	files         *zip.Reader
+	sharedStrings []string
 }
 
 // EachRow shows the rows of all sheets of a workbook, hidden ones too, whether or not they form a table. Dates stay numbers. The caller bounds the number of sheets.
@@ -43,7 +43,7 @@ func EachRow(files *zip.Reader, row func(cells []string) error) error {
 		}
 		return nil
 	})
-	err = cmp.Or(err, b.readTexts(texts))
+	err = cmp.Or(err, b.readSharedStrings(texts))
 	for _, sheet := range slices.Sorted(maps.Keys(sheets)) {
 		err = cmp.Or(err, b.readRows(sheet, row))
 	}
@@ -68,30 +68,30 @@ func (e *element) attr(name string) string {
 }
 
 // walk hands over each element of a part as it ends, and keeps none. A part without a name has no elements.
-func (b *workbook) walk(name string, ended func(e, parent *element) error) error {
+func (w *workbook) walk(name string, ended func(e, parent *element) error) error {
 	if name == "" {
 		return nil
 	}
-	i := slices.IndexFunc(b.files.File, func(f *zip.File) bool { return f.Name == "xl/"+name })
+	i := slices.IndexFunc(w.files.File, func(f *zip.File) bool { return f.Name == "xl/"+name })
 	if i < 0 {
 		return errFormat
 	}
-	if b.files.File[i].UncompressedSize64 > bytesMax { // zip holds a part to the size it claims
+	if w.files.File[i].UncompressedSize64 > bytesMax { // zip holds a part to the size it claims
 		return fmt.Errorf("unpacked it has more than %d MiB: split it", bytesMax>>20)
 	}
-	file, err := b.files.File[i].Open()
+	file, err := w.files.File[i].Open()
 	if err != nil {
 		return errFormat
 	}
 	defer func() { _ = file.Close() }() // only read
-	ration := &io.LimitedReader{R: file}
-	in, open := xml.NewDecoder(ration), []element{{}}
+	limited := &io.LimitedReader{R: file}
+	in, open := xml.NewDecoder(limited), []element{{}}
 	for {
-		ration.N = tokenBytesMax
+		limited.N = tokenBytesMax
 		token, err := in.Token()
 		e := &open[len(open)-1]
 		switch {
-		case ration.N == 0 || len(open) > depthMax || len(e.value) > tokenBytesMax || len(b.texts) > listMax:
+		case limited.N == 0 || len(open) > depthMax || len(e.value) > tokenBytesMax || len(w.sharedStrings) > maxSharedStrings:
 			return fmt.Errorf("%.60q holds more than any table needs", name)
 		case errors.Is(err, io.EOF):
 			return nil
@@ -116,19 +116,19 @@ func (b *workbook) walk(name string, ended func(e, parent *element) error) error
 	}
 }
 
-func (b *workbook) readTexts(part string) error {
-	return b.walk(part, func(e, _ *element) error {
+func (w *workbook) readSharedStrings(part string) error {
+	return w.walk(part, func(e, _ *element) error {
 		if e.is("si") {
-			b.texts = append(b.texts, string(e.value))
+			w.sharedStrings = append(w.sharedStrings, string(e.value))
 		}
 		return nil
 	})
 }
 
-func (b *workbook) readRows(part string, add func(cells []string) error) error {
+func (w *workbook) readRows(part string, add func(cells []string) error) error {
 	var cells [columnsMax]string
 	column, filled := 0, 0 // cells that do not say where they are follow the one before
-	return b.walk(part, func(e, _ *element) (err error) {
+	return w.walk(part, func(e, _ *element) (err error) {
 		switch {
 		case e.is("c"):
 			if column = columnOf(e.attr("r"), column+1); len(e.value) == 0 {
@@ -138,7 +138,7 @@ func (b *workbook) readRows(part string, add func(cells []string) error) error {
 				return fmt.Errorf("it has more than %d columns", columnsMax)
 			}
 			filled = max(filled, column)
-			cells[column-1], err = b.shown(e)
+			cells[column-1], err = w.cellValue(e)
 		case e.is("row"):
 			err = add(cells[:filled])
 			clear(cells[:filled])
@@ -149,26 +149,26 @@ func (b *workbook) readRows(part string, add func(cells []string) error) error {
 }
 
 // columnOf is 28 for AB7.
-func columnOf(reference string, otherwise int) (n int) {
+func columnOf(reference string, fallback int) (n int) {
 	for i := 0; i < min(len(reference), 4) && 'A' <= reference[i] && reference[i] <= 'Z'; i++ {
 		n = 26*n + int(reference[i]-'A') + 1
 	}
 	if n == 0 {
-		return otherwise
+		return fallback
 	}
 	return n
 }
 
-// shown returns a cell as a person would type it.
-func (b *workbook) shown(cell *element) (string, error) {
+// cellValue returns a cell as a person would type it.
+func (w *workbook) cellValue(cell *element) (string, error) {
 	value := string(cell.value)
 	switch cell.attr("t") {
 	case "s":
 		i, err := strconv.Atoi(value)
-		if err != nil || i < 0 || i >= len(b.texts) {
+		if err != nil || i < 0 || i >= len(w.sharedStrings) {
 			return "", fmt.Errorf("cell %.12q names a text that the file does not have", cell.attr("r"))
 		}
-		return b.texts[i], nil
+		return w.sharedStrings[i], nil
 	case "b":
 		return strconv.FormatBool(value == "1"), nil
 	case "", "n":

@@ -58,16 +58,16 @@ const styles = `<styleSheet ` + namespace + `><fonts><font><sz val="11"/><name v
 	`<xf numFmtId="49" applyNumberFormat="1" quotePrefix="1"/></cellXfs><cellStyles><cellStyle name="Normal" xfId="0" builtinId="0"/></cellStyles></styleSheet>`
 
 var (
-	// number matches what a spreadsheet shows unchanged as a number: no telephone, no leading or trailing zero.
-	number    = regexp.MustCompile(`^(0|[1-9]\d{0,9})(\.\d{0,3}[1-9])?$`)
-	notInName = regexp.MustCompile(`[\\/?*:\[\]'\pC]`)
+	// plainNumber matches what a spreadsheet shows unchanged as a number: no telephone, no leading or trailing zero.
+	plainNumber           = regexp.MustCompile(`^(0|[1-9]\d{0,9})(\.\d{0,3}[1-9])?$`)
+	invalidSheetNameChars = regexp.MustCompile(`[\\/?*:\[\]'\pC]`)
 )
 
 func writeXLSX(w io.Writer, tables []Table) error {
 	parts := []ooxml.File{{Name: "workbook.xml", Kind: "sheet.main"}, {Name: "styles.xml", Kind: "styles", Content: styles}}
 	sheets, taken := "", map[string]bool{"": true}
 	for i, t := range tables {
-		file, name := fmt.Sprintf("sheet%d.xml", i+1), fmt.Sprintf("%.26s", notInName.ReplaceAllString(t.Name, ""))
+		file, name := fmt.Sprintf("sheet%d.xml", i+1), fmt.Sprintf("%.26s", invalidSheetNameChars.ReplaceAllString(t.Name, ""))
 		for taken[strings.ToLower(name)] {
 			name += fmt.Sprint(i + 1)
 		}
@@ -88,7 +88,7 @@ func (t *Table) worksheet() string {
 			if j < len(widths) {
 				widths[j] = max(widths[j], len(cell))
 			}
-			if i > 0 && number.MatchString(cell) {
+			if i > 0 && plainNumber.MatchString(cell) {
 				fmt.Fprintf(&rows, `<c r="%s%d"><v>%s</v></c>`, columnName(j), i+1, cell)
 			} else if cell != "" {
 				fmt.Fprintf(&rows, `<c r="%s%d" s="%d" t="inlineStr"><is><t xml:space="preserve">%s</t></is></c>`, columnName(j), i+1, min(i+1, 2), cellText(cell))
