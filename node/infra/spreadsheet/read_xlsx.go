@@ -14,24 +14,25 @@ import (
 	"strings"
 )
 
-// Bounds of a workbook's parts.
+// Limits on the parts of a workbook.
 const (
-	bytesMax         = 32 << 20 // unpacked
+	bytesMax         = 32 << 20 // uncompressed
 	columnsMax       = 128
 	depthMax         = 32
 	tokenBytesMax    = 256 << 10
-	maxSharedStrings = 1 << 20 // shared texts
+	maxSharedStrings = 1 << 20
 )
 
 var errFormat = errors.New("this is no XLSX workbook, or it has a password")
 
-// workbook is what the cells of a sheet refer to.
+// workbook holds an XLSX archive and the shared strings that its cells refer to.
 type workbook struct {
 	files         *zip.Reader
 	sharedStrings []string
 }
 
-// EachRow shows the rows of all sheets of a workbook, hidden ones too, whether or not they form a table. Dates stay numbers. The caller bounds the number of sheets.
+// EachRow calls row for each row of every sheet of a workbook, including hidden sheets, whether or not the rows form a
+// table. Dates stay numbers. The caller must limit the number of sheets.
 func EachRow(files *zip.Reader, row func(cells []string) error) error {
 	b, texts, sheets := workbook{files: files}, "", map[string]bool{}
 	err := b.walk("_rels/workbook.xml.rels", func(e, _ *element) error {
@@ -50,7 +51,8 @@ func EachRow(files *zip.Reader, row func(cells []string) error) error {
 	return err
 }
 
-// element is one that has ended, with the value in it: the text of its v or t, also of those in runs, but not of formulas and phonetic guides.
+// element is a complete XML element with its value: the text of its v or t children, including those in runs, but not
+// of formulas or phonetic guides.
 type element struct {
 	xml.StartElement
 	value []byte
@@ -67,7 +69,8 @@ func (e *element) attr(name string) string {
 	return ""
 }
 
-// walk hands over each element of a part as it ends, and keeps none. A part without a name has no elements.
+// walk calls ended for each element of a part as the element ends, and retains none. An empty name means a part without
+// elements.
 func (w *workbook) walk(name string, ended func(e, parent *element) error) error {
 	if name == "" {
 		return nil
@@ -76,14 +79,14 @@ func (w *workbook) walk(name string, ended func(e, parent *element) error) error
 	if i < 0 {
 		return errFormat
 	}
-	if w.files.File[i].UncompressedSize64 > bytesMax { // zip holds a part to the size it claims
+	if w.files.File[i].UncompressedSize64 > bytesMax { // package zip enforces the declared size
 		return fmt.Errorf("unpacked it has more than %d MiB: split it", bytesMax>>20)
 	}
 	file, err := w.files.File[i].Open()
 	if err != nil {
 		return errFormat
 	}
-	defer func() { _ = file.Close() }() // only read
+	defer func() { _ = file.Close() }() // read-only
 	limited := &io.LimitedReader{R: file}
 	in, open := xml.NewDecoder(limited), []element{{}}
 	for {
@@ -127,7 +130,7 @@ func (w *workbook) readSharedStrings(part string) error {
 
 func (w *workbook) readRows(part string, add func(cells []string) error) error {
 	var cells [columnsMax]string
-	column, filled := 0, 0 // cells that do not say where they are follow the one before
+	column, filled := 0, 0 // a cell without a reference follows the previous cell
 	return w.walk(part, func(e, _ *element) (err error) {
 		switch {
 		case e.is("c"):
@@ -148,7 +151,7 @@ func (w *workbook) readRows(part string, add func(cells []string) error) error {
 	})
 }
 
-// columnOf is 28 for AB7.
+// columnOf returns the 1-based column of a cell reference, such as 28 for AB7, or fallback if it names none.
 func columnOf(reference string, fallback int) (n int) {
 	for i := 0; i < min(len(reference), 4) && 'A' <= reference[i] && reference[i] <= 'Z'; i++ {
 		n = 26*n + int(reference[i]-'A') + 1
@@ -159,7 +162,7 @@ func columnOf(reference string, fallback int) (n int) {
 	return n
 }
 
-// cellValue returns a cell as a person would type it.
+// cellValue returns a cell's value as a user would type it.
 func (w *workbook) cellValue(cell *element) (string, error) {
 	value := string(cell.value)
 	switch cell.attr("t") {

@@ -1,8 +1,9 @@
-// Package spreadsheet writes the tables that people open in a spreadsheet: CSV and XLSX.
+// Package spreadsheet writes tables as CSV and XLSX files, for users to open in a spreadsheet program.
 //
-// Nothing that it writes is run as a formula. EachRow shows the cells of a workbook, within bounds, to who looks for text in it; imports use package table.
+// No cell that it writes is evaluated as a formula. EachRow reads the cells of a workbook, within limits, for callers
+// that search it for text; data imports use package table instead.
 //
-// Concurrency: there is no state.
+// The package has no shared state.
 package spreadsheet
 
 import (
@@ -28,7 +29,7 @@ const (
 	XLSX = "xlsx"
 )
 
-// MediaType returns what HTTP calls a format.
+// MediaType returns the MIME type of a format.
 func MediaType(format string) string {
 	if format == XLSX {
 		return "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
@@ -51,14 +52,16 @@ func (t *Table) lines() [][]string { return append([][]string{t.Columns}, t.Rows
 
 const namespace = `xmlns="` + ooxml.Schemas + `spreadsheetml/2006/main"`
 
-// styles has three for cells: 0 a number, 1 the head, 2 a text that stays one when somebody edits it.
+// styles defines three cell styles: 0 for numbers, 1 for the header, and 2 for text that stays text when a user edits
+// it.
 const styles = `<styleSheet ` + namespace + `><fonts><font><sz val="11"/><name val="宋体"/></font><font><b/><sz val="11"/><name val="宋体"/></font></fonts>` +
 	`<fills><fill><patternFill patternType="none"/></fill><fill><patternFill patternType="gray125"/></fill></fills><borders><border/></borders>` +
 	`<cellStyleXfs><xf/></cellStyleXfs><cellXfs><xf/><xf numFmtId="49" fontId="1" applyFont="1" quotePrefix="1"/>` +
 	`<xf numFmtId="49" applyNumberFormat="1" quotePrefix="1"/></cellXfs><cellStyles><cellStyle name="Normal" xfId="0" builtinId="0"/></cellStyles></styleSheet>`
 
 var (
-	// plainNumber matches what a spreadsheet shows unchanged as a number: no telephone, no leading or trailing zero.
+	// plainNumber matches numbers that a spreadsheet displays unchanged. It excludes phone numbers, and leading or
+	// trailing zeros.
 	plainNumber           = regexp.MustCompile(`^(0|[1-9]\d{0,9})(\.\d{0,3}[1-9])?$`)
 	invalidSheetNameChars = regexp.MustCompile(`[\\/?*:\[\]'\pC]`)
 )
@@ -103,10 +106,10 @@ func (t *Table) worksheet() string {
 		`</sheetView></sheetViews><cols>` + columns.String() + `</cols><sheetData>` + rows.String() + `</sheetData></worksheet>`
 }
 
-// cellUnitsMax is how many UTF-16 units a cell holds. Excel calls a file with more damaged.
+// cellUnitsMax is how many UTF-16 code units a cell holds. Excel reports a file with more as damaged.
 const cellUnitsMax = 32767
 
-// escapeLike matches what a spreadsheet would decode as a character's number, such as _x000D_.
+// escapeLike matches text that a spreadsheet would decode as an escaped character, such as _x000D_.
 var escapeLike = regexp.MustCompile(`_(x[0-9A-Fa-f]{4})`)
 
 func cellText(cell string) string {
@@ -118,7 +121,7 @@ func cellText(cell string) string {
 	return ooxml.Text(escapeLike.ReplaceAllString(cell, "_x005F_$1"))
 }
 
-// columnName is A for 0, AA for 26.
+// columnName returns the name of a 0-based column: A for 0, AA for 26.
 func columnName(i int) string {
 	if i < 0 {
 		return ""

@@ -13,7 +13,8 @@ import (
 // byteOrderMark keeps a Chinese Excel from reading UTF-8 as GBK.
 const byteOrderMark = "\uFEFF"
 
-// CSVWriter writes rows for a spreadsheet to open: behind a byte order mark, and with no cell that runs as a formula or drives a terminal.
+// CSVWriter writes CSV for spreadsheet programs. It starts with a byte order mark, and escapes cells that could run as
+// formulas or control a terminal.
 type CSVWriter struct {
 	out   *csv.Writer
 	cells []string
@@ -36,13 +37,14 @@ func (w *CSVWriter) Write(row []string) error {
 	return w.out.Write(w.cells)
 }
 
-// Flush writes what is buffered.
+// Flush writes any buffered rows.
 func (w *CSVWriter) Flush() error {
 	w.out.Flush()
 	return w.out.Error()
 }
 
-// Timestamp writes a time for a table that both people and programs read: RFC 3339 in Beijing time, whatever the machine's zone.
+// Timestamp formats a time for a table that both people and programs read: RFC 3339 in Beijing time, regardless of the
+// machine's time zone.
 func Timestamp(t time.Time) string { return t.In(chinatime.Zone()).Format(time.RFC3339Nano) }
 
 func writeCSV(w io.Writer, t *Table) error {
