@@ -32,8 +32,8 @@ func (s State) String() string {
 	return "failing"
 }
 
-// checkBudget is how long one check may take; a part that does not answer in that time is failing.
-const checkBudget = 2 * time.Second
+// checkTimeout is how long one check may take; a part that does not answer in that time is failing.
+const checkTimeout = 2 * time.Second
 
 // Check looks at one part. detail says in a few words what was found; it goes to whoever may see the health page, so it holds
 // no secrets. It must return when ctx ends; one that does not is reported as failing and not asked again until it returns.
@@ -41,51 +41,51 @@ type Check func(ctx context.Context) (s State, detail string)
 
 // Health asks all parts how they are. Safe for concurrent use.
 type Health struct {
-	mu     sync.Mutex
-	order  []string
-	checks []*registered
-	budget time.Duration
-	asking singleflight.Group
-	blind  func(context.Context) any
+	mu             sync.Mutex
+	order          []string
+	checks         []*registeredCheck
+	timeout        time.Duration
+	inFlight       singleflight.Group
+	listBlindSpots func(context.Context) any
 }
 
-type registered struct {
+type registeredCheck struct {
 	name  string
 	check Check
 	busy  bool // guarded by Health.mu
 }
 
 // NewHealth returns a Health without checks, which is ok. Reports list the checks named in order first, and the others as they were added.
-func NewHealth(order ...string) *Health { return &Health{order: order, budget: checkBudget} }
+func NewHealth(order ...string) *Health { return &Health{order: order, timeout: checkTimeout} }
 
 // Add registers a check. Names appear in reports in the order of Add.
 func (h *Health) Add(name string, c Check) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.checks = append(h.checks, &registered{name: name, check: c})
-	place := func(r *registered) uint { return uint(slices.Index(h.order, r.name)) } // -1 becomes the last
-	slices.SortStableFunc(h.checks, func(a, b *registered) int { return cmp.Compare(place(a), place(b)) })
+	h.checks = append(h.checks, &registeredCheck{name: name, check: c})
+	rank := func(r *registeredCheck) uint { return uint(slices.Index(h.order, r.name)) } // -1 becomes the last
+	slices.SortStableFunc(h.checks, func(a, b *registeredCheck) int { return cmp.Compare(rank(a), rank(b)) })
 }
 
 // SetBlindSpots registers what the health page shows beside the checks. It has no say in the page's status.
 func (h *Health) SetBlindSpots(list func(context.Context) any) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.blind = list
+	h.listBlindSpots = list
 }
 
 // blindSpots returns nil when there is no answer within the budget: the page must come while a part hangs.
 func (h *Health) blindSpots(ctx context.Context) any {
 	h.mu.Lock()
-	list := h.blind
+	list := h.listBlindSpots
 	h.mu.Unlock()
 	if list == nil {
 		return nil
 	}
 	select {
-	case r := <-h.asking.DoChan("blind spots", func() (any, error) { return list(context.WithoutCancel(ctx)), nil }):
+	case r := <-h.inFlight.DoChan("blind spots", func() (any, error) { return list(context.WithoutCancel(ctx)), nil }):
 		return r.Val
-	case <-time.After(h.budget):
+	case <-time.After(h.timeout):
 		return nil
 	}
 }
@@ -106,17 +106,17 @@ type Report struct {
 // Report runs all checks at once and returns when all have answered or the budget is over. Who asks meanwhile shares the answer: a check
 // that is busy for somebody else is not stuck.
 func (h *Health) Report(ctx context.Context) Report {
-	shared, _, _ := h.asking.Do("", func() (any, error) { return h.report(context.WithoutCancel(ctx)), nil })
+	shared, _, _ := h.inFlight.Do("", func() (any, error) { return h.report(context.WithoutCancel(ctx)), nil })
 	r, _ := shared.(Report)
 	r.Findings = slices.Clone(r.Findings)
 	return r
 }
 
 func (h *Health) report(ctx context.Context) Report {
-	ctx, cancel := context.WithTimeout(ctx, h.budget)
+	ctx, cancel := context.WithTimeout(ctx, h.timeout)
 	defer cancel()
 	h.mu.Lock()
-	checks := append([]*registered(nil), h.checks...)
+	checks := append([]*registeredCheck(nil), h.checks...)
 	answers := make([]chan Finding, len(checks))
 	for i, c := range checks {
 		answers[i] = make(chan Finding, 1)
@@ -126,7 +126,7 @@ func (h *Health) report(ctx context.Context) Report {
 		}
 		c.busy = true
 		go func() { // ends with the check; its answer always fits the channel
-			f := run(ctx, c)
+			f := runCheck(ctx, c)
 			h.mu.Lock()
 			c.busy = false
 			h.mu.Unlock()
@@ -136,7 +136,7 @@ func (h *Health) report(ctx context.Context) Report {
 	h.mu.Unlock()
 	var r Report
 	for i, c := range checks {
-		f := Finding{c.name, Failing, fmt.Sprintf("no answer in %s", h.budget)}
+		f := Finding{c.name, Failing, fmt.Sprintf("no answer in %s", h.timeout)}
 		select {
 		case f = <-answers[i]:
 		case <-ctx.Done():
@@ -151,7 +151,7 @@ func (h *Health) report(ctx context.Context) Report {
 	return r
 }
 
-func run(ctx context.Context, c *registered) Finding {
+func runCheck(ctx context.Context, c *registeredCheck) Finding {
 	s, detail := c.check(ctx)
 	return Finding{c.name, s, detail}
 }

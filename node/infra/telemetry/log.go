@@ -14,8 +14,8 @@ const redacted = "[redacted]"
 // logValueBytesMax bounds one value in the log; a peer's error text must not flood it.
 const logValueBytesMax = 2048
 
-// secretShapes are texts that give something away wherever they appear: enrolment tokens and PEM blocks.
-var secretShapes = regexp.MustCompile(`fs1\.[A-Za-z0-9_-]{8,}|-----BEGIN [A-Z0-9 ]+-----(?s:.*?)(?:-----END [A-Z0-9 ]+-----|$)`)
+// secretPatterns are texts that give something away wherever they appear: enrolment tokens and PEM blocks.
+var secretPatterns = regexp.MustCompile(`fs1\.[A-Za-z0-9_-]{8,}|-----BEGIN [A-Z0-9 ]+-----(?s:.*?)(?:-----END [A-Z0-9 ]+-----|$)`)
 
 // secretNames are attribute names whose values are never logged: what opens doors, and what says who attacked whom with what.
 var secretNames = map[string]bool{
@@ -69,7 +69,7 @@ func redact(_ []string, a slog.Attr) slog.Attr {
 
 // scrub removes secrets from a text and bounds its length.
 func scrub(s string) string {
-	s = secretShapes.ReplaceAllString(s, redacted)
+	s = secretPatterns.ReplaceAllString(s, redacted)
 	if len(s) > logValueBytesMax {
 		s = strings.ToValidUTF8(s[:logValueBytesMax], "") + "…"
 	}

@@ -98,7 +98,7 @@ func (h *Histogram) Observe(v float64) { h.h.Observe(v) }
 
 // Text renders every number in the Prometheus text format. What could be read is returned even when the error is not nil.
 func (r *Registry) Text() ([]byte, error) {
-	w := &page{header: http.Header{}}
+	w := &responseBuffer{header: http.Header{}}
 	req, err := http.NewRequest(http.MethodGet, "/metrics", nil)
 	if err != nil {
 		return nil, fmt.Errorf("render metrics: %w", err)
@@ -115,18 +115,18 @@ func (r *Registry) Handler() http.Handler {
 	return promhttp.HandlerFor(r.prom, promhttp.HandlerOpts{ErrorHandling: promhttp.ContinueOnError, DisableCompression: true})
 }
 
-// page is a response kept in memory.
-type page struct {
+// responseBuffer is a response kept in memory.
+type responseBuffer struct {
 	header http.Header
 	body   bytes.Buffer
 	status int
 }
 
-var _ io.Writer = (*page)(nil)
+var _ io.Writer = (*responseBuffer)(nil)
 
-func (p *page) Header() http.Header         { return p.header }
-func (p *page) WriteHeader(status int)      { p.status = status }
-func (p *page) Write(b []byte) (int, error) { return p.body.Write(b) }
+func (r *responseBuffer) Header() http.Header         { return r.header }
+func (r *responseBuffer) WriteHeader(status int)      { r.status = status }
+func (r *responseBuffer) Write(b []byte) (int, error) { return r.body.Write(b) }
 
 // collector adapts one family to Prometheus.
 type collector struct {

@@ -150,7 +150,7 @@ func TestHangingCheckDoesNotHangTheReport(t *testing.T) {
 		h.Add("fine", func(context.Context) (State, string) { return OK, "" })
 		began := time.Now()
 		r := h.Report(t.Context())
-		if took := time.Since(began); took != checkBudget || r.State != Failing || r.Findings[0].State != Failing || r.Findings[1].State != OK {
+		if took := time.Since(began); took != checkTimeout || r.State != Failing || r.Findings[0].State != Failing || r.Findings[1].State != OK {
 			t.Errorf("after %s: %+v", took, r)
 		}
 		if r := h.Report(t.Context()); !strings.Contains(r.Findings[0].Detail, "has not returned") || calls.Load() != 1 {

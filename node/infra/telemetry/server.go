@@ -13,9 +13,9 @@ import (
 // Limits of the monitoring page: it answers scrapers, nobody else.
 const (
 	headerBytesMax  = 16 << 10
-	requestBudget   = 10 * time.Second
-	shutdownBudget  = 2 * time.Second
-	idleConnections = 60 * time.Second
+	requestTimeout  = 10 * time.Second
+	shutdownTimeout = 2 * time.Second
+	idleTimeout     = 60 * time.Second
 )
 
 // Server serves /metrics and /healthz.
@@ -34,8 +34,8 @@ func Listen(address string, r *Registry, h *Health) (*Server, error) {
 	mux.Handle("GET /metrics", r.Handler())
 	mux.HandleFunc("GET /healthz", h.serve)
 	return &Server{l, &http.Server{
-		Handler: mux, MaxHeaderBytes: headerBytesMax, ReadHeaderTimeout: requestBudget, ReadTimeout: requestBudget,
-		WriteTimeout: requestBudget, IdleTimeout: idleConnections,
+		Handler: mux, MaxHeaderBytes: headerBytesMax, ReadHeaderTimeout: requestTimeout, ReadTimeout: requestTimeout,
+		WriteTimeout: requestTimeout, IdleTimeout: idleTimeout,
 	}}, nil
 }
 
@@ -50,7 +50,7 @@ func (s *Server) Run(ctx context.Context) error {
 	if ctx.Err() == nil {
 		return fmt.Errorf("serve metrics: %w", err)
 	}
-	end, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdownBudget)
+	end, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdownTimeout)
 	defer cancel()
 	if err := s.http.Shutdown(end); err != nil && !errors.Is(err, net.ErrClosed) {
 		return errors.Join(fmt.Errorf("stop serving metrics: %w", err), s.http.Close())
