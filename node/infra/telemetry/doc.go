@@ -1,14 +1,15 @@
-// Package telemetry is how a node is watched: its log, its metrics, its health.
+// Package telemetry provides a node's log, metrics and health checks.
 //
-// Log: [NewLogger] makes the one *slog.Logger of a process. It redacts by name (token, key, passphrase, src_ip, …) and by
-// shape (enrolment tokens, PEM blocks), because a log leaves the machine more easily than anything else does.
+// [NewLogger] creates the process's single *slog.Logger. It redacts attributes by name (token, key, passphrase, src_ip,
+// …) and by pattern (enrolment tokens, PEM blocks), because logs leave the machine more easily than other data.
 //
-// Metrics: parts expose plain counters and never know Prometheus. [Registry] is told once how to read each of them and renders
-// them when asked. Reading happens on the scraping goroutine, so a reader must be safe beside whoever counts, and fast.
+// Components expose plain counters and do not depend on Prometheus. Each registers a read function with [Registry],
+// which renders the metrics on request. Read functions run on the scraping goroutine, so they must be fast and safe to
+// call concurrently with updates.
 //
-// Health: [Health] asks every registered check at the same time, each with a deadline, so that a part that hangs is reported
-// instead of hanging the report.
+// [Health] runs all registered checks concurrently, each with a deadline, so that a hung component is reported instead
+// of blocking the report.
 //
-// [Server] serves /metrics and /healthz over plain HTTP where the configuration says so. It has no authentication: it shows
-// counts and states, never records, and listens on loopback unless told otherwise.
+// [Server] serves /metrics and /healthz over plain HTTP if the configuration enables it. It has no authentication: it
+// shows only counts and states, never records, and listens on loopback by default.
 package telemetry

@@ -11,14 +11,14 @@ import (
 	"golang.org/x/sync/singleflight"
 )
 
-// State is how one part is doing. Higher is worse.
+// State is the health of one component. Higher is worse.
 type State uint8
 
-// The three states a check can end in.
+// The possible results of a check.
 const (
-	OK       State = iota // does its work
-	Degraded              // does part of it, or has less reserve than it should
-	Failing               // does not do it
+	OK       State = iota // working
+	Degraded              // partly working, or low on reserves
+	Failing               // not working
 )
 
 // String names the state as the API shows it.
@@ -32,14 +32,15 @@ func (s State) String() string {
 	return "failing"
 }
 
-// checkTimeout is how long one check may take; a part that does not answer in that time is failing.
+// checkTimeout is how long one check may take. A check that takes longer is reported as failing.
 const checkTimeout = 2 * time.Second
 
-// Check looks at one part. detail says in a few words what was found; it goes to whoever may see the health page, so it holds
-// no secrets. It must return when ctx ends; one that does not is reported as failing and not asked again until it returns.
+// Check examines one component. detail is a short description of the result. It is shown on the health page, so it must
+// hold no secrets. A Check must return when ctx ends; one that does not is reported as failing, and is not called again
+// until it returns.
 type Check func(ctx context.Context) (s State, detail string)
 
-// Health asks all parts how they are. Safe for concurrent use.
+// Health runs the health checks of all components. It is safe for concurrent use.
 type Health struct {
 	mu             sync.Mutex
 	order          []string
@@ -58,23 +59,25 @@ type registeredCheck struct {
 // NewHealth returns a Health without checks, which is ok. Reports list the checks named in order first, and the others as they were added.
 func NewHealth(order ...string) *Health { return &Health{order: order, timeout: checkTimeout} }
 
-// Add registers a check. Names appear in reports in the order of Add.
+// Add registers a check. Reports list it in the order described at NewHealth.
 func (h *Health) Add(name string, c Check) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.checks = append(h.checks, &registeredCheck{name: name, check: c})
-	rank := func(r *registeredCheck) uint { return uint(slices.Index(h.order, r.name)) } // -1 becomes the last
+	rank := func(r *registeredCheck) uint { return uint(slices.Index(h.order, r.name)) } // as uint, -1 sorts last
 	slices.SortStableFunc(h.checks, func(a, b *registeredCheck) int { return cmp.Compare(rank(a), rank(b)) })
 }
 
-// SetBlindSpots registers what the health page shows beside the checks. It has no say in the page's status.
+// SetBlindSpots registers the function that lists the blind spots shown on the health page. They do not affect the
+// page's status.
 func (h *Health) SetBlindSpots(list func(context.Context) any) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.listBlindSpots = list
 }
 
-// blindSpots returns nil when there is no answer within the budget: the page must come while a part hangs.
+// blindSpots returns the blind spots, or nil after the timeout, because the page must be served even while a component
+// hangs.
 func (h *Health) blindSpots(ctx context.Context) any {
 	h.mu.Lock()
 	list := h.listBlindSpots
@@ -97,14 +100,14 @@ type Finding struct {
 	Detail string
 }
 
-// Report is the worst state and every finding.
+// Report holds every finding and the worst state among them.
 type Report struct {
 	State    State
 	Findings []Finding
 }
 
-// Report runs all checks at once and returns when all have answered or the budget is over. Who asks meanwhile shares the answer: a check
-// that is busy for somebody else is not stuck.
+// Report runs all checks concurrently and returns when all have finished or the timeout has passed. Concurrent callers
+// share one run, so that a check that is busy for another caller is not reported as stuck.
 func (h *Health) Report(ctx context.Context) Report {
 	shared, _, _ := h.inFlight.Do("", func() (any, error) { return h.report(context.WithoutCancel(ctx)), nil })
 	r, _ := shared.(Report)
@@ -125,7 +128,7 @@ func (h *Health) report(ctx context.Context) Report {
 			continue
 		}
 		c.busy = true
-		go func() { // ends with the check; its answer always fits the channel
+		go func() { // ends with the check; the buffered send never blocks
 			f := runCheck(ctx, c)
 			h.mu.Lock()
 			c.busy = false
@@ -140,7 +143,7 @@ func (h *Health) report(ctx context.Context) Report {
 		select {
 		case f = <-answers[i]:
 		case <-ctx.Done():
-			select { // an answer that is there counts
+			select { // prefer an answer that has already arrived
 			case f = <-answers[i]:
 			default:
 			}

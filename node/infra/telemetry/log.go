@@ -8,16 +8,16 @@ import (
 	"strings"
 )
 
-// redacted stands for what the log does not show.
+// redacted replaces secrets in the log.
 const redacted = "[redacted]"
 
 // logValueBytesMax bounds one value in the log; a peer's error text must not flood it.
 const logValueBytesMax = 2048
 
-// secretPatterns are texts that give something away wherever they appear: enrolment tokens and PEM blocks.
+// secretPatterns matches text that is secret wherever it appears: enrolment tokens and PEM blocks.
 var secretPatterns = regexp.MustCompile(`fs1\.[A-Za-z0-9_-]{8,}|-----BEGIN [A-Z0-9 ]+-----(?s:.*?)(?:-----END [A-Z0-9 ]+-----|$)`)
 
-// secretNames are attribute names whose values are never logged: what opens doors, and what says who attacked whom with what.
+// secretNames holds the attribute names whose values are never logged: credentials, and details of attacks.
 var secretNames = map[string]bool{
 	"token": true, "secret": true, "password": true, "passphrase": true, "private_key": true, "key": true, "data_key": true,
 	"authorization": true, "cookie": true, "signature_msg": true, "src_ip": true, "dest_ip": true, "src": true, "dst": true,
@@ -30,7 +30,7 @@ func NewLogger(w io.Writer, level, format string) (*slog.Logger, error) {
 	return NewLoggerAt(w, &slog.LevelVar{}, level, format)
 }
 
-// NewLoggerAt keeps the level in l, where it may be changed later.
+// NewLoggerAt is like NewLogger, but stores the level in l, so that it can be changed later.
 func NewLoggerAt(w io.Writer, l *slog.LevelVar, level, format string) (*slog.Logger, error) {
 	if err := l.UnmarshalText([]byte(level)); err != nil {
 		return nil, fmt.Errorf("log level %q: want debug, info, warn or error", level)
@@ -45,7 +45,7 @@ func NewLoggerAt(w io.Writer, l *slog.LevelVar, level, format string) (*slog.Log
 	return nil, fmt.Errorf("log format %q: want text or json", format)
 }
 
-// redact is slog's ReplaceAttr: it sees every attribute, the message included, after LogValuers have been asked.
+// redact is slog's ReplaceAttr. It sees every attribute, including the message, after LogValuers have been resolved.
 func redact(_ []string, a slog.Attr) slog.Attr {
 	if secretNames[strings.ToLower(a.Key)] {
 		return slog.String(a.Key, redacted)

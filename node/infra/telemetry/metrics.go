@@ -13,38 +13,38 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 )
 
-// Kind says how a number behaves.
+// Kind is the type of a metric.
 type Kind uint8
 
-// A Counter only grows while the process lives; a Gauge goes up and down.
+// A Counter only increases during the process's lifetime. A Gauge goes up and down.
 const (
 	Counter Kind = iota + 1
 	Gauge
 )
 
-// Registry knows how to read every number the node publishes. Safe for concurrent use.
+// Registry holds the read functions of all metrics that the node publishes. It is safe for concurrent use.
 type Registry struct {
 	prom *prometheus.Registry
 }
 
-// NewRegistry returns a registry that already holds the Go runtime's and the process's own numbers.
+// NewRegistry returns a registry that already holds the Go runtime and process metrics.
 func NewRegistry() *Registry {
 	r := &Registry{prom: prometheus.NewRegistry()}
 	r.prom.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return r
 }
 
-// Family describes numbers of one name that differ in their labels.
+// Family describes metrics that share a name and differ in their labels.
 type Family struct {
 	Name   string   // such as fengsui_alerts_committed_total; counters end in _total, times in _seconds, sizes in _bytes
 	Help   string   // one sentence
 	Kind   Kind     //
-	Labels []string // label names; nil for a single number
+	Labels []string // label names; nil for a single metric
 	// Read calls emit once for each combination of label values, in the order of Labels. It runs on the scraping goroutine.
 	Read func(emit func(value float64, labels ...string))
 }
 
-// metricName is stricter than Prometheus, which has come to accept any text.
+// metricName is stricter than Prometheus, which accepts any text as a name.
 var metricName = regexp.MustCompile(`^[a-z][a-z0-9_]*$`)
 
 // Add registers a family. It returns an error when the name is taken or ill formed.
@@ -93,10 +93,11 @@ func (r *Registry) AddHistogram(name, help string, buckets []float64) (*Histogra
 	return &Histogram{h}, nil
 }
 
-// Observe counts one value, in the unit the name ends in.
+// Observe counts one value, in the unit of the metric name's suffix.
 func (h *Histogram) Observe(v float64) { h.h.Observe(v) }
 
-// Text renders every number in the Prometheus text format. What could be read is returned even when the error is not nil.
+// Text renders all metrics in the Prometheus text format. Even with an error, it returns the metrics that could be
+// read.
 func (r *Registry) Text() ([]byte, error) {
 	w := &responseBuffer{header: http.Header{}}
 	req, err := http.NewRequest(http.MethodGet, "/metrics", nil)
@@ -115,7 +116,7 @@ func (r *Registry) Handler() http.Handler {
 	return promhttp.HandlerFor(r.prom, promhttp.HandlerOpts{ErrorHandling: promhttp.ContinueOnError, DisableCompression: true})
 }
 
-// responseBuffer is a response kept in memory.
+// responseBuffer is an in-memory http.ResponseWriter.
 type responseBuffer struct {
 	header http.Header
 	body   bytes.Buffer

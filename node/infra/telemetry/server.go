@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// Limits of the monitoring page: it answers scrapers, nobody else.
+// Limits of the monitoring server, whose only clients are scrapers.
 const (
 	headerBytesMax  = 16 << 10
 	requestTimeout  = 10 * time.Second
@@ -24,7 +24,7 @@ type Server struct {
 	http     *http.Server
 }
 
-// Listen takes the address; Run serves on it.
+// Listen binds the address. Run then serves on it.
 func Listen(address string, r *Registry, h *Health) (*Server, error) {
 	l, err := net.Listen("tcp", address)
 	if err != nil {
@@ -39,12 +39,13 @@ func Listen(address string, r *Registry, h *Health) (*Server, error) {
 	}}, nil
 }
 
-// Addr is the address taken.
+// Addr returns the address on which the server listens.
 func (s *Server) Addr() net.Addr { return s.listener.Addr() }
 
-// Run serves until ctx ends, then lets running requests finish for a moment. It returns nil when ctx ended it.
+// Run serves until ctx ends, and then gives running requests up to shutdownTimeout to finish. It returns nil if ctx
+// stopped it.
 func (s *Server) Run(ctx context.Context) error {
-	stop := context.AfterFunc(ctx, func() { _ = s.listener.Close() }) // ends Serve below, which reports
+	stop := context.AfterFunc(ctx, func() { _ = s.listener.Close() }) // makes Serve below return, which reports any error
 	defer stop()
 	err := s.http.Serve(s.listener)
 	if ctx.Err() == nil {
@@ -58,7 +59,7 @@ func (s *Server) Run(ctx context.Context) error {
 	return nil
 }
 
-// Close frees the address of a Server whose Run was never called. Closing twice is fine.
+// Close releases the address of a Server whose Run was never called. It is idempotent.
 func (s *Server) Close() error {
 	if err := s.http.Close(); err != nil && !errors.Is(err, net.ErrClosed) {
 		return fmt.Errorf("close metrics server: %w", err)
@@ -69,7 +70,7 @@ func (s *Server) Close() error {
 	return nil
 }
 
-// serve answers 200 while the node does its work, also when degraded, and 503 when a part is failing.
+// serve responds with 200 if the node is ok or degraded, and with 503 if a component is failing.
 func (h *Health) serve(w http.ResponseWriter, req *http.Request) {
 	type finding struct {
 		Name   string `json:"name"`
@@ -89,5 +90,5 @@ func (h *Health) serve(w http.ResponseWriter, req *http.Request) {
 	if r.State == Failing {
 		w.WriteHeader(http.StatusServiceUnavailable)
 	}
-	_ = json.NewEncoder(w).Encode(body) // a scraper that went away is no error of ours
+	_ = json.NewEncoder(w).Encode(body) // a scraper that has disconnected is not an error here
 }
