@@ -8,36 +8,36 @@ import (
 
 // Progress keeps one line on a terminal up to date. On anything else it writes nothing.
 type Progress struct {
-	w       io.Writer
-	on      bool
-	shown   bool
-	counted time.Time
+	w         io.Writer
+	enabled   bool
+	shown     bool
+	lastCount time.Time
 }
 
 // NewProgress returns a Progress for w.
-func NewProgress(w io.Writer) *Progress { return &Progress{w: w, on: IsTerminal(w)} }
+func NewProgress(w io.Writer) *Progress { return &Progress{w: w, enabled: IsTerminal(w)} }
 
 // Show replaces the line. The format is translated.
 func (p *Progress) Show(format string, args ...any) {
-	if !p.on {
+	if !p.enabled {
 		return
 	}
 	p.shown = true
 	_, _ = fmt.Fprint(Unwrap(p.w), "\r\x1b[K"+Cut(Clean(PrinterOf(p.w).Sprintf(format, args...)), Columns(p.w, 80)-1)) // nobody to tell when a terminal is gone
 }
 
-const redrawEvery = 100 * time.Millisecond
+const redrawInterval = 100 * time.Millisecond
 
 // Count shows how much is done; total is 0 where it is unknown. It may be called for every item.
-func (p *Progress) Count(what string, done, total int64) {
-	if !p.on || p.shown && done != total && time.Since(p.counted) < redrawEvery {
+func (p *Progress) Count(label string, done, total int64) {
+	if !p.enabled || p.shown && done != total && time.Since(p.lastCount) < redrawInterval {
 		return
 	}
-	p.counted, what = time.Now(), PrinterOf(p.w).T(what)
+	p.lastCount, label = time.Now(), PrinterOf(p.w).T(label)
 	if total > 0 {
-		p.Show("%s %d/%d (%d%%)", what, done, total, done*100/total)
+		p.Show("%s %d/%d (%d%%)", label, done, total, done*100/total)
 	} else {
-		p.Show("%s %d", what, done)
+		p.Show("%s %d", label, done)
 	}
 }
 

@@ -122,23 +122,23 @@ func (s Style) Bad(t string) string { return s.paint("31", t) }
 
 // Table gathers rows and prints them in aligned columns.
 type Table struct {
-	header []string
-	rows   [][]string
-	words  [][2]int // row and column of each Word
-	right  map[int]bool
-	flow   int // index of the column that may be cut to the terminal's width; -1 = none
+	header       []string
+	rows         [][]string
+	words        [][2]int // row and column of each Word
+	right        map[int]bool
+	shrinkColumn int // index of the column that may be cut to the terminal's width; -1 = none
 }
 
 // NewTable starts a table. A header that ends in ">" aligns its column to the right; one that ends in "…" may be cut where the terminal is
 // too narrow; the marks are not shown.
 func NewTable(header ...string) *Table {
-	t := &Table{right: map[int]bool{}, flow: -1}
+	t := &Table{right: map[int]bool{}, shrinkColumn: -1}
 	for i, h := range header {
 		if s, ok := strings.CutSuffix(h, ">"); ok {
 			h, t.right[i] = s, true
 		}
 		if s, ok := strings.CutSuffix(h, "…"); ok {
-			h, t.flow = s, i
+			h, t.shrinkColumn = s, i
 		}
 		t.header = append(t.header, h)
 	}
@@ -197,21 +197,21 @@ func (t *Table) Print(w io.Writer) error {
 			widths[i] = max(widths[i], Width(cell))
 		}
 	}
-	if t.flow >= 0 {
+	if t.shrinkColumn >= 0 {
 		total := len(gap) * (len(widths) - 1)
 		for _, n := range widths {
 			total += n
 		}
 		const narrowest = 12
 		if over := total - Columns(w, 1<<20); over > 0 {
-			widths[t.flow] = max(narrowest, widths[t.flow]-over)
+			widths[t.shrinkColumn] = max(narrowest, widths[t.shrinkColumn]-over)
 		}
 	}
 	var b strings.Builder
 	for _, row := range lines {
 		var line strings.Builder
 		for i, cell := range row {
-			if i == t.flow {
+			if i == t.shrinkColumn {
 				cell = Cut(cell, widths[i])
 			}
 			if i > 0 {
