@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Progress keeps one line on a terminal up to date. On anything else it writes nothing.
+// Progress keeps one line on a terminal up to date. It writes nothing if the output is not a terminal.
 type Progress struct {
 	w         io.Writer
 	enabled   bool
@@ -23,12 +23,13 @@ func (p *Progress) Show(format string, args ...any) {
 		return
 	}
 	p.shown = true
-	_, _ = fmt.Fprint(Unwrap(p.w), "\r\x1b[K"+Cut(Clean(PrinterOf(p.w).Sprintf(format, args...)), Columns(p.w, 80)-1)) // nobody to tell when a terminal is gone
+	_, _ = fmt.Fprint(Unwrap(p.w), "\r\x1b[K"+Cut(Clean(PrinterOf(p.w).Sprintf(format, args...)), Columns(p.w, 80)-1)) // a failed write to the terminal cannot be reported
 }
 
 const redrawInterval = 100 * time.Millisecond
 
-// Count shows how much is done; total is 0 where it is unknown. It may be called for every item.
+// Count shows done out of total, where a total of 0 means unknown. It limits its redraw rate, so it may be called for
+// every item.
 func (p *Progress) Count(label string, done, total int64) {
 	if !p.enabled || p.shown && done != total && time.Since(p.lastCount) < redrawInterval {
 		return

@@ -9,19 +9,20 @@ import (
 	"fengsui/node/infra/i18n"
 )
 
-// Stream is a writer that knows its reader. Tables and progress lines written to one are translated.
+// Stream is a writer that knows the user's language and whether it writes to a terminal. Tables and progress lines
+// written to a Stream are translated.
 type Stream interface {
 	io.Writer
 	Unwrap() io.Writer
 	IsTerminal() bool
 	Printer() i18n.Printer
-	EmptyTable() // a table had no rows
+	EmptyTable() // called when a table has no rows
 }
 
-// Word is a cell of a table that is the program's own word, and so is translated.
+// Word is a table cell that holds one of the program's own words, and so is translated.
 type Word string
 
-// PrinterOf returns the translator for the reader of w.
+// PrinterOf returns the translator for the language of w.
 func PrinterOf(w io.Writer) i18n.Printer {
 	if s, ok := w.(Stream); ok {
 		return s.Printer()
@@ -29,7 +30,8 @@ func PrinterOf(w io.Writer) i18n.Printer {
 	return i18n.Printer{}
 }
 
-// Unwrap returns what a Stream writes to, for a child process to inherit, and for colours and cursor movements, which a Stream escapes.
+// Unwrap returns the writer underneath a Stream. Use it for a child process to inherit, and for colours and cursor
+// movements, which a Stream escapes.
 func Unwrap(w io.Writer) io.Writer {
 	if s, ok := w.(Stream); ok {
 		return Unwrap(s.Unwrap())
@@ -37,7 +39,7 @@ func Unwrap(w io.Writer) io.Writer {
 	return w
 }
 
-// IsTerminal tells whether w writes to a terminal.
+// IsTerminal reports whether w writes to a terminal.
 func IsTerminal(w io.Writer) bool {
 	if s, ok := w.(Stream); ok {
 		return s.IsTerminal()

@@ -1,7 +1,8 @@
-// Package terminal puts words on a terminal: columns that stay aligned when some of them are Chinese, sparse colour where it is
-// welcome, progress where somebody watches. It writes to what it is handed and knows nothing of Fengsui.
+// Package terminal formats text for a terminal: columns that stay aligned with Chinese text, and colour and progress
+// lines if the output is a terminal. It writes only to the writers that it is given, and has no knowledge of the
+// application.
 //
-// Nothing here is safe for concurrent use by two goroutines at once, except the pure functions.
+// Only the pure functions are safe for concurrent use.
 package terminal
 
 import (
@@ -14,7 +15,7 @@ import (
 	"fengsui/node/infra/i18n"
 )
 
-// wide are the ranges shown in two columns by terminals (Unicode East Asian Width W and F, to whole blocks).
+// wide holds the ranges that terminals show in two columns (Unicode East Asian Width W and F, rounded to whole blocks).
 var wide = &unicode.RangeTable{
 	R16: []unicode.Range16{
 		{0x1100, 0x115f, 1},
@@ -80,7 +81,8 @@ func Cut(s string, width int) string {
 	return s
 }
 
-// Clean makes foreign text fit to be shown on one line: control characters, which could drive the terminal, become spaces.
+// Clean makes untrusted text safe to show on one line. It replaces control characters, which could control the
+// terminal, with spaces.
 func Clean(s string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) || unicode.Is(unicode.Cf, r) || r == unicode.ReplacementChar {
@@ -105,19 +107,19 @@ func (s Style) paint(code, t string) string {
 	return "\x1b[" + code + "m" + t + "\x1b[0m"
 }
 
-// Bold is for what a reader looks for first.
+// Bold highlights the most important text.
 func (s Style) Bold(t string) string { return s.paint("1", t) }
 
-// Dim is for what may be skipped.
+// Dim marks text that the reader may skip.
 func (s Style) Dim(t string) string { return s.paint("2", t) }
 
-// Good is for what went well.
+// Good marks a success in green.
 func (s Style) Good(t string) string { return s.paint("32", t) }
 
-// Warn is for what deserves a look.
+// Warn marks a warning in yellow.
 func (s Style) Warn(t string) string { return s.paint("33", t) }
 
-// Bad is for what failed.
+// Bad marks a failure in red.
 func (s Style) Bad(t string) string { return s.paint("31", t) }
 
 // Table gathers rows and prints them in aligned columns.
@@ -145,7 +147,7 @@ func NewTable(header ...string) *Table {
 	return t
 }
 
-// Row adds one row. Cells may come from outside: they are cleaned.
+// Row adds one row. Cells may be untrusted, because Row passes them through Clean.
 func (t *Table) Row(cells ...any) {
 	row := make([]string, len(t.header))
 	for i := range row {
