@@ -24,11 +24,11 @@ func Fprintf(w io.Writer, format string, args ...any) {
 	_, _ = io.WriteString(w, Sprintf(w, format, args...))
 }
 
-// Like returns w, a buffer or lock in front of out, with the reader of out.
-func Like(out, w io.Writer) io.Writer { return stream{w, terminal.PrinterOf(out)} }
+// WithLanguageOf returns w, a buffer or lock in front of out, with the reader of out.
+func WithLanguageOf(out, w io.Writer) io.Writer { return stream{w, terminal.PrinterOf(out)} }
 
-// Within returns w with another msgctxt, for texts that several commands share.
-func Within(w io.Writer, context string) io.Writer {
+// WithContext returns w with another msgctxt, for texts that several commands share.
+func WithContext(w io.Writer, context string) io.Writer {
 	return stream{w, i18n.Printer{Language: terminal.PrinterOf(w).Language, Context: context}}
 }
 

@@ -45,7 +45,7 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	if os.Getenv("GOGC") == "" {
 		pace().Keep()
 	}
-	if err := run(ctx, s, stdout, localize.Like(stderr, &locked{w: stderr})); err != nil {
+	if err := run(ctx, s, stdout, localize.WithLanguageOf(stderr, &locked{w: stderr})); err != nil {
 		localize.Fprintf(stderr, "fengsui detect: %v\n", err)
 		return exitFailed
 	}

@@ -100,7 +100,7 @@ func (s *Summary) print(w io.Writer) {
 		rate = float64(s.Packets) / seconds
 	}
 	var text strings.Builder
-	b := localize.Like(w, &text)
+	b := localize.WithLanguageOf(w, &text)
 	localize.Fprintf(b, "packets %d, bytes %d, flows %d, alerts %d, rules %d loaded %d refused, %s, %.0f packets/s\n",
 		s.Packets, s.Bytes, s.Flows, s.Alerts, s.Loaded, s.Refused, since(s.Elapsed), rate)
 	if len(s.rules) > 0 {

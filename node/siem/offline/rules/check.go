@@ -66,7 +66,7 @@ func Check(_ context.Context, args []string, stdout, stderr io.Writer) int {
 	if f.json {
 		err = printJSON(out, refusals, &t)
 	} else {
-		printCheck(localize.Like(stdout, out), refusals, &t)
+		printCheck(localize.WithLanguageOf(stdout, out), refusals, &t)
 	}
 	if flushErr := out.Flush(); err == nil {
 		err = flushErr

@@ -65,7 +65,7 @@ func explain(ctx context.Context, f *flags, attempts int, stdout io.Writer) erro
 		enc.SetEscapeHTML(false)
 		err = enc.Encode(x)
 	} else {
-		p := &printer{w: localize.Like(stdout, out)}
+		p := &printer{w: localize.WithLanguageOf(stdout, out)}
 		p.explanation(x, attempts)
 		if stats.BadChecksum > 0 {
 			p.line("\n%d TCP segments with a wrong checksum were not used; if the capture was taken on the sending host, give --checksum-validation=false", stats.BadChecksum)

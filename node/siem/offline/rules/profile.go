@@ -98,7 +98,7 @@ func profile(ctx context.Context, f *flags, top int, order string, stdout io.Wri
 	if f.json {
 		err = profileJSON(out, list, &t)
 	} else {
-		printProfile(localize.Like(stdout, out), list, &t, top)
+		printProfile(localize.WithLanguageOf(stdout, out), list, &t, top)
 	}
 	if err == nil {
 		err = out.Flush()

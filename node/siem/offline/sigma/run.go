@@ -64,7 +64,7 @@ type hits struct {
 
 // Run reads rules and logs and prints what matches.
 func Run(ctx context.Context, c Config) error {
-	c.Stdout, c.Stderr = localize.Within(c.Stdout, "sigma"), localize.Within(c.Stderr, "sigma")
+	c.Stdout, c.Stderr = localize.WithContext(c.Stdout, "sigma"), localize.WithContext(c.Stderr, "sigma")
 	r := &run{Config: c}
 	from, err := parseSource(c.LogSource)
 	if err != nil {

@@ -122,12 +122,12 @@ func alertTitle(e command.Env, a api.Alert) string {
 }
 
 func outcomeWord(e command.Env, o alert.Outcome) string {
-	return localize.T(localize.Within(e.Stdout, "alert"), string(o))
+	return localize.T(localize.WithContext(e.Stdout, "alert"), string(o))
 }
 
 func levelWord(e command.Env, a api.Alert) string {
 	level := (&alert.Alert{Grade: alert.Level(a.Level), Severity: a.Severity, Metadata: a.Metadata}).Level()
-	return localize.T(localize.Within(e.Stdout, "alert"), level.String())
+	return localize.T(localize.WithContext(e.Stdout, "alert"), level.String())
 }
 
 // alertWarnings says why a list may not be what was meant. A field counts as unknown if a search of at most a second shows that no alert has it.

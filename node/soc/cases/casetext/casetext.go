@@ -68,7 +68,7 @@ type printer struct {
 }
 
 func printerFor(w io.Writer) printer {
-	w = localize.Within(w, "case")
+	w = localize.WithContext(w, "case")
 	return printer{terminal.PrinterOf(w), w}
 }
 

@@ -28,7 +28,7 @@ type Printer struct {
 
 // For returns the Printer for the reader of w.
 func For(w io.Writer) Printer {
-	w = localize.Within(w, "dispatch")
+	w = localize.WithContext(w, "dispatch")
 	return Printer{terminal.PrinterOf(w), w}
 }
 
@@ -38,7 +38,7 @@ func (p Printer) written(t *terminal.Table) string {
 		return ""
 	}
 	var b strings.Builder
-	_ = t.Print(localize.Like(p.out, &b)) // a Builder takes everything
+	_ = t.Print(localize.WithLanguageOf(p.out, &b)) // a Builder takes everything
 	return b.String()
 }
 
