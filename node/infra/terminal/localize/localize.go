@@ -1,4 +1,4 @@
-// Package localize writes in the language of a terminal.Stream's reader, for code that is handed only a writer.
+// Package localize writes in the language of a terminal.Stream, for code that receives only an io.Writer.
 package localize
 
 import (
@@ -8,26 +8,27 @@ import (
 	"fengsui/node/infra/terminal"
 )
 
-// T translates a fixed text for the reader of w.
+// T translates a fixed text into the language of w.
 func T(w io.Writer, text string) string { return terminal.PrinterOf(w).T(text) }
 
-// Message translates a finished message for the reader of w.
+// Message translates an already formatted message into the language of w.
 func Message(w io.Writer, text string) string { return terminal.PrinterOf(w).Message(text) }
 
-// Sprintf translates the format, and the arguments that are errors, for the reader of w.
+// Sprintf translates the format, and the arguments that are errors, into the language of w.
 func Sprintf(w io.Writer, format string, args ...any) string {
 	return terminal.PrinterOf(w).Sprintf(format, args...)
 }
 
-// Fprintf writes what Sprintf returns. A failed write shows when w is flushed, or has nobody to be told to.
+// Fprintf writes the result of Sprintf to w. It ignores a write error, which either appears when w is flushed or cannot
+// be reported anywhere.
 func Fprintf(w io.Writer, format string, args ...any) {
 	_, _ = io.WriteString(w, Sprintf(w, format, args...))
 }
 
-// WithLanguageOf returns w, a buffer or lock in front of out, with the reader of out.
+// WithLanguageOf returns w, typically a buffer or lock in front of out, with the language of out.
 func WithLanguageOf(out, w io.Writer) io.Writer { return stream{w, terminal.PrinterOf(out)} }
 
-// WithContext returns w with another msgctxt, for texts that several commands share.
+// WithContext returns w with another translation context (msgctxt), for texts that several commands share.
 func WithContext(w io.Writer, context string) io.Writer {
 	return stream{w, i18n.Printer{Language: terminal.PrinterOf(w).Language, Context: context}}
 }
