@@ -26,33 +26,33 @@ import (
 	"fengsui/node/infra/textextract/scanpage"
 )
 
-// childWord, as the first argument, makes this program the child. The second is its job: unpackJob, or by how many quarters a picture is turned.
+// childArg, as the first argument, makes this program the child. The second is its job: unpackJob, or by how many quarters a picture is turned.
 const (
-	childWord = "-reader-of-a-document"
+	childArg  = "-reader-of-a-document"
 	unpackJob = "unpack"
 )
 
-// piece is one answer of the child: a member of an archive, a stream of a compound file or a page of a picture. The first is empty, and says that it is confined.
-type piece struct {
+// childResult is one answer of the child: a member of an archive, a stream of a compound file or a page of a picture. The first is empty, and says that it is confined.
+type childResult struct {
 	Name  string
 	Data  []byte
 	Page  scanpage.Page
 	Fault string
 }
 
-// faults are those that cross from the child, as their text.
-func faults() []error { return []error{ErrEncrypted, ErrTooLarge, ErrFormat, errDamaged} }
+// childErrors are those that cross from the child, as their text.
+func childErrors() []error { return []error{ErrEncrypted, ErrTooLarge, ErrFormat, errDamaged} }
 
-func (p piece) err() error {
-	for _, known := range faults() {
-		if p.Fault == known.Error() {
+func (r childResult) err() error {
+	for _, known := range childErrors() {
+		if r.Fault == known.Error() {
 			return known
 		}
 	}
 	return nil
 }
 
-func faultOf(err error) string {
+func childErrorText(err error) string {
 	seven, isSeven := errors.AsType[*sevenzip.ReadError](err)
 	switch {
 	case err == nil:
@@ -67,11 +67,11 @@ func faultOf(err error) string {
 	return errDamaged.Error()
 }
 
-// inChild has a confined copy of this program do a job, and hands over its answers until each fails.
-func inChild(ctx context.Context, job string, data []byte, each func(piece) error) error {
+// runInChild has a confined copy of this program do a job, and hands over its answers until each fails.
+func runInChild(ctx context.Context, job string, data []byte, each func(childResult) error) error {
 	running, stop := context.WithCancel(ctx)
 	defer stop()
-	cmd := sandbox.SelfCommand(running, childWord, job)
+	cmd := sandbox.SelfCommand(running, childArg, job)
 	cmd.Stdin = bytes.NewReader(data)
 	out, err := cmd.StdoutPipe()
 	if err == nil {
@@ -81,11 +81,11 @@ func inChild(ctx context.Context, job string, data []byte, each func(piece) erro
 		return cmp.Or(context.Cause(ctx), fmt.Errorf("%w: %w", ErrNoTool, err))
 	}
 	answers := json.NewDecoder(out)
-	if answers.Decode(&piece{}) != nil {
+	if answers.Decode(&childResult{}) != nil {
 		err = ErrNoTool
 	}
 	for err == nil {
-		var p piece
+		var p childResult
 		if answers.Decode(&p) != nil {
 			break
 		}
@@ -102,11 +102,11 @@ func inChild(ctx context.Context, job string, data []byte, each func(piece) erro
 
 // Enter does not return in the child. In any other process it does nothing. A program that calls Extract begins with it, and with sandbox.Enter.
 func Enter() {
-	if len(os.Args) != 3 || os.Args[1] != childWord {
+	if len(os.Args) != 3 || os.Args[1] != childArg {
 		return
 	}
 	out := json.NewEncoder(os.Stdout)
-	send := func(p piece) {
+	send := func(p childResult) {
 		if out.Encode(p) != nil {
 			unix.Exit(1) // the parent has had enough
 		}
@@ -114,32 +114,32 @@ func Enter() {
 	if sandbox.Self(sandbox.Limits{Memory: 1 << 30, CPU: time.Minute}) != nil {
 		unix.Exit(1)
 	}
-	send(piece{})
+	send(childResult{})
 	data, err := io.ReadAll(os.Stdin)
 	if err == nil {
-		err = serve(os.Args[2], data, send)
+		err = runChildJob(os.Args[2], data, send)
 	}
 	if err != nil {
-		send(piece{Fault: faultOf(err)})
+		send(childResult{Fault: childErrorText(err)})
 	}
 	unix.Exit(0)
 }
 
-func serve(job string, data []byte, send func(piece)) (err error) {
+func runChildJob(job string, data []byte, send func(childResult)) (err error) {
 	defer func() {
 		if recover() != nil {
 			err = errDamaged
 		}
 	}()
-	if turns, wrong := strconv.Atoi(job); wrong == nil {
-		return scanpage.Each(data, turns, func(p scanpage.Page) { send(piece{Page: p}) })
+	if turns, parseErr := strconv.Atoi(job); parseErr == nil {
+		return scanpage.Each(data, turns, func(p scanpage.Page) { send(childResult{Page: p}) })
 	}
 	return unpack(data, func(name string, r io.Reader, err error) {
-		p := piece{Name: decodeName(name)}
+		p := childResult{Name: decodeName(name)}
 		if err == nil {
-			p.Data, err = readWhole(r)
+			p.Data, err = readAllLimited(r)
 		}
-		p.Fault = faultOf(err)
+		p.Fault = childErrorText(err)
 		send(p)
 	})
 }
@@ -148,7 +148,7 @@ func unpack(data []byte, member func(name string, r io.Reader, err error)) error
 	const dictionaryMax = 256 << 20
 	in := bytes.NewReader(data)
 	switch {
-	case begins(data, compoundMagic):
+	case hasPrefix(data, compoundMagic):
 		c, err := mscfb.New(in)
 		if err != nil {
 			return err
@@ -158,27 +158,27 @@ func unpack(data []byte, member func(name string, r io.Reader, err error)) error
 				member(path.Join(strings.Join(f.Path, "/"), f.Name), f, nil)
 			}
 		}
-	case begins(data, "7z"):
+	case hasPrefix(data, "7z"):
 		z, err := sevenzip.NewReader(in, in.Size())
 		if err != nil {
 			return err
 		}
 		const aes = "\x24\x06\xf1\x07\x01" // as a coder in the header, which is at the end; if that is packed, the library finds out
-		encrypted := contains(from(data, 32+u32(data, 12)), aes) && u32(data, 16) == 0
+		encrypted := containsAny(sliceFrom(data, 32+u32(data, 12)), aes) && u32(data, 16) == 0
 		for _, f := range z.File {
 			r, err := f.Open()
 			if encrypted {
 				member(f.Name, nil, ErrEncrypted)
 			} else {
-				member(f.Name, &checked{Reader: r, want: f.CRC32}, err)
+				member(f.Name, &crcReader{Reader: r, want: f.CRC32}, err)
 			}
 			if err == nil {
 				_ = r.Close() // only read
 			}
 		}
-	case begins(data, "Rar!"):
+	case hasPrefix(data, "Rar!"):
 		return unpackRAR(in, dictionaryMax, member)
-	case begins(data, "\xfd7zXZ"):
+	case hasPrefix(data, "\xfd7zXZ"):
 		r, err := xz.NewReader(in)
 		member("", r, err)
 	default:
@@ -201,13 +201,13 @@ func unpackRAR(in *bytes.Reader, dictionaryMax int64, member func(string, io.Rea
 	return err
 }
 
-// checked verifies the checksum of a member of a 7z, which its library does not: an encrypted one that is not compressed would pass for some binary file.
-type checked struct {
+// crcReader verifies the checksum of a member of a 7z, which its library does not: an encrypted one that is not compressed would pass for some binary file.
+type crcReader struct {
 	io.Reader
 	want, sum uint32
 }
 
-func (c *checked) Read(p []byte) (int, error) {
+func (c *crcReader) Read(p []byte) (int, error) {
 	n, err := c.Reader.Read(p)
 	if c.sum = crc32.Update(c.sum, crc32.IEEETable, p[:n]); errors.Is(err, io.EOF) && c.want != 0 && c.sum != c.want {
 		err = errDamaged

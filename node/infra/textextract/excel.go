@@ -49,17 +49,17 @@ type xlsBook struct {
 	damaged  bool
 }
 
-// xls reads all sheets, hidden ones too, and comments and text boxes.
-func (x *extraction) xls(ctx context.Context, stream []byte, depth int) error {
+// readXLS reads all sheets, hidden ones too, and comments and text boxes.
+func (e *extraction) readXLS(ctx context.Context, stream []byte, depth int) error {
 	b, open := xlsBook{unicode: u16(stream, 4) >= 0x600 && u16(stream, 2) >= 16}, 0
 	b.damaged = u16(stream, 0) != xlsBegin
 	for len(stream) >= 4 && (open > 0 || u16(stream, 0) == xlsBegin) { // padding follows the last sheet
 		kind, r := u16(stream, 0), xlsRecord{}
 		for len(r.parts) == 0 || u16(stream, 0) == xlsContinue {
-			body, _ := part(stream, 4, u16(stream, 2))
-			r.parts, stream = append(r.parts, body), from(stream, 4+len(body))
-			if err := x.spend(ctx, cellCost+len(body)); err != nil {
-				return cmp.Or(x.xlsSheet(context.WithoutCancel(ctx), &b), err)
+			body, _ := sliceAt(stream, 4, u16(stream, 2))
+			r.parts, stream = append(r.parts, body), sliceFrom(stream, 4+len(body))
+			if err := e.charge(ctx, cellCost+len(body)); err != nil {
+				return cmp.Or(e.flushXLSSheet(context.WithoutCancel(ctx), &b), err)
 			}
 		}
 		switch kind {
@@ -69,36 +69,36 @@ func (x *extraction) xls(ctx context.Context, stream []byte, depth int) error {
 			open++
 		case xlsEnd:
 			if open--; open == 0 {
-				if err := x.xlsSheet(ctx, &b); err != nil {
+				if err := e.flushXLSSheet(ctx, &b); err != nil {
 					return err
 				}
 			}
 		default:
-			b.record(kind, &r)
+			b.addRecord(kind, &r)
 		}
 	}
-	err := cmp.Or(x.xlsSheet(ctx, &b), x.write(b.notes.String()), x.drawings(ctx, b.drawings, depth))
+	err := cmp.Or(e.flushXLSSheet(ctx, &b), e.write(b.notes.String()), e.readDrawings(ctx, b.drawings, depth))
 	if open > 0 || b.damaged || slices.ContainsFunc(stream, func(c byte) bool { return c != 0 }) && len(stream) > 4096 {
 		return errDamaged
 	}
 	return err
 }
 
-func (x *extraction) xlsSheet(ctx context.Context, b *xlsBook) error {
+func (e *extraction) flushXLSSheet(ctx context.Context, b *xlsBook) error {
 	const columnsMax = 256
 	slices.SortStableFunc(b.cells, func(a, b xlsCell) int { return a.row - b.row })
-	s := sheet{extraction: x}
+	s := sheetWriter{extraction: e}
 	var row []string
 	for i, c := range b.cells {
 		for c.column = min(c.column, columnsMax); len(row) <= c.column; {
 			row = append(row, "")
 		}
 		if row[c.column] = strings.TrimSpace(row[c.column] + " " + c.text); i+1 == len(b.cells) || b.cells[i+1].row != c.row {
-			if err := s.row(ctx, row); err != nil {
+			if err := s.writeRow(ctx, row); err != nil {
 				return err
 			}
 			row = row[:0]
-		} else if err := x.spend(ctx, len(row[c.column])); err != nil {
+		} else if err := e.charge(ctx, len(row[c.column])); err != nil {
 			return err
 		}
 	}
@@ -106,7 +106,7 @@ func (x *extraction) xlsSheet(ctx context.Context, b *xlsBook) error {
 	return nil
 }
 
-func (b *xlsBook) record(kind int, r *xlsRecord) {
+func (b *xlsBook) addRecord(kind int, r *xlsRecord) {
 	data := r.parts[0]
 	cell := xlsCell{row: u16(data, 0), column: u16(data, 2)}
 	long := func() string {
@@ -114,9 +114,9 @@ func (b *xlsBook) record(kind int, r *xlsRecord) {
 	}
 	switch kind {
 	case xlsSharedTexts:
-		r.take(8)
-		for i := u32(data, 4); i > 0 && !r.short; i-- {
-			b.shared = append(b.shared, r.text(true))
+		r.readBytes(8)
+		for i := u32(data, 4); i > 0 && !r.truncated; i-- {
+			b.shared = append(b.shared, r.readString(true))
 		}
 	case xlsSharedLabel:
 		if i := u32(data, 6); i < len(b.shared) {
@@ -125,8 +125,8 @@ func (b *xlsBook) record(kind int, r *xlsRecord) {
 			b.damaged = true
 		}
 	case xlsLabel, xlsRichLabel:
-		r.take(6)
-		cell.text = r.text(b.unicode)
+		r.readBytes(6)
+		cell.text = r.readString(b.unicode)
 	case xlsNumber:
 		cell.text = long()
 	case xlsFormula:
@@ -135,26 +135,26 @@ func (b *xlsBook) record(kind int, r *xlsRecord) {
 		}
 	case xlsFormulaText:
 		cell = b.formula
-		cell.text = r.text(b.unicode)
+		cell.text = r.readString(b.unicode)
 	case xlsShortNumber, xlsShortRow:
 		for at := 4; at+6 <= len(data); at, cell.column = at+6, cell.column+1 {
-			b.cells = append(b.cells, xlsCell{cell.row, cell.column, shortNumber(uint32(u32(data, at+2)))})
+			b.cells = append(b.cells, xlsCell{cell.row, cell.column, decodeRKNumber(uint32(u32(data, at+2)))})
 		}
 	case xlsTextBox:
 		if size := u16(data, 10); size > 0 && b.unicode {
 			r.parts[0] = nil
-			b.notes.WriteString(r.characters(size, false) + "\n")
+			b.notes.WriteString(r.readCharacters(size, false) + "\n")
 		}
 	case xlsDrawings:
 		b.drawings = append(b.drawings, slices.Concat(r.parts...)...)
 	}
-	if b.damaged = b.damaged || r.short; cell.text != "" {
+	if b.damaged = b.damaged || r.truncated; cell.text != "" {
 		b.cells = append(b.cells, cell)
 	}
 }
 
-// shortNumber reads the 30 bits in which most numbers are kept.
-func shortNumber(bits uint32) string {
+// decodeRKNumber reads the 30 bits in which most numbers are kept.
+func decodeRKNumber(bits uint32) string {
 	n := math.Float64frombits(uint64(bits&^3) << 32)
 	if bits&2 != 0 {
 		n = float64(int32(bits) >> 2)
@@ -167,8 +167,8 @@ func shortNumber(bits uint32) string {
 
 // xlsRecord is a record with its continuations.
 type xlsRecord struct {
-	parts [][]byte
-	short bool // more was asked for than it has
+	parts     [][]byte
+	truncated bool // more was asked for than it has
 }
 
 // next steps to a continuation when a part is used up.
@@ -176,11 +176,11 @@ func (r *xlsRecord) next() bool {
 	for len(r.parts[0]) == 0 && len(r.parts) > 1 {
 		r.parts = r.parts[1:]
 	}
-	r.short = r.short || len(r.parts[0]) == 0
-	return !r.short
+	r.truncated = r.truncated || len(r.parts[0]) == 0
+	return !r.truncated
 }
 
-func (r *xlsRecord) take(size int) (data []byte) {
+func (r *xlsRecord) readBytes(size int) (data []byte) {
 	for len(data) < size && r.next() {
 		n := min(size-len(data), len(r.parts[0]))
 		data, r.parts[0] = append(data, r.parts[0][:n]...), r.parts[0][n:]
@@ -188,39 +188,39 @@ func (r *xlsRecord) take(size int) (data []byte) {
 	return data
 }
 
-func (r *xlsRecord) text(unicode bool) string {
+func (r *xlsRecord) readString(unicode bool) string {
 	const wide, phonetic, rich = 1, 4, 8
-	size := u16(r.take(2), 0)
+	size := u16(r.readBytes(2), 0)
 	if !unicode {
-		data := r.take(size)
+		data := r.readBytes(size)
 		data, _ = personal.Encoding(data).NewDecoder().Bytes(data) // decoders replace what they cannot read
 		return string(data)
 	}
-	flags, extra := u16(append(r.take(1), 0), 0), 0
+	flags, extra := u16(append(r.readBytes(1), 0), 0), 0
 	if flags&rich != 0 {
-		extra = 4 * u16(r.take(2), 0)
+		extra = 4 * u16(r.readBytes(2), 0)
 	}
 	if flags&phonetic != 0 {
-		extra += u32(r.take(4), 0)
+		extra += u32(r.readBytes(4), 0)
 	}
-	text := r.characters(size, flags&wide != 0)
-	r.take(extra)
+	text := r.readCharacters(size, flags&wide != 0)
+	r.readBytes(extra)
 	return text
 }
 
-// characters reads so many. Each continuation says anew how wide they are.
-func (r *xlsRecord) characters(count int, wide bool) string {
+// readCharacters reads so many. Each continuation says anew how wide they are.
+func (r *xlsRecord) readCharacters(count int, wide bool) string {
 	var text strings.Builder
-	for count > 0 && !r.short {
+	for count > 0 && !r.truncated {
 		if len(r.parts[0]) == 0 {
-			wide = u16(append(r.take(1), 0), 0)&1 != 0
+			wide = u16(append(r.readBytes(1), 0), 0)&1 != 0
 		}
 		size := 1
 		if wide {
 			size = 2
 		}
 		n := min(count, (len(r.parts[0])+size-1)/size)
-		text.WriteString(decode(r.take(n*size), wide))
+		text.WriteString(decodeOfficeText(r.readBytes(n*size), wide))
 		count -= n
 	}
 	return text.String()

@@ -14,8 +14,8 @@ const headSize = 4096
 type format int
 
 const (
-	unknown    format = iota
-	noDocument        // a program, a font, sound or video
+	unknown     format = iota
+	nonDocument        // a program, a font, sound or video
 	unsupported
 	encrypted
 	plainText
@@ -27,7 +27,7 @@ const (
 	pdfFile
 	compoundFile
 	bareWorkbook
-	picture
+	imageFile
 	zipFile
 	tarFile
 	gzipped
@@ -35,16 +35,16 @@ const (
 	otherArchive
 )
 
-func begins(data []byte, magic ...string) bool {
+func hasPrefix(data []byte, magic ...string) bool {
 	return slices.ContainsFunc(magic, func(m string) bool { return len(data) >= len(m) && string(data[:len(m)]) == m })
 }
 
-func contains(data []byte, parts ...string) bool {
+func containsAny(data []byte, parts ...string) bool {
 	return slices.ContainsFunc(parts, func(part string) bool { return bytes.Contains(data, []byte(part)) })
 }
 
-// from is the rest of data, which is empty beyond its end.
-func from(data []byte, at int) []byte {
+// sliceFrom is the rest of data, which is empty beyond its end.
+func sliceFrom(data []byte, at int) []byte {
 	if at < 0 || at > len(data) {
 		return nil
 	}
@@ -61,42 +61,42 @@ var (
 func formatOf(head []byte) format {
 	text := trimStart(head) // download handlers print blank lines before the file
 	switch {
-	case begins(head, "\x1f\x8b"):
+	case hasPrefix(head, "\x1f\x8b"):
 		return gzipped
-	case begins(head, "BZh") && begins(from(head, 4), "1AY&SY"):
+	case hasPrefix(head, "BZh") && hasPrefix(sliceFrom(head, 4), "1AY&SY"):
 		return bzipped
-	case begins(from(head, 257), "ustar\x00", "ustar  \x00"):
+	case hasPrefix(sliceFrom(head, 257), "ustar\x00", "ustar  \x00"):
 		return tarFile
-	case begins(text, "PK\x03\x04", "PK\x05\x06"):
+	case hasPrefix(text, "PK\x03\x04", "PK\x05\x06"):
 		return zipFile
-	case begins(head, "Rar!\x1a", "7z\xbc\xaf", "\xfd7zXZ", "\x28\xb5\x2f\xfd"):
+	case hasPrefix(head, "Rar!\x1a", "7z\xbc\xaf", "\xfd7zXZ", "\x28\xb5\x2f\xfd"):
 		return otherArchive
-	case begins(text, compoundMagic):
+	case hasPrefix(text, compoundMagic):
 		return compoundFile
-	case begins(head, "\x09\x08\x08\x00", "\x09\x08\x10\x00"):
+	case hasPrefix(head, "\x09\x08\x08\x00", "\x09\x08\x10\x00"):
 		return bareWorkbook
-	case begins(text, "%PDF-"), contains(head, "%PDF-") && pdfHeader.Match(head[:min(len(head), 1024)]) && contains(head, " 0 obj"):
+	case hasPrefix(text, "%PDF-"), containsAny(head, "%PDF-") && pdfHeader.Match(head[:min(len(head), 1024)]) && containsAny(head, " 0 obj"):
 		return pdfFile
-	case begins(text, `{\rtf`):
+	case hasPrefix(text, `{\rtf`):
 		return rtfFile
-	case begins(head, "\x89PNG", "\xff\xd8\xff", "II*\x00", "MM\x00*", "GIF87a", "GIF89a"), begins(head, "BM") && isBinary(head),
-		begins(head, "RIFF") && begins(from(head, 8), "WEBP"):
-		return picture
-	case begins(head, "Salted__", "age-encryption.org/", "-----BEGIN PGP MESSAGE", "LUKS\xba\xbe"):
+	case hasPrefix(head, "\x89PNG", "\xff\xd8\xff", "II*\x00", "MM\x00*", "GIF87a", "GIF89a"), hasPrefix(head, "BM") && isBinary(head),
+		hasPrefix(head, "RIFF") && hasPrefix(sliceFrom(head, 8), "WEBP"):
+		return imageFile
+	case hasPrefix(head, "Salted__", "age-encryption.org/", "-----BEGIN PGP MESSAGE", "LUKS\xba\xbe"):
 		return encrypted
-	case begins(head, "SQLite format", "PGDMP", "\x00\x01\x00\x00Standard ", "!BDN", "PAR1", "MSCF\x00", "PK\x07\x08", "\x04\x22\x4d\x18", "\x1f\x9d", "\xd7\xcd\xc6\x9a",
-		"\x00\x00\x00\x0cjP  ", "\x97JB2", "AT&TFORM"), begins(from(head, 40), " EMF") && head[0] == 1, begins(from(head, 4), "ftyphei", "ftypmif1", "ftypavif"):
+	case hasPrefix(head, "SQLite format", "PGDMP", "\x00\x01\x00\x00Standard ", "!BDN", "PAR1", "MSCF\x00", "PK\x07\x08", "\x04\x22\x4d\x18", "\x1f\x9d", "\xd7\xcd\xc6\x9a",
+		"\x00\x00\x00\x0cjP  ", "\x97JB2", "AT&TFORM"), hasPrefix(sliceFrom(head, 40), " EMF") && head[0] == 1, hasPrefix(sliceFrom(head, 4), "ftyphei", "ftypmif1", "ftypavif"):
 		return unsupported
-	case begins(head, "\xff\xfe", "\xfe\xff"):
+	case hasPrefix(head, "\xff\xfe", "\xfe\xff"):
 		return utf16Text
 	case !isBinary(head):
 		return textFormat(text)
-	case begins(head, "MZ", "\x7fELF", "RIFF", "ID3", "OggS", "FLV", "fLaC", "\x1a\x45\xdf\xa3", "\x30\x26\xb2\x75", "wOF", "OTTO", "ttcf", "\x00\x01\x00\x00", "\x00\x00\x01\x00"),
-		begins(from(head, 4), "ftyp"):
-		return noDocument
-	case begins(head, "\xff\xfb", "\xff\xf3", "\xff\xf1", "\x00\x00\x01\xba", ".RMF", "CWS", "#!AMR", "AC10", "II\xbc", "PACK\x00"), // also CAD, Office's second copy of a photo, git
-		begins(head, "G") && begins(from(head, 188), "G") && begins(from(head, 376), "G"):
-		return noDocument
+	case hasPrefix(head, "MZ", "\x7fELF", "RIFF", "ID3", "OggS", "FLV", "fLaC", "\x1a\x45\xdf\xa3", "\x30\x26\xb2\x75", "wOF", "OTTO", "ttcf", "\x00\x01\x00\x00", "\x00\x00\x01\x00"),
+		hasPrefix(sliceFrom(head, 4), "ftyp"):
+		return nonDocument
+	case hasPrefix(head, "\xff\xfb", "\xff\xf3", "\xff\xf1", "\x00\x00\x01\xba", ".RMF", "CWS", "#!AMR", "AC10", "II\xbc", "PACK\x00"), // also CAD, Office's second copy of a photo, git
+		hasPrefix(head, "G") && hasPrefix(sliceFrom(head, 188), "G") && hasPrefix(sliceFrom(head, 376), "G"):
+		return nonDocument
 	case isUTF16(head):
 		return utf16Text
 	case isRandom(head):
@@ -107,7 +107,7 @@ func formatOf(head []byte) format {
 
 func textFormat(text []byte) format {
 	switch {
-	case isMarkup(text) && contains(text, "<?mso-application", "<w:wordDocument", "<pkg:package", "<office:document ", "<Workbook"):
+	case isMarkup(text) && containsAny(text, "<?mso-application", "<w:wordDocument", "<pkg:package", "<office:document ", "<Workbook"):
 		return officeXML
 	case isMarkup(text):
 		return webPage
@@ -121,7 +121,7 @@ func trimStart(data []byte) []byte {
 	return bytes.TrimLeft(bytes.TrimPrefix(bytes.TrimLeft(data, " \t\r\n"), []byte("\ufeff")), " \t\r\n")
 }
 
-func isMarkup(text []byte) bool { return begins(trimStart(text), "<") }
+func isMarkup(text []byte) bool { return hasPrefix(trimStart(text), "<") }
 
 // isBinary also knows encrypted bytes that happen to have no zero. Colours of terminals and the separators of dumps are text.
 func isBinary(head []byte) bool {
@@ -168,14 +168,14 @@ func IsPage(body []byte) bool { return formatOf(body[:min(len(body), headSize)])
 func IsText(body []byte) bool { return formatOf(body[:min(len(body), headSize)]) == plainText }
 
 // IsMedia tells programs, fonts, sound and video by their beginning.
-func IsMedia(body []byte) bool { return formatOf(body[:min(len(body), headSize)]) == noDocument }
+func IsMedia(body []byte) bool { return formatOf(body[:min(len(body), headSize)]) == nonDocument }
 
 // IsDocumentName tells whether a file is called a document, an archive or a scan.
 func IsDocumentName(name string) bool {
-	const endings = " doc docx docm dot dotx wps wpt rtf odt uof uot xls xlsx xlsm xlsb xlt et ett ods uos csv tsv dbf mdb accdb ppt pptx dps odp pdf ofd xps ceb cebx caj gd sep" +
+	const extensions = " doc docx docm dot dotx wps wpt rtf odt uof uot xls xlsx xlsm xlsb xlt et ett ods uos csv tsv dbf mdb accdb ppt pptx dps odp pdf ofd xps ceb cebx caj gd sep" +
 		" txt eml msg mht zip zipx rar 7z tar tgz gz bz2 xz zst cab iso arj lzh z01 001 gpg pgp enc jpg jpeg png tif tiff bmp emf wmf "
-	ending := strings.ToLower(path.Ext(name))
-	return len(ending) > 1 && strings.Contains(endings, " "+ending[1:]+" ")
+	ext := strings.ToLower(path.Ext(name))
+	return len(ext) > 1 && strings.Contains(extensions, " "+ext[1:]+" ")
 }
 
 // unpackedName is a.csv for a.csv.gz.
@@ -183,7 +183,7 @@ func unpackedName(name string) string { return strings.TrimSuffix(name, path.Ext
 
 // u16 and u32 read little-endian numbers, which are 0 beyond the end of data.
 func u16(data []byte, at int) int {
-	if data = from(data, at); len(data) < 2 {
+	if data = sliceFrom(data, at); len(data) < 2 {
 		return 0
 	}
 	return int(data[0]) | int(data[1])<<8
@@ -191,8 +191,8 @@ func u16(data []byte, at int) int {
 
 func u32(data []byte, at int) int { return u16(data, at) | u16(data, at+2)<<16 }
 
-// part returns size bytes from a place, and whether they are all there.
-func part(data []byte, at, size int) ([]byte, bool) {
-	data = from(data, at)
+// sliceAt returns size bytes from a place, and whether they are all there.
+func sliceAt(data []byte, at, size int) ([]byte, bool) {
+	data = sliceFrom(data, at)
 	return data[:max(0, min(size, len(data)))], size >= 0 && size <= len(data)
 }

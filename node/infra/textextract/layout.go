@@ -40,7 +40,7 @@ func pageText(words []word) (text string, misread int) {
 					out = out[:len(out)-1]
 				}
 			}
-			if out = append(out, w.text...); resemblesIdentity(w.text) && !isNumber(leadingDigits(w.text)) {
+			if out = append(out, w.text...); resemblesIdentity(w.text) && !isPersonalNumber(leadingDigits(w.text)) {
 				misread++
 			}
 		}
@@ -86,7 +86,7 @@ func mergeTouching(line []*word) (merged []*word) {
 		if n := len(merged); n > 0 && len(merged[n-1].text) < wordMax {
 			last := merged[n-1]
 			// A whole number may run over the edge of its cell.
-			if gap := (w.left - last.right) / w.height(); gap < 0.15 && gap > -0.4 && !isWhole(last.text) && !isNumber(w.text) {
+			if gap := (w.left - last.right) / w.height(); gap < 0.15 && gap > -0.4 && !isIdentityNumber(last.text) && !isPersonalNumber(w.text) {
 				last.text, last.right = last.text+w.text, w.right
 				continue
 			}
@@ -96,18 +96,18 @@ func mergeTouching(line []*word) (merged []*word) {
 	return merged
 }
 
-// isWhole is true of an identity card. Shorter forms are also the beginnings of longer ones.
-func isWhole(text string) bool { return personal.IsIdentity([]byte(text)) }
+// isIdentityNumber is true of an identity card. Shorter forms are also the beginnings of longer ones.
+func isIdentityNumber(text string) bool { return personal.IsIdentity([]byte(text)) }
 
-// wrap is the parts of a number, each below the one before.
-type wrap struct {
+// wrappedNumber is the parts of a number, each below the one before.
+type wrappedNumber struct {
 	parts       []*word
 	first, last int // lines
 	number      string
 }
 
-// below returns the word that continues a cell, and its line. Lines of other columns may lie between.
-func below(lines [][]*word, w *word, line int) (*word, int) {
+// wordBelow returns the word that continues a cell, and its line. Lines of other columns may lie between.
+func wordBelow(lines [][]*word, w *word, line int) (*word, int) {
 	const linesBetween = 6
 	for i := line + 1; i < min(len(lines), line+linesBetween); i++ {
 		j := sort.Search(len(lines[i]), func(j int) bool { return lines[i][j].right > w.left })
@@ -123,7 +123,7 @@ func below(lines [][]*word, w *word, line int) (*word, int) {
 }
 
 // findWraps returns the stacks of digits that have the form of somebody's number.
-func findWraps(lines [][]*word) (wraps []wrap) {
+func findWraps(lines [][]*word) (wraps []wrappedNumber) {
 	used := map[*word]bool{}
 	for i, line := range lines {
 		for _, w := range line {
@@ -131,17 +131,17 @@ func findWraps(lines [][]*word) (wraps []wrap) {
 			if len(number) < 3 || used[w] || personal.IsIdentity([]byte(number)) {
 				continue
 			}
-			var best wrap
+			var best wrappedNumber
 			filled := true // all lines but the last fill the cell; an identity card may also be broken by hand
-			for next, at, parts := w, i, []*word{w}; len(parts) < linesMax; {
-				if next, at = below(lines, next, at); next == nil || used[next] || leadingDigits(next.text) == "" {
+			for next, at, parts := w, i, []*word{w}; len(parts) < wrapLinesMax; {
+				if next, at = wordBelow(lines, next, at); next == nil || used[next] || leadingDigits(next.text) == "" {
 					break
 				}
 				more := leadingDigits(next.text)
 				number, parts = number+more, append(parts, next)
 				filled = filled && len(more) <= len(w.text)+1
-				if filled && (isNumber(number) || len(number)%2 == 0 && resemblesIdentity(number)) || isWhole(number) {
-					best = wrap{slices.Clone(parts), i, at, number}
+				if filled && (isPersonalNumber(number) || len(number)%2 == 0 && resemblesIdentity(number)) || isIdentityNumber(number) {
+					best = wrappedNumber{slices.Clone(parts), i, at, number}
 				}
 				if filled = filled && len(more) >= len(trailingDigits(w.text))-1; more != next.text {
 					break
@@ -160,11 +160,11 @@ func findWraps(lines [][]*word) (wraps []wrap) {
 
 // keepLikely drops chance: two amounts, one above the other, can look like a phone or a card. Those count where most digits of their column join so.
 // An identity card has a birthday, which is proof enough.
-func keepLikely(lines [][]*word, wraps []wrap) []wrap {
+func keepLikely(lines [][]*word, wraps []wrappedNumber) []wrappedNumber {
 	var all, joined []float64
 	for _, line := range lines {
 		for _, w := range line {
-			if len(w.text) < 11 && leadingDigits(w.text) == w.text || len(w.text) < 19 && trailingDigits(w.text) == w.text && !isNumber(w.text) {
+			if len(w.text) < 11 && leadingDigits(w.text) == w.text || len(w.text) < 19 && trailingDigits(w.text) == w.text && !isPersonalNumber(w.text) {
 				all = append(all, w.centre())
 			}
 		}
@@ -176,7 +176,7 @@ func keepLikely(lines [][]*word, wraps []wrap) []wrap {
 	}
 	slices.Sort(all)
 	slices.Sort(joined)
-	return slices.DeleteFunc(wraps, func(w wrap) bool {
+	return slices.DeleteFunc(wraps, func(w wrappedNumber) bool {
 		count := func(centres []float64) int {
 			return sort.SearchFloat64s(centres, w.parts[0].right) - sort.SearchFloat64s(centres, w.parts[0].left)
 		}
@@ -185,7 +185,7 @@ func keepLikely(lines [][]*word, wraps []wrap) []wrap {
 }
 
 // joinCentred joins the two lines of a cell that lie around the line of its row, so that a heading such as 订单/号 stands over its column.
-func joinCentred(lines [][]*word, wraps []wrap) {
+func joinCentred(lines [][]*word, wraps []wrappedNumber) {
 	joined, taken := map[int][]*word{}, map[*word]bool{}
 	for _, w := range wraps {
 		for _, p := range w.parts {
@@ -197,10 +197,10 @@ func joinCentred(lines [][]*word, wraps []wrap) {
 			if w.text == "" || isASCII(w.text[0]) || taken[w] {
 				continue
 			}
-			if next, at := below(lines, w, i); at == i+2 && next.text != "" && !taken[next] && next.top-w.bottom < 0.8*w.height() {
-				whole := *w
-				whole.text, w.text, next.text = w.text+next.text, "", ""
-				joined[i+1] = append(joined[i+1], &whole)
+			if next, at := wordBelow(lines, w, i); at == i+2 && next.text != "" && !taken[next] && next.top-w.bottom < 0.8*w.height() {
+				merged := *w
+				merged.text, w.text, next.text = w.text+next.text, "", ""
+				joined[i+1] = append(joined[i+1], &merged)
 			}
 		}
 	}
@@ -210,7 +210,7 @@ func joinCentred(lines [][]*word, wraps []wrap) {
 }
 
 // joinWraps puts each number on the line that has most of its row: the first where cells are aligned at the top, another where they are centred.
-func joinWraps(lines [][]*word, wraps []wrap) {
+func joinWraps(lines [][]*word, wraps []wrappedNumber) {
 	joined := make([]word, len(wraps))
 	for i, w := range wraps {
 		joined[i] = *w.parts[0]

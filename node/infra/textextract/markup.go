@@ -26,15 +26,15 @@ func eachToken(ctx context.Context, data []byte, visit func(xml.Token)) error {
 	var left int64
 	data = trimStart(data)
 	valid := sync.OnceValue(func() bool { return utf8.Valid(data) })
-	in := xml.NewDecoder(rationed{bytes.NewReader(data), &left})
+	in := xml.NewDecoder(budgetReader{bytes.NewReader(data), &left})
 	in.Strict, in.CharsetReader = false, func(label string, r io.Reader) (io.Reader, error) {
 		if valid() { // it was decoded, or its label is wrong
 			return r, nil
 		}
 		return charset.NewReaderLabel(label, r)
 	}
-	for open, most := 0, int64(tokenMax); ctx.Err() == nil; {
-		left = most
+	for open, limit := 0, int64(tokenMax); ctx.Err() == nil; {
+		left = limit
 		token, err := in.RawToken()
 		switch {
 		case errors.Is(err, io.EOF) && open <= 0:
@@ -44,10 +44,10 @@ func eachToken(ctx context.Context, data []byte, visit func(xml.Token)) error {
 		case err != nil:
 			return errDamaged // the parser's message may quote the file
 		}
-		switch most = tokenMax; t := token.(type) {
+		switch limit = tokenMax; t := token.(type) {
 		case xml.StartElement:
-			if open++; isBinaryElement(t.Name.Local) && !begins(from(data, int(in.InputOffset())), "<") {
-				most = binaryMax
+			if open++; isBinaryElement(t.Name.Local) && !hasPrefix(sliceFrom(data, int(in.InputOffset())), "<") {
+				limit = binaryMax
 			}
 		case xml.EndElement:
 			open--
@@ -71,16 +71,16 @@ func attribute(e xml.StartElement, name string) string {
 	return ""
 }
 
-// markup reads a document in XML, or a part of one. The formats differ only in what they call paragraphs, rows and cells.
-func (x *extraction) markup(ctx context.Context, data []byte, depth int) error {
-	var text flow
+// readXML reads a document in XML, or a part of one. The formats differ only in what they call paragraphs, rows and cells.
+func (e *extraction) readXML(ctx context.Context, data []byte, depth int) error {
+	var text textBuilder
 	var embedded error
 	cells, binary := 0, false
 	err := eachToken(ctx, data, func(token xml.Token) {
 		switch t := token.(type) {
 		case xml.CharData:
 			if binary {
-				embedded = cmp.Or(embedded, x.base64(ctx, t, depth))
+				embedded = cmp.Or(embedded, e.readBase64(ctx, t, depth))
 			} else if !bytes.Contains(t, []byte("\n")) || len(bytes.TrimSpace(t)) > 0 {
 				text.add(string(t))
 			}
@@ -107,44 +107,44 @@ func (x *extraction) markup(ctx context.Context, data []byte, depth int) error {
 			}
 		}
 	})
-	return cmp.Or(x.write(text.String()), err, embedded)
+	return cmp.Or(e.write(text.String()), err, embedded)
 }
 
-func (x *extraction) base64(ctx context.Context, text []byte, depth int) error {
+func (e *extraction) readBase64(ctx context.Context, text []byte, depth int) error {
 	text = bytes.TrimRight(bytes.Join(bytes.Fields(text), nil), "=")
-	return x.member(ctx, "", base64.NewDecoder(base64.RawStdEncoding, bytes.NewReader(text)), depth)
+	return e.readMember(ctx, "", base64.NewDecoder(base64.RawStdEncoding, bytes.NewReader(text)), depth)
 }
 
-// html reads HTML and other XML, and the pictures that it holds as data: URLs.
-func (x *extraction) html(ctx context.Context, r io.Reader, depth int) error {
-	data, err := io.ReadAll(io.LimitReader(r, wholeMax))
-	first := cmp.Or(err, x.text(ctx, io.MultiReader(bytes.NewReader(data), r)))
-	for x.spend(ctx, 0) == nil {
+// readHTML reads HTML and other XML, and the pictures that it holds as data: URLs.
+func (e *extraction) readHTML(ctx context.Context, r io.Reader, depth int) error {
+	data, err := io.ReadAll(io.LimitReader(r, inMemoryMax))
+	firstErr := cmp.Or(err, e.readText(ctx, io.MultiReader(bytes.NewReader(data), r)))
+	for e.charge(ctx, 0) == nil {
 		_, rest, found := bytes.Cut(data, []byte("data:image/"))
 		if !found {
-			return first
+			return firstErr
 		}
 		data = rest
 		if i := bytes.Index(rest[:min(len(rest), 32)], []byte(";base64,")); i >= 0 {
 			encoded := rest[i+len(";base64,"):]
-			data = from(encoded, bytes.IndexAny(encoded, `"')<>&\`))
-			first = cmp.Or(first, x.base64(ctx, encoded[:len(encoded)-len(data)], depth))
+			data = sliceFrom(encoded, bytes.IndexAny(encoded, `"')<>&\`))
+			firstErr = cmp.Or(firstErr, e.readBase64(ctx, encoded[:len(encoded)-len(data)], depth))
 		}
 	}
-	return cmp.Or(first, x.spend(ctx, 0))
+	return cmp.Or(firstErr, e.charge(ctx, 0))
 }
 
-// mail reads a message, and the web archive that many systems export as a DOC or XLS.
-func (x *extraction) mail(ctx context.Context, data []byte, depth int) error {
+// readMail reads a message, and the web archive that many systems export as a DOC or XLS.
+func (e *extraction) readMail(ctx context.Context, data []byte, depth int) error {
 	m, err := mail.ReadMessage(bytes.NewReader(trimStart(data)))
 	if err != nil {
-		return x.text(ctx, bytes.NewReader(data))
+		return e.readText(ctx, bytes.NewReader(data))
 	}
 	subject, _ := (&mime.WordDecoder{CharsetReader: charset.NewReaderLabel}).DecodeHeader(m.Header.Get("Subject")) // the body matters more
-	return cmp.Or(x.write(subject+"\n"), x.mimePart(ctx, textproto.MIMEHeader(m.Header), m.Body, depth))
+	return cmp.Or(e.write(subject+"\n"), e.readMIMEPart(ctx, textproto.MIMEHeader(m.Header), m.Body, depth))
 }
 
-func (x *extraction) mimePart(ctx context.Context, header textproto.MIMEHeader, body io.Reader, depth int) (first error) {
+func (e *extraction) readMIMEPart(ctx context.Context, header textproto.MIMEHeader, body io.Reader, depth int) (firstErr error) {
 	kind, parameters, _ := mime.ParseMediaType(header.Get("Content-Type")) // without one it is a single part
 	if !strings.HasPrefix(kind, "multipart/") {
 		switch strings.ToLower(header.Get("Content-Transfer-Encoding")) {
@@ -153,16 +153,16 @@ func (x *extraction) mimePart(ctx context.Context, header textproto.MIMEHeader, 
 		case "quoted-printable":
 			body = quotedprintable.NewReader(body)
 		}
-		return x.member(ctx, parameters["name"], body, depth)
+		return e.readMember(ctx, parameters["name"], body, depth)
 	}
-	for parts := multipart.NewReader(body, parameters["boundary"]); depth <= depthMax && x.spend(ctx, 0) == nil; {
+	for parts := multipart.NewReader(body, parameters["boundary"]); depth <= depthMax && e.charge(ctx, 0) == nil; {
 		p, err := parts.NextRawPart()
 		if err == io.EOF { //nolint:errorlint // a message that is cut short wraps it
-			return first
+			return firstErr
 		} else if err != nil {
-			return cmp.Or(first, errDamaged)
+			return cmp.Or(firstErr, errDamaged)
 		}
-		first = cmp.Or(first, x.mimePart(ctx, p.Header, p, depth+1))
+		firstErr = cmp.Or(firstErr, e.readMIMEPart(ctx, p.Header, p, depth+1))
 	}
-	return cmp.Or(first, ErrTooLarge)
+	return cmp.Or(firstErr, ErrTooLarge)
 }

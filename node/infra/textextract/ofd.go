@@ -14,11 +14,11 @@ import (
 // wordCost is what a word of a page takes in memory.
 const wordCost = 128
 
-// ofd reads a part of an OFD file (GB/T 33190). Pages, templates and annotations place their text; other parts are plain XML.
-func (x *extraction) ofd(ctx context.Context, data []byte, depth int) error {
+// readOFD reads a part of an OFD file (GB/T 33190). Pages, templates and annotations place their text; other parts are plain XML.
+func (e *extraction) readOFD(ctx context.Context, data []byte, depth int) error {
 	const outlinesMin = 300 // so many curves on a page without text are its characters
-	if !contains(data, "TextCode", "AbbreviatedData") {
-		return x.markup(ctx, data, depth)
+	if !containsAny(data, "TextCode", "AbbreviatedData") {
+		return e.readXML(ctx, data, depth)
 	}
 	var (
 		object, code xml.StartElement
@@ -42,7 +42,7 @@ func (x *extraction) ofd(ctx context.Context, data []byte, depth int) error {
 				curves += strings.Count(string(t), " B ") + strings.Count(string(t), " Q ")
 			}
 		case xml.EndElement:
-			if inCode && x.spend(ctx, wordCost*len(text)/4+len(attribute(object, "Boundary"))+len(attribute(object, "CTM"))) == nil {
+			if inCode && e.charge(ctx, wordCost*len(text)/4+len(attribute(object, "Boundary"))+len(attribute(object, "CTM"))) == nil {
 				words = append(words, placeCharacters(object, code, strings.Trim(string(text), "\r\n"), len(words))...)
 			}
 			inCode = false
@@ -52,16 +52,16 @@ func (x *extraction) ofd(ctx context.Context, data []byte, depth int) error {
 		err = cmp.Or(err, fmt.Errorf("%w: its text is drawn as outlines", ErrFormat))
 	}
 	page, _ := pageText(words)
-	return cmp.Or(x.write(page), err, x.spend(ctx, 0))
+	return cmp.Or(e.write(page), err, e.charge(ctx, 0))
 }
 
-// numbers reads up to so many of a list, in which "g 3 1.5" stands for three times 1.5.
-func numbers(list string, most int) (out []float64) {
+// parseNumberList reads up to so many of a list, in which "g 3 1.5" stands for three times 1.5.
+func parseNumberList(list string, limit int) (out []float64) {
 	repeat, counting := 1, false
 	for field := range strings.FieldsSeq(list) {
 		n, err := strconv.ParseFloat(field, 64)
 		switch {
-		case len(out) >= most:
+		case len(out) >= limit:
 			return out
 		case field == "g":
 			counting = true
@@ -69,7 +69,7 @@ func numbers(list string, most int) (out []float64) {
 		case counting:
 			repeat, counting = int(n), false
 		default:
-			for range min(repeat, most-len(out)) {
+			for range min(repeat, limit-len(out)) {
 				out = append(out, n)
 			}
 			repeat = 1
@@ -80,15 +80,17 @@ func numbers(list string, most int) (out []float64) {
 
 // placeCharacters cuts a TextCode into words where its characters jump: one may hold a whole row, or all lines of a cell.
 func placeCharacters(object, code xml.StartElement, text string, serial int) (words []word) {
-	one := func(e xml.StartElement, name string) float64 { return append(numbers(attribute(e, name), 1), 0)[0] }
-	size, box, m := cmp.Or(one(object, "Size"), 3.5), numbers(attribute(object, "Boundary"), 2), numbers(attribute(object, "CTM"), 6)
+	one := func(e xml.StartElement, name string) float64 {
+		return append(parseNumberList(attribute(e, name), 1), 0)[0]
+	}
+	size, box, m := cmp.Or(one(object, "Size"), 3.5), parseNumberList(attribute(object, "Boundary"), 2), parseNumberList(attribute(object, "CTM"), 6)
 	if len(box) < 2 {
 		box = []float64{0, float64(serial) * 10 * size}
 	}
 	if len(m) < 6 || m[0] <= 0 || m[3] <= 0 { // turned text is taken as upright
 		m = []float64{1, 0, 0, 1, 0, 0}
 	}
-	across, down := numbers(attribute(code, "DeltaX"), len(text)), numbers(attribute(code, "DeltaY"), len(text))
+	across, down := parseNumberList(attribute(code, "DeltaX"), len(text)), parseNumberList(attribute(code, "DeltaY"), len(text))
 	x, y, jumped := one(code, "X"), one(code, "Y"), true
 	var run strings.Builder
 	for i, r := range []rune(text) {

@@ -19,40 +19,40 @@ import (
 // pageTextMin is how many bytes of text a page has that is no scan with a number and a scanner's watermark.
 const pageTextMin = 40
 
-// pdf reads the text of all pages, and then as scans those that have hardly any, unreadable characters or a picture.
-func (x *extraction) pdf(ctx context.Context, data []byte, depth int) error {
-	boxes, first := run(ctx, data, "pdftotext", "-bbox", "-enc", "UTF-8", input, "-")
-	if !contains(from(data, max(0, len(data)-headSize)), "%%EOF") {
-		first = cmp.Or(first, errDamaged)
+// readPDF reads the text of all pages, and then as scans those that have hardly any, unreadable characters or a picture.
+func (e *extraction) readPDF(ctx context.Context, data []byte, depth int) error {
+	boxes, firstErr := runTool(ctx, data, "pdftotext", "-bbox", "-enc", "UTF-8", inputPath, "-")
+	if !containsAny(sliceFrom(data, max(0, len(data)-headSize)), "%%EOF") {
+		firstErr = cmp.Or(firstErr, errDamaged)
 	}
 	var scans []bool
-	for page := range bytes.SplitSeq(from(boxes, bytes.Index(boxes, []byte("<page "))+1), []byte("<page ")) {
-		text, _ := pageText(upright(pdfWords(page)))
-		if err := cmp.Or(x.write(text), context.Cause(ctx)); err != nil {
+	for page := range bytes.SplitSeq(sliceFrom(boxes, bytes.Index(boxes, []byte("<page "))+1), []byte("<page ")) {
+		text, _ := pageText(rotateUpright(pdfWords(page)))
+		if err := cmp.Or(e.write(text), context.Cause(ctx)); err != nil {
 			return err
 		}
-		scans = append(scans, !isText(text))
+		scans = append(scans, !hasUsableText(text))
 	}
-	if !contains(boxes, "<page ") || errors.Is(first, ErrNoTool) {
-		return cmp.Or(first, errDamaged)
+	if !containsAny(boxes, "<page ") || errors.Is(firstErr, ErrNoTool) {
+		return cmp.Or(firstErr, errDamaged)
 	}
-	first = cmp.Or(first, markPictures(ctx, data, scans), markUnmapped(ctx, data, scans), x.pdfAttachments(ctx, data, depth))
+	firstErr = cmp.Or(firstErr, markPictures(ctx, data, scans), markUnmapped(ctx, data, scans), e.readPDFAttachments(ctx, data, depth))
 	for i, scan := range scans {
 		if !scan {
 			continue
 		}
-		image, err := run(ctx, data, "pdftoppm", "-gray", "-png", "-scale-to", "2400", "-singlefile", "-f", strconv.Itoa(i+1), input)
+		image, err := runTool(ctx, data, "pdftoppm", "-gray", "-png", "-scale-to", "2400", "-singlefile", "-f", strconv.Itoa(i+1), inputPath)
 		if len(image) > 0 {
-			err = cmp.Or(x.picture(ctx, image, depth), err)
+			err = cmp.Or(e.readImage(ctx, image, depth), err)
 		}
 		if err != nil {
-			first = cmp.Or(first, fmt.Errorf("on page %d: %w", i+1, err))
+			firstErr = cmp.Or(firstErr, fmt.Errorf("on page %d: %w", i+1, err))
 		}
-		if x.scans < 0 || ctx.Err() != nil || errors.Is(err, ErrNoTool) {
-			return cmp.Or(first, context.Cause(ctx), errScans)
+		if e.scansLeft < 0 || ctx.Err() != nil || errors.Is(err, ErrNoTool) {
+			return cmp.Or(firstErr, context.Cause(ctx), errTooManyScans)
 		}
 	}
-	return first
+	return firstErr
 }
 
 // pdfWords reads lines such as <word xMin="1" yMin="2" xMax="3" yMax="4">text</word>.
@@ -72,8 +72,8 @@ func pdfWords(page []byte) (words []word) {
 	return words
 }
 
-// upright turns a page whose text runs up or down, as a wide table does. Poppler lists words in reading order, which tells the direction.
-func upright(words []word) []word {
+// rotateUpright turns a page whose text runs up or down, as a wide table does. Poppler lists words in reading order, which tells the direction.
+func rotateUpright(words []word) []word {
 	tall := 0
 	for _, w := range words {
 		if utf8.RuneCountInString(w.text) < 4 {
@@ -95,8 +95,8 @@ func upright(words []word) []word {
 	return words
 }
 
-// isText is false for a page with hardly any, or with what fonts give that do not say which characters they show.
-func isText(text string) bool {
+// hasUsableText is false for a page with hardly any, or with what fonts give that do not say which characters they show.
+func hasUsableText(text string) bool {
 	size, odd := 0, 0
 	for _, r := range text {
 		if unicode.IsSpace(r) {
@@ -112,7 +112,7 @@ func isText(text string) bool {
 // markPictures marks the pages that show a picture larger than a seal. One that is repeated, such as a letterhead, counts once.
 func markPictures(ctx context.Context, data []byte, scans []bool) error {
 	const sealInches = 2
-	list, err := run(ctx, data, "pdfimages", "-list", input)
+	list, err := runTool(ctx, data, "pdfimages", "-list", inputPath)
 	seen := map[string]bool{}
 	for line := range strings.Lines(string(list)) {
 		f := strings.Fields(line) // page num type width height color comp bpc enc interp object ID x-ppi y-ppi size ratio; an inline picture has no ID
@@ -132,7 +132,7 @@ var unmappedFont = regexp.MustCompile(`(?m)(Identity-[HV]|Type 3 +\S+) +yes +\S+
 
 // markUnmapped marks all pages if a font has no table of its characters: poppler leaves them out, or prints others.
 func markUnmapped(ctx context.Context, data []byte, scans []bool) error {
-	list, err := run(ctx, data, "pdffonts", input)
+	list, err := runTool(ctx, data, "pdffonts", inputPath)
 	if unmappedFont.Match(list) {
 		for i := range scans {
 			scans[i] = true
@@ -141,18 +141,18 @@ func markUnmapped(ctx context.Context, data []byte, scans []bool) error {
 	return err
 }
 
-func (x *extraction) pdfAttachments(ctx context.Context, data []byte, depth int) error {
+func (e *extraction) readPDFAttachments(ctx context.Context, data []byte, depth int) error {
 	const attachmentsMax = 20
-	list, first := run(ctx, data, "pdfdetach", "-list", "-enc", "UTF-8", input)
+	list, firstErr := runTool(ctx, data, "pdfdetach", "-list", "-enc", "UTF-8", inputPath)
 	for line := range strings.Lines(string(list)) {
 		number, name, _ := strings.Cut(strings.TrimSpace(line), ": ")
 		if n, err := strconv.Atoi(number); err != nil {
 			continue
-		} else if n > attachmentsMax || x.spend(ctx, 0) != nil {
-			return cmp.Or(first, ErrTooLarge)
+		} else if n > attachmentsMax || e.charge(ctx, 0) != nil {
+			return cmp.Or(firstErr, ErrTooLarge)
 		}
-		file, err := run(ctx, data, "pdfdetach", "-save", number, "-o", output, input)
-		first = cmp.Or(first, inMember(name, err), x.member(ctx, name, bytes.NewReader(file), depth))
+		file, err := runTool(ctx, data, "pdfdetach", "-save", number, "-o", outputPath, inputPath)
+		firstErr = cmp.Or(firstErr, memberError(name, err), e.readMember(ctx, name, bytes.NewReader(file), depth))
 	}
-	return first
+	return firstErr
 }

@@ -13,16 +13,16 @@ import (
 
 // rtfGroup is what braces save and restore.
 type rtfGroup struct {
-	mute     bool   // it holds settings, not text
-	second   bool   // a picture's second form, for old readers
-	holds    string // "pict" or "objdata"
-	fallback int    // characters after \u that stand in for it
+	ignored       bool   // it holds settings, not text
+	fallbackImage bool   // a picture's second form, for old readers
+	binaryKind    string // "pict" or "objdata"
+	fallback      int    // characters after \u that stand in for it
 }
 
 // rtfReader is the state of reading one file.
 type rtfReader struct {
 	rtfGroup
-	text    flow
+	text    textBuilder
 	pending []byte // text in the file's code page
 	binary  []byte
 	skip    int
@@ -33,7 +33,7 @@ type rtfReader struct {
 const rtfSettings = " fonttbl colortbl stylesheet info listtable listoverridetable rsidtbl generator themedata colorschememapping datastore latentstyles xmlnstbl" +
 	" sp fldinst bkmkstart bkmkend blipuid objclass pntext pntxta pntxtb pgdsctbl "
 
-func (x *extraction) rtf(ctx context.Context, data []byte, depth int) (first error) {
+func (e *extraction) readRTF(ctx context.Context, data []byte, depth int) (firstErr error) {
 	const groupsMax = 1000
 	r := rtfReader{rtfGroup: rtfGroup{fallback: 1}}
 	var outer []rtfGroup
@@ -41,12 +41,12 @@ func (x *extraction) rtf(ctx context.Context, data []byte, depth int) (first err
 		c := data[0]
 		switch data = data[1:]; c {
 		case '{':
-			outer, r.holds = append(outer, r.rtfGroup), ""
-			r.mute = r.mute || outer[len(outer)-1].holds != ""
+			outer, r.binaryKind = append(outer, r.rtfGroup), ""
+			r.ignored = r.ignored || outer[len(outer)-1].binaryKind != ""
 		case '}':
-			if r.holds != "" {
-				if !r.second {
-					first = cmp.Or(first, x.rtfBinary(ctx, r.holds, r.binary, depth))
+			if r.binaryKind != "" {
+				if !r.fallbackImage {
+					firstErr = cmp.Or(firstErr, e.readRTFBinary(ctx, r.binaryKind, r.binary, depth))
 				}
 				r.binary = nil
 			}
@@ -61,31 +61,31 @@ func (x *extraction) rtf(ctx context.Context, data []byte, depth int) (first err
 		}
 	}
 	if r.flush(); len(outer) > 0 {
-		first = errDamaged
+		firstErr = errDamaged
 	}
-	return cmp.Or(x.write(r.text.String()), first)
+	return cmp.Or(e.write(r.text.String()), firstErr)
 }
 
-func (x *extraction) rtfBinary(ctx context.Context, kind string, digits []byte, depth int) error {
+func (e *extraction) readRTFBinary(ctx context.Context, kind string, digits []byte, depth int) error {
 	data, _ := hex.AppendDecode(nil, bytes.ReplaceAll(digits, []byte(" "), nil)) // what is cut short fails below
 	if i := bytes.Index(data, []byte(compoundMagic)); kind == "objdata" && i >= 0 {
 		data = data[i:]
-	} else if formatOf(data[:min(len(data), headSize)]) != picture {
+	} else if formatOf(data[:min(len(data), headSize)]) != imageFile {
 		if len(data) < metafileMin && kind == "pict" {
 			return nil
 		}
-		return errPicture
+		return errUnsupportedImage
 	}
-	return x.member(ctx, "", bytes.NewReader(data), depth)
+	return e.readMember(ctx, "", bytes.NewReader(data), depth)
 }
 
 func (r *rtfReader) character(c byte) {
 	switch {
-	case r.holds != "":
+	case r.binaryKind != "":
 		r.binary = append(r.binary, c)
 	case r.skip > 0:
 		r.skip--
-	case !r.mute:
+	case !r.ignored:
 		r.pending = append(r.pending, c)
 	}
 }
@@ -117,20 +117,20 @@ func (r *rtfReader) control(data []byte) []byte {
 	case "ansicpg":
 		r.utf8 = n == 65001
 	case "pict", "objdata":
-		r.holds = word
+		r.binaryKind = word
 	case "nonshppict":
-		r.second = true
+		r.fallbackImage = true
 	case "bin":
-		raw, _ := part(data, 0, n)
+		raw, _ := sliceAt(data, 0, n)
 		r.binary, data = hex.AppendEncode(r.binary, raw), data[len(raw):]
 	case "intbl", "pard":
 		r.inCell = word == "intbl"
 	case "u", "par", "line", "tab", "cell", "nestcell", "row", "nestrow", "page", "sect":
-		if r.flush(); !r.mute {
+		if r.flush(); !r.ignored {
 			r.mark(word, n)
 		}
 	default:
-		r.mute = r.mute || strings.Contains(rtfSettings, " "+word+" ")
+		r.ignored = r.ignored || strings.Contains(rtfSettings, " "+word+" ")
 	}
 	return data
 }
@@ -153,14 +153,14 @@ func (r *rtfReader) mark(word string, n int) {
 
 func (r *rtfReader) symbol(data []byte) []byte {
 	switch {
-	case begins(data, "'") && len(data) >= 3:
+	case hasPrefix(data, "'") && len(data) >= 3:
 		c, _ := strconv.ParseUint(string(data[1:3]), 16, 8) // nonsense is a zero
 		r.character(byte(c))
 		return data[3:]
-	case begins(data, `\`, "{", "}"):
+	case hasPrefix(data, `\`, "{", "}"):
 		r.character(data[0])
-	case begins(data, "~", "\r", "\n"):
+	case hasPrefix(data, "~", "\r", "\n"):
 		r.character(' ')
 	}
-	return from(data, 1)
+	return sliceFrom(data, 1)
 }

@@ -15,79 +15,79 @@ import (
 	"fengsui/node/infra/textextract/scanpage"
 )
 
-// reading is what OCR made of a page.
-type reading struct {
-	text             string
-	characters, sure int // all, and those it is confident of
-	misread          int // identity cards whose check digit fails
-	lines            int // of text that the page seems to have
+// ocrResult is what OCR made of a page.
+type ocrResult struct {
+	text                  string
+	characters, confident int // all, and those it is confident of
+	misread               int // identity cards whose check digit fails
+	lines                 int // of text that the page seems to have
 }
 
-// legible is true also of a photograph, which gives next to no characters.
-func (r reading) legible() bool {
+// isLegible is true also of a photograph, which gives next to no characters.
+func (r ocrResult) isLegible() bool {
 	const noise = 30
-	return r.sure >= r.lines && (r.characters < noise || r.sure*2 >= r.characters)
+	return r.confident >= r.lines && (r.characters < noise || r.confident*2 >= r.characters)
 }
 
-// picture reads a scan. One that makes no sense is tried sideways and upside down.
-func (x *extraction) picture(ctx context.Context, data []byte, _ int) (first error) {
+// readImage reads a scan. One that makes no sense is tried sideways and upside down.
+func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstErr error) {
 	sum := sha256.Sum256(data)
-	if x.scanned[sum] {
+	if e.scanned[sum] {
 		return nil
 	}
-	x.scanned[sum] = true
-	var best []reading // by page
+	e.scanned[sum] = true
+	var best []ocrResult // by page
 	for _, turns := range []int{0, 1, 3, 2} {
 		page := -1
-		err := inChild(ctx, strconv.Itoa(turns), data, func(p piece) error {
+		err := runInChild(ctx, strconv.Itoa(turns), data, func(p childResult) error {
 			if p.Fault != "" {
 				return p.err()
 			}
 			if page++; turns == 0 {
-				best = append(best, reading{})
+				best = append(best, ocrResult{})
 			}
-			if p.Page.Image == nil || page >= len(best) || turns > 0 && best[page].legible() {
+			if p.Page.Image == nil || page >= len(best) || turns > 0 && best[page].isLegible() {
 				return nil
 			}
 			if turns == 0 {
-				if x.scans--; x.scans < 0 {
-					return errScans
+				if e.scansLeft--; e.scansLeft < 0 {
+					return errTooManyScans
 				}
 			}
 			r, err := recognise(ctx, p.Page)
-			if turns == 0 || r.sure > best[page].sure && (r.characters >= 30 || !r.legible()) {
+			if turns == 0 || r.confident > best[page].confident && (r.characters >= 30 || !r.isLegible()) {
 				best[page] = r
 			}
 			return err
 		})
 		if errors.Is(err, ErrFormat) && len(best) == 0 { // tesseract knows more variants
-			if x.scans--; x.scans < 0 {
-				return errScans
+			if e.scansLeft--; e.scansLeft < 0 {
+				return errTooManyScans
 			}
 			r, err := recognise(ctx, scanpage.Page{Image: data})
-			best, first = []reading{r}, err
+			best, firstErr = []ocrResult{r}, err
 			break
 		}
-		if first = err; err != nil || !slices.ContainsFunc(best, func(r reading) bool { return !r.legible() }) {
+		if firstErr = err; err != nil || !slices.ContainsFunc(best, func(r ocrResult) bool { return !r.isLegible() }) {
 			break
 		}
 	}
 	for _, r := range best {
-		if first = cmp.Or(first, x.write(r.text)); !r.legible() || r.misread > 0 {
-			first = cmp.Or(first, ErrIllegible)
+		if firstErr = cmp.Or(firstErr, e.write(r.text)); !r.isLegible() || r.misread > 0 {
+			firstErr = cmp.Or(firstErr, ErrIllegible)
 		}
 	}
-	return first
+	return firstErr
 }
 
-func recognise(ctx context.Context, page scanpage.Page) (reading, error) {
+func recognise(ctx context.Context, page scanpage.Page) (ocrResult, error) {
 	const confident = 70
 	mode := "3" // tesseract finds the layout
 	if len(page.Lines) > 0 {
 		mode = "6"
 	}
-	table, err := run(ctx, page.Image, "tesseract", "stdin", "stdout", "-l", "chi_sim", "--psm", mode, "-c", "tessedit_create_tsv=1", "-c", "tessedit_do_invert=0")
-	r := reading{lines: max(len(page.Lines), page.Rows)}
+	table, err := runTool(ctx, page.Image, "tesseract", "stdin", "stdout", "-l", "chi_sim", "--psm", mode, "-c", "tessedit_create_tsv=1", "-c", "tessedit_do_invert=0")
+	r := ocrResult{lines: max(len(page.Lines), page.Rows)}
 	var words []word
 	var lastLine string
 	for row := range strings.Lines(string(table)) {
@@ -99,8 +99,8 @@ func recognise(ctx context.Context, page scanpage.Page) (reading, error) {
 		const pageHeight = 1 << 16
 		w := word{f[11], n(6), n(7) + (n(1)-1)*pageHeight, n(6) + n(8), n(7) + n(9) + (n(1)-1)*pageHeight}
 		size := utf8.RuneCountInString(w.text)
-		if r.characters += size; n(10) >= confident || isNumber(w.text) {
-			r.sure += size
+		if r.characters += size; n(10) >= confident || isPersonalNumber(w.text) {
+			r.confident += size
 		}
 		line := strings.Join(f[1:5], " ")
 		if last := len(words) - 1; line == lastLine && (len(page.Lines) > 0 || w.left-words[last].right < 0.4*max(w.height(), words[last].height())) {
@@ -114,10 +114,10 @@ func recognise(ctx context.Context, page scanpage.Page) (reading, error) {
 		lastLine = line
 	}
 	for i := range words {
-		words[i].text = mendDigits(words[i].text)
+		words[i].text = fixDigits(words[i].text)
 	}
 	if len(page.Lines) > 0 {
-		words = putBack(words, page.Lines)
+		words = mapToPage(words, page.Lines)
 	}
 	r.text, r.misread = pageText(words)
 	return r, err
@@ -127,9 +127,9 @@ func lineAt(lines []scanpage.Line, w word) int {
 	return min(len(lines)-1, sort.Search(len(lines), func(i int) bool { return float64(lines[i].Shown.Max.Y) >= w.middle() }))
 }
 
-// putBack moves words from the column of lines that tesseract was shown to their places on the page. A line that it has skipped becomes a question mark, so
+// mapToPage moves words from the column of lines that tesseract was shown to their places on the page. A line that it has skipped becomes a question mark, so
 // that the other cells of the row stay under their headings.
-func putBack(words []word, lines []scanpage.Line) (placed []word) {
+func mapToPage(words []word, lines []scanpage.Line) (placed []word) {
 	read := make([]bool, len(lines))
 	at := func(text string, r image.Rectangle) word {
 		return word{text, float64(r.Min.X), float64(r.Min.Y), float64(r.Max.X), float64(r.Max.Y)}
@@ -154,8 +154,8 @@ func putBack(words []word, lines []scanpage.Line) (placed []word) {
 
 var lookalikes = strings.NewReplacer("O", "0", "o", "0", "l", "1", "I", "1", "S", "5", "B", "8", "×", "X", "义", "X", "%", "X", " ", "", "|", "", ".", "", ",", "", "'", "", "_", "")
 
-// mendDigits corrects a word that is nearly all digits, if that makes it somebody's number or only removes what is left of a rule.
-func mendDigits(text string) string {
+// fixDigits corrects a word that is nearly all digits, if that makes it somebody's number or only removes what is left of a rule.
+func fixDigits(text string) string {
 	digits := 0
 	for _, r := range text {
 		if r >= '0' && r <= '9' {
@@ -165,8 +165,8 @@ func mendDigits(text string) string {
 	if digits < 4 || digits*5 < (utf8.RuneCountInString(text)-strings.Count(text, " "))*4 {
 		return text
 	}
-	if mended := lookalikes.Replace(text); isNumber(mended) || resemblesIdentity(mended) {
-		return mended
+	if fixed := lookalikes.Replace(text); isPersonalNumber(fixed) || resemblesIdentity(fixed) {
+		return fixed
 	}
 	return strings.Trim(text, "|_'. ")
 }

@@ -9,8 +9,8 @@ import (
 	"fengsui/analyze/personal"
 )
 
-// linesMax is over how many lines of a cell a number may wrap.
-const linesMax = 5
+// wrapLinesMax is over how many lines of a cell a number may wrap.
+const wrapLinesMax = 5
 
 // cellText puts a cell on one line. A number that a line break has cut is joined; two numbers stay apart.
 func cellText(text string) string {
@@ -20,14 +20,14 @@ func cellText(text string) string {
 	words := strings.Fields(text)
 	var out strings.Builder
 	for i := 0; i < len(words); i++ {
-		if out.Len() > 0 && isASCII(words[i][0]) && isASCII(words[i-1][len(words[i-1])-1]) || i > 0 && len(words) > 2*linesMax {
+		if out.Len() > 0 && isASCII(words[i][0]) && isASCII(words[i-1][len(words[i-1])-1]) || i > 0 && len(words) > 2*wrapLinesMax {
 			out.WriteByte(' ') // Chinese wraps without one, as in the heading 身份/证号
 		}
 		out.WriteString(words[i])
 		last := i // of the longest number that begins here
-		for n, number := 1, trailingDigits(words[i]); number != "" && n < linesMax && i+n < len(words); n++ {
+		for n, number := 1, trailingDigits(words[i]); number != "" && n < wrapLinesMax && i+n < len(words); n++ {
 			more := leadingDigits(words[i+n])
-			if number += more; more != "" && isNumber(number) {
+			if number += more; more != "" && isPersonalNumber(number) {
 				last = i + n
 			}
 			if more != words[i+n] {
@@ -53,8 +53,8 @@ func leadingDigits(s string) string {
 	return s[:n]
 }
 
-// isNumber includes the forms that count only under their heading, such as old identity cards: whether they count is decided once they are whole.
-func isNumber(digits string) bool {
+// isPersonalNumber includes the forms that count only under their heading, such as old identity cards: whether they count is decided once they are whole.
+func isPersonalNumber(digits string) bool {
 	kind, _ := personal.Form(digits)
 	return kind != ""
 }
@@ -67,47 +67,47 @@ func joinInCells(text []byte) []byte {
 		return text
 	}
 	return brokenCell.ReplaceAllFunc(text, func(cell []byte) []byte {
-		if joined := bytes.ReplaceAll(cell, []byte(" "), nil); isNumber(string(joined)) {
+		if joined := bytes.ReplaceAll(cell, []byte(" "), nil); isPersonalNumber(string(joined)) {
 			return joined
 		}
 		return cell
 	})
 }
 
-// flow collects the text of a word processor: paragraphs, and tables whose cells hold paragraphs.
-type flow struct {
+// textBuilder collects the text of a word processor: paragraphs, and tables whose cells hold paragraphs.
+type textBuilder struct {
 	done, open strings.Builder
 }
 
-func (f *flow) add(text string) { f.open.WriteString(text) }
+func (b *textBuilder) add(text string) { b.open.WriteString(text) }
 
-func (f *flow) endParagraph(inCell bool) {
-	if f.open.WriteByte('\n'); !inCell {
-		f.done.WriteString(f.open.String())
-		f.open.Reset()
+func (b *textBuilder) endParagraph(inCell bool) {
+	if b.open.WriteByte('\n'); !inCell {
+		b.done.WriteString(b.open.String())
+		b.open.Reset()
 	}
 }
 
-func (f *flow) endCell() {
-	f.done.WriteString(cellText(f.open.String()) + "\t")
-	f.open.Reset()
+func (b *textBuilder) endCell() {
+	b.done.WriteString(cellText(b.open.String()) + "\t")
+	b.open.Reset()
 }
 
-func (f *flow) endRow() { f.endParagraph(false) }
+func (b *textBuilder) endRow() { b.endParagraph(false) }
 
-func (f *flow) String() string { return f.done.String() + f.open.String() + "\n" }
+func (b *textBuilder) String() string { return b.done.String() + b.open.String() + "\n" }
 
-// sheet writes the rows of a spreadsheet.
-type sheet struct {
+// sheetWriter writes the rows of a spreadsheet.
+type sheetWriter struct {
 	*extraction
 	width int // a row stands under its heading only if it has as many cells
 }
 
-func (s *sheet) row(ctx context.Context, cells []string) error {
+func (s *sheetWriter) writeRow(ctx context.Context, cells []string) error {
 	s.width = max(s.width, len(cells))
 	var row strings.Builder
 	for i, cell := range cells {
-		if err := s.spend(ctx, len(cell)); err != nil { // one shared text may stand in every cell
+		if err := s.charge(ctx, len(cell)); err != nil { // one shared text may stand in every cell
 			return err
 		}
 		if i > 0 {
@@ -115,7 +115,7 @@ func (s *sheet) row(ctx context.Context, cells []string) error {
 		}
 		row.WriteString(cellText(cell))
 	}
-	if err := s.spend(ctx, s.width); err != nil {
+	if err := s.charge(ctx, s.width); err != nil {
 		return err
 	}
 	return s.write(row.String() + strings.Repeat("\t", s.width-len(cells)) + "\n")

@@ -50,7 +50,7 @@ func TestNumbersThatWrapInAPDF(t *testing.T) {
 func TestScansOfRuledTables(t *testing.T) {
 	testenv.Programs(t, "pdftoppm", "tesseract")
 	for name, rows := range map[string]int{"full.pdf": 25, "wrap3.pdf": 8} {
-		scan, err := run(t.Context(), []byte(fixture(t, "pdf.7z", name)), "pdftoppm", "-r", "150", "-jpeg", input)
+		scan, err := runTool(t.Context(), []byte(fixture(t, "pdf.7z", name)), "pdftoppm", "-r", "150", "-jpeg", inputPath)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -67,7 +67,7 @@ func TestPicturesInDocuments(t *testing.T) {
 		holds(t, fixture(t, "pictures.7z", name), "identity 3")
 	}
 	holds(t, fmt.Sprintf(`{\rtf1{\pict %x}}`, fixture(t, "two-pages.tif")), "identity 3")
-	if _, err := read(t, zipped(t, 0, "a", fixture(t, "two-pages.tif"), "b", fixture(t, "pictures.7z", "pict.doc")), Limits{Scans: 1}); !errors.Is(err, errScans) {
+	if _, err := read(t, zipped(t, 0, "a", fixture(t, "two-pages.tif"), "b", fixture(t, "pictures.7z", "pict.doc")), Limits{Scans: 1}); !errors.Is(err, errTooManyScans) {
 		t.Errorf("beyond the limit of scans: %v", err)
 	}
 }
@@ -168,9 +168,9 @@ func FuzzStreams(f *testing.F) {
 	f.Add(streams["WordDocument"], streams["1Table"])
 	f.Add([]byte(splitWorkbook()), []byte(wrappedOFD))
 	f.Fuzz(func(t *testing.T, a, b []byte) {
-		x := extraction{out: io.Discard, unpacked: unpackedInTests, scanned: map[[32]byte]bool{}}
-		_ = errors.Join(x.doc(t.Context(), storage{"worddocument": a, "1table": b}, 0), x.xls(t.Context(), a, 0), x.ppt(t.Context(), a, 0), x.ofd(t.Context(), b, 0))
-		if _, file := nativeFile(a); !bytes.Contains(a, file) {
+		x := extraction{out: io.Discard, bytesLeft: unpackedInTests, scanned: map[[32]byte]bool{}}
+		_ = errors.Join(x.readDOC(t.Context(), storage{"worddocument": a, "1table": b}, 0), x.readXLS(t.Context(), a, 0), x.readPPT(t.Context(), a, 0), x.readOFD(t.Context(), b, 0))
+		if _, file := unwrapNativeFile(a); !bytes.Contains(a, file) {
 			t.Error("a file was made up")
 		}
 	})

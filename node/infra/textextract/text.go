@@ -33,17 +33,17 @@ var (
 )
 
 var (
-	errDamaged   = errors.New("it is damaged or truncated")
-	errScans     = fmt.Errorf("%w: it has more scanned pages and pictures than are read", ErrTooLarge)
-	errExhausted = fmt.Errorf("%w: it takes more memory or time than a file may", ErrTooLarge)
-	errPicture   = fmt.Errorf("%w: it holds a vector picture or an object", ErrFormat)
+	errDamaged          = errors.New("it is damaged or truncated")
+	errTooManyScans     = fmt.Errorf("%w: it has more scanned pages and pictures than are read", ErrTooLarge)
+	errExhausted        = fmt.Errorf("%w: it takes more memory or time than a file may", ErrTooLarge)
+	errUnsupportedImage = fmt.Errorf("%w: it holds a vector picture or an object", ErrFormat)
 )
 
 const (
-	pieceSize = 1 << 20
-	wholeMax  = 64 << 20 // of a file that has to be in memory
-	textMax   = 4 << 30  // of one that has not
-	depthMax  = 5
+	chunkSize   = 1 << 20
+	inMemoryMax = 64 << 20 // of a file that has to be in memory
+	streamedMax = 4 << 30  // of one that has not
+	depthMax    = 5
 )
 
 // Limits is what one file may cost. A zero field is the default.
@@ -58,8 +58,8 @@ type Limits struct {
 func Extract(ctx context.Context, w io.Writer, name string, file io.Reader, l Limits) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, cmp.Or(l.Time, 5*time.Minute), errExhausted)
 	defer cancel()
-	x, size := extraction{out: w, unpacked: cmp.Or(l.Unpacked, 256<<20), scans: cmp.Or(l.Scans, 20), scanned: map[[32]byte]bool{}}, int64(textMax)
-	err := x.file(ctx, name, rationed{file, &size}, 0)
+	x, size := extraction{out: w, bytesLeft: cmp.Or(l.Unpacked, 256<<20), scansLeft: cmp.Or(l.Scans, 20), scanned: map[[32]byte]bool{}}, int64(streamedMax)
+	err := x.readFile(ctx, name, budgetReader{file, &size}, 0)
 	if errors.Is(err, io.ErrUnexpectedEOF) && errors.Unwrap(err) == nil {
 		return errDamaged
 	}
@@ -68,27 +68,27 @@ func Extract(ctx context.Context, w io.Writer, name string, file io.Reader, l Li
 
 // extraction is the work on one file, with what it may still spend.
 type extraction struct {
-	out      io.Writer
-	unpacked int64
-	scans    int
-	scanned  map[[32]byte]bool // pictures, by their hash
+	out       io.Writer
+	bytesLeft int64
+	scansLeft int
+	scanned   map[[32]byte]bool // pictures, by their hash
 }
 
-// spend charges for bytes that a file makes of fewer.
-func (x *extraction) spend(ctx context.Context, size int) error {
-	if x.unpacked -= int64(size); x.unpacked < 0 {
+// charge charges for bytes that a file makes of fewer.
+func (e *extraction) charge(ctx context.Context, size int) error {
+	if e.bytesLeft -= int64(size); e.bytesLeft < 0 {
 		return ErrTooLarge
 	}
 	return context.Cause(ctx)
 }
 
-// rationed is like io.LimitedReader, but shares its limit with others and does not hide that it was reached.
-type rationed struct {
+// budgetReader is like io.LimitedReader, but shares its limit with others and does not hide that it was reached.
+type budgetReader struct {
 	io.Reader
 	left *int64
 }
 
-func (r rationed) Read(p []byte) (int, error) {
+func (r budgetReader) Read(p []byte) (int, error) {
 	if *r.left < 0 {
 		return 0, ErrTooLarge
 	}
@@ -97,15 +97,15 @@ func (r rationed) Read(p []byte) (int, error) {
 	return n, err
 }
 
-func readWhole(r io.Reader) ([]byte, error) {
-	size := int64(wholeMax)
-	return io.ReadAll(rationed{r, &size})
+func readAllLimited(r io.Reader) ([]byte, error) {
+	size := int64(inMemoryMax)
+	return io.ReadAll(budgetReader{r, &size})
 }
 
 // A reader reads a format that has to be in memory.
-type reader func(ctx context.Context, data []byte, depth int) error
+type formatReader func(ctx context.Context, data []byte, depth int) error
 
-func (x *extraction) file(ctx context.Context, name string, r io.Reader, depth int) error {
+func (e *extraction) readFile(ctx context.Context, name string, r io.Reader, depth int) error {
 	in := bufio.NewReaderSize(r, headSize)
 	head, err := in.Peek(headSize)
 	if err != nil && !errors.Is(err, io.EOF) {
@@ -120,58 +120,58 @@ func (x *extraction) file(ctx context.Context, name string, r io.Reader, depth i
 		if err != nil {
 			return err
 		}
-		return x.file(ctx, unpackedName(name), rationed{unpacked, &x.unpacked}, depth+1)
+		return e.readFile(ctx, unpackedName(name), budgetReader{unpacked, &e.bytesLeft}, depth+1)
 	case bzipped:
-		return x.file(ctx, unpackedName(name), rationed{bzip2.NewReader(in), &x.unpacked}, depth+1)
+		return e.readFile(ctx, unpackedName(name), budgetReader{bzip2.NewReader(in), &e.bytesLeft}, depth+1)
 	case tarFile:
-		return x.tar(ctx, in, depth)
+		return e.readTar(ctx, in, depth)
 	case plainText:
-		return x.text(ctx, in)
+		return e.readText(ctx, in)
 	case utf16Text:
-		return x.file(ctx, name, unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewDecoder().Reader(in), depth+1)
+		return e.readFile(ctx, name, unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewDecoder().Reader(in), depth+1)
 	case webPage:
-		return x.html(ctx, in, depth)
+		return e.readHTML(ctx, in, depth)
 	case encrypted:
 		return ErrEncrypted
 	case unsupported:
 		return ErrFormat
-	case unknown, noDocument:
+	case unknown, nonDocument:
 		if IsDocumentName(name) {
 			return ErrFormat
 		}
 		return ErrNoText
 	}
-	data, err := readWhole(in)
+	data, err := readAllLimited(in)
 	if err != nil {
 		return err
 	}
-	return map[format]reader{
-		zipFile: x.zip, otherArchive: x.archive, pdfFile: x.pdf, compoundFile: x.compound, bareWorkbook: x.xls, rtfFile: x.rtf, officeXML: x.markup,
-		mailFile: x.mail, picture: x.picture,
+	return map[format]formatReader{
+		zipFile: e.readZip, otherArchive: e.readArchive, pdfFile: e.readPDF, compoundFile: e.readCompound, bareWorkbook: e.readXLS, rtfFile: e.readRTF, officeXML: e.readXML,
+		mailFile: e.readMail, imageFile: e.readImage,
 	}[kind](ctx, data, depth)
 }
 
-// text decodes piece by piece: a dump may have its first Chinese word after megabytes.
-func (x *extraction) text(ctx context.Context, r io.Reader) error {
+// readText decodes piece by piece: a dump may have its first Chinese word after megabytes.
+func (e *extraction) readText(ctx context.Context, r io.Reader) error {
 	pieces := bufio.NewScanner(r)
-	pieces.Buffer(nil, pieceSize)
+	pieces.Buffer(nil, chunkSize)
 	pieces.Split(func(data []byte, last bool) (int, []byte, error) {
-		if len(data) == 0 || len(data) < pieceSize && !last {
+		if len(data) == 0 || len(data) < chunkSize && !last {
 			return 0, nil, nil
 		}
 		for _, mark := range []string{"<tr", "\n", ",", " "} { // none begins inside a character of GB 18030
-			if i := bytes.LastIndex(data, []byte(mark)); i > pieceSize/2 && !last {
+			if i := bytes.LastIndex(data, []byte(mark)); i > chunkSize/2 && !last {
 				return i, data[:i], nil
 			}
 		}
 		return len(data), data, nil
 	})
 	for ctx.Err() == nil && pieces.Scan() {
-		if _, err := x.out.Write(Plain(pieces.Bytes())); err != nil {
+		if _, err := e.out.Write(Plain(pieces.Bytes())); err != nil {
 			return err
 		}
 	}
-	return cmp.Or(context.Cause(ctx), pieces.Err(), x.write("\n"))
+	return cmp.Or(context.Cause(ctx), pieces.Err(), e.write("\n"))
 }
 
 // Plain is the text of a piece of text or HTML. It may return body itself.
@@ -183,10 +183,10 @@ func Plain(body []byte) []byte {
 }
 
 // write takes text that a parser has decoded, and folds its wide digits. The dot keeps Plain from taking a first "<" for markup.
-func (x *extraction) write(text string) error {
+func (e *extraction) write(text string) error {
 	if len(text) > 1 {
 		text = string(personal.Plain([]byte("." + text))[1:])
 	}
-	_, err := io.WriteString(x.out, text)
+	_, err := io.WriteString(e.out, text)
 	return err
 }

@@ -144,7 +144,7 @@ func TestFormatsThatAreReadHere(t *testing.T) {
 	for _, e := range examples(t) {
 		t.Run(e.name, e.try)
 	}
-	t.Run("GB 18030 after a megabyte", example{file: strings.Repeat("-- dump\n", pieceSize/8+9) + examples(t)[0].file}.try)
+	t.Run("GB 18030 after a megabyte", example{file: strings.Repeat("-- dump\n", chunkSize/8+9) + examples(t)[0].file}.try)
 	t.Run("XLS", example{file: fixture(t, "old.xls")}.try)
 	t.Run("RTF", example{file: `{\rtf1\ansi ID card: ` + identity + `\par}`}.try)
 	t.Run("encrypted 7z", example{file: fixture(t, "encrypted.7z"), err: ErrEncrypted}.try)

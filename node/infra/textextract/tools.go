@@ -15,17 +15,17 @@ import (
 	"fengsui/node/infra/sandbox"
 )
 
-// input is where a program finds the file. It lies in memory: nobody's document is copied to our disk.
-const input = "/proc/self/fd/0"
+// inputPath is where a program finds the file. It lies in memory: nobody's document is copied to our disk.
+const inputPath = "/proc/self/fd/0"
 
-// output is for a program that can only write to a named file.
-const output = "/proc/self/fd/1"
+// outputPath is for a program that can only write to a named file.
+const outputPath = "/proc/self/fd/1"
 
 // lostContent matches the complaints with which poppler skips a part of a file, and succeeds.
 var lostContent = regexp.MustCompile(`syntax error.*(xref|trailer|stream|page|end of file|unknown operator|illegal character)`)
 
-// run has a confined program read data, and returns what it prints.
-func run(ctx context.Context, data []byte, program string, args ...string) ([]byte, error) {
+// runTool has a confined program read data, and returns what it prints.
+func runTool(ctx context.Context, data []byte, program string, args ...string) ([]byte, error) {
 	cmd, err := sandbox.Command(ctx, sandbox.Limits{Memory: 1 << 30, CPU: time.Minute}, program, args...)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrNoTool, err)
@@ -39,9 +39,9 @@ func run(ctx context.Context, data []byte, program string, args ...string) ([]by
 	if _, err := file.WriteAt(data, 0); err != nil {
 		return nil, err
 	}
-	out, complaints := capped{most: wholeMax}, capped{most: 4096}
-	cmd.Stdin, cmd.Stderr, cmd.Env = file, &complaints, append(cmd.Env, "OMP_THREAD_LIMIT=1", "LC_ALL=C.UTF-8")
-	printed, err := cmd.StdoutPipe()
+	out, stderr := cappedBuffer{limit: inMemoryMax}, cappedBuffer{limit: 4096}
+	cmd.Stdin, cmd.Stderr, cmd.Env = file, &stderr, append(cmd.Env, "OMP_THREAD_LIMIT=1", "LC_ALL=C.UTF-8")
+	stdout, err := cmd.StdoutPipe()
 	if pipe, ok := cmd.Stdout.(*os.File); ok {
 		err = pipe.Chmod(0o622) // the child is another user, and opens it again as output
 	}
@@ -51,32 +51,32 @@ func run(ctx context.Context, data []byte, program string, args ...string) ([]by
 	if err != nil {
 		return nil, cmp.Or(context.Cause(ctx), fmt.Errorf("%w: %w (under systemd it takes the drop-in cells.conf)", ErrNoTool, err))
 	}
-	_, _ = io.Copy(&out, printed) // it ends with the child, whose end tells more
+	_, _ = io.Copy(&out, stdout) // it ends with the child, whose end tells more
 	err = cmd.Wait()
-	switch said := strings.ToLower(string(complaints.data)); { // their exit codes do not tell
-	case strings.Contains(said, "incorrect password") || strings.Contains(said, "is encrypted"):
+	switch message := strings.ToLower(string(stderr.data)); { // their exit codes do not tell
+	case strings.Contains(message, "incorrect password") || strings.Contains(message, "is encrypted"):
 		err = ErrEncrypted
-	case strings.Contains(said, "failed loading language") || strings.Contains(said, "missing language pack"):
+	case strings.Contains(message, "failed loading language") || strings.Contains(message, "missing language pack"):
 		err = fmt.Errorf("%w: %s lacks its files for Chinese", ErrNoTool, program)
-	case len(out.data) == out.most:
+	case len(out.data) == out.limit:
 		err = ErrTooLarge
-	case strings.HasPrefix(said, "confine "):
-		err = fmt.Errorf("%w: %.200s", ErrNoTool, strings.TrimSpace(said))
+	case strings.HasPrefix(message, "confine "):
+		err = fmt.Errorf("%w: %.200s", ErrNoTool, strings.TrimSpace(message))
 	case cmd.ProcessState != nil && !cmd.ProcessState.Exited():
 		err = errExhausted
-	case err != nil, lostContent.MatchString(said):
+	case err != nil, lostContent.MatchString(message):
 		err = errDamaged
 	}
 	return out.data, cmp.Or(context.Cause(ctx), err)
 }
 
-// capped keeps the beginning of what is written to it.
-type capped struct {
-	data []byte
-	most int
+// cappedBuffer keeps the beginning of what is written to it.
+type cappedBuffer struct {
+	data  []byte
+	limit int
 }
 
-func (c *capped) Write(p []byte) (int, error) {
-	c.data = append(c.data, p[:min(len(p), c.most-len(c.data))]...)
+func (c *cappedBuffer) Write(p []byte) (int, error) {
+	c.data = append(c.data, p[:min(len(p), c.limit-len(c.data))]...)
 	return len(p), nil
 }

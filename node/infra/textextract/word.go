@@ -15,8 +15,8 @@ const (
 	docPieces     = 0x1a2
 )
 
-// doc reads the text by the piece table, which also lists that of headers, notes and text boxes.
-func (x *extraction) doc(ctx context.Context, s storage, depth int) error {
+// readDOC reads the text by the piece table, which also lists that of headers, notes and text boxes.
+func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
 	const encryptedFlag, secondTable, narrow = 0x100, 0x200, 1 << 30
 	main, table := s["worddocument"], s["0table"]
 	if u16(main, docFlags)&secondTable != 0 {
@@ -28,35 +28,35 @@ func (x *extraction) doc(ctx context.Context, s storage, depth int) error {
 	case u16(main, 0) != 0xa5ec || u16(main, 2) < 0xc0: // before Word 97
 		return ErrFormat
 	}
-	list, _ := part(table, u32(main, docPieces), u32(main, docPieces+4))
-	for begins(list, "\x01") { // formatting
-		list = from(list, 3+u16(list, 1))
+	list, _ := sliceAt(table, u32(main, docPieces), u32(main, docPieces+4))
+	for hasPrefix(list, "\x01") { // formatting
+		list = sliceFrom(list, 3+u16(list, 1))
 	}
-	list, whole := part(list, 5, u32(list, 1))
+	list, complete := sliceAt(list, 5, u32(list, 1))
 	count, marks := (len(list)-4)/12, paragraphMarks(main, table)
-	whole = whole && count > 0 && u32(list, 4*count) >= u32(main, docCharacters)
-	var text flow
+	complete = complete && count > 0 && u32(list, 4*count) >= u32(main, docCharacters)
+	var text textBuilder
 	for i := range max(count, 0) {
 		at, size := u32(list, 4*(count+1)+8*i+2), 2
 		if at&narrow != 0 {
 			at, size = at&^narrow/2, 1
 		}
-		data, ok := part(main, at, size*(u32(list, 4*i+4)-u32(list, 4*i)))
-		if err := x.spend(ctx, len(data)); err != nil { // every piece may be the same text
-			return cmp.Or(x.write(text.String()), err)
+		data, ok := sliceAt(main, at, size*(u32(list, 4*i+4)-u32(list, 4*i)))
+		if err := e.charge(ctx, len(data)); err != nil { // every piece may be the same text
+			return cmp.Or(e.write(text.String()), err)
 		}
-		whole = whole && ok
-		docPiece(&text, data, size, func(end int) paragraphMark { return marks[at+end] })
+		complete = complete && ok
+		addDOCPiece(&text, data, size, func(end int) paragraphMark { return marks[at+end] })
 	}
-	err := x.write(text.String())
-	if !whole {
+	err := e.write(text.String())
+	if !complete {
 		err = errDamaged
 	}
-	return cmp.Or(err, x.drawings(ctx, s["data"], depth), x.drawings(ctx, main, depth), x.drawings(ctx, table, depth))
+	return cmp.Or(err, e.readDrawings(ctx, s["data"], depth), e.readDrawings(ctx, main, depth), e.readDrawings(ctx, table, depth))
 }
 
-// docPiece adds characters of so many bytes each.
-func docPiece(text *flow, data []byte, size int, markAt func(end int) paragraphMark) {
+// addDOCPiece adds characters of so many bytes each.
+func addDOCPiece(text *textBuilder, data []byte, size int, markAt func(end int) paragraphMark) {
 	const cellEnd, optionalHyphen = 7, 0x1f
 	start := 0
 	for at := 0; at+size <= len(data); at += size {
@@ -64,7 +64,7 @@ func docPiece(text *flow, data []byte, size int, markAt func(end int) paragraphM
 		if c >= ' ' || size == 2 && data[at+1] != 0 {
 			continue
 		}
-		text.add(decode(data[start:at], size == 2))
+		text.add(decodeOfficeText(data[start:at], size == 2))
 		switch start = at + size; {
 		case c == cellEnd && markAt(start) == endsRow && strings.TrimSpace(text.open.String()) == "":
 			text.endRow()
@@ -76,7 +76,7 @@ func docPiece(text *flow, data []byte, size int, markAt func(end int) paragraphM
 			text.add(" ")
 		}
 	}
-	text.add(decode(data[start:], size == 2))
+	text.add(decodeOfficeText(data[start:], size == 2))
 }
 
 type paragraphMark byte
@@ -89,11 +89,11 @@ const (
 // paragraphMarks tells, by where a paragraph ends in the main stream, whether it is in a table. The end of a row is the same character as an empty cell.
 func paragraphMarks(main, table []byte) map[int]paragraphMark {
 	const pageSize, entrySize = 512, 13
-	list, _ := part(table, u32(main, docParagraphs), u32(main, docParagraphs+4))
+	list, _ := sliceAt(table, u32(main, docParagraphs), u32(main, docParagraphs+4))
 	marks, pages := map[int]paragraphMark{}, (len(list)-4)/8
 	for i := range max(0, min(pages, len(main)/pageSize)) {
-		page, whole := part(main, pageSize*(u32(list, 4*(pages+1+i))&0x3fffff), pageSize)
-		if !whole {
+		page, complete := sliceAt(main, pageSize*(u32(list, 4*(pages+1+i))&0x3fffff), pageSize)
+		if !complete {
 			continue
 		}
 		count := min(int(page[pageSize-1]), 29)
@@ -102,12 +102,12 @@ func paragraphMarks(main, table []byte) map[int]paragraphMark {
 			if at == 0 {
 				continue
 			}
-			properties, _ := part(page, at+1, 2*int(page[at])-1)
+			properties, _ := sliceAt(page, at+1, 2*int(page[at])-1)
 			if page[at] == 0 {
-				properties, _ = part(page, at+2, 2*int(page[at+1]))
+				properties, _ = sliceAt(page, at+2, 2*int(page[at+1]))
 			}
-			switch properties = from(properties, 2); {
-			case bytes.Contains(properties, []byte("\x17\x24\x01")), begins(properties, "\x46\x66"): // those of a wide row are kept elsewhere
+			switch properties = sliceFrom(properties, 2); {
+			case bytes.Contains(properties, []byte("\x17\x24\x01")), hasPrefix(properties, "\x46\x66"): // those of a wide row are kept elsewhere
 				marks[u32(page, 4*j+4)] = endsRow
 			case bytes.Contains(properties, []byte("\x16\x24\x01")):
 				marks[u32(page, 4*j+4)] = inTable
