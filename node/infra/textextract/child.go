@@ -26,13 +26,15 @@ import (
 	"fengsui/node/infra/textextract/scanpage"
 )
 
-// childArg, as the first argument, makes this program the child. The second is its job: unpackJob, or by how many quarters a picture is turned.
+// childArg, as the first argument, makes this program run as the sandboxed child. The second argument is the job:
+// unpackJob, or the number of quarter turns by which to rotate an image.
 const (
 	childArg  = "-reader-of-a-document"
 	unpackJob = "unpack"
 )
 
-// childResult is one answer of the child: a member of an archive, a stream of a compound file or a page of a picture. The first is empty, and says that it is confined.
+// childResult is one message from the child: a member of an archive, a stream of a compound file, or a page of an
+// image. Fault is the text of an error, if any. The first message is empty and confirms that the child is sandboxed.
 type childResult struct {
 	Name  string
 	Data  []byte
@@ -40,7 +42,7 @@ type childResult struct {
 	Fault string
 }
 
-// childErrors are those that cross from the child, as their text.
+// childErrors lists the errors that the child can report, which are sent as their text.
 func childErrors() []error { return []error{ErrEncrypted, ErrTooLarge, ErrFormat, errDamaged} }
 
 func (r childResult) err() error {
@@ -67,7 +69,8 @@ func childErrorText(err error) string {
 	return errDamaged.Error()
 }
 
-// runInChild has a confined copy of this program do a job, and hands over its answers until each fails.
+// runInChild runs a job in a sandboxed copy of this program, and passes its results to each until each returns an
+// error.
 func runInChild(ctx context.Context, job string, data []byte, each func(childResult) error) error {
 	running, stop := context.WithCancel(ctx)
 	defer stop()
@@ -100,7 +103,8 @@ func runInChild(ctx context.Context, job string, data []byte, each func(childRes
 	return cmp.Or(context.Cause(ctx), err)
 }
 
-// Enter does not return in the child. In any other process it does nothing. A program that calls Extract begins with it, and with sandbox.Enter.
+// Enter runs the child's job and exits if this process is the child. In any other process it does nothing. A program
+// that calls Extract must first call Enter and sandbox.Enter.
 func Enter() {
 	if len(os.Args) != 3 || os.Args[1] != childArg {
 		return
@@ -108,7 +112,7 @@ func Enter() {
 	out := json.NewEncoder(os.Stdout)
 	send := func(p childResult) {
 		if out.Encode(p) != nil {
-			unix.Exit(1) // the parent has had enough
+			unix.Exit(1) // the parent has stopped reading
 		}
 	}
 	if sandbox.Self(sandbox.Limits{Memory: 1 << 30, CPU: time.Minute}) != nil {
@@ -163,7 +167,7 @@ func unpack(data []byte, member func(name string, r io.Reader, err error)) error
 		if err != nil {
 			return err
 		}
-		const aes = "\x24\x06\xf1\x07\x01" // as a coder in the header, which is at the end; if that is packed, the library finds out
+		const aes = "\x24\x06\xf1\x07\x01" // ID of the AES coder in the header, which is at the end; the library detects it in a compressed header
 		encrypted := containsAny(sliceFrom(data, 32+u32(data, 12)), aes) && u32(data, 16) == 0
 		for _, f := range z.File {
 			r, err := f.Open()
@@ -173,7 +177,7 @@ func unpack(data []byte, member func(name string, r io.Reader, err error)) error
 				member(f.Name, &crcReader{Reader: r, want: f.CRC32}, err)
 			}
 			if err == nil {
-				_ = r.Close() // only read
+				_ = r.Close() // opened read-only
 			}
 		}
 	case hasPrefix(data, "Rar!"):
@@ -201,7 +205,8 @@ func unpackRAR(in *bytes.Reader, dictionaryMax int64, member func(string, io.Rea
 	return err
 }
 
-// crcReader verifies the checksum of a member of a 7z, which its library does not: an encrypted one that is not compressed would pass for some binary file.
+// crcReader verifies the checksum of a member of a 7z archive, which the library does not do. An encrypted but
+// uncompressed member would otherwise look like an ordinary binary file.
 type crcReader struct {
 	io.Reader
 	want, sum uint32

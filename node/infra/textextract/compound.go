@@ -14,10 +14,11 @@ import (
 	"golang.org/x/text/encoding/charmap"
 )
 
-// storage is the streams of one folder of a compound file, by their names in lower case.
+// storage holds the streams of one folder of a compound file, by lower-case name.
 type storage map[string][]byte
 
-// readCompound reads the container of DOC, XLS and PPT, which WPS's formats share. Each embedded object is a storage of its own.
+// readCompound reads an OLE compound file, the container of DOC, XLS, PPT and the WPS formats. Each embedded object is
+// a separate storage.
 func (e *extraction) readCompound(ctx context.Context, data []byte, depth int) (firstErr error) {
 	storages := map[string]storage{".": {}}
 	err := runInChild(ctx, unpackJob, trimStart(data), func(p childResult) error {
@@ -69,7 +70,8 @@ func (e *extraction) readStorage(ctx context.Context, s storage, depth int) (kno
 	return true, err
 }
 
-// unwrapNativeFile unwraps a file that was dropped into a document: its name, its path, a temporary path and then the file, the last two after their lengths.
+// unwrapNativeFile extracts a file that was embedded in a document. The stream holds its name, its path, a temporary
+// path and the content. The last two are length-prefixed.
 func unwrapNativeFile(stream []byte) (name string, file []byte) {
 	fields := bytes.SplitN(sliceFrom(stream, 6), []byte{0}, 3)
 	if len(fields) == 3 && u16(stream, 4) == 2 {
@@ -81,7 +83,8 @@ func unwrapNativeFile(stream []byte) (name string, file []byte) {
 	return "object.doc", sliceFrom(stream, 4) // so that unknown content is reported
 }
 
-// readPPT reads the text atoms of a presentation ([MS-PPT] 2.3.1). Containers hold their records in line, so it steps into them.
+// readPPT reads the text atoms of a presentation ([MS-PPT] 2.3.1). Containers hold their records inline, so it steps
+// into them.
 func (e *extraction) readPPT(ctx context.Context, stream []byte, depth int) (firstErr error) {
 	const container, wideText, narrowText, object = 0xf, 0x0fa0, 0x0fa8, 0x1011
 	var text textBuilder
@@ -105,10 +108,10 @@ func (e *extraction) readPPT(ctx context.Context, stream []byte, depth int) (fir
 	return cmp.Or(e.write(text.String()), firstErr)
 }
 
-// decodeOfficeText reads the two forms of text in Office: UTF-16, and one byte a character.
+// decodeOfficeText decodes either form of text in Office files: UTF-16, or one byte per character.
 func decodeOfficeText(data []byte, wide bool) string {
 	if !wide {
-		text, _ := charmap.Windows1252.NewDecoder().Bytes(data) // decoders replace what they cannot read
+		text, _ := charmap.Windows1252.NewDecoder().Bytes(data) // the decoder replaces invalid bytes
 		return string(text)
 	}
 	units := make([]uint16, len(data)/2)
@@ -118,10 +121,11 @@ func decodeOfficeText(data []byte, wide bool) string {
 	return string(utf16.Decode(units))
 }
 
-// metafileMin is the size from which a vector picture may hold a table, and is no icon.
+// metafileMin is the size from which a vector image may hold a table rather than an icon.
 const metafileMin = 4 << 10
 
-// readDrawings reads the pictures in a stream. It looks for their headers ([MS-ODRAW] 2.2.23), since each format has other structures around them.
+// readDrawings reads the images in a stream. It searches for their headers ([MS-ODRAW] 2.2.23), because the surrounding
+// structures differ between formats.
 func (e *extraction) readDrawings(ctx context.Context, stream []byte, depth int) (firstErr error) {
 	for at := 0; at+8 < len(stream) && e.bytesLeft >= 0; at++ {
 		if stream[at+3] != 0xf0 || stream[at]&0xf != 0 {
@@ -129,7 +133,7 @@ func (e *extraction) readDrawings(ctx context.Context, stream []byte, depth int)
 		}
 		body, complete := sliceAt(stream, at+8, u32(stream, at+4))
 		instance := u16(stream, at) >> 4
-		data := sliceFrom(body, 16+16*(instance&1)) // after one hash or two
+		data := sliceFrom(body, 16+16*(instance&1)) // after one or two hashes
 		switch kind := [2]int{int(stream[at+2]), instance &^ 1}; {
 		case !complete:
 			continue

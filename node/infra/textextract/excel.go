@@ -11,7 +11,7 @@ import (
 	"fengsui/analyze/personal"
 )
 
-// Records of a workbook ([MS-XLS] 2.3).
+// Record types of a workbook ([MS-XLS] 2.3).
 const (
 	xlsFormula     = 0x06
 	xlsEnd         = 0x0a
@@ -30,7 +30,7 @@ const (
 	xlsBegin       = 0x809
 )
 
-// cellCost is what a cell takes in memory.
+// cellCost is the memory that one cell takes, in bytes.
 const cellCost = 32
 
 type xlsCell struct {
@@ -38,18 +38,18 @@ type xlsCell struct {
 	text        string
 }
 
-// xlsBook is the state of reading one.
+// xlsBook is the state of the reader of one workbook.
 type xlsBook struct {
-	unicode  bool // since Excel 97
+	unicode  bool // Excel 97 or later
 	shared   []string
-	cells    []xlsCell // of the present sheet
-	formula  xlsCell   // whose text follows
+	cells    []xlsCell // of the current sheet
+	formula  xlsCell   // the formula cell whose text is in the next record
 	notes    strings.Builder
 	drawings []byte
 	damaged  bool
 }
 
-// readXLS reads all sheets, hidden ones too, and comments and text boxes.
+// readXLS reads all sheets, including hidden ones, and the comments and text boxes.
 func (e *extraction) readXLS(ctx context.Context, stream []byte, depth int) error {
 	b, open := xlsBook{unicode: u16(stream, 4) >= 0x600 && u16(stream, 2) >= 16}, 0
 	b.damaged = u16(stream, 0) != xlsBegin
@@ -153,7 +153,7 @@ func (b *xlsBook) addRecord(kind int, r *xlsRecord) {
 	}
 }
 
-// decodeRKNumber reads the 30 bits in which most numbers are kept.
+// decodeRKNumber decodes the 30-bit RK format, in which most numbers are stored.
 func decodeRKNumber(bits uint32) string {
 	n := math.Float64frombits(uint64(bits&^3) << 32)
 	if bits&2 != 0 {
@@ -168,10 +168,10 @@ func decodeRKNumber(bits uint32) string {
 // xlsRecord is a record with its continuations.
 type xlsRecord struct {
 	parts     [][]byte
-	truncated bool // more was asked for than it has
+	truncated bool // a read went past its end
 }
 
-// next steps to a continuation when a part is used up.
+// next advances to the next continuation when a part is used up, and reports whether data remains.
 func (r *xlsRecord) next() bool {
 	for len(r.parts[0]) == 0 && len(r.parts) > 1 {
 		r.parts = r.parts[1:]
@@ -193,7 +193,7 @@ func (r *xlsRecord) readString(unicode bool) string {
 	size := u16(r.readBytes(2), 0)
 	if !unicode {
 		data := r.readBytes(size)
-		data, _ = personal.Encoding(data).NewDecoder().Bytes(data) // decoders replace what they cannot read
+		data, _ = personal.Encoding(data).NewDecoder().Bytes(data) // the decoder replaces invalid bytes
 		return string(data)
 	}
 	flags, extra := u16(append(r.readBytes(1), 0), 0), 0
@@ -208,7 +208,7 @@ func (r *xlsRecord) readString(unicode bool) string {
 	return text
 }
 
-// readCharacters reads so many. Each continuation says anew how wide they are.
+// readCharacters reads count characters. Each continuation declares their width again.
 func (r *xlsRecord) readCharacters(count int, wide bool) string {
 	var text strings.Builder
 	for count > 0 && !r.truncated {

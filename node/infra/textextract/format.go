@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// headSize is how much of a file decides its format.
+// headSize is the number of leading bytes from which a file's format is detected.
 const headSize = 4096
 
 type format int
@@ -43,7 +43,7 @@ func containsAny(data []byte, parts ...string) bool {
 	return slices.ContainsFunc(parts, func(part string) bool { return bytes.Contains(data, []byte(part)) })
 }
 
-// sliceFrom is the rest of data, which is empty beyond its end.
+// sliceFrom returns data[at:], or nil if at is out of range.
 func sliceFrom(data []byte, at int) []byte {
 	if at < 0 || at > len(data) {
 		return nil
@@ -94,7 +94,7 @@ func formatOf(head []byte) format {
 	case hasPrefix(head, "MZ", "\x7fELF", "RIFF", "ID3", "OggS", "FLV", "fLaC", "\x1a\x45\xdf\xa3", "\x30\x26\xb2\x75", "wOF", "OTTO", "ttcf", "\x00\x01\x00\x00", "\x00\x00\x01\x00"),
 		hasPrefix(sliceFrom(head, 4), "ftyp"):
 		return nonDocument
-	case hasPrefix(head, "\xff\xfb", "\xff\xf3", "\xff\xf1", "\x00\x00\x01\xba", ".RMF", "CWS", "#!AMR", "AC10", "II\xbc", "PACK\x00"), // also CAD, Office's second copy of a photo, git
+	case hasPrefix(head, "\xff\xfb", "\xff\xf3", "\xff\xf1", "\x00\x00\x01\xba", ".RMF", "CWS", "#!AMR", "AC10", "II\xbc", "PACK\x00"), // also CAD, Office's second copy of a photo, and git packs
 		hasPrefix(head, "G") && hasPrefix(sliceFrom(head, 188), "G") && hasPrefix(sliceFrom(head, 376), "G"):
 		return nonDocument
 	case isUTF16(head):
@@ -123,7 +123,8 @@ func trimStart(data []byte) []byte {
 
 func isMarkup(text []byte) bool { return hasPrefix(trimStart(text), "<") }
 
-// isBinary also knows encrypted bytes that happen to have no zero. Colours of terminals and the separators of dumps are text.
+// isBinary reports whether head looks binary, including encrypted data that happens to have no zero byte. Terminal
+// colour codes and the separators of database dumps count as text.
 func isBinary(head []byte) bool {
 	head = head[:min(len(head), 512)]
 	controls := 0
@@ -135,10 +136,11 @@ func isBinary(head []byte) bool {
 	return bytes.IndexByte(head, 0) >= 0 || controls*32 > len(head)
 }
 
-// isRandom tells what is packed or encrypted in a way that we do not know, such as a later volume of an archive. Anything may be in it.
+// isRandom reports whether head looks compressed or encrypted in an unknown format, such as a later volume of an
+// archive. Such a file could contain anything.
 func isRandom(head []byte) bool {
 	var counts [256]int
-	pairs := 0 // of equal bytes: one in 256, if they are random
+	pairs := 0 // pairs of equal bytes: one in 256 for random data
 	for _, c := range head {
 		pairs += counts[c]
 		counts[c]++
@@ -146,7 +148,8 @@ func isRandom(head []byte) bool {
 	return len(head) >= 512 && pairs*200 < len(head)*(len(head)-1)/2
 }
 
-// isUTF16 knows little-endian text without a byte order mark: nearly all of it is ASCII, Chinese or wide punctuation.
+// isUTF16 detects little-endian text without a byte order mark. Nearly all of it must be ASCII, Chinese or full-width
+// punctuation.
 func isUTF16(head []byte) bool {
 	ascii, other := 0, 0
 	for i := 0; i+1 < len(head); i += 2 {
@@ -161,16 +164,16 @@ func isUTF16(head []byte) bool {
 	return ascii >= 11 && other*100 <= len(head)
 }
 
-// IsPage tells HTML from the files that a website serves beside it.
+// IsPage reports whether body is HTML, as opposed to the other files that a website serves.
 func IsPage(body []byte) bool { return formatOf(body[:min(len(body), headSize)]) == webPage }
 
-// IsText tells a file that is plain text.
+// IsText reports whether body is plain text.
 func IsText(body []byte) bool { return formatOf(body[:min(len(body), headSize)]) == plainText }
 
-// IsMedia tells programs, fonts, sound and video by their beginning.
+// IsMedia reports whether body begins like a program, a font, sound or video.
 func IsMedia(body []byte) bool { return formatOf(body[:min(len(body), headSize)]) == nonDocument }
 
-// IsDocumentName tells whether a file is called a document, an archive or a scan.
+// IsDocumentName reports whether a file name has the extension of a document, an archive or a scan.
 func IsDocumentName(name string) bool {
 	const extensions = " doc docx docm dot dotx wps wpt rtf odt uof uot xls xlsx xlsm xlsb xlt et ett ods uos csv tsv dbf mdb accdb ppt pptx dps odp pdf ofd xps ceb cebx caj gd sep" +
 		" txt eml msg mht zip zipx rar 7z tar tgz gz bz2 xz zst cab iso arj lzh z01 001 gpg pgp enc jpg jpeg png tif tiff bmp emf wmf "
@@ -178,7 +181,7 @@ func IsDocumentName(name string) bool {
 	return len(ext) > 1 && strings.Contains(extensions, " "+ext[1:]+" ")
 }
 
-// unpackedName is a.csv for a.csv.gz.
+// unpackedName removes the last extension, so a.csv.gz becomes a.csv.
 func unpackedName(name string) string { return strings.TrimSuffix(name, path.Ext(name)) }
 
 // u16 and u32 read little-endian numbers, which are 0 beyond the end of data.
@@ -191,7 +194,7 @@ func u16(data []byte, at int) int {
 
 func u32(data []byte, at int) int { return u16(data, at) | u16(data, at+2)<<16 }
 
-// sliceAt returns size bytes from a place, and whether they are all there.
+// sliceAt returns up to size bytes at an offset, and reports whether all of them exist.
 func sliceAt(data []byte, at, size int) ([]byte, bool) {
 	data = sliceFrom(data, at)
 	return data[:max(0, min(size, len(data)))], size >= 0 && size <= len(data)

@@ -11,7 +11,7 @@ import (
 	"fengsui/analyze/personal"
 )
 
-// word is text with its place on a page. y grows downward.
+// word is a piece of text with its position on a page. y grows downward.
 type word struct {
 	text                     string
 	left, top, right, bottom float64
@@ -21,8 +21,9 @@ func (w *word) height() float64 { return w.bottom - w.top }
 func (w *word) middle() float64 { return (w.top + w.bottom) / 2 }
 func (w *word) centre() float64 { return (w.left + w.right) / 2 }
 
-// pageText makes lines of the words of a page, as PDF, OFD and scans give them, and joins the numbers that wrap in a cell or at the end of a line.
-// misread counts those that look like an identity card and fail its check digit.
+// pageText assembles the positioned words of a PDF, OFD or scanned page into lines, and joins numbers that wrap within
+// a cell or at the end of a line. misread counts the words that look like an identity card number but fail its check
+// digit.
 func pageText(words []word) (text string, misread int) {
 	lines := linesOf(words)
 	wraps := keepLikely(lines, findWraps(lines))
@@ -35,7 +36,7 @@ func pageText(words []word) (text string, misread int) {
 		for i, w := range line {
 			if i > 0 {
 				out = append(out, ' ')
-			} else if head := trailingDigits(string(out[max(0, len(out)-20):max(0, len(out)-1)])); head != "" { // prose that wraps
+			} else if head := trailingDigits(string(out[max(0, len(out)-20):max(0, len(out)-1)])); head != "" { // running text that wraps
 				if more := leadingDigits(w.text); more != "" && personal.IsIdentity([]byte(head+more)) {
 					out = out[:len(out)-1]
 				}
@@ -51,7 +52,7 @@ func pageText(words []word) (text string, misread int) {
 	return string(out), misread
 }
 
-// resemblesIdentity is true of about 18 digits with a birthday in its place.
+// resemblesIdentity reports whether s has about 18 digits, with a birth date where an identity card number has one.
 func resemblesIdentity(s string) bool {
 	if len(s) < 17 || len(s) > 20 || len(leadingDigits(s)) < 14 {
 		return false
@@ -59,7 +60,7 @@ func resemblesIdentity(s string) bool {
 	return s[6:10] >= "1900" && s[6:10] < "2040" && s[10:12] >= "01" && s[10:12] <= "12" && s[12:14] >= "01" && s[12:14] <= "31"
 }
 
-// linesOf sorts words into lines, and merges those that touch: some writers place every character by itself.
+// linesOf sorts words into lines, and merges adjacent ones, because some programs position every character separately.
 func linesOf(words []word) (lines [][]*word) {
 	sorted := make([]*word, 0, len(words))
 	for i := range words {
@@ -85,7 +86,7 @@ func mergeTouching(line []*word) (merged []*word) {
 	for _, w := range line {
 		if n := len(merged); n > 0 && len(merged[n-1].text) < wordMax {
 			last := merged[n-1]
-			// A whole number may run over the edge of its cell.
+			// A complete number may overflow its cell, and must not be merged with its neighbour.
 			if gap := (w.left - last.right) / w.height(); gap < 0.15 && gap > -0.4 && !isIdentityNumber(last.text) && !isPersonalNumber(w.text) {
 				last.text, last.right = last.text+w.text, w.right
 				continue
@@ -96,17 +97,18 @@ func mergeTouching(line []*word) (merged []*word) {
 	return merged
 }
 
-// isIdentityNumber is true of an identity card. Shorter forms are also the beginnings of longer ones.
+// isIdentityNumber reports whether text is an identity card number. Only that form is known to be complete, because
+// shorter forms may be prefixes of longer ones.
 func isIdentityNumber(text string) bool { return personal.IsIdentity([]byte(text)) }
 
-// wrappedNumber is the parts of a number, each below the one before.
+// wrappedNumber is a number whose parts are stacked on several lines.
 type wrappedNumber struct {
 	parts       []*word
-	first, last int // lines
+	first, last int // line indexes
 	number      string
 }
 
-// wordBelow returns the word that continues a cell, and its line. Lines of other columns may lie between.
+// wordBelow returns the word that continues a cell, and its line. Lines of other columns may come between them.
 func wordBelow(lines [][]*word, w *word, line int) (*word, int) {
 	const linesBetween = 6
 	for i := line + 1; i < min(len(lines), line+linesBetween); i++ {
@@ -122,7 +124,7 @@ func wordBelow(lines [][]*word, w *word, line int) (*word, int) {
 	return nil, 0
 }
 
-// findWraps returns the stacks of digits that have the form of somebody's number.
+// findWraps returns the stacks of digits that have the form of a personal number.
 func findWraps(lines [][]*word) (wraps []wrappedNumber) {
 	used := map[*word]bool{}
 	for i, line := range lines {
@@ -158,8 +160,9 @@ func findWraps(lines [][]*word) (wraps []wrappedNumber) {
 	return wraps
 }
 
-// keepLikely drops chance: two amounts, one above the other, can look like a phone or a card. Those count where most digits of their column join so.
-// An identity card has a birthday, which is proof enough.
+// keepLikely removes accidental matches: two amounts, one above the other, can look like a phone or bank card number.
+// Such numbers are kept only if most digits of their column join in the same way. An identity card number is always
+// kept, because its birth date is sufficient evidence.
 func keepLikely(lines [][]*word, wraps []wrappedNumber) []wrappedNumber {
 	var all, joined []float64
 	for _, line := range lines {
@@ -184,7 +187,8 @@ func keepLikely(lines [][]*word, wraps []wrappedNumber) []wrappedNumber {
 	})
 }
 
-// joinCentred joins the two lines of a cell that lie around the line of its row, so that a heading such as 订单/号 stands over its column.
+// joinCentred joins the two lines of a cell that are above and below the line of its row, so that a heading such as
+// 订单/号 is aligned with its column.
 func joinCentred(lines [][]*word, wraps []wrappedNumber) {
 	joined, taken := map[int][]*word{}, map[*word]bool{}
 	for _, w := range wraps {
@@ -209,7 +213,8 @@ func joinCentred(lines [][]*word, wraps []wrappedNumber) {
 	}
 }
 
-// joinWraps puts each number on the line that has most of its row: the first where cells are aligned at the top, another where they are centred.
+// joinWraps puts each number on the line that holds most of its row. That is its first line if cells are top-aligned,
+// and a later one if they are centred.
 func joinWraps(lines [][]*word, wraps []wrappedNumber) {
 	joined := make([]word, len(wraps))
 	for i, w := range wraps {

@@ -20,7 +20,7 @@ import (
 	"golang.org/x/net/html/charset"
 )
 
-// eachToken walks XML, and fails if it ends within an element.
+// eachToken calls visit for each XML token, and fails if the data ends inside an element.
 func eachToken(ctx context.Context, data []byte, visit func(xml.Token)) error {
 	const tokenMax, binaryMax = 1 << 20, 16 << 20
 	var left int64
@@ -28,7 +28,7 @@ func eachToken(ctx context.Context, data []byte, visit func(xml.Token)) error {
 	valid := sync.OnceValue(func() bool { return utf8.Valid(data) })
 	in := xml.NewDecoder(budgetReader{bytes.NewReader(data), &left})
 	in.Strict, in.CharsetReader = false, func(label string, r io.Reader) (io.Reader, error) {
-		if valid() { // it was decoded, or its label is wrong
+		if valid() { // already decoded, or the charset label is incorrect
 			return r, nil
 		}
 		return charset.NewReaderLabel(label, r)
@@ -57,7 +57,7 @@ func eachToken(ctx context.Context, data []byte, visit func(xml.Token)) error {
 	return context.Cause(ctx)
 }
 
-// isBinaryElement tells where documents that are one XML file keep their pictures, in base64.
+// isBinaryElement reports whether an element holds a base64 image in a single-file XML document.
 func isBinaryElement(name string) bool {
 	return name == "binData" || name == "binaryData" || name == "binary-data"
 }
@@ -71,7 +71,8 @@ func attribute(e xml.StartElement, name string) string {
 	return ""
 }
 
-// readXML reads a document in XML, or a part of one. The formats differ only in what they call paragraphs, rows and cells.
+// readXML reads an XML document or a part of one. The formats differ only in their element names for paragraphs, rows
+// and cells.
 func (e *extraction) readXML(ctx context.Context, data []byte, depth int) error {
 	var text textBuilder
 	var embedded error
@@ -115,7 +116,7 @@ func (e *extraction) readBase64(ctx context.Context, text []byte, depth int) err
 	return e.readMember(ctx, "", base64.NewDecoder(base64.RawStdEncoding, bytes.NewReader(text)), depth)
 }
 
-// readHTML reads HTML and other XML, and the pictures that it holds as data: URLs.
+// readHTML reads HTML and other XML, and the images embedded as data: URLs.
 func (e *extraction) readHTML(ctx context.Context, r io.Reader, depth int) error {
 	data, err := io.ReadAll(io.LimitReader(r, inMemoryMax))
 	firstErr := cmp.Or(err, e.readText(ctx, io.MultiReader(bytes.NewReader(data), r)))
@@ -134,18 +135,18 @@ func (e *extraction) readHTML(ctx context.Context, r io.Reader, depth int) error
 	return cmp.Or(firstErr, e.charge(ctx, 0))
 }
 
-// readMail reads a message, and the web archive that many systems export as a DOC or XLS.
+// readMail reads an email message, or the web archive that many systems export as a DOC or XLS.
 func (e *extraction) readMail(ctx context.Context, data []byte, depth int) error {
 	m, err := mail.ReadMessage(bytes.NewReader(trimStart(data)))
 	if err != nil {
 		return e.readText(ctx, bytes.NewReader(data))
 	}
-	subject, _ := (&mime.WordDecoder{CharsetReader: charset.NewReaderLabel}).DecodeHeader(m.Header.Get("Subject")) // the body matters more
+	subject, _ := (&mime.WordDecoder{CharsetReader: charset.NewReaderLabel}).DecodeHeader(m.Header.Get("Subject")) // a bad subject must not stop the body from being read
 	return cmp.Or(e.write(subject+"\n"), e.readMIMEPart(ctx, textproto.MIMEHeader(m.Header), m.Body, depth))
 }
 
 func (e *extraction) readMIMEPart(ctx context.Context, header textproto.MIMEHeader, body io.Reader, depth int) (firstErr error) {
-	kind, parameters, _ := mime.ParseMediaType(header.Get("Content-Type")) // without one it is a single part
+	kind, parameters, _ := mime.ParseMediaType(header.Get("Content-Type")) // without a valid type it is a single part
 	if !strings.HasPrefix(kind, "multipart/") {
 		switch strings.ToLower(header.Get("Content-Transfer-Encoding")) {
 		case "base64":

@@ -11,12 +11,13 @@ import (
 	"unicode"
 )
 
-// wordCost is what a word of a page takes in memory.
+// wordCost is the memory that one word of a page takes, in bytes.
 const wordCost = 128
 
-// readOFD reads a part of an OFD file (GB/T 33190). Pages, templates and annotations place their text; other parts are plain XML.
+// readOFD reads a part of an OFD file (GB/T 33190). Pages, templates and annotations have positioned text, and other
+// parts are plain XML.
 func (e *extraction) readOFD(ctx context.Context, data []byte, depth int) error {
-	const outlinesMin = 300 // so many curves on a page without text are its characters
+	const outlinesMin = 300 // this many curves on a page without text are taken to be its characters
 	if !containsAny(data, "TextCode", "AbbreviatedData") {
 		return e.readXML(ctx, data, depth)
 	}
@@ -55,7 +56,7 @@ func (e *extraction) readOFD(ctx context.Context, data []byte, depth int) error 
 	return cmp.Or(e.write(page), err, e.charge(ctx, 0))
 }
 
-// parseNumberList reads up to so many of a list, in which "g 3 1.5" stands for three times 1.5.
+// parseNumberList parses up to limit numbers of a list, in which "g 3 1.5" means 1.5 three times.
 func parseNumberList(list string, limit int) (out []float64) {
 	repeat, counting := 1, false
 	for field := range strings.FieldsSeq(list) {
@@ -78,7 +79,8 @@ func parseNumberList(list string, limit int) (out []float64) {
 	return out
 }
 
-// placeCharacters cuts a TextCode into words where its characters jump: one may hold a whole row, or all lines of a cell.
+// placeCharacters splits a TextCode into words wherever its character positions jump. One TextCode may hold a whole
+// row, or all lines of a cell.
 func placeCharacters(object, code xml.StartElement, text string, serial int) (words []word) {
 	one := func(e xml.StartElement, name string) float64 {
 		return append(parseNumberList(attribute(e, name), 1), 0)[0]
@@ -87,7 +89,7 @@ func placeCharacters(object, code xml.StartElement, text string, serial int) (wo
 	if len(box) < 2 {
 		box = []float64{0, float64(serial) * 10 * size}
 	}
-	if len(m) < 6 || m[0] <= 0 || m[3] <= 0 { // turned text is taken as upright
+	if len(m) < 6 || m[0] <= 0 || m[3] <= 0 { // rotated text is treated as upright
 		m = []float64{1, 0, 0, 1, 0, 0}
 	}
 	across, down := parseNumberList(attribute(code, "DeltaX"), len(text)), parseNumberList(attribute(code, "DeltaY"), len(text))

@@ -18,9 +18,10 @@ import (
 	"fengsui/node/infra/spreadsheet"
 )
 
-const memberCost = 16 << 10 // what an empty member of an archive counts for
+const memberCost = 16 << 10 // bytes charged for each member of an archive, even an empty one
 
-// memberError says where in an archive an error is. Files are often called by somebody's number.
+// memberError adds the name of an archive member to an error. The name is redacted, because files are often named after
+// a personal number.
 func memberError(name string, err error) error {
 	if errors.Is(err, io.ErrUnexpectedEOF) && errors.Unwrap(err) == nil {
 		err = errDamaged
@@ -31,9 +32,9 @@ func memberError(name string, err error) error {
 	return fmt.Errorf("in its part %.100q: %w", personal.Redact(decodeName(name)), err)
 }
 
-// decodeName reads the GBK in which Windows in China writes the names in archives.
+// decodeName decodes a member's name, which Chinese versions of Windows write in GBK.
 func decodeName(name string) string {
-	name, _ = personal.Encoding([]byte(name)).NewDecoder().String(name) // decoders replace what they cannot read
+	name, _ = personal.Encoding([]byte(name)).NewDecoder().String(name) // the decoder replaces invalid bytes
 	return name
 }
 
@@ -62,7 +63,7 @@ func (e *extraction) readTar(ctx context.Context, r io.Reader, depth int) (first
 	return e.charge(ctx, 0)
 }
 
-// readArchive reads the formats that the child unpacks.
+// readArchive reads the archive formats that the child unpacks.
 func (e *extraction) readArchive(ctx context.Context, data []byte, depth int) (firstErr error) {
 	err := runInChild(ctx, unpackJob, data, func(p childResult) error {
 		if p.Fault != "" {
@@ -70,7 +71,7 @@ func (e *extraction) readArchive(ctx context.Context, data []byte, depth int) (f
 		}
 		before := e.bytesLeft
 		firstErr = cmp.Or(firstErr, e.readMember(ctx, p.Name, bytes.NewReader(p.Data), depth))
-		e.bytesLeft = min(e.bytesLeft, before-int64(len(p.Data))) // the child has unpacked it, read or not
+		e.bytesLeft = min(e.bytesLeft, before-int64(len(p.Data))) // charge for it even if it was not read, because the child has unpacked it
 		return e.charge(ctx, 0)
 	})
 	return cmp.Or(firstErr, err)
@@ -112,7 +113,7 @@ func (e *extraction) readZip(ctx context.Context, data []byte, depth int) (first
 	return firstErr
 }
 
-// isLayout tells the parts of a document that hold nothing of its own.
+// isLayout reports whether a part of a document has no content of its own.
 func isLayout(name string) bool {
 	return strings.HasSuffix(name, ".rels") || strings.HasSuffix(name, "/") || hasPrefix([]byte(name), "docProps/thumbnail.", "Thumbnails/", "ObjectReplacements/") ||
 		path.Base(name) == "vbaProject.bin"
@@ -123,12 +124,12 @@ func odfEncrypted(archive *zip.Reader) bool {
 	if err != nil {
 		return false
 	}
-	defer func() { _ = f.Close() }()                        // only read
-	manifest, _ := io.ReadAll(io.LimitReader(f, chunkSize)) // damage shows when it is read as a part
+	defer func() { _ = f.Close() }()                        // opened read-only
+	manifest, _ := io.ReadAll(io.LimitReader(f, chunkSize)) // damage is reported when the part itself is read
 	return containsAny(manifest, ":encryption-data")
 }
 
-// readZipMember reads one member. In a document, xml reads the parts that are XML.
+// readZipMember reads one member of a ZIP file. If the file is a document, readXML reads its XML parts.
 func (e *extraction) readZipMember(ctx context.Context, f *zip.File, readXML formatReader, depth int) error {
 	if f.Flags&1 != 0 {
 		return memberError(f.Name, ErrEncrypted)
@@ -140,7 +141,7 @@ func (e *extraction) readZipMember(ctx context.Context, f *zip.File, readXML for
 	if err != nil {
 		return memberError(f.Name, err)
 	}
-	defer func() { _ = r.Close() }() // only read
+	defer func() { _ = r.Close() }() // opened read-only
 	if readXML == nil || !strings.HasSuffix(f.Name, ".xml") {
 		return e.readMember(ctx, f.Name, r, depth)
 	}

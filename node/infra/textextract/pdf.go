@@ -16,10 +16,12 @@ import (
 	"fengsui/node/infra/textextract/scanpage"
 )
 
-// pageTextMin is how many bytes of text a page has that is no scan with a number and a scanner's watermark.
+// pageTextMin is the minimum bytes of text on a page that is more than a scan with a page number and a scanner's
+// watermark.
 const pageTextMin = 40
 
-// readPDF reads the text of all pages, and then as scans those that have hardly any, unreadable characters or a picture.
+// readPDF extracts the text of all pages. It then runs OCR on the pages that have hardly any text, unreadable
+// characters or an image.
 func (e *extraction) readPDF(ctx context.Context, data []byte, depth int) error {
 	boxes, firstErr := runTool(ctx, data, "pdftotext", "-bbox", "-enc", "UTF-8", inputPath, "-")
 	if !containsAny(sliceFrom(data, max(0, len(data)-headSize)), "%%EOF") {
@@ -55,7 +57,7 @@ func (e *extraction) readPDF(ctx context.Context, data []byte, depth int) error 
 	return firstErr
 }
 
-// pdfWords reads lines such as <word xMin="1" yMin="2" xMax="3" yMax="4">text</word>.
+// pdfWords parses lines such as <word xMin="1" yMin="2" xMax="3" yMax="4">text</word>.
 func pdfWords(page []byte) (words []word) {
 	for line := range strings.Lines(string(page)) {
 		fields := strings.SplitN(line, `"`, 9)
@@ -64,7 +66,7 @@ func pdfWords(page []byte) (words []word) {
 		}
 		w := word{text: html.UnescapeString(strings.TrimSuffix(strings.TrimPrefix(strings.TrimSpace(fields[8]), ">"), "</word>"))}
 		for i, edge := range []*float64{&w.left, &w.top, &w.right, &w.bottom} {
-			*edge, _ = strconv.ParseFloat(fields[2*i+1], 64) // poppler has printed it
+			*edge, _ = strconv.ParseFloat(fields[2*i+1], 64) // poppler prints valid numbers
 		}
 		w.bottom = max(w.bottom, w.top+0.1)
 		words = append(words, w)
@@ -72,7 +74,8 @@ func pdfWords(page []byte) (words []word) {
 	return words
 }
 
-// rotateUpright turns a page whose text runs up or down, as a wide table does. Poppler lists words in reading order, which tells the direction.
+// rotateUpright rotates a page whose text runs vertically, as in a wide table. Poppler lists words in reading order,
+// which gives the direction.
 func rotateUpright(words []word) []word {
 	tall := 0
 	for _, w := range words {
@@ -95,7 +98,7 @@ func rotateUpright(words []word) []word {
 	return words
 }
 
-// hasUsableText is false for a page with hardly any, or with what fonts give that do not say which characters they show.
+// hasUsableText reports whether a page has enough text that is not the garbage of fonts without a character map.
 func hasUsableText(text string) bool {
 	size, odd := 0, 0
 	for _, r := range text {
@@ -109,7 +112,8 @@ func hasUsableText(text string) bool {
 	return size >= pageTextMin && odd*10 < size
 }
 
-// markPictures marks the pages that show a picture larger than a seal. One that is repeated, such as a letterhead, counts once.
+// markPictures marks the pages that have an image larger than an official stamp. A repeated image, such as a
+// letterhead, counts once.
 func markPictures(ctx context.Context, data []byte, scans []bool) error {
 	const sealInches = 2
 	list, err := runTool(ctx, data, "pdfimages", "-list", inputPath)
@@ -119,7 +123,7 @@ func markPictures(ctx context.Context, data []byte, scans []bool) error {
 		if len(f) < 15 || f[2] == "smask" {
 			continue
 		}
-		n := func(i int) float64 { v, _ := strconv.ParseFloat(f[i], 64); return v } // the heading gives page 0
+		n := func(i int) float64 { v, _ := strconv.ParseFloat(f[i], 64); return v } // the heading line parses as page 0
 		page, inches := int(n(0)), max(n(3)/n(len(f)-4), n(4)/n(len(f)-3))
 		if page >= 1 && page <= len(scans) && !(inches <= sealInches) && max(n(3), n(4)) >= scanpage.SideMin && (!seen[f[10]] || len(f) == 15) {
 			scans[page-1], seen[f[10]] = true, true
@@ -130,7 +134,8 @@ func markPictures(ctx context.Context, data []byte, scans []bool) error {
 
 var unmappedFont = regexp.MustCompile(`(?m)(Identity-[HV]|Type 3 +\S+) +yes +\S+ +no +\d+ +\d+$`)
 
-// markUnmapped marks all pages if a font has no table of its characters: poppler leaves them out, or prints others.
+// markUnmapped marks all pages if a font has no character map, because poppler then omits its characters or prints
+// different ones.
 func markUnmapped(ctx context.Context, data []byte, scans []bool) error {
 	list, err := runTool(ctx, data, "pdffonts", inputPath)
 	if unmappedFont.Match(list) {

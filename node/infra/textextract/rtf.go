@@ -11,15 +11,15 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 )
 
-// rtfGroup is what braces save and restore.
+// rtfGroup is the state that braces save and restore.
 type rtfGroup struct {
-	ignored       bool   // it holds settings, not text
-	fallbackImage bool   // a picture's second form, for old readers
+	ignored       bool   // the group holds settings, not text
+	fallbackImage bool   // a second form of an image, for old readers
 	binaryKind    string // "pict" or "objdata"
-	fallback      int    // characters after \u that stand in for it
+	fallback      int    // number of fallback characters that follow \u
 }
 
-// rtfReader is the state of reading one file.
+// rtfReader is the state of the reader of one file.
 type rtfReader struct {
 	rtfGroup
 	text    textBuilder
@@ -67,7 +67,7 @@ func (e *extraction) readRTF(ctx context.Context, data []byte, depth int) (first
 }
 
 func (e *extraction) readRTFBinary(ctx context.Context, kind string, digits []byte, depth int) error {
-	data, _ := hex.AppendDecode(nil, bytes.ReplaceAll(digits, []byte(" "), nil)) // what is cut short fails below
+	data, _ := hex.AppendDecode(nil, bytes.ReplaceAll(digits, []byte(" "), nil)) // truncated data fails below
 	if i := bytes.Index(data, []byte(compoundMagic)); kind == "objdata" && i >= 0 {
 		data = data[i:]
 	} else if formatOf(data[:min(len(data), headSize)]) != imageFile {
@@ -92,7 +92,7 @@ func (r *rtfReader) character(c byte) {
 
 func (r *rtfReader) flush() {
 	if len(r.pending) > 0 {
-		text, _ := simplifiedchinese.GB18030.NewDecoder().Bytes(r.pending) // decoders replace what they cannot read
+		text, _ := simplifiedchinese.GB18030.NewDecoder().Bytes(r.pending) // the decoder replaces invalid bytes
 		if r.utf8 {
 			text = r.pending
 		}
@@ -101,7 +101,7 @@ func (r *rtfReader) flush() {
 	}
 }
 
-// control reads what follows a backslash, and returns the rest.
+// control parses the control word or symbol after a backslash, and returns the remaining data.
 func (r *rtfReader) control(data []byte) []byte {
 	rest := bytes.TrimLeftFunc(data, func(c rune) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' })
 	word := string(data[:len(data)-len(rest)])
@@ -109,7 +109,7 @@ func (r *rtfReader) control(data []byte) []byte {
 		return r.symbol(data)
 	}
 	data = bytes.TrimLeft(bytes.TrimPrefix(rest, []byte("-")), "0123456789")
-	n, _ := strconv.Atoi(string(rest[:len(rest)-len(data)])) // most words have none
+	n, _ := strconv.Atoi(string(rest[:len(rest)-len(data)])) // most control words have no parameter
 	data = bytes.TrimPrefix(data, []byte(" "))
 	switch word {
 	case "uc":
@@ -154,7 +154,7 @@ func (r *rtfReader) mark(word string, n int) {
 func (r *rtfReader) symbol(data []byte) []byte {
 	switch {
 	case hasPrefix(data, "'") && len(data) >= 3:
-		c, _ := strconv.ParseUint(string(data[1:3]), 16, 8) // nonsense is a zero
+		c, _ := strconv.ParseUint(string(data[1:3]), 16, 8) // invalid digits give zero
 		r.character(byte(c))
 		return data[3:]
 	case hasPrefix(data, `\`, "{", "}"):

@@ -15,21 +15,21 @@ import (
 	"fengsui/node/infra/textextract/scanpage"
 )
 
-// ocrResult is what OCR made of a page.
+// ocrResult is the result of OCR on one page.
 type ocrResult struct {
 	text                  string
-	characters, confident int // all, and those it is confident of
-	misread               int // identity cards whose check digit fails
-	lines                 int // of text that the page seems to have
+	characters, confident int // all characters, and those recognised with confidence
+	misread               int // identity card numbers whose check digit fails
+	lines                 int // lines of text that the page seems to have
 }
 
-// isLegible is true also of a photograph, which gives next to no characters.
+// isLegible reports whether OCR succeeded. That includes a photograph, which yields almost no characters.
 func (r ocrResult) isLegible() bool {
 	const noise = 30
 	return r.confident >= r.lines && (r.characters < noise || r.confident*2 >= r.characters)
 }
 
-// readImage reads a scan. One that makes no sense is tried sideways and upside down.
+// readImage runs OCR on an image. An illegible page is retried sideways and upside down.
 func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstErr error) {
 	sum := sha256.Sum256(data)
 	if e.scanned[sum] {
@@ -60,7 +60,7 @@ func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstEr
 			}
 			return err
 		})
-		if errors.Is(err, ErrFormat) && len(best) == 0 { // tesseract knows more variants
+		if errors.Is(err, ErrFormat) && len(best) == 0 { // tesseract decodes more variants
 			if e.scansLeft--; e.scansLeft < 0 {
 				return errTooManyScans
 			}
@@ -82,7 +82,7 @@ func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstEr
 
 func recognise(ctx context.Context, page scanpage.Page) (ocrResult, error) {
 	const confident = 70
-	mode := "3" // tesseract finds the layout
+	mode := "3" // automatic layout analysis
 	if len(page.Lines) > 0 {
 		mode = "6"
 	}
@@ -95,7 +95,7 @@ func recognise(ctx context.Context, page scanpage.Page) (ocrResult, error) {
 		if len(f) < 12 || f[0] != "5" || strings.TrimSpace(f[11]) == "" {
 			continue
 		}
-		n := func(i int) float64 { v, _ := strconv.ParseFloat(f[i], 64); return v } // tesseract has printed it
+		n := func(i int) float64 { v, _ := strconv.ParseFloat(f[i], 64); return v } // tesseract prints valid numbers
 		const pageHeight = 1 << 16
 		w := word{f[11], n(6), n(7) + (n(1)-1)*pageHeight, n(6) + n(8), n(7) + n(9) + (n(1)-1)*pageHeight}
 		size := utf8.RuneCountInString(w.text)
@@ -127,8 +127,8 @@ func lineAt(lines []scanpage.Line, w word) int {
 	return min(len(lines)-1, sort.Search(len(lines), func(i int) bool { return float64(lines[i].Shown.Max.Y) >= w.middle() }))
 }
 
-// mapToPage moves words from the column of lines that tesseract was shown to their places on the page. A line that it has skipped becomes a question mark, so
-// that the other cells of the row stay under their headings.
+// mapToPage maps words from the column of lines that tesseract was given back to their positions on the page. A line
+// that tesseract skipped becomes "?", so that the other cells of the row stay under their headings.
 func mapToPage(words []word, lines []scanpage.Line) (placed []word) {
 	read := make([]bool, len(lines))
 	at := func(text string, r image.Rectangle) word {
@@ -154,7 +154,8 @@ func mapToPage(words []word, lines []scanpage.Line) (placed []word) {
 
 var lookalikes = strings.NewReplacer("O", "0", "o", "0", "l", "1", "I", "1", "S", "5", "B", "8", "×", "X", "义", "X", "%", "X", " ", "", "|", "", ".", "", ",", "", "'", "", "_", "")
 
-// fixDigits corrects a word that is nearly all digits, if that makes it somebody's number or only removes what is left of a rule.
+// fixDigits corrects OCR errors in a word that is nearly all digits, if the result is a personal number. Otherwise it
+// only trims the remains of table lines.
 func fixDigits(text string) string {
 	digits := 0
 	for _, r := range text {

@@ -9,10 +9,11 @@ import (
 	"fengsui/analyze/personal"
 )
 
-// wrapLinesMax is over how many lines of a cell a number may wrap.
+// wrapLinesMax is the number of lines of a cell over which a number may wrap.
 const wrapLinesMax = 5
 
-// cellText puts a cell on one line. A number that a line break has cut is joined; two numbers stay apart.
+// cellText puts a cell's text on one line. A number that a line break has split is joined, but two separate numbers are
+// not.
 func cellText(text string) string {
 	if !strings.ContainsAny(text, " \t\r\n\v") {
 		return text
@@ -21,10 +22,10 @@ func cellText(text string) string {
 	var out strings.Builder
 	for i := 0; i < len(words); i++ {
 		if out.Len() > 0 && isASCII(words[i][0]) && isASCII(words[i-1][len(words[i-1])-1]) || i > 0 && len(words) > 2*wrapLinesMax {
-			out.WriteByte(' ') // Chinese wraps without one, as in the heading 身份/证号
+			out.WriteByte(' ') // Chinese wraps without a space, as in the heading 身份/证号
 		}
 		out.WriteString(words[i])
-		last := i // of the longest number that begins here
+		last := i // last word of the longest number that begins here
 		for n, number := 1, trailingDigits(words[i]); number != "" && n < wrapLinesMax && i+n < len(words); n++ {
 			more := leadingDigits(words[i+n])
 			if number += more; more != "" && isPersonalNumber(number) {
@@ -44,7 +45,8 @@ func isASCII(c byte) bool { return c < 0x80 }
 
 func trailingDigits(s string) string { return s[len(strings.TrimRight(s, "0123456789")):] }
 
-// leadingDigits includes the X of an identity card, which a disability card continues.
+// leadingDigits returns the digits at the start of s. It includes the X of an identity card number, and the digits that
+// follow it in a disability card number.
 func leadingDigits(s string) string {
 	n := len(s) - len(strings.TrimLeft(s, "0123456789"))
 	if n < len(s) && s[n]|0x20 == 'x' {
@@ -53,7 +55,8 @@ func leadingDigits(s string) string {
 	return s[:n]
 }
 
-// isPersonalNumber includes the forms that count only under their heading, such as old identity cards: whether they count is decided once they are whole.
+// isPersonalNumber reports whether digits have the form of a personal number. It includes forms that count only under a
+// matching heading, such as old identity card numbers, because that is decided after they are joined.
 func isPersonalNumber(digits string) bool {
 	kind, _ := personal.Form(digits)
 	return kind != ""
@@ -61,7 +64,7 @@ func isPersonalNumber(digits string) bool {
 
 var brokenCell = regexp.MustCompile(`(?m)(?:^|\t) *\d{4,17}(?: +[\dXx]{1,14}){1,4} *`)
 
-// joinInCells does what cellText does for the tables of flattened HTML.
+// joinInCells joins split numbers in the tables of flattened HTML, as cellText does.
 func joinInCells(text []byte) []byte {
 	if bytes.IndexByte(text, '\t') < 0 {
 		return text
@@ -74,7 +77,7 @@ func joinInCells(text []byte) []byte {
 	})
 }
 
-// textBuilder collects the text of a word processor: paragraphs, and tables whose cells hold paragraphs.
+// textBuilder collects the text of a word processor's document: paragraphs, and tables whose cells hold paragraphs.
 type textBuilder struct {
 	done, open strings.Builder
 }
@@ -100,14 +103,14 @@ func (b *textBuilder) String() string { return b.done.String() + b.open.String()
 // sheetWriter writes the rows of a spreadsheet.
 type sheetWriter struct {
 	*extraction
-	width int // a row stands under its heading only if it has as many cells
+	width int // rows are padded to this many cells, so that they match their heading
 }
 
 func (s *sheetWriter) writeRow(ctx context.Context, cells []string) error {
 	s.width = max(s.width, len(cells))
 	var row strings.Builder
 	for i, cell := range cells {
-		if err := s.charge(ctx, len(cell)); err != nil { // one shared text may stand in every cell
+		if err := s.charge(ctx, len(cell)); err != nil { // one shared string may appear in every cell
 			return err
 		}
 		if i > 0 {

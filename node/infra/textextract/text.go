@@ -1,8 +1,10 @@
-// Package textextract gets the text out of a file, whatever the file is called: as UTF-8, the rows of tables as lines with tabs between their cells.
+// Package textextract extracts the text of a file, detecting its format from the content. The output is UTF-8, with
+// each table row on a line and tabs between its cells.
 //
-// Text, HTML, mail, RTF, the formats of Office, OpenDocument, OFD, ZIP and tar are parsed here. Libraries that do not bound their memory (7z, RAR, compound
-// files, pictures) run in a confined child, and so do poppler and tesseract. What cannot be read whole is an error that says where and why, so that no file
-// passes for harmless because it was encrypted.
+// Text, HTML, mail, RTF, the Office formats, OpenDocument, OFD, ZIP and tar are parsed in process. Libraries that do
+// not bound their memory (7z, RAR, compound files, images) run in a sandboxed child, as do poppler and tesseract. A
+// file that cannot be read completely yields an error that says where and why, so that no file is considered harmless
+// just because it was encrypted.
 package textextract
 
 import (
@@ -22,7 +24,7 @@ import (
 	"fengsui/analyze/personal"
 )
 
-// Why a file was not read, or only in part. Any other error means that it is damaged.
+// These errors explain why a file was not read, or only in part. Any other error means that the file is damaged.
 var (
 	ErrNoText    = errors.New("it is no document")
 	ErrEncrypted = errors.New("it is encrypted")
@@ -41,20 +43,21 @@ var (
 
 const (
 	chunkSize   = 1 << 20
-	inMemoryMax = 64 << 20 // of a file that has to be in memory
-	streamedMax = 4 << 30  // of one that has not
+	inMemoryMax = 64 << 20 // size of a file that must be held in memory
+	streamedMax = 4 << 30  // size of a file that is streamed
 	depthMax    = 5
 )
 
-// Limits is what one file may cost. A zero field is the default.
+// Limits bounds the resources spent on one file. A zero field selects the default.
 type Limits struct {
-	Unpacked int64         // bytes of all that is packed in it: 256 MiB
-	Scans    int           // scanned pages and pictures: 20
-	Time     time.Duration // five minutes
+	Unpacked int64         // total unpacked bytes; default 256 MiB
+	Scans    int           // scanned pages and images; default 20
+	Time     time.Duration // default five minutes
 }
 
-// Extract writes the text of a file. With an error, what was written is what could be read. The name never chooses the format: it only decides whether
-// unknown content is ErrFormat, as in a file that is called a document, or ErrNoText.
+// Extract writes the text of a file to w. On error, w has received the part that could be read. The name never selects
+// the format. It only decides the error for unknown content: ErrFormat if the name is that of a document, and otherwise
+// ErrNoText.
 func Extract(ctx context.Context, w io.Writer, name string, file io.Reader, l Limits) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, cmp.Or(l.Time, 5*time.Minute), errExhausted)
 	defer cancel()
@@ -66,15 +69,15 @@ func Extract(ctx context.Context, w io.Writer, name string, file io.Reader, l Li
 	return err
 }
 
-// extraction is the work on one file, with what it may still spend.
+// extraction is the state of extracting one file, with its remaining budgets.
 type extraction struct {
 	out       io.Writer
 	bytesLeft int64
 	scansLeft int
-	scanned   map[[32]byte]bool // pictures, by their hash
+	scanned   map[[32]byte]bool // hashes of the images already scanned
 }
 
-// charge charges for bytes that a file makes of fewer.
+// charge deducts expanded bytes from the budget. It fails if the budget is exhausted or ctx has ended.
 func (e *extraction) charge(ctx context.Context, size int) error {
 	if e.bytesLeft -= int64(size); e.bytesLeft < 0 {
 		return ErrTooLarge
@@ -82,7 +85,8 @@ func (e *extraction) charge(ctx context.Context, size int) error {
 	return context.Cause(ctx)
 }
 
-// budgetReader is like io.LimitedReader, but shares its limit with others and does not hide that it was reached.
+// budgetReader is like io.LimitedReader, but shares its limit with other readers and returns ErrTooLarge instead of
+// EOF.
 type budgetReader struct {
 	io.Reader
 	left *int64
@@ -102,7 +106,7 @@ func readAllLimited(r io.Reader) ([]byte, error) {
 	return io.ReadAll(budgetReader{r, &size})
 }
 
-// A reader reads a format that has to be in memory.
+// formatReader reads a format that must be held in memory.
 type formatReader func(ctx context.Context, data []byte, depth int) error
 
 func (e *extraction) readFile(ctx context.Context, name string, r io.Reader, depth int) error {
@@ -151,7 +155,7 @@ func (e *extraction) readFile(ctx context.Context, name string, r io.Reader, dep
 	}[kind](ctx, data, depth)
 }
 
-// readText decodes piece by piece: a dump may have its first Chinese word after megabytes.
+// readText decodes text in chunks, because a dump may have its first Chinese word after megabytes.
 func (e *extraction) readText(ctx context.Context, r io.Reader) error {
 	pieces := bufio.NewScanner(r)
 	pieces.Buffer(nil, chunkSize)
@@ -159,7 +163,7 @@ func (e *extraction) readText(ctx context.Context, r io.Reader) error {
 		if len(data) == 0 || len(data) < chunkSize && !last {
 			return 0, nil, nil
 		}
-		for _, mark := range []string{"<tr", "\n", ",", " "} { // none begins inside a character of GB 18030
+		for _, mark := range []string{"<tr", "\n", ",", " "} { // none of these can begin inside a GB 18030 character
 			if i := bytes.LastIndex(data, []byte(mark)); i > chunkSize/2 && !last {
 				return i, data[:i], nil
 			}
@@ -174,7 +178,7 @@ func (e *extraction) readText(ctx context.Context, r io.Reader) error {
 	return cmp.Or(context.Cause(ctx), pieces.Err(), e.write("\n"))
 }
 
-// Plain is the text of a piece of text or HTML. It may return body itself.
+// Plain returns the plain text of a piece of text or HTML. It may return body itself.
 func Plain(body []byte) []byte {
 	if isMarkup(body) {
 		return joinInCells(personal.Plain(body))
@@ -182,7 +186,8 @@ func Plain(body []byte) []byte {
 	return personal.Plain(body)
 }
 
-// write takes text that a parser has decoded, and folds its wide digits. The dot keeps Plain from taking a first "<" for markup.
+// write outputs text that a parser has decoded, folding full-width digits. The added dot keeps Plain from treating a
+// leading "<" as markup.
 func (e *extraction) write(text string) error {
 	if len(text) > 1 {
 		text = string(personal.Plain([]byte("." + text))[1:])

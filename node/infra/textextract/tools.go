@@ -15,16 +15,16 @@ import (
 	"fengsui/node/infra/sandbox"
 )
 
-// inputPath is where a program finds the file. It lies in memory: nobody's document is copied to our disk.
+// inputPath is where a tool finds the file. The file is in memory, so no document is copied to disk.
 const inputPath = "/proc/self/fd/0"
 
-// outputPath is for a program that can only write to a named file.
+// outputPath is for a tool that can only write to a named file.
 const outputPath = "/proc/self/fd/1"
 
-// lostContent matches the complaints with which poppler skips a part of a file, and succeeds.
+// lostContent matches the messages that poppler prints when it skips part of a file but still succeeds.
 var lostContent = regexp.MustCompile(`syntax error.*(xref|trailer|stream|page|end of file|unknown operator|illegal character)`)
 
-// runTool has a confined program read data, and returns what it prints.
+// runTool runs a sandboxed program on data, and returns its output.
 func runTool(ctx context.Context, data []byte, program string, args ...string) ([]byte, error) {
 	cmd, err := sandbox.Command(ctx, sandbox.Limits{Memory: 1 << 30, CPU: time.Minute}, program, args...)
 	if err != nil {
@@ -35,7 +35,7 @@ func runTool(ctx context.Context, data []byte, program string, args ...string) (
 		return nil, fmt.Errorf("%w: %w", ErrNoTool, err)
 	}
 	file := os.NewFile(uintptr(fd), "document")
-	defer func() { _ = file.Close() }() // which frees it
+	defer func() { _ = file.Close() }() // closing frees the memory
 	if _, err := file.WriteAt(data, 0); err != nil {
 		return nil, err
 	}
@@ -43,7 +43,7 @@ func runTool(ctx context.Context, data []byte, program string, args ...string) (
 	cmd.Stdin, cmd.Stderr, cmd.Env = file, &stderr, append(cmd.Env, "OMP_THREAD_LIMIT=1", "LC_ALL=C.UTF-8")
 	stdout, err := cmd.StdoutPipe()
 	if pipe, ok := cmd.Stdout.(*os.File); ok {
-		err = pipe.Chmod(0o622) // the child is another user, and opens it again as output
+		err = pipe.Chmod(0o622) // the child runs as another user, and reopens the pipe as outputPath
 	}
 	if err == nil {
 		err = cmd.Start()
@@ -51,9 +51,9 @@ func runTool(ctx context.Context, data []byte, program string, args ...string) (
 	if err != nil {
 		return nil, cmp.Or(context.Cause(ctx), fmt.Errorf("%w: %w (under systemd it takes the drop-in cells.conf)", ErrNoTool, err))
 	}
-	_, _ = io.Copy(&out, stdout) // it ends with the child, whose end tells more
+	_, _ = io.Copy(&out, stdout) // the copy ends with the child, whose exit status says more
 	err = cmd.Wait()
-	switch message := strings.ToLower(string(stderr.data)); { // their exit codes do not tell
+	switch message := strings.ToLower(string(stderr.data)); { // the tools' exit codes do not identify the error
 	case strings.Contains(message, "incorrect password") || strings.Contains(message, "is encrypted"):
 		err = ErrEncrypted
 	case strings.Contains(message, "failed loading language") || strings.Contains(message, "missing language pack"):
@@ -70,7 +70,7 @@ func runTool(ctx context.Context, data []byte, program string, args ...string) (
 	return out.data, cmp.Or(context.Cause(ctx), err)
 }
 
-// cappedBuffer keeps the beginning of what is written to it.
+// cappedBuffer keeps the first limit bytes written to it.
 type cappedBuffer struct {
 	data  []byte
 	limit int

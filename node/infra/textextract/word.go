@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// Places in the header of a Word file ([MS-DOC] 2.5.1).
+// Offsets in the header of a Word file ([MS-DOC] 2.5.1).
 const (
 	docFlags      = 0x0a
 	docCharacters = 0x4c
@@ -15,7 +15,7 @@ const (
 	docPieces     = 0x1a2
 )
 
-// readDOC reads the text by the piece table, which also lists that of headers, notes and text boxes.
+// readDOC reads the text through the piece table, which also covers headers, notes and text boxes.
 func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
 	const encryptedFlag, secondTable, narrow = 0x100, 0x200, 1 << 30
 	main, table := s["worddocument"], s["0table"]
@@ -29,7 +29,7 @@ func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
 		return ErrFormat
 	}
 	list, _ := sliceAt(table, u32(main, docPieces), u32(main, docPieces+4))
-	for hasPrefix(list, "\x01") { // formatting
+	for hasPrefix(list, "\x01") { // skip formatting data
 		list = sliceFrom(list, 3+u16(list, 1))
 	}
 	list, complete := sliceAt(list, 5, u32(list, 1))
@@ -42,7 +42,7 @@ func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
 			at, size = at&^narrow/2, 1
 		}
 		data, ok := sliceAt(main, at, size*(u32(list, 4*i+4)-u32(list, 4*i)))
-		if err := e.charge(ctx, len(data)); err != nil { // every piece may be the same text
+		if err := e.charge(ctx, len(data)); err != nil { // every piece may refer to the same text
 			return cmp.Or(e.write(text.String()), err)
 		}
 		complete = complete && ok
@@ -55,7 +55,7 @@ func (e *extraction) readDOC(ctx context.Context, s storage, depth int) error {
 	return cmp.Or(err, e.readDrawings(ctx, s["data"], depth), e.readDrawings(ctx, main, depth), e.readDrawings(ctx, table, depth))
 }
 
-// addDOCPiece adds characters of so many bytes each.
+// addDOCPiece adds one piece of text, whose characters have size bytes each.
 func addDOCPiece(text *textBuilder, data []byte, size int, markAt func(end int) paragraphMark) {
 	const cellEnd, optionalHyphen = 7, 0x1f
 	start := 0
@@ -86,7 +86,8 @@ const (
 	endsRow
 )
 
-// paragraphMarks tells, by where a paragraph ends in the main stream, whether it is in a table. The end of a row is the same character as an empty cell.
+// paragraphMarks maps the end offset of each paragraph in a table to its kind. It is needed because the end of a row is
+// the same character as an empty cell.
 func paragraphMarks(main, table []byte) map[int]paragraphMark {
 	const pageSize, entrySize = 512, 13
 	list, _ := sliceAt(table, u32(main, docParagraphs), u32(main, docParagraphs+4))
@@ -107,7 +108,7 @@ func paragraphMarks(main, table []byte) map[int]paragraphMark {
 				properties, _ = sliceAt(page, at+2, 2*int(page[at+1]))
 			}
 			switch properties = sliceFrom(properties, 2); {
-			case bytes.Contains(properties, []byte("\x17\x24\x01")), hasPrefix(properties, "\x46\x66"): // those of a wide row are kept elsewhere
+			case bytes.Contains(properties, []byte("\x17\x24\x01")), hasPrefix(properties, "\x46\x66"): // the properties of a wide row are stored elsewhere
 				marks[u32(page, 4*j+4)] = endsRow
 			case bytes.Contains(properties, []byte("\x16\x24\x01")):
 				marks[u32(page, 4*j+4)] = inTable
