@@ -92,7 +92,7 @@ func prepare(picture image.Image, turns int) Page {
 	if max(size.X, size.Y) < SideMin || min(size.X, size.Y) < 10 {
 		return Page{}
 	}
-	g := white(size.X, size.Y)
+	g := newWhiteImage(size.X, size.Y)
 	draw.Draw(g, g.Rect, picture, picture.Bounds().Min, draw.Over)
 	for max(g.Rect.Dx(), g.Rect.Dy()) > sideMax {
 		g = resample(g, (g.Rect.Dx()+1)/2, (g.Rect.Dy()+1)/2, func(x, y float64) (float64, float64) { return 2*x + 0.5, 2*y + 0.5 })
@@ -102,7 +102,7 @@ func prepare(picture image.Image, turns int) Page {
 		g = resample(g, g.Rect.Dy(), g.Rect.Dx(), func(x, y float64) (float64, float64) { return y, last - x })
 	}
 	whiten(g)
-	slope, ink := slopeOf(g)
+	slope, ink := estimateSkew(g)
 	if ink < 50 {
 		return Page{}
 	}
@@ -111,18 +111,18 @@ func prepare(picture image.Image, turns int) Page {
 		g = resample(g, g.Rect.Dx(), g.Rect.Dy(), func(x, y float64) (float64, float64) { return x - slope*(y-cy), y + slope*(x-cx) })
 	}
 	if column, lines := cutTable(g); column != nil {
-		return Page{Image: pgm(column), Lines: lines}
+		return Page{Image: encodePGM(column), Lines: lines}
 	}
-	rows := rowsOf(g)
+	rows := countTextRows(g)
 	if w, h := g.Rect.Dx(), g.Rect.Dy(); max(w, h) <= sideMax/2 { // a screenshot, or a coarse scan
 		g = resample(g, 2*w, 2*h, func(x, y float64) (float64, float64) { return x / 2, y / 2 })
 	}
-	return Page{Image: pgm(g), Rows: rows}
+	return Page{Image: encodePGM(g), Rows: rows}
 }
 
-// rowsOf counts the low bands of ink between empty rows. A photograph has next to none, and nor does it matter if OCR finds nothing in it.
-func rowsOf(g *image.Gray) (rows int) {
-	const least = 4
+// countTextRows counts the low bands of ink between empty rows. A photograph has next to none, and nor does it matter if OCR finds nothing in it.
+func countTextRows(g *image.Gray) (rows int) {
+	const minRows = 4
 	w, h, band := g.Rect.Dx(), g.Rect.Dy(), 0
 	for y := range h {
 		ink := 0
@@ -140,23 +140,23 @@ func rowsOf(g *image.Gray) (rows int) {
 		}
 		band = 0
 	}
-	if rows < least {
+	if rows < minRows {
 		return 0
 	}
 	return rows
 }
 
-func white(width, height int) *image.Gray {
+func newWhiteImage(width, height int) *image.Gray {
 	return &image.Gray{Pix: bytes.Repeat([]byte{0xff}, width*height), Stride: width, Rect: image.Rect(0, 0, width, height)}
 }
 
-func pgm(g *image.Gray) []byte {
+func encodePGM(g *image.Gray) []byte {
 	return append(fmt.Appendf(nil, "P5\n%d %d\n255\n", g.Rect.Dx(), g.Rect.Dy()), g.Pix...)
 }
 
 // resample makes a picture of which each pixel is interpolated at the place that source gives.
 func resample(g *image.Gray, width, height int, source func(x, y float64) (float64, float64)) *image.Gray {
-	out, w, h := white(width, height), g.Rect.Dx(), g.Rect.Dy()
+	out, w, h := newWhiteImage(width, height), g.Rect.Dx(), g.Rect.Dy()
 	for y := range height {
 		for x := range width {
 			sx, sy := source(float64(x), float64(y))
@@ -197,21 +197,21 @@ func whiten(g *image.Gray) {
 					levels[v]++
 				}
 			}
-			paper := 255 // the level that the lightest third reaches
-			for n := levels[paper]; n*3 < (right-left)*(bottom-top) && paper > 110; n += levels[paper] {
-				paper--
+			background := 255 // the level that the lightest third reaches
+			for n := levels[background]; n*3 < (right-left)*(bottom-top) && background > 110; n += levels[background] {
+				background--
 			}
-			for y := top; y < bottom && paper < 255; y++ {
+			for y := top; y < bottom && background < 255; y++ {
 				for x := left; x < right; x++ {
-					g.Pix[y*w+x] = uint8(min(255, int(g.Pix[y*w+x])*255/paper))
+					g.Pix[y*w+x] = uint8(min(255, int(g.Pix[y*w+x])*255/background))
 				}
 			}
 		}
 	}
 }
 
-// slopeOf finds the slope, up to five degrees, along which the ink lies in the sharpest rows. It also counts a third of the ink.
-func slopeOf(g *image.Gray) (best float64, ink int) {
+// estimateSkew finds the slope, up to five degrees, along which the ink lies in the sharpest rows. It also counts a third of the ink.
+func estimateSkew(g *image.Gray) (best float64, ink int) {
 	const slopeMax, pointsMax = 0.09, 60_000
 	w, h := g.Rect.Dx(), g.Rect.Dy()
 	var points [][2]int32

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// rule marks a pixel of a rule among the numbers of areas.
-const rule = -1
+// ruleArea marks a pixel of a rule among the numbers of areas.
+const ruleArea = -1
 
 // grid is a page with the area that each pixel belongs to: a cell, or what lies around the tables.
 type grid struct {
@@ -18,43 +18,43 @@ type grid struct {
 // cutTable returns nil if the page has no ruled table. Rules that run only across it are erased from the page.
 func cutTable(page *image.Gray) (*image.Gray, []Line) {
 	g := grid{Gray: page, w: page.Rect.Dx(), h: page.Rect.Dy(), area: make([]int32, len(page.Pix))}
-	across := g.runs(g.h, g.w, g.w, 1, max(70, g.w/12))
-	g.mark(across, g.w, 1)
+	across := g.findRuns(g.h, g.w, g.w, 1, max(70, g.w/12))
+	g.markRules(across, g.w, 1)
 	// A stroke of a large character is as long as a short rule, but meets no other.
-	down := slices.DeleteFunc(g.runs(g.w, g.h, 1, g.w, max(36, max(g.w, g.h)/40)), func(r run) bool {
+	down := slices.DeleteFunc(g.findRuns(g.w, g.h, 1, g.w, max(36, max(g.w, g.h)/40)), func(r run) bool {
 		for i := range r.length {
-			if g.area[r.start+i*g.w] == rule {
+			if g.area[r.start+i*g.w] == ruleArea {
 				return false
 			}
 		}
 		return true
 	})
-	g.mark(down, 1, g.w)
+	g.markRules(down, 1, g.w)
 	rules := 0
 	for _, a := range g.area {
-		if a == rule {
+		if a == ruleArea {
 			rules++
 		}
 	}
 	if rules*5 > len(g.area) { // a photograph
 		return nil, nil
 	}
-	var lines []cut
+	var lines []textLine
 	cells := 0
 	for i := range g.area {
 		if g.area[i] == 0 {
-			if found := g.fill(i); len(found) > 0 {
+			if found := g.floodFill(i); len(found) > 0 {
 				lines, cells = append(lines, found...), cells+1
 			}
 		}
 	}
 	if cells >= 4 && len(down) > 0 {
-		if column, shown := g.column(lines); column != nil {
+		if column, shown := g.stackLines(lines); column != nil {
 			return column, shown
 		}
 	}
 	for i, a := range g.area {
-		if a == rule {
+		if a == ruleArea {
 			g.Pix[i] = 0xff
 		}
 	}
@@ -64,8 +64,8 @@ func cutTable(page *image.Gray) (*image.Gray, []Line) {
 // run is a straight stretch of ink.
 type run struct{ start, length int }
 
-// runs finds those of a least length in count lines of size pixels. Lines are pitch apart, and their pixels step. A run may waver by a pixel, and have small gaps.
-func (g grid) runs(count, size, pitch, step, least int) (found []run) {
+// findRuns finds those of a least length in count lines of size pixels. Lines are pitch apart, and their pixels step. A run may waver by a pixel, and have small gaps.
+func (g grid) findRuns(count, size, pitch, step, minLength int) (found []run) {
 	const thin = 215 // a hairline is lighter than text
 	for line := 1; line < count-1; line++ {
 		start, last, exact := -1, 0, 0
@@ -79,7 +79,7 @@ func (g grid) runs(count, size, pitch, step, least int) (found []run) {
 					exact++
 				}
 			} else if start >= 0 && (i == size || i-last > 1) {
-				if length := last - start + 1; length >= least && exact*2 >= length && g.solid(line*pitch+start*step, length, pitch, step) {
+				if length := last - start + 1; length >= minLength && exact*2 >= length && g.isSolid(line*pitch+start*step, length, pitch, step) {
 					found = append(found, run{line*pitch + start*step, length})
 				}
 				start = -1
@@ -89,8 +89,8 @@ func (g grid) runs(count, size, pitch, step, least int) (found []run) {
 	return found
 }
 
-// solid tells a rule from a row of characters that touch: along a rule the darkness hardly changes.
-func (g grid) solid(start, length, pitch, step int) bool {
+// isSolid tells a rule from a row of characters that touch: along a rule the darkness hardly changes.
+func (g grid) isSolid(start, length, pitch, step int) bool {
 	sum, change, before := 0, 0, 0
 	for i := range length {
 		at := start + i*step
@@ -103,28 +103,28 @@ func (g grid) solid(start, length, pitch, step int) bool {
 	return change*8 < sum
 }
 
-// mark takes a pixel on either side too, where a rule has its blur, and some beyond the ends, so that corners close.
-func (g grid) mark(runs []run, pitch, step int) {
+// markRules takes a pixel on either side too, where a rule has its blur, and some beyond the ends, so that corners close.
+func (g grid) markRules(runs []run, pitch, step int) {
 	for _, r := range runs {
 		for i := -2; i < r.length+2; i++ {
 			for side := -1; side <= 1; side++ {
 				if at := r.start + i*step + side*pitch; at >= 0 && at < len(g.area) {
-					g.area[at] = rule
+					g.area[at] = ruleArea
 				}
 			}
 		}
 	}
 }
 
-// cut is what is shown as one line: a line of text, or all lines of a cell.
-type cut struct {
+// textLine is what is shown as one line: a line of text, or all lines of a cell.
+type textLine struct {
 	bands  []image.Rectangle
 	area   int32
 	middle int // of the cell; 0 for text outside of one
 }
 
-// fill numbers the area around a pixel, and returns its text: the bands of rows that have ink.
-func (g grid) fill(start int) (lines []cut) {
+// floodFill numbers the area around a pixel, and returns its text: the bands of rows that have ink.
+func (g grid) floodFill(start int) (lines []textLine) {
 	const cellLinesMax = 5
 	const textMax = 160 // darker than what is left of a rule
 	type row struct{ ink, left, right int }
@@ -168,16 +168,16 @@ func (g grid) fill(start int) (lines []cut) {
 	}
 	bands = slices.DeleteFunc(bands, func(b image.Rectangle) bool { return b.Dx() < 2 || b.Dy() < 5 })
 	if n := len(bands); n > 0 && n <= cellLinesMax && top > 0 && top+len(rows) < g.h && !slices.ContainsFunc(bands, func(b image.Rectangle) bool { return b.Dx() > g.w/2 }) {
-		return []cut{{bands, id, top + len(rows)/2}}
+		return []textLine{{bands, id, top + len(rows)/2}}
 	}
 	for _, b := range bands {
-		lines = append(lines, cut{bands: []image.Rectangle{b}, area: id})
+		lines = append(lines, textLine{bands: []image.Rectangle{b}, area: id})
 	}
 	return lines
 }
 
-// column sets the cuts one below the other, at the size that OCR reads best. It is nil if they are too many for one picture.
-func (g grid) column(cuts []cut) (*image.Gray, []Line) {
+// stackLines sets the cuts one below the other, at the size that OCR reads best. It is nil if they are too many for one picture.
+func (g grid) stackLines(cuts []textLine) (*image.Gray, []Line) {
 	const bestHeight, margin, sizeMax = 26.0, 16, 32_000
 	heights := make([]int, len(cuts))
 	for i, c := range cuts {
@@ -192,14 +192,14 @@ func (g grid) column(cuts []cut) (*image.Gray, []Line) {
 		if c.bands = slices.DeleteFunc(c.bands, func(b image.Rectangle) bool { return b.Dy()*2 < usual }); len(c.bands) == 0 { // specks
 			continue
 		}
-		text, place := g.setInLine(c, usual*2/3)
+		text, place := g.joinBands(c, usual*2/3)
 		shown := image.Rect(margin, size.Y, margin+int(scale*float64(text.Rect.Dx())), size.Y+int(scale*float64(text.Rect.Dy())))
 		lines, texts, size = append(lines, Line{shown, place, c.middle > 0}), append(texts, text), image.Pt(max(size.X, shown.Max.X+margin), shown.Max.Y+margin)
 		if max(size.X, size.Y) > sizeMax || size.X*size.Y > pixelsMax {
 			return nil, nil
 		}
 	}
-	column := white(size.X, size.Y)
+	column := newWhiteImage(size.X, size.Y)
 	for i, text := range texts {
 		at := lines[i].Shown
 		text = resample(text, at.Dx(), at.Dy(), func(x, y float64) (float64, float64) { return x / scale, y / scale })
@@ -210,8 +210,8 @@ func (g grid) column(cuts []cut) (*image.Gray, []Line) {
 	return column, lines
 }
 
-// setInLine copies the bands of a cut side by side. Its place is one line high and, for a cell, in the middle of its row.
-func (g grid) setInLine(c cut, gap int) (text *image.Gray, place image.Rectangle) {
+// joinBands copies the bands of a cut side by side. Its place is one line high and, for a cell, in the middle of its row.
+func (g grid) joinBands(c textLine, gap int) (text *image.Gray, place image.Rectangle) {
 	const blur = 2
 	width, height := -gap, 0
 	for _, b := range c.bands {
@@ -220,7 +220,7 @@ func (g grid) setInLine(c cut, gap int) (text *image.Gray, place image.Rectangle
 	if c.middle > 0 {
 		place.Min.Y, place.Max.Y = c.middle-gap*3/4, c.middle+gap*3/4+1
 	}
-	text = white(width+2*blur, height+2*blur)
+	text = newWhiteImage(width+2*blur, height+2*blur)
 	left := 0
 	for _, b := range c.bands {
 		padded := b.Inset(-blur)
