@@ -1,7 +1,8 @@
-// Package scanpage prepares a scan for OCR. Tesseract reads the rules of a table as characters, and mixes the lines of cells that wrap. So the page is
-// straightened, cut along its rules, and shown as one column with each cell on a line of its own.
+// Package scanpage prepares a scan for OCR. Tesseract reads the ruling lines of a table as characters, and mixes up the
+// lines of cells that wrap. The page is therefore deskewed, cut along its ruling lines, and rearranged as one column
+// with each cell on its own line.
 //
-// Decoders of pictures allocate what a file claims: call it in a confined process.
+// Image decoders allocate as much memory as a file's header claims, so call this package only in a sandboxed process.
 package scanpage
 
 import (
@@ -21,35 +22,35 @@ import (
 	_ "golang.org/x/image/webp"
 )
 
-// SideMin is how many pixels the longer side of a picture has at least that can show a number.
+// SideMin is the minimum longer side, in pixels, of an image that can show a number.
 const SideMin = 160
 
 const (
 	pixelsMax = 80 << 20
-	sideMax   = 3600 // a larger picture is reduced
+	sideMax   = 3600 // a larger image is scaled down
 	pagesMax  = 1000
 )
 
-// Why a picture is not prepared. Any other error means that it is damaged.
+// These errors explain why an image was not prepared. Any other error means that it is damaged.
 var (
 	ErrTooLarge = errors.New("the picture has too many pixels or pages")
 	ErrFormat   = errors.New("this variant of a picture is not decoded")
 )
 
-// Page is what OCR is shown.
+// Page is the input for OCR.
 type Page struct {
 	Image []byte // PGM; nil for an empty page or an icon
-	Lines []Line // from top to bottom, if it has a ruled table; without, Image is the page itself
-	Rows  int    // that look like text, on a page without such a table
+	Lines []Line // top to bottom, if the page has a ruled table; otherwise Image is the page itself
+	Rows  int    // rows that look like text, on a page without such a table
 }
 
 // Line is one line of text.
 type Line struct {
-	Shown, Place image.Rectangle // in Image, and on the page
-	Cell         bool            // it is all lines of a cell, with spaces between them
+	Shown, Place image.Rectangle // position in Image, and on the original page
+	Cell         bool            // it holds all lines of a cell, separated by spaces
 }
 
-// Each prepares the pages of a picture, turned clockwise by so many quarters.
+// Each prepares each page of an image, rotated clockwise by turns quarter turns, and passes it to page.
 func Each(file []byte, turns int, page func(Page)) error {
 	for range pagesMax {
 		config, kind, err := image.DecodeConfig(bytes.NewReader(file))
@@ -73,7 +74,8 @@ func Each(file []byte, turns int, page func(Page)) error {
 	return ErrTooLarge
 }
 
-// nextDirectory makes the next page of a TIFF its first, which is the one that the decoder reads.
+// nextDirectory modifies a TIFF so that its next page becomes the first, which is the one that the decoder reads. It
+// reports whether there is a next page.
 func nextDirectory(file []byte) bool {
 	var order binary.ByteOrder = binary.LittleEndian
 	if file[0] == 'M' {
@@ -120,7 +122,8 @@ func prepare(picture image.Image, turns int) Page {
 	return Page{Image: encodePGM(g), Rows: rows}
 }
 
-// countTextRows counts the low bands of ink between empty rows. A photograph has next to none, and nor does it matter if OCR finds nothing in it.
+// countTextRows counts the thin bands of ink between empty rows. A photograph has almost none, so it does not matter if
+// OCR finds nothing in it.
 func countTextRows(g *image.Gray) (rows int) {
 	const minRows = 4
 	w, h, band := g.Rect.Dx(), g.Rect.Dy(), 0
@@ -154,7 +157,7 @@ func encodePGM(g *image.Gray) []byte {
 	return append(fmt.Appendf(nil, "P5\n%d %d\n255\n", g.Rect.Dx(), g.Rect.Dy()), g.Pix...)
 }
 
-// resample makes a picture of which each pixel is interpolated at the place that source gives.
+// resample returns an image whose pixels are interpolated from g at the positions that source returns.
 func resample(g *image.Gray, width, height int, source func(x, y float64) (float64, float64)) *image.Gray {
 	out, w, h := newWhiteImage(width, height), g.Rect.Dx(), g.Rect.Dy()
 	for y := range height {
@@ -171,10 +174,10 @@ func resample(g *image.Gray, width, height int, source func(x, y float64) (float
 	return out
 }
 
-// inkMax is the lightest grey that is ink, on whitened paper.
+// inkMax is the lightest grey that counts as ink on a whitened background.
 const inkMax = 190
 
-// whiten makes the paper white, also where it is grey or in shadow. Light text on a dark screen is inverted.
+// whiten makes the background white, even where it is grey or in shadow. Light text on a dark screen is inverted.
 func whiten(g *image.Gray) {
 	const block = 48
 	w, h, dark := g.Rect.Dx(), g.Rect.Dy(), 0
@@ -210,7 +213,8 @@ func whiten(g *image.Gray) {
 	}
 }
 
-// estimateSkew finds the slope, up to five degrees, along which the ink lies in the sharpest rows. It also counts a third of the ink.
+// estimateSkew finds the slope, up to five degrees, along which the ink forms the sharpest rows. It also counts the ink
+// in a sample of a third of the pixels.
 func estimateSkew(g *image.Gray) (best float64, ink int) {
 	const slopeMax, pointsMax = 0.09, 60_000
 	w, h := g.Rect.Dx(), g.Rect.Dy()

@@ -5,22 +5,23 @@ import (
 	"slices"
 )
 
-// ruleArea marks a pixel of a rule among the numbers of areas.
+// ruleArea is the area number of the pixels of a table's ruling lines.
 const ruleArea = -1
 
-// grid is a page with the area that each pixel belongs to: a cell, or what lies around the tables.
+// grid is a page with the area number of each pixel. An area is a cell, or the space around the tables.
 type grid struct {
 	*image.Gray
 	w, h int
 	area []int32
 }
 
-// cutTable returns nil if the page has no ruled table. Rules that run only across it are erased from the page.
+// cutTable rearranges a page with a ruled table as one column of lines. It returns nil if there is no such table, and
+// then erases any ruling lines, such as purely horizontal ones, from the page.
 func cutTable(page *image.Gray) (*image.Gray, []Line) {
 	g := grid{Gray: page, w: page.Rect.Dx(), h: page.Rect.Dy(), area: make([]int32, len(page.Pix))}
 	across := g.findRuns(g.h, g.w, g.w, 1, max(70, g.w/12))
 	g.markRules(across, g.w, 1)
-	// A stroke of a large character is as long as a short rule, but meets no other.
+	// A stroke of a large character can be as long as a short ruling line, but it meets no other one.
 	down := slices.DeleteFunc(g.findRuns(g.w, g.h, 1, g.w, max(36, max(g.w, g.h)/40)), func(r run) bool {
 		for i := range r.length {
 			if g.area[r.start+i*g.w] == ruleArea {
@@ -64,7 +65,8 @@ func cutTable(page *image.Gray) (*image.Gray, []Line) {
 // run is a straight stretch of ink.
 type run struct{ start, length int }
 
-// findRuns finds those of a least length in count lines of size pixels. Lines are pitch apart, and their pixels step. A run may waver by a pixel, and have small gaps.
+// findRuns finds the runs of at least minLength in count lines of size pixels. pitch is the offset between lines, and
+// step the offset between their pixels. A run may deviate by a pixel and have small gaps.
 func (g grid) findRuns(count, size, pitch, step, minLength int) (found []run) {
 	const thin = 215 // a hairline is lighter than text
 	for line := 1; line < count-1; line++ {
@@ -89,7 +91,7 @@ func (g grid) findRuns(count, size, pitch, step, minLength int) (found []run) {
 	return found
 }
 
-// isSolid tells a rule from a row of characters that touch: along a rule the darkness hardly changes.
+// isSolid distinguishes a ruling line, whose darkness hardly changes along its length, from a row of joined characters.
 func (g grid) isSolid(start, length, pitch, step int) bool {
 	sum, change, before := 0, 0, 0
 	for i := range length {
@@ -103,7 +105,8 @@ func (g grid) isSolid(start, length, pitch, step int) bool {
 	return change*8 < sum
 }
 
-// markRules takes a pixel on either side too, where a rule has its blur, and some beyond the ends, so that corners close.
+// markRules marks runs as ruling lines. It includes a pixel of blur on either side, and a few beyond the ends, so that
+// corners close.
 func (g grid) markRules(runs []run, pitch, step int) {
 	for _, r := range runs {
 		for i := -2; i < r.length+2; i++ {
@@ -116,17 +119,17 @@ func (g grid) markRules(runs []run, pitch, step int) {
 	}
 }
 
-// textLine is what is shown as one line: a line of text, or all lines of a cell.
+// textLine is the content of one line for OCR: a line of text, or all lines of a cell.
 type textLine struct {
 	bands  []image.Rectangle
 	area   int32
-	middle int // of the cell; 0 for text outside of one
+	middle int // vertical middle of the cell; 0 for text outside a cell
 }
 
-// floodFill numbers the area around a pixel, and returns its text: the bands of rows that have ink.
+// floodFill numbers the area around a pixel, and returns its text as the bands of rows that have ink.
 func (g grid) floodFill(start int) (lines []textLine) {
 	const cellLinesMax = 5
-	const textMax = 160 // darker than what is left of a rule
+	const textMax = 160 // darker than the remains of a ruling line
 	type row struct{ ink, left, right int }
 	id, top := int32(start+1), start/g.w
 	var rows []row
@@ -176,7 +179,8 @@ func (g grid) floodFill(start int) (lines []textLine) {
 	return lines
 }
 
-// stackLines sets the cuts one below the other, at the size that OCR reads best. It is nil if they are too many for one picture.
+// stackLines stacks the lines into one image, at the size that OCR reads best. It returns nil if they do not fit in one
+// image.
 func (g grid) stackLines(cuts []textLine) (*image.Gray, []Line) {
 	const bestHeight, margin, sizeMax = 26.0, 16, 32_000
 	heights := make([]int, len(cuts))
@@ -210,7 +214,7 @@ func (g grid) stackLines(cuts []textLine) (*image.Gray, []Line) {
 	return column, lines
 }
 
-// joinBands copies the bands of a cut side by side. Its place is one line high and, for a cell, in the middle of its row.
+// joinBands copies the bands of a line side by side. place is one line high and, for a cell, centred in its row.
 func (g grid) joinBands(c textLine, gap int) (text *image.Gray, place image.Rectangle) {
 	const blur = 2
 	width, height := -gap, 0
