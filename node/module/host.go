@@ -90,8 +90,8 @@ func (h *Host) Settle(ctx context.Context) {
 	}
 }
 
-// By names who decided: somebody who has logged in, or whoever may open the local socket.
-func (h *Host) By(ctx context.Context) string {
+// ActorName names who decided: somebody who has logged in, or whoever may open the local socket.
+func (h *Host) ActorName(ctx context.Context) string {
 	who := "operator"
 	if c := api.CallerOf(ctx); c != nil && c.Session != nil {
 		who = c.Session.Account.Name
@@ -147,8 +147,8 @@ func (h *Host) PolicyStore() issue.Store {
 	return issue.Store{Ledger: h.Table(schema.TableIssue), Sealer: h.Cred.Sealer}
 }
 
-// Committed ends a call that has proposed something.
-func (h *Host) Committed(ctx context.Context, err error) error {
+// FinishProposal ends a call that has proposed something.
+func (h *Host) FinishProposal(ctx context.Context, err error) error {
 	if err != nil {
 		return api.LedgerProblem(err)
 	}
@@ -166,8 +166,8 @@ func (h *Host) Parent() *wire.Parent {
 }
 
 // Disclose writes down who is shown what, and why. Nothing is shown when that fails.
-func (h *Host) Disclose(ctx context.Context, object, what, why string) error {
-	body, err := (&audit.Disclosure{Object: object, What: what, Why: why}).Encode()
+func (h *Host) Disclose(ctx context.Context, object, what, reason string) error {
+	body, err := (&audit.Disclosure{Object: object, What: what, Why: reason}).Encode()
 	if err != nil {
 		return api.Problemf(api.CodeBadRequest, "", "%v", err)
 	}

@@ -28,7 +28,7 @@ func (m *Module) routes(r *api.Router) {
 			return nil, api.Problemf(api.CodeUnavailable, "", "%v", err)
 		}
 		for _, l := range gone {
-			m.Log.Warn("the loss of a file was acknowledged", "file", l.File, "by", m.By(ctx))
+			m.Log.Warn("the loss of a file was acknowledged", "file", l.File, "by", m.ActorName(ctx))
 		}
 		return describe(gone), nil
 	})

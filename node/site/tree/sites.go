@@ -23,7 +23,7 @@ func (t *Tree) Invite(ctx context.Context, r api.InviteRequest) (api.Invite, err
 	if t.Config.Probe {
 		return api.Invite{}, api.Problemf(api.CodeRefused, "invite at "+t.Parent().GetSite(), "%s is a probe: one node, with nothing below it", t.Site)
 	}
-	inv := register.Invitation{Purpose: wire.PurposeNode, Site: t.Site, Node: r.Name, Valid: r.TTL, Approved: true, By: t.By(ctx)}
+	inv := register.Invitation{Purpose: wire.PurposeNode, Site: t.Site, Node: r.Name, Valid: r.TTL, Approved: true, By: t.ActorName(ctx)}
 	if r.Purpose == "site" {
 		site, err := identity.ParseSite(r.Site)
 		if err != nil {
@@ -93,7 +93,7 @@ func (t *Tree) RemoveNode(ctx context.Context, node, reason string) (api.NodeRem
 	if err := t.listUnregistered(ctx, node); err != nil {
 		return out, api.LedgerProblem(err)
 	}
-	if err := t.Register.Revoke(ctx, register.Decision{Purpose: wire.PurposeNode, Site: t.Site, Node: node, By: t.By(ctx), Reason: reason}); err != nil {
+	if err := t.Register.Revoke(ctx, register.Decision{Purpose: wire.PurposeNode, Site: t.Site, Node: node, By: t.ActorName(ctx), Reason: reason}); err != nil {
 		return out, api.LedgerProblem(err)
 	}
 	out.Revoked = true

@@ -63,7 +63,7 @@ func (t *Tree) Decide(ctx context.Context, code, decision, reason string) (api.S
 	if err != nil {
 		return api.Site{}, api.Problemf(api.CodeBadRequest, "", "site: %v", err)
 	}
-	d := register.Decision{Purpose: wire.PurposeSite, Site: site, By: t.By(ctx), Reason: reason}
+	d := register.Decision{Purpose: wire.PurposeSite, Site: site, By: t.ActorName(ctx), Reason: reason}
 	switch decision {
 	case "approved":
 		err = t.Register.Approve(ctx, d)

@@ -200,7 +200,7 @@ func (m *Module) Evidence(ctx context.Context, r TraceEvidenceRequest) ([]byte, 
 	if err != nil {
 		return nil, err
 	}
-	archive, digest, err := bag.Seal(bag.Label{Site: m.Site, At: time.Now(), By: m.By(ctx), Why: r.Why}, files, m.Cred.SiteKey(), m.Cred.SiteChain())
+	archive, digest, err := bag.Seal(bag.Label{Site: m.Site, At: time.Now(), By: m.ActorName(ctx), Why: r.Why}, files, m.Cred.SiteKey(), m.Cred.SiteChain())
 	if err != nil {
 		return nil, err
 	}

@@ -61,7 +61,7 @@ func sharingRoutes(r *api.Router, m *Module) {
 		})
 	api.HandleStored(r, "intel", changeOperation("POST", RouteIntelCandidates, "decide-intel-candidate", user.RightTriage, "Adopt or reject a candidate"),
 		func(ctx context.Context, in *api.Body[CandidateDecision]) (IntelKey, error) {
-			key, err := m.Sharing.Decide(ctx, in.Body.Key, in.Body.Act == "adopt", m.By(ctx))
+			key, err := m.Sharing.Decide(ctx, in.Body.Key, in.Body.Act == "adopt", m.ActorName(ctx))
 			return IntelKey{key}, err
 		})
 	api.HandleStored(r, "intel", readOperation(RouteIntelSharing, "intel-sharing", "What is shared and adopted automatically"),
@@ -110,7 +110,7 @@ func lessonRoutes(r *api.Router, m *Module) {
 		})
 	api.HandleStored(r, "intel", changeOperation("POST", RouteLessons+"/decisions", "decide-lesson", user.RightTriage, "Adopt or reject a lesson from below"),
 		func(ctx context.Context, in *api.Body[CandidateDecision]) (IntelKey, error) {
-			return IntelKey{in.Body.Key}, m.Sharing.DecideLesson(ctx, in.Body.Key, in.Body.Act == "adopt", m.By(ctx))
+			return IntelKey{in.Body.Key}, m.Sharing.DecideLesson(ctx, in.Body.Key, in.Body.Act == "adopt", m.ActorName(ctx))
 		})
 }
 

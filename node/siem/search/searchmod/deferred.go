@@ -84,7 +84,7 @@ func (m *Module) Cancel(ctx context.Context, id string) error {
 	if err != nil {
 		return err
 	}
-	return m.Committed(ctx, m.deferredQueries().Forget(ctx, list[0].ID))
+	return m.FinishProposal(ctx, m.deferredQueries().Forget(ctx, list[0].ID))
 }
 
 func questionOf(kept deferred.Query) DeferredQuery {

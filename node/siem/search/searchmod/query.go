@@ -103,7 +103,7 @@ func (m *Module) askBy(ctx context.Context, r api.QueryRequest, ask func(context
 	defer done()
 	r.Deadline, r.Limit = min(r.Deadline, limits.Deadline), min(r.Limit, limits.Rows)
 	q := &wire.Query{
-		Asker: m.Site.String(), Expr: plainExpr(&r), Scope: m.Site.String(), Limit: uint32(r.Limit), BudgetBytes: wire.QueryBytesMax, User: m.By(ctx),
+		Asker: m.Site.String(), Expr: plainExpr(&r), Scope: m.Site.String(), Limit: uint32(r.Limit), BudgetBytes: wire.QueryBytesMax, User: m.ActorName(ctx),
 		RemainingMs: uint32(r.Deadline.Milliseconds()), Store: r.Store, Since: nanos(r.Since), Until: nanos(r.Until), Figure: figureOf(r),
 		Hidden: hiddenFrom(api.CallerOf(ctx)),
 	}

@@ -206,7 +206,7 @@ func (m *Module) PolicyStatus(ctx context.Context, issuer, kind, name string) (a
 func (m *Module) Rollouts() *rollout.Service {
 	return &rollout.Service{
 		Site: m.Site, Tree: &m.Lineage, Shelf: m.PolicyStore(), Publisher: m.tree.Publisher, Reconciler: m.Reconciler, Hub: m.tree.Hub, Blobs: m.tree.Blobs,
-		Topology: m.tree.Topology, Departed: m.tree.Departed, Editable: m.editable, Committed: m.Committed,
+		Topology: m.tree.Topology, Departed: m.tree.Departed, Editable: m.editable, Committed: m.FinishProposal,
 		Leads: m.Cluster.IsLeader, LeadChanged: m.Cluster.LeaderWatch, Logger: m.Log.With("part", "roll-outs"),
 	}
 }

@@ -83,7 +83,7 @@ func (m *Module) newService() *report.Service {
 			Site: m.Site, Tree: &m.Lineage, KeptDays: min(m.Config.History.Days, m.Config.Store.AlertDays), Sites: m.cases.Sites, Cases: m.cases.Engine.Each,
 			Workload: m.triage.Service.Workloads, Findings: m.Risk.Findings, EachFinding: m.Risk.EachFinding, Score: m.Risk.Score,
 			Ask: func(ctx context.Context, q *wire.Query) (*query.Answer, error) {
-				q.User = m.By(ctx)
+				q.User = m.ActorName(ctx)
 				return m.tree.Hub.Ask(ctx, q)
 			},
 		},
