@@ -34,54 +34,56 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// Host is what every module may use of its node. Modules embed it.
+// Host gives modules access to the shared facilities of their node. Modules embed it.
 type Host struct {
-	Config     *config.Config                // as the node started
-	Live       atomic.Pointer[config.Config] // with what reloads have changed
+	Config     *config.Config                // the configuration at startup
+	Live       atomic.Pointer[config.Config] // the current configuration, including reloads
 	Log        *slog.Logger
 	Site       identity.Site
 	Version    string
 	Started    time.Time
-	Clock      *clockguard.Guard // decides what has expired; timestamps come from time.Now
-	Engine     []string          // starts this program as the engine of an event store; nil = the node keeps no events
-	Standalone bool              // the node has its process to itself
+	Clock      *clockguard.Guard // the time used for expiry; timestamps come from time.Now
+	Engine     []string          // command that runs this program as the event store's engine; nil = the node stores no events
+	Standalone bool              // the node is the only one in its process
 	Cred       *enrol.Credentials
 	Limits     *limits.Set
 	Metrics    *telemetry.Registry
 	Health     *telemetry.Health
 	Lifecycle  *lifecycle.Runner
-	Inventory  *datadir.Inventory // of the data directory: damaged files are reported to it
+	Inventory  *datadir.Inventory // lists the data directory's files; damaged files are reported to it
 
-	// Set by the mesh, the first module.
+	// These fields are set by the mesh module, which opens first.
 	Ledger  *ledger.Ledger
 	Cluster *replica.Replica
-	Lineage topology.Lineage // who is below whom, where the codes do not say it
+	Lineage topology.Lineage // the tree of sites, including exceptions to the site codes
 
-	// Set by storage, the second.
+	// These fields are set by the storage module, which opens second.
 	Codec        *journal.Codec
 	History      *archiver.Manager
-	Intake       *ingest.Intake  // the way into the ledger for records
-	Observations *lwwstore.Store // what was observed and needs no quorum
+	Intake       *ingest.Intake  // submits records to the ledger
+	Observations *lwwstore.Store // observed data, written without a quorum
 
-	// Modules add to it in Open. Before a backup each writes what it has only in memory, and returns files in the data directory that the backup is to hold.
+	// BackupFiles holds hooks that modules add in Open. Before a backup, each hook flushes its in-memory state and
+	// returns the files in the data directory that the backup must include.
 	BackupFiles []func() ([]string, error)
-	// Modules add to it in Open. After a restore each gives the work of the lost node to the restored one.
+	// TakeOver holds hooks that modules add in Open. After a restore, each hook reassigns the work of the lost node to
+	// the restored one.
 	TakeOver []func(ctx context.Context, from, to string) error
 
-	// Set by the accounts module, after the site layer and the ledger's reader.
+	// These fields are set by the accounts module, which opens after the site layer and the ledger's reader.
 	People   *user.Service
 	Recorder *audit.Recorder
-	CA       *ca.Authority // certificates for browsers and senders of logs
+	CA       *ca.Authority // issues certificates for browsers and log senders
 }
 
-// Table is one table of the ledger.
+// Table returns a handle to the named ledger table.
 func (h *Host) Table(name string) *ledger.Handle { return h.Ledger.Table(name) }
 
-// SettleBudget is how long a call that wrote waits for this node's own state to hold it.
+// SettleBudget is the maximum time that a write waits to be applied on this node.
 const SettleBudget = 5 * time.Second
 
-// Settle waits until this node's state holds what was just committed, so that a caller reads its own writes. What was committed stays so when it
-// takes too long.
+// Settle waits until this node has applied all committed entries, so that a caller can read its own writes. A timeout
+// is only logged, because the write remains committed.
 func (h *Host) Settle(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, SettleBudget)
 	defer cancel()
@@ -90,7 +92,8 @@ func (h *Host) Settle(ctx context.Context) {
 	}
 }
 
-// ActorName names who decided: somebody who has logged in, or whoever may open the local socket.
+// ActorName returns the acting user as "name@site/node". The name is that of the logged-in account, or "operator" for a
+// caller on the local socket.
 func (h *Host) ActorName(ctx context.Context) string {
 	who := "operator"
 	if c := api.CallerOf(ctx); c != nil && c.Session != nil {
@@ -107,7 +110,7 @@ func (s SiteSigner) Sign(label gmcrypto.Label, msg []byte) ([]byte, error) {
 	return s.cred.SiteKey().Sign(label, msg)
 }
 
-// Chain is the authority's certificate and those above it.
+// Chain returns the site authority's certificate and those above it.
 func (s SiteSigner) Chain() [][]byte {
 	var list [][]byte
 	for _, c := range s.cred.SiteChain() {
@@ -116,7 +119,7 @@ func (s SiteSigner) Chain() [][]byte {
 	return list
 }
 
-// SiteName is what people call the site.
+// SiteName returns the site's display name, or its code if it has none.
 func (h *Host) SiteName() string {
 	if h.Cred.Member.Name != "" {
 		return h.Cred.Member.Name
@@ -127,15 +130,15 @@ func (h *Host) SiteName() string {
 	return h.Site.String()
 }
 
-// Signer signs with the site's key.
+// Signer returns a signer that uses the site's key.
 func (h *Host) Signer() SiteSigner { return SiteSigner{h.Cred} }
 
-// Documents is where the parts keep what people decide.
+// Documents returns the document store, in which modules store decisions made by users.
 func (h *Host) Documents() *docstore.Store {
 	return &docstore.Store{Ledger: h.Table(schema.TableCabinet), Sealer: h.Cred.Sealer, Settle: h.Settle, Clock: h.Clock}
 }
 
-// NewID makes an identifier.
+// NewID returns a random identifier.
 func NewID() (id [wire.IDBytes]byte, err error) {
 	if _, err = rand.Read(id[:]); err != nil {
 		err = fmt.Errorf("read random bytes: %w", err)
@@ -147,7 +150,8 @@ func (h *Host) PolicyStore() issue.Store {
 	return issue.Store{Ledger: h.Table(schema.TableIssue), Sealer: h.Cred.Sealer}
 }
 
-// FinishProposal ends a call that has proposed something.
+// FinishProposal completes an API call that made a ledger proposal. It converts err to an API error or, on success,
+// waits until this node has applied the change.
 func (h *Host) FinishProposal(ctx context.Context, err error) error {
 	if err != nil {
 		return api.LedgerProblem(err)
@@ -156,7 +160,7 @@ func (h *Host) FinishProposal(ctx context.Context, err error) error {
 	return nil
 }
 
-// Parent is the site that commands this one; nil at the root.
+// Parent returns the site that has authority over this one, or nil at the top site.
 func (h *Host) Parent() *wire.Parent {
 	home := h.Enrolment()
 	if moved := h.Lineage.Document().Place(h.Site).Parent.String(); moved != "" && moved != home.GetSite() {
@@ -165,7 +169,8 @@ func (h *Host) Parent() *wire.Parent {
 	return home
 }
 
-// Disclose writes down who is shown what, and why. Nothing is shown when that fails.
+// Disclose records in the audit trail which data is shown to the caller, and why. If it fails, the data must not be
+// shown.
 func (h *Host) Disclose(ctx context.Context, object, what, reason string) error {
 	body, err := (&audit.Disclosure{Object: object, What: what, Why: reason}).Encode()
 	if err != nil {

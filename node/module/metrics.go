@@ -12,14 +12,14 @@ func (h *Host) Gauge(name, help string, read func() uint64) {
 	h.AddFamily(telemetry.Family{Name: name, Help: help, Kind: telemetry.Gauge, Read: func(emit func(float64, ...string)) { emit(float64(read())) }})
 }
 
-// AddFamily publishes a metric with labels. A name that is taken only costs that metric.
+// AddFamily publishes a metric with labels. If the name is already taken, it logs an error and skips the metric.
 func (h *Host) AddFamily(f telemetry.Family) {
 	if err := h.Metrics.Add(f); err != nil {
 		h.Log.Error("a number cannot be published", "name", f.Name, "error", err)
 	}
 }
 
-// Bool is the value of a metric that says yes or no.
+// Bool returns the metric value of b: 1 for true, 0 for false.
 func Bool(b bool) uint64 {
 	if b {
 		return 1

@@ -22,15 +22,16 @@ type Module interface {
 	Spec() Spec
 }
 
-// Spec says what a module adds to a node. Everything but Open and Ready is also used without a running node: for help, the OpenAPI document and
-// restores. All fields but Name are optional.
+// Spec declares a module's contributions to a node. All fields except Open and Ready are also used without a running
+// node: for help, the OpenAPI document and restores. Only Name is required.
 type Spec struct {
-	Name     string // what errors call it
+	Name     string // used in error messages
 	Tables   []Table
 	Routes   func(*api.Router)
 	Commands func() []command.Command
 
-	// Enter is called first thing in every process. It does not return if the process is a sandboxed child of this module.
+	// Enter is called at the very start of every process. It does not return if the process is a sandboxed child of
+	// this module.
 	Enter func()
 	// Open makes the services and adds them to the host's lifecycle. Modules open in list order. Nothing is accepted or sent yet.
 	Open func(*Host) error
@@ -38,15 +39,16 @@ type Spec struct {
 	Ready func() error
 }
 
-// Table is a table of the site's replicated state. Its name and its command numbers are a file format, listed in package state.
+// Table is a table of the site's replicated state. Its name and its command numbers are part of the on-disk format, and
+// are listed in package schema.
 type Table struct {
 	Name  string
 	Kinds []uint16
 	Table fsm.Table
-	Audit map[uint16]audit.Subject // by kind, for those that package audit cannot describe itself
+	Audit map[uint16]audit.Subject // by command kind, for kinds that package audit cannot describe itself
 }
 
-// Tables joins the tables of all modules. The journal keeps the audit trail of them all.
+// Tables collects the tables of all modules. The journal table stores the audit trail for all of them.
 func Tables(site identity.Site, specs []Spec) []fsm.Spec {
 	var all []fsm.Spec
 	subjects := map[uint16]audit.Subject{}

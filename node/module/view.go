@@ -12,7 +12,8 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// Enrolment is the site's record of the parent at which it enrolled; nil at the root. Before the ledger holds it, the enrolment does.
+// Enrolment returns the parent at which this site enrolled, or nil at the top site. Until the ledger has that record,
+// it is taken from the node's enrolment credentials.
 func (h *Host) Enrolment() *wire.Parent {
 	var p *wire.Parent
 	_ = h.Table(schema.TableRegister).View(func(b *bbolt.Bucket) (err error) {
@@ -20,7 +21,7 @@ func (h *Host) Enrolment() *wire.Parent {
 		return err
 	})
 	first := h.Cred.Member.Parent
-	if p != nil && (h.Cred.Member.Joined == nil || p.Site == first.Site.String()) { // else the ledger names the parent that the site has left
+	if p != nil && (h.Cred.Member.Joined == nil || p.Site == first.Site.String()) { // otherwise the ledger still names a parent that the site has left
 		return p
 	}
 	if first == nil {
