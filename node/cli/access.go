@@ -109,7 +109,7 @@ minutes --locked, --idle minutes, --hours of a session, days --unused. No value 
 			if *f.JSON {
 				return command.PrintJSON(f.Env.Stdout, rules)
 			}
-			return command.Pairs(f.Env.Stdout, append(shown, ruleName(f, "second"), joinTranslated(f, rules.Second))...)
+			return command.PrintPairs(f.Env.Stdout, append(shown, ruleName(f, "second"), joinTranslated(f, rules.Second))...)
 		}
 	})
 }
@@ -239,7 +239,7 @@ func visitorListCommand() command.Command {
 				return err
 			}
 			return command.PrintAll(f, all, []string{"id", "site", "who", "roles", "until"}, func(a user.Admission) []any {
-				return []any{a.ID, a.Site, cmp.Or(a.Name, f.T("whoever holds the role")), joinTranslated(f, a.Roles), command.When(a.Until)}
+				return []any{a.ID, a.Site, cmp.Or(a.Name, f.T("whoever holds the role")), joinTranslated(f, a.Roles), command.FormatTime(a.Until)}
 			})
 		}
 	})
@@ -260,7 +260,7 @@ func visitorEndCommand() command.Command {
 
 func printRequests(f *command.Flags, all ...api.Request) error {
 	return command.PrintAll(f, all, []string{"number", "asked", "by", "call", "state", "approver", "why"}, func(r api.Request) []any {
-		return []any{r.Number, command.When(r.Asked.At), r.Asked.Name, r.Operation, command.Word(r.State), cmp.Or(r.Decided, &api.Signature{Name: "-"}).Name, cmp.Or(r.Remark, r.Reason)}
+		return []any{r.Number, command.FormatTime(r.Asked.At), r.Asked.Name, r.Operation, command.Word(r.State), cmp.Or(r.Decided, &api.Signature{Name: "-"}).Name, cmp.Or(r.Remark, r.Reason)}
 	})
 }
 
@@ -290,7 +290,7 @@ func requestShowCommand() command.Command {
 			if *f.JSON {
 				return command.PrintJSON(f.Env.Stdout, r)
 			}
-			return command.Pairs(f.Env.Stdout, "by", r.Asked.Name, "why", r.Reason, "state", command.Word(r.State), "call", r.Call.Method+" "+r.Call.Target, "sm3", r.Call.Digest, "body", string(r.Call.Body))
+			return command.PrintPairs(f.Env.Stdout, "by", r.Asked.Name, "why", r.Reason, "state", command.Word(r.State), "call", r.Call.Method+" "+r.Call.Target, "sm3", r.Call.Digest, "body", string(r.Call.Body))
 		}
 	})
 }

@@ -127,7 +127,7 @@ func runNodeRecover(_ context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	if *accept && f.Asks() {
+	if *accept && f.WillPrompt() {
 		r, err := node.RecoverQuorum(*cfg, logger, false)
 		if err != nil {
 			return err

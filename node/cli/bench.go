@@ -72,7 +72,7 @@ func runBenchLedger(ctx context.Context, e command.Env, args []string) (err erro
 	ms := func(v float64) string { return fmt.Sprintf("%.2f ms", v) }
 	s := func(v float64) string { return fmt.Sprintf("%.2f s", v) }
 	mb := func(v int64) string { return fmt.Sprintf("%.1f MB", float64(v)/1e6) }
-	return command.Pairs(e.Stdout,
+	return command.PrintPairs(e.Stdout,
 		"records", e.Sprintf("%d, variations of %d alerts", r.Records, r.Templates),
 		"committed", e.Sprintf("%.0f a second", r.AppendPerSecond),
 		"state.db", mb(r.StateBytes),
@@ -141,7 +141,7 @@ func runBenchStore(ctx context.Context, e command.Env, args []string) (err error
 	if *f.JSON {
 		return command.PrintJSON(e.Stdout, r)
 	}
-	if err := command.Pairs(e.Stdout,
+	if err := command.PrintPairs(e.Stdout,
 		"inserted", e.Sprintf("%.0f a second, %.2f × the bare engine", r.PerSecond, r.InsertRatio),
 		"processor time a row", e.Sprintf("%.1f µs here, %.1f µs in the engine", r.SenderMicros, r.EngineMicros),
 		"on disk", e.Sprintf("%.1f bytes a row", r.BytesARow),

@@ -137,7 +137,7 @@ func completeCommand(ctx context.Context, e command.Env, c command.Command, args
 		return filterCompletions(slices.Compact(slices.Sorted(slices.Values(candidates))), word), cobra.ShellCompDirectiveNoFileComp
 	}
 	positional, pendingFlag := parseTypedArgs(f, args)
-	if name, value, hasValue := command.FlagOf(word); pendingFlag == "" && hasValue {
+	if name, value, hasValue := command.SplitFlag(word); pendingFlag == "" && hasValue {
 		pendingFlag, word = name, value
 	} else if pendingFlag == "" && strings.HasPrefix(word, "-") {
 		candidates := []string{"--help"}
@@ -164,13 +164,13 @@ func completeCommand(ctx context.Context, e command.Env, c command.Command, args
 // select the node.
 func parseTypedArgs(f *command.Flags, args []string) (positional []string, pendingFlag string) {
 	for _, arg := range args {
-		name, value, hasValue := command.FlagOf(arg)
+		name, value, hasValue := command.SplitFlag(arg)
 		switch {
 		case pendingFlag != "":
 			name, value, pendingFlag = pendingFlag, arg, ""
 		case name == "":
 			positional = append(positional, arg)
-		case !hasValue && f.Lookup(name) != nil && !command.IsSwitch(f.Lookup(name)) && name != "wait":
+		case !hasValue && f.Lookup(name) != nil && !command.IsBoolFlag(f.Lookup(name)) && name != "wait":
 			pendingFlag = name
 			continue
 		}
@@ -231,7 +231,7 @@ func valuesOf(ctx context.Context, c command.Command, f *command.Flags, placehol
 	default:
 		completer = commonCompleter(noun, placeholder)
 	}
-	if completer == nil || !f.AsksNode() {
+	if completer == nil || !f.TargetsNode() {
 		return nil, false
 	}
 	ctx, cancel := context.WithTimeout(ctx, completionTimeout)

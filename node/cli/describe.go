@@ -45,7 +45,7 @@ func Describe(ctx context.Context) []Description {
 // declaredFlags returns a command's flags by running it with --help, which stops it once it has declared them. It
 // returns nil if another package parses the flags.
 func declaredFlags(ctx context.Context, c command.Command, environ []string) *command.Flags {
-	var helpRequest command.HelpAsked
+	var helpRequest command.HelpRequest
 	if errors.As(c.Run(ctx, command.Env{Stdin: strings.NewReader(""), Stdout: io.Discard, Stderr: io.Discard, Environ: environ}, []string{"--help"}), &helpRequest) {
 		return helpRequest.Flags
 	}
@@ -86,7 +86,7 @@ func Help(ctx context.Context, lang string) (tasks, shared []HelpSection) {
 func fullHelp(ctx context.Context, c command.Command, lang string) string {
 	e := command.Env{Stdin: strings.NewReader(""), Stdout: io.Discard, Stderr: io.Discard, Environ: []string{config.EnvLanguage + "=" + lang}}.Begin(ctx, c.Name)
 	_, text, _ := strings.Cut(commandHelp(e, c), "\n\n")
-	var helpRequest command.HelpAsked
+	var helpRequest command.HelpRequest
 	if errors.As(c.Run(ctx, e, []string{"--help"}), &helpRequest) && helpRequest.More != "" {
 		text += "\n" + helpRequest.More
 	}

@@ -86,7 +86,7 @@ func (t commandTree) unknownCommandError(node *cobra.Command, word string) error
 // leadingFlags splits off the flags that may precede a command.
 func leadingFlags(args []string) (leading, rest []string) {
 	for len(args) > 0 {
-		name, _, hasValue := command.FlagOf(args[0])
+		name, _, hasValue := command.SplitFlag(args[0])
 		n := 2
 		if hasValue || name == "json" {
 			n = 1
@@ -103,7 +103,7 @@ func leadingFlags(args []string) (leading, rest []string) {
 // for commands such as help and version.
 func withoutNodeFlags(leading []string) (remaining []string) {
 	for len(leading) > 0 {
-		name, _, hasValue := command.FlagOf(leading[0])
+		name, _, hasValue := command.SplitFlag(leading[0])
 		n := 2
 		if hasValue || name == "json" {
 			n = 1
@@ -139,7 +139,7 @@ func run(ctx context.Context, args []string, e command.Env) int {
 	}
 	e = e.Begin(ctx, c.Name)
 	err := c.Run(ctx, e, slices.Concat(leading, rest))
-	if helpRequest := (command.HelpAsked{}); errors.As(err, &helpRequest) {
+	if helpRequest := (command.HelpRequest{}); errors.As(err, &helpRequest) {
 		err = printCommandHelp(e, *c, helpRequest.More)
 	}
 	return report(e, typed, e.End(err))

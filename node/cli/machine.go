@@ -167,7 +167,7 @@ configuration changes nothing. SIGHUP does the same and reports in the log.
 			for _, reason := range r.Failed {
 				e.Notef("not opened, and tried again: %s\n", terminal.Clean(e.Message(reason)))
 			}
-			return command.Pairs(e.Stdout, "applied", cmp.Or(strings.Join(r.Applied, ", "), e.T("nothing")), "needs a restart", cmp.Or(strings.Join(r.Restart, ", "), e.T("nothing")))
+			return command.PrintPairs(e.Stdout, "applied", cmp.Or(strings.Join(r.Applied, ", "), e.T("nothing")), "needs a restart", cmp.Or(strings.Join(r.Restart, ", "), e.T("nothing")))
 		},
 	}
 }

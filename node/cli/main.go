@@ -40,15 +40,15 @@ func Main(args []string, e command.Env) int {
 // ownCommands returns the commands that set up a node, run it and manage its accounts. All others belong to modules.
 func ownCommands() []command.Command {
 	return slices.Concat(
-		command.At(10, setupCommand(), demoCommand(), nodeInitCommand(), nodeRunCommand(), nodeStatusCommand()),
-		command.At(40, nodeReloadCommand(), configCheckCommand()),
-		command.At(70, nodeRestoreCommand(), nodeRecoverCommand()),
-		command.At(90, siteRootCommand(), certificateRequestCommand(), userAddCommand(), userListCommand(), userResetCommand(), userUnlockCommand(),
+		command.WithOrder(10, setupCommand(), demoCommand(), nodeInitCommand(), nodeRunCommand(), nodeStatusCommand()),
+		command.WithOrder(40, nodeReloadCommand(), configCheckCommand()),
+		command.WithOrder(70, nodeRestoreCommand(), nodeRecoverCommand()),
+		command.WithOrder(90, siteRootCommand(), certificateRequestCommand(), userAddCommand(), userListCommand(), userResetCommand(), userUnlockCommand(),
 			userStopCommand(), userChangeCommand(), userRulesCommand(), userDirectoriesCommand(), groupSetCommand(), groupListCommand(),
 			groupRemoveCommand(), roleSetCommand(), roleListCommand(), roleRemoveCommand(),
 			visitorAdmitCommand(), visitorListCommand(), visitorEndCommand(), requestListCommand(), requestShowCommand(),
 			requestDecideCommand("agree", "approve a request (two-person approval)"), requestDecideCommand("decline", "reject an approval request")),
-		command.At(490, benchLedgerCommand(), benchStoreCommand(), apiCommand(), versionCommand(), completionCommand(), manCommand(), helpCommand()),
+		command.WithOrder(490, benchLedgerCommand(), benchStoreCommand(), apiCommand(), versionCommand(), completionCommand(), manCommand(), helpCommand()),
 	)
 }
 

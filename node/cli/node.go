@@ -51,7 +51,7 @@ other key (` + "`fengsui help config`" + `).
 
 func runNodeInit(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e)
-	data := f.String("data", cmp.Or(e.Getenv("FENGSUI_DATA"), command.DataDefault), "data directory")
+	data := f.String("data", cmp.Or(e.Getenv("FENGSUI_DATA"), command.DefaultDataDir), "data directory")
 	invite := f.String("invite", "", "file with the token")
 	wait := f.WaitFor(0, 0)
 	builtin := f.Bool("builtin", true, "a new site has built-in detection on")

@@ -60,7 +60,7 @@ Unlike a token, the key never leaves this machine. Then see "fengsui help remote
 }
 
 func loadOrCreateClientKey(e command.Env, path string) (*gmcrypto.PrivateKey, error) {
-	passphrase, err := command.SecretIn(e, "FENGSUI_CLIENT_PASSPHRASE_FILE")
+	passphrase, err := command.ReadSecretFile(e, "FENGSUI_CLIENT_PASSPHRASE_FILE")
 	if err != nil {
 		return nil, err
 	}

@@ -152,7 +152,7 @@ func (s *setup) parse(args []string) error {
 		s.input = bufio.NewReader(in)
 	}
 	if s.data == "" && os.Geteuid() == 0 {
-		s.data = command.DataDefault
+		s.data = command.DefaultDataDir
 	}
 	if home := s.e.Getenv("HOME"); s.data == "" && home != "" {
 		s.data = filepath.Join(cmp.Or(s.e.Getenv("XDG_DATA_HOME"), filepath.Join(home, ".local", "share")), "fengsui")
@@ -437,7 +437,7 @@ func (s *setup) createAccounts(ctx context.Context, client *api.Client, st api.S
 
 func (s *setup) printConsoleAccess(st api.Status) {
 	r, flag := &s.result, ""
-	if s.data != command.DataDefault {
+	if s.data != command.DefaultDataDir {
 		flag = " --data " + shellQuote(s.data)
 	}
 	if st.ConsoleNote != "" {

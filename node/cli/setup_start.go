@@ -147,9 +147,9 @@ func unitFor(root, data string) string {
 		return err == nil
 	}
 	unit, file := "fengsui", "fengsui.service"
-	if name, ok := strings.CutPrefix(data, command.DataDefault+"-"); ok && name != "" && !strings.Contains(name, "/") {
+	if name, ok := strings.CutPrefix(data, command.DefaultDataDir+"-"); ok && name != "" && !strings.Contains(name, "/") {
 		unit, file = "fengsui@"+name, "fengsui@.service"
-	} else if data != command.DataDefault {
+	} else if data != command.DefaultDataDir {
 		return ""
 	}
 	installed := slices.ContainsFunc([]string{"etc", "usr/lib", "lib"}, func(dir string) bool { return exists(dir + "/systemd/system/" + file) })

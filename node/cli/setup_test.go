@@ -40,13 +40,13 @@ func TestSetupUsesTheUnitOnlyWhereItRuns(t *testing.T) {
 	if err := errors.Join(os.MkdirAll(units, 0o700), os.WriteFile(units+"/fengsui.service", nil, 0o600), os.WriteFile(units+"/fengsui@.service", nil, 0o600)); err != nil {
 		t.Fatal(err)
 	}
-	if unit := unitFor(root, command.DataDefault); unit != "" {
+	if unit := unitFor(root, command.DefaultDataDir); unit != "" {
 		t.Errorf("%s without systemd", unit)
 	}
 	if err := os.MkdirAll(filepath.Join(root, "run/systemd/system"), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	for data, want := range map[string]string{command.DataDefault: "fengsui", command.DataDefault + "-county": "fengsui@county", command.DataDefault + "-a/b": "", "/srv/fengsui": ""} {
+	for data, want := range map[string]string{command.DefaultDataDir: "fengsui", command.DefaultDataDir + "-county": "fengsui@county", command.DefaultDataDir + "-a/b": "", "/srv/fengsui": ""} {
 		if unit := unitFor(root, data); unit != want {
 			t.Errorf("%s: %q, want %q", data, unit, want)
 		}
@@ -58,18 +58,18 @@ const serviceUser = 997
 func TestRootIsSentToTheServiceThatOwnsTheNode(t *testing.T) {
 	testenv.Root(t)
 	root := t.TempDir()
-	for _, dir := range []string{"lib/systemd/system/fengsui.service", "run/systemd/system", command.DataDefault, "srv/fengsui"} {
+	for _, dir := range []string{"lib/systemd/system/fengsui.service", "run/systemd/system", command.DefaultDataDir, "srv/fengsui"} {
 		if err := os.MkdirAll(filepath.Join(root, dir), 0o700); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if err := checkNotPackaged(root, command.DataDefault); err != nil {
+	if err := checkNotPackaged(root, command.DefaultDataDir); err != nil {
 		t.Errorf("root's own directory: %v", err)
 	}
-	if err := errors.Join(os.Chown(root+command.DataDefault, serviceUser, serviceUser), os.Chown(root+"/srv/fengsui", serviceUser, serviceUser)); err != nil {
+	if err := errors.Join(os.Chown(root+command.DefaultDataDir, serviceUser, serviceUser), os.Chown(root+"/srv/fengsui", serviceUser, serviceUser)); err != nil {
 		t.Fatal(err)
 	}
-	if err := checkNotPackaged(root, command.DataDefault+"/"); err == nil || !strings.HasSuffix(err.Error(), "systemctl start fengsui") {
+	if err := checkNotPackaged(root, command.DefaultDataDir+"/"); err == nil || !strings.HasSuffix(err.Error(), "systemctl start fengsui") {
 		t.Errorf("the service's directory: %v", err)
 	}
 	if err := checkNotPackaged(root, "/srv/fengsui"); err != nil {

@@ -64,7 +64,7 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 	leader := cmp.Or(s.Cluster.Leader, e.T("none"))
 	lines := []any{
 		"node", e.Sprintf("%s/%s %s, version %s, process %d", s.Site, s.Node, s.SiteName, s.Version, s.PID),
-		"state", e.Sprintf("%s, started %s", command.Word(s.State), command.When(s.Started)),
+		"state", e.Sprintf("%s, started %s", command.Word(s.State), command.FormatTime(s.Started)),
 		"address", e.Sprintf("%s (others use %s)", s.Listen, s.Advertise),
 		"site", e.Sprintf("leader %s, applied index %d in term %d", leader, s.Cluster.Index, s.Cluster.Term),
 		"parent", parentLine(e, s.Parent, s.Node),
@@ -72,14 +72,14 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 			s.Detection.Signatures, s.Detection.Sigma, s.Detection.Indicators, s.Detection.Blocked, s.Detection.Scenarios),
 		"built-in", command.Word(detectionmod.BuiltinState(s.Detection.Builtin)),
 		"alerts", alertsLine(e, s),
-		"key", e.Sprintf("%s, certificate until %s", s.Certificate.Fingerprint, command.When(s.Certificate.NotAfter)),
+		"key", e.Sprintf("%s, certificate until %s", s.Certificate.Fingerprint, command.FormatTime(s.Certificate.NotAfter)),
 	}
 	for i, r := range s.Roots {
 		name := "root"
 		if i > 0 {
 			name = "old root"
 		}
-		lines = append(lines, name, e.Sprintf("%s, trusted until %s", r.Fingerprint, command.When(r.Until)))
+		lines = append(lines, name, e.Sprintf("%s, trusted until %s", r.Fingerprint, command.FormatTime(r.Until)))
 	}
 	if s.ConsoleNote != "" {
 		lines = append(lines, "console", e.Sprintf("no pages, only the API at %s; %s", s.Console, e.Message(s.ConsoleNote)))
@@ -119,7 +119,7 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 	for _, t := range s.Share {
 		lines = append(lines, "shared", e.Sprintf("%s (%s): %d sent, %d refused, %d missed", t.Name, t.Type, t.Sent, t.Refused, t.Missed)+messageSuffix(e, t.Error))
 	}
-	if err := command.Pairs(w, append(lines, loadLines(e, s)...)...); err != nil {
+	if err := command.PrintPairs(w, append(lines, loadLines(e, s)...)...); err != nil {
 		return err
 	}
 	t := terminal.NewTable("", "member", "address", "votes", "alive", "leads")
@@ -148,13 +148,13 @@ func parentLine(e command.Env, p *api.ParentStatus, node string) string {
 	case p == nil:
 		return e.T("none: this is the top of the tree")
 	case p.Connected:
-		return e.Sprintf("%s, connected to %s for %s", p.Site, p.Addr, command.Since(p.Since))
+		return e.Sprintf("%s, connected to %s for %s", p.Site, p.Addr, command.FormatAge(p.Since))
 	case p.Holder != "" && p.Holder != node:
 		return e.Sprintf("%s, link runs on node %s", p.Site, p.Holder)
 	case p.Since.IsZero() || p.Holder == "":
 		return e.Sprintf("%s, not connected: %s", p.Site, e.Message(p.Error))
 	}
-	return e.Sprintf("%s, not connected for %s: %s", p.Site, command.Since(p.Since), e.Message(p.Error))
+	return e.Sprintf("%s, not connected for %s: %s", p.Site, command.FormatAge(p.Since), e.Message(p.Error))
 }
 
 // inputNotes summarises an input's senders, losses and errors.
@@ -245,10 +245,10 @@ func loadLines(e command.Env, s api.Status) (out []any) {
 	}
 	if ev := s.Evidence; ev != nil {
 		out = append(out, "evidence", strings.TrimSpace(e.Sprintf("%d files, %d of %d MiB, the oldest of %s, %d not kept %s",
-			ev.Files, ev.Bytes>>20, ev.BytesMax>>20, command.When(ev.Oldest), ev.NotKept, e.Message(ev.Error))))
+			ev.Files, ev.Bytes>>20, ev.BytesMax>>20, command.FormatTime(ev.Oldest), ev.NotKept, e.Message(ev.Error))))
 		for _, l := range ev.Levels {
 			if !l.RemovedUpTo.IsZero() {
-				out = append(out, "", e.Sprintf("%s: %d files, none deleted after %s", command.Word(l.Level), l.Files, command.When(l.RemovedUpTo)))
+				out = append(out, "", e.Sprintf("%s: %d files, none deleted after %s", command.Word(l.Level), l.Files, command.FormatTime(l.RemovedUpTo)))
 			}
 		}
 		if ev.Displaced > 0 {

@@ -123,7 +123,7 @@ func userListCommand() command.Command {
 				for i, x := range u.Factors {
 					factors[i] = x.Kind
 				}
-				return []any{u.Number, u.Name, strings.TrimSpace(u.FullName + " " + u.Unit), roleNames(f, u.Roles...), joinUntranslated(u.Groups), joinTranslated(f, factors), command.When(u.Seen), userState(f, &u)}
+				return []any{u.Number, u.Name, strings.TrimSpace(u.FullName + " " + u.Unit), roleNames(f, u.Roles...), joinUntranslated(u.Groups), joinTranslated(f, factors), command.FormatTime(u.Seen), userState(f, &u)}
 			})
 		},
 	}

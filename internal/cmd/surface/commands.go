@@ -31,7 +31,7 @@ func commandFacts(s *source, all []cli.Description, schemas map[string]string) (
 			w.visit(start, scope{})
 			commands.add(name)
 			for _, f := range c.Flags {
-				if command.IsSwitch(f) {
+				if command.IsBoolFlag(f) {
 					commands.add(name, "--"+f.Name)
 				} else {
 					commands.add(name, "--"+f.Name, "VALUE")

@@ -12,15 +12,15 @@ import (
 	"fengsui/node/api"
 )
 
-// HelpAsked is flag.ErrHelp: the command's help is to be printed.
-type HelpAsked struct {
+// HelpRequest is flag.ErrHelp: the command's help is to be printed.
+type HelpRequest struct {
 	Flags *Flags // that the command has declared; nil where another package reads them
 	More  string // to follow the help
 }
 
-func (HelpAsked) Error() string { return flag.ErrHelp.Error() }
+func (HelpRequest) Error() string { return flag.ErrHelp.Error() }
 
-func (HelpAsked) Unwrap() error { return flag.ErrHelp }
+func (HelpRequest) Unwrap() error { return flag.ErrHelp }
 
 // NodeFlagsHelp ends the help of every command that asks a node.
 const NodeFlagsHelp = `
@@ -64,7 +64,7 @@ type Command struct {
 	Args    string // what may follow
 	Summary string // one line in the list
 	Help    string // paragraphs and an example that runs
-	Order   int    // its place in help; see At
+	Order   int    // its place in help; see WithOrder
 	Hidden  bool   // for the program itself: help does not list it
 	Run     func(ctx context.Context, e Env, args []string) error
 }
@@ -80,7 +80,7 @@ func Usagef(format string, args ...any) error { return &UsageError{fmt.Sprintf(f
 // Exit ends the program with a code of its own after everything has been said.
 type Exit int
 
-func (x Exit) Error() string { return fmt.Sprintf("exit code %d", int(x)) }
+func (e Exit) Error() string { return fmt.Sprintf("exit code %d", int(e)) }
 
 // ErrorText renders an error with what to do about it.
 func ErrorText(err error) string {
@@ -102,8 +102,8 @@ func OneLine(s string) string {
 	return strings.Join(strings.FieldsFunc(s, func(r rune) bool { return r == '\n' || r == '\r' }), "; ")
 }
 
-// At gives commands their place in help, which lists them by ascending order.
-func At(order int, commands ...Command) []Command {
+// WithOrder gives commands their place in help, which lists them by ascending order.
+func WithOrder(order int, commands ...Command) []Command {
 	for i := range commands {
 		commands[i].Order = order
 	}

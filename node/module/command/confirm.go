@@ -13,12 +13,12 @@ import (
 // ErrDeclined is the answer no.
 var ErrDeclined = errors.New("not confirmed; nothing was changed")
 
-// Asks tells whether Confirm would ask. Use it to skip calls that only the question needs.
-func (f *Flags) Asks() bool { return !f.yes && f.Env.Interactive() }
+// WillPrompt tells whether Confirm would ask. Use it to skip calls that only the question needs.
+func (f *Flags) WillPrompt() bool { return !f.yes && f.Env.Interactive() }
 
 // Confirm says what will happen and asks whether to go on. With --yes, or without a terminal, it does neither and returns nil.
 func (f *Flags) Confirm(format string, args ...any) error {
-	if !f.Asks() {
+	if !f.WillPrompt() {
 		return nil
 	}
 	s := f.Env.session

@@ -15,8 +15,8 @@ import (
 	"fengsui/node/infra/i18n"
 )
 
-// DataDefault is where a packaged node keeps its data.
-const DataDefault = "/var/lib/fengsui"
+// DefaultDataDir is where a packaged node keeps its data.
+const DefaultDataDir = "/var/lib/fengsui"
 
 // Flags reads one command's flags. Unlike package flag alone it accepts them after the arguments as well.
 type Flags struct {
@@ -27,13 +27,13 @@ type Flags struct {
 
 	data, Config, server *string // only where the command asks a node
 
-	format      string // of -o
-	yes         bool
-	waitAlone   bool // --wait may come without a time
-	streamFlags []string
-	older       map[string]bool // flags that are not offered
-	unvisited   map[string]bool // common flags and aliases
-	completers  map[string]Completer
+	format            string // of -o
+	yes               bool
+	waitValueOptional bool // --wait may come without a time
+	streamFlags       []string
+	hidden            map[string]bool // flags that are not offered
+	skipInVisit       map[string]bool // common flags and aliases
+	completers        map[string]Completer
 }
 
 // NewFlags returns the flags that every command has.
@@ -44,7 +44,7 @@ func NewFlags(e Env) *Flags {
 	if e.session == nil {
 		e.session = &session{language: i18n.English}
 	}
-	f := &Flags{FlagSet: fs, Env: e, older: map[string]bool{}, unvisited: map[string]bool{}, completers: map[string]Completer{}}
+	f := &Flags{FlagSet: fs, Env: e, hidden: map[string]bool{}, skipInVisit: map[string]bool{}, completers: map[string]Completer{}}
 	f.JSON = fs.Bool("json", false, "one JSON object a line instead of tables")
 	return f
 }
@@ -58,10 +58,10 @@ func (f *Flags) ForNode() *Flags {
 }
 
 // ParseArgs reads args and checks how many arguments there are; most < 0 means any number.
-func (f *Flags) ParseArgs(args []string, least, most int, want string) error {
+func (f *Flags) ParseArgs(args []string, minArgs, maxArgs int, want string) error {
 	f.declareCommon()
 	defer f.applyFormat()
-	args = f.prepare(args)
+	args = f.preprocessArgs(args)
 	for len(args) > 0 {
 		if err := f.FlagSet.Parse(args); err != nil {
 			return f.flagError(err)
@@ -76,7 +76,7 @@ func (f *Flags) ParseArgs(args []string, least, most int, want string) error {
 		}
 		f.Args, args = append(f.Args, rest[0]), rest[1:]
 	}
-	if len(f.Args) < least || most >= 0 && len(f.Args) > most {
+	if len(f.Args) < minArgs || maxArgs >= 0 && len(f.Args) > maxArgs {
 		if want == "" {
 			return Usagef("unexpected argument %q", f.Args[0])
 		}
@@ -95,16 +95,16 @@ func (f *Flags) DataDir() (string, error) {
 	case *f.data != "":
 		return *f.data, nil
 	case *f.Config != "":
-		return dataFrom(*f.Config)
+		return dataDirFromConfig(*f.Config)
 	case f.Env.Getenv("FENGSUI_DATA") != "":
 		return f.Env.Getenv("FENGSUI_DATA"), nil
 	case f.Env.Getenv(config.EnvConfig) != "":
-		return dataFrom(f.Env.Getenv(config.EnvConfig))
+		return dataDirFromConfig(f.Env.Getenv(config.EnvConfig))
 	}
-	return DataDefault, nil
+	return DefaultDataDir, nil
 }
 
-func dataFrom(path string) (string, error) {
+func dataDirFromConfig(path string) (string, error) {
 	c, err := config.Load(path, config.Overrides{})
 	if err != nil {
 		return "", err
@@ -175,8 +175,8 @@ func ParseTime(s string) (time.Time, error) {
 	return t, nil
 }
 
-// Overlay hands each flag that was given to the field of its name: a *string, a *bool, or a *[]string.
-func Overlay(f *Flags, fields map[string]any) {
+// ApplyGivenFlags hands each flag that was given to the field of its name: a *string, a *bool, or a *[]string.
+func ApplyGivenFlags(f *Flags, fields map[string]any) {
 	f.Visit(func(given *flag.Flag) {
 		value := given.Value.String()
 		switch field := fields[given.Name].(type) {
@@ -205,8 +205,8 @@ func YesNo(b bool) Word {
 	return "no"
 }
 
-// IsFolder tells whether path is a directory.
-func IsFolder(path string) bool {
+// IsDir tells whether path is a directory.
+func IsDir(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.IsDir()
 }

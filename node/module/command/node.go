@@ -36,21 +36,21 @@ type ConfigFlags struct {
 	Values map[string]string // by key path
 }
 
-func (s *ConfigFlags) Declare(f *Flags) {
+func (c *ConfigFlags) Declare(f *Flags) {
 	for name, path := range map[string]string{"site": "site", "name": "name", "node": "node", "listen": "listen", "advertise": "advertise", "enforce": "enforce.mode"} {
-		f.Func(name, "sets "+path, func(v string) error { s.Values[path] = v; return nil })
+		f.Func(name, "sets "+path, func(v string) error { c.Values[path] = v; return nil })
 	}
-	f.BoolFunc("probe", "sets probe", func(v string) error { s.Values["probe"] = v; return nil })
-	s.DeclareSet(f)
+	f.BoolFunc("probe", "sets probe", func(v string) error { c.Values["probe"] = v; return nil })
+	c.DeclareSet(f)
 }
 
-func (s *ConfigFlags) DeclareSet(f *Flags) {
+func (c *ConfigFlags) DeclareSet(f *Flags) {
 	f.Func("set", "sets any key: KEY=VALUE", func(v string) error {
 		path, value, ok := strings.Cut(v, "=")
 		if !ok {
 			return errors.New("want KEY=VALUE")
 		}
-		s.Values[path] = value
+		c.Values[path] = value
 		return nil
 	})
 }
@@ -99,11 +99,11 @@ func (f *Flags) LoadConfig(s ConfigFlags) (*config.Config, error) {
 type Action func(ctx context.Context, c *api.Client) error
 
 // ForNode makes a command with so many arguments; declare adds its flags. An argument KIND is checked here.
-func ForNode(name, args string, least, most int, summary, help string, declare func(*Flags) Action) Command {
+func ForNode(name, args string, minArgs, maxArgs int, summary, help string, declare func(*Flags) Action) Command {
 	return Command{Name: name, Args: args, Summary: summary, Help: help + NodeFlagsHelp, Run: func(ctx context.Context, e Env, given []string) error {
 		f := NewFlags(e).ForNode()
 		do := declare(f)
-		c, err := f.ParseAndDial(given, least, most, strings.Split(args, " [")[0])
+		c, err := f.ParseAndDial(given, minArgs, maxArgs, strings.Split(args, " [")[0])
 		if err != nil {
 			return err
 		}
@@ -131,14 +131,14 @@ func remoteClient(e Env, url string) (_ *api.Client, err error) {
 		}
 		r.Roots = document.PlainText(r.Roots)
 	}
-	token, err := SecretIn(e, "FENGSUI_CLIENT_TOKEN_FILE")
+	token, err := ReadSecretFile(e, "FENGSUI_CLIENT_TOKEN_FILE")
 	if err != nil {
 		return nil, err
 	}
 	r.Token = cmp.Or(strings.TrimSpace(string(document.PlainText(token))), e.Getenv("FENGSUI_CLIENT_TOKEN"))
 	switch certificate, key := e.Getenv("FENGSUI_CLIENT_CERTIFICATE"), e.Getenv("FENGSUI_CLIENT_KEY"); {
 	case certificate != "" && key != "":
-		passphrase, err := SecretIn(e, "FENGSUI_CLIENT_PASSPHRASE_FILE")
+		passphrase, err := ReadSecretFile(e, "FENGSUI_CLIENT_PASSPHRASE_FILE")
 		if err != nil {
 			return nil, err
 		}
@@ -151,14 +151,14 @@ func remoteClient(e Env, url string) (_ *api.Client, err error) {
 	return api.NewRemoteClient(r)
 }
 
-// SecretIn reads the file that a variable names, if it is set.
-func SecretIn(e Env, variable string) ([]byte, error) {
+// ReadSecretFile reads the file that a variable names, if it is set.
+func ReadSecretFile(e Env, variable string) ([]byte, error) {
 	return config.ReadSecret(variable, e.Getenv(variable))
 }
 
 // ParseAndDial is ParseArgs, then Client.
-func (f *Flags) ParseAndDial(args []string, least, most int, want string) (*api.Client, error) {
-	if err := f.ParseArgs(args, least, most, want); err != nil {
+func (f *Flags) ParseAndDial(args []string, minArgs, maxArgs int, want string) (*api.Client, error) {
+	if err := f.ParseArgs(args, minArgs, maxArgs, want); err != nil {
 		return nil, err
 	}
 	return f.Client()

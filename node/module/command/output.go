@@ -20,13 +20,13 @@ import (
 )
 
 // Present prints an answer for a person or, with --json, as it came.
-func Present[T any](f *Flags, answer T, err error, forPeople func(T) string) error {
+func Present[T any](f *Flags, answer T, err error, format func(T) string) error {
 	switch {
 	case err != nil:
 	case *f.JSON:
 		err = PrintJSON(f.Env.Stdout, answer)
 	default:
-		_, err = fmt.Fprint(f.Env.Stdout, document.EscapeControls(forPeople(answer)))
+		_, err = fmt.Fprint(f.Env.Stdout, document.EscapeControls(format(answer)))
 	}
 	return err
 }
@@ -59,8 +59,8 @@ func PrintAll[T any](f *Flags, items []T, header []string, row func(T) []any) er
 	return t.Print(f.Env.Stdout)
 }
 
-// Pairs writes name and value lines, the names in one column. Names and Words are translated.
-func Pairs(w io.Writer, namesAndValues ...any) error {
+// PrintPairs writes name and value lines, the names in one column. Names and Words are translated.
+func PrintPairs(w io.Writer, namesAndValues ...any) error {
 	p, width := terminal.PrinterOf(w), 0
 	texts := make([]string, len(namesAndValues))
 	for i, v := range namesAndValues {
@@ -80,16 +80,16 @@ func Pairs(w io.Writer, namesAndValues ...any) error {
 	return nil
 }
 
-// When shows a time to a person.
-func When(t time.Time) string {
+// FormatTime shows a time to a person.
+func FormatTime(t time.Time) string {
 	if t.IsZero() {
 		return "-"
 	}
 	return beijing.Format(t, "2006-01-02 15:04:05.000")
 }
 
-// Since shows how long ago a time was.
-func Since(t time.Time) string {
+// FormatAge shows how long ago a time was.
+func FormatAge(t time.Time) string {
 	if t.IsZero() {
 		return "-"
 	}
@@ -106,16 +106,16 @@ func Endpoint(ip string, port uint16) string {
 
 // AlertRow is an alert in a table.
 func AlertRow(a api.Alert) []any {
-	what := a.Msg
+	summary := a.Msg
 	if a.Indicator != "" {
-		what += " [" + a.Indicator + "]"
+		summary += " [" + a.Indicator + "]"
 	}
 	if a.Entity != "" {
-		what += " [" + a.Entity + "]"
+		summary += " [" + a.Entity + "]"
 	}
 	return []any{
-		When(a.Detected), a.Origin + "/" + a.Sensor, a.Severity, Endpoint(a.SrcIP, a.SrcPort), Endpoint(a.DestIP, a.DestPort), a.Count,
-		a.Attacker, a.Victim, string(a.Outcome), what,
+		FormatTime(a.Detected), a.Origin + "/" + a.Sensor, a.Severity, Endpoint(a.SrcIP, a.SrcPort), Endpoint(a.DestIP, a.DestPort), a.Count,
+		a.Attacker, a.Victim, string(a.Outcome), summary,
 	}
 }
 
@@ -143,13 +143,13 @@ func Labelled(label, body string) (s string) {
 	return s
 }
 
-// LookAgain looks once or, if it is to wait, until nothing is awaited any more.
-func LookAgain(ctx context.Context, e Env, wait bool, look func() (awaited string, err error)) error {
+// Poll looks once or, if it is to wait, until nothing is awaited any more.
+func Poll(ctx context.Context, e Env, wait bool, check func() (awaited string, err error)) error {
 	progress := terminal.NewProgress(e.Stderr)
 	defer progress.Done()
 	pause := task.Backoff{First: 50 * time.Millisecond, Max: time.Second}
 	for {
-		awaited, err := look()
+		awaited, err := check()
 		if err != nil || awaited == "" || !wait {
 			return err
 		}
@@ -174,8 +174,8 @@ func PrintBlindSpots(w io.Writer, list []api.BlindSpot, lang string) {
 	}
 }
 
-// WithName puts the name of an asset behind its address.
-func WithName(address, asset string) string {
+// WithAssetName puts the name of an asset behind its address.
+func WithAssetName(address, asset string) string {
 	if address == "" || asset == "" {
 		return address
 	}

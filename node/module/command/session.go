@@ -20,17 +20,17 @@ import (
 
 // session is what all copies of one command's Env share. Flags change it while they are read.
 type session struct {
-	done      <-chan struct{}
-	noun      string
-	language  i18n.Language
-	json      bool    // --json, or a format of -o that is for programs
-	shaper    *shaper // nil without such a format
-	shape     shape
-	wrote     atomic.Bool // to standard output
-	showsTime atomic.Bool // what it wrote has a time without a zone
-	ownZone   atomic.Bool // the user chose another
-	empty     atomic.Bool // a table had no rows
-	unwritten error       // of Printf
+	done       <-chan struct{}
+	noun       string
+	language   i18n.Language
+	json       bool    // --json, or a format of -o that is for programs
+	shaper     *shaper // nil without such a format
+	shape      shape
+	wrote      atomic.Bool // to standard output
+	showsTime  atomic.Bool // what it wrote has a time without a zone
+	customZone atomic.Bool // the user chose another
+	empty      atomic.Bool // a table had no rows
+	writeErr   error       // of Printf
 
 	stdout, stderr *escapingWriter // stdout is nil unless it is a terminal: a pipe may carry a binary file
 }
@@ -45,7 +45,7 @@ func (e Env) Begin(ctx context.Context, name string) Env {
 		s.stdout = &escapingWriter{out: e.Stdout}
 	}
 	s.stderr = &escapingWriter{out: e.Stderr}
-	e.Stdout = &stream{w: e.Stdout, escaped: s.stdout, s: s, terminal: onTerminal, results: true}
+	e.Stdout = &stream{w: e.Stdout, escaped: s.stdout, s: s, terminal: onTerminal, isStdout: true}
 	e.Stderr = &stream{w: e.Stderr, escaped: s.stderr, s: s, terminal: e.Terminal || terminal.IsTerminal(e.Stderr)}
 	return e
 }
@@ -59,20 +59,20 @@ func (e Env) End(err error) error {
 	if err == nil && s.empty.Load() && !s.wrote.Load() && terminal.IsTerminal(e.Stdout) && terminal.IsTerminal(e.Stderr) {
 		e.Notef("no results\n")
 	}
-	if err == nil && s.showsTime.Load() && !s.ownZone.Load() && (e.Terminal || terminal.IsTerminal(e.Stderr)) && beijing.DiffersFromZoneOf(time.Now()) {
+	if err == nil && s.showsTime.Load() && !s.customZone.Load() && (e.Terminal || terminal.IsTerminal(e.Stderr)) && beijing.DiffersFromZoneOf(time.Now()) {
 		e.Notef("times are Beijing time (UTC+8), not this machine's\n")
 	}
 	_ = s.stderr.flush() // nobody to tell
-	return cmp.Or(err, s.unwritten, s.stdout.flush())
+	return cmp.Or(err, s.writeErr, s.stdout.flush())
 }
 
-// bareTime is looked for at the start of each write, where a table has its first rows.
-var bareTime = regexp.MustCompile(`-\d\d \d\d:\d\d`)
+// zonelessTime is looked for at the start of each write, where a table has its first rows.
+var zonelessTime = regexp.MustCompile(`-\d\d \d\d:\d\d`)
 
-// OwnZone says that the command shows times in a zone that the user chose, so that End does not call them Beijing time.
-func (e Env) OwnZone() {
+// MarkCustomZone says that the command shows times in a zone that the user chose, so that End does not call them Beijing time.
+func (e Env) MarkCustomZone() {
 	if e.session != nil {
-		e.session.ownZone.Store(true)
+		e.session.customZone.Store(true)
 	}
 }
 
@@ -120,7 +120,7 @@ func (e Env) Sprintf(format string, args ...any) string {
 func (e Env) Printf(format string, args ...any) {
 	text := document.EscapeControls(e.Sprintf(format, args...))
 	if _, err := io.WriteString(e.Stdout, text); err != nil && e.session != nil {
-		e.session.unwritten = fmt.Errorf("write result: %w", err)
+		e.session.writeErr = fmt.Errorf("write result: %w", err)
 	}
 }
 
@@ -132,8 +132,8 @@ func (e Env) Notef(format string, args ...any) {
 // Progress returns a line of progress on standard error.
 func (e Env) Progress() *terminal.Progress { return terminal.NewProgress(e.Stderr) }
 
-// Translating wraps a buffer, so that tables and Pairs written to it are translated like those written to Stdout.
-func (e Env) Translating(w io.Writer) io.Writer {
+// TranslatingWriter wraps a buffer, so that tables and PrintPairs written to it are translated like those written to Stdout.
+func (e Env) TranslatingWriter(w io.Writer) io.Writer {
 	if e.session == nil {
 		return w
 	}
@@ -167,25 +167,25 @@ type stream struct {
 	escaped  *escapingWriter // writes to w; nil if bytes pass unchanged
 	s        *session
 	terminal bool
-	results  bool // it is standard output
+	isStdout bool // it is standard output
 }
 
-func (o *stream) Write(p []byte) (int, error) {
-	if o.results && len(p) > 0 {
-		if o.s.wrote.Store(true); o.s.shaper != nil {
-			return o.s.shaper.Write(p)
+func (s *stream) Write(p []byte) (int, error) {
+	if s.isStdout && len(p) > 0 {
+		if s.s.wrote.Store(true); s.s.shaper != nil {
+			return s.s.shaper.Write(p)
 		}
-		if !o.s.json && !o.s.showsTime.Load() && bareTime.Match(p[:min(len(p), 1024)]) {
-			o.s.showsTime.Store(true)
+		if !s.s.json && !s.s.showsTime.Load() && zonelessTime.Match(p[:min(len(p), 1024)]) {
+			s.s.showsTime.Store(true)
 		}
 	}
-	if o.escaped != nil {
-		return o.escaped.Write(p)
+	if s.escaped != nil {
+		return s.escaped.Write(p)
 	}
-	return o.w.Write(p)
+	return s.w.Write(p)
 }
 
-func (o *stream) Unwrap() io.Writer     { return o.w }
-func (o *stream) IsTerminal() bool      { return o.terminal }
-func (o *stream) Printer() i18n.Printer { return o.s.printer() }
-func (o *stream) EmptyTable()           { o.s.empty.Store(true) }
+func (s *stream) Unwrap() io.Writer     { return s.w }
+func (s *stream) IsTerminal() bool      { return s.terminal }
+func (s *stream) Printer() i18n.Printer { return s.s.printer() }
+func (s *stream) EmptyTable()           { s.s.empty.Store(true) }

@@ -186,7 +186,7 @@ func TestLanguageIsChosen(t *testing.T) {
 func TestTablesAreTranslatedButNotTheirData(t *testing.T) {
 	got, _, err := execute(t.Context(), Env{}, "x list", "--lang zh", nil, func(f *Flags) error {
 		return errors.Join(PrintAll(f, []string{"yes"}, []string{"name…", "state>"}, func(s string) []any { return []any{s, YesNo(true)} }),
-			Pairs(f.Env.Stdout, "name", "no", "state", YesNo(false)))
+			PrintPairs(f.Env.Stdout, "name", "no", "state", YesNo(false)))
 	})
 	if want := "名称  状态\nyes     是\n名称  no\n状态  否\n"; err != nil || got != want {
 		t.Errorf("%q, want %q: %v", got, want, err)

@@ -50,8 +50,8 @@ func (e Env) Format() string {
 	return e.session.shaper.format
 }
 
-// heldBytesMax bounds one JSON value, and all rows of a CSV table, whose columns are known only after the last row.
-const heldBytesMax = 256 << 20
+// maxBufferedBytes bounds one JSON value, and all rows of a CSV table, whose columns are known only after the last row.
+const maxBufferedBytes = 256 << 20
 
 // shaper turns what a command prints for --json into a format of -o. It reads bytes, so that it serves every encoder.
 // What is not JSON, such as an exported file, passes unchanged.
@@ -61,23 +61,23 @@ type shaper struct {
 	shape    *shape
 	terminal bool
 
-	mu      sync.Mutex
-	pending []byte // not yet a whole value
-	raw     bool
-	values  int
-	rows    int
-	held    []json.RawMessage // all rows for csv; for json the first, until it is known to be one of several
-	size    int               // of held
-	opened  bool              // the array
+	mu            sync.Mutex
+	pending       []byte // not yet a whole value
+	passthrough   bool
+	values        int
+	rows          int
+	buffered      []json.RawMessage // all rows for csv; for json the first, until it is known to be one of several
+	bufferedBytes int               // of held
+	arrayOpen     bool              // the array
 }
 
 func (s *shaper) Write(p []byte) (int, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.raw {
+	if s.passthrough {
 		return s.out.Write(p)
 	}
-	if s.pending = append(s.pending, p...); len(s.pending) > heldBytesMax {
+	if s.pending = append(s.pending, p...); len(s.pending) > maxBufferedBytes {
 		return 0, errTooLarge
 	}
 	if bytes.IndexByte(p, '\n') < 0 {
@@ -86,7 +86,7 @@ func (s *shaper) Write(p []byte) (int, error) {
 	return len(p), s.drain(false)
 }
 
-var errTooLarge = fmt.Errorf("the answer is larger than %d MiB: ask for less, or use -o jsonl", heldBytesMax>>20)
+var errTooLarge = fmt.Errorf("the answer is larger than %d MiB: ask for less, or use -o jsonl", maxBufferedBytes>>20)
 
 func (s *shaper) drain(last bool) error {
 	for {
@@ -103,17 +103,17 @@ func (s *shaper) drain(last bool) error {
 		case errors.Is(err, io.ErrUnexpectedEOF) && !last:
 			return nil
 		case err != nil:
-			return s.passOn()
+			return s.startPassthrough()
 		}
 		s.pending = bytes.TrimPrefix(text[len(value):], []byte("\n"))
-		if err := s.value(value); err != nil {
+		if err := s.addValue(value); err != nil {
 			return err
 		}
 	}
 }
 
-func (s *shaper) passOn() error {
-	if s.raw = true; s.values > 0 {
+func (s *shaper) startPassthrough() error {
+	if s.passthrough = true; s.values > 0 {
 		if err := s.finish(); err != nil {
 			return err
 		}
@@ -122,7 +122,7 @@ func (s *shaper) passOn() error {
 	return err
 }
 
-func (s *shaper) value(v json.RawMessage) error {
+func (s *shaper) addValue(v json.RawMessage) error {
 	s.values++
 	if s.shape.member != "" && v[0] == '{' {
 		var members map[string]json.RawMessage
@@ -134,18 +134,18 @@ func (s *shaper) value(v json.RawMessage) error {
 		}
 	}
 	if v[0] != '[' && v[0] != 'n' {
-		return s.row(v)
+		return s.addRow(v)
 	}
 	s.shape.list = true
 	var rows []json.RawMessage
 	err := json.Unmarshal(v, &rows)
 	for i := 0; err == nil && i < len(rows); i++ {
-		err = s.row(rows[i])
+		err = s.addRow(rows[i])
 	}
 	return err
 }
 
-func (s *shaper) row(v json.RawMessage) error {
+func (s *shaper) addRow(v json.RawMessage) error {
 	var line bytes.Buffer
 	if err := json.Compact(&line, v); err != nil {
 		return err
@@ -156,29 +156,29 @@ func (s *shaper) row(v json.RawMessage) error {
 		_, err := s.out.Write(append(compact, '\n'))
 		return err
 	}
-	s.held = append(s.held, compact)
-	s.size += len(compact)
-	if s.size > heldBytesMax {
+	s.buffered = append(s.buffered, compact)
+	s.bufferedBytes += len(compact)
+	if s.bufferedBytes > maxBufferedBytes {
 		return errTooLarge
 	}
 	if s.format == FormatJSON && s.rows > 1 {
-		return s.elements()
+		return s.flushArrayElements()
 	}
 	return nil
 }
 
-// elements writes the held rows as part of an array.
-func (s *shaper) elements() error {
-	for _, row := range s.held {
+// flushArrayElements writes the held rows as part of an array.
+func (s *shaper) flushArrayElements() error {
+	for _, row := range s.buffered {
 		before := ",\n"
-		if !s.opened {
-			before, s.opened = "[\n", true
+		if !s.arrayOpen {
+			before, s.arrayOpen = "[\n", true
 		}
 		if _, err := s.out.Write(append([]byte(before), row...)); err != nil {
 			return err
 		}
 	}
-	s.held, s.size = nil, 0
+	s.buffered, s.bufferedBytes = nil, 0
 	return nil
 }
 
@@ -186,13 +186,13 @@ func (s *shaper) finish() (err error) {
 	switch {
 	case s.format == FormatJSONL || s.shape.stream:
 	case s.format == FormatCSV:
-		err = writeCSV(s.out, s.held, s.terminal)
+		err = writeCSV(s.out, s.buffered, s.terminal)
 	case s.rows == 0 && s.shape.list:
 		_, err = io.WriteString(s.out, "[]\n")
 	case s.rows == 1 && !s.shape.list:
-		_, err = s.out.Write(append(s.held[0], '\n'))
+		_, err = s.out.Write(append(s.buffered[0], '\n'))
 	case s.rows > 0:
-		if err = s.elements(); err == nil {
+		if err = s.flushArrayElements(); err == nil {
 			_, err = io.WriteString(s.out, "\n]\n")
 		}
 	}
@@ -204,13 +204,13 @@ func (s *shaper) close(failed bool) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var err error
-	if !s.raw {
+	if !s.passthrough {
 		err = s.drain(true)
 	}
-	if err == nil && !s.raw && (!failed || s.values > 0) {
+	if err == nil && !s.passthrough && (!failed || s.values > 0) {
 		err = s.finish()
 	}
-	s.raw = true
+	s.passthrough = true
 	if err != nil {
 		return fmt.Errorf("write result: %w", err)
 	}

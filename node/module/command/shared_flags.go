@@ -20,7 +20,7 @@ func (f *Flags) declareCommon() {
 	add := func(name string, declare func()) {
 		if f.Lookup(name) == nil {
 			declare()
-			f.unvisited[name] = true
+			f.skipInVisit[name] = true
 		}
 	}
 	add("lang", func() { f.Func("lang", "zh or en", f.Env.setLanguage) })
@@ -72,34 +72,34 @@ func (f *Flags) checkStream() error {
 	return nil
 }
 
-// FlagOf takes an argument apart as package flag does. name is "" for what is no flag.
-func FlagOf(arg string) (name, value string, hasValue bool) {
+// SplitFlag takes an argument apart as package flag does. name is "" for what is no flag.
+func SplitFlag(arg string) (name, value string, hasValue bool) {
 	if !strings.HasPrefix(arg, "-") {
 		return "", "", false
 	}
 	return strings.Cut(strings.TrimPrefix(arg[1:], "-"), "=")
 }
 
-// IsSwitch tells whether a flag takes no value.
-func IsSwitch(f *flag.Flag) bool {
+// IsBoolFlag tells whether a flag takes no value.
+func IsBoolFlag(f *flag.Flag) bool {
 	b, ok := f.Value.(interface{ IsBoolFlag() bool })
 	return ok && b.IsBoolFlag()
 }
 
-// prepare reads --lang and -o ahead, so that they hold for a mistake in an earlier flag too, completes a --wait that has no time, and lets
+// preprocessArgs reads --lang and -o ahead, so that they hold for a mistake in an earlier flag too, completes a --wait that has no time, and lets
 // --duration take days.
-func (f *Flags) prepare(args []string) []string {
+func (f *Flags) preprocessArgs(args []string) []string {
 	args = slices.Clone(args)
 	for i := 0; i < len(args) && args[i] != "--"; i++ {
-		name, value, hasValue := FlagOf(args[i])
+		name, value, hasValue := SplitFlag(args[i])
 		declared := f.Lookup(name)
-		if declared == nil || IsSwitch(declared) {
+		if declared == nil || IsBoolFlag(declared) {
 			continue
 		}
 		if !hasValue && i+1 < len(args) {
 			value = args[i+1]
 		}
-		if _, err := time.ParseDuration(value); name == "wait" && f.waitAlone && !hasValue && err != nil {
+		if _, err := time.ParseDuration(value); name == "wait" && f.waitValueOptional && !hasValue && err != nil {
 			args[i] = "--wait=true"
 			continue
 		}
@@ -110,7 +110,7 @@ func (f *Flags) prepare(args []string) []string {
 			args[i+1] = daysInHours(value)
 		case name == "lang":
 			_ = f.Env.setLanguage(value)
-		case (name == "o" || name == "output") && f.unvisited[name]:
+		case (name == "o" || name == "output") && f.skipInVisit[name]:
 			_ = f.setFormat(value)
 		}
 		if !hasValue {
@@ -133,7 +133,7 @@ func daysInHours(value string) string {
 // flagError words an error of package flag.
 func (f *Flags) flagError(err error) error {
 	if errors.Is(err, flag.ErrHelp) {
-		return HelpAsked{Flags: f}
+		return HelpRequest{Flags: f}
 	}
 	name, unknown := strings.CutPrefix(err.Error(), "flag provided but not defined: -")
 	if !unknown {
@@ -156,7 +156,7 @@ func (f *Flags) flagError(err error) error {
 func CommonFlags(e Env, args []string, endless bool) ([]string, error) {
 	var common, rest []string
 	for i := 0; i < len(args); i++ {
-		switch name, _, hasValue := FlagOf(args[i]); {
+		switch name, _, hasValue := SplitFlag(args[i]); {
 		case args[i] == "--":
 			rest, i = append(rest, args[i:]...), len(args)
 		case name == "json":
@@ -181,37 +181,37 @@ func CommonFlags(e Env, args []string, endless bool) ([]string, error) {
 }
 
 // Alias gives a flag its listed name and older ones, which keep working but are not offered. One of the names must be declared already;
-// Visit and Overlay see the flag under that one, whichever was typed.
+// Visit and ApplyGivenFlags see the flag under that one, whichever was typed.
 func (f *Flags) Alias(listed string, older ...string) {
 	names := append([]string{listed}, older...)
 	target := f.Lookup(names[slices.IndexFunc(names, func(name string) bool { return f.Lookup(name) != nil })])
 	for _, name := range names {
-		if f.older[name] = name != listed; name == target.Name {
+		if f.hidden[name] = name != listed; name == target.Name {
 			continue
 		}
 		declare := f.Func
-		if IsSwitch(target) {
+		if IsBoolFlag(target) {
 			declare = f.BoolFunc
 		}
 		declare(name, target.Usage, func(v string) error { return f.Set(target.Name, v) })
-		f.unvisited[name] = true
+		f.skipInVisit[name] = true
 	}
 }
 
 // Hide keeps older flags out of suggestions and completion.
 func (f *Flags) Hide(names ...string) {
 	for _, name := range names {
-		f.older[name] = true
+		f.hidden[name] = true
 	}
 }
 
 // Hidden tells whether a flag is only kept for older scripts.
-func (f *Flags) Hidden(name string) bool { return f.older[name] }
+func (f *Flags) Hidden(name string) bool { return f.hidden[name] }
 
 // Visit calls fn for each of the command's own flags that was given.
 func (f *Flags) Visit(fn func(*flag.Flag)) {
 	f.FlagSet.Visit(func(given *flag.Flag) {
-		if !f.unvisited[given.Name] {
+		if !f.skipInVisit[given.Name] {
 			fn(given)
 		}
 	})
@@ -219,8 +219,8 @@ func (f *Flags) Visit(fn func(*flag.Flag)) {
 
 // WaitFor declares --wait and --timeout for a command whose --wait took a time, which it still may. The result is that time or the one of --timeout;
 // alone for --wait without either; and otherwise unset.
-func (f *Flags) WaitFor(unset, alone time.Duration) *time.Duration {
-	limit, timed := unset, false
+func (f *Flags) WaitFor(ifUnset, ifBare time.Duration) *time.Duration {
+	limit, timed := ifUnset, false
 	setLimit := func(v string) (err error) {
 		if limit, err = time.ParseDuration(v); err != nil {
 			return errors.New("want a time such as 30s or 5m")
@@ -228,16 +228,16 @@ func (f *Flags) WaitFor(unset, alone time.Duration) *time.Duration {
 		timed = true
 		return nil
 	}
-	f.waitAlone = true
+	f.waitValueOptional = true
 	f.Func("timeout", "how long to wait", setLimit)
 	f.Func("wait", "wait for the result", func(v string) error {
 		switch {
 		case v != "true" && v != "false":
 			return setLimit(v)
 		case v == "false":
-			limit = unset
+			limit = ifUnset
 		case !timed:
-			limit = alone
+			limit = ifBare
 		}
 		return nil
 	})
@@ -248,10 +248,10 @@ func (f *Flags) WaitFor(unset, alone time.Duration) *time.Duration {
 type Completer func(ctx context.Context, c *api.Client, args []string) ([]string, error)
 
 // Complete registers a completer for a placeholder of Command.Args, such as "NAME", or for a flag, such as "--channel".
-func (f *Flags) Complete(what string, c Completer) { f.completers[what] = c }
+func (f *Flags) Complete(name string, c Completer) { f.completers[name] = c }
 
 // Completer returns what Complete has registered, or nil.
-func (f *Flags) Completer(what string) Completer { return f.completers[what] }
+func (f *Flags) Completer(name string) Completer { return f.completers[name] }
 
-// AsksNode tells whether ForNode was called.
-func (f *Flags) AsksNode() bool { return f.data != nil }
+// TargetsNode tells whether ForNode was called.
+func (f *Flags) TargetsNode() bool { return f.data != nil }

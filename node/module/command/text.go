@@ -56,22 +56,22 @@ func DecodeJSON(raw []byte, v any) error {
 	switch {
 	case err == nil:
 		if rest := bytes.TrimLeft(text[in.InputOffset():], jsonSpace+"\u3000\u00a0"); len(rest) > 0 {
-			return faultAt(text, len(text)-len(rest), "text follows the end of the JSON document; remove it")
+			return errorAt(text, len(text)-len(rest), "text follows the end of the JSON document; remove it")
 		}
-		return repeatedField(text)
+		return checkDuplicateFields(text)
 	case errors.Is(err, io.EOF):
 		return errors.New("the file is empty")
 	case errors.Is(err, io.ErrUnexpectedEOF):
-		return syntaxFault(text, len(text), "the file ends early: a closing quote, ] or } is missing")
+		return syntaxError(text, len(text), "the file ends early: a closing quote, ] or } is missing")
 	case errors.As(err, &syntax):
-		return syntaxFault(text, max(int(syntax.Offset)-1, 0), syntax.Error())
+		return syntaxError(text, max(int(syntax.Offset)-1, 0), syntax.Error())
 	case errors.As(err, &mistyped):
 		what := strings.TrimSpace(mistyped.Field + " must be " + jsonKind(mistyped.Type))
-		return faultAt(text, max(int(mistyped.Offset)-1, 0), what+"; found: "+mistyped.Value)
+		return errorAt(text, max(int(mistyped.Offset)-1, 0), what+"; found: "+mistyped.Value)
 	}
 	if name, ok := strings.CutPrefix(err.Error(), "json: unknown field "); ok {
 		if at := regexp.MustCompile(regexp.QuoteMeta(name) + `\s*:`).FindIndex(text); at != nil {
-			return faultAt(text, at[0], "unknown field "+name)
+			return errorAt(text, at[0], "unknown field "+name)
 		}
 	}
 	return err
@@ -79,7 +79,7 @@ func DecodeJSON(raw []byte, v any) error {
 
 const jsonSpace = " \t\r\n"
 
-func faultAt(text []byte, offset int, cause string) error {
+func errorAt(text []byte, offset int, cause string) error {
 	before := text[:min(offset, len(text))]
 	column := utf8.RuneCount(before[bytes.LastIndexByte(before, '\n')+1:]) + 1
 	return fmt.Errorf("line %d, column %d: %s", bytes.Count(before, []byte("\n"))+1, column, cause)
@@ -97,8 +97,8 @@ var lookalikes = map[rune]string{
 // closedByLookalike matches the rest of a text whose closing quote is full-width.
 var closedByLookalike = regexp.MustCompile(`[“”＂]\s*([,:\]}，：]|$)`)
 
-// syntaxFault explains why the decoder stopped at an offset.
-func syntaxFault(text []byte, offset int, otherwise string) error {
+// syntaxError explains why the decoder stopped at an offset.
+func syntaxError(text []byte, offset int, cause string) error {
 	start, end := lastString(text[:offset])
 	inString := start > end
 	if inString {
@@ -108,7 +108,7 @@ func syntaxFault(text []byte, offset int, otherwise string) error {
 	if start >= 0 && (inString || end == offset-1) {
 		if at := closedByLookalike.FindIndex(text[start:end]); at != nil {
 			r, _ := utf8.DecodeRune(text[start+at[0]:])
-			return faultAt(text, start+at[0], lookalikes[r])
+			return errorAt(text, start+at[0], lookalikes[r])
 		}
 	}
 	r, _ := utf8.DecodeRune(text[offset:])
@@ -118,27 +118,27 @@ func syntaxFault(text []byte, offset int, otherwise string) error {
 	case offset == len(text):
 		offset = len(before)
 	case inString && r == '\n':
-		otherwise = "a closing quote is missing"
+		cause = "a closing quote is missing"
 	case inString && r >= ' ':
-		offset, otherwise = bytes.LastIndexByte(text[:offset], '\\'), `a backslash that escapes nothing; type \\`
+		offset, cause = bytes.LastIndexByte(text[:offset], '\\'), `a backslash that escapes nothing; type \\`
 	case inString:
-		otherwise = "a tab or control character inside quotes"
+		cause = "a tab or control character inside quotes"
 	case lookalikes[r] != "":
-		otherwise = lookalikes[r]
+		cause = lookalikes[r]
 	case (r == '}' || r == ']') && bytes.HasSuffix(before, []byte(",")):
-		offset, otherwise = len(before)-1, fmt.Sprintf("a trailing comma before %c; remove it", r)
+		offset, cause = len(before)-1, fmt.Sprintf("a trailing comma before %c; remove it", r)
 	case r == '/':
-		otherwise = lookalikes['#']
+		cause = lookalikes['#']
 	case r >= utf8.RuneSelf && folded == "":
-		otherwise = fmt.Sprintf("an invisible character (%U); remove it", r)
+		cause = fmt.Sprintf("an invisible character (%U); remove it", r)
 	case r >= utf8.RuneSelf && len(folded) == 1:
-		otherwise = fmt.Sprintf("a full-width character (%c); type %s", r, folded)
+		cause = fmt.Sprintf("a full-width character (%c); type %s", r, folded)
 	case r >= utf8.RuneSelf:
-		otherwise = strconv.QuoteRune(r) + ` is outside quotes; put text between " and "`
-	case strings.ContainsRune(`"{[`, r) && (strings.HasSuffix(otherwise, "pair") || strings.HasSuffix(otherwise, "element")):
-		otherwise = "a comma is missing before this"
+		cause = strconv.QuoteRune(r) + ` is outside quotes; put text between " and "`
+	case strings.ContainsRune(`"{[`, r) && (strings.HasSuffix(cause, "pair") || strings.HasSuffix(cause, "element")):
+		cause = "a comma is missing before this"
 	}
-	return faultAt(text, offset, otherwise)
+	return errorAt(text, offset, cause)
 }
 
 // lastString returns the offsets of the last opening and the last closing quote; -1 for none.
@@ -157,8 +157,8 @@ func lastString(text []byte) (start, end int) {
 	return start, end
 }
 
-// repeatedField finds a field that an object of valid JSON has twice: the decoder would drop the first.
-func repeatedField(text []byte) error {
+// checkDuplicateFields finds a field that an object of valid JSON has twice: the decoder would drop the first.
+func checkDuplicateFields(text []byte) error {
 	var objects []map[string]bool
 	for i := 0; i < len(text); i++ {
 		switch text[i] {
@@ -178,7 +178,7 @@ func repeatedField(text []byte) error {
 			}
 			name, seen := string(text[start:i+1]), objects[len(objects)-1]
 			if seen[name] {
-				return faultAt(text, start, "the field "+name+" is given twice")
+				return errorAt(text, start, "the field "+name+" is given twice")
 			}
 			seen[name] = true
 		}

@@ -112,7 +112,7 @@ func (m *Module) clusterRoutes(r *api.Router) {
 }
 
 func clusterCommands() []command.Command {
-	return command.At(391, storeNodesCommand(), storeKeyCommand(), storeServeCommand())
+	return command.WithOrder(391, storeNodesCommand(), storeKeyCommand(), storeServeCommand())
 }
 
 func storeNodesCommand() command.Command {

@@ -186,7 +186,7 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 		for _, c := range found.Changed {
 			lines = append(lines, "changed", e.Message(c))
 		}
-		err = command.Pairs(e.Stdout, append(lines, about...)...)
+		err = command.PrintPairs(e.Stdout, append(lines, about...)...)
 	}
 	bad := len(found.Damaged) + len(found.Changed) + len(missing) + len(external.unchecked)
 	for _, s := range store {

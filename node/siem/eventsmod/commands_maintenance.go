@@ -94,7 +94,7 @@ func verifyStore(ctx context.Context, e command.Env, dir string, key *gmcrypto.P
 		for _, d := range found.Damaged {
 			what := fmt.Sprintf("%s %s: %s", d.Day, d.Part, e.Message(d.Why))
 			if d.Rows > 0 {
-				what = e.Sprintf("%d events between %s and %s: %s of %s: %s", d.Rows, command.When(d.From), command.When(d.To), d.Part, d.Day, e.Message(d.Why))
+				what = e.Sprintf("%d events between %s and %s: %s of %s: %s", d.Rows, command.FormatTime(d.From), command.FormatTime(d.To), d.Part, d.Day, e.Message(d.Why))
 			}
 			lines = append(lines, "damaged", what)
 			if mend {

@@ -222,7 +222,7 @@ func verifyCounts(ctx context.Context, e command.Env, data string, accept bool) 
 		for _, d := range r.Days {
 			found, acknowledged = found+d.Found, acknowledged+d.Acknowledged
 		}
-		lines = append(lines, "counts", e.Sprintf("%d of %d %s acknowledged until %s are stored (%s)", found, acknowledged, command.Word(s.class), command.When(r.Mark.At), command.Word(how)))
+		lines = append(lines, "counts", e.Sprintf("%d of %d %s acknowledged until %s are stored (%s)", found, acknowledged, command.Word(s.class), command.FormatTime(r.Mark.At), command.Word(how)))
 		gaps, unreadable := r.Gaps(s.dir, time.Now())
 		for _, g := range gaps {
 			missing[s.class] = append(missing[s.class], g)

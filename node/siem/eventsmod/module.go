@@ -84,7 +84,7 @@ func (m *Module) open(h *module.Host) error {
 
 func commands() []command.Command {
 	return slices.Concat(
-		command.At(390, storeTailCommand(), storeVerifyCommand(), storeBackupCommand(), storeRestoreCommand(), storeMoveCommand()),
+		command.WithOrder(390, storeTailCommand(), storeVerifyCommand(), storeBackupCommand(), storeRestoreCommand(), storeMoveCommand()),
 		clusterCommands(),
 		[]command.Command{{Name: EngineWord, Hidden: true, Run: runEngine}},
 	)

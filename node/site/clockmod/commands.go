@@ -9,7 +9,7 @@ import (
 )
 
 func listCommands() []command.Command {
-	return command.At(66, newShowCommand(), newConfirmCommand())
+	return command.WithOrder(66, newShowCommand(), newConfirmCommand())
 }
 
 func newShowCommand() command.Command {
@@ -35,7 +35,7 @@ then ends by itself. Other nodes, storage nodes and sites below follow if their 
 			if err != nil || status.Trusted {
 				return printStatus(f, status, err)
 			}
-			err = f.Confirm("The node's clock says %s. Everything that has expired by that time will be deleted.", command.When(status.System))
+			err = f.Confirm("The node's clock says %s. Everything that has expired by that time will be deleted.", command.FormatTime(status.System))
 			if err != nil {
 				return err
 			}
@@ -50,6 +50,6 @@ func printStatus(f *command.Flags, status clockguard.ClockStatus, err error) err
 		if !status.Trusted {
 			return f.Env.Message(status.Problem()) + "\n"
 		}
-		return f.Sprintf("the clock says %s, and is trusted", command.When(status.System)) + "\n"
+		return f.Sprintf("the clock says %s, and is trusted", command.FormatTime(status.System)) + "\n"
 	})
 }

@@ -35,7 +35,7 @@ func (m *Module) routes(r *api.Router) {
 }
 
 func commands() []command.Command {
-	return command.At(65, command.Command{
+	return command.WithOrder(65, command.Command{
 		Name: "node acknowledge", Args: "FILE… | --all [--json]", Summary: "accept the loss of damaged files, so that the node is healthy again",
 		Help: `A damaged file of the data directory is reported by ` + "`fengsui node status`" + `, /healthz and the doctor until it is restored. This ends the report
 for files that cannot be restored. FILE is the name that the status shows. It repairs and deletes nothing.
@@ -75,7 +75,7 @@ func runAcknowledge(ctx context.Context, e command.Env, args []string) error {
 // StatusLines are the names and values that `node status` shows for losses.
 func StatusLines(e command.Env, list []api.FileLoss) (lines []any) {
 	for _, l := range list {
-		text := e.Sprintf("%s (%s), found %s", l.File, command.Word(l.Problem), command.When(l.Found))
+		text := e.Sprintf("%s (%s), found %s", l.File, command.Word(l.Problem), command.FormatTime(l.Found))
 		if l.More > 0 {
 			text += e.Sprintf(", and %d more of its kind", l.More)
 		}

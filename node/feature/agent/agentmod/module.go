@@ -19,7 +19,7 @@ func (m *Module) Spec() module.Spec { return module.Spec{Name: "agent", Commands
 
 func commands() []command.Command {
 	return slices.Concat(
-		command.At(350, agentCommand()),
-		command.At(370, agentCommands()...),
+		command.WithOrder(350, agentCommand()),
+		command.WithOrder(370, agentCommands()...),
 	)
 }

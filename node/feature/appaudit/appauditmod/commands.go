@@ -106,7 +106,7 @@ func businessCheckCommand() command.Command {
 				return nil
 			}
 			return command.PrintAll(f, t.Findings, []string{"time", "check", "source", "about", "why…"}, func(x behavior.Finding) []any {
-				return []any{command.When(x.Time), command.Word(x.Scenario), x.Source, x.Entity, e.Message(x.Why)}
+				return []any{command.FormatTime(x.Time), command.Word(x.Scenario), x.Source, x.Entity, e.Message(x.Why)}
 			})
 		},
 	}
@@ -130,7 +130,7 @@ func businessListCommand() command.Command {
 				return err
 			}
 			return command.PrintAll(f, list, []string{"site", "system", "acts", "rows", "sensitive", "alerts", "last", "title…"}, func(s *appaudit.System) []any {
-				return []any{s.Site, s.Name, s.Acts, s.Rows, s.Sensitive, s.Alerts, command.When(s.Last), s.Title}
+				return []any{s.Site, s.Name, s.Acts, s.Rows, s.Sensitive, s.Alerts, command.FormatTime(s.Last), s.Title}
 			})
 		},
 	}
@@ -258,6 +258,6 @@ func verifyEvidence(e command.Env, f *command.Flags, file string, archive []byte
 	if root == nil {
 		trust = f.T("the package's own: compare it with the topmost site's")
 	}
-	return command.Pairs(e.Stdout, "intact", strings.Join(slices.Sorted(maps.Keys(r.Files)), ", "), "sealed", f.Sprintf("%s at %s", command.When(r.At), r.Site),
+	return command.PrintPairs(e.Stdout, "intact", strings.Join(slices.Sorted(maps.Keys(r.Files)), ", "), "sealed", f.Sprintf("%s at %s", command.FormatTime(r.At), r.Site),
 		"by", terminal.Clean(r.By), "why", terminal.Clean(r.Why), "digest", r.Digest, "root", fmt.Sprintf("%s (%s)", r.Root, trust))
 }

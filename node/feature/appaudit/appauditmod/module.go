@@ -66,6 +66,6 @@ func (m *Module) open(h *module.Host) error {
 func (m *Module) routes(r *api.Router) { businessRoutes(r, m) }
 
 func commands() []command.Command {
-	return command.At(460, businessLearnCommand(), businessCheckCommand(), businessListCommand(), businessShowCommand(), businessTraceCommand(),
+	return command.WithOrder(460, businessLearnCommand(), businessCheckCommand(), businessListCommand(), businessShowCommand(), businessTraceCommand(),
 		businessVerifyCommand())
 }

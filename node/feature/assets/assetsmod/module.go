@@ -92,6 +92,6 @@ func (m *Module) open(h *module.Host) error {
 func (m *Module) routes(r *api.Router) { inventoryRoutes(r, m.Service) }
 
 func commands() []command.Command {
-	return command.At(300, assetListCommand(), assetShowCommand(), assetClaimCommand(), assetForgetCommand(), assetScanCommand(), assetScansCommand(),
+	return command.WithOrder(300, assetListCommand(), assetShowCommand(), assetClaimCommand(), assetForgetCommand(), assetScanCommand(), assetScansCommand(),
 		assetAuthoriseCommand(), assetAuthorisationsCommand())
 }

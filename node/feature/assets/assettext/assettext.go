@@ -35,7 +35,7 @@ func Table[T any](x Text, items []T, header []string, row func(T) []any) string 
 		t.Row(row(item)...)
 	}
 	var out strings.Builder
-	_ = t.Print(x.Translating(&out)) // writes to a Builder cannot fail
+	_ = t.Print(x.TranslatingWriter(&out)) // writes to a Builder cannot fail
 	return out.String()
 }
 

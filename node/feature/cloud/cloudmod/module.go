@@ -76,7 +76,7 @@ func (m *Module) open(h *module.Host) error {
 func (m *Module) routes(r *api.Router) { cloudRoutes(r, m.svc, m.dispatch.Service) }
 
 func commands() []command.Command {
-	return command.At(310, cloudSetCommand(), cloudListCommand(), cloudRemoveCommand(), cloudPostureCommand())
+	return command.WithOrder(310, cloudSetCommand(), cloudListCommand(), cloudRemoveCommand(), cloudPostureCommand())
 }
 
 // recordCloud stores a cloud's logs, and evaluates the detection rules on them as on any other logs.

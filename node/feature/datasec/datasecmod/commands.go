@@ -89,7 +89,7 @@ func dataSearchCommand() command.Command {
 					progress.Done()
 					return printDataSources(f, found)
 				default:
-					progress.Show("%s: %s, %s …", f.Args[0], command.Word(found[0].State), command.Since(began))
+					progress.Show("%s: %s, %s …", f.Args[0], command.Word(found[0].State), command.FormatAge(began))
 					time.Sleep(300 * time.Millisecond)
 				}
 			}
@@ -104,7 +104,7 @@ func printDataSources(f *command.Flags, sources []datasec.Summary) error {
 		for _, n := range s.Vulnerabilities {
 			vulnerabilities += n
 		}
-		return []any{s.Site, s.Name, command.Word(s.Kind), command.Word(s.State), command.When(s.Ended), s.Assets, s.Grades[dataclass.Sensitive], s.Grades[dataclass.HighlySensitive], s.Unread, vulnerabilities, f.Env.Message(s.Error)}
+		return []any{s.Site, s.Name, command.Word(s.Kind), command.Word(s.State), command.FormatTime(s.Ended), s.Assets, s.Grades[dataclass.Sensitive], s.Grades[dataclass.HighlySensitive], s.Unread, vulnerabilities, f.Env.Message(s.Error)}
 	})
 }
 
@@ -136,7 +136,7 @@ func dataAlertsCommand() command.Command {
 				return err
 			}
 			return command.PrintAll(f, p.Alerts, []string{"last", "site", "type", "level", "who", "count", "asset…"}, func(a datasec.Alert) []any {
-				return []any{command.When(a.Last), a.Site, command.Word(a.Type), command.Word(fmt.Sprint(alert.Level(a.Level))), a.Who, a.Count, a.Asset}
+				return []any{command.FormatTime(a.Last), a.Site, command.Word(a.Type), command.Word(fmt.Sprint(alert.Level(a.Level))), a.Who, a.Count, a.Asset}
 			})
 		}
 	})

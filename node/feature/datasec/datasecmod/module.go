@@ -69,6 +69,6 @@ func (m *Module) open(h *module.Host) (err error) {
 func (m *Module) routes(r *api.Router) { dataRoutes(r, m.Catalog, m.triage.Service) }
 
 func commands() []command.Command {
-	return command.At(280, dataSetCommand(), dataRemoveCommand(), dataSearchCommand(), dataStatusCommand(), dataListCommand(), dataShowCommand(),
+	return command.WithOrder(280, dataSetCommand(), dataRemoveCommand(), dataSearchCommand(), dataStatusCommand(), dataListCommand(), dataShowCommand(),
 		dataCorrectCommand(), dataClassesCommand(), dataAlertsCommand(), dataFindCommand())
 }

@@ -31,7 +31,7 @@ func honeypotSetCommand() command.Command {
 				if err != nil {
 					return err
 				}
-				command.Overlay(f, map[string]any{"service": &d.Service, "listen": &d.Listen, "on": &d.Node, "host": &d.Host, "ignore": &d.Ignore, "off": &d.Off})
+				command.ApplyGivenFlags(f, map[string]any{"service": &d.Service, "listen": &d.Listen, "on": &d.Node, "host": &d.Host, "ignore": &d.Ignore, "off": &d.Off})
 				if d.ID, d.State = f.Args[0], (decoy.State{}); d.Service == "" || d.Listen == "" {
 					return command.Usagef("a new decoy wants --service and --listen")
 				}
@@ -116,7 +116,7 @@ func honeypotConnectionsCommand() command.Command {
 				return err
 			}
 			return command.PrintAll(f, all, []string{"touch", "began", "source", "decoy", "deed", "gist…"}, func(t decoy.Connection) []any {
-				return []any{t.ID, command.When(t.Began), t.Source, t.Honeypot, command.Word(t.Action), t.Summary}
+				return []any{t.ID, command.FormatTime(t.Began), t.Source, t.Honeypot, command.Word(t.Action), t.Summary}
 			})
 		}
 	})
@@ -129,7 +129,7 @@ func honeypotShowCommand() command.Command {
 		return func(ctx context.Context, c *api.Client) error {
 			t, err := HoneypotConnection(ctx, c, f.Args[0])
 			return command.Present(f, t, err, func(t decoy.Connection) string {
-				s := f.Sprintf("%s at %s (%s), %s\n", t.Source, t.Honeypot, t.Service, command.When(t.Began))
+				s := f.Sprintf("%s at %s (%s), %s\n", t.Source, t.Honeypot, t.Service, command.FormatTime(t.Began))
 				for _, l := range t.Lines {
 					s += command.Labelled(f.T(string(l.Action)), l.Text) + command.Labelled("  ←", l.Answer)
 				}
@@ -171,7 +171,7 @@ func honeypotReportCommand() command.Command {
 					return err
 				}
 				return command.PrintAll(f, r.Sources, []string{"source", "inside", "touches", "last", "deed", "gist…"}, func(s decoy.Source) []any {
-					return []any{s.Address, s.Inside, s.Connections, command.When(s.Last), command.Word(s.Action), s.Summary}
+					return []any{s.Address, s.Inside, s.Connections, command.FormatTime(s.Last), command.Word(s.Action), s.Summary}
 				})
 			}
 		})

@@ -61,7 +61,7 @@ func (m *Module) open(h *module.Host) error {
 func (m *Module) routes(r *api.Router) { honeypotRoutes(r, m.svc, m.cases.Port()) }
 
 func commands() []command.Command {
-	return command.At(440, honeypotSetCommand(), honeypotListCommand(), honeypotRemoveCommand(), honeypotConnectionsCommand(), honeypotShowCommand(), honeypotReportCommand())
+	return command.WithOrder(440, honeypotSetCommand(), honeypotListCommand(), honeypotRemoveCommand(), honeypotConnectionsCommand(), honeypotShowCommand(), honeypotReportCommand())
 }
 
 const childMemoryBytes = 512 << 20

@@ -176,6 +176,6 @@ func (r doctorRun) verify(name string) error {
 	if *r.flags.JSON {
 		return command.PrintJSON(r.Stdout, s)
 	}
-	r.Printf("%s was signed by %s at %s, under the root %s\n", name, s.Site, command.When(s.At), s.Root)
+	r.Printf("%s was signed by %s at %s, under the root %s\n", name, s.Site, command.FormatTime(s.At), s.Root)
 	return nil
 }

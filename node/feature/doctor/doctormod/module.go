@@ -126,8 +126,8 @@ func (m *Module) routes(r *api.Router) {
 
 func commands() []command.Command {
 	return slices.Concat(
-		command.At(20, nodeDoctorCommand()),
-		command.At(340, selfTestCommand()),
+		command.WithOrder(20, nodeDoctorCommand()),
+		command.WithOrder(340, selfTestCommand()),
 	)
 }
 

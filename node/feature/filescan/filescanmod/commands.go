@@ -133,7 +133,7 @@ func fileListCommand() command.Command {
 				return err
 			}
 			return command.PrintAll(f, page.Files, []string{"sha256", "verdict", "last", "from", "seen", "name", "why…"}, func(s filescan.Summary) []any {
-				return []any{s.SHA256[:12], command.Word(s.Verdict), command.When(s.Last.At), command.Word(s.Last.From), s.Seen, s.Last.Name, api.Wording{ZH: cmp.Or(s.Why.ZH, s.Why.EN), EN: s.Why.EN}.In(e.Lang())}
+				return []any{s.SHA256[:12], command.Word(s.Verdict), command.FormatTime(s.Last.At), command.Word(s.Last.From), s.Seen, s.Last.Name, api.Wording{ZH: cmp.Or(s.Why.ZH, s.Why.EN), EN: s.Why.EN}.In(e.Lang())}
 			})
 		},
 	}
@@ -160,7 +160,7 @@ func fileShowCommand() command.Command {
 			}
 			var lines []any
 			for _, s := range file.Sightings {
-				lines = append(lines, "seen", strings.Join([]string{command.When(s.At), e.T(s.From), s.Where, s.Name}, " "))
+				lines = append(lines, "seen", strings.Join([]string{command.FormatTime(s.At), e.T(s.From), s.Where, s.Name}, " "))
 			}
 			for _, s := range file.Similar {
 				lines = append(lines, "akin", strings.Join([]string{s.SHA256[:12], e.T(s.Verdict), s.Last.Name}, " "))
@@ -168,7 +168,7 @@ func fileShowCommand() command.Command {
 			if err := printReport(e, &file.Report); err != nil {
 				return err
 			}
-			return command.Pairs(e.Stdout, lines...)
+			return command.PrintPairs(e.Stdout, lines...)
 		},
 	}
 }

@@ -59,7 +59,7 @@ func (m *Module) routes(r *api.Router) { sampleRoutes(r, m.Service) }
 
 func commands() []command.Command {
 	return slices.Concat(
-		command.At(180, fileAnalyzeCommand(), fileListCommand(), fileShowCommand()),
+		command.WithOrder(180, fileAnalyzeCommand(), fileListCommand(), fileShowCommand()),
 		[]command.Command{{Name: filescan.ChildCommand, Hidden: true, Run: func(_ context.Context, e command.Env, _ []string) error { return filescan.Serve(e.Stdin, e.Stdout) }}},
 	)
 }

@@ -112,7 +112,7 @@ func listHostInvitations(f *command.Flags) hostAction {
 		if err != nil {
 			return err
 		}
-		return command.PrintAll(f, all, []string{"id", "group", "left", "until"}, func(i hosts.Invitation) []any { return []any{i.ID, i.Group, i.Left, command.When(i.Until)} })
+		return command.PrintAll(f, all, []string{"id", "group", "left", "until"}, func(i hosts.Invitation) []any { return []any{i.ID, i.Group, i.Left, command.FormatTime(i.Until)} })
 	}
 }
 
@@ -131,7 +131,7 @@ func scoreHosts(f *command.Flags) hostAction {
 			return err
 		}
 		return command.PrintAll(f, append([]hosts.Figures{o.Here}, o.Below...), []string{"site", "score", "hosts", "poor", "in use", "silent", "isolated", "as of"}, func(s hosts.Figures) []any {
-			return []any{s.Site, scoreCell(s.Score, s.Sound+s.Fair+s.Poor > 0), s.Hosts, s.Poor, s.InUse, s.Silent, s.Isolated, command.When(s.At)}
+			return []any{s.Site, scoreCell(s.Score, s.Sound+s.Fair+s.Poor > 0), s.Hosts, s.Poor, s.InUse, s.Silent, s.Isolated, command.FormatTime(s.At)}
 		})
 	}
 }
@@ -163,13 +163,13 @@ func showHost(f *command.Flags) hostAction {
 		if *f.JSON {
 			return command.PrintJSON(f.Env.Stdout, h)
 		}
-		lines := []any{"host", h.Name, "address", h.Address, "system", h.OS, "state", strings.TrimSpace(f.T(h.State) + " " + h.Revoked + f.Env.Message(h.IsolationError)), "seen", command.When(h.Seen), "allows", strings.Join(h.Agent.Allows, ", "), "hears", h.Agent.Hears}
+		lines := []any{"host", h.Name, "address", h.Address, "system", h.OS, "state", strings.TrimSpace(f.T(h.State) + " " + h.Revoked + f.Env.Message(h.IsolationError)), "seen", command.FormatTime(h.Seen), "allows", strings.Join(h.Agent.Allows, ", "), "hears", h.Agent.Hears}
 		addLine := func(name, format string, args ...any) { lines = append(lines, name, f.Sprintf(format, args...)) }
 		if h.Scored {
 			addLine("score", "%d: updates cost %d, baseline %d, files %d, silence %d", h.Score, h.Costs.Updates, h.Costs.Baseline, h.Costs.Files, h.Costs.Silence)
 		}
 		if i := h.Isolation; i != nil {
-			addLine("isolation", "until %s: %s", command.When(i.Until), i.Reason)
+			addLine("isolation", "until %s: %s", command.FormatTime(i.Until), i.Reason)
 		}
 		for _, fault := range h.Agent.Faults {
 			addLine("cannot", "%s", f.Env.Message(fault))
@@ -195,7 +195,7 @@ func showHost(f *command.Flags) hostAction {
 				addLine("not checked", "%s", found)
 			}
 		}
-		return command.Pairs(f.Env.Stdout, append(lines, changeLines(f.Env, &h)...)...)
+		return command.PrintPairs(f.Env.Stdout, append(lines, changeLines(f.Env, &h)...)...)
 	}
 }
 
@@ -210,7 +210,7 @@ func changeLines(e command.Env, h *hosts.Host) (lines []any) {
 		if i >= len(open) && c.Package == "" {
 			what = e.Sprintf("%s (accepted)", what)
 		}
-		lines = append(lines, "file", e.Sprintf("%s %s: %s", command.When(c.At), c.Path, what))
+		lines = append(lines, "file", e.Sprintf("%s %s: %s", command.FormatTime(c.At), c.Path, what))
 	}
 	waiting := h.Changed - min(len(open), maxChangesShown) // includes changes that the site no longer stores
 	if more := max(0, len(all)-maxChangesShown) + h.Changed - len(open); more > 0 {
@@ -321,7 +321,7 @@ func pushUpdate(f *command.Flags) hostAction {
 }
 
 func confirmPush(ctx context.Context, f *command.Flags, c *api.Client, r HostPush) error {
-	if !f.Asks() {
+	if !f.WillPrompt() {
 		return nil
 	}
 	all, err := HostUpdates(ctx, c)

@@ -97,4 +97,4 @@ func (m *Module) open(h *module.Host) (err error) {
 
 func (m *Module) routes(r *api.Router) { hostRoutes(r, m.Service) }
 
-func commands() []command.Command { return command.At(380, hostCommands()...) }
+func commands() []command.Command { return command.WithOrder(380, hostCommands()...) }

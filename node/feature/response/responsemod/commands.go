@@ -66,7 +66,7 @@ fingerprint to compare.
 				if i := slices.IndexFunc(overview.Devices, func(d response.Device) bool { return d.ID == f.Args[0] }); i >= 0 {
 					d = overview.Devices[i]
 				}
-				command.Overlay(f, map[string]any{
+				command.ApplyGivenFlags(f, map[string]any{
 					"profile": &d.Profile, "at": &d.Address, "login": &d.User, "fingerprint": &d.Fingerprint, "networks": &d.Networks, "spare": &d.Spare, "dry": &d.Dry,
 				})
 				if d.ID = f.Args[0]; d.Settings == nil {
@@ -201,7 +201,7 @@ func followOrders(ctx context.Context, f *command.Flags, c *api.Client, err erro
 func orderText(f *command.Flags, o response.Order) string {
 	s := f.Sprintf("%s  %s %s on %s: %s", o.ID, command.Word(o.Act), o.Target, o.Device, command.Word(o.State))
 	if o.Ended.IsZero() {
-		s += f.Sprintf(", until %s", command.When(o.Until))
+		s += f.Sprintf(", until %s", command.FormatTime(o.Until))
 	}
 	s += "\n" + command.Labelled(f.T("reason"), o.Reason) + command.Labelled(f.T("rule"), o.Rule) + command.Labelled(f.T("trouble"), f.Env.Message(o.LastError))
 	s += command.Labelled(f.T("warning"), f.Env.Message(o.Warning))
@@ -229,7 +229,7 @@ func listCommand() command.Command {
 					return err
 				}
 				return command.PrintAll(f, overview.Orders, []string{"order", "act", "address", "device", "state", "until", "by", "why…"}, func(o response.Order) []any {
-					return []any{o.ID, command.Word(o.Act), o.Target, o.Device, command.Word(o.State), command.When(cmp.Or(o.Ended, o.Until)), cmp.Or(o.By.Name, o.Rule), cmp.Or(f.Env.Message(o.LastError), o.Reason)}
+					return []any{o.ID, command.Word(o.Act), o.Target, o.Device, command.Word(o.State), command.FormatTime(cmp.Or(o.Ended, o.Until)), cmp.Or(o.By.Name, o.Rule), cmp.Or(f.Env.Message(o.LastError), o.Reason)}
 				})
 			}
 		})
@@ -251,7 +251,7 @@ func approveCommand() command.Command {
 
     fengsui response approve k3f7q2m5xw4a`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
-			if f.Asks() {
+			if f.WillPrompt() {
 				o, err := GetOrder(ctx, c, f.Args[0])
 				if err == nil {
 					err = confirmAct(f, response.Request{Act: o.Act, Target: o.Target, Devices: []string{o.Device}, For: o.For, Dry: o.Dry})

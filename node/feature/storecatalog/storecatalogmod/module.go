@@ -94,7 +94,7 @@ func Stores(ctx context.Context, c *api.Client) ([]storecatalog.StoredClass, err
 }
 
 func commands() []command.Command {
-	return command.At(390, command.Command{
+	return command.WithOrder(390, command.Command{
 		Name: "store list", Args: "[--json]", Summary: "count each class of data, by store and node",
 		Help: `Traffic, logs, telemetry and devices' alerts are counted over the last 24 hours, incidents and vulnerabilities while they are open.
 A replicated class is whole on every node, and is counted on this one. The exit code is 1 when a node or a store did not answer.

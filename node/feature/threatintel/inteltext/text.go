@@ -39,7 +39,7 @@ func table[T any](x Text, items []T, header []string, row func(T) []any) string 
 	for _, item := range items {
 		t.Row(row(item)...)
 	}
-	_ = t.Print(x.Translating(&b)) // writing to a strings.Builder never fails
+	_ = t.Print(x.TranslatingWriter(&b)) // writing to a strings.Builder never fails
 	return b.String()
 }
 

@@ -79,7 +79,7 @@ func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) 
 // intelContent reads a file, or converts a folder into one file. If pack is set, it compresses content that is too
 // large to send.
 func intelContent(e command.Env, name string, pack bool) (content []byte, reading feed.Reading, err error) {
-	if command.IsFolder(name) {
+	if command.IsDir(name) {
 		all := threat.NewCollection(time.Now())
 		if reading, err = feed.ReadFolder(os.DirFS(name), all); err == nil {
 			content, _, err = feed.Write(feed.STIX, all, nil)

@@ -72,7 +72,7 @@ func (f *intelFlags) read(ctx context.Context) (*threat.Collection, []feed.Readi
 	for i, name := range f.Args {
 		progress.Show("reading %s (%d of %d) …", name, i+1, len(f.Args))
 		if err := command.WithInput(ctx, f.Env, name, func(r io.Reader) (err error) {
-			if command.IsFolder(name) {
+			if command.IsDir(name) {
 				readings[i], err = feed.ReadFolder(os.DirFS(name), c)
 			} else {
 				readings[i], err = feed.ReadFile(r, c, f.columns)
@@ -88,7 +88,7 @@ func (f *intelFlags) read(ctx context.Context) (*threat.Collection, []feed.Readi
 
 func (f *intelFlags) readWarningLists(ctx context.Context, top string) error {
 	names := []string{top}
-	if command.IsFolder(top) {
+	if command.IsDir(top) {
 		here, _ := filepath.Glob(filepath.Join(top, "*.json")) // a bad pattern finds nothing
 		below, _ := filepath.Glob(filepath.Join(top, "*", "list.json"))
 		if names = slices.Concat(here, below); len(names) == 0 {

@@ -104,7 +104,7 @@ func (m *Module) routes(r *api.Router) {
 }
 
 func commands() []command.Command {
-	return command.At(200, intelListCommand(), intelShowCommand(), intelLookupCommand(), intelAddCommand(), intelRemoveCommand(), intelDismissCommand(),
+	return command.WithOrder(200, intelListCommand(), intelShowCommand(), intelLookupCommand(), intelAddCommand(), intelRemoveCommand(), intelDismissCommand(),
 		intelTagCommand(), intelSourcesCommand(), intelSourceCommand(), intelExportCommand(), intelImportCommand(), intelConvertCommand(),
 		intelShareCommand(), intelUnshareCommand(), intelSharedCommand(), intelCandidatesCommand(), intelAdoptCommand(), intelRejectCommand(), intelSharingCommand(),
 		lessonListCommand(), lessonShowCommand(), lessonAddCommand(), lessonRemoveCommand(), lessonAdoptCommand(), lessonRejectCommand())

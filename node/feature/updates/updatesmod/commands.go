@@ -34,7 +34,7 @@ func updatesListCommand() command.Command {
 						schedule = f.Sprintf("every %dh", s.Hours)
 					}
 					if !s.Updated.IsZero() {
-						updated = command.When(s.Updated)
+						updated = command.FormatTime(s.Updated)
 					}
 					if s.Running {
 						last = f.T("updating")

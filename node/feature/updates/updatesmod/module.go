@@ -50,7 +50,7 @@ func (m *Module) open(h *module.Host) error {
 func (m *Module) routes(r *api.Router) { updateRoutes(r, m.Service) }
 
 func commands() []command.Command {
-	return command.At(160, updatesListCommand(), updatesEnableCommand(), updatesDisableCommand(), updatesRemoveCommand(), updatesPullCommand(),
+	return command.WithOrder(160, updatesListCommand(), updatesEnableCommand(), updatesDisableCommand(), updatesRemoveCommand(), updatesPullCommand(),
 		updatesPackCommand(), updatesTrustCommand(), updatesImportCommand())
 }
 

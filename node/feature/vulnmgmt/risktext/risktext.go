@@ -26,7 +26,7 @@ func For(f *command.Flags) Text { return Text{f.Env} }
 func (te Text) render(t *terminal.Table) string {
 	var b strings.Builder
 	if t.Len() > 0 {
-		_ = t.Print(te.Translating(&b)) // writing to a Builder never fails
+		_ = t.Print(te.TranslatingWriter(&b)) // writing to a Builder never fails
 	}
 	return b.String()
 }

@@ -102,7 +102,7 @@ func (m *Module) routes(r *api.Router) {
 }
 
 func commands() []command.Command {
-	return command.At(190, vulnImportCommand(), vulnListCommand(), vulnShowCommand(), vulnTicketCommand(), vulnRetestCommand(),
+	return command.WithOrder(190, vulnImportCommand(), vulnListCommand(), vulnShowCommand(), vulnTicketCommand(), vulnRetestCommand(),
 		vulnDecideCommand(), vulnForgetCommand(), riskPostureCommand(), riskAssetsCommand(), riskThreatsCommand(), riskPathsCommand(),
 		riskExposureCommand(), riskEntriesCommand())
 }

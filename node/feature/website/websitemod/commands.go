@@ -159,10 +159,10 @@ func websiteShowCommand() command.Command {
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, r)
 			}
-			err = command.Pairs(e.Stdout, "website", r.ID+" "+r.Name, "url", r.URL, "reach", command.Word(r.Reach), "available", availability(r))
+			err = command.PrintPairs(e.Stdout, "website", r.ID+" "+r.Name, "url", r.URL, "reach", command.Word(r.Reach), "available", availability(r))
 			for _, v := range r.ProbeSites {
 				fmt.Fprintln(e.Stdout)
-				err = errors.Join(err, command.Pairs(e.Stdout, probeSiteLines(e, v)...))
+				err = errors.Join(err, command.PrintPairs(e.Stdout, probeSiteLines(e, v)...))
 			}
 			return err
 		},
@@ -179,16 +179,16 @@ func probeSiteLines(e command.Env, v website.ProbeSite) (lines []any) {
 		return lines
 	}
 	p := s.Phases
-	add("round", "%s, status %d %s", command.When(s.At), s.Status, s.Address)
+	add("round", "%s, status %d %s", command.FormatTime(s.At), s.Status, s.Address)
 	add("took", "dns %d, connect %d, tls %d, wait %d, transfer %d ms",
 		p.DNS.Milliseconds(), p.Connect.Milliseconds(), p.TLS.Milliseconds(), p.Wait.Milliseconds(), p.Transfer.Milliseconds())
 	if c := s.Certificate; c != nil {
-		add("certificate", "of %s, until %s", c.Issuer, command.When(c.Until))
+		add("certificate", "of %s, until %s", c.Issuer, command.FormatTime(c.Until))
 	}
 	for _, r := range s.Names {
 		add("resolver", "%s: %s%s", cmp.Or(r.Resolver, e.T("local")), strings.Join(r.Addresses, " "), e.Message(r.Error))
 	}
-	add("browser", "%s %s", command.When(s.Browser.At), e.Message(s.Browser.Error))
+	add("browser", "%s %s", command.FormatTime(s.Browser.At), e.Message(s.Browser.Error))
 	var signs []webpage.Sign
 	for _, f := range s.Findings {
 		signs = append(signs, f.Sign)
@@ -202,16 +202,16 @@ func probeSiteLines(e command.Env, v website.ProbeSite) (lines []any) {
 	}
 	for _, episode := range s.Episodes {
 		if episode.Evidence != "" {
-			add("evidence", "%s %s (%s, %s)", v.Site, episode.Evidence, command.Word(episode.Kind), command.When(episode.Since))
+			add("evidence", "%s %s (%s, %s)", v.Site, episode.Evidence, command.Word(episode.Kind), command.FormatTime(episode.Since))
 		}
 	}
 	for _, c := range s.Checkups {
-		add("checkup", "%s under %s: %d vulnerabilities in %d requests %s", command.When(c.At), c.Permit, len(c.Vulnerabilities), c.Requests, e.Message(c.Error))
+		add("checkup", "%s under %s: %d vulnerabilities in %d requests %s", command.FormatTime(c.At), c.Permit, len(c.Vulnerabilities), c.Requests, e.Message(c.Error))
 		for _, w := range c.Vulnerabilities {
 			add("  "+e.T(w.Grade().String()), "%s %s", w.Title, w.Path)
 		}
 	}
-	add("next checkup", "%s", cmp.Or(e.Message(s.Forbidden), command.When(s.NextCheckup)))
+	add("next checkup", "%s", cmp.Or(e.Message(s.Forbidden), command.FormatTime(s.NextCheckup)))
 	return lines
 }
 
@@ -246,14 +246,14 @@ func websiteEvidenceCommand() command.Command {
 				return command.PrintJSON(e.Stdout, evidence)
 			}
 			changed := f.Sprintf("structure %d%%, text %d%%, picture %d%%", evidence.Change.Structure, evidence.Change.Text, evidence.Change.Picture)
-			lines := append([]any{"url", evidence.URL, "seen", command.When(evidence.At), "sm3", evidence.SM3, "changed", changed}, signLines(e, evidence.Signs)...)
+			lines := append([]any{"url", evidence.URL, "seen", command.FormatTime(evidence.At), "sm3", evidence.SM3, "changed", changed}, signLines(e, evidence.Signs)...)
 			for _, line := range evidence.Removed {
 				lines = append(lines, "-", line)
 			}
 			for _, line := range evidence.Added {
 				lines = append(lines, "+", line)
 			}
-			return command.Pairs(e.Stdout, lines...)
+			return command.PrintPairs(e.Stdout, lines...)
 		},
 	}
 }
@@ -281,7 +281,7 @@ func websiteEvaluateCommand() command.Command {
 			if j.Partial != "" {
 				f.Notef("analysed in part: %q\n", e.Message(j.Partial))
 			}
-			if err := command.Pairs(e.Stdout, append([]any{"verdict", command.Word(j.Verdict), "url", j.URL}, signLines(e, j.Signs)...)...); err != nil || len(j.Trace) == 0 {
+			if err := command.PrintPairs(e.Stdout, append([]any{"verdict", command.Word(j.Verdict), "url", j.URL}, signLines(e, j.Signs)...)...); err != nil || len(j.Trace) == 0 {
 				return err
 			}
 			fmt.Fprintln(e.Stdout)

@@ -85,7 +85,7 @@ func (m *Module) open(h *module.Host) (err error) {
 func (m *Module) routes(r *api.Router) { websiteRoutes(r, m.Service) }
 
 func commands() []command.Command {
-	return command.At(230, websiteAddCommand(), websiteListCommand(), websiteShowCommand(), websiteEvidenceCommand(), websiteCheckCommand(),
+	return command.WithOrder(230, websiteAddCommand(), websiteListCommand(), websiteShowCommand(), websiteEvidenceCommand(), websiteCheckCommand(),
 		websiteAcceptCommand(), websiteRemoveCommand(), websiteEvaluateCommand())
 }
 

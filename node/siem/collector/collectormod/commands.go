@@ -179,7 +179,7 @@ func lastPackets(ctx context.Context, f *command.Flags, c *api.Client) error {
 		return err
 	}
 	return command.PrintAll(f, list, []string{"time", "protocol", "source", "destination", "bytes>"}, func(p api.LastPacket) []any {
-		return []any{command.When(p.Time), p.Protocol, cmp.Or(command.Endpoint(p.SrcIP, p.SrcPort), "-"), cmp.Or(command.Endpoint(p.DestIP, p.DestPort), "-"), p.Length}
+		return []any{command.FormatTime(p.Time), p.Protocol, cmp.Or(command.Endpoint(p.SrcIP, p.SrcPort), "-"), cmp.Or(command.Endpoint(p.DestIP, p.DestPort), "-"), p.Length}
 	})
 }
 
@@ -188,7 +188,7 @@ func lastLines(ctx context.Context, f *command.Flags, c *api.Client) error {
 	if err != nil {
 		return err
 	}
-	return command.PrintAll(f, list, []string{"time", "sender", "log"}, func(l LastLine) []any { return []any{command.When(l.Time), l.Sender, terminal.Clean(l.Text)} })
+	return command.PrintAll(f, list, []string{"time", "sender", "log"}, func(l LastLine) []any { return []any{command.FormatTime(l.Time), l.Sender, terminal.Clean(l.Text)} })
 }
 
 func homeNetworks(ctx context.Context, f *command.Flags, c *api.Client) error {
@@ -206,7 +206,7 @@ func homeNetworks(ctx context.Context, f *command.Flags, c *api.Client) error {
 	if *f.JSON {
 		return command.PrintJSON(f.Env.Stdout, s.HomeNetworks)
 	}
-	return command.Pairs(f.Env.Stdout, "home networks", strings.Join(s.HomeNetworks.Networks, " "), "set by", command.Word(s.HomeNetworks.Origin))
+	return command.PrintPairs(f.Env.Stdout, "home networks", strings.Join(s.HomeNetworks.Networks, " "), "set by", command.Word(s.HomeNetworks.Origin))
 }
 
 func keepEvidence(ctx context.Context, f *command.Flags, c *api.Client) error {
@@ -226,5 +226,5 @@ func keepEvidence(ctx context.Context, f *command.Flags, c *api.Client) error {
 	if *f.JSON {
 		return command.PrintJSON(f.Env.Stdout, s.Evidence)
 	}
-	return command.Pairs(f.Env.Stdout, "evidence is kept", command.YesNo(s.Evidence.Keep), "set by", command.Word(s.Evidence.Origin))
+	return command.PrintPairs(f.Env.Stdout, "evidence is kept", command.YesNo(s.Evidence.Keep), "set by", command.Word(s.Evidence.Origin))
 }

@@ -100,5 +100,5 @@ func showMasked(e command.Env, in, out *event.Event) error {
 			rows = append(rows, name, terminal.Clean(now))
 		}
 	}
-	return command.Pairs(e.Stdout, rows...)
+	return command.PrintPairs(e.Stdout, rows...)
 }

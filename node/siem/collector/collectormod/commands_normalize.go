@@ -132,7 +132,7 @@ func runNormalizeTest(ctx context.Context, e command.Env, args []string) error {
 		}
 		t := r.Trace()
 		ev.Remove(event.EventOriginal)
-		explain(e.Translating(&b), t.Line, &t.Header, &t.Packs, &ev)
+		explain(e.TranslatingWriter(&b), t.Line, &t.Header, &t.Packs, &ev)
 	}
 	in, err := logfile.NewReader(e.Stdin)
 	for err == nil && ctx.Err() == nil {
@@ -158,7 +158,7 @@ func runNormalizeTest(ctx context.Context, e command.Env, args []string) error {
 // explain writes how one line was read.
 func explain(b io.Writer, line []byte, h *logs.Header, x *normalize.Explanation, ev *event.Event) {
 	localize.Fprintf(b, "line     %s\n", terminal.Clean(string(line)))
-	localize.Fprintf(b, "header   host %s, program %s, pid %s, time %s\n", orDash(h.Host), orDash(h.Program), orDash(h.PID), command.When(h.Time))
+	localize.Fprintf(b, "header   host %s, program %s, pid %s, time %s\n", orDash(h.Host), orDash(h.Program), orDash(h.PID), command.FormatTime(h.Time))
 	for _, t := range x.Tries {
 		verdict := "does not read it"
 		if t.Fits {
@@ -182,7 +182,7 @@ func explain(b io.Writer, line []byte, h *logs.Header, x *normalize.Explanation,
 	if x.Fate == normalize.Dropped {
 		localize.Fprintf(b, "dropped  the pack says that nobody needs this line\n")
 	}
-	localize.Fprintf(b, "event    %s, severity %s, %s\n", ev.Kind, sample.Grades[ev.Severity], command.When(ev.When()))
+	localize.Fprintf(b, "event    %s, severity %s, %s\n", ev.Kind, sample.Grades[ev.Severity], command.FormatTime(ev.When()))
 	list := ev.Fields()
 	for i := 0; i < len(list); i = ev.End(i) {
 		value := string(ev.AppendValue(nil, &list[i]))
@@ -239,7 +239,7 @@ func runNormalizeSamples(_ context.Context, e command.Env, args []string) error 
 			res := sample.Check(r, l, time.Now())
 			c.add(&res)
 			if *all || !res.Whole() || !res.Graded() {
-				note(e.Translating(&notes), file, &res)
+				note(e.TranslatingWriter(&notes), file, &res)
 			}
 		}
 		table.Row(filepath.Base(file), c.Lines, c.Whole, c.Graded, c.Right, c.Expected)

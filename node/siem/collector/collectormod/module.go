@@ -81,8 +81,8 @@ func (m *Module) routes(r *api.Router) { settingsRoutes(r, settingsPort{m.settin
 
 func commands() []command.Command {
 	return slices.Concat(
-		command.At(270, maskingTestCommand()),
-		command.At(360, collectCommands()...),
-		command.At(470, normalizePacksCommand(), normalizeTestCommand(), normalizeSamplesCommand()),
+		command.WithOrder(270, maskingTestCommand()),
+		command.WithOrder(360, collectCommands()...),
+		command.WithOrder(470, normalizePacksCommand(), normalizeTestCommand(), normalizeSamplesCommand()),
 	)
 }

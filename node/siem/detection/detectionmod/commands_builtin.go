@@ -90,7 +90,7 @@ func builtinShowCommand() command.Command {
 			if e.Lang() != "zh" {
 				pairs = append(pairs, "title", d.Title.EN, "meaning", d.Meaning.EN, "what to do", d.Advice.EN)
 			}
-			return command.Pairs(e.Stdout, pairs...)
+			return command.PrintPairs(e.Stdout, pairs...)
 		},
 	}
 }
@@ -170,7 +170,7 @@ A gap is a time in which another program had removed or changed the blocks. The 
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, s)
 			}
-			e.Notef("mode %s, %s since %s, %d packets (%d bytes) dropped\n", command.Word(s.Mode), command.Word(s.State), command.When(s.Since), s.Packets, s.Bytes)
+			e.Notef("mode %s, %s since %s, %d packets (%d bytes) dropped\n", command.Word(s.Mode), command.Word(s.State), command.FormatTime(s.Since), s.Packets, s.Bytes)
 			if s.Reason != "" {
 				e.Notef("%s\n", terminal.Clean(e.Message(s.Reason)))
 			}

@@ -14,9 +14,9 @@ func printGaps(e command.Env, gaps []api.EnforcementGap) {
 	for _, gap := range gaps {
 		reason := terminal.Clean(e.Message(gap.Reason))
 		if gap.Until.IsZero() {
-			e.Notef("gap since %s: %s\n", command.When(gap.From), reason)
+			e.Notef("gap since %s: %s\n", command.FormatTime(gap.From), reason)
 		} else {
-			e.Notef("gap from %s to %s: %s\n", command.When(gap.From), command.When(gap.Until), reason)
+			e.Notef("gap from %s to %s: %s\n", command.FormatTime(gap.From), command.FormatTime(gap.Until), reason)
 		}
 	}
 }

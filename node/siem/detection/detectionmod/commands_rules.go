@@ -35,7 +35,7 @@ func standalone(run runFunc) func(context.Context, command.Env, []string) error 
 			return err
 		}
 		if slices.ContainsFunc(args, isHelpFlag) {
-			return command.HelpAsked{}
+			return command.HelpRequest{}
 		}
 		return runStandalone(ctx, e, args, run)
 	}
@@ -123,7 +123,7 @@ line and reason, and are never partly applied. "fengsui detect --help" lists all
     fengsui detect --rules etopen.tar.gz --interface eth1 --eve eve.json`,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			args, err := command.CommonFlags(e, args, slices.ContainsFunc(args, func(a string) bool {
-				name, _, _ := command.FlagOf(a)
+				name, _, _ := command.SplitFlag(a)
 				return name == "interface"
 			}))
 			if err != nil {
@@ -131,8 +131,8 @@ line and reason, and are never partly applied. "fengsui detect --help" lists all
 			}
 			if slices.ContainsFunc(args, isHelpFlag) {
 				var usage strings.Builder
-				detect.Run(ctx, []string{"--help"}, e.Translating(&usage), io.Discard)
-				return command.HelpAsked{More: usage.String()}
+				detect.Run(ctx, []string{"--help"}, e.TranslatingWriter(&usage), io.Discard)
+				return command.HelpRequest{More: usage.String()}
 			}
 			return runStandalone(ctx, e, args, detect.Run)
 		},

@@ -30,7 +30,7 @@ func spread(args []string) []string {
 			under = a
 		case strings.HasPrefix(a, "-"):
 			under = ""
-		case under == "--logs" && args[i-1] != under, under == "--rules" && args[i-1] != under && (sigma.IsRule(a) || command.IsFolder(a)):
+		case under == "--logs" && args[i-1] != under, under == "--rules" && args[i-1] != under && (sigma.IsRule(a) || command.IsDir(a)):
 			out = append(out, under)
 		}
 		out = append(out, a)
@@ -174,7 +174,7 @@ func scenarioTryCommand() command.Command {
 				return nil
 			}
 			return command.PrintAll(f, found, []string{"time", "scenario", "source", "about", "why…"}, func(x behavior.Finding) []any {
-				return []any{command.When(x.Time), x.Scenario, x.Source, cmp.Or(x.Entity, x.Target), x.Why}
+				return []any{command.FormatTime(x.Time), x.Scenario, x.Source, cmp.Or(x.Entity, x.Target), x.Why}
 			})
 		},
 	}

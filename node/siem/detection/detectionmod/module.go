@@ -101,9 +101,9 @@ func (m *Module) routes(r *api.Router) {
 
 func commands() []command.Command {
 	return slices.Concat(
-		command.At(420, enforceShowCommand(), enforceRemoveCommand()),
-		command.At(450, builtinListCommand(), builtinShowCommand(), builtinSwitchCommand(true), builtinSwitchCommand(false), detectCommand(), sigmaCommand(),
+		command.WithOrder(420, enforceShowCommand(), enforceRemoveCommand()),
+		command.WithOrder(450, builtinListCommand(), builtinShowCommand(), builtinSwitchCommand(true), builtinSwitchCommand(false), detectCommand(), sigmaCommand(),
 			scenarioShippedCommand(), scenarioTryCommand(), dnsNamesCommand()),
-		command.At(480, rulesCheckCommand(), rulesExplainCommand(), rulesProfileCommand()),
+		command.WithOrder(480, rulesCheckCommand(), rulesExplainCommand(), rulesProfileCommand()),
 	)
 }

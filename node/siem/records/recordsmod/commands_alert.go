@@ -193,15 +193,15 @@ func showAlert(e command.Env, a api.Alert) error {
 		add("severity", fmt.Sprint(a.Severity))
 	}
 	add("sensor", a.Origin+"/"+a.Sensor)
-	add("time", command.When(a.Time))
-	add("detected", command.When(a.Detected))
+	add("time", command.FormatTime(a.Time))
+	add("detected", command.FormatTime(a.Detected))
 	if a.Count > 1 {
-		add("repeats", e.Sprintf("%d from %s to %s", a.Count, command.When(a.First), command.When(a.Last)))
+		add("repeats", e.Sprintf("%d from %s to %s", a.Count, command.FormatTime(a.First), command.FormatTime(a.Last)))
 	}
 	add("source", command.Endpoint(a.SrcIP, a.SrcPort))
 	add("destination", command.Endpoint(a.DestIP, a.DestPort))
-	add("attacker", command.WithName(a.Attacker, a.AttackerAsset))
-	add("victim", command.WithName(a.Victim, a.VictimAsset))
+	add("attacker", command.WithAssetName(a.Attacker, a.AttackerAsset))
+	add("victim", command.WithAssetName(a.Victim, a.VictimAsset))
 	a.Outcome = alert.Outcome(outcomeWord(e, a.Outcome))
 	add("outcome", command.OutcomeText(a.Roles))
 	add("about", a.Entity)
@@ -214,7 +214,7 @@ func showAlert(e command.Env, a api.Alert) error {
 		add("events", strings.Trim(fmt.Sprint(a.Events), "[]"))
 	}
 	add("line", a.Line)
-	return command.Pairs(e.Stdout, rows...)
+	return command.PrintPairs(e.Stdout, rows...)
 }
 
 func alertTailCommand() command.Command {

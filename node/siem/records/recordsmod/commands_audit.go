@@ -55,7 +55,7 @@ A kind is a number or words of its name. Topics: login, rights, policy, data, ex
 					who, number, _ := strings.Cut(l.Actor, " ")
 					l.Actor = strings.TrimSpace(e.T(who) + " " + number)
 				}
-				return []any{command.When(l.At), l.Site, l.Actor, l.Name, l.From, kind, strings.TrimSpace(l.Object + " " + l.ObjectName), l.What, l.Refused}
+				return []any{command.FormatTime(l.At), l.Site, l.Actor, l.Name, l.From, kind, strings.TrimSpace(l.Object + " " + l.ObjectName), l.What, l.Refused}
 			})
 		},
 	}

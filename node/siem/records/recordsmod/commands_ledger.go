@@ -118,7 +118,7 @@ sixteen of each stream are kept.
 				return err
 			}
 			return command.PrintAll(f, list, []string{"origin", "class", "life", "through>", "by", "at", "head"}, func(r api.Receipt) []any {
-				return []any{r.Origin, command.Word(r.Class), life(e, r.Epoch), r.Through, r.By, command.When(r.At), r.Head[:min(len(r.Head), 16)]}
+				return []any{r.Origin, command.Word(r.Class), life(e, r.Epoch), r.Through, r.By, command.FormatTime(r.At), r.Head[:min(len(r.Head), 16)]}
 			})
 		},
 	}
@@ -215,7 +215,7 @@ printed when it was created, or give it with --root.
 			}); err != nil {
 				return err
 			}
-			e.Printf("%d records hold; written by %s at %s\nroot of trust: %s\n", r.Records, r.Site, command.When(r.At), r.Root)
+			e.Printf("%d records hold; written by %s at %s\nroot of trust: %s\n", r.Records, r.Site, command.FormatTime(r.At), r.Root)
 			return nil
 		},
 	}
@@ -226,5 +226,5 @@ func receipts(e command.Env, l *proof.StreamReport) string {
 		return "-"
 	}
 	last := l.Receipts[len(l.Receipts)-1]
-	return e.Sprintf("%s to %d, %s", last.By, last.Seq, command.When(last.At))
+	return e.Sprintf("%s to %d, %s", last.By, last.Seq, command.FormatTime(last.At))
 }

@@ -50,8 +50,8 @@ func (m *Module) routes(r *api.Router) {
 
 func commands() []command.Command {
 	return slices.Concat(
-		command.At(210, alertListCommand(), alertShowCommand(), alertTailCommand()),
-		command.At(400, ledgerBalanceCommand(), ledgerReceiptsCommand(), ledgerExportCommand(), ledgerVerifyCommand(), ledgerResumeCommand(),
+		command.WithOrder(210, alertListCommand(), alertShowCommand(), alertTailCommand()),
+		command.WithOrder(400, ledgerBalanceCommand(), ledgerReceiptsCommand(), ledgerExportCommand(), ledgerVerifyCommand(), ledgerResumeCommand(),
 			auditListCommand(), auditVerifyCommand(), auditExportCommand()),
 	)
 }

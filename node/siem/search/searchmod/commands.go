@@ -84,7 +84,7 @@ func (f *queryFlags) request() (r api.QueryRequest, zone *time.Location, err err
 	r = api.QueryRequest{Reason: *f.why, Expr: strings.Join(f.Args, " "), Store: *f.in, Scope: *f.scope, Deadline: *f.deadline, Limit: *f.limit, Count: *f.count, Top: *f.top, Step: *f.each}
 	zone = beijing.Zone()
 	if *f.zone != "" {
-		f.Env.OwnZone()
+		f.Env.MarkCustomZone()
 		if zone, err = time.LoadLocation(*f.zone); err != nil {
 			return r, nil, command.Usagef("--zone: %v", err)
 		}
@@ -342,7 +342,7 @@ func questionListCommand() command.Command {
 				return err
 			}
 			return command.PrintAll(f, list, []string{"id", "asked", "state", "matched>", "missing>", "query…"}, func(q DeferredQuery) []any {
-				return []any{fmt.Sprintf("%.*s", questionDigits, q.Result.ID), command.When(q.Asked), command.Word(q.State), q.Result.Matched, len(q.Missing), q.Request.Expr}
+				return []any{fmt.Sprintf("%.*s", questionDigits, q.Result.ID), command.FormatTime(q.Asked), command.Word(q.State), q.Result.Matched, len(q.Missing), q.Request.Expr}
 			})
 		},
 	}
@@ -362,7 +362,7 @@ func questionShowCommand() command.Command {
 				return err
 			}
 			var q DeferredQuery
-			if err := command.LookAgain(ctx, e, *wait, func() (awaited string, err error) {
+			if err := command.Poll(ctx, e, *wait, func() (awaited string, err error) {
 				if q, err = Question(ctx, c, f.Args[0]); q.State == "open" {
 					awaited = e.Sprintf("%d matched, %d sites missing", q.Result.Matched, len(q.Missing))
 				}

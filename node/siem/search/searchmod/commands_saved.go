@@ -73,7 +73,7 @@ func searchListCommand() command.Command {
 				return err
 			}
 			return command.PrintAll(f, list, []string{"name", "in", "last", "shared", "changed", "query…"}, func(s SavedSearch) []any {
-				return []any{s.Name, command.Word(s.Store), age(s.Span), command.Word(fmt.Sprint(s.Shared)), command.When(s.Changed), s.Expr}
+				return []any{s.Name, command.Word(s.Store), age(s.Span), command.Word(fmt.Sprint(s.Shared)), command.FormatTime(s.Changed), s.Expr}
 			})
 		},
 	}

@@ -66,6 +66,6 @@ func (m *Module) ready() error {
 func (m *Module) routes(r *api.Router) { QueryRoutes(r, m, m, m) }
 
 func commands() []command.Command {
-	return command.At(260, queryCommand(), questionListCommand(), questionShowCommand(), questionCancelCommand(), searchSaveCommand(), searchListCommand(),
+	return command.WithOrder(260, queryCommand(), questionListCommand(), questionShowCommand(), questionCancelCommand(), searchSaveCommand(), searchListCommand(),
 		searchRemoveCommand())
 }

@@ -162,7 +162,7 @@ func runCaptureReplay(ctx context.Context, e command.Env, args []string) error {
 	e.Printf("replay %s %s: %d packets, %d flows, %d alerts, %d committed, %s\n",
 		r.ID, command.Word(r.State), r.Packets, r.Flows, r.Alerts, r.Committed, r.Ended.Sub(r.Started).Round(time.Millisecond))
 	if !r.First.IsZero() {
-		e.Notef("captured from %s to %s; alerts and events are listed under the time of this replay\n", command.When(r.First), command.When(r.Last))
+		e.Notef("captured from %s to %s; alerts and events are listed under the time of this replay\n", command.FormatTime(r.First), command.FormatTime(r.Last))
 	}
 	command.PrintBlindSpots(e.Stderr, r.Hints, e.Lang())
 	if r.CutOff {

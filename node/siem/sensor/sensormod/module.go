@@ -116,8 +116,8 @@ func (m *Module) routes(r *api.Router) {
 
 func commands() []command.Command {
 	return slices.Concat(
-		command.At(220, alertPacketsCommand(), alertFileCommand()),
-		command.At(330, captureReplayCommand()),
-		command.At(410, uplinkLimitCommand()),
+		command.WithOrder(220, alertPacketsCommand(), alertFileCommand()),
+		command.WithOrder(330, captureReplayCommand()),
+		command.WithOrder(410, uplinkLimitCommand()),
 	)
 }

@@ -13,7 +13,7 @@ import (
 )
 
 func commands() []command.Command {
-	return command.At(395, reportCommand(), announceCommand(), cancelCommand())
+	return command.WithOrder(395, reportCommand(), announceCommand(), cancelCommand())
 }
 
 func reportCommand() command.Command {
@@ -45,7 +45,7 @@ func reportCommand() command.Command {
 func seconds(n int64) string { return (time.Duration(n) * time.Second).String() }
 
 func describe(f *command.Flags, w availability.MaintenanceWindow) string {
-	return f.Sprintf("maintenance %s from %s to %s: %s", w.ID, command.When(w.From), command.When(w.To), command.OneLine(w.Reason)) + "\n"
+	return f.Sprintf("maintenance %s from %s to %s: %s", w.ID, command.FormatTime(w.From), command.FormatTime(w.To), command.OneLine(w.Reason)) + "\n"
 }
 
 func announceCommand() command.Command {

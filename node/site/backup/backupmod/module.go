@@ -53,4 +53,4 @@ func (m *Module) open(h *module.Host) error {
 
 func (m *Module) routes(r *api.Router) { backupRoutes(r, m) }
 
-func commands() []command.Command { return command.At(60, nodeBackupCommand()) }
+func commands() []command.Command { return command.WithOrder(60, nodeBackupCommand()) }

@@ -135,7 +135,7 @@ func issueAsking(e command.Env, f *command.Flags, shrink bool, issue func(shrink
 	if in, ok := e.Stdin.(*os.File); ok && terminal.IsTerminal(in) {
 		f.Env.Terminal = true // this question is asked also when the output goes through a pipe
 	}
-	if f.Asks() && errors.As(err, &refusal) && refusal.Code == api.CodeShrinks {
+	if f.WillPrompt() && errors.As(err, &refusal) && refusal.Code == api.CodeShrinks {
 		if err := f.Confirm("%s", e.Message(refusal.Message)); err != nil {
 			return err
 		}
@@ -252,7 +252,7 @@ func policyListCommand() command.Command {
 				return err
 			}
 			return command.PrintAll(f, all, []string{"kind", "name", "version>", "issuer", "created", "targets", "states"}, func(p api.Policy) []any {
-				return []any{p.Kind, p.Name, p.Version, p.Issuer, command.When(p.Created), cmp.Or(rollouttext.Terms(e.Printer(), p), e.T("all below")), stateText(e, p.States)}
+				return []any{p.Kind, p.Name, p.Version, p.Issuer, command.FormatTime(p.Created), cmp.Or(rollouttext.Terms(e.Printer(), p), e.T("all below")), stateText(e, p.States)}
 			})
 		},
 	}
@@ -298,7 +298,7 @@ func policyShowCommand() command.Command {
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, p)
 			}
-			e.Notef("%s %s version %d issued by %s at %s, digest %s\n", p.Kind, p.Name, p.Version, p.Issuer, command.When(p.Created), p.Digest)
+			e.Notef("%s %s version %d issued by %s at %s, digest %s\n", p.Kind, p.Name, p.Version, p.Issuer, command.FormatTime(p.Created), p.Digest)
 			_, err = e.Stdout.Write(p.Body)
 			return err
 		},

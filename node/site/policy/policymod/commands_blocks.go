@@ -13,7 +13,7 @@ const coveredShown = 10
 
 // confirmBlocks asks before a block list is issued, and names the site's own networks and assets that it would cut off.
 func confirmBlocks(ctx context.Context, f *command.Flags, c *api.Client, r api.PolicyRequest) error {
-	if r.Kind != policy.KindBlocklist || r.Empty || !f.Asks() {
+	if r.Kind != policy.KindBlocklist || r.Empty || !f.WillPrompt() {
 		return nil
 	}
 	question := f.Sprintf("The addresses of block list %s will be blocked at this site and the sites below.", r.Name)
@@ -34,10 +34,10 @@ func coveredLines(f *command.Flags, covers *api.Coverage) string {
 	for _, e := range covers.Entries[:min(len(covers.Entries), coveredShown)] {
 		var names []string
 		for _, a := range e.Assets {
-			names = append(names, command.WithName(a.Address, a.Name))
+			names = append(names, command.WithAssetName(a.Address, a.Name))
 		}
 		for _, n := range e.Networks {
-			names = append(names, command.WithName(n.Network, n.Unit))
+			names = append(names, command.WithAssetName(n.Network, n.Unit))
 		}
 		text += "\n  " + e.Entry + ": " + strings.Join(names, ", ")
 	}

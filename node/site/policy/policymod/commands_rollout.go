@@ -155,7 +155,7 @@ roll-out was stopped, a site has refused, or no site is targeted.
 				return err
 			}
 			var s api.PolicyStatus
-			if err := command.LookAgain(ctx, e, *wait, func() (_ string, err error) {
+			if err := command.Poll(ctx, e, *wait, func() (_ string, err error) {
 				s, err = c.PolicyStatus(ctx, *issuer, f.Args[0], f.Args[1])
 				return rollouttext.Awaited(s), err
 			}); err != nil {

@@ -131,7 +131,7 @@ func (m *Module) routes(r *api.Router) {
 }
 
 func commands() []command.Command {
-	return command.At(150, policyIssueCommand(), policyListCommand(), policyStatusCommand(), policyShowCommand(), policyDiffCommand(), policyRollbackCommand(),
+	return command.WithOrder(150, policyIssueCommand(), policyListCommand(), policyStatusCommand(), policyShowCommand(), policyDiffCommand(), policyRollbackCommand(),
 		policyCheckCommand(), policyPauseCommand(), policyResumeCommand(), policyWithdrawCommand(), policyHoldCommand(), policyReleaseCommand(),
 		policyDriftCommand(), policyLabelCommand(), overrideAddCommand(), overrideListCommand(), overrideRemoveCommand(),
 		overrideImportCommand())

@@ -42,8 +42,8 @@ func Terms(say i18n.Printer, p api.Policy) string {
 	add("tier ", p.Terms.Tiers...)
 	add("label ", p.Terms.Labels...)
 	add("", say.T(p.Terms.Binding))
-	add("from ", command.When(p.Terms.From))
-	add("until ", command.When(p.Terms.Until))
+	add("from ", command.FormatTime(p.Terms.From))
+	add("until ", command.FormatTime(p.Terms.Until))
 	add("needs ", p.Terms.Needs...)
 	return terminal.Clean(strings.Join(parts, ", "))
 }
@@ -51,7 +51,7 @@ func Terms(say i18n.Printer, p api.Policy) string {
 // Heading prints what a status says of the document as a whole.
 func Heading(w io.Writer, s api.PolicyStatus) {
 	p, say := s.Policy, translator(w)
-	fmt.Fprint(w, say.Sprintf("%s version %d issued by %s at %s\n", terminal.Clean(p.Kind+" "+p.Name), p.Version, p.Issuer, command.When(p.Created)))
+	fmt.Fprint(w, say.Sprintf("%s version %d issued by %s at %s\n", terminal.Clean(p.Kind+" "+p.Name), p.Version, p.Issuer, command.FormatTime(p.Created)))
 	for _, line := range []string{Terms(say, p), say.Message(s.Notice)} {
 		if line != "" {
 			fmt.Fprintln(w, line)
@@ -96,13 +96,13 @@ func Status(w io.Writer, s api.PolicyStatus, nodes bool) error {
 	if nodes {
 		t := terminal.NewTable("site", "node", "version>", "state", "at", "reason…")
 		for _, n := range s.Nodes {
-			t.Row(n.Site, n.Node, n.Version, command.Word(n.State), command.When(n.At), reason(w, n.State, n.Reason))
+			t.Row(n.Site, n.Node, n.Version, command.Word(n.State), command.FormatTime(n.At), reason(w, n.State, n.Reason))
 		}
 		return t.Print(w)
 	}
 	t := terminal.NewTable("site", "wave>", "runs>", "state", "since", "health", "reason…")
 	for _, site := range s.Sites {
-		t.Row(site.Site, orDash(site.Wave), orDash(site.Holds), command.Word(site.State), command.When(site.At), command.Word(site.Health), reason(w, site.State, site.Reason))
+		t.Row(site.Site, orDash(site.Wave), orDash(site.Holds), command.Word(site.State), command.FormatTime(site.At), command.Word(site.Health), reason(w, site.State, site.Reason))
 	}
 	return t.Print(w)
 }

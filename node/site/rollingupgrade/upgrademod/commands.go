@@ -183,9 +183,9 @@ func printUpgrade(f *command.Flags, s rollingupgrade.Status) error {
 		f.Printf("no upgrade has been ordered\n")
 		return nil
 	case s.Version == "":
-		f.Printf("called off by %s at %s\n", s.Issuer, command.When(s.Ordered))
+		f.Printf("called off by %s at %s\n", s.Issuer, command.FormatTime(s.Ordered))
 	default:
-		f.Printf("version %s, ordered by %s at %s\n", terminal.Clean(release.Describe(s.Version)), s.Issuer, command.When(s.Ordered))
+		f.Printf("version %s, ordered by %s at %s\n", terminal.Clean(release.Describe(s.Version)), s.Issuer, command.FormatTime(s.Ordered))
 	}
 	return command.PrintAll(f, s.Nodes, []string{"site", "node", "reached", "stage", "detail"}, func(p rollingupgrade.Progress) []any {
 		return []any{p.Site, p.Node, command.YesNo(p.Alive), stageWord(p), f.Env.Message(p.Detail)}

@@ -61,7 +61,7 @@ func (m *Module) open(h *module.Host) error {
 func (m *Module) routes(r *api.Router) { upgradeRoutes(r, m.svc) }
 
 func commands() []command.Command {
-	return command.At(50, upgradeCommand(), upgradeStatusCommand(), upgradeCancelCommand(), bundleKeyCommand(), bundleMakeCommand(), bundleVerifyCommand())
+	return command.WithOrder(50, upgradeCommand(), upgradeStatusCommand(), upgradeCancelCommand(), bundleKeyCommand(), bundleMakeCommand(), bundleVerifyCommand())
 }
 
 func (m *Module) openReleases() error {

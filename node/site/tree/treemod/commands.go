@@ -44,7 +44,7 @@ func invite(ctx context.Context, f *command.Flags, r api.InviteRequest) error {
 	if *f.JSON {
 		return command.PrintJSON(f.Env.Stdout, v)
 	}
-	f.Notef("good once, until %s\n", command.When(v.Expires))
+	f.Notef("good once, until %s\n", command.FormatTime(v.Expires))
 	_, err = fmt.Fprintln(f.Env.Stdout, v.Token)
 	return err
 }
@@ -106,7 +106,7 @@ signed by the old one and sent down the tree. Both are trusted for a year; every
 				return err
 			}
 			return command.PrintAll(f, roots, []string{"root", "since", "trusted until"}, func(r api.Root) []any {
-				return []any{r.Fingerprint, command.When(r.Since), command.When(r.Until)}
+				return []any{r.Fingerprint, command.FormatTime(r.Since), command.FormatTime(r.Until)}
 			})
 		},
 	}
@@ -158,7 +158,7 @@ func siteListCommand() command.Command {
 				return err
 			}
 			return command.PrintAll(f, sites, []string{"site", "name", "state", "link", "since", "requested", "note…"}, func(s api.Site) []any {
-				return []any{s.Site, s.Name, command.Word(s.State), command.Word(s.Link), command.When(s.Since), command.When(s.Requested), noteOn(e, s)}
+				return []any{s.Site, s.Name, command.Word(s.State), command.Word(s.Link), command.FormatTime(s.Since), command.FormatTime(s.Requested), noteOn(e, s)}
 			})
 		},
 	}
@@ -197,8 +197,8 @@ func siteShowCommand() command.Command {
 				if *f.JSON {
 					return command.PrintJSON(e.Stdout, s)
 				}
-				return command.Pairs(e.Stdout, "site", s.Site, "name", s.Name, "state", command.Word(s.State), "reason", noteOn(e, s), "fingerprint", s.Fingerprint,
-					"requested", command.When(s.Requested), "decided", command.When(s.Decided), "link", command.Word(s.Link), "since", command.When(s.Since), "held by", s.Holder)
+				return command.PrintPairs(e.Stdout, "site", s.Site, "name", s.Name, "state", command.Word(s.State), "reason", noteOn(e, s), "fingerprint", s.Fingerprint,
+					"requested", command.FormatTime(s.Requested), "decided", command.FormatTime(s.Decided), "link", command.Word(s.Link), "since", command.FormatTime(s.Since), "held by", s.Holder)
 			}
 			return api.Problemf(api.CodeNotFound, "`fengsui site list` shows those there are", "no site %s below this one", f.Args[0])
 		},

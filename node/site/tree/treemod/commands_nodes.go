@@ -34,7 +34,7 @@ The node can rejoin only with a new key and a new invitation.
 func confirmRemoval(ctx context.Context, f *command.Flags, c *api.Client, name string) (top bool, err error) {
 	s, err := c.Status(ctx)
 	if err != nil {
-		if f.Asks() {
+		if f.WillPrompt() {
 			return false, err
 		}
 		return false, nil // a script's token may remove nodes without the right to read the status

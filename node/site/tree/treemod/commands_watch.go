@@ -21,7 +21,7 @@ func Watch(ctx context.Context, f *command.Flags, every time.Duration, show func
 	for last := ""; ctx.Err() == nil; task.Sleep(ctx, every) {
 		var page bytes.Buffer
 		to := e.Stdout
-		if err := show(e.Translating(&page)); err != nil && last == "" {
+		if err := show(e.TranslatingWriter(&page)); err != nil && last == "" {
 			return err
 		} else if err != nil { // the node may be starting again
 			to = e.Stderr

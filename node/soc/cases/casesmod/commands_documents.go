@@ -187,7 +187,7 @@ func printJudged(f *command.Flags, x *cases.Export, root gmcrypto.Fingerprint) e
 		return err
 	}
 	if !*f.JSON {
-		err = command.Pairs(f.Env.Stdout, "case", row.Number+"  "+row.Title, "level", cmp.Or(row.Level.Key, "-"), "signed by", f.Sprintf("%s at %s", x.Site, planMinute(x.At)), "root", root)
+		err = command.PrintPairs(f.Env.Stdout, "case", row.Number+"  "+row.Title, "level", cmp.Or(row.Level.Key, "-"), "signed by", f.Sprintf("%s at %s", x.Site, planMinute(x.At)), "root", root)
 	}
 	return errors.Join(err, command.PrintAll(f, clocks, []string{"what", "who", "due", "done", "received", "verdict", "clause"}, func(k cases.Clock) []any {
 		verdict := f.T(k.State)

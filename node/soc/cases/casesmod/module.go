@@ -82,9 +82,9 @@ func (m *Module) routes(r *api.Router) {
 
 func commands() []command.Command {
 	return slices.Concat(
-		command.At(120, planExportCommand(), planJudgeCommand()),
-		command.At(140, registerListCommand(), registerShowCommand(), registerAddCommand(), registerExportCommand()),
-		command.At(250, incidents.list(), incidents.show(), incidents.open(), incidents.enter(), incidents.form(), incidents.attach(), incidents.lateness(),
+		command.WithOrder(120, planExportCommand(), planJudgeCommand()),
+		command.WithOrder(140, registerListCommand(), registerShowCommand(), registerAddCommand(), registerExportCommand()),
+		command.WithOrder(250, incidents.list(), incidents.show(), incidents.open(), incidents.enter(), incidents.form(), incidents.attach(), incidents.lateness(),
 			tickets.list(), tickets.show(), tickets.open(), tickets.enter(), tickets.form(), tickets.attach(), warnings.list(), warnings.show(),
 			warnings.open(), warnings.enter(), warnings.form()),
 	)

@@ -87,9 +87,9 @@ func (m *Module) routes(r *api.Router) {
 
 func commands() []command.Command {
 	return slices.Concat(
-		command.At(290, directoryListCommand(), directorySetCommand(), directoryRemoveCommand(), directoryImportCommand(), directoryExportCommand(),
+		command.WithOrder(290, directoryListCommand(), directorySetCommand(), directoryRemoveCommand(), directoryImportCommand(), directoryExportCommand(),
 			directoryUndoCommand(), directoryTemplateCommand(), directoryRolesCommand()),
-		command.At(320, dutyShowCommand(), dutyRosterCommand(), dutySwapCommand(), dutyNoteCommand(), channelSetCommand(), channelListCommand(),
+		command.WithOrder(320, dutyShowCommand(), dutyRosterCommand(), dutySwapCommand(), dutyNoteCommand(), channelSetCommand(), channelListCommand(),
 			channelRemoveCommand(), notifyRulesCommand(), notifyTestCommand(), notifyListCommand(), notifyConfirmCommand()),
 	)
 }

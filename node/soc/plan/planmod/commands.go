@@ -249,7 +249,7 @@ func printCourse(e command.Env, p *plan.Plan, c *examples.Course) error {
 	if v.Level != 0 {
 		level = p.LevelKey(v.Level) + " " + p.Levels.Names[v.Level-1].ZH
 	}
-	if err := command.Pairs(e.Stdout, "time", c.Now.Format("2006-01-02 15:04"), "level", level+"  "+v.Because, "state", v.State.ZH); err != nil {
+	if err := command.PrintPairs(e.Stdout, "time", c.Now.Format("2006-01-02 15:04"), "level", level+"  "+v.Because, "state", v.State.ZH); err != nil {
 		return err
 	}
 	clocks := terminal.NewTable("what", "who", "to", "how", "from", "due", "state", "clause")

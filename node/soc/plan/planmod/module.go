@@ -16,5 +16,5 @@ func New() *Module { return &Module{} }
 func (m *Module) Spec() module.Spec { return module.Spec{Name: "emergency plans", Commands: commands} }
 
 func commands() []command.Command {
-	return command.At(110, planListCommand(), planShowCommand(), planCheckCommand(), planDiffCommand(), planTryCommand(), planExamplesCommand())
+	return command.WithOrder(110, planListCommand(), planShowCommand(), planCheckCommand(), planDiffCommand(), planTryCommand(), planExamplesCommand())
 }

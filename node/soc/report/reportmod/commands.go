@@ -91,12 +91,12 @@ func showingReport(f *command.Flags, call func(context.Context, *api.Client) (pe
 			lines = append(lines, sectionName(f, &s), cmp.Or(api.Wording{ZH: s.Gap.ZH, EN: s.Gap.EN}.In(f.Env.Lang()), strings.ReplaceAll(periodic.Fill(s.Body, v.Numbers), "\n", " "), "-"))
 		}
 		for _, s := range v.Steps {
-			lines = append(lines, s.Action, command.When(s.At)+"  "+s.Who.Name)
+			lines = append(lines, s.Action, command.FormatTime(s.At)+"  "+s.Who.Name)
 		}
 		for _, r := range v.Receivers {
-			lines = append(lines, "read", r.Name+"  "+command.When(r.Read)+"  "+r.Who)
+			lines = append(lines, "read", r.Name+"  "+command.FormatTime(r.Read)+"  "+r.Who)
 		}
-		return command.Pairs(f.Env.Stdout, lines...)
+		return command.PrintPairs(f.Env.Stdout, lines...)
 	}
 }
 
@@ -186,7 +186,7 @@ func reportCheckCommand() command.Command {
 				for _, d := range check.Differ {
 					lines = append(lines, d.Measure, f.Sprintf("%s: %d, now %d", cmp.Or(d.Row, f.T("total")), d.Was, d.Is))
 				}
-				err = command.Pairs(f.Env.Stdout, append(lines, "no answer", cmp.Or(strings.Join(check.Missing, ", "), "-"))...)
+				err = command.PrintPairs(f.Env.Stdout, append(lines, "no answer", cmp.Or(strings.Join(check.Missing, ", "), "-"))...)
 			}
 			if err == nil && (check.Differ != nil || !check.Ties) {
 				return command.Exit(command.ExitFailed)

@@ -73,7 +73,7 @@ func (m *Module) routes(r *api.Router) {
 }
 
 func commands() []command.Command {
-	return command.At(130, reportStatsCommand(), reportListCommand(), reportNewCommand(), reportShowCommand(), reportWriteCommand(), reportCheckCommand(),
+	return command.WithOrder(130, reportStatsCommand(), reportListCommand(), reportNewCommand(), reportShowCommand(), reportWriteCommand(), reportCheckCommand(),
 		reportActCommand(), reportPrintCommand())
 }
 

@@ -60,10 +60,10 @@ NET is an address or a network. --system takes a business system of the director
 			}
 			defer e.Notef("%d of %d groups\n", len(list.Groups), list.Total)
 			if !list.Partial.IsZero() {
-				e.Notef("groups before %s are missing: they are too many, or the event store does not answer\n", command.When(list.Partial))
+				e.Notef("groups before %s are missing: they are too many, or the event store does not answer\n", command.FormatTime(list.Partial))
 			}
 			return command.PrintAll(f, list.Groups, []string{"group", "last", "level", "count", "source", "attacker", "victim", "outcome", "state", "alert…"}, func(g triage.Group) []any {
-				return []any{string(g.ID), command.When(g.Last), command.Word(alert.Level(g.Level).String()), g.Count, g.Source, g.Attacker, g.Victim, command.Word(g.Outcome), standing(e, g.Standing), title(e, &g)}
+				return []any{string(g.ID), command.FormatTime(g.Last), command.Word(alert.Level(g.Level).String()), g.Count, g.Source, g.Attacker, g.Victim, command.Word(g.Outcome), standing(e, g.Standing), title(e, &g)}
 			})
 		},
 	}
@@ -111,11 +111,11 @@ func triageAttacksCommand() command.Command {
 func printAttack(f *command.Flags, a *triage.Attack) error {
 	defer fmt.Fprintln(f.Env.Stdout)
 	return errors.Join(
-		command.Pairs(f.Env.Stdout, "attack", f.Sprintf("%s: %s, %d alerts in %d groups", a.ID, command.Word(alert.Level(a.Level).String()), a.Alerts, a.Groups),
+		command.PrintPairs(f.Env.Stdout, "attack", f.Sprintf("%s: %s, %d alerts in %d groups", a.ID, command.Word(alert.Level(a.Level).String()), a.Alerts, a.Groups),
 			"attackers", strings.Join(a.Attackers, " "), "victims", strings.Join(a.Victims, " "), "outcome", command.Word(a.Outcome),
 			"techniques", strings.Join(a.Techniques, " ")),
 		command.PrintAll(f, a.Steps, []string{"first", "stage", "source", "target", "count", "outcome", "alert…"}, func(g triage.Group) []any {
-			return []any{command.When(g.First), command.Word(g.Stage), g.Source, cmp.Or(g.Target, g.Entity), g.Count, command.Word(g.Outcome), title(f.Env, &g)}
+			return []any{command.FormatTime(g.First), command.Word(g.Stage), g.Source, cmp.Or(g.Target, g.Entity), g.Count, command.Word(g.Outcome), title(f.Env, &g)}
 		}))
 }
 
@@ -148,10 +148,10 @@ func triageShowCommand() command.Command {
 				return command.PrintJSON(e.Stdout, found)
 			}
 			g := found.Group
-			if err := command.Pairs(e.Stdout, "group", string(g.ID), "alert", title(e, &g), "source", g.Source, "target", cmp.Or(g.Target, g.Entity),
-				"attacker", cmp.Or(command.WithName(g.Attacker, g.AttackerAsset), e.T("unknown")), "victim", cmp.Or(command.WithName(g.Victim, g.VictimAsset), e.T("unknown")),
+			if err := command.PrintPairs(e.Stdout, "group", string(g.ID), "alert", title(e, &g), "source", g.Source, "target", cmp.Or(g.Target, g.Entity),
+				"attacker", cmp.Or(command.WithAssetName(g.Attacker, g.AttackerAsset), e.T("unknown")), "victim", cmp.Or(command.WithAssetName(g.Victim, g.VictimAsset), e.T("unknown")),
 				"outcome", cmp.Or(groupOutcome(e, g), e.T("unknown")),
-				"matches", e.Sprintf("%d from %s to %s", g.Count, command.When(g.First), command.When(g.Last)), "state", standing(e, g.Standing)); err != nil {
+				"matches", e.Sprintf("%d from %s to %s", g.Count, command.FormatTime(g.First), command.FormatTime(g.Last)), "state", standing(e, g.Standing)); err != nil {
 				return err
 			}
 			if d := found.Builtin; d != nil && e.Lang() == "zh" {
@@ -161,7 +161,7 @@ func triageShowCommand() command.Command {
 			}
 			fmt.Fprintln(e.Stdout)
 			return command.PrintAll(f, found.Acts, []string{"act", "at", "by", "what…"}, func(a triage.Act) []any {
-				return []any{a.ID, command.When(a.At), a.By.String(), deed(e, &a) + refusal(ctx, e, c, &g, &a)}
+				return []any{a.ID, command.FormatTime(a.At), a.By.String(), deed(e, &a) + refusal(ctx, e, c, &g, &a)}
 			})
 		},
 	}
@@ -173,11 +173,11 @@ func deed(e command.Env, a *triage.Act) string {
 	case a.To != nil:
 		s += e.Sprintf(" to %s", a.To)
 	case a.Order != nil && a.Verb == triage.False:
-		s += e.Sprintf(", suppressed until %s", command.When(a.Order.Until))
+		s += e.Sprintf(", suppressed until %s", command.FormatTime(a.Order.Until))
 	case a.Order != nil && a.Isolate:
-		s = e.Sprintf("isolate %s until %s", a.Order.Source, command.When(a.Order.Until))
+		s = e.Sprintf("isolate %s until %s", a.Order.Source, command.FormatTime(a.Order.Until))
 	case a.Order != nil:
-		s += e.Sprintf(" %s until %s", a.Order.Source, command.When(a.Order.Until))
+		s += e.Sprintf(" %s until %s", a.Order.Source, command.FormatTime(a.Order.Until))
 	}
 	switch {
 	case a.Undone:
@@ -339,7 +339,7 @@ The audit logs of both sites record who asked, and why.
 			for _, one := range x.Events {
 				rows = append(rows, "event", one["@timestamp"]+" "+cmp.Or(one["event.original"], one["message"], one["event.id"]))
 			}
-			return command.Pairs(e.Stdout, rows...)
+			return command.PrintPairs(e.Stdout, rows...)
 		},
 	}
 }

@@ -16,7 +16,7 @@ import (
 // confirmDecision names the addresses that a block or an isolation cuts off, or says what is suppressed, and asks.
 func confirmDecision(ctx context.Context, f *command.Flags, c *api.Client, d *triage.Decision) error {
 	switch {
-	case !f.Asks() || !d.Orders():
+	case !f.WillPrompt() || !d.Orders():
 		return nil
 	case d.Verb == triage.Isolate && len(d.Confirm) == 0: // the node refuses it, and names the address
 		return nil
@@ -42,9 +42,9 @@ func consequence(f *command.Flags, d *triage.Decision, g *triage.Group) string {
 	case "":
 		return f.Sprintf("The group %s names no such address and will be skipped.", g.ID)
 	case g.Attacker:
-		address = command.WithName(address, g.AttackerAsset)
+		address = command.WithAssetName(address, g.AttackerAsset)
 	case g.Victim:
-		address = command.WithName(address, g.VictimAsset)
+		address = command.WithAssetName(address, g.VictimAsset)
 	}
 	if d.Verb == triage.Isolate {
 		return f.Sprintf("Site %s will cut the host %s off the network for %d hours.", g.Origin, address, hours)

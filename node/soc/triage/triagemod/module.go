@@ -90,5 +90,5 @@ func (m *Module) routes(r *api.Router) {
 }
 
 func commands() []command.Command {
-	return command.At(240, triageListCommand(), triageAttacksCommand(), triageShowCommand(), triageActCommand(), triageUndoCommand(), triageEvidenceCommand())
+	return command.WithOrder(240, triageListCommand(), triageAttacksCommand(), triageShowCommand(), triageActCommand(), triageUndoCommand(), triageEvidenceCommand())
 }
