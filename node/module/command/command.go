@@ -12,17 +12,17 @@ import (
 	"fengsui/node/api"
 )
 
-// HelpRequest is flag.ErrHelp: the command's help is to be printed.
+// HelpRequest is an error that asks for the command's help to be printed. It wraps flag.ErrHelp.
 type HelpRequest struct {
-	Flags *Flags // that the command has declared; nil where another package reads them
-	More  string // to follow the help
+	Flags *Flags // the command's flags; nil if another package parses them
+	More  string // text to print after the help
 }
 
 func (HelpRequest) Error() string { return flag.ErrHelp.Error() }
 
 func (HelpRequest) Unwrap() error { return flag.ErrHelp }
 
-// NodeFlagsHelp ends the help of every command that asks a node.
+// NodeFlagsHelp is appended to the help of every command that calls a node.
 const NodeFlagsHelp = `
 
 Choose the node with --data DIR, --config FILE, FENGSUI_DATA or FENGSUI_CONFIG (default: /var/lib/fengsui). You must own the data directory; for
@@ -35,7 +35,7 @@ const (
 	ExitUsage  = 2
 )
 
-// Env is what a command sees of the world.
+// Env is a command's process environment: its standard streams and variables.
 type Env struct {
 	Stdin   io.Reader
 	Stdout  io.Writer // results
@@ -43,12 +43,12 @@ type Env struct {
 	Version string    // of the program
 	Environ []string  // NAME=value
 
-	Terminal bool // for tests: the three streams count as a terminal
+	Terminal bool // for tests: treat all three streams as a terminal
 
 	session *session
 }
 
-// Getenv returns a variable, "" where it is not set.
+// Getenv returns the value of an environment variable, or "" if it is not set.
 func (e Env) Getenv(name string) string {
 	for _, kv := range slices.Backward(e.Environ) {
 		if v, ok := strings.CutPrefix(kv, name+"="); ok {
@@ -61,28 +61,28 @@ func (e Env) Getenv(name string) string {
 // Command is one row of the dispatch table.
 type Command struct {
 	Name    string // one or two words
-	Args    string // what may follow
-	Summary string // one line in the list
-	Help    string // paragraphs and an example that runs
-	Order   int    // its place in help; see WithOrder
-	Hidden  bool   // for the program itself: help does not list it
+	Args    string // synopsis of the arguments
+	Summary string // one line for the list of commands
+	Help    string // paragraphs and a runnable example
+	Order   int    // position in help; see WithOrder
+	Hidden  bool   // for internal use; not listed in help
 	Run     func(ctx context.Context, e Env, args []string) error
 }
 
-// UsageError is a wrong call: exit code 2.
+// UsageError reports an invalid invocation. It causes exit code 2.
 type UsageError struct{ Text string }
 
 func (u *UsageError) Error() string { return u.Text }
 
-// Usagef returns the error of a wrong call.
+// Usagef returns a UsageError with a formatted message.
 func Usagef(format string, args ...any) error { return &UsageError{fmt.Sprintf(format, args...)} }
 
-// Exit ends the program with a code of its own after everything has been said.
+// Exit is an error that ends the program with the given exit code, once the command has printed all its output.
 type Exit int
 
 func (e Exit) Error() string { return fmt.Sprintf("exit code %d", int(e)) }
 
-// ErrorText renders an error with what to do about it.
+// ErrorText returns an error's message, followed by its hint if it has one.
 func ErrorText(err error) string {
 	var p *api.Problem
 	if errors.As(err, &p) {
@@ -97,12 +97,12 @@ func ErrorText(err error) string {
 	return err.Error()
 }
 
-// OneLine joins the lines of an error: scripts and people read the first one only.
+// OneLine joins the lines of an error message, because scripts and people read only the first line.
 func OneLine(s string) string {
 	return strings.Join(strings.FieldsFunc(s, func(r rune) bool { return r == '\n' || r == '\r' }), "; ")
 }
 
-// WithOrder gives commands their place in help, which lists them by ascending order.
+// WithOrder sets the position of commands in help, which lists them in ascending order.
 func WithOrder(order int, commands ...Command) []Command {
 	for i := range commands {
 		commands[i].Order = order

@@ -10,20 +10,21 @@ import (
 	"fengsui/node/infra/terminal"
 )
 
-// ErrDeclined is the answer no.
+// ErrDeclined means that the user did not confirm.
 var ErrDeclined = errors.New("not confirmed; nothing was changed")
 
-// WillPrompt tells whether Confirm would ask. Use it to skip calls that only the question needs.
+// WillPrompt reports whether Confirm would prompt the user. Use it to skip calls that only the prompt needs.
 func (f *Flags) WillPrompt() bool { return !f.yes && f.Env.Interactive() }
 
-// Confirm says what will happen and asks whether to go on. With --yes, or without a terminal, it does neither and returns nil.
+// Confirm prints a description of the action and asks whether to continue. With --yes, or without a terminal, it does
+// neither and returns nil.
 func (f *Flags) Confirm(format string, args ...any) error {
 	if !f.WillPrompt() {
 		return nil
 	}
 	s := f.Env.session
 	defer func(json bool) { s.json = json }(s.json)
-	s.json = false // the question is for a person, whoever reads the result
+	s.json = false // the prompt is for a person even if the output is for a program
 	for line := range strings.Lines(f.Sprintf(format, args...)) {
 		f.Notef("%s\n", terminal.Clean(strings.TrimSuffix(line, "\n")))
 	}
@@ -42,7 +43,8 @@ func (f *Flags) Confirm(format string, args ...any) error {
 	}
 }
 
-// readLine takes nothing beyond the line, which may be the answer to a later question. An unfinished line is no answer.
+// readLine reads one line without reading ahead, because further input may answer a later prompt. It returns "" for an
+// unterminated line.
 func readLine(r io.Reader) string {
 	const bytesMax = 4096
 	var line []byte

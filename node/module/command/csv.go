@@ -14,7 +14,8 @@ import (
 
 const columnsMax = 4096
 
-// writeCSV writes compact JSON values as rows. The columns are their fields in the order of first appearance; those of inner objects have dotted names.
+// writeCSV writes compact JSON values as rows. The columns are their fields in order of first appearance. Fields of
+// nested objects get dotted names.
 func writeCSV(w io.Writer, rows []json.RawMessage, onTerminal bool) error {
 	var header []string
 	columns := map[string]int{}
@@ -77,7 +78,8 @@ func flatten(name string, v json.RawMessage, set func(name, cell string)) error 
 	return err
 }
 
-// cellOf joins a list of texts with semicolons where that loses nothing. Other lists stay JSON.
+// cellOf converts a JSON value to a CSV cell. A list of strings is joined with semicolons if that is lossless. Other
+// lists stay JSON.
 func cellOf(v json.RawMessage) string {
 	var text string
 	var texts []string

@@ -1,4 +1,6 @@
-// Package command is the framework of the command line: what a command is, how it reads flags and finds its node, and how it prints.
+// Package command is the framework of the command line. It defines commands, parses their flags, locates the target
+// node and formats output.
 //
-// Results go to standard output, everything else to standard error. Modules declare their commands with it; node/cli dispatches them.
+// Results go to standard output, and everything else to standard error. Modules declare their commands with this
+// package; node/cli dispatches them.
 package command

@@ -7,7 +7,7 @@ import (
 	"os"
 )
 
-// LazyFile is a new file that is made when there is something to write.
+// LazyFile is a new file that is created on the first write.
 type LazyFile struct {
 	Path string
 	File *os.File
@@ -36,7 +36,7 @@ func (l *LazyFile) Close() error {
 
 var _ io.WriteCloser = (*LazyFile)(nil)
 
-// WithInput hands a named file, or standard input for "-", to read.
+// WithInput calls read with the named file, or with standard input if name is "-".
 func WithInput(ctx context.Context, e Env, name string, read func(io.Reader) error) error {
 	in := e.Stdin
 	if name != "-" {
@@ -44,7 +44,7 @@ func WithInput(ctx context.Context, e Env, name string, read func(io.Reader) err
 		if err != nil {
 			return err
 		}
-		defer func() { _ = file.Close() }() // only read
+		defer func() { _ = file.Close() }() // the file is read-only
 		in = file
 	}
 	if err := read(in); err != nil {

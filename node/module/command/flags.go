@@ -15,23 +15,23 @@ import (
 	"fengsui/node/infra/i18n"
 )
 
-// DefaultDataDir is where a packaged node keeps its data.
+// DefaultDataDir is the data directory of a node installed from a package.
 const DefaultDataDir = "/var/lib/fengsui"
 
-// Flags reads one command's flags. Unlike package flag alone it accepts them after the arguments as well.
+// Flags parses one command's flags. Unlike package flag, it also accepts flags after positional arguments.
 type Flags struct {
 	*flag.FlagSet
 	JSON *bool
 	Env  Env
 	Args []string
 
-	data, Config, server *string // only where the command asks a node
+	data, Config, server *string // set only for commands that call a node
 
-	format            string // of -o
+	format            string // value of -o
 	yes               bool
-	waitValueOptional bool // --wait may come without a time
+	waitValueOptional bool // --wait may be given without a duration
 	streamFlags       []string
-	hidden            map[string]bool // flags that are not offered
+	hidden            map[string]bool // older flags, omitted from suggestions and completion
 	skipInVisit       map[string]bool // common flags and aliases
 	completers        map[string]Completer
 }
@@ -49,7 +49,7 @@ func NewFlags(e Env) *Flags {
 	return f
 }
 
-// ForNode adds what says which node is meant.
+// ForNode adds the flags that select the target node.
 func (f *Flags) ForNode() *Flags {
 	f.data = f.String("data", "", "data directory of the node to ask (FENGSUI_DATA)")
 	f.Config = f.String("config", "", "configuration file of the node to ask (FENGSUI_CONFIG)")
@@ -57,7 +57,8 @@ func (f *Flags) ForNode() *Flags {
 	return f
 }
 
-// ParseArgs reads args and checks how many arguments there are; most < 0 means any number.
+// ParseArgs parses args and checks the number of positional arguments. A negative maxArgs means no limit. want
+// describes the expected arguments in the error.
 func (f *Flags) ParseArgs(args []string, minArgs, maxArgs int, want string) error {
 	f.declareCommon()
 	defer f.applyFormat()
@@ -85,7 +86,8 @@ func (f *Flags) ParseArgs(args []string, minArgs, maxArgs int, want string) erro
 	return f.checkStream()
 }
 
-// DataDir is the data directory of the node that is meant: flag, configuration, environment, the packaged place.
+// DataDir returns the data directory of the target node. It tries --data, --config, the environment and DefaultDataDir,
+// in that order.
 func (f *Flags) DataDir() (string, error) {
 	switch url, err := f.remoteNode(); {
 	case err != nil:
@@ -112,9 +114,9 @@ func dataDirFromConfig(path string) (string, error) {
 	return c.Data, nil
 }
 
-// Client returns the client of the node that is meant.
+// Client returns a client for the target node.
 func (f *Flags) Client() (*api.Client, error) {
-	if url, _ := f.remoteNode(); url != "" { // dataDir reports the error
+	if url, _ := f.remoteNode(); url != "" { // DataDir reports the error
 		return remoteClient(f.Env, url)
 	}
 	dir, err := f.DataDir()
@@ -147,7 +149,7 @@ func ReadInput(e Env, name string, bytesMax int64) ([]byte, error) {
 		if err != nil {
 			return nil, fmt.Errorf("read %s: %w", name, errors.Unwrap(err))
 		}
-		defer func() { _ = file.Close() }() // only read
+		defer func() { _ = file.Close() }() // the file is read-only
 		in = file
 	}
 	b, err := io.ReadAll(io.LimitReader(in, bytesMax+1))
@@ -160,7 +162,7 @@ func ReadInput(e Env, name string, bytesMax int64) ([]byte, error) {
 	return b, nil
 }
 
-// ParseTime reads a point in time: RFC 3339, or how long ago.
+// ParseTime parses an RFC 3339 time, or a duration that is counted back from the current time.
 func ParseTime(s string) (time.Time, error) {
 	if s == "" {
 		return time.Time{}, nil
@@ -175,7 +177,8 @@ func ParseTime(s string) (time.Time, error) {
 	return t, nil
 }
 
-// ApplyGivenFlags hands each flag that was given to the field of its name: a *string, a *bool, or a *[]string.
+// ApplyGivenFlags stores the value of each flag that was given in the entry of fields with the same name, which is a
+// *string, a *bool or a *[]string.
 func ApplyGivenFlags(f *Flags, fields map[string]any) {
 	f.Visit(func(given *flag.Flag) {
 		value := given.Value.String()
@@ -190,14 +193,14 @@ func ApplyGivenFlags(f *Flags, fields map[string]any) {
 	})
 }
 
-// PassphraseFlag declares the flag for a key's passphrase, and returns what reads it.
+// PassphraseFlag declares the flag for a key's passphrase file, and returns a function that reads the passphrase.
 func PassphraseFlag(f *Flags) func() ([]byte, error) {
 	c := &config.Config{}
 	f.StringVar(&c.PassphraseFile, "passphrase-file", "", "file with the passphrase of the key")
 	return c.Passphrase
 }
 
-// YesNo prints a truth value.
+// YesNo returns "yes" or "no" as a translatable Word.
 func YesNo(b bool) Word {
 	if b {
 		return "yes"
@@ -205,7 +208,7 @@ func YesNo(b bool) Word {
 	return "no"
 }
 
-// IsDir tells whether path is a directory.
+// IsDir reports whether path is a directory.
 func IsDir(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.IsDir()

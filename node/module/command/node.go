@@ -16,7 +16,8 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// AtNode completes a command that asks the node. declare adds its flags; want describes its one argument, "" when it takes none.
+// AtNode completes cmd as a command that calls a node. declare adds its flags. want describes its single argument, or
+// is "" if it takes none.
 func AtNode(cmd Command, want string, declare func(f *Flags) Action) Command {
 	cmd.Help += NodeFlagsHelp
 	cmd.Run = func(ctx context.Context, e Env, args []string) error {
@@ -31,7 +32,7 @@ func AtNode(cmd Command, want string, declare func(f *Flags) Action) Command {
 	return cmd
 }
 
-// ConfigFlags are the flags that make a configuration, or override one.
+// ConfigFlags are the flags that set or override configuration keys.
 type ConfigFlags struct {
 	Values map[string]string // by key path
 }
@@ -55,7 +56,8 @@ func (c *ConfigFlags) DeclareSet(f *Flags) {
 	})
 }
 
-// ConfigEnviron is the environment without FENGSUI_DATA, which for these commands says which node is meant, and FENGSUI_CONFIG.
+// ConfigEnviron returns the environment without FENGSUI_DATA, which for these commands selects the target node instead
+// of overriding a configuration key.
 func ConfigEnviron(e Env) []string {
 	var out []string
 	for _, kv := range e.Environ {
@@ -66,7 +68,7 @@ func ConfigEnviron(e Env) []string {
 	return out
 }
 
-// ConfigPath is the configuration file of the node that is meant.
+// ConfigPath returns the path of the target node's configuration file.
 func (f *Flags) ConfigPath() (string, error) {
 	path := *f.Config
 	if path == "" && *f.data == "" {
@@ -79,7 +81,7 @@ func (f *Flags) ConfigPath() (string, error) {
 	return filepath.Join(dir, config.FileName), err
 }
 
-// LoadConfig reads it.
+// LoadConfig loads the target node's configuration, with overrides from the environment and s.
 func (f *Flags) LoadConfig(s ConfigFlags) (*config.Config, error) {
 	path, err := f.ConfigPath()
 	if err != nil {
@@ -87,7 +89,7 @@ func (f *Flags) LoadConfig(s ConfigFlags) (*config.Config, error) {
 	}
 	overrides := config.Overrides{Environ: ConfigEnviron(f.Env), Flags: s.Values}
 	cfg, err := config.Load(path, overrides)
-	if err != nil { // the keys that are unknown here may be those of a newer release
+	if err != nil { // unknown keys may belong to a newer release
 		if dir := config.Peek(path, overrides).Data; dir != "" {
 			return nil, cmp.Or(format.Check(dir), err)
 		}
@@ -95,10 +97,10 @@ func (f *Flags) LoadConfig(s ConfigFlags) (*config.Config, error) {
 	return cfg, err
 }
 
-// Action is what a command does once its flags are read and its node is found.
+// Action is the body of a command. It runs once the flags are parsed and the target node is selected.
 type Action func(ctx context.Context, c *api.Client) error
 
-// ForNode makes a command with so many arguments; declare adds its flags. An argument KIND is checked here.
+// ForNode returns a command that calls a node and takes minArgs to maxArgs arguments. declare adds its flags.
 func ForNode(name, args string, minArgs, maxArgs int, summary, help string, declare func(*Flags) Action) Command {
 	return Command{Name: name, Args: args, Summary: summary, Help: help + NodeFlagsHelp, Run: func(ctx context.Context, e Env, given []string) error {
 		f := NewFlags(e).ForNode()
@@ -111,7 +113,8 @@ func ForNode(name, args string, minArgs, maxArgs int, summary, help string, decl
 	}}
 }
 
-// remoteNode is the address of the node that is meant, "" for one on this machine. A flag goes before the environment.
+// remoteNode returns the URL of the target node, or "" for a node on this machine. Flags take precedence over the
+// environment.
 func (f *Flags) remoteNode() (string, error) {
 	switch {
 	case *f.data == "" && *f.Config == "":
@@ -122,7 +125,8 @@ func (f *Flags) remoteNode() (string, error) {
 	return "", nil
 }
 
-// remoteClient takes secrets from files and from the environment: arguments are there for every user of the machine to read.
+// remoteClient returns a client for a node on another machine. It reads secrets from files and the environment, because
+// command-line arguments are visible to every user of the machine.
 func remoteClient(e Env, url string) (_ *api.Client, err error) {
 	r := api.Remote{URL: url}
 	if file := e.Getenv("FENGSUI_CLIENT_ROOT"); file != "" {
@@ -151,12 +155,12 @@ func remoteClient(e Env, url string) (_ *api.Client, err error) {
 	return api.NewRemoteClient(r)
 }
 
-// ReadSecretFile reads the file that a variable names, if it is set.
+// ReadSecretFile reads the file named by an environment variable, if the variable is set.
 func ReadSecretFile(e Env, variable string) ([]byte, error) {
 	return config.ReadSecret(variable, e.Getenv(variable))
 }
 
-// ParseAndDial is ParseArgs, then Client.
+// ParseAndDial calls ParseArgs and then Client.
 func (f *Flags) ParseAndDial(args []string, minArgs, maxArgs int, want string) (*api.Client, error) {
 	if err := f.ParseArgs(args, minArgs, maxArgs, want); err != nil {
 		return nil, err

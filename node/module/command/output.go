@@ -19,7 +19,7 @@ import (
 	"fengsui/node/infra/terminal"
 )
 
-// Present prints an answer for a person or, with --json, as it came.
+// Present prints answer using format or, with --json, as JSON. If err is not nil, it prints nothing and returns err.
 func Present[T any](f *Flags, answer T, err error, format func(T) string) error {
 	switch {
 	case err != nil:
@@ -59,7 +59,8 @@ func PrintAll[T any](f *Flags, items []T, header []string, row func(T) []any) er
 	return t.Print(f.Env.Stdout)
 }
 
-// PrintPairs writes name and value lines, the names in one column. Names and Words are translated.
+// PrintPairs writes name-value pairs, one per line, with the values aligned. Names, and values of type Word, are
+// translated.
 func PrintPairs(w io.Writer, namesAndValues ...any) error {
 	p, width := terminal.PrinterOf(w), 0
 	texts := make([]string, len(namesAndValues))
@@ -80,7 +81,7 @@ func PrintPairs(w io.Writer, namesAndValues ...any) error {
 	return nil
 }
 
-// FormatTime shows a time to a person.
+// FormatTime formats t in Beijing time for display. It returns "-" for the zero time.
 func FormatTime(t time.Time) string {
 	if t.IsZero() {
 		return "-"
@@ -88,7 +89,7 @@ func FormatTime(t time.Time) string {
 	return beijing.Format(t, "2006-01-02 15:04:05.000")
 }
 
-// FormatAge shows how long ago a time was.
+// FormatAge formats the time elapsed since t. It returns "-" for the zero time.
 func FormatAge(t time.Time) string {
 	if t.IsZero() {
 		return "-"
@@ -96,7 +97,7 @@ func FormatAge(t time.Time) string {
 	return time.Since(t).Round(time.Second).String()
 }
 
-// Endpoint prints an address with its port, if it has one.
+// Endpoint formats an address with its port, if it has one.
 func Endpoint(ip string, port uint16) string {
 	if port == 0 {
 		return ip
@@ -104,7 +105,7 @@ func Endpoint(ip string, port uint16) string {
 	return net.JoinHostPort(ip, strconv.Itoa(int(port)))
 }
 
-// AlertRow is an alert in a table.
+// AlertRow returns the table row for an alert.
 func AlertRow(a api.Alert) []any {
 	summary := a.Msg
 	if a.Indicator != "" {
@@ -122,7 +123,7 @@ func AlertRow(a api.Alert) []any {
 // AlertHeader names the columns of AlertRow.
 var AlertHeader = []string{"detected", "sensor", "severity>", "source", "destination", "count>", "attacker", "victim", "outcome", "alert…"}
 
-// LossLines prints what an import left out.
+// LossLines formats the items that an import skipped, one line for each kind of loss.
 func LossLines(losses []document.Loss) string {
 	var b strings.Builder
 	for _, l := range losses {
@@ -135,7 +136,7 @@ func LossLines(losses []document.Loss) string {
 	return cmp.Or(b.String(), "         nothing lost\n")
 }
 
-// Labelled indents a foreign text behind a label.
+// Labelled indents an untrusted text, with label in front of its first line.
 func Labelled(label, body string) (s string) {
 	for line := range strings.Lines(body) {
 		s, label = s+"  "+terminal.Pad(label, 12)+terminal.Clean(strings.TrimRight(line, "\r\n"))+"\n", ""
@@ -143,7 +144,8 @@ func Labelled(label, body string) (s string) {
 	return s
 }
 
-// Poll looks once or, if it is to wait, until nothing is awaited any more.
+// Poll calls check once or, if wait is set, repeatedly until check returns an empty string. A non-empty string is shown
+// as progress.
 func Poll(ctx context.Context, e Env, wait bool, check func() (awaited string, err error)) error {
 	progress := terminal.NewProgress(e.Stderr)
 	defer progress.Done()
@@ -160,7 +162,7 @@ func Poll(ctx context.Context, e Env, wait bool, check func() (awaited string, e
 	}
 }
 
-// PrintBlindSpots writes each with its remedy.
+// PrintBlindSpots writes each blind spot with the advice for fixing it.
 func PrintBlindSpots(w io.Writer, list []api.BlindSpot, lang string) {
 	labels := map[string]api.Wording{
 		api.SeverityBlind: {ZH: "盲区", EN: "BLIND"}, api.SeverityWarning: {ZH: "注意", EN: "warning"}, api.SeverityNote: {ZH: "说明", EN: "note"},
@@ -174,7 +176,7 @@ func PrintBlindSpots(w io.Writer, list []api.BlindSpot, lang string) {
 	}
 }
 
-// WithAssetName puts the name of an asset behind its address.
+// WithAssetName appends the name of an asset to its address.
 func WithAssetName(address, asset string) string {
 	if address == "" || asset == "" {
 		return address
@@ -182,7 +184,7 @@ func WithAssetName(address, asset string) string {
 	return address + " (" + asset + ")"
 }
 
-// OutcomeText prints how an attack ended.
+// OutcomeText formats the outcome of an attack.
 func OutcomeText(r parties.Roles) string {
 	if r.Outcome == "" || r.HTTPStatus == 0 {
 		return string(r.Outcome)

@@ -18,24 +18,24 @@ import (
 	"fengsui/node/infra/terminal"
 )
 
-// session is what all copies of one command's Env share. Flags change it while they are read.
+// session is the state shared by all copies of one command's Env. Parsing the flags modifies it.
 type session struct {
 	done       <-chan struct{}
 	noun       string
 	language   i18n.Language
-	json       bool    // --json, or a format of -o that is for programs
-	shaper     *shaper // nil without such a format
+	json       bool    // --json, or a machine-readable -o format
+	shaper     *shaper // nil without a machine-readable -o format
 	shape      shape
-	wrote      atomic.Bool // to standard output
-	showsTime  atomic.Bool // what it wrote has a time without a zone
-	customZone atomic.Bool // the user chose another
+	wrote      atomic.Bool // something was written to standard output
+	showsTime  atomic.Bool // the output has a time without a zone
+	customZone atomic.Bool // the user chose a time zone
 	empty      atomic.Bool // a table had no rows
-	writeErr   error       // of Printf
+	writeErr   error       // write error from Printf
 
-	stdout, stderr *escapingWriter // stdout is nil unless it is a terminal: a pipe may carry a binary file
+	stdout, stderr *escapingWriter // stdout is nil unless it is a terminal, because a pipe may carry binary data
 }
 
-// Begin returns the Env in which a command runs under its listed name. End must follow.
+// Begin returns the Env in which to run the command with the given listed name. The caller must call End afterwards.
 func (e Env) Begin(ctx context.Context, name string) Env {
 	noun, verb, _ := strings.Cut(name, " ")
 	s := &session{done: ctx.Done(), noun: noun, language: e.defaultLanguage(), shape: shape{list: verb == "list", stream: verb == "tail"}}
@@ -62,21 +62,23 @@ func (e Env) End(err error) error {
 	if err == nil && s.showsTime.Load() && !s.customZone.Load() && (e.Terminal || terminal.IsTerminal(e.Stderr)) && beijing.DiffersFromZoneOf(time.Now()) {
 		e.Notef("times are Beijing time (UTC+8), not this machine's\n")
 	}
-	_ = s.stderr.flush() // nobody to tell
+	_ = s.stderr.flush() // there is nowhere to report this error
 	return cmp.Or(err, s.writeErr, s.stdout.flush())
 }
 
-// zonelessTime is looked for at the start of each write, where a table has its first rows.
+// zonelessTime matches a time printed without a zone. Only the start of each write is searched, which covers the first
+// rows of a table.
 var zonelessTime = regexp.MustCompile(`-\d\d \d\d:\d\d`)
 
-// MarkCustomZone says that the command shows times in a zone that the user chose, so that End does not call them Beijing time.
+// MarkCustomZone records that the command shows times in a zone that the user chose, so that End does not label them as
+// Beijing time.
 func (e Env) MarkCustomZone() {
 	if e.session != nil {
 		e.session.customZone.Store(true)
 	}
 }
 
-// defaultLanguage follows the locale only on a terminal: scripts inherit a locale without asking for it.
+// defaultLanguage follows the locale only on a terminal, because scripts inherit a locale unintentionally.
 func (e Env) defaultLanguage() i18n.Language {
 	language, ok := i18n.Parse(e.Getenv(config.EnvLanguage))
 	if !ok && (e.Terminal || terminal.IsTerminal(e.Stdout)) {
@@ -92,7 +94,7 @@ func (s *session) printer() i18n.Printer {
 	return i18n.Printer{Language: s.language, Context: s.noun}
 }
 
-// Printer translates for the user. It leaves everything in English when the output is for a program.
+// Printer returns a printer for the user's language, or for English if the output is machine-readable.
 func (e Env) Printer() i18n.Printer { return e.session.printer() }
 
 // Lang is "zh" or "en", for api.Wording.In.
@@ -101,7 +103,7 @@ func (e Env) Lang() string { return string(e.Printer().Language) }
 // T translates a fixed text.
 func (e Env) T(text string) string { return e.Printer().T(text) }
 
-// Message translates a finished English message, such as an error that the node has stored.
+// Message translates an already formatted English message, such as an error that the node has stored.
 func (e Env) Message(text string) string { return e.Printer().Message(text) }
 
 // Sprintf translates the format, and the arguments that are errors or Words.
@@ -116,7 +118,7 @@ func (e Env) Sprintf(format string, args ...any) string {
 	return e.Printer().Sprintf(format, translated...)
 }
 
-// Printf is Sprintf to standard output. A failed write fails the command when it ends.
+// Printf writes the result of Sprintf to standard output. A failed write makes End return an error.
 func (e Env) Printf(format string, args ...any) {
 	text := document.EscapeControls(e.Sprintf(format, args...))
 	if _, err := io.WriteString(e.Stdout, text); err != nil && e.session != nil {
@@ -124,15 +126,16 @@ func (e Env) Printf(format string, args ...any) {
 	}
 }
 
-// Notef is Sprintf to standard error.
+// Notef writes the result of Sprintf to standard error.
 func (e Env) Notef(format string, args ...any) {
-	_, _ = io.WriteString(e.Stderr, e.Sprintf(format, args...)) // nobody to tell
+	_, _ = io.WriteString(e.Stderr, e.Sprintf(format, args...)) // there is nowhere to report this error
 }
 
-// Progress returns a line of progress on standard error.
+// Progress returns a progress indicator on standard error.
 func (e Env) Progress() *terminal.Progress { return terminal.NewProgress(e.Stderr) }
 
-// TranslatingWriter wraps a buffer, so that tables and PrintPairs written to it are translated like those written to Stdout.
+// TranslatingWriter wraps a buffer, so that tables and PrintPairs output written to it are translated as they are on
+// Stdout.
 func (e Env) TranslatingWriter(w io.Writer) io.Writer {
 	if e.session == nil {
 		return w
@@ -140,7 +143,7 @@ func (e Env) TranslatingWriter(w io.Writer) io.Writer {
 	return &stream{w: w, s: e.session}
 }
 
-// Interactive tells whether somebody can see a question and answer it.
+// Interactive reports whether a user can see a prompt and answer it.
 func (e Env) Interactive() bool {
 	in, ok := e.Stdin.(*os.File)
 	return e.Terminal || ok && terminal.IsTerminal(in) && terminal.IsTerminal(e.Stderr)
@@ -158,16 +161,16 @@ func (f *Flags) Printf(format string, args ...any) { f.Env.Printf(format, args..
 // Notef is Env.Notef.
 func (f *Flags) Notef(format string, args ...any) { f.Env.Notef(format, args...) }
 
-// Word is one of the program's own words. Tables, Pairs and Sprintf translate it.
+// Word is a fixed text of the program, as opposed to data. Tables, PrintPairs and Sprintf translate it.
 type Word = terminal.Word
 
-// stream is a terminal.Stream.
+// stream implements terminal.Stream.
 type stream struct {
 	w        io.Writer
 	escaped  *escapingWriter // writes to w; nil if bytes pass unchanged
 	s        *session
 	terminal bool
-	isStdout bool // it is standard output
+	isStdout bool
 }
 
 func (s *stream) Write(p []byte) (int, error) {

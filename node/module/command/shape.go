@@ -11,7 +11,7 @@ import (
 	"fengsui/analyze/document"
 )
 
-// The formats of -o.
+// These are the output formats that -o accepts.
 const (
 	FormatTable = "table"
 	FormatJSON  = "json"
@@ -19,18 +19,19 @@ const (
 	FormatCSV   = "csv"
 )
 
-// Formats lists them.
+// Formats lists all output formats.
 var Formats = []string{FormatTable, FormatJSON, FormatJSONL, FormatCSV}
 
-// shape is what -o must know of a command's --json output.
+// shape describes the structure of a command's --json output, so that it can be converted to an -o format.
 type shape struct {
 	list   bool
-	member string // of the printed object, which holds the rows
+	member string // the member of the printed object that holds the rows
 	stream bool
 }
 
-// Rows declares the answer a list whose rows are in one member of the object that --json prints, or, with "", are the printed objects themselves.
-// PrintAll, a printed array and a command named "… list" need no Rows(""). Call it before printing.
+// Rows declares that the output is a list. Its rows are in the given member of the object that --json prints or, if
+// member is "", are the printed objects themselves. Rows("") is implied by PrintAll, by printing an array, and by a
+// command named "… list". Call Rows before printing.
 func (f *Flags) Rows(member string) {
 	f.Env.session.shape.list, f.Env.session.shape.member = true, member
 }
@@ -42,7 +43,7 @@ func (f *Flags) Stream(flags ...string) {
 	f.Env.session.shape.stream = len(flags) == 0
 }
 
-// Format is the format that -o has chosen for a program; "" for a table and for --json.
+// Format returns the machine-readable format chosen with -o. It returns "" for a table and for --json.
 func (e Env) Format() string {
 	if e.session == nil || e.session.shaper == nil {
 		return ""
@@ -50,11 +51,12 @@ func (e Env) Format() string {
 	return e.session.shaper.format
 }
 
-// maxBufferedBytes bounds one JSON value, and all rows of a CSV table, whose columns are known only after the last row.
+// maxBufferedBytes limits the size of one JSON value, and the total size of a CSV table, whose columns are known only
+// after the last row.
 const maxBufferedBytes = 256 << 20
 
-// shaper turns what a command prints for --json into a format of -o. It reads bytes, so that it serves every encoder.
-// What is not JSON, such as an exported file, passes unchanged.
+// shaper converts a command's --json output to an -o format. It works on bytes, so that it is independent of the
+// encoder. Output that is not JSON, such as an exported file, passes through unchanged.
 type shaper struct {
 	out      io.Writer
 	format   string
@@ -62,13 +64,13 @@ type shaper struct {
 	terminal bool
 
 	mu            sync.Mutex
-	pending       []byte // not yet a whole value
+	pending       []byte // an incomplete value
 	passthrough   bool
 	values        int
 	rows          int
-	buffered      []json.RawMessage // all rows for csv; for json the first, until it is known to be one of several
-	bufferedBytes int               // of held
-	arrayOpen     bool              // the array
+	buffered      []json.RawMessage // csv: all rows; json: the first row, until a second one arrives
+	bufferedBytes int
+	arrayOpen     bool // the opening bracket was written
 }
 
 func (s *shaper) Write(p []byte) (int, error) {
@@ -167,7 +169,7 @@ func (s *shaper) addRow(v json.RawMessage) error {
 	return nil
 }
 
-// flushArrayElements writes the held rows as part of an array.
+// flushArrayElements writes the buffered rows as elements of a JSON array.
 func (s *shaper) flushArrayElements() error {
 	for _, row := range s.buffered {
 		before := ",\n"
@@ -199,7 +201,8 @@ func (s *shaper) finish() (err error) {
 	return err
 }
 
-// close writes the rest. A command that failed without an answer prints nothing, which no program takes for an empty list.
+// close writes the remaining output. It writes nothing for a command that failed without output, so that scripts do not
+// mistake the failure for an empty list.
 func (s *shaper) close(failed bool) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()

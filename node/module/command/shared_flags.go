@@ -15,7 +15,7 @@ import (
 	"fengsui/node/infra/terminal"
 )
 
-// declareCommon adds the flags of every command, except those that this one has declared itself.
+// declareCommon adds the flags common to all commands, except those that this command has declared itself.
 func (f *Flags) declareCommon() {
 	add := func(name string, declare func()) {
 		if f.Lookup(name) == nil {
@@ -47,7 +47,7 @@ func (f *Flags) setFormat(name string) error {
 	return nil
 }
 
-// applyFormat lets -o go before --json.
+// applyFormat sets up the output format. -o takes precedence over --json.
 func (f *Flags) applyFormat() {
 	s := f.Env.session
 	if f.format != "" {
@@ -72,7 +72,7 @@ func (f *Flags) checkStream() error {
 	return nil
 }
 
-// SplitFlag takes an argument apart as package flag does. name is "" for what is no flag.
+// SplitFlag splits an argument as package flag does. name is "" if the argument is not a flag.
 func SplitFlag(arg string) (name, value string, hasValue bool) {
 	if !strings.HasPrefix(arg, "-") {
 		return "", "", false
@@ -80,14 +80,14 @@ func SplitFlag(arg string) (name, value string, hasValue bool) {
 	return strings.Cut(strings.TrimPrefix(arg[1:], "-"), "=")
 }
 
-// IsBoolFlag tells whether a flag takes no value.
+// IsBoolFlag reports whether a flag takes no value.
 func IsBoolFlag(f *flag.Flag) bool {
 	b, ok := f.Value.(interface{ IsBoolFlag() bool })
 	return ok && b.IsBoolFlag()
 }
 
-// preprocessArgs reads --lang and -o ahead, so that they hold for a mistake in an earlier flag too, completes a --wait that has no time, and lets
-// --duration take days.
+// preprocessArgs applies --lang and -o early, so that they also affect an error in an earlier flag. It also rewrites a
+// --wait without a duration to --wait=true, and converts days in --duration to hours.
 func (f *Flags) preprocessArgs(args []string) []string {
 	args = slices.Clone(args)
 	for i := 0; i < len(args) && args[i] != "--"; i++ {
@@ -103,7 +103,7 @@ func (f *Flags) preprocessArgs(args []string) []string {
 			args[i] = "--wait=true"
 			continue
 		}
-		switch { // Parse reports a wrong value
+		switch { // Parse reports invalid values
 		case name == "duration" && hasValue:
 			args[i] = "--duration=" + daysInHours(value)
 		case name == "duration" && i+1 < len(args):
@@ -120,7 +120,7 @@ func (f *Flags) preprocessArgs(args []string) []string {
 	return args
 }
 
-// daysInHours writes 30d as 720h, for Go's durations have no days.
+// daysInHours converts a value such as 30d to 720h, because Go durations have no unit for days.
 func daysInHours(value string) string {
 	if number, ok := strings.CutSuffix(value, "d"); ok {
 		if days, err := strconv.ParseUint(number, 10, 16); err == nil {
@@ -130,7 +130,7 @@ func daysInHours(value string) string {
 	return value
 }
 
-// flagError words an error of package flag.
+// flagError converts an error of package flag to a help request or a usage error.
 func (f *Flags) flagError(err error) error {
 	if errors.Is(err, flag.ErrHelp) {
 		return HelpRequest{Flags: f}
@@ -151,8 +151,9 @@ func (f *Flags) flagError(err error) error {
 	return Usagef("unknown flag --%s", name)
 }
 
-// CommonFlags serves a command whose flags another package reads: it takes --lang and -o out of args, and puts --json in where -o needs it.
-// endless says that the command prints until it is interrupted.
+// CommonFlags handles the common flags for a command whose own flags are parsed by another package. It removes --lang
+// and -o from args, and adds --json if the -o format needs it. endless means that the command prints until it is
+// interrupted.
 func CommonFlags(e Env, args []string, endless bool) ([]string, error) {
 	var common, rest []string
 	for i := 0; i < len(args); i++ {
@@ -180,8 +181,8 @@ func CommonFlags(e Env, args []string, endless bool) ([]string, error) {
 	return rest, err
 }
 
-// Alias gives a flag its listed name and older ones, which keep working but are not offered. One of the names must be declared already;
-// Visit and ApplyGivenFlags see the flag under that one, whichever was typed.
+// Alias gives a flag a listed name and older names, which keep working but are hidden. One of the names must already be
+// declared. Visit and ApplyGivenFlags see the flag under that name, whichever name was typed.
 func (f *Flags) Alias(listed string, older ...string) {
 	names := append([]string{listed}, older...)
 	target := f.Lookup(names[slices.IndexFunc(names, func(name string) bool { return f.Lookup(name) != nil })])
@@ -205,7 +206,7 @@ func (f *Flags) Hide(names ...string) {
 	}
 }
 
-// Hidden tells whether a flag is only kept for older scripts.
+// Hidden reports whether a flag is kept only for compatibility with older scripts.
 func (f *Flags) Hidden(name string) bool { return f.hidden[name] }
 
 // Visit calls fn for each of the command's own flags that was given.
@@ -217,8 +218,8 @@ func (f *Flags) Visit(fn func(*flag.Flag)) {
 	})
 }
 
-// WaitFor declares --wait and --timeout for a command whose --wait took a time, which it still may. The result is that time or the one of --timeout;
-// alone for --wait without either; and otherwise unset.
+// WaitFor declares --wait and --timeout. For compatibility, --wait also accepts a duration. The result is the duration
+// given with either flag, ifBare if --wait was given without one, and ifUnset otherwise.
 func (f *Flags) WaitFor(ifUnset, ifBare time.Duration) *time.Duration {
 	limit, timed := ifUnset, false
 	setLimit := func(v string) (err error) {
@@ -244,14 +245,14 @@ func (f *Flags) WaitFor(ifUnset, ifBare time.Duration) *time.Duration {
 	return &limit
 }
 
-// Completer lists the values that the shell offers. args are the arguments before the one that is being typed.
+// Completer returns the candidates for shell completion. args are the arguments before the one being typed.
 type Completer func(ctx context.Context, c *api.Client, args []string) ([]string, error)
 
 // Complete registers a completer for a placeholder of Command.Args, such as "NAME", or for a flag, such as "--channel".
 func (f *Flags) Complete(name string, c Completer) { f.completers[name] = c }
 
-// Completer returns what Complete has registered, or nil.
+// Completer returns the completer that Complete registered for name, or nil.
 func (f *Flags) Completer(name string) Completer { return f.completers[name] }
 
-// TargetsNode tells whether ForNode was called.
+// TargetsNode reports whether ForNode was called.
 func (f *Flags) TargetsNode() bool { return f.data != nil }

@@ -15,7 +15,8 @@ import (
 	"fengsui/analyze/document"
 )
 
-// ReadText is ReadInput for a file that a person edits. It returns UTF-8 with LF, however the editor saved it.
+// ReadText is like ReadInput, for a hand-edited file. It returns UTF-8 with LF line endings, however the editor saved
+// the file.
 func ReadText(e Env, name string, bytesMax int64) ([]byte, error) {
 	raw, err := ReadInput(e, name, bytesMax)
 	if err != nil {
@@ -28,7 +29,7 @@ func ReadText(e Env, name string, bytesMax int64) ([]byte, error) {
 	return text, nil
 }
 
-// ReadDocument reads the JSON file of the first argument over what v holds.
+// ReadDocument decodes the JSON file named by the first argument into v. Fields that the file omits keep their values.
 func ReadDocument(f *Flags, v any) error {
 	raw, err := ReadInput(f.Env, f.Args[0], documentBytesMax)
 	if err != nil {
@@ -42,7 +43,8 @@ func ReadDocument(f *Flags, v any) error {
 
 const documentBytesMax = 1 << 20
 
-// DecodeJSON decodes a file that a person has edited over what v holds. An error names the line, the column and the cause.
+// DecodeJSON decodes a hand-edited JSON file into v. Fields that the file omits keep their values. An error names the
+// line, the column and the cause.
 func DecodeJSON(raw []byte, v any) error {
 	text, _, err := document.Decode(raw)
 	if err != nil {
@@ -85,7 +87,8 @@ func errorAt(text []byte, offset int, cause string) error {
 	return fmt.Errorf("line %d, column %d: %s", bytes.Count(before, []byte("\n"))+1, column, cause)
 }
 
-// lookalikes are what a Chinese input method or a word processor types in the place of JSON's punctuation.
+// lookalikes maps characters that a Chinese input method or a word processor produces instead of JSON punctuation to
+// advice for the user.
 var lookalikes = map[rune]string{
 	'，': "a full-width comma (，); type ,", '、': "a Chinese comma (、); type ,", '；': "a full-width semicolon (；); type ,", '：': "a full-width colon (：); type :",
 	'“': `a full-width quote (“); type "`, '”': `a full-width quote (”); type "`, '＂': `a full-width quote (＂); type "`,
@@ -94,17 +97,18 @@ var lookalikes = map[rune]string{
 	'\u3000': "a full-width space; remove it", '\u00a0': "a no-break space; remove it", '#': "a comment, which JSON does not allow",
 }
 
-// closedByLookalike matches the rest of a text whose closing quote is full-width.
+// closedByLookalike matches the end of a string whose closing quote is full-width.
 var closedByLookalike = regexp.MustCompile(`[“”＂]\s*([,:\]}，：]|$)`)
 
-// syntaxError explains why the decoder stopped at an offset.
+// syntaxError explains why the decoder stopped at offset. It uses cause if it finds no more specific explanation.
 func syntaxError(text []byte, offset int, cause string) error {
 	start, end := lastString(text[:offset])
 	inString := start > end
 	if inString {
 		end = offset
 	}
-	// Such a text runs on to the next quote, so the decoder stops far behind the mistake.
+	// A string closed by a full-width quote runs on to the next ASCII quote, so the decoder stops well after the
+	// mistake.
 	if start >= 0 && (inString || end == offset-1) {
 		if at := closedByLookalike.FindIndex(text[start:end]); at != nil {
 			r, _ := utf8.DecodeRune(text[start+at[0]:])
@@ -157,7 +161,8 @@ func lastString(text []byte) (start, end int) {
 	return start, end
 }
 
-// checkDuplicateFields finds a field that an object of valid JSON has twice: the decoder would drop the first.
+// checkDuplicateFields returns an error if an object in the valid JSON text has the same field twice. The decoder would
+// silently drop the first value.
 func checkDuplicateFields(text []byte) error {
 	var objects []map[string]bool
 	for i := 0; i < len(text); i++ {
