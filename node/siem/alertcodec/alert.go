@@ -21,34 +21,34 @@ const textBytesMax = 4096
 // machine's clock. What happened and whom it happened to are parts of their own; one after the other they are one message.
 func AlertRecord(a *alert.Alert, origin identity.Site, node string, detected time.Time) (wire.Class, journal.Record, error) {
 	src, dst := a.Src.Addr().Unmap(), a.Dst.Addr().Unmap()
-	what := &wire.Alert{
-		Id: a.ID[:], Timestamp: nanos(a.Time), Detected: nanos(detected), Detector: a.Detector,
-		Proto: text(a.Proto), AppProto: text(a.AppProto), Action: text(a.Action),
-		Gid: a.GID, SignatureId: uint64(a.SID), Rev: a.Rev, Signature: text(a.Msg), Category: text(a.Class), Severity: uint32(max(a.Severity, 0)),
-		Count: a.Count, First: nanos(a.First), Last: nanos(a.Last),
-		Origin: origin.String(), Node: node, Level: uint32(a.Level()), Rule: text(a.Rule), Events: a.Events[:min(len(a.Events), wire.AlertEventsMax)],
+	detection := &wire.Alert{
+		Id: a.ID[:], Timestamp: timeToNanos(a.Time), Detected: timeToNanos(detected), Detector: a.Detector,
+		Proto: wireText(a.Proto), AppProto: wireText(a.AppProto), Action: wireText(a.Action),
+		Gid: a.GID, SignatureId: uint64(a.SID), Rev: a.Rev, Signature: wireText(a.Msg), Category: wireText(a.Class), Severity: uint32(max(a.Severity, 0)),
+		Count: a.Count, First: timeToNanos(a.First), Last: timeToNanos(a.Last),
+		Origin: origin.String(), Node: node, Level: uint32(a.Level()), Rule: wireText(a.Rule), Events: a.Events[:min(len(a.Events), wire.AlertEventsMax)],
 	}
-	who := &wire.Alert{
-		FlowId: a.FlowID, SrcIp: bytesOf(src), SrcPort: uint32(a.Src.Port()), DestIp: bytesOf(dst), DestPort: uint32(a.Dst.Port()), Indicator: text(a.Indicator),
-		Entity: text(a.Entity), Line: text(a.Line),
+	parties := &wire.Alert{
+		FlowId: a.FlowID, SrcIp: addrBytes(src), SrcPort: uint32(a.Src.Port()), DestIp: addrBytes(dst), DestPort: uint32(a.Dst.Port()), Indicator: wireText(a.Indicator),
+		Entity: wireText(a.Entity), Line: wireText(a.Line),
 	}
-	for _, key := range slices.SortedFunc(maps.Keys(a.Metadata), oursFirst) {
-		part := what
+	for _, key := range slices.SortedFunc(maps.Keys(a.Metadata), compareLabelKeys) {
+		part := detection
 		if key == labelAsset || key == labelUnit || key == labelZone || key == labelAttackerAsset {
-			part = who
+			part = parties
 		}
 		for _, value := range a.Metadata[key] {
-			if len(what.Metadata)+len(who.Metadata) == wire.AlertLabelsMax {
+			if len(detection.Metadata)+len(parties.Metadata) == wire.AlertLabelsMax {
 				break
 			}
-			part.Metadata = append(part.Metadata, &wire.Alert_Label{Key: text(key), Value: text(value)})
+			part.Metadata = append(part.Metadata, &wire.Alert_Label{Key: wireText(key), Value: wireText(value)})
 		}
 	}
-	r := journal.Record{ID: a.ID, At: nanos(a.Time), Level: grave(a.Level()), Type: TypeAlert}
+	r := journal.Record{ID: a.ID, At: timeToNanos(a.Time), Level: ledgerLevel(a.Level()), Type: TypeAlert}
 	for _, part := range []struct {
 		tag     journal.Tag
 		message *wire.Alert
-	}{{journal.What, what}, {journal.Who, who}} {
+	}{{journal.What, detection}, {journal.Who, parties}} {
 		b, err := EncodeAlert(part.message)
 		if err != nil {
 			return 0, r, err
@@ -58,8 +58,8 @@ func AlertRecord(a *alert.Alert, origin identity.Site, node string, detected tim
 	return classOf(a.Level()), r, nil
 }
 
-// oursFirst orders labels so that a rule with too many of its own does not crowd out those of the origin.
-func oursFirst(a, b string) int {
+// compareLabelKeys orders labels so that a rule with too many of its own does not crowd out those of the origin.
+func compareLabelKeys(a, b string) int {
 	switch x, y := strings.HasPrefix(a, "fengsui_"), strings.HasPrefix(b, "fengsui_"); {
 	case x == y:
 		return strings.Compare(a, b)
@@ -69,8 +69,8 @@ func oursFirst(a, b string) int {
 	return 1
 }
 
-// grave turns a level of the standard, 1 the worst, into how the ledger counts: 4 the gravest, 0 for what has none.
-func grave(l alert.Level) uint8 {
+// ledgerLevel turns a level of the standard, 1 the worst, into how the ledger counts: 4 the gravest, 0 for what has none.
+func ledgerLevel(l alert.Level) uint8 {
 	if l < alert.Critical || l > alert.Low {
 		return 0
 	}
@@ -79,7 +79,7 @@ func grave(l alert.Level) uint8 {
 
 // classOf is the class of an alert: those of the two worst levels are alarms, which go ahead of all others.
 func classOf(l alert.Level) wire.Class {
-	if grave(l) >= grave(alert.High) {
+	if ledgerLevel(l) >= ledgerLevel(alert.High) {
 		return wire.ClassAlarm
 	}
 	return wire.ClassAlert
@@ -91,20 +91,20 @@ func QueryRow(r *wire.Row) (api.Alert, bool) {
 	if err != nil {
 		return api.Alert{}, false
 	}
-	out := Local(a, r.GetOrigin(), r.GetId())
+	out := ToAPI(a, r.GetOrigin(), r.GetId())
 	out.Class = classOf(alert.Level(min(a.GetLevel(), 255))).Word()
 	return out, true
 }
 
-func bytesOf(a netip.Addr) []byte {
+func addrBytes(a netip.Addr) []byte {
 	if !a.IsValid() {
 		return nil
 	}
 	return a.AsSlice()
 }
 
-// text makes what a rule says fit for the wire: UTF-8, of bounded length.
-func text(s string) string {
+// wireText makes what a rule says fit for the wire: UTF-8, of bounded length.
+func wireText(s string) string {
 	s = strings.ToValidUTF8(s, "\uFFFD")
 	if len(s) <= textBytesMax {
 		return s

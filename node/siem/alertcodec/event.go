@@ -18,7 +18,7 @@ const KindAlert = "alert"
 
 // FillEvent makes e the alert as an event: how it is searched for, and kept in the event store. id is the record's.
 func FillEvent(e *event.Event, a *wire.Alert, origin string, class wire.Class, id []byte) {
-	e.Reset(KindAlert, instant(a.Timestamp))
+	e.Reset(KindAlert, timeFromNanos(a.Timestamp))
 	e.Class, e.Ingest, e.Severity = event.ClassAlert, a.Detected, severity(a)
 	if a.Detected != 0 && slices.ContainsFunc(a.Metadata, func(l *wire.Alert_Label) bool { return l.Key == api.LabelReplay }) { // see api.Alert.When
 		e.At(event.TimeClaimed, e.When())

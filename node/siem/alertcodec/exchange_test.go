@@ -42,7 +42,7 @@ func TestAnAlertSurvivesTheWay(t *testing.T) {
 	if class != wire.ClassAlarm || r.Level != 3 || len(r.Parts) != 2 || strings.Contains(string(r.Parts[0].Data), "evil.example") {
 		t.Errorf("class %s, level %d, parts %+v", class.Word(), r.Level, r.Parts)
 	}
-	got := Local(w, "440106", r.ID[:])
+	got := ToAPI(w, "440106", r.ID[:])
 	if got.SrcIP != "10.1.2.3" || got.SrcPort != 44211 || got.DestIP != "2001:db8::7" || got.DestPort != 80 || got.SID != 2019401 || got.Msg != a.Msg || got.Sensor != "n1" {
 		t.Errorf("%+v", got)
 	}
@@ -83,7 +83,7 @@ func TestOddTextsFitTheWire(t *testing.T) {
 	if err := w.Check(); err != nil {
 		t.Fatal(err)
 	}
-	if l := Local(w, "440106", r.ID[:]); l.Msg != "bad \uFFFD bytes" || l.SrcIP != "" {
+	if l := ToAPI(w, "440106", r.ID[:]); l.Msg != "bad \uFFFD bytes" || l.SrcIP != "" {
 		t.Errorf("%+v", l)
 	}
 }
@@ -96,7 +96,7 @@ func FuzzDecodeAlert(f *testing.F) {
 	f.Add(r.Payload())
 	f.Fuzz(func(_ *testing.T, b []byte) {
 		if a, err := DecodeAlert(TypeAlert, b); err == nil {
-			Local(a, "440106", nil)
+			ToAPI(a, "440106", nil)
 			var e event.Event
 			FillEvent(&e, a, "440106", 1, nil)
 			e.AppendJSON(nil)

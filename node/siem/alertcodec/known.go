@@ -32,19 +32,19 @@ func (k Known) Label(a *alert.Alert) *alert.Alert {
 	named := *a
 	named.Metadata = make(map[string][]string, len(a.Metadata)+8) // the rule's own is shared by all its alerts
 	maps.Copy(named.Metadata, a.Metadata)
-	roles := correlate.RolesOf(a, k.inside)
+	roles := correlate.RolesOf(a, k.isInside)
 	k.labelRoles(named.Metadata, a, roles)
 	first := cmp.Or(roles.Victim, alert.SideDestination)
 	for _, side := range [...]alert.Side{first, first.Other()} {
 		end := a.End(side).Addr().Unmap()
-		found, place := k.find(end)
-		if found.Name == "" && found.Unit == "" && place == "" {
-			if side == roles.Victim && k.inside(end) { // an unregistered victim must not get its attacker's name
+		found, zoneName := k.lookup(end)
+		if found.Name == "" && found.Unit == "" && zoneName == "" {
+			if side == roles.Victim && k.isInside(end) { // an unregistered victim must not get its attacker's name
 				break
 			}
 			continue
 		}
-		for _, l := range [...][2]string{{labelAsset, found.Name}, {labelUnit, found.Unit}, {labelZone, place}} {
+		for _, l := range [...][2]string{{labelAsset, found.Name}, {labelUnit, found.Unit}, {labelZone, zoneName}} {
 			if l[1] != "" {
 				named.Metadata[l[0]] = []string{l[1]}
 			}
@@ -68,7 +68,7 @@ func (k Known) zoneOf(a netip.Addr) string {
 	return ""
 }
 
-func (k Known) find(a netip.Addr) (found asset.Asset, place string) {
+func (k Known) lookup(a netip.Addr) (found asset.Asset, zoneName string) {
 	if !a.IsValid() {
 		return found, ""
 	}
@@ -78,7 +78,7 @@ func (k Known) find(a netip.Addr) (found asset.Asset, place string) {
 	return found, k.zoneOf(a)
 }
 
-func label(a *wire.Alert, key string) string {
+func labelValue(a *wire.Alert, key string) string {
 	for _, l := range a.Metadata {
 		if l.GetKey() == key {
 			return l.GetValue()

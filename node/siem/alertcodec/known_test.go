@@ -29,7 +29,7 @@ func TestAlertNamesItsOwnEnd(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := Local(sent, "440106", r.ID[:]); got.Asset != "portal" || got.Unit != "archive" || got.Level != 3 {
+		if got := ToAPI(sent, "440106", r.ID[:]); got.Asset != "portal" || got.Unit != "archive" || got.Level != 3 {
 			t.Errorf("%v: %+v", ends, got)
 		}
 		if bytes.Contains(r.Parts[0].Data, []byte("portal")) {

@@ -48,16 +48,16 @@ func endpoint(ip []byte, port uint32) netip.AddrPort {
 	return netip.AddrPortFrom(a.Unmap(), uint16(port))
 }
 
-// instant reads nanoseconds since 1970; 0 is the zero time.
-func instant(ns int64) time.Time {
+// timeFromNanos reads nanoseconds since 1970; 0 is the zero time.
+func timeFromNanos(ns int64) time.Time {
 	if ns == 0 {
 		return time.Time{}
 	}
 	return time.Unix(0, ns).UTC()
 }
 
-// nanos is the other direction.
-func nanos(t time.Time) int64 {
+// timeToNanos is the other direction.
+func timeToNanos(t time.Time) int64 {
 	if t.IsZero() {
 		return 0
 	}
@@ -75,19 +75,19 @@ func labels(list []*wire.Alert_Label) map[string][]string {
 	return m
 }
 
-// Local gives an alert to the local API, without its place in the ledger.
-func Local(a *wire.Alert, origin string, id []byte) api.Alert {
+// ToAPI gives an alert to the local API, without its place in the ledger.
+func ToAPI(a *wire.Alert, origin string, id []byte) api.Alert {
 	src, dst := endpoint(a.SrcIp, a.SrcPort), endpoint(a.DestIp, a.DestPort)
 	out := api.Alert{
 		ID: fmt.Sprintf("%x", id), Origin: origin, Sensor: a.Node,
-		Time: instant(a.Timestamp), Detected: instant(a.Detected),
+		Time: timeFromNanos(a.Timestamp), Detected: timeFromNanos(a.Detected),
 		Detector: a.Detector, SID: uint32(a.SignatureId), GID: a.Gid, Rev: a.Rev, Msg: a.Signature, Category: a.Category, Severity: int(a.Severity),
 		Proto: a.Proto, AppProto: a.AppProto, SrcPort: src.Port(), DestPort: dst.Port(), FlowID: a.FlowId, Action: a.Action, Indicator: a.Indicator,
-		Count: a.Count, First: instant(a.First), Last: instant(a.Last), Metadata: labels(a.Metadata),
+		Count: a.Count, First: timeFromNanos(a.First), Last: timeFromNanos(a.Last), Metadata: labels(a.Metadata),
 		Rule: a.Rule, Entity: a.Entity, Events: a.Events, Line: a.Line,
 	}
 	out.Level = 5 - int(severity(a))
-	out.Asset, out.Unit, out.Zone = label(a, labelAsset), label(a, labelUnit), label(a, labelZone)
+	out.Asset, out.Unit, out.Zone = labelValue(a, labelAsset), labelValue(a, labelUnit), labelValue(a, labelZone)
 	if src.IsValid() {
 		out.SrcIP = src.Addr().String()
 	}

@@ -50,17 +50,17 @@ func (k Known) labelRoles(metadata map[string][]string, a *alert.Alert, r correl
 		put(labelStatus, strconv.Itoa(a.Status))
 	}
 	for _, side := range [...]alert.Side{alert.SideSource, alert.SideDestination} {
-		if end := a.End(side); end.IsValid() && k.inside(end.Addr().Unmap()) {
+		if end := a.End(side); end.IsValid() && k.isInside(end.Addr().Unmap()) {
 			put(labelInside, side.String())
 		}
 	}
-	attacker, _ := k.find(a.End(r.Attacker).Addr().Unmap())
+	attacker, _ := k.lookup(a.End(r.Attacker).Addr().Unmap())
 	put(labelAttackerAsset, attacker.Name)
 }
 
-// inside tells whether an address is the site's own: of its home network, its directory or one of its zones.
-func (k Known) inside(a netip.Addr) bool {
-	if found, place := k.find(a); found.Name != "" || found.Unit != "" || place != "" {
+// isInside tells whether an address is the site's own: of its home network, its directory or one of its zones.
+func (k Known) isInside(a netip.Addr) bool {
+	if found, place := k.lookup(a); found.Name != "" || found.Unit != "" || place != "" {
 		return true
 	}
 	if k.Home == nil {
@@ -79,8 +79,8 @@ func firstOf(metadata map[string][]string, key string) string {
 // readRoles returns what the origin wrote, and which ends are its own. For an alert of an older node or of a foreign platform it decides that now.
 func readRoles(a *alert.Alert) (r correlate.Roles, inside func(alert.Side) bool) {
 	m := a.Metadata
-	if said := firstOf(m, labelVictim); said != "" {
-		r = correlate.Roles{Attacker: alert.ParseSide(firstOf(m, labelAttacker)), Victim: alert.ParseSide(said), Outcome: alert.ParseOutcome(m[LabelOutcome]...)}
+	if victimSide := firstOf(m, labelVictim); victimSide != "" {
+		r = correlate.Roles{Attacker: alert.ParseSide(firstOf(m, labelAttacker)), Victim: alert.ParseSide(victimSide), Outcome: alert.ParseOutcome(m[LabelOutcome]...)}
 		return r, func(s alert.Side) bool { return slices.Contains(m[labelInside], s.String()) }
 	}
 	guess := func(at netip.Addr) bool {

@@ -27,7 +27,7 @@ func TestRolesTravelOrAreDerived(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got := Local(sent, "440106", nil)
+		got := ToAPI(sent, "440106", nil)
 		if told := fmt.Sprintf("%s(%s) %s(%s) %s", got.Attacker, got.AttackerAsset, got.Victim, got.VictimAsset, got.Outcome); told != want {
 			t.Errorf("%s: %s, want %s", name, told, want)
 		}

@@ -46,7 +46,7 @@ func ByFields(expr string) bool {
 
 // fieldRow is an alert as field=value expressions see it. To them every alert is of the class "alert".
 func fieldRow(a *wire.Alert, e *journal.Entry, rec *journal.Record) *fieldquery.Row {
-	l := alertcodec.Local(a, e.Origin.String(), rec.ID[:])
+	l := alertcodec.ToAPI(a, e.Origin.String(), rec.ID[:])
 	end := func(ip []byte, port uint32) netip.AddrPort {
 		addr, _ := netip.AddrFromSlice(ip) // none: it matches no prefix
 		return netip.AddrPortFrom(addr, uint16(port))

@@ -133,7 +133,7 @@ func (r *Reader) open(j judge, e *journal.Entry, rec *journal.Record) *wire.Aler
 
 // local gives an opened record the form of the local API, without its position.
 func local(a *wire.Alert, e *journal.Entry, seq uint64, rec *journal.Record) api.Alert {
-	out := alertcodec.Local(a, e.Origin.String(), rec.ID[:])
+	out := alertcodec.ToAPI(a, e.Origin.String(), rec.ID[:])
 	out.Epoch, out.Class, out.Seq = e.Epoch, e.Class.Word(), seq
 	out.Received = e.ReceivedTime().UTC()
 	if out.Detected.IsZero() {

@@ -81,7 +81,7 @@ func (l sharingLedger) Findings(ctx context.Context, from, limit uint64, visit f
 	next, err := reader.Own(ctx, wire.ClassAlarm, alertcodec.TypeAlert, from, func(position uint64, payload []byte) bool {
 		w, err := alertcodec.DecodeAlert(alertcodec.TypeAlert, payload)
 		if basis := sharing.BasisOf(w.GetDetector()); err == nil && basis != "" {
-			a := alertcodec.Local(w, l.m.Site.String(), nil)
+			a := alertcodec.ToAPI(w, l.m.Site.String(), nil)
 			if basis != sharing.BasisFile || a.Severity == 1 { // malicious, not just suspicious
 				f := sharing.Finding{Group: *feed.Part(&a), Family: append(a.Metadata["malware_family"], "")[0]}
 				f.ID = f.Identify()

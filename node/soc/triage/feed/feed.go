@@ -169,7 +169,7 @@ func (f *Feed) Fresh(ctx context.Context, since time.Time, show func(*triage.Gro
 		return !over
 	}
 	f.next, err = f.Records.Each(ctx, f.next, wanted, func(w *wire.Alert, in *journal.Entry, number uint64) {
-		a := alertcodec.Local(w, in.Origin.String(), nil)
+		a := alertcodec.ToAPI(w, in.Origin.String(), nil)
 		if a.Received = in.ReceivedTime().UTC(); a.Detected.IsZero() {
 			a.Detected = in.IngestTime().UTC()
 		}
