@@ -17,8 +17,9 @@ import (
 // textBytesMax bounds a text that comes from a rule or an indicator.
 const textBytesMax = 4096
 
-// AlertRecord turns a detector's alert into a record to be appended, and says of which class: origin and node are where it was seen, detected is this
-// machine's clock. What happened and whom it happened to are parts of their own; one after the other they are one message.
+// AlertRecord converts a detector's alert to a journal record, and returns the record's class. origin and node identify
+// where the alert was seen, and detected is by this machine's clock. The detection and the parties involved are
+// separate parts of the record, which form one message when concatenated.
 func AlertRecord(a *alert.Alert, origin identity.Site, node string, detected time.Time) (wire.Class, journal.Record, error) {
 	src, dst := a.Src.Addr().Unmap(), a.Dst.Addr().Unmap()
 	detection := &wire.Alert{
@@ -58,7 +59,7 @@ func AlertRecord(a *alert.Alert, origin identity.Site, node string, detected tim
 	return classOf(a.Level()), r, nil
 }
 
-// compareLabelKeys orders labels so that a rule with too many of its own does not crowd out those of the origin.
+// compareLabelKeys sorts the origin's labels first, so that a rule with too many labels does not displace them.
 func compareLabelKeys(a, b string) int {
 	switch x, y := strings.HasPrefix(a, "fengsui_"), strings.HasPrefix(b, "fengsui_"); {
 	case x == y:
@@ -69,7 +70,8 @@ func compareLabelKeys(a, b string) int {
 	return 1
 }
 
-// ledgerLevel turns a level of the standard, 1 the worst, into how the ledger counts: 4 the gravest, 0 for what has none.
+// ledgerLevel converts a level of the standard, where 1 is the worst, to the ledger's scale, where 4 is the worst and 0
+// means none.
 func ledgerLevel(l alert.Level) uint8 {
 	if l < alert.Critical || l > alert.Low {
 		return 0
@@ -77,7 +79,8 @@ func ledgerLevel(l alert.Level) uint8 {
 	return uint8(alert.Low + 1 - l)
 }
 
-// classOf is the class of an alert: those of the two worst levels are alarms, which go ahead of all others.
+// classOf returns the class of an alert. Alerts of the two highest levels are alarms, which are sent before all other
+// alerts.
 func classOf(l alert.Level) wire.Class {
 	if ledgerLevel(l) >= ledgerLevel(alert.High) {
 		return wire.ClassAlarm
@@ -85,7 +88,7 @@ func classOf(l alert.Level) wire.Class {
 	return wire.ClassAlert
 }
 
-// QueryRow turns a row of a query's answer into the form of the local API; what cannot be read is left out (false).
+// QueryRow converts a row of a query result to the local API's form. It returns false if the row cannot be decoded.
 func QueryRow(r *wire.Row) (api.Alert, bool) {
 	a, err := DecodeAlert(r.GetType(), r.GetPayload())
 	if err != nil {
@@ -103,7 +106,7 @@ func addrBytes(a netip.Addr) []byte {
 	return a.AsSlice()
 }
 
-// wireText makes what a rule says fit for the wire: UTF-8, of bounded length.
+// wireText makes a text from a rule valid for the wire: UTF-8 of bounded length.
 func wireText(s string) string {
 	s = strings.ToValidUTF8(s, "\uFFFD")
 	if len(s) <= textBytesMax {

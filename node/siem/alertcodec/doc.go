@@ -1,8 +1,11 @@
-// Package alertcodec converts between what travels or is stored (cascade/wire) and what this node works with: alerts of the detectors, rows of
-// the query language, alerts of the local API.
+// Package alertcodec converts alerts between their wire and storage form (cascade/wire) and the node's own types:
+// detector alerts, query rows, and alerts of the local API.
 //
-// It is the one place of node that knows protobuf, so that an internal rename never changes the wire, and a new wire field is added here and
-// nowhere else. It keeps nothing and opens no seal: payloads come and go in clear, sealing is the business of upload, issue and intake.
+// It is the only package of node that uses protobuf, so an internal rename never changes the wire format, and a new
+// wire field is added only here. It stores nothing and decrypts nothing: payloads are in plaintext, and encryption is
+// left to upload, issue and intake.
 //
-// Concurrency: all functions are pure.
+// # Concurrency
+//
+// All functions are pure.
 package alertcodec

@@ -13,10 +13,10 @@ import (
 	"fengsui/node/api"
 )
 
-// KindAlert is what alerts are called among events.
+// KindAlert is the event kind of alerts.
 const KindAlert = "alert"
 
-// FillEvent makes e the alert as an event: how it is searched for, and kept in the event store. id is the record's.
+// FillEvent fills e with the alert, in the form in which the event store keeps and searches it. id is the record's ID.
 func FillEvent(e *event.Event, a *wire.Alert, origin string, class wire.Class, id []byte) {
 	e.Reset(KindAlert, timeFromNanos(a.Timestamp))
 	e.Class, e.Ingest, e.Severity = event.ClassAlert, a.Detected, severity(a)
@@ -81,7 +81,8 @@ func FillEvent(e *event.Event, a *wire.Alert, origin string, class wire.Class, i
 	}
 }
 
-// severity turns a level of the standard, 1 the worst, into that of events, 4 the worst. Who sends no level has at least a rule's priority.
+// severity converts a level of the standard, where 1 is the worst, to an event's severity, where 4 is the worst. If the
+// sender gave no level, the rule's priority is used.
 func severity(a *wire.Alert) event.Severity {
 	level := a.Level
 	if level == 0 {

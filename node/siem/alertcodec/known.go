@@ -19,18 +19,19 @@ const (
 	labelZone  = "fengsui_zone"
 )
 
-// Known is what a site knows of its own addresses. Any of it may be nil.
+// Known holds a site's information about its own addresses. Any field may be nil.
 type Known struct {
 	Assets asset.Directory
 	Zones  *zone.Table
-	Home   func(netip.Addr) bool // nil: the private addresses
+	Home   func(netip.Addr) bool // nil means the private addresses
 }
 
-// Label returns the alert with its roles, and with the names of its victim, or of the other end where only that is known. Only the origin can do this: a private
-// address means something else at every site.
+// Label returns a copy of the alert with its roles, and with the asset, unit and zone of its victim, or of the other
+// end if only that is known. Only the origin can do this, because a private address means something different at every
+// site.
 func (k Known) Label(a *alert.Alert) *alert.Alert {
 	named := *a
-	named.Metadata = make(map[string][]string, len(a.Metadata)+8) // the rule's own is shared by all its alerts
+	named.Metadata = make(map[string][]string, len(a.Metadata)+8) // the rule's map is shared by all its alerts
 	maps.Copy(named.Metadata, a.Metadata)
 	roles := correlate.RolesOf(a, k.isInside)
 	k.labelRoles(named.Metadata, a, roles)

@@ -15,7 +15,7 @@ import (
 // TypeAlert is the record type of alerts.
 const TypeAlert = "alert"
 
-// ErrType means a record's payload is of a type that is not known here.
+// ErrType means that a record's payload has an unknown type.
 var ErrType = errors.New("record type not known here")
 
 // DecodeAlert reads the payload of a record of TypeAlert.
@@ -30,7 +30,7 @@ func DecodeAlert(recordType string, payload []byte) (*wire.Alert, error) {
 	return a, nil
 }
 
-// EncodeAlert is the other direction.
+// EncodeAlert is the inverse of DecodeAlert.
 func EncodeAlert(a *wire.Alert) ([]byte, error) {
 	b, err := proto.Marshal(a)
 	if err != nil {
@@ -39,7 +39,7 @@ func EncodeAlert(a *wire.Alert) ([]byte, error) {
 	return b, nil
 }
 
-// endpoint joins an address and a port of the wire; a missing address gives the zero value.
+// endpoint combines an address and a port from the wire. A missing address gives the zero value.
 func endpoint(ip []byte, port uint32) netip.AddrPort {
 	a, ok := netip.AddrFromSlice(ip)
 	if !ok {
@@ -48,7 +48,7 @@ func endpoint(ip []byte, port uint32) netip.AddrPort {
 	return netip.AddrPortFrom(a.Unmap(), uint16(port))
 }
 
-// timeFromNanos reads nanoseconds since 1970; 0 is the zero time.
+// timeFromNanos converts Unix nanoseconds to a time. 0 gives the zero time.
 func timeFromNanos(ns int64) time.Time {
 	if ns == 0 {
 		return time.Time{}
@@ -56,7 +56,7 @@ func timeFromNanos(ns int64) time.Time {
 	return time.Unix(0, ns).UTC()
 }
 
-// timeToNanos is the other direction.
+// timeToNanos is the inverse of timeFromNanos.
 func timeToNanos(t time.Time) int64 {
 	if t.IsZero() {
 		return 0
@@ -75,7 +75,7 @@ func labels(list []*wire.Alert_Label) map[string][]string {
 	return m
 }
 
-// ToAPI gives an alert to the local API, without its place in the ledger.
+// ToAPI converts an alert to the local API's form, without its position in the ledger.
 func ToAPI(a *wire.Alert, origin string, id []byte) api.Alert {
 	src, dst := endpoint(a.SrcIp, a.SrcPort), endpoint(a.DestIp, a.DestPort)
 	out := api.Alert{

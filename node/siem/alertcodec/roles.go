@@ -11,16 +11,16 @@ import (
 	"fengsui/node/api"
 )
 
-// Keys of an alert's metadata under which the origin writes down its roles. Values name a side, src_ip or dest_ip, and never repeat an address: whoever leaves
-// the addresses out has left these out too.
+// These are the metadata keys under which the origin records an alert's roles. Values name a side, src_ip or dest_ip,
+// and never repeat an address, so omitting the addresses leaves none in the metadata.
 const (
-	labelVictim   = "fengsui_victim" // or "unknown". Older nodes write none
+	labelVictim   = "fengsui_victim" // a side or "unknown"; older nodes omit it
 	labelAttacker = "fengsui_attacker"
-	labelInside   = "fengsui_inside" // the ends that are the origin's own
+	labelInside   = "fengsui_inside" // the ends that belong to the origin
 	labelStatus   = "fengsui_http_status"
 	// LabelOutcome holds the outcome.
 	LabelOutcome = "fengsui_outcome"
-	// labelAttackerAsset names what stands at the attacker's address.
+	// labelAttackerAsset holds the name of the asset at the attacker's address.
 	labelAttackerAsset = "fengsui_attacker_asset"
 
 	unknownSide = "unknown"
@@ -31,7 +31,7 @@ func RoleLabels() []string {
 	return []string{labelVictim, labelAttacker, labelInside, labelStatus, LabelOutcome, labelAttackerAsset}
 }
 
-// labelRoles writes roles into metadata, in place of whatever a rule has put under these keys.
+// labelRoles writes roles into metadata, replacing any values that a rule has put under these keys.
 func (k Known) labelRoles(metadata map[string][]string, a *alert.Alert, r correlate.Roles) {
 	for _, key := range RoleLabels() {
 		delete(metadata, key)
@@ -58,7 +58,7 @@ func (k Known) labelRoles(metadata map[string][]string, a *alert.Alert, r correl
 	put(labelAttackerAsset, attacker.Name)
 }
 
-// isInside tells whether an address is the site's own: of its home network, its directory or one of its zones.
+// isInside reports whether an address belongs to the site: to its home network, its directory or one of its zones.
 func (k Known) isInside(a netip.Addr) bool {
 	if found, place := k.lookup(a); found.Name != "" || found.Unit != "" || place != "" {
 		return true
@@ -76,7 +76,8 @@ func firstOf(metadata map[string][]string, key string) string {
 	return ""
 }
 
-// readRoles returns what the origin wrote, and which ends are its own. For an alert of an older node or of a foreign platform it decides that now.
+// readRoles returns the roles that the origin recorded, and which ends belong to the origin. For an alert from an older
+// node or a third-party platform, it infers them.
 func readRoles(a *alert.Alert) (r correlate.Roles, inside func(alert.Side) bool) {
 	m := a.Metadata
 	if victimSide := firstOf(m, labelVictim); victimSide != "" {
@@ -104,10 +105,11 @@ func SetRoles(out *api.Alert) {
 	if out.Victim = at[r.Victim]; out.Victim != "" {
 		out.VictimInside = inside(r.Victim)
 	}
-	// An older node named the destination, or else the source: of two ends inside, the name is not surely the source's.
+	// An older node labelled the destination's asset, or else the source's. If both ends are inside, the name is
+	// therefore not certain to be the source's.
 	if old := len(out.Metadata[labelVictim]) == 0; out.VictimInside && (!old || r.Victim == alert.SideDestination || !inside(alert.SideDestination)) {
 		out.VictimAsset = out.Asset
 	}
 	out.Outcome, out.SourceInside, out.TargetInside = r.Outcome, inside(alert.SideSource), inside(alert.SideDestination)
-	out.HTTPStatus, _ = strconv.Atoi(firstOf(out.Metadata, labelStatus)) // 0 without
+	out.HTTPStatus, _ = strconv.Atoi(firstOf(out.Metadata, labelStatus)) // 0 if absent
 }
