@@ -29,7 +29,7 @@ func TestAlertsAreGatheredUnlessSomebodyAsks(t *testing.T) {
 		expect("at first", 0)
 		l.grow(1)
 		expect("right after a commit", 0)
-		<-time.After(gather)
+		<-time.After(batchDelay)
 		expect("a moment later", 3)
 		l.grow(1)
 		if asked := time.Now(); !m.Current(ctx) || time.Since(asked) > 0 {

@@ -20,19 +20,19 @@ import (
 
 const (
 	batchAlerts = 1000
-	// backAlerts is how far before its newest alert a store may lack one: what it took in the seconds before it died.
-	backAlerts = 20_000
-	look       = time.Second // for the death of an engine that gets nothing now
-	pauseAfter = 2 * time.Second
-	// gather is how long new alerts wait for others. An insert for each commit would compete with the alert on its way up, on every node.
-	gather = 200 * time.Millisecond
-	// patience is how long Current waits for the mirror to catch up.
-	patience = 500 * time.Millisecond
+	// overlapAlerts is how far before its newest alert a store may lack one: what it took in the seconds before it died.
+	overlapAlerts    = 20_000
+	livenessInterval = time.Second // for the death of an engine that gets nothing now
+	retryDelay       = 2 * time.Second
+	// batchDelay is how long new alerts wait for others. An insert for each commit would compete with the alert on its way up, on every node.
+	batchDelay = 200 * time.Millisecond
+	// catchUpTimeout is how long Current waits for the mirror to catch up.
+	catchUpTimeout = 500 * time.Millisecond
 )
 
 // Ledger is where alerts come from.
 type Ledger interface {
-	Numbered(ctx context.Context, from records.Place, b *event.Batch, most int) (next records.Place, end bool, err error)
+	Numbered(ctx context.Context, from records.Place, b *event.Batch, limit int) (next records.Place, end bool, err error)
 	Place() (records.Place, error)
 	Watch() <-chan struct{}
 }
@@ -50,51 +50,51 @@ type Mirror struct {
 	// Clock decides which alerts are too old for the store. Set it before Run.
 	Clock *clockguard.Guard
 
-	ledger Ledger
-	store  Store
-	node   string        // site/node whose rows are its own
-	kept   time.Duration // older alerts are not sent: the store would not keep them
-	log    *slog.Logger
-	asked  chan struct{} // Current waits: do not gather
+	ledger    Ledger
+	store     Store
+	node      string        // site/node whose rows are its own
+	retention time.Duration // older alerts are not sent: the store would not keep them
+	log       *slog.Logger
+	flushNow  chan struct{} // Current waits: do not gather
 
 	rechecks atomic.Uint64 // calls of Recheck
 	checked  atomic.Uint64 // how many of them have been served
 
-	mu     sync.Mutex
-	at     records.Place // everything before is in the store
-	life   uint64        // of the engine that has it
-	moved  chan struct{} // closed and replaced when at changes
-	failed string        // what was complained of last
+	mu         sync.Mutex
+	at         records.Place // everything before is in the store
+	generation uint64        // of the engine that has it
+	advanced   chan struct{} // closed and replaced when at changes
+	lastError  string        // what was complained of last
 }
 
 // New returns a mirror of the ledger in the store of a node.
-func New(from Ledger, to Store, node string, kept time.Duration, log *slog.Logger) *Mirror {
-	return &Mirror{ledger: from, store: to, node: node, kept: kept, log: log, asked: make(chan struct{}, 1), moved: make(chan struct{})}
+func New(from Ledger, to Store, node string, retention time.Duration, log *slog.Logger) *Mirror {
+	return &Mirror{ledger: from, store: to, node: node, retention: retention, log: log, flushNow: make(chan struct{}, 1), advanced: make(chan struct{})}
 }
 
 // Run copies until ctx ends.
 func (m *Mirror) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
-		life := m.store.Life(event.ClassAlert)
-		if life == 0 {
-			task.Sleep(ctx, look)
+		generation := m.store.Life(event.ClassAlert)
+		if generation == 0 {
+			task.Sleep(ctx, livenessInterval)
 			continue
 		}
-		if err := m.follow(ctx, life); err != nil && ctx.Err() == nil {
-			if text := err.Error(); text != m.failed {
-				m.failed = text
+		if err := m.follow(ctx, generation); err != nil && ctx.Err() == nil {
+			if text := err.Error(); text != m.lastError {
+				m.lastError = text
 				m.log.Warn("alerts wait for the event store; the ledger has them", "error", err)
 			}
-			task.Sleep(ctx, pauseAfter)
+			task.Sleep(ctx, retryDelay)
 		}
 	}
 	return nil
 }
 
 // follow copies as long as one engine lives.
-func (m *Mirror) follow(ctx context.Context, life uint64) error {
+func (m *Mirror) follow(ctx context.Context, generation uint64) error {
 	rechecks := m.rechecks.Load()
-	from, known, err := m.start(ctx)
+	from, known, err := m.findStart(ctx)
 	if err != nil {
 		return err
 	}
@@ -102,7 +102,7 @@ func (m *Mirror) follow(ctx context.Context, life uint64) error {
 		from = records.Place{1, 1}
 	}
 	var b, missing event.Batch
-	for m.store.Life(event.ClassAlert) == life && m.rechecks.Load() == rechecks && ctx.Err() == nil {
+	for m.store.Life(event.ClassAlert) == generation && m.rechecks.Load() == rechecks && ctx.Err() == nil {
 		changed := m.ledger.Watch()
 		next, end, err := m.ledger.Numbered(ctx, from, &b, batchAlerts)
 		if err != nil {
@@ -110,7 +110,7 @@ func (m *Mirror) follow(ctx context.Context, life uint64) error {
 		}
 		send := &b
 		if from[0] < known[0] || from[1] < known[1] {
-			if err := m.lacks(ctx, &b, &missing); err != nil {
+			if err := m.findMissing(ctx, &b, &missing); err != nil {
 				return err
 			}
 			send = &missing
@@ -121,7 +121,7 @@ func (m *Mirror) follow(ctx context.Context, life uint64) error {
 			}
 		}
 		from = next
-		m.reached(from, life)
+		m.setPosition(from, generation)
 		if end {
 			m.checked.Store(rechecks)
 			m.wait(ctx, changed)
@@ -134,7 +134,7 @@ func (m *Mirror) follow(ctx context.Context, life uint64) error {
 func (m *Mirror) Recheck(ctx context.Context) error {
 	wanted := m.rechecks.Add(1)
 	for m.checked.Load() < wanted {
-		if !task.Sleep(ctx, gather) {
+		if !task.Sleep(ctx, batchDelay) {
 			return context.Cause(ctx)
 		}
 	}
@@ -145,29 +145,29 @@ func (m *Mirror) Recheck(ctx context.Context) error {
 func (m *Mirror) wait(ctx context.Context, changed <-chan struct{}) {
 	select {
 	case <-ctx.Done():
-	case <-time.After(look):
+	case <-time.After(livenessInterval):
 	case <-changed:
 		select {
 		case <-ctx.Done():
-		case <-m.asked:
-		case <-time.After(gather):
+		case <-m.flushNow:
+		case <-time.After(batchDelay):
 		}
 	}
 }
 
-func (m *Mirror) reached(at records.Place, life uint64) {
+func (m *Mirror) setPosition(at records.Place, generation uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.at != at || m.life != life {
-		m.at, m.life = at, life
-		close(m.moved)
-		m.moved = make(chan struct{})
+	if m.at != at || m.generation != generation {
+		m.at, m.generation = at, generation
+		close(m.advanced)
+		m.advanced = make(chan struct{})
 	}
 }
 
-// start finds where to begin, and up to where the store may already have alerts. A store that is further than the ledger has seen another one: then
+// findStart finds where to begin, and up to where the store may already have alerts. A store that is further than the ledger has seen another one: then
 // every alert is asked for.
-func (m *Mirror) start(ctx context.Context) (from, known records.Place, err error) {
+func (m *Mirror) findStart(ctx context.Context) (from, known records.Place, err error) {
 	if err := m.store.Flush(ctx, event.ClassAlert); err != nil {
 		return from, known, err
 	}
@@ -185,15 +185,15 @@ func (m *Mirror) start(ctx context.Context) (from, known records.Place, err erro
 	for i := range from {
 		if known[i] > end[i] {
 			known[i] = end[i]
-		} else if known[i] > backAlerts {
-			from[i] = known[i] - backAlerts
+		} else if known[i] > overlapAlerts {
+			from[i] = known[i] - overlapAlerts
 		}
 	}
 	return from, known, err
 }
 
-// lacks puts those alerts into missing that the store has not.
-func (m *Mirror) lacks(ctx context.Context, b, missing *event.Batch) error {
+// findMissing puts those alerts into missing that the store has not.
+func (m *Mirror) findMissing(ctx context.Context, b, missing *event.Batch) error {
 	missing.Reset()
 	var e event.Event
 	ids := make([]string, 0, b.Len())
@@ -208,7 +208,7 @@ func (m *Mirror) lacks(ctx context.Context, b, missing *event.Batch) error {
 			return err
 		}
 	}
-	oldest := m.Clock.Now().Add(-m.kept).UnixNano()
+	oldest := m.Clock.Now().Add(-m.retention).UnixNano()
 	for i := range b.Len() {
 		if b.Event(i, &e); !has[ids[i]] && max(e.Time, e.Ingest) > oldest {
 			missing.Add(&e)
@@ -219,18 +219,18 @@ func (m *Mirror) lacks(ctx context.Context, b, missing *event.Batch) error {
 
 // Current tells whether the store has, and can find, every alert that the ledger had when it was asked. It waits a moment for that.
 func (m *Mirror) Current(ctx context.Context) bool {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, catchUpTimeout)
 	defer cancel()
 	want, err := m.ledger.Place()
 	for err == nil {
 		m.mu.Lock()
-		at, life, moved := m.at, m.life, m.moved
+		at, generation, moved := m.at, m.generation, m.advanced
 		m.mu.Unlock()
-		if life != 0 && life == m.store.Life(event.ClassAlert) && at[0] >= want[0] && at[1] >= want[1] {
+		if generation != 0 && generation == m.store.Life(event.ClassAlert) && at[0] >= want[0] && at[1] >= want[1] {
 			return m.store.Flush(ctx, event.ClassAlert) == nil
 		}
 		select {
-		case m.asked <- struct{}{}:
+		case m.flushNow <- struct{}{}:
 		default:
 		}
 		select {

@@ -148,10 +148,10 @@ func TestStoreHasEveryAlertOnce(t *testing.T) {
 		l.grow(10)
 		check("when more came")
 		s.die(700)
-		<-time.After(2 * look)
+		<-time.After(2 * livenessInterval)
 		check("after the engine died")
 		s.die(1 << 30)
-		<-time.After(2 * look)
+		<-time.After(2 * livenessInterval)
 		check("with an empty store")
 		cancel()
 		if err := <-ended; err != nil {
