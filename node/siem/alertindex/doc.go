@@ -1,7 +1,11 @@
-// Package alertindex keeps the alerts of a site's ledger in the event store as well, where counting and grouping many of them is fast.
+// Package alertindex mirrors the alerts of a site's ledger into the event store, which can count and group many of them
+// quickly.
 //
-// The ledger is the truth, so nothing about the way is written down: the mirror asks the store how far it is, begins a little before that, and sends what
-// the store has not, told by the alerts' own ids. It does the same whenever the engine has died, and so fills an empty store from the ledger's segments.
+// The ledger is the source of truth, so the mirror persists no progress. It asks the store for its newest alert, starts
+// a little before that, and sends the alerts whose ids the store lacks. It does the same whenever the engine has
+// exited, and in this way also fills an empty store from the ledger's segments.
 //
-// Concurrency: Run runs once; Current may be asked by any number of goroutines.
+// # Concurrency
+//
+// Run must be called only once. Current is safe for concurrent use.
 package alertindex

@@ -20,24 +20,26 @@ import (
 
 const (
 	batchAlerts = 1000
-	// overlapAlerts is how far before its newest alert a store may lack one: what it took in the seconds before it died.
+	// overlapAlerts is how far before its newest alert a store may lack one. It covers the alerts that the engine
+	// accepted in the seconds before it exited.
 	overlapAlerts    = 20_000
-	livenessInterval = time.Second // for the death of an engine that gets nothing now
+	livenessInterval = time.Second // how often to check for the exit of an idle engine
 	retryDelay       = 2 * time.Second
-	// batchDelay is how long new alerts wait for others. An insert for each commit would compete with the alert on its way up, on every node.
+	// batchDelay is how long new alerts wait to be batched. An insert for each commit would compete with the alert's
+	// upload, on every node.
 	batchDelay = 200 * time.Millisecond
 	// catchUpTimeout is how long Current waits for the mirror to catch up.
 	catchUpTimeout = 500 * time.Millisecond
 )
 
-// Ledger is where alerts come from.
+// Ledger is the source of alerts.
 type Ledger interface {
 	Numbered(ctx context.Context, from records.Place, b *event.Batch, limit int) (next records.Place, end bool, err error)
 	Place() (records.Place, error)
 	Watch() <-chan struct{}
 }
 
-// Store is where they go.
+// Store is the destination of alerts.
 type Store interface {
 	Insert(ctx context.Context, c event.Class, b *event.Batch) error
 	Query(ctx context.Context, c event.Class, q victorialogs.Query, show func(victorialogs.Row) error) error
@@ -45,26 +47,26 @@ type Store interface {
 	Life(c event.Class) uint64
 }
 
-// Mirror copies alerts.
+// Mirror copies alerts from the ledger to the event store.
 type Mirror struct {
 	// Clock decides which alerts are too old for the store. Set it before Run.
 	Clock *clockguard.Guard
 
 	ledger    Ledger
 	store     Store
-	node      string        // site/node whose rows are its own
-	retention time.Duration // older alerts are not sent: the store would not keep them
+	node      string        // the site/node whose rows belong to this mirror
+	retention time.Duration // older alerts are not sent, because the store would not keep them
 	log       *slog.Logger
-	flushNow  chan struct{} // Current waits: do not gather
+	flushNow  chan struct{} // Current is waiting, so skip batchDelay
 
 	rechecks atomic.Uint64 // calls of Recheck
-	checked  atomic.Uint64 // how many of them have been served
+	checked  atomic.Uint64 // how many of them have completed
 
 	mu         sync.Mutex
 	at         records.Place // everything before is in the store
-	generation uint64        // of the engine that has it
+	generation uint64        // of the engine that holds them
 	advanced   chan struct{} // closed and replaced when at changes
-	lastError  string        // what was complained of last
+	lastError  string        // the last error that was logged
 }
 
 // New returns a mirror of the ledger in the store of a node.
@@ -91,7 +93,7 @@ func (m *Mirror) Run(ctx context.Context) error {
 	return nil
 }
 
-// follow copies as long as one engine lives.
+// follow copies alerts until the engine's generation changes or a recheck is requested.
 func (m *Mirror) follow(ctx context.Context, generation uint64) error {
 	rechecks := m.rechecks.Load()
 	from, known, err := m.findStart(ctx)
@@ -130,7 +132,8 @@ func (m *Mirror) follow(ctx context.Context, generation uint64) error {
 	return nil
 }
 
-// Recheck compares every alert of the ledger with a store that may have lost some, and returns when the store has got those.
+// Recheck compares every alert of the ledger with a store that may have lost some, and returns once the missing ones
+// are inserted.
 func (m *Mirror) Recheck(ctx context.Context) error {
 	wanted := m.rechecks.Add(1)
 	for m.checked.Load() < wanted {
@@ -141,7 +144,7 @@ func (m *Mirror) Recheck(ctx context.Context) error {
 	return nil
 }
 
-// wait returns when it is time to look at the ledger again.
+// wait blocks until it is time to read the ledger again.
 func (m *Mirror) wait(ctx context.Context, changed <-chan struct{}) {
 	select {
 	case <-ctx.Done():
@@ -165,8 +168,8 @@ func (m *Mirror) setPosition(at records.Place, generation uint64) {
 	}
 }
 
-// findStart finds where to begin, and up to where the store may already have alerts. A store that is further than the ledger has seen another one: then
-// every alert is asked for.
+// findStart returns where to begin, and up to where the store may already have alerts. A store that is ahead of the
+// ledger was filled from another ledger, and then every alert is checked.
 func (m *Mirror) findStart(ctx context.Context) (from, known records.Place, err error) {
 	if err := m.store.Flush(ctx, event.ClassAlert); err != nil {
 		return from, known, err
@@ -192,7 +195,7 @@ func (m *Mirror) findStart(ctx context.Context) (from, known records.Place, err 
 	return from, known, err
 }
 
-// findMissing puts those alerts into missing that the store has not.
+// findMissing fills missing with the alerts of b that the store lacks.
 func (m *Mirror) findMissing(ctx context.Context, b, missing *event.Batch) error {
 	missing.Reset()
 	var e event.Event
@@ -217,7 +220,8 @@ func (m *Mirror) findMissing(ctx context.Context, b, missing *event.Batch) error
 	return nil
 }
 
-// Current tells whether the store has, and can find, every alert that the ledger had when it was asked. It waits a moment for that.
+// Current reports whether every alert that the ledger had at the time of the call is searchable in the store. It waits
+// briefly for the mirror to catch up.
 func (m *Mirror) Current(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, catchUpTimeout)
 	defer cancel()
