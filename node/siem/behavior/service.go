@@ -24,8 +24,8 @@ import (
 )
 
 const (
-	saveEvery = 15 * time.Minute
-	sealedAs  = "baselines"
+	saveInterval = 15 * time.Minute
+	sealContext  = "baselines"
 )
 
 // Service holds the scenarios and the model that are in force. Set its fields before its first use; any goroutine may use it then.
@@ -49,16 +49,16 @@ type Service struct {
 }
 
 // SetHomeNet changes HomeNet for the scenarios that are built from now on.
-func (b *Service) SetHomeNet(homeNet string) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.HomeNet = homeNet
+func (svc *Service) SetHomeNet(homeNet string) {
+	svc.mu.Lock()
+	defer svc.mu.Unlock()
+	svc.HomeNet = homeNet
 }
 
-func (b *Service) homeNet() string {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.HomeNet
+func (svc *Service) homeNet() string {
+	svc.mu.Lock()
+	defer svc.mu.Unlock()
+	return svc.HomeNet
 }
 
 // Inside reads which addresses are a site's own.
@@ -98,13 +98,13 @@ func Read(list []*scenario.Scenario, files []sigma.File, options rule.Options) (
 type Scenarios struct{ *Service }
 
 // Build implements policy.Builder. Where two have a scenario of one name, that of the higher site stands.
-func (b Scenarios) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
+func (s Scenarios) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var list []*scenario.Scenario
 	refused := map[policy.Key]string{}
-	_, err := Inside(b.homeNet(), b.Vars)
-	for _, d := range fromAbove(docs) {
+	_, err := Inside(s.homeNet(), s.Vars)
+	for _, d := range sortHighestFirst(docs) {
 		var reasons []string
-		if list, reasons = Read(list, sigma.Unbundle(d.Name, d.Body), rule.Options{Values: b.Values}); err != nil {
+		if list, reasons = Read(list, sigma.Unbundle(d.Name, d.Body), rule.Options{Values: s.Values}); err != nil {
 			reasons = append(reasons, err.Error())
 		}
 		if len(reasons) > 0 {
@@ -112,27 +112,27 @@ func (b Scenarios) Build(docs []policy.Document) (func(context.Context) (int, er
 		}
 	}
 	return func(context.Context) (int, error) {
-		return len(scenario.On(list)), b.change(func() { b.issued, b.loaded = list, true })
+		return len(scenario.On(list)), s.rebuild(func() { s.issued, s.loaded = list, true })
 	}, refused
 }
 
 // SetBuiltin puts built-in scenarios into force beside the issued ones.
-func (b *Service) SetBuiltin(list []*scenario.Scenario) error {
-	return b.change(func() { b.builtin = list })
+func (svc *Service) SetBuiltin(list []*scenario.Scenario) error {
+	return svc.rebuild(func() { svc.builtin = list })
 }
 
 // Running counts the scenarios in force.
-func (b *Service) Running() int {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return len(b.running)
+func (svc *Service) Running() int {
+	svc.mu.Lock()
+	defer svc.mu.Unlock()
+	return len(svc.running)
 }
 
 // Learning counts the scenarios in force that learn baselines.
-func (b *Service) Learning() (n int) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	for _, s := range b.running {
+func (svc *Service) Learning() (n int) {
+	svc.mu.Lock()
+	defer svc.mu.Unlock()
+	for _, s := range svc.running {
 		if s.Learns() {
 			n++
 		}
@@ -144,11 +144,11 @@ func (b *Service) Learning() (n int) {
 type Models struct{ *Service }
 
 // Build implements policy.Builder. A node has one model: that of the highest site.
-func (b Models) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
+func (mo Models) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var model *dnswatch.Model
 	var taken policy.Key
 	refused := map[policy.Key]string{}
-	for _, d := range fromAbove(docs) {
+	for _, d := range sortHighestFirst(docs) {
 		if model != nil {
 			refused[d.Key] = fmt.Sprintf("a node has one model, and that is %s", taken)
 		} else if m, err := dnswatch.ReadModel(d.Body); err != nil {
@@ -157,78 +157,78 @@ func (b Models) Build(docs []policy.Document) (func(context.Context) (int, error
 			model, taken = m, d.Key
 		}
 	}
-	return func(context.Context) (int, error) { return len(docs), b.change(func() { b.model = model }) }, refused
+	return func(context.Context) (int, error) { return len(docs), mo.rebuild(func() { mo.model = model }) }, refused
 }
 
-func fromAbove(docs []policy.Document) []policy.Document {
+func sortHighestFirst(docs []policy.Document) []policy.Document {
 	return slices.SortedFunc(slices.Values(docs), func(a, b policy.Document) int { return cmp.Compare(a.String(), b.String()) })
 }
 
-// change makes the detector anew. Without scenarios nothing is unpacked, and no event is looked at.
-func (b *Service) change(set func()) (err error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if set(); !b.loaded {
+// rebuild makes the detector anew. Without scenarios nothing is unpacked, and no event is looked at.
+func (svc *Service) rebuild(set func()) (err error) {
+	svc.mu.Lock()
+	defer svc.mu.Unlock()
+	if set(); !svc.loaded {
 		return nil
 	}
 	replaced := func(s *scenario.Scenario) bool {
-		return slices.ContainsFunc(b.issued, func(issued *scenario.Scenario) bool { return issued.Name == s.Name })
+		return slices.ContainsFunc(svc.issued, func(issued *scenario.Scenario) bool { return issued.Name == s.Name })
 	}
-	list := scenario.On(slices.Concat(b.issued, slices.DeleteFunc(slices.Clone(b.builtin), replaced)))
+	list := scenario.On(slices.Concat(svc.issued, slices.DeleteFunc(slices.Clone(svc.builtin), replaced)))
 	if len(list) == 0 {
-		if len(b.running) > 0 {
-			b.Use(nil)
+		if len(svc.running) > 0 {
+			svc.Use(nil)
 		}
-		b.running = nil
+		svc.running = nil
 		return nil
 	}
-	inside, err := Inside(b.HomeNet, b.Vars)
+	inside, err := Inside(svc.HomeNet, svc.Vars)
 	if err != nil {
 		return err
 	}
-	model := b.model
+	model := svc.model
 	if model == nil {
 		if model, err = dnswatch.Shipped(); err != nil {
 			return err
 		}
 	}
-	b.running = list
-	b.Use(scenario.NewDetector(list, scenario.Site{Inside: inside, Places: b.Places}, model, &b.memory))
+	svc.running = list
+	svc.Use(scenario.NewDetector(list, scenario.Site{Inside: inside, Places: svc.Places}, model, &svc.memory))
 	return nil
 }
 
-// Crowded counts the keys that scenarios gave up for want of room.
-func (b *Service) Crowded() uint64 { return b.memory.Evicted() }
+// EvictedKeys counts the keys that scenarios gave up for want of room.
+func (svc *Service) EvictedKeys() uint64 { return svc.memory.Evicted() }
 
 // Backdated counts the log events that scenarios counted apart because of their date.
-func (b *Service) Backdated() uint64 { return b.memory.Backdated() }
+func (svc *Service) Backdated() uint64 { return svc.memory.Backdated() }
 
 // Restore reads the baselines of an earlier run, before the first document is built.
-func (b *Service) Restore() error {
-	text, err := os.ReadFile(b.File)
+func (svc *Service) Restore() error {
+	text, err := os.ReadFile(svc.File)
 	if errors.Is(err, os.ErrNotExist) {
 		return nil
 	}
 	if err == nil {
-		text, err = b.Sealer.Open(nil, text, []byte(sealedAs))
+		text, err = svc.Sealer.Open(nil, text, []byte(sealContext))
 	}
 	if err != nil {
-		return fmt.Errorf("read %s: %w", b.File, err)
+		return fmt.Errorf("read %s: %w", svc.File, err)
 	}
-	return b.memory.Restore(text)
+	return svc.memory.Restore(text)
 }
 
 // Run writes the baselines down now and then, and when ctx ends.
-func (b *Service) Run(ctx context.Context) error {
+func (svc *Service) Run(ctx context.Context) error {
 	for last := false; !last; {
 		select {
 		case <-ctx.Done():
 			last = true
-		case <-time.After(saveEvery):
+		case <-time.After(saveInterval):
 		}
-		text, err := b.memory.Save()
+		text, err := svc.memory.Save()
 		if text != nil {
-			err = durable.WriteFile(b.File, b.Sealer.Seal(nil, text, []byte(sealedAs)), 0o600)
+			err = durable.WriteFile(svc.File, svc.Sealer.Seal(nil, text, []byte(sealContext)), 0o600)
 		}
 		if err != nil {
 			return fmt.Errorf("write down the baselines: %w", err)
@@ -237,8 +237,10 @@ func (b *Service) Run(ctx context.Context) error {
 	return nil
 }
 
-// Limit sets how many keys all scenarios hold. Call it before the first is built.
-func (b *Service) Limit(keys int) { b.memory.KeysMax = keys }
+// SetMaxKeys sets how many keys all scenarios hold. Call it before the first is built.
+func (svc *Service) SetMaxKeys(keys int) { svc.memory.KeysMax = keys }
 
 // Keys tells how many they hold, and how many they gave up.
-func (b *Service) Keys() (held int64, crowded uint64) { return int64(b.memory.Keys()), b.Crowded() }
+func (svc *Service) Keys() (held int64, evicted uint64) {
+	return int64(svc.memory.Keys()), svc.EvictedKeys()
+}

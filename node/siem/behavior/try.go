@@ -85,13 +85,13 @@ type Finding struct {
 	Why      string    `json:"why"`
 }
 
-// counting is a sink that counts what it hands on.
-type counting struct {
+// countingSink is a sink that counts what it hands on.
+type countingSink struct {
 	pipeline.Sink
 	events int
 }
 
-func (c *counting) Event(e *event.Event) {
+func (c *countingSink) Event(e *event.Event) {
 	c.events++
 	c.Sink.Event(e)
 }
@@ -106,7 +106,7 @@ func Try(ctx context.Context, list []*scenario.Scenario, homeNet string, paths [
 	if err != nil {
 		return nil, 0, err
 	}
-	sink := counting{Sink: scenario.NewDetector(list, scenario.Site{Inside: inside}, model, &scenario.Memory{}).NewJudge(func(a *alert.Alert) {
+	sink := countingSink{Sink: scenario.NewDetector(list, scenario.Site{Inside: inside}, model, &scenario.Memory{}).NewJudge(func(a *alert.Alert) {
 		if len(found) < findingsMax {
 			found = append(found, FindingOf(a))
 		}
@@ -142,15 +142,15 @@ type Verdict struct {
 	Reasons   []string `json:"reasons,omitempty"`
 }
 
-// JudgeNames reads a name from the first column of each line. With batches, each dnswatch.Batch names in a row are judged together, as those of one host; rest is
+// ScoreNames reads a name from the first column of each line. With batches, each dnswatch.Batch names in a row are judged together, as those of one host; rest is
 // how many were left over.
-func JudgeNames(m *dnswatch.Model, text []byte, batches bool, show func(Verdict) error) (rest int, err error) {
+func ScoreNames(m *dnswatch.Model, text []byte, batches bool, show func(Verdict) error) (rest int, err error) {
 	if !utf8.Valid(text) {
 		return 0, errors.New("names are text in UTF-8, one a line: unpack or convert the file")
 	}
-	size, above := 1, m.NameAbove
+	size, threshold := 1, m.NameAbove
 	if batches {
-		size, above = dnswatch.Batch, m.BatchAbove
+		size, threshold = dnswatch.Batch, m.BatchAbove
 	}
 	var v Verdict
 	for line := range strings.Lines(string(text)) {
@@ -162,7 +162,7 @@ func JudgeNames(m *dnswatch.Model, text []byte, batches bool, show func(Verdict)
 		if v.Name, v.Score, rest = cmp.Or(v.Name, columns[0]), v.Score+m.ScoreName(name)/float64(size), rest+1; rest < size {
 			continue
 		}
-		if v.Generated, v.Score = v.Score > above, math.Round(v.Score*1000)/1000; v.Generated && !batches {
+		if v.Generated, v.Score = v.Score > threshold, math.Round(v.Score*1000)/1000; v.Generated && !batches {
 			for _, f := range m.Reasons(name) {
 				v.Reasons = append(v.Reasons, f.Name)
 			}

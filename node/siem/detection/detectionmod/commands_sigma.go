@@ -206,7 +206,7 @@ func dnsNamesCommand() command.Command {
 				return err
 			}
 			out, counts := bufio.NewWriter(e.Stdout), map[bool]int{}
-			rest, err := behavior.JudgeNames(model, names, *batches, func(v behavior.Verdict) error {
+			rest, err := behavior.ScoreNames(model, names, *batches, func(v behavior.Verdict) error {
 				if counts[v.Generated]++; *f.JSON {
 					return command.PrintJSON(out, v)
 				}

@@ -29,7 +29,7 @@ func (m *Module) checkBlockLists(context.Context) (telemetry.State, string) {
 
 // applyLimits bounds what detectors remember, before any is built.
 func (m *Module) applyLimits() {
-	m.Watch.Limit(m.Limits.Value(limits.ScenarioKeys))
+	m.Watch.SetMaxKeys(m.Limits.Value(limits.ScenarioKeys))
 	m.Limits.Watch(limits.ScenarioKeys, m.Watch.Keys)
 	m.Rules.SigmaGroupsMax = m.Limits.Value(limits.SigmaGroups)
 	m.Limits.Watch(limits.SigmaGroups, m.Rules.SigmaGroups)
@@ -43,7 +43,7 @@ func (m *Module) applyLimits() {
 func (m *Module) countDetection() {
 	m.Gauge("fengsui_sigma_rules", "Sigma rules in force.", func() uint64 { return uint64(m.Status().Sigma) })
 	m.Gauge("fengsui_sigma_crowded", "Events that every Sigma rule looked at, since there were too many log sources.", m.Rules.Crowded)
-	m.Counter("fengsui_scenario_crowded_total", "Addresses, accounts and names that scenarios forgot for want of room.", m.Watch.Crowded)
+	m.Counter("fengsui_scenario_crowded_total", "Addresses, accounts and names that scenarios forgot for want of room.", m.Watch.EvictedKeys)
 	m.Counter("fengsui_scenario_backdated_total", "Times that a scenario counted a log event apart, because it was dated long before the newest of its key.", m.Watch.Backdated)
 	m.Counter("fengsui_web_requests_cut_total", "HTTP requests too large for the web attack detector to read whole.", func() uint64 { return m.Rules.WebStats().Partly })
 	m.Counter("fengsui_web_attacks_unawaited_total", "Web attacks reported without their response, since too many were waiting.", func() uint64 { return m.Rules.WebStats().Hurried })
