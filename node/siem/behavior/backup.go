@@ -2,7 +2,7 @@ package behavior
 
 import "fengsui/federation/durable"
 
-// BackupFiles writes the baselines down now and returns their file.
+// BackupFiles saves the baselines now and returns their file.
 func (svc *Service) BackupFiles() ([]string, error) {
 	text, err := svc.memory.Save()
 	if text != nil {

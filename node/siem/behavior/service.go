@@ -28,24 +28,25 @@ const (
 	sealContext  = "baselines"
 )
 
-// Service holds the scenarios and the model that are in force. Set its fields before its first use; any goroutine may use it then.
+// Service holds the scenarios and the model that are in force. Set its fields before first use. After that it is safe
+// for concurrent use.
 type Service struct {
-	HomeNet string              // the site's addresses, as rules write them
-	Vars    map[string]string   // that HomeNet may name
-	Values  map[string][]string // of placeholders
+	HomeNet string              // the site's addresses, in rule syntax
+	Vars    map[string]string   // variables that HomeNet may refer to
+	Values  map[string][]string // values of placeholders
 	Places  *place.Table        // may be nil
-	File    string              // of baselines
+	File    string              // stores the baselines
 	Sealer  *gmcrypto.Sealer
-	Use     func(engine.Detector) // puts the detector into force; it is nil when no scenario is on
+	Use     func(engine.Detector) // installs the detector; called with nil when no scenario is on
 
 	memory scenario.Memory
 
 	mu      sync.Mutex
-	issued  []*scenario.Scenario // also those that are off: they replace the built-in ones of their names
+	issued  []*scenario.Scenario // includes those that are off, because they replace built-in ones of the same name
 	builtin []*scenario.Scenario
-	model   *dnswatch.Model // nil: the shipped one
+	model   *dnswatch.Model // nil means the built-in model
 	running []*scenario.Scenario
-	loaded  bool // the issued ones have been built: a detector made earlier would forget their baselines
+	loaded  bool // the issued scenarios have been built; an earlier detector would discard their baselines
 }
 
 // SetHomeNet changes HomeNet for the scenarios that are built from now on.
@@ -61,7 +62,7 @@ func (svc *Service) homeNet() string {
 	return svc.HomeNet
 }
 
-// Inside reads which addresses are a site's own.
+// Inside parses a home network, and returns a function that reports whether an address belongs to it.
 func Inside(homeNet string, vars map[string]string) (func(netip.Addr) bool, error) {
 	set, err := address.Parse(cmp.Or(vars["HOME_NET"], homeNet), func(name string) (string, bool) {
 		value, ok := vars[name]
@@ -73,7 +74,7 @@ func Inside(homeNet string, vars map[string]string) (func(netip.Addr) bool, erro
 	return set.Contains, nil
 }
 
-// Read adds the scenarios of files to a list. One whose name is taken is refused.
+// Read appends the scenarios in files to list. A scenario whose name is already taken is refused.
 func Read(list []*scenario.Scenario, files []sigma.File, options rule.Options) (_ []*scenario.Scenario, refused []string) {
 	for _, f := range files {
 		read, errs := scenario.Read(f.Name, f.Text, options)
@@ -97,7 +98,7 @@ func Read(list []*scenario.Scenario, files []sigma.File, options rule.Options) (
 // Scenarios builds the documents of the kind "scenario".
 type Scenarios struct{ *Service }
 
-// Build implements policy.Builder. Where two have a scenario of one name, that of the higher site stands.
+// Build implements policy.Builder. If two documents have a scenario of the same name, the higher site's wins.
 func (s Scenarios) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var list []*scenario.Scenario
 	refused := map[policy.Key]string{}
@@ -143,7 +144,7 @@ func (svc *Service) Learning() (n int) {
 // Models builds the documents of the kind "model".
 type Models struct{ *Service }
 
-// Build implements policy.Builder. A node has one model: that of the highest site.
+// Build implements policy.Builder. A node uses only the model of the highest site.
 func (mo Models) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var model *dnswatch.Model
 	var taken policy.Key
@@ -164,7 +165,7 @@ func sortHighestFirst(docs []policy.Document) []policy.Document {
 	return slices.SortedFunc(slices.Values(docs), func(a, b policy.Document) int { return cmp.Compare(a.String(), b.String()) })
 }
 
-// rebuild makes the detector anew. Without scenarios nothing is unpacked, and no event is looked at.
+// rebuild calls set and then rebuilds the detector. Without scenarios, no model is unpacked and no event is examined.
 func (svc *Service) rebuild(set func()) (err error) {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
@@ -197,13 +198,13 @@ func (svc *Service) rebuild(set func()) (err error) {
 	return nil
 }
 
-// EvictedKeys counts the keys that scenarios gave up for want of room.
+// EvictedKeys returns the number of keys that scenarios have dropped for lack of capacity.
 func (svc *Service) EvictedKeys() uint64 { return svc.memory.Evicted() }
 
-// Backdated counts the log events that scenarios counted apart because of their date.
+// Backdated returns the number of log events that scenarios counted separately because of their date.
 func (svc *Service) Backdated() uint64 { return svc.memory.Backdated() }
 
-// Restore reads the baselines of an earlier run, before the first document is built.
+// Restore loads the baselines of an earlier run. Call it before the first document is built.
 func (svc *Service) Restore() error {
 	text, err := os.ReadFile(svc.File)
 	if errors.Is(err, os.ErrNotExist) {
@@ -218,7 +219,7 @@ func (svc *Service) Restore() error {
 	return svc.memory.Restore(text)
 }
 
-// Run writes the baselines down now and then, and when ctx ends.
+// Run saves the baselines periodically, and once more when ctx ends.
 func (svc *Service) Run(ctx context.Context) error {
 	for last := false; !last; {
 		select {
@@ -237,10 +238,10 @@ func (svc *Service) Run(ctx context.Context) error {
 	return nil
 }
 
-// SetMaxKeys sets how many keys all scenarios hold. Call it before the first is built.
+// SetMaxKeys sets how many keys all scenarios together may hold. Call it before the first scenario is built.
 func (svc *Service) SetMaxKeys(keys int) { svc.memory.KeysMax = keys }
 
-// Keys tells how many they hold, and how many they gave up.
+// Keys returns how many keys the scenarios hold, and how many they have dropped.
 func (svc *Service) Keys() (held int64, evicted uint64) {
 	return int64(svc.memory.Keys()), svc.EvictedKeys()
 }

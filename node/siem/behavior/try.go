@@ -23,10 +23,10 @@ import (
 	files "fengsui/node/siem/offline/sigma"
 )
 
-// findingsMax bounds what a trial holds.
+// findingsMax bounds the findings of one trial run.
 const findingsMax = 100_000
 
-// Play shows the events of a capture, a log or a folder of logs to sink, and the packets of a capture to inspectors.
+// Play sends the events of a capture, a log or a folder of logs to sink, and the packets of a capture to inspectors.
 func Play(ctx context.Context, path string, sink pipeline.Sink, inspectors ...pipeline.Inspector) error {
 	if err := source.CheckPcapFile(path); err != nil {
 		if strings.HasSuffix(path, ".pcap") || strings.HasSuffix(path, ".pcapng") {
@@ -39,7 +39,7 @@ func Play(ctx context.Context, path string, sink pipeline.Sink, inspectors ...pi
 	return p.Run(ctx, source.PcapFile(path, source.FileOptions{}))
 }
 
-// PlayAsNode is Play for the logs of applications: lines of JSON go through the mapping packs, as they do on a node.
+// PlayAsNode is like Play, but passes JSON lines of application logs through the mapping packs, as a node does.
 func PlayAsNode(ctx context.Context, path string, sink pipeline.Sink) error {
 	if source.CheckPcapFile(path) == nil || strings.Contains(filepath.Ext(path), "pcap") {
 		return Play(ctx, path, sink)
@@ -47,7 +47,7 @@ func PlayAsNode(ctx context.Context, path string, sink pipeline.Sink) error {
 	return files.ReadLogsAsNode(path, sink.Event)
 }
 
-// Load reads files and folders of scenarios; without any, the shipped ones.
+// Load reads scenarios from files and folders. Without paths it returns the built-in ones.
 func Load(paths []string, options rule.Options) (list []*scenario.Scenario, err error) {
 	texts := []sigma.File{{Name: "shipped", Text: []byte(scenario.Shipped)}}
 	if len(paths) > 0 {
@@ -62,7 +62,7 @@ func Load(paths []string, options rule.Options) (list []*scenario.Scenario, err 
 	return list, nil
 }
 
-// LoadModel reads the file of a model; for "", the shipped one.
+// LoadModel reads a model from a file, or returns the built-in one if path is "".
 func LoadModel(path string) (*dnswatch.Model, error) {
 	if path == "" {
 		return dnswatch.Shipped()
@@ -74,7 +74,7 @@ func LoadModel(path string) (*dnswatch.Model, error) {
 	return dnswatch.ReadModel(text)
 }
 
-// Finding is an alert of a trial.
+// Finding is an alert from a trial run.
 type Finding struct {
 	Time     time.Time `json:"time"`
 	Scenario string    `json:"scenario"`
@@ -85,7 +85,7 @@ type Finding struct {
 	Why      string    `json:"why"`
 }
 
-// countingSink is a sink that counts what it hands on.
+// countingSink counts the events that it forwards.
 type countingSink struct {
 	pipeline.Sink
 	events int
@@ -96,7 +96,7 @@ func (c *countingSink) Event(e *event.Event) {
 	c.Sink.Event(e)
 }
 
-// Try plays files, one after the other, through scenarios.
+// Try runs files through scenarios, one after the other.
 func Try(ctx context.Context, list []*scenario.Scenario, homeNet string, paths []string) (found []Finding, events int, err error) {
 	inside, err := Inside(homeNet, nil)
 	if err != nil {
@@ -122,7 +122,7 @@ func Try(ctx context.Context, list []*scenario.Scenario, homeNet string, paths [
 	return found, sink.events, nil
 }
 
-// FindingOf words an alert.
+// FindingOf converts an alert to a Finding.
 func FindingOf(a *alert.Alert) Finding {
 	f := Finding{Time: a.Time, Scenario: a.Rule, Level: a.Level().String(), Entity: a.Entity, Why: cmp.Or(strings.Join(a.Metadata[scenario.LabelWhy], "; "), a.Msg)}
 	if a.Src.IsValid() {
@@ -134,16 +134,16 @@ func FindingOf(a *alert.Alert) Finding {
 	return f
 }
 
-// Verdict is what a model says of a name, or of a batch of them.
+// Verdict is a model's result for a domain name, or for a batch of them.
 type Verdict struct {
-	Name      string   `json:"name"` // of a batch, its first
+	Name      string   `json:"name"` // for a batch, its first name
 	Score     float64  `json:"score"`
 	Generated bool     `json:"generated"`
 	Reasons   []string `json:"reasons,omitempty"`
 }
 
-// ScoreNames reads a name from the first column of each line. With batches, each dnswatch.Batch names in a row are judged together, as those of one host; rest is
-// how many were left over.
+// ScoreNames scores the domain name in the first column of each line. With batches, every dnswatch.Batch consecutive
+// names are scored together, like those of one host, and rest is the number left over.
 func ScoreNames(m *dnswatch.Model, text []byte, batches bool, show func(Verdict) error) (rest int, err error) {
 	if !utf8.Valid(text) {
 		return 0, errors.New("names are text in UTF-8, one a line: unpack or convert the file")
