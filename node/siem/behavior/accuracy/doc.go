@@ -1,3 +1,4 @@
-// Package accuracy is `make accuracy`: its tests play labelled attacks and harmless days through the detectors, print what each found, missed and raised in vain,
-// and fail when one that is on does more harm than good. docs/accuracy.md has the tables and the method.
+// Package accuracy implements `make accuracy`. Its tests run labelled attacks and benign days through the detectors,
+// print each detector's true positives, false negatives and false positives, and fail if an enabled detector does more
+// harm than good. docs/accuracy.md has the tables and the method.
 package accuracy
