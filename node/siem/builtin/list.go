@@ -11,19 +11,19 @@ import (
 
 // List counts all detections by category, and describes those that f selects.
 func (s *Service) List(f api.BuiltinFilter) (api.Builtin, error) {
-	chosen, err := selection(true, strings.Fields(f.Select))
+	chosen, err := parseSelectors(true, strings.Fields(f.Select))
 	if err != nil {
 		return api.Builtin{}, err
 	}
 	return s.list(chosen), nil
 }
 
-// selection reads selectors as a person typed them.
-func selection(on bool, selectors []string) (list builtin.Switches, err error) {
+// parseSelectors reads selectors as a person typed them.
+func parseSelectors(on bool, selectors []string) (list builtin.Switches, err error) {
 	for _, word := range selectors {
 		list = append(list, builtin.Switch{On: on, Selector: builtin.Selector(strings.ToLower(word))})
 	}
-	return list, refusal(list.Check(catalog.Detections()))
+	return list, badRequest(list.Check(catalog.Detections()))
 }
 
 func (s *Service) list(chosen builtin.Switches) api.Builtin {

@@ -54,7 +54,7 @@ type document struct {
 
 // New returns a Service. Nothing is in force before the first documents are built.
 func New(cfg Config) *Service {
-	return &Service{cfg: cfg, isNew: cfg.Founder && marked(cfg.Data), installed: make(chan struct{})}
+	return &Service{cfg: cfg, isNew: cfg.Founder && isMarkedNew(cfg.Data), installed: make(chan struct{})}
 }
 
 func (s *Service) key(name string) policy.Key {
@@ -71,10 +71,10 @@ func Check(body []byte) error {
 	if err == nil {
 		err = list.Check(catalog.Detections())
 	}
-	return refusal(err)
+	return badRequest(err)
 }
 
-func refusal(err error) error {
+func badRequest(err error) error {
 	if err == nil {
 		return nil
 	}
@@ -100,7 +100,7 @@ func (s *Service) install(docs []document) (running int, err error) {
 	s.mu.Lock()
 	s.isNew = s.isNew && !slices.ContainsFunc(docs, func(d document) bool { return d.Key == s.key(NameSite) })
 	if s.isNew { // the first packet must not wait for the ledger
-		docs = append(docs, document{Key: s.key(NameSite), switches: everything()})
+		docs = append(docs, document{Key: s.key(NameSite), switches: allOn()})
 	}
 	s.mu.Unlock()
 
@@ -125,15 +125,15 @@ func (s *Service) install(docs []document) (running int, err error) {
 	return running, nil
 }
 
-func everything() builtin.Switches { return builtin.Switches{{On: true, Selector: builtin.All}} }
+func allOn() builtin.Switches { return builtin.Switches{{On: true, Selector: builtin.All}} }
 
 // decide tells whether a detection runs, and which policy switches it off.
 func decide(docs []document, d *builtin.Detection) (on bool, offBy string) {
 	for _, doc := range docs {
-		switch wanted, said := doc.switches.Lookup(d); {
-		case said && !wanted:
+		switch wanted, matched := doc.switches.Lookup(d); {
+		case matched && !wanted:
 			return false, doc.String()
-		case said:
+		case matched:
 			on = true
 		}
 	}

@@ -20,8 +20,8 @@ import (
 )
 
 const (
-	// markFile is in a data directory from `node init` until the site's own policy is in the ledger.
-	markFile = "new-site"
+	// newSiteMarkerFile is in a data directory from `node init` until the site's own policy is in the ledger.
+	newSiteMarkerFile = "new-site"
 
 	retryAfter  = 250 * time.Millisecond
 	installWait = 20 * time.Second // a large rule set is compiled again with the built-in signatures
@@ -29,18 +29,18 @@ const (
 
 // MarkNewSite makes the node of a data directory switch built-in detection on at its first start, if it founds a site.
 func MarkNewSite(data string) error {
-	return durable.WriteFile(filepath.Join(data, markFile), []byte("Built-in detection is switched on at the first start.\n"), 0o600)
+	return durable.WriteFile(filepath.Join(data, newSiteMarkerFile), []byte("Built-in detection is switched on at the first start.\n"), 0o600)
 }
 
-func marked(data string) bool {
-	_, err := os.Stat(filepath.Join(data, markFile))
+func isMarkedNew(data string) bool {
+	_, err := os.Stat(filepath.Join(data, newSiteMarkerFile))
 	return err == nil
 }
 
 // Run issues the policy of a new site, and then waits for ctx to end.
 func (s *Service) Run(ctx context.Context) error {
-	for s.cfg.Founder && marked(s.cfg.Data) {
-		_, err := s.change(ctx, NameSite, nil)
+	for s.cfg.Founder && isMarkedNew(s.cfg.Data) {
+		_, err := s.issueSwitches(ctx, NameSite, nil)
 		if err == nil {
 			break
 		}
@@ -51,7 +51,7 @@ func (s *Service) Run(ctx context.Context) error {
 		case <-time.After(retryAfter):
 		}
 	}
-	if err := os.Remove(filepath.Join(s.cfg.Data, markFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := os.Remove(filepath.Join(s.cfg.Data, newSiteMarkerFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("remove the mark of a new site: %w", err)
 	}
 	<-ctx.Done()
@@ -60,7 +60,7 @@ func (s *Service) Run(ctx context.Context) error {
 
 // Switch adds to the site's policy, waits until this node runs the new version, and returns the selected detections.
 func (s *Service) Switch(ctx context.Context, r api.BuiltinSwitch) (api.Builtin, error) {
-	chosen, err := selection(r.On, r.Select)
+	chosen, err := parseSelectors(r.On, r.Select)
 	if err != nil {
 		return api.Builtin{}, err
 	}
@@ -68,7 +68,7 @@ func (s *Service) Switch(ctx context.Context, r api.BuiltinSwitch) (api.Builtin,
 	if r.Subtree {
 		name = NameSubtree
 	}
-	version, err := s.change(ctx, name, chosen)
+	version, err := s.issueSwitches(ctx, name, chosen)
 	if err != nil {
 		return api.Builtin{}, err
 	}
@@ -87,22 +87,22 @@ func (s *Service) Switch(ctx context.Context, r api.BuiltinSwitch) (api.Builtin,
 	}
 }
 
-// change issues one of the site's policies with more switches, and returns its version. With none it only begins the policy of a new site.
-func (s *Service) change(ctx context.Context, name string, more builtin.Switches) (uint64, error) {
-	desk := s.cfg.Policies()
-	kept, err := desk.Shelf.DocumentInfo(issue.Key{Issuer: s.cfg.Site, Kind: policy.KindBuiltin, Name: name})
+// issueSwitches issues one of the site's policies with more switches, and returns its version. With none it only begins the policy of a new site.
+func (s *Service) issueSwitches(ctx context.Context, name string, more builtin.Switches) (uint64, error) {
+	policies := s.cfg.Policies()
+	history, err := policies.Shelf.DocumentInfo(issue.Key{Issuer: s.cfg.Site, Kind: policy.KindBuiltin, Name: name})
 	if err != nil {
 		return 0, err
 	}
 	var list builtin.Switches
-	newest := kept.Newest()
+	newest := history.Newest()
 	switch {
-	case newest == nil && name == NameSite && s.cfg.Founder && marked(s.cfg.Data):
-		list = everything()
+	case newest == nil && name == NameSite && s.cfg.Founder && isMarkedNew(s.cfg.Data):
+		list = allOn()
 	case len(more) == 0:
 		return newest.GetVersion(), nil
 	case newest != nil:
-		body, err := desk.Shelf.Body(kept.Version(newest.GetVersion()))
+		body, err := policies.Shelf.Body(history.Version(newest.GetVersion()))
 		if err != nil {
 			return 0, err
 		}
@@ -124,6 +124,6 @@ func (s *Service) change(ctx context.Context, name string, more builtin.Switches
 	if name == NameSite {
 		draft.Terms = &wire.Terms{Sites: []string{s.cfg.Site.String()}}
 	}
-	doc, err := desk.Publisher.Issue(ctx, draft)
-	return doc.GetVersion(), desk.Committed(ctx, err)
+	doc, err := policies.Publisher.Issue(ctx, draft)
+	return doc.GetVersion(), policies.Committed(ctx, err)
 }
