@@ -18,7 +18,7 @@ func (s *Service) List(f api.BuiltinFilter) (api.Builtin, error) {
 	return s.list(chosen), nil
 }
 
-// parseSelectors reads selectors as a person typed them.
+// parseSelectors parses the selectors that a user typed.
 func parseSelectors(on bool, selectors []string) (list builtin.Switches, err error) {
 	for _, word := range selectors {
 		list = append(list, builtin.Switch{On: on, Selector: builtin.Selector(strings.ToLower(word))})
@@ -45,7 +45,7 @@ func (s *Service) list(chosen builtin.Switches) api.Builtin {
 	return out
 }
 
-// Detection describes one.
+// Detection describes the detection with the given id.
 func (s *Service) Detection(id string) (api.BuiltinDetection, error) {
 	d, ok := catalog.Find(id)
 	if !ok {

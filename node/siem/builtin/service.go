@@ -1,7 +1,8 @@
-// Package builtin puts the detections that come with the program into force, as the policies of the kind "builtin" say.
+// Package builtin enables the program's built-in detections according to the policies of the kind "builtin".
 //
-// A detection runs when some policy switches it on and none switches it off, so a site and every site above it each have a veto. A new site issues
-// "on all" for itself at its first start. A site that was upgraded has no such policy: there built-in detection is offered, and nothing runs.
+// A detection runs if some policy switches it on and none switches it off, so a site and every site above it each have
+// a veto. A new site issues "on all" for itself at its first start. An upgraded site has no such policy, so built-in
+// detection is only offered there, and nothing runs.
 package builtin
 
 import (
@@ -18,19 +19,19 @@ import (
 	"fengsui/node/site/policy/rollout"
 )
 
-// Names of the policies that Switch writes. The first counts at its issuer alone, whomever it is sent to.
+// These are the names of the policies that Switch writes. NameSite applies only at its issuer, wherever it is sent.
 const (
 	NameSite    = "site"
 	NameSubtree = "subtree"
 )
 
-// Config is what a Service needs.
+// Config configures a Service.
 type Config struct {
 	Site     identity.Site
 	Version  string                  // of the program
 	Data     string                  // the node's data directory
 	Founder  bool                    // this node was the first of its site
-	Install  func(catalog.Set) error // puts detections into force, in place of those before
+	Install  func(catalog.Set) error // installs detections, replacing the previous ones
 	Policies func() *rollout.Service // not called before Run
 	Logger   *slog.Logger
 }
@@ -61,7 +62,8 @@ func (s *Service) key(name string) policy.Key {
 	return policy.Key{Issuer: s.cfg.Site.String(), Kind: policy.KindBuiltin, Name: name}
 }
 
-// Check says why a document should not be signed: a selector that names nothing is most likely mistyped.
+// Check validates a document before it is signed. It refuses a selector that matches nothing, which is most likely a
+// typo.
 func Check(body []byte) error {
 	text, err := policy.Text(body)
 	var list builtin.Switches
@@ -105,7 +107,7 @@ func (s *Service) install(docs []document) (running int, err error) {
 	s.mu.Unlock()
 
 	var set catalog.Set
-	if len(docs) > 0 { // a site that has not switched it on does not pay for reading it
+	if len(docs) > 0 { // a site that has not switched it on avoids the cost of loading the catalog
 		set = catalog.Select(func(d *builtin.Detection) bool {
 			on, _ := decide(docs, d)
 			if on {
@@ -127,7 +129,7 @@ func (s *Service) install(docs []document) (running int, err error) {
 
 func allOn() builtin.Switches { return builtin.Switches{{On: true, Selector: builtin.All}} }
 
-// decide tells whether a detection runs, and which policy switches it off.
+// decide reports whether a detection runs, and returns the policy that switches it off, if any.
 func decide(docs []document, d *builtin.Detection) (on bool, offBy string) {
 	for _, doc := range docs {
 		switch wanted, matched := doc.switches.Lookup(d); {
@@ -146,7 +148,7 @@ func (s *Service) inForce() ([]document, <-chan struct{}) {
 	return s.documents, s.installed
 }
 
-// State is api.BuiltinOn, api.BuiltinOff or api.BuiltinOffered.
+// State returns api.BuiltinOn, api.BuiltinOff or api.BuiltinOffered.
 func (s *Service) State() string {
 	docs, _ := s.inForce()
 	return state(docs)

@@ -20,11 +20,11 @@ import (
 )
 
 const (
-	// newSiteMarkerFile is in a data directory from `node init` until the site's own policy is in the ledger.
+	// newSiteMarkerFile exists in a data directory from `node init` until the site's own policy is in the ledger.
 	newSiteMarkerFile = "new-site"
 
 	retryAfter  = 250 * time.Millisecond
-	installWait = 20 * time.Second // a large rule set is compiled again with the built-in signatures
+	installWait = 20 * time.Second // a large rule set must be recompiled with the built-in signatures
 )
 
 // MarkNewSite makes the node of a data directory switch built-in detection on at its first start, if it founds a site.
@@ -87,7 +87,8 @@ func (s *Service) Switch(ctx context.Context, r api.BuiltinSwitch) (api.Builtin,
 	}
 }
 
-// issueSwitches issues one of the site's policies with more switches, and returns its version. With none it only begins the policy of a new site.
+// issueSwitches issues one of the site's policies with more switches, and returns its version. Without switches, it
+// only creates the initial policy of a new site.
 func (s *Service) issueSwitches(ctx context.Context, name string, more builtin.Switches) (uint64, error) {
 	policies := s.cfg.Policies()
 	history, err := policies.Shelf.DocumentInfo(issue.Key{Issuer: s.cfg.Site, Kind: policy.KindBuiltin, Name: name})
