@@ -86,7 +86,7 @@ func BenchmarkSyslogToJournal(b *testing.B) {
 	c := New(Config{
 		Inputs:  []Input{{Name: "in", Kind: "syslog", Run: &syslog.Config{Listen: addr, Protocol: syslog.TCP}}},
 		Journal: store, Packs: normalize.NewPacks(set), Kept: 184 * day, Logger: slog.New(slog.DiscardHandler),
-		Judge: func() Judge { return hitter{rules.NewEvaluator(), &hits} },
+		NewEvaluator: func() Evaluator { return hitter{rules.NewEvaluator(), &hits} },
 	})
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)

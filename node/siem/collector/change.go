@@ -13,23 +13,23 @@ import (
 	"fengsui/federation/task"
 )
 
-// running is what inputs are started with while Run runs.
-type running struct {
-	ctx     context.Context
-	all     *task.Group
-	tidying bool
+// runState is what inputs are started with while Run runs.
+type runState struct {
+	ctx                 context.Context
+	all                 *task.Group
+	housekeepingStarted bool
 }
 
 // Times of changing inputs.
 const (
-	openWait   = 10 * time.Second       // for an input to listen
-	settleWait = 500 * time.Millisecond // for one that listens nowhere to fail
-	endWait    = 5 * time.Second        // for one to end; it may be waiting for a full journal, and has closed its port
+	openTimeout        = 10 * time.Second       // for an input to listen
+	failureGracePeriod = 500 * time.Millisecond // for one that listens nowhere to fail
+	stopTimeout        = 5 * time.Second        // for one to end; it may be waiting for a full journal, and has closed its port
 )
 
 func (c *Collector) newInput(in Input) *input {
 	return &input{
-		Input: in, c: c, senders: map[string]*logs.Sender{}, log: c.cfg.Logger.With("input", in.Name), first: make(chan error, 1),
+		Input: in, c: c, senders: map[string]*logs.Sender{}, log: c.cfg.Logger.With("input", in.Name), firstOpen: make(chan error, 1),
 	}
 }
 
@@ -48,7 +48,7 @@ func (c *Collector) Inputs() (out []Input) {
 	return out
 }
 
-func (c *Collector) named(name string) *input {
+func (c *Collector) inputByName(name string) *input {
 	list := c.list()
 	if i := slices.IndexFunc(list, func(in *input) bool { return in.Name == name }); i >= 0 {
 		return list[i]
@@ -57,7 +57,7 @@ func (c *Collector) named(name string) *input {
 }
 
 // setRunning starts all inputs, or with nil lets none start any more.
-func (c *Collector) setRunning(r *running) {
+func (c *Collector) setRunning(r *runState) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.running = r; r != nil {
@@ -69,9 +69,9 @@ func (c *Collector) setRunning(r *running) {
 
 func (c *Collector) startLocked(in *input) {
 	r := c.running
-	if !r.tidying { // a node without inputs is not woken ten times a second
-		r.tidying = true
-		r.all.Go(func() { c.tidy(r.ctx) })
+	if !r.housekeepingStarted { // a node without inputs is not woken ten times a second
+		r.housekeepingStarted = true
+		r.all.Go(func() { c.runHousekeeping(r.ctx) })
 	}
 	ctx, cancel := context.WithCancel(r.ctx)
 	ended := make(chan struct{})
@@ -87,7 +87,7 @@ func (c *Collector) startLocked(in *input) {
 // any that fails.
 func (c *Collector) Add(ctx context.Context, given Input) error {
 	in := c.newInput(given)
-	c.renewPositions(in.Name)
+	c.resetPositionExpiry(in.Name)
 	c.mu.Lock()
 	c.inputs = append(slices.Clip(c.inputs), in)
 	started := c.running != nil
@@ -98,12 +98,12 @@ func (c *Collector) Add(ctx context.Context, given Input) error {
 	if !started {
 		return nil
 	}
-	wait := settleWait
+	wait := failureGracePeriod
 	if slices.ContainsFunc(in.Run.Settings(), func(s logs.Setting) bool { return s.Name == "listen" }) {
-		wait = openWait
+		wait = openTimeout
 	}
 	select {
-	case err := <-in.first:
+	case err := <-in.firstOpen:
 		return err
 	case <-time.After(wait):
 		return nil
@@ -114,7 +114,7 @@ func (c *Collector) Add(ctx context.Context, given Input) error {
 
 // Remove ends an input. What it has taken is kept, and so is its position, for Config.PositionsKept.
 func (c *Collector) Remove(name string) {
-	in := c.named(name)
+	in := c.inputByName(name)
 	if in == nil {
 		return
 	}
@@ -128,14 +128,14 @@ func (c *Collector) Remove(name string) {
 	cancel()
 	select {
 	case <-ended:
-	case <-time.After(endWait):
+	case <-time.After(stopTimeout):
 	}
 }
 
-// tellOpened passes on how the first attempt to open went.
-func (in *input) tellOpened(err error) {
+// reportOpened passes on how the first attempt to open went.
+func (in *input) reportOpened(err error) {
 	select {
-	case in.first <- err:
+	case in.firstOpen <- err:
 	default:
 	}
 }

@@ -28,26 +28,26 @@ type Journal interface {
 	Commit(ctx context.Context) error
 }
 
-// Judge looks at events that have their number. It serves one event at a time.
-type Judge interface {
+// Evaluator looks at events that have their number. It serves one event at a time.
+type Evaluator interface {
 	Event(e *event.Event)
 }
 
 // Config joins a Collector with the rest of the node. Journal and Packs are required.
 type Config struct {
-	Inputs  []Input
-	Journal Journal
-	History History                     // nil: a crash can double the last lines of files
-	Packs   *normalize.Packs            // what lines mean
-	Judge   func() Judge                // one for each desk; nil: nobody looks
-	Address func(e *event.Event)        // adds what is known of an event's addresses; nil: nothing
-	Silent  func(s Silence)             // called once when a sender has stopped sending
-	TLS     func() (*tls.Config, error) // how the site proves itself
-	Dir     string                      // of positions
-	Kept    time.Duration               // how long logs are kept: older times are not believed
-	Clock   *clockguard.Guard           // optional
-	Logger  *slog.Logger
-	Forward bool // lines are not read: an agent leaves that to its node
+	Inputs       []Input
+	Journal      Journal
+	History      History                     // nil: a crash can double the last lines of files
+	Packs        *normalize.Packs            // what lines mean
+	NewEvaluator func() Evaluator            // one for each desk; nil: nobody looks
+	Address      func(e *event.Event)        // adds what is known of an event's addresses; nil: nothing
+	Silent       func(s Silence)             // called once when a sender has stopped sending
+	TLS          func() (*tls.Config, error) // how the site proves itself
+	Dir          string                      // of positions
+	Kept         time.Duration               // how long logs are kept: older times are not believed
+	Clock        *clockguard.Guard           // optional
+	Logger       *slog.Logger
+	Forward      bool // lines are not read: an agent leaves that to its node
 
 	SendersMax, MultilineMax int // senders of one input, and records that wait for further lines; 0: the default
 
@@ -78,37 +78,37 @@ type Input struct {
 
 // Collector runs inputs.
 type Collector struct {
-	cfg            Config
-	patient, hasty []*desk
-	memory         logread.Memory
-	layouts        layoutSaver
-	owners         owners
-	waiting        atomic.Int32    // desks that wait for the journal
-	broken         atomic.Bool     // the journal has refused what could wait
-	told           atomic.Int64    // when a panic of detection was last written to the log
-	unnamed        atomic.Uint64   // times that a sender was counted among the others
-	ctx            context.Context // ends when nothing may wait any longer
-	ended          context.Context
+	cfg                              Config
+	blockingWorkers, droppingWorkers []*worker
+	memory                           logread.Memory
+	layouts                          layoutSaver
+	owners                           owners
+	waiting                          atomic.Int32    // desks that wait for the journal
+	journalFailing                   atomic.Bool     // the journal has refused what could wait
+	lastPanicLog                     atomic.Int64    // when a panic of detection was last written to the log
+	senderOverflows                  atomic.Uint64   // times that a sender was counted among the others
+	ctx                              context.Context // ends when nothing may wait any longer
+	canceledCtx                      context.Context
 
 	mu      sync.Mutex
-	inputs  []*input // replaced, never changed
-	running *running // nil while Run does not run
+	inputs  []*input  // replaced, never changed
+	running *runState // nil while Run does not run
 }
 
-// desksPerCore is how many lines may be worked on at once, for each core: one that waits for the disk should not keep a core idle.
-const desksPerCore = 2
+// workersPerCore is how many lines may be worked on at once, for each core: one that waits for the disk should not keep a core idle.
+const workersPerCore = 2
 
 // New prepares a collector.
 func New(cfg Config) *Collector {
 	ended, end := context.WithCancel(context.Background())
 	end()
-	c := &Collector{cfg: cfg, ctx: context.Background(), ended: ended}
+	c := &Collector{cfg: cfg, ctx: context.Background(), canceledCtx: ended}
 	c.memory.Limit(cfg.MultilineMax)
 	c.loadLayouts()
 	c.loadOwners()
-	for range desksPerCore * runtime.GOMAXPROCS(0) {
-		c.patient = append(c.patient, newDesk(c, true))
-		c.hasty = append(c.hasty, newDesk(c, false))
+	for range workersPerCore * runtime.GOMAXPROCS(0) {
+		c.blockingWorkers = append(c.blockingWorkers, newWorker(c, true))
+		c.droppingWorkers = append(c.droppingWorkers, newWorker(c, false))
 	}
 	for _, in := range cfg.Inputs {
 		c.inputs = append(c.inputs, c.newInput(in))
@@ -118,9 +118,9 @@ func New(cfg Config) *Collector {
 
 // Times of the housekeeping.
 const (
-	batchAge    = 100 * time.Millisecond
-	silenceLook = time.Minute
-	day         = 24 * time.Hour
+	maxBatchAge          = 100 * time.Millisecond
+	silenceCheckInterval = time.Minute
+	day                  = 24 * time.Hour
 )
 
 // Run takes logs until ctx ends. What was taken is in the journal when it returns. It may be called again after a panic.
@@ -128,32 +128,32 @@ func (c *Collector) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	// Desks may wait for the journal a little longer than inputs read.
-	last, stop := context.WithCancel(context.WithoutCancel(ctx))
+	drainCtx, stop := context.WithCancel(context.WithoutCancel(ctx))
 	defer stop()
-	c.ctx = last
+	c.ctx = drainCtx
 	all := task.Group{Stop: cancel}
-	c.setRunning(&running{ctx: ctx, all: &all})
+	c.setRunning(&runState{ctx: ctx, all: &all})
 	if c.positionsExpire() {
 		all.Go(func() { c.agePositions(ctx) })
 	}
 	<-ctx.Done()
 	c.setRunning(nil)
-	timer := time.AfterFunc(stopPatience, stop)
+	timer := time.AfterFunc(shutdownGracePeriod, stop)
 	defer timer.Stop()
 	all.Wait()
 	c.saveLayouts()
 	c.saveOwners()
-	faults := []error{c.flush(time.Now()), c.handOver(0)}
-	return errors.Join(append(faults, c.cfg.Journal.Commit(last))...)
+	errs := []error{c.flushFragments(time.Now()), c.flushBatches(0)}
+	return errors.Join(append(errs, c.cfg.Journal.Commit(drainCtx))...)
 }
 
-// stopPatience is how long lines in hand may wait for the journal when the node stops. The store still runs and makes room, and a request that is given up
+// shutdownGracePeriod is how long lines in hand may wait for the journal when the node stops. The store still runs and makes room, and a request that is given up
 // halfway is sent again whole.
-const stopPatience = 10 * time.Second
+const shutdownGracePeriod = 10 * time.Second
 
-// tidy gives batches to the journal that nobody fills, and looks for senders that have gone silent.
-func (c *Collector) tidy(ctx context.Context) {
-	batches, silence, forget := time.NewTicker(batchAge), time.NewTicker(silenceLook), time.NewTicker(day)
+// runHousekeeping gives batches to the journal that nobody fills, and looks for senders that have gone silent.
+func (c *Collector) runHousekeeping(ctx context.Context) {
+	batches, silence, forget := time.NewTicker(maxBatchAge), time.NewTicker(silenceCheckInterval), time.NewTicker(day)
 	defer batches.Stop()
 	defer silence.Stop()
 	defer forget.Stop()
@@ -162,43 +162,43 @@ func (c *Collector) tidy(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case now := <-batches.C:
-			if err := errors.Join(c.flush(now.Add(-logread.JoinWithin)), c.handOver(batchAge)); err != nil && ctx.Err() == nil {
+			if err := errors.Join(c.flushFragments(now.Add(-logread.JoinWithin)), c.flushBatches(maxBatchAge)); err != nil && ctx.Err() == nil {
 				c.cfg.Logger.Error("logs could not be given to the journal", "error", err)
 			}
 		case now := <-silence.C:
-			c.listen(now)
+			c.checkSilentSenders(now)
 			c.saveLayouts() // of senders that are not acknowledged
 			c.saveOwners()
 		case <-forget.C:
-			c.each(func(s *logs.Sender) { s.Forget() })
+			c.eachSender(func(s *logs.Sender) { s.Forget() })
 		}
 	}
 }
 
-// handOver gives every batch to the journal that is older than age.
-func (c *Collector) handOver(age time.Duration) error {
-	var faults []error
+// flushBatches gives every batch to the journal that is older than age.
+func (c *Collector) flushBatches(age time.Duration) error {
+	var errs []error
 	now := time.Now().UnixNano()
-	for _, desks := range [][]*desk{c.patient, c.hasty} {
-		for _, d := range desks {
+	for _, workers := range [][]*worker{c.blockingWorkers, c.droppingWorkers} {
+		for _, d := range workers {
 			if !d.mu.TryLock() { // somebody is at work there, and will see to it
 				if age > 0 {
 					continue
 				}
 				d.mu.Lock()
 			}
-			faults = append(faults, d.release(now-int64(age)))
+			errs = append(errs, d.flushAndUnlock(now-int64(age)))
 		}
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
-// panicked counts an event on which a part panicked, and says so at most once a minute.
-func (c *Collector) panicked(part string, from *logs.Sender, e *event.Event, err error) {
+// recordPanic counts an event on which a part panicked, and says so at most once a minute.
+func (c *Collector) recordPanic(part string, from *logs.Sender, e *event.Event, err error) {
 	now := time.Now()
 	from.Malformed(part+" panicked", []byte(e.Text(event.EventOriginal)), now)
 	var p *task.Panic
-	if last := c.told.Load(); errors.As(err, &p) && now.UnixNano()-last > int64(time.Minute) && c.told.CompareAndSwap(last, now.UnixNano()) {
+	if last := c.lastPanicLog.Load(); errors.As(err, &p) && now.UnixNano()-last > int64(time.Minute) && c.lastPanicLog.CompareAndSwap(last, now.UnixNano()) {
 		c.cfg.Logger.Error(part+" panicked on a log: this is a bug, please report it", "sender", from.Name, "panic", p.Value, "stack", string(p.Stack))
 	}
 }
@@ -206,10 +206,10 @@ func (c *Collector) panicked(part string, from *logs.Sender, e *event.Event, err
 // silencesMax is how many silent senders of an input are told at once; the last of them stands for the others.
 const silencesMax = 16
 
-// listen forgets senders that have gone silent, and reports them.
-func (c *Collector) listen(now time.Time) {
+// checkSilentSenders forgets senders that have gone silent, and reports them.
+func (c *Collector) checkSilentSenders(now time.Time) {
 	for _, in := range c.list() {
-		missed := in.forget(now)
+		missed := in.forgetSilent(now)
 		if more := len(missed) - silencesMax; more > 0 {
 			missed = missed[:silencesMax]
 			missed[silencesMax-1].Others = more
@@ -222,37 +222,37 @@ func (c *Collector) listen(now time.Time) {
 	}
 }
 
-// took counts a line of a sender.
-func (c *Collector) took(from *logs.Sender, size int, now int64) {
+// countLine counts a line of a sender.
+func (c *Collector) countLine(from *logs.Sender, size int, now int64) {
 	if from.Took(size, now); from.Back() {
 		for _, in := range c.list() {
 			if in.Name == from.Input {
-				in.remember(from)
+				in.restoreSender(from)
 			}
 		}
 	}
 }
 
-func (c *Collector) each(f func(*logs.Sender)) {
+func (c *Collector) eachSender(f func(*logs.Sender)) {
 	for _, in := range c.list() {
-		for _, s := range in.all() {
+		for _, s := range in.allSenders() {
 			f(s)
 		}
 	}
 }
 
 // Senders tells how many senders the fullest input has, and how often one was counted among the others.
-func (c *Collector) Senders() (most int64, unnamed uint64) {
+func (c *Collector) Senders() (maxSenders int64, overflows uint64) {
 	for _, in := range c.list() {
 		in.mu.Lock()
 		n := len(in.senders)
-		if in.senders[others] != nil {
+		if in.senders[overflowSender] != nil {
 			n--
 		}
 		in.mu.Unlock()
-		most = max(most, int64(n))
+		maxSenders = max(maxSenders, int64(n))
 	}
-	return most, c.unnamed.Load()
+	return maxSenders, c.senderOverflows.Load()
 }
 
 // Multiline tells how many records wait for further lines, and how many could not.

@@ -248,7 +248,7 @@ func TestABrokenJournalTakesNoLines(t *testing.T) {
 	if err := o.Line(from, []byte("before anybody knew")); err != nil {
 		t.Fatal(err)
 	}
-	if err := c.handOver(0); !errors.Is(err, m.broken) {
+	if err := c.flushBatches(0); !errors.Is(err, m.broken) {
 		t.Fatal(err)
 	}
 	if err := o.Line(from, []byte("afterwards")); !errors.Is(err, m.broken) {
@@ -280,7 +280,7 @@ func (j judge) Event(e *event.Event) {
 func TestAPanicOfDetectionCostsOneEvent(t *testing.T) {
 	m, seen := &memory{}, []string{}
 	cfg := collector(m, nil).cfg
-	cfg.Judge = func() Judge { return judge{&seen} }
+	cfg.NewEvaluator = func() Evaluator { return judge{&seen} }
 	c := New(cfg)
 	from, o := c.inputs[0].Sender("10.0.0.9", netip.Addr{}), c.open(logs.Wait, 0)
 	for _, line := range []string{"a", "strange", "b", "strange"} {
@@ -331,14 +331,14 @@ func TestSilentSendersMakeRoom(t *testing.T) {
 		send(in.Sender("10."+strconv.Itoa(i), netip.Addr{}), 1+i%2)
 	}
 	before := c.Status()[0].Senders
-	if late := in.Sender("late", netip.Addr{}); late.Name != others {
+	if late := in.Sender("late", netip.Addr{}); late.Name != overflowSender {
 		t.Fatal("the table is not full: ", late.Name)
 	}
-	c.listen(time.Now().Add(time.Minute))
+	c.checkSilentSenders(time.Now().Add(time.Minute))
 	if len(told) != 0 {
 		t.Error("silent too early")
 	}
-	c.listen(time.Now().Add(time.Hour))
+	c.checkSilentSenders(time.Now().Add(time.Hour))
 	if len(told) != silencesMax || told[0].From != device || len(told)+told[silencesMax-1].Others != sendersMax/2 {
 		t.Errorf("%d reports, the first of %s, the last for %d others", len(told), told[0].From.Name, told[len(told)-1].Others)
 	}
@@ -388,8 +388,8 @@ func TestInputsRunAgainAndSendersFallSilent(t *testing.T) {
 		done := make(chan error)
 		go func() { done <- c.Run(ctx) }()
 		synctest.Wait()
-		if s := c.Status()[0]; s.State != StateFailed || s.Fault == nil {
-			t.Errorf("state %s, %v", s.State, s.Fault)
+		if s := c.Status()[0]; s.State != StateFailed || s.Err == nil {
+			t.Errorf("state %s, %v", s.State, s.Err)
 		}
 		<-time.After(2 * time.Minute)
 		if n, _ := m.counts(); n != 2 {

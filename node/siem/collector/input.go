@@ -29,20 +29,20 @@ type input struct {
 	c   *Collector
 	log *slog.Logger
 
-	opened atomic.Uint32 // spreads goroutines over desks
-	first  chan error    // how the first attempt to open went
-	last   lastLines
+	openCount atomic.Uint32 // spreads goroutines over desks
+	firstOpen chan error    // how the first attempt to open went
+	last      lastLines
 
 	cancel context.CancelFunc // these two under the collector's lock; nil before the start
 	ended  chan struct{}
 
-	mu      sync.Mutex
-	senders map[string]*logs.Sender
-	gone    logs.SenderStatus   // what forgotten senders had sent
-	silent  []logs.SenderStatus // those of them of which more was expected
-	at      []string            // where it listens
-	state   string
-	fault   error
+	mu          sync.Mutex
+	senders     map[string]*logs.Sender
+	forgotten   logs.SenderStatus   // what forgotten senders had sent
+	silent      []logs.SenderStatus // those of them of which more was expected
+	listenAddrs []string            // where it listens
+	state       string
+	err         error
 
 	unreadable []logs.UnreadableFile // replaced, never changed
 }
@@ -57,12 +57,12 @@ const (
 )
 
 const (
-	sendersMax = 16384 // of one input, by default; the others share one name
-	others     = "(others)"
-	silentMax  = 100                // of one input that are still named
-	silentFor  = 7 * 24 * time.Hour // after which a device is taken to be out of service
-	retryFirst = time.Second
-	retryMost  = time.Minute
+	sendersMax      = 16384 // of one input, by default; the others share one name
+	overflowSender  = "(others)"
+	silentMax       = 100                // of one input that are still named
+	silentRetention = 7 * 24 * time.Hour // after which a device is taken to be out of service
+	minRetryDelay   = time.Second
+	maxRetryDelay   = time.Minute
 )
 
 // Gone stands among the senders of an input for all that were forgotten.
@@ -70,9 +70,9 @@ const Gone = "(gone)"
 
 // run keeps the input running until ctx ends.
 func (in *input) run(ctx context.Context) {
-	retry := task.Backoff{First: retryFirst, Max: retryMost}
+	retry := task.Backoff{First: minRetryDelay, Max: maxRetryDelay}
 	ctx = logs.WithUnreadable(ctx, in.setUnreadable)
-	in.is(StateRunning, nil)
+	in.setState(StateRunning, nil)
 	for { // after a failure the state stays until the input listens or has reached its source
 		started := time.Now()
 		err := task.Catch(func() error { return in.Run.Run(in.withReceipts(ctx), in) }) // a line that breaks the program costs its input a pause
@@ -80,13 +80,13 @@ func (in *input) run(ctx context.Context) {
 			return
 		}
 		if err == nil {
-			in.is(StateDone, nil)
+			in.setState(StateDone, nil)
 			return
 		}
 		err = Explain(err)
-		in.is(StateFailed, err)
-		in.tellOpened(err)
-		if time.Since(started) > retryMost {
+		in.setState(StateFailed, err)
+		in.reportOpened(err)
+		if time.Since(started) > maxRetryDelay {
 			retry.Reset()
 		}
 		pause := retry.Next()
@@ -97,10 +97,10 @@ func (in *input) run(ctx context.Context) {
 	}
 }
 
-func (in *input) is(state string, fault error) {
+func (in *input) setState(state string, err error) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	in.state, in.fault, in.at, in.unreadable = state, fault, nil, nil
+	in.state, in.err, in.listenAddrs, in.unreadable = state, err, nil, nil
 }
 
 func (in *input) setUnreadable(files []logs.UnreadableFile) {
@@ -110,17 +110,17 @@ func (in *input) setUnreadable(files []logs.UnreadableFile) {
 }
 
 // Open implements logs.Intake.
-func (in *input) Open(when logs.Full) logs.Out {
-	in.recovered()
-	return in.c.open(when, int(in.opened.Add(1)))
+func (in *input) Open(onFull logs.Full) logs.Out {
+	in.clearFailure()
+	return in.c.open(onFull, int(in.openCount.Add(1)))
 }
 
-// recovered ends the state of failure.
-func (in *input) recovered() {
+// clearFailure ends the state of failure.
+func (in *input) clearFailure() {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	if in.state == StateFailed {
-		in.state, in.fault = StateRunning, nil
+		in.state, in.err = StateRunning, nil
 	}
 }
 
@@ -129,9 +129,9 @@ func (in *input) Standby(waits bool) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	if waits {
-		in.state, in.fault, in.unreadable = StateStandby, nil, nil
+		in.state, in.err, in.unreadable = StateStandby, nil, nil
 		for _, s := range in.senders { // their silence here is no fault
-			in.gone.Add(s.Leave())
+			in.forgotten.Add(s.Leave())
 		}
 		clear(in.senders)
 		in.silent = nil
@@ -146,13 +146,13 @@ func (in *input) Sender(name string, addr netip.Addr) *logs.Sender {
 	defer in.mu.Unlock()
 	s := in.senders[name]
 	if s == nil && len(in.senders) >= cmp.Or(in.c.cfg.SendersMax, sendersMax) {
-		in.c.unnamed.Add(1)
-		name, addr = others, netip.Addr{}
+		in.c.senderOverflows.Add(1)
+		name, addr = overflowSender, netip.Addr{}
 		s = in.senders[name]
 	}
 	if s == nil {
 		s = &logs.Sender{Input: in.Name, Kind: in.Kind, Name: name, Addr: addr, Unit: in.Unit, Pack: in.Pack, Zone: in.Zone, Encoding: in.Encoding}
-		if in.senders[name] = s; name == others {
+		if in.senders[name] = s; name == overflowSender {
 			s.Ends()
 		}
 	}
@@ -160,11 +160,11 @@ func (in *input) Sender(name string, addr netip.Addr) *logs.Sender {
 	return s
 }
 
-// forget drops senders that are silent, and returns those of which more was expected: who sent most first.
-func (in *input) forget(now time.Time) (missed []Silence) {
+// forgetSilent drops senders that are silent, and returns those of which more was expected: who sent most first.
+func (in *input) forgetSilent(now time.Time) (missed []Silence) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	in.silent = slices.DeleteFunc(in.silent, func(s logs.SenderStatus) bool { return in.senders[s.Name] != nil || now.Sub(s.Last) > silentFor })
+	in.silent = slices.DeleteFunc(in.silent, func(s logs.SenderStatus) bool { return in.senders[s.Name] != nil || now.Sub(s.Last) > silentRetention })
 	for key, s := range in.senders {
 		since, silent := s.Silent(now)
 		if !silent {
@@ -173,7 +173,7 @@ func (in *input) forget(now time.Time) (missed []Silence) {
 		expected := s.Expected()
 		was := s.Leave()
 		delete(in.senders, key)
-		in.gone.Add(was)
+		in.forgotten.Add(was)
 		if expected {
 			missed = append(missed, Silence{From: s, Since: since, lines: was.Lines})
 			in.silent = append(in.silent, was)
@@ -187,8 +187,8 @@ func (in *input) forget(now time.Time) (missed []Silence) {
 	return missed
 }
 
-// remember takes up a sender again that was forgotten and still sends: somebody had kept it, such as a connection.
-func (in *input) remember(s *logs.Sender) {
+// restoreSender takes up a sender again that was forgotten and still sends: somebody had kept it, such as a connection.
+func (in *input) restoreSender(s *logs.Sender) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	key := s.Name
@@ -198,7 +198,7 @@ func (in *input) remember(s *logs.Sender) {
 	in.senders[key] = s
 }
 
-func (in *input) all() []*logs.Sender {
+func (in *input) allSenders() []*logs.Sender {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	out := make([]*logs.Sender, 0, len(in.senders))
@@ -208,22 +208,22 @@ func (in *input) all() []*logs.Sender {
 	return out
 }
 
-// file is where a position is kept. Keys may be paths and names of senders.
-func (in *input) file(key string) string {
+// positionFile is where a position is kept. Keys may be paths and names of senders.
+func (in *input) positionFile(key string) string {
 	sum := sha256.Sum256([]byte(in.Name + "\x00" + key))
 	return filepath.Join(in.c.cfg.Dir, hex.EncodeToString(sum[:16]))
 }
 
 // Position implements logs.Intake.
 func (in *input) Position(key string) ([]byte, error) {
-	b, err := os.ReadFile(in.file(key))
+	b, err := os.ReadFile(in.positionFile(key))
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, nil
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read the position of %s: %w", key, err)
 	}
-	in.c.claim(in.Name, in.file(key))
+	in.c.recordOwner(in.Name, in.positionFile(key))
 	return b, nil
 }
 
@@ -232,20 +232,20 @@ func (in *input) Keep(key string, position []byte) error {
 	if err := durable.EnsureDir(in.c.cfg.Dir, 0o700); err != nil {
 		return err
 	}
-	if err := durable.WriteFile(in.file(key), position, 0o600); err != nil {
+	if err := durable.WriteFile(in.positionFile(key), position, 0o600); err != nil {
 		return fmt.Errorf("keep the position of %s: %w", key, err)
 	}
-	in.c.claim(in.Name, in.file(key))
+	in.c.recordOwner(in.Name, in.positionFile(key))
 	return nil
 }
 
 // Listening implements logs.Intake.
 func (in *input) Listening(at net.Addr) {
-	in.recovered()
+	in.clearFailure()
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	in.at = append(in.at, at.String())
-	in.tellOpened(nil)
+	in.listenAddrs = append(in.listenAddrs, at.String())
+	in.reportOpened(nil)
 }
 
 // TLS implements logs.Intake.
@@ -263,7 +263,7 @@ func (in *input) Log() *slog.Logger { return in.log }
 type Status struct {
 	Name, Kind, State string
 	At                []string // addresses it listens at
-	Fault             error
+	Err               error
 	Unreadable        []logs.UnreadableFile // at present, by path
 	Senders           []logs.SenderStatus   // who sent most first
 	Silent            []logs.SenderStatus   // who is missed; what they had sent is counted among Senders under Gone
@@ -274,9 +274,9 @@ func (c *Collector) Status() []Status {
 	var out []Status
 	for _, in := range c.list() {
 		in.mu.Lock()
-		s := Status{Name: in.Name, Kind: in.Kind, State: cmp.Or(in.state, StateWaiting), At: slices.Clone(in.at), Fault: in.fault, Unreadable: in.unreadable}
-		if in.gone.Lines > 0 || len(in.gone.Faults) > 0 {
-			was := in.gone
+		s := Status{Name: in.Name, Kind: in.Kind, State: cmp.Or(in.state, StateWaiting), At: slices.Clone(in.listenAddrs), Err: in.err, Unreadable: in.unreadable}
+		if in.forgotten.Lines > 0 || len(in.forgotten.Faults) > 0 {
+			was := in.forgotten
 			was.Input, was.Kind, was.Name, was.Faults = in.Name, in.Kind, Gone, slices.Clone(was.Faults)
 			s.Senders = append(s.Senders, was)
 		}
@@ -286,7 +286,7 @@ func (c *Collector) Status() []Status {
 			}
 		}
 		in.mu.Unlock()
-		for _, from := range in.all() {
+		for _, from := range in.allSenders() {
 			s.Senders = append(s.Senders, from.Status())
 		}
 		slices.SortFunc(s.Senders, func(a, b logs.SenderStatus) int {

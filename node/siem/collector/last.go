@@ -8,13 +8,13 @@ import (
 	"fengsui/capture/event"
 )
 
-// linesKept is how many of its newest logs an input holds in memory, to show that it works.
-const linesKept = 20
+// recentLinesMax is how many of its newest logs an input holds in memory, to show that it works.
+const recentLinesMax = 20
 
 // lastLines are the newest logs of an input. Their memory is used again.
 type lastLines struct {
 	mu   sync.Mutex
-	ring [linesKept]event.Batch // of one event each
+	ring [recentLinesMax]event.Batch // of one event each
 	next int
 }
 
@@ -23,7 +23,7 @@ func (l *lastLines) add(e *event.Event) {
 	defer l.mu.Unlock()
 	l.ring[l.next].Reset()
 	l.ring[l.next].Add(e)
-	l.next = (l.next + 1) % linesKept
+	l.next = (l.next + 1) % recentLinesMax
 }
 
 // tally counts the events of one input in a batch.
@@ -34,25 +34,25 @@ type tally struct {
 }
 
 // keepLast copies the last events of each input out of the batch. That costs far less than a look at every line.
-func (d *desk) keepLast() {
-	d.tally = d.tally[:0]
+func (w *worker) keepLast() {
+	w.tally = w.tally[:0]
 	of := func(name string) *tally {
-		for i := range d.tally {
-			if d.tally[i].name == name {
-				return &d.tally[i]
+		for i := range w.tally {
+			if w.tally[i].name == name {
+				return &w.tally[i]
 			}
 		}
-		d.tally = append(d.tally, tally{name: name, input: d.c.named(name)})
-		return &d.tally[len(d.tally)-1]
+		w.tally = append(w.tally, tally{name: name, input: w.c.inputByName(name)})
+		return &w.tally[len(w.tally)-1]
 	}
-	for _, from := range d.from {
+	for _, from := range w.senders {
 		of(from.Input).left++
 	}
 	var e event.Event
-	for i, from := range d.from {
+	for i, from := range w.senders {
 		t := of(from.Input)
-		if t.left--; t.left < linesKept && t.input != nil {
-			d.batch.Event(i, &e)
+		if t.left--; t.left < recentLinesMax && t.input != nil {
+			w.batch.Event(i, &e)
 			t.input.last.add(&e)
 		}
 	}
@@ -60,15 +60,15 @@ func (d *desk) keepLast() {
 
 // Last returns the newest logs of an input as they came in, the newest first; false when there is no such input. The caller must mask them.
 func (c *Collector) Last(name string) ([]*event.Event, bool) {
-	in := c.named(name)
+	in := c.inputByName(name)
 	if in == nil {
 		return nil, false
 	}
 	in.last.mu.Lock()
 	defer in.last.mu.Unlock()
 	var out []*event.Event
-	for i := range linesKept {
-		kept := &in.last.ring[(in.last.next+i)%linesKept]
+	for i := range recentLinesMax {
+		kept := &in.last.ring[(in.last.next+i)%recentLinesMax]
 		if kept.Len() == 0 {
 			continue
 		}

@@ -10,144 +10,144 @@ import (
 	"fengsui/capture/logs"
 )
 
-// out is the way in of one goroutine.
-type out struct {
-	c     *Collector
-	when  logs.Full
-	desks []*desk
-	home  int            // the desk it was at last
-	given []given        // at each desk, since the last commit
-	held  []*logs.Sender // of whom parts of lines were held back since then
+// lineWriter is the way in of one goroutine.
+type lineWriter struct {
+	c          *Collector
+	onFull     logs.Full
+	workers    []*worker
+	lastWorker int            // the desk it was at last
+	pending    []pendingBatch // at each desk, since the last commit
+	held       []*logs.Sender // of whom parts of lines were held back since then
 }
 
-// given says which batch of a desk took the last line, and how many the desk had lost before the first. turn counts from 1; 0 is nothing given.
-type given struct{ turn, lost uint64 }
+// pendingBatch says which batch of a desk took the last line, and how many the desk had lost before the first. turn counts from 1; 0 is nothing given.
+type pendingBatch struct{ batch, lost uint64 }
 
-func (c *Collector) open(when logs.Full, home int) *out {
-	o := &out{c: c, when: when, desks: c.patient, home: home}
-	if when == logs.Shed {
-		o.desks = c.hasty
+func (c *Collector) open(onFull logs.Full, home int) *lineWriter {
+	o := &lineWriter{c: c, onFull: onFull, workers: c.blockingWorkers, lastWorker: home}
+	if onFull == logs.Shed {
+		o.workers = c.droppingWorkers
 	}
-	o.home %= len(o.desks)
-	o.given = make([]given, len(o.desks))
+	o.lastWorker %= len(o.workers)
+	o.pending = make([]pendingBatch, len(o.workers))
 	return o
 }
 
-// seat takes a free desk, the last one if it can.
-func (o *out) seat() *desk {
-	for i := range o.desks {
-		at := (o.home + i) % len(o.desks)
-		if o.desks[at].mu.TryLock() {
-			o.home = at
-			return o.desks[at]
+// lockWorker takes a free desk, the last one if it can.
+func (w *lineWriter) lockWorker() *worker {
+	for i := range w.workers {
+		at := (w.lastWorker + i) % len(w.workers)
+		if w.workers[at].mu.TryLock() {
+			w.lastWorker = at
+			return w.workers[at]
 		}
 	}
-	d := o.desks[o.home]
+	d := w.workers[w.lastWorker]
 	d.mu.Lock()
 	return d
 }
 
 // Line implements logs.Out.
-func (o *out) Line(from *logs.Sender, raw []byte) error {
-	return o.do(func(d *desk) error { return o.note(d, from, d.line(from, raw)) })
+func (w *lineWriter) Line(from *logs.Sender, raw []byte) error {
+	return w.withWorker(func(d *worker) error { return w.trackHeld(d, from, d.processLine(from, raw)) })
 }
 
 // Event implements logs.Out.
-func (o *out) Event(from *logs.Sender, fill func(*event.Event) error) error {
-	return o.do(func(d *desk) error { return o.note(d, from, d.fields(from, fill)) })
+func (w *lineWriter) Event(from *logs.Sender, fill func(*event.Event) error) error {
+	return w.withWorker(func(d *worker) error { return w.trackHeld(d, from, d.processFields(from, fill)) })
 }
 
-// note remembers a sender whose line is held back, and passes err on.
-func (o *out) note(d *desk, from *logs.Sender, err error) error {
-	if d.held && o.when != logs.Shed && !slices.Contains(o.held, from) { // nobody acknowledges datagrams
-		o.held = append(o.held, from)
+// trackHeld remembers a sender whose line is held back, and passes err on.
+func (w *lineWriter) trackHeld(d *worker, from *logs.Sender, err error) error {
+	if d.held && w.onFull != logs.Shed && !slices.Contains(w.held, from) { // nobody acknowledges datagrams
+		w.held = append(w.held, from)
 	}
 	d.held = false
 	return err
 }
 
 // saveHeld gives the parts of lines that were held back to the journal.
-func (o *out) saveHeld() error {
-	for _, from := range o.held {
-		err := o.do(func(d *desk) error {
-			return d.late(func(now time.Time, take func(*logs.Sender)) { d.reader.Save(from, now, &d.event, take) })
+func (w *lineWriter) saveHeld() error {
+	for _, from := range w.held {
+		err := w.withWorker(func(d *worker) error {
+			return d.addDelayed(func(now time.Time, emit func(*logs.Sender)) { d.reader.Save(from, now, &d.event, emit) })
 		})
 		if err != nil {
 			return err
 		}
 	}
-	o.held = nil
-	for _, d := range o.desks { // another goroutine may have joined or flushed a part, at any desk
+	w.held = nil
+	for _, d := range w.workers { // another goroutine may have joined or flushed a part, at any desk
 		d.mu.Lock()
-		if err := d.release(math.MaxInt64); err != nil {
+		if err := d.flushAndUnlock(math.MaxInt64); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// flush stores what has waited in vain to be joined since before then.
-func (c *Collector) flush(then time.Time) error {
+// flushFragments stores what has waited in vain to be joined since before then.
+func (c *Collector) flushFragments(cutoff time.Time) error {
 	if !c.memory.Waiting() {
 		return nil
 	}
-	return c.open(logs.Wait, 0).do(func(d *desk) error {
-		return d.late(func(now time.Time, take func(*logs.Sender)) { d.reader.Flush(then, now, &d.event, take) })
+	return c.open(logs.Wait, 0).withWorker(func(d *worker) error {
+		return d.addDelayed(func(now time.Time, emit func(*logs.Sender)) { d.reader.Flush(cutoff, now, &d.event, emit) })
 	})
 }
 
-func (o *out) do(work func(*desk) error) error {
-	if o.when == logs.Refuse && o.c.waiting.Load() > 0 {
+func (w *lineWriter) withWorker(work func(*worker) error) error {
+	if w.onFull == logs.Refuse && w.c.waiting.Load() > 0 {
 		return logs.ErrFull
 	}
-	d := o.seat()
+	d := w.lockWorker()
 	defer d.mu.Unlock()
-	g := &o.given[o.home]
-	if g.turn == 0 {
-		g.lost = d.lost
+	g := &w.pending[w.lastWorker]
+	if g.batch == 0 {
+		g.lost = d.lostBatches
 	}
-	g.turn = d.turn + 1
+	g.batch = d.batchCount + 1
 	return work(d)
 }
 
 // Commit implements logs.Out.
-func (o *out) Commit(ctx context.Context) error {
-	if o.when == logs.Refuse && o.c.waiting.Load() > 0 {
+func (w *lineWriter) Commit(ctx context.Context) error {
+	if w.onFull == logs.Refuse && w.c.waiting.Load() > 0 {
 		return logs.ErrFull
 	}
-	if len(o.held) > 0 {
-		if err := o.saveHeld(); err != nil {
+	if len(w.held) > 0 {
+		if err := w.saveHeld(); err != nil {
 			return err
 		}
 	}
-	any := false
-	for i, d := range o.desks {
-		g := o.given[i]
-		if g.turn == 0 {
+	wrote := false
+	for i, d := range w.workers {
+		g := w.pending[i]
+		if g.batch == 0 {
 			continue
 		}
-		any, o.given[i] = true, given{}
-		if err := d.settle(g); err != nil {
+		wrote, w.pending[i] = true, pendingBatch{}
+		if err := d.flushPending(g); err != nil {
 			return err
 		}
 	}
-	if !any {
+	if !wrote {
 		return nil
 	}
-	o.c.saveNewLayouts()
-	return o.c.cfg.Journal.Commit(ctx)
+	w.c.saveNewLayouts()
+	return w.c.cfg.Journal.Commit(ctx)
 }
 
-// settle sees to it that the journal has what was given.
-func (d *desk) settle(g given) error {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if g.turn == d.turn+1 && d.batch.Len() > 0 {
-		if err := d.handOver(); err != nil {
+// flushPending sees to it that the journal has what was given.
+func (w *worker) flushPending(g pendingBatch) error {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if g.batch == w.batchCount+1 && w.batch.Len() > 0 {
+		if err := w.flushBatch(); err != nil {
 			return err
 		}
 	}
-	if d.lost != g.lost {
+	if w.lostBatches != g.lost {
 		return logs.ErrFull
 	}
 	return nil

@@ -59,8 +59,8 @@ func (c *Collector) loadOwners() {
 	}
 }
 
-// claim notes whose a position is. It is saved later, with others: a claim that a crash loses only lets the file stay.
-func (c *Collector) claim(input, path string) {
+// recordOwner notes whose a position is. It is saved later, with others: a claim that a crash loses only lets the file stay.
+func (c *Collector) recordOwner(input, path string) {
 	if !c.positionsExpire() {
 		return
 	}
@@ -76,8 +76,8 @@ func (c *Collector) claim(input, path string) {
 	}
 }
 
-// renewPositions begins their time anew for an input that is back, however briefly.
-func (c *Collector) renewPositions(input string) {
+// resetPositionExpiry begins their time anew for an input that is back, however briefly.
+func (c *Collector) resetPositionExpiry(input string) {
 	c.owners.mu.Lock()
 	defer c.owners.mu.Unlock()
 	if o := c.owners.byInput[input]; o != nil && !o.Checked.IsZero() {
@@ -117,7 +117,7 @@ func (c *Collector) expirePositions(now time.Time) {
 	c.owners.mu.Lock()
 	defer c.owners.mu.Unlock()
 	for name, o := range c.owners.byInput {
-		if c.named(name) != nil || c.cfg.Configured != nil && c.cfg.Configured(name) {
+		if c.inputByName(name) != nil || c.cfg.Configured != nil && c.cfg.Configured(name) {
 			c.owners.changed = c.owners.changed || !o.Checked.IsZero()
 			o.Removed, o.Checked = 0, time.Time{}
 			continue

@@ -25,14 +25,14 @@ func keeping(t *testing.T, names ...string) *Collector {
 	c := New(cfg)
 	for _, name := range names {
 		noError(t, c.Add(t.Context(), Input{Name: name}))
-		noError(t, c.named(name).Keep("key", []byte(name)))
+		noError(t, c.inputByName(name).Keep("key", []byte(name)))
 	}
 	c.saveOwners()
 	return c
 }
 
 func hasPosition(c *Collector, name string) bool {
-	_, err := os.Stat(c.newInput(Input{Name: name}).file("key"))
+	_, err := os.Stat(c.newInput(Input{Name: name}).positionFile("key"))
 	return err == nil
 }
 

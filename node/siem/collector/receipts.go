@@ -13,7 +13,7 @@ type History interface {
 	// Next returns the number that the next event gets.
 	Next() uint64
 	// Since shows the events from that number on.
-	Since(first uint64, show func(*event.Event)) error
+	Since(first uint64, visit func(*event.Event)) error
 }
 
 // tagField holds the tag of a line from a file, in base 36.
@@ -42,7 +42,7 @@ func (r receipts) Next() uint64 { return r.in.c.cfg.History.Next() }
 // Since implements logs.Receipts.
 func (r receipts) Since(point uint64) (tags []uint64, err error) {
 	c := r.in.c
-	if err := c.handOver(0); err != nil { // an input that failed may have left lines in a batch
+	if err := c.flushBatches(0); err != nil { // an input that failed may have left lines in a batch
 		return nil, err
 	}
 	err = c.cfg.History.Since(point, func(e *event.Event) {

@@ -23,13 +23,13 @@ func TestAnInputStaysFailedUntilItHasReachedItsSource(t *testing.T) {
 		})
 		go func() { _ = c.Run(t.Context()) }()
 		dialled <- errors.New("no answer")
-		<-time.After(2 * retryMost) // simulated; it is dialling again by then
-		if s := c.Status()[0]; s.State != StateFailed || s.Fault == nil {
+		<-time.After(2 * maxRetryDelay) // simulated; it is dialling again by then
+		if s := c.Status()[0]; s.State != StateFailed || s.Err == nil {
 			t.Errorf("while it dials again: %+v", s)
 		}
 		dialled <- nil
 		synctest.Wait()
-		if s := c.Status()[0]; s.State != StateRunning || s.Fault != nil {
+		if s := c.Status()[0]; s.State != StateRunning || s.Err != nil {
 			t.Errorf("once it is connected: %+v", s)
 		}
 	})

@@ -13,8 +13,8 @@ import (
 func (m *Module) checkInputs(context.Context) (telemetry.State, string) {
 	var failed []string
 	for _, in := range m.svc.Status() {
-		if in.State == collector.StateFailed && in.Fault != nil {
-			failed = append(failed, in.Name+": "+in.Fault.Error())
+		if in.State == collector.StateFailed && in.Err != nil {
+			failed = append(failed, in.Name+": "+in.Err.Error())
 		}
 		if n := len(in.Unreadable); n > 0 {
 			more := ""

@@ -42,7 +42,7 @@ func (m *Module) openLogs() error {
 	cfg := collector.Config{
 		Clock:   m.Clock,
 		Journal: m.events.Logs(), Packs: m.Packs.Packs, Dir: filepath.Join(m.Config.Data, positionsDir),
-		Kept: time.Duration(m.Config.History.Days) * 24 * time.Hour, Silent: m.senderSilent, Judge: m.JudgeLogs, Logger: m.Log.With("part", "logs"),
+		Kept: time.Duration(m.Config.History.Days) * 24 * time.Hour, Silent: m.senderSilent, NewEvaluator: m.JudgeLogs, Logger: m.Log.With("part", "logs"),
 		SendersMax: m.Limits.Value(limits.InputSenders), MultilineMax: m.Limits.Value(limits.MultilineLogs),
 		PositionsKept: time.Duration(min(max(m.Config.History.Days, m.Config.Store.LogDays), positionDaysMax)) * 24 * time.Hour,
 		Configured:    m.settings.Manager.HasInput, RemoveFile: m.Inventory.Remove,
@@ -89,7 +89,7 @@ func (m *Module) addInput(ctx context.Context, in config.Input) error {
 }
 
 // JudgeLogs makes what looks at collected events: the same rules and the same way out as for traffic.
-func (m *Module) JudgeLogs() collector.Judge { return m.sensor.Service.NewJudge() }
+func (m *Module) JudgeLogs() collector.Evaluator { return m.sensor.Service.NewJudge() }
 
 // senderSilent raises an alert: a device that has stopped logging is broken, or somebody has silenced it.
 func (m *Module) senderSilent(s collector.Silence) {
@@ -112,8 +112,8 @@ func (m *Module) InputsStatus() []api.InputStatus {
 	out := []api.InputStatus{}
 	for _, in := range m.svc.Status() {
 		s := api.InputStatus{Name: in.Name, Type: in.Kind, State: in.State, Listens: in.At, Count: len(in.Senders), Senders: []api.SenderStatus{}}
-		if in.Fault != nil {
-			s.Error = in.Fault.Error()
+		if in.Err != nil {
+			s.Error = in.Err.Error()
 		}
 		s.UnreadableCount = len(in.Unreadable)
 		for _, f := range in.Unreadable[:min(len(in.Unreadable), sendersShown)] {
