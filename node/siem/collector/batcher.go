@@ -11,30 +11,31 @@ import (
 	"fengsui/federation/task"
 )
 
-// Bounds of a batch.
+// Size limits of a batch.
 const (
 	batchEvents = 4096
 	batchBytes  = 1 << 20
 )
 
-// worker is the working memory of one line, and the batch its event goes to. Whoever holds mu works there.
+// worker holds the memory for processing one line, and the batch that receives its event. It has no goroutine of its
+// own: an input's goroutine locks mu to use it.
 type worker struct {
 	c        *Collector
-	blocking bool // waits for the journal; else what finds no room is dropped
+	blocking bool // wait while the journal is full; otherwise drop the batch
 
 	mu        sync.Mutex
 	event     event.Event
-	raw       []byte // the line of an event that came in fields
+	raw       []byte // the original line of a structured event
 	reader    *logread.Reader
-	held      bool // the last line is a part that waits for its rest
+	held      bool // the last line is a fragment that waits for its remainder
 	evaluator Evaluator
 
-	tally       []tally // of keepLast
+	tally       []tally // scratch space of keepLast
 	batch       event.Batch
-	senders     []*logs.Sender // of each event of the batch
-	batchStart  int64          // when the first came in
-	batchCount  uint64         // how many batches went before
-	lostBatches uint64         // how many of them the journal did not take
+	senders     []*logs.Sender // the sender of each event in the batch
+	batchStart  int64          // when the batch's first event arrived
+	batchCount  uint64         // number of batches flushed so far
+	lostBatches uint64         // number of those that the journal did not accept
 }
 
 func newWorker(c *Collector, blocking bool) *worker {
@@ -45,7 +46,7 @@ func newWorker(c *Collector, blocking bool) *worker {
 	return d
 }
 
-// processLine makes an event of a line.
+// processLine parses a line into an event and adds it to the batch.
 func (w *worker) processLine(from *logs.Sender, raw []byte) error {
 	now := time.Now()
 	if w.c.cfg.Forward {
@@ -57,7 +58,7 @@ func (w *worker) processLine(from *logs.Sender, raw []byte) error {
 	return w.finish(from, raw, result, err, now)
 }
 
-// processFields takes what arrived in fields.
+// processFields is like processLine for a log that arrived already structured. fill sets its fields.
 func (w *worker) processFields(from *logs.Sender, fill func(*event.Event) error) error {
 	now := time.Now()
 	e := &w.event
@@ -79,11 +80,12 @@ func (w *worker) processFields(from *logs.Sender, fill func(*event.Event) error)
 	return w.finish(from, w.raw, result, err, now)
 }
 
-// finish counts a line that has been read, and takes its event if it has one.
+// finish counts a parsed line, and adds its event to the batch if it has one.
 func (w *worker) finish(from *logs.Sender, raw []byte, result logread.Result, panicErr error, now time.Time) error {
 	e := &w.event
 	if panicErr != nil {
-		// The line is kept as it came. Refused, a file or a reliable sender would bring it again, and never anything behind it.
+		// Store the line unparsed. If it were refused, a file or a reliable sender would resend it forever, and never
+		// deliver the lines after it.
 		e.Reset(from.Kind, time.Time{})
 		e.Class = event.ClassLog
 		e.Bytes(event.EventOriginal, raw)
@@ -97,13 +99,14 @@ func (w *worker) finish(from *logs.Sender, raw []byte, result logread.Result, pa
 	if result == logread.Unread {
 		from.Unread()
 	}
-	if e.Time != 0 && e.Class != event.ClassTraffic { // a flow is dated by its beginning
+	if e.Time != 0 && e.Class != event.ClassTraffic { // a flow's time is its start, so it says nothing about the sender's clock
 		from.Dated(time.Unix(0, e.Time), now, w.reader.AssumedZone())
 	}
 	return w.countAndAdd(from, len(raw), now)
 }
 
-// addDelayed stores the events that give makes of what waited to be joined. Their lines have been counted.
+// addDelayed adds the events that produce makes from fragments that were waiting to be joined. Their lines have already
+// been counted.
 func (w *worker) addDelayed(produce func(now time.Time, emit func(*logs.Sender))) error {
 	var errs []error
 	now := time.Now()
@@ -117,7 +120,7 @@ func (w *worker) addDelayed(produce func(now time.Time, emit func(*logs.Sender))
 	return errors.Join(append(errs, err)...)
 }
 
-// countAndAdd counts a line, and adds its event.
+// countAndAdd counts a line, and adds its event to the batch.
 func (w *worker) countAndAdd(from *logs.Sender, size int, now time.Time) error {
 	w.c.countLine(from, size, now.UnixNano())
 	return w.add(from, now)
@@ -135,7 +138,7 @@ func (c *Collector) isPlausible(claimed, now time.Time) bool {
 	return logs.Plausible(claimed, expected.Add(day-c.cfg.Kept), expected)
 }
 
-// add finishes an event and puts it into the batch.
+// add completes an event's metadata and adds it to the batch.
 func (w *worker) add(from *logs.Sender, now time.Time) error {
 	e := &w.event
 	e.Ingest = now.UnixNano()
@@ -148,7 +151,7 @@ func (w *worker) add(from *logs.Sender, now time.Time) error {
 	e.Remove(event.Collector)
 	e.Str(event.Collector, from.Input)
 	addTag(e, from)
-	if e.Find(event.Sender) == nil { // only an agent says it: which of its files
+	if e.Find(event.Sender) == nil { // already set only by an agent, to name the source file
 		e.Str(event.Sender, from.Name)
 	}
 	if from.Unit != "" && e.Find(event.OrganizationName) == nil {
@@ -168,7 +171,8 @@ func (w *worker) add(from *logs.Sender, now time.Time) error {
 	return nil
 }
 
-// flushAndUnlock gives up the desk, which the caller has locked; a batch that was begun by then goes to the journal before.
+// flushAndUnlock flushes the batch if it was started at or before cutoff, and unlocks the worker, which the caller has
+// locked.
 func (w *worker) flushAndUnlock(cutoff int64) error {
 	defer w.mu.Unlock()
 	if w.batch.Len() == 0 || w.batchStart > cutoff {
@@ -177,7 +181,8 @@ func (w *worker) flushAndUnlock(cutoff int64) error {
 	return w.flushBatch()
 }
 
-// flushBatch gives the batch to the journal, and then to detection: only now its events have their numbers.
+// flushBatch writes the batch to the journal, which assigns the events their sequence numbers, and then passes it to
+// detection.
 func (w *worker) flushBatch() error {
 	defer func() {
 		w.batch.Reset()
@@ -188,7 +193,7 @@ func (w *worker) flushBatch() error {
 	w.keepLast()
 	err := w.appendToJournal()
 	if w.blocking {
-		w.c.journalFailing.Store(err != nil) // until it works again each line goes alone, so that whoever brings it hears that it was not taken
+		w.c.journalFailing.Store(err != nil) // until the journal recovers, each line is flushed alone, so that its caller gets the error
 	}
 	if err != nil {
 		w.lostBatches++
@@ -205,7 +210,7 @@ func (w *worker) flushBatch() error {
 	return nil
 }
 
-// evaluateBatch shows the batch to detection. An event that breaks the program goes without a judgement, and is counted for its sender.
+// evaluateBatch passes the batch to detection. An event that causes a panic is skipped, and counted against its sender.
 func (w *worker) evaluateBatch() {
 	var e event.Event
 	for at := 0; at < w.batch.Len(); {
@@ -219,7 +224,7 @@ func (w *worker) evaluateBatch() {
 		})
 		if err != nil {
 			w.c.recordPanic("detection", w.senders[at-1], &e, err)
-			w.evaluator = w.c.cfg.NewEvaluator() // who knows what the old one remembers
+			w.evaluator = w.c.cfg.NewEvaluator() // the old evaluator's state may be corrupt
 		}
 	}
 }

@@ -13,18 +13,18 @@ import (
 	"fengsui/federation/task"
 )
 
-// runState is what inputs are started with while Run runs.
+// runState holds the context and task group in which inputs are started while Run is active.
 type runState struct {
 	ctx                 context.Context
 	all                 *task.Group
 	housekeepingStarted bool
 }
 
-// Times of changing inputs.
+// Timeouts for adding and removing inputs.
 const (
-	openTimeout        = 10 * time.Second       // for an input to listen
-	failureGracePeriod = 500 * time.Millisecond // for one that listens nowhere to fail
-	stopTimeout        = 5 * time.Second        // for one to end; it may be waiting for a full journal, and has closed its port
+	openTimeout        = 10 * time.Second       // for an input to start listening
+	failureGracePeriod = 500 * time.Millisecond // for an input without a listener to report a failure
+	stopTimeout        = 5 * time.Second        // for an input to stop; it has closed its port, but may be waiting for a full journal
 )
 
 func (c *Collector) newInput(in Input) *input {
@@ -33,14 +33,14 @@ func (c *Collector) newInput(in Input) *input {
 	}
 }
 
-// list returns the inputs as they are now; the slice is never changed.
+// list returns the current inputs. The slice is never modified.
 func (c *Collector) list() []*input {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.inputs
 }
 
-// Inputs returns the inputs as they were given.
+// Inputs returns the configuration of the current inputs.
 func (c *Collector) Inputs() (out []Input) {
 	for _, in := range c.list() {
 		out = append(out, in.Input)
@@ -56,7 +56,7 @@ func (c *Collector) inputByName(name string) *input {
 	return nil
 }
 
-// setRunning starts all inputs, or with nil lets none start any more.
+// setRunning starts all inputs or, if r is nil, prevents further starts.
 func (c *Collector) setRunning(r *runState) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -69,7 +69,7 @@ func (c *Collector) setRunning(r *runState) {
 
 func (c *Collector) startLocked(in *input) {
 	r := c.running
-	if !r.housekeepingStarted { // a node without inputs is not woken ten times a second
+	if !r.housekeepingStarted { // started lazily, so that a node without inputs does not wake ten times a second
 		r.housekeepingStarted = true
 		r.all.Go(func() { c.runHousekeeping(r.ctx) })
 	}
@@ -83,8 +83,8 @@ func (c *Collector) startLocked(in *input) {
 	})
 }
 
-// Add takes one more input, whose name no other has. While the collector runs, it returns why the input could not open; that one stays and is tried again, like
-// any that fails.
+// Add adds an input, whose name must be unique. While the collector runs, Add returns any error from opening the input.
+// Such an input is still added, and is retried like any that fails.
 func (c *Collector) Add(ctx context.Context, given Input) error {
 	in := c.newInput(given)
 	c.resetPositionExpiry(in.Name)
@@ -112,7 +112,7 @@ func (c *Collector) Add(ctx context.Context, given Input) error {
 	}
 }
 
-// Remove ends an input. What it has taken is kept, and so is its position, for Config.PositionsKept.
+// Remove stops and removes an input. Its logs are kept, and its read positions are kept for Config.PositionsKept.
 func (c *Collector) Remove(name string) {
 	in := c.inputByName(name)
 	if in == nil {
@@ -132,7 +132,7 @@ func (c *Collector) Remove(name string) {
 	}
 }
 
-// reportOpened passes on how the first attempt to open went.
+// reportOpened passes the result of the first attempt to open the input to Add.
 func (in *input) reportOpened(err error) {
 	select {
 	case in.firstOpen <- err:
@@ -140,7 +140,7 @@ func (in *input) reportOpened(err error) {
 	}
 }
 
-// Explain adds the remedy to an error of listening.
+// Explain adds a suggested remedy to an error from listening on a port.
 func Explain(err error) error {
 	if op, ok := errors.AsType[*net.OpError](err); !ok || op.Op != "listen" {
 		return err

@@ -18,49 +18,49 @@ import (
 	"fengsui/node/infra/clockguard"
 )
 
-// Journal takes batches; a batch may be reused when a call returns. It numbers the events it takes.
+// Journal stores batches, and assigns their events sequence numbers. A batch may be reused once a call returns.
 type Journal interface {
-	// Append waits while the journal is full; with a context that has ended it tries once.
+	// Append waits while the journal is full. With a canceled context it tries only once.
 	Append(ctx context.Context, b *event.Batch) error
-	// Offer takes the batch, or returns false at once.
+	// Offer stores the batch without waiting, and reports whether it could.
 	Offer(b *event.Batch) bool
 	// Commit returns when everything appended before is on disk.
 	Commit(ctx context.Context) error
 }
 
-// Evaluator looks at events that have their number. It serves one event at a time.
+// Evaluator runs detection on events that have their sequence number. It handles one event at a time.
 type Evaluator interface {
 	Event(e *event.Event)
 }
 
-// Config joins a Collector with the rest of the node. Journal and Packs are required.
+// Config connects a Collector to the rest of the node. Journal and Packs are required.
 type Config struct {
 	Inputs       []Input
 	Journal      Journal
-	History      History                     // nil: a crash can double the last lines of files
-	Packs        *normalize.Packs            // what lines mean
-	NewEvaluator func() Evaluator            // one for each desk; nil: nobody looks
-	Address      func(e *event.Event)        // adds what is known of an event's addresses; nil: nothing
+	History      History                     // if nil, a crash can duplicate the last lines of files
+	Packs        *normalize.Packs            // mapping packs that parse lines into fields
+	NewEvaluator func() Evaluator            // called once for each worker; nil disables detection
+	Address      func(e *event.Event)        // enriches an event with information about its addresses; may be nil
 	Silent       func(s Silence)             // called once when a sender has stopped sending
-	TLS          func() (*tls.Config, error) // how the site proves itself
-	Dir          string                      // of positions
-	Kept         time.Duration               // how long logs are kept: older times are not believed
+	TLS          func() (*tls.Config, error) // the site's TLS server configuration
+	Dir          string                      // directory of the read positions
+	Kept         time.Duration               // retention of logs; older timestamps are not trusted
 	Clock        *clockguard.Guard           // optional
 	Logger       *slog.Logger
-	Forward      bool // lines are not read: an agent leaves that to its node
+	Forward      bool // do not parse lines; an agent leaves that to its node
 
-	SendersMax, MultilineMax int // senders of one input, and records that wait for further lines; 0: the default
+	SendersMax, MultilineMax int // senders per input, and records that wait for further lines; 0 = the default
 
-	PositionsKept time.Duration           // how long those of a removed input stay; 0: for ever
-	Configured    func(input string) bool // tells of inputs that are configured but cannot be added; nil: there are none
-	RemoveFile    func(path string) error // deletes a position; nil: durable.Remove
+	PositionsKept time.Duration           // how long the positions of a removed input are kept; 0 = for ever
+	Configured    func(input string) bool // reports whether an input is configured, even if it cannot be added; may be nil
+	RemoveFile    func(path string) error // deletes a position file; nil = durable.Remove
 }
 
-// Silence is a sender that has stopped sending, perhaps with others of its input.
+// Silence describes a sender that has stopped sending, possibly together with other senders of its input.
 type Silence struct {
 	From   *logs.Sender
 	Since  time.Time
-	Others int // who fell silent with it, and are not told one by one
+	Others int // further senders that went silent and are not reported individually
 	lines  uint64
 }
 
@@ -83,19 +83,20 @@ type Collector struct {
 	memory                           logread.Memory
 	layouts                          layoutSaver
 	owners                           owners
-	waiting                          atomic.Int32    // desks that wait for the journal
-	journalFailing                   atomic.Bool     // the journal has refused what could wait
-	lastPanicLog                     atomic.Int64    // when a panic of detection was last written to the log
-	senderOverflows                  atomic.Uint64   // times that a sender was counted among the others
-	ctx                              context.Context // ends when nothing may wait any longer
+	waiting                          atomic.Int32    // number of workers that are waiting for the journal
+	journalFailing                   atomic.Bool     // the last write of a blocking worker failed
+	lastPanicLog                     atomic.Int64    // when a panic was last logged
+	senderOverflows                  atomic.Uint64   // times that a sender was counted under "(others)"
+	ctx                              context.Context // canceled when workers must stop waiting for the journal
 	canceledCtx                      context.Context
 
 	mu      sync.Mutex
-	inputs  []*input  // replaced, never changed
-	running *runState // nil while Run does not run
+	inputs  []*input  // copy-on-write
+	running *runState // nil while Run is not active
 }
 
-// workersPerCore is how many lines may be worked on at once, for each core: one that waits for the disk should not keep a core idle.
+// workersPerCore is the number of lines that can be processed concurrently per core. It exceeds 1 so that waiting for
+// the disk does not leave a core idle.
 const workersPerCore = 2
 
 // New prepares a collector.
@@ -116,18 +117,19 @@ func New(cfg Config) *Collector {
 	return c
 }
 
-// Times of the housekeeping.
+// Housekeeping intervals.
 const (
 	maxBatchAge          = 100 * time.Millisecond
 	silenceCheckInterval = time.Minute
 	day                  = 24 * time.Hour
 )
 
-// Run takes logs until ctx ends. What was taken is in the journal when it returns. It may be called again after a panic.
+// Run collects logs until ctx ends. All accepted logs are in the journal when it returns. It may be called again after
+// a panic.
 func (c *Collector) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	// Desks may wait for the journal a little longer than inputs read.
+	// Workers may wait for the journal a little longer than inputs keep reading.
 	drainCtx, stop := context.WithCancel(context.WithoutCancel(ctx))
 	defer stop()
 	c.ctx = drainCtx
@@ -147,11 +149,11 @@ func (c *Collector) Run(ctx context.Context) error {
 	return errors.Join(append(errs, c.cfg.Journal.Commit(drainCtx))...)
 }
 
-// shutdownGracePeriod is how long lines in hand may wait for the journal when the node stops. The store still runs and makes room, and a request that is given up
-// halfway is sent again whole.
+// shutdownGracePeriod is how long lines in progress may wait for the journal when the node stops. The store is still
+// running and freeing space, and a request that is abandoned halfway would be resent in full.
 const shutdownGracePeriod = 10 * time.Second
 
-// runHousekeeping gives batches to the journal that nobody fills, and looks for senders that have gone silent.
+// runHousekeeping flushes batches that are not filling up, and checks for senders that have gone silent.
 func (c *Collector) runHousekeeping(ctx context.Context) {
 	batches, silence, forget := time.NewTicker(maxBatchAge), time.NewTicker(silenceCheckInterval), time.NewTicker(day)
 	defer batches.Stop()
@@ -167,7 +169,7 @@ func (c *Collector) runHousekeeping(ctx context.Context) {
 			}
 		case now := <-silence.C:
 			c.checkSilentSenders(now)
-			c.saveLayouts() // of senders that are not acknowledged
+			c.saveLayouts() // covers senders that get no acknowledgements
 			c.saveOwners()
 		case <-forget.C:
 			c.eachSender(func(s *logs.Sender) { s.Forget() })
@@ -175,13 +177,13 @@ func (c *Collector) runHousekeeping(ctx context.Context) {
 	}
 }
 
-// flushBatches gives every batch to the journal that is older than age.
+// flushBatches writes every batch that is older than age to the journal.
 func (c *Collector) flushBatches(age time.Duration) error {
 	var errs []error
 	now := time.Now().UnixNano()
 	for _, workers := range [][]*worker{c.blockingWorkers, c.droppingWorkers} {
 		for _, d := range workers {
-			if !d.mu.TryLock() { // somebody is at work there, and will see to it
+			if !d.mu.TryLock() { // the worker is in use, so its batch is still filling
 				if age > 0 {
 					continue
 				}
@@ -193,7 +195,7 @@ func (c *Collector) flushBatches(age time.Duration) error {
 	return errors.Join(errs...)
 }
 
-// recordPanic counts an event on which a part panicked, and says so at most once a minute.
+// recordPanic counts an event that caused a panic in the named component, and logs at most one such panic a minute.
 func (c *Collector) recordPanic(part string, from *logs.Sender, e *event.Event, err error) {
 	now := time.Now()
 	from.Malformed(part+" panicked", []byte(e.Text(event.EventOriginal)), now)
@@ -203,7 +205,8 @@ func (c *Collector) recordPanic(part string, from *logs.Sender, e *event.Event, 
 	}
 }
 
-// silencesMax is how many silent senders of an input are told at once; the last of them stands for the others.
+// silencesMax is the maximum number of an input's silent senders that are reported at once. The last report also counts
+// the rest.
 const silencesMax = 16
 
 // checkSilentSenders forgets senders that have gone silent, and reports them.
@@ -222,7 +225,7 @@ func (c *Collector) checkSilentSenders(now time.Time) {
 	}
 }
 
-// countLine counts a line of a sender.
+// countLine counts a line for its sender.
 func (c *Collector) countLine(from *logs.Sender, size int, now int64) {
 	if from.Took(size, now); from.Back() {
 		for _, in := range c.list() {
@@ -241,7 +244,7 @@ func (c *Collector) eachSender(f func(*logs.Sender)) {
 	}
 }
 
-// Senders tells how many senders the fullest input has, and how often one was counted among the others.
+// Senders returns the highest number of senders of any input, and how often a sender was counted under "(others)".
 func (c *Collector) Senders() (maxSenders int64, overflows uint64) {
 	for _, in := range c.list() {
 		in.mu.Lock()
@@ -255,5 +258,5 @@ func (c *Collector) Senders() (maxSenders int64, overflows uint64) {
 	return maxSenders, c.senderOverflows.Load()
 }
 
-// Multiline tells how many records wait for further lines, and how many could not.
+// Multiline returns the number of records that are waiting for further lines, and the number that could not wait.
 func (c *Collector) Multiline() (waiting int64, unjoined uint64) { return c.memory.Held() }

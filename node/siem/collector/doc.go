@@ -1,13 +1,15 @@
-// Package collector takes every log that reaches a node, on its one way to the journal: reading (package logread), time, what is known of the
-// sender and of addresses, batch, journal, detection.
+// Package collector ingests every log that reaches a node. Each line is parsed (package logread), timestamped, enriched
+// with information about its sender and addresses, batched, written to the event journal, and passed to detection.
 //
-// A line is worked on where it was read: its goroutine borrows a desk, which has all the working memory a line needs, and puts the event into the
-// desk's batch. There are a few desks a core, so memory does not grow with connections, and nothing is handed from goroutine to goroutine. A batch
-// goes to the journal when it is full, when somebody wants to commit, or after 100 ms.
+// A line is processed on the goroutine that read it. That goroutine locks a worker, which holds all the memory that a
+// line needs, and adds the event to the worker's batch. There are a few workers per core, so memory does not grow with
+// the number of connections, and nothing is passed between goroutines. A batch goes to the journal when it is full,
+// when an input commits, or after 100 ms.
 //
-// While the journal is full, inputs that can wait do, and their senders with them; HTTP says 429; datagrams are dropped and counted. While it is
-// broken, whoever brings a line hears that it was not taken. An event on which detection panics goes without a judgement.
+// A full journal causes backpressure: inputs that can wait do so, and their senders with them; HTTP answers 429;
+// datagrams are dropped and counted. While the journal is failing, each caller gets an error for its line. An event on
+// which detection panics is not evaluated further.
 //
-// The package runs the configured inputs, starts them again when they fail, keeps their positions, and tells of senders that have gone silent
-// before it forgets them. It does not know any transport, pack or rule.
+// The package runs the configured inputs, restarts them when they fail, stores their read positions, and reports
+// senders that have gone silent before it forgets them. It knows no particular transport, mapping pack or rule.
 package collector

@@ -29,22 +29,22 @@ type input struct {
 	c   *Collector
 	log *slog.Logger
 
-	openCount atomic.Uint32 // spreads goroutines over desks
-	firstOpen chan error    // how the first attempt to open went
+	openCount atomic.Uint32 // spreads goroutines over the workers
+	firstOpen chan error    // result of the first attempt to open
 	last      lastLines
 
-	cancel context.CancelFunc // these two under the collector's lock; nil before the start
+	cancel context.CancelFunc // cancel and ended are guarded by the collector's lock; nil before the start
 	ended  chan struct{}
 
 	mu          sync.Mutex
 	senders     map[string]*logs.Sender
-	forgotten   logs.SenderStatus   // what forgotten senders had sent
-	silent      []logs.SenderStatus // those of them of which more was expected
-	listenAddrs []string            // where it listens
+	forgotten   logs.SenderStatus   // totals of the senders that were forgotten
+	silent      []logs.SenderStatus // forgotten senders that were expected to keep sending
+	listenAddrs []string            // addresses that it listens on
 	state       string
 	err         error
 
-	unreadable []logs.UnreadableFile // replaced, never changed
+	unreadable []logs.UnreadableFile // copy-on-write
 }
 
 // States of an input.
@@ -52,20 +52,20 @@ const (
 	StateWaiting = "waiting" // for the node to start
 	StateRunning = "running"
 	StateStandby = "standby" // another node runs it
-	StateFailed  = "failed"  // tried again soon
-	StateDone    = "done"    // it had an end
+	StateFailed  = "failed"  // will be retried soon
+	StateDone    = "done"    // it finished normally
 )
 
 const (
-	sendersMax      = 16384 // of one input, by default; the others share one name
+	sendersMax      = 16384 // default per input; further senders share one name
 	overflowSender  = "(others)"
-	silentMax       = 100                // of one input that are still named
-	silentRetention = 7 * 24 * time.Hour // after which a device is taken to be out of service
+	silentMax       = 100                // silent senders per input that are still listed by name
+	silentRetention = 7 * 24 * time.Hour // after this, a silent device is assumed to be out of service
 	minRetryDelay   = time.Second
 	maxRetryDelay   = time.Minute
 )
 
-// Gone stands among the senders of an input for all that were forgotten.
+// Gone is the name of the pseudo-sender that holds the totals of all forgotten senders of an input.
 const Gone = "(gone)"
 
 // run keeps the input running until ctx ends.
@@ -75,7 +75,7 @@ func (in *input) run(ctx context.Context) {
 	in.setState(StateRunning, nil)
 	for { // after a failure the state stays until the input listens or has reached its source
 		started := time.Now()
-		err := task.Catch(func() error { return in.Run.Run(in.withReceipts(ctx), in) }) // a line that breaks the program costs its input a pause
+		err := task.Catch(func() error { return in.Run.Run(in.withReceipts(ctx), in) }) // a panic only pauses this input
 		if ctx.Err() != nil {
 			return
 		}
@@ -115,7 +115,7 @@ func (in *input) Open(onFull logs.Full) logs.Out {
 	return in.c.open(onFull, int(in.openCount.Add(1)))
 }
 
-// clearFailure ends the state of failure.
+// clearFailure moves a failed input back to the running state.
 func (in *input) clearFailure() {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -130,7 +130,7 @@ func (in *input) Standby(waits bool) {
 	defer in.mu.Unlock()
 	if waits {
 		in.state, in.err, in.unreadable = StateStandby, nil, nil
-		for _, s := range in.senders { // their silence here is no fault
+		for _, s := range in.senders { // their silence on this node is expected
 			in.forgotten.Add(s.Leave())
 		}
 		clear(in.senders)
@@ -160,7 +160,7 @@ func (in *input) Sender(name string, addr netip.Addr) *logs.Sender {
 	return s
 }
 
-// forgetSilent drops senders that are silent, and returns those of which more was expected: who sent most first.
+// forgetSilent drops the silent senders, and returns those that were expected to keep sending, the busiest first.
 func (in *input) forgetSilent(now time.Time) (missed []Silence) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -179,7 +179,7 @@ func (in *input) forgetSilent(now time.Time) (missed []Silence) {
 			in.silent = append(in.silent, was)
 		}
 	}
-	slices.SortFunc(in.silent, func(a, b logs.SenderStatus) int { return cmp.Compare(b.Lines, a.Lines) }) // invented addresses hide no device
+	slices.SortFunc(in.silent, func(a, b logs.SenderStatus) int { return cmp.Compare(b.Lines, a.Lines) }) // so that spoofed addresses cannot displace a real device
 	in.silent = slices.Clone(in.silent[:min(len(in.silent), silentMax)])
 	slices.SortFunc(missed, func(a, b Silence) int {
 		return cmp.Or(cmp.Compare(b.lines, a.lines), cmp.Compare(a.From.Name, b.From.Name))
@@ -187,12 +187,13 @@ func (in *input) forgetSilent(now time.Time) (missed []Silence) {
 	return missed
 }
 
-// restoreSender takes up a sender again that was forgotten and still sends: somebody had kept it, such as a connection.
+// restoreSender re-registers a forgotten sender that is sending again through a retained reference, such as that of a
+// connection.
 func (in *input) restoreSender(s *logs.Sender) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	key := s.Name
-	for in.senders[key] != nil && in.senders[key] != s { // another connection has asked for it meanwhile
+	for in.senders[key] != nil && in.senders[key] != s { // another connection has registered the name in the meantime
 		key += " "
 	}
 	in.senders[key] = s
@@ -208,7 +209,8 @@ func (in *input) allSenders() []*logs.Sender {
 	return out
 }
 
-// positionFile is where a position is kept. Keys may be paths and names of senders.
+// positionFile returns the file in which a position is stored. The name is a hash, because keys may be paths or names
+// of senders.
 func (in *input) positionFile(key string) string {
 	sum := sha256.Sum256([]byte(in.Name + "\x00" + key))
 	return filepath.Join(in.c.cfg.Dir, hex.EncodeToString(sum[:16]))
@@ -259,14 +261,14 @@ func (in *input) TLS() (*tls.Config, error) {
 // Log implements logs.Intake.
 func (in *input) Log() *slog.Logger { return in.log }
 
-// Status is what is known of one input.
+// Status is the current state of one input.
 type Status struct {
 	Name, Kind, State string
-	At                []string // addresses it listens at
+	At                []string // addresses that it listens on
 	Err               error
-	Unreadable        []logs.UnreadableFile // at present, by path
-	Senders           []logs.SenderStatus   // who sent most first
-	Silent            []logs.SenderStatus   // who is missed; what they had sent is counted among Senders under Gone
+	Unreadable        []logs.UnreadableFile // files that are currently unreadable, by path
+	Senders           []logs.SenderStatus   // the busiest first
+	Silent            []logs.SenderStatus   // senders that have gone silent; their totals are in Senders under Gone
 }
 
 // Status lists the inputs in the order of the configuration.

@@ -8,13 +8,13 @@ import (
 	"fengsui/capture/event"
 )
 
-// recentLinesMax is how many of its newest logs an input holds in memory, to show that it works.
+// recentLinesMax is the number of recent logs that an input keeps in memory, to show that it works.
 const recentLinesMax = 20
 
-// lastLines are the newest logs of an input. Their memory is used again.
+// lastLines is a ring buffer of an input's newest logs.
 type lastLines struct {
 	mu   sync.Mutex
-	ring [recentLinesMax]event.Batch // of one event each
+	ring [recentLinesMax]event.Batch // one event each
 	next int
 }
 
@@ -29,11 +29,11 @@ func (l *lastLines) add(e *event.Event) {
 // tally counts the events of one input in a batch.
 type tally struct {
 	name  string
-	input *input // nil: it was removed
+	input *input // nil if the input was removed
 	left  int
 }
 
-// keepLast copies the last events of each input out of the batch. That costs far less than a look at every line.
+// keepLast copies the last events of each input out of the batch. That is much cheaper than copying every line.
 func (w *worker) keepLast() {
 	w.tally = w.tally[:0]
 	of := func(name string) *tally {
@@ -58,7 +58,8 @@ func (w *worker) keepLast() {
 	}
 }
 
-// Last returns the newest logs of an input as they came in, the newest first; false when there is no such input. The caller must mask them.
+// Last returns the newest logs of an input, unmasked and newest first, or false if there is no such input. The caller
+// must mask them.
 func (c *Collector) Last(name string) ([]*event.Event, bool) {
 	in := c.inputByName(name)
 	if in == nil {
@@ -79,7 +80,7 @@ func (c *Collector) Last(name string) ([]*event.Event, bool) {
 		own.Event(0, e)
 		out = append(out, e)
 	}
-	slices.SortStableFunc(out, func(a, b *event.Event) int { return cmp.Compare(a.Ingest, b.Ingest) }) // desks hand over in any order
+	slices.SortStableFunc(out, func(a, b *event.Event) int { return cmp.Compare(a.Ingest, b.Ingest) }) // workers flush in any order
 	slices.Reverse(out)
 	return out, true
 }

@@ -11,12 +11,13 @@ import (
 	"fengsui/federation/durable"
 )
 
-// layoutsFile lies among the positions. It holds the #Fields lines of W3C logs, which agents and shippers do not send a second time.
+// layoutsFile is in the directory of the positions. It holds the #Fields lines of W3C logs, which agents and shippers
+// do not send a second time.
 const layoutsFile = "w3c-layouts.json"
 
-// layoutSaver knows how many changes of the layouts are on disk.
+// layoutSaver tracks how many changes of the layouts are on disk.
 type layoutSaver struct {
-	tried atomic.Uint64 // a write of so many has ended, well or not
+	tried atomic.Uint64 // change count at the last write, whether or not it succeeded
 	mu    sync.Mutex
 	saved uint64
 }
@@ -36,7 +37,8 @@ func (c *Collector) loadLayouts() {
 	c.layouts.tried.Store(c.layouts.saved)
 }
 
-// saveNewLayouts comes before an acknowledgement. It leaves a write that has failed to the housekeeping: logs are taken all the same.
+// saveNewLayouts saves changed layouts before an acknowledgement. A failed write is retried by the housekeeping, and
+// does not stop logs from being accepted.
 func (c *Collector) saveNewLayouts() {
 	if c.memory.LayoutChanges() != c.layouts.tried.Load() {
 		c.saveLayouts()

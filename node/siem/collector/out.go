@@ -10,17 +10,18 @@ import (
 	"fengsui/capture/logs"
 )
 
-// lineWriter is the way in of one goroutine.
+// lineWriter implements logs.Out for one goroutine.
 type lineWriter struct {
 	c          *Collector
 	onFull     logs.Full
 	workers    []*worker
-	lastWorker int            // the desk it was at last
-	pending    []pendingBatch // at each desk, since the last commit
-	held       []*logs.Sender // of whom parts of lines were held back since then
+	lastWorker int            // index of the worker that it used last
+	pending    []pendingBatch // for each worker, what was written since the last commit
+	held       []*logs.Sender // senders with line fragments held back since the last commit
 }
 
-// pendingBatch says which batch of a desk took the last line, and how many the desk had lost before the first. turn counts from 1; 0 is nothing given.
+// pendingBatch records which of a worker's batches received the last line, and how many batches the worker had lost
+// before the first line. batch counts from 1; 0 means that nothing was written.
 type pendingBatch struct{ batch, lost uint64 }
 
 func (c *Collector) open(onFull logs.Full, home int) *lineWriter {
@@ -33,7 +34,7 @@ func (c *Collector) open(onFull logs.Full, home int) *lineWriter {
 	return o
 }
 
-// lockWorker takes a free desk, the last one if it can.
+// lockWorker locks and returns a free worker, preferably the one used last.
 func (w *lineWriter) lockWorker() *worker {
 	for i := range w.workers {
 		at := (w.lastWorker + i) % len(w.workers)
@@ -57,16 +58,16 @@ func (w *lineWriter) Event(from *logs.Sender, fill func(*event.Event) error) err
 	return w.withWorker(func(d *worker) error { return w.trackHeld(d, from, d.processFields(from, fill)) })
 }
 
-// trackHeld remembers a sender whose line is held back, and passes err on.
+// trackHeld remembers a sender whose line is held back, and returns err.
 func (w *lineWriter) trackHeld(d *worker, from *logs.Sender, err error) error {
-	if d.held && w.onFull != logs.Shed && !slices.Contains(w.held, from) { // nobody acknowledges datagrams
+	if d.held && w.onFull != logs.Shed && !slices.Contains(w.held, from) { // datagrams are never acknowledged
 		w.held = append(w.held, from)
 	}
 	d.held = false
 	return err
 }
 
-// saveHeld gives the parts of lines that were held back to the journal.
+// saveHeld writes the held-back line fragments to the journal.
 func (w *lineWriter) saveHeld() error {
 	for _, from := range w.held {
 		err := w.withWorker(func(d *worker) error {
@@ -77,7 +78,7 @@ func (w *lineWriter) saveHeld() error {
 		}
 	}
 	w.held = nil
-	for _, d := range w.workers { // another goroutine may have joined or flushed a part, at any desk
+	for _, d := range w.workers { // another goroutine may have joined or flushed a fragment, on any worker
 		d.mu.Lock()
 		if err := d.flushAndUnlock(math.MaxInt64); err != nil {
 			return err
@@ -86,7 +87,7 @@ func (w *lineWriter) saveHeld() error {
 	return nil
 }
 
-// flushFragments stores what has waited in vain to be joined since before then.
+// flushFragments stores the fragments that have been waiting to be joined since before cutoff.
 func (c *Collector) flushFragments(cutoff time.Time) error {
 	if !c.memory.Waiting() {
 		return nil
@@ -138,7 +139,8 @@ func (w *lineWriter) Commit(ctx context.Context) error {
 	return w.c.cfg.Journal.Commit(ctx)
 }
 
-// flushPending sees to it that the journal has what was given.
+// flushPending ensures that the journal has the lines that g records. It returns an error if any of them may have been
+// lost.
 func (w *worker) flushPending(g pendingBatch) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -15,23 +15,24 @@ import (
 	"fengsui/federation/task"
 )
 
-// ownersFile lies among the positions, whose names are digests and do not tell their input. A position that it does not list is never deleted.
+// ownersFile maps inputs to their position files, whose names are digests and do not reveal the input. It is in the
+// same directory. A position that it does not list is never deleted.
 const ownersFile = "owners.json"
 
 var positionName = regexp.MustCompile(`^[0-9a-f]{32}$`)
 
-// owner is the positions of one input, and how long it has been removed.
+// owner lists the position files of one input, and how long ago the input was removed.
 type owner struct {
 	Files   map[string]bool `json:"files"`
 	Removed time.Duration   `json:"removed,omitempty"`
-	Checked time.Time       `json:"checked,omitzero"` // when Removed was last added to; zero while the input is configured
+	Checked time.Time       `json:"checked,omitzero"` // when Removed was last updated; zero while the input is configured
 }
 
-// owners knows which input has which positions.
+// owners tracks which input has which positions.
 type owners struct {
-	mu      sync.Mutex // taken before the collector's
+	mu      sync.Mutex // acquired before the collector's lock
 	byInput map[string]*owner
-	changed bool // since it was saved
+	changed bool // changed since it was last saved
 }
 
 func (c *Collector) positionsExpire() bool { return c.cfg.Dir != "" && c.cfg.PositionsKept > 0 }
@@ -59,7 +60,8 @@ func (c *Collector) loadOwners() {
 	}
 }
 
-// recordOwner notes whose a position is. It is saved later, with others: a claim that a crash loses only lets the file stay.
+// recordOwner records which input a position belongs to. It is saved later, in a batch; if a crash loses it, the file
+// merely does not expire.
 func (c *Collector) recordOwner(input, path string) {
 	if !c.positionsExpire() {
 		return
@@ -76,7 +78,7 @@ func (c *Collector) recordOwner(input, path string) {
 	}
 }
 
-// resetPositionExpiry begins their time anew for an input that is back, however briefly.
+// resetPositionExpiry restarts the expiry of an input's positions when the input is added again, however briefly.
 func (c *Collector) resetPositionExpiry(input string) {
 	c.owners.mu.Lock()
 	defer c.owners.mu.Unlock()
@@ -105,7 +107,7 @@ func (c *Collector) saveOwnersLocked() {
 	}
 }
 
-// agePositions expires positions now and then daily, until ctx ends.
+// agePositions expires positions at once and then daily, until ctx ends.
 func (c *Collector) agePositions(ctx context.Context) {
 	for ok := true; ok; ok = task.Sleep(ctx, day) {
 		c.expirePositions(time.Now())
@@ -123,7 +125,7 @@ func (c *Collector) expirePositions(now time.Time) {
 			continue
 		}
 		if !o.Checked.IsZero() {
-			o.Removed += min(max(now.Sub(o.Checked), 0), day) // a clock that jumps, or a node that was off, costs a day at most
+			o.Removed += min(max(now.Sub(o.Checked), 0), day) // a clock jump or downtime counts as one day at most
 		}
 		if o.Checked, c.owners.changed = now, true; o.Removed < c.cfg.PositionsKept {
 			continue
@@ -154,9 +156,9 @@ func (c *Collector) deletePositions(o *owner) error {
 	return nil
 }
 
-// Positions counts the files of positions.
+// Positions counts the position files.
 func (c *Collector) Positions() (n uint64) {
-	files, _ := os.ReadDir(c.cfg.Dir) // there is none before the first position
+	files, _ := os.ReadDir(c.cfg.Dir) // the directory does not exist before the first position
 	for _, f := range files {
 		if positionName.MatchString(f.Name()) {
 			n++

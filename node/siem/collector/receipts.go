@@ -8,11 +8,11 @@ import (
 	"fengsui/capture/logs"
 )
 
-// History reads back what the Journal has taken.
+// History reads back the events that the Journal has accepted.
 type History interface {
-	// Next returns the number that the next event gets.
+	// Next returns the sequence number that the next event will get.
 	Next() uint64
-	// Since shows the events from that number on.
+	// Since calls visit for the events from that sequence number on.
 	Since(first uint64, visit func(*event.Event)) error
 }
 
