@@ -85,7 +85,7 @@ func (m *Module) recordCloud(ctx context.Context, b *event.Batch) error {
 		return err
 	}
 	var e event.Event
-	evaluator := m.collector.JudgeLogs()
+	evaluator := m.collector.NewLogEvaluator()
 	for i := range b.Len() {
 		b.Event(i, &e)
 		evaluator.Event(&e)

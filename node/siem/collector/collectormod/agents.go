@@ -19,8 +19,8 @@ func (m *Module) AgentInput() (found *agent.Config) {
 	return found
 }
 
-// agents brings streams of agents from the secure port to the input that takes them.
-type agents struct {
+// agentRouter brings streams of agents from the secure port to the input that takes them.
+type agentRouter struct {
 	mu      sync.Mutex
 	handle  agent.Handler // nil while no input takes agents
 	ctx     context.Context
@@ -31,7 +31,7 @@ type agents struct {
 var ErrNoAgents = errors.New("this node has no input of type agent")
 
 // run is the input's time to take streams.
-func (a *agents) run(ctx context.Context, handle agent.Handler) error {
+func (a *agentRouter) run(ctx context.Context, handle agent.Handler) error {
 	a.mu.Lock()
 	a.handle, a.ctx = handle, ctx
 	a.mu.Unlock()
@@ -44,7 +44,7 @@ func (a *agents) run(ctx context.Context, handle agent.Handler) error {
 }
 
 // serve hands one stream on.
-func (a *agents) serve(ctx context.Context, s *link.Stream) error {
+func (a *agentRouter) serve(ctx context.Context, s *link.Stream) error {
 	a.mu.Lock()
 	handle, input := a.handle, a.ctx
 	if handle != nil {

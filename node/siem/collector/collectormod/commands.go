@@ -14,69 +14,69 @@ import (
 	"fengsui/node/module/command"
 )
 
-// collected is what the commands for capture sources and for log inputs differ in.
-type collected struct {
+// collectionKind is what the commands for capture sources and for log inputs differ in.
+type collectionKind struct {
 	word, route string
-	first       string // the key that the first argument of add sets
+	firstArgKey string // the key that the first argument of add sets
 	unit        string
 	list        func(api.Settings) []api.Collected
 }
 
 func collectCommands() []command.Command {
-	sources := collected{"capture", RouteSources, "interface", "packets", func(s api.Settings) []api.Collected { return s.Sources }}
-	inputs := collected{"input", RouteInputs, "type", "lines", func(s api.Settings) []api.Collected { return s.Inputs }}
-	const kept = "It takes effect at once and is kept over a restart."
+	sources := collectionKind{"capture", RouteSources, "interface", "packets", func(s api.Settings) []api.Collected { return s.Sources }}
+	inputs := collectionKind{"input", RouteInputs, "type", "lines", func(s api.Settings) []api.Collected { return s.Inputs }}
+	const persistenceNote = "It takes effect at once and is kept over a restart."
 	return []command.Command{
-		asking("capture interfaces", "[--json]", "list the network interfaces of a node's machine", `A mirror port usually has no address, and receives many packets.
+		nodeCommand("capture interfaces", "[--json]", "list the network interfaces of a node's machine", `A mirror port usually has no address, and receives many packets.
 
     fengsui capture interfaces`, 0, 0, listInterfaces),
-		asking("capture list", "[--json]", "list what a node captures", `Shows the sources of the configuration file, and those added since.
+		nodeCommand("capture list", "[--json]", "list what a node captures", `Shows the sources of the configuration file, and those added since.
 
     fengsui capture list`, 0, 0, sources.print),
-		asking("capture add", "INTERFACE [KEY=VALUE…] [--json]", "capture an interface", kept+` An interface that cannot be opened is refused. Keys: name, filter, promiscuous,
+		nodeCommand("capture add", "INTERFACE [KEY=VALUE…] [--json]", "capture an interface", persistenceNote+` An interface that cannot be opened is refused. Keys: name, filter, promiscuous,
 workers, snaplen, ring, as under capture.sources in `+"`fengsui help config`"+`.
 
     fengsui capture add eth1 name=mirror 'filter=not port 22'`, 1, -1, sources.add),
-		asking("capture change", "NAME KEY=VALUE… [--json]", "change a capture source", `KEY= resets a key to its default. A source from the configuration file can be changed only there.
+		nodeCommand("capture change", "NAME KEY=VALUE… [--json]", "change a capture source", `KEY= resets a key to its default. A source from the configuration file can be changed only there.
 
     fengsui capture change mirror filter=`, 2, -1, sources.change),
-		asking("capture remove", "NAME [--yes]", "stop capturing an interface", `Its alerts and events stay.
+		nodeCommand("capture remove", "NAME [--yes]", "stop capturing an interface", `Its alerts and events stay.
 
     fengsui capture remove mirror`, 1, 1, sources.remove),
-		asking("capture last", "NAME [--json]", "show the headers of a source's newest packets", `At most 20, the newest first. On a busy interface they are a sample.
+		nodeCommand("capture last", "NAME [--json]", "show the headers of a source's newest packets", `At most 20, the newest first. On a busy interface they are a sample.
 
     fengsui capture last mirror`, 1, 1, lastPackets),
-		asking("capture home", "[NETWORK… | default] [--json]", "show or set the home networks", `They are the rules' HOME_NET: the protected networks. Addresses, networks and ranges (a-b) are accepted. `+kept+`
+		nodeCommand("capture home", "[NETWORK… | default] [--json]", "show or set the home networks", `They are the rules' HOME_NET: the protected networks. Addresses, networks and ranges (a-b) are accepted. `+persistenceNote+`
 
     fengsui capture home 10.106.0.0/16 192.168.8.0/24`, 0, -1, homeNetworks),
-		asking("capture evidence", "[on | off] [--json]", "show or set whether the packets behind alerts are kept", `They are stored encrypted in the data directory, 1 GiB at most. `+kept+`
+		nodeCommand("capture evidence", "[on | off] [--json]", "show or set whether the packets behind alerts are kept", `They are stored encrypted in the data directory, 1 GiB at most. `+persistenceNote+`
 
     fengsui capture evidence on`, 0, 1, keepEvidence),
-		asking("input list", "[--json]", "list the log inputs of a node", `Shows the inputs of the configuration file, and those added since.
+		nodeCommand("input list", "[--json]", "list the log inputs of a node", `Shows the inputs of the configuration file, and those added since.
 
     fengsui input list`, 0, 0, inputs.print),
-		asking("input add", "TYPE [KEY=VALUE…] [--json]", "add a log input", kept+` A port that cannot be opened is refused. Types and keys are those under inputs in
+		nodeCommand("input add", "TYPE [KEY=VALUE…] [--json]", "add a log input", persistenceNote+` A port that cannot be opened is refused. Types and keys are those under inputs in
 `+"`fengsui help config`"+`. Commas separate the items of a list; relative file names are relative to the data directory.
 
     fengsui input add syslog name=devices listen=0.0.0.0:514
     fengsui input add file name=nginx 'paths=/var/log/nginx/*.log'`, 1, -1, inputs.add),
-		asking("input change", "NAME KEY=VALUE… [--json]", "change a log input", `KEY= resets a key to its default. An input from the configuration file can be changed only there.
+		nodeCommand("input change", "NAME KEY=VALUE… [--json]", "change a log input", `KEY= resets a key to its default. An input from the configuration file can be changed only there.
 
     fengsui input change devices protocol=tcp`, 2, -1, inputs.change),
-		asking("input remove", "NAME [--yes]", "remove a log input", `Its logs stay.
+		nodeCommand("input remove", "NAME [--yes]", "remove a log input", `Its logs stay.
 
     fengsui input remove devices`, 1, 1, inputs.remove),
-		asking("input last", "NAME [--json]", "show the newest logs of an input", `At most 20, the newest first, with passwords and personal data masked.
+		nodeCommand("input last", "NAME [--json]", "show the newest logs of an input", `At most 20, the newest first, with passwords and personal data masked.
 
     fengsui input last devices`, 1, 1, lastLines),
 	}
 }
 
-// asking is a command that takes only arguments, and asks a node.
-func asking(name, args, summary, help string, least, most int, do func(context.Context, *command.Flags, *api.Client) error) command.Command {
+// nodeCommand is a command that takes only arguments, and asks a node.
+func nodeCommand(name, args, summary, help string, minArgs, maxArgs int, do func(context.Context, *command.Flags, *api.Client) error) command.Command {
 	return command.Command{Name: name, Args: args, Summary: summary, Help: help + command.NodeFlagsHelp, Run: func(ctx context.Context, e command.Env, rest []string) error {
 		f, want := command.NewFlags(e).ForNode(), strings.TrimSpace(strings.TrimSuffix(strings.TrimSuffix(args, "[--json]"), "[--yes]"))
-		c, err := f.ParseAndDial(rest, least, most, want)
+		c, err := f.ParseAndDial(rest, minArgs, maxArgs, want)
 		if err != nil {
 			return err
 		}
@@ -100,7 +100,7 @@ func listInterfaces(ctx context.Context, f *command.Flags, c *api.Client) error 
 	})
 }
 
-func (k collected) print(ctx context.Context, f *command.Flags, c *api.Client) error {
+func (k collectionKind) print(ctx context.Context, f *command.Flags, c *api.Client) error {
 	s, err := Settings(ctx, c)
 	if err != nil {
 		return err
@@ -108,7 +108,7 @@ func (k collected) print(ctx context.Context, f *command.Flags, c *api.Client) e
 	return k.table(f, k.list(s)...)
 }
 
-func (k collected) table(f *command.Flags, list ...api.Collected) error {
+func (k collectionKind) table(f *command.Flags, list ...api.Collected) error {
 	return command.PrintAll(f, list, []string{"name", "set by", "state", k.unit + ">", "settings"}, func(c api.Collected) []any {
 		var settings []string
 		for _, key := range slices.Sorted(maps.Keys(c.Settings)) {
@@ -124,11 +124,11 @@ func (k collected) table(f *command.Flags, list ...api.Collected) error {
 	})
 }
 
-func (k collected) add(ctx context.Context, f *command.Flags, c *api.Client) error {
-	return k.put(ctx, f, c, "", config.Values{k.first: f.Args[0]})
+func (k collectionKind) add(ctx context.Context, f *command.Flags, c *api.Client) error {
+	return k.put(ctx, f, c, "", config.Values{k.firstArgKey: f.Args[0]})
 }
 
-func (k collected) change(ctx context.Context, f *command.Flags, c *api.Client) error {
+func (k collectionKind) change(ctx context.Context, f *command.Flags, c *api.Client) error {
 	s, err := Settings(ctx, c)
 	if err != nil {
 		return err
@@ -145,7 +145,7 @@ func (k collected) change(ctx context.Context, f *command.Flags, c *api.Client) 
 	return k.put(ctx, f, c, found.Name, found.Settings)
 }
 
-func (k collected) put(ctx context.Context, f *command.Flags, c *api.Client, name string, values config.Values) error {
+func (k collectionKind) put(ctx context.Context, f *command.Flags, c *api.Client, name string, values config.Values) error {
 	for _, arg := range f.Args[1:] {
 		key, value, ok := strings.Cut(arg, "=")
 		if !ok {
@@ -162,12 +162,12 @@ func (k collected) put(ctx context.Context, f *command.Flags, c *api.Client, nam
 	return k.table(f, made)
 }
 
-func (k collected) remove(ctx context.Context, f *command.Flags, c *api.Client) error {
-	question := "The node will stop capturing %s, and will not see attacks in that traffic. Its alerts and events stay."
+func (k collectionKind) remove(ctx context.Context, f *command.Flags, c *api.Client) error {
+	prompt := "The node will stop capturing %s, and will not see attacks in that traffic. Its alerts and events stay."
 	if k.route == RouteInputs {
-		question = "The node will stop collecting logs with the input %s. Its stored logs stay."
+		prompt = "The node will stop collecting logs with the input %s. Its stored logs stay."
 	}
-	if err := f.Confirm(question, f.Args[0]); err != nil {
+	if err := f.Confirm(prompt, f.Args[0]); err != nil {
 		return err
 	}
 	return RemoveCollected(ctx, c, k.route, f.Args[0])

@@ -45,11 +45,11 @@ func runMaskingTest(ctx context.Context, e command.Env, args []string) error {
 		return err
 	}
 	if len(f.Args) > 0 {
-		said, err := os.ReadFile(f.Args[0])
+		content, err := os.ReadFile(f.Args[0])
 		if err != nil {
 			return fmt.Errorf("read rules: %w", err)
 		}
-		more, err := privacy.Parse(f.Args[0], string(document.PlainText(said)))
+		more, err := privacy.Parse(f.Args[0], string(document.PlainText(content)))
 		if err != nil {
 			return command.Usagef("%v", err)
 		}
@@ -59,7 +59,7 @@ func runMaskingTest(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	reader, cover := normalize.NewReader(normalize.NewPacks(set)), privacy.NewMasker(rules.Transforms(where, nil))
+	reader, masker := normalize.NewReader(normalize.NewPacks(set)), privacy.NewMasker(rules.Transforms(where, nil))
 	in := bufio.NewScanner(e.Stdin)
 	in.Buffer(nil, logs.FrameMax)
 	for in.Scan() && ctx.Err() == nil {
@@ -74,7 +74,7 @@ func runMaskingTest(ctx context.Context, e command.Env, args []string) error {
 		ev.Bytes(event.EventOriginal, line)
 		reader.Line(line, &h, normalize.Hints{Received: time.Now()}, &ev)
 		out := ev.Clone()
-		cover.Event(out)
+		masker.Event(out)
 		if *f.JSON {
 			_, err = fmt.Fprintf(e.Stdout, "%s\n", out.AppendJSON(nil))
 		} else {

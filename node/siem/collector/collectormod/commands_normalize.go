@@ -65,22 +65,22 @@ func normalizePacksCommand() command.Command {
 				return err
 			}
 			return command.PrintAll(f, set.About(), []string{"pack", "programs", "markers"}, func(p normalize.About) []any {
-				markers := few(p.Markers, "  ")
+				markers := joinFirstFew(p.Markers, "  ")
 				if markers == "" && p.Guesses {
 					markers = e.T("(guesses)")
 				}
-				return []any{p.Name, few(p.Programs, ", "), markers}
+				return []any{p.Name, joinFirstFew(p.Programs, ", "), markers}
 			})
 		},
 	}
 }
 
-// few joins the first of a list; --json has them all.
-func few(list []string, sign string) string {
+// joinFirstFew joins the first of a list; --json has them all.
+func joinFirstFew(list []string, sep string) string {
 	const shown = 3
-	s := strings.Join(list[:min(len(list), shown)], sign)
+	s := strings.Join(list[:min(len(list), shown)], sep)
 	if len(list) > shown {
-		s += sign + "…"
+		s += sep + "…"
 	}
 	return s
 }
@@ -132,7 +132,7 @@ func runNormalizeTest(ctx context.Context, e command.Env, args []string) error {
 		}
 		t := r.Trace()
 		ev.Remove(event.EventOriginal)
-		explain(e.TranslatingWriter(&b), t.Line, &t.Header, &t.Packs, &ev)
+		printExplanation(e.TranslatingWriter(&b), t.Line, &t.Header, &t.Packs, &ev)
 	}
 	in, err := logfile.NewReader(e.Stdin)
 	for err == nil && ctx.Err() == nil {
@@ -155,8 +155,8 @@ func runNormalizeTest(ctx context.Context, e command.Env, args []string) error {
 	return err
 }
 
-// explain writes how one line was read.
-func explain(b io.Writer, line []byte, h *logs.Header, x *normalize.Explanation, ev *event.Event) {
+// printExplanation writes how one line was read.
+func printExplanation(b io.Writer, line []byte, h *logs.Header, x *normalize.Explanation, ev *event.Event) {
 	localize.Fprintf(b, "line     %s\n", terminal.Clean(string(line)))
 	localize.Fprintf(b, "header   host %s, program %s, pid %s, time %s\n", orDash(h.Host), orDash(h.Program), orDash(h.PID), command.FormatTime(h.Time))
 	for _, t := range x.Tries {
@@ -176,7 +176,7 @@ func explain(b io.Writer, line []byte, h *logs.Header, x *normalize.Explanation,
 			}
 		}
 		if t.Fits {
-			slots(b, "slot", t.Slots)
+			printSlots(b, "slot", t.Slots)
 		}
 	}
 	if x.Fate == normalize.Dropped {
@@ -192,12 +192,12 @@ func explain(b io.Writer, line []byte, h *logs.Header, x *normalize.Explanation,
 		localize.Fprintf(b, "  %s = %s\n", terminal.Clean(ev.NameOf(&list[i])), terminal.Clean(value))
 	}
 	if n := len(x.Tries); n > 0 && x.Tries[n-1].Fits {
-		slots(b, "unused", x.Tries[n-1].Unused)
+		printSlots(b, "unused", x.Tries[n-1].Unused)
 	}
 	fmt.Fprintln(b)
 }
 
-func slots(b io.Writer, title string, list []normalize.Slot) {
+func printSlots(b io.Writer, title string, list []normalize.Slot) {
 	for _, s := range list {
 		localize.Fprintf(b, "  %s %s = %s\n", localize.T(b, title), terminal.Clean(s.Name), terminal.Clean(s.Value))
 	}
@@ -239,7 +239,7 @@ func runNormalizeSamples(_ context.Context, e command.Env, args []string) error 
 			res := sample.Check(r, l, time.Now())
 			c.add(&res)
 			if *all || !res.Whole() || !res.Graded() {
-				note(e.TranslatingWriter(&notes), file, &res)
+				printSampleResult(e.TranslatingWriter(&notes), file, &res)
 			}
 		}
 		table.Row(filepath.Base(file), c.Lines, c.Whole, c.Graded, c.Right, c.Expected)
@@ -291,8 +291,8 @@ func (c *sampleCount) merge(o sampleCount) {
 	c.Right += o.Right
 }
 
-// note says of one line what holds and what does not.
-func note(b io.Writer, file string, r *sample.Result) {
+// printSampleResult says of one line what holds and what does not.
+func printSampleResult(b io.Writer, file string, r *sample.Result) {
 	pack := r.Pack
 	if pack == "" {
 		pack = localize.T(b, "no pack")

@@ -28,9 +28,9 @@ func (m *Module) openFailover() {
 
 func (m *Module) run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
-	beside := task.Group{Stop: cancel}
-	defer beside.Wait()
+	background := task.Group{Stop: cancel}
+	defer background.Wait()
 	defer cancel()
-	beside.Go(func() { m.failover.Run(ctx) })
+	background.Go(func() { m.failover.Run(ctx) })
 	return m.svc.Run(ctx)
 }

@@ -38,7 +38,7 @@ type Module struct {
 
 	svc      *collector.Collector
 	Packs    *MappingPacks
-	agents   agents
+	agents   agentRouter
 	failover *failover.Service
 }
 
@@ -68,7 +68,7 @@ func (m *Module) open(h *module.Host) (err error) {
 	m.Lifecycle.Add(lifecycle.Service{
 		Name: "logs", Order: 370, Budget: 18 * time.Second, Run: m.run, Restart: true, Why: "no more logs are taken; those in hand go into the journal, and their senders get an answer",
 	})
-	m.countInputs()
+	m.registerInputMetrics()
 	m.Health.Add("inputs", m.checkInputs)
 	return nil
 }

@@ -38,12 +38,12 @@ func OpenPacks(cfg *config.Config) (*MappingPacks, error) {
 }
 
 // Build compiles each document beside the node's own packs, to name the one that is wrong, and then all together.
-func (b *MappingPacks) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
+func (p *MappingPacks) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	refused := map[policy.Key]string{}
-	sources := b.own
+	sources := p.own
 	for _, d := range docs {
 		s := normalize.Source{File: d.Name, Text: d.Body}
-		if _, err := normalize.CompileOverBuiltin(append(b.own[:len(b.own):len(b.own)], s)); err != nil {
+		if _, err := normalize.CompileOverBuiltin(append(p.own[:len(p.own):len(p.own)], s)); err != nil {
 			refused[d.Key] = err.Error()
 		}
 		sources = append(sources[:len(sources):len(sources)], s)
@@ -53,7 +53,7 @@ func (b *MappingPacks) Build(docs []policy.Document) (func(context.Context) (int
 	}
 	if len(sources) == 0 {
 		return func(context.Context) (int, error) {
-			b.Packs.Use(nil)
+			p.Packs.Use(nil)
 			return 0, nil
 		}, nil
 	}
@@ -62,7 +62,7 @@ func (b *MappingPacks) Build(docs []policy.Document) (func(context.Context) (int
 		if err != nil {
 			return 0, err
 		}
-		b.Packs.Use(set) // readers take it up with their next line
+		p.Packs.Use(set) // readers take it up with their next line
 		return len(set.Names()), nil
 	}, nil
 }

@@ -46,10 +46,10 @@ type SkipRequest struct {
 // auditTextMax bounds what the audit says of a change.
 const auditTextMax = 500
 
-// changed writes a change of settings into the audit, with what was asked for, and returns its error.
-func changed(ctx context.Context, s *api.Router, call, name string, to any, err error) error {
+// auditChange writes a change of settings into the audit, with what was asked for, and returns its error.
+func auditChange(ctx context.Context, s *api.Router, call, name string, request any, err error) error {
 	object, refused := name, ""
-	if text, bad := json.Marshal(to); to != nil && bad == nil {
+	if text, marshalErr := json.Marshal(request); request != nil && marshalErr == nil {
 		object = strings.TrimSpace(name + " " + string(text))
 	}
 	if len(object) > auditTextMax {
@@ -65,7 +65,7 @@ func changed(ctx context.Context, s *api.Router, call, name string, to any, err 
 	return err
 }
 
-type collectedName struct {
+type nameInput struct {
 	Name string `path:"name" maxLength:"256"`
 }
 
@@ -78,22 +78,22 @@ func settingsRoutes(s *api.Router, settings settingsPort) {
 	collectRoutes(s, settings, tag, RouteSources, "source", "a capture source", settingsPort.PutSource, settingsPort.RemoveSource)
 	collectRoutes(s, settings, tag, RouteInputs, "input", "a log input", settingsPort.PutInput, settingsPort.RemoveInput)
 	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteSources + "/{name}/packets", ID: "last-packets", Audited: true, Need: user.RightAlerts, Summary: "Headers of some of a source's newest packets"},
-		func(_ context.Context, in *collectedName) ([]api.LastPacket, error) {
+		func(_ context.Context, in *nameInput) ([]api.LastPacket, error) {
 			return settings.LastPackets(in.Name)
 		})
 	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteInputs + "/{name}/lines", ID: "last-lines", Need: user.RightAlerts, Summary: "The newest logs of an input, masked"},
-		func(ctx context.Context, in *collectedName) ([]LastLine, error) {
+		func(ctx context.Context, in *nameInput) ([]LastLine, error) {
 			return settings.LastLines(ctx, in.Name)
 		})
 	api.Handle(s, tag, api.Operation{Method: "PUT", Path: RouteHomeNetworks, ID: "set-home-networks", Need: user.RightSystem, Summary: "Say which addresses are inside"},
 		func(ctx context.Context, in *api.Body[HomeNetworksRequest]) (api.HomeNetworks, error) {
 			out, err := settings.SetHomeNetworks(ctx, in.Body.Networks)
-			return out, changed(ctx, s, "set-home-networks", "", in.Body, err)
+			return out, auditChange(ctx, s, "set-home-networks", "", in.Body, err)
 		})
 	api.Handle(s, tag, api.Operation{Method: "PUT", Path: RouteKeepEvidence, ID: "keep-evidence", Need: user.RightSystem, Summary: "Say whether the packets behind alerts are kept"},
 		func(ctx context.Context, in *api.Body[KeepEvidenceRequest]) (api.EvidenceSetting, error) {
 			out, err := settings.KeepEvidence(ctx, in.Body.Keep)
-			return out, changed(ctx, s, "keep-evidence", "", in.Body, err)
+			return out, auditChange(ctx, s, "keep-evidence", "", in.Body, err)
 		})
 	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteSetup, ID: "setup", Need: user.RightLook, Summary: "How far the first steps at this node are"},
 		func(context.Context, *api.NoInput) (api.Setup, error) { return settings.Setup() })
@@ -103,7 +103,7 @@ func settingsRoutes(s *api.Router, settings settingsPort) {
 	}
 	api.Handle(s, tag, api.Operation{Method: "PUT", Path: RouteSetup + "/{step}", ID: "skip-setup-step", Need: user.RightSystem, Summary: "Say that a step does not apply at this node"},
 		func(ctx context.Context, in *skip) (api.Setup, error) {
-			if err := changed(ctx, s, "skip-setup-step", in.Step, in.Body, settings.Skip(ctx, in.Step, in.Body.Skipped)); err != nil {
+			if err := auditChange(ctx, s, "skip-setup-step", in.Step, in.Body, settings.Skip(ctx, in.Step, in.Body.Skipped)); err != nil {
 				return api.Setup{}, err
 			}
 			return settings.Setup()
@@ -118,7 +118,7 @@ func collectRoutes(s *api.Router, settings settingsPort, tag, path, word, what s
 		if api.CodeOf(err) == api.CodeBadRequest { // an unknown key may be a password
 			asked = nil
 		}
-		return out, changed(ctx, s, call, name, asked, err)
+		return out, auditChange(ctx, s, call, name, asked, err)
 	}
 	api.Handle(s, tag, api.Operation{Method: "POST", Path: path, ID: "add-" + word, Need: user.RightSystem, Status: 201, Summary: "Add " + what, Text: text},
 		func(ctx context.Context, in *api.Body[api.CollectRequest]) (api.Collected, error) {
@@ -133,7 +133,7 @@ func collectRoutes(s *api.Router, settings settingsPort, tag, path, word, what s
 			return save(ctx, "change-"+word, in.Name, in.Body)
 		})
 	api.Handle(s, tag, api.Operation{Method: "DELETE", Path: path + "/{name}", ID: "remove-" + word, Need: user.RightSystem, Summary: "Remove " + what + "; what it has collected stays"},
-		func(ctx context.Context, in *collectedName) (struct{}, error) {
-			return struct{}{}, changed(ctx, s, "remove-"+word, in.Name, nil, remove(settings, ctx, in.Name))
+		func(ctx context.Context, in *nameInput) (struct{}, error) {
+			return struct{}{}, auditChange(ctx, s, "remove-"+word, in.Name, nil, remove(settings, ctx, in.Name))
 		})
 }

@@ -24,9 +24,9 @@ import (
 )
 
 const (
-	positionsDir    = "positions"
-	sendersShown    = 100   // of an input, in its status
-	positionDaysMax = 36500 // more would overflow a duration
+	positionsDir       = "positions"
+	maxSendersInStatus = 100   // of an input, in its status
+	positionDaysMax    = 36500 // more would overflow a duration
 )
 
 // inputZone is the zone of an input, nil when it says none.
@@ -42,7 +42,7 @@ func (m *Module) openLogs() error {
 	cfg := collector.Config{
 		Clock:   m.Clock,
 		Journal: m.events.Logs(), Packs: m.Packs.Packs, Dir: filepath.Join(m.Config.Data, positionsDir),
-		Kept: time.Duration(m.Config.History.Days) * 24 * time.Hour, Silent: m.senderSilent, NewEvaluator: m.JudgeLogs, Logger: m.Log.With("part", "logs"),
+		Kept: time.Duration(m.Config.History.Days) * 24 * time.Hour, Silent: m.senderSilent, NewEvaluator: m.NewLogEvaluator, Logger: m.Log.With("part", "logs"),
 		SendersMax: m.Limits.Value(limits.InputSenders), MultilineMax: m.Limits.Value(limits.MultilineLogs),
 		PositionsKept: time.Duration(min(max(m.Config.History.Days, m.Config.Store.LogDays), positionDaysMax)) * 24 * time.Hour,
 		Configured:    m.settings.Manager.HasInput, RemoveFile: m.Inventory.Remove,
@@ -88,8 +88,8 @@ func (m *Module) addInput(ctx context.Context, in config.Input) error {
 	return m.svc.Add(ctx, collector.Input{Name: in.Name, Kind: in.Type, Unit: in.Unit, Pack: in.Pack, Zone: zone, Encoding: encoding, Run: in.Run})
 }
 
-// JudgeLogs makes what looks at collected events: the same rules and the same way out as for traffic.
-func (m *Module) JudgeLogs() collector.Evaluator { return m.sensor.Service.NewJudge() }
+// NewLogEvaluator makes what looks at collected events: the same rules and the same way out as for traffic.
+func (m *Module) NewLogEvaluator() collector.Evaluator { return m.sensor.Service.NewJudge() }
 
 // senderSilent raises an alert: a device that has stopped logging is broken, or somebody has silenced it.
 func (m *Module) senderSilent(s collector.Silence) {
@@ -116,7 +116,7 @@ func (m *Module) InputsStatus() []api.InputStatus {
 			s.Error = in.Err.Error()
 		}
 		s.UnreadableCount = len(in.Unreadable)
-		for _, f := range in.Unreadable[:min(len(in.Unreadable), sendersShown)] {
+		for _, f := range in.Unreadable[:min(len(in.Unreadable), maxSendersInStatus)] {
 			s.UnreadableFiles = append(s.UnreadableFiles, api.UnreadableFile(f))
 		}
 		for _, from := range in.Silent {
@@ -125,14 +125,14 @@ func (m *Module) InputsStatus() []api.InputStatus {
 		for _, from := range in.Senders {
 			s.Lines, s.Bytes, s.Shed, s.Cut, s.Unread = s.Lines+from.Lines, s.Bytes+from.Bytes, s.Shed+from.Shed, s.Cut+from.Cut, s.Unread+from.Unread
 			one := api.SenderStatus{Name: from.Name, Lines: from.Lines, Shed: from.Shed, Unread: from.Unread, Last: from.Last}
-			if from.Clock.Hours != 0 && len(s.ClockOffsets) < sendersShown {
+			if from.Clock.Hours != 0 && len(s.ClockOffsets) < maxSendersInStatus {
 				s.ClockOffsets = append(s.ClockOffsets, api.SenderClockOffset{Sender: from.Name, Hours: from.Clock.Hours, TimeZone: from.Clock.Zone})
 			}
 			for _, f := range from.Faults {
 				s.Malformed += f.Count
 				one.Malformed = append(one.Malformed, api.Malformed{Kind: f.Kind, Count: f.Count, Sample: f.Sample, At: f.At})
 			}
-			if len(s.Senders) < sendersShown {
+			if len(s.Senders) < maxSendersInStatus {
 				s.Senders = append(s.Senders, one)
 			}
 		}
@@ -141,8 +141,8 @@ func (m *Module) InputsStatus() []api.InputStatus {
 	return out
 }
 
-// countInputs publishes what every input has taken and given up.
-func (m *Module) countInputs() {
+// registerInputMetrics publishes what every input has taken and given up.
+func (m *Module) registerInputMetrics() {
 	m.Gauge("fengsui_input_positions", "Files with read positions, also of removed inputs.", m.svc.Positions)
 	for _, c := range []struct {
 		name, help string
