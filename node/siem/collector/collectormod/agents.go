@@ -9,7 +9,7 @@ import (
 	"fengsui/federation/link"
 )
 
-// AgentInput is the input that takes what hosts send, nil while there is none.
+// AgentInput returns the input that receives the logs of host agents, or nil if there is none.
 func (m *Module) AgentInput() (found *agent.Config) {
 	for _, in := range m.svc.Inputs() {
 		if a, ok := in.Run.(*agent.Config); ok {
@@ -19,18 +19,18 @@ func (m *Module) AgentInput() (found *agent.Config) {
 	return found
 }
 
-// agentRouter brings streams of agents from the secure port to the input that takes them.
+// agentRouter passes the streams of agents from the secure port to the agent input.
 type agentRouter struct {
 	mu      sync.Mutex
-	handle  agent.Handler // nil while no input takes agents
+	handle  agent.Handler // nil while no agent input is running
 	ctx     context.Context
 	serving sync.WaitGroup
 }
 
-// ErrNoAgents says that no input takes what agents send.
+// ErrNoAgents means that the node has no input for agents.
 var ErrNoAgents = errors.New("this node has no input of type agent")
 
-// run is the input's time to take streams.
+// run routes streams to handle until ctx ends, and then waits for the active ones.
 func (a *agentRouter) run(ctx context.Context, handle agent.Handler) error {
 	a.mu.Lock()
 	a.handle, a.ctx = handle, ctx
@@ -43,7 +43,7 @@ func (a *agentRouter) run(ctx context.Context, handle agent.Handler) error {
 	return nil
 }
 
-// serve hands one stream on.
+// serve passes one stream to the agent input.
 func (a *agentRouter) serve(ctx context.Context, s *link.Stream) error {
 	a.mu.Lock()
 	handle, input := a.handle, a.ctx

@@ -8,12 +8,12 @@ import (
 	"fengsui/node/api"
 )
 
-// Settings returns what the node collects.
+// Settings returns the node's capture sources, log inputs and related settings.
 func Settings(ctx context.Context, c *api.Client) (api.Settings, error) {
 	return api.Get[api.Settings](ctx, c, RouteSettings, nil)
 }
 
-// Interfaces lists those of the node's machine.
+// Interfaces lists the network interfaces of the node's machine.
 func Interfaces(ctx context.Context, c *api.Client) ([]api.NetworkInterface, error) {
 	return api.Get[[]api.NetworkInterface](ctx, c, RouteInterfaces, nil)
 }
@@ -26,7 +26,7 @@ func PutCollected(ctx context.Context, c *api.Client, route, name string, r api.
 	return api.Call[api.Collected](ctx, c, http.MethodPut, route+"/"+url.PathEscape(name), nil, r)
 }
 
-// RemoveCollected removes one.
+// RemoveCollected removes a source or an input. route is RouteSources or RouteInputs.
 func RemoveCollected(ctx context.Context, c *api.Client, route, name string) error {
 	_, err := api.Call[struct{}](ctx, c, http.MethodDelete, route+"/"+url.PathEscape(name), nil, nil)
 	return err
@@ -42,12 +42,12 @@ func LastLines(ctx context.Context, c *api.Client, name string) ([]LastLine, err
 	return api.Get[[]LastLine](ctx, c, RouteInputs+"/"+url.PathEscape(name)+"/lines", nil)
 }
 
-// SetHomeNetworks says which addresses are inside.
+// SetHomeNetworks sets the networks whose addresses count as internal.
 func SetHomeNetworks(ctx context.Context, c *api.Client, networks []string) (api.HomeNetworks, error) {
 	return api.Call[api.HomeNetworks](ctx, c, http.MethodPut, RouteHomeNetworks, nil, HomeNetworksRequest{append([]string{}, networks...)})
 }
 
-// KeepEvidence says whether the packets behind alerts are kept.
+// KeepEvidence sets whether the packets that cause alerts are kept.
 func KeepEvidence(ctx context.Context, c *api.Client, keep bool) (api.EvidenceSetting, error) {
 	return api.Call[api.EvidenceSetting](ctx, c, http.MethodPut, RouteKeepEvidence, nil, KeepEvidenceRequest{keep})
 }

@@ -14,7 +14,7 @@ import (
 	"fengsui/node/module/command"
 )
 
-// collectionKind is what the commands for capture sources and for log inputs differ in.
+// collectionKind holds the differences between the commands for capture sources and those for log inputs.
 type collectionKind struct {
 	word, route string
 	firstArgKey string // the key that the first argument of add sets
@@ -72,7 +72,7 @@ workers, snaplen, ring, as under capture.sources in `+"`fengsui help config`"+`.
 	}
 }
 
-// nodeCommand is a command that takes only arguments, and asks a node.
+// nodeCommand returns a command that takes only positional arguments and calls a node.
 func nodeCommand(name, args, summary, help string, minArgs, maxArgs int, do func(context.Context, *command.Flags, *api.Client) error) command.Command {
 	return command.Command{Name: name, Args: args, Summary: summary, Help: help + command.NodeFlagsHelp, Run: func(ctx context.Context, e command.Env, rest []string) error {
 		f, want := command.NewFlags(e).ForNode(), strings.TrimSpace(strings.TrimSuffix(strings.TrimSuffix(args, "[--json]"), "[--yes]"))
@@ -134,7 +134,7 @@ func (k collectionKind) change(ctx context.Context, f *command.Flags, c *api.Cli
 		return err
 	}
 	var found *api.Collected
-	for _, one := range k.list(s) { // one of the file comes first, and the node says why it cannot be changed
+	for _, one := range k.list(s) { // if it comes from the configuration file, the node explains why it cannot be changed
 		if one.Name == f.Args[0] {
 			found = &one
 		}

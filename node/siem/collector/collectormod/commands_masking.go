@@ -87,7 +87,7 @@ func runMaskingTest(ctx context.Context, e command.Env, args []string) error {
 	return in.Err()
 }
 
-// showMasked prints the line, and which fields read otherwise.
+// showMasked prints the masked line, and the fields that masking has changed.
 func showMasked(e command.Env, in, out *event.Event) error {
 	rows := []any{"line", terminal.Clean(out.Text(event.EventOriginal))}
 	fields := in.Fields()

@@ -75,7 +75,7 @@ func normalizePacksCommand() command.Command {
 	}
 }
 
-// joinFirstFew joins the first of a list; --json has them all.
+// joinFirstFew joins the first items of a list; --json shows them all.
 func joinFirstFew(list []string, sep string) string {
 	const shown = 3
 	s := strings.Join(list[:min(len(list), shown)], sep)
@@ -85,7 +85,7 @@ func joinFirstFew(list []string, sep string) string {
 	return s
 }
 
-// packSet compiles the packs that come with the program, and those of a directory.
+// packSet compiles the built-in packs, and those of a directory.
 func packSet(dir string) (*normalize.Set, error) {
 	sources := normalize.Builtin()
 	if dir != "" {
@@ -123,7 +123,7 @@ func runNormalizeTest(ctx context.Context, e command.Env, args []string) error {
 	var ev event.Event
 	var b strings.Builder
 	show := func(*logs.Sender) {
-		if ev.Time == 0 { // a node takes the time of arrival
+		if ev.Time == 0 { // a node would use the time of arrival
 			ev.Time = time.Now().UnixNano()
 		}
 		if *f.JSON {
@@ -155,7 +155,7 @@ func runNormalizeTest(ctx context.Context, e command.Env, args []string) error {
 	return err
 }
 
-// printExplanation writes how one line was read.
+// printExplanation writes the steps by which one line was parsed.
 func printExplanation(b io.Writer, line []byte, h *logs.Header, x *normalize.Explanation, ev *event.Event) {
 	localize.Fprintf(b, "line     %s\n", terminal.Clean(string(line)))
 	localize.Fprintf(b, "header   host %s, program %s, pid %s, time %s\n", orDash(h.Host), orDash(h.Program), orDash(h.PID), command.FormatTime(h.Time))
@@ -264,11 +264,11 @@ func runNormalizeSamples(_ context.Context, e command.Env, args []string) error 
 	return nil
 }
 
-// sampleCount counts lines of samples, and expected fields.
+// sampleCount counts sample lines and their expected fields.
 type sampleCount struct {
 	Lines    int `json:"lines"`
-	Whole    int `json:"whole"`    // lines with all their fields
-	Graded   int `json:"graded"`   // lines with their severity
+	Whole    int `json:"whole"`    // lines with all fields correct
+	Graded   int `json:"graded"`   // lines with the correct severity
 	Expected int `json:"expected"` // fields
 	Right    int `json:"right"`
 }
@@ -291,7 +291,7 @@ func (c *sampleCount) merge(o sampleCount) {
 	c.Right += o.Right
 }
 
-// printSampleResult says of one line what holds and what does not.
+// printSampleResult writes whether a sample line was parsed as expected, and lists the differences.
 func printSampleResult(b io.Writer, file string, r *sample.Result) {
 	pack := r.Pack
 	if pack == "" {
@@ -310,7 +310,7 @@ func printSampleResult(b io.Writer, file string, r *sample.Result) {
 	}
 }
 
-// sampleFiles lists the files of samples below the arguments.
+// sampleFiles lists the sample files that the arguments name or contain.
 func sampleFiles(args []string) ([]string, error) {
 	var files []string
 	for _, arg := range args {

@@ -1,4 +1,5 @@
-// Package collectormod collects logs, and lets operators change sources and inputs while the node runs.
+// Package collectormod is the module that collects logs, and lets operators change sources and inputs while the node
+// runs.
 package collectormod
 
 import (
@@ -34,7 +35,7 @@ type Module struct {
 	detection *detectionmod.Module
 	sensor    *sensormod.Module
 
-	Notifies func() (bool, error) // whether anybody would be told of an alert; set by a later module
+	Notifies func() (bool, error) // reports whether an alert would notify any person; set by a later module
 
 	svc      *collector.Collector
 	Packs    *MappingPacks
@@ -74,7 +75,7 @@ func (m *Module) open(h *module.Host) (err error) {
 }
 
 func (m *Module) ready() error {
-	return m.attachSettings() // now, because an input may name a pack that a policy brings
+	return m.attachSettings() // not earlier, because an input may name a pack that comes from a policy
 }
 
 func (m *Module) routes(r *api.Router) { settingsRoutes(r, settingsPort{m.settings.Manager, m}) }

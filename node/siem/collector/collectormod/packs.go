@@ -9,14 +9,15 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// MappingPacks keeps the mapping packs in use: those that come with the program, then those of the directory in the configuration, then the site's
-// documents. Of several packs with one name the last counts.
+// MappingPacks holds the mapping packs in use: the built-in ones, then those in the configured directory, then those
+// from the site's policies. Of several packs with the same name, the last wins.
 type MappingPacks struct {
 	Packs *normalize.Packs
-	own   []normalize.Source // of the directory
+	own   []normalize.Source // from the configured directory
 }
 
-// OpenPacks compiles the packs of this node alone. A pack that is wrong keeps the node from starting: its logs would be read by none.
+// OpenPacks compiles this node's local packs. An invalid pack prevents the node from starting, because no other pack
+// would parse its logs.
 func OpenPacks(cfg *config.Config) (*MappingPacks, error) {
 	b := &MappingPacks{Packs: normalize.NewPacks(nil)}
 	if cfg.Packs != "" {
@@ -26,7 +27,7 @@ func OpenPacks(cfg *config.Config) (*MappingPacks, error) {
 		}
 		b.own = more
 	}
-	if len(b.own) == 0 { // the built-in ones are compiled for the first input
+	if len(b.own) == 0 { // the built-in packs are compiled when the first input is added
 		return b, nil
 	}
 	set, err := normalize.CompileOverBuiltin(b.own)
@@ -37,7 +38,8 @@ func OpenPacks(cfg *config.Config) (*MappingPacks, error) {
 	return b, nil
 }
 
-// Build compiles each document beside the node's own packs, to name the one that is wrong, and then all together.
+// Build compiles each policy separately with the node's own packs, to identify an invalid one, and then compiles all
+// together.
 func (p *MappingPacks) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	refused := map[policy.Key]string{}
 	sources := p.own
@@ -62,7 +64,7 @@ func (p *MappingPacks) Build(docs []policy.Document) (func(context.Context) (int
 		if err != nil {
 			return 0, err
 		}
-		p.Packs.Use(set) // readers take it up with their next line
+		p.Packs.Use(set) // readers switch to it with their next line
 		return len(set.Names()), nil
 	}, nil
 }

@@ -10,7 +10,7 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// Routes of what a node collects. They are about the node that answers, not about its site.
+// Routes of a node's capture sources, log inputs and setup. They apply to the node that answers, not to its site.
 const (
 	RouteSettings     = api.Prefix + "/settings"
 	RouteInterfaces   = RouteSettings + "/interfaces"
@@ -21,12 +21,12 @@ const (
 	RouteSetup        = api.Prefix + "/setup"
 )
 
-// HomeNetworksRequest replaces them.
+// HomeNetworksRequest replaces the home networks.
 type HomeNetworksRequest struct {
 	Networks []string `json:"networks" maxItems:"1024" doc:"addresses, networks and ranges (a-b); none: the default"`
 }
 
-// KeepEvidenceRequest changes that.
+// KeepEvidenceRequest sets whether the packets that cause alerts are kept.
 type KeepEvidenceRequest struct {
 	Keep bool `json:"keep"`
 }
@@ -38,15 +38,16 @@ type LastLine struct {
 	Text   string    `json:"text"`
 }
 
-// SkipRequest says that a step does not apply at this node, or that it does.
+// SkipRequest sets whether a setup step is skipped at this node.
 type SkipRequest struct {
 	Skipped bool `json:"skipped"`
 }
 
-// auditTextMax bounds what the audit says of a change.
+// auditTextMax is the maximum length of a change's description in the audit trail.
 const auditTextMax = 500
 
-// auditChange writes a change of settings into the audit, with what was asked for, and returns its error.
+// auditChange records a change of settings in the audit trail, with the request and any refusal, and returns the
+// change's error.
 func auditChange(ctx context.Context, s *api.Router, call, name string, request any, err error) error {
 	object, refused := name, ""
 	if text, marshalErr := json.Marshal(request); request != nil && marshalErr == nil {

@@ -25,11 +25,11 @@ import (
 
 const (
 	positionsDir       = "positions"
-	maxSendersInStatus = 100   // of an input, in its status
+	maxSendersInStatus = 100   // per input
 	positionDaysMax    = 36500 // more would overflow a duration
 )
 
-// inputZone is the zone of an input, nil when it says none.
+// inputZone parses the time zone of an input. It returns nil if none is set.
 func inputZone(s string) (*time.Location, error) {
 	if s == "" {
 		return nil, nil
@@ -37,7 +37,7 @@ func inputZone(s string) (*time.Location, error) {
 	return config.ParseZone(s)
 }
 
-// openLogs joins inputs with mapping packs, the event journal and the ledger.
+// openLogs connects the inputs to the mapping packs, the event journal and the ledger.
 func (m *Module) openLogs() error {
 	cfg := collector.Config{
 		Clock:   m.Clock,
@@ -48,7 +48,7 @@ func (m *Module) openLogs() error {
 		Configured:    m.settings.Manager.HasInput, RemoveFile: m.Inventory.Remove,
 	}
 	cfg.History = m.events.Journal
-	cfg.TLS = func() (*tls.Config, error) { return m.CA.TLS() } // it needs the ledger, which has no leader yet
+	cfg.TLS = func() (*tls.Config, error) { return m.CA.TLS() } // lazily: it needs the ledger, which has no leader yet
 	cfg.Address = func(e *event.Event) {
 		m.enrich.Zones.Tag(e)
 		m.enrich.Places.Tag(e)
@@ -66,7 +66,7 @@ func (m *Module) openLogs() error {
 	return nil
 }
 
-// checkInput finds what the configuration alone cannot tell of an input.
+// checkInput validates the settings of an input that the configuration package cannot check by itself.
 func (m *Module) checkInput(in config.Input) error {
 	if in.Pack != "" && !m.Packs.Packs.Has(in.Pack) {
 		return fmt.Errorf("there is no mapping pack %q; `fengsui normalize packs` lists them", in.Pack)
@@ -83,15 +83,17 @@ func (m *Module) addInput(ctx context.Context, in config.Input) error {
 		in.Run = m.failover.Share(in.Name, in.Run)
 	}
 	m.Packs.Packs.Has(in.Pack)                     // compiles the built-in packs now, so that the first lines do not wait for it
-	zone, _ := inputZone(in.Zone)                  // checkInput has seen it
-	encoding, _ := logs.ParseEncoding(in.Encoding) // the configuration has checked it
+	zone, _ := inputZone(in.Zone)                  // validated by checkInput
+	encoding, _ := logs.ParseEncoding(in.Encoding) // validated with the configuration
 	return m.svc.Add(ctx, collector.Input{Name: in.Name, Kind: in.Type, Unit: in.Unit, Pack: in.Pack, Zone: zone, Encoding: encoding, Run: in.Run})
 }
 
-// NewLogEvaluator makes what looks at collected events: the same rules and the same way out as for traffic.
+// NewLogEvaluator returns an evaluator for collected events. It uses the same rules and the same alert path as traffic
+// does.
 func (m *Module) NewLogEvaluator() collector.Evaluator { return m.sensor.Service.NewJudge() }
 
-// senderSilent raises an alert: a device that has stopped logging is broken, or somebody has silenced it.
+// senderSilent raises an alert, because a device that has stopped logging is either broken or has been silenced by an
+// attacker.
 func (m *Module) senderSilent(s collector.Silence) {
 	now, from, since := time.Now(), s.From, s.Since
 	who := from.Name
@@ -141,7 +143,7 @@ func (m *Module) InputsStatus() []api.InputStatus {
 	return out
 }
 
-// registerInputMetrics publishes what every input has taken and given up.
+// registerInputMetrics registers the metrics of the logs that each input has accepted and dropped.
 func (m *Module) registerInputMetrics() {
 	m.Gauge("fengsui_input_positions", "Files with read positions, also of removed inputs.", m.svc.Positions)
 	for _, c := range []struct {

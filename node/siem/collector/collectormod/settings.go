@@ -31,9 +31,9 @@ func (m *Module) attachSettings() error {
 	})
 }
 
-// setHomeNet tells everything that asks which addresses are inside. Rules are compiled anew in the background.
+// setHomeNet updates every component that depends on the home networks. Rules are recompiled in the background.
 func (m *Module) setHomeNet(rule string) {
-	if err := m.enrich.SetHome(rule, m.Config.Vars); err != nil { // it was checked
+	if err := m.enrich.SetHome(rule, m.Config.Vars); err != nil { // it was validated before
 		m.Log.Error("the home network stays as it was", "error", err)
 		return
 	}
@@ -47,7 +47,7 @@ type settingsPort struct {
 	m *Module
 }
 
-// LastPackets shows that a source works.
+// LastPackets returns the headers of a source's newest packets, to show that it works.
 func (p settingsPort) LastPackets(name string) ([]api.LastPacket, error) {
 	list, ok := p.m.sensor.Service.Last(name)
 	if !ok {
@@ -56,10 +56,11 @@ func (p settingsPort) LastPackets(name string) ([]api.LastPacket, error) {
 	return list, nil
 }
 
-// lineRunesMax is how much of a log is shown among the last.
+// lineRunesMax is the maximum length of a log in the result of LastLines.
 const lineRunesMax = 2000
 
-// LastLines shows that an input works. They are masked as alerts quote them, sealed as searches show them, and noted in the audit like a search.
+// LastLines returns the newest logs of an input, to show that it works. They are masked as in alerts, personal data is
+// encrypted as in search results, and the call is audited like a search.
 func (p settingsPort) LastLines(ctx context.Context, name string) ([]LastLine, error) {
 	events, ok := p.m.svc.Last(name)
 	if !ok {
@@ -75,7 +76,7 @@ func (p settingsPort) LastLines(ctx context.Context, name string) ([]LastLine, e
 			return strings.ToValidUTF8(string(seals.Text(nil, name, masks.Text(nil, name, []byte(text)))), "\ufffd")
 		}
 		text := show(event.EventOriginal, e.Text(event.EventOriginal))
-		if text == "" { // it came in fields, as a flow record does
+		if text == "" { // a structured event, such as a flow record
 			text = flowText(e)
 		}
 		if runes := []rune(text); len(runes) > lineRunesMax {
@@ -94,7 +95,7 @@ func flowText(e *event.Event) string {
 	return e.Address(from).String() + " → " + e.Address(to).String()
 }
 
-// Setup tells how far the first steps are.
+// Setup returns the progress of the initial setup.
 func (p settingsPort) Setup() (api.Setup, error) {
 	accounts, err := p.m.People.Accounts()
 	if err != nil {
