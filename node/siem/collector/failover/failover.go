@@ -24,12 +24,12 @@ import (
 )
 
 const (
-	inputsMax = 1000
-	lookEvery = time.Second
+	inputsMax    = 1000
+	pollInterval = time.Second
 	// Grace is how long an owner may be dead before it is replaced: a restart takes less.
 	Grace = 15 * time.Second
-	// positionWait is how long a handover waits for its position. With an older one some logs are read again.
-	positionWait = 30 * time.Second
+	// positionTimeout is how long a handover waits for its position. With an older one some logs are read again.
+	positionTimeout = 30 * time.Second
 )
 
 // Config is what a Service needs.
@@ -81,12 +81,12 @@ func New(cfg Config) *Service {
 // Share returns an input that runs only while this node owns its name.
 func (s *Service) Share(name string, in logs.Input) logs.Input {
 	sum := gmcrypto.SM3([]byte(name)) // a name may be longer than an ID
-	return &shared{Input: in, s: s, name: name, id: hex.EncodeToString(sum[:16])}
+	return &sharedInput{Input: in, s: s, name: name, id: hex.EncodeToString(sum[:16])}
 }
 
 // Run gives up the inputs that this node no longer has, until ctx ends.
 func (s *Service) Run(ctx context.Context) {
-	for task.Sleep(ctx, 5*lookEvery) {
+	for task.Sleep(ctx, 5*pollInterval) {
 		all, _ := s.assignments.All() // the inputs report it
 		for _, a := range all {
 			if me := s.cfg.Node; (a.Owner == me || a.Home == me) && !s.has(a.ID) {
@@ -95,7 +95,7 @@ func (s *Service) Run(ctx context.Context) {
 					next.Home, next.Wanted = "", false
 				}
 				if a.Owner == me {
-					next.Owner, next.Serial = "", s.read(a.ID).Serial
+					next.Owner, next.Serial = "", s.readPositions(a.ID).Serial
 				}
 				_ = s.commit(ctx, &next, "removed from node "+me) // tried again
 			}
@@ -105,26 +105,26 @@ func (s *Service) Run(ctx context.Context) {
 
 func (s *Service) has(id string) bool {
 	for _, in := range s.cfg.Inputs() {
-		if one, ok := in.(*shared); ok && one.id == id {
+		if one, ok := in.(*sharedInput); ok && one.id == id {
 			return true
 		}
 	}
 	return false
 }
 
-func (s *Service) read(id string) positions {
+func (s *Service) readPositions(id string) positions {
 	p, _, _ := s.positions.Get(s.cfg.Site, id) // only its serial is wanted; intake.Position reports the error
 	return p
 }
 
-func (s *Service) commit(ctx context.Context, a *assignment, what string) error {
+func (s *Service) commit(ctx context.Context, a *assignment, description string) error {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
-	return s.cfg.Docs.Commit(ctx, "input "+a.Name, what, s.assignments.Put(a))
+	return s.cfg.Docs.Commit(ctx, "input "+a.Name, description, s.assignments.Put(a))
 }
 
-// shared implements logs.Input.
-type shared struct {
+// sharedInput implements logs.Input.
+type sharedInput struct {
 	logs.Input
 	s        *Service
 	name, id string
@@ -134,7 +134,7 @@ type shared struct {
 type Standby interface{ Standby(waits bool) }
 
 // Run implements logs.Input.
-func (in *shared) Run(ctx context.Context, to logs.Intake) error {
+func (in *sharedInput) Run(ctx context.Context, to logs.Intake) error {
 	standby := func(bool) {}
 	if s, ok := to.(Standby); ok {
 		standby = s.Standby
@@ -144,13 +144,13 @@ func (in *shared) Run(ctx context.Context, to logs.Intake) error {
 			return err
 		}
 		standby(false)
-		if err := in.own(ctx, to); err != nil || ctx.Err() != nil {
+		if err := in.runAsOwner(ctx, to); err != nil || ctx.Err() != nil {
 			return err
 		}
 	}
 }
 
-func (in *shared) assignment() (assignment, error) {
+func (in *sharedInput) assignment() (assignment, error) {
 	a, err := in.s.assignments.Get(in.id)
 	if errors.Is(err, docstore.ErrUnknown) {
 		return assignment{Head: docstore.Head{ID: in.id}, Name: in.name}, nil
@@ -161,10 +161,10 @@ func (in *shared) assignment() (assignment, error) {
 }
 
 // acquire returns when this node owns the input and has its position, or when ctx ends.
-func (in *shared) acquire(ctx context.Context, standby func(bool)) error {
+func (in *sharedInput) acquire(ctx context.Context, standby func(bool)) error {
 	s, me := in.s, in.s.cfg.Node
 	for s.cfg.Current(ctx) != nil {
-		if standby(true); !task.Sleep(ctx, lookEvery) {
+		if standby(true); !task.Sleep(ctx, pollInterval) {
 			return nil
 		}
 	}
@@ -177,47 +177,47 @@ func (in *shared) acquire(ctx context.Context, standby func(bool)) error {
 		if a.Owner == me || s.cfg.Alive(a.Owner) {
 			seen = time.Now()
 		}
-		what := ""
+		description := ""
 		switch {
-		case a.Owner == me && in.dueHome(a):
-			a.Owner, a.Wanted, a.Serial, what = a.Home, false, max(a.Serial, s.read(in.id).Serial), "handed back to node "+a.Home
+		case a.Owner == me && in.shouldReturnHome(a):
+			a.Owner, a.Wanted, a.Serial, description = a.Home, false, max(a.Serial, s.readPositions(in.id).Serial), "handed back to node "+a.Home
 		case a.Owner == me:
 			if owned.IsZero() {
 				owned = time.Now()
 			}
-			if s.read(in.id).Serial >= a.Serial || time.Since(owned) > positionWait {
+			if s.readPositions(in.id).Serial >= a.Serial || time.Since(owned) > positionTimeout {
 				return nil
 			}
 		case a.Owner == "" || !s.cfg.Alive(a.Owner) && time.Since(seen) >= s.cfg.Grace:
-			if a.Owner, a.Wanted, what = me, false, "taken by node "+me; a.Home == "" {
+			if a.Owner, a.Wanted, description = me, false, "taken by node "+me; a.Home == "" {
 				a.Home = me
 			}
 		case a.Home == me && !a.Wanted:
-			a.Wanted, what = true, "wanted back by node "+me
+			a.Wanted, description = true, "wanted back by node "+me
 		}
-		if what != "" && s.commit(ctx, &a, what) == nil { // else another node was first, or there is no quorum
-			s.cfg.Logger.Info("the assignment of an input has changed", "input", in.name, "change", what)
+		if description != "" && s.commit(ctx, &a, description) == nil { // else another node was first, or there is no quorum
+			s.cfg.Logger.Info("the assignment of an input has changed", "input", in.name, "change", description)
 			continue
 		}
-		if standby(true); !task.Sleep(ctx, lookEvery) {
+		if standby(true); !task.Sleep(ctx, pollInterval) {
 			return nil
 		}
 	}
 }
 
-func (in *shared) dueHome(a assignment) bool {
+func (in *sharedInput) shouldReturnHome(a assignment) bool {
 	return a.Wanted && a.Home != in.s.cfg.Node && in.s.cfg.Alive(a.Home)
 }
 
-// own runs the input until it fails, or belongs to another node.
-func (in *shared) own(ctx context.Context, to logs.Intake) error {
+// runAsOwner runs the input until it fails, or belongs to another node.
+func (in *sharedInput) runAsOwner(ctx context.Context, to logs.Intake) error {
 	ctx, cancel := context.WithCancel(ctx)
 	watch := task.Group{Stop: cancel}
 	defer watch.Wait()
 	defer cancel()
 	watch.Go(func() {
-		for task.Sleep(ctx, lookEvery) {
-			if a, err := in.assignment(); err == nil && (a.Owner != in.s.cfg.Node || in.dueHome(a)) {
+		for task.Sleep(ctx, pollInterval) {
+			if a, err := in.assignment(); err == nil && (a.Owner != in.s.cfg.Node || in.shouldReturnHome(a)) {
 				cancel()
 			}
 		}
@@ -236,8 +236,8 @@ func (in *shared) own(ctx context.Context, to logs.Intake) error {
 // intake keeps positions where all nodes find them. Its input reads and writes them from one goroutine.
 type intake struct {
 	logs.Intake
-	in      *shared
-	foreign bool // the position that was read is another node's
+	in            *sharedInput
+	fromOtherNode bool // the position that was read is another node's
 }
 
 // Position implements logs.Intake. An input that was not shared before goes on from its own.
@@ -248,7 +248,7 @@ func (i *intake) Position(key string) ([]byte, error) {
 		return nil, fmt.Errorf("read the position of %s: %w", key, err)
 	}
 	if value, ok := p.Values[key]; ok {
-		i.foreign = p.Node != s.cfg.Node
+		i.fromOtherNode = p.Node != s.cfg.Node
 		return value, nil
 	}
 	return i.Intake.Position(key)
@@ -280,7 +280,7 @@ type receipts struct {
 
 // Since implements logs.Receipts.
 func (r receipts) Since(point uint64) ([]uint64, error) {
-	if r.positions.foreign {
+	if r.positions.fromOtherNode {
 		return nil, nil
 	}
 	return r.Receipts.Since(point)
