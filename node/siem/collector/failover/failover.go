@@ -1,10 +1,12 @@
-// Package failover runs an input that several nodes of a site have on one of them.
+// Package failover runs a log input that is configured on several nodes of a site on only one of them at a time.
 //
-// Who runs it is a document of the site, so a change takes a quorum and is audited. The first node to have the input is its home. When the owner has been dead
-// for Config.Grace, another takes it; when the home is back, it asks for the input, and the owner stops before it hands it over.
+// The owner of an input is recorded in the site's document store, so a change needs a quorum and is audited. The first
+// node to have the input is its home. When the owner has been down for Config.Grace, another node takes over. When the
+// home is back, it requests the input, and the owner stops reading before it hands the input over.
 //
-// Read positions are observations, which reach the other nodes a moment after the logs are on disk. So a takeover loses nothing, and may read the last logs
-// of a dead owner again. A handover names the last position, so only a read that it interrupts is repeated.
+// Read positions are kept in the observation store, and reach the other nodes shortly after the logs are on disk. A
+// takeover therefore loses nothing, but may read the last logs of a failed owner again. A handover names the last
+// position, so only a read that it interrupts is repeated.
 package failover
 
 import (
@@ -26,22 +28,24 @@ import (
 const (
 	inputsMax    = 1000
 	pollInterval = time.Second
-	// Grace is how long an owner may be dead before it is replaced: a restart takes less.
+	// Grace is how long an owner may be down before it is replaced. It is longer than a restart takes.
 	Grace = 15 * time.Second
-	// positionTimeout is how long a handover waits for its position. With an older one some logs are read again.
+	// positionTimeout is how long a handover waits for its position to arrive. With an older position, some logs are
+	// read again.
 	positionTimeout = 30 * time.Second
 )
 
-// Config is what a Service needs.
+// Config holds the dependencies of a Service.
 type Config struct {
 	Site      identity.Site
 	Node      string
 	Docs      *docstore.Store
 	Positions *lwwstore.Store
 	Alive     func(node string) bool
-	// Current returns when this node knows who owns what: after a restart its own documents may be out of date.
+	// Current blocks until this node's view of the assignments is up to date. After a restart its documents may be
+	// stale.
 	Current func(ctx context.Context) error
-	Inputs  func() []logs.Input // all that this node has
+	Inputs  func() []logs.Input // all inputs of this node
 	Grace   time.Duration
 	Logger  *slog.Logger
 }
@@ -51,26 +55,26 @@ type assignment struct {
 	docstore.Head
 	Name   string `json:"name"`
 	Home   string `json:"home"`
-	Owner  string `json:"owner"`            // "" = whoever has it may take it
-	Wanted bool   `json:"wanted,omitempty"` // the home is back
-	Serial uint64 `json:"serial,omitempty"` // of the position at the last handover
+	Owner  string `json:"owner"`            // "" = any node that has the input may take it
+	Wanted bool   `json:"wanted,omitempty"` // the home is back and requests the input
+	Serial uint64 `json:"serial,omitempty"` // serial of the position at the last handover
 }
 
-// positions are all that an input keeps.
+// positions holds all read positions of an input.
 type positions struct {
-	Node   string            `json:"node"` // who wrote them
+	Node   string            `json:"node"` // the node that wrote them
 	Serial uint64            `json:"serial"`
 	Values map[string][]byte `json:"values"`
 }
 
-// Service shares the inputs of one node.
+// Service coordinates the shared inputs of one node.
 type Service struct {
 	cfg         Config
 	assignments *docstore.Collection[*assignment]
 	positions   *lwwstore.Collection[positions]
 }
 
-// New returns the service. Call it before the observations run.
+// New returns the service. It must be called before the observation store starts running.
 func New(cfg Config) *Service {
 	return &Service{
 		cfg: cfg, assignments: docstore.Open[*assignment](cfg.Docs, "input assignments", inputsMax),
@@ -84,10 +88,10 @@ func (s *Service) Share(name string, in logs.Input) logs.Input {
 	return &sharedInput{Input: in, s: s, name: name, id: hex.EncodeToString(sum[:16])}
 }
 
-// Run gives up the inputs that this node no longer has, until ctx ends.
+// Run releases the assignments of inputs that this node no longer has, until ctx ends.
 func (s *Service) Run(ctx context.Context) {
 	for task.Sleep(ctx, 5*pollInterval) {
-		all, _ := s.assignments.All() // the inputs report it
+		all, _ := s.assignments.All() // the inputs report the error
 		for _, a := range all {
 			if me := s.cfg.Node; (a.Owner == me || a.Home == me) && !s.has(a.ID) {
 				next := *a
@@ -97,7 +101,7 @@ func (s *Service) Run(ctx context.Context) {
 				if a.Owner == me {
 					next.Owner, next.Serial = "", s.readPositions(a.ID).Serial
 				}
-				_ = s.commit(ctx, &next, "removed from node "+me) // tried again
+				_ = s.commit(ctx, &next, "removed from node "+me) // retried in the next round
 			}
 		}
 	}
@@ -113,7 +117,7 @@ func (s *Service) has(id string) bool {
 }
 
 func (s *Service) readPositions(id string) positions {
-	p, _, _ := s.positions.Get(s.cfg.Site, id) // only its serial is wanted; intake.Position reports the error
+	p, _, _ := s.positions.Get(s.cfg.Site, id) // only the serial is needed; intake.Position reports the error
 	return p
 }
 
@@ -130,7 +134,7 @@ type sharedInput struct {
 	name, id string
 }
 
-// Standby is an intake that shows whether its input waits for its turn.
+// Standby is implemented by intakes that can show whether their input is on standby.
 type Standby interface{ Standby(waits bool) }
 
 // Run implements logs.Input.
@@ -168,7 +172,7 @@ func (in *sharedInput) acquire(ctx context.Context, standby func(bool)) error {
 			return nil
 		}
 	}
-	seen, owned := time.Now(), time.Time{} // when the owner last lived; since when it is this node
+	seen, owned := time.Now(), time.Time{} // when the owner was last seen alive; since when this node is the owner
 	for {
 		a, err := in.assignment()
 		if err != nil {
@@ -195,7 +199,7 @@ func (in *sharedInput) acquire(ctx context.Context, standby func(bool)) error {
 		case a.Home == me && !a.Wanted:
 			a.Wanted, description = true, "wanted back by node "+me
 		}
-		if description != "" && s.commit(ctx, &a, description) == nil { // else another node was first, or there is no quorum
+		if description != "" && s.commit(ctx, &a, description) == nil { // otherwise another node was first, or there is no quorum
 			s.cfg.Logger.Info("the assignment of an input has changed", "input", in.name, "change", description)
 			continue
 		}
@@ -209,7 +213,7 @@ func (in *sharedInput) shouldReturnHome(a assignment) bool {
 	return a.Wanted && a.Home != in.s.cfg.Node && in.s.cfg.Alive(a.Home)
 }
 
-// runAsOwner runs the input until it fails, or belongs to another node.
+// runAsOwner runs the input until it fails, or is assigned to another node.
 func (in *sharedInput) runAsOwner(ctx context.Context, to logs.Intake) error {
 	ctx, cancel := context.WithCancel(ctx)
 	watch := task.Group{Stop: cancel}
@@ -233,14 +237,14 @@ func (in *sharedInput) runAsOwner(ctx context.Context, to logs.Intake) error {
 	return nil
 }
 
-// intake keeps positions where all nodes find them. Its input reads and writes them from one goroutine.
+// intake stores positions where all nodes can read them. Its input reads and writes them from one goroutine.
 type intake struct {
 	logs.Intake
 	in            *sharedInput
-	fromOtherNode bool // the position that was read is another node's
+	fromOtherNode bool // the last position read was written by another node
 }
 
-// Position implements logs.Intake. An input that was not shared before goes on from its own.
+// Position implements logs.Intake. An input that was not shared before continues from its local position.
 func (i *intake) Position(key string) ([]byte, error) {
 	s := i.in.s
 	p, _, err := s.positions.Get(s.cfg.Site, i.in.id)
@@ -269,10 +273,10 @@ func (i *intake) Keep(key string, position []byte) error {
 	if err != nil {
 		return fmt.Errorf("keep the position of %s: %w", key, err)
 	}
-	return i.Intake.Keep(key, position) // for a day when it is no longer shared
+	return i.Intake.Keep(key, position) // also stored locally, in case the input stops being shared
 }
 
-// receipts knows that a point in another node's journal means nothing here.
+// receipts wraps logs.Receipts to ignore positions in another node's journal, which are meaningless here.
 type receipts struct {
 	logs.Receipts
 	positions *intake
